@@ -123,6 +123,13 @@ func (c *Client) AtEntry(ref string, seq int64) *Client {
 	return &next
 }
 
+// WithRegisterCache returns a context for a request that calls clients many times. These
+// calls read each district's register at most once a second, instead of once each.
+//
+// If the caller was signed in under that context, by [Engine.Officers], and an epoch has begun since,
+// a command is an ErrUnavailable.
+func WithRegisterCache(ctx context.Context) context.Context { return node.WithRegisterCache(ctx) }
+
 func (c *Client) isRewound() bool { return !c.at.IsZero() || c.atEntry != nil }
 
 // call is one call of a client. It remembers what it has read, so it must not outlive the call.
@@ -361,10 +368,3 @@ func (s *rowCache) Rows(ctx context.Context, keys []store.Key) ([]store.Row, err
 	}
 	return rows, nil
 }
-
-// WithRegisterCache returns a context for a request that calls clients many times. These
-// calls read each district's register at most once a second, instead of once each.
-//
-// If the caller was signed in under that context, by [Engine.Officers], and an epoch has begun since,
-// a command is an ErrUnavailable.
-func WithRegisterCache(ctx context.Context) context.Context { return node.WithRegisterCache(ctx) }

@@ -1,18 +1,15 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
@@ -53,6 +50,61 @@ func (c *Client) District(ctx context.Context) (view.District, error) {
 		return view.District{}, err
 	}
 	return q.districtResponse(ctx, name)
+}
+
+// Calendar returns the calendar in force in the client's district or, if version is not empty,
+// the one that journals name by it, if a district of the client has recorded it. It is shared,
+// and safe for concurrent use.
+func (c *Client) Calendar(ctx context.Context, version string) (*calendar.Calendar, error) {
+	ctx, q, err := c.beginRegisterQuery(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if version == "" {
+		name, err := q.DistrictFor(ctx, OpDistrictShow)
+		if err != nil {
+			return nil, err
+		}
+		state, err := q.registry.Register(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		return state.LatestCalendar(), nil
+	}
+	districts, err := q.DistrictsFor(ctx, OpDistrictShow)
+	if err != nil {
+		return nil, err
+	}
+	for _, district := range districts {
+		d, err := q.District(ctx, district)
+		if err != nil {
+			return nil, err
+		}
+		for _, state := range append(d.Continued, d.Register) {
+			if cal := state.Calendar(version); cal != nil {
+				return cal, nil
+			}
+		}
+	}
+	return nil, errs.New(ErrNotFound, "không địa phương nào từng dùng lịch «"+version+"»", "no district has ever used calendar «"+version+"»").About(NounCalendar)
+}
+
+// DistrictTitles returns the titles of all districts that answer, by id, for a sign-in page. It omits districts that
+// another continues. It reads no register, so it is fast however many districts there are. A district that another
+// engine has loaded appears within ten seconds. The result is shared and must not be changed.
+func (e *Engine) DistrictTitles(ctx context.Context) (map[string]i18n.Text, error) {
+	return e.registry.Titles(ctx)
+}
+
+// Zone returns the local time of a district, in which people read and type times. For "" it
+// returns that of the first district by id, which serves for what concerns them all, or UTC if
+// the store has none. An unknown district is an ErrNotFound.
+func (e *Engine) Zone(ctx context.Context, district string) (calendar.Zone, error) {
+	zone, err := e.node.Zone(ctx, district)
+	if err != nil {
+		return zone, tenant.NotFound(err, errs.NoDistrict(district))
+	}
+	return zone, nil
 }
 
 func (c *call) districtResponse(ctx context.Context, name string) (doc view.District, err error) {
@@ -192,173 +244,4 @@ func (c *call) History(ctx context.Context, d *describe.District, changes []regi
 	}
 	doc, err = d.RegisterHistory(changes, runs, titles)
 	return doc, tenant.Wrap(err)
-}
-
-// Calendar returns the calendar in force in the client's district or, if version is not empty,
-// the one that journals name by it, if a district of the client has recorded it. It is shared,
-// and safe for concurrent use.
-func (c *Client) Calendar(ctx context.Context, version string) (*calendar.Calendar, error) {
-	ctx, q, err := c.beginRegisterQuery(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if version == "" {
-		name, err := q.DistrictFor(ctx, OpDistrictShow)
-		if err != nil {
-			return nil, err
-		}
-		state, err := q.registry.Register(ctx, name)
-		if err != nil {
-			return nil, err
-		}
-		return state.LatestCalendar(), nil
-	}
-	districts, err := q.DistrictsFor(ctx, OpDistrictShow)
-	if err != nil {
-		return nil, err
-	}
-	for _, district := range districts {
-		d, err := q.District(ctx, district)
-		if err != nil {
-			return nil, err
-		}
-		for _, state := range append(d.Continued, d.Register) {
-			if cal := state.Calendar(version); cal != nil {
-				return cal, nil
-			}
-		}
-	}
-	return nil, errs.New(ErrNotFound, "không địa phương nào từng dùng lịch «"+version+"»", "no district has ever used calendar «"+version+"»").About(NounCalendar)
-}
-
-// Officers says who serves in districts, by the district's id. It is for code that signs people
-// in, which has no [Identity] yet.
-type Officers map[string]Roster
-
-// Roster is who serves in one district. Its values are shared and must not be changed.
-type Roster struct {
-	// Title is the district's title, or its id if it has none.
-	Title i18n.Text
-	// Organisation has the units and posts of today.
-	Organisation *organisation.View
-	// People are the names and logins, by officer. Those who have left keep theirs.
-	People map[string]organisation.Person
-	// Timeline has the units and posts at any time.
-	Timeline *organisation.Timeline
-	// Epoch is the id of the district's latest epoch, or "". A credential from another epoch may have been revoked in
-	// the hours that were lost; see BeginEpoch of package backup.
-	Epoch string
-	// Zone is the district's local time.
-	Zone calendar.Zone
-}
-
-// HasServedSince reports whether an officer has had a post without a break from the time since until now. Nobody
-// serves in the zero Roster.
-func (r Roster) HasServedSince(officer string, since time.Time) bool {
-	return r.Timeline != nil && r.Timeline.HasServedSince(officer, since)
-}
-
-// Officers returns the roster of a district, or of all districts that answer for "". An unknown district has none.
-// For "" it reads every register; [Engine.DistrictTitles] is cheaper.
-func (e *Engine) Officers(ctx context.Context, district string) (all Officers, err error) {
-	districts := []string{district}
-	if district == "" {
-		lineages, err := e.registry.AnsweringLineages(ctx)
-		if err != nil {
-			return nil, err
-		}
-		districts = tenant.DistrictsOf(lineages)
-	}
-	all = Officers{}
-	for _, name := range districts {
-		state, err := e.registry.Register(ctx, name)
-		if errors.Is(err, ErrNotFound) {
-			continue
-		}
-		if err != nil {
-			return nil, err
-		}
-		names, err := e.registry.DisplayNames(ctx, name)
-		if err != nil {
-			return nil, err
-		}
-		e.node.Districts.PinEpoch(ctx, state)
-		all[name] = Roster{Title: names.District, Organisation: state.Timeline.Latest(), People: names.Officers, Timeline: state.Timeline, Epoch: state.Epoch().ID, Zone: state.Zone()}
-	}
-	return all, nil
-}
-
-// openCases, describeHistory and findOfficer answer the questions that package tenant has for the core while it loads
-// a district; see [tenant.Above].
-
-func (e *Engine) openCases(ctx context.Context, district, procedure string, at, openedBefore time.Time) (view.Cases, error) {
-	return e.Operator().Within(district).At(at).Cases(ctx, Query{Procedure: procedure, Open: true, Own: true, Opened: Span{Until: openedBefore}})
-}
-
-func (e *Engine) describeHistory(ctx context.Context, d *describe.District, changes []register.Change, runs []*procedure.Machine) (view.RegisterHistory, error) {
-	ctx, q, _ := e.Operator().In(d.Lang).begin(ctx) // the operator is never refused
-	return q.History(ctx, d, changes, runs)
-}
-
-func (e *Engine) findOfficer(ctx context.Context, district, typed string) (string, error) {
-	return e.Operator().Within(district).Resolve(ctx, NounOfficer, Scope{}, typed)
-}
-
-// DistrictTitles returns the titles of all districts that answer, by id, for a sign-in page. It omits districts that
-// another continues. It reads no register, so it is fast however many districts there are. A district that another
-// engine has loaded appears within ten seconds. The result is shared and must not be changed.
-func (e *Engine) DistrictTitles(ctx context.Context) (map[string]i18n.Text, error) {
-	return e.registry.Titles(ctx)
-}
-
-// Zone returns the local time of a district, in which people read and type times. For "" it
-// returns that of the first district by id, which serves for what concerns them all, or UTC if
-// the store has none. An unknown district is an ErrNotFound.
-func (e *Engine) Zone(ctx context.Context, district string) (calendar.Zone, error) {
-	zone, err := e.node.Zone(ctx, district)
-	if err != nil {
-		return zone, tenant.NotFound(err, errs.NoDistrict(district))
-	}
-	return zone, nil
-}
-
-// districtsInScope returns one district for each lineage in [call.Scope].
-func (c *call) districtsInScope(ctx context.Context) ([]string, error) {
-	all, err := c.logsInScope(ctx, c.Engine, "")
-	if err != nil {
-		return nil, err
-	}
-	return c.registry.LineagesAmong(ctx, all)
-}
-
-// OneDistrict returns the district of a call that needs exactly one: the client's, or else the
-// caller's own, or else the only one of the store.
-func (c *call) OneDistrict(ctx context.Context) (string, error) {
-	if district := cmp.Or(c.client.district, c.client.who.District); district != "" {
-		return district, nil
-	}
-	all, err := c.registry.Lineages(ctx)
-	switch {
-	case err != nil:
-		return "", err
-	case len(all) == 1:
-		return all[0], nil
-	case len(all) == 0:
-		return "", errs.New(ErrNotFound, "chưa nạp địa phương nào", "no district is loaded").About(NounDistrict)
-	}
-	var titles []i18n.Text
-	for _, name := range all[:min(len(all), match.MaxSuggestions)] {
-		title := c.registry.DistrictTitle(ctx, name)
-		if title.VI != name {
-			title = i18n.Textf("%s: %v", "%s: %v", name, title)
-		}
-		titles = append(titles, title)
-	}
-	if len(all) > match.MaxSuggestions {
-		titles = append(titles, i18n.Verbatim("…"))
-	}
-	return "", &Error{
-		Kind: ErrInvalid, Message: i18n.Textf("có nhiều địa phương (%v)", "there are several districts (%v)", i18n.Join(titles, ", ")),
-		Hint: i18n.T("nêu địa phương", "name the district"), Noun: NounDistrict,
-	}
 }

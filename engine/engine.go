@@ -10,9 +10,11 @@ import (
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/hook"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Engine runs the cases of every district in one store. It keeps the clock and does the background work; commands and
@@ -34,6 +36,21 @@ type Engine struct {
 	projector *node.Projector
 	// present is set in an engine that shows the past: the engine it was derived from.
 	present *Engine
+}
+
+// caches are shared by an engine and those that serve its queries. A new epoch clears them all.
+type caches struct {
+	secrets   *cache.Cache[string, []byte] // by district
+	labels    *cache.Cache[*procedure.Machine, *describe.Labels]
+	districts *cache.Cache[districtKey, *cachedDistrict]
+}
+
+func newCaches(g *cache.Group) *caches {
+	return &caches{
+		secrets:   cache.New[string, []byte](g),
+		labels:    cache.New[*procedure.Machine, *describe.Labels](g),
+		districts: cache.New[districtKey, *cachedDistrict](g),
+	}
 }
 
 // Open returns an engine over a store. It starts nothing: timers fire and child cases open only while [Engine.Run]
@@ -65,6 +82,23 @@ func Open(ctx context.Context, config Config) (*Engine, error) {
 	return e, nil
 }
 
+// Now returns the time at which a command would be decided, in UTC and truncated to microseconds. It comes from the
+// wall clock, from the store's clock if the store is on another machine, or from the store's virtual clock. It
+// returns ErrUnavailable if the clocks of this machine and the store differ by more than Config.Skew. During a clock
+// hold it returns the last trusted time; see Hold of package admin.
+func (e *Engine) Now(ctx context.Context) (time.Time, error) { return e.registry.Now(ctx) }
+
+// NewID returns a UUID v7 for Command.ID. Create it before the first attempt and reuse it
+// for retries.
+func (e *Engine) NewID(ctx context.Context) (string, error) {
+	now, err := e.Now(ctx)
+	if err != nil {
+		return "", err
+	}
+	id, err := node.NewID(now, e.config.Random)
+	return id.String(), err
+}
+
 // openUnguarded is Open for a store that is only read.
 func openUnguarded(ctx context.Context, config Config) (*Engine, error) {
 	config = config.withDefaults()
@@ -88,34 +122,18 @@ func openUnguarded(ctx context.Context, config Config) (*Engine, error) {
 	return e, nil
 }
 
-// Now returns the time at which a command would be decided, in UTC and truncated to microseconds. It comes from the
-// wall clock, from the store's clock if the store is on another machine, or from the store's virtual clock. It
-// returns ErrUnavailable if the clocks of this machine and the store differ by more than Config.Skew. During a clock
-// hold it returns the last trusted time; see Hold of package admin.
-func (e *Engine) Now(ctx context.Context) (time.Time, error) { return e.registry.Now(ctx) }
-
-// NewID returns a UUID v7 for Command.ID. Create it before the first attempt and reuse it
-// for retries.
-func (e *Engine) NewID(ctx context.Context) (string, error) {
-	now, err := e.Now(ctx)
-	if err != nil {
-		return "", err
-	}
-	id, err := node.NewID(now, e.config.Random)
-	return id.String(), err
+// openCases implements [tenant.Above].OpenCases.
+func (e *Engine) openCases(ctx context.Context, district, procedure string, at, openedBefore time.Time) (view.Cases, error) {
+	return e.Operator().Within(district).At(at).Cases(ctx, Query{Procedure: procedure, Open: true, Own: true, Opened: Span{Until: openedBefore}})
 }
 
-// caches are shared by an engine and those that serve its queries. A new epoch clears them all.
-type caches struct {
-	secrets   *cache.Cache[string, []byte] // by district
-	labels    *cache.Cache[*procedure.Machine, *describe.Labels]
-	districts *cache.Cache[districtKey, *cachedDistrict]
+// describeHistory implements [tenant.Above].History.
+func (e *Engine) describeHistory(ctx context.Context, d *describe.District, changes []register.Change, runs []*procedure.Machine) (view.RegisterHistory, error) {
+	ctx, q, _ := e.Operator().In(d.Lang).begin(ctx) // the operator is never refused
+	return q.History(ctx, d, changes, runs)
 }
 
-func newCaches(g *cache.Group) *caches {
-	return &caches{
-		secrets:   cache.New[string, []byte](g),
-		labels:    cache.New[*procedure.Machine, *describe.Labels](g),
-		districts: cache.New[districtKey, *cachedDistrict](g),
-	}
+// findOfficer implements [tenant.Above].Officer.
+func (e *Engine) findOfficer(ctx context.Context, district, typed string) (string, error) {
+	return e.Operator().Within(district).Resolve(ctx, NounOfficer, Scope{}, typed)
 }

@@ -28,6 +28,35 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
+// LookupIn returns a Lookup for the procedures among files. NAME is the first file that
+// declares it. The files are read once, on first use, because a folder may hold those of a
+// whole province.
+func LookupIn(files iter.Seq[File]) Lookup {
+	found, duplicates := map[string]File{}, map[string]error{} // by NAME and NAME@VERSION
+	read := sync.OnceFunc(func() {
+		for f := range files {
+			if source.KindOf(f.Text) != source.KindProcedure {
+				continue
+			}
+			d := source.Read(f.Text).Definition
+			version := d.Name + "@" + strconv.Itoa(d.Version)
+			if other, exists := found[version]; exists {
+				duplicates[version] = &source.DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{other.Name, f.Name}}
+			}
+			found[version] = f
+			if _, exists := found[d.Name]; !exists {
+				found[d.Name] = f
+			}
+		}
+	})
+	return func(name string) ([]byte, error) {
+		if read(); found[name].Text == nil {
+			return nil, fs.ErrNotExist
+		}
+		return found[name].Text, duplicates[name]
+	}
+}
+
 // ownFiles are the files of Config.Files and Config.Definitions, by kind.
 type ownFiles struct {
 	procedures, districts []File
@@ -252,35 +281,6 @@ type (
 	// Lookup finds a file by the name of what it declares; see [LookupIn].
 	Lookup = source.Lookup
 )
-
-// LookupIn returns a Lookup for the procedures among files. NAME is the first file that
-// declares it. The files are read once, on first use, because a folder may hold those of a
-// whole province.
-func LookupIn(files iter.Seq[File]) Lookup {
-	found, duplicates := map[string]File{}, map[string]error{} // by NAME and NAME@VERSION
-	read := sync.OnceFunc(func() {
-		for f := range files {
-			if source.KindOf(f.Text) != source.KindProcedure {
-				continue
-			}
-			d := source.Read(f.Text).Definition
-			version := d.Name + "@" + strconv.Itoa(d.Version)
-			if other, exists := found[version]; exists {
-				duplicates[version] = &source.DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{other.Name, f.Name}}
-			}
-			found[version] = f
-			if _, exists := found[d.Name]; !exists {
-				found[d.Name] = f
-			}
-		}
-	})
-	return func(name string) ([]byte, error) {
-		if read(); found[name].Text == nil {
-			return nil, fs.ErrNotExist
-		}
-		return found[name].Text, duplicates[name]
-	}
-}
 
 // keepStaff adds to a file without officers what SetStaff may have put into the current one: officers,
 // heads and leave, and the units and bindings that the file does not mention.

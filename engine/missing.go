@@ -45,6 +45,18 @@ func (c *call) Scope(ctx context.Context) (_ []store.District, err error) {
 	return all, nil
 }
 
+// onlyLogsOf returns the logs of an officer's lineage, or nil if the officer may also have a post in another.
+func (e *Engine) onlyLogsOf(ctx context.Context, who Identity) ([]string, error) {
+	home, org, err := e.registry.LineageOf(ctx, who.District)
+	switch {
+	case errors.Is(err, ErrNotFound):
+		return []string{who.District}, nil
+	case err != nil || tenant.MayBeDelegate(org, who.Officer):
+		return nil, err
+	}
+	return append([]string{home}, org.Continues()...), nil
+}
+
 // logsWithPost keeps the logs of the caller's lineage, and of the lineages that delegate to the caller. It also
 // forgets the missing districts in which the caller had no post when they were last read.
 func (c *call) logsWithPost(ctx context.Context, logs []store.District) ([]store.District, error) {
@@ -107,6 +119,15 @@ func (c *call) logsInScope(ctx context.Context, e *Engine, district string) ([]s
 	return e.registry.ExistingDistricts(ctx, tenant.NamesOf(all)), err
 }
 
+// districtsInScope returns one district for each lineage in [call.Scope].
+func (c *call) districtsInScope(ctx context.Context) ([]string, error) {
+	all, err := c.logsInScope(ctx, c.Engine, "")
+	if err != nil {
+		return nil, err
+	}
+	return c.registry.LineagesAmong(ctx, all)
+}
+
 // answers reports whether a district that a response only mentions can be read now. If not, the district is recorded
 // as missing.
 func (c *call) answers(ctx context.Context, district string) bool {
@@ -149,16 +170,4 @@ func (c *call) unlessMissing() error {
 		return nil
 	}
 	return tenant.MissingError(names)
-}
-
-// onlyLogsOf returns the logs of an officer's lineage, or nil if the officer may also have a post in another.
-func (e *Engine) onlyLogsOf(ctx context.Context, who Identity) ([]string, error) {
-	home, org, err := e.registry.LineageOf(ctx, who.District)
-	switch {
-	case errors.Is(err, ErrNotFound):
-		return []string{who.District}, nil
-	case err != nil || tenant.MayBeDelegate(org, who.Officer):
-		return nil, err
-	}
-	return append([]string{home}, org.Continues()...), nil
 }

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
@@ -196,6 +198,9 @@ func (c *call) Check(ctx context.Context, op Operation, district, officer string
 	return nil
 }
 
+// Denied returns the error for a caller who may not perform op.
+func (c *call) Denied(op Operation) error { return errs.Denied(findRight(op).Title) }
+
 // checkServing returns ErrDenied if the caller's own district has no such officer, as after a typing error
 // in a program. For them no case exists, but that would not tell them why.
 func (c *call) checkServing(ctx context.Context) error {
@@ -282,6 +287,65 @@ func (c *call) DistrictFor(ctx context.Context, op Operation) (string, error) {
 		return "", err
 	}
 	return district, c.Check(ctx, op, district, "")
+}
+
+// DistrictsToReport is DistrictsFor for a report. As of a date before the client's district existed, it
+// returns the districts that it has continued since.
+func (c *call) DistrictsToReport(ctx context.Context) ([]string, error) {
+	districts, err := c.DistrictsFor(ctx, OpReport)
+	if err != nil || c.client.district == "" {
+		return districts, err
+	}
+	logs, err := c.registry.Logs(ctx, c.client.district)
+	if err != nil || logs[0] == c.client.district {
+		return districts, err
+	}
+	slices.Sort(logs)
+	return c.registry.LineagesAmong(ctx, logs)
+}
+
+// OneDistrict returns the district of a call that needs exactly one: the client's, or else the
+// caller's own, or else the only one of the store.
+func (c *call) OneDistrict(ctx context.Context) (string, error) {
+	if district := cmp.Or(c.client.district, c.client.who.District); district != "" {
+		return district, nil
+	}
+	all, err := c.registry.Lineages(ctx)
+	switch {
+	case err != nil:
+		return "", err
+	case len(all) == 1:
+		return all[0], nil
+	case len(all) == 0:
+		return "", errs.New(ErrNotFound, "chưa nạp địa phương nào", "no district is loaded").About(NounDistrict)
+	}
+	var titles []i18n.Text
+	for _, name := range all[:min(len(all), match.MaxSuggestions)] {
+		title := c.registry.DistrictTitle(ctx, name)
+		if title.VI != name {
+			title = i18n.Textf("%s: %v", "%s: %v", name, title)
+		}
+		titles = append(titles, title)
+	}
+	if len(all) > match.MaxSuggestions {
+		titles = append(titles, i18n.Verbatim("…"))
+	}
+	return "", &Error{
+		Kind: ErrInvalid, Message: i18n.Textf("có nhiều địa phương (%v)", "there are several districts (%v)", i18n.Join(titles, ", ")),
+		Hint: i18n.T("nêu địa phương", "name the district"), Noun: NounDistrict,
+	}
+}
+
+// AuthorIn returns the caller as the register of a district names them.
+func (c *call) AuthorIn(ctx context.Context, district string) (string, error) {
+	who := c.client.who
+	if c.client.isOperator {
+		return register.CommandLine, nil
+	}
+	if p, err := c.post(ctx, district); err != nil || p.Organisation != nil {
+		return who.Officer, err
+	}
+	return who.District + ":" + who.Officer, nil // their plain id could name someone else there
 }
 
 // MayRead reports whether the caller may read the personal values, reasons and attachments of a case.
@@ -417,33 +481,3 @@ func (p *post) leads(officer string) bool {
 		}))
 	})
 }
-
-// DistrictsToReport is DistrictsFor for a report. As of a date before the client's district existed, it
-// returns the districts that it has continued since.
-func (c *call) DistrictsToReport(ctx context.Context) ([]string, error) {
-	districts, err := c.DistrictsFor(ctx, OpReport)
-	if err != nil || c.client.district == "" {
-		return districts, err
-	}
-	logs, err := c.registry.Logs(ctx, c.client.district)
-	if err != nil || logs[0] == c.client.district {
-		return districts, err
-	}
-	slices.Sort(logs)
-	return c.registry.LineagesAmong(ctx, logs)
-}
-
-// AuthorIn returns the caller as the register of a district names them.
-func (c *call) AuthorIn(ctx context.Context, district string) (string, error) {
-	who := c.client.who
-	if c.client.isOperator {
-		return register.CommandLine, nil
-	}
-	if p, err := c.post(ctx, district); err != nil || p.Organisation != nil {
-		return who.Officer, err
-	}
-	return who.District + ":" + who.Officer, nil // their plain id could name someone else there
-}
-
-// Denied returns the error for a caller who may not perform op.
-func (c *call) Denied(op Operation) error { return errs.Denied(findRight(op).Title) }

@@ -1,0 +1,69 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/organisation"
+)
+
+// Officers says who serves in districts, by the district's id. It is for code that signs people
+// in, which has no [Identity] yet.
+type Officers map[string]Roster
+
+// Roster is who serves in one district. Its values are shared and must not be changed.
+type Roster struct {
+	// Title is the district's title, or its id if it has none.
+	Title i18n.Text
+	// Organisation has the units and posts of today.
+	Organisation *organisation.View
+	// People are the names and logins, by officer. Those who have left keep theirs.
+	People map[string]organisation.Person
+	// Timeline has the units and posts at any time.
+	Timeline *organisation.Timeline
+	// Epoch is the id of the district's latest epoch, or "". A credential from another epoch may have been revoked in
+	// the hours that were lost; see BeginEpoch of package backup.
+	Epoch string
+	// Zone is the district's local time.
+	Zone calendar.Zone
+}
+
+// HasServedSince reports whether an officer has had a post without a break from the time since until now. Nobody
+// serves in the zero Roster.
+func (r Roster) HasServedSince(officer string, since time.Time) bool {
+	return r.Timeline != nil && r.Timeline.HasServedSince(officer, since)
+}
+
+// Officers returns the roster of a district, or of all districts that answer for "". An unknown district has none.
+// For "" it reads every register; [Engine.DistrictTitles] is cheaper.
+func (e *Engine) Officers(ctx context.Context, district string) (all Officers, err error) {
+	districts := []string{district}
+	if district == "" {
+		lineages, err := e.registry.AnsweringLineages(ctx)
+		if err != nil {
+			return nil, err
+		}
+		districts = tenant.DistrictsOf(lineages)
+	}
+	all = Officers{}
+	for _, name := range districts {
+		state, err := e.registry.Register(ctx, name)
+		if errors.Is(err, ErrNotFound) {
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		names, err := e.registry.DisplayNames(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		e.node.Districts.PinEpoch(ctx, state)
+		all[name] = Roster{Title: names.District, Organisation: state.Timeline.Latest(), People: names.Officers, Timeline: state.Timeline, Epoch: state.Epoch().ID, Zone: state.Zone()}
+	}
+	return all, nil
+}
