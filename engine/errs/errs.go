@@ -1,9 +1,9 @@
 // Package errs defines the errors that the engine and its features return.
 //
-// Test an error's kind with errors.Is and one of the Err variables. To show it to a person, use
-// errors.As to get the [Error] or [RefusedError], and call its Text method, which returns the message
-// in Vietnamese and English. Package engine repeats the kinds and the types, so a program needs this
-// package only to create such errors itself.
+// Test an error's kind with errors.Is and one of the Err variables. To show an error to a person, use errors.As to
+// get the [Error] or [RefusedError], and call its Text method, which returns the message in Vietnamese and English.
+// Package engine repeats the kinds and the types, so a program needs this package only to create such errors
+// itself.
 package errs
 
 import (
@@ -17,23 +17,23 @@ import (
 var (
 	// ErrNotFound means that there is no such district, case or procedure.
 	ErrNotFound = errors.New("not found")
-	// ErrConflict means that someone else changed the case after Command.Expect, or that the
-	// command's id was used for another command.
+	// ErrConflict means that somebody else has made a change first, such as to a case after the entry that
+	// engine.Command.Expect names, or that a command's id was used for another command.
 	ErrConflict = errors.New("conflict")
-	// ErrRefused means that the procedure does not allow the command. A *RefusedError says
-	// why, and what would be allowed.
+	// ErrRefused means that the procedure does not allow the command. A [RefusedError] says why, and what would be
+	// allowed.
 	ErrRefused = errors.New("refused")
-	// ErrUnauthenticated means that the caller is not known: the Identity is zero, or a
-	// credential was never issued, has expired, was revoked, or belongs to someone who left.
+	// ErrUnauthenticated means that the caller is not known: the engine.Identity is zero, or a credential was never
+	// issued, has expired, was revoked, or belongs to someone who has left.
 	ErrUnauthenticated = errors.New("unknown identity")
 	// ErrDenied means that the officer is known but lacks the right.
 	ErrDenied = errors.New("denied")
-	// ErrInvalid means that the command, file or configuration itself is faulty.
+	// ErrInvalid means that the command, file or configuration itself is not valid.
 	ErrInvalid = errors.New("invalid")
-	// ErrQuota means that the officer has as many uploads or drafts as one person may have.
+	// ErrQuota means that the officer already has as many uploads or drafts as one person may have.
 	ErrQuota = errors.New("quota exceeded")
-	// ErrGone means that a position in a log belongs to a history that is lost. The error wraps a
-	// *LostError.
+	// ErrGone means that a position in a log belongs to a history that was lost, as when the database is restored
+	// from a backup. The error wraps an *engine.LostError.
 	ErrGone = errors.New("lost history")
 	// ErrCorrupt means that the stored data is inconsistent or unreadable.
 	ErrCorrupt = errors.New("corrupt")
@@ -44,7 +44,7 @@ var (
 
 // Error is any error of the engine other than a refusal.
 type Error struct {
-	// Kind is one of the errors above, or one that a package built on this one defines.
+	// Kind is one of the Err variables of this package, or a kind that a package built on this one defines.
 	Kind error
 	// Message says what happened. Hint says what to do, and may be empty. Neither names a
 	// command, flag or address, because the engine does not know which front end called it.
@@ -110,9 +110,9 @@ func Invalid(err error) error {
 	return &Error{Kind: ErrInvalid, Message: i18n.ErrorText(err), Err: err}
 }
 
-// AsInvalid turns the ErrNotFound for an unknown name into an ErrInvalid, and returns err. Use it
-// when the name is a filter or an argument, and not the thing that was asked for. An unknown district
-// stays an ErrNotFound.
+// AsInvalid changes the kind of the ErrNotFound for an unknown name to ErrInvalid, in place, and returns err. Use
+// it when the name is a filter or an argument, and not the thing that was asked for. An unknown district stays an
+// ErrNotFound.
 func AsInvalid(err error) error {
 	if unknown, ok := errors.AsType[*Error](err); ok && unknown.Kind == ErrNotFound && unknown.Noun != NounDistrict {
 		unknown.Kind = ErrInvalid

@@ -17,6 +17,6 @@ const (
 	NounDocument  Noun = "document"
 	NounEntry     Noun = "entry"
 	NounCalendar  Noun = "calendar"
-	NounTime      Noun = "time" // of the machine, when it is not trusted
+	NounTime      Noun = "time" // the system clock, when it is not trusted
 	NounTask      Noun = "task"
 )

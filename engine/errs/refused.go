@@ -6,15 +6,16 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// RefusedError reports that the procedure refused a command. The command changed nothing,
-// though a refusal by the loop policy is journalled. Whatever fell due before it was committed.
+// RefusedError reports that the procedure refused a command. The command changed nothing, although a refusal by the
+// loop policy is recorded in the journal. Whatever fell due before the command was still committed.
 type RefusedError struct {
+	// District and Case identify the case.
 	District string
 	Case     string
 	// Refusal has the code, the reason and the events that would be allowed.
 	Refusal *casefile.Refusal
-	// Detail is the refusal as a document, in the client's language. If the command was
-	// overtaken, it has the entries after Command.Expect.
+	// Detail is the refusal as a response, in the client's language. If somebody else changed the case first, it
+	// has the entries after engine.Command.Expect.
 	Detail view.RefusalDetail
 }
 

@@ -1,7 +1,9 @@
-// Package indicators ships the indicator frameworks, and reads those of other authors. A framework
-// says which findings motcua looks for, and sets their thresholds. A district's file names its
-// framework under the key "indicators". The YAML files in this folder are the shipped frameworks,
-// and can serve as templates for your own.
+// Package indicators ships the indicator frameworks, and reads frameworks by other authors. A framework says which
+// findings motcua looks for, and sets their thresholds. Package finding applies it to cases.
+//
+// A district file names its framework under the key "indicators". The engine finds that name with
+// Config.Indicators, which is [Framework] by default. To supply a framework of your own, start from one of the YAML
+// files in this folder, parse it with [Read], and return it from Config.Indicators.
 package indicators
 
 import (
@@ -22,17 +24,22 @@ var frameworkFiles embed.FS
 // shippedFrameworks caches frameworks by name. They are immutable.
 var shippedFrameworks sync.Map
 
-// Framework returns a shipped indicator framework: "standard" for the engine's own cases,
-// "general" for the same without Vietnamese law, "lists" for the daily lists of official systems,
-// or "logs" for foreign event logs. An empty name means "standard", though a district outside
-// Viet Nam that names none gets "general". Any other name gives an ErrNotFound.
+// Framework returns a shipped indicator framework:
+//
+//   - "standard" is for the engine's own cases;
+//   - "general" is the same without Vietnamese law;
+//   - "lists" is for the daily lists of official systems;
+//   - "logs" is for the event logs of other systems.
+//
+// An empty name means "standard", although a district outside Viet Nam that names no framework gets "general". Any
+// other name gives an [errs.ErrNotFound]. The result is shared and immutable.
 func Framework(name string) (*finding.Framework, error) {
 	name = cmp.Or(name, "standard")
 	if f, ok := shippedFrameworks.Load(name); ok {
 		return f.(*finding.Framework), nil
 	}
 	if name == "general" {
-		return General()
+		return general()
 	}
 	b, err := frameworkFiles.ReadFile(name + ".yaml")
 	if err != nil {
@@ -46,15 +53,16 @@ func Framework(name string) (*finding.Framework, error) {
 	return f, err
 }
 
-// vietnameseIndicators are those of "standard" that hold a case to a Vietnamese rule, or compute
-// a Vietnamese score.
+// vietnameseIndicators are the indicators of "standard" that check a case against a Vietnamese rule, or compute a
+// Vietnamese score.
 var vietnameseIndicators = []string{
 	"repeated-supplement", "late-supplement", "piecemeal-supplement", "late-apology", "second-apology", "missing-apology",
 	"task-statuses", "progress-766", "one-door-9",
 }
 
-// General returns "standard" without those, its legal sources and its manifestations.
-var General = sync.OnceValues(func() (*finding.Framework, error) {
+// general derives the framework "general" from "standard". It omits the Vietnamese indicators, the legal sources
+// and the manifestations.
+var general = sync.OnceValues(func() (*finding.Framework, error) {
 	b, _ := frameworkFiles.ReadFile("standard.yaml") // embedded: cannot fail
 	standard, err := Read("standard.yaml", b)
 	if err != nil {
@@ -71,8 +79,8 @@ var General = sync.OnceValues(func() (*finding.Framework, error) {
 	return f, nil
 })
 
-// Read reads the file of an indicator framework. file is used only to label faults.
-// The error is a *source.Error with all faults.
+// Read parses and checks the YAML text of an indicator framework. file is used only to label faults. The error is a
+// *source.Error with all faults.
 func Read(file string, b []byte) (f *finding.Framework, err error) {
 	_, err = source.Framework(file, b, func(d indicator.Data) (faults []indicator.Fault) {
 		f, faults = finding.NewFramework(d)

@@ -21,26 +21,30 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Marked changes papers only if they have the marks that the store names. That also stops a
-// server whose shared folder is no longer mounted.
+// marksTimeout is how long a check waits for the store if it can fall back on marks that it has read before.
+const marksTimeout = time.Second
+
+// Marked is attachment storage that stores and removes files only if it has the marks that the store names. That
+// also stops a server whose shared folder is no longer mounted. It is safe for concurrent use.
 type Marked struct {
 	store.Attachments
+	// Items is the store that records the names of the marks.
 	Items store.Items
 	known atomic.Pointer[[]string] // the marks that were last read, if there were any
 }
 
-// Mark leaves a mark among the files and records it in the store, unless the store has one. Then it
-// returns ErrInvalid if the files lack that mark. With replace, a new mark takes the place of all others.
-// random supplies its name.
-func (p *Marked) Mark(ctx context.Context, random io.Reader, replace bool) error {
-	marks, err := p.readMarks(ctx)
+// Mark leaves a mark among the files, and records its name in the store. If the store already names a mark, Mark
+// only checks that the files have it, and returns ErrInvalid if they do not. With replace, a new mark takes the
+// place of all others. random supplies the name of the mark.
+func (m *Marked) Mark(ctx context.Context, random io.Reader, replace bool) error {
+	marks, err := m.readMarks(ctx)
 	if err != nil {
 		return tenant.Wrap(err)
 	}
 	if len(marks) > 0 && !replace {
-		return p.find(ctx, marks)
+		return m.find(ctx, marks)
 	}
-	own, err := p.putMark(ctx, random)
+	own, err := m.putMark(ctx, random)
 	if err != nil {
 		return err
 	}
@@ -48,83 +52,87 @@ func (p *Marked) Mark(ctx context.Context, random io.Reader, replace bool) error
 	for _, old := range marks {
 		items = append(items, kv.AttachmentMark.Deletion(old))
 	}
-	if err := kv.Write(ctx, p.Items, kv.WholeStore, items...); err != nil {
+	if err := kv.Write(ctx, m.Items, kv.WholeStore, items...); err != nil {
 		return tenant.Wrap(err)
 	}
-	// Of two engines that began at once, at least one now sees both marks. If it lacks one, it gives way.
-	if marks, err = p.readMarks(ctx); err != nil {
+	// If two engines began at once, at least one of them now sees both marks. If its files lack the other mark, it
+	// withdraws its own.
+	if marks, err = m.readMarks(ctx); err != nil {
 		return tenant.Wrap(err)
 	}
-	if err = p.find(ctx, marks); err != nil {
-		return errors.Join(err, tenant.Wrap(kv.AttachmentMark.Delete(ctx, p.Items, kv.WholeStore, own)))
+	if err = m.find(ctx, marks); err != nil {
+		return errors.Join(err, tenant.Wrap(kv.AttachmentMark.Delete(ctx, m.Items, kv.WholeStore, own)))
 	}
 	return nil
 }
 
 // Probe returns ErrUnavailable if the files cannot be read, and ErrInvalid if they lack a mark. It writes nothing.
-func (p *Marked) Probe(ctx context.Context) error {
-	if _, err := p.has(ctx, hex.EncodeToString(make([]byte, sha256.Size))); err != nil {
+func (m *Marked) Probe(ctx context.Context) error {
+	if _, err := m.has(ctx, hex.EncodeToString(make([]byte, sha256.Size))); err != nil {
 		return err
 	}
-	return p.check(ctx)
+	return m.check(ctx)
 }
 
 // Put implements [store.Attachments]. It returns ErrUnavailable if a mark is missing.
-func (p *Marked) Put(ctx context.Context, write func(io.Writer) (string, error)) error {
-	if err := p.check(ctx); err != nil {
+func (m *Marked) Put(ctx context.Context, write func(io.Writer) (string, error)) error {
+	if err := m.check(ctx); err != nil {
 		return unusable(err)
 	}
-	return p.Attachments.Put(ctx, write)
+	return m.Attachments.Put(ctx, write)
 }
 
 // Remove implements [store.Attachments]. It returns ErrUnavailable if a mark is missing.
-func (p *Marked) Remove(ctx context.Context, name string) error {
-	if err := p.check(ctx); err != nil {
+func (m *Marked) Remove(ctx context.Context, name string) error {
+	if err := m.check(ctx); err != nil {
 		return unusable(err)
 	}
-	return p.Attachments.Remove(ctx, name)
+	return m.Attachments.Remove(ctx, name)
 }
 
-// check reads the marks each time, because another engine may have replaced them. They may lie on a
-// machine that is down, which must not stop every district, so then the last known ones count.
-func (p *Marked) check(ctx context.Context) error {
-	reading, known := ctx, p.known.Load()
+// check returns an error unless the files have all marks. It reads the names of the marks each time, because
+// another engine may have replaced them. The names may be on a machine that is down, which must not stop every
+// district, so check then uses the names that it read last.
+func (m *Marked) check(ctx context.Context) error {
+	reading, known := ctx, m.known.Load()
 	if known != nil {
 		var cancel context.CancelFunc
 		reading, cancel = context.WithTimeout(ctx, marksTimeout)
 		defer cancel()
 	}
-	marks, err := p.readMarks(reading)
+	marks, err := m.readMarks(reading)
 	if err != nil && known != nil {
 		marks = *known
 	}
-	return p.find(ctx, marks)
+	return m.find(ctx, marks)
 }
 
-// CheckForCopy returns an error unless the papers are surely those of the store.
-func (p *Marked) CheckForCopy(ctx context.Context) error {
-	marks, err := p.readMarks(ctx)
+// CheckForCopy returns nil only if the files are certainly those of the store, as a backup requires. Unlike the
+// other checks, it never falls back on marks that it has read before. A missing mark is an ErrUnavailable.
+func (m *Marked) CheckForCopy(ctx context.Context) error {
+	marks, err := m.readMarks(ctx)
 	if err != nil {
 		return tenant.Wrap(err)
 	}
-	return unusable(p.find(ctx, marks))
+	return unusable(m.find(ctx, marks))
 }
 
-func (p *Marked) readMarks(ctx context.Context) (marks []string, err error) {
-	items, err := kv.AttachmentMark.Items(ctx, p.Items, kv.WholeStore)
+// readMarks returns the names of the marks that the store records, and remembers them.
+func (m *Marked) readMarks(ctx context.Context) (marks []string, err error) {
+	items, err := kv.AttachmentMark.Items(ctx, m.Items, kv.WholeStore)
 	for _, item := range items {
 		marks = append(marks, item.Name)
 	}
 	if err == nil && len(marks) > 0 {
-		p.known.Store(&marks)
+		m.known.Store(&marks)
 	}
 	return marks, err
 }
 
-// find returns an error unless the papers have all the marks.
-func (p *Marked) find(ctx context.Context, marks []string) error {
+// find returns ErrInvalid unless the files have all the marks.
+func (m *Marked) find(ctx context.Context, marks []string) error {
 	for _, mark := range marks {
-		has, err := p.has(ctx, mark)
+		has, err := m.has(ctx, mark)
 		if err != nil {
 			return err
 		}
@@ -137,8 +145,9 @@ func (p *Marked) find(ctx context.Context, marks []string) error {
 	return nil
 }
 
-func (p *Marked) has(ctx context.Context, name string) (bool, error) {
-	attachment, err := p.Open(ctx, name)
+// has reports whether a file of that name exists.
+func (m *Marked) has(ctx context.Context, name string) (bool, error) {
+	attachment, err := m.Open(ctx, name)
 	if errors.Is(err, store.ErrNotFound) {
 		return false, nil
 	}
@@ -148,25 +157,27 @@ func (p *Marked) has(ctx context.Context, name string) (bool, error) {
 	return err == nil, Wrap(err)
 }
 
-// putMark stores a paper with a random name, and attaches it so that it stays.
-func (p *Marked) putMark(ctx context.Context, random io.Reader) (string, error) {
+// putMark stores a file with a random name, and returns the name. It attaches the file, so that the sweep of unused
+// uploads does not remove it.
+func (m *Marked) putMark(ctx context.Context, random io.Reader) (string, error) {
 	id := make([]byte, sha256.Size)
 	if _, err := io.ReadFull(random, id); err != nil {
 		return "", fmt.Errorf("cannot generate a name: %w", err)
 	}
 	name := hex.EncodeToString(id)
-	err := p.Attachments.Put(ctx, func(w io.Writer) (string, error) {
+	err := m.Attachments.Put(ctx, func(w io.Writer) (string, error) {
 		_, err := fmt.Fprintf(w, "%s\n%s\n", "Nhờ tệp này, motcua nhận ra nơi giữ giấy tờ của một cơ sở dữ liệu.",
 			"By this file, motcua recognises the papers of a database.")
 		return name, err
 	})
 	if err == nil {
-		err = p.Attach(ctx, name)
+		err = m.Attach(ctx, name)
 	}
 	return name, Wrap(err)
 }
 
-// Wrap converts an error of Config.Attachments into an *Error.
+// Wrap converts an error of the attachment storage into an ErrUnavailable. It returns nil and an [errs.Error]
+// unchanged.
 func Wrap(err error) error {
 	if _, known := errors.AsType[*errs.Error](err); known || err == nil {
 		return err
@@ -175,13 +186,11 @@ func Wrap(err error) error {
 		WithHint("kiểm tra ổ đĩa hoặc bucket giữ giấy tờ", "check the disk or the bucket that holds the papers").About(errs.NounDocument).WithCause(err)
 }
 
-// unusable makes wrong papers a failure of the machine: whoever sent the paper is not at fault.
+// unusable turns the error for a missing mark into an ErrUnavailable, because the server is at fault, and not the
+// person who sent the file.
 func unusable(err error) error {
 	if e, ok := errors.AsType[*errs.Error](err); ok {
 		e.Kind = errs.ErrUnavailable
 	}
 	return err
 }
-
-// marksTimeout is how long a check waits for the store if it can fall back on marks that it has read before.
-const marksTimeout = time.Second

@@ -22,10 +22,10 @@ type Mode = hook.Mode
 
 // The modes of [Begin].
 const (
-	// Present reads what is written now, whatever the client's time.
+	// Present reads the store as it is now, whatever the client's time.
 	Present = hook.Present
-	// Change writes. It is an ErrInvalid for a client of another time, and an ErrUnavailable while the
-	// system clock is not trusted.
+	// Change writes. [Begin] returns ErrInvalid for a client that asks about another time, and ErrUnavailable while
+	// the system clock is not trusted.
 	Change = hook.Change
 	// UnheldChange is Change for a call that may write while the system clock is not trusted.
 	UnheldChange = hook.UnheldChange
@@ -33,7 +33,7 @@ const (
 	Query = hook.Query
 	// CaseQuery is Query for a call about one case. It reads the row of each case at most once.
 	CaseQuery = hook.CaseQuery
-	// RegisterQuery is Query for a call that reads no case, and so has nothing to project.
+	// RegisterQuery is Query for a call that reads no case, and so need not compute what has fallen due.
 	RegisterQuery = hook.RegisterQuery
 )
 
@@ -42,7 +42,7 @@ const (
 type Call struct {
 	Caller
 	Request
-	// Host sees the store as of the call's time. Today sees it as it is written now.
+	// Host sees the store as of the call's time. Today sees the store as it is now.
 	*Host
 	Today *Host
 	// Client is the client that asks.
@@ -60,8 +60,8 @@ type Request struct {
 	// IsConfined reports that [engine.Client.Within] has named that district. IsRewound reports that the
 	// client asks about another time.
 	IsConfined, IsRewound bool
-	// RewoundTo is the argument of [engine.Client.At], or zero. At is the time as of which a query is
-	// answered; it is zero in the other modes, and in a RegisterQuery that is not rewound.
+	// RewoundTo is the argument of [engine.Client.At], or zero. At is the time as of which a query is answered. At
+	// is zero in a call that is not a query, and in a RegisterQuery that is not rewound.
 	RewoundTo, At time.Time
 }
 
@@ -87,8 +87,8 @@ type Caller interface {
 
 // Rights has the methods that check what the caller may do and see. A missing right is an ErrDenied.
 type Rights interface {
-	// Check returns nil if the caller may perform op in a district, or in every district for "". officer
-	// is whose work, token or name it concerns, or "" for the caller's own.
+	// Check returns nil if the caller may perform op in a district, or in every district for "". officer is the id
+	// of the officer whose work, token or name op concerns, or "" for the caller.
 	Check(ctx context.Context, op engine.Operation, district, officer string) error
 	// Reach returns how far the caller's right to perform op goes in a district.
 	Reach(ctx context.Context, op engine.Operation, district string) (engine.Reach, error)
@@ -122,23 +122,25 @@ type Rights interface {
 // Reader has the methods that read districts and cases as of the call's time, in the client's language.
 // Unless a method says otherwise, the feature must check the right first.
 type Reader interface {
-	// Scope returns the logs in which the caller may have a post, sorted, as far as their districts answer.
+	// Scope returns the logs in which the caller may have a post, sorted. It omits districts that do not answer.
 	Scope(ctx context.Context) ([]store.District, error)
 	// TitledDistricts returns all current districts that answer, sorted by id.
 	TitledDistricts(ctx context.Context) ([]tenant.TitledDistrict, error)
 	// MissingDistricts returns the districts that the call has left out so far, because they did not answer.
 	MissingDistricts() view.Missing
-	// AsOf says which time and which log positions an answer about a district, or about all for "", rests on.
+	// AsOf returns the time and the log positions on which a response about a district rests, or a response about
+	// all districts for "".
 	AsOf(ctx context.Context, district string) (view.AsOf, error)
 	// District returns what responses need to know of a district. An unknown one is an ErrNotFound.
 	District(ctx context.Context, name string) (*describe.District, error)
-	// Assume makes District return d for its district, as a preview of a change needs.
+	// Assume makes District return d instead of reading that district. The preview of a change needs this.
 	Assume(d *describe.District)
 	// History describes the changes of a register. runs are the procedures whose titles it may need.
 	History(ctx context.Context, d *describe.District, changes []register.Change, runs []*procedure.Machine) (view.RegisterHistory, error)
 	// Catalogue returns every published version, with the districts that run it.
 	Catalogue(ctx context.Context) (view.Catalogue, error)
-	// ResolveFilters replaces typed names with ids, and leaves empty ones. An unknown name is an ErrInvalid.
+	// ResolveFilters replaces the names that somebody has typed with ids, and leaves empty strings unchanged. An
+	// unknown name is an ErrInvalid.
 	ResolveFilters(ctx context.Context, district string, procedure, state, unit, officer *string) error
 
 	// FindOwnCase finds the case that a reference names, and checks that the caller may perform op on it.
@@ -146,8 +148,9 @@ type Reader interface {
 	FindOwnCase(ctx context.Context, ref string, op engine.Operation) (store.Key, error)
 	// ReadCase reads a case with its journal and history, but without personal values.
 	ReadCase(ctx context.Context, k store.Key) (*describe.Case, error)
-	// AddEntries adds the journal to a case of Each. AddJournal also adds the history.
+	// AddEntries adds the journal to a case that Each has visited.
 	AddEntries(ctx context.Context, d *describe.Case) error
+	// AddJournal is AddEntries that also adds the history.
 	AddJournal(ctx context.Context, d *describe.Case) error
 	// AddPrivate adds the personal values of a case if the caller may read them, and logs that they did.
 	AddPrivate(ctx context.Context, d *describe.Case) error
@@ -158,7 +161,7 @@ type Reader interface {
 	// CountLogs counts the cases in each group of logs from their summaries, confidential ones included.
 	// recounted replaces the counts of some logs, and may be nil.
 	CountLogs(ctx context.Context, logs [][]string, by store.Grouping, recounted map[string][]store.Count) ([][]store.Count, error)
-	// ExternalCasesAt returns the external cases of one district, sorted by code, as of the call's time or of an
-	// earlier one that is not zero.
+	// ExternalCasesAt returns the external cases of one district, sorted by code, as of the time at. at must not be
+	// later than the call's time, and zero means the call's time.
 	ExternalCasesAt(ctx context.Context, district string, at time.Time) ([]describe.ExternalCase, error)
 }

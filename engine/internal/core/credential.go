@@ -15,16 +15,17 @@ type Credential struct {
 	IsInvitation bool
 	// IsReset marks an invitation for an officer who has a password. The Reset hooks are called for it.
 	IsReset bool
-	// ID names it, and For is the officer or the service as whom it lets somebody in.
+	// ID identifies the credential. For is the officer or the service that it authenticates.
 	ID  string
 	For engine.Identity
-	// By is who issues it, or zero for the command line.
-	By    engine.Identity
+	// By is the officer who issues the credential, or zero for the command line.
+	By engine.Identity
+	// Until is the time at which the credential expires.
 	Until time.Time
 }
 
-// RecordCredential records a credential in the register of its officer's district, before it is issued.
-// It is for a package that signs officers in, and checks no right.
+// RecordCredential records a credential in the register of its officer's district. Call it before the credential is
+// issued. It is for a package that signs officers in, and checks no right.
 func (h *Host) RecordCredential(ctx context.Context, c Credential) error {
 	client, kind := h.Engine.As(c.By), register.TokenKind
 	if c.By.Officer == "" {
@@ -33,11 +34,11 @@ func (h *Host) RecordCredential(ctx context.Context, c Credential) error {
 	if c.IsInvitation {
 		kind = register.InvitationKind
 	}
-	checkCtx, q, err := Begin(ctx, client, Present)
+	checkCtx, call, err := Begin(ctx, client, Present)
 	if err != nil {
 		return err
 	}
-	by, err := q.AuthorIn(checkCtx, c.For.District)
+	by, err := call.AuthorIn(checkCtx, c.For.District)
 	if err != nil {
 		return err
 	}

@@ -16,6 +16,7 @@ type Host struct {
 	Runner
 	// Registry has the store, the node and the districts.
 	*tenant.Registry
+	// Engine gives access to the public API.
 	Engine *engine.Engine
 	// Config is the engine's configuration, with its defaults filled in. It must not be changed.
 	Config *engine.Config
@@ -45,15 +46,16 @@ type Runner interface {
 	Hooks() hook.List
 	// Subscribe adds a subscription. A name that is in use is an ErrConflict.
 	Subscribe(*node.Subscription) error
-	// CallHandler calls h for a delivery to the named subscription. It limits the call to
-	// Config.HandlerTimeout, turns a panic into an error, and reports the call to Config.Observe.
+	// CallHandler calls h for a delivery to the named subscription. It limits the call to Config.HandlerTimeout,
+	// turns a panic into an error, and reports the call to Config.Observe.
 	CallHandler(ctx context.Context, name string, d node.Delivery, h func(context.Context) error) error
 	// EventOf describes a delivered entry, with the ids of officers in place of their names.
 	EventOf(ctx context.Context, d node.Delivery) (view.Event, error)
 	// Parked returns the parked cases of a district, or of all districts for "", sorted by district and
 	// subscription. Its errors are those of [tenant.Registry.Items].
 	Parked(ctx context.Context, district string) ([]node.Parked, error)
-	// RequestRetries makes parked cases due, together with all others of their subscription and district.
+	// RequestRetries makes parked cases due for another attempt, together with all other parked cases of their
+	// subscription and district.
 	RequestRetries(ctx context.Context, all []node.Parked) error
 	// AnnounceSubscriptions makes every running engine call its Scan hooks within Config.Poll.
 	AnnounceSubscriptions(ctx context.Context) error
@@ -62,7 +64,7 @@ type Runner interface {
 	// has no plugins, callbacks or log, and accepts procedures that are dated in the future.
 	Sandbox(ctx context.Context, scratch store.Store) (*engine.Engine, error)
 	// Reader opens an engine over a store that is only going to be read, such as a backup. It begins no
-	// epoch there. papers may be nil.
+	// epoch there. attachments may be nil.
 	Reader(ctx context.Context, s store.Store, attachments store.Attachments) (*engine.Engine, error)
 }
 

@@ -1,7 +1,10 @@
 // Package hook lets a plugin take part in the engine's work, without the engine knowing the plugin.
 //
-// A plugin fills in a [Set] when it is attached. The engine keeps the sets in a [List], and calls them
-// in the order in which the plugins were attached. Recurring work is not a hook; see node.Job.
+// A plugin fills in a [Set] when it is attached, and adds the set through package core. The engine keeps the sets
+// in a [List], and calls them in the order in which the plugins were attached. Recurring work is not a hook, but a
+// job of package node.
+//
+// The package also declares [Key] and [Mode], because both package engine and package core need them.
 package hook
 
 import (
@@ -18,27 +21,28 @@ import (
 
 // Set has the functions of one plugin. Any of them may be nil. All must be safe for concurrent use.
 type Set struct {
-	// Scan brings the plugin's subscriptions up to date with what any engine has stored. It is called when
-	// a change is announced, and regularly besides.
+	// Scan brings the plugin's subscriptions up to date with what any engine has stored. It is called whenever a
+	// change is announced, and also at regular intervals.
 	Scan func(ctx context.Context) error
 	// Appended is called after records have been added to a district's register. by is their author.
 	Appended func(ctx context.Context, before, after *register.State, by string) error
 	// Renaming is called before the items in names replace the names of some officers. It may be called
 	// again for the same change. It returns further items, which are stored together with the names.
 	Renaming func(ctx context.Context, s *register.State, names []store.Item, by string, now time.Time) ([]store.Item, error)
-	// Wake is called after items of Renaming have been stored in a district.
+	// Wake is called after the items that Renaming returned have been stored in a district.
 	Wake func(district string)
-	// Reset is called when by has issued an invitation that can replace an officer's password.
+	// Reset is called when by has issued an invitation that can replace an officer's password. invitation is the id
+	// of the invitation, not its secret.
 	Reset func(ctx context.Context, district, officer, invitation, by string) error
-	// Told says whether the applicant of a case was sent its latest news. It returns nil if there is
-	// nothing to say. The case has its journal.
+	// Told says whether the applicant of a case was notified of the case's latest news. It returns nil if there is
+	// nothing to say. c includes the case's journal.
 	Told func(ctx context.Context, c *describe.Case) (*view.ApplicantNotification, error)
 	// Failed returns how many attempts to send a notification have failed since the engine was opened.
 	Failed func() int64
 }
 
-// List has the sets of all plugins of an engine. It must not change once the engine is open. Each method
-// calls the function of its name in every set, and stops at the first error.
+// List has the sets of all plugins of an engine. It must not change once the engine is open. Each method calls the
+// function of the same name in every set and, unless it says otherwise, stops at the first error.
 type List []Set
 
 // Scans reports whether any set has a Scan function.

@@ -8,8 +8,8 @@ var (
 	// title under the empty name. The register commits to each name, so the engine erases a name
 	// only after the register has recorded the erasure.
 	Name = declare("name", UnnamedToAudit, ErasedByOwner)
-	// Lineage holds the title of a district that no other district continues, under the empty name. It
-	// lets the engine list all wards without reading their registers.
+	// Lineage holds the title of a district that no other district continues, under the empty name. It lets the
+	// engine list all lineages without reading their registers.
 	Lineage = declare("ward", ToBackup, Nobody)
 	// Outline holds a summary of a district's register, with a checksum of each login, under the empty
 	// name. An audit compares it with the register, so an outline with other content needs a new table.
@@ -100,11 +100,11 @@ var (
 	// Restore marks a store as a backup, and holds the epoch that each district must begin, under the
 	// empty name. Every backup writes its own.
 	Restore = declare("restore", Never, Nobody)
-	// AttachmentMark names the files by which engines recognise that they share one store of papers. A
-	// backup has papers of its own.
+	// AttachmentMark names the files by which engines recognise that they share one storage for attachments. A
+	// backup has attachments of its own.
 	AttachmentMark = declare("papers", Never, Nobody)
-	// Withdrawal has an item NAME@VERSION for each procedure version that is withdrawn from all wards.
-	// No register can record that for a ward which never had the version.
+	// Withdrawal has an item NAME@VERSION for each procedure version that is withdrawn from all districts. No
+	// register can record that for a district which never had the version.
 	Withdrawal = declare("withdrawal", ToBackup, Nobody)
 	// Subscribed has an item, under the name of a subscription, once that subscription has its cursors.
 	Subscribed = declare("subscribed", ToBackup, Nobody)

@@ -1,5 +1,7 @@
-// Package match finds the thing that a person means by what they typed: an id, a title or a name,
-// with or without diacritics. If nothing fits, the error suggests the nearest names.
+// Package match finds the thing that a person means by what they typed: an id, a title or a name, with or without
+// diacritics. If nothing fits, the error suggests the nearest names.
+//
+// Collect the things that may be meant in [Candidates], and call [Candidates.Find].
 package match
 
 import (
@@ -28,7 +30,8 @@ func (c *Candidate) names() []string {
 	return append([]string{c.Id, c.Title.VI, c.Title.EN}, c.aliases...)
 }
 
-// Label returns the candidate's title with its id.
+// Label returns the candidate's title followed by its id, such as "Justice («justice»)", or only the id if it has
+// no title.
 func (c *Candidate) Label() i18n.Text {
 	withID := func(title string) string {
 		if title == "" || title == c.Id {
@@ -47,12 +50,13 @@ func (c *Candidate) hasName(folded string) bool {
 // Candidates are the things among which a name is looked up. The zero value is an empty list.
 type Candidates []Candidate
 
-// Add adds a candidate. gone says that it no longer exists, so that an existing one takes precedence.
+// Add adds a candidate. gone says that the candidate no longer exists, so that an existing one takes precedence.
+// aliases are further names for it. The same id may be added more than once.
 func (all *Candidates) Add(id string, gone bool, title i18n.Text, aliases ...string) {
 	*all = append(*all, Candidate{Id: id, Title: title, aliases: aliases, gone: gone})
 }
 
-// AddProcedure adds a procedure or, for NounState, its states.
+// AddProcedure adds a procedure if noun is [errs.NounProcedure], and otherwise the states of the procedure.
 func (all *Candidates) AddProcedure(noun errs.Noun, m *procedure.Machine, gone bool) {
 	if noun == errs.NounProcedure {
 		all.Add(m.Name, gone, m.Title)
@@ -63,8 +67,9 @@ func (all *Candidates) AddProcedure(noun errs.Noun, m *procedure.Machine, gone b
 	}
 }
 
-// Find returns the id of the one candidate that typed names. An id beats a name, and an
-// existing candidate beats one that is gone.
+// Find returns the id of the one candidate that typed names. An exact id takes precedence over a name, and an
+// existing candidate over one that is gone. Find returns ErrInvalid if several candidates fit equally, and the
+// error of [Candidates.Unknown] if none fits. noun is the word that the error uses for a candidate.
 func (all Candidates) Find(noun errs.Noun, typed string) (string, error) {
 	folded := i18n.Fold(typed)
 	for _, fits := range []func(*Candidate) bool{
@@ -89,7 +94,8 @@ func (all Candidates) Find(noun errs.Noun, typed string) (string, error) {
 	return "", all.Unknown(noun, typed)
 }
 
-// Unknown returns the error for a name that fits no candidate, with the nearest ones.
+// Unknown returns the ErrNotFound for a name that fits no candidate. Its hint lists up to [MaxSuggestions] of the
+// nearest candidates.
 func (all Candidates) Unknown(noun errs.Noun, typed string) error {
 	err := errs.New(errs.ErrNotFound, "không có "+nounsInVietnamese[noun]+" «"+typed+"»", "no "+string(noun)+" «"+typed+"»").About(noun)
 	if suggestions := all.nearest(i18n.Fold(typed)); len(suggestions) > 0 {
@@ -98,8 +104,9 @@ func (all Candidates) Unknown(noun errs.Noun, typed string) error {
 	return err
 }
 
-// nearest returns the candidates that may have been meant, the closest first: few letters
-// differ, or one name contains the other. If there are few candidates, it returns all.
+// nearest returns the candidates that may have been meant, the closest first. A candidate is near if few letters
+// differ, or if one name contains the other. If there are at most MaxSuggestions candidates, it returns all of
+// them.
 func (all Candidates) nearest(folded string) Candidates {
 	const contained, unrelated = 1 << 8, 1 << 10 // distances beyond any edit distance
 	distance := func(c Candidate) int {
@@ -130,7 +137,7 @@ func (all Candidates) nearest(folded string) Candidates {
 	return distinct[:min(len(distinct), MaxSuggestions)]
 }
 
-// List joins the labels of the candidates, up to limit of them.
+// List joins the labels of the first limit candidates with commas, and adds an ellipsis if there are more.
 func (all Candidates) List(limit int) i18n.Text {
 	var labels []i18n.Text
 	for i := range all {

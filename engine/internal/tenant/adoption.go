@@ -20,21 +20,24 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Adoption is what [Client.Adopt] records in one ward, at once or as a plan.
+// Adoption is the decision that one district uses a version of a procedure, or a base calendar. It is recorded at
+// once, or stored in a [Plan].
 type Adoption struct {
 	organisation.Adoption
-	// Procedure is organisation.BaseCalendar for a calendar.
+	// Procedure is the name of the procedure, or [organisation.BaseCalendar] for a calendar.
 	Procedure string `json:"procedure,omitempty"`
-	// From is the version that the ward ran when it was decided, and To the one that it gets. 0 is none.
+	// From is the version that the district ran when the adoption was decided, and To is the version that it gets.
+	// 0 means that the district does not run the procedure.
 	From int `json:"from,omitempty"`
 	To   int `json:"to,omitempty"`
-	// FromEdition is to a calendar what From is to a procedure. Later editions sort after earlier ones.
+	// FromEdition is the edition of the calendar that the district had when the adoption was decided. Later
+	// editions sort after earlier ones.
 	FromEdition string `json:"from_edition,omitempty"`
 	// Withdraws is the version that is withdrawn, if one was named.
 	Withdraws int `json:"withdraws,omitempty"`
 }
 
-// PlanName returns the name of the note that keeps the adoption for a date.
+// PlanName returns the id under which [Registry.PutPlan] stores the adoption for a date.
 func (a *Adoption) PlanName(on calendar.Date) string {
 	if a.Calendar != nil {
 		return on.String() + " adopt"
@@ -42,8 +45,8 @@ func (a *Adoption) PlanName(on calendar.Date) string {
 	return on.String() + " adopt " + a.Procedure + "@" + strconv.Itoa(a.To)
 }
 
-// UndoesCommon reports whether it would undo what was decided for all wards. Taking up a later
-// version does not, unless that was withdrawn.
+// UndoesCommon reports whether the adoption would undo what was decided for all districts. Moving to a later
+// version undoes nothing, unless that version or the whole procedure was withdrawn.
 func (a *Adoption) UndoesCommon(s *register.State) bool {
 	last, running := s.Timeline.Adoption(a.Procedure), s.Timeline.Latest().Version(a.Procedure)
 	switch {
@@ -55,12 +58,13 @@ func (a *Adoption) UndoesCommon(s *register.State) bool {
 	return a.To < running || a.To > running && (running == 0 || slices.Contains(s.Timeline.Withdrawn(a.Procedure), a.To))
 }
 
-// IsOvertaken reports whether a scheduled adoption would undo what the ward has got since.
+// IsOvertaken reports whether a scheduled adoption would undo what the district has adopted since it was scheduled.
 func (a *Adoption) IsOvertaken(s *register.State) bool {
 	return a.UndoesCommon(s) || a.IsBehind(s.LatestCalendar().Data().Edition, s.Timeline.Latest().Version(a.Procedure))
 }
 
-// IsBehind reports whether a ward with that edition of the calendar and that version has gone past the adoption.
+// IsBehind reports whether a district has already gone past the adoption. edition is the edition of the district's
+// calendar, and running is its version of the procedure.
 func (a *Adoption) IsBehind(edition string, running int) bool {
 	if a.Calendar != nil {
 		return edition != a.FromEdition && edition > a.Calendar.Edition
@@ -95,8 +99,10 @@ func jsonOf(v any) string {
 	return string(b)
 }
 
-// RecordAdoption appends an adoption to the registers of a ward, and returns the open cases whose dues
-// have moved. The ward's own register comes last, since it tells whether anything is left to do.
+// RecordAdoption appends an adoption to the registers of a lineage, and returns the open cases whose due dates have
+// moved. It writes the register of district last, because that register shows whether the work is complete. It
+// returns ErrInvalid if the district can no longer run the version, and ErrConflict if the district's calendar
+// changes during the adoption of a calendar.
 func (r *Registry) RecordAdoption(ctx context.Context, district string, a *Adoption, by string) (_ []node.Adjustment, err error) {
 	state, err := r.Node.Districts.Refresh(ctx, district)
 	if err != nil {
@@ -133,21 +139,21 @@ func (r *Registry) RecordAdoption(ctx context.Context, district string, a *Adopt
 		}
 	}
 	if cal != nil {
-		err = r.keepOverlay(ctx, district, kept)
+		err = r.saveOverlay(ctx, district, kept)
 	}
 	err = cmp.Or(err, r.correctOpenCases(ctx, &l))
 	return l.Adjusted, err
 }
 
-// checkStillFits returns an ErrInvalid if a ward can no longer run the version that it was checked
-// for. A role that has fallen vacant is no obstacle, just as under the version in force.
+// checkStillFits returns ErrInvalid if a district can no longer run the version for which it was checked. A role
+// that has fallen vacant is no obstacle, just as it is none under the version in force.
 func (r *Registry) checkStillFits(ctx context.Context, s *register.State, a *Adoption) error {
 	org := s.Timeline.Latest()
 	if a.To == 0 || a.To == org.Version(a.Procedure) {
 		return nil
 	}
 	p, err := r.Procedure(ctx, a.Procedure, a.To)
-	if errors.Is(err, errs.ErrNotFound) { // the ward has come from another database, with only the versions that it has run
+	if errors.Is(err, errs.ErrNotFound) { // the district has come from another database, with only the versions that it has run
 		return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Textf("phiên bản %d của «%s» phải chờ đến khi được công bố ở đây",
 			"version %d of «%s» has to wait until it is published here", a.To, a.Procedure)}
 	}
@@ -162,7 +168,8 @@ func (r *Registry) checkStillFits(ctx context.Context, s *register.State, a *Ado
 		a.To, p.Title, ObstaclesText(o, p))}
 }
 
-// applyAdoption records a planned adoption, in the ward that its district is part of by now.
+// applyAdoption records a scheduled adoption in the lineage to which its district belongs by now, and removes the
+// plan.
 func (r *Registry) applyAdoption(ctx context.Context, p *Plan) error {
 	state, err := r.lineageRegister(ctx, p.District)
 	if err == nil && !p.Adoption.IsOvertaken(state) {
@@ -174,7 +181,8 @@ func (r *Registry) applyAdoption(ctx context.Context, p *Plan) error {
 	return r.DropPlan(ctx, p)
 }
 
-// HoldUp returns why a ward cannot take a scheduled adoption that it awaits, or the zero text.
+// HoldUp returns the reason why a district cannot take a scheduled adoption. It returns the zero text if there is
+// no obstacle, or if the adoption is nil or has been overtaken.
 func (r *Registry) HoldUp(ctx context.Context, s *register.State, a *Adoption) (i18n.Text, error) {
 	if a == nil || a.IsOvertaken(s) {
 		return i18n.Text{}, nil
@@ -186,8 +194,8 @@ func (r *Registry) HoldUp(ctx context.Context, s *register.State, a *Adoption) (
 	return i18n.Text{}, err
 }
 
-// checkKeepsSchedule returns an ErrInvalid if a file would hold up a scheduled adoption. One that is held
-// up already does not count, so that the ward can still change other things.
+// checkKeepsSchedule returns ErrInvalid if a file would hold up a scheduled adoption. An adoption that is already
+// held up does not count, so that the district can still make other changes.
 func (o *organisations) checkKeepsSchedule(f *checkedFile) error {
 	for _, log := range append([]string{f.District}, f.Continues...) {
 		if o.find(log) == nil {
@@ -206,6 +214,7 @@ func (o *organisations) checkKeepsSchedule(f *checkedFile) error {
 	return Wrap(o.err)
 }
 
+// checkKeepsPlan is checkKeepsSchedule for one plan.
 func (r *Registry) checkKeepsPlan(ctx context.Context, f *checkedFile, p *Plan) error {
 	before, err := r.lineageRegister(ctx, p.District)
 	if err != nil {
@@ -230,7 +239,7 @@ func (r *Registry) checkKeepsPlan(ctx context.Context, f *checkedFile, p *Plan) 
 	}
 }
 
-// scheduleWarnings warns of the adoptions that a ward has scheduled and does not fit.
+// scheduleWarnings warns of each scheduled adoption that the lineage of a recorded file cannot take.
 func (r *Registry) scheduleWarnings(ctx context.Context, file source.DistrictFile) (warnings source.Faults, err error) {
 	state, err := r.Register(ctx, file.District)
 	if err != nil {
@@ -255,7 +264,7 @@ func (r *Registry) scheduleWarnings(ctx context.Context, file source.DistrictFil
 	return warnings, nil
 }
 
-// ObstaclesText says in one line what keeps a ward from running a version.
+// ObstaclesText says in one line what keeps a district from running the version p.
 func ObstaclesText(o source.Obstacles, p node.Published) i18n.Text {
 	var parts []i18n.Text
 	add := func(roles []string, vi, en string) {

@@ -16,21 +16,23 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// keptOverlay is how a district's file described its calendar. It is the value of [kv.Overlay].
+// keptOverlay is how a district's file described its calendar: as a base calendar and an overlay of the district's
+// own hours and closures. It is the value of [kv.Overlay].
 type keptOverlay struct {
-	// Version is that of the resulting calendar.
+	// Version is the version of the resulting calendar.
 	Version string `json:"version"`
-	// Name is that of the base calendar. Base is set if it came from beside the file.
+	// Name is the name of the base calendar. Base is nil if Config.Calendars supplied that calendar.
 	Name    string           `json:"name"`
 	Base    *calendar.Data   `json:"base,omitempty"`
 	Overlay calendar.Overlay `json:"overlay"`
 }
 
-func (r *Registry) keepOverlay(ctx context.Context, district string, kept keptOverlay) error {
+// saveOverlay stores the description of a district's calendar.
+func (r *Registry) saveOverlay(ctx context.Context, district string, kept keptOverlay) error {
 	return r.replaceItems(ctx, district, kv.Overlay.JSON("", kept))
 }
 
-// overlayOf returns what the calendar in force was made of.
+// overlayOf returns the description of the calendar that is in force in a district.
 func (r *Registry) overlayOf(ctx context.Context, s *register.State) (kept keptOverlay, err error) {
 	value, err := kv.Overlay.Bytes(ctx, r.Store, s.District, "")
 	if err != nil {
@@ -42,8 +44,8 @@ func (r *Registry) overlayOf(ctx context.Context, s *register.State) (kept keptO
 	return r.deriveOverlay(s.District, s.LatestCalendar()), nil
 }
 
-// deriveOverlay is overlayOf for a district whose note is missing or stale. The overlay is what the
-// calendar has beyond its base. If the base is unknown, the whole calendar serves as one.
+// deriveOverlay is overlayOf for a district whose stored description is missing or stale. The overlay is what the
+// calendar has beyond its base. If the base is unknown, the whole calendar serves as the base.
 func (r *Registry) deriveOverlay(district string, cal *calendar.Calendar) keptOverlay {
 	d := cal.Data()
 	d.Name = strings.TrimSuffix(d.Name, "+"+district)
@@ -67,16 +69,20 @@ func (r *Registry) deriveOverlay(district string, cal *calendar.Calendar) keptOv
 	return kept
 }
 
-// notIn returns the items of list that others lacks.
+// notIn returns the elements of list that are not in others.
 func notIn[T any](list, others []T) []T {
 	return slices.DeleteFunc(slices.Clone(list), func(x T) bool {
 		return slices.ContainsFunc(others, func(o T) bool { return reflect.DeepEqual(x, o) })
 	})
 }
 
-// loadCalendar returns the calendar of a district file, and what it is made of. The base is the adopted
-// one, which may be nil; else the one beside the file; else one of that name that was beside an earlier
-// file; else that of Config.Calendars.
+// loadCalendar returns the calendar of a district file, and its description. The base calendar is the first of
+// these that exists:
+//
+//   - adopted, which may be nil;
+//   - the calendar beside the file;
+//   - a calendar of the same name that was beside an earlier file;
+//   - the calendar from Config.Calendars.
 func (r *Registry) loadCalendar(
 	ctx context.Context, f *organisation.File, local source.Lookup, adopted *calendar.Data,
 ) (_ *calendar.Calendar, kept keptOverlay, err error) {
@@ -115,7 +121,9 @@ func (r *Registry) loadCalendar(
 	return cal, kept, nil
 }
 
-// Rebased returns a ward's calendar with another base under its own hours and closures.
+// Rebased returns the calendar that a district would have with data as the base under its own hours and closures,
+// and the description of that calendar. It writes nothing. If the two do not make a valid calendar, the error is
+// ErrInvalid.
 func (r *Registry) Rebased(ctx context.Context, district *register.State, data *calendar.Data) (_ *calendar.Calendar, kept keptOverlay, err error) {
 	if kept, err = r.overlayOf(ctx, district); err != nil {
 		return nil, kept, err
@@ -123,7 +131,7 @@ func (r *Registry) Rebased(ctx context.Context, district *register.State, data *
 	return overlaid(data, kept.Overlay)
 }
 
-// overlaid returns a base calendar with a ward's overlay, and what it is made of.
+// overlaid returns a base calendar with a district's overlay, and the description of the result.
 func overlaid(base *calendar.Data, o calendar.Overlay) (*calendar.Calendar, keptOverlay, error) {
 	cal, err := calendar.New(*base)
 	if err == nil {
@@ -135,8 +143,8 @@ func overlaid(base *calendar.Data, o calendar.Overlay) (*calendar.Calendar, kept
 	return cal, keptOverlay{Version: cal.Version(), Name: base.Name, Base: base, Overlay: o}, nil
 }
 
-// adoptedCalendar returns the base calendar that a file's ward has adopted, or nil. It warns if the file
-// names another calendar, or has a later edition beside it.
+// adoptedCalendar returns the base calendar that a file's district has adopted, or nil. It warns if the file names
+// another calendar, or has a later edition beside it.
 func adoptedCalendar(file source.DistrictFile, local source.Lookup) (base *calendar.Data, warnings source.Faults) {
 	if base = file.Inherited[organisation.BaseCalendar].Calendar; base == nil {
 		return nil, nil
@@ -155,11 +163,11 @@ func adoptedCalendar(file source.DistrictFile, local source.Lookup) (base *calen
 	return base, warnings
 }
 
-// BaseName returns the name of the calendar on which a ward's calendar is based.
+// BaseName returns the name of the calendar on which a district's calendar is based.
 func BaseName(d calendar.Data) string {
 	name, _, _ := strings.Cut(d.Name, "+")
 	return name
 }
 
-// CalendarEdition returns "name@edition" of a base calendar, or of the base of a ward's.
+// CalendarEdition returns "name@edition" for a base calendar, or for the base of a district's calendar.
 func CalendarEdition(d calendar.Data) string { return BaseName(d) + "@" + d.Edition }

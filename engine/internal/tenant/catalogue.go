@@ -11,8 +11,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// Publish stores files of procedures and of their children, all or none. Faulty files give an ErrInvalid that
-// carries their faults, after those that the caller passes in.
+// Publish stores procedure files and the child procedures that they need, all or none. faults are faults that the
+// caller has already found. Files with faults give an ErrInvalid that carries the caller's faults, followed by
+// those of the files.
 func (r *Registry) Publish(ctx context.Context, files []source.File, faults ...source.Fault) ([]node.Published, error) {
 	compiled, put, err := r.Node.Machines.Prepare(ctx, files, Beside(files...), r.config.Procedures, faults...)
 	if err == nil {
@@ -24,7 +25,8 @@ func (r *Registry) Publish(ctx context.Context, files []source.File, faults ...s
 	return compiled, nil
 }
 
-// Beside returns a lookup that finds a name beside any of the files.
+// Beside returns a lookup that finds a name beside any of the files. The lookup returns nil and no error for an
+// unknown name.
 func Beside(files ...source.File) source.Lookup {
 	return func(name string) ([]byte, error) {
 		for _, f := range files {
@@ -39,7 +41,8 @@ func Beside(files ...source.File) source.Lookup {
 	}
 }
 
-// Procedure returns a version of a procedure, the highest for 0.
+// Procedure returns a published version of a procedure, or the highest version for 0. If the store lacks it, the
+// error is ErrNotFound.
 func (r *Registry) Procedure(ctx context.Context, name string, version int) (node.Published, error) {
 	missing := i18n.Textf("kho chưa có phiên bản %d của thủ tục «%s»", "the store has no version %d of procedure «%s»", version, name)
 	if version == 0 {
@@ -68,9 +71,8 @@ func (r *Registry) Procedures(ctx context.Context, org *organisation.View) (runs
 	return runs, nil
 }
 
-// latestVersions finds the highest published version of procedures that a district does
-// not run itself. It reads the versions once, and keeps the store's error for its caller
-// because find is a callback that cannot return one.
+// latestVersions finds the highest published version of the procedures that a district does not run itself. It
+// reads the versions once. It keeps the store's error in err, because find is a callback that cannot return one.
 type latestVersions struct {
 	registry   *Registry
 	ctx        context.Context
@@ -78,6 +80,7 @@ type latestVersions struct {
 	err        error
 }
 
+// find returns the highest version of a procedure, or nil.
 func (l *latestVersions) find(name string) *procedure.Machine {
 	if l.identities == nil {
 		l.identities, l.err = l.registry.Node.Machines.Latest(l.ctx)

@@ -23,14 +23,14 @@ import (
 // checkedFile is a valid district file, with everything that it refers to.
 type checkedFile struct {
 	source.DistrictFile
-	// opts has the id of the author in By.
+	// opts are the options of the load. The check has replaced the name in By with the author's id.
 	opts      LoadOptions
 	before    *organisation.View // the district as it was when the file was checked, or nil
 	calendar  *calendar.Calendar
 	overlay   keptOverlay
 	framework *finding.Framework // nil keeps the one in force
 	machines  map[string]node.Published
-	// publish stores those of machines that the store lacks.
+	// publish stores those procedures in machines that the store lacks.
 	publish  func(context.Context) error
 	warnings source.Faults
 }
@@ -77,8 +77,8 @@ func (r *Registry) checkFile(ctx context.Context, file source.File, opts LoadOpt
 type fileProcedures struct {
 	// running finds the versions that the file runs, and the latest version of any other procedure.
 	running source.ProcedureLookup
-	// older are the versions that open cases may still have. awaited are those whose roles the file
-	// fills before it runs them.
+	// older are the versions that open cases may still have. awaited are the procedures whose roles the file fills
+	// before the district runs them.
 	older, awaited []*procedure.Machine
 }
 
@@ -112,8 +112,7 @@ func (o *organisations) checkProcedures(f *checkedFile, beside source.Lookup) (f
 	return found, PublishError(f.warnings.Err())
 }
 
-// checkAuthor replaces the name of a file's author with their id, and checks that the file changes
-// nothing that is beyond them.
+// checkAuthor replaces the name of a file's author with their id, and checks that they may make the file's changes.
 func (o *organisations) checkAuthor(f *checkedFile) (err error) {
 	if typed := f.opts.By; typed != register.CommandLine && !f.opts.isPlanned && !o.maySign(f.File, typed) {
 		if f.opts.By, err = o.registry.config.Above.Officer(o.ctx, f.District, typed); err != nil || !o.serves(f.District, f.opts.By) {
@@ -151,9 +150,9 @@ func (o *organisations) checkDates(f *checkedFile, procedures fileProcedures) er
 	return PublishError(cmp.Or(o.err, err))
 }
 
-// holdBackEarly keeps a district on the version that it runs wherever its file names one that takes
-// effect only after the date on. It changes f and machines to match, and returns the versions
-// that must wait. current is nil for a new district.
+// holdBackEarly keeps a district on its current version of a procedure if the file names a version that takes
+// effect only after the date on. It changes f and machines to match, and returns the versions that must wait.
+// current is nil for a new district.
 func (r *Registry) holdBackEarly(
 	ctx context.Context, f *organisation.File, current *organisation.View, machines map[string]node.Published, on calendar.Date,
 ) (early []*procedure.Machine, err error) {
@@ -174,9 +173,9 @@ func (r *Registry) holdBackEarly(
 	return early, nil
 }
 
-// compileProcedures finds the procedure versions that a district file names: with local,
-// with Config.Procedures, or in the store. It leaves missing ones to the checks of the
-// file. Calling publish stores the new ones, once the file has passed those checks.
+// compileProcedures finds the procedure versions that a district file names. It tries local, then
+// Config.Procedures, and then the store. A missing version is left for the checks of the file to report. Once the
+// file has passed those checks, the caller calls publish to store the new versions.
 func (r *Registry) compileProcedures(
 	ctx context.Context, f *organisation.File, local source.Lookup,
 ) (found map[string]node.Published, publish func(context.Context) error, err error) {
@@ -211,8 +210,8 @@ func (r *Registry) compileProcedures(
 	return found, publish, nil
 }
 
-// FindProcedureFile returns the file of the procedure version that a district names, or
-// the zero File.
+// FindProcedureFile returns the file of the procedure version p, or the zero File if there is none. It tries local,
+// which may be nil, and then Config.Procedures. Its only error is a *source.DuplicateError.
 func (r *Registry) FindProcedureFile(p organisation.Procedure, local source.Lookup) (source.File, error) {
 	for _, try := range []struct {
 		look source.Lookup
@@ -238,8 +237,8 @@ func (r *Registry) FindProcedureFile(p organisation.Procedure, local source.Look
 	return source.File{}, nil
 }
 
-// loadRules returns the calendar and the indicators of a district file. If it keeps them, they are the
-// calendar in force and nil.
+// loadRules returns the calendar and the indicator framework of a district file. If keeps is set and the district
+// exists, it returns the calendar in force and a nil framework.
 func (r *Registry) loadRules(
 	ctx context.Context, f *organisation.File, local source.Lookup, adopted *calendar.Data, keeps bool,
 ) (cal *calendar.Calendar, kept keptOverlay, framework *finding.Framework, err error) {
@@ -257,7 +256,7 @@ func (r *Registry) loadRules(
 func (r *Registry) loadIndicators(f *organisation.File, cal *calendar.Calendar) (*finding.Framework, error) {
 	framework, err := r.config.Indicators(f.Indicators)
 	if standard, _ := indicators.Framework(""); f.Indicators == "" && framework == standard && !cal.Zone().IsVietnam() {
-		framework, err = indicators.General()
+		framework, err = indicators.Framework("general")
 	}
 	if err != nil {
 		return nil, errs.Invalid(err)
@@ -265,8 +264,8 @@ func (r *Registry) loadIndicators(f *organisation.File, cal *calendar.Calendar) 
 	return framework, nil
 }
 
-// checkIsCurrent returns ErrConflict if a register has changed since the position from which a file was
-// made, or has had a higher revision.
+// checkIsCurrent returns ErrConflict if a register has changed since the position from which a file was made, or
+// has already had a higher revision than the file.
 func checkIsCurrent(f *organisation.File, position int64, s *register.State) error {
 	if f.Revision != 0 && f.Revision < s.Revision {
 		return errOlderFile(f.Revision, s.Revision)
@@ -274,13 +273,14 @@ func checkIsCurrent(f *organisation.File, position int64, s *register.State) err
 	return checkPosition(position, s.Changed, s.Position)
 }
 
+// errOlderFile returns the error for a file whose revision is lower than the one in force.
 func errOlderFile(revision, inForce int) error {
 	t := i18n.Textf("tệp là lần sửa đổi %d, mà địa phương đã có lần sửa đổi %d", "the file is revision %d, but the district has had revision %d", revision, inForce)
 	return errs.New(errs.ErrConflict, t.VI, t.EN).WithHint("dùng tệp mới hơn, hoặc ghi revision cao hơn", "use the newer file, or give this one a higher revision")
 }
 
-// checkPosition returns ErrConflict unless a register says what it did at a position, or that is 0.
-// changed and last are the positions of its last change and of its last record.
+// checkPosition returns ErrConflict if a register has changed since a position, or has not reached it. Position 0
+// always passes. changed and last are the positions of the register's last change and of its last record.
 func checkPosition(position, changed, last int64) error {
 	if position == 0 || changed <= position && position <= last {
 		return nil
@@ -289,8 +289,8 @@ func checkPosition(position, changed, last int64) error {
 		WithHint("lấy tệp hiện tại rồi sửa lại", "get the current file and make your change again")
 }
 
-// checkKeepsRight returns ErrInvalid if a valid file takes the administration of its district from
-// its own author. So a ward always keeps an administrator who is known to be able to sign in.
+// checkKeepsRight returns ErrInvalid if a valid file takes the administration of its district away from the file's
+// own author. This way a district always keeps an administrator who is known to be able to sign in.
 func (o *organisations) checkKeepsRight(file *organisation.File, by string) error {
 	home, officer := o.author(file, by)
 	if o.find(file.District) == nil || !o.administers(home, officer, file.District) {

@@ -10,26 +10,24 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Now returns the instant at which a command would be decided, in UTC and truncated to
-// microseconds. It comes from the wall clock, from the store's clock if the store is on
-// another machine, or from the store's virtual clock. It returns ErrUnavailable if the
-// clocks of this machine and the store differ by more than Config.Skew. While the engine
-// holds, it is the trusted instant; see [Registry.Hold].
+// Now returns the time at which a command would be decided, in UTC and truncated to microseconds. It comes from the
+// system clock, from the store's clock if the store is on another machine, or from the store's virtual clock.
+// During a hold it is the last trusted time; see [Registry.Hold]. It returns ErrUnavailable if the clocks of this
+// machine and the store differ by more than the node's Skew.
 func (r *Registry) Now(ctx context.Context) (time.Time, error) {
 	now, err := r.Node.Trusted(ctx)
 	return now, Wrap(err)
 }
 
-// Hold returns nil unless the engine has stopped believing the clock. It does so
+// Hold returns nil unless the engine has stopped trusting the system clock. A hold begins
 //
-//   - if, while it runs, the clock and elapsed time drift five minutes apart;
-//   - if, at start, the clock is five minutes behind the last instant at which the store was in
-//     use, or more than ten working days ahead of it.
+//   - if the clock and the elapsed time drift five minutes apart while the engine runs;
+//   - if, at start, the clock is five minutes behind the last time at which the store was in use, or more than ten
+//     working days ahead of that time.
 //
-// While it holds, no timer fires and nothing can be changed; queries answer as of the trusted
-// instant. The hold ends when the clock is put right, or with [Client.ConfirmClock]. A virtual
-// clock is never doubted, nor one that agrees with a database server on another machine, nor any
-// if Config.Skew is negative.
+// During a hold no timer fires, nothing can be changed, and queries answer as of the last trusted time. The hold
+// ends when the clock is corrected, or when an administrator confirms the time. There is never a hold on a virtual
+// clock, on a clock that agrees with a database server on another machine, or if the node's Skew is negative.
 func (r *Registry) Hold(ctx context.Context) (*view.ClockHold, error) {
 	if r.IsVirtual {
 		return nil, nil
@@ -41,7 +39,7 @@ func (r *Registry) Hold(ctx context.Context) (*view.ClockHold, error) {
 	return nil, Wrap(err)
 }
 
-// CheckClock returns an ErrUnavailable if the engine holds.
+// CheckClock returns ErrUnavailable if the clock cannot be used for a change, as during a hold.
 func (r *Registry) CheckClock(ctx context.Context) error {
 	if r.IsVirtual {
 		return nil
@@ -50,11 +48,12 @@ func (r *Registry) CheckClock(ctx context.Context) error {
 	return Wrap(err)
 }
 
-// VirtualEpoch is the instant of records made before a virtual clock has started, so that
-// they are in force for everything that follows.
+// VirtualEpoch is the time of the records that are made before a virtual clock has started, so that they are in
+// force for everything that follows. It must not be changed.
 var VirtualEpoch = time.Unix(0, 0).UTC()
 
-// advancePast moves a virtual clock past a change, which counts only after its instant.
+// advancePast moves a virtual clock just past the time of a change, because a change is in force only after its
+// time.
 func (r *Registry) advancePast(ctx context.Context, at time.Time) error {
 	if !r.IsVirtual {
 		return nil

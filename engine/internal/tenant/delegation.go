@@ -14,15 +14,16 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// A district delegates when it binds the role of auditor or administrator to a unit of another
-// ward. That ward's file then decides who has the role, so only someone who administers the
-// delegating district may change who its delegates are, or how they sign in. And a district cannot
-// dismiss those who oversee it: that needs an administrator of their ward too.
+// A district delegates when it binds the role of auditor or administrator to a unit of another lineage. The file of
+// that lineage then decides who has the role. Two rules follow:
+//
+//   - Only somebody who administers the delegating district may change who its delegates are, or how they sign in.
+//   - A district cannot dismiss those who oversee it. That also needs an administrator of their lineage.
 
-// delegate is an officer of one ward with a role in another.
+// delegate is an officer of one lineage who has a role in another.
 type delegate struct{ officer, role string }
 
-// delegatedUnits returns, by role, those of a ward's overseers that are units of the given districts.
+// delegatedUnits returns, by role, those overseers of a lineage that are units of the given districts.
 func delegatedUnits(overseers map[string][]string, districts []string) map[string][]string {
 	units := map[string][]string{}
 	for role, all := range overseers {
@@ -49,8 +50,8 @@ func delegates(units map[string][]string, org *organisation.View, people map[str
 	return all
 }
 
-// DelegatedPost returns the post that an officer of the ward home, whose organisation is org, has
-// in another ward with those [register.Overseers].
+// DelegatedPost returns the post that an officer has as a delegate in another lineage. home is the officer's own
+// lineage, and org is its organisation. overseers are the [register.Overseers] of the other lineage.
 func DelegatedPost(officer, home string, org *organisation.View, overseers map[string][]string) Post {
 	p := Post{Officer: officer}
 	all := delegates(delegatedUnits(overseers, append(org.Continues(), home)), org, nil)
@@ -59,17 +60,17 @@ func DelegatedPost(officer, home string, org *organisation.View, overseers map[s
 	return p
 }
 
-// MayBeDelegate reports whether an officer has a role that can be delegated. Anybody else has no
-// post in another ward, whatever its register says.
+// MayBeDelegate reports whether an officer has a role that can be delegated. Any other officer has no post in
+// another lineage, whatever the register of that lineage says.
 func MayBeDelegate(org *organisation.View, officer string) bool {
 	return slices.ContainsFunc(org.Units(), func(u organisation.Unit) bool {
 		return slices.Contains(u.OfficersInRole(organisation.Auditor), officer) || slices.Contains(u.OfficersInRole(organisation.Administrator), officer)
 	})
 }
 
-// DelegatingDistricts returns the other wards in which an officer of a district is auditor or
-// administrator, sorted. Whoever resets the officer's password or erases their login needs
-// that right in these wards too.
+// DelegatingDistricts returns the other lineages in which an officer of a district is auditor or administrator,
+// sorted. Whoever resets the officer's password or erases their login needs that right in these lineages too. An
+// unknown district gives an empty result.
 func (r *Registry) DelegatingDistricts(ctx context.Context, district, officer string) ([]string, error) {
 	lineage, org, err := r.LineageOf(ctx, district)
 	if errors.Is(err, errs.ErrNotFound) {
@@ -87,8 +88,8 @@ func (r *Registry) DelegatingDistricts(ctx context.Context, district, officer st
 	})
 }
 
-// delegating returns the other wards that delegate to the districts of one ward, and whose
-// delegated units match.
+// delegating returns the other lineages that delegate to the districts of one lineage, and whose delegated units
+// satisfy match.
 func (o *organisations) delegating(districts []string, match func(units map[string][]string) bool) ([]string, error) {
 	all, err := o.registry.AllLineages(o.ctx)
 	return DistrictsOf(slices.DeleteFunc(all, func(district *register.Outline) bool {
@@ -126,8 +127,8 @@ func (o *organisations) checkDelegation(file *organisation.File, by string) erro
 	return cmp.Or(Wrap(o.err), o.checkKeepsOverseers(file, home, officer))
 }
 
-// checkKeepsOverseers returns ErrDenied if a valid file takes the role of auditor or administrator
-// from a unit of a ward that its author does not administer.
+// checkKeepsOverseers returns ErrDenied if a valid file takes the role of auditor or administrator from a unit of a
+// lineage that its author does not administer.
 func (o *organisations) checkKeepsOverseers(file *organisation.File, home, officer string) error {
 	after, err := (*organisation.Timeline)(nil).Preview(file)
 	if err != nil {
@@ -160,10 +161,9 @@ func (o *organisations) checkKeepsOverseers(file *organisation.File, home, offic
 	return Wrap(o.err)
 }
 
-// concernedBy returns the other wards whose delegates a file changes. It compares who holds the
-// roles before and after, so it does not matter how the file brings the change about. A merger
-// concerns every ward that delegates to one of its districts, because it joins the officers who
-// have the same id in them, with their tokens.
+// concernedBy returns the other lineages whose delegates a file changes. It compares who holds the roles before and
+// after, so it does not matter how the file brings the change about. A merger concerns every lineage that delegates
+// to one of the merging districts, because it joins the officers who have the same id in them, with their tokens.
 func (o *organisations) concernedBy(file *organisation.File) ([]string, error) {
 	var timeline *organisation.Timeline // nil for a new district
 	if o.find(file.District) != nil {
@@ -187,7 +187,7 @@ func (o *organisations) concernedBy(file *organisation.File) ([]string, error) {
 	})
 }
 
-// author returns the district and id of a file's author. The author of a new ward's first file
+// author returns the district and the id of a file's author. The author of the first file of a merged district
 // belongs to a district that it continues.
 func (o *organisations) author(file *organisation.File, by string) (district, officer string) {
 	if district, officer, foreign := strings.Cut(by, ":"); foreign {
@@ -203,8 +203,7 @@ func (o *organisations) author(file *organisation.File, by string) (district, of
 	return file.District, by
 }
 
-// administers reports whether an officer of home is an administrator of a ward, there or as its
-// delegate.
+// administers reports whether an officer of home is an administrator of a district, directly or as a delegate.
 func (o *organisations) administers(home, officer, district string) bool {
 	p, err := o.registry.PostOf(o.ctx, home, officer, district)
 	if err != nil && !errors.Is(err, errs.ErrNotFound) {

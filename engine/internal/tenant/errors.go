@@ -13,7 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Wrap converts an error of the store or the node into an *Error.
+// Wrap converts an error of the store or the node into an [errs.Error]. It returns nil and the errors of package
+// errs unchanged. An error that it does not recognise becomes an ErrUnavailable.
 func Wrap(err error) error {
 	if err == nil {
 		return nil
@@ -57,7 +58,7 @@ func Wrap(err error) error {
 		WithHint("gửi lại đúng lệnh ấy với cùng mã", "send the same command again with the same id").WithCause(err)
 }
 
-// NotFound is wrap with a specific error for ErrNotFound.
+// NotFound is [Wrap], except that it returns specific if err says that something was not found.
 func NotFound(err error, specific *errs.Error) error {
 	if errors.Is(err, errs.ErrNotFound) || errors.Is(err, store.ErrNotFound) {
 		return specific
@@ -65,14 +66,15 @@ func NotFound(err error, specific *errs.Error) error {
 	return Wrap(err)
 }
 
-// NotVirtualError rejects a given instant on a store with a real clock.
+// NotVirtualError returns the ErrInvalid for a caller who gives a time although the store has a real clock.
 func NotVirtualError() error {
 	return errs.New(errs.ErrInvalid,
 		"chỉ cơ sở dữ liệu có đồng hồ ảo mới nhận thời điểm cho trước", "a time can be given only if the database has a virtual clock").
 		WithHint("bỏ thời điểm", "leave the time out").WithCause(store.ErrNotVirtual)
 }
 
-// PublishError turns an error about the files into an ErrInvalid, and wraps any other.
+// PublishError turns an error about the content of procedure or district files into an ErrInvalid. It passes any
+// other error to [Wrap].
 func PublishError(err error) error {
 	if _, ok := errors.AsType[i18n.Error](err); !ok || errors.Is(err, store.ErrUnavailable) {
 		return Wrap(err)
@@ -80,7 +82,7 @@ func PublishError(err error) error {
 	return errs.Invalid(err)
 }
 
-// errHeld is the error of a change during a hold.
+// errHeld returns the error for a change during a hold.
 func errHeld(hold *node.HoldError) *errs.Error {
 	return &errs.Error{
 		Kind: errs.ErrUnavailable, Noun: errs.NounTime, Message: view.ClockHold{Seen: hold.Seen, Trusted: hold.Trusted, Zone: hold.Zone}.Doubt(),
@@ -89,7 +91,7 @@ func errHeld(hold *node.HoldError) *errs.Error {
 	}
 }
 
-// errLeft is the error of a change in a district that has moved to another database.
+// errLeft returns the error for a change in a district that has moved to another database.
 func errLeft(err error) *errs.Error {
 	return errs.New(errs.ErrConflict, "địa phương đã chuyển sang cơ sở dữ liệu khác nên ở đây chỉ xem được",
 		"the district has moved to another database, and can only be read here").
@@ -97,7 +99,8 @@ func errLeft(err error) *errs.Error {
 			"work on its new server; the file that moves it must be restored first").WithCause(err)
 }
 
-// MissingError is the error of a call that needs districts which do not answer.
+// MissingError returns the ErrUnavailable for a call that needs districts which do not answer. Its message names
+// the first few of them.
 func MissingError(districts []string) *errs.Error {
 	var names []i18n.Text
 	for _, name := range districts[:min(len(districts), match.MaxSuggestions)] {
@@ -123,7 +126,8 @@ func LanguageError(l i18n.Lang) error {
 	return errs.New(errs.ErrInvalid, "không có ngôn ngữ «"+string(l)+"»", "no language «"+string(l)+"»").WithHint("chọn vi hoặc en", "choose vi or en")
 }
 
-// RetryConflicts repeats a change that is made from what it reads, while others are faster.
+// RetryConflicts calls change until it returns anything but ErrConflict, at most [node.Retries] times, and returns
+// its last error. change must read its input afresh in each call.
 func RetryConflicts(change func() error) (err error) {
 	for range node.Retries {
 		if err = change(); !errors.Is(err, errs.ErrConflict) {

@@ -7,7 +7,9 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// CurrentFile returns a district as a file, with the position of its register.
+// CurrentFile returns a district as a district file, and the position of its register for [LoadOptions]. It reads
+// the register and the names afresh. An adopted procedure has version 0 in the file. An unknown district is an
+// ErrNotFound.
 func (r *Registry) CurrentFile(ctx context.Context, district string) (*organisation.File, int64, error) {
 	orgs := &organisations{registry: r, ctx: ctx}
 	if orgs.find(district); orgs.err != nil { // so that the register is fresh
@@ -17,7 +19,7 @@ func (r *Registry) CurrentFile(ctx context.Context, district string) (*organisat
 	if err != nil {
 		return nil, 0, err
 	}
-	r.names.Delete(district) // another engine may have changed one
+	r.names.Delete(district) // another engine may have changed a name
 	names, err := r.DisplayNames(ctx, district)
 	if err != nil {
 		return nil, 0, err
@@ -49,7 +51,8 @@ func (r *Registry) CurrentFile(ctx context.Context, district string) (*organisat
 	return f, state.Position, Wrap(orgs.err)
 }
 
-// addSucceeded adds the units that only the register of a continued district says were succeeded.
+// addSucceeded adds to the units of a file those predecessors that only the register of a continued district
+// records.
 func addSucceeded(f *organisation.File, continued string, org *organisation.View) {
 	for _, theirs := range org.Units() {
 		for _, old := range theirs.Succeeds {

@@ -12,14 +12,15 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Lineages returns the sorted names of the districts that no other district continues. It fails if any
-// district does.
+// Lineages returns the sorted ids of the districts that no other district continues. It fails if any district
+// cannot be read.
 func (r *Registry) Lineages(ctx context.Context) ([]string, error) {
 	all, err := r.AllLineages(ctx)
 	return DistrictsOf(all), err
 }
 
-// LineagesAmong removes the districts that another continues. It reads their registers.
+// LineagesAmong returns those districts that no other district continues. It reads their registers, and reuses the
+// slice.
 func (r *Registry) LineagesAmong(ctx context.Context, districts []string) (_ []string, err error) {
 	return slices.DeleteFunc(districts, func(name string) bool {
 		state, readErr := r.Node.Districts.Get(ctx, name)
@@ -30,10 +31,11 @@ func (r *Registry) LineagesAmong(ctx context.Context, districts []string) (_ []s
 	}), err
 }
 
-// Logs returns the districts whose logs hold the cases of a ward: the district itself,
-// then those that it continues. For "" it returns all districts. A case never changes its
-// log, because its opening names the district. As of an instant before a district existed,
-// its logs are those of the districts that it has continued since.
+// Logs returns the districts whose logs hold the cases of a lineage: the district itself, followed by those that it
+// continues. For "" it returns all districts. A case never changes its log, because its opening names the district.
+//
+// As of a time before a district existed, its logs are those of the districts that it has continued since. Any
+// other unknown district is returned as its own only log.
 func (r *Registry) Logs(ctx context.Context, district string) ([]string, error) {
 	if district == "" {
 		all, err := r.Node.Logs(ctx)
@@ -55,7 +57,8 @@ func (r *Registry) Logs(ctx context.Context, district string) ([]string, error) 
 	return append([]string{district}, state.Timeline.Latest().Continues()...), nil
 }
 
-// ExistingDistricts removes the districts that did not exist yet at the engine's instant.
+// ExistingDistricts removes the districts that did not exist yet at the registry's time, and reuses the slice. A
+// registry of the present removes none.
 func (r *Registry) ExistingDistricts(ctx context.Context, districts []string) []string {
 	if r.Present == nil {
 		return districts
@@ -66,7 +69,8 @@ func (r *Registry) ExistingDistricts(ctx context.Context, districts []string) []
 	})
 }
 
-// ContinuedBy returns the district that has taken over a district's cases, or "".
+// ContinuedBy returns the district that has taken over a district's cases. It returns "" if there is none, or if
+// the register cannot be read.
 func (r *Registry) ContinuedBy(ctx context.Context, district string) string {
 	state, err := r.Node.Districts.Get(ctx, district)
 	if err != nil {
@@ -75,7 +79,7 @@ func (r *Registry) ContinuedBy(ctx context.Context, district string) string {
 	return state.Timeline.Latest().ContinuedBy()
 }
 
-// LineageLogs returns the logs of the ward that a district is part of now.
+// LineageLogs returns the logs of the lineage to which a district now belongs.
 func (r *Registry) LineageLogs(ctx context.Context, district string) ([]string, error) {
 	state, err := r.Node.Districts.Recent(ctx, district)
 	if err == nil && state.Timeline.Latest().ContinuedBy() != "" {
@@ -84,7 +88,8 @@ func (r *Registry) LineageLogs(ctx context.Context, district string) ([]string, 
 	return r.Logs(ctx, district)
 }
 
-// HomeOf returns the district of the ward whose log holds a case. If none does, it returns district.
+// HomeOf returns the district whose log holds a case, among a district and those that it continues. If none of them
+// has the case, it returns district.
 func (r *Registry) HomeOf(ctx context.Context, district string, id uuid.UUID) (string, error) {
 	state, err := r.Node.Districts.Get(ctx, district)
 	if errors.Is(err, node.ErrNoDistrict) {
@@ -111,8 +116,9 @@ func (r *Registry) HomeOf(ctx context.Context, district string, id uuid.UUID) (s
 	return district, nil
 }
 
-// LineageOf returns the district that continues a district, or else the district itself, with its
-// organisation. Officers have the same id in both.
+// LineageOf returns the id and the organisation of the lineage to which a district belongs. That id is the district
+// that continues it, or else the district itself. Officers have the same id in both. An unknown district is an
+// ErrNotFound.
 func (r *Registry) LineageOf(ctx context.Context, district string) (string, *organisation.View, error) {
 	state, err := r.Register(ctx, district)
 	if err == nil && state.Timeline.Latest().ContinuedBy() != "" {
@@ -125,8 +131,8 @@ func (r *Registry) LineageOf(ctx context.Context, district string) (string, *org
 	return district, state.Timeline.Latest(), nil
 }
 
-// IsEmpty reports whether the store has no district. It uses no cache, and never takes a district
-// that does not answer for absent.
+// IsEmpty reports whether the store has no district. It uses no cache, and never treats a district that does not
+// answer as absent.
 func (r *Registry) IsEmpty(ctx context.Context) (bool, error) {
 	listed, err := r.Store.Directory(ctx)
 	if err != nil || len(listed) == 0 {
@@ -143,7 +149,7 @@ func (r *Registry) IsEmpty(ctx context.Context) (bool, error) {
 	return err == nil, Wrap(err)
 }
 
-// LogsOfEach returns the logs of each of some wards.
+// LogsOfEach returns the [Registry.Logs] of each district, in the same order.
 func (r *Registry) LogsOfEach(ctx context.Context, districts []string) (logs [][]string, err error) {
 	logs = make([][]string, len(districts))
 	for i := 0; err == nil && i < len(districts); i++ {

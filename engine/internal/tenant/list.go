@@ -22,63 +22,67 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// A list is a note under its digest, and the register says which lists are in force. The note is
-// written first, so a list that the register names is there. One that it does not name is ignored.
+// An official list is stored as an item under its digest, and the register says which lists are in force. The item
+// is written first, so every list that the register names exists. A list that the register does not name is
+// ignored.
 
-// List is the public line of a stored list.
+// List is one list of external cases, with the official system that it came from. Its JSON, without the applicants,
+// is the public part of a stored list.
 type List struct {
 	System string `json:"system"`
 	externallist.List
 }
 
-// listedApplicants is its personal line: the name and the telephone number, by the dossier's row.
+// listedApplicants is the personal part of a stored list: the name and the telephone number of each applicant, by
+// the index of the external case.
 type listedApplicants map[int][2]string
 
-// Encode returns the stored form of a list, without the applicants of the erased dossiers.
-func (n List) Encode(erased map[string]bool) (stored register.StoredList, err error) {
+// Encode returns the stored form of a list. It omits the applicants of the external cases whose codes are in
+// erased.
+func (l List) Encode(erased map[string]bool) (stored register.StoredList, err error) {
 	applicants := listedApplicants{}
-	n.Cases = slices.Clone(n.Cases)
-	for i := range n.Cases {
-		d := &n.Cases[i]
-		if d.Applicant+d.Phone != "" && !erased[d.Code] {
-			applicants[i] = [2]string{d.Applicant, d.Phone}
+	l.Cases = slices.Clone(l.Cases)
+	for i := range l.Cases {
+		c := &l.Cases[i]
+		if c.Applicant+c.Phone != "" && !erased[c.Code] {
+			applicants[i] = [2]string{c.Applicant, c.Phone}
 		}
-		d.Applicant, d.Phone = "", ""
+		c.Applicant, c.Phone = "", ""
 	}
-	if stored.Public, err = json.Marshal(n); err == nil && len(applicants) > 0 {
+	if stored.Public, err = json.Marshal(l); err == nil && len(applicants) > 0 {
 		stored.Personal, err = json.Marshal(applicants)
 	}
 	stored.Public = append(stored.Public, '\n')
 	return stored, err
 }
 
-// decodeList reads a note, without the applicants of the erased dossiers.
-func decodeList(item *store.Item, erased map[string]bool) (n List, stored register.StoredList, err error) {
+// decodeList decodes a stored list. It omits the applicants of the external cases whose codes are in erased.
+func decodeList(item *store.Item, erased map[string]bool) (l List, stored register.StoredList, err error) {
 	var applicants listedApplicants
 	if stored, err = register.UnpackList(item.Value); err == nil {
-		err = json.Unmarshal(stored.Public, &n)
+		err = json.Unmarshal(stored.Public, &l)
 	}
 	if err == nil && len(stored.Personal) > 0 {
 		err = json.Unmarshal(stored.Personal, &applicants)
 	}
 	if err != nil {
-		return n, stored, Wrap(item.Unreadable(err))
+		return l, stored, Wrap(item.Unreadable(err))
 	}
-	for i := range n.Cases {
-		if d := &n.Cases[i]; !erased[d.Code] {
-			d.Applicant, d.Phone = applicants[i][0], applicants[i][1]
+	for i := range l.Cases {
+		if c := &l.Cases[i]; !erased[c.Code] {
+			c.Applicant, c.Phone = applicants[i][0], applicants[i][1]
 		}
 	}
-	return n, stored, nil
+	return l, stored, nil
 }
 
 // ID returns what identifies the list in the register: its system, day and file name.
-func (n *List) ID() register.List {
-	return register.List{System: n.System, Day: n.Day, File: n.File}
+func (l *List) ID() register.List {
+	return register.List{System: l.System, Day: l.Day, File: l.File}
 }
 
-// PruneApplicants removes from the stored lists of a district the applicants that are not shown any
-// more: those that were erased, and those of lists that were replaced.
+// PruneApplicants removes from the stored lists of a district the applicants who are no longer shown: those who
+// were erased, and those of lists that were replaced.
 func (r *Registry) PruneApplicants(ctx context.Context, district string) error {
 	items, err := kv.List.Items(ctx, r.Store, district)
 	if err != nil {
@@ -91,13 +95,13 @@ func (r *Registry) PruneApplicants(ctx context.Context, district string) error {
 	current, erased := state.Lists()
 	var changed []store.Item
 	for _, item := range items {
-		n, stored, err := decodeList(&item, erased)
+		l, stored, err := decodeList(&item, erased)
 		if err != nil {
 			return err
 		}
 		var kept register.StoredList
-		if len(stored.Personal) > 0 && current[n.ID().Key()] == item.Name {
-			if kept, err = n.Encode(erased); err != nil {
+		if len(stored.Personal) > 0 && current[l.ID().Key()] == item.Name {
+			if kept, err = l.Encode(erased); err != nil {
 				return err
 			}
 		}
@@ -112,24 +116,25 @@ func (r *Registry) PruneApplicants(ctx context.Context, district string) error {
 	return Wrap(kv.Write(ctx, r.Store, district, changed...))
 }
 
-// listCache caches the decoded lists of districts. A ward that stores one list a day has a
-// hundred thousand lines after a year, and every query needs all of them.
+// listCache caches the decoded lists of districts. A district that stores one list a day has a hundred thousand
+// lines after a year, and every query needs all of them.
 type listCache struct {
 	byDistrict    *cache.Cache[string, cachedLists]
 	mu            sync.Mutex // held while decoding, so that concurrent queries decode a list once
 	externalCases int        // lines that were added since the cache was last full
 }
 
+// cachedLists are the decoded lists of one district.
 type cachedLists struct {
-	itemsHash [sha256.Size]byte // of what the lists were decoded from
+	itemsHash [sha256.Size]byte // of the items from which the lists were decoded
 	lists     []List
 }
 
 // maxCachedExternalCases bounds the cache. A line takes about 300 bytes.
 const maxCachedExternalCases = 1_000_000
 
-// LoadLists returns the lists that are in force today in a district, sorted by their keys. A list may
-// arrive late, so these count for any instant. They are shared and must not be changed.
+// LoadLists returns the lists that are in force today in a district, sorted by their keys. A list may arrive late,
+// so a query about an earlier time also uses today's lists. The result is shared and must not be changed.
 func (r *Registry) LoadLists(ctx context.Context, district string) ([]List, error) {
 	items, err := kv.List.Items(ctx, r.Store, district)
 	if err != nil || len(items) == 0 {
@@ -143,8 +148,8 @@ func (r *Registry) LoadLists(ctx context.Context, district string) ([]List, erro
 	sum, inForce := sha256.New(), []store.Item{}
 	fmt.Fprintln(sum, len(erased))
 	for _, key := range slices.Sorted(maps.Keys(current)) {
-		i, found := slices.BinarySearchFunc(items, current[key], func(n store.Item, digest string) int { return strings.Compare(n.Name, digest) })
-		if found { // an audit reports one that is gone
+		i, found := slices.BinarySearchFunc(items, current[key], func(item store.Item, digest string) int { return strings.Compare(item.Name, digest) })
+		if found { // an audit reports a list that is missing
 			inForce = append(inForce, items[i])
 			fmt.Fprintln(sum, len(items[i].Value))
 			sum.Write(items[i].Value)
@@ -157,14 +162,14 @@ func (r *Registry) LoadLists(ctx context.Context, district string) ([]List, erro
 		return stored.lists, nil
 	}
 	interned, externalCases := map[string]string{}, 0
-	for _, n := range inForce {
-		l, _, err := decodeList(&n, erased)
+	for _, item := range inForce {
+		l, _, err := decodeList(&item, erased)
 		if err != nil {
 			return nil, err
 		}
 		for i := range l.Cases {
-			d := &l.Cases[i]
-			for _, text := range []*string{&d.Code, &d.Unit, &d.Officer, &d.Status, &d.Procedure, &d.Field} { // these repeat every day
+			c := &l.Cases[i]
+			for _, text := range []*string{&c.Code, &c.Unit, &c.Officer, &c.Status, &c.Procedure, &c.Field} { // these repeat every day
 				if _, ok := interned[*text]; !ok {
 					interned[*text] = *text
 				}
@@ -181,7 +186,7 @@ func (r *Registry) LoadLists(ctx context.Context, district string) ([]List, erro
 	return fresh.lists, nil
 }
 
-// ReadLists is [externallist.Read] with the calendar of a district and the shipped indicators.
+// ReadLists is [externallist.Read] with the calendar of a district and the shipped framework "lists".
 func ReadLists(lists []externallist.List, d *describe.District, at time.Time) (*externallist.DailyReport, error) {
 	framework, _ := indicators.Framework("lists") // embedded: cannot fail
 	return externallist.Read(lists, d.Calendar(), framework, at)

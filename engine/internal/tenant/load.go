@@ -23,12 +23,12 @@ type LoadOptions struct {
 	On calendar.Date
 	// DryRun previews the changes, and writes nothing.
 	DryRun bool
-	// Position, unless 0, is the position of the register from which the file was made. If the district
-	// has changed since, the error is ErrConflict.
+	// Position, unless 0, is the position of the register from which the file was made. If the district has changed
+	// since then, the error is ErrConflict.
 	Position int64
 	// By is the author: an officer's id or name, "district:officer", or [register.CommandLine].
 	By string
-	// Alongside are districts that need not exist yet. A binding to one of them gives no warning.
+	// Alongside lists districts that need not exist yet. A binding to one of them gives no warning.
 	Alongside []string
 	// IsAlone says that the author does not administer all districts, and so cannot choose versions.
 	IsAlone bool
@@ -40,26 +40,28 @@ type LoadOptions struct {
 	isPlanned bool // the author was checked when the file was scheduled
 }
 
-// Loaded is what loading a district file changed.
+// Loaded is the result of loading a district file.
 type Loaded struct {
 	registerUpdate
-	// Continued are the updates of the districts that this one continues.
+	// Continued has one update for each district that the loaded district continues.
 	Continued []registerUpdate
-	// Calendar is the version of the calendar that is now in force.
+	// Calendar is the version of the calendar that the file puts in force.
 	Calendar string
-	// Adjusted are the open cases that got another holder or other dues.
+	// Adjusted lists the open cases that got another holder or other due dates.
 	Adjusted []node.Adjustment
 	// Warnings are the faults of the file that do not prevent loading it.
 	Warnings source.Faults
-	// Changes describes the differences, and foreseen is the district with them, without a language.
-	// Both are set only if the file was not recorded.
+	// Changes describes the differences that the file makes. Foreseen is the district with those changes, and has
+	// no language. Both are set only if the file was previewed or scheduled.
 	Changes  []i18n.Text
 	Foreseen *describe.District
 }
 
-// Load checks a district file and then records, schedules or previews it, as the options say. It
-// checks no right, except those that only the file's changes reveal. A faulty file gives an ErrInvalid
-// that carries all faults, as a *source.Error.
+// Load checks a district file and then records, schedules or previews it, as the options say.
+//
+// It does not check the right to load the file. It does check the rights that depend on the file's changes, and
+// returns ErrDenied if the author lacks one. A file with faults gives an ErrInvalid that carries all of them as a
+// *source.Error. If the file is older than the register, the error is ErrConflict.
 func (r *Registry) Load(ctx context.Context, file source.File, opts LoadOptions) (l Loaded, err error) {
 	switch {
 	case opts.On != 0:
@@ -76,7 +78,7 @@ func (r *Registry) Load(ctx context.Context, file source.File, opts LoadOptions)
 	return l, err
 }
 
-// loadNow records a file, after the planned ones whose date has come.
+// loadNow applies the plans whose date has come, records a file, and then reviews the remaining plans.
 func (r *Registry) loadNow(ctx context.Context, file source.File, opts LoadOptions) (Loaded, error) {
 	now, err := r.Now(ctx)
 	if err != nil {
@@ -115,7 +117,7 @@ func (r *Registry) record(ctx context.Context, f *checkedFile) (l Loaded, err er
 			return l, err
 		}
 	}
-	if err := errors.Join(orgs.redirectOthers(f.File, f.opts.By), r.saveTitle(ctx, f.File), r.keepOverlay(ctx, f.District, f.overlay)); err != nil {
+	if err := errors.Join(orgs.redirectOthers(f.File, f.opts.By), r.saveTitle(ctx, f.File), r.saveOverlay(ctx, f.District, f.overlay)); err != nil {
 		return l, err
 	}
 	withdrawn, withdrawnErr := r.withdrawalWarnings(ctx, f.DistrictFile, f.before)
@@ -126,8 +128,8 @@ func (r *Registry) record(ctx context.Context, f *checkedFile) (l Loaded, err er
 	return l, r.correctOpenCases(ctx, &l)
 }
 
-// recordFile appends the differences between a file and its district's register. It stores the
-// names that the file gives, and erases those that it no longer gives to officers it lists.
+// recordFile appends the differences between a file and its district's register. It stores the names that the file
+// gives, and erases the name of each officer whom the file lists without one.
 func (r *Registry) recordFile(
 	ctx context.Context, f *organisation.File, cal *calendar.Calendar, framework *finding.Framework, by string, position int64,
 ) (registerUpdate, error) {
@@ -139,7 +141,7 @@ func (r *Registry) recordFile(
 	})
 }
 
-// correctOpenCases applies the new records to the open cases of the ward.
+// correctOpenCases applies the new records to the open cases of the lineage, and adds the adjustments to l.
 func (r *Registry) correctOpenCases(ctx context.Context, l *Loaded) error {
 	now, err := r.Now(ctx)
 	for _, update := range append([]registerUpdate{l.registerUpdate}, l.Continued...) {

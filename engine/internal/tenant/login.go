@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// checkLogins returns ErrInvalid if a valid file gives one login to two officers. Its author must
-// also administer every other ward in which a new login is in use, because its owner could no longer
+// checkLogins returns ErrInvalid if a valid file gives one login to two officers. The author must also administer
+// every other lineage in which a new login is already in use, because the officer who has it there could no longer
 // sign in without naming their district. by is as in [LoadOptions].
 func (o *organisations) checkLogins(file *organisation.File, by string) error {
 	people, owners := file.People(), map[string]string{}
@@ -37,13 +37,13 @@ func (o *organisations) checkLogins(file *organisation.File, by string) error {
 	if delete(owners, ""); len(owners) == 0 {
 		return Wrap(o.err)
 	}
-	districts, err := o.registry.AllLineages(o.ctx)
+	lineages, err := o.registry.AllLineages(o.ctx)
 	if err != nil {
 		return err
 	}
 	home, officer := o.author(file, by)
 	fresh := slices.Sorted(maps.Keys(owners))
-	for _, lineage := range districts {
+	for _, lineage := range lineages {
 		if !slices.ContainsFunc(fresh, func(login string) bool { return lineage.MayHaveLogin(login, false) }) {
 			continue
 		}
@@ -59,7 +59,7 @@ func (o *organisations) checkLogins(file *organisation.File, by string) error {
 
 // logins returns the logins of the officers who serve in a district.
 func (o *organisations) logins(district string) (logins []string) {
-	o.registry.names.Delete(district) // another engine may have changed one
+	o.registry.names.Delete(district) // another engine may have changed a login
 	if org, people := o.withNames(district); org != nil {
 		for _, id := range org.People() {
 			logins = append(logins, people[id].Login)

@@ -22,7 +22,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// namesTTL is how long names are cached. Changes and erasures by another engine show after that.
+// namesTTL is how long names and titles are cached. A change or an erasure by another engine shows after that time.
 const namesTTL = 10 * time.Second
 
 // cachedNames are the names of a district, and when they were read.
@@ -31,8 +31,8 @@ type cachedNames struct {
 	readAt time.Time
 }
 
-// DisplayNames returns the display names of a district and its officers. The result is shared and
-// must not be changed.
+// DisplayNames returns the display names of a district and its officers. They may be up to ten seconds old if
+// another engine has changed them. The result is shared and must not be changed.
 func (r *Registry) DisplayNames(ctx context.Context, district string) (*describe.Names, error) {
 	now := r.Node.LocalNow()
 	if n, ok := r.names.Get(district); ok && now.Sub(n.readAt) < namesTTL {
@@ -65,24 +65,24 @@ func (r *Registry) DistrictTitle(ctx context.Context, district string) i18n.Text
 	return i18n.Verbatim(district)
 }
 
-// AppendWithNames is AppendToRegister that also gives officers their names; the zero Person erases
-// one. The register gets the commitments first. If storing the names then fails, an audit reports
-// them until the call is repeated.
+// AppendWithNames is [Registry.AppendToRegister] that also sets the names of the officers in people, by id. The
+// zero Person erases a name. The register gets the commitments to the names first. If storing the names then fails,
+// an audit reports them until the call is repeated.
 func (r *Registry) AppendWithNames(
 	ctx context.Context, district string, people map[string]organisation.Person, by string,
 	changes func(*register.State, time.Time) ([]register.Record, error),
 ) (registerUpdate, error) {
-	var items, alerts []store.Item
+	var items, hookItems []store.Item
 	update, err := r.AppendToRegister(ctx, district, func(s *register.State, now time.Time) ([]register.Record, error) {
 		records, err := changes(s, now)
 		if err != nil {
 			return nil, err
 		}
 		var names register.Names
-		if names, items, err = r.renamed(ctx, s, people); err != nil {
+		if names, items, err = r.nameChanges(ctx, s, people); err != nil {
 			return nil, err
 		}
-		if alerts, err = r.config.Hooks.Renaming(ctx, s, items, by, now); err != nil {
+		if hookItems, err = r.config.Hooks.Renaming(ctx, s, items, by, now); err != nil {
 			return nil, err
 		}
 		return s.WithNames(records, names, by, now)
@@ -90,14 +90,14 @@ func (r *Registry) AppendWithNames(
 	if err != nil {
 		return update, err
 	}
-	if len(alerts) > 0 {
+	if len(hookItems) > 0 {
 		defer r.config.Hooks.Wake(district)
 	}
-	return update, r.putNames(ctx, district, append(items, alerts...))
+	return update, r.putNames(ctx, district, append(items, hookItems...))
 }
 
-// renamed returns the commitments to record and the notes to write, so that officers have their names.
-func (r *Registry) renamed(
+// nameChanges returns the commitments to record and the items to write, so that officers have the names in people.
+func (r *Registry) nameChanges(
 	ctx context.Context, s *register.State, people map[string]organisation.Person,
 ) (changes register.Names, items []store.Item, err error) {
 	stored, err := kv.Name.Items(ctx, r.Store, s.District)
@@ -105,13 +105,13 @@ func (r *Registry) renamed(
 		return nil, nil, err
 	}
 	old := map[string][]byte{}
-	for _, n := range stored {
-		old[n.Name] = n.Value
+	for _, item := range stored {
+		old[item.Name] = item.Value
 	}
 	changes = register.Names{}
 	for _, id := range slices.Sorted(maps.Keys(people)) {
 		var name register.Name
-		_ = json.Unmarshal(old[id], &name) // one that cannot be read is replaced
+		_ = json.Unmarshal(old[id], &name) // a name that cannot be read is replaced
 		item := kv.Name.Deletion(id)
 		switch {
 		case people[id] == organisation.Person{}:
@@ -135,8 +135,8 @@ func (r *Registry) renamed(
 	return changes, items, nil
 }
 
-// saveTitle stores the title that a file gives its district, and lists the ward in place of those
-// that it continues.
+// saveTitle stores the title that a file gives its district, and lists the district in [kv.Lineage] in place of
+// those that it continues.
 func (r *Registry) saveTitle(ctx context.Context, f *organisation.File) error {
 	name := kv.Name.Deletion("")
 	if !f.Title.IsZero() {
@@ -150,7 +150,7 @@ func (r *Registry) saveTitle(ctx context.Context, f *organisation.File) error {
 	return err
 }
 
-// replaceItems is putNames for those notes that would change.
+// replaceItems is putNames for only those items that differ from what is stored.
 func (r *Registry) replaceItems(ctx context.Context, district string, items ...store.Item) error {
 	changed, err := kv.Changed(ctx, r.Store, district, items...)
 	if err != nil {
@@ -159,15 +159,15 @@ func (r *Registry) replaceItems(ctx context.Context, district string, items ...s
 	return r.putNames(ctx, district, changed)
 }
 
-// cachedTitles are the titles of all wards, and when they were read.
+// cachedTitles are the titles of all lineages, and when they were read.
 type cachedTitles struct {
 	byDistrict map[string]i18n.Text
 	readAt     time.Time
 }
 
-// Titles returns the titles of all wards that answer, by id, for those who are about to sign in. It
-// reads no register, so it is quick however many there are. A ward that another engine has loaded
-// shows within ten seconds. The result is shared and must not be changed.
+// Titles returns the titles of all lineages that answer, by id, for people who are about to sign in. It reads no
+// register, so it is quick however many districts there are. A district that another engine has loaded shows within
+// ten seconds. The result is shared and must not be changed.
 func (r *Registry) Titles(ctx context.Context) (map[string]i18n.Text, error) {
 	now := r.Node.LocalNow()
 	if cached, ok := r.titles.Get(struct{}{}); ok && now.Sub(cached.readAt) < namesTTL {
@@ -188,11 +188,12 @@ func (r *Registry) Titles(ctx context.Context) (map[string]i18n.Text, error) {
 	return titles, nil
 }
 
-// TitleLookup returns DistrictTitle for a caller that needs those of many wards.
+// TitleLookup returns a function that acts like [Registry.DistrictTitle]. count is how many titles the caller
+// needs. If it needs many, they are read all at once.
 func (r *Registry) TitleLookup(ctx context.Context, count int) func(district string) i18n.Text {
 	var titles map[string]i18n.Text
 	if count > node.FewDistricts {
-		titles, _ = r.Titles(ctx) // if it fails, each is read
+		titles, _ = r.Titles(ctx) // if this fails, each title is read by itself
 	}
 	return func(district string) i18n.Text {
 		if title, ok := titles[district]; ok {
@@ -202,6 +203,7 @@ func (r *Registry) TitleLookup(ctx context.Context, count int) func(district str
 	}
 }
 
+// putNames writes items of a district, and drops the district's cached names.
 func (r *Registry) putNames(ctx context.Context, district string, items []store.Item) error {
 	if len(items) == 0 {
 		return nil
@@ -210,11 +212,12 @@ func (r *Registry) putNames(ctx context.Context, district string, items []store.
 	return Wrap(kv.Write(ctx, r.Store, district, items...))
 }
 
-// ForgetOfficer erases an officer's name and login in a district and those that it continues, and
-// records that by did so. It returns ErrNotFound if no name is stored.
+// ForgetOfficer erases an officer's name, login and other personal values in a district, in the districts that it
+// continues and in scheduled files. The registers record by as the author of the erasure. It returns ErrNotFound if
+// no name is stored.
 func (r *Registry) ForgetOfficer(ctx context.Context, district, officer, by string) error {
 	if officer == "" || store.CheckItems(district, []store.Item{kv.Name.Deletion(officer)}) != nil {
-		return r.noName(ctx, district, officer)
+		return r.errNoName(ctx, district, officer)
 	}
 	logs, err := r.Logs(ctx, district)
 	if err != nil {
@@ -233,17 +236,19 @@ func (r *Registry) ForgetOfficer(ctx context.Context, district, officer, by stri
 		}
 	}
 	if !erased {
-		return r.noName(ctx, district, officer)
+		return r.errNoName(ctx, district, officer)
 	}
 	return nil
 }
 
-func (r *Registry) noName(ctx context.Context, district, officer string) error {
+// errNoName returns the error for an officer who has no stored name.
+func (r *Registry) errNoName(ctx context.Context, district, officer string) error {
 	message := i18n.Textf("«%s» không có tên được lưu ở %v", "no name is stored for «%s» in %v", officer, r.DistrictTitle(ctx, district))
 	return &errs.Error{Kind: errs.ErrNotFound, Message: message}
 }
 
-// LastTitle returns the title of a district as it was last read, or its id. It asks no store.
+// LastTitle returns the title of a district as it was last read, or else its id. It does not read the store, so it
+// also works for a district that does not answer.
 func (r *Registry) LastTitle(district string) i18n.Text {
 	if cached, ok := r.names.Get(district); ok {
 		return cached.District
@@ -258,6 +263,7 @@ type titleMemory struct {
 	byDistrict map[string]i18n.Text
 }
 
+// remember adds titles, by district.
 func (m *titleMemory) remember(titles map[string]i18n.Text) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -19,20 +19,20 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// organisations looks up the current organisations of districts while a district file is loaded. It
-// keeps the store's error for its caller, because find is also a callback that cannot return one.
+// organisations looks up the current organisations of districts during one operation, such as loading a district
+// file. It keeps the store's error in err, because find is also a callback that cannot return one.
 type organisations struct {
 	registry *Registry
 	ctx      context.Context
 	err      error
 
-	// These are read once, when they are needed.
+	// These fields are read on first use.
 	withdrawn Withdrawals
 	published map[string][]int
 	lineages  []*register.Outline
 }
 
-// find returns the current organisation of a district, or nil.
+// find returns the current organisation of a district, or nil if the district is unknown or cannot be read.
 func (o *organisations) find(district string) *organisation.View {
 	state, err := o.registry.Node.Districts.Refresh(o.ctx, district)
 	if errors.Is(err, node.ErrNoDistrict) {
@@ -55,8 +55,8 @@ func (o *organisations) serves(district, officer string) bool {
 	return org != nil && org.IsServing(officer)
 }
 
-// maySign reports whether an officer can be the author of a file. They must serve before it
-// is loaded, unless it is the first file of its ward.
+// maySign reports whether an officer can be the author of a file. The officer must serve before the file is loaded,
+// unless it is the first file of its lineage.
 func (o *organisations) maySign(file *organisation.File, officer string) bool {
 	continued := o.allContinued(file)
 	if len(continued) == 0 && o.find(file.District) == nil && file.HasOfficer(officer) {
@@ -103,8 +103,8 @@ func (o *organisations) withNames(district string) (*organisation.View, map[stri
 	return org, names.Officers
 }
 
-// olderVersions returns the published versions that a file does not run, of the procedures
-// that its ward runs now or will run. Open cases may be pinned to them, and need their roles.
+// olderVersions returns the published versions that a file does not run, of the procedures that its lineage runs
+// now or will run. Open cases may be pinned to these versions, and need their roles.
 func (o *organisations) olderVersions(file *organisation.File) (list []*procedure.Machine, err error) {
 	versions := map[string]int{} // 0 for a procedure that the file drops
 	for _, log := range append(o.allContinued(file), file.District) {
@@ -115,7 +115,7 @@ func (o *organisations) olderVersions(file *organisation.File) (list []*procedur
 		}
 	}
 	if len(versions) == 0 {
-		return nil, o.err // the ward has no cases yet
+		return nil, o.err // the lineage has no cases yet
 	}
 	for _, p := range file.Procedures {
 		versions[p.Name] = p.Version
@@ -133,9 +133,9 @@ func (o *organisations) olderVersions(file *organisation.File) (list []*procedur
 	return list, errors.Join(err, o.err)
 }
 
-// strandedCaseWarnings warns of open cases that nobody can continue once a file is recorded:
-// their procedure was dropped, or their version has a role that nobody has any more. Of a confidential
-// procedure it does not tell whether there are any, and warns only when the role is lost.
+// strandedCaseWarnings warns of open cases that nobody can continue once a file is recorded, because their
+// procedure was dropped or their version has a role that nobody has any more. For a confidential procedure it does
+// not reveal whether there are such cases, and warns only at the time when the role is lost.
 func (o *organisations) strandedCaseWarnings(name string, file *organisation.File, older []*procedure.Machine) (source.Faults, error) {
 	org, err := (*organisation.Timeline)(nil).Preview(file)
 	if err != nil {
@@ -187,8 +187,8 @@ func (o *organisations) openCasesText(log string, m *procedure.Machine) (text i1
 	return text, err
 }
 
-// currentUnit returns the current name of a unit that district binds. A unit of a district
-// that was continued belongs to the continuing district.
+// currentUnit returns the current name of a unit in a binding of district. A unit of a district that was continued
+// belongs to the continuing district.
 func (o *organisations) currentUnit(unit, district string) string {
 	for {
 		owner, own, foreign := strings.Cut(unit, ":")
@@ -229,9 +229,8 @@ func (o *organisations) updateBindings(file *organisation.File) {
 	}
 }
 
-// redirectOthers rebinds the other districts that send new cases to a district that the
-// file continues, so that they send them to the file's district. Their own files may go on
-// naming the old one.
+// redirectOthers rebinds the other districts that send new cases to a district that the file continues, so that
+// they send those cases to the file's district. Their own files may go on naming the old district.
 func (o *organisations) redirectOthers(file *organisation.File, by string) error {
 	if len(file.Continues) == 0 {
 		return nil
@@ -259,8 +258,7 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 	return Wrap(o.err)
 }
 
-// redirectedBindings returns new facts for the bindings of a district that name units of
-// the gone districts.
+// redirectedBindings returns new facts for those bindings of a district that name units of the districts in gone.
 func (o *organisations) redirectedBindings(facts []organisation.Fact, district string, gone []string) (changes []organisation.Fact, err error) {
 	for _, fact := range facts {
 		isBound := func(name string) bool { return strings.Contains(fact.Body, `"`+name+":") }

@@ -10,11 +10,11 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// A country has thousands of wards. Whatever asks something of all of them reads their outlines, and then
-// the registers of the few that matter.
+// A country has thousands of districts. A query about all of them reads their outlines first, and then the
+// registers of the few that matter.
 
-// Outlines returns the outlines of those districts that exist at the engine's instant, in their order.
-// For the past it reads the registers that have changed since.
+// Outlines returns the outlines of those districts that exist at the registry's time, in the same order. For a time
+// in the past, it reads the registers that have changed since then.
 func (r *Registry) Outlines(ctx context.Context, districts []store.District) ([]*register.Outline, error) {
 	if r.Present == nil {
 		all, err := r.Node.Outlines(ctx, districts)
@@ -42,13 +42,13 @@ func (r *Registry) Outlines(ctx context.Context, districts []store.District) ([]
 	return past, Wrap(err)
 }
 
-// LineageOutlines is outlines without the districts that another continues.
+// LineageOutlines is [Registry.Outlines] without the districts that another district continues.
 func (r *Registry) LineageOutlines(ctx context.Context, districts []store.District) ([]*register.Outline, error) {
 	all, err := r.Outlines(ctx, districts)
 	return slices.DeleteFunc(all, func(o *register.Outline) bool { return o.ContinuedBy != "" }), err
 }
 
-// AllLineages returns the outlines of all wards, sorted. It fails if any district does.
+// AllLineages returns the outlines of all lineages, sorted by id. It fails if any district cannot be read.
 func (r *Registry) AllLineages(ctx context.Context) ([]*register.Outline, error) {
 	logs, err := r.Node.Logs(ctx)
 	if err != nil {
@@ -57,7 +57,7 @@ func (r *Registry) AllLineages(ctx context.Context) ([]*register.Outline, error)
 	return r.LineageOutlines(ctx, logs)
 }
 
-// AnsweringLineages is AllLineages without those that do not answer.
+// AnsweringLineages is [Registry.AllLineages], except that it omits the districts that do not answer.
 func (r *Registry) AnsweringLineages(ctx context.Context) ([]*register.Outline, error) {
 	logs, err := r.Node.Logs(ctx)
 	if _, err := node.Missing(err); err != nil {
@@ -66,9 +66,10 @@ func (r *Registry) AnsweringLineages(ctx context.Context) ([]*register.Outline, 
 	return r.LineageOutlines(ctx, logs)
 }
 
-// DistrictsByLogin narrows the search for somebody who signs in without naming their ward. asLogin has every
-// ward that answers in which a serving officer has that login, and asID those in which one has it as their
-// id and has no login. Both are sorted, and may have a few wards too many; [Registry.Officers] tells.
+// DistrictsByLogin narrows the search for somebody who signs in without naming their district. asLogin has the
+// lineages in which a serving officer has that login. asID has those in which an officer without a login has it as
+// their id. Both are sorted, and omit districts that do not answer. They may have a few lineages too many, so the
+// caller must look at the officers of each.
 func (r *Registry) DistrictsByLogin(ctx context.Context, login string) (asLogin, asID []string, err error) {
 	districts, err := r.AnsweringLineages(ctx)
 	for _, o := range districts {
@@ -82,7 +83,8 @@ func (r *Registry) DistrictsByLogin(ctx context.Context, login string) (asLogin,
 	return asLogin, asID, err
 }
 
-// WithCode narrows many logs to those that have ever numbered cases under a code that fits.
+// WithCode returns a function that narrows the result of logs to the districts that have ever numbered cases under
+// a code that fits. A result of at most [node.FewDistricts] logs is not narrowed.
 func (r *Registry) WithCode(ctx context.Context, logs func() ([]string, error), fits func(code string) bool) func() ([]string, error) {
 	return func() ([]string, error) {
 		names, err := logs()
@@ -107,16 +109,16 @@ func DistrictsOf(outlines []*register.Outline) []string {
 	return names
 }
 
-// TitledDistrict is the outline of a ward, with its title in the caller's language.
+// TitledDistrict is the outline of a district, with its title in one language.
 type TitledDistrict struct {
 	*register.Outline
 	Title string
 }
 
-// Adopted returns since when the ward has run its version of a procedure, or the zero time if
-// it has from the beginning.
-func (w TitledDistrict) Adopted(run register.Run) time.Time {
-	if since := w.Since(run); !since.Truncate(time.Second).Equal(VirtualEpoch) {
+// Adopted returns the time since which the district has run its version of a procedure. It returns the zero time if
+// the version was recorded before a virtual clock started.
+func (d TitledDistrict) Adopted(run register.Run) time.Time {
+	if since := d.Since(run); !since.Truncate(time.Second).Equal(VirtualEpoch) {
 		return since
 	}
 	return time.Time{}

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// DescribeParked returns a parked case as a response, with its error in a language.
+// DescribeParked returns a parked case as a response, with the error of its handler in a language.
 func DescribeParked(p node.Parked, lang i18n.Lang) view.Parked {
 	return view.Parked{
 		Subscription: p.Subscription, District: p.District, Case: p.Case.String(), Seq: p.Seq,

@@ -25,30 +25,34 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// planPollInterval is how often an engine checks for plans, so that one stored by another
-// engine is recorded within the first minute of its date.
+// planPollInterval is how often an engine checks for plans. It is short enough that a plan stored by another engine
+// is applied within the first minute of its date.
 const planPollInterval = 30 * time.Second
 
-// Plan is a district file that waits for its date, with the files that it refers to.
+// Plan is a district file or an adoption that is scheduled for a date. It is stored as JSON in [kv.Plan].
 type Plan struct {
-	At    time.Time         `json:"at"` // when the date begins
-	By    string            `json:"by"`
+	// At is the time at which the date begins. By is the author, as the register will name them.
+	At time.Time `json:"at"`
+	By string    `json:"by"`
+	// Name and File are the name and the text of the district file. Local has the files beside it that it
+	// refers to, by name.
 	Name  string            `json:"name"`
 	File  []byte            `json:"file"`
 	Local map[string][]byte `json:"beside,omitempty"`
-	// Base is the district's file when this one was planned, or nil if there was no district. Only
-	// their differences are recorded, which Changes describes.
+	// Base is the district's file at the time of scheduling, or nil if the district did not exist. Only the
+	// differences between Base and File are recorded. Changes describes those differences.
 	Base    []byte      `json:"base,omitempty"`
 	Changes []i18n.Text `json:"changes,omitempty"`
-	// Author is By with their district. The plan lapses unless they keep administering the districts in Rights.
+	// Author is By with their district. The plan lapses if they stop administering any district in Rights.
 	Author planAuthor `json:"author,omitzero"`
 	Rights []string   `json:"rights,omitempty"`
-	// IsAlone is as in LoadOptions.
+	// IsAlone is as in [LoadOptions].
 	IsAlone bool `json:"alone,omitempty"`
-	// Adoption, if set, is what is planned. Only At and By go with it.
+	// Adoption is set if the plan is an adoption. Of the fields above, such a plan has only At and By.
 	Adoption *Adoption `json:"adoption,omitempty"`
 
-	// District and id say where the plan is stored. The id begins with the date.
+	// District and ID are the key of the plan's item, and [Registry.LoadPlans] sets them. The id begins with the
+	// date, as YYYY-MM-DD.
 	District, ID string `json:"-"`
 }
 
@@ -89,14 +93,14 @@ func (r *Registry) planFile(ctx context.Context, file source.File, opts LoadOpti
 			return l, err
 		}
 	}
-	if err := r.noteRights(ctx, &p); err != nil {
+	if err := r.addRights(ctx, &p); err != nil {
 		return l, err
 	}
 	sum := sha256.Sum256([]byte(p.By + "\n" + path.Base(file.Name)))
 	return l, r.PutPlan(ctx, l.District, fmt.Sprintf("%s-%x", opts.On, sum[:4]), &p)
 }
 
-// recording returns a lookup that also keeps in the plan every file that beside finds. beside may be nil.
+// recording returns a lookup that calls beside, and keeps every file that it finds in the plan. beside may be nil.
 func (p *Plan) recording(beside source.Lookup) source.Lookup {
 	var mu sync.Mutex // files are compiled in parallel
 	return func(name string) ([]byte, error) {
@@ -127,8 +131,8 @@ func (r *Registry) addBase(ctx context.Context, p *Plan, district string, checke
 	return r.forgetUnchangedCalendar(ctx, p, district)
 }
 
-// forgetUnchangedCalendar removes from a plan the calendar beside its file if the district has that
-// one already. On the plan's date it would undo a later edition.
+// forgetUnchangedCalendar removes the calendar beside a plan's file if the district already has that calendar.
+// Otherwise the plan would, on its date, undo any later edition.
 func (r *Registry) forgetUnchangedCalendar(ctx context.Context, p *Plan, district string) error {
 	kept, err := r.overlayOf(ctx, r.Node.Districts.Cached(district))
 	if err != nil || kept.Base == nil {
@@ -140,7 +144,8 @@ func (r *Registry) forgetUnchangedCalendar(ctx context.Context, p *Plan, distric
 	return nil
 }
 
-// PutPlan stores a plan of a district under an id that begins with its date, or removes it for nil.
+// PutPlan stores a plan of a district, and replaces any plan with the same id. The id must begin with the plan's
+// date, as YYYY-MM-DD. If p is nil, PutPlan removes the plan.
 func (r *Registry) PutPlan(ctx context.Context, district, id string, p *Plan) error {
 	item := kv.Plan.Deletion(id)
 	if p != nil {
@@ -152,25 +157,20 @@ func (r *Registry) PutPlan(ctx context.Context, district, id string, p *Plan) er
 	return Wrap(err)
 }
 
-// dateOfPlan returns the date with which the id of a plan begins.
-func dateOfPlan(id string) (calendar.Date, bool) {
-	return calendar.ParseDate(id[:min(len(id), len(time.DateOnly))])
-}
-
-// Date returns the date on which the plan takes effect.
+// Date returns the date on which a stored plan takes effect.
 func (p *Plan) Date() calendar.Date {
-	on, _ := dateOfPlan(p.ID)
+	on, _ := calendar.ParseDate(p.ID[:min(len(p.ID), len(time.DateOnly))])
 	return on
 }
 
-// DropPlan removes a stored plan.
+// DropPlan removes a plan that [Registry.LoadPlans] has returned.
 func (r *Registry) DropPlan(ctx context.Context, p *Plan) error {
 	return Wrap(kv.Plan.Delete(ctx, r.Store, p.District, p.ID))
 }
 
-// noteRights sets the author of a plan, and the districts of its file that they administer. The
-// operator may have named someone who administers none.
-func (r *Registry) noteRights(ctx context.Context, p *Plan) error {
+// addRights sets a plan's Author, and its Rights to those districts of its file that the author administers. There
+// may be none, because the operator can name any officer as the author.
+func (r *Registry) addRights(ctx context.Context, p *Plan) error {
 	if p.By == register.CommandLine {
 		return nil
 	}
@@ -194,12 +194,14 @@ func (r *Registry) dropIfLapsed(ctx context.Context, p *Plan) (bool, error) {
 	return true, r.DropPlan(ctx, p)
 }
 
+// lapsedText says that the plan was discarded because its author lost the right to load it.
 func (p *Plan) lapsedText() i18n.Text {
 	return i18n.Textf("tệp chờ ngày %s bị bỏ vì «%s» không còn quyền nạp tệp; nếu vẫn cần, hãy nạp lại cho ngày đó",
 		"the file scheduled for %s has been discarded, because «%s» may no longer load it; if it is still wanted, load it again", p.Date(), p.By)
 }
 
-// PlannedDates returns the dates of a district's planned files.
+// PlannedDates returns the dates for which a district has scheduled files, in order and without duplicates. It
+// omits adoptions.
 func (r *Registry) PlannedDates(ctx context.Context, district string) ([]calendar.Date, error) {
 	plans, err := r.LoadPlans(ctx, district)
 	dates := []calendar.Date{}
@@ -211,7 +213,8 @@ func (r *Registry) PlannedDates(ctx context.Context, district string) ([]calenda
 	return dates, Wrap(err)
 }
 
-// ApplyDuePlans is the job that records planned files as their dates come.
+// ApplyDuePlans is [Registry.ApplyPlans] at the current time. It is the job that [New] adds to the node, so it does
+// nothing if the clock cannot be read.
 func (r *Registry) ApplyDuePlans(ctx context.Context) (again bool, err error) {
 	now, err := r.Node.Now(ctx)
 	if err != nil {
@@ -220,7 +223,7 @@ func (r *Registry) ApplyDuePlans(ctx context.Context) (again bool, err error) {
 	return r.ApplyPlans(ctx, now)
 }
 
-// TryApplyPlans is ApplyPlans for callers that continue after an error, which it logs.
+// TryApplyPlans is [Registry.ApplyPlans] for callers that continue after an error. It logs the error.
 func (r *Registry) TryApplyPlans(ctx context.Context, now time.Time) bool {
 	applied, err := r.ApplyPlans(ctx, now)
 	if err != nil && ctx.Err() == nil {
@@ -233,12 +236,12 @@ func (r *Registry) TryApplyPlans(ctx context.Context, now time.Time) bool {
 type planSchedule struct {
 	next atomic.Int64 // in Unix microseconds
 	mu   sync.Mutex
-	// known are the plans as last read, or nil. While the engine runs on a real clock, they are kept current.
+	// known are the plans as last read, or nil. While the node runs on a real clock, its job keeps them current.
 	known atomic.Pointer[[]Plan]
 }
 
-// ApplyPlansOf is TryApplyPlans before a change in a district, or in any for "". While the engine
-// runs, the change waits only for a file that names its district.
+// ApplyPlansOf is [Registry.TryApplyPlans] before a change in a district, or in any district for "". While the node
+// runs on a real clock, the change waits only if a plan that is due mentions the district.
 func (r *Registry) ApplyPlansOf(ctx context.Context, district string, now time.Time) bool {
 	concerns := func(p Plan) bool {
 		return !p.At.After(now) && (p.Adoption != nil && p.District == district || bytes.Contains(p.File, []byte(district)))
@@ -249,9 +252,11 @@ func (r *Registry) ApplyPlansOf(ctx context.Context, district string, now time.T
 	return r.TryApplyPlans(ctx, now)
 }
 
-// ApplyPlans records the planned files whose date has come by now, and reports whether
-// there were any. On a virtual clock each is recorded at the start of its date. A file
-// that cannot be recorded is tried again until a later file supersedes it.
+// ApplyPlans applies the plans whose date has come by now, and reports whether any was applied. It first advances a
+// virtual clock to the start of each plan's date. It continues after an error, and returns all errors together.
+//
+// A file that cannot be recorded stays until a later file supersedes it. On a real clock it is tried again every 30
+// seconds. On a virtual clock it is tried again only when a plan is stored or another falls due.
 func (r *Registry) ApplyPlans(ctx context.Context, now time.Time) (applied bool, err error) {
 	if now.UnixMicro() < r.plans.next.Load() {
 		return false, nil
@@ -287,27 +292,27 @@ func (r *Registry) ApplyPlans(ctx context.Context, now time.Time) (applied bool,
 	return applied, errors.Join(errs...)
 }
 
-// LoadPlans returns the plans of a district, or of all districts for "", sorted by date. With a
-// *node.MissingError it returns those of the others.
+// LoadPlans returns the plans of a district, or of all districts for "", sorted by date. If some districts do not
+// answer, it returns the plans of the others with a *node.MissingError.
 func (r *Registry) LoadPlans(ctx context.Context, district string) ([]Plan, error) {
 	items, readErr := r.Items(ctx, kv.Plan, district)
 	if _, err := node.Missing(readErr); err != nil {
 		return nil, Wrap(err)
 	}
 	plans := make([]Plan, len(items))
-	for i, n := range items {
-		p, err := kv.Decode[Plan](n)
+	for i, item := range items {
+		p, err := kv.Decode[Plan](item)
 		if err != nil {
 			return nil, Wrap(err)
 		}
-		p.District, p.ID = n.District, n.Name
+		p.District, p.ID = item.District, item.Name
 		plans[i] = p
 	}
 	slices.SortStableFunc(plans, func(a, b Plan) int { return a.At.Compare(b.At) })
 	return plans, readErr
 }
 
-// applyPlan records a planned file whose date has come.
+// applyPlan records a plan whose date has come, and then removes the plan.
 func (r *Registry) applyPlan(ctx context.Context, p *Plan) error {
 	if r.IsVirtual {
 		if err := r.Store.Advance(ctx, p.At); err != nil {
@@ -346,7 +351,7 @@ func (r *Registry) checkPlan(ctx context.Context, p *Plan) (*checkedFile, error)
 			return nil, err
 		}
 		read := func(text []byte) *organisation.File { return source.District(p.Name, text).File }
-		merged, err := organisation.Merge(read(p.Base), read(p.File), read(source.FormatDistrict(current))) // read alike, to be compared
+		merged, err := organisation.Merge(read(p.Base), read(p.File), read(source.FormatDistrict(current))) // parse all three alike
 		if err != nil {
 			return nil, errs.Invalid(err)
 		}
@@ -358,11 +363,12 @@ func (r *Registry) checkPlan(ctx context.Context, p *Plan) (*checkedFile, error)
 	return r.checkFile(ctx, source.File{Name: p.Name, Text: file, Beside: p.lookup}, opts)
 }
 
+// lookup finds a file that was beside the plan's file when it was scheduled.
 func (p *Plan) lookup(name string) ([]byte, error) { return p.Local[name], nil }
 
-// dropSuperseded removes and returns the plans that a recorded file supersedes: those of
-// its district up to an instant, and all plans of the districts that it continues. They
-// have failed, and must not come true some day by surprise.
+// dropSuperseded removes and returns the scheduled files that a recorded file supersedes: those of its district up
+// to the time until, and all those of the districts that it continues. These files have failed, and must not take
+// effect unexpectedly at some later time.
 func (r *Registry) dropSuperseded(ctx context.Context, l *Loaded, until time.Time) (dropped []Plan, err error) {
 	for _, log := range append([]registerUpdate{l.registerUpdate}, l.Continued...) {
 		plans, err := r.LoadPlans(ctx, log.District)
@@ -385,8 +391,8 @@ func (r *Registry) dropSuperseded(ctx context.Context, l *Loaded, until time.Tim
 	return dropped, nil
 }
 
-// reviewPlans checks the plans of a district whose file was just recorded. It warns of
-// those that it drops, and of the next one if that can no longer be recorded.
+// reviewPlans checks the plans of a district whose file was just recorded. It adds a warning to l for each plan
+// that it drops, and for the next scheduled file if that can no longer be recorded.
 func (r *Registry) reviewPlans(ctx context.Context, l *Loaded, now time.Time) error {
 	warn := func(p *Plan, message i18n.Text) {
 		l.Warnings = append(l.Warnings, source.Fault{
@@ -405,14 +411,14 @@ func (r *Registry) reviewPlans(ctx context.Context, l *Loaded, now time.Time) er
 	if err != nil {
 		return err
 	}
-	var p *Plan // the next that remains
+	var p *Plan // the next scheduled file that remains
 	for i := range plans {
 		switch lapsed, err := r.dropIfLapsed(ctx, &plans[i]); {
 		case err != nil:
 			return err
 		case lapsed:
 			warn(&plans[i], plans[i].lapsedText())
-		case plans[i].Adoption != nil && !plans[i].At.After(now): // the file may have made the ward ready
+		case plans[i].Adoption != nil && !plans[i].At.After(now): // the file may have made the district ready
 			if err := r.applyAdoption(ctx, &plans[i]); err != nil && !errors.Is(err, errs.ErrInvalid) {
 				return err
 			}

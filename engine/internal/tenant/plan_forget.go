@@ -13,9 +13,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// forgetInPlans erases an officer's personal values from the plans of a ward, whose districts are
-// logs, and from the plans of any district that is going to continue the ward. It reports whether a
-// plan had any. It skips other districts that do not answer.
+// forgetInPlans erases an officer's personal values from the plans of a lineage, whose districts are logs, and from
+// the plans of any district that is going to continue the lineage. It reports whether a plan had any such values.
+// It skips districts outside the lineage that do not answer.
 func (r *Registry) forgetInPlans(ctx context.Context, district string, logs []string, officer string) (found bool, err error) {
 	r.names.Delete(district) // another engine may have changed the name
 	names, err := r.DisplayNames(ctx, district)
@@ -39,8 +39,8 @@ func (r *Registry) forgetInPlans(ctx context.Context, district string, logs []st
 	return found, nil
 }
 
-// takesOver reports whether the plan's district is going to continue a ward, with an officer of that
-// ward. It compares the names, because a merger may give the id of a forgotten officer to somebody else.
+// takesOver reports whether the plan's district is going to continue a district, and to keep an officer of that
+// district. It compares the names, because a merger may give the id of a forgotten officer to somebody else.
 func (p *Plan) takesOver(district, officer string, person organisation.Person) bool {
 	if !bytes.Contains(p.File, []byte(district)) { // most plans need not be parsed
 		return false

@@ -13,14 +13,17 @@ type Post struct {
 	// Officer is the id of the officer.
 	Officer string
 	// Organisation is the organisation of the district, or nil if the officer belongs to another district.
-	Organisation                                  *organisation.View
+	Organisation *organisation.View
+	// IsOfficer reports a role other than auditor and administrator, and IsHead that the officer heads a unit.
+	// IsAuditor and IsAdministrator also apply to a delegate.
 	IsOfficer, IsHead, IsAuditor, IsAdministrator bool
 	// KeepsLists reports that the officer has the role [organisation.ListKeeper].
 	KeepsLists bool
 }
 
-// PostOf returns the post that an officer of the district own has in a district today. It returns
-// ErrNotFound if either district is unknown.
+// PostOf returns the post that an officer of the district own has in a district, as of the registry's time. It
+// returns ErrNotFound if own is unknown. An unknown district is an ErrNotFound only for an officer who could be a
+// delegate there; any other officer simply has no post.
 func (r *Registry) PostOf(ctx context.Context, own, officer, district string) (Post, error) {
 	home, org, err := r.LineageOf(ctx, own)
 	if err != nil {

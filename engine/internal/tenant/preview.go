@@ -43,8 +43,8 @@ func (r *Registry) preview(ctx context.Context, f *checkedFile) (Loaded, error) 
 	return l, nil
 }
 
-// tryFile returns the register of a file's district, or of one that it continues, before and after the records
-// that the file would add now.
+// tryFile returns a register before and after the records that a file would add to it now, and those records.
+// district is the file's district, or one that it continues. tryFile writes nothing.
 func (r *Registry) tryFile(ctx context.Context, f *checkedFile, district string) (before, after *register.State, records []register.Record, err error) {
 	now, err := r.Now(ctx)
 	if err == nil {
@@ -64,7 +64,8 @@ func (r *Registry) tryFile(ctx context.Context, f *checkedFile, district string)
 	return before, after, records, Wrap(err)
 }
 
-// describeChanges says in l what a file changes. records are those that lead to the register next.
+// describeChanges sets l.Changes and l.Foreseen. records are the records that the file would add, and next is the
+// register with them.
 func (r *Registry) describeChanges(ctx context.Context, l *Loaded, f *checkedFile, next *register.State, records []register.Record) error {
 	before, err := r.DisplayNames(ctx, f.District)
 	if err != nil {

@@ -13,7 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Register returns the current register of a district for a query.
+// Register returns the current register of a district for a query. It uses the cache of [node.WithRegisterCache] if
+// ctx has one, so a change must not rest on the result. An unknown district is an ErrNotFound.
 func (r *Registry) Register(ctx context.Context, district string) (*register.State, error) {
 	state, err := r.Node.Districts.Recent(ctx, district)
 	if err != nil {
@@ -22,7 +23,7 @@ func (r *Registry) Register(ctx context.Context, district string) (*register.Sta
 	return state, nil
 }
 
-// lineageRegister returns the current register of the ward that a district is part of.
+// lineageRegister returns the current register of the lineage to which a district belongs.
 func (r *Registry) lineageRegister(ctx context.Context, district string) (*register.State, error) {
 	state, err := r.Register(ctx, district)
 	if err != nil {
@@ -31,18 +32,21 @@ func (r *Registry) lineageRegister(ctx context.Context, district string) (*regis
 	return r.Register(ctx, cmp.Or(state.Timeline.Latest().ContinuedBy(), district))
 }
 
-// registerUpdate is what a file added to the register of one district.
+// registerUpdate is what a change added to the register of one district.
 type registerUpdate struct {
 	District string
-	// Records is the number of new records, 0 if the file changed nothing. Position and At
-	// belong to the register's last record.
+	// Records is the number of new records, and 0 if nothing changed. Position and At belong to the register's last
+	// record.
 	Records  int
 	Position int64
 	At       time.Time
 }
 
-// AppendToRegister appends the records that changes builds from a district's current
-// register. It calls changes again if someone else was faster.
+// AppendToRegister appends records to a district's register, and creates the district if it is new. changes builds
+// the records from the current register and the time that they must have, and may return none.
+//
+// If somebody else changes the register first, changes is called again. After [node.Retries] such repetitions, the
+// error is ErrConflict. A virtual clock is advanced past the change.
 func (r *Registry) AppendToRegister(
 	ctx context.Context, district string, changes func(*register.State, time.Time) ([]register.Record, error),
 ) (registerUpdate, error) {
@@ -56,7 +60,7 @@ func (r *Registry) AppendToRegister(
 	return r.AppendAt(ctx, district, now, changes)
 }
 
-// AppendAt is AppendToRegister at an instant, or as soon after it as the store allows.
+// AppendAt is [Registry.AppendToRegister] at a given time, or as soon after it as the store allows.
 func (r *Registry) AppendAt(
 	ctx context.Context, district string, now time.Time, changes func(*register.State, time.Time) ([]register.Record, error),
 ) (registerUpdate, error) {
@@ -89,7 +93,9 @@ func (r *Registry) AppendAt(
 		WithHint("thử lại", "try again")
 }
 
-// AppendEvidence appends the records of evidence that a function builds from a district's register.
+// AppendEvidence appends records that document an event, such as an issued token, but do not change the
+// organisation. build makes them from the district's current register, and may be called more than once. by is
+// their author.
 func (r *Registry) AppendEvidence(ctx context.Context, district, by string, build func(*register.State) ([]register.Record, error)) error {
 	_, err := r.AppendToRegister(ctx, district, func(s *register.State, now time.Time) ([]register.Record, error) {
 		records, err := build(s)
@@ -101,7 +107,7 @@ func (r *Registry) AppendEvidence(ctx context.Context, district, by string, buil
 	return err
 }
 
-// registerToChange reads a district's register afresh. That of a new district is empty.
+// registerToChange reads a district's register afresh. The register of a new district is empty.
 func (r *Registry) registerToChange(ctx context.Context, district string) (*register.State, error) {
 	state, err := r.Node.Districts.Refresh(ctx, district)
 	if errors.Is(err, node.ErrNoDistrict) {

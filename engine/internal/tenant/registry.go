@@ -20,30 +20,31 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Config is what a registry needs besides its node. Calendars may be nil; all else is required.
+// Config is what a registry needs besides its node. Calendars may be nil, and all other fields are required.
 type Config struct {
-	// Procedures, Calendars and Indicators find what a district file names and the store lacks. They are
-	// the functions of the same names in the engine's configuration.
+	// Procedures, Calendars and Indicators find what a district file names and the store lacks. They are the
+	// functions of the same names in the engine's configuration.
 	Procedures source.Lookup
 	Calendars  func(name string) (*calendar.Calendar, error)
 	Indicators func(name string) (*finding.Framework, error)
 	// Random supplies the salts of the commitments to officers' names.
 	Random io.Reader
-	Above  Above
+	// Above answers what loading a district must ask package engine.
+	Above Above
 	// Hooks are those of the engine's plugins.
 	Hooks *hook.List
 }
 
-// Above has the three questions that loading a district must ask the core, which stands above this
-// package. They are answered without checking any right.
+// Above has the three questions that loading a district must ask package engine, which stands above this package.
+// They are answered without checking any right.
 type Above struct {
-	// OpenCases lists the open cases of a procedure in a lineage, as they were at a time, and only those
-	// opened before another. A zero at means now, and a zero openedBefore sets no bound.
+	// OpenCases lists the cases of a procedure that were open in a lineage at the time at, and had been opened
+	// before openedBefore. A zero at means now, and a zero openedBefore sets no bound.
 	OpenCases func(ctx context.Context, district, procedure string, at, openedBefore time.Time) (view.Cases, error)
 	// History describes the changes of a register in the language of d. runs are the procedures whose
 	// titles it may need.
 	History func(ctx context.Context, d *describe.District, changes []register.Change, runs []*procedure.Machine) (view.RegisterHistory, error)
-	// Officer returns the id of the officer of a district whom somebody has typed by id or by name.
+	// Officer returns the id of the officer of a district whose id or name somebody has typed.
 	Officer func(ctx context.Context, district, typed string) (string, error)
 }
 
@@ -52,19 +53,20 @@ type Above struct {
 // An engine has one registry for the present. Each query gets another from [Registry.Over], which sees
 // the store as of the query's time.
 type Registry struct {
-	// Store and Node are what the registry reads and writes. Store is that of the node.
+	// Store and Node are what the registry reads and writes. Store is the store of the node.
 	Store store.Store
 	Node  *node.Node
-	// IsVirtual reports that the clock moves only when it is advanced. That is also so within a query.
+	// IsVirtual reports that the clock moves only when it is advanced. It is always true for the registry of a
+	// query.
 	IsVirtual bool
-	// Present is nil, unless this registry shows the past. Then it is the registry of the present.
+	// Present is nil unless this registry shows the past. In that case it is the registry of the present.
 	Present *Registry
 
 	*shared
 	plans planSchedule
 }
 
-// shared is what a registry has in common with those that serve its queries.
+// shared is what a registry has in common with the registries that serve its queries.
 type shared struct {
 	config     Config
 	names      *cache.Cache[string, *cachedNames] // by district
@@ -73,7 +75,8 @@ type shared struct {
 	lastTitles titleMemory
 }
 
-// New returns the registry of a node, and adds to the node the job that records scheduled changes.
+// New returns the registry of a node, and adds to the node the job that applies plans. It must be called before the
+// node runs.
 func New(n *node.Node, config Config) *Registry {
 	r := &Registry{Store: n.Store, Node: n, IsVirtual: n.Virtual, shared: &shared{
 		config: config,
@@ -85,8 +88,8 @@ func New(n *node.Node, config Config) *Registry {
 	return r
 }
 
-// Over returns a registry for one query, which reads through an overlay of the store. isPast says that
-// the overlay shows an earlier time. The result shares the caches of r, and writes only to the overlay.
+// Over returns a registry for one query, which reads through an overlay of the store. isPast says that the overlay
+// shows an earlier time. The result shares the caches of r, and writes only to the overlay.
 func (r *Registry) Over(overlay *node.Overlay, isPast bool) *Registry {
 	config := node.Config{
 		Store: overlay, Machines: r.Node.Machines, Directory: r.Node.Directory, Log: r.Node.Log, LocalNow: r.Node.LocalNow,
@@ -102,8 +105,10 @@ func (r *Registry) Over(overlay *node.Overlay, isPast bool) *Registry {
 	return derived
 }
 
-// Items returns the items of a table in a district, or in all for "". If it has to ask them one by
-// one, its errors are those of [node.Gather], and it misses districts that are only planned.
+// Items returns the items of a table in a district, or in all districts for "". Its errors are not wrapped.
+//
+// If the store cannot answer for all districts at once, Items asks them separately. It then misses the districts
+// that are only planned, and returns the errors of [node.Gather].
 func (r *Registry) Items(ctx context.Context, table kv.Table, district string) ([]store.Item, error) {
 	read := func(ctx context.Context, districts []string) (all []store.Item, err error) {
 		for i := 0; err == nil && i < len(districts); i++ {

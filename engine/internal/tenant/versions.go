@@ -16,20 +16,20 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// A district file says which procedures a ward runs, and need not say in which version. The version is
-// the first of these that exists:
+// A district file says which procedures a district runs, but need not say in which version. The version is the
+// first of these that exists:
 //
-//   - the one that was adopted, whatever the file says;
-//   - the one that the file names;
-//   - the one that the ward runs;
-//   - the usual one: that which most wards run or, if none does, ran last;
-//   - the highest that is published, beside the file, or shipped.
+//   - the version that was adopted, whatever the file says;
+//   - the version that the file names;
+//   - the version that the district runs;
+//   - the usual version, which most districts run or, if none runs the procedure, ran last;
+//   - the highest version that is published, beside the file, or shipped.
 //
-// No file brings a ward a version that was withdrawn from all. Whoever administers only some wards can
-// take them to the usual version, and to no other: see mayTakeAlone.
+// No file gives a district a version that was withdrawn from all districts. An author who administers only some
+// districts can take them to the usual version, and to no other; see mayTakeAlone.
 
-// timelines returns the registers that decide the versions of a file's ward: its own, or those of the
-// districts that it continues if it is new.
+// timelines returns the registers that decide the versions of a file's district: its own register or, if it is new,
+// those of the districts that it continues.
 func (o *organisations) timelines(f *organisation.File) (list []*organisation.Timeline) {
 	logs := []string{f.District}
 	if o.find(f.District) == nil {
@@ -43,8 +43,8 @@ func (o *organisations) timelines(f *organisation.File) (list []*organisation.Ti
 	return list
 }
 
-// inForce returns the versions that a file's ward runs, and its adoptions. Of districts that merge, it
-// takes an adopted version before any other, and then the highest; and of calendars the latest edition.
+// inForce returns the versions that a file's district runs, and its adoptions. When districts merge, it prefers an
+// adopted version to any other, and then the highest version. Among calendars it takes the latest edition.
 func (o *organisations) inForce(f *organisation.File) (versions map[string]int, adoptions map[string]organisation.Adoption) {
 	versions, adoptions = map[string]int{}, map[string]organisation.Adoption{}
 	timelines := o.timelines(f)
@@ -138,8 +138,8 @@ func (o *organisations) publishedVersions(name string) []int {
 	return slices.Clone(o.published[name])
 }
 
-// unpublishedVersion returns the version of a procedure's file, beside a district's or shipped, if that is
-// above all that are published. Otherwise it returns 0.
+// unpublishedVersion returns the version of the procedure file that is beside a district file or shipped, if that
+// version is higher than all published ones. Otherwise it returns 0.
 func (o *organisations) unpublishedVersion(name string, local source.Lookup) int {
 	version := cmp.Or(DeclaredVersion(name, local), DeclaredVersion(name, o.registry.config.Procedures))
 	if version <= slices.Max(append(o.publishedVersions(name), 0)) {
@@ -148,7 +148,8 @@ func (o *organisations) unpublishedVersion(name string, local source.Lookup) int
 	return version
 }
 
-// DeclaredVersion returns the version in the file of a procedure, or 0. find may be nil.
+// DeclaredVersion returns the version in the file that find has for a procedure, or 0 if it has none. find may be
+// nil.
 func DeclaredVersion(name string, find func(string) ([]byte, error)) int {
 	if find == nil {
 		return 0
@@ -163,8 +164,9 @@ func DeclaredVersion(name string, find func(string) ([]byte, error)) int {
 	return 0
 }
 
-// mayTakeAlone reports whether those who administer a ward, but not all, may take it from one version of
-// a procedure to another. They may only catch up with the usual one, so that publishing changes no rule.
+// mayTakeAlone reports whether somebody who does not administer all districts may take a district from one version
+// of a procedure to another. They may only catch up with the usual version, so that publishing a version changes no
+// rule by itself.
 func (o *organisations) mayTakeAlone(name string, from, to int) bool {
 	if to <= from {
 		return to == from
@@ -173,8 +175,8 @@ func (o *organisations) mayTakeAlone(name string, from, to int) bool {
 	return to == usual
 }
 
-// usualVersion returns the version with which a ward takes up a procedure, or 0 if there is none.
-// isGone is set if all that exist were withdrawn.
+// usualVersion returns the version with which a district starts to run a procedure, or 0 if there is none. isGone
+// reports that there are versions, but all of them were withdrawn.
 func (o *organisations) usualVersion(name string, local source.Lookup) (version int, isGone bool) {
 	versions := o.publishedVersions(name)
 	if later := o.unpublishedVersion(name, local); later != 0 {
@@ -201,8 +203,8 @@ func (o *organisations) usualVersion(name string, local source.Lookup) (version 
 	return slices.MaxFunc(versions, func(a, b int) int { return cmp.Or(cmp.Compare(uses[a], uses[b]), cmp.Compare(a, b)) }), false
 }
 
-// awaitedProcedures returns published procedures that have those roles of a file which none of the
-// known ones has. A ward fills its roles before it can adopt a procedure.
+// awaitedProcedures returns the published procedures that explain those roles of a file which no known procedure
+// has. A district must fill the roles of a procedure before it can adopt the procedure.
 func (o *organisations) awaitedProcedures(f *organisation.File, known []*procedure.Machine) (awaited []*procedure.Machine, err error) {
 	var roles []string
 	for _, b := range f.Roles {
@@ -234,8 +236,8 @@ func (o *organisations) awaitedProcedures(f *organisation.File, known []*procedu
 	return awaited, err
 }
 
-// withdrawalWarnings counts the open cases under the versions that a file has left for earlier ones,
-// unless they are confidential. before is the ward before the file was recorded, or nil.
+// withdrawalWarnings warns of the open cases under each version that a file has left for an earlier version, unless
+// the procedure is confidential. before is the organisation before the file was recorded, or nil.
 func (r *Registry) withdrawalWarnings(ctx context.Context, file source.DistrictFile, before *organisation.View) (warnings source.Faults, err error) {
 	for _, p := range file.Procedures {
 		if before == nil || before.Version(p.Name) <= p.Version {
@@ -256,8 +258,8 @@ func (r *Registry) withdrawalWarnings(ctx context.Context, file source.DistrictF
 	return warnings, err
 }
 
-// OpenByVersion counts the open cases of a procedure in a ward, whoever may see them. The times are
-// those of [Above].OpenCases.
+// OpenByVersion counts the open cases of a procedure in a lineage by version, including confidential cases. The
+// times are as in [Above].OpenCases.
 func (r *Registry) OpenByVersion(ctx context.Context, district, procedure string, at, openedBefore time.Time) (map[int]int, error) {
 	list, err := r.config.Above.OpenCases(ctx, district, procedure, at, openedBefore)
 	open := map[int]int{}

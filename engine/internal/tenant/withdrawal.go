@@ -29,19 +29,19 @@ func (w Withdrawals) Without(procedure string, versions []int) []int {
 	return slices.DeleteFunc(versions, func(v int) bool { return w.Has(procedure, v) })
 }
 
-// Withdrawals returns the versions that were withdrawn from all wards. Its errors are those of [node.Ask].
+// Withdrawals returns the versions that are withdrawn from all districts. Its errors are those of [node.Ask].
 func (r *Registry) Withdrawals(ctx context.Context) (Withdrawals, error) {
 	items, err := node.Ask(ctx, r.Node.Directory, kv.WholeStore, func(ctx context.Context, _ []string) ([]store.Item, error) {
 		return kv.Withdrawal.Items(ctx, r.Store, kv.WholeStore)
 	})
 	all := Withdrawals{}
-	for _, n := range items {
-		all[n.Name] = true
+	for _, item := range items {
+		all[item.Name] = true
 	}
 	return all, err
 }
 
-// withdrawals reads them once. A file that changes no version never asks.
+// withdrawals reads the withdrawn versions on first use, so a file that changes no version does not depend on them.
 func (o *organisations) withdrawals() Withdrawals {
 	if o.withdrawn == nil {
 		var err error
