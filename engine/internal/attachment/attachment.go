@@ -90,6 +90,26 @@ func (m *Marked) Remove(ctx context.Context, name string) error {
 	return m.Attachments.Remove(ctx, name)
 }
 
+// CheckForCopy returns nil only if the files are certainly those of the store, as a backup requires. Unlike the
+// other checks, it never falls back on marks that it has read before. A missing mark is an ErrUnavailable.
+func (m *Marked) CheckForCopy(ctx context.Context) error {
+	marks, err := m.readMarks(ctx)
+	if err != nil {
+		return tenant.Wrap(err)
+	}
+	return unusable(m.find(ctx, marks))
+}
+
+// Wrap converts an error of the attachment storage into an ErrUnavailable. It returns nil and an [errs.Error]
+// unchanged.
+func Wrap(err error) error {
+	if _, known := errors.AsType[*errs.Error](err); known || err == nil {
+		return err
+	}
+	return errs.New(errs.ErrUnavailable, "không đọc hoặc ghi được nơi giữ giấy tờ", "the document storage cannot be read or written").
+		WithHint("kiểm tra ổ đĩa hoặc bucket giữ giấy tờ", "check the disk or the bucket that holds the papers").About(errs.NounDocument).WithCause(err)
+}
+
 // check returns an error unless the files have all marks. It reads the names of the marks each time, because
 // another engine may have replaced them. The names may be on a machine that is down, which must not stop every
 // district, so check then uses the names that it read last.
@@ -105,16 +125,6 @@ func (m *Marked) check(ctx context.Context) error {
 		marks = *known
 	}
 	return m.find(ctx, marks)
-}
-
-// CheckForCopy returns nil only if the files are certainly those of the store, as a backup requires. Unlike the
-// other checks, it never falls back on marks that it has read before. A missing mark is an ErrUnavailable.
-func (m *Marked) CheckForCopy(ctx context.Context) error {
-	marks, err := m.readMarks(ctx)
-	if err != nil {
-		return tenant.Wrap(err)
-	}
-	return unusable(m.find(ctx, marks))
 }
 
 // readMarks returns the names of the marks that the store records, and remembers them.
@@ -174,16 +184,6 @@ func (m *Marked) putMark(ctx context.Context, random io.Reader) (string, error) 
 		err = m.Attach(ctx, name)
 	}
 	return name, Wrap(err)
-}
-
-// Wrap converts an error of the attachment storage into an ErrUnavailable. It returns nil and an [errs.Error]
-// unchanged.
-func Wrap(err error) error {
-	if _, known := errors.AsType[*errs.Error](err); known || err == nil {
-		return err
-	}
-	return errs.New(errs.ErrUnavailable, "không đọc hoặc ghi được nơi giữ giấy tờ", "the document storage cannot be read or written").
-		WithHint("kiểm tra ổ đĩa hoặc bucket giữ giấy tờ", "check the disk or the bucket that holds the papers").About(errs.NounDocument).WithCause(err)
 }
 
 // unusable turns the error for a missing mark into an ErrUnavailable, because the server is at fault, and not the

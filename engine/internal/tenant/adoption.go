@@ -72,33 +72,6 @@ func (a *Adoption) IsBehind(edition string, running int) bool {
 	return running != a.From && (running == 0 || a.To != 0 && running > a.To)
 }
 
-// facts returns the changes that the adoption makes to a register.
-func (a *Adoption) facts(s *register.State) (facts []organisation.Fact) {
-	running, mark := s.Timeline.Latest().Version(a.Procedure), a.Adoption
-	last := s.Timeline.Adoption(a.Procedure)
-	if last != nil {
-		mark.IsCommon = mark.IsCommon || last.IsCommon
-		mark.IsEverywhere = mark.IsEverywhere || last.IsEverywhere && running == a.To
-	}
-	if last == nil || jsonOf(last) != jsonOf(mark) {
-		facts = append(facts, organisation.Fact{Kind: organisation.AdoptionFact, Key: a.Procedure, Body: jsonOf(mark)})
-	}
-	if running != a.To {
-		version := organisation.Fact{Kind: organisation.ProcedureFact, Key: a.Procedure}
-		if a.To != 0 {
-			version.Body = jsonOf(a.To)
-		}
-		facts = append(facts, version)
-	}
-	return facts
-}
-
-// jsonOf encodes a value that consists of strings and numbers, which cannot fail.
-func jsonOf(v any) string {
-	b, _ := json.Marshal(v)
-	return string(b)
-}
-
 // RecordAdoption appends an adoption to the registers of a lineage, and returns the open cases whose due dates have
 // moved. It writes the register of district last, because that register shows whether the work is complete. It
 // returns ErrInvalid if the district can no longer run the version, and ErrConflict if the district's calendar
@@ -145,6 +118,63 @@ func (r *Registry) RecordAdoption(ctx context.Context, district string, a *Adopt
 	return l.Adjusted, err
 }
 
+// HoldUp returns the reason why a district cannot take a scheduled adoption. It returns the zero text if there is
+// no obstacle, or if the adoption is nil or has been overtaken.
+func (r *Registry) HoldUp(ctx context.Context, s *register.State, a *Adoption) (i18n.Text, error) {
+	if a == nil || a.IsOvertaken(s) {
+		return i18n.Text{}, nil
+	}
+	err := r.checkStillFits(ctx, s, a)
+	if errors.Is(err, errs.ErrInvalid) {
+		return i18n.ErrorText(err), nil
+	}
+	return i18n.Text{}, err
+}
+
+// ObstaclesText says in one line what keeps a district from running the version p.
+func ObstaclesText(o source.Obstacles, p node.Published) i18n.Text {
+	var parts []i18n.Text
+	add := func(roles []string, vi, en string) {
+		var all match.Candidates
+		for _, role := range roles {
+			all.Add(role, false, p.Role(role).Title)
+		}
+		if len(all) > 0 {
+			parts = append(parts, i18n.Textf(vi, en, all.List(len(all))))
+		}
+	}
+	add(o.Unbound, "cần gắn với một đơn vị có người đảm nhiệm: %v", "bind to a unit where someone has the role: %v")
+	add(o.Vacant, "cần giao cho một người: %v", "give to an officer: %v")
+	return i18n.Join(append(parts, o.Others...), "; ")
+}
+
+// facts returns the changes that the adoption makes to a register.
+func (a *Adoption) facts(s *register.State) (facts []organisation.Fact) {
+	running, mark := s.Timeline.Latest().Version(a.Procedure), a.Adoption
+	last := s.Timeline.Adoption(a.Procedure)
+	if last != nil {
+		mark.IsCommon = mark.IsCommon || last.IsCommon
+		mark.IsEverywhere = mark.IsEverywhere || last.IsEverywhere && running == a.To
+	}
+	if last == nil || jsonOf(last) != jsonOf(mark) {
+		facts = append(facts, organisation.Fact{Kind: organisation.AdoptionFact, Key: a.Procedure, Body: jsonOf(mark)})
+	}
+	if running != a.To {
+		version := organisation.Fact{Kind: organisation.ProcedureFact, Key: a.Procedure}
+		if a.To != 0 {
+			version.Body = jsonOf(a.To)
+		}
+		facts = append(facts, version)
+	}
+	return facts
+}
+
+// jsonOf encodes a value that consists of strings and numbers, which cannot fail.
+func jsonOf(v any) string {
+	b, _ := json.Marshal(v)
+	return string(b)
+}
+
 // checkStillFits returns ErrInvalid if a district can no longer run the version for which it was checked. A role
 // that has fallen vacant is no obstacle, just as it is none under the version in force.
 func (r *Registry) checkStillFits(ctx context.Context, s *register.State, a *Adoption) error {
@@ -179,19 +209,6 @@ func (r *Registry) applyAdoption(ctx context.Context, p *Plan) error {
 		return err
 	}
 	return r.DropPlan(ctx, p)
-}
-
-// HoldUp returns the reason why a district cannot take a scheduled adoption. It returns the zero text if there is
-// no obstacle, or if the adoption is nil or has been overtaken.
-func (r *Registry) HoldUp(ctx context.Context, s *register.State, a *Adoption) (i18n.Text, error) {
-	if a == nil || a.IsOvertaken(s) {
-		return i18n.Text{}, nil
-	}
-	err := r.checkStillFits(ctx, s, a)
-	if errors.Is(err, errs.ErrInvalid) {
-		return i18n.ErrorText(err), nil
-	}
-	return i18n.Text{}, err
 }
 
 // checkKeepsSchedule returns ErrInvalid if a file would hold up a scheduled adoption. An adoption that is already
@@ -262,21 +279,4 @@ func (r *Registry) scheduleWarnings(ctx context.Context, file source.DistrictFil
 		}
 	}
 	return warnings, nil
-}
-
-// ObstaclesText says in one line what keeps a district from running the version p.
-func ObstaclesText(o source.Obstacles, p node.Published) i18n.Text {
-	var parts []i18n.Text
-	add := func(roles []string, vi, en string) {
-		var all match.Candidates
-		for _, role := range roles {
-			all.Add(role, false, p.Role(role).Title)
-		}
-		if len(all) > 0 {
-			parts = append(parts, i18n.Textf(vi, en, all.List(len(all))))
-		}
-	}
-	add(o.Unbound, "cần gắn với một đơn vị có người đảm nhiệm: %v", "bind to a unit where someone has the role: %v")
-	add(o.Vacant, "cần giao cho một người: %v", "give to an officer: %v")
-	return i18n.Join(append(parts, o.Others...), "; ")
 }

@@ -16,6 +16,25 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
+// Rebased returns the calendar that a district would have with data as the base under its own hours and closures,
+// and the description of that calendar. It writes nothing. If the two do not make a valid calendar, the error is
+// ErrInvalid.
+func (r *Registry) Rebased(ctx context.Context, district *register.State, data *calendar.Data) (_ *calendar.Calendar, kept keptOverlay, err error) {
+	if kept, err = r.overlayOf(ctx, district); err != nil {
+		return nil, kept, err
+	}
+	return overlaid(data, kept.Overlay)
+}
+
+// BaseName returns the name of the calendar on which a district's calendar is based.
+func BaseName(d calendar.Data) string {
+	name, _, _ := strings.Cut(d.Name, "+")
+	return name
+}
+
+// CalendarEdition returns "name@edition" for a base calendar, or for the base of a district's calendar.
+func CalendarEdition(d calendar.Data) string { return BaseName(d) + "@" + d.Edition }
+
 // keptOverlay is how a district's file described its calendar: as a base calendar and an overlay of the district's
 // own hours and closures. It is the value of [kv.Overlay].
 type keptOverlay struct {
@@ -121,16 +140,6 @@ func (r *Registry) loadCalendar(
 	return cal, kept, nil
 }
 
-// Rebased returns the calendar that a district would have with data as the base under its own hours and closures,
-// and the description of that calendar. It writes nothing. If the two do not make a valid calendar, the error is
-// ErrInvalid.
-func (r *Registry) Rebased(ctx context.Context, district *register.State, data *calendar.Data) (_ *calendar.Calendar, kept keptOverlay, err error) {
-	if kept, err = r.overlayOf(ctx, district); err != nil {
-		return nil, kept, err
-	}
-	return overlaid(data, kept.Overlay)
-}
-
 // overlaid returns a base calendar with a district's overlay, and the description of the result.
 func overlaid(base *calendar.Data, o calendar.Overlay) (*calendar.Calendar, keptOverlay, error) {
 	cal, err := calendar.New(*base)
@@ -162,12 +171,3 @@ func adoptedCalendar(file source.DistrictFile, local source.Lookup) (base *calen
 	}
 	return base, warnings
 }
-
-// BaseName returns the name of the calendar on which a district's calendar is based.
-func BaseName(d calendar.Data) string {
-	name, _, _ := strings.Cut(d.Name, "+")
-	return name
-}
-
-// CalendarEdition returns "name@edition" for a base calendar, or for the base of a district's calendar.
-func CalendarEdition(d calendar.Data) string { return BaseName(d) + "@" + d.Edition }

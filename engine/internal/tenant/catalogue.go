@@ -2,6 +2,8 @@ package tenant
 
 import (
 	"context"
+	"errors"
+	"strconv"
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -9,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/store"
 )
 
 // Publish stores procedure files and the child procedures that they need, all or none. faults are faults that the
@@ -71,6 +74,67 @@ func (r *Registry) Procedures(ctx context.Context, org *organisation.View) (runs
 	return runs, nil
 }
 
+// FindCycles finds the documents of m that nobody can obtain for the first time, given the
+// versions that a district runs.
+func (r *Registry) FindCycles(ctx context.Context, org *organisation.View, m *procedure.Machine) ([]procedure.DependencyCycle, error) {
+	latest := r.newLatestVersions(ctx)
+	found := m.DependencyCycles(func(name string) *procedure.Machine {
+		version := org.Version(name)
+		if version == 0 {
+			return latest.find(name)
+		}
+		own, err := r.Node.Machines.Find(ctx, name, version)
+		if err != nil {
+			latest.err = err
+		}
+		return own.Machine
+	})
+	return found, Wrap(latest.err)
+}
+
+// FindProcedureFile returns the file of the procedure version p, or the zero File if there is none. It tries local,
+// which may be nil, and then Config.Procedures. Its only error is a *source.DuplicateError.
+func (r *Registry) FindProcedureFile(p organisation.Procedure, local source.Lookup) (source.File, error) {
+	for _, try := range []struct {
+		look source.Lookup
+		name string
+	}{{local, p.Name + "@" + strconv.Itoa(p.Version)}, {local, p.Name}, {r.config.Procedures, p.Name}} {
+		if try.look == nil {
+			continue
+		}
+		b, err := try.look(try.name)
+		if _, isDuplicate := errors.AsType[*source.DuplicateError](err); isDuplicate {
+			return source.File{}, err
+		}
+		if err != nil || b == nil {
+			continue
+		}
+		f := source.File{Name: p.Name, Text: b}
+		name, version := r.Node.Machines.Declares(f)
+		unreadable := (name == "" || name == p.Name && version == 0) && source.KindOf(b) == source.KindProcedure
+		if name == p.Name && version == p.Version || unreadable { // its faults must not hide behind another file
+			return f, nil
+		}
+	}
+	return source.File{}, nil
+}
+
+// DeclaredVersion returns the version in the file that find has for a procedure, or 0 if it has none. find may be
+// nil.
+func DeclaredVersion(name string, find func(string) ([]byte, error)) int {
+	if find == nil {
+		return 0
+	}
+	text, err := find(name)
+	if err != nil || text == nil {
+		return 0
+	}
+	if h := source.ReadHeading(text); h.Name == name {
+		return h.Version
+	}
+	return 0
+}
+
 // latestVersions finds the highest published version of the procedures that a district does not run itself. It
 // reads the versions once. It keeps the store's error in err, because find is a callback that cannot return one.
 type latestVersions struct {
@@ -99,20 +163,39 @@ func (r *Registry) newLatestVersions(ctx context.Context) *latestVersions {
 	return &latestVersions{registry: r, ctx: ctx}
 }
 
-// FindCycles finds the documents of m that nobody can obtain for the first time, given the
-// versions that a district runs.
-func (r *Registry) FindCycles(ctx context.Context, org *organisation.View, m *procedure.Machine) ([]procedure.DependencyCycle, error) {
-	latest := r.newLatestVersions(ctx)
-	found := m.DependencyCycles(func(name string) *procedure.Machine {
-		version := org.Version(name)
-		if version == 0 {
-			return latest.find(name)
+// compileProcedures finds the procedure versions that a district file names. It tries local, then
+// Config.Procedures, and then the store. A missing version is left for the checks of the file to report. Once the
+// file has passed those checks, the caller calls publish to store the new versions.
+func (r *Registry) compileProcedures(
+	ctx context.Context, f *organisation.File, local source.Lookup,
+) (found map[string]node.Published, publish func(context.Context) error, err error) {
+	found = map[string]node.Published{}
+	var files []source.File
+	for _, p := range f.Procedures {
+		if _, seen := found[p.Name]; seen {
+			continue
 		}
-		own, err := r.Node.Machines.Find(ctx, name, version)
+		file, err := r.FindProcedureFile(p, local)
 		if err != nil {
-			latest.err = err
+			return nil, nil, err
 		}
-		return own.Machine
-	})
-	return found, Wrap(latest.err)
+		if file.Text != nil {
+			files, found[p.Name] = append(files, file), node.Published{}
+			continue
+		}
+		published, err := r.Node.Machines.Find(ctx, p.Name, p.Version)
+		if err == nil {
+			found[p.Name] = published
+		} else if !errors.Is(err, store.ErrNotFound) {
+			return nil, nil, err
+		}
+	}
+	compiled, publish, err := r.Node.Machines.Prepare(ctx, files, local, r.config.Procedures)
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, published := range compiled {
+		found[published.Name] = published
+	}
+	return found, publish, nil
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
@@ -17,7 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // checkedFile is a valid district file, with everything that it refers to.
@@ -173,70 +174,6 @@ func (r *Registry) holdBackEarly(
 	return early, nil
 }
 
-// compileProcedures finds the procedure versions that a district file names. It tries local, then
-// Config.Procedures, and then the store. A missing version is left for the checks of the file to report. Once the
-// file has passed those checks, the caller calls publish to store the new versions.
-func (r *Registry) compileProcedures(
-	ctx context.Context, f *organisation.File, local source.Lookup,
-) (found map[string]node.Published, publish func(context.Context) error, err error) {
-	found = map[string]node.Published{}
-	var files []source.File
-	for _, p := range f.Procedures {
-		if _, seen := found[p.Name]; seen {
-			continue
-		}
-		file, err := r.FindProcedureFile(p, local)
-		if err != nil {
-			return nil, nil, err
-		}
-		if file.Text != nil {
-			files, found[p.Name] = append(files, file), node.Published{}
-			continue
-		}
-		published, err := r.Node.Machines.Find(ctx, p.Name, p.Version)
-		if err == nil {
-			found[p.Name] = published
-		} else if !errors.Is(err, store.ErrNotFound) {
-			return nil, nil, err
-		}
-	}
-	compiled, publish, err := r.Node.Machines.Prepare(ctx, files, local, r.config.Procedures)
-	if err != nil {
-		return nil, nil, err
-	}
-	for _, published := range compiled {
-		found[published.Name] = published
-	}
-	return found, publish, nil
-}
-
-// FindProcedureFile returns the file of the procedure version p, or the zero File if there is none. It tries local,
-// which may be nil, and then Config.Procedures. Its only error is a *source.DuplicateError.
-func (r *Registry) FindProcedureFile(p organisation.Procedure, local source.Lookup) (source.File, error) {
-	for _, try := range []struct {
-		look source.Lookup
-		name string
-	}{{local, p.Name + "@" + strconv.Itoa(p.Version)}, {local, p.Name}, {r.config.Procedures, p.Name}} {
-		if try.look == nil {
-			continue
-		}
-		b, err := try.look(try.name)
-		if _, isDuplicate := errors.AsType[*source.DuplicateError](err); isDuplicate {
-			return source.File{}, err
-		}
-		if err != nil || b == nil {
-			continue
-		}
-		f := source.File{Name: p.Name, Text: b}
-		name, version := r.Node.Machines.Declares(f)
-		unreadable := (name == "" || name == p.Name && version == 0) && source.KindOf(b) == source.KindProcedure
-		if name == p.Name && version == p.Version || unreadable { // its faults must not hide behind another file
-			return f, nil
-		}
-	}
-	return source.File{}, nil
-}
-
 // loadRules returns the calendar and the indicator framework of a district file. If keeps is set and the district
 // exists, it returns the calendar in force and a nil framework.
 func (r *Registry) loadRules(
@@ -315,4 +252,58 @@ func (o *organisations) checkKeepsRight(file *organisation.File, by string) erro
 	}
 	return errs.New(errs.ErrInvalid, "không ai tự bỏ được quyền quản trị của mình: hãy giao quyền cho người khác, rồi để người đó thực hiện thay đổi này",
 		"nobody can give up their own administration: make somebody else an administrator, and let them make this change")
+}
+
+// strandedCaseWarnings warns of open cases that nobody can continue once a file is recorded, because their
+// procedure was dropped or their version has a role that nobody has any more. For a confidential procedure it does
+// not reveal whether there are such cases, and warns only at the time when the role is lost.
+func (o *organisations) strandedCaseWarnings(name string, file *organisation.File, older []*procedure.Machine) (source.Faults, error) {
+	org, err := (*organisation.Timeline)(nil).Preview(file)
+	if err != nil {
+		return nil, errs.Invalid(err)
+	}
+	var faults source.Faults
+	for _, m := range older {
+		role := vacantRole(org, m)
+		for _, log := range append([]string{file.District}, file.Continues...) {
+			if role == "" {
+				break
+			}
+			open, err := o.openCasesText(log, m)
+			if err != nil {
+				return nil, Wrap(err)
+			}
+			if open.IsZero() {
+				continue
+			}
+			faults = append(faults, source.Fault{
+				File: name, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C04", Path: "procedures", Warning: true},
+				Message: i18n.Textf(
+					"hồ sơ «%s» đang giải quyết ở «%s»: %v; không ai có vai trò «%s» của phiên bản %d; gắn vai trò này với một đơn vị có người đảm nhiệm đến khi xong",
+					"open cases of «%s» in «%s»: %v; nobody has role «%s» of version %d; bind the role to a unit where someone has it, until these cases have ended",
+					m.Name, log, open, role, m.Version),
+			})
+		}
+	}
+	return faults, nil
+}
+
+// openCasesText says how many open cases a procedure version has in one district's log. It returns the
+// zero text if there is nothing to warn of.
+func (o *organisations) openCasesText(log string, m *procedure.Machine) (text i18n.Text, err error) {
+	org := o.find(log)
+	if org == nil {
+		return text, o.err
+	}
+	if m.Confidential {
+		if vacantRole(org, m) == "" && slices.Contains(o.registry.Node.Districts.Cached(log).Timeline.Versions(m.Name), m.Version) {
+			text = i18n.T("có thể có (bảo mật)", "there may be some (confidential)")
+		}
+		return text, nil
+	}
+	open, err := o.registry.config.Above.OpenCases(o.ctx, log, m.Name, time.Time{}, time.Time{})
+	if n := len(slices.DeleteFunc(open.Cases, func(c view.ListedCase) bool { return c.District != log || c.Version != m.Version })); n > 0 {
+		text = i18n.Verbatim(strconv.Itoa(n))
+	}
+	return text, err
 }

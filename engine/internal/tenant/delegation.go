@@ -20,36 +20,6 @@ import (
 //   - Only somebody who administers the delegating district may change who its delegates are, or how they sign in.
 //   - A district cannot dismiss those who oversee it. That also needs an administrator of their lineage.
 
-// delegate is an officer of one lineage who has a role in another.
-type delegate struct{ officer, role string }
-
-// delegatedUnits returns, by role, those overseers of a lineage that are units of the given districts.
-func delegatedUnits(overseers map[string][]string, districts []string) map[string][]string {
-	units := map[string][]string{}
-	for role, all := range overseers {
-		for _, bound := range all {
-			if district, unit, _ := strings.Cut(bound, ":"); slices.Contains(districts, district) {
-				units[role] = append(units[role], unit)
-			}
-		}
-	}
-	return units
-}
-
-// delegates returns the officers of org who have the delegated roles in the units or their
-// successors, each with their login among people.
-func delegates(units map[string][]string, org *organisation.View, people map[string]organisation.Person) map[delegate]string {
-	all := map[delegate]string{}
-	for role, ids := range units {
-		for _, unit := range ids {
-			for _, officer := range org.OfficersInRole(org.CurrentUnit(unit), role) {
-				all[delegate{officer, role}] = people[officer].Login
-			}
-		}
-	}
-	return all
-}
-
 // DelegatedPost returns the post that an officer has as a delegate in another lineage. home is the officer's own
 // lineage, and org is its organisation. overseers are the [register.Overseers] of the other lineage.
 func DelegatedPost(officer, home string, org *organisation.View, overseers map[string][]string) Post {
@@ -86,6 +56,36 @@ func (r *Registry) DelegatingDistricts(ctx context.Context, district, officer st
 	return orgs.delegating(append(org.Continues(), lineage), func(units map[string][]string) bool {
 		return slices.ContainsFunc(slices.Collect(maps.Keys(delegates(units, org, nil))), func(d delegate) bool { return d.officer == officer })
 	})
+}
+
+// delegate is an officer of one lineage who has a role in another.
+type delegate struct{ officer, role string }
+
+// delegatedUnits returns, by role, those overseers of a lineage that are units of the given districts.
+func delegatedUnits(overseers map[string][]string, districts []string) map[string][]string {
+	units := map[string][]string{}
+	for role, all := range overseers {
+		for _, bound := range all {
+			if district, unit, _ := strings.Cut(bound, ":"); slices.Contains(districts, district) {
+				units[role] = append(units[role], unit)
+			}
+		}
+	}
+	return units
+}
+
+// delegates returns the officers of org who have the delegated roles in the units or their
+// successors, each with their login among people.
+func delegates(units map[string][]string, org *organisation.View, people map[string]organisation.Person) map[delegate]string {
+	all := map[delegate]string{}
+	for role, ids := range units {
+		for _, unit := range ids {
+			for _, officer := range org.OfficersInRole(org.CurrentUnit(unit), role) {
+				all[delegate{officer, role}] = people[officer].Login
+			}
+		}
+	}
+	return all
 }
 
 // delegating returns the other lineages that delegate to the districts of one lineage, and whose delegated units

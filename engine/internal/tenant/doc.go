@@ -2,7 +2,7 @@
 // officers, their scheduled changes, the procedure versions that they run and their official lists.
 //
 // The package stands below package engine. It does not know who is calling and checks no right to call, so the code
-// above must do that first. The few things that it must ask about cases are listed in [Above].
+// above must do that first. The few things that it must ask package engine are listed in [Above].
 //
 // # Terms
 //
@@ -25,7 +25,7 @@
 //     To read many, use [Registry.Outlines].
 //   - To change a district, edit its [Registry.CurrentFile] and call [Registry.Load]. Loading first checks the file
 //     (check.go), and then previews it (preview.go), schedules it (plan_file.go) or records it (load.go).
-//   - Every change to a register goes through [Registry.AppendAt], usually by way of [Registry.AppendToRegister].
+//   - To add other records to a register, use [Registry.AppendToRegister] or [Registry.AppendEvidence].
 //
 // # Errors
 //

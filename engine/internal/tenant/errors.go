@@ -1,6 +1,7 @@
 package tenant
 
 import (
+	"cmp"
 	"errors"
 	"time"
 
@@ -82,23 +83,6 @@ func PublishError(err error) error {
 	return errs.Invalid(err)
 }
 
-// errHeld returns the error for a change during a hold.
-func errHeld(hold *node.HoldError) *errs.Error {
-	return &errs.Error{
-		Kind: errs.ErrUnavailable, Noun: errs.NounTime, Message: view.ClockHold{Seen: hold.Seen, Trusted: hold.Trusted, Zone: hold.Zone}.Doubt(),
-		Hint: i18n.T("chỉnh lại đồng hồ của máy; nếu đồng hồ đúng thì quản trị viên xác nhận ngày giờ",
-			"put the machine's clock right or, if it is right, have an administrator confirm the date and time"),
-	}
-}
-
-// errLeft returns the error for a change in a district that has moved to another database.
-func errLeft(err error) *errs.Error {
-	return errs.New(errs.ErrConflict, "địa phương đã chuyển sang cơ sở dữ liệu khác nên ở đây chỉ xem được",
-		"the district has moved to another database, and can only be read here").
-		WithHint("làm việc ở máy chủ mới của địa phương; tệp dùng để chuyển thì phải khôi phục trước",
-			"work on its new server; the file that moves it must be restored first").WithCause(err)
-}
-
 // MissingError returns the ErrUnavailable for a call that needs districts which do not answer. Its message names
 // the first few of them.
 func MissingError(districts []string) *errs.Error {
@@ -135,4 +119,29 @@ func RetryConflicts(change func() error) (err error) {
 		}
 	}
 	return err
+}
+
+// DescribeParked returns a parked case as a response, with the error of its handler in a language.
+func DescribeParked(p node.Parked, lang i18n.Lang) view.Parked {
+	return view.Parked{
+		Subscription: p.Subscription, District: p.District, Case: p.Case.String(), Seq: p.Seq,
+		Attempts: p.Attempts, Since: p.Since, NextTry: p.Next, Error: i18n.T(cmp.Or(p.ErrorVI, p.Error), p.Error).In(lang),
+	}
+}
+
+// errHeld returns the error for a change during a hold.
+func errHeld(hold *node.HoldError) *errs.Error {
+	return &errs.Error{
+		Kind: errs.ErrUnavailable, Noun: errs.NounTime, Message: view.ClockHold{Seen: hold.Seen, Trusted: hold.Trusted, Zone: hold.Zone}.Doubt(),
+		Hint: i18n.T("chỉnh lại đồng hồ của máy; nếu đồng hồ đúng thì quản trị viên xác nhận ngày giờ",
+			"put the machine's clock right or, if it is right, have an administrator confirm the date and time"),
+	}
+}
+
+// errLeft returns the error for a change in a district that has moved to another database.
+func errLeft(err error) *errs.Error {
+	return errs.New(errs.ErrConflict, "địa phương đã chuyển sang cơ sở dữ liệu khác nên ở đây chỉ xem được",
+		"the district has moved to another database, and can only be read here").
+		WithHint("làm việc ở máy chủ mới của địa phương; tệp dùng để chuyển thì phải khôi phục trước",
+			"work on its new server; the file that moves it must be restored first").WithCause(err)
 }

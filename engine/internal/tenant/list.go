@@ -33,10 +33,6 @@ type List struct {
 	externallist.List
 }
 
-// listedApplicants is the personal part of a stored list: the name and the telephone number of each applicant, by
-// the index of the external case.
-type listedApplicants map[int][2]string
-
 // Encode returns the stored form of a list. It omits the applicants of the external cases whose codes are in
 // erased.
 func (l List) Encode(erased map[string]bool) (stored register.StoredList, err error) {
@@ -54,26 +50,6 @@ func (l List) Encode(erased map[string]bool) (stored register.StoredList, err er
 	}
 	stored.Public = append(stored.Public, '\n')
 	return stored, err
-}
-
-// decodeList decodes a stored list. It omits the applicants of the external cases whose codes are in erased.
-func decodeList(item *store.Item, erased map[string]bool) (l List, stored register.StoredList, err error) {
-	var applicants listedApplicants
-	if stored, err = register.UnpackList(item.Value); err == nil {
-		err = json.Unmarshal(stored.Public, &l)
-	}
-	if err == nil && len(stored.Personal) > 0 {
-		err = json.Unmarshal(stored.Personal, &applicants)
-	}
-	if err != nil {
-		return l, stored, Wrap(item.Unreadable(err))
-	}
-	for i := range l.Cases {
-		if c := &l.Cases[i]; !erased[c.Code] {
-			c.Applicant, c.Phone = applicants[i][0], applicants[i][1]
-		}
-	}
-	return l, stored, nil
 }
 
 // ID returns what identifies the list in the register: its system, day and file name.
@@ -115,23 +91,6 @@ func (r *Registry) PruneApplicants(ctx context.Context, district string) error {
 	}
 	return Wrap(kv.Write(ctx, r.Store, district, changed...))
 }
-
-// listCache caches the decoded lists of districts. A district that stores one list a day has a hundred thousand
-// lines after a year, and every query needs all of them.
-type listCache struct {
-	byDistrict    *cache.Cache[string, cachedLists]
-	mu            sync.Mutex // held while decoding, so that concurrent queries decode a list once
-	externalCases int        // lines that were added since the cache was last full
-}
-
-// cachedLists are the decoded lists of one district.
-type cachedLists struct {
-	itemsHash [sha256.Size]byte // of the items from which the lists were decoded
-	lists     []List
-}
-
-// maxCachedExternalCases bounds the cache. A line takes about 300 bytes.
-const maxCachedExternalCases = 1_000_000
 
 // LoadLists returns the lists that are in force today in a district, sorted by their keys. A list may arrive late,
 // so a query about an earlier time also uses today's lists. The result is shared and must not be changed.
@@ -191,3 +150,44 @@ func ReadLists(lists []externallist.List, d *describe.District, at time.Time) (*
 	framework, _ := indicators.Framework("lists") // embedded: cannot fail
 	return externallist.Read(lists, d.Calendar(), framework, at)
 }
+
+// listedApplicants is the personal part of a stored list: the name and the telephone number of each applicant, by
+// the index of the external case.
+type listedApplicants map[int][2]string
+
+// decodeList decodes a stored list. It omits the applicants of the external cases whose codes are in erased.
+func decodeList(item *store.Item, erased map[string]bool) (l List, stored register.StoredList, err error) {
+	var applicants listedApplicants
+	if stored, err = register.UnpackList(item.Value); err == nil {
+		err = json.Unmarshal(stored.Public, &l)
+	}
+	if err == nil && len(stored.Personal) > 0 {
+		err = json.Unmarshal(stored.Personal, &applicants)
+	}
+	if err != nil {
+		return l, stored, Wrap(item.Unreadable(err))
+	}
+	for i := range l.Cases {
+		if c := &l.Cases[i]; !erased[c.Code] {
+			c.Applicant, c.Phone = applicants[i][0], applicants[i][1]
+		}
+	}
+	return l, stored, nil
+}
+
+// listCache caches the decoded lists of districts. A district that stores one list a day has a hundred thousand
+// lines after a year, and every query needs all of them.
+type listCache struct {
+	byDistrict    *cache.Cache[string, cachedLists]
+	mu            sync.Mutex // held while decoding, so that concurrent queries decode a list once
+	externalCases int        // lines that were added since the cache was last full
+}
+
+// cachedLists are the decoded lists of one district.
+type cachedLists struct {
+	itemsHash [sha256.Size]byte // of the items from which the lists were decoded
+	lists     []List
+}
+
+// maxCachedExternalCases bounds the cache. A line takes about 300 bytes.
+const maxCachedExternalCases = 1_000_000

@@ -2,6 +2,7 @@ package tenant
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"slices"
 
@@ -10,6 +11,23 @@ import (
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 )
+
+// DistrictsByLogin narrows the search for somebody who signs in without naming their district. asLogin has the
+// lineages in which a serving officer has that login. asID has those in which an officer without a login has it as
+// their id. Both are sorted, and omit districts that do not answer. They may have a few lineages too many, so the
+// caller must look at the officers of each.
+func (r *Registry) DistrictsByLogin(ctx context.Context, login string) (asLogin, asID []string, err error) {
+	districts, err := r.AnsweringLineages(ctx)
+	for _, o := range districts {
+		if o.MayHaveLogin(login, false) {
+			asLogin = append(asLogin, o.District)
+		}
+		if o.MayHaveLogin(login, true) {
+			asID = append(asID, o.District)
+		}
+	}
+	return asLogin, asID, err
+}
 
 // checkLogins returns ErrInvalid if a valid file gives one login to two officers. The author must also administer
 // every other lineage in which a new login is already in use, because the officer who has it there could no longer

@@ -66,23 +66,6 @@ func (r *Registry) AnsweringLineages(ctx context.Context) ([]*register.Outline, 
 	return r.LineageOutlines(ctx, logs)
 }
 
-// DistrictsByLogin narrows the search for somebody who signs in without naming their district. asLogin has the
-// lineages in which a serving officer has that login. asID has those in which an officer without a login has it as
-// their id. Both are sorted, and omit districts that do not answer. They may have a few lineages too many, so the
-// caller must look at the officers of each.
-func (r *Registry) DistrictsByLogin(ctx context.Context, login string) (asLogin, asID []string, err error) {
-	districts, err := r.AnsweringLineages(ctx)
-	for _, o := range districts {
-		if o.MayHaveLogin(login, false) {
-			asLogin = append(asLogin, o.District)
-		}
-		if o.MayHaveLogin(login, true) {
-			asID = append(asID, o.District)
-		}
-	}
-	return asLogin, asID, err
-}
-
 // WithCode returns a function that narrows the result of logs to the districts that have ever numbered cases under
 // a code that fits. A result of at most [node.FewDistricts] logs is not narrowed.
 func (r *Registry) WithCode(ctx context.Context, logs func() ([]string, error), fits func(code string) bool) func() ([]string, error) {

@@ -23,25 +23,6 @@ func (r *Registry) Register(ctx context.Context, district string) (*register.Sta
 	return state, nil
 }
 
-// lineageRegister returns the current register of the lineage to which a district belongs.
-func (r *Registry) lineageRegister(ctx context.Context, district string) (*register.State, error) {
-	state, err := r.Register(ctx, district)
-	if err != nil {
-		return nil, err
-	}
-	return r.Register(ctx, cmp.Or(state.Timeline.Latest().ContinuedBy(), district))
-}
-
-// registerUpdate is what a change added to the register of one district.
-type registerUpdate struct {
-	District string
-	// Records is the number of new records, and 0 if nothing changed. Position and At belong to the register's last
-	// record.
-	Records  int
-	Position int64
-	At       time.Time
-}
-
 // AppendToRegister appends records to a district's register, and creates the district if it is new. changes builds
 // the records from the current register and the time that they must have, and may return none.
 //
@@ -107,16 +88,6 @@ func (r *Registry) AppendEvidence(ctx context.Context, district, by string, buil
 	return err
 }
 
-// registerToChange reads a district's register afresh. The register of a new district is empty.
-func (r *Registry) registerToChange(ctx context.Context, district string) (*register.State, error) {
-	state, err := r.Node.Districts.Refresh(ctx, district)
-	if errors.Is(err, node.ErrNoDistrict) {
-		state, err = r.Node.Districts.Empty(district), nil
-		state.Virtual = r.IsVirtual
-	}
-	return state, Wrap(err)
-}
-
 // Trees returns the hash trees over a district's log and register as they are now, and whether the store is
 // an audit copy. An unknown district is an ErrNotFound.
 func (r *Registry) Trees(ctx context.Context, district string) (t *node.Trees, isAuditCopy bool, err error) {
@@ -140,4 +111,33 @@ func (r *Registry) Trees(ctx context.Context, district string) (t *node.Trees, i
 func (r *Registry) RegisterChanges(ctx context.Context, district string) ([]register.Change, error) {
 	records, err := r.Node.Districts.Records(ctx, district, 0)
 	return register.Changes(records), Wrap(err)
+}
+
+// lineageRegister returns the current register of the lineage to which a district belongs.
+func (r *Registry) lineageRegister(ctx context.Context, district string) (*register.State, error) {
+	state, err := r.Register(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+	return r.Register(ctx, cmp.Or(state.Timeline.Latest().ContinuedBy(), district))
+}
+
+// registerUpdate is what a change added to the register of one district.
+type registerUpdate struct {
+	District string
+	// Records is the number of new records, and 0 if nothing changed. Position and At belong to the register's last
+	// record.
+	Records  int
+	Position int64
+	At       time.Time
+}
+
+// registerToChange reads a district's register afresh. The register of a new district is empty.
+func (r *Registry) registerToChange(ctx context.Context, district string) (*register.State, error) {
+	state, err := r.Node.Districts.Refresh(ctx, district)
+	if errors.Is(err, node.ErrNoDistrict) {
+		state, err = r.Node.Districts.Empty(district), nil
+		state.Virtual = r.IsVirtual
+	}
+	return state, Wrap(err)
 }

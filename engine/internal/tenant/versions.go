@@ -28,6 +28,33 @@ import (
 // No file gives a district a version that was withdrawn from all districts. An author who administers only some
 // districts can take them to the usual version, and to no other; see mayTakeAlone.
 
+// OpenByVersion counts the open cases of a procedure in a lineage by version, including confidential cases. The
+// times are as in [Above].OpenCases.
+func (r *Registry) OpenByVersion(ctx context.Context, district, procedure string, at, openedBefore time.Time) (map[int]int, error) {
+	list, err := r.config.Above.OpenCases(ctx, district, procedure, at, openedBefore)
+	open := map[int]int{}
+	for i := range list.Cases {
+		open[list.Cases[i].Version]++
+	}
+	return open, err
+}
+
+// UsualVersion returns the version of a procedure that most districts run, among those that are not
+// withdrawn. It returns 0 if there is none.
+func (r *Registry) UsualVersion(ctx context.Context, procedure string, withdrawn Withdrawals) (int, error) {
+	orgs := &organisations{registry: r, ctx: ctx, withdrawn: withdrawn}
+	version, _ := orgs.usualVersion(procedure, nil)
+	return version, Wrap(orgs.err)
+}
+
+// MayAdoptAlone reports whether somebody who does not administer all districts may take a district from
+// one version of a procedure to another. They may only catch up with [Registry.UsualVersion].
+func (r *Registry) MayAdoptAlone(ctx context.Context, procedure string, from, to int, withdrawn Withdrawals) (bool, error) {
+	orgs := &organisations{registry: r, ctx: ctx, withdrawn: withdrawn}
+	may := orgs.mayTakeAlone(procedure, from, to)
+	return may, Wrap(orgs.err)
+}
+
 // timelines returns the registers that decide the versions of a file's district: its own register or, if it is new,
 // those of the districts that it continues.
 func (o *organisations) timelines(f *organisation.File) (list []*organisation.Timeline) {
@@ -148,22 +175,6 @@ func (o *organisations) unpublishedVersion(name string, local source.Lookup) int
 	return version
 }
 
-// DeclaredVersion returns the version in the file that find has for a procedure, or 0 if it has none. find may be
-// nil.
-func DeclaredVersion(name string, find func(string) ([]byte, error)) int {
-	if find == nil {
-		return 0
-	}
-	text, err := find(name)
-	if err != nil || text == nil {
-		return 0
-	}
-	if h := source.ReadHeading(text); h.Name == name {
-		return h.Version
-	}
-	return 0
-}
-
 // mayTakeAlone reports whether somebody who does not administer all districts may take a district from one version
 // of a procedure to another. They may only catch up with the usual version, so that publishing a version changes no
 // rule by itself.
@@ -258,29 +269,32 @@ func (r *Registry) withdrawalWarnings(ctx context.Context, file source.DistrictF
 	return warnings, err
 }
 
-// OpenByVersion counts the open cases of a procedure in a lineage by version, including confidential cases. The
-// times are as in [Above].OpenCases.
-func (r *Registry) OpenByVersion(ctx context.Context, district, procedure string, at, openedBefore time.Time) (map[int]int, error) {
-	list, err := r.config.Above.OpenCases(ctx, district, procedure, at, openedBefore)
-	open := map[int]int{}
-	for i := range list.Cases {
-		open[list.Cases[i].Version]++
+// olderVersions returns the published versions that a file does not run, of the procedures that its lineage runs
+// now or will run. Open cases may be pinned to these versions, and need their roles.
+func (o *organisations) olderVersions(file *organisation.File) (list []*procedure.Machine, err error) {
+	versions := map[string]int{} // 0 for a procedure that the file drops
+	for _, log := range append(o.allContinued(file), file.District) {
+		if org := o.find(log); org != nil {
+			for _, p := range org.Procedures() {
+				versions[p] = 0
+			}
+		}
 	}
-	return open, err
-}
-
-// UsualVersion returns the version of a procedure that most districts run, among those that are not
-// withdrawn. It returns 0 if there is none.
-func (r *Registry) UsualVersion(ctx context.Context, procedure string, withdrawn Withdrawals) (int, error) {
-	orgs := &organisations{registry: r, ctx: ctx, withdrawn: withdrawn}
-	version, _ := orgs.usualVersion(procedure, nil)
-	return version, Wrap(orgs.err)
-}
-
-// MayAdoptAlone reports whether somebody who does not administer all districts may take a district from
-// one version of a procedure to another. They may only catch up with [Registry.UsualVersion].
-func (r *Registry) MayAdoptAlone(ctx context.Context, procedure string, from, to int, withdrawn Withdrawals) (bool, error) {
-	orgs := &organisations{registry: r, ctx: ctx, withdrawn: withdrawn}
-	may := orgs.mayTakeAlone(procedure, from, to)
-	return may, Wrap(orgs.err)
+	if len(versions) == 0 {
+		return nil, o.err // the lineage has no cases yet
+	}
+	for _, p := range file.Procedures {
+		versions[p.Name] = p.Version
+	}
+	all, err := o.registry.Node.Machines.List(o.ctx)
+	for _, p := range all {
+		if version, isOwn := versions[p.Name]; isOwn && version != p.Version {
+			m, err := o.registry.Node.Machines.Get(o.ctx, p.Identity)
+			if err != nil {
+				return nil, err
+			}
+			list = append(list, m)
+		}
+	}
+	return list, errors.Join(err, o.err)
 }

@@ -11,7 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Withdrawals is the set of the names of the items of [kv.Withdrawal].
+// Withdrawals is the set of the procedure versions that are withdrawn from all districts. Its keys come
+// from [WithdrawalName].
 type Withdrawals map[string]bool
 
 // WithdrawalName returns the name of the item that withdraws a version: PROCEDURE@VERSION.

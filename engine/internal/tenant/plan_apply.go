@@ -1,0 +1,130 @@
+package tenant
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/node"
+)
+
+// planPollInterval is how often an engine checks for plans. It is short enough that a plan stored by another engine
+// is applied within the first minute of its date.
+const planPollInterval = 30 * time.Second
+
+// planSchedule remembers when to check for plans next.
+type planSchedule struct {
+	next atomic.Int64 // in Unix microseconds
+	mu   sync.Mutex
+	// known are the plans as last read, or nil. While the node runs on a real clock, its job keeps them current.
+	known atomic.Pointer[[]Plan]
+}
+
+// ApplyPlans applies the plans whose date has come by now, and reports whether any was applied. It first advances a
+// virtual clock to the start of each plan's date. It continues after an error, and returns all errors together.
+//
+// A file that cannot be recorded stays until a later file supersedes it. On a real clock it is tried again every 30
+// seconds. On a virtual clock it is tried again only when a plan is stored or another falls due.
+func (r *Registry) ApplyPlans(ctx context.Context, now time.Time) (applied bool, err error) {
+	if now.UnixMicro() < r.plans.next.Load() {
+		return false, nil
+	}
+	r.plans.mu.Lock()
+	defer r.plans.mu.Unlock()
+	if now.UnixMicro() < r.plans.next.Load() {
+		return false, nil // another caller has done it
+	}
+	plans, readErr := r.LoadPlans(ctx, "")
+	if _, err := node.Missing(readErr); err != nil {
+		return false, Wrap(err)
+	}
+	r.plans.known.Store(&plans)
+	next := now.Add(planPollInterval).UnixMicro()
+	if r.IsVirtual {
+		next = math.MaxInt64 // only this engine stores plans
+	}
+	errs := []error{Wrap(readErr)}
+	for i := range plans {
+		p := &plans[i]
+		if p.At.After(now) {
+			next = min(next, p.At.UnixMicro())
+			break
+		}
+		if err := r.applyPlan(ctx, p); err != nil {
+			errs = append(errs, fmt.Errorf("%s, %s: %w", p.District, p.ID, err))
+			continue
+		}
+		applied = true
+	}
+	r.plans.next.Store(next)
+	return applied, errors.Join(errs...)
+}
+
+// ApplyDuePlans is [Registry.ApplyPlans] at the current time. It is the job that [New] adds to the node, so it does
+// nothing if the clock cannot be read.
+func (r *Registry) ApplyDuePlans(ctx context.Context) (again bool, err error) {
+	now, err := r.Node.Now(ctx)
+	if err != nil {
+		return false, nil // the node reports a failing clock
+	}
+	return r.ApplyPlans(ctx, now)
+}
+
+// TryApplyPlans is [Registry.ApplyPlans] for callers that continue after an error. It logs the error.
+func (r *Registry) TryApplyPlans(ctx context.Context, now time.Time) bool {
+	applied, err := r.ApplyPlans(ctx, now)
+	if err != nil && ctx.Err() == nil {
+		r.Node.Log.ErrorContext(ctx, "cannot record a scheduled district file", "error", err)
+	}
+	return applied
+}
+
+// ApplyPlansOf is [Registry.TryApplyPlans] before a change in a district, or in any district for "". While the node
+// runs on a real clock, the change waits only if a plan that is due mentions the district.
+func (r *Registry) ApplyPlansOf(ctx context.Context, district string, now time.Time) bool {
+	concerns := func(p Plan) bool {
+		return !p.At.After(now) && (p.Adoption != nil && p.District == district || bytes.Contains(p.File, []byte(district)))
+	}
+	if known := r.plans.known.Load(); known != nil && r.Node.IsRunning() && !r.IsVirtual && !slices.ContainsFunc(*known, concerns) {
+		return false
+	}
+	return r.TryApplyPlans(ctx, now)
+}
+
+// applyPlan records a plan whose date has come, and then removes the plan.
+func (r *Registry) applyPlan(ctx context.Context, p *Plan) error {
+	if r.IsVirtual {
+		if err := r.Store.Advance(ctx, p.At); err != nil {
+			return Wrap(err)
+		}
+	}
+	if p.Adoption != nil {
+		return r.applyAdoption(ctx, p)
+	}
+	if lapsed, err := r.dropIfLapsed(ctx, p); err != nil || lapsed {
+		return cmp.Or[error](err, &errs.Error{Kind: errs.ErrDenied, Message: p.lapsedText()})
+	}
+	var l Loaded
+	err := RetryConflicts(func() error {
+		f, err := r.checkPlan(ctx, p)
+		if err == nil {
+			l, err = r.record(ctx, f)
+		}
+		return err
+	})
+	if err == nil {
+		err = r.DropPlan(ctx, p)
+	}
+	if err == nil {
+		_, err = r.dropSuperseded(ctx, &l, time.Time{})
+	}
+	return err
+}

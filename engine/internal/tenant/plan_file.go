@@ -1,0 +1,232 @@
+package tenant
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
+)
+
+// planFile checks a district file, and stores it for the date opts.On.
+func (r *Registry) planFile(ctx context.Context, file source.File, opts LoadOptions) (Loaded, error) {
+	p := Plan{IsAlone: opts.IsAlone, Name: file.Name, File: file.Text, Local: map[string][]byte{}}
+	file.Beside = p.recording(file.Beside)
+	now, err := r.Now(ctx)
+	if err != nil {
+		return Loaded{}, err
+	}
+	f, err := r.checkFile(ctx, file, opts)
+	if err != nil {
+		return Loaded{}, err
+	}
+	l, err := r.preview(ctx, f)
+	if err != nil {
+		return l, err
+	}
+	if p.By, p.At, p.Changes = f.opts.By, l.Foreseen.Calendar().Midnight(opts.On), l.Changes; !p.At.After(now) {
+		return l, errs.New(errs.ErrInvalid, "ngày "+opts.On.String()+" đã đến", opts.On.String()+" has already begun").
+			WithHint("nạp mà không nêu ngày", "load the file without a date")
+	}
+	if opts.DryRun {
+		return l, nil
+	}
+	if err := f.publish(ctx); err != nil {
+		return l, PublishError(err)
+	}
+	if l.Records = 0; l.Position > 0 {
+		if err := r.addBase(ctx, &p, l.District, l.Position); err != nil {
+			return l, err
+		}
+	}
+	if err := r.addRights(ctx, &p); err != nil {
+		return l, err
+	}
+	sum := sha256.Sum256([]byte(p.By + "\n" + path.Base(file.Name)))
+	return l, r.PutPlan(ctx, l.District, fmt.Sprintf("%s-%x", opts.On, sum[:4]), &p)
+}
+
+// recording returns a lookup that calls beside, and keeps every file that it finds in the plan. beside may be nil.
+func (p *Plan) recording(beside source.Lookup) source.Lookup {
+	var mu sync.Mutex // files are compiled in parallel
+	return func(name string) ([]byte, error) {
+		if beside == nil {
+			return nil, nil
+		}
+		b, err := beside(name)
+		if err == nil && b != nil {
+			mu.Lock()
+			defer mu.Unlock()
+			p.Local[name] = b
+		}
+		return b, err
+	}
+}
+
+// addBase adds the district's current file to a plan. It returns ErrConflict if the register has
+// changed since the position at which the plan was checked.
+func (r *Registry) addBase(ctx context.Context, p *Plan, district string, checkedAt int64) error {
+	base, position, err := r.CurrentFile(ctx, district)
+	if err != nil {
+		return err
+	}
+	if err := checkPosition(checkedAt, r.Node.Districts.Cached(district).Changed, position); err != nil {
+		return err
+	}
+	p.Base = source.FormatDistrict(base)
+	return r.forgetUnchangedCalendar(ctx, p, district)
+}
+
+// forgetUnchangedCalendar removes the calendar beside a plan's file if the district already has that calendar.
+// Otherwise the plan would, on its date, undo any later edition.
+func (r *Registry) forgetUnchangedCalendar(ctx context.Context, p *Plan, district string) error {
+	kept, err := r.overlayOf(ctx, r.Node.Districts.Cached(district))
+	if err != nil || kept.Base == nil {
+		return err
+	}
+	if beside, err := source.Calendar(kept.Name, p.Local[kept.Name]); err == nil && beside.JSON() == jsonOf(kept.Base) {
+		delete(p.Local, kept.Name)
+	}
+	return nil
+}
+
+// addRights sets a plan's Author, and its Rights to those districts of its file that the author administers. There
+// may be none, because the operator can name any officer as the author.
+func (r *Registry) addRights(ctx context.Context, p *Plan) error {
+	if p.By == register.CommandLine {
+		return nil
+	}
+	orgs, file := &organisations{registry: r, ctx: ctx}, source.District(p.Name, p.File).File
+	p.Author.District, p.Author.Officer = orgs.author(file, p.By)
+	for _, district := range append([]string{file.District}, file.Continues...) {
+		if orgs.administers(p.Author.District, p.Author.Officer, district) {
+			p.Rights = append(p.Rights, district)
+		}
+	}
+	return Wrap(orgs.err)
+}
+
+// checkPlan applies the changes of a plan to the district's current file, and checks the result.
+func (r *Registry) checkPlan(ctx context.Context, p *Plan) (*checkedFile, error) {
+	file, opts := p.File, LoadOptions{By: p.By, IsAlone: p.IsAlone, isPlanned: true}
+	if p.Base != nil {
+		current, position, err := r.CurrentFile(ctx, p.District)
+		if err != nil {
+			return nil, err
+		}
+		read := func(text []byte) *organisation.File { return source.District(p.Name, text).File }
+		merged, err := organisation.Merge(read(p.Base), read(p.File), read(source.FormatDistrict(current))) // parse all three alike
+		if err != nil {
+			return nil, errs.Invalid(err)
+		}
+		if revision := read(p.File).Revision; revision > r.Node.Districts.Cached(p.District).Revision {
+			merged.Revision = revision
+		}
+		file, opts.Position = source.FormatDistrict(merged), position
+	}
+	return r.checkFile(ctx, source.File{Name: p.Name, Text: file, Beside: p.lookup}, opts)
+}
+
+// lookup finds a file that was beside the plan's file when it was scheduled.
+func (p *Plan) lookup(name string) ([]byte, error) { return p.Local[name], nil }
+
+// dropIfLapsed removes a plan whose author has lost the right to load it, and reports whether it did.
+func (r *Registry) dropIfLapsed(ctx context.Context, p *Plan) (bool, error) {
+	orgs := &organisations{registry: r, ctx: ctx}
+	isLost := func(district string) bool { return !orgs.administers(p.Author.District, p.Author.Officer, district) }
+	if !slices.ContainsFunc(p.Rights, isLost) || orgs.err != nil {
+		return false, Wrap(orgs.err)
+	}
+	return true, r.DropPlan(ctx, p)
+}
+
+// lapsedText says that the plan was discarded because its author lost the right to load it.
+func (p *Plan) lapsedText() i18n.Text {
+	return i18n.Textf("tệp chờ ngày %s bị bỏ vì «%s» không còn quyền nạp tệp; nếu vẫn cần, hãy nạp lại cho ngày đó",
+		"the file scheduled for %s has been discarded, because «%s» may no longer load it; if it is still wanted, load it again", p.Date(), p.By)
+}
+
+// dropSuperseded removes and returns the scheduled files that a recorded file supersedes: those of its district up
+// to the time until, and all those of the districts that it continues. These files have failed, and must not take
+// effect unexpectedly at some later time.
+func (r *Registry) dropSuperseded(ctx context.Context, l *Loaded, until time.Time) (dropped []Plan, err error) {
+	for _, log := range append([]registerUpdate{l.registerUpdate}, l.Continued...) {
+		plans, err := r.LoadPlans(ctx, log.District)
+		if err != nil {
+			return nil, err
+		}
+		for _, p := range plans {
+			if log.District == l.District && p.At.After(until) {
+				break
+			}
+			if p.Adoption != nil {
+				continue
+			}
+			if err := r.DropPlan(ctx, &p); err != nil {
+				return nil, err
+			}
+			dropped = append(dropped, p)
+		}
+	}
+	return dropped, nil
+}
+
+// reviewPlans checks the plans of a district whose file was just recorded. It adds a warning to l for each plan
+// that it drops, and for the next scheduled file if that can no longer be recorded.
+func (r *Registry) reviewPlans(ctx context.Context, l *Loaded, now time.Time) error {
+	warn := func(p *Plan, message i18n.Text) {
+		l.Warnings = append(l.Warnings, source.Fault{
+			File: p.Name, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C04", Path: "district", Warning: true}, Message: message,
+		})
+	}
+	dropped, err := r.dropSuperseded(ctx, l, now)
+	if err != nil {
+		return err
+	}
+	for _, p := range dropped {
+		warn(&p, i18n.Textf("tệp chờ ngày %s chưa được ghi và nay bị bỏ; hãy đưa các thay đổi của nó vào tệp vừa nạp",
+			"the file scheduled for %s was never recorded and has been discarded; add its changes to the file just loaded", p.Date()))
+	}
+	plans, err := r.LoadPlans(ctx, l.District)
+	if err != nil {
+		return err
+	}
+	var p *Plan // the next scheduled file that remains
+	for i := range plans {
+		switch lapsed, err := r.dropIfLapsed(ctx, &plans[i]); {
+		case err != nil:
+			return err
+		case lapsed:
+			warn(&plans[i], plans[i].lapsedText())
+		case plans[i].Adoption != nil && !plans[i].At.After(now): // the file may have made the district ready
+			if err := r.applyAdoption(ctx, &plans[i]); err != nil && !errors.Is(err, errs.ErrInvalid) {
+				return err
+			}
+		case p == nil && plans[i].Adoption == nil:
+			p = &plans[i]
+		}
+	}
+	if p == nil {
+		return nil
+	}
+	f, err := r.checkPlan(ctx, p)
+	if err == nil {
+		_, err = r.preview(ctx, f)
+	}
+	if !errors.Is(err, errs.ErrInvalid) && !errors.Is(err, errs.ErrDenied) {
+		return err
+	}
+	warn(p, i18n.Textf("tệp chờ ngày %s không còn ghi được; sửa rồi nạp lại cho ngày đó: %v",
+		"the file scheduled for %s can no longer be recorded; correct it and load it again for that date: %v", p.Date(), i18n.ErrorText(err)))
+	return nil
+}
