@@ -1,2 +1,32 @@
-// Package report computes figures about many cases.
+// Package report computes figures about many cases: how many are open, overdue or on time, which findings they have,
+// and what work an officer has completed. It only reads.
+//
+// [For] returns a [Client] that acts for the caller of an [engine.Client]:
+//
+//	overview, err := report.For(client).Overview(ctx, report.OverviewQuery{})
+//
+// # Choosing a method
+//
+//   - [Client.Overview] gives the current figures of one district or of many. It reads stored summaries, so it is fast
+//     enough for a home page.
+//   - [Client.Report] gives the findings and counts of a period. A finding is a pattern in a journal that deserves a
+//     review, such as a case that bounces between two offices; package finding defines them.
+//   - [Client.Inspect] lists the cases behind one kind of finding, or behind a loop between two units.
+//   - [Client.WorkLog] lists the work that one officer completed in a month.
+//   - [Totals] counts the open and overdue cases of the whole store, for monitoring. It needs no caller.
+//
+// Report, Inspect and WorkLog read the district's log from its beginning, so their cost grows with its history. To list
+// or read individual cases, use [engine.Client.Cases] and [engine.Client.Case].
+//
+// # Scope
+//
+// The figures of a district include those of its predecessors, the districts that have merged into it. They are
+// computed as of the client's time, so a client from [engine.Client.At] reports on the past. The responses are types of
+// package view, in the client's language.
+//
+// # Errors
+//
+// Each method of Client names the right that it needs; [engine.Rights] says who has it. Besides the errors that it
+// lists, a method returns [engine.ErrUnauthenticated] if the caller is not known, [engine.ErrDenied] if the caller
+// lacks the right, and [engine.ErrUnavailable] if the store cannot be reached.
 package report

@@ -13,65 +13,71 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// maxOverdue is the length of the list of overdue cases, as [view.City] states it.
+// maxOverdue is the maximum length of the list of overdue cases. The comment on [view.City] states the same number.
 const maxOverdue = 10
 
-// The most that an overview of the present reads.
+// Limits on what an overview reads besides summaries.
 const (
-	maxRecounted             = 1000 // entries, of all logs whose summaries are behind
-	maxDistrictsWithExternal = 4    // for their dossiers, which have no summaries
+	// maxRecounted is how many entries an overview of the present may read to count short logs exactly.
+	maxRecounted = 1000
+	// maxDistrictsWithExternal is the largest number of districts for which an overview counts external cases,
+	// which have no summaries.
+	maxDistrictsWithExternal = 4
 )
 
 // OverviewQuery selects the content of an overview.
 type OverviewQuery struct {
-	// Period is the time whose results are counted. The default is the current month. A malformed
-	// one is an ErrInvalid.
+	// Period is the period whose results are counted. The default is the current month.
 	Period view.Period
 }
 
-// Overview returns the figures of the client's ward, or of all on which the caller may report, with
-// whom to follow up and whom to praise. [Client.Cases] lists the cases behind each figure, except
-// the confidential ones that the caller may not see.
+// Overview returns the figures of the client's district or, if the client has none, of all districts on which the
+// caller may report. It also says whom to follow up with and whom to praise. [engine.Client.Cases] lists the cases
+// behind each figure, except for confidential cases that the caller may not see.
 //
-// The figures come from summaries, so their cost does not grow with the journals. If the summaries
-// of a long log are behind, City.Behind says by how much, and a timer that nobody has fired yet
-// makes a case overdue but does not move it. Short logs are counted exactly. So is the past, for
-// which every journal is read. Among more than four wards, a result that is recorded for an earlier
-// month may count for this one, until its ward has its turn to be counted again.
+// The figures come from stored summaries, so their cost does not grow with the journals. Short logs are counted
+// exactly, and so is the past, for which every journal is read. Otherwise the figures can lag:
+//
+//   - If the summaries of a long log are behind, City.Behind says by how many entries. A timer that is due but has not
+//     fired yet then makes its case overdue, but does not move it.
+//   - In an overview of more than four districts, a result that is recorded for an earlier month may count for the
+//     current month until its district is counted again.
+//
+// It needs the right [engine.OpReport]. It returns [engine.ErrInvalid] if the period is malformed.
 func (c Client) Overview(ctx context.Context, query OverviewQuery) (view.City, error) {
-	ctx, q, err := c.begin(ctx, core.Query)
+	ctx, call, err := c.begin(ctx, core.Query)
 	if err != nil {
 		return view.City{}, err
 	}
 	o := overview{
-		call: q, recounted: map[string][]store.Count{},
+		call: call, recounted: map[string][]store.Count{},
 		described: map[string]*describe.District{}, settled: map[string]view.Punctuality{},
 	}
-	if o.districts, err = q.DistrictsToReport(ctx); err != nil {
+	if o.districts, err = call.DistrictsToReport(ctx); err != nil {
 		return view.City{}, err
 	}
-	o.doc = view.City{Until: q.At, Period: query.Period, OmitsExternal: len(o.districts) > maxDistrictsWithExternal}
+	o.doc = view.City{Until: call.At, Period: query.Period, OmitsExternal: len(o.districts) > maxDistrictsWithExternal}
 	for _, step := range []func(context.Context) error{o.catchUp, o.addFigures, o.addResults, o.addLoop, o.addOverdue} {
 		if err := step(ctx); err != nil {
 			return view.City{}, err
 		}
 	}
-	o.doc.Missing = q.MissingDistricts()
+	o.doc.Missing = call.MissingDistricts()
 	return o.doc, nil
 }
 
-// overview builds a view.City.
+// overview holds the state of one call of [Client.Overview].
 type overview struct {
 	*call
 	doc       view.City
 	districts []string
-	recounted map[string][]store.Count      // the logs whose stored summaries are not used
-	described map[string]*describe.District // by ward
-	settled   map[string]view.Punctuality   // the results of all time, by ward
+	recounted map[string][]store.Count      // fresh counts by log, which replace the stored summaries
+	described map[string]*describe.District // by district
+	settled   map[string]view.Punctuality   // the results of all time, by district
 }
 
-// catchUp recounts the logs that are short or past, unless their summaries are current. It notes
-// how far those of the others are behind.
+// catchUp recounts the short logs whose summaries are behind, and all logs if the overview is of the past. For the
+// other logs it records how far their summaries are behind.
 func (o *overview) catchUp(ctx context.Context) error {
 	logs, err := o.LogsOfEach(ctx, o.districts)
 	if err != nil || len(logs) == 0 {
@@ -98,7 +104,8 @@ func (o *overview) catchUp(ctx context.Context) error {
 	return nil
 }
 
-// recount counts the cases of a log from their journals, and reports whether that was needed.
+// recount counts the cases of a log from their journals. It returns false, and counts nothing, if the stored summaries
+// are current.
 func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 	if err := o.ProjectDistrict(ctx, log); err != nil {
 		return false, err
@@ -125,10 +132,11 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 	return true, tenant.Wrap(err)
 }
 
-// countCases counts the cases of wards from their summaries, by ward, so its cost does not depend
-// on the length of the journals. A group may occur more than once. recounted replaces the counts
-// of some logs, and may be nil.
-// Findings that only the passing of time causes may be a quarter of an hour old; Late is exact.
+// countCases returns the counts of each district, its predecessors included. It reads summaries, so its cost does not
+// depend on the length of the journals. A group may occur more than once in a district's counts. recounted replaces the
+// counts of some logs, and may be nil.
+//
+// Findings that arise only from the passing of time may be a quarter of an hour old. Count.Late is exact.
 func (c *call) countCases(ctx context.Context, districts []string, by store.Grouping, recounted map[string][]store.Count) (map[string][]store.Count, error) {
 	logs, err := c.LogsOfEach(ctx, districts)
 	if err != nil {
@@ -142,7 +150,7 @@ func (c *call) countCases(ctx context.Context, districts []string, by store.Grou
 	return byDistrict, err
 }
 
-// addFigures counts the cases of each ward.
+// addFigures counts the cases of each district.
 func (o *overview) addFigures(ctx context.Context) error {
 	counts, err := o.countCases(ctx, o.districts, store.Grouping{Found: true}, o.recounted)
 	if err != nil {
@@ -173,14 +181,14 @@ func (o *overview) addFigures(ctx context.Context) error {
 	return nil
 }
 
-// addOverdue adds the cases that have been overdue longest, if the overview is of a single ward.
+// addOverdue adds the cases that have been overdue longest, if the overview is of a single district.
 func (o *overview) addOverdue(ctx context.Context) (err error) {
 	o.doc.Overdue = []view.OverdueCase{}
 	if len(o.districts) != 1 {
 		return nil
 	}
-	q := engine.Query{Overdue: true, Open: true, Order: engine.ByDue, Limit: maxOverdue}
-	listErr := o.Each(ctx, o.districts[0], q, func(own *describe.Case, externalCase *describe.ExternalCase) bool {
+	query := engine.Query{Overdue: true, Open: true, Order: engine.ByDue, Limit: maxOverdue}
+	listErr := o.Each(ctx, o.districts[0], query, func(own *describe.Case, externalCase *describe.ExternalCase) bool {
 		if externalCase != nil {
 			o.doc.Overdue = append(o.doc.Overdue, externalCase.Overdue(o.At))
 		} else if err = o.AddJournal(ctx, own); err == nil {
@@ -192,7 +200,7 @@ func (o *overview) addOverdue(ctx context.Context) (err error) {
 	return cmp.Or(listErr, err)
 }
 
-// addLoop adds the worst loop of the ward with the most circulating cases.
+// addLoop adds the worst loop of the district that has the most cases in loops.
 func (o *overview) addLoop(ctx context.Context) error {
 	if o.doc.Total().Circulating == 0 {
 		return nil

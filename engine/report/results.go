@@ -15,21 +15,20 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Counting a ward by month reads thousands of stored counts, too many for every ward of a city at
-// every call. So the results are cached. A call counts maxRecountedDistricts of them again, among those
-// that have new results or are older than resultsTTL. The first call of a month counts all, in
-// maxCounts reads at a time.
+// Counting a district by month reads thousands of stored counts, which is too much to do for every district of a city
+// in every call. The results are therefore cached. The first call of a month counts all districts. A later call counts
+// only a few of those that have new results or whose cached results have expired.
 const (
-	maxCounts             = 4
-	maxRecountedDistricts = 4
-	resultsTTL            = time.Hour
+	maxCounts             = 4         // concurrent reads of counts
+	maxRecountedDistricts = 4         // districts in one read, and cached districts that one call counts again
+	resultsTTL            = time.Hour // the age at which cached results expire
 )
 
 // trendMonths is the length of [view.City.Trend].
 const trendMonths = 6
 
-// districtResults are the results of a ward by month and unit, as of readAt. They are shared, and must
-// not be changed.
+// districtResults are the results of a district by month and unit, as of readAt. Calls share them through the cache, so
+// they must not be changed.
 type districtResults struct {
 	results []describe.Result
 	sum     view.Punctuality
@@ -74,8 +73,8 @@ func (o *overview) addResults(ctx context.Context) error {
 	return nil
 }
 
-// resultsOfEach returns the results of each ward. Where it uses the cache, it adds the results that
-// have come since to this month, without a unit.
+// resultsOfEach returns the results of each district. If a district's results come from the cache, the results that
+// were recorded since are added to the current month, without a unit.
 func (o *overview) resultsOfEach(ctx context.Context) (map[string][]describe.Result, error) {
 	all := map[string][]describe.Result{}
 	cached := map[string]*districtResults{}
@@ -95,7 +94,7 @@ func (o *overview) resultsOfEach(ctx context.Context) (map[string][]describe.Res
 	var mu sync.Mutex
 	counting.SetLimit(maxCounts)
 	outdated = outdated[:min(len(outdated), maxRecountedDistricts)]
-	for some := range slices.Chunk(append(uncached, outdated...), maxRecountedDistricts) { // a read of many wards must not time out
+	for some := range slices.Chunk(append(uncached, outdated...), maxRecountedDistricts) { // a read of many districts must not time out
 		counting.Go(func() error {
 			counts, err := o.countCases(ctx, some, store.Grouping{Month: true}, o.recounted)
 			mu.Lock()
@@ -113,8 +112,8 @@ func (o *overview) resultsOfEach(ctx context.Context) (map[string][]describe.Res
 	return all, counting.Wait()
 }
 
-// cachedResults returns the cached results of a ward with those that have come since, or nil if
-// they must be counted.
+// cachedResults returns the cached results of a district, and the sum of the results that were recorded since. It
+// returns nil if the district must be counted.
 func (o *overview) cachedResults(district string) (_ *districtResults, since describe.Result) {
 	r, ok := o.cache().Get(district)
 	if !ok || o.Present != nil || len(o.districts) <= maxRecountedDistricts {
@@ -122,13 +121,13 @@ func (o *overview) cachedResults(district string) (_ *districtResults, since des
 	}
 	sum, cal := o.settled[district], o.described[district].Calendar()
 	since.Month, since.Settled, since.OnTime = view.MonthOf(cal.DateOf(o.At)), sum.Settled-r.sum.Settled, sum.OnTime-r.sum.OnTime
-	if view.MonthOf(cal.DateOf(r.readAt)) != since.Month || since.OnTime < 0 || since.Late() < 0 { // or a result was undone
+	if view.MonthOf(cal.DateOf(r.readAt)) != since.Month || since.OnTime < 0 || since.Late() < 0 { // another month, or a result was undone
 		return nil, since
 	}
 	return r, since
 }
 
-// cache returns the engine's cache of results, by ward.
+// cache returns the engine's cache of results, by district.
 func (o *overview) cache() *cache.Cache[string, *districtResults] {
 	return cache.Shared[string, *districtResults](&o.Today.Node.Caches)
 }

@@ -14,35 +14,40 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// StoreTotals sums up all districts, for monitoring.
+// StoreTotals are figures about all districts of a store, for monitoring.
 type StoreTotals struct {
-	// Districts counts those that answered, and have not moved to another database.
+	// Districts is the number of districts that were counted. A district is missing if its database did not answer, or
+	// if it has moved to another database.
 	Districts int
-	// Open counts their open cases, and Overdue those in which an office is late, as far as the
-	// summaries have come.
+	// Open is the number of open cases in those districts, and Overdue the number of open cases in which an office is
+	// late. Both come from the stored summaries, which may lag behind the journals.
 	Open, Overdue int64
-	// DecidedUntil is the first instant for which the days off of some district are provisional or
-	// unknown, or zero without districts. Districts that have merged into another do not count.
+	// DecidedUntil is the earliest time for which the days off of some district are provisional or unknown. It is zero
+	// if there is no district. Districts that have merged into another do not count.
 	DecidedUntil time.Time
-	// LastLoss is when the last epoch began before which work may have been lost, or zero.
+	// LastLoss is the start of the latest epoch before which work may have been lost, as after a restore. It is zero if
+	// there is no such epoch.
 	LastLoss time.Time
 }
 
-// totalsAtOnce is how many districts are counted in one read, which must be quick.
+// totalsAtOnce is how many districts are counted in one read. It keeps each read short.
 const totalsAtOnce = 200
 
-// Totals sums up the districts that answer. It reads no case, and keeps no register in memory.
+// Totals counts the cases of all districts. It reads no case, and keeps no register in memory.
+//
+// It has no caller, and checks no right. A district whose database does not answer is left out without an error, which
+// shows in StoreTotals.Districts. Totals fails if the districts cannot be listed, or if what it reads is damaged.
 func Totals(ctx context.Context, eng *engine.Engine) (t StoreTotals, err error) {
-	e := core.HostOf(eng)
-	now, err := e.Now(ctx)
+	host := core.HostOf(eng)
+	now, err := host.Now(ctx)
 	if err != nil {
 		return t, err
 	}
-	logs, err := e.Node.Logs(ctx)
+	logs, err := host.Node.Logs(ctx)
 	if _, err = node.Missing(err); err != nil {
 		return t, tenant.Wrap(err)
 	}
-	outlines, err := e.Node.Outlines(ctx, logs) // Districts shows if some are missing
+	outlines, err := host.Node.Outlines(ctx, logs) // t.Districts shows whether some are missing
 	if errors.Is(err, store.ErrCorrupt) {
 		return t, tenant.Wrap(err)
 	}
@@ -57,9 +62,9 @@ func Totals(ctx context.Context, eng *engine.Engine) (t StoreTotals, err error) 
 		}
 	}
 	for some := range slices.Chunk(names, totalsAtOnce) {
-		parts, _ := node.Gather(ctx, e.Node.Directory, some, func(ctx context.Context, names []string) (StoreTotals, error) {
-			return count(ctx, e.Store, names, now)
-		}) // Districts shows if some are missing
+		parts, _ := node.Gather(ctx, host.Node.Directory, some, func(ctx context.Context, names []string) (StoreTotals, error) {
+			return count(ctx, host.Store, names, now)
+		}) // t.Districts shows whether some are missing
 		for _, part := range parts {
 			t.Districts, t.Open, t.Overdue = t.Districts+part.Districts, t.Open+part.Open, t.Overdue+part.Overdue
 		}

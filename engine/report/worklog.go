@@ -19,58 +19,64 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// WorkLog returns an officer's completed work in a month such as "2026-12", or in the current
-// month for "". officer is an id or a name, or "" for the caller. It reads the logs of the ward.
+// WorkLog returns the work that an officer completed in a month. officer is an id or a name, or "" for the caller.
+// month has the form "2026-12", or is "" for the current month. Confidential cases that the caller may not see are left
+// out of the items, but count in the totals. WorkLog reads the logs of the district and its predecessors from their
+// beginning.
+//
+// It needs the right [engine.OpWorkLog] for that officer: officers may see their own work, heads that of their units,
+// and auditors everybody's. It returns [engine.ErrNotFound] if the officer is unknown, and [engine.ErrInvalid] if the
+// month is malformed.
 func (c Client) WorkLog(ctx context.Context, officer, month string) (doc view.WorkLog, err error) {
-	ctx, q, err := c.begin(ctx, core.Query)
+	ctx, call, err := c.begin(ctx, core.Query)
 	if err != nil {
 		return doc, err
 	}
-	district, officer, err := q.OfficerFor(ctx, engine.OpWorkLog, cmp.Or(officer, q.Who.Officer))
+	district, officer, err := call.OfficerFor(ctx, engine.OpWorkLog, cmp.Or(officer, call.Who.Officer))
 	if err != nil {
 		return doc, err
 	}
-	logs, err := q.Logs(ctx, district)
+	logs, err := call.Logs(ctx, district)
 	if err != nil {
 		return doc, err
 	}
 	var all []view.CompletedWork
 	name := ""
 	for _, log := range logs {
-		d, err := q.District(ctx, log)
+		d, err := call.District(ctx, log)
 		if err != nil {
 			return doc, err
 		}
-		month = cmp.Or(month, d.Calendar().Local(q.At).Format("2006-01"))
+		month = cmp.Or(month, d.Calendar().Local(call.At).Format("2006-01"))
 		first, ok := calendar.ParseDate(month + "-01")
 		if !ok {
 			return doc, errs.New(errs.ErrInvalid, "tháng «"+month+"» không đọc được; viết như 2026-12", "cannot read month «"+month+"»; write it like 2026-12")
 		}
 		year, m, _ := first.Civil()
-		items, err := q.completedWork(ctx, log, officer, d.Calendar().Midnight(first), d.Calendar().Midnight(calendar.DateOf(year, m+1, 1)))
+		items, err := call.completedWork(ctx, log, officer, d.Calendar().Midnight(first), d.Calendar().Midnight(calendar.DateOf(year, m+1, 1)))
 		if err != nil {
 			return doc, err
 		}
 		all, name = append(all, items...), cmp.Or(name, d.Names.Officers[officer].Name)
 	}
 	doc = describe.SumWork(all)
-	shown := doc.Items[:0] // the totals still count the others
-	for _, p := range doc.Items {
-		isHidden, err := q.Hides(ctx, node.CaseKey(p.District, p.Case))
+	shown := doc.Items[:0] // the totals still count the hidden items
+	for _, item := range doc.Items {
+		isHidden, err := call.Hides(ctx, node.CaseKey(item.District, item.Case))
 		if err != nil {
 			return view.WorkLog{}, err
 		}
 		if !isHidden {
-			shown = append(shown, p)
+			shown = append(shown, item)
 		}
 	}
 	doc.Items = shown
 	doc.Officer, doc.OfficerName, doc.Month = officer, name, month
-	doc.AsOf, err = q.AsOf(ctx, district)
+	doc.AsOf, err = call.AsOf(ctx, district)
 	return doc, err
 }
 
-// completedWork returns an officer's products in [from, to) in the log of one district.
+// completedWork returns the work that an officer completed in [from, to), according to the log of one district.
 func (c *call) completedWork(ctx context.Context, district, officer string, from, to time.Time) (all []view.CompletedWork, err error) {
 	if err := c.ProjectDistrict(ctx, district); err != nil {
 		return nil, err

@@ -1,0 +1,59 @@
+package report_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log"
+	"os"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/report"
+)
+
+// Two permits are received. One is granted the next day, and the other is left until it is overdue.
+func Example() {
+	ctx := context.Background()
+	eng := must(engine.Open(ctx, engine.Config{
+		Store: memory.New(memory.Config{Virtual: true}), Files: os.DirFS("../examples/first"), Language: "en",
+	}))
+	alice := eng.As(engine.Identity{District: "borough", Officer: "alice"})
+	bob := eng.As(engine.Identity{District: "borough", Officer: "bob"})
+
+	monday := time.Date(2026, time.March, 2, 10, 0, 0, 0, time.UTC)
+	check(eng.Advance(ctx, monday))
+	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
+	must(alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site}))
+	must(alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-2", Command: site}))
+	must(alice.Do(ctx, "PP-1", engine.Command{Event: "validate"}))
+	must(bob.Do(ctx, "PP-1", engine.Command{Event: "grant", At: monday.AddDate(0, 0, 1)}))
+	check(eng.Advance(ctx, monday.AddDate(0, 0, 7)))
+
+	overview := must(report.For(alice).Overview(ctx, report.OverviewQuery{}))
+	for _, d := range overview.Districts {
+		fmt.Printf("%s: %d done, %d open, %d overdue\n", d.District, d.Done, d.Open, d.Overdue)
+	}
+
+	work := must(report.For(bob).WorkLog(ctx, "", "2026-03"))
+	fmt.Printf("%s completed %d step in %s\n", work.Officer, len(work.Items), work.Month)
+
+	_, err := report.For(alice).WorkLog(ctx, "bob", "2026-03") // alice is not bob's head
+	fmt.Println("denied:", errors.Is(err, engine.ErrDenied))
+	// Output:
+	// borough: 1 done, 1 open, 1 overdue
+	// bob completed 1 step in 2026-03
+	// denied: true
+}
+
+func must[T any](v T, err error) T {
+	check(err)
+	return v
+}
+
+func check(err error) {
+	if err != nil {
+		log.Fatal(err)
+	}
+}

@@ -1,0 +1,150 @@
+package report
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// survey reads the logs of a district and its predecessors, and everything else that a report on them needs. The caller
+// may set the owner or a callback in of; survey fills in the other fields from the query.
+func (c *call) survey(ctx context.Context, d *describe.District, query *view.ReportQuery, of *finding.Survey) (_ *describe.Survey, err error) {
+	s := &describe.Survey{District: d, Query: *query, Hidden: map[string]bool{}, Others: map[string]*describe.District{}, Survey: of}
+	of.Machine = func(identity string) (*procedure.Machine, error) { return c.Node.Machines.Get(ctx, identity) }
+	of.Procedure, of.Unit, of.Designed = query.Procedure, query.Unit, query.Designed
+	if s.From, s.To, err = period(query, d.Calendar().Zone(), c.At); err != nil {
+		return nil, err
+	}
+	if query.Network {
+		s.Traffic = &finding.Traffic{}
+	}
+	var progress func(entries int)
+	if query.Progress != nil {
+		progress = query.Progress(d.Register.District)
+		defer progress(0)
+	}
+	for _, state := range append([]*register.State{d.Register}, d.Continued...) {
+		if err := c.ProjectDistrict(ctx, state.District); err != nil {
+			return nil, err
+		}
+		s.Survey.Register = surveyedRegister{State: state, indicators: query.Indicators}
+		if err := c.surveyLog(ctx, s, state.District, progress); err != nil {
+			return nil, tenant.Wrap(err)
+		}
+	}
+	for _, u := range s.Sum.Units {
+		if u.District != d.Register.District {
+			if s.Others[u.District], err = c.District(ctx, u.District); err != nil {
+				return nil, err
+			}
+		}
+	}
+	if s.Runs, err = c.Procedures(ctx, d.Organisation()); err != nil {
+		return nil, err
+	}
+	return s, c.addSurveyedCases(ctx, s)
+}
+
+// period parses the bounds of a query in a district's time zone. The period ends no later than now.
+func period(query *view.ReportQuery, local calendar.Zone, now time.Time) (from, to time.Time, err error) {
+	if from, err = view.ParseBound(query.From, local, 0, 0); err == nil {
+		to, err = view.ParseAsOf(query.To, local)
+	}
+	switch {
+	case err != nil:
+		return from, to, errs.Invalid(err)
+	case !to.IsZero() && to.Before(from):
+		return from, to, errs.New(errs.ErrInvalid, "kỳ báo cáo kết thúc trước khi bắt đầu", "the period ends before it starts")
+	case to.IsZero() || to.After(now):
+		to = now
+	}
+	return from, to, nil
+}
+
+// progressInterval is the number of entries between calls of the function of ReportQuery.Progress.
+const progressInterval = 1000
+
+// surveyLog feeds one log to a survey, and records which of its cases are hidden from the caller.
+func (c *call) surveyLog(ctx context.Context, s *describe.Survey, district string, progress func(int)) error {
+	n := 0
+	for rec, err := range c.Store.Log(ctx, district, 0) {
+		if err != nil {
+			return err
+		}
+		entry, err := record.DecodeEntry(rec)
+		if err != nil {
+			return err
+		}
+		if entry.Opening != nil {
+			m, err := s.Machine(entry.Opening.Identity)
+			if err == nil && m.Confidential {
+				s.Hidden[rec.Case.String()], err = c.Hides(ctx, store.Key{District: district, Case: rec.Case})
+			}
+			if err != nil {
+				return err
+			}
+		}
+		if err := s.Add(rec.Case.String(), &entry); err != nil {
+			return err
+		}
+		if n++; progress != nil && n%progressInterval == 0 {
+			progress(n)
+		}
+	}
+	return s.Finish()
+}
+
+// addSurveyedCases adds the numbers of the cases that a survey names, and the journals of the cases that have an
+// answered finding.
+func (c *call) addSurveyedCases(ctx context.Context, s *describe.Survey) (err error) {
+	keys := map[store.Key]bool{}
+	s.Journals = map[string][]view.Entry{}
+	for i := range s.Cases {
+		found := &s.Cases[i]
+		k := node.CaseKey(found.District, found.Case)
+		if keys[k] = true; len(found.Answers) == 0 || s.Journals[found.Case] != nil {
+			continue
+		}
+		d, err := c.ReadCase(ctx, k)
+		if err == nil {
+			err = c.AddPrivate(ctx, d)
+		}
+		if err != nil {
+			return err
+		}
+		s.Journals[found.Case] = d.Journal()
+	}
+	for i := range s.Accounts {
+		keys[node.CaseKey(s.Accounts[i].District, s.Accounts[i].Case)] = true
+	}
+	s.Numbers, err = c.Numbers(ctx, slices.Collect(maps.Keys(keys)))
+	return err
+}
+
+// surveyedRegister is a district's register as a survey sees it. If indicators is not nil, it replaces the district's own
+// indicators.
+type surveyedRegister struct {
+	*register.State
+	indicators *finding.Framework
+}
+
+// Framework returns the indicators to apply at a register position.
+func (r surveyedRegister) Framework(position int64) *finding.Framework {
+	if r.indicators != nil {
+		return r.indicators
+	}
+	return r.State.Framework(position)
+}
