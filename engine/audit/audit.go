@@ -17,101 +17,33 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Store recomputes everything in a store from the bytes of its journals and registers,
-// and names the first discrepancy. It decides every entry again. It only reads. If others write
-// meanwhile, it may have to check less; see Audit.InUse. If papers is not nil, the files that it holds are compared
-// with what was handed in. The error reports a failure of the store, not a discrepancy.
+// Audit checks that each entry of a case was decided by the rules, and that the case's journal, stored state and values
+// agree. ref names the case, as for [engine.Client.Case]. Audit checks what is written now, whatever the client's time.
+// A discrepancy is part of the response, not an error.
 //
-// This proves that the store agrees with itself. Only [Sealed] can tell that it was not
-// rewritten.
-func Store(ctx context.Context, s store.Store, attachments store.Attachments) (view.Audit, error) {
-	return Sealed(ctx, s, attachments, nil, nil)
-}
-
-// Sealed is [Store] that also holds the store against the seals that a witness took from
-// it: each log and register must begin with what each seal covers, and no later command or record
-// may be dated more than five minutes before the seal was received. If seals cannot be read, the
-// error is ErrInvalid.
+// If ref is empty, Audit checks the client's district and its predecessors as [Store] does. Others can go on working
+// meanwhile, because the audit stops where the logs ended when it began. It takes as long as deciding every entry
+// again.
 //
-// calendars is as Config.Calendars, and may be nil. A ward's own closed days are counted against the calendar that
-// was adopted for all wards, or else against this one, or else against the ward's first.
-func Sealed(
-	ctx context.Context, s store.Store, attachments store.Attachments, seals seal.Archive, calendars func(name string) (*calendar.Calendar, error),
-) (view.Audit, error) {
-	if seals != nil {
-		seals = callersArchive{seals}
-	}
-	before, err := readProgress(ctx, s)
-	if err != nil && !errors.Is(err, store.ErrCorrupt) { // the audit names damage
-		return view.Audit{}, tenant.Wrap(err)
-	}
-	source := &storeSource{ctx: ctx, store: s, attachments: attachments, calendars: calendars}
-	v, auditErr := replay.Audit(source, seals)
-	if err != nil || auditErr != nil || v.OK {
-		return v, tenant.Wrap(auditErr)
-	}
-	after, err := readProgress(ctx, s)
-	if err != nil || reflect.DeepEqual(before, after) {
-		return v, tenant.Wrap(err)
-	}
-	source.live = after.logs // the discrepancy may be a write
-	if v, err = replay.Audit(source, seals); err == nil {
-		v.InUse = true
-		v.Verdict = v.Claim()
-	}
-	return v, tenant.Wrap(err)
-}
-
-// storeProgress is where the logs, registers and readers of a store stand.
-type storeProgress struct {
-	logs    []store.District
-	cursors map[string]map[string]int64
-}
-
-func readProgress(ctx context.Context, s store.Store) (p storeProgress, err error) {
-	if p.logs, err = s.Districts(ctx); err == nil {
-		p.cursors, err = s.Cursors(ctx)
-	}
-	return p, err
-}
-
-// callersArchive turns the errors of an archive into ErrInvalid, so that none is blamed on the store.
-type callersArchive struct{ archive seal.Archive }
-
-func (a callersArchive) Districts() ([]string, error) { return orInvalid(a.archive.Districts()) }
-
-func (a callersArchive) Seals(district string) ([]seal.Kept, error) {
-	return orInvalid(a.archive.Seals(district))
-}
-
-func orInvalid[T any](v T, err error) (T, error) {
-	if err != nil {
-		err = errs.Invalid(err)
-	}
-	return v, err
-}
-
-// Audit checks that each entry of a case was decided by the rules, and that its journal, row and
-// values agree. If ref is empty, it checks the client's ward like [Store], but while others go
-// on working, up to where its logs ended at the start; that takes as long as deciding every entry
-// again. It audits what is written, whatever the client's instant. A discrepancy is no error.
+// It needs the right [engine.OpAudit]. It returns [engine.ErrNotFound] if ref names no case that the caller may see,
+// and an [*engine.RefusedError] if it names an external case.
 func (c Client) Audit(ctx context.Context, ref string) (doc view.CaseAudit, err error) {
-	ctx, q, err := c.begin(ctx, core.Present)
+	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return doc, err
 	}
 	if ref != "" {
-		return q.auditCase(ctx, ref)
+		return call.auditCase(ctx, ref)
 	}
-	district, err := q.DistrictFor(ctx, engine.OpAudit)
+	district, err := call.DistrictFor(ctx, engine.OpAudit)
 	if err != nil {
 		return doc, err
 	}
-	logs, err := q.Logs(ctx, district)
+	logs, err := call.Logs(ctx, district)
 	if err != nil {
 		return doc, err
 	}
-	s, err := q.newSource(ctx, logs)
+	s, err := call.newSource(ctx, logs)
 	if err != nil {
 		return doc, err
 	}
@@ -119,6 +51,7 @@ func (c Client) Audit(ctx context.Context, ref string) (doc view.CaseAudit, err 
 	return doc, tenant.Wrap(err)
 }
 
+// auditCase audits one case, and adds the hashes of its entries to the response.
 func (c *call) auditCase(ctx context.Context, ref string) (doc view.CaseAudit, err error) {
 	k, err := c.FindOwnCase(ctx, ref, engine.OpAudit)
 	if err != nil {
@@ -144,4 +77,83 @@ func (c *call) auditCase(ctx context.Context, ref string) (doc view.CaseAudit, e
 	}
 	doc.Case = k.Case.String()
 	return doc, nil
+}
+
+// Store audits a whole store. It decides every entry again, recomputes everything else from the bytes of the journals
+// and registers, and names the first discrepancy. If attachments is not nil, Store also compares the files in it with
+// those that were handed in. If others write to the store meanwhile, it may have to check less; see InUse in
+// [view.Audit].
+//
+// Store proves that the store agrees with itself. Only [Sealed] can tell that the history was not rewritten.
+//
+// It has no caller, and checks no right. The error reports a failure of the store, never a discrepancy.
+func Store(ctx context.Context, s store.Store, attachments store.Attachments) (view.Audit, error) {
+	return Sealed(ctx, s, attachments, nil, nil)
+}
+
+// Sealed audits a store as [Store] does, and also compares it with the seals that a witness took from it. Each log and
+// register must begin with what each seal covers. No later command or record may be dated more than five minutes before
+// the seal was received. If seals is nil, that comparison is skipped.
+//
+// calendars returns a base calendar by name, like the field Calendars of [engine.Config], and may be nil. The audit
+// counts the days on which a district closed of its own accord. It counts them against the calendar that was adopted
+// for all districts, or else against the base calendar, or else against the district's first calendar.
+//
+// It returns [engine.ErrInvalid] if the seals cannot be read. Its other errors are those of Store.
+func Sealed(
+	ctx context.Context, s store.Store, attachments store.Attachments, seals seal.Archive, calendars func(name string) (*calendar.Calendar, error),
+) (view.Audit, error) {
+	if seals != nil {
+		seals = callersArchive{seals}
+	}
+	before, err := readProgress(ctx, s)
+	if err != nil && !errors.Is(err, store.ErrCorrupt) { // the audit reports damage as a discrepancy
+		return view.Audit{}, tenant.Wrap(err)
+	}
+	source := &storeSource{ctx: ctx, store: s, attachments: attachments, calendars: calendars}
+	v, auditErr := replay.Audit(source, seals)
+	if err != nil || auditErr != nil || v.OK {
+		return v, tenant.Wrap(auditErr)
+	}
+	after, err := readProgress(ctx, s)
+	if err != nil || reflect.DeepEqual(before, after) {
+		return v, tenant.Wrap(err)
+	}
+	source.live = after.logs // a concurrent write may have caused the discrepancy
+	if v, err = replay.Audit(source, seals); err == nil {
+		v.InUse = true
+		v.Verdict = v.Claim()
+	}
+	return v, tenant.Wrap(err)
+}
+
+// storeProgress holds the positions of a store's logs, registers and cursors. Two readings differ if somebody wrote to
+// the store between them.
+type storeProgress struct {
+	logs    []store.District
+	cursors map[string]map[string]int64
+}
+
+func readProgress(ctx context.Context, s store.Store) (p storeProgress, err error) {
+	if p.logs, err = s.Districts(ctx); err == nil {
+		p.cursors, err = s.Cursors(ctx)
+	}
+	return p, err
+}
+
+// callersArchive turns the errors of the caller's archive into ErrInvalid, so that they are not blamed on the store.
+type callersArchive struct{ archive seal.Archive }
+
+func (a callersArchive) Districts() ([]string, error) { return orInvalid(a.archive.Districts()) }
+
+func (a callersArchive) Seals(district string) ([]seal.Kept, error) {
+	return orInvalid(a.archive.Seals(district))
+}
+
+// orInvalid passes a result on, and turns its error into an ErrInvalid.
+func orInvalid[T any](v T, err error) (T, error) {
+	if err != nil {
+		err = errs.Invalid(err)
+	}
+	return v, err
 }

@@ -21,37 +21,44 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// ProofOptions says what a proof of a case rests on and what it discloses.
+// ProofOptions says which seal a proof rests on, and which personal values it discloses.
 type ProofOptions struct {
-	// Seals are a witness's. The proof uses the earliest that covers the whole case. If Seals is
-	// nil, it uses the district's seal as it is now, which a witness may never receive.
+	// Seals are the seals of a witness. The proof uses the earliest seal that covers the whole case. If Seals is nil,
+	// the proof uses the district's current seal, which a witness may never receive.
 	Seals seal.Archive
-	// Values names the personal values to disclose: fields, documents, [Reason] or [Applicant].
+	// Values names the personal values to disclose: fields, documents, [engine.Reason] or [engine.Applicant]. By
+	// default the proof discloses none.
 	Values []string
 }
 
-// Prove returns a proof of a case as it is written, whatever the client's instant. [VerifyProof]
-// checks its JSON. It is ErrInvalid if no seal covers the case yet or a value is not stored, and
-// ErrConflict if the witness's seal disagrees with the store.
+// Prove returns a proof of a case as it is written now, whatever the client's time. ref names the case, as for
+// [engine.Client.Case]. [VerifyProof] checks the JSON encoding of the proof.
+//
+// It needs the right [engine.OpAuditExport] and, to disclose values, [engine.OpCasePersonal] for the case. It returns
+//
+//   - [engine.ErrNotFound] if ref names no case that the caller may see;
+//   - an [*engine.RefusedError] if ref names an external case;
+//   - [engine.ErrInvalid] if a value is not stored, if the seals cannot be read, or if no seal covers the case yet;
+//   - [engine.ErrConflict] if the witness's seal disagrees with the store.
 func (c Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc view.CaseProof, err error) {
-	ctx, q, err := c.begin(ctx, core.Present)
+	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return doc, err
 	}
-	k, err := q.FindOwnCase(ctx, ref, engine.OpAuditExport)
+	k, err := call.FindOwnCase(ctx, ref, engine.OpAuditExport)
 	if err != nil {
 		return doc, err
 	}
-	found, err := q.LoadCase(ctx, k)
+	found, err := call.LoadCase(ctx, k)
 	if err != nil {
 		return doc, err
 	}
 	doc = view.CaseProof{Format: view.ProofFormat, Number: found.Number}
-	if doc.Values, err = q.disclose(ctx, k, found, o.Values); err != nil {
+	if doc.Values, err = call.disclose(ctx, k, found, o.Values); err != nil {
 		return view.CaseProof{}, err
 	}
 	calendars := map[string]bool{}
-	for rec, err := range q.Store.Journal(ctx, k.District, k.Case, 0) { // after the values, so that it has their entries
+	for rec, err := range call.Store.Journal(ctx, k.District, k.Case, 0) { // read last, so that it has the entries of the values
 		if err != nil {
 			return view.CaseProof{}, tenant.Wrap(err)
 		}
@@ -59,7 +66,7 @@ func (c Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc view
 		if err != nil {
 			return view.CaseProof{}, tenant.Wrap(err)
 		}
-		if err := q.addDefinition(ctx, &doc, &e); err != nil {
+		if err := call.addDefinition(ctx, &doc, &e); err != nil {
 			return view.CaseProof{}, tenant.Wrap(err)
 		}
 		calendars[e.Calendar] = true
@@ -68,7 +75,7 @@ func (c Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc view
 	if len(doc.Entries) == 0 {
 		return view.CaseProof{}, errs.NoCase(ref)
 	}
-	trees, s, err := q.sealCovering(ctx, k.District, doc.Entries[len(doc.Entries)-1].Position, o.Seals)
+	trees, s, err := call.sealCovering(ctx, k.District, doc.Entries[len(doc.Entries)-1].Position, o.Seals)
 	if err != nil {
 		return view.CaseProof{}, err
 	}
@@ -76,7 +83,16 @@ func (c Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc view
 	return doc, tenant.Wrap(addInclusions(&doc, trees, calendars))
 }
 
-// addDefinition adds to a proof the version that an entry pins its case to, if any.
+// VerifyProof checks the JSON encoding of a [view.CaseProof]. It needs no store and no right. If seals is not nil, the
+// proof's seal must be among them.
+//
+// A proof that fails the check is reported in the response, not as an error. VerifyProof returns [engine.ErrInvalid] if
+// the file is not a proof at all, or if the seals cannot be read.
+func VerifyProof(file []byte, seals seal.Archive) (view.ProofCheck, error) {
+	return orInvalid(replay.Verify(file, seals))
+}
+
+// addDefinition adds the procedure version to which an entry pins its case to a proof. Most entries pin none.
 func (c *call) addDefinition(ctx context.Context, doc *view.CaseProof, e *casefile.Entry) error {
 	if e.Pins() == "" {
 		return nil
@@ -92,7 +108,8 @@ func (c *call) addDefinition(ctx context.Context, doc *view.CaseProof, e *casefi
 	return err
 }
 
-// disclose returns the personal values of a case that have one of the names. It is never nil.
+// disclose returns the personal values of a case that have one of the names, if the caller may read them. It returns an
+// empty slice, not nil, if there are no names.
 func (c *call) disclose(ctx context.Context, k store.Key, found node.StoredCase, names []string) ([]view.ProvedValue, error) {
 	values := []view.ProvedValue{}
 	if len(names) == 0 {
@@ -122,7 +139,8 @@ func (c *call) disclose(ctx context.Context, k store.Key, found node.StoredCase,
 	return values, nil
 }
 
-// sealCovering returns a seal that covers a position of a log, and the trees under it.
+// sealCovering returns a seal that covers a position of a log, with the Merkle trees that it signs. It is the earliest
+// such seal in seals, or the current seal if seals is nil.
 func (c *call) sealCovering(ctx context.Context, district string, position int64, seals seal.Archive) (*node.Trees, seal.Seal, error) {
 	now, isAuditCopy, err := c.Trees(ctx, district)
 	if err != nil {
@@ -144,7 +162,7 @@ func (c *call) sealCovering(ctx context.Context, district string, position int64
 		if err != nil || then.Checkpoint == k.Checkpoint {
 			return then, k.Seal, tenant.Wrap(err)
 		}
-		if k.Epoch == now.Epoch { // otherwise a restore may have lost what it covers
+		if k.Epoch == now.Epoch { // in another epoch, a restore may have lost what the seal covers
 			zone, _ := c.Engine.Zone(ctx, district) // UTC will do for a message
 			return nil, seal.Seal{}, (&errs.Error{Kind: errs.ErrConflict, Message: i18n.Textf("cơ sở dữ liệu không khớp niêm phong nhận lúc %s",
 				"the database disagrees with the seal received at %s", zone.Local(k.Received).Truncate(time.Second))}).
@@ -156,8 +174,8 @@ func (c *call) sealCovering(ctx context.Context, district string, position int64
 		WithHint("để người giữ niêm phong lấy một niêm phong mới", "have the witness take a new seal")
 }
 
-// addInclusions adds to a proof the inclusion proofs of its entries, and the calendars with the given
-// versions.
+// addInclusions adds the inclusion proof of each entry to a proof. It also adds the register records of the given
+// calendar versions, with their inclusion proofs.
 func addInclusions(doc *view.CaseProof, trees *node.Trees, calendars map[string]bool) (err error) {
 	for i := range doc.Entries {
 		if doc.Entries[i].Proof, err = trees.ProveEntry(doc.Entries[i].Position); err != nil {
@@ -177,11 +195,4 @@ func addInclusions(doc *view.CaseProof, trees *node.Trees, calendars map[string]
 		doc.Calendars = append(doc.Calendars, view.ProvedLeaf{Position: rec.Position, Bytes: rec.Bytes, Proof: proof})
 	}
 	return nil
-}
-
-// VerifyProof checks the JSON of a [view.CaseProof], with no store. If seals is not nil, the proof's
-// seal must be among them. A proof that fails is no error. A file that is no proof at all, and seals
-// that cannot be read, are ErrInvalid.
-func VerifyProof(file []byte, seals seal.Archive) (view.ProofCheck, error) {
-	return orInvalid(replay.Verify(file, seals))
 }

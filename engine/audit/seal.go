@@ -9,9 +9,11 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Sealer makes the seals of an engine's districts. It is safe for concurrent use, and makes one seal at a
-// time: its callers are anonymous, so together they get only one processor. A server should therefore
-// keep one Sealer for all requests.
+// Sealer makes the seals of an engine's districts. Its methods check no right, so that a witness needs no account that
+// the operator could withdraw. A seal reveals only how many entries and records there are.
+//
+// A Sealer is safe for concurrent use. It makes one seal at a time, so that its anonymous callers together cannot
+// occupy more than one processor. A server should therefore keep one Sealer for all requests.
 type Sealer struct {
 	host *core.Host
 	turn chan struct{} // a semaphore of one slot
@@ -20,8 +22,8 @@ type Sealer struct {
 // NewSealer returns a Sealer for the store of an engine.
 func NewSealer(e *engine.Engine) *Sealer { return &Sealer{core.HostOf(e), make(chan struct{}, 1)} }
 
-// Logs lists the districts that have a seal. That includes those which another has taken over,
-// because each log goes on being sealed by itself. Anybody may ask.
+// Logs lists the districts that have a seal. That includes districts that have merged into another, because each log
+// continues to be sealed by itself. Logs fails only if the store does.
 func (s *Sealer) Logs(ctx context.Context) (view.SealedLogs, error) {
 	all, err := s.host.Store.Directory(ctx)
 	doc := view.SealedLogs{Districts: []string{}}
@@ -31,13 +33,12 @@ func (s *Sealer) Logs(ctx context.Context) (view.SealedLogs, error) {
 	return doc, tenant.Wrap(err)
 }
 
-// Seal returns the seal of a district's log and register as they are now; see package seal. With the
-// sizes of an earlier seal, it adds the proofs that the new one extends it.
+// Seal returns the current seal of a district's log and register; see package seal. since has the sizes of an earlier
+// seal, or is zero. If it is not zero, the response includes the proofs that the new seal extends the earlier one. For
+// an audit copy, Seal returns the seal that the original store made for the copy.
 //
-// Anybody may ask, so that a witness needs no account that the operator could withdraw. A seal
-// reveals only how many entries and records there are. It writes nothing, and once [Engine.Run] or
-// [Engine.RunOnce] has caught up, its cost does not grow with the log. An audit copy gives the seal
-// that the original made for it. An unknown district is ErrNotFound.
+// Seal writes nothing. Once [engine.Engine.Run] or [engine.Engine.RunOnce] has caught up, its cost does not grow with
+// the log. It returns [engine.ErrNotFound] if the district is unknown.
 func (s *Sealer) Seal(ctx context.Context, district string, since view.SealSizes) (doc view.Seal, err error) {
 	select {
 	case s.turn <- struct{}{}:

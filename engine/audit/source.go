@@ -19,20 +19,20 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// storeSource adapts a store for one audit. It holds the context because package replay is
-// pure and takes none.
+// storeSource implements the source of package replay over a store, for one audit. It holds the context, because
+// package replay is pure and takes none.
 type storeSource struct {
-	ctx         context.Context
-	store       store.Store
+	ctx   context.Context
+	store store.Store
+	// attachments and calendars may be nil.
 	attachments store.Attachments
-	// calendars may be nil.
-	calendars func(name string) (*calendar.Calendar, error)
-	// live are the districts to audit while others write, as they were at the start. It is
-	// nil for the audit of a store that nobody writes to.
+	calendars   func(name string) (*calendar.Calendar, error)
+	// live has the districts to audit while others write, with their positions at the start of the audit. It is nil if
+	// nobody writes to the store.
 	live []store.District
 	// machines, if set, supplies the procedures that the engine has compiled already.
 	machines *node.Machines
-	movedOn  bool // the case read last has entries after the audited end
+	movedOn  bool // whether the journal that was read last continues past the end of the audit
 }
 
 // newSource returns a source for the given logs, up to where they end now.
@@ -42,11 +42,11 @@ func (c *call) newSource(ctx context.Context, logs []string) (*storeSource, erro
 	return &storeSource{ctx: ctx, store: c.Store, attachments: c.Config.Attachments, calendars: c.Config.Calendars, live: live}, tenant.Wrap(err)
 }
 
-// takeUntil ends a sequence before the first item that isPast.
+// takeUntil ends a sequence before the first element for which isPast returns true.
 func takeUntil[T any](all iter.Seq2[T, error], isPast func(T) bool) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
-		for item, err := range all {
-			if err == nil && isPast(item) || !yield(item, err) {
+		for v, err := range all {
+			if err == nil && isPast(v) || !yield(v, err) {
 				return
 			}
 		}
@@ -129,7 +129,7 @@ func (s *storeSource) Names(district string) (items []store.Item, isCurrent bool
 	for _, err := range s.store.Register(s.ctx, district, s.end(district).Register) {
 		return nil, false, err
 	}
-	return slices.DeleteFunc(items, func(n store.Item) bool { return n.Name == "" }), true, nil // without the district's title
+	return slices.DeleteFunc(items, func(item store.Item) bool { return item.Name == "" }), true, nil // without the district's title
 }
 
 func (s *storeSource) Item(table kv.Table, district, name string) ([]byte, error) {
@@ -154,7 +154,7 @@ func (s *storeSource) Secret(district string) ([]byte, error) { return s.store.S
 
 func (s *storeSource) SharedCalendar(name string) (cal *calendar.Calendar) {
 	if s.calendars != nil {
-		cal, _ = s.calendars(name) // a ward may have brought its own
+		cal, _ = s.calendars(name) // a district may have brought its own calendar
 	}
 	return cal
 }
@@ -168,7 +168,7 @@ func (s *storeSource) Definitions() ([]store.Definition, error) {
 	}
 	var latest []store.Definition
 	for i, d := range all {
-		if !slices.ContainsFunc(all[i+1:], func(item store.Definition) bool { return item.Identity == d.Identity }) {
+		if !slices.ContainsFunc(all[i+1:], func(later store.Definition) bool { return later.Identity == d.Identity }) {
 			latest = append(latest, d)
 		}
 	}
@@ -202,7 +202,7 @@ func (s *storeSource) AttachmentDigest(commitment casefile.Commitment) (digest [
 
 func (s *storeSource) Copy() (store.Copy, error) { return node.CopyInfo(s.ctx, s.store) }
 
-// Check runs the store's own check, if it has one and nobody writes to it.
+// Check runs the store's own integrity check, if the store has one and nobody writes to it.
 func (s *storeSource) Check() error {
 	if c, ok := s.store.(store.Checker); ok && s.live == nil {
 		return c.Check(s.ctx)
