@@ -8,27 +8,11 @@ import (
 	"github.com/motcua/motcua/engine/internal/hook"
 )
 
-// Sender posts to webhooks. Package adapters/httppost has one.
-type Sender interface {
-	// Check returns why an address will not be reached, if that is known without trying.
-	Check(url string) error
-	// Send signs a JSON body and posts it once. id is the same at every attempt. The error is shown to
-	// administrators and logged.
-	Send(ctx context.Context, url, secret, id string, body []byte) error
-}
-
-// Config configures the plugin.
-type Config struct {
-	// Sender posts to the webhooks of all districts while the engine runs. If it is nil, this engine posts
-	// nothing, and leaves that to other engines on the same store.
-	Sender Sender
-}
-
-// Plugin makes an engine post to webhooks. Put it into engine.Config.Plugins. It is immutable, so several
+// Plugin makes an engine post to webhooks. Add it to the Plugins of [engine.Config]. It is immutable, so several
 // engines may share one.
 type Plugin struct{ config Config }
 
-// New returns the plugin.
+// New returns a plugin with the given configuration.
 func New(config Config) *Plugin { return &Plugin{config} }
 
 // Attach implements [engine.Plugin]. It writes nothing, and never fails.
@@ -38,4 +22,21 @@ func (p *Plugin) Attach(_ context.Context, e *engine.Engine) error {
 		poster.AddHooks(hook.Set{Scan: poster.scan})
 	}
 	return nil
+}
+
+// Config configures the plugin.
+type Config struct {
+	// Sender posts to the webhooks of all districts. If it is nil, this engine posts nothing, and leaves that to other
+	// engines on the same store.
+	Sender Sender
+}
+
+// Sender posts to webhooks. It must be safe for concurrent use. Package adapters/httppost has an implementation.
+type Sender interface {
+	// Check returns an error if the Sender will refuse an address, as far as it can tell without connecting.
+	// [Client.Add] calls it.
+	Check(url string) error
+	// Send signs a JSON body with the secret, and makes one attempt to post it. id is the same in every attempt for an
+	// entry. ctx ends after the engine's HandlerTimeout. The error is stored, logged and shown to administrators.
+	Send(ctx context.Context, url, secret, id string, body []byte) error
 }

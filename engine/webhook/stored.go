@@ -1,0 +1,43 @@
+package webhook
+
+import (
+	"context"
+	"time"
+
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/kv"
+)
+
+// subscriptionPrefix begins the name of a webhook's subscription. The webhook's id follows.
+const subscriptionPrefix = "webhook:"
+
+// storedWebhook is a webhook as the table kv.Webhook holds it. It never changes once it is stored. The exported fields
+// are the item's value, and id and district are its key.
+type storedWebhook struct {
+	id, district string
+
+	URL, Secret string
+	Procedures  []string `json:",omitempty"`
+	Added       time.Time
+	// Logs are the logs of the district and its predecessors when the webhook was added. A later merger does not extend
+	// them, because the administrators of the other districts never chose this webhook.
+	Logs []string
+}
+
+// subscription returns the name of the webhook's subscription.
+func (w *storedWebhook) subscription() string { return subscriptionPrefix + w.id }
+
+// storedWebhooks returns the webhooks that a district has added, or those of all districts for "". Like
+// [tenant.Registry.Items], it may return some webhooks together with an error.
+func storedWebhooks(ctx context.Context, h *core.Host, district string) (all []storedWebhook, err error) {
+	items, err := h.Items(ctx, kv.Webhook, district)
+	for _, item := range items {
+		hook, err := kv.Decode[storedWebhook](item)
+		if err != nil {
+			return nil, err
+		}
+		hook.id, hook.district = item.Name, item.District
+		all = append(all, hook)
+	}
+	return all, err
+}
