@@ -18,39 +18,41 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// alert tells an officer of a change with which somebody could take over their account or their powers. It is
-// the only notice that is stored with its address, because that may be what has changed.
+// alert warns an officer of a change with which somebody could take over the officer's account or powers. It is the
+// only notification that is stored with its address, because the address may be what has changed.
 type alert struct {
 	To view.Recipient
-	// Login is the login that they had. It is set only if the login or the e-mail address has changed.
+	// Login is the officer's former login. It is set only if the login or the e-mail address has changed.
 	Login string `json:",omitempty"`
-	// Leave is set if it gives them a substitute. Units are those in which By has given themselves more power.
+	// Leave is set if the change is a leave that gives the officer a substitute.
 	Leave *organisation.Leave `json:",omitempty"`
-	Units []string            `json:",omitempty"`
-	// By is the author as the register has them.
+	// Units are the units in which By has given themselves more power.
+	Units []string `json:",omitempty"`
+	// By is the author of the change, as the register names them.
 	By string
 	At time.Time
 }
 
-// alertItems returns the note of an alert under a key, or none if nothing reaches its officer.
+// alertItems returns the item that stores an alert under a key, or no item if no sender can reach the officer.
 func (nf *notifier) alertItems(ctx context.Context, district, key string, a alert) ([]store.Item, error) {
 	choice, _, err := kv.Get[choices](ctx, nf.Store, kv.Choice, district, a.To.Officer)
 	if err != nil {
 		return nil, tenant.Wrap(err)
 	}
-	if a.To.Phone = choice.Phone; nf.config.senderTo(a.To) == nil {
+	if a.To.Phone = choice.Phone; nf.plugin.senderTo(a.To) == nil {
 		return nil, nil
 	}
 	return []store.Item{kv.Alert.JSON(key, a)}, nil
 }
 
-// storedPerson reads an officer's name and address without the cache. It is zero if none is stored.
+// storedPerson reads an officer's name and address from the store, not from the cache. It returns the zero Person if
+// none is stored.
 func (nf *notifier) storedPerson(ctx context.Context, district, officer string) (organisation.Person, error) {
 	p, _, err := kv.Get[organisation.Person](ctx, nf.Store, kv.Name, district, officer)
 	return p, tenant.Wrap(err)
 }
 
-// alertOfReset stores the alert of an invitation that can replace a password.
+// alertOfReset stores an alert about an invitation that can replace a password.
 func (nf *notifier) alertOfReset(ctx context.Context, district, officer, invitation, by string) error {
 	p, err := nf.storedPerson(ctx, district, officer)
 	if err != nil {
@@ -68,8 +70,9 @@ func (nf *notifier) alertOfReset(ctx context.Context, district, officer, invitat
 	return tenant.Wrap(kv.Write(ctx, nf.Store, district, items...))
 }
 
-// alertsOfNames returns the alerts for notes of names that are about to be stored. Somebody who has no post gets
-// none. A district that is continued has copies of its ward's names, and leaves the alerts to that.
+// alertsOfNames returns the alerts about changed logins and e-mail addresses in the items of names that are about to be
+// stored. A person without a post gets no alert. A district that has merged into another holds copies of its
+// successor's names, and leaves the alerts to the successor.
 func (nf *notifier) alertsOfNames(ctx context.Context, s *register.State, names []store.Item, by string, now time.Time) (alerts []store.Item, err error) {
 	if s.Position == 0 || s.Timeline.Latest().ContinuedBy() != "" {
 		return nil, nil
@@ -82,7 +85,7 @@ func (nf *notifier) alertsOfNames(ctx context.Context, s *register.State, names 
 		next, _ := kv.Decode[organisation.Person](item) // an erasure has no value
 		old, err := nf.storedPerson(ctx, s.District, item.Name)
 		if errors.Is(err, errs.ErrUnavailable) {
-			return nil, err // whereas a name that cannot be read is replaced
+			return nil, err // other errors mean a damaged name, which is about to be replaced
 		}
 		login := cmp.Or(old.Login, item.Name)
 		if old == (organisation.Person{}) || old.Email == next.Email && login == cmp.Or(next.Login, item.Name) {
@@ -98,8 +101,8 @@ func (nf *notifier) alertsOfNames(ctx context.Context, s *register.State, names 
 	return alerts, nil
 }
 
-// alertOfPowers stores the alerts for the records that by has added to a register. An administrator may give any
-// post, so nothing is refused. The operator's changes need none.
+// alertOfPowers stores the alerts about the substitutes and powers in the records that by has added to a register. It
+// refuses nothing, because an administrator may give any post. Changes by the operator cause no alert.
 func (nf *notifier) alertOfPowers(ctx context.Context, before, after *register.State, by string) error {
 	was, is := before.Timeline.Latest(), after.Timeline.Latest()
 	if by == register.CommandLine || before.Position == 0 || is == was || is.ContinuedBy() != "" {
@@ -120,22 +123,23 @@ func (nf *notifier) alertOfPowers(ctx context.Context, before, after *register.S
 		alerts = append(alerts, alert{To: view.Recipient{Officer: head}, Units: units})
 	}
 	for i, a := range alerts {
-		p, err := nf.storedPerson(ctx, after.District, a.To.Officer) // as they were: a file's names are stored after its records
+		p, err := nf.storedPerson(ctx, after.District, a.To.Officer) // the former address: a file's names are stored after its records
 		a.To.Email, a.By, a.At = p.Email, by, after.At
-		items, notesErr := nf.alertItems(ctx, after.District, fmt.Sprintf("%d_powers_%d", before.Position, i), a)
-		if err = cmp.Or(err, notesErr); err == nil && len(items) > 0 {
+		items, itemsErr := nf.alertItems(ctx, after.District, fmt.Sprintf("%d_powers_%d", before.Position, i), a)
+		if err = cmp.Or(err, itemsErr); err == nil && len(items) > 0 {
 			err = tenant.Wrap(kv.Write(ctx, nf.Store, after.District, items...))
 			nf.rounds.Delete(after.District)
 		}
-		if errors.Is(err, errs.ErrUnavailable) { // whereas a name that cannot be read is about to be replaced
+		if errors.Is(err, errs.ErrUnavailable) { // other errors mean a damaged name, which is about to be replaced
 			return err
 		}
 	}
 	return nil
 }
 
-// gainedUnder returns the units in which an officer has gained a role, or which they now oversee, by the heads
-// who must hear of it: the nearest other one that the unit had, or else all others.
+// gainedUnder returns the units in which an officer has gained a role or a head's powers, grouped by the heads who must
+// be alerted. For each unit that is the nearest other head that it had before the change or, if it had none, every
+// other head.
 func gainedUnder(was, is *organisation.View, officer string) map[string][]string {
 	units := map[string][]string{}
 	for _, u := range is.Units() {
@@ -159,7 +163,7 @@ func gainedUnder(was, is *organisation.View, officer string) map[string][]string
 	return units
 }
 
-// sendAlerts sends the alerts of the ward, whatever the hour.
+// sendAlerts sends the district's alerts, whatever the hour.
 func (r *round) sendAlerts(ctx context.Context, now time.Time) error {
 	if items, err := kv.Alert.Items(ctx, r.Store, r.districtID); len(items) == 0 {
 		return tenant.Wrap(err)
@@ -177,7 +181,7 @@ func (r *round) sendAlerts(ctx context.Context, now time.Time) error {
 	return tenant.Wrap(err)
 }
 
-// sendAlert sends an alert, and drops it unless it is to be tried again.
+// sendAlert sends an alert, and deletes it unless it is to be tried again.
 func (r *round) sendAlert(ctx context.Context, item store.Item, now time.Time) error {
 	a, err := kv.Decode[alert](item)
 	if err != nil {
@@ -204,7 +208,7 @@ func (r *round) sendAlert(ctx context.Context, item store.Item, now time.Time) e
 	}
 	n := about.Notification(settings.Language)
 	n.ID, n.To = r.districtID+"_account_"+item.Name, a.To
-	if now.Sub(a.At) <= maxNewsAge && r.config.senderTo(a.To) != nil && !r.attempt(ctx, n.ID, n, now) {
+	if now.Sub(a.At) <= maxNewsAge && r.plugin.senderTo(a.To) != nil && !r.attempt(ctx, n.ID, n, now) {
 		return nil
 	}
 	return r.saveItems(ctx, r.districtID, kv.Alert.Deletion(item.Name))

@@ -20,16 +20,17 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// maxNewsAge is the age at which an applicant's news is given up.
+// maxNewsAge is the age at which an applicant's news or an alert is given up.
 const maxNewsAge = 30 * 24 * time.Hour
 
-// sentNews is the entry of which an applicant was told, and when the mail server or the gateway took that.
+// sentNews records the last entry of which an applicant was notified, and when the sender accepted the notification.
+// The table kv.Sent holds one for each case.
 type sentNews struct {
 	Seq int64
 	At  time.Time
 }
 
-// tellApplicants sends at most one notice for each case that has news.
+// tellApplicants sends at most one notification for each case that has news for its applicant.
 func (r *round) tellApplicants(ctx context.Context) (err error) {
 	rest := slices.DeleteFunc(slices.Clone(r.news), func(n news) bool { return slices.Contains(view.OfficerTopics, n.Topic) })
 	for len(rest) > 0 && ctx.Err() == nil {
@@ -42,7 +43,8 @@ func (r *round) tellApplicants(ctx context.Context) (err error) {
 	return err
 }
 
-// tellApplicant sends the latest of a case's news that is true, and then drops them all.
+// tellApplicant sends the latest of a case's news that is still true, and then deletes all of that news. It waits until
+// the latest move can no longer be taken back.
 func (r *round) tellApplicant(ctx context.Context, all []news) error {
 	now, err := r.Now(ctx)
 	if err != nil {
@@ -52,16 +54,16 @@ func (r *round) tellApplicant(ctx context.Context, all []news) error {
 		r.comeBack(certain)
 		return nil
 	}
-	if all[len(all)-1].mayRecur { // they would be told twice
+	if all[len(all)-1].mayRecur { // the applicant could be notified twice
 		r.comeBack(now)
 		return nil
 	}
 	k, lang := node.CaseKey(all[0].log, all[0].Case), r.Config.Language
-	if r.district.Calendar().Zone().IsVietnam() { // as the slips are
+	if r.district.Calendar().Zone().IsVietnam() { // like the printed slips
 		lang = i18n.VI
 	}
 	d, err := r.readNow(ctx, k, lang)
-	if errors.Is(err, errs.ErrNotFound) { // a restore has taken it
+	if errors.Is(err, errs.ErrNotFound) { // the case was lost in a restore
 		return r.dropNews(ctx, all)
 	}
 	if err != nil {
@@ -73,12 +75,12 @@ func (r *round) tellApplicant(ctx context.Context, all []news) error {
 	}
 	to := parseContact(withValues.Values()[procedure.Phone])
 	site := r.site
-	if r.config.IsInternal {
+	if r.plugin.IsInternal {
 		site = ""
 	}
 	var sent []store.Item
 	for _, n := range slices.Backward(all) {
-		if to == (view.Recipient{}) || r.config.senderTo(to) == nil || now.Sub(n.At) > maxNewsAge || !n.isTrueOf(d, &progress) {
+		if to == (view.Recipient{}) || r.plugin.senderTo(to) == nil || now.Sub(n.At) > maxNewsAge || !n.isTrueOf(d, &progress) {
 			continue
 		}
 		notification := progress.Notification(n.Topic, site, lang)
@@ -92,10 +94,10 @@ func (r *round) tellApplicant(ctx context.Context, all []news) error {
 	return r.dropNews(ctx, all, sent...)
 }
 
-// applicantNotification says whether the applicant was sent the latest news that is true of their case. It returns nil if
-// there is none, or if none was sent and this engine sends none.
+// applicantNotification says whether the applicant was sent the latest news that is true of a case. It returns nil if
+// the case has no such news, or if the news was not sent and this engine has no sender.
 func (nf *notifier) applicantNotification(ctx context.Context, d *describe.Case) (*view.ApplicantNotification, error) {
-	if d.File.Parent.Case != "" || !nf.config.isOn() && !hasAddress(d.File) {
+	if d.File.Parent.Case != "" || !nf.plugin.hasSender() && !hasAddress(d.File) {
 		return nil, nil
 	}
 	progress := sync.OnceValue(func() *view.Progress { return new(d.Progress()) })
@@ -108,7 +110,7 @@ func (nf *notifier) applicantNotification(ctx context.Context, d *describe.Case)
 			switch err = tenant.Wrap(err); {
 			case sent.Seq == entry.Seq && !sent.At.After(d.Now):
 				return &view.ApplicantNotification{Topic: topic, Sent: &sent.At}, err
-			case sent.Seq <= entry.Seq && nf.config.isOn(): // a later one would hide whether this was sent
+			case sent.Seq <= entry.Seq && nf.plugin.hasSender(): // if later news was sent, the fate of this news is unknown
 				return &view.ApplicantNotification{Topic: topic}, err
 			}
 			return nil, err
@@ -117,12 +119,12 @@ func (nf *notifier) applicantNotification(ctx context.Context, d *describe.Case)
 	return nil, nil
 }
 
-// hasAddress reports whether a case has a value at which its applicant may be reached.
+// hasAddress reports whether a case has a value that may contain its applicant's address. A child case has none.
 func hasAddress(c *casefile.Case) bool {
 	return c.Parent.Case == "" && slices.ContainsFunc(c.Data, func(d casefile.Datum) bool { return d.Name == procedure.Phone })
 }
 
-// isTrueOf reports whether news for an applicant holds for their case as it is now.
+// isTrueOf reports whether news for an applicant is still true of the case as it is now.
 func (n *news) isTrueOf(d *describe.Case, p *view.Progress) bool {
 	entries := d.History.Entries
 	if n.Seq > int64(len(entries)) || entries[n.Seq-1].Kind == casefile.TakenBack || p.IsVoided {
@@ -136,7 +138,7 @@ func (n *news) isTrueOf(d *describe.Case, p *view.Progress) bool {
 	case view.TopicNewDate:
 		return p.Promised != nil && !p.IsReady && !p.IsLate && p.Awaits == "" && d.HasNewDateSince(n.Seq)
 	}
-	if p.Outcome != nil { // they know if they withdrew it, or were handed a result that was ready before
+	if p.Outcome != nil { // a withdrawal is no news to the applicant, nor is collecting a result that was ready
 		return e.Settles && e.Outcome != "" && e.Outcome != procedure.Withdrawn
 	}
 	return e.Settles && p.IsReady

@@ -13,8 +13,8 @@ var (
 	phoneMarks   = strings.NewReplacer(" ", "", ".", "", "-", "", "(", "", ")", "")
 )
 
-// parseContact returns the first e-mail address and the first telephone number in what a clerk has typed.
-// It takes no part of a word, which would be somebody else's address.
+// parseContact returns the first e-mail address and the first telephone number in the text that a clerk has typed. An
+// e-mail address must be a whole word, because a part of a word would be somebody else's address.
 func parseContact(typed string) (to view.Recipient) {
 	words := strings.FieldsFunc(typed, func(r rune) bool { return strings.ContainsRune(" \t\r\n,;:/<>", r) })
 	for _, word := range words {

@@ -1,2 +1,46 @@
-// Package notification tells officers and applicants what they need to know.
+// Package notification tells officers about their work and their accounts, and tells applicants about their cases, by
+// e-mail or through a message gateway.
+//
+// The package has two parts. [New] returns the [Plugin] that makes an engine send notifications:
+//
+//	plugin := notification.New(notification.Config{Mail: sender}) // package adapters/mail has a Sender
+//	eng, err := engine.Open(ctx, engine.Config{Store: s, Plugins: []engine.Plugin{plugin}})
+//
+// [For] returns a [Client], with which officers choose their topics, language and telephone number.
+//
+// # What is sent, and when
+//
+// The engine sends notifications during [engine.Engine.Run] and [engine.Engine.RunOnce]. They never mention a
+// confidential case.
+//
+// Officers are notified during their district's working hours, unless they are away. An officer gets at most five
+// notifications about work in a day; whatever does not fit is sent the next morning. The topics are:
+//
+//   - each morning, a digest of the officer's work;
+//   - each morning, for the head of a unit, the cases that remain overdue;
+//   - at once, a leader's reminder, work that was sent back, and a time limit that is about to pass.
+//
+// Applicants are notified during working hours too, if the case's value [procedure.Phone] contains an e-mail address or
+// a telephone number. They are told of a supplement request, a new due date and the result, once the move can no longer
+// be taken back.
+//
+// Security alerts go to an officer at any hour, whatever the officer has chosen. An alert is sent when this engine
+//
+//   - issues an invitation that can replace the officer's password;
+//   - changes the officer's login or e-mail address, in which case the alert goes to the former address;
+//   - records that an administrator has named a substitute for the officer;
+//   - records that an administrator has given themselves a role or a head's powers in a unit that the officer oversees.
+//
+// # Delivery
+//
+// A notification is true at the time when it is sent. If sending fails, it is tried again for as long as it stays true:
+// after 15 seconds, and then after twice as long each time, up to 15 minutes. An applicant's notification and an alert
+// are given up after 30 days. After a crash a notification may be sent twice, with the same ID. Several engines may
+// share a store, and only one of them at a time sends for a district.
+//
+// # Errors
+//
+// Each method of Client names the right that it needs; [engine.Rights] says who has it. Besides the errors that it
+// lists, a method returns [engine.ErrUnauthenticated] if the caller is not known, [engine.ErrDenied] if the caller
+// lacks the right, and [engine.ErrUnavailable] if the store cannot be reached.
 package notification

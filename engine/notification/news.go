@@ -18,31 +18,38 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// news is an entry that somebody may have to hear of. Its note is in the log of its case.
+// news is an entry of which somebody may have to be notified, under one topic. The table kv.News holds it, in the
+// district whose log has the case, until it has been told or is no longer true.
 type news struct {
 	Case  string
 	Seq   int64
 	At    time.Time
 	Topic view.Topic
-	// Position is that of the entry in the log.
+	// Position is the entry's position in the log.
 	Position int64
 
+	// log is the district whose log has the entry.
 	log string
-	// mayRecur is set while a crash would have the entry handled, and its news noted, once more.
+	// mayRecur is set while the subscription's cursor has not passed the entry. After a crash the entry would be
+	// handled again, and its news recorded again.
 	mayRecur bool
 }
 
+// name returns the name of the item that stores the news.
 func (n *news) name() string { return fmt.Sprintf("%s_%d_%s", n.Case, n.Seq, n.Topic) }
 
+// mayBeNews reports whether the subscription needs to handle an entry.
 func mayBeNews(e *casefile.Entry) bool {
 	return e.Kind == casefile.Moved || isPrompt(e) || len(topicsOf(e, nil)) > 0
 }
 
+// isPrompt reports whether an entry is a leader's reminder, question or rejection of an answer.
 func isPrompt(e *casefile.Entry) bool {
 	return e.Kind == casefile.Reminded || e.Kind == casefile.Asked || e.Kind == casefile.AnswerReturned
 }
 
-// topicsOf returns what an entry may be news of. Without the machine it misses a return within a unit.
+// topicsOf returns the topics under which an entry may be news. If m is nil, it misses work that is sent back within a
+// unit.
 func topicsOf(e *casefile.Entry, m *procedure.Machine) (topics []view.Topic) {
 	add := func(topic view.Topic, applies bool) {
 		if applies {
@@ -59,6 +66,7 @@ func topicsOf(e *casefile.Entry, m *procedure.Machine) (topics []view.Topic) {
 	return topics
 }
 
+// maySendBack reports whether an event can send work back in any state of a procedure.
 func maySendBack(m *procedure.Machine, event string) bool {
 	return slices.ContainsFunc(m.States, func(s *procedure.State) bool {
 		mv := s.Move(event)
@@ -66,9 +74,9 @@ func maySendBack(m *procedure.Machine, event string) bool {
 	})
 }
 
-// noteNews stores the news of an entry, and asks for a round. A leader's prompt needs no note, because
-// the work list has it.
-func (nf *notifier) noteNews(ctx context.Context, d node.Delivery) error {
+// recordNews stores the news of an entry, and makes the district's next round due. A leader's prompt needs no item,
+// because the officer's work list shows it.
+func (nf *notifier) recordNews(ctx context.Context, d node.Delivery) error {
 	entry, err := record.DecodeEntry(d.Record)
 	if err != nil {
 		return err
@@ -88,30 +96,30 @@ func (nf *notifier) noteNews(ctx context.Context, d node.Delivery) error {
 		err = kv.Write(ctx, nf.Store, d.District, items...)
 	}
 	if len(items) > 0 || isPrompt(&entry) {
-		district, _, _ := nf.LineageOf(ctx, d.District) // else its next round comes by itself
+		district, _, _ := nf.LineageOf(ctx, d.District) // after an error, the news waits for the next regular round
 		nf.rounds.Delete(district)
 	}
 	return tenant.Wrap(err)
 }
 
-// readNews reads the news of the ward, in the order of cases and entries. An officer's news that is later than now
-// waits: its entry comes from an engine whose clock is ahead, and no query sees it yet.
+// readNews reads the news of the district and its predecessors, sorted by case and entry. An officer's news that is
+// dated later than now has to wait: its entry comes from an engine whose clock is ahead, and no query sees it yet.
 func (r *round) readNews(ctx context.Context, now time.Time) error {
 	logs, err := r.Logs(ctx, r.districtID)
 	for _, log := range logs {
-		notes, err := kv.All[news](ctx, r.Store, kv.News, log)
+		stored, err := kv.All[news](ctx, r.Store, kv.News, log)
 		if err != nil {
 			return tenant.Wrap(err)
 		}
-		if len(notes) == 0 {
+		if len(stored) == 0 {
 			continue
 		}
 		handled, err := r.Node.Handled(ctx, subscriptionName, log)
 		if err != nil {
 			return tenant.Wrap(err)
 		}
-		for _, note := range notes {
-			n := note.Value
+		for _, item := range stored {
+			n := item.Value
 			if n.At.After(now) && slices.Contains(view.OfficerTopics, n.Topic) {
 				r.comeBack(n.At)
 				continue
@@ -124,7 +132,8 @@ func (r *round) readNews(ctx context.Context, now time.Time) error {
 	return err
 }
 
-// dropNews removes news that is told or no longer true. The notes of what was sent go to the log of the first.
+// dropNews deletes news that has been told or is no longer true. It stores the items in sent in the same write as the
+// deletion of the first news.
 func (r *round) dropNews(ctx context.Context, all []news, sent ...store.Item) error {
 	byLog := map[string][]store.Item{}
 	if len(sent) > 0 {

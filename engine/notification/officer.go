@@ -26,48 +26,53 @@ import (
 )
 
 const (
-	// maxPerDay is how many notices an officer gets in a day. The last is kept for a leader. What does
-	// not fit is in the next morning's.
+	// maxPerDay is how many notifications about work an officer gets in a day. The last one is reserved for a leader's
+	// reminder. Whatever does not fit is sent the next morning.
 	maxPerDay = 5
-	// A limit is about to pass when dueLead of working time is left, and the case has lain for as long as is
-	// left. Notices about nothing else are dueSpacing of working time apart, so that the afternoon gets one.
-	dueLead    = 2 * time.Hour
+	// A time limit is about to pass when at most dueLead of working time is left, and the case has been untouched for
+	// at least as long as is left.
+	dueLead = 2 * time.Hour
+	// dueSpacing is the working time between two notifications that are only about time limits. It saves one of the
+	// day's notifications for the afternoon.
 	dueSpacing = 3 * time.Hour
-	// The head of a unit hears of a case on the morning after it became late, and the heads above after
+	// The head of a unit is told of a case on the morning after it became overdue. The heads above are told after
 	// escalationDays working days.
 	escalationDays = 3
-	// What an officer has been told is remembered for toldDays after it was last true.
+	// toldDays is for how many days an item that was told is remembered after it was last true.
 	toldDays = 7
 )
 
-// told is what an officer has been told. Only a round writes it.
+// told records what an officer has been told, in the table kv.Told. Only a round writes it.
 type told struct {
-	// Day is the last day whose morning notice was sent or not needed, and Sent counts its notices.
+	// Day is the last day whose morning notification was sent or not needed. Sent counts that day's notifications.
 	Day  calendar.Date
 	Sent int
-	// WarnedAt is when they last got a notice that was only about limits.
-	WarnedAt time.Time                `json:",omitzero"`
-	Items    map[string]calendar.Date `json:",omitempty"`
+	// WarnedAt is when the officer last got a notification that was only about time limits.
+	WarnedAt time.Time `json:",omitzero"`
+	// Items has the keys of the items that were told, each with the last day on which it was true.
+	Items map[string]calendar.Date `json:",omitempty"`
 }
 
-// keyedItem is an item with the key under which it is told only once. Those of the morning have none.
+// keyedItem is an item of a notification, with a key that keeps it from being told twice. The items of the morning have
+// no key, because they are repeated every day.
 type keyedItem struct {
 	view.NotificationItem
 	key string
 }
 
-// tellOfficers sends each officer of the ward at most one notice. It drops the news that nobody waits for.
+// tellOfficers sends each officer of the district at most one notification. It then deletes the officers' news that is
+// no longer owed to anybody.
 func (r *round) tellOfficers(ctx context.Context) error {
-	var errs []error
+	var failures []error
 	owed := map[string]bool{}
 	for _, officer := range r.district.Organisation().People() {
 		untold, err := r.tellOfficer(ctx, officer)
 		for _, item := range untold {
 			owed[item.key] = true
 		}
-		errs = append(errs, err)
+		failures = append(failures, err)
 	}
-	if err := errors.Join(errs...); err != nil {
+	if err := errors.Join(failures...); err != nil {
 		return err
 	}
 	return r.dropNews(ctx, slices.DeleteFunc(slices.Clone(r.news), func(n news) bool {
@@ -75,7 +80,8 @@ func (r *round) tellOfficers(ctx context.Context) error {
 	}))
 }
 
-// tellOfficer sends an officer what they are owed, unless they are away. It returns what has to wait.
+// tellOfficer sends an officer the items that they have not been told yet, unless they are away. It returns the items
+// that have to wait for a later round.
 func (r *round) tellOfficer(ctx context.Context, officer string) (untold []keyedItem, err error) {
 	settings, err := r.settingsOf(ctx, r.districtID, officer)
 	if err != nil {
@@ -83,7 +89,7 @@ func (r *round) tellOfficer(ctx context.Context, officer string) (untold []keyed
 	}
 	now, err := r.Now(ctx)
 	to := view.Recipient{Officer: officer, Email: settings.Email, Phone: settings.Phone}
-	if err != nil || len(settings.Topics) == 0 || r.config.senderTo(to) == nil || !r.district.Organisation().AwayUntil(officer, now).IsZero() {
+	if err != nil || len(settings.Topics) == 0 || r.plugin.senderTo(to) == nil || !r.district.Organisation().AwayUntil(officer, now).IsZero() {
 		return nil, err
 	}
 	t, _, err := kv.Get[told](ctx, r.Store, kv.Told, r.districtID, officer)
@@ -99,7 +105,7 @@ func (r *round) tellOfficer(ctx context.Context, officer string) (untold []keyed
 		t.Day, t.Sent = today, 0
 	}
 	isMorning := t.Day != today
-	items, err := r.itemsOf(ctx, r.recipient(officer, settings.Language), now, isMorning)
+	items, err := r.itemsOf(ctx, r.clientOf(officer, settings.Language), now, isMorning)
 	if err != nil {
 		return nil, err
 	}
@@ -130,7 +136,7 @@ func hasTopic(items []keyedItem, topics ...view.Topic) bool {
 	return slices.ContainsFunc(items, func(item keyedItem) bool { return slices.Contains(topics, item.Topic) })
 }
 
-// allows reports whether the day has room for a notice with these items.
+// allows reports whether the daily limits permit another notification with these items.
 func (t *told) allows(items []keyedItem, cal *calendar.Calendar, now time.Time) bool {
 	switch {
 	case hasTopic(items, view.TopicReminder):
@@ -141,7 +147,7 @@ func (t *told) allows(items []keyedItem, cal *calendar.Calendar, now time.Time) 
 	return t.Sent < maxPerDay-1
 }
 
-// add records a notice.
+// add records that a notification with these items was sent.
 func (t *told) add(items []keyedItem, now time.Time) {
 	if t.Sent++; !hasTopic(items, view.TopicReminder, view.TopicReturned, view.TopicDigest, view.TopicLate) {
 		t.WarnedAt = now
@@ -153,7 +159,7 @@ func (t *told) add(items []keyedItem, now time.Time) {
 	}
 }
 
-// workNotification writes a notice. Another attempt has the same id, unless it has other cases.
+// workNotification composes an officer's notification. A repeated attempt has the same id, unless its items differ.
 func (r *round) workNotification(to view.Recipient, lang i18n.Lang, now time.Time, t *told, items []keyedItem) view.Notification {
 	w := view.WorkNotification{Name: r.district.Names.Officer(to.Officer), Site: r.site, Now: now, Calendar: r.district.Calendar()}
 	sum := sha256.New()
@@ -167,20 +173,20 @@ func (r *round) workNotification(to view.Recipient, lang i18n.Lang, now time.Tim
 	return n
 }
 
-// recipient is an officer with a client that asks as they would, in their language.
-type recipient struct {
+// officerClient is a client that acts for an officer, in the language of that officer's notifications.
+type officerClient struct {
 	*engine.Client
 	id   string
 	lang i18n.Lang
 }
 
-func (r *round) recipient(officer string, lang i18n.Lang) recipient {
-	return recipient{r.Engine.As(engine.Identity{District: r.districtID, Officer: officer}).In(lang), officer, lang}
+func (r *round) clientOf(officer string, lang i18n.Lang) officerClient {
+	return officerClient{r.Engine.As(engine.Identity{District: r.districtID, Officer: officer}).In(lang), officer, lang}
 }
 
-// itemsOf returns all that is true for an officer now, whether or not they have been told. It asks as
-// they would, so it has only what they may see.
-func (r *round) itemsOf(ctx context.Context, officer recipient, now time.Time, isMorning bool) (items []keyedItem, err error) {
+// itemsOf returns all items that are true for an officer now, whether or not the officer has been told. It queries with
+// the officer's rights, so the items show only what the officer may see.
+func (r *round) itemsOf(ctx context.Context, officer officerClient, now time.Time, isMorning bool) (items []keyedItem, err error) {
 	work, err := r.casesToTell(ctx, officer, engine.Query{Mine: officer.id})
 	if err != nil {
 		return nil, err
@@ -219,9 +225,10 @@ func (r *round) itemsOf(ctx context.Context, officer recipient, now time.Time, i
 	return items, err
 }
 
-// casesToTell returns the cases of a query without the confidential ones, and without dossiers that only seem
-// late because no list has come since their due. A post that has none gets none.
-func (r *round) casesToTell(ctx context.Context, officer recipient, q engine.Query) (cases []view.ListedCase, err error) {
+// casesToTell returns the cases of a query that a notification may mention. It omits confidential cases, and external
+// cases that only seem overdue because no list has been loaded since their due date. An officer who may not list cases
+// gets none.
+func (r *round) casesToTell(ctx context.Context, officer officerClient, q engine.Query) (cases []view.ListedCase, err error) {
 	found, err := officer.Cases(ctx, q)
 	if errors.Is(err, errs.ErrDenied) {
 		return nil, nil
@@ -244,7 +251,8 @@ func (r *round) casesToTell(ctx context.Context, officer recipient, q engine.Que
 	return cases, err
 }
 
-// promptsIn returns what other leaders want of an officer in a case of their work list.
+// promptsIn returns the reminders and questions that an officer has got from other leaders in a case on the officer's
+// work list.
 func (r *round) promptsIn(ctx context.Context, c *view.ListedCase, officer string) (items []keyedItem, err error) {
 	if len(c.Prompts) == 0 {
 		return nil, nil
@@ -264,8 +272,8 @@ func (r *round) promptsIn(ctx context.Context, c *view.ListedCase, officer strin
 	return items, nil
 }
 
-// newsIn returns the news of a case in an officer's hands that nothing has overtaken.
-func (r *round) newsIn(ctx context.Context, c *view.ListedCase, officer recipient) (items []keyedItem, err error) {
+// newsIn returns the news of a case that an officer holds, unless a later entry has made it obsolete.
+func (r *round) newsIn(ctx context.Context, c *view.ListedCase, officer officerClient) (items []keyedItem, err error) {
 	for _, n := range r.news {
 		if n.Case != c.ID || !slices.Contains(view.OfficerTopics, n.Topic) {
 			continue
@@ -274,7 +282,7 @@ func (r *round) newsIn(ctx context.Context, c *view.ListedCase, officer recipien
 		if err != nil {
 			return nil, err
 		}
-		if n.Seq > int64(len(d.History.Entries)) { // a restore has taken it
+		if n.Seq > int64(len(d.History.Entries)) { // the entry was lost in a restore
 			continue
 		}
 		e, item := &d.History.Entries[n.Seq-1], keyedItem{view.NotificationItem{Topic: n.Topic, Case: &c.Case}, n.name()}
@@ -297,12 +305,13 @@ func (r *round) newsIn(ctx context.Context, c *view.ListedCase, officer recipien
 	return items, nil
 }
 
+// isDueInForce reports whether a running timer of a case still has this due date.
 func isDueInForce(c *casefile.Case, due time.Time) bool {
 	isIt := func(t casefile.Timer) bool { return t.Active && t.Due.Equal(due) }
 	return isIt(c.Visit) || slices.ContainsFunc(c.Clocks, isIt)
 }
 
-// readNow reads a case with its journal and all that has fallen due, but without personal values.
+// readNow reads a case with its journal and with everything that has fallen due, but without personal values.
 func (nf *notifier) readNow(ctx context.Context, k store.Key, lang i18n.Lang) (*describe.Case, error) {
 	ctx, q, err := core.Begin(ctx, nf.Engine.Operator().In(lang), core.CaseQuery)
 	if err != nil {
@@ -311,8 +320,8 @@ func (nf *notifier) readNow(ctx context.Context, k store.Key, lang i18n.Lang) (*
 	return q.ReadCase(ctx, k)
 }
 
-// staysLateUnder reports whether an overdue case has been late for long enough that an officer must hear of
-// it as a head, or as a head's substitute.
+// staysLateUnder reports whether a case has been overdue for so long that an officer must be told of it, as a head or
+// as a head's substitute.
 func (r *round) staysLateUnder(officer string, c *view.Case, now time.Time) bool {
 	org, cal := r.district.Organisation(), r.district.Calendar()
 	if c.Holder == nil || !c.IsLateAt(now) {
@@ -320,7 +329,7 @@ func (r *round) staysLateUnder(officer string, c *view.Case, now time.Time) bool
 	}
 	unit := c.Holder.Unit
 	if i := slices.IndexFunc(org.Units(), func(u organisation.Unit) bool { return describe.HasTitle(&u, unit) }); c.External != nil && i >= 0 {
-		unit = org.Units()[i].ID // a list names it by its title
+		unit = org.Units()[i].ID // an official list names a unit by its title
 	}
 	days, _ := cal.OpenDays(c.DueAt(now).Add(-calendar.Tick), now) // beyond the calendar nothing is late
 	return slices.ContainsFunc(append(org.StandsInFor(officer, now), officer), func(head string) bool {

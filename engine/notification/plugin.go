@@ -11,68 +11,22 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// No notice is queued. A subscription notes the entries that may be news. A round then looks at one ward as
-// it is, writes what is still true and not told yet, and sends it. So nothing that was waiting for office
-// hours or for a mail server can be out of date, and no address is copied. The one exception is an alert.
-
-// Config has an engine tell people, while it runs and only in their ward's working hours:
-//
-//   - An officer gets a digest each morning, and at once a leader's reminder, work that came back, and a
-//     limit that is about to pass. A head's digest has what stays late. Nobody gets more than five
-//     notices a day, and each chooses with [Client.SetSettings].
-//   - An applicant whose value [procedure.Phone] has an e-mail address or a telephone number hears of a
-//     supplement request, a new date and the result, once the move can no longer be taken back.
-//
-// At any hour, and whatever they have chosen, an officer is told when this engine issues an invitation that can
-// replace their password, or changes their login or e-mail address. That goes to the address they had before.
-// They are also told when an administrator names a substitute for them, or takes a role or a head's powers in their unit.
-//
-// A notice is true when it is sent. One that fails is tried again for as long as it stays true, an
-// applicant's for up to 30 days. After a crash one may come twice, with the same ID. Confidential cases
-// are in none.
-type Config struct {
-	// Mail, if set, gets the notices of those who have an e-mail address. Gateway, if set, gets all others,
-	// and those of officers who gave a telephone number.
-	Mail, Gateway Sender
-	// URL is the address at which people open the pages. Without it a notice has no links.
-	URL string
-	// IsInternal says that only officers can open URL. An applicant's notice then has no link.
-	IsInternal bool
-}
-
-// Sender sends notices. Packages adapters/mail and adapters/httppost have one each.
-type Sender interface {
-	// SendNotification makes one attempt. Its error is logged, so it must not name the recipient.
-	SendNotification(context.Context, view.Notification) error
-}
-
-func (n *Config) isOn() bool { return n.Mail != nil || n.Gateway != nil }
-
-// senderTo returns the sender that reaches a recipient, or nil.
-func (n *Config) senderTo(to view.Recipient) Sender {
-	prefersGateway := to.Officer != "" && to.Phone != "" && n.Gateway != nil
-	if n.Mail != nil && to.Email != "" && !prefersGateway {
-		return n.Mail
-	}
-	return n.Gateway
-}
-
-// Plugin makes an engine send notifications. Put it into engine.Config.Plugins. It is immutable, so several
+// Plugin makes an engine send notifications. Add it to the Plugins of [engine.Config]. It is immutable, so several
 // engines may share one.
 //
-// A plugin without a sender leaves the sending to other engines on the same store. It is still useful,
-// because only with the plugin does a case say whether its applicant was told.
+// A plugin without a sender leaves the sending to other engines on the same store. It is still useful, because a case
+// says whether its applicant was notified only if the engine has the plugin.
 type Plugin struct{ config Config }
 
-// New returns the plugin.
+// New returns a plugin with the given configuration.
 func New(config Config) *Plugin { return &Plugin{config} }
 
-// Attach implements [engine.Plugin]. If the plugin has a sender, it begins a subscription in the store,
-// and fails if the store does.
+// Attach implements [engine.Plugin]. If the plugin has a sender, Attach begins a subscription in the store, and fails
+// if the store does.
 func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
-	nf := &notifier{Host: core.HostOf(e), config: p.config}
+	nf := &notifier{Host: core.HostOf(e), plugin: p.config}
 	nf.AddHooks(hook.Set{Told: nf.applicantNotification, Failed: nf.failures.Load})
-	if !p.config.isOn() {
+	if !p.config.hasSender() {
 		return nil
 	}
 	if err := nf.Node.BeginSubscription(ctx, subscriptionName); err != nil {
@@ -88,14 +42,52 @@ func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 		Name: subscriptionName, Wants: mayBeNews,
 		IgnoresTimers: true, // a notification says only what is true when it is sent
 		Handle: func(ctx context.Context, d node.Delivery) error {
-			return nf.CallHandler(ctx, subscriptionName, d, func(ctx context.Context) error { return nf.noteNews(ctx, d) })
+			return nf.CallHandler(ctx, subscriptionName, d, func(ctx context.Context) error { return nf.recordNews(ctx, d) })
 		},
 	})
 }
 
+// Config configures the plugin. If it has neither Mail nor Gateway, this engine sends nothing.
+type Config struct {
+	// Mail, if set, sends to recipients who have an e-mail address.
+	Mail Sender
+	// Gateway, if set, sends to all other recipients. It also takes the place of Mail for officers who have given a
+	// telephone number. An officer's notification may reach it with only the officer's id.
+	Gateway Sender
+	// URL is the address at which people open motcua's web pages. If it is empty, notifications have no links.
+	URL string
+	// IsInternal says that only officers can open URL. Notifications to applicants then have no links.
+	IsInternal bool
+}
+
+// hasSender reports whether the configuration has any sender.
+func (c *Config) hasSender() bool { return c.Mail != nil || c.Gateway != nil }
+
+// senderTo returns the sender that reaches a recipient, or nil if there is none.
+func (c *Config) senderTo(to view.Recipient) Sender {
+	prefersGateway := to.Officer != "" && to.Phone != "" && c.Gateway != nil
+	if c.Mail != nil && to.Email != "" && !prefersGateway {
+		return c.Mail
+	}
+	return c.Gateway
+}
+
+// Sender sends notifications. It must be safe for concurrent use. Packages adapters/mail and adapters/httppost each
+// have an implementation.
+type Sender interface {
+	// SendNotification makes one attempt to send a notification. The context ends after the engine's HandlerTimeout.
+	// The error is logged, so it must not name the recipient.
+	SendNotification(context.Context, view.Notification) error
+}
+
 // notifier sends the notifications of one engine.
+//
+// Notifications are not queued. A subscription records which entries may be [news]. A [round] then looks at the current
+// state of one district, composes a notification from what is still true and has not been told yet, and sends it. So a
+// notification cannot become outdated while it waits for office hours or for a mail server, and no address is copied.
+// The only exception is an [alert].
 type notifier struct {
 	*core.Host
-	config Config
+	plugin Config // Host.Config is the engine's
 	schedule
 }

@@ -15,36 +15,37 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// choices is what an officer has chosen. The zero value is the default.
-type choices struct {
-	Off      []view.Topic `json:",omitempty"`
-	Language i18n.Lang    `json:",omitempty"`
-	Phone    string       `json:",omitempty"`
-}
-
-// Settings returns what an officer is told, and where; see [Notices]. officer is an id or a name, or ""
-// for the caller. At first they are told everything, in Config.Language.
+// Settings returns the topics, language and addresses of an officer's notifications. officer is an id or a name, or ""
+// for the caller. By default an officer gets all topics, in the Language of [engine.Config].
+//
+// It needs the right [engine.OpNotificationChoose], which officers have only for themselves. It returns
+// [engine.ErrNotFound] if the officer is unknown.
 func (c Client) Settings(ctx context.Context, officer string) (view.NotificationSettings, error) {
-	ctx, q, err := c.begin(ctx, core.Present)
+	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return view.NotificationSettings{}, err
 	}
-	district, officer, err := q.OfficerFor(ctx, engine.OpNotificationChoose, cmp.Or(officer, q.Who.Officer))
+	district, officer, err := call.OfficerFor(ctx, engine.OpNotificationChoose, cmp.Or(officer, call.Who.Officer))
 	if err != nil {
 		return view.NotificationSettings{}, err
 	}
-	return q.settings(ctx, district, officer)
+	return call.settings(ctx, district, officer)
 }
 
-// SetSettings stores the Topics, Language and Phone of s.Officer, or of the caller for "", and returns
-// their settings. An empty Language is the default. Their e-mail address is in the district's file. A topic
-// that is not among [view.OfficerTopics], another language or a faulty number is an ErrInvalid.
+// SetSettings stores the Topics, Language and Phone of s for the officer s.Officer, or for the caller if that is "",
+// and returns the resulting settings. It replaces all three: no Topics means no notifications about work, and an empty
+// Language means the default. It ignores the other fields. An officer's e-mail address is set in the district's file.
+//
+// It needs the right [engine.OpNotificationChoose], which officers have only for themselves. It returns
+// [engine.ErrNotFound] if the officer is unknown. It returns [engine.ErrInvalid] for a topic that is not among
+// [view.OfficerTopics], a language other than Vietnamese and English, a telephone number that does not have 8 to 15
+// digits, or a client of another time, such as one from [engine.Client.At].
 func (c Client) SetSettings(ctx context.Context, s view.NotificationSettings) (doc view.NotificationSettings, err error) {
-	ctx, q, err := c.begin(ctx, core.UnheldChange)
+	ctx, call, err := c.begin(ctx, core.UnheldChange)
 	if err != nil {
 		return doc, err
 	}
-	district, officer, err := q.OfficerFor(ctx, engine.OpNotificationChoose, cmp.Or(s.Officer, q.Who.Officer))
+	district, officer, err := call.OfficerFor(ctx, engine.OpNotificationChoose, cmp.Or(s.Officer, call.Who.Officer))
 	if err != nil {
 		return doc, err
 	}
@@ -61,13 +62,20 @@ func (c Client) SetSettings(ctx context.Context, s view.NotificationSettings) (d
 	if choice.Phone != phoneMarks.Replace(strings.TrimSpace(s.Phone)) {
 		return doc, errs.New(errs.ErrInvalid, "số điện thoại phải có từ 8 đến 15 chữ số", "a telephone number must have 8 to 15 digits")
 	}
-	if err := kv.Choice.Put(ctx, q.Store, district, officer, choice); err != nil {
+	if err := kv.Choice.Put(ctx, call.Store, district, officer, choice); err != nil {
 		return doc, tenant.Wrap(err)
 	}
-	return q.settings(ctx, district, officer)
+	return call.settings(ctx, district, officer)
 }
 
-// otherTopics returns those of [view.OfficerTopics] that are not among topics.
+// choices is what an officer has chosen, as the table kv.Choice holds it. The zero value is the default.
+type choices struct {
+	Off      []view.Topic `json:",omitempty"`
+	Language i18n.Lang    `json:",omitempty"`
+	Phone    string       `json:",omitempty"`
+}
+
+// otherTopics returns the elements of [view.OfficerTopics] that are not among topics.
 func otherTopics(topics []view.Topic) []view.Topic {
 	return slices.DeleteFunc(slices.Clone(view.OfficerTopics), func(t view.Topic) bool { return slices.Contains(topics, t) })
 }
@@ -76,7 +84,7 @@ func otherTopics(topics []view.Topic) []view.Topic {
 func (c *call) settings(ctx context.Context, district, officer string) (view.NotificationSettings, error) {
 	nf := notifier{Host: c.Host}
 	if p, ok := core.PluginOf[*Plugin](c.Host); ok {
-		nf.config = p.config
+		nf.plugin = p.config
 	}
 	return nf.settingsOf(ctx, district, officer)
 }
@@ -91,6 +99,6 @@ func (nf *notifier) settingsOf(ctx context.Context, district, officer string) (d
 	return view.NotificationSettings{
 		Officer: officer, Topics: otherTopics(choice.Off), Language: cmp.Or(choice.Language, nf.Config.Language),
 		Email: names.Officers[officer].Email, Phone: choice.Phone,
-		HasMail: nf.config.Mail != nil, HasGateway: nf.config.Gateway != nil,
+		HasMail: nf.plugin.Mail != nil, HasGateway: nf.plugin.Gateway != nil,
 	}, tenant.Wrap(err)
 }

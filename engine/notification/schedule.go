@@ -1,0 +1,104 @@
+package notification
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
+)
+
+// schedule says when this engine holds rounds and tries notifications again. It is only kept in memory, because losing
+// it merely makes that work happen earlier.
+type schedule struct {
+	rounds  sync.Map // the *time.Time of the next round, by district; a district without one is due
+	quietAt sync.Map // the time.Time at which a round was last skipped, by district
+	resends sync.Map // a resend, by district and recipient
+
+	roundSlots chan struct{} // a semaphore of maxRounds slots
+	failures   atomic.Int64  // failed attempts to send, since the engine was opened
+}
+
+// resend says when a failed notification is tried again, and how often it has failed in a row.
+type resend struct {
+	at       time.Time
+	failures int
+}
+
+// holdRounds is the background job that holds the rounds that are due. No round is due while the system clock is not
+// trusted. On a virtual clock the rounds are held one after the other, so that a scenario runs the same way every time.
+func (nf *notifier) holdRounds(ctx context.Context) (again bool, err error) {
+	now, err := nf.Node.Now(ctx)
+	if err != nil {
+		return false, nil // the node reports a failing clock
+	}
+	names, err := nf.Node.Directory.Names(ctx)
+	running := new(now.Add(roundInterval))
+	due := slices.DeleteFunc(names, func(district string) bool {
+		next, ok := nf.rounds.Load(district)
+		return ok && next.(*time.Time).After(now)
+	})
+	for _, district := range due {
+		nf.rounds.Store(district, running)
+	}
+	quiet := nf.quietAmong(ctx, due)
+	var rounds sync.WaitGroup
+	failures := make([]error, len(due))
+	for i, district := range due {
+		if quiet[district] {
+			nf.quietAt.Store(district, now)
+			continue
+		}
+		nf.roundSlots <- struct{}{}
+		rounds.Go(func() {
+			defer func() { <-nf.roundSlots }()
+			r := &round{notifier: nf, districtID: district, next: *running}
+			if err := r.hold(ctx); err != nil {
+				r.next, failures[i] = now.Add(time.Minute), fmt.Errorf("%s: %w", district, err)
+			}
+			nf.rounds.CompareAndSwap(district, running, &r.next) // unless news has come meanwhile
+		})
+		if nf.IsVirtual {
+			rounds.Wait()
+		}
+	}
+	rounds.Wait()
+	return false, errors.Join(tenant.Wrap(err), errors.Join(failures...))
+}
+
+// quietAmong returns the districts that cannot have anything to tell, so that their registers need not be read. Those
+// are the districts without alerts that have merged into another, have moved to another database, or have no entry,
+// official list or predecessor. It returns none if there are only a few districts. In doubt, a district is not quiet.
+func (nf *notifier) quietAmong(ctx context.Context, districts []string) map[string]bool {
+	if len(districts) <= node.FewDistricts {
+		return nil
+	}
+	logs, _ := nf.Node.Logs(ctx, districts...)
+	outlines, _ := nf.Node.Outlines(ctx, logs)
+	quiet, isEmpty := map[string]bool{}, map[string]bool{}
+	for _, d := range logs {
+		isEmpty[d.Name] = d.Log == 0
+	}
+	for _, o := range outlines {
+		if o.ContinuedBy != "" || o.HasLeft || isEmpty[o.District] && !o.HasLists && len(o.Continues) == 0 {
+			quiet[o.District] = true
+		}
+	}
+	if len(quiet) == 0 {
+		return nil
+	}
+	alerts, err := nf.Items(ctx, kv.Alert, "")
+	if err != nil {
+		return nil
+	}
+	for _, item := range alerts {
+		delete(quiet, item.District)
+	}
+	return quiet
+}
