@@ -15,41 +15,40 @@ import (
 	"github.com/motcua/motcua/engine/internal/history"
 )
 
-// DailyReport is everything that the lists show as of an instant. Its JSON is the output of
-// `motcua today --json`; the other fields are only for display. Slices that appear in
-// the JSON are sorted by code and never nil. "Today" is the date of AsOf, "today's list"
-// is the latest list, and "the previous list" is that of the latest day before it.
+// DailyReport is everything that the lists show as of a given time. Its JSON is the output of `motcua today --json`;
+// the other fields are only for display. Slices that appear in the JSON are sorted by code and never nil. "Today" is
+// the date of AsOf, "today's list" is the latest list, and "the previous list" is that of the latest day before it.
 type DailyReport struct {
-	// Doubts are the reasons not to believe today's list, the gravest first. The JSON omits
+	// Doubts are the reasons not to trust today's list, the gravest first. The JSON omits
 	// them if there are none.
 	Doubts []Doubt   `json:"doubts,omitempty"`
 	AsOf   time.Time `json:"as_of"`
-	// Overdue dossiers are in progress and past due. Each applicant is owed a letter of
+	// Overdue cases are in progress and past due. Each applicant is owed a letter of
 	// apology, but lists do not show which were sent.
 	Overdue []Owed `json:"overdue"`
-	// DueToday dossiers are in progress and due today, but not yet overdue.
+	// DueToday cases are in progress and due today, but not yet overdue.
 	DueToday []Owed `json:"due_today"`
-	// DueTomorrow dossiers are in progress and due after today, by the next working day.
+	// DueTomorrow cases are in progress and due after today, by the next working day.
 	DueTomorrow []Owed   `json:"due_tomorrow"`
 	New         []string `json:"new"` // on today's list and on no earlier one
-	// Closed dossiers ended since the previous list, or were open on it and are missing
-	// from a list that is believed, in which case Latest returns nil.
+	// Closed cases ended since the previous list, or were open on it and are missing
+	// from a list that is trusted, in which case Latest returns nil.
 	Closed   []string  `json:"closed"`
 	Moved    []Move    `json:"moved"`
 	Returned []Return  `json:"returned"` // moved back to a unit that had them before
 	Stalled  []Stalled `json:"still"`
 	Waiting  []string  `json:"waiting"` // for the applicant
-	// SecondSupplement dossiers wait for papers for at least the second time.
+	// SecondSupplement cases wait for documents for at least the second time.
 	SecondSupplement []string `json:"second_supplement"`
 
-	// FinishToday and FinishNext hold the dossiers that are not overdue by the last working day
+	// FinishToday and FinishNext hold the cases that are not overdue by the last working day
 	// on which they can be finished in time: today, or the next one. That is the day before the
-	// due date if a dossier is due before the office opens, or on a day when it is closed.
+	// due date if a case is due before the office opens, or on a day when it is closed.
 	FinishToday, FinishNext []Owed `json:"-"`
-	// NextIsSecond dossiers are open and have had one request for papers. Another would make
+	// NextIsSecond cases are open and have had one request for documents. Another would make
 	// the index count them as late.
 	NextIsSecond []string `json:"-"`
-	// Signs are the findings about open dossiers.
+	// Signs are the findings about open cases.
 	Signs []Sign `json:"-"`
 	Index Index  `json:"-"`
 	// Place is the office named in the title of the latest list that has one, or "".
@@ -66,7 +65,7 @@ type DailyReport struct {
 	system finding.ForeignSystem // the system that made the lists
 }
 
-// Owed is a dossier whose due is past or near. Days is the number of working days
+// Owed is a case whose due date is past or near. Days is the number of working days
 // between that date and today.
 type Owed struct {
 	Code    string `json:"code"`
@@ -74,30 +73,30 @@ type Owed struct {
 	Officer string `json:"officer"`
 	Due     Moment `json:"due"`
 	Days    int    `json:"days"`
-	// Doubted is set if a doubt concerns the dossier. Unit and Officer are then empty.
+	// Doubted is set if a doubt concerns the case. Unit and Officer are then empty.
 	Doubted bool `json:"doubted,omitempty"`
 }
 
-// Holder is who has a dossier. A list may name no officer, or nobody at all.
+// Holder is who has a case. A list may name no officer, or nobody at all.
 type Holder struct {
 	Unit    string `json:"unit"`
 	Officer string `json:"officer"`
 }
 
-// Move is an open dossier that had another holder on the previous list.
+// Move is an open case that had another holder on the previous list.
 type Move struct {
 	Code string `json:"code"`
 	From Holder `json:"from"`
 	To   Holder `json:"to"`
 }
 
-// Return is a dossier that moved back to a unit.
+// Return is a case that moved back to a unit.
 type Return struct {
 	Code string `json:"code"`
 	Unit string `json:"unit"`
 }
 
-// Stalled is a dossier in progress whose unit, officer and status are the same on every
+// Stalled is a case in progress whose unit, officer and status are the same on every
 // list since a day. Days is the number of working days since then, at least 3.
 type Stalled struct {
 	Code    string        `json:"code"`
@@ -107,25 +106,25 @@ type Stalled struct {
 	Days    int           `json:"days"`
 }
 
-// Snapshot is a dossier as one day's list shows it.
+// Snapshot is a case as one day's list shows it.
 type Snapshot struct {
 	Day calendar.Date
 	*Case
 }
 
-// Sign is something to check about a dossier, found by the same detectors that read our
-// own journals. It is inferred from lists and accuses nobody.
+// Sign is a finding about an external case. It comes from the same detectors that read motcua's own journals, but is
+// only inferred from lists, and accuses nobody.
 type Sign struct {
 	Code string
-	ID   string // unique within the dossier
-	// Finding cites snapshots of the dossier by their position, from 1.
+	ID   string // unique within the case
+	// Finding cites snapshots of the case by their position, from 1.
 	finding.Finding
 	Title, Message i18n.Text
 	Severity       finding.Severity
 	Days           []calendar.Date // of the cited lists
 }
 
-// findSigns runs the detectors over the history that the lists give a dossier.
+// findSigns runs the detectors over the history that the lists give a case.
 func (m *DailyReport) findSigns(d []Snapshot) (all []Sign) {
 	h := history.New(m.system, nil)
 	for _, s := range d {
@@ -151,7 +150,7 @@ func (m *DailyReport) findSigns(d []Snapshot) (all []Sign) {
 	return all
 }
 
-// ErrNoList means that no list exists up to the requested instant.
+// ErrNoList means that no list exists up to the requested time.
 var ErrNoList = errors.New("no list on or before that time")
 
 // ListTime returns when a day's list is assumed to have been made: at 08:00.
@@ -159,11 +158,11 @@ func ListTime(cal *calendar.Calendar, day calendar.Date) time.Time {
 	return cal.Midnight(day).Add(8 * time.Hour)
 }
 
-// Read analyses lists as of an instant, or as of 08:00 on the day of the latest list if
-// AsOf is zero. The lists may come in any order, and those of later days are ignored; if
-// none is left, the error is ErrNoList. cal counts the working days. framework holds the
-// indicators to look for, as a rule indicators.Framework("lists"). The result points into the
-// given dossiers.
+// Read analyses lists as of the time asOf or, if that is zero, as of 08:00 on the day of the latest list. The lists may
+// come in any order, and those of later days are ignored. If no list is left, Read returns [ErrNoList].
+//
+// cal counts the working days. framework holds the indicators to look for, usually indicators.Framework("lists"). The
+// result points into the cases of the given lists, so they must not be changed afterwards.
 func Read(lists []List, cal *calendar.Calendar, framework *finding.Framework, asOf time.Time) (*DailyReport, error) {
 	lists = slices.Clone(lists)
 	slices.SortStableFunc(lists, func(a, b List) int {
@@ -192,7 +191,7 @@ func Read(lists []List, cal *calendar.Calendar, framework *finding.Framework, as
 	return m, nil
 }
 
-// groupByCode groups the rows of sorted lists by dossier. Among several files of one
+// groupByCode groups the rows of sorted lists by case. Among several files of one
 // day, the last counts.
 func groupByCode(lists []List) [][]Snapshot {
 	var all []Snapshot
@@ -215,7 +214,7 @@ func groupByCode(lists []List) [][]Snapshot {
 	return out
 }
 
-// Snapshots returns a dossier as each list shows it, the earliest first, or nil if no
+// Snapshots returns a case as each list shows it, the earliest first, or nil if no
 // list names it. The caller must not change the result.
 func (m *DailyReport) Snapshots(code string) []Snapshot {
 	i, ok := slices.BinarySearchFunc(m.cases, code, func(d []Snapshot, code string) int { return cmp.Compare(d[0].Code, code) })
@@ -225,10 +224,10 @@ func (m *DailyReport) Snapshots(code string) []Snapshot {
 	return m.cases[i]
 }
 
-// All yields the snapshots of each dossier, sorted by code.
+// All yields the snapshots of each case, sorted by code.
 func (m *DailyReport) All() iter.Seq[[]Snapshot] { return slices.Values(m.cases) }
 
-// Latest returns a dossier as today's list shows it, or nil if it is not on that list.
+// Latest returns a case as today's list shows it, or nil if it is not on that list.
 func (m *DailyReport) Latest(code string) *Case {
 	snapshots := m.Snapshots(code)
 	if len(snapshots) == 0 || snapshots[len(snapshots)-1].Day != m.latestDay() {
@@ -242,10 +241,10 @@ func (m *DailyReport) latestDay() calendar.Date { return m.Days[len(m.Days)-1] }
 // Today returns the date of AsOf.
 func (m *DailyReport) Today() calendar.Date { return m.Calendar.DateOf(m.AsOf) }
 
-// stalledDays is the number of working days after which an unchanged dossier is stalled.
+// stalledDays is the number of working days after which an unchanged case is stalled.
 const stalledDays = 3
 
-// classify sorts every dossier into the morning's categories.
+// classify sorts every case into the categories of the daily report.
 func (m *DailyReport) classify() {
 	m.Overdue, m.DueToday, m.DueTomorrow = []Owed{}, []Owed{}, []Owed{}
 	m.New, m.Closed, m.Waiting, m.SecondSupplement, m.NextIsSecond = []string{}, []string{}, []string{}, []string{}, []string{}
@@ -267,7 +266,7 @@ func (m *DailyReport) classify() {
 	}
 }
 
-// classifyDue files a dossier of today's list by its due and reports whether it is late.
+// classifyDue files a case of today's list by its due date, and reports whether it is late.
 func (m *DailyReport) classifyDue(d *Case, doubts []Doubt) bool {
 	if d.Condition.IsWaiting() {
 		m.Waiting = append(m.Waiting, d.Code)
@@ -299,12 +298,12 @@ func (m *DailyReport) classifyDue(d *Case, doubts []Doubt) bool {
 	return false
 }
 
-// isPast reports whether a due has passed.
+// isPast reports whether a due date has passed.
 func (m *DailyReport) isPast(due Moment) bool {
 	return due.Date < m.Today() || m.AsOf.After(due.Deadline(m.Calendar))
 }
 
-// lastDayFor returns the last day with working time before a due, but no day before today.
+// lastDayFor returns the last day with working time before a due date, but no day before today.
 func (m *DailyReport) lastDayFor(due Moment) calendar.Date {
 	day := due.Date
 	if opens, _ := m.opening(day); due.Clock > 0 && due.Clock <= opens {
@@ -325,18 +324,18 @@ func (m *DailyReport) NextWorkingDay() calendar.Date {
 	return day
 }
 
-// Inherited says that an overdue dossier did not become late with the holder who has it now.
+// Inherited says that an overdue case did not become late with the holder who has it now.
 type Inherited struct {
-	// From is the holder on the last list before the due or, if no list is that old, on the first.
+	// From is the holder on the last list before the due date or, if no list is that old, on the first.
 	From Snapshot
-	// WasLate is set if a list shows the dossier overdue with From. If not, it changed hands around
-	// its due, and the lists cannot tell on which side.
+	// WasLate is set if a list shows the case overdue with From. If not, it changed hands around
+	// its due date, and the lists cannot tell on which side.
 	WasLate bool
 	// After is the day of the last list before the present holder got it.
 	After calendar.Date
 }
 
-// Inherited returns where an overdue dossier was when its due passed. The result is false if it was
+// Inherited returns where an overdue case was when its due date passed. The result is false if it was
 // in progress with its present holder, or if the lists show no other.
 func (m *DailyReport) Inherited(o Owed) (Inherited, bool) {
 	d := m.Snapshots(o.Code)
@@ -362,8 +361,8 @@ func (m *DailyReport) Inherited(o Owed) (Inherited, bool) {
 	return x, !isPresent(x.From)
 }
 
-// classifyChange compares a dossier on today's list with the earlier lists. Of one that
-// is doubted it says only whether it is new or has ended.
+// classifyChange compares a case on today's list with the earlier lists. For a doubted case it records only whether the
+// case is new or has ended.
 func (m *DailyReport) classifyChange(d []Snapshot, isDoubted bool) {
 	if len(m.Days) == 1 {
 		return
@@ -395,7 +394,7 @@ func (m *DailyReport) classifyChange(d []Snapshot, isDoubted bool) {
 	}
 }
 
-// classifyMove records a dossier that is open on both lists and has changed holder, and
+// classifyMove records a case that is open on both lists and has changed holder, and
 // whether its unit had it on an earlier list.
 func (m *DailyReport) classifyMove(now, last Snapshot, earlier []Snapshot) {
 	elsewhere := now.Unit != last.Unit
@@ -408,7 +407,7 @@ func (m *DailyReport) classifyMove(now, last Snapshot, earlier []Snapshot) {
 	}
 }
 
-// classifyStalled records a dossier that has been the same on every list for too long.
+// classifyStalled records a case that has been the same on every list for too long.
 func (m *DailyReport) classifyStalled(now Snapshot, before []Snapshot) {
 	since := now.Day
 	for i, day := 1, len(m.Days)-2; i <= len(before) && day >= 0; i, day = i+1, day-1 {

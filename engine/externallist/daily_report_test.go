@@ -30,7 +30,7 @@ func vietnam(t *testing.T) *calendar.Calendar {
 
 // december makes lists of days of December 2026, of which the 1st is a Tuesday.
 // Each is "17: a kt/Lan x 16-17:00; b vp x 18": day, then code, unit/officer,
-// status (x in work, p papers, m money, h halted, e ended) and due date.
+// status (x in work, p documents, m money, h halted, e ended) and due date.
 func december(t failer, text string) []externallist.List {
 	t.Helper()
 	status := map[string]string{"x": "Đang xử lý", "y": "Đang trình ký", "p": "Yêu cầu bổ sung", "m": "Chờ thanh toán", "h": "Tạm dừng", "e": "Đã trả kết quả"}
@@ -73,7 +73,7 @@ func date(t failer, day string) calendar.Date {
 	return calendar.DateOf(2026, time.December, n)
 }
 
-// summarise summarises a morning: each category with its dossiers.
+// summarise summarises a daily report: each category with its cases.
 func summarise(m *externallist.DailyReport) string {
 	var out []string
 	add := func(word string, codes ...string) {
@@ -111,7 +111,7 @@ func summarise(m *externallist.DailyReport) string {
 	return strings.Join(out, "; ")
 }
 
-// Each category of the morning, with a near miss that it must not include.
+// Each category of the daily report, with a near miss that it must not include.
 func TestWords(t *testing.T) {
 	cal := vietnam(t)
 	for name, c := range map[string]struct{ lists, want string }{
@@ -191,7 +191,7 @@ func TestIndex(t *testing.T) {
 	}
 }
 
-// For any lists, their order changes nothing, every result is about a dossier that they
+// For any lists, their order changes nothing, every result is about a case that they
 // name, and the JSON has no null.
 func TestOrderChangesNothing(t *testing.T) {
 	cal := vietnam(t)

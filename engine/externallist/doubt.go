@@ -39,11 +39,11 @@ const (
 
 // Thresholds beyond which an honest list is unlikely.
 const (
-	minRepeated = 10  // open dossiers of which none changes in a working day
-	minLost     = 5   // open dossiers that leave the list at once, being more than half
+	minRepeated = 10  // open cases of which none changes in a working day
+	minLost     = 5   // open cases that leave the list at once, being more than half
 	maxLostDays = 2   // working days between two lists that count as "at once"
-	maxSilence  = 90  // days before a list's date in which no dossier came or ended
-	maxDueJump  = 180 // days by which a due moves between two lists
+	maxSilence  = 90  // days before a list's date in which no case was received or ended
+	maxDueJump  = 180 // days by which a due date moves between two lists
 )
 
 // DoubtsList reports whether today's list is doubted as a whole.
@@ -51,7 +51,7 @@ func (m *DailyReport) DoubtsList() bool {
 	return slices.ContainsFunc(m.Doubts, func(d Doubt) bool { return d.Kind == DoubtList })
 }
 
-// DoubtsAbout returns the doubts that concern a dossier, including those about the whole list.
+// DoubtsAbout returns the doubts that concern a case, including the doubts about the whole list.
 func (m *DailyReport) DoubtsAbout(code string) (all []Doubt) {
 	for _, d := range m.Doubts {
 		if _, named := slices.BinarySearch(d.Codes, code); named || d.Kind == DoubtList {
@@ -104,7 +104,7 @@ func filedOn(code string) calendar.Date {
 	return calendar.DateOf(t.Date())
 }
 
-// earliestDue returns the day before which a dossier cannot be due.
+// earliestDue returns the day before which a case cannot be due.
 func (d *Case) earliestDue() calendar.Date { return max(filedOn(d.Code), d.Received.Date) }
 
 // Swapped returns the date with day and month exchanged, and whether that is another valid date.
@@ -113,7 +113,7 @@ func (m Moment) Swapped() (calendar.Date, bool) {
 	return calendar.DateOf(year, time.Month(day), int(month)), !m.IsZero() && day <= 12 && day != int(month)
 }
 
-// checkDay doubts a list whose dossiers do not fit its date.
+// checkDay doubts a list whose cases do not fit its date.
 func (l *List) checkDay() []Doubt {
 	var filed, active calendar.Date
 	for i := range l.Cases {
@@ -133,8 +133,8 @@ func (l *List) checkDay() []Doubt {
 	return nil
 }
 
-// checkDues doubts dues that lie before the receipt. If exchanging day and month would mend several
-// of them, it also doubts every other due that can be read both ways.
+// checkDues doubts due dates that lie before the receipt. If exchanging day and month would fix several of them, it
+// also doubts every other due date that can be read both ways.
 func (l *List) checkDues() []Doubt {
 	var early, ambiguous []string
 	mended, known := 0, map[string]bool{}
@@ -170,7 +170,7 @@ func (l *List) checkDues() []Doubt {
 	return nil
 }
 
-// SwappedDates returns the doubt about dues in which a spreadsheet has exchanged day and month.
+// SwappedDates returns the doubt about due dates in which a spreadsheet has exchanged day and month.
 func SwappedDates(codes []string) Doubt {
 	return Doubt{DoubtDue, codes, i18n.Text{
 		VI: "Ngày hẹn trả có vẻ bị đảo ngày và tháng, như khi lưu tệp bằng Excel đặt kiểu Mỹ. Hãy xuất lại danh sách và không lưu đè.",
@@ -203,7 +203,7 @@ func (m *DailyReport) checkRepeated() {
 	}
 }
 
-// checkLost doubts a list that lacks most of the dossiers that were open on the previous one.
+// checkLost doubts a list that lacks most of the cases that were open on the previous list.
 func (m *DailyReport) checkLost() {
 	previous := m.Days[len(m.Days)-2]
 	open, lost := 0, 0
@@ -224,8 +224,7 @@ func (m *DailyReport) checkLost() {
 	}
 }
 
-// checkChanges doubts the dossiers in progress that have an end date, or that contradict their
-// row on the list before.
+// checkChanges doubts the cases in progress that have an end date, or that contradict their row on the previous list.
 func (m *DailyReport) checkChanges() {
 	var jumped, reopened []string
 	for _, d := range m.cases {
@@ -254,8 +253,8 @@ func (m *DailyReport) checkChanges() {
 
 func isAboutDue(d Doubt) bool { return d.Kind == DoubtDue }
 
-// hasDueJumped reports whether a due has changed as no extension would change it: into the past, by
-// half a year, or by an exchange of day and month. A due that an earlier list confirms has not.
+// hasDueJumped reports whether a due date has changed as no extension would change it: into the past, by half a year,
+// or by an exchange of day and month. A due date that an earlier list confirms has not jumped.
 func (m *DailyReport) hasDueJumped(d []Snapshot) bool {
 	now, before := d[len(d)-1], d[len(d)-2]
 	if before.Due.IsZero() || before.Due.Date < before.earliestDue() ||

@@ -53,7 +53,7 @@ func TestDoubts(t *testing.T) {
 	}
 }
 
-// A dossier is not called finished late unless a list shows that it finished, and when.
+// A case is not called finished late unless a list shows that it finished, and when.
 func TestIndexClaimsNoEnd(t *testing.T) {
 	m, err := externallist.Read(december(t, "16: a kt x 14\n17: b kt e 14"), vietnam(t), listIndicators(t), time.Time{})
 	if err != nil || len(m.Index.LateEnded) > 0 || fmt.Sprint(m.Index.LateGone) != "[a]" {

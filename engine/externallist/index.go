@@ -4,16 +4,15 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// Index estimates the progress score of the national index (Decision 766/QĐ-TTg): 20
-// points times the share of dossiers that ended in time or are still in time. It is only
-// an estimate, because it rests on public accounts of the decision and on the dossiers
-// that the lists name. Each slice is sorted, and a code is in at most one.
+// Index estimates the progress score of Vietnam's national index (Decision 766/QĐ-TTg): 20 points times the share of
+// cases that ended in time or are still in time. It is only an estimate, because it rests on public accounts of the
+// decision and on the cases that the lists name. Each slice holds sorted codes, and a code is in at most one slice.
 type Index struct {
-	Total     int      // dossiers that any list names
+	Total     int      // cases that any list names
 	LateOpen  []string // in progress and late
-	LateEnded []string // ended, or passed to the applicant, after their due
+	LateEnded []string // ended, or passed to the applicant, after their due date
 	LateGone  []string // late on the last list that names them; whether they ended is unknown
-	Second    []string // papers were requested more than once, which counts as late
+	Second    []string // documents were requested more than once, which counts as late
 }
 
 // Tenths returns the estimated score in tenths of a point, 0 to 200.
@@ -21,7 +20,7 @@ func (x Index) Tenths() int {
 	return 200 - x.Cost(len(x.LateOpen)+len(x.LateEnded)+len(x.LateGone)+len(x.Second))
 }
 
-// Cost returns what n late dossiers take off the score, rounded to tenths of a point.
+// Cost returns what n late cases take off the score, rounded to tenths of a point.
 func (x Index) Cost(n int) int {
 	if x.Total == 0 {
 		return 0
@@ -29,7 +28,7 @@ func (x Index) Cost(n int) int {
 	return (2*200*n + x.Total) / (2 * x.Total)
 }
 
-// add counts a dossier. late says whether it is overdue on today's list.
+// add counts a case. late says whether the case is overdue on today's list.
 func (x *Index) add(d []Snapshot, today calendar.Date, late bool) {
 	last := d[len(d)-1]
 	end := endForIndex(d, today)
@@ -47,7 +46,7 @@ func (x *Index) add(d []Snapshot, today calendar.Date, late bool) {
 	}
 }
 
-// supplementRequests counts the requests for papers that the lists show.
+// supplementRequests counts the requests for documents that the lists show.
 func supplementRequests(d []Snapshot) int {
 	n, waits := 0, false
 	for _, s := range d {
@@ -61,10 +60,9 @@ func supplementRequests(d []Snapshot) int {
 	return n
 }
 
-// endForIndex returns when the index regards a dossier as ended: when it did end, or
-// when the applicant was asked for something. It is zero if an office still has the
-// dossier today. An event that the list does not date gets the day of the first list
-// that shows it, unless no list shows the time before: then it is zero too.
+// endForIndex returns when the index regards a case as ended: when it did end, or when the applicant was asked for
+// something. It returns zero if an office still has the case today. An event that the lists do not date gets the day of
+// the first list that shows it, or zero if no earlier list names the case.
 func endForIndex(d []Snapshot, today calendar.Date) Moment {
 	last := d[len(d)-1]
 	over := func(s Snapshot) bool { return !s.Condition.IsOpen() || s.Condition.IsWaiting() }

@@ -1,14 +1,3 @@
-// Package externallist analyses the daily lists of dossiers that an official system exports.
-// The latest list shows what is late, what is due and who has it; earlier lists add what
-// is new, ended, moved, returned or stalled.
-//
-//	m, err := externallist.Read(lists, cal, framework, time.Time{}) // as of 08:00 on the day of the latest list
-//	fmt.Println(len(m.Overdue))
-//
-// A list holds states, not events, and the package reports only what lists can show. Its
-// results are a function of the lists, a calendar and an instant. It reads no files
-// (adapters/listfile does), draws nothing and moves no dossier. A citizen's name and
-// telephone number are kept only on request, and never in a Morning's JSON.
 package externallist
 
 import (
@@ -42,8 +31,8 @@ type List struct {
 // system, so the result identifies the system of record when nobody names it.
 func (l *List) Source() string { return l.commonest(issuingOffice) }
 
-// Office returns what most of the codes begin with, "H99.31" for "H99.31-261217-0012", or "" for an
-// empty list. It tells one ward from another.
+// Office returns the prefix that most of the codes have, "H99.31" for "H99.31-261217-0012", or "" for an empty list. It
+// identifies the district that the list belongs to.
 func (l *List) Office() string {
 	return l.commonest(func(code string) string { return strings.TrimSuffix(code, "-"+Number(code)) })
 }
@@ -94,7 +83,7 @@ type Case struct {
 	Phone string `json:"phone,omitempty"`
 }
 
-// UnmarshalJSON decodes a dossier and derives its Condition.
+// UnmarshalJSON decodes a case and derives its Condition.
 func (d *Case) UnmarshalJSON(b []byte) error {
 	type plain Case
 	err := json.Unmarshal(b, (*plain)(d))
@@ -102,8 +91,8 @@ func (d *Case) UnmarshalJSON(b []byte) error {
 	return err
 }
 
-// Number returns the day and serial number at the end of an official code, by which
-// people refer to a dossier within their ward: "261217-0012".
+// Number returns the day and serial number at the end of an official code, such as "261217-0012". People refer to a
+// case by this number within their district.
 func Number(code string) string {
 	if i := strings.LastIndexByte(code, '-'); i > 0 {
 		return code[strings.LastIndexByte(code[:i], '-')+1:]
@@ -127,13 +116,13 @@ func (m Moment) After(o Moment) bool {
 	return m.Date > o.Date || m.Date == o.Date && m.Clock > o.Clock && o.Clock > 0
 }
 
-// Time returns the instant at which m begins.
+// Time returns when m begins.
 func (m Moment) Time(cal *calendar.Calendar) time.Time {
 	return cal.Midnight(m.Date).Add(time.Duration(m.Clock) * time.Minute)
 }
 
-// Deadline returns the instant after which a dossier that is due at m is late, or the zero
-// time for the zero Moment. A date without a time of day ends at midnight.
+// Deadline returns the time after which a case that is due at m is late, or the zero time for the zero Moment. A date
+// without a time of day ends at midnight.
 func (m Moment) Deadline(cal *calendar.Calendar) time.Time {
 	switch {
 	case m.IsZero():
@@ -173,7 +162,7 @@ func (m *Moment) UnmarshalText(b []byte) error {
 	return m.Date.UnmarshalText([]byte(day))
 }
 
-// Condition is what a status means for a dossier's time.
+// Condition is what a status means for the time limit of a case.
 type Condition uint8
 
 // The conditions. Every one but Settled is open.
@@ -185,10 +174,10 @@ const (
 	Settled                     // done, refused or withdrawn, whether collected or not
 )
 
-// IsOpen reports whether the dossier has not ended.
+// IsOpen reports whether the case has not ended.
 func (c Condition) IsOpen() bool { return c != Settled }
 
-// IsWaiting reports whether the dossier waits for the applicant.
+// IsWaiting reports whether the case waits for the applicant.
 func (c Condition) IsWaiting() bool { return c == AwaitingDocuments || c == AwaitingPayment }
 
 // statusWords lists the statuses of official systems, in lower case and without a
@@ -204,7 +193,7 @@ var statusWords = [...][]string{
 	},
 }
 
-// ConditionOf returns the condition of a status, ignoring case. A dossier without a
+// ConditionOf returns the condition of a status, in any capitalisation. A case without a
 // status is settled if it has an end date and in progress otherwise.
 func ConditionOf(status string, ended Moment) Condition {
 	if status == "" && !ended.IsZero() {
