@@ -23,7 +23,7 @@ var (
 
 const clock = `(\d{1,2}) ?(?::|h|giờ) ?(\d{2})?(?::\d{2}(?:[.,]\d+)?)? ?(sa|ch|am|pm)?`
 
-// isPlausible reports whether a dossier can have this date. Programs write 1/1/0001 or
+// isPlausible reports whether a case can have this date. Programs write 1/1/0001 or
 // 1/1/1900 for "no date".
 func isPlausible(d calendar.Date) bool { return 2000 <= d.Year() && d.Year() <= 2099 }
 

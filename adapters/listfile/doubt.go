@@ -14,7 +14,7 @@ import (
 )
 
 // Patterns for what a list says about itself, in lower case. A bare number after "tổng" counts
-// dossiers only if it is too small to be a sum of fees.
+// cases only if it is too small to be a sum of fees.
 var (
 	totalLine = regexp.MustCompile(`(?:^|trong |/ ?|[(.,;] ?)tổng(?: cộng| số)?(?: hồ sơ| bản ghi)?(?: có| là)?[ :]*` +
 		`(?:(\d{1,3}(?:[.,]?\d{3})?) (?:hồ sơ|bản ghi|dòng|kết quả|mục)|(\d{1,3})(?:[ )]|$))`)
@@ -26,22 +26,22 @@ var (
 
 // evidence is what a file shows about its own reliability.
 type evidence struct {
-	rows     int   // rows of dossiers, including repeated and malformed ones
-	totals   []int // the numbers of dossiers that the file states
+	rows     int   // rows of cases, including repeated and malformed ones
+	totals   []int // the numbers of cases that the file states
 	lastPage int   // the highest page number in the file
 	pages    int   // the number of pages that the file states
 
 	hidden        map[string]bool // codes that are only in hidden rows
-	otherDue      []string        // codes whose rows disagree on the due or on whether it runs
+	otherDue      []string        // codes whose rows disagree on the due date or on whether it runs
 	otherHolder   []string        // codes whose rows disagree on the holder
 	unreadableDue map[string]bool
 
-	// The dues, counted by how they are stored and by whether their day could be a month.
+	// The due dates, counted by how they are stored and by whether their day could be a month.
 	lowCells, highCells, lowTexts, highTexts int
-	hasMonthFirst                            bool // a due such as 12/17/2026
+	hasMonthFirst                            bool // a due date such as 12/17/2026
 }
 
-// readRemark reads what a row that is no dossier says about the list.
+// readRemark reads what a row that is not a case says about the list.
 func (r *parser) readRemark(cells []string) {
 	line := strings.TrimSpace(strings.Join(cells, " "))
 	if len(line) > 400 || !strings.ContainsAny(line, "0123456789") {
@@ -65,7 +65,7 @@ func (r *parser) readRemark(cells []string) {
 	}
 }
 
-// addDue records how a due is written.
+// addDue records how a due date is written.
 func (e *evidence) addDue(raw string, due externallist.Moment) {
 	if due.IsZero() {
 		e.hasMonthFirst = e.hasMonthFirst || monthDay.MatchString(strings.TrimSpace(raw))
@@ -96,14 +96,14 @@ func (e *evidence) addRepeated(a, b *externallist.Case) {
 	}
 }
 
-// areDatesSwapped reports whether the dues have been through a spreadsheet that puts the month first.
+// areDatesSwapped reports whether the due dates have been through a spreadsheet that puts the month first.
 // It turns the dates that it can read its way into date cells, and leaves the others as text.
 func (e *evidence) areDatesSwapped() bool {
 	return e.hasMonthFirst || e.lowCells > 0 && e.highTexts > 0 && e.highCells == 0 && e.lowTexts == 0
 }
 
 // isTotalWrong reports whether the file states totals and none of them, nor their sum, is the number
-// of its rows or of its dossiers. Several smaller totals may be those of some units only.
+// of its rows or of its cases. Several smaller totals may be those of some units only.
 func (e *evidence) isTotalWrong(rows int) bool {
 	sum := 0
 	for _, n := range e.totals {

@@ -27,8 +27,8 @@ import (
 type Folder struct {
 	Lists   []List      // sorted by day, then name
 	Skipped []FileError // files that are not lists, in the same order
-	// Siblings are files of the latest day that were not asked for. If a ward uses several
-	// systems, their dossiers would appear to have left the list.
+	// Siblings are files of the latest day that were not asked for. If a district uses several
+	// systems, their cases would appear to have left the list.
 	Siblings []string
 }
 
@@ -103,7 +103,7 @@ type file struct {
 // read. The corrections apply to all files and override those stored in a folder.
 //
 // The error is a *FileError if there is nothing to read, or if no file of the latest day
-// is a list: an older list must not pass for this morning's. An unrelated table without
+// is a list: an older list must not pass for today's. An unrelated table without
 // a date in its name does not count as a day.
 func Open(names []string, today calendar.Date, corrections Corrections) (*Folder, error) {
 	asked, err := listFiles(names, today)
@@ -198,7 +198,7 @@ func statError(name string, err error) error {
 
 // readAll reads files concurrently.
 func readAll(files []file, corrections Corrections) (*Folder, error) {
-	byFolder := map[string]Corrections{} // by folder
+	byFolder := map[string]Corrections{}
 	for _, f := range files {
 		dir := filepath.Dir(f.name)
 		if _, ok := byFolder[dir]; ok {
@@ -267,7 +267,7 @@ func parseFile(b []byte, corrections Corrections) (*List, error) {
 //go:embed sample/*.csv
 var sample embed.FS
 
-// Sample returns five days of lists from a fictitious ward, for users who have none at
+// Sample returns five days of lists from a fictitious district, for users who have none at
 // hand.
 func Sample() (*Folder, error) {
 	f := &Folder{}

@@ -99,7 +99,7 @@ type Column struct {
 type layout struct {
 	columns  []Column        // from the left, including those without a heading
 	at       map[Meaning]int // the column index of each meaning
-	hasCases bool            // a dossier has been read with this layout
+	hasCases bool            // a case has been read with this layout
 }
 
 // findLayout returns the layout of a header row, which has a heading for the code and

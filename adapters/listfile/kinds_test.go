@@ -20,7 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/externallist"
 )
 
-// Whatever kind of list dossiers are written in, they read back the same.
+// Whatever kind of list cases are written in, they read back the same.
 func TestEveryKindOfListReadsTheSame(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		want := rapid.SliceOfNDistinct(caseRow(), 1, 12, func(d externallist.Case) string { return d.Code }).Draw(t, "dossiers")
@@ -60,7 +60,7 @@ func caseRow() *rapid.Generator[externallist.Case] {
 	})
 }
 
-// sheets lays dossiers out as some system would: columns in any order under any
+// sheets lays cases out as some system would: columns in any order under any
 // of their headings, with decoys, titles, doubled rows, sums, several sheets.
 func sheets(t *rapid.T, kind string, list []externallist.Case) [][][]string {
 	flip := func(name string) bool { return rapid.Bool().Draw(t, name) }

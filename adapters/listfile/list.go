@@ -20,7 +20,7 @@ var codePattern = regexp.MustCompile(`^\S+-\d{6}-\d{4,7}$`)
 // List is a file that was read as a list.
 type List struct {
 	externallist.List
-	Columns  []Column  // of the headers that have dossiers, from the left
+	Columns  []Column  // of the headers that have cases, from the left
 	Warnings []Warning // in file order
 
 	made calendar.Date // the day that its title gives, or 0
@@ -34,7 +34,7 @@ type Warning struct {
 	Text  i18n.Text
 }
 
-// NoListError means that a file has no header row of a list of dossiers.
+// NoListError means that a file has no header row of a list of cases.
 type NoListError struct {
 	Columns []string // the row that looks most like a header
 }
@@ -61,12 +61,12 @@ func (e *misplacedCodes) Text() i18n.Text {
 		`the codes are in column %q, not %q; add --column "%s=code"`, e.found, e.expected, e.found)
 }
 
-// parser finds the dossiers in the rows of a file.
+// parser finds the cases in the rows of a file.
 type parser struct {
 	corrections Corrections
 	layout      *layout // nil before the first header
 	list        *List
-	indexByCode map[string]int // into list.Dossiers
+	indexByCode map[string]int // into list.Cases
 	epoch       int
 	notCodes    bool   // the code column holds something else in some rows
 	codeHeading string // another heading under which codes were seen
@@ -76,7 +76,7 @@ type parser struct {
 	dates map[string]externallist.Moment
 }
 
-// parse finds the dossiers in a file. The error is a *NoListError, or a hint if the
+// parse finds the cases in a file. The error is a *NoListError, or a hint if the
 // codes are under another heading.
 func parse(b *office.Book, corrections Corrections) (*List, error) {
 	r := &parser{
@@ -109,7 +109,7 @@ func (l *List) addColumns(under *layout) {
 	}
 }
 
-// parseSheet reads a sheet. A hidden one is left out, with a warning if it has dossiers.
+// parseSheet reads a sheet. A hidden one is left out, with a warning if it has cases.
 func (r *parser) parseSheet(s *office.Sheet) {
 	var above []string
 	for _, row := range s.Rows {
@@ -163,7 +163,7 @@ func (r *parser) warn(sheet string, line int, vi, en string) {
 	r.list.Warnings = append(r.list.Warnings, Warning{sheet, line, i18n.Text{VI: vi, EN: en}})
 }
 
-// addCase adds the dossier in a row. Among rows with the same code, the last counts,
+// addCase adds the case in a row. Among rows with the same code, the last counts,
 // but a hidden row never replaces a visible one.
 func (r *parser) addCase(code string, sheet *office.Sheet, row office.Row) {
 	date := func(w Meaning) externallist.Moment {

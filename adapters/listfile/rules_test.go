@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/externallist"
 )
 
-// describe returns one line for each dossier of a file (code, unit, officer, status, due),
+// describe returns one line for each case of a file (code, unit, officer, status, due),
 // or the text of the error.
 func describe(t *testing.T, content string, fix Corrections) string {
 	t.Helper()
@@ -85,7 +85,7 @@ func TestListsAreReadByMeaning(t *testing.T) {
 	}
 }
 
-// Lists as the systems of LISTS.md are known to write them, dossiers invented.
+// Lists as the systems of LISTS.md are known to write them, cases invented.
 func TestListsOfKnownSystems(t *testing.T) {
 	for name, c := range map[string]struct{ file, want string }{
 		"iGate": {"Số hồ sơ,Tên thủ tục hành chính,Tên lĩnh vực,Phòng ban,Ngày tiếp nhận,Ngày hẹn trả,Hạn xử lý,Ngày kết thúc xử lý,Cơ quan/đơn vị,Chủ hồ sơ,Số điện thoại,Cán bộ xử lý hiện tại,Trạng thái\n" +

@@ -65,7 +65,7 @@ func readCSV(text string) (*office.Book, error) {
 			best = b
 		}
 		if hasHeadings(b) {
-			if truncated { // the missing dossiers would be reported as closed
+			if truncated { // the missing cases would be reported as closed
 				return nil, office.ErrDamaged
 			}
 			return b, nil
