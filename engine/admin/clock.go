@@ -13,40 +13,42 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Hold returns nil unless the engine has stopped believing the clock. It does so
+// Hold returns the engine's current hold, or nil if the engine trusts the system clock. A hold keeps a wrong clock from
+// firing timers and dating entries. It begins
 //
-//   - if, while it runs, the clock and elapsed time drift five minutes apart;
-//   - if, at start, the clock is five minutes behind the last instant at which the store was in
-//     use, or more than ten working days ahead of it.
+//   - if the system clock and the elapsed time drift five minutes apart while the engine runs;
+//   - if, at start-up, the clock is five minutes behind the time at which the store was last in use, or more than ten
+//     working days ahead of it.
 //
-// While it holds, no timer fires and nothing can be changed; queries answer as of the trusted
-// instant. The hold ends when the clock is put right, or with [Client.ConfirmClock]. A virtual
-// clock is never doubted, nor one that agrees with a database server on another machine, nor any
-// if Config.Skew is negative.
+// During a hold no timer fires, changes fail with [engine.ErrUnavailable], and queries answer as of the last trusted
+// time. The hold ends when the clock is corrected, or with [Client.ConfirmClock].
+//
+// The engine always trusts a virtual clock, a clock that agrees with a database server on another machine, and any
+// clock if Config.Skew is negative. Hold returns an error only if the store fails.
 func Hold(ctx context.Context, e *engine.Engine) (*view.ClockHold, error) {
 	return core.HostOf(e).Hold(ctx)
 }
 
-// ConfirmClock ends a hold after real downtime; see [Engine.Hold]. stated is the date and time as
-// a person has read them from another clock. The register of every district records who confirmed
-// what gap. Timers then fire at their own instants, so a hold hides no lateness.
+// ConfirmClock ends a [Hold] that real downtime has caused. stated is the date and time that a person has read from
+// another clock. The register of every district records the gap and who confirmed it. Timers then fire with the times
+// at which they were due, so a hold hides no lateness.
 //
-// It returns ErrInvalid if the engine does not hold, if stated is five minutes or more from the
-// machine's clock, or if that is before the last entry.
+// An entry that a wrong clock has dated in the future cannot be undone. For that reason ConfirmClock calls backUp,
+// unless it is nil, after all checks have passed. If backUp fails, its error is returned and nothing is written.
 //
-// No entry can undo one that a wrong clock has dated in the future. So if backUp is not nil, it is
-// called once all checks have passed, and its error is returned before anything is written.
+// The caller needs [engine.OpClockConfirm] in every district. The error is [engine.ErrInvalid] if there is no hold, if
+// stated differs from the system clock by five minutes or more, or if the system clock is behind the latest entry.
 func (c Client) ConfirmClock(ctx context.Context, stated time.Time, backUp func(context.Context) error) (view.ClockConfirmed, error) {
-	ctx, q, err := c.begin(ctx, core.UnheldChange)
+	ctx, call, err := c.begin(ctx, core.UnheldChange)
 	if err == nil {
-		err = q.Check(ctx, engine.OpClockConfirm, "", "")
+		err = call.Check(ctx, engine.OpClockConfirm, "", "")
 	}
 	if err != nil {
 		return view.ClockConfirmed{}, err
 	}
-	hold, err := q.Hold(ctx)
+	hold, err := call.Hold(ctx)
 	if err == nil {
-		err = q.checkStated(ctx, hold, stated)
+		err = call.checkStated(ctx, hold, stated)
 	}
 	if err == nil && backUp != nil {
 		err = backUp(ctx)
@@ -54,10 +56,11 @@ func (c Client) ConfirmClock(ctx context.Context, stated time.Time, backUp func(
 	if err != nil {
 		return view.ClockConfirmed{}, err
 	}
-	return view.ClockConfirmed{From: hold.Trusted, To: hold.Seen, Zone: hold.Zone}, q.recordConfirmation(ctx, hold)
+	return view.ClockConfirmed{From: hold.Trusted, To: hold.Seen, Zone: hold.Zone}, call.recordConfirmation(ctx, hold)
 }
 
-// checkStated checks that there is a hold, and that a stated time bears out the machine's clock.
+// checkStated checks that there is a hold, that the stated time agrees with the system clock, and that no entry is
+// later.
 func (c *call) checkStated(ctx context.Context, hold *view.ClockHold, stated time.Time) error {
 	if hold == nil {
 		return errs.New(errs.ErrInvalid, "đồng hồ không bị nghi ngờ nên không cần xác nhận", "the clock is not in doubt, so there is nothing to confirm")

@@ -18,38 +18,38 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// minSettled is the number of settled cases that a district needs to be compared.
-const minSettled = 20
-
-// Coverage says which ward runs which version of each procedure, how punctually, and what is
-// scheduled. It covers all wards, whatever the client's, except offices that only oversee others. It
-// has figures only for those whose reports the caller may see, and counts open cases also in those
-// where the caller may adopt, unless the procedure is confidential.
+// Coverage reports which district runs which version of each procedure, with its on-time rate, and which adoptions are
+// scheduled. It covers all districts, whichever the client's is, except offices that only oversee others. Districts
+// that do not answer are listed as missing in the response.
+//
+// The caller needs [engine.OpProcedureShow]. The response has figures only for the districts in which the caller also
+// has [engine.OpReport]. Open cases are counted there, and also where the caller has [engine.OpProcedureAdopt], unless
+// the procedure is confidential.
 func (c Client) Coverage(ctx context.Context) (view.Coverage, error) {
-	ctx, q, err := c.begin(ctx, core.Query)
+	ctx, call, err := c.begin(ctx, core.Query)
 	if err == nil {
-		err = q.Check(ctx, engine.OpProcedureShow, "", "")
+		err = call.Check(ctx, engine.OpProcedureShow, "", "")
 	}
 	if err != nil {
 		return view.Coverage{}, err
 	}
-	published, err := q.Node.Machines.List(ctx)
+	published, err := call.Node.Machines.List(ctx)
 	if err != nil {
 		return view.Coverage{}, tenant.Wrap(err)
 	}
-	districts, err := q.coveredDistricts(ctx)
+	districts, err := call.coveredDistricts(ctx)
 	if err != nil {
 		return view.Coverage{}, err
 	}
 	doc := view.Coverage{Districts: []string{}, Titles: map[string]string{}, Procedures: []view.ProcedureCoverage{}, Common: []string{}}
-	for _, w := range districts {
-		doc.Districts, doc.Titles[w.District] = append(doc.Districts, w.District), w.Title
+	for _, d := range districts {
+		doc.Districts, doc.Titles[d.District] = append(doc.Districts, d.District), d.Title
 	}
-	if doc.Scheduled, err = q.scheduledAdoptions(ctx, districts, published); err != nil {
+	if doc.Scheduled, err = call.scheduledAdoptions(ctx, districts, published); err != nil {
 		return view.Coverage{}, err
 	}
-	withdrawals, err := q.Today.Withdrawals(ctx)
-	if _, err := node.Missing(err); err != nil { // the registers show most of them
+	withdrawals, err := call.Today.Withdrawals(ctx)
+	if _, err := node.Missing(err); err != nil { // tolerate a timeout: the registers show most withdrawals too
 		return view.Coverage{}, tenant.Wrap(err)
 	}
 	for len(published) > 0 {
@@ -57,7 +57,7 @@ func (c Client) Coverage(ctx context.Context) (view.Coverage, error) {
 		for n < len(published) && published[n].Name == published[0].Name {
 			n++
 		}
-		p, err := q.coverageOf(ctx, published[:n], districts, withdrawals)
+		p, err := call.coverageOf(ctx, published[:n], districts, withdrawals)
 		if err != nil {
 			return view.Coverage{}, err
 		}
@@ -66,11 +66,14 @@ func (c Client) Coverage(ctx context.Context) (view.Coverage, error) {
 		}
 		doc.Procedures, published = append(doc.Procedures, p), published[n:]
 	}
-	doc.Calendars, doc.Missing = q.calendarsOf(districts), q.MissingDistricts()
+	doc.Calendars, doc.Missing = call.calendarsOf(districts), call.MissingDistricts()
 	return doc, nil
 }
 
-// coveredDistrict is a ward with the counts of its cases, by procedure.
+// minSettled is the number of settled cases that a district needs before its on-time rate is compared with others.
+const minSettled = 20
+
+// coveredDistrict is a district with the counts of its cases, by procedure.
 type coveredDistrict struct {
 	tenant.TitledDistrict
 	counts      map[string]view.CaseCounts
@@ -78,8 +81,9 @@ type coveredDistrict struct {
 	showFigures bool
 }
 
+// coveredDistricts returns the districts of [Client.Coverage], sorted by id.
 func (c *call) coveredDistricts(ctx context.Context) (districts []coveredDistrict, err error) {
-	scope, err := c.Scope(ctx) // first, because it forgets missing wards in which the caller has no post
+	scope, err := c.Scope(ctx) // must come first: it forgets missing districts in which the caller has no post
 	if err != nil {
 		return nil, err
 	}
@@ -88,10 +92,10 @@ func (c *call) coveredDistricts(ctx context.Context) (districts []coveredDistric
 		return nil, err
 	}
 	var logs [][]string
-	for _, w := range all {
-		if !w.OnlyOversees {
-			logs = append(logs, append([]string{w.District}, w.Continues...))
-			districts = append(districts, coveredDistrict{TitledDistrict: w, counts: map[string]view.CaseCounts{}, open: map[string]int{}})
+	for _, d := range all {
+		if !d.OnlyOversees {
+			logs = append(logs, append([]string{d.District}, d.Continues...))
+			districts = append(districts, coveredDistrict{TitledDistrict: d, counts: map[string]view.CaseCounts{}, open: map[string]int{}})
 		}
 	}
 	counts, err := c.CountLogs(ctx, logs, store.Grouping{Procedure: true}, nil)
@@ -100,20 +104,20 @@ func (c *call) coveredDistricts(ctx context.Context) (districts []coveredDistric
 	}
 	withPost := tenant.NamesOf(scope)
 	for i := range districts {
-		w := &districts[i]
+		d := &districts[i]
 		var report, adopt engine.Reach
-		if _, hasPost := slices.BinarySearch(withPost, w.District); hasPost {
+		if _, hasPost := slices.BinarySearch(withPost, d.District); hasPost {
 			var reportErr error
-			report, reportErr = c.Reach(ctx, engine.OpReport, w.District)
-			if adopt, err = c.Reach(ctx, engine.OpProcedureAdopt, w.District); reportErr != nil || err != nil {
+			report, reportErr = c.Reach(ctx, engine.OpReport, d.District)
+			if adopt, err = c.Reach(ctx, engine.OpProcedureAdopt, d.District); reportErr != nil || err != nil {
 				return nil, cmp.Or(reportErr, err)
 			}
 		}
-		w.showFigures = report > engine.ReachNothing
+		d.showFigures = report > engine.ReachNothing
 		for _, n := range counts[i] {
-			w.counts[n.Procedure] = w.counts[n.Procedure].Plus(view.CaseCounts{Cases: n.Cases, Late: n.Late, Settled: n.Settled, SettledLate: n.SettledLate})
+			d.counts[n.Procedure] = d.counts[n.Procedure].Plus(view.CaseCounts{Cases: n.Cases, Late: n.Late, Settled: n.Settled, SettledLate: n.SettledLate})
 			if n.Outcome == "" && max(report, adopt) > engine.ReachNothing {
-				w.open[n.Procedure] += int(n.Cases)
+				d.open[n.Procedure] += int(n.Cases)
 			}
 		}
 	}
@@ -125,13 +129,13 @@ func (c *call) coverageOf(ctx context.Context, versions []node.Listed, districts
 	latest := versions[len(versions)-1]
 	name := latest.Name
 	doc := view.ProcedureCoverage{Procedure: name, Title: latest.Title.In(c.Lang), Districts: []view.DistrictCoverage{}, Lacking: []string{}}
-	untightened := describe.Allowances(&procedure.Machine{}, nil, c.Lang) // shared by most wards
+	untightened := describe.Allowances(&procedure.Machine{}, nil, c.Lang) // shared by most districts
 	uses, open, withdrawn, bestShare := map[int]int{}, map[int]int{}, map[int]bool{}, -1.0
 	for i := range districts {
-		w := &districts[i]
-		run := w.Run(name)
+		d := &districts[i]
+		run := d.Run(name)
 		running := run.Version
-		if err := c.addOpenCases(ctx, open, w, versions); err != nil {
+		if err := c.addOpenCases(ctx, open, d, versions); err != nil {
 			return doc, err
 		}
 		if run.IsAdopted || running != 0 && running < latest.Version {
@@ -141,11 +145,11 @@ func (c *call) coverageOf(ctx context.Context, versions []node.Listed, districts
 		}
 		at := slices.IndexFunc(versions, func(v node.Listed) bool { return v.Version == running })
 		if at < 0 {
-			doc.Lacking = append(doc.Lacking, w.District)
+			doc.Lacking = append(doc.Lacking, d.District)
 			continue
 		}
-		x := w.coverage(run, &versions[at])
-		if x.Allowances = untightened; run.Tightened != nil { // compiling a province's catalogue would take seconds
+		x := d.coverage(run, &versions[at])
+		if x.Allowances = untightened; run.Tightened != nil { // only then: compiling a province's catalogue takes seconds
 			m, err := c.Node.Machines.Get(ctx, x.Identity)
 			if err != nil {
 				return doc, tenant.Wrap(err)
@@ -153,9 +157,9 @@ func (c *call) coverageOf(ctx context.Context, versions []node.Listed, districts
 			x.Allowances = describe.Allowances(m, run.Tightened, c.Lang)
 		}
 		if x.Settled >= minSettled && *x.OnTime > bestShare {
-			doc.Best, bestShare = new(w.District), *x.OnTime
+			doc.Best, bestShare = new(d.District), *x.OnTime
 		}
-		if !w.showFigures {
+		if !d.showFigures {
 			x.CaseCounts, x.OnTime = view.CaseCounts{}, nil
 		}
 		doc.Districts, uses[running] = append(slices.Grow(doc.Districts, len(districts)-i), x), uses[running]+1
@@ -167,9 +171,10 @@ func (c *call) coverageOf(ctx context.Context, versions []node.Listed, districts
 	return doc, nil
 }
 
-func (w *coveredDistrict) coverage(run register.Run, v *node.Listed) view.DistrictCoverage {
-	x := view.DistrictCoverage{District: w.District, Version: v.Version, Identity: v.Identity, CaseCounts: w.counts[v.Name]}
-	if since := w.Adopted(run); !since.IsZero() {
+// coverage describes how the district runs version v of a procedure.
+func (d *coveredDistrict) coverage(run register.Run, v *node.Listed) view.DistrictCoverage {
+	x := view.DistrictCoverage{District: d.District, Version: v.Version, Identity: v.Identity, CaseCounts: d.counts[v.Name]}
+	if since := d.Adopted(run); !since.IsZero() {
 		x.Since = &since
 	}
 	if x.Settled > 0 {
@@ -178,23 +183,23 @@ func (w *coveredDistrict) coverage(run register.Run, v *node.Listed) view.Distri
 	return x
 }
 
-// addOpenCases adds a ward's open cases of a procedure to open, by version. Summaries have no version,
-// so it reads the cases, but only those that are older than the version in force.
-func (c *call) addOpenCases(ctx context.Context, open map[int]int, w *coveredDistrict, versions []node.Listed) error {
+// addOpenCases adds a district's open cases of a procedure to open, by version. Summaries do not record the version, so
+// it reads the cases, but only those that are older than the version in force.
+func (c *call) addOpenCases(ctx context.Context, open map[int]int, d *coveredDistrict, versions []node.Listed) error {
 	name := versions[0].Name
-	total, run := w.open[name], w.Run(name)
+	total, run := d.open[name], d.Run(name)
 	switch {
-	case total == 0 || !w.showFigures && slices.ContainsFunc(versions, func(v node.Listed) bool { return v.Confidential }):
+	case total == 0 || !d.showFigures && slices.ContainsFunc(versions, func(v node.Listed) bool { return v.Confidential }):
 		return nil
 	case len(versions) == 1:
 		open[versions[0].Version] += total
 		return nil
 	}
 	var openedBefore time.Time
-	if run.Version != 0 && len(w.Continues) == 0 {
-		openedBefore = w.Since(run).Add(calendar.Tick)
+	if run.Version != 0 && len(d.Continues) == 0 {
+		openedBefore = d.Since(run).Add(calendar.Tick)
 	}
-	found, err := c.Today.OpenByVersion(ctx, w.District, name, c.RewoundTo, openedBefore)
+	found, err := c.Today.OpenByVersion(ctx, d.District, name, c.RewoundTo, openedBefore)
 	for version, n := range found {
 		open[version], total = open[version]+n, total-n
 	}
@@ -202,7 +207,7 @@ func (c *call) addOpenCases(ctx context.Context, open map[int]int, w *coveredDis
 	return err
 }
 
-// scheduledAdoptions returns what waits for its date in the wards, the earliest first.
+// scheduledAdoptions returns the adoptions that wait for their date in the districts, the earliest first.
 func (c *call) scheduledAdoptions(ctx context.Context, districts []coveredDistrict, published []node.Listed) ([]view.ScheduledAdoption, error) {
 	list := []view.ScheduledAdoption{}
 	if c.Present != nil { // plans leave no history
@@ -217,10 +222,11 @@ func (c *call) scheduledAdoptions(ctx context.Context, districts []coveredDistri
 		procedure, calendar string
 		to, withdraws       int
 	}
-	places, covering := map[key]int{}, map[string]int{} // in list; in wards, by log
-	for i, w := range districts {
-		covering[w.District] = i
-		for _, log := range w.Continues {
+	places := map[key]int{}      // indexes into list
+	covering := map[string]int{} // indexes into districts, by log
+	for i, d := range districts {
+		covering[d.District] = i
+		for _, log := range d.Continues {
 			covering[log] = i
 		}
 	}
@@ -264,7 +270,7 @@ func (c *call) scheduledAdoptions(ctx context.Context, districts []coveredDistri
 	return list, nil
 }
 
-// IsOvertaken is [adoption.IsOvertaken]. It reads no register for what was decided for all wards.
+// isOvertaken is [tenant.Adoption.IsOvertaken], but needs no register for the adoption of a central administrator.
 func (c *call) isOvertaken(ctx context.Context, a *tenant.Adoption, district *register.Outline) (bool, error) {
 	if a.IsCommon {
 		return a.IsBehind(district.Edition, district.Run(a.Procedure).Version), nil
@@ -273,6 +279,7 @@ func (c *call) isOvertaken(ctx context.Context, a *tenant.Adoption, district *re
 	return err == nil && a.IsOvertaken(state), err
 }
 
+// describeScheduled describes a planned adoption. published must be sorted by name and version.
 func (c *call) describeScheduled(a *tenant.Adoption, on calendar.Date, published []node.Listed) view.ScheduledAdoption {
 	s := view.ScheduledAdoption{On: on, Procedure: a.Procedure, Version: a.To, Withdraws: a.Withdraws}
 	if a.Calendar != nil {
@@ -288,17 +295,17 @@ func (c *call) describeScheduled(a *tenant.Adoption, on calendar.Date, published
 	return s
 }
 
-// calendarsOf groups wards by their base calendar, the most used first.
+// calendarsOf groups districts by their base calendar, the most used first.
 func (c *call) calendarsOf(districts []coveredDistrict) []view.CalendarCoverage {
 	list := []view.CalendarCoverage{}
-	for _, w := range districts {
-		data := calendar.Data{Name: w.Calendar, Edition: w.Edition, Title: w.CalendarTitle}
+	for _, d := range districts {
+		data := calendar.Data{Name: d.Calendar, Edition: d.Edition, Title: d.CalendarTitle}
 		edition := tenant.CalendarEdition(data)
 		at := slices.IndexFunc(list, func(x view.CalendarCoverage) bool { return x.Calendar == edition })
 		if at < 0 {
 			at, list = len(list), append(list, view.CalendarCoverage{Calendar: edition, Title: data.Title.In(c.Lang)})
 		}
-		list[at].Districts = append(list[at].Districts, w.District)
+		list[at].Districts = append(list[at].Districts, d.District)
 	}
 	slices.SortStableFunc(list, func(a, b view.CalendarCoverage) int { return cmp.Compare(len(b.Districts), len(a.Districts)) })
 	return list

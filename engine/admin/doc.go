@@ -1,2 +1,38 @@
-// Package admin loads districts, and publishes, tries and adopts procedures.
+// Package admin changes what an engine runs: its districts, their staff and calendars, and the catalogue of procedures.
+// A program whose files are all in [engine.Config] does not need this package. It is for changes that are made while
+// the engine runs.
+//
+// [For] returns a [Client] that acts for the caller of an [engine.Client]:
+//
+//	result, err := admin.For(client).LoadDistrict(ctx, file, admin.LoadOptions{DryRun: true})
+//
+// # Districts
+//
+// A district is a tenant, and its register is the history of its configuration. After a merger, a district continues
+// its predecessors and takes over their cases.
+//
+//   - [Client.LoadDistrict] creates or changes a district from a file, and [Client.DistrictFile] returns the current
+//     file for editing. A program that keeps the staff in its own tables calls [Client.SetStaff] instead.
+//   - [Client.DistrictHistory] lists the recorded changes and the plans. A plan is a change that waits for its date;
+//     [Client.CancelPlan] discards a planned file.
+//   - [Client.ForgetOfficer] erases an officer's personal data.
+//
+// # Procedures
+//
+// A new version of a procedure reaches the districts in four steps:
+//
+//   - Check the draft. [Client.Lint] reports its errors, [Client.Trial] runs it with invented cases, and
+//     [Client.LookBack] applies its time limits to past cases.
+//   - [Client.Publish] adds the version to the catalogue, which all districts share.
+//   - [Client.Adopt] puts the version in force in some or all districts, now or on a later date.
+//   - [Client.Coverage] shows which district runs which version.
+//
+// A central administrator is a caller who has [engine.OpProcedurePublish], which requires the role of administrator in
+// every district. The operator is one too. The administrator of a single district cannot undo a central administrator's
+// adoption.
+//
+// # Start-up and monitoring
+//
+// [IsEmpty], [Progress], [Hold], [MarkAttachments] and [CheckAttachments] take an engine instead of a client, and check
+// no right. They are for the program that hosts the engine.
 package admin

@@ -15,31 +15,36 @@ import (
 
 // LookBackOptions selects the cases of [Client.LookBack].
 type LookBackOptions struct {
-	// From and To are the first and the last day on which they were opened. To defaults to today,
-	// and From makes the period 90 days long.
+	// From and To are the first and the last day on which the cases were opened. To defaults to today, and From to the
+	// day that makes the period 90 days long.
 	From, To calendar.Date
 	// Progress, if set, is called with the number of cases counted so far.
 	Progress func(cases int)
 }
 
+// lookBackDays is the default length of the period.
 const lookBackDays = 90
 
-// LookBack counts the limits of a draft again over the recorded cases of its procedure, whatever their
-// version: how many would have been late, and at which step. It covers the client's ward or, if it has
-// none, all whose reports the caller may see. It reads each case's journal, and writes nothing.
+// LookBack applies the time limits of a draft to the recorded cases of its procedure, whatever their version. It
+// reports how many cases would have been late, and at which step. It reads the journal of each case, and writes
+// nothing.
 //
-// Voided cases are left out. So are those that are confidential to the caller, because the conditions
-// of a draft could ask about their values. A faulty draft gives an ErrInvalid that carries all faults.
+// Voided cases are left out. So are confidential cases that the caller may not read, because the conditions of a draft
+// could reveal their values.
+//
+// The caller needs [engine.OpReport] in the client's district. If the client has no district, LookBack covers all in
+// which the caller has that right. The error is [engine.ErrInvalid] if the period ends before it starts, or if the
+// draft has errors, all of which it carries as a [*source.Error].
 func (c Client) LookBack(ctx context.Context, draft engine.File, o LookBackOptions) (view.LookBack, error) {
-	ctx, q, err := c.begin(ctx, core.Query)
+	ctx, call, err := c.begin(ctx, core.Query)
 	if err != nil {
 		return view.LookBack{}, err
 	}
-	districts, err := q.DistrictsToReport(ctx)
+	districts, err := call.DistrictsToReport(ctx)
 	if err != nil {
 		return view.LookBack{}, err
 	}
-	p, err := q.Node.Machines.Check(ctx, draft, tenant.Beside(draft, engine.File{Beside: q.Config.Procedures}))
+	p, err := call.Node.Machines.Check(ctx, draft, tenant.Beside(draft, engine.File{Beside: call.Config.Procedures}))
 	if err != nil {
 		return view.LookBack{}, tenant.Wrap(err)
 	}
@@ -47,16 +52,16 @@ func (c Client) LookBack(ctx context.Context, draft engine.File, o LookBackOptio
 		return view.LookBack{}, errs.Invalid(p.Warnings.Err())
 	}
 	if o.To == 0 {
-		if o.To, err = q.dateIn(ctx, districts); err != nil {
+		if o.To, err = call.latestDate(ctx, districts); err != nil {
 			return view.LookBack{}, err
 		}
 	}
 	if o.From = cmp.Or(o.From, o.To-lookBackDays+1); o.From > o.To {
 		return view.LookBack{}, errs.New(errs.ErrInvalid, "kỳ tính lại kết thúc trước khi bắt đầu", "the period ends before it starts")
 	}
-	sum, n := describe.NewLookBack(p.Machine, p.Definition, q.Lang), 0
+	sum, n := describe.NewLookBack(p.Machine, p.Definition, call.Lang), 0
 	for _, district := range districts {
-		err := q.eachOpened(ctx, district, p.Name, o.From, o.To, func(d *describe.Case) error {
+		err := call.eachOpened(ctx, district, p.Name, o.From, o.To, func(d *describe.Case) error {
 			if n++; o.Progress != nil {
 				o.Progress(n)
 			}
@@ -67,12 +72,12 @@ func (c Client) LookBack(ctx context.Context, draft engine.File, o LookBackOptio
 		}
 	}
 	doc := sum.Document()
-	doc.From, doc.To, doc.Districts, doc.Missing = o.From, o.To, len(districts), q.MissingDistricts()
+	doc.From, doc.To, doc.Districts, doc.Missing = o.From, o.To, len(districts), call.MissingDistricts()
 	return doc, nil
 }
 
-// dateIn returns the latest date that it is in any of the wards, or in UTC if there is none.
-func (c *call) dateIn(ctx context.Context, districts []string) (today calendar.Date, err error) {
+// latestDate returns the latest date of the call's time in the zones of the districts, or in UTC if there are none.
+func (c *call) latestDate(ctx context.Context, districts []string) (today calendar.Date, err error) {
 	for _, district := range districts {
 		state, err := c.Register(ctx, district)
 		if err != nil {
@@ -83,16 +88,16 @@ func (c *call) dateIn(ctx context.Context, districts []string) (today calendar.D
 	return cmp.Or(today, calendar.DateOf(c.At.UTC().Date())), nil
 }
 
-// eachOpened visits the cases of a procedure that a ward opened in a period and did not void, with
-// their entries and labels.
+// eachOpened visits the cases of a procedure that a district opened in a period and did not void, with their entries
+// and labels.
 func (c *call) eachOpened(ctx context.Context, district, procedure string, from, to calendar.Date, visit func(*describe.Case) error) error {
 	state, err := c.Register(ctx, district)
 	if err != nil {
 		return err
 	}
 	cal := state.LatestCalendar()
-	q := engine.Query{Own: true, Procedure: procedure, Opened: engine.Span{From: cal.Midnight(from), Until: cal.Midnight(to + 1)}}
-	listErr := c.Each(ctx, district, q, func(d *describe.Case, _ *describe.ExternalCase) bool {
+	query := engine.Query{Own: true, Procedure: procedure, Opened: engine.Span{From: cal.Midnight(from), Until: cal.Midnight(to + 1)}}
+	listErr := c.Each(ctx, district, query, func(d *describe.Case, _ *describe.ExternalCase) bool {
 		if d.File.Voided {
 			return true
 		}

@@ -12,7 +12,38 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// describePlans describes the plans of a district.
+// CancelPlan discards a district file that waits for its date in the client's district. id is the ID of a [view.Plan]
+// from [Client.DistrictHistory]. To cancel a scheduled adoption, use [Client.Adopt].
+//
+// The caller needs [engine.OpDistrictLoad] in the client's district, and in every other district in which the file's
+// author needed it. The error is [engine.ErrNotFound] if no planned file has that id.
+func (c Client) CancelPlan(ctx context.Context, id string) error {
+	ctx, call, err := c.begin(ctx, core.Change)
+	if err != nil {
+		return err
+	}
+	district, err := call.DistrictFor(ctx, engine.OpDistrictLoad)
+	if err != nil {
+		return err
+	}
+	plans, err := call.LoadPlans(ctx, district)
+	if err != nil {
+		return err
+	}
+	i := slices.IndexFunc(plans, func(p tenant.Plan) bool { return p.ID == id && p.File != nil })
+	if i < 0 {
+		return errs.New(errs.ErrNotFound, "không có thay đổi nào như vậy đang chờ", "no such change is scheduled")
+	}
+	for _, other := range plans[i].Rights {
+		if err := call.Check(ctx, engine.OpDistrictLoad, other, ""); err != nil {
+			return err
+		}
+	}
+	return call.PutPlan(ctx, district, id, nil)
+}
+
+// describePlans describes the plans of a district. An adoption gets no id, because [Client.CancelPlan] does not accept
+// it.
 func (c *call) describePlans(ctx context.Context, d *describe.District) (docs []view.Plan, err error) {
 	plans, err := c.LoadPlans(ctx, d.Register.District)
 	for _, p := range plans {
@@ -31,32 +62,4 @@ func (c *call) describePlans(ctx context.Context, d *describe.District) (docs []
 		docs = append(docs, doc)
 	}
 	return docs, err
-}
-
-// CancelPlan discards a file that waits for its date in the client's district. id is that of a
-// [view.Plan] in [Client.DistrictHistory]; any other is ErrNotFound. The caller needs the right to
-// load files in every district in which its author needed it.
-func (c Client) CancelPlan(ctx context.Context, id string) error {
-	ctx, q, err := c.begin(ctx, core.Change)
-	if err != nil {
-		return err
-	}
-	district, err := q.DistrictFor(ctx, engine.OpDistrictLoad)
-	if err != nil {
-		return err
-	}
-	plans, err := q.LoadPlans(ctx, district)
-	if err != nil {
-		return err
-	}
-	i := slices.IndexFunc(plans, func(p tenant.Plan) bool { return p.ID == id && p.File != nil })
-	if i < 0 {
-		return errs.New(errs.ErrNotFound, "không có thay đổi nào như vậy đang chờ", "no such change is scheduled")
-	}
-	for _, other := range plans[i].Rights {
-		if err := q.Check(ctx, engine.OpDistrictLoad, other, ""); err != nil {
-			return err
-		}
-	}
-	return q.PutPlan(ctx, district, id, nil)
 }

@@ -15,28 +15,30 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Staff are the people of a district, as a program has them in its own tables.
+// Staff is the organisation of a district, as a program keeps it in its own tables.
 type Staff struct {
-	// Units are all units, with their officers. A unit without a title keeps the one that it has, and
-	// one language will do. A unit that is left out must be in the Succeeds of another, which gets its cases.
+	// Units are all units, with their officers. A unit without a title keeps its current one, and a title in one
+	// language is enough. A unit that is left out must be in the Succeeds of another unit, which takes over its cases.
 	Units []organisation.Unit
-	// Roles say which units have each role of the procedures. If there are none, they stay as they are.
+	// Roles say which units have each role of the procedures. If Roles is empty, the current bindings stay.
 	Roles []organisation.Binding
-	// Leave is all leave, past and future. What is left out is removed.
+	// Leave is all leave, past and future. Leave that is left out is removed.
 	Leave []organisation.Leave
 }
 
-// SetStaff replaces the units, roles and leave of the client's district, and keeps its calendar and
-// procedures. It records only what differs, so it may be called at every start and after every change
-// of the program's own tables. An officer who is left out loses their rights at once, and their cases
-// go back to their unit. A role that nobody has is only a warning, and cases wait for somebody to get it.
+// SetStaff replaces the units, roles and leave of the client's district, and keeps its calendar and procedures. It
+// records only the differences, so a program may call it at every start and after every change to its own tables.
 //
-// The rights and errors are those of [Client.LoadDistrict]. A fault names its place as in a district file.
+// An officer who is left out loses their rights immediately, and their cases return to their unit. A vacant role gives
+// only a warning, and its cases wait until an officer gets the role.
+//
+// The caller needs [engine.OpDistrictLoad]. The errors are those of [Client.LoadDistrict], and name the place of a
+// mistake by its path in a district file.
 func (c Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, err error) {
 	if _, _, err := c.begin(ctx, core.Change); err != nil {
 		return doc, err
 	}
-	for _, fault := range (&organisation.File{Units: s.Units, Leave: s.Leave}).Check() { // a file could not even hold these
+	for _, fault := range (&organisation.File{Units: s.Units, Leave: s.Leave}).Check() { // errors that a file could not even express
 		if !fault.Warning {
 			return doc, &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Textf("%s: %v", "%s: %v", fault.Path, fault.Text)}
 		}
@@ -59,7 +61,32 @@ func (c Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, err
 	return doc, err
 }
 
-// withTitles returns a copy of units in which each has a title in both languages.
+// ForgetOfficer erases the name and login of the officer with the given id. It covers the client's district, its
+// predecessors, and the district files that are scheduled for it. The id stays in the journals, and the register
+// records the erasure.
+//
+// The caller needs [engine.OpDistrictErase] in the district, and in every other district in which the officer is an
+// auditor or administrator. The error is [engine.ErrNotFound] if no name is stored for the officer.
+func (c Client) ForgetOfficer(ctx context.Context, officer string) error {
+	ctx, call, err := c.begin(ctx, core.Change)
+	if err != nil {
+		return err
+	}
+	district, err := call.OneDistrict(ctx) // an id identifies a person only within a district
+	if err == nil {
+		err = call.Check(ctx, engine.OpDistrictErase, district, officer)
+	}
+	if err != nil {
+		return err
+	}
+	by, err := call.AuthorIn(ctx, district)
+	if err != nil {
+		return err
+	}
+	return call.ForgetOfficer(ctx, district, officer, by)
+}
+
+// withTitles returns a copy of units in which each unit has a title in both languages.
 func withTitles(units []organisation.Unit, current *organisation.File) []organisation.Unit {
 	units = slices.Clone(units)
 	for i := range units {

@@ -18,33 +18,37 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Trial returns an engine in which the client's district runs a draft of a procedure, so that cases
-// can be tried before the draft binds anyone. It works in the store in, which must be
-// empty and have a virtual clock; that clock starts at the district's last change. Nothing
-// is written to the client's store, and the trial sends, logs and reports nothing. A faulty draft
-// gives an ErrInvalid that carries all faults.
+// Trial returns an engine in which the client's district runs the draft of a procedure, so that the draft can be tried
+// with invented cases before it is published. The engine works in scratch, which must be empty and have a virtual
+// clock. That clock starts at the district's last change. Nothing is written to the client's store, and the trial
+// sends, logs and reports nothing. The same commands at the same times give the same ids and numbers.
 //
-// The officers, posts and calendar are the district's. A role that nobody there has is played
-// by a new unit with two officers, so that one can check the other's work. The district's
-// tightened limits are dropped, because they belong to the version that it runs. Other
-// districts that may receive child cases do not reveal their officers: two players staff each
-// of their units. The same commands at the same instants give the same ids and numbers.
-func (c Client) Trial(ctx context.Context, in store.Store, draft engine.File) (*engine.Engine, error) {
-	checkCtx, q, err := c.begin(ctx, core.Present)
+// The trial has the district's officers, posts and calendar, with these exceptions:
+//
+//   - A role that is vacant in the district goes to a new unit with two invented officers, so that one can check the
+//     other's work.
+//   - The district's tightened time limits are dropped, because they belong to the version that it runs.
+//   - Other districts that may receive child cases do not reveal their officers. Each of their units has two invented
+//     officers.
+//
+// The caller needs [engine.OpDistrictShow]. The error is [engine.ErrInvalid] if the draft has errors, all of which it
+// carries as a [*source.Error].
+func (c Client) Trial(ctx context.Context, scratch store.Store, draft engine.File) (*engine.Engine, error) {
+	checkCtx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return nil, err
 	}
-	district, err := q.DistrictFor(checkCtx, engine.OpDistrictShow)
+	district, err := call.DistrictFor(checkCtx, engine.OpDistrictShow)
 	if err != nil {
 		return nil, err
 	}
-	sandbox, err := q.Sandbox(ctx, in)
+	sandbox, err := call.Sandbox(ctx, scratch)
 	if err != nil {
 		return nil, err
 	}
 	trial := trialHost{core.HostOf(sandbox)}
-	name, _ := q.Node.Machines.Declares(draft)
-	others, err := q.copyTrialData(ctx, in, district, name)
+	name, _ := call.Node.Machines.Declares(draft)
+	others, err := call.copyTrialData(ctx, scratch, district, name)
 	if err != nil {
 		return nil, tenant.Wrap(err)
 	}
@@ -53,7 +57,7 @@ func (c Client) Trial(ctx context.Context, in store.Store, draft engine.File) (*
 			return nil, err
 		}
 	}
-	trial.Node.Machines.CopyFrom(q.Node.Machines)
+	trial.Node.Machines.CopyFrom(call.Node.Machines)
 	published, err := trial.Publish(ctx, []engine.File{draft})
 	if err != nil {
 		return nil, err
@@ -65,15 +69,15 @@ func (c Client) Trial(ctx context.Context, in store.Store, draft engine.File) (*
 	return sandbox, trial.putInForce(ctx, district, p.Machine)
 }
 
-// copyTrialData copies what a district's cases depend on into a store: the registers, the display
-// names, and all published procedures except one. It returns the other districts that it copied.
-func (c *call) copyTrialData(ctx context.Context, in store.Store, district, except string) (others []string, err error) {
+// copyTrialData copies what a district's cases depend on into scratch: the registers, the display names, and all
+// published procedures but the one named except. It returns the other districts that it copied.
+func (c *call) copyTrialData(ctx context.Context, scratch store.Store, district, except string) (others []string, err error) {
 	published, err := c.Store.ListDefinitions(ctx, 0)
 	if err != nil {
 		return nil, err
 	}
 	published = slices.DeleteFunc(published, func(d store.Definition) bool { return d.Procedure == except })
-	if err := in.PutDefinitions(ctx, published); err != nil {
+	if err := scratch.PutDefinitions(ctx, published); err != nil {
 		return nil, err
 	}
 	state, err := c.Node.Districts.Refresh(ctx, district)
@@ -97,9 +101,9 @@ func (c *call) copyTrialData(ctx context.Context, in store.Store, district, exce
 		}
 		if name != district {
 			others = append(others, name)
-			names = slices.DeleteFunc(names, func(n store.Item) bool { return n.Name != "" }) // only its title is copied
+			names = slices.DeleteFunc(names, func(item store.Item) bool { return item.Name != "" }) // only its title is copied
 		}
-		if err := errors.Join(in.Append(ctx, name, 0, records), kv.Write(ctx, in, name, names...)); err != nil {
+		if err := errors.Join(scratch.Append(ctx, name, 0, records), kv.Write(ctx, scratch, name, names...)); err != nil {
 			return nil, err
 		}
 	}
@@ -134,7 +138,7 @@ func players(unit string, title i18n.Text, roles []string) (list []organisation.
 // trialHost is the engine in which a draft is tried.
 type trialHost struct{ *core.Host }
 
-// staffWithPlayers replaces all officers of a district with players.
+// staffWithPlayers replaces all officers of a district with invented ones.
 func (t trialHost) staffWithPlayers(ctx context.Context, district string) error {
 	state, err := t.Register(ctx, district)
 	if err != nil {
@@ -155,7 +159,7 @@ func (t trialHost) staffWithPlayers(ctx context.Context, district string) error 
 	return t.amend(ctx, district, &f)
 }
 
-// putInForce makes a district run a procedure, and staffs each of its vacant roles.
+// putInForce makes a district run a procedure without tightened time limits, and staffs each of its vacant roles.
 func (t trialHost) putInForce(ctx context.Context, district string, m *procedure.Machine) error {
 	state, err := t.Register(ctx, district)
 	if err != nil {

@@ -15,48 +15,51 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Publish stores files of procedures and of their children, all or none, and returns their
-// versions. Children are looked up among the files, beside them, in the store, and with
-// Config.Procedures, in that order. No ward runs a new version before [Client.Adopt].
+// Publish adds procedures and their child procedures to the catalogue, either all or none, and returns their versions.
+// Children are looked up among the files, beside them, in the store, and with Config.Procedures, in that order. No
+// district runs a new version before [Client.Adopt].
 //
-// Faulty files give an ErrInvalid that carries all faults, as a *source.Error. So does a version
-// that is in two files, or in the store with another identity (C40), because a procedure must not
-// change under its cases. A new wording of the same identity is accepted.
+// A published version must not change under its cases, so only its wording can be replaced.
+//
+// The caller needs [engine.OpProcedurePublish] in every district. The error is [engine.ErrInvalid] if the files have
+// errors, all of which it carries as a [*source.Error]. It is also ErrInvalid if two files have the same version, or if
+// the store has the version with another identity (C40).
 func (c Client) Publish(ctx context.Context, files ...engine.File) (view.Catalogue, error) {
-	ctx, q, err := c.begin(ctx, core.Change)
+	ctx, call, err := c.begin(ctx, core.Change)
 	if err == nil {
-		err = q.Check(ctx, engine.OpProcedurePublish, "", "")
+		err = call.Check(ctx, engine.OpProcedurePublish, "", "")
 	}
 	if err != nil {
 		return view.Catalogue{}, err
 	}
-	national := slices.DeleteFunc(slices.Clone(files), func(f engine.File) bool { return q.IsOperator && !f.IsNational })
-	published, err := q.Publish(ctx, files, missingStatuses(national)...)
+	national := slices.DeleteFunc(slices.Clone(files), func(f engine.File) bool { return call.IsOperator && !f.IsNational })
+	published, err := call.Publish(ctx, files, missingStatuses(national)...)
 	if err != nil {
 		return view.Catalogue{}, err
 	}
-	doc, err := q.Catalogue(ctx)
+	doc, err := call.Catalogue(ctx)
 	doc.Procedures = slices.DeleteFunc(doc.Procedures, func(v view.CatalogueVersion) bool {
 		return !slices.ContainsFunc(published, func(p node.Published) bool { return p.Identity == v.Identity })
 	})
 	for _, p := range published {
-		doc.Warnings = append(doc.Warnings, faultTexts(p.Warnings, q.Lang)...)
+		doc.Warnings = append(doc.Warnings, faultTexts(p.Warnings, call.Lang)...)
 	}
 	return doc, err
 }
 
-// Lint checks the file of a procedure as [Client.Publish] does, but stores nothing. It looks for
-// children in the store and with Config.Procedures, not beside the file, and does not ask for
-// national statuses. The faults are in the document; the error is a failure of the store, or ErrDenied.
+// Lint checks the file of a procedure as [Client.Publish] does, but stores nothing. It looks for children in the store
+// and with Config.Procedures, not beside the file, and does not require national statuses.
+//
+// The caller needs [engine.OpProcedureLint]. Mistakes in the file are reported in the response, not as an error.
 func (c Client) Lint(ctx context.Context, f engine.File) (doc view.Lint, err error) {
-	ctx, q, err := c.begin(ctx, core.Present)
+	ctx, call, err := c.begin(ctx, core.Present)
 	if err == nil {
-		err = q.Check(ctx, engine.OpProcedureLint, "", "")
+		err = call.Check(ctx, engine.OpProcedureLint, "", "")
 	}
 	if err != nil {
 		return doc, err
 	}
-	found, err := q.Node.Machines.Check(ctx, f, q.Config.Procedures)
+	found, err := call.Node.Machines.Check(ctx, f, call.Config.Procedures)
 	if err != nil {
 		return doc, tenant.Wrap(err)
 	}
@@ -64,8 +67,8 @@ func (c Client) Lint(ctx context.Context, f engine.File) (doc view.Lint, err err
 	return doc, nil
 }
 
-// missingStatuses returns a fault (C44) for each file with a state that lacks the status code
-// which the national portal shows. That portal is Viet Nam's, so other procedures need none.
+// missingStatuses returns an error (C44) for each file in which a state lacks the status code that the national portal
+// shows. That portal is Viet Nam's, so a procedure without Vietnamese text needs no codes.
 func missingStatuses(files []engine.File) source.Faults {
 	var codes []i18n.Text
 	for c := procedure.NationalStatus(1); !c.Text().IsZero(); c++ {

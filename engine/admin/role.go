@@ -16,7 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// checkRoles returns an ErrInvalid if Roles names a role that the version does not have.
+// checkRoles returns ErrInvalid if Roles names a role that the version does not have.
 func (r *rollout) checkRoles(context.Context) error {
 	for _, role := range slices.Sorted(maps.Keys(r.Roles)) {
 		if r.Calendar != nil || r.subject.Role(role) == nil {
@@ -26,25 +26,25 @@ func (r *rollout) checkRoles(context.Context) error {
 	return nil
 }
 
-// findObstacles finds what keeps a ward from running its version, once Roles has filled what it can.
-func (r *rollout) findObstacles(w *target) error {
-	t, m := w.state.Timeline, w.machine
-	w.obstacles = source.CheckAdoption(t.Latest(), m.Machine, m.Definition)
-	w.toFill = slices.DeleteFunc(slices.Concat(w.obstacles.Unbound, w.obstacles.Vacant), func(role string) bool { return r.Roles[role] == "" })
-	if len(w.toFill) == 0 {
+// findObstacles finds what would keep a district from running its new version after Roles has been applied.
+func (r *rollout) findObstacles(t *target) error {
+	timeline, m := t.state.Timeline, t.machine
+	t.obstacles = source.CheckAdoption(timeline.Latest(), m.Machine, m.Definition)
+	t.toFill = slices.DeleteFunc(slices.Concat(t.obstacles.Unbound, t.obstacles.Vacant), func(role string) bool { return r.Roles[role] == "" })
+	if len(t.toFill) == 0 {
 		return nil
 	}
-	after, err := t.Preview(r.filled(t.Latest(), w))
+	after, err := timeline.Preview(r.filled(timeline.Latest(), t))
 	if err == nil {
-		w.obstacles = source.CheckAdoption(after, m.Machine, m.Definition)
+		t.obstacles = source.CheckAdoption(after, m.Machine, m.Definition)
 	}
 	return tenant.Wrap(err)
 }
 
-// filled returns the file of a ward in which each role to fill has gone to the officers of its like.
-func (r *rollout) filled(org *organisation.View, w *target) *organisation.File {
-	f := org.File(w.district, nil)
-	for _, role := range w.toFill {
+// filled returns the file of a district in which each role of t.toFill is given to the officers that Roles selects.
+func (r *rollout) filled(org *organisation.View, t *target) *organisation.File {
+	f := org.File(t.district, nil)
+	for _, role := range t.toFill {
 		for _, u := range org.Units() {
 			for _, officer := range u.OfficersInRole(r.Roles[role]) {
 				officers := f.Unit(u.ID).Officers
@@ -59,15 +59,15 @@ func (r *rollout) filled(org *organisation.View, w *target) *organisation.File {
 	return f
 }
 
-// fillRoles records the roles that a ward gets, in each of its registers.
-func (r *rollout) fillRoles(ctx context.Context, w *target) error {
-	if len(w.toFill) == 0 {
+// fillRoles records the newly filled roles in the registers of a district and its predecessors.
+func (r *rollout) fillRoles(ctx context.Context, t *target) error {
+	if len(t.toFill) == 0 {
 		return nil
 	}
-	for _, log := range append(w.state.Timeline.Latest().Continues(), w.district) {
+	for _, log := range append(t.state.Timeline.Latest().Continues(), t.district) {
 		_, err := r.AppendToRegister(ctx, log, func(s *register.State, now time.Time) ([]register.Record, error) {
 			org := s.Timeline.Latest()
-			return s.RecordsForFacts(organisation.Diff(org.File(w.district, nil).Facts(), r.filled(org, w).Facts()), w.by, now)
+			return s.RecordsForFacts(organisation.Diff(org.File(t.district, nil).Facts(), r.filled(org, t).Facts()), t.by, now)
 		})
 		if err != nil {
 			return err
@@ -76,18 +76,19 @@ func (r *rollout) fillRoles(ctx context.Context, w *target) error {
 	return nil
 }
 
-// describeRoles says who has each role of Roles in a ward afterwards, and whether they had it before.
-func (r *rollout) describeRoles(ctx context.Context, w *target) (lines []string, err error) {
-	if len(r.Roles) == 0 || w.To == 0 || w.status == view.RolloutCancelled {
+// describeRoles returns a line for each role of Roles. It says who will have the role in a district, and whether they
+// had it before.
+func (r *rollout) describeRoles(ctx context.Context, t *target) (lines []string, err error) {
+	if len(r.Roles) == 0 || t.To == 0 || t.status == view.RolloutCancelled {
 		return nil, nil
 	}
-	names, err := r.DisplayNames(ctx, w.district)
+	names, err := r.DisplayNames(ctx, t.district)
 	if err != nil {
 		return nil, err
 	}
-	org := w.state.Timeline.Latest()
+	org := t.state.Timeline.Latest()
 	for _, role := range slices.Sorted(maps.Keys(r.Roles)) {
-		isGiven := slices.Contains(w.toFill, role)
+		isGiven := slices.Contains(t.toFill, role)
 		var people []string
 		for _, u := range org.Units() {
 			if isGiven {

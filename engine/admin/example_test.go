@@ -1,0 +1,88 @@
+package admin_test
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"log"
+	"os"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+)
+
+// A new version of a procedure is first published, and then adopted.
+func Example() {
+	ctx := context.Background()
+	eng := openEngine(ctx)
+	operator := admin.For(eng.Operator())
+
+	must(operator.Publish(ctx, secondVersion()))
+	rollout := must(operator.Adopt(ctx, admin.Adoption{Procedure: "permit", Version: 2}))
+	for _, d := range rollout.Districts {
+		fmt.Printf("%s: %s, from version %d to %d\n", d.District, d.Status, d.From, d.To)
+	}
+
+	// A clerk is not an administrator.
+	alice := admin.For(eng.As(engine.Identity{District: "borough", Officer: "alice"}))
+	_, err := alice.Adopt(ctx, admin.Adoption{Procedure: "permit", Version: 2, Withdraw: true})
+	fmt.Println("denied:", errors.Is(err, engine.ErrDenied))
+	// Output:
+	// borough: adopted, from version 1 to 2
+	// denied: true
+}
+
+// To change a district, edit its current file. The position protects against a concurrent change.
+func ExampleClient_LoadDistrict() {
+	ctx := context.Background()
+	borough := admin.For(openEngine(ctx).Operator().Within("borough"))
+
+	current := must(borough.DistrictFile(ctx))
+	edited := engine.File{Name: "borough.yaml", Text: []byte(strings.ReplaceAll(current.File, "Front desk", "Reception"))}
+	result := must(borough.LoadDistrict(ctx, edited, admin.LoadOptions{Position: current.Position}))
+	fmt.Println("records:", result.Districts[0].Records)
+
+	_, err := borough.LoadDistrict(ctx, edited, admin.LoadOptions{Position: current.Position})
+	fmt.Println("conflict:", errors.Is(err, engine.ErrConflict))
+	// Output:
+	// records: 1
+	// conflict: true
+}
+
+// A case in a trial follows the draft, which is not published.
+func ExampleClient_Trial() {
+	ctx := context.Background()
+	alice := engine.Identity{District: "borough", Officer: "alice"}
+	scratch := memory.New(memory.Config{Virtual: true})
+	trial := must(admin.For(openEngine(ctx).As(alice)).Trial(ctx, scratch, secondVersion()))
+
+	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
+	opened := must(trial.As(alice).OpenCase(ctx, engine.Opening{Procedure: "permit", Command: site}))
+	fmt.Println("version", must(trial.As(alice).Case(ctx, opened.Number)).Version)
+	// Output: version 2
+}
+
+// openEngine opens an engine in memory. Its district "borough" runs version 1 of the procedure "permit".
+func openEngine(ctx context.Context) *engine.Engine {
+	return must(engine.Open(ctx, engine.Config{
+		Store: memory.New(memory.Config{Virtual: true}), Files: os.DirFS("../examples/first"), Language: "en",
+	}))
+}
+
+// secondVersion returns version 2 of "permit", which allows less time for the inspection.
+func secondVersion() engine.File {
+	text := must(os.ReadFile("../examples/first/permit.yaml"))
+	text = bytes.Replace(text, []byte("version: 1"), []byte("version: 2"), 1)
+	text = bytes.Replace(text, []byte("5 working days"), []byte("3 working days"), 1)
+	return engine.File{Name: "permit.yaml", Text: text}
+}
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		log.Fatal(err)
+	}
+	return v
+}

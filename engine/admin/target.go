@@ -1,0 +1,263 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// target is the part of a rollout that concerns one district.
+type target struct {
+	tenant.Adoption
+	district, by string
+	state        *register.State
+	last         organisation.Adoption // its latest recorded adoption, or zero
+	scheduled    []tenant.Plan         // its planned adoptions of the procedure, the earliest first
+	notBefore    calendar.Date         // when it was scheduled to start the procedure, or 0
+	replaced     []tenant.Plan         // the plans that the call cancels or replaces
+	on           calendar.Date         // 0 for now
+	status       view.RolloutStatus
+	machine      node.Published // the version To
+	obstacles    source.Obstacles
+	warnings     []i18n.Text
+	toFill       []string          // its vacant roles that Adoption.Roles fills
+	adjusted     []node.Adjustment // the open cases whose due dates a calendar moved
+	err          error             // why it was not written
+}
+
+// readTarget reads what a district runs and what it has scheduled.
+func (r *rollout) readTarget(ctx context.Context, district string) (*target, error) {
+	state, err := r.Node.Districts.Refresh(ctx, district)
+	if err != nil {
+		return nil, tenant.NotFound(err, errs.NoDistrict(district))
+	}
+	org := state.Timeline.Latest()
+	if by := org.ContinuedBy(); by != "" {
+		return nil, &errs.Error{
+			Kind: errs.ErrInvalid, Message: i18n.Textf("«%s» nay thuộc «%s»", "«%s» is now part of «%s»", district, by),
+			Hint: i18n.T("nêu địa phương đó", "name that district"),
+		}
+	}
+	t := &target{district: district, state: state}
+	if last := state.Timeline.Adoption(r.Procedure); last != nil {
+		t.last = *last
+	}
+	t.Adoption = tenant.Adoption{Procedure: r.Procedure, From: org.Version(r.Procedure), To: r.Version}
+	for _, log := range append([]string{district}, org.Continues()...) {
+		plans, err := r.LoadPlans(ctx, log)
+		if err != nil {
+			return nil, tenant.Wrap(err)
+		}
+		t.scheduled = append(t.scheduled, slices.DeleteFunc(plans, func(p tenant.Plan) bool { return p.Adoption == nil || p.Adoption.Procedure != r.Procedure })...)
+	}
+	t.replaced = slices.DeleteFunc(slices.Clone(t.scheduled), func(p tenant.Plan) bool { return !r.replaces(p.Adoption) })
+	return t, nil
+}
+
+// replaces reports whether the call replaces a scheduled adoption.
+func (r *rollout) replaces(a *tenant.Adoption) bool {
+	if r.Calendar != nil {
+		return tenant.CalendarEdition(*a.Calendar) == tenant.CalendarEdition(r.Calendar.Data())
+	}
+	return r.Version == 0 || r.Version == cmp.Or(a.Withdraws, a.To)
+}
+
+// checkTargets decides what will happen in each district, and finds the obstacles.
+func (r *rollout) checkTargets(ctx context.Context) (err error) {
+	for _, t := range r.targets {
+		if t.by, err = r.AuthorIn(ctx, t.district); err != nil {
+			return err
+		}
+		if r.Cancel || r.Withdraw && !r.isInForce(t) {
+			if t.status, t.To = view.RolloutCancelled, t.From; len(t.replaced) == 0 {
+				t.status = view.RolloutBarred
+			}
+		} else if err := r.checkTarget(ctx, t); err != nil {
+			return err
+		}
+		if err := r.checkAuthority(ctx, t); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkAuthority returns ErrDenied if the change in a district needs a central administrator and the caller is not one.
+func (r *rollout) checkAuthority(ctx context.Context, t *target) error {
+	if r.isCentral {
+		return nil
+	}
+	denied := &errs.Error{Kind: errs.ErrDenied, Hint: i18n.T("đề nghị cấp đó thay đổi", "ask them to change it")}
+	isCommon := func(p tenant.Plan) bool { return p.Adoption.IsCommon }
+	if slices.ContainsFunc(t.replaced, isCommon) || t.status != view.RolloutCancelled && t.UndoesCommon(t.state) {
+		denied.Message = i18n.Textf("ở %v, việc này làm trái quyết định của cấp quản lý mọi địa phương",
+			"in %v this would undo a decision of those who administer all districts", r.DistrictTitle(ctx, t.district))
+		return denied
+	}
+	if t.To == 0 {
+		return nil
+	}
+	if may, err := r.MayAdoptAlone(ctx, r.Procedure, t.From, t.To, r.withdrawn); may || err != nil {
+		return err
+	}
+	denied.Message = i18n.Textf("một địa phương chỉ tự chuyển lên được phiên bản mà đa số đang áp dụng; phiên bản %d của «%v» phải do cấp quản lý mọi địa phương áp dụng",
+		"a district can only catch up with the version that most run; version %d of «%v» must be adopted by those who administer all districts", t.To, t.machine.Title)
+	return denied
+}
+
+// checkTarget sets the version, date and status of an adoption or withdrawal in one district.
+func (r *rollout) checkTarget(ctx context.Context, t *target) (err error) {
+	t.IsCommon, t.IsEverywhere = r.isCentral, r.isEverywhere
+	if r.Calendar != nil {
+		t.Calendar, t.FromEdition = new(r.Calendar.Data()), t.state.LatestCalendar().Data().Edition
+	}
+	if r.Withdraw {
+		if t.To, err = r.versionBefore(ctx, t); err != nil {
+			return err
+		}
+		t.Withdraws = r.Version
+	}
+	if t.To != 0 {
+		if t.machine, err = r.version(ctx, t.To); err != nil {
+			return err
+		}
+	}
+	if t.on, err = r.dateIn(t); err != nil {
+		return err
+	}
+	isSame := t.To == t.From
+	if r.Calendar != nil {
+		isSame, err = r.checkCalendar(ctx, t)
+	} else if t.To != 0 && !isSame {
+		err = r.findObstacles(t)
+	}
+	switch o := &t.obstacles; {
+	case len(o.Unbound)+len(o.Vacant)+len(o.Others) > 0:
+		t.status = view.RolloutRefused
+	case isSame:
+		t.status, t.on = view.RolloutUnchanged, 0
+	case t.on != 0:
+		t.status = view.RolloutScheduled
+	default:
+		t.status = view.RolloutAdopted
+	}
+	return err
+}
+
+// versionBefore returns the version to which a district returns after a withdrawal, or 0 if there is none.
+func (r *rollout) versionBefore(ctx context.Context, t *target) (int, error) {
+	if r.Version == 0 {
+		return 0, nil
+	}
+	published, err := r.Node.Machines.Versions(ctx, r.Procedure)
+	withdrawn := t.state.Timeline.Withdrawn(r.Procedure)
+	for _, v := range slices.Backward(r.withdrawn.Without(r.Procedure, append(published, t.state.Timeline.Versions(r.Procedure)...))) {
+		if v != 0 && v < r.Version && !slices.Contains(withdrawn, v) {
+			return v, tenant.Wrap(err)
+		}
+	}
+	return 0, tenant.Wrap(err)
+}
+
+// dateIn returns the date on which the adoption takes effect in a district, or 0 for now.
+func (r *rollout) dateIn(t *target) (calendar.Date, error) {
+	var legal calendar.Date
+	if t.To != 0 {
+		legal = t.machine.Legal.From
+	}
+	on, today := cmp.Or(r.On, legal), t.state.LatestCalendar().DateOf(r.now)
+	switch {
+	case r.On != 0 && r.On < today:
+		return 0, &errs.Error{
+			Kind: errs.ErrInvalid, Message: i18n.Textf("ngày %s đã qua", "%s is past", view.FormatDate(r.On)),
+			Hint: i18n.T("không áp dụng lùi ngày được; bỏ ngày để áp dụng ngay", "nothing can be backdated; leave the date out to adopt it now"),
+		}
+	case on < legal:
+		return 0, &errs.Error{
+			Kind: errs.ErrInvalid, Hint: i18n.T("chọn ngày đó hoặc ngày sau", "choose that date or a later one"),
+			Message: i18n.Textf("phiên bản %d của «%v» chỉ áp dụng từ %s", "version %d of «%v» applies only from %s", t.To, t.machine.Title, view.FormatDate(legal)),
+		}
+	case t.notBefore > today:
+		return t.notBefore, nil
+	case on <= today || r.On == 0 && r.now.IsZero(): // a virtual clock has no date before it starts
+		return 0, nil
+	}
+	return on, nil
+}
+
+// checkCalendar adds to t the reasons why a district cannot take the calendar, and reports whether the district already
+// has it.
+func (r *rollout) checkCalendar(ctx context.Context, t *target) (isSame bool, err error) {
+	old := t.state.LatestCalendar()
+	if on := max(t.on, old.DateOf(r.now)); !r.now.IsZero() && !r.Calendar.Covers(on) {
+		return false, &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Textf("%v không có ngày %s", "%v does not cover %s", r.subjectText(), view.FormatDate(on))}
+	}
+	if day := max(old.Data().From, r.Calendar.Data().From); !old.Midnight(day).Equal(r.Calendar.Midnight(day)) {
+		t.obstacles.Others = append(t.obstacles.Others, i18n.T("lịch này theo múi giờ khác", "the calendar is for another time zone"))
+	}
+	cal, _, err := r.Rebased(ctx, t.state, t.Calendar)
+	if errors.Is(err, errs.ErrInvalid) {
+		t.obstacles.Others = append(t.obstacles.Others, i18n.ErrorText(err))
+		return false, nil
+	}
+	if err != nil || cal.Version() == old.Version() {
+		return err == nil, err
+	}
+	was, is := old.Data(), r.Calendar.Data()
+	if tenant.CalendarEdition(was) == tenant.CalendarEdition(is) {
+		t.obstacles.Others = append(t.obstacles.Others, i18n.Textf("bản «%s» đang có hiệu lực với nội dung khác; ghi «edition» mới cho lịch đã sửa",
+			"edition «%s» is in force with other contents; give the changed calendar a new «edition»", is.Edition))
+	}
+	if is.From > was.From || is.To < was.To {
+		t.warnings = append(t.warnings, i18n.Textf("lịch này chỉ có từ %s đến %s, còn lịch trước có từ %s đến %s; ngoài khoảng đó không tính được thời hạn",
+			"the calendar covers only %s to %s, and the one before covered %s to %s; no limit can be counted outside it",
+			view.FormatDate(is.From), view.FormatDate(is.To), view.FormatDate(was.From), view.FormatDate(was.To)))
+	}
+	return false, nil
+}
+
+// writeTarget records or schedules the adoption in one district, and drops the plans that it replaces.
+func (r *rollout) writeTarget(ctx context.Context, t *target) (err error) {
+	if err := r.fillRoles(ctx, t); err != nil {
+		return err
+	}
+	var kept string // the name of the new plan
+	switch t.status {
+	case view.RolloutScheduled:
+		kept = t.PlanName(t.on)
+		err = r.PutPlan(ctx, t.district, kept, &tenant.Plan{At: t.state.LatestCalendar().Midnight(t.on), By: t.by, Adoption: &t.Adoption})
+	case view.RolloutAdopted, view.RolloutUnchanged:
+		t.adjusted, err = r.RecordAdoption(ctx, t.district, &t.Adoption, t.by)
+	}
+	for i := 0; err == nil && i < len(t.replaced); i++ {
+		if p := &t.replaced[i]; p.District != t.district || p.ID != kept {
+			err = r.DropPlan(ctx, p)
+		}
+	}
+	return err
+}
+
+// countOpen counts the open cases on the version that a district leaves. It returns 0 if the caller may not know.
+func (r *rollout) countOpen(ctx context.Context, t *target) (int, error) {
+	left, err := r.version(ctx, t.From)
+	if err != nil {
+		return 0, err
+	}
+	if may, err := r.MayCount(ctx, t.district, left.Confidential); err != nil || !may {
+		return 0, err
+	}
+	open, err := r.OpenByVersion(ctx, t.district, r.Procedure, time.Time{}, time.Time{})
+	return open[t.From], err
+}
