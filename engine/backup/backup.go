@@ -15,33 +15,36 @@ import (
 )
 
 type (
-	// Options says what is copied into a backup, or out of one.
+	// Options selects what [Write] and [Restore] copy. The zero value copies the whole store, without attachments.
 	Options = store.BackupOptions
 	// Result describes a finished copy.
 	Result = store.BackupResult
 )
 
-// Write copies the whole store, or one ward, as of one instant into an empty store of any kind:
-// journals, registers, procedures and, unless the copy is for an audit, personal values, accounts
-// and secrets. Others may write meanwhile and are not blocked.
+// Write copies the engine's store into to, which must be empty and may be of any kind. The copy has the journals,
+// registers and procedures and, unless opts.ForAudit is set, the personal values, accounts and secrets. It shows one
+// point in time, although other writers continue meanwhile and are not blocked.
 //
-// The copy is an ordinary store. While it is only read, it answers as of that instant; a writer
-// begins an epoch and continues from there. So it can take the place of a lost store, or be given to
-// [Engine.Restore]. An interrupted copy is useless; see sqlite.WriteAtomically for a file that is
-// complete or absent. A copy of an audit copy is an audit copy, too.
+// While the copy is only read, it answers as of that time. An engine that writes to the copy begins an epoch and
+// continues from there. The copy can therefore replace a lost store, or be passed to [Restore]. A copy of an audit copy
+// is an audit copy too. An interrupted copy is useless; sqlite.WriteAtomically writes a file that is either complete or
+// absent.
 //
-// If papers are to be copied, and the engine's lack the mark of [Engine.MarkAttachments], it returns
-// ErrUnavailable and does nothing.
+// opts.Leave transfers a district to another database. The district is read-only in the copy until the copy is
+// restored. It also becomes read-only in the engine's store, even if Write fails. In that case, call Write again. To
+// reopen the district in the engine's store, call [BeginEpoch] or restore the copy there.
 //
-// With Leave, the ward can only be read in the copy, until that is restored. Here it can only be read
-// from then on, even if the copy fails; try again, or reopen it with [Engine.BeginEpoch]. Restoring the
-// copy here does the same.
+// Write returns
 //
-// Leaving is an ErrConflict while an open case of the ward has a parent,
-// or waits for a child, in another.
-func Write(ctx context.Context, eng *engine.Engine, to store.Store, opts Options) (Result, error) {
-	e := core.HostOf(eng)
-	source, err := node.CopyInfo(ctx, e.Store)
+//   - [engine.ErrNotFound] if opts.District is unknown;
+//   - [engine.ErrInvalid] if to is not empty, or if opts.Leave is set without a district or for an audit copy;
+//   - [engine.ErrConflict] if opts.Leave is set while an open case of the district has a parent in another district, or
+//     waits for a child there;
+//   - [engine.ErrUnavailable], before it copies anything, if attachments are to be copied and the engine's attachments
+//     lack the mark of admin.MarkAttachments.
+func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) (Result, error) {
+	host := core.HostOf(e)
+	source, err := node.CopyInfo(ctx, host.Store)
 	if err != nil {
 		return Result{}, tenant.Wrap(err)
 	}
@@ -49,41 +52,47 @@ func Write(ctx context.Context, eng *engine.Engine, to store.Store, opts Options
 		return Result{}, errs.New(errs.ErrInvalid, "chuyển đi thì cần nêu một địa phương, và bản sao phải đầy đủ",
 			"only a ward that is named can leave, and only with a full copy")
 	}
-	logs, err := logsToCopy(ctx, e, opts.District)
+	logs, err := logsToCopy(ctx, host, opts.District)
 	if err != nil {
 		return Result{}, err
 	}
-	if p, ok := e.Config.Attachments.(*attachment.Marked); ok && opts.Attachments != nil && !opts.ForAudit {
-		if err := p.CheckForCopy(ctx); err != nil {
+	if marked, ok := host.Config.Attachments.(*attachment.Marked); ok && opts.Attachments != nil && !opts.ForAudit {
+		if err := marked.CheckForCopy(ctx); err != nil {
 			return Result{}, err
 		}
 	}
-	result, err := e.Node.Backup(ctx, to, logs, opts)
+	result, err := host.Node.Backup(ctx, to, logs, opts)
 	return result, copyError(err)
 }
 
-// logsToCopy returns the sorted districts of the ward that a district is part of, or nil for "".
-func logsToCopy(ctx context.Context, e *core.Host, district string) ([]string, error) {
+// Verify reads the backup in s, and returns [engine.ErrCorrupt] if it differs from what [Write] reported as written.
+func Verify(ctx context.Context, s store.Store, written Result) error {
+	return copyError(node.Verify(ctx, s, written))
+}
+
+// logsToCopy returns the sorted ids of all districts in the lineage of a district. For "" it returns nil, which means
+// the whole store.
+func logsToCopy(ctx context.Context, host *core.Host, district string) ([]string, error) {
 	if district == "" {
 		return nil, nil
 	}
-	if _, err := e.Register(ctx, district); err != nil {
+	if _, err := host.Register(ctx, district); err != nil {
 		return nil, err
 	}
-	logs, err := e.LineageLogs(ctx, district)
+	logs, err := host.LineageLogs(ctx, district)
 	slices.Sort(logs)
 	return logs, err
 }
 
-// copyError is wrap for a backup or a restore.
+// copyError turns the error of a backup or restore into an error of the engine.
 func copyError(err error) error {
 	if occupied, ok := errors.AsType[*node.OccupiedError](err); ok {
-		e := errs.New(errs.ErrInvalid, "cơ sở dữ liệu đã có địa phương «"+occupied.District+"» nên không ghi gì",
+		refusal := errs.New(errs.ErrInvalid, "cơ sở dữ liệu đã có địa phương «"+occupied.District+"» nên không ghi gì",
 			"the database already contains data of «"+occupied.District+"», and was not changed")
 		if occupied.IsOther {
-			return e.WithHint("dùng cơ sở dữ liệu trống, hoặc nêu địa phương cần thêm", "use an empty database, or name the ward to add")
+			return refusal.WithHint("dùng cơ sở dữ liệu trống, hoặc nêu địa phương cần thêm", "use an empty database, or name the ward to add")
 		}
-		return e.WithHint("dùng cơ sở dữ liệu trống", "use an empty database")
+		return refusal.WithHint("dùng cơ sở dữ liệu trống", "use an empty database")
 	}
 	if tied, ok := errors.AsType[*node.TiedError](err); ok {
 		return errs.New(errs.ErrConflict, "hồ sơ "+tied.Number+" còn đang làm cùng «"+tied.Other+"» nên địa phương chưa chuyển đi được",
@@ -102,9 +111,4 @@ func copyError(err error) error {
 			WithHint("kiểm tra ổ đĩa rồi làm lại", "check the disk, then copy again")
 	}
 	return tenant.Wrap(err)
-}
-
-// Verify reads a copy back, and returns ErrCorrupt if it differs from what was copied.
-func Verify(ctx context.Context, s store.Store, c Result) error {
-	return copyError(node.Verify(ctx, s, c))
 }

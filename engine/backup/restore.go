@@ -10,23 +10,32 @@ import (
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Restore copies a backup into the engine's store in one transaction, reads it back, and begins an
-// epoch in each district; see [Engine.BeginEpoch]. It returns those epochs. If it fails, only some
-// papers may have been added. If it has been done before and no entry was written since, it only
-// copies the papers that are still missing and not erased; the result is a repeat if it has copied none.
+// Restore copies a backup into the engine's store in one transaction, reads it back, and begins an epoch in each
+// restored district. It returns those epochs. If Restore fails, nothing has changed, except that some attachments may
+// have been added.
 //
-// It overwrites nothing. Without opts.District the store must be empty. With it, the store may have
-// other wards at work, but this one only as it was when it left. Anything else is an ErrInvalid, as is
-// an audit copy, a procedure that the store has with other rules under the same version, and a store
-// that is no [store.Atomic].
-func Restore(ctx context.Context, eng *engine.Engine, backup store.Store, opts Options) (result Result, epochs []view.Epoch, err error) {
-	e := core.HostOf(eng)
-	reader, err := e.Reader(ctx, backup, opts.Attachments)
+// Restore overwrites nothing. Without opts.District, the store must be empty. With opts.District, other districts may
+// be at work in the store, but the named district must be absent, or exactly as it was when it left.
+//
+// Restore may be repeated as long as no entry has been written since. It then copies only the attachments that are
+// still missing and not erased, and sets result.IsRepeat if there are none.
+//
+// Restore returns
+//
+//   - [engine.ErrNotFound] if the backup does not contain opts.District;
+//   - [engine.ErrInvalid] if it would have to overwrite data, if the backup is an audit copy, if the store has the same
+//     version of a procedure with other rules, or if the store is not a [store.Atomic];
+//   - [engine.ErrInvalid] if the backup is dated in the future and would join other districts;
+//   - [engine.ErrCorrupt] if the restored data differs from the backup when it is read back.
+func Restore(ctx context.Context, e *engine.Engine, backup store.Store, opts Options) (result Result, epochs []view.Epoch, err error) {
+	host := core.HostOf(e)
+	reader, err := host.Reader(ctx, backup, opts.Attachments)
 	if err != nil {
 		return result, nil, err
 	}
@@ -42,9 +51,9 @@ func Restore(ctx context.Context, eng *engine.Engine, backup store.Store, opts O
 	if err != nil {
 		return result, nil, err
 	}
-	result, begun, err := e.Node.Restore(ctx, from.Node, logs, opts)
+	result, begun, err := host.Node.Restore(ctx, from.Node, logs, opts)
 	if occupied, ok := errors.AsType[*node.OccupiedError](err); ok && !occupied.IsOther {
-		return result, nil, explainOccupied(ctx, e, backup, occupied)
+		return result, nil, explainOccupied(ctx, host, backup, occupied)
 	}
 	for _, state := range begun {
 		epochs = append(epochs, describe.LastEpoch(state))
@@ -52,12 +61,44 @@ func Restore(ctx context.Context, eng *engine.Engine, backup store.Store, opts O
 	return result, epochs, copyError(err)
 }
 
-// explainOccupied says how a backup differs from the district that the store has, and what can be done.
-func explainOccupied(ctx context.Context, e *core.Host, backup store.Store, occupied *node.OccupiedError) error {
+// BeginEpoch records that a district and its predecessors may have lost their latest work, and returns the new epochs.
+// An empty district means every district that has not left. Use BeginEpoch for a loss that the engine cannot detect,
+// such as a disk that was rolled back to a snapshot, and call it before anything else is written.
+//
+// Naming a district that has left for another database reopens it. That cancels the transfer, and the work that was
+// done in the other database is lost.
+//
+// The error is [engine.ErrNotFound] if the district is unknown.
+func BeginEpoch(ctx context.Context, e *engine.Engine, district string) (view.Epochs, error) {
+	host := core.HostOf(e)
+	doc := view.Epochs{Epochs: []view.Epoch{}}
+	logs, err := host.Logs(ctx, district)
+	if err != nil {
+		return doc, err
+	}
+	for _, log := range logs {
+		state, err := host.Register(ctx, log)
+		if err != nil {
+			return doc, err
+		}
+		if state.HasLeft() && district == "" {
+			continue
+		}
+		if state, err = host.Node.BeginEpoch(ctx, log, register.Declared); err != nil {
+			return doc, tenant.Wrap(err)
+		}
+		doc.Epochs = append(doc.Epochs, describe.LastEpoch(state))
+	}
+	return doc, nil
+}
+
+// explainOccupied returns an error that says how a backup differs from the district in the store, and what the operator
+// can do.
+func explainOccupied(ctx context.Context, host *core.Host, backup store.Store, occupied *node.OccupiedError) error {
 	name := occupied.District
-	isStale, staleErr := continues(ctx, e.Store, backup, name)
-	isNewer, newerErr := continues(ctx, backup, e.Store, name)
-	state, err := e.Node.Districts.Refresh(ctx, name)
+	isStale, staleErr := continues(ctx, host.Store, backup, name)
+	isNewer, newerErr := continues(ctx, backup, host.Store, name)
+	state, err := host.Node.Districts.Refresh(ctx, name)
 	if err := errors.Join(staleErr, newerErr, err); err != nil {
 		return tenant.Wrap(err)
 	}
@@ -86,8 +127,8 @@ func explainOccupied(ctx context.Context, e *core.Host, backup store.Store, occu
 		"go on working here, have the ward leave the other database, and enter its work again; to keep the file's copy instead, use an empty database")
 }
 
-// continues reports whether a district's register and log in one store have the records with which they
-// end in an earlier one.
+// continues reports whether the store later continues the history of a district in the store earlier: whether it has
+// the records with which the district's register and log end there.
 func continues(ctx context.Context, later, earlier store.Store, district string) (bool, error) {
 	found, err := earlier.Districts(ctx, district)
 	if err != nil || len(found) == 0 {

@@ -1,0 +1,59 @@
+package backup_test
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/sqlite"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/backup"
+)
+
+// A store in memory is backed up, and the backup is restored into a new SQLite database.
+func Example() {
+	ctx := context.Background()
+	newStore := func() *memory.Store { return memory.New(memory.Config{Virtual: true}) }
+	alice := engine.Identity{District: "borough", Officer: "alice"}
+
+	original := must(engine.Open(ctx, engine.Config{Store: newStore(), Files: os.DirFS("../examples/first")}))
+	if err := original.Advance(ctx, time.Date(2026, time.March, 2, 10, 0, 0, 0, time.UTC)); err != nil {
+		log.Fatal(err)
+	}
+	site := engine.Command{Values: map[string]string{"site": "1 High St"}}
+	must(original.As(alice).OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site}))
+
+	saved := newStore()
+	written := must(backup.Write(ctx, original, saved, backup.Options{}))
+	if err := backup.Verify(ctx, saved, written); err != nil {
+		log.Fatal(err)
+	}
+	fmt.Printf("saved %d district with %d case\n", written.Districts, written.Cases)
+
+	dir := must(os.MkdirTemp("", "restore"))
+	defer os.RemoveAll(dir)
+	db := must(sqlite.Open(ctx, sqlite.Config{Path: filepath.Join(dir, "cases.db"), Mode: sqlite.Create, Virtual: true}))
+	defer db.Close()
+	restored := must(engine.Open(ctx, engine.Config{Store: db, Language: "en"}))
+	_, epochs, err := backup.Restore(ctx, restored, saved, backup.Options{})
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println("new epoch in", epochs[0].District)
+	fmt.Println(*must(restored.As(alice).Case(ctx, "PP-1")).Duty)
+	// Output:
+	// saved 1 district with 1 case
+	// new epoch in borough
+	// Check the application
+}
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		log.Fatal(err)
+	}
+	return v
+}
