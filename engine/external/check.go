@@ -16,32 +16,32 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// checkLists says what storing each of the incoming lists would do, and why it may be a mistake.
+// checkLists reports the effect that storing each incoming list would have, and warns of likely mistakes.
 func (c *call) checkLists(ctx context.Context, d *describe.District, incoming []tenant.List) (checked []view.CheckedList, err error) {
 	stored, err := c.LoadLists(ctx, d.Register.District)
 	if err != nil {
 		return nil, err
 	}
 	after := slices.Concat(incoming, slices.DeleteFunc(slices.Clone(stored), func(old tenant.List) bool {
-		return slices.ContainsFunc(incoming, func(n tenant.List) bool { return n.ID() == old.ID() })
+		return slices.ContainsFunc(incoming, func(list tenant.List) bool { return list.ID() == old.ID() })
 	}))
-	for i, n := range incoming {
-		effect, warnings := compareList(&n, listsOf(stored, n.System))
+	for i, list := range incoming {
+		effect, warnings := compareList(&list, listsOf(stored, list.System))
 		if effect != view.ListUnchanged {
-			warnings = append(warnings, checkListDistrict(&n, d.Names.District, slices.Concat(stored, incoming[:i]))...)
+			warnings = append(warnings, checkListDistrict(&list, d.Names.District, slices.Concat(stored, incoming[:i]))...)
 		}
-		if all := listsOf(after, n.System); effect != view.ListUnchanged && latestDay(all) == n.Day {
-			m, err := tenant.ReadLists(all, d, time.Time{})
+		if all := listsOf(after, list.System); effect != view.ListUnchanged && latestDay(all) == list.Day {
+			report, err := tenant.ReadLists(all, d, time.Time{})
 			if err != nil {
 				return nil, errs.Invalid(err)
 			}
-			for _, doubt := range m.Doubts {
+			for _, doubt := range report.Doubts {
 				if doubt.Kind == externallist.DoubtList {
 					warnings = append(warnings, doubt.Message)
 				}
 			}
 		}
-		x := view.CheckedList{File: n.File, Day: n.Day, System: n.System, ExternalCases: len(n.Cases), Effect: effect}
+		x := view.CheckedList{File: list.File, Day: list.Day, System: list.System, ExternalCases: len(list.Cases), Effect: effect}
 		for _, w := range warnings {
 			x.Warnings = append(x.Warnings, w.In(d.Lang))
 		}
@@ -50,15 +50,17 @@ func (c *call) checkLists(ctx context.Context, d *describe.District, incoming []
 	return checked, nil
 }
 
-func listsOf(notes []tenant.List, system string) (lists []externallist.List) {
-	for _, n := range notes {
-		if n.System == system {
-			lists = append(lists, n.List)
+// listsOf returns the lists that belong to one system.
+func listsOf(all []tenant.List, system string) (lists []externallist.List) {
+	for _, list := range all {
+		if list.System == system {
+			lists = append(lists, list.List)
 		}
 	}
 	return lists
 }
 
+// latestDay returns the day of the latest list, or 0 if there is none.
 func latestDay(lists []externallist.List) (day calendar.Date) {
 	for _, l := range lists {
 		day = max(day, l.Day)
@@ -66,26 +68,26 @@ func latestDay(lists []externallist.List) (day calendar.Date) {
 	return day
 }
 
-// compareList compares a list with the stored ones of its system.
-func compareList(n *tenant.List, stored []externallist.List) (effect view.ListEffect, warnings []i18n.Text) {
+// compareList compares a list with the stored lists of its system, and returns the effect of storing it.
+func compareList(list *tenant.List, stored []externallist.List) (effect view.ListEffect, warnings []i18n.Text) {
 	warn := func(vi, en string, args ...any) { warnings = append(warnings, i18n.Textf(vi, en, args...)) }
 	latest := latestDay(stored)
-	if effect = view.ListAdded; n.Day < latest {
+	if effect = view.ListAdded; list.Day < latest {
 		effect = view.ListEarlier
 	}
 	for _, old := range stored {
-		if old.Day != n.Day {
+		if old.Day != list.Day {
 			continue
 		}
-		same, changed := overlap(n, &old)
+		same, changed := overlap(list, &old)
 		switch lost := len(old.Cases) - same - changed; {
-		case same == len(n.Cases) && lost == 0:
+		case same == len(list.Cases) && lost == 0:
 			return view.ListUnchanged, nil
-		case old.File != n.File && changed > 0:
+		case old.File != list.File && changed > 0:
 			warn("Tệp «%s» cùng ngày ghi khác về %d hồ sơ. Để thay tệp ấy, hãy đặt cùng tên với nó.",
 				"The file «%s» of the same day says otherwise of %d dossier(s). To replace that file, use its name.", old.File, changed)
-		case old.File != n.File:
-		case n.Day < latest:
+		case old.File != list.File:
+		case list.Day < latest:
 			effect = view.ListReplaces
 			warn("Tệp thay danh sách của một ngày đã qua, nên lịch sử hồ sơ sẽ đổi.", "It replaces the list of a past day, so the dossiers' history changes.")
 		default:
@@ -96,27 +98,27 @@ func compareList(n *tenant.List, stored []externallist.List) (effect view.ListEf
 		}
 	}
 	switch {
-	case len(n.Cases) == 0:
+	case len(list.Cases) == 0:
 		warn("Danh sách không có hồ sơ nào.", "The list has no dossiers.")
-	case !slices.ContainsFunc(n.Cases, func(d externallist.Case) bool { return !d.Due.IsZero() }):
+	case !slices.ContainsFunc(list.Cases, func(row externallist.Case) bool { return !row.Due.IsZero() }):
 		warn("Danh sách không ghi hạn, nên không biết được hồ sơ nào trễ. Hãy xuất kèm cột «Ngày hẹn trả».",
 			"The list gives no due dates, so it cannot show what is late. Export it with the column «Ngày hẹn trả».")
 	}
 	return effect, warnings
 }
 
-// overlap counts the dossiers that two lists share, by whether their rows agree. Applicants do not count.
-func overlap(n *tenant.List, other *externallist.List) (same, changed int) {
-	public := func(d externallist.Case) externallist.Case {
-		d.Applicant, d.Phone = "", ""
-		return d
+// overlap counts the cases that two lists share, separately for equal and for changed rows. It ignores applicants.
+func overlap(list *tenant.List, other *externallist.List) (same, changed int) {
+	public := func(row externallist.Case) externallist.Case {
+		row.Applicant, row.Phone = "", ""
+		return row
 	}
 	rows := map[string]externallist.Case{}
-	for _, d := range other.Cases {
-		rows[d.Code] = public(d)
+	for _, row := range other.Cases {
+		rows[row.Code] = public(row)
 	}
-	for _, d := range n.Cases {
-		if row, ok := rows[d.Code]; row == public(d) {
+	for _, row := range list.Cases {
+		if theirs, ok := rows[row.Code]; theirs == public(row) {
 			same++
 		} else if ok {
 			changed++
@@ -125,17 +127,17 @@ func overlap(n *tenant.List, other *externallist.List) (same, changed int) {
 	return same, changed
 }
 
-// checkListDistrict warns of a list that seems to be another ward's: by its title, or by the office in its
-// codes. What an earlier list has had is taken for the ward's own.
-func checkListDistrict(n *tenant.List, district i18n.Text, earlier []tenant.List) []i18n.Text {
-	place, isCommune := communeIn(n.Place)
+// checkListDistrict warns of a list that seems to belong to another district, judging by its title or by the office in
+// its codes. A title or office that occurs in an earlier list is accepted as the district's own.
+func checkListDistrict(list *tenant.List, district i18n.Text, earlier []tenant.List) []i18n.Text {
+	place, isCommune := communeIn(list.Place)
 	own, _ := communeIn(cmp.Or(district.VI, district.EN))
-	if isCommune && place != own && !slices.ContainsFunc(earlier, func(e tenant.List) bool { return e.Place == n.Place }) {
-		return []i18n.Text{i18n.Textf("Tiêu đề danh sách ghi «%s», còn đây là %s.", "The list's title says «%s», but this is %s.", n.Place, district)}
+	if isCommune && place != own && !slices.ContainsFunc(earlier, func(old tenant.List) bool { return old.Place == list.Place }) {
+		return []i18n.Text{i18n.Textf("Tiêu đề danh sách ghi «%s», còn đây là %s.", "The list's title says «%s», but this is %s.", list.Place, district)}
 	}
-	office, usual := n.Office(), ""
-	for _, e := range slices.Backward(earlier) {
-		other := e.Office()
+	office, usual := list.Office(), ""
+	for _, old := range slices.Backward(earlier) {
+		other := old.Office()
 		if other == office {
 			return nil
 		}
@@ -148,8 +150,8 @@ func checkListDistrict(n *tenant.List, district i18n.Text, earlier []tenant.List
 		"Its codes begin with %s, but those of earlier lists with %s. It may be the list of another office.", office, usual)}
 }
 
-// communeIn returns the folded name in a title, without "UBND xã" and the like, and without the
-// province after a comma. It reports whether the title is that of a commune.
+// communeIn returns the folded place name in a title, without a prefix such as "UBND xã" and without the province after
+// a comma. It also reports whether the title is that of a commune.
 func communeIn(title string) (name string, isCommune bool) {
 	title, _, _ = strings.Cut(title, ",")
 	name = strings.TrimPrefix(strings.TrimPrefix(i18n.Fold(title), "ubnd"), "uybannhandan")

@@ -7,19 +7,27 @@ import (
 	"github.com/motcua/motcua/engine/internal/core"
 )
 
-// Client loads and reads the lists of official systems for one caller.
+// Client loads and reads the lists of official systems for one caller. It takes the caller, language, district and time
+// from the [engine.Client] that was passed to [For]. It is immutable, cheap to create and safe for concurrent use.
 //
-// It has the caller, language, district and time of the [engine.Client] that it was made from, and checks
-// that caller's rights in every method. It is immutable, cheap to make and safe for concurrent use.
+// Where a method needs one district and the client names none, it takes the caller's own, or else the only district in
+// the store. If that leaves several, the error is [engine.ErrInvalid]. An unknown district is [engine.ErrNotFound].
+//
+// Each method names the right that it needs in the client's district; [engine.Rights] says who has that right. In
+// addition to the errors that it lists, a method returns
+//
+//   - [engine.ErrUnauthenticated] if the caller is not known, and [engine.ErrDenied] if they lack the right;
+//   - [engine.ErrUnavailable] if the store does not answer.
 type Client struct{ client *engine.Client }
 
 // For returns a Client that acts for the caller of c.
 func For(c *engine.Client) Client { return Client{c} }
 
-// call is one call of a [Client].
+// call is the state of one method call of a [Client].
 type call struct{ *core.Call }
 
+// begin starts a call. The returned context caches registers, as [core.Begin] describes.
 func (c Client) begin(ctx context.Context, mode core.Mode) (context.Context, *call, error) {
-	ctx, q, err := core.Begin(ctx, c.client, mode)
-	return ctx, &call{q}, err
+	ctx, begun, err := core.Begin(ctx, c.client, mode)
+	return ctx, &call{begun}, err
 }

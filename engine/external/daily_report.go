@@ -16,44 +16,46 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// DailyReport returns the digest of the stored lists of the client's district, as of 08:00 on the day of the
-// latest: a list cannot tell what is late after that. It names no applicant. A system that has no list of
-// that day is left out, with a note. The error is ErrNotFound if there is no list.
+// DailyReport summarises the stored lists of the client's district: which external cases are overdue, due soon, new or
+// stalled. The report is as of 08:00 on the day of the latest list, because a list cannot show what became late after
+// that. A system that has no list for that day is left out, and the report says so. The report names no applicant.
+//
+// The caller needs [engine.OpReport]. The error is [engine.ErrNotFound] if no list has been loaded.
 func (c Client) DailyReport(ctx context.Context) (doc view.DailyReport, err error) {
-	ctx, q, err := c.begin(ctx, core.RegisterQuery)
+	ctx, call, err := c.begin(ctx, core.RegisterQuery)
 	if err != nil {
 		return doc, err
 	}
-	name, err := q.DistrictFor(ctx, engine.OpReport)
+	name, err := call.DistrictFor(ctx, engine.OpReport)
 	if err != nil {
 		return doc, err
 	}
-	d, err := q.District(ctx, name)
+	d, err := call.District(ctx, name)
 	if err != nil {
 		return doc, err
 	}
-	stored, err := q.LoadLists(ctx, name)
+	stored, err := call.LoadLists(ctx, name)
 	if err != nil {
 		return doc, err
 	}
-	if q.IsRewound {
-		stored = slices.DeleteFunc(slices.Clone(stored), func(n tenant.List) bool { return n.Day > d.Calendar().DateOf(q.At) })
+	if call.IsRewound {
+		stored = slices.DeleteFunc(slices.Clone(stored), func(list tenant.List) bool { return list.Day > d.Calendar().DateOf(call.At) })
 	}
 	lists, notes := currentLists(stored)
-	m, err := tenant.ReadLists(lists, d, time.Time{})
+	report, err := tenant.ReadLists(lists, d, time.Time{})
 	if err != nil {
 		return doc, errs.New(errs.ErrNotFound, "chưa nạp danh sách nào", "no list has been loaded")
 	}
-	m.Place, m.Notes = d.Title(), notes
-	return view.NewDailyReport(m), nil
+	report.Place, report.Notes = d.Title(), notes
+	return view.NewDailyReport(report), nil
 }
 
-// currentLists returns the lists of the systems that have one of the latest day, without applicants, and
-// a note for each other system. Read with the rest, its dossiers would seem to have ended.
+// currentLists returns, without applicants, the lists of those systems that have a list for the latest day. For each
+// other system it returns a note instead, because that system's cases would otherwise seem to have ended.
 func currentLists(stored []tenant.List) (lists []externallist.List, notes []i18n.Text) {
 	latest, day := map[string]calendar.Date{}, calendar.Date(0)
-	for _, n := range stored {
-		latest[n.System], day = max(latest[n.System], n.Day), max(day, n.Day)
+	for _, list := range stored {
+		latest[list.System], day = max(latest[list.System], list.Day), max(day, list.Day)
 	}
 	for _, system := range slices.Sorted(maps.Keys(latest)) {
 		if latest[system] == day {

@@ -5,13 +5,18 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
+	"time"
+
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
@@ -19,39 +24,164 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// ExternalList returns a list of an official system as it was loaded, also if it has been replaced since. It has
-// no applicants. digest is that in the district's register, or its first 12 or more digits. The error is
-// ErrNotFound if there is no such list, and ErrCorrupt if it no longer has that digest.
+// Load stores lists of an official system in the client's district, so that their cases appear as external cases.
+// system names the official system. If it is empty, each list belongs to the office that issued its codes; see
+// [externallist.List.Source].
+//
+// Lists may arrive late or repeatedly. A list replaces the stored list with the same system, day and file name. The
+// register records who loaded each list and its digest, by which [Client.ExternalList] also finds a replaced list.
+//
+// The response gives the effect of each list, with the warnings of [Client.CheckLists], and the counts of all external
+// cases of the district. A warning does not prevent a list from being stored.
+//
+// The caller needs [engine.OpCaseExternal]. Load returns
+//
+//   - [engine.ErrInvalid] if a row has no code, or if the client asks about another time;
+//   - [engine.ErrInvalid] if a list has a future date, which would make cases look late until then. Only the operator
+//     may store such a list;
+//   - [engine.ErrUnavailable] while the engine does not trust the system clock.
+func (c Client) Load(ctx context.Context, system string, lists []externallist.List) (doc view.ExternalLists, err error) {
+	ctx, call, err := c.begin(ctx, core.Change)
+	if err != nil {
+		return doc, err
+	}
+	return call.load(ctx, system, lists, true)
+}
+
+// CheckLists reports what [Client.Load] would do, but stores nothing, so its counts are those of the lists that are
+// already stored. It warns of a list that seems to belong to another district, is incomplete, or repeats an earlier
+// day. lists may be empty.
+//
+// The caller needs [engine.OpCaseExternal]. CheckLists returns [engine.ErrInvalid] for the same reasons as Load.
+func (c Client) CheckLists(ctx context.Context, system string, lists []externallist.List) (doc view.ExternalLists, err error) {
+	ctx, call, err := c.begin(ctx, core.UnheldChange)
+	if err != nil {
+		return doc, err
+	}
+	return call.load(ctx, system, lists, false)
+}
+
+// ExternalList returns a list as it was loaded, but without its applicants, even if the list has been replaced since.
+// digest is the digest that the district's register records for the list, or at least its first 12 digits.
+//
+// The caller needs [engine.OpAudit]. The error is [engine.ErrNotFound] if there is no such list, and
+// [engine.ErrCorrupt] if the stored list no longer matches its digest.
 func (c Client) ExternalList(ctx context.Context, digest string) (doc view.StoredList, err error) {
-	ctx, q, err := c.begin(ctx, core.Present)
+	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return doc, err
 	}
-	district, err := q.DistrictFor(ctx, engine.OpAudit)
+	district, err := call.DistrictFor(ctx, engine.OpAudit)
 	if err != nil {
 		return doc, err
 	}
-	logs, err := q.Logs(ctx, district)
+	logs, err := call.Logs(ctx, district)
 	for _, log := range logs {
-		items, err := kv.List.Items(ctx, q.Store, log)
+		items, err := kv.List.Items(ctx, call.Store, log)
 		if err != nil {
 			return doc, tenant.Wrap(err)
 		}
-		i := slices.IndexFunc(items, func(n store.Item) bool { return strings.HasPrefix(n.Name, digest) })
+		i := slices.IndexFunc(items, func(item store.Item) bool { return strings.HasPrefix(item.Name, digest) })
 		if i < 0 || len(digest) < view.ShortDigest {
 			continue
 		}
 		stored, err := register.UnpackList(items[i].Value)
-		var n tenant.List
+		var list tenant.List
 		if err == nil && stored.Digest() != items[i].Name {
 			err = errors.New("the list does not have its digest")
 		}
-		if err = cmp.Or(err, json.Unmarshal(stored.Public, &n)); err != nil {
+		if err = cmp.Or(err, json.Unmarshal(stored.Public, &list)); err != nil {
 			return doc, tenant.Wrap(items[i].Unreadable(err))
 		}
-		n.Cases = append([]externallist.Case{}, n.Cases...) // never nil
-		return view.StoredList{District: log, System: n.System, Digest: items[i].Name, List: n.List}, nil
+		list.Cases = append([]externallist.Case{}, list.Cases...) // never nil
+		return view.StoredList{District: log, System: list.System, Digest: items[i].Name, List: list.List}, nil
 	}
 	return doc, cmp.Or[error](err, errs.New(errs.ErrNotFound, "không có danh sách mang mã băm ấy", "no list has that digest").
 		WithHint("lấy mã băm trong các thay đổi của địa phương", "take the digest from the district's history"))
+}
+
+// load checks lists, and stores them if stores is set.
+func (c *call) load(ctx context.Context, system string, lists []externallist.List, stores bool) (doc view.ExternalLists, err error) {
+	name, err := c.DistrictFor(ctx, engine.OpCaseExternal)
+	if err != nil {
+		return doc, err
+	}
+	d, err := c.District(ctx, name)
+	if err != nil {
+		return doc, err
+	}
+	now, err := c.Now(ctx)
+	if err != nil {
+		return doc, err
+	}
+	for _, l := range lists {
+		if !c.IsOperator && l.Day > d.Calendar().DateOf(now) {
+			return doc, errs.New(errs.ErrInvalid, "ngày «"+l.Day.String()+"» của danh sách chưa đến", "the list's date «"+l.Day.String()+"» is in the future")
+		}
+	}
+	incoming, err := mergeLists(norm.NFC.String(system), lists)
+	if err != nil {
+		return doc, err
+	}
+	checked, err := c.checkLists(ctx, d, incoming)
+	if err != nil {
+		return doc, err
+	}
+	if stores {
+		by, err := c.AuthorIn(ctx, name)
+		if err == nil {
+			err = c.storeLists(ctx, name, by, incoming)
+		}
+		if err != nil {
+			return doc, err
+		}
+	}
+	all, err := c.ExternalCasesAt(ctx, name, time.Time{})
+	return view.ExternalLists{
+		District: name, Title: d.Title(), Systems: describe.CountSystems(all, ""), Lists: checked, Unmatched: describe.UnmatchedNames(all),
+	}, err
+}
+
+// mergeLists assigns each list to its system, joins the lists that have the same system, day and file name, and sorts
+// the result by key.
+func mergeLists(system string, lists []externallist.List) ([]tenant.List, error) {
+	merged := map[register.List]tenant.List{}
+	for _, l := range lists {
+		if slices.ContainsFunc(l.Cases, func(row externallist.Case) bool { return row.Code == "" }) {
+			return nil, errs.New(errs.ErrInvalid, "danh sách có hồ sơ không có mã", "a list has a dossier without a code")
+		}
+		list := tenant.List{System: cmp.Or(system, l.Source()), List: l}
+		list.Cases = slices.Concat(merged[list.ID()].Cases, l.Cases)
+		list.Doubts = slices.Concat(merged[list.ID()].Doubts, l.Doubts)
+		merged[list.ID()] = list
+	}
+	return slices.SortedFunc(maps.Values(merged), func(a, b tenant.List) int { return strings.Compare(a.ID().Key(), b.ID().Key()) }), nil
+}
+
+// storeLists stores the result of mergeLists, and records the new and changed lists in the register. A replaced list
+// stays in the store, without its applicants.
+func (c *call) storeLists(ctx context.Context, district, by string, lists []tenant.List) error {
+	var replaced []string
+	err := c.AppendEvidence(ctx, district, by, func(s *register.State) (records []register.Record, err error) {
+		current, erased := s.Lists()
+		var items []store.Item
+		replaced = nil
+		for _, list := range lists {
+			stored, err := list.Encode(erased)
+			if err != nil {
+				return nil, errs.Invalid(err)
+			}
+			id := list.ID()
+			id.Cases, id.Digest = len(list.Cases), stored.Digest()
+			items = append(items, kv.List.Item(id.Digest, stored.Pack()))
+			if old := current[id.Key()]; old != id.Digest {
+				records, replaced = append(records, register.Evidence(register.ListKind, id.Key(), id)), append(replaced, old)
+			}
+		}
+		return records, kv.Write(ctx, c.Store, district, items...)
+	})
+	if err != nil || !slices.ContainsFunc(replaced, func(digest string) bool { return digest != "" }) {
+		return err
+	}
+	return c.PruneApplicants(ctx, district)
 }
