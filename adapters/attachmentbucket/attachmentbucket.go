@@ -1,12 +1,14 @@
-// Package attachmentbucket keeps papers in a bucket of a server that speaks S3. Any number of machines
-// and databases may share it. The server must show every write to all readers at once.
+// Package attachmentbucket stores the attachments of cases in a bucket of an S3-compatible server. It implements
+// [store.Attachments], for engine.Config.Attachments:
 //
-// A paper has the key that it has in package attachmentfolder once it is attached, such as "3f/3fa9…",
-// so any tool can copy a folder into a bucket, and back. While a paper is unattached, there is also
-// an empty object "new/3fa9…". No content is ever copied or moved, so none can return after it
-// was erased.
+//	attachments, err := attachmentbucket.New("s3://motcua/province?endpoint=https://s3.example", os.Getenv)
 //
-//	papers, err := attachmentbucket.New("s3://papers/province?endpoint=https://s3.example", os.Getenv)
+// Any number of machines and databases may share the bucket. The server must be strongly consistent: every write must
+// be visible to all readers immediately.
+//
+// The key of an attachment, such as "3f/3fa9…", is its final path in package attachmentfolder, so any tool can copy a
+// folder into a bucket and back. Until a case refers to the attachment, an empty object "new/3fa9…" marks it as
+// unattached. Content is never copied or moved, so it cannot reappear after it was erased.
 package attachmentbucket
 
 import (
@@ -33,29 +35,33 @@ import (
 
 var _ store.Attachments = (*Bucket)(nil)
 
-// Bucket is the papers under one prefix of a bucket, which must exist.
+// Bucket holds the attachments under one prefix of a bucket, which must exist. It is safe for concurrent use. Its
+// methods report a failure of the server, wrong credentials and a missing bucket as [store.ErrUnavailable].
 type Bucket struct {
 	client *minio.Client
-	// writer sends no request twice. An attempt that was given up may still take effect, even after
-	// the paper was erased. So the upload fails instead, and what arrives late stays unattached.
+	// writer never retries a request, because an abandoned attempt may still take effect, even after the attachment was
+	// erased. The upload fails instead, and content that arrives late stays unattached.
 	writer       *minio.Client
 	name, prefix string
 	exists       atomic.Bool // the bucket has been seen
 }
 
-// Limits of a request. A server that does not answer fails it within a minute.
+// The limits of a request. If the server does not answer, the request fails within a minute.
 const (
 	attempts      = 3
 	answerTimeout = 10 * time.Second
 	writeTimeout  = 45 * time.Second
 )
 
-// New returns the papers at an address like s3://bucket/prefix?endpoint=URL&region=NAME. It does not
-// connect yet. getenv supplies AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, and
-// in place of the parameters AWS_ENDPOINT_URL_S3 or AWS_ENDPOINT_URL, and AWS_REGION. There is no
-// default endpoint, because a forgotten setting must not send papers abroad.
+// New returns the attachments at an address of the form s3://bucket/prefix?endpoint=URL&region=NAME. It does not
+// connect to the server yet.
 //
-// The error is an [i18n.Error] that does not repeat the address.
+// getenv supplies the credentials: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN. If the address has
+// no endpoint, getenv supplies AWS_ENDPOINT_URL_S3 or AWS_ENDPOINT_URL, and if it has no region, AWS_REGION. There is
+// no default endpoint, because a forgotten setting must not send attachments abroad.
+//
+// New fails if the address or the endpoint is invalid. The error is an [i18n.Error], and does not quote the address,
+// which may contain a secret.
 func New(address string, getenv func(string) string) (*Bucket, error) {
 	u, err := url.Parse(address)
 	if err != nil || u.Scheme != "s3" || s3utils.CheckValidBucketName(u.Hostname()) != nil || u.Port() != "" {
@@ -104,20 +110,20 @@ type addressError i18n.Text
 func (e addressError) Error() string   { return e.EN }
 func (e addressError) Text() i18n.Text { return i18n.Text(e) }
 
-// contentKey returns the key of a paper's content.
+// contentKey returns the key of an attachment's content.
 func (b *Bucket) contentKey(name string) string { return path.Join(b.prefix, name[:2], name) }
 
-// markKey returns the key of the object that marks a paper as unattached.
+// markKey returns the key of the object that marks an attachment as unattached.
 func (b *Bucket) markKey(name string) string { return path.Join(b.prefix, "new") + "/" + name }
 
-// Put implements [store.Attachments]. The content passes through a temporary file, because its key is
-// known only at its end.
+// Put implements [store.Attachments]. The content passes through a temporary file, because its key is known only after
+// all of it has been written.
 func (b *Bucket) Put(ctx context.Context, write func(io.Writer) (string, error)) error {
 	file, err := os.CreateTemp("", "motcua-paper-")
 	if err != nil {
 		return unavailable(err)
 	}
-	if os.Remove(file.Name()) != nil { // Windows removes no open file; elsewhere even a kill leaves none
+	if os.Remove(file.Name()) != nil { // Windows cannot remove an open file; elsewhere not even a crash leaves it behind
 		defer os.Remove(file.Name())
 	}
 	defer file.Close()
@@ -132,7 +138,7 @@ func (b *Bucket) Put(ctx context.Context, write func(io.Writer) (string, error))
 	if err != nil {
 		return unavailable(err)
 	}
-	// The mark goes first, so that Unattached finds whatever is left of an interrupted Put.
+	// The mark is written first, so that Unattached finds whatever an interrupted Put leaves behind.
 	if err := b.put(ctx, b.markKey(name), strings.NewReader(""), 0); err != nil {
 		return err
 	}
@@ -223,6 +229,7 @@ func (b *Bucket) Unattached(ctx context.Context, before time.Time) (names []stri
 	return names, unavailable(ctx.Err())
 }
 
+// statContent validates the name of an attachment, and describes its content.
 func (b *Bucket) statContent(ctx context.Context, name string) (minio.ObjectInfo, error) {
 	if err := store.CheckAttachmentName(name); err != nil {
 		return minio.ObjectInfo{}, err
@@ -230,8 +237,8 @@ func (b *Bucket) statContent(ctx context.Context, name string) (minio.ObjectInfo
 	return b.stat(ctx, b.contentKey(name))
 }
 
-// stat describes an object, or returns ErrNotFound. The server gives the same answer if the whole
-// bucket is missing, which must not pass for an erased paper.
+// stat describes an object, or returns ErrNotFound. The server also answers 404 if the whole bucket is missing, which
+// must not be mistaken for an erased attachment.
 func (b *Bucket) stat(ctx context.Context, key string) (minio.ObjectInfo, error) {
 	info, err := b.client.StatObject(ctx, b.name, key, minio.StatObjectOptions{})
 	if err == nil || minio.ToErrorResponse(err).StatusCode != http.StatusNotFound {

@@ -1,10 +1,14 @@
-// Package attachmentfolder keeps each paper as a file: unattached papers in the subfolder "new",
-// attached ones in one of 256 others. Several machines and databases may share the folder, because
-// names are unique. No file ever changes, so any program can back it up at any time.
+// Package attachmentfolder stores the attachments of cases as files in a folder. It implements [store.Attachments], for
+// engine.Config.Attachments:
 //
-// It keeps only the files; which case refers to a paper is recorded in the database.
+//	attachments := attachmentfolder.New("/var/lib/motcua/attachments")
 //
-//	papers := attachmentfolder.New("/var/lib/motcua/papers")
+// An upload stays in the subfolder "new" until a case refers to it. It then moves to one of 256 subfolders, which is
+// named after the first two digits of the attachment's name. The folder holds only the files; the database records
+// which case refers to which attachment.
+//
+// Names are unique, so several machines and databases may share the folder. A file never changes, so any program can
+// back the folder up at any time.
 package attachmentfolder
 
 import (
@@ -26,14 +30,15 @@ import (
 
 var _ store.Attachments = (*Folder)(nil)
 
-// Folder is a folder of papers. It is created by the first Put.
+// Folder is a folder of attachments. It is safe for concurrent use. Its methods report a failure of the file system as
+// [store.ErrUnavailable].
 type Folder struct{ dir string }
 
-// New returns the papers in dir, which need not exist.
+// New returns the attachments in dir. If dir does not exist, the first [Folder.Put] creates it.
 func New(dir string) *Folder { return &Folder{dir} }
 
 const (
-	incoming   = "new"
+	incoming   = "new"   // the subfolder of unattached uploads
 	partSuffix = ".part" // ends the name of an incomplete upload
 )
 
@@ -69,7 +74,7 @@ func (f *Folder) Put(ctx context.Context, write func(io.Writer) (string, error))
 }
 
 // Open implements [store.Attachments].
-func (f *Folder) Open(ctx context.Context, name string) (p *store.Attachment, err error) {
+func (f *Folder) Open(ctx context.Context, name string) (opened *store.Attachment, err error) {
 	err = f.find(name, func(r *os.Root, relPath string, attached bool) error {
 		file, err := r.Open(relPath)
 		if err != nil {
@@ -79,10 +84,10 @@ func (f *Folder) Open(ctx context.Context, name string) (p *store.Attachment, er
 		if err != nil {
 			return errors.Join(err, file.Close())
 		}
-		p = &store.Attachment{ReadSeekCloser: file, Size: info.Size(), Stored: info.ModTime(), Attached: attached}
+		opened = &store.Attachment{ReadSeekCloser: file, Size: info.Size(), Stored: info.ModTime(), Attached: attached}
 		return nil
 	})
-	return p, err
+	return opened, err
 }
 
 // Attach implements [store.Attachments].
@@ -143,8 +148,8 @@ func (f *Folder) Unattached(ctx context.Context, before time.Time) (names []stri
 	return names, err
 }
 
-// find calls do with the unattached path of a paper and, if that does not exist, with the attached
-// one. In this order it also finds a paper that is being attached concurrently.
+// find calls do with the path that an attachment has while it is unattached and, if no file is there, with the path
+// that it has afterwards. This order also finds a file that is being attached concurrently.
 func (f *Folder) find(name string, do func(r *os.Root, relPath string, attached bool) error) error {
 	if err := store.CheckAttachmentName(name); err != nil {
 		return err
@@ -168,7 +173,7 @@ func (f *Folder) withRoot(do func(*os.Root) error) error {
 	return do(r)
 }
 
-// shard returns the subfolder of an attached paper.
+// shard returns the subfolder that holds an attachment once a case refers to it.
 func shard(name string) string { return name[:2] }
 
 // ensureDir durably creates a subfolder unless it exists.

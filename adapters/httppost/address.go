@@ -8,14 +8,14 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// The refusals of a [Sender]. Each has a Text method that returns it in both languages.
+// The errors with which a [Sender] rejects an address. Each has a Text method that returns it in both languages.
 var (
-	// ErrInternal refuses an address that is not public, and not allowed.
+	// ErrInternal rejects an address that is neither public nor in an allowed range.
 	ErrInternal error = &addressError{
 		VI: "đây là địa chỉ nội bộ; dùng địa chỉ công khai, hoặc đề nghị người vận hành máy chủ cho phép",
 		EN: "the address is internal; use a public one, or ask the server's operator to allow it",
 	}
-	// ErrPlain refuses HTTP without encryption to an address that is not allowed.
+	// ErrPlain rejects unencrypted HTTP to an address outside the allowed ranges.
 	ErrPlain error = &addressError{
 		VI: "địa chỉ công khai phải dùng HTTPS",
 		EN: "a public address needs HTTPS",
@@ -32,11 +32,11 @@ func (e *addressError) Error() string { return e.EN }
 
 func (e *addressError) Text() i18n.Text { return i18n.Text(*e) }
 
-// globalIPv6 holds all public addresses of IPv6.
+// globalIPv6 contains all public IPv6 addresses.
 var globalIPv6 = netip.MustParsePrefix("2000::/3")
 
-// special are the ranges that are not public, or lead to ones that are not, although package netip counts
-// them as global. They follow IANA's registries of special-purpose addresses.
+// special are the ranges that package netip counts as global, although they are not public or lead to addresses that
+// are not. They follow IANA's registries of special-purpose addresses.
 var special = []netip.Prefix{
 	netip.MustParsePrefix("0.0.0.0/8"),        // this network
 	netip.MustParsePrefix("100.64.0.0/10"),    // carriers' NAT, and some clouds' metadata
@@ -62,7 +62,7 @@ type policy struct {
 
 func newPolicy(allowed []netip.Prefix) policy {
 	p := policy{allowed: slices.Clone(allowed), closed: slices.Clone(special)}
-	own, _ := net.InterfaceAddrs() // without them, only a public address of this machine stays open
+	own, _ := net.InterfaceAddrs() // if this fails, only this machine's public addresses stay reachable
 	for _, address := range own {
 		if network, err := netip.ParsePrefix(address.String()); err == nil {
 			p.closed = append(p.closed, netip.PrefixFrom(network.Addr(), network.Addr().BitLen()))
@@ -71,6 +71,7 @@ func newPolicy(allowed []netip.Prefix) policy {
 	return p
 }
 
+// check returns ErrInternal or ErrPlain unless ip may be reached with the given URL scheme.
 func (p *policy) check(scheme string, ip netip.Addr) error {
 	ip = ip.Unmap().WithZone("")
 	contains := func(network netip.Prefix) bool { return network.Contains(ip) }

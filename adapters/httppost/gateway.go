@@ -8,14 +8,14 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Gateway passes notices to a program that sends them by chat or SMS. It is safe for concurrent use.
+// Gateway passes notifications to a program that delivers them by chat or SMS. It is safe for concurrent use.
 type Gateway struct {
 	sender          *Sender
 	address, secret string
 }
 
-// Gateway returns the gateway at an address, with a secret as [Sender.Send] takes it. It fails if that is
-// faulty, and as [Sender.Check] does.
+// Gateway returns the gateway at an address. secret has the form that [Sender.Send] describes. Gateway returns an error
+// if the secret is malformed, or if [Sender.Check] rejects the address.
 func (s *Sender) Gateway(address, secret string) (*Gateway, error) {
 	if _, err := parseSecret(secret); err != nil {
 		return nil, err
@@ -23,7 +23,8 @@ func (s *Sender) Gateway(address, secret string) (*Gateway, error) {
 	return &Gateway{s, address, secret}, s.Check(address)
 }
 
-// SendNotification posts {type, timestamp, data} once: "notice", the time of this attempt, and the notice.
+// SendNotification makes one attempt to post a JSON object with three members: "type" is "notice", "timestamp" is the
+// time of this attempt, and "data" is the notification. The errors are those of [Sender.Send].
 func (g *Gateway) SendNotification(ctx context.Context, n view.Notification) error {
 	body, err := json.Marshal(map[string]any{"type": "notice", "timestamp": time.Now().UTC().Truncate(time.Second), "data": n})
 	if err != nil {

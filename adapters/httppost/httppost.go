@@ -1,12 +1,14 @@
-// Package httppost posts signed messages to addresses that somebody else has chosen, as the Standard
-// Webhooks specification describes (https://www.standardwebhooks.com). It reaches no internal address
-// unless the operator allows it.
+// Package httppost posts signed messages to addresses that users have chosen, following the Standard Webhooks
+// specification (https://www.standardwebhooks.com). To prevent server-side request forgery, it connects to an internal
+// address only if the operator has allowed that address.
+//
+// A [Sender] delivers the events of package webhook, and a [Gateway] delivers the messages of package notification:
 //
 //	sender := httppost.NewSender(nil)
-//	plugin := webhook.New(webhook.Config{Sender: sender}) // for engine.Config.Plugins
-//	err := sender.Send(ctx, url, "whsec_…", id, body)     // or post a message of your own
+//	webhooks := webhook.New(webhook.Config{Sender: sender}) // for engine.Config.Plugins
+//	gateway, err := sender.Gateway(url, "whsec_…")          // for notification.Config.Gateway
 //
-// The package retries nothing and stores nothing; a subscription of the engine does.
+// Each call makes one attempt and stores nothing. Retries are left to the engine's subscriptions.
 package httppost
 
 import (
@@ -32,21 +34,21 @@ import (
 )
 
 const (
-	// timeout is how long a receiver has to answer.
+	// timeout is how long a receiver has to respond.
 	timeout = 15 * time.Second
-	// maxAnswer is how much of an answer is read, so that its connection can be used again.
-	maxAnswer = 64 << 10
+	// maxResponse is how many bytes of a response are read, so that its connection can be reused.
+	maxResponse = 64 << 10
 )
 
-// Sender posts messages. It is safe for concurrent use.
+// Sender posts signed messages. It is safe for concurrent use.
 type Sender struct {
 	policy     policy
 	transports map[string]*http.Transport // by scheme
 }
 
-// NewSender returns a sender that reaches public addresses over HTTPS, and the allowed ranges also over
-// HTTP. It checks the address of each connection as it is made, so no name can lead it elsewhere. For that
-// reason it uses no proxy.
+// NewSender returns a sender that reaches public addresses over HTTPS, and the allowed ranges over HTTP or HTTPS. The
+// sender checks the IP address of each connection as it is made, so a host name cannot lead it to an internal address.
+// For the same reason it uses no proxy.
 func NewSender(allowed []netip.Prefix) *Sender {
 	s := &Sender{policy: newPolicy(allowed), transports: map[string]*http.Transport{}}
 	for _, scheme := range []string{"http", "https"} {
@@ -59,17 +61,17 @@ func NewSender(allowed []netip.Prefix) *Sender {
 		}}
 		s.transports[scheme] = &http.Transport{
 			DialContext: dialer.DialContext, ForceAttemptHTTP2: true, DisableCompression: true, TLSHandshakeTimeout: timeout,
-			MaxIdleConns: 256, MaxIdleConnsPerHost: 32, IdleConnTimeout: time.Minute, MaxResponseHeaderBytes: maxAnswer,
+			MaxIdleConns: 256, MaxIdleConnsPerHost: 32, IdleConnTimeout: time.Minute, MaxResponseHeaderBytes: maxResponse,
 		}
 	}
 	return s
 }
 
-// endsInNumber matches a host that is no name. Some resolvers read "0x7f000001" or "127.1" as an IP address.
+// endsInNumber matches a host that is not a domain name. Some resolvers read "0x7f000001" or "127.1" as an IP address.
 var endsInNumber = regexp.MustCompile(`(^|\.)(\d+|0x[\da-f]*)$`)
 
-// Check returns an error for a faulty URL, and [ErrInternal] or [ErrPlain] if a URL shows by itself that Send
-// would. It looks up no name.
+// Check validates an address without resolving its host name. It returns an error if the address is not an HTTP or
+// HTTPS URL, and [ErrInternal] or [ErrPlain] if the URL alone shows that [Sender.Send] would return that error.
 func (s *Sender) Check(address string) error {
 	u, err := url.Parse(address)
 	if err != nil || s.transports[u.Scheme] == nil {
@@ -94,9 +96,12 @@ func (s *Sender) Check(address string) error {
 	return nil
 }
 
-// Send posts a JSON body once. id must be the same at every attempt, and contain no dot. The secret is
-// "whsec_" and the key in base64. Only a status of 2xx within 15 seconds is a success; a redirect is not
-// followed. An error quotes neither the path and query of the address, which may be secret, nor the answer.
+// Send makes one attempt to post a JSON body. id identifies the message: it must be the same in every attempt, and
+// contain no dot. secret is "whsec_" followed by the signing key in base64.
+//
+// Send succeeds only if the receiver responds with a 2xx status within 15 seconds. It follows no redirect. It returns
+// [ErrInternal] or [ErrPlain] if the address may not be reached. An error never quotes the response, nor the path and
+// query of the address, which may be secret.
 func (s *Sender) Send(ctx context.Context, address, secret, id string, body []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -115,18 +120,19 @@ func (s *Sender) Send(ctx context.Context, address, secret, id string, body []by
 	req.Header.Set("Webhook-Id", id)
 	req.Header.Set("Webhook-Timestamp", now)
 	req.Header.Set("Webhook-Signature", "v1,"+base64.StdEncoding.EncodeToString(mac.Sum(nil)))
-	answer, err := s.transports[req.URL.Scheme].RoundTrip(req)
+	response, err := s.transports[req.URL.Scheme].RoundTrip(req)
 	if err != nil {
 		return explain(err)
 	}
-	defer answer.Body.Close()
-	_, _ = io.CopyN(io.Discard, answer.Body, maxAnswer) // only the status counts
-	if answer.StatusCode/100 != 2 {
-		return i18n.NewError("bên nhận trả lời %d %s", "the receiver answered %d %s", answer.StatusCode, http.StatusText(answer.StatusCode))
+	defer response.Body.Close()
+	_, _ = io.CopyN(io.Discard, response.Body, maxResponse) // only the status counts
+	if response.StatusCode/100 != 2 {
+		return i18n.NewError("bên nhận trả lời %d %s", "the receiver answered %d %s", response.StatusCode, http.StatusText(response.StatusCode))
 	}
 	return nil
 }
 
+// parseSecret returns the signing key in a secret.
 func parseSecret(secret string) ([]byte, error) {
 	key, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(secret, "whsec_"))
 	if err != nil || len(key) == 0 {
@@ -135,8 +141,8 @@ func parseSecret(secret string) ([]byte, error) {
 	return key, nil
 }
 
-// explain returns the error of a request without the addresses that a name stands for, or those of this
-// network: whoever chose the name will read it.
+// explain returns the error of a request without the IP addresses of the receiver or of this network, because the user
+// who chose the URL will read it.
 func explain(err error) error {
 	if refusal, ok := errors.AsType[*addressError](err); ok {
 		return refusal

@@ -1,7 +1,7 @@
 // Package s3test gives a test a real S3 server: SeaweedFS, whose program weed must be on the PATH.
 //
 //	server := s3test.Start(t)
-//	papers, err := attachmentbucket.New("s3://"+server.NewBucket(t), server.Getenv)
+//	attachments, err := attachmentbucket.New("s3://"+server.NewBucket(t), server.Getenv)
 package s3test
 
 import (

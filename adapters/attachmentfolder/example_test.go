@@ -1,0 +1,45 @@
+package attachmentfolder_test
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"io/fs"
+	"log"
+	"os"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/attachmentfolder"
+)
+
+// An upload waits in the subfolder "new" until a case refers to it. A program only passes the folder to
+// engine.Config.Attachments; the calls below are those that the engine makes.
+func Example() {
+	ctx := context.Background()
+	dir, err := os.MkdirTemp("", "attachments")
+	check(err)
+	defer os.RemoveAll(dir)
+	printFiles := func() {
+		files, err := fs.Glob(os.DirFS(dir), "*/*")
+		check(err)
+		fmt.Printf("%.12s\n", files)
+	}
+
+	folder, name := attachmentfolder.New(dir), strings.Repeat("3fa9", 16)
+	check(folder.Put(ctx, func(w io.Writer) (string, error) {
+		_, err := io.WriteString(w, "a scanned site plan")
+		return name, err
+	}))
+	printFiles()
+	check(folder.Attach(ctx, name))
+	printFiles()
+	// Output:
+	// [new/3fa93fa9]
+	// [3f/3fa93fa93]
+}
+
+func check(err error) {
+	if err != nil {
+		log.Fatal(err)
+	}
+}

@@ -1,0 +1,36 @@
+package httppost_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/netip"
+
+	"github.com/motcua/motcua/adapters/httppost"
+)
+
+// A receiver on this machine is reached only after the operator has allowed its address.
+func Example() {
+	receiver := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		fmt.Printf("received %s: %s\n", r.Header.Get("Webhook-Id"), body)
+	}))
+	defer receiver.Close()
+	send := func(sender *httppost.Sender) error {
+		const secret = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
+		return sender.Send(context.Background(), receiver.URL, secret, "message_1", []byte(`{"type":"ping"}`))
+	}
+
+	err := send(httppost.NewSender(nil))
+	fmt.Println("rejected:", errors.Is(err, httppost.ErrInternal))
+
+	loopback := []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8"), netip.MustParsePrefix("::1/128")}
+	fmt.Println(send(httppost.NewSender(loopback)))
+	// Output:
+	// rejected: true
+	// received message_1: {"type":"ping"}
+	// <nil>
+}
