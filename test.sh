@@ -177,14 +177,14 @@ everything() {
 alone='Crash|Kill|Nodes'
 
 race() {
-  local packages=(./engine ./engine/procedure ./adapters/memory) tests='AtOnce|OneWins|ManyCallers|Run|Sweep|Suite|Store|Subscription|Event|Parked|Handler'
+  local packages=(./engine ./engine/{admin,report,audit,backup,external,notification,webhook} ./engine/procedure ./adapters/memory) tests='AtOnce|OneWins|ManyCallers|Run|Sweep|Suite|Store|Subscription|Event|Parked|Handler'
   if ! need gcc build-essential; then
     skip "the race detector: there is no C compiler, and none may be installed by this user"
     return
   fi
   postgres
   if [ "${MOTCUA_RACE:-}" = all ]; then
-    mapfile -t packages < <(concurrent)
+    mapfile -t -O "${#packages[@]}" packages < <(concurrent)
     tests=.
   fi
   say "go test -race"

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -19,9 +20,9 @@ import (
 // all they need. Others see the finding once it is answered, or after three working
 // days.
 func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
-	c := virtualCity(t)
-	id := c.open("").Case
-	friday := monday.AddDate(0, 0, 4) // the step ran out on Tuesday morning
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	friday := Monday.AddDate(0, 0, 4) // the step ran out on Tuesday morning
 	if err := c.Advance(t.Context(), friday); err != nil {
 		t.Fatal(err)
 	}
@@ -53,7 +54,7 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 	if why, asked := mine("an"); why != view.WhyUnclaimed || !asked {
 		t.Errorf("%s, asked %v", why, asked)
 	}
-	c.do(id, "withdraw", "an", friday)
+	c.MustDo(id, "withdraw", "an", friday)
 	if why, asked := mine("an"); why != view.WhyAsked || !asked {
 		t.Errorf("once the case has ended: %s, asked %v", why, asked)
 	}
@@ -73,7 +74,7 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 		}
 		answered++
 	}
-	found := c.caseOf("ward", id).Findings
+	found := c.CaseOf("ward", id).Findings
 	if answered != 1 || len(found) < 2 || slices.ContainsFunc(found, func(f view.Finding) bool { return len(f.Answers) != 1 }) {
 		t.Fatalf("%d answers to %+v", answered, found)
 	}
@@ -82,7 +83,7 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 	}
 	isReady := func(at time.Time) bool {
 		t.Helper()
-		findings := c.asOf(at).report(view.ReportQuery{}).Findings
+		findings := c.AsOf(at).WardReport(view.ReportQuery{}).Findings
 		i := slices.IndexFunc(findings, func(f view.CaseFinding) bool { return f.ID == found[0].ID })
 		if i < 0 {
 			t.Fatalf("as of %s: %+v", at, findings)
@@ -95,7 +96,7 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 	if isReady(friday.Add(-time.Second)) {
 		t.Errorf("shown without an answer, since %v", found[0].Since)
 	}
-	if c.journal("ward", id)[len(c.journal("ward", id))-1].Kind != casefile.Answered {
+	if c.Entries("ward", id)[len(c.Entries("ward", id))-1].Kind != casefile.Answered {
 		t.Error("the answer is not the last entry")
 	}
 	var refused *engine.RefusedError
@@ -106,12 +107,12 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 }
 
 func TestAnUnansweredFindingIsShownAfterThreeWorkingDays(t *testing.T) {
-	c := virtualCity(t)
-	c.open("")
-	must(t, c.Advance(t.Context(), monday.AddDate(0, 0, 20)))
-	first := c.report(view.ReportQuery{}).Findings[0]
+	c := VirtualCity(t)
+	c.Open("")
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 20)))
+	first := c.WardReport(view.ReportQuery{}).Findings[0]
 	for days, want := range map[int]bool{2: false, 7: true} {
-		if f := c.asOf(first.Since.AddDate(0, 0, days)).report(view.ReportQuery{}).Findings[0]; f.ID != first.ID || f.Ready != want {
+		if f := c.AsOf(first.Since.AddDate(0, 0, days)).WardReport(view.ReportQuery{}).Findings[0]; f.ID != first.ID || f.Ready != want {
 			t.Errorf("after %d days: %+v", days, f)
 		}
 	}
@@ -119,37 +120,37 @@ func TestAnUnansweredFindingIsShownAfterThreeWorkingDays(t *testing.T) {
 
 // One delay is one item with one answer. What is found later, or about somebody else, opens it again.
 func TestOneDelayIsOneItem(t *testing.T) {
-	c := virtualCity(t)
-	id := c.open("").Case
-	friday := monday.AddDate(0, 0, 4)
-	must(t, c.Advance(t.Context(), friday))
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	friday := Monday.AddDate(0, 0, 4)
+	Must(t, c.Advance(t.Context(), friday))
 	answer := func(actor string) error {
 		_, err := c.Do(t.Context(), id, engine.Command{Actor: actor, Event: engine.AnswerFinding, Values: map[string]string{"reason": "x"}})
 		return err
 	}
-	doc := c.caseOf("ward", id)
+	doc := c.CaseOf("ward", id)
 	if item := doc.Item; len(doc.Findings) < 2 || len(item.Findings) != len(doc.Findings) || len(item.Also) == 0 || len(item.Further) > 0 {
 		t.Fatalf("%+v of %+v", item, doc.Findings)
 	}
 	report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{All: true, Top: 9})
-	must(t, err)
+	Must(t, err)
 	for _, text := range []string{render.Text(doc, i18n.EN), render.Text(report, i18n.EN)} {
 		if strings.Count(text, "awaiting an answer") != 1 {
 			t.Errorf("not asked once:\n%s", text)
 		}
 	}
-	must(t, answer("an"))
-	if item := c.caseOf("ward", id).Item; len(item.Asked) > 0 || len(item.Answers) != 1 {
+	Must(t, answer("an"))
+	if item := c.CaseOf("ward", id).Item; len(item.Asked) > 0 || len(item.Answers) != 1 {
 		t.Errorf("answered: %+v", item)
 	}
 
-	c.do(id, "pass", "an", friday)
-	must(t, c.Advance(t.Context(), friday.AddDate(0, 0, 21)))
-	if item := c.caseOf("ward", id).Item; len(item.Asked) == 0 || len(item.Answers) != 1 {
+	c.MustDo(id, "pass", "an", friday)
+	Must(t, c.Advance(t.Context(), friday.AddDate(0, 0, 21)))
+	if item := c.CaseOf("ward", id).Item; len(item.Asked) == 0 || len(item.Answers) != 1 {
 		t.Errorf("late at the next unit too: %+v", item)
 	}
-	must(t, answer("chi"))
-	for _, f := range c.caseOf("ward", id).Findings {
+	Must(t, answer("chi"))
+	for _, f := range c.CaseOf("ward", id).Findings {
 		for _, e := range f.Answers {
 			if isTheirs := f.Parties[0].Unit == "office"; isTheirs != (e.At.After(friday)) {
 				t.Errorf("%s about %v is answered by %s", f.ID, f.Parties, e.By)

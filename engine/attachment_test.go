@@ -12,77 +12,78 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
 )
 
-// cityWithAttachments returns a city that stores papers, and the offset by which its wall clock,
+// cityWithAttachments returns a city that stores attachments, and the offset by which its wall clock,
 // which also dates the files, is ahead.
-func cityWithAttachments(t *testing.T) (*city, store.Attachments, *time.Duration) {
+func cityWithAttachments(t *testing.T) (*City, store.Attachments, *time.Duration) {
 	attachments, ahead := &memory.Attachments{}, new(time.Duration)
-	c := openCity(t, engine.Config{
-		Store: memory.New(memory.Config{Virtual: true}), Attachments: attachments, Procedures: file, Calendars: procedures.Calendar,
+	c := OpenCity(t, engine.Config{
+		Store: memory.New(memory.Config{Virtual: true}), Attachments: attachments, Procedures: ProcedureFile, Calendars: procedures.Calendar,
 		Now: func() time.Time { return time.Now().Add(*ahead) },
 	})
-	c.load(ward)
-	c.load(police)
+	c.Load(Ward)
+	c.Load(Police)
 	return c, attachments, ahead
 }
 
-func (c *city) receive(text string) engine.Attachment {
-	c.t.Helper()
-	p, err := c.Upload(c.t.Context(), strings.NewReader(text))
+func receive(c *City, text string) engine.Attachment {
+	c.T.Helper()
+	p, err := c.Upload(c.T.Context(), strings.NewReader(text))
 	if err != nil {
-		c.t.Fatal(err)
+		c.T.Fatal(err)
 	}
 	return p
 }
 
-// readAttachment returns the content of a case's paper, or the error.
-func (c *city) readAttachment(district, id, name string) string {
-	c.t.Helper()
-	p, err := c.Within(district).Attachment(c.t.Context(), id, name)
+// readAttachment returns the content of a case's attachment, or the error.
+func readAttachment(c *City, district, id, name string) string {
+	c.T.Helper()
+	p, err := c.Within(district).Attachment(c.T.Context(), id, name)
 	var known *engine.Error
 	if errors.As(err, &known) {
 		return known.Message.EN
 	}
 	if err != nil {
-		c.t.Fatal(err)
+		c.T.Fatal(err)
 	}
 	defer p.Close()
 	b, err := io.ReadAll(p)
 	if err != nil {
-		c.t.Fatal(err)
+		c.T.Fatal(err)
 	}
 	return string(b)
 }
 
-func TestAAttachmentLivesWithItsCase(t *testing.T) {
+func TestAnAttachmentLivesWithItsCase(t *testing.T) {
 	c, attachments, ahead := cityWithAttachments(t)
 	form := "%PDF-1.7 the form"
-	o := opening("one")
-	o.Documents = map[string]string{"form": c.receive(form).ID}
+	o := PermitOpening("one")
+	o.Documents = map[string]string{"form": receive(c, form).ID}
 	a, err := c.OpenCase(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := c.readAttachment("ward", a.Case, "form"); got != form {
+	if got := readAttachment(c, "ward", a.Case, "form"); got != form {
 		t.Errorf("it says %q", got)
 	}
 
-	// A child is given the same paper.
-	if _, err := c.Do(t.Context(), a.Case, engine.Command{Event: "consult", Actor: "an", At: monday.Add(time.Hour)}); err != nil {
+	// A child is given the same attachment.
+	if _, err := c.Do(t.Context(), a.Case, engine.Command{Event: "consult", Actor: "an", At: Monday.Add(time.Hour)}); err != nil {
 		t.Fatal(err)
 	}
 	if err := c.RunOnce(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	child := c.row("ward", a.Case).Children[0].ID
-	if got := c.readAttachment("police", child, "question"); got != form {
+	child := c.Row("ward", a.Case).Children[0].ID
+	if got := readAttachment(c, "police", child, "question"); got != form {
 		t.Errorf("the child's says %q", got)
 	}
 
-	// A retry needs no upload, and nobody else can hand the paper in.
+	// A retry needs no upload, and nobody else can hand the attachment in.
 	if again, err := c.OpenCase(t.Context(), o); err != nil || !again.Replayed {
 		t.Errorf("%+v, %v", again, err)
 	}
@@ -91,8 +92,8 @@ func TestAAttachmentLivesWithItsCase(t *testing.T) {
 		t.Error(err)
 	}
 
-	// A paper that nobody hands in is removed after a day; the others stay.
-	o.Documents = map[string]string{"form": c.receive("never used").ID}
+	// An attachment that nobody hands in is removed after a day; the others stay.
+	o.Documents = map[string]string{"form": receive(c, "never used").ID}
 	*ahead = 24 * time.Hour
 	if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "more than a day ago") {
 		t.Error(err)
@@ -103,41 +104,41 @@ func TestAAttachmentLivesWithItsCase(t *testing.T) {
 			t.Fatal(err)
 		}
 		if names, err := attachments.Unattached(t.Context(), time.Now().Add(time.Hour)); err != nil || len(names) != want {
-			t.Errorf("%d papers wait, want %d; %v", len(names), want, err)
+			t.Errorf("%d attachments wait, want %d; %v", len(names), want, err)
 		}
 	}
 	left(1)
 	*ahead = 26 * time.Hour
 	left(0)
-	if got := c.readAttachment("ward", a.Case, "form"); got != form {
+	if got := readAttachment(c, "ward", a.Case, "form"); got != form {
 		t.Errorf("it says %q", got)
 	}
 
-	v, err := audit.Store(t.Context(), c.store, attachments)
+	v, err := audit.Store(t.Context(), c.Store, attachments)
 	if err != nil || !v.OK || v.Attachments != 2 || v.MissingAttachments != 0 {
 		t.Errorf("%+v, %v", v, err)
 	}
 
 	// Once erased, it is gone from every case that had it.
-	if _, err := c.Do(t.Context(), a.Case, erasure("form")); err != nil {
+	if _, err := c.Do(t.Context(), a.Case, Erasure("form")); err != nil {
 		t.Fatal(err)
 	}
 	for district, id := range map[string]string{"ward": a.Case, "police": child} {
-		if got := c.readAttachment(district, id, map[string]string{"ward": "form", "police": "question"}[district]); !strings.Contains(got, "was erased") {
+		if got := readAttachment(c, district, id, map[string]string{"ward": "form", "police": "question"}[district]); !strings.Contains(got, "was erased") {
 			t.Errorf("%s: %s", district, got)
 		}
 	}
-	if v, err := audit.Store(t.Context(), c.store, attachments); err != nil || !v.OK || v.Attachments != 0 || v.MissingAttachments != 0 {
+	if v, err := audit.Store(t.Context(), c.Store, attachments); err != nil || !v.OK || v.Attachments != 0 || v.MissingAttachments != 0 {
 		t.Errorf("%+v, %v", v, err)
 	}
 }
 
-// A crash between an entry and attaching its papers loses no paper.
-func TestAAttachmentThatACaseNamesIsNotThrownAway(t *testing.T) {
+// A crash between writing an entry and linking its attachments loses no attachment.
+func TestAnAttachmentThatACaseNamesIsNotThrownAway(t *testing.T) {
 	c, _, ahead := cityWithAttachments(t)
-	o := opening("one")
-	o.Documents = map[string]string{"form": c.receive("form").ID}
-	a, err := reopen(t, c.store, nil).OpenCase(t.Context(), o) // which attaches nothing
+	o := PermitOpening("one")
+	o.Documents = map[string]string{"form": receive(c, "form").ID}
+	a, err := AnotherNode(t, c.Store, nil).OpenCase(t.Context(), o) // which attaches nothing
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -145,16 +146,16 @@ func TestAAttachmentThatACaseNamesIsNotThrownAway(t *testing.T) {
 	if err := c.RunOnce(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if got := c.readAttachment("ward", a.Case, "form"); got != "form" {
+	if got := readAttachment(c, "ward", a.Case, "form"); got != "form" {
 		t.Error(got)
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 func TestAnAuditReadsAttachments(t *testing.T) {
 	c, attachments, _ := cityWithAttachments(t)
-	o := opening("one")
-	o.Documents = map[string]string{"form": c.receive("form").ID}
+	o := PermitOpening("one")
+	o.Documents = map[string]string{"form": receive(c, "form").ID}
 	names, err := attachments.Unattached(t.Context(), time.Now().Add(time.Hour))
 	if err != nil || len(names) != 1 {
 		t.Fatal(names, err)
@@ -169,20 +170,20 @@ func TestAnAuditReadsAttachments(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	v, err := audit.Store(t.Context(), c.store, attachments)
+	v, err := audit.Store(t.Context(), c.Store, attachments)
 	if err != nil || v.OK || v.FirstDiscrepancy.Case != a.Case || !strings.Contains(v.FirstDiscrepancy.English, "not the one that was submitted") {
 		t.Errorf("%+v, %v", v.FirstDiscrepancy, err)
 	}
 	if err := attachments.Remove(t.Context(), names[0]); err != nil {
 		t.Fatal(err)
 	}
-	if v, err := audit.Store(t.Context(), c.store, attachments); err != nil || !v.OK || v.MissingAttachments != 1 {
+	if v, err := audit.Store(t.Context(), c.Store, attachments); err != nil || !v.OK || v.MissingAttachments != 1 {
 		t.Errorf("%+v, %v", v, err)
 	}
 }
 
-func TestWhatAAttachmentIs(t *testing.T) {
-	c := virtualCity(t)
+func TestWhatAnAttachmentIs(t *testing.T) {
+	c := VirtualCity(t)
 	for text, want := range map[string]string{
 		"%PDF-1.7":                    "application/pdf",
 		"\xff\xd8\xff\xe0":            "image/jpeg",
@@ -195,7 +196,7 @@ func TestWhatAAttachmentIs(t *testing.T) {
 		"GIF8":                        "",
 		" %PDF-1.7":                   "",
 	} {
-		p := c.receive(text)
+		p := receive(c, text)
 		if p.Inline != (want != "") || p.Inline && p.Type != want || !p.Inline && p.Type != "application/octet-stream" || p.Size != int64(len(text)) {
 			t.Errorf("%q is %+v", text, p)
 		}
@@ -211,14 +212,14 @@ func TestWhatAAttachmentIs(t *testing.T) {
 
 // Two commands that hand in one upload at the same instant both find it new. Erased in one
 // case, it stays with the other.
-func TestAAttachmentOfTwoCasesGoesWithTheLast(t *testing.T) {
+func TestAnAttachmentOfTwoCasesGoesWithTheLast(t *testing.T) {
 	c, attachments, _ := cityWithAttachments(t)
 	const form = "%PDF-1.7 the form"
-	upload := c.receive(form).ID
-	racing := reopen(t, c.store, nil) // it does not look whether a paper was handed in
+	upload := receive(c, form).ID
+	racing := AnotherNode(t, c.Store, nil) // it does not look whether a paper was handed in
 	var ids []string
 	for _, id := range []string{"one", "two"} {
-		o := opening(id)
+		o := PermitOpening(id)
 		o.Documents = map[string]string{"form": upload}
 		a, err := racing.OpenCase(t.Context(), o)
 		if err != nil {
@@ -227,10 +228,10 @@ func TestAAttachmentOfTwoCasesGoesWithTheLast(t *testing.T) {
 		ids = append(ids, a.Case)
 	}
 	for _, id := range ids {
-		if got := c.readAttachment("ward", id, "form"); got != form {
+		if got := readAttachment(c, "ward", id, "form"); got != form {
 			t.Errorf("it says %q", got)
 		}
-		if _, err := c.Do(t.Context(), id, erasure("form")); err != nil {
+		if _, err := c.Do(t.Context(), id, Erasure("form")); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -239,28 +240,28 @@ func TestAAttachmentOfTwoCasesGoesWithTheLast(t *testing.T) {
 	}
 }
 
-// The front and back of a card are one paper. Their names are as private as their content.
-func TestAAttachmentOfSeveralFiles(t *testing.T) {
+// The front and back of a card are one attachment. Their names are as private as their content.
+func TestAnAttachmentOfSeveralFiles(t *testing.T) {
 	c, attachments, ahead := cityWithAttachments(t)
-	o := opening("one")
-	o.Documents = map[string]string{"form": c.receive("%PDF-front").Named(`C:\scans\Hoa 1.pdf`).ID + "," + c.receive("back").Named("Hoa 2.DOCX").ID}
+	o := PermitOpening("one")
+	o.Documents = map[string]string{"form": receive(c, "%PDF-front").Named(`C:\scans\Hoa 1.pdf`).ID + "," + receive(c, "back").Named("Hoa 2.DOCX").ID}
 	stored, err := attachments.Unattached(t.Context(), time.Now().Add(time.Hour))
 	if err != nil || len(stored) != 2 {
 		t.Fatal(stored, err)
 	}
-	a, err := reopen(t, c.store, nil).OpenCase(t.Context(), o) // which attaches nothing, so the sweep must find each file's case
+	a, err := AnotherNode(t, c.Store, nil).OpenCase(t.Context(), o) // which attaches nothing, so the sweep must find each file's case
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := c.Do(t.Context(), a.Case, engine.Command{Event: "consult", Actor: "an", At: monday.Add(time.Hour)}); err != nil {
+	if _, err := c.Do(t.Context(), a.Case, engine.Command{Event: "consult", Actor: "an", At: Monday.Add(time.Hour)}); err != nil {
 		t.Fatal(err)
 	}
 	*ahead = 48 * time.Hour
 	if err := c.RunOnce(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	child := c.row("ward", a.Case).Children[0].ID
-	got := c.readAttachment("ward", a.Case, "form") + "|" + c.readAttachment("police", child, "question.2") + "|" + c.readAttachment("ward", a.Case, "form.3")
+	child := c.Row("ward", a.Case).Children[0].ID
+	got := readAttachment(c, "ward", a.Case, "form") + "|" + readAttachment(c, "police", child, "question.2") + "|" + readAttachment(c, "ward", a.Case, "form.3")
 	if got != "%PDF-front|back|the document «form» has only the files 1 to 2" {
 		t.Error(got)
 	}
@@ -268,7 +269,7 @@ func TestAAttachmentOfSeveralFiles(t *testing.T) {
 	if err != nil || back.Name != "Hoa 2.DOCX" || back.SaveAs != a.Number+"-form-2.docx" || !strings.HasSuffix(back.Type, ".document") || back.Close() != nil {
 		t.Errorf("%+v, %v", back, err)
 	}
-	if v, err := audit.Store(t.Context(), c.store, attachments); err != nil || !v.OK || v.Attachments != 2 {
+	if v, err := audit.Store(t.Context(), c.Store, attachments); err != nil || !v.OK || v.Attachments != 2 {
 		t.Errorf("%+v, %v", v, err)
 	}
 	for _, name := range stored { // the audit reads each of them
@@ -281,13 +282,13 @@ func TestAAttachmentOfSeveralFiles(t *testing.T) {
 				_, err := io.Copy(w, content)
 				return name, err
 			}))
-			if v, auditErr := audit.Store(t.Context(), c.store, attachments); err != nil || auditErr != nil || v.OK != (i == 1) {
+			if v, auditErr := audit.Store(t.Context(), c.Store, attachments); err != nil || auditErr != nil || v.OK != (i == 1) {
 				t.Errorf("%+v, %v, %v", v, err, auditErr)
 			}
 		}
 	}
 
-	if _, err := c.Do(t.Context(), a.Case, erasure("form")); err != nil {
+	if _, err := c.Do(t.Context(), a.Case, Erasure("form")); err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range stored {
@@ -295,12 +296,12 @@ func TestAAttachmentOfSeveralFiles(t *testing.T) {
 			t.Errorf("a file outlives its erasure: %v", err)
 		}
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
-func TestAPaperReceivedOnPaper(t *testing.T) {
+func TestADocumentReceivedOnPaper(t *testing.T) {
 	c, attachments, _ := cityWithAttachments(t)
-	o := opening("one")
+	o := PermitOpening("one")
 	o.Documents = map[string]string{"form": engine.OnPaper}
 	a, err := c.OpenCase(t.Context(), o)
 	if err != nil {
@@ -309,10 +310,10 @@ func TestAPaperReceivedOnPaper(t *testing.T) {
 	if again, err := c.OpenCase(t.Context(), o); err != nil || !again.Replayed {
 		t.Errorf("%+v, %v", again, err)
 	}
-	if got := c.readAttachment("ward", a.Case, "form"); !strings.Contains(got, "was received on paper") {
+	if got := readAttachment(c, "ward", a.Case, "form"); !strings.Contains(got, "was received on paper") {
 		t.Error(got)
 	}
-	if v, err := audit.Store(t.Context(), c.store, attachments); err != nil || !v.OK || v.Attachments != 0 || v.MissingAttachments != 0 {
+	if v, err := audit.Store(t.Context(), c.Store, attachments); err != nil || !v.OK || v.Attachments != 0 || v.MissingAttachments != 0 {
 		t.Errorf("%+v, %v", v, err)
 	}
 	o.ID, o.Actor = "two", engine.Applicant

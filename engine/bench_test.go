@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -19,10 +20,10 @@ import (
 func BenchmarkDo(b *testing.B) {
 	for _, callers := range []int{1, 16, 256} {
 		b.Run(fmt.Sprint(callers), func(b *testing.B) {
-			c := newCity(b, memory.New(memory.Config{}), nil)
+			c := NewCity(b, memory.New(memory.Config{}), nil)
 			cases := make([]string, 1024)
 			for i := range cases {
-				o := opening("")
+				o := PermitOpening("")
 				o.At = time.Time{}
 				a, err := c.OpenCase(b.Context(), o)
 				if err != nil {
@@ -57,12 +58,12 @@ func BenchmarkDo(b *testing.B) {
 func BenchmarkReadRegisters(b *testing.B) {
 	const wards = 100
 	sample, err := procedures.District("phuong-hoan-kiem")
-	must(b, err)
+	Must(b, err)
 	config := engine.Config{Store: memory.New(memory.Config{}), Procedures: procedures.Load, Calendars: procedures.Calendar}
-	c := openCity(b, config)
+	c := OpenCity(b, config)
 	for i := range wards {
-		_, err := admin.For(c.Operator()).LoadDistrict(b.Context(), districtFile(strings.ReplaceAll(string(sample), "phuong-hoan-kiem", fmt.Sprint("ward-", i))), admin.LoadOptions{})
-		must(b, err)
+		_, err := admin.For(c.Operator()).LoadDistrict(b.Context(), DistrictFile(strings.ReplaceAll(string(sample), "phuong-hoan-kiem", fmt.Sprint("ward-", i))), admin.LoadOptions{})
+		Must(b, err)
 	}
 	heap := func() float64 {
 		var m runtime.MemStats
@@ -71,8 +72,8 @@ func BenchmarkReadRegisters(b *testing.B) {
 		return float64(m.HeapAlloc)
 	}
 	for b.Loop() {
-		c = openCity(b, config)
-		must(b, errOf(c.Officers(b.Context(), "")))
+		c = OpenCity(b, config)
+		Must(b, ErrOf(c.Officers(b.Context(), "")))
 	}
 	with := heap()
 	runtime.KeepAlive(c)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
@@ -15,12 +16,12 @@ import (
 // writer, it reads again for a while.
 func TestANodeRemembersWhatItWrote(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		time.Sleep(time.Until(monday))
+		time.Sleep(time.Until(Monday))
 		s := memory.New(memory.Config{})
 		seen := storetest.NewFaulty(s)
-		c, other := newCity(t, seen, nil), reopen(t, s, nil)
-		id := now(c)
-		do := func(who *city, event, actor string, want ...string) {
+		c, other := NewCity(t, seen, nil), AnotherNode(t, s, nil)
+		id := c.OpenNow()
+		do := func(who *City, event, actor string, want ...string) {
 			t.Helper()
 			seen.Inject(storetest.Fault{})
 			if _, err := who.Do(t.Context(), id, engine.Command{Event: event, Actor: actor}); err != nil {

@@ -6,12 +6,13 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 )
 
 func TestTheJournalSaysHowACommandCameIn(t *testing.T) {
-	c := virtualCity(t)
-	id := c.open("").Case
-	cmd := engine.Command{ID: "1", Event: "pass", At: monday.Add(time.Hour)}
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	cmd := engine.Command{ID: "1", Event: "pass", At: Monday.Add(time.Hour)}
 	through := func(channel engine.Channel) (engine.Result, error) {
 		return c.As(engine.Identity{District: "ward", Officer: "an", Channel: channel}).Do(t.Context(), id, cmd)
 	}
@@ -25,8 +26,8 @@ func TestTheJournalSaysHowACommandCameIn(t *testing.T) {
 	if _, err := through("window"); !errors.Is(err, engine.ErrInvalid) {
 		t.Error("an unknown door:", err)
 	}
-	if j := c.journal("ward", id); j[0].Channel != "" || j[1].Channel != engine.WithToken {
+	if j := c.Entries("ward", id); j[0].Channel != "" || j[1].Channel != engine.WithToken {
 		t.Errorf("%q, %q", j[0].Channel, j[1].Channel)
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }

@@ -29,6 +29,7 @@ import (
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/register"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -62,20 +63,17 @@ func markersIn(text string) []string {
 	return slices.DeleteFunc(append(slices.Clone(shownMarkers), markedApplicant), func(m string) bool { return !strings.Contains(text, m) })
 }
 
-// otherWard has officers with the same ids as those of the staffed ward.
-var otherWard = strings.NewReplacer("district: ward", "district: other", "  auditor: [\"province:inspectors\"]\n", "").Replace(staffedWard)
-
-// probeTime is the present of a probed city. A probed case was opened on monday.
-var probeTime = monday.AddDate(0, 0, 14)
+// probeTime is the present of a probed city. A probed case was opened on Monday.
+var probeTime = Monday.AddDate(0, 0, 14)
 
 // probed is a city to put questions to.
 type probed struct {
-	*city
+	*City
 	attachments *memory.Attachments
 	file        string // of the ward
 	procedures  func(name string) ([]byte, error)
 	// id and number are those of a case of the ward that has all markers. refs are all the ways to
-	// name it, its child and a dossier, and some that come near.
+	// name it, its child and an external case, and some that come near.
 	id, number string
 	refs       []string
 }
@@ -83,16 +81,16 @@ type probed struct {
 // newProbed returns the staffed ward, from which Khanh has left, with the police, the province and
 // the other ward. Binh has the given name. Unless withCases is set, there is no case and no list.
 func newProbed(t *testing.T, binh string, withCases bool) *probed {
-	return probedWith(t, replaced(staffedWard, "binh: [desk]", "binh: {name: "+binh+", roles: [desk]}"), file, withCases)
+	return probedWith(t, Replaced(StaffedWard, "binh: [desk]", "binh: {name: "+binh+", roles: [desk]}"), ProcedureFile, withCases)
 }
 
 // probedWith is newProbed for any file of the ward and any procedures. more may plant something else.
 func probedWith(t *testing.T, ward string, procedures func(string) ([]byte, error), withCases bool, more ...func(*probed)) *probed {
 	p := &probed{attachments: &memory.Attachments{}, file: ward, procedures: procedures}
 	p.reopen(t, memory.New(memory.Config{Virtual: true}), 1)
-	must(t, p.Advance(t.Context(), monday.Add(-time.Hour)))
-	for _, text := range []string{inspectorate, police, otherWard, replaced(p.file, "an: [desk],", "an: [desk], khanh: [desk],")} {
-		p.load(text)
+	Must(t, p.Advance(t.Context(), Monday.Add(-time.Hour)))
+	for _, text := range []string{Inspectorate, Police, OtherWard, Replaced(p.file, "an: [desk],", "an: [desk], khanh: [desk],")} {
+		p.Load(text)
 	}
 	if withCases {
 		p.plant()
@@ -100,57 +98,57 @@ func probedWith(t *testing.T, ward string, procedures func(string) ([]byte, erro
 	for _, plant := range more {
 		plant(p)
 	}
-	must(t, p.Advance(t.Context(), probeTime.Add(-time.Hour)))
-	p.load(p.file)
-	must(t, p.Advance(t.Context(), probeTime))
-	must(t, p.RunOnce(t.Context()))
-	p.reopen(t, p.store, 2) // so that new ids do not depend on what was planted
+	Must(t, p.Advance(t.Context(), probeTime.Add(-time.Hour)))
+	p.Load(p.file)
+	Must(t, p.Advance(t.Context(), probeTime))
+	Must(t, p.RunOnce(t.Context()))
+	p.reopen(t, p.Store, 2) // so that new ids do not depend on what was planted
 	return p
 }
 
 func (p *probed) reopen(t *testing.T, s store.Store, seed byte) {
-	p.city = openCity(t, engine.Config{
+	p.City = OpenCity(t, engine.Config{
 		Store: s, Attachments: p.attachments, Procedures: p.procedures, Calendars: procedures.Calendar, Random: rand.NewChaCha8([32]byte{seed}),
 	})
 }
 
 // plant opens a case and a follower, and stores a list.
 func (p *probed) plant() {
-	t := p.t
-	o := opening("")
-	o.Actor, o.Applicant, o.Values["name"], o.Documents["form"] = "khanh", markedApplicant, markedName, p.receive("%PDF-"+markedAttachment).ID
+	t := p.T
+	o := PermitOpening("")
+	o.Actor, o.Applicant, o.Values["name"], o.Documents["form"] = "khanh", markedApplicant, markedName, receive(p.City, "%PDF-"+markedAttachment).ID
 	opened, err := p.OpenCase(t.Context(), o)
-	must(t, err)
+	Must(t, err)
 	p.id, p.number = opened.Case, opened.Number
 	do := func(cmd engine.Command, reason string, days int) {
 		t.Helper()
-		cmd.Values, cmd.At = map[string]string{engine.Reason: reason}, monday.AddDate(0, 0, days)
-		must(t, p.Advance(t.Context(), cmd.At))
+		cmd.Values, cmd.At = map[string]string{engine.Reason: reason}, Monday.AddDate(0, 0, days)
+		Must(t, p.Advance(t.Context(), cmd.At))
 		_, err := p.Do(t.Context(), p.id, cmd)
-		must(t, err)
+		Must(t, err)
 	}
 	do(engine.Command{Event: engine.Note, Actor: "an"}, markedNote, 0)
 	do(engine.Command{Event: "consult", Actor: "an"}, "", 0)
 	do(engine.Command{Event: "back", Actor: "chi"}, markedReason, 7)
-	must(t, p.Advance(t.Context(), monday.AddDate(0, 0, 10)))
+	Must(t, p.Advance(t.Context(), Monday.AddDate(0, 0, 10)))
 	do(engine.Command{Event: engine.AnswerFinding, Actor: "an"}, markedAnswer, 10)
 
-	o.At, o.Follows, o.Documents["form"] = time.Time{}, p.id, p.receive(markedAttachment).ID
+	o.At, o.Follows, o.Documents["form"] = time.Time{}, p.id, receive(p.City, markedAttachment).ID
 	_, err = p.OpenCase(t.Context(), o)
-	must(t, err)
-	_, err = external.For(p.Client).Load(t.Context(), "", listOf(monday.AddDate(0, 0, 10), "a.csv", externallist.Case{Unit: "Một cửa", Applicant: markedListed, Phone: markedPhone}))
-	must(t, err)
+	Must(t, err)
+	_, err = external.For(p.Client).Load(t.Context(), "", listOf(Monday.AddDate(0, 0, 10), "a.csv", externallist.Case{Unit: "Một cửa", Applicant: markedListed, Phone: markedPhone}))
+	Must(t, err)
 
 	number := p.number
 	p.refs = []string{
 		p.id, strings.ToUpper(p.id), p.id[:8], p.id[len(p.id)-8:], number, strings.ToUpper(number), number[len(number)-4:], number[len(number)-11:],
-		number + ".1", p.row("ward", p.id).Children[0].ID, listedCode, strings.ToLower(listedCode), listedCode[:len(listedCode)-1] + "8",
+		number + ".1", p.Row("ward", p.id).Children[0].ID, listedCode, strings.ToLower(listedCode), listedCode[:len(listedCode)-1] + "8",
 	}
 }
 
 const listedCode = "H47.2-260227-0009"
 
-// listOf returns a list of one day with listedCode as its only dossier.
+// listOf returns a list of one day with listedCode as its only external case.
 func listOf(day time.Time, name string, d externallist.Case) []externallist.List {
 	d.Code, d.Status = listedCode, "Đang xử lý"
 	d.Condition = externallist.ConditionOf(d.Status, externallist.Moment{})
@@ -159,26 +157,26 @@ func listOf(day time.Time, name string, d externallist.Case) []externallist.List
 
 // written describes all that is stored for some districts, and all published procedures.
 func (p *probed) written(districts ...string) string {
-	ctx := p.t.Context()
-	all, err := p.store.Districts(ctx)
-	must(p.t, err)
-	definitions, err := p.store.ListDefinitions(ctx, 0)
-	must(p.t, err)
+	ctx := p.T.Context()
+	all, err := p.Store.Districts(ctx)
+	Must(p.T, err)
+	definitions, err := p.Store.ListDefinitions(ctx, 0)
+	Must(p.T, err)
 	parts := []any{len(definitions), slices.DeleteFunc(all, func(d store.District) bool { return !slices.Contains(districts, d.Name) })}
 	for _, district := range districts {
-		items, err := p.store.Items(ctx, "", district)
-		must(p.t, err)
+		items, err := p.Store.Items(ctx, "", district)
+		Must(p.T, err)
 		parts = append(parts, items)
 	}
 	return fmt.Sprint(parts...)
 }
 
-// everything is written for the whole store, with its clock and the papers that wait for a command.
+// everything is written for the whole store, with its clock and the attachments that wait for a command.
 func (p *probed) everything() string {
-	now, _, err := p.store.Now(p.t.Context())
-	must(p.t, err)
-	attachments, err := p.attachments.Unattached(p.t.Context(), time.Now().Add(time.Hour))
-	must(p.t, err)
+	now, _, err := p.Store.Now(p.T.Context())
+	Must(p.T, err)
+	attachments, err := p.attachments.Unattached(p.T.Context(), time.Now().Add(time.Hour))
+	Must(p.T, err)
 	return fmt.Sprint(now, len(attachments), p.written("ward", "police", "province", "other"))
 }
 
@@ -231,7 +229,7 @@ func (p *probed) questions() []question {
 	}
 	slip := func(kind view.SlipKind) func(ctx, client, string) (any, error) {
 		return func(ctx ctx, c client, ref string) (any, error) {
-			day := calendar.DateOf(monday.Date())
+			day := calendar.DateOf(Monday.Date())
 			return c.Slip(ctx, engine.SlipQuery{Kind: kind, Case: ref, From: day, Until: day + 30})
 		}
 	}
@@ -254,7 +252,7 @@ func (p *probed) questions() []question {
 		}
 	}
 	open := func(ctx ctx, c client, follows string) (any, error) {
-		o := opening("")
+		o := PermitOpening("")
 		o.Actor, o.At, o.Follows, o.Applicant = "", time.Time{}, follows, markedApplicant
 		if attachment, err := c.Upload(ctx, strings.NewReader("form")); err == nil {
 			o.Documents["form"] = attachment.ID
@@ -264,7 +262,7 @@ func (p *probed) questions() []question {
 	}
 	load := func(text string, o admin.LoadOptions) func(ctx, client, string) (any, error) {
 		return func(ctx ctx, c client, _ string) (any, error) {
-			return admin.For(c).LoadDistrict(ctx, districtFile(text), o)
+			return admin.For(c).LoadDistrict(ctx, DistrictFile(text), o)
 		}
 	}
 	list := func(day time.Time, name string, d externallist.Case) func(ctx, client, string) (any, error) {
@@ -273,10 +271,10 @@ func (p *probed) questions() []question {
 		}
 	}
 	why := map[string]string{engine.Reason: "so"}
-	draft := engine.File{Name: "draft.yaml", Text: []byte(replaced(files["permit"], "version: 1", "version: 2")), Beside: file}
+	draft := engine.File{Name: "draft.yaml", Text: []byte(Replaced(ProcedureTexts["permit"], "version: 1", "version: 2")), Beside: ProcedureFile}
 	national := engine.File{Name: "copy.yaml", Beside: procedures.Load}
 	national.Text, _ = procedures.Load("certified-copy") // Publish fails without it
-	listDay := monday.AddDate(0, 0, 10)
+	listDay := Monday.AddDate(0, 0, 10)
 	return []question{
 		{"Describe, of a forged result", ofCase, func(ctx ctx, c client, ref string) (any, error) {
 			return c.Describe(ctx, engine.Result{District: "ward", Case: ref, Replayed: true, Entry: casefile.Entry{Seq: 2, Kind: casefile.Noted}})
@@ -417,15 +415,15 @@ func (p *probed) questions() []question {
 		{"Slip, the apology", ofCase | refused, slip(view.SlipApology)},
 		{"Load, a later list", changing, list(listDay.AddDate(0, 0, 1), "c.csv", externallist.Case{Unit: "Lưu trữ", Officer: "hoa"})},
 		{"LoadDistrict", changing, load(p.file, admin.LoadOptions{})},
-		{"LoadDistrict, a dry run", changing, load(replaced(p.file, "calendar: vietnam", "calendar: weekdays"), admin.LoadOptions{DryRun: true})},
+		{"LoadDistrict, a dry run", changing, load(Replaced(p.file, "calendar: vietnam", "calendar: weekdays"), admin.LoadOptions{DryRun: true})},
 		{"DistrictFile", 0, func(ctx ctx, c client, _ string) (any, error) { return admin.For(c).DistrictFile(ctx) }},
 		{"SetStaff", changing, func(ctx ctx, c client, _ string) (any, error) {
 			f := source.District("", []byte(p.file)).File
 			return admin.For(c).SetStaff(ctx, admin.Staff{Units: f.Units, Roles: f.Roles, Leave: f.Leave})
 		}},
 		{"CancelPlan", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return nil, admin.For(c).CancelPlan(ctx, "2026-04-01") }},
-		{"LoadDistrict, for a date", changing, load(p.file, admin.LoadOptions{On: april})},
-		{"LoadDistrict, that continues the ward", changing | refused, load(otherWard+"continues: [ward]\n", admin.LoadOptions{})},
+		{"LoadDistrict, for a date", changing, load(p.file, admin.LoadOptions{On: April})},
+		{"LoadDistrict, that continues the ward", changing | refused, load(OtherWard+"continues: [ward]\n", admin.LoadOptions{})},
 		{"ConfirmClock", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return admin.For(c).ConfirmClock(ctx, probeTime, nil) }},
 		{"Settings", 0, func(ctx ctx, c client, _ string) (any, error) { return notification.For(c).Settings(ctx, "") }},
 		{"Settings, of Chi", 0, func(ctx ctx, c client, _ string) (any, error) { return notification.For(c).Settings(ctx, "chi") }},
@@ -444,7 +442,7 @@ func (p *probed) questions() []question {
 			return admin.For(c).Adopt(ctx, admin.Adoption{Procedure: "permit"})
 		}},
 		{"Adopt, in the ward for a date", changing, func(ctx ctx, c client, _ string) (any, error) {
-			return admin.For(c).Adopt(ctx, admin.Adoption{Procedure: "permit", Districts: []string{"ward"}, On: april})
+			return admin.For(c).Adopt(ctx, admin.Adoption{Procedure: "permit", Districts: []string{"ward"}, On: April})
 		}},
 		{"Publish", changing, func(ctx ctx, c client, _ string) (any, error) { return admin.For(c).Publish(ctx, national) }},
 	}
@@ -460,8 +458,8 @@ func (p *probed) copies(c *engine.Client) map[string]*engine.Client {
 		"Within, all":        c.Within(""),
 		"Within, nowhere":    c.Within("nowhere"),
 		"At":                 c.At(probeTime.Add(-2 * time.Hour)),
-		"At, in the ward":    c.At(monday.Add(time.Hour)).Within("ward"),
-		"At, before all":     c.At(monday.AddDate(-1, 0, 0)).Within(""),
+		"At, in the ward":    c.At(Monday.Add(time.Hour)).Within("ward"),
+		"At, before all":     c.At(Monday.AddDate(-1, 0, 0)).Within(""),
 		"AtEntry, beyond it": c.AtEntry(p.id, 99),
 	}
 	for _, ref := range []string{p.id, p.number, listedCode} {
@@ -543,7 +541,7 @@ func (p *probed) probe(clients map[string]*engine.Client, refs []string, keep fu
 		for _, name := range slices.Sorted(maps.Keys(clients)) {
 			for _, ref := range asked {
 				if keep(&q) {
-					doc, err := q.ask(p.t.Context(), clients[name], ref)
+					doc, err := q.ask(p.T.Context(), clients[name], ref)
 					replies = append(replies, reply{&q, name + ": " + q.name + " " + ref, doc, err})
 				}
 			}
@@ -577,7 +575,7 @@ func TestEveryMethodIsProbed(t *testing.T) {
 func TestThoseWithTheRightSeeTheMarkers(t *testing.T) {
 	t.Parallel()
 	p := newProbed(t, binhOfTheWard, true)
-	readers := map[string]*engine.Client{"an": p.as("ward", "an"), "em": p.as("ward", "em"), "huong": p.as("province", "huong").Within("ward")}
+	readers := map[string]*engine.Client{"an": p.AsOfficer("ward", "an"), "em": p.AsOfficer("ward", "em"), "huong": p.AsOfficer("province", "huong").Within("ward")}
 	for name, client := range readers {
 		var all strings.Builder
 		for _, r := range p.probe(map[string]*engine.Client{name: client}, []string{p.id, listedCode}, reading) {
@@ -592,7 +590,7 @@ func TestThoseWithTheRightSeeTheMarkers(t *testing.T) {
 			t.Errorf("%s names case %q: %v", ref, v.ID, err)
 		}
 	}
-	readers["gam"], readers["the operator"] = p.as("ward", "gam"), p.Client
+	readers["gam"], readers["the operator"] = p.AsOfficer("ward", "gam"), p.Client
 	errs := map[string][]error{}
 	for _, r := range p.probe(readers, []string{p.id}, func(q *question) bool { return !q.is(refused) }) {
 		errs[r.name] = append(errs[r.name], r.err)
@@ -663,8 +661,8 @@ func TestAnotherWardLearnsNothing(t *testing.T) {
 			full, empty := newProbed(t, binhOfTheWard, true), newProbed(t, "Lê Bình", false)
 			before := full.written("ward", "police")
 			sameReplies(t,
-				full.probe(full.copies(full.as(who[0], who[1])), full.refs, always),
-				empty.probe(full.copies(empty.as(who[0], who[1])), full.refs, always), never)
+				full.probe(full.copies(full.AsOfficer(who[0], who[1])), full.refs, always),
+				empty.probe(full.copies(empty.AsOfficer(who[0], who[1])), full.refs, always), never)
 			if after := full.written("ward", "police"); after != before {
 				t.Errorf("the ward was changed:\n%s\n%s", before, after)
 			}
@@ -674,22 +672,22 @@ func TestAnotherWardLearnsNothing(t *testing.T) {
 
 // An administrator gets the same answers as if the ward had no cases and its list no applicant, but for
 // the length of its log, and the number of open cases under each version, which they need to replace
-// one. They load the lists, so they know of those, but see no dossier.
+// one. They load the lists, so they know of those, but see no external case.
 func TestAnAdministratorSeesNoCase(t *testing.T) {
 	t.Parallel()
 	full := newProbed(t, binhOfTheWard, true)
-	empty := probedWith(t, full.file, file, false, func(p *probed) {
-		day := monday.AddDate(0, 0, 10)
-		must(t, p.Advance(t.Context(), day))
+	empty := probedWith(t, full.file, ProcedureFile, false, func(p *probed) {
+		day := Monday.AddDate(0, 0, 10)
+		Must(t, p.Advance(t.Context(), day))
 		_, err := external.For(p.Client).Load(t.Context(), "", listOf(day, "a.csv", externallist.Case{Unit: "Một cửa"}))
-		must(t, err)
+		Must(t, err)
 	})
-	if _, err := full.as("ward", "gam").Case(t.Context(), listedCode); !errors.Is(err, engine.ErrNotFound) {
-		t.Error("the dossier:", err)
+	if _, err := full.AsOfficer("ward", "gam").Case(t.Context(), listedCode); !errors.Is(err, engine.ErrNotFound) {
+		t.Error("the external case:", err)
 	}
 	sameReplies(t,
-		full.probe(full.copies(full.as("ward", "gam")), full.refs, always),
-		empty.probe(full.copies(empty.as("ward", "gam")), full.refs, always),
+		full.probe(full.copies(full.AsOfficer("ward", "gam")), full.refs, always),
+		empty.probe(full.copies(empty.AsOfficer("ward", "gam")), full.refs, always),
 		func(line string) bool {
 			return strings.Contains(line, ".Positions") || strings.HasPrefix(line, "As of") ||
 				strings.Contains(line, ".OpenCases ") || strings.HasPrefix(line, "Open cases: ")
@@ -700,7 +698,7 @@ func TestAnAdministratorSeesNoCase(t *testing.T) {
 func TestAColleagueSeesNoMarker(t *testing.T) {
 	t.Parallel()
 	p := newProbed(t, binhOfTheWard, true)
-	hoa := p.as("ward", "hoa")
+	hoa := p.AsOfficer("ward", "hoa")
 	if v, err := hoa.Case(t.Context(), p.id); err != nil || len(v.Journal) < 5 {
 		t.Fatalf("she does not see the case: %v", err)
 	}
@@ -726,7 +724,7 @@ func TestAConsultedOfficeSeesOnlyWhatItWasGiven(t *testing.T) {
 	t.Parallel()
 	p := newProbed(t, binhOfTheWard, true)
 	var all strings.Builder
-	for _, r := range p.probe(p.copies(p.as("police", "dung")), p.refs, always) {
+	for _, r := range p.probe(p.copies(p.AsOfficer("police", "dung")), p.refs, always) {
 		all.WriteString(r.text())
 	}
 	if seen := markersIn(all.String()); !slices.Equal(seen, []string{markedName}) {
@@ -737,7 +735,7 @@ func TestAConsultedOfficeSeesOnlyWhatItWasGiven(t *testing.T) {
 func TestAClientForAnotherInstantChangesNothing(t *testing.T) {
 	p := newProbed(t, binhOfTheWard, true)
 	clients := map[string]*engine.Client{}
-	for name, c := range map[string]*engine.Client{"an": p.as("ward", "an"), "gam": p.as("ward", "gam"), "the operator": p.Client} {
+	for name, c := range map[string]*engine.Client{"an": p.AsOfficer("ward", "an"), "gam": p.AsOfficer("ward", "gam"), "the operator": p.Client} {
 		clients[name+", yesterday"] = c.At(probeTime.AddDate(0, 0, -1))
 		clients[name+", tomorrow"] = c.At(probeTime.AddDate(0, 0, 1))
 		clients[name+", at an entry"] = c.AtEntry(p.id, 1).Within("ward").In(i18n.VI)
@@ -757,10 +755,10 @@ func TestAClientForAnotherInstantChangesNothing(t *testing.T) {
 func TestQueriesWriteNothing(t *testing.T) {
 	t.Parallel()
 	p := newProbed(t, binhOfTheWard, true)
-	p.do(p.id, "consult", "an", probeTime)
-	must(t, p.store.Advance(t.Context(), probeTime.AddDate(0, 1, 0)))
-	p.reopen(t, readOnlyStore{p.store, t}, 3)
-	for _, r := range p.probe(p.copies(p.as("ward", "an")), []string{p.id, listedCode}, reading) {
+	p.MustDo(p.id, "consult", "an", probeTime)
+	Must(t, p.Store.Advance(t.Context(), probeTime.AddDate(0, 1, 0)))
+	p.reopen(t, readOnlyStore{p.Store, t}, 3)
+	for _, r := range p.probe(p.copies(p.AsOfficer("ward", "an")), []string{p.id, listedCode}, reading) {
 		if errors.Is(r.err, engine.ErrUnavailable) || errors.Is(r.err, engine.ErrCorrupt) {
 			t.Errorf("%s: %v", r.what, r.err)
 		}
@@ -769,14 +767,14 @@ func TestQueriesWriteNothing(t *testing.T) {
 
 func TestOnlyTheOperatorActsUnderAnotherName(t *testing.T) {
 	p := newProbed(t, binhOfTheWard, true)
-	binh, gam, before := p.as("ward", "binh"), p.as("ward", "gam"), p.everything()
+	binh, gam, before := p.AsOfficer("ward", "binh"), p.AsOfficer("ward", "gam"), p.everything()
 	for _, name := range []string{"an", "ward:an", engine.Applicant, casefile.Parent, register.CommandLine} {
-		o := opening("")
+		o := PermitOpening("")
 		o.Actor, o.At = name, time.Time{}
 		_, opened := binh.OpenCase(t.Context(), o)
 		_, moved := binh.Do(t.Context(), p.id, engine.Command{Event: "withdraw", Actor: name})
 		_, asked := binh.Options(t.Context(), p.id, engine.Opening{Command: engine.Command{Actor: name}})
-		_, loaded := admin.For(gam).LoadDistrict(t.Context(), districtFile(staffedWard), admin.LoadOptions{By: name})
+		_, loaded := admin.For(gam).LoadDistrict(t.Context(), DistrictFile(StaffedWard), admin.LoadOptions{By: name})
 		for i, err := range []error{opened, moved, asked, loaded} {
 			if !errors.Is(err, engine.ErrDenied) {
 				t.Errorf("as %s, call %d: %v", name, i, err)
@@ -789,18 +787,18 @@ func TestOnlyTheOperatorActsUnderAnotherName(t *testing.T) {
 	if r, err := binh.Do(t.Context(), p.id, engine.Command{Event: engine.Claim}); err != nil || r.Entry.Actor != "binh" {
 		t.Errorf("as himself: %+v, %v", r.Entry, err)
 	}
-	_, err := admin.For(gam).LoadDistrict(t.Context(), districtFile(replaced(p.file, "| Archive", "| Records")), admin.LoadOptions{})
+	_, err := admin.For(gam).LoadDistrict(t.Context(), DistrictFile(Replaced(p.file, "| Archive", "| Records")), admin.LoadOptions{})
 	history, historyErr := admin.For(gam).DistrictHistory(t.Context())
-	if must(t, errors.Join(err, historyErr)); history.Changes[len(history.Changes)-1].By != "gam" {
+	if Must(t, errors.Join(err, historyErr)); history.Changes[len(history.Changes)-1].By != "gam" {
 		t.Errorf("as herself: %+v", history.Changes[len(history.Changes)-1])
 	}
 }
 
 // These names stand for the applicant, a parent case and the operator in journals and registers.
 func TestNoOfficerHasAReservedName(t *testing.T) {
-	c := staffedCity(t)
+	c := StaffedCity(t)
 	for _, id := range []string{engine.Applicant, casefile.Parent, register.CommandLine} {
-		if _, err := c.tryLoad(replaced(staffedWard, "binh:", strconv.Quote(id)+":"), admin.LoadOptions{}); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := c.TryLoad(Replaced(StaffedWard, "binh:", strconv.Quote(id)+":"), admin.LoadOptions{}); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("%s: %v", id, err)
 		}
 	}
@@ -808,16 +806,16 @@ func TestNoOfficerHasAReservedName(t *testing.T) {
 
 // A procedure is published for all districts, which the administrator of one may not do.
 func TestADistrictFileSmugglesNoProcedure(t *testing.T) {
-	c := staffedCity(t)
+	c := StaffedCity(t)
 	for version, text := range map[string]string{
-		"1": replaced(files["permit"], "Giấy phép | Permit", "Giấy lạ | Smuggled"),
-		"2": replaced(files["permit"], "version: 1", "version: 2"),
+		"1": Replaced(ProcedureTexts["permit"], "Giấy phép | Permit", "Giấy lạ | Smuggled"),
+		"2": Replaced(ProcedureTexts["permit"], "version: 1", "version: 2"),
 	} {
-		f := districtFile(replaced(staffedWard, "version: 1", "version: "+version))
+		f := DistrictFile(Replaced(StaffedWard, "version: 1", "version: "+version))
 		f.Beside = engine.LookupIn(slices.Values([]engine.File{{Name: "permit.yaml", Text: []byte(text)}}))
-		for _, on := range []calendar.Date{0, april} {
-			_, err := admin.For(c.as("ward", "gam")).LoadDistrict(t.Context(), f, admin.LoadOptions{On: on})
-			if p, lookErr := c.Procedure(t.Context(), "permit", 0); lookErr != nil || string(p.File) != files["permit"] {
+		for _, on := range []calendar.Date{0, April} {
+			_, err := admin.For(c.AsOfficer("ward", "gam")).LoadDistrict(t.Context(), f, admin.LoadOptions{On: on})
+			if p, lookErr := c.Procedure(t.Context(), "permit", 0); lookErr != nil || string(p.File) != ProcedureTexts["permit"] {
 				t.Fatalf("version %s, on %v: it is published: %v, %v", version, on, err, lookErr)
 			}
 		}
@@ -828,14 +826,14 @@ func TestADistrictFileSmugglesNoProcedure(t *testing.T) {
 // date of a planned file.
 func TestAStrangerMovesNoClock(t *testing.T) {
 	p := newProbed(t, binhOfTheWard, true)
-	_, err := p.tryLoad(replaced(p.file, "| Archive", "| Records"), admin.LoadOptions{On: april})
-	must(t, err)
+	_, err := p.TryLoad(Replaced(p.file, "| Archive", "| Records"), admin.LoadOptions{On: April})
+	Must(t, err)
 	before := p.everything()
 	for _, officer := range []string{"nobody", "em"} {
-		o := opening("")
-		o.Actor, o.At = "", monday.AddDate(0, 2, 0)
-		_, opened := p.as("ward", officer).OpenCase(t.Context(), o)
-		_, moved := p.as("ward", officer).Do(t.Context(), p.id, engine.Command{Event: engine.Claim, At: o.At})
+		o := PermitOpening("")
+		o.Actor, o.At = "", Monday.AddDate(0, 2, 0)
+		_, opened := p.AsOfficer("ward", officer).OpenCase(t.Context(), o)
+		_, moved := p.AsOfficer("ward", officer).Do(t.Context(), p.id, engine.Command{Event: engine.Claim, At: o.At})
 		if after := p.everything(); opened == nil || moved == nil || after != before {
 			t.Fatalf("%s: %v, %v; the store changed: %v", officer, opened, moved, after != before)
 		}
@@ -844,39 +842,39 @@ func TestAStrangerMovesNoClock(t *testing.T) {
 
 // A session from before a merger names the old district. It works on the cases of the whole ward.
 func TestAnIdentityOutlivesAMerger(t *testing.T) {
-	c := staffedCity(t)
-	c.load(replaced(staffedWard, "district: ward", "district: merged\ncontinues: [ward]"))
-	opened, err := c.Within("merged").OpenCase(t.Context(), opening(""))
-	must(t, err)
+	c := StaffedCity(t)
+	c.Load(Replaced(StaffedWard, "district: ward", "district: merged\ncontinues: [ward]"))
+	opened, err := c.Within("merged").OpenCase(t.Context(), PermitOpening(""))
+	Must(t, err)
 	for _, ref := range []string{opened.Case, opened.Number} {
-		if _, err := c.as("ward", "an").Do(t.Context(), ref, engine.Command{Event: engine.Note, Values: map[string]string{engine.Reason: "so"}}); err != nil {
+		if _, err := c.AsOfficer("ward", "an").Do(t.Context(), ref, engine.Command{Event: engine.Note, Values: map[string]string{engine.Reason: "so"}}); err != nil {
 			t.Errorf("%s: %v", ref, err)
 		}
 	}
 }
 
 func TestEachOfficerHasCommandIDsOfTheirOwn(t *testing.T) {
-	c := staffedCity(t)
-	c.load(otherWard)
-	o := opening("1")
+	c := StaffedCity(t)
+	c.Load(OtherWard)
+	o := PermitOpening("1")
 	o.Actor = ""
 	opened := map[string]bool{}
 	for _, who := range [][2]string{{"ward", "an"}, {"ward", "binh"}, {"other", "an"}} {
-		first, err := c.as(who[0], who[1]).OpenCase(t.Context(), o)
-		again, againErr := c.as(who[0], who[1]).OpenCase(t.Context(), o)
-		if must(t, errors.Join(err, againErr)); first.Replayed || opened[first.Case] || !again.Replayed || again.Case != first.Case {
+		first, err := c.AsOfficer(who[0], who[1]).OpenCase(t.Context(), o)
+		again, againErr := c.AsOfficer(who[0], who[1]).OpenCase(t.Context(), o)
+		if Must(t, errors.Join(err, againErr)); first.Replayed || opened[first.Case] || !again.Replayed || again.Case != first.Case {
 			t.Errorf("%s: %+v, then %+v", who, first, again)
 		}
 		opened[first.Case] = true
 	}
 
 	// Nor can Binh replay or block a command of An by the id that the journal shows.
-	id := c.open("").Case
+	id := c.Open("").Case
 	note := engine.Command{ID: "2", Event: engine.Note, Values: map[string]string{engine.Reason: "so"}}
-	first, err := c.as("ward", "an").Do(t.Context(), id, note)
-	must(t, err)
+	first, err := c.AsOfficer("ward", "an").Do(t.Context(), id, note)
+	Must(t, err)
 	for _, note.ID = range []string{"2", first.Command, "ward/an/2"} {
-		if r, err := c.as("ward", "binh").Do(t.Context(), id, note); err != nil || r.Replayed || r.Entry.Actor != "binh" {
+		if r, err := c.AsOfficer("ward", "binh").Do(t.Context(), id, note); err != nil || r.Replayed || r.Entry.Actor != "binh" {
 			t.Errorf("%s: %+v, %v", note.ID, r, err)
 		}
 	}
@@ -914,19 +912,19 @@ func (s *readCounter) Log(ctx context.Context, district string, after int64) ite
 }
 
 func TestACaseIsReadOnce(t *testing.T) {
-	c := staffedCity(t)
-	opened := c.open("")
-	c.do(opened.Case, "pass", "an", monday.Add(time.Hour))
-	counter := &readCounter{Store: c.store}
-	counted := openCity(t, engine.Config{Store: counter, OperatorChannel: engine.CommandLine})
+	c := StaffedCity(t)
+	opened := c.Open("")
+	c.MustDo(opened.Case, "pass", "an", Monday.Add(time.Hour))
+	counter := &readCounter{Store: c.Store}
+	counted := OpenCity(t, engine.Config{Store: counter, OperatorChannel: engine.CommandLine})
 	check := func(when string, entries int) {
 		t.Helper()
 		for who, client := range map[string]*engine.Client{
-			"a holder": counted.as("ward", "chi"), "a colleague": counted.as("ward", "hoa"),
-			"a delegate": counted.as("province", "huong"), "the operator": counted.Operator(),
+			"a holder": counted.AsOfficer("ward", "chi"), "a colleague": counted.AsOfficer("ward", "hoa"),
+			"a delegate": counted.AsOfficer("province", "huong"), "the operator": counted.Operator(),
 		} {
 			for _, ref := range []string{opened.Case, opened.Number, "0001"} {
-				*counter = readCounter{Store: c.store}
+				*counter = readCounter{Store: c.Store}
 				v, err := client.Case(t.Context(), ref)
 				if err != nil || len(v.Journal) != entries || counter.rows != 1 || counter.journals != 1 || counter.scans != 0 {
 					t.Errorf("%s, %s, by %s: %d entries from %d rows, %d journals and %d scans; %v",
@@ -936,35 +934,35 @@ func TestACaseIsReadOnce(t *testing.T) {
 		}
 	}
 	check("when nothing is due", 2)
-	must(t, c.store.Advance(t.Context(), monday.AddDate(0, 0, 3)))
+	Must(t, c.Store.Advance(t.Context(), Monday.AddDate(0, 0, 3)))
 	check("when a timer is due", 3)
-	if got := kinds(c.journal("ward", opened.Case)); got != "opened moved" {
+	if got := EntryKinds(c.Entries("ward", opened.Case)); got != "opened moved" {
 		t.Errorf("the timer was written: %s", got)
 	}
 }
 
 // A child that is requested but not written yet is shown by its parent, so its number must find it.
 func TestAChildThatIsOnlyDueCanBeRead(t *testing.T) {
-	c := virtualCity(t)
-	parent := c.open("").Case
-	c.do(parent, "consult", "an", monday.Add(time.Hour))
-	child := c.caseOf("ward", parent).Children[0]
-	if v, err := c.as("police", "dung").Case(t.Context(), child.Number); err != nil || v.State != "asked" || child.Vacant {
+	c := VirtualCity(t)
+	parent := c.Open("").Case
+	c.MustDo(parent, "consult", "an", Monday.Add(time.Hour))
+	child := c.CaseOf("ward", parent).Children[0]
+	if v, err := c.AsOfficer("police", "dung").Case(t.Context(), child.Number); err != nil || v.State != "asked" || child.Vacant {
 		t.Errorf("in %q, vacant %v, %v", v.State, child.Vacant, err)
 	}
-	if len(c.rows("police")) > 0 {
+	if len(c.Rows("police")) > 0 {
 		t.Error("the child was written")
 	}
 }
 
 func TestASpentMoveIsPossibleForNobody(t *testing.T) {
-	c := staffedCity(t)
-	id := c.open("").Case
+	c := StaffedCity(t)
+	id := c.Open("").Case
 	_, err := c.Do(t.Context(), id, engine.Command{Event: "more", Actor: "an", Values: map[string]string{engine.Reason: "busy"}})
-	must(t, err)
-	for name, client := range map[string]*engine.Client{"operator": c.Operator(), "auditor": c.as("ward", "em"), "holder": c.as("ward", "an")} {
+	Must(t, err)
+	for name, client := range map[string]*engine.Client{"operator": c.Operator(), "auditor": c.AsOfficer("ward", "em"), "holder": c.AsOfficer("ward", "an")} {
 		v, err := client.Case(t.Context(), id)
-		must(t, err)
+		Must(t, err)
 		if i := slices.IndexFunc(v.Next, func(o view.Option) bool { return o.Event == "more" }); i < 0 || v.Next[i].Possible {
 			t.Errorf("%s: %+v", name, v.Next)
 		}
@@ -972,9 +970,9 @@ func TestASpentMoveIsPossibleForNobody(t *testing.T) {
 }
 
 func TestAFaultyProcedureBesideADistrictFileIsReported(t *testing.T) {
-	c := staffedCity(t)
-	faulty := replaced(replaced(files["permit"], "version: 1", "version: 2"), "to: check}", "to: nowhere}")
-	f := districtFile(replaced(staffedWard, "version: 1", "version: 2"))
+	c := StaffedCity(t)
+	faulty := Replaced(Replaced(ProcedureTexts["permit"], "version: 1", "version: 2"), "to: check}", "to: nowhere}")
+	f := DistrictFile(Replaced(StaffedWard, "version: 1", "version: 2"))
 	f.Beside = engine.LookupIn(slices.Values([]engine.File{{Name: "permit.yaml", Text: []byte(faulty)}}))
 	if _, err := admin.For(c.Client).LoadDistrict(t.Context(), f, admin.LoadOptions{}); !errors.Is(err, engine.ErrInvalid) {
 		t.Errorf("got %v", err)
@@ -982,17 +980,17 @@ func TestAFaultyProcedureBesideADistrictFileIsReported(t *testing.T) {
 }
 
 func TestAnEmptyListOfIDsSelectsNoCase(t *testing.T) {
-	c := staffedCity(t)
-	c.open("")
+	c := StaffedCity(t)
+	c.Open("")
 	if list, err := c.Cases(t.Context(), engine.Query{IDs: []string{}}); err != nil || len(list.Cases) > 0 {
 		t.Errorf("%d cases, %v", len(list.Cases), err)
 	}
 }
 
 func TestChangingADocumentLeavesTheProcedureAlone(t *testing.T) {
-	c := staffedCity(t)
+	c := StaffedCity(t)
 	p, err := c.Procedure(t.Context(), "permit", 0)
-	must(t, err)
+	Must(t, err)
 	clear(p.Open.By)
-	c.open("")
+	c.Open("")
 }

@@ -10,26 +10,27 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/casefile"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // confidentialFile is file with every procedure confidential.
 func confidentialFile(name string) ([]byte, error) {
-	text, err := file(name)
+	text, err := ProcedureFile(name)
 	return bytes.Replace(text, []byte("\nroles:"), []byte("\nconfidential: true\nroles:"), 1), err
 }
 
 // newConfidential returns a probed city whose cases are confidential and closed to Binh, who has the
 // role of the desk. Son chairs the committee above the desk, and Lan serves at the desk in another role.
 func newConfidential(t *testing.T, withCases bool) *probed {
-	ward := replaced(staffedWard, "  desk: {title: Một cửa | Desk, head: an, officers: {an: [desk], binh: [desk]}}",
+	ward := Replaced(StaffedWard, "  desk: {title: Một cửa | Desk, head: an, officers: {an: [desk], binh: [desk]}}",
 		"  committee: {title: Ủy ban | Committee, head: son, officers: {son: []}}\n"+
 			"  desk: {title: Một cửa | Desk, parent: committee, head: an, officers: {an: [desk], binh: [desk], lan: [boss]}}")
 	p := probedWith(t, ward, confidentialFile, withCases)
-	for _, c := range p.cases("ward", engine.Query{Own: true}) {
-		_, err := p.as("ward", "an").Do(t.Context(), c.ID, engine.Command{Event: engine.Exclude, Officer: "binh", Values: anyReason})
-		must(t, err)
+	for _, c := range p.FindCases("ward", engine.Query{Own: true}) {
+		_, err := p.AsOfficer("ward", "an").Do(t.Context(), c.ID, engine.Command{Event: engine.Exclude, Officer: "binh", Values: anyReason})
+		Must(t, err)
 	}
 	return p
 }
@@ -47,11 +48,11 @@ func TestAConfidentialCaseDoesNotExistForOthers(t *testing.T) {
 		t.Run(officer, func(t *testing.T) {
 			full, empty := newConfidential(t, true), newConfidential(t, false)
 			var names []string
-			for _, c := range full.cases("ward", engine.Query{Own: true}) {
+			for _, c := range full.FindCases("ward", engine.Query{Own: true}) {
 				names = append(names, c.ID, c.Number)
 			}
 			clients := func(p *probed) map[string]*engine.Client {
-				all := full.copies(p.as("ward", officer))
+				all := full.copies(p.AsOfficer("ward", officer))
 				return map[string]*engine.Client{"now": all["In"], "then": all["At, in the ward"], "at an entry": all["AtEntry, of "+full.id]}
 			}
 			// Asked by name, it is like a case that was never opened.
@@ -60,14 +61,14 @@ func TestAConfidentialCaseDoesNotExistForOthers(t *testing.T) {
 				return strings.Contains(line, ".Positions") || strings.HasPrefix(line, "As of")
 			})
 			// Nothing else names it.
-			for _, r := range full.probe(map[string]*engine.Client{"now": full.as("ward", officer), "then": clients(full)["then"]}, nil,
+			for _, r := range full.probe(map[string]*engine.Client{"now": full.AsOfficer("ward", officer), "then": clients(full)["then"]}, nil,
 				func(q *question) bool { return !q.is(ofCase) }) {
 				text := r.text()
 				if len(secretsIn(text)) > 0 || slices.ContainsFunc(names, func(name string) bool { return strings.Contains(text, name) }) {
 					t.Fatalf("%s shows it:\n%s", r.what, text)
 				}
 			}
-			if city, err := report.For(full.as("ward", officer)).Overview(t.Context(), report.OverviewQuery{}); err != nil || city.Cases < len(names)/2 {
+			if city, err := report.For(full.AsOfficer("ward", officer)).Overview(t.Context(), report.OverviewQuery{}); err != nil || city.Cases < len(names)/2 {
 				t.Errorf("the overview counts %d cases: %v", city.Cases, err)
 			}
 		})
@@ -78,7 +79,7 @@ func TestOnlyThoseWhoWorkOnAConfidentialCaseReadIt(t *testing.T) {
 	t.Parallel()
 	p := newConfidential(t, true)
 	for who, reads := range map[[2]string]bool{{"ward", "an"}: true, {"ward", "dung"}: true, {"ward", "em"}: false, {"province", "huong"}: false} {
-		client := p.as(who[0], who[1]).Within("ward")
+		client := p.AsOfficer(who[0], who[1]).Within("ward")
 		if doc, err := client.Case(t.Context(), p.id); err != nil || len(doc.Journal) < 5 {
 			t.Errorf("%s does not see its entries: %v", who[1], err)
 		}
@@ -90,7 +91,7 @@ func TestOnlyThoseWhoWorkOnAConfidentialCaseReadIt(t *testing.T) {
 			t.Errorf("%s sees %q", who[1], seen)
 		}
 	}
-	p.checkAudit()
+	p.CheckAudit()
 }
 
 func TestAnExcludedOfficerGetsNoPartInTheCase(t *testing.T) {
@@ -115,7 +116,7 @@ func TestAnExcludedOfficerGetsNoPartInTheCase(t *testing.T) {
 	try("", engine.Command{Event: "pass", Actor: "an"})
 	try("", engine.Command{Event: engine.Claim, Actor: "chi"})
 	try("", engine.Command{Event: engine.Exclude, Actor: "an", Officer: "chi", Values: anyReason})
-	if holder := p.row("ward", p.id).Holder; holder.Unit != "office" || holder.Officer != "" {
+	if holder := p.Row("ward", p.id).Holder; holder.Unit != "office" || holder.Officer != "" {
 		t.Errorf("it is held by %+v", holder)
 	}
 	// A second reader confirms, and no head who is not one.
@@ -124,17 +125,17 @@ func TestAnExcludedOfficerGetsNoPartInTheCase(t *testing.T) {
 	hidden(engine.Command{Event: casefile.EventConfirm, Actor: "chi"})
 	try(casefile.CodeNotYours, engine.Command{Event: casefile.EventConfirm, Actor: "dung"})
 	try("", engine.Command{Event: casefile.EventConfirm, Actor: "an"})
-	p.checkAudit()
+	p.CheckAudit()
 }
 
 func TestAnAdministratorIsNotToldWhichConfidentialCaseMoved(t *testing.T) {
 	p := newConfidential(t, true)
-	p.do(p.id, "pass", "an", probeTime)
-	p.do(p.id, engine.Claim, "chi", probeTime)
-	must(t, p.Advance(t.Context(), probeTime.AddDate(0, 0, 1)))
-	doc, err := admin.For(p.as("ward", "gam")).LoadDistrict(t.Context(), districtFile(replaced(p.file, "chi: [boss], ", "")), admin.LoadOptions{})
-	must(t, err)
-	if holder := p.row("ward", p.id).Holder; holder.Officer != "" || len(doc.Districts[0].Reorganised) > 0 {
+	p.MustDo(p.id, "pass", "an", probeTime)
+	p.MustDo(p.id, engine.Claim, "chi", probeTime)
+	Must(t, p.Advance(t.Context(), probeTime.AddDate(0, 0, 1)))
+	doc, err := admin.For(p.AsOfficer("ward", "gam")).LoadDistrict(t.Context(), DistrictFile(Replaced(p.file, "chi: [boss], ", "")), admin.LoadOptions{})
+	Must(t, err)
+	if holder := p.Row("ward", p.id).Holder; holder.Officer != "" || len(doc.Districts[0].Reorganised) > 0 {
 		t.Errorf("it is held by %+v, and she is told of %+v", holder, doc.Districts[0].Reorganised)
 	}
 }
@@ -153,7 +154,7 @@ func TestTheOperatorMeetsAConfidentialCaseAsTheOfficerWhomTheyName(t *testing.T)
 		}
 	}
 	work, err := p.Within("ward").Cases(t.Context(), engine.Query{Mine: "binh"})
-	if must(t, err); slices.ContainsFunc(work.Cases, func(c view.ListedCase) bool { return c.External == nil }) {
+	if Must(t, err); slices.ContainsFunc(work.Cases, func(c view.ListedCase) bool { return c.External == nil }) {
 		t.Errorf("the work of binh: %+v", work.Cases)
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
@@ -25,7 +26,7 @@ import (
 
 // erring is a ward whose people work, make mistakes and correct them at random.
 type erring struct {
-	*city
+	*City
 	r        *rapid.T
 	now      time.Time
 	cases    []string
@@ -68,7 +69,7 @@ func (w *erring) complete(actor string, o *view.Option) engine.Command {
 		}
 		switch f.Name {
 		case "form", "plan":
-			cmd.Documents[f.Name] = scan
+			cmd.Documents[f.Name] = ScanID
 		case "lacks":
 			cmd.Lacks = []string{"plan"}
 		case "size":
@@ -76,7 +77,7 @@ func (w *erring) complete(actor string, o *view.Option) engine.Command {
 		case "name", engine.Reason:
 			cmd.Values[f.Name] = "Trần Thị " + oneOf(w, "name", "C", "D")
 		case engine.Stated:
-			last, err := time.Parse(time.RFC3339Nano, deref(f.Max))
+			last, err := time.Parse(time.RFC3339Nano, Deref(f.Max))
 			w.must(err)
 			cmd.Values[f.Name] = last.Add(-oneOf(w, "before", 0, time.Hour, 30*time.Hour, 100*time.Hour)).Format(time.RFC3339Nano)
 		}
@@ -111,7 +112,7 @@ func (w *erring) act(id string, keep func(event string) bool) bool {
 var licenceWork = []string{"request", "supplied", "consult", "halt", "sign", "give", "withdraw", engine.Claim, engine.Resume, engine.TakeBack, engine.HandBack}
 
 func (w *erring) work(id string) {
-	for _, child := range w.row("ward", id).Children {
+	for _, child := range w.Row("ward", id).Children {
 		if child.Open() && oneOf(w, "reply", true, false) {
 			w.try("police", child.ID, engine.Command{Event: "agree", Actor: "dung"})
 			return
@@ -125,7 +126,7 @@ func (w *erring) work(id string) {
 // correct asks for a correction or answers the request, and checks that no lateness is lost by it.
 func (w *erring) correct(id string) {
 	late, counted := w.lateness()
-	before := w.row("ward", id)
+	before := w.Row("ward", id)
 	isAnswer := func(event string) bool { return event == engine.Confirm || event == engine.Decline }
 	if before.Pending == nil {
 		w.act(id, func(event string) bool {
@@ -138,13 +139,13 @@ func (w *erring) correct(id string) {
 	case "any":
 		w.act(id, isAnswer)
 	}
-	after := w.row("ward", id)
+	after := w.Row("ward", id)
 	still, countedNow := w.lateness()
 	for _, x := range late {
 		// A voided twin counts nowhere, and a reopened case meets the closures declared since its end.
 		mayVanish := strings.HasPrefix(x, id) && (after.Voided || after.Calendar != before.Calendar) && countedNow > counted
 		if !slices.Contains(still, x) && !mayVanish {
-			w.r.Fatalf("%s vanished from the report: %s", x, kinds(w.journal("ward", id)))
+			w.r.Fatalf("%s vanished from the report: %s", x, EntryKinds(w.Entries("ward", id)))
 		}
 	}
 }
@@ -181,7 +182,7 @@ func (w *erring) changeRegister() {
 	case "office":
 		w.office = "bureau"
 	}
-	_, err := w.tryLoad(licenceWard(w.office, w.officers, w.closures), admin.LoadOptions{})
+	_, err := w.TryLoad(licenceWard(w.office, w.officers, w.closures), admin.LoadOptions{})
 	w.must(err)
 	w.pass(time.Minute)
 }
@@ -194,10 +195,10 @@ func (w *erring) pass(d time.Duration) {
 // checkTime checks that every working moment from the receipt to the end is charged exactly once.
 func (w *erring) checkTime(id string, cal *calendar.Calendar) {
 	var ledger casefile.Ledger
-	for _, e := range w.journal("ward", id) {
+	for _, e := range w.Entries("ward", id) {
 		ledger.Step(&e)
 	}
-	c, until := w.row("ward", id), w.now
+	c, until := w.Row("ward", id), w.now
 	if c.Ended() {
 		until = c.Visit.Stopped
 	}
@@ -207,7 +208,7 @@ func (w *erring) checkTime(id string, cal *calendar.Calendar) {
 			w.r.Fatalf("%s: the share %+v", id, s)
 		}
 	}
-	shown := w.caseOf("ward", id)
+	shown := w.CaseOf("ward", id)
 	for _, h := range shown.Holders {
 		shown.Time -= h.Worked + h.Waited
 	}
@@ -227,7 +228,7 @@ func (w *erring) checkDues(id string, report *view.DistrictReport, seen map[stri
 		})
 	}
 	c, open := &casefile.Case{}, &casefile.Case{} // open is the case when it last was so
-	for _, e := range w.journal("ward", id) {
+	for _, e := range w.Entries("ward", id) {
 		if !c.Ended() {
 			open = c.Clone()
 		}
@@ -274,13 +275,13 @@ func (w *erring) checkListed(report *view.DistrictReport) {
 	var open []string
 	unsettled := 0
 	for _, id := range w.cases {
-		if c := w.row("ward", id); !c.Ended() {
+		if c := w.Row("ward", id); !c.Ended() {
 			if open = append(open, id); c.State != "collect" {
 				unsettled++
 			}
 		}
 	}
-	if got := w.listed(engine.Query{Open: true}); !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(open))) {
+	if got := w.CaseIDs(engine.Query{Open: true}); !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(open))) {
 		w.r.Fatalf("listed as open: %v, want %v", got, open)
 	}
 	if got := report.Cases.Due.Open(); got != unsettled {
@@ -293,10 +294,10 @@ func (w *erring) checkListed(report *view.DistrictReport) {
 func TestCorrectionsHideNothing(t *testing.T) {
 	t.Parallel()
 	cal, err := procedures.Calendar("vietnam")
-	must(t, err)
+	Must(t, err)
 	seen, runs := map[string]int{}, 0
 	rapid.Check(t, func(r *rapid.T) {
-		w := &erring{city: licenceCity(t), r: r, now: monday, office: "office", officers: ", em: [boss]"}
+		w := &erring{City: licenceCity(t), r: r, now: Monday, office: "office", officers: ", em: [boss]"}
 		for range 2 {
 			o := openLicence(oneOf(w, "size", 3, 9), w.now)
 			o.ID = uuid.NewSHA1(uuid.Nil, []byte{byte(len(w.cases))}).String()
@@ -325,7 +326,7 @@ func TestCorrectionsHideNothing(t *testing.T) {
 		if _, counted := w.lateness(); counted != w.carriedOut {
 			r.Fatalf("the report counts %d corrections of %d", counted, w.carriedOut)
 		}
-		verdict, err := audit.Store(r.Context(), w.store, nil)
+		verdict, err := audit.Store(r.Context(), w.Store, nil)
 		if w.must(err); !verdict.OK {
 			r.Fatalf("audit: %+v", *verdict.FirstDiscrepancy)
 		}

@@ -7,105 +7,106 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // licenceOf opens a licence for an applicant whom only the form names.
-func (c *city) licenceOf(name string, at time.Time) string {
-	c.t.Helper()
+func licenceOf(c *City, name string, at time.Time) string {
+	c.T.Helper()
 	o := openLicence(3, at)
 	o.Values["name"] = name
-	opened, err := c.OpenCase(c.t.Context(), o)
-	must(c.t, err)
+	opened, err := c.OpenCase(c.T.Context(), o)
+	Must(c.T, err)
 	return opened.Case
 }
 
 func TestATwinHasTheSameApplicant(t *testing.T) {
 	c := licenceCity(t)
-	first, other, again := c.licenceOf("Mai Thị Hòa", march(2, 9)), c.licenceOf("Lê Văn Tám", march(2, 10)), c.licenceOf("mai thi hoa", march(2, 11))
+	first, other, again := licenceOf(c, "Mai Thị Hòa", march(2, 9)), licenceOf(c, "Lê Văn Tám", march(2, 10)), licenceOf(c, "mai thi hoa", march(2, 11))
 	at := march(10, 9)
-	c.expect("needs", other, because(engine.Void, "binh", at, engine.Twin, first))
-	c.expect("", other, because(engine.Correct, "binh", at, "name", "Mai Thị Hòa"))
-	c.expect("needs", other, because(engine.Void, "binh", at, engine.Twin, first))
+	expect(c, "needs", other, because(engine.Void, "binh", at, engine.Twin, first))
+	expect(c, "", other, because(engine.Correct, "binh", at, "name", "Mai Thị Hòa"))
+	expect(c, "needs", other, because(engine.Void, "binh", at, engine.Twin, first))
 
-	c.expect("", again, because(engine.Void, "binh", at, engine.Twin, first))
+	expect(c, "", again, because(engine.Void, "binh", at, engine.Twin, first))
 	confirm := func() (string, bool) {
 		doc, err := c.Options(t.Context(), again, engine.Opening{Command: engine.Command{Event: engine.Confirm, Actor: "chi"}})
-		must(t, err)
+		Must(t, err)
 		if !doc.Options[0].Possible {
 			return "", false
 		}
 		return doc.Options[0].Preview.String(), true
 	}
-	if says, _ := confirm(); !strings.Contains(says, c.caseOf("ward", first).Number) {
+	if says, _ := confirm(); !strings.Contains(says, c.CaseOf("ward", first).Number) {
 		t.Errorf("the head is not told which case it repeats: %s", says)
 	}
-	c.expect("", first, because(engine.Void, "binh", at))
-	c.do(first, engine.Confirm, "chi", at)
+	expect(c, "", first, because(engine.Void, "binh", at))
+	c.MustDo(first, engine.Confirm, "chi", at)
 	if _, isPossible := confirm(); isPossible {
 		t.Error("both twins can be voided")
 	}
-	c.expect("final", again, engine.Command{Event: engine.Confirm, Actor: "chi", At: at})
+	expect(c, "final", again, engine.Command{Event: engine.Confirm, Actor: "chi", At: at})
 }
 
 func TestTheNextCaseOfTheSameNameKeepsTheReceiptOfAVoidedOne(t *testing.T) {
 	c := licenceCity(t)
-	voided := c.licenceOf("Mai Thị Hòa", monday)
-	due := c.row("ward", voided).Clock("legal").Due
-	c.expect("", voided, because(engine.Void, "binh", march(5, 9)))
-	c.do(voided, engine.Confirm, "chi", march(5, 9))
+	voided := licenceOf(c, "Mai Thị Hòa", Monday)
+	due := c.Row("ward", voided).Clock("legal").Due
+	expect(c, "", voided, because(engine.Void, "binh", march(5, 9)))
+	c.MustDo(voided, engine.Confirm, "chi", march(5, 9))
 	for _, next := range []struct {
 		name    string
 		follows bool
 	}{{"Mai Thị Hòa An", false}, {"MAI THỊ HOÀ", true}, {"Mai Thị Hòa", false}} {
-		got := c.row("ward", c.licenceOf(next.name, march(5, 10)))
+		got := c.Row("ward", licenceOf(c, next.name, march(5, 10)))
 		if (got.Follows == voided) != next.follows || got.Clock("legal").Due.Equal(due) != next.follows {
 			t.Errorf("%s follows %q and is due %v", next.name, got.Follows, got.Clock("legal").Due)
 		}
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 func TestACorrectionReachesAnOpenChild(t *testing.T) {
 	c := licenceCity(t)
-	id := c.licenceOf("Mai Thị Hao", monday)
-	c.do(id, "consult", "chi", march(2, 10))
-	must(t, c.RunOnce(t.Context()))
-	child := c.row("ward", id).Children[0].ID
-	due := c.row("police", child).Visit.Due
+	id := licenceOf(c, "Mai Thị Hao", Monday)
+	c.MustDo(id, "consult", "chi", march(2, 10))
+	Must(t, c.RunOnce(t.Context()))
+	child := c.Row("ward", id).Children[0].ID
+	due := c.Row("police", child).Visit.Due
 	if got, err := c.Resolve(t.Context(), engine.NounCase, engine.Scope{}, "0001.1"); err != nil || got != child {
 		t.Errorf("by the end of its number: %v", err)
 	}
 	correct := func(name string, hour int) {
-		c.expect("", id, because(engine.Correct, "binh", march(2, hour), "name", name))
-		must(t, c.RunOnce(t.Context()))
+		expect(c, "", id, because(engine.Correct, "binh", march(2, hour), "name", name))
+		Must(t, c.RunOnce(t.Context()))
 	}
 	correct("Mai Thị Hoa", 11)
 	correct("Mai Thị Hòa", 14)
-	if got := c.caseOf("police", child); got.Values["about"] != "Mai Thị Hòa" || !c.row("police", child).Visit.Due.Equal(due) {
+	if got := c.CaseOf("police", child); got.Values["about"] != "Mai Thị Hòa" || !c.Row("police", child).Visit.Due.Equal(due) {
 		t.Errorf("the child has %v", got.Values)
 	}
 
 	_, err := c.Within("police").Do(t.Context(), child, engine.Command{Event: "agree", Actor: "dung", At: march(2, 15)})
-	must(t, err)
-	must(t, c.RunOnce(t.Context()))
+	Must(t, err)
+	Must(t, c.RunOnce(t.Context()))
 	options, err := c.Options(t.Context(), id, engine.Opening{Command: because(engine.Correct, "binh", time.Time{}, "name", "Mai Hòa")})
-	if must(t, err); !strings.Contains(options.Options[0].Preview.String(), c.caseOf("police", child).Number) {
+	if Must(t, err); !strings.Contains(options.Options[0].Preview.String(), c.CaseOf("police", child).Number) {
 		t.Errorf("the ended child is not named: %s", options.Options[0].Preview)
 	}
 	correct("Mai Hòa", 16)
-	if got := kinds(c.journal("police", child)); got != "opened corrected corrected moved" {
+	if got := EntryKinds(c.Entries("police", child)); got != "opened corrected corrected moved" {
 		t.Errorf("the child's journal: %s", got)
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 func TestAThrowawayCaseCannotTakeAwayLateness(t *testing.T) {
 	c := licenceCity(t)
-	late := c.licenceOf("Mai Thị Hòa", monday)
-	c.expect("", late, because(engine.Void, "binh", march(10, 9)))
-	c.do(late, engine.Confirm, "chi", march(10, 9))
+	late := licenceOf(c, "Mai Thị Hòa", Monday)
+	expect(c, "", late, because(engine.Void, "binh", march(10, 9)))
+	c.MustDo(late, engine.Confirm, "chi", march(10, 9))
 	o := openLicence(9, march(10, 10)) // the larger size has not run out
 	o.Follows, o.Values["name"] = late, "Lê Văn Tám"
 	if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrInvalid) {
@@ -113,15 +114,15 @@ func TestAThrowawayCaseCannotTakeAwayLateness(t *testing.T) {
 	}
 	o.Values["name"] = "Mai Thị Hòa"
 	follower, err := c.OpenCase(t.Context(), o)
-	must(t, err)
+	Must(t, err)
 	wantLate := func(want int) {
 		t.Helper()
 		report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{})
-		if must(t, err); report.Districts[0].Cases.Due.Late != want {
+		if Must(t, err); report.Districts[0].Cases.Due.Late != want {
 			t.Errorf("counted as %+v", report.Districts[0].Cases.Due)
 		}
 	}
 	wantLate(0)
-	c.do(follower.Case, "withdraw", "binh", march(10, 11))
+	c.MustDo(follower.Case, "withdraw", "binh", march(10, 11))
 	wantLate(1)
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
@@ -41,9 +42,9 @@ func nationWard(i int) string {
 		`police: ["police:hq"]`, "police: [desk]\n  administrator: [office]",
 		"an: [desk]", fmt.Sprintf("an: {login: an-%d, email: an@ward.example, roles: [desk]}", i),
 		"chi: [boss]", "chi: [boss, administrator], em: [auditor]", "permit: {version: 1}", "permit: {}",
-	).Replace(ward)
+	).Replace(Ward)
 	if i == 1 {
-		text = replaced(text, "roles:\n", "roles:\n  auditor: [\"ward-0:office\"]\n")
+		text = Replaced(text, "roles:\n", "roles:\n  auditor: [\"ward-0:office\"]\n")
 	}
 	return text
 }
@@ -52,15 +53,15 @@ func newNation(t *testing.T, wards int) *nation {
 	c := &nation{storetest.NewFaulty(memory.New(memory.Config{Virtual: true})), t, wards}
 	loader := c.newNode(nil)
 	for i := range wards {
-		loader.load(nationWard(i))
+		loader.Load(nationWard(i))
 	}
-	must(t, loader.Advance(t.Context(), monday))
+	Must(t, loader.Advance(t.Context(), Monday))
 	return c
 }
 
 // newNode opens an engine that has read nothing yet. mail may be nil.
-func (c *nation) newNode(mail notification.Sender) *city {
-	return openCity(c.t, engine.Config{Store: c, Procedures: file, Calendars: procedures.Calendar, Plugins: []engine.Plugin{notification.New(notification.Config{Mail: mail})}})
+func (c *nation) newNode(mail notification.Sender) *City {
+	return OpenCity(c.t, engine.Config{Store: c, Procedures: ProcedureFile, Calendars: procedures.Calendar, Plugins: []engine.Plugin{notification.New(notification.Config{Mail: mail})}})
 }
 
 // count returns the calls of the store that some work makes, by method.
@@ -76,52 +77,56 @@ func (c *nation) count(work func()) map[string]int {
 
 func TestAFirstRequestCostsTheSameAmongFewAndManyWards(t *testing.T) {
 	ctx := t.Context()
-	clerk := func(n *city) *engine.Client { return n.as("ward-0", "an").Within("") }
-	administrator := func(n *city) *engine.Client { return n.as("ward-0", "chi").Within("") }
+	clerk := func(n *City) *engine.Client { return n.AsOfficer("ward-0", "an").Within("") }
+	administrator := func(n *City) *engine.Client { return n.AsOfficer("ward-0", "chi").Within("") }
 	refused := func(err, kind error) error {
 		if errors.Is(err, kind) {
 			return nil
 		}
 		return fmt.Errorf("got %v, want %w", err, kind)
 	}
-	requests := map[string]func(n *city) error{
-		"catalogue":                func(n *city) error { return errOf(clerk(n).Procedures(ctx)) },
-		"coverage":                 func(n *city) error { return errOf(admin.For(clerk(n)).Coverage(ctx)) },
-		"coverage of the past":     func(n *city) error { return errOf(admin.For(clerk(n).At(monday.Add(-time.Hour))).Coverage(ctx)) },
-		"administrator's coverage": func(n *city) error { return errOf(admin.For(administrator(n)).Coverage(ctx)) },
-		"administrator's wards":    func(n *city) error { return errOf(administrator(n).Districts(ctx)) },
-		"auditor's cases":          func(n *city) error { return errOf(n.as("ward-0", "em").Within("").Cases(ctx, engine.Query{})) },
-		"right to reset": func(n *city) error {
-			return n.as("ward-0", "chi").Within("ward-0").Can(ctx, engine.OpPasswordReset, "chi")
+	requests := map[string]func(n *City) error{
+		"catalogue": func(n *City) error { return ErrOf(clerk(n).Procedures(ctx)) },
+		"coverage":  func(n *City) error { return ErrOf(admin.For(clerk(n)).Coverage(ctx)) },
+		"coverage of the past": func(n *City) error {
+			return ErrOf(admin.For(clerk(n).At(Monday.Add(-time.Hour))).Coverage(ctx))
 		},
-		"ward by its title": func(n *city) error {
-			return errOf(clerk(n).Resolve(ctx, engine.NounDistrict, engine.Scope{}, "Xã số 17"))
+		"administrator's coverage": func(n *City) error { return ErrOf(admin.For(administrator(n)).Coverage(ctx)) },
+		"administrator's wards":    func(n *City) error { return ErrOf(administrator(n).Districts(ctx)) },
+		"auditor's cases": func(n *City) error {
+			return ErrOf(n.AsOfficer("ward-0", "em").Within("").Cases(ctx, engine.Query{}))
 		},
-		"child of another ward's case": func(n *city) error {
-			return refused(errOf(clerk(n).Case(ctx, "ward-7-260302-0001.1")), engine.ErrNotFound)
+		"right to reset": func(n *City) error {
+			return n.AsOfficer("ward-0", "chi").Within("ward-0").Can(ctx, engine.OpPasswordReset, "chi")
 		},
-		"receipt": func(n *city) error {
-			return refused(errOf(n.Receipt(ctx, "ward-7-260302-0001", "BCDFGHJK", "")), engine.ErrUnauthenticated)
+		"ward by its title": func(n *City) error {
+			return ErrOf(clerk(n).Resolve(ctx, engine.NounDistrict, engine.Scope{}, "Xã số 17"))
 		},
-		"sign-in without a ward": func(n *city) error {
+		"child of another ward's case": func(n *City) error {
+			return refused(ErrOf(clerk(n).Case(ctx, "ward-7-260302-0001.1")), engine.ErrNotFound)
+		},
+		"receipt": func(n *City) error {
+			return refused(ErrOf(n.Receipt(ctx, "ward-7-260302-0001", "BCDFGHJK", "")), engine.ErrUnauthenticated)
+		},
+		"sign-in without a ward": func(n *City) error {
 			sessions, err := access.New(n.Engine, access.Config{})
-			must(t, err)
+			Must(t, err)
 			who, err := sessions.FindByLogin(ctx, "", "an-7")
 			if who.District != "ward-7" {
 				t.Errorf("an-7 is %+v", who)
 			}
 			return err
 		},
-		"another ward's login": func(n *city) error {
-			return refused(n.loadAs("chi", replaced(nationWard(0), "an-0", "an-7")), engine.ErrInvalid)
+		"another ward's login": func(n *City) error {
+			return refused(ErrOf(n.TryLoad(Replaced(nationWard(0), "an-0", "an-7"), admin.LoadOptions{By: "chi"})), engine.ErrInvalid)
 		},
-		"adoption for all": func(n *city) error {
-			return refused(errOf(admin.For(administrator(n)).Adopt(ctx, admin.Adoption{Procedure: "permit"})), engine.ErrDenied)
+		"adoption for all": func(n *City) error {
+			return refused(ErrOf(admin.For(administrator(n)).Adopt(ctx, admin.Adoption{Procedure: "permit"})), engine.ErrDenied)
 		},
-		"cancellation for all": func(n *city) error {
-			return refused(errOf(admin.For(administrator(n)).Adopt(ctx, admin.Adoption{Procedure: "permit", Cancel: true})), engine.ErrNotFound)
+		"cancellation for all": func(n *City) error {
+			return refused(ErrOf(admin.For(administrator(n)).Adopt(ctx, admin.Adoption{Procedure: "permit", Cancel: true})), engine.ErrNotFound)
 		},
-		"totals": func(n *city) error { return errOf(report.Totals(ctx, n.Engine)) },
+		"totals": func(n *City) error { return ErrOf(report.Totals(ctx, n.Engine)) },
 	}
 	few, many := newNation(t, 20), newNation(t, 40)
 	for name, request := range requests {
@@ -137,20 +142,20 @@ func TestAFirstRequestCostsTheSameAmongFewAndManyWards(t *testing.T) {
 			t.Errorf("%s: %v among %d wards, %v among %d", name, a, few.wards, b, many.wards)
 		}
 	}
-	notices := func(c *nation) map[string]int {
-		n := c.newNode(new(outbox))
-		return c.count(func() { must(t, n.RunOnce(ctx)) })
+	notifications := func(c *nation) map[string]int {
+		n := c.newNode(new(Outbox))
+		return c.count(func() { Must(t, n.RunOnce(ctx)) })
 	}
-	if a, b := notices(few), notices(many); !maps.Equal(a, b) {
-		t.Errorf("the notices of wards without cases: %v among few, %v among many", a, b)
+	if a, b := notifications(few), notifications(many); !maps.Equal(a, b) {
+		t.Errorf("the notifications of wards without cases: %v among few, %v among many", a, b)
 	}
 }
 
 func TestLoadingAWardAsksAboutNoOther(t *testing.T) {
 	c := newNation(t, 2)
 	n := c.newNode(nil)
-	n.load(nationWard(2)) // a node's first load looks for plans
-	c.count(func() { n.load(nationWard(3)) })
+	n.Load(nationWard(2)) // a node's first load looks for plans
+	c.count(func() { n.Load(nationWard(3)) })
 	if asked := c.Asked(); !slices.Equal(asked, []string{"*", "ward-3"}) {
 		t.Errorf("the store was asked about %q", asked)
 	}
@@ -158,10 +163,10 @@ func TestLoadingAWardAsksAboutNoOther(t *testing.T) {
 
 func TestAnOutlineThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
 	c, ctx := newNation(t, 20), t.Context()
-	must(t, errOf(c.newNode(nil).Within("ward-2").OpenCase(ctx, opening(""))))
+	Must(t, ErrOf(c.newNode(nil).Within("ward-2").OpenCase(ctx, PermitOpening(""))))
 	old, err := c.Item(ctx, kv.Outline.Kind(), "ward-2", "")
-	must(t, err)
-	c.newNode(nil).load(replaced(replaced(nationWard(2), "roles:\n", "roles:\n  auditor: [\"ward-0:office\"]\n"), "an-2", "moved"))
+	Must(t, err)
+	c.newNode(nil).Load(Replaced(Replaced(nationWard(2), "roles:\n", "roles:\n  auditor: [\"ward-0:office\"]\n"), "an-2", "moved"))
 	type answers struct {
 		coverage view.Coverage
 		audited  []string
@@ -169,17 +174,17 @@ func TestAnOutlineThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
 	}
 	ask := func() (a answers) {
 		n := c.newNode(nil)
-		a.coverage, err = admin.For(n.as("ward-0", "em")).Coverage(ctx)
-		must(t, err)
-		wards, err := n.as("ward-0", "em").Within("").Districts(ctx)
-		must(t, err)
+		a.coverage, err = admin.For(n.AsOfficer("ward-0", "em")).Coverage(ctx)
+		Must(t, err)
+		wards, err := n.AsOfficer("ward-0", "em").Within("").Districts(ctx)
+		Must(t, err)
 		for _, d := range wards.Districts {
 			a.audited = append(a.audited, d.District)
 		}
 		sessions, err := access.New(n.Engine, access.Config{})
-		must(t, err)
+		Must(t, err)
 		a.signsIn, err = sessions.FindByLogin(ctx, "", "moved")
-		must(t, err)
+		Must(t, err)
 		return a
 	}
 	want := ask()
@@ -187,7 +192,7 @@ func TestAnOutlineThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
 		t.Fatalf("%+v", want)
 	}
 	for name, value := range map[string][]byte{"behind": old, "missing": nil, "unreadable": []byte("{")} {
-		must(t, c.PutItems(ctx, "ward-2", []store.Item{{Kind: kv.Outline.Kind(), Value: value}}))
+		Must(t, c.PutItems(ctx, "ward-2", []store.Item{{Kind: kv.Outline.Kind(), Value: value}}))
 		if got := ask(); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: %+v, want %+v", name, got, want)
 		}
@@ -200,14 +205,14 @@ func TestAnOutlineThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
 func TestACancellationForAllIsRefusedIfAnyOtherWardAwaitsTheVersion(t *testing.T) {
 	c, ctx := newNation(t, 4), t.Context()
 	n := c.newNode(nil)
-	stop := admin.Adoption{Procedure: "permit", Withdraw: true, On: april, Districts: []string{"ward-0"}}
-	must(t, errOf(admin.For(n.as("ward-0", "chi")).Adopt(ctx, stop)))
+	stop := admin.Adoption{Procedure: "permit", Withdraw: true, On: April, Districts: []string{"ward-0"}}
+	Must(t, ErrOf(admin.For(n.AsOfficer("ward-0", "chi")).Adopt(ctx, stop)))
 	cancel := func() error {
-		return errOf(admin.For(n.as("ward-0", "chi").Within("")).Adopt(ctx, admin.Adoption{Procedure: "permit", Cancel: true, DryRun: true}))
+		return ErrOf(admin.For(n.AsOfficer("ward-0", "chi").Within("")).Adopt(ctx, admin.Adoption{Procedure: "permit", Cancel: true, DryRun: true}))
 	}
-	must(t, cancel())
+	Must(t, cancel())
 	stop.Districts = []string{"ward-3"}
-	must(t, errOf(admin.For(n.as("ward-3", "chi")).Adopt(ctx, stop)))
+	Must(t, ErrOf(admin.For(n.AsOfficer("ward-3", "chi")).Adopt(ctx, stop)))
 	if err := cancel(); !errors.Is(err, engine.ErrDenied) || !strings.Contains(err.Error(), "number 3") {
 		t.Errorf("got %v", err)
 	}
@@ -216,7 +221,7 @@ func TestACancellationForAllIsRefusedIfAnyOtherWardAwaitsTheVersion(t *testing.T
 func TestAnAuditFindsAnAlteredOutline(t *testing.T) {
 	c, ctx := newNation(t, 2), t.Context()
 	value, err := c.Item(ctx, kv.Outline.Kind(), "ward-1", "")
-	must(t, err)
+	Must(t, err)
 	// An audit compares these bytes. If they must change, so must the kind of kv.Outline.
 	const stored = `{"district":"ward-1","position":11,"began":"1970-01-01T00:00:00.000001Z","changed_at":"1970-01-01T00:00:00.000001Z",` +
 		`"calendar":"vietnam+ward-1","edition":"2026-09",` +
@@ -227,7 +232,7 @@ func TestAnAuditFindsAnAlteredOutline(t *testing.T) {
 		t.Errorf("the outline is %s", value)
 	}
 	for old, altered := range map[string]string{"ward-0:office": "ward-0:desk", "84S/": "AAAA"} { // an auditor, a login
-		must(t, c.PutItems(ctx, "ward-1", []store.Item{{Kind: kv.Outline.Kind(), Value: []byte(replaced(string(value), old, altered))}}))
+		Must(t, c.PutItems(ctx, "ward-1", []store.Item{{Kind: kv.Outline.Kind(), Value: []byte(Replaced(string(value), old, altered))}}))
 		if doc, err := audit.For(c.newNode(nil).Within("ward-1")).Audit(ctx, ""); err != nil || !strings.Contains(doc.Audit.Verdict.EN, "outline") {
 			t.Errorf("%s: %s, %v", altered, doc.Audit.Verdict.EN, err)
 		}
@@ -236,22 +241,22 @@ func TestAnAuditFindsAnAlteredOutline(t *testing.T) {
 
 // The epoch takes the position of the record that was lost.
 func TestNoOutlineIsStoredOfALostRegister(t *testing.T) {
-	ctx, s := t.Context(), &swappedStore{virtualCity(t).store}
-	c, earlier := reopen(t, s, nil), virtualCity(t)
-	changed := replaced(ward, "binh: [desk]", "em: [desk]")
-	c.load(changed)
+	ctx, s := t.Context(), &SwappedStore{Store: VirtualCity(t).Store}
+	c, earlier := AnotherNode(t, s, nil), VirtualCity(t)
+	changed := Replaced(Ward, "binh: [desk]", "em: [desk]")
+	c.Load(changed)
 	secret, err := s.Secret(ctx, "ward")
-	must(t, errors.Join(err, earlier.store.SetSecret(ctx, "ward", secret), earlier.Advance(ctx, monday.Add(time.Second))))
-	s.Store = earlier.store
-	c.load(changed) // the node has not noticed yet
-	must(t, errOf(backup.BeginEpoch(ctx, earlier.Engine, "ward")))
-	must(t, earlier.RunOnce(ctx))
-	earlier.checkAudit()
+	Must(t, errors.Join(err, earlier.Store.SetSecret(ctx, "ward", secret), earlier.Advance(ctx, Monday.Add(time.Second))))
+	s.Store = earlier.Store
+	c.Load(changed) // the node has not noticed yet
+	Must(t, ErrOf(backup.BeginEpoch(ctx, earlier.Engine, "ward")))
+	Must(t, earlier.RunOnce(ctx))
+	earlier.CheckAudit()
 }
 
 func TestAnOutlineKeepsNothingOfAnErasedLogin(t *testing.T) {
 	c, ctx := newNation(t, 1), t.Context()
-	must(t, admin.For(c.newNode(nil).Within("ward-0")).ForgetOfficer(ctx, "an"))
+	Must(t, admin.For(c.newNode(nil).Within("ward-0")).ForgetOfficer(ctx, "an"))
 	var o register.Outline
 	if value, _ := c.Item(ctx, kv.Outline.Kind(), "ward-0", ""); json.Unmarshal(value, &o) == nil && o.Logins != nil && o.MayHaveLogin("an-0", false) {
 		t.Errorf("the outline is %s", value)
@@ -259,19 +264,19 @@ func TestAnOutlineKeepsNothingOfAnErasedLogin(t *testing.T) {
 }
 
 func TestAWardThatWasQuietIsToldAsAnyOther(t *testing.T) {
-	c, ctx, mail := newNation(t, 20), t.Context(), new(outbox)
+	c, ctx, mail := newNation(t, 20), t.Context(), new(Outbox)
 	n := c.newNode(mail)
-	must(t, n.RunOnce(ctx))
-	o := opening("")
+	Must(t, n.RunOnce(ctx))
+	o := PermitOpening("")
 	o.At = time.Time{}
-	must(t, errOf(n.Within("ward-3").OpenCase(ctx, o)))
-	n.load(replaced(nationWard(4), "an-4", "other"))
-	must(t, n.Advance(ctx, monday.Add(10*time.Minute)))
-	if got := mail.take(); len(got) != 1 || got[0].District != "ward-4" {
-		t.Errorf("want only the alert of a new login, and no morning notice at midday: %+v", got)
+	Must(t, ErrOf(n.Within("ward-3").OpenCase(ctx, o)))
+	n.Load(Replaced(nationWard(4), "an-4", "other"))
+	Must(t, n.Advance(ctx, Monday.Add(10*time.Minute)))
+	if got := mail.Take(); len(got) != 1 || got[0].District != "ward-4" {
+		t.Errorf("want only the alert of a new login, and no morning notification at midday: %+v", got)
 	}
-	must(t, n.Advance(ctx, monday.Add(24*time.Hour)))
-	if got := mail.take(); len(got) != 1 || got[0].District != "ward-3" {
-		t.Errorf("want the morning notice of the ward with a case: %+v", got)
+	Must(t, n.Advance(ctx, Monday.Add(24*time.Hour)))
+	if got := mail.Take(); len(got) != 1 || got[0].District != "ward-3" {
+		t.Errorf("want the morning notification of the ward with a case: %+v", got)
 	}
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/internal/replay"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
 )
@@ -49,7 +50,7 @@ func TestMain(m *testing.M) {
 		case os.Getenv(crashReceipts) != "":
 			work = subscriberNode
 		case os.Getenv(crashSMTP) != "":
-			work = noticeNode
+			work = notificationNode
 		case os.Getenv(crashMigrate) != "":
 			work = migrateAll
 		}
@@ -72,8 +73,8 @@ var quick = map[string]string{
 		"within: 3 working days", "within: 4 hours",
 		"    duty: Ký | Sign\n    within: 1 working day\n", "    duty: Ký | Sign\n    within: 1 hour\n",
 		"within: 5 days", "within: 2 hours",
-	).Replace(files["permit"]),
-	"opinion": strings.Replace(files["opinion"], "within: 2 working days", "within: 1 hour", 1),
+	).Replace(ProcedureTexts["permit"]),
+	"opinion": strings.Replace(ProcedureTexts["opinion"], "within: 2 working days", "within: 1 hour", 1),
 }
 
 // crashStores are the stores on which the process is killed: how a test gets an empty
@@ -117,7 +118,7 @@ func openFastEngine(ctx context.Context, kind, db string, create bool, start tim
 	e, err := engine.Open(ctx, engine.Config{
 		Store: s, Calendars: procedures.Calendar, Poll: 20 * time.Millisecond, Skew: -1, Lease: 100 * time.Millisecond,
 		Procedures: func(name string) ([]byte, error) { return []byte(quick[name]), nil },
-		Now:        func() time.Time { return monday.Add(fastClock * time.Since(start)) },
+		Now:        func() time.Time { return Monday.Add(fastClock * time.Since(start)) },
 	})
 	return e, s, err
 }
@@ -157,7 +158,7 @@ func act(ctx context.Context, e *engine.Engine) (engine.Result, error) {
 	if err != nil {
 		return engine.Result{}, err
 	}
-	o := opening(id)
+	o := PermitOpening(id)
 	o.At = time.Time{}
 	district := []string{"ward", "ward", "police"}[rand.IntN(3)]
 	client := e.Operator().Within(district)
@@ -245,9 +246,9 @@ func newHarness(t *testing.T, kind string) *harness {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	c := cityOf(t, e, s)
-	c.load(ward)
-	c.load(police)
+	c := CityOf(t, e, s)
+	c.Load(Ward)
+	c.Load(Police)
 	return h
 }
 
@@ -291,8 +292,8 @@ func (h *harness) check() {
 		h.t.Fatal(err)
 	}
 	defer s.Close()
-	c := cityOf(h.t, e, s)
-	c.checkAudit()
+	c := CityOf(h.t, e, s)
+	c.CheckAudit()
 	for id, want := range h.acked {
 		district, _, _ := strings.Cut(want, " ")
 		rec, err := s.Command(ctx, district, id)
@@ -307,7 +308,7 @@ func (h *harness) check() {
 	if err := e.RunOnce(ctx); err != nil {
 		h.t.Fatal(err)
 	}
-	for _, v := range c.rows("ward") {
+	for _, v := range c.Rows("ward") {
 		if v.Ended() {
 			continue
 		}
@@ -315,10 +316,10 @@ func (h *harness) check() {
 			h.t.Fatalf("case %s: its timer of %s has not fired by %s", v.ID, v.Visit.Due, now)
 		}
 		for _, ch := range v.Children {
-			if kid := c.row(ch.District, ch.ID); kid.Ended() == ch.Open() {
+			if kid := c.Row(ch.District, ch.ID); kid.Ended() == ch.Open() {
 				h.t.Fatalf("case %s, child %s: %q here, %q there", v.ID, ch.ID, ch.Outcome, kid.Outcome)
 			}
 		}
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }

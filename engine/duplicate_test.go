@@ -6,17 +6,18 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 )
 
 func TestADuplicateSharesANameAnApplicantOrAScan(t *testing.T) {
-	c := virtualCity(t)
+	c := VirtualCity(t)
 	with := func(name, applicant, content string) engine.Opening {
-		o := opening("")
-		o.Values["name"], o.Applicant, o.Documents["form"] = name, applicant, c.receive(content).ID
+		o := PermitOpening("")
+		o.Values["name"], o.Applicant, o.Documents["form"] = name, applicant, receive(c, content).ID
 		return o
 	}
 	first, err := c.OpenCase(t.Context(), with("Mai Thị Hoa", "001190012345", "her scan"))
-	must(t, err)
+	Must(t, err)
 	check := func(what string, o engine.Opening, want ...string) {
 		t.Helper()
 		if got, err := c.Duplicates(t.Context(), o); err != nil || !slices.Equal(got, want) {
@@ -29,12 +30,12 @@ func TestADuplicateSharesANameAnApplicantOrAScan(t *testing.T) {
 	check("nothing", with("Mai Thị", "00119", "another"))
 
 	second, err := c.OpenCase(t.Context(), with("Lê Na", "", "her scan"))
-	must(t, err)
-	if answer, err := c.Describe(t.Context(), second); err != nil || !strings.Contains(deref(answer.Notice), first.Number) {
-		t.Errorf("the notice is %q: %v", deref(answer.Notice), err)
+	Must(t, err)
+	if answer, err := c.Describe(t.Context(), second); err != nil || !strings.Contains(Deref(answer.Notice), first.Number) {
+		t.Errorf("the notice is %q: %v", Deref(answer.Notice), err)
 	}
-	_, err = c.Do(t.Context(), first.Case, erasure("form"))
-	must(t, err)
+	_, err = c.Do(t.Context(), first.Case, Erasure("form"))
+	Must(t, err)
 	check("an erased scan", with("Mai Thị Hao", "", "her scan"), second.Number)
-	c.checkAudit()
+	c.CheckAudit()
 }

@@ -12,45 +12,46 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
 func TestACaseRunsToItsEnd(t *testing.T) {
-	c := virtualCity(t)
-	id := c.open("").Case
-	v := c.caseOf("ward", id)
-	if v.State != "check" || v.Holder.Unit != "desk" || v.Due == nil || deref(v.Duty) != "Check" {
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	v := c.CaseOf("ward", id)
+	if v.State != "check" || v.Holder.Unit != "desk" || v.Due == nil || Deref(v.Duty) != "Check" {
 		t.Fatalf("opened: %+v", v)
 	}
-	c.do(id, "pass", "an", monday.Add(time.Hour))
-	if _, err := c.Do(t.Context(), id, engine.Command{Event: "sign", Actor: "an", At: monday.Add(2 * time.Hour)}); refusal(err) != "not_yours" || !errors.Is(err, engine.ErrRefused) {
+	c.MustDo(id, "pass", "an", Monday.Add(time.Hour))
+	if _, err := c.Do(t.Context(), id, engine.Command{Event: "sign", Actor: "an", At: Monday.Add(2 * time.Hour)}); RefusalCode(err) != "not_yours" || !errors.Is(err, engine.ErrRefused) {
 		t.Fatalf("a stranger signs: %v", err)
 	}
-	c.do(id, "sign", "chi", monday.Add(2*time.Hour))
-	if err := c.Advance(t.Context(), monday.AddDate(0, 0, 20)); err != nil {
+	c.MustDo(id, "sign", "chi", Monday.Add(2*time.Hour))
+	if err := c.Advance(t.Context(), Monday.AddDate(0, 0, 20)); err != nil {
 		t.Fatal(err)
 	}
-	if v = c.caseOf("ward", id); deref(v.Outcome) != "lapsed" || v.Holder != nil || slices.ContainsFunc(v.Next, func(o view.Option) bool { return o.Event != engine.AnswerFinding && !casefile.IsCorrection(o.Event) }) {
+	if v = c.CaseOf("ward", id); Deref(v.Outcome) != "lapsed" || v.Holder != nil || slices.ContainsFunc(v.Next, func(o view.Option) bool { return o.Event != engine.AnswerFinding && !casefile.IsCorrection(o.Event) }) {
 		t.Fatalf("after its wait: %+v", v)
 	}
-	if got := kinds(c.journal("ward", id)); got != "opened moved moved expired moved" {
+	if got := EntryKinds(c.Entries("ward", id)); got != "opened moved moved expired moved" {
 		t.Fatalf("journal: %s", got)
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 func TestACaseOfAnotherDistrictIsNotFound(t *testing.T) {
-	c := virtualCity(t)
-	id := c.open("").Case
-	_, err := c.Within("police").Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", At: monday})
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	_, err := c.Within("police").Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", At: Monday})
 	if !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("do: %v", err)
 	}
 	if _, err := c.Within("police").Case(t.Context(), id); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("case: %v", err)
 	}
-	if _, err := c.Within("nowhere").Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", At: monday}); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := c.Within("nowhere").Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", At: Monday}); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("no district: %v", err)
 	}
 	if district, err := c.Operator().Resolve(t.Context(), engine.NounDistrict, engine.Scope{Case: id}, ""); err != nil || district != "ward" {
@@ -59,19 +60,19 @@ func TestACaseOfAnotherDistrictIsNotFound(t *testing.T) {
 }
 
 func TestTheSameCommandAgainGivesTheFirstAnswer(t *testing.T) {
-	c := virtualCity(t)
-	id := c.open("the-opening").Case
-	again, err := c.OpenCase(t.Context(), opening("the-opening"))
+	c := VirtualCity(t)
+	id := c.Open("the-opening").Case
+	again, err := c.OpenCase(t.Context(), PermitOpening("the-opening"))
 	if err != nil || again.Case != id || !again.Replayed || again.Entry.Seq != 1 {
 		t.Fatalf("opened again: %+v, %v", again, err)
 	}
-	cmd := engine.Command{ID: "the-pass", Event: "pass", Actor: "an", At: monday.Add(time.Hour)}
+	cmd := engine.Command{ID: "the-pass", Event: "pass", Actor: "an", At: Monday.Add(time.Hour)}
 	first, err := c.Do(t.Context(), id, cmd)
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.do(id, "sign", "chi", monday.Add(2*time.Hour))
-	cmd.At, cmd.Expect = monday.Add(3*time.Hour), 1 // neither is part of its content
+	c.MustDo(id, "sign", "chi", Monday.Add(2*time.Hour))
+	cmd.At, cmd.Expect = Monday.Add(3*time.Hour), 1 // neither is part of its content
 	second, err := c.Do(t.Context(), id, cmd)
 	if err != nil || !second.Replayed || second.Entry.Seq != first.Entry.Seq || second.Entry.To != "sign" {
 		t.Fatalf("again: %+v, %v", second, err)
@@ -80,53 +81,53 @@ func TestTheSameCommandAgainGivesTheFirstAnswer(t *testing.T) {
 	if _, err := c.Do(t.Context(), id, cmd); !errors.Is(err, engine.ErrConflict) {
 		t.Fatalf("other content: %v", err)
 	}
-	other := opening("the-opening")
+	other := PermitOpening("the-opening")
 	other.Values["name"] = "Người khác"
 	if _, err := c.OpenCase(t.Context(), other); !errors.Is(err, engine.ErrConflict) {
 		t.Fatalf("other name: %v", err)
 	}
-	if n, err := c.store.Erase(t.Context(), "ward", uuid.MustParse(id), "name"); n != 1 || err != nil {
+	if n, err := c.Store.Erase(t.Context(), "ward", uuid.MustParse(id), "name"); n != 1 || err != nil {
 		t.Fatal(n, err)
 	}
 	if again, err := c.OpenCase(t.Context(), other); err != nil || !again.Replayed {
 		t.Fatalf("once the name is erased nobody can tell: %+v, %v", again, err)
 	}
-	if got := kinds(c.journal("ward", id)); got != "opened moved moved" {
+	if got := EntryKinds(c.Entries("ward", id)); got != "opened moved moved" {
 		t.Fatalf("journal: %s", got)
 	}
 }
 
 func TestARefusedIDMaySucceedLater(t *testing.T) {
-	c := virtualCity(t)
-	id := c.open("").Case
-	cmd := engine.Command{ID: "sign-it", Event: "sign", Actor: "chi", At: monday.Add(time.Hour)}
-	if _, err := c.Do(t.Context(), id, cmd); refusal(err) != "no_such_move" {
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	cmd := engine.Command{ID: "sign-it", Event: "sign", Actor: "chi", At: Monday.Add(time.Hour)}
+	if _, err := c.Do(t.Context(), id, cmd); RefusalCode(err) != "no_such_move" {
 		t.Fatalf("too early: %v", err)
 	}
-	c.do(id, "pass", "an", monday.Add(2*time.Hour))
-	cmd.At = monday.Add(3 * time.Hour)
+	c.MustDo(id, "pass", "an", Monday.Add(2*time.Hour))
+	cmd.At = Monday.Add(3 * time.Hour)
 	if a, err := c.Do(t.Context(), id, cmd); err != nil || a.Replayed || a.Entry.To != "collect" {
 		t.Fatalf("later: %+v, %v", a, err)
 	}
 }
 
 func TestARefusalLeavesWhatFellDue(t *testing.T) {
-	c := virtualCity(t)
-	id := c.open("").Case
-	_, err := c.Do(t.Context(), id, engine.Command{Event: "sign", Actor: "chi", At: monday.AddDate(0, 0, 2)})
-	if refusal(err) != "no_such_move" {
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	_, err := c.Do(t.Context(), id, engine.Command{Event: "sign", Actor: "chi", At: Monday.AddDate(0, 0, 2)})
+	if RefusalCode(err) != "no_such_move" {
 		t.Fatal(err)
 	}
-	journal := c.journal("ward", id)
-	if kinds(journal) != "opened expired" || journal[1].Command != "" {
-		t.Fatalf("journal: %s", kinds(journal))
+	journal := c.Entries("ward", id)
+	if EntryKinds(journal) != "opened expired" || journal[1].Command != "" {
+		t.Fatalf("journal: %s", EntryKinds(journal))
 	}
 }
 
-func TestExpectIsComparedAfterSettling(t *testing.T) {
-	c := virtualCity(t)
-	id := c.open("").Case
-	late := monday.AddDate(0, 0, 2)
+func TestExpectIsComparedAfterTimersFire(t *testing.T) {
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	late := Monday.AddDate(0, 0, 2)
 	// The engine's own expiry does not make a caller stale.
 	if _, err := c.Do(t.Context(), id, engine.Command{Event: "claim", Actor: "an", Expect: 1, At: late}); err != nil {
 		t.Fatal(err)
@@ -139,90 +140,82 @@ func TestExpectIsComparedAfterSettling(t *testing.T) {
 }
 
 func TestReopeningIsACaseThatFollows(t *testing.T) {
-	c := virtualCity(t)
-	id := c.open("").Case
-	c.do(id, "withdraw", "applicant", monday.Add(time.Hour))
-	o := opening("")
-	o.Follows, o.At = id, monday.AddDate(0, 0, 3)
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	c.MustDo(id, "withdraw", "applicant", Monday.Add(time.Hour))
+	o := PermitOpening("")
+	o.Follows, o.At = id, Monday.AddDate(0, 0, 3)
 	a, err := c.OpenCase(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)
 	}
-	first, second := c.caseOf("ward", id), c.caseOf("ward", a.Case)
-	if !slices.Equal(first.Followers, []string{a.Case}) || deref(second.Follows) != id {
-		t.Errorf("links: %v, %q", first.Followers, deref(second.Follows))
+	first, second := c.CaseOf("ward", id), c.CaseOf("ward", a.Case)
+	if !slices.Equal(first.Followers, []string{a.Case}) || Deref(second.Follows) != id {
+		t.Errorf("links: %v, %q", first.Followers, Deref(second.Follows))
 	}
-	if deref(first.Outcome) != "withdrawn" || first.Clocks[0].Running || !second.Clocks[0].Due.After(*first.Clocks[0].Due) {
+	if Deref(first.Outcome) != "withdrawn" || first.Clocks[0].Running || !second.Clocks[0].Due.After(*first.Clocks[0].Due) {
 		t.Errorf("clocks: %+v, %+v", first.Clocks, second.Clocks)
 	}
 	o.Follows = "00000000-0000-7000-8000-000000000001"
 	if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("follows nothing: %v", err)
 	}
-	c.checkAudit()
-}
-
-// extension is the command with which An extends a clock an hour after the opening.
-func extension(clock, amount string) engine.Command {
-	return engine.Command{
-		ID: "extension", Event: engine.Extend, Field: clock, Actor: "an", At: monday.Add(time.Hour),
-		Amounts: map[string]string{clock: amount}, Values: map[string]string{engine.Reason: "bận"},
-	}
+	c.CheckAudit()
 }
 
 func TestExtend(t *testing.T) {
-	c := virtualCity(t)
-	id := c.open("").Case
-	before := c.caseOf("ward", id).Clocks[0].Due
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	before := c.CaseOf("ward", id).Clocks[0].Due
 	extend := func(clock, amount string) (engine.Result, error) {
-		return c.Do(t.Context(), id, extension(clock, amount))
+		return c.Do(t.Context(), id, Extension(clock, amount))
 	}
-	if _, err := extend("legal", "4 working days"); refusal(err) != "clock" {
+	if _, err := extend("legal", "4 working days"); RefusalCode(err) != "clock" {
 		t.Fatalf("too much: %v", err)
 	}
-	if _, err := extend("visit", "1 hour"); refusal(err) != "clock" {
+	if _, err := extend("visit", "1 hour"); RefusalCode(err) != "clock" {
 		t.Fatalf("no such extension: %v", err)
 	}
 	if _, err := extend("legal", "2 working days"); err != nil {
 		t.Fatal(err)
 	}
-	if after := c.caseOf("ward", id).Clocks[0].Due; !after.Equal(before.AddDate(0, 0, 2)) {
+	if after := c.CaseOf("ward", id).Clocks[0].Due; !after.Equal(before.AddDate(0, 0, 2)) {
 		t.Errorf("due %s, before %s", after, before)
 	}
-	c.do(id, "pass", "an", monday.Add(2*time.Hour))
+	c.MustDo(id, "pass", "an", Monday.Add(2*time.Hour))
 	if a, err := extend("legal", "2 working days"); err != nil || !a.Replayed {
 		t.Errorf("again, from another state: %+v, %v", a, err)
 	}
 }
 
 func TestExtendToADate(t *testing.T) {
-	c := virtualCity(t)
-	id := c.open("").Case // due on Monday 9 March; three working days may be added
+	c := VirtualCity(t)
+	id := c.Open("").Case // due on Monday 9 March; three working days may be added
 	for date, nearest := range map[string]string{"2026-03-09": "2026-03-10", "2026-01-01": "2026-03-10", "2026-03-13": "2026-03-12"} {
-		if _, err := c.Do(t.Context(), id, extension("legal", date)); refusal(err) != "clock" || !strings.Contains(err.Error(), "is "+nearest) {
+		if _, err := c.Do(t.Context(), id, Extension("legal", date)); RefusalCode(err) != "clock" || !strings.Contains(err.Error(), "is "+nearest) {
 			t.Errorf("to %s: %v", date, err)
 		}
 	}
-	if _, err := c.Do(t.Context(), id, extension("legal", "11/3/2026")); !errors.Is(err, engine.ErrInvalid) {
+	if _, err := c.Do(t.Context(), id, Extension("legal", "11/3/2026")); !errors.Is(err, engine.ErrInvalid) {
 		t.Errorf("a program writes the day first: %v", err)
 	}
-	typed := extension("legal", "11/3/2026")
+	typed := Extension("legal", "11/3/2026")
 	typed.Typed = true
 	r, err := c.Do(t.Context(), id, typed)
-	must(t, err)
+	Must(t, err)
 	want := time.Date(2026, 3, 11, 10, 0, 0, 0, time.UTC)
-	if due := c.caseOf("ward", id).Clocks[0].Due; !due.Equal(want) || r.Entry.TimerChanges[0].Added.N != 2 {
+	if due := c.CaseOf("ward", id).Clocks[0].Due; !due.Equal(want) || r.Entry.TimerChanges[0].Added.N != 2 {
 		t.Errorf("due %s after %+v", due, r.Entry.TimerChanges)
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 func TestAnInstantNeedsAVirtualClock(t *testing.T) {
-	c := virtualCity(t)
-	id := c.open("").Case
+	c := VirtualCity(t)
+	id := c.Open("").Case
 	cmd := engine.Command{Event: "pass", Actor: "an"}
 	a, err := c.Do(t.Context(), id, cmd) // without one: the last instant
-	if err != nil || !a.Entry.At.Equal(monday) {
+	if err != nil || !a.Entry.At.Equal(Monday) {
 		t.Errorf("%v, %v", a.Entry.At, err)
 	}
 }
@@ -231,8 +224,8 @@ func TestAnInstantNeedsAVirtualClock(t *testing.T) {
 // not help.
 func TestTheNumbersOfADayAreUsedUp(t *testing.T) {
 	t.Parallel()
-	c := virtualCity(t)
-	o := opening("")
+	c := VirtualCity(t)
+	o := PermitOpening("")
 	o.Applicant = "" // or each opening would look for their earlier cases
 	for range store.MaxPerSeries {
 		if _, err := c.OpenCase(t.Context(), o); err != nil {
@@ -244,7 +237,7 @@ func TestTheNumbersOfADayAreUsedUp(t *testing.T) {
 	}
 }
 
-// unreadableNames is a store whose notes, which hold people's names, cannot be read.
+// unreadableNames is a store whose items, which hold people's names, cannot be read.
 type unreadableNames struct{ store.Store }
 
 func (s unreadableNames) Items(ctx context.Context, kind, district string) ([]store.Item, error) {
@@ -256,8 +249,8 @@ func (s unreadableNames) Items(ctx context.Context, kind, district string) ([]st
 
 // An accepted command is answered, with ids, even if names cannot be read. A query says so.
 func TestAnAnswerFallsBackToIDsWithoutNames(t *testing.T) {
-	c := reopen(t, unreadableNames{virtualCity(t).store}, nil)
-	opened := c.open("")
+	c := AnotherNode(t, unreadableNames{VirtualCity(t).Store}, nil)
+	opened := c.Open("")
 	if doc, err := c.Describe(t.Context(), opened); err != nil || doc.Entry.By != "an" {
 		t.Errorf("by %q, want the officer's id: %v", doc.Entry.By, err)
 	}

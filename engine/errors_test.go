@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	. "github.com/motcua/motcua/engine/internal/testcity"
 )
 
 // commandLine matches the program's name before a verb, a noun with its verb, and a flag.
@@ -30,7 +32,7 @@ func TestNoErrorNamesACommandOrAFlag(t *testing.T) {
 		}
 		return true
 	}
-	must(t, filepath.WalkDir(".", func(name string, d fs.DirEntry, err error) error {
+	Must(t, filepath.WalkDir(".", func(name string, d fs.DirEntry, err error) error {
 		if err == nil && d.Name() == "testdata" {
 			return filepath.SkipDir
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
 )
@@ -24,23 +25,23 @@ type operation struct {
 	name string
 	// before brings a fresh city to where the operation starts and returns the
 	// case it is about, empty for none.
-	before func(*city) string
-	do     func(context.Context, *city, string) error
+	before func(*City) string
+	do     func(context.Context, *City, string) error
 	// ward and police are the kinds of the entries that the operation adds in each district.
 	ward, police string
 }
 
 func operations() []operation {
-	later := monday.Add(time.Hour)
-	none := func(*city) string { return "" }
-	opened := func(c *city) string { return c.open("first").Case }
-	consulted := func(c *city) string {
+	later := Monday.Add(time.Hour)
+	none := func(*City) string { return "" }
+	opened := func(c *City) string { return c.Open("first").Case }
+	consulted := func(c *City) string {
 		id := opened(c)
-		c.do(id, "consult", "an", later)
+		c.MustDo(id, "consult", "an", later)
 		return id
 	}
-	do := func(event, actor string, at time.Time, change func(*engine.Command)) func(context.Context, *city, string) error {
-		return func(ctx context.Context, c *city, id string) error {
+	do := func(event, actor string, at time.Time, change func(*engine.Command)) func(context.Context, *City, string) error {
+		return func(ctx context.Context, c *City, id string) error {
 			cmd := engine.Command{ID: "again", Event: event, Actor: actor, At: at}
 			if change != nil {
 				change(&cmd)
@@ -53,49 +54,46 @@ func operations() []operation {
 		}
 	}
 	return []operation{
-		{name: "open", before: none, ward: "opened", do: func(ctx context.Context, c *city, _ string) error {
-			_, err := c.OpenCase(ctx, opening("again"))
+		{name: "open", before: none, ward: "opened", do: func(ctx context.Context, c *City, _ string) error {
+			_, err := c.OpenCase(ctx, PermitOpening("again"))
 			return err
 		}},
 		{name: "do", before: opened, ward: "moved", do: do("pass", "an", later, nil)},
-		{name: "do, late", before: opened, ward: "expired moved", do: do("pass", "an", monday.AddDate(0, 0, 2), nil)},
+		{name: "do, late", before: opened, ward: "expired moved", do: do("pass", "an", Monday.AddDate(0, 0, 2), nil)},
 		{name: "claim", before: opened, ward: "claimed", do: do("claim", "an", later, nil)},
-		{name: "extend", before: opened, ward: "stayed", do: func(ctx context.Context, c *city, id string) error {
-			_, err := c.Do(ctx, id, extension("legal", "1 working day"))
+		{name: "extend", before: opened, ward: "stayed", do: func(ctx context.Context, c *City, id string) error {
+			_, err := c.Do(ctx, id, Extension("legal", "1 working day"))
 			return err
 		}},
-		{name: "refused", before: opened, ward: "expired", do: func(ctx context.Context, c *city, id string) error {
-			err := do("sign", "chi", monday.AddDate(0, 0, 2), nil)(ctx, c, id)
-			if refusal(err) == "no_such_move" {
+		{name: "refused", before: opened, ward: "expired", do: func(ctx context.Context, c *City, id string) error {
+			err := do("sign", "chi", Monday.AddDate(0, 0, 2), nil)(ctx, c, id)
+			if RefusalCode(err) == "no_such_move" {
 				return nil
 			}
 			return err
 		}},
-		{name: "a child opened", before: consulted, police: "opened", do: func(ctx context.Context, c *city, _ string) error { return c.RunOnce(ctx) }},
+		{name: "a child opened", before: consulted, police: "opened", do: func(ctx context.Context, c *City, _ string) error { return c.RunOnce(ctx) }},
 		{name: "a child joined", before: consulted, ward: "child_ended moved", police: "opened expired moved",
-			do: func(ctx context.Context, c *city, _ string) error { return c.Advance(ctx, monday.AddDate(0, 0, 3)) }},
-		{name: "timers", before: opened, ward: "expired", do: func(ctx context.Context, c *city, _ string) error {
-			return c.Advance(ctx, monday.AddDate(0, 0, 2))
+			do: func(ctx context.Context, c *City, _ string) error {
+				return c.Advance(ctx, Monday.AddDate(0, 0, 3))
+			}},
+		{name: "timers", before: opened, ward: "expired", do: func(ctx context.Context, c *City, _ string) error {
+			return c.Advance(ctx, Monday.AddDate(0, 0, 2))
 		}},
-		{name: "another calendar", before: opened, ward: "recomputed", do: func(ctx context.Context, c *city, _ string) error {
-			_, err := admin.For(c.Client).LoadDistrict(ctx, districtFile(strings.Replace(ward, "units:", closed, 1)), admin.LoadOptions{})
+		{name: "another calendar", before: opened, ward: "recomputed", do: func(ctx context.Context, c *City, _ string) error {
+			_, err := admin.For(c.Client).LoadDistrict(ctx, DistrictFile(strings.Replace(Ward, "units:", PowerCut, 1)), admin.LoadOptions{})
 			return err
 		}},
 	}
 }
 
-// closed closes the ward on Wednesday 4 March 2026.
-const closed = `closures:
-  - {date: "2026-03-04", title: Mất điện | Power cut}
-units:`
-
-// state returns the kinds of all entries in both districts.
-func (c *city) state() (ward, police string) {
-	c.t.Helper()
+// stateOf returns the kinds of all entries in both districts.
+func stateOf(c *City) (ward, police string) {
+	c.T.Helper()
 	short := func(district string) string {
 		var all []string
-		for _, v := range c.rows(district) {
-			all = append(all, kinds(c.journal(district, v.ID)))
+		for _, v := range c.Rows(district) {
+			all = append(all, EntryKinds(c.Entries(district, v.ID)))
 		}
 		return strings.Join(all, "; ")
 	}
@@ -149,10 +147,10 @@ func withFakeClock(t *testing.T, f func(*testing.T)) {
 func (op *operation) run(t *testing.T, f storetest.Fault) []string {
 	t.Helper()
 	faulty := storetest.NewFaulty(newLoadedStore(t))
-	c := reopen(t, faulty, nil)
+	c := AnotherNode(t, faulty, nil)
 	id := op.before(c)
-	ward, police := c.state()
-	fresh := reopen(t, faulty, nil) // nothing cached
+	ward, police := stateOf(c)
+	fresh := AnotherNode(t, faulty, nil) // nothing cached
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	if f.Hang {
 		ctx, cancel = context.WithTimeout(t.Context(), 3*time.Millisecond)
@@ -165,13 +163,13 @@ func (op *operation) run(t *testing.T, f storetest.Fault) []string {
 		t.Fatalf("%+v: %v", f, err)
 	}
 	faulty.Inject(storetest.Fault{})
-	c.checkAudit()
-	for _, again := range []*city{fresh, c} {
+	c.CheckAudit()
+	for _, again := range []*City{fresh, c} {
 		if err := op.do(t.Context(), again, id); err != nil {
 			t.Fatalf("%+v (%v): again: %v", f, calls, err)
 		}
 	}
-	gotWard, gotPolice := c.state()
+	gotWard, gotPolice := stateOf(c)
 	if gotWard != join(ward, op.ward) || gotPolice != join(police, op.police) {
 		t.Fatalf("%+v (%v): %q, %q", f, calls, gotWard, gotPolice)
 	}
@@ -182,7 +180,7 @@ func (op *operation) run(t *testing.T, f storetest.Fault) []string {
 // into which they were loaded.
 func newLoadedStore(t *testing.T) *memory.Store {
 	t.Helper()
-	foundation.Do(func() { template = memory.New(memory.Config{Virtual: true}); newCity(t, template, nil) })
+	foundation.Do(func() { template = memory.New(memory.Config{Virtual: true}); NewCity(t, template, nil) })
 	s := memory.New(memory.Config{Virtual: true})
 	definitions, err := template.ListDefinitions(t.Context(), 0)
 	if err != nil {

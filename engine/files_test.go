@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -70,26 +71,26 @@ func release(n int, borough string) fstest.MapFS {
 }
 
 // start opens an engine with files, and returns it with what it has logged.
-func start(t *testing.T, s store.Store, files fstest.MapFS) (*city, string) {
+func start(t *testing.T, s store.Store, files fstest.MapFS) (*City, string) {
 	t.Helper()
 	var logged strings.Builder
-	c := openCity(t, engine.Config{Store: s, Files: files, Language: "en", Log: slog.New(slog.NewTextHandler(&logged, nil))})
+	c := OpenCity(t, engine.Config{Store: s, Files: files, Language: "en", Log: slog.New(slog.NewTextHandler(&logged, nil))})
 	c.Client = c.Operator()
 	return c, logged.String()
 }
 
-func (c *city) districtFile() (f *organisation.File, position int64) {
-	c.t.Helper()
-	doc, err := admin.For(c.Client).DistrictFile(c.t.Context())
-	must(c.t, err)
+func exportedFile(c *City) (f *organisation.File, position int64) {
+	c.T.Helper()
+	doc, err := admin.For(c.Client).DistrictFile(c.T.Context())
+	Must(c.T, err)
 	return source.District("", []byte(doc.File)).File, doc.Position
 }
 
 // versionInForce returns the version of the district's only procedure.
-func (c *city) versionInForce() int {
-	c.t.Helper()
-	d, err := c.District(c.t.Context())
-	must(c.t, err)
+func versionInForce(c *City) int {
+	c.T.Helper()
+	d, err := c.District(c.T.Context())
+	Must(c.T, err)
 	return d.Procedures[0].Version
 }
 
@@ -99,10 +100,10 @@ func TestAnOlderReplicaUndoesNothing(t *testing.T) {
 		for _, n := range order {
 			c, logged := start(t, s, release(n, ownBorough))
 			newest = max(newest, n)
-			if c.versionInForce() != newest || strings.Contains(logged, "WARN") {
-				t.Errorf("%v: release %d runs version %d, and logs %s", order, n, c.versionInForce(), logged)
+			if versionInForce(c) != newest || strings.Contains(logged, "WARN") {
+				t.Errorf("%v: release %d runs version %d, and logs %s", order, n, versionInForce(c), logged)
 			}
-			c.checkAudit()
+			c.CheckAudit()
 		}
 	}
 }
@@ -120,7 +121,7 @@ func TestReplicasThatStartTogetherEndWithTheNewestFile(t *testing.T) {
 		}
 		replicas.Wait()
 		c, _ := start(t, s, release(1, ownBorough))
-		if v := c.versionInForce(); v != 3 {
+		if v := versionInForce(c); v != 3 {
 			t.Fatalf("it runs version %d", v)
 		}
 	}
@@ -130,11 +131,11 @@ func TestAnEditWaitsForItsRevision(t *testing.T) {
 	s, edited := memory.New(memory.Config{Virtual: true}), strings.Replace(ownBorough, "title: Desk", "title: Counter", 1)
 	start(t, s, release(1, ownBorough))
 	c, logged := start(t, s, release(1, edited))
-	if f, _ := c.districtFile(); f.Units[0].Title.EN != "Desk" || !strings.Contains(logged, "«revision: 2»") {
+	if f, _ := exportedFile(c); f.Units[0].Title.EN != "Desk" || !strings.Contains(logged, "«revision: 2»") {
 		t.Errorf("without a revision: %+v, %s", f.Units, logged)
 	}
 	c, _ = start(t, s, release(1, edited+"revision: 2"))
-	if f, _ := c.districtFile(); f.Units[0].Title.EN != "Counter" {
+	if f, _ := exportedFile(c); f.Units[0].Title.EN != "Counter" {
 		t.Errorf("with one: %+v", f.Units)
 	}
 	older := engine.File{Name: "old.yaml", Text: []byte(ownBorough + "revision: 1")}
@@ -143,9 +144,9 @@ func TestAnEditWaitsForItsRevision(t *testing.T) {
 	}
 	older.Text = []byte(ownBorough) // as an administrator's change
 	_, err := admin.For(c.Client).LoadDistrict(t.Context(), older, admin.LoadOptions{})
-	must(t, err)
+	Must(t, err)
 	c, _ = start(t, s, release(1, edited+"revision: 2"))
-	if f, _ := c.districtFile(); f.Units[0].Title.EN != "Desk" {
+	if f, _ := exportedFile(c); f.Units[0].Title.EN != "Desk" {
 		t.Errorf("a restart undid a later change: %+v", f.Units)
 	}
 }
@@ -167,10 +168,10 @@ func TestAnInterruptedStartIsCompleted(t *testing.T) {
 		t.Fatalf("got %v", err)
 	}
 	c, _ := start(t, s, files)
-	if f, _ := c.districtFile(); f.People()["alice"].Name != "Alice" {
+	if f, _ := exportedFile(c); f.People()["alice"].Name != "Alice" {
 		t.Errorf("%+v", f.Units)
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 func TestFaultyFilesStopTheStart(t *testing.T) {
@@ -195,9 +196,9 @@ func TestAProcedureMayBeAGoValue(t *testing.T) {
 	files, d := release(1, ownBorough), source.Read([]byte(ownLicence)).Definition
 	delete(files, "rules/licence.yaml")
 	config := engine.Config{Store: memory.New(memory.Config{Virtual: true}), Files: files, Definitions: []*procedure.Definition{d}}
-	c := openCity(t, config)
-	_, err := c.Operator().OpenCase(t.Context(), engine.Opening{Procedure: "licence", Command: engine.Command{Actor: "alice", At: monday}})
-	must(t, err)
+	c := OpenCity(t, config)
+	_, err := c.Operator().OpenCase(t.Context(), engine.Opening{Procedure: "licence", Command: engine.Command{Actor: "alice", At: Monday}})
+	Must(t, err)
 	d.State("check").Owner, d.Open = "", nil
 	if _, err := engine.Open(t.Context(), config); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "states.check") {
 		t.Errorf("without an owner: %v", err)
@@ -216,7 +217,7 @@ func TestStaffComeFromGoAndOutliveARevision(t *testing.T) {
 	const alice, bob = "Alice.Smith@council.gov.uk", "007"
 	s, unstaffed := memory.New(memory.Config{Virtual: true}), strings.Replace(ownBorough, ownOfficers, "", 1)
 	c, _ := start(t, s, release(1, unstaffed))
-	must(t, c.Advance(t.Context(), monday))
+	Must(t, c.Advance(t.Context(), Monday))
 	staff := desk(alice, bob)
 	staff.Units[0].Head, staff.Units = bob, append(staff.Units, organisation.Unit{ID: "archive"})
 	for _, isChange := range []bool{true, false} {
@@ -230,13 +231,13 @@ func TestStaffComeFromGoAndOutliveARevision(t *testing.T) {
 	}
 	as := c.As(engine.Identity{District: "borough", Officer: alice})
 	_, err := as.OpenCase(t.Context(), engine.Opening{Procedure: "licence", Key: "L-1"})
-	must(t, err)
+	Must(t, err)
 	_, err = as.Do(t.Context(), "L-1", engine.Command{Event: engine.Claim})
-	must(t, err)
+	Must(t, err)
 
 	staff.Units[0] = desk().Units[0]
 	doc, err := admin.For(c.Client).SetStaff(t.Context(), staff)
-	if must(t, err); len(doc.Districts[0].Warnings) != 1 || len(doc.Districts[0].Reorganised) != 1 {
+	if Must(t, err); len(doc.Districts[0].Warnings) != 1 || len(doc.Districts[0].Reorganised) != 1 {
 		t.Errorf("everybody has left: %+v", doc)
 	}
 	if v, err := c.Case(t.Context(), "L-1"); err != nil || v.Version != 2 || v.Holder.UnitTitle != "Desk" || !v.Holder.Vacant {
@@ -250,16 +251,16 @@ func TestStaffComeFromGoAndOutliveARevision(t *testing.T) {
 			t.Errorf("%q: %v", id, err)
 		}
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 func TestSetStaffKeepsACalendarThatItsEngineDoesNotKnow(t *testing.T) {
-	c := virtualCity(t)
-	f, position := c.districtFile()
-	older := openCity(t, engine.Config{Store: c.store, Calendars: func(string) (*calendar.Calendar, error) { return procedures.Calendar("england") }})
+	c := VirtualCity(t)
+	f, position := exportedFile(c)
+	older := OpenCity(t, engine.Config{Store: c.Store, Calendars: func(string) (*calendar.Calendar, error) { return procedures.Calendar("england") }})
 	_, err := admin.For(older.Client).SetStaff(t.Context(), admin.Staff{Units: f.Units})
-	must(t, err)
-	if _, after := c.districtFile(); after != position {
+	Must(t, err)
+	if _, after := exportedFile(c); after != position {
 		t.Errorf("the register grew from %d to %d", position, after)
 	}
 }

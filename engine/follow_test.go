@@ -11,53 +11,54 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/record"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // openFollowing opens a permit at an instant, optionally following a case.
-func (c *city) openFollowing(follows string, at time.Time) view.CaseDetail {
-	c.t.Helper()
-	o := opening("")
+func openFollowing(c *City, follows string, at time.Time) view.CaseDetail {
+	c.T.Helper()
+	o := PermitOpening("")
 	o.Follows, o.At = follows, at
-	a, err := c.OpenCase(c.t.Context(), o)
+	a, err := c.OpenCase(c.T.Context(), o)
 	if err != nil {
-		c.t.Fatal(err)
+		c.T.Fatal(err)
 	}
-	return c.caseOf("ward", a.Case)
+	return c.CaseOf("ward", a.Case)
 }
 
 func TestTheAgeSurvivesRefiling(t *testing.T) {
-	c := virtualCity(t)
-	first := c.open("").Case
-	c.do(first, "withdraw", "applicant", monday.Add(time.Hour))
-	second := c.openFollowing(first, monday.AddDate(0, 0, 1))
+	c := VirtualCity(t)
+	first := c.Open("").Case
+	c.MustDo(first, "withdraw", "applicant", Monday.Add(time.Hour))
+	second := openFollowing(c, first, Monday.AddDate(0, 0, 1))
 	// It is left alone until it lapses, without a sweep.
-	c.do(second.ID, "pass", "an", monday.AddDate(0, 0, 1))
-	c.do(second.ID, "sign", "chi", monday.AddDate(0, 0, 2))
-	third := c.openFollowing(second.ID, monday.AddDate(0, 0, 20))
-	if third.AgeDays != 20 || !third.Received.Equal(monday) || !third.Opened.Equal(monday.AddDate(0, 0, 20)) {
+	c.MustDo(second.ID, "pass", "an", Monday.AddDate(0, 0, 1))
+	c.MustDo(second.ID, "sign", "chi", Monday.AddDate(0, 0, 2))
+	third := openFollowing(c, second.ID, Monday.AddDate(0, 0, 20))
+	if third.AgeDays != 20 || !third.Received.Equal(Monday) || !third.Opened.Equal(Monday.AddDate(0, 0, 20)) {
 		t.Errorf("age %d, received %v, opened %v", third.AgeDays, third.Received, third.Opened)
 	}
-	b := c.journal("ward", third.ID)[0].Opening.Predecessor
+	b := c.Entries("ward", third.ID)[0].Opening.Predecessor
 	if b.Outcome != "lapsed" || b.Unit != "office" || b.Inferred {
 		t.Errorf("%+v", b)
 	}
-	if v := c.caseOf("ward", first); v.AgeDays != 0 {
+	if v := c.CaseOf("ward", first); v.AgeDays != 0 {
 		t.Errorf("the first was %d days old at its end", v.AgeDays)
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 func TestAnAuditReadsAgainWhatAnOpeningSaysOfAnotherCase(t *testing.T) {
-	c := virtualCity(t)
-	first := c.open("").Case
-	second := c.openFollowing(first, monday.AddDate(0, 0, 1))
+	c := VirtualCity(t)
+	first := c.Open("").Case
+	second := openFollowing(c, first, Monday.AddDate(0, 0, 1))
 	// The same opening once more, made by a store that lies about the receipt.
-	e := c.journal("ward", second.ID)[0]
+	e := c.Entries("ward", second.ID)[0]
 	o := *e.Opening
-	o.Case, o.Predecessor.FirstOpened = "00000000-0000-7000-8000-000000000002", monday.Add(time.Hour)
+	o.Case, o.Predecessor.FirstOpened = "00000000-0000-7000-8000-000000000002", Monday.Add(time.Hour)
 	e.Opening, e.Command = &o, o.Case
 	var lie casefile.Case
 	if err := casefile.Apply(&lie, &e); err != nil {
@@ -71,112 +72,112 @@ func TestAnAuditReadsAgainWhatAnOpeningSaysOfAnotherCase(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	like, err := store.Case(t.Context(), c.store, "ward", uuid.MustParse(second.ID))
+	like, err := store.Case(t.Context(), c.Store, "ward", uuid.MustParse(second.ID))
 	if err != nil {
 		t.Fatal(err)
 	}
 	row.Wake = like.Wake
-	out, err := c.store.Commit(t.Context(), []store.Change{{Register: e.Register, Row: row, Entries: []store.Record{rec}}})
+	out, err := c.Store.Commit(t.Context(), []store.Change{{Register: e.Register, Row: row, Entries: []store.Record{rec}}})
 	if err != nil || out[0].Kind != store.Won {
 		t.Fatal(out, err)
 	}
-	v, err := audit.Store(t.Context(), c.store, nil)
+	v, err := audit.Store(t.Context(), c.Store, nil)
 	if err != nil || v.OK || v.FirstDiscrepancy.Case != o.Case || v.FirstDiscrepancy.English != "the previous case was not in the state that this entry records" {
 		t.Errorf("%+v, %v", v.FirstDiscrepancy, err)
 	}
 }
 
 func TestAnApplicantIsRecognised(t *testing.T) {
-	c := virtualCity(t)
-	first := c.open("").Case
-	c.do(first, "withdraw", "applicant", monday.Add(time.Hour))
-	second := c.openFollowing("", monday.Add(2*time.Hour))
-	if deref(second.Follows) != first || !second.Received.Equal(monday) || !c.journal("ward", second.ID)[0].Opening.Predecessor.Inferred {
-		t.Errorf("it follows %q, received %v", deref(second.Follows), second.Received)
+	c := VirtualCity(t)
+	first := c.Open("").Case
+	c.MustDo(first, "withdraw", "applicant", Monday.Add(time.Hour))
+	second := openFollowing(c, "", Monday.Add(2*time.Hour))
+	if Deref(second.Follows) != first || !second.Received.Equal(Monday) || !c.Entries("ward", second.ID)[0].Opening.Predecessor.Inferred {
+		t.Errorf("it follows %q, received %v", Deref(second.Follows), second.Received)
 	}
 	// A case that is open, was followed already or got its result is not followed.
-	third := c.openFollowing("", monday.Add(3*time.Hour))
-	c.do(third.ID, "pass", "an", monday.Add(4*time.Hour))
-	c.do(third.ID, "sign", "chi", monday.Add(5*time.Hour))
-	c.do(third.ID, "give", "an", monday.Add(6*time.Hour))
-	fourth := c.openFollowing("", monday.Add(7*time.Hour))
+	third := openFollowing(c, "", Monday.Add(3*time.Hour))
+	c.MustDo(third.ID, "pass", "an", Monday.Add(4*time.Hour))
+	c.MustDo(third.ID, "sign", "chi", Monday.Add(5*time.Hour))
+	c.MustDo(third.ID, "give", "an", Monday.Add(6*time.Hour))
+	fourth := openFollowing(c, "", Monday.Add(7*time.Hour))
 	if third.Follows != nil || fourth.Follows != nil {
-		t.Errorf("new matters follow %q and %q", deref(third.Follows), deref(fourth.Follows))
+		t.Errorf("new matters follow %q and %q", Deref(third.Follows), Deref(fourth.Follows))
 	}
-	c.do(fourth.ID, "withdraw", "applicant", monday.AddDate(0, 0, 1))
-	o := opening("")
-	o.Applicant, o.At = "Trần Văn B", monday.AddDate(0, 0, 2)
+	c.MustDo(fourth.ID, "withdraw", "applicant", Monday.AddDate(0, 0, 1))
+	o := PermitOpening("")
+	o.Applicant, o.At = "Trần Văn B", Monday.AddDate(0, 0, 2)
 	other, err := c.OpenCase(t.Context(), o)
-	if err != nil || c.caseOf("ward", other.Case).Follows != nil {
+	if err != nil || c.CaseOf("ward", other.Case).Follows != nil {
 		t.Errorf("another applicant follows, %v", err)
 	}
-	if late := c.openFollowing("", monday.AddDate(0, 0, 32)); late.Follows != nil {
-		t.Errorf("months later it follows %q", deref(late.Follows))
+	if late := openFollowing(c, "", Monday.AddDate(0, 0, 32)); late.Follows != nil {
+		t.Errorf("months later it follows %q", Deref(late.Follows))
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 func TestErasureEndsRecognition(t *testing.T) {
-	c := virtualCity(t)
-	first := c.open("").Case
-	c.do(first, "withdraw", "applicant", monday.Add(time.Hour))
-	if _, err := c.Do(t.Context(), first, erasure(engine.Applicant)); err != nil {
+	c := VirtualCity(t)
+	first := c.Open("").Case
+	c.MustDo(first, "withdraw", "applicant", Monday.Add(time.Hour))
+	if _, err := c.Do(t.Context(), first, Erasure(engine.Applicant)); err != nil {
 		t.Fatal(err)
 	}
-	if second := c.openFollowing("", monday.Add(2*time.Hour)); second.Follows != nil {
-		t.Errorf("it follows %q", deref(second.Follows))
+	if second := openFollowing(c, "", Monday.Add(2*time.Hour)); second.Follows != nil {
+		t.Errorf("it follows %q", Deref(second.Follows))
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 func TestAnApplicantIsRecognisedByTheOldNameAndTheCorrectedOne(t *testing.T) {
 	for name, isSame := range map[string]bool{"Trần Thị B": true, "trần thị bê": true, "Trần Thị Bê Ba": false} {
 		c := licenceCity(t)
-		o := openLicence(3, monday)
+		o := openLicence(3, Monday)
 		o.Applicant = o.Values["name"]
 		first, err := c.OpenCase(t.Context(), o)
-		must(t, err)
-		c.expect("", first.Case, because(engine.Correct, "binh", march(2, 10), "name", "Trần Thị Bê"))
-		c.do(first.Case, "withdraw", "binh", march(6, 16))
+		Must(t, err)
+		expect(c, "", first.Case, because(engine.Correct, "binh", march(2, 10), "name", "Trần Thị Bê"))
+		c.MustDo(first.Case, "withdraw", "binh", march(6, 16))
 		o = openLicence(3, march(9, 9))
 		o.Applicant, o.Values["name"] = name, name
 		second, err := c.OpenCase(t.Context(), o)
-		must(t, err)
+		Must(t, err)
 		if isSame {
-			c.wantBlame(second.Case, "refiled held office")
+			wantBlame(c, second.Case, "refiled held office")
 		} else {
-			c.wantBlame(second.Case)
+			wantBlame(c, second.Case)
 		}
-		c.checkAudit()
+		c.CheckAudit()
 	}
 }
 
 // The case, the report and the officer's work list agree on whether a late void stands.
 func TestALateVoidIsFoundUntilACaseReplacesIt(t *testing.T) {
 	c := licenceCity(t)
-	id := c.licence()
+	id := newLicence(c)
 	check := func(want bool) {
 		t.Helper()
-		must(t, c.Engine.RunOnce(t.Context()))
+		Must(t, c.Engine.RunOnce(t.Context()))
 		report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{})
-		must(t, err)
+		Must(t, err)
 		listed, err := c.Cases(t.Context(), engine.Query{Mine: "em", Ended: true})
-		must(t, err)
+		Must(t, err)
 		inReport := slices.ContainsFunc(report.Districts[0].Findings, func(f view.CaseFinding) bool { return f.Indicator == "late-void" })
 		if inReport != want || len(listed.Cases) > 0 != want {
 			t.Errorf("in the report: %v; listed: %d; want %v", inReport, len(listed.Cases), want)
 		}
 	}
-	c.do(id, engine.Claim, "em", march(2, 10))
-	c.expect("", id, because(engine.Void, "binh", march(4, 16)))
-	c.do(id, engine.Confirm, "chi", march(4, 16))
-	c.wantBlame(id, "late-void held office")
+	c.MustDo(id, engine.Claim, "em", march(2, 10))
+	expect(c, "", id, because(engine.Void, "binh", march(4, 16)))
+	c.MustDo(id, engine.Confirm, "chi", march(4, 16))
+	wantBlame(c, id, "late-void held office")
 	check(true)
 
 	o := openLicence(3, march(5, 9))
 	o.Follows = id
 	_, err := c.OpenCase(t.Context(), o)
-	must(t, err)
-	c.wantBlame(id)
+	Must(t, err)
+	wantBlame(c, id)
 	check(false)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/i18n"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
@@ -27,22 +28,22 @@ func (serverStore) IsElsewhere(context.Context) (bool, error)   { return true, n
 // dismissal holds on every node from the instant at which it is acknowledged.
 func TestNoNodeReliesOnWhatIsKnownToBeChanged(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		time.Sleep(time.Until(monday))
+		time.Sleep(time.Until(Monday))
 		ctx, s := t.Context(), serverStore{storetest.NewFaulty(memory.New(memory.Config{}))}
-		here, there := newCity(t, s, nil), reopen(t, s, nil)
+		here, there := NewCity(t, s, nil), AnotherNode(t, s, nil)
 		time.Sleep(time.Second)
 		issuer, err := access.New(here.Engine, access.Config{})
-		must(t, err)
+		Must(t, err)
 		door, err := access.New(there.Engine, access.Config{})
-		must(t, err)
+		Must(t, err)
 		for officer, end := range map[string]func(id string){
-			"an":   func(id string) { must(t, issuer.Operator(i18n.EN).RevokeToken(ctx, "ward", id)) },
-			"binh": func(string) { here.load(strings.Replace(ward, ", binh: [desk]", "", 1)) },
+			"an":   func(id string) { Must(t, issuer.Operator(i18n.EN).RevokeToken(ctx, "ward", id)) },
+			"binh": func(string) { here.Load(strings.Replace(Ward, ", binh: [desk]", "", 1)) },
 		} {
 			token, err := issuer.Operator(i18n.EN).NewToken(ctx, "ward", officer, time.Hour)
-			must(t, err)
+			Must(t, err)
 			_, err = door.AuthenticateToken(ctx, token.Secret)
-			must(t, err)
+			Must(t, err)
 			s.Inject(storetest.Fault{})
 			if _, err := door.AuthenticateToken(ctx, token.Secret); err != nil || len(s.Calls()) > 0 {
 				t.Errorf("%s's second request: %v, %v", officer, s.Calls(), err)
@@ -57,9 +58,9 @@ func TestNoNodeReliesOnWhatIsKnownToBeChanged(t *testing.T) {
 
 func TestWardsAreListedWithoutTheirRegisters(t *testing.T) {
 	s := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
-	c := newCity(t, s, nil)
-	c.load(strings.Replace(ward, "district: ward", "district: merged\ntitle: Mới | New\ncontinues: [ward]", 1))
-	c = reopen(t, s, nil)
+	c := NewCity(t, s, nil)
+	c.Load(strings.Replace(Ward, "district: ward", "district: merged\ntitle: Mới | New\ncontinues: [ward]", 1))
+	c = AnotherNode(t, s, nil)
 	s.Inject(storetest.Fault{})
 	titles, err := c.DistrictTitles(t.Context())
 	if want := (map[string]i18n.Text{"merged": {VI: "Mới", EN: "New"}, "police": i18n.Verbatim("police")}); err != nil || !maps.Equal(titles, want) {

@@ -9,25 +9,26 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
 
 func keyed(key string) engine.Opening {
-	o := opening("")
+	o := PermitOpening("")
 	o.Key, o.At = key, o.At.Add(1000)
 	return o
 }
 
 func TestAKeyOpensOneCaseAndNamesIt(t *testing.T) {
-	c := virtualCity(t)
-	c.open("") // its number ends with 0001
+	c := VirtualCity(t)
+	c.Open("") // its number ends with 0001
 	an := c.As(engine.Identity{District: "ward", Officer: "an"})
 	for _, key := range []string{
 		"PP-1234567", "26/00123/FUL", "0001", "7", "ORD-260302-0001", "hồ sơ 12", "a//b/..", strings.Repeat("k", 128),
 		"0199a0f0-0000-7000-8000-000000000001",
 	} {
 		first, err := an.OpenCase(t.Context(), keyed(key))
-		must(t, err)
+		Must(t, err)
 		if again, err := an.OpenCase(t.Context(), keyed(key)); err != nil || !again.Replayed || again.Number != first.Number {
 			t.Errorf("%s again: %+v, %v", key, again, err)
 		}
@@ -45,11 +46,11 @@ func TestAKeyOpensOneCaseAndNamesIt(t *testing.T) {
 			t.Errorf("%s moves %s: %v", key, r.Number, err)
 		}
 		found, err := an.Cases(t.Context(), engine.Query{Text: key})
-		if must(t, err); !slices.ContainsFunc(found.Cases, func(v view.ListedCase) bool { return v.ID == first.Case }) {
+		if Must(t, err); !slices.ContainsFunc(found.Cases, func(v view.ListedCase) bool { return v.ID == first.Case }) {
 			t.Errorf("a search for %s finds %d others", key, len(found.Cases))
 		}
 		slip, err := an.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipReceipt, Case: key})
-		must(t, err)
+		Must(t, err)
 		if p, err := c.Receipt(t.Context(), key, slip.Code, i18n.EN); err != nil || p.ID != first.Case {
 			t.Errorf("the public looks up %s: %v", key, err)
 		}
@@ -58,15 +59,15 @@ func TestAKeyOpensOneCaseAndNamesIt(t *testing.T) {
 		}
 	}
 	events, err := c.Feed(t.Context(), view.FeedID{Position: 1}, 1)
-	if must(t, err); events[0].Key != "PP-1234567" {
+	if Must(t, err); events[0].Key != "PP-1234567" {
 		t.Errorf("event: %+v", events[0])
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 func TestAKeyThatCouldMisleadIsRefused(t *testing.T) {
-	c := virtualCity(t)
-	other := c.open("")
+	c := VirtualCity(t)
+	other := c.Open("")
 	for _, key := range []string{
 		other.Case, other.Number, "WARD-270101-0007", "ward-270101-0007.1", " x", "..", "a\nb", "a\u202eb", "\xff1", strings.Repeat("k", 129),
 	} {
@@ -82,8 +83,8 @@ func TestAKeyThatCouldMisleadIsRefused(t *testing.T) {
 }
 
 func TestAnUnknownKeyNamesNoOtherCase(t *testing.T) {
-	c, ctx := virtualCity(t), t.Context()
-	first := c.open("")
+	c, ctx := VirtualCity(t), t.Context()
+	first := c.Open("")
 	by := func(channel engine.Channel) *engine.Client {
 		return c.As(engine.Identity{District: "ward", Officer: "an", Channel: channel})
 	}
@@ -109,35 +110,35 @@ func TestAnUnknownKeyNamesNoOtherCase(t *testing.T) {
 	o := keyed("0007")
 	o.At = time.Time{}
 	_, err := c.OpenCase(ctx, o)
-	must(t, err)
+	Must(t, err)
 	expect("a token among keys", by(engine.WithToken), "0001", engine.ErrNotFound)
 	expect("a person", by(engine.SignedIn), "0001", nil)
 	o.Key = "0001"
 	_, err = c.OpenCase(ctx, o)
-	must(t, err)
+	Must(t, err)
 	expect("a person who may mean either", by(engine.SignedIn), "0001", engine.ErrInvalid)
 	expect("a token with its key", by(engine.WithToken), "0001", nil)
-	expect("a mistyped officer", c.as("ward", "ann"), "0001", engine.ErrDenied)
+	expect("a mistyped officer", c.AsOfficer("ward", "ann"), "0001", engine.ErrDenied)
 
 	rival := portal
 	rival.Name, o.Key, o.Actor, o.Applicant = "rival", "PP-1", "", ""
-	_, err = c.through(portal, "applicant:pat").OpenCase(ctx, o)
-	must(t, err)
-	if r, err := c.through(rival, "applicant:pat").OpenCase(ctx, o); !errors.Is(err, engine.ErrConflict) {
+	_, err = through(c, portal, "applicant:pat").OpenCase(ctx, o)
+	Must(t, err)
+	if r, err := through(c, rival, "applicant:pat").OpenCase(ctx, o); !errors.Is(err, engine.ErrConflict) {
 		t.Errorf("another service got %s: %v", r.Number, err)
 	}
 	o.Key = first.Case
-	if _, err := c.through(portal, "applicant:pat").OpenCase(ctx, o); !errors.Is(err, engine.ErrInvalid) {
+	if _, err := through(c, portal, "applicant:pat").OpenCase(ctx, o); !errors.Is(err, engine.ErrInvalid) {
 		t.Errorf("the id of a case that they cannot see, as a key: %v", err)
 	}
 }
 
 func TestAnErasureDoesNotFreeAKey(t *testing.T) {
-	c := virtualCity(t)
+	c := VirtualCity(t)
 	_, err := c.OpenCase(t.Context(), keyed("PP-1"))
-	must(t, err)
+	Must(t, err)
 	_, err = c.Do(t.Context(), "PP-1", engine.Command{Event: engine.Erase, Field: "name", Actor: "an", Values: map[string]string{engine.Reason: "asked"}})
-	must(t, err)
+	Must(t, err)
 	other := keyed("PP-1")
 	other.Actor, other.Values["name"] = "binh", "Somebody Else"
 	if r, err := c.OpenCase(t.Context(), other); !errors.Is(err, engine.ErrConflict) {
@@ -146,19 +147,19 @@ func TestAnErasureDoesNotFreeAKey(t *testing.T) {
 }
 
 func TestKeysSurviveAMerger(t *testing.T) {
-	c := virtualCity(t)
-	c.load(strings.NewReplacer("district: ward", "district: hamlet", "head: an", "head: ba", "{an:", "{ba:", "binh", "bon", "chi", "nam").Replace(ward))
+	c := VirtualCity(t)
+	c.Load(strings.NewReplacer("district: ward", "district: hamlet", "head: an", "head: ba", "{an:", "{ba:", "binh", "bon", "chi", "nam").Replace(Ward))
 	first, err := c.OpenCase(t.Context(), keyed("PP-1"))
-	must(t, err)
+	Must(t, err)
 	for district, actor := range map[string]string{"ward": "an", "hamlet": "ba"} {
 		o := keyed("PP-2")
 		o.Actor = actor
 		_, err := c.Within(district).OpenCase(t.Context(), o)
-		must(t, err)
+		Must(t, err)
 	}
-	c.load(strings.Replace(merged, "continues: ward", "continues: [ward, hamlet]", 1))
+	c.Load(strings.Replace(MergedWard, "continues: ward", "continues: [ward, hamlet]", 1))
 	city, later := c.Within("city-ward"), keyed("PP-1")
-	later.At = monday.AddDate(0, 0, 1)
+	later.At = Monday.AddDate(0, 0, 1)
 	if again, err := city.OpenCase(t.Context(), later); err != nil || !again.Replayed || again.Case != first.Case {
 		t.Errorf("opened again: %+v, %v", again, err)
 	}
@@ -172,5 +173,5 @@ func TestKeysSurviveAMerger(t *testing.T) {
 	if _, err := city.OpenCase(t.Context(), later); !errors.Is(err, engine.ErrConflict) {
 		t.Errorf("a third case with that key: %v", err)
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }

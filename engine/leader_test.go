@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -36,70 +37,70 @@ roles:
 procedures: {permit: {version: 1}}
 `
 
-// led is the led ward with a case that An claimed on monday, and has left alone for two weeks.
+// led is the led ward with a case that An claimed on Monday, and has left alone for two weeks.
 type led struct {
-	*city
+	*City
 	id     string
 	logged bytes.Buffer
 }
 
 func newLed(t *testing.T) *led {
 	l := &led{}
-	l.city = openCity(t, engine.Config{
-		Store: memory.New(memory.Config{Virtual: true}), Procedures: file, Calendars: procedures.Calendar,
+	l.City = OpenCity(t, engine.Config{
+		Store: memory.New(memory.Config{Virtual: true}), Procedures: ProcedureFile, Calendars: procedures.Calendar,
 		Log: slog.New(slog.NewTextHandler(&l.logged, nil)),
 	})
-	must(t, l.Advance(t.Context(), monday.Add(-time.Hour)))
-	l.load(police)
-	l.load(ledWard)
-	l.id = l.open("").Case
-	l.do(l.id, engine.Claim, "an", monday)
-	must(t, l.Advance(t.Context(), monday.AddDate(0, 0, 14)))
-	must(t, l.RunOnce(t.Context()))
+	Must(t, l.Advance(t.Context(), Monday.Add(-time.Hour)))
+	l.Load(Police)
+	l.Load(ledWard)
+	l.id = l.Open("").Case
+	l.MustDo(l.id, engine.Claim, "an", Monday)
+	Must(t, l.Advance(t.Context(), Monday.AddDate(0, 0, 14)))
+	Must(t, l.RunOnce(t.Context()))
 	return l
 }
 
 // send gives a command as an officer, with a reason unless that is empty.
 func (l *led) send(officer string, cmd engine.Command, reason string) (engine.Result, error) {
 	cmd.Values = map[string]string{engine.Reason: reason}
-	return l.as("ward", officer).Do(l.t.Context(), l.id, cmd)
+	return l.AsOfficer("ward", officer).Do(l.T.Context(), l.id, cmd)
 }
 
 func (l *led) mustSend(officer string, cmd engine.Command, reason string) int64 {
-	l.t.Helper()
+	l.T.Helper()
 	r, err := l.send(officer, cmd, reason)
-	must(l.t, err)
+	Must(l.T, err)
 	return r.Entry.Seq
 }
 
 func (l *led) wantRefusal(code casefile.Code, officer string, cmd engine.Command) {
-	l.t.Helper()
+	l.T.Helper()
 	_, err := l.send(officer, cmd, "because")
 	if refused, ok := errors.AsType[*engine.RefusedError](err); !ok || refused.Refusal.Code != code {
-		l.t.Errorf("%s, %s: %v, want %s", officer, cmd.Event, err, code)
+		l.T.Errorf("%s, %s: %v, want %s", officer, cmd.Event, err, code)
 	}
 }
 
 func (l *led) seenBy(officer string) view.CaseDetail {
-	l.t.Helper()
-	doc, err := l.as("ward", officer).Case(l.t.Context(), l.id)
-	must(l.t, err)
+	l.T.Helper()
+	doc, err := l.AsOfficer("ward", officer).Case(l.T.Context(), l.id)
+	Must(l.T, err)
 	return doc
 }
 
 // work returns the work list of an officer, which must not depend on whether summaries are current.
 func (l *led) work(officer string) []view.ListedCase {
-	l.t.Helper()
-	before := l.cases("ward", engine.Query{Mine: officer})
-	must(l.t, l.RunOnce(l.t.Context()))
-	if after := l.cases("ward", engine.Query{Mine: officer, Limit: 10}); len(after) != len(before) {
-		l.t.Errorf("%s has %d cases, and %d by the summaries", officer, len(before), len(after))
+	l.T.Helper()
+	before := l.FindCases("ward", engine.Query{Mine: officer})
+	Must(l.T, l.RunOnce(l.T.Context()))
+	if after := l.FindCases("ward", engine.Query{Mine: officer, Limit: 10}); len(after) != len(before) {
+		l.T.Errorf("%s has %d cases, and %d by the summaries", officer, len(before), len(after))
 	}
 	return before
 }
 
 func (l *led) answerFinding(officer, text string) int64 {
-	l.t.Helper()
+	l.T.Helper()
 	return l.mustSend(officer, engine.Command{Event: engine.AnswerFinding}, text)
 }
 
@@ -139,7 +140,7 @@ func TestAReminderStaysUntilTheHolderActs(t *testing.T) {
 	if prompts := l.work("an")[0].Prompts; len(prompts) > 0 {
 		t.Errorf("An is still shown %+v", prompts)
 	}
-	l.checkAudit()
+	l.CheckAudit()
 }
 
 func TestAnExplanationIsOwedUntilItIsGiven(t *testing.T) {
@@ -168,7 +169,7 @@ func TestAnExplanationIsOwedUntilItIsGiven(t *testing.T) {
 	if journal := l.seenBy("binh").Journal; journal[first-1].Review.Accepted || !journal[second-1].Review.Accepted {
 		t.Errorf("the reviews are %+v and %+v", journal[first-1].Review, journal[second-1].Review)
 	}
-	l.checkAudit()
+	l.CheckAudit()
 }
 
 func TestAReviewRemovesNoFinding(t *testing.T) {
@@ -184,22 +185,22 @@ func TestAReviewRemovesNoFinding(t *testing.T) {
 	if got := len(l.seenBy("son").Findings); got != findings || l.work("an")[0].Asked {
 		t.Errorf("%d findings of %d are left, or one awaits an answer", got, findings)
 	}
-	l.checkAudit()
+	l.CheckAudit()
 }
 
 func TestNobodyAcceptsAnAnswerOnAFindingThatNamesThem(t *testing.T) {
 	l := newLed(t)
-	l.load(replaced(ledWard, "head: tam, officers: {tam: []}", "head: an, officers: {an: []}"))
-	must(t, l.Advance(t.Context(), monday.AddDate(0, 0, 15)))
+	l.Load(Replaced(ledWard, "head: tam, officers: {tam: []}", "head: an, officers: {an: []}"))
+	Must(t, l.Advance(t.Context(), Monday.AddDate(0, 0, 15)))
 	l.wantRefusal(casefile.CodeSeparation, "an", engine.Command{Event: engine.AcceptAnswer, Answer: l.answerFinding("uyen", "An was busy")})
 }
 
 func TestAnyHeadAboveAssignsAndTheNearestSeesWhatIsUnassigned(t *testing.T) {
 	l := newLed(t)
-	o := opening("")
+	o := PermitOpening("")
 	o.At = time.Time{}
 	opened, err := l.OpenCase(t.Context(), o)
-	must(t, err)
+	Must(t, err)
 	id := opened.Case
 	listed := func(officer string) bool {
 		return slices.ContainsFunc(l.work(officer), func(c view.ListedCase) bool { return c.ID == id && *c.Why == view.WhyUnclaimed })

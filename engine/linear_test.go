@@ -20,6 +20,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -35,7 +36,7 @@ const (
 // callHistory is the state that callers share: two engines over one store, and the history of
 // calls.
 type callHistory struct {
-	engines []*city
+	engines []*City
 	cases   []string
 	lost    []atomic.Int32 // calls on each case without an answer
 	bound   int32          // the limit for each of them
@@ -63,16 +64,16 @@ func (h *callHistory) call(ctx context.Context, caller int, w modelCall) modelRe
 	return got
 }
 
-func (h *callHistory) ask(ctx context.Context, c *city, w modelCall) (modelResult, error) {
+func (h *callHistory) ask(ctx context.Context, c *City, w modelCall) (modelResult, error) {
 	var a engine.Result
 	var err error
 	switch w.event {
 	case wantCase:
 		return read(ctx, c, w)
 	case wantOpen:
-		a, err = c.OpenCase(ctx, opening(w.command))
+		a, err = c.OpenCase(ctx, PermitOpening(w.command))
 	default:
-		cmd := engine.Command{ID: w.command, Event: w.event, Actor: w.actor, Expect: w.expect, At: monday}
+		cmd := engine.Command{ID: w.command, Event: w.event, Actor: w.actor, Expect: w.expect, At: Monday}
 		if w.event == engine.Note {
 			cmd.Values = map[string]string{engine.Reason: w.command}
 		}
@@ -96,15 +97,15 @@ func (h *callHistory) ask(ctx context.Context, c *city, w modelCall) (modelResul
 
 // read reads a case. An asks a client, which folds the journal. Binh reads the row in the store,
 // which is what the next command is decided on.
-func read(ctx context.Context, c *city, w modelCall) (modelResult, error) {
+func read(ctx context.Context, c *City, w modelCall) (modelResult, error) {
 	if w.actor == "an" {
 		v, err := c.Case(ctx, w.c)
 		if errors.Is(err, engine.ErrNotFound) {
 			return modelResult{kind: gotNothing}, nil
 		}
-		return modelResult{gotCase, v.Seq, deref(deref(v.Holder).Officer)}, err
+		return modelResult{gotCase, v.Seq, Deref(Deref(v.Holder).Officer)}, err
 	}
-	row, err := store.Case(ctx, c.store, "ward", uuid.MustParse(w.c))
+	row, err := store.Case(ctx, c.Store, "ward", uuid.MustParse(w.c))
 	if errors.Is(err, store.ErrNotFound) {
 		return modelResult{kind: gotNothing}, nil
 	}
@@ -164,8 +165,8 @@ func (h *callHistory) work(ctx context.Context, caller int) {
 // checkLinearizable runs concurrent callers on an empty store, and returns an error if their calls
 // are not linearizable. Up to lost calls on each case get no answer.
 func checkLinearizable(t *testing.T, s store.Store, lost int32) error {
-	c := newCity(t, s, nil)
-	h := &callHistory{engines: []*city{c, reopen(t, s, nil)}, lost: make([]atomic.Int32, linearCases), bound: lost, begun: time.Now()}
+	c := NewCity(t, s, nil)
+	h := &callHistory{engines: []*City{c, AnotherNode(t, s, nil)}, lost: make([]atomic.Int32, linearCases), bound: lost, begun: time.Now()}
 	for range linearCases {
 		h.cases = append(h.cases, uuid.NewString())
 	}
@@ -187,7 +188,7 @@ func checkLinearizable(t *testing.T, s store.Store, lost int32) error {
 	if err := errors.Join(h.errs...); err != nil {
 		return err
 	}
-	c.checkAudit()
+	c.CheckAudit()
 	return nil
 }
 

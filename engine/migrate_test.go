@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/casefile"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
@@ -66,29 +67,29 @@ const signingStep = `  sign:
 `
 
 // amend publishes the first permit with amendments as a version, and puts it in force.
-func (c *city) amend(version int, names ...string) {
-	c.t.Helper()
-	text := replaced(files["permit"], "version: 1", "version: "+strconv.Itoa(version))
+func amend(c *City, version int, names ...string) {
+	c.T.Helper()
+	text := Replaced(ProcedureTexts["permit"], "version: 1", "version: "+strconv.Itoa(version))
 	for _, name := range names {
 		text = strings.NewReplacer(amendments[name]...).Replace(text)
 	}
-	_, err := admin.For(c.Client).Publish(c.t.Context(), engine.File{Name: "permit.yaml", Text: []byte(text)})
-	must(c.t, err)
-	c.load(wardOn(version))
+	_, err := admin.For(c.Client).Publish(c.T.Context(), engine.File{Name: "permit.yaml", Text: []byte(text)})
+	Must(c.T, err)
+	c.Load(wardOn(version))
 }
 
 func wardOn(version int) string {
-	return replaced(staffedWard, "version: 1", "version: "+strconv.Itoa(version))
+	return Replaced(StaffedWard, "version: 1", "version: "+strconv.Itoa(version))
 }
 
 func migration(from, to int, apply bool) engine.Migration {
 	return engine.Migration{Procedure: "permit", From: from, To: to, Reason: "a typing error", Apply: apply}
 }
 
-func (c *city) migrate(from, to int, apply bool) view.Migration {
-	c.t.Helper()
-	doc, err := c.Migrate(c.t.Context(), migration(from, to, apply))
-	must(c.t, err)
+func migrate(c *City, from, to int, apply bool) view.Migration {
+	c.T.Helper()
+	doc, err := c.Migrate(c.T.Context(), migration(from, to, apply))
+	Must(c.T, err)
 	return doc
 }
 
@@ -125,19 +126,19 @@ func TestACaseThatDoesNotFitStaysBehind(t *testing.T) {
 		{"a text size", "", 0, "«Size» is removed or has another type"},
 		{"longer", "consult", 0, "a child case is still open"},
 	} {
-		c := cityRunning(t, files["permit"])
-		id := c.open("").Case
+		c := CityRunning(t, ProcedureTexts["permit"])
+		id := c.Open("").Case
 		for event := range strings.FieldsSeq(x.moves) {
 			cmd := engine.Command{Event: event, Actor: cmp.Or(map[string]string{"sign": "chi"}[event], "an")}
 			if event == "more" {
 				cmd.Values = map[string]string{engine.Reason: "busy"}
 			}
 			_, err := c.Do(t.Context(), id, cmd)
-			must(t, err)
+			Must(t, err)
 		}
-		c.amend(2, x.amendment)
-		must(t, c.Advance(t.Context(), monday.AddDate(0, 0, x.days).Add(time.Minute)))
-		if text := render.Text(c.migrate(1, 2, false), "en"); !strings.Contains(text, x.want) {
+		amend(c, 2, x.amendment)
+		Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, x.days).Add(time.Minute)))
+		if text := render.Text(migrate(c, 1, 2, false), "en"); !strings.Contains(text, x.want) {
 			t.Errorf("%s, after %q: no %q in\n%s", x.amendment, x.moves, x.want, text)
 		}
 	}
@@ -155,17 +156,17 @@ func TestNoCaseMigratesToAChangedCondition(t *testing.T) {
 		{fast("when: data.size < 9, "), fast("when: data.size < 99, "), 0},
 		{fast("when: data.size < 9, "), fast(""), 0},
 		{fast(""), fast("when: data.size < 9, "), 1},
-		{choice, replaced(choice, "4", "400"), 0},
+		{choice, Replaced(choice, "4", "400"), 0},
 		{choice, "choose: [{when: data.size > 4, to: collect}, {to: sign}]}", 0},
 		{choice, choice, 1},
 	} {
-		c := cityRunning(t, replaced(files["permit"], "to: sign}", x.was))
-		c.open("")
-		second := replaced(replaced(files["permit"], "version: 1", "version: 2"), "to: sign}", x.is)
-		must(t, errOf(admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(second)})))
-		c.load(wardOn(2))
-		must(t, c.Advance(t.Context(), monday.Add(time.Minute)))
-		if doc := c.migrate(1, 2, false); doc.Migrated != x.migrated || x.migrated == 0 && !strings.Contains(render.Text(doc, "en"), "changes its condition") {
+		c := CityRunning(t, Replaced(ProcedureTexts["permit"], "to: sign}", x.was))
+		c.Open("")
+		second := Replaced(Replaced(ProcedureTexts["permit"], "version: 1", "version: 2"), "to: sign}", x.is)
+		Must(t, ErrOf(admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(second)})))
+		c.Load(wardOn(2))
+		Must(t, c.Advance(t.Context(), Monday.Add(time.Minute)))
+		if doc := migrate(c, 1, 2, false); doc.Migrated != x.migrated || x.migrated == 0 && !strings.Contains(render.Text(doc, "en"), "changes its condition") {
 			t.Errorf("from %q to %q:\n%s", x.was, x.is, render.Text(doc, "en"))
 		}
 	}
@@ -181,9 +182,9 @@ type unmigrated struct {
 	Holders            []view.HolderTime
 }
 
-func (c *city) unmigrated(id string, entries int) unmigrated {
-	v := c.caseOf("ward", id)
-	c.checkProofs(&v)
+func unmigratedOf(c *City, id string, entries int) unmigrated {
+	v := c.CaseOf("ward", id)
+	c.CheckProofs(&v)
 	u := unmigrated{State: v.State, Holder: v.Holder, Overdue: v.Overdue, First: map[string]*time.Time{}, Missed: map[string]*time.Time{}, Holders: v.Holders}
 	for _, d := range v.Dues {
 		if u.First[d.Name] = d.First; d.Overdue {
@@ -200,33 +201,33 @@ func (c *city) unmigrated(id string, entries int) unmigrated {
 }
 
 // migrateAndCheck migrates after a dry run, and checks that nothing else has changed.
-func (c *city) migrateAndCheck(from, to int) view.Migration {
-	t := c.t
+func migrateAndCheck(c *City, from, to int) view.Migration {
+	t := c.T
 	now, err := c.Now(t.Context())
-	must(t, errors.Join(err, c.Advance(t.Context(), now.Add(time.Minute))))
-	rows, before := c.rows("ward"), map[string]unmigrated{}
+	Must(t, errors.Join(err, c.Advance(t.Context(), now.Add(time.Minute))))
+	rows, before := c.Rows("ward"), map[string]unmigrated{}
 	for _, f := range rows {
-		before[f.ID] = c.unmigrated(f.ID, int(f.Seq))
+		before[f.ID] = unmigratedOf(c, f.ID, int(f.Seq))
 	}
-	written := len(c.log("ward"))
-	plan := c.migrate(from, to, false)
-	if len(c.log("ward")) != written {
+	written := len(c.DistrictLog("ward"))
+	plan := migrate(c, from, to, false)
+	if len(c.DistrictLog("ward")) != written {
 		t.Error("the dry run wrote")
 	}
-	doc := c.migrate(from, to, true)
+	doc := migrate(c, from, to, true)
 	if plan.DryRun = false; !reflect.DeepEqual(plan, doc) {
 		t.Errorf("the dry run said\n%s\nbut\n%s", render.Text(plan, "en"), render.Text(doc, "en"))
 	}
 	for _, f := range rows {
-		if after := c.unmigrated(f.ID, int(f.Seq)); !reflect.DeepEqual(before[f.ID], after) {
+		if after := unmigratedOf(c, f.ID, int(f.Seq)); !reflect.DeepEqual(before[f.ID], after) {
 			t.Errorf("case %s was\n%+v\nand is\n%+v", f.ID, before[f.ID], after)
 		}
 		then, err := c.AtEntry(f.ID, f.Seq).Case(t.Context(), f.ID)
-		if must(t, err); then.Version != f.Version {
+		if Must(t, err); then.Version != f.Version {
 			t.Errorf("before its migration, case %s had version %d", f.ID, then.Version)
 		}
 	}
-	if again := c.migrate(from, to, true); again.Migrated > 0 || again.Stayed != doc.Stayed {
+	if again := migrate(c, from, to, true); again.Migrated > 0 || again.Stayed != doc.Stayed {
 		t.Errorf("a repeat:\n%s", render.Text(again, "en"))
 	}
 	return doc
@@ -234,10 +235,10 @@ func (c *city) migrateAndCheck(from, to int) view.Migration {
 
 // checkSignatures checks that a case is past the signature only if the signature was made or its
 // version had none, that nobody left the signature but by signing, and the same for the review.
-func (c *city) checkSignatures(signs, reviews map[int]bool) {
-	for _, f := range c.rows("ward") {
+func checkSignatures(c *City, signs, reviews map[int]bool) {
+	for _, f := range c.Rows("ward") {
 		version, state, made := 0, "", map[string]bool{}
-		for _, e := range casefile.WithoutTakenBack(c.journal("ward", f.ID)) {
+		for _, e := range casefile.WithoutTakenBack(c.Entries("ward", f.ID)) {
 			switch {
 			case e.Opening != nil:
 				version = e.Opening.Version
@@ -246,7 +247,7 @@ func (c *city) checkSignatures(signs, reviews map[int]bool) {
 			}
 			state, made[e.Event] = cmp.Or(e.To, state), true
 			if state == "sign" && (!signs[version] || reviews[version] && !made["agree"]) || state == "collect" && signs[version] && !made["sign"] && !made["tacit"] {
-				c.t.Errorf("case %s is in %q under version %d after only %v", f.ID, state, version, made)
+				c.T.Errorf("case %s is in %q under version %d after only %v", f.ID, state, version, made)
 			}
 		}
 	}
@@ -257,19 +258,19 @@ func (c *city) checkSignatures(signs, reviews map[int]bool) {
 // works. MOTCUA_CRASH_ROUNDS sets the number of histories.
 func TestNoHistoryMakesAMigrationHideOrCrash(t *testing.T) {
 	rounds, err := strconv.Atoi(cmp.Or(os.Getenv(crashRounds), "3"))
-	must(t, err)
+	Must(t, err)
 	limits, steps := []string{"longer", "shorter", "chosen", "in hours"}, []string{"no signing", "a review", "renamed", "silence", "longer steps", "shorter wait"}
 	var migrated, late, stayed int
 	for seed := range uint64(rounds) {
-		r, c := rand.New(rand.NewPCG(seed, 1)), cityRunning(t, files["permit"])
+		r, c := rand.New(rand.NewPCG(seed, 1)), CityRunning(t, ProcedureTexts["permit"])
 		signs, reviews := map[int]bool{1: true}, map[int]bool{}
 		for version := 2; version <= 3; version++ {
-			c.workAtRandom(r.Uint64(), 70)
+			c.WorkAtRandom(r.Uint64(), 70)
 			step := steps[(2*int(seed)+version-2+int(seed)/3)%len(steps)]
-			c.amend(version, limits[r.IntN(len(limits))], step)
+			amend(c, version, limits[r.IntN(len(limits))], step)
 			signs[version], reviews[version] = step != "no signing", step == "a review"
 			for from := 1; from < version; from++ {
-				doc := c.migrateAndCheck(from, version)
+				doc := migrateAndCheck(c, from, version)
 				for _, x := range doc.Cases {
 					if x.Migrated && x.Overdue {
 						late++
@@ -278,83 +279,83 @@ func TestNoHistoryMakesAMigrationHideOrCrash(t *testing.T) {
 				migrated, stayed = migrated+doc.Migrated, stayed+doc.Stayed
 			}
 		}
-		c.workAtRandom(r.Uint64(), 30)
-		c.load(wardOn(3) + "closures: [{date: \"2026-04-24\", title: Bão | Storm, basis: [Thông báo]}]\n")
-		c.checkSignatures(signs, reviews)
-		c.checkEverythingReads()
+		c.WorkAtRandom(r.Uint64(), 30)
+		c.Load(wardOn(3) + "closures: [{date: \"2026-04-24\", title: Bão | Storm, basis: [Thông báo]}]\n")
+		checkSignatures(c, signs, reviews)
+		checkEverythingReads(c)
 	}
 	if migrated == 0 || late == 0 || stayed == 0 {
 		t.Errorf("too little was tried: %d migrated, %d of them late, and %d stayed", migrated, late, stayed)
 	}
 }
 
-func (c *city) checkEverythingReads() {
-	t, ctx := c.t, c.t.Context()
-	must(t, c.RunOnce(ctx))
-	c.checkAudit()
-	c.report(view.ReportQuery{Designed: true, Network: true})
-	lookBack(t.(*testing.T), c.Client, files["permit"])
+func checkEverythingReads(c *City) {
+	t, ctx := c.T, c.T.Context()
+	Must(t, c.RunOnce(ctx))
+	c.CheckAudit()
+	c.WardReport(view.ReportQuery{Designed: true, Network: true})
+	Must(t, ErrOf(admin.For(c.Client).LookBack(t.Context(), engine.File{Name: "draft.yaml", Text: []byte(ProcedureTexts["permit"])}, admin.LookBackOptions{})))
 	_, err := report.For(c.Client).WorkLog(ctx, "chi", "2026-03")
-	must(t, err)
+	Must(t, err)
 	_, err = c.Feed(ctx, view.FeedID{}, 10_000)
-	must(t, err)
-	for _, listed := range c.cases("ward", engine.Query{Details: true}) {
+	Must(t, err)
+	for _, listed := range c.FindCases("ward", engine.Query{Details: true}) {
 		_, err := c.Slip(ctx, engine.SlipQuery{Kind: view.SlipControl, Case: listed.ID})
-		must(t, err)
+		Must(t, err)
 	}
-	c.backup(backup.Options{District: "ward"})
+	c.MustBackUp(backup.Options{District: "ward"})
 }
 
 // The first due outlasts a new calendar, an earlier receipt and a way there and back. The receipt
 // says what it said, and the last move is final.
 func TestWhatACaseKeepsOfItsFirstVersion(t *testing.T) {
-	c := cityRunning(t, files["permit"])
-	id := c.open("").Case
+	c := CityRunning(t, ProcedureTexts["permit"])
+	id := c.Open("").Case
 	receipt := func() string {
 		s, err := c.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipReceipt, Case: id})
-		must(t, err)
+		Must(t, err)
 		return fmt.Sprint(s)
 	}
-	printed, legal := receipt(), *c.row("ward", id).Clock("legal")
-	c.do(id, "pass", "an", monday)
-	c.amend(2, "longer")
-	c.migrateAndCheck(1, 2)
-	if _, err := c.Do(t.Context(), id, engine.Command{Event: engine.TakeBack, Actor: "an"}); refusal(err) != "final" {
+	printed, legal := receipt(), *c.Row("ward", id).Clock("legal")
+	c.MustDo(id, "pass", "an", Monday)
+	amend(c, 2, "longer")
+	migrateAndCheck(c, 1, 2)
+	if _, err := c.Do(t.Context(), id, engine.Command{Event: engine.TakeBack, Actor: "an"}); RefusalCode(err) != "final" {
 		t.Errorf("taking back: %v", err)
 	}
-	c.load(wardOn(2) + "closures: [{date: \"2026-04-24\", title: Bão | Storm, basis: [Thông báo]}]\n")
-	must(t, c.Advance(t.Context(), monday.Add(time.Hour)))
-	if k := c.row("ward", id).Clock("legal"); !k.FirstDue.Equal(legal.FirstDue) || !k.Due.After(legal.Due) || !strings.Contains(receipt(), "09/03/2026") {
+	c.Load(wardOn(2) + "closures: [{date: \"2026-04-24\", title: Bão | Storm, basis: [Thông báo]}]\n")
+	Must(t, c.Advance(t.Context(), Monday.Add(time.Hour)))
+	if k := c.Row("ward", id).Clock("legal"); !k.FirstDue.Equal(legal.FirstDue) || !k.Due.After(legal.Due) || !strings.Contains(receipt(), "09/03/2026") {
 		t.Errorf("first due %v, due %v; the receipt was\n%s\nand is\n%s", k.FirstDue, k.Due, printed, receipt())
 	}
-	c.load(wardOn(1))
-	if c.migrateAndCheck(2, 1); !c.row("ward", id).Clock("legal").Due.Equal(legal.Due) {
+	c.Load(wardOn(1))
+	if migrateAndCheck(c, 2, 1); !c.Row("ward", id).Clock("legal").Due.Equal(legal.Due) {
 		t.Error("the way back did not restore the due")
 	}
-	c.checkEverythingReads()
+	checkEverythingReads(c)
 }
 
 // A subscriber gets each entry with the version of its time. Nobody owes an apology from before the
 // migration that shortened the limit.
 func TestWhatFollowsAShortenedLimit(t *testing.T) {
 	apology := "  sorry: {title: Xin lỗi | Apologise, needs: [reason, promised], issues: apology, except: [collect, ask]}\n  withdraw:"
-	first := strings.NewReplacer("  withdraw:", apology, "data:\n", "data:\n  promised: {type: date, title: Hẹn | Promised}\n").Replace(files["permit"])
+	first := strings.NewReplacer("  withdraw:", apology, "data:\n", "data:\n  promised: {type: date, title: Hẹn | Promised}\n").Replace(ProcedureTexts["permit"])
 	for days, isOwed := range map[int]bool{1: true, 3: false} {
-		c := cityRunning(t, first)
+		c := CityRunning(t, first)
 		var kinds []casefile.Kind
-		must(t, c.On(t.Context(), "test", func(_ context.Context, e view.Event) error {
+		Must(t, c.On(t.Context(), "test", func(_ context.Context, e view.Event) error {
 			kinds = append(kinds, e.Entry.Kind)
 			return nil
 		}))
-		id := c.open("").Case
+		id := c.Open("").Case
 		second := strings.NewReplacer("version: 1", "version: 2", "within: 5 working", "within: 3 working").Replace(first)
 		_, err := admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(second)})
-		must(t, err)
-		c.load(wardOn(2))
-		must(t, c.Advance(t.Context(), monday.AddDate(0, 0, days)))
-		c.migrateAndCheck(1, 2)
-		must(t, c.Advance(t.Context(), monday.AddDate(0, 0, 4)))
-		v := c.caseOf("ward", id)
+		Must(t, err)
+		c.Load(wardOn(2))
+		Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, days)))
+		migrateAndCheck(c, 1, 2)
+		Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 4)))
+		v := c.CaseOf("ward", id)
 		if slices.ContainsFunc(v.Findings, func(f view.Finding) bool { return strings.Contains(f.Indicator, "apology") }) != isOwed || len(kinds) != len(v.Journal) {
 			t.Errorf("migrated after %d days: delivered %v, found %+v", days, kinds, v.Findings)
 		}
@@ -363,28 +364,28 @@ func TestWhatFollowsAShortenedLimit(t *testing.T) {
 
 // New words for a version change none of the decisions that were made under it.
 func TestTheAuditSurvivesARewording(t *testing.T) {
-	c := cityRunning(t, files["permit"])
-	c.open("")
-	c.amend(2, "longer")
-	c.migrateAndCheck(1, 2)
+	c := CityRunning(t, ProcedureTexts["permit"])
+	c.Open("")
+	amend(c, 2, "longer")
+	migrateAndCheck(c, 1, 2)
 	for version := range 2 {
 		p, err := c.Procedure(t.Context(), "permit", version+1)
-		must(t, err)
-		_, err = admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(replaced(string(p.File), "| Check", "| Check well"))})
-		must(t, err)
+		Must(t, err)
+		_, err = admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(Replaced(string(p.File), "| Check", "| Check well"))})
+		Must(t, err)
 	}
-	if v, err := audit.Store(t.Context(), c.store, nil); err != nil || !v.OK {
+	if v, err := audit.Store(t.Context(), c.Store, nil); err != nil || !v.OK {
 		t.Error(render.Text(v, "en"), err)
 	}
 }
 
 func TestOnlyAnAdministratorMigrates(t *testing.T) {
-	c := cityRunning(t, files["permit"])
-	c.load(otherWard)
-	id := c.open("").Case
-	c.amend(3, "chosen")
-	c.amend(2, "longer")
-	must(t, c.Advance(t.Context(), monday.Add(time.Minute)))
+	c := CityRunning(t, ProcedureTexts["permit"])
+	c.Load(OtherWard)
+	id := c.Open("").Case
+	amend(c, 3, "chosen")
+	amend(c, 2, "longer")
+	Must(t, c.Advance(t.Context(), Monday.Add(time.Minute)))
 	with := func(by, reason string) engine.Migration {
 		return engine.Migration{Procedure: "permit", From: 1, To: 2, By: by, Reason: reason, Apply: true}
 	}
@@ -393,46 +394,46 @@ func TestOnlyAnAdministratorMigrates(t *testing.T) {
 		m      engine.Migration
 		want   error
 	}{
-		{c.as("ward", "an"), with("", "so"), engine.ErrDenied},
-		{c.as("other", "gam").Within("ward"), with("", "so"), engine.ErrDenied},
-		{c.as("ward", "gam"), with("em", "so"), engine.ErrDenied},
+		{c.AsOfficer("ward", "an"), with("", "so"), engine.ErrDenied},
+		{c.AsOfficer("other", "gam").Within("ward"), with("", "so"), engine.ErrDenied},
+		{c.AsOfficer("ward", "gam"), with("em", "so"), engine.ErrDenied},
 		{c.Client, with("an", "so"), engine.ErrDenied},
-		{c.as("ward", "gam"), with("", " "), engine.ErrInvalid},
-		{c.as("ward", "gam"), with("", strings.Repeat("x", 5000)), engine.ErrInvalid},
-		{c.as("ward", "gam"), migration(1, 4, true), engine.ErrNotFound},
-		{c.as("other", "gam").Within(""), with("", "so"), nil},
-		{c.as("ward", "gam"), migration(1, 3, true), nil}, // it is not in force
+		{c.AsOfficer("ward", "gam"), with("", " "), engine.ErrInvalid},
+		{c.AsOfficer("ward", "gam"), with("", strings.Repeat("x", 5000)), engine.ErrInvalid},
+		{c.AsOfficer("ward", "gam"), migration(1, 4, true), engine.ErrNotFound},
+		{c.AsOfficer("other", "gam").Within(""), with("", "so"), nil},
+		{c.AsOfficer("ward", "gam"), migration(1, 3, true), nil}, // it is not in force
 	} {
-		if _, err := x.client.Migrate(t.Context(), x.m); !errors.Is(err, x.want) || c.row("ward", id).Version != 1 {
+		if _, err := x.client.Migrate(t.Context(), x.m); !errors.Is(err, x.want) || c.Row("ward", id).Version != 1 {
 			t.Errorf("%.60v: %v, want %v", fmt.Sprint(x.m), err, x.want)
 		}
 	}
-	doc, err := c.as("ward", "gam").Migrate(t.Context(), with("", "the law says nine days"))
-	if must(t, err); doc.Migrated != 1 || len(doc.Cases) > 0 {
+	doc, err := c.AsOfficer("ward", "gam").Migrate(t.Context(), with("", "the law says nine days"))
+	if Must(t, err); doc.Migrated != 1 || len(doc.Cases) > 0 {
 		t.Errorf("an administrator sees %+v", doc)
 	}
-	if e := c.caseOf("ward", id).Journal[1]; e.Migration.By != "gam" || e.ReasonText != "the law says nine days" {
+	if e := c.CaseOf("ward", id).Journal[1]; e.Migration.By != "gam" || e.ReasonText != "the law says nine days" {
 		t.Errorf("%+v", e)
 	}
 	audit, err := audit.For(c.Client).Audit(t.Context(), "")
-	if must(t, err); !strings.Contains(render.Text(audit, "en"), "by «gam»; cases: 1, of which got more time: 1 (ward-260302-0001)") {
+	if Must(t, err); !strings.Contains(render.Text(audit, "en"), "by «gam»; cases: 1, of which got more time: 1 (ward-260302-0001)") {
 		t.Error(render.Text(audit, "en"))
 	}
 }
 
 // A confidential case migrates like any other, but is only counted. No migration makes it public.
 func TestAConfidentialCaseMigratesUnnamed(t *testing.T) {
-	secret := files["permit"] + "confidential: true\n"
-	c := cityRunning(t, secret)
-	id := c.open("").Case
+	secret := ProcedureTexts["permit"] + "confidential: true\n"
+	c := CityRunning(t, secret)
+	id := c.Open("").Case
 	for i, text := range []string{strings.NewReplacer("by: [desk, applicant]", "by: [desk, boss]").Replace(secret), secret} {
 		version := i + 2
-		_, err := admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(replaced(text, "version: 1", "version: "+strconv.Itoa(version)))})
-		must(t, err)
-		c.load(replaced(wardOn(version), "{hoa: [desk]}", "{hoa: [desk, administrator]}"))
-		must(t, c.Advance(t.Context(), monday.Add(time.Duration(version)*time.Minute)))
-		doc, err := c.as("ward", "hoa").Migrate(t.Context(), migration(1, version, true))
-		if must(t, err); doc.Migrated != i || doc.Stayed != 1-i || len(doc.Cases) > 0 || len(c.row("ward", id).Former) != i {
+		_, err := admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(Replaced(text, "version: 1", "version: "+strconv.Itoa(version)))})
+		Must(t, err)
+		c.Load(Replaced(wardOn(version), "{hoa: [desk]}", "{hoa: [desk, administrator]}"))
+		Must(t, c.Advance(t.Context(), Monday.Add(time.Duration(version)*time.Minute)))
+		doc, err := c.AsOfficer("ward", "hoa").Migrate(t.Context(), migration(1, version, true))
+		if Must(t, err); doc.Migrated != i || doc.Stayed != 1-i || len(doc.Cases) > 0 || len(c.Row("ward", id).Former) != i {
 			t.Errorf("to version %d: %+v", version, doc)
 		}
 	}
@@ -441,30 +442,30 @@ func TestAConfidentialCaseMigratesUnnamed(t *testing.T) {
 // Each commit fails in turn, before or after its effect. A repeat migrates each case exactly once.
 func TestAnInterruptedMigrationIsFinishedByARepeat(t *testing.T) {
 	for n := range 6 {
-		c := cityRunning(t, files["permit"])
+		c := CityRunning(t, ProcedureTexts["permit"])
 		for range 3 {
-			c.open("")
+			c.Open("")
 		}
-		c.amend(2, "longer")
-		must(t, c.Advance(t.Context(), monday.Add(time.Minute)))
-		faulty := storetest.NewFaulty(c.store)
-		broken := reopen(t, faulty, nil)
+		amend(c, 2, "longer")
+		Must(t, c.Advance(t.Context(), Monday.Add(time.Minute)))
+		faulty := storetest.NewFaulty(c.Store)
+		broken := AnotherNode(t, faulty, nil)
 		faulty.Inject(storetest.Fault{Op: "Commit", Call: n/2 + 1, After: n%2 == 1})
 		if _, err := broken.Migrate(t.Context(), migration(1, 2, true)); !faulty.Fired() || err != nil && !errors.Is(err, engine.ErrUnavailable) {
 			t.Fatalf("fault %d: %v", n, err)
 		}
-		c.migrate(1, 2, true)
-		c.checkMigratedOnce(3)
+		migrate(c, 1, 2, true)
+		checkMigratedOnce(c, 3)
 	}
 }
 
-func (c *city) checkMigratedOnce(cases int) {
-	c.t.Helper()
-	rows := c.rows("ward")
+func checkMigratedOnce(c *City, cases int) {
+	c.T.Helper()
+	rows := c.Rows("ward")
 	if len(rows) != cases || slices.ContainsFunc(rows, func(f *casefile.Case) bool { return f.Version != 2 || len(f.Former) != 1 }) {
-		c.t.Errorf("not each of %d cases has migrated once", cases)
+		c.T.Errorf("not each of %d cases has migrated once", cases)
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 // migrateAll is the process that is killed.
@@ -487,23 +488,22 @@ func TestAMigrationSurvivesKill9(t *testing.T) {
 	const cases = 30
 	db := crashStores["sqlite"].fresh(t)
 	e, s, err := engineOver(t.Context(), "sqlite", db, true)
-	must(t, err)
+	Must(t, err)
 	defer s.Close()
-	c := cityOf(t, e, s)
-	c.load(inspectorate)
-	c.load(staffedWard)
+	c := CityOf(t, e, s)
+	c.Load(Inspectorate)
+	c.Load(StaffedWard)
 	for range cases {
-		_, err := c.openNow("")
-		must(t, err)
+		c.OpenNow()
 	}
-	c.amend(2, "longer")
+	amend(c, 2, "longer")
 	for isDone := false; !isDone; {
 		cmd := exec.Command(os.Args[0])
 		cmd.Env = append(os.Environ(), crashStore+"=sqlite", crashDB+"="+db, crashMigrate+"=1", crashStart+"="+strconv.FormatInt(reformBegan.UnixNano(), 10))
 		cmd.Stderr = os.Stderr
 		out, err := cmd.StdoutPipe()
-		must(t, err)
-		must(t, cmd.Start())
+		Must(t, err)
+		Must(t, cmd.Start())
 		for n := 5 + rand.IntN(8); n > 0 && !isDone; n-- { // it is killed in the midst of the next case
 			_, err := out.Read(make([]byte, 1))
 			isDone = err != nil
@@ -512,48 +512,8 @@ func TestAMigrationSurvivesKill9(t *testing.T) {
 			_ = cmd.Process.Kill()
 		}
 		if err := cmd.Wait(); isDone {
-			must(t, err)
+			Must(t, err)
 		}
 	}
-	c.checkMigratedOnce(cases)
-}
-
-// In a short file the clock starts at the first step, whichever that is.
-func TestCasesMigrateWhenTheFirstStepChanges(t *testing.T) {
-	const (
-		scan = "  scan: {owner: one_stop, within: 1 working day, duty: Số hóa | Scan}\n"
-		work = "  work: {owner: one_stop, within: 2 working days, duty: Soạn | Draft}\n"
-		ask  = "  ask: {owner: one_stop, pauses: true, duty: Hỏi | Ask}\n"
-		sign = "  sign: {owner: signer, within: 1 working day, duty: Ký | Sign}\n"
-	)
-	short := func(version int, steps string) engine.File {
-		return engine.File{Name: "short.yaml", Text: fmt.Appendf(nil,
-			"language: 1\nprocedure: short\nversion: %d\ntitle: Thư | Letter\nlegal: {basis: [Luật]}\nfollows: one-stop-1\nwithin: 5 working days\nsteps:\n%s", version, steps)}
-	}
-	for steps, want := range map[string]string{
-		work + sign:              "1 case migrated; 1 stayed", // one must finish the scan
-		scan + work + ask + sign: "2 cases migrated",
-		strings.Replace(scan, "scan", "receive", 1) + work + sign: "requires a step that the case has not been through",
-	} {
-		p := virtualProvince(t)
-		p.publish(short(1, scan+work+sign), short(2, steps))
-		p.load(edited(commune("a"), "[letter]", "{short: {version: 1}}", "[desk]", "[one_stop]", "[boss]", "[signer]", "desk: desk, boss:", "one_stop: desk, signer:"))
-		ward, id := p.Within("a"), ""
-		for range 2 {
-			opened, err := ward.OpenCase(t.Context(), engine.Opening{Procedure: "short", Command: engine.Command{Actor: "an"}})
-			must(t, err)
-			id = opened.Case
-		}
-		p.skipTo(1)
-		must(t, errOf(ward.Do(t.Context(), id, engine.Command{Event: "scan", Actor: "an"})))
-		due := p.row("a", id).Clock("legal").Due
-		must(t, errOf(admin.For(ward).Adopt(t.Context(), admin.Adoption{Procedure: "short", Version: 2})))
-		doc, err := ward.Migrate(t.Context(), engine.Migration{Procedure: "short", From: 1, To: 2, Reason: "wrong steps", Apply: true})
-		must(t, err)
-		if wantText(t, render.Text(doc, "en"), want); !p.row("a", id).Clock("legal").Due.Equal(due) {
-			t.Error("the due has moved")
-		}
-		must(t, errOf(ward.Do(t.Context(), id, engine.Command{Event: "work", Actor: "an"})))
-		p.checkAudit()
-	}
+	checkMigratedOnce(c, cases)
 }

@@ -16,40 +16,41 @@ import (
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
 )
 
 // servedCity is a running engine over PostgreSQL with some wards, which consult nobody.
-func servedCity(t *testing.T, address string, wards ...string) *city {
+func servedCity(t *testing.T, address string, wards ...string) *City {
 	s, err := postgres.Open(t.Context(), postgres.Config{URL: address, Mode: postgres.Create})
-	must(t, err)
+	Must(t, err)
 	t.Cleanup(func() { _ = s.Close() })
-	c := openCity(t, engine.Config{Store: s, Procedures: file, Calendars: procedures.Calendar})
-	c.load(police)
-	c.load(ward)
+	c := OpenCity(t, engine.Config{Store: s, Procedures: ProcedureFile, Calendars: procedures.Calendar})
+	c.Load(Police)
+	c.Load(Ward)
 	for _, name := range wards {
-		c.load(wardNamed(name))
+		c.Load(wardNamed(name))
 	}
-	t.Cleanup(running(t, c.Engine))
+	t.Cleanup(StartRun(t, c.Engine))
 	return c
 }
 
 // pileUp has 60 impatient callers open cases, write notes and list in some wards, until stop is called.
-func pileUp(t *testing.T, c *city, wards []string) (stop func()) {
+func pileUp(t *testing.T, c *City, wards []string) (stop func()) {
 	ctx, cancel := context.WithCancel(t.Context())
 	var callers sync.WaitGroup
 	for i := range 60 {
 		callers.Go(func() {
 			for district := wards[i/3%len(wards)]; ctx.Err() == nil; time.Sleep(100 * time.Millisecond) {
 				ctx, giveUp := context.WithTimeout(ctx, 300*time.Millisecond)
-				switch o := opening(""); i % 3 {
+				switch o := PermitOpening(""); i % 3 {
 				case 0:
 					o.At = time.Time{}
 					_, _ = c.Within(district).OpenCase(ctx, o)
 				case 1:
-					_ = c.store.PutItems(ctx, district, []store.Item{{Kind: "test", Name: "n", Value: []byte("v")}})
+					_ = c.Store.PutItems(ctx, district, []store.Item{{Kind: "test", Name: "n", Value: []byte("v")}})
 				default:
 					_, _ = c.Within(district).Cases(ctx, engine.Query{Limit: 1})
 				}
@@ -61,24 +62,26 @@ func pileUp(t *testing.T, c *city, wards []string) (stop func()) {
 }
 
 // answersWithinASecond opens, moves, lists and finds in some wards, again and again for a while.
-func answersWithinASecond(t *testing.T, c *city, during time.Duration, wards ...string) {
+func answersWithinASecond(t *testing.T, c *City, during time.Duration, wards ...string) {
 	t.Helper()
 	var slowest time.Duration
 	for start := time.Now(); time.Since(start) < during; time.Sleep(200 * time.Millisecond) {
 		for _, district := range wards {
-			clerk, o := c.As(engine.Identity{District: district, Officer: "an"}), opening("")
+			clerk, o := c.As(engine.Identity{District: district, Officer: "an"}), PermitOpening("")
 			o.At = time.Time{}
 			var opened engine.Result
 			for _, step := range []func(ctx context.Context) error{
 				func(ctx context.Context) (err error) { opened, err = clerk.OpenCase(ctx, o); return err },
 				func(ctx context.Context) error {
-					return errOf(clerk.Do(ctx, opened.Number, engine.Command{Event: "claim"}))
+					return ErrOf(clerk.Do(ctx, opened.Number, engine.Command{Event: "claim"}))
 				},
-				func(ctx context.Context) error { return errOf(clerk.Cases(ctx, engine.Query{Mine: "an", Limit: 5})) },
 				func(ctx context.Context) error {
-					return errOf(clerk.Within("").Cases(ctx, engine.Query{Text: "tran", Limit: 5}))
+					return ErrOf(clerk.Cases(ctx, engine.Query{Mine: "an", Limit: 5}))
 				},
-				func(ctx context.Context) error { return errOf(c.Health(ctx)) },
+				func(ctx context.Context) error {
+					return ErrOf(clerk.Within("").Cases(ctx, engine.Query{Text: "tran", Limit: 5}))
+				},
+				func(ctx context.Context) error { return ErrOf(c.Health(ctx)) },
 			} {
 				ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 				from := time.Now()
@@ -97,25 +100,25 @@ func TestNodesServeTwoWardsBesideALockedOne(t *testing.T) {
 	address := pgtest.Start(t)
 	c := servedCity(t, address, "locked", "east", "west")
 	db, err := sql.Open("postgres", address)
-	must(t, err)
+	Must(t, err)
 	defer db.Close()
 	tx, err := db.Begin()
-	must(t, err)
-	must(t, errOf(tx.Exec(`select from motcua.district where name = 'locked' for update`)))
+	Must(t, err)
+	Must(t, ErrOf(tx.Exec(`select from motcua.district where name = 'locked' for update`)))
 	stop := pileUp(t, c, []string{"locked"})
 	defer stop()
 	answersWithinASecond(t, c, 3*time.Second, "east", "west")
 
 	var waiting int
-	must(t, db.QueryRow(`select count(*) from pg_locks where not granted and pid in (select pid from pg_stat_activity where datname = current_database())`).Scan(&waiting))
+	Must(t, db.QueryRow(`select count(*) from pg_locks where not granted and pid in (select pid from pg_stat_activity where datname = current_database())`).Scan(&waiting))
 	if waiting > 3 { // two of its own, and one that tries a batch of several districts
 		t.Errorf("%d connections wait for the lock", waiting)
 	}
-	if doc, err := report.For(c.Operator()).Overview(t.Context(), report.OverviewQuery{}); err != nil || doc.Missing != nil || len(c.rows("locked")) > 0 {
-		t.Errorf("a locked ward can be read, and not written: %v, %d cases, %v", doc.Missing, len(c.rows("locked")), err)
+	if doc, err := report.For(c.Operator()).Overview(t.Context(), report.OverviewQuery{}); err != nil || doc.Missing != nil || len(c.Rows("locked")) > 0 {
+		t.Errorf("a locked ward can be read, and not written: %v, %d cases, %v", doc.Missing, len(c.Rows("locked")), err)
 	}
 	stop()
-	must(t, tx.Rollback())
+	Must(t, tx.Rollback())
 	answersWithinASecond(t, c, time.Millisecond, "locked")
 }
 
@@ -128,8 +131,8 @@ func TestCitusServesTheWardsBesideAWorkerThatIsDown(t *testing.T) {
 				names = append(names, fmt.Sprint("w", i))
 			}
 			c := servedCity(t, cluster.Address("motcua"), names...)
-			listed, err := c.store.Directory(t.Context())
-			must(t, err)
+			listed, err := c.Store.Directory(t.Context())
+			Must(t, err)
 			var up, down []string
 			for _, l := range listed {
 				if l.Host == cluster.Workers[0].Host() {
@@ -140,7 +143,7 @@ func TestCitusServesTheWardsBesideAWorkerThatIsDown(t *testing.T) {
 			}
 			answersWithinASecond(t, c, time.Millisecond, up[:2]...)
 			if how == "dead" {
-				must(t, cluster.Workers[0].Crash())
+				Must(t, cluster.Workers[0].Crash())
 			} else {
 				freeze(t, cluster.Workers[0])
 			}
@@ -152,10 +155,10 @@ func TestCitusServesTheWardsBesideAWorkerThatIsDown(t *testing.T) {
 				t.Errorf("%v are down; the overview lacks %v, and the loop %v: %v", down, doc.Missing, h.Missing, errors.Join(err, healthErr))
 			}
 			s, err := postgres.Open(t.Context(), postgres.Config{URL: cluster.Address("motcua")})
-			must(t, err)
+			Must(t, err)
 			defer s.Close()
-			fresh := openCity(t, engine.Config{Store: s})
-			defer running(t, fresh.Engine)()
+			fresh := OpenCity(t, engine.Config{Store: s})
+			defer StartRun(t, fresh.Engine)()
 			time.Sleep(5 * time.Second)
 			answersWithinASecond(t, fresh, time.Second, up[:2]...)
 		})
@@ -166,7 +169,7 @@ func TestCitusServesTheWardsBesideAWorkerThatIsDown(t *testing.T) {
 // never answers.
 func freeze(t *testing.T, server *pgtest.Cluster) {
 	db, err := sql.Open("postgres", server.Address("postgres"))
-	must(t, err)
+	Must(t, err)
 	defer db.Close()
 	stop := func(pid int) {
 		if syscall.Kill(pid, syscall.SIGSTOP) == nil { // a backend may have ended
@@ -174,12 +177,12 @@ func freeze(t *testing.T, server *pgtest.Cluster) {
 		}
 	}
 	rows, err := db.Query(`select split_part(pg_read_file('postmaster.pid'), E'\n', 1)::int union all select pid from pg_stat_activity where pid <> pg_backend_pid()`)
-	must(t, err)
+	Must(t, err)
 	defer rows.Close()
 	for rows.Next() {
 		var pid int
-		must(t, rows.Scan(&pid))
+		Must(t, rows.Scan(&pid))
 		stop(pid)
 	}
-	must(t, rows.Err())
+	Must(t, rows.Err())
 }

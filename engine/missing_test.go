@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
@@ -31,18 +32,18 @@ func (spreadStore) MixesDistricts() bool { return false }
 // wardNamed returns the file of another ward, which consults nobody and lets the auditor of the first
 // ward audit it.
 func wardNamed(name string) string {
-	return strings.NewReplacer("district: ward", "district: "+name, `police: ["police:hq"]`, `police: [desk]`+"\n  auditor: [\"ward:office\"]").Replace(ward)
+	return strings.NewReplacer("district: ward", "district: "+name, `police: ["police:hq"]`, `police: [desk]`+"\n  auditor: [\"ward:office\"]").Replace(Ward)
 }
 
 // spreadCity has the ward, the police whom it consults, and the wards "east" and "west".
-func spreadCity(t *testing.T) (*city, spreadStore) {
-	time.Sleep(time.Until(monday))
+func spreadCity(t *testing.T) (*City, spreadStore) {
+	time.Sleep(time.Until(Monday))
 	s := spreadStore{storetest.NewFaulty(memory.New(memory.Config{}))}
-	c := openCity(t, engine.Config{Store: s, Procedures: file, Calendars: procedures.Calendar})
-	c.load(strings.Replace(ward, "{chi: [boss]}", "{chi: [boss], em: [auditor]}", 1))
-	c.load(strings.Replace(police, "roles: {", `roles: {auditor: ["ward:office"], `, 1))
-	c.load(wardNamed("east"))
-	c.load(wardNamed("west"))
+	c := OpenCity(t, engine.Config{Store: s, Procedures: ProcedureFile, Calendars: procedures.Calendar})
+	c.Load(strings.Replace(Ward, "{chi: [boss]}", "{chi: [boss], em: [auditor]}", 1))
+	c.Load(strings.Replace(Police, "roles: {", `roles: {auditor: ["ward:office"], `, 1))
+	c.Load(wardNamed("east"))
+	c.Load(wardNamed("west"))
 	time.Sleep(time.Second) // a record counts only after its instant
 	return c, s
 }
@@ -52,17 +53,17 @@ func clerkWorks(t *testing.T, e *engine.Engine, district string) string {
 	t.Helper()
 	ctx, clerk := t.Context(), e.As(engine.Identity{District: district, Officer: "an"})
 	sessions, err := access.New(e, access.Config{})
-	must(t, err)
+	Must(t, err)
 	_, _, err = sessions.StartSession(ctx, district, "an")
-	must(t, err)
-	o := opening("")
+	Must(t, err)
+	o := PermitOpening("")
 	o.At = time.Time{}
 	opened, err := clerk.OpenCase(ctx, o)
-	must(t, err)
+	Must(t, err)
 	_, err = clerk.Do(ctx, opened.Number, engine.Command{Event: "claim"})
-	must(t, err)
+	Must(t, err)
 	_, err = clerk.Case(ctx, opened.Case)
-	must(t, err)
+	Must(t, err)
 	if _, err = clerk.Case(ctx, "no-such-case"); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("%s: an unknown case: %v", district, err)
 	}
@@ -73,18 +74,18 @@ func clerkWorks(t *testing.T, e *engine.Engine, district string) string {
 		}
 	}
 	_, err = clerk.Within("").Districts(ctx)
-	must(t, err)
+	Must(t, err)
 	_, err = report.For(clerk).Report(ctx, view.ReportQuery{})
-	must(t, err)
+	Must(t, err)
 	_, err = report.For(clerk.Within("")).Overview(ctx, report.OverviewQuery{})
-	must(t, err)
+	Must(t, err)
 	return opened.Case
 }
 
 func TestAClerkAsksAboutTheirWardOnly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, s := spreadCity(t)
-		defer running(t, c.Engine)()
+		defer StartRun(t, c.Engine)()
 		time.Sleep(1500 * time.Millisecond) // between two rounds
 		s.Inject(storetest.Fault{})
 		clerkWorks(t, c.Engine, "east")
@@ -102,18 +103,18 @@ func TestOneWardsTroubleStaysItsOwn(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					c, s := spreadCity(t)
 					ctx := t.Context()
-					answered, waiting := now(c), now(c)
+					answered, waiting := c.OpenNow(), c.OpenNow()
 					_, err := c.Do(ctx, answered, engine.Command{Event: "consult", Actor: "an"})
-					must(t, errors.Join(err, c.RunOnce(ctx)))
+					Must(t, errors.Join(err, c.RunOnce(ctx)))
 					early := clerkWorks(t, c.Engine, "west")
-					due := c.row("west", early).Visit.Due
+					due := c.Row("west", early).Visit.Due
 					time.Sleep(time.Until(due) - time.Minute)
 					if s.Inject(fault); isNewNode {
-						c = openCity(t, engine.Config{Store: s})
+						c = OpenCity(t, engine.Config{Store: s})
 						_, err := c.Now(ctx) // judges the clock, under a mutex at which a bubble cannot wait
-						must(t, err)
+						Must(t, err)
 					}
-					defer running(t, c.Engine)()
+					defer StartRun(t, c.Engine)()
 					time.Sleep(5 * time.Second)
 
 					if h, err := c.Health(ctx); err != nil || !slices.Equal(h.Missing, []string{"police"}) || h.Failures == 0 {
@@ -124,7 +125,7 @@ func TestOneWardsTroubleStaysItsOwn(t *testing.T) {
 					}
 					start := time.Now()
 					_, err = c.Do(ctx, waiting, engine.Command{Event: "consult", Actor: "an"}) // a message that cannot arrive
-					must(t, err)
+					Must(t, err)
 					clerkWorks(t, c.Engine, "east")
 					clerkWorks(t, c.Engine, "west")
 					for _, id := range []string{answered, waiting} {
@@ -136,7 +137,7 @@ func TestOneWardsTroubleStaysItsOwn(t *testing.T) {
 						t.Errorf("their list: %+v, %v", doc, err)
 					}
 					_, err = c.District(ctx)
-					must(t, err)
+					Must(t, err)
 					if took := time.Since(start); took > 0 {
 						t.Errorf("work in the other wards waited for %s", took)
 					}
@@ -156,7 +157,7 @@ func TestOneWardsTroubleStaysItsOwn(t *testing.T) {
 					}
 
 					time.Sleep(time.Until(due) + time.Second)
-					if got := kinds(c.journal("west", early)); !strings.HasSuffix(got, "expired") {
+					if got := EntryKinds(c.Entries("west", early)); !strings.HasSuffix(got, "expired") {
 						t.Errorf("a second after its due: %s", got)
 					}
 
@@ -165,7 +166,7 @@ func TestOneWardsTroubleStaysItsOwn(t *testing.T) {
 					if doc, err := report.For(c.Operator()).Overview(ctx, report.OverviewQuery{}); err != nil || doc.Missing != nil || len(doc.Districts) != 4 {
 						t.Errorf("when the police are back: %+v, %v", doc.Missing, err)
 					}
-					if n := len(c.rows("police")); n != 2 {
+					if n := len(c.Rows("police")); n != 2 {
 						t.Errorf("%d children at the police", n)
 					}
 					time.Sleep(time.Minute) // for the calls that still hang
@@ -225,22 +226,22 @@ func TestTimersFireBesideLockedWards(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, s := spreadCity(t)
 		for i := range 10 {
-			c.load(wardNamed(fmt.Sprint("locked-", i)))
+			c.Load(wardNamed(fmt.Sprint("locked-", i)))
 			time.Sleep(time.Millisecond)
 			clerkWorks(t, c.Engine, fmt.Sprint("locked-", i))
 		}
 		time.Sleep(4 * time.Second)
-		id, asking := now(c), now(c)
-		due := c.row("ward", id).Visit.Due
+		id, asking := c.OpenNow(), c.OpenNow()
+		due := c.Row("ward", id).Visit.Due
 		time.Sleep(time.Until(due) - 8*time.Second)
 		isLocked := func(district string) bool { return district == "police" || strings.HasPrefix(district, "locked-") }
-		locked := openCity(t, engine.Config{Store: lockedStore{s, isLocked}})
-		stop := running(t, locked.Engine)
+		locked := OpenCity(t, engine.Config{Store: lockedStore{s, isLocked}})
+		stop := StartRun(t, locked.Engine)
 		_, err := locked.Do(t.Context(), asking, engine.Command{Event: "consult", Actor: "an"})
-		must(t, err)
+		Must(t, err)
 		// The timers of the locked wards fall due at the same instant. If they get all turns, they keep them for a second.
 		time.Sleep(time.Until(due) + time.Second + 100*time.Millisecond)
-		if got := kinds(c.journal("ward", id)); got != "opened expired" {
+		if got := EntryKinds(c.Entries("ward", id)); got != "opened expired" {
 			t.Errorf("a second after its due: %s", got)
 		}
 		stop()
@@ -251,16 +252,31 @@ func TestTimersFireBesideLockedWards(t *testing.T) {
 func TestAChildIsFoundWhileItsParentsWardIsDown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, s := spreadCity(t)
-		asked, err := c.Do(t.Context(), now(c), engine.Command{Event: "consult", Actor: "an"})
-		must(t, errors.Join(err, c.RunOnce(t.Context())))
+		asked, err := c.Do(t.Context(), c.OpenNow(), engine.Command{Event: "consult", Actor: "an"})
+		Must(t, errors.Join(err, c.RunOnce(t.Context())))
 		s.Inject(storetest.Fault{District: "ward"})
 		expert := c.As(engine.Identity{District: "police", Officer: "dung"})
 		if doc, err := expert.Case(t.Context(), asked.Number+".1"); err != nil || len(doc.AsOf.Missing) != 1 {
 			t.Errorf("%+v, %v", doc.AsOf, err)
 		}
 		_, err = expert.Do(t.Context(), asked.Number+".1", engine.Command{Event: "agree"})
-		must(t, err)
+		Must(t, err)
 	})
 }
 
-func errOf[T any](_ T, err error) error { return err }
+func TestTotalsLeaveOutADistrictThatIsDown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, s := spreadCity(t)
+		c.OpenNow()
+		Must(t, c.RunOnce(t.Context()))
+		want := func(districts int, open int64) {
+			t.Helper()
+			if got, err := report.Totals(t.Context(), c.Engine); err != nil || got.Districts != districts || got.Open != open || got.DecidedUntil.IsZero() {
+				t.Errorf("want %d districts with %d open cases, got %+v, %v", districts, open, got, err)
+			}
+		}
+		want(4, 1)
+		s.Inject(storetest.Fault{District: "ward"})
+		want(3, 0)
+	})
+}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
 )
@@ -49,48 +50,48 @@ func node(t *testing.T, s store.Store) *engine.Engine {
 
 func TestADeadNodesDistrictsAreTakenOver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		time.Sleep(time.Until(monday))
+		time.Sleep(time.Until(Monday))
 		s := memory.New(memory.Config{})
-		c := newCity(t, s, nil)
-		id := now(c)
-		due := c.row("ward", id).Visit.Due
+		c := NewCity(t, s, nil)
+		id := c.OpenNow()
+		due := c.Row("ward", id).Visit.Due
 		time.Sleep(time.Until(due))
 		if _, err := s.Lease(t.Context(), "ward", uuid.New(), 3*time.Second); err != nil { // a node that has died
 			t.Fatal(err)
 		}
-		stop := running(t, node(t, s))
+		stop := StartRun(t, node(t, s))
 		time.Sleep(2900 * time.Millisecond)
-		if got := kinds(c.journal("ward", id)); got != "opened" {
+		if got := EntryKinds(c.Entries("ward", id)); got != "opened" {
 			t.Errorf("while the lease runs: %s", got)
 		}
 		time.Sleep(1200 * time.Millisecond)
-		if got := kinds(c.journal("ward", id)); got != "opened expired" {
+		if got := EntryKinds(c.Entries("ward", id)); got != "opened expired" {
 			t.Errorf("a second after the lease ran out: %s", got)
 		}
 		stop()
 		if _, err := s.Lease(t.Context(), "ward", uuid.New(), time.Second); err != nil {
 			t.Errorf("the lease was not given up at the end: %v", err)
 		}
-		c.checkAudit()
+		c.CheckAudit()
 	})
 }
 
 func TestANodeDoesNotReadWhatItWrote(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		time.Sleep(time.Until(monday))
+		time.Sleep(time.Until(Monday))
 		s := &countingStore{Store: memory.New(memory.Config{})}
-		c := newCity(t, s, nil)
-		stop := running(t, c.Engine)
+		c := NewCity(t, s, nil)
+		stop := StartRun(t, c.Engine)
 		defer stop()
-		id := now(c)
+		id := c.OpenNow()
 		time.Sleep(time.Minute) // each log was read once
 		s.logs.Store(0)
 		if _, err := c.Do(t.Context(), id, engine.Command{Event: "consult", Actor: "an"}); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Minute)
-		children := c.row("ward", id).Children
-		if len(children) != 1 || c.row("police", children[0].ID).State != "asked" {
+		children := c.Row("ward", id).Children
+		if len(children) != 1 || c.Row("police", children[0].ID).State != "asked" {
 			t.Errorf("children: %+v", children)
 		}
 		if n := s.logs.Load(); n > 0 {
@@ -101,21 +102,21 @@ func TestANodeDoesNotReadWhatItWrote(t *testing.T) {
 
 func TestOneOfTwoNodesSweeps(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		time.Sleep(time.Until(monday))
+		time.Sleep(time.Until(Monday))
 		s := memory.New(memory.Config{})
-		c := newCity(t, s, nil)
-		id := now(c)
+		c := NewCity(t, s, nil)
+		id := c.OpenNow()
 		var nodes [2]*countingStore
 		for i := range nodes {
 			nodes[i] = &countingStore{Store: s}
-			defer running(t, node(t, nodes[i]))()
+			defer StartRun(t, node(t, nodes[i]))()
 		}
-		time.Sleep(time.Until(c.row("ward", id).Visit.Due) - time.Second)
+		time.Sleep(time.Until(c.Row("ward", id).Visit.Due) - time.Second)
 		nodes[0].sweeps.Store(0) // each has looked at every district once
 		nodes[1].sweeps.Store(0)
 		time.Sleep(time.Second + time.Millisecond)
 		synctest.Wait()
-		if got := kinds(c.journal("ward", id)); got != "opened expired" {
+		if got := EntryKinds(c.Entries("ward", id)); got != "opened expired" {
 			t.Errorf("after due: %s", got)
 		}
 		if a, b := nodes[0].sweeps.Load(), nodes[1].sweeps.Load(); (a == 0) == (b == 0) {
@@ -140,21 +141,21 @@ func (z zombieStore) Lease(ctx context.Context, district string, owner uuid.UUID
 
 func TestANodeThatLostItsLeaseWritesNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		time.Sleep(time.Until(monday))
+		time.Sleep(time.Until(Monday))
 		s := memory.New(memory.Config{})
-		c := newCity(t, s, nil)
-		id := now(c)
-		time.Sleep(time.Until(c.row("ward", id).Visit.Due) + time.Minute)
-		stop := running(t, node(t, zombieStore{s}))
+		c := NewCity(t, s, nil)
+		id := c.OpenNow()
+		time.Sleep(time.Until(c.Row("ward", id).Visit.Due) + time.Minute)
+		stop := StartRun(t, node(t, zombieStore{s}))
 		time.Sleep(10 * time.Second)
 		stop()
-		if got := kinds(c.journal("ward", id)); got != "opened" {
+		if got := EntryKinds(c.Entries("ward", id)); got != "opened" {
 			t.Errorf("under a lost lease: %s", got)
 		}
 		if err := c.RunOnce(t.Context()); err != nil { // which needs no lease
 			t.Fatal(err)
 		}
-		if got := kinds(c.journal("ward", id)); got != "opened expired" {
+		if got := EntryKinds(c.Entries("ward", id)); got != "opened expired" {
 			t.Errorf("later: %s", got)
 		}
 	})
@@ -202,18 +203,18 @@ func (s *refencingStore) Commit(ctx context.Context, changes []store.Change) ([]
 func TestASweepKeepsTheFenceOfEachPage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const cases = 20
-		time.Sleep(time.Until(monday))
-		c := newCity(t, memory.New(memory.Config{}), nil)
+		time.Sleep(time.Until(Monday))
+		c := NewCity(t, memory.New(memory.Config{}), nil)
 		for range cases {
-			now(c)
+			c.OpenNow()
 		}
 		time.Sleep(72 * time.Hour)
-		s := &refencingStore{Store: c.store, read: map[uuid.UUID]int64{}, written: map[uuid.UUID]int64{}}
+		s := &refencingStore{Store: c.Store, read: map[uuid.UUID]int64{}, written: map[uuid.UUID]int64{}}
 		e, err := engine.Open(t.Context(), engine.Config{Store: s, Lease: time.Millisecond})
 		if err != nil {
 			t.Fatal(err)
 		}
-		stop := running(t, e)
+		stop := StartRun(t, e)
 		time.Sleep(time.Second)
 		stop()
 		if len(s.written) != cases || !maps.Equal(s.read, s.written) {
@@ -240,22 +241,22 @@ func (r *remoteStore) WallTime(context.Context) (time.Time, error) {
 
 func TestANodeGoesByTheStoresClock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		time.Sleep(time.Until(monday))
+		time.Sleep(time.Until(Monday))
 		r := &remoteStore{Store: memory.New(memory.Config{})}
 		r.ahead.Store(int64(-1500 * time.Millisecond)) // ours is fast
-		c := newCity(t, r, nil)
-		id := now(c)
-		v := c.row("ward", id)
+		c := NewCity(t, r, nil)
+		id := c.OpenNow()
+		v := c.Row("ward", id)
 		if want := time.Now().Add(-1500 * time.Millisecond); v.At.After(want.Add(time.Microsecond)) || v.At.Before(want.Add(-time.Millisecond)) {
 			t.Errorf("opened at %s, the store's clock says %s", v.At, want)
 		}
-		defer running(t, node(t, r))()
+		defer StartRun(t, node(t, r))()
 		time.Sleep(time.Until(v.Visit.Due) + time.Second)
-		if got := kinds(c.journal("ward", id)); got != "opened" {
+		if got := EntryKinds(c.Entries("ward", id)); got != "opened" {
 			t.Errorf("half a second early by the store's clock: %s", got)
 		}
 		time.Sleep(1500 * time.Millisecond)
-		if got := kinds(c.journal("ward", id)); got != "opened expired" {
+		if got := EntryKinds(c.Entries("ward", id)); got != "opened expired" {
 			t.Errorf("a second late: %s", got)
 		}
 	})
@@ -263,10 +264,10 @@ func TestANodeGoesByTheStoresClock(t *testing.T) {
 
 func TestClocksTooFarApartDecideNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		time.Sleep(time.Until(monday))
+		time.Sleep(time.Until(Monday))
 		r := &remoteStore{Store: memory.New(memory.Config{})}
-		c := newCity(t, r, nil)
-		id := now(c)
+		c := NewCity(t, r, nil)
+		id := c.OpenNow()
 		claim := engine.Command{ID: "claim", Event: engine.Claim, Actor: "an"}
 		for _, ahead := range []time.Duration{time.Hour, -time.Hour, 2100 * time.Millisecond} {
 			r.ahead.Store(int64(ahead))

@@ -14,11 +14,12 @@ import (
 	"github.com/motcua/motcua/adapters/mail"
 	"github.com/motcua/motcua/adapters/mail/mailtest"
 	"github.com/motcua/motcua/engine"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// crashSMTP names the server to which a process that is killed sends its notices.
+// crashSMTP names the server to which a process that is killed sends its notifications.
 const crashSMTP = "MOTCUA_CRASH_SMTP"
 
 // announcedMail prints a line just before each attempt.
@@ -29,8 +30,8 @@ func (m announcedMail) SendNotification(ctx context.Context, n view.Notification
 	return m.Sender.SendNotification(ctx, n)
 }
 
-// noticeNode is a process that sends notices until it is killed.
-func noticeNode(db string) error {
+// notificationNode is a process that sends notifications until it is killed.
+func notificationNode(db string) error {
 	ctx := context.Background()
 	s, err := crashStores[os.Getenv(crashStore)].open(ctx, db, false)
 	if err != nil {
@@ -42,7 +43,7 @@ func noticeNode(db string) error {
 	}
 	e, err := engine.Open(ctx, engine.Config{
 		Store: s, Poll: 20 * time.Millisecond, Lease: 200 * time.Millisecond, Plugins: []engine.Plugin{notification.New(notification.Config{Mail: announcedMail{sender}})},
-		Now: func() time.Time { return monday.Add(time.Hour) }, Skew: -1,
+		Now: func() time.Time { return Monday.Add(time.Hour) }, Skew: -1,
 	})
 	if err != nil {
 		return err
@@ -52,26 +53,26 @@ func noticeNode(db string) error {
 
 // Results become ready while no node runs. Then the mail server is down, and nodes are killed as they send.
 // Every applicant is told, and a repeat has the same Message-ID.
-func TestNoticesSurviveKill9(t *testing.T) {
+func TestNotificationsSurviveKill9(t *testing.T) {
 	if testing.Short() {
 		t.Skip("SKIPPED: -short kills no processes")
 	}
 	const applicants = 20
 	for _, kind := range []string{"sqlite", "postgres"} {
 		t.Run(kind, func(t *testing.T) {
-			ctx, db, server, now := t.Context(), crashStores[kind].fresh(t), mailtest.Start(t), monday
+			ctx, db, server, now := t.Context(), crashStores[kind].fresh(t), mailtest.Start(t), Monday
 			s, err := crashStores[kind].open(ctx, db, true)
-			must(t, err)
+			Must(t, err)
 			defer s.Close()
 			sender, err := mail.NewSender(server.URL, "motcua@ward.example")
-			must(t, err)
+			Must(t, err)
 			config := engine.Config{Store: s, Now: func() time.Time { return now }, Skew: -1, Lease: 200 * time.Millisecond, Plugins: []engine.Plugin{notification.New(notification.Config{Mail: sender})}}
-			c := &toldCity{city: cityWith(t, config, files["permit"])}
+			c := CityWith(t, config, ProcedureTexts["permit"])
 			now = now.Add(time.Minute)
 			for i := range applicants {
-				id := c.file(fmt.Sprintf("a%d@home.example", i))
-				c.act(id, "pass", "an")
-				c.act(id, "sign", "chi")
+				id := c.OpenWithContact(fmt.Sprintf("a%d@home.example", i))
+				c.Act(id, "pass", "an")
+				c.Act(id, "sign", "chi")
 			}
 			const kills = 3
 			server.Stop()
@@ -79,17 +80,17 @@ func TestNoticesSurviveKill9(t *testing.T) {
 				cmd := exec.CommandContext(ctx, os.Args[0])
 				cmd.Env, cmd.Stderr = append(os.Environ(), crashStore+"="+kind, crashDB+"="+db, crashSMTP+"="+server.URL), os.Stderr
 				out, err := cmd.StdoutPipe()
-				must(t, errors.Join(err, cmd.Start()))
+				Must(t, errors.Join(err, cmd.Start()))
 				_, err = io.ReadFull(out, make([]byte, 1+rand.IntN(5)))
 				time.Sleep(rand.N(3 * time.Millisecond))
 				_, _ = cmd.Process.Kill(), cmd.Wait()
-				if must(t, err); i == 0 {
+				if Must(t, err); i == 0 {
 					server.Resume()
 				}
 			}
 			before := len(server.Messages())
-			now = monday.Add(2 * time.Hour)
-			must(t, c.RunOnce(ctx))
+			now = Monday.Add(2 * time.Hour)
+			Must(t, c.RunOnce(ctx))
 			ids := map[string]string{}
 			for _, m := range server.Messages() {
 				if first, ok := ids[m.To]; ok && first != m.ID {
@@ -102,9 +103,9 @@ func TestNoticesSurviveKill9(t *testing.T) {
 			}
 			for range 200 { // until the claim on the rounds has been taken more often than the log is long
 				now = now.Add(6 * time.Minute)
-				must(t, c.RunOnce(ctx))
+				Must(t, c.RunOnce(ctx))
 			}
-			c.checkAudit()
+			c.CheckAudit()
 			t.Logf("%d messages before the last kill, %d in all", before, len(server.Messages()))
 		})
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 )
 
 // callersOfNode is how many openings are under way at once on each of three nodes.
@@ -46,7 +47,7 @@ func openMany(db string) error {
 	select {}
 }
 
-// openNow opens a case by the engine's own clock.
+// openWithRetries opens a case by the engine's own clock.
 func openNow(ctx context.Context, e *engine.Engine, id string) (engine.Result, error) {
 	if id == "" {
 		var err error
@@ -54,7 +55,7 @@ func openNow(ctx context.Context, e *engine.Engine, id string) (engine.Result, e
 			return engine.Result{}, err
 		}
 	}
-	o := opening(id)
+	o := PermitOpening(id)
 	o.At, o.Applicant = time.Time{}, ""
 	return e.Operator().Within("ward").OpenCase(ctx, o)
 }
@@ -106,8 +107,8 @@ func TestNumbersOfNodesThatAreKilled(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	c := cityOf(t, e, s)
-	c.checkAudit()
+	c := CityOf(t, e, s)
+	c.CheckAudit()
 	cases, again := map[string]bool{}, 0
 	for id, number := range told {
 		found, err := c.Resolve(t.Context(), engine.NounCase, engine.Scope{}, number)

@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/casefile"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -24,9 +25,9 @@ procedures:
 `
 
 func TestOptionsNameWhatIsNotThere(t *testing.T) {
-	c := openCity(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Procedures: procedures.Load, Calendars: procedures.Calendar})
-	must(t, c.Advance(t.Context(), monday))
-	c.load(copyingWard)
+	c := OpenCity(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Procedures: procedures.Load, Calendars: procedures.Calendar})
+	Must(t, c.Advance(t.Context(), Monday))
+	c.Load(copyingWard)
 	ask := func(district, id, procedure string) ([]view.Option, error) {
 		doc, err := c.Within(district).Options(t.Context(), id, engine.Opening{Procedure: procedure, Command: engine.Command{Actor: "binh"}})
 		return doc.Options, err

@@ -9,20 +9,21 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/procedures"
 )
 
 func TestUploadsHaveAQuota(t *testing.T) {
 	var ahead time.Duration
-	c := openCity(t, engine.Config{
-		Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{}, Procedures: file, Calendars: procedures.Calendar,
+	c := OpenCity(t, engine.Config{
+		Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{}, Procedures: ProcedureFile, Calendars: procedures.Calendar,
 		UploadQuota: 1 << 20, Now: func() time.Time { return time.Now().Add(ahead) },
 	})
-	c.load(ward)
-	c.load(police)
+	c.Load(Ward)
+	c.Load(Police)
 	upload := func(officer string, size int, want error) engine.Attachment {
 		t.Helper()
-		p, err := c.as("ward", officer).Upload(t.Context(), strings.NewReader(strings.Repeat("x", size)))
+		p, err := c.AsOfficer("ward", officer).Upload(t.Context(), strings.NewReader(strings.Repeat("x", size)))
 		if !errors.Is(err, want) {
 			t.Fatalf("%d bytes by %s: %v, want %v", size, officer, err, want)
 		}
@@ -32,10 +33,10 @@ func TestUploadsHaveAQuota(t *testing.T) {
 	upload("an", 600<<10, engine.ErrQuota)
 	upload("binh", 600<<10, nil)
 
-	o := opening("")
+	o := PermitOpening("")
 	o.Documents["form"] = scan.ID
 	_, err := c.OpenCase(t.Context(), o)
-	must(t, err)
+	Must(t, err)
 	for range 512 { // what was handed in does not count
 		upload("an", 1, nil)
 	}
@@ -45,11 +46,11 @@ func TestUploadsHaveAQuota(t *testing.T) {
 }
 
 func TestDraftsHaveAQuotaAndAreErased(t *testing.T) {
-	c, ctx := staffedCity(t), t.Context()
-	an, form := c.as("ward", "an"), map[string][]string{"value.reason": {markedReason}}
+	c, ctx := StaffedCity(t), t.Context()
+	an, form := c.AsOfficer("ward", "an"), map[string][]string{"value.reason": {markedReason}}
 	var ids []string
 	for i := range 51 {
-		ids = append(ids, c.open(fmt.Sprint(i)).Case)
+		ids = append(ids, c.Open(fmt.Sprint(i)).Case)
 	}
 	if err := an.SaveDraft(ctx, ids[0], "invented", form); !errors.Is(err, engine.ErrInvalid) {
 		t.Error("under an invented event:", err)
@@ -58,15 +59,15 @@ func TestDraftsHaveAQuotaAndAreErased(t *testing.T) {
 		t.Error("of a megabyte:", err)
 	}
 	for _, id := range ids[:50] {
-		must(t, an.SaveDraft(ctx, id, "consult", form))
+		Must(t, an.SaveDraft(ctx, id, "consult", form))
 	}
 	if err := an.SaveDraft(ctx, ids[50], "consult", form); !errors.Is(err, engine.ErrQuota) {
 		t.Error("one too many:", err)
 	}
-	must(t, an.SaveDraft(ctx, ids[0], "consult", form))
+	Must(t, an.SaveDraft(ctx, ids[0], "consult", form))
 
 	_, err := c.Do(ctx, ids[0], engine.Command{Event: engine.Erase, Actor: "an", Field: "name", Values: map[string]string{engine.Reason: "asked"}})
-	must(t, err)
+	Must(t, err)
 	for i, isKept := range []bool{false, true} {
 		if got, err := an.Draft(ctx, ids[i], "consult"); err != nil || (got != nil) != isKept {
 			t.Errorf("after an erasure in case 0, case %d has the draft %v, %v", i, got, err)

@@ -4,37 +4,21 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 )
 
-// together runs n callers at once and returns what each got.
-func together(n int, do func(i int) (engine.Result, error)) ([]engine.Result, []error) {
-	answers, errs := make([]engine.Result, n), make([]error, n)
-	start := make(chan struct{})
-	var all sync.WaitGroup
-	for i := range n {
-		all.Go(func() {
-			<-start
-			answers[i], errs[i] = do(i)
-		})
-	}
-	close(start)
-	all.Wait()
-	return answers, errs
-}
-
 func TestOfTwoOnOneSequenceOneWins(t *testing.T) {
-	c := virtualCity(t)
+	c := VirtualCity(t)
 	for round := range 30 {
-		id := c.open("").Case
+		id := c.Open("").Case
 		who := []string{"an", "binh"}
-		answers, errs := together(2, func(i int) (engine.Result, error) {
-			return c.Do(t.Context(), id, engine.Command{Event: "claim", Actor: who[i], Expect: 1, At: monday.Add(time.Hour)})
+		answers, errs := Together(2, func(i int) (engine.Result, error) {
+			return c.Do(t.Context(), id, engine.Command{Event: "claim", Actor: who[i], Expect: 1, At: Monday.Add(time.Hour)})
 		})
 		if (errs[0] == nil) == (errs[1] == nil) {
 			t.Fatalf("round %d: %v, %v", round, errs[0], errs[1])
@@ -51,14 +35,14 @@ func TestOfTwoOnOneSequenceOneWins(t *testing.T) {
 			t.Fatalf("round %d: told %+v", round, since)
 		}
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 func TestTheSameIDAtOnceIsOneCase(t *testing.T) {
-	c := virtualCity(t)
+	c := VirtualCity(t)
 	for round := range 30 {
-		answers, errs := together(4, func(int) (engine.Result, error) {
-			return c.OpenCase(t.Context(), opening(fmt.Sprint("round ", round)))
+		answers, errs := Together(4, func(int) (engine.Result, error) {
+			return c.OpenCase(t.Context(), PermitOpening(fmt.Sprint("round ", round)))
 		})
 		first := 0
 		for i := range answers {
@@ -73,25 +57,25 @@ func TestTheSameIDAtOnceIsOneCase(t *testing.T) {
 			t.Fatalf("round %d: %d opened it", round, first)
 		}
 	}
-	ward, _ := c.state()
+	ward, _ := stateOf(c)
 	if n := strings.Count(ward, "opened"); n != 30 {
 		t.Fatalf("%d cases", n)
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 // Many callers work on few cases, through two engines, with sweeps in between. Every
 // acknowledged command is in the journal once.
 func TestManyCallersOnFewCases(t *testing.T) {
-	c := virtualCity(t)
-	engines := []*city{c, reopen(t, c.store, nil)}
-	cases := []string{c.open("").Case, c.open("").Case, c.open("").Case}
+	c := VirtualCity(t)
+	engines := []*City{c, AnotherNode(t, c.Store, nil)}
+	cases := []string{c.Open("").Case, c.Open("").Case, c.Open("").Case}
 	const callers, each = 8, 12
-	answers, errs := together(callers, func(i int) (engine.Result, error) {
+	answers, errs := Together(callers, func(i int) (engine.Result, error) {
 		for n := range each {
 			cmd := engine.Command{
 				ID: fmt.Sprintf("%d-%d", i, n), Event: engine.Note, Actor: "an",
-				At: monday.Add(time.Duration(n) * time.Minute), Values: map[string]string{engine.Reason: fmt.Sprint(i, n)},
+				At: Monday.Add(time.Duration(n) * time.Minute), Values: map[string]string{engine.Reason: fmt.Sprint(i, n)},
 			}
 			for range 2 {
 				if _, err := engines[(i+n)%2].Do(t.Context(), cases[(i+n)%len(cases)], cmd); err != nil {
@@ -111,29 +95,29 @@ func TestManyCallersOnFewCases(t *testing.T) {
 	}
 	notes := 0
 	for _, id := range cases {
-		notes += strings.Count(kinds(c.journal("ward", id)), "noted")
+		notes += strings.Count(EntryKinds(c.Entries("ward", id)), "noted")
 	}
 	if notes != callers*each {
 		t.Errorf("%d notes, want %d", notes, callers*each)
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 // Two districts with sessions of their own, decided at once: each as if alone.
 func TestDistrictsDoNotShareHours(t *testing.T) {
-	c := newCity(t, memory.New(memory.Config{Virtual: true}), nil)
-	early := strings.Replace(strings.Replace(ward, "district: ward", "district: early", 1), "units:",
+	c := NewCity(t, memory.New(memory.Config{Virtual: true}), nil)
+	early := strings.Replace(strings.Replace(Ward, "district: ward", "district: early", 1), "units:",
 		"sessions:\n  - {days: mon-fri, hours: [\"07:30-11:30\", \"12:30-16:30\"]}\nunits:", 1)
-	c.load(early)
-	want := map[string]time.Time{"ward": monday.Add(32 * time.Hour), "early": monday.Add(31*time.Hour + 30*time.Minute)}
-	_, errs := together(4, func(i int) (engine.Result, error) {
+	c.Load(early)
+	want := map[string]time.Time{"ward": Monday.Add(32 * time.Hour), "early": Monday.Add(31*time.Hour + 30*time.Minute)}
+	_, errs := Together(4, func(i int) (engine.Result, error) {
 		for n := range 25 {
 			district := []string{"early", "ward"}[(i+n)%2]
-			a, err := c.Within(district).OpenCase(t.Context(), opening(""))
+			a, err := c.Within(district).OpenCase(t.Context(), PermitOpening(""))
 			if err != nil {
 				return a, err
 			}
-			if v := c.row(district, a.Case); !v.Visit.Due.Equal(want[district]) {
+			if v := c.Row(district, a.Case); !v.Visit.Due.Equal(want[district]) {
 				return a, fmt.Errorf("%s: due %s, want %s", district, v.Visit.Due, want[district])
 			}
 		}

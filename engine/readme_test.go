@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	. "github.com/motcua/motcua/engine/internal/testcity"
 )
 
 var (
@@ -17,7 +19,7 @@ var (
 func readText(t *testing.T, file string) string {
 	t.Helper()
 	text, err := os.ReadFile(file)
-	must(t, err)
+	Must(t, err)
 	return string(text)
 }
 
@@ -25,7 +27,7 @@ func readText(t *testing.T, file string) string {
 // part for TypeScript has a test of its own.
 func untestedBlocks(t *testing.T, guide string) (untested []string) {
 	files, err := filepath.Glob("examples/*/*.*")
-	must(t, err)
+	Must(t, err)
 	var examples []string
 	for _, file := range append(files, "example_test.go") {
 		examples = append(examples, indentation.ReplaceAllString("\n"+readText(t, file), ""))

@@ -7,15 +7,16 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
 
 func (l *led) reassign(leader string, r engine.Reassignment, moved, refused int) view.Reassignment {
-	l.t.Helper()
-	doc, err := l.as("ward", leader).Reassign(l.t.Context(), r)
-	must(l.t, err)
+	l.T.Helper()
+	doc, err := l.AsOfficer("ward", leader).Reassign(l.T.Context(), r)
+	Must(l.T, err)
 	if len(doc.Moved) != moved || len(doc.Refused) != refused {
-		l.t.Fatalf("%s, %+v: %d moved and %d refused, want %d and %d", leader, r, len(doc.Moved), len(doc.Refused), moved, refused)
+		l.T.Fatalf("%s, %+v: %d moved and %d refused, want %d and %d", leader, r, len(doc.Moved), len(doc.Refused), moved, refused)
 	}
 	return doc
 }
@@ -23,14 +24,14 @@ func (l *led) reassign(leader string, r engine.Reassignment, moved, refused int)
 // An also signs in the office, where Binh has no role. The chair moves what Binh can take.
 func TestALeaderReassignsAllOfOneOfficersWork(t *testing.T) {
 	l := newLed(t)
-	l.load(replaced(ledWard, "{chi: [boss]}", "{chi: [boss], an: [boss]}"))
-	must(t, l.Advance(t.Context(), monday.AddDate(0, 0, 15)))
-	o := opening("")
+	l.Load(Replaced(ledWard, "{chi: [boss]}", "{chi: [boss], an: [boss]}"))
+	Must(t, l.Advance(t.Context(), Monday.AddDate(0, 0, 15)))
+	o := PermitOpening("")
 	o.At = time.Time{}
 	signing, err := l.OpenCase(t.Context(), o)
-	must(t, err)
-	l.do(signing.Case, "pass", "binh", time.Time{})
-	l.do(signing.Case, engine.Claim, "an", time.Time{})
+	Must(t, err)
+	l.MustDo(signing.Case, "pass", "binh", time.Time{})
+	l.MustDo(signing.Case, engine.Claim, "an", time.Time{})
 
 	for _, isDryRun := range []bool{true, false} {
 		r := engine.Reassignment{From: "an", To: "binh", DryRun: isDryRun}
@@ -49,24 +50,24 @@ func TestALeaderReassignsAllOfOneOfficersWork(t *testing.T) {
 	if l.reassign("son", engine.Reassignment{From: "an", To: "binh"}, 0, 1); l.seenBy("son").Seq != seq {
 		t.Error("a repeat wrote an entry")
 	}
-	if _, err := l.as("ward", "son").Reassign(t.Context(), engine.Reassignment{From: "an", To: "an"}); !errors.Is(err, engine.ErrInvalid) {
+	if _, err := l.AsOfficer("ward", "son").Reassign(t.Context(), engine.Reassignment{From: "an", To: "an"}); !errors.Is(err, engine.ErrInvalid) {
 		t.Errorf("to the holder: %v", err)
 	}
-	l.checkAudit()
+	l.CheckAudit()
 }
 
 func TestTheNewHolderIsNotChargedWithEarlierDelay(t *testing.T) {
 	l := newLed(t)
 	before := l.seenBy("son")
 	l.reassign("son", engine.Reassignment{From: "an", To: "binh"}, 1, 0)
-	must(t, l.Advance(t.Context(), monday.AddDate(0, 0, 14).Add(time.Hour)))
+	Must(t, l.Advance(t.Context(), Monday.AddDate(0, 0, 14).Add(time.Hour)))
 	after := l.seenBy("son")
-	if !after.Overdue || !after.Due.Equal(*before.Due) || after.IsHolderLate() || deref(deref(after.Inherited).Officer) != "an" {
+	if !after.Overdue || !after.Due.Equal(*before.Due) || after.IsHolderLate() || Deref(Deref(after.Inherited).Officer) != "an" {
 		t.Errorf("overdue %v, due %v, inherited %+v", after.Overdue, after.Due, after.Inherited)
 	}
 	worked := map[string]int64{}
 	for _, h := range after.Holders {
-		worked[deref(h.Officer)] += h.Worked
+		worked[Deref(h.Officer)] += h.Worked
 	}
 	if worked["an"] != before.Time || worked["binh"] != time.Hour.Microseconds() {
 		t.Errorf("of %d microseconds, they are charged %v", after.Time, worked)
@@ -79,10 +80,10 @@ func TestTheNewHolderIsNotChargedWithEarlierDelay(t *testing.T) {
 // The operator moves only what the leader whom it names may see.
 func TestAReassignmentLeavesConfidentialCasesOut(t *testing.T) {
 	p := newConfidential(t, true)
-	p.do(p.id, engine.Claim, "an", time.Time{})
+	p.MustDo(p.id, engine.Claim, "an", time.Time{})
 	for leader, want := range map[string]int{"son": 0, "an": 1} { // An may see it, but Binh is excluded
 		doc, err := p.Within("ward").Reassign(t.Context(), engine.Reassignment{Actor: leader, From: "an", To: "binh"})
-		if must(t, err); len(doc.Moved) > 0 || len(doc.Refused) != want {
+		if Must(t, err); len(doc.Moved) > 0 || len(doc.Refused) != want {
 			t.Errorf("%s gets %+v", leader, doc)
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/casefile"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
 )
@@ -41,7 +42,7 @@ func oldWard(i int) string { return fmt.Sprintf("xa-%03d", i) }
 func (p province) before(i int) string {
 	return strings.NewReplacer("district: ward", "district: "+oldWard(i), "an: [desk], binh: [desk]", fmt.Sprintf("an-%[1]d: [desk], binh-%[1]d: [desk]", i),
 		"head: an", fmt.Sprintf("head: an-%d", i), "chi: [boss]", fmt.Sprintf("chi-%d: [boss]", i), "head: chi", fmt.Sprintf("head: chi-%d", i),
-		"  office: {", fmt.Sprintf("  office-%d: {", i), "[office]", fmt.Sprintf("[office-%d]", i)).Replace(ward)
+		"  office: {", fmt.Sprintf("  office-%d: {", i), "[office]", fmt.Sprintf("[office-%d]", i)).Replace(Ward)
 }
 
 // after is the file of new ward j: the people of the wards that it continues in one
@@ -55,10 +56,10 @@ func (p province) after(j int) string {
 	list := func(of []string) string { return strings.Join(of, ", ") }
 	return strings.NewReplacer("district: ward", fmt.Sprintf("district: phuong-%03d\ncontinues: [%s]", j, list(continued)),
 		"an: [desk], binh: [desk]", list(desk), "head: an", fmt.Sprintf("head: an-%d", j), "chi: [boss]", list(boss), "head: chi", fmt.Sprintf("head: chi-%d", j),
-		"  office: {", fmt.Sprintf("  office: {succeeds: [%s], ", list(offices))).Replace(ward)
+		"  office: {", fmt.Sprintf("  office: {succeeds: [%s], ", list(offices))).Replace(Ward)
 }
 
-// reformBegan is when the clock of all processes showed monday.
+// reformBegan is when the clock of all processes showed Monday.
 var reformBegan = func() time.Time {
 	if nanos, err := strconv.ParseInt(os.Getenv(crashStart), 10, 64); err == nil {
 		return time.Unix(0, nanos)
@@ -72,7 +73,7 @@ func engineOver(ctx context.Context, kind, db string, create bool) (*engine.Engi
 	if err != nil {
 		return nil, nil, err
 	}
-	e, err := engine.Open(ctx, engine.Config{Store: s, Procedures: file, Calendars: procedures.Calendar, Now: func() time.Time { return monday.Add(time.Since(reformBegan)) }, Skew: -1})
+	e, err := engine.Open(ctx, engine.Config{Store: s, Procedures: ProcedureFile, Calendars: procedures.Calendar, Now: func() time.Time { return Monday.Add(time.Since(reformBegan)) }, Skew: -1})
 	return e, s, err
 }
 
@@ -86,14 +87,14 @@ func (p province) populate(t testing.TB, kind string) string {
 	}
 	defer s.Close()
 	for i := range p.wards {
-		cityOf(t, e, s).load(p.before(i))
+		CityOf(t, e, s).Load(p.before(i))
 	}
 	var all sync.WaitGroup
 	for w := range 64 {
 		all.Go(func() {
 			for n := w; n < p.cases; n += 64 {
 				i := n % p.wards
-				o := opening("")
+				o := PermitOpening("")
 				o.Actor, o.At, o.Applicant = fmt.Sprintf("an-%d", i), time.Time{}, ""
 				client := e.Operator().Within(oldWard(i))
 				a, err := client.OpenCase(t.Context(), o)
@@ -120,7 +121,7 @@ func (p province) loadNewWards(ctx context.Context, e *engine.Engine) (moved int
 		places <- struct{}{}
 		all.Go(func() {
 			defer func() { <-places }()
-			l, failed := admin.For(e.Operator()).LoadDistrict(ctx, districtFile(p.after(j)), admin.LoadOptions{})
+			l, failed := admin.For(e.Operator()).LoadDistrict(ctx, DistrictFile(p.after(j)), admin.LoadOptions{})
 			mu.Lock()
 			defer mu.Unlock()
 			if failed != nil {
@@ -197,15 +198,15 @@ func (p province) survives(t *testing.T, kind string) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	c := cityOf(t, e, s)
+	c := CityOf(t, e, s)
 	if moved, err := p.loadNewWards(t.Context(), e); err != nil || moved != 0 {
 		t.Fatalf("once more: %d moved, %v", moved, err)
 	}
 	seen := map[string]bool{}
 	for j := range p.into {
-		for _, listed := range c.cases(fmt.Sprintf("phuong-%03d", j), engine.Query{Open: true}) {
-			v, moved := c.row(listed.District, listed.ID), 0
-			for _, entry := range c.journal(v.District, v.ID) {
+		for _, listed := range c.FindCases(fmt.Sprintf("phuong-%03d", j), engine.Query{Open: true}) {
+			v, moved := c.Row(listed.District, listed.ID), 0
+			for _, entry := range c.Entries(v.District, v.ID) {
 				if entry.Kind == casefile.Recomputed || entry.Kind == casefile.Reorganised {
 					moved++
 				}
@@ -219,7 +220,7 @@ func (p province) survives(t *testing.T, kind string) {
 	if len(seen) != p.cases {
 		t.Fatalf("%d cases of %d are there", len(seen), p.cases)
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 // BenchmarkReform merges the wards of a province with their cases open:

@@ -11,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -101,24 +102,24 @@ procedures: {licence: {version: 1}}
 }
 
 // licenceCity is a city with that ward and the police.
-func licenceCity(t testing.TB) *city {
-	c := openCity(t, engine.Config{
+func licenceCity(t testing.TB) *City {
+	c := OpenCity(t, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar,
 		Procedures: func(name string) ([]byte, error) {
 			if name == "licence" {
 				return []byte(licence), nil
 			}
-			return file(name)
+			return ProcedureFile(name)
 		},
 	})
-	c.load(police)
-	c.load(licenceWard("office", ", em: [boss]", nil))
+	c.Load(Police)
+	c.Load(licenceWard("office", ", em: [boss]", nil))
 	return c
 }
 
 // openLicence returns the opening of a licence by Bình.
 func openLicence(size int, at time.Time) engine.Opening {
-	o := opening("")
+	o := PermitOpening("")
 	o.Procedure, o.Actor, o.At, o.Applicant, o.Values["size"] = "licence", "binh", at, "", strconv.Itoa(size)
 	return o
 }
@@ -136,168 +137,168 @@ func because(event, actor string, at time.Time, pairs ...string) engine.Command 
 }
 
 // expect sends a command, which must be refused with a code or, for "", accepted.
-func (c *city) expect(code, id string, cmd engine.Command) {
-	c.t.Helper()
-	if _, err := c.Do(c.t.Context(), id, cmd); code == "" && err != nil || code != "" && refusal(err) != code {
-		c.t.Fatalf("%s by %s: %v, want %q", cmd.Event, cmd.Actor, err, code)
+func expect(c *City, code, id string, cmd engine.Command) {
+	c.T.Helper()
+	if _, err := c.Do(c.T.Context(), id, cmd); code == "" && err != nil || code != "" && RefusalCode(err) != code {
+		c.T.Fatalf("%s by %s: %v, want %q", cmd.Event, cmd.Actor, err, code)
 	}
 }
 
-// licence opens a licence on monday. It is due on Friday 6 March, and its first step on the 4th.
-func (c *city) licence() string {
-	c.t.Helper()
-	opened, err := c.OpenCase(c.t.Context(), openLicence(3, monday))
-	must(c.t, err)
+// newLicence opens a licence on Monday. It is due on Friday 6 March, and its first step on the 4th.
+func newLicence(c *City) string {
+	c.T.Helper()
+	opened, err := c.OpenCase(c.T.Context(), openLicence(3, Monday))
+	Must(c.T, err)
 	return opened.Case
 }
 
 // wantBlame compares the findings of a case, each with the unit that answers for it.
-func (c *city) wantBlame(id string, want ...string) {
-	c.t.Helper()
+func wantBlame(c *City, id string, want ...string) {
+	c.T.Helper()
 	var got []string
-	for _, f := range c.caseOf("ward", id).Findings {
+	for _, f := range c.CaseOf("ward", id).Findings {
 		got = append(got, f.Indicator+" "+string(f.Parties[0].Part)+" "+f.Parties[0].Unit)
 	}
 	if slices.Sort(got); !slices.Equal(got, want) {
-		c.t.Errorf("findings: %q, want %q", got, want)
+		c.T.Errorf("findings: %q, want %q", got, want)
 	}
 }
 
 func TestACaseEndedByMistakeIsReopened(t *testing.T) {
 	c := licenceCity(t)
-	id := c.licence()
-	before := c.caseOf("ward", id)
-	c.expect("final", id, because(engine.Reopen, "binh", march(2, 10)))
-	c.do(id, "withdraw", "binh", march(2, 10))
-	c.expect("", id, because(engine.Correct, "binh", march(2, 11), "name", "Trần Thị C"))
-	c.do(id, engine.Confirm, "chi", march(2, 11))
-	c.expect("not_yours", id, because(engine.Reopen, engine.Applicant, march(3, 9)))
-	c.expect("", id, because(engine.Reopen, "binh", march(3, 9)))
-	if v := c.caseOf("ward", id); v.Outcome == nil {
+	id := newLicence(c)
+	before := c.CaseOf("ward", id)
+	expect(c, "final", id, because(engine.Reopen, "binh", march(2, 10)))
+	c.MustDo(id, "withdraw", "binh", march(2, 10))
+	expect(c, "", id, because(engine.Correct, "binh", march(2, 11), "name", "Trần Thị C"))
+	c.MustDo(id, engine.Confirm, "chi", march(2, 11))
+	expect(c, "not_yours", id, because(engine.Reopen, engine.Applicant, march(3, 9)))
+	expect(c, "", id, because(engine.Reopen, "binh", march(3, 9)))
+	if v := c.CaseOf("ward", id); v.Outcome == nil {
 		t.Fatal("the request alone reopened it")
 	}
-	c.do(id, engine.Confirm, "chi", march(9, 9))
+	c.MustDo(id, engine.Confirm, "chi", march(9, 9))
 
-	v := c.caseOf("ward", id)
+	v := c.CaseOf("ward", id)
 	if v.Outcome != nil || v.State != "check" || v.Number != before.Number || !v.Clocks[0].Due.Equal(*before.Clocks[0].Due) || !v.Overdue {
 		t.Errorf("reopened: %+v", v.Case)
 	}
 	if v.Values["name"] != "Trần Thị C" {
 		t.Errorf("the correction is lost: %v", v.Values)
 	}
-	c.wantBlame(id, "overdue held desk", "overdue-step held desk", "reopened held desk")
-	c.do(id, "sign", "chi", march(9, 10))
-	must(t, c.Advance(t.Context(), march(10, 9)))
+	wantBlame(c, id, "overdue held desk", "overdue-step held desk", "reopened held desk")
+	c.MustDo(id, "sign", "chi", march(9, 10))
+	Must(t, c.Advance(t.Context(), march(10, 9)))
 	report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{})
-	must(t, err)
+	Must(t, err)
 	if got := report.Districts[0].Cases; got.Received != 1 || got.Due.Late != 1 || got.Due.Stopped != 0 {
 		t.Errorf("counted as %+v", got)
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 func TestWhatCannotBeReopened(t *testing.T) {
 	c := licenceCity(t)
-	late, followed, consulted, voided := c.licence(), c.licence(), c.licence(), c.licence()
-	c.do(consulted, "consult", "chi", march(2, 10))
-	c.expect("", voided, because(engine.Void, "chi", march(2, 10)))
-	c.do(voided, engine.Confirm, "tam", march(2, 10))
+	late, followed, consulted, voided := newLicence(c), newLicence(c), newLicence(c), newLicence(c)
+	c.MustDo(consulted, "consult", "chi", march(2, 10))
+	expect(c, "", voided, because(engine.Void, "chi", march(2, 10)))
+	c.MustDo(voided, engine.Confirm, "tam", march(2, 10))
 	for _, id := range []string{late, followed, consulted} {
-		c.do(id, "withdraw", "binh", march(2, 11))
+		c.MustDo(id, "withdraw", "binh", march(2, 11))
 	}
-	c.expect("", followed, because(engine.Reopen, "binh", march(2, 12)))
+	expect(c, "", followed, because(engine.Reopen, "binh", march(2, 12)))
 	follower := openLicence(3, march(2, 13))
 	follower.Follows = followed
 	_, err := c.OpenCase(t.Context(), follower)
-	must(t, err)
-	c.expect("final", followed, engine.Command{Event: engine.Confirm, Actor: "chi", At: march(2, 14)})
-	c.expect("final", consulted, because(engine.Reopen, "binh", march(2, 14)))
-	c.expect("final", voided, because(engine.Reopen, "binh", march(2, 14)))
-	c.expect("", late, because(engine.Reopen, "binh", march(16, 16)))
-	c.expect("final", late, engine.Command{Event: engine.Confirm, Actor: "chi", At: march(17, 8)})
+	Must(t, err)
+	expect(c, "final", followed, engine.Command{Event: engine.Confirm, Actor: "chi", At: march(2, 14)})
+	expect(c, "final", consulted, because(engine.Reopen, "binh", march(2, 14)))
+	expect(c, "final", voided, because(engine.Reopen, "binh", march(2, 14)))
+	expect(c, "", late, because(engine.Reopen, "binh", march(16, 16)))
+	expect(c, "final", late, engine.Command{Event: engine.Confirm, Actor: "chi", At: march(17, 8)})
 }
 
 func TestALapseIsCancelledIfTheApplicantCameInTime(t *testing.T) {
 	c := licenceCity(t)
-	id := c.licence()
+	id := newLicence(c)
 	request := because("request", "chi", march(2, 10))
 	request.Lacks = []string{"plan"}
-	c.expect("", id, request)
+	expect(c, "", id, request)
 	reopen := func(stated string) engine.Command {
 		cmd := because(engine.Reopen, "binh", march(6, 9), engine.Stated, stated)
-		cmd.Documents = map[string]string{"plan": scan}
+		cmd.Documents = map[string]string{"plan": ScanID}
 		return cmd
 	}
-	c.expect("needs", id, because(engine.Reopen, "binh", march(6, 9)))
-	c.expect("needs", id, because(engine.Reopen, "binh", march(6, 9), engine.Stated, "2026-03-03T10:00"))
-	c.expect("needs", id, reopen("2026-03-02T09:30"))
-	c.expect("needs", id, reopen("2026-03-05T10:00"))
-	c.expect("", id, reopen("2026-03-03T10:00"))
-	c.do(id, engine.Confirm, "an", march(6, 10))
-	if got := kinds(c.journal("ward", id)); !strings.HasSuffix(got, "reopened lifted supplied") {
+	expect(c, "needs", id, because(engine.Reopen, "binh", march(6, 9)))
+	expect(c, "needs", id, because(engine.Reopen, "binh", march(6, 9), engine.Stated, "2026-03-03T10:00"))
+	expect(c, "needs", id, reopen("2026-03-02T09:30"))
+	expect(c, "needs", id, reopen("2026-03-05T10:00"))
+	expect(c, "", id, reopen("2026-03-03T10:00"))
+	c.MustDo(id, engine.Confirm, "an", march(6, 10))
+	if got := EntryKinds(c.Entries("ward", id)); !strings.HasSuffix(got, "reopened lifted supplied") {
 		t.Fatalf("journal: %s", got)
 	}
-	c.do(id, "supplied", "binh", march(6, 11))
-	if legal := c.row("ward", id).Clock("legal"); len(legal.Pauses) != 1 || !legal.Pauses[0].To.Equal(march(3, 10)) {
+	c.MustDo(id, "supplied", "binh", march(6, 11))
+	if legal := c.Row("ward", id).Clock("legal"); len(legal.Pauses) != 1 || !legal.Pauses[0].To.Equal(march(3, 10)) {
 		t.Errorf("the clock does not run from the stated time: %+v", legal)
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 func TestAReopenedCaseMeetsTheRegisterOfToday(t *testing.T) {
 	c := licenceCity(t)
-	id := c.licence()
-	due := c.row("ward", id).Clock("legal").Due
-	c.do(id, "withdraw", "binh", march(2, 10))
-	c.load(licenceWard("bureau", "", []string{`{date: "2026-03-05", title: Bão | Storm}`}))
-	c.expect("", id, because(engine.Reopen, "binh", march(3, 9)))
-	c.do(id, engine.Confirm, "chi", march(3, 9))
-	if got := c.row("ward", id); got.Holder.Unit != "bureau" || !got.Clock("legal").Due.Equal(due.AddDate(0, 0, 3)) {
+	id := newLicence(c)
+	due := c.Row("ward", id).Clock("legal").Due
+	c.MustDo(id, "withdraw", "binh", march(2, 10))
+	c.Load(licenceWard("bureau", "", []string{`{date: "2026-03-05", title: Bão | Storm}`}))
+	expect(c, "", id, because(engine.Reopen, "binh", march(3, 9)))
+	c.MustDo(id, engine.Confirm, "chi", march(3, 9))
+	if got := c.Row("ward", id); got.Holder.Unit != "bureau" || !got.Clock("legal").Due.Equal(due.AddDate(0, 0, 3)) {
 		t.Errorf("held by %s, due %v", got.Holder.Unit, got.Clock("legal").Due)
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
-func TestADossierTakenOnPaperCountsFromThen(t *testing.T) {
+func TestACaseTakenOnPaperCountsFromThen(t *testing.T) {
 	c := licenceCity(t)
 	o := openLicence(3, march(11, 9))
 	o.ID, o.Received = "outage", "2026-03-04T09:00"
-	if _, err := c.OpenCase(t.Context(), o); refusal(err) != "needs" {
+	if _, err := c.OpenCase(t.Context(), o); RefusalCode(err) != "needs" {
 		t.Fatalf("without a reason: %v", err)
 	}
 	o.Values[engine.Reason] = "mất điện"
 	for _, o.Received = range []string{"2026-03-12T09:00", "0206-03-04T09:00", "yesterday"} {
-		if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrRefused) && !errors.Is(err, engine.ErrInvalid) || len(c.rows("ward")) > 0 {
+		if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrRefused) && !errors.Is(err, engine.ErrInvalid) || len(c.Rows("ward")) > 0 {
 			t.Fatalf("received %s: %v", o.Received, err)
 		}
 	}
 	o.Received = "2026-03-04T09:00"
-	must(t, c.Advance(t.Context(), o.At))
+	Must(t, c.Advance(t.Context(), o.At))
 	options, err := c.Options(t.Context(), "", o)
-	if must(t, err); options.Options[0].Preview == nil || len(options.Options[0].Preview.Dues) != 1 {
+	if Must(t, err); options.Options[0].Preview == nil || len(options.Options[0].Preview.Dues) != 1 {
 		t.Fatalf("beforehand: %+v, %+v", options.Options[0].Preview, options.Options[0].Refusal)
 	}
 	opened, err := c.OpenCase(t.Context(), o)
-	must(t, err)
+	Must(t, err)
 	id := opened.Case
-	if again, err := c.OpenCase(t.Context(), o); err != nil || !again.Replayed || kinds(c.journal("ward", id)) != "opened correction_requested" {
-		t.Fatalf("sent again: %v, %s", err, kinds(c.journal("ward", id)))
+	if again, err := c.OpenCase(t.Context(), o); err != nil || !again.Replayed || EntryKinds(c.Entries("ward", id)) != "opened correction_requested" {
+		t.Fatalf("sent again: %v, %s", err, EntryKinds(c.Entries("ward", id)))
 	}
-	step := c.row("ward", id).Visit.Due
-	c.do(id, engine.Confirm, "chi", march(11, 10))
+	step := c.Row("ward", id).Visit.Due
+	c.MustDo(id, engine.Confirm, "chi", march(11, 10))
 
-	got := c.row("ward", id)
+	got := c.Row("ward", id)
 	if legal := got.Clock("legal"); legal.Due.Day() != 10 || !legal.FirstDue.Equal(legal.Due) || !legal.Expired || !got.Visit.Due.Equal(step) {
 		t.Errorf("recounted: %+v, step %v", legal, got.Visit.Due)
 	}
-	c.wantBlame(id, "backdated-receipt held desk", "overdue held desk")
+	wantBlame(c, id, "backdated-receipt held desk", "overdue held desk")
 	slip, err := c.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipReceipt, Case: id})
-	if must(t, err); !strings.Contains(slip.Received, "04") || !strings.Contains(slip.Due, "10") {
+	if Must(t, err); !strings.Contains(slip.Received, "04") || !strings.Contains(slip.Due, "10") {
 		t.Errorf("the receipt says %q, due %q", slip.Received, slip.Due)
 	}
-	c.expect("needs", id, because(engine.ReceivedEarlier, "binh", march(11, 11), engine.Stated, "2026-03-05T09:00"))
-	c.expect("not_yours", id, because(engine.ReceivedEarlier, "em", march(11, 11), engine.Stated, "2026-03-03T09:00"))
-	c.checkAudit()
+	expect(c, "needs", id, because(engine.ReceivedEarlier, "binh", march(11, 11), engine.Stated, "2026-03-05T09:00"))
+	expect(c, "not_yours", id, because(engine.ReceivedEarlier, "em", march(11, 11), engine.Stated, "2026-03-03T09:00"))
+	c.CheckAudit()
 }
 
 // A holder who overruns a step by days cannot blame a gap of a minute, but a limit that runs out
@@ -305,13 +306,13 @@ func TestADossierTakenOnPaperCountsFromThen(t *testing.T) {
 func TestAGapExcusesOnlyWhatItCaused(t *testing.T) {
 	for unit, reopenedAt := range map[string]time.Time{"office": march(2, 10).Add(time.Minute), "desk": march(5, 9)} {
 		c := licenceCity(t)
-		id := c.licence()
-		c.do(id, "withdraw", "binh", march(2, 10))
-		c.expect("", id, because(engine.Reopen, "binh", reopenedAt))
-		c.do(id, engine.Confirm, "chi", reopenedAt)
-		c.do(id, "sign", "chi", march(5, 10))
+		id := newLicence(c)
+		c.MustDo(id, "withdraw", "binh", march(2, 10))
+		expect(c, "", id, because(engine.Reopen, "binh", reopenedAt))
+		c.MustDo(id, engine.Confirm, "chi", reopenedAt)
+		c.MustDo(id, "sign", "chi", march(5, 10))
 		report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{})
-		must(t, err)
+		Must(t, err)
 		for _, f := range report.Districts[0].Findings {
 			if f.Indicator == "overdue-step" && f.Parties[0].Unit != unit {
 				t.Errorf("the step is put on %s, not on %s", f.Parties[0].Unit, unit)
@@ -333,28 +334,28 @@ func TestAnEarlierReceiptOutlastsTheEnding(t *testing.T) {
 		o := openLicence(3, march(11, 9))
 		o.Received, o.Values[engine.Reason] = "2026-03-04T09:00", "mất điện"
 		opened, err := c.OpenCase(t.Context(), o)
-		must(t, err)
+		Must(t, err)
 		id := opened.Case
 		for _, event := range ending {
-			c.do(id, event, map[bool]string{true: "chi", false: "binh"}[event == "sign"], march(11, 10))
+			c.MustDo(id, event, map[bool]string{true: "chi", false: "binh"}[event == "sign"], march(11, 10))
 		}
 		head, at := "chi", march(12, 9)
 		if len(ending) == 2 { // long after the case could be reopened
 			head, at = "an", march(31, 9)
 		}
-		c.do(id, engine.Confirm, head, at)
+		c.MustDo(id, engine.Confirm, head, at)
 		report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{})
-		if must(t, err); report.Districts[0].Cases.Due.Late != 1 || report.Districts[0].Corrections[0].ReceivedEarlier != 1 {
+		if Must(t, err); report.Districts[0].Cases.Due.Late != 1 || report.Districts[0].Corrections[0].ReceivedEarlier != 1 {
 			t.Errorf("after %s it is counted as %+v", ending, report.Districts[0].Cases.Due)
 		}
-		c.expect("final", id, because(engine.ReceivedEarlier, "binh", at, engine.Stated, "2026-03-03T09:00"))
+		expect(c, "final", id, because(engine.ReceivedEarlier, "binh", at, engine.Stated, "2026-03-03T09:00"))
 		if len(ending) == 1 {
-			c.expect("", id, because(engine.Reopen, "binh", at))
-			c.do(id, engine.Confirm, "chi", at)
-			if legal := c.row("ward", id).Clock("legal"); legal.Due.Day() != 10 || !legal.Expired {
+			expect(c, "", id, because(engine.Reopen, "binh", at))
+			c.MustDo(id, engine.Confirm, "chi", at)
+			if legal := c.Row("ward", id).Clock("legal"); legal.Due.Day() != 10 || !legal.Expired {
 				t.Errorf("reopened: %+v", legal)
 			}
 		}
-		c.checkAudit()
+		c.CheckAudit()
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -114,7 +115,7 @@ func (l *country) load(w *township) error {
 		if err := l.stores[i].Advance(l.Context(), l.now); err != nil {
 			l.Fatal(err)
 		}
-		_, err := admin.For(e.Operator()).LoadDistrict(l.Context(), districtFile(w.file()), admin.LoadOptions{})
+		_, err := admin.For(e.Operator()).LoadDistrict(l.Context(), DistrictFile(w.file()), admin.LoadOptions{})
 		if errors.Is(err, engine.ErrInvalid) {
 			return err
 		}
@@ -292,7 +293,7 @@ func (l *country) checkChargedTime(a engine.Result) {
 func TestCasesOutliveEveryReorganisation(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(r *rapid.T) {
-		l := &country{T: r, now: monday}
+		l := &country{T: r, now: Monday}
 		for i := range l.stores {
 			l.stores[i] = memory.New(memory.Config{Virtual: true})
 			e, err := engine.Open(r.Context(), engine.Config{

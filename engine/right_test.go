@@ -11,69 +11,17 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/i18n"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
-
-// In the staffed ward, An heads the desk and Binh works there. Dung heads the office, which is
-// below the desk, and Chi works there. Hoa heads the archive, which holds no case. Em is the
-// auditor and Gam the administrator. Huong of the province is bound to audit the ward; Khoa is not.
-const staffedWard = `language: 1
-district: ward
-calendar: vietnam
-units:
-  desk: {title: Một cửa | Desk, head: an, officers: {an: [desk], binh: [desk]}}
-  office: {title: Văn phòng | Office, parent: desk, head: dung, officers: {chi: [boss], dung: [boss]}}
-  archive: {title: Lưu trữ | Archive, head: hoa, officers: {hoa: [desk]}}
-  control: {title: Kiểm soát | Control, officers: {em: [auditor], gam: [administrator]}}
-roles:
-  desk: [desk]
-  boss: [office]
-  police: ["police:hq"]
-  auditor: ["province:inspectors"]
-procedures: {permit: {version: 1}}
-`
-
-const inspectorate = `language: 1
-district: province
-calendar: vietnam
-units:
-  inspectors: {title: Thanh tra | Inspectors, officers: {huong: [auditor]}}
-  treasury: {title: Kho bạc | Treasury, head: khoa, officers: {khoa: [auditor]}}
-roles: {}
-procedures: {}
-`
-
-// staffedCity has the staffed ward and the province. Its clock shows an hour before monday.
-func staffedCity(t *testing.T) *city {
-	c := reopen(t, memory.New(memory.Config{Virtual: true}), nil)
-	must(t, c.Advance(t.Context(), monday.Add(-time.Hour)))
-	c.load(inspectorate)
-	c.load(staffedWard)
-	return c
-}
-
-// as returns the client of an officer, in English.
-func (c *city) as(district, officer string) *engine.Client {
-	return c.As(engine.Identity{District: district, Officer: officer, Channel: engine.SignedIn}).In(i18n.EN)
-}
-
-// replaced returns file with old, which must occur in it, replaced by new.
-func replaced(file, old, new string) string {
-	if !strings.Contains(file, old) {
-		panic(old + " is not in the file")
-	}
-	return strings.Replace(file, old, new, 1)
-}
 
 // Everyone tries every operation on themselves, a colleague, a subordinate and another
 // district. Exactly the operations in the table succeed.
 func TestTheTableOfRightsIsWhatHolds(t *testing.T) {
-	c := staffedCity(t)
+	c := StaffedCity(t)
 	people := []struct {
 		district, officer string
 		reach             func(*engine.Right) engine.Reach
@@ -121,13 +69,13 @@ func TestTheTableOfRightsIsWhatHolds(t *testing.T) {
 
 // An operation on all districts requires an administrator of each.
 func TestWhatConcernsAllDistricts(t *testing.T) {
-	c := staffedCity(t)
-	gam := c.as("ward", "gam")
+	c := StaffedCity(t)
+	gam := c.AsOfficer("ward", "gam")
 	if err := gam.Can(t.Context(), engine.OpProcedurePublish, ""); !errors.Is(err, engine.ErrDenied) {
 		t.Error("an administrator of one district publishes for all:", err)
 	}
-	c.load(replaced(inspectorate, "roles: {}", `roles: {administrator: ["ward:control"]}`))
-	must(t, gam.Can(t.Context(), engine.OpProcedurePublish, ""))
+	c.Load(Replaced(Inspectorate, "roles: {}", `roles: {administrator: ["ward:control"]}`))
+	Must(t, gam.Can(t.Context(), engine.OpProcedurePublish, ""))
 }
 
 // Every operation has a row, and every row admits someone.
@@ -143,7 +91,7 @@ func TestEveryOperationHasItsRow(t *testing.T) {
 		}
 	}
 	f, err := parser.ParseFile(token.NewFileSet(), "right.go", nil, 0)
-	must(t, err)
+	Must(t, err)
 	n := 0
 	ast.Inspect(f, func(node ast.Node) bool {
 		v, ok := node.(*ast.ValueSpec)
@@ -165,12 +113,12 @@ func TestEveryOperationHasItsRow(t *testing.T) {
 }
 
 func TestPersonalValuesAreForTheUnitsOfTheCase(t *testing.T) {
-	c := staffedCity(t)
+	c := StaffedCity(t)
 	open := func(name string) string {
-		o := opening("")
+		o := PermitOpening("")
 		o.At, o.Applicant, o.Values["name"] = time.Time{}, "", name
 		a, err := c.OpenCase(t.Context(), o)
-		must(t, err)
+		Must(t, err)
 		return a.Case
 	}
 	id := open("Nguyễn Văn Út")
@@ -179,7 +127,7 @@ func TestPersonalValuesAreForTheUnitsOfTheCase(t *testing.T) {
 		got := ""
 		for _, who := range []string{"ward binh", "ward chi", "ward hoa", "ward em", "ward gam", "province huong", "province khoa"} {
 			from, officer, _ := strings.Cut(who, " ")
-			client := c.as(from, officer).Within("ward")
+			client := c.AsOfficer(from, officer).Within("ward")
 			v, err := client.Case(t.Context(), id)
 			found, searchErr := client.Cases(t.Context(), engine.Query{Text: "nguyen van"})
 			if seesNone := officer == "gam" || officer == "khoa"; seesNone != errors.Is(err, engine.ErrNotFound) || seesNone != errors.Is(searchErr, engine.ErrDenied) {
@@ -198,7 +146,7 @@ func TestPersonalValuesAreForTheUnitsOfTheCase(t *testing.T) {
 		}
 	}
 	see("binh em huong ")
-	c.do(id, "pass", "an", monday)
+	c.MustDo(id, "pass", "an", Monday)
 	see("binh chi em huong ") // former holders may still have to explain it
 	for range 501 {           // more than a page of other cases that sort first
 		open("Nguyễn Văn An")
@@ -208,12 +156,12 @@ func TestPersonalValuesAreForTheUnitsOfTheCase(t *testing.T) {
 
 // A move that was taken back opens nothing, not even to a client for the minutes in between.
 func TestAMoveTakenBackOpensNoValues(t *testing.T) {
-	c := staffedCity(t)
-	id := c.open("").Case
-	c.do(id, "pass", "an", monday.Add(time.Minute))
-	c.do(id, engine.TakeBack, "an", monday.Add(5*time.Minute))
-	chi := c.as("ward", "chi")
-	for name, client := range map[string]*engine.Client{"now": chi, "then": chi.At(monday.Add(2 * time.Minute)), "at the move": chi.AtEntry(id, 2)} {
+	c := StaffedCity(t)
+	id := c.Open("").Case
+	c.MustDo(id, "pass", "an", Monday.Add(time.Minute))
+	c.MustDo(id, engine.TakeBack, "an", Monday.Add(5*time.Minute))
+	chi := c.AsOfficer("ward", "chi")
+	for name, client := range map[string]*engine.Client{"now": chi, "then": chi.At(Monday.Add(2 * time.Minute)), "at the move": chi.AtEntry(id, 2)} {
 		if v, err := client.Case(t.Context(), id); err != nil || v.IsReadable || v.Values["name"] != "" {
 			t.Errorf("%s: %v, %v", name, v.Values, err)
 		}
@@ -222,30 +170,30 @@ func TestAMoveTakenBackOpensNoValues(t *testing.T) {
 
 // The desk prints the receipt of a case that goes straight to another unit.
 func TestTheReceivingUnitReadsACaseThatItNeverHeld(t *testing.T) {
-	c := staffedCity(t)
-	direct := replaced(replaced(files["permit"], "version: 1", "version: 2"), "issues: receipt, to: check}", "issues: receipt, to: sign}")
-	direct = replaced(direct, "sends_back: true, ", "")
+	c := StaffedCity(t)
+	direct := Replaced(Replaced(ProcedureTexts["permit"], "version: 1", "version: 2"), "issues: receipt, to: check}", "issues: receipt, to: sign}")
+	direct = Replaced(direct, "sends_back: true, ", "")
 	_, err := admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(direct)})
-	must(t, err)
-	c.load(replaced(staffedWard, "version: 1", "version: 2"))
-	id := c.open("").Case
+	Must(t, err)
+	c.Load(Replaced(StaffedWard, "version: 1", "version: 2"))
+	id := c.Open("").Case
 	for officer, want := range map[string]bool{"an": true, "binh": true, "chi": true, "hoa": false} {
-		if v, err := c.as("ward", officer).Case(t.Context(), id); err != nil || v.IsReadable != want {
+		if v, err := c.AsOfficer("ward", officer).Case(t.Context(), id); err != nil || v.IsReadable != want {
 			t.Errorf("%s may read it: %v, %v", officer, v.IsReadable, err)
 		}
 	}
 }
 
 func TestWhoOpenedACaseCanBeKeptFromAMove(t *testing.T) {
-	c := staffedCity(t)
-	strict := replaced(replaced(files["permit"], "version: 1", "version: 2"), "Pass, to: sign", "Pass, not_by: [open], to: sign")
+	c := StaffedCity(t)
+	strict := Replaced(Replaced(ProcedureTexts["permit"], "version: 1", "version: 2"), "Pass, to: sign", "Pass, not_by: [open], to: sign")
 	_, err := admin.For(c.Client).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(strict)})
-	must(t, err)
-	c.load(replaced(staffedWard, "version: 1", "version: 2"))
-	id := c.open("").Case
+	Must(t, err)
+	c.Load(Replaced(StaffedWard, "version: 1", "version: 2"))
+	id := c.Open("").Case
 	_, err = c.Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an"})
 	if refused, ok := errors.AsType[*engine.RefusedError](err); !ok || refused.Detail.Code != casefile.CodeSeparation {
 		t.Fatalf("the officer who opened it: %v", err)
 	}
-	c.do(id, "pass", "binh", monday)
+	c.MustDo(id, "pass", "binh", Monday)
 }

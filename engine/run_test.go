@@ -12,69 +12,45 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/procedures"
 )
 
-// now opens a permit at the present instant.
-func now(c *city) string {
-	c.t.Helper()
-	o := opening("")
-	o.At = time.Time{}
-	a, err := c.OpenCase(c.t.Context(), o)
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	return a.Case
-}
-
-// running starts Run, and returns a function that stops it and waits for it.
-func running(t *testing.T, e *engine.Engine) (stop func()) {
-	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan error, 1)
-	go func() { ended <- e.Run(ctx) }()
-	return func() {
-		cancel()
-		if err := <-ended; err != nil {
-			t.Errorf("run: %v", err)
-		}
-	}
-}
-
 func TestRunFiresTimersAtTheirInstant(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		time.Sleep(time.Until(monday))
-		c := newCity(t, memory.New(memory.Config{}), nil)
-		id := now(c)
-		due := c.row("ward", id).Visit.Due
-		stop := running(t, c.Engine)
+		time.Sleep(time.Until(Monday))
+		c := NewCity(t, memory.New(memory.Config{}), nil)
+		id := c.OpenNow()
+		due := c.Row("ward", id).Visit.Due
+		stop := StartRun(t, c.Engine)
 		time.Sleep(time.Until(due))
 		synctest.Wait()
-		if got := kinds(c.journal("ward", id)); got != "opened" {
+		if got := EntryKinds(c.Entries("ward", id)); got != "opened" {
 			t.Errorf("at its due, which is in time: %s", got)
 		}
 		time.Sleep(2 * time.Microsecond)
 		synctest.Wait()
-		journal := c.journal("ward", id)
-		if kinds(journal) != "opened expired" || !journal[1].At.Equal(due.Add(time.Microsecond)) {
-			t.Errorf("2 µs later: %s", kinds(journal))
+		journal := c.Entries("ward", id)
+		if EntryKinds(journal) != "opened expired" || !journal[1].At.Equal(due.Add(time.Microsecond)) {
+			t.Errorf("2 µs later: %s", EntryKinds(journal))
 		}
 		stop()
-		c.checkAudit()
+		c.CheckAudit()
 	})
 }
 
 // A sweeper sleeps until a timer far away; meanwhile a nearer one is set.
 func TestANewTimerWakesTheSweeper(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		time.Sleep(time.Until(monday))
-		c := newCity(t, memory.New(memory.Config{}), nil)
-		stop := running(t, c.Engine)
+		time.Sleep(time.Until(Monday))
+		c := NewCity(t, memory.New(memory.Config{}), nil)
+		stop := StartRun(t, c.Engine)
 		defer stop()
 		synctest.Wait()
 		time.Sleep(25 * time.Second) // between two polls
-		id := now(c)
+		id := c.OpenNow()
 		do := func(event, actor string) {
 			if _, err := c.Do(t.Context(), id, engine.Command{Event: event, Actor: actor}); err != nil {
 				t.Fatal(err)
@@ -82,30 +58,30 @@ func TestANewTimerWakesTheSweeper(t *testing.T) {
 		}
 		do("consult", "an") // requests a child, which opens without waiting for a poll
 		time.Sleep(50 * time.Millisecond)
-		children := c.row("ward", id).Children
-		if len(children) != 1 || c.row("police", children[0].ID).State != "asked" {
+		children := c.Row("ward", id).Children
+		if len(children) != 1 || c.Row("police", children[0].ID).State != "asked" {
 			t.Errorf("children: %+v", children)
 		}
 	})
 }
 
 func TestOneCasesFaultStopsNoOther(t *testing.T) {
-	c := virtualCity(t)
-	broken := c.open("").Case
-	sound := c.open("").Case
+	c := VirtualCity(t)
+	broken := c.Open("").Case
+	sound := c.Open("").Case
 	var logged bytes.Buffer
-	wrong := &corruptCaseStore{Store: c.store, id: broken}
+	wrong := &corruptCaseStore{Store: c.Store, id: broken}
 	e, err := engine.Open(t.Context(), engine.Config{Store: wrong, Log: slog.New(slog.NewTextHandler(&logged, nil)), Poll: time.Millisecond})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := c.store.Advance(t.Context(), monday.AddDate(0, 0, 3)); err != nil {
+	if err := c.Store.Advance(t.Context(), Monday.AddDate(0, 0, 3)); err != nil {
 		t.Fatal(err)
 	}
 	if err := e.RunOnce(t.Context()); !errors.Is(err, engine.ErrCorrupt) {
-		t.Errorf("settle: %v", err)
+		t.Errorf("RunOnce: %v", err)
 	}
-	if got := kinds(c.journal("ward", sound)); got != "opened expired" {
+	if got := EntryKinds(c.Entries("ward", sound)); got != "opened expired" {
 		t.Errorf("the sound case: %s", got)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
@@ -120,18 +96,18 @@ func TestOneCasesFaultStopsNoOther(t *testing.T) {
 
 func TestALastingFailureDoesNotFloodTheLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		time.Sleep(time.Until(monday))
-		c := newCity(t, memory.New(memory.Config{}), nil)
-		id := now(c)
-		time.Sleep(time.Until(c.row("ward", id).Visit.Due) + time.Minute)
+		time.Sleep(time.Until(Monday))
+		c := NewCity(t, memory.New(memory.Config{}), nil)
+		id := c.OpenNow()
+		time.Sleep(time.Until(c.Row("ward", id).Visit.Due) + time.Minute)
 		var logged bytes.Buffer
 		e, err := engine.Open(t.Context(), engine.Config{
-			Store: &corruptCaseStore{Store: c.store, id: id}, Log: slog.New(slog.NewTextHandler(&logged, nil)),
+			Store: &corruptCaseStore{Store: c.Store, id: id}, Log: slog.New(slog.NewTextHandler(&logged, nil)),
 		})
 		if err != nil {
 			t.Fatal(err)
 		}
-		stop := running(t, e)
+		stop := StartRun(t, e)
 		time.Sleep(20 * time.Minute)
 		stop()
 		if n := strings.Count(logged.String(), "background work failed"); n != 2 {
@@ -167,31 +143,31 @@ func (w *corruptCaseStore) Due(ctx context.Context, district string, after store
 }
 
 func TestADistrictsFaultStopsNoOther(t *testing.T) {
-	c := virtualCity(t)
-	parent, child := c.consult(monday.Add(time.Hour))
+	c := VirtualCity(t)
+	parent, child := c.Consult(Monday.Add(time.Hour))
 	// Nobody can hold a case at the desk any more: it is bound to an office
 	// whose officers left, and the role of the boss to nobody at all.
-	empty := strings.Replace(ward, "officers: {chi: [boss]}", "officers: {chi: []}", 1)
-	c.load(empty)
-	if err := c.Advance(t.Context(), monday.AddDate(0, 0, 7)); err != nil {
+	empty := strings.Replace(Ward, "officers: {chi: [boss]}", "officers: {chi: []}", 1)
+	c.Load(empty)
+	if err := c.Advance(t.Context(), Monday.AddDate(0, 0, 7)); err != nil {
 		t.Fatal(err)
 	}
-	if v := c.row("police", child); v.State != "silent" {
+	if v := c.Row("police", child); v.State != "silent" {
 		t.Errorf("the other district: %s", v.State)
 	}
-	if v := c.row("ward", parent); v.State != "sign" || !v.Visit.Expired {
+	if v := c.Row("ward", parent); v.State != "sign" || !v.Visit.Expired {
 		t.Errorf("the emptied one: %s, overdue %v", v.State, v.Visit.Expired)
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 func TestRunGoesOnAfterTheStoreWasGone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		time.Sleep(time.Until(monday))
+		time.Sleep(time.Until(Monday))
 		f := storetest.NewFaulty(memory.New(memory.Config{}))
-		c := newCity(t, f, nil)
-		id := now(c)
-		stop := running(t, c.Engine)
+		c := NewCity(t, f, nil)
+		id := c.OpenNow()
+		stop := StartRun(t, c.Engine)
 		synctest.Wait()
 		f.Inject(storetest.Fault{Call: 1, Persistent: true})
 		time.Sleep(48 * time.Hour)
@@ -199,9 +175,9 @@ func TestRunGoesOnAfterTheStoreWasGone(t *testing.T) {
 		time.Sleep(2 * time.Minute)
 		synctest.Wait()
 		stop()
-		journal := c.journal("ward", id)
-		if kinds(journal) != "opened expired" {
-			t.Errorf("journal: %s", kinds(journal))
+		journal := c.Entries("ward", id)
+		if EntryKinds(journal) != "opened expired" {
+			t.Errorf("journal: %s", EntryKinds(journal))
 		}
 	})
 }
@@ -218,7 +194,7 @@ func TestConfigIsChecked(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = e.Operator().Within("ward").OpenCase(t.Context(), engine.Opening{Command: engine.Command{At: monday}})
+	_, err = e.Operator().Within("ward").OpenCase(t.Context(), engine.Opening{Command: engine.Command{At: Monday}})
 	if !errors.Is(err, engine.ErrInvalid) {
 		t.Errorf("an instant on a real clock: %v", err)
 	}
@@ -232,14 +208,14 @@ func TestConfigIsChecked(t *testing.T) {
 // fall due at 11:05.
 func TestPlanningDoesNotRaceTheSweep(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		time.Sleep(time.Until(monday.Add(2 * time.Hour))) // 11:00
+		time.Sleep(time.Until(Monday.Add(2 * time.Hour))) // 11:00
 		files := map[string]string{"waits": strings.Replace(waits, "within: 1 working day", "within: 5 minutes", 1)}
-		c := openCity(t, engine.Config{Store: memory.New(memory.Config{}), Calendars: procedures.Calendar, Poll: 24 * time.Hour,
+		c := OpenCity(t, engine.Config{Store: memory.New(memory.Config{}), Calendars: procedures.Calendar, Poll: 24 * time.Hour,
 			Procedures: func(name string) ([]byte, error) { return []byte(files[name]), nil }})
-		district := strings.Replace(strings.Replace(ward, "permit:", "waits:", 1), "  boss: [office]\n  police: [\"police:hq\"]\n", "", 1)
+		district := strings.Replace(strings.Replace(Ward, "permit:", "waits:", 1), "  boss: [office]\n  police: [\"police:hq\"]\n", "", 1)
 		district = strings.Replace(district, "chi: [boss]", "chi: [desk]", 1)
-		c.load(district)
-		stop := running(t, c.Engine)
+		c.Load(district)
+		stop := StartRun(t, c.Engine)
 		defer stop()
 		synctest.Wait() // it sleeps
 		a, err := c.OpenCase(t.Context(), engine.Opening{Procedure: "waits", Command: engine.Command{Actor: "an"}})
@@ -248,22 +224,22 @@ func TestPlanningDoesNotRaceTheSweep(t *testing.T) {
 		}
 		time.Sleep(6 * time.Minute)
 		synctest.Wait()
-		journal := c.journal("ward", a.Case)
-		if want := a.Entry.At.Add(5*time.Minute + time.Microsecond); kinds(journal) != "opened expired" || !journal[1].At.Equal(want) {
-			t.Errorf("journal: %s, %s", kinds(journal), journal[len(journal)-1].At)
+		journal := c.Entries("ward", a.Case)
+		if want := a.Entry.At.Add(5*time.Minute + time.Microsecond); EntryKinds(journal) != "opened expired" || !journal[1].At.Equal(want) {
+			t.Errorf("journal: %s, %s", EntryKinds(journal), journal[len(journal)-1].At)
 		}
 	})
 }
 
 // An ended case fires no timer: due at 17:00, done at 10:00, swept at 18:00.
 func TestAnEndedCaseHasNoTimers(t *testing.T) {
-	c := virtualCity(t)
-	id := c.open("").Case
-	c.do(id, "withdraw", "applicant", monday.Add(time.Hour))
-	if err := c.Advance(t.Context(), monday.AddDate(0, 1, 0)); err != nil {
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	c.MustDo(id, "withdraw", "applicant", Monday.Add(time.Hour))
+	if err := c.Advance(t.Context(), Monday.AddDate(0, 1, 0)); err != nil {
 		t.Fatal(err)
 	}
-	if got := kinds(c.journal("ward", id)); got != "opened moved" {
+	if got := EntryKinds(c.Entries("ward", id)); got != "opened moved" {
 		t.Errorf("journal: %s", got)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 )
 
 // crowd is how many cases the ward of BenchmarkFind has.
@@ -51,7 +52,7 @@ func BenchmarkFind(b *testing.B) {
 				b.Fatal(err)
 			}
 			defer s.Close()
-			c, o := newCity(b, s, nil), opening("")
+			c, o := NewCity(b, s, nil), PermitOpening("")
 			o.At = time.Time{}
 			one, err := c.OpenCase(b.Context(), o)
 			if err == nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -20,7 +21,7 @@ import (
 var portal = engine.Service{Name: "portal", Procedures: []string{"permit"}, ForOfficers: true, ForApplicants: true}
 
 // through returns the client of a service of the ward that acts for an officer, or for "applicant:ID".
-func (c *city) through(s engine.Service, whom string) *engine.Client {
+func through(c *City, s engine.Service, whom string) *engine.Client {
 	who := engine.Identity{District: "ward", Service: &s, Officer: whom}
 	if id, ok := strings.CutPrefix(whom, "applicant:"); ok {
 		who.Officer, who.Applicant = "", id
@@ -30,7 +31,7 @@ func (c *city) through(s engine.Service, whom string) *engine.Client {
 
 // apply opens a permit as the caller of a client, now.
 func apply(t *testing.T, client *engine.Client, id string) (engine.Result, error) {
-	o := opening(id)
+	o := PermitOpening(id)
 	o.Actor, o.At, o.Applicant = "", time.Time{}, ""
 	if attachment, err := client.Upload(t.Context(), strings.NewReader("form")); err == nil {
 		o.Documents["form"] = attachment.ID
@@ -63,7 +64,7 @@ func TestOtherCasesDoNotExistForAService(t *testing.T) {
 			}
 			full, empty := c.city(t, true), c.city(t, false)
 			ask := func(p *probed) []reply {
-				all := full.copies(p.through(c.service, c.whom))
+				all := full.copies(through(p.City, c.service, c.whom))
 				clients := map[string]*engine.Client{"now": all["Within, all"], "then": all["At, in the ward"]}
 				return p.probe(clients, []string{full.id, full.number, full.number + ".1", listedCode}, func(q *question) bool {
 					return q.is(ofCase) || !q.is(changing) && !strings.HasPrefix(q.name, "Coverage")
@@ -82,22 +83,22 @@ func TestOtherCasesDoNotExistForAService(t *testing.T) {
 func TestAnApplicantSeesNothingOfTheOffice(t *testing.T) {
 	t.Parallel()
 	p := newProbed(t, binhOfTheWard, false)
-	pat, binh := p.through(portal, "applicant:pat"), p.as("ward", "binh")
+	pat, binh := through(p.City, portal, "applicant:pat"), p.AsOfficer("ward", "binh")
 	opened, err := apply(t, pat, "")
-	must(t, err)
+	Must(t, err)
 	for _, cmd := range []engine.Command{
 		{Event: engine.Claim},
 		{Event: engine.Note, Values: map[string]string{engine.Reason: markedNote}},
-		{Event: engine.Correct, Values: map[string]string{"name": markedName, engine.Reason: markedReason}, Documents: map[string]string{"form": p.receive(markedAttachment).ID}},
+		{Event: engine.Correct, Values: map[string]string{"name": markedName, engine.Reason: markedReason}, Documents: map[string]string{"form": receive(p.City, markedAttachment).ID}},
 	} {
 		_, err := binh.Do(t.Context(), opened.Case, cmd)
-		must(t, err)
+		Must(t, err)
 	}
 	if doc, _ := binh.Case(t.Context(), opened.Case); doc.Pending != nil {
-		_, err := p.as("ward", "an").Do(t.Context(), opened.Case, engine.Command{Event: engine.Confirm})
-		must(t, err)
+		_, err := p.AsOfficer("ward", "an").Do(t.Context(), opened.Case, engine.Command{Event: engine.Confirm})
+		Must(t, err)
 	}
-	must(t, p.Advance(t.Context(), probeTime.AddDate(0, 0, 10))) // so that there are findings
+	Must(t, p.Advance(t.Context(), probeTime.AddDate(0, 0, 10))) // so that there are findings
 
 	p.id = opened.Case
 	answered := map[string]bool{}
@@ -120,13 +121,13 @@ func TestAnApplicantSeesNothingOfTheOffice(t *testing.T) {
 		t.Errorf("these succeed too: %v", answered)
 	}
 	doc, err := pat.Case(t.Context(), opened.Number)
-	if must(t, err); len(doc.Values) != 1 || doc.Values["size"] != "3" || doc.Progress == nil || len(doc.Next) != 2 || doc.Next[0].Event != "withdraw" {
+	if Must(t, err); len(doc.Values) != 1 || doc.Values["size"] != "3" || doc.Progress == nil || len(doc.Next) != 2 || doc.Next[0].Event != "withdraw" {
 		t.Errorf("their case: %+v", doc)
 	}
 	if text := render.Text(doc, i18n.EN); strings.Contains(text, "not claimed") {
 		t.Errorf("Binh has it, but they read:\n%s", text)
 	}
-	if _, err := pat.Options(t.Context(), opened.Case, engine.Opening{Command: engine.Command{Event: "pass"}}); refusal(err) != "not_yours" {
+	if _, err := pat.Options(t.Context(), opened.Case, engine.Opening{Command: engine.Command{Event: "pass"}}); RefusalCode(err) != "not_yours" {
 		t.Errorf("the form of an officer's move: %v", err)
 	}
 }
@@ -135,18 +136,18 @@ func TestApplicantsOfAServiceAreApart(t *testing.T) {
 	p := newProbed(t, binhOfTheWard, false)
 	rival := portal
 	rival.Name = "rival"
-	pat := p.through(portal, "applicant:pat")
+	pat := through(p.City, portal, "applicant:pat")
 	opened, err := apply(t, pat, "1")
-	must(t, err)
+	Must(t, err)
 	if e := opened.Entry; e.Actor != engine.Applicant || e.Service != "portal" || e.Channel != casefile.ChannelService {
 		t.Errorf("the entry: %+v", e)
 	}
 	attachment, err := pat.Attachment(t.Context(), opened.Case, "form")
-	must(t, err)
-	must(t, attachment.Close())
+	Must(t, err)
+	Must(t, attachment.Close())
 	for name, other := range map[string]*engine.Client{
-		"another applicant": p.through(portal, "applicant:sam"), "one who is spelt alike": p.through(portal, "applicant:Pat"),
-		"the same id at another service": p.through(rival, "applicant:pat"),
+		"another applicant": through(p.City, portal, "applicant:sam"), "one who is spelt alike": through(p.City, portal, "applicant:Pat"),
+		"the same id at another service": through(p.City, rival, "applicant:pat"),
 	} {
 		_, readErr := other.Case(t.Context(), opened.Case)
 		_, moveErr := other.Do(t.Context(), opened.Case, engine.Command{Event: "withdraw"})
@@ -156,7 +157,7 @@ func TestApplicantsOfAServiceAreApart(t *testing.T) {
 		}
 	}
 	for _, whom := range []string{"applicant:sam", "applicant:Pat"} {
-		if own, err := apply(t, p.through(portal, whom), "1"); err != nil || own.Replayed || own.Case == opened.Case {
+		if own, err := apply(t, through(p.City, portal, whom), "1"); err != nil || own.Replayed || own.Case == opened.Case {
 			t.Errorf("%s uses the same command id: %+v, %v", whom, own, err)
 		}
 	}
@@ -168,37 +169,37 @@ func TestApplicantsOfAServiceAreApart(t *testing.T) {
 	}
 	worker := portal
 	worker.Tasks = []string{"check"}
-	if _, err := p.through(worker, "").OpenCase(t.Context(), engine.Opening{Procedure: "permit"}); !errors.Is(err, engine.ErrDenied) || !strings.Contains(err.Error(), "only for a person") {
+	if _, err := through(p.City, worker, "").OpenCase(t.Context(), engine.Opening{Procedure: "permit"}); !errors.Is(err, engine.ErrDenied) || !strings.Contains(err.Error(), "only for a person") {
 		t.Errorf("for nobody: %v", err)
 	}
-	if _, err := pat.Do(t.Context(), opened.Case, engine.Command{Event: "pass"}); refusal(err) != "not_yours" {
+	if _, err := pat.Do(t.Context(), opened.Case, engine.Command{Event: "pass"}); RefusalCode(err) != "not_yours" {
 		t.Errorf("an officer's move: %v", err)
 	}
 	_, err = pat.Do(t.Context(), opened.Number, engine.Command{Event: "withdraw", For: engine.Applicant})
-	must(t, err)
+	Must(t, err)
 	if list, err := pat.Cases(t.Context(), engine.Query{Ended: true}); err != nil || len(list.Cases) != 1 {
 		t.Errorf("their list: %+v, %v", list, err)
 	}
-	p.checkAudit()
+	p.CheckAudit()
 }
 
 func TestOnlyTheUploaderHandsAFileIn(t *testing.T) {
 	p := newProbed(t, binhOfTheWard, false)
 	rival := portal
 	rival.Name = "rival"
-	pat, binh := p.through(portal, "applicant:pat"), p.as("ward", "binh")
-	for _, c := range []struct{ uploader, owner *engine.Client }{{pat, pat}, {binh, p.through(portal, "binh")}} {
+	pat, binh := through(p.City, portal, "applicant:pat"), p.AsOfficer("ward", "binh")
+	for _, c := range []struct{ uploader, owner *engine.Client }{{pat, pat}, {binh, through(p.City, portal, "binh")}} {
 		attachment, err := c.uploader.Upload(t.Context(), strings.NewReader("a passport"))
-		must(t, err)
-		o := opening("")
+		Must(t, err)
+		o := PermitOpening("")
 		o.Actor, o.At, o.Applicant, o.Documents["form"] = "", time.Time{}, "", attachment.Named("passport.pdf").ID
-		for i, thief := range []*engine.Client{p.through(portal, "applicant:sam"), p.through(rival, "applicant:pat"), p.as("ward", "an"), p.as("police", "binh")} {
+		for i, thief := range []*engine.Client{through(p.City, portal, "applicant:sam"), through(p.City, rival, "applicant:pat"), p.AsOfficer("ward", "an"), p.AsOfficer("police", "binh")} {
 			if _, err := thief.OpenCase(t.Context(), o); err == nil || i < 3 && !strings.Contains(err.Error(), "not uploaded by") {
 				t.Errorf("thief %d: %v", i, err)
 			}
 		}
 		_, err = c.owner.OpenCase(t.Context(), o)
-		must(t, err)
+		Must(t, err)
 	}
 }
 
@@ -218,41 +219,41 @@ var withDecision = strings.NewReplacer(
 
 func TestAnApplicantGetsTheDecisionAndNoMore(t *testing.T) {
 	ctx := t.Context()
-	c := cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{}}, withDecision.Replace(files["permit"]))
-	must(t, c.Advance(ctx, monday))
-	pat, binh := c.through(portal, "applicant:pat"), c.as("ward", "binh")
+	c := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{}}, withDecision.Replace(ProcedureTexts["permit"]))
+	Must(t, c.Advance(ctx, Monday))
+	pat, binh := through(c, portal, "applicant:pat"), c.AsOfficer("ward", "binh")
 	for decision, why := range map[string]string{"grant": "", "refuse": "Too big for …"} {
 		opened, err := apply(t, pat, "")
-		must(t, err)
+		Must(t, err)
 		do := func(event, document, reason string) {
 			t.Helper()
 			cmd := engine.Command{Event: event, Values: map[string]string{engine.Reason: reason}}
 			if document != "" {
 				attachment, err := binh.Upload(ctx, strings.NewReader(document))
-				must(t, err)
+				Must(t, err)
 				cmd.Documents = map[string]string{document: attachment.ID}
 			}
 			_, err := binh.Do(ctx, opened.Case, cmd)
-			must(t, err)
+			Must(t, err)
 		}
 		do("study", "report", "between us")
 		if do(decision, "letter", "Too big for Trần Thị B"); decision == "refuse" {
 			do("told", "", "between us")
 		}
 		doc, err := pat.Case(ctx, opened.Case)
-		must(t, err)
+		Must(t, err)
 		code, err := pat.ReceiptCode(ctx, opened.Case)
-		must(t, err)
+		Must(t, err)
 		public, err := c.Receipt(ctx, code.Number, code.Code, i18n.EN)
-		if must(t, err); doc.Progress.Why != why || public.Why != why || len(doc.Documents) != 2 {
+		if Must(t, err); doc.Progress.Why != why || public.Why != why || len(doc.Documents) != 2 {
 			t.Errorf("%s: they read %q, by the receipt %q, and have %+v", decision, doc.Progress.Why, public.Why, doc.Documents)
 		}
 		if text := render.Text(doc, i18n.EN); !strings.Contains(text, why) || strings.Contains(text, "between us") {
 			t.Errorf("%s, in words:\n%s", decision, text)
 		}
 		letter, err := pat.Attachment(ctx, opened.Case, "letter")
-		must(t, err)
-		must(t, letter.Close())
+		Must(t, err)
+		Must(t, letter.Close())
 		if _, err := pat.Attachment(ctx, opened.Case, "report"); !errors.Is(err, engine.ErrNotFound) {
 			t.Errorf("%s: the office's report: %v", decision, err)
 		}
@@ -266,18 +267,18 @@ func TestAServiceCannotSignForItself(t *testing.T) {
 	p := newProbed(t, binhOfTheWard, false)
 	trusted, narrow := portal, portal
 	trusted.ForHeads, narrow.ForOfficers, narrow.ForApplicants = true, false, false
-	opened, err := apply(t, p.through(portal, "binh"), "1")
-	must(t, err)
+	opened, err := apply(t, through(p.City, portal, "binh"), "1")
+	Must(t, err)
 	do := func(s engine.Service, whom, event string) error {
-		_, err := p.through(s, whom).Do(t.Context(), opened.Case, engine.Command{Event: event})
+		_, err := through(p.City, s, whom).Do(t.Context(), opened.Case, engine.Command{Event: event})
 		return err
 	}
-	must(t, do(portal, "binh", "pass"))
+	Must(t, do(portal, "binh", "pass"))
 	for name, err := range map[string]error{
 		"a head": do(portal, "dung", "sign"), "the auditor": do(trusted, "em", "sign"), "the administrator": do(trusted, "gam", "sign"),
 		"one who left": do(trusted, "khanh", "sign"), "the applicant as an officer": do(trusted, engine.Applicant, "withdraw"),
 		"an officer without the grant": do(narrow, "chi", "sign"), "an applicant without it": do(narrow, "applicant:pat", "withdraw"),
-		"nobody": do(trusted, "", "sign"), "an audit as a head": p.through(trusted, "dung").Can(t.Context(), engine.OpAudit, ""),
+		"nobody": do(trusted, "", "sign"), "an audit as a head": through(p.City, trusted, "dung").Can(t.Context(), engine.OpAudit, ""),
 	} {
 		if !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("%s: %v", name, err)
@@ -285,24 +286,24 @@ func TestAServiceCannotSignForItself(t *testing.T) {
 	}
 
 	// Chi is no head, but signing needs a second person.
-	doc, err := p.through(portal, "chi").Case(t.Context(), opened.Case)
-	must(t, err)
+	doc, err := through(p.City, portal, "chi").Case(t.Context(), opened.Case)
+	Must(t, err)
 	isOffered := slices.ContainsFunc(doc.Next, func(o view.Option) bool { return o.Event == "sign" && o.Possible })
-	if err := do(portal, "chi", "sign"); refusal(err) != "separation_of_duties" || isOffered {
+	if err := do(portal, "chi", "sign"); RefusalCode(err) != "separation_of_duties" || isOffered {
 		t.Errorf("both pairs of eyes: %v, offered: %t", err, isOffered)
 	}
 	if message := doc.Journal[1].Message; !strings.Contains(message, binhOfTheWard) || !strings.Contains(message, "via the service portal") {
 		t.Errorf("the journal says: %s", message)
 	}
-	p.load(p.file + "leave: [{officer: dung, from: \"2026-03-16\", to: \"2026-03-20\", substitute: chi}]\n")
-	must(t, p.Advance(t.Context(), probeTime.Add(time.Hour)))
+	p.Load(p.file + "leave: [{officer: dung, from: \"2026-03-16\", to: \"2026-03-20\", substitute: chi}]\n")
+	Must(t, p.Advance(t.Context(), probeTime.Add(time.Hour)))
 	if err := do(portal, "chi", engine.Claim); !errors.Is(err, engine.ErrDenied) {
 		t.Errorf("a head's substitute: %v", err)
 	}
-	must(t, do(trusted, "chi", "sign"))
+	Must(t, do(trusted, "chi", "sign"))
 
-	audit, err := audit.Store(t.Context(), p.store, nil)
-	must(t, err)
+	audit, err := audit.Store(t.Context(), p.Store, nil)
+	Must(t, err)
 	if !audit.OK || !slices.ContainsFunc(audit.Findings, func(f view.AuditFinding) bool { return f.Check == view.CheckService && f.Count == 3 }) {
 		t.Errorf("the audit: %+v", audit)
 	}
@@ -310,11 +311,11 @@ func TestAServiceCannotSignForItself(t *testing.T) {
 
 // The officers of a ward that continues the service's district were never entrusted to it.
 func TestAServiceDoesNotFollowAMerger(t *testing.T) {
-	c := staffedCity(t)
-	must(t, c.through(portal, "binh").Can(t.Context(), engine.OpCaseList, ""))
-	c.load(replaced(staffedWard, "district: ward", "district: town\ncontinues: ward"))
+	c := StaffedCity(t)
+	Must(t, through(c, portal, "binh").Can(t.Context(), engine.OpCaseList, ""))
+	c.Load(Replaced(StaffedWard, "district: ward", "district: town\ncontinues: ward"))
 	for _, whom := range []string{"binh", "applicant:pat"} {
-		if _, err := c.through(portal, whom).Within("town").Cases(t.Context(), engine.Query{}); !errors.Is(err, engine.ErrDenied) {
+		if _, err := through(c, portal, whom).Within("town").Cases(t.Context(), engine.Query{}); !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("%s: %v", whom, err)
 		}
 	}

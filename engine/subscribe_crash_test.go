@@ -17,6 +17,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -73,7 +74,7 @@ func subscriberNode(db string) error {
 		return err
 	}
 	go func() { _ = e.Run(ctx) }() // it ends with the process
-	client, o := e.Operator().Within("ward"), opening("")
+	client, o := e.Operator().Within("ward"), PermitOpening("")
 	for o.At = (time.Time{}); ; time.Sleep(40 * time.Millisecond) {
 		if a, err := client.OpenCase(ctx, o); err == nil { // the checks read from the log what was committed
 			fmt.Println()
@@ -98,16 +99,16 @@ func TestSubscribersSurviveKill9(t *testing.T) {
 		t.Run(kind, func(t *testing.T) {
 			ctx, db, receipts := t.Context(), crashStores[kind].fresh(t), filepath.Join(t.TempDir(), "receipts")
 			s, err := crashStores[kind].open(ctx, db, true)
-			must(t, err)
+			Must(t, err)
 			defer s.Close()
-			cityWith(t, engine.Config{Store: s}, withTask.Replace(files["permit"]))
+			CityWith(t, engine.Config{Store: s}, withTask.Replace(ProcedureTexts["permit"]))
 			start := func() (kill func()) {
 				cmd := exec.CommandContext(ctx, os.Args[0])
 				cmd.Env, cmd.Stderr = append(os.Environ(), crashStore+"="+kind, crashDB+"="+db, crashReceipts+"="+receipts), os.Stderr
 				out, err := cmd.StdoutPipe()
-				must(t, errors.Join(err, cmd.Start()))
+				Must(t, errors.Join(err, cmd.Start()))
 				_, err = out.Read(make([]byte, 1))
-				must(t, err)
+				Must(t, err)
 				return func() { _, _ = cmd.Process.Kill(), cmd.Wait() }
 			}
 			nodes := []func(){start(), start(), start()}
@@ -121,27 +122,27 @@ func TestSubscribersSurviveKill9(t *testing.T) {
 				kill()
 			}
 			before, err := os.ReadFile(receipts)
-			must(t, err)
+			Must(t, err)
 
 			e, err := subscribeCrashing(ctx, kind, db, receipts, func(string, int64) error { return nil })
-			must(t, err)
-			c := cityOf(t, e, s)
-			for try := 0; try == 0 || try < 5 && (err != nil || len(c.parked()) > 0); try++ { // on a busy machine a handler or a claim may run out of time
+			Must(t, err)
+			c := CityOf(t, e, s)
+			for try := 0; try == 0 || try < 5 && (err != nil || len(c.Parked()) > 0); try++ { // on a busy machine a handler or a claim may run out of time
 				err = errors.Join(e.Retry(ctx, "mail"), e.Retry(ctx, "registry"), e.RunOnce(ctx))
 			}
-			must(t, err)
+			Must(t, err)
 			lengths := map[string]int64{}
-			for _, row := range c.rows("ward") {
-				journal := c.journal("ward", row.ID)
+			for _, row := range c.Rows("ward") {
+				journal := c.Entries("ward", row.ID)
 				if byProgram := slices.DeleteFunc(journal, func(e casefile.Entry) bool { return e.Actor != engine.Program }); row.Seq >= 3 && (len(byProgram) != 1 || row.State != "sign") {
 					t.Errorf("case %s is in %s after %d moves of the program", row.ID, row.State, len(byProgram))
 				}
 				lengths[row.ID] = row.Seq
 			}
 			all, err := os.ReadFile(receipts)
-			must(t, errors.Join(err, checkReceipts(string(all), lengths)))
+			Must(t, errors.Join(err, checkReceipts(string(all), lengths)))
 			t.Logf("%d cases; %d deliveries by the nodes, %d afterwards", len(lengths), strings.Count(string(before), "\n"), strings.Count(string(all[len(before):]), "\n"))
-			c.checkAudit()
+			c.CheckAudit()
 		})
 	}
 }

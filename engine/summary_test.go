@@ -24,32 +24,24 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/internal/record"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// listed returns the ids of the ward's cases that a query finds, in order.
-func (c *city) listed(q engine.Query) (ids []string) {
-	c.t.Helper()
-	for _, v := range c.cases("ward", q) {
-		ids = append(ids, v.ID)
-	}
-	return ids
-}
-
 // paged is listed, read in pages.
-func (c *city) paged(q engine.Query, limit int) (ids []string) {
-	c.t.Helper()
+func paged(c *City, q engine.Query, limit int) (ids []string) {
+	c.T.Helper()
 	for q.Limit = limit; len(ids) == 0 || q.After != ""; {
-		p, err := c.Cases(c.t.Context(), q)
+		p, err := c.Cases(c.T.Context(), q)
 		if err != nil {
-			c.t.Fatal(err)
+			c.T.Fatal(err)
 		}
 		for i := range p.Cases {
 			ids = append(ids, p.Cases[i].ID)
 		}
-		if q.After = deref(p.Next); len(p.Cases) < limit {
+		if q.After = Deref(p.Next); len(p.Cases) < limit {
 			break
 		}
 	}
@@ -60,7 +52,7 @@ func (c *city) paged(q engine.Query, limit int) (ids []string) {
 func sortNaively(o engine.Order, cases []view.Case) (ids []string) {
 	by, latest := strings.CutPrefix(string(o), "-")
 	key := func(c view.Case) string {
-		at := map[engine.Order]time.Time{engine.ByOpening: c.Opened, engine.ByDue: deref(c.Due), engine.ByChange: c.At}[engine.Order(by)]
+		at := map[engine.Order]time.Time{engine.ByOpening: c.Opened, engine.ByDue: Deref(c.Due), engine.ByChange: c.At}[engine.Order(by)]
 		if at.IsZero() {
 			at = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
 		}
@@ -78,37 +70,37 @@ func sortNaively(o engine.Order, cases []view.Case) (ids []string) {
 }
 
 // checkLists compares every list with the cases read one by one.
-func (c *city) checkLists(when string) {
-	c.t.Helper()
-	rows, err := c.store.List(c.t.Context(), store.Query{District: "ward", Limit: 1000})
+func checkLists(c *City, when string) {
+	c.T.Helper()
+	rows, err := c.Store.List(c.T.Context(), store.Query{District: "ward", Limit: 1000})
 	if err != nil {
-		c.t.Fatal(err)
+		c.T.Fatal(err)
 	}
 	var all []view.Case
-	for _, code := range listedCodes {
-		all = append(all, c.caseOf("ward", code).Case)
+	for _, code := range ListedCodes {
+		all = append(all, c.CaseOf("ward", code).Case)
 	}
 	for i := range rows {
-		all = append(all, c.caseOf("ward", rows[i].Case.String()).Case)
+		all = append(all, c.CaseOf("ward", rows[i].Case.String()).Case)
 	}
-	later := engine.Span{From: monday.Add(time.Minute)}
+	later := engine.Span{From: Monday.Add(time.Minute)}
 	for name, x := range map[string]struct {
 		q    engine.Query
 		keep func(view.Case) bool
 	}{
 		"all":               {engine.Query{}, func(view.Case) bool { return true }},
 		"a state":           {engine.Query{State: "sign"}, func(v view.Case) bool { return v.State == "sign" }},
-		"a unit":            {engine.Query{Unit: "desk"}, func(v view.Case) bool { return deref(v.Holder).Unit == "desk" }},
+		"a unit":            {engine.Query{Unit: "desk"}, func(v view.Case) bool { return Deref(v.Holder).Unit == "desk" }},
 		"open":              {engine.Query{Open: true, Procedure: "permit"}, func(v view.Case) bool { return v.Outcome == nil && v.Procedure == "permit" }},
 		"ended":             {engine.Query{Ended: true}, func(v view.Case) bool { return v.Outcome != nil }},
-		"an outcome":        {engine.Query{Outcome: "withdrawn"}, func(v view.Case) bool { return deref(v.Outcome) == "withdrawn" }},
+		"an outcome":        {engine.Query{Outcome: "withdrawn"}, func(v view.Case) bool { return Deref(v.Outcome) == "withdrawn" }},
 		"overdue":           {engine.Query{Overdue: true}, func(v view.Case) bool { return v.Overdue }},
 		"an idle officer's": {engine.Query{Officer: "chi"}, func(view.Case) bool { return false }},
 		"not at all":        {engine.Query{State: "sign", Ended: true}, func(view.Case) bool { return false }},
-		"due":               {engine.Query{Due: later}, func(v view.Case) bool { return later.Contains(deref(v.Due)) }},
+		"due":               {engine.Query{Due: later}, func(v view.Case) bool { return later.Contains(Deref(v.Due)) }},
 		"changed":           {engine.Query{Changed: later}, func(v view.Case) bool { return later.Contains(v.At) }},
 		"opened":            {engine.Query{Opened: later}, func(v view.Case) bool { return later.Contains(v.Opened) }},
-		"for somebody":      {engine.Query{WaitsFor: "applicant"}, func(v view.Case) bool { return deref(v.WaitsFor) == "applicant" }},
+		"for somebody":      {engine.Query{WaitsFor: "applicant"}, func(v view.Case) bool { return Deref(v.WaitsFor) == "applicant" }},
 		"watched":           {engine.Query{External: true}, func(v view.Case) bool { return v.External != nil }},
 	} {
 		kept := slices.DeleteFunc(slices.Clone(all), func(v view.Case) bool { return !x.keep(v) })
@@ -117,8 +109,8 @@ func (c *city) checkLists(when string) {
 				continue // one order for each filter, and all for all
 			}
 			want := sortNaively(o, kept)
-			if got := c.paged(x.q, 1+i); !slices.Equal(got, want) {
-				c.t.Errorf("%s, %s by %s, %d at a time:\n%q, want\n%q", when, name, o, 1+i, got, want)
+			if got := paged(c, x.q, 1+i); !slices.Equal(got, want) {
+				c.T.Errorf("%s, %s by %s, %d at a time:\n%q, want\n%q", when, name, o, 1+i, got, want)
 			}
 		}
 	}
@@ -131,14 +123,14 @@ type summarised struct {
 }
 
 // summaries returns what is summarised, with its numbers of cases and of late cases.
-func (c *city) summaries() (o summarised, cases, late int64) {
-	c.t.Helper()
-	h, err := c.Health(c.t.Context())
-	must(c.t, err)
-	p, err := admin.Progress(c.t.Context(), c.Engine, "ward")
-	must(c.t, err)
-	counts, err := c.store.Count(c.t.Context(), []string{"ward"}, h.Now, store.Grouping{Procedure: true, Month: true, Unit: true, Found: true})
-	must(c.t, err)
+func summaries(c *City) (o summarised, cases, late int64) {
+	c.T.Helper()
+	h, err := c.Health(c.T.Context())
+	Must(c.T, err)
+	p, err := admin.Progress(c.T.Context(), c.Engine, "ward")
+	Must(c.T, err)
+	counts, err := c.Store.Count(c.T.Context(), []string{"ward"}, h.Now, store.Grouping{Procedure: true, Month: true, Unit: true, Found: true})
+	Must(c.T, err)
 	i := slices.IndexFunc(p.Lags, func(l admin.Lag) bool { return l.District == "ward" && l.Reader == "summary" })
 	o = summarised{counts["ward"], p.Lags[i].Behind}
 	for _, g := range o.Groups {
@@ -150,50 +142,50 @@ func (c *city) summaries() (o summarised, cases, late int64) {
 // Lists come from summaries, and agree with the cases themselves before there are
 // summaries, when they are current, and when they are behind. Queries write nothing.
 func TestListsSayWhatTheCasesSay(t *testing.T) {
-	c := virtualCity(t)
+	c := VirtualCity(t)
 	var ids []string
 	for i := range 9 {
-		o := opening("")
-		o.At = monday.Add(time.Duration(i/2) * time.Minute)
+		o := PermitOpening("")
+		o.At = Monday.Add(time.Duration(i/2) * time.Minute)
 		a, err := c.OpenCase(t.Context(), o)
 		if err != nil {
 			t.Fatal(err)
 		}
 		ids = append(ids, a.Case)
 	}
-	if _, err := external.For(c.Client).Load(t.Context(), "", officialLists()); err != nil {
+	if _, err := external.For(c.Client).Load(t.Context(), "", OfficialLists()); err != nil {
 		t.Fatal(err)
 	}
-	c.checkLists("before any summary")
-	if o, n, _ := c.summaries(); n != 0 || o.Behind < 9 {
+	checkLists(c, "before any summary")
+	if o, n, _ := summaries(c); n != 0 || o.Behind < 9 {
 		t.Errorf("%d cases counted, %d entries behind", n, o.Behind)
 	}
-	settle := func() {
+	runOnce := func() {
 		t.Helper()
 		if err := c.RunOnce(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		if o, n, _ := c.summaries(); n != 9 || o.Behind != 0 {
+		if o, n, _ := summaries(c); n != 9 || o.Behind != 0 {
 			t.Errorf("%d cases counted, %d entries behind", n, o.Behind)
 		}
 	}
-	settle()
-	c.checkLists("up to date")
+	runOnce()
+	checkLists(c, "up to date")
 	for i, id := range ids[:6] {
-		c.do(id, []string{"pass", "withdraw"}[i%2], []string{"an", "applicant"}[i%2], monday.Add(time.Hour))
+		c.MustDo(id, []string{"pass", "withdraw"}[i%2], []string{"an", "applicant"}[i%2], Monday.Add(time.Hour))
 	}
-	behind, _, _ := c.summaries()
-	c.checkLists("behind")
-	if o, _, _ := c.summaries(); behind.Behind < 6 || o.Behind != behind.Behind {
+	behind, _, _ := summaries(c)
+	checkLists(c, "behind")
+	if o, _, _ := summaries(c); behind.Behind < 6 || o.Behind != behind.Behind {
 		t.Errorf("%d entries behind, after the questions %d", behind.Behind, o.Behind)
 	}
-	settle()
-	c.checkLists("up to date again")
-	if err := c.Advance(t.Context(), monday.AddDate(0, 0, 40)); err != nil {
+	runOnce()
+	checkLists(c, "up to date again")
+	if err := c.Advance(t.Context(), Monday.AddDate(0, 0, 40)); err != nil {
 		t.Fatal(err)
 	}
-	c.checkLists("late")
-	if _, _, late := c.summaries(); int(late) != len(c.listed(engine.Query{Overdue: true, Procedure: "permit"})) || late == 0 {
+	checkLists(c, "late")
+	if _, _, late := summaries(c); int(late) != len(c.CaseIDs(engine.Query{Overdue: true, Procedure: "permit"})) || late == 0 {
 		t.Errorf("%d are late", late)
 	}
 }
@@ -201,13 +193,13 @@ func TestListsSayWhatTheCasesSay(t *testing.T) {
 // A page of an officer's work comes from summaries, and the whole list from the cases of
 // their units. Both agree, whether or not the summaries are current.
 func TestPagesOfWorkAreAllOfIt(t *testing.T) {
-	c := virtualCity(t)
+	c := VirtualCity(t)
 	var ids []string
 	for range 9 {
-		ids = append(ids, c.open("").Case)
+		ids = append(ids, c.Open("").Case)
 	}
 	for i, who := range []string{"an", "binh", "binh"} {
-		if _, err := c.Do(t.Context(), ids[i], engine.Command{Event: engine.Claim, Actor: who, At: monday.Add(time.Minute)}); err != nil {
+		if _, err := c.Do(t.Context(), ids[i], engine.Command{Event: engine.Claim, Actor: who, At: Monday.Add(time.Minute)}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -221,7 +213,7 @@ func TestPagesOfWorkAreAllOfIt(t *testing.T) {
 			for _, x := range p.Cases {
 				all = append(all, fmt.Sprint(x.ID, " ", *x.Why, " ", x.Asked, " ", len(x.Next)))
 			}
-			q.After = deref(p.Next)
+			q.After = Deref(p.Next)
 		}
 		return all
 	}
@@ -239,9 +231,9 @@ func TestPagesOfWorkAreAllOfIt(t *testing.T) {
 		t.Fatal(err)
 	}
 	same("up to date", 7, 8, 0)
-	c.do(ids[0], "pass", "an", monday.Add(time.Hour))
+	c.MustDo(ids[0], "pass", "an", Monday.Add(time.Hour))
 	same("behind", 6, 8, 1)
-	if err := c.Advance(t.Context(), monday.AddDate(0, 0, 40)); err != nil { // findings ask for answers
+	if err := c.Advance(t.Context(), Monday.AddDate(0, 0, 40)); err != nil { // findings ask for answers
 		t.Fatal(err)
 	}
 	same("late", 8, 8, 1)
@@ -249,24 +241,24 @@ func TestPagesOfWorkAreAllOfIt(t *testing.T) {
 
 // Summaries count settled cases as a report that reads the log does.
 func TestSummariesCountAsAReportDoes(t *testing.T) {
-	c := virtualCity(t)
-	early, late := c.open("").Case, c.open("").Case
-	c.open("")
-	c.do(early, "withdraw", "applicant", monday.Add(time.Hour))
-	after := monday.AddDate(0, 0, 40)
+	c := VirtualCity(t)
+	early, late := c.Open("").Case, c.Open("").Case
+	c.Open("")
+	c.MustDo(early, "withdraw", "applicant", Monday.Add(time.Hour))
+	after := Monday.AddDate(0, 0, 40)
 	if err := c.Advance(t.Context(), after); err != nil {
 		t.Fatal(err)
 	}
-	c.do(late, "withdraw", "applicant", after.Add(time.Hour))
+	c.MustDo(late, "withdraw", "applicant", after.Add(time.Hour))
 	if err := c.RunOnce(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	var sum store.Count
-	o, _, _ := c.summaries()
+	o, _, _ := summaries(c)
 	for _, g := range o.Groups {
 		sum.Late, sum.Settled, sum.SettledLate = sum.Late+g.Late, sum.Settled+g.Settled, sum.SettledLate+g.SettledLate
 	}
-	due := c.report(view.ReportQuery{}).Cases.Due
+	due := c.WardReport(view.ReportQuery{}).Cases.Due
 	if sum.Settled != int64(due.Settled()) || sum.SettledLate != int64(due.Late) || sum.SettledLate != 1 || sum.Late != int64(due.Overdue) {
 		t.Errorf("%+v, the report %+v", sum, due)
 	}
@@ -274,29 +266,29 @@ func TestSummariesCountAsAReportDoes(t *testing.T) {
 
 // Summaries of an older edition are rebuilt, whatever they hold.
 func TestSummariesOfAnEarlierEditionAreRebuilt(t *testing.T) {
-	c := virtualCity(t)
-	id := uuid.MustParse(c.open("").Case)
-	if err := c.Advance(t.Context(), monday.AddDate(0, 0, 40)); err != nil {
+	c := VirtualCity(t)
+	id := uuid.MustParse(c.Open("").Case)
+	if err := c.Advance(t.Context(), Monday.AddDate(0, 0, 40)); err != nil {
 		t.Fatal(err)
 	}
-	want, _, late := c.summaries()
+	want, _, late := summaries(c)
 	if late != 1 || len(want.Groups[0].Found) == 0 {
 		t.Fatalf("%+v", want)
 	}
-	old := store.Summary{Case: id, Seq: c.row("ward", id.String()).Seq, Procedure: "something", Found: "else", Opened: monday, Changed: monday}
-	if err := c.store.Summarise(t.Context(), "ward", "", 0, 0, []store.Summary{old}); err != nil {
+	old := store.Summary{Case: id, Seq: c.Row("ward", id.String()).Seq, Procedure: "something", Found: "else", Opened: Monday, Changed: Monday}
+	if err := c.Store.Summarise(t.Context(), "ward", "", 0, 0, []store.Summary{old}); err != nil {
 		t.Fatal(err)
 	}
-	if got := c.listed(engine.Query{Procedure: "permit"}); len(got) != 1 {
+	if got := c.CaseIDs(engine.Query{Procedure: "permit"}); len(got) != 1 {
 		t.Errorf("asked before that, %d cases are listed", len(got))
 	}
-	if err := c.store.Advance(t.Context(), monday.AddDate(0, 0, 41)); err != nil {
+	if err := c.Store.Advance(t.Context(), Monday.AddDate(0, 0, 41)); err != nil {
 		t.Fatal(err)
 	}
 	if err := c.RunOnce(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if got, _, _ := c.summaries(); !cmp.Equal(got, want) {
+	if got, _, _ := summaries(c); !cmp.Equal(got, want) {
 		t.Error(cmp.Diff(want, got))
 	}
 }
@@ -315,11 +307,11 @@ func (l registerSpy) Register(ctx context.Context, district string, after int64)
 // The command line starts a new process for each command. The next process finishes what
 // the last one left undone, and reads no district in which nothing is left.
 func TestANewProcessLooksWhereSomethingIsUndone(t *testing.T) {
-	c := virtualCity(t)
+	c := VirtualCity(t)
 	next := func(when string, want ...string) {
 		t.Helper()
-		l := registerSpy{c.store, map[string]bool{}}
-		if err := reopen(t, l, nil).RunOnce(t.Context()); err != nil {
+		l := registerSpy{c.Store, map[string]bool{}}
+		if err := AnotherNode(t, l, nil).RunOnce(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		if got := slices.Sorted(maps.Keys(l.into)); !slices.Equal(got, want) {
@@ -328,36 +320,36 @@ func TestANewProcessLooksWhereSomethingIsUndone(t *testing.T) {
 	}
 	edition := func() int64 {
 		t.Helper()
-		rows, err := c.store.Summaries(t.Context(), store.SummaryQuery{District: "ward", Limit: 2})
+		rows, err := c.Store.Summaries(t.Context(), store.SummaryQuery{District: "ward", Limit: 2})
 		if err != nil || len(rows) != 1 {
 			t.Fatal(rows, err)
 		}
 		return rows[0].Edition
 	}
 	next("no case")
-	c.do(c.open("").Case, "withdraw", "applicant", monday.AddDate(0, 0, 8))
+	c.MustDo(c.Open("").Case, "withdraw", "applicant", Monday.AddDate(0, 0, 8))
 	next("a case that has ended", "ward")
 	before := edition()
 	next("all is done")
-	c.load(strings.Replace(ward, "units:", closed, 1))
+	c.Load(strings.Replace(Ward, "units:", PowerCut, 1))
 	next("a corrected calendar", "ward")
 	if edition() <= before {
 		t.Error("the summary is still that of the first calendar")
 	}
 	next("all is done again")
-	o := opening("")
-	o.At = monday.AddDate(0, 0, 9)
+	o := PermitOpening("")
+	o.At = Monday.AddDate(0, 0, 9)
 	a, err := c.OpenCase(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.do(a.Case, "consult", "an", o.At)
+	c.MustDo(a.Case, "consult", "an", o.At)
 	next("a child that was ordered", "police", "ward")
-	if got := c.rows("police"); len(got) != 1 {
+	if got := c.Rows("police"); len(got) != 1 {
 		t.Errorf("children: %+v", got)
 	}
 	next("the child is there")
-	if err := c.store.Advance(t.Context(), o.At.Add(16*time.Minute)); err != nil {
+	if err := c.Store.Advance(t.Context(), o.At.Add(16*time.Minute)); err != nil {
 		t.Fatal(err)
 	}
 	next("a quarter of an hour later", "police", "ward")
@@ -376,18 +368,18 @@ func BenchmarkSummaries(b *testing.B) {
 		b.Fatal(err)
 	}
 	defer s.Close()
-	c := newCity(b, s, nil)
-	id := c.open("").Case
+	c := NewCity(b, s, nil)
+	id := c.Open("").Case
 	for i := range 2 {
-		c.do(id, "pass", "an", monday.Add(time.Duration(2*i+1)*time.Hour))
-		if _, err := c.Do(b.Context(), id, engine.Command{Event: "back", Actor: "chi", At: monday.Add(time.Duration(2*i+2) * time.Hour), Values: map[string]string{"reason": "x"}}); err != nil {
+		c.MustDo(id, "pass", "an", Monday.Add(time.Duration(2*i+1)*time.Hour))
+		if _, err := c.Do(b.Context(), id, engine.Command{Event: "back", Actor: "chi", At: Monday.Add(time.Duration(2*i+2) * time.Hour), Values: map[string]string{"reason": "x"}}); err != nil {
 			b.Fatal(err)
 		}
 	}
 	if err := c.RunOnce(b.Context()); err != nil {
 		b.Fatal(err)
 	}
-	model, like := c.journal("ward", id), c.row("ward", id)
+	model, like := c.Entries("ward", id), c.Row("ward", id)
 	var batch []store.Change
 	for i := range cases {
 		ch, err := copyOfCase(model, uuid.Must(uuid.NewV7()))
@@ -408,7 +400,7 @@ func BenchmarkSummaries(b *testing.B) {
 		b.Fatal(err)
 	}
 	took := time.Since(began)
-	if o, n, _ := c.summaries(); n != int64(cases)+1 || o.Behind != 0 || like.Seq < 5 {
+	if o, n, _ := summaries(c); n != int64(cases)+1 || o.Behind != 0 || like.Seq < 5 {
 		b.Fatalf("%d cases counted, %d entries behind, of %d entries each", n, o.Behind, like.Seq)
 	}
 	b.ReportMetric(float64(cases)/took.Seconds(), "cases/s")
@@ -446,8 +438,8 @@ func copyOfCase(model []casefile.Entry, id uuid.UUID) (ch store.Change, err erro
 // A summary that could not be built is built by the next pass of the same engine.
 func TestAFailedSummaryIsTriedAgain(t *testing.T) {
 	s := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
-	c := newCity(t, s, nil)
-	c.open("")
+	c := NewCity(t, s, nil)
+	c.Open("")
 	s.Inject(storetest.Fault{Op: "Journal", Call: 1})
 	if err := c.RunOnce(t.Context()); !errors.Is(err, engine.ErrUnavailable) {
 		t.Fatal(err)
@@ -455,7 +447,7 @@ func TestAFailedSummaryIsTriedAgain(t *testing.T) {
 	if err := c.RunOnce(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if o, n, _ := c.summaries(); n != 1 || o.Behind != 0 {
+	if o, n, _ := summaries(c); n != 1 || o.Behind != 0 {
 		t.Errorf("%d cases counted, %d entries behind", n, o.Behind)
 	}
 }
@@ -479,15 +471,15 @@ func (s *corruptJournalStore) Journal(ctx context.Context, district string, id u
 // renewal, even if it has ended.
 func TestACorruptJournalHoldsBackNoSummary(t *testing.T) {
 	s := &corruptJournalStore{Store: memory.New(memory.Config{Virtual: true})}
-	c := newCity(t, s, nil)
-	broken, late := c.open("").Case, monday.AddDate(0, 0, 40)
-	c.do(broken, "withdraw", "applicant", late)
-	o := opening("")
+	c := NewCity(t, s, nil)
+	broken, late := c.Open("").Case, Monday.AddDate(0, 0, 40)
+	c.MustDo(broken, "withdraw", "applicant", late)
+	o := PermitOpening("")
 	o.At, o.Applicant = late, "" // so that it follows no case
 	if _, err := c.OpenCase(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
-	settle := func(after time.Duration, wantErr error, wantFound int64) {
+	runOnce := func(after time.Duration, wantErr error, wantFound int64) {
 		t.Helper()
 		if err := s.Advance(t.Context(), late.Add(after)); err != nil {
 			t.Fatal(err)
@@ -495,7 +487,7 @@ func TestACorruptJournalHoldsBackNoSummary(t *testing.T) {
 		if err := c.RunOnce(t.Context()); !errors.Is(err, wantErr) {
 			t.Errorf("after %s: %v, want %v", after, err, wantErr)
 		}
-		o, cases, _ := c.summaries()
+		o, cases, _ := summaries(c)
 		var found int64
 		for _, g := range o.Groups {
 			if len(g.Found) > 0 {
@@ -507,9 +499,9 @@ func TestACorruptJournalHoldsBackNoSummary(t *testing.T) {
 		}
 	}
 	s.id = uuid.MustParse(broken)
-	settle(0, engine.ErrCorrupt, 0)
-	settle(time.Minute, nil, 0)
-	settle(16*time.Minute, engine.ErrCorrupt, 0)
+	runOnce(0, engine.ErrCorrupt, 0)
+	runOnce(time.Minute, nil, 0)
+	runOnce(16*time.Minute, engine.ErrCorrupt, 0)
 	s.id = uuid.Nil
-	settle(32*time.Minute, nil, 1)
+	runOnce(32*time.Minute, nil, 1)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 )
 
 // uploads yields a file for each document, with a content that is repeated.
@@ -28,22 +29,22 @@ func uploads(content string, documents ...string) iter.Seq2[engine.Upload, error
 func TestAnApplicantSendsAttachmentsWithTheCodeOnTheSlip(t *testing.T) {
 	const pdf = "%PDF-1.7 a scan"
 	ctx, attachments := t.Context(), &memory.Attachments{}
-	c := &toldCity{city: cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Attachments: attachments}, withSupplement.Replace(files["permit"]))}
+	c := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Attachments: attachments}, WithSupplement.Replace(ProcedureTexts["permit"]))
 	var ids, numbers, codes [2]string
 	for i := range ids {
-		o := opening("")
+		o := PermitOpening("")
 		o.Documents["form"] = engine.OnPaper
 		a, err := c.OpenCase(ctx, o)
-		must(t, err)
-		c.act(a.Case, "request", "an")
+		Must(t, err)
+		c.Act(a.Case, "request", "an")
 		slip, err := c.Slip(ctx, engine.SlipQuery{Kind: "supplement_request", Case: a.Case})
-		must(t, err)
+		Must(t, err)
 		ids[i], numbers[i], codes[i] = a.Case, a.Number, slip.Code
 	}
 	refused := func(what string, kind error, number string, files iter.Seq2[engine.Upload, error]) {
 		t.Helper()
-		before := len(c.journal("ward", ids[0])) + len(c.journal("ward", ids[1]))
-		if _, err := c.Supply(ctx, number, codes[0], files, i18n.EN); !errors.Is(err, kind) || len(c.journal("ward", ids[0]))+len(c.journal("ward", ids[1])) != before {
+		before := len(c.Entries("ward", ids[0])) + len(c.Entries("ward", ids[1]))
+		if _, err := c.Supply(ctx, number, codes[0], files, i18n.EN); !errors.Is(err, kind) || len(c.Entries("ward", ids[0]))+len(c.Entries("ward", ids[1])) != before {
 			t.Errorf("%s: %v", what, err)
 		}
 	}
@@ -60,13 +61,13 @@ func TestAnApplicantSendsAttachmentsWithTheCodeOnTheSlip(t *testing.T) {
 	refused("a broken connection", io.ErrUnexpectedEOF, numbers[0], func(yield func(engine.Upload, error) bool) { yield(engine.Upload{}, io.ErrUnexpectedEOF) })
 
 	progress, err := c.Supply(ctx, numbers[0], codes[0], uploads(pdf, "plan", "item-1", "plan"), i18n.EN)
-	must(t, err)
-	last := c.caseOf("ward", ids[0]).Journal[2]
-	if progress.State != "check" || c.readAttachment("ward", ids[0], "plan.2") != pdf || !strings.Contains(last.Message, "from the look-up page") {
+	Must(t, err)
+	last := c.CaseOf("ward", ids[0]).Journal[2]
+	if progress.State != "check" || readAttachment(c, "ward", ids[0], "plan.2") != pdf || !strings.Contains(last.Message, "from the look-up page") {
 		t.Errorf("%s: %s", progress.State, last.Message)
 	}
 	refused("again", engine.ErrInvalid, numbers[0], uploads(pdf, "plan", "item-1"))
-	c.checkAudit()
+	c.CheckAudit()
 
 	for try := 0; !errors.Is(err, engine.ErrQuota); try++ { // failed attempts cannot fill the disk
 		if _, err = c.Supply(ctx, numbers[1], codes[1], uploads(pdf, slices.Repeat([]string{"plan"}, 20)...), i18n.EN); try > 30 {
@@ -79,15 +80,15 @@ func TestAnApplicantSendsAttachmentsWithTheCodeOnTheSlip(t *testing.T) {
 func TestAProcedureCanHaveTheDeskCheckAnUpload(t *testing.T) {
 	const desks = `supplied: {title: Đã bổ sung | Supplied, by: desk, needs: ["form?", "plan?"], to: check}`
 	for moves, isChecked := range map[string]bool{desks: false, desks + "\n      send: {title: Gửi | Send, by: applicant, needs: [\"plan?\"]}": true} {
-		permit := strings.NewReplacer(strings.Replace(desks, "by: desk", "by: [applicant, desk]", 1), moves).Replace(withSupplement.Replace(files["permit"]))
-		c, ctx := &toldCity{city: cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{}}, permit)}, t.Context()
-		o := opening("")
+		permit := strings.NewReplacer(strings.Replace(desks, "by: desk", "by: [applicant, desk]", 1), moves).Replace(WithSupplement.Replace(ProcedureTexts["permit"]))
+		c, ctx := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{}}, permit), t.Context()
+		o := PermitOpening("")
 		o.Documents["form"] = engine.OnPaper
 		a, err := c.OpenCase(ctx, o)
-		must(t, err)
-		c.act(a.Case, "request", "an")
+		Must(t, err)
+		c.Act(a.Case, "request", "an")
 		slip, err := c.Slip(ctx, engine.SlipQuery{Kind: "supplement_request", Case: a.Case})
-		must(t, err)
+		Must(t, err)
 		progress, err := c.Supply(ctx, a.Number, slip.Code, uploads("%PDF-1.7 blurred", "plan", "item-1"), i18n.EN)
 		if !isChecked {
 			if !errors.Is(err, engine.ErrInvalid) {
@@ -95,10 +96,10 @@ func TestAProcedureCanHaveTheDeskCheckAnUpload(t *testing.T) {
 			}
 			continue
 		}
-		must(t, err)
-		must(t, c.RunOnce(ctx))
+		Must(t, err)
+		Must(t, c.RunOnce(ctx))
 		_, err = c.Do(ctx, a.Case, engine.Command{Event: "hand_back", Actor: "an", Lacks: []string{"plan"}, Values: map[string]string{engine.Reason: "mờ"}})
-		must(t, err)
+		Must(t, err)
 		again, err := c.Receipt(ctx, a.Number, slip.Code, i18n.EN)
 		if err != nil || progress.State != "lacking" || len(again.Uploads) != 1 {
 			t.Errorf("in %s, then asked for %v: %v", progress.State, again.Uploads, err)

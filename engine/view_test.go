@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -40,13 +41,13 @@ states:
 `
 
 func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
-	c := openCity(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar,
+	c := OpenCity(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar,
 		Procedures: func(string) ([]byte, error) { return []byte(waits), nil }})
-	district := strings.Replace(ward, "roles:\n  desk: [desk]\n  boss: [office]\n  police: [\"police:hq\"]", "roles: {desk: [desk, office]}", 1)
+	district := strings.Replace(Ward, "roles:\n  desk: [desk]\n  boss: [office]\n  police: [\"police:hq\"]", "roles: {desk: [desk, office]}", 1)
 	district = strings.Replace(strings.Replace(district, "permit:", "waits:", 1), "chi: [boss]", "chi: [desk]", 1)
-	c.load(district)
-	cmd := engine.Command{Actor: "an", At: monday}
-	if _, err := c.OpenCase(t.Context(), engine.Opening{Command: cmd, Procedure: "waits"}); refusal(err) != "name_the_unit" {
+	c.Load(district)
+	cmd := engine.Command{Actor: "an", At: Monday}
+	if _, err := c.OpenCase(t.Context(), engine.Opening{Command: cmd, Procedure: "waits"}); RefusalCode(err) != "name_the_unit" {
 		t.Fatalf("two desks: %v", err)
 	}
 	cmd.Unit = "desk"
@@ -56,7 +57,7 @@ func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 	}
 	look := func(state string, due bool, wait string, events ...string) {
 		t.Helper()
-		v := c.caseOf("ward", a.Case)
+		v := c.CaseOf("ward", a.Case)
 		var next []string
 		for _, n := range v.Next {
 			if !casefile.IsCorrection(n.Event) {
@@ -66,35 +67,35 @@ func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 				t.Errorf("%s: nobody may %s", state, n.Event)
 			}
 		}
-		if v.State != state || (v.Due != nil) != due || deref(v.Wait) != wait || strings.Join(next, " ") != strings.Join(events, " ") {
-			t.Errorf("%s: due %s, wait %q, next %v", v.State, v.Due, deref(v.Wait), next)
+		if v.State != state || (v.Due != nil) != due || Deref(v.Wait) != wait || strings.Join(next, " ") != strings.Join(events, " ") {
+			t.Errorf("%s: due %s, wait %q, next %v", v.State, v.Due, Deref(v.Wait), next)
 		}
 	}
 	look("work", true, "", "put", "suspend", "claim", "assign", "forward", "note")
 	reason := map[string]string{engine.Reason: "mất điện"}
-	cmd = engine.Command{Event: "suspend", Actor: "an", At: monday.Add(time.Hour), Values: reason}
+	cmd = engine.Command{Event: "suspend", Actor: "an", At: Monday.Add(time.Hour), Values: reason}
 	if _, err := c.Do(t.Context(), a.Case, cmd); err != nil {
 		t.Fatal(err)
 	}
 	look("work", false, "Until power is back", "take_back", "note", "resume")
 	may, err := c.As(engine.Identity{District: "ward", Officer: "an"}).Options(t.Context(), a.Case, engine.Opening{})
-	possible := events(slices.DeleteFunc(may.Options, func(o view.Option) bool { return !o.Possible || casefile.IsCorrection(o.Event) }))
+	possible := OptionEvents(slices.DeleteFunc(may.Options, func(o view.Option) bool { return !o.Possible || casefile.IsCorrection(o.Event) }))
 	if slices.Sort(possible); err != nil || !slices.Equal(possible, []string{"note", "resume", "take_back"}) {
 		t.Errorf("possible: %v, %v", possible, err)
 	}
-	c.do(a.Case, "resume", "an", monday.Add(2*time.Hour))
-	if _, err := c.Do(t.Context(), a.Case, engine.Command{Event: engine.Forward, Actor: "an", Unit: "office", At: monday.Add(3 * time.Hour), Values: reason}); err != nil {
+	c.MustDo(a.Case, "resume", "an", Monday.Add(2*time.Hour))
+	if _, err := c.Do(t.Context(), a.Case, engine.Command{Event: engine.Forward, Actor: "an", Unit: "office", At: Monday.Add(3 * time.Hour), Values: reason}); err != nil {
 		t.Fatal(err)
 	}
-	if due := c.listed(engine.Query{Unit: "office", Due: engine.Span{Until: monday.AddDate(0, 0, 7)}}); len(due) != 1 || due[0] != a.Case {
+	if due := c.CaseIDs(engine.Query{Unit: "office", Due: engine.Span{Until: Monday.AddDate(0, 0, 7)}}); len(due) != 1 || due[0] != a.Case {
 		t.Errorf("due: %v", due)
 	}
-	if due := c.listed(engine.Query{Due: engine.Span{Until: monday}}); len(due) != 0 {
+	if due := c.CaseIDs(engine.Query{Due: engine.Span{Until: Monday}}); len(due) != 0 {
 		t.Errorf("due by now: %v", due)
 	}
-	if _, err := c.Do(t.Context(), a.Case, engine.Command{Event: "put", Actor: "chi", Unit: "desk", At: monday.Add(4 * time.Hour)}); err != nil {
+	if _, err := c.Do(t.Context(), a.Case, engine.Command{Event: "put", Actor: "chi", Unit: "desk", At: Monday.Add(4 * time.Hour)}); err != nil {
 		t.Fatal(err)
 	}
 	look("wait", false, "At any time", "give", "take_back", "claim", "assign", "forward", "note")
-	c.checkAudit()
+	c.CheckAudit()
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -32,33 +33,27 @@ var withTask = strings.NewReplacer(
   sign:
 `)
 
-// confidentialPermit has no child case, which would have to be confidential too.
-var confidentialPermit = strings.NewReplacer(
-	"version: 1", "version: 1\nconfidential: true", "waits_for: child", "waits_for: agency", "after: all children, ", "",
-	"    opens:\n      opinion: {procedure: opinion, at: police, with: {question: form, about: name}}\n", "",
-).Replace(files["permit"])
-
-func taskCity(t *testing.T) *city {
-	return cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})}, withTask.Replace(files["permit"]))
+func taskCity(t *testing.T) *City {
+	return CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})}, withTask.Replace(ProcedureTexts["permit"]))
 }
 
 var found = engine.Command{Event: "found", Values: map[string]string{"size": "7"}}
 
 func TestAProgramDoesItsStep(t *testing.T) {
-	for name, permit := range map[string]string{"plain": files["permit"], "confidential": confidentialPermit} {
+	for name, permit := range map[string]string{"plain": ProcedureTexts["permit"], "confidential": ConfidentialPermit} {
 		t.Run(name, func(t *testing.T) {
-			c, ctx := cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})}, withTask.Replace(permit)), t.Context()
-			id := c.open("").Case
-			c.open("")
-			c.do(id, "verify", "an", monday)
-			if waiting := c.cases("ward", engine.Query{Task: "registry"}); len(waiting) != 1 || deref(waiting[0].WaitsFor) != "program" {
+			c, ctx := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})}, withTask.Replace(permit)), t.Context()
+			id := c.Open("").Case
+			c.Open("")
+			c.MustDo(id, "verify", "an", Monday)
+			if waiting := c.FindCases("ward", engine.Query{Task: "registry"}); len(waiting) != 1 || Deref(waiting[0].WaitsFor) != "program" {
 				t.Fatalf("waiting: %+v", waiting)
 			}
 			for _, cmd := range []engine.Command{
 				{Event: "found", Actor: "an", Values: found.Values}, {Event: "withdraw", Actor: engine.Program}, {Event: engine.Claim, Actor: engine.Program},
 				{Event: engine.Note, Actor: engine.Program, Values: map[string]string{engine.Reason: "x"}}, {Event: engine.TakeBack, Actor: engine.Program},
 			} {
-				if _, err := c.Do(ctx, id, cmd); refusal(err) != "not_yours" {
+				if _, err := c.Do(ctx, id, cmd); RefusalCode(err) != "not_yours" {
 					t.Errorf("%s by %s: %v", cmd.Event, cmd.Actor, err)
 				}
 			}
@@ -66,19 +61,19 @@ func TestAProgramDoesItsStep(t *testing.T) {
 				t.Fatal("an officer posed as the program")
 			}
 			var seen []string
-			must(t, c.Work(ctx, "registry", func(_ context.Context, c view.CaseDetail) (engine.Command, error) {
+			Must(t, c.Work(ctx, "registry", func(_ context.Context, c view.CaseDetail) (engine.Command, error) {
 				seen = append(seen, c.Values["name"])
 				return found, nil
 			}))
-			must(t, c.RunOnce(ctx))
-			v := c.caseOf("ward", id)
+			Must(t, c.RunOnce(ctx))
+			v := c.CaseOf("ward", id)
 			if last := v.Journal[len(v.Journal)-1]; v.State != "sign" || v.Task != "" || v.Values["size"] != "7" || last.Actor != "program" || !slices.Equal(seen, []string{"Trần Thị B"}) {
 				t.Errorf("in %s after %+v; the program saw %q", v.State, last, seen)
 			}
-			if _, err := c.Do(ctx, id, engine.Command{Event: engine.TakeBack, Actor: "an"}); refusal(err) != "final" {
+			if _, err := c.Do(ctx, id, engine.Command{Event: engine.TakeBack, Actor: "an"}); RefusalCode(err) != "final" {
 				t.Errorf("taking back after the program: %v", err)
 			}
-			c.checkAudit()
+			c.CheckAudit()
 		})
 	}
 }
@@ -86,80 +81,80 @@ func TestAProgramDoesItsStep(t *testing.T) {
 func TestAFailingProgramRunsOutOfTimeAndAccusesNobody(t *testing.T) {
 	c, ctx := taskCity(t), t.Context()
 	var ids []string
-	must(t, c.Work(ctx, "registry", func(_ context.Context, c view.CaseDetail) (engine.Command, error) {
+	Must(t, c.Work(ctx, "registry", func(_ context.Context, c view.CaseDetail) (engine.Command, error) {
 		if ids = append(ids, c.TaskID); len(ids) == 1 {
 			return engine.Command{Event: "found"}, nil // refused: it lacks the size
 		}
 		return engine.Command{}, errors.New("down")
 	}))
-	id := c.open("").Case
-	c.do(id, "verify", "an", monday)
-	must(t, c.RunOnce(ctx))
-	if p := c.parked(); len(p) != 1 || p[0].Subscription != "task:registry" || !strings.Contains(p[0].Error, "Cỡ") {
+	id := c.Open("").Case
+	c.MustDo(id, "verify", "an", Monday)
+	Must(t, c.RunOnce(ctx))
+	if p := c.Parked(); len(p) != 1 || p[0].Subscription != "task:registry" || !strings.Contains(p[0].Error, "Cỡ") {
 		t.Fatalf("parked: %+v", p)
 	}
-	c.do(id, engine.TakeBack, "an", monday)
-	c.do(id, "verify", "an", monday)
-	c.do(id, engine.Claim, "binh", monday)
-	must(t, c.Retry(ctx, "registry"))
-	must(t, c.Advance(ctx, monday.Add(2*time.Hour)))
+	c.MustDo(id, engine.TakeBack, "an", Monday)
+	c.MustDo(id, "verify", "an", Monday)
+	c.MustDo(id, engine.Claim, "binh", Monday)
+	Must(t, c.Retry(ctx, "registry"))
+	Must(t, c.Advance(ctx, Monday.Add(2*time.Hour)))
 	runs := len(ids)
-	must(t, c.Advance(ctx, monday.Add(3*time.Hour)))
-	v := c.caseOf("ward", id)
-	if v.State != "sign" || v.Overdue || len(v.Findings) > 0 || len(c.parked()) > 0 {
-		t.Errorf("in %s, overdue %t, with %+v; parked %+v", v.State, v.Overdue, v.Findings, c.parked())
+	Must(t, c.Advance(ctx, Monday.Add(3*time.Hour)))
+	v := c.CaseOf("ward", id)
+	if v.State != "sign" || v.Overdue || len(v.Findings) > 0 || len(c.Parked()) > 0 {
+		t.Errorf("in %s, overdue %t, with %+v; parked %+v", v.State, v.Overdue, v.Findings, c.Parked())
 	}
-	if i := slices.IndexFunc(v.Holders, func(h view.HolderTime) bool { return deref(h.Officer) == "binh" }); v.Holders[i].Worked != 0 {
+	if i := slices.IndexFunc(v.Holders, func(h view.HolderTime) bool { return Deref(h.Officer) == "binh" }); v.Holders[i].Worked != 0 {
 		t.Errorf("charged: %+v", v.Holders[i])
 	}
 	if runs < 3 || len(ids) != runs || len(slices.Compact(ids)) != 1 {
 		t.Errorf("%d runs in time; task ids %q", runs, ids)
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 func TestAdvanceStopsAtEachRetry(t *testing.T) {
 	c, ctx := taskCity(t), t.Context()
 	var calls []time.Duration
-	must(t, c.Work(ctx, "registry", func(ctx context.Context, _ view.CaseDetail) (engine.Command, error) {
+	Must(t, c.Work(ctx, "registry", func(ctx context.Context, _ view.CaseDetail) (engine.Command, error) {
 		now, err := c.Now(ctx)
-		if calls = append(calls, now.Sub(monday).Round(time.Second)); len(calls) < 3 {
+		if calls = append(calls, now.Sub(Monday).Round(time.Second)); len(calls) < 3 {
 			err = errors.New("down")
 		}
 		return found, err
 	}))
-	id := c.open("").Case
-	c.do(id, "verify", "an", monday)
-	must(t, c.Advance(ctx, monday.Add(3*time.Hour))) // past the limit of the step
-	if v := c.caseOf("ward", id); v.Values["size"] != "7" || !slices.Equal(calls, []time.Duration{0, 5 * time.Second, 15 * time.Second}) {
+	id := c.Open("").Case
+	c.MustDo(id, "verify", "an", Monday)
+	Must(t, c.Advance(ctx, Monday.Add(3*time.Hour))) // past the limit of the step
+	if v := c.CaseOf("ward", id); v.Values["size"] != "7" || !slices.Equal(calls, []time.Duration{0, 5 * time.Second, 15 * time.Second}) {
 		t.Errorf("the values are %v after calls at %v", v.Values, calls)
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 // A timer leads to the program's step, whose own limit also lies within the jump.
 func TestAdvanceStopsAtEachTimer(t *testing.T) {
-	permit := strings.Replace(withTask.Replace(files["permit"]), "      verify: {title: Tra cứu | Look up,", "      verify: {title: Tra cứu | Look up, after: expiry,", 1)
-	c, ctx := cityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})}, permit), t.Context()
-	must(t, c.Work(ctx, "registry", func(context.Context, view.CaseDetail) (engine.Command, error) { return found, nil }))
-	id := c.open("").Case
-	due := c.row("ward", id).Visit.Due
-	must(t, c.Advance(ctx, monday.AddDate(0, 1, 0)))
-	journal := c.journal("ward", id)
+	permit := strings.Replace(withTask.Replace(ProcedureTexts["permit"]), "      verify: {title: Tra cứu | Look up,", "      verify: {title: Tra cứu | Look up, after: expiry,", 1)
+	c, ctx := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})}, permit), t.Context()
+	Must(t, c.Work(ctx, "registry", func(context.Context, view.CaseDetail) (engine.Command, error) { return found, nil }))
+	id := c.Open("").Case
+	due := c.Row("ward", id).Visit.Due
+	Must(t, c.Advance(ctx, Monday.AddDate(0, 1, 0)))
+	journal := c.Entries("ward", id)
 	if i := slices.IndexFunc(journal, func(e casefile.Entry) bool { return e.Event == "found" }); i < 0 || journal[i].At.Sub(due) > time.Millisecond {
-		t.Errorf("the step was due at %s: %s", due, render.Text(c.caseOf("ward", id), i18n.EN))
+		t.Errorf("the step was due at %s: %s", due, render.Text(c.CaseOf("ward", id), i18n.EN))
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 func TestAdvanceOverAYearOfFailuresIsBounded(t *testing.T) {
-	c, calls, end := virtualCity(t), 0, monday.AddDate(1, 0, 0)
-	c.subscribe("mail", func(context.Context, view.Event) error {
+	c, calls, end := VirtualCity(t), 0, Monday.AddDate(1, 0, 0)
+	c.Subscribe("mail", func(context.Context, view.Event) error {
 		calls++
 		return errors.New("down")
 	})
-	c.open("")
-	must(t, c.Advance(t.Context(), end))
+	c.Open("")
+	Must(t, c.Advance(t.Context(), end))
 	if now, err := c.Now(t.Context()); err != nil || now.Before(end) || calls < 100 || calls > 120 {
 		t.Errorf("at %s after %d calls: %v", now, calls, err)
 	}
@@ -167,27 +162,27 @@ func TestAdvanceOverAYearOfFailuresIsBounded(t *testing.T) {
 
 // The worker's engine has a clock that is a little behind that of the engine which gave the task.
 func TestAWorkerWithASlowClockLosesNoTask(t *testing.T) {
-	ctx, s, now := t.Context(), memory.New(memory.Config{}), monday
-	ahead := &toldCity{city: cityWith(t, engine.Config{Store: s, Now: func() time.Time { return now }, Skew: -1}, withTask.Replace(files["permit"]))}
+	ctx, s, now := t.Context(), memory.New(memory.Config{}), Monday
+	ahead := CityWith(t, engine.Config{Store: s, Now: func() time.Time { return now }, Skew: -1}, withTask.Replace(ProcedureTexts["permit"]))
 	now = now.Add(time.Minute)
-	id := ahead.file("")
+	id := ahead.OpenWithContact("")
 	now = now.Add(time.Minute)
-	ahead.act(id, "verify", "an")
-	behind := openCity(t, engine.Config{Store: s, Now: func() time.Time { return now.Add(-time.Millisecond) }, Skew: -1})
-	must(t, behind.Work(ctx, "registry", func(context.Context, view.CaseDetail) (engine.Command, error) { return found, nil }))
-	must(t, behind.RunOnce(ctx))
+	ahead.Act(id, "verify", "an")
+	behind := OpenCity(t, engine.Config{Store: s, Now: func() time.Time { return now.Add(-time.Millisecond) }, Skew: -1})
+	Must(t, behind.Work(ctx, "registry", func(context.Context, view.CaseDetail) (engine.Command, error) { return found, nil }))
+	Must(t, behind.RunOnce(ctx))
 	now = now.Add(time.Minute)
-	must(t, behind.RunOnce(ctx))
-	if state := behind.row("ward", id).State; state != "sign" {
+	Must(t, behind.RunOnce(ctx))
+	if state := behind.Row("ward", id).State; state != "sign" {
 		t.Errorf("the case is in %s", state)
 	}
 }
 
 func TestAProgramIsOvertaken(t *testing.T) {
 	c, ctx := taskCity(t), t.Context()
-	noted, withdrawn := c.open("").Case, c.open("").Case
+	noted, withdrawn := c.Open("").Case, c.Open("").Case
 	runs := map[string]int{}
-	must(t, c.Work(ctx, "registry", func(ctx context.Context, v view.CaseDetail) (_ engine.Command, err error) {
+	Must(t, c.Work(ctx, "registry", func(ctx context.Context, v view.CaseDetail) (_ engine.Command, err error) {
 		switch runs[v.ID]++; {
 		case v.ID == withdrawn:
 			_, err = c.Do(ctx, v.ID, engine.Command{Event: "withdraw", Actor: engine.Applicant})
@@ -196,25 +191,25 @@ func TestAProgramIsOvertaken(t *testing.T) {
 		}
 		return found, err
 	}))
-	c.do(noted, "verify", "an", monday)
-	c.do(withdrawn, "verify", "an", monday)
-	c.load(merged) // their log is now that of a ward which another continues
-	must(t, c.RunOnce(ctx))
-	if a, b := c.row("ward", noted), c.row("ward", withdrawn); a.State != "sign" || b.State != "withdrawn" || runs[noted] != 2 || runs[withdrawn] != 1 || len(c.parked()) > 0 {
-		t.Errorf("in %s and %s after %v; parked %+v", a.State, b.State, runs, c.parked())
+	c.MustDo(noted, "verify", "an", Monday)
+	c.MustDo(withdrawn, "verify", "an", Monday)
+	c.Load(MergedWard) // their log is now that of a ward which another continues
+	Must(t, c.RunOnce(ctx))
+	if a, b := c.Row("ward", noted), c.Row("ward", withdrawn); a.State != "sign" || b.State != "withdrawn" || runs[noted] != 2 || runs[withdrawn] != 1 || len(c.Parked()) > 0 {
+		t.Errorf("in %s and %s after %v; parked %+v", a.State, b.State, runs, c.Parked())
 	}
 }
 
 func TestAMoveCanForbidTakingItBack(t *testing.T) {
 	c := taskCity(t)
-	id := c.open("").Case
-	c.do(id, "charge", "an", monday)
+	id := c.Open("").Case
+	c.MustDo(id, "charge", "an", Monday)
 	_, err := c.Do(t.Context(), id, engine.Command{Event: engine.TakeBack, Actor: "an"})
-	isOffered := slices.ContainsFunc(c.caseOf("ward", id).Next, func(o view.Option) bool { return o.Event == engine.TakeBack && o.Possible })
-	if refusal(err) != "final" || isOffered {
+	isOffered := slices.ContainsFunc(c.CaseOf("ward", id).Next, func(o view.Option) bool { return o.Event == engine.TakeBack && o.Possible })
+	if RefusalCode(err) != "final" || isOffered {
 		t.Errorf("offered %t: %v", isOffered, err)
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 func TestAWorkerNeedsItsTask(t *testing.T) {

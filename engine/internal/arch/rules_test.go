@@ -31,7 +31,7 @@ var layers = [][]string{
 	{"adapters/render"},
 	{"adapters/internal"},
 	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/eventlog", "adapters/listfile", "adapters/annex", "adapters/bpmn", "adapters/attachmentfolder", "adapters/attachmentbucket", "adapters/sealfolder", "adapters/httppost", "adapters/mail"}, // never each other
-	{"engine/enginetest"},
+	{"engine/enginetest", "engine/internal/testcity"},
 	{"adapters/httpapi"},
 	{"adapters/console"},
 	{"cmd", "engine/examples"},

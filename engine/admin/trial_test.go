@@ -1,4 +1,4 @@
-package engine_test
+package admin_test
 
 import (
 	"errors"
@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/procedures"
 )
@@ -18,11 +19,11 @@ import (
 // A draft is tried with the district's officers, and players for the missing roles. The
 // district's store does not change.
 func TestTrialLeavesNothingBehind(t *testing.T) {
-	c := virtualCity(t)
-	c.open("")
+	c := VirtualCity(t)
+	c.Open("")
 	end := func() int64 {
 		p, err := admin.Progress(t.Context(), c.Engine, "ward")
-		must(t, err)
+		Must(t, err)
 		return p.Positions["ward"]
 	}
 	entries := end()
@@ -37,19 +38,19 @@ func TestTrialLeavesNothingBehind(t *testing.T) {
 			t.Fatal(err)
 		}
 		there, err := trial.Operator().Within("police").District(t.Context())
-		if err != nil || len(there.Units[0].Officers) != 2 || there.Units[0].Officers["trial-hq-1"] == nil || deref(there.Units[0].Head) == "dung" {
+		if err != nil || len(there.Units[0].Officers) != 2 || there.Units[0].Officers["trial-hq-1"] == nil || Deref(there.Units[0].Head) == "dung" {
 			t.Errorf("who serves elsewhere is shown: %+v, %v", there.Units, err)
 		}
-		if err := trial.Advance(t.Context(), monday); err != nil {
+		if err := trial.Advance(t.Context(), Monday); err != nil {
 			t.Fatal(err)
 		}
 		a, err := trial.As(engine.Identity{District: "ward", Officer: "trial-one_stop-1"}).OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{
-			Values: map[string]string{"applicant_name": "Trần Thị B"}, Documents: map[string]string{"application": scan},
+			Values: map[string]string{"applicant_name": "Trần Thị B"}, Documents: map[string]string{"application": ScanID},
 		}})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := trial.Advance(t.Context(), monday.Add(9*24*time.Hour)); err != nil {
+		if err := trial.Advance(t.Context(), Monday.Add(9*24*time.Hour)); err != nil {
 			t.Fatal(err)
 		}
 		now, err := trial.Operator().In(i18n.EN).Case(t.Context(), a.Case)
@@ -62,7 +63,7 @@ func TestTrialLeavesNothingBehind(t *testing.T) {
 		t.Errorf("the same walk gives %s, then %s", a, b)
 	}
 	after, err := c.Health(t.Context())
-	if m, look := c.Procedure(t.Context(), "permit", 0); err != nil || look != nil || !after.Now.Equal(before.Now) || end() != entries || string(m.File) != files["permit"] {
+	if m, look := c.Procedure(t.Context(), "permit", 0); err != nil || look != nil || !after.Now.Equal(before.Now) || end() != entries || string(m.File) != ProcedureTexts["permit"] {
 		t.Errorf("the trial is seen in the district: %+v, then %+v, %v, %v", before, after, err, look)
 	}
 	draft.Text = []byte(strings.Replace(string(draft.Text), "owner: signer", "owner: nowhere", 1))
@@ -74,29 +75,29 @@ func TestTrialLeavesNothingBehind(t *testing.T) {
 // A trial has the district's real officers and their addresses, but its cases are invented. Nothing
 // that happens in it may reach a sender, an observer or the server log.
 func TestTrialReachesNobodyOutside(t *testing.T) {
-	ctx, mail, log, observed := t.Context(), new(outbox), new(strings.Builder), 0
-	c := cityWith(t, engine.Config{
+	ctx, mail, log, observed := t.Context(), new(Outbox), new(strings.Builder), 0
+	c := CityWith(t, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Log: slog.New(slog.NewTextHandler(log, nil)),
 		Plugins: []engine.Plugin{notification.New(notification.Config{Mail: mail, Gateway: mail})}, Observe: func(engine.Observation) { observed++ },
-	}, files["permit"])
-	c.load(wardWithMail)
-	must(t, c.Advance(ctx, monday))
-	mail.take()
+	}, ProcedureTexts["permit"])
+	c.Load(WardWithMail)
+	Must(t, c.Advance(ctx, Monday))
+	mail.Take()
 	log.Reset()
 	observed = 0
 
-	trial, err := admin.For(c.Client).Trial(ctx, memory.New(memory.Config{Virtual: true}), engine.File{Name: "permit.yaml", Text: []byte(files["permit"])})
-	must(t, err)
-	must(t, trial.Advance(ctx, monday))
-	an, o := trial.As(engine.Identity{District: "ward", Officer: "an"}), opening("")
+	trial, err := admin.For(c.Client).Trial(ctx, memory.New(memory.Config{Virtual: true}), engine.File{Name: "permit.yaml", Text: []byte(ProcedureTexts["permit"])})
+	Must(t, err)
+	Must(t, trial.Advance(ctx, Monday))
+	an, o := trial.As(engine.Identity{District: "ward", Officer: "an"}), PermitOpening("")
 	o.At = time.Time{}
 	opened, err := an.OpenCase(ctx, o)
-	must(t, err)
-	must(t, trial.Advance(ctx, monday.AddDate(0, 0, 2))) // the case is late, and it is in the morning's digest
+	Must(t, err)
+	Must(t, trial.Advance(ctx, Monday.AddDate(0, 0, 2))) // the case is late, and it is in the morning's digest
 	_, err = an.Case(ctx, opened.Case)                   // a real engine logs who reads personal values
-	must(t, err)
+	Must(t, err)
 
-	for _, n := range mail.take() {
+	for _, n := range mail.Take() {
 		t.Errorf("the trial sent %q to %s", n.Subject, n.To.Email)
 	}
 	if observed > 0 || log.Len() > 0 {

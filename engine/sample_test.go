@@ -11,14 +11,15 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/backup"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
 
 func TestASampleCanBeDrawnAgainAndNotSteered(t *testing.T) {
-	c, ctx := staffedCity(t), t.Context()
+	c, ctx := StaffedCity(t), t.Context()
 	var want, ids []string
 	for i := range 30 {
-		opened := c.open(fmt.Sprint(i))
+		opened := c.Open(fmt.Sprint(i))
 		want, ids = append(want, opened.Number), append(ids, opened.Case)
 	}
 	rank := func(number string) string {
@@ -28,7 +29,7 @@ func TestASampleCanBeDrawnAgainAndNotSteered(t *testing.T) {
 	draw := func(from *engine.Client, upTo map[string]int64) (numbers []string, how *view.Sample) {
 		t.Helper()
 		doc, err := from.Cases(ctx, engine.Query{Sample: &engine.Sample{Size: 5, Seed: "xổ số 48213", UpTo: upTo}})
-		must(t, err)
+		Must(t, err)
 		for _, drawn := range doc.Cases {
 			numbers = append(numbers, drawn.Number)
 		}
@@ -40,15 +41,15 @@ func TestASampleCanBeDrawnAgainAndNotSteered(t *testing.T) {
 	}
 
 	for i := range 60 { // the ward has learnt the seed, and adds cases and moves the others
-		c.open(fmt.Sprint("later", i))
+		c.Open(fmt.Sprint("later", i))
 		if i < len(ids) {
-			c.do(ids[i], engine.Claim, "an", time.Time{})
+			c.MustDo(ids[i], engine.Claim, "an", time.Time{})
 		}
 	}
 	if got, _ := draw(c.Within("ward"), nil); slices.Equal(got, want[:5]) {
 		t.Error("the later cases change nothing, so this test shows nothing")
 	}
-	for name, from := range map[string]*engine.Client{"the ward": c.Within("ward"), "an audit copy": c.backup(backup.Options{ForAudit: true}).Within("")} {
+	for name, from := range map[string]*engine.Client{"the ward": c.Within("ward"), "an audit copy": c.MustBackUp(backup.Options{ForAudit: true}).Within("")} {
 		if got, how := draw(from, sealed.UpTo); !slices.Equal(got, want[:5]) || how.Among != 30 {
 			t.Errorf("%s draws %v from %d", name, got, how.Among)
 		}

@@ -1,4 +1,4 @@
-package engine_test
+package admin_test
 
 import (
 	"context"
@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -32,36 +33,36 @@ type machine struct {
 // newMachine returns a machine whose clock shows start, and the one case of its store.
 func newMachine(t *testing.T, start time.Time) (*machine, string) {
 	m := &machine{t: t, began: time.Now()}
-	m.wrong.Store(int64(start.Sub(monday)))
+	m.wrong.Store(int64(start.Sub(Monday)))
 	m.store = memory.New(memory.Config{Now: m.now})
 	c := m.start()
-	for _, file := range []string{inspectorate, police, staffedWard} {
-		c.load(file)
+	for _, file := range []string{Inspectorate, Police, StaffedWard} {
+		c.Load(file)
 	}
 	time.Sleep(time.Second)
-	o := opening("")
+	o := PermitOpening("")
 	o.At = time.Time{}
 	opened, err := c.OpenCase(t.Context(), o)
-	must(t, err)
+	Must(t, err)
 	return m, opened.Case
 }
 
 func (m *machine) now() time.Time {
-	return monday.Add(time.Since(m.began) + time.Duration(m.wrong.Load()))
+	return Monday.Add(time.Since(m.began) + time.Duration(m.wrong.Load()))
 }
 
 func (m *machine) leap(by time.Duration) { m.wrong.Add(int64(by)) }
 
 // start opens a new engine, as a new process does.
-func (m *machine) start() *city {
-	return openCity(m.t, engine.Config{
-		Store: m.store, Now: m.now, Procedures: file, Calendars: procedures.Calendar, Poll: time.Minute,
+func (m *machine) start() *City {
+	return OpenCity(m.t, engine.Config{
+		Store: m.store, Now: m.now, Procedures: ProcedureFile, Calendars: procedures.Calendar, Poll: time.Minute,
 		Log: slog.New(slog.NewTextHandler(&m.log, nil)),
 	})
 }
 
 // run starts an engine that does its background work until stop is called.
-func (m *machine) run() (c *city, stop func()) {
+func (m *machine) run() (c *City, stop func()) {
 	c = m.start()
 	ctx, cancel := context.WithCancel(m.t.Context())
 	go c.Run(ctx)
@@ -69,40 +70,40 @@ func (m *machine) run() (c *city, stop func()) {
 	return c, func() { cancel(); synctest.Wait() }
 }
 
-func (c *city) holds() bool {
-	c.t.Helper()
-	hold, err := admin.Hold(c.t.Context(), c.Engine)
-	must(c.t, err)
+func holds(c *City) bool {
+	c.T.Helper()
+	hold, err := admin.Hold(c.T.Context(), c.Engine)
+	Must(c.T, err)
 	return hold != nil
 }
 
-func (c *city) claim(id string) error {
-	_, err := c.Do(c.t.Context(), id, engine.Command{Event: engine.Claim, Actor: "an"})
+func claim(c *City, id string) error {
+	_, err := c.Do(c.T.Context(), id, engine.Command{Event: engine.Claim, Actor: "an"})
 	return err
 }
 
 func TestALeapEndsNoCaseAndMakesNobodyLate(t *testing.T) {
 	for _, by := range []time.Duration{365 * day, 2 * day, 6 * time.Minute, -time.Hour, -365 * day} {
 		synctest.Test(t, func(t *testing.T) {
-			m, id := newMachine(t, monday)
+			m, id := newMachine(t, Monday)
 			c, stop := m.run()
 			m.leap(by)
 			time.Sleep(3 * time.Minute)
-			if err := c.claim(id); !errors.Is(err, engine.ErrUnavailable) || !strings.Contains(err.Error(), "clock shows") {
+			if err := claim(c, id); !errors.Is(err, engine.ErrUnavailable) || !strings.Contains(err.Error(), "clock shows") {
 				t.Errorf("%v: a command: %v", by, err)
 			}
 			list, err := c.Cases(t.Context(), engine.Query{})
-			if err != nil || list.AsOf.Hold == nil || list.AsOf.At.Sub(monday).Round(time.Minute) != 3*time.Minute || list.Cases[0].Overdue {
+			if err != nil || list.AsOf.Hold == nil || list.AsOf.At.Sub(Monday).Round(time.Minute) != 3*time.Minute || list.Cases[0].Overdue {
 				t.Errorf("%v: a query: %+v, %v", by, list, err)
 			}
-			if seq := c.row("ward", id).Seq; seq != 1 || !m.start().holds() {
+			if seq := c.Row("ward", id).Seq; seq != 1 || !holds(m.start()) {
 				t.Errorf("%v: entry %d is written, or another process believes the clock", by, seq)
 			}
 			m.leap(-by)
 			time.Sleep(2 * time.Minute)
-			must(t, c.claim(id))
+			Must(t, claim(c, id))
 			stop()
-			if log := m.log.String(); strings.Count(log, "not believed") != 1 || strings.Count(log, "\n") != 2 || m.start().holds() {
+			if log := m.log.String(); strings.Count(log, "not believed") != 1 || strings.Count(log, "\n") != 2 || holds(m.start()) {
 				t.Errorf("%v: it still holds, or the log is:\n%s", by, log)
 			}
 		})
@@ -116,23 +117,23 @@ func TestWhatHoldsAtStart(t *testing.T) {
 		gap   time.Duration
 		holds bool
 	}{
-		"a weekend":           {monday, 3 * day, false},
-		"ten working days":    {monday, 14 * day, false},
-		"eleven working days": {monday, 15 * day, true},
+		"a weekend":           {Monday, 3 * day, false},
+		"ten working days":    {Monday, 14 * day, false},
+		"eleven working days": {Monday, 15 * day, true},
 		"ten, around Tết":     {beforeTet, 21 * day, false},
-		"beyond the calendar": {monday, 200 * 365 * day, true},
-		"four minutes behind": {monday, -4 * time.Minute, false},
-		"six minutes behind":  {monday, -6 * time.Minute, true},
+		"beyond the calendar": {Monday, 200 * 365 * day, true},
+		"four minutes behind": {Monday, -4 * time.Minute, false},
+		"six minutes behind":  {Monday, -6 * time.Minute, true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			m, _ := newMachine(t, c.start)
 			m.leap(c.gap)
 			city := m.start()
-			if city.holds() != c.holds {
+			if holds(city) != c.holds {
 				t.Errorf("%s: holds: %v", name, !c.holds)
 			}
 			m.leap(-c.gap)
-			if time.Sleep(2 * time.Second); c.holds && city.holds() {
+			if time.Sleep(2 * time.Second); c.holds && holds(city) {
 				t.Errorf("%s: it holds although the clock was put right", name)
 			}
 		})
@@ -143,14 +144,14 @@ func TestAServerWithoutWorkIsNotDown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := &machine{t: t, began: time.Now()}
 		m.store = memory.New(memory.Config{Now: m.now})
-		m.start().load(inspectorate)
+		m.start().Load(Inspectorate)
 		_, stop := m.run()
 		for range 4 { // small corrections of the clock add up to nothing
 			time.Sleep(4 * day)
 			m.leap(4 * time.Minute)
 		}
 		time.Sleep(2 * time.Minute)
-		if stop(); m.start().holds() || m.log.Len() > 0 {
+		if stop(); holds(m.start()) || m.log.Len() > 0 {
 			t.Errorf("it holds:\n%s", &m.log)
 		}
 	})
@@ -158,30 +159,30 @@ func TestAServerWithoutWorkIsNotDown(t *testing.T) {
 
 func TestConfirmedDowntimeHidesNoLateness(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		m, id := newMachine(t, monday)
+		m, id := newMachine(t, Monday)
 		time.Sleep(30 * day)
 		server, stop := m.run()
 		defer stop()
 		c, backups := m.start(), 0
 		backUp := func(context.Context) error { backups++; return nil }
-		if _, err := admin.For(c.as("ward", "gam")).ConfirmClock(t.Context(), m.now(), backUp); !errors.Is(err, engine.ErrDenied) {
+		if _, err := admin.For(c.AsOfficer("ward", "gam")).ConfirmClock(t.Context(), m.now(), backUp); !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("the administrator of one ward: %v", err)
 		}
 		if _, err := admin.For(c.Client).ConfirmClock(t.Context(), m.now().Add(-day), backUp); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("another day: %v", err)
 		}
 		full := errors.New("the disk is full")
-		if _, err := admin.For(c.Client).ConfirmClock(t.Context(), m.now(), func(context.Context) error { return full }); err != full || !server.holds() {
+		if _, err := admin.For(c.Client).ConfirmClock(t.Context(), m.now(), func(context.Context) error { return full }); err != full || !holds(server) {
 			t.Errorf("without a backup: %v", err)
 		}
 		_, err := admin.For(c.Client).ConfirmClock(t.Context(), m.now().Truncate(time.Minute), backUp)
-		must(t, err)
+		Must(t, err)
 		time.Sleep(2 * time.Minute)
-		if v := server.caseOf("ward", id); server.holds() || backups != 1 || !v.Overdue || server.row("ward", id).Seq != v.Seq {
+		if v := server.CaseOf("ward", id); holds(server) || backups != 1 || !v.Overdue || server.Row("ward", id).Seq != v.Seq {
 			t.Errorf("%d backups; %+v", backups, v.Case)
 		}
 		history, err := admin.For(c.Client).DistrictHistory(t.Context())
-		must(t, err)
+		Must(t, err)
 		if last := history.Changes[len(history.Changes)-1]; !strings.HasPrefix(last.Message, "clock confirmed: from 02/03/2026") || last.By == "" {
 			t.Errorf("the register ends with %+v", last)
 		}
@@ -196,7 +197,7 @@ func TestConfirmedDowntimeHidesNoLateness(t *testing.T) {
 
 func TestEntriesInTheFutureAreReportedAndCannotBeConfirmed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		m, _ := newMachine(t, monday.AddDate(0, 6, 0))
+		m, _ := newMachine(t, Monday.AddDate(0, 6, 0))
 		m.wrong.Store(0)
 		if _, err := admin.For(m.start().Client).ConfirmClock(t.Context(), m.now(), nil); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "restore") {
 			t.Errorf("confirming: %v", err)

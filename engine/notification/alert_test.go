@@ -1,4 +1,4 @@
-package engine_test
+package notification_test
 
 import (
 	"strings"
@@ -9,61 +9,62 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // Neither the night, nor a choice, nor a new address keeps an officer from hearing of it.
 func TestAnOfficerIsToldOfAChangeToTheirAccount(t *testing.T) {
-	c := newToldCity(t, files["permit"], nil)
+	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
 	chi := engine.Identity{District: "ward", Officer: "chi"}
 	_, err := notification.For(c.As(chi)).SetSettings(t.Context(), view.NotificationSettings{Language: i18n.EN})
-	must(t, err)
+	Must(t, err)
 	c.expect(13*time.Hour, "")
 	invite := func(id string, isReset bool) {
 		by := engine.Identity{District: "ward", Officer: "an"}
-		must(t, core.HostOf(c.Engine).RecordCredential(t.Context(), core.Credential{IsInvitation: true, IsReset: isReset, ID: id, For: chi, By: by, Until: monday.AddDate(0, 0, 3)}))
+		Must(t, core.HostOf(c.Engine).RecordCredential(t.Context(), core.Credential{IsInvitation: true, IsReset: isReset, ID: id, For: chi, By: by, Until: Monday.AddDate(0, 0, 3)}))
 	}
 	invite("first", false)
 	c.expect(time.Second, "")
 	invite("second", true)
 	wantWords(t, c.expect(time.Second, "chi:account")[0], "Phạm Chi", "reset your password", "Done by: Nguyễn An")
 
-	c.isDown = true
-	moved := strings.NewReplacer("chi@ward", "thief@ward", "Lê Bình", "Lê Thị Bình").Replace(wardWithMail)
-	c.load(moved)
+	c.IsDown = true
+	moved := strings.NewReplacer("chi@ward", "thief@ward", "Lê Bình", "Lê Thị Bình").Replace(WardWithMail)
+	c.Load(moved)
 	c.expect(time.Second, "")
-	c.isDown = false
+	c.IsDown = false
 	if told := c.expect(time.Minute, "chi:account")[0]; told.To.Email != "chi@ward.example" {
 		t.Errorf("it went to %s", told.To.Email)
 	}
-	c.load(strings.Replace(moved, "email: an@", "login: other, email: an@", 1))
+	c.Load(strings.Replace(moved, "email: an@", "login: other, email: an@", 1))
 	c.expect(time.Second, "an:account")
 	c.expect(time.Hour, "")
 }
 
 // The districts that a ward continues have its names too, but no round that would send and drop an alert.
 func TestAMergerKeepsNoOldAddress(t *testing.T) {
-	c := newToldCity(t, files["permit"], nil)
-	town := replaced(wardWithMail, "district: ward", "district: town\ncontinues: ward")
-	town = replaced(town, "binh@ward", "binh@town")
-	c.load(town)
-	c.load(replaced(town, "chi@ward", "chi@town"))
+	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
+	town := Replaced(WardWithMail, "district: ward", "district: town\ncontinues: ward")
+	town = Replaced(town, "binh@ward", "binh@town")
+	c.Load(town)
+	c.Load(Replaced(town, "chi@ward", "chi@town"))
 	c.expect(time.Second, "chi:account binh:account")
-	if left, err := c.store.Items(t.Context(), "alert", ""); err != nil || len(left) > 0 {
+	if left, err := c.Store.Items(t.Context(), "alert", ""); err != nil || len(left) > 0 {
 		t.Errorf("%d alerts are left: %v", len(left), err)
 	}
 }
 
 func TestWhoeverLosesPowerToAnAdministratorIsTold(t *testing.T) {
-	c := newToldCity(t, files["permit"], nil)
-	file := strings.NewReplacer("binh@ward.example, roles: [desk", "binh@ward.example, roles: [desk, administrator", "  boss: [office]", "  boss: [office]\n  administrator: [desk]").Replace(wardWithMail)
-	c.load(file)
+	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
+	file := strings.NewReplacer("binh@ward.example, roles: [desk", "binh@ward.example, roles: [desk, administrator", "  boss: [office]", "  boss: [office]\n  administrator: [desk]").Replace(WardWithMail)
+	c.Load(file)
 	change := func(old, next, want string) []view.Notification {
 		t.Helper()
 		file = strings.Replace(file, old, next, 1)
-		_, err := admin.For(c.as("ward", "binh")).LoadDistrict(t.Context(), engine.File{Text: []byte(file)}, admin.LoadOptions{})
-		must(t, err)
+		_, err := admin.For(c.AsOfficer("ward", "binh")).LoadDistrict(t.Context(), engine.File{Text: []byte(file)}, admin.LoadOptions{})
+		Must(t, err)
 		return c.expect(time.Second, want)
 	}
 	told := change("procedures:", `leave: [{officer: chi, from: "2026-01-05", to: "2026-12-30", substitute: binh}]`+"\nprocedures:", "chi:account")

@@ -1,4 +1,4 @@
-package engine_test
+package audit_test
 
 import (
 	"context"
@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine/audit"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -32,9 +33,9 @@ func (b *busyStore) List(ctx context.Context, q store.Query) ([]store.Row, error
 // that vanished.
 func TestADistrictIsAuditedWhilePeopleWork(t *testing.T) {
 	b := &busyStore{Store: memory.New(memory.Config{Virtual: true})}
-	c := newCity(t, b, nil)
-	id := c.open("").Case
-	c.open("")
+	c := NewCity(t, b, nil)
+	id := c.Open("").Case
+	c.Open("")
 	sound := func(cases, entries int64) (fingerprint string) {
 		t.Helper()
 		v, err := audit.For(c.Client).Audit(t.Context(), "")
@@ -49,8 +50,8 @@ func TestADistrictIsAuditedWhilePeopleWork(t *testing.T) {
 		t.Fatalf("%+v, %v", one, err)
 	}
 	b.meanwhile = func() {
-		c.do(id, "pass", "an", monday.Add(time.Hour))
-		c.open("")
+		c.MustDo(id, "pass", "an", Monday.Add(time.Hour))
+		c.Open("")
 	}
 	if sound(2, 2) != before || b.meanwhile != nil {
 		t.Error("what happened meanwhile was audited, too")
@@ -58,12 +59,12 @@ func TestADistrictIsAuditedWhilePeopleWork(t *testing.T) {
 	if sound(3, 4) == before {
 		t.Error("another entry, and the same fingerprint")
 	}
-	if n, err := c.store.Erase(t.Context(), "ward", uuid.MustParse(id), "name"); n != 1 || err != nil { // and no entry says so
+	if n, err := c.Store.Erase(t.Context(), "ward", uuid.MustParse(id), "name"); n != 1 || err != nil { // and no entry says so
 		t.Fatal(n, err)
 	}
 	for _, ref := range []string{"", id} {
 		v, err := audit.For(c.Client).Audit(t.Context(), ref)
-		if bad := deref(v.FirstDiscrepancy); err != nil || bad.Case != id || bad.Seq != 1 {
+		if bad := Deref(v.FirstDiscrepancy); err != nil || bad.Case != id || bad.Seq != 1 {
 			t.Errorf("%s, entry %d is to blame: %v", bad.Case, bad.Seq, err)
 		}
 	}
@@ -72,15 +73,15 @@ func TestADistrictIsAuditedWhilePeopleWork(t *testing.T) {
 // The audit of a whole store does not take concurrent work for a discrepancy either, and says what it left out.
 func TestAStoreIsAuditedWhilePeopleWork(t *testing.T) {
 	b := &busyStore{Store: memory.New(memory.Config{Virtual: true})}
-	c := newCity(t, b, nil)
-	id := c.open("").Case
+	c := NewCity(t, b, nil)
+	id := c.Open("").Case
 	audit := func(isBusy bool) view.Audit {
 		t.Helper()
 		if isBusy {
-			b.meanwhile = func() { c.open("") }
+			b.meanwhile = func() { c.Open("") }
 		}
 		v, err := audit.Store(t.Context(), b, nil)
-		must(t, err)
+		Must(t, err)
 		return v
 	}
 	if v := audit(true); !v.OK || !v.InUse || v.Cases != 2 || !strings.Contains(v.Verdict.EN, "was in use") {
@@ -89,10 +90,33 @@ func TestAStoreIsAuditedWhilePeopleWork(t *testing.T) {
 	if v := audit(false); !v.OK || v.InUse {
 		t.Errorf("at rest: %+v", v)
 	}
-	if n, err := c.store.Erase(t.Context(), "ward", uuid.MustParse(id), "name"); n != 1 || err != nil { // and no entry says so
+	if n, err := c.Store.Erase(t.Context(), "ward", uuid.MustParse(id), "name"); n != 1 || err != nil { // and no entry says so
 		t.Fatal(n, err)
 	}
-	if v := audit(true); v.OK || deref(v.FirstDiscrepancy).Case != id {
+	if v := audit(true); v.OK || Deref(v.FirstDiscrepancy).Case != id {
 		t.Errorf("work hides a vanished value: %+v", v)
+	}
+}
+
+func TestAnAuditNamesWhatIsMissing(t *testing.T) {
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	first, err := audit.Store(t.Context(), c.Store, nil)
+	if err != nil || !first.OK {
+		t.Fatal(first, err)
+	}
+	if n, err := c.Store.Erase(t.Context(), "ward", uuid.MustParse(id), "name"); n != 1 || err != nil { // and no entry says so
+		t.Fatal(n, err)
+	}
+	v, err := audit.Store(t.Context(), c.Store, nil)
+	if err != nil || v.OK || v.FirstDiscrepancy.Case != id || v.FirstDiscrepancy.Seq != 1 || !strings.Contains(v.FirstDiscrepancy.English, `"name"`) {
+		t.Errorf("%+v, %v", v, err)
+	}
+	if v.Fingerprint != first.Fingerprint {
+		t.Error("the fingerprint depends on what lies beside the journals")
+	}
+	c.MustDo(id, "pass", "an", Monday.Add(time.Hour))
+	if v, _ := audit.Store(t.Context(), c.Store, nil); v.Fingerprint == first.Fingerprint {
+		t.Error("another entry, and the same fingerprint")
 	}
 }

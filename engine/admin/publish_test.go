@@ -1,4 +1,4 @@
-package engine_test
+package admin_test
 
 import (
 	"errors"
@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -56,7 +57,7 @@ func catalogueOf(b *testing.B, s engine.Config, published, runs, districts int) 
 		loading.Go(func() {
 			for i := first; i < districts; i += callers {
 				name := fmt.Sprintf("xa-%d", i)
-				f := districtFile(strings.Replace(head, "district: xa-dong-anh", "district: "+name, 1))
+				f := DistrictFile(strings.Replace(head, "district: xa-dong-anh", "district: "+name, 1))
 				if _, err := admin.For(e.Operator()).LoadDistrict(b.Context(), f, admin.LoadOptions{}); err != nil {
 					b.Error(err)
 				}
@@ -104,14 +105,14 @@ func BenchmarkProvince(b *testing.B) {
 	open := func(e *engine.Engine) func(*testing.B) {
 		return func(b *testing.B) {
 			at, _ := e.Now(b.Context())
-			if at.Before(monday) {
-				at = monday
+			if at.Before(Monday) {
+				at = Monday
 			}
 			for b.Loop() {
 				at = at.Add(10 * time.Second) // a day has 9,999 numbers
 				_, err := e.Operator().Within("xa-0").OpenCase(b.Context(), engine.Opening{Procedure: "certified-copy-0", Command: engine.Command{
 					Actor: "kieu", At: at, Values: map[string]string{"requester": "A", "copies": "2"},
-					Documents: map[string]string{"original": scan, "copy": scan},
+					Documents: map[string]string{"original": ScanID, "copy": ScanID},
 				}})
 				if err != nil {
 					b.Fatal(err)
@@ -149,8 +150,8 @@ func BenchmarkCatalogue(b *testing.B) {
 	} {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
-				doc, err := ask(openCity(b, config).Within(""))
-				must(b, err)
+				doc, err := ask(OpenCity(b, config).Within(""))
+				Must(b, err)
 				render.TextOf(doc, i18n.VI)
 			}
 		})
@@ -160,7 +161,7 @@ func BenchmarkCatalogue(b *testing.B) {
 // The caller may reuse its buffer when Publish returns, as the HTTP server does. The race
 // detector notices a goroutine that still reads it.
 func TestAPublishedFileCanBeOverwrittenAtOnce(t *testing.T) {
-	c := virtualCity(t)
+	c := VirtualCity(t)
 	for i := range 20 {
 		text := fmt.Appendf(nil, "procedure: faulty-%d\n", i)
 		files := []engine.File{{Name: "a.yaml", Text: text}, {Name: "b.yaml", Text: text}}

@@ -1,4 +1,4 @@
-package engine_test
+package admin_test
 
 import (
 	"maps"
@@ -11,21 +11,22 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 )
 
 // A file planned for Thursday is recorded within the first minute of that date,
 // whichever engine runs, and no record has an earlier instant.
 func TestRunRecordsAFileInTheFirstMinuteOfItsDate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		time.Sleep(time.Until(monday))
-		c := newCity(t, memory.New(memory.Config{}), nil)
-		other := reopen(t, c.store, nil)
-		stop := running(t, other.Engine)
+		time.Sleep(time.Until(Monday))
+		c := NewCity(t, memory.New(memory.Config{}), nil)
+		other := AnotherNode(t, c.Store, nil)
+		stop := StartRun(t, other.Engine)
 		time.Sleep(10 * time.Second) // the other has looked
-		thursday := calendar.DateOf(monday.AddDate(0, 0, 3).Date())
-		later := strings.Replace(ward, "binh: [desk]", "cam: [desk]", 1)
-		l, err := c.tryLoad(later, admin.LoadOptions{On: thursday})
-		if err != nil || deref(l.On) != thursday || len(l.Planned) != 1 {
+		thursday := calendar.DateOf(Monday.AddDate(0, 0, 3).Date())
+		later := strings.Replace(Ward, "binh: [desk]", "cam: [desk]", 1)
+		l, err := c.TryLoad(later, admin.LoadOptions{On: thursday})
+		if err != nil || Deref(l.On) != thursday || len(l.Planned) != 1 {
 			t.Fatal(l, err)
 		}
 		desk := func() string {
@@ -60,19 +61,19 @@ func TestRunRecordsAFileInTheFirstMinuteOfItsDate(t *testing.T) {
 // A planned file that can no longer be recorded stops no command, and is reported until
 // a better file is loaded.
 func TestAPlanThatFailsStopsNobody(t *testing.T) {
-	c := virtualCity(t)
-	c.open("")
-	tuesday := calendar.DateOf(monday.AddDate(0, 0, 1).Date())
-	if _, err := c.tryLoad(replaced(ward, "office: {title: Văn phòng | Office,", "office: {title: Văn phòng | Office, phone: '115',"), admin.LoadOptions{On: tuesday, By: "an"}); err != nil {
+	c := VirtualCity(t)
+	c.Open("")
+	tuesday := calendar.DateOf(Monday.AddDate(0, 0, 1).Date())
+	if _, err := c.TryLoad(Replaced(Ward, "office: {title: Văn phòng | Office,", "office: {title: Văn phòng | Office, phone: '115',"), admin.LoadOptions{On: tuesday, By: "an"}); err != nil {
 		t.Fatal(err)
 	}
 	// Meanwhile the unit that the plan changes is dissolved.
-	c.load(strings.NewReplacer("  office: {", "  annex: {succeeds: [office], ", "[office]\n", "[annex]\n").Replace(ward))
-	wednesday := monday.AddDate(0, 0, 2)
+	c.Load(strings.NewReplacer("  office: {", "  annex: {succeeds: [office], ", "[office]\n", "[annex]\n").Replace(Ward))
+	wednesday := Monday.AddDate(0, 0, 2)
 	if err := c.Advance(t.Context(), wednesday); err == nil || !strings.Contains(err.Error(), "annex") {
 		t.Errorf("advance: %v", err)
 	}
-	o := opening("")
+	o := PermitOpening("")
 	o.At = wednesday
 	if _, err := c.OpenCase(t.Context(), o); err != nil {
 		t.Error(err)

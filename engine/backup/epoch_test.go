@@ -1,4 +1,4 @@
-package engine_test
+package backup_test
 
 import (
 	"context"
@@ -20,7 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/store"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -28,40 +28,40 @@ import (
 var markedNumber = regexp.MustCompile(`^ward-\d{6}-R\d{6}-\d{4}$`)
 
 // wantEpochs fails unless the ward's epochs have these causes, and returns them.
-func (c *city) wantEpochs(causes string) []view.Epoch {
-	c.t.Helper()
-	d, err := c.District(c.t.Context())
-	must(c.t, err)
+func wantEpochs(c *City, causes string) []view.Epoch {
+	c.T.Helper()
+	d, err := c.District(c.T.Context())
+	Must(c.T, err)
 	var got []string
 	for _, e := range d.Epochs {
 		got = append(got, e.Cause)
 	}
 	if strings.Join(got, " ") != causes {
-		c.t.Fatalf("the epochs are %+v, want %q", d.Epochs, causes)
+		c.T.Fatalf("the epochs are %+v, want %q", d.Epochs, causes)
 	}
 	return d.Epochs
 }
 
 // One backup is restored twice. No number comes twice, and a follower of either lost history is told.
 func TestABackupKnowsThatItIsOne(t *testing.T) {
-	c := virtualCity(t)
-	kept := c.open("")
-	first, second := c.backup(backup.Options{}), c.backup(backup.Options{})
+	c := VirtualCity(t)
+	kept := c.Open("")
+	first, second := c.MustBackUp(backup.Options{}), c.MustBackUp(backup.Options{})
 	numbers := map[string]bool{kept.Number: true}
 	var ends []view.FeedID
-	for _, x := range []*city{c, first, second} {
-		a := x.open("")
+	for _, x := range []*City{c, first, second} {
+		a := x.Open("")
 		if numbers[a.Number] || markedNumber.MatchString(a.Number) == (x == c) {
 			t.Errorf("number %s after %v", a.Number, numbers)
 		}
 		numbers[a.Number] = true
-		x.caseOf("ward", strings.ToLower(a.Number))
+		x.CaseOf("ward", strings.ToLower(a.Number))
 		end, err := x.FeedStart(t.Context(), nil)
-		must(t, err)
+		Must(t, err)
 		ends = append(ends, end)
 	}
-	epoch := reopen(t, second.store, nil).wantEpochs("restore")[0]
-	if epoch.Position != 1 || !epoch.Since.Equal(monday) {
+	epoch := wantEpochs(AnotherNode(t, second.Store, nil), "restore")[0]
+	if epoch.Position != 1 || !epoch.Since.Equal(Monday) {
 		t.Errorf("the epoch is %+v", epoch)
 	}
 	for end, shared := range map[view.FeedID]int64{ends[0]: 1, ends[1]: 0} {
@@ -73,86 +73,83 @@ func TestABackupKnowsThatItIsOne(t *testing.T) {
 	if events, err := second.Feed(t.Context(), view.FeedID{Position: 1}, 9); err != nil || len(events) != 1 || events[0].ID != ends[2].String() {
 		t.Errorf("after what survived: %+v, %v", events, err)
 	}
-	tomorrow := opening("")
-	tomorrow.At = monday.AddDate(0, 0, 1)
+	tomorrow := PermitOpening("")
+	tomorrow.At = Monday.AddDate(0, 0, 1)
 	if a, err := second.OpenCase(t.Context(), tomorrow); err != nil || a.Number != "ward-260303-0001" {
 		t.Errorf("the next day: %s, %v", a.Number, err)
 	}
-	second.checkAudit()
+	second.CheckAudit()
 }
 
 // A machine that replaces a lost one may have a wrong clock. The numbers to mark are those of the
 // day on which work really goes on.
 func TestARestoreUnderAWrongClock(t *testing.T) {
-	now := monday
+	now := Monday
 	clock := func() time.Time { return now }
-	c := newCity(t, memory.New(memory.Config{Now: clock}), clock)
+	c := NewCity(t, memory.New(memory.Config{Now: clock}), clock)
 	restored := memory.New(memory.Config{Now: clock})
 	_, err := backup.Write(t.Context(), c.Engine, restored, backup.Options{})
-	must(t, err)
-	now = monday.AddDate(-9, 0, 0)
-	reopen(t, restored, clock)
-	is := reopen(t, restored, clock)
-	is.wantEpochs("restore")
-	now = monday.AddDate(0, 0, 2)
+	Must(t, err)
+	now = Monday.AddDate(-9, 0, 0)
+	AnotherNode(t, restored, clock)
+	is := AnotherNode(t, restored, clock)
+	wantEpochs(is, "restore")
+	now = Monday.AddDate(0, 0, 2)
 	time.Sleep(time.Second) // a hold is not checked more often
-	o := opening("")
+	o := PermitOpening("")
 	o.At = time.Time{}
 	if a, err := is.OpenCase(t.Context(), o); err != nil || !markedNumber.MatchString(a.Number) {
 		t.Errorf("number %s, %v", a.Number, err)
 	}
-	reopen(t, restored, clock).wantEpochs("restore restore")
+	wantEpochs(AnotherNode(t, restored, clock), "restore restore")
 }
-
-// swappedStore is a store whose data can be replaced, as by a rollback of its disk.
-type swappedStore struct{ store.Store }
 
 // A node that has seen more than its store has left begins an epoch, and goes on working.
 func TestANodeNoticesAShorterHistory(t *testing.T) {
-	for name, lose := range map[string]func(*city){
-		"log":      func(c *city) { c.open("") },
-		"register": func(c *city) { c.load(strings.Replace(ward, "binh: [desk]", "em: [desk]", 1)) },
+	for name, lose := range map[string]func(*City){
+		"log":      func(c *City) { c.Open("") },
+		"register": func(c *City) { c.Load(strings.Replace(Ward, "binh: [desk]", "em: [desk]", 1)) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := &swappedStore{virtualCity(t).store}
-			c := reopen(t, s, nil)
-			c.open("")
+			s := &SwappedStore{Store: VirtualCity(t).Store}
+			c := AnotherNode(t, s, nil)
+			c.Open("")
 			lose(c)
-			earlier := virtualCity(t)
+			earlier := VirtualCity(t)
 			secret, err := s.Secret(t.Context(), "ward")
-			must(t, errors.Join(err, earlier.store.SetSecret(t.Context(), "ward", secret), earlier.Advance(t.Context(), monday)))
-			s.Store = earlier.store
-			c.open("")
-			c.wantEpochs("shrunk")
-			if a := c.open(""); !markedNumber.MatchString(a.Number) {
+			Must(t, errors.Join(err, earlier.Store.SetSecret(t.Context(), "ward", secret), earlier.Advance(t.Context(), Monday)))
+			s.Store = earlier.Store
+			c.Open("")
+			wantEpochs(c, "shrunk")
+			if a := c.Open(""); !markedNumber.MatchString(a.Number) {
 				t.Errorf("number %s", a.Number)
 			}
-			must(t, c.RunOnce(t.Context()))
-			c.checkAudit()
+			Must(t, c.RunOnce(t.Context()))
+			c.CheckAudit()
 		})
 	}
 }
 
 // An epoch that the operator declares reaches a node that is already running.
 func TestADeclaredEpoch(t *testing.T) {
-	c := virtualCity(t)
-	c.open("")
-	if begun, err := backup.BeginEpoch(t.Context(), reopen(t, c.store, nil).Engine, ""); err != nil || len(begun.Epochs) != 2 {
+	c := VirtualCity(t)
+	c.Open("")
+	if begun, err := backup.BeginEpoch(t.Context(), AnotherNode(t, c.Store, nil).Engine, ""); err != nil || len(begun.Epochs) != 2 {
 		t.Fatalf("%+v, %v", begun, err)
 	}
-	if a := c.open(""); !markedNumber.MatchString(a.Number) {
+	if a := c.Open(""); !markedNumber.MatchString(a.Number) {
 		t.Errorf("number %s", a.Number)
 	}
-	c.wantEpochs("declared")
-	c.checkAudit()
+	wantEpochs(c, "declared")
+	c.CheckAudit()
 }
 
 // nodeOn opens an engine on PostgreSQL, and runs it until the test ends.
-func nodeOn(t *testing.T, address string) *city {
+func nodeOn(t *testing.T, address string) *City {
 	t.Helper()
 	s, err := postgres.Open(t.Context(), postgres.Config{URL: address, Mode: postgres.Create, Conns: 4})
-	must(t, err)
-	c := openCity(t, engine.Config{Store: s, Procedures: file, Calendars: procedures.Calendar, Poll: 100 * time.Millisecond, Lease: time.Second})
+	Must(t, err)
+	c := OpenCity(t, engine.Config{Store: s, Procedures: ProcedureFile, Calendars: procedures.Calendar, Poll: 100 * time.Millisecond, Lease: time.Second})
 	var running sync.WaitGroup
 	running.Go(func() { _ = c.Run(t.Context()) })
 	t.Cleanup(func() {
@@ -171,11 +168,11 @@ func persist(ctx context.Context, send func() (engine.Result, error)) (engine.Re
 	}
 }
 
-// openNow opens a case on a real clock.
-func (c *city) openNow(id string) (engine.Result, error) {
-	o := opening(id)
+// openWithRetries opens a case on a real clock.
+func openWithRetries(c *City, id string) (engine.Result, error) {
+	o := PermitOpening(id)
 	o.At = time.Time{}
-	return persist(c.t.Context(), func() (engine.Result, error) { return c.OpenCase(c.t.Context(), o) })
+	return persist(c.T.Context(), func() (engine.Result, error) { return c.OpenCase(c.T.Context(), o) })
 }
 
 // eventually waits for a condition.
@@ -192,7 +189,7 @@ func eventually(t *testing.T, what string, holds func() bool) {
 type pair struct {
 	t                *testing.T
 	primary, standby *pgtest.Cluster
-	nodes            [2]*city
+	nodes            [2]*City
 
 	desks        sync.WaitGroup
 	isClosing    atomic.Bool
@@ -204,18 +201,18 @@ func newPair(t *testing.T, settings ...string) *pair {
 	p := &pair{t: t, primary: pgtest.OwnCluster(t, settings...)}
 	var err error
 	p.standby, err = p.primary.NewStandby("synchronous_standby_names = ''")
-	must(t, err)
+	Must(t, err)
 	t.Cleanup(func() { _ = p.standby.Close() })
 	second, err := url.Parse(p.primary.Address("postgres"))
-	must(t, err)
+	Must(t, err)
 	both := strings.Replace(p.standby.Address("postgres"), "/postgres?", ","+second.Host+"/postgres?", 1)
-	p.nodes = [2]*city{nodeOn(t, both), nodeOn(t, both)}
-	p.nodes[0].load(ward)
-	p.nodes[0].load(police)
+	p.nodes = [2]*City{nodeOn(t, both), nodeOn(t, both)}
+	p.nodes[0].Load(Ward)
+	p.nodes[0].Load(Police)
 	for desk := range 4 {
 		p.desks.Go(func() {
 			for i := 0; !p.isClosing.Load(); i++ {
-				a, err := p.nodes[desk%2].openNow(fmt.Sprint(desk, " ", i))
+				a, err := openWithRetries(p.nodes[desk%2], fmt.Sprint(desk, " ", i))
 				if other, isTaken := p.cases.LoadOrStore(a.Number, a.Case); err != nil || isTaken {
 					t.Errorf("number %s of case %s is also that of %v; %v", a.Number, a.Case, other, err)
 					return
@@ -247,13 +244,13 @@ func (p *pair) finish() (lost int) {
 	p.work()
 	p.closeDesks()
 	for i, c := range p.nodes {
-		a, err := c.openNow(fmt.Sprint("last ", i))
-		must(p.t, err)
-		c.do(a.Case, "consult", "an", time.Time{})
-		eventually(p.t, "a child case is opened", func() bool { return len(c.rows("police")) > i })
+		a, err := openWithRetries(c, fmt.Sprint("last ", i))
+		Must(p.t, err)
+		c.MustDo(a.Case, "consult", "an", time.Time{})
+		eventually(p.t, "a child case is opened", func() bool { return len(c.Rows("police")) > i })
 	}
 	has := map[string]bool{}
-	for _, c := range p.nodes[0].rows("ward") {
+	for _, c := range p.nodes[0].Rows("ward") {
 		has[c.ID] = true
 	}
 	for _, id := range p.cases.Range {
@@ -261,13 +258,13 @@ func (p *pair) finish() (lost int) {
 			lost++
 		}
 	}
-	p.nodes[0].checkAudit()
+	p.nodes[0].CheckAudit()
 	return lost
 }
 
 func (p *pair) wantWarnings(n int) {
 	p.t.Helper()
-	s := p.nodes[0].store.(*postgres.Store)
+	s := p.nodes[0].Store.(*postgres.Store)
 	if warnings, err := s.CheckStandbys(p.t.Context()); err != nil || len(warnings) != n {
 		p.t.Errorf("warnings: %v, %v", warnings, err)
 	}
@@ -276,75 +273,75 @@ func (p *pair) wantWarnings(n int) {
 func TestNodesFollowAFailoverToASynchronousStandby(t *testing.T) {
 	p := newPair(t, "synchronous_standby_names = '*'")
 	p.wantWarnings(0)
-	must(t, p.primary.Crash())
-	must(t, p.standby.Promote())
+	Must(t, p.primary.Crash())
+	Must(t, p.standby.Promote())
 	if lost := p.finish(); lost > 0 {
 		t.Errorf("%d acknowledged cases are lost", lost)
 	}
-	nodeOn(t, p.standby.Address("postgres")).wantEpochs("")
+	wantEpochs(nodeOn(t, p.standby.Address("postgres")), "")
 }
 
 // The standby lacks cases and a district file that the nodes have cached.
 func TestNodesFollowAFailoverToALaggingStandby(t *testing.T) {
 	p := newPair(t)
 	p.wantWarnings(1)
-	must(t, p.standby.Stop())
-	p.nodes[0].load(strings.Replace(ward, "binh: [desk]", "em: [desk]", 1))
+	Must(t, p.standby.Stop())
+	p.nodes[0].Load(strings.Replace(Ward, "binh: [desk]", "em: [desk]", 1))
 	p.work()
-	must(t, p.primary.Crash())
-	must(t, p.standby.Start())
-	must(t, p.standby.Promote())
+	Must(t, p.primary.Crash())
+	Must(t, p.standby.Start())
+	Must(t, p.standby.Promote())
 	if lost := p.finish(); lost < 20 {
 		t.Errorf("only %d cases are lost, so the standby did not lag", lost)
 	}
-	nodeOn(t, p.standby.Address("postgres")).wantEpochs("failover")
+	wantEpochs(nodeOn(t, p.standby.Address("postgres")), "failover")
 }
 
 func TestADumpThatIsRestoredIsNoticed(t *testing.T) {
 	server := pgtest.OwnCluster(t)
 	c := nodeOn(t, server.Address("postgres"))
-	c.load(ward)
+	c.Load(Ward)
 	dump := t.TempDir() + "/dump"
 	runTool(t, server, "pg_dump", "--format=custom", "--file", dump, server.Address("postgres"))
-	lost, err := c.openNow("")
-	must(t, err)
-	must(t, pgtest.Exec(server.Address("postgres"), "create database restored"))
+	lost, err := openWithRetries(c, "")
+	Must(t, err)
+	Must(t, pgtest.Exec(server.Address("postgres"), "create database restored"))
 	for _, how := range []string{"--exit-on-error", "--clean"} { // into a new database, and then over itself
 		runTool(t, server, "pg_restore", how, "--single-transaction", "--dbname", server.Address("restored"), dump)
 		s, err := postgres.Open(t.Context(), postgres.Config{URL: server.Address("restored")})
-		must(t, err)
-		is := reopen(t, s, nil)
-		is.wantEpochs("restore")
-		a, err := is.openNow("")
-		if must(t, errors.Join(err, s.Close())); a.Number == lost.Number || !markedNumber.MatchString(a.Number) {
+		Must(t, err)
+		is := AnotherNode(t, s, nil)
+		wantEpochs(is, "restore")
+		a, err := openWithRetries(is, "")
+		if Must(t, errors.Join(err, s.Close())); a.Number == lost.Number || !markedNumber.MatchString(a.Number) {
 			t.Errorf("%s: number %s after %s", how, a.Number, lost.Number)
 		}
 		lost = a
 	}
-	c.wantEpochs("")
+	wantEpochs(c, "")
 }
 
 // The nodes do not poll, and keep their connections, so the first request must notice by itself.
 func TestADumpThatIsRestoredUnderRunningNodes(t *testing.T) {
 	ctx, server := t.Context(), pgtest.OwnCluster(t)
 	address, dump := server.Address("postgres"), t.TempDir()+"/dump"
-	start := func() (*city, *access.Access) {
+	start := func() (*City, *access.Access) {
 		s, err := postgres.Open(ctx, postgres.Config{URL: address, Mode: postgres.Create, Conns: 1})
-		must(t, err)
+		Must(t, err)
 		t.Cleanup(func() { _ = s.Close() })
-		c := reopen(t, s, nil)
+		c := AnotherNode(t, s, nil)
 		door, err := access.New(c.Engine, access.Config{})
-		must(t, err)
+		Must(t, err)
 		return c, door
 	}
 	c, door := start()
-	c.load(ward)
+	c.Load(Ward)
 	token, err := door.Operator(i18n.EN).NewToken(ctx, "ward", "an", time.Hour)
-	must(t, err)
+	Must(t, err)
 	runTool(t, server, "pg_dump", "--format=custom", "--file", dump, address)
-	must(t, door.Operator(i18n.EN).RevokeToken(ctx, "ward", token.ID))
-	lost, err := c.openNow("")
-	must(t, err)
+	Must(t, door.Operator(i18n.EN).RevokeToken(ctx, "ward", token.ID))
+	lost, err := openWithRetries(c, "")
+	Must(t, err)
 
 	runTool(t, server, "pg_restore", "--clean", "--single-transaction", "--dbname", address, dump)
 	for _, want := range []error{engine.ErrUnavailable, engine.ErrUnauthenticated} {
@@ -355,28 +352,28 @@ func TestADumpThatIsRestoredUnderRunningNodes(t *testing.T) {
 
 	other, _ := start() // it has not seen how far the log went
 	runTool(t, server, "pg_restore", "--clean", "--schema", "motcua", "--dbname", address, dump)
-	for _, c := range []*city{other, c} {
-		if a, err := c.openNow(""); err != nil || !markedNumber.MatchString(a.Number) {
+	for _, c := range []*City{other, c} {
+		if a, err := openWithRetries(c, ""); err != nil || !markedNumber.MatchString(a.Number) {
 			t.Errorf("number %s after %s: %v", a.Number, lost.Number, err)
 		}
 	}
-	c.wantEpochs("restore")
+	wantEpochs(c, "restore")
 }
 
 // A request that was let in before an epoch does not write after it.
 func TestARequestEndsWithItsEpoch(t *testing.T) {
-	c := virtualCity(t)
+	c := VirtualCity(t)
 	request := engine.WithRegisterCache(t.Context())
 	_, err := c.Engine.Officers(request, "ward")
-	must(t, err)
-	_, err = backup.BeginEpoch(t.Context(), reopen(t, c.store, nil).Engine, "ward")
-	must(t, err)
+	Must(t, err)
+	_, err = backup.BeginEpoch(t.Context(), AnotherNode(t, c.Store, nil).Engine, "ward")
+	Must(t, err)
 	for range 2 { // the first finds the epoch at its commit, and the second knows it
-		if _, err := c.OpenCase(request, opening("")); !errors.Is(err, engine.ErrUnavailable) || len(c.rows("ward")) > 0 {
+		if _, err := c.OpenCase(request, PermitOpening("")); !errors.Is(err, engine.ErrUnavailable) || len(c.Rows("ward")) > 0 {
 			t.Fatalf("the request goes on: %v", err)
 		}
 	}
-	c.open("")
+	c.Open("")
 }
 
 // runTool runs a program of PostgreSQL.
@@ -385,4 +382,23 @@ func runTool(t *testing.T, server *pgtest.Cluster, tool string, args ...string) 
 	if out, err := exec.Command(server.Tool(tool), args...).CombinedOutput(); err != nil {
 		t.Fatalf("%s: %v: %s", tool, err, out)
 	}
+}
+
+// The disk is rolled back under a running engine. The positions that it has passed are used again, and
+// their new entries are delivered.
+func TestASubscriptionNoticesAShorterHistory(t *testing.T) {
+	ctx, s := t.Context(), &SwappedStore{Store: VirtualCity(t).Store}
+	c := AnotherNode(t, s, nil)
+	b := c.Subscribe("mail", nil)
+	c.Open("")
+	c.Open("")
+	Must(t, c.RunOnce(ctx))
+	earlier := VirtualCity(t)
+	secret, err := s.Secret(ctx, "ward")
+	Must(t, errors.Join(err, earlier.Store.SetSecret(ctx, "ward", secret), earlier.Advance(ctx, Monday)))
+	s.Store = earlier.Store
+	id := c.Open("").Case
+	wantEpochs(c, "shrunk")
+	Must(t, c.RunOnce(ctx))
+	b.Want(t, id, "opened")
 }

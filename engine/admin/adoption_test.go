@@ -1,4 +1,4 @@
-package engine_test
+package admin_test
 
 import (
 	"errors"
@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
@@ -52,16 +53,16 @@ procedures: [letter]
 }
 
 // testProvince has the wards a, b and c on version 1 of the letter. Versions 2 and 3 are published.
-type testProvince struct{ *city }
+type testProvince struct{ *City }
 
 func newProvince(t testing.TB, s store.Store) testProvince {
-	p := testProvince{reopen(t, s, nil)}
+	p := testProvince{AnotherNode(t, s, nil)}
 	p.Client = p.Within("")
-	must(t, p.Advance(t.Context(), monday))
+	Must(t, p.Advance(t.Context(), Monday))
 	p.publish(letterFile(1, "boss"))
-	p.load("language: 1\ndistrict: province\ncalendar: weekdays\nunits: {office: {title: Sở, officers: {van: [administrator]}}}\nroles: {administrator: office}")
+	p.Load("language: 1\ndistrict: province\ncalendar: weekdays\nunits: {office: {title: Sở, officers: {van: [administrator]}}}\nroles: {administrator: office}")
 	for _, name := range []string{"a", "b", "c"} {
-		p.load(commune(name))
+		p.Load(commune(name))
 	}
 	p.publish(letterFile(2, "boss"), letterFile(3, "boss"))
 	return p
@@ -72,31 +73,31 @@ func virtualProvince(t testing.TB) testProvince {
 }
 
 func (p testProvince) publish(files ...engine.File) {
-	p.t.Helper()
-	must(p.t, errOf(admin.For(p.Client).Publish(p.t.Context(), files...)))
+	p.T.Helper()
+	Must(p.T, ErrOf(admin.For(p.Client).Publish(p.T.Context(), files...)))
 }
 
 // adopt adopts a version of the letter, or the calendar, which must succeed.
 func (p testProvince) adopt(a admin.Adoption) view.Rollout {
-	p.t.Helper()
+	p.T.Helper()
 	if a.Calendar == nil {
 		a.Procedure = "letter"
 	}
-	doc, err := admin.For(p.Client).Adopt(p.t.Context(), a)
-	must(p.t, err)
+	doc, err := admin.For(p.Client).Adopt(p.T.Context(), a)
+	Must(p.T, err)
 	return doc
 }
 
 func (p testProvince) coverage() view.Coverage {
-	p.t.Helper()
-	doc, err := admin.For(p.Client).Coverage(p.t.Context())
-	must(p.t, err)
+	p.T.Helper()
+	doc, err := admin.For(p.Client).Coverage(p.T.Context())
+	Must(p.T, err)
 	return doc
 }
 
 // expect checks the versions of the letter in the wards, such as "a1 b2".
 func (p testProvince) expect(want string) {
-	p.t.Helper()
+	p.T.Helper()
 	var got []string
 	for _, x := range p.coverage().Procedures {
 		for _, d := range x.Districts {
@@ -106,21 +107,21 @@ func (p testProvince) expect(want string) {
 		}
 	}
 	if strings.Join(got, " ") != want {
-		p.t.Fatalf("in force: %v, want %s", got, want)
+		p.T.Fatalf("in force: %v, want %s", got, want)
 	}
 }
 
 func (p testProvince) file(ward string) {
-	p.t.Helper()
-	must(p.t, errOf(p.Within(ward).OpenCase(p.t.Context(), engine.Opening{Procedure: "letter", Command: engine.Command{Actor: "an"}})))
+	p.T.Helper()
+	Must(p.T, ErrOf(p.Within(ward).OpenCase(p.T.Context(), engine.Opening{Procedure: "letter", Command: engine.Command{Actor: "an"}})))
 }
 
-// dayAfter returns the date n days after monday.
-func dayAfter(n int) calendar.Date { return calendar.DateOf(monday.AddDate(0, 0, n).Date()) }
+// dayAfter returns the date n days after Monday.
+func dayAfter(n int) calendar.Date { return calendar.DateOf(Monday.AddDate(0, 0, n).Date()) }
 
 func (p testProvince) skipTo(n int) {
-	p.t.Helper()
-	must(p.t, p.Advance(p.t.Context(), monday.AddDate(0, 0, n)))
+	p.T.Helper()
+	Must(p.T, p.Advance(p.T.Context(), Monday.AddDate(0, 0, n)))
 }
 
 // edited returns a text with each of the pairs of old and new replaced.
@@ -146,17 +147,17 @@ func TestAdoptLeavesOpenCasesAndOutlastsFiles(t *testing.T) {
 		edited(commune("a"), "[letter]", "{letter: {version: 1}}"): "version 2 of «letter» was adopted and stays in force; remove «version: 1»",
 		edited(commune("a"), "procedures: [letter]", ""):           "",
 	} {
-		l := p.load(file)
+		l := p.Load(file)
 		if l.Records != 0 || (warning == "") != (len(l.Warnings) == 0) {
 			t.Errorf("%d records, %v", l.Records, l.Warnings)
 		}
 		wantText(t, strings.Join(l.Warnings, ""), warning)
 	}
-	p.load(commune("d")) // a new ward gets what the others run, not the highest
+	p.Load(commune("d")) // a new ward gets what the others run, not the highest
 	p.expect("a2 b2 c2 d2")
-	must(t, p.RunOnce(t.Context()))
+	Must(t, p.RunOnce(t.Context()))
 	wantText(t, render.Text(p.coverage(), i18n.EN), "Open cases: Letter: 1 under version 1, 2 under version 2")
-	p.checkAudit()
+	p.CheckAudit()
 }
 
 func TestAdoptWritesNothingIfOneWardRefuses(t *testing.T) {
@@ -167,8 +168,8 @@ func TestAdoptWritesNothingIfOneWardRefuses(t *testing.T) {
 	ready := func(name string) string {
 		return edited(commune(name), "chi: [boss]", "chi: [boss, chair, expert]", "roles: {", "roles: {chair: desk, expert: desk, ")
 	}
-	p.load(ready("a"))
-	p.load(edited(ready("b"), ", chair, expert]", ", chair]", "[letter]", "{letter: {within: {work: 8 working days}}}"))
+	p.Load(ready("a"))
+	p.Load(edited(ready("b"), ", chair, expert]", ", chair]", "[letter]", "{letter: {within: {work: 8 working days}}}"))
 	doc, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Procedure: "letter", Version: 4})
 	if !errors.Is(err, engine.ErrInvalid) || len(doc.Districts[2].Unfilled) != 2 {
 		t.Fatalf("%+v, %v", doc, err)
@@ -177,7 +178,7 @@ func TestAdoptWritesNothingIfOneWardRefuses(t *testing.T) {
 		"«c»: bind to a unit where someone has the role: Signatory («chair»), Expert («expert»)")
 	p.expect("a1 b1 c1")
 
-	_, err = p.tryLoad(edited(commune("d"), "[letter]", "{letter: {version: 4}}", "an: [desk]", "an: [boss]"), admin.LoadOptions{})
+	_, err = p.TryLoad(edited(commune("d"), "[letter]", "{letter: {version: 4}}", "an: [desk]", "an: [boss]"), admin.LoadOptions{})
 	wantText(t, fmt.Sprint(err), "role «expert» of the procedure is not bound", "role «chair» of the procedure is not bound", "has role «desk»")
 }
 
@@ -194,11 +195,11 @@ func TestAdoptThatIsBrokenOffIsFinishedByRepeating(t *testing.T) {
 			t.Fatal(err)
 		}
 		wantText(t, err.Error(), "done in 2 of 3 districts; left: "+"abc"[call-1:call]+";")
-		must(t, errOf(admin.For(p.Client).Adopt(t.Context(), a)))
+		Must(t, ErrOf(admin.For(p.Client).Adopt(t.Context(), a)))
 		if common := p.coverage().Common; len(common) != 2 {
 			t.Errorf("call %d: in all wards: %v", call, common)
 		}
-		p.checkAudit()
+		p.CheckAudit()
 	}
 }
 
@@ -211,8 +212,8 @@ func TestAdoptOnADate(t *testing.T) {
 	if s := p.coverage().Scheduled; len(s) != 1 || s[0].On != dayAfter(3) || len(s[0].Districts) != 3 {
 		t.Fatalf("%+v", s)
 	}
-	p.load(edited(commune("a"), "chi: [boss]", "chi: [boss], dao: [desk]"))
-	must(t, errOf(p.tryLoad(edited(commune("b"), "chi:", "cam:"), admin.LoadOptions{On: dayAfter(4)})))
+	p.Load(edited(commune("a"), "chi: [boss]", "chi: [boss], dao: [desk]"))
+	Must(t, ErrOf(p.TryLoad(edited(commune("b"), "chi:", "cam:"), admin.LoadOptions{On: dayAfter(4)})))
 	p.adopt(admin.Adoption{Version: 3, Districts: []string{"c"}})
 	p.skipTo(2)
 	p.expect("a1 b1 c3")
@@ -226,7 +227,7 @@ func TestAdoptOnADate(t *testing.T) {
 	if s := p.coverage().Scheduled; len(s) != 0 {
 		t.Errorf("%+v", s)
 	}
-	p.checkAudit()
+	p.CheckAudit()
 }
 
 func TestAdoptKeepsToTheDateOfTheVersion(t *testing.T) {
@@ -235,7 +236,7 @@ func TestAdoptKeepsToTheDateOfTheVersion(t *testing.T) {
 	dated.Text = []byte(edited(string(dated.Text), "[Luật]", `[Luật], from: "`+dayAfter(7).String()+`"`))
 	p.publish(dated)
 	ready := edited(commune("a"), "chi: [boss]", "chi: [boss, chair]", "roles: {", "roles: {chair: desk, ")
-	p.load(ready)
+	p.Load(ready)
 	for on, why := range map[calendar.Date]string{dayAfter(6): "applies only from 09/03/2026", dayAfter(-1): "is past"} {
 		_, err := admin.For(p.Within("a")).Adopt(t.Context(), admin.Adoption{Procedure: "letter", On: on})
 		wantText(t, fmt.Sprint(err), why)
@@ -245,7 +246,7 @@ func TestAdoptKeepsToTheDateOfTheVersion(t *testing.T) {
 	// No file holds the version up, not even after one that drops the procedure. A vacant desk does not, either.
 	refuse := func(file string, o admin.LoadOptions) {
 		t.Helper()
-		_, err := p.tryLoad(file, o)
+		_, err := p.TryLoad(file, o)
 		wantText(t, fmt.Sprint(err), "would hold up what is scheduled for 09/03/2026: version 4")
 	}
 	for _, o := range []admin.LoadOptions{{}, {DryRun: true}, {On: dayAfter(1)}} {
@@ -253,10 +254,10 @@ func TestAdoptKeepsToTheDateOfTheVersion(t *testing.T) {
 	}
 	refuse(edited(ready, "[letter]", "{letter: {within: {work: 8 working days}}}"), admin.LoadOptions{})
 	refuse(commune("m")+"continues: [a]\n", admin.LoadOptions{})
-	p.load(edited(commune("a"), "[letter]", "[]"))
+	p.Load(edited(commune("a"), "[letter]", "[]"))
 	refuse(commune("a"), admin.LoadOptions{})
-	p.load(ready)
-	p.load(edited(ready, "boss, chair", "boss"))
+	p.Load(ready)
+	p.Load(edited(ready, "boss, chair", "boss"))
 	p.skipTo(8)
 	p.expect("a4 b1 c1")
 }
@@ -268,15 +269,15 @@ func TestAdoptWithdrawsABadVersion(t *testing.T) {
 	p.file("a")
 	wantText(t, render.Text(p.adopt(admin.Adoption{Version: 3, Withdraw: true}), i18n.EN),
 		"back to version 1 from now: a", "no longer scheduled: b", "Open cases that stay under version 3: 1")
-	p.load(edited(commune("a"), "[letter]", "{letter: {version: 3}}"))
+	p.Load(edited(commune("a"), "[letter]", "{letter: {version: 3}}"))
 	p.skipTo(3)
 	p.expect("a1 b1 c1")
 	wantText(t, render.Text(p.coverage(), i18n.EN), "Withdrawn: Letter, version 3", "1 under version 3")
 
 	p.adopt(admin.Adoption{Withdraw: true, Districts: []string{"b"}})
-	wantText(t, strings.Join(p.load(commune("b")).Warnings, ""), "«letter» was withdrawn")
+	wantText(t, strings.Join(p.Load(commune("b")).Warnings, ""), "«letter» was withdrawn")
 	p.expect("a1 c1")
-	p.checkAudit()
+	p.CheckAudit()
 }
 
 func TestAdoptWhoMay(t *testing.T) {
@@ -323,25 +324,25 @@ func TestAdoptFollowsAMerger(t *testing.T) {
 	p := virtualProvince(t)
 	p.adopt(admin.Adoption{Version: 2, Districts: []string{"a"}})
 	p.adopt(admin.Adoption{Version: 3, Districts: []string{"a"}, On: dayAfter(2)})
-	p.load(edited(commune("m"), "[letter]", "{letter: {version: 1}}") + "continues: [a]\n")
+	p.Load(edited(commune("m"), "[letter]", "{letter: {version: 1}}") + "continues: [a]\n")
 	p.expect("b1 c1 m2")
 	p.skipTo(3)
 	p.expect("b1 c1 m3")
-	p.checkAudit()
+	p.CheckAudit()
 }
 
 func TestAdoptACalendar(t *testing.T) {
 	p := virtualProvince(t)
 	own := commune("a") + `closures: [{date: "2026-03-04", title: Lễ hội | Festival}]` + "\n"
-	p.load(own)
+	p.Load(own)
 	p.file("a")
 	next := stormCalendar(t)
 	england, _ := procedures.Calendar("england")
-	wantText(t, fmt.Sprint(errOf(admin.For(p.Within("a")).Adopt(t.Context(), admin.Adoption{Calendar: england}))), "another time zone")
+	wantText(t, fmt.Sprint(ErrOf(admin.For(p.Within("a")).Adopt(t.Context(), admin.Adoption{Calendar: england}))), "another time zone")
 	p.adopt(admin.Adoption{Calendar: next, Districts: []string{"b"}, On: dayAfter(1)})
 	wantText(t, render.Text(p.adopt(admin.Adoption{Calendar: next, Districts: []string{"a"}}), i18n.EN), "Dues of open cases that have moved: 1")
 	wantText(t, render.Text(p.coverage(), i18n.EN), "Calendars differ: weekdays@1 (b, c), weekdays@2 (a)", "edition 2: b")
-	if l := p.load(own); l.Records != 0 || len(l.Warnings) != 0 {
+	if l := p.Load(own); l.Records != 0 || len(l.Warnings) != 0 {
 		t.Errorf("the file undoes it: %+v", l)
 	}
 	p.skipTo(1)
@@ -351,7 +352,7 @@ func TestAdoptACalendar(t *testing.T) {
 			t.Errorf("%s: %v", ward, err)
 		}
 	}
-	p.checkAudit()
+	p.CheckAudit()
 }
 
 func TestAdoptSaysWhatIsAmissWithACalendar(t *testing.T) {
@@ -360,7 +361,7 @@ func TestAdoptSaysWhatIsAmissWithACalendar(t *testing.T) {
 	adopt := func(edition string) (view.Rollout, error) {
 		data.Edition = edition
 		cal, err := calendar.New(data)
-		must(t, err)
+		Must(t, err)
 		return admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Calendar: cal})
 	}
 	_, err := adopt("1")
@@ -368,9 +369,9 @@ func TestAdoptSaysWhatIsAmissWithACalendar(t *testing.T) {
 
 	data.From, data.To = calendar.DateOf(2026, 1, 1), calendar.DateOf(2026, 12, 31)
 	doc, err := adopt("0") // it sorts before the edition that ships
-	must(t, err)
+	Must(t, err)
 	wantText(t, render.Text(doc, i18n.EN), "a, b, c, province: the calendar covers only 01/01/2026 to 31/12/2026")
-	if l := p.load(commune("a")); l.Records != 0 || len(l.Warnings) != 0 {
+	if l := p.Load(commune("a")); l.Records != 0 || len(l.Warnings) != 0 {
 		t.Errorf("an unedited file: %+v", l)
 	}
 }
@@ -388,23 +389,23 @@ func TestAdoptIsUndoneByNoFile(t *testing.T) {
 			case 0:
 				want = p.adopt(admin.Adoption{Version: version}).Version
 			case 1:
-				p.load(file)
+				p.Load(file)
 			case 2:
-				must(t, errOf(p.tryLoad(file, admin.LoadOptions{On: dayAfter(today + 1 + r.IntN(2))})))
+				Must(t, ErrOf(p.TryLoad(file, admin.LoadOptions{On: dayAfter(today + 1 + r.IntN(2))})))
 			default:
 				today++
 				p.skipTo(today)
 			}
 			p.expect(fmt.Sprintf("a%[1]d b%[1]d c%[1]d", want))
 		}
-		p.checkAudit()
+		p.CheckAudit()
 	}
 }
 
 func TestAdoptFillsRolesWhereNobodyHasThem(t *testing.T) {
 	p := virtualProvince(t)
 	p.publish(letterFile(4, "chair"))
-	p.load(strings.NewReplacer("an: [desk]", "an: [desk, chair]", "boss: desk", "boss: desk, chair: desk").Replace(commune("b")))
+	p.Load(strings.NewReplacer("an: [desk]", "an: [desk, chair]", "boss: desk", "boss: desk, chair: desk").Replace(commune("b")))
 	for _, roles := range []map[string]string{{"chair": "nobody"}, {"chair": "boss", "administrator": "boss"}} {
 		if _, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Procedure: "letter", Version: 4, Roles: roles}); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("%v: %v", roles, err)
@@ -413,7 +414,7 @@ func TestAdoptFillsRolesWhereNobodyHasThem(t *testing.T) {
 	expectChair := func(ward, want string) {
 		t.Helper()
 		d, err := p.Within(ward).District(t.Context())
-		must(t, err)
+		Must(t, err)
 		if got := fmt.Sprint(d.Units[0].Officers["an"], d.Units[0].Officers["chi"]); got != want {
 			t.Errorf("in %s the roles are %s, want %s", ward, got, want)
 		}
@@ -432,21 +433,21 @@ func TestAdoptFillsRolesWhereNobodyHasThem(t *testing.T) {
 // No case runs under a version before its date: not by an earlier receipt, and not as a child.
 func TestNoCaseRunsBeforeItsVersionApplies(t *testing.T) {
 	p := virtualProvince(t)
-	today := calendar.DateOf(monday.Year(), monday.Month(), monday.Day())
+	today := calendar.DateOf(Monday.Year(), Monday.Month(), Monday.Day())
 	dated := func(name string, from calendar.Date, more ...string) engine.File {
 		return engine.File{Name: name + ".yaml", Text: []byte(strings.NewReplacer(append(more,
 			"letter", name, "[Luật]", fmt.Sprintf("[Luật], from: %q", from))...).Replace(string(letterFile(1, "boss").Text)))}
 	}
 	p.publish(dated("reply", today+30, "by: desk", "by: parent"), dated("ask", today+1, "duty: Soạn | Draft,",
 		"duty: Soạn | Draft, waits_for: child, opens: {reply: {procedure: reply, at: desk}},", "Pass, to: sign", "Pass, after: all children, to: sign"))
-	p.load(strings.Replace(commune("a"), "[letter]", "[letter, ask, reply]", 1))
-	must(t, p.Advance(t.Context(), monday.AddDate(0, 0, 1)))
+	p.Load(strings.Replace(commune("a"), "[letter]", "[letter, ask, reply]", 1))
+	Must(t, p.Advance(t.Context(), Monday.AddDate(0, 0, 1)))
 
 	ward, reason := p.Within("a"), map[string]string{engine.Reason: "Mất điện"}
 	o := engine.Opening{Procedure: "ask", Received: today.String() + " 10:00", Command: engine.Command{Actor: "an", Values: reason}}
 	_, early := ward.OpenCase(t.Context(), o)
 	opened, err := ward.OpenCase(t.Context(), engine.Opening{Procedure: "ask", Command: engine.Command{Actor: "an"}})
-	must(t, err)
+	Must(t, err)
 	reason[engine.Stated] = o.Received
 	_, later := ward.Do(t.Context(), opened.Case, engine.Command{Event: engine.ReceivedEarlier, Actor: "an", Values: reason})
 	for _, err := range []error{early, later} {
@@ -454,24 +455,24 @@ func TestNoCaseRunsBeforeItsVersionApplies(t *testing.T) {
 			t.Errorf("an earlier receipt gives %v", err)
 		}
 	}
-	must(t, p.RunOnce(t.Context()))
+	Must(t, p.RunOnce(t.Context()))
 	c, err := ward.Case(t.Context(), opened.Case)
-	must(t, err)
-	if !strings.HasSuffix(opened.Number, "0001") || c.Children[0].Outcome != nil || len(p.rows("a")) != 1 {
+	Must(t, err)
+	if !strings.HasSuffix(opened.Number, "0001") || c.Children[0].Outcome != nil || len(p.Rows("a")) != 1 {
 		t.Errorf("case %s has the child %+v", opened.Number, c.Children[0])
 	}
 
 	// The parent waits. The child is opened as its date begins, also by an engine that has just started.
 	cal, err := ward.Calendar(t.Context(), "")
-	must(t, err)
-	for _, c := range []*city{p.backup(backup.Options{}), p.city} {
-		must(t, c.Advance(t.Context(), monday.AddDate(0, 0, 33)))
-		rows := c.rows("a")
+	Must(t, err)
+	for _, c := range []*City{p.MustBackUp(backup.Options{}), p.City} {
+		Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 33)))
+		rows := c.Rows("a")
 		i := slices.IndexFunc(rows, func(f *casefile.Case) bool { return f.Procedure == "reply" })
-		if i < 0 || !c.journal("a", rows[i].ID)[0].At.Equal(cal.Midnight(today+30)) {
+		if i < 0 || !c.Entries("a", rows[i].ID)[0].At.Equal(cal.Midnight(today+30)) {
 			t.Errorf("the child is not opened at its date: %d", i)
 		}
-		c.checkAudit()
+		c.CheckAudit()
 	}
 }
 
@@ -494,13 +495,13 @@ func TestAWithdrawnVersionIsBarredToAllWards(t *testing.T) {
 		}
 		p.adopt(admin.Adoption{Districts: []string{"a"}})
 		for _, ward := range []string{"c", "d"} {
-			l := p.load(edited(commune(ward), "[letter]", "{letter: {version: 3}}"))
+			l := p.Load(edited(commune(ward), "[letter]", "{letter: {version: 3}}"))
 			wantText(t, strings.Join(l.Warnings, ""), "version 3 of «letter» was withdrawn")
 		}
 		p.expect("a2 b1 c1 d1")
 
 		p.adopt(admin.Adoption{Version: 3}) // it was sound after all
-		p.load(edited(commune("e"), "[letter]", "{letter: {version: 3}}"))
+		p.Load(edited(commune("e"), "[letter]", "{letter: {version: 3}}"))
 		p.expect("a3 b3 c3 d3 e3")
 	}
 }
@@ -513,39 +514,39 @@ func TestCasesOfMergedWardsMigrate(t *testing.T) {
 			"an: {name: An, login: an.nv, roles: [desk]}, chi: {name: Chi, login: chi.lt, roles: [boss]}, quan: {name: Quân, login: quan.dv, roles: [administrator]}")
 	}
 	for _, ward := range []string{"a", "b", "c"} {
-		p.load(named(ward))
+		p.Load(named(ward))
 	}
 	p.adopt(admin.Adoption{Version: 3, Districts: []string{"a"}})
 	p.adopt(admin.Adoption{Version: 1, Districts: []string{"b"}})
 	p.file("b")
 	p.file("c")
-	p.load(named("m") + "continues: [a, b, c]\n")
+	p.Load(named("m") + "continues: [a, b, c]\n")
 	p.expect("m3")
 	p.skipTo(1)
 	doc, err := p.As(engine.Identity{District: "m", Officer: "quan"}).Migrate(t.Context(), engine.Migration{Procedure: "letter", From: 1, To: 3, Reason: "wrong", Apply: true})
-	if must(t, err); doc.Migrated != 2 {
+	if Must(t, err); doc.Migrated != 2 {
 		t.Error(render.Text(doc, i18n.EN))
 	}
-	must(t, p.RunOnce(t.Context()))
+	Must(t, p.RunOnce(t.Context()))
 	wantText(t, render.Text(p.coverage(), i18n.EN), "2 under version 3")
-	p.checkAudit()
-	p.backup(backup.Options{District: "m"})
+	p.CheckAudit()
+	p.MustBackUp(backup.Options{District: "m"})
 }
 
 // A ward that moves to another database takes along only the versions that it has run.
 func TestAScheduledVersionWaitsToBePublishedAfterAMove(t *testing.T) {
 	p := virtualProvince(t)
 	p.adopt(admin.Adoption{Version: 2, On: dayAfter(3)})
-	moved := testProvince{p.backup(backup.Options{District: "a"})}
+	moved := testProvince{p.MustBackUp(backup.Options{District: "a"})}
 	moved.Client = moved.Within("")
-	wantText(t, strings.Join(moved.load(edited(commune("a"), "chi:", "cam:")).Warnings, ""), "has to wait until it is published here")
-	if err := moved.Advance(t.Context(), monday.AddDate(0, 0, 4)); !errors.Is(err, engine.ErrInvalid) {
+	wantText(t, strings.Join(moved.Load(edited(commune("a"), "chi:", "cam:")).Warnings, ""), "has to wait until it is published here")
+	if err := moved.Advance(t.Context(), Monday.AddDate(0, 0, 4)); !errors.Is(err, engine.ErrInvalid) {
 		t.Fatal(err)
 	}
 	wantText(t, render.Text(moved.coverage(), i18n.EN), "due, but not recorded yet\n  a: version 2 of «letter» has to wait until it is published here")
 	moved.publish(letterFile(2, "boss"))
 	wantText(t, render.Text(moved.coverage(), i18n.EN), "The districts are ready")
-	moved.load(commune("a"))
+	moved.Load(commune("a"))
 	moved.expect("a2")
 }
 
@@ -561,16 +562,16 @@ func TestNoCountTellsAnAdministratorOfAConfidentialCase(t *testing.T) {
 		on := func(version int) string {
 			return edited(ward, "[letter]", fmt.Sprintf("{secret: {version: %d}}", version))
 		}
-		p.load(on(2))
+		p.Load(on(2))
 		open := func() {
 			for range cases {
-				must(t, errOf(p.Within("a").OpenCase(t.Context(), engine.Opening{Procedure: "secret", Command: engine.Command{Actor: "an"}})))
+				Must(t, ErrOf(p.Within("a").OpenCase(t.Context(), engine.Opening{Procedure: "secret", Command: engine.Command{Actor: "an"}})))
 			}
-			must(t, p.RunOnce(t.Context()))
+			Must(t, p.RunOnce(t.Context()))
 		}
 		van := p.As(engine.Identity{District: "province", Officer: "van"}).Within("a").In(i18n.EN)
 		note := func(doc any, err error) {
-			must(t, err)
+			Must(t, err)
 			text, ok := render.TextOf(doc, i18n.EN)
 			if !ok {
 				t.Fatalf("%T has no text", doc)
@@ -578,7 +579,7 @@ func TestNoCountTellsAnAdministratorOfAConfidentialCase(t *testing.T) {
 			told += text
 		}
 		load := func(text string, o admin.LoadOptions) {
-			doc, err := admin.For(van).LoadDistrict(t.Context(), districtFile(text), o)
+			doc, err := admin.For(van).LoadDistrict(t.Context(), DistrictFile(text), o)
 			note(doc, err)
 			told += fmt.Sprint(doc.Districts[0].Warnings)
 		}
@@ -598,46 +599,46 @@ func TestNoCountTellsAnAdministratorOfAConfidentialCase(t *testing.T) {
 	if wantText(t, some, "there may be some (confidential)"); none != some {
 		t.Errorf("without cases:\n%s\nwith:\n%s", none, some)
 	}
-	must(t, p.RunOnce(t.Context()))
+	Must(t, p.RunOnce(t.Context()))
 	wantText(t, render.Text(p.coverage(), i18n.EN), "2 under version 1, 2 under version 3")
 }
 
-// stormCalendar returns a second edition of the calendar, which closes the day 3 after monday.
+// stormCalendar returns a second edition of the calendar, which closes the day 3 after Monday.
 func stormCalendar(t testing.TB) *calendar.Calendar {
 	base, _ := procedures.Calendar("weekdays")
 	data := base.Data()
 	data.Edition, data.Closures = "2", []calendar.Closure{{Date: dayAfter(3), Title: i18n.Verbatim("Bão")}}
 	next, err := calendar.New(data)
-	must(t, err)
+	Must(t, err)
 	return next
 }
 
 // A file for a date is as much bound by the revision as any other, and raises it.
 func TestAPlannedFileKeepsToTheRevision(t *testing.T) {
 	p := virtualProvince(t)
-	p.load(commune("a") + "revision: 2\n")
+	p.Load(commune("a") + "revision: 2\n")
 	for _, o := range []admin.LoadOptions{{DryRun: true}, {On: dayAfter(1)}} {
-		if _, err := p.tryLoad(commune("a")+"revision: 1\n", o); !errors.Is(err, engine.ErrConflict) {
+		if _, err := p.TryLoad(commune("a")+"revision: 1\n", o); !errors.Is(err, engine.ErrConflict) {
 			t.Errorf("%+v: %v", o, err)
 		}
 	}
-	must(t, errOf(p.tryLoad(edited(commune("a"), "chi:", "cam:")+"revision: 3\n", admin.LoadOptions{On: dayAfter(1)})))
+	Must(t, ErrOf(p.TryLoad(edited(commune("a"), "chi:", "cam:")+"revision: 3\n", admin.LoadOptions{On: dayAfter(1)})))
 	p.skipTo(2)
-	if _, err := p.tryLoad(commune("a")+"revision: 2\n", admin.LoadOptions{}); !errors.Is(err, engine.ErrConflict) {
+	if _, err := p.TryLoad(commune("a")+"revision: 2\n", admin.LoadOptions{}); !errors.Is(err, engine.ErrConflict) {
 		t.Errorf("the older file undoes the planned one: %v", err)
 	}
 }
 
 func TestAPlannedFileDoesNotBringBackTheCalendarBesideIt(t *testing.T) {
 	p := virtualProvince(t)
-	base, err := os.ReadFile("../procedures/calendars/weekdays.yaml")
-	must(t, err)
+	base, err := os.ReadFile("../../procedures/calendars/weekdays.yaml")
+	Must(t, err)
 	load := func(text, closures string, on calendar.Date) {
-		f := districtFile(text)
+		f := DistrictFile(text)
 		f.Beside = func(name string) ([]byte, error) {
 			return map[string][]byte{"weekdays": append(slices.Clip(base), closures...)}[name], nil
 		}
-		must(t, errOf(admin.For(p.Client).LoadDistrict(t.Context(), f, admin.LoadOptions{On: on})))
+		Must(t, ErrOf(admin.For(p.Client).LoadDistrict(t.Context(), f, admin.LoadOptions{On: on})))
 	}
 	load(commune("a"), "", 0)
 	load(edited(commune("a"), "chi:", "cam:"), "", dayAfter(1))
@@ -654,8 +655,8 @@ func TestAWardDoesNotChooseItsVersion(t *testing.T) {
 	p := virtualProvince(t)
 	load := func(procedures string, on calendar.Date) string {
 		quan := p.As(engine.Identity{District: "a", Officer: "quan"}).In(i18n.EN)
-		doc, err := admin.For(quan).LoadDistrict(t.Context(), districtFile(edited(commune("a"), "[letter]", procedures)), admin.LoadOptions{On: on})
-		must(t, err)
+		doc, err := admin.For(quan).LoadDistrict(t.Context(), DistrictFile(edited(commune("a"), "[letter]", procedures)), admin.LoadOptions{On: on})
+		Must(t, err)
 		return render.Text(doc, i18n.EN)
 	}
 	wantText(t, load("{letter: {version: 3}}", 0), "version 3 of «letter» is not used")
@@ -678,12 +679,12 @@ func TestAWardDoesNotDeposeTheProvince(t *testing.T) {
 	p := virtualProvince(t)
 	alone := edited(commune("a"), `[desk, "province:office"]`, "desk")
 	for _, o := range []admin.LoadOptions{{}, {On: dayAfter(1)}} {
-		_, err := admin.For(p.As(engine.Identity{District: "a", Officer: "quan"})).LoadDistrict(t.Context(), districtFile(alone), o)
+		_, err := admin.For(p.As(engine.Identity{District: "a", Officer: "quan"})).LoadDistrict(t.Context(), DistrictFile(alone), o)
 		if !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("%+v: %v", o, err)
 		}
 	}
-	p.load(alone)
+	p.Load(alone)
 }
 
 // A ward that waits for its first version starts with the new one, on its own date.
@@ -716,5 +717,45 @@ func TestAMigrationInSeveralWardsHasOneAuthor(t *testing.T) {
 		if _, err := p.Migrate(t.Context(), engine.Migration{Procedure: "letter", From: 1, To: 2, Reason: "wrong", By: by}); !errors.Is(err, want) {
 			t.Errorf("%s: %v", by, err)
 		}
+	}
+}
+
+// In a short file the clock starts at the first step, whichever that is.
+func TestCasesMigrateWhenTheFirstStepChanges(t *testing.T) {
+	const (
+		scan = "  scan: {owner: one_stop, within: 1 working day, duty: Số hóa | Scan}\n"
+		work = "  work: {owner: one_stop, within: 2 working days, duty: Soạn | Draft}\n"
+		ask  = "  ask: {owner: one_stop, pauses: true, duty: Hỏi | Ask}\n"
+		sign = "  sign: {owner: signer, within: 1 working day, duty: Ký | Sign}\n"
+	)
+	short := func(version int, steps string) engine.File {
+		return engine.File{Name: "short.yaml", Text: fmt.Appendf(nil,
+			"language: 1\nprocedure: short\nversion: %d\ntitle: Thư | Letter\nlegal: {basis: [Luật]}\nfollows: one-stop-1\nwithin: 5 working days\nsteps:\n%s", version, steps)}
+	}
+	for steps, want := range map[string]string{
+		work + sign:              "1 case migrated; 1 stayed", // one must finish the scan
+		scan + work + ask + sign: "2 cases migrated",
+		strings.Replace(scan, "scan", "receive", 1) + work + sign: "requires a step that the case has not been through",
+	} {
+		p := virtualProvince(t)
+		p.publish(short(1, scan+work+sign), short(2, steps))
+		p.Load(edited(commune("a"), "[letter]", "{short: {version: 1}}", "[desk]", "[one_stop]", "[boss]", "[signer]", "desk: desk, boss:", "one_stop: desk, signer:"))
+		ward, id := p.Within("a"), ""
+		for range 2 {
+			opened, err := ward.OpenCase(t.Context(), engine.Opening{Procedure: "short", Command: engine.Command{Actor: "an"}})
+			Must(t, err)
+			id = opened.Case
+		}
+		p.skipTo(1)
+		Must(t, ErrOf(ward.Do(t.Context(), id, engine.Command{Event: "scan", Actor: "an"})))
+		due := p.Row("a", id).Clock("legal").Due
+		Must(t, ErrOf(admin.For(ward).Adopt(t.Context(), admin.Adoption{Procedure: "short", Version: 2})))
+		doc, err := ward.Migrate(t.Context(), engine.Migration{Procedure: "short", From: 1, To: 2, Reason: "wrong steps", Apply: true})
+		Must(t, err)
+		if wantText(t, render.Text(doc, "en"), want); !p.Row("a", id).Clock("legal").Due.Equal(due) {
+			t.Error("the due has moved")
+		}
+		Must(t, ErrOf(ward.Do(t.Context(), id, engine.Command{Event: "work", Actor: "an"})))
+		p.CheckAudit()
 	}
 }

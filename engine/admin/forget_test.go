@@ -1,4 +1,4 @@
-package engine_test
+package admin_test
 
 import (
 	"encoding/base64"
@@ -8,9 +8,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -19,10 +21,10 @@ import (
 var base64Value = regexp.MustCompile(`"[A-Za-z0-9+/]{16,}={0,2}"`)
 
 // kindsHolding returns the kinds of the stored items that contain one of the texts, sorted.
-func (c *city) kindsHolding(texts ...string) (kinds []string) {
-	c.t.Helper()
-	items, err := c.store.Items(c.t.Context(), "", "")
-	must(c.t, err)
+func kindsHolding(c *City, texts ...string) (kinds []string) {
+	c.T.Helper()
+	items, err := c.Store.Items(c.T.Context(), "", "")
+	Must(c.T, err)
 	for _, item := range items {
 		content := item.Name + " " + string(item.Value)
 		for _, quoted := range base64Value.FindAllString(content, -1) {
@@ -38,96 +40,101 @@ func (c *city) kindsHolding(texts ...string) (kinds []string) {
 }
 
 // wardWithLogin gives Bình every value that a district file can hold about a person.
-var wardWithLogin = replaced(wardWithMail, "email: binh@", "login: lebinh77, listed_as: Bình một cửa, email: binh@")
+var wardWithLogin = Replaced(WardWithMail, "email: binh@", "login: lebinh77, listed_as: Bình một cửa, email: binh@")
 
 // aboutBinh are those values, with the name that a scheduled file gives and a telephone number.
 var aboutBinh = []string{"Lê Bình", "Lê Thị Bình", "lebinh77", "Bình một cửa", "binh@ward.example", "84912345678"}
 
-// schedule loads a district file for the Thursday after monday.
-func (c *city) schedule(text string) {
-	c.t.Helper()
-	_, err := c.tryLoad(text, admin.LoadOptions{On: calendar.DateOf(monday.AddDate(0, 0, 3).Date())})
-	must(c.t, err)
+// schedule loads a district file for the Thursday after Monday.
+func schedule(c *City, text string) {
+	c.T.Helper()
+	_, err := c.TryLoad(text, admin.LoadOptions{On: calendar.DateOf(Monday.AddDate(0, 0, 3).Date())})
+	Must(c.T, err)
 }
 
 // fileAfterThursday lets the scheduled files take effect, and returns the file of a district.
-func (c *city) fileAfterThursday(district string) string {
-	c.t.Helper()
-	must(c.t, c.Advance(c.t.Context(), monday.AddDate(0, 0, 4)))
-	f, err := admin.For(c.Within(district)).DistrictFile(c.t.Context())
-	must(c.t, err)
+func fileAfterThursday(c *City, district string) string {
+	c.T.Helper()
+	Must(c.T, c.Advance(c.T.Context(), Monday.AddDate(0, 0, 4)))
+	f, err := admin.For(c.Within(district)).DistrictFile(c.T.Context())
+	Must(c.T, err)
 	return f.File
 }
 
 // The search covers every stored item, whatever its kind.
 func TestNoStoredItemHoldsAForgottenOfficer(t *testing.T) {
-	ctx, c := t.Context(), newToldCity(t, files["permit"], new(outbox))
-	c.load(wardWithLogin)
+	ctx, c := t.Context(), CityWith(t, engine.Config{
+		Store:   memory.New(memory.Config{Virtual: true}),
+		Plugins: []engine.Plugin{notification.New(notification.Config{Mail: new(Outbox), Gateway: new(Outbox), URL: "https://ward.example/"})},
+	}, WithSupplement.Replace(ProcedureTexts["permit"]))
+	c.Load(WardWithMail)
+	Must(t, c.Advance(ctx, Monday))
+	c.Load(wardWithLogin)
 	_, err := notification.For(c.Client).SetSettings(ctx, view.NotificationSettings{Officer: "binh", Topics: view.OfficerTopics, Phone: "+84 912 345 678"})
-	must(t, err)
-	id := c.file(citizen)
-	c.act(id, "pass", "binh")
-	c.act(id, "back", "chi")
-	c.schedule(strings.NewReplacer(
+	Must(t, err)
+	id := c.OpenWithContact("lan@home.example")
+	c.Act(id, "pass", "binh")
+	c.Act(id, "back", "chi")
+	schedule(c, strings.NewReplacer(
 		"Lê Bình", "Lê Thị Bình", "Bình một cửa", "Bình một cửa; Lê Bình", "head: an,", "head: binh,", "Phạm Chi", "Phạm Thị Chi", "units:", "# Lê Bình is promoted.\nunits:",
 	).Replace(wardWithLogin))
-	must(t, c.RunOnce(ctx))
-	if got := c.kindsHolding(aboutBinh...); !slices.Equal(got, []string{"name", "notice-choice", "plan"}) {
+	Must(t, c.RunOnce(ctx))
+	if got := kindsHolding(c, aboutBinh...); !slices.Equal(got, []string{"name", "notice-choice", "plan"}) {
 		t.Fatalf("before the erasure, the search finds %v", got)
 	}
 
-	must(t, admin.For(c.Client).ForgetOfficer(ctx, "binh"))
-	if got := c.kindsHolding("Bình"); len(got) > 0 {
+	Must(t, admin.For(c.Client).ForgetOfficer(ctx, "binh"))
+	if got := kindsHolding(c, "Bình"); len(got) > 0 {
 		t.Errorf("the name is left in %v", got)
 	}
-	must(t, c.RunOnce(ctx)) // sends the alert that tells the old address of the erasure
-	if got := c.kindsHolding(aboutBinh...); len(got) > 0 {
+	Must(t, c.RunOnce(ctx)) // sends the alert that tells the old address of the erasure
+	if got := kindsHolding(c, aboutBinh...); len(got) > 0 {
 		t.Errorf("personal values are left in %v", got)
 	}
 	history, err := admin.For(c.Client).DistrictHistory(ctx)
-	must(t, err)
+	Must(t, err)
 	if changes := strings.Join(history.Plans[0].Changes, "\n"); !strings.Contains(changes, "binh") || !strings.Contains(changes, "Phạm Thị Chi") {
 		t.Errorf("the scheduled changes read:\n%s", changes)
 	}
-	if file := c.fileAfterThursday("ward"); !strings.Contains(file, "head: binh") || !strings.Contains(file, "Phạm Thị Chi") {
+	if file := fileAfterThursday(c, "ward"); !strings.Contains(file, "head: binh") || !strings.Contains(file, "Phạm Thị Chi") {
 		t.Errorf("the other scheduled changes are lost:\n%s", file)
 	}
-	if got := c.kindsHolding(aboutBinh...); len(got) > 0 {
+	if got := kindsHolding(c, aboutBinh...); len(got) > 0 {
 		t.Errorf("the scheduled file has put personal values back into %v", got)
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 // A scheduled merger is stored under the new district, where the same id may belong to somebody else.
 func TestForgetOfficerReachesAScheduledMerger(t *testing.T) {
-	ctx, c := t.Context(), virtualCity(t)
-	c.load(replaced(wardWithLogin, "chi: {", "cam: {name: Đỗ Cam, roles: [boss]}, chi: {"))
-	c.load(wardWithLogin) // Cam leaves
-	must(t, admin.For(c.Client).ForgetOfficer(ctx, "cam"))
-	must(t, c.Advance(ctx, monday))
-	c.schedule(strings.NewReplacer("district: ward", "district: town\ncontinues: ward", "chi: {", "cam: {name: Vũ Cam, roles: [boss]}, chi: {").Replace(wardWithLogin))
-	must(t, admin.For(c.Client).ForgetOfficer(ctx, "binh"))
+	ctx, c := t.Context(), VirtualCity(t)
+	c.Load(Replaced(wardWithLogin, "chi: {", "cam: {name: Đỗ Cam, roles: [boss]}, chi: {"))
+	c.Load(wardWithLogin) // Cam leaves
+	Must(t, admin.For(c.Client).ForgetOfficer(ctx, "cam"))
+	Must(t, c.Advance(ctx, Monday))
+	schedule(c, strings.NewReplacer("district: ward", "district: town\ncontinues: ward", "chi: {", "cam: {name: Vũ Cam, roles: [boss]}, chi: {").Replace(wardWithLogin))
+	Must(t, admin.For(c.Client).ForgetOfficer(ctx, "binh"))
 	if err := admin.For(c.Client).ForgetOfficer(ctx, "cam"); !errors.Is(err, engine.ErrNotFound) {
 		t.Error("the ward has erased the name of another district's officer:", err)
 	}
-	if got := c.kindsHolding(aboutBinh...); len(got) > 0 {
+	if got := kindsHolding(c, aboutBinh...); len(got) > 0 {
 		t.Errorf("personal values are left in %v", got)
 	}
-	if file := c.fileAfterThursday("town"); strings.Contains(file, "Bình") || !strings.Contains(file, "Vũ Cam") {
+	if file := fileAfterThursday(c, "town"); strings.Contains(file, "Bình") || !strings.Contains(file, "Vũ Cam") {
 		t.Errorf("after the merger:\n%s", file)
 	}
 }
 
 func TestForgetOfficerWhoIsOnlyInAScheduledFile(t *testing.T) {
-	ctx, c := t.Context(), virtualCity(t)
-	must(t, c.Advance(ctx, monday))
-	c.schedule(replaced(ward, "binh: [desk]", "binh: [desk], cam: {name: Đỗ Cam, roles: [desk]}, em: {name: Đỗ Cam Em, roles: [desk]}"))
-	must(t, admin.For(c.Client).ForgetOfficer(ctx, "cam"))
+	ctx, c := t.Context(), VirtualCity(t)
+	Must(t, c.Advance(ctx, Monday))
+	schedule(c, Replaced(Ward, "binh: [desk]", "binh: [desk], cam: {name: Đỗ Cam, roles: [desk]}, em: {name: Đỗ Cam Em, roles: [desk]}"))
+	Must(t, admin.For(c.Client).ForgetOfficer(ctx, "cam"))
 	if err := admin.For(c.Client).ForgetOfficer(ctx, "cam"); !errors.Is(err, engine.ErrNotFound) {
 		t.Error("the second time:", err)
 	}
 	history, err := admin.For(c.Client).DistrictHistory(ctx)
-	must(t, err)
+	Must(t, err)
 	if changes := strings.Join(history.Plans[0].Changes, "\n"); strings.Count(changes, "Đỗ Cam") != 1 || !strings.Contains(changes, "Đỗ Cam Em") {
 		t.Errorf("the scheduled changes read:\n%s", changes)
 	}

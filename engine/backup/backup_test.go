@@ -1,4 +1,4 @@
-package engine_test
+package backup_test
 
 import (
 	"context"
@@ -22,47 +22,30 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// backup makes a backup that must pass an audit.
-func (c *city) backup(how backup.Options) *city {
-	c.t.Helper()
-	to := memory.New(memory.Config{Virtual: true})
-	made, err := backup.Write(c.t.Context(), c.Engine, to, how)
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	if err := backup.Verify(c.t.Context(), to, made); err != nil {
-		c.t.Fatal(err)
-	}
-	is := reopen(c.t, to, nil)
-	if !how.ForAudit {
-		is.checkAudit()
-	}
-	return is
-}
-
 // Many callers work and erase while backups are made. Each backup passes an audit, and
 // its logs are a prefix of the original's.
 func TestABackupAmongCommands(t *testing.T) {
-	c := virtualCity(t)
+	c := VirtualCity(t)
 	const callers, each = 6, 10
 	done, copying := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(done)
-		_, errs := together(callers, func(i int) (engine.Result, error) {
+		_, errs := Together(callers, func(i int) (engine.Result, error) {
 			for n := range each {
 				if n == each/2 {
 					<-copying // so that some copies begin amid the work, however quick that is
 				}
-				a, err := c.OpenCase(t.Context(), opening(fmt.Sprint(i, " ", n)))
+				a, err := c.OpenCase(t.Context(), PermitOpening(fmt.Sprint(i, " ", n)))
 				if err == nil && n%2 > 0 {
-					_, err = c.Do(t.Context(), a.Case, engine.Command{Event: "consult", Actor: "an", At: monday.Add(time.Hour)})
+					_, err = c.Do(t.Context(), a.Case, engine.Command{Event: "consult", Actor: "an", At: Monday.Add(time.Hour)})
 				}
-				if erase := erasure("name"); err == nil && n%3 == 0 {
-					erase.At = monday.Add(time.Hour)
+				if erase := Erasure("name"); err == nil && n%3 == 0 {
+					erase.At = Monday.Add(time.Hour)
 					_, err = c.Do(t.Context(), a.Case, erase)
 				}
 				if err == nil {
@@ -78,7 +61,7 @@ func TestABackupAmongCommands(t *testing.T) {
 			t.Error(err)
 		}
 	}()
-	var copies []*city
+	var copies []*City
 	for working := true; working; {
 		select {
 		case <-done:
@@ -86,15 +69,15 @@ func TestABackupAmongCommands(t *testing.T) {
 		case copying <- struct{}{}:
 		default:
 		}
-		copies = append(copies, c.backup(backup.Options{}))
+		copies = append(copies, c.MustBackUp(backup.Options{}))
 	}
 	if len(copies) < 3 {
 		t.Errorf("%d copies were made meanwhile", len(copies)-1)
 	}
 	for _, is := range copies {
 		for _, district := range []string{"ward", "police"} {
-			theirs := is.log(district)
-			if ours := c.log(district); len(theirs) > len(ours) || !reflect.DeepEqual(theirs, ours[:len(theirs)]) {
+			theirs := is.DistrictLog(district)
+			if ours := c.DistrictLog(district); len(theirs) > len(ours) || !reflect.DeepEqual(theirs, ours[:len(theirs)]) {
 				for i := range theirs {
 					if i >= len(ours) || !reflect.DeepEqual(theirs[i], ours[i]) {
 						t.Errorf("%s: the copy has another entry at %d of %d, %d: %+v", district, i+1, len(ours), len(theirs), theirs[i])
@@ -105,21 +88,10 @@ func TestABackupAmongCommands(t *testing.T) {
 		}
 	}
 	last := copies[len(copies)-1]
-	now := monday.Add(time.Hour)
-	if want, got := c.asOf(now).snapshot(), last.asOf(now).snapshot(); len(want) < callers*each || !reflect.DeepEqual(want, got) {
+	now := Monday.Add(time.Hour)
+	if want, got := c.AsOf(now).Snapshot(), last.AsOf(now).Snapshot(); len(want) < callers*each || !reflect.DeepEqual(want, got) {
 		t.Errorf("the copy tells of %d cases otherwise", len(got))
 	}
-}
-
-func (c *city) log(district string) (all []store.Record) {
-	c.t.Helper()
-	for rec, err := range c.store.Log(c.t.Context(), district, 0) {
-		if err != nil {
-			c.t.Fatal(err)
-		}
-		all = append(all, rec)
-	}
-	return all
 }
 
 // meddlingStore is a store that runs a function when the private values of its second case are
@@ -140,18 +112,18 @@ func (s *meddlingStore) Private(ctx context.Context, district string, id uuid.UU
 // A value that is erased during a backup is not in it, whether it was read already or
 // not, and the backup has the entry that says why.
 func TestACopyHasNothingThatWasErasedMeanwhile(t *testing.T) {
-	c := virtualCity(t)
-	cases := []string{c.open("").Case, c.open("").Case}
-	from := reopen(t, &meddlingStore{Store: c.store, happen: func() {
+	c := VirtualCity(t)
+	cases := []string{c.Open("").Case, c.Open("").Case}
+	from := AnotherNode(t, &meddlingStore{Store: c.Store, happen: func() {
 		for _, id := range cases {
-			if _, err := c.Do(t.Context(), id, erasure("name")); err != nil {
+			if _, err := c.Do(t.Context(), id, Erasure("name")); err != nil {
 				t.Error(err)
 			}
 		}
 	}}, nil)
-	is := from.backup(backup.Options{})
+	is := from.MustBackUp(backup.Options{})
 	for _, id := range cases {
-		if v := is.caseOf("ward", id); !v.IsReadable || v.Values["name"] != "" {
+		if v := is.CaseOf("ward", id); !v.IsReadable || v.Values["name"] != "" {
 			t.Errorf("the copy knows %v", v.Values)
 		}
 	}
@@ -160,58 +132,58 @@ func TestACopyHasNothingThatWasErasedMeanwhile(t *testing.T) {
 // Work can continue from a backup: an applicant is recognised, a child's answer arrives,
 // and timers fire.
 func TestWorkGoesOnFromACopy(t *testing.T) {
-	c := virtualCity(t)
-	c.open("first")
-	parent, child := c.consult(monday.Add(time.Hour))
-	is := c.backup(backup.Options{})
-	for _, x := range []*city{c, is} {
-		if _, err := x.Within("police").Do(t.Context(), child, engine.Command{Event: "agree", Actor: "dung", At: monday.Add(2 * time.Hour), ID: "agree"}); err != nil {
+	c := VirtualCity(t)
+	c.Open("first")
+	parent, child := c.Consult(Monday.Add(time.Hour))
+	is := c.MustBackUp(backup.Options{})
+	for _, x := range []*City{c, is} {
+		if _, err := x.Within("police").Do(t.Context(), child, engine.Command{Event: "agree", Actor: "dung", At: Monday.Add(2 * time.Hour), ID: "agree"}); err != nil {
 			t.Fatal(err)
 		}
-		if err := x.Advance(t.Context(), monday.AddDate(0, 0, 9)); err != nil {
+		if err := x.Advance(t.Context(), Monday.AddDate(0, 0, 9)); err != nil {
 			t.Fatal(err)
 		}
-		if v := x.row("ward", parent); v.State != "sign" {
+		if v := x.Row("ward", parent); v.State != "sign" {
 			t.Errorf("the parent stands at %s", v.State)
 		}
-		if found := x.listed(engine.Query{Text: "tran thi b"}); len(found) != 2 {
+		if found := x.CaseIDs(engine.Query{Text: "tran thi b"}); len(found) != 2 {
 			t.Errorf("%d cases are found by their applicant", len(found))
 		}
 	}
-	if want, got := c.snapshot(), is.snapshot(); !reflect.DeepEqual(want, got) {
+	if want, got := c.Snapshot(), is.Snapshot(); !reflect.DeepEqual(want, got) {
 		t.Error("the copy went another way")
 	}
-	is.checkAudit()
+	is.CheckAudit()
 }
 
 // An audit copy names nobody, and can be audited.
 func TestACopyForAnAuditNamesNobody(t *testing.T) {
-	c := virtualCity(t)
-	id := c.open("").Case
-	is := c.backup(backup.Options{ForAudit: true})
-	if v, err := is.store.Private(t.Context(), "ward", uuid.MustParse(id)); err != nil || len(v) > 0 {
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	is := c.MustBackUp(backup.Options{ForAudit: true})
+	if v, err := is.Store.Private(t.Context(), "ward", uuid.MustParse(id)); err != nil || len(v) > 0 {
 		t.Errorf("it knows %v, %v", v, err)
 	}
-	ours, _ := c.store.Secret(t.Context(), "ward")
-	if theirs, err := is.store.Secret(t.Context(), "ward"); err != nil || string(ours) == string(theirs) {
+	ours, _ := c.Store.Secret(t.Context(), "ward")
+	if theirs, err := is.Store.Secret(t.Context(), "ward"); err != nil || string(ours) == string(theirs) {
 		t.Error("it has the secret", err)
 	}
 	isSeal := func(n store.Item) bool { _, err := seal.Parse(string(n.Value)); return err == nil }
-	if items, err := is.store.Items(t.Context(), "", ""); err != nil || len(slices.DeleteFunc(items, isSeal)) > 0 {
-		t.Errorf("it has notes %v, %v", items, err)
+	if items, err := is.Store.Items(t.Context(), "", ""); err != nil || len(slices.DeleteFunc(items, isSeal)) > 0 {
+		t.Errorf("it has items %v, %v", items, err)
 	}
-	v, err := audit.Store(t.Context(), is.store, nil) // a store in memory cannot say that values were left out
+	v, err := audit.Store(t.Context(), is.Store, nil) // a store in memory cannot say that values were left out
 	if err != nil || v.OK || !strings.Contains(v.FirstDiscrepancy.English, "no entry records its erasure") {
 		t.Errorf("%+v, %v", v, err)
 	}
 }
 
 // fileCity is an engine over an empty SQLite file, which can restore.
-func fileCity(t *testing.T) *city {
+func fileCity(t *testing.T) *City {
 	s, err := sqlite.Open(t.Context(), sqlite.Config{Path: t.TempDir() + "/motcua.db", Mode: sqlite.Create, Virtual: true})
-	must(t, err)
+	Must(t, err)
 	t.Cleanup(func() { _ = s.Close() })
-	return reopen(t, s, nil)
+	return AnotherNode(t, s, nil)
 }
 
 // unreadableStore is a store whose summaries cannot be read.
@@ -222,41 +194,41 @@ func (unreadableStore) Summaries(context.Context, store.SummaryQuery) ([]store.S
 }
 
 func TestARestoreThatFailsLeavesNothing(t *testing.T) {
-	c, to := virtualCity(t), fileCity(t)
-	c.consult(monday.Add(time.Hour))
-	if _, _, err := backup.Restore(t.Context(), to.Engine, unreadableStore{c.store}, backup.Options{}); !errors.Is(err, engine.ErrUnavailable) {
+	c, to := VirtualCity(t), fileCity(t)
+	c.Consult(Monday.Add(time.Hour))
+	if _, _, err := backup.Restore(t.Context(), to.Engine, unreadableStore{c.Store}, backup.Options{}); !errors.Is(err, engine.ErrUnavailable) {
 		t.Fatal(err)
 	}
-	if left, err := to.store.Districts(t.Context()); err != nil || len(left) > 0 {
+	if left, err := to.Store.Districts(t.Context()); err != nil || len(left) > 0 {
 		t.Fatalf("left behind: %v, %v", left, err)
 	}
-	if _, epochs, err := backup.Restore(t.Context(), to.Engine, c.store, backup.Options{}); err != nil || len(epochs) != 2 {
+	if _, epochs, err := backup.Restore(t.Context(), to.Engine, c.Store, backup.Options{}); err != nil || len(epochs) != 2 {
 		t.Fatalf("%v, %v", epochs, err)
 	}
-	if !reflect.DeepEqual(c.log("ward"), to.log("ward")) || !markedNumber.MatchString(to.open("").Number) {
+	if !reflect.DeepEqual(c.DistrictLog("ward"), to.DistrictLog("ward")) || !markedNumber.MatchString(to.Open("").Number) {
 		t.Error("the log differs, or the next number has no mark")
 	}
-	to.checkAudit()
+	to.CheckAudit()
 }
 
 // A ward neither changes the rules of the province that it joins, nor their wording.
 func TestAWardBringsOnlyTheProceduresThatAreMissing(t *testing.T) {
-	c := virtualCity(t)
-	c.open("")
+	c := VirtualCity(t)
+	c.Open("")
 	for change, want := range map[string]error{"within: 2 working days": engine.ErrInvalid, "title: Ý kiến | Opinion": nil} {
 		to := fileCity(t)
-		other := strings.Replace(files["opinion"], change, strings.NewReplacer("2", "1", "Opinion", "View").Replace(change), 1)
-		_, err := admin.For(to.Within("")).LoadDistrict(t.Context(), engine.File{Name: "police.yaml", Text: []byte(police), Beside: func(name string) ([]byte, error) {
+		other := strings.Replace(ProcedureTexts["opinion"], change, strings.NewReplacer("2", "1", "Opinion", "View").Replace(change), 1)
+		_, err := admin.For(to.Within("")).LoadDistrict(t.Context(), engine.File{Name: "police.yaml", Text: []byte(Police), Beside: func(name string) ([]byte, error) {
 			if name == "opinion" {
 				return []byte(other), nil
 			}
 			return nil, fs.ErrNotExist
 		}}, admin.LoadOptions{})
-		must(t, err)
-		if _, _, err = backup.Restore(t.Context(), to.Engine, c.store, backup.Options{District: "ward"}); !errors.Is(err, want) {
+		Must(t, err)
+		if _, _, err = backup.Restore(t.Context(), to.Engine, c.Store, backup.Options{District: "ward"}); !errors.Is(err, want) {
 			t.Fatalf("%s: %v", change, err)
 		}
-		if all, _ := to.store.ListDefinitions(t.Context(), 0); want == nil && len(all) != 2 || string(all[0].Source) != other {
+		if all, _ := to.Store.ListDefinitions(t.Context(), 0); want == nil && len(all) != 2 || string(all[0].Source) != other {
 			t.Errorf("%s: %d definitions", change, len(all))
 		}
 	}
@@ -264,8 +236,8 @@ func TestAWardBringsOnlyTheProceduresThatAreMissing(t *testing.T) {
 
 // A ward cannot leave in the middle of work with another. Work that is asked of it later waits for its return.
 func TestLeavingAndWorkAcrossWards(t *testing.T) {
-	c := virtualCity(t)
-	_, child := c.consult(monday.Add(time.Hour))
+	c := VirtualCity(t)
+	_, child := c.Consult(Monday.Add(time.Hour))
 	leave := func(district string) error {
 		_, err := backup.Write(t.Context(), c.Engine, memory.New(memory.Config{Virtual: true}), backup.Options{District: district, Leave: true})
 		return err
@@ -275,37 +247,37 @@ func TestLeavingAndWorkAcrossWards(t *testing.T) {
 			t.Fatalf("%s leaves: %v", district, err)
 		}
 	}
-	_, err := c.Within("police").Do(t.Context(), child, engine.Command{Event: "agree", Actor: "dung", At: monday.Add(2 * time.Hour)})
-	must(t, errors.Join(err, c.RunOnce(t.Context()), leave("police")))
-	c.do(c.open("").Case, "consult", "an", monday.Add(3*time.Hour))
-	must(t, c.RunOnce(t.Context()))
-	if _, err := c.tryLoad(strings.Replace(police, "Police", "Guard", 1), admin.LoadOptions{}); !errors.Is(err, engine.ErrConflict) || len(c.rows("police")) != 1 {
+	_, err := c.Within("police").Do(t.Context(), child, engine.Command{Event: "agree", Actor: "dung", At: Monday.Add(2 * time.Hour)})
+	Must(t, errors.Join(err, c.RunOnce(t.Context()), leave("police")))
+	c.MustDo(c.Open("").Case, "consult", "an", Monday.Add(3*time.Hour))
+	Must(t, c.RunOnce(t.Context()))
+	if _, err := c.TryLoad(strings.Replace(Police, "Police", "Guard", 1), admin.LoadOptions{}); !errors.Is(err, engine.ErrConflict) || len(c.Rows("police")) != 1 {
 		t.Fatalf("a ward that has left is written to: %v", err)
 	}
 	_, err = backup.BeginEpoch(t.Context(), c.Engine, "police")
-	must(t, errors.Join(err, c.RunOnce(t.Context())))
-	if len(c.rows("police")) != 2 {
+	Must(t, errors.Join(err, c.RunOnce(t.Context())))
+	if len(c.Rows("police")) != 2 {
 		t.Error("the child is not opened after the return")
 	}
-	c.checkAudit()
+	c.CheckAudit()
 }
 
 // A restore works on several districts at a time, although its transaction has only one connection.
 func TestATransactionIsSafeForConcurrentUse(t *testing.T) {
 	for name, open := range map[string]func(*testing.T) store.Store{
-		"SQLite": func(t *testing.T) store.Store { return fileCity(t).store },
+		"SQLite": func(t *testing.T) store.Store { return fileCity(t).Store },
 		"PostgreSQL": func(t *testing.T) store.Store {
 			s, err := postgres.Open(t.Context(), postgres.Config{URL: pgtest.Start(t), Mode: postgres.Create, Virtual: true})
-			must(t, err)
+			Must(t, err)
 			t.Cleanup(func() { _ = s.Close() })
 			return s
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			ctx, s := t.Context(), open(t)
-			_, _, err := backup.Restore(ctx, reopen(t, s, nil).Engine, virtualCity(t).store, backup.Options{})
-			must(t, err)
-			must(t, s.(store.Atomic).Atomically(ctx, func(view store.Store) error {
+			_, _, err := backup.Restore(ctx, AnotherNode(t, s, nil).Engine, VirtualCity(t).Store, backup.Options{})
+			Must(t, err)
+			Must(t, s.(store.Atomic).Atomically(ctx, func(view store.Store) error {
 				var callers sync.WaitGroup
 				for caller := range 8 {
 					callers.Go(func() {

@@ -1,0 +1,49 @@
+package testcity
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/backup"
+)
+
+// CheckAudit fails the test unless an audit of the store finds no discrepancy. It retries for a moment, because
+// the write of a caller that gave up may still be in flight, and an audit reads no snapshot.
+func (c *City) CheckAudit() {
+	c.T.Helper()
+	for try := 0; ; try++ {
+		v, err := audit.Store(context.WithoutCancel(c.T.Context()), c.Store, nil)
+		if err != nil {
+			c.T.Fatal(err)
+		}
+		if v.OK || strings.HasPrefix(v.FirstDiscrepancy.English, "there are no cases") { // the registers have passed
+			return
+		}
+		if try == 5 {
+			c.T.Fatalf("audit: %+v", *v.FirstDiscrepancy)
+		}
+		time.Sleep(10 * time.Millisecond)
+	}
+}
+
+// MustBackUp writes a backup to a store in memory, verifies it, and returns a city over the backup.
+// A backup that is not an audit copy must also pass [City.CheckAudit].
+func (c *City) MustBackUp(how backup.Options) *City {
+	c.T.Helper()
+	to := memory.New(memory.Config{Virtual: true})
+	made, err := backup.Write(c.T.Context(), c.Engine, to, how)
+	if err != nil {
+		c.T.Fatal(err)
+	}
+	if err := backup.Verify(c.T.Context(), to, made); err != nil {
+		c.T.Fatal(err)
+	}
+	copied := AnotherNode(c.T, to, nil)
+	if !how.ForAudit {
+		copied.CheckAudit()
+	}
+	return copied
+}

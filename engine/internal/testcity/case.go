@@ -1,0 +1,115 @@
+package testcity
+
+import (
+	"errors"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// CaseOf returns a case as the client shows it, including what is due but not written yet.
+func (c *City) CaseOf(district, id string) view.CaseDetail {
+	c.T.Helper()
+	v, err := c.Within(district).Case(c.T.Context(), id)
+	Must(c.T, errors.Join(err, v.AsOf.Unsettled))
+	return v
+}
+
+// FindCases returns the cases that a query finds in a district, or in all districts if district is empty.
+func (c *City) FindCases(district string, q engine.Query) []view.ListedCase {
+	c.T.Helper()
+	found, err := c.Within(district).Cases(c.T.Context(), q)
+	Must(c.T, errors.Join(err, found.AsOf.Unsettled))
+	return found.Cases
+}
+
+// CaseIDs returns the ids of the ward's cases that a query finds, in the order of the list.
+func (c *City) CaseIDs(q engine.Query) (ids []string) {
+	c.T.Helper()
+	for _, v := range c.FindCases("ward", q) {
+		ids = append(ids, v.ID)
+	}
+	return ids
+}
+
+// WardReport returns the ward's part of a report.
+func (c *City) WardReport(q view.ReportQuery) view.DistrictReport {
+	c.T.Helper()
+	r, err := report.For(c.Client).Report(c.T.Context(), q)
+	if err != nil || len(r.Districts) != 1 {
+		c.T.Fatalf("%d districts are reported: %v", len(r.Districts), err)
+	}
+	return r.Districts[0]
+}
+
+// Row returns a case as it is stored, without what is due but not written yet.
+func (c *City) Row(district, id string) *casefile.Case {
+	c.T.Helper()
+	row, err := store.Case(c.T.Context(), c.Store, district, uuid.MustParse(id))
+	Must(c.T, err)
+	written, _, err := record.DecodeCase(&row)
+	Must(c.T, err)
+	return written
+}
+
+// Rows returns all cases of a district as they are stored.
+func (c *City) Rows(district string) (all []*casefile.Case) {
+	c.T.Helper()
+	for row, err := range store.All(c.T.Context(), c.Store, store.Query{District: district}) {
+		Must(c.T, err)
+		written, _, err := record.DecodeCase(&row)
+		Must(c.T, err)
+		all = append(all, written)
+	}
+	return all
+}
+
+// Entries returns the stored journal of a case.
+func (c *City) Entries(district, id string) (all []casefile.Entry) {
+	c.T.Helper()
+	for rec, err := range c.Store.Journal(c.T.Context(), district, uuid.MustParse(id), 0) {
+		Must(c.T, err)
+		e, err := record.DecodeEntry(rec)
+		Must(c.T, err)
+		all = append(all, e)
+	}
+	return all
+}
+
+// DistrictLog returns the stored log of a district.
+func (c *City) DistrictLog(district string) (all []store.Record) {
+	c.T.Helper()
+	for rec, err := range c.Store.Log(c.T.Context(), district, 0) {
+		if err != nil {
+			c.T.Fatal(err)
+		}
+		all = append(all, rec)
+	}
+	return all
+}
+
+// EntryKinds returns the kinds of a journal's entries, such as "opened warned moved".
+func EntryKinds(journal []casefile.Entry) string {
+	s := ""
+	for i := range journal {
+		if i > 0 {
+			s += " "
+		}
+		s += string(journal[i].Kind)
+	}
+	return s
+}
+
+// OptionEvents returns the event of each option, in order.
+func OptionEvents(options []view.Option) (all []string) {
+	for i := range options {
+		all = append(all, options[i].Event)
+	}
+	return all
+}

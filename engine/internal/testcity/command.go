@@ -1,0 +1,165 @@
+package testcity
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+)
+
+// Monday is Monday 2 March 2026, 09:00 in Viet Nam. Most tests open their cases then.
+var Monday = time.Date(2026, 3, 2, 2, 0, 0, 0, time.UTC)
+
+// April is 1 April 2026, a date for which tests schedule changes.
+var April = calendar.DateOf(2026, 4, 1)
+
+// ScanID is the id of an attachment for an engine that stores none, where any 64 bytes will do.
+var ScanID = strings.Repeat("A", 86)
+
+// PermitOpening returns the command with which An opens a permit on [Monday]. The command id may be empty.
+func PermitOpening(id string) engine.Opening {
+	return engine.Opening{Procedure: "permit", Applicant: "Trần Thị B", Command: engine.Command{
+		ID: id, Actor: "an", At: Monday,
+		Values:    map[string]string{"name": "Trần Thị B", "size": "3"},
+		Documents: map[string]string{"form": ScanID},
+	}}
+}
+
+// Extension returns the command with which An extends a case clock an hour after [Monday].
+func Extension(clock, amount string) engine.Command {
+	return engine.Command{
+		ID: "extension", Event: engine.Extend, Field: clock, Actor: "an", At: Monday.Add(time.Hour),
+		Amounts: map[string]string{clock: amount}, Values: map[string]string{engine.Reason: "bận"},
+	}
+}
+
+// Erasure returns the command with which An erases the value of a field.
+func Erasure(field string) engine.Command {
+	return engine.Command{Event: engine.Erase, Field: field, Actor: "an", Values: map[string]string{engine.Reason: "asked to"}}
+}
+
+// Open sends [PermitOpening] with the given command id.
+func (c *City) Open(id string) engine.Result {
+	c.T.Helper()
+	a, err := c.OpenCase(c.T.Context(), PermitOpening(id))
+	if err != nil {
+		c.T.Fatal(err)
+	}
+	return a
+}
+
+// OpenNow opens a permit at the engine's current time, and returns the id of the case.
+func (c *City) OpenNow() string {
+	c.T.Helper()
+	o := PermitOpening("")
+	o.At = time.Time{}
+	a, err := c.OpenCase(c.T.Context(), o)
+	if err != nil {
+		c.T.Fatal(err)
+	}
+	return a.Case
+}
+
+// OpenWithContact is like [City.OpenNow], for an applicant who leaves an email address or a telephone number.
+func (c *City) OpenWithContact(contact string) string {
+	c.T.Helper()
+	o := PermitOpening("")
+	o.At, o.Values["phone"] = time.Time{}, contact
+	a, err := c.OpenCase(c.T.Context(), o)
+	Must(c.T, err)
+	return a.Case
+}
+
+// MustDo sends an event to a case, which must accept it. The zero time means the engine's current time.
+func (c *City) MustDo(id, event, actor string, at time.Time) engine.Result {
+	c.T.Helper()
+	a, err := c.Do(c.T.Context(), id, engine.Command{Event: event, Actor: actor, At: at})
+	if err != nil {
+		c.T.Fatalf("%s: %v", event, err)
+	}
+	return a
+}
+
+// Act is like [City.MustDo] at the engine's current time, and adds the reason and the missing documents
+// that the event needs.
+func (c *City) Act(id, event, actor string) {
+	c.T.Helper()
+	cmd := engine.Command{Event: event, Actor: actor}
+	if slices.Contains([]string{"back", "more", "request", engine.AskExplanation}, event) {
+		cmd.Values = map[string]string{engine.Reason: "bà Trần Thị B khai thiếu"}
+	}
+	if event == "request" {
+		cmd.Lacks, cmd.Items = []string{"plan"}, []string{"Sổ hộ khẩu của bà Trần"}
+	}
+	_, err := c.Do(c.T.Context(), id, cmd)
+	Must(c.T, err)
+}
+
+// Consult opens a permit and consults the police at the given time. It returns the ids of the permit and its child.
+func (c *City) Consult(at time.Time) (parent, child string) {
+	c.T.Helper()
+	parent = c.Open("").Case
+	c.MustDo(parent, "consult", "an", at)
+	if err := c.RunOnce(c.T.Context()); err != nil {
+		c.T.Fatal(err)
+	}
+	children := c.Row("ward", parent).Children
+	if len(children) != 1 {
+		c.T.Fatalf("children: %+v", children)
+	}
+	return parent, children[0].ID
+}
+
+// WorkAtRandom opens cases and sends them the given number of commands, some of which are refused.
+// The same seed gives the same commands at the same times. The city must have a virtual clock.
+func (c *City) WorkAtRandom(seed uint64, commands int) {
+	ctx, r := c.T.Context(), rand.New(rand.NewPCG(seed, 0))
+	at, err := c.Now(ctx)
+	Must(c.T, err)
+	moves := [][2]string{{"pass", "an"}, {"pass", "an"}, {"consult", "an"}, {"more", "an"}, {"back", "chi"}, {"sign", "chi"}, {"agree", "chi"}, {engine.TakeBack, "an"}}
+	var ids []string
+	for _, listed := range c.FindCases("ward", engine.Query{Open: true}) {
+		ids = append(ids, listed.ID)
+	}
+	for i := range commands {
+		at = at.Add(time.Duration(r.IntN(2)*r.IntN(500)+1) * time.Minute)
+		Must(c.T, c.Advance(ctx, at))
+		if i%8 == 0 {
+			o := PermitOpening("")
+			o.At, o.Values["size"] = at, fmt.Sprint(r.IntN(10))
+			opened, err := c.OpenCase(ctx, o)
+			Must(c.T, err)
+			ids = append(ids, opened.Case)
+		}
+		move, id := moves[r.IntN(len(moves))], ids[len(ids)-1-r.IntN(min(len(ids), 5+i%2*10))]
+		cmd := engine.Command{Event: move[0], Actor: move[1]}
+		if cmd.Event == "more" || cmd.Event == "back" {
+			cmd.Values = map[string]string{engine.Reason: "so"}
+		}
+		if _, err := c.Do(ctx, id, cmd); err != nil && !errors.Is(err, engine.ErrRefused) {
+			c.T.Fatal(err)
+		}
+	}
+}
+
+// Together calls do in n goroutines that start at once, and returns the result and the error of each call.
+func Together(n int, do func(i int) (engine.Result, error)) ([]engine.Result, []error) {
+	answers, errs := make([]engine.Result, n), make([]error, n)
+	start := make(chan struct{})
+	var all sync.WaitGroup
+	for i := range n {
+		all.Go(func() {
+			<-start
+			answers[i], errs[i] = do(i)
+		})
+	}
+	close(start)
+	all.Wait()
+	return answers, errs
+}

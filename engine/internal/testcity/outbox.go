@@ -1,0 +1,36 @@
+package testcity
+
+import (
+	"context"
+	"errors"
+	"sync"
+
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Outbox is a sender of notifications that keeps what it is given.
+type Outbox struct {
+	// IsDown makes sending fail.
+	IsDown bool
+
+	mu    sync.Mutex
+	all   []view.Notification
+	taken int
+}
+
+// SendNotification keeps a notification, or fails while [Outbox.IsDown] is set. It is safe for concurrent use.
+func (o *Outbox) SendNotification(_ context.Context, n view.Notification) error {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.IsDown {
+		return errors.New("down")
+	}
+	o.all = append(o.all, n)
+	return nil
+}
+
+// Take returns the notifications that have arrived since the last call. The engine must not be sending meanwhile.
+func (o *Outbox) Take() (news []view.Notification) {
+	news, o.taken = o.all[o.taken:], len(o.all)
+	return news
+}

@@ -1,0 +1,119 @@
+package testcity
+
+import (
+	"io/fs"
+	"strings"
+)
+
+// ProcedureTexts holds the files of two procedures by name. The ward runs "permit", whose move "consult" opens
+// an "opinion" at the police as a child case. Tests must not change the map.
+var ProcedureTexts = map[string]string{
+	"permit": `
+language: 1
+procedure: permit
+version: 1
+title: Giấy phép | Permit
+legal: {basis: [Luật]}
+roles: {desk: Một cửa | Desk, boss: Lãnh đạo | Boss, police: Công an | Police}
+documents: {form: Đơn | Form}
+data:
+  name: {type: string, personal: true, title: Tên | Name}
+  size: {type: integer, title: Cỡ | Size}
+clocks:
+  legal: {title: Thời hạn | Limit, basis: [Luật], within: 5 working days, stops: [collect], paused_in: [ask], warn_at: [1 working day after]}
+open: {title: Nộp | Submit, by: [desk, applicant], needs: [form, name, size], issues: receipt, to: check}
+everywhere:
+  withdraw: {title: Rút | Withdraw, by: [applicant, desk], except: [collect], to: withdrawn}
+states:
+  check:
+    owner: desk
+    duty: Kiểm tra | Check
+    within: 1 working day
+    moves:
+      pass: {title: Trình | Pass, to: sign}
+      consult: {title: Hỏi | Consult, to: ask}
+      more: {title: Gia hạn | More time, needs: [reason], at_most: 1, extends: {legal: 3 working days}}
+  ask:
+    owner: desk
+    duty: Chờ ý kiến | Await the opinion
+    waits_for: child
+    within: 3 working days
+    opens:
+      opinion: {procedure: opinion, at: police, with: {question: form, about: name}}
+    moves:
+      answered: {title: Đã có ý kiến | Answered, after: all children, to: sign}
+  sign:
+    owner: boss
+    duty: Ký | Sign
+    within: 1 working day
+    moves:
+      sign: {title: Ký | Sign, not_by: [pass], to: collect}
+      back: {title: Trả lại | Send back, needs: [reason], sends_back: true, at_most: 2, to: check}
+  collect:
+    owner: desk
+    duty: Trả kết quả | Hand over
+    waits_for: applicant
+    within: 5 days
+    moves:
+      give: {title: Trả | Give, issues: result, to: done}
+      never: {title: Không nhận | Never collected, after: expiry, to: lapsed}
+  done: {title: Xong | Done, outcome: done}
+  lapsed: {title: Lưu | Lapsed, outcome: lapsed}
+  withdrawn: {title: Đã rút | Withdrawn, outcome: withdrawn}
+`,
+	"opinion": `
+language: 1
+procedure: opinion
+version: 1
+title: Ý kiến | Opinion
+legal: {basis: [Luật]}
+roles: {expert: Chuyên gia | Expert}
+documents: {question: Câu hỏi | Question}
+data: {about: {type: string, personal: true, title: Về ai | About whom}}
+open: {title: Hỏi | Ask, by: parent, needs: [question, about], to: asked}
+states:
+  asked:
+    owner: expert
+    duty: Trả lời | Answer
+    within: 2 working days
+    moves:
+      agree: {title: Đồng ý | Agree, to: agreed}
+      object: {title: Không | Object, needs: [reason], issues: refusal, to: objected}
+      silence: {title: Im lặng | Silence, after: expiry, to: silent}
+      stop: {title: Thôi | Stop, by: parent, to: stopped}
+  agreed: {title: Đồng ý | Agreed, outcome: done}
+  objected: {title: Không đồng ý | Objected, outcome: refused}
+  silent: {title: Im lặng | Silent, outcome: done}
+  stopped: {title: Đã thôi | Stopped, outcome: withdrawn}
+`,
+}
+
+// ProcedureFile returns a file of [ProcedureTexts], or [fs.ErrNotExist]. It fits [engine.Config.Procedures].
+func ProcedureFile(name string) ([]byte, error) {
+	if text, ok := ProcedureTexts[name]; ok {
+		return []byte(text), nil
+	}
+	return nil, fs.ErrNotExist
+}
+
+// ConfidentialPermit is the permit as a confidential procedure. It opens no child case, because the child would
+// have to be confidential too.
+var ConfidentialPermit = strings.NewReplacer(
+	"version: 1", "version: 1\nconfidential: true", "waits_for: child", "waits_for: agency", "after: all children, ", "",
+	"    opens:\n      opinion: {procedure: opinion, at: police, with: {question: form, about: name}}\n", "",
+).Replace(ProcedureTexts["permit"])
+
+// WithSupplement adds to the text of a permit the move "request", which asks the applicant for missing documents.
+var WithSupplement = strings.NewReplacer(
+	"documents: {form: Đơn | Form}", "documents: {form: Đơn | Form, plan: Bản vẽ | Plan}",
+	"      consult:", "      request: {title: Yêu cầu | Request, needs: [reason, lacks], at_most: 1, issues: supplement_request, to: lacking}\n      consult:",
+	"paused_in: [ask]", "paused_in: [ask, lacking]",
+	"  collect:\n", `  lacking:
+    owner: desk
+    duty: Chờ bổ sung | Await the papers
+    waits_for: applicant
+    within: 10 days
+    moves:
+      supplied: {title: Đã bổ sung | Supplied, by: [applicant, desk], needs: ["form?", "plan?"], to: check}
+  collect:
+`)

@@ -1,0 +1,64 @@
+package testcity
+
+import (
+	"reflect"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Standing is the state of a case without the sequence number and time of its last entry, which depend on
+// when the sweeps ran.
+type Standing struct {
+	Case     view.Case
+	Values   map[string]string
+	Clocks   []view.Clock
+	Children []view.Child
+	Next     []string
+}
+
+// Snapshot returns every case of the city by id, as of the time of the city's client.
+// It also checks that the list, the proofs and the holders' times agree with each case.
+func (c *City) Snapshot() map[string]Standing {
+	c.T.Helper()
+	all := map[string]Standing{}
+	for _, listed := range c.FindCases("", engine.Query{}) {
+		v := c.CaseOf(listed.District, listed.ID)
+		if !reflect.DeepEqual(listed.Case, v.Case) {
+			c.T.Errorf("case %s is listed otherwise than shown: %s", v.ID, cmp.Diff(listed.Case, v.Case))
+		}
+		c.CheckProofs(&v)
+		c.checkHolderTimes(&v)
+		v.Seq, v.At = 0, time.Time{}
+		all[v.ID] = Standing{v.Case, v.Values, v.Clocks, v.Children, OptionEvents(v.Next)}
+	}
+	return all
+}
+
+// CheckProofs checks that the proof of every due date of a case arrives at that due date.
+func (c *City) CheckProofs(v *view.CaseDetail) {
+	c.T.Helper()
+	for _, d := range v.Dues {
+		if d.Proof != nil && !Deref(d.Proof.Due).Equal(Deref(d.Due)) {
+			c.T.Errorf("case %s, %s: due %v, proven %v", v.ID, d.Name, d.Due, d.Proof.Due)
+		}
+		if d.District != nil && !Deref(d.District.Due).Equal(Deref(d.Target)) {
+			c.T.Errorf("case %s, %s: target %v, proven %v", v.ID, d.Name, d.Target, d.District.Due)
+		}
+	}
+}
+
+// checkHolderTimes checks that the holders' times add up to the total of the case.
+func (c *City) checkHolderTimes(v *view.CaseDetail) {
+	c.T.Helper()
+	left := v.Time
+	for _, p := range v.Holders {
+		left -= p.Worked + p.Waited
+	}
+	if left != 0 || len(v.Holders) == 0 {
+		c.T.Errorf("case %s: %d holders leave %d µs", v.ID, len(v.Holders), left)
+	}
+}

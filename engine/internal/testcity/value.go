@@ -1,0 +1,46 @@
+package testcity
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine"
+)
+
+// Must fails the test at once if err is not nil.
+func Must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// ErrOf returns the error of a call that has two results.
+func ErrOf[T any](_ T, err error) error { return err }
+
+// RefusalCode returns the code of a refusal, or the text of any other error.
+func RefusalCode(err error) string {
+	var r *engine.RefusedError
+	if errors.As(err, &r) {
+		return string(r.Refusal.Code)
+	}
+	return fmt.Sprint(err)
+}
+
+// Deref returns *p, or the zero value if p is nil.
+func Deref[T any](p *T) (v T) {
+	if p != nil {
+		v = *p
+	}
+	return v
+}
+
+// Replaced replaces the first occurrence of old in file by new. It panics if old does not occur.
+func Replaced(file, old, new string) string {
+	if !strings.Contains(file, old) {
+		panic(old + " is not in the file")
+	}
+	return strings.Replace(file, old, new, 1)
+}

@@ -1,0 +1,194 @@
+package report_test
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/indicators"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// A report finds in the log exactly what was found while the cases ran (law 5). As of an
+// earlier instant it finds what was known then.
+func TestAReportFindsWhatWasFound(t *testing.T) {
+	c := VirtualCity(t)
+	late, thrown := c.Open("").Case, c.Open("").Case
+	for day := range 2 {
+		c.MustDo(thrown, "pass", "an", Monday.Add(time.Duration(24*day+1)*time.Hour))
+		_, err := c.Do(t.Context(), thrown, engine.Command{
+			Event: "back", Actor: "chi", At: Monday.Add(time.Duration(24*day+2) * time.Hour), Values: map[string]string{"reason": "x"},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := c.Advance(t.Context(), Monday.AddDate(0, 0, 20)); err != nil {
+		t.Fatal(err)
+	}
+	// An ended case still accepts an answer, which appears with its finding everywhere.
+	c.MustDo(thrown, "withdraw", "an", Monday.AddDate(0, 0, 20))
+	found := c.CaseOf("ward", thrown).Findings
+	if len(found) == 0 {
+		t.Fatal("nothing was found")
+	}
+	answer := engine.Command{Event: engine.AnswerFinding, Finding: found[0].ID, Actor: "an", Values: map[string]string{"reason": "x"}}
+	if _, err := c.Do(t.Context(), thrown, answer); err != nil {
+		t.Fatal(err)
+	}
+	asked := map[string][]view.Finding{late: c.CaseOf("ward", late).Findings, thrown: c.CaseOf("ward", thrown).Findings}
+	r := c.WardReport(view.ReportQuery{Network: true})
+	if d := r.Network.Units.Members; len(d) != 2 || d[0].Cases != 2 || d[1].Cases != 1 {
+		t.Errorf("network: %+v", d)
+	}
+	reported := map[string][]view.Finding{}
+	for _, f := range r.Findings {
+		reported[f.Case] = append(reported[f.Case], f.Finding)
+	}
+	if len(asked[thrown]) == 0 || len(asked[thrown][0].Answers) != 1 {
+		t.Errorf("nobody answered %+v", asked[thrown])
+	}
+	if diff := cmp.Diff(asked, reported); diff != "" || len(asked[late]) < 2 || len(asked[thrown]) < 3 {
+		t.Errorf("%d and %d findings: %s", len(asked[late]), len(asked[thrown]), diff)
+	}
+	if r.Cases.Due.Overdue != 1 || len(r.Readings) == 0 || !r.To.Equal(Monday.AddDate(0, 0, 20)) {
+		t.Errorf("%+v, until %v", r.Cases, r.To)
+	}
+	first := asked[late][0]
+	r = c.WardReport(view.ReportQuery{To: first.At.Add(-time.Microsecond).Format(time.RFC3339Nano), Procedure: "permit"})
+	known := slices.ContainsFunc(r.Findings, func(f view.CaseFinding) bool { return f.Case == late })
+	if known || r.Cases.Due.Within != 2 {
+		t.Errorf("before the first: %d findings, %+v", len(r.Findings), r.Cases)
+	}
+	if _, err := report.For(c.Within("nowhere")).Report(t.Context(), view.ReportQuery{}); !errors.Is(err, engine.ErrNotFound) {
+		t.Errorf("no district: %v", err)
+	}
+}
+
+const strict = `
+language: 1
+framework: strict
+edition: "1"
+title: Bộ khắt khe | Strict
+indicators:
+  hurry:
+    title: Quá một giờ | More than an hour
+    detector: unclaimed
+    with: {after: 1 working hour}
+    says: "{holder} | {holder}"
+    severity: note
+`
+
+// The same journals under indicators that were never in force there.
+func TestWhatOtherIndicatorsWouldHaveFound(t *testing.T) {
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	if err := c.Advance(t.Context(), Monday.Add(5*time.Hour)); err != nil {
+		t.Fatal(err)
+	}
+	f, err := indicators.Read("strict.yaml", []byte(strict))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := c.WardReport(view.ReportQuery{Indicators: f})
+	if len(r.Findings) != 1 || r.Findings[0].Case != id || r.Findings[0].Title != "More than an hour" || Deref(r.Indicators) != f.Version() {
+		t.Errorf("%+v", r.Findings)
+	}
+	if r = c.WardReport(view.ReportQuery{}); len(r.Findings) != 0 {
+		t.Errorf("under its own indicators: %+v", r.Findings)
+	}
+}
+
+// Whoever gets a case that is late is shown so in every document, with the place of the delay.
+func TestLatenessIsPutWhereItArose(t *testing.T) {
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	c.MustDo(id, engine.Claim, "binh", Monday)
+	late := Monday.AddDate(0, 0, 9)
+	Must(t, c.Advance(t.Context(), late))
+	if doc := c.CaseOf("ward", id); !doc.IsHolderLate() || doc.Inherited != nil {
+		t.Fatalf("the delay is the holder's own: %+v", doc.Inherited)
+	}
+
+	result, err := c.Do(t.Context(), id, engine.Command{Event: "pass", Actor: "binh", At: late})
+	Must(t, err)
+	answer, err := c.Describe(t.Context(), result)
+	Must(t, err)
+	list, err := c.Cases(t.Context(), engine.Query{Overdue: true})
+	Must(t, err)
+	mine, err := c.Cases(t.Context(), engine.Query{Mine: "chi"})
+	Must(t, err)
+	city, err := report.For(c.Client).Overview(t.Context(), report.OverviewQuery{})
+	Must(t, err)
+	detail := c.CaseOf("ward", id)
+	want := "received " + view.FormatTime(late, detail.Zone) + ", already late at Desk (binh)"
+	for _, doc := range []any{answer, list, mine, city, detail} {
+		if text, _ := render.TextOf(doc, i18n.EN); !strings.Contains(text, want) {
+			t.Errorf("%T does not say %q:\n%s", doc, want, text)
+		}
+	}
+	if x := detail.Inherited; detail.IsHolderLate() || x.Unit != "desk" || !x.Received.Equal(late) {
+		t.Errorf("%+v", x)
+	}
+	report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{Top: 3})
+	Must(t, err)
+	if text := render.Text(report, i18n.EN); !strings.Contains(text, "1 of 1 received already late; the delay arose at Desk") {
+		t.Errorf("the report does not say where:\n%s", text)
+	}
+	_, err = c.Do(t.Context(), id, engine.Command{Event: engine.AnswerFinding, Actor: "chi", Values: map[string]string{engine.Reason: "x"}})
+	if err == nil || mine.Cases[0].Asked {
+		t.Error("the later holder answers for the delay")
+	}
+
+	Must(t, c.Advance(t.Context(), late.AddDate(0, 0, 2)))
+	if doc := c.CaseOf("ward", id); !doc.IsHolderLate() || doc.Inherited == nil || doc.Inherited.Unit != "desk" {
+		t.Errorf("the later holder has overrun their own step too: %+v", doc.Inherited)
+	}
+}
+
+func TestWhoInheritsLateness(t *testing.T) {
+	type step struct {
+		day                   int
+		event, actor, officer string
+	}
+	for name, x := range map[string]struct {
+		steps []step
+		day   int    // on which the case is looked at
+		want  string // the end of the message; "" if the lateness is the holder's own
+	}{
+		"assigned in a late step":      {[]step{{0, engine.Claim, "binh", ""}, {3, engine.Assign, "an", "an"}}, 3, "already late at Desk (binh)"},
+		"assigned from the pool, late": {[]step{{3, engine.Assign, "an", "binh"}}, 3, "already late at Desk"},
+		"assigned at once":             {[]step{{0, engine.Assign, "an", "binh"}}, 3, ""},
+		"claimed late":                 {[]step{{3, engine.Claim, "binh", ""}}, 3, ""},
+		"passed on just in time":       {[]step{{7, "pass", "an", ""}}, 8, "after a delay at Desk"},
+		"back where it became late":    {[]step{{9, "pass", "an", ""}, {9, "back", "chi", ""}}, 9, ""},
+		"later than the unit before":   {[]step{{2, "pass", "an", ""}}, 9, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := VirtualCity(t)
+			id := c.Open("").Case
+			for _, s := range x.steps {
+				cmd := engine.Command{Event: s.event, Actor: s.actor, Officer: s.officer, At: Monday.AddDate(0, 0, s.day).Add(time.Hour)}
+				if s.event == "back" || s.event == engine.Assign {
+					cmd.Values = map[string]string{engine.Reason: "x"}
+				}
+				_, err := c.Do(t.Context(), id, cmd)
+				Must(t, err)
+			}
+			Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, x.day).Add(time.Hour)))
+			doc := c.CaseOf("ward", id)
+			if got := Deref(doc.Inherited).Message; !doc.Overdue || !strings.HasSuffix(got, x.want) || (got == "") != (x.want == "") {
+				t.Errorf("overdue %v, %q, want %q", doc.Overdue, got, x.want)
+			}
+		})
+	}
+}
