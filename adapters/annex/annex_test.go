@@ -220,6 +220,9 @@ func TestSaveNeverOverwrites(t *testing.T) {
 }
 
 func TestHostileFiles(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short reads no hostile files")
+	}
 	word := wordFile(t, "<w:tbl>"+wordRows(plain)+"</w:tbl>")
 	for name, c := range map[string]struct{ content, want string }{
 		"a cut archive":         {word[:len(word)/2], "damaged"},

@@ -53,6 +53,9 @@ func seeds() int {
 
 // Every indicator finds the planted misconduct and ignores the controls.
 func TestSimulatedMisconductIsFound(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short simulates only small cities")
+	}
 	seeds := seeds()
 	var sum outcome
 	for seed := range seeds {
@@ -149,6 +152,9 @@ func checkNoneSaysTheSame(t *testing.T, sum *outcome) {
 // Without misconduct nobody is blamed, in spite of leave, staff changes, a rush week, batch signing, consultations,
 // mistakes and controls. Only a reopening and a correction that postpones a due are always reported.
 func TestSimulatedHonestCity(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short simulates only small cities")
+	}
 	framework, err := indicators.Framework("")
 	if err != nil {
 		t.Fatal(err)
@@ -187,6 +193,9 @@ func TestSimulatedHonestCity(t *testing.T) {
 
 // Nobody is blamed for a merger, a vacancy or an epidemic, but neglect beyond those is still found.
 func TestSimulatedDisruptions(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short simulates only small cities")
+	}
 	framework, err := indicators.Framework("")
 	if err != nil {
 		t.Fatal(err)
@@ -264,6 +273,9 @@ func TestSimulateRefusesNonsense(t *testing.T) {
 
 // A city that is kept passes an audit and has findings.
 func TestSimulateKeepsASoundCity(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short simulates only small cities")
+	}
 	db := filepath.Join(t.TempDir(), "city.db")
 	if status, _, errs := runIn(t, "simulate", "--weeks", "2", "--daily", "1", "--db", db); status != 0 {
 		t.Fatalf("exit %d: %s", status, errs)

@@ -233,6 +233,9 @@ func caughtBy(v view.Audit) view.Check {
 // Every rewrite is caught, no honest history is accused, and without any one check some rewrite passes.
 // MOTCUA_REWRITES sets the number of rewrites.
 func TestRewritesOfSealedHistory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short generates no rewrites")
+	}
 	total, err := strconv.Atoi(cmp.Or(os.Getenv("MOTCUA_REWRITES"), "300"))
 	must(t, err)
 	caught, needed := map[view.Check]int{}, map[view.Check]bool{}

@@ -139,6 +139,9 @@ func TestAProofDisclosesOnlyWhatWasChosen(t *testing.T) {
 // The checker in Python was written from the guide alone, by somebody who had seen neither this code
 // nor a proof. The guide's example stays valid too, as every proof in a court's files must.
 func TestACheckerInAnotherLanguageAgrees(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short does not run the checker in Python")
+	}
 	example, err := os.ReadFile("testdata/proof.json")
 	must(t, err)
 	if v, err := audit.VerifyProof(example, nil); err != nil || !v.OK {

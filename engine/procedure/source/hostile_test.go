@@ -18,6 +18,9 @@ var hostile = []string{
 }
 
 func TestHostileFilesAreRefusedQuickly(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short reads no hostile files")
+	}
 	const patience = 10 * time.Second // about one at worst, alone on one core
 	files := map[string]string{}
 	for _, p := range hostile {

@@ -15,6 +15,9 @@ import (
 var tiny = Options{Districts: []int{2}, Callers: []int{1, 4}, Time: 400 * time.Millisecond, Rounds: 3, Cases: 600, Pending: 200, Storm: 100}
 
 func TestRun(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short runs no whole benchmark")
+	}
 	for _, name := range []string{"sqlite", "postgres"} {
 		t.Run(name, func(t *testing.T) {
 			o := tiny

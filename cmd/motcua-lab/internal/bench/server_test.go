@@ -69,6 +69,9 @@ func serveFile(path string) error {
 }
 
 func TestServed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short runs no whole benchmark")
+	}
 	o := Options{Callers: []int{2}, Time: 20 * time.Millisecond, Cases: 512, City: 1200, Steady: 100 * time.Millisecond, Program: os.Args[0]}.withDefaults()
 	p, err := openDatabase(t.Context(), "sqlite", o)
 	if err != nil {
