@@ -2,6 +2,7 @@
 # The tests of motcua. Works on a fresh Debian machine with Go, git and bash.
 #
 #   ./test.sh          gofmt, vet, staticcheck, and all tests but those that only a word below runs
+#   ./test.sh quick    gofmt, vet and go test -short: installs nothing, and says what it skipped
 #   ./test.sh race     the most concurrent tests under -race; with MOTCUA_RACE=all, all packages with goroutines
 #   ./test.sh crash    200 kill -9 rounds on each store instead of 20 (MOTCUA_CRASH_ROUNDS)
 #   ./test.sh cities   ten simulated cities of each kind instead of one (MOTCUA_SIMULATE_SEEDS)
@@ -25,6 +26,7 @@ export GOGC=${GOGC:-400} # most tests end before collecting garbage pays off
 
 staticcheck=honnef.co/go/tools/cmd/staticcheck@v0.8.2
 skipped=
+apt_updated=
 
 say() { printf '\n== %s\n' "$*"; }
 
@@ -43,7 +45,8 @@ need() {
   fi
   has apt-get || return 1
   say "$1 is missing: installing the package $2"
-  "${as[@]}" apt-get update -qq || true # the old package lists may do
+  [ -n "$apt_updated" ] || "${as[@]}" apt-get update -qq || true # the old package lists may do
+  apt_updated=yes
   "${as[@]}" apt-get install -y -qq --no-install-recommends "$2" && has "$1"
 }
 
@@ -94,7 +97,7 @@ diagrams() {
 # linter installs the tools that lint the OpenAPI description and generate clients from it.
 linter() {
   PATH=$PATH:$(go env GOPATH)/bin
-  has oapi-codegen || go install github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen@v2.9.0 || skip "the client made of the API's description: oapi-codegen cannot be installed"
+  has oapi-codegen || go install -ldflags=-w github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen@v2.9.0 || skip "the client made of the API's description: oapi-codegen cannot be installed"
   node_modules @redocly/cli@2.77.0 || skip "the linter of the API's description: @redocly/cli cannot be installed with npm"
   node_modules typescript@5.9.3 openapi-typescript@7.13.0 openapi-fetch@0.17.0 esbuild@0.28.2 @types/node@20 ||
     skip "the guide's client in TypeScript: its tools cannot be installed with npm"
@@ -123,8 +126,25 @@ concurrent() {
   git grep --untracked -lE '\bgo func|\bsync\.|\batomic\.' -- 'engine/*.go' 'adapters/*.go' ':!*_test.go' | xargs -n 1 dirname | sort -u | sed 's|^|./|'
 }
 
-# lint checks the source without running it.
-lint() {
+# usual_settings are those of the two runs that are used every day, which therefore share a build cache.
+# Compiling takes a third of a first run. It is cheaper without data for debuggers, and with one thread
+# for each package, since the other cores compile other packages.
+# shellcheck disable=SC2089,SC2090 # go reads the quotes in GOFLAGS
+usual_settings() {
+  GOFLAGS="'-gcflags=all=-dwarf=false -c=1' $(go env GOFLAGS)"
+  export GOFLAGS CGO_ENABLED=0
+  export RAPID_SEED=${RAPID_SEED:-1} # the same random cases each time; a plain go test draws new ones
+}
+
+# test_all FLAG... tests every package. The longest start first, so that none is left alone at the end.
+# One more package runs than there are cores, because tests often wait.
+test_all() {
+  go test -vet=off -timeout 18m -p "$(($(getconf _NPROCESSORS_ONLN) + 1))" "$@" \
+    ./cmd/motcua ./engine ./adapters/console ./adapters/postgres ./cmd/... ./...
+}
+
+# vet checks the source with the tools that come with Go.
+vet() {
   local unformatted
   say "gofmt"
   unformatted=$(git ls-files '*.go' | xargs gofmt -l)
@@ -132,20 +152,36 @@ lint() {
     printf 'not gofmt-clean:\n%s\n' "$unformatted"
     return 1
   fi
+  say "go vet"
+  go vet ./...
+}
+
+# lint checks the source without running it.
+lint() {
+  vet
   if has shellcheck; then
     say "shellcheck"
     shellcheck test.sh .ci/run cmd/motcua/release/{build.sh,postinst,prerm}
   fi
-  say "go vet"
-  go vet ./...
   say "staticcheck"
   go run "$staticcheck" ./...
 }
 
+quick() {
+  usual_settings
+  memory
+  vet
+  skip "the tests with PostgreSQL, a browser, killed processes or hostile files, and those whose tools are not installed"
+  skip "large simulated cities, benchmarks, rewrites of sealed history, and the checker of proofs in Python"
+  skip "staticcheck, and four of five random cases; ./test.sh runs all of these"
+  say "go test -short"
+  test_all -short
+}
+
 everything() {
-  export RAPID_SEED=${RAPID_SEED:-1} # the same random cases each time; a plain go test draws new ones
   local packages log building linting status=0
-  go build ./... >/dev/null 2>&1 & # while the tools are installed
+  usual_settings
+  go list -export -test ./... >/dev/null 2>&1 & # compiles the packages and their tests while the tools are installed
   building=$!
   postgres
   [ "$(sql_sum)" = "$(cat "$ran_on_citus")" ] || skip "Citus: the SQL has changed since it last passed there; run ./test.sh citus before a release"
@@ -167,8 +203,7 @@ everything() {
   mapfile -t packages < <(holding "$alone")
   go test -vet=off -count=1 -timeout 18m -p 1 -run "$alone" -skip 'NodesNotice|NodesTakeOver' "${packages[@]}" || status=1
   say "go test"
-  # The longest packages first, so that none is left alone at the end.
-  go test -vet=off -count=1 -timeout 18m -skip "$alone" ./cmd/motcua ./engine ./adapters/console ./adapters/postgres ./... || status=1
+  test_all -count=1 -skip "$alone" || status=1
   wait "$linting" || status=1
   cat "$log"
   rm "$log"
@@ -318,7 +353,7 @@ bench() {
 case "${1:-}" in
   "") everything ;;
   install) go_install ;;
-  race | scripts | bucket | otel | alerts | release | crash | cities | seals | nodes | citus | fuzz | bench) "$1" ;;
+  quick | race | scripts | bucket | otel | alerts | release | crash | cities | seals | nodes | citus | fuzz | bench) "$1" ;;
   *) sed -n '2,/^set /{/^#/p}' "$0"; exit 2 ;;
 esac
 say "done$skipped"
