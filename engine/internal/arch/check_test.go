@@ -5,11 +5,8 @@ import (
 	"go/ast"
 	"go/types"
 	"path"
-	"path/filepath"
 	"slices"
 	"strings"
-
-	"golang.org/x/tools/go/packages"
 )
 
 func within(name, folder string) bool {
@@ -40,66 +37,117 @@ func mayImport(file, imported string) bool {
 	if ours, ok := strings.CutPrefix(imported, module); ok {
 		from, above := groupOf(dir)
 		to, below := groupOf(ours)
-		return from != "" && to != "" && (from == to || below < above) &&
-			(to != "engine" || !within(dir, "adapters") || in(dir, doors))
+		if from == "" || to == "" {
+			return false
+		}
+		if only, ok := onlyImports[from]; ok && from != to && !slices.Contains(only, ours) {
+			return false
+		}
+		if within(dir, "adapters") && !in(dir, frontEnds) && (to == "engine" || slices.Contains(features, to)) {
+			return false
+		}
+		return from == to || below < above || importsInLayer[from] == to
 	}
 	for library, users := range libraryUsers {
 		if within(imported, library) && !in(file, users) {
 			return false
 		}
 	}
-	return !isPure(file) || !in(imported, impure) || file == "engine/procedure/fsm.go" && (imported == "context" || imported == "sync") // to call and to pool looplab/fsm
+	return !isPure(file) || !in(imported, impure) || file == fsmCaller && (imported == "context" || imported == "sync")
 }
 
 func isPure(file string) bool { return in(file, pure) && file != zoneReader }
 
-// check returns a package's violations of the rules, each with file and line.
-func check(p *packages.Package) (faults []string) {
-	dir := strings.TrimPrefix(p.PkgPath, module)
-	documented := false
-	for _, tree := range p.Syntax {
-		file := dir + "/" + filepath.Base(p.Fset.File(tree.Pos()).Name())
-		fault := func(n ast.Node, format string, args ...any) {
-			faults = append(faults, fmt.Sprintf("%s:%d: %s", file, p.Fset.Position(n.Pos()).Line, fmt.Sprintf(format, args...)))
+// reporter records a breach at a place in the file that is being checked.
+type reporter func(at ast.Node, format string, args ...any)
+
+// check returns a package's breaches of the rules. Each begins with its file and line, or with the package's folder.
+func check(p *pkg) (breaches []string) {
+	for _, tree := range p.files {
+		file := positions.File(tree.Pos()).Name()
+		report := func(n ast.Node, format string, args ...any) {
+			breaches = append(breaches, fmt.Sprintf("%s:%d: %s", file, positions.Position(n.Pos()).Line, fmt.Sprintf(format, args...)))
 		}
-		documented = documented || tree.Doc != nil
 		for _, spec := range tree.Imports {
-			if imported := strings.Trim(spec.Path.Value, `"`); !mayImport(file, imported) {
-				fault(spec, "may not import %s", imported)
+			if !mayImport(file, importPath(spec)) {
+				report(spec, "may not import %s", importPath(spec))
 			}
 		}
 		for _, d := range tree.Decls {
-			checkComments(d, fault)
+			checkComments(d, report)
 		}
 		for _, b := range bans {
 			if in(file, b.in) && !in(file, b.except) {
-				b.check(p.TypesInfo, tree, fault)
+				b.check(p.info, tree, report)
 			}
 		}
 		if !in(file, itemStores) {
-			checkItems(p.TypesInfo, tree, fault)
+			checkItems(p.info, tree, report)
 		}
 		if isPure(file) {
-			checkPurity(p.TypesInfo, tree, fault)
+			checkPurity(p.info, tree, report)
+		}
+		if within(file, tenant) {
+			checkNoCaller(p.info, tree, report)
 		}
 	}
-	if !documented && len(p.Syntax) > 0 {
-		faults = append(faults, dir+": package has no doc comment")
+	if !slices.ContainsFunc(p.files, func(tree *ast.File) bool { return tree.Doc != nil }) {
+		breaches = append(breaches, p.dir+": the package has no comment")
 	}
-	return faults
+	if !p.hasExample && !in(p.dir, withoutExample) {
+		breaches = append(breaches, p.dir+": the package has no example with output")
+	}
+	if p.dir == "engine" {
+		breaches = append(breaches, checkEngineSize(p)...)
+	}
+	return breaches
+}
+
+// checkEngineSize returns the limits that package engine exceeds.
+func checkEngineSize(p *pkg) (breaches []string) {
+	if len(p.files) > maxEngineFiles {
+		breaches = append(breaches, fmt.Sprintf("engine: the package has %d files, and may have at most %d", len(p.files), maxEngineFiles))
+	}
+	methods := 0
+	for _, name := range []string{"Engine", "Client"} {
+		o := p.types.Scope().Lookup(name)
+		if o == nil {
+			return append(breaches, "engine: a rule names the type "+name+", which is gone")
+		}
+		for m := range types.NewMethodSet(types.NewPointer(o.Type())).Methods() {
+			if m.Obj().Exported() {
+				methods++
+			}
+		}
+	}
+	if methods > maxEngineMethods {
+		breaches = append(breaches, fmt.Sprintf("engine: Engine and Client have %d methods, and may have at most %d", methods, maxEngineMethods))
+	}
+	return breaches
+}
+
+// checkNoCaller reports each declaration or use of a type that has one of the names in callerTypes.
+func checkNoCaller(info *types.Info, tree *ast.File, report reporter) {
+	for n := range ast.Preorder(tree) {
+		if id, ok := n.(*ast.Ident); ok && slices.Contains(callerTypes, id.Name) {
+			if _, isType := info.ObjectOf(id).(*types.TypeName); isType {
+				report(id, "may not name %s: package tenant knows no caller", id.Name)
+			}
+		}
+	}
 }
 
 // check reports the imports and names of a file that the ban forbids.
-func (b ban) check(info *types.Info, tree *ast.File, fault func(ast.Node, string, ...any)) {
+func (b ban) check(info *types.Info, tree *ast.File, report reporter) {
 	ast.Inspect(tree, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.ImportSpec:
-			if imported := strings.Trim(n.Path.Value, `"`); slices.Contains(b.imports, imported) {
-				fault(n, "may not import %s: %s", imported, b.rule)
+			if imported := importPath(n); slices.Contains(b.imports, imported) {
+				report(n, "may not import %s: %s", imported, b.rule)
 			}
 		case *ast.Ident:
 			if name := qualifiedName(info.Uses[n]); slices.Contains(b.uses, name) {
-				fault(n, "may not use %s: %s", name, b.rule)
+				report(n, "may not use %s: %s", name, b.rule)
 			}
 		}
 		return true
@@ -123,18 +171,18 @@ func qualifiedName(o types.Object) string {
 
 // checkItems reports code that bypasses package kv. It recognises a store by its method PutItems, so it
 // also finds calls through a concrete store or through an interface of the caller's own.
-func checkItems(info *types.Info, tree *ast.File, fault func(ast.Node, string, ...any)) {
+func checkItems(info *types.Info, tree *ast.File, report reporter) {
 	ast.Inspect(tree, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.SelectorExpr:
 			if s := info.Selections[n]; s != nil && slices.Contains([]string{"PutItems", "Item", "Items"}, n.Sel.Name) {
 				if put, _, _ := types.LookupFieldOrMethod(s.Recv(), true, nil, "PutItems"); put != nil {
-					fault(n, "may not call %s: items are read and written through package kv", n.Sel.Name)
+					report(n, "may not call %s: items are read and written through package kv", n.Sel.Name)
 				}
 			}
 		case *ast.CompositeLit:
 			if t := info.TypeOf(n); t != nil && len(n.Elts) > 0 && t.String() == module+"engine/store.Item" {
-				fault(n, "makes an item without a table: declare one in package kv")
+				report(n, "makes an item without a table: declare one in package kv")
 			}
 		}
 		return true
@@ -142,10 +190,10 @@ func checkItems(info *types.Info, tree *ast.File, fault func(ast.Node, string, .
 }
 
 // checkComments reports exported names without a comment.
-func checkComments(d ast.Decl, fault func(ast.Node, string, ...any)) {
+func checkComments(d ast.Decl, report reporter) {
 	silent := func(n *ast.Ident, docs ...*ast.CommentGroup) {
 		if n.IsExported() && !slices.ContainsFunc(docs, func(c *ast.CommentGroup) bool { return c != nil }) {
-			fault(n, "%s is exported without a comment", n.Name)
+			report(n, "%s is exported without a comment", n.Name)
 		}
 	}
 	switch d := d.(type) {
@@ -168,7 +216,7 @@ func checkComments(d ast.Decl, fault func(ast.Node, string, ...any)) {
 
 // checkPurity reports what pure code may not do: read a clock, use goroutines or channels,
 // compute with floats, or iterate over a map, whose order is random.
-func checkPurity(info *types.Info, tree *ast.File, fault func(ast.Node, string, ...any)) {
+func checkPurity(info *types.Info, tree *ast.File, report reporter) {
 	sorted := map[ast.Node]bool{} // keys of a map that are put in order at once
 	named := func(e ast.Expr) string {
 		if s, ok := e.(*ast.SelectorExpr); ok {
@@ -189,26 +237,26 @@ func checkPurity(info *types.Info, tree *ast.File, fault func(ast.Node, string, 
 	ast.Inspect(tree, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.GoStmt, *ast.SelectStmt, *ast.ChanType, *ast.SendStmt:
-			fault(n, "waits for others: no goroutine and no channel in a pure package")
+			report(n, "waits for others: no goroutine and no channel in a pure package")
 		case *ast.RangeStmt:
 			if _, ok := info.TypeOf(n.X).Underlying().(*types.Map); ok {
-				fault(n, "walks a map: its order is not the same twice, sort the keys")
+				report(n, "walks a map: its order is not the same twice, sort the keys")
 			}
 		case *ast.CallExpr:
 			if strings.HasPrefix(named(n.Fun), "slices.Sorted") {
 				sorted[n.Args[0]] = true
 			}
 			if f := named(n.Fun); slices.Contains([]string{"maps.All", "maps.Keys", "maps.Values"}, f) && !sorted[n] {
-				fault(n, "%s: the order of a map is not the same twice, sort the keys", f)
+				report(n, "%s: the order of a map is not the same twice, sort the keys", f)
 			}
 		case *ast.Ident:
 			if f := named(n); slices.Contains(impure, f) {
-				fault(n, "%s: an instant is an argument called now", f)
+				report(n, "%s: the time is an argument called now", f)
 			}
 		}
 		if e, ok := n.(ast.Expr); ok {
 			if b, ok := info.TypeOf(e).(*types.Basic); ok && b.Info()&(types.IsFloat|types.IsComplex) != 0 {
-				fault(n, "computes with a fraction: they differ between machines, count in whole numbers")
+				report(n, "computes with a fraction: they differ between machines, count in whole numbers")
 			}
 		}
 		return true

@@ -13,11 +13,9 @@ import (
 
 // embedded lists what a program imports to run the engine on a store. It stands for such a program,
 // so none of these packages may link anything in rendering, directly or through another package.
-var embedded = []string{
-	"engine", "engine/access", "engine/enginetest", "engine/examples/first",
-	"engine/admin", "engine/audit", "engine/backup", "engine/external", "engine/notification", "engine/report", "engine/webhook",
-	"adapters/memory", "adapters/sqlite", "adapters/postgres",
-}
+var embedded = slices.Concat(features, []string{
+	"engine", "engine/enginetest", "engine/examples/first", "adapters/memory", "adapters/sqlite", "adapters/postgres",
+})
 
 // rendering lists package render and the libraries that only rendering needs.
 var rendering = []string{
@@ -53,33 +51,21 @@ func loadImports(t *testing.T, planted map[string]string, folders ...string) []*
 }
 
 // linkedRendering describes each import through which an embedded package links rendering code.
-func linkedRendering(t *testing.T, planted map[string]string) (faults []string) {
+func linkedRendering(t *testing.T, planted map[string]string) (breaches []string) {
 	t.Helper()
 	for p := range packages.Postorder(loadImports(t, planted, embedded...)) {
 		for _, imported := range slices.Sorted(maps.Keys(p.Imports)) {
 			if in(imported, rendering) && !in(p.PkgPath, rendering) {
-				faults = append(faults, fmt.Sprintf("%s imports %s", strings.TrimPrefix(p.PkgPath, module), imported))
+				breaches = append(breaches, fmt.Sprintf("%s imports %s", strings.TrimPrefix(p.PkgPath, module), imported))
 			}
 		}
 	}
-	return faults
-}
-
-// impureImportsOfRender lists the packages of the module that render imports, other than view and
-// the pure packages.
-func impureImportsOfRender(t *testing.T, planted map[string]string) (folders []string) {
-	t.Helper()
-	for _, imported := range slices.Sorted(maps.Keys(loadImports(t, planted, "adapters/render")[0].Imports)) {
-		if folder, ours := strings.CutPrefix(imported, module); ours && folder != "engine/view" && !slices.Contains(pure, folder) {
-			folders = append(folders, folder)
-		}
-	}
-	return folders
+	return breaches
 }
 
 func TestTheEngineAndAStoreLinkNoRendering(t *testing.T) {
-	for _, fault := range linkedRendering(t, nil) {
-		t.Errorf("%s, so a program that embeds the engine links it; move that code to adapters/render", fault)
+	for _, breach := range linkedRendering(t, nil) {
+		t.Errorf("%s, so a program that embeds the engine links it; move that code to adapters/render", breach)
 	}
 }
 
@@ -98,15 +84,5 @@ func TestLinkedRenderingIsCaught(t *testing.T) {
 		if !slices.Contains(got, want) {
 			t.Errorf("%q is not among %q", want, got)
 		}
-	}
-}
-
-func TestRenderImportsOnlyViewAndPurePackages(t *testing.T) {
-	if got := impureImportsOfRender(t, nil); len(got) > 0 {
-		t.Errorf("adapters/render imports %q", got)
-	}
-	planted := map[string]string{"adapters/render/planted.go": `package render; import _ "` + module + `engine/procedure/source"`}
-	if got := impureImportsOfRender(t, planted); !slices.Contains(got, "engine/procedure/source") {
-		t.Errorf("a planted import is not among %q", got)
 	}
 }

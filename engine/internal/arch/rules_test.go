@@ -1,13 +1,17 @@
 // Package arch tests the rules of the architecture, which are the tables of this file: which
-// package may import which, what each room may not do, and that exported names have comments.
+// package may import which, what the code of each layer may not do, how large package engine may be,
+// and that packages and exported names are documented.
 // Each rule is shown to catch a planted breach. The package also lists the public surface, so
 // that each addition shows in a diff. It repeats nothing that gofmt, vet or staticcheck report.
 package arch
 
+import "slices"
+
 const module = "github.com/motcua/motcua/"
 
 // layers lists groups of packages from the bottom up. A package may import its own group
-// and those of lower layers. It belongs to the longest entry that contains it.
+// and those of lower layers, but no other group of its own layer. It belongs to the longest
+// entry that contains it.
 var layers = [][]string{
 	{"engine/i18n", "engine/internal/backoff", "engine/internal/cache"},
 	{"engine/calendar", "engine/internal/journal", "engine/internal/merkle"},
@@ -22,36 +26,75 @@ var layers = [][]string{
 	{"engine/errs"},
 	{"engine/internal/describe", "engine/internal/replay", "engine/internal/match", "engine/indicators"},
 	{"engine/internal/hook"},
-	{"engine/internal/tenant"},
+	{tenant},
 	{"engine/internal/attachment"},
 	{"engine"},
 	{"engine/internal/core"},
-	{"engine/report", "engine/audit", "engine/backup", "engine/admin", "engine/external", "engine/webhook", "engine/notification"}, // the features
-	{"engine/access"},
+	features,
 	{"adapters/render"},
 	{"adapters/internal"},
-	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/eventlog", "adapters/listfile", "adapters/annex", "adapters/bpmn", "adapters/attachmentfolder", "adapters/attachmentbucket", "adapters/sealfolder", "adapters/httppost", "adapters/mail"}, // never each other
+	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/eventlog", "adapters/listfile", "adapters/annex", "adapters/bpmn", "adapters/attachmentfolder", "adapters/attachmentbucket", "adapters/sealfolder", "adapters/httppost", "adapters/mail"},
 	{"engine/enginetest", "engine/internal/testcity"},
 	{"adapters/httpapi"},
 	{"adapters/console"},
 	{"cmd", "engine/examples"},
 }
 
-// doors parse, call a client and render. They are the only adapters that may import package engine.
-var doors = []string{"adapters/httpapi", "adapters/console", "adapters/internal/web", "cmd/motcua", "cmd/internal/cli"}
+// features stand on package core. Each can be read, tested or left out alone.
+var features = []string{
+	"engine/access", "engine/admin", "engine/audit", "engine/backup", "engine/external", "engine/notification", "engine/report", "engine/webhook",
+}
 
-// bans are the rules of single rooms: what their code may not import or use, and why.
+// importsInLayer lists the exceptions to the rule that the groups of a layer do not import each other.
+var importsInLayer = map[string]string{
+	"engine/access": "engine/admin", // the first run loads a district
+}
+
+// onlyImports lists the groups that may import only some of the packages below them.
+var onlyImports = map[string][]string{
+	"engine/internal/kv": {"engine/store"},
+	"engine/errs":        viewAndPure,
+	"adapters/render":    viewAndPure,
+}
+
+var viewAndPure = slices.Concat([]string{"engine/view"}, pure)
+
+// frontEnds parse a request, call a client and render the response. They are the only adapters that may
+// import package engine or a feature.
+var frontEnds = []string{"adapters/httpapi", "adapters/console", "adapters/internal/web", "cmd/motcua", "cmd/internal/cli"}
+
+// Package engine stays small. Code that a program does not need to move and read cases belongs in a feature.
+const (
+	maxEngineFiles   = 60 // without tests
+	maxEngineMethods = 52 // exported by Engine and Client together
+)
+
+// tenant reads and changes districts without a caller, so it neither declares nor uses any of callerTypes.
+const tenant = "engine/internal/tenant"
+
+var callerTypes = []string{"Client", "Identity", "Operation"}
+
+// bans say what the code of some folders or files may not import or use, and why.
 var bans = []ban{
 	{
-		rule: "documents and their text read nothing",
+		rule: "responses and their text read nothing",
 		in:   []string{"engine/view", "adapters/render"}, imports: []string{"context", "os", "net/http", module + "engine/store"},
 	},
 	{
-		rule: "documents are built from what the engine has read",
+		rule: "responses are built from what the engine has read",
 		in:   []string{"engine/internal/describe"}, imports: []string{"context", "os", module + "engine/internal/node"},
 	},
 	{
-		rule: "the engine knows no door",
+		rule: "only features stand on package core",
+		in:   []string{"engine"}, except: features, imports: []string{module + "engine/internal/core"},
+	},
+	{
+		rule: "a feature reaches the engine's internals through package core",
+		in:   []string{"engine", "adapters", "cmd"}, except: []string{"engine/internal/core"},
+		uses: []string{"engine.Engine.Core", "engine.Client.Core"},
+	},
+	{
+		rule: "the engine knows no front end",
 		in:   []string{"engine"}, imports: []string{"net/http", "flag", "html/template"},
 	},
 	{
@@ -65,17 +108,17 @@ var bans = []ban{
 		imports: []string{module + "engine/finding", module + "engine/internal/history", module + "engine/view"},
 	},
 	{
-		rule: "a door holds no rule; ask the client",
-		in:   doors,
+		rule: "a front end holds no rule; ask the client",
+		in:   frontEnds,
 		uses: []string{"casefile.DecideIn", "casefile.Options", "casefile.OptionsFor", "casefile.Forms", "casefile.AccessOf", "casefile.StatusOf", "finding.Find"},
 	},
 	{
-		rule: "a door checks no right of its own; ask the client",
-		in:   doors, except: []string{"adapters/httpapi/openapi.go"},
+		rule: "a front end checks no right of its own; ask the client",
+		in:   frontEnds, except: []string{"adapters/httpapi/openapi.go"},
 		uses: []string{"engine.Rights", "organisation.View.HasRole", "organisation.View.IsMember", "organisation.View.Leads"},
 	},
 	{
-		rule: "a door on the network asks as its caller",
+		rule: "a front end on the network asks as its caller",
 		in:   []string{"adapters/httpapi", "adapters/console"},
 		uses: []string{"engine.Engine.Operator", "access.Access.Operator"},
 		// The feed reads a log once for all who may follow it. The demo and a trial have no real cases.
@@ -122,6 +165,9 @@ var pure = []string{
 // zoneReader copies a zone from the database into a calendar. Nothing that is replayed calls it.
 const zoneReader = "engine/procedure/source/zone.go"
 
+// fsmCaller calls and pools the machines of looplab/fsm, for which it needs packages context and sync.
+const fsmCaller = "engine/procedure/fsm.go"
+
 // impure lists the packages and functions whose results depend on the machine or the time.
 var impure = []string{
 	"C", "context", "crypto/rand", "database/sql", "io/fs", "log", "math/rand", "net", "os", "plugin", "runtime", "sync", "syscall",
@@ -132,7 +178,7 @@ var impure = []string{
 
 // libraryUsers lists the only packages and files that may import each library.
 var libraryUsers = map[string][]string{
-	"github.com/looplab/fsm":       {"engine/procedure/fsm.go"},
+	"github.com/looplab/fsm":       {fsmCaller},
 	"github.com/goccy/go-yaml":     {"engine/procedure/source", "adapters/eventlog", "cmd/internal/cli"},
 	"cel.dev/cel-go":               {"engine/procedure"},
 	"database/sql":                 {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore", "engine/examples", postgresCeiling, sqliteCeiling, sharedCeiling},
@@ -155,6 +201,17 @@ var libraryUsers = map[string][]string{
 	"github.com/transparency-dev/merkle":                       nil, // a second opinion for tests
 	"github.com/standard-webhooks/standard-webhooks/libraries": nil, // likewise
 	"github.com/santhosh-tekuri/jsonschema/v6":                 nil, // schemas serve editors and tests
+}
+
+// withoutExample lists the folders whose packages need no runnable example. Every other package has one,
+// so a new package needs one too.
+var withoutExample = []string{
+	"cmd", "procedures", "engine/examples",
+	"engine/access", "engine/calendar", "engine/enginetest", "engine/i18n", "engine/organisation", "engine/procedure/source", "engine/seal", "engine/store",
+	"engine/internal/describe", "engine/internal/history", "engine/internal/indicator", "engine/internal/journal", "engine/internal/merkle",
+	"engine/internal/node", "engine/internal/record", "engine/internal/register", "engine/internal/replay", "engine/internal/testcity",
+	"adapters/annex", "adapters/attachmentbucket/s3test", "adapters/bpmn", "adapters/console", "adapters/eventlog", "adapters/httpapi",
+	"adapters/internal", "adapters/mail", "adapters/memory", "adapters/postgres", "adapters/sealfolder", "adapters/sqlite",
 }
 
 // The benchmark measures the databases themselves in these files.

@@ -11,23 +11,21 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"golang.org/x/tools/go/packages"
 )
 
 var update = flag.Bool("update", false, "rewrite testdata/surface.txt")
 
 // surface lists the exported names of the public packages: one on each line, with its signature
 // or its exported fields.
-func surface(all []*packages.Package) string {
+func surface(all []*pkg) string {
 	var b strings.Builder
-	slices.SortFunc(all, func(a, b *packages.Package) int { return strings.Compare(a.PkgPath, b.PkgPath) })
 	for _, p := range all {
-		if p.Name == "main" || len(p.Syntax) == 0 || strings.Contains(p.PkgPath, "/internal/") {
+		if p.types.Name() == "main" || strings.Contains(p.dir, "/internal/") {
 			continue
 		}
-		fmt.Fprintf(&b, "package %s\n", strings.TrimPrefix(p.PkgPath, module))
+		fmt.Fprintf(&b, "package %s\n", p.dir)
 		short := func(other *types.Package) string {
-			if other == p.Types {
+			if other == p.types {
 				return ""
 			}
 			return other.Name()
@@ -35,11 +33,11 @@ func surface(all []*packages.Package) string {
 		signature := func(f types.Object) string {
 			return f.Name() + strings.TrimPrefix(types.TypeString(f.Type(), short), "func")
 		}
-		for _, name := range p.Types.Scope().Names() {
+		for _, name := range p.types.Scope().Names() {
 			if !ast.IsExported(name) {
 				continue
 			}
-			switch o := p.Types.Scope().Lookup(name).(type) {
+			switch o := p.types.Scope().Lookup(name).(type) {
 			case *types.Const:
 				fmt.Fprintf(&b, "\tconst %s\n", name)
 			case *types.Var:
@@ -85,7 +83,7 @@ func exportedMethods(o *types.TypeName) (methods []*types.Func) {
 // Whatever is exported is a promise. This test makes each new one show in a review.
 func TestSurface(t *testing.T) {
 	const file = "testdata/surface.txt"
-	got := surface(load(t, false))
+	got := surface(load(t).sorted())
 	if *update {
 		if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
 			t.Fatal(err)
