@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -15,15 +16,16 @@ import (
 var userFacing = []string{
 	"engine", "engine/access", "engine/finding", "engine/internal/describe", "engine/internal/replay", "engine/view", "engine/externallist",
 	"engine/admin", "engine/audit", "engine/backup", "engine/external", "engine/notification", "engine/report", "engine/webhook",
-	"engine/errs", "engine/indicators", "engine/internal/attachment", "engine/internal/core", "engine/internal/match", "engine/internal/tenant",
+	"engine/errs", "engine/indicators", "engine/internal/attachment", "engine/internal/core",
+	"engine/internal/hook", "engine/internal/kv", "engine/internal/match", "engine/internal/tenant",
 	"adapters/console", "adapters/listfile", "adapters/eventlog", "adapters/internal/web", "adapters/render",
 	"cmd/motcua", "cmd/internal/cli", "cmd/internal/server",
 }
 
 // technical lists functions whose English users never see, or see only as a detail below a
-// translated message.
+// translated message. A name without a package matches a function or method of any package.
 var technical = map[string]bool{
-	"Errorf": true, "New": true, "panic": true, "MustCompile": true,
+	"fmt.Errorf": true, "errors.New": true, "panic": true, "MustCompile": true,
 	"Info": true, "InfoContext": true, "Warn": true, "WarnContext": true, "Error": true, "ErrorContext": true, "log": true,
 	"gauge": true, "counter": true, "family": true, // the help of a metric
 }
@@ -55,13 +57,16 @@ func TestEverySentenceStandsInBothLanguages(t *testing.T) {
 
 func TestASentenceInOneLanguageIsNoticed(t *testing.T) {
 	for text, wrong := range map[string]int{
-		`say("không có hồ sơ", "there is no case")`:                0,
-		`say("there is no case", "there is no case")`:              1,
-		`Text{EN: "the case of " + id + " is gone"}`:               1,
-		`print("the case is gone")`:                                1,
-		`fmt.Errorf("the case is gone")`:                           0,
-		`say("hồ sơ %s, mục %d", "entry %d of the case")`:          1,
-		`[]string{say("không có", "there is none"), "it is gone"}`: 1,
+		`say("không có hồ sơ", "there is no case")`:                               0,
+		`say("there is no case", "there is no case")`:                             1,
+		`Text{EN: "the case of " + id + " is gone"}`:                              1,
+		`print("the case is gone")`:                                               1,
+		`fmt.Errorf("the case is gone")`:                                          0,
+		`errors.New("the case is gone")`:                                          0,
+		`errs.New(errs.ErrNotFound, "the case is gone")`:                          1,
+		`errs.New(errs.ErrNotFound, "không có hồ sơ %s", "the case is gone", id)`: 1,
+		`say("hồ sơ %s, mục %d", "entry %d of the case")`:                         1,
+		`[]string{say("không có", "there is none"), "it is gone"}`:                1,
 	} {
 		tree, err := parser.ParseFile(token.NewFileSet(), "", "package p\nvar _ = "+text, 0)
 		if err != nil {
@@ -70,7 +75,7 @@ func TestASentenceInOneLanguageIsNoticed(t *testing.T) {
 		found := 0
 		checkTranslations(tree, func(ast.Node, string) { found++ })
 		if found != wrong {
-			t.Errorf("%s: %d faults, want %d", text, found, wrong)
+			t.Errorf("%s: %d mistakes, want %d", text, found, wrong)
 		}
 	}
 }
@@ -89,7 +94,7 @@ func checkTranslations(tree *ast.File, report func(ast.Node, string)) (sentences
 		switch n := n.(type) {
 		case *ast.CallExpr:
 			switch name := calleeName(n); {
-			case technical[name]:
+			case technical[name] || technical[types.ExprString(n.Fun)]:
 				return false
 			case name != "Sprintf": // its format belongs to the enclosing expression
 				siblings = n.Args
