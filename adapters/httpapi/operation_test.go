@@ -43,6 +43,9 @@ func TestEveryMethodOfTheClientHasARoute(t *testing.T) {
 	called, exists := clientCalls(t), map[string]bool{}
 	for _, client := range []any{&engine.Client{}, admin.Client{}, audit.Client{}, external.Client{}, notification.Client{}, report.Client{}, webhook.Client{}} {
 		for method := range reflect.TypeOf(client).Methods() {
+			if exists[method.Name] {
+				t.Errorf("two clients have a method %s, so clientCalls cannot tell which one a route calls", method.Name)
+			}
 			exists[method.Name] = true
 			if reason := notServed[method.Name]; called[method.Name] == (reason != "") {
 				t.Errorf("%T.%s: called by a route: %t; reason why not: %q", client, method.Name, called[method.Name], reason)
