@@ -19,8 +19,7 @@ var commandLine = regexp.MustCompile(`(^|[^a-z])--[a-z]|motcua (init|serve|demo|
 	`motcua (case|district|procedure|calendar|token|work|db)\b|` +
 	`\b(case (open|do|show|list|due|erase|watch)|district (load|show|list|history|erase)|procedure (lint|publish|show|list|new)|token (new|list|revoke))\b`)
 
-// The engine does not know through which door it is asked, so no text of it names a command or a
-// flag.
+// The engine and package render serve every front end, so none of their texts names a command or a flag.
 func TestNoErrorNamesACommandOrAFlag(t *testing.T) {
 	texts, files := 0, token.NewFileSet()
 	check := func(n ast.Node) bool {
@@ -32,7 +31,7 @@ func TestNoErrorNamesACommandOrAFlag(t *testing.T) {
 		}
 		return true
 	}
-	Must(t, filepath.WalkDir(".", func(name string, d fs.DirEntry, err error) error {
+	checkFile := func(name string, d fs.DirEntry, err error) error {
 		if err == nil && d.Name() == "testdata" {
 			return filepath.SkipDir
 		}
@@ -45,7 +44,9 @@ func TestNoErrorNamesACommandOrAFlag(t *testing.T) {
 		}
 		ast.Inspect(tree, check)
 		return nil
-	}))
+	}
+	Must(t, filepath.WalkDir(".", checkFile))
+	Must(t, filepath.WalkDir("../adapters/render", checkFile))
 	if texts < 3000 {
 		t.Errorf("only %d texts were read", texts)
 	}
