@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/indicators"
@@ -153,19 +152,18 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// validate returns all errors of a configuration that has its defaults, joined. Each is an ErrInvalid.
-func (c Config) validate() error {
-	var faults []error
-	if c.Store == nil {
-		faults = append(faults, errs.New(ErrInvalid, "thiếu nơi lưu trữ", "no store is configured").WithHint("đặt Config.Store", "set Config.Store"))
-	}
-	if c.Language != i18n.VI && c.Language != i18n.EN {
-		faults = append(faults, tenant.LanguageError(c.Language))
-	}
-	check := func(isFaulty bool, vi, en string, field any) {
-		if isFaulty {
-			faults = append(faults, &Error{Kind: ErrInvalid, Message: i18n.Textf(vi, en, field)})
+// validate returns one ErrInvalid that names every error of a configuration, a line each, or nil. The configuration
+// must have its defaults. filesErr is the error of reading Config.Files, or nil.
+func (c Config) validate(filesErr error) error {
+	var lines []i18n.Text
+	check := func(isWrong bool, vi, en string, args ...any) {
+		if isWrong {
+			lines = append(lines, i18n.Textf(vi, en, args...))
 		}
+	}
+	check(c.Store == nil, "thiếu nơi lưu trữ; đặt Config.Store", "no store is configured; set Config.Store")
+	if c.Language != i18n.VI && c.Language != i18n.EN {
+		lines = append(lines, i18n.ErrorText(tenant.LanguageError(c.Language)))
 	}
 	const negativeVI, negativeEN = "Config.%s không được âm", "Config.%s cannot be negative"
 	check(c.UploadQuota < 0, negativeVI, negativeEN, "UploadQuota")
@@ -180,5 +178,13 @@ func (c Config) validate() error {
 		check(p == nil, "Plugins[%d] là nil", "Plugins[%d] is nil", i)
 		check(isRepeated, "Plugins[%d] cùng loại với một plugin đứng trước", "Plugins[%d] is of the same kind as an earlier one", i)
 	}
-	return errors.Join(faults...)
+	if lines == nil {
+		return filesErr
+	}
+	invalid := &Error{Kind: ErrInvalid, Message: i18n.Join(lines, "\n")}
+	if filesErr != nil {
+		invalid.Err = errors.Join(errors.New(invalid.Message.EN), filesErr) // keeps a *source.Error within reach
+		invalid.Message = i18n.Join(append(lines, i18n.ErrorText(filesErr)), "\n")
+	}
+	return invalid
 }

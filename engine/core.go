@@ -101,7 +101,11 @@ func (r runner) AnnounceSubscriptions(ctx context.Context) error {
 }
 
 func (r runner) Reader(ctx context.Context, s store.Store, attachments store.Attachments) (*Engine, error) {
-	return openUnguarded(ctx, Config{Store: s, Attachments: attachments, Now: r.e.config.Now, Log: r.e.config.Log, Skew: -1})
+	config := Config{Store: s, Attachments: attachments, Now: r.e.config.Now, Log: r.e.config.Log, Skew: -1}
+	if err := config.withDefaults().validate(nil); err != nil {
+		return nil, err
+	}
+	return openUnguarded(ctx, config)
 }
 
 // Sandbox opens an engine for invented cases in a scratch store.

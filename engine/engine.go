@@ -2,7 +2,6 @@ package engine
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"github.com/motcua/motcua/engine/internal/attachment"
@@ -56,11 +55,11 @@ func newCaches(g *cache.Group) *caches {
 // Open returns an engine over a store. It starts nothing: timers fire and child cases open only while [Engine.Run]
 // runs or when [Engine.RunOnce] is called. It writes only what Config.Files, Config.Definitions and Config.Plugins
 // add, unless the store has been rolled back, in which case it begins an epoch; see package backup. Open reports all
-// errors of the configuration together, each as an ErrInvalid. The error for an invalid file carries a *source.Error,
+// errors of the configuration together, in one ErrInvalid. The error for an invalid file carries a *source.Error,
 // which lists the problems.
 func Open(ctx context.Context, config Config) (*Engine, error) {
 	own, err := readOwnFiles(&config)
-	if err = errors.Join(config.withDefaults().validate(), err); err != nil {
+	if err = config.withDefaults().validate(err); err != nil {
 		return nil, err
 	}
 	own.offer(&config)
