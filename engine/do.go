@@ -94,7 +94,7 @@ func (c *call) findCaseToChange(ctx context.Context, ref string) (k store.Key, e
 	if err != nil || district == "" || c.Check(ctx, OpCaseDo, district, "") != nil || c.registry.ContinuedBy(ctx, district) != "" {
 		return c.FindOwnCase(ctx, ref, OpCaseDo)
 	}
-	k.District, err = c.registry.HomeOf(ctx, district, k.Case)
+	k.District, err = c.registry.LogOfCase(ctx, district, k.Case)
 	return k, err
 }
 

@@ -137,7 +137,7 @@ func erasedValue(m *procedure.Machine, p store.PrivateValue) casefile.Document {
 // is the field with the applicant's name.
 func erasableValues(m *procedure.Machine, private []store.PrivateValue, nameField string) (erasable match.Candidates) {
 	add := func(id string, title i18n.Text) {
-		if !slices.ContainsFunc(erasable, func(c match.Candidate) bool { return c.Id == id }) {
+		if !slices.ContainsFunc(erasable, func(c match.Candidate) bool { return c.ID == id }) {
 			erasable.Add(id, false, title)
 		}
 	}

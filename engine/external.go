@@ -22,7 +22,7 @@ func (c *call) externalCases(ctx context.Context, district string) ([]describe.E
 
 // ExternalCasesAt is externalCases as of the earlier time at, or as of the call's time if at is zero.
 func (c *call) ExternalCasesAt(ctx context.Context, district string, at time.Time) ([]describe.ExternalCase, error) {
-	stored, err := c.registry.LoadLists(ctx, district)
+	stored, err := c.registry.Lists(ctx, district)
 	if err != nil || len(stored) == 0 {
 		return nil, err
 	}

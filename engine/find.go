@@ -172,7 +172,7 @@ func (c *call) existingCases(ctx context.Context, logs []string, idIn func(log s
 
 func (c *call) casesByNumber(ctx context.Context, ref string, logs func() ([]string, error)) (found []foundCase, err error) {
 	lower := strings.ToLower(ref)
-	logs = sync.OnceValues(c.today().registry.WithCode(ctx, logs, func(code string) bool { return strings.HasPrefix(lower, strings.ToLower(code)+"-") }))
+	logs = sync.OnceValues(c.today().registry.LogsWithCode(ctx, logs, func(code string) bool { return strings.HasPrefix(lower, strings.ToLower(code)+"-") }))
 	for _, text := range slices.Compact([]string{ref, strings.ToUpper(ref), lowerNumber(ref)}) {
 		n, ok := store.ParseNumber(text)
 		if !ok {

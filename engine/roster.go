@@ -43,7 +43,7 @@ func (r Roster) HasServedSince(officer string, since time.Time) bool {
 func (e *Engine) Officers(ctx context.Context, district string) (all Officers, err error) {
 	districts := []string{district}
 	if district == "" {
-		lineages, err := e.registry.AnsweringLineages(ctx)
+		lineages, err := e.registry.AnsweringOutlines(ctx)
 		if err != nil {
 			return nil, err
 		}

@@ -233,7 +233,7 @@ func (c *call) casesOnReceipt(ctx context.Context, typed string) ([]foundCase, e
 		return slices.Contains(numberLabels, office) || strings.Contains(office+end, i18n.Fold(code))
 	}
 	byEnd := func(ctx context.Context, ref string, logs func() ([]string, error)) ([]foundCase, error) {
-		return c.casesByNumberEnd(ctx, ref, c.today().registry.WithCode(ctx, logs, isOfOffice))
+		return c.casesByNumberEnd(ctx, ref, c.today().registry.LogsWithCode(ctx, logs, isOfOffice))
 	}
 	alike, err := c.visibleMatches(ctx, byEnd, end[:6]+"-"+end[6:], "")
 	if err != nil || len(alike) == 1 && slices.Contains(numberLabels, office) {

@@ -213,7 +213,7 @@ func (c *call) scheduledAdoptions(ctx context.Context, districts []coveredDistri
 	if c.Present != nil { // plans leave no history
 		return list, nil
 	}
-	plans, err := c.Today.LoadPlans(ctx, "")
+	plans, err := c.Today.Plans(ctx, "")
 	if _, err := node.Missing(err); err != nil {
 		return nil, tenant.Wrap(err)
 	}
@@ -259,7 +259,7 @@ func (c *call) scheduledAdoptions(ctx context.Context, districts []coveredDistri
 		if err != nil {
 			return nil, err
 		}
-		why, err := c.Today.HoldUp(ctx, state, a)
+		why, err := c.Today.AdoptionObstacle(ctx, state, a)
 		if err != nil {
 			return nil, err
 		}

@@ -26,7 +26,7 @@ func (c Client) CancelPlan(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
-	plans, err := call.LoadPlans(ctx, district)
+	plans, err := call.Plans(ctx, district)
 	if err != nil {
 		return err
 	}
@@ -45,7 +45,7 @@ func (c Client) CancelPlan(ctx context.Context, id string) error {
 // describePlans describes the plans of a district. An adoption gets no id, because [Client.CancelPlan] does not accept
 // it.
 func (c *call) describePlans(ctx context.Context, d *describe.District) (docs []view.Plan, err error) {
-	plans, err := c.LoadPlans(ctx, d.Register.District)
+	plans, err := c.Plans(ctx, d.Register.District)
 	for _, p := range plans {
 		doc := view.Plan{ID: p.ID, On: d.Calendar().DateOf(p.At), By: p.By, ByName: d.Names.Officers[p.By].Name, Changes: []string{}}
 		for _, change := range p.Changes {

@@ -90,7 +90,7 @@ func (r *rollout) publishShipped(ctx context.Context, missing error) error {
 		err = publish(ctx)
 	}
 	if err != nil {
-		return tenant.PublishError(err)
+		return tenant.WrapFileError(err)
 	}
 	if r.subject = compiled[0]; r.subject.Name != r.Procedure || r.subject.Version != version {
 		return missing
@@ -139,7 +139,7 @@ func (r *rollout) findTargets(ctx context.Context) error {
 // matters whether the call concerns any such district, because the call is then denied. One district therefore
 // represents all others that run and have scheduled the same.
 func (r *rollout) districtsToRead(ctx context.Context) (names []string, err error) {
-	all, err := r.AllLineages(ctx)
+	all, err := r.AllOutlines(ctx)
 	if err != nil || r.isCentral {
 		return tenant.DistrictsOf(all), err
 	}
@@ -147,7 +147,7 @@ func (r *rollout) districtsToRead(ctx context.Context) (names []string, err erro
 	if err != nil {
 		return nil, err
 	}
-	plans, err := r.LoadPlans(ctx, "")
+	plans, err := r.Plans(ctx, "")
 	awaits := map[string]string{} // by district
 	for _, p := range plans {
 		if a := p.Adoption; a != nil && a.Procedure == r.Procedure {
@@ -156,7 +156,7 @@ func (r *rollout) districtsToRead(ctx context.Context) (names []string, err erro
 	}
 	withPost, seen := tenant.NamesOf(scope), map[string]bool{}
 	for _, lineage := range all {
-		kind := fmt.Sprintln(lineage.Run(r.Procedure).Version, tenant.BaseName(calendar.Data{Name: lineage.Calendar}), lineage.OnlyOversees, awaits[lineage.District])
+		kind := fmt.Sprintln(lineage.Run(r.Procedure).Version, tenant.BaseCalendarName(calendar.Data{Name: lineage.Calendar}), lineage.OnlyOversees, awaits[lineage.District])
 		for _, log := range lineage.Continues {
 			kind += awaits[log]
 		}
@@ -196,7 +196,7 @@ func (r *rollout) keepConcerned() {
 	wasBrought := func(t *target) bool { return t.From == r.Version && t.last.IsEverywhere }
 	if r.Calendar != nil {
 		isConcerned = func(t *target) bool {
-			return tenant.BaseName(t.state.LatestCalendar().Data()) == r.Calendar.Name()
+			return tenant.BaseCalendarName(t.state.LatestCalendar().Data()) == r.Calendar.Name()
 		}
 	} else if r.isEverywhere = !slices.ContainsFunc(r.targets, isConcerned) || slices.ContainsFunc(r.targets, wasBrought); r.isEverywhere {
 		isConcerned = func(t *target) bool { return !t.state.Timeline.Latest().OnlyOversees() }
@@ -282,7 +282,7 @@ func (r *rollout) refusal(ctx context.Context) error {
 
 // districtLabel returns the title of a district together with its id.
 func (c *call) districtLabel(ctx context.Context, district string) i18n.Text {
-	return (&match.Candidate{Id: district, Title: c.DistrictTitle(ctx, district)}).Label()
+	return (&match.Candidate{ID: district, Title: c.DistrictTitle(ctx, district)}).Label()
 }
 
 // recordWithdrawal bars a version that is withdrawn from all districts. Adopting the version for all districts, or

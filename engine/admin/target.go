@@ -56,7 +56,7 @@ func (r *rollout) readTarget(ctx context.Context, district string) (*target, err
 	}
 	t.Adoption = tenant.Adoption{Procedure: r.Procedure, From: org.Version(r.Procedure), To: r.Version}
 	for _, log := range append([]string{district}, org.Continues()...) {
-		plans, err := r.LoadPlans(ctx, log)
+		plans, err := r.Plans(ctx, log)
 		if err != nil {
 			return nil, tenant.Wrap(err)
 		}
@@ -207,7 +207,7 @@ func (r *rollout) checkCalendar(ctx context.Context, t *target) (isSame bool, er
 	if day := max(old.Data().From, r.Calendar.Data().From); !old.Midnight(day).Equal(r.Calendar.Midnight(day)) {
 		t.obstacles.Others = append(t.obstacles.Others, i18n.T("lịch này theo múi giờ khác", "the calendar is for another time zone"))
 	}
-	cal, _, err := r.Rebased(ctx, t.state, t.Calendar)
+	cal, _, err := r.RebasedCalendar(ctx, t.state, t.Calendar)
 	if errors.Is(err, errs.ErrInvalid) {
 		t.obstacles.Others = append(t.obstacles.Others, i18n.ErrorText(err))
 		return false, nil
@@ -236,7 +236,7 @@ func (r *rollout) writeTarget(ctx context.Context, t *target) (err error) {
 	var kept string // the name of the new plan
 	switch t.status {
 	case view.RolloutScheduled:
-		kept = t.PlanName(t.on)
+		kept = t.PlanID(t.on)
 		err = r.PutPlan(ctx, t.district, kept, &tenant.Plan{At: t.state.LatestCalendar().Midnight(t.on), By: t.by, Adoption: &t.Adoption})
 	case view.RolloutAdopted, view.RolloutUnchanged:
 		t.adjusted, err = r.RecordAdoption(ctx, t.district, &t.Adoption, t.by)

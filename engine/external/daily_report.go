@@ -34,7 +34,7 @@ func (c Client) DailyReport(ctx context.Context) (doc view.DailyReport, err erro
 	if err != nil {
 		return doc, err
 	}
-	stored, err := call.LoadLists(ctx, name)
+	stored, err := call.Lists(ctx, name)
 	if err != nil {
 		return doc, err
 	}

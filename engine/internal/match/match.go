@@ -19,7 +19,7 @@ const MaxSuggestions = 5
 
 // Candidate is something that people may mean, with the names that they may use for it.
 type Candidate struct {
-	Id      string
+	ID      string
 	Title   i18n.Text // zero if it has none
 	aliases []string  // other names
 	gone    bool      // it no longer exists
@@ -27,17 +27,17 @@ type Candidate struct {
 
 // names returns everything that people may call the candidate.
 func (c *Candidate) names() []string {
-	return append([]string{c.Id, c.Title.VI, c.Title.EN}, c.aliases...)
+	return append([]string{c.ID, c.Title.VI, c.Title.EN}, c.aliases...)
 }
 
 // Label returns the candidate's title followed by its id, such as "Justice («justice»)", or only the id if it has
 // no title.
 func (c *Candidate) Label() i18n.Text {
 	withID := func(title string) string {
-		if title == "" || title == c.Id {
-			return "«" + c.Id + "»"
+		if title == "" || title == c.ID {
+			return "«" + c.ID + "»"
 		}
-		return title + " («" + c.Id + "»)"
+		return title + " («" + c.ID + "»)"
 	}
 	return i18n.T(withID(c.Title.VI), withID(c.Title.EN))
 }
@@ -53,7 +53,7 @@ type Candidates []Candidate
 // Add adds a candidate. gone says that the candidate no longer exists, so that an existing one takes precedence.
 // aliases are further names for it. The same id may be added more than once.
 func (all *Candidates) Add(id string, gone bool, title i18n.Text, aliases ...string) {
-	*all = append(*all, Candidate{Id: id, Title: title, aliases: aliases, gone: gone})
+	*all = append(*all, Candidate{ID: id, Title: title, aliases: aliases, gone: gone})
 }
 
 // AddProcedure adds a procedure if noun is [errs.NounProcedure], and otherwise the states of the procedure.
@@ -73,18 +73,18 @@ func (all *Candidates) AddProcedure(noun errs.Noun, m *procedure.Machine, gone b
 func (all Candidates) Find(noun errs.Noun, typed string) (string, error) {
 	folded := i18n.Fold(typed)
 	for _, fits := range []func(*Candidate) bool{
-		func(c *Candidate) bool { return c.Id == typed },
+		func(c *Candidate) bool { return c.ID == typed },
 		func(c *Candidate) bool { return !c.gone && c.hasName(folded) },
 		func(c *Candidate) bool { return c.hasName(folded) },
 	} {
 		var matches Candidates
 		for i := range all {
-			if fits(&all[i]) && !slices.ContainsFunc(matches, func(c Candidate) bool { return c.Id == all[i].Id }) {
+			if fits(&all[i]) && !slices.ContainsFunc(matches, func(c Candidate) bool { return c.ID == all[i].ID }) {
 				matches = append(matches, all[i])
 			}
 		}
 		if len(matches) == 1 {
-			return matches[0].Id, nil
+			return matches[0].ID, nil
 		}
 		if len(matches) > 1 {
 			message := i18n.Textf("«%s» có thể là: %s", "«%s» is ambiguous: %s", typed, matches.List(MaxSuggestions))
@@ -124,12 +124,12 @@ func (all Candidates) nearest(folded string) Candidates {
 	}
 	var distinct Candidates
 	for _, c := range all {
-		if !slices.ContainsFunc(distinct, func(x Candidate) bool { return x.Id == c.Id }) {
+		if !slices.ContainsFunc(distinct, func(x Candidate) bool { return x.ID == c.ID }) {
 			distinct = append(distinct, c)
 		}
 	}
 	slices.SortStableFunc(distinct, func(a, b Candidate) int {
-		return cmp.Or(cmp.Compare(distance(a), distance(b)), cmp.Compare(a.Id, b.Id))
+		return cmp.Or(cmp.Compare(distance(a), distance(b)), cmp.Compare(a.ID, b.ID))
 	})
 	if len(distinct) > MaxSuggestions {
 		distinct = slices.DeleteFunc(distinct, func(c Candidate) bool { return distance(c) == unrelated })

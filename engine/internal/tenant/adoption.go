@@ -37,8 +37,8 @@ type Adoption struct {
 	Withdraws int `json:"withdraws,omitempty"`
 }
 
-// PlanName returns the id under which [Registry.PutPlan] stores the adoption for a date.
-func (a *Adoption) PlanName(on calendar.Date) string {
+// PlanID returns the id under which [Registry.PutPlan] stores the adoption for a date.
+func (a *Adoption) PlanID(on calendar.Date) string {
 	if a.Calendar != nil {
 		return on.String() + " adopt"
 	}
@@ -87,7 +87,7 @@ func (r *Registry) RecordAdoption(ctx context.Context, district string, a *Adopt
 		kept keptOverlay
 	)
 	if a.Calendar != nil {
-		if cal, kept, err = r.Rebased(ctx, state, a.Calendar); err != nil {
+		if cal, kept, err = r.RebasedCalendar(ctx, state, a.Calendar); err != nil {
 			return nil, err
 		}
 	}
@@ -118,9 +118,9 @@ func (r *Registry) RecordAdoption(ctx context.Context, district string, a *Adopt
 	return l.Adjusted, err
 }
 
-// HoldUp returns the reason why a district cannot take a scheduled adoption. It returns the zero text if there is
+// AdoptionObstacle returns the reason why a district cannot take a scheduled adoption. It returns the zero text if there is
 // no obstacle, or if the adoption is nil or has been overtaken.
-func (r *Registry) HoldUp(ctx context.Context, s *register.State, a *Adoption) (i18n.Text, error) {
+func (r *Registry) AdoptionObstacle(ctx context.Context, s *register.State, a *Adoption) (i18n.Text, error) {
 	if a == nil || a.IsOvertaken(s) {
 		return i18n.Text{}, nil
 	}
@@ -218,7 +218,7 @@ func (o *organisations) checkKeepsSchedule(f *checkedFile) error {
 		if o.find(log) == nil {
 			continue
 		}
-		plans, err := o.registry.LoadPlans(o.ctx, log)
+		plans, err := o.registry.Plans(o.ctx, log)
 		for i := 0; err == nil && i < len(plans); i++ {
 			if a := plans[i].Adoption; a != nil && a.To != 0 {
 				err = o.registry.checkKeepsPlan(o.ctx, f, &plans[i])
@@ -237,14 +237,14 @@ func (r *Registry) checkKeepsPlan(ctx context.Context, f *checkedFile, p *Plan) 
 	if err != nil {
 		return err
 	}
-	if why, err := r.HoldUp(ctx, before, p.Adoption); err != nil || !why.IsZero() {
+	if why, err := r.AdoptionObstacle(ctx, before, p.Adoption); err != nil || !why.IsZero() {
 		return err
 	}
 	_, after, _, err := r.tryFile(ctx, f, f.District)
 	if err != nil {
 		return err
 	}
-	why, err := r.HoldUp(ctx, after, p.Adoption)
+	why, err := r.AdoptionObstacle(ctx, after, p.Adoption)
 	if err != nil || why.IsZero() {
 		return err
 	}
@@ -263,12 +263,12 @@ func (r *Registry) scheduleWarnings(ctx context.Context, file source.DistrictFil
 		return nil, err
 	}
 	for _, log := range append([]string{file.District}, file.Continues...) {
-		plans, err := r.LoadPlans(ctx, log)
+		plans, err := r.Plans(ctx, log)
 		if err != nil {
 			return nil, Wrap(err)
 		}
 		for _, p := range plans {
-			why, err := r.HoldUp(ctx, state, p.Adoption)
+			why, err := r.AdoptionObstacle(ctx, state, p.Adoption)
 			if err != nil {
 				return nil, err
 			}

@@ -77,7 +77,7 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 	if len(file.Continues) == 0 {
 		return nil
 	}
-	all, err := o.registry.AllLineages(o.ctx)
+	all, err := o.registry.AllOutlines(o.ctx)
 	if err != nil {
 		return err
 	}

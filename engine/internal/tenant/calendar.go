@@ -16,24 +16,24 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// Rebased returns the calendar that a district would have with data as the base under its own hours and closures,
+// RebasedCalendar returns the calendar that a district would have with data as the base under its own hours and closures,
 // and the description of that calendar. It writes nothing. If the two do not make a valid calendar, the error is
 // ErrInvalid.
-func (r *Registry) Rebased(ctx context.Context, district *register.State, data *calendar.Data) (_ *calendar.Calendar, kept keptOverlay, err error) {
+func (r *Registry) RebasedCalendar(ctx context.Context, district *register.State, data *calendar.Data) (_ *calendar.Calendar, kept keptOverlay, err error) {
 	if kept, err = r.overlayOf(ctx, district); err != nil {
 		return nil, kept, err
 	}
 	return overlaid(data, kept.Overlay)
 }
 
-// BaseName returns the name of the calendar on which a district's calendar is based.
-func BaseName(d calendar.Data) string {
+// BaseCalendarName returns the name of the calendar on which a district's calendar is based.
+func BaseCalendarName(d calendar.Data) string {
 	name, _, _ := strings.Cut(d.Name, "+")
 	return name
 }
 
 // CalendarEdition returns "name@edition" for a base calendar, or for the base of a district's calendar.
-func CalendarEdition(d calendar.Data) string { return BaseName(d) + "@" + d.Edition }
+func CalendarEdition(d calendar.Data) string { return BaseCalendarName(d) + "@" + d.Edition }
 
 // keptOverlay is how a district's file described its calendar: as a base calendar and an overlay of the district's
 // own hours and closures. It is the value of [kv.Overlay].

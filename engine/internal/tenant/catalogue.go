@@ -23,7 +23,7 @@ func (r *Registry) Publish(ctx context.Context, files []source.File, faults ...s
 		err = put(ctx)
 	}
 	if err != nil {
-		return nil, PublishError(err)
+		return nil, WrapFileError(err)
 	}
 	return compiled, nil
 }

@@ -87,7 +87,7 @@ type fileProcedures struct {
 func (o *organisations) checkProcedures(f *checkedFile, beside source.Lookup) (found fileProcedures, err error) {
 	overruled := o.chooseVersions(f.DistrictFile, beside, f.opts.IsAlone)
 	if f.machines, f.publish, err = o.registry.compileProcedures(o.ctx, f.File, beside); err != nil {
-		return found, PublishError(err)
+		return found, WrapFileError(err)
 	}
 	if found.older, err = o.olderVersions(f.File); err != nil {
 		return found, Wrap(err)
@@ -110,7 +110,7 @@ func (o *organisations) checkProcedures(f *checkedFile, beside source.Lookup) (f
 	if err := errors.Join(latest.err, o.err); err != nil {
 		return found, Wrap(err)
 	}
-	return found, PublishError(f.warnings.Err())
+	return found, WrapFileError(f.warnings.Err())
 }
 
 // checkAuthor replaces the name of a file's author with their id, and checks that they may make the file's changes.
@@ -148,7 +148,7 @@ func (o *organisations) checkDates(f *checkedFile, procedures fileProcedures) er
 	if err == nil && len(early) > 0 {
 		err = f.Check(procedures.running, o.withNames, slices.Concat(procedures.older, procedures.awaited, early)...).Err()
 	}
-	return PublishError(cmp.Or(o.err, err))
+	return WrapFileError(cmp.Or(o.err, err))
 }
 
 // holdBackEarly keeps a district on its current version of a procedure if the file names a version that takes

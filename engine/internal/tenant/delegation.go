@@ -91,7 +91,7 @@ func delegates(units map[string][]string, org *organisation.View, people map[str
 // delegating returns the other lineages that delegate to the districts of one lineage, and whose delegated units
 // satisfy match.
 func (o *organisations) delegating(districts []string, match func(units map[string][]string) bool) ([]string, error) {
-	all, err := o.registry.AllLineages(o.ctx)
+	all, err := o.registry.AllOutlines(o.ctx)
 	return DistrictsOf(slices.DeleteFunc(all, func(district *register.Outline) bool {
 		units := delegatedUnits(district.Overseers, districts)
 		return slices.Contains(districts, district.District) || len(units) == 0 || !match(units)

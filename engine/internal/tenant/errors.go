@@ -74,9 +74,9 @@ func NotVirtualError() error {
 		WithHint("bỏ thời điểm", "leave the time out").WithCause(store.ErrNotVirtual)
 }
 
-// PublishError turns an error about the content of procedure or district files into an ErrInvalid. It passes any
+// WrapFileError turns an error about the content of procedure or district files into an ErrInvalid. It passes any
 // other error to [Wrap].
-func PublishError(err error) error {
+func WrapFileError(err error) error {
 	if _, ok := errors.AsType[i18n.Error](err); !ok || errors.Is(err, store.ErrUnavailable) {
 		return Wrap(err)
 	}

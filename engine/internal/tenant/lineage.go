@@ -15,7 +15,7 @@ import (
 // Lineages returns the sorted ids of the districts that no other district continues. It fails if any district
 // cannot be read.
 func (r *Registry) Lineages(ctx context.Context) ([]string, error) {
-	all, err := r.AllLineages(ctx)
+	all, err := r.AllOutlines(ctx)
 	return DistrictsOf(all), err
 }
 
@@ -88,9 +88,9 @@ func (r *Registry) LineageLogs(ctx context.Context, district string) ([]string, 
 	return r.Logs(ctx, district)
 }
 
-// HomeOf returns the district whose log holds a case, among a district and those that it continues. If none of them
+// LogOfCase returns the district whose log holds a case, among a district and those that it continues. If none of them
 // has the case, it returns district.
-func (r *Registry) HomeOf(ctx context.Context, district string, id uuid.UUID) (string, error) {
+func (r *Registry) LogOfCase(ctx context.Context, district string, id uuid.UUID) (string, error) {
 	state, err := r.Node.Districts.Get(ctx, district)
 	if errors.Is(err, node.ErrNoDistrict) {
 		return district, nil

@@ -92,9 +92,9 @@ func (r *Registry) PruneApplicants(ctx context.Context, district string) error {
 	return Wrap(kv.Write(ctx, r.Store, district, changed...))
 }
 
-// LoadLists returns the lists that are in force today in a district, sorted by their keys. A list may arrive late,
+// Lists returns the lists that are in force today in a district, sorted by their keys. A list may arrive late,
 // so a query about an earlier time also uses today's lists. The result is shared and must not be changed.
-func (r *Registry) LoadLists(ctx context.Context, district string) ([]List, error) {
+func (r *Registry) Lists(ctx context.Context, district string) ([]List, error) {
 	items, err := kv.List.Items(ctx, r.Store, district)
 	if err != nil || len(items) == 0 {
 		return nil, Wrap(err)

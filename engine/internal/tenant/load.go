@@ -100,7 +100,7 @@ func (r *Registry) loadNow(ctx context.Context, file source.File, opts LoadOptio
 // district and of the districts that it continues.
 func (r *Registry) record(ctx context.Context, f *checkedFile) (l Loaded, err error) {
 	if err := f.publish(ctx); err != nil {
-		return l, PublishError(err)
+		return l, WrapFileError(err)
 	}
 	l = f.result()
 	if l.registerUpdate, err = r.recordFile(ctx, f.File, f.calendar, f.framework, f.opts.By, f.opts.Position); err != nil {

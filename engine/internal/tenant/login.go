@@ -17,7 +17,7 @@ import (
 // their id. Both are sorted, and omit districts that do not answer. They may have a few lineages too many, so the
 // caller must look at the officers of each.
 func (r *Registry) DistrictsByLogin(ctx context.Context, login string) (asLogin, asID []string, err error) {
-	districts, err := r.AnsweringLineages(ctx)
+	districts, err := r.AnsweringOutlines(ctx)
 	for _, o := range districts {
 		if o.MayHaveLogin(login, false) {
 			asLogin = append(asLogin, o.District)
@@ -55,7 +55,7 @@ func (o *organisations) checkLogins(file *organisation.File, by string) error {
 	if delete(owners, ""); len(owners) == 0 {
 		return Wrap(o.err)
 	}
-	lineages, err := o.registry.AllLineages(o.ctx)
+	lineages, err := o.registry.AllOutlines(o.ctx)
 	if err != nil {
 		return err
 	}

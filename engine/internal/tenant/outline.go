@@ -48,8 +48,8 @@ func (r *Registry) LineageOutlines(ctx context.Context, districts []store.Distri
 	return slices.DeleteFunc(all, func(o *register.Outline) bool { return o.ContinuedBy != "" }), err
 }
 
-// AllLineages returns the outlines of all lineages, sorted by id. It fails if any district cannot be read.
-func (r *Registry) AllLineages(ctx context.Context) ([]*register.Outline, error) {
+// AllOutlines returns the outlines of all lineages, sorted by id. It fails if any district cannot be read.
+func (r *Registry) AllOutlines(ctx context.Context) ([]*register.Outline, error) {
 	logs, err := r.Node.Logs(ctx)
 	if err != nil {
 		return nil, Wrap(err)
@@ -57,8 +57,8 @@ func (r *Registry) AllLineages(ctx context.Context) ([]*register.Outline, error)
 	return r.LineageOutlines(ctx, logs)
 }
 
-// AnsweringLineages is [Registry.AllLineages], except that it omits the districts that do not answer.
-func (r *Registry) AnsweringLineages(ctx context.Context) ([]*register.Outline, error) {
+// AnsweringOutlines is [Registry.AllOutlines], except that it omits the districts that do not answer.
+func (r *Registry) AnsweringOutlines(ctx context.Context) ([]*register.Outline, error) {
 	logs, err := r.Node.Logs(ctx)
 	if _, err := node.Missing(err); err != nil {
 		return nil, Wrap(err)
@@ -66,9 +66,9 @@ func (r *Registry) AnsweringLineages(ctx context.Context) ([]*register.Outline, 
 	return r.LineageOutlines(ctx, logs)
 }
 
-// WithCode returns a function that narrows the result of logs to the districts that have ever numbered cases under
+// LogsWithCode returns a function that narrows the result of logs to the districts that have ever numbered cases under
 // a code that fits. A result of at most [node.FewDistricts] logs is not narrowed.
-func (r *Registry) WithCode(ctx context.Context, logs func() ([]string, error), fits func(code string) bool) func() ([]string, error) {
+func (r *Registry) LogsWithCode(ctx context.Context, logs func() ([]string, error), fits func(code string) bool) func() ([]string, error) {
 	return func() ([]string, error) {
 		names, err := logs()
 		if err != nil || len(names) <= node.FewDistricts {

@@ -19,9 +19,9 @@ type Plan struct {
 	By string    `json:"by"`
 	// Name and File are the name and the text of the district file. Local has the files beside it that it
 	// refers to, by name.
-	Name  string            `json:"name"`
-	File  []byte            `json:"file"`
-	Local map[string][]byte `json:"beside,omitempty"`
+	Name   string            `json:"name"`
+	File   []byte            `json:"file"`
+	Beside map[string][]byte `json:"beside,omitempty"`
 	// Base is the district's file at the time of scheduling, or nil if the district did not exist. Only the
 	// differences between Base and File are recorded. Changes describes those differences.
 	Base    []byte      `json:"base,omitempty"`
@@ -34,7 +34,7 @@ type Plan struct {
 	// Adoption is set if the plan is an adoption. Of the fields above, such a plan has only At and By.
 	Adoption *Adoption `json:"adoption,omitempty"`
 
-	// District and ID are the key of the plan's item, and [Registry.LoadPlans] sets them. The id begins with the
+	// District and ID are the key of the plan's item, and [Registry.Plans] sets them. The id begins with the
 	// date, as YYYY-MM-DD.
 	District, ID string `json:"-"`
 }
@@ -64,7 +64,7 @@ func (p *Plan) Date() calendar.Date {
 	return on
 }
 
-// DropPlan removes a plan that [Registry.LoadPlans] has returned.
+// DropPlan removes a plan that [Registry.Plans] has returned.
 func (r *Registry) DropPlan(ctx context.Context, p *Plan) error {
 	return Wrap(kv.Plan.Delete(ctx, r.Store, p.District, p.ID))
 }
@@ -72,7 +72,7 @@ func (r *Registry) DropPlan(ctx context.Context, p *Plan) error {
 // PlannedDates returns the dates for which a district has scheduled files, in order and without duplicates. It
 // omits adoptions.
 func (r *Registry) PlannedDates(ctx context.Context, district string) ([]calendar.Date, error) {
-	plans, err := r.LoadPlans(ctx, district)
+	plans, err := r.Plans(ctx, district)
 	dates := []calendar.Date{}
 	for _, p := range plans {
 		if p.Adoption == nil && !slices.Contains(dates, p.Date()) {
@@ -82,9 +82,9 @@ func (r *Registry) PlannedDates(ctx context.Context, district string) ([]calenda
 	return dates, Wrap(err)
 }
 
-// LoadPlans returns the plans of a district, or of all districts for "", sorted by date. If some districts do not
+// Plans returns the plans of a district, or of all districts for "", sorted by date. If some districts do not
 // answer, it returns the plans of the others with a *node.MissingError.
-func (r *Registry) LoadPlans(ctx context.Context, district string) ([]Plan, error) {
+func (r *Registry) Plans(ctx context.Context, district string) ([]Plan, error) {
 	items, readErr := r.Items(ctx, kv.Plan, district)
 	if _, err := node.Missing(readErr); err != nil {
 		return nil, Wrap(err)

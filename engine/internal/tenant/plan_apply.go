@@ -42,7 +42,7 @@ func (r *Registry) ApplyPlans(ctx context.Context, now time.Time) (applied bool,
 	if now.UnixMicro() < r.plans.next.Load() {
 		return false, nil // another caller has done it
 	}
-	plans, readErr := r.LoadPlans(ctx, "")
+	plans, readErr := r.Plans(ctx, "")
 	if _, err := node.Missing(readErr); err != nil {
 		return false, Wrap(err)
 	}

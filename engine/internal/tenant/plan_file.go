@@ -20,7 +20,7 @@ import (
 
 // planFile checks a district file, and stores it for the date opts.On.
 func (r *Registry) planFile(ctx context.Context, file source.File, opts LoadOptions) (Loaded, error) {
-	p := Plan{IsAlone: opts.IsAlone, Name: file.Name, File: file.Text, Local: map[string][]byte{}}
+	p := Plan{IsAlone: opts.IsAlone, Name: file.Name, File: file.Text, Beside: map[string][]byte{}}
 	file.Beside = p.recording(file.Beside)
 	now, err := r.Now(ctx)
 	if err != nil {
@@ -42,7 +42,7 @@ func (r *Registry) planFile(ctx context.Context, file source.File, opts LoadOpti
 		return l, nil
 	}
 	if err := f.publish(ctx); err != nil {
-		return l, PublishError(err)
+		return l, WrapFileError(err)
 	}
 	if l.Records = 0; l.Position > 0 {
 		if err := r.addBase(ctx, &p, l.District, l.Position); err != nil {
@@ -67,7 +67,7 @@ func (p *Plan) recording(beside source.Lookup) source.Lookup {
 		if err == nil && b != nil {
 			mu.Lock()
 			defer mu.Unlock()
-			p.Local[name] = b
+			p.Beside[name] = b
 		}
 		return b, err
 	}
@@ -94,8 +94,8 @@ func (r *Registry) forgetUnchangedCalendar(ctx context.Context, p *Plan, distric
 	if err != nil || kept.Base == nil {
 		return err
 	}
-	if beside, err := source.Calendar(kept.Name, p.Local[kept.Name]); err == nil && beside.JSON() == jsonOf(kept.Base) {
-		delete(p.Local, kept.Name)
+	if beside, err := source.Calendar(kept.Name, p.Beside[kept.Name]); err == nil && beside.JSON() == jsonOf(kept.Base) {
+		delete(p.Beside, kept.Name)
 	}
 	return nil
 }
@@ -138,7 +138,7 @@ func (r *Registry) checkPlan(ctx context.Context, p *Plan) (*checkedFile, error)
 }
 
 // lookup finds a file that was beside the plan's file when it was scheduled.
-func (p *Plan) lookup(name string) ([]byte, error) { return p.Local[name], nil }
+func (p *Plan) lookup(name string) ([]byte, error) { return p.Beside[name], nil }
 
 // dropIfLapsed removes a plan whose author has lost the right to load it, and reports whether it did.
 func (r *Registry) dropIfLapsed(ctx context.Context, p *Plan) (bool, error) {
@@ -161,7 +161,7 @@ func (p *Plan) lapsedText() i18n.Text {
 // effect unexpectedly at some later time.
 func (r *Registry) dropSuperseded(ctx context.Context, l *Loaded, until time.Time) (dropped []Plan, err error) {
 	for _, log := range append([]registerUpdate{l.registerUpdate}, l.Continued...) {
-		plans, err := r.LoadPlans(ctx, log.District)
+		plans, err := r.Plans(ctx, log.District)
 		if err != nil {
 			return nil, err
 		}
@@ -197,7 +197,7 @@ func (r *Registry) reviewPlans(ctx context.Context, l *Loaded, now time.Time) er
 		warn(&p, i18n.Textf("tệp chờ ngày %s chưa được ghi và nay bị bỏ; hãy đưa các thay đổi của nó vào tệp vừa nạp",
 			"the file scheduled for %s was never recorded and has been discarded; add its changes to the file just loaded", p.Date()))
 	}
-	plans, err := r.LoadPlans(ctx, l.District)
+	plans, err := r.Plans(ctx, l.District)
 	if err != nil {
 		return err
 	}

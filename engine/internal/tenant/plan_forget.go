@@ -22,7 +22,7 @@ func (r *Registry) forgetInPlans(ctx context.Context, district string, logs []st
 	if err != nil {
 		return false, err
 	}
-	plans, err := r.LoadPlans(ctx, "")
+	plans, err := r.Plans(ctx, "")
 	if missing, other := node.Missing(err); other != nil || slices.ContainsFunc(missing, func(d string) bool { return slices.Contains(logs, d) }) {
 		return false, Wrap(err)
 	}

@@ -199,7 +199,7 @@ func (o *organisations) usualVersion(name string, local source.Lookup) (version 
 	}
 	if o.lineages == nil {
 		var err error
-		o.lineages, err = o.registry.AllLineages(o.ctx)
+		o.lineages, err = o.registry.AllOutlines(o.ctx)
 		o.err = cmp.Or(o.err, err)
 	}
 	uses, usedLast := map[int]int{}, map[int]int{}
