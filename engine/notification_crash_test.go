@@ -41,9 +41,11 @@ func notificationNode(db string) error {
 	if err != nil {
 		return err
 	}
+	// The clock must run. A round that finds the claim held by another round is repeated only after a lease.
+	began := time.Now()
 	e, err := engine.Open(ctx, engine.Config{
 		Store: s, Poll: 20 * time.Millisecond, Lease: 200 * time.Millisecond, Plugins: []engine.Plugin{notification.New(notification.Config{Mail: announcedMail{sender}})},
-		Now: func() time.Time { return Monday.Add(time.Hour) }, Skew: -1,
+		Now: func() time.Time { return Monday.Add(time.Hour + time.Since(began)) }, Skew: -1,
 	})
 	if err != nil {
 		return err
