@@ -128,10 +128,12 @@ concurrent() {
 
 # usual_settings are those of the two runs that are used every day, which therefore share a build cache.
 # Compiling takes a third of a first run. It is cheaper without data for debuggers, and with one thread
-# for each package, since the other cores compile other packages.
+# for each package, since the other cores compile other packages. Without inlining it is another quarter
+# cheaper, and the tests are 4 % slower; only the standard library and SQLite, where most time is spent, keep it.
 # shellcheck disable=SC2089,SC2090 # go reads the quotes in GOFLAGS
 usual_settings() {
-  GOFLAGS="'-gcflags=all=-dwarf=false -c=1' $(go env GOFLAGS)"
+  local lean='-dwarf=false -c=1'
+  GOFLAGS="'-gcflags=all=$lean -l' '-gcflags=std=$lean' '-gcflags=modernc.org/...=$lean' $(go env GOFLAGS)"
   export GOFLAGS CGO_ENABLED=0
   export RAPID_SEED=${RAPID_SEED:-1} # the same random cases each time; a plain go test draws new ones
 }
