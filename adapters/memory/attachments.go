@@ -15,7 +15,7 @@ import (
 
 var _ store.Attachments = (*Attachments)(nil)
 
-// Attachments keeps papers in memory, for tests and sample cities. The zero value is empty and ready to
+// Attachments keeps uploaded files in memory, for tests and sample cities. The zero value is empty and ready to
 // use.
 type Attachments struct {
 	mu  sync.Mutex

@@ -53,7 +53,7 @@ type archive struct {
 	address string
 	db      *sql.DB
 	store   *postgres.Store
-	tables  []string // those with a district, but for notes, which are in no hash
+	tables  []string // those with a district, but for items, which are in no hash
 }
 
 func newArchive(t *testing.T) *archive {

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// preparedAfter opens a store with one connection, reads a note so many times, and returns the store and a
+// preparedAfter opens a store with one connection, reads an item so many times, and returns the store and a
 // function that counts the prepared statements of its session.
 func preparedAfter(t *testing.T, address string, reads int) (*Store, func() int) {
 	t.Helper()

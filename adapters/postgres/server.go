@@ -136,7 +136,7 @@ func (s *Store) CheckServer(ctx context.Context) error {
 	})
 }
 
-// Item implements [store.Items]. Tokens and sessions are notes, so it returns none from tables that
+// Item implements [store.Items]. Tokens and sessions are items, so it returns none from tables that
 // were restored under a node, until that has begun its epochs.
 func (s *Store) Item(ctx context.Context, kind, district, name string) ([]byte, error) {
 	known := s.gate.tables.Load()
@@ -147,7 +147,7 @@ func (s *Store) Item(ctx context.Context, kind, district, name string) ([]byte, 
 	return note.Value, err
 }
 
-// itemRow is the value of a note, and the result of sqlTables after it was read.
+// itemRow is the value of an item, and the result of sqlTables after it was read.
 type itemRow struct {
 	Value  []byte
 	Tables int64

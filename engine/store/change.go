@@ -76,8 +76,8 @@ type Record struct {
 	Seq   int64
 	Bytes []byte
 	Hash  [32]byte
-	// Command is the id of the command that created the entry, or uuid.Nil if the engine settled
-	// it.
+	// Command is the id of the command that created the entry, or uuid.Nil if the engine wrote
+	// the entry by itself, as when a timer fires.
 	Command uuid.UUID
 }
 

@@ -60,7 +60,7 @@ func (c *Case) isApplicantsValue(name string) bool {
 	})
 }
 
-// IsApplicantsDocument reports whether the applicant handed in the current paper of a document, or it was
+// IsApplicantsDocument reports whether the applicant handed in the current attachment of a document, or it was
 // issued to them.
 func (c *Case) IsApplicantsDocument(name string) bool {
 	i := slices.IndexFunc(c.File.Documents, func(d casefile.Document) bool { return d.Name == name })
@@ -70,7 +70,7 @@ func (c *Case) IsApplicantsDocument(name string) bool {
 }
 
 // isIssued reports whether a document came with a move that issued the result or a refusal. A correction
-// of it is issued too, but not a paper that a later move files under its name.
+// of it is issued too, but not an attachment that a later move files under its name.
 func (c *Case) isIssued(name string) bool {
 	for _, e := range slices.Backward(c.sinceReopening()) {
 		if !e.Kind.IsCorrection() && e.Kind != casefile.Erased && slices.Contains(documentNames(&e), name) {

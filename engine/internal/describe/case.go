@@ -192,7 +192,7 @@ func emptyDetail(summary view.Case) view.CaseDetail {
 }
 
 // Detail describes all that the case's own journal shows. It leaves to the caller what needs
-// more: papers, relatives, next moves, dependency cycles and AsOf.
+// more: documents, relatives, next moves, dependency cycles and AsOf.
 func (c *Case) Detail() (doc view.CaseDetail, err error) {
 	doc = emptyDetail(c.Summary())
 	doc.Identity, doc.Recognised, doc.IsReadable = c.File.Identity, c.File.Predecessor.Inferred, c.IsReadable

@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Count adds up the counts of a ward, which must be grouped by their findings. Its results are
+// Count adds up the counts of a lineage, which must be grouped by their findings. Its results are
 // those of all time.
 func (d *District) Count(counts []store.Count) view.DistrictCount {
 	doc := view.DistrictCount{District: d.Register.District, Title: d.Title()}
@@ -70,7 +70,7 @@ func (c *Case) Overdue() view.OverdueCase {
 	return doc
 }
 
-// Overdue describes a dossier that its lists show as overdue at an instant.
+// Overdue describes an external case that its lists show as overdue at a given time.
 func (d *ExternalCase) Overdue(now time.Time) view.OverdueCase {
 	c := d.Summary()
 	return overdueSince(c, d.Calendar(), deref(c.Due), now)

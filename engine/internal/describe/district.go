@@ -48,7 +48,7 @@ func (d *District) Calendar() *calendar.Calendar { return d.Register.LatestCalen
 // Organisation returns the units and officers that the district has now.
 func (d *District) Organisation() *organisation.View { return d.Register.Timeline.Latest() }
 
-// Unit returns a current or former unit of the ward, or nil.
+// Unit returns a current or former unit of the lineage, or nil.
 func (d *District) Unit(id string) *organisation.Unit {
 	u := d.Register.Timeline.Unit(id)
 	for i := 0; u == nil && i < len(d.Continued); i++ {
@@ -57,7 +57,7 @@ func (d *District) Unit(id string) *organisation.Unit {
 	return u
 }
 
-// UnitTitle returns the latest title of a unit, or its id if the ward never had it.
+// UnitTitle returns the latest title of a unit, or its id if the lineage never had it.
 func (d *District) UnitTitle(id string) string {
 	if u := d.Unit(id); u != nil {
 		return u.Title.In(d.Lang)

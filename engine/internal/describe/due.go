@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Dues proves the dues of the case, the earliest first. clock selects one limit by name,
+// Dues proves the due dates of the case, the earliest first. clock selects one limit by name,
 // procedure.VisitClock for the step; there is none if it has never run. For "", Dues returns
 // all active limits or, for an ended case, the last run of each clock.
 func (c *Case) Dues(clock string) ([]view.CaseDue, error) {

@@ -117,7 +117,7 @@ func (c *Case) Event(e *casefile.Entry, position int64) view.Event {
 // holderTitle returns the title that the holding unit had at the time of e.
 func (c *Case) holderTitle(e *casefile.Entry) string { return c.unitTitleAt(e.Holder.Unit, e.At) }
 
-// brief describes an entry in a few words, with the papers that it concerns.
+// brief describes an entry in a few words, with the documents that it concerns.
 func (c *Case) brief(e *casefile.Entry, doc *view.Entry) (b view.EntryBrief) {
 	b.Action, b.Destination = c.briefAction(e, doc)
 	if e.Kind == casefile.Erased { // its documents are what it erased, so there is no file to open

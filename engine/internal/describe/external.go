@@ -12,28 +12,28 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// ExternalCase is a dossier of an official system. Only that system changes it; the engine knows it
+// ExternalCase is a case of an official system. Only that system changes it; the engine knows it
 // from the lists that people export. It has no journal.
 type ExternalCase struct {
 	*District
-	// System is the system of record, and Morning what all its lists show.
+	// System is the system of record, and DailyReport is what all its lists show.
 	System      string
 	DailyReport *externallist.DailyReport
-	// Seen is the dossier's line in each list, the earliest first. It is never empty.
+	// Seen is the case's line in each list, the earliest first. It is never empty.
 	Seen []externallist.Snapshot
-	// Signs are the warning signs to check while the dossier is open.
+	// Signs are the warning signs to check while the case is open.
 	Signs []externallist.Sign
 	// Staff finds the officers whom the lists name.
 	Staff *Staff
 }
 
-// Last returns the dossier's line in the latest list that has it.
+// Last returns the case's line in the latest list that has it.
 func (d *ExternalCase) Last() *externallist.Snapshot { return &d.Seen[len(d.Seen)-1] }
 
-// Code returns the dossier's code in its system.
+// Code returns the case's code in its system.
 func (d *ExternalCase) Code() string { return d.Last().Code }
 
-// Summary describes the dossier as a case whose id is its code. It leaves out the applicant.
+// Summary describes the external case as a case whose id is its code. It leaves out the applicant.
 func (d *ExternalCase) Summary() view.Case {
 	last, m, cal := d.Last(), d.DailyReport, d.Calendar()
 	doc := view.Case{
@@ -97,7 +97,7 @@ func HasTitle(u *organisation.Unit, name string) bool {
 	return name != "" && (strings.EqualFold(u.Title.VI, name) || strings.EqualFold(u.Title.EN, name))
 }
 
-// Detail is Summary with the dossier's lines, warning signs and timeline up to now.
+// Detail is Summary with the case's lines, warning signs and timeline up to now.
 func (d *ExternalCase) Detail(now time.Time) view.CaseDetail {
 	doc := emptyDetail(d.Summary())
 	for _, s := range d.Seen {
@@ -115,7 +115,7 @@ func (d *ExternalCase) Detail(now time.Time) view.CaseDetail {
 }
 
 // Apology fills in what the lists know of an apology, but for the applicant. ok is false unless the
-// dossier has a due that runs and is believed. The ward issues it, because the holder may not have caused the delay.
+// case has a running due date that is trusted. The district issues it, as the holder may not have caused the delay.
 func (d *ExternalCase) Apology(now time.Time) (s view.Slip, ok bool) {
 	doc, cal := d.Summary(), d.Calendar()
 	if doc.Due == nil {
@@ -131,10 +131,10 @@ func (d *ExternalCase) Apology(now time.Time) (s view.Slip, ok bool) {
 	return s, true
 }
 
-// maxDoubtedCodes is the number of dossiers that a count names for each doubt.
+// maxDoubtedCodes is the number of external cases that a count names for each doubt.
 const maxDoubtedCodes = 5
 
-// CountSystems counts the dossiers that a unit holds, or all for "", by system.
+// CountSystems counts the external cases that a unit holds, or all for "", by system.
 func CountSystems(all []ExternalCase, unit string) []view.SystemCount {
 	counts := []view.SystemCount{}
 	for i := range all {

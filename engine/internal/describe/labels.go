@@ -48,7 +48,7 @@ func NewLabels(m *procedure.Machine) *Labels {
 }
 
 // Or returns the labels together with the states, events and roles that only an earlier version has.
-// A case cannot migrate to a version that lacks its clocks, values or papers.
+// A case cannot migrate to a version that lacks its clocks, values or documents.
 func (l *Labels) Or(earlier *Labels) *Labels {
 	merge := func(own, other map[string]i18n.Text) map[string]i18n.Text {
 		all := maps.Clone(other)

@@ -60,7 +60,7 @@ func filter(ids []string, keep func(string) bool) []string {
 	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return !keep(id) })
 }
 
-// splitNames returns the names in a cell, which has several if officers share a dossier.
+// splitNames returns the names in a cell, which has several if officers share a case.
 func splitNames(cell string) (names []string) {
 	for name := range strings.SplitSeq(cell, ";") {
 		if name = strings.TrimSpace(name); name != "" {
@@ -89,13 +89,13 @@ func isSameName(a, b string) bool {
 	return x == y || x == "" || y == ""
 }
 
-// isOpen reports whether the dossier is on the latest list and has not ended.
+// isOpen reports whether the external case is on the latest list and has not ended.
 func (d *ExternalCase) isOpen() bool {
 	last, days := d.Last(), d.DailyReport.Days
 	return last.Condition.IsOpen() && last.Day == days[len(days)-1]
 }
 
-// holders returns whom the latest list names for an open dossier.
+// holders returns whom the latest list names for an open external case.
 func (d *ExternalCase) holders() (all []externallist.Holder) {
 	if last := d.Last(); d.isOpen() {
 		for _, name := range splitNames(last.Officer) {
@@ -105,20 +105,20 @@ func (d *ExternalCase) holders() (all []externallist.Holder) {
 	return all
 }
 
-// IsListedFor reports whether the dossier is open and the latest list names an officer as its holder.
+// IsListedFor reports whether the case is open and the latest list names an officer as its holder.
 // A name that fits several officers names none.
 func (d *ExternalCase) IsListedFor(officer string) bool {
 	return slices.ContainsFunc(d.holders(), func(h externallist.Holder) bool { return slices.Equal(d.Staff.candidates(h), []string{officer}) })
 }
 
-// IsUnclaimedFor reports whether the dossier is in progress, and the latest list names only a unit
+// IsUnclaimedFor reports whether the case is in progress, and the latest list names only a unit
 // to which an officer belongs.
 func (d *ExternalCase) IsUnclaimedFor(officer string) bool {
 	last := d.Last()
 	return d.isOpen() && last.Condition == externallist.InProgress && last.Officer == "" && d.Staff.isInUnit(officer, last.Unit)
 }
 
-// UnmatchedNames returns the holders of open dossiers whose names fit no officer, or several, by name.
+// UnmatchedNames returns the holders of open external cases whose names fit no officer, or several, by name.
 func UnmatchedNames(all []ExternalCase) (names []view.UnmatchedName) {
 	at := map[string]int{}
 	for i := range all {

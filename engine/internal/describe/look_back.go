@@ -114,7 +114,7 @@ func (l *LookBack) cannotKnow(vi, en string, args ...any) {
 	l.unknown[i18n.Textf(vi, en, args...)] = true
 }
 
-// noteUndetermined notes a limit of the draft that the journal of a case does not determine.
+// noteUndetermined records a limit of the draft that the journal of a case does not determine.
 func (l *LookBack) noteUndetermined(r *casefile.RecountedRun) {
 	var title i18n.Text
 	if k := l.draft.Clock(r.Timer); k != nil {
@@ -128,7 +128,7 @@ func (l *LookBack) noteUndetermined(r *casefile.RecountedRun) {
 	}
 }
 
-// compareClocks notes the clocks that the draft and a recorded version do not have alike.
+// compareClocks records the clocks that the draft and a recorded version do not have alike.
 func (l *LookBack) compareClocks(was *procedure.Machine) {
 	for _, k := range l.draft.Clocks {
 		switch old := was.Clock(k.Name); {
@@ -148,7 +148,7 @@ func (l *LookBack) compareClocks(was *procedure.Machine) {
 	}
 }
 
-// compareSteps notes the steps and fields that only one of the draft and a recorded version has.
+// compareSteps records the steps and fields that only one of the draft and a recorded version has.
 func (l *LookBack) compareSteps(was *procedure.Machine) {
 	for _, s := range l.draft.States {
 		if !s.Final() && was.State(s.Name) == nil {
@@ -170,7 +170,7 @@ func (l *LookBack) compareSteps(was *procedure.Machine) {
 	}
 }
 
-// Document returns the result, without its period and wards.
+// Document returns the result, without its period and districts.
 func (l *LookBack) Document() view.LookBack {
 	doc := l.doc
 	doc.RemovedMoves = []view.RemovedMove{}

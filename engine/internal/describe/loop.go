@@ -65,7 +65,7 @@ func AddLoop(loops []view.Loop, l view.Loop) []view.Loop {
 	return append(loops, l)
 }
 
-// WorstLoop returns the ward's loop with the most cases, and then the most returns, or nil.
+// WorstLoop returns the district's loop with the most cases, and then the most returns, or nil.
 func (d *District) WorstLoop(loops []view.Loop) *view.Loop {
 	if len(loops) == 0 {
 		return nil

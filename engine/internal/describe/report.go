@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Survey is what has been read of a ward for its report.
+// Survey is what has been read of a district for its report.
 type Survey struct {
 	*District
 	*finding.Survey
@@ -27,12 +27,12 @@ type Survey struct {
 	Journals map[string][]view.Entry
 	// Hidden are the ids of the confidential cases that the report counts but must not name.
 	Hidden map[string]bool
-	// Others are the districts that the ward continues, by id.
+	// Others are the districts that this district continues, by id.
 	Others map[string]*District
 }
 
-// Report returns the ward's part of a report, and its place in a ranking. It leaves to the
-// caller the dependency cycles and the watched dossiers.
+// Report returns the district's part of a report, and its place in a ranking. It leaves to the
+// caller the dependency cycles and the external cases.
 func (s *Survey) Report() (view.DistrictReport, view.DistrictRank) {
 	doc := view.DistrictReport{
 		District: s.District.Register.District, Title: s.Title(), From: timeOrNull(s.From), To: s.To,

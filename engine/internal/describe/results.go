@@ -34,7 +34,7 @@ func punctuality(n *store.Count) view.Punctuality {
 	return view.Punctuality{Settled: int(n.Settled), OnTime: int(n.Settled - n.SettledLate)}
 }
 
-// Units adds up the results of the ward from one month to another, both included. It returns them
+// Units adds up the results of the lineage from one month to another, both included. It returns them
 // by unit, those with the most late ones first, and in total, which includes results without a unit.
 func (d *District) Units(results []Result, first, last view.Period) (units []view.UnitCount, sum view.Punctuality) {
 	byUnit := map[string]view.Punctuality{}
@@ -54,7 +54,7 @@ func (d *District) Units(results []Result, first, last view.Period) (units []vie
 	return units, sum
 }
 
-// lineageUnitTitle is UnitTitle for a unit that may be of a district which the ward continues.
+// lineageUnitTitle is UnitTitle for a unit that may be of a predecessor of the district.
 func (d *District) lineageUnitTitle(id string) string {
 	for i := 0; d.Unit(id) == nil && i < len(d.Continued); i++ {
 		if u := d.Continued[i].Timeline.Latest().Unit(id); u != nil {
@@ -64,7 +64,7 @@ func (d *District) lineageUnitTitle(id string) string {
 	return d.UnitTitle(id)
 }
 
-// maxSingledOut is the most wards to follow up, and the most wards or units to praise.
+// maxSingledOut is the most districts to follow up, and the most districts or units to praise.
 const maxSingledOut = 5
 
 // SingleOut sets whom an overview follows up and whom it praises, from its figures.
@@ -76,7 +76,7 @@ func SingleOut(doc *view.City) {
 		candidates[u.Unit] = u.Punctuality
 	}
 	if len(doc.Districts) > 1 {
-		all.Settled += total.Overdue // a ward does not look better for leaving its late cases open
+		all.Settled += total.Overdue // a district does not look better for leaving its late cases open
 		districts := slices.DeleteFunc(slices.Clone(doc.Districts), func(w view.DistrictCount) bool { return w.Cases+w.Overdue == 0 })
 		slices.SortStableFunc(districts, func(a, b view.DistrictCount) int { return cmp.Compare(b.Late()+b.Overdue, a.Late()+a.Overdue) })
 		for i := range districts {

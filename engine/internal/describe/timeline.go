@@ -98,7 +98,7 @@ func (b *timelineBuilder) addSegment(e *history.Entry, c *casefile.Case, end tim
 	switch {
 	case c.Suspended():
 		s.Kind = view.SegmentSuspended
-	case c.Supplied && c.Holder.Officer != "": // the papers arrived, so the holder is working again
+	case c.Supplied && c.Holder.Officer != "": // the documents arrived, so the holder is working again
 	case c.Supplied:
 		s.Kind = view.SegmentUnclaimed
 	case c.Wait == procedure.WaitsForApplicant || c.Wait == procedure.WaitsForDate:

@@ -103,8 +103,8 @@ func countWork(t *view.WorkTotals, p *view.CompletedWork) {
 	}
 }
 
-// IsCompletedWork reports whether an entry is a product of an officer in [from, to). Notes, claims and
-// forwards are none, nor is what someone else did while the officer held the case.
+// IsCompletedWork reports whether an entry is completed work of an officer in [from, to). Notes, claims and
+// forwards do not count, nor does what someone else did while the officer held the case.
 func IsCompletedWork(e *casefile.Entry, officer string, from, to time.Time) bool {
 	return e.Actor == officer && !e.At.Before(from) && e.At.Before(to) && (e.Kind == casefile.Opened || e.Kind == casefile.Moved && e.To != "")
 }

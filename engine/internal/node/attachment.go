@@ -14,17 +14,17 @@ import (
 )
 
 const (
-	// AttachmentLife is how long an uploaded paper waits for the command that hands it in.
+	// AttachmentLife is how long an upload waits for the command that hands it in.
 	AttachmentLife = 24 * time.Hour
-	// attachmentSweepInterval is how often unattached papers are removed. It is also their grace
+	// attachmentSweepInterval is how often unattached uploads are removed. It is also their grace
 	// period after AttachmentLife: a command decided in time is durable by then.
 	attachmentSweepInterval = time.Hour
 )
 
-// AttachmentName returns the name under which the paper with a commitment is stored.
+// AttachmentName returns the name under which the attachment with a commitment is stored.
 func AttachmentName(commitment casefile.Commitment) string { return hex.EncodeToString(commitment[:]) }
 
-// KeepAttachments marks the papers that an entry hands in as belonging to a case. If it is
+// KeepAttachments marks the attachments that an entry hands in as belonging to a case. If it is
 // interrupted, sweepAttachments attaches them later.
 func (n *Node) KeepAttachments(ctx context.Context, e *casefile.Entry) {
 	if n.Attachments == nil || e.Kind == casefile.Erased {
@@ -38,8 +38,8 @@ func (n *Node) KeepAttachments(ctx context.Context, e *casefile.Entry) {
 	}
 }
 
-// removeAttachments removes the papers that an Erased entry of the case id names. It spares a
-// paper that another case has, too, which two simultaneous commands can cause.
+// removeAttachments removes the attachments that an Erased entry of the case id names. It spares an
+// attachment that another case has, too, which two simultaneous commands can cause.
 func (n *Node) removeAttachments(ctx context.Context, from store.Attachments, id uuid.UUID, e *casefile.Entry) error {
 	if from == nil {
 		return nil
@@ -56,7 +56,7 @@ func (n *Node) removeAttachments(ctx context.Context, from store.Attachments, id
 	return nil
 }
 
-// isAttached reports whether a paper was handed in to a case other than except, in any district.
+// isAttached reports whether an attachment was handed in to a case other than except, in any district.
 func (n *Node) isAttached(ctx context.Context, attachment casefile.Commitment, except uuid.UUID) (bool, error) {
 	districts, err := n.Store.Districts(ctx)
 	for _, d := range districts {
@@ -70,7 +70,7 @@ func (n *Node) isAttached(ctx context.Context, attachment casefile.Commitment, e
 
 // sweepAttachments is the job that removes uploads that no command handed in, at most once in
 // attachmentSweepInterval. It reports a failure instead of returning it: no case depends on the sweep, so
-// an unreachable store of papers must not make Settle fail.
+// an unreachable attachment store must not make RunOnce fail.
 func (n *Node) sweepAttachments(ctx context.Context) (again bool, err error) {
 	now := n.LocalNow()
 	if last := n.attachmentsSweptAt.Load(); n.Attachments == nil || last != nil && now.Sub(*last) < attachmentSweepInterval {

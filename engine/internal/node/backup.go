@@ -81,15 +81,15 @@ type copier struct {
 	*Node
 	to        *Node
 	districts []string            // nil for all
-	options   store.BackupOptions // its Papers are those that receive
+	options   store.BackupOptions // its Attachments receive the copies
 	result    store.BackupResult
 	logs      map[string]*copiedLog
 	// erased are the Erased entries copied so far.
 	erased []message
 	// items are read before the logs, because readers write items before their cursors.
 	items   kv.Snapshot
-	missing map[casefile.Commitment]bool // papers without a file
-	// isCalledOff is true if a ward returns as it left, without what was done elsewhere.
+	missing map[casefile.Commitment]bool // attachments without a file
+	// isCalledOff is true if a district returns as it left, without what was done elsewhere.
 	isCalledOff bool
 }
 
@@ -269,7 +269,7 @@ func (c *copier) copyLog(ctx context.Context, l *copiedLog, after, total int64) 
 	return c.commit(ctx, l, changes, total)
 }
 
-// copyAttachments copies the papers that an entry hands in. A paper without a file was erased,
+// copyAttachments copies the attachments that an entry hands in. An attachment without a file was erased,
 // or is stored elsewhere.
 func (c *copier) copyAttachments(ctx context.Context, e *casefile.Entry) error {
 	if c.options.Attachments == nil || c.options.ForAudit {
@@ -283,7 +283,7 @@ func (c *copier) copyAttachments(ctx context.Context, e *casefile.Entry) error {
 	return nil
 }
 
-// copyAttachment copies a paper unless an earlier backup has copied all of it. It never
+// copyAttachment copies an attachment unless an earlier backup has copied all of it. It never
 // replaces a longer file, because then the original is the truncated one.
 func (c *copier) copyAttachment(ctx context.Context, commitment casefile.Commitment) error {
 	name, copiedSize := AttachmentName(commitment), int64(-1)
@@ -452,7 +452,7 @@ func (c *copier) rowAfter(ctx context.Context, district string, ch *copiedChange
 	return row, err
 }
 
-// finish writes everything that depends on the logs: summaries, cursors, erasures and notes.
+// finish writes everything that depends on the logs: summaries, cursors, erasures and items.
 func (c *copier) finish(ctx context.Context) error {
 	for _, l := range c.logs {
 		c.result.Districts++
@@ -514,7 +514,7 @@ func (c *copier) moveCursor(ctx context.Context, district, reader string, to int
 }
 
 // copyLists copies the lists of official systems, for an audit without their applicants. Unlike other
-// notes they are read after the register, because a list is stored before its record.
+// items they are read after the register, because a list is stored before its record.
 func (c *copier) copyLists(ctx context.Context, district string) error {
 	items, err := kv.List.Items(ctx, c.Store, district)
 	if err != nil || len(items) == 0 {

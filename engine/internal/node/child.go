@@ -240,13 +240,13 @@ type deferredChild struct {
 // deferChild remembers a child that cannot be opened yet.
 func (n *Node) deferChild(ctx context.Context, m *message, req *casefile.ChildRequest) error {
 	err := kv.Child.Put(ctx, n.Store, req.District, req.ID, deferredChild{m.from.District, m.from.Case, m.entry.Seq})
-	if errors.Is(err, store.ErrReadOnly) { // a projection keeps no notes
+	if errors.Is(err, store.ErrReadOnly) { // a projection keeps no items
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	// The procedure may have been recorded meanwhile, by someone who did not see the note.
+	// The procedure may have been recorded meanwhile, by someone who did not see the item.
 	at, err := n.acceptedFrom(ctx, req, m.entry.At)
 	if err != nil || at.IsZero() {
 		return err
@@ -275,7 +275,7 @@ func (n *Node) retryChildren(ctx context.Context, w *districtWorker, now time.Ti
 }
 
 // openDeferredChildren opens the deferred children that a district can take now, and
-// removes their notes.
+// removes their items.
 func (n *Node) openDeferredChildren(ctx context.Context, district string) error {
 	items, err := kv.Child.Items(ctx, n.Store, district)
 	if err != nil {

@@ -110,7 +110,7 @@ func (n *Node) correctOpenCases(ctx context.Context, w *districtWorker, state *r
 	}
 }
 
-// correctCase settles a case if the register has changed for it.
+// correctCase brings a case up to date if the register has changed for it.
 func (n *Node) correctCase(ctx context.Context, row *store.Row, state *register.State, now time.Time, fence int64) ([]Adjustment, error) {
 	c, m, err := n.Read(ctx, row)
 	if err != nil || !casefile.IsBehindRegister(state, state.Timeline, c, now) {

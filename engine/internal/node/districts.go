@@ -195,7 +195,7 @@ func WithRegisterCache(ctx context.Context) context.Context {
 	return context.WithValue(ctx, registerCacheKey{}, new(registerCache))
 }
 
-// PinEpoch notes that the caller of a request was let in under a register. In a context from
+// PinEpoch records that the caller of a request was let in under a register. In a context from
 // [WithRegisterCache], a later command then fails with store.ErrUnavailable if another epoch has begun,
 // because that ends sessions and suspends tokens.
 func (d *Districts) PinEpoch(ctx context.Context, state *register.State) {
@@ -268,7 +268,7 @@ func (d *Districts) lately(ctx context.Context, name string) (*register.State, e
 	return state, err
 }
 
-// noteCurrent notes for Recent which cached registers are complete, so that the same query need
+// noteCurrent records for Recent which cached registers are complete, so that the same query need
 // not read them.
 func (d *Districts) noteCurrent(ctx context.Context, all []store.District) {
 	cache, ok := ctx.Value(registerCacheKey{}).(*registerCache)

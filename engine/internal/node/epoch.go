@@ -31,12 +31,12 @@ type Guard struct {
 	Begun func(*register.State)
 }
 
-// rollbacks is what a node remembers in order to notice that its store went back in time.
+// rollbacks is what a node remembers in order to detect that its store went back in time.
 type rollbacks struct {
 	guard *Guard // nil in a node that only copies or projects
 
 	restoring sync.Mutex
-	isOwed    atomic.Bool // the note of a backup is still to be acted on
+	isOwed    atomic.Bool // the item of a backup is still to be acted on
 
 	mu    sync.Mutex
 	seen  map[string]sighting
@@ -86,7 +86,7 @@ func (n *Node) reconnect(ctx context.Context, s store.Store, r store.Rewind) err
 }
 
 // readRestoreItem returns the epoch that a backup must begin, or ErrNotFound. If its cause is
-// Left, the backup is a ward on its way, which stays closed until it is restored.
+// Left, the backup is a district on its way, which stays closed until it is restored.
 func (n *Node) readRestoreItem(ctx context.Context, wait time.Duration) (register.Epoch, error) {
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
@@ -104,7 +104,7 @@ func writeRestoreItem(ctx context.Context, s store.Items, e register.Epoch) erro
 }
 
 // finishRestore begins the epochs of a backup that has not been written to yet. If it is
-// interrupted, the note stays and the next process goes on.
+// interrupted, the item stays and the next process goes on.
 func (n *Node) finishRestore(ctx context.Context) error {
 	n.rollbacks.restoring.Lock()
 	defer n.rollbacks.restoring.Unlock()
@@ -245,7 +245,7 @@ func (l *rollbacks) lastSeen(district string) int64 {
 	return l.seen[district].log
 }
 
-// see notes that a district's log has reached a position.
+// see records that a district's log has reached a position.
 func (l *rollbacks) see(state *register.State, position int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -316,7 +316,7 @@ func (n *Node) isStored(ctx context.Context, known *register.State) (bool, error
 	return false, nil
 }
 
-// checkPosition notes a commit that won at a log position. before is what lastSeen returned before
+// checkPosition records a commit that won at a log position. before is what lastSeen returned before
 // the commit was sent.
 func (n *Node) checkPosition(ctx context.Context, known *register.State, before, first, last int64) {
 	if n.rollbacks.guard == nil {

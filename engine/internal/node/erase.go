@@ -22,7 +22,7 @@ func (n *Node) Erase(ctx context.Context, k store.Key, e *casefile.Entry) error 
 	if err != nil {
 		return err
 	}
-	// Papers go first: once the private values are gone, nothing shows that work is left.
+	// Attachments go first: once the private values are gone, nothing shows that work is left.
 	if err := n.removeAttachments(ctx, n.Attachments, k.Case, e); err != nil {
 		return err
 	}

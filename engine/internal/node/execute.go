@@ -110,8 +110,8 @@ func (tx *Txn) Close() {
 	}
 }
 
-// Decide settles what fell due in the loaded case and then decides cmd. A nil cmd only
-// settles. Decide neither reads nor writes the store.
+// Decide fires the timers that are due in the loaded case and then decides cmd. A nil cmd only
+// fires the timers. Decide neither reads nor writes the store.
 func (tx *Txn) Decide(cmd *casefile.Command) {
 	c := tx.Loaded
 	now := AfterLastRecord(c.register, tx.request.At)

@@ -162,7 +162,7 @@ func (n *Node) judge(ctx context.Context, seen time.Time) error {
 
 // readTrust returns the store's last trusted instant, which is zero for an empty store, and the
 // district that was written to last. Every entry and record was made at a trusted instant, so a
-// later one replaces the note.
+// later one replaces the item.
 func (n *Node) readTrust(ctx context.Context) (note trustItem, last store.District, err error) {
 	districts, err := n.Logs(ctx)
 	missing, err := Missing(err)

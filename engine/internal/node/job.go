@@ -14,16 +14,16 @@ type Job struct {
 	// Name identifies the job in the server log.
 	Name string
 	// Do does the work that is due, and returns when that work has ended. It must be safe for concurrent
-	// use, because Settle may be called while the node runs.
+	// use, because RunOnce may be called while the node runs.
 	//
-	// again reports that the call may have caused more work. Run then calls Do again at once, and Settle
+	// again reports that the call may have caused more work. Run then calls Do again at once, and RunOnce
 	// starts over with its first job. again is ignored if err is not nil.
 	//
-	// Run counts and logs the error, and Settle returns it. A job should not return an error of
+	// Run counts and logs the error, and RunOnce returns it. A job should not return an error of
 	// [Node.Now], which the work on cases reports already.
 	Do func(ctx context.Context) (again bool, err error)
 
-	// BeforeCases makes Settle call the job before it works on cases and calls handlers. By default the
+	// BeforeCases makes RunOnce call the job before it works on cases and calls handlers. By default the
 	// job is called afterwards, and sees their results.
 	BeforeCases bool
 	// MaxInterval, if positive, replaces a poll interval that is longer.
@@ -78,7 +78,7 @@ func (n *Node) repeat(ctx context.Context, job Job, poll time.Duration) {
 // calls the jobs that have BeforeCases, works on cases and calls handlers, and then calls the other jobs.
 // Summaries may be left as old as summaryLag.
 //
-// A step that fails stops no other. Settle returns the latest error of each step that failed, in order.
+// A step that fails stops no other. RunOnce returns the latest error of each step that failed, in order.
 func (n *Node) RunOnce(ctx context.Context, summaryLag time.Duration) []error {
 	var before, after []Job
 	for _, job := range n.allJobs() {

@@ -14,7 +14,7 @@
 // and all nodes use the store's clock. A node that does not believe the clock holds: see
 // [HoldError]. One that finds its store gone back in time begins an epoch: see [Node.Guard].
 //
-// Recurring work that needs no lease is a [Job]. Run and Settle both call the jobs.
+// Recurring work that needs no lease is a [Job]. Run and RunOnce both call the jobs.
 //
 // A [Subscription] hands the entries of logs to a function of the program, beside that work and
 // under a lease of its own.
@@ -88,13 +88,13 @@ type Node struct {
 	caseLocks          caseLocks
 	workers            districtWorkers
 	subscriptions      subscriptions
-	sweepTurns         turns        // one for each case that a sweep is settling
+	sweepTurns         turns        // one for each case whose timers a sweep is firing
 	jobs               []Job        // those of AddJob
 	runs               atomic.Int32 // calls of Run in progress
 	status             status
 	wakeup             chan struct{}
 	wakeAt             atomic.Int64              // when the loop wakes by itself, in Unix microseconds
-	attachmentsSweptAt atomic.Pointer[time.Time] // when unattached papers were last removed
+	attachmentsSweptAt atomic.Pointer[time.Time] // when unattached uploads were last removed
 }
 
 // New returns a node. It starts nothing.

@@ -87,7 +87,7 @@ func (n *Node) outline(ctx context.Context, d store.District) (*register.Outline
 	return o, nil
 }
 
-// decodeOutline returns the outline in a note, or nil unless it is that of the district as it is.
+// decodeOutline returns the outline in an item, or nil unless it is that of the district as it is.
 func decodeOutline(value []byte, d store.District) *register.Outline {
 	var o register.Outline
 	if json.Unmarshal(value, &o) != nil || o.District != d.Name || o.Position != d.Register {
@@ -95,7 +95,7 @@ func decodeOutline(value []byte, d store.District) *register.Outline {
 	}
 	o.Runs = slices.Clone(o.Runs) // without the room to grow
 	for i := range o.Runs {
-		o.Runs[i].Name = unique.Make(o.Runs[i].Name).Value() // all wards have much the same
+		o.Runs[i].Name = unique.Make(o.Runs[i].Name).Value() // all districts have much the same
 	}
 	return &o
 }

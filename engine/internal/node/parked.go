@@ -25,11 +25,11 @@ const (
 	maxErrorText = 300
 )
 
-// Parked is a case whose entry Seq a subscription has failed to handle. The note is stored before the
+// Parked is a case whose entry Seq a subscription has failed to handle. The item is stored before the
 // cursor passes the entry. The case's later entries wait, and a retry reads them from its journal.
 //
 // The store may carry out a write long after its session has lost the claim. So a session passes entries
-// only under a note of its own, which no earlier session can replace or erase.
+// only under an item of its own, which no earlier session can replace or erase.
 type Parked struct {
 	Subscription string    `json:"-"`
 	District     string    `json:"-"`
@@ -49,7 +49,7 @@ type Parked struct {
 	isQueued bool
 }
 
-// DecodeParked returns the parked cases that sorted items of [kv.Parked] hold. Of several notes about a case, the
+// DecodeParked returns the parked cases that sorted items of [kv.Parked] hold. Of several items about a case, the
 // one with the earliest entry counts. If a retry was requested after the last attempt, Next is Since.
 func DecodeParked(items []store.Item) (all []Parked, err error) {
 	type key struct{ district, subscription string }
@@ -85,7 +85,7 @@ func DecodeParked(items []store.Item) (all []Parked, err error) {
 	return all, nil
 }
 
-// erasures returns the notes that erase those of a parked case, except one.
+// erasures returns the items that erase those of a parked case, except one.
 func (p *Parked) erasures(except string) (all []store.Item) {
 	for _, name := range p.items {
 		if name != except {
@@ -95,13 +95,13 @@ func (p *Parked) erasures(except string) (all []store.Item) {
 	return all
 }
 
-// RequestRetry makes the parked cases of a subscription in a district due. It leaves their notes alone,
+// RequestRetry makes the parked cases of a subscription in a district due. It leaves their items alone,
 // because only the holder of the claim may write them.
 func (n *Node) RequestRetry(ctx context.Context, district, subscription string) error {
 	return kv.Parked.PutBytes(ctx, n.Store, district, subscription, []byte(randomID()))
 }
 
-// ForgetParked erases the notes of a subscription that has ended in a district.
+// ForgetParked erases the items of a subscription that has ended in a district.
 func (n *Node) ForgetParked(ctx context.Context, district, subscription string) error {
 	items, err := kv.Parked.Items(ctx, n.Store, district)
 	if err != nil {
@@ -202,8 +202,8 @@ func (p *session) findDue(ctx context.Context) error {
 	return nil
 }
 
-// retry handles the entries of a parked case to the end of its journal, and then erases its note. It must
-// not stop where this session has read the log, because an earlier one may have passed more under that note.
+// retry handles the entries of a parked case to the end of its journal, and then erases its item. It must
+// not stop where this session has read the log, because an earlier one may have passed more under that item.
 func (p *session) retry(ctx context.Context, row Parked) error {
 	var position int64
 	for rec, err := range p.store.Journal(ctx, p.district, row.Case, row.Seq-1) {
@@ -278,10 +278,10 @@ func (p *session) park(ctx context.Context, row Parked, failure error) error {
 	return nil
 }
 
-// itemName returns the name of this session's note about a case.
+// itemName returns the name of this session's item about a case.
 func (p *session) itemName(id uuid.UUID) string { return p.sub.Name + " " + id.String() + " " + p.id }
 
-// putParked stores a parked case in a note of this session, and erases its other notes.
+// putParked stores a parked case in an item of this session, and erases its other items.
 func (p *session) putParked(ctx context.Context, row Parked) error {
 	value, err := json.Marshal(row)
 	if err != nil {

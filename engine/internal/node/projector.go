@@ -193,7 +193,7 @@ type member struct {
 	delivered int64 // the last entry that was checked for messages
 }
 
-// run projects the family of a case. It settles the member with the earliest timer,
+// run projects the family of a case. It fires the earliest timer of any member,
 // delivers the resulting messages, and repeats.
 func (f *family) run(ctx context.Context, k store.Key) error {
 	if err := f.add(ctx, k); err != nil {
@@ -330,7 +330,7 @@ func (f *family) refresh(ctx context.Context) error {
 	return nil
 }
 
-// fire settles member i up to now.
+// fire fires the timers of member i up to now.
 func (f *family) fire(ctx context.Context, i int, now time.Time) (changed bool, err error) {
 	m := &f.members[i]
 	res, err := f.node.fire(ctx, m.key, now)
@@ -348,7 +348,7 @@ func (f *family) fire(ctx context.Context, i int, now time.Time) (changed bool, 
 	return len(res.Entries) > 0, nil
 }
 
-// fireAll settles every open member up to the instant, because the register may have
+// fireAll fires the timers of every open member up to the given time, because the register may have
 // changed since its last timer.
 func (f *family) fireAll(ctx context.Context) (changed bool, err error) {
 	for i := range f.members {
@@ -363,7 +363,7 @@ func (f *family) fireAll(ctx context.Context) (changed bool, err error) {
 	return changed, nil
 }
 
-// FireFamily settles the open descendants of a case up to now, and delivers their
+// FireFamily fires the timers of the open descendants of a case up to now, and delivers their
 // messages. A command that moves a virtual clock forward needs that, because nobody else
 // does it before the command is decided. A missing case is no error.
 func (n *Node) FireFamily(ctx context.Context, k store.Key, now time.Time) error {

@@ -174,7 +174,7 @@ func walkJournal(ctx context.Context, s store.Cases, k store.Key, seq int64, ste
 	return head, nil
 }
 
-// Predecessor settles a case up to now, and returns what the opening of a case of the
+// Predecessor fires the timers of a case up to now, and returns what the opening of a case of the
 // given procedure records about it when it follows it.
 func (n *Node) Predecessor(ctx context.Context, k store.Key, procedure string, now time.Time) (casefile.Predecessor, error) {
 	if _, err := n.fire(ctx, k, now); err != nil {

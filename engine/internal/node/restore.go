@@ -27,7 +27,7 @@ func (e *OccupiedError) Error() string {
 	return fmt.Sprintf("the store already has district %q", e.District)
 }
 
-// TiedError reports that a ward cannot leave, because an open case waits for or answers to a case of
+// TiedError reports that a district cannot leave, because an open case waits for or answers to a case of
 // a district that would stay behind.
 type TiedError struct{ Number, Other string }
 
@@ -35,7 +35,7 @@ func (e *TiedError) Error() string {
 	return fmt.Sprintf("open case %s has a relative in district %q", e.Number, e.Other)
 }
 
-// ErrAhead means that a ward has entries that are dated in the future, which would stop the clock of
+// ErrAhead means that a district has entries that are dated in the future, which would stop the clock of
 // every district that it joins.
 var ErrAhead = errors.New("the backup is dated in the future")
 
@@ -44,7 +44,7 @@ var ErrDiffers = fmt.Errorf("%w: the copy differs from the original", store.ErrC
 
 // Restore copies the store of another node into this one's in one transaction, verifies it, and begins
 // an epoch in each district. It copies the named districts, or all into an empty store. A district that
-// has left this store goes on from where it was closed. A repeat copies only the papers that are missing.
+// has left this store goes on from where it was closed. A repeat copies only the attachments that are missing.
 //
 // It returns the registers in which an epoch began.
 func (n *Node) Restore(ctx context.Context, from *Node, districts []string, opts store.BackupOptions) (result store.BackupResult, begun []*register.State, err error) {
@@ -203,7 +203,7 @@ func (c *copier) describeRepeat(ctx context.Context, districts []store.District)
 	return err
 }
 
-// copyMissingAttachments copies the papers that an earlier restore did not find, unless the receiving store
+// copyMissingAttachments copies the attachments that an earlier restore did not find, unless the receiving store
 // has erased them.
 func (c *copier) copyMissingAttachments(ctx context.Context) error {
 	if c.Attachments == nil || c.options.Attachments == nil {
@@ -232,7 +232,7 @@ func (c *copier) copyMissingAttachments(ctx context.Context) error {
 			err = c.copyAttachment(ctx, file)
 		}
 	}
-	// People may be at work, and an erasure may have come just before its paper. So this is done even
+	// People may be at work, and an erasure may have come just before its attachment. So this is done even
 	// if the copying has failed or was interrupted.
 	ctx = context.WithoutCancel(ctx)
 	for _, d := range districts {
@@ -275,7 +275,7 @@ func (c *copier) resume(ctx context.Context, has store.District, state *register
 		l.caseOf(row.Case).seq, l.caseOf(row.Case).at = row.Seq, row.At
 		c.result.Cases++
 	}
-	// What the ward has deleted meanwhile, such as a token or a name, must not return. Children that
+	// What the district has deleted meanwhile, such as a token or a name, must not return. Children that
 	// others have asked of it still wait.
 	if err := kv.Clear(ctx, c.to.Store, has.Name, kv.Child); err != nil {
 		return err
@@ -284,7 +284,7 @@ func (c *copier) resume(ctx context.Context, has store.District, state *register
 }
 
 // districtDefinitions returns those of all that the copied districts have run, with the children that they
-// were compiled against. It leaves out what the receiving store has in any wording, so that a ward does
+// were compiled against. It leaves out what the receiving store has in any wording, so that a district does
 // not reword the procedures of the province that it joins.
 func (c *copier) districtDefinitions(ctx context.Context, all []store.Definition) (wanted []store.Definition, err error) {
 	isNeeded := map[versionKey]bool{}

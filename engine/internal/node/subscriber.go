@@ -195,7 +195,7 @@ func (p *session) save(ctx context.Context, isForgotten bool) (err error) {
 		err = p.renew(ctx)
 	}
 	if !canSave || err != nil {
-		p.progress.rewind() // what this session has passed rests on notes that the next holder may change
+		p.progress.rewind() // what this session has passed rests on items that the next holder may change
 	}
 	return err
 }
@@ -206,7 +206,7 @@ func (p *session) load(ctx context.Context) error {
 	if err := p.cursor.load(ctx); err != nil {
 		return err
 	}
-	if p.read = p.value; p.read == 0 && !p.sub.ReadsPresent { // a ward that has joined brings a past that is no news
+	if p.read = p.value; p.read == 0 && !p.sub.ReadsPresent { // the past of a district that has joined is no news
 		state, err := p.node.Districts.Refresh(ctx, p.district)
 		if err != nil {
 			return err

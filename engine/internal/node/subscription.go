@@ -28,7 +28,7 @@ type Subscription struct {
 	// Handle is called concurrently for different cases. It must return soon after ctx ends.
 	Handle func(context.Context, Delivery) error
 	// ReadsPresent says that Handle acts on the case as it is now, whatever the entry. Such a
-	// subscription reads the past of a ward that joins, and retries a parked case at each new entry.
+	// subscription reads the past of a district that joins, and retries a parked case at each new entry.
 	ReadsPresent bool
 	// IgnoresTimers says that it does not matter when Handle sees the entry of a timer. A virtual clock
 	// then need not stop at each timer for this subscription.

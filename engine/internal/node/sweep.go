@@ -16,7 +16,7 @@ const (
 	// commit takes so long that it writes an earlier timer. To be safe, a sweep starts at
 	// the very beginning once in every sweepOverlap.
 	sweepOverlap = 10 * time.Minute
-	// maxSettling is how many cases all sweeps together settle at a time: two batches, one
+	// maxSettling is how many cases all sweeps together work on at a time: two batches, one
 	// being decided while the other is committed.
 	maxSettling = 2 * maxBatchChanges
 	// casePage is how many case rows are read at a time.
@@ -44,7 +44,7 @@ func (w *districtWorker) recordSweep(from store.PageKey, now time.Time) {
 	}
 }
 
-// sweep settles every case of a district in which something is due at or before now, and
+// sweep fires the timers of every case of a district in which something is due at or before now, and
 // reports whether it changed any. A case that fails is named in the error and does not
 // hold back the others.
 func (n *Node) sweep(ctx context.Context, w *districtWorker, now time.Time) (fired bool, err error) {
@@ -76,7 +76,7 @@ func (n *Node) sweep(ctx context.Context, w *districtWorker, now time.Time) (fir
 		if due, after, more, err = n.Store.Due(ctx, w.district, after, now, casePage); err != nil {
 			break
 		}
-		fence := w.fence // the next page may renew the lease while these cases are settled
+		fence := w.fence // the next page may renew the lease while the timers of these cases fire
 		for i := range due {
 			slots <- struct{}{}
 			endTurn := n.sweepTurns.take()

@@ -32,7 +32,7 @@ type logTree struct {
 	district string
 	size     int64
 
-	kept   int64                  // the blocks before this one have notes
+	kept   int64                  // the blocks before this one have items
 	items  map[int64][]byte       // by block, as read or computed
 	blocks map[int64]*merkle.Tree // read for hashes inside them
 }
@@ -48,7 +48,7 @@ func newLogTree(ctx context.Context, s store.Store, district string, size int64)
 	return t, nil
 }
 
-// isKept reports whether a block has a note that was made from this log, and not from one that a
+// isKept reports whether a block has an item that was made from this log, and not from one that a
 // restore has lost.
 func (t *logTree) isKept(block int64) (bool, error) {
 	note, err := t.readItem(block)
@@ -61,7 +61,7 @@ func (t *logTree) isKept(block int64) (bool, error) {
 	return false, nil
 }
 
-// readItem returns the stored note of a block, or nil if there is none of the right length.
+// readItem returns the stored item of a block, or nil if there is none of the right length.
 func (t *logTree) readItem(block int64) ([]byte, error) {
 	note, err := kv.Tree.Bytes(t.ctx, t.store, t.district, strconv.FormatInt(block, 10))
 	if err == nil && len(note) != (2+bits.TrailingZeros64(uint64(block+1)))*tlog.HashSize {
@@ -70,7 +70,7 @@ func (t *logTree) readItem(block int64) ([]byte, error) {
 	return note, err
 }
 
-// item returns the note of a complete block, and computes it unless it is kept.
+// item returns the item of a complete block, and computes it unless it is kept.
 func (t *logTree) item(block int64) (note []byte, err error) {
 	if note = t.items[block]; note == nil && block < t.kept {
 		note, err = t.readItem(block)
@@ -155,7 +155,7 @@ func hashReader(hash func(level int, n int64) (tlog.Hash, error)) tlog.HashReade
 	}
 }
 
-// keepTree writes the notes of the blocks that a district's log has completed.
+// keepTree writes the items of the blocks that a district's log has completed.
 func (n *Node) keepTree(ctx context.Context, w *districtWorker) error {
 	end := w.end()
 	if end/blockSize == w.keptBlocks {

@@ -124,7 +124,7 @@ func TestTreeAgreesWithAnotherLibrary(t *testing.T) {
 	check(s.PutItems(t.Context(), "ward", []store.Item{{Kind: kv.Tree.Kind(), Name: "7"}, {Kind: kv.Tree.Kind(), Name: "3", Value: []byte("damaged")}}))
 	compare(size, 1, 3*blockSize)
 
-	s.fork = 9*blockSize - 2 // after a restore, the notes of the lost blocks are not believed
+	s.fork = 9*blockSize - 2 // after a restore, the items of the lost blocks are not trusted
 	rebuild()
 	compare(size, 9*blockSize)
 	keep(size)

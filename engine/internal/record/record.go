@@ -142,7 +142,7 @@ const ApplicantName = "@applicant"
 const ErasureName = "@erasure"
 
 // ItemWords returns the name of the private value that holds the words of an item. The item's own
-// name is that of the paper which supplies it.
+// name is that of the document which supplies it.
 func ItemWords(item string) string { return "@" + item }
 
 // Commitments returns the commitments of an entry, keyed by the names of their private values.
@@ -213,7 +213,7 @@ func SearchWords(text string) []string {
 }
 
 // FileSearchValues returns the search values that find the case which has the files of a
-// paper, at most MaxFiles.
+// document, at most MaxFiles.
 func FileSearchValues(attachment casefile.Document) (found []store.PrivateValue) {
 	files := attachment.Files.List()
 	for i, file := range files[:min(len(files), MaxFiles)] {
@@ -226,8 +226,8 @@ func FileSearchValues(attachment casefile.Document) (found []store.PrivateValue)
 // no typed text matches it.
 func FileSearchText(file casefile.Commitment) string { return "\x00" + string(file[:]) }
 
-// ScanSearchValues returns the search value that finds a case by the content of a paper's first
-// file, whatever its salt, or nothing for a paper without files. No typed text matches it.
+// ScanSearchValues returns the search value that finds a case by the content of a document's first
+// file, whatever its salt, or nothing for a document without files. No typed text matches it.
 func ScanSearchValues(attachment string, files []File) []store.PrivateValue {
 	if len(files) == 0 {
 		return nil
@@ -235,13 +235,13 @@ func ScanSearchValues(attachment string, files []File) []store.PrivateValue {
 	return []store.PrivateValue{{Name: store.SearchPrefix + "=" + attachment, Value: append([]byte{1}, files[0].Digest...)}}
 }
 
-// fileMarks tell the search values of a paper's files apart.
+// fileMarks tell the search values of a document's files apart.
 const fileMarks = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwx"
 
-// MaxFiles is the most files that one paper may have.
+// MaxFiles is the most files that one document may have.
 const MaxFiles = len(fileMarks)
 
-// File is one file of a paper. The list of them is the paper's private value.
+// File is one file of a document. The list of them is the document's private value.
 type File struct {
 	Salt   []byte `json:"salt"`
 	Digest []byte `json:"sha256"`
@@ -251,7 +251,7 @@ type File struct {
 // Commitment returns the commitment to the file's bytes, under which they are stored.
 func (f *File) Commitment() casefile.Commitment { return Commitment(f.Salt, f.Digest) }
 
-// EncodeFiles returns the private value of a paper, and what the journal holds of its files.
+// EncodeFiles returns the private value of a document, and what the journal holds of its files.
 func EncodeFiles(files []File) (value []byte, public casefile.Files) {
 	for i := range files {
 		public = public.With(files[i].Commitment())
@@ -260,7 +260,7 @@ func EncodeFiles(files []File) (value []byte, public casefile.Files) {
 	return value, public
 }
 
-// DecodeFiles returns the files in the private value of a paper, and what the journal must hold of
+// DecodeFiles returns the files in the private value of a document, and what the journal must hold of
 // them. ok is false for any other value, such as the empty one that an erasure leaves.
 func DecodeFiles(value []byte) (files []File, public casefile.Files, ok bool) {
 	if json.Unmarshal(value, &files) != nil {
@@ -312,7 +312,7 @@ func Handle(secret []byte, procedure, applicant string) []byte {
 	return h.Sum(nil)
 }
 
-// FilesOf returns the commitments to all the files of some papers.
+// FilesOf returns the commitments to all the files of some documents.
 func FilesOf(attachments []casefile.Document) (files []casefile.Commitment) {
 	for _, d := range attachments {
 		files = append(files, d.Files.List()...)

@@ -26,7 +26,7 @@ type Epoch struct {
 	Position int64 `json:"position"`
 	// Since is the last instant of which everything is known to have survived.
 	Since time.Time `json:"since"`
-	// Occasion identifies what caused the epoch, so that several nodes that notice it begin only one.
+	// Occasion identifies what caused the epoch, so that several nodes that detect it begin only one.
 	Occasion string `json:"occasion,omitempty"`
 
 	// By, At and Record are the author, the instant and the position of the epoch's record.

@@ -76,7 +76,7 @@ func (s *State) RecordsForEvidence(records []Record, by string, at time.Time) ([
 // copies nothing.
 type evidence struct {
 	list    List
-	erased  string // the code of a dossier, in place of a list
+	erased  string // the code of an external case, in place of a list
 	earlier *evidence
 }
 
@@ -102,7 +102,7 @@ func (s *State) addEvidence(r *Record) (reason i18n.Text) {
 	return reason
 }
 
-// Lists returns the digests of the lists in force by their keys, and the codes of the dossiers whose
+// Lists returns the digests of the lists in force by their keys, and the codes of the external cases whose
 // applicants were erased.
 func (s *State) Lists() (digests map[string]string, erased map[string]bool) {
 	digests, erased = map[string]string{}, map[string]bool{}
@@ -116,7 +116,7 @@ func (s *State) Lists() (digests map[string]string, erased map[string]bool) {
 	return digests, erased
 }
 
-// StoredList is the note that holds a list: two lines of JSON, compressed together.
+// StoredList is the item that holds a list: two lines of JSON, compressed together.
 type StoredList struct {
 	// Public is the list without applicants, and ends in its only newline.
 	Public []byte
@@ -130,7 +130,7 @@ func (l StoredList) Digest() string {
 	return hex.EncodeToString(sum[:])
 }
 
-// Pack returns the value of the note.
+// Pack returns the value of the item.
 func (l StoredList) Pack() []byte {
 	var packed bytes.Buffer
 	z := gzip.NewWriter(&packed)
@@ -143,7 +143,7 @@ func (l StoredList) Pack() []byte {
 // maxListBytes bounds an unpacked list, because an auditor reads copies that others have made.
 const maxListBytes = 1 << 30
 
-// UnpackList reads the value of a note.
+// UnpackList reads the value of an item.
 func UnpackList(value []byte) (StoredList, error) {
 	z, err := gzip.NewReader(bytes.NewReader(value))
 	if err != nil {

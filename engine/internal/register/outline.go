@@ -160,7 +160,7 @@ func boundDistricts(facts []organisation.Fact) (districts []string) {
 	return slices.Compact(districts)
 }
 
-// SetLogins notes how those who serve in a register sign in, unless names are not the ones to which it commits.
+// SetLogins records how those who serve in a register sign in, unless names are not the ones to which it commits.
 // It keeps two bytes of each login. That rules out nearly all districts, and names nobody.
 func (o *Outline) SetLogins(s *State, names map[string]Name) {
 	if !maps.EqualFunc(names, s.names, func(n Name, commitment string) bool { return n.Commitment() == commitment }) {

@@ -95,13 +95,13 @@ func (d *database) overwrite(t testing.TB, from *database) {
 	}
 }
 
-// scene is a ward after its week, with a witness's seals of it, in the hands of its operator.
+// scene is a district after its week, with a witness's seals of it, in the hands of its operator.
 type scene struct {
 	*ward
 	db, scratch *database
 }
 
-// rewrite replaces the ward's history with another, whose entries all obey the rules and have fresh
+// rewrite replaces the district's history with another, whose entries all obey the rules and have fresh
 // hashes. The operator has the program make them in a scratch database.
 func (s *scene) rewrite(steps []step) {
 	forged := s.scratch.open(s)
@@ -111,13 +111,13 @@ func (s *scene) rewrite(steps []step) {
 	s.start(s.store)
 }
 
-// passes audits the ward against its seals, and returns the text of the verdict.
+// passes audits the district against its seals, and returns the text of the verdict.
 func (s *scene) passes(want ...string) view.Audit {
 	s.Helper()
 	return expect(s, auditOf(s, s.store, s.seals), "", want...)
 }
 
-// isCaught fails unless a check catches the ward, with or without seals.
+// isCaught fails unless a check catches the district, with or without seals.
 func (s *scene) isCaught(seals seal.Archive, by view.Check, want ...string) {
 	s.Helper()
 	expect(s, auditOf(s, s.store, seals), by, want...)

@@ -44,7 +44,7 @@ type Source interface {
 	SummaryCursor(district string) (int64, error)
 	// Count returns the stored counts of a district's summaries.
 	Count(district string, by store.Grouping) ([]store.Count, error)
-	// Names returns the notes with the names of a district's officers. isCurrent is false if the
+	// Names returns the items with the names of a district's officers. isCurrent is false if the
 	// register has grown since the audit began, so that they may be newer.
 	Names(district string) (items []store.Item, isCurrent bool, err error)
 	// Item returns the value of a district's item, or nil.
@@ -70,7 +70,7 @@ type Source interface {
 	Clock() (now time.Time, virtual bool, err error)
 	// Copy describes the store if it is a copy. Otherwise it returns the zero value.
 	Copy() (store.Copy, error)
-	// AttachmentDigest returns the SHA-256 of the paper that an entry commits to, or nil if its
+	// AttachmentDigest returns the SHA-256 of the attachment that an entry commits to, or nil if its
 	// file is not available.
 	AttachmentDigest(to casefile.Commitment) (digest []byte, err error)
 	// Check returns a *store.CorruptError for damage that no other method would encounter.
@@ -87,7 +87,7 @@ type Source interface {
 //   - each case row against the fold of its entries, including its next wake-up;
 //   - each summary, except for its findings, and the counts of the summaries;
 //   - officers' names against the commitments in the register, and lists against their digests;
-//   - the private values and papers against their commitments;
+//   - the private values and attachments against their commitments;
 //   - that nothing is dated in the future, that commands are in the order of time, and that the
 //     clock is real or virtual as the first record of each register says;
 //   - the case numbers, that each district's log has no gaps, and that no row is an orphan.
@@ -96,7 +96,7 @@ type Source interface {
 // also checks that each log and register begins with what each seal covers, and that no later
 // command or record is dated before the seal was received.
 //
-// Its memory grows with the registers, the seals, the erasures and the watched dossiers, but not with the logs.
+// Its memory grows with the registers, the seals, the erasures and the external cases, but not with the logs.
 //
 // The error means that the source could not be read. A discrepancy is reported in the verdict.
 func Audit(s Source, seals seal.Archive) (view.Audit, error) {

@@ -138,7 +138,7 @@ func (a *audit) auditCases() error {
 var wrongPosition = i18n.Text{VI: "không đúng chỗ trong nhật ký của địa phương", EN: "it is at the wrong position in the district's log"}
 
 // auditLog checks that the positions in the district's log are consecutive and that every
-// entry belongs to a case. It also adds the district to the fingerprint, and notes what auditSeals
+// entry belongs to a case. It also adds the district to the fingerprint, and records what auditSeals
 // and auditTimes need.
 //
 // An entry beyond the end of the log was moved there, so it is reported instead of the gap it

@@ -186,8 +186,8 @@ func (a *audit) reportClosures(r *register.Record, before, after *calendar.Calen
 		listDates(dates), t.count, t.list(-1)))
 }
 
-// reportOwnClosures counts the days that a ward has closed, wholly or for some hours, although the shared calendar
-// has them open. It looks from the ward's first day to a year ahead. That is lawful, and so no finding.
+// reportOwnClosures counts the days that a district has closed, wholly or for some hours, although the shared calendar
+// has them open. It looks from the district's first day to a year ahead. That is lawful, and so no finding.
 func (a *audit) reportOwnClosures() {
 	own, shared := a.state.LatestCalendar(), a.sharedCalendar()
 	if shared == nil || a.state.Timeline.Latest().ContinuedBy() != "" {
@@ -219,7 +219,7 @@ func (a *audit) reportOwnClosures() {
 	}
 }
 
-// sharedCalendar returns the calendar that was adopted for all wards; else the auditor's own copy of the one that
+// sharedCalendar returns the calendar that was adopted for all districts; else the auditor's own copy of the one that
 // the district names, or first named; else the district's first. It returns nil if the district has none.
 func (a *audit) sharedCalendar() *calendar.Calendar {
 	if adoption := a.state.Timeline.Adoption(organisation.BaseCalendar); adoption != nil && adoption.IsCommon && adoption.Calendar != nil {

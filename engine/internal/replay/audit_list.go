@@ -11,9 +11,9 @@ import (
 
 // auditLists checks that every list which the register records is stored and has its digest. It reports
 // each that is not the first of its system and day, because only one of those counts, and each that
-// gives a dossier to another system.
+// gives an external case to another system.
 func (a *audit) auditLists() error {
-	earlier, systems := map[string]register.List{}, map[string]string{} // by system and day; by dossier
+	earlier, systems := map[string]register.List{}, map[string]string{} // by system and day; by external case
 	for i := range a.records {
 		r, l := &a.records[i], register.List{}
 		if r.Kind != register.ListKind || json.Unmarshal([]byte(r.Body), &l) != nil { // the fold has read it

@@ -252,7 +252,7 @@ func (a *audit) unchecked(e register.Epoch) int64 {
 }
 
 // auditSealedDistricts checks that every district that has a seal is in the store. An audit copy may
-// be of one ward only.
+// be of one lineage only.
 func (a *audit) auditSealedDistricts(audited []store.District) error {
 	if a.archive == nil {
 		return nil

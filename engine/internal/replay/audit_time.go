@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// timeline follows the dates of a log. Only commands must be in order: what the engine settles bears
-// the instant at which it fell due, and may be written much later.
+// timeline follows the dates of a log. Only commands must be in order: the entry of a timer bears
+// the time at which it fell due, and may be written much later.
 type timeline struct {
 	latest time.Time // of the entries so far
 	// fences are the seals and restores that the log has not passed yet, by position.

@@ -25,7 +25,7 @@ import (
 // migrationTime is when the case "a" has missed the limit of its step, but not that of the whole case.
 var migrationTime = monday.Add(2 * day)
 
-// beforeMigration returns a ward with one case on version 1. Version 2 is in force, and allows more time.
+// beforeMigration returns a district with one case on version 1. Version 2 is in force, and allows more time.
 func beforeMigration(t *testing.T) *ward {
 	w := newWard(t, inMemory())
 	w.play(load(monday.Add(-time.Hour), "an", wardFile), open(monday, "a"))
@@ -43,7 +43,7 @@ func migrate(w *ward) error {
 	return err
 }
 
-// forgeMigration returns a ward whose migration was altered, and then stored with fresh hashes and a row to match.
+// forgeMigration returns a district whose migration was altered, and then stored with fresh hashes and a row to match.
 func forgeMigration(t *testing.T, alter func(w *ward, e *casefile.Entry)) *ward {
 	ctx, honest, w := t.Context(), beforeMigration(t), beforeMigration(t)
 	honest.play(step{"migrate", migrationTime, migrate})

@@ -146,7 +146,7 @@ var rewrites = []func(t *testing.T, r *rand.Rand, h *history) store.Store{
 	func(t *testing.T, r *rand.Rand, h *history) store.Store { // the log ends early
 		return forge(t, h.steps[:h.anyStep(r, commands...)]...).store
 	},
-	func(t *testing.T, r *rand.Rand, h *history) store.Store { // a dossier is slipped in
+	func(t *testing.T, r *rand.Rand, h *history) store.Store { // an external case is slipped in
 		i := h.anyStep(r, commands...)
 		return forge(t, slices.Insert(slices.Clone(h.steps), i, open(h.steps[i].at, "new"))...).store
 	},
@@ -201,7 +201,7 @@ var rewrites = []func(t *testing.T, r *rand.Rand, h *history) store.Store{
 		return w.store
 	},
 	func(t *testing.T, _ *rand.Rand, h *history) store.Store { return virtualClock{h.then(t).store} },
-	func(t *testing.T, _ *rand.Rand, h *history) store.Store { // another district has taken the ward's place
+	func(t *testing.T, _ *rand.Rand, h *history) store.Store { // another district has taken this one's place
 		w := forge(t, load(h.steps[0].at, "an", strings.Replace(wardFile, "district: ward", "district: other", 1)))
 		w.now = h.end
 		_, err := w.engine.Operator().OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an", Values: map[string]string{"name": "A"}}})

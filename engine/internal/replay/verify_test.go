@@ -26,7 +26,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// proved returns a ward, and a proof of its late case, whose calendar has changed on the way.
+// proved returns a district, and a proof of its late case, whose calendar has changed on the way.
 func proved(t testing.TB) (*ward, view.CaseProof) {
 	w := newWard(t, inMemory())
 	w.play(slices.Insert(week(), 7, load(monday.Add(4*time.Hour), "an", closedOn("2026-04-01")))...)
@@ -186,7 +186,7 @@ func TestAProofAgreesWithAnotherLibrary(t *testing.T) {
 	}
 }
 
-// No file makes the verifier panic, and one that passes under the ward's key says nothing that the
+// No file makes the verifier panic, and one that passes under the district's key says nothing that the
 // true proof does not.
 func FuzzVerify(f *testing.F) {
 	_, doc := proved(f)

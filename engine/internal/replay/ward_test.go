@@ -70,7 +70,7 @@ roles: {desk: [desk], boss: [office]}
 procedures: {permit: {version: 1}}
 `
 
-// closedOn returns the ward's file with closed days.
+// closedOn returns the district's file with closed days.
 func closedOn(dates ...string) string {
 	file := wardFile + "closures:\n"
 	for _, date := range dates {
@@ -217,7 +217,7 @@ func witness(at time.Time) step {
 	}}
 }
 
-// recordRestore records that the ward's history is what a restore has left of it.
+// recordRestore records that the district's history is what a restore has left of it.
 func recordRestore(at time.Time, by string) step { return recordRestoreTo(at, by, math.MaxInt64) }
 
 // recordRestoreTo is recordRestore, but says that the log survived only up to a position.
