@@ -16,9 +16,9 @@ type Holds int
 const (
 	// Nobody means that the items hold no personal data.
 	Nobody Holds = iota + 1
-	// OfficerByName means that an item holds data of the officer whose id is its name. [ForgetOfficer]
+	// OfficerByID means that an item is named by the id of the officer whose data it holds. [ForgetOfficer]
 	// deletes that item.
-	OfficerByName
+	OfficerByID
 	// DerivedFromNames means that the item with the empty name is a cache that was computed from the
 	// district's table [Name]. [ForgetOfficer] deletes it if the officer has a name there.
 	DerivedFromNames
@@ -65,7 +65,7 @@ func ForgetOfficer(ctx context.Context, s store.Items, districts []string, offic
 		var deletions []store.Item
 		for _, t := range tables {
 			switch {
-			case t.holds == OfficerByName:
+			case t.holds == OfficerByID:
 				deletions = append(deletions, t.Deletion(officer))
 			case t.holds == DerivedFromNames && hasName:
 				deletions = append(deletions, t.Deletion(""))

@@ -60,7 +60,7 @@ var (
 // The tables of notifications.
 var (
 	// Choice holds an officer's notification settings and telephone number, under the officer's id.
-	Choice = declare("notice-choice", ToBackup, OfficerByName)
+	Choice = declare("notice-choice", ToBackup, OfficerByID)
 	// News holds references to the journal entries that somebody may have to be told about.
 	News = declare("news", ToBackup, Nobody)
 	// Told holds which cases an officer has been told about, under the officer's id.
