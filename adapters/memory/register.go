@@ -130,11 +130,11 @@ func (s *Store) Item(ctx context.Context, kind, district, name string) ([]byte, 
 // Items implements [store.Items].
 func (s *Store) Items(ctx context.Context, kind, district string) ([]store.Item, error) {
 	return read(ctx, s, func() (all []store.Item, _ error) {
-		for name, notes := range s.items {
+		for name, items := range s.items {
 			if !matches(district, name) {
 				continue
 			}
-			for key, value := range notes {
+			for key, value := range items {
 				if matches(kind, key.kind) {
 					all = append(all, store.Item{District: name, Kind: key.kind, Name: key.name, Value: bytes.Clone(value)})
 				}

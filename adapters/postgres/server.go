@@ -140,11 +140,11 @@ func (s *Store) CheckServer(ctx context.Context) error {
 // were restored under a node, until that has begun its epochs.
 func (s *Store) Item(ctx context.Context, kind, district, name string) ([]byte, error) {
 	known := s.gate.tables.Load()
-	note, err := s.readItem(ctx, kind, district, name)
-	if err == nil && known != 0 && note.Tables != known {
+	item, err := s.readItem(ctx, kind, district, name)
+	if err == nil && known != 0 && item.Tables != known {
 		return nil, s.replaced(ctx)
 	}
-	return note.Value, err
+	return item.Value, err
 }
 
 // itemRow is the value of an item, and the result of sqlTables after it was read.
@@ -153,13 +153,13 @@ type itemRow struct {
 	Tables int64
 }
 
-func (s *Store) readItem(ctx context.Context, kind, district, name string) (note itemRow, err error) {
+func (s *Store) readItem(ctx context.Context, kind, district, name string) (item itemRow, err error) {
 	if !s.distributed {
-		err = s.get(ctx, &note, sqlNoteAndTables, sqlstore.DistrictID(district), kind, name)
-	} else if note.Value, err = s.Reader.Item(ctx, kind, district, name); err == nil { // a worker has other tables
-		err = s.get(ctx, &note.Tables, sqlTables)
+		err = s.get(ctx, &item, sqlNoteAndTables, sqlstore.DistrictID(district), kind, name)
+	} else if item.Value, err = s.Reader.Item(ctx, kind, district, name); err == nil { // a worker has other tables
+		err = s.get(ctx, &item.Tables, sqlTables)
 	}
-	return note, err
+	return item, err
 }
 
 // ifSameTables makes a commit statement do nothing, and return no row, in tables that the nodes are

@@ -139,15 +139,15 @@ func (n *Node) judge(ctx context.Context, seen time.Time) error {
 	if t.state != unjudged && time.Since(t.checkedAt) < holdRecheck {
 		return nil
 	}
-	note, last, err := n.readTrust(ctx)
+	item, last, err := n.readTrust(ctx)
 	if err != nil {
 		return err
 	}
 	t.checkedAt = time.Now()
 	// Somebody has confirmed the clock, or another node sees the same and believes it.
-	isBelieved := note.LeaptTo.IsZero() && seen.Sub(note.At).Abs() < MaxLeap
+	isBelieved := item.LeaptTo.IsZero() && seen.Sub(item.At).Abs() < MaxLeap
 	if t.state != heldSinceLeap && !isBelieved {
-		if isBelieved, err = n.mayStart(ctx, seen, note, last); err != nil {
+		if isBelieved, err = n.mayStart(ctx, seen, item, last); err != nil {
 			return err
 		}
 	}
@@ -155,7 +155,7 @@ func (n *Node) judge(ctx context.Context, seen time.Time) error {
 	case isBelieved:
 		t.state, t.anchor = trusting, newAnchor(seen)
 	case t.state == unjudged:
-		t.state, t.anchor = heldAtStart, newAnchor(note.At)
+		t.state, t.anchor = heldAtStart, newAnchor(item.At)
 	}
 	return nil
 }
@@ -163,7 +163,7 @@ func (n *Node) judge(ctx context.Context, seen time.Time) error {
 // readTrust returns the store's last trusted instant, which is zero for an empty store, and the
 // district that was written to last. Every entry and record was made at a trusted instant, so a
 // later one replaces the item.
-func (n *Node) readTrust(ctx context.Context) (note trustItem, last store.District, err error) {
+func (n *Node) readTrust(ctx context.Context) (item trustItem, last store.District, err error) {
 	districts, err := n.Logs(ctx)
 	missing, err := Missing(err)
 	if err != nil || len(districts) == 0 {
@@ -179,26 +179,26 @@ func (n *Node) readTrust(ctx context.Context) (note trustItem, last store.Distri
 		r = reply[[]byte]{} // it is kept on a host that is down, so the entries must do
 	}
 	if r.err != nil {
-		return note, last, r.err
+		return item, last, r.err
 	}
 	if r.value != nil {
-		if err := json.Unmarshal(r.value, &note); err != nil {
-			return note, last, fmt.Errorf("%w: the last trusted instant: %w", store.ErrCorrupt, err)
+		if err := json.Unmarshal(r.value, &item); err != nil {
+			return item, last, fmt.Errorf("%w: the last trusted instant: %w", store.ErrCorrupt, err)
 		}
 	}
-	if last = slices.MaxFunc(districts, func(a, b store.District) int { return a.Last.Compare(b.Last) }); last.Last.After(note.At) {
-		note = trustItem{At: last.Last}
+	if last = slices.MaxFunc(districts, func(a, b store.District) int { return a.Last.Compare(b.Last) }); last.Last.After(item.At) {
+		item = trustItem{At: last.Last}
 	}
-	return note, last, nil
+	return item, last, nil
 }
 
 // mayStart reports whether a process that has measured no time yet may believe the clock. Downtime
 // is counted in the calendar of the district last.
-func (n *Node) mayStart(ctx context.Context, seen time.Time, note trustItem, last store.District) (bool, error) {
-	switch gap := seen.Sub(note.At); {
-	case note.At.IsZero():
+func (n *Node) mayStart(ctx context.Context, seen time.Time, item trustItem, last store.District) (bool, error) {
+	switch gap := seen.Sub(item.At); {
+	case item.At.IsZero():
 		return true, nil
-	case gap <= -MaxLeap, note.LeaptTo.After(note.At) && !seen.Before(note.LeaptTo):
+	case gap <= -MaxLeap, item.LeaptTo.After(item.At) && !seen.Before(item.LeaptTo):
 		return false, nil
 	case gap <= maxDowntime*24*time.Hour:
 		return true, nil
@@ -207,12 +207,12 @@ func (n *Node) mayStart(ctx context.Context, seen time.Time, note trustItem, las
 	if err != nil {
 		return false, err
 	}
-	days, beyond := reg.LatestCalendar().OpenDays(note.At, seen)
+	days, beyond := reg.LatestCalendar().OpenDays(item.At, seen)
 	return beyond == nil && days <= maxDowntime, nil
 }
 
-func (n *Node) writeTrust(ctx context.Context, note trustItem) error {
-	return kv.Clock.Put(ctx, n.Store, kv.WholeStore, "", note)
+func (n *Node) writeTrust(ctx context.Context, item trustItem) error {
+	return kv.Clock.Put(ctx, n.Store, kv.WholeStore, "", item)
 }
 
 // Trust ends a hold, here and in every node of the store, because somebody has confirmed that

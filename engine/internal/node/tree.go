@@ -51,35 +51,35 @@ func newLogTree(ctx context.Context, s store.Store, district string, size int64)
 // isKept reports whether a block has an item that was made from this log, and not from one that a
 // restore has lost.
 func (t *logTree) isKept(block int64) (bool, error) {
-	note, err := t.readItem(block)
-	if note == nil {
+	item, err := t.readItem(block)
+	if item == nil {
 		return false, err
 	}
 	for rec, err := range t.store.Log(t.ctx, t.district, (block+1)*blockSize-1) {
-		return bytes.HasPrefix(note, rec.Hash[:]), err
+		return bytes.HasPrefix(item, rec.Hash[:]), err
 	}
 	return false, nil
 }
 
 // readItem returns the stored item of a block, or nil if there is none of the right length.
 func (t *logTree) readItem(block int64) ([]byte, error) {
-	note, err := kv.Tree.Bytes(t.ctx, t.store, t.district, strconv.FormatInt(block, 10))
-	if err == nil && len(note) != (2+bits.TrailingZeros64(uint64(block+1)))*tlog.HashSize {
+	item, err := kv.Tree.Bytes(t.ctx, t.store, t.district, strconv.FormatInt(block, 10))
+	if err == nil && len(item) != (2+bits.TrailingZeros64(uint64(block+1)))*tlog.HashSize {
 		return nil, nil
 	}
-	return note, err
+	return item, err
 }
 
 // item returns the item of a complete block, and computes it unless it is kept.
-func (t *logTree) item(block int64) (note []byte, err error) {
-	if note = t.items[block]; note == nil && block < t.kept {
-		note, err = t.readItem(block)
+func (t *logTree) item(block int64) (item []byte, err error) {
+	if item = t.items[block]; item == nil && block < t.kept {
+		item, err = t.readItem(block)
 	}
-	if note == nil && err == nil {
-		note, err = t.computeItem(block)
+	if item == nil && err == nil {
+		item, err = t.computeItem(block)
 	}
-	t.items[block] = note
-	return note, err
+	t.items[block] = item
+	return item, err
 }
 
 func (t *logTree) computeItem(block int64) ([]byte, error) {
@@ -88,11 +88,11 @@ func (t *logTree) computeItem(block int64) ([]byte, error) {
 		return nil, err
 	}
 	hashes, err := tlog.StoredHashesForRecordHash(block, leaves.Root(blockSize), hashReader(t.above))
-	note := slices.Clone(last[:])
+	item := slices.Clone(last[:])
 	for _, h := range hashes {
-		note = append(note, h[:]...)
+		item = append(item, h[:]...)
 	}
-	return note, err
+	return item, err
 }
 
 // readBlock returns the tree over the entries of a block, and the hash of the last one.
@@ -113,11 +113,11 @@ func (t *logTree) readBlock(block int64) (leaves *merkle.Tree, last [32]byte, er
 
 // above returns the root of the nth subtree of 2^level blocks.
 func (t *logTree) above(level int, n int64) (tlog.Hash, error) {
-	note, err := t.item((n+1)<<level - 1)
+	item, err := t.item((n+1)<<level - 1)
 	if err != nil {
 		return tlog.Hash{}, err
 	}
-	return tlog.Hash(note[(1+level)*tlog.HashSize:]), nil
+	return tlog.Hash(item[(1+level)*tlog.HashSize:]), nil
 }
 
 // hash returns the root of the nth subtree of 2^level entries.
@@ -166,9 +166,9 @@ func (n *Node) keepTree(ctx context.Context, w *districtWorker) error {
 		return err
 	}
 	for block := t.kept; block < end/blockSize; block++ {
-		note, err := t.item(block)
+		item, err := t.item(block)
 		if err == nil {
-			err = kv.Tree.PutBytes(ctx, n.Store, w.district, strconv.FormatInt(block, 10), note)
+			err = kv.Tree.PutBytes(ctx, n.Store, w.district, strconv.FormatInt(block, 10), item)
 		}
 		if err != nil {
 			return err
