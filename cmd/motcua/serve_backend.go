@@ -19,7 +19,7 @@ import (
 )
 
 // openBackend opens the engine to serve, and returns a function that closes it. The sample city of --demo is in memory
-// unless --db was given. Notices link to site.
+// unless --db was given. Notifications link to site.
 func (s *serve) openBackend(ctx context.Context, hasDB bool, site string, log *slog.Logger) (b server.Backend, stop func(), err error) {
 	var st store.Store
 	attachments, err := s.Attachments(s.DB)

@@ -80,7 +80,7 @@ func plugins(notifications notification.Config, webhooks webhook.Sender) []engin
 	return []engine.Plugin{notification.New(notifications), webhook.New(webhook.Config{Sender: webhooks})}
 }
 
-// newSession returns a session over a store, which it closes after an error. Papers may be nil.
+// newSession returns a session over a store, which it closes after an error. attachments may be nil.
 func (a *app) newSession(ctx context.Context, st store.Store, attachments store.Attachments) (*session, error) {
 	eng, err := openEngine(ctx, engine.Config{
 		Store: st, Attachments: attachments, Language: a.Lang, OperatorChannel: engine.CommandLine, OnEpoch: a.warnOfEpoch,
@@ -130,13 +130,13 @@ func (a *app) openInMemory(ctx context.Context) (*session, error) {
 	return a.newSession(ctx, memory.New(memory.Config{}), nil)
 }
 
-// openForUpdate opens --db and settles the work that is due, so that no command sees a stale case.
+// openForUpdate opens --db and does the work that is due, so that no command sees a stale case.
 func (a *app) openForUpdate(ctx context.Context, mode cli.OpenMode) (*session, error) {
 	s, err := a.open(ctx, a.DB, mode)
 	if err != nil {
 		return nil, err
 	}
-	if hold, _ := admin.Hold(ctx, s.engine); hold == nil { // else the verb itself says so; Settle reports any error again
+	if hold, _ := admin.Hold(ctx, s.engine); hold == nil { // else the command itself says so; RunOnce reports any error again
 		s.warnUnsettled(s.engine.RunOnce(ctx))
 	}
 	return s, nil
