@@ -15,7 +15,8 @@ import (
 )
 
 // This file is the wall between the core and its features. Package internal/core declares what a feature
-// may ask, and documents it. The exported methods of call and of runner implement that.
+// may ask, and documents it. The exported methods of runner, in this file, implement core.Runner.
+// The exported methods of call, each in the file of its subject, implement core.Rights and core.Reader.
 
 // Core is for motcua's own feature packages. Other programs cannot name its argument.
 func (e *Engine) Core(hook.Key) runner { return runner{e} }

@@ -83,7 +83,8 @@ type fileProcedures struct {
 	older, awaited []*procedure.Machine
 }
 
-// checkProcedures chooses and compiles the versions that a file runs, and checks the file against them.
+// checkProcedures chooses and compiles the versions that a file runs, and then runs
+// [source.DistrictFile.Check], which checks the file against those versions and against the districts in force.
 func (o *organisations) checkProcedures(f *checkedFile, beside source.Lookup) (found fileProcedures, err error) {
 	overruled := o.chooseVersions(f.DistrictFile, beside, f.opts.IsAlone)
 	if f.machines, f.publish, err = o.registry.compileProcedures(o.ctx, f.File, beside); err != nil {
