@@ -29,7 +29,7 @@ type TimerResult struct {
 	EmptyBefore float64  `json:"empty_sweep_before_ms"`
 	EmptyAfter  float64  `json:"empty_sweep_after_ms"`
 	EmptyHeld   *float64 `json:"empty_sweep_old_snapshot_ms"`
-	// Round is the milliseconds of a whole Settle, over all districts, that finds nothing after the storm.
+	// Round is the milliseconds of a whole RunOnce, over all districts, that finds nothing after the storm.
 	Round float64 `json:"empty_round_ms"`
 }
 
