@@ -84,7 +84,7 @@ func (c *call) copyTrialData(ctx context.Context, scratch store.Store, district,
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range append(boundDistricts(state.Timeline.Facts()), district) {
+	for _, name := range append(state.Outline().Bound, district) {
 		var records []store.RegisterRecord
 		for r, err := range c.Store.Register(ctx, name, 0) {
 			if err != nil {
@@ -108,22 +108,6 @@ func (c *call) copyTrialData(ctx context.Context, scratch store.Store, district,
 		}
 	}
 	return others, nil
-}
-
-// boundDistricts returns the other districts whose units a district binds to roles.
-func boundDistricts(facts []organisation.Fact) (districts []string) {
-	for _, f := range facts {
-		if f.Kind != organisation.BindingFact {
-			continue
-		}
-		units, _ := organisation.ParseBody[[]string](f.Body) // it was validated when it was recorded
-		for _, unit := range units {
-			if name, _, isForeign := strings.Cut(unit, ":"); isForeign && !slices.Contains(districts, name) {
-				districts = append(districts, name)
-			}
-		}
-	}
-	return districts
 }
 
 // players returns two invented officers with the given roles.
