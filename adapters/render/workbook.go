@@ -30,7 +30,7 @@ func writeWorkbook(out io.Writer, sheets ...sheet) error {
 	for i, s := range sheets {
 		file := fmt.Sprintf("sheet%d.xml", i+1)
 		types += `<Override PartName="/xl/worksheets/` + file + `" ContentType="` + sheetType + `worksheet+xml"/>`
-		names += fmt.Sprintf(`<sheet name="%s" sheetId="%d" r:id="r%[2]d"/>`, xmlText(s.name), i+1)
+		names += fmt.Sprintf(`<sheet name="%s" sheetId="%d" r:id="r%[2]d"/>`, escape(s.name), i+1)
 		links += fmt.Sprintf(`<Relationship Id="r%d" Type="%s/worksheet" Target="worksheets/%s"/>`, i+1, officeSchema, file)
 		parts = append(parts, [2]string{"xl/worksheets/" + file, s.xml()})
 	}
@@ -63,7 +63,7 @@ func (s *sheet) xml() string {
 		fmt.Fprintf(&b, `<row r="%d">`, i+1)
 		for j, cell := range row {
 			if text, ok := cell.(string); ok {
-				fmt.Fprintf(&b, `<c r="%c%d" t="inlineStr"><is><t>%s</t></is></c>`, 'A'+j, i+1, xmlText(text))
+				fmt.Fprintf(&b, `<c r="%c%d" t="inlineStr"><is><t>%s</t></is></c>`, 'A'+j, i+1, escape(text))
 			} else {
 				fmt.Fprintf(&b, `<c r="%c%d"><v>%d</v></c>`, 'A'+j, i+1, cell)
 			}
@@ -71,10 +71,4 @@ func (s *sheet) xml() string {
 		b.WriteString(`</row>`)
 	}
 	return b.String() + `</sheetData></worksheet>`
-}
-
-func xmlText(s string) string {
-	var b strings.Builder
-	_ = xml.EscapeText(&b, []byte(s)) // a builder does not fail
-	return b.String()
 }
