@@ -90,7 +90,7 @@ func (d *decider) migrateTimers(e *Entry, from *procedure.Machine) error {
 	d.setFacts(nil, "", e.At)
 	was := decider{m: from, c: d.c}
 	for _, t := range append([]Timer{d.c.Visit}, d.c.Clocks...) {
-		change, err := d.migrateLimit(&t, &was, e.At)
+		change, err := d.migrateLimit(&t, &was)
 		if err == nil {
 			err = d.migrateTarget(e, &t, &change)
 		}
@@ -116,7 +116,7 @@ func (d *decider) warnings(name string) []procedure.Warning {
 // migrateLimit counts the new limit of a timer from the same start, with the same pauses and
 // extensions. A timer that has stopped or run out keeps its limit, and so does an applicant's wait
 // that would get shorter. was is a decider under the old version.
-func (d *decider) migrateLimit(t *Timer, was *decider, now time.Time) (TimerChange, error) {
+func (d *decider) migrateLimit(t *Timer, was *decider) (TimerChange, error) {
 	a := d.allowance(t.Name)
 	kept := TimerChange{
 		Timer: t.Name, Kind: TimerMigrate, Limit: t.Limit, LimitIndex: max(0, min(t.LimitIndex, len(a.Limits)-1)),

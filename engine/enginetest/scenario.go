@@ -51,7 +51,7 @@ func Run(ctx context.Context, dir string, s Config) (text []byte, err error) {
 		if strings.TrimSpace(text) == "" || strings.HasPrefix(text, "#") {
 			continue
 		}
-		l, err := parseLine(i+1, text, r.calendar.Zone())
+		l, err := parseLine(text, r.calendar.Zone())
 		if err == nil {
 			err = r.runLine(ctx, l)
 		}
@@ -178,8 +178,8 @@ func readDefinitions(dir string) ([]*procedure.Definition, error) {
 // those of their children.
 func withShipped(defs []*procedure.Definition, script []byte, load func(string) ([]byte, error)) ([]*procedure.Definition, error) {
 	var names []string
-	for i, text := range strings.Split(string(script), "\n") {
-		l, err := parseLine(i+1, text, calendar.Zone{})
+	for text := range strings.SplitSeq(string(script), "\n") {
+		l, err := parseLine(text, calendar.Zone{})
 		if err == nil && l.verb == "open" && l.actor != "" && len(l.args) > 0 {
 			names = append(names, l.args[0])
 		}
@@ -221,7 +221,6 @@ func (c *fixedRandom) Read(b []byte) (int, error) {
 
 // line is one command of a scenario.
 type line struct {
-	number   int       // in the file, from 1
 	at       time.Time // zero for a line without an instant
 	verb     string    // an event, or sweep, load, show, charge, findings, asleep, awake
 	actor    string    // "" for the scenario's own verbs
@@ -234,12 +233,12 @@ const (
 	timeLayout = "15:04:05.999999"
 )
 
-func parseLine(n int, text string, zone calendar.Zone) (line, error) {
+func parseLine(text string, zone calendar.Zone) (line, error) {
 	words, err := splitWords(text)
 	if err != nil {
 		return line{}, err
 	}
-	l := line{number: n}
+	var l line
 	if len(words) >= 3 {
 		if at, ok := parseInstant(words[0], words[1], zone); ok {
 			l.at, words = at, words[2:]

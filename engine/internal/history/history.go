@@ -100,7 +100,7 @@ func (h *History) Append(e *casefile.Entry) error {
 	if e.Kind == casefile.Reopened && 0 < e.TakesBack && e.TakesBack < e.Seq {
 		h.blankEnding(&h.Entries[e.TakesBack-1])
 	}
-	h.Entries = append(h.Entries, Entry{Entry: e, Before: h.snapshot(e), Machine: h.Machine, DayCalendar: h.Register.Calendar(e.Calendar)})
+	h.Entries = append(h.Entries, Entry{Entry: e, Before: h.snapshot(), Machine: h.Machine, DayCalendar: h.Register.Calendar(e.Calendar)})
 	x := &h.Entries[len(h.Entries)-1]
 	h.Calendar = x.DayCalendar
 	h.classify(x)
@@ -190,7 +190,7 @@ func (h *History) Settle(until time.Time) error {
 
 // snapshot copies the current case. Apply changes timers in place, so they are cloned;
 // the other fields that it changes in place are dropped.
-func (h *History) snapshot(e *casefile.Entry) *casefile.Case {
+func (h *History) snapshot() *casefile.Case {
 	c := *h.Case
 	c.Data, c.Documents, c.Lacks, c.StateCounts, c.EventCounts, c.Children = nil, nil, nil, nil, nil, nil
 	c.Clocks = make([]casefile.Timer, len(h.Case.Clocks))

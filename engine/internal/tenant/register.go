@@ -54,7 +54,7 @@ func (r *Registry) AppendAt(
 		now = calendar.Later(now, state.At)
 		records, err := changes(state, now)
 		if err != nil || len(records) == 0 {
-			out.Position, out.At = state.Position, state.At
+			out.Position = state.Position
 			return out, Wrap(err)
 		}
 		next, err := r.Node.Districts.Append(ctx, state, records)
@@ -66,7 +66,7 @@ func (r *Registry) AppendAt(
 		case err != nil:
 			return out, Wrap(err)
 		default:
-			out.Records, out.Position, out.At = len(records), next.Position, next.At
+			out.Records, out.Position = len(records), next.Position
 			return out, errors.Join(r.advancePast(ctx, next.ChangedAt), r.config.Hooks.Appended(ctx, state, next, records[0].By))
 		}
 	}
@@ -125,11 +125,9 @@ func (r *Registry) lineageRegister(ctx context.Context, district string) (*regis
 // registerUpdate is what a change added to the register of one district.
 type registerUpdate struct {
 	District string
-	// Records is the number of new records, and 0 if nothing changed. Position and At belong to the register's last
-	// record.
+	// Records is the number of new records, and 0 if nothing changed. Position is that of the register's last record.
 	Records  int
 	Position int64
-	At       time.Time
 }
 
 // registerToChange reads a district's register afresh. The register of a new district is empty.
