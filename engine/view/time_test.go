@@ -50,8 +50,3 @@ func TestTimeIsSaidAsPeopleSayIt(t *testing.T) {
 		t.Error(got)
 	}
 }
-
-// at returns an instant of December 2026 in Viet Nam.
-func at(day, hour, minute int) time.Time {
-	return time.Date(2026, time.December, day, hour-7, minute, 0, 0, time.UTC)
-}
