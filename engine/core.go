@@ -18,11 +18,15 @@ import (
 // may ask, and documents it. The exported methods of runner, in this file, implement core.Runner.
 // The exported methods of call, each in the file of its subject, implement core.Rights and core.Reader.
 
-// Core is for motcua's own feature packages. Other programs cannot name its argument.
-func (e *Engine) Core(hook.Key) runner { return runner{e} }
+// Core is for motcua's own feature packages. It panics if another program calls it.
+func (e *Engine) Core(key hook.Key) runner {
+	key.Check()
+	return runner{e}
+}
 
-// Core is for motcua's own feature packages. Other programs cannot name its arguments.
-func (c *Client) Core(ctx context.Context, _ hook.Key, mode hook.Mode) (context.Context, *call, error) {
+// Core is for motcua's own feature packages. It panics if another program calls it.
+func (c *Client) Core(ctx context.Context, key hook.Key, mode hook.Mode) (context.Context, *call, error) {
+	key.Check() // a call leads to the engine, and so to the rights of the operator
 	switch mode {
 	case hook.Change:
 		return c.beginChange(ctx)

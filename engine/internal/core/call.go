@@ -70,7 +70,7 @@ type Request struct {
 // The returned context caches the districts' registers. Use it for checks and reads. Use the original
 // context to change a register, because a change must see every new record.
 func Begin(ctx context.Context, client *engine.Client, mode Mode) (context.Context, *Call, error) {
-	ctx, caller, err := client.Core(ctx, hook.Key{}, mode)
+	ctx, caller, err := client.Core(ctx, hook.CoreKey, mode)
 	if err != nil {
 		return ctx, nil, err
 	}

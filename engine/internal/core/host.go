@@ -24,7 +24,7 @@ type Host struct {
 
 // HostOf returns the host of an engine.
 func HostOf(e *engine.Engine) *Host {
-	runner := e.Core(hook.Key{})
+	runner := e.Core(hook.CoreKey)
 	registry, config := runner.Parts()
 	return &Host{Runner: runner, Registry: registry, Engine: e, Config: config}
 }
