@@ -111,7 +111,7 @@ type Config struct {
 // Plugin is a feature that takes part in the engine's own work. Only motcua's packages can write one that
 // does more than call the public API.
 type Plugin interface {
-	// Attach is called once by [Open], before Config.Files are loaded. If it fails, Open fails.
+	// Attach is called once by [Open], before Config.Files are loaded. If it fails, Open returns its error as it is.
 	Attach(ctx context.Context, e *Engine) error
 }
 
@@ -176,7 +176,7 @@ func (c Config) validate(filesErr error) error {
 	for i, p := range c.Plugins {
 		isRepeated := p != nil && slices.ContainsFunc(c.Plugins[:i], func(other Plugin) bool { return reflect.TypeOf(other) == reflect.TypeOf(p) })
 		check(p == nil, "Plugins[%d] là nil", "Plugins[%d] is nil", i)
-		check(isRepeated, "Plugins[%d] cùng loại với một plugin đứng trước", "Plugins[%d] is of the same kind as an earlier one", i)
+		check(isRepeated, "Plugins[%d] là %T thứ hai; giữ một", "Plugins[%d] is a second %T; keep one", i, p)
 	}
 	if lines == nil {
 		return filesErr

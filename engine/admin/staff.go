@@ -65,6 +65,9 @@ func (c Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, err
 // predecessors, and the district files that are scheduled for it. The id stays in the journals, and the register
 // records the erasure.
 //
+// If the officer still has a post and the engine sends notifications, they get a security alert, because erasing a
+// login can be a step in taking over an account. Their former login and address are kept until it has been sent.
+//
 // The caller needs [engine.OpDistrictErase] in the district, and in every other district in which the officer is an
 // auditor or administrator. The error is [engine.ErrNotFound] if no name is stored for the officer.
 func (c Client) ForgetOfficer(ctx context.Context, officer string) error {

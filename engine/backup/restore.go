@@ -21,7 +21,9 @@ import (
 // have been added.
 //
 // Restore overwrites nothing. Without opts.District, the store must be empty. With opts.District, other districts may
-// be at work in the store, but the named district must be absent, or exactly as it was when it left.
+// be at work in the store, but the named district must be absent, or exactly as it was when it left. So open the engine
+// without district files in Config.Files, which would create the districts. The store must have the same kind of clock
+// as the backup, real or virtual.
 //
 // Restore may be repeated as long as no entry has been written since. It then copies only the attachments that are
 // still missing and not erased, and sets result.IsRepeat if there are none.
@@ -30,7 +32,7 @@ import (
 //
 //   - [engine.ErrNotFound] if the backup does not contain opts.District;
 //   - [engine.ErrInvalid] if it would have to overwrite data, if the backup is an audit copy, if the store has the same
-//     version of a procedure with other rules, or if the store is not a [store.Atomic];
+//     version of a procedure with other rules, or if the store is not a [store.Atomic], as SQLite and PostgreSQL are;
 //   - [engine.ErrInvalid] if the backup is dated in the future and would join other districts;
 //   - [engine.ErrCorrupt] if the restored data differs from the backup when it is read back.
 func Restore(ctx context.Context, e *engine.Engine, backup store.Store, opts Options) (result Result, epochs []view.Epoch, err error) {

@@ -11,6 +11,7 @@ import (
 //
 // A Client has the caller, language, district and time of the [engine.Client] that it was made from, and checks
 // that caller's rights in every method. It is immutable, cheap to make and safe for concurrent use.
+// Only [For] makes a usable Client.
 type Client struct{ client *engine.Client }
 
 // For returns a Client that acts for the caller of c.

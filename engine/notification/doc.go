@@ -10,8 +10,8 @@
 //
 // # What is sent, and when
 //
-// The engine sends notifications during [engine.Engine.Run] and [engine.Engine.RunOnce]. They never mention a
-// confidential case.
+// The engine sends notifications during [engine.Engine.Run], [engine.Engine.RunOnce] and [engine.Engine.Advance]. They
+// never mention a confidential case.
 //
 // Officers are notified during their district's working hours, unless they are away. An officer gets at most five
 // notifications about work in a day; whatever does not fit is sent the next morning. The topics are:
