@@ -37,6 +37,9 @@ type Identity struct {
 // complete response of package view, without the data that the caller may not read. A Client is immutable, cheap to
 // make and safe for concurrent use.
 //
+// A Client limits what a user can do, not what Go code in the same process can do. Give a program that you do not
+// trust a token for the HTTP API instead.
+//
 // Rights follow the caller's posts at the time of the call; see [Rights]. A caller without
 // the right gets ErrDenied, but a case that they may not see at all is ErrNotFound. A case of a
 // confidential procedure exists only for those who work on it and for auditors; totals count it.

@@ -96,6 +96,7 @@ type Right struct {
 // Rights is the complete table of permissions. In a district where they have no post, an
 // officer may perform only the operations with ReachEverywhere. One right also goes with a role of
 // its own: OpCaseExternal with [organisation.ListKeeper]. A [Service] has only a part of these rights.
+// Every check reads this table, so it must not be changed.
 var Rights = []Right{
 	{OpProcedureShow, i18n.T("Xem thủ tục, phiên bản, nơi áp dụng", "See procedures, their versions, and where they run"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
 	{OpProcedureLint, i18n.T("Kiểm tra tệp thủ tục", "Check a procedure file"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
