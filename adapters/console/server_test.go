@@ -570,7 +570,7 @@ func TestReceptionEndsWithTheReceipt(t *testing.T) {
 
 // A watched dossier is shown and found by its applicant's name if its list names the
 // user. No date is invented.
-func TestAExternalExternalCaseIsCalledByItsApplicant(t *testing.T) {
+func TestAnExternalCaseIsCalledByItsApplicant(t *testing.T) {
 	p := newFixture(t)
 	today := calendar.DateOf(2026, time.November, 16)
 	p.check(p.watch("xa-a", "", []externallist.List{{Day: today, File: "a", Cases: []externallist.Case{

@@ -41,7 +41,7 @@ func TestAttachmentsComeBackAndCannotRun(t *testing.T) {
 	}
 }
 
-func TestAAttachmentHasNamedFilesInOrder(t *testing.T) {
+func TestAnAttachmentHasNamedFilesInOrder(t *testing.T) {
 	w := newFixture(t)
 	var first, second view.UploadedAttachment
 	var c view.Answer

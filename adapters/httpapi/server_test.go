@@ -70,7 +70,7 @@ func TestACaseFromTheDeskToItsEnd(t *testing.T) {
 
 // The whole district sees a watched dossier, but only the unit in the list sees its
 // applicant.
-func TestAExternalExternalCaseIsShown(t *testing.T) {
+func TestAnExternalCaseIsShown(t *testing.T) {
 	w := newFixture(t)
 	w.send(t, "xa-a/chi", http.MethodPost, "/api/v1/districts/xa-a/lists", `{"lists": [{"day": "2026-11-16", "file": "a", "dossiers": [
 		{"code": "H99.31-261112-0012", "unit": "một cửa", "applicant": "Đỗ Minh"}]}]}`).expect(http.StatusOK)

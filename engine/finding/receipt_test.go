@@ -7,14 +7,14 @@ func earlier(entered, received string) string {
 	return entered + " desk2 open\n" + entered + " desk2 correction.received_earlier reason stated=" + received + "\n" + entered + " appraiser correction.confirm"
 }
 
-func TestAExternalCaseEnteredDaysAfterItsReceipt(t *testing.T) {
+func TestACaseEnteredDaysAfterItsReceipt(t *testing.T) {
 	w := newWorld(t, "permit", standard(t))
 	w.play(earlier("11/03/2026 10:00", "06/03/2026_10:00"))
 	w.wantFindings("backdated-receipt", "1,3 11/03/2026 10:00 24h0m0s")
 	w.wantParties("backdated-receipt", "held desk/desk2")
 }
 
-func TestAExternalCaseEnteredOnTheNextWorkingDay(t *testing.T) {
+func TestACaseEnteredOnTheNextWorkingDay(t *testing.T) {
 	for name, story := range map[string]string{
 		"the same day":                        earlier("06/03/2026 16:00", "06/03/2026_07:10"),
 		"Friday, entered after Monday closed": earlier("09/03/2026 17:40", "06/03/2026_08:00"),
