@@ -4,10 +4,163 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"testing/fstest"
+	"time"
 
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
 )
+
+// censusFiles describe a ward whose permit goes to and fro between two units, or opens a child case at the police.
+var censusFiles = fstest.MapFS{
+	"permit.yaml": {Data: []byte(`
+language: 1
+procedure: permit
+version: 1
+title: Permit
+legal: {basis: [Law]}
+roles: {desk: Desk, boss: Boss, police: Police}
+open: {title: Submit, by: desk, to: check}
+states:
+  check:
+    owner: desk
+    duty: Check
+    within: 1 working day
+    moves:
+      pass: {title: Pass, to: sign}
+      consult: {title: Consult, to: ask}
+      withdraw: {title: Withdraw, to: withdrawn}
+  ask:
+    owner: desk
+    duty: Await the opinion
+    waits_for: child
+    within: 3 working days
+    opens:
+      opinion: {procedure: opinion, at: police}
+    moves:
+      answered: {title: Answered, after: all children, to: sign}
+  sign:
+    owner: boss
+    duty: Sign
+    within: 1 working day
+    moves:
+      sign: {title: Sign, to: collect}
+      back: {title: Send back, needs: [reason], sends_back: true, at_most: 9, to: check}
+  collect:
+    owner: desk
+    duty: Hand over
+    waits_for: applicant
+    within: 5 days
+    moves:
+      give: {title: Give, issues: result, to: done}
+      never: {title: Never collected, after: expiry, to: lapsed}
+  done: {title: Done, outcome: done}
+  lapsed: {title: Lapsed, outcome: lapsed}
+  withdrawn: {title: Withdrawn, outcome: withdrawn}
+`)},
+	"opinion.yaml": {Data: []byte(`
+language: 1
+procedure: opinion
+version: 1
+title: Opinion
+legal: {basis: [Law]}
+roles: {expert: Expert}
+open: {title: Ask, by: parent, to: asked}
+states:
+  asked:
+    owner: expert
+    duty: Answer
+    within: 2 working days
+    moves:
+      agree: {title: Agree, to: agreed}
+      silence: {title: Silence, after: expiry, to: agreed}
+      stop: {title: Stop, by: parent, to: stopped}
+  agreed: {title: Agreed, outcome: done}
+  stopped: {title: Stopped, outcome: withdrawn}
+`)},
+	"ward.yaml": {Data: []byte(`
+language: 1
+district: ward
+calendar: vietnam
+units:
+  desk: {title: Desk, head: an, officers: {an: [desk]}}
+  office: {title: Office, head: chi, officers: {chi: [boss]}}
+roles: {desk: [desk], boss: [office], police: ["police:hq"]}
+procedures: {permit: {version: 1}}
+`)},
+	"police.yaml": {Data: []byte(`
+language: 1
+district: police
+calendar: vietnam
+units:
+  hq: {title: Police, head: dung, officers: {dung: [expert]}}
+roles: {expert: [hq]}
+procedures: {opinion: {version: 1}}
+`)},
+}
+
+func TestACensusOfACity(t *testing.T) {
+	ctx := t.Context()
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	monday := time.Date(2026, 3, 2, 2, 0, 0, 0, time.UTC) // nine in the morning in Vietnam
+	db := memory.New(memory.Config{Virtual: true})
+	empty, err := engine.Open(ctx, engine.Config{Store: db})
+	check(err)
+	check(empty.Advance(ctx, monday)) // before the districts are loaded
+	eng, err := engine.Open(ctx, engine.Config{Store: db, Files: censusFiles, Calendars: procedures.Calendar, Language: "en"})
+	check(err)
+	an := eng.As(engine.Identity{District: "ward", Officer: "an"})
+	chi := eng.As(engine.Identity{District: "ward", Officer: "chi"})
+	open := func(events ...string) string {
+		t.Helper()
+		opened, err := an.OpenCase(ctx, engine.Opening{Procedure: "permit"})
+		check(err)
+		for _, event := range events {
+			actor, command := an, engine.Command{Event: event}
+			switch event {
+			case "back":
+				actor, command.Values = chi, map[string]string{engine.Reason: "A page is missing."}
+			case "sign":
+				actor = chi
+			}
+			_, err = actor.Do(ctx, opened.Case, command)
+			check(err)
+		}
+		return opened.Case
+	}
+	signed := open("pass", "sign")
+	circling := open("pass", "back", "pass", "back", "pass", "back")
+	open("consult")
+	open("withdraw")
+	check(eng.RunOnce(ctx))
+
+	city, err := report.For(eng.Operator()).Overview(ctx, report.OverviewQuery{Period: "2026"})
+	check(err)
+	check(addCensus(ctx, eng.Operator(), &city))
+
+	var states []string
+	for _, s := range city.States {
+		states = append(states, fmt.Sprint(s.District, " ", s.State, " ", s.Cases))
+	}
+	if want := []string{"police asked 1", "ward ask 1", "ward check 1", "ward collect 1", "ward withdrawn 1"}; !slices.Equal(states, want) {
+		t.Errorf("states: %q", states)
+	}
+	if sum := city.Total(); *city.Children != 1 || *sum.Working != 2 || *sum.Waiting != 2 || sum.Open != 4 {
+		t.Errorf("%d children, %d working, %d waiting, %d open", *city.Children, *sum.Working, *sum.Waiting, sum.Open)
+	}
+	if most := city.Travelled; len(most) != 3 || most[0].ID != circling || most[0].Handovers != 6 || most[0].Returns == 0 || most[1].ID != signed {
+		t.Errorf("travelled: %+v", most)
+	}
+}
 
 // A return that the loop policy refused moved nothing.
 func TestARefusedReturnIsNoHandover(t *testing.T) {
