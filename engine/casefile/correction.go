@@ -381,7 +381,7 @@ func (d *decider) previewCorrection(e *Entry) (*Preview, error) {
 
 	var buf Decision
 	t := buf.begin(d.c)
-	t.m, t.cal, t.calendars, t.org, t.cmd = d.m, d.cal, d.calendars, d.org, d.cmd
+	t.m, t.cal, t.calendars, t.org, t.cmd, t.editionsBehind = d.m, d.cal, d.calendars, d.org, d.cmd, d.editionsBehind
 	trial := t.draft(e.At, e.Kind)
 	t.stampCommand(trial, e.For)
 	trial.Correction, trial.Reason = new(*e.Correction), e.Reason

@@ -52,7 +52,7 @@ func (buf *Decision) After() *Case { return &buf.after }
 // other error (ErrCalendar, ErrNotRelated, ErrNeedsJournal, inconsistent arguments or a
 // bug) buf must not be used.
 func Decide(m *procedure.Machine, cal *calendar.Calendar, org *organisation.Timeline, c *Case, cmd *Command, now time.Time, buf *Decision) error {
-	return decide(m, cal, nil, org, c, cmd, now, 0, buf)
+	return decide(RulesEdition, m, cal, nil, org, c, cmd, now, 0, buf)
 }
 
 // Calendars gives access to the calendars in a district's register.
@@ -69,11 +69,20 @@ type Calendars interface {
 // organisation. The journal is therefore the same no matter who brings the case up to
 // date, or when.
 func DecideIn(m *procedure.Machine, calendars Calendars, org *organisation.Timeline, c *Case, cmd *Command, now time.Time, buf *Decision) error {
+	return DecideUnder(RulesEdition, m, calendars, org, c, cmd, now, buf)
+}
+
+// DecideUnder is DecideIn under a given edition of the rules, from 1 to [RulesEdition]. An audit
+// uses it to decide an entry again under the edition that the entry records.
+func DecideUnder(edition int, m *procedure.Machine, calendars Calendars, org *organisation.Timeline, c *Case, cmd *Command, now time.Time, buf *Decision) error {
+	if edition < 1 || edition > RulesEdition {
+		return fmt.Errorf("casefile: there is no rules edition %d", edition)
+	}
 	cal := calendarOf(calendars, c, now)
 	if cal == nil {
 		return fmt.Errorf("%w: %q is not in the register", ErrCalendar, c.Calendar)
 	}
-	return decide(m, cal, calendars, org, c, cmd, now, 0, buf)
+	return decide(edition, m, cal, calendars, org, c, cmd, now, 0, buf)
 }
 
 // calendarOf returns the calendar that the case is counted under or would be opened under, or nil.
@@ -84,7 +93,7 @@ func calendarOf(calendars Calendars, c *Case, now time.Time) *calendar.Calendar 
 	return calendars.CalendarAt(now)
 }
 
-func decide(m *procedure.Machine, cal *calendar.Calendar, calendars Calendars, org *organisation.Timeline,
+func decide(edition int, m *procedure.Machine, cal *calendar.Calendar, calendars Calendars, org *organisation.Timeline,
 	c *Case, cmd *Command, now time.Time, waive Waiver, buf *Decision) error {
 	d := buf.begin(c)
 	if c.Started() && c.Identity != m.Identity {
@@ -97,6 +106,7 @@ func decide(m *procedure.Machine, cal *calendar.Calendar, calendars Calendars, o
 		return fmt.Errorf("casefile: case %q does not fit procedure %q", c.ID, m.Name)
 	}
 	d.m, d.cal, d.calendars, d.org, d.cmd, d.waive = m, cal, calendars, org, cmd, waive
+	d.editionsBehind = RulesEdition - edition
 	return d.run(calendar.Later(calendar.Truncate(now), c.At))
 }
 
@@ -132,6 +142,8 @@ type decider struct {
 	cmd       *Command
 	waive     Waiver
 	out       *Decision
+	// editionsBehind is 0 unless an audit decides an old entry again. Read it through edition.
+	editionsBehind int
 
 	c             *Case              // working copy, with the entries decided so far applied
 	view          *organisation.View // the organisation at the instant being decided
@@ -140,6 +152,9 @@ type decider struct {
 	openingLimits []TightenedLimit   // the district's limits while the opening is being drafted
 	scratch       Timer              // backs the result of draftTimer
 }
+
+// edition returns the edition of the rules that this decision follows.
+func (d *decider) edition() int { return RulesEdition - d.editionsBehind }
 
 // begin resets the buffer for a decision about c.
 func (buf *Decision) begin(c *Case) *decider {
@@ -187,7 +202,7 @@ func (d *decider) draft(at time.Time, kind Kind) *Entry {
 	d.setView(at)
 	e := d.out.appendEntry()
 	e.Seq, e.At, e.Kind = d.c.Seq+1, at, kind
-	e.Rules, e.Register, e.Calendar = RulesEdition, d.view.Position(), d.cal.Version()
+	e.Rules, e.Register, e.Calendar = d.edition(), d.view.Position(), d.cal.Version()
 	e.Holder = d.c.Holder
 	return e
 }
@@ -239,7 +254,7 @@ const (
 // DecideObserved is Decide with some checks waived, for replaying a foreign log. No
 // store accepts its entries.
 func DecideObserved(m *procedure.Machine, cal *calendar.Calendar, org *organisation.Timeline, c *Case, cmd *Command, now time.Time, waive Waiver, buf *Decision) error {
-	return decide(m, cal, nil, org, c, cmd, now, waive, buf)
+	return decide(RulesEdition, m, cal, nil, org, c, cmd, now, waive, buf)
 }
 
 // ForceState settles and then puts the case into the state to, where a foreign log
@@ -248,7 +263,7 @@ func DecideObserved(m *procedure.Machine, cal *calendar.Calendar, org *organisat
 // a move. The case must already be opened, if need be by DecideObserved with everything
 // waived.
 func ForceState(m *procedure.Machine, cal *calendar.Calendar, org *organisation.Timeline, c *Case, cmd *Command, to string, now time.Time, buf *Decision) error {
-	if err := decide(m, cal, nil, org, c, nil, now, WaiveTimed, buf); err != nil {
+	if err := decide(RulesEdition, m, cal, nil, org, c, nil, now, WaiveTimed, buf); err != nil {
 		return err
 	}
 	state := m.State(to)

@@ -84,4 +84,7 @@ package casefile
 
 // RulesEdition is the edition of the rules in this package. Every entry records it. A change
 // that would decide any command differently needs a new edition, and the old one must stay.
-const RulesEdition = 1
+// New entries are always decided under the latest edition, also in a case that began under an earlier one.
+//
+// Edition 1 is that of motcua 0.1.0.
+const RulesEdition = 2

@@ -116,6 +116,7 @@ func TestGoldenJournal(t *testing.T) {
 	for i := range w.journal {
 		e := w.journal[i]
 		e.Calendar = "weekdays" // its hash, and those of the procedure, are kept elsewhere
+		e.Rules = 1             // the story was written under this edition, and no later one decides it differently
 		if e.Opening != nil {
 			o := *e.Opening
 			o.Identity, o.Wording = "identity", "wording"

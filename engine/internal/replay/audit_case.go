@@ -184,9 +184,14 @@ func (ca *caseAudit) auditEditions(e *casefile.Entry) error {
 	if p := ca.state.Timeline.At(e.At).Position(); p != e.Register {
 		return ca.discrepancy(e.Seq, journal.Differs("register", e.Register, p))
 	}
-	if e.Rules != casefile.RulesEdition {
+	if e.Rules < 1 || e.Rules > casefile.RulesEdition {
 		return ca.discrepancy(e.Seq, i18n.Textf("theo bộ quy tắc %d, bản motcua này không biết",
 			"it was decided under rules edition %d, which this version of motcua does not know", e.Rules))
+	}
+	// Otherwise a forger could choose, for each entry, the edition that allows it.
+	if n := len(ca.entries); n > 0 && e.Rules < ca.entries[n-1].Rules {
+		return ca.discrepancy(e.Seq, i18n.Textf("theo bộ quy tắc %d, trong khi mục trước đã theo bộ quy tắc %d",
+			"it was decided under rules edition %d, although the entry before it follows edition %d", e.Rules, ca.entries[n-1].Rules))
 	}
 	if e.Kind != casefile.Opened && e.Kind != casefile.Recomputed {
 		if e.Calendar != ca.c.Calendar {
@@ -219,7 +224,7 @@ func (ca *caseAudit) redecide(e *casefile.Entry, head [32]byte) error {
 			return ca.discrepancy(e.Seq, missingDefinition(ca.c.Procedure, x.Identity))
 		}
 	}
-	err := casefile.DecideIn(ca.m, ca.state, ca.state.Timeline, ca.c, cmd, e.At, &ca.buf)
+	err := casefile.DecideUnder(e.Rules, ca.m, ca.state, ca.state.Timeline, ca.c, cmd, e.At, &ca.buf)
 	var refusal *casefile.Refusal
 	if err != nil && (!errors.As(err, &refusal) || len(ca.buf.Entries) == 0) {
 		return ca.discrepancy(e.Seq, redecideFailed(err))

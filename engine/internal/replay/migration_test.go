@@ -100,6 +100,8 @@ func TestAForgedMigrationIsCaught(t *testing.T) {
 		"a missed due":      {func(_ *ward, e *casefile.Entry) { e.TimerChanges[0].Due = e.At.Add(day) }, false, false},
 		"past the signing":  {func(_ *ward, e *casefile.Entry) { e.To, e.Outcome = "done", "done" }, false, false},
 		"to another holder": {func(_ *ward, e *casefile.Entry) { e.Holder.Unit = "office" }, false, false},
+		"under older rules": {func(_ *ward, e *casefile.Entry) { e.Rules = 1 }, false, true},
+		"under later rules": {func(_ *ward, e *casefile.Entry) { e.Rules++ }, false, true},
 		"in a note":         {func(_ *ward, e *casefile.Entry) { e.Kind = casefile.Noted }, false, false},
 		"to a version that is not in force": {func(w *ward, e *casefile.Entry) {
 			p, err := w.engine.Operator().Procedure(w.Context(), "permit", 3)
