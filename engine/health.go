@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Health describes the store and the background work, for monitoring.
+// Health describes the store and the background work, for monitoring. Alerts of package admin says when somebody must act.
 type Health struct {
 	// Now is [Engine.Now]. IsVirtual reports that the store has a virtual clock, which moves
 	// only through [Engine.Advance] and commands that carry a time.
@@ -21,9 +21,7 @@ type Health struct {
 	// is nil if there is no hold.
 	Hold *view.ClockHold
 	// Missing are the districts that [Engine.Run] could not read when it last tried, sorted.
-	// OldestTimer is the earliest timer that was due and not yet fired then, or zero.
-	Missing     []string
-	OldestTimer time.Time
+	Missing []string
 	// Failures counts the failures of the background work of [Engine.Run], including its jobs.
 	Failures int64
 	// FailedNotifications counts this engine's attempts to send a notification that have failed.
@@ -45,7 +43,7 @@ type Health struct {
 // store does as a whole.
 func (e *Engine) Health(ctx context.Context) (h Health, err error) {
 	status := e.node.Status()
-	h = Health{IsVirtual: e.registry.IsVirtual, Missing: status.Missing, OldestTimer: status.OldestTimer, Failures: status.Failures}
+	h = Health{IsVirtual: e.registry.IsVirtual, Missing: status.Missing, Failures: status.Failures}
 	h.Commits, h.CommitTime = e.node.Commits()
 	h.FailedNotifications = e.hooks.Failed()
 	if h.Now, err = e.Now(ctx); err != nil {

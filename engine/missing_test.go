@@ -271,7 +271,7 @@ func TestTotalsLeaveOutADistrictThatIsDown(t *testing.T) {
 		Must(t, c.RunOnce(t.Context()))
 		want := func(districts int, open int64) {
 			t.Helper()
-			if got, err := report.Totals(t.Context(), c.Engine); err != nil || got.Districts != districts || got.Open != open || got.DecidedUntil.IsZero() {
+			if got, err := report.Totals(t.Context(), c.Engine); err != nil || got.Districts != districts || got.Open != open {
 				t.Errorf("want %d districts with %d open cases, got %+v, %v", districts, open, got, err)
 			}
 		}

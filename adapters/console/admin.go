@@ -115,7 +115,6 @@ func (a *administration) newAdminLayout(title string) adminLayout {
 // adminPage lists what an administrator can change.
 type adminPage struct {
 	adminLayout
-	MissingYear int // whose days off are needed and not known, or 0
 	Sections    []adminSection
 	Staff, Runs int
 	HasVacancy  bool
@@ -150,11 +149,7 @@ func (a *administration) showAdmin() (err error) {
 		p.Notice = &banner{Text: a.say("Đã ghi thay đổi.", "The change is recorded.")}
 	}
 	p.HasVacancy = slices.ContainsFunc(a.district.Units, func(u view.Unit) bool { return len(u.Vacant) > 0 })
-	// Next year's days off are announced in the autumn.
-	if year := (a.today + 90).Year(); a.cal.Provisional(calendar.DateOf(year, time.January, 1)) {
-		p.MissingYear = year
-	}
-	p.Sections = []adminSection{a.staffSection(), a.calendarSection(p.MissingYear), a.unitSection(), a.procedureSection(), {
+	p.Sections = []adminSection{a.staffSection(), a.calendarSection(), a.unitSection(), a.procedureSection(), {
 		Title:   a.say("Chương trình khác", "Other programs"),
 		Actions: []link{a.link("Khóa truy cập", "Tokens", "/admin/tokens"), a.link("Webhook", "Webhooks", "/admin/webhooks")},
 	}, {
@@ -164,6 +159,9 @@ func (a *administration) showAdmin() (err error) {
 			a.link("Nạp tệp địa phương", "Upload a district file", "/admin/file"),
 		},
 	}}
+	if rows := a.alertRows(); rows != nil {
+		p.Sections = slices.Insert(p.Sections, 0, adminSection{Title: a.say("Cần xử lý ngay", "Needs attention now"), Rows: rows})
+	}
 	if s := a.serverSection(); s.Rows != nil {
 		p.Sections = append(p.Sections, s)
 	}
@@ -174,6 +172,31 @@ func (a *administration) showAdmin() (err error) {
 		return err
 	}
 	return a.render(http.StatusOK, "admin.html", p)
+}
+
+// maxAlertRows is how many alerts the overview shows.
+const maxAlertRows = 20
+
+// alertRows returns the alerts on which somebody must act now, as far as the user may see them.
+func (a *administration) alertRows() (rows []adminRow) {
+	if a.Alerts == nil {
+		return nil
+	}
+	for _, alert := range a.Alerts(a.ctx()) {
+		isElsewhere := alert.District != "" && alert.District != a.district.District
+		if !alert.IsDue() || isElsewhere && !a.can(engine.OpDistrictLoad, alert.District) {
+			continue
+		}
+		if len(rows) == maxAlertRows {
+			return append(rows, adminRow{Detail: a.say("Nhật ký máy chủ ghi các việc còn lại.", "The server log lists the rest.")})
+		}
+		row := adminRow{Warning: alert.Cause.In(a.lang), Detail: alert.Remedy.In(a.lang)}
+		if isElsewhere {
+			row.Actions = []link{{alert.District, buildURL("/admin", url.Values{"district": {alert.District}})}}
+		}
+		rows = append(rows, row)
+	}
+	return rows
 }
 
 // serverSection names what the server cannot do as it was started. Only whoever runs it can change that.
@@ -245,7 +268,7 @@ func (a *administration) staffSection() adminSection {
 	return s
 }
 
-func (a *administration) calendarSection(missingYear int) adminSection {
+func (a *administration) calendarSection() adminSection {
 	s := adminSection{Title: a.say("Ngày nghỉ", "Days off"), Actions: []link{a.link("Thêm ngày nghỉ", "Close a day", "/admin/closure")}}
 	for year := a.today.Year(); year <= a.today.Year()+1; year++ {
 		row, first := adminRow{Title: a.say("Năm %d", "Year %d", year)}, calendar.DateOf(year, time.January, 1)
@@ -257,7 +280,8 @@ func (a *administration) calendarSection(missingYear int) adminSection {
 		} else {
 			continue // the calendar ends before
 		}
-		if row.Actions = []link{edit}; year == missingYear {
+		// Next year's days off are announced in the autumn.
+		if row.Actions = []link{edit}; year == (a.today+90).Year() && a.cal.Provisional(first) {
 			row.Warning = a.say("Chưa có lịch", "Not entered yet")
 		}
 		s.Rows = append(s.Rows, row)

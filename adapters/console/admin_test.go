@@ -276,7 +276,7 @@ func TestAWardIsAdministeredInTheBrowser(t *testing.T) {
 	defer s.Close()
 	b.Scripts(false)
 	b.Open(s.URL + "/admin")
-	b.Expect("Chưa có lịch nghỉ năm 2027")
+	b.Expect("Chưa có lịch")
 
 	b.Submit("Thêm cán bộ")
 	b.Type("Họ tên", "Đỗ Thị My")

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Config configures the handler that [New] returns.
@@ -39,6 +40,9 @@ type Config struct {
 	// BackUp, if set, backs the database up. It is called before an administrator's confirmation of
 	// the clock is recorded.
 	BackUp func(context.Context) error
+	// Alerts, if set, returns the alerts of all districts, the most urgent first. /admin shows those that are due, and
+	// concern the whole server or a district that the user administers.
+	Alerts func(context.Context) []view.Alert
 	// Demo enables the guided [Scenarios].
 	Demo bool
 	// DemoClock, if set, puts a bar on every page, which says that the clock runs fast and pauses it.

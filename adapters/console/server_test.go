@@ -117,7 +117,11 @@ func newFixtureOf(t testing.TB, find func(string) ([]byte, error)) *fixture {
 	p.check(eng.Advance(t.Context(), monday))
 	people, err := access.New(eng, access.Config{})
 	p.check(err)
-	p.Handler, err = console.New(eng, console.Config{Access: people, Caller: func(ctx context.Context) (engine.Identity, bool) {
+	alerts := func(ctx context.Context) []view.Alert {
+		all, _ := admin.Alerts(ctx, eng) // some tests break the store
+		return all
+	}
+	p.Handler, err = console.New(eng, console.Config{Access: people, Alerts: alerts, Caller: func(ctx context.Context) (engine.Identity, bool) {
 		officer, known := ctx.Value(userKey{}).(string)
 		if district, officer, isElsewhere := strings.Cut(officer, ":"); isElsewhere {
 			return engine.Identity{District: district, Officer: officer}, known

@@ -33,6 +33,10 @@ func errorForCode(code string) error {
 	switch code {
 	case "3D000": // no such database
 		return store.ErrMissing
+	case "53100":
+		return store.ErrNoSpace
+	case "55P03":
+		return store.ErrLocked
 	case "XX000": // an internal error, which is how Citus reports much that passes
 		return store.ErrUnavailable
 	case "42P01", "42703", "42883", "42804", "3F000": // a table, column or function is missing or different

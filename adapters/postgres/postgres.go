@@ -105,6 +105,7 @@ type Store struct {
 
 	blockersMu   sync.Mutex
 	blockersSeen map[string]time.Time // see evaluateBlockers
+	watch        watch
 }
 
 // Warnings returns the settings that cost speed, as they were at Open, and the findings of Health,

@@ -30,6 +30,8 @@ type server struct {
 	started, now time.Time
 	// standbys are those that are connected. Every commit waits for at least the synchronous ones.
 	standbys, synchronous int64
+	// waitsForStandby is true if commits need a standby, whether or not one is connected.
+	waitsForStandby bool
 	// isLossless is true if a failover to any standby would lose nothing.
 	isLossless bool
 }
@@ -47,7 +49,7 @@ func serverOf(f facts) server {
 		system: f["system"] + "/" + f["tables"], tables: number("tables"), timeline: f["timeline"],
 		started: instant("started"), now: instant("now"), standbys: number("standbys"),
 	}
-	if f["synchronous_standby_names"] != "" {
+	if v.waitsForStandby = f["synchronous_standby_names"] != ""; v.waitsForStandby {
 		// Without pg_read_all_stats the states are hidden, but commits do wait for one standby.
 		v.synchronous = max(number("synchronous"), min(v.standbys, 1))
 		v.isLossless = v.standbys <= 1 || number("synchronous") == v.standbys
@@ -264,14 +266,6 @@ func (s *Store) settle(ctx context.Context, v server, handle func(store.Rewind) 
 	}
 	_, err := call[bool](ctx, s, sqlRecordServer, v.system, v.timeline, v.isLossless)
 	return err
-}
-
-// Standbys returns how many standbys are connected to the server, and for how many of them every
-// commit waits. Unless the owner has pg_read_all_stats, at most one is known to be synchronous. On
-// Citus they are those of the coordinator.
-func (s *Store) Standbys(ctx context.Context) (all, synchronous int, err error) {
-	v, err := s.readServer(ctx)
-	return int(v.standbys), int(v.synchronous), err
 }
 
 // CheckStandbys returns a warning if standbys are connected and none is synchronous.

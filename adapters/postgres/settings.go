@@ -19,6 +19,8 @@ type Setting struct {
 	Why                 i18n.Text
 	// Alarm marks a problem that gets worse with every minute.
 	Alarm bool
+
+	held time.Duration // how long it has blocked vacuum, or 0
 }
 
 // Text describes the problem to an administrator.
@@ -257,7 +259,7 @@ func evaluateBlockers(rows []vacuumBlocker, firstSeen map[string]time.Time) ([]S
 		}
 		if held := h.Now.Sub(since); held >= warnAfter {
 			found = append(found, Setting{
-				Name: h.What, Value: held.Truncate(time.Second).String(), Wanted: "< " + warnAfter.String(), Alarm: held >= alarmAfter,
+				Name: h.What, Value: held.Truncate(time.Second).String(), Wanted: "< " + warnAfter.String(), Alarm: held >= alarmAfter, held: held,
 				Why: i18n.T("giữ ảnh dữ liệu cũ, dòng chết không dọn được; hãy kết thúc nó",
 					"it holds an old snapshot, so dead rows cannot be removed; terminate it"),
 			})

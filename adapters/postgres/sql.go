@@ -55,6 +55,15 @@ const (
 	sqlRole   = `set role motcua_app`
 	sqlHealth = `select o_what, o_since, o_holds, o_now, o_seen from motcua.health_v1()`
 	sqlWall   = `select clock_timestamp()`
+	// Only the role that logged in may see what its sessions wait for. This prefix switches to it for one call.
+	sqlAsLogin     = `set local role none; `
+	sqlStandbyWait = `select coalesce(extract(epoch from clock_timestamp() - min(query_start)), 0)::float8
+		from pg_stat_activity where wait_event = 'SyncRep'`
+	// A commit waits for a standby only if it has written to the WAL. This one takes no lock, and leaves no row.
+	sqlProbe = `select pg_logical_emit_message(true, 'motcua', '')::text`
+	// A row's xmax is the transaction that has locked it, for as long as that holds a lock on its own id.
+	sqlLockedDistricts = `select d.name, l.transactionid::text as xid, coalesce(l.pid, 0) as pid
+		from pg_locks l join motcua.district d on d.xmax = l.transactionid where l.locktype = 'transactionid' and l.mode = 'ExclusiveLock'`
 	// Both addresses are null on a Unix socket.
 	sqlEnds = `select 'client', host(inet_client_addr()) || ' ' || inet_client_port()
 		union all select 'server', host(inet_server_addr()) || ' ' || inet_server_port()`

@@ -311,6 +311,10 @@ func translate(err error) error {
 			kind = store.ErrCorrupt
 		case lib.SQLITE_ERROR: // a table or column that a statement names is missing
 			kind = store.ErrCorrupt
+		case lib.SQLITE_FULL:
+			kind = store.ErrNoSpace
+		case lib.SQLITE_BUSY:
+			kind = store.ErrLocked
 		case lib.SQLITE_READONLY:
 			kind = store.ErrReadOnly
 		}

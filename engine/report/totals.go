@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
@@ -22,12 +21,6 @@ type StoreTotals struct {
 	// Open is the number of open cases in those districts, and Overdue the number of open cases in which an office is
 	// late. Both come from the stored summaries, which may lag behind the journals.
 	Open, Overdue int64
-	// DecidedUntil is the earliest time for which the days off of some district are provisional or unknown. It is zero
-	// if there is no district. Districts that have merged into another do not count.
-	DecidedUntil time.Time
-	// LastLoss is the start of the latest epoch before which work may have been lost, as after a restore. It is zero if
-	// there is no such epoch.
-	LastLoss time.Time
 }
 
 // totalsAtOnce is how many districts are counted in one read. It keeps each read short.
@@ -53,12 +46,8 @@ func Totals(ctx context.Context, eng *engine.Engine) (t StoreTotals, err error) 
 	}
 	var names []string
 	for _, o := range outlines {
-		if o.HasLeft {
-			continue
-		}
-		names, t.LastLoss = append(names, o.District), calendar.Later(t.LastLoss, o.LastLoss)
-		if o.ContinuedBy == "" && !o.DecidedUntil.IsZero() && (t.DecidedUntil.IsZero() || o.DecidedUntil.Before(t.DecidedUntil)) {
-			t.DecidedUntil = o.DecidedUntil
+		if !o.HasLeft {
+			names = append(names, o.District)
 		}
 	}
 	for some := range slices.Chunk(names, totalsAtOnce) {

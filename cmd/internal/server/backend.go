@@ -25,7 +25,7 @@ type Backend struct {
 	// DemoClock is the pace of a sample city, or nil.
 	DemoClock *DemoClock
 
-	// The rest is for metrics.
+	// The rest is for metrics and alerts.
 	Version  string
 	Postgres *postgres.Store   // nil for another store
 	Folders  map[string]string // whose disks are watched, by what they hold

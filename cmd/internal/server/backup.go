@@ -10,6 +10,9 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Backups makes a copy of the database every night.
@@ -18,6 +21,8 @@ type Backups struct {
 	Folder string
 	// Write writes and verifies a backup, atomically.
 	Write func(ctx context.Context, file string) error
+
+	since time.Time // when the server started
 }
 
 // A backup is due from backupHour, local time. A machine that is off at night makes it in the morning.
@@ -100,4 +105,21 @@ func (b *Backups) lastTime() time.Time {
 		return time.Time{}
 	}
 	return info.ModTime().UTC()
+}
+
+// Somebody must act when the newest backup is older than backupAge, unless the server has started within backupGrace
+// and is still making one.
+const (
+	backupAge   = 26 * time.Hour
+	backupGrace = time.Hour
+)
+
+// alert returns the alert about the age of the newest backup.
+func (b *Backups) alert(now time.Time) view.Alert {
+	return view.Alert{
+		What: "backup", Left: calendar.Later(b.lastTime().Add(backupAge), b.since.Add(backupGrace)).Sub(now),
+		Cause: i18n.T("Bản sao lưu hằng đêm chưa được tạo.", "The nightly backup has not been made."),
+		Remedy: i18n.T("Người vận hành máy chủ tìm lý do trong nhật ký máy chủ. Cứ mười phút máy chủ thử lại.",
+			"The server's operator finds the reason in the server log. The server tries again every ten minutes."),
+	}
 }

@@ -7,11 +7,13 @@ import (
 	"io"
 	"net/http"
 	"net/netip"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // management serves /healthz, /readyz and /metrics. They need no sign-in, and reveal nothing about any one case.
@@ -43,7 +45,7 @@ func isLocal(r *http.Request) bool {
 }
 
 func (s *Server) serveReadiness(w http.ResponseWriter, r *http.Request) {
-	ready, _ := s.readiness(r.Context())
+	ready, _, _ := s.readiness(r.Context())
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Cache-Control", "no-store")
 	if !ready.Ready {
@@ -68,10 +70,11 @@ type Readiness struct {
 // errStoreDown stands in for the store's own error, which may reveal its address.
 var errStoreDown = errors.New("the store is unavailable; see the log")
 
-// readiness queries the store, as a request would, and also returns what the engine said.
-func (s *Server) readiness(ctx context.Context) (r Readiness, health engine.Health) {
+// readiness queries the store, as a request would, and also returns what the engine said and the alerts.
+func (s *Server) readiness(ctx context.Context) (r Readiness, health engine.Health, alerts []view.Alert) {
 	ctx, cancel := context.WithTimeout(ctx, readinessTimeout)
 	defer cancel()
+	alerts = s.Alerts(ctx)
 	health, err := s.Engine.Health(ctx)
 	if err == nil {
 		progress, _ := admin.Progress(ctx, s.Engine) // districts that do not answer leave the node ready
@@ -82,16 +85,15 @@ func (s *Server) readiness(ctx context.Context) (r Readiness, health engine.Heal
 	if last := s.backups.lastTime(); !last.IsZero() {
 		r.Backup = &last
 	}
-	if err != nil {
-		s.Log.Error("the store is unavailable", "error", err)
+	stop := slices.IndexFunc(alerts, func(a view.Alert) bool { return a.IsDue() && a.District == "" && strings.HasPrefix(a.What, "write") })
+	switch {
+	case err != nil:
 		r.Error = errStoreDown.Error()
-		return r, health
+	case health.Hold != nil:
+		r.Error = health.Hold.Doubt().EN + "; put the clock right or, if it is right, run motcua clock confirm"
+	case stop >= 0: // no district can write
+		r.Error = alerts[stop].Cause.EN
 	}
-	if health.Hold != nil {
-		r.Error = i18n.Textf("%v; chỉnh lại đồng hồ, hoặc nếu đồng hồ đúng thì chạy motcua clock confirm",
-			"%v; put the clock right or, if it is right, run motcua clock confirm", health.Hold.Doubt()).EN
-		return r, health
-	}
-	r.Ready = true
-	return r, health
+	r.Ready = r.Error == ""
+	return r, health, alerts
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -60,6 +61,30 @@ func awaitMetric(t *testing.T, manage, series string, least, most float64) {
 	t.Fatalf("%s is not between %v and %v: %q", series, least, most, found)
 }
 
+// gauge returns the series of a kind of alert.
+func gauge(what string) string { return `motcua_seconds_left{what="` + what + `"}` }
+
+var dueSeries = regexp.MustCompile(`(?m)^motcua_seconds_left{what="(\w+)"} -`)
+
+// awaitDue waits until exactly the given kinds of alert are due. It ignores the disk, which belongs to the machine.
+func awaitDue(t *testing.T, manage string, want ...string) {
+	t.Helper()
+	var due []string
+	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(100 * time.Millisecond) {
+		_, text := get(t, manage+"/metrics")
+		due = nil
+		for _, m := range dueSeries.FindAllStringSubmatch(text, -1) {
+			if m[1] != "disk" {
+				due = append(due, m[1])
+			}
+		}
+		if slices.Sort(due); slices.Equal(due, want) {
+			return
+		}
+	}
+	t.Fatalf("the alerts %q are due, want %q", due, want)
+}
+
 // blockedStore commits nothing while it is blocked.
 type blockedStore struct {
 	*memory.Store
@@ -92,11 +117,11 @@ func TestMetricsFollowWhatHappens(t *testing.T) {
 	}
 	cal, err := procedures.Calendar("vietnam")
 	must(t, err)
-	undecided := float64(time.Date(cal.Data().Provisional[0], 1, 1, 0, 0, 0, 0, time.UTC).Add(-7 * time.Hour).Unix())
-	awaitMetric(t, manage, "motcua_calendar_decided_until_timestamp_seconds", undecided, undecided)
+	undecided := time.Date(cal.Data().Provisional[0], 1, 1, 0, 0, 0, 0, time.UTC).Add(-7 * time.Hour)
+	left := undecided.AddDate(0, 0, -30).Sub(time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC)).Seconds()
+	awaitMetric(t, manage, gauge("calendar"), left-1, left)
 	awaitMetric(t, manage, `motcua_build_info{version="v1.2.3"`, 1, 1)
-	awaitMetric(t, manage, `motcua_disk_free_bytes{folder="papers"}`, 1, lots)
-	awaitMetric(t, manage, "motcua_backup_timestamp_seconds", 1, lots)
+	awaitMetric(t, manage, gauge("backup"), 25*3600, 26*3600)
 
 	an := eng.As(engine.Identity{District: "xa-a", Officer: "an"})
 	for i := range 3 {
@@ -109,25 +134,23 @@ func TestMetricsFollowWhatHappens(t *testing.T) {
 	awaitMetric(t, manage, "motcua_commit_duration_seconds_count", 4, lots)
 	must(t, st.Advance(t.Context(), time.Date(2026, 11, 16, 2, 1, 0, 0, time.UTC))) // summaries wait for a pause
 	awaitMetric(t, manage, "motcua_cases_open", 2, 2)
-	for _, series := range []string{"motcua_cases_overdue", "motcua_timer_lag_seconds", "motcua_background_failures_total", "motcua_last_loss_timestamp_seconds"} {
-		awaitMetric(t, manage, series, 0, 0)
-	}
+	awaitMetric(t, manage, "motcua_cases_overdue", 0, 0)
+	awaitDue(t, manage)
 
 	st.blocked.Store(true)
 	must(t, st.Advance(t.Context(), time.Date(2026, 12, 16, 2, 0, 0, 0, time.UTC)))
-	awaitMetric(t, manage, "motcua_timer_lag_seconds", 20*86400, 30*86400)
-	awaitMetric(t, manage, "motcua_background_failures_total", 1, lots)
+	awaitMetric(t, manage, gauge("timers"), -30*86400, -20*86400)
+	awaitMetric(t, manage, gauge("background"), 1, 15*60)
 	st.blocked.Store(false)
-	awaitMetric(t, manage, "motcua_timer_lag_seconds", 0, 0)
+	awaitDue(t, manage, "calendar")
 	awaitMetric(t, manage, "motcua_cases_overdue", 2, 2)
 
-	awaitMetric(t, manage, "motcua_papers_up", 1, 1)
 	must(t, os.RemoveAll(folder))
-	awaitMetric(t, manage, "motcua_papers_up", 0, 0)
+	awaitMetric(t, manage, gauge("attachments"), -lots, 25)
 
 	_, err = backup.BeginEpoch(t.Context(), eng, "xa-a")
 	must(t, err)
-	awaitMetric(t, manage, "motcua_last_loss_timestamp_seconds", 1, lots)
+	awaitMetric(t, manage, gauge("loss"), -lots, -1)
 }
 
 // Every metric that an alert reads is served, and every alert is tested and explained. ./test.sh alerts runs those tests.

@@ -12,6 +12,7 @@ import (
 	"net"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/VictoriaMetrics/metrics"
@@ -22,6 +23,7 @@ import (
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/report"
 )
 
 // Server serves an engine.
@@ -43,7 +45,9 @@ type Server struct {
 	backend          Backend
 	backups          Backups
 	durations        *metrics.Set // of requests
-	survey           survey
+	totals           survey[*report.StoreTotals]
+	sources          []*alertSource
+	isServing        atomic.Bool // Run has been called, so that costly readings are shared between callers
 }
 
 // New returns a server with the API and the pages. Its feeds end when ctx does.
@@ -57,7 +61,13 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 	if err != nil {
 		return nil, err
 	}
-	backups := Backups{Folder: settings.Backups, Write: func(ctx context.Context, file string) error { return b.Backup(ctx, file, backup.Options{}) }}
+	backups := Backups{Folder: settings.Backups, Write: func(ctx context.Context, file string) error { return b.Backup(ctx, file, backup.Options{}) }, since: time.Now()}
+	s := &Server{Engine: b.Engine, Log: log, certificate: settings.Certificate, key: settings.Key, backend: b, backups: backups, durations: metrics.NewSet()}
+	s.totals.maxRest = time.Minute
+	if !settings.Demo { // a sample city has no operator
+		s.addSources()
+		s.watch(databaseFailure, auth.Alerts)
+	}
 	var root []byte
 	if settings.https != nil {
 		root = settings.https.root
@@ -68,12 +78,11 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 	}
 	pages, err := console.New(b.Engine, console.Config{
 		Access: auth, Caller: httpapi.Caller, PublicURL: settings.PublicURL, Root: root, IsInternal: settings.isInternal(), Systems: settings.Systems,
-		Export: b.Export, BackUp: backups.beforeConfirm, Demo: settings.Demo, DemoClock: clock, Log: log,
+		Export: b.Export, BackUp: backups.beforeConfirm, Demo: settings.Demo, DemoClock: clock, Alerts: s.Alerts, Log: log,
 	})
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{Engine: b.Engine, Log: log, certificate: settings.Certificate, key: settings.Key, backend: b, backups: backups, durations: metrics.NewSet()}
 	if s.SetupLink, err = auth.NewSetupLink(ctx); err != nil { // a part of the database is down, and the rest can be served
 		log.Warn("cannot tell whether the database needs a set-up link", "error", err)
 	}
@@ -111,6 +120,7 @@ func (s *Server) Run(ctx context.Context, l net.Listener) error {
 	if s.durations == nil {
 		s.durations = metrics.NewSet()
 	}
+	s.isServing.Store(true)
 	web, manage := s.newHTTPServer(s.public()), s.newHTTPServer(s.management())
 	defer manage.Close()
 	if s.HTTPS != nil {
@@ -122,10 +132,11 @@ func (s *Server) Run(ctx context.Context, l net.Listener) error {
 	working, stopWork := context.WithCancel(context.WithoutCancel(ctx))
 	worked := make(chan error, 1)
 	go func() {
-		var copying sync.WaitGroup
-		copying.Go(func() { s.backups.run(working, s.Engine, s.Log) })
+		var background sync.WaitGroup
+		background.Go(func() { s.backups.run(working, s.Engine, s.Log) })
+		background.Go(func() { s.logAlerts(working) })
 		err := s.Engine.Run(working)
-		copying.Wait()
+		background.Wait()
 		worked <- err
 	}()
 	if s.Manage != nil {

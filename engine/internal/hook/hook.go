@@ -37,6 +37,9 @@ type Set struct {
 	// Told says whether the applicant of a case was notified of the case's latest news. It returns nil if there is
 	// nothing to say. c includes the case's journal.
 	Told func(ctx context.Context, c *describe.Case) (*view.ApplicantNotification, error)
+	// Alerts returns what can expire or has stalled in the plugin, in all districts. now is the engine's time. A server
+	// calls it every few seconds, so it should take one read of the store. With an error it returns what it could read.
+	Alerts func(ctx context.Context, now time.Time) ([]view.Alert, error)
 	// Failed returns how many attempts to send a notification have failed since the engine was opened.
 	Failed func() int64
 }
@@ -108,6 +111,17 @@ func (l List) Told(ctx context.Context, c *describe.Case) (told *view.ApplicantN
 		}
 	}
 	return told, err
+}
+
+// Alerts calls [Set].Alerts, and returns the alerts of all sets. It continues after an error, and returns the first.
+func (l List) Alerts(ctx context.Context, now time.Time) (all []view.Alert, err error) {
+	for _, s := range l {
+		if s.Alerts != nil {
+			found, failure := s.Alerts(ctx, now)
+			all, err = append(all, found...), cmp.Or(err, failure)
+		}
+	}
+	return all, err
 }
 
 // Failed returns the sum of [Set].Failed.

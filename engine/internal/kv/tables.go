@@ -103,6 +103,9 @@ var (
 	// AttachmentMark names the files by which engines recognise that they share one storage for attachments. A
 	// backup has attachments of its own.
 	AttachmentMark = declare("papers", Never, Nobody)
+	// Probe briefly holds an item, under the empty name, by which a node finds out whether the database takes writes.
+	// To test the machine of one district, the item is kept under that district.
+	Probe = declare("probe", Never, Nobody)
 	// Withdrawal has an item NAME@VERSION for each procedure version that is withdrawn from all districts. No
 	// register can record that for a district which never had the version.
 	Withdrawal = declare("withdrawal", ToBackup, Nobody)

@@ -82,7 +82,7 @@ func (n *Node) sweepAttachments(ctx context.Context) (again bool, err error) {
 	n.attachmentsSweptAt.Store(&now)
 	ctx, done := n.untilForgotten(ctx)
 	defer done()
-	n.reportFailure(ctx, new(failureLog), n.removeUnattached(ctx, now), "cannot delete papers that were never submitted")
+	n.reportFailure(ctx, new(failureLog), "", n.removeUnattached(ctx, now), "cannot delete papers that were never submitted")
 	return false, nil
 }
 

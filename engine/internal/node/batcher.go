@@ -304,6 +304,8 @@ type committer struct {
 	store store.Committer
 	batcher[store.Change, store.Outcome]
 	calls, nanoseconds atomic.Int64 // of Commit, in all
+	// observe, if set, gets the result of each call of Commit.
+	observe func(changes []store.Change, took time.Duration, err error)
 }
 
 // Commits returns how often the node has asked the store to commit, and how long that took in all.
@@ -373,9 +375,12 @@ func (c *committer) commitWithRetry(ctx context.Context, changes []store.Change,
 		callCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTimeout)
 		began := time.Now()
 		outs, err := c.store.Commit(callCtx, changes)
+		took := time.Since(began)
 		c.calls.Add(1)
-		c.nanoseconds.Add(int64(time.Since(began)))
-		cancel()
+		c.nanoseconds.Add(int64(took))
+		if cancel(); c.observe != nil {
+			c.observe(changes, took, err)
+		}
 		if err == nil && len(outs) != len(changes) {
 			return nil, fmt.Errorf("%w: %d answers to %d changes", store.ErrUnavailable, len(outs), len(changes))
 		}

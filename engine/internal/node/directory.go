@@ -82,6 +82,13 @@ func (d *Directory) Names(ctx context.Context) ([]string, error) {
 	return names, nil
 }
 
+// hasHost reports whether a district is kept on one of several machines.
+func (d *Directory) hasHost(name string) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.hosts[name] != ""
+}
+
 // group returns districts by their host, apart from those that are silent.
 func (d *Directory) group(names []string) (byHost map[string][]string, silent []string) {
 	byHost = map[string][]string{}

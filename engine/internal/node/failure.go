@@ -11,11 +11,18 @@ import (
 // logRepeatInterval is how often a failure that lasts is logged. The work is retried much more often.
 const logRepeatInterval = 15 * time.Minute
 
-// reportFailure counts a failure of background work in [Status], and logs it with the given attributes
-// unless recent shows that it was logged lately. It does nothing if err is nil or ctx has ended.
-func (n *Node) reportFailure(ctx context.Context, recent *failureLog, err error, message string, attrs ...any) {
-	if err == nil || ctx.Err() != nil {
+// reportFailure records the result of background work in a district, or in none for "". It counts a failure in
+// [Status], and logs it with the given attributes unless recent shows that it was logged lately. It does nothing if
+// ctx has ended.
+func (n *Node) reportFailure(ctx context.Context, recent *failureLog, district string, err error, message string, attrs ...any) {
+	if ctx.Err() != nil {
 		return
+	}
+	if n.stalls.record(stallKey{Background, district, recent}, 0, err); err == nil {
+		return
+	}
+	if district != "" {
+		attrs = append(attrs, "district", district)
 	}
 	n.status.failures.Add(1)
 	if recent.add(err) {

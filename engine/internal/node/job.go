@@ -41,6 +41,7 @@ func (n *Node) AddJob(job Job) { n.jobs = append(n.jobs, job) }
 func (n *Node) allJobs() []Job {
 	return append([]Job{
 		{Name: "probe", Do: n.Directory.probe, BeforeCases: true},
+		{Name: "space", Do: n.probeSpace, BeforeCases: true},
 		{Name: "papers", Do: n.sweepAttachments},
 	}, n.jobs...)
 }
@@ -65,7 +66,7 @@ func (n *Node) repeat(ctx context.Context, job Job, poll time.Duration) {
 			for again := true; again && err == nil && ctx.Err() == nil; {
 				again, err = job.Do(ctx)
 			}
-			n.reportFailure(ctx, &failures, err, "a background job failed", "job", job.Name)
+			n.reportFailure(ctx, &failures, "", err, "a background job failed", "job", job.Name)
 		})
 		select {
 		case <-ctx.Done():

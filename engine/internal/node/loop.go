@@ -71,7 +71,7 @@ type loop struct {
 func (l *loop) round(ctx context.Context, isFollowUp bool) time.Time {
 	todo, next, err := l.plan(ctx, summaryPause)
 	if !isHold(err) { // WatchClock logs a hold
-		l.reportFailure(ctx, &l.failures, err, "cannot read the pending background work", "district", "")
+		l.reportFailure(ctx, &l.failures, "", err, "cannot read the pending background work")
 	}
 	for _, w := range todo {
 		if !isFollowUp {
@@ -175,12 +175,13 @@ func (n *Node) plan(ctx context.Context, summaryLag time.Duration) (todo []*dist
 	parts, err := Gather(ctx, n.Directory, names, func(ctx context.Context, names []string) ([]outlook, error) {
 		return n.lookAt(ctx, names, now)
 	})
-	var oldest time.Time
+	timers := map[string]time.Time{}
 	for _, o := range slices.Concat(parts...) {
 		isDue := !o.timer.IsZero() && !o.timer.After(now)
 		if isDue {
-			oldest = earlier(oldest, o.timer)
+			timers[o.Name] = o.timer
 		}
+		n.stalls.record(stallKey{work: Reading, district: o.Name}, 0, nil)
 		if o.worker.observe(o.District, now, summaryLag) || isDue {
 			todo = append(todo, o.worker)
 		} else {
@@ -189,7 +190,10 @@ func (n *Node) plan(ctx context.Context, summaryLag time.Duration) (todo []*dist
 	}
 	slices.SortFunc(todo, func(a, b *districtWorker) int { return strings.Compare(a.district, b.district) })
 	if missing, failure := Missing(err); failure == nil {
-		n.status.planned.Store(&Status{Missing: missing, OldestTimer: oldest})
+		n.status.planned.Store(&Status{Missing: missing, Timers: timers})
+		for _, name := range missing {
+			n.stalls.record(stallKey{work: Reading, district: name}, 0, err)
+		}
 	} else {
 		n.status.planned.Store(&Status{Missing: names})
 	}
@@ -239,8 +243,8 @@ func (n *Node) lookAt(ctx context.Context, names []string, now time.Time) ([]out
 type Status struct {
 	// Missing are the districts that the last round could not read, sorted.
 	Missing []string
-	// OldestTimer is the earliest timer that was due in the last round, or zero.
-	OldestTimer time.Time
+	// Timers has the earliest timer of each district in which one was due in the last round. It must not be changed.
+	Timers map[string]time.Time
 	// Failures counts the rounds, the passes over a district and the calls of a [Job] that have failed.
 	Failures int64
 }
@@ -271,7 +275,7 @@ func (n *Node) workUnderLease(ctx context.Context, w *districtWorker) (again boo
 	if errors.Is(err, store.ErrFenced) { // another node holds the lease now
 		w.fence = 0
 	} else {
-		n.reportFailure(ctx, &w.failures, err, "background work failed", "district", w.district)
+		n.reportFailure(ctx, &w.failures, w.district, err, "background work failed")
 	}
 	return again
 }

@@ -92,6 +92,7 @@ type Node struct {
 	jobs               []Job        // those of AddJob
 	runs               atomic.Int32 // calls of Run in progress
 	status             status
+	stalls             stalls
 	wakeup             chan struct{}
 	wakeAt             atomic.Int64              // when the loop wakes by itself, in Unix microseconds
 	attachmentsSweptAt atomic.Pointer[time.Time] // when unattached uploads were last removed
@@ -112,7 +113,9 @@ func New(config Config) *Node {
 	}
 	n.id = uuid.New()
 	n.clock = newClock(n.Store, n.LocalNow, n.Skew)
+	n.stalls = stalls{now: n.LocalNow, directory: n.Directory, current: map[stallKey]Stall{}}
 	n.committer = newCommitter(n.Store, maxCommitters)
+	n.committer.observe = n.stalls.recordCommit
 	n.rows = newRowLoader(n.Store)
 	n.caseLocks.held = map[store.Key]*caseLock{}
 	n.workers = districtWorkers{store: n.Store, byName: map[string]*districtWorker{}}

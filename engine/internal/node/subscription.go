@@ -251,8 +251,8 @@ func (n *Node) runSubscribers(ctx context.Context, planned <-chan struct{}) {
 func (n *Node) runSubscriber(ctx context.Context, s *subscriber, starts turns) {
 	for again := true; again; again = ctx.Err() == nil && len(s.wakeup) > 0 && !s.isRunning.Swap(true) {
 		_, err := n.follow(ctx, s, sync.OnceFunc(starts.take()), true)
+		n.reportFailure(ctx, &s.failures, s.district, err, "a subscription cannot read the log", "subscription", s.sub.Name)
 		if err != nil && ctx.Err() == nil {
-			n.reportFailure(ctx, &s.failures, err, "a subscription cannot read the log", "subscription", s.sub.Name, "district", s.district)
 			sleep(ctx, n.Lease/claimPolls)
 		}
 		s.isRunning.Store(false)

@@ -1,0 +1,148 @@
+package postgres
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// How long each trouble may last before somebody must act.
+const (
+	stallGrace   = 20 * time.Second // a commit that waits for a standby, a locked district, a worker at fault
+	standbyGrace = 5 * time.Minute  // no standby is synchronous
+	vacuumGrace  = 30 * time.Minute
+)
+
+const (
+	// standbyMemory is how long a standby that has gone is missed.
+	standbyMemory = 24 * time.Hour
+	// probeInterval is how often a server with a synchronous standby gets a commit, and probeWait how long Alerts waits for it.
+	probeInterval = 10 * time.Second
+	probeWait     = 200 * time.Millisecond
+)
+
+// watch is what [Store.Alerts] remembers between its calls.
+type watch struct {
+	mu                  sync.Mutex
+	firstSeen           map[string]time.Time // of the troubles that have no start time, by a key
+	probedAt, standbyAt time.Time
+}
+
+// Alerts lists the troubles of the server that stop writes, endanger them or slow them down: a synchronous standby that
+// does not answer or is missing, a district that another session keeps locked, whatever blocks vacuum, and on Citus the
+// workers that do not answer or have unsafe settings. With an error it returns those that it has found so far.
+//
+// Call it every few seconds, because most troubles are timed from the first call that saw them. If commits wait for a
+// standby, it commits an empty message every ten seconds, about 100 bytes of WAL, so that an idle server finds out too.
+// It writes nothing else. On Citus it finds no locked district; the engine does, at the first write.
+func (s *Store) Alerts(ctx context.Context) (all []view.Alert, err error) {
+	s.watch.mu.Lock()
+	defer s.watch.mu.Unlock()
+	now, seen := s.wall(), map[string]time.Time{}
+	// addTimed adds an alert whose Left is its grace. key identifies the trouble from one call to the next.
+	addTimed := func(a view.Alert, key string) {
+		since, ok := s.watch.firstSeen[key]
+		if !ok {
+			since = now
+		}
+		seen[key], a.Left = since, a.Left-now.Sub(since)
+		all = append(all, a)
+	}
+
+	v, err := s.readServer(ctx)
+	if err != nil {
+		return nil, err
+	}
+	waited, err := s.waitForStandby(ctx, v, now)
+	if err != nil {
+		return nil, err
+	}
+	if waited > 0 {
+		all = append(all, view.Alert{What: "write_standby", Left: stallGrace - waited, Cause: standbySilent, Remedy: standbyRemedy})
+	}
+	if v.standbys > 0 {
+		s.watch.standbyAt = now
+	}
+	if !v.waitsForStandby && now.Sub(s.watch.standbyAt) < standbyMemory {
+		addTimed(noSynchronousStandby, "standby")
+	}
+
+	var locks []struct {
+		Name, XID string
+		PID       int64
+	}
+	if !s.distributed {
+		if err := s.all(ctx, &locks, sqlLockedDistricts); err != nil {
+			return all, err
+		}
+	}
+	for _, l := range locks {
+		addTimed(view.LockAlert(l.Name, stallGrace, fmt.Errorf("the backend with pid %d holds the lock", l.PID)), "lock "+l.Name+" "+l.XID)
+	}
+
+	workers, err := s.CheckWorkers(ctx)
+	if err != nil {
+		return all, err
+	}
+	for _, w := range workers {
+		a := noSynchronousStandby
+		if w.Alarm {
+			a = view.Alert{What: "worker", Left: stallGrace, Remedy: followTheLog, Cause: i18n.Textf("Một máy thợ Citus gặp sự cố: %v.", "A worker of Citus is at fault: %v.", w.Why)}
+		}
+		a.Err = errors.New(w.Text().EN)
+		addTimed(a, w.Name)
+	}
+	s.watch.firstSeen = seen
+
+	blockers, err := s.Health(ctx)
+	for _, b := range blockers {
+		if b.held > 0 {
+			all = append(all, view.Alert{
+				What: "vacuum", Left: vacuumGrace - b.held, Remedy: followTheLog, Err: errors.New(b.Text().EN),
+				Cause: i18n.T("PostgreSQL không dọn được dòng chết, nên chậm dần.", "PostgreSQL cannot remove dead rows, and is getting slower."),
+			})
+		}
+	}
+	return all, err
+}
+
+// waitForStandby returns how long the oldest commit has waited for a standby. If none waits, it starts one when a probe
+// is due. So a silent standby costs one connection of the server, and no more. The caller holds s.watch.mu.
+func (s *Store) waitForStandby(ctx context.Context, v server, now time.Time) (time.Duration, error) {
+	if !v.waitsForStandby {
+		return 0, nil
+	}
+	var seconds float64
+	if err := s.get(ctx, &seconds, sqlAsLogin+sqlStandbyWait); err != nil {
+		return 0, err
+	}
+	if seconds == 0 && now.Sub(s.watch.probedAt) >= probeInterval {
+		s.watch.probedAt = now
+		ctx, cancel := context.WithTimeout(ctx, probeWait)
+		defer cancel()
+		_, _ = call[string](ctx, s, sqlProbe) // if it waits, the next call sees that
+	}
+	return time.Duration(seconds * float64(time.Second)), nil
+}
+
+var (
+	standbySilent = i18n.T("Không ghi được gì, vì máy dự phòng đồng bộ của cơ sở dữ liệu không trả lời.",
+		"Nothing can be saved, because the database's synchronous standby does not answer.")
+	standbyRemedy = i18n.T(
+		"Người vận hành khôi phục máy dự phòng hoặc đường truyền. Muốn làm việc tạm không có nó thì xóa synchronous_standby_names; sau đó không được chuyển sang máy ấy.",
+		"The operator restores the standby or its network. To work without it, clear synchronous_standby_names, and do not promote it afterwards.")
+	followTheLog = i18n.T("Người vận hành máy chủ xem nhật ký máy chủ, nơi ghi rõ cần sửa gì.", "The server's operator reads the server log, which names what to fix.")
+
+	noSynchronousStandby = view.Alert{
+		What: "standby", Left: standbyGrace,
+		Cause: i18n.T("Không máy dự phòng nào đồng bộ, nên chuyển sang máy dự phòng có thể mất việc đã xác nhận.",
+			"No standby of the database is synchronous, so a failover can lose acknowledged work."),
+		Remedy: i18n.T("Người vận hành đặt synchronous_standby_names sau khi máy dự phòng đã theo kịp.",
+			"The operator sets synchronous_standby_names once a standby has caught up."),
+	}
+)

@@ -1,0 +1,216 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io/fs"
+	"maps"
+	"math"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Everything that can expire or stall is a [view.Alert] in one list. The gauge motcua_seconds_left, the log, the
+// administration page and /readyz all show that list.
+
+const (
+	// watchInterval is how often a running server reads the list.
+	watchInterval = 10 * time.Second
+	// sourceTimeout is how long a source may take, and sourceGrace how long it may fail before that is an alert itself.
+	sourceTimeout = 10 * time.Second
+	sourceGrace   = 25 * time.Second
+	// alertLogInterval is how often an alert that stays due is logged.
+	alertLogInterval = time.Hour
+	// maxLoggedAlerts is how many alerts of one kind are logged at a time. Each district of a country may have one.
+	maxLoggedAlerts = 20
+)
+
+// alertSource reads some of the alerts. Sources are read independently, so one that hangs delays no other.
+type alertSource struct {
+	survey survey[[]view.Alert]
+	// read may return some alerts together with an error. failure is the alert for that error.
+	read    func(context.Context) ([]view.Alert, error)
+	failure view.Alert
+
+	mu       sync.Mutex
+	passedAt time.Time // when it was last read without an error
+	err      error
+}
+
+// watch adds a source of alerts. It must be called before [Server.Run]. An error of read becomes the alert failure.
+func (s *Server) watch(failure view.Alert, read func(context.Context) ([]view.Alert, error)) {
+	s.sources = append(s.sources, &alertSource{read: read, failure: failure, survey: survey[[]view.Alert]{maxRest: watchInterval / 2}})
+}
+
+// The failures of sources.
+var (
+	databaseFailure = view.Alert{
+		What:  "database",
+		Cause: i18n.T("Máy chủ không dùng được cơ sở dữ liệu, hoặc một phần của nó.", "The server cannot use the database, or a part of it."),
+		Remedy: i18n.T("Người vận hành máy chủ kiểm tra cơ sở dữ liệu, mạng và đồng hồ. Không cần khởi động lại máy chủ.",
+			"The server's operator checks the database, the network and the clocks. The server needs no restart."),
+	}
+	attachmentsFailure = view.Alert{
+		What:  "attachments",
+		Cause: i18n.T("Không nộp và không mở được tệp đính kèm. Các việc khác vẫn làm được.", "Attachments cannot be uploaded or opened. All other work goes on."),
+		Remedy: i18n.T("Người vận hành máy chủ kiểm tra thư mục hoặc bucket của --papers.",
+			"The server's operator checks the folder or the bucket of --papers."),
+	}
+	diskFailure = view.Alert{
+		What:   "disk",
+		Cause:  i18n.T("Một ổ đĩa của máy chủ không trả lời.", "One of the server's disks does not answer."),
+		Remedy: i18n.T("Người vận hành máy chủ kiểm tra các ổ đĩa và thư mục mạng.", "The server's operator checks the disks and network folders."),
+	}
+)
+
+// addSources adds the sources that need nothing but the backend.
+func (s *Server) addSources() {
+	s.watch(databaseFailure, func(ctx context.Context) ([]view.Alert, error) { return admin.Alerts(ctx, s.Engine) })
+	s.watch(attachmentsFailure, func(ctx context.Context) ([]view.Alert, error) { return nil, admin.CheckAttachments(ctx, s.Engine) })
+	s.watch(diskFailure, s.diskAlerts)
+	if s.backups.Folder != "" {
+		s.watch(diskFailure, func(context.Context) ([]view.Alert, error) { return []view.Alert{s.backups.alert(time.Now())}, nil })
+	}
+	if pg := s.backend.Postgres; pg != nil {
+		s.watch(databaseFailure, pg.Alerts)
+	}
+}
+
+// refresh reads the source, and keeps its error.
+func (a *alertSource) refresh(ctx context.Context) []view.Alert {
+	ctx, cancel := context.WithTimeout(ctx, sourceTimeout)
+	defer cancel()
+	found, err := a.read(ctx)
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.err = err; err == nil {
+		a.passedAt = time.Now()
+	}
+	return found
+}
+
+// failing returns the source's failure, if its last reading has failed or the present one hangs. A source that has
+// never passed gets no grace.
+func (a *alertSource) failing() (_ view.Alert, isFailing bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	failure := a.failure
+	if failure.Err = a.err; a.err == nil && a.survey.runningFor() > sourceTimeout {
+		failure.Err = errors.New("the check does not return")
+	}
+	if failure.Left = view.AtOnce; !a.passedAt.IsZero() {
+		failure.Left = sourceGrace - time.Since(a.passedAt)
+	}
+	return failure, failure.Err != nil
+}
+
+// Alerts returns everything that can expire or has stalled, the most urgent first. It waits a few seconds at most, and
+// uses the previous reading of whatever takes longer.
+func (s *Server) Alerts(ctx context.Context) (all []view.Alert) {
+	var readings []func(context.Context) []view.Alert
+	for _, source := range s.sources {
+		readings = append(readings, source.survey.start(source.refresh, s.isServing.Load()))
+	}
+	ctx, cancel := context.WithTimeout(ctx, surveyWait)
+	defer cancel()
+	for i, source := range s.sources {
+		all = append(all, readings[i](ctx)...)
+		if failure, isFailing := source.failing(); isFailing {
+			all = append(all, failure)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b view.Alert) int {
+		return cmp.Or(cmp.Compare(a.Left, b.Left), cmp.Compare(a.District, b.District))
+	})
+	// Commits that wait for a standby keep their locks, so the other alerts about writes would mislead.
+	isStandbySilent := slices.ContainsFunc(all, func(a view.Alert) bool { return a.What == "write_standby" && a.IsDue() })
+	type line struct {
+		alertKey
+		cause string
+	}
+	seen := map[line]bool{} // several sources may find the same trouble
+	return slices.DeleteFunc(all, func(a view.Alert) bool {
+		l := line{alertKey{a.What, a.District}, a.Cause.EN}
+		isRepeated := seen[l]
+		seen[l] = true
+		return isRepeated || isStandbySilent && (a.What == "write" || a.What == "write_lock")
+	})
+}
+
+// secondsLeft returns the time that an alert has left in whole seconds, which are negative exactly if it is due.
+func secondsLeft(a view.Alert) float64 { return math.Floor(a.Left.Seconds()) }
+
+// diskAlerts returns an alert for each of the backend's folders whose disk is nearly full. For a folder that is not
+// created yet, that is the disk of its parent.
+func (s *Server) diskAlerts(context.Context) (all []view.Alert, _ error) {
+	for _, use := range slices.Sorted(maps.Keys(s.backend.Folders)) {
+		folder := s.backend.Folders[use]
+		free, size, err := diskSpace(folder)
+		for errors.Is(err, fs.ErrNotExist) && filepath.Dir(folder) != folder {
+			folder = filepath.Dir(folder)
+			free, size, err = diskSpace(folder)
+		}
+		if err == nil && free < size/10 {
+			all = append(all, view.Alert{
+				What: "disk", Left: view.AtOnce,
+				Cause:  i18n.Textf("Ổ đĩa giữ %v còn trống chưa đến một phần mười.", "Less than a tenth of the disk that holds %v is free.", folderTitles[use]),
+				Remedy: i18n.T("Giải phóng chỗ hoặc tăng dung lượng ổ đĩa.", "Free some space, or enlarge the disk."),
+			})
+		}
+	}
+	return all, nil
+}
+
+// folderTitles name what the keys of Backend.Folders stand for.
+var folderTitles = map[string]i18n.Text{
+	"database": i18n.T("cơ sở dữ liệu", "the database"),
+	"papers":   i18n.T("tệp đính kèm", "the attachments"),
+	"backups":  i18n.T("bản sao lưu", "the backups"),
+}
+
+// alertKey identifies the alerts of one kind in one district.
+type alertKey struct{ what, district string }
+
+// logAlerts logs each alert when it falls due, once an hour while it stays so, and when it has ended, until ctx ends.
+func (s *Server) logAlerts(ctx context.Context) {
+	loggedAt := map[alertKey]map[string]time.Time{} // then by cause
+	for ctx.Err() == nil {
+		due, count := map[alertKey]map[string]time.Time{}, map[string]int{}
+		for _, a := range s.Alerts(ctx) {
+			k := alertKey{a.What, a.District}
+			if !a.IsDue() || ctx.Err() != nil {
+				break
+			}
+			at := loggedAt[k][a.Cause.EN]
+			if time.Since(at) >= alertLogInterval {
+				if count[a.What]++; count[a.What] > maxLoggedAlerts {
+					continue // the next round logs it
+				}
+				at = time.Now()
+				s.Log.ErrorContext(ctx, "somebody must act", "what", a.What, "district", a.District, "seconds_left", int64(secondsLeft(a)),
+					"cause", a.Cause.EN, "remedy", a.Remedy.EN, "error", a.Err)
+			}
+			if due[k] == nil {
+				due[k] = map[string]time.Time{}
+			}
+			due[k][a.Cause.EN] = at
+		}
+		for k := range loggedAt {
+			if due[k] == nil && ctx.Err() == nil {
+				s.Log.InfoContext(ctx, "an alert has ended", "what", k.what, "district", k.district)
+			}
+		}
+		loggedAt = due
+		select {
+		case <-ctx.Done():
+		case <-time.After(watchInterval):
+		}
+	}
+}

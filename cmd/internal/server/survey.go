@@ -1,0 +1,72 @@
+package server
+
+import (
+	"context"
+	"sync"
+	"time"
+)
+
+// Limits of a survey.
+const (
+	surveyRest    = 50              // times its duration, so that surveys take 2 % of the time
+	surveyWait    = 3 * time.Second // of a caller, who then gets the result before
+	surveyTimeout = 2 * time.Minute
+)
+
+// survey holds the result of a reading that is costly or may hang. A ward's results are always fresh, and a country's
+// are not read for each caller. At most one reading runs at a time. It is safe for concurrent use.
+type survey[T any] struct {
+	maxRest time.Duration // however long a reading took
+
+	mu      sync.Mutex
+	result  T
+	running chan struct{} // closed when the running reading ends; nil if none runs
+	began   time.Time
+	next    time.Time
+}
+
+// start begins a reading, unless one runs or, with mayRest, the last is recent. It returns a function that waits for
+// the reading until its context ends, and returns the latest result.
+func (s *survey[T]) start(read func(context.Context) T, mayRest bool) (latest func(context.Context) T) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if now := time.Now(); s.running == nil && !(mayRest && now.Before(s.next)) {
+		s.running, s.began = make(chan struct{}), now
+		go s.run(read)
+	}
+	running := s.running
+	if time.Since(s.began) > surveyWait { // it hangs, and callers need not all wait for it
+		running = nil
+	}
+	return func(ctx context.Context) T {
+		if running != nil {
+			select {
+			case <-running:
+			case <-ctx.Done():
+			}
+		}
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		return s.result
+	}
+}
+
+func (s *survey[T]) run(read func(context.Context) T) {
+	ctx, cancel := context.WithTimeout(context.Background(), surveyTimeout)
+	defer cancel()
+	result := read(ctx)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	close(s.running)
+	s.result, s.running, s.next = result, nil, time.Now().Add(min(surveyRest*time.Since(s.began), s.maxRest))
+}
+
+// runningFor returns how long the present reading has run, or 0.
+func (s *survey[T]) runningFor() time.Duration {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.running == nil {
+		return 0
+	}
+	return time.Since(s.began)
+}

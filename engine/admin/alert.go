@@ -1,0 +1,127 @@
+package admin
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// When somebody must act.
+const (
+	timerGrace     = 5 * time.Minute     // after a timer fell due
+	calendarNotice = 30 * 24 * time.Hour // before the decided days off end
+	lossNotice     = 24 * time.Hour      // for this long after work may have been lost
+)
+
+// Alerts lists what can expire or has stalled in the engine and its plugins, in all districts and in no order. Somebody
+// must act on those that are due. The alerts about writes, timers and background work describe what this engine has
+// seen, so ask every engine that runs.
+//
+// Alerts checks no right and writes nothing. It leaves out what it cannot read of single districts. If the store fails
+// as a whole, it returns the alerts that need no store together with the error.
+func Alerts(ctx context.Context, e *engine.Engine) (all []view.Alert, err error) {
+	host := core.HostOf(e)
+	now, err := host.Now(ctx)
+	if err == nil {
+		all, err = storedAlerts(ctx, host, now)
+		for district, due := range host.Node.Status().Timers {
+			all = append(all, view.Alert{
+				What: "timers", District: district, Left: timerGrace - now.Sub(due),
+				Cause: i18n.T("Việc hẹn giờ đã đến hạn mà chưa chạy. Thời hạn vẫn đúng, nhưng cảnh báo và bước tự động đến muộn.",
+					"Timers are due and have not fired. Due dates stay right, but warnings and automatic moves come late."),
+				Remedy: readTheLog,
+			})
+		}
+	}
+	for _, s := range host.Node.Stalls() {
+		a := stallAlerts[s.Work]
+		a.District, a.Left, a.Err = s.District, a.Left-s.Last.Sub(s.Since), s.Err
+		if s.Work == node.Committing && errors.Is(s.Err, store.ErrLocked) {
+			a = view.LockAlert(a.District, a.Left, a.Err)
+		}
+		all = append(all, a)
+	}
+	return all, err
+}
+
+var readTheLog = i18n.T("Người vận hành máy chủ tìm lỗi trong nhật ký máy chủ.", "The server's operator finds the error in the server log.")
+
+// stallAlerts describe each kind of stalled work. Left is how long it may fail, which for writes is longer than a
+// failover takes.
+var stallAlerts = map[node.Work]view.Alert{
+	node.Committing: {
+		What: "write", Left: 25 * time.Second, Remedy: readTheLog,
+		Cause: i18n.T("Không ghi được thay đổi nào của hồ sơ.", "No change to a case can be saved."),
+	},
+	node.Growing: {
+		What: "write_disk", Left: view.AtOnce,
+		Cause: i18n.T("Ổ đĩa của cơ sở dữ liệu đã đầy, nên không ghi được.", "The database's disk is full, so nothing can be saved."),
+		Remedy: i18n.T("Giải phóng chỗ hoặc tăng dung lượng ổ đĩa, nhưng không xóa tệp nào của cơ sở dữ liệu. Sau đó công việc tự tiếp tục.",
+			"Free some space or enlarge the disk, but delete no file of the database. Work then resumes by itself."),
+	},
+	node.Reading: {
+		What: "district", Left: 30 * time.Second,
+		Cause: i18n.T("Không đọc được dữ liệu của địa phương.", "The district's data cannot be read."),
+		Remedy: i18n.T("Người vận hành máy chủ kiểm tra máy cơ sở dữ liệu giữ địa phương này.",
+			"The server's operator checks the database machine that holds this district."),
+	},
+	node.Background: {
+		What: "background", Left: 15 * time.Minute, Remedy: readTheLog,
+		Cause: i18n.T("Việc chạy nền liên tục gặp lỗi.", "Background work keeps failing."),
+	},
+}
+
+// storedAlerts returns the alerts about the clock and the registers, and those of the plugins.
+func storedAlerts(ctx context.Context, host *core.Host, now time.Time) (all []view.Alert, err error) {
+	hold, err := host.Hold(ctx)
+	if hold != nil {
+		all = append(all, view.Alert{
+			What: "clock", Left: view.AtOnce, Err: errors.New(hold.Doubt().EN),
+			Cause: i18n.T("Đồng hồ của máy đã nhảy, nên hệ thống tạm không ghi gì.", "The system clock has jumped, so nothing is recorded for now."),
+			Remedy: i18n.T("Chỉnh lại đồng hồ. Nếu đồng hồ đúng, hãy xác nhận ngày giờ.",
+				"Correct the clock. If it is right, confirm the date and time."),
+		})
+	}
+	if err != nil {
+		return all, err
+	}
+	logs, err := host.Node.Logs(ctx)
+	if _, err = node.Missing(err); err != nil {
+		return all, tenant.Wrap(err)
+	}
+	outlines, outlineErr := host.Node.Outlines(ctx, logs)
+	for _, o := range outlines {
+		if o.HasLeft || o.ContinuedBy != "" {
+			continue
+		}
+		if !o.DecidedUntil.IsZero() {
+			year := o.DecidedUntil.Add(24 * time.Hour).Year() // it is a local midnight
+			all = append(all, view.Alert{
+				What: "calendar", District: o.District, Left: o.DecidedUntil.Sub(now) - calendarNotice,
+				Cause: i18n.Textf("Chưa có lịch nghỉ năm %d, nên thời hạn trong năm ấy chỉ là tạm tính.",
+					"The days off of %d are missing, so due dates in that year are provisional.", year),
+				Remedy: i18n.T("Nhập lịch nghỉ ngay khi được công bố.", "Enter the days off as soon as they are announced."),
+			})
+		}
+		if age := now.Sub(o.LastLoss); age < lossNotice {
+			all = append(all, view.Alert{
+				What: "loss", District: o.District, Left: min(-age, view.AtOnce),
+				Cause: i18n.T("Cơ sở dữ liệu đã quay về một thời điểm trước, nên việc đã xác nhận có thể bị mất.",
+					"The database has gone back in time, so acknowledged work may be lost."),
+				Remedy: i18n.T("Làm lại việc của những giờ bị mất, trước hết là thu hồi khóa truy cập, đặt lại mật khẩu và xóa dữ liệu cá nhân.",
+					"Repeat the work of the lost hours, beginning with revoked tokens, password resets and erasures."),
+			})
+		}
+	}
+	ofPlugins, err := host.Hooks().Alerts(ctx, now)
+	_, err = node.Missing(err)
+	return append(all, ofPlugins...), errors.Join(tenant.Wrap(outlineErr), tenant.Wrap(err))
+}

@@ -1,0 +1,139 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// Work is a kind of work that can stall.
+type Work uint8
+
+// The kinds of work.
+const (
+	// Committing is writing the changes of cases.
+	Committing Work = iota
+	// Growing is any write that needs more space on the database's disk.
+	Growing
+	// Reading is reading a district while other districts answer.
+	Reading
+	// Background is a pass over a district, a subscription's reading of a log, or a call of a [Job].
+	Background
+)
+
+// Stall is work that has failed on every attempt since some time.
+type Stall struct {
+	Work Work
+	// District is "" if the work concerns no single district.
+	District string
+	// Since is when the first of those attempts began, and Last when the latest failed with Err. Both are read from
+	// Config.LocalNow.
+	Since, Last time.Time
+	Err         error
+}
+
+// stallMemory is how long a stall lasts without another attempt. Work that nobody repeats is no longer waiting.
+const stallMemory = 2 * time.Minute
+
+// stallKey identifies a piece of work. source tells the pieces of background work apart.
+type stallKey struct {
+	work     Work
+	district string
+	source   *failureLog
+}
+
+// stalls records which work is failing. It is safe for concurrent use.
+type stalls struct {
+	now       func() time.Time
+	directory *Directory
+
+	mu       sync.Mutex
+	current  map[stallKey]Stall
+	probedAt time.Time
+}
+
+// record records the result of an attempt that took some time.
+func (s *stalls) record(k stallKey, took time.Duration, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err == nil {
+		delete(s.current, k)
+		return
+	}
+	now := s.now()
+	began := now.Add(-took)
+	if errors.Is(err, store.ErrNoSpace) {
+		if k = (stallKey{work: Growing, district: k.district}); !s.directory.hasHost(k.district) {
+			k.district = "" // all districts are on that disk
+		}
+	}
+	if earlier, ok := s.current[k]; ok && !earlier.isOver(now) {
+		began = earlier.Since
+	}
+	s.current[k] = Stall{Work: k.work, District: k.district, Since: began, Last: now, Err: err}
+}
+
+// recordCommit records the result of a call of Commit. The failure of a batch that mixes districts is blamed on none,
+// because each is then sent alone.
+func (s *stalls) recordCommit(changes []store.Change, took time.Duration, err error) {
+	first := changes[0].Row.District
+	switch {
+	case err == nil:
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		for i := 0; len(s.current) > 0 && i < len(changes); i++ {
+			delete(s.current, stallKey{work: Committing, district: changes[i].Row.District})
+		}
+	case !slices.ContainsFunc(changes, func(c store.Change) bool { return c.Row.District != first }):
+		s.record(stallKey{work: Committing, district: first}, took, err)
+	}
+}
+
+// isOver reports whether nobody has repeated the work for stallMemory. Only [Node.probeSpace] ends a stall of [Growing].
+func (s Stall) isOver(now time.Time) bool { return s.Work != Growing && now.Sub(s.Last) > stallMemory }
+
+// Stalls returns the work of this node that is failing, in no order. It asks no store.
+func (n *Node) Stalls() []Stall {
+	n.stalls.mu.Lock()
+	defer n.stalls.mu.Unlock()
+	now := n.LocalNow()
+	maps.DeleteFunc(n.stalls.current, func(_ stallKey, s Stall) bool { return s.isOver(now) })
+	return slices.Collect(maps.Values(n.stalls.current))
+}
+
+// A full disk is probed once in every spaceProbeInterval, with a write of spaceProbeBytes.
+const (
+	spaceProbeInterval = 10 * time.Second
+	spaceProbeBytes    = 1 << 20
+)
+
+// probeSpace ends a stall of [Growing] once the disk takes a large write. A commit that succeeds proves nothing,
+// because it may fit into space that the database has already.
+func (n *Node) probeSpace(ctx context.Context) (again bool, err error) {
+	var full []stallKey
+	n.stalls.mu.Lock()
+	if time.Since(n.stalls.probedAt) >= spaceProbeInterval {
+		for k := range n.stalls.current {
+			if k.work == Growing {
+				full, n.stalls.probedAt = append(full, k), time.Now()
+			}
+		}
+	}
+	n.stalls.mu.Unlock()
+	for _, k := range full {
+		district, filler := cmp.Or(k.district, kv.WholeStore), make([]byte, spaceProbeBytes)
+		rand.Read(filler) // never fails; a database would compress anything regular
+		if kv.Probe.PutBytes(ctx, n.Store, district, "", filler) == nil && kv.Probe.Delete(ctx, n.Store, district, "") == nil {
+			n.stalls.record(k, 0, nil)
+		}
+	}
+	return false, nil
+}
