@@ -425,6 +425,8 @@ func (p *probed) questions() []question {
 		{"LoadDistrict, for a date", changing, load(p.file, admin.LoadOptions{On: April})},
 		{"LoadDistrict, that continues the ward", changing | refused, load(OtherWard+"continues: [ward]\n", admin.LoadOptions{})},
 		{"ConfirmClock", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return admin.For(c).ConfirmClock(ctx, probeTime, nil) }},
+		{"Approval", 0, func(ctx ctx, c client, _ string) (any, error) { return admin.For(c).Approval(ctx) }},
+		{"Approve", changing, func(ctx ctx, c client, _ string) (any, error) { return admin.For(c).Approve(ctx, "") }},
 		{"Settings", 0, func(ctx ctx, c client, _ string) (any, error) { return notification.For(c).Settings(ctx, "") }},
 		{"Settings, of Chi", 0, func(ctx ctx, c client, _ string) (any, error) { return notification.For(c).Settings(ctx, "chi") }},
 		{"SetSettings", changing, func(ctx ctx, c client, _ string) (any, error) {

@@ -131,6 +131,6 @@ func (r runner) Sandbox(ctx context.Context, scratch store.Store) (*Engine, erro
 	if err != nil {
 		return nil, err
 	}
-	sandbox.isTrial = true
+	sandbox.node.IsTrial = true
 	return sandbox, nil
 }

@@ -114,7 +114,7 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 		return Result{}, cmp.Or[error](err, errs.NoCase(r.key.Case.String()))
 	}
 
-	if r.newCase != nil && !c.isTrial {
+	if r.newCase != nil && !c.node.IsTrial {
 		if err := cmp.Or(c.checkOpening(tx.Loaded.Machine), checkInForce(tx.Loaded.Machine, tx.Loaded.Calendar.DateOf(r.now))); err != nil {
 			return Result{}, err
 		}

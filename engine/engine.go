@@ -26,8 +26,6 @@ type Engine struct {
 	store    store.Store
 	node     *node.Node
 	hooks    hook.List
-	// isTrial is set in an engine that tries a draft, which may be dated in the future.
-	isTrial bool
 	*caches
 	uploads *uploadLedger
 	scans   scanSchedule

@@ -13,7 +13,7 @@ func (e *Engine) guard() node.Guard {
 	return node.Guard{Begun: func(state *register.State) {
 		epoch := describe.LastEpoch(state)
 		e.config.Log.Warn("an epoch has begun: "+epoch.Message().EN, "district", epoch.District, "epoch", epoch.ID,
-			"cause", epoch.Cause, "since", epoch.Since, "position", epoch.Position)
+			"cause", epoch.Cause, "since", epoch.Since, "position", epoch.Position, "awaits_approval", epoch.AwaitsApproval)
 		if e.config.OnEpoch != nil {
 			e.config.OnEpoch(epoch)
 		}

@@ -36,6 +36,7 @@ const (
 	OpDistrictLoad       Operation = "district.load"
 	OpDistrictErase      Operation = "district.erase"
 	OpClockConfirm       Operation = "clock.confirm"
+	OpEpochApprove       Operation = "epoch.approve"
 	OpCaseList           Operation = "case.list"
 	OpCaseShow           Operation = "case.show"
 	OpCasePersonal       Operation = "case.personal"
@@ -53,7 +54,6 @@ const (
 	OpTokenService       Operation = "token.service"
 	OpTokenList          Operation = "token.list"
 	OpTokenRevoke        Operation = "token.revoke"
-	OpTokenApprove       Operation = "token.approve"
 	OpPasswordChange     Operation = "password.change"
 	OpPasswordReset      Operation = "password.reset"
 	OpWebhookList        Operation = "webhook.list"
@@ -108,6 +108,7 @@ var Rights = []Right{
 	{OpDistrictLoad, i18n.T("Nạp tệp địa phương", "Load a district file"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpDistrictErase, i18n.T("Xóa họ tên của một người", "Erase a person's name"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpClockConfirm, i18n.T("Xác nhận đồng hồ của máy chủ", "Confirm the server's clock"), ReachNothing, ReachNothing, ReachNothing, ReachAllDistricts},
+	{OpEpochApprove, i18n.T("Duyệt dữ liệu đã khôi phục", "Approve a restored database"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpCaseList, i18n.T("Tra cứu, xem danh sách hồ sơ", "List and find cases"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
 	{OpCaseShow, i18n.T("Xem quá trình và thời hạn của hồ sơ", "See a case's history and time limits"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
 	{OpCasePersonal, i18n.T("Xem dữ liệu cá nhân, lý do và giấy tờ trong hồ sơ", "See a case's personal data, reasons and papers"), ReachUnits, ReachUnits, ReachDistrict, ReachNothing},
@@ -125,7 +126,6 @@ var Rights = []Right{
 	{OpTokenService, i18n.T("Cấp, xem, thu hồi khóa truy cập của dịch vụ", "Issue, list and revoke the tokens of services"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpTokenList, i18n.T("Xem khóa truy cập", "List tokens"), ReachOwn, ReachOwn, ReachOwn, ReachDistrict},
 	{OpTokenRevoke, i18n.T("Thu hồi khóa truy cập", "Revoke a token"), ReachOwn, ReachOwn, ReachOwn, ReachDistrict},
-	{OpTokenApprove, i18n.T("Duyệt lại khóa truy cập sau khi khôi phục dữ liệu", "Approve a token again after a restore"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpPasswordChange, i18n.T("Đổi mật khẩu của mình", "Change your own password"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
 	{OpPasswordReset, i18n.T("Cấp liên kết đặt mật khẩu", "Issue a link to set a password"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpNotificationChoose, i18n.T("Xem, chọn các thông báo muốn nhận", "See and choose which notices to get"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},

@@ -25,8 +25,8 @@ type Roster struct {
 	People map[string]organisation.Person
 	// Timeline has the units and posts at any time.
 	Timeline *organisation.Timeline
-	// Epoch is the id of the district's latest epoch, or "". A credential from another epoch may have been revoked in
-	// the hours that were lost; see BeginEpoch of package backup.
+	// Epoch is the id of the district's latest epoch that has signed everybody out, or "". A credential from another
+	// epoch may have been revoked in the hours that were lost; see package backup.
 	Epoch string
 	// Zone is the district's local time.
 	Zone calendar.Zone
@@ -63,7 +63,7 @@ func (e *Engine) Officers(ctx context.Context, district string) (all Officers, e
 			return nil, err
 		}
 		e.node.Districts.PinEpoch(ctx, state)
-		all[name] = Roster{Title: names.District, Organisation: state.Timeline.Latest(), People: names.Officers, Timeline: state.Timeline, Epoch: state.Epoch().ID, Zone: state.Zone()}
+		all[name] = Roster{Title: names.District, Organisation: state.Timeline.Latest(), People: names.Officers, Timeline: state.Timeline, Epoch: state.LastSignOut().ID, Zone: state.Zone()}
 	}
 	return all, nil
 }

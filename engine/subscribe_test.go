@@ -152,6 +152,7 @@ func TestASubscriptionGoesOnInARestoredDatabase(t *testing.T) {
 
 	b = restored.Subscribe("mail", nil)
 	restored.MustDo(id, "pass", "binh", Monday.Add(time.Minute))
+	restored.Approve()
 	Must(t, restored.RunOnce(ctx))
 	b.Want(t, stuck, "opened")
 	if e := b.Want(t, id, "moved")[0]; e.Entry.Seq != lost.Entry.Seq || e.ID == lost.ID {

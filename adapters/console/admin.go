@@ -42,6 +42,7 @@ func (s *server) mountAdmin(mux *http.ServeMux) {
 		"GET /admin/{change}":      (*administration).change,
 		"POST /admin/{change}":     (*administration).change,
 		"POST /admin/cancellation": (*administration).cancelPlan,
+		"POST /admin/approval":     (*administration).approve,
 		"GET /admin/invitation":    (*administration).invite,
 		"POST /admin/invitation":   (*administration).invite,
 		"GET /admin/tokens":        (*administration).tokens,
@@ -115,6 +116,7 @@ func (a *administration) newAdminLayout(title string) adminLayout {
 // adminPage lists what an administrator can change.
 type adminPage struct {
 	adminLayout
+	Approval    *approvalForm
 	Sections    []adminSection
 	Staff, Runs int
 	HasVacancy  bool
@@ -164,6 +166,9 @@ func (a *administration) showAdmin() (err error) {
 	}
 	if s := a.serverSection(); s.Rows != nil {
 		p.Sections = append(p.Sections, s)
+	}
+	if p.Approval, err = a.newApprovalForm(); err != nil {
+		return err
 	}
 	if p.History, err = a.history(5, 0); err != nil {
 		return err

@@ -43,7 +43,7 @@ func (a *administration) showPrograms(p *programsPage, err error) error {
 	return a.render(status, "admin_programs.html", p)
 }
 
-// tokens lists the tokens. A POST first revokes or approves one, or makes one for a service.
+// tokens lists the tokens. A POST first revokes one, or makes one for a service.
 func (a *administration) tokens() error {
 	form, err := a.newInputs()
 	if err != nil {
@@ -59,8 +59,6 @@ func (a *administration) tokens() error {
 	switch p.Inputs = form.all; {
 	case form.posted.Has("revoke"):
 		err = account.RevokeToken(a.ctx(), district, form.posted.Get("revoke"))
-	case form.posted.Has("approve"):
-		err = account.ApproveToken(a.ctx(), district, form.posted.Get("approve"))
 	case form.posted != nil:
 		var token view.Token
 		token, err = account.NewServiceToken(a.ctx(), district, service, life)
@@ -78,7 +76,7 @@ func (a *administration) tokens() error {
 			row.Detail += "; " + s.Describe(a.lang)
 		}
 		if t.IsSuspended {
-			row.Warning, row.Buttons = a.say("Tạm ngừng", "Suspended"), []view.Choice{{Value: "approve", Title: a.say("Duyệt lại", "Approve again")}}
+			row.Warning = a.say("Tạm ngừng đến khi dữ liệu được duyệt", "Suspended until the database is approved")
 		}
 		row.Buttons = append(row.Buttons, view.Choice{Value: "revoke", Title: a.say("Thu hồi", "Revoke")})
 		p.Rows = append(p.Rows, row)

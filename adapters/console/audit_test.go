@@ -37,7 +37,7 @@ func TestPagesNameTheLostHours(t *testing.T) {
 	if _, err := backup.BeginEpoch(t.Context(), p.Engine, "xa-a"); err != nil {
 		t.Fatal(err)
 	}
-	const lost = "đến 16/11/2026 09:00 có thể không còn"
+	const lost = "đến 16/11/2026 09:00:00 có thể không còn"
 	p.expect(p.get("binh", "/"), 200, lost, "tiếp nhận lại")
 	if err := p.Advance(t.Context(), monday.AddDate(0, 0, 8)); err != nil {
 		t.Fatal(err)

@@ -29,6 +29,7 @@ type layout struct {
 	Hold             string // says that the clock is in doubt
 	MayConfirmClock  bool
 	Epoch            string    // says that work was lost lately, or that the district has moved away
+	AwaitsApproval   bool      // the user's district sends nothing until an administrator approves it
 	Missing          string    // names the districts that the page lacks
 	Demo             bool      // users have no passwords
 	ClockBar         *clockBar // nil outside a demo
@@ -108,6 +109,7 @@ func (req *request) newLayout(title, tab string) layout {
 		l.Hold, l.MayConfirmClock = render.Text(*req.hold, req.lang), req.can(engine.OpClockConfirm, "")
 	}
 	l.Epoch = req.epochNotice()
+	l.AwaitsApproval = slices.ContainsFunc(req.home.Epochs, func(e view.Epoch) bool { return e.AwaitsApproval })
 	if req.cal != nil { // else this is the error page of load
 		l.Day, l.Clock = view.LongDate(req.cal.DateOf(req.now)).In(req.lang), req.cal.Local(req.now).Format("15:04")
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -42,15 +43,19 @@ func (c *call) revokeToken(in *struct {
 	return account.Tokens(c.ctx(), in.District)
 }
 
-func (c *call) approveToken(in *struct {
-	Token    string `path:"token" maxLength:"64" doc:"The id of a token"`
-	District string `query:"district" maxLength:"64" doc:"The token's district; defaults to the caller's"`
-}) (doc view.Tokens, err error) {
-	account := c.Access.As(c.caller, c.lang)
-	if err := account.ApproveToken(c.ctx(), in.District, in.Token); err != nil {
-		return doc, err
+func (c *call) showApproval(in *struct {
+	District string `query:"district" maxLength:"64" doc:"The district; defaults to all that the caller administers"`
+}) (view.Approval, error) {
+	return admin.For(c.client.Within(in.District)).Approval(c.ctx())
+}
+
+func (c *call) approve(in *struct {
+	District string `query:"district" maxLength:"64" doc:"The district; defaults to all that the caller administers"`
+	Body     struct {
+		Base string `json:"base" minLength:"1" maxLength:"64" doc:"The base of the approval that was shown"`
 	}
-	return account.Tokens(c.ctx(), in.District)
+}) (view.Approval, error) {
+	return admin.For(c.client.Within(in.District)).Approve(c.ctx(), in.Body.Base)
 }
 
 func (c *call) updatePassword(in *struct {

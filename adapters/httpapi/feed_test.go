@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"runtime"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -193,19 +192,19 @@ func TestAFollowerAcrossAnEpoch(t *testing.T) {
 	begun, err := backup.BeginEpoch(t.Context(), w.Engine, "xa-a")
 	check(t, err)
 	epoch := begun.Epochs[0].ID
-	w.send(t, "xa-a/an", http.MethodGet, "/api/v1/cases", "").expect(http.StatusUnauthorized)
+	var wait httpapi.Problem
+	refused := w.send(t, "xa-a/an", http.MethodGet, "/api/v1/cases", "")
+	if refused.expect(http.StatusServiceUnavailable, &wait); wait.Code != "awaiting_approval" || refused.Header().Get("Retry-After") != "60" {
+		t.Errorf("a token that waits gets %+v, %v", wait, refused.Header())
+	}
 	w.send(t, "xa-b/an", http.MethodGet, "/api/v1/cases", "").expect(http.StatusOK)
 
-	w.tokens["xa-a/binh"] = w.newToken(t, "xa-a", "binh", time.Hour).Secret
 	session, _, err := w.people.StartSession(t.Context(), "xa-a", "chi")
 	check(t, err)
-	administrator, err := w.people.AuthenticateSession(t.Context(), session)
-	check(t, err)
-	all, err := w.people.Operator(i18n.EN).Tokens(t.Context(), "xa-a")
-	check(t, err)
-	ans := all.Tokens[slices.IndexFunc(all.Tokens, func(t view.Token) bool { return t.Officer == "an" && t.IsSuspended })]
-	w.send(t, "xa-a/binh", http.MethodPost, "/api/v1/tokens/"+ans.ID+"/approval", "").expect(http.StatusForbidden)
-	check(t, w.people.As(administrator, i18n.EN).ApproveToken(t.Context(), "", ans.ID))
+	var approval view.Approval
+	administrator := w.sessionHeader(t, "xa-a", "chi")
+	w.send(t, "", http.MethodGet, "/api/v1/approval", "", administrator).expect(http.StatusOK, &approval)
+	w.send(t, "", http.MethodPost, "/api/v1/approval", `{"base": "`+approval.Base+`"}`, administrator).expect(http.StatusOK)
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", opening).expect(http.StatusCreated)
 
 	var gone httpapi.Problem

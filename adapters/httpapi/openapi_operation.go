@@ -71,7 +71,8 @@ var operationDescriptions = map[string]string{
 	"token-new": "A program that sends the secret as a bearer token acts as the caller, with the caller's rights. " +
 		"A service says in the header `Acting-For` for whom it acts. The caller must be signed in, because no token makes another.",
 	"token-revoke":    "The response lists the tokens that remain.",
-	"token-approve":   "After a restore every token is suspended, because it may have been revoked in the lost hours. The response lists the tokens.",
+	"approval-show":   "After a restore, a district sends nothing and answers every token with `awaiting_approval`. So the caller must be signed in.",
+	"approval-give":   "The register records who approved. Tokens that were revoked in the lost hours work again, so revoke them first.",
 	"password-change": "Needs the current password, and the second factor if the account has one. Tokens are not revoked.",
 	"invitation-new":  "The link works once, until it expires. It replaces any earlier link for the same officer.",
 

@@ -19,6 +19,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -81,9 +82,10 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"token-list", "an", http.MethodGet, "/tokens", ""},
 	{"password-change", "binh", http.MethodPut, "/password", `{"current_password": "ngựa đúng pin ghim", "new_password": "chín con trâu vàng"}`},
 	{"invitation-new", "chi", http.MethodPost, "/invitations", `{"officer": "binh"}`},
-	{"token-approve", "chi", http.MethodPost, "/tokens/{token}/approval", ""},
 	{"token-revoke", "an", http.MethodDelete, "/tokens/{token}", ""},
 	{"district-erase", "chi", http.MethodDelete, "/districts/xa-a/names/binh", ""},
+	{"approval-show", "chi", http.MethodGet, "/approval", ""},
+	{"approval-give", "chi", http.MethodPost, "/approval", "{approval}"},
 }
 
 // secrets matches the secrets of tokens, invitations and webhooks, which examples leave out.
@@ -111,6 +113,15 @@ func TestAnswersAreAsDescribed(t *testing.T) {
 		path := strings.NewReplacer("{plan}", w.planIn(t, s.path, "xa-a"), "{webhook}", w.webhookIn(t, s.path, "xa-a"), "{token}", made.ID, "{digest}", w.listDigest(t, "xa-a")).Replace(s.path)
 		if s.body == "{receipt}" {
 			s.body = string(answers["case-receipt"].Response)
+		}
+		if s.operation == "approval-show" {
+			_, err = backup.BeginEpoch(t.Context(), w.Engine, "xa-a")
+			check(t, err)
+		}
+		if s.body == "{approval}" {
+			var shown view.Approval
+			check(t, json.Unmarshal(answers["approval-show"].Response, &shown))
+			s.body = `{"base": "` + shown.Base + `"}`
 		}
 		a := w.send(t, "", s.method, "/api/v1"+path, s.body, w.sessionHeader(t, "xa-a", s.who))
 		if a.Code >= 300 {

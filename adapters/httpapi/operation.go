@@ -136,8 +136,10 @@ var operations = []operation{
 		i18n.T("Cấp khóa truy cập cho mình hoặc cho một dịch vụ; chỉ hiện một lần", "Create a token for the caller or for a service; it is shown only once")},
 	{"token-revoke", http.MethodDelete, "/tokens/{token}", engine.OpTokenRevoke, handle((*call).revokeToken),
 		i18n.T("Thu hồi ngay một khóa truy cập", "Revoke a token immediately")},
-	{"token-approve", http.MethodPost, "/tokens/{token}/approval", engine.OpTokenApprove, handle((*call).approveToken),
-		i18n.T("Duyệt lại một khóa truy cập tạm ngừng sau khi khôi phục dữ liệu", "Approve a token again that a restore has suspended")},
+	{"approval-show", http.MethodGet, "/approval", engine.OpEpochApprove, handle((*call).showApproval),
+		i18n.T("Dữ liệu đã khôi phục có đang chờ duyệt không, và việc duyệt sẽ gửi gì", "Show whether a restored database awaits approval, and what that will send")},
+	{"approval-give", http.MethodPost, "/approval", engine.OpEpochApprove, handle((*call).approve),
+		i18n.T("Duyệt dữ liệu đã khôi phục", "Approve a restored database")},
 	{"password-change", http.MethodPut, "/password", engine.OpPasswordChange, handle((*call).updatePassword),
 		i18n.T(
 			"Đổi mật khẩu của mình; trả về các khóa truy cập vẫn dùng được",

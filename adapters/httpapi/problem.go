@@ -89,7 +89,7 @@ func (c *call) toProblem(err error) *Problem {
 		p.Position, p.After, p.Detail = &lost.Shared.Position, lost.Shared.String(), i18n.ErrorText(err).In(c.lang)
 		return p
 	}
-	if web.IsHold(err) {
+	if web.IsHold(err) || code == web.CodeUnapproved {
 		p.Detail = i18n.ErrorText(err).In(c.lang)
 		return p
 	}
@@ -197,12 +197,12 @@ func (s *server) writeError(w http.ResponseWriter, r *http.Request, err error) {
 
 // GetHeaders returns the response headers that the status calls for.
 func (p *Problem) GetHeaders() http.Header {
-	switch p.Status {
-	case http.StatusUnauthorized:
+	switch {
+	case p.Status == http.StatusUnauthorized:
 		return http.Header{"Www-Authenticate": {"Bearer"}}
-	case http.StatusTooManyRequests:
+	case p.Status == http.StatusTooManyRequests, p.Code == web.CodeUnapproved:
 		return http.Header{"Retry-After": {"60"}}
-	case http.StatusServiceUnavailable:
+	case p.Status == http.StatusServiceUnavailable:
 		return http.Header{"Retry-After": {"1"}}
 	}
 	return nil

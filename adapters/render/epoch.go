@@ -22,3 +22,18 @@ func epochsText(v view.Epochs, lang i18n.Lang) string {
 	}
 	return b.String()
 }
+
+// approvalText returns the epochs, and what their approval does.
+func approvalText(v view.Approval, lang i18n.Lang) string {
+	p := NewPrinter(lang)
+	switch {
+	case len(v.Epochs) == 0:
+		p.Line("%s", p.Say("Không có gì chờ duyệt.", "Nothing awaits approval."))
+	case v.IsDone:
+		p.Line("%s %s", p.Say("Đã duyệt.", "Approved."), v.Effects().In(lang))
+	default:
+		p.Line("%s", v.Precautions().In(lang))
+		p.Line("%s", v.Effects().In(lang))
+	}
+	return epochsText(view.Epochs{Epochs: v.Epochs}, lang) + p.String()
+}

@@ -9,7 +9,7 @@ import (
 
 // Response lists the types of package view that have a text.
 type Response interface {
-	view.Answer | view.AsOf | view.Audit | view.Backup | view.CaseAudit | view.CaseDetail | view.CaseDues |
+	view.Answer | view.Approval | view.AsOf | view.Audit | view.Backup | view.CaseAudit | view.CaseDetail | view.CaseDues |
 		view.Cases | view.Catalogue | view.City | view.ClockConfirmed | view.ClockHold | view.Coverage |
 		view.Database | view.Demo | view.DistrictFile | view.Districts | view.Due | view.Epoch | view.Epochs |
 		view.Event | view.Export | view.Inspection | view.Invitation | view.Lint | view.LoadResult | view.LookBack |
@@ -36,6 +36,8 @@ func TextOf(value any, lang i18n.Lang) (text string, ok bool) {
 	switch v := value.(type) {
 	case view.Answer:
 		return answerText(v, lang), true
+	case view.Approval:
+		return approvalText(v, lang), true
 	case view.AsOf:
 		return asOfText(v, lang), true
 	case view.Audit:

@@ -7,13 +7,47 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
 func epochCmd(a *app) *cobra.Command {
-	return cli.Group("epoch", a.Say("Báo rằng cơ sở dữ liệu đã quay về một thời điểm trước", "Declare that the database has gone back in time"),
-		epochBeginCmd(a))
+	return cli.Group("epoch", a.Say("Duyệt dữ liệu đã khôi phục, hoặc báo rằng dữ liệu đã bị lùi", "Approve a restored database, or record that it was rolled back"),
+		epochApproveCmd(a), epochBeginCmd(a))
+}
+
+func epochApproveCmd(a *app) *cobra.Command {
+	var district string
+	var dryRun bool
+	c := &cobra.Command{
+		Use:   "approve",
+		Short: a.Say("Duyệt dữ liệu đã khôi phục, để nó lại gửi tin và nhận khóa truy cập", "Approve a restored database, so that it sends messages and accepts tokens"),
+		Long: a.Say(`Dữ liệu vừa khôi phục, vừa chuyển đến hoặc đã bị mất một phần thì không gửi gì, không xóa bản sao lưu nào và không nhận
+khóa truy cập nào cho đến khi được duyệt. Trong lúc ấy cán bộ vẫn đăng nhập và làm việc được. Đừng duyệt bản sao để thử.
+Việc duyệt làm sống lại các khóa đã thu hồi trong thời gian bị mất, nên hãy thu hồi lại trước (token list, token revoke).`,
+			`A database that was restored or moved, or has lost work, sends nothing, deletes no backup and accepts
+no token until it is approved. Officers can sign in and work meanwhile. Never approve a copy for testing.
+
+The approval revives the tokens that were revoked in the lost time, so revoke them again first
+(token list, token revoke). Each applicant with an open case is then told its status once.`),
+		Example: "  motcua epoch approve --dry-run\n  motcua epoch approve",
+		Args:    cobra.NoArgs,
+		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, _ []string) error {
+			if err := s.within(ctx, &district); err != nil {
+				return err
+			}
+			if dryRun {
+				return a.PrintResult(admin.For(s.Client).Approval(ctx))
+			}
+			return a.PrintResult(admin.For(s.Client).Approve(ctx, ""))
+		}),
+	}
+	f := a.Flags(c)
+	f.Add(&district, "--district DISTRICT", "chỉ địa phương này", "Approve this district only")
+	f.Add(&dryRun, "--dry-run", "chỉ cho biết việc gì có thể đã mất và sẽ gửi bao nhiêu tin", "Only say what may be lost, and how many messages will be sent")
+	return c
 }
 
 func epochBeginCmd(a *app) *cobra.Command {
@@ -23,18 +57,21 @@ func epochBeginCmd(a *app) *cobra.Command {
 		Short: a.Say("Ghi nhận rằng việc làm gần đây có thể đã mất", "Record that the latest work may be lost"),
 		Long: a.Say(`motcua tự biết khi được khôi phục từ bản sao lưu, hay khi máy dự phòng thay máy chính. Nó không biết khi cả ổ đĩa hay máy ảo
 được đưa về một ảnh chụp cũ: khi ấy chạy lệnh này trước khi bật máy chủ.
-Số hồ sơ còn lại của hôm nay mang thêm một dấu riêng, mọi người phải đăng nhập lại, khóa truy cập chờ duyệt lại (token approve).`,
+Số hồ sơ còn lại của hôm nay mang thêm một dấu riêng, mọi người phải đăng nhập lại, và dữ liệu chờ duyệt (epoch approve).`,
 			`motcua notices a restored backup and a failover by itself. It cannot notice that a whole disk or
 virtual machine was rolled back to a snapshot. In that case run this before you start the server.
 
 Today's remaining case numbers get a mark, so that none is issued twice. Everybody must sign in again,
-and tokens are suspended until token approve.`),
+and the database sends nothing and accepts no token until epoch approve.`),
 		Args: cobra.NoArgs,
 		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, _ []string) error {
 			if err := s.within(ctx, &district); err != nil {
 				return err
 			}
 			doc, err := backup.BeginEpoch(ctx, s.engine, district)
+			if err == nil {
+				defer s.adviseOfApproval(ctx)
+			}
 			if slices.ContainsFunc(doc.Epochs, view.Epoch.IsReopened) {
 				defer s.adviseOfReopening()
 			}
@@ -48,6 +85,17 @@ and tokens are suspended until token approve.`),
 
 // adviseOfReopening says what is left to do after a move was called off.
 func (s *session) adviseOfReopening() {
-	s.advise("Nếu địa phương đã làm việc ở nơi khác, đóng nơi ấy bằng motcua backup --leave. Hồ sơ và số đã cấp ở đó không có ở đây; đừng duyệt lại khóa truy cập đã thu hồi ở đó.",
-		"If the ward has worked elsewhere, close it there with motcua backup --leave. The cases and numbers issued there are not here; do not approve a token that was revoked there.")
+	s.advise("Nếu địa phương đã làm việc ở nơi khác, đóng nơi ấy bằng motcua backup --leave. Hồ sơ và số đã cấp ở đó không có ở đây; trước khi duyệt, thu hồi lại các khóa truy cập đã thu hồi ở đó.",
+		"If the ward has worked elsewhere, close it there with motcua backup --leave. The cases and numbers issued there are not here; before you approve, revoke the tokens that were revoked there.")
+}
+
+// adviseOfApproval says what an approval would do, and how to give it, if the database awaits one.
+func (s *session) adviseOfApproval(ctx context.Context) {
+	doc, err := admin.For(s.Client).Approval(ctx)
+	if err != nil || len(doc.Epochs) == 0 { // epoch approve reports the error
+		return
+	}
+	text := i18n.Textf("Dữ liệu đang chờ duyệt bằng motcua epoch approve, hoặc trên trang Quản trị.\n%v\n%v",
+		"The database awaits approval with motcua epoch approve, or on the page Administration.\n%v\n%v", doc.Precautions(), doc.Effects())
+	s.advise(text.VI, text.EN)
 }

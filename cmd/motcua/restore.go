@@ -23,7 +23,7 @@ func restoreCmd(a *app) *cobra.Command {
 		Long: a.Say(`Chép bản sao lưu TỆP, cùng giấy tờ trong thư mục motcua-papers cạnh nó, vào cơ sở dữ liệu mới hoặc trống của --db.
 Hoặc xong trọn vẹn, hoặc không ghi gì; bị ngắt giữa chừng thì chạy lại. Không ghi đè dữ liệu nào.
 Với --district chỉ chép một địa phương, vào cơ sở dữ liệu có thể đang có các địa phương khác làm việc; xem motcua backup --help.
-Sau đó: số hồ sơ còn lại của hôm nay mang thêm một dấu riêng, mọi người đăng nhập lại, khóa truy cập chờ duyệt lại (token approve).`,
+Sau đó: số hồ sơ còn lại của hôm nay mang thêm một dấu riêng, mọi người đăng nhập lại, và dữ liệu chờ duyệt (epoch approve).`,
 			`Copy the backup FILE, with the papers in the folder motcua-papers next to it, into the new or empty
 database of --db. The restore is complete or does not happen, so if it is interrupted, run it again.
 It never overwrites data.
@@ -32,7 +32,7 @@ With --district it copies one ward, and other wards may be working in the databa
 motcua backup --help for how to move a ward.
 
 Afterwards today's remaining case numbers get a mark, so that none is issued twice. Everybody must
-sign in again, and tokens are suspended until token approve.`),
+sign in again, and the database sends nothing and accepts no token until epoch approve.`),
 		Example: "  motcua restore backups/motcua-2026-12-24.db\n  motcua restore move/ward.db --district phuong-hoan-kiem",
 		Args:    cobra.ExactArgs(1),
 		RunE: cli.Interruptible(func(c *cobra.Command, args []string) error {
@@ -105,6 +105,7 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	}
 	doc := cli.DescribeBackup(ctx, to.engine, a.DB, result)
 	doc.Epochs = epochs
+	defer to.adviseOfApproval(ctx)
 	switch {
 	case result.Missing > 0:
 		defer to.advise("Đặt thư mục motcua-papers của bản sao cạnh tệp, rồi chạy lại lệnh này trước khi có ai làm việc: giấy tờ còn thiếu sẽ được chép.",

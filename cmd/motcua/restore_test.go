@@ -103,8 +103,9 @@ units: {desk: {title: Một cửa | Desk, head: an, officers: {an: [administrato
 		t.Errorf("another ward was disturbed: %+v", other.Epochs)
 	}
 	wantOutput(t, 0, "(suspended)", "token", "list", "--db", province)
-	if approved := printed[view.Tokens](t, "token", "approve", token.ID, "--db", province); approved.Tokens[0].IsSuspended {
-		t.Error("the token stays suspended")
+	wantOutput(t, 0, "Approved.", "epoch", "approve", "--db", province)
+	if tokens := printed[view.Tokens](t, "token", "list", "--db", province).Tokens; tokens[0].ID != token.ID || tokens[0].IsSuspended {
+		t.Errorf("after the approval, the tokens are %+v", tokens)
 	}
 
 	number := receive(t, province)

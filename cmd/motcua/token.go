@@ -18,7 +18,7 @@ import (
 
 func tokenCmd(a *app) *cobra.Command {
 	return cli.Group("token", a.Say("Khóa truy cập cho chương trình gọi máy chủ; ai được làm gì", "Manage API tokens and show access rights"),
-		tokenNewCmd(a), tokenListCmd(a), tokenRevokeCmd(a), tokenApproveCmd(a), tokenRightsCmd(a))
+		tokenNewCmd(a), tokenListCmd(a), tokenRevokeCmd(a), tokenRightsCmd(a))
 }
 
 func tokenNewCmd(a *app) *cobra.Command {
@@ -150,26 +150,6 @@ func tokenRevokeCmd(a *app) *cobra.Command {
 				text += render.Text(left, a.Lang)
 			}
 			return a.PrintEither(left, text)
-		}),
-	}
-}
-
-func tokenApproveCmd(a *app) *cobra.Command {
-	return &cobra.Command{
-		Use:   "approve ID...",
-		Short: a.Say("Duyệt lại các khóa tạm ngừng sau khi khôi phục dữ liệu", "Approve tokens again that a restore has suspended"),
-		Long: a.Say(`Sau khi khôi phục dữ liệu, mọi khóa đều tạm ngừng, vì khóa nào cũng có thể đã bị thu hồi trong những giờ bị mất.
-Duyệt lại những khóa còn cần; thu hồi các khóa khác (token revoke).`,
-			`After a restore every token is suspended, because it may have been revoked in the hours that were lost.
-Approve those that are still wanted, and end the others with token revoke.`),
-		Args: cobra.MinimumNArgs(1),
-		RunE: a.withAccess(cli.Existing, func(ctx context.Context, _ *session, auth *access.Client, ids []string) error {
-			for _, id := range ids {
-				if err := auth.ApproveToken(ctx, "", id); err != nil {
-					return err
-				}
-			}
-			return a.PrintResult(auth.Tokens(ctx, ""))
 		}),
 	}
 }

@@ -18,9 +18,13 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// ErrTooManyAttempts is the kind of [engine.Error] that this package adds: too many attempts
+// ErrTooManyAttempts is a kind of [engine.Error] that this package adds: too many attempts
 // failed recently. Retry after a minute.
 var ErrTooManyAttempts = errors.New("too many attempts")
+
+// ErrUnapproved is the other kind: a token is valid, but its district accepts none until an administrator has approved
+// the database, which was restored or moved. Keep the token, and try again later.
+var ErrUnapproved = errors.New("awaiting approval")
 
 // Config configures an Access.
 type Config struct {

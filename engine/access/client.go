@@ -71,7 +71,7 @@ func (c *Client) issueToken(ctx context.Context, g grant, life time.Duration) (v
 	}
 	roster, err := c.access.roster(ctx, g.district)
 	doc := c.describe(&g, roster)
-	doc.Secret = secret
+	doc.Secret, doc.IsSuspended = secret, errors.Is(c.access.checkToken(ctx, &g), ErrUnapproved)
 	return doc, err
 }
 
@@ -82,8 +82,7 @@ func (c *Client) describe(g *grant, roster engine.Roster) view.Token {
 	}
 	return view.Token{
 		ID: g.name[:idLength], District: g.district, DistrictTitle: roster.Title.In(c.lang),
-		Officer: g.Officer, Service: g.Service, Name: name, Made: g.Created, Until: g.Expires,
-		IsSuspended: g.Epoch != roster.Epoch, Zone: roster.Zone,
+		Officer: g.Officer, Service: g.Service, Name: name, Made: g.Created, Until: g.Expires, Zone: roster.Zone,
 	}
 }
 
@@ -105,11 +104,15 @@ func (c *Client) Tokens(ctx context.Context, district string) (view.Tokens, erro
 		if err != nil {
 			return doc, err
 		}
-		if err = c.access.checkToken(ctx, g); err != nil && !errors.Is(err, engine.ErrUnauthenticated) {
+		err = c.access.checkToken(ctx, g)
+		isSuspended := errors.Is(err, ErrUnapproved)
+		if err != nil && !isSuspended && !errors.Is(err, engine.ErrUnauthenticated) {
 			return doc, err
 		}
-		if err == nil && g.hasHolder(roster) && now.Before(g.Expires) {
-			doc.Tokens = append(doc.Tokens, c.describe(g, roster))
+		if (err == nil || isSuspended) && g.hasHolder(roster) && now.Before(g.Expires) {
+			token := c.describe(g, roster)
+			token.IsSuspended = isSuspended
+			doc.Tokens = append(doc.Tokens, token)
 		}
 	}
 	slices.SortFunc(doc.Tokens, func(x, y view.Token) int { return cmp.Or(x.Made.Compare(y.Made), cmp.Compare(x.ID, y.ID)) })
@@ -141,40 +144,15 @@ func (c *Client) tokens(ctx context.Context, op engine.Operation, district strin
 // RevokeToken ends a token at once on every node. A token that the caller may not revoke is
 // ErrNotFound.
 func (c *Client) RevokeToken(ctx context.Context, district, id string) error {
-	g, err := c.token(ctx, engine.OpTokenRevoke, district, id)
+	grants, err := c.tokens(ctx, engine.OpTokenRevoke, district)
 	if err != nil {
 		return err
-	}
-	return kv.Token.Delete(ctx, c.access.items, g.district, g.name)
-}
-
-// ApproveToken lets a suspended token work again, until it expires as before. Every token is suspended
-// when an epoch begins, because it may have been revoked in the hours that were lost. An unknown
-// token is ErrNotFound.
-func (c *Client) ApproveToken(ctx context.Context, district, id string) error {
-	g, err := c.token(ctx, engine.OpTokenApprove, district, id)
-	if err != nil {
-		return err
-	}
-	roster, err := c.access.roster(ctx, g.district)
-	if err != nil || g.Epoch == roster.Epoch {
-		return err
-	}
-	g.Epoch = roster.Epoch
-	return kv.Token.Put(ctx, c.access.items, g.district, g.name, g)
-}
-
-// token returns the token with an id, if the caller may perform op on it.
-func (c *Client) token(ctx context.Context, op engine.Operation, district, id string) (grant, error) {
-	grants, err := c.tokens(ctx, op, district)
-	if err != nil {
-		return grant{}, err
 	}
 	i := slices.IndexFunc(grants, func(g grant) bool { return g.name[:idLength] == id })
 	if i < 0 {
-		return grant{}, &engine.Error{Kind: engine.ErrNotFound, Message: i18n.T("không có khóa truy cập mang mã ấy", "no token has that id"), Noun: NounToken}
+		return &engine.Error{Kind: engine.ErrNotFound, Message: i18n.T("không có khóa truy cập mang mã ấy", "no token has that id"), Noun: NounToken}
 	}
-	return grants[i], nil
+	return kv.Token.Delete(ctx, c.access.items, grants[i].district, grants[i].name)
 }
 
 // NounToken is the Noun of the error for an unknown token.

@@ -19,8 +19,8 @@
 //     request, on every node. Someone who returns to a post needs a new password and new
 //     tokens. A session started with a password alone, or a token made in it, is refused while its
 //     officer has a post that requires a second factor. A token lasts a year at most.
-//   - A restore revives no session, invitation or token: see backup.BeginEpoch and
-//     [Client.ApproveToken]. It does revive the passwords and posts of the backup's time.
+//   - A restore revives no session or invitation, and no token works until the database is approved: see package
+//     backup. It does revive the passwords and posts of the backup's time, and the approval revives its tokens.
 //   - Access by token ends with the token: a token cannot create another token or an
 //     invitation. A page left open does not keep a session alive.
 //   - A service's token gives no right to audit or administer, no confidential case, and nothing in another district.

@@ -30,7 +30,7 @@ type grant struct {
 	// PasswordOnly marks a session that started without a second factor, or a token whose officer
 	// made it when their post required none.
 	PasswordOnly bool `json:"password_only,omitempty"`
-	// Epoch is the district's epoch when the grant was issued or approved. It is valid in no other.
+	// Epoch is the district's epoch when the grant was issued. Only a token is valid in a later one.
 	Epoch string `json:"epoch,omitempty"`
 	// Service is set, in place of Officer, for the token of a service.
 	Service *view.Service `json:"service,omitempty"`
@@ -172,8 +172,8 @@ func secretOf(table kv.Table, district string, random [32]byte) string {
 var secretPattern = regexp.MustCompile(`^[a-z0-9]+([-_][a-z0-9]+)*\.([A-Za-z0-9_-]{43}|[a-z2-9-]{24})$`)
 
 // authenticate returns the grant of a secret. It returns ErrUnauthenticated if the grant is
-// missing, expired or of an earlier epoch, or its officer has been without a post since it was issued.
-// So a grant does not revive when a merger gives its officer's id to someone else.
+// missing or expired, if it is no token and of an earlier epoch, or if its officer has been without a post since it
+// was issued. So a grant does not revive when a merger gives its officer's id to someone else.
 func (a *Access) authenticate(ctx context.Context, table kv.Table, secret string) (grant, error) {
 	if !secretPattern.MatchString(secret) {
 		return grant{}, errUnauthenticated()
@@ -184,17 +184,8 @@ func (a *Access) authenticate(ctx context.Context, table kv.Table, secret string
 		return grant{}, err
 	}
 	roster, err := a.roster(ctx, district)
-	switch {
-	case err != nil:
-	case !g.hasHolder(roster), g.Epoch != roster.Epoch && table != kv.Token:
+	if err == nil && (!g.hasHolder(roster) || g.Epoch != roster.Epoch && table != kv.Token) {
 		err = errUnauthenticated()
-	case g.Epoch != roster.Epoch:
-		err = &engine.Error{
-			Kind: engine.ErrUnauthenticated,
-			Message: i18n.T("khóa truy cập tạm ngừng vì cơ sở dữ liệu đã được khôi phục hoặc chuyển chỗ",
-				"the token is suspended, because the database was restored or moved"),
-			Hint: i18n.T("nhờ quản trị viên duyệt lại", "ask an administrator to approve it again"),
-		}
 	}
 	return g, err
 }
@@ -332,8 +323,8 @@ func (a *Access) SignOut(ctx context.Context, secret string) error {
 	return a.deleteGrants(ctx, kv.Session, g.district, func(old *grant) bool { return old.name == g.name })
 }
 
-// AuthenticateToken returns the officer or the service of a bearer token, or ErrUnauthenticated. For
-// a service, the caller adds whom it acts for; the engine checks whether it may.
+// AuthenticateToken returns the officer or the service of a bearer token, or ErrUnauthenticated or
+// [ErrUnapproved]. For a service, the caller adds whom it acts for; the engine checks whether it may.
 func (a *Access) AuthenticateToken(ctx context.Context, secret string) (engine.Identity, error) {
 	g, err := a.authenticate(ctx, kv.Token, secret)
 	if err == nil {
@@ -347,10 +338,26 @@ func (a *Access) AuthenticateToken(ctx context.Context, secret string) (engine.I
 	return who, nil
 }
 
-// checkToken returns ErrUnauthenticated if whoever made a token could not make it today.
+// checkToken returns ErrUnauthenticated if whoever made a token could not make it today, or if its district has left.
+// Otherwise it returns ErrUnapproved while the district awaits approval.
 func (a *Access) checkToken(ctx context.Context, g *grant) error {
-	if g.Service != nil {
-		return a.checkIssuer(ctx, g)
+	state, err := a.host.Register(ctx, g.district)
+	switch {
+	case err != nil:
+	case !state.KeepsTokens(g.Epoch):
+		err = errUnauthenticated()
+	case g.Service != nil:
+		err = a.checkIssuer(ctx, g)
+	default:
+		err = a.checkFactor(ctx, g)
 	}
-	return a.checkFactor(ctx, g)
+	if err != nil || !state.AwaitsApproval() {
+		return err
+	}
+	return &engine.Error{
+		Kind: ErrUnapproved,
+		Message: i18n.T("dữ liệu vừa được khôi phục hoặc chuyển chỗ, và chưa được quản trị viên duyệt",
+			"the database was restored or moved, and no administrator has approved it yet"),
+		Hint: i18n.T("giữ khóa truy cập và gửi lại sau", "keep the token, and try again later"),
+	}
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
@@ -344,7 +345,7 @@ func TestADumpThatIsRestoredUnderRunningNodes(t *testing.T) {
 	Must(t, err)
 
 	runTool(t, server, "pg_restore", "--clean", "--single-transaction", "--dbname", address, dump)
-	for _, want := range []error{engine.ErrUnavailable, engine.ErrUnauthenticated} {
+	for _, want := range []error{engine.ErrUnavailable, access.ErrUnapproved} {
 		if _, err := door.AuthenticateToken(ctx, token.Secret); !errors.Is(err, want) {
 			t.Errorf("a revoked token gets %v, want %v", err, want)
 		}
@@ -399,6 +400,55 @@ func TestASubscriptionNoticesAShorterHistory(t *testing.T) {
 	s.Store = earlier.Store
 	id := c.Open("").Case
 	wantEpochs(c, "shrunk")
+	c.Approve()
 	Must(t, c.RunOnce(ctx))
 	b.Want(t, id, "opened")
+}
+
+// A restored database calls no handler and accepts no token until it is approved, and then catches up. The approval
+// may come from another process, and does not cover a later restore.
+func TestACopyIsSilentUntilItIsApproved(t *testing.T) {
+	c, ctx := VirtualCity(t), t.Context()
+	c.Subscribe("mail", nil)
+	survivor := c.Open("")
+	token, err := newAccess(c).Operator(i18n.EN).NewToken(ctx, "ward", "an", time.Hour)
+	Must(t, err)
+	restored := c.MustBackUp(backup.Options{})
+	mail, door := restored.Subscribe("mail", nil), newAccess(restored)
+	wantSilence := func(id, handled string) {
+		t.Helper()
+		Must(t, restored.RunOnce(ctx))
+		mail.Want(t, id, handled)
+		if _, err := door.AuthenticateToken(ctx, token.Secret); !errors.Is(err, access.ErrUnapproved) {
+			t.Errorf("the token gets %v", err)
+		}
+	}
+	wantSilence(survivor.Case, "")
+
+	if _, err := admin.For(restored.Engine.As(engine.Identity{District: "ward", Officer: "binh"})).Approve(ctx, ""); !errors.Is(err, engine.ErrDenied) {
+		t.Errorf("a clerk approves: %v", err)
+	}
+	other := AnotherNode(t, restored.Store, nil)
+	shown, err := admin.For(other.Engine.Operator()).Approval(ctx)
+	if Must(t, err); len(shown.Epochs) != 2 || shown.Epochs[1].LastNumber != survivor.Number {
+		t.Fatalf("the approval shows %+v", shown)
+	}
+	wantSilence(survivor.Case, "")
+	Must(t, ErrOf(admin.For(other.Engine.Operator()).Approve(ctx, shown.Base)))
+	Must(t, restored.RunOnce(ctx))
+	mail.Want(t, survivor.Case, "opened")
+	Must(t, ErrOf(door.AuthenticateToken(ctx, token.Secret)))
+
+	Must(t, ErrOf(backup.BeginEpoch(ctx, other.Engine, "")))
+	if _, err := admin.For(other.Engine.Operator()).Approve(ctx, shown.Base); !errors.Is(err, engine.ErrConflict) {
+		t.Errorf("an old form approves a later epoch: %v", err)
+	}
+	wantSilence(restored.Open("").Case, "")
+	restored.CheckAudit()
+}
+
+func newAccess(c *City) *access.Access {
+	a, err := access.New(c.Engine, access.Config{})
+	Must(c.T, err)
+	return a
 }

@@ -48,11 +48,17 @@ func (r *round) hold(ctx context.Context) error {
 	if err == nil {
 		r.district, err = q.District(ctx, r.districtID)
 	}
-	if errors.Is(err, errs.ErrNotFound) || err == nil && r.district.Register.HasLeft() {
+	if errors.Is(err, errs.ErrNotFound) {
 		return nil
 	}
 	if err != nil {
 		return err
+	}
+	if isSilent, err := r.Node.IsSilent(ctx, r.districtID); isSilent {
+		if !r.district.Register.HasLeft() {
+			r.comeBack(time.Time{}) // at the next poll, because another process may record the approval
+		}
+		return tenant.Wrap(err)
 	}
 	now, isOpen, err := r.clock(ctx)
 	if err != nil {

@@ -24,8 +24,8 @@ type Token struct {
 	Made          time.Time `json:"made"`             // when the token was created
 	Until         time.Time `json:"until"`            // when it expires
 	Secret        string    `json:"secret,omitempty"` // the bearer token itself; given only once, when it is created
-	// IsSuspended reports that the token does not work until an administrator approves it again,
-	// because the database was restored or moved.
+	// IsSuspended reports that the token does not work until an administrator approves the database,
+	// which was restored or moved.
 	IsSuspended bool `json:"suspended,omitempty"`
 	// Service is what the program may do, if it is a service.
 	Service *Service `json:"service,omitempty"`

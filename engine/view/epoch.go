@@ -18,6 +18,10 @@ type Epoch struct {
 	Since    time.Time `json:"since"`    // what was done after this instant may be lost
 	At       time.Time `json:"at"`       // when the epoch began, which is the end of the lost hours
 	Position int64     `json:"position"` // the last position in the district's log that survived
+	// LastNumber is the last case number that survived. It is empty if the district had issued none lately.
+	LastNumber string `json:"last_number,omitempty"`
+	// AwaitsApproval reports that the district sends nothing and accepts no token until an administrator approves.
+	AwaitsApproval bool `json:"awaits_approval,omitempty"`
 
 	Zone calendar.Zone `json:"-"`
 }
@@ -39,7 +43,8 @@ func (e Epoch) HasLeft() bool { return register.Cause(e.Cause) == register.Left 
 // epochCauses say what happened to the database.
 var epochCauses = map[register.Cause]i18n.Text{
 	register.Restored:   {VI: "dữ liệu được khôi phục từ bản sao lưu", EN: "the database was restored from a backup"},
-	register.FailedOver: {VI: "máy dự phòng đã thay máy chính", EN: "a standby has replaced the database server"},
+	register.Promoted:   {VI: "máy dự phòng đã thay máy chính", EN: "a standby has replaced the database server"},
+	register.FailedOver: {VI: "máy dự phòng đã thay máy chính khi chưa chép đủ dữ liệu", EN: "a standby that lagged has replaced the database server"},
 	register.Shrunk:     {VI: "dữ liệu đã quay về một thời điểm trước", EN: "the database has gone back in time"},
 	register.Declared:   {VI: "người vận hành báo dữ liệu có thể bị mất", EN: "the operator has declared a possible loss of data"},
 }
@@ -57,8 +62,36 @@ func (e Epoch) Message() i18n.Text {
 	case !e.IsLoss():
 		return i18n.Textf("địa phương đã chuyển đến từ cơ sở dữ liệu khác lúc %s", "the district arrived from another database at %s", at)
 	}
-	return i18n.Textf("%s; việc đã làm từ %s đến %s có thể không còn", "%s; what was done from %s to %s may be lost",
-		epochCauses[register.Cause(e.Cause)], since, at)
+	const layout = "02/01/2006 15:04:05" // a failover loses seconds
+	text := i18n.Textf("%s; việc đã làm từ %s đến %s có thể không còn", "%s; what was done from %s to %s may be lost",
+		epochCauses[register.Cause(e.Cause)], e.Zone.Local(e.Since).Format(layout), e.Zone.Local(e.At).Format(layout))
+	if e.LastNumber == "" {
+		return text
+	}
+	return i18n.Textf("%v; số hồ sơ cuối cùng còn lại là %s", "%v; the last case number that survived is %s", text, e.LastNumber)
+}
+
+// Approval describes the approval of a database that was restored or moved, or has lost work.
+type Approval struct {
+	Epochs   []Epoch `json:"epochs"`   // those that await the approval, or that it has approved; empty if nothing waits
+	Messages int     `json:"messages"` // how many applicants with an open case are told its status again after the approval
+	Base     string  `json:"base"`     // identifies the epochs; send it with the approval, so that no later one is approved unseen
+	IsDone   bool    `json:"done"`     // whether this request has recorded the approval
+}
+
+// Effects says what the approval does, in full sentences.
+func (a Approval) Effects() i18n.Text {
+	return i18n.Textf(
+		"Sau khi duyệt, khóa truy cập lại dùng được, thông báo và webhook lại được gửi, bản sao lưu cũ lại được dọn. Số tin báo lại tình trạng hồ sơ cho người nộp: %d.",
+		"After the approval, tokens work, notifications and webhooks are sent, and old backups are deleted. Messages that tell applicants the status of their case again: %d.",
+		a.Messages)
+}
+
+// Precautions says what to do before the approval, in full sentences.
+func (Approval) Precautions() i18n.Text {
+	return i18n.T(
+		"Chỉ duyệt nếu đây là nơi duy nhất đang làm việc; đừng duyệt bản sao để thử. Trước khi duyệt, làm lại những lần thu hồi khóa truy cập, gỡ webhook, đổi mật khẩu và cho thôi công tác trong thời gian bị mất.",
+		"Approve only the one database that is in use, never a copy for testing. Before you approve, repeat what was revoked in the lost time: tokens, webhooks, passwords and posts.")
 }
 
 // Epochs lists the epochs that were just begun.

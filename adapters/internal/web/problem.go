@@ -34,6 +34,7 @@ const (
 	CodeSlow            = "slow"
 	CodeContentType     = "content_type"
 	CodeSignedOut       = "signed_out"
+	CodeUnapproved      = "awaiting_approval"
 	CodeUnavailable     = "unavailable"
 )
 
@@ -60,6 +61,7 @@ var kinds = map[string]struct {
 	CodeSlow:            {http.StatusRequestTimeout, i18n.T("Gửi quá chậm", "The request was sent too slowly")},
 	CodeContentType:     {http.StatusUnsupportedMediaType, i18n.T("Kiểu nội dung này không nhận được", "Unsupported content type")},
 	CodeSignedOut:       {http.StatusUnauthorized, i18n.T("Chưa đăng nhập", "Not signed in")},
+	CodeUnapproved:      {http.StatusServiceUnavailable, i18n.T("Dữ liệu đã khôi phục đang chờ duyệt", "The restored database awaits approval")},
 	CodeUnavailable:     {http.StatusServiceUnavailable, i18n.T("Chưa trả lời được; gửi lại đúng yêu cầu ấy", "Temporarily unavailable; send the same request again")},
 
 	string(casefile.CodeClosed):      {http.StatusConflict, i18n.T("Hồ sơ đã kết thúc", "The case has ended")},
@@ -94,6 +96,7 @@ var errorCodes = []struct {
 	{engine.ErrUnauthenticated, CodeSignedOut},
 	{engine.ErrDenied, CodeDenied},
 	{access.ErrTooManyAttempts, CodeTooManyAttempts},
+	{access.ErrUnapproved, CodeUnapproved},
 	{engine.ErrQuota, CodeQuota},
 	{engine.ErrNotFound, CodeNotFound},
 	{engine.ErrGone, CodeGone},

@@ -10,7 +10,7 @@ func Epochs(state *register.State) (all []view.Epoch) {
 	for _, e := range state.Epochs() {
 		all = append(all, view.Epoch{
 			ID: e.ID, District: state.District, Cause: string(e.Cause), Since: e.Since, At: e.At, Position: e.Position,
-			Zone: state.LatestCalendar().Zone(),
+			LastNumber: e.LastNumber, AwaitsApproval: state.AwaitsApproval() && !state.IsApproved(e), Zone: state.LatestCalendar().Zone(),
 		})
 	}
 	return all

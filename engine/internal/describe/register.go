@@ -127,8 +127,10 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 		return describeAs(ch, r.indicators)
 	case register.EpochKind:
 		return describeAs(ch, func(_ string, _, e *register.Epoch) string {
-			return view.Epoch{Cause: string(e.Cause), Since: e.Since, At: ch.At, Zone: r.zone}.Message().In(r.Lang)
+			return view.Epoch{Cause: string(e.Cause), Since: e.Since, At: ch.At, LastNumber: e.LastNumber, Zone: r.zone}.Message().In(r.Lang)
 		})
+	case register.ApprovalKind:
+		return r.Say("duyệt dữ liệu: thông báo lại được gửi, khóa truy cập lại dùng được", "database approved: messages are sent and tokens are accepted again"), nil
 	case register.ListKind:
 		return describeAs(ch, func(_ string, old, l *register.List) string {
 			text := fmt.Sprintf(r.Say("danh sách %s ngày %s, %q, số hồ sơ: %d; mã băm %.12s", "list of %s of %s, %q, dossiers: %d; digest %.12s"),

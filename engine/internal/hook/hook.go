@@ -29,7 +29,7 @@ type Set struct {
 	// Renaming is called before the items in names replace the names of some officers. It may be called
 	// again for the same change. It returns further items, which are stored together with the names.
 	Renaming func(ctx context.Context, s *register.State, names []store.Item, by string, now time.Time) ([]store.Item, error)
-	// Wake is called after the items that Renaming returned have been stored in a district.
+	// Wake is called after the items that Renaming returned have been stored in a district, and after an approval.
 	Wake func(district string)
 	// Reset is called when by has issued an invitation that can replace an officer's password. invitation is the id
 	// of the invitation, not its secret.
@@ -40,6 +40,9 @@ type Set struct {
 	// Alerts returns what can expire or has stalled in the plugin, in all districts. now is the engine's time. A server
 	// calls it every few seconds, so it should take one read of the store. With an error it returns what it could read.
 	Alerts func(ctx context.Context, now time.Time) ([]view.Alert, error)
+	// Resends returns how many messages the plugin will send to the applicants of a district's own log once that
+	// district is approved.
+	Resends func(ctx context.Context, district string) (int, error)
 	// Failed returns how many attempts to send a notification have failed since the engine was opened.
 	Failed func() int64
 }
@@ -122,6 +125,18 @@ func (l List) Alerts(ctx context.Context, now time.Time) (all []view.Alert, err 
 		}
 	}
 	return all, err
+}
+
+// Resends returns the sum of [Set].Resends.
+func (l List) Resends(ctx context.Context, district string) (sum int, err error) {
+	for _, s := range l {
+		if s.Resends != nil && err == nil {
+			var n int
+			n, err = s.Resends(ctx, district)
+			sum += n
+		}
+	}
+	return sum, err
 }
 
 // Failed returns the sum of [Set].Failed.

@@ -196,8 +196,8 @@ func WithRegisterCache(ctx context.Context) context.Context {
 }
 
 // PinEpoch records that the caller of a request was let in under a register. In a context from
-// [WithRegisterCache], a later command then fails with store.ErrUnavailable if another epoch has begun,
-// because that ends sessions and suspends tokens.
+// [WithRegisterCache], a later command then fails with store.ErrUnavailable if an epoch has begun
+// that ends sessions and suspends tokens.
 func (d *Districts) PinEpoch(ctx context.Context, state *register.State) {
 	cache, ok := ctx.Value(registerCacheKey{}).(*registerCache)
 	if !ok {
@@ -207,7 +207,7 @@ func (d *Districts) PinEpoch(ctx context.Context, state *register.State) {
 	defer cache.mu.Unlock()
 	k := registerKey{d, state.District}
 	if !slices.ContainsFunc(cache.pins, func(p epochPin) bool { return p.registerKey == k }) {
-		cache.pins = append(cache.pins, epochPin{k, state.Epoch().ID})
+		cache.pins = append(cache.pins, epochPin{k, state.LastSignOut().ID})
 	}
 }
 
@@ -231,7 +231,7 @@ func (d *Districts) checkPins(ctx context.Context, known *register.State) (err e
 				return err
 			}
 		}
-		if state.Epoch().ID != pin.epoch {
+		if state.LastSignOut().ID != pin.epoch {
 			return fmt.Errorf("%w: an epoch began in %q during the request", store.ErrUnavailable, name)
 		}
 	}

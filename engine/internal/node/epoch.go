@@ -12,8 +12,11 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -70,19 +73,28 @@ func (n *Node) Guard(ctx context.Context, g Guard) error {
 func (n *Node) reconnect(ctx context.Context, s store.Store, r store.Rewind) error {
 	n.stopWork()
 	if r.Occasion == "" {
-		if err := n.compare(ctx, s); err != nil { // one host that is down must not close the others
+		if err := n.compare(ctx, s, true); err != nil { // one host that is down must not close the others
 			n.logError(ctx, "cannot compare the logs with what this node has seen", "", err)
 		}
 		n.forget()
 		return nil
 	}
-	e := register.Epoch{Cause: register.FailedOver, Since: r.Since, Occasion: r.Occasion}
-	if r.IsCopy {
-		e.Cause = register.Restored
+	e := register.Epoch{Cause: register.Restored, Since: r.Since, Occasion: r.Occasion}
+	if !r.IsCopy {
+		lost, err := n.losses(ctx, s, true)
+		if err != nil {
+			return err
+		}
+		if e.Cause = register.Promoted; len(lost) > 0 {
+			e.Cause = register.FailedOver
+		}
 	}
-	defer n.forget()
+	if err := n.beginEpochs(ctx, s, e); err != nil {
+		return err // the next call needs what the node has seen
+	}
 	n.rollbacks.takeSightings()
-	return n.beginEpochs(ctx, s, e)
+	n.forget()
+	return nil
 }
 
 // readRestoreItem returns the epoch that a backup must begin, or ErrNotFound. If its cause is
@@ -125,7 +137,7 @@ func (n *Node) finishRestore(ctx context.Context) error {
 // the cause is Joined or Reopened; for the others those mean Restored.
 //
 // While the clock is in doubt, nobody knows which day's numbers to mark. The epochs are then dated at
-// the trusted instant, which ends sessions and tokens, and others follow when the hold ends.
+// the trusted instant, which ends sessions and suspends tokens, and others follow when the hold ends.
 func (n *Node) beginEpochs(ctx context.Context, s store.Store, e register.Epoch, names ...string) error {
 	now, isHeld, err := n.instantIn(ctx, s)
 	if err != nil {
@@ -144,7 +156,11 @@ func (n *Node) beginEpochs(ctx context.Context, s store.Store, e register.Epoch,
 	var errs errorList
 	n.parallel(len(districts), maxParallelEpochs, func(i int) {
 		_, err := n.beginEpoch(ctx, s, districts[i].Name, e, now, func(state *register.State) bool {
-			return (!state.HasLeft() || opensDistrict(e.Cause)) && state.Epoch().Occasion != e.Occasion
+			latest := state.LastSignOut() // a node that has seen a loss overrules one that has not
+			if e.Cause == register.Promoted {
+				latest = state.Epoch()
+			}
+			return (!state.HasLeft() || opensDistrict(e.Cause)) && latest.Occasion != e.Occasion
 		})
 		if err != nil {
 			errs.add(err)
@@ -207,11 +223,15 @@ func (n *Node) beginEpoch(
 			return nil, fmt.Errorf("%q: %w", district, ErrNoDistrict)
 		}
 		e.ID, e.Position, e.Since = randomID(), ends[0].Log, calendar.Later(e.Since, ends[0].Last)
-		switch {
-		case opensDistrict(e.Cause) && !state.HasLeft() && state.Epoch().Occasion != holdOccasion:
+		e.NeedsApproval = e.Cause != register.Promoted && e.Cause != register.Left
+		e.LastNumber = lastNumber(ctx, s, ends[0])
+		switch last := state.Epoch(); {
+		case last.Cause == register.Promoted && last.Occasion == e.Occasion: // what was done since then is not lost
+			e.Since, e.LastNumber = last.Since, last.LastNumber
+		case opensDistrict(e.Cause) && !state.HasLeft() && last.Occasion != holdOccasion:
 			e.Cause = register.Restored
 		case state.HasLeft() && (e.Cause == register.Declared || e.Cause == register.Reopened):
-			e.Cause, e.Since = register.Reopened, state.Epoch().At
+			e.Cause, e.Since = register.Reopened, last.At
 		}
 		records, err := state.RecordsForEpoch(e, register.CommandLine, calendar.Later(now, ends[0].Last))
 		if err == nil {
@@ -229,6 +249,33 @@ func (n *Node) beginEpoch(
 		return state, err
 	}
 	return nil, fmt.Errorf("register of %q: %w", district, ErrOvertaken)
+}
+
+// lastNumber returns the number of the case that was opened last among the latest entries of a log, or "". It leaves
+// out child cases, which use up no number, and confidential ones. The number is only a help for people, so an error
+// must not keep an epoch from beginning.
+func lastNumber(ctx context.Context, s store.Store, d store.District) string {
+	machines := newMachines(s)
+	for _, entries := range []int64{32, 1024} {
+		var opened []uuid.UUID
+		for rec, err := range s.Log(ctx, d.Name, max(0, d.Log-entries)) {
+			if err == nil && rec.Seq == 1 && rec.Position <= d.Log {
+				opened = append(opened, rec.Case)
+			}
+		}
+		for _, id := range slices.Backward(opened) {
+			row, err := store.Case(ctx, s, d.Name, id)
+			if _, _, isChild := row.Number.Parent(); err != nil || isChild {
+				continue
+			}
+			if c, _, err := record.DecodeCase(&row); err == nil {
+				if m, err := machines.Get(ctx, c.Identity); err == nil && !m.Confidential {
+					return row.Number.String()
+				}
+			}
+		}
+	}
+	return ""
 }
 
 // randomID does not use the engine's source of randomness, which a simulation makes repeatable.
@@ -272,28 +319,60 @@ func (l *rollbacks) takeSightings(districts ...string) map[string]sighting {
 	return taken
 }
 
-// compare checks that no log or register of s is shorter than the node has seen it.
-func (n *Node) compare(ctx context.Context, s store.Store) error {
+// compare begins an epoch wherever [Node.losses] finds one.
+func (n *Node) compare(ctx context.Context, s store.Store, isThorough bool) error {
+	lost, err := n.losses(ctx, s, isThorough)
+	for _, known := range lost {
+		err = errors.Join(err, n.shrunk(ctx, s, known))
+	}
+	return err
+}
+
+// losses returns the districts whose log or register in s is shorter than the node has seen it, each with its register
+// as the node knew it then. With isThorough it also finds those that other nodes have made long enough again.
+func (n *Node) losses(ctx context.Context, s store.Store, isThorough bool) (lost []*register.State, err error) {
 	n.rollbacks.mu.Lock()
 	seen := maps.Clone(n.rollbacks.seen) // before the ends are read, so that none can be ahead of them
 	n.rollbacks.mu.Unlock()
 	known := n.Districts.cached()
 	if len(known) == 0 && len(seen) == 0 {
-		return nil
+		return nil, nil
 	}
 	districts, err := s.Districts(ctx)
 	for _, d := range districts {
-		state := known[d.Name]
-		switch {
-		case state != nil && d.Register < state.Position:
-			err = errors.Join(err, n.shrunk(ctx, s, state))
-		case d.Log < seen[d.Name].log:
-			err = errors.Join(err, n.shrunk(ctx, s, seen[d.Name].register))
-		case state != nil:
+		isLost := func(x sighting) bool {
+			if x.register == nil {
+				return false
+			}
+			isGone := d.Register < x.register.Position || d.Log < x.log
+			if !isGone && isThorough && err == nil {
+				isGone, err = x.isOverwritten(ctx, s)
+			}
+			return isGone
+		}
+		switch state := known[d.Name]; {
+		case isLost(sighting{register: state}):
+			lost = append(lost, state)
+		case isLost(seen[d.Name]):
+			lost = append(lost, seen[d.Name].register)
+		case state != nil && state.Position == d.Register: // else an epoch that the node does not know may precede d.Log
 			n.rollbacks.see(state, d.Log)
 		}
 	}
-	return err
+	return lost, err
+}
+
+// isOverwritten reports whether s has another record in the place of the last one that was seen, or has since
+// recorded a promotion which the log survived only up to an earlier position.
+func (x sighting) isOverwritten(ctx context.Context, s store.Store) (bool, error) {
+	records, err := newDistricts(s).Records(ctx, x.register.District, x.register.Position-1)
+	if err != nil || len(records) == 0 || records[0].Hash != x.register.Head {
+		return err == nil, err
+	}
+	state, err := x.register.With(records[1:])
+	return err == nil && slices.ContainsFunc(state.Epochs(), func(e register.Epoch) bool {
+		return e.Cause == register.Promoted && e.Record > x.register.Position && e.Position < x.log
+	}), err
 }
 
 // checkRegister explains a conflict that the case does not: the register on which a decision rested
@@ -335,21 +414,33 @@ func (n *Node) checkPosition(ctx context.Context, known *register.State, before,
 
 // shrunk begins an epoch in a district that has lost what the node has seen, unless somebody else has
 // begun one since. known is the register as the node knew it then.
+//
+// If that other epoch is a promotion, the standby did lag. It may then lack a revocation in any district, so an epoch
+// that needs approval begins in all of them.
 func (n *Node) shrunk(ctx context.Context, s store.Store, known *register.State) error {
 	ctx = context.WithoutCancel(ctx) // the caller may be background work, which is stopped now
 	n.stopWork()
 	now, _, err := n.instantIn(ctx, s)
-	if err == nil {
-		_, err = n.beginEpoch(ctx, s, known.District, register.Epoch{Cause: register.Shrunk}, now, func(state *register.State) bool {
-			isKnown := func(e register.Epoch) bool { return e.ID == state.Epoch().ID }
-			return !state.HasLeft() && (len(state.Epochs()) == 0 || slices.ContainsFunc(known.Epochs(), isKnown))
-		})
+	if err != nil {
+		return err
 	}
-	if err == nil {
-		n.rollbacks.takeSightings(known.District)
-		n.forget()
+	isNew := func(e register.Epoch) bool {
+		return e.ID != "" && !slices.ContainsFunc(known.Epochs(), func(k register.Epoch) bool { return k.ID == e.ID })
 	}
-	return err
+	state, err := n.beginEpoch(ctx, s, known.District, register.Epoch{Cause: register.Shrunk}, now, func(state *register.State) bool {
+		return !state.HasLeft() && !isNew(state.Epoch())
+	})
+	if err != nil {
+		return err
+	}
+	if e := state.Epoch(); e.Cause == register.Promoted || e.Cause == register.FailedOver && isNew(e) {
+		if err := n.beginEpochs(ctx, s, register.Epoch{Cause: register.FailedOver, Occasion: e.Occasion}); err != nil {
+			return err
+		}
+	}
+	n.rollbacks.takeSightings(known.District)
+	n.forget()
+	return nil
 }
 
 // errForgotten is the cause with which a context of untilForgotten ends.
@@ -429,7 +520,7 @@ func (n *Node) watchStore(ctx context.Context, poll time.Duration) {
 	server, isServer := n.Store.(store.Server)
 	for i := 1; isServer && sleep(ctx, poll); i++ {
 		if server.CheckServer(ctx) == nil && i%pollsPerComparison == 0 {
-			_ = n.compare(ctx, answering{n.Store, n})
+			_ = n.compare(ctx, answering{n.Store, n}, false)
 		}
 	}
 }
@@ -441,4 +532,27 @@ func (n *Node) hasLeft(ctx context.Context, district string) bool {
 		state, err = n.Districts.Refresh(ctx, district)
 	}
 	return err == nil && state.HasLeft()
+}
+
+// IsSilent reports whether nothing of a district may leave the process: no notification, no webhook, and no call of a
+// handler or worker. That is so while the district or one that it continues awaits approval, after it has left, and
+// always in a trial. Whatever sends must ask first. It reads the store only if the district was silent before.
+func (n *Node) IsSilent(ctx context.Context, district string) (bool, error) {
+	if n.IsTrial {
+		return true, nil
+	}
+	for names := []string{district}; len(names) > 0; names = names[1:] {
+		isSilent := func(s *register.State) bool { return s.HasLeft() || s.AwaitsApproval() }
+		state, err := n.Districts.Get(ctx, names[0])
+		if err == nil && isSilent(state) {
+			state, err = n.Districts.Refresh(ctx, names[0])
+		}
+		if err != nil || isSilent(state) {
+			return true, err
+		}
+		if names[0] == district {
+			names = append(names, state.Timeline.Latest().Continues()...)
+		}
+	}
+	return false, nil
 }

@@ -76,6 +76,8 @@ type Node struct {
 	// Caches is the group of the caches of whoever uses the node. It is cleared when the store has gone
 	// back in time.
 	Caches cache.Group
+	// IsTrial marks a node that tries a draft in a scratch store. It must be set before the node is used.
+	IsTrial bool
 
 	id                 uuid.UUID // identifies this node as the owner of leases
 	clock              *clock

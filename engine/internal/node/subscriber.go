@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -150,7 +151,10 @@ func (p *session) prepare(ctx context.Context, started func()) (ok bool, err err
 	if isHold(err) {
 		return false, nil
 	}
-	if err != nil || p.node.hasLeft(ctx, p.district) {
+	if err != nil {
+		return false, err
+	}
+	if isSilent, err := p.node.IsSilent(ctx, p.district); isSilent {
 		return false, err
 	}
 	cursors, err := p.store.Cursors(ctx, p.district)
@@ -375,6 +379,9 @@ func (p *session) endTurn(id uuid.UUID, err error) (hasMore bool) {
 
 // take does one turn. A handler's failure parks the case; an error means that not even this was possible.
 func (p *session) take(ctx context.Context, t turn) error {
+	if isSilent, err := p.node.IsSilent(ctx, p.district); isSilent { // an epoch has begun during the session
+		return cmp.Or(err, store.ErrFenced)
+	}
 	p.mu.Lock()
 	row, isParked := p.parked[t.Case]
 	isHandled := t.Position <= p.retried[t.Case]

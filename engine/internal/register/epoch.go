@@ -26,6 +26,12 @@ type Epoch struct {
 	Position int64 `json:"position"`
 	// Since is the last instant of which everything is known to have survived.
 	Since time.Time `json:"since"`
+	// LastNumber is the last case number that survived, or "" if none was issued lately. It is never that of a
+	// confidential case.
+	LastNumber string `json:"last_number,omitempty"`
+	// NeedsApproval makes the district silent until a record of [ApprovalKind] follows. The epochs of release 0.1.0
+	// lack it.
+	NeedsApproval bool `json:"needs_approval,omitempty"`
 	// Occasion identifies what caused the epoch, so that several nodes that detect it begin only one.
 	Occasion string `json:"occasion,omitempty"`
 
@@ -40,13 +46,14 @@ type Cause string
 
 // The causes of an epoch. Only Left and Joined lose nothing.
 const (
-	Restored   Cause = "restore"  // the database is a copy of another
-	FailedOver Cause = "failover" // a standby took over that may have lagged
-	Shrunk     Cause = "shrunk"   // a node found a log or a register shorter than it had seen it
-	Declared   Cause = "declared" // the operator has declared it
-	Left       Cause = "left"     // the district was handed to another database, and is closed here
-	Joined     Cause = "joined"   // the district has arrived from the database that it left
-	Reopened   Cause = "reopened" // the move was called off, and the district is open again where it had left
+	Restored   Cause = "restore"   // the database is a copy of another
+	Promoted   Cause = "promotion" // a standby took over, and no node has seen that anything is missing
+	FailedOver Cause = "failover"  // a standby took over that lacks something which a node has seen
+	Shrunk     Cause = "shrunk"    // a node found a log or a register shorter than it had seen it
+	Declared   Cause = "declared"  // the operator has declared it
+	Left       Cause = "left"      // the district was handed to another database, and is closed here
+	Joined     Cause = "joined"    // the district has arrived from the database that it left
+	Reopened   Cause = "reopened"  // the move was called off, and the district is open again where it had left
 )
 
 // IsLoss reports whether what was done between an epoch's Since and its At may be lost.
@@ -72,11 +79,54 @@ func (s *State) Epoch() Epoch {
 	return s.epochs[len(s.epochs)-1]
 }
 
+// LastSignOut returns the latest epoch that has ended all sessions, or the zero Epoch. Every epoch does so, unless its
+// cause is Promoted.
+func (s *State) LastSignOut() Epoch {
+	return s.lastEpoch(func(e Epoch) bool { return e.Cause != Promoted })
+}
+
+// LastRestore returns the latest epoch that needed approval and may have lost work, or the zero Epoch. The record of what
+// was sent before it is incomplete.
+func (s *State) LastRestore() Epoch {
+	return s.lastEpoch(func(e Epoch) bool { return e.NeedsApproval && e.Cause.IsLoss() })
+}
+
+func (s *State) lastEpoch(matches func(Epoch) bool) Epoch {
+	for _, e := range slices.Backward(s.epochs) {
+		if matches(e) {
+			return e
+		}
+	}
+	return Epoch{}
+}
+
+// IsApproved reports whether an epoch needs no approval, or has one. An approval covers all earlier epochs.
+func (s *State) IsApproved(e Epoch) bool { return !e.NeedsApproval || e.Record < s.approval }
+
+// AwaitsApproval reports whether the district must send nothing and accept no token, because nobody has confirmed yet
+// that this database is the one in use. A district that has left waits for nothing.
+func (s *State) AwaitsApproval() bool { return !s.IsApproved(s.LastSignOut()) }
+
+// KeepsTokens reports whether the tokens that were issued in an epoch, or before the first for "", are valid once the
+// district is approved. Those that an epoch of release 0.1.0 has suspended are not, because an administrator may have
+// left them suspended on purpose.
+func (s *State) KeepsTokens(epoch string) bool {
+	for _, e := range slices.Backward(s.epochs) {
+		if e.ID == epoch {
+			return !s.HasLeft()
+		}
+		if !e.NeedsApproval && e.Cause != Promoted && e.Cause != Left {
+			return false
+		}
+	}
+	return epoch == "" && !s.HasLeft()
+}
+
 // HasLeft reports whether the district is closed, because it is kept in another database now.
 func (s *State) HasLeft() bool { return s.Epoch().Cause == Left }
 
-// HeadBeforeEpochs returns the hash of the last record that is no epoch. A restore or a move does not
-// change it.
+// HeadBeforeEpochs returns the hash of the last record that is neither an epoch nor an approval. A restore
+// or a move does not change it.
 func (s *State) HeadBeforeEpochs() [32]byte { return s.headBeforeEpochs }
 
 // SharedUpTo returns the last position up to which a log that was read in an epoch, or before the
@@ -113,6 +163,15 @@ func (s *State) addEpoch(r *Record) (reason i18n.Text) {
 		return journal.Differs("key", r.Key, e.ID)
 	}
 	s.epochs = append(slices.Clip(s.epochs), e)
+	return reason
+}
+
+// addApproval takes in a recorded approval, or returns why it is invalid.
+func (s *State) addApproval(r *Record) (reason i18n.Text) {
+	if id := s.LastSignOut().ID; id != r.Key {
+		return journal.Differs("key", r.Key, id)
+	}
+	s.approval = r.Position
 	return reason
 }
 

@@ -23,10 +23,15 @@ const (
 	TokenKind       = "token"        // a token was issued; the key is its id
 	InvitationKind  = "invitation"   // a link to set a password was issued
 	WebhookKind     = "webhook"      // a webhook was added or removed; the key is its id
+	ApprovalKind    = "approval"     // the epochs so far were approved; the key is the id of [State.LastSignOut]
 )
 
 func isEvidence(kind string) bool {
-	return kind == ListKind || kind == ListErasureKind || kind == TokenKind || kind == InvitationKind || kind == WebhookKind
+	switch kind {
+	case ListKind, ListErasureKind, TokenKind, InvitationKind, WebhookKind, ApprovalKind:
+		return true
+	}
+	return false
 }
 
 // List identifies a list of an official system. The list itself is an item of the table kv.List, named by its digest.
@@ -61,7 +66,7 @@ type Webhook struct {
 }
 
 // Evidence returns a record of one of these kinds for [State.RecordsForEvidence]. body must be its
-// List, Erasure, Credential or Webhook.
+// List, Erasure, Credential or Webhook, or an empty struct for an approval.
 func Evidence(kind, key string, body any) Record {
 	text, _ := json.Marshal(body) // these types cannot fail
 	return Record{Kind: kind, Key: key, Body: string(text)}

@@ -36,6 +36,8 @@ type Outline struct {
 	DecidedUntil time.Time `json:"decided_until,omitzero"`
 	// LastLoss is when the last epoch began before which work may have been lost, or zero.
 	LastLoss time.Time `json:"last_loss,omitzero"`
+	// UnapprovedSince is when the epoch began whose approval the district awaits, or zero.
+	UnapprovedSince time.Time `json:"unapproved_since,omitzero"`
 	// Codes are all that a case number may begin with: the district's name, and each code that it has had.
 	Codes []string `json:"codes"`
 	// Overseers is [Overseers] of the latest organisation.
@@ -83,6 +85,9 @@ func (s *State) Outline() *Outline {
 		if e.Cause.IsLoss() {
 			o.LastLoss = e.At.UTC()
 		}
+	}
+	if s.AwaitsApproval() {
+		o.UnapprovedSince = s.LastSignOut().At.UTC()
 	}
 	codes, procedures := map[string]bool{s.District: true}, map[string]bool{}
 	for at := o.Began; !at.IsZero(); at = t.NextChange(at.Add(calendar.Tick)) {

@@ -43,6 +43,7 @@ type State struct {
 	calendars  []calendarRecord  // in the order of their records
 	frameworks []frameworkRecord // likewise
 	epochs     []Epoch           // likewise
+	approval   int64             // the position of the latest approval, or 0
 	evidence   *evidence
 	names      Names // in force
 
@@ -103,6 +104,8 @@ func (s *State) fold(records []Record) error {
 				reason = s.addNames(r)
 			case EpochKind:
 				reason = s.addEpoch(r)
+			case ApprovalKind:
+				reason = s.addApproval(r)
 			case ListKind, ListErasureKind, TokenKind, InvitationKind, WebhookKind:
 				reason = s.addEvidence(r)
 			case RevisionKind:
@@ -124,7 +127,7 @@ func (s *State) fold(records []Record) error {
 			s.Virtual = r.Virtual
 		}
 		s.Position, s.At, s.Head = r.Position, r.At, r.Hash
-		if r.Kind != EpochKind {
+		if r.Kind != EpochKind && r.Kind != ApprovalKind {
 			s.headBeforeEpochs = r.Hash
 		}
 		if !isEvidence(r.Kind) {

@@ -151,7 +151,13 @@ func (a *audit) reportRegister() {
 
 func (a *audit) reportRestore(r *register.Record, e register.Epoch) {
 	what := i18n.Textf("khôi phục dữ liệu về vị trí %d của nhật ký; việc đã làm từ %s có thể đã mất",
-		"restored to position %d of the log; what was done since %s may be lost", e.Position, a.minute(e.Since))
+		"restored to position %d of the log; what was done since %s may be lost", e.Position, a.zone.Local(e.Since).Format("02/01/2006 15:04:05"))
+	if e.Cause == register.Promoted || e.Cause == register.FailedOver {
+		what = i18n.Textf("máy dự phòng thay máy chính: %v", "a standby took over: %v", what)
+	}
+	if e.LastNumber != "" {
+		what = i18n.Textf("%v; số hồ sơ cuối cùng còn lại là %s", "%v; the last case number that survived is %s", what, e.LastNumber)
+	}
 	gone := a.sealedAndLost(e)
 	if a.cover.Gone += gone; len(a.seals) > 0 {
 		what = i18n.Textf("%v; số mục có niêm phong đã mất: %d", "%v; sealed entries gone: %d", what, gone)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
 )
@@ -27,6 +28,12 @@ func (c *City) CheckAudit() {
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
+}
+
+// Approve approves every district that awaits it, as after a restore.
+func (c *City) Approve() {
+	c.T.Helper()
+	Must(c.T, ErrOf(admin.For(c.Engine.Operator()).Approve(c.T.Context(), "")))
 }
 
 // MustBackUp writes a backup to a store in memory, verifies it, and returns a city over the backup.

@@ -1,0 +1,132 @@
+package admin
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"io"
+	"slices"
+	"sync"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Approval says what [Client.Approve] would approve, and how many messages that would cause. It changes nothing. The
+// response has no epochs if nothing awaits approval.
+//
+// It covers the lineage of the client's district or, if the client names none, all lineages in which the caller has
+// [engine.OpEpochApprove]. Messages are counted only by an engine that has the plugin of package notification.
+func (c Client) Approval(ctx context.Context) (view.Approval, error) {
+	ctx, call, err := c.begin(ctx, core.Present)
+	if err != nil {
+		return view.Approval{}, err
+	}
+	doc, _, err := call.approval(ctx)
+	return doc, err
+}
+
+// Approve confirms that a database which was restored or moved, or has lost work, is the one in use. Until then its
+// districts send nothing, call no handler or worker, and accept no token; see package backup. Each register records
+// who approved. Approve revives the tokens and webhooks that were removed in the lost time, so remove them again first.
+//
+// It covers the same districts as [Client.Approval], and does nothing if none awaits approval. base is the Base of
+// that response, or "" to approve whatever waits now. The error is [engine.ErrConflict] if something else waits by
+// now. After any other error some districts may be approved; call Approve again for the rest.
+func (c Client) Approve(ctx context.Context, base string) (view.Approval, error) {
+	checkCtx, call, err := c.begin(ctx, core.Change)
+	if err != nil {
+		return view.Approval{}, err
+	}
+	doc, waiting, err := call.approval(checkCtx)
+	if err != nil || len(waiting) == 0 {
+		return doc, err
+	}
+	if base != "" && base != doc.Base {
+		return doc, errApprovalIsStale()
+	}
+	for some := range slices.Chunk(waiting, approvalsAtOnce) {
+		var appends sync.WaitGroup
+		failures := make([]error, len(some))
+		for i, seen := range some {
+			var by string
+			if by, failures[i] = call.AuthorIn(checkCtx, seen.District); failures[i] == nil {
+				appends.Go(func() { failures[i] = call.recordApproval(ctx, seen, by) })
+			}
+		}
+		if appends.Wait(); errors.Join(failures...) != nil {
+			return doc, errors.Join(failures...)
+		}
+	}
+	for i := range doc.Epochs {
+		doc.Epochs[i].AwaitsApproval = false
+	}
+	doc.IsDone = true
+	return doc, nil
+}
+
+// approvalsAtOnce is how many registers are written at a time. On a server each write waits for the other nodes.
+const approvalsAtOnce = 8
+
+// approval returns the response of [Client.Approval], and the registers of the districts that wait.
+func (c *call) approval(ctx context.Context) (doc view.Approval, waiting []*register.State, err error) {
+	doc.Epochs = []view.Epoch{}
+	districts, err := c.DistrictsFor(ctx, engine.OpEpochApprove)
+	if err != nil {
+		return doc, nil, err
+	}
+	logs, err := c.Node.Logs(ctx)
+	if _, err := node.Missing(err); err != nil {
+		return doc, nil, tenant.Wrap(err)
+	}
+	outlines, err := c.Outlines(ctx, logs)
+	if err != nil {
+		return doc, nil, err
+	}
+	base := sha256.New()
+	for _, o := range outlines {
+		if o.UnapprovedSince.IsZero() || !slices.Contains(districts, o.District) && !slices.Contains(districts, o.ContinuedBy) {
+			continue
+		}
+		state, err := c.Register(ctx, o.District)
+		if err != nil {
+			return doc, nil, err
+		}
+		messages, err := c.Hooks().Resends(ctx, o.District)
+		if err != nil {
+			return doc, nil, err
+		}
+		waiting, doc.Messages = append(waiting, state), doc.Messages+messages
+		doc.Epochs = append(doc.Epochs, slices.DeleteFunc(describe.Epochs(state), func(e view.Epoch) bool { return !e.AwaitsApproval })...)
+		io.WriteString(base, state.LastSignOut().ID)
+	}
+	doc.Base = hex.EncodeToString(base.Sum(nil)[:16])
+	return doc, waiting, nil
+}
+
+// recordApproval approves a district, unless it has begun another epoch since its register was seen.
+func (c *call) recordApproval(ctx context.Context, seen *register.State, by string) error {
+	epoch := seen.LastSignOut().ID
+	defer c.Hooks().Wake(seen.District)
+	return c.AppendEvidence(ctx, seen.District, by, func(s *register.State) ([]register.Record, error) {
+		switch {
+		case s.LastSignOut().ID != epoch:
+			return nil, errApprovalIsStale()
+		case !s.AwaitsApproval():
+			return nil, nil
+		}
+		return []register.Record{register.Evidence(register.ApprovalKind, epoch, struct{}{})}, nil
+	})
+}
+
+func errApprovalIsStale() error {
+	return errs.New(errs.ErrConflict, "những gì chờ duyệt đã thay đổi", "what awaits approval has changed").
+		WithHint("xem lại rồi mới duyệt", "look at it again before you approve")
+}
