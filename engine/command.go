@@ -42,6 +42,9 @@ const (
 	// be given again. Nobody reviews their own answer, or one on a finding that names them.
 	AcceptAnswer = casefile.EventAcceptAnswer
 	ReturnAnswer = casefile.EventReturnAnswer
+	// Admit makes Command.Officer a reader of a confidential case, for as long as they keep their role. Any
+	// reader may do so, with a Reason. If no reader is left, an auditor of the district may.
+	Admit = casefile.EventAdmit
 	// Exclude closes a case of a confidential procedure to Command.Officer for good. Whoever
 	// received or holds the case may do so, with a Reason.
 	Exclude = casefile.EventExclude
@@ -117,7 +120,7 @@ type Command struct {
 	Expect int64
 	// Unit is the next holder if several units are bound to the role, or the receiver of Forward.
 	Unit string
-	// Officer is the receiver of Assign or of AskExplanation, or whom Exclude excludes.
+	// Officer is the receiver of Assign or of AskExplanation, or the subject of Admit or Exclude.
 	Officer string
 	// Answer is the sequence of the Explain or AnswerFinding that AcceptAnswer or ReturnAnswer
 	// reviews. It may be 0 if the actor has only one to review.

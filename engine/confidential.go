@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 	"errors"
+	"strings"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
@@ -35,10 +36,30 @@ func (c *call) isHidden(ctx context.Context, m *procedure.Machine, f *casefile.C
 	return !may, err
 }
 
-// seesAll reports whether no case of a district is hidden from the caller.
+// seesAll reports whether no case of a district is hidden from the caller, who is then its auditor or the operator.
 func (c *call) seesAll(ctx context.Context, district string) (bool, error) {
-	reach, err := c.Reach(ctx, OpAuditExport, district)
-	return reach > ReachNothing && c.actor == "", err
+	if c.actor == "" {
+		reach, err := c.Reach(ctx, OpAuditExport, district)
+		return reach > ReachNothing, err
+	}
+	home, officer, isDelegate := strings.Cut(c.actor, ":")
+	if !isDelegate {
+		home, officer = district, c.actor
+	}
+	p, err := c.client.engine.registry.PostOf(ctx, home, officer, district)
+	if errors.Is(err, ErrNotFound) {
+		return false, nil
+	}
+	return p.IsAuditor, err
+}
+
+// findCaseToAdmitTo finds the case of an [Admit], and returns the name under which the caller acts in it. It is the
+// only command that an auditor may send, so seeing the case is enough, and its rules decide the rest.
+func (c *call) findCaseToAdmitTo(ctx context.Context, ref string) (k store.Key, actor string, err error) {
+	if k, err = c.FindOwnCase(ctx, ref, OpCaseShow); err == nil {
+		actor, err = c.AuthorIn(ctx, k.District)
+	}
+	return k, actor, err
 }
 
 // MayCount reports whether the caller may be told how many cases a procedure has in a district that they administer.

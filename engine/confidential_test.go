@@ -2,10 +2,12 @@ package engine_test
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
@@ -157,4 +159,72 @@ func TestTheOperatorMeetsAConfidentialCaseAsTheOfficerWhomTheyName(t *testing.T)
 	if Must(t, err); slices.ContainsFunc(work.Cases, func(c view.ListedCase) bool { return c.External == nil }) {
 		t.Errorf("the work of binh: %+v", work.Cases)
 	}
+}
+
+// An administrator takes away the last reader of a case, and gives the role to a new officer.
+func TestAnAuditorAdmitsAReaderIfNoneIsLeft(t *testing.T) {
+	for name, auditor := range map[string]func(*City) (*engine.Client, string){
+		"em":             func(c *City) (*engine.Client, string) { return c.AsOfficer("ward", "em"), "" },
+		"province:huong": func(c *City) (*engine.Client, string) { return c.AsOfficer("province", "huong").Within("ward"), "" },
+		"the operator":   func(c *City) (*engine.Client, string) { return c.Client, "em" },
+	} {
+		t.Run(name, func(t *testing.T) {
+			ctx, c := t.Context(), CityRunning(t, ConfidentialPermit)
+			id, moi := c.Open("").Case, c.AsOfficer("ward", "moi")
+			client, actor := auditor(c)
+			admit := engine.Command{Event: engine.Admit, Actor: actor, Officer: "moi", Values: anyReason}
+			staff := func(desk string, hours time.Duration) {
+				Must(t, c.Advance(ctx, Monday.Add(hours*time.Hour)))
+				c.Load(Replaced(StaffedWard, "head: an, officers: {an: [desk], binh: [desk]}", "officers: {"+desk+"}"))
+				Must(t, c.Advance(ctx, Monday.Add(hours*time.Hour+time.Minute)))
+				Must(t, c.RunOnce(ctx))
+			}
+			staff("an: [desk], moi: [desk]", 1)
+			if _, err := client.Do(ctx, id, admit); !errors.Is(err, engine.ErrRefused) {
+				t.Errorf("while An is a reader: %v", err)
+			}
+			staff("moi: [desk]", 2)
+			if _, err := moi.Do(ctx, id, engine.Command{Event: engine.Admit, Officer: "moi", Values: anyReason}); !errors.Is(err, engine.ErrNotFound) {
+				t.Errorf("the new officer admits herself: %v", err)
+			}
+			work, err := c.AsOfficer("ward", "em").Cases(ctx, engine.Query{Mine: "em"})
+			if Must(t, err); len(work.Cases) != 1 || *work.Cases[0].Why != view.WhyVacant {
+				t.Errorf("the auditor's work: %+v", work.Cases)
+			}
+			offered, err := client.Options(ctx, id, engine.Opening{Command: engine.Command{Actor: actor}})
+			possible := slices.DeleteFunc(offered.Options, func(o view.Option) bool { return !o.Possible })
+			if Must(t, err); len(possible) != 1 || possible[0].Event != engine.Admit {
+				t.Errorf("the auditor is offered %+v", possible)
+			}
+			done, err := client.Do(ctx, id, admit)
+			if Must(t, err); done.Entry.Actor != cmp.Or(actor, name) {
+				t.Errorf("the entry names %q", done.Entry.Actor)
+			}
+			Must(t, ErrOf(client.Describe(ctx, done)))
+			doc, err := moi.Case(ctx, id)
+			if Must(t, err); !doc.IsReadable || doc.Holder.Vacant || len(doc.Readers) != 1 || doc.Readers[0].ID != "moi" {
+				t.Errorf("she sees %+v, with the readers %v", doc.Holder, doc.Readers)
+			}
+			Must(t, ErrOf(moi.Do(ctx, id, engine.Command{Event: "pass"})))
+			c.CheckAudit()
+		})
+	}
+}
+
+func TestAReaderIsAskedToAdmitSomebodyWhereTheCaseHasNoReader(t *testing.T) {
+	ctx, c := t.Context(), CityRunning(t, ConfidentialPermit)
+	id, an := c.Open("").Case, c.AsOfficer("ward", "an")
+	c.MustDo(id, "pass", "an", Monday.Add(time.Hour))
+	Must(t, c.Advance(ctx, Monday.Add(2*time.Hour)))
+	c.Load(strings.NewReplacer("parent: desk, head: dung, officers: {chi: [boss], dung: [boss]}", "officers: {moi: [boss]}", "district: ward", "district: merged\ncontinues: [ward]").Replace(StaffedWard))
+	Must(t, c.Advance(ctx, Monday.Add(3*time.Hour)))
+	Must(t, c.RunOnce(ctx))
+	for officer, want := range map[string]int{"an": 1, "em": 0, "moi": 0} {
+		if work, err := c.AsOfficer("merged", officer).Cases(ctx, engine.Query{Mine: officer}); err != nil || len(work.Cases) != want {
+			t.Errorf("the work of %s: %+v, %v", officer, work.Cases, err)
+		}
+	}
+	Must(t, ErrOf(an.Do(ctx, id, engine.Command{Event: engine.Admit, Officer: "moi", Values: anyReason})))
+	Must(t, ErrOf(c.AsOfficer("merged", "moi").Do(ctx, id, engine.Command{Event: "sign"})))
+	c.CheckAudit()
 }

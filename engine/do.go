@@ -45,7 +45,12 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*cal
 	if err != nil {
 		return Result{}, err
 	}
-	if r.key, err = find(q, ctx, ref); err != nil {
+	if cmd.Event == Admit && !c.isOperator && c.who.Service == nil && !c.who.isOutsider() {
+		r.key, r.cmd.Actor, err = q.findCaseToAdmitTo(ctx, ref)
+	} else {
+		r.key, err = find(q, ctx, ref)
+	}
+	if err != nil {
 		if refused, ok := errors.AsType[*RefusedError](err); ok && refused.Refusal.Code == casefile.CodeExternal && cmd.Event == Erase {
 			return q.eraseExternal(ctx, ref, r)
 		}

@@ -19,9 +19,9 @@ import (
 )
 
 // collectWork collects the work of the officer Query.Mine in a district. A page is read
-// through summaries, and the whole list unit by unit. Two kinds of case are loaded up
-// front: those whose summaries are out of date, and those with a finding that the officer
-// must answer, which may have ended or be held by others.
+// through summaries, and the whole list unit by unit. Three kinds of case are loaded up
+// front: those whose summaries are out of date; those with a finding that the officer must
+// answer, which may have ended or be held by others; and the open confidential ones.
 func (l *lister) collectWork(ctx context.Context, district string) error {
 	d, err := l.District(ctx, district)
 	if err != nil {
@@ -30,7 +30,7 @@ func (l *lister) collectWork(ctx context.Context, district string) error {
 	if err := l.projectDistrict(ctx, district); err != nil {
 		return err
 	}
-	w := workload{org: d.Organisation(), names: d.Names, now: l.now, people: []string{l.q.Mine}}
+	w := workload{org: d.Organisation(), names: d.Names, now: l.now, people: []string{l.q.Mine}, admits: map[string]bool{}}
 	w.people = append(w.people, w.org.StandsInFor(l.q.Mine, l.now)...)
 	for _, u := range w.org.Units() {
 		if w.leads(u.ID) || slices.ContainsFunc(w.people, func(p string) bool { return u.Head == p || u.ListsOfficer(p) }) {
@@ -48,11 +48,17 @@ func (l *lister) collectWork(ctx context.Context, district string) error {
 	for id := range w.asked {
 		loaded[id] = true
 	}
+	if err := l.addOpenConfidential(ctx, d, loaded); err != nil {
+		return err
+	}
 	if err := l.collectByID(ctx, district, slices.Collect(maps.Keys(loaded))); err != nil {
 		return err
 	}
 	for _, item := range l.loaded {
-		item.view.Confirms = item.own != nil && w.confirms(item.own)
+		if own := item.own; own != nil {
+			item.view.Confirms = w.confirms(own)
+			w.admits[own.File.ID] = deref(item.view.Holder).LacksReader && casefile.MayAdmit(own.Machine, own.Register.Timeline, own.File, l.q.Mine, l.now)
+		}
 	}
 	l.loaded = slices.DeleteFunc(l.loaded, func(item listItem) bool { return item.log == district && !w.includes(item.view) })
 	for _, unit := range w.units {
@@ -66,6 +72,24 @@ func (l *lister) collectWork(ctx context.Context, district string) error {
 	return l.collectExternalWork(ctx, district)
 }
 
+// addOpenConfidential adds the open confidential cases of a district's log to a set. Any of them may wait for a reader
+// to be admitted, which changes with the organisation and so is in no summary.
+func (l *lister) addOpenConfidential(ctx context.Context, d *describe.District, ids map[uuid.UUID]bool) error {
+	names, err := l.node.Machines.Confidential(ctx)
+	for _, name := range names {
+		if len(d.Register.Timeline.Versions(name)) == 0 {
+			continue
+		}
+		for s, err := range store.AllSummaries(ctx, l.store, store.SummaryQuery{District: d.Register.District, Procedure: name, Status: store.Open}) {
+			if err != nil {
+				return tenant.Wrap(err)
+			}
+			ids[s.Case] = true
+		}
+	}
+	return tenant.Wrap(err)
+}
+
 // workload decides which cases are the work of an officer.
 type workload struct {
 	org    *organisation.View
@@ -73,6 +97,7 @@ type workload struct {
 	now    time.Time
 	people []string           // the officer, then those they stand in for
 	units  []string           // where any of these people has a post
+	admits map[string]bool    // by id, the cases whose holder lacks a reader whom the officer may admit
 	asked  map[uuid.UUID]bool // false for a case that is there only because it awaits some head
 }
 
@@ -104,7 +129,7 @@ func (w *workload) includes(c *view.ListedCase) bool {
 	}
 	why := view.WhyHeld
 	switch {
-	case owner < 0 && holder.Vacant && w.leads(holder.Unit):
+	case w.admits[c.ID], owner < 0 && holder.Vacant && w.leads(holder.Unit):
 		why = view.WhyVacant
 	case owner < 0 && c.Outcome == nil && !w.org.IsCovered(officer, w.now) && w.leads(holder.Unit):
 		why = view.WhyAbsent

@@ -102,6 +102,13 @@ func (c *call) options(ctx context.Context, r *request, d *describe.Case) (_ []v
 	}
 	if reach == ReachNothing { // their id means nobody here, or somebody else
 		r.cmd.Actor, r.cmd.For = casefile.Engine, ""
+		auditor, err := c.AuthorIn(ctx, r.key.District)
+		if err != nil {
+			return nil, err
+		}
+		if casefile.MayAdmit(d.Machine, d.Register.Timeline, d.File, auditor, r.now) {
+			r.cmd.Actor, reach = auditor, ReachAsProcedure
+		}
 	}
 	isInside := d.File.Started() && !c.client.who.isOutsider()
 	if r.cmd.Event == Erase && r.cmd.Field != "" && isInside {

@@ -34,9 +34,10 @@ type casePage struct {
 	Inherited                string // where the case became late, if not with its holder
 	Result, Ended            string // the final state, and when it was reached
 	Ready, Margin            string // since when the result can be collected, and how early or late that was
-	Vacant                   bool
-	Trial                    bool         // the case belongs to a trial run
-	Moves, MoreMoves         []moveButton // those in the row of buttons, and those folded away
+	Vacant, LacksReader      bool
+	Readers                  []view.Person // of a confidential case
+	Trial                    bool          // the case belongs to a trial run
+	Moves, MoreMoves         []moveButton  // those in the row of buttons, and those folded away
 	Form                     *moveForm
 	Signs                    []findingNote
 	Documents                []documentRow
@@ -119,6 +120,7 @@ func (req *request) newCasePage(c *view.CaseDetail) casePage {
 	p := casePage{
 		Name: c.Heading(), Number: externallist.Number(c.Number), Key: c.Key, Applicant: c.Applicant, Received: formatReceived(&c.Case, cal),
 		Holder: holder.UnitTitle, Officer: cmp.Or(holder.OfficerName, deref(holder.Officer)), Vacant: holder.Vacant,
+		LacksReader: holder.LacksReader, Readers: c.Readers,
 		Duty: view.Uncapitalise(deref(c.Duty)), Wait: view.Uncapitalise(deref(c.Wait)), Inherited: view.Capitalise(deref(c.Inherited).Message),
 		Values: req.valueRows(c), Margin: c.Timeline.ResultText, ControlSheetURL: caseURL(c.Number) + "/" + string(view.SlipControl),
 	}
@@ -232,7 +234,7 @@ func (req *request) addMoves(p *casePage, c *view.Case, options []view.Option) {
 		if len(option.Fields) > 0 || len(option.Ends) > 0 {
 			m.FormURL = formURL(c.Number, option.Event)
 		}
-		isUsual := casefile.BuiltinTitles[option.Event].IsZero() || slices.Contains(everydayEvents, option.Event)
+		isUsual := casefile.BuiltinTitles[option.Event].IsZero() || slices.Contains(everydayEvents, option.Event) || option.Event == engine.Admit && p.LacksReader
 		switch {
 		case len(option.Ends) > 0 || option.Event == engine.Erase:
 			grave = append(grave, m)

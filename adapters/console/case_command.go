@@ -39,7 +39,8 @@ func (req *request) postCommand() error {
 	if err != nil {
 		return err
 	}
-	if err := req.client.SaveDraft(req.ctx(), result.Case, cmd.Event, nil); err != nil && !errors.Is(err, engine.ErrNotFound) { // a confidential case may have left their hands
+	err = req.client.SaveDraft(req.ctx(), result.Case, cmd.Event, nil)
+	if err != nil && !errors.Is(err, engine.ErrNotFound) && !errors.Is(err, engine.ErrDenied) { // they have excluded themselves, or are an auditor
 		return err
 	}
 	to := caseURL(result.Number)

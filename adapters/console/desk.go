@@ -351,6 +351,8 @@ func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
 	switch {
 	case c.Confirms:
 		r.Remark = c.Latest.By + ": " + view.Uncapitalise(c.Latest.Brief.Action)
+	case *c.Why == view.WhyVacant && c.Holder.LacksReader:
+		r.Remark = b.say("Không ai tại %s được tiếp cận hồ sơ", "Nobody at %s is a reader", c.Holder.UnitTitle)
 	case *c.Why == view.WhyVacant:
 		r.Remark = b.say("Khuyết người tại %s", "Nobody at %s has this role", c.Holder.UnitTitle)
 	case *c.Why == view.WhyAbsent:
@@ -448,7 +450,7 @@ func belongsOnDesk(c *view.ListedCase, n *view.Option) bool {
 	case view.WhyUnclaimed: // a head without the role can only assign it
 		return n.Event == engine.Claim || n.Event == engine.Assign && !deref(findOption(c.Next, engine.Claim)).Possible
 	case view.WhyVacant, view.WhyAbsent:
-		return n.Event == engine.Assign
+		return n.Event == engine.Assign && !c.Holder.LacksReader || n.Event == engine.Admit && c.Holder.LacksReader
 	}
 	return casefile.BuiltinTitles[n.Event].IsZero() && (slices.Contains(n.By, procedure.ByHolder) || slices.Contains(n.By, deref(c.Holder).Role))
 }

@@ -19,7 +19,7 @@ type Form struct {
 	Amounts    map[string]string `json:"amounts,omitempty" doc:"How much to extend each time limit, by name; or its new last day, such as 2026-04-30. A limit that is left out gets the most that the move allows" example:"{\"visit\": \"2 working days\"}"`
 	Unit       string            `json:"unit,omitempty" maxLength:"64" doc:"The unit that gets the case next, if several could"`
 	ChildUnits map[string]string `json:"child_units,omitempty" doc:"The unit for each child case, by the child's name"`
-	Officer    string            `json:"officer,omitempty" maxLength:"128" doc:"For assign: the officer who gets the case; for ask_explanation: who is asked; for exclude_officer: who is excluded"`
+	Officer    string            `json:"officer,omitempty" maxLength:"128" doc:"For assign: the officer who gets the case; for ask_explanation: who is asked; for admit_reader: who is admitted; for exclude_officer: who is excluded"`
 	Answer     int64             `json:"answer,omitempty" minimum:"1" doc:"For accept_answer and return_answer: the sequence number of the answer's entry"`
 	Finding    string            `json:"finding,omitempty" maxLength:"128" doc:"For answer_finding, optional: a finding that the answer must cover, even if it has one already"`
 }

@@ -23,6 +23,8 @@ func holderCell(c *view.Case) string {
 func (p *Printer) absenceNote(c *view.Case) string {
 	switch {
 	case c.Holder == nil:
+	case c.Holder.LacksReader:
+		return p.Say(" — KHUYẾT: không ai ở đó được tiếp cận hồ sơ", " — VACANT: nobody there is a reader")
 	case c.Holder.Vacant:
 		return p.Say(" — KHUYẾT: chưa ai có vai trò này", " — VACANT: nobody has this role")
 	case c.Holder.Back != nil:

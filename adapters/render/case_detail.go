@@ -38,6 +38,9 @@ func caseDetailText(v view.CaseDetail, lang i18n.Lang) string {
 	if v.Applicant != "" {
 		rows = append(rows, []string{p.Say("Người nộp:", "Applicant:"), v.Applicant})
 	}
+	if len(v.Readers) > 0 {
+		rows = append(rows, []string{p.Say("Được tiếp cận:", "Readers:"), joinMapped(v.Readers, ", ", func(r view.Person) string { return r.Name })})
+	}
 	rows = append(rows, []string{
 		p.Say("Ngày tiếp nhận:", "Received:"), view.FormatTime(*v.Received, v.Zone) + " (" + p.Count(v.AgeDays, "ngày", "day", "days") + ")",
 	})

@@ -58,7 +58,7 @@ func (f *commandFlags) addContent(a *app, c *cobra.Command) {
 	p.Add(f.parseOnPaper, "--on-paper DOCUMENT", "đã nhận bản giấy, không có tệp; lặp lại được", "Mark a document as received on paper (repeatable)")
 	p.Add(f.parseItem, "--item TEXT", "yêu cầu bổ sung một giấy tờ mà thủ tục không nêu; lặp lại được",
 		"Ask for a paper that the procedure does not list (repeatable)")
-	p.Add(&f.Officer, "--officer OFFICER", "giao cho ai (assign), yêu cầu ai (ask_explanation)", "Name who receives the case (assign) or is asked (ask_explanation)")
+	p.Add(&f.Officer, "--officer OFFICER", "giao cho ai (assign), yêu cầu ai (ask_explanation), cho ai tiếp cận (admit_reader)", "Name who receives the case (assign), is asked (ask_explanation) or is admitted (admit_reader)")
 	p.Add(&f.Answer, "--answer N", "số mục của câu trả lời (accept_answer, return_answer)", "Review the answer in entry N (accept_answer, return_answer)")
 }
 
@@ -150,7 +150,7 @@ func (f *commandFlags) complete(ctx context.Context, s *session, typedCase strin
 // the refusal of the command explains more; the nearest names are printed before it.
 func (f *commandFlags) resolveNames(ctx context.Context, s *session) (err error) {
 	resolve := func(noun engine.Noun, typed string) string {
-		if err != nil || noun == engine.NounOfficer && typed == engine.Applicant {
+		if err != nil || noun == engine.NounOfficer && (typed == engine.Applicant || strings.Contains(typed, ":")) { // or an auditor of another district
 			return typed
 		}
 		failure := s.resolve(ctx, noun, engine.Scope{Case: f.ref}, &typed)

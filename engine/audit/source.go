@@ -94,7 +94,7 @@ func (s *storeSource) Cases(district string) iter.Seq2[store.Row, error] {
 }
 
 func (s *storeSource) Summaries(district string) iter.Seq2[store.Summary, error] {
-	return store.AllSummaries(s.ctx, s.store, district)
+	return store.AllSummaries(s.ctx, s.store, store.SummaryQuery{District: district})
 }
 
 func (s *storeSource) Rows(keys []store.Key) ([]store.Row, error) { return s.store.Rows(s.ctx, keys) }

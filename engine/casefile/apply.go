@@ -33,13 +33,16 @@ func Apply(c *Case, e *Entry) error {
 	}
 	if e.Kind == TakenBack {
 		c.takeBack(e)
+		c.fold.applyReaders(e)
 		return nil
 	}
 	if e.Kind == Reopened {
 		c.applyReopening(e)
+		c.fold.applyReaders(e)
 		return nil
 	}
 	c.recordLastMove(e)
+	c.fold.applyReaders(e)
 	if e.Kind == Opened {
 		c.applyOpening(e)
 	}

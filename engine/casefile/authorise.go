@@ -40,12 +40,12 @@ func (d *decider) authorise(by []string, now time.Time) (whom string, err error)
 
 // findPrincipal returns whom the actor acts for, such that this person passes the test: the
 // officer in Command.For, else the actor ("" is returned), else the first officer that the
-// actor substitutes for. In a confidential case only readers pass.
+// actor substitutes for. In a confidential case both must be readers.
 func (d *decider) findPrincipal(now time.Time, passes func(person string) bool) (whom string, ok bool) {
 	test := func(person string) bool { return passes(person) && d.isOpenTo(person) }
 	actor, named := d.cmd.Actor, d.cmd.For
 	switch {
-	case actor == Engine || named == Applicant || d.c.isExcluded(actor):
+	case actor == Engine || named == Applicant || d.isShutOut(actor):
 		return "", false
 	case !isOfficer(actor):
 		return "", named == "" && test(actor)
@@ -235,10 +235,13 @@ const (
 )
 
 // AccessOf returns the access of a person to a case, in their own right or as a substitute.
-// Only its readers have access to a confidential case.
+// A confidential case gives MemberAccess to its readers, and no access to any other officer.
 func AccessOf(m *procedure.Machine, org *organisation.Timeline, c *Case, person string, now time.Time) Access {
 	d := decider{m: m, org: org, c: c, cmd: &Command{Actor: person}}
 	d.setView(now)
+	if m.Confidential && c.Started() && isOfficer(person) && d.isOpenTo(person) {
+		return MemberAccess
+	}
 	if _, ok := d.findPrincipal(now, d.isMember); ok {
 		return MemberAccess
 	}
@@ -268,16 +271,20 @@ func ReceivingUnit(m *procedure.Machine, org *organisation.Timeline, c *Case) st
 // receivingPosts returns the roles and units in which the officer who opened a case did so.
 // These need not ever hold it. There are none if the applicant or a parent opened it.
 func receivingPosts(m *procedure.Machine, org *organisation.Timeline, c *Case) (posts []roleUnit) {
-	then := org.At(c.Opened)
 	for _, a := range c.fold.actions {
-		if a.event != EventOpen {
-			continue
+		if a.event == EventOpen {
+			posts = append(posts, openingPosts(m, org.At(c.Opened), a.person)...)
 		}
-		for _, role := range m.Open.By {
-			for _, unit := range then.BoundUnits(m.Name, role) {
-				if then.HasRole(a.person, unit, role) {
-					posts = append(posts, roleUnit{role, unit})
-				}
+	}
+	return posts
+}
+
+// openingPosts returns the roles and units in which a person may open a case of a procedure.
+func openingPosts(m *procedure.Machine, org *organisation.View, person string) (posts []roleUnit) {
+	for _, role := range m.Open.By {
+		for _, unit := range org.BoundUnits(m.Name, role) {
+			if org.HasRole(person, unit, role) {
+				posts = append(posts, roleUnit{role, unit})
 			}
 		}
 	}

@@ -36,6 +36,7 @@ var BuiltinTitles = map[string]i18n.Text{
 	EventExplain:      i18n.T("Giải trình", "Give an explanation"),
 	EventAcceptAnswer: i18n.T("Chấp nhận giải trình", "Accept an answer"),
 	EventReturnAnswer: i18n.T("Yêu cầu giải trình lại", "Return an answer"),
+	EventAdmit:        i18n.T("Cho một công chức tiếp cận hồ sơ", "Admit a reader"),
 	EventExclude:      i18n.T("Không cho một công chức tiếp cận hồ sơ", "Exclude an officer"),
 }
 
@@ -43,7 +44,7 @@ func builtinNeeds(event string) []procedure.Need {
 	switch event {
 	case EventForward, EventNote, EventAnswer, EventErase, EventDecline:
 		return []procedure.Need{{Name: procedure.NeedReason}}
-	case EventAsk, EventExplain, EventReturnAnswer, EventExclude:
+	case EventAsk, EventExplain, EventReturnAnswer, EventAdmit, EventExclude:
 		return []procedure.Need{{Name: procedure.NeedReason}}
 	case EventConfirm, EventRemind, EventAcceptAnswer:
 		return []procedure.Need{{Name: procedure.NeedReason, Optional: true}}
@@ -136,7 +137,7 @@ func (d *decider) checkReceiver(now time.Time) error {
 	h := d.c.Holder
 	switch d.cmd.Event {
 	case EventAssign:
-		if d.cmd.Officer == "" || d.c.isExcluded(d.cmd.Officer) || !d.view.HasRole(d.cmd.Officer, h.Unit, h.Role) {
+		if d.cmd.Officer == "" || d.isShutOut(d.cmd.Officer) || !d.view.HasRole(d.cmd.Officer, h.Unit, h.Role) {
 			reason := textBadAssignee(d.unitTitle(h.Unit), d.m.Role(h.Role).Title, d.presentOfficers(now))
 			return d.refuseWithNames(CodeNeeds, reason, officerName)
 		}
@@ -162,10 +163,10 @@ func (d *decider) checkReceiver(now time.Time) error {
 }
 
 // presentOfficers returns the officers of the holding unit who have the holder's role
-// and are neither on leave nor excluded.
+// and are neither on leave nor shut out of a confidential case.
 func (d *decider) presentOfficers(now time.Time) []string {
 	return slices.DeleteFunc(d.view.OfficersInRole(d.c.Holder.Unit, d.c.Holder.Role), func(officer string) bool {
-		return !d.view.AwayUntil(officer, now).IsZero() || d.c.isExcluded(officer)
+		return !d.view.AwayUntil(officer, now).IsZero() || d.isShutOut(officer)
 	})
 }
 

@@ -86,6 +86,8 @@ type foldState struct {
 	ending          ending           // the move that ended the case
 	formerUnits     []roleUnit       // the units that held the case in a role before those in lastUnits
 	excluded        []string         // the officers to whom a confidential case is closed
+	grants          []grant          // the readers of a confidential case that its entries have named
+	namesReaders    bool             // grants is complete, as it is not in a case of rules edition 1
 	answers         []openAnswer     // the answers that await a leader's review
 	lastMove        lastMove         // the move that may be taken back
 
@@ -215,6 +217,7 @@ func (c *Case) copyFrom(o *Case) {
 	c.Prompts = append(prompts[:0], o.Prompts...)
 	c.fold.formerUnits = append(fold.formerUnits[:0], o.fold.formerUnits...)
 	c.fold.excluded = append(fold.excluded[:0], o.fold.excluded...)
+	c.fold.grants = append(fold.grants[:0], o.fold.grants...)
 	c.fold.answers = append(fold.answers[:0], o.fold.answers...)
 	c.Tightened = append(tightened[:0], o.Tightened...)
 	c.Data = append(data[:0], o.Data...)

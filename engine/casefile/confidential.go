@@ -8,9 +8,6 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// A case of a confidential procedure is open only to its readers: the officers who have a role in
-// which their unit received, holds or held it, less those who were excluded. Rank gives nothing.
-
 // EventExclude closes a confidential case to Command.Officer for good, and releases it if they hold
 // it. Whoever received or holds the case may do so. Like [EventRemind], the name is not reserved.
 const EventExclude = "exclude_officer"
@@ -18,32 +15,16 @@ const EventExclude = "exclude_officer"
 // isExcluded reports whether an entry closed the case to an officer.
 func (c *Case) isExcluded(officer string) bool { return slices.Contains(c.fold.excluded, officer) }
 
-// hasPost reports whether an officer has the role of a post in its unit, or in a successor.
-func (d *decider) hasPost(officer string, post roleUnit) bool {
-	has := func(unit string) bool { return d.view.HasRole(officer, unit, post.role) }
-	return has(post.unit) || slices.ContainsFunc(d.view.Successors(post.unit), has)
-}
-
-// isOpenTo reports whether confidentiality lets a person know of the case in their own right.
-func (d *decider) isOpenTo(person string) bool {
-	if !d.m.Confidential || !d.c.Started() || !isOfficer(person) {
-		return true
-	}
-	posts := slices.Concat(d.c.fold.lastUnits, d.c.fold.formerUnits, receivingPosts(d.m, d.org, d.c))
-	return !d.c.isExcluded(person) && slices.ContainsFunc(posts, func(p roleUnit) bool { return d.hasPost(person, p) })
-}
-
-// checkConfidential refuses an officer who is neither a reader of a confidential case nor stands
-// in for one.
+// checkConfidential refuses an officer who is no reader of a confidential case. It lets an auditor go on to
+// admit one and, under rules edition 1, a reader's substitute to act for them.
 func (d *decider) checkConfidential(now time.Time) error {
-	actor := d.cmd.Actor
-	if d.waive&WaiveBy != 0 || d.isOpenTo(actor) {
-		return nil
+	switch actor := d.cmd.Actor; {
+	case d.waive&WaiveBy != 0 || d.isOpenTo(actor):
+	case d.cmd.Event == EventAdmit && d.isSupervision() && d.isAuditor(actor):
+	case d.isShutOut(actor) || !slices.ContainsFunc(d.view.StandsInFor(actor, now), d.isOpenTo):
+		return d.refuse(CodeNotYours, textConfidential)
 	}
-	if !d.c.isExcluded(actor) && slices.ContainsFunc(d.view.StandsInFor(actor, now), d.isOpenTo) {
-		return nil
-	}
-	return d.refuse(CodeNotYours, textConfidential)
+	return nil
 }
 
 // mayExclude reports whether an officer received the case or holds it. Once it has ended, any
@@ -82,23 +63,27 @@ func (d *decider) isColleagueOfOpener(officer string) bool {
 		})
 }
 
-// checkSomebodyIsLeft refuses to leave the case with a holder whose officers are all excluded,
+// checkSomebodyIsLeft refuses to leave a confidential case with a holder of whose officers none can read it,
 // because nobody would find it there. excluding is who is about to be excluded, or "".
 func (d *decider) checkSomebodyIsLeft(h Holder, excluding string) error {
-	if excluding == "" && len(d.c.fold.excluded) == 0 {
+	if !d.m.Confidential {
 		return nil
 	}
-	officers := d.view.OfficersInRole(h.Unit, h.Role)
-	if len(officers) == 0 || slices.ContainsFunc(officers, func(o string) bool { return o != excluding && !d.c.isExcluded(o) }) {
-		return nil
+	officers, isFirstTime := d.view.OfficersInRole(h.Unit, h.Role), !d.hasReached(roleUnit{h.Role, h.Unit})
+	reads := func(o string) bool { return !d.isShutOut(o) || isFirstTime && !d.c.isExcluded(o) }
+	switch {
+	case len(officers) == 0 || slices.ContainsFunc(officers, func(o string) bool { return o != excluding && reads(o) }):
+	case excluding != "" && d.edition() >= 2 && !slices.ContainsFunc(officers, reads): // it takes no reader from the holder
+	default:
+		return d.refuse(CodeNameTheUnit, textNobodyLeft)
 	}
-	return d.refuse(CodeNameTheUnit, textNobodyLeft)
+	return nil
 }
 
 // secondReaders returns who may confirm a correction of a confidential case: any reader but the
 // one who asked for it.
 func (d *decider) secondReaders(asked *Correction) []string {
-	return slices.DeleteFunc(d.view.People(), func(person string) bool { return asked.isBy(person) || !d.isOpenTo(person) })
+	return slices.DeleteFunc(d.readers(), asked.isBy)
 }
 
 // recordFormerUnit remembers the unit that last held the case in a role, if another now does.
@@ -114,8 +99,8 @@ var (
 
 	textConfidential = i18n.T("hồ sơ này được bảo mật; chỉ người được giao xử lý mới được tiếp cận",
 		"this case is confidential, and open only to those who work on it")
-	textNotConfidential = i18n.T("thủ tục này không thuộc diện bảo mật nên không loại trừ được ai",
-		"the procedure is not confidential, so nobody can be excluded")
+	textNotConfidential = i18n.T("thủ tục này không thuộc diện bảo mật nên không cần cho phép hay loại trừ ai",
+		"the procedure is not confidential, so nobody is admitted or excluded")
 	textMayNotExclude = i18n.T("chỉ bộ phận tiếp nhận hoặc người đang giữ hồ sơ được loại trừ một công chức",
 		"only the receiving unit or the holder may exclude an officer")
 	textOnlyOpenerExcludes = i18n.T("ở bộ phận tiếp nhận, chỉ người đã tiếp nhận hồ sơ này được loại trừ người khác",
@@ -123,8 +108,8 @@ var (
 	textErasesEvidence = i18n.T("dữ liệu của hồ sơ bảo mật chỉ xóa được sau khi hồ sơ kết thúc",
 		"the values of a confidential case can be erased only after it has ended")
 	textBadExcluded    = i18n.T("nêu một công chức đang công tác và chưa bị loại trừ", "name a serving officer who is not excluded yet")
-	textNoSecondReader = i18n.T("việc sửa hồ sơ bảo mật cần người thứ hai xác nhận, nhưng không còn ai khác được tiếp cận hồ sơ; giao vai trò cho thêm một người",
-		"a second reader must confirm the correction of a confidential case, but nobody else may read it; give one of its roles to another officer")
-	textNobodyLeft = i18n.T("như vậy ở bước ấy không còn ai được tiếp cận hồ sơ; giao vai trò cho người khác, hoặc chuyển hồ sơ đến nơi khác",
-		"everybody who could work on that step would be excluded; give the role to somebody else, or send the case elsewhere")
+	textNoSecondReader = i18n.T("việc sửa hồ sơ bảo mật cần người thứ hai xác nhận, nhưng không còn ai khác được tiếp cận hồ sơ; hãy cho thêm một người tiếp cận",
+		"a second reader must confirm the correction of a confidential case, but nobody else may read it; admit another reader")
+	textNobodyLeft = i18n.T("như vậy ở bước ấy không còn ai được tiếp cận hồ sơ; hãy cho một người có vai trò ấy tiếp cận, hoặc chuyển hồ sơ đến nơi khác",
+		"nobody who could work on that step would be a reader; admit an officer who has its role, or send the case elsewhere")
 )

@@ -233,6 +233,9 @@ func (d *decider) emit(e *Entry) error {
 	if e.To == "" {
 		e.Holder = d.withUnitDetails(e.Holder)
 	}
+	if d.m.Confidential && d.edition() >= 2 {
+		d.nameReaders(e)
+	}
 	return Apply(d.c, e)
 }
 

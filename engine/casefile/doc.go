@@ -87,4 +87,5 @@ package casefile
 // New entries are always decided under the latest edition, also in a case that began under an earlier one.
 //
 // Edition 1 is that of motcua 0.1.0.
+// In edition 2 the journal of a confidential case names its readers, and a substitute must be one of them.
 const RulesEdition = 2

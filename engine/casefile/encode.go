@@ -138,6 +138,11 @@ func (c *codec) entry(prev *[32]byte, e *Entry) {
 	c.documents(40, &e.Items)
 	c.boolean(41, &e.NoTakeBack)
 	str(c, 45, &e.Service)
+	for i := 0; each(c, 46, &e.Readers, i); i++ {
+		c.namedReader(&e.Readers[i])
+		c.end()
+	}
+	c.boolean(47, &e.IsFirstToNameReaders)
 	if (c.isReading || e.Migration != nil) && c.begin(50) {
 		c.migration(&e.Migration)
 		c.end()
@@ -588,6 +593,18 @@ func (c *codec) foldState(m *foldState) {
 	}
 	strs(c, 20, &m.excluded)
 	num(c, 21, &m.parentCorrected)
+	for i := 0; each(c, 30, &m.grants, i); i++ {
+		c.namedReader(&m.grants[i].Reader)
+		c.instant(4, &m.grants[i].since)
+		c.end()
+	}
+	c.boolean(31, &m.namesReaders)
+}
+
+func (c *codec) namedReader(r *Reader) {
+	str(c, 1, &r.Officer)
+	str(c, 2, &r.Role)
+	str(c, 3, &r.Unit)
 }
 
 func (c *codec) stringPair(a, b *string) {

@@ -73,8 +73,12 @@ type Entry struct {
 	Migration *Migration
 	// Gap is set for Reopened and ReceivedEarlier.
 	Gap Gap
-	// Officer is whom a Reminded or an Asked addresses (see [Prompt]), or who is Excluded.
+	// Officer is whom a Reminded or an Asked addresses (see [Prompt]), or who is Admitted or Excluded.
 	Officer string
+	// Readers are the officers whom the entry makes readers of a confidential case. IsFirstToNameReaders marks the
+	// entry from which the journal names them all: the opening, unless the case began under rules edition 1.
+	Readers              []Reader
+	IsFirstToNameReaders bool
 	// Answer is the sequence number of the answer that an AnswerAccepted or AnswerReturned reviews.
 	Answer int64
 }
@@ -302,6 +306,8 @@ const (
 	AnswerAccepted Kind = "answer_accepted"
 	// AnswerReturned records that a leader wants a better one.
 	AnswerReturned Kind = "answer_returned"
+	// Admitted makes an officer a reader of a confidential case.
+	Admitted Kind = "admitted"
 	// Excluded closes a confidential case to an officer, and releases it if they held it.
 	Excluded Kind = "excluded"
 	// TakenBack restores the case to what it was before its last move. Both entries stay in
@@ -329,7 +335,7 @@ const (
 
 var kinds = [...]Kind{
 	Opened, Moved, Stayed, Claimed, Released, Assigned, Forwarded, Noted,
-	Reminded, Asked, Explained, AnswerAccepted, AnswerReturned, Excluded,
+	Reminded, Asked, Explained, AnswerAccepted, AnswerReturned, Admitted, Excluded,
 	Suspended, Resumed, Supplied, HandedBack, ChildEnded, Notified, NotTaken, Warned, Expired,
 	TargetMissed, Lifted, RefusedByPolicy, Recomputed, Reorganised, Erased, Answered, TakenBack, Observed,
 	CorrectionRequested, CorrectionDeclined, Corrected, Voided, Reopened, ReceivedEarlier, Migrated,
@@ -348,7 +354,7 @@ func (k Kind) IsAnnotation() bool {
 }
 
 func (k Kind) isSupervision() bool {
-	return k == Reminded || k == Asked || k == Explained || k == AnswerAccepted || k == AnswerReturned || k == Excluded
+	return k == Reminded || k == Asked || k == Explained || k == AnswerAccepted || k == AnswerReturned || k == Admitted || k == Excluded
 }
 
 // IsCorrection reports whether entries of this kind request, decline or carry out a correction.

@@ -29,7 +29,7 @@ const (
 	EventReturnAnswer = "return_answer"
 )
 
-var supervisionEvents = []string{EventRemind, EventAsk, EventExplain, EventAcceptAnswer, EventReturnAnswer, EventExclude}
+var supervisionEvents = []string{EventRemind, EventAsk, EventExplain, EventAcceptAnswer, EventReturnAnswer, EventAdmit, EventExclude}
 
 // Prompt is a reminder or a request for an explanation, to which nobody has responded yet. A
 // reminder ends when an officer acts on the case or it changes hands, and a request when the
@@ -153,11 +153,16 @@ func (d *decider) authoriseSupervision(now time.Time) (string, error) {
 	if d.cmd.Event == EventExplain {
 		test, otherwise = func(person string) bool { return d.c.IsAsked(person) && d.view.IsServing(person) }, textNotAsked
 	}
-	if d.cmd.Event == EventExclude {
-		if !d.m.Confidential {
-			return "", d.refuse(CodeNoSuchMove, textNotConfidential)
-		}
+	switch event := d.cmd.Event; {
+	case event != EventAdmit && event != EventExclude:
+	case !d.m.Confidential:
+		return "", d.refuse(CodeNoSuchMove, textNotConfidential)
+	case event == EventExclude:
 		test, otherwise = d.mayExclude, textMayNotExclude
+	case d.cmd.For == "" && d.mayAdmit(d.cmd.Actor):
+		return "", nil
+	default:
+		return "", d.refuse(CodeNotYours, textMayNotAdmit)
 	}
 	whom, ok := d.findPrincipal(now, test)
 	if !ok {
@@ -237,6 +242,8 @@ func (d *decider) supervise(e *Entry) error {
 		}
 	case EventExplain:
 		e.Kind = Explained
+	case EventAdmit:
+		return d.admit(e)
 	case EventExclude:
 		return d.exclude(e)
 	default:
@@ -275,6 +282,8 @@ func supervisionOptions(m *procedure.Machine, org *organisation.Timeline, c *Cas
 		switch event {
 		case EventExplain:
 			by = []string{ByRespondent}
+		case EventAdmit:
+			by = []string{ByReader}
 		case EventExclude:
 			by = []string{ByReceiver, procedure.ByHolder}
 		}
@@ -293,6 +302,11 @@ func (d *decider) addSupervisionFields(o *Option) {
 			if f.Choices = append(f.Choices, Choice{Value: officer}); officer == d.defaultAsked() {
 				f.Need = Optional
 			}
+		}
+	case EventAdmit:
+		f.Name, f.Title, f.Kind, f.Filled = officerName, labelAdmitted, OfficerField, d.cmd.Officer != ""
+		for _, officer := range d.admissible() {
+			f.Choices = append(f.Choices, Choice{Value: officer})
 		}
 	case EventExclude:
 		f.Name, f.Title, f.Kind, f.Filled = officerName, labelExcluded, OfficerField, d.cmd.Officer != ""

@@ -16,7 +16,7 @@ type Option struct {
 	Event string
 	Title i18n.Text
 	// By lists who may do it: roles, or holder, applicant or parent. Built-in events also
-	// use ByHead, ByLeader, ByOfficer, ByMaker, ByReceiver and ByRespondent.
+	// use ByHead, ByLeader, ByOfficer, ByMaker, ByReader, ByReceiver and ByRespondent.
 	By []string
 	// Needs lists the input that the command must carry.
 	Needs []procedure.Need
@@ -41,6 +41,8 @@ const (
 	ByOfficer = "officer" // any officer with a role of the procedure
 	ByMaker   = "maker"   // the person who made the last move
 	ByLeader  = "leader"  // the head of a unit that holds or held the case, or of a unit above
+	// ByReader is a reader of a confidential case or, if none is left, an auditor.
+	ByReader = "reader"
 	// ByReceiver is an officer of the unit that received the case.
 	ByReceiver = "receiver"
 	// ByRespondent is an officer whom a finding concerns, the head of a unit that it concerns, or

@@ -106,7 +106,7 @@ func (d *decider) reopen(e *Entry) error {
 	}
 	e.TakesBack = d.c.fold.ending.seq
 	e.To, e.Wait, e.Holder, e.Gap = before.State, before.Wait, d.withUnitDetails(before.Holder), d.gapSinceEnding(before, now)
-	if d.c.isExcluded(e.Holder.Officer) {
+	if d.isShutOut(e.Holder.Officer) {
 		e.Holder.Officer = ""
 	}
 	if err := d.emit(e); err != nil {
@@ -249,7 +249,7 @@ func (c *Case) correctBeforeEnding(e *Entry) {
 func (c *Case) applyReopening(e *Entry) {
 	before := c.beforeEnding().Clone() // cloned, because the snapshot is part of c
 	before.Prompts, before.fold.answers = slices.Clone(c.Prompts), slices.Clone(c.fold.answers)
-	before.fold.excluded = slices.Clone(c.fold.excluded)
+	before.fold.excluded, before.fold.grants, before.fold.namesReaders = slices.Clone(c.fold.excluded), slices.Clone(c.fold.grants), c.fold.namesReaders
 	c.copyFrom(before)
 	c.applyData(e)
 	c.Holder, c.Pending, c.Seq, c.At = e.Holder, nil, e.Seq, e.At

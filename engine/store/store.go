@@ -298,10 +298,12 @@ func All(ctx context.Context, s Cases, q Query) iter.Seq2[Row, error] {
 	}
 }
 
-// AllSummaries yields every summary of a district. The sequence ends at the first error.
-func AllSummaries(ctx context.Context, s Summaries, district string) iter.Seq2[Summary, error] {
+// AllSummaries yields every summary that matches a query, whose After and Limit it sets. The sequence ends at the
+// first error.
+func AllSummaries(ctx context.Context, s Summaries, query SummaryQuery) iter.Seq2[Summary, error] {
 	return func(yield func(Summary, error) bool) {
-		q := SummaryQuery{District: district, Limit: 500}
+		q := query
+		q.After, q.Limit = nil, 500
 		for more := true; more; {
 			rows, err := s.Summaries(ctx, q)
 			if err != nil {

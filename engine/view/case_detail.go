@@ -44,6 +44,9 @@ type CaseDetail struct {
 	// Pending is the correction that waits for a head, or null. The option that confirms it has its
 	// preview.
 	Pending *PendingCorrection `json:"pending_correction"`
+	// Readers are the officers who may read a confidential case, sorted by id. They are omitted for any other case,
+	// for an applicant, and if none is left.
+	Readers []Person `json:"readers,omitempty"`
 	// Findings are what should be checked in the case, in the order in which they came true.
 	Findings []Finding `json:"findings"`
 	// Item is Findings as people are asked about them, or null if there is nothing but praise.
@@ -109,7 +112,7 @@ func (v *CaseDetail) PersonalValues() PersonalValues {
 func (v *CaseDetail) ForApplicant(next []Option) CaseDetail {
 	doc := *v
 	doc.Next, doc.Prompts, doc.Inherited, doc.Pending, doc.Item = next, nil, nil, nil, nil
-	doc.Findings, doc.Holders, doc.Timeline = []Finding{}, []HolderTime{}, Timeline{}
+	doc.Findings, doc.Holders, doc.Timeline, doc.Readers = []Finding{}, []HolderTime{}, Timeline{}, nil
 	doc.Journal = slices.DeleteFunc(slices.Clone(v.Journal), func(e Entry) bool {
 		return e.Kind != casefile.Opened && e.Actor != casefile.Applicant && len(e.Slips)+len(e.Lacks) == 0
 	})

@@ -49,7 +49,7 @@ type Entry struct {
 	TakesBack int64   `json:"takes_back,omitempty"` // the sequence number of the move that it undoes
 	Finding   string  `json:"finding,omitempty"`    // the indicator of the first finding that it answers
 	Message   string  `json:"message"`              // the entry in a sentence, in the reader's language
-	Officer   string  `json:"officer,omitempty"`    // the id of the officer who is reminded, asked for an explanation or excluded
+	Officer   string  `json:"officer,omitempty"`    // the id of the officer who is reminded, asked for an explanation, admitted or excluded
 	Answer    int64   `json:"answer,omitempty"`     // the sequence number of the answer that it accepts or returns
 	// Review is the later entry by which a leader accepted or returned this answer. It is set only in
 	// the journal of a case.

@@ -58,6 +58,6 @@ const (
 	WhyWaiting    Why = "waiting"    // it is theirs, but waits for someone else
 	WhyListed     Why = "listed"     // a list of an official system names them
 	WhyAsked      Why = "asked"      // it is not theirs now, but they must answer a finding or a leader
-	WhyVacant     Why = "vacant"     // they lead its unit, where nobody has the role
+	WhyVacant     Why = "vacant"     // they lead its unit, where nobody has the role, or may admit the reader that it lacks
 	WhyAbsent     Why = "absent"     // they lead its unit, and its officer is away without a substitute
 )

@@ -13,8 +13,9 @@ type Option struct {
 	Title string `json:"title"`
 	// By lists who may do it: roles of the procedure, or "holder", "applicant", "parent", "program", "head" (of
 	// the holding unit), "officer" (any of the procedure), "maker" (of the last move), "receiver"
-	// (the unit that received the case), "leader" (a head of or above a unit that held it) or
-	// "respondent" (whom a finding concerns, or who was asked to explain).
+	// (the unit that received the case), "leader" (a head of or above a unit that held it), "reader" (of a
+	// confidential case or, if none is left, an auditor) or "respondent" (whom a finding concerns, or who
+	// was asked to explain).
 	By []string `json:"by"`
 	// ByTitles describes each element of By in words.
 	ByTitles []string `json:"by_titles"`

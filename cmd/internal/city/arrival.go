@@ -14,7 +14,7 @@ func (c *City) scheduleArrivals(d *district) {
 	var sites []site // each procedure, repeated by its frequency
 	for _, p := range d.file.Procedures {
 		m := c.models[p.Name]
-		for n := m.frequency(); m.isTopLevel() && n > 0; n-- {
+		for n := m.frequency(); m.isPlayed() && n > 0; n-- {
 			sites = append(sites, site{d, m})
 		}
 	}

@@ -1,7 +1,6 @@
 package city
 
 import (
-	"errors"
 	"slices"
 	"strconv"
 
@@ -22,20 +21,12 @@ func (p *process) command(event, officer string) engine.Command {
 // do sends a command and reports whether it was accepted.
 func (p *process) do(cmd engine.Command) bool {
 	_, refusal, err := p.city.send(func() (engine.Result, error) { return p.client.Do(p.city.ctx, p.id, cmd) })
-	if p.isClosedTo(err) {
-		return false
-	}
 	p.must(err)
 	if refusal == nil {
 		p.touchedAt = p.city.now
 		p.observe()
 	}
 	return refusal == nil
-}
-
-// isClosedTo reports whether an error means that the case is confidential, and closed to the officer who asked.
-func (p *process) isClosedTo(err error) bool {
-	return p.Confidential && errors.Is(err, engine.ErrNotFound)
 }
 
 // move makes a move and reports whether it was accepted. The inputs are random; edits may change them.

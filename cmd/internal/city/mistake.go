@@ -96,7 +96,6 @@ func (p *process) postponingValues() map[string]string {
 		for _, value := range others {
 			cmd := p.correctionBy(engine.Correct, map[string]string{d.Name: value, engine.Reason: "Chọn nhầm khi tiếp nhận"})
 			doc, err := p.client.At(p.city.now).Options(p.city.ctx, p.id, engine.Opening{Command: cmd})
-			p.require(!p.isClosedTo(err))
 			p.must(err)
 			if preview := doc.Options[0].Preview; preview != nil && slices.ContainsFunc(preview.Dues, postpones) {
 				return cmd.Values

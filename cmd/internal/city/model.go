@@ -41,8 +41,11 @@ func (c *City) publish(ctx context.Context, name string) error {
 	return nil
 }
 
-// isTopLevel reports whether people, and not only a parent case, may open the procedure.
-func (m *model) isTopLevel() bool { return !slices.Equal(m.Open.By, []string{procedure.ByParent}) }
+// isPlayed reports whether the city's people open cases of the procedure. Those that only a parent case opens come by
+// themselves, and confidential ones would show in no report.
+func (m *model) isPlayed() bool {
+	return !m.Confidential && !slices.Equal(m.Open.By, []string{procedure.ByParent})
+}
 
 // frequency returns the relative arrival rate. Procedures with short limits are requested most.
 func (m *model) frequency() int {

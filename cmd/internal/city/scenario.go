@@ -60,7 +60,7 @@ var guiltyControls = []string{"missing-apology", "piecemeal-supplement"}
 func (c *City) feasibleSites(k *scenario) (list []site) {
 	for _, d := range c.districts {
 		for _, p := range d.file.Procedures {
-			if m := c.models[p.Name]; m.isTopLevel() && !d.quiet && (k.feasible == nil || k.feasible(site{d, m})) {
+			if m := c.models[p.Name]; m.isPlayed() && !d.quiet && (k.feasible == nil || k.feasible(site{d, m})) {
 				list = append(list, site{d, m})
 			}
 		}

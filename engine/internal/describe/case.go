@@ -143,11 +143,18 @@ func (c *Case) currentHolder() *view.Holder {
 	if r := c.Machine.Role(h.Role); r != nil {
 		doc.RoleTitle = r.Title.In(c.Lang)
 	}
-	doc.Vacant = len(org.OfficersInRole(h.Unit, h.Role)) == 0
+	officers := org.OfficersInRole(h.Unit, h.Role)
+	doc.LacksReader = c.Machine.Confidential && len(officers) > 0 && !slices.ContainsFunc(c.readers(), func(id string) bool { return slices.Contains(officers, id) })
+	doc.Vacant = len(officers) == 0 || doc.LacksReader
 	if h.Officer != "" {
 		doc.Back = timeOrNull(casefile.BackAtWork(org, c.Calendar(), h.Officer, c.Now))
 	}
 	return &doc
+}
+
+// readers returns who may read a confidential case at the time of the answer.
+func (c *Case) readers() []string {
+	return casefile.Readers(c.Machine, c.Register.Timeline, c.File, c.Now)
 }
 
 // dueText formats the earliest running date, or returns "". It names the limit unless that is
@@ -202,7 +209,7 @@ func (c *Case) Detail() (doc view.CaseDetail, err error) {
 		doc.Clocks = append(doc.Clocks, c.clock(&c.File.Clocks[i]))
 	}
 	doc.Journal = c.Journal()
-	doc.Pending = c.pending(doc.Journal)
+	doc.Pending, doc.Readers = c.pending(doc.Journal), mapSlice(c.readers(), c.person)
 	doc.Findings = c.Findings(doc.Journal)
 	doc.Item = view.ItemOf(doc.Findings)
 	doc.Holders, doc.Time = c.holderTimes()

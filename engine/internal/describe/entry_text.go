@@ -151,7 +151,7 @@ func (c *Case) action(e *casefile.Entry) string {
 		return who + event + " → " + c.title(c.Labels.States, e.To)
 	case casefile.Assigned:
 		return who + event + " → " + c.Names.Officer(e.Holder.Officer)
-	case casefile.Reminded, casefile.Asked, casefile.Excluded:
+	case casefile.Reminded, casefile.Asked, casefile.Admitted, casefile.Excluded:
 		return who + event + " → " + cmp.Or(c.Names.Officer(e.Officer), c.holderTitle(e))
 	case casefile.AnswerAccepted, casefile.AnswerReturned:
 		return who + event + " (" + view.Citations([]int64{e.Answer}).In(c.Lang) + ")"

@@ -149,6 +149,8 @@ func (c *Case) actorTitle(o *casefile.Option, by string) string {
 		return c.say("công chức tham gia thủ tục", "any officer of the procedure")
 	case by == casefile.ByReceiver:
 		return c.say("đơn vị đã tiếp nhận", "the receiving unit")
+	case by == casefile.ByReader:
+		return c.say("người được tiếp cận hồ sơ", "a reader of the case")
 	case by == casefile.ByMaker:
 		return c.say("người vừa làm bước đó", "the person who made the move")
 	case by == casefile.ByRespondent:

@@ -1,0 +1,240 @@
+package casefile
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// A case of a confidential procedure is open only to its readers, whom its journal names. They are the
+// officers who had the role when the case first reached their unit, and those who were admitted. Each is a
+// reader while they keep that role and are not excluded. So a change of the organisation can remove a
+// reader, but never adds one. Rank gives nothing, and neither does standing in for a reader.
+//
+// Under rules edition 1 the readers were whoever had such a role at the time of asking, and the journal
+// named none. A case from that time is open to those who had the role at its last entry, and its next entry
+// names them.
+
+// EventAdmit makes Command.Officer a reader of a confidential case. Any reader may do so and, if none is
+// left, an auditor of the district. An auditor from another district acts as "district:id"; the caller must
+// have checked their post. Like [EventRemind], the name is not reserved.
+const EventAdmit = "admit_reader"
+
+// Reader is an officer who may read a confidential case while they keep a role in a unit or in its successor.
+type Reader struct{ Officer, Role, Unit string }
+
+// grant is a Reader, with the time of the entry that named them.
+type grant struct {
+	Reader
+	since time.Time
+}
+
+// Readers returns the ids of the officers who may read a confidential case at an instant, sorted. It returns
+// nil if the case is not confidential or not opened.
+func Readers(m *procedure.Machine, org *organisation.Timeline, c *Case, now time.Time) []string {
+	if !m.Confidential || !c.Started() {
+		return nil
+	}
+	d := decider{m: m, org: org, c: c}
+	d.setView(calendar.Later(now, c.At))
+	return d.readers()
+}
+
+// MayAdmit reports whether a person may give [EventAdmit] at an instant.
+func MayAdmit(m *procedure.Machine, org *organisation.Timeline, c *Case, person string, now time.Time) bool {
+	d := decider{m: m, org: org, c: c}
+	d.setView(calendar.Later(now, c.At))
+	return d.mayAdmit(person)
+}
+
+func (d *decider) readers() []string {
+	return slices.DeleteFunc(d.view.People(), func(person string) bool { return !d.isOpenTo(person) })
+}
+
+// isOpenTo reports whether confidentiality lets a person know of the case in their own right.
+func (d *decider) isOpenTo(person string) bool {
+	switch {
+	case !d.m.Confidential || !d.c.Started() || !isOfficer(person):
+		return true
+	case d.c.isExcluded(person):
+		return false
+	case d.edition() < 2:
+		return slices.ContainsFunc(d.reachedPosts(d.c), func(p roleUnit) bool { return hasPost(d.view, person, p) })
+	}
+	return slices.ContainsFunc(d.grants(d.c), func(g grant) bool { return g.Officer == person && d.isKept(g) })
+}
+
+// isShutOut reports whether an officer may not work on the case even in the name of a reader.
+func (d *decider) isShutOut(officer string) bool {
+	return d.c.isExcluded(officer) || d.edition() >= 2 && !d.isOpenTo(officer)
+}
+
+// reachedPosts returns the roles and units in which a case was received, is held or was held.
+func (d *decider) reachedPosts(c *Case) []roleUnit {
+	return slices.Concat(c.fold.lastUnits, c.fold.formerUnits, receivingPosts(d.m, d.org, c))
+}
+
+// hasReached reports whether the case has been at a post, or at one that this post has succeeded.
+func (d *decider) hasReached(post roleUnit) bool {
+	return slices.ContainsFunc(d.reachedPosts(d.c), func(p roleUnit) bool {
+		return p == post || p.role == post.role && slices.Contains(d.view.Successors(p.unit), post.unit)
+	})
+}
+
+// hasPost reports whether an officer has the role of a post in its unit, or in a successor.
+func hasPost(org *organisation.View, officer string, post roleUnit) bool {
+	has := func(unit string) bool { return org.HasRole(officer, unit, post.role) }
+	return has(post.unit) || slices.ContainsFunc(org.Successors(post.unit), has)
+}
+
+// grants returns everybody whom a case has had as a reader, whether or not they still are one.
+func (d *decider) grants(c *Case) (all []grant) {
+	if c.fold.namesReaders {
+		return c.fold.grants
+	}
+	then := d.org.At(c.At)
+	people := then.People()
+	for _, post := range d.reachedPosts(c) {
+		for _, officer := range people {
+			if g := (grant{Reader{officer, post.role, post.unit}, c.At}); hasPost(then, officer, post) && !slices.Contains(all, g) {
+				all = append(all, g)
+			}
+		}
+	}
+	return all
+}
+
+// isKept reports whether a reader has had their role without a break. An id that has left and is entered
+// again may be somebody else's.
+func (d *decider) isKept(g grant) bool {
+	for r := d.org.NextChange(g.since); !r.IsZero(); r = d.org.NextChange(r.Add(calendar.Tick)) {
+		then := d.org.At(r.Add(calendar.Tick))
+		if then.Position() > d.view.Position() {
+			break
+		}
+		if !hasPost(then, g.Officer, roleUnit{g.Role, g.Unit}) {
+			return false
+		}
+	}
+	return true
+}
+
+// nameReaders adds to the draft of a confidential case the officers whom it makes readers.
+func (d *decider) nameReaders(e *Entry) {
+	e.Readers = nil
+	add := func(readers ...Reader) {
+		for _, r := range readers {
+			if !d.c.isExcluded(r.Officer) && !slices.Contains(e.Readers, r) {
+				e.Readers = append(e.Readers, r)
+			}
+		}
+	}
+	addAll := func(post roleUnit) {
+		for _, officer := range d.view.OfficersInRole(post.unit, post.role) {
+			add(Reader{officer, post.role, post.unit})
+		}
+	}
+	before := d.c
+	if e.Kind == TakenBack {
+		before = d.c.fold.lastMove.before
+	}
+	if e.IsFirstToNameReaders = !before.fold.namesReaders; e.IsFirstToNameReaders {
+		for _, g := range d.grants(before) {
+			if d.isKept(g) {
+				add(g.Reader)
+			}
+		}
+	}
+	if e.Kind == Opened {
+		for _, post := range slices.Concat(openingPosts(d.m, d.view, e.Actor), openingPosts(d.m, d.view, e.For)) {
+			addAll(post)
+		}
+		if isOfficer(e.For) { // the substitute has entered everything, and must print the receipt
+			add(d.asReader(e.Actor)...)
+		}
+	}
+	switch post := (roleUnit{e.Holder.Role, e.Holder.Unit}); {
+	case e.Kind == Admitted:
+		add(d.asReader(e.Officer)...)
+	case (e.Kind.ChangesState() || e.Kind == Forwarded) && !d.hasReached(post):
+		addAll(post)
+	}
+}
+
+// applyReaders remembers the readers that an entry names.
+func (f *foldState) applyReaders(e *Entry) {
+	f.namesReaders = f.namesReaders || e.IsFirstToNameReaders
+	for _, r := range e.Readers {
+		f.grants = append(f.grants, grant{r, e.At})
+	}
+}
+
+// asReader returns the posts to which an officer's admission is tied: those with a role of the procedure or,
+// if they have none, all in which they work on cases.
+func (d *decider) asReader(officer string) []Reader {
+	var own, others []Reader
+	for _, u := range d.view.Units() {
+		for _, o := range u.Officers {
+			for _, role := range o.Roles {
+				switch {
+				case o.ID != officer || organisation.IsBuiltInRole(role):
+				case d.m.Role(role) != nil && slices.Contains(d.view.BoundUnits(d.m.Name, role), u.ID):
+					own = append(own, Reader{officer, role, u.ID})
+				default:
+					others = append(others, Reader{officer, role, u.ID})
+				}
+			}
+		}
+	}
+	if len(own) > 0 {
+		return own
+	}
+	return others
+}
+
+// mayAdmit reports whether a person is a reader or, if none is left, an auditor.
+func (d *decider) mayAdmit(person string) bool {
+	if !d.m.Confidential || !d.c.Started() || d.edition() < 2 || !isOfficer(person) || d.c.isExcluded(person) {
+		return false
+	}
+	return d.isOpenTo(person) || d.isAuditor(person) && len(d.readers()) == 0
+}
+
+// isAuditor reports whether a person is an auditor of the district. The register does not name those of
+// other districts, so for "district:id" it only checks that another district audits this one.
+func (d *decider) isAuditor(person string) bool {
+	isElsewhere := func(id string) bool { return strings.Contains(id, ":") }
+	if isElsewhere(person) {
+		return slices.ContainsFunc(d.view.BoundUnits("", organisation.Auditor), isElsewhere)
+	}
+	return slices.ContainsFunc(d.view.Units(), func(u organisation.Unit) bool { return d.view.HasRole(person, u.ID, organisation.Auditor) })
+}
+
+// admissible returns the officers whom the actor can admit.
+func (d *decider) admissible() []string {
+	return slices.DeleteFunc(d.view.People(), func(officer string) bool {
+		return officer == d.cmd.Actor || d.c.isExcluded(officer) || d.isOpenTo(officer) || len(d.asReader(officer)) == 0
+	})
+}
+
+// admit completes and emits the draft of an admission.
+func (d *decider) admit(e *Entry) error {
+	if e.Kind, e.Officer = Admitted, d.cmd.Officer; !slices.Contains(d.admissible(), e.Officer) {
+		return d.refuse(CodeNeeds, textBadAdmitted, officerName)
+	}
+	return d.emit(e)
+}
+
+var (
+	labelAdmitted = i18n.T("Người được tiếp cận hồ sơ", "Officer to admit")
+
+	textMayNotAdmit = i18n.T("chỉ người đang được tiếp cận hồ sơ mới cho người khác tiếp cận được; khi không còn ai thì người kiểm tra làm việc này",
+		"only a reader of the case may admit another; if none is left, an auditor may")
+	textBadAdmitted = i18n.T("nêu một công chức khác có vai trò xử lý hồ sơ, chưa được tiếp cận hồ sơ này và chưa bị loại trừ",
+		"name another officer who has a role in handling cases, and who is neither a reader of this case nor excluded")
+)

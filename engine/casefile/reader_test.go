@@ -1,0 +1,187 @@
+package casefile
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/organisation"
+)
+
+const complaint = `
+language: 1
+procedure: complaint
+version: 1
+title: Tố cáo | Denunciation
+legal: {basis: [Văn bản thử]}
+confidential: true
+roles: {desk: Một cửa | Desk, signer: Lãnh đạo | Signer}
+open: {title: Nhận | Receive, by: desk, to: check}
+states:
+  check:
+    owner: desk
+    duty: Xét | Check
+    within: 5 working days
+    moves:
+      pass: {title: Trình | Pass, to: sign}
+      file: {title: Vào sổ | File, to: filed}
+  filed: {owner: desk, duty: Xét | Check, within: 5 working days, moves: {pass: {to: sign}}}
+  sign:
+    owner: signer
+    duty: Ký | Sign
+    within: 5 working days
+    moves:
+      back: {title: Trả | Return, needs: [reason], sends_back: true, at_most: 2, to: check}
+      close: {title: Xong | Close, to: done}
+  done: {title: Xong | Done, outcome: done}
+`
+
+// staff records an organisation at an instant. Each unit is "id[<predecessor] officer:role…", and gets the binding of
+// its first role. Duc is on leave on 3 March 2026, when Ma stands in for him.
+func (w *world) staff(tb testing.TB, when string, units ...string) {
+	tb.Helper()
+	f := organisation.File{District: "d1", Leave: []organisation.Leave{leave("duc", "2026-03-03", "2026-03-03", "ma")}}
+	for _, line := range append(units, "control em:auditor") {
+		words := strings.Fields(line)
+		u := organisation.Unit{Officers: officers(words[1:]...)}
+		id, old, isSuccessor := strings.Cut(words[0], "<")
+		if u.ID = id; isSuccessor {
+			u.Succeeds = []string{old}
+		}
+		f.Units, f.Roles = append(f.Units, u), append(f.Roles, organisation.Binding{Role: u.Officers[0].Roles[0], Units: []string{id}})
+	}
+	org, err := w.org.With(w.org.Latest().Position()+1, at(when), calendar.Vietnam.Zone(), w.org.DiffFile(&f))
+	if err != nil {
+		tb.Fatal(err)
+	}
+	w.org = org
+}
+
+// under decides a command, or sweeps for "", under an edition of the rules.
+func (w *world) under(tb testing.TB, edition int, when, line string) {
+	tb.Helper()
+	var cmd *Command
+	if line != "" {
+		cmd = w.cmd(line)
+	}
+	if err := DecideUnder(edition, w.m, correction{w.cal, w.cal}, w.org, w.c, cmd, at(when), &w.buf); err != nil {
+		tb.Fatalf("%s %s: %v", when, line, err)
+	}
+	w.applyEntries(tb)
+}
+
+// readersAre checks who may read the case at an instant, also after its row has been stored and read.
+func (w *world) readersAre(tb testing.TB, when, want string) {
+	tb.Helper()
+	stored, err := DecodeCase(EncodeCase(nil, w.c))
+	if err != nil {
+		tb.Fatal(err)
+	}
+	for _, c := range []*Case{w.c, stored} {
+		hasAccess := slices.DeleteFunc(slices.Clone(w.org.At(at(when)).People()), func(p string) bool { return AccessOf(w.m, w.org, c, p, at(when)) == NoAccess })
+		if got := Readers(w.m, w.org, c, at(when)); strings.Join(got, " ") != want || !slices.Equal(got, hasAccess) {
+			tb.Fatalf("%s: the readers are %q and %q have access, want %q", when, got, hasAccess, want)
+		}
+	}
+}
+
+const (
+	theDesk    = "desk duc:desk dao:desk"
+	theLeaders = "leaders le:signer"
+)
+
+func newComplaint(t *testing.T, edition int) *world {
+	w := newWorld(t, complaint)
+	w.org = nil
+	w.staff(t, "2026-03-01 08:00", theDesk, theLeaders)
+	w.under(t, edition, "2026-03-02 09:00", "duc open")
+	return w
+}
+
+func TestNoChangeOfTheOrganisationAddsAReader(t *testing.T) {
+	for name, c := range map[string]struct {
+		changes [][]string
+		readers string
+	}{
+		"a new officer":        {[][]string{{theDesk + " ma:desk", theLeaders}}, "dao duc"},
+		"a substitute":         {[][]string{{theDesk, theLeaders + " ma:other"}}, "dao duc"},
+		"a successor":          {[][]string{{"hall<desk duc:desk ma:desk", theLeaders}}, "duc"},
+		"an id that is reused": {[][]string{{"desk duc:desk", theLeaders}, {theDesk, theLeaders}}, "duc"},
+	} {
+		for edition := 1; edition <= 2; edition++ {
+			t.Run(name, func(t *testing.T) {
+				w := newComplaint(t, edition)
+				for i, units := range c.changes {
+					w.staff(t, []string{"2026-03-02 10:00", "2026-03-02 11:00"}[i], units...)
+				}
+				w.readersAre(t, "2026-03-03 09:00", c.readers)
+				w.under(t, 2, "2026-03-03 09:00", "")
+				w.refused(t, "2026-03-03 09:00", "ma pass for=duc", CodeNotYours)
+				w.refused(t, "2026-03-03 09:00", "ma "+EventAdmit+" officer=le reason=so", CodeNotYours)
+				w.under(t, 2, "2026-03-04 09:00", "duc file")
+				w.under(t, 2, "2026-03-04 09:01", "duc "+EventTakeBack)
+				w.readersAre(t, "2026-03-04 09:02", c.readers)
+			})
+		}
+	}
+}
+
+func TestAUnitGetsItsReadersWhenTheCaseFirstReachesIt(t *testing.T) {
+	w := newComplaint(t, 2)
+	w.staff(t, "2026-03-02 10:00", theDesk+" ma:desk", theLeaders+" lam:signer")
+	w.do(t, "2026-03-02 11:00", "duc pass")
+	w.readersAre(t, "2026-03-02 11:00", "dao duc lam le")
+	w.do(t, "2026-03-02 11:01", "duc "+EventTakeBack)
+	w.readersAre(t, "2026-03-02 11:01", "dao duc")
+	w.do(t, "2026-03-02 11:02", "duc pass")
+	w.do(t, "2026-03-02 11:03", "le back reason=so")
+	w.readersAre(t, "2026-03-02 11:03", "dao duc lam le")
+
+	// It goes back to no unit that has lost its readers.
+	w.staff(t, "2026-03-02 12:00", theDesk+" ma:desk", "leaders ly:signer")
+	w.refused(t, "2026-03-02 13:00", "duc pass", CodeNameTheUnit)
+	w.do(t, "2026-03-02 13:01", "dao "+EventAdmit+" officer=ly reason=appointed")
+	w.do(t, "2026-03-02 13:02", "duc pass")
+	w.do(t, "2026-03-02 13:03", "ly close")
+
+	// An admission outlasts a reopening.
+	w.do(t, "2026-03-02 13:04", "ly "+EventAdmit+" officer=ma reason=archive")
+	w.do(t, "2026-03-02 13:05", "ly "+EventReopen+" reason=slip")
+	w.do(t, "2026-03-02 13:06", "duc "+EventConfirm)
+	w.readersAre(t, "2026-03-02 13:06", "dao duc ly ma")
+}
+
+func TestAReaderAdmitsAnotherAndAnAuditorOnlyIfNoneIsLeft(t *testing.T) {
+	w := newComplaint(t, 2)
+	admit := func(by, officer string) string { return by + " " + EventAdmit + " officer=" + officer + " reason=so" }
+	w.do(t, "2026-03-02 09:01", "duc "+EventExclude+" officer=dao reason=accused")
+	w.staff(t, "2026-03-02 10:00", theDesk+" my:desk", theLeaders+" ma:other")
+	w.refused(t, "2026-03-02 11:00", admit("em", "my"), CodeNotYours)
+	for _, officer := range []string{"dao", "duc", "em", "nobody"} {
+		w.refused(t, "2026-03-02 11:00", admit("duc", officer), CodeNeeds)
+	}
+	w.do(t, "2026-03-02 11:00", admit("duc", "ma"))
+	w.do(t, "2026-03-03 09:00", "ma claim for=duc")
+
+	w.staff(t, "2026-03-04 08:00", "desk dao:desk my:desk", theLeaders)
+	w.under(t, 2, "2026-03-04 09:00", "")
+	w.readersAre(t, "2026-03-04 09:00", "")
+	for _, line := range []string{admit("my", "le"), admit("dao", "my"), admit("province:huong", "my"), "em note reason=so"} {
+		w.refused(t, "2026-03-04 09:00", line, CodeNotYours)
+	}
+	w.do(t, "2026-03-04 09:00", admit("em", "my"))
+	w.refused(t, "2026-03-04 09:01", admit("em", "le"), CodeNotYours)
+	w.do(t, "2026-03-04 09:02", "my pass")
+}
+
+func TestEditionOneStillLetsALaterOfficerAndASubstituteAct(t *testing.T) {
+	w := newComplaint(t, 1)
+	w.staff(t, "2026-03-02 10:00", theDesk+" my:desk", theLeaders+" ma:other")
+	w.under(t, 1, "2026-03-02 11:00", "my file")
+	w.under(t, 1, "2026-03-03 09:00", "ma pass for=duc")
+	if w.c.fold.namesReaders || len(w.c.fold.grants) > 0 {
+		t.Error("the row differs from the one that 0.1.0 stored")
+	}
+	w.readersAre(t, "2026-03-04 09:00", "dao duc le my")
+}
