@@ -384,7 +384,7 @@ func (p *probed) questions() []question {
 			return trial.Operator().Cases(ctx, engine.Query{Applicants: true})
 		}},
 
-		{"Do, a claim that is overtaken", ofCase | changing | refused, do(engine.Command{Event: engine.Claim, Expect: 1})},
+		{"Do, a claim that is overtaken", ofCase | changing | refused, do(engine.Command{Event: engine.Claim, Base: "1-0123456789abcdef"})},
 		{"Do, an unknown erasure", ofCase | changing | refused, do(engine.Command{Event: engine.Erase, Field: "none", Values: why})},
 		{"Do, an extension", ofCase | changing, do(engine.Command{Event: engine.Extend, Field: "legal", Values: why})},
 		{"Do, a note", ofCase | changing, do(engine.Command{ID: "1", Event: engine.Note, Values: why})},

@@ -115,9 +115,10 @@ type Command struct {
 	Actor string
 	// For is the person whom the actor stands in for: an officer on leave, or Applicant.
 	For string
-	// Expect is the case's sequence as the caller last saw it, or 0 for no check. If someone
-	// has acted on the case since, the command fails with ErrConflict.
-	Expect int64
+	// Base is the Base of the case or the options from which the command was prepared. The command fails with
+	// ErrConflict if someone has acted on the case since, or if a restore has lost that state. An empty Base means
+	// the current state, whatever it is. It is refused for [Program], whose answer holds only for the input that it read.
+	Base string
 	// Unit is the next holder if several units are bound to the role, or the receiver of Forward.
 	Unit string
 	// Officer is the receiver of Assign or of AskExplanation, or the subject of Admit or Exclude.
@@ -207,6 +208,7 @@ type Result struct {
 	BeyondCalendar []string
 
 	after      *casefile.Case // the case after the decision; nil for a replay
+	head       [32]byte       // the hash of its last entry
 	machine    *procedure.Machine
 	opening    *request // set if it opened the case
 	isExternal bool     // it erased the applicant of an external case, whose code is Case

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"math"
 	"slices"
 
 	"github.com/google/uuid"
@@ -125,6 +126,10 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 		}
 	}
 
+	if r.cmd.Actor == Program && r.cmd.Base == "" && r.newCase == nil {
+		return Result{}, c.refused(r.key.District, r.key.Case.String(), &casefile.Refusal{Code: casefile.CodeNoBase, Event: r.cmd.Event, Reason: baseIsRequired})
+	}
+
 	// Prepare the command: parse its values and replace personal ones with commitments.
 	cmd, err := r.prepare(tx.Loaded.Case, tx.Loaded.Machine, tx.Loaded.Calendar)
 	if err != nil {
@@ -136,6 +141,9 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 
 	// Decide and commit. If another writer was faster, Commit reloads the case.
 	for done := false; !done; {
+		if cmd.Expect, err = r.lastSeen(ctx, tx); err != nil {
+			return Result{}, c.requestError(ctx, r, err)
+		}
 		tx.Decide(cmd)
 		if done, err = tx.Commit(ctx, r.private); err != nil {
 			return Result{}, c.requestError(ctx, r, err)
@@ -147,7 +155,7 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 	case res.First != nil:
 		return c.replay(ctx, r, *res.First)
 	case res.Refusal != nil:
-		return Result{}, c.refusalError(ctx, r, tx.Loaded.Machine, res.Refusal)
+		return Result{}, c.withUnseen(ctx, r, cmd.Expect, c.refusalError(ctx, r, tx.Loaded.Machine, res.Refusal))
 	default:
 		c.node.KeepAttachments(ctx, res.Entry)
 		beyond := res.After.BeyondCalendar()
@@ -157,9 +165,24 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 		}
 		return Result{
 			Command: cmd.ID, District: r.key.District, Case: r.key.Case.String(), Number: res.Number.String(),
-			Entry: c.entryToShow(*res.Entry), BeyondCalendar: beyond, after: res.After, machine: tx.Loaded.Machine,
+			Entry: c.entryToShow(*res.Entry), BeyondCalendar: beyond, after: res.After, head: res.Head, machine: tx.Loaded.Machine,
 		}, nil
 	}
+}
+
+var baseIsRequired = i18n.T("câu trả lời của chương trình phải nêu «base» của hồ sơ mà nó đã đọc",
+	"a program's answer must name the «base» of the case that it read")
+
+// lastSeen returns the request's base as casefile.Command.Expect. A base that the journal does not have lies beyond
+// every entry.
+func (r *request) lastSeen(ctx context.Context, tx *node.Txn) (int64, error) {
+	if r.base.Seq == 0 || r.newCase != nil {
+		return 0, nil
+	}
+	if holds, err := tx.Holds(ctx, r.base); !holds {
+		return math.MaxInt64, err
+	}
+	return r.base.Seq, nil
 }
 
 // checkInForce returns an ErrInvalid if a version of a procedure takes effect only after today.
@@ -280,7 +303,7 @@ func (c *Client) Describe(ctx context.Context, r Result) (doc view.Answer, err e
 		return q.describeExternalErasure(ctx, &r)
 	}
 	q.actAs(r.Entry.Actor)
-	after := node.StoredCase{Case: r.after, Machine: r.machine, Number: r.Number}
+	after := node.StoredCase{Case: r.after, Machine: r.machine, Number: r.Number, Head: r.head}
 	if r.after == nil {
 		after, err = q.caseAfter(ctx, &r)
 	} else {
@@ -337,7 +360,9 @@ func (c *call) foldAfter(ctx context.Context, r *Result) (node.StoredCase, error
 	if err != nil {
 		return node.StoredCase{}, tenant.NotFound(err, errs.NoCase(r.Case))
 	}
-	return node.StoredCase{Case: folded.Case, Machine: folded.Machine, Number: r.Number}, nil
+	after := folded.Stored()
+	after.Number = r.Number
+	return after, nil
 }
 
 // extensionEvent returns the event that extends the clock of a request. For a retried command
@@ -435,17 +460,21 @@ func (c *call) loopPolicyError(ctx context.Context, r *request, entry *casefile.
 	return c.refusalError(ctx, r, current.Machine, refusal)
 }
 
-// refusalError returns the refusal of a procedure as an error. If the caller's Expect was stale,
-// the error carries the entries that the caller has not seen.
-func (c *call) refusalError(ctx context.Context, r *request, m *procedure.Machine, refusal *casefile.Refusal) error {
+// refusalError returns the refusal of a procedure as an error.
+func (c *call) refusalError(ctx context.Context, r *request, m *procedure.Machine, refusal *casefile.Refusal) *RefusedError {
 	c.useDisplayNames(ctx, r.key.District, refusal)
 	refused := c.refused(r.key.District, r.key.Case.String(), refusal)
 	refused.Detail.Machine = m
-	if refusal.Code != casefile.CodeStale || c.client.who.isApplicant() {
+	return refused
+}
+
+// withUnseen adds the entries after lastSeen to the refusal of a stale command.
+func (c *call) withUnseen(ctx context.Context, r *request, lastSeen int64, refused *RefusedError) error {
+	if refused.Refusal.Code != casefile.CodeStale || c.client.who.isApplicant() {
 		return refused
 	}
 	if d, err := c.ReadCase(ctx, r.key); err == nil { // else the refusal holds; the caller can read the journal later
-		for i := int(r.cmd.Expect); i < len(d.Entries); i++ {
+		for i := lastSeen; i < int64(len(d.Entries)); i++ {
 			refused.Detail.Since = append(refused.Detail.Since, d.Entry(&d.Entries[i]))
 		}
 	}

@@ -72,7 +72,7 @@ func TestTheSameCommandAgainGivesTheFirstAnswer(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.MustDo(id, "sign", "chi", Monday.Add(2*time.Hour))
-	cmd.At, cmd.Expect = Monday.Add(3*time.Hour), 1 // neither is part of its content
+	cmd.At, cmd.Base = Monday.Add(3*time.Hour), c.BaseAt(id, 1) // neither is part of its content
 	second, err := c.Do(t.Context(), id, cmd)
 	if err != nil || !second.Replayed || second.Entry.Seq != first.Entry.Seq || second.Entry.To != "sign" {
 		t.Fatalf("again: %+v, %v", second, err)
@@ -124,15 +124,15 @@ func TestARefusalLeavesWhatFellDue(t *testing.T) {
 	}
 }
 
-func TestExpectIsComparedAfterTimersFire(t *testing.T) {
+func TestTheBaseIsComparedAfterTimersFire(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	late := Monday.AddDate(0, 0, 2)
 	// The engine's own expiry does not make a caller stale.
-	if _, err := c.Do(t.Context(), id, engine.Command{Event: "claim", Actor: "an", Expect: 1, At: late}); err != nil {
+	if _, err := c.Do(t.Context(), id, engine.Command{Event: "claim", Actor: "an", Base: c.BaseAt(id, 1), At: late}); err != nil {
 		t.Fatal(err)
 	}
-	_, err := c.Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", Expect: 1, At: late})
+	_, err := c.Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", Base: c.BaseAt(id, 1), At: late})
 	var r *engine.RefusedError
 	if !errors.Is(err, engine.ErrConflict) || !errors.As(err, &r) || len(r.Detail.Since) != 2 || r.Detail.Since[0].Kind != casefile.Expired || r.Detail.Since[1].Kind != casefile.Claimed {
 		t.Fatalf("overtaken: %v, %+v", err, r)

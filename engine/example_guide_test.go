@@ -52,7 +52,7 @@ func ExampleClient_Do() {
 		fmt.Println(o.Event, o.Title, o.Possible)
 	}
 	for range 2 {
-		result, err := diep.Do(ctx, c.Number, engine.Command{ID: "form 4711", Event: "submit", Expect: c.Seq})
+		result, err := diep.Do(ctx, c.Number, engine.Command{ID: "form 4711", Event: "submit", Base: c.Base})
 		if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
 			fmt.Println(refused.Detail.Reason, refused.Detail.Allowed)
 		}

@@ -20,6 +20,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/internal/record"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -39,8 +40,7 @@ type callHistory struct {
 	engines []*City
 	cases   []string
 	lost    []atomic.Int32 // calls on each case without an answer
-	bound   int32          // the limit for each of them
-	begun   time.Time
+	clock   atomic.Int64   // counts the beginnings and ends of calls
 
 	mu      sync.Mutex
 	history []porcupine.Operation
@@ -49,9 +49,9 @@ type callHistory struct {
 
 // call makes one call and records its result.
 func (h *callHistory) call(ctx context.Context, caller int, w modelCall) modelResult {
-	called := int64(time.Since(h.begun))
+	called := h.clock.Add(1)
 	got, err := h.ask(ctx, h.engines[caller%len(h.engines)], w)
-	returned := int64(time.Since(h.begun))
+	returned := h.clock.Add(1)
 	if got.kind == gotUnknown {
 		returned = math.MaxInt64
 	}
@@ -73,7 +73,7 @@ func (h *callHistory) ask(ctx context.Context, c *City, w modelCall) (modelResul
 	case wantOpen:
 		a, err = c.OpenCase(ctx, PermitOpening(w.command))
 	default:
-		cmd := engine.Command{ID: w.command, Event: w.event, Actor: w.actor, Expect: w.expect, At: Monday}
+		cmd := engine.Command{ID: w.command, Event: w.event, Actor: w.actor, Base: baseAt(ctx, c, w), At: Monday}
 		if w.event == engine.Note {
 			cmd.Values = map[string]string{engine.Reason: w.command}
 		}
@@ -93,6 +93,18 @@ func (h *callHistory) ask(ctx context.Context, c *City, w modelCall) (modelResul
 		return modelResult{gotReplay, a.Entry.Seq, a.Entry.Holder.Officer}, nil
 	}
 	return modelResult{gotEntry, a.Entry.Seq, a.Entry.Holder.Officer}, nil
+}
+
+// baseAt returns the base of the entry that a call expects. An entry that does not exist gets a base that no journal has.
+func baseAt(ctx context.Context, c *City, w modelCall) string {
+	if w.expect == 0 {
+		return ""
+	}
+	for rec, err := range c.Store.Journal(context.WithoutCancel(ctx), "ward", uuid.MustParse(w.c), w.expect-1) {
+		Must(c.T, err)
+		return record.NewBase(rec.Seq, rec.Hash).String()
+	}
+	return record.NewBase(w.expect, [32]byte{1}).String()
 }
 
 // read reads a case. An asks a client, which folds the journal. Binh reads the row in the store,
@@ -135,7 +147,7 @@ func (h *callHistory) work(ctx context.Context, caller int) {
 		case n == 0 && rnd.Intn(2) == 0, w.event == wantOpen:
 			w.event, w.command, w.actor = wantOpen, w.c, "an"
 		case w.event != wantCase && rnd.Intn(2) == 0:
-			w.expect = seen[i] + int64(rnd.Intn(8)/7) // mostly what it saw
+			w.expect = seen[i] + 1000*int64(rnd.Intn(8)/7) // mostly what it saw, and else an entry that never exists
 		}
 		begun := time.Now()
 		var got modelResult
@@ -145,7 +157,7 @@ func (h *callHistory) work(ctx context.Context, caller int) {
 			twin.Go(func() { h.call(ctx, caller+1, w) }) // through the other engine
 			got = h.call(ctx, caller, w)
 			twin.Wait()
-		case w.event != wantCase && rnd.Intn(4) == 0 && h.lost[i].Add(1) <= h.bound:
+		case w.event != wantCase && rnd.Intn(4) == 0 && h.lost[i].Add(1) <= linearLost:
 			short, cancel := context.WithTimeout(ctx, time.Duration(rnd.Int63n(int64(took)+1)))
 			got = h.call(short, caller, w)
 			cancel()
@@ -162,19 +174,23 @@ func (h *callHistory) work(ctx context.Context, caller int) {
 	}
 }
 
-// checkLinearizable runs concurrent callers on an empty store, and returns an error if their calls
-// are not linearizable. Up to lost calls on each case get no answer.
-func checkLinearizable(t *testing.T, s store.Store, lost int32) error {
+// runConcurrently runs all callers at once.
+func (h *callHistory) runConcurrently(ctx context.Context) {
+	var all sync.WaitGroup
+	for caller := range linearCallers {
+		all.Go(func() { h.work(ctx, caller) })
+	}
+	all.Wait()
+}
+
+// checkLinearizable has run make calls on an empty store, and returns an error if they are not linearizable.
+func checkLinearizable(t *testing.T, s store.Store, run func(*callHistory, context.Context)) error {
 	c := NewCity(t, s, nil)
-	h := &callHistory{engines: []*City{c, AnotherNode(t, s, nil)}, lost: make([]atomic.Int32, linearCases), bound: lost, begun: time.Now()}
+	h := &callHistory{engines: []*City{c, AnotherNode(t, s, nil)}, lost: make([]atomic.Int32, linearCases)}
 	for range linearCases {
 		h.cases = append(h.cases, uuid.NewString())
 	}
-	var all sync.WaitGroup
-	for caller := range linearCallers {
-		all.Go(func() { h.work(t.Context(), caller) })
-	}
-	all.Wait()
+	run(h, t.Context())
 	for _, part := range desks.Partition(h.history) {
 		if got := porcupine.CheckOperationsTimeout(desks, part, 20*time.Second); got != porcupine.Ok {
 			h.errs = append(h.errs, fmt.Errorf("no order of the %d calls on case %s explains the answers: %s", len(part), part[0].Input.(modelCall).c, got))
@@ -208,7 +224,7 @@ func TestAnOrderExplainsWhatCallersAreTold(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer s.Close()
-			if err := checkLinearizable(t, s, linearLost); err != nil {
+			if err := checkLinearizable(t, s, (*callHistory).runConcurrently); err != nil {
 				t.Fatal(err)
 			}
 		})

@@ -54,7 +54,7 @@ func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.O
 		return doc, err
 	}
 	if doc.Zone = d.Calendar().Zone(); ref != "" {
-		doc.Case, doc.IsEnded = d.File.ID, d.File.Ended()
+		doc.Case, doc.Base, doc.IsEnded = d.File.ID, d.Base(), d.File.Ended()
 	} else if o.Received != "" && doc.Options[0].Possible {
 		if err := q.addReceiptPreview(ctx, r, &doc.Options[0]); err != nil {
 			return doc, err

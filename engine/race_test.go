@@ -16,9 +16,10 @@ func TestOfTwoOnOneSequenceOneWins(t *testing.T) {
 	c := VirtualCity(t)
 	for round := range 30 {
 		id := c.Open("").Case
+		base := c.BaseAt(id, 1)
 		who := []string{"an", "binh"}
 		answers, errs := Together(2, func(i int) (engine.Result, error) {
-			return c.Do(t.Context(), id, engine.Command{Event: "claim", Actor: who[i], Expect: 1, At: Monday.Add(time.Hour)})
+			return c.Do(t.Context(), id, engine.Command{Event: "claim", Actor: who[i], Base: base, At: Monday.Add(time.Hour)})
 		})
 		if (errs[0] == nil) == (errs[1] == nil) {
 			t.Fatalf("round %d: %v, %v", round, errs[0], errs[1])

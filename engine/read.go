@@ -34,8 +34,8 @@ func (e *Engine) loadCase(ctx context.Context, k store.Key) (node.StoredCase, er
 }
 
 func (e *Engine) decodeRow(ctx context.Context, row *store.Row) (node.StoredCase, error) {
-	f, m, err := e.node.Read(ctx, row)
-	return node.StoredCase{Case: f, Machine: m, Number: row.Number.String()}, tenant.Wrap(err)
+	stored, err := e.node.Stored(ctx, row)
+	return stored, tenant.Wrap(err)
 }
 
 // caseNotFound explains a missing case. In the past, it says when the case was opened.
@@ -58,7 +58,7 @@ func (e *Engine) caseNotFound(ctx context.Context, k store.Key, err error) error
 // describe prepares a case for its summary.
 func (c *call) describe(ctx context.Context, l node.StoredCase) (*describe.Case, error) {
 	district, err := c.District(ctx, l.District)
-	return &describe.Case{District: district, File: l.Case, Machine: l.Machine, Number: l.Number, Now: c.now}, err
+	return &describe.Case{District: district, File: l.Case, Machine: l.Machine, Number: l.Number, Head: l.Head, Now: c.now}, err
 }
 
 // describeFully is describe with what entries, forms and values need of the procedure.
@@ -110,7 +110,7 @@ func (e *Engine) labelsOf(m *procedure.Machine) *describe.Labels {
 // entries, which unlike its row knows whether the last move can be taken back.
 func (c *call) AddEntries(ctx context.Context, d *describe.Case) (err error) {
 	migrations := len(d.File.Former)
-	d.Entries, d.File, err = c.node.ReadJournal(ctx, node.CaseKey(d.File.District, d.File.ID))
+	d.Entries, d.File, d.Head, err = c.node.ReadJournal(ctx, node.CaseKey(d.File.District, d.File.ID))
 	if err == nil && len(d.File.Former) != migrations { // it has migrated since its row was read
 		d.Definition = nil
 		d.Machine, err = c.node.Machines.Get(ctx, d.File.Identity)
@@ -137,7 +137,7 @@ func (c *call) AddJournal(ctx context.Context, d *describe.Case) (err error) {
 // journal up to the case's latest entry. A corrupt journal shows nothing, so that one case cannot take a whole list
 // with it.
 func (c *call) inherited(ctx context.Context, d *describe.Case) (*view.Inherited, error) {
-	entries, _, err := c.node.ReadJournal(ctx, node.CaseKey(d.File.District, d.File.ID))
+	entries, _, _, err := c.node.ReadJournal(ctx, node.CaseKey(d.File.District, d.File.ID))
 	if errors.Is(err, store.ErrCorrupt) {
 		return nil, nil
 	}

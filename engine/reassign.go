@@ -93,7 +93,7 @@ func (c *Client) beginReassignment(ctx context.Context, r *Reassignment) (leader
 // assign gives a case, as it was listed, to an officer, or only tries that. It returns the refusal,
 // if there is one.
 func (c *Client) assign(ctx context.Context, listed *view.Case, officer string, isDryRun bool) (refusal *view.RefusalDetail, err error) {
-	cmd := Command{Event: Assign, Officer: officer, Expect: listed.Seq}
+	cmd := Command{Event: Assign, Officer: officer, Base: listed.Base}
 	if isDryRun {
 		var doc view.Options
 		if doc, err = c.Options(ctx, listed.ID, Opening{Command: cmd}); err == nil {

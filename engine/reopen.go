@@ -56,7 +56,7 @@ func (c *call) openReceivedEarlier(ctx context.Context, r *request) (Result, err
 		return Result{}, err
 	}
 	if stated.after != nil {
-		opened.after, opened.machine = stated.after, stated.machine
+		opened.after, opened.head, opened.machine = stated.after, stated.head, stated.machine
 	}
 	return opened, nil
 }

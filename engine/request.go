@@ -32,9 +32,10 @@ import (
 type request struct {
 	cmd     Command
 	channel Channel
-	service *Service  // that sends it, or nil
-	lang    i18n.Lang // in which typed values are read
-	id      uuid.UUID // of the command
+	service *Service    // that sends it, or nil
+	lang    i18n.Lang   // in which typed values are read
+	id      uuid.UUID   // of the command
+	base    record.Base // of the command; zero if it names none
 	now     time.Time
 	key     store.Key // the case, and the district in whose log it is
 	random  io.Reader // for salts
@@ -85,11 +86,13 @@ func (c *call) newRequest(ctx context.Context, cmd Command) (r *request, err err
 // draftRequest is newRequest for a command that will not be sent, and so needs no id.
 func (c *call) draftRequest(cmd Command) (*request, error) {
 	who := &c.client.who
+	base, isBase := record.ParseBase(cmd.Base)
 	switch {
 	case !c.client.isOperator && cmd.Actor != "" && cmd.Actor != who.actor():
 		return nil, tenant.ImpersonationError()
-	case cmd.Expect < 0:
-		return nil, errs.New(ErrInvalid, "số thứ tự mong đợi không được âm", "the expected sequence number cannot be negative")
+	case !isBase:
+		return nil, errs.New(ErrInvalid, "không đọc được mốc của lệnh", "the base of the command cannot be read").
+			WithHint("gửi nguyên giá trị «base» của hồ sơ", "send the case's «base» unchanged")
 	case cmd.Actor == casefile.Parent: // only the engine's deliveries act for a parent case
 		return nil, c.refused(c.client.district, "", &casefile.Refusal{
 			Code: casefile.CodeNotYours, Event: cmd.Event,
@@ -106,7 +109,7 @@ func (c *call) draftRequest(cmd Command) (*request, error) {
 	if cmd.Event == Erase && cmd.Field != "" {
 		cmd.Lacks = []string{cmd.Field}
 	}
-	r := &request{cmd: cmd, channel: who.Channel, service: who.Service, lang: c.client.lang, now: c.now, random: c.config.Random}
+	r := &request{cmd: cmd, base: base, channel: who.Channel, service: who.Service, lang: c.client.lang, now: c.now, random: c.config.Random}
 	if who.Service != nil {
 		r.channel = casefile.ChannelService
 	}
@@ -201,7 +204,7 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 	}
 	cmd := &casefile.Command{
 		ID: r.id.String(), Event: r.cmd.Event,
-		Actor: r.cmd.Actor, For: r.cmd.For, Channel: r.channel, Expect: r.cmd.Expect,
+		Actor: r.cmd.Actor, For: r.cmd.For, Channel: r.channel,
 		Unit: r.cmd.Unit, Officer: r.cmd.Officer, Answer: r.cmd.Answer,
 		Lacks: r.cmd.Lacks, Questions: r.questions, Twin: r.twin, IsFollowed: r.isFollowed, IsTwinVoided: r.isTwinVoided,
 		Migration: r.migration,
@@ -324,7 +327,7 @@ func (r *request) digest(private []store.PrivateValue) (digest [32]byte, salted 
 }
 
 // contentHash returns the SHA-256 of everything that distinguishes one command from
-// another. The time, the expected sequence and the channel are not part of it.
+// another. The time, the base and the channel are not part of it.
 func (r *request) contentHash() [32]byte {
 	c, o, w := &r.cmd, r.opening, journal.NewWriter(nil)
 	if o == nil {

@@ -5,14 +5,15 @@ import (
 	"fmt"
 	"math"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/anishathalye/porcupine"
+	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -132,28 +133,17 @@ var desks = porcupine.Model{
 	},
 }
 
-// lossyStore is a faulty store. Either one in four reads of a row comes from a stale copy,
-// or one in five single changes is acknowledged and dropped.
+// lossyStore is a store that can be made faulty between two calls.
 type lossyStore struct {
 	store.Store
-	reads, drops bool
-
-	mu           sync.Mutex
-	calls, alone int // reads of a row; changes that came alone and would win
-	old          map[store.Key]store.Row
+	old   map[store.Key]store.Row // reads of these rows get this stale copy
+	drops bool                    // changes are acknowledged, but not stored
 }
 
 func (l *lossyStore) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
 	rows, err := l.Store.Rows(ctx, keys)
 	for i := range rows {
-		k := keys[i]
-		l.calls++
-		old, there := l.old[k]
-		if !there || l.calls%16 == 0 {
-			l.old[k] = rows[i]
-		} else if l.reads && l.calls%4 == 0 {
+		if old, ok := l.old[keys[i]]; ok {
 			rows[i] = old
 		}
 	}
@@ -161,28 +151,38 @@ func (l *lossyStore) Rows(ctx context.Context, keys []store.Key) ([]store.Row, e
 }
 
 func (l *lossyStore) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if c := &changes[0]; l.drops && len(changes) == 1 {
-		if row, _ := store.Case(ctx, l.Store, c.Row.District, c.Row.Case); row.Seq == c.Expect {
-			if l.alone++; l.alone%5 == 0 {
-				return []store.Outcome{{Kind: store.Won, Seq: c.Row.Seq, Position: 1}}, nil
-			}
-		}
+	if l.drops {
+		return []store.Outcome{{Kind: store.Won, Seq: changes[0].Row.Seq, Position: 2}}, nil
 	}
 	return l.Store.Commit(ctx, changes)
 }
 
+// One engine opens and claims a case, and then the other reads it. The calls do not overlap, so the read must show
+// the claim, and a fault that hides the claim is observed in every run.
 func TestNoOrderExplainsAFaultyStore(t *testing.T) {
-	for name, l := range map[string]*lossyStore{
-		"reads that lag behind":            {reads: true},
+	for name, fault := range map[string]struct{ lags, drops bool }{
+		"no fault":                         {},
+		"reads that lag behind":            {lags: true},
 		"changes acknowledged and dropped": {drops: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l.Store, l.old = memory.New(memory.Config{Virtual: true}), map[store.Key]store.Row{}
+			l := &lossyStore{Store: memory.New(memory.Config{Virtual: true})}
 			defer l.Close()
-			err := checkLinearizable(t, l, 0)
-			if err == nil || !strings.Contains(err.Error(), "explains the answers: Illegal") {
+			err := checkLinearizable(t, l, func(h *callHistory, ctx context.Context) {
+				id := h.cases[0]
+				h.call(ctx, 0, modelCall{c: id, event: wantOpen, command: id, actor: "an"})
+				opened, err := store.Case(ctx, l, "ward", uuid.MustParse(id))
+				Must(t, err)
+				l.drops = fault.drops
+				h.call(ctx, 0, modelCall{c: id, event: engine.Claim, command: "claim", actor: "an"})
+				if fault.lags {
+					l.old = map[store.Key]store.Row{{District: "ward", Case: opened.Case}: opened}
+				}
+				h.call(ctx, 1, modelCall{c: id, event: wantCase, actor: "binh"})
+			})
+			if !fault.lags && !fault.drops {
+				Must(t, err)
+			} else if err == nil || !strings.Contains(err.Error(), "explains the answers: Illegal") {
 				t.Fatalf("not caught: %v", err)
 			}
 		})

@@ -71,7 +71,7 @@ func (e *Engine) Supply(ctx context.Context, number, code string, files iter.Seq
 	}
 	applicant := e.Operator().Within(d.File.District).In(lang)
 	applicant.who.Channel = casefile.ChannelReceipt
-	if _, err := applicant.Do(ctx, d.File.ID, Command{Event: mv.Event, Actor: Applicant, Expect: d.File.Seq, Documents: documents}); err != nil {
+	if _, err := applicant.Do(ctx, d.File.ID, Command{Event: mv.Event, Actor: Applicant, Base: d.Base(), Documents: documents}); err != nil {
 		return doc, err
 	}
 	e.uploads.forget(sender)

@@ -25,7 +25,7 @@ const (
 
 // Work has a handler do a task: the step of every case that is in a state with that task, those that
 // wait already included. The handler gets the case with its personal values, and returns one of the
-// state's moves "by: program", with its values. The engine sets the command's ID, Expect and Actor,
+// state's moves "by: program", with its values. The engine sets the command's ID, Base and Actor,
 // which is [Program].
 //
 // The move lands once, but the handler may run again: after a crash, after a failure, or if somebody
@@ -109,7 +109,7 @@ func (e *Engine) runTask(ctx context.Context, d node.Delivery, task string, h fu
 		if err != nil {
 			return err
 		}
-		cmd.ID, cmd.Expect, cmd.Actor = fmt.Sprint("task ", c.ID, " ", c.Seq), c.Seq, Program
+		cmd.ID, cmd.Base, cmd.Actor = fmt.Sprint("task ", c.ID, " ", c.Seq), c.Base, Program
 		_, refusal = client.Do(ctx, c.ID, cmd)
 		if !errors.Is(refusal, ErrRefused) && !errors.Is(refusal, ErrConflict) {
 			return refusal

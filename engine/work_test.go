@@ -53,6 +53,7 @@ func TestAProgramDoesItsStep(t *testing.T) {
 				{Event: "found", Actor: "an", Values: found.Values}, {Event: "withdraw", Actor: engine.Program}, {Event: engine.Claim, Actor: engine.Program},
 				{Event: engine.Note, Actor: engine.Program, Values: map[string]string{engine.Reason: "x"}}, {Event: engine.TakeBack, Actor: engine.Program},
 			} {
+				cmd.Base = c.BaseAt(id, 2)
 				if _, err := c.Do(ctx, id, cmd); RefusalCode(err) != "not_yours" {
 					t.Errorf("%s by %s: %v", cmd.Event, cmd.Actor, err)
 				}

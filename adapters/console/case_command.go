@@ -25,8 +25,7 @@ func (req *request) postCommand() error {
 	if form.Get("draft") != "" && req.withheld == nil {
 		return req.postDraft(ref, form.Get("do"))
 	}
-	cmd := engine.Command{Event: form.Get("do"), For: form.Get("for")}
-	cmd.Expect, _ = strconv.ParseInt(form.Get("seq"), 10, 64) // 0 skips the concurrency check
+	cmd := engine.Command{Event: form.Get("do"), For: form.Get("for"), Base: form.Get("base")}
 	readFields(&cmd, form)
 	readDocuments(&cmd, form)
 	if req.withheld != nil {
@@ -61,7 +60,7 @@ func (req *request) renderRefusal(ref string, cause error) error {
 	if refused, ok := errors.AsType[*engine.RefusedError](cause); ok {
 		refusal = &refused.Detail
 	}
-	form := &moveForm{moveButton: moveButton{Case: c.Number, Seq: c.Seq, Event: posted.Get("do"), For: posted.Get("for"), From: posted.Get("from")}}
+	form := &moveForm{moveButton: moveButton{Case: c.Number, Base: c.Base, Event: posted.Get("do"), For: posted.Get("for"), From: posted.Get("from")}}
 	if err := req.loadForm(form, ref, "", posted); err != nil && !errors.Is(err, engine.ErrRefused) {
 		return err
 	}
@@ -126,7 +125,7 @@ func (req *request) doneBanner(c *view.CaseDetail) *banner {
 // retried as a new command. The engine then refuses it, because the case has changed
 // since the form was shown, and reports those changes.
 func (req *request) doOnce(ref string, cmd engine.Command) (engine.Result, error) {
-	cmd.ID = ref + "/" + strconv.FormatInt(cmd.Expect, 10) + "/" + cmd.Event
+	cmd.ID = ref + "/" + cmd.Base + "/" + cmd.Event
 	result, err := req.client.Do(req.ctx(), ref, cmd)
 	if stale, err := req.isStaleID(&result, err); err != nil || !stale {
 		return result, err

@@ -364,7 +364,7 @@ func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
 	case c.Asked:
 		r.Remark = b.say("Có dấu hiệu cần giải trình", "A sign to check awaits your answer")
 	}
-	r.Move, r.CheckboxValue = b.nextMove(c), c.Number+" "+strconv.FormatInt(c.Seq, 10)
+	r.Move, r.CheckboxValue = b.nextMove(c), c.Number+" "+c.Base
 	return r
 }
 

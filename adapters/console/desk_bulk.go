@@ -71,9 +71,8 @@ func (req *request) postBulk() error {
 	}
 	form.Del("case") // only the refused ones stay selected
 	for _, picked := range all {
-		number, seq, _ := strings.Cut(picked, " ")
-		cmd := engine.Command{Event: form.Get("do")}
-		cmd.Expect, _ = strconv.ParseInt(seq, 10, 64) // 0 skips the concurrency check
+		number, base, _ := strings.Cut(picked, " ")
+		cmd := engine.Command{Event: form.Get("do"), Base: base}
 		switch cmd.Event {
 		case engine.Assign:
 			cmd.Officer = form.Get("officer")

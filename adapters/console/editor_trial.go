@@ -213,7 +213,13 @@ func (t *trialRun) execute(event string, step url.Values) error {
 		t.current.Number = opened.Number
 		return t.trial.RunOnce(t.ctx())
 	}
-	o.Event = event
+	if o.Event = event; o.Actor == engine.Program { // the user plays the program, and has the case before them
+		current, err := t.client.Case(t.ctx(), t.current.ID)
+		if err != nil {
+			return err
+		}
+		o.Base = current.Base
+	}
 	if _, err := t.client.Do(t.ctx(), t.current.ID, o.Command); err != nil {
 		return err
 	}

@@ -16,7 +16,7 @@ import (
 // moveButton is the button for a move.
 type moveButton struct {
 	Case         string
-	Seq          int64 // the sequence of the case when the page was rendered
+	Base         string // of the case when the page was rendered
 	Event, Title string
 	For          string
 	Answer       int64  // the entry that the move reviews, or 0
@@ -27,7 +27,7 @@ type moveButton struct {
 }
 
 func newMoveButton(c *view.Case, option *view.Option) moveButton {
-	return moveButton{Case: c.Number, Seq: c.Seq, Event: option.Event, Title: shortTitle(option.Title), For: deref(option.For)}
+	return moveButton{Case: c.Number, Base: c.Base, Event: option.Event, Title: shortTitle(option.Title), For: deref(option.For)}
 }
 
 // formURL returns the address of a case's page with the form of a move open.

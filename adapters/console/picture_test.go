@@ -171,7 +171,7 @@ func TestNobodyActsInAnotherWard(t *testing.T) {
 	p.check(err)
 	for _, got := range []response{ // a user of this ward whose id also exists in the other
 		p.get("em", "/cases/"+a.Number), p.get("em", "/cases/"+a.Number+"/receipt"), p.post("em", "/cases/"+a.Number, url.Values{"do": {"claim"}}),
-		p.post("em", "/many", url.Values{"do": {"claim"}, "case": {a.Number + " 1"}}),
+		p.post("em", "/many", url.Values{"do": {"claim"}, "case": {a.Number + " 1-0123456789abcdef"}}),
 	} {
 		if got.Code != http.StatusNotFound || !strings.Contains(got.text, "Không có hồ sơ «"+a.Number+"».") || strings.Contains(got.text, "Lê Thị Xa") {
 			t.Errorf("status %d, or the page tells of a case elsewhere", got.Code)

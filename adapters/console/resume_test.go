@@ -104,7 +104,7 @@ func TestEveryFormOutlivesItsSession(t *testing.T) {
 	}{
 		"/cases/" + number:              {url.Values{"do": {engine.Note}, "value.reason": {typed}}, typed},
 		"/cases/" + number + "/correct": {url.Values{"do": {engine.Correct}, "field": {"drawing"}, "value.reason": {typed}}, "Đã đính kèm: ban-ve.pdf"},
-		"/many":                         {url.Values{"do": {engine.Assign}, "officer": {"binh"}, "case": {number + " 3"}}, `value="binh" selected`},
+		"/many":                         {url.Values{"do": {engine.Assign}, "officer": {"binh"}, "case": {act.selected(number)}}, `value="binh" selected`},
 		"/editor":                       {url.Values{"text": {typed}}, typed},
 		"/editor/walk":                  {url.Values{"text": {typed}}, typed},
 		"/editor/publish":               {url.Values{"text": {typed}, "sure": {"1"}}, typed},

@@ -463,16 +463,17 @@ func TestHeadHandsOutManyCases(t *testing.T) {
 	p := newFixture(t)
 	a, b := p.fileCase("Lê Văn Tám"), p.fileCase("Trần Thị Nở")
 	page := p.get("an", "/?many=1")
-	p.expect(page, 200, "Ai đang giữ bao nhiêu", `value="`+a+` 1"`, `<option value="binh">Lê Thị Bình, đang giữ 0</option>`)
+	p.expect(page, 200, "Ai đang giữ bao nhiêu", `value="`+p.selected(a)+`"`, `<option value="binh">Lê Thị Bình, đang giữ 0</option>`)
 	if strings.Contains(page.text, "Chuyển cho") {
 		t.Error("a hand-over is offered to units that cannot get the cases")
 	}
+	both := []string{p.selected(a), p.selected(b)}
 	p.move(b, "an", "submit")
-	got := p.post("an", "/many", url.Values{"do": {"assign"}, "officer": {"binh"}, "case": {a + " 1", b + " 1"}})
+	got := p.post("an", "/many", url.Values{"do": {"assign"}, "officer": {"binh"}, "case": both})
 	p.expect(got, http.StatusPreconditionFailed, "Đã ghi 1 hồ sơ; 1 hồ sơ chưa ghi được:", "-0002: ", `value="binh" selected`)
 	p.expect(p.get("binh", "/"), 200, "<h2>Tôi đang xử lý</h2>")
 	p.expect(p.get("an", "/cases?officer=binh"), 200, "Lê Văn Tám")
-	got = p.post("an", "/many", url.Values{"do": {"assign"}, "officer": {"an"}, "case": {p.fileCase("Vũ Nam") + " 1"}})
+	got = p.post("an", "/many", url.Values{"do": {"assign"}, "officer": {"an"}, "case": {p.selected(p.fileCase("Vũ Nam"))}})
 	p.expect(p.get("an", got.Header().Get("Location")), 200, "Đã ghi 1 hồ sơ.")
 	if strings.Contains(p.get("binh", "/").text, "Ai đang giữ") {
 		t.Error("who leads nobody sees who has how much")
@@ -480,8 +481,8 @@ func TestHeadHandsOutManyCases(t *testing.T) {
 	c := p.fileCase("Đỗ Minh")
 	p.load(strings.NewReplacer("[signer]}", "[signer, desk]}", "desk: [mot-cua]", "desk: [mot-cua, lanh-dao]").Replace(wardFile))
 	p.expect(p.get("an", "/?many=1"), 200, "Chuyển cho", `<option value="lanh-dao">Lãnh đạo</option>`)
-	got = p.post("an", "/many", url.Values{"do": {"forward"}, "unit": {"lanh-dao"}, "value.reason": {"Sai nơi"}, "case": {c + " 9"}})
-	p.expect(got, http.StatusPreconditionFailed, `value="`+c+` 1" checked`, `value="lanh-dao" selected`, `value="Sai nơi"`)
+	got = p.post("an", "/many", url.Values{"do": {"forward"}, "unit": {"lanh-dao"}, "value.reason": {"Sai nơi"}, "case": {c + " 1-0123456789abcdef"}})
+	p.expect(got, http.StatusPreconditionFailed, `value="`+p.selected(c)+`" checked`, `value="lanh-dao" selected`, `value="Sai nơi"`)
 }
 
 // A form can be sent again, through Back or from another tab. If it is unchanged, it has
@@ -683,4 +684,11 @@ func TestReceptionWarnsOfAVersionThatNoLongerApplies(t *testing.T) {
 	}
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 1)))
 	p.expect(p.get("an", form), http.StatusOK, warning)
+}
+
+// selected returns the value of the checkbox that selects a case as it is now.
+func (p *fixture) selected(number string) string {
+	c, err := p.Operator().Case(p.t.Context(), number)
+	p.check(err)
+	return number + " " + c.Base
 }

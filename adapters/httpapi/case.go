@@ -19,7 +19,7 @@ func (c *call) showCase(in *struct {
 	c.rewind(in.Case, in.Entry)
 	doc, err = c.client.Case(c.ctx(), in.Case)
 	if in.At == "" && in.Entry == 0 {
-		c.seq = doc.Seq
+		c.base = doc.Base
 	}
 	return doc, err
 }

@@ -2,7 +2,6 @@ package httpapi
 
 import (
 	"regexp"
-	"strconv"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
@@ -100,7 +99,7 @@ func (c *call) answer(r engine.Result, err error) (doc view.Answer, _ error) {
 		return doc, err
 	}
 	doc, err = c.client.Describe(c.ctx(), r)
-	c.createdID, c.seq = doc.ID, doc.Seq
+	c.createdID, c.base = doc.ID, doc.Base
 	return doc, err
 }
 
@@ -126,20 +125,20 @@ func (c *call) showOptions(in *struct {
 	return c.redactOptions(c.client.Options(c.ctx(), in.Case, engine.Opening{Command: in.Body.command(in.Body.Event, "")}))
 }
 
-// etagPattern matches the ETag of a case, which is its quoted sequence number.
-var etagPattern = regexp.MustCompile(`^"([1-9][0-9]{0,17})"$`)
+// etagPattern matches the ETag of a case, which is its base in quotes.
+var etagPattern = regexp.MustCompile(`^"([0-9]+-[0-9a-f]+)"$`)
 
 func (c *call) doCommand(in *struct {
 	CaseParam
 	IdempotencyParam
-	Match string `header:"If-Match" maxLength:"64" doc:"The ETag of the case as the caller last saw it; the command fails with 412 if the case has changed since" example:"\"3\""`
+	Match string `header:"If-Match" maxLength:"64" doc:"The ETag of the case as the caller last saw it, which is its base in quotes. The command fails with 412 if the case has changed since, and a program's move without it fails with 428" example:"\"3-9f2c1a7be0d34455\""`
 	Body  Command
 }) (doc view.Answer, err error) {
 	cmd := in.Body.command(in.Body.Event, in.Key)
 	if match := etagPattern.FindStringSubmatch(in.Match); match != nil {
-		cmd.Expect, _ = strconv.ParseInt(match[1], 10, 64) // at most 18 digits
+		cmd.Base = match[1]
 	} else if in.Match != "" && in.Match != "*" {
-		return doc, c.invalid("header.If-Match", `phải là một ETag của hồ sơ, như "3"`, `must be an ETag of the case, such as "3"`)
+		return doc, c.invalid("header.If-Match", `phải là một ETag của hồ sơ, như "3-9f2c1a7be0d34455"`, `must be an ETag of the case, such as "3-9f2c1a7be0d34455"`)
 	}
 	result, err := c.client.Do(c.ctx(), in.Case, cmd)
 	return c.answer(result, err)

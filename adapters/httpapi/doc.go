@@ -21,7 +21,7 @@
 //   - Idempotency-Key: a command that is sent again with the same key and content gets
 //     the first response and has no further effect.
 //   - If-Match: the ETag of the case as the caller last saw it. If the case has changed
-//     since, the response is 412 and lists the changes.
+//     since, the response is 412 and lists the changes. A program's move without it gets 428.
 //   - Accept: text/plain returns the text that the command line prints.
 //   - Accept-Language selects Vietnamese or English.
 package httpapi

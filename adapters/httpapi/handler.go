@@ -32,7 +32,7 @@ type call struct {
 
 	// Handlers set these for the response headers.
 	createdID string // for Location
-	seq       int64  // for ETag
+	base      string // for ETag
 }
 
 func (c *call) ctx() context.Context { return c.r.Context() }
@@ -100,8 +100,8 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 			if c.createdID != "" && out.Status == http.StatusCreated {
 				out.Location = apiPrefix + "/cases/" + c.createdID
 			}
-			if c.seq > 0 {
-				out.ETag = strconv.Quote(strconv.FormatInt(c.seq, 10))
+			if c.base != "" {
+				out.ETag = strconv.Quote(c.base)
 			}
 			return out, nil
 		})

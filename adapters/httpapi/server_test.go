@@ -18,7 +18,7 @@ func TestACaseFromTheDeskToItsEnd(t *testing.T) {
 	var late httpapi.Problem
 	const opening = `{"procedure": "extract", "applicant": "Đỗ Minh 001090012345", "values": {"requester": "Đỗ Minh", "copies": "2"}}`
 	a := w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", opening, "Idempotency-Key: 1").expect(http.StatusCreated, &opened)
-	if a.Header().Get("Location") != "/api/v1/cases/"+opened.ID || a.Header().Get("ETag") != `"1"` {
+	if a.Header().Get("Location") != "/api/v1/cases/"+opened.ID || a.Header().Get("ETag") != `"`+opened.Base+`"` {
 		t.Errorf("header %v", a.Header())
 	}
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", opening, "Idempotency-Key: 1").expect(http.StatusCreated, &again)
@@ -49,11 +49,11 @@ func TestACaseFromTheDeskToItsEnd(t *testing.T) {
 		t.Errorf("an unknown version: %+v", late)
 	}
 	at := "/api/v1/cases/" + opened.Number
-	w.send(t, "xa-a/an", http.MethodPost, at+"/commands", `{"event": "submit"}`, `If-Match: "1"`).expect(http.StatusOK, &moved)
+	w.send(t, "xa-a/an", http.MethodPost, at+"/commands", `{"event": "submit"}`, "If-Match: "+a.Header().Get("ETag")).expect(http.StatusOK, &moved)
 	if moved.State != "sign" {
 		t.Errorf("state %s", moved.State)
 	}
-	w.send(t, "xa-a/binh", http.MethodPost, at+"/commands", `{"event": "submit"}`, `If-Match: "1"`).expect(http.StatusPreconditionFailed, &late)
+	w.send(t, "xa-a/binh", http.MethodPost, at+"/commands", `{"event": "submit"}`, "If-Match: "+a.Header().Get("ETag")).expect(http.StatusPreconditionFailed, &late)
 	if late.Code != "stale" || len(late.Since) != 1 || late.Since[0].Event != "submit" {
 		t.Errorf("whoever comes late learns %+v", late)
 	}

@@ -146,19 +146,24 @@ func TestAServiceDoesItsOwnTasksOnly(t *testing.T) {
 	read := get("search", "/prompt").expect(http.StatusOK)
 	once := []string{"If-Match: " + read.Header().Get("ETag"), "Idempotency-Key: " + list.Cases[0].TaskID}
 	var first, again view.Answer
+	finish("search", "prompt").expect(http.StatusPreconditionRequired)
+	finish("search", "prompt", "If-Match: *").expect(http.StatusPreconditionRequired)
+	finish("search", "prompt", `If-Match: "1"`).expect(http.StatusUnprocessableEntity)
 	finish("search", "prompt", once...).expect(http.StatusOK, &first)
 	finish("search", "prompt", once...).expect(http.StatusOK, &again)
 	if e := first.Entry; e.Actor != engine.Program || e.Service != "search" || first.Task != "charge" || !again.Replayed {
 		t.Errorf("first %+v, again %+v", first, again)
 	}
-	finish("search", "prompt").expect(http.StatusForbidden) // the next task has a move of the same name
+	next := `If-Match: "` + first.Base + `"`
+	finish("search", "prompt", next).expect(http.StatusForbidden) // the next task has a move of the same name
 	if after := get("search", "/prompt").expect(http.StatusOK); !strings.Contains(read.Body.String(), "Minh") || strings.Contains(after.Body.String(), "Minh") {
 		t.Errorf("personal values, during the task: %s\nand after it: %s", read.Body, after.Body)
 	}
 
-	finish("charge", "prompt").expect(http.StatusOK)
+	finish("charge", "prompt", next).expect(http.StatusOK)
+	slow := get("search", "/slow").Header().Get("ETag")
 	check(t, w.Advance(t.Context(), monday.Add(90*time.Minute)))
-	finish("search", "slow", `If-Match: "1"`).expect(http.StatusPreconditionFailed)
+	finish("search", "slow", "If-Match: "+slow).expect(http.StatusPreconditionFailed)
 }
 
 func TestAnAdministratorIssuesAService(t *testing.T) {

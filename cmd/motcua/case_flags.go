@@ -40,7 +40,7 @@ func (f *commandFlags) add(a *app, c *cobra.Command) {
 		p.Add(f.setter(engine.Reason), "--reason TEXT", "vì sao; như --set reason=…", "State why; the same as --set reason=…")
 	}
 	p.Add(&f.ID, "--id ID", "mã lệnh; gửi lại cùng mã thì được cùng câu trả lời", "Set the command's id; a retry with the same id returns the first answer")
-	p.Add(&f.Expect, "--expect N", "số thứ tự đã thấy; bị từ chối nếu hồ sơ đã đổi", "Refuse the command if the case has changed since entry N")
+	p.Add(&f.Base, "--expect BASE", "giá trị «base» mà --json đã in; bị từ chối nếu hồ sơ đã đổi", "Refuse the command if the case has changed since --json showed this base")
 	p.Add(&f.at, "--at TIME", "thời điểm (chỉ với đồng hồ ảo)", "Run the command at this time (virtual clock only)")
 }
 

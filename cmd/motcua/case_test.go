@@ -76,7 +76,7 @@ func (d *desk) copy(more ...string) string {
 func TestCaseFromOpeningToEnd(t *testing.T) {
 	d := newDesk(t)
 	id := d.copy()
-	v := d.get("case", "claim", id, "--as", "em", "--at", "2026-11-16T09:10", "--expect", "1")
+	v := d.get("case", "claim", id, "--as", "em", "--at", "2026-11-16T09:10", "--expect", d.get("case", "show", id)["base"].(string))
 	if h := v["holder"].(map[string]any); h["officer"] != "em" || h["unit"] != "trung-tam" || v["seq"] != 2.0 {
 		t.Fatalf("claimed: %v", v)
 	}
@@ -139,7 +139,7 @@ func TestCaseExitStatus(t *testing.T) {
 	}{
 		{"case do " + id + " sign --as diep", 1, "no_such_move"},
 		{"case do " + id + " submit --as nobody", 1, "not_yours"},
-		{"case claim " + id + " --as em --expect 7", 1, "stale"},
+		{"case claim " + id + " --as em --expect 1-0123456789abcdef", 1, "stale"},
 		{"case do " + id + " submit", 2, ""},
 		{"case do 01900000-0000-7000-8000-000000000000 submit --as em", 2, ""},
 		{"case do nonsense submit --as em", 2, ""},

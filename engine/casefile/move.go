@@ -69,6 +69,9 @@ func (d *decider) resolveEvent(now time.Time) (*procedure.Move, error) {
 		}
 		return d.m.Open, nil
 	}
+	if d.cmd.Expect > c.Seq { // even a command that tolerates later entries must not rest on lost ones
+		return nil, d.refuse(CodeStale, textStale(c))
+	}
 	if d.isSupervision() {
 		return nil, d.checkRemindable()
 	}
@@ -107,7 +110,7 @@ func (d *decider) resolveEvent(now time.Time) (*procedure.Move, error) {
 
 // checkExpect refuses a command whose sender has not seen what people did to the case since.
 func (d *decider) checkExpect() error {
-	if x := d.cmd.Expect; x != 0 && (x < d.c.fold.minExpect || x > d.c.Seq) {
+	if x := d.cmd.Expect; x != 0 && x < d.c.fold.minExpect {
 		return d.refuse(CodeStale, textStale(d.c))
 	}
 	return nil

@@ -13,6 +13,7 @@ type Code string
 
 // The codes, roughly in the order in which they are checked.
 const (
+	CodeNoBase      Code = "no_base"              // a program did not say which state of the case it answers; checked before Decide
 	CodeClosed      Code = "closed"               // the case has ended, or was never opened
 	CodeContinued   Code = "continued"            // another district has taken over from this one
 	CodeSuspended   Code = "suspended"            // the case must be resumed first

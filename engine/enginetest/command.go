@@ -70,6 +70,7 @@ func (r *runner) runCommand(ctx context.Context, l line) error {
 		Values: map[string]string{}, Documents: map[string]string{}, ChildUnits: map[string]string{}, Amounts: map[string]string{},
 	}
 	var o engine.Opening
+	var seen int64 // the last entry that the actor has seen
 	as, district := "case", r.district
 	for _, arg := range l.args {
 		key, value, found := strings.Cut(arg, "=")
@@ -105,10 +106,13 @@ func (r *runner) runCommand(ctx context.Context, l line) error {
 			district = value
 		case "applicant":
 			o.Applicant = value
-		default:
-			if err := setArgument(&cmd, key, value); err != nil {
+		case "expect":
+			var err error
+			if seen, err = strconv.ParseInt(value, 10, 64); err != nil {
 				return err
 			}
+		default:
+			setArgument(&cmd, key, value)
 		}
 	}
 	if l.verb == "open" {
@@ -124,7 +128,19 @@ func (r *runner) runCommand(ctx context.Context, l line) error {
 	if err != nil {
 		return err
 	}
-	return r.printReplay(r.client.Within(c.district).Do(ctx, c.id, cmd))
+	client := r.client.Within(c.district)
+	if seen != 0 || cmd.Actor == engine.Program {
+		reader := client.At(l.at)
+		if seen != 0 {
+			reader = client.AtEntry(c.id, seen)
+		}
+		read, err := reader.Case(ctx, c.id)
+		if err != nil {
+			return err
+		}
+		cmd.Base = read.Base
+	}
+	return r.printReplay(client.Do(ctx, c.id, cmd))
 }
 
 // printReplay prints the first answer if the command had been accepted before.
@@ -136,9 +152,8 @@ func (r *runner) printReplay(result engine.Result, err error) error {
 }
 
 // setArgument sets the field of a command that key=value names.
-func setArgument(cmd *engine.Command, key, value string) error {
+func setArgument(cmd *engine.Command, key, value string) {
 	kind, name, _ := strings.Cut(key, ":")
-	var err error
 	switch {
 	case key == "for":
 		cmd.For = value
@@ -148,8 +163,6 @@ func setArgument(cmd *engine.Command, key, value string) error {
 		cmd.Officer = value
 	case key == "id":
 		cmd.ID = value
-	case key == "expect":
-		cmd.Expect, err = strconv.ParseInt(value, 10, 64)
 	case key == "lacks":
 		cmd.Lacks = strings.Split(value, ",")
 	case kind == "unit":
@@ -159,7 +172,6 @@ func setArgument(cmd *engine.Command, key, value string) error {
 	default:
 		cmd.Values[key] = value
 	}
-	return err
 }
 
 // caseByName returns the latest case with a name, or the first case for "".

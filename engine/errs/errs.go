@@ -17,8 +17,8 @@ import (
 var (
 	// ErrNotFound means that there is no such district, case or procedure.
 	ErrNotFound = errors.New("not found")
-	// ErrConflict means that somebody else has made a change first, such as to a case after the entry that
-	// engine.Command.Expect names, or that a command's id was used for another command.
+	// ErrConflict means that somebody else has made a change first, such as to a case after the state that
+	// engine.Command.Base names, or that a command's id was used for another command.
 	ErrConflict = errors.New("conflict")
 	// ErrRefused means that the procedure does not allow the command. A [RefusedError] says why, and what would be
 	// allowed.

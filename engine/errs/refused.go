@@ -15,7 +15,7 @@ type RefusedError struct {
 	// Refusal has the code, the reason and the events that would be allowed.
 	Refusal *casefile.Refusal
 	// Detail is the refusal as a response, in the client's language. If somebody else changed the case first, it
-	// has the entries after engine.Command.Expect.
+	// has the entries after engine.Command.Base.
 	Detail view.RefusalDetail
 }
 

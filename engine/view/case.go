@@ -32,11 +32,12 @@ type Case struct {
 	Wait          *string         `json:"wait"`              // why an open case has no StepDue, in words; otherwise null
 	WaitsFor      *string         `json:"waits_for"`         // what the case waits for; null unless it is in a state of waiting
 	Task          string          `json:"task,omitempty"`    // the task that a program owes the case now; omitted if there is none
-	TaskID        string          `json:"task_id,omitempty"` // identifies this run of the task; it is the same after a failure, or a take-back and the same move again
+	TaskID        string          `json:"task_id,omitempty"` // identifies this run of the task by its step and its input; it is the same after a failure
 	Overdue       bool            `json:"overdue"`           // whether the case is open and an office has missed the due of its step or of a clock
 	Inherited     *Inherited      `json:"inherited"`         // where an overdue case became late, if not with its present holder; otherwise null
 	Suspended     bool            `json:"suspended"`         // whether the case is suspended, which pauses all its limits
 	Seq           int64           `json:"seq"`               // the sequence number of the latest entry; 0 for a watched dossier
+	Base          string          `json:"base,omitempty"`    // names this state of the case, for a command that is prepared from it; omitted for a watched dossier
 	At            time.Time       `json:"at"`                // the time of the latest entry, or of the latest list that names the dossier
 	Opened        time.Time       `json:"opened"`            // when this case was opened
 	Received      *time.Time      `json:"received"`          // when the first case in its Follows chain was received; null if no list says

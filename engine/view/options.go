@@ -70,8 +70,9 @@ type Choice struct {
 
 // Options lists the commands for a case, or for opening one.
 type Options struct {
-	Options []Option `json:"options"` // the moves that lead onward first, built-in commands last
-	AsOf    AsOf     `json:"as_of"`   // the instant and the log positions that the document reflects
+	Options []Option `json:"options"`        // the moves that lead onward first, built-in commands last
+	Base    string   `json:"base,omitempty"` // names the state of the case that has these options; omitted for an opening
+	AsOf    AsOf     `json:"as_of"`          // the instant and the log positions that the document reflects
 
 	// Case is the id of the case, or "" for an opening.
 	Case string `json:"-"`

@@ -64,6 +64,7 @@ var kinds = map[string]struct {
 	CodeUnapproved:      {http.StatusServiceUnavailable, i18n.T("Dữ liệu đã khôi phục đang chờ duyệt", "The restored database awaits approval")},
 	CodeUnavailable:     {http.StatusServiceUnavailable, i18n.T("Chưa trả lời được; gửi lại đúng yêu cầu ấy", "Temporarily unavailable; send the same request again")},
 
+	string(casefile.CodeNoBase):      {http.StatusPreconditionRequired, i18n.T("Câu trả lời của chương trình cần If-Match", "A program's answer needs If-Match")},
 	string(casefile.CodeClosed):      {http.StatusConflict, i18n.T("Hồ sơ đã kết thúc", "The case has ended")},
 	string(casefile.CodeContinued):   {http.StatusConflict, i18n.T("Địa phương đã nhập vào nơi khác", "The district has merged into another")},
 	string(casefile.CodeSuspended):   {http.StatusConflict, i18n.T("Hồ sơ đang tạm đình chỉ", "The case is suspended")},

@@ -237,7 +237,7 @@ func (w *town) try(t *rapid.T) {
 	}
 	option := rapid.SampledFrom(next).Draw(t, "move")
 	command, form := w.fill(t, &option)
-	form.Set("seq", strconv.FormatInt(c.Seq, 10))
+	form.Set("base", c.Base)
 	if option.Possible && casefile.IsCorrection(option.Event) { // what it replaces decides whether it must wait for another
 		option = decode[view.Options](w, w.send(reader, "/api/v1"+path+"/options", command)).Options[0]
 	}

@@ -51,7 +51,7 @@ func TestAnApplicationRunsLate(t *testing.T) {
 	if want := at("2026-06-15T17:00:00+01:00"); !seen.Due.Equal(want) { // closing time, in summer time
 		t.Errorf("due %s, want %s", seen.Due, want)
 	}
-	_, err = alice.Do(ctx, reference, engine.Command{ID: "form 4711", Event: "validate", Expect: seen.Seq})
+	_, err = alice.Do(ctx, reference, engine.Command{ID: "form 4711", Event: "validate", Base: seen.Base})
 	check(t, err)
 
 	check(t, s.engine.Advance(ctx, at("2026-07-01T09:00:00+01:00"))) // the consultation has closed

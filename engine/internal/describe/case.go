@@ -2,6 +2,8 @@ package describe
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"fmt"
 	"slices"
 	"strconv"
 	"time"
@@ -24,6 +26,8 @@ type Case struct {
 	File    *casefile.Case
 	Machine *procedure.Machine
 	Number  string
+	// Head is the hash of the last entry of File. If it is zero, responses name no base.
+	Head [32]byte
 	// Now is the instant of the answer.
 	Now time.Time
 
@@ -59,7 +63,7 @@ func (c *Case) Summary() view.Case {
 	doc := view.Case{
 		Number: c.Number, ID: f.ID, Key: f.Key, Procedure: f.Procedure, Version: f.Version, Title: c.Machine.Title.In(c.Lang),
 		District: f.District, DistrictTitle: c.Title(), State: f.State, StateTitle: status.Title.In(c.Lang),
-		Outcome: orNull(string(f.Outcome)), Suspended: f.Suspended(), Seq: f.Seq, At: f.At, Opened: f.Opened,
+		Outcome: orNull(string(f.Outcome)), Suspended: f.Suspended(), Seq: f.Seq, Base: c.Base(), At: f.At, Opened: f.Opened,
 		Received: timeOrNull(f.Received()), Offset: cal.Zone().OffsetAt(f.Opened), Zone: cal.Zone(), Follows: orNull(f.Follows), Parent: orNull(f.Parent.Case),
 	}
 	for i := range f.Prompts {
@@ -81,7 +85,7 @@ func (c *Case) Summary() view.Case {
 	doc.BindingDue, doc.DueText = timeOrNull(status.Limit), c.dueText(&status)
 	doc.DueIsProvisional, doc.BeyondCalendar = view.IsProvisional(cal, status.Due), f.BeyondCalendar()
 	if doc.Task = f.Task(c.Machine); doc.Task != "" {
-		doc.TaskID = f.ID + "_" + strconv.Itoa(f.Visits)
+		doc.TaskID = taskID(f, doc.Task)
 	}
 	if f.Supplied {
 		doc.StepDue = timeOrNull(status.Due)
@@ -99,6 +103,24 @@ func (c *Case) Summary() view.Case {
 		doc.Inherited = c.Inherited(c.History)
 	}
 	return doc
+}
+
+// Base returns the base of a command that is prepared from the case as it was read.
+func (c *Case) Base() string { return record.NewBase(c.File.Seq, c.Head).String() }
+
+// taskID identifies a run of a task by its step and its input. The number of the visit would not be enough: it is
+// used again after a take-back or a restore, and a correction changes the input within a visit.
+func taskID(f *casefile.Case, task string) string {
+	h := sha256.New()
+	fmt.Fprintf(h, "%q %q\n", f.State, task)
+	for i := range f.Data {
+		in := f.Data[i].Input()
+		fmt.Fprintf(h, "value %q %q %x\n", in.Name, in.Text, in.Commitment)
+	}
+	for _, d := range f.Documents {
+		fmt.Fprintf(h, "document %q %x\n", d.Name, d.Commitment)
+	}
+	return fmt.Sprintf("%s_%d_%x", f.ID, f.Visits, h.Sum(nil)[:8])
 }
 
 // Inherited describes where the case of a history became late, or returns nil if that was with

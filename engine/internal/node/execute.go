@@ -49,9 +49,10 @@ type Result struct {
 	Entries []casefile.Entry
 	// Entry points to the command's own entry in Entries. It is nil if there is none.
 	Entry *casefile.Entry
-	// After is the case with Entries applied and Number is its number. Both are zero if
-	// nothing was committed.
+	// After is the case with Entries applied, Head is the hash of the last of them, and Number is
+	// the case's number. All are zero if nothing was committed.
 	After  *casefile.Case
+	Head   [32]byte
 	Number store.Number
 	// Wake is the next instant at which something falls due, or zero for never.
 	Wake time.Time
@@ -118,6 +119,30 @@ func (tx *Txn) Decide(cmd *casefile.Command) {
 	tx.command = cmd
 	tx.rejected = casefile.DecideIn(c.Machine, c.register, c.register.Timeline, c.Case, cmd, now, &tx.decision)
 	tx.Result = Result{Wake: tx.decision.Wake, Entry: entryOf(cmd, tx.decision.Entries)}
+}
+
+// Holds reports whether the journal of the loaded case has the entry that base names. That includes the entries of
+// timers that are due, because a query shows them before they are stored. Call it before Decide.
+func (tx *Txn) Holds(ctx context.Context, base record.Base) (bool, error) {
+	c := tx.Loaded
+	if base.Seq < c.Case.Seq {
+		for rec, err := range tx.node.Store.Journal(ctx, tx.request.District, tx.request.Case, base.Seq-1) {
+			return err == nil && record.NewBase(rec.Seq, rec.Hash) == base, err
+		}
+		return false, nil
+	}
+	seq, head := c.Case.Seq, c.head
+	if base.Seq > seq {
+		tx.Decide(nil)
+		for i := 0; i < len(tx.decision.Entries) && seq < base.Seq; i++ {
+			rec, err := record.EncodeEntry(head, &tx.decision.Entries[i])
+			if err != nil {
+				return false, err
+			}
+			seq, head = rec.Seq, rec.Hash
+		}
+	}
+	return record.NewBase(seq, head) == base, nil
 }
 
 // Commit makes the decision durable, and stores private with the command's entry. If the
@@ -188,6 +213,7 @@ func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (sta
 		change.Row.Number.Count = out.Count
 	}
 	tx.Result.Entries, tx.Result.After, tx.Result.Number = tx.decision.Entries, tx.decision.After(), change.Row.Number
+	tx.Result.Head = change.Entries[len(change.Entries)-1].Hash
 	n.cache.put(change.Row, n.LocalNow())
 	n.wakeLoop(change.Row.Wake, n.feedReaders(&change, out.Position, tx.Result.After, tx.Result.Entries))
 	return false, nil

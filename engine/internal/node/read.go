@@ -55,6 +55,20 @@ func (n *Node) Read(ctx context.Context, row *store.Row) (*casefile.Case, *proce
 	return c.Case, c.Machine, nil
 }
 
+// Stored is Read with the number of the case and the hash of its last entry.
+func (n *Node) Stored(ctx context.Context, row *store.Row) (StoredCase, error) {
+	c, err := n.decode(ctx, row)
+	if err != nil {
+		return StoredCase{}, err
+	}
+	return c.Stored(), nil
+}
+
+// Stored returns what a response needs of the case.
+func (c *LoadedCase) Stored() StoredCase {
+	return StoredCase{Case: c.Case, Machine: c.Machine, Number: c.Number.String(), Head: c.head}
+}
+
 // newRowLoader returns a batcher that reads the case rows of concurrent callers in one call.
 func newRowLoader(s store.Store) *batcher[store.Key, store.Row] {
 	read := func(ctx context.Context, jobs []*job[store.Key, store.Row], _ bool) error {
@@ -138,17 +152,17 @@ func (n *Node) Fold(ctx context.Context, k store.Key, seq int64) (c *LoadedCase,
 	return c, err
 }
 
-// ReadJournal returns the entries of a case, and the case that they make.
-func (n *Node) ReadJournal(ctx context.Context, k store.Key) (entries []casefile.Entry, c *casefile.Case, err error) {
+// ReadJournal returns the entries of a case, the case that they make, and the hash of the last.
+func (n *Node) ReadJournal(ctx context.Context, k store.Key) (entries []casefile.Entry, c *casefile.Case, head [32]byte, err error) {
 	c = emptyCase(k)
-	_, err = walkJournal(ctx, n.Store, k, math.MaxInt64, func(e *casefile.Entry) error {
+	head, err = walkJournal(ctx, n.Store, k, math.MaxInt64, func(e *casefile.Entry) error {
 		entries = append(entries, *e)
 		return casefile.Apply(c, e)
 	})
 	if err == nil && len(entries) == 0 {
 		err = &store.CorruptError{District: k.District, Case: k.Case, Why: i18n.Text{VI: "hồ sơ không có nhật ký", EN: "the case has no journal"}}
 	}
-	return entries, c, err
+	return entries, c, head, err
 }
 
 // walkJournal calls step for each entry of a case up to and including seq, and returns
@@ -238,4 +252,5 @@ type StoredCase struct {
 	*casefile.Case
 	Machine *procedure.Machine
 	Number  string
+	Head    [32]byte // the hash of the last entry
 }

@@ -1,0 +1,35 @@
+package record
+
+import (
+	"encoding/hex"
+	"strconv"
+	"strings"
+)
+
+// Base names the point of a hash chain, a case's journal or a district's register, from which a change was prepared.
+// The sequence number alone would not do, because after a restore another entry may get the same number. The zero
+// Base names nothing.
+type Base struct {
+	Seq  int64
+	hash [8]byte // the beginning of the hash at Seq
+}
+
+// NewBase returns the base for the entry or record that has a sequence number and a hash.
+func NewBase(seq int64, hash [32]byte) Base { return Base{seq, [8]byte(hash[:])} }
+
+// ParseBase reads what [Base.String] wrote, and reports whether text has that form.
+func ParseBase(text string) (b Base, ok bool) {
+	seq, digits, _ := strings.Cut(text, "-")
+	hash, _ := hex.DecodeString(digits) // the comparison below finds every error
+	b.Seq, _ = strconv.ParseInt(seq, 10, 64)
+	copy(b.hash[:], hash)
+	return b, b.String() == text
+}
+
+// String returns a text such as "3-9f2c1a7be0d34455", or "" for a base that names nothing.
+func (b Base) String() string {
+	if b.Seq <= 0 || b.hash == [8]byte{} {
+		return ""
+	}
+	return strconv.FormatInt(b.Seq, 10) + "-" + hex.EncodeToString(b.hash[:])
+}
