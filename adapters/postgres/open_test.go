@@ -399,20 +399,17 @@ func TestWhatCountsAsGoingBackInTime(t *testing.T) {
 	at := time.Date(2026, 3, 2, 2, 0, 0, 0, time.UTC)
 	before, after := at.Add(-time.Hour), at.Add(time.Hour)
 	for name, c := range map[string]struct {
-		standbys, synchronous, names string
-		now                          server
-		isRewind                     bool
+		now              server
+		isRewind, isCopy bool
 	}{
-		"a restart":                          {"1", "0", "", server{system: "a", timeline: "1", started: after}, false},
-		"a copy":                             {"1", "1", "*", server{system: "b", timeline: "1", started: before}, true},
-		"an asynchronous standby":            {"1", "0", "", server{system: "a", timeline: "2", started: before}, true},
-		"the only standby, its state hidden": {"1", "0", "*", server{system: "a", timeline: "2", started: before}, false},
-		"one of two synchronous standbys":    {"2", "2", "2 (*)", server{system: "a", timeline: "2", started: before}, false},
-		"one of two, of which one lags":      {"2", "1", "*", server{system: "a", timeline: "2", started: before}, true},
-		"recovery to an instant":             {"1", "1", "*", server{system: "a", timeline: "2", started: after}, true},
+		"a restart":                       {server{system: "a", timeline: "1", started: after, readsArchive: true}, false, false},
+		"a restored dump":                 {server{system: "b", timeline: "1", started: before}, true, true},
+		"a standby":                       {server{system: "a", timeline: "2", started: before}, true, false},
+		"a standby after a power cut":     {server{system: "a", timeline: "2", started: after}, true, false},
+		"a standby that reads an archive": {server{system: "a", timeline: "2", started: before, readsArchive: true}, true, false},
+		"recovery from a base backup":     {server{system: "a", timeline: "2", started: after, readsArchive: true}, true, true},
 	} {
-		then := serverOf(facts{"standbys": c.standbys, "synchronous": c.synchronous, "synchronous_standby_names": c.names})
-		if r := (recordedServer{"a", "1", then.isLossless, at}).rewind(c.now); (r.Occasion != "") != c.isRewind {
+		if r := (recordedServer{"a", "1", at}).rewind(c.now); (r.Occasion != "") != c.isRewind || r.IsCopy != c.isCopy {
 			t.Errorf("%s: %+v", name, r)
 		}
 	}

@@ -32,8 +32,8 @@ type server struct {
 	standbys, synchronous int64
 	// waitsForStandby is true if commits need a standby, whether or not one is connected.
 	waitsForStandby bool
-	// isLossless is true if a failover to any standby would lose nothing.
-	isLossless bool
+	// readsArchive is true if the server has a restore_command, as one that was restored from a base backup must.
+	readsArchive bool
 }
 
 func serverOf(f facts) server {
@@ -48,11 +48,11 @@ func serverOf(f facts) server {
 	v := server{
 		system: f["system"] + "/" + f["tables"], tables: number("tables"), timeline: f["timeline"],
 		started: instant("started"), now: instant("now"), standbys: number("standbys"),
+		readsArchive: f["restore_command"] == "true",
 	}
 	if v.waitsForStandby = f["synchronous_standby_names"] != ""; v.waitsForStandby {
 		// Without pg_read_all_stats the states are hidden, but commits do wait for one standby.
 		v.synchronous = max(number("synchronous"), min(v.standbys, 1))
-		v.isLossless = v.standbys <= 1 || number("synchronous") == v.standbys
 	}
 	return v
 }
@@ -62,22 +62,26 @@ func (v server) life() string { return fmt.Sprint(v.system, v.timeline, v.starte
 
 // recordedServer is the server on which the database was last known to be whole.
 type recordedServer struct {
-	System     string    `db:"system"`
-	Timeline   string    `db:"timeline"`
-	IsLossless bool      `db:"lossless"`
-	At         time.Time `db:"at"`
+	System   string    `db:"system"`
+	Timeline string    `db:"timeline"`
+	At       time.Time `db:"at"`
 }
 
 // rewind says what it means that a database, which was recorded to be on r, is now on v.
 //
-// A recovery to an instant begins a timeline as a failover does, and finds the same record. But only
-// a standby was already running when that record was written.
+// Every new timeline counts. The record on a standby is as stale as the rest of it, so it cannot show that
+// nothing was missed.
+//
+// A recovery from a base backup begins a timeline as a promotion does. But it reads an archive, and was not yet running
+// when the record was written. A standby of which both is true is taken for such a copy, which is the safer mistake.
 func (r recordedServer) rewind(v server) store.Rewind {
-	isCopy := r.System != v.system
-	if r.At.IsZero() || !isCopy && (r.Timeline == v.timeline || r.IsLossless && v.started.Before(r.At)) {
+	if r.At.IsZero() || r.System == v.system && r.Timeline == v.timeline {
 		return store.Rewind{}
 	}
-	return store.Rewind{Occasion: fmt.Sprintf("%s/%s/%d", v.system, v.timeline, r.At.UnixMicro()), IsCopy: isCopy, Since: r.At.UTC()}
+	return store.Rewind{
+		Occasion: fmt.Sprintf("%s/%s/%d", v.system, v.timeline, r.At.UnixMicro()), Since: r.At.UTC(),
+		IsCopy: r.System != v.system || v.readsArchive && v.started.After(r.At),
+	}
 }
 
 // recordInterval is how often the record of a server is renewed.
@@ -261,10 +265,10 @@ func (s *Store) settle(ctx context.Context, v server, handle func(store.Rewind) 
 	if err := handle(r.rewind(v)); err != nil {
 		return err
 	}
-	if r.System == v.system && r.Timeline == v.timeline && r.IsLossless == v.isLossless && v.now.Sub(r.At) < recordInterval {
+	if r.System == v.system && r.Timeline == v.timeline && v.now.Sub(r.At) < recordInterval {
 		return nil
 	}
-	_, err := call[bool](ctx, s, sqlRecordServer, v.system, v.timeline, v.isLossless)
+	_, err := call[bool](ctx, s, sqlRecordServer, v.system, v.timeline)
 	return err
 }
 

@@ -33,11 +33,12 @@ const (
 			where oid = to_regclass('motcua.journal')
 		union all select 'clock', (extract(epoch from clock_timestamp()) * 1000000)::bigint::text`
 
-	sqlServer         = `select o_name as name, o_value as value from motcua.server_v1() union all select 'tables', (` + sqlTables + `)::text`
+	sqlServer = `select o_name as name, o_value as value from motcua.server_v1() union all select 'tables', (` + sqlTables + `)::text
+		union all select 'restore_command', (current_setting('restore_command') <> '')::text`
 	sqlTables         = `select coalesce(to_regclass('motcua.server')::oid::bigint, 0)`
-	sqlRecordedServer = `select system, timeline, lossless, at from motcua.server where one = 1`
+	sqlRecordedServer = `select system, timeline, at from motcua.server where one = 1`
 	sqlNoteAndTables  = `select value, (` + sqlTables + `) as tables from motcua.note where district_id = $1 and kind = $2 and name = $3`
-	sqlRecordServer   = `select motcua.remember_v1($1, $2, $3)`
+	sqlRecordServer   = `select motcua.remember_v2($1, $2)`
 
 	// Papers are copied between the statements of a restore. The query in sqlEnd fails if the
 	// transaction has, whereas a commit would just roll it back.

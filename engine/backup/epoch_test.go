@@ -279,7 +279,7 @@ func TestNodesFollowAFailoverToASynchronousStandby(t *testing.T) {
 	if lost := p.finish(); lost > 0 {
 		t.Errorf("%d acknowledged cases are lost", lost)
 	}
-	wantEpochs(nodeOn(t, p.standby.Address("postgres")), "")
+	wantEpochs(nodeOn(t, p.standby.Address("postgres")), "promotion")
 }
 
 // The standby lacks cases and a district file that the nodes have cached.
@@ -296,6 +296,96 @@ func TestNodesFollowAFailoverToALaggingStandby(t *testing.T) {
 		t.Errorf("only %d cases are lost, so the standby did not lag", lost)
 	}
 	wantEpochs(nodeOn(t, p.standby.Address("postgres")), "failover")
+}
+
+// Two stale standbys are promoted one after the other. Each was synchronous until its line was cut, and does not know
+// that work went on without it.
+func TestStaleStandbysIssueNoNumberTwice(t *testing.T) {
+	ctx, primary := t.Context(), pgtest.OwnCluster(t)
+	start := func(address string) *City { // a node that does not poll, so that the test decides when it looks
+		s, err := postgres.Open(ctx, postgres.Config{URL: address, Mode: postgres.Create, Conns: 2})
+		Must(t, err)
+		t.Cleanup(func() { _ = s.Close() })
+		return AnotherNode(t, s, nil)
+	}
+	issued := map[string]bool{}
+	open := func(c *City, cases int) (last string) {
+		t.Helper()
+		for range cases {
+			a, err := openWithRetries(c, "")
+			if Must(t, err); issued[a.Number] {
+				t.Fatalf("the number %s is issued twice", a.Number)
+			}
+			issued[a.Number], last = true, a.Number
+		}
+		return last
+	}
+	set := func(server *pgtest.Cluster, name, value string) {
+		address := server.Address("postgres")
+		Must(t, errors.Join(pgtest.Exec(address, "alter system set "+name+" = '"+value+"'"), pgtest.Exec(address, "select pg_reload_conf()")))
+	}
+	// loseWork starts a node on the primary and a new standby. The standby gets two cases and misses three. Then it
+	// is promoted, and is the primary.
+	loseWork := func(prepare func(*City)) (witness *City, survivor string) {
+		standby, err := primary.NewStandby()
+		Must(t, err)
+		t.Cleanup(func() { _ = standby.Close() })
+		set(primary, "synchronous_standby_names", "*")
+		witness = start(strings.Replace(standby.Address("postgres"), "/postgres?", ","+primary.Host()+"/postgres?", 1))
+		awaitStandbys := func(want int) {
+			const failsUnless = "select 1 / (count(*) = $1)::int from pg_stat_replication where sync_state = 'sync'"
+			eventually(t, fmt.Sprint(want, " standbys are synchronous"), func() bool {
+				return pgtest.Exec(primary.Address("postgres"), failsUnless, want) == nil
+			})
+		}
+		awaitStandbys(1)
+		Must(t, witness.Store.(*postgres.Store).CheckServer(ctx))
+		prepare(witness)
+		survivor = open(witness, 2)
+		set(standby, "primary_conninfo", "")
+		awaitStandbys(0)
+		set(primary, "synchronous_standby_names", "")
+		open(witness, 3)
+		Must(t, errors.Join(primary.Crash(), standby.Promote()))
+		primary = standby
+		return witness, survivor
+	}
+
+	// The first time, all nodes restart, so none has seen the loss. Numbers are marked, and nobody is signed out.
+	var session string
+	var token view.Token
+	_, survivor := loseWork(func(c *City) {
+		c.Load(Ward)
+		c.Load(Police)
+		var err error
+		session, _, err = newAccess(c).StartSession(ctx, "ward", "an")
+		Must(t, err)
+		token, err = newAccess(c).Operator(i18n.EN).NewToken(ctx, "police", "dung", time.Hour)
+		Must(t, err)
+	})
+	c := start(primary.Address("postgres"))
+	open(c, 4)
+	if e := wantEpochs(c, "promotion")[0]; e.LastNumber != survivor || e.AwaitsApproval {
+		t.Errorf("the epoch is %+v, and %s has survived", e, survivor)
+	}
+	Must(t, errors.Join(ErrOf(newAccess(c).AuthenticateSession(ctx, session)), ErrOf(newAccess(c).AuthenticateToken(ctx, token.Secret))))
+
+	// The second time, one node stays up. It looks only after another has made the log long enough again, and still sees
+	// the loss. That concerns the other district too.
+	witness, survivor := loseWork(func(*City) {})
+	c = start(primary.Address("postgres"))
+	open(c, 4)
+	open(witness, 1)
+	if epochs := wantEpochs(c, "promotion promotion failover"); epochs[2].LastNumber != survivor || !epochs[2].Since.Equal(epochs[1].Since) {
+		t.Errorf("the epochs are %+v, and %s has survived", epochs, survivor)
+	}
+	if _, err := newAccess(c).AuthenticateSession(ctx, session); !errors.Is(err, engine.ErrUnauthenticated) {
+		t.Errorf("after a loss was seen, a session gets %v", err)
+	}
+	if _, err := newAccess(c).AuthenticateToken(ctx, token.Secret); !errors.Is(err, access.ErrUnapproved) {
+		t.Errorf("after a loss was seen, a token gets %v", err)
+	}
+	c.CheckAudit()
 }
 
 func TestADumpThatIsRestoredIsNoticed(t *testing.T) {

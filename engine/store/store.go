@@ -243,7 +243,7 @@ type Server interface {
 	// that need a new connection fail with ErrUnavailable. A read-only store never calls f.
 	OnReconnect(ctx context.Context, f Reconnect) error
 	// CheckServer looks at the server as a new connection does, because a pooler hides that it was
-	// replaced. It also records whether a failover would lose anything. Call it every few seconds.
+	// replaced. Call it every few seconds.
 	CheckServer(ctx context.Context) error
 }
 
@@ -256,7 +256,7 @@ type Reconnect func(ctx context.Context, s Store, r Rewind) error
 type Rewind struct {
 	// Occasion is the same for all nodes that detect it.
 	Occasion string
-	// IsCopy is true for another database with the same data, and false after a failover.
+	// IsCopy is true for another database with the same data, and false after the promotion of a standby.
 	IsCopy bool
 	// Since is the last time up to which everything is known to have survived.
 	Since time.Time
