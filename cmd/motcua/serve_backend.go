@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -32,10 +33,7 @@ func (s *serve) openBackend(ctx context.Context, hasDB bool, site string, log *s
 	case s.Demo:
 		st, err = s.OpenEmptyStore(ctx, s.DB)
 	default:
-		st, err = s.OpenStore(ctx, s.DB, cli.Create, false)
-		if s.Backups == "" && !cli.IsPostgres(s.DB) {
-			s.Backups = filepath.Join(filepath.Dir(s.DB), "backups")
-		}
+		st, err = s.openStore(ctx)
 	}
 	if err != nil {
 		return b, nil, err
@@ -64,6 +62,20 @@ func (s *serve) openBackend(ctx context.Context, hasDB bool, site string, log *s
 		b.Folders = s.folders()
 	}
 	return b, func() { stopCity(); _ = st.Close() }, nil
+}
+
+// openStore opens --db, and creates it unless there are signs that it was lost.
+func (s *serve) openStore(ctx context.Context) (store.Store, error) {
+	if !cli.IsPostgres(s.DB) {
+		s.Backups = cmp.Or(s.Backups, filepath.Join(filepath.Dir(s.DB), "backups"))
+		truncated := cli.CheckNotTruncated(s.DB)
+		if truncated != nil || s.IsStoreMissing(ctx) { // the server checks this too, but by then the file would exist
+			if err := cmp.Or(server.CheckNoBackups(ctx, s.Backups), truncated); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return s.OpenStore(ctx, s.DB, cli.Create, false)
 }
 
 // folders returns the folders that the server fills, by what they hold.

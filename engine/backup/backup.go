@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"slices"
@@ -68,6 +69,50 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 // Verify reads the backup in s, and returns [engine.ErrCorrupt] if it differs from what [Write] reported as written.
 func Verify(ctx context.Context, s store.Store, written Result) error {
 	return copyError(node.Verify(ctx, s, written))
+}
+
+// IsOwn reports whether s is a full backup of the engine's database, or of some of its districts. Ask it before you
+// delete or replace a backup, because the name of a file does not say which database it came from.
+//
+// A database is identified by the random secret that each district gets when it is created, and that every full backup
+// has. A restored database therefore owns the backups of its original. The original does not own those of a restored
+// copy, because they have an epoch that it lacks. Nobody owns an audit copy, or a store without districts.
+func IsOwn(ctx context.Context, e *engine.Engine, s store.Store) (bool, error) {
+	host := core.HostOf(e)
+	districts, err := s.Districts(ctx)
+	for _, d := range districts {
+		if isOwn, err := isOwnDistrict(ctx, host, s, d.Name); !isOwn {
+			return false, tenant.Wrap(err)
+		}
+	}
+	return len(districts) > 0, tenant.Wrap(err)
+}
+
+func isOwnDistrict(ctx context.Context, host *core.Host, s store.Store, district string) (bool, error) {
+	ours, err := host.Store.Secret(ctx, district)
+	if errors.Is(err, store.ErrNotFound) {
+		return false, nil
+	}
+	theirs, theirErr := s.Secret(ctx, district)
+	if err := errors.Join(err, theirErr); err != nil || !bytes.Equal(ours, theirs) {
+		return false, err
+	}
+	var epoch store.RegisterRecord
+	for rec, err := range s.Register(ctx, district, 0) {
+		if err != nil {
+			return false, err
+		}
+		if rec.Kind == store.EpochKind {
+			epoch = rec
+		}
+	}
+	if epoch.Position == 0 {
+		return true, nil
+	}
+	for rec, err := range host.Store.Register(ctx, district, epoch.Position-1) {
+		return err == nil && rec.Hash == epoch.Hash, err
+	}
+	return false, nil
 }
 
 // logsToCopy returns the sorted ids of all districts in the lineage of a district. For "" it returns nil, which means

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"github.com/google/uuid"
@@ -25,6 +26,7 @@ import (
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/procedures"
 )
 
 // Many callers work and erase while backups are made. Each backup passes an audit, and
@@ -297,5 +299,22 @@ func TestATransactionIsSafeForConcurrentUse(t *testing.T) {
 				return nil
 			}))
 		})
+	}
+}
+
+func TestARestoreSaysWhyTheStoreDoesNotFit(t *testing.T) {
+	c := VirtualCity(t)
+	c.Open("")
+	for want, config := range map[string]engine.Config{
+		"the backup has a virtual clock": {},
+		"Config.Files":                   {Files: fstest.MapFS{"ward.yaml": {Data: []byte(Ward)}}},
+	} {
+		s, err := sqlite.Open(t.Context(), sqlite.Config{Path: t.TempDir() + "/motcua.db", Mode: sqlite.Create, Virtual: config.Files != nil})
+		Must(t, err)
+		config.Store, config.Procedures, config.Calendars = s, ProcedureFile, procedures.Calendar
+		_, _, err = backup.Restore(t.Context(), OpenCity(t, config).Engine, c.Store, backup.Options{})
+		if Must(t, s.Close()); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
@@ -17,8 +18,8 @@ import (
 )
 
 // Restore copies a backup into the engine's store in one transaction, reads it back, and begins an epoch in each
-// restored district. It returns those epochs. If Restore fails, nothing has changed, except that some attachments may
-// have been added.
+// restored district. It returns those epochs. The districts then await approval; see the package's documentation. If
+// Restore fails, nothing has changed, except that some attachments may have been added.
 //
 // Restore overwrites nothing. Without opts.District, the store must be empty. With opts.District, other districts may
 // be at work in the store, but the named district must be absent, or exactly as it was when it left. So open the engine
@@ -33,7 +34,7 @@ import (
 //   - [engine.ErrNotFound] if the backup does not contain opts.District;
 //   - [engine.ErrInvalid] if it would have to overwrite data, if the backup is an audit copy, if the store has the same
 //     version of a procedure with other rules, or if the store is not a [store.Atomic], as SQLite and PostgreSQL are;
-//   - [engine.ErrInvalid] if the backup is dated in the future and would join other districts;
+//   - [engine.ErrInvalid] if the backup has another kind of clock, or is dated in the future and would join other districts;
 //   - [engine.ErrCorrupt] if the restored data differs from the backup when it is read back.
 func Restore(ctx context.Context, e *engine.Engine, backup store.Store, opts Options) (result Result, epochs []view.Epoch, err error) {
 	host := core.HostOf(e)
@@ -50,11 +51,14 @@ func Restore(ctx context.Context, e *engine.Engine, backup store.Store, opts Opt
 		return result, nil, tenant.Wrap(err)
 	}
 	logs, err := logsToCopy(ctx, from, opts.District)
+	if err == nil {
+		err = checkClockKind(ctx, host, from, logs)
+	}
 	if err != nil {
 		return result, nil, err
 	}
 	result, begun, err := host.Node.Restore(ctx, from.Node, logs, opts)
-	if occupied, ok := errors.AsType[*node.OccupiedError](err); ok && !occupied.IsOther {
+	if occupied, ok := errors.AsType[*node.OccupiedError](err); ok {
 		return result, nil, explainOccupied(ctx, host, backup, occupied)
 	}
 	for _, state := range begun {
@@ -63,9 +67,29 @@ func Restore(ctx context.Context, e *engine.Engine, backup store.Store, opts Opt
 	return result, epochs, copyError(err)
 }
 
+// checkClockKind refuses a backup whose districts were created on another kind of clock than the store has. The audit
+// trusts the times of the two kinds differently, and would fail after such a restore.
+func checkClockKind(ctx context.Context, host, from *core.Host, logs []string) error {
+	districts, err := from.Store.Districts(ctx, logs...)
+	if err != nil || len(districts) == 0 {
+		return tenant.Wrap(err)
+	}
+	state, err := from.Register(ctx, districts[0].Name) // all districts of a store have the same kind
+	switch {
+	case err != nil || state.Virtual == host.IsVirtual:
+		return err
+	case state.Virtual:
+		return errs.New(errs.ErrInvalid, "bản sao lưu dùng đồng hồ ảo, còn cơ sở dữ liệu dùng giờ thật", "the backup has a virtual clock, and the database a real one").
+			WithHint("khôi phục vào cơ sở dữ liệu mới có đồng hồ ảo", "restore it into a new database with a virtual clock")
+	}
+	return errs.New(errs.ErrInvalid, "bản sao lưu dùng giờ thật, còn cơ sở dữ liệu dùng đồng hồ ảo", "the backup has a real clock, and the database a virtual one").
+		WithHint("khôi phục vào cơ sở dữ liệu mới", "restore it into a new database")
+}
+
 // BeginEpoch records that a district and its predecessors may have lost their latest work, and returns the new epochs.
-// An empty district means every district that has not left. Use BeginEpoch for a loss that the engine cannot detect,
-// such as a disk that was rolled back to a snapshot, and call it before anything else is written.
+// The districts then await approval. An empty district means every district that has not left. Use BeginEpoch for a
+// loss that the engine cannot detect, such as a disk that was rolled back to a snapshot, and call it before anything else
+// is written.
 //
 // Naming a district that has left for another database reopens it. That cancels the transfer, and the work that was
 // done in the other database is lost.
@@ -98,6 +122,17 @@ func BeginEpoch(ctx context.Context, e *engine.Engine, district string) (view.Ep
 // can do.
 func explainOccupied(ctx context.Context, host *core.Host, backup store.Store, occupied *node.OccupiedError) error {
 	name := occupied.District
+	if ends, _ := host.Store.Districts(ctx, name); len(ends) > 0 && ends[0].Log == 0 { // if this fails, so do the reads below
+		if loaded, _ := kv.Revision.Items(ctx, host.Store, name); len(loaded) > 0 {
+			return errs.New(errs.ErrInvalid, "địa phương «"+name+"» đã được tạo từ Config.Files khi mở engine, nên không ghi gì",
+				"the district «"+name+"» was created from Config.Files when the engine was opened, so nothing was restored").
+				WithHint("khôi phục vào nơi lưu trữ mới bằng engine không có Files, rồi mở lại với Files",
+					"restore into a new store with an engine that has no Files, and then open it with them")
+		}
+	}
+	if occupied.IsOther {
+		return copyError(occupied)
+	}
 	isStale, staleErr := continues(ctx, host.Store, backup, name)
 	isNewer, newerErr := continues(ctx, backup, host.Store, name)
 	state, err := host.Node.Districts.Refresh(ctx, name)

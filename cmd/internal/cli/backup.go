@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -45,6 +46,9 @@ func (a *App) backup(ctx context.Context, from *engine.Engine, to string, option
 	if err != nil {
 		return result, err
 	}
+	if err := checkReplaceable(ctx, from, to); err != nil {
+		return result, err
+	}
 	if options.Attachments, err = a.Attachments(to); err != nil {
 		return result, err
 	}
@@ -75,4 +79,60 @@ func (a *App) backup(ctx context.Context, from *engine.Engine, to string, option
 		err = WriteError(to, engineErr.Err)
 	}
 	return result, err
+}
+
+// BackupFile is what a file turns out to be when it is read as a backup.
+type BackupFile struct {
+	// HasData reports a full backup with at least one district. IsOwn is [backup.IsOwn].
+	HasData, IsOwn bool
+}
+
+// ReadBackupFile says what a file is to an engine, which may be nil. It changes no byte of the file, and fails if that is
+// missing, damaged or not a database.
+func ReadBackupFile(ctx context.Context, eng *engine.Engine, file string) (f BackupFile, err error) {
+	s, err := sqlite.Open(ctx, sqlite.Config{Path: file, Mode: sqlite.ReadOnly})
+	if err != nil {
+		return f, err
+	}
+	defer s.Close()
+	mark, err := s.CopyInfo(ctx)
+	if err != nil || mark.At.IsZero() || mark.ForAudit {
+		return f, err
+	}
+	districts, err := s.Districts(ctx)
+	if f.HasData = len(districts) > 0; f.HasData && eng != nil {
+		f.IsOwn, err = backup.IsOwn(ctx, eng, s)
+	}
+	return f, err
+}
+
+// checkReplaceable refuses to replace the backup of another database, or any backup while the database awaits approval.
+// The store refuses to replace a file that is no backup.
+func checkReplaceable(ctx context.Context, from *engine.Engine, file string) error {
+	old, err := ReadBackupFile(ctx, from, file)
+	switch {
+	case !old.HasData:
+		return nil
+	case err != nil:
+		return err
+	case !old.IsOwn:
+		return BadInput("%q là bản sao lưu của một cơ sở dữ liệu khác, không ghi đè; chọn tên khác",
+			"%q is a backup of another database, so it was not overwritten; choose another name", file)
+	}
+	awaits, err := AwaitsApproval(ctx, from)
+	if awaits {
+		return BadInput("cơ sở dữ liệu đang chờ duyệt nên không ghi đè bản sao lưu %q; chọn tên khác",
+			"the database awaits approval, so the backup %q was not overwritten; choose another name", file)
+	}
+	return err
+}
+
+// AwaitsApproval reports whether any district awaits approval. Such a database may be a copy for testing, and must not
+// delete the backups of its original.
+func AwaitsApproval(ctx context.Context, eng *engine.Engine) (bool, error) {
+	if isEmpty, err := admin.IsEmpty(ctx, eng); isEmpty || err != nil {
+		return false, err
+	}
+	approval, err := admin.For(eng.Operator()).Approval(ctx)
+	return len(approval.Epochs) > 0, err
 }

@@ -35,12 +35,26 @@ func (a *App) OpenStore(ctx context.Context, db string, mode OpenMode, virtual b
 	if IsPostgres(db) {
 		return a.openPostgres(ctx, db, mode, virtual)
 	}
+	if mode == Existing || mode == ReadOnly {
+		if err := CheckNotTruncated(db); err != nil {
+			return nil, err
+		}
+	}
 	storeMode := map[OpenMode]sqlite.Mode{Existing: sqlite.Existing, Create: sqlite.Create, ReadOnly: sqlite.ReadOnly, Migrate: sqlite.Create}[mode]
 	st, err := sqlite.Open(ctx, sqlite.Config{Path: db, Mode: storeMode, Virtual: virtual})
 	if err != nil {
 		return nil, openError(db, mode, err)
 	}
 	return st, nil
+}
+
+// CheckNotTruncated refuses a database file of zero bytes, as a failed copy leaves it. SQLite would take it for a new one.
+func CheckNotTruncated(db string) error {
+	if info, err := os.Stat(db); err != nil || !info.Mode().IsRegular() || info.Size() > 0 {
+		return nil
+	}
+	return BadInput("%q là tệp rỗng, có lẽ do chép không xong; chép lại nó, hoặc khôi phục bản sao lưu bằng motcua restore TỆP. Nếu đây là nơi cài mới, chạy motcua migrate",
+		"%q is an empty file, as a failed copy leaves it; copy it again, or restore a backup with motcua restore FILE. For a new installation, run motcua migrate", Redact(db))
 }
 
 func (a *App) openPostgres(ctx context.Context, db string, mode OpenMode, virtual bool) (store.Store, error) {

@@ -2,12 +2,19 @@ package server
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strings"
+	"sync/atomic"
 	"time"
 
+	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
@@ -15,24 +22,55 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Backups makes a copy of the database every night.
+// Backups makes a copy of the database every night. It goes by what a file contains, because a folder may also have the
+// backups of a database that was lost, or of a copy. It must not be copied after first use.
 type Backups struct {
 	// Folder holds the backups, and is created if it is missing. If it is "", no backups are made.
 	Folder string
+	// Engine has the database.
+	Engine *engine.Engine
 	// Write writes and verifies a backup, atomically.
 	Write func(ctx context.Context, file string) error
+	// Log, if set, is told of the files that are left alone.
+	Log *slog.Logger
 
-	since time.Time // when the server started
+	since  atomic.Pointer[time.Time] // when the server started, or last found the database empty
+	newest atomic.Pointer[string]    // the database's newest backup, once Ensure has found one
 }
 
-// A backup is due from backupHour, local time. A machine that is off at night makes it in the morning.
+// A backup is due from backupHour, local time. A machine that is off at night makes it in the morning. Its name is the
+// stem of its day, perhaps a dot and a number, and ".db".
 const (
 	backupHour     = 2
 	backupsKept    = 14
-	backupLayout   = "motcua-2006-01-02.db"
-	backupPattern  = "motcua-????-??-??.db"
+	backupStem     = "motcua-2006-01-02"
 	backupInterval = 10 * time.Minute
 )
+
+var backupName = regexp.MustCompile(`^motcua-\d{4}-\d\d-\d\d(\.\d+)?\.db$`)
+
+// CheckNoBackups is for a database that is missing or empty. It fails if a folder has a nightly backup with data, or one
+// that cannot be read, because the database was then lost and must not be set up anew.
+func CheckNoBackups(ctx context.Context, folder string) error {
+	var unreadable string
+	for _, file := range slices.Backward(backupFiles(folder)) {
+		if f, err := cli.ReadBackupFile(ctx, nil, file); f.HasData {
+			return errDatabaseLost(folder, file)
+		} else if err != nil && unreadable == "" {
+			unreadable = file
+		}
+	}
+	if unreadable != "" {
+		return errDatabaseLost(folder, unreadable)
+	}
+	return nil
+}
+
+func errDatabaseLost(folder, newest string) error {
+	return cli.BadInput("cơ sở dữ liệu không còn hoặc trống, mà %q vẫn có bản sao lưu. Kiểm tra --db, hoặc khôi phục bản mới nhất vào đó:\n  motcua restore %q\nNếu đúng là muốn thiết lập lại từ đầu, chuyển thư mục ấy đi nơi khác trước.",
+		"the database is missing or empty, but %q has backups. Check --db, or restore the newest one into it:\n  motcua restore %q\nIf you do want a new set-up, move that folder away first.",
+		folder, newest)
+}
 
 // BeforeConfirmLayout is the name, as a layout of package time, of the backup that is made before a clock is confirmed.
 const BeforeConfirmLayout = "motcua-before-2006-01-02-1504.db"
@@ -50,14 +88,14 @@ func (b *Backups) beforeConfirm(ctx context.Context) error {
 
 // run makes backups until ctx ends. A backup that is named after a leap of the clock would pass for the newest, so it
 // goes by the trusted instant while the engine holds.
-func (b *Backups) run(ctx context.Context, eng *engine.Engine, log *slog.Logger) {
+func (b *Backups) run(ctx context.Context) {
 	for b.Folder != "" && ctx.Err() == nil {
 		now := time.Now()
-		if hold, _ := admin.Hold(ctx, eng); hold != nil { // if the clock cannot be read, the backup fails and says so
+		if hold, _ := admin.Hold(ctx, b.Engine); hold != nil { // if the clock cannot be read, the backup fails and says so
 			now = hold.Trusted.Local()
 		}
 		if err := b.Ensure(ctx, now); err != nil && ctx.Err() == nil {
-			log.Error("the backup failed and will be retried", "folder", b.Folder, "error", err)
+			b.Log.Error("the backup failed and will be retried", "folder", b.Folder, "error", err)
 		}
 		select {
 		case <-ctx.Done():
@@ -66,45 +104,87 @@ func (b *Backups) run(ctx context.Context, eng *engine.Engine, log *slog.Logger)
 	}
 }
 
-// Ensure makes the backup that is due at now, unless it exists, and then removes the oldest ones beyond 14.
+// Ensure makes the backup that is due at now, unless it exists, and then removes the database's oldest ones beyond 14. An
+// empty database gets no backup. One that awaits approval removes none.
 func (b *Backups) Ensure(ctx context.Context, now time.Time) error {
-	file := filepath.Join(b.Folder, now.Add(-backupHour*time.Hour).Format(backupLayout))
-	if _, err := os.Stat(file); err == nil {
+	stem := filepath.Join(b.Folder, now.Add(-backupHour*time.Hour).Format(backupStem))
+	isOfToday := func(file string) bool { return strings.HasPrefix(file, stem) && exists(file) }
+	if newest := b.newest.Load(); newest != nil && isOfToday(*newest) {
 		return nil
 	}
-	if err := os.MkdirAll(b.Folder, 0o700); err != nil {
+	if isEmpty, err := admin.IsEmpty(ctx, b.Engine); isEmpty || err != nil {
+		if isEmpty {
+			b.since.Store(new(time.Now()))
+		}
 		return err
+	}
+	own := b.ownFiles(ctx)
+	if len(own) > 0 {
+		b.newest.Store(&own[len(own)-1])
+	}
+	if i := slices.IndexFunc(own, isOfToday); i >= 0 {
+		b.newest.Store(&own[i])
+		return nil
+	}
+	isUnapproved, err := cli.AwaitsApproval(ctx, b.Engine)
+	if err == nil {
+		err = os.MkdirAll(b.Folder, 0o700)
+	}
+	if err != nil {
+		return err
+	}
+	file := stem + ".db"
+	for n := 2; exists(file) || isUnapproved && n == 2; n++ { // a copy for testing leaves the plain name to its original
+		file = fmt.Sprintf("%s.%d.db", stem, n)
 	}
 	if err := b.Write(ctx, file); err != nil {
 		return err
 	}
-	all := b.files()
-	for _, old := range all[:max(0, len(all)-backupsKept)] {
-		if err := os.Remove(old); err != nil {
+	b.newest.Store(&file)
+	for i := 0; !isUnapproved && i < len(own)+1-backupsKept; i++ {
+		if err := os.Remove(own[i]); err != nil && !errors.Is(err, fs.ErrNotExist) { // another server may share the folder
 			return err
 		}
 	}
 	return nil
 }
 
-// files returns the backup files, the oldest first.
-func (b *Backups) files() []string {
-	all, _ := filepath.Glob(filepath.Join(b.Folder, backupPattern)) // the pattern is valid
-	slices.Sort(all)
-	return all
+// ownFiles returns the nightly backups of the database, the oldest first, and logs the other files with such a name.
+func (b *Backups) ownFiles(ctx context.Context) (own []string) {
+	for _, file := range backupFiles(b.Folder) {
+		if f, err := cli.ReadBackupFile(ctx, b.Engine, file); f.IsOwn {
+			own = append(own, file)
+		} else if b.Log != nil && ctx.Err() == nil {
+			b.Log.Warn("a file among the backups is not known to be of this database, and is never deleted", "file", file, "error", err)
+		}
+	}
+	return own
 }
 
-// lastTime returns when the newest backup was made, or zero if there is none.
+// backupFiles returns the files of a folder that are named like nightly backups, the oldest day first.
+func backupFiles(folder string) (files []string) {
+	entries, _ := os.ReadDir(folder) // a missing folder has none, and writing a backup reports other errors
+	for _, entry := range entries {
+		if backupName.MatchString(entry.Name()) {
+			files = append(files, filepath.Join(folder, entry.Name()))
+		}
+	}
+	return files
+}
+
+func exists(file string) bool {
+	_, err := os.Lstat(file)
+	return err == nil
+}
+
+// lastTime returns when the database's newest backup was made, or zero if none is known.
 func (b *Backups) lastTime() time.Time {
-	all := b.files()
-	if len(all) == 0 {
-		return time.Time{}
+	if newest := b.newest.Load(); newest != nil {
+		if info, err := os.Stat(*newest); err == nil {
+			return info.ModTime().UTC()
+		}
 	}
-	info, err := os.Stat(all[len(all)-1])
-	if err != nil {
-		return time.Time{}
-	}
-	return info.ModTime().UTC()
+	return time.Time{}
 }
 
 // Somebody must act when the newest backup is older than backupAge, unless the server has started within backupGrace
@@ -117,7 +197,7 @@ const (
 // alert returns the alert about the age of the newest backup.
 func (b *Backups) alert(now time.Time) view.Alert {
 	return view.Alert{
-		What: "backup", Left: calendar.Later(b.lastTime().Add(backupAge), b.since.Add(backupGrace)).Sub(now),
+		What: "backup", Left: calendar.Later(b.lastTime().Add(backupAge), b.since.Load().Add(backupGrace)).Sub(now),
 		Cause: i18n.T("Bản sao lưu hằng đêm chưa được tạo.", "The nightly backup has not been made."),
 		Remedy: i18n.T("Người vận hành máy chủ tìm lý do trong nhật ký máy chủ. Cứ mười phút máy chủ thử lại.",
 			"The server's operator finds the reason in the server log. The server tries again every ten minutes."),

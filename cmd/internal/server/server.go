@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
@@ -50,7 +51,8 @@ type Server struct {
 	isServing        atomic.Bool // Run has been called, so that costly readings are shared between callers
 }
 
-// New returns a server with the API and the pages. Its feeds end when ctx does.
+// New returns a server with the API and the pages. Its feeds end when ctx does. It refuses an empty database that
+// has backups; see [CheckNoBackups].
 func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*Server, error) {
 	var sessions access.Config
 	if settings.Demo { // sessions expire by the simulated clock, which is fast
@@ -61,8 +63,17 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 	if err != nil {
 		return nil, err
 	}
-	backups := Backups{Folder: settings.Backups, Write: func(ctx context.Context, file string) error { return b.Backup(ctx, file, backup.Options{}) }, since: time.Now()}
-	s := &Server{Engine: b.Engine, Log: log, certificate: settings.Certificate, key: settings.Key, backend: b, backups: backups, durations: metrics.NewSet()}
+	if isEmpty, _ := admin.IsEmpty(ctx, b.Engine); isEmpty { // the set-up link reports a failure
+		if err := CheckNoBackups(ctx, settings.Backups); err != nil {
+			return nil, err
+		}
+	}
+	s := &Server{Engine: b.Engine, Log: log, certificate: settings.Certificate, key: settings.Key, backend: b, durations: metrics.NewSet()}
+	s.backups = Backups{
+		Folder: settings.Backups, Engine: b.Engine, Log: log,
+		Write: func(ctx context.Context, file string) error { return b.Backup(ctx, file, backup.Options{}) },
+	}
+	s.backups.since.Store(new(time.Now()))
 	s.totals.maxRest = time.Minute
 	if !settings.Demo { // a sample city has no operator
 		s.addSources()
@@ -78,7 +89,7 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 	}
 	pages, err := console.New(b.Engine, console.Config{
 		Access: auth, Caller: httpapi.Caller, PublicURL: settings.PublicURL, Root: root, IsInternal: settings.isInternal(), Systems: settings.Systems,
-		Export: b.Export, BackUp: backups.beforeConfirm, Demo: settings.Demo, DemoClock: clock, Alerts: s.Alerts, Log: log,
+		Export: b.Export, BackUp: s.backups.beforeConfirm, Demo: settings.Demo, DemoClock: clock, Alerts: s.Alerts, Log: log,
 	})
 	if err != nil {
 		return nil, err
@@ -133,7 +144,7 @@ func (s *Server) Run(ctx context.Context, l net.Listener) error {
 	worked := make(chan error, 1)
 	go func() {
 		var background sync.WaitGroup
-		background.Go(func() { s.backups.run(working, s.Engine, s.Log) })
+		background.Go(func() { s.backups.run(working) })
 		background.Go(func() { s.logAlerts(working) })
 		err := s.Engine.Run(working)
 		background.Wait()

@@ -3,15 +3,12 @@ package server_test
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"io"
 	"log/slog"
 	"net"
 	"net/http"
-	"os"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/server"
@@ -112,45 +109,5 @@ func TestReadyAsksTheStore(t *testing.T) {
 		if err := st.Close(); err != nil {
 			t.Fatal(err)
 		}
-	}
-}
-
-// A backup is made once a night, or later if the machine was off. A failed one is retried.
-func TestACopyEachNight(t *testing.T) {
-	made, broken := 0, false
-	b := server.Backups{Folder: t.TempDir(), Write: func(_ context.Context, file string) error {
-		if broken {
-			return errors.New("the disk is full")
-		}
-		made++
-		return os.WriteFile(file, nil, 0o600)
-	}}
-	for _, step := range []struct {
-		at     string
-		broken bool
-		want   int
-	}{
-		{"2026-12-23T16:00", false, 1},
-		{"2026-12-24T01:59", false, 1},
-		{"2026-12-24T02:00", true, 1},
-		{"2026-12-24T08:00", false, 2},
-		{"2026-12-24T23:00", false, 2},
-	} {
-		at, err := time.ParseInLocation("2006-01-02T15:04", step.at, time.Local)
-		if err != nil {
-			t.Fatal(err)
-		}
-		broken = step.broken
-		if err := b.Ensure(t.Context(), at); (err != nil) != step.broken || made != step.want {
-			t.Errorf("%s: %d copies, want %d; %v", step.at, made, step.want, err)
-		}
-	}
-	for day := range 30 {
-		if err := b.Ensure(t.Context(), time.Date(2027, 1, 1+day, 12, 0, 0, 0, time.Local)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if left, err := os.ReadDir(b.Folder); err != nil || len(left) != 14 {
-		t.Errorf("%d copies are kept, %v", len(left), err)
 	}
 }

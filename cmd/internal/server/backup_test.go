@@ -1,0 +1,137 @@
+package server_test
+
+import (
+	"context"
+	"errors"
+	"io"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/cmd/internal/server"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/procedures"
+)
+
+// nightly is a database that is backed up to a folder.
+type nightly struct {
+	*server.Backups
+	t *testing.T
+}
+
+// newNightly opens an engine over a store, or over an empty one for nil.
+func newNightly(t *testing.T, folder string, s store.Store) nightly {
+	if s == nil {
+		s = memory.New(memory.Config{})
+	}
+	eng, err := engine.Open(t.Context(), engine.Config{
+		Store: s, Calendars: procedures.Calendar, Procedures: func(string) ([]byte, error) { return []byte(permit), nil },
+	})
+	must(t, err)
+	return nightly{t: t, Backups: &server.Backups{Folder: folder, Engine: eng, Write: func(ctx context.Context, file string) error {
+		_, err := (&cli.App{Out: io.Discard, Err: io.Discard}).Backup(ctx, eng, file, backup.Options{})
+		return err
+	}}}
+}
+
+func (n nightly) setUp() nightly {
+	_, err := admin.For(n.Engine.Operator()).LoadDistrict(n.t.Context(), engine.File{Name: "district.yaml", Text: []byte(districtFiles[1])}, admin.LoadOptions{})
+	must(n.t, err)
+	return n
+}
+
+// ensure makes the backup of a day of January 2027, and returns the days and numbers of all files in the folder.
+func (n nightly) ensure(day int) (names []string) {
+	n.t.Helper()
+	must(n.t, n.Ensure(n.t.Context(), time.Date(2027, 1, day, 12, 0, 0, 0, time.Local)))
+	files, err := filepath.Glob(filepath.Join(n.Folder, "motcua-2027-01-*.db"))
+	must(n.t, err)
+	for _, file := range files {
+		names = append(names, strings.TrimSuffix(strings.TrimPrefix(filepath.Base(file), "motcua-2027-01-"), ".db"))
+	}
+	return names
+}
+
+// A backup is made once a night, or later if the machine was off. A failed one is retried.
+func TestACopyEachNight(t *testing.T) {
+	b := newNightly(t, t.TempDir(), nil).setUp()
+	made, broken, write := 0, false, b.Write
+	b.Write = func(ctx context.Context, file string) error {
+		if broken {
+			return errors.New("the disk is full")
+		}
+		made++
+		return write(ctx, file)
+	}
+	for _, step := range []struct {
+		at     string
+		broken bool
+		want   int
+	}{
+		{"2026-12-23T16:00", false, 1},
+		{"2026-12-24T01:59", false, 1},
+		{"2026-12-24T02:00", true, 1},
+		{"2026-12-24T08:00", false, 2},
+		{"2026-12-24T23:00", false, 2},
+	} {
+		at, err := time.ParseInLocation("2006-01-02T15:04", step.at, time.Local)
+		must(t, err)
+		broken = step.broken
+		if err := b.Ensure(t.Context(), at); (err != nil) != step.broken || made != step.want {
+			t.Errorf("%s: %d copies, want %d; %v", step.at, made, step.want, err)
+		}
+	}
+}
+
+// Three databases share a folder: the original, one that is set up from the same file, and a restored copy.
+func TestADatabaseDeletesOnlyItsOwnBackups(t *testing.T) {
+	ctx, folder := t.Context(), t.TempDir()
+	original := newNightly(t, folder, nil).setUp()
+	original.ensure(1)
+	first, err := os.ReadFile(filepath.Join(folder, "motcua-2027-01-01.db"))
+	must(t, err)
+	for day := 2; day <= 14; day++ {
+		must(t, os.WriteFile(filepath.Join(folder, time.Date(2027, 1, day, 0, 0, 0, 0, time.UTC).Format("motcua-2006-01-02.db")), first, 0o600))
+	}
+	want := func(names []string, oldest string, newest ...string) {
+		t.Helper()
+		if names[0] != oldest || !slices.Equal(names[len(names)-len(newest):], newest) {
+			t.Fatalf("the backups are %q, want %s to %q", names, oldest, newest)
+		}
+	}
+	want(original.ensure(15), "02", "14", "15")
+
+	other := newNightly(t, folder, nil)
+	_, err = server.New(ctx, server.Settings{Backups: folder}, server.Backend{Engine: other.Engine}, slog.New(slog.DiscardHandler))
+	if err == nil || !strings.Contains(err.Error(), "motcua restore") || !strings.Contains(err.Error(), "motcua-2027-01-15.db") {
+		t.Errorf("a server with an empty database: %v", err)
+	}
+	want(other.ensure(16), "02", "15")
+	want(other.setUp().ensure(15), "02", "15.2", "15")
+	if err := other.Write(ctx, filepath.Join(folder, "motcua-2027-01-15.db")); err == nil {
+		t.Error("another database replaces a backup")
+	}
+
+	copied := memory.New(memory.Config{})
+	_, err = backup.Write(ctx, original.Engine, copied, backup.Options{})
+	must(t, err)
+	restored := newNightly(t, folder, copied)
+	want(restored.ensure(16), "02", "15", "16.2")
+	if err := restored.Write(ctx, filepath.Join(folder, "motcua-2027-01-15.db")); err == nil {
+		t.Error("a database that awaits approval replaces a backup")
+	}
+	want(original.ensure(16), "03", "16.2", "16")
+
+	_, err = admin.For(restored.Engine.Operator()).Approve(ctx, "")
+	must(t, err)
+	want(restored.ensure(17), "05", "15.2", "15", "16.2", "16", "17")
+}
