@@ -53,6 +53,9 @@ var subscriptionName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$`)
 // [Engine.Retry] tries them at once. The error's text is stored, and goes as it is to Config.Log and
 // Health.Parked, so it must hold no personal data.
 //
+// No handler is called for a district that awaits approval after a restore; see package backup. Its
+// events wait, and are delivered after the approval.
+//
 // A malformed name is an ErrInvalid, and one that this engine has already an ErrConflict.
 func (e *Engine) On(ctx context.Context, name string, h func(context.Context, view.Event) error) error {
 	if err := checkSubscription(name, h == nil); err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/console/browsertest"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/external"
 )
 
@@ -71,12 +72,35 @@ func (act *fixture) expectFile(words ...string) {
 	}
 }
 
+// A ward has no terminal, so its administrator approves a restored database on a page.
+func TestAnAdministratorApprovesARestore(t *testing.T) {
+	act, number := newAdministered(t)
+	declare := func() {
+		_, err := backup.BeginEpoch(t.Context(), act.Engine, "")
+		act.check(err)
+	}
+	const waits = "chưa được báo gì cho đến khi"
+	declare()
+	stale := act.get("khoa", "/admin")
+	act.expect(stale, http.StatusOK, "Dữ liệu đang chờ duyệt", "số hồ sơ cuối cùng còn lại là "+number, "tình trạng hồ sơ cho người nộp: ")
+	declare()
+	act.post("khoa", "/admin/approval", again(url.Values{}, stale))
+	act.expect(act.get("binh", "/"), http.StatusOK, waits)
+
+	act.post("khoa", "/admin/approval", again(url.Values{}, act.get("khoa", "/admin")))
+	if page := act.get("khoa", "/admin"); strings.Contains(page.text, waits) || strings.Contains(page.text, "Dữ liệu đang chờ duyệt") {
+		t.Error("the ward still awaits approval")
+	}
+	act.expect(act.get("an", "/history"), http.StatusOK, "Duyệt dữ liệu: ")
+	act.expect(act.get("xa-b:binh", "/"), http.StatusOK, waits)
+}
+
 func TestOnlyAnAdministratorAdministers(t *testing.T) {
 	act, _ := newAdministered(t)
 	act.change("/admin/closure", url.Values{"date": {"2026-12-01"}, "reason": {"Bão"}})
 	before := act.districtFile()
 	for _, route := range []string{
-		"GET /admin?", "GET /admin/district.yaml?", "GET /admin/tokens?", "POST /admin/tokens?", "POST /admin/cancellation?plan=1",
+		"GET /admin?", "GET /admin/district.yaml?", "GET /admin/tokens?", "POST /admin/tokens?", "POST /admin/cancellation?plan=1", "POST /admin/approval?",
 		"/admin/webhooks?", "GET /admin/invitation?officer=an", "POST /admin/invitation?officer=an", "GET /history?",
 		"/admin/officer?", "/admin/departure?officer=an", "/admin/absence?officer=an", "/admin/unit?", "/admin/merger?unit=mot-cua",
 		"/admin/closure?", "/admin/reopening?date=2026-12-01", "/admin/year?year=2027", "/admin/procedures?", "/admin/file?", "/admin/names?",

@@ -131,6 +131,7 @@ units: {desk: {title: Một cửa | Desk, head: an, officers: {an: [administrato
 		t.Errorf("number %s is issued twice", again)
 	}
 
+	wantOutput(t, 0, "Approved.", "epoch", "approve", "--db", own)
 	wantOutput(t, 0, "", "backup", "out/ward.db", "--district", movingWard, "--leave", "--db", own)
 	wantOutput(t, 0, "3 cases", "restore", "out/ward.db", "--district", movingWard, "--db", province)
 	receive(t, province)

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -99,6 +100,15 @@ func storedAlerts(ctx context.Context, host *core.Host, now time.Time) (all []vi
 	}
 	outlines, outlineErr := host.Node.Outlines(ctx, logs)
 	for _, o := range outlines {
+		if !o.UnapprovedSince.IsZero() {
+			all = append(all, view.Alert{
+				What: "approval", District: cmp.Or(o.ContinuedBy, o.District), Left: min(o.UnapprovedSince.Sub(now), view.AtOnce),
+				Cause: i18n.T("Dữ liệu đã khôi phục hoặc chuyển đến chưa được duyệt, nên không gửi gì và không nhận khóa truy cập nào.",
+					"The database was restored or moved and is not approved, so it sends nothing and accepts no token."),
+				Remedy: i18n.T("Nếu đây là nơi đang làm việc, quản trị viên duyệt dữ liệu trên trang Quản trị.",
+					"If this is the database in use, an administrator approves it on the page Administration."),
+			})
+		}
 		if o.HasLeft || o.ContinuedBy != "" {
 			continue
 		}
@@ -114,8 +124,8 @@ func storedAlerts(ctx context.Context, host *core.Host, now time.Time) (all []vi
 		if age := now.Sub(o.LastLoss); age < lossNotice {
 			all = append(all, view.Alert{
 				What: "loss", District: o.District, Left: min(-age, view.AtOnce),
-				Cause: i18n.T("Cơ sở dữ liệu đã quay về một thời điểm trước, nên việc đã xác nhận có thể bị mất.",
-					"The database has gone back in time, so acknowledged work may be lost."),
+				Cause: i18n.T("Dữ liệu đã được khôi phục, hoặc máy dự phòng đã thay máy chính, nên việc đã xác nhận có thể bị mất.",
+					"The database was restored, or a standby has taken over, so acknowledged work may be lost."),
 				Remedy: i18n.T("Làm lại việc của những giờ bị mất, trước hết là thu hồi khóa truy cập, đặt lại mật khẩu và xóa dữ liệu cá nhân.",
 					"Repeat the work of the lost hours, beginning with revoked tokens, password resets and erasures."),
 			})

@@ -21,7 +21,8 @@ import (
 // Trial returns an engine in which the client's district runs the draft of a procedure, so that the draft can be tried
 // with invented cases before it is published. The engine works in scratch, which must be empty and have a virtual
 // clock. That clock starts at the district's last change. Nothing is written to the client's store, and the trial
-// sends, logs and reports nothing. The same commands at the same times give the same ids and numbers.
+// sends, logs and reports nothing: it is a copy that is never approved, so it calls no handler or worker either. The same
+// commands at the same times give the same ids and numbers.
 //
 // The trial has the district's officers, posts and calendar, with these exceptions:
 //

@@ -14,7 +14,7 @@ groups:
       - alert: MotcuaMustAct
         expr: min by (job, what) (motcua_seconds_left) < 0
         labels:
-          severity: '{{ if match "^(write.*|database|district|worker|attachments|clock|loss)$" $labels.what }}critical{{ else }}warning{{ end }}'
+          severity: '{{ if match "^(write.*|database|district|worker|attachments|clock|loss|approval)$" $labels.what }}critical{{ else }}warning{{ end }}'
         annotations: {summary: "Somebody must act on {{ $labels.what }}. The server log and the administration page say why, and what to do."}
 
       - alert: MotcuaRequestsFail

@@ -151,6 +151,7 @@ func TestMetricsFollowWhatHappens(t *testing.T) {
 	_, err = backup.BeginEpoch(t.Context(), eng, "xa-a")
 	must(t, err)
 	awaitMetric(t, manage, gauge("loss"), -lots, -1)
+	awaitMetric(t, manage, gauge("approval"), -lots, -1)
 }
 
 // Every metric that an alert reads is served, and every alert is tested and explained. ./test.sh alerts runs those tests.
