@@ -238,6 +238,10 @@ func TestALapseIsCancelledIfTheApplicantCameInTime(t *testing.T) {
 	if got := EntryKinds(c.Entries("ward", id)); !strings.HasSuffix(got, "reopened lifted supplied") {
 		t.Fatalf("journal: %s", got)
 	}
+	wantBlame(c, id, "answered-untouched held desk", "reopened received desk")
+	if got := fmt.Sprint(c.CaseOf("ward", id).Findings); !strings.Contains(got, "closed by an automatic move") {
+		t.Errorf("the finding says: %s", got)
+	}
 	c.MustDo(id, "supplied", "binh", march(6, 11))
 	if legal := c.Row("ward", id).Clock("legal"); len(legal.Pauses) != 1 || !legal.Pauses[0].To.Equal(march(3, 10)) {
 		t.Errorf("the clock does not run from the stated time: %+v", legal)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -45,6 +46,14 @@ func (f *Finding) Explain(x *Indicator, names Names, lang i18n.Lang) string {
 // absent and so names all parties.
 var partByPlaceholder = map[string]Part{"holder": Held, "sender": Sent, "returner": Returned, "receiver": Received, "hub": Routed, "breaker": Broke}
 
+// otherActors names, for a message, the actors who are not officers.
+var otherActors = map[string]i18n.Text{
+	casefile.Engine:    i18n.T("hệ thống tự động", "an automatic move"),
+	casefile.Applicant: i18n.T("người nộp", "the applicant"),
+	casefile.Program:   i18n.T("chương trình", "a program"),
+	casefile.Parent:    i18n.T("hồ sơ mẹ", "the parent case"),
+}
+
 func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 	switch name {
 	case "count":
@@ -57,6 +66,9 @@ func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 		return i18n.Verbatim(names.Local(f.To).Format(instantLayout))
 	case "timer":
 		return names.Timer(f.Timer)
+	}
+	if name == "holder" && !f.OtherActor.IsZero() {
+		return f.OtherActor
 	}
 	var parties []i18n.Text
 	for _, p := range f.Parties {

@@ -46,6 +46,8 @@ type Finding struct {
 	Parties []Party `json:"parties"`
 	// Parameters are the indicator's thresholds.
 	Parameters []indicator.Parameter `json:"parameters"`
+	// OtherActor takes the holder's place in the message if no officer did what is reported.
+	OtherActor i18n.Text `json:"other_actor,omitzero"`
 }
 
 // Party is a unit, or one of its officers, involved in a finding.

@@ -260,7 +260,8 @@ func turnsAway(o procedure.Outcome) bool { return o == procedure.Refused || o ==
 
 // reopened finds every ending that was undone, and a case that reached its result and was
 // soon continued by another case of the same procedure, which suggests that the result was
-// not one. An appeal is a different procedure. It cannot know whose fault the new work is.
+// not one. An appeal is a different procedure. It cannot know whose fault the new work is. If no
+// officer made the ending, the last holder is only asked to explain.
 type reopened struct{ within calendar.Limit }
 
 func (d reopened) find(s *search) {
@@ -268,9 +269,14 @@ func (d reopened) find(s *search) {
 		s.report(&s.Entries[0], Finding{From: b.Ended, Parties: lastHolder(b)})
 	}
 	for e := range s.reportable() {
-		if e.Kind == casefile.Reopened {
-			s.report(e, Finding{Cites: []int64{e.TakesBack}, From: e.Gap.From, Parties: []Party{gapHolder(e)}})
+		if e.Kind != casefile.Reopened || e.Child.ID != "" { // a relative's mistake is reported there
+			continue
 		}
+		f := Finding{Cites: []int64{e.TakesBack}, From: e.Gap.From, Parties: []Party{gapHolder(e)}}
+		if ending := &s.Entries[e.TakesBack-1]; !ending.ByOfficer() {
+			f.Parties[0].Part, f.OtherActor = Received, otherActors[ending.Actor]
+		}
+		s.report(e, f)
 	}
 }
 
