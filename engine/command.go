@@ -66,7 +66,8 @@ const (
 	// the documents that were requested.
 	Reopen = casefile.EventReopen
 	// ReceivedEarlier counts the clocks that reception started from the value [Stated], with a Reason. It is for an
-	// application that was received on paper; see also Opening.Received.
+	// application that was received on paper; see also Opening.Received. If another version was in force then, the case
+	// migrates to it. If it cannot, the command is refused; void the case and enter it again.
 	ReceivedEarlier = casefile.EventReceivedEarlier
 	// Confirm carries out the correction that waits for the actor, who is a head.
 	Confirm = casefile.EventConfirm
@@ -166,7 +167,9 @@ type Command struct {
 // Opening is a command that opens a case of a procedure. Its Event must be empty.
 type Opening struct {
 	Command
-	// Procedure is the procedure's name. The case gets the version in force in the district.
+	// Procedure is the procedure's name. The case gets the version that was in force in the district at the receipt
+	// that it counts from: now, Received, or that of the voided case which it replaces. A version that was withdrawn as
+	// faulty takes no case, and the one that replaced it is used. A superseded or abolished version still does.
 	Procedure string
 	// Key is the caller's own name for the case, such as "26/00123/FUL", or "". It is accepted
 	// wherever a number is, and compared exactly. It has up to 128 bytes of printable text, and must
@@ -175,6 +178,8 @@ type Opening struct {
 	//
 	// A lineage has one case for each key. The same opening by the same actor returns the first result, until one of
 	// its values is erased. Any other is an ErrConflict. So the key replaces ID, which must be empty.
+	//
+	// A case that names a voided one in Follows takes over its key, unless it has a key of its own.
 	Key string
 	// Follows is the ref of an earlier case of the same lineage that this one corrects, repeats or appeals against.
 	// It may be empty.
@@ -185,7 +190,7 @@ type Opening struct {
 	Applicant string
 	// Received is when the application was received on paper, written like a time in Values, or "" for now. The
 	// opening is then followed by [ReceivedEarlier], with the Reason in Values. If that would be refused, no case is
-	// opened.
+	// opened. If the head declines it, the case migrates to the version of its opening.
 	Received string
 }
 

@@ -58,14 +58,14 @@ func (c *call) findTwin(ctx context.Context, r *request) error {
 	})
 }
 
-// lookAround finds out what other cases mean for reopening a case, or for confirming its request.
+// lookAround finds out what other cases and versions mean for a correction of a case, or for the answer to its request.
 func (c *call) lookAround(ctx context.Context, r *request, f *casefile.Case) (err error) {
 	if f.Ended() {
 		r.isFollowed, err = c.isFollowed(ctx, r.key)
 		return err
 	}
 	if f.Pending == nil || f.Pending.Twin == "" {
-		return nil
+		return c.findReceiptVersions(ctx, r, f)
 	}
 	anybody := *c // the request names the duplicate to every reader already
 	anybody.client, anybody.actor = c.client.engine.Operator().Within(r.key.District), ""

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/google/uuid"
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -69,7 +70,7 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*cal
 		return q.erase(ctx, r)
 	case cmd.Event == Extend && cmd.Field != "":
 		r.cmd.Event, err = q.extensionEvent(ctx, r)
-	case cmd.Event == Reopen || cmd.Event == Confirm:
+	case slices.Contains([]string{Reopen, ReceivedEarlier, Confirm, Decline}, cmd.Event):
 		var current node.StoredCase
 		if current, err = q.loadCase(ctx, r.key); err == nil {
 			err = q.lookAround(ctx, r, current.Case)
@@ -163,9 +164,13 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 			c.config.Log.WarnContext(ctx, "a time limit has no due, because it ends after the calendar; load a longer calendar",
 				"district", r.key.District, "case", r.key.Case.String(), "limits", beyond)
 		}
+		m := tx.Loaded.Machine
+		if res.Entry.Correction != nil && res.After.Identity != m.Identity {
+			m = cmd.Versions.For(res.Entry.Kind)
+		}
 		return Result{
 			Command: cmd.ID, District: r.key.District, Case: r.key.Case.String(), Number: res.Number.String(),
-			Entry: c.entryToShow(*res.Entry), BeyondCalendar: beyond, after: res.After, head: res.Head, machine: tx.Loaded.Machine,
+			Entry: c.entryToShow(*res.Entry), BeyondCalendar: beyond, after: res.After, head: res.Head, machine: m,
 		}, nil
 	}
 }
@@ -224,15 +229,9 @@ func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	if r.open(district, &o); o.Key != "" {
-		if err := q.openByKey(ctx, r); err != nil {
-			return Result{}, err
-		}
-	}
-	if o.Follows != "" {
-		if err := q.follow(ctx, r); err != nil {
-			return Result{}, err
-		}
+	r.open(district, &o)
+	if err := q.link(ctx, r); err != nil {
+		return Result{}, err
 	}
 	if o.Applicant != "" {
 		if r.newCase.Applicant, err = r.conceal(record.ApplicantName, []byte(o.Applicant)); err != nil {
@@ -243,6 +242,9 @@ func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
 	if err := q.recognise(ctx, r); err != nil {
 		return Result{}, tenant.Wrap(err)
 	}
+	if err := q.chooseVersion(ctx, r); err != nil {
+		return Result{}, err
+	}
 	execute := q.execute
 	if o.Received != "" {
 		execute = q.openReceivedEarlier
@@ -251,32 +253,68 @@ func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
 	if err == nil {
 		result.opening = r
 	}
-	if err == nil && o.Key != "" { // if this is interrupted, a retry completes it
+	if err == nil && r.newCase.Key != "" { // if this is interrupted, a retry completes it
 		err = q.rememberKeys(ctx, district)
 	}
 	return result, err
 }
 
-// follow makes a new case follow the one that its opening names, which must be in the same lineage.
-func (c *call) follow(ctx context.Context, r *request) error {
+// link gives an opening its key and the case that it follows. A case that replaces a voided one takes its key.
+func (c *call) link(ctx context.Context, r *request) (err error) {
+	var earlier node.StoredCase
+	if r.opening.Follows != "" {
+		if earlier, err = c.findFollowed(ctx, r); err != nil {
+			return err
+		}
+	}
+	switch key := norm.NFC.String(r.opening.Key); {
+	case earlier.Case != nil && earlier.Voided && earlier.Key != "" && (key == "" || key == earlier.Key):
+		err = c.openAsReplacement(ctx, r, earlier.Case)
+	case key != "":
+		err = c.openByKey(ctx, r)
+	}
+	if err != nil || earlier.Case == nil {
+		return err
+	}
+	return c.follow(ctx, r, earlier)
+}
+
+// findFollowed returns the case that an opening names, which must be in the same lineage.
+func (c *call) findFollowed(ctx context.Context, r *request) (earlier node.StoredCase, err error) {
 	inDistrict := *c
 	inDistrict.client = c.client.Within(r.key.District)
 	k, err := inDistrict.FindOwnCase(ctx, r.opening.Follows, OpCaseShow)
 	if err != nil {
-		return err
+		return earlier, err
 	}
 	if logs, err := c.registry.Logs(ctx, r.key.District); err != nil || !slices.Contains(logs, k.District) { // a child, found through its parent
-		return cmp.Or[error](err, errs.NoCase(r.opening.Follows))
+		return earlier, cmp.Or[error](err, errs.NoCase(r.opening.Follows))
 	}
-	earlier, err := c.loadCase(ctx, k)
-	if err != nil {
-		return err
+	if earlier, err = c.loadCase(ctx, k); err != nil {
+		return earlier, err
 	}
+	if isRetry, err := c.hasOpenedReplacement(ctx, r, earlier.Case); err != nil || !isRetry {
+		return earlier, err
+	}
+	r.opening.Follows = earlier.Follows // where the key led the first time
+	return c.findFollowed(ctx, r)
+}
+
+// follow makes a new case follow an earlier one.
+func (c *call) follow(ctx context.Context, r *request, earlier node.StoredCase) (err error) {
+	k := node.CaseKey(earlier.District, earlier.ID)
 	if earlier.Machine.Confidential && earlier.Procedure != r.opening.Procedure { // the new case would name it to everybody
 		return errs.New(ErrInvalid, "hồ sơ bảo mật chỉ được nối tiếp bằng hồ sơ cùng thủ tục",
 			"a confidential case can only be followed by a case of the same procedure")
 	}
+	r.opening.Follows, r.newCase.Follows = earlier.ID, earlier.ID
+	if r.newCase.Predecessor, err = c.node.Predecessor(ctx, k, r.opening.Procedure, r.now); err != nil {
+		return tenant.Wrap(err)
+	}
 	if earlier.Voided { // the new case takes over its receipt and its lateness
+		if err := c.chooseVersion(ctx, r); err != nil { // whose fields name the applicant
+			return err
+		}
 		theirs, err := c.applicantOf(ctx, earlier, earlier.Seq)
 		if err != nil {
 			return err
@@ -286,9 +324,7 @@ func (c *call) follow(ctx context.Context, r *request) error {
 				WithHint("tiếp nhận như hồ sơ mới; nếu đúng là người ấy, ghi thời điểm đã nhận hồ sơ", "open a new case; if it is the same person, state when the dossier was received")
 		}
 	}
-	r.opening.Follows, r.newCase.Follows = k.Case.String(), k.Case.String()
-	r.newCase.Predecessor, err = c.node.Predecessor(ctx, k, r.opening.Procedure, r.now)
-	return tenant.Wrap(err)
+	return nil
 }
 
 // Describe returns the response for a result: its entry, and the case as it was after that entry and those that the
@@ -401,15 +437,10 @@ func (c *call) extensionEvent(ctx context.Context, r *request) (string, error) {
 // replay answers a command whose id was accepted before with the entry made then, provided
 // that the content is the same.
 func (c *call) replay(ctx context.Context, r *request, first store.Record) (Result, error) {
-	entry, err := record.DecodeEntry(first)
+	entry, private, err := c.readCommand(ctx, r.key.District, first)
 	if err != nil {
-		return Result{}, tenant.Wrap(err)
+		return Result{}, err
 	}
-	private, err := c.store.Private(ctx, r.key.District, first.Case)
-	if err != nil {
-		return Result{}, tenant.Wrap(err)
-	}
-	private = slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Seq != first.Seq })
 	// Once a value is erased, the two commands can no longer be compared. A key gets no benefit of that
 	// doubt, because the first may have been another person's.
 	hasKey := r.newCase != nil && r.newCase.Key != ""
@@ -443,6 +474,16 @@ func (c *call) replay(ctx context.Context, r *request, first store.Record) (Resu
 	}
 	result.Entry, result.BeyondCalendar = c.entryToShow(entry), after.BeyondCalendar()
 	return result, nil
+}
+
+// readCommand returns the entry of an accepted command, and the private values that were stored with it.
+func (c *call) readCommand(ctx context.Context, district string, rec store.Record) (casefile.Entry, []store.PrivateValue, error) {
+	entry, err := record.DecodeEntry(rec)
+	if err != nil {
+		return entry, nil, tenant.Wrap(err)
+	}
+	private, err := c.store.Private(ctx, district, rec.Case)
+	return entry, slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Seq != rec.Seq }), tenant.Wrap(err)
 }
 
 // loopPolicyError returns the refusal that a RefusedByPolicy entry records.

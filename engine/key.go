@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"context"
+	"errors"
 	"regexp"
 	"slices"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"github.com/google/uuid"
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -34,7 +36,26 @@ func isKey(text string) bool {
 // the store refuses a second case as it refuses any repeated command.
 func keyedID(district, key string) uuid.UUID { return node.KeyID(district, norm.NFC.String(key)) }
 
-// casesByKey finds the cases that were opened with ref as their key.
+// keyHolders returns the first case of a key, followed by those that have taken the key over, in order.
+func (c *call) keyHolders(ctx context.Context, first store.Key, key string) ([]store.Key, error) {
+	holders := []store.Key{first}
+	for {
+		last := holders[len(holders)-1]
+		id := node.ReplacementID(norm.NFC.String(key), last.Case.String())
+		keys := []store.Key{{District: last.District, Case: id}}
+		if next := c.registry.ContinuedBy(ctx, last.District); next != "" {
+			keys = append(keys, store.Key{District: next, Case: id})
+		}
+		rows, err := c.node.Rows(ctx, keys)
+		i := slices.IndexFunc(rows, func(row store.Row) bool { return row.Seq > 0 })
+		if err != nil || i < 0 {
+			return holders, tenant.Wrap(err)
+		}
+		holders = append(holders, keys[i])
+	}
+}
+
+// casesByKey finds the cases that have ref as their key, and have not passed it on to a replacement.
 func (c *call) casesByKey(ctx context.Context, ref string, logs func() ([]string, error)) ([]foundCase, error) {
 	if !isKey(ref) {
 		return nil, nil
@@ -46,6 +67,13 @@ func (c *call) casesByKey(ctx context.Context, ref string, logs func() ([]string
 	found, err := c.existingCases(ctx, names, func(log string) uuid.UUID { return keyedID(log, ref) })
 	if err != nil || len(found) == 0 {
 		return nil, err
+	}
+	for i := range found {
+		holders, err := c.keyHolders(ctx, found[i].Key, ref)
+		if err != nil {
+			return nil, err
+		}
+		found[i].Key = holders[len(holders)-1]
 	}
 	return found, c.unlessMissing() // a district that does not answer may have the same key
 }
@@ -108,6 +136,47 @@ func (c *call) openByKey(ctx context.Context, r *request) error {
 	return nil
 }
 
+// openAsReplacement gives the opening of a request the key of a voided case, and an id that derives from both. So
+// a voided case has one replacement, and a late retry of the voided case's opening still gets its first answer.
+func (c *call) openAsReplacement(ctx context.Context, r *request, voided *casefile.Case) error {
+	if r.cmd.ID != "" { // it may have been accepted while the case was still open
+		if _, err := c.store.Command(ctx, r.key.District, r.id); !errors.Is(err, store.ErrNotFound) {
+			return tenant.Wrap(err)
+		}
+	}
+	holders, err := c.keyHolders(ctx, node.CaseKey(voided.District, voided.ID), voided.Key)
+	if err != nil {
+		return err
+	}
+	district := r.key.District
+	if len(holders) > 1 { // the opening becomes a replay
+		district = holders[1].District
+	}
+	r.id = node.ReplacementID(voided.Key, voided.ID)
+	r.open(district, r.opening)
+	r.newCase.Key = voided.Key
+	return nil
+}
+
+// hasOpenedReplacement reports whether an opening repeats the one that made f the replacement of a voided case.
+// If it names that case by its key, the key now leads to f itself.
+func (c *call) hasOpenedReplacement(ctx context.Context, r *request, f *casefile.Case) (bool, error) {
+	if f.Voided || f.Key != norm.NFC.String(r.opening.Follows) || node.ReplacementID(f.Key, f.Follows).String() != f.ID {
+		return false, nil
+	}
+	k := node.CaseKey(f.District, f.ID)
+	first, err := c.store.Command(ctx, k.District, k.Case)
+	if err != nil {
+		return false, tenant.Wrap(err)
+	}
+	retry := *r
+	retry.opening = new(*r.opening)
+	retry.opening.Follows = f.Follows
+	entry, private, err := c.readCommand(ctx, k.District, first)
+	digest, _ := retry.digest(private)
+	return digest == entry.Digest, err
+}
+
 // checkKey returns an ErrInvalid for a malformed key, and for one that would lead to another case: ids and numbers
 // are tried first, and the district may give out a number later.
 func (c *call) checkKey(ctx context.Context, district, key, commandID string) error {
@@ -144,19 +213,38 @@ var numberTail = regexp.MustCompile(`(?i)^\d{6}-(r[\d-]+-)?\d{4}(\.\d+)*$`)
 func errKeyInUse(key string) error {
 	t := i18n.Textf("đã có hồ sơ mang mã tham chiếu «%s», do người khác tiếp nhận hoặc có nội dung khác",
 		"a case with the key «%s» exists, and was opened by someone else or with other content", key)
-	return errs.New(ErrConflict, t.VI, t.EN).WithHint("xem hồ sơ ấy, hoặc dùng mã khác", "read that case, or use another key")
+	return errs.New(ErrConflict, t.VI, t.EN).WithHint("xem hồ sơ ấy, hoặc dùng mã khác; nếu hồ sơ ấy đã bị hủy, hãy nêu đó là hồ sơ được tiếp nối",
+		"read that case, or use another key; if it was voided, name it as the case that this one follows")
 }
 
-// withKeyed adds to the ids that a search found the case whose key is the text, if the district has one.
+// withKeyed adds to the ids that a search found the cases of a district whose key is the text.
 func (l *lister) withKeyed(ctx context.Context, district string, ids []uuid.UUID) ([]uuid.UUID, error) {
 	text := strings.TrimSpace(l.q.Text)
 	if !isKey(text) {
 		return ids, nil
 	}
-	id := keyedID(district, text)
-	rows, err := l.node.Rows(ctx, []store.Key{{District: district, Case: id}})
-	if err != nil || rows[0].Seq == 0 || slices.Contains(ids, id) {
-		return ids, tenant.Wrap(err)
+	logs, err := l.registry.Logs(ctx, district) // a replacement may have taken the key of an earlier district's case
+	if err != nil {
+		return nil, err
 	}
-	return append(ids, id), nil
+	for _, log := range logs {
+		first := store.Key{District: log, Case: keyedID(log, text)}
+		rows, err := l.node.Rows(ctx, []store.Key{first})
+		if err != nil {
+			return nil, tenant.Wrap(err)
+		}
+		if rows[0].Seq == 0 {
+			continue
+		}
+		holders, err := l.keyHolders(ctx, first, text)
+		if err != nil {
+			return nil, err
+		}
+		for _, k := range holders {
+			if k.District == district && !slices.Contains(ids, k.Case) {
+				ids = append(ids, k.Case)
+			}
+		}
+	}
+	return ids, nil
 }

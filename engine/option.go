@@ -53,7 +53,7 @@ func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.O
 	if doc.Options, err = q.options(ctx, r, d); err != nil {
 		return doc, err
 	}
-	if doc.Zone = d.Calendar().Zone(); ref != "" {
+	if doc.Zone, doc.Version = d.Calendar().Zone(), d.Machine.Version; ref != "" {
 		doc.Case, doc.Base, doc.IsEnded = d.File.ID, d.Base(), d.File.Ended()
 	} else if o.Received != "" && doc.Options[0].Possible {
 		if err := q.addReceiptPreview(ctx, r, &doc.Options[0]); err != nil {
@@ -71,6 +71,9 @@ func (c *call) caseToOpen(ctx context.Context, r *request, o *Opening) (*describ
 		return nil, err
 	}
 	r.open(district, o)
+	if err := c.foreseeVersion(ctx, r); err != nil {
+		return nil, err
+	}
 	empty, err := c.node.Peek(ctx, r.target())
 	if err != nil {
 		return nil, c.requestError(ctx, r, err)

@@ -9,10 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
@@ -141,17 +138,4 @@ func (c *call) tryReceipt(ctx context.Context, r *request) (t triedReceipt, err 
 	}
 	t.preview = d.Options(options)[0].Preview
 	return t, nil
-}
-
-// checkReceipt returns an ErrInvalid if a command says that an application was received before the version of its
-// case applied. An application keeps the rules under which it was received.
-func checkReceipt(cmd *casefile.Command, m *procedure.Machine, cal *calendar.Calendar) error {
-	if cmd.Event != ReceivedEarlier || cmd.Stated.IsZero() || cal.DateOf(cmd.Stated) >= m.Legal.From {
-		return nil
-	}
-	t := i18n.Textf("phiên bản %d của «%s» chỉ áp dụng từ ngày %s, nên không dùng được cho hồ sơ đã nhận ngày %s",
-		"version %d of «%s» applies only from %s, so it cannot take a dossier that was received on %s",
-		m.Version, m.Title, view.FormatDate(m.Legal.From), view.FormatDate(cal.DateOf(cmd.Stated)))
-	return errs.New(ErrInvalid, t.VI, t.EN).WithHint("đề nghị quản trị viên tạm áp dụng lại phiên bản của ngày ấy để tiếp nhận hồ sơ này",
-		"ask an administrator to put the version of that day back in force while you enter this dossier")
 }

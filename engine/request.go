@@ -44,6 +44,7 @@ type request struct {
 
 	opening   *Opening                   // only for OpenCase and Options
 	newCase   *casefile.Case             // the empty case to open; nil for an existing case
+	version   int                        // of the case to open; 0 for the one in force
 	erase     []casefile.Document        // the values to erase; non-nil only for Erase
 	questions []casefile.Question        // the findings to answer; only for AnswerFinding
 	twin      string                     // the number of the case that the value Twin names; only for Void
@@ -51,6 +52,7 @@ type request struct {
 
 	// These are only looked up if they may matter; see [call.lookAround].
 	isFollowed, isTwinVoided bool
+	versions                 casefile.ReceiptVersions
 }
 
 // newRequest validates a command as far as that is possible without its case, and fixes its
@@ -165,7 +167,7 @@ func (c *Command) separateAmounts(m *procedure.Machine) error {
 func (r *request) target() node.Request {
 	t := node.Request{Key: r.key, At: r.now, Refold: slices.Contains([]string{TakeBack, Reopen, Confirm}, r.cmd.Event)}
 	if r.newCase != nil {
-		t.Open, t.Procedure = r.newCase, r.opening.Procedure
+		t.Open, t.Procedure, t.Version = r.newCase, r.opening.Procedure, r.version
 	}
 	return t
 }
@@ -207,7 +209,7 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 		Actor: r.cmd.Actor, For: r.cmd.For, Channel: r.channel,
 		Unit: r.cmd.Unit, Officer: r.cmd.Officer, Answer: r.cmd.Answer,
 		Lacks: r.cmd.Lacks, Questions: r.questions, Twin: r.twin, IsFollowed: r.isFollowed, IsTwinVoided: r.isTwinVoided,
-		Migration: r.migration,
+		Migration: r.migration, Versions: r.versions,
 	}
 	if s := r.service; s != nil {
 		cmd.Service, cmd.IsUnwitnessed, cmd.Tasks = s.Name, !s.ForHeads, s.Tasks

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 )
 
 // correct submits the form of a correction as a browser would, and follows the redirect.
@@ -105,4 +106,29 @@ func TestExternalCaseIsEnteredAfterAnOutage(t *testing.T) {
 	form.Set("value.reason", "Mất điện")
 	form.Set("later", "1")
 	p.expect(p.submit("binh", "/reception", form), http.StatusOK, "Chờ Nguyễn Văn An xác nhận", "<q>Mất điện</q>", "<s>25/11/2026 17:00</s> → 23/11/2026 17:00")
+}
+
+// The desk gets the form of the day on which it took the dossier.
+func TestReceptionShowsTheFormOfTheDayOfReceipt(t *testing.T) {
+	p := newFixture(t)
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 1)))
+	second := strings.NewReplacer("version: 1", "version: 2", "needs: [owner]", "needs: [owner, floors, drawing]").Replace(permit)
+	_, err := admin.For(p.Operator()).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(second)})
+	p.check(err)
+	p.load(strings.Replace(wardFile, "version: 1", "version: 2", 1))
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 2)))
+	p.expect(p.get("binh", "/reception?procedure=permit"), http.StatusOK, "Số tầng", "Bản vẽ")
+
+	form := url.Values{
+		"procedure": {"permit"}, "id": {"1"}, "value.owner": {"Trần Thị Nở"}, "number.floors": {"2"},
+		"received": {"2026-11-16T15:30"}, "value.reason": {"Mất điện"}, "reload": {"1"},
+	}
+	page := p.post("binh", "/reception", form)
+	if p.expect(page, http.StatusOK, "Trần Thị Nở", "Mất điện"); strings.Contains(page.text, "Số tầng") || strings.Contains(page.text, `class="refusal"`) {
+		t.Errorf("the form is not that of the first version:\n%s", page.text)
+	}
+	form.Del("reload")
+	form.Del("number.floors")
+	form.Set("later", "1")
+	p.expect(p.submit("binh", "/reception", form), http.StatusOK, "Chờ Nguyễn Văn An xác nhận")
 }

@@ -38,6 +38,7 @@ func formURL(number, event string) string {
 // moveForm collects the input for a move.
 type moveForm struct {
 	moveButton
+	version int // of the procedure
 	Fields  []formField
 	Warning string // a consequence to consider before confirming
 	Refusal string // why the move is impossible, whatever the input
@@ -82,10 +83,11 @@ const itemsField = "lacks.items"
 // loadForm fills f with the fields of its move, which can depend on the given values. For an
 // empty ref it is the form that opens a case of a procedure.
 func (req *request) loadForm(f *moveForm, ref, procedure string, given url.Values) error {
-	o := engine.Opening{Procedure: procedure, Command: engine.Command{Event: f.Event, Actor: req.user.Officer, For: f.For}}
+	o := engine.Opening{Procedure: procedure, Received: given.Get("received"), Command: engine.Command{Event: f.Event, Actor: req.user.Officer, For: f.For}}
 	readFields(&o.Command, given)
 	doc, err := req.client.Options(req.ctx(), ref, o)
 	if option := findOption(doc.Options, f.Event); option != nil {
+		f.version = doc.Version
 		req.addFields(f, option, given)
 	}
 	return err

@@ -2,6 +2,7 @@ package console
 
 import (
 	"errors"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -55,7 +56,13 @@ func (req *request) renderReception(status int, notice *banner, open *moveForm) 
 	if p.Chosen.Value == "" {
 		return req.render(status, "reception.html", p)
 	}
-	doc, err := req.procedureInForce(p.Chosen.Value)
+	var err error
+	if p.Form = open; open == nil {
+		if p.Form, err = req.openingForm(p.Chosen.Value, nil); err != nil {
+			return err
+		}
+	}
+	doc, err := req.client.Procedure(req.ctx(), p.Chosen.Value, p.Form.version)
 	if err != nil {
 		return err
 	}
@@ -66,11 +73,6 @@ func (req *request) renderReception(status int, notice *banner, open *moveForm) 
 	p.MayCheckLater = p.IssuesReceipt && doc.ReceiptEvent() != casefile.EventOpen
 	if p.CommandID, err = req.engine.NewID(req.ctx()); err != nil {
 		return err
-	}
-	if p.Form = open; open == nil {
-		if p.Form, err = req.openingForm(p.Chosen.Value, nil); err != nil {
-			return err
-		}
 	}
 	req.explainContact(p.Form)
 	p.Received, p.Reason = req.r.PostFormValue("received"), req.r.PostFormValue(valuePrefix+engine.Reason)
@@ -90,16 +92,22 @@ func (req *request) explainContact(form *moveForm) {
 	}
 }
 
-// procedureInForce returns the version of a procedure that the user's district runs, or else
-// the latest.
-func (req *request) procedureInForce(name string) (view.Procedure, error) {
-	return req.client.Procedure(req.ctx(), name, req.home.Runs(name).Version)
-}
-
-// openingForm returns the form that opens a case of a procedure, with the values given so far.
+// openingForm returns the form that opens a case of a procedure, with the values given so far. The time
+// of receipt may have chosen another version than the one for which they were typed, so those that the
+// form lacks are dropped.
 func (req *request) openingForm(name string, given url.Values) (*moveForm, error) {
 	form := &moveForm{moveButton: moveButton{Event: procedure.OpenEvent}}
-	return form, req.loadForm(form, "", name, given)
+	err := req.loadForm(form, "", name, given)
+	kept := maps.Clone(given)
+	maps.DeleteFunc(kept, func(key string, _ []string) bool {
+		isValue := strings.HasPrefix(key, valuePrefix) || strings.HasPrefix(key, numberPrefix)
+		isUnreadable := key == "received" && errors.Is(err, engine.ErrInvalid)
+		return isUnreadable || isValue && !slices.ContainsFunc(form.Fields, func(f formField) bool { return f.Name == key })
+	})
+	if len(kept) < len(given) {
+		return req.openingForm(name, kept)
+	}
+	return form, err
 }
 
 // choose selects a procedure by its name, its title, or a part of the title that is
@@ -135,6 +143,13 @@ func (req *request) postReception() error {
 	if req.withheld != nil {
 		return req.renderRefusedOpening(o.Procedure, req.withheld)
 	}
+	if form.Has("reload") {
+		open, err := req.openingForm(o.Procedure, form)
+		if err != nil {
+			return err
+		}
+		return req.renderReception(http.StatusOK, nil, open)
+	}
 	if form.Get("despite") == "" {
 		// An opening that cannot be examined fails below, with its reason.
 		if numbers, err := req.client.Duplicates(req.ctx(), o); err == nil && len(numbers) > 0 {
@@ -151,7 +166,7 @@ func (req *request) postReception() error {
 	setCookie(req.w, procedureCookie, o.Procedure, "/reception", aboutTwelveDays)
 	hasReceipt := slices.Contains(opened.Entry.Issued, procedure.Receipt)
 	if !hasReceipt && form.Get("later") == "" {
-		if hasReceipt, err = req.issueReceipt(o.Procedure, opened.Case); err != nil {
+		if hasReceipt, err = req.issueReceipt(opened.Entry.Opening); err != nil {
 			return err
 		}
 	}
@@ -197,8 +212,8 @@ func (req *request) renderRefusedOpening(name string, cause error) error {
 // issueReceipt makes the move that issues the receipt of a new case, and reports whether it
 // succeeded. If the move is refused, for example because it needs input, it is left for the
 // case page.
-func (req *request) issueReceipt(name, caseID string) (bool, error) {
-	doc, err := req.procedureInForce(name)
+func (req *request) issueReceipt(o *casefile.Opening) (bool, error) {
+	doc, err := req.client.Procedure(req.ctx(), o.Procedure, o.Version)
 	if err != nil {
 		return false, err
 	}
@@ -206,7 +221,7 @@ func (req *request) issueReceipt(name, caseID string) (bool, error) {
 	if event == "" || event == procedure.OpenEvent {
 		return false, nil
 	}
-	_, err = req.client.Do(req.ctx(), caseID, engine.Command{ID: caseID + "/" + event, Event: event})
+	_, err = req.client.Do(req.ctx(), o.Case, engine.Command{ID: o.Case + "/" + event, Event: event})
 	if errors.Is(err, engine.ErrRefused) {
 		return false, nil
 	}

@@ -28,9 +28,9 @@ type Opening struct {
 	Procedure string `json:"procedure" minLength:"1" maxLength:"64" doc:"The name of the procedure" example:"certified-copy"`
 	District  string `json:"district,omitempty" maxLength:"64" doc:"The district; defaults to the caller's"`
 	Key       string `json:"key,omitempty" maxLength:"128" doc:"Your own name for the case, accepted wherever its number is. It must not be personal. The same opening with the same key returns its first response, so Idempotency-Key is not used"`
-	Follows   string `json:"follows,omitempty" maxLength:"128" doc:"The case that this one corrects, repeats or appeals against"`
+	Follows   string `json:"follows,omitempty" maxLength:"128" doc:"The case that this one corrects, repeats or appeals against. If that case was voided, this one takes over its key"`
 	Applicant string `json:"applicant,omitempty" maxLength:"1000" doc:"The applicant, preferably with an ID number"`
-	Received  string `json:"received,omitempty" maxLength:"64" doc:"When the dossier was taken on paper, if that was earlier. It needs the value reason, and a head confirms it"`
+	Received  string `json:"received,omitempty" maxLength:"64" doc:"When the dossier was taken on paper, if that was earlier. It chooses the version of the procedure. It needs the value reason, and a head confirms it"`
 	Form
 }
 

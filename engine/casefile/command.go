@@ -92,6 +92,8 @@ type Command struct {
 	IsFollowed bool
 	// IsTwinVoided tells that the twin which the pending request names has been voided since.
 	IsTwinVoided bool
+	// Versions are set if an earlier receipt is stated or pending.
+	Versions ReceiptVersions
 
 	// End is set for EventChildEnded, Reply for EventChildNotified, and Passed for EventCorrect
 	// from a relative.
@@ -163,7 +165,8 @@ type NoticeReply struct {
 // values and Expect are not in the journal and stay empty.
 //
 // c is the case before the entry. For an opening, fill it in from Entry.Opening. For a migration,
-// set Command.Migration.To to the version that Entry.Migration names.
+// set Command.Migration.To to the version that Entry.Migration names. If Entry.Correction names a
+// version, set both of Command.Versions to it.
 func CommandOf(m *procedure.Machine, c *Case, e *Entry) *Command {
 	switch e.Kind {
 	case ChildEnded:

@@ -49,6 +49,9 @@ type Correction struct {
 	Stated time.Time
 	// Twin is the number of the earlier case that a voided case duplicates, or "".
 	Twin string
+	// Identity and Wording name the version to which the case migrates, or would if the request were
+	// confirmed at once, because of its time of receipt. They are empty if it keeps its version.
+	Identity, Wording string
 }
 
 // PendingCorrection is a correction that waits for a head. It has changed nothing yet, and stops
@@ -58,6 +61,13 @@ type PendingCorrection struct {
 	At        time.Time // of the request
 	Data      []Datum
 	Documents []Document
+}
+
+// answer returns the Correction for the entry that answers the request. Its version is chosen anew.
+func (p *PendingCorrection) answer() *Correction {
+	x := p.Correction
+	x.Identity, x.Wording = "", ""
+	return &x
 }
 
 // correctionRule is all that sets one kind of correction apart from the others.
@@ -272,7 +282,10 @@ func (d *decider) takeCorrection(e *Entry) error {
 		if err := d.checkBuiltinInput(e); err != nil {
 			return err
 		}
-		e.Kind, e.Correction = CorrectionDeclined, new(d.c.Pending.Correction)
+		e.Kind, e.Correction = CorrectionDeclined, d.c.Pending.answer()
+		if e.Correction.Event == EventReceivedEarlier {
+			return d.declineReceipt(e)
+		}
 		return d.emit(e)
 	}
 	preview, err := d.previewCorrection(e)
@@ -293,7 +306,7 @@ func (d *decider) draftCorrection(e *Entry) error {
 			return err
 		}
 		p := d.c.Pending
-		e.Kind, e.Correction = ruleOf(p.Event).kind, new(p.Correction)
+		e.Kind, e.Correction = ruleOf(p.Event).kind, p.answer()
 		e.Data, e.Documents = append(e.Data, p.Data...), append(e.Documents, p.Documents...)
 		e.Correction.Alone = p.isBy(e.Actor)
 		return d.checkAdmits(p.Event)
@@ -379,27 +392,35 @@ func (d *decider) previewCorrection(e *Entry) (*Preview, error) {
 		}
 	}
 
-	var buf Decision
-	t := buf.begin(d.c)
-	t.m, t.cal, t.calendars, t.org, t.cmd, t.editionsBehind = d.m, d.cal, d.calendars, d.org, d.cmd, d.editionsBehind
+	t := d.fork()
 	trial := t.draft(e.At, e.Kind)
 	t.stampCommand(trial, e.For)
 	trial.Correction, trial.Reason = new(*e.Correction), e.Reason
 	trial.Data, trial.Documents = slices.Clone(e.Data), slices.Clone(e.Documents)
+	tried := trial.Correction
 	if err := rule.take(t, trial); err != nil {
 		return nil, err
 	}
-	n := len(buf.Entries)
-	if err := t.settle(e.At); err != nil {
+	e.Correction.Identity, e.Correction.Wording = tried.Identity, tried.Wording
+	if err := t.settleUnmoved(e.At); err != nil {
 		return nil, err
 	}
-	for i := n; i < len(buf.Entries); i++ {
-		if x := &buf.Entries[i]; x.isMove() {
-			return nil, d.refuse(CodeClock, textWouldTrigger(d.m.Event(x.Event).Title))
+	p.After = t.c
+	return p, nil
+}
+
+// settleUnmoved settles, and refuses the command if the engine moves the case meanwhile.
+func (d *decider) settleUnmoved(now time.Time) error {
+	n := len(d.out.Entries)
+	if err := d.settle(now); err != nil {
+		return err
+	}
+	for i := n; i < len(d.out.Entries); i++ {
+		if x := &d.out.Entries[i]; x.isMove() {
+			return d.refuse(CodeClock, textWouldTrigger(d.m.Event(x.Event).Title))
 		}
 	}
-	p.After = buf.After()
-	return p, nil
+	return nil
 }
 
 // addCorrectionForm adds the fields of a correction's own, and its preview as soon as nothing but

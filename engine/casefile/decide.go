@@ -165,6 +165,14 @@ func (buf *Decision) begin(c *Case) *decider {
 	return d
 }
 
+// fork returns a decider that works on a copy of the case, in order to try something.
+func (d *decider) fork() *decider {
+	t := new(Decision).begin(d.c)
+	t.m, t.cal, t.calendars, t.org, t.cmd, t.editionsBehind = d.m, d.cal, d.calendars, d.org, d.cmd, d.editionsBehind
+	t.view = d.view
+	return t
+}
+
 // run settles, decides the command, and settles whatever the command made due.
 func (d *decider) run(now time.Time) error {
 	if err := d.followRegister(now); err != nil {

@@ -76,6 +76,10 @@
 //   - A case also stays while it is suspended, has an open child or awaits a correction, and if its
 //     values do not fit the new version.
 //
+// The time of receipt chooses the version. So the decision that carries out or declines an earlier
+// receipt also migrates the case, if [Command.Versions] says so. That version need not be in force any
+// more, the first dues are counted again, and the case may become overdue.
+//
 // # Encoding
 //
 // [EncodeEntry] writes the canonical bytes that are hashed, and its comment defines the
@@ -88,4 +92,5 @@ package casefile
 //
 // Edition 1 is that of motcua 0.1.0.
 // In edition 2 the journal of a confidential case names its readers, and a substitute must be one of them.
+// An earlier receipt may also migrate a case.
 const RulesEdition = 2

@@ -161,6 +161,7 @@ func (c *codec) migration(at **Migration) {
 	c.tightened(5, &x.Tightened)
 	str(c, 6, &x.By)
 	strs(c, 7, &x.NewWarnings)
+	c.boolean(8, &x.ForReceipt)
 }
 
 func (c *codec) correction(x *Correction) {
@@ -171,6 +172,8 @@ func (c *codec) correction(x *Correction) {
 	c.boolean(5, &x.Alone)
 	c.instant(6, &x.Stated)
 	str(c, 7, &x.Twin)
+	str(c, 8, &x.Identity)
+	str(c, 9, &x.Wording)
 }
 
 func (c *codec) pending(at **PendingCorrection) {

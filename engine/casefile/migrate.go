@@ -34,6 +34,9 @@ type Migration struct {
 	By string
 	// NewWarnings names the timers whose warnings differ in the new version, and so are given afresh.
 	NewWarnings []string
+	// ForReceipt means that the entry before has settled when the case was received, and that this
+	// is the version of that time. By is then the actor of that entry.
+	ForReceipt bool
 }
 
 // migrate decides a migration. Afterwards the decider works under the new version.
@@ -54,6 +57,9 @@ func (d *decider) migrate(now time.Time) error {
 	case reason.IsZero():
 		return d.refuse(CodeNeeds, d.textMissing([]string{procedure.NeedReason}), procedure.NeedReason)
 	}
+	if d.view.Version(r.To.Name) != r.To.Version {
+		return d.refuse(CodeNotMigrated, textNotInForce(r.To.Version))
+	}
 	if why := d.obstacle(r.To); !why.IsZero() {
 		return d.refuse(CodeNotMigrated, why)
 	}
@@ -61,7 +67,7 @@ func (d *decider) migrate(now time.Time) error {
 	e := d.draft(now, Migrated)
 	e.Command, e.Digest, e.Channel, e.Reason = d.cmd.ID, d.cmd.Digest, d.cmd.Channel, reason
 	d.m = r.To
-	err := d.migrateTimers(e, from)
+	err := d.migrateTimers(e, from, r.By)
 	if err == nil {
 		err = d.checkNothingFollows(e)
 	}
@@ -83,9 +89,9 @@ func (d *decider) administers(by string) bool {
 }
 
 // migrateTimers completes the draft with the new version, which d.m is by now, and its effect on every timer.
-func (d *decider) migrateTimers(e *Entry, from *procedure.Machine) error {
+func (d *decider) migrateTimers(e *Entry, from *procedure.Machine, by string) error {
 	e.Migration = &Migration{
-		From: from.Version, Version: d.m.Version, Identity: d.m.Identity, Wording: d.m.Wording, Tightened: d.tightenedLimits(), By: d.cmd.Migration.By,
+		From: from.Version, Version: d.m.Version, Identity: d.m.Identity, Wording: d.m.Wording, Tightened: d.tightenedLimits(), By: by,
 	}
 	d.setFacts(nil, "", e.At)
 	was := decider{m: from, c: d.c}

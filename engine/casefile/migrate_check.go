@@ -12,8 +12,6 @@ import (
 func (d *decider) obstacle(to *procedure.Machine) i18n.Text {
 	c := d.c
 	switch {
-	case d.view.Version(to.Name) != to.Version:
-		return i18n.Textf("địa phương không đang áp dụng phiên bản %d", "version %d is not in force in the ward", to.Version)
 	case to.Confidential != d.m.Confidential || to.Confidential && !slices.Equal(to.Open.By, d.m.Open.By):
 		return textOtherReaders
 	case c.Suspended():
@@ -229,6 +227,10 @@ var (
 	textAwaitsHead      = i18n.T("có việc sửa sai sót đang chờ xác nhận", "a correction waits for confirmation")
 	textWaitIsOver      = i18n.T("đã đủ giấy tờ bổ sung; hồ sơ phải sang bước tiếp theo trước", "the requested papers have come; the case must move on first")
 )
+
+func textNotInForce(version int) i18n.Text {
+	return i18n.Textf("địa phương không đang áp dụng phiên bản %d", "version %d is not in force in the ward", version)
+}
 
 func textOtherKindOfLimit(title i18n.Text) i18n.Text {
 	return i18n.Textf("ở phiên bản mới, «%s» thuộc loại khác nên không tính lại được", "in the new version, «%s» is of another kind and cannot be counted again", title)

@@ -2,6 +2,8 @@ package casefile
 
 import (
 	"cmp"
+	"errors"
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -9,6 +11,18 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
+
+// ReceiptVersions are the versions to which a case migrates when an earlier receipt is carried out, and
+// when it is declined. Each is nil if the case keeps its version then.
+type ReceiptVersions struct{ IfConfirmed, IfDeclined *procedure.Machine }
+
+// For returns the version for an entry of the kind ReceivedEarlier or CorrectionDeclined.
+func (v ReceiptVersions) For(kind Kind) *procedure.Machine {
+	if kind == CorrectionDeclined {
+		return v.IfDeclined
+	}
+	return v.IfConfirmed
+}
 
 func checkReceiveEarlier(c *Case) i18n.Text {
 	switch {
@@ -51,7 +65,74 @@ func (d *decider) receiveEarlier(e *Entry) error {
 			}
 		}
 	}
+	return d.emitAndMigrate(e)
+}
+
+// declineReceipt emits the draft that declines an earlier receipt. A case that cannot leave the version
+// of that receipt stays on it, but only if a head declines. Otherwise whoever opens a case could choose
+// its version unseen.
+func (d *decider) declineReceipt(e *Entry) error {
+	trial := *e
+	trial.Correction = new(*e.Correction)
+	err := d.fork().emitAndMigrate(&trial)
+	if _, isRefused := errors.AsType[*Refusal](err); !isRefused {
+		return d.emitAndMigrate(e)
+	}
+	if e.Correction.isBy(e.Actor) {
+		return d.refuse(CodeNotMigrated, textOnlyHeadDeclines)
+	}
 	return d.emit(e)
+}
+
+// emitAndMigrate emits the draft that settles when the case was received, and migrates the case to the
+// version of that time. It may refuse after it has emitted, so it must be tried on a fork first.
+func (d *decider) emitAndMigrate(e *Entry) error {
+	to := d.cmd.Versions.For(e.Kind)
+	if to == nil || d.c.Ended() {
+		return d.emit(e)
+	}
+	now, by := e.At, e.Actor
+	e.Correction.Identity, e.Correction.Wording = to.Identity, to.Wording
+	if err := d.emit(e); err != nil {
+		return err
+	}
+	err := d.migrateForReceipt(to, by, now)
+	if r, isRefused := errors.AsType[*Refusal](err); isRefused {
+		return d.refuse(CodeNotMigrated, textOtherVersionThen(to.Version, r.Reason))
+	}
+	return err
+}
+
+// migrateForReceipt migrates the case as if it had been opened under the other version. So the first
+// dues change too, and the case may turn out to be overdue.
+func (d *decider) migrateForReceipt(to *procedure.Machine, by string, now time.Time) error {
+	if d.setView(now); to.Version == d.m.Version || !slices.Contains(d.org.VersionsBefore(d.m.Name, now), to.Version) || to.Name != d.m.Name {
+		return d.refuse(CodeNotMigrated, textNeverRan)
+	}
+	if why := d.obstacle(to); !why.IsZero() {
+		return d.refuse(CodeNotMigrated, why)
+	}
+	from := d.m
+	d.m = to
+	e := d.draft(now, Migrated)
+	if err := d.migrateTimers(e, from, by); err != nil {
+		return err
+	}
+	e.Migration.ForReceipt = true
+	for i := range e.TimerChanges {
+		change := &e.TimerChanges[i]
+		if t := d.c.Timer(change.Timer); change.Limit != t.Limit && (t.Run == 1 || t.Name == procedure.VisitClock) {
+			first, err := d.limitDue(change.BaseLimit, t.Started, nil)
+			if err != nil {
+				return err
+			}
+			change.FirstLimit, change.FirstDue = change.BaseLimit, first
+		}
+	}
+	if err := d.emit(e); err != nil {
+		return err
+	}
+	return d.settleUnmoved(now)
 }
 
 // applyReceipt dates the receipt back. If the case has ended since it was requested, that also
@@ -140,7 +221,15 @@ var (
 	textReceiptTooLate = i18n.T("hồ sơ đã kết thúc nên không đổi được thời điểm nhận", "the case has ended, so its time of receipt cannot be changed")
 	textReceiptOfChild = i18n.T("hồ sơ thành phần tính từ lúc được yêu cầu; nếu cần, hãy ghi thời điểm nhận ở hồ sơ mẹ",
 		"a child case counts from when it was requested; state the earlier receipt in its parent if needed")
+	textNeverRan         = i18n.T("địa phương chưa từng áp dụng phiên bản ấy", "the district has never run that version")
+	textOnlyHeadDeclines = i18n.T("hồ sơ theo phiên bản của thời điểm đã nêu và không chuyển được sang phiên bản khác, nên chỉ người đứng đầu mới bác được đề nghị này",
+		"the case has the version of the stated time and cannot migrate to another, so only the head can decline this request")
 )
+
+func textOtherVersionThen(version int, why i18n.Text) i18n.Text {
+	return i18n.Textf("hồ sơ nhận lúc đó phải theo phiên bản %d của thủ tục, nhưng không chuyển được: %s. Hãy hủy hồ sơ rồi tiếp nhận lại với thời điểm nhận ấy",
+		"a case that was received then must follow version %d of the procedure, but this one cannot migrate: %s. Void it, and enter it again with that time of receipt", version, why)
+}
 
 func textNotEarlier(arrived time.Time) i18n.Text {
 	return i18n.Textf("hồ sơ đang ghi là nhận lúc %s; thời điểm nhận phải sớm hơn lúc đó", "the case counts as received at %s; state an earlier time",

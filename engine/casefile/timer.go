@@ -67,7 +67,7 @@ type TimerChange struct {
 	Timer string // a clock's name, or procedure.VisitClock
 	Kind  TimerChangeKind
 	// Run, Limit, LimitIndex and FirstDue are set for a start. An extension also sets Limit,
-	// and a recomputation FirstDue.
+	// and a recomputation or a migration for a receipt FirstDue.
 	Run        int
 	Limit      procedure.Limit
 	LimitIndex int
@@ -185,6 +185,7 @@ func (t *Timer) apply(change *TimerChange, at time.Time) {
 	case TimerMigrate:
 		t.Limit, t.LimitIndex, t.FirstLimitIndex = change.Limit, change.LimitIndex, change.LimitIndex
 		t.BaseLimit, t.FirstLimit = change.BaseLimit, change.FirstLimit
+		t.FirstDue = cmp.Or(change.FirstDue, t.FirstDue)
 	case TimerRecompute:
 		if t.Run == 1 {
 			t.FirstDue = change.FirstDue

@@ -3,6 +3,7 @@ package organisation
 import (
 	"iter"
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 )
@@ -55,9 +56,22 @@ func (t *Timeline) DiffFile(f *File) []Fact {
 
 // Versions returns the versions of a procedure that the district has run, in that order. 0 stands
 // for a time after the first in which it ran none.
-func (t *Timeline) Versions(procedure string) (versions []int) {
+func (t *Timeline) Versions(procedure string) []int {
+	if t == nil {
+		return nil
+	}
+	return t.versionsIn(procedure, len(t.moments))
+}
+
+// VersionsBefore is Versions as of an instant. Its last element is the version in force then.
+func (t *Timeline) VersionsBefore(procedure string, instant time.Time) []int {
+	return t.versionsIn(procedure, t.countBefore(instant))
+}
+
+// versionsIn is Versions for the first n moments.
+func (t *Timeline) versionsIn(procedure string, n int) (versions []int) {
 	last := 0
-	for i := 0; t != nil && i < len(t.moments); i++ {
+	for i := range n {
 		if m := &t.moments[i]; !m.isIdle && m.view.Version(procedure) != last {
 			last = m.view.Version(procedure)
 			versions = append(versions, last)

@@ -76,6 +76,8 @@ type Options struct {
 
 	// Case is the id of the case, or "" for an opening.
 	Case string `json:"-"`
+	// Version is the version of the procedure that the case has, or would get.
+	Version int `json:"-"`
 	// IsEnded reports that the case has ended, so that only corrections and answers are left.
 	IsEnded bool `json:"-"`
 	// Zone is the district's local time, in which the text shows instants.

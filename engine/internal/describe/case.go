@@ -426,6 +426,12 @@ func (c *Case) Notice(e *casefile.Entry) *string {
 		if heads := joinMapped(casefile.Confirmers(c.Machine, c.Register.Timeline, c.File, e.At), c.say(" hoặc ", " or "), c.Names.Officer); heads != "" {
 			return new(c.say("Chưa có gì thay đổi cho đến khi "+heads+" xác nhận", "Nothing changes until "+heads+" confirms"))
 		}
+	case casefile.CorrectionDeclined:
+		if org := c.Register.Timeline; e.Correction.Event == casefile.EventReceivedEarlier && !c.File.Ended() && len(c.File.Former) == 0 &&
+			c.File.Predecessor.Receipt.IsZero() && org.At(c.File.Arrived).Version(c.File.Procedure) > c.File.Version {
+			return new(c.say("Hồ sơ vẫn theo phiên bản cũ của thủ tục vì không chuyển được; hãy hủy hồ sơ rồi tiếp nhận lại",
+				"The case stays on an earlier version of the procedure, because it cannot migrate; void it and enter it again"))
+		}
 	case casefile.Opened:
 		if p := c.File.Pending; p != nil {
 			heads := joinMapped(casefile.Confirmers(c.Machine, c.Register.Timeline, c.File, c.Now), c.say(" hoặc ", " or "), c.Names.Officer)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -129,6 +130,9 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 		doc.Reprint = doc.Reprint || is.Name != procedure.VisitClock
 		isLate := is.Expired || !is.Active && !is.Due.IsZero() && is.Stopped.After(is.Due)
 		say(c.limitTitle(is.Name), text+textIf(isLate, c.say(", đã quá hạn", ", already overdue")))
+	}
+	if v := p.After.Version; v != c.File.Version {
+		say(c.say("Thủ tục", "Procedure"), i18n.Textf("Chuyển sang phiên bản %d, là phiên bản áp dụng lúc đó", "Migrates to version %d, which was in force then", v).In(c.Lang))
 	}
 	isOverdue := slices.ContainsFunc(p.After.Clocks, func(t casefile.Timer) bool { return t.Expired })
 	switch {

@@ -177,7 +177,8 @@ func (c *Case) action(e *casefile.Entry) string {
 		return c.say("tính lại hạn theo lịch ", "due dates recalculated with calendar ") + e.Calendar + c.heldBy(e)
 	case casefile.Migrated:
 		return who + i18n.Textf("chuyển từ phiên bản %d sang phiên bản %d của thủ tục", "migrated from version %d to version %d of the procedure",
-			e.Migration.From, e.Migration.Version).In(c.Lang)
+			e.Migration.From, e.Migration.Version).In(c.Lang) +
+			textIf(e.Migration.ForReceipt, c.say(", là phiên bản áp dụng lúc nhận hồ sơ", ", which was in force when the case was received"))
 	case casefile.Reorganised:
 		return c.say("tổ chức thay đổi", "the organisation changed") + c.heldBy(e)
 	case casefile.Erased:

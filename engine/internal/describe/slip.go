@@ -44,7 +44,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 	}
 	for i := at + 1; i < len(h.Entries); i++ {
 		x := &h.Entries[i]
-		if x.Kind != casefile.Corrected {
+		if x.Kind != casefile.Corrected && (x.Migration == nil || !x.Migration.ForReceipt) {
 			continue
 		}
 		s.Corrected = view.FormatDate(h.Calendar.DateOf(x.At))

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,10 +32,11 @@ type Request struct {
 	At time.Time
 	// Row is the case row if the caller has just read it, else nil.
 	Row *store.Row
-	// Open is the empty case to open under the version of Procedure that is in force.
-	// It is nil for an existing case.
+	// Open is the empty case to open under a Version of Procedure or, if that is 0, under the one
+	// in force. It is nil for an existing case.
 	Open      *casefile.Case
 	Procedure string
+	Version   int
 	// Number is the number of a child case to open. The store numbers all other cases.
 	Number store.Number
 	// Refold builds the case from its journal, because the row lacks what taking a move back needs.
@@ -330,8 +332,8 @@ func entryOf(cmd *casefile.Command, entries []casefile.Entry) *casefile.Entry {
 	return nil
 }
 
-// Peek returns the empty case that a request would open, with the procedure and the calendar
-// that are in force.
+// Peek returns the empty case that a request would open, with its procedure and the calendar
+// in force.
 func (n *Node) Peek(ctx context.Context, r Request) (*LoadedCase, error) {
 	reg, err := n.Districts.Refresh(ctx, r.District)
 	if err != nil {
@@ -393,10 +395,10 @@ func (n *Node) existingCase(ctx context.Context, r *Request, reg *register.State
 	return c, nil
 }
 
-// newCase returns r.Open with the procedure version and the calendar that are in force.
+// newCase returns r.Open with its procedure version and the calendar in force.
 func (n *Node) newCase(ctx context.Context, r *Request, reg *register.State) (c *LoadedCase, err error) {
 	now := AfterLastRecord(reg, r.At)
-	version := reg.Timeline.At(now).Version(r.Procedure)
+	version := cmp.Or(r.Version, reg.Timeline.At(now).Version(r.Procedure))
 	if version == 0 { // perhaps the procedure was recorded since the register was read
 		if reg, err = n.Districts.Refresh(ctx, r.District); err != nil {
 			return nil, err

@@ -180,6 +180,9 @@ func ParseID(text string) uuid.UUID {
 // KeyID returns the id of the case that a caller's key names in a district.
 func KeyID(district, key string) uuid.UUID { return deriveID("key", district, key) }
 
+// ReplacementID returns the id of the case that takes over the key of a voided one.
+func ReplacementID(key, voided string) uuid.UUID { return deriveID("replacement", key, voided) }
+
 // maxParallelCases is how many cases of a district are delivered or corrected at a time,
 // so that one commit serves many.
 const maxParallelCases = 256

@@ -224,6 +224,13 @@ func (ca *caseAudit) redecide(e *casefile.Entry, head [32]byte) error {
 			return ca.discrepancy(e.Seq, missingDefinition(ca.c.Procedure, x.Identity))
 		}
 	}
+	if x := e.Correction; x != nil && x.Identity != "" && cmd != nil {
+		to := ca.inWording(x.Identity, x.Wording)
+		if to == nil {
+			return ca.discrepancy(e.Seq, missingDefinition(ca.c.Procedure, x.Identity))
+		}
+		cmd.Versions = casefile.ReceiptVersions{IfConfirmed: to, IfDeclined: to}
+	}
 	err := casefile.DecideUnder(e.Rules, ca.m, ca.state, ca.state.Timeline, ca.c, cmd, e.At, &ca.buf)
 	var refusal *casefile.Refusal
 	if err != nil && (!errors.As(err, &refusal) || len(ca.buf.Entries) == 0) {

@@ -1,0 +1,121 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// registerIfVersionChanged returns the register of a district if it has ever changed or dropped its version of a
+// procedure. Otherwise it returns nil, and the time of receipt makes no difference.
+func (c *call) registerIfVersionChanged(ctx context.Context, district, name string) *register.State {
+	state, err := c.node.Districts.Get(ctx, district)
+	if err != nil || len(state.Timeline.Versions(name)) < 2 { // loading the case reports the error
+		return nil
+	}
+	return state
+}
+
+// chooseVersion gives an opening the version of the receipt that it will count from: the stated one, or that
+// of the voided case which it replaces.
+func (c *call) chooseVersion(ctx context.Context, r *request) error {
+	if r.opening.Received == "" && r.newCase.Predecessor.Receipt.IsZero() {
+		return nil
+	}
+	state, err := c.registry.Register(ctx, r.key.District)
+	if err != nil {
+		return err
+	}
+	cal, receipt := state.LatestCalendar(), r.now
+	if p := &r.newCase.Predecessor; p.TakesOver(cal, r.now) {
+		receipt = p.Receipt
+	}
+	if stated, ok := calendar.ParseInstant(r.opening.Received, cal.Zone()); ok && stated.Before(receipt) {
+		receipt = stated
+	}
+	if !receipt.Before(r.now) {
+		return nil
+	}
+	m, err := c.registry.VersionAt(ctx, state, r.opening.Procedure, receipt)
+	if m != nil {
+		r.version = m.Version
+	}
+	return err
+}
+
+// foreseeVersion is chooseVersion for an opening that will not be sent. It first finds the case that the opening
+// would follow.
+func (c *call) foreseeVersion(ctx context.Context, r *request) (err error) {
+	if c.registerIfVersionChanged(ctx, r.key.District, r.opening.Procedure) == nil {
+		return nil
+	}
+	trial := *r
+	trial.open(r.key.District, new(*r.opening))
+	var earlier node.StoredCase
+	if trial.opening.Follows == "" {
+		err = tenant.Wrap(c.recognise(ctx, &trial))
+	} else if earlier, err = c.findFollowed(ctx, &trial); err == nil {
+		err = c.follow(ctx, &trial, earlier)
+	}
+	if err == nil {
+		err = c.chooseVersion(ctx, &trial)
+	}
+	r.version = trial.version
+	return err
+}
+
+// findReceiptVersions finds the versions to which an open case must migrate if the earlier receipt that is
+// stated or pending is confirmed, and if it is declined.
+func (c *call) findReceiptVersions(ctx context.Context, r *request, f *casefile.Case) (err error) {
+	var stated time.Time
+	state := c.registerIfVersionChanged(ctx, f.District, f.Procedure)
+	switch {
+	case state == nil:
+		return nil
+	case f.Pending != nil && f.Pending.Event == ReceivedEarlier:
+		stated = f.Pending.Stated
+	case r.cmd.Event == ReceivedEarlier:
+		stated, _ = calendar.ParseInstant(r.cmd.Values[Stated], state.LatestCalendar().Zone())
+	}
+	if stated.IsZero() {
+		return nil
+	}
+	counted := f.Arrived
+	if kept := f.Predecessor.Receipt; !kept.IsZero() && kept.Before(counted) {
+		counted = kept
+	}
+	if counted.Before(stated) {
+		stated = counted
+	}
+	if r.versions.IfConfirmed, err = c.registry.VersionToMigrateTo(ctx, state, f, stated); err != nil {
+		return err
+	}
+	if state.Timeline.At(counted).Version(f.Procedure) != f.Version { // otherwise the request has not chosen the version
+		r.versions.IfDeclined, err = c.registry.VersionToMigrateTo(ctx, state, f, counted)
+	}
+	return err
+}
+
+// checkReceipt returns an ErrInvalid if a command says that an application was received before the date from
+// which its version applies. That is so only if the district has never run a version for that day.
+func checkReceipt(cmd *casefile.Command, m *procedure.Machine, cal *calendar.Calendar) error {
+	m = cmp.Or(cmd.Versions.IfConfirmed, m)
+	if cmd.Event != ReceivedEarlier || cmd.Stated.IsZero() || cal.DateOf(cmd.Stated) >= m.Legal.From {
+		return nil
+	}
+	t := i18n.Textf("phiên bản %d của «%s» chỉ áp dụng từ ngày %s, nên không dùng được cho hồ sơ đã nhận ngày %s",
+		"version %d of «%s» applies only from %s, so it cannot take a dossier that was received on %s",
+		m.Version, m.Title, view.FormatDate(m.Legal.From), view.FormatDate(cal.DateOf(cmd.Stated)))
+	return errs.New(ErrInvalid, t.VI, t.EN).WithHint("đề nghị quản trị viên tạm áp dụng phiên bản của ngày ấy để tiếp nhận hồ sơ này",
+		"ask an administrator to put the version of that day in force while you enter this dossier")
+}
