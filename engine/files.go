@@ -265,7 +265,7 @@ func (e *Engine) ownOptions(ctx context.Context, d source.DistrictFile, isNew bo
 	if !hasStaff && !isNew {
 		current, o.Position, err = e.registry.CurrentFile(ctx, d.District)
 	}
-	o.By = register.CommandLine
+	o.By, o.IgnoresBase = register.CommandLine, true // its revision orders such a file, which may come from another database
 	o.Amend = func(f *source.DistrictFile) {
 		if f.Revision = max(f.Revision, 1); !hasStaff {
 			f.AllowsVacancies = true

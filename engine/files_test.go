@@ -79,11 +79,11 @@ func start(t *testing.T, s store.Store, files fstest.MapFS) (*City, string) {
 	return c, logged.String()
 }
 
-func exportedFile(c *City) (f *organisation.File, position int64) {
+func exportedFile(c *City) (f *organisation.File, base string) {
 	c.T.Helper()
 	doc, err := admin.For(c.Client).DistrictFile(c.T.Context())
 	Must(c.T, err)
-	return source.District("", []byte(doc.File)).File, doc.Position
+	return source.District("", []byte(doc.File)).File, doc.Base
 }
 
 // versionInForce returns the version of the district's only procedure.
@@ -256,11 +256,11 @@ func TestStaffComeFromGoAndOutliveARevision(t *testing.T) {
 
 func TestSetStaffKeepsACalendarThatItsEngineDoesNotKnow(t *testing.T) {
 	c := VirtualCity(t)
-	f, position := exportedFile(c)
+	f, base := exportedFile(c)
 	older := OpenCity(t, engine.Config{Store: c.Store, Calendars: func(string) (*calendar.Calendar, error) { return procedures.Calendar("england") }})
 	_, err := admin.For(older.Client).SetStaff(t.Context(), admin.Staff{Units: f.Units})
 	Must(t, err)
-	if _, after := exportedFile(c); after != position {
-		t.Errorf("the register grew from %d to %d", position, after)
+	if _, after := exportedFile(c); after != base {
+		t.Errorf("the register grew from %s to %s", base, after)
 	}
 }

@@ -9,7 +9,6 @@ import (
 	"path"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/motcua/motcua/engine"
@@ -41,8 +40,6 @@ type change struct {
 	inputs
 	title, lead string
 	on          calendar.Date // 0 for now
-	// position is that of the register when the form was last shown.
-	position int64
 	// upload, if not nil, is loaded in place of the edited file.
 	upload []byte
 	// newcomers are the officers whose invitations are printed afterwards.
@@ -58,7 +55,7 @@ type changePage struct {
 	adminLayout
 	Lead, Action string
 	Inputs       []*input
-	Position     int64
+	Base         string // of the district's file, when the user last saw what the form would change
 	TakesFile    bool
 	Preview      *preview
 }
@@ -86,11 +83,10 @@ func (a *administration) change() error {
 		return err
 	}
 	c := &change{administration: a, inputs: form}
-	c.position, _ = strconv.ParseInt(c.posted.Get("position"), 10, 64) // without one there is nothing to compare
 	if err := edit(c); err != nil {
 		return err
 	}
-	p := &changePage{adminLayout: a.newAdminLayout(c.title), Lead: c.lead, Action: a.r.URL.RequestURI(), Inputs: c.all, Position: a.exported.Position}
+	p := &changePage{adminLayout: a.newAdminLayout(c.title), Lead: c.lead, Action: a.r.URL.RequestURI(), Inputs: c.all, Base: cmp.Or(c.posted.Get("base"), a.exported.Base)}
 	if p.TakesFile = c.upload != nil; c.posted == nil {
 		return a.render(http.StatusOK, "admin_change.html", p)
 	}
@@ -118,20 +114,19 @@ func (c *change) submit(p *changePage) (isDone bool, err error) {
 		text = source.FormatDistrict(c.file)
 	}
 	digest := fmt.Sprintf("%x", sha256.Sum256(fmt.Append(slices.Clip(text), c.on, c.adoptions)))
-	f, o := engine.File{Name: digest[:12], Text: text}, admin.LoadOptions{On: c.on, Position: c.position}
-	o.DryRun = c.posted.Get("confirm") != digest || c.withheld != nil
+	f, o := engine.File{Name: digest[:12], Text: text}, admin.LoadOptions{On: c.on}
+	isStale := p.Base != c.exported.Base // the form's values were made from an earlier file, but are applied to this one
+	o.DryRun = c.posted.Get("confirm") != digest || c.withheld != nil || isStale
 	if !o.DryRun && string(text) == c.exported.File {
 		o.On = 0 // there is nothing to plan
 	}
 	result, err := admin.For(c.client).LoadDistrict(c.ctx(), f, o)
-	if errors.Is(err, engine.ErrConflict) {
-		p.Notice = &banner{Text: c.say("Trong lúc đó đã có người khác thay đổi địa phương, nên chưa ghi gì. Hãy xem lại rồi xác nhận.",
-			"Somebody else has changed the district in the meantime, so nothing is recorded yet. Check the preview again, and confirm.")}
-		o.DryRun, o.Position = true, 0
-		result, err = admin.For(c.client).LoadDistrict(c.ctx(), f, o)
-	}
 	if err != nil {
 		return false, err
+	}
+	if p.Base = c.exported.Base; isStale {
+		p.Notice = &banner{Text: c.say("Trong lúc đó đã có người khác thay đổi địa phương, nên chưa ghi gì. Hãy xem lại rồi xác nhận.",
+			"Somebody else has changed the district in the meantime, so nothing is recorded yet. Check the preview again, and confirm.")}
 	}
 	loaded := &result.Districts[0]
 	adopted, err := c.adopt(o.DryRun)
@@ -268,18 +263,12 @@ func (c *change) inWords(message string) string {
 	}))
 }
 
-// exportedAt finds the position in the comment that heads a downloaded file.
-var exportedAt = regexp.MustCompile(`^#[^\n]* (\d+)\.\r?\n`)
-
 // replaceFile takes a whole district file, uploaded or typed.
 func (c *change) replaceFile() error {
 	c.title = c.say("Nạp tệp địa phương", "Upload a district file")
 	c.lead = c.say("Tệp mô tả toàn bộ địa phương: ai không có trong tệp thì thôi công tác.", "The file describes the whole district: whoever is not in it leaves.")
 	c.add(&input{Name: "upload", Kind: "file", Label: c.say("Tệp", "File")})
 	text := cmp.Or(c.posted.Get("upload"), c.posted.Get("text"), c.exported.File)
-	if found := exportedAt.FindStringSubmatch(c.posted.Get("upload")); found != nil {
-		c.position, _ = strconv.ParseInt(found[1], 10, 64) // an absurd one is a conflict
-	}
 	c.upload = []byte(strings.ReplaceAll(text, "\r\n", "\n"))
 	c.add(&input{Name: "text", Kind: "long", Label: c.say("Hoặc sửa ngay tại đây", "Or edit it here"), Values: []string{string(c.upload)}})
 	c.askDate()

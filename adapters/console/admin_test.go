@@ -49,7 +49,7 @@ func (act *fixture) change(address string, form url.Values, words ...string) res
 		act.t.Errorf("the preview of %s has changed the district", address)
 	}
 	done := act.post("khoa", address, again(form, preview))
-	if strings.Contains(done.text, `name="position"`) {
+	if strings.Contains(done.text, `name="base"`) {
 		act.t.Fatalf("%s is not confirmed:\n%s", address, done.text)
 	}
 	return done
@@ -208,14 +208,14 @@ func TestAdministratorsKeepEachOthersChanges(t *testing.T) {
 	act.expect(act.post("lan", address, again(form, page)), http.StatusSeeOther)
 	act.expectFile("binh: {name: Lê Thanh Bình, roles: [desk, signer, list_keeper]}")
 
-	// What was typed after the preview is previewed again. So is a file that was downloaded before a change.
+	// What was typed after the preview is previewed again. A file that was downloaded before a change does not undo it.
 	form = url.Values{"date": {"2026-12-01"}, "reason": {"Bão"}}
 	form = again(form, act.post("lan", "/admin/closure", form))
 	form.Set("date", "2026-12-02")
 	act.expect(act.post("lan", "/admin/closure", form), http.StatusOK, "Sẽ thay đổi")
 	old := act.get("lan", "/admin/district.yaml").Body.String()
 	act.change("/admin/closure", form)
-	act.expect(act.post("lan", "/admin/file", url.Values{"upload": {old}}), http.StatusOK, "đã có người khác thay đổi", "Không còn đóng cửa")
+	act.expect(act.post("lan", "/admin/file", url.Values{"upload": {old}}), http.StatusOK, "đã thay đổi sau khi xuất tệp này", "Không có gì thay đổi")
 }
 
 func TestAChangeOutlivesItsSession(t *testing.T) {

@@ -51,12 +51,11 @@ func (c *call) showCalendar(in *struct {
 
 func (c *call) loadDistrict(in *struct {
 	DistrictParam
-	On       string `query:"on" maxLength:"10" doc:"The date on which the file takes effect and is recorded" example:"2027-01-01"`
-	DryRun   bool   `query:"dry_run" doc:"Only tell what the file changes, and which open cases it touches"`
-	Position int64  `query:"position" minimum:"0" doc:"The position of the file that was edited; if the district has changed since, nothing is recorded"`
-	RawBody  []byte `contentType:"application/yaml"`
+	On      string `query:"on" maxLength:"10" doc:"The date on which the file takes effect and is recorded" example:"2027-01-01"`
+	DryRun  bool   `query:"dry_run" doc:"Only tell what the file changes, and which open cases it touches"`
+	RawBody []byte `contentType:"application/yaml"`
 }) (doc view.LoadResult, err error) {
-	o := admin.LoadOptions{DryRun: in.DryRun, Position: in.Position}
+	o := admin.LoadOptions{DryRun: in.DryRun}
 	if in.On != "" {
 		var ok bool
 		if o.On, ok = calendar.ParseDate(in.On); !ok {

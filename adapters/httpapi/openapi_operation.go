@@ -9,7 +9,7 @@ var operationDescriptions = map[string]string{
 	"district-calendar": "This is the calendar by which time limits are counted. To check an old due date, ask for the version that its entry names.",
 	"district-load": "The body is the whole district file, in YAML. Only what differs from the register is recorded, so loading a file again changes nothing. " +
 		"Open cases whose unit or officer is gone get a new holder. With `on`, only what the file changes today is changed on that date.",
-	"district-export": "Send the edited file back with this `position`, so that it overwrites no change made in between. " +
+	"district-export": "The file names its `base`. Send the edited file back with that line, so that it overwrites no change made in between. " +
 		"With `dry_run` you first see what it changes, and which open cases it touches.",
 	"district-cancel": "The district's history lists the plans with their ids. The response is that history.",
 	"district-erase":  "The officer's id stays in the register and in the journals, which then show it in place of the name.",

@@ -81,9 +81,10 @@ func joinTitles(titles map[string]string, names []string) string {
 	return joinMapped(names, ", ", func(name string) string { return titleOf(titles, name) })
 }
 
-// districtFileText returns the file, with its position in a comment.
+// districtFileText returns the file, under a comment that explains its base.
 func districtFileText(f view.DistrictFile, lang i18n.Lang) string {
-	return i18n.Textf("# Theo sổ đăng ký đến mục %d.\n", "# From the register up to record %d.\n", f.Position).In(lang) + f.File
+	return i18n.T("# Giữ dòng «base»: nhờ nó, nạp tệp không xóa thay đổi của người khác.\n",
+		"# Keep the line «base». With it, loading this file undoes nobody else's changes.\n").In(lang) + f.File
 }
 
 // loadResultText summarises the changes of each district.

@@ -48,8 +48,6 @@ func districtLoadCmd(a *app) *cobra.Command {
 	f.Add(dateFlag(&l.On), "--on DATE", "ngày tệp có hiệu lực, như 2026-07-01; đến ngày đó mới ghi",
 		"Schedule the file to take effect on this date, such as 2026-07-01")
 	f.Add(&l.DryRun, "--dry-run", "chỉ cho biết tệp thay đổi gì và chạm đến hồ sơ nào", "Only show what the file changes, and which open cases it touches")
-	f.Add(&l.Position, "--position N", "mục của sổ đăng ký ghi ở đầu tệp đã xuất; không nạp nếu từ đó đã có thay đổi",
-		"Refuse if the district has changed since this record, which heads an exported file")
 	f.Add(&l.at, "--at TIME", "thời điểm ghi (chỉ với đồng hồ ảo)", "Record the change at this time (virtual clock only)")
 	return c
 }

@@ -29,9 +29,6 @@ type LoadOptions struct {
 	On calendar.Date
 	// DryRun checks the file, and reports its changes and the open cases that they affect. Nothing is written.
 	DryRun bool
-	// Position, unless it is 0, is the position of the [Client.DistrictFile] from which the file was made. If the
-	// district has changed since then, the error is ErrConflict.
-	Position int64
 	// By is the author that the register records: the id of an officer who serves in the district before the change, or
 	// "district:officer" for an officer of another district. The first file of a district may name any of its own
 	// officers. Only the operator may name an author, and is otherwise recorded as the command line. Any other caller
@@ -45,6 +42,10 @@ type LoadOptions struct {
 // whole district, and the first file creates the district. A change takes effect no earlier than it is recorded, and
 // adds one entry to each open case that it affects. If that is interrupted, [engine.Engine.Run] or
 // [engine.Engine.RunOnce] completes it.
+//
+// A file from [Client.DistrictFile] names its base, the state from which it was exported. Only its differences from
+// that state are applied, so it undoes nothing that was done since. A file without a base replaces the current state.
+// The result warns of each scheduled file that conflicts with the change, or that can no longer be recorded.
 //
 // Procedures that the file names and the store lacks are published too. They are looked up with f.Beside, if the caller
 // is a central administrator, and otherwise with Config.Procedures.
@@ -62,14 +63,14 @@ type LoadOptions struct {
 //   - [engine.ErrInvalid] if the file has errors, all of which it carries as a [*source.Error];
 //   - [engine.ErrInvalid] if the file would block a scheduled adoption, or if [engine.Client.Within] has confined the
 //     client to another district;
-//   - [engine.ErrConflict] if the file's revision is lower than one that the district has had, or if the district has
-//     changed since o.Position.
+//   - [engine.ErrConflict] if the file's revision is lower than one that the district has had, if it conflicts with a
+//     change that was made after its base, or if its base is from another database or was lost by a restore.
 func (c Client) LoadDistrict(ctx context.Context, f engine.File, o LoadOptions) (view.LoadResult, error) {
-	return c.loadDistrict(ctx, f, tenant.LoadOptions{On: o.On, DryRun: o.DryRun, Position: o.Position, By: o.By, Alongside: o.Alongside})
+	return c.loadDistrict(ctx, f, tenant.LoadOptions{On: o.On, DryRun: o.DryRun, By: o.By, Alongside: o.Alongside})
 }
 
 // DistrictFile returns the client's district as a file. Loading that file unchanged records nothing. To change a
-// district, edit the file and pass it to [Client.LoadDistrict] together with its position.
+// district, edit the file and pass it to [Client.LoadDistrict]. The file names its base.
 //
 // The file contains logins and addresses, so the caller needs [engine.OpDistrictLoad].
 func (c Client) DistrictFile(ctx context.Context) (view.DistrictFile, error) {
@@ -81,14 +82,14 @@ func (c Client) DistrictFile(ctx context.Context) (view.DistrictFile, error) {
 	if err != nil {
 		return view.DistrictFile{}, err
 	}
-	f, position, err := call.CurrentFile(ctx, district)
+	f, _, err := call.CurrentFile(ctx, district)
 	if err != nil {
 		return view.DistrictFile{}, err
 	}
 	for i := range f.Procedures {
 		f.Procedures[i].Version = 0 // means the version in force when the file is loaded
 	}
-	doc := view.DistrictFile{District: district, Position: position, File: string(source.FormatDistrict(f))}
+	doc := view.DistrictFile{District: district, Base: f.Base, File: string(source.FormatDistrict(f))}
 	for key := range call.Node.Districts.Cached(district).Timeline.Adoptions() {
 		if key != organisation.BaseCalendar {
 			doc.Adopted = append(doc.Adopted, key)

@@ -15,7 +15,6 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/core"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -160,15 +159,15 @@ func TestAFaultyDistrictFileChangesNothing(t *testing.T) {
 	}
 }
 
-// editedFile returns the ward's current file after an edit, with its position.
-func editedFile(c *City, edit func(*organisation.File)) (string, int64) {
+// editedFile returns the ward's current file after an edit.
+func editedFile(c *City, edit func(*organisation.File)) string {
 	c.T.Helper()
 	doc, err := admin.For(c.Client).DistrictFile(c.T.Context())
 	Must(c.T, err)
 	f := source.District("ward.yaml", []byte(doc.File))
 	Must(c.T, f.Faults().Err())
 	edit(f.File)
-	return string(source.FormatDistrict(f.File)), doc.Position
+	return string(source.FormatDistrict(f.File))
 }
 
 func inMarch(day int) calendar.Date { return calendar.DateOf(2026, 3, day) }
@@ -193,7 +192,7 @@ leave: [{officer: an, from: "2026-03-09", to: "2026-03-10", hours: ["08:00-12:00
 	full = Replaced(full, "permit: {version: 1}", "permit: {version: 1, roles: {desk: desk}, within: {check: same day}}")
 	c := VirtualCity(t)
 	check := func(when string) {
-		text, _ := editedFile(c, func(*organisation.File) {})
+		text := editedFile(c, func(*organisation.File) {})
 		if l := c.Load(text); l.Records != 0 || slices.ContainsFunc(l.Continued, func(d view.ContinuedDistrict) bool { return d.Records != 0 }) {
 			t.Errorf("%s: %d records, %v from\n%s", when, l.Records, l.Continued, text)
 		}
@@ -230,7 +229,7 @@ func TestADryRunForeseesWhatALoadDoes(t *testing.T) {
 	} {
 		c := VirtualCity(t)
 		c.MustDo(c.Open("").Case, engine.Claim, "binh", Monday)
-		text, _ := editedFile(c, edit)
+		text := editedFile(c, edit)
 		before, err := admin.For(c.Client).DistrictHistory(t.Context())
 		Must(t, err)
 		foreseen, err := c.TryLoad(text, admin.LoadOptions{DryRun: true})
@@ -256,7 +255,7 @@ func TestADryRunNamesCasesThatNobodyAttends(t *testing.T) {
 		},
 		"nobody in Office": func(f *organisation.File) { f.RemoveOfficer("chi") },
 	} {
-		text, _ := editedFile(c, edit)
+		text := editedFile(c, edit)
 		l, err := admin.For(c.Within("").In(i18n.EN)).LoadDistrict(t.Context(), DistrictFile(text), admin.LoadOptions{DryRun: true})
 		Must(t, err)
 		if got := l.Districts[0].Unattended; len(got) != 1 || !strings.Contains(got[0].Message, want) {
@@ -265,25 +264,11 @@ func TestADryRunNamesCasesThatNobodyAttends(t *testing.T) {
 	}
 }
 
-func TestTwoAdministratorsDoNotOverwriteEachOther(t *testing.T) {
-	c := VirtualCity(t)
-	first, position := editedFile(c, closing(3))
-	second, _ := editedFile(c, closing(4))
-	Must(t, core.HostOf(c.Engine).RecordCredential(t.Context(), core.Credential{ID: "1", For: engine.Identity{District: "ward", Officer: "an"}, Until: Monday}))
-	_, err := c.TryLoad(first, admin.LoadOptions{Position: position}) // a token is no change
-	Must(t, err)
-	for _, o := range []admin.LoadOptions{{Position: position}, {Position: position, DryRun: true}, {Position: position, On: April}, {Position: 1000}} {
-		if _, err := c.TryLoad(second, o); !errors.Is(err, engine.ErrConflict) {
-			t.Errorf("%+v: %v", o, err)
-		}
-	}
-}
-
 func TestAPlanUndoesNothingThatWasDoneBeforeItsDate(t *testing.T) {
 	c := VirtualCity(t)
 	c.Open("")
 	plan := func(name string, edit func(*organisation.File)) {
-		text, _ := editedFile(c, edit)
+		text := editedFile(c, edit)
 		_, err := admin.For(c.Client).LoadDistrict(t.Context(), engine.File{Name: name, Text: []byte(text)}, admin.LoadOptions{On: inMarch(10)})
 		Must(t, err)
 	}
@@ -298,7 +283,7 @@ func TestAPlanUndoesNothingThatWasDoneBeforeItsDate(t *testing.T) {
 	if err := admin.For(c.Client).CancelPlan(t.Context(), history.Plans[i].ID); !errors.Is(err, engine.ErrNotFound) {
 		t.Error("cancelled twice:", err)
 	}
-	text, _ := editedFile(c, func(f *organisation.File) {
+	text := editedFile(c, func(f *organisation.File) {
 		closing(20)(f)
 		f.SetPost("desk", "dao", []string{"desk"})
 		f.Leave = []organisation.Leave{{Officer: "binh", From: inMarch(3), To: inMarch(4)}, {Officer: "an", From: inMarch(5), To: inMarch(12), Substitute: "binh"}}
@@ -331,7 +316,7 @@ func TestNobodyGivesUpTheirOwnAdministration(t *testing.T) {
 func TestAWardAnnouncesAYearWithoutOwningTheCalendar(t *testing.T) {
 	c := VirtualCity(t)
 	day := func(month time.Month, day int) calendar.Date { return calendar.DateOf(2027, month, day) }
-	text, _ := editedFile(c, func(f *organisation.File) {
+	text := editedFile(c, func(f *organisation.File) {
 		f.Announced = []int{2027}
 		f.Closures = []calendar.Closure{{Date: day(2, 5), Title: i18n.Verbatim("Tết")}}
 		f.Worked = []calendar.WorkedDay{{Date: day(2, 20), For: day(2, 5), Title: i18n.Verbatim("Làm bù")}}

@@ -35,17 +35,18 @@ func Example() {
 	// denied: true
 }
 
-// To change a district, edit its current file. The position protects against a concurrent change.
+// To change a district, edit its current file. The file names its base, which protects other people's changes.
 func ExampleClient_LoadDistrict() {
 	ctx := context.Background()
 	borough := admin.For(openEngine(ctx).Operator().Within("borough"))
 
 	current := must(borough.DistrictFile(ctx))
 	edited := engine.File{Name: "borough.yaml", Text: []byte(strings.ReplaceAll(current.File, "Front desk", "Reception"))}
-	result := must(borough.LoadDistrict(ctx, edited, admin.LoadOptions{Position: current.Position}))
+	result := must(borough.LoadDistrict(ctx, edited, admin.LoadOptions{}))
 	fmt.Println("records:", result.Districts[0].Records)
 
-	_, err := borough.LoadDistrict(ctx, edited, admin.LoadOptions{Position: current.Position})
+	edited.Text = []byte(strings.ReplaceAll(current.File, "Front desk", "Counter"))
+	_, err := borough.LoadDistrict(ctx, edited, admin.LoadOptions{})
 	fmt.Println("conflict:", errors.Is(err, engine.ErrConflict))
 	// Output:
 	// records: 1

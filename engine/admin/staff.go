@@ -54,7 +54,7 @@ func (c Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, err
 			f.Roles = s.Roles
 		}
 		doc, err = c.loadDistrict(ctx, engine.File{Name: "staff", Text: source.FormatDistrict(f)}, tenant.LoadOptions{
-			Position: current.Position, KeepsRules: true, Amend: func(f *source.DistrictFile) { f.AllowsVacancies = true },
+			KeepsRules: true, Amend: func(f *source.DistrictFile) { f.AllowsVacancies = true },
 		})
 		return err
 	})

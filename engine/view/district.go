@@ -145,7 +145,7 @@ func joinTitles(titles map[string]string, names []string) string {
 // DistrictFile is a district in the form in which it is loaded.
 type DistrictFile struct {
 	District string `json:"district"` // the id of the district
-	Position int64  `json:"position"` // the position of the latest record in its register
+	Base     string `json:"base"`     // names the state that was exported; the file has it too
 	File     string `json:"file"`     // the district file, in YAML
 	// Adopted names the procedures that were adopted or withdrawn, which no file can add or drop.
 	Adopted []string `json:"adopted,omitempty"`

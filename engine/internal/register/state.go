@@ -26,10 +26,11 @@ type State struct {
 	Position int64
 	At       time.Time
 	Head     [32]byte
-	// Changed and ChangedAt are the position and instant of the last record that is more than evidence.
+	// Changed, ChangedAt and ChangedHash are the position, instant and hash of the last record that is more than evidence.
 	// No later one concerns a case.
-	Changed   int64
-	ChangedAt time.Time
+	Changed     int64
+	ChangedAt   time.Time
+	ChangedHash [32]byte
 	// Revision is the highest that a file of the district has had, or 0.
 	Revision int
 	// Timeline is the organisation through time.
@@ -131,7 +132,7 @@ func (s *State) fold(records []Record) error {
 			s.headBeforeEpochs = r.Hash
 		}
 		if !isEvidence(r.Kind) {
-			s.Changed, s.ChangedAt = r.Position, r.At
+			s.Changed, s.ChangedAt, s.ChangedHash = r.Position, r.At, r.Hash
 		}
 	}
 	if s.Changed < records[0].Position {

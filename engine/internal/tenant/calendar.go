@@ -60,19 +60,24 @@ func (r *Registry) overlayOf(ctx context.Context, s *register.State) (kept keptO
 	if json.Unmarshal(value, &kept) == nil && kept.Version == s.LatestCalendar().Version() {
 		return kept, nil
 	}
-	return r.deriveOverlay(s.District, s.LatestCalendar()), nil
+	return r.deriveOverlay(s.District, s.LatestCalendar(), nil), nil
 }
 
-// deriveOverlay is overlayOf for a district whose stored description is missing or stale. The overlay is what the
-// calendar has beyond its base. If the base is unknown, the whole calendar serves as the base.
-func (r *Registry) deriveOverlay(district string, cal *calendar.Calendar) keptOverlay {
+// deriveOverlay is overlayOf for a calendar whose description is not stored. The overlay is what the calendar has
+// beyond its base, which is own or, if that is nil, comes from Config.Calendars. If the base is unknown, the whole
+// calendar serves as the base.
+func (r *Registry) deriveOverlay(district string, cal *calendar.Calendar, own *calendar.Data) keptOverlay {
 	d := cal.Data()
 	d.Name = strings.TrimSuffix(d.Name, "+"+district)
 	kept := keptOverlay{Version: cal.Version(), Name: d.Name, Base: &d, Overlay: calendar.Overlay{District: district}}
-	if r.config.Calendars == nil {
+	find := r.config.Calendars
+	if own != nil && own.Name == d.Name {
+		find = func(string) (*calendar.Calendar, error) { return calendar.New(*own) }
+	}
+	if find == nil {
 		return kept
 	}
-	configured, err := r.config.Calendars(d.Name)
+	configured, err := find(d.Name)
 	if err != nil {
 		return kept
 	}

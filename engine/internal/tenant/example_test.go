@@ -26,14 +26,14 @@ func Example() {
 	}
 	registry := core.HostOf(eng).Registry
 
-	district, position, err := registry.CurrentFile(ctx, "borough")
+	district, _, err := registry.CurrentFile(ctx, "borough")
 	if err != nil {
 		log.Fatal(err)
 	}
 	desk := district.Unit("desk")
 	desk.Officers = append(desk.Officers, organisation.Officer{ID: "carol", Roles: []string{"clerk"}})
 	file := source.File{Name: "borough.yaml", Text: source.FormatDistrict(district)}
-	options := tenant.LoadOptions{On: calendar.DateOf(2026, time.March, 2), Position: position, By: register.CommandLine}
+	options := tenant.LoadOptions{On: calendar.DateOf(2026, time.March, 2), By: register.CommandLine}
 	if _, err := registry.Load(ctx, file, options); err != nil {
 		log.Fatal(err)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
@@ -28,15 +29,23 @@ func (r *Registry) CurrentFile(ctx context.Context, district string) (*organisat
 	if err != nil {
 		return nil, 0, err
 	}
-	f, o := state.Timeline.Latest().File(district, names.Officers), kept.Overlay
+	f, err := r.fileOf(ctx, state, names.Officers, kept)
+	if names.District.String() != district {
+		f.Title = names.District
+	}
+	f.Base = fileBase(state, f.Title)
+	return f, state.Position, err
+}
+
+// fileOf returns a state of a register as a district file, without its title and its base.
+func (r *Registry) fileOf(ctx context.Context, state *register.State, people map[string]organisation.Person, kept keptOverlay) (*organisation.File, error) {
+	orgs := &organisations{registry: r, ctx: ctx}
+	f, o := state.Timeline.Latest().File(state.District, people), kept.Overlay
 	f.Calendar, f.Sessions, f.Closures, f.Worked, f.Announced = kept.Name, o.Sessions, o.Closures, o.Worked, o.Announced
 	for i, p := range f.Procedures {
 		if state.Timeline.Adoption(p.Name) != nil { // no file decides its version any more
 			f.Procedures[i].Version = 0
 		}
-	}
-	if names.District.String() != district {
-		f.Title = names.District
 	}
 	if inForce := state.LatestFramework(); inForce != nil {
 		if usual, err := r.config.Indicators(""); err != nil || usual != nil && usual.Data().Name != inForce.Data().Name {
@@ -48,7 +57,7 @@ func (r *Registry) CurrentFile(ctx context.Context, district string) (*organisat
 			addSucceeded(f, continued, org)
 		}
 	}
-	return f, state.Position, Wrap(orgs.err)
+	return f, Wrap(orgs.err)
 }
 
 // addSucceeded adds to the units of a file those predecessors that only the register of a continued district

@@ -23,9 +23,11 @@ type LoadOptions struct {
 	On calendar.Date
 	// DryRun previews the changes, and writes nothing.
 	DryRun bool
-	// Position, unless 0, is the position of the register from which the file was made. If the district has changed
+	// Position, unless 0, is a position of the register that the caller has just read. If the district has changed
 	// since then, the error is ErrConflict.
 	Position int64
+	// IgnoresBase makes a file describe the whole district even if it names a base.
+	IgnoresBase bool
 	// By is the author: an officer's id or name, "district:officer", or [register.CommandLine].
 	By string
 	// Alongside lists districts that need not exist yet. A binding to one of them gives no warning.
@@ -61,39 +63,46 @@ type Loaded struct {
 //
 // It does not check the right to load the file. It does check the rights that depend on the file's changes, and
 // returns ErrDenied if the author lacks one. A file with faults gives an ErrInvalid that carries all of them as a
-// *source.Error. If the file is older than the register, the error is ErrConflict.
+// *source.Error. If the file has an older revision than the register, or conflicts with a change that was made
+// after its base, the error is ErrConflict.
 func (r *Registry) Load(ctx context.Context, file source.File, opts LoadOptions) (l Loaded, err error) {
-	switch {
-	case opts.On != 0:
-		l, err = r.planFile(ctx, file, opts)
-	case opts.DryRun:
-		var f *checkedFile
-		if f, err = r.checkFile(ctx, file, opts); err == nil {
-			l, err = r.preview(ctx, f)
-		}
-	default:
-		l, err = r.loadNow(ctx, file, opts)
+	now, err := r.Now(ctx)
+	if err != nil {
+		return l, err
 	}
-	l.Warnings = slices.DeleteFunc(l.Warnings, func(w source.Fault) bool { return slices.Contains(opts.Alongside, w.MissingDistrict()) })
+	if opts.On == 0 && !opts.DryRun {
+		r.TryApplyPlans(ctx, now)
+	}
+	var stale source.Faults
+	if !opts.IgnoresBase {
+		if stale, err = r.rebase(ctx, &file, &opts); err != nil {
+			return l, err
+		}
+	}
+	if opts.On != 0 {
+		l, err = r.planFile(ctx, file, opts, now)
+	} else {
+		l, err = r.loadNow(ctx, file, opts, now)
+	}
+	l.Warnings = slices.DeleteFunc(append(stale, l.Warnings...), func(w source.Fault) bool { return slices.Contains(opts.Alongside, w.MissingDistrict()) })
 	return l, err
 }
 
-// loadNow applies the plans whose date has come, records a file, and then reviews the remaining plans.
-func (r *Registry) loadNow(ctx context.Context, file source.File, opts LoadOptions) (Loaded, error) {
-	now, err := r.Now(ctx)
-	if err != nil {
-		return Loaded{}, err
-	}
-	r.TryApplyPlans(ctx, now)
+// loadNow records or previews a file, and then reviews the district's plans.
+func (r *Registry) loadNow(ctx context.Context, file source.File, opts LoadOptions, now time.Time) (l Loaded, err error) {
 	f, err := r.checkFile(ctx, file, opts)
 	if err != nil {
-		return Loaded{}, err
+		return l, err
 	}
-	l, err := r.record(ctx, f)
-	if err == nil {
+	if opts.DryRun {
+		l, err = r.preview(ctx, f)
+	} else if l, err = r.record(ctx, f); err == nil {
 		err = r.reviewPlans(ctx, &l, now)
 	}
-	return l, err
+	if err != nil {
+		return l, err
+	}
+	return l, r.foreseePlans(ctx, &l, f.File, nil, now)
 }
 
 // record publishes the procedures of a checked file, and records the file in the registers of its

@@ -1,6 +1,7 @@
 package tenant
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -19,13 +20,9 @@ import (
 )
 
 // planFile checks a district file, and stores it for the date opts.On.
-func (r *Registry) planFile(ctx context.Context, file source.File, opts LoadOptions) (Loaded, error) {
+func (r *Registry) planFile(ctx context.Context, file source.File, opts LoadOptions, now time.Time) (Loaded, error) {
 	p := Plan{IsAlone: opts.IsAlone, Name: file.Name, File: file.Text, Beside: map[string][]byte{}}
 	file.Beside = p.recording(file.Beside)
-	now, err := r.Now(ctx)
-	if err != nil {
-		return Loaded{}, err
-	}
 	f, err := r.checkFile(ctx, file, opts)
 	if err != nil {
 		return Loaded{}, err
@@ -38,22 +35,28 @@ func (r *Registry) planFile(ctx context.Context, file source.File, opts LoadOpti
 		return l, errs.New(errs.ErrInvalid, "ngày "+opts.On.String()+" đã đến", opts.On.String()+" has already begun").
 			WithHint("nạp mà không nêu ngày", "load the file without a date")
 	}
+	sum := sha256.Sum256([]byte(p.By + "\n" + path.Base(file.Name)))
+	p.District, p.ID = l.District, fmt.Sprintf("%s-%x", opts.On, sum[:4])
+	if l.Position > 0 {
+		current, err := r.addBase(ctx, &p, l.Position)
+		if err == nil {
+			err = r.foreseePlans(ctx, &l, current, &p, now)
+		}
+		if err != nil {
+			return l, err
+		}
+	}
 	if opts.DryRun {
 		return l, nil
 	}
 	if err := f.publish(ctx); err != nil {
 		return l, WrapFileError(err)
 	}
-	if l.Records = 0; l.Position > 0 {
-		if err := r.addBase(ctx, &p, l.District, l.Position); err != nil {
-			return l, err
-		}
-	}
 	if err := r.addRights(ctx, &p); err != nil {
 		return l, err
 	}
-	sum := sha256.Sum256([]byte(p.By + "\n" + path.Base(file.Name)))
-	return l, r.PutPlan(ctx, l.District, fmt.Sprintf("%s-%x", opts.On, sum[:4]), &p)
+	l.Records = 0
+	return l, r.PutPlan(ctx, p.District, p.ID, &p)
 }
 
 // recording returns a lookup that calls beside, and keeps every file that it finds in the plan. beside may be nil.
@@ -73,18 +76,18 @@ func (p *Plan) recording(beside source.Lookup) source.Lookup {
 	}
 }
 
-// addBase adds the district's current file to a plan. It returns ErrConflict if the register has
-// changed since the position at which the plan was checked.
-func (r *Registry) addBase(ctx context.Context, p *Plan, district string, checkedAt int64) error {
-	base, position, err := r.CurrentFile(ctx, district)
+// addBase adds the district's current file to a plan, and returns that file. It returns ErrConflict if the register
+// has changed since the position at which the plan was checked.
+func (r *Registry) addBase(ctx context.Context, p *Plan, checkedAt int64) (*organisation.File, error) {
+	base, position, err := r.CurrentFile(ctx, p.District)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if err := checkPosition(checkedAt, r.Node.Districts.Cached(district).Changed, position); err != nil {
-		return err
+	if err := checkPosition(checkedAt, r.Node.Districts.Cached(p.District).Changed, position); err != nil {
+		return nil, err
 	}
 	p.Base = source.FormatDistrict(base)
-	return r.forgetUnchangedCalendar(ctx, p, district)
+	return base, r.forgetUnchangedCalendar(ctx, p, p.District)
 }
 
 // forgetUnchangedCalendar removes the calendar beside a plan's file if the district already has that calendar.
@@ -117,24 +120,29 @@ func (r *Registry) addRights(ctx context.Context, p *Plan) error {
 }
 
 // checkPlan applies the changes of a plan to the district's current file, and checks the result.
+// Where the plan conflicts with a change that was made since, the plan wins; [Registry.foreseePlans] has warned of it.
 func (r *Registry) checkPlan(ctx context.Context, p *Plan) (*checkedFile, error) {
-	file, opts := p.File, LoadOptions{By: p.By, IsAlone: p.IsAlone, isPlanned: true}
-	if p.Base != nil {
-		current, position, err := r.CurrentFile(ctx, p.District)
-		if err != nil {
-			return nil, err
-		}
-		read := func(text []byte) *organisation.File { return source.District(p.Name, text).File }
-		merged, err := organisation.Merge(read(p.Base), read(p.File), read(source.FormatDistrict(current))) // parse all three alike
-		if err != nil {
-			return nil, errs.Invalid(err)
-		}
-		if revision := read(p.File).Revision; revision > r.Node.Districts.Cached(p.District).Revision {
-			merged.Revision = revision
-		}
-		file, opts.Position = source.FormatDistrict(merged), position
+	if p.Base == nil {
+		return r.checkPlanAs(ctx, p, p.File, 0)
 	}
-	return r.checkFile(ctx, source.File{Name: p.Name, Text: file, Beside: p.lookup}, opts)
+	current, position, err := r.CurrentFile(ctx, p.District)
+	if err != nil {
+		return nil, err
+	}
+	merged, _, err := mergeFiles(p.Base, p.File, source.FormatDistrict(current))
+	if err != nil {
+		return nil, err
+	}
+	if revision := source.District(p.Name, p.File).Revision; revision > r.Node.Districts.Cached(p.District).Revision {
+		merged.Revision = revision
+	}
+	return r.checkPlanAs(ctx, p, source.FormatDistrict(merged), position)
+}
+
+// checkPlanAs checks a text in the place of a plan's file.
+func (r *Registry) checkPlanAs(ctx context.Context, p *Plan, text []byte, position int64) (*checkedFile, error) {
+	opts := LoadOptions{By: p.By, IsAlone: p.IsAlone, Position: position, isPlanned: true}
+	return r.checkFile(ctx, source.File{Name: p.Name, Text: text, Beside: p.lookup}, opts)
 }
 
 // lookup finds a file that was beside the plan's file when it was scheduled.
@@ -181,52 +189,93 @@ func (r *Registry) dropSuperseded(ctx context.Context, l *Loaded, until time.Tim
 	return dropped, nil
 }
 
-// reviewPlans checks the plans of a district whose file was just recorded. It adds a warning to l for each plan
-// that it drops, and for the next scheduled file if that can no longer be recorded.
+// warnOfPlan adds a warning about a plan.
+func (l *Loaded) warnOfPlan(p *Plan, message i18n.Text) {
+	l.Warnings = append(l.Warnings, source.Fault{
+		File: p.Name, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C04", Path: "district", Warning: true}, Message: message,
+	})
+}
+
+// reviewPlans drops the plans that a file which was just recorded has superseded or deprived of their author. It adds
+// a warning to l for each.
 func (r *Registry) reviewPlans(ctx context.Context, l *Loaded, now time.Time) error {
-	warn := func(p *Plan, message i18n.Text) {
-		l.Warnings = append(l.Warnings, source.Fault{
-			File: p.Name, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C04", Path: "district", Warning: true}, Message: message,
-		})
-	}
 	dropped, err := r.dropSuperseded(ctx, l, now)
 	if err != nil {
 		return err
 	}
 	for _, p := range dropped {
-		warn(&p, i18n.Textf("tệp chờ ngày %s chưa được ghi và nay bị bỏ; hãy đưa các thay đổi của nó vào tệp vừa nạp",
+		l.warnOfPlan(&p, i18n.Textf("tệp chờ ngày %s chưa được ghi và nay bị bỏ; hãy đưa các thay đổi của nó vào tệp vừa nạp",
 			"the file scheduled for %s was never recorded and has been discarded; add its changes to the file just loaded", p.Date()))
 	}
 	plans, err := r.Plans(ctx, l.District)
 	if err != nil {
 		return err
 	}
-	var p *Plan // the next scheduled file that remains
 	for i := range plans {
 		switch lapsed, err := r.dropIfLapsed(ctx, &plans[i]); {
 		case err != nil:
 			return err
 		case lapsed:
-			warn(&plans[i], plans[i].lapsedText())
+			l.warnOfPlan(&plans[i], plans[i].lapsedText())
 		case plans[i].Adoption != nil && !plans[i].At.After(now): // the file may have made the district ready
 			if err := r.applyAdoption(ctx, &plans[i]); err != nil && !errors.Is(err, errs.ErrInvalid) {
 				return err
 			}
-		case p == nil && plans[i].Adoption == nil:
-			p = &plans[i]
 		}
 	}
-	if p == nil {
-		return nil
+	return nil
+}
+
+// foreseePlans applies a district's scheduled files to a file in the order of their dates, and writes nothing. It
+// adds a warning to l for each that conflicts with an earlier change, or that could not be recorded. added, which may
+// be nil, is a plan that is about to be stored.
+func (r *Registry) foreseePlans(ctx context.Context, l *Loaded, file *organisation.File, added *Plan, now time.Time) error {
+	plans, err := r.Plans(ctx, l.District)
+	if err != nil {
+		return err
 	}
-	f, err := r.checkPlan(ctx, p)
+	plans = slices.DeleteFunc(plans, func(p Plan) bool { return p.Adoption != nil || !p.At.After(now) || added != nil && p.ID == added.ID })
+	if added != nil && len(plans) > 0 { // alone, it has just been checked
+		plans = append(plans, *added)
+		slices.SortFunc(plans, func(a, b Plan) int { return cmp.Compare(a.ID, b.ID) })
+	}
+	for i := range plans {
+		p := &plans[i]
+		next, conflicts, err := r.foreseePlan(ctx, p, file)
+		switch {
+		case errors.Is(err, errs.ErrInvalid), errors.Is(err, errs.ErrDenied):
+			l.warnOfPlan(p, i18n.Textf("tệp chờ ngày %s không còn ghi được; sửa rồi nạp lại cho ngày đó: %v",
+				"the file scheduled for %s can no longer be recorded; correct it and load it again for that date: %v", p.Date(), i18n.ErrorText(err)))
+			continue
+		case err != nil:
+			return err
+		case len(conflicts) > 0:
+			l.warnOfPlan(p, i18n.Textf("tệp chờ ngày %s và một thay đổi trước ngày đó cùng sửa %v; hãy xem lại cả hai",
+				"the file scheduled for %s and a change before that date both alter %v; review the two", p.Date(), joinTexts(conflicts)))
+		}
+		file = next
+	}
+	return nil
+}
+
+// foreseePlan returns what a plan would make of a district that is described by before.
+func (r *Registry) foreseePlan(ctx context.Context, p *Plan, before *organisation.File) (after *organisation.File, conflicts []i18n.Text, err error) {
+	if p.Base == nil {
+		after = source.District(p.Name, p.File).File
+	} else if after, conflicts, err = mergeFiles(p.Base, p.File, source.FormatDistrict(before)); err != nil {
+		return nil, nil, err
+	}
+	text := source.FormatDistrict(after)
+	if state := r.Node.Districts.Cached(p.District); state != nil {
+		for _, u := range state.Timeline.Latest().Units() {
+			if before.Unit(u.ID) == nil { // the register has yet to learn who succeeds it, so only the file can be checked
+				return after, conflicts, WrapFileError(source.District(p.Name, text).Faults().Err())
+			}
+		}
+	}
+	f, err := r.checkPlanAs(ctx, p, text, 0)
 	if err == nil {
 		_, err = r.preview(ctx, f)
 	}
-	if !errors.Is(err, errs.ErrInvalid) && !errors.Is(err, errs.ErrDenied) {
-		return err
-	}
-	warn(p, i18n.Textf("tệp chờ ngày %s không còn ghi được; sửa rồi nạp lại cho ngày đó: %v",
-		"the file scheduled for %s can no longer be recorded; correct it and load it again for that date: %v", p.Date(), i18n.ErrorText(err)))
-	return nil
+	return after, conflicts, err
 }

@@ -32,7 +32,7 @@ func (c *City) Snapshot() map[string]Standing {
 		}
 		c.CheckProofs(&v)
 		c.checkHolderTimes(&v)
-		v.Seq, v.At = 0, time.Time{}
+		v.Seq, v.Base, v.At = 0, "", time.Time{}
 		all[v.ID] = Standing{v.Case, v.Values, v.Clocks, v.Children, OptionEvents(v.Next)}
 	}
 	return all

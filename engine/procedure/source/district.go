@@ -63,6 +63,7 @@ func districtKeys(f *organisation.File) mapping {
 		required("language", language),
 		required("district", id(&f.District)),
 		key("revision", positiveInt(&f.Revision)),
+		key("base", word(&f.Base)),
 		key("title", text(&f.Title)),
 		key("continues", words(&f.Continues)),
 		key("code", word(&f.Code)),

@@ -18,6 +18,7 @@ func FormatDistrict(f *organisation.File) []byte {
 	top.set("language", "1")
 	top.set("district", scalar(f.District))
 	top.set("revision", number(f.Revision))
+	top.set("base", scalar(f.Base))
 	top.set("title", phrase(f.Title))
 	top.set("continues", set(f.Continues))
 	top.set("code", scalar(f.Code))
