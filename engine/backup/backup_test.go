@@ -213,6 +213,26 @@ func TestARestoreThatFailsLeavesNothing(t *testing.T) {
 	to.CheckAudit()
 }
 
+func TestABackupThatIsRestoredTwiceIssuesNoNumberTwice(t *testing.T) {
+	c, saved := VirtualCity(t), memory.New(memory.Config{Virtual: true})
+	c.Open("")
+	Must(t, ErrOf(backup.Write(t.Context(), c.Engine, saved, backup.Options{})))
+	numbers := []string{c.Open("").Number}
+	for range 2 {
+		to := fileCity(t)
+		_, _, err := backup.Restore(t.Context(), to.Engine, saved, backup.Options{})
+		Must(t, err)
+		to.Approve()
+		for range 2 {
+			number := to.Open("").Number
+			if slices.Contains(numbers, number) {
+				t.Errorf("the number %s is issued again after %v", number, numbers)
+			}
+			numbers = append(numbers, number)
+		}
+	}
+}
+
 // A ward neither changes the rules of the province that it joins, nor their wording.
 func TestAWardBringsOnlyTheProceduresThatAreMissing(t *testing.T) {
 	c := VirtualCity(t)

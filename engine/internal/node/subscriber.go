@@ -210,11 +210,11 @@ func (p *session) load(ctx context.Context) error {
 	if err := p.cursor.load(ctx); err != nil {
 		return err
 	}
+	state, err := p.node.Districts.Refresh(ctx, p.district) // another node may have begun an epoch that silences the district
+	if err != nil {
+		return err
+	}
 	if p.read = p.value; p.read == 0 && !p.sub.ReadsPresent { // the past of a district that has joined is no news
-		state, err := p.node.Districts.Refresh(ctx, p.district)
-		if err != nil {
-			return err
-		}
 		for _, e := range state.Epochs() {
 			if e.Cause == register.Joined {
 				p.read = e.Position
