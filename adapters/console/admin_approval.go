@@ -5,6 +5,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // approvalForm asks an administrator to approve a restored database, in all districts that they administer.
@@ -32,7 +33,7 @@ func (a *administration) newApprovalForm() (*approvalForm, error) {
 		if err != nil {
 			return nil, err
 		}
-		form.Losses = append(form.Losses, adminRow{Title: d.Title, Detail: e.Message().In(a.lang)})
+		form.Losses = append(form.Losses, adminRow{Title: d.Title, Detail: view.Capitalise(e.Message().In(a.lang))})
 	}
 	if more := len(doc.Epochs) - maxLossRows; more > 0 {
 		form.Losses = append(form.Losses, adminRow{Detail: a.say("và %d mục khác", "and %d more", more)})
