@@ -342,14 +342,19 @@ go_install() {
   MOTCUA_TEST_INSTALL=1 go test -count=1 -timeout 18m -v -run GoInstall ./cmd/motcua
 }
 
+# fuzz goes on after a target fails, and lists the failures at the end.
 fuzz() {
-  local file dir target
-  git ls-files '*_test.go' | xargs grep -nHoE '^func Fuzz[A-Za-z0-9_]+' | while IFS=: read -r file _ target; do
+  local file dir target failed=
+  while IFS=: read -r -u 3 file _ target; do
     target=${target#func }
     dir=./$(dirname "$file")
     say "$target in $dir"
-    go test -run "^$" -fuzz "^$target\$" -fuzztime "${FUZZTIME:-30s}" -fuzzminimizetime 10x "$dir"
-  done
+    go test -run "^$" -fuzz "^$target\$" -fuzztime "${FUZZTIME:-30s}" -fuzzminimizetime 10x "$dir" || failed+=$'\n'"!! FAILED: $target in $dir"
+  done 3< <(git ls-files '*_test.go' | xargs grep -nHoE '^func Fuzz[A-Za-z0-9_]+')
+  if [ -n "$failed" ]; then
+    say "go test has kept each failing input in testdata/fuzz of its package$failed"
+    return 1
+  fi
 }
 
 bench() {

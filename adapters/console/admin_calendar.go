@@ -147,10 +147,14 @@ func formatClosures(list []calendar.Closure, lang i18n.Lang) string {
 	var lines []string
 	for len(list) > 0 {
 		n := 1
-		for n < len(list) && list[n].Date == list[n-1].Date+1 && list[n].Title == list[0].Title {
+		for n < min(len(list), maxClosedDays) && list[n].Date == list[n-1].Date+1 && list[n].Title == list[0].Title {
 			n++
 		}
-		lines, list = append(lines, dateRange(list[0].Date, list[n-1].Date)+" "+list[0].Title.In(lang)), list[n:]
+		days, title := dateRange(list[0].Date, list[n-1].Date), list[0].Title.In(lang)
+		if _, _, words := readDays(days+" "+title, list[0].Date.Year()); words != title { // it begins like a date, for example
+			title = "«" + title + "»"
+		}
+		lines, list = append(lines, days+" "+title), list[n:]
 	}
 	return strings.Join(lines, "\n")
 }
@@ -209,7 +213,8 @@ func (c *change) readSwaps(in *input, year int, known []calendar.WorkedDay) {
 var typedDays = regexp.MustCompile(`^(\d{1,2}[/.]\d{1,2})([/.]\d{2,4})?(?:(?:\s*[-–—]\s*|\s+(?i:đến|đến hết|to|làm bù cho|bù cho|cho|instead of|for)\s+)(\d{1,2}[/.]\d{1,2})([/.]\d{2,4})?)?(?:[\s:,]+(\D.*))?$`)
 
 // readDays reads the one or two dates with which a line begins, and the words after them. A date
-// without a year is of the given one. A date that is missing is 0, and both are if either is wrong.
+// without a year is of the given one. A date that is missing is 0, and both are if either is wrong. Words between
+// « and » are taken as they are.
 func readDays(line string, year int) (first, second calendar.Date, words string) {
 	parts := typedDays.FindStringSubmatch(line)
 	if parts == nil {
@@ -221,6 +226,9 @@ func readDays(line string, year int) (first, second calendar.Date, words string)
 	}
 	if words = strings.TrimSpace(parts[5]); !ok || strayDate.MatchString(words) {
 		return 0, 0, ""
+	}
+	if strings.HasPrefix(words, "«") && strings.HasSuffix(words, "»") {
+		words = words[len("«") : len(words)-len("»")]
 	}
 	return first, second, words
 }

@@ -188,7 +188,7 @@ func guessSeparator(head string) rune {
 		case quoted:
 		case c == ',':
 			return c
-		case c == '\n':
+		case c == '\n', c == '\r':
 			return found
 		case found == ',' && (c == ';' || c == '\t'):
 			found = c

@@ -2,6 +2,7 @@ package eventlog
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/csv"
 	"errors"
 	"testing"
@@ -16,6 +17,9 @@ func FuzzCSV(f *testing.F) {
 	f.Add([]byte("case:concept:name,case:concept:name\n1,2\n"))
 	f.Add([]byte("a,b\n\"1"))
 	f.Add([]byte("case:concept:name;a\n1;\"x;y\"\n"))
+	f.Add([]byte("case:concept:name\r0"))
+	f.Add([]byte("case:concept:name;a\r1;2,5\r"))
+	f.Add([]byte("sep=|\ncase:concept:name|a\n1|x\n"))
 	f.Add([]byte("\x1f\x8b\x08\x00"))
 	f.Fuzz(func(t *testing.T, doc []byte) {
 		traces, _, err := openAll(bytes.NewReader(doc), "x.csv", Options{Limits: Limits{Total: 1 << 20}})
@@ -30,8 +34,12 @@ func FuzzCSV(f *testing.F) {
 			return
 		}
 		doc = bytes.TrimPrefix(doc, []byte("\xef\xbb\xbf"))
+		comma, declared := declaredSeparator(doc) // encoding/csv knows neither that line, nor lines that end in \r alone
+		if doc = doc[declared:]; !bytes.Contains(doc, []byte("\n")) {
+			doc = bytes.ReplaceAll(doc, []byte("\r"), []byte("\n"))
+		}
 		plain := csv.NewReader(bytes.NewReader(doc))
-		plain.Comma = guessSeparator(string(doc))
+		plain.Comma = cmp.Or(comma, guessSeparator(string(doc)))
 		rows, err := plain.ReadAll()
 		if err != nil || !utf8.Valid(doc) {
 			t.Fatalf("accepted, but not by encoding/csv: %v", err)

@@ -3,7 +3,6 @@ package source
 import (
 	"cmp"
 	"fmt"
-	"strconv"
 	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -34,14 +33,14 @@ func FormatDistrict(f *organisation.File) []byte {
 		x.set("date", stringer(c.Date))
 		x.set("hours", listOf(c.Hours, stringer))
 		x.set("title", phrase(c.Title))
-		x.set("basis", listOf(c.Basis, strconv.Quote))
+		x.set("basis", listOf(c.Basis, inQuotes))
 		return x
 	}))
 	top.nest("worked", itemsOf(f.Worked, func(w calendar.WorkedDay) (x form) {
 		x.set("date", stringer(w.Date))
 		x.set("for", stringer(w.For))
 		x.set("title", phrase(w.Title))
-		x.set("basis", listOf(w.Basis, strconv.Quote))
+		x.set("basis", listOf(w.Basis, inQuotes))
 		return x
 	}))
 	top.set("indicators", scalar(f.Indicators))

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -92,6 +93,15 @@ func scalar(s string) string {
 	if s == "" || needsNoQuotes.MatchString(s) && !isAmbiguous(s) && !isDecimal(s) {
 		return s
 	}
+	return inQuotes(s)
+}
+
+// inQuotes writes a text in double quotes. YAML has no escape for a byte that is not UTF-8, and would read Go's as
+// another character. Such a text is therefore replaced by an invalid byte, for which the reader refuses the file.
+func inQuotes(s string) string {
+	if !utf8.ValidString(s) {
+		return "\"\xff\""
+	}
 	return strconv.Quote(s)
 }
 
@@ -149,11 +159,11 @@ func formatLegal(l procedure.Legal) (f form) {
 		}
 		return scalar(d.String())
 	}
-	f.set("basis", listOf(l.Basis, strconv.Quote))
+	f.set("basis", listOf(l.Basis, inQuotes))
 	f.set("source", scalar(l.Source))
 	f.set("from", day(l.From))
 	f.set("to", day(l.To))
-	f.set("unverified", listOf(l.Unverified, strconv.Quote))
+	f.set("unverified", listOf(l.Unverified, inQuotes))
 	f.nest("differs", formatNamed(l.Differs))
 	return f
 }
@@ -177,7 +187,7 @@ func formatField(x procedure.Field) (f form) {
 
 func formatClock(k procedure.ClockDef) (f form) {
 	f.set("title", phrase(k.Title))
-	f.set("basis", listOf(k.Basis, strconv.Quote))
+	f.set("basis", listOf(k.Basis, inQuotes))
 	f.set("within", formatAllowance(k.Within))
 	f.set("starts", set(k.Starts))
 	f.set("stops", set(k.Stops))
