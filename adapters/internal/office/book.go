@@ -18,6 +18,8 @@ const (
 	maxText    = 32 << 20  // bytes of text kept from a file
 	maxCells   = 2 << 20   // cells kept from a file
 	maxColumns = 256       // columns beyond this are ignored
+	maxParts   = 10_000    // files in an archive, and relationships of one of them
+	maxSheets  = 1000      // sheets in an archive
 )
 
 // The errors of a file that exceeds a limit, and of one that cannot be read to its end.

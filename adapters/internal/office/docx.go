@@ -1,9 +1,6 @@
 package office
 
 import (
-	"archive/zip"
-	"bytes"
-	"io"
 	"slices"
 	"strings"
 )
@@ -13,11 +10,10 @@ import (
 // table is a line. Tracked changes count as accepted. Numbers that Word generates for lists are
 // not part of the text.
 func ReadPackage(b []byte) (*Book, error) {
-	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
+	a, err := openArchive(b)
 	if err != nil {
-		return nil, ErrDamaged
+		return nil, err
 	}
-	a := &archive{z, io.LimitedReader{N: maxUnzip}}
 	root, err := a.relations("")
 	if err != nil {
 		return nil, err

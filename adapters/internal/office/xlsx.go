@@ -17,6 +17,19 @@ type archive struct {
 	left io.LimitedReader
 }
 
+// openArchive opens an .xlsx or .docx file. Small elements cost work that the budget of bytes does not limit, so the
+// readers also count parts, relationships and sheets.
+func openArchive(b []byte) (*archive, error) {
+	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
+	if err != nil {
+		return nil, ErrDamaged
+	}
+	if len(z.File) > maxParts {
+		return nil, ErrLarge
+	}
+	return &archive{z, io.LimitedReader{N: maxUnzip}}, nil
+}
+
 // walkPart walks the XML of a part, matching its name in any case. A missing part is
 // treated as empty.
 func (a *archive) walkPart(name string, visit func(*markup) error) error {
@@ -43,9 +56,12 @@ func (a *archive) walkPart(name string, visit func(*markup) error) error {
 // by the last segment of the relationship type.
 func (a *archive) relations(part string) (map[string]string, error) {
 	dir, base := path.Split(part)
-	targets := map[string]string{}
+	targets, count := map[string]string{}, 0
 	err := a.walkPart(dir+"_rels/"+base+".rels", func(m *markup) error {
 		if m.opens("relationship") {
+			if count++; count > maxParts {
+				return ErrLarge
+			}
 			target := strings.ReplaceAll(m.attr("target"), `\`, "/")
 			if !strings.HasPrefix(target, "/") {
 				target = dir + target
@@ -61,11 +77,10 @@ func (a *archive) relations(part string) (map[string]string, error) {
 // ReadXLSX reads a workbook of Excel 2007 or later. It uses the stored values of
 // formulas and ignores macros.
 func ReadXLSX(b []byte) (*Book, error) {
-	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
+	a, err := openArchive(b)
 	if err != nil {
-		return nil, ErrDamaged
+		return nil, err
 	}
-	a := &archive{z, io.LimitedReader{N: maxUnzip}}
 	out := &Book{}
 	root, err := a.relations("")
 	if err != nil {
@@ -82,6 +97,8 @@ func ReadXLSX(b []byte) (*Book, error) {
 		switch {
 		case m.opens("workbookpr") && m.flag("date1904"):
 			out.Epoch = epoch1904
+		case m.opens("sheet") && len(sheets) == maxSheets:
+			return ErrLarge
 		case m.opens("sheet"):
 			sheets = append(sheets, sheetRef{m.attr("name"), targets[m.attr("id")], m.attr("state")})
 		}
@@ -186,6 +203,9 @@ func (c *sheetReader) visit(m *markup) error {
 		column, top := parseCellRef(from)
 		if _, bottom := parseCellRef(to); bottom > top {
 			c.book.merge(Span{column, top, bottom})
+		}
+		if len(c.book.current().Merged) > maxCells {
+			return ErrLarge
 		}
 	}
 	return nil
