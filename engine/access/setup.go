@@ -25,17 +25,21 @@ const (
 )
 
 // NewSetupLink returns the secret with which somebody can create the first district, on any node and
-// within three days. It returns "" if the store has a district.
+// within three days. It ends all earlier links, which may stand in a log. It returns "" if the store has
+// a district.
 func (a *Access) NewSetupLink(ctx context.Context) (secret string, err error) {
 	if isEmpty, err := a.host.IsEmpty(ctx); !isEmpty {
 		return "", err
 	}
-	secret = rand.Text()
-	g, err := a.saveGrant(ctx, kv.Setup, grant{district: setupDistrict, name: hash(secret)}, invitationLife)
-	if err != nil {
+	// Deleting comes first, so that two nodes that start together cannot delete each other's links.
+	if err := a.deleteGrants(ctx, kv.Setup, setupDistrict, func(*grant) bool { return true }); err != nil {
 		return "", err
 	}
-	return secret, a.deleteGrants(ctx, kv.Setup, setupDistrict, func(old *grant) bool { return !g.Created.Before(old.Expires) })
+	secret = rand.Text()
+	if _, err := a.saveGrant(ctx, kv.Setup, grant{district: setupDistrict, name: hash(secret)}, invitationLife); err != nil {
+		return "", err
+	}
+	return secret, nil
 }
 
 // AuthenticateSetup returns the operator's client for the holder of a set-up link, to read the catalogue and
@@ -51,8 +55,9 @@ func (a *Access) AuthenticateSetup(ctx context.Context, link string) (*engine.Cl
 		return a.engine.Operator(), nil
 	case err == nil || errors.Is(err, engine.ErrUnauthenticated):
 		return nil, &engine.Error{
-			Kind:    engine.ErrUnauthenticated,
-			Message: i18n.T("đường dẫn thiết lập này đã dùng hoặc đã hết hạn", "this set-up link has been used or has expired"),
+			Kind: engine.ErrUnauthenticated,
+			Message: i18n.T("đường dẫn thiết lập này đã dùng hoặc đã hết hạn; chỉ đường dẫn của lần khởi động gần nhất còn dùng được",
+				"this set-up link has been used or has expired; only the link of the latest start is valid"),
 		}
 	}
 	return nil, err

@@ -46,7 +46,8 @@ func TestASetupLinkWorksOnce(t *testing.T) {
 	expired := o.newSetupLink()
 	must(t, o.engine.Advance(t.Context(), monday.AddDate(0, 0, 3)))
 	o.wantSetup(setupOf(expired, "xa-a"), engine.ErrUnauthenticated)
-	link, second := o.newSetupLink(), otherNode.newSetupLink()
+	replaced, link := otherNode.newSetupLink(), o.newSetupLink()
+	o.wantSetup(setupOf(replaced, "xa-a"), engine.ErrUnauthenticated)
 	o.wantSetup(setupOf("", "xa-a"), engine.ErrUnauthenticated)
 	o.wantSetup(setupOf(link+"A", "xa-a"), engine.ErrUnauthenticated)
 	faulty := setupOf(link, "xa-a")
@@ -59,7 +60,7 @@ func TestASetupLinkWorksOnce(t *testing.T) {
 	}
 	otherTab := setupOf(link, "xa-a")
 	otherTab.Attempt = "the attempt of another tab"
-	for _, s := range []access.Setup{otherTab, setupOf(link, "xa-b"), setupOf(second, "xa-b")} {
+	for _, s := range []access.Setup{otherTab, setupOf(link, "xa-b")} {
 		o.wantSetup(s, engine.ErrUnauthenticated)
 	}
 	if link := o.newSetupLink(); link != "" {
