@@ -215,7 +215,7 @@ func (c *Client) beginOver(ctx context.Context, below store.Store) (_ context.Co
 	if c.atEntry != nil {
 		return ctx, q, q.rewindToEntry(ctx, below, c.atEntry)
 	}
-	if q.now, err = c.engine.Now(ctx); err != nil {
+	if q.now, err = c.engine.registry.QueryTime(ctx); err != nil {
 		return ctx, nil, err
 	}
 	isPast := !c.at.IsZero() && c.at.Before(q.now)

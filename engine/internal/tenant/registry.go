@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -73,6 +74,7 @@ type shared struct {
 	titles     *cache.Cache[struct{}, cachedTitles]
 	lists      listCache
 	lastTitles titleMemory
+	lastChange atomic.Int64 // when this engine last changed a register, in Unix microseconds
 }
 
 // New returns the registry of a node, and adds to the node the job that applies plans. It must be called before the
