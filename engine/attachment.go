@@ -141,7 +141,7 @@ func receive(ctx context.Context, r io.Reader, attachments store.Attachments, ra
 			return "", err
 		}
 		if size == 0 {
-			return "", errs.New(ErrInvalid, "tệp giấy tờ trống", "the document's file is empty")
+			return "", errs.New(ErrInvalid, "tệp giấy tờ trống", "the document's file is empty").WithHint("quét hoặc lưu lại tệp", "scan or save it again")
 		}
 		p.Digest = sum.Sum(nil)
 		return node.AttachmentName(p.Commitment()), nil

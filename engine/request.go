@@ -225,6 +225,9 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 			continue
 		}
 		if name == Stated && casefile.IsCorrection(cmd.Event) && cmd.Event != Correct {
+			if err := calendar.CheckSkipped(r.cmd.Values[name], cal.Zone()); err != nil {
+				return nil, errs.Invalid(err)
+			}
 			var ok bool
 			if cmd.Stated, ok = calendar.ParseInstant(r.cmd.Values[name], cal.Zone()); !ok {
 				return nil, errs.New(ErrInvalid, "không đọc được thời điểm đã nêu", "the stated time cannot be read").
@@ -283,6 +286,9 @@ func (r *request) amount(clock string, cal *calendar.Calendar) (casefile.Amount,
 func (r *request) input(m *procedure.Machine, cal *calendar.Calendar, name string) (in casefile.Input, err error) {
 	in = casefile.Input{Name: name, Text: r.cmd.Values[name]}
 	f := m.Field(name)
+	if f != nil {
+		in.Fault = faultOf(f, in.Text, cal.Zone())
+	}
 	if f != nil && r.cmd.Typed {
 		text, ok := r.readTyped(f.Type, in.Text, cal.Zone())
 		if in.IsUnreadable = !ok; ok {

@@ -87,6 +87,9 @@ func (e *Engine) receiveScan(ctx context.Context, sender string, file Upload) (p
 	if err != nil && !errors.Is(err, io.EOF) {
 		return p, err
 	}
+	if len(first) == 0 {
+		return p, errs.New(ErrInvalid, "tệp «"+name+"» trống", "the file «"+name+"» is empty").WithHint("quét hoặc lưu lại tệp", "scan or save it again")
+	}
 	_, _ = head.Write(first) // never fails
 	if _, isScan := head.contentType(); !isScan {
 		return p, errs.New(ErrInvalid, "tệp «"+name+"» không phải ảnh (JPEG, PNG) hay PDF", "the file «"+name+"» is not a picture (JPEG, PNG) or a PDF")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -46,4 +47,17 @@ func (r *request) readTyped(t procedure.Type, typed string, local calendar.Zone)
 		return at.Format(time.RFC3339Nano), ok && isCertain(local.Local(at).Year())
 	}
 	return typed, true
+}
+
+// faultOf says why a value that looks right for its field cannot be used, or returns the zero Text.
+func faultOf(f *procedure.Field, text string, local calendar.Zone) i18n.Text {
+	if f.Name == procedure.Phone && f.Type == procedure.String {
+		return describe.ContactFault(text)
+	}
+	if f.Type == procedure.Instant {
+		if err := calendar.CheckSkipped(text, local); err != nil {
+			return i18n.ErrorText(err)
+		}
+	}
+	return i18n.Text{}
 }

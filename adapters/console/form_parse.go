@@ -111,9 +111,12 @@ func (req *request) storeFile(part *multipart.Part) string {
 	switch {
 	case err == nil:
 		return attachment.Named(name).ID
-	case errors.Is(err, engine.ErrInvalid) || errors.As(err, new(*http.MaxBytesError)):
-		err = badRequest(nil, "chưa ghi gì: tệp «"+name+"» trống hoặc lớn hơn 64 MB; hãy chọn tệp khác",
-			"nothing was recorded: the file «"+name+"» is empty or larger than 64 MB; choose another")
+	case errors.As(err, new(*http.MaxBytesError)):
+		err = badRequest(nil, "chưa ghi gì: tệp «"+name+"» lớn hơn 64 MB; hãy quét với độ phân giải thấp hơn, hoặc chia thành nhiều tệp",
+			"nothing was recorded: the file «"+name+"» is larger than 64 MB; scan it at a lower resolution, or split it")
+	case errors.Is(err, engine.ErrInvalid):
+		why := i18n.Textf("chưa ghi gì: «%s»: %v", "nothing was recorded: «%s»: %v", name, err)
+		err = badRequest(nil, why.VI, why.EN)
 	case !errors.Is(err, engine.ErrDenied) && !errors.Is(err, engine.ErrQuota):
 		req.Log.ErrorContext(req.ctx(), "a file was not stored", "route", req.r.Pattern, "error", err)
 		err = &engine.Error{Kind: engine.ErrUnavailable, Message: i18n.T("chưa ghi gì: chưa lưu được tệp «"+name+"»; hãy chọn lại tệp rồi gửi lần nữa",

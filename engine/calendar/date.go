@@ -131,10 +131,11 @@ func floorMod(a, b int64) int64 { return a - floorDiv(a, b)*b }
 // ParseInstant parses a date and time with optional seconds and offset:
 // "2026-03-02T08:30", "2026-03-02T08:30:15.25Z", "2026-03-02 08:30+07:00". Without an
 // offset the time is local to z. Digits past the microsecond are dropped. It returns false for any
-// other form, and outside the years 1 to 9999.
+// other form, outside the years 1 to 9999, and for a local time that the clocks of z skip.
 func ParseInstant(s string, z Zone) (time.Time, bool) {
-	at, ok := ParseMicros(s, z)
-	if !ok || at < minInstant-day || at > maxInstant {
+	local, z, ok := parseLocal(s, z)
+	at := z.utc(local)
+	if !ok || z.skips(local) || at < minInstant-day || at > maxInstant {
 		return time.Time{}, false
 	}
 	t := time.UnixMicro(at).UTC()
@@ -143,30 +144,39 @@ func ParseInstant(s string, z Zone) (time.Time, bool) {
 
 // ParseMicros is like ParseInstant, but returns microseconds since 1970 and checks no
 // bounds. Logs use the year 1 for "unknown", which as a time.Time would look like the
-// zero time.
+// zero time. A skipped local time stands for the end of the gap.
 func ParseMicros(s string, z Zone) (micros int64, ok bool) {
-	if len(s) < len("2026-03-02T08:30") || !strings.ContainsRune("Tt ", rune(s[10])) {
+	local, z, ok := parseLocal(s, z)
+	if !ok {
 		return 0, false
+	}
+	return z.utc(local), true
+}
+
+// parseLocal returns the local instant that s shows, and its zone: the offset in s, or else z.
+func parseLocal(s string, z Zone) (local int64, _ Zone, ok bool) {
+	if len(s) < len("2026-03-02T08:30") || !strings.ContainsRune("Tt ", rune(s[10])) {
+		return 0, z, false
 	}
 	d, ok1 := ParseDate(s[:10])
 	clock, ok2 := parseClock(s[11:16])
 	if !ok1 || !ok2 || clock == minutesPerDay {
-		return 0, false
+		return 0, z, false
 	}
 	micro, rest, ok := parseSeconds(s[16:])
 	switch {
 	case !ok:
-		return 0, false
+		return 0, z, false
 	case rest == "Z" || rest == "z":
 		z = Zone{}
 	case rest != "":
 		o, ok := ParseOffset(rest)
 		if !ok {
-			return 0, false
+			return 0, z, false
 		}
 		z = o.Zone()
 	}
-	return z.utc(int64(d)*day + int64(clock)*minute + micro), true
+	return int64(d)*day + int64(clock)*minute + micro, z, true
 }
 
 // parseSeconds consumes an optional prefix such as ":15.25" and returns it in

@@ -45,6 +45,21 @@ func ParseTypedDate(s string) (Date, bool) {
 // ParseTypedInstant is [ParseInstant] that also accepts a date of [ParseTypedDate] with a local
 // time before or after it: 9/3/26 8:05 or 8h05 09/03/2026.
 func ParseTypedInstant(s string, z Zone) (time.Time, bool) {
+	return ParseInstant(standardInstant(s), z)
+}
+
+// CheckSkipped returns an *InputError if s is written as [ParseTypedInstant] expects, but is a local time that the
+// clocks of z skip. For any other text it returns nil.
+func CheckSkipped(s string, z Zone) error {
+	if local, z, ok := parseLocal(standardInstant(s), z); !ok || !z.skips(local) {
+		return nil
+	}
+	return inputError("giờ này không tồn tại, vì đêm đó đồng hồ được vặn lên; ghi một giờ trước hoặc sau lúc đổi giờ",
+		"that time does not exist, because the clocks go forward that night; give a time before or after the change")
+}
+
+// standardInstant rewrites a typed instant for [ParseInstant].
+func standardInstant(s string) string {
 	s = strings.TrimSpace(i18n.Plain(s))
 	var date, hour, rest string
 	if p := dateTime.FindStringSubmatch(s); p != nil {
@@ -55,5 +70,5 @@ func ParseTypedInstant(s string, z Zone) (time.Time, bool) {
 	if d, ok := ParseTypedDate(date); ok {
 		s = fmt.Sprintf("%sT%02s:%s", d, hour, cmp.Or(rest, "00"))
 	}
-	return ParseInstant(s, z)
+	return s
 }

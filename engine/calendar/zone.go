@@ -139,6 +139,12 @@ func (z Zone) utc(local int64) int64 {
 	return local - int64(z.offset)*minute
 }
 
+// skips reports whether the clocks never show a local instant, because they go forward over it.
+func (z Zone) skips(local int64) bool {
+	at := z.utc(local)
+	return at+z.lastShift(at).after != local
+}
+
 // checkChanges returns an *InputError unless the changes are in order and days apart.
 func checkChanges(d *Data) error {
 	for i, ch := range d.Changes {

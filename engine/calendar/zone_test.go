@@ -142,13 +142,20 @@ func TestTypedTimesAtClockChanges(t *testing.T) {
 	london := shipped(t, "england").Zone()
 	for typed, want := range map[string]string{
 		"2026-06-09 00:30":       "2026-06-08T23:30:00Z",
-		"2026-03-29 01:30":       "2026-03-29T01:00:00Z", // skipped
+		"2026-03-29 00:59":       "2026-03-29T00:59:00Z",
+		"2026-03-29 02:00":       "2026-03-29T01:00:00Z",
+		"2026-03-29 01:30Z":      "2026-03-29T01:30:00Z",
 		"2026-10-25 01:30":       "2026-10-25T00:30:00Z", // repeated
 		"2026-10-25 01:30+00:00": "2026-10-25T01:30:00Z",
 		"25/10/2026 2:00":        "2026-10-25T02:00:00Z",
 	} {
 		if got, _ := calendar.ParseTypedInstant(typed, london); got.Format(time.RFC3339) != want {
 			t.Errorf("%s: %v, want %s", typed, got, want)
+		}
+	}
+	for _, skipped := range []string{"2026-03-29T01:00", "29/3/2026 1:30", "2026-03-29 01:59:59"} {
+		if got, ok := calendar.ParseTypedInstant(skipped, london); ok || calendar.CheckSkipped(skipped, london) == nil {
+			t.Errorf("%s is read as %v", skipped, got)
 		}
 	}
 }

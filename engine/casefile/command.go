@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -128,6 +129,8 @@ type Input struct {
 	Commitment Commitment
 	// IsUnreadable says that a person wrote Text in a way that is in doubt. The command is refused.
 	IsUnreadable bool
+	// Fault, unless it is zero, says why Text cannot be used although it may have the right type. The command is refused.
+	Fault i18n.Text
 }
 
 // Amount is an amount to add to a clock's allowance.

@@ -131,6 +131,9 @@ func (d *decider) copyInput(e *Entry) error {
 			return d.refuse(CodeNeeds, textNotNeeded(d.titleOf(in.Name)), in.Name)
 		}
 		datum, ok := parseInput(f, in)
+		if !in.Fault.IsZero() {
+			return d.refuse(CodeNeeds, textFault(f, in.Fault), in.Name)
+		}
 		if in.IsUnreadable {
 			return d.refuse(CodeNeeds, textUnreadable(f), in.Name)
 		}

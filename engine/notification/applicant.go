@@ -73,7 +73,7 @@ func (r *round) tellApplicant(ctx context.Context, all []news) error {
 	if withValues.Private, err = r.Store.Private(ctx, k.District, k.Case); err != nil {
 		return tenant.Wrap(err)
 	}
-	to := parseContact(withValues.Values()[procedure.Phone])
+	to := describe.ParseContact(withValues.Values()[procedure.Phone])
 	site := r.site
 	if r.plugin.IsInternal {
 		site = ""

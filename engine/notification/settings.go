@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
@@ -49,7 +50,7 @@ func (c Client) SetSettings(ctx context.Context, s view.NotificationSettings) (d
 	if err != nil {
 		return doc, err
 	}
-	choice := choices{Off: otherTopics(s.Topics), Language: s.Language, Phone: parseContact(s.Phone).Phone}
+	choice := choices{Off: otherTopics(s.Topics), Language: s.Language, Phone: describe.ParseContact(s.Phone).Phone}
 	for _, topic := range s.Topics {
 		if !slices.Contains(view.OfficerTopics, topic) {
 			return doc, errs.New(errs.ErrInvalid, "không có loại thông báo «"+string(topic)+"»", "there is no topic «"+string(topic)+"»").
@@ -59,7 +60,7 @@ func (c Client) SetSettings(ctx context.Context, s view.NotificationSettings) (d
 	if !slices.Contains([]i18n.Lang{"", i18n.VI, i18n.EN}, s.Language) {
 		return doc, tenant.LanguageError(s.Language)
 	}
-	if choice.Phone != phoneMarks.Replace(strings.TrimSpace(s.Phone)) {
+	if choice.Phone != describe.WithoutPhoneMarks(strings.TrimSpace(s.Phone)) {
 		return doc, errs.New(errs.ErrInvalid, "số điện thoại phải có từ 8 đến 15 chữ số", "a telephone number must have 8 to 15 digits")
 	}
 	if err := kv.Choice.Put(ctx, call.Store, district, officer, choice); err != nil {

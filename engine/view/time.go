@@ -161,6 +161,9 @@ func FormatDate(d calendar.Date) string {
 
 // ParseInstant parses an instant typed by a user. Without an offset it is local to at.
 func ParseInstant(s string, at calendar.Zone) (time.Time, error) {
+	if err := calendar.CheckSkipped(s, at); err != nil {
+		return time.Time{}, i18n.NewError("%q: %v", "%q: %v", s, err)
+	}
 	t, ok := calendar.ParseTypedInstant(s, at)
 	if !ok {
 		return t, i18n.NewError("thời điểm %q không đọc được; viết như 2026-03-02T08:30 hoặc 2026-03-02T08:30:00Z",
@@ -182,7 +185,7 @@ func ParseBound(s string, at calendar.Zone, days calendar.Date, nudge time.Durat
 		return time.Time{}, nil
 	}
 	if d, ok := calendar.ParseTypedDate(s); ok {
-		_, err := ParseInstant(d.String()+"T00:00", at) // for its range
+		_, err := ParseInstant(d.String()+"T00:00", at.OffsetAt(at.At(d, 0)).Zone()) // for its range; the clocks may skip midnight
 		return at.At(d+days, 0).Add(nudge), err
 	}
 	return ParseInstant(s, at)

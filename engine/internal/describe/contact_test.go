@@ -1,4 +1,4 @@
-package notification
+package describe
 
 import (
 	"strings"
@@ -17,13 +17,13 @@ func FuzzParseContact(f *testing.F) {
 		"Lan <lan@home.example>\r\nBcc: x": {Email: "lan@home.example"},
 		"số 12":                            {},
 	} {
-		if got := parseContact(typed); got != want {
+		if got := ParseContact(typed); got != want {
 			f.Errorf("%q: %+v", typed, got)
 		}
 		f.Add(typed)
 	}
 	f.Fuzz(func(t *testing.T, typed string) {
-		if to := parseContact(typed); !strings.Contains(typed, to.Email) || strings.ContainsAny(to.Email, " \r\n<>,") || strings.Trim(to.Phone, "+0123456789") != "" {
+		if to := ParseContact(typed); !strings.Contains(typed, to.Email) || strings.ContainsAny(to.Email, " \r\n<>,") || strings.Trim(to.Phone, "+0123456789") != "" {
 			t.Errorf("%q: %+v", typed, to)
 		}
 	})

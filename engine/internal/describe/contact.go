@@ -1,0 +1,53 @@
+package describe
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+var (
+	emailAddress = regexp.MustCompile(`[A-Za-z0-9._%+'-]{1,64}@[A-Za-z0-9-]{1,63}(\.[A-Za-z0-9-]{1,63}){1,6}`)
+	phoneNumber  = regexp.MustCompile(`\+?[0-9][0-9 .()-]{6,}[0-9]`)
+	meantAsEmail = regexp.MustCompile(`\S@|@\S*\.`)
+	meantAsPhone = regexp.MustCompile(`^[\s+.()-]*[0-9][0-9\s.()-]*$`)
+	phoneMarks   = strings.NewReplacer(" ", "", ".", "", "-", "", "(", "", ")", "")
+)
+
+// ParseContact returns the first e-mail address and the first telephone number in the text that a clerk has typed. An
+// e-mail address must be a whole word, because a part of a word would be somebody else's address.
+func ParseContact(typed string) (to view.Recipient) {
+	words := strings.FieldsFunc(typed, func(r rune) bool { return strings.ContainsRune(" \t\r\n,;:/<>", r) })
+	for _, word := range words {
+		if !strings.Contains(word, "@") {
+			continue
+		}
+		if address := strings.Trim(word, ".()"); to.Email == "" && emailAddress.FindString(address) == address {
+			to.Email = address
+		}
+		typed = strings.Replace(typed, word, ",", 1)
+	}
+	for _, number := range phoneNumber.FindAllString(typed, -1) {
+		if number = phoneMarks.Replace(number); to.Phone == "" && len(number) >= 8 && len(strings.TrimPrefix(number, "+")) <= 15 {
+			to.Phone = number
+		}
+	}
+	return to
+}
+
+// WithoutPhoneMarks removes the spaces and punctuation with which people group the digits of a telephone number.
+func WithoutPhoneMarks(number string) string { return phoneMarks.Replace(number) }
+
+// ContactFault says what is wrong with a contact that is meant as an e-mail address or a telephone number, but to which
+// nothing could be sent. It returns the zero Text for anything else, including a remark such as "none".
+func ContactFault(typed string) i18n.Text {
+	switch to := ParseContact(typed); {
+	case to.Email == "" && meantAsEmail.MatchString(typed):
+		return i18n.T("địa chỉ email viết sai; viết như ten@vidu.vn, hoặc bỏ đi", "the e-mail address is misspelt; write it like name@example.org, or leave it out")
+	case to.Phone == "" && meantAsPhone.MatchString(typed):
+		return i18n.T("số điện thoại phải có từ 8 đến 15 chữ số", "a telephone number must have 8 to 15 digits")
+	}
+	return i18n.Text{}
+}
