@@ -4,12 +4,16 @@ import (
 	"bufio"
 	"context"
 	"encoding/json"
+	"errors"
 	"io"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -36,7 +40,7 @@ func startServer(t *testing.T, args ...string) (started map[string]string) {
 		logged, _ := os.ReadFile(log.Name())
 		t.Fatalf("the server does not start: %v: %s", status, logged)
 	}
-	started["log"] = log.Name()
+	started["log"], started["pid"] = log.Name(), strconv.Itoa(c.Process.Pid)
 	return started
 }
 
@@ -64,7 +68,26 @@ func TestServersShareABucket(t *testing.T) {
 	if keys := server.Keys(t, bucket); len(keys) != 4 {
 		t.Errorf("want the mark, the paper that was not erased and two restored ones, got %v", keys)
 	}
-	wantOutput(t, cli.StatusFailed, "missing", "serve", "--listen", "127.0.0.1:0", "--db", "ward.db", "--papers", "s3://missing")
+}
+
+// A server whose bucket does not answer does all other work, and says what is wrong. A hangup does not stop it either.
+func TestAServerStartsWithoutItsAttachments(t *testing.T) {
+	denying := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) }))
+	defer denying.Close()
+	for name, database := range map[string]func(testing.TB) string{"SQLite": func(testing.TB) string { return "ward.db" }, "PostgreSQL": pgtest.Start} {
+		t.Run(name, func(t *testing.T) {
+			started := startServer(t, "--db", database(t), "--papers", "s3://papers?region=r&endpoint="+denying.URL)
+			pid, err := strconv.Atoi(started["pid"])
+			must(t, errors.Join(err, syscall.Kill(pid, syscall.SIGHUP)))
+			_, metrics, err := download(started["url"]+"/metrics", nil, "")
+			must(t, err)
+			for _, want := range []string{`motcua_seconds_left{what="attachments"} -`, "motcua_ready 1"} {
+				if !strings.Contains(string(metrics), want) {
+					t.Errorf("the metrics lack %q:\n%.600s", want, metrics)
+				}
+			}
+		})
+	}
 }
 
 // serversShareAttachments hands a paper in through two servers, and then audits, backs up, restores and erases it.

@@ -116,6 +116,9 @@ func (s *serve) run(c *cobra.Command, _ []string) error {
 	}
 	ctx, stop := signal.NotifyContext(c.Context(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
+	if s.onClickedStart == nil && !s.Demo { // those end with their window
+		signal.Ignore(syscall.SIGHUP) // tools send it after they renew a certificate, which the server reloads by itself
+	}
 	l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", s.Listen)
 	if err != nil {
 		return cli.Failed(err, "không nghe được ở %s", "cannot listen on %s", s.Listen)

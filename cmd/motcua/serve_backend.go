@@ -6,6 +6,7 @@ import (
 	"errors"
 	"log/slog"
 	"path/filepath"
+	"time"
 
 	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/adapters/memory"
@@ -38,7 +39,6 @@ func (s *serve) openBackend(ctx context.Context, hasDB bool, site string, log *s
 	if err != nil {
 		return b, nil, err
 	}
-	warnOfStandbys(ctx, st, log)
 	var eng *engine.Engine
 	var clock *server.DemoClock
 	stopCity := func() {}
@@ -93,21 +93,27 @@ func (s *serve) folders() map[string]string {
 	return all
 }
 
-// checkAttachments refuses to serve with papers that cannot be read, or that are not those of the other servers. A SQLite
-// file has no other servers, and may be copied without its papers.
+// attachmentsWait is how long a starting server waits for the folder or bucket of its attachments.
+const attachmentsWait = 5 * time.Second
+
+// checkAttachments refuses to serve with attachments that are not those of the other servers. A SQLite file has no other
+// servers, and may be copied without its attachments. If the place does not answer, the server starts, and raises an alert.
 func (s *serve) checkAttachments(ctx context.Context, eng *engine.Engine, log *slog.Logger) error {
 	if !cli.IsPostgres(s.DB) {
-		return admin.CheckAttachments(ctx, eng)
+		return nil
+	}
+	if !s.adoptAttachments {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, attachmentsWait)
+		defer cancel()
 	}
 	isNewPlace := s.adoptAttachments && errors.Is(admin.CheckAttachments(ctx, eng), engine.ErrInvalid)
 	err := admin.MarkAttachments(ctx, eng, s.adoptAttachments)
-	e, failed := errors.AsType[*engine.Error](err)
 	switch {
 	case err == nil && isNewPlace:
 		log.Warn("adopted a new place for papers, which may lack earlier ones; copy them there, check with motcua audit replay, "+
 			"and restart the other servers with this --papers, because they now refuse papers", "papers", s.AttachmentPlace(s.DB))
-	case failed && e.Noun != engine.NounDocument: // a part of the database is down, and the rest can be served
-		log.Warn("cannot tell whether the servers share their papers", "error", err)
+	case errors.Is(err, engine.ErrUnavailable) && !s.adoptAttachments:
 		return nil
 	case errors.Is(err, engine.ErrInvalid):
 		return cli.BadInput("giấy tờ của cơ sở dữ liệu này không nằm ở %q; mọi máy chủ phải dùng chung một thư mục hoặc bucket, nêu bằng --papers. Nếu từ nay đây là nơi đúng, chạy một lần với --adopt-papers",
@@ -115,16 +121,6 @@ func (s *serve) checkAttachments(ctx context.Context, eng *engine.Engine, log *s
 			s.AttachmentPlace(s.DB))
 	}
 	return err
-}
-
-// warnOfStandbys logs it if a failover of the database would lose work.
-func warnOfStandbys(ctx context.Context, st store.Store, log *slog.Logger) {
-	if server, ok := st.(*postgres.Store); ok {
-		warnings, _ := server.CheckStandbys(ctx) // a server that does not answer fails the start next
-		for _, w := range warnings {
-			log.WarnContext(ctx, w.Text().EN)
-		}
-	}
 }
 
 // newBackend gives the server the same copies and exports as `backup` and `audit export` write.

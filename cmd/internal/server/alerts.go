@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -73,7 +74,7 @@ var (
 // addSources adds the sources that need nothing but the backend.
 func (s *Server) addSources() {
 	s.watch(databaseFailure, func(ctx context.Context) ([]view.Alert, error) { return admin.Alerts(ctx, s.Engine) })
-	s.watch(attachmentsFailure, func(ctx context.Context) ([]view.Alert, error) { return nil, admin.CheckAttachments(ctx, s.Engine) })
+	s.watch(attachmentsFailure, s.checkAttachments)
 	s.watch(diskFailure, s.diskAlerts)
 	if s.backups.Folder != "" {
 		s.watch(diskFailure, func(context.Context) ([]view.Alert, error) { return []view.Alert{s.backups.alert(time.Now())}, nil })
@@ -146,6 +147,20 @@ func (s *Server) Alerts(ctx context.Context) (all []view.Alert) {
 
 // secondsLeft returns the time that an alert has left in whole seconds, which are negative exactly if it is due.
 func secondsLeft(a view.Alert) float64 { return math.Floor(a.Left.Seconds()) }
+
+// checkAttachments returns an error if the attachments cannot be used. On PostgreSQL it also leaves their mark, in case
+// they did not answer when the database's first server started. A fault of the database has an alert of its own.
+func (s *Server) checkAttachments(ctx context.Context) ([]view.Alert, error) {
+	err := admin.CheckAttachments(ctx, s.Engine)
+	if err == nil && s.backend.Postgres != nil && !s.isMarked {
+		err = admin.MarkAttachments(ctx, s.Engine, false)
+		s.isMarked = err == nil
+	}
+	if e, ok := errors.AsType[*engine.Error](err); ok && e.Noun != engine.NounDocument {
+		return nil, nil
+	}
+	return nil, err
+}
 
 // diskAlerts returns an alert for each of the backend's folders whose disk is nearly full. For a folder that is not
 // created yet, that is the disk of its parent.

@@ -18,6 +18,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Words that [Settings] accept in place of addresses.
@@ -76,6 +77,7 @@ type HTTPSListener struct {
 	site     string
 	root     []byte // nil if the certificate comes from an authority
 	config   *tls.Config
+	alerts   func(context.Context) ([]view.Alert, error) // about the certificate
 	accepted chan net.Conn
 	closed   context.Context
 }
@@ -122,11 +124,11 @@ func (l *HTTPSListener) configure(s *Settings, log *slog.Logger) error {
 	if err != nil {
 		return err
 	}
-	host, protocols := strings.ToLower(site.Hostname()), []string{"h2", "http/1.1"}
+	host := strings.ToLower(site.Hostname())
 	if s.ACME == "" {
 		own, err := openAuthority(s.Certificates, host, time.Now, log)
 		if err == nil {
-			l.root, l.config = own.root.Raw, &tls.Config{GetCertificate: own.certificate, NextProtos: protocols}
+			l.root, l.alerts, l.config = own.root.Raw, own.alerts, tlsConfig(own.certificate)
 		}
 		return err
 	}
@@ -134,7 +136,7 @@ func (l *HTTPSListener) configure(s *Settings, log *slog.Logger) error {
 	if s.ACME != letsEncrypt {
 		m.Client = &acme.Client{DirectoryURL: s.ACME}
 	}
-	l.config = m.TLSConfig()
+	l.config, l.alerts = m.TLSConfig(), acmeAlerts(m.Cache, host)
 	return nil
 }
 

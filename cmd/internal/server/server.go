@@ -7,6 +7,7 @@ package server
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"log/slog"
 	"net"
@@ -42,13 +43,14 @@ type Server struct {
 	// Log receives failures, without personal data.
 	Log *slog.Logger
 
-	certificate, key string
-	backend          Backend
-	backups          Backups
-	durations        *metrics.Set // of requests
-	totals           survey[*report.StoreTotals]
-	sources          []*alertSource
-	isServing        atomic.Bool // Run has been called, so that costly readings are shared between callers
+	certificate *certificateFiles // nil if Run serves plain HTTP
+	backend     Backend
+	backups     Backups
+	durations   *metrics.Set // of requests
+	totals      survey[*report.StoreTotals]
+	sources     []*alertSource
+	isMarked    bool        // see checkAttachments, whose calls never overlap
+	isServing   atomic.Bool // Run has been called, so that costly readings are shared between callers
 }
 
 // New returns a server with the API and the pages. Its feeds end when ctx does. It refuses an empty database that
@@ -68,7 +70,7 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 			return nil, err
 		}
 	}
-	s := &Server{Engine: b.Engine, Log: log, certificate: settings.Certificate, key: settings.Key, backend: b, durations: metrics.NewSet()}
+	s := &Server{Engine: b.Engine, Log: log, backend: b, durations: metrics.NewSet()}
 	s.backups = Backups{
 		Folder: settings.Backups, Engine: b.Engine, Log: log,
 		Write: func(ctx context.Context, file string) error { return b.Backup(ctx, file, backup.Options{}) },
@@ -79,9 +81,17 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 		s.addSources()
 		s.watch(databaseFailure, auth.Alerts)
 	}
+	if settings.Certificate != "" {
+		s.certificate = &certificateFiles{certificate: settings.Certificate, key: settings.Key}
+		if err := s.certificate.load(); err != nil {
+			return nil, err
+		}
+		s.watch(certificateFailure, s.certificate.alerts)
+	}
 	var root []byte
 	if settings.https != nil {
 		root = settings.https.root
+		s.watch(certificateFailure, settings.https.alerts)
 	}
 	var clock console.DemoClock
 	if b.DemoClock != nil {
@@ -134,6 +144,9 @@ func (s *Server) Run(ctx context.Context, l net.Listener) error {
 	s.isServing.Store(true)
 	web, manage := s.newHTTPServer(s.public()), s.newHTTPServer(s.management())
 	defer manage.Close()
+	if s.certificate != nil {
+		l = tls.NewListener(l, tlsConfig(s.certificate.get))
+	}
 	if s.HTTPS != nil {
 		s.HTTPS.guard(web)
 		defer s.HTTPS.Close()
@@ -152,20 +165,20 @@ func (s *Server) Run(ctx context.Context, l net.Listener) error {
 	}()
 	if s.Manage != nil {
 		go func() {
-			if err := serve(manage, s.Manage, "", ""); err != nil {
+			if err := serve(manage, s.Manage); err != nil {
 				s.Log.Error("health and metrics are no longer served", "error", err)
 			}
 		}()
 	}
 	if s.HTTPS != nil {
 		go func() {
-			if err := serve(web, s.HTTPS, "", ""); err != nil {
+			if err := serve(web, s.HTTPS); err != nil {
 				s.Log.Error("other machines are no longer served", "error", err)
 			}
 		}()
 	}
 	served := make(chan error, 1)
-	go func() { served <- serve(web, l, s.certificate, s.key) }()
+	go func() { served <- serve(web, l) }()
 
 	var err error
 	select {
@@ -193,15 +206,9 @@ func (s *Server) newHTTPServer(h http.Handler) *http.Server {
 }
 
 // serve serves until the server is shut down, which is not an error.
-func serve(s *http.Server, l net.Listener, certificate, key string) error {
-	var err error
-	if certificate != "" {
-		err = s.ServeTLS(l, certificate, key)
-	} else {
-		err = s.Serve(l)
+func serve(s *http.Server, l net.Listener) error {
+	if err := s.Serve(l); !errors.Is(err, http.ErrServerClosed) {
+		return err
 	}
-	if errors.Is(err, http.ErrServerClosed) {
-		return nil
-	}
-	return err
+	return nil
 }

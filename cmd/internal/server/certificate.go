@@ -1,0 +1,100 @@
+package server
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/crypto/acme/autocert"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// certificateNotice is how long before a certificate expires somebody must act. Automatic renewal comes earlier.
+const certificateNotice = 14 * 24 * time.Hour
+
+var certificateFailure = view.Alert{
+	What:   "certificate",
+	Cause:  i18n.T("Không đọc được chứng thư HTTPS, nên máy chủ vẫn dùng chứng thư cũ.", "The HTTPS certificate cannot be read, so the server goes on with the old one."),
+	Remedy: i18n.T("Người vận hành máy chủ kiểm tra các tệp chứng thư và khóa.", "The server's operator checks the files of the certificate and its key."),
+}
+
+// certificateAlert returns the alert about a certificate that must be replaced by some time before it expires.
+func certificateAlert(expires, replaceBy time.Time, remedy i18n.Text) []view.Alert {
+	return []view.Alert{{
+		What: "certificate", Left: time.Until(replaceBy), Remedy: remedy,
+		Cause: i18n.Textf("Chứng thư HTTPS của máy chủ chỉ dùng được đến %s.", "The server's HTTPS certificate is valid only until %s.", expires.Local().Format("02/01/2006")),
+	}}
+}
+
+// certificateFiles serves the certificate in a pair of PEM files, which may be replaced while the server runs.
+type certificateFiles struct {
+	certificate, key string
+	current          atomic.Pointer[tls.Certificate]
+}
+
+// load reads the files. After an error, as when only one of them has been replaced yet, the previous certificate stays.
+func (f *certificateFiles) load() error {
+	pair, err := tls.LoadX509KeyPair(f.certificate, f.key)
+	if err == nil {
+		f.current.Store(&pair)
+	}
+	return err
+}
+
+func (f *certificateFiles) get(*tls.ClientHelloInfo) (*tls.Certificate, error) {
+	return f.current.Load(), nil
+}
+
+// tlsConfig returns the configuration of a listener that asks get for its certificate at each handshake.
+func tlsConfig(get func(*tls.ClientHelloInfo) (*tls.Certificate, error)) *tls.Config {
+	return &tls.Config{GetCertificate: get, NextProtos: []string{"h2", "http/1.1"}}
+}
+
+// alerts reloads the files, and returns the alert about the certificate that is served afterwards. Any certificate of
+// its chain may be the first to expire.
+func (f *certificateFiles) alerts(context.Context) ([]view.Alert, error) {
+	err := f.load()
+	pair := f.current.Load()
+	expires := pair.Leaf.NotAfter
+	for _, der := range pair.Certificate[1:] {
+		if issuer, err := x509.ParseCertificate(der); err == nil && issuer.NotAfter.Before(expires) {
+			expires = issuer.NotAfter
+		}
+	}
+	return certificateAlert(expires, expires.Add(-certificateNotice), i18n.T(
+		"Người vận hành thay các tệp của --certificate và --key. Máy chủ nạp lại chúng trong vòng một phút, không cần khởi động lại.",
+		"The operator replaces the files of --certificate and --key. The server loads them within a minute, without a restart.")), err
+}
+
+// acmeAlerts returns the source of the alert about a host's certificate from an ACME authority. There is none before
+// the first visit.
+func acmeAlerts(cache autocert.Cache, host string) func(context.Context) ([]view.Alert, error) {
+	return func(ctx context.Context) ([]view.Alert, error) {
+		stored, err := cache.Get(ctx, host)
+		if errors.Is(err, autocert.ErrCacheMiss) {
+			return nil, nil
+		} else if err != nil {
+			return nil, err
+		}
+		pair, err := tls.X509KeyPair(stored, stored)
+		if err != nil {
+			return nil, err
+		}
+		return certificateAlert(pair.Leaf.NotAfter, pair.Leaf.NotAfter.Add(-certificateNotice), i18n.T(
+			"Chứng thư chưa tự gia hạn được. Người vận hành kiểm tra xem nơi cấp có gọi được cổng 443 của máy chủ không, rồi mở một trang.",
+			"It has not been renewed automatically. The operator checks that the authority can reach port 443 of the server, and then opens a page.")), nil
+	}
+}
+
+// alerts returns the alert about the root. It is due a month before a restart would replace the root, because every
+// desk must then install the new one.
+func (a *authority) alerts(context.Context) ([]view.Alert, error) {
+	return certificateAlert(a.root.NotAfter, a.root.NotAfter.Add(-leafLife).AddDate(0, -1, 0), i18n.T(
+		"Chọn một ngày vắng việc. Người vận hành xóa thư mục của --certificates và khởi động lại máy chủ; rồi mỗi máy cài chứng thư mới ở trang /trust.",
+		"Choose a quiet day. The operator deletes the folder of --certificates and restarts the server; each desk then installs the new certificate from /trust.")), nil
+}
