@@ -11,7 +11,7 @@
 #   ./test.sh citus    a coordinator and two workers where Citus is installed, or MOTCUA_TEST_CITUS_DSN
 #   ./test.sh bucket   papers in a bucket, on SeaweedFS: weed on the PATH, or installed with micromamba
 #   ./test.sh seals    10,000 rewrites of sealed history instead of 300 (MOTCUA_REWRITES)
-#   ./test.sh alerts   the rules for Prometheus, checked and tested by promtool
+#   ./test.sh alerts   the rules for Prometheus under promtool, also on a PostgreSQL that cannot write
 #   ./test.sh otel     the example for OpenTelemetry, which is a module of its own
 #   ./test.sh release  a release for this machine, with its archive, package and image
 #   ./test.sh install  go install of the checkout as a release, from a module proxy in a folder
@@ -314,6 +314,9 @@ alerts() {
   say "promtool"
   promtool check rules cmd/internal/server/alerts.yaml
   promtool test rules cmd/internal/server/alerts_test.yaml
+  postgres
+  say "a PostgreSQL that cannot write"
+  MOTCUA_TEST_ALERTS=1 go test -count=1 -parallel 4 -v -run '^TestStall' ./cmd/internal/server
 }
 
 # release builds a release in .cache, and starts the program of its archive, package and image.

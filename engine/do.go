@@ -111,8 +111,11 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 		return Result{}, err
 	}
 
+	limited, cancel := c.node.LimitCommand(ctx)
+	defer cancel()
+
 	// Load the case with its procedure, calendar and register.
-	tx, err := c.node.Load(ctx, r.target())
+	tx, err := c.node.Load(limited, r.target())
 	if err != nil {
 		return Result{}, c.requestError(ctx, r, err)
 	}
@@ -146,7 +149,7 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 			return Result{}, c.requestError(ctx, r, err)
 		}
 		tx.Decide(cmd)
-		if done, err = tx.Commit(ctx, r.private); err != nil {
+		if done, err = tx.Commit(limited, r.private); err != nil {
 			return Result{}, c.requestError(ctx, r, err)
 		}
 	}

@@ -16,6 +16,8 @@ import (
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
@@ -142,6 +144,10 @@ func TestCitusServesTheWardsBesideAWorkerThatIsDown(t *testing.T) {
 				}
 			}
 			answersWithinASecond(t, c, time.Millisecond, up[:2]...)
+			auth, err := access.New(c.Engine, access.Config{})
+			Must(t, err)
+			token, err := auth.Operator(i18n.EN).NewToken(t.Context(), down[len(down)-1], "an", time.Hour)
+			Must(t, err)
 			if how == "dead" {
 				Must(t, cluster.Workers[0].Crash())
 			} else {
@@ -150,6 +156,10 @@ func TestCitusServesTheWardsBesideAWorkerThatIsDown(t *testing.T) {
 			defer pileUp(t, c, down)()
 			answersWithinASecond(t, c, map[string]time.Duration{"dead": 5 * time.Second, "hung": 20 * time.Second}[how], up[:2]...) // 20 s outlasts any timeout
 
+			began := time.Now()
+			if _, err := auth.AuthenticateToken(t.Context(), token.Secret); !errors.Is(err, engine.ErrUnavailable) || time.Since(began) > time.Second {
+				t.Errorf("a request for a ward that is down ends after %s with %v", time.Since(began), err)
+			}
 			doc, err := report.For(c.Operator()).Overview(t.Context(), report.OverviewQuery{})
 			if h, healthErr := c.Health(t.Context()); err != nil || len(doc.Missing) != len(down) || doc.Cases == 0 || !slices.Equal(h.Missing, down) {
 				t.Errorf("%v are down; the overview lacks %v, and the loop %v: %v", down, doc.Missing, h.Missing, errors.Join(err, healthErr))

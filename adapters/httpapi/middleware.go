@@ -74,7 +74,9 @@ type statusWriter struct {
 }
 
 func (w *statusWriter) WriteHeader(status int) {
-	w.status = status
+	if w.status = status; status == http.StatusServiceUnavailable && w.Header().Get("Retry-After") == "" { // on pages too
+		w.Header().Set("Retry-After", "1")
+	}
 	rebaseHeader(w.Header(), w.base)
 	w.ResponseWriter.WriteHeader(status)
 }

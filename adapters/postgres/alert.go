@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -18,7 +20,12 @@ const (
 	vacuumGrace  = 30 * time.Minute
 )
 
+// passwordNotice is how long before the password of the database's role expires somebody must act.
+const passwordNotice = 14 * 24 * time.Hour
+
 const (
+	// standbyTimeout is how long a commit may wait for a standby before further writes are refused.
+	standbyTimeout = 5 * time.Second
 	// standbyMemory is how long a standby that has gone is missed.
 	standbyMemory = 24 * time.Hour
 	// probeInterval is how often a server with a synchronous standby gets a commit, and probeWait how long Alerts waits for it.
@@ -31,15 +38,20 @@ type watch struct {
 	mu                  sync.Mutex
 	firstSeen           map[string]time.Time // of the troubles that have no start time, by a key
 	probedAt, standbyAt time.Time
+
+	isStandbySilent atomic.Bool // as last seen; it needs no lock
 }
 
 // Alerts lists the troubles of the server that stop writes, endanger them or slow them down: a synchronous standby that
-// does not answer or is missing, a district that another session keeps locked, whatever blocks vacuum, and on Citus the
-// workers that do not answer or have unsafe settings. With an error it returns those that it has found so far.
+// does not answer or is missing, a district that another session keeps locked, a password that expires, whatever blocks
+// vacuum, and on Citus the workers that do not answer or have unsafe settings. With an error it returns those that it
+// has found so far.
 //
 // Call it every few seconds, because most troubles are timed from the first call that saw them. If commits wait for a
 // standby, it commits an empty message every ten seconds, about 100 bytes of WAL, so that an idle server finds out too.
-// It writes nothing else. On Citus it finds no locked district; the engine does, at the first write.
+// While that standby is silent, the store then refuses writes at once.
+//
+// Alerts writes nothing else. On Citus it finds no locked district; the engine does, at the first write.
 func (s *Store) Alerts(ctx context.Context) (all []view.Alert, err error) {
 	s.watch.mu.Lock()
 	defer s.watch.mu.Unlock()
@@ -98,6 +110,30 @@ func (s *Store) Alerts(ctx context.Context) (all []view.Alert, err error) {
 		addTimed(a, w.Name)
 	}
 	s.watch.firstSeen = seen
+	waits, err := askWorkers[standbyWait](ctx, s, sqlWorkerWait)
+	if err != nil {
+		return all, err
+	}
+	for _, w := range waits {
+		if waited := w.value.duration(); waited > 0 {
+			all = append(all, view.Alert{
+				What: "worker", Left: stallGrace - waited, Remedy: standbyRemedy, Err: errors.New(w.host),
+				Cause: i18n.T("Máy dự phòng đồng bộ của một máy thợ Citus không trả lời.", "The synchronous standby of a Citus worker does not answer."),
+			})
+		}
+	}
+
+	var passwordEnds []time.Time
+	if err := s.all(ctx, &passwordEnds, sqlPasswordEnd); err != nil {
+		return all, err
+	}
+	for _, end := range passwordEnds {
+		all = append(all, view.Alert{
+			What: "password", Left: end.Sub(now) - passwordNotice,
+			Cause:  i18n.Textf("Mật khẩu của máy chủ ở PostgreSQL chỉ dùng được đến %s.", "The server's password for PostgreSQL is valid only until %s.", end.Local().Format("02/01/2006")),
+			Remedy: i18n.T("Người vận hành gia hạn bằng alter role … valid until.", "The operator extends it with alter role … valid until."),
+		})
+	}
 
 	blockers, err := s.Health(ctx)
 	for _, b := range blockers {
@@ -117,17 +153,41 @@ func (s *Store) waitForStandby(ctx context.Context, v server, now time.Time) (ti
 	if !v.waitsForStandby {
 		return 0, nil
 	}
-	var seconds float64
-	if err := s.get(ctx, &seconds, sqlAsLogin+sqlStandbyWait); err != nil {
-		return 0, err
-	}
-	if seconds == 0 && now.Sub(s.watch.probedAt) >= probeInterval {
+	waited, err := s.readStandbyWait(ctx)
+	if err == nil && waited == 0 && now.Sub(s.watch.probedAt) >= probeInterval {
 		s.watch.probedAt = now
 		ctx, cancel := context.WithTimeout(ctx, probeWait)
 		defer cancel()
 		_, _ = call[string](ctx, s, sqlProbe) // if it waits, the next call sees that
 	}
-	return time.Duration(seconds * float64(time.Second)), nil
+	return waited, err
+}
+
+// standbyWait is the result of sqlStandbyWait. Its times are equal if no commit waits.
+type standbyWait struct{ Since, Now time.Time }
+
+func (w standbyWait) duration() time.Duration { return max(0, w.Now.Sub(w.Since)) }
+
+// readStandbyWait returns how long the oldest commit has waited for a standby, and notes whether that is too long.
+func (s *Store) readStandbyWait(ctx context.Context) (time.Duration, error) {
+	var w standbyWait
+	if err := s.get(ctx, &w, sqlAsLogin+sqlStandbyWait); err != nil {
+		return 0, err
+	}
+	s.watch.isStandbySilent.Store(w.duration() > standbyTimeout)
+	return w.duration(), nil
+}
+
+// checkStandby refuses a write while the standby is known to be silent. Each write that waits for it keeps a process of
+// the server, even after its connection is closed, so a province would soon leave none for reading.
+func (s *Store) checkStandby(ctx context.Context) error {
+	if !s.watch.isStandbySilent.Load() {
+		return nil
+	}
+	if waited, err := s.readStandbyWait(ctx); err != nil || waited <= standbyTimeout {
+		return err
+	}
+	return fmt.Errorf("%w: the synchronous standby does not answer", store.ErrUnavailable)
 }
 
 var (

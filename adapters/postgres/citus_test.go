@@ -175,7 +175,6 @@ func TestCitusSendsOneCommandToOneShard(t *testing.T) {
 		"Journal":          func() error { return firstError(s.Journal(ctx, d, id, 0)) },
 		"Log":              func() error { return firstError(s.Log(ctx, d, 0)) },
 		"Register":         func() error { return firstError(s.Register(ctx, d, 0)) },
-		"Command":          func() error { return failure(s.Command(ctx, d, first.Command())) },
 		"Due":              func() error { _, _, _, err := s.Due(ctx, d, store.PageKey{}, start, 5); return err },
 		"NextSweeps":       func() error { return failure(s.NextSweeps(ctx, []store.Sweep{{District: d}})) },
 		"Private":          func() error { return failure(s.Private(ctx, d, id)) },
@@ -197,6 +196,9 @@ func TestCitusSendsOneCommandToOneShard(t *testing.T) {
 		if commands := remoteCommands(t, c, reads[name]); len(commands) != 1 {
 			t.Errorf("%s takes %d remote commands: %.200q", name, len(commands), commands)
 		}
+	}
+	if commands := remoteCommands(t, c, func() error { return failure(s.Command(ctx, d, first.Command())) }); len(commands) != 2 {
+		t.Errorf("a repeated command is not one read and one write: %.200q", commands)
 	}
 	local := func() error {
 		_, _, err := s.Now(ctx)

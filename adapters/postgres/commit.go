@@ -62,6 +62,18 @@ func (s *Store) Commit(ctx context.Context, changes []store.Change) ([]store.Out
 	return outcomes, nil
 }
 
+// Command implements [store.Store]. The engine acknowledges a repeated command that it finds here, so the entry must
+// be as durable as a commit. PostgreSQL shows a commit that no standby has confirmed once its wait is cancelled or the
+// server restarts. So Command ends with a write that changes nothing, and which the standby confirms after the entry.
+func (s *Store) Command(ctx context.Context, district string, command uuid.UUID) (store.Record, error) {
+	first, err := s.Reader.Command(ctx, district, command)
+	if err == nil && !s.readOnly {
+		const nowhere = -1 // no cursor is there, so the call only locks the district
+		_, err = call[int](ctx, s, sqlSetCursor, sqlstore.DistrictID(district), "", nowhere, nowhere)
+	}
+	return first, err
+}
+
 // eachDistrict calls do for the changes of each district of a sorted batch, until it fails.
 func eachDistrict(ctx context.Context, batch []pending, do func(context.Context, []pending) error) error {
 	for len(batch) > 0 {

@@ -62,7 +62,9 @@ package postgres
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -165,7 +167,8 @@ func (s *Store) read(ctx context.Context, statement string, args []any, do func(
 	}
 	return translate(s.shares.onHost(ctx, statement, firstOf(args), func() error {
 		err := retry(ctx, do)
-		if err != nil && s.dropIdleIfLost(err) {
+		isWorkerHung := s.distributed && errors.Is(err, os.ErrDeadlineExceeded) // a second attempt would hang as long
+		if err != nil && s.dropIdleIfLost(err) && !isWorkerHung {
 			err = retry(ctx, do)
 		}
 		return err
@@ -182,6 +185,9 @@ func (s *Store) write(ctx context.Context, district any, do func(context.Context
 		return store.ErrReadOnly
 	}
 	if err := s.checkUsable(ctx); err != nil {
+		return err
+	}
+	if err := s.checkStandby(ctx); err != nil {
 		return err
 	}
 	run := func() error {

@@ -28,6 +28,7 @@ const (
 //
 //   - a district has two connections for its writes;
 //   - all districts whose last write gave up on a lock have a quarter of the pool together;
+//   - the writes of all districts leave an eighth of the pool to reads, because a silent standby stops them all;
 //   - on Citus each worker has an equal part, and so have the statements that ask all workers.
 //
 // The zero value limits nothing. It is safe for concurrent use.
@@ -57,6 +58,7 @@ type shareKind uint8
 const (
 	ofWriters shareKind = iota
 	ofLocked
+	ofAllWriters
 	ofHost
 	ofAllHosts
 )
@@ -177,7 +179,12 @@ func (s *shares) write(ctx context.Context, district any, run func() error) erro
 		defer release()
 	}
 	return s.onHost(ctx, "", id, func() error {
-		err := run()
+		_, release, err := s.take(ctx, shareKey{kind: ofAllWriters}, s.pool-s.pool/8)
+		if err != nil {
+			return err
+		}
+		defer release()
+		err = run()
 		writers.isLocked.Store(pq.As(err, "55P03") != nil)
 		return err
 	})

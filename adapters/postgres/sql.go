@@ -58,8 +58,9 @@ const (
 	sqlWall   = `select clock_timestamp()`
 	// Only the role that logged in may see what its sessions wait for. This prefix switches to it for one call.
 	sqlAsLogin     = `set local role none; `
-	sqlStandbyWait = `select coalesce(extract(epoch from clock_timestamp() - min(query_start)), 0)::float8
+	sqlStandbyWait = `select coalesce(min(query_start), statement_timestamp()) as since, statement_timestamp() as now
 		from pg_stat_activity where wait_event = 'SyncRep'`
+	sqlPasswordEnd = `select rolvaliduntil from pg_roles where rolname = session_user and isfinite(rolvaliduntil)`
 	// A commit waits for a standby only if it has written to the WAL. This one takes no lock, and leaves no row.
 	sqlProbe = `select pg_logical_emit_message(true, 'motcua', '')::text`
 	// A row's xmax is the transaction that has locked it, for as long as that holds a lock on its own id.
@@ -234,5 +235,6 @@ const (
 	sqlWorkers      = `select nodename, nodeport from pg_dist_node where noderole = 'primary' and isactive and groupid <> 0 order by nodename, nodeport`
 	sqlAskWorker    = `select success, result from master_run_on_worker(array[$1::text], array[$2::integer], array[$3::text], false)`
 	sqlWorkerFacts  = `select json_object_agg(name, value) from (` + sqlFacts + ` union all ` + sqlServer + `) f (name, value)`
+	sqlWorkerWait   = `select row_to_json(w) from (` + sqlStandbyWait + `) w`
 	sqlWorkerHealth = `select json_agg(h) from (` + sqlHealth + `) h (what, since, holds, now, seen)`
 )

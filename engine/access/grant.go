@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -179,6 +180,9 @@ func (a *Access) authenticate(ctx context.Context, table kv.Table, secret string
 		return grant{}, errUnauthenticated()
 	}
 	district, _, _ := strings.Cut(secret, ".")
+	if err := a.host.Node.CheckAnswering(district); err != nil {
+		return grant{}, tenant.Wrap(err)
+	}
 	g, err := a.loadGrant(ctx, table, district, hash(secret))
 	if err != nil {
 		return grant{}, err
@@ -248,13 +252,20 @@ func (a *Access) AuthenticateSession(ctx context.Context, secret string) (engine
 	now, err := a.engine.Now(ctx)
 	if err == nil && now.Sub(seen.Created) > a.config.Idle/8 { // avoid a write on every request
 		// Activity is a separate item, so that a write racing with a sign-out cannot revive the session.
-		_, err = a.saveGrant(ctx, kv.Seen, seen, a.config.Idle)
+		brief, cancel := context.WithTimeout(ctx, activityTimeout)
+		defer cancel()
+		if _, err = a.saveGrant(brief, kv.Seen, seen, a.config.Idle); errors.Is(err, engine.ErrUnavailable) {
+			err = nil // pages can be read while nothing can be written; the next request tries again
+		}
 	}
 	if err != nil {
 		return engine.Identity{}, err
 	}
 	return who, nil
 }
+
+// activityTimeout is how long a request waits for the record of its session's activity.
+const activityTimeout = time.Second
 
 // PeekSession is AuthenticateSession for requests that a page sends by itself. It does not
 // postpone the idle timeout.

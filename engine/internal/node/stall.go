@@ -109,6 +109,31 @@ func (n *Node) Stalls() []Stall {
 	return slices.Collect(maps.Values(n.stalls.current))
 }
 
+// commandTimeout is how long a command may wait for a database server, including the wait behind other commands for the
+// same case. It is less than the ten seconds after which many HTTP clients give up.
+const commandTimeout = 8 * time.Second
+
+// LimitCommand returns a context that ends when a command has waited too long for a database server. Its outcome is
+// then unknown. A store in this process limits its own waits.
+func (n *Node) LimitCommand(ctx context.Context) (context.Context, context.CancelFunc) {
+	if _, isServer := n.Store.(store.WallClock); !isServer {
+		return ctx, func() {}
+	}
+	return context.WithTimeout(ctx, commandTimeout)
+}
+
+// CheckAnswering returns a *MissingError if a district is on a machine of its own that has stopped answering the
+// running node. It asks no store. A request that goes on regardless would wait for the store's timeouts.
+func (n *Node) CheckAnswering(district string) error {
+	n.stalls.mu.Lock()
+	s, ok := n.stalls.current[stallKey{work: Reading, district: district}]
+	n.stalls.mu.Unlock()
+	if ok && s.Last.Sub(s.Since) >= patience && n.IsRunning() && n.Directory.hasHost(district) {
+		return &MissingError{[]string{district}, errSilent}
+	}
+	return nil
+}
+
 // A full disk is probed once in every spaceProbeInterval, with a write of spaceProbeBytes.
 const (
 	spaceProbeInterval = 10 * time.Second

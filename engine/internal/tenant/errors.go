@@ -46,6 +46,9 @@ func Wrap(err error) error {
 	case errors.Is(err, store.ErrFull):
 		return errs.New(errs.ErrConflict, "đã dùng hết số hồ sơ của ngày hôm nay", "today's case numbers are used up").
 			WithHint("tiếp nhận vào ngày mai", "open the case tomorrow").WithCause(err)
+	case errors.Is(err, store.ErrNoSpace):
+		return errs.New(errs.ErrUnavailable, "ổ đĩa của cơ sở dữ liệu đã đầy", "the database's disk is full").
+			WithHint("báo người vận hành, rồi gửi lại đúng lệnh ấy với cùng mã", "tell the operator, and then send the same command again with the same id").WithCause(err)
 	case errors.Is(err, store.ErrNotVirtual):
 		return NotVirtualError()
 	case errors.Is(err, store.ErrInvalid):

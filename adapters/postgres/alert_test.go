@@ -1,0 +1,64 @@
+package postgres
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/jmoiron/sqlx"
+
+	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// The whole way from each stall to Prometheus is tested in cmd/internal/server, under ./test.sh alerts.
+func TestAlertsNeedNoRequest(t *testing.T) {
+	cluster := pgtest.OwnCluster(t)
+	db := sqlx.MustOpen("postgres", cluster.Address("postgres"))
+	defer db.Close()
+	db.MustExec(`create role motcua login; create role motcua_app; grant motcua_app to motcua; grant create on database postgres to motcua`)
+	s := connectTo(t, strings.Replace(cluster.Address("postgres"), "postgres@", "motcua@", 1), false)
+	enrol(t, s, "d1", "d2")
+	first := opening("d2")
+	win(t, s, first)
+	var ahead time.Duration
+	s.wall = func() time.Time { return time.Now().Add(ahead) }
+	want := func(kinds ...string) (all []view.Alert) {
+		t.Helper()
+		all, err := s.Alerts(ctx)
+		if !slices.EqualFunc(all, kinds, func(a view.Alert, kind string) bool { return a.What == kind }) || err != nil {
+			t.Fatalf("want %q, got %+v, %v", kinds, all, err)
+		}
+		return all
+	}
+	want()
+
+	holder := db.MustBegin()
+	holder.MustExec(`select from motcua.district where name = 'd1' for update`)
+	early := want("write_lock")[0]
+	ahead += 30 * time.Second
+	if late := want("write_lock")[0]; early.IsDue() || !late.IsDue() || late.District != "d1" {
+		t.Errorf("a lock gives %+v, and half a minute later %+v", early, late)
+	}
+	must(t, holder.Rollback())
+
+	db.MustExec(`do $$ begin execute format('alter role motcua valid until %L', now() + interval '3 days'); end $$`)
+	if a := want("password")[0]; !a.IsDue() {
+		t.Errorf("a password with three days left gives %+v", a)
+	}
+	db.MustExec(`alter role motcua valid until 'infinity'`)
+
+	db.MustExec(`alter system set synchronous_standby_names = '*'`)
+	must(t, errors.Join(cluster.Stop(), cluster.Start())) // so that every session has the setting
+	want()                                                // this call starts the probe
+	time.Sleep(200 * time.Millisecond)
+	want("write_standby")
+	brief, cancel := context.WithTimeout(ctx, 300*time.Millisecond)
+	defer cancel()
+	if _, err := s.Command(brief, "d2", first.Command()); !errors.Is(err, context.DeadlineExceeded) {
+		t.Errorf("a repeated command is found with %v, although no standby confirms it", err)
+	}
+}

@@ -1,0 +1,96 @@
+package admin_test
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/procedures"
+)
+
+// stalledStore fails its commits and writes of items with the error that it holds, if any.
+type stalledStore struct {
+	*memory.Store
+	failure atomic.Pointer[error]
+}
+
+func (s *stalledStore) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
+	if err := s.failure.Load(); err != nil {
+		return nil, *err
+	}
+	return s.Store.Commit(ctx, changes)
+}
+
+func (s *stalledStore) PutItems(ctx context.Context, district string, items []store.Item) error {
+	if err := s.failure.Load(); err != nil {
+		return *err
+	}
+	return s.Store.PutItems(ctx, district, items)
+}
+
+func TestFailingWritesAreReportedWithTheirCause(t *testing.T) {
+	for _, c := range []struct {
+		failure                      error
+		atOnce, repeated, unrepeated string
+	}{
+		{store.ErrUnavailable, "", "write ward", ""},
+		{store.ErrLocked, "", "write_lock ward", ""},
+		{store.ErrNoSpace, "write_disk ", "write_disk ", "write_disk "},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := &stalledStore{Store: memory.New(memory.Config{})}
+			city := OpenCity(t, engine.Config{Store: s, Procedures: ProcedureFile, Calendars: procedures.Calendar, Skew: -1})
+			city.Load(Police)
+			city.Load(Ward)
+			defer StartRun(t, city.Engine)()
+			fail := func() {
+				t.Helper()
+				o := PermitOpening("")
+				o.At = time.Time{}
+				if _, err := city.Within("ward").OpenCase(t.Context(), o); !errors.Is(err, engine.ErrUnavailable) {
+					t.Fatalf("%v: the opening ends with %v", c.failure, err)
+				}
+			}
+			want := func(when, wanted string) {
+				t.Helper()
+				all, err := admin.Alerts(t.Context(), city.Engine)
+				Must(t, err)
+				var due []string
+				for _, a := range all {
+					if a.IsDue() && strings.HasPrefix(a.What, "write") {
+						due = append(due, a.What+" "+a.District)
+					}
+				}
+				if slices.Sort(due); strings.Join(due, ", ") != wanted {
+					t.Errorf("%v, %s: %q are due, want %q", c.failure, when, due, wanted)
+				}
+			}
+			s.failure.Store(&c.failure)
+			fail()
+			want("at once", c.atOnce)
+			time.Sleep(30 * time.Second)
+			fail()
+			want("after half a minute", c.repeated)
+			time.Sleep(3 * time.Minute)
+			want("when nobody tries any more", c.unrepeated)
+
+			fail()
+			time.Sleep(30 * time.Second)
+			fail()
+			s.failure.Store(nil)
+			city.OpenNow()
+			time.Sleep(11 * time.Second)
+			want("when writes succeed again", "")
+		})
+	}
+}
