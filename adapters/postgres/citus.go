@@ -15,11 +15,13 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// undistributed is a table or function of districts that Citus does not know as one.
+// undistributed is a table of districts, or a function, that Citus has not put on the workers as it should be.
 type undistributed struct {
 	Name    string
 	First   bool // the table district, with which all others are colocated
 	IsTable bool `db:"is_table"`
+	// IsOfDistrict is false for a function that each server runs by itself, such as the one that reports its settings.
+	IsOfDistrict bool `db:"of_district"`
 }
 
 // notDistributed is the warning about a database that has Citus and does not use it.
@@ -87,6 +89,9 @@ func distributeAll(ctx context.Context, db *sqlx.DB, tables bool) error {
 			_, err = t.ExecContext(ctx, statement, args...)
 		}
 	}
+	if !tables {
+		run(sqlSkipBodyChecks)
+	}
 	for _, o := range rest {
 		switch {
 		case o.IsTable != tables:
@@ -97,6 +102,8 @@ func distributeAll(ctx context.Context, db *sqlx.DB, tables bool) error {
 		case o.IsTable:
 			run(sqlDistributeTable, o.Name, "motcua.district")
 			run(sqlDropLocalRows, o.Name)
+		case !o.IsOfDistrict:
+			run(sqlCopyFunction, o.Name)
 		default:
 			run(fmt.Sprintf(sqlPlanEachTime, o.Name))
 			run(sqlDistributeFunction, o.Name)
@@ -104,6 +111,12 @@ func distributeAll(ctx context.Context, db *sqlx.DB, tables bool) error {
 		if err != nil {
 			return fmt.Errorf("distribute %s: %w", o.Name, err)
 		}
+	}
+	if !tables {
+		run(sqlRevokeFunctions)
+	}
+	if err != nil {
+		return err
 	}
 	return t.Commit()
 }

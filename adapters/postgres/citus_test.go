@@ -3,11 +3,13 @@ package postgres
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"iter"
 	"maps"
 	"regexp"
 	"slices"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"github.com/google/uuid"
@@ -96,6 +98,94 @@ func TestCitusDistributesADatabaseThatHasCases(t *testing.T) {
 		}
 	}
 	must(t, s.Check(ctx))
+}
+
+// sqlCitusCatalogue describes all that a server of a cluster has of the schema.
+const sqlCitusCatalogue = `
+	select concat_ws(' ', 'schema', nspowner::regrole, (select array_agg(a::text order by a::text) from unnest(nspacl) a))
+	from pg_namespace where nspname = 'motcua'
+	union all
+	select concat_ws(' ', oid::regprocedure, proowner::regrole, prosecdef, proconfig, md5(prosrc),
+		(select array_agg(a::text order by a::text) from unnest(proacl) a))
+	from pg_proc where pronamespace = 'motcua'::regnamespace
+	union all
+	select concat_ws(' ', oid::regclass, relowner::regrole, reloptions, (select array_agg(a::text order by a::text) from unnest(relacl) a),
+		(select concat(partmethod, repmodel) from pg_dist_partition where logicalrelid = oid))
+	from pg_class where relnamespace = 'motcua'::regnamespace and relname !~ '_[0-9]+$'
+	union all
+	select concat_ws(' ', 'distributed', pg_describe_object(classid, objid, objsubid), distribution_argument_index)
+	from pg_catalog.pg_dist_object where pg_describe_object(classid, objid, objsubid) like '%motcua%'
+	order by 1`
+
+// catalogues describes the schema on each server of a cluster.
+func catalogues(t *testing.T, c *pgtest.Citus) (all []string) {
+	for i, server := range append([]*pgtest.Cluster{c.Coordinator}, c.Workers...) {
+		db := sqlx.MustOpen("postgres", server.Address("motcua"))
+		var lines []string
+		must(t, errors.Join(db.Select(&lines, sqlCitusCatalogue), db.Close()))
+		for _, line := range lines {
+			all = append(all, fmt.Sprint("server ", i, ": ", line))
+		}
+	}
+	return all
+}
+
+// convertAsFirstRelease does to a plain database what release 0.1.0 did when it found Citus.
+func convertAsFirstRelease(t *testing.T, owner string) {
+	db := sqlx.MustOpen("postgres", owner)
+	defer db.Close()
+	must(t, distributeAll(ctx, db, true))
+	var functions []string
+	must(t, db.Select(&functions, `select oid::regprocedure::text from pg_proc where pronamespace = 'motcua'::regnamespace and proargnames[1] = 'a_district'`))
+	for _, f := range functions {
+		db.MustExec(fmt.Sprintf(sqlPlanEachTime, f))
+		db.MustExec(sqlDistributeFunction, f)
+	}
+}
+
+func TestCitusThatCameLaterIsTheSame(t *testing.T) {
+	fresh := pgtest.OwnCitus(t)
+	must(t, try(Config{URL: fresh.Address("motcua"), Mode: Migrate}))
+	want := catalogues(t, fresh)
+	firstRelease := fstest.MapFS{}
+	for _, name := range []string{"migration/00001_schema.sql", "migration/00002_function.sql"} {
+		text, err := migrations.ReadFile(name)
+		must(t, err)
+		firstRelease[name] = &fstest.MapFile{Data: text}
+	}
+	for name, schema := range map[string]fs.FS{"now": migrations, "by 0.1.0": firstRelease} {
+		t.Run("converted "+name, func(t *testing.T) {
+			c := pgtest.OwnCitusServers(t)
+			owner := c.Address("motcua")
+			must(t, migrate(ctx, Config{URL: owner, migrations: sqlstore.Migrations{FS: schema}}))
+			must(t, c.Join())
+			if name != "now" {
+				convertAsFirstRelease(t, owner)
+				if err := try(Config{URL: c.Address("motcua_node")}); !errors.Is(err, store.ErrOlder) {
+					t.Errorf("a node that cannot check the workers opens with %v, and does not ask for a migration", err)
+				}
+			}
+			must(t, try(Config{URL: owner, Mode: Migrate}))
+			got := catalogues(t, c)
+			for _, line := range slices.Concat(want, got) {
+				if isWanted := slices.Contains(want, line); isWanted != slices.Contains(got, line) {
+					t.Errorf("in a database that began with Citus: %t; here: %t; %s", isWanted, !isWanted, line)
+				}
+			}
+			s := connectTo(t, c.Address("motcua_node"), false)
+			enrol(t, s, "d1")
+			win(t, s, opening("d1"))
+			if alerts, err := s.Alerts(ctx); err != nil || len(alerts) > 0 {
+				t.Errorf("a fit cluster has the alerts %+v, %v", alerts, err)
+			}
+			w := c.Workers[0]
+			must(t, errors.Join(pgtest.Exec(w.Address("postgres"), "alter system set fsync = off"), w.Stop(), w.Start()))
+			refusal(t, Config{URL: c.Address("motcua_node")}, w.Host()+" fsync", "off")
+			if alerts, err := s.Alerts(ctx); err != nil || len(alerts) != 1 || alerts[0].What != "worker" {
+				t.Errorf("an unsafe worker raises the alerts %+v, %v", alerts, err)
+			}
+		})
+	}
 }
 
 func TestCitusTakesAnUpgrade(t *testing.T) {

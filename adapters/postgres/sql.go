@@ -202,20 +202,30 @@ const (
 // The statements that only a server with Citus gets.
 const (
 	sqlHasCitus = `select exists (select from pg_extension where extname = 'citus')`
-	// The tables and functions of districts that are not distributed yet, the table district first.
-	sqlUndistributed = `select c.oid::regclass::text as name, c.relname = 'district' as first, true as is_table
+	// The tables of districts that are not distributed yet, the table district first; then their functions; and then
+	// the other functions that the workers lack, which are those made before the database had Citus.
+	sqlUndistributed = `select c.oid::regclass::text as name, c.relname = 'district' as first, true as is_table, true as of_district
 		from pg_class c join pg_attribute a on a.attrelid = c.oid and a.attname = 'district_id'
 		where c.relnamespace = 'motcua'::regnamespace and c.relkind = 'r' and c.oid not in (select logicalrelid from pg_dist_partition where partmethod = 'h')
 		union all
-		select p.oid::regprocedure::text, false, false from pg_proc p
+		select p.oid::regprocedure::text, false, false, true from pg_proc p
 		where p.pronamespace = 'motcua'::regnamespace and p.proargnames[1] = 'a_district' and not (
 			'plan_cache_mode=force_custom_plan' = any (p.proconfig) and p.oid in (
 				select objid from pg_catalog.pg_dist_object where classid = 'pg_proc'::regclass and distribution_argument_index is not null))
+		union all
+		select p.oid::regprocedure::text, false, false, false from pg_proc p
+		where p.pronamespace = 'motcua'::regnamespace and p.proargnames[1] is distinct from 'a_district'
+			and p.oid not in (select objid from pg_catalog.pg_dist_object where classid = 'pg_proc'::regclass)
 		order by first desc, is_table desc, name`
 	sqlLockDistribution   = `select size from motcua.catalogue for update`
 	sqlDistributeTable    = `select create_distributed_table($1, 'district_id', colocate_with => $2)`
 	sqlDropLocalRows      = `select truncate_local_data_after_distributing_table($1)`
 	sqlDistributeFunction = `select create_distributed_function($1::text::regprocedure, 'a_district', colocate_with => 'motcua.district')`
+	sqlCopyFunction       = `select create_distributed_function($1::text::regprocedure)`
+	// A worker would refuse a function that names a table which only the coordinator has.
+	sqlSkipBodyChecks = `set local citus.propagate_set_commands = 'local'; set local check_function_bodies = off`
+	// Citus copies a function's grants, but leaves it executable by everybody.
+	sqlRevokeFunctions = `revoke all on all functions in schema motcua from public`
 	// With a generic plan Citus 13.2 keeps some 40 KB for each statement that a function runs on a
 	// worker, until the connection ends. The format argument is the function.
 	sqlPlanEachTime  = `alter function %s set plan_cache_mode = force_custom_plan`

@@ -54,6 +54,16 @@ var citusSettings = []string{
 // It skips the test under -short, and unless [EnvCitus] is set.
 func OwnCitus(t testing.TB, settings ...string) *Citus {
 	t.Helper()
+	c := OwnCitusServers(t, settings...)
+	if err := c.Join(); err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+// OwnCitusServers is [OwnCitus] without the extension. Until [Citus.Join], the coordinator has a plain database.
+func OwnCitusServers(t testing.TB, settings ...string) *Citus {
+	t.Helper()
 	skipIfShort(t)
 	if os.Getenv(EnvCitus) == "" {
 		t.Skipf("SKIPPED: this test starts servers with Citus; install the extension and set %s=1", EnvCitus)
@@ -71,20 +81,19 @@ func OwnCitus(t testing.TB, settings ...string) *Citus {
 		})
 	}
 	wg.Wait()
-	c := &Citus{Coordinator: servers[0], Workers: servers[1:]}
-	err := errors.Join(errs...)
-	if err == nil {
-		err = c.Exec(`select citus_set_coordinator_host('127.0.0.1', $1)`, c.Coordinator.port)
-	}
-	for _, w := range c.Workers {
-		if err == nil {
-			err = c.Exec(`select citus_add_node('127.0.0.1', $1)`, w.port)
-		}
-	}
-	if err != nil {
+	if err := errors.Join(errs...); err != nil {
 		t.Fatal(err)
 	}
-	return c
+	return &Citus{Coordinator: servers[0], Workers: servers[1:]}
+}
+
+// Join creates the extension on all servers, and adds the workers to the coordinator.
+func (c *Citus) Join() error {
+	err := errors.Join(c.Exec(`create extension citus`), c.Exec(`select citus_set_coordinator_host('127.0.0.1', $1)`, c.Coordinator.port))
+	for _, w := range c.Workers {
+		err = errors.Join(err, Exec(w.Address("motcua"), `create extension citus`), c.Exec(`select citus_add_node('127.0.0.1', $1)`, w.port))
+	}
+	return err
 }
 
 // setUpForCitus does what every server needs before it joins the others.
@@ -93,7 +102,6 @@ func setUpForCitus(c *Cluster) error {
 		Exec(c.Address("postgres"), `create role motcua login; create role motcua_app login; grant motcua_app to motcua;
 			create role motcua_node login in role motcua_app`),
 		Exec(c.Address("postgres"), `create database motcua owner motcua`),
-		Exec(c.Address("motcua"), `create extension citus`),
 		Exec(c.Address("postgres"), `alter role motcua_node set citus.log_remote_commands = on;
 			alter role motcua_node set log_min_messages = notice; alter role motcua_node set client_min_messages = warning`))
 }
