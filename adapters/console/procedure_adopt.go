@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"maps"
@@ -31,7 +32,7 @@ type adoptPage struct {
 	Refusals    []wardRefusal
 	Refusing    int
 	Outcome     []string
-	// Previewed stands for the answers that Outcome is about. It is "" if they cannot be confirmed.
+	// Previewed stands for the answers and the versions that Outcome is about. It is "" if they cannot be confirmed.
 	Previewed string
 	IsDone    bool
 }
@@ -103,21 +104,32 @@ func (req *request) rollOut(p *adoptPage, form *inputs) error {
 	if err != nil {
 		return err
 	}
-	if p.Previewed = fmt.Sprint(a.On, a.Districts, a.Roles); form.posted.Get("sure") == p.Previewed {
+	if p.Previewed = previewDigest(&a, &doc); form.posted.Get("sure") == p.Previewed {
 		a.DryRun = false
 		if doc, err = admin.For(client).Adopt(req.ctx(), a); err != nil {
 			return err
 		}
 		p.IsDone = true
 	} else if form.posted.Has("sure") {
-		p.Notice = &banner{Text: req.say("Lựa chọn đã khác lúc xem trước, nên chưa ghi gì. Hãy xem lại rồi xác nhận.",
-			"The answers are not those of the preview, so nothing was recorded. Check them and confirm.")}
+		p.Notice = &banner{Text: req.say("Lựa chọn hoặc phiên bản đang áp dụng đã khác lúc xem trước, nên chưa ghi gì. Hãy xem lại rồi xác nhận.",
+			"The answers or the versions in force are not those of the preview, so nothing was recorded. Check them and confirm.")}
 	}
 	for line := range strings.Lines(render.Text(doc, req.lang)) {
 		p.Outcome = append(p.Outcome, view.Capitalise(strings.TrimSpace(line)))
 	}
 	p.Outcome = p.Outcome[1:] // the first line names the version
 	return nil
+}
+
+// previewDigest identifies the answers and the change of version in each ward, so that a confirmation does not undo an
+// adoption that somebody made after the preview.
+func previewDigest(a *admin.Adoption, preview *view.Rollout) string {
+	h := sha256.New()
+	fmt.Fprintln(h, a.On, a.Districts, a.Roles)
+	for _, d := range preview.Districts {
+		fmt.Fprintln(h, d.District, d.From, d.To)
+	}
+	return fmt.Sprintf("%x", h.Sum(nil))
 }
 
 // askWards asks where. With ?rest, the wards that run other procedures but not this version are ticked at first.

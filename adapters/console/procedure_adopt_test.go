@@ -204,3 +204,16 @@ func TestPagesBuildOnTheVersionInForce(t *testing.T) {
 		t.Error(page.text)
 	}
 }
+
+func TestAnOldPreviewUndoesNoLaterAdoption(t *testing.T) {
+	const page = "/procedures/permit/adopt?version=2"
+	p := newProvince(t, 1)
+	for _, version := range []string{"version: 2", "version: 3"} {
+		_, err := admin.For(p.Operator()).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", version, 1))})
+		p.check(err)
+	}
+	form := url.Values{"sure": {confirmation.FindStringSubmatch(p.post(jurist, page, url.Values{}).text)[1]}}
+	_, err := admin.For(p.Operator()).Adopt(t.Context(), admin.Adoption{Procedure: "permit", Version: 3})
+	p.check(err)
+	p.expect(p.post(jurist, page, form), http.StatusOK, "khác lúc xem trước, nên chưa ghi gì")
+}

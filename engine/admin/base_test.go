@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 type edit = func(*organisation.File)
@@ -120,6 +121,33 @@ func TestTheLaterAuthorIsToldOfAScheduledFile(t *testing.T) {
 			if got := strings.Join(l.Warnings, "\n"); err != nil || !strings.Contains(got, x.want) || x.want == "" && got != "" {
 				t.Errorf("%+v: want %q: %q, %v", o, x.want, got, err)
 			}
+		}
+	}
+}
+
+func TestStaffWithABaseUndoesNoDeparture(t *testing.T) {
+	c := wardWithHistory(t)
+	f := source.District("", []byte(editedFile(c, withPhone("115")))).File
+	c.Load(editedFile(c, leaving("binh")))
+	Must(t, ErrOf(admin.For(c.Client).SetStaff(t.Context(), admin.Staff{Units: f.Units, Base: f.Base})))
+	if got := content(c); strings.Contains(got, "binh") || !strings.Contains(got, "115") {
+		t.Error(got)
+	}
+}
+
+func TestAnAdoptionIsToldOfAScheduledDeparture(t *testing.T) {
+	p := virtualProvince(t)
+	p.publish(letterFile(4, "chair"))
+	ready := func(ward string) string {
+		return edited(commune(ward), "chi: [boss]", "chi: [boss], dung: [chair]", "roles: {", "roles: {chair: desk, ")
+	}
+	for ward, planned := range map[string]string{"a": commune("a"), "b": edited(ready("b"), "chi:", "cam:")} {
+		p.Load(ready(ward))
+		Must(t, ErrOf(p.TryLoad(planned, admin.LoadOptions{On: dayAfter(3)})))
+		doc, err := admin.For(p.In(i18n.EN)).Adopt(t.Context(), admin.Adoption{Procedure: "letter", Version: 4, Districts: []string{ward}, DryRun: true})
+		Must(t, err)
+		if got := fmt.Sprint(doc.Districts[0].Warnings); strings.Contains(got, "no longer fits") != (ward == "a") {
+			t.Errorf("%s: %s", ward, got)
 		}
 	}
 }

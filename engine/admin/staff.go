@@ -24,6 +24,9 @@ type Staff struct {
 	Roles []organisation.Binding
 	// Leave is all leave, past and future. Leave that is left out is removed.
 	Leave []organisation.Leave
+	// Base is the Base of the [Client.DistrictFile] from which the other fields were made. Only their differences from
+	// that file are then applied. If Base is empty, they replace the current staff, whoever has changed it.
+	Base string
 }
 
 // SetStaff replaces the units, roles and leave of the client's district, and keeps its calendar and procedures. It
@@ -43,13 +46,13 @@ func (c Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, err
 			return doc, &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Textf("%s: %v", "%s: %v", fault.Path, fault.Text)}
 		}
 	}
-	err = tenant.RetryConflicts(func() error {
+	set := func() error {
 		current, err := c.DistrictFile(ctx)
 		if err != nil {
 			return err
 		}
 		f := source.District("", []byte(current.File)).File
-		f.Units, f.Leave = withTitles(s.Units, f), s.Leave
+		f.Units, f.Leave, f.Base = withTitles(s.Units, f), s.Leave, cmp.Or(s.Base, f.Base)
 		if len(s.Roles) > 0 {
 			f.Roles = s.Roles
 		}
@@ -57,7 +60,12 @@ func (c Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, err
 			KeepsRules: true, Amend: func(f *source.DistrictFile) { f.AllowsVacancies = true },
 		})
 		return err
-	})
+	}
+	if s.Base == "" {
+		err = tenant.RetryConflicts(set)
+	} else { // the conflict is for the caller to resolve
+		err = set()
+	}
 	return doc, err
 }
 

@@ -25,6 +25,7 @@ type target struct {
 	state        *register.State
 	last         organisation.Adoption // its latest recorded adoption, or zero
 	scheduled    []tenant.Plan         // its planned adoptions of the procedure, the earliest first
+	files        []tenant.Plan         // its scheduled district files, the earliest first
 	notBefore    calendar.Date         // when it was scheduled to start the procedure, or 0
 	replaced     []tenant.Plan         // the plans that the call cancels or replaces
 	on           calendar.Date         // 0 for now
@@ -59,6 +60,9 @@ func (r *rollout) readTarget(ctx context.Context, district string) (*target, err
 		plans, err := r.Plans(ctx, log)
 		if err != nil {
 			return nil, tenant.Wrap(err)
+		}
+		if log == district {
+			t.files = slices.DeleteFunc(slices.Clone(plans), func(p tenant.Plan) bool { return p.Adoption != nil })
 		}
 		t.scheduled = append(t.scheduled, slices.DeleteFunc(plans, func(p tenant.Plan) bool { return p.Adoption == nil || p.Adoption.Procedure != r.Procedure })...)
 	}
@@ -142,9 +146,10 @@ func (r *rollout) checkTarget(ctx context.Context, t *target) (err error) {
 		isSame, err = r.checkCalendar(ctx, t)
 	} else if t.To != 0 && !isSame {
 		err = r.findObstacles(t)
+		r.warnOfScheduledFiles(t)
 	}
-	switch o := &t.obstacles; {
-	case len(o.Unbound)+len(o.Vacant)+len(o.Others) > 0:
+	switch {
+	case hasAny(t.obstacles):
 		t.status = view.RolloutRefused
 	case isSame:
 		t.status, t.on = view.RolloutUnchanged, 0
@@ -154,6 +159,32 @@ func (r *rollout) checkTarget(ctx context.Context, t *target) (err error) {
 		t.status = view.RolloutAdopted
 	}
 	return err
+}
+
+func hasAny(o source.Obstacles) bool { return len(o.Unbound)+len(o.Vacant)+len(o.Others) > 0 }
+
+// warnOfScheduledFiles warns if a district is ready for its new version now, but not after one of its scheduled files.
+func (r *rollout) warnOfScheduledFiles(t *target) {
+	if len(t.files) == 0 || hasAny(t.obstacles) {
+		return
+	}
+	timeline := t.state.Timeline
+	file := r.filled(timeline.Latest(), t)
+	for _, p := range t.files {
+		next, _, err := p.AppliedTo(file)
+		var after *organisation.View
+		if err == nil {
+			after, err = timeline.Preview(next)
+		}
+		if err != nil { // the change that broke the file has warned of that
+			continue
+		}
+		if file = next; hasAny(source.CheckAdoption(after, t.machine.Machine, t.machine.Definition)) {
+			t.warnings = append(t.warnings, i18n.Textf("sau tệp chờ ngày %s, địa phương không còn đáp ứng phiên bản này, ví dụ vì khuyết một vai trò; hãy xem lại tệp đó",
+				"after the file scheduled for %s, the district no longer fits this version, for example because a role is vacant; review that file", view.FormatDate(p.Date())))
+			return
+		}
+	}
 }
 
 // versionBefore returns the version to which a district returns after a withdrawal, or 0 if there is none.

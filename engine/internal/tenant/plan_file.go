@@ -129,7 +129,7 @@ func (r *Registry) checkPlan(ctx context.Context, p *Plan) (*checkedFile, error)
 	if err != nil {
 		return nil, err
 	}
-	merged, _, err := mergeFiles(p.Base, p.File, source.FormatDistrict(current))
+	merged, _, err := p.AppliedTo(current)
 	if err != nil {
 		return nil, err
 	}
@@ -258,11 +258,18 @@ func (r *Registry) foreseePlans(ctx context.Context, l *Loaded, file *organisati
 	return nil
 }
 
-// foreseePlan returns what a plan would make of a district that is described by before.
-func (r *Registry) foreseePlan(ctx context.Context, p *Plan, before *organisation.File) (after *organisation.File, conflicts []i18n.Text, err error) {
+// AppliedTo returns what a scheduled file makes of a district's file, and where it conflicts with the changes that
+// were made since it was scheduled. The result may have errors of its own.
+func (p *Plan) AppliedTo(before *organisation.File) (after *organisation.File, conflicts []i18n.Text, err error) {
 	if p.Base == nil {
-		after = source.District(p.Name, p.File).File
-	} else if after, conflicts, err = mergeFiles(p.Base, p.File, source.FormatDistrict(before)); err != nil {
+		return source.District(p.Name, p.File).File, nil, nil
+	}
+	return mergeFiles(p.Base, p.File, source.FormatDistrict(before))
+}
+
+// foreseePlan is [Plan.AppliedTo] that also checks the result.
+func (r *Registry) foreseePlan(ctx context.Context, p *Plan, before *organisation.File) (after *organisation.File, conflicts []i18n.Text, err error) {
+	if after, conflicts, err = p.AppliedTo(before); err != nil {
 		return nil, nil, err
 	}
 	text := source.FormatDistrict(after)
