@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -63,7 +65,21 @@ func (c *call) recognise(ctx context.Context, r *request) error {
 	if err != nil {
 		return err
 	}
-	return c.inferPredecessor(ctx, r, f, rows)
+	var candidates []store.Row
+	for _, row := range rows {
+		earlier, err := c.decodeRow(ctx, &row)
+		if err != nil {
+			return err
+		}
+		may, err := c.mayFollow(ctx, r, earlier.Machine)
+		if err != nil {
+			return err
+		}
+		if may {
+			candidates = append(candidates, row)
+		}
+	}
+	return c.inferPredecessor(ctx, r, f, candidates)
 }
 
 // casesByHandle returns the cases that Opening.Applicant has under the procedure of the opening.
@@ -103,7 +119,9 @@ func (c *call) casesByName(ctx context.Context, r *request) (found []store.Key, 
 		return nil, err
 	}
 	for _, text := range who.ids {
-		ids, err := c.store.Search(ctx, r.key.District, text, maxApplicantCases)
+		ids, err := c.searchPastHidden(ctx, r.key.District, maxApplicantCases, func(limit int) ([]uuid.UUID, error) {
+			return c.store.Search(ctx, r.key.District, text, limit)
+		})
 		if err != nil {
 			return nil, err
 		}
@@ -135,8 +153,7 @@ func (c *call) casesByName(ctx context.Context, r *request) (found []store.Key, 
 			return nil, err
 		}
 		isRenamed := mayResubmit(outcome) && len(theirs.ids) > 1 && slices.Contains(theirs.ids[1:], who.ids[0])
-		wouldName := earlier.Machine.Confidential && earlier.Procedure != r.opening.Procedure // to everybody
-		if wouldName || !isRenamed && !(earlier.Voided && who.is(theirs)) {
+		if !isRenamed && !(earlier.Voided && who.is(theirs)) {
 			continue
 		}
 		k := store.Key{District: row.District, Case: row.Case}

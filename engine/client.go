@@ -42,7 +42,7 @@ type Identity struct {
 //
 // Rights follow the caller's posts at the time of the call; see [Rights]. A caller without
 // the right gets ErrDenied, but a case that they may not see at all is ErrNotFound. A case of a
-// confidential procedure exists only for those who work on it and for auditors; totals count it.
+// confidential procedure exists only for its readers and for auditors, and is in no shared total.
 //
 // A parameter named ref is a case: its id, its number, its key ([Opening]) or the code of an external case, tried in
 // that order. If several cases fit, the error is ErrInvalid and lists them. People may also type the end of a number:

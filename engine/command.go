@@ -180,9 +180,10 @@ type Opening struct {
 	// its values is erased. Any other is an ErrConflict. So the key replaces ID, which must be empty.
 	//
 	// A case that names a voided one in Follows takes over its key, unless it has a key of its own.
+	// A confidential case takes no key.
 	Key string
 	// Follows is the ref of an earlier case of the same lineage that this one corrects, repeats or appeals against.
-	// It may be empty.
+	// It may be empty. A confidential case follows, and is followed by, only a confidential case of its procedure.
 	Follows string
 	// Applicant identifies the applicant in any form that the caller uses, ideally with a
 	// number that only this person has. The engine recognises their earlier cases by it. It

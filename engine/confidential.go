@@ -5,9 +5,12 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/google/uuid"
+
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -62,13 +65,6 @@ func (c *call) findCaseToAdmitTo(ctx context.Context, ref string) (k store.Key, 
 	return k, actor, err
 }
 
-// MayCount reports whether the caller may be told how many cases a procedure has in a district that they administer.
-// For a confidential procedure, even the count needs the right to see reports.
-func (c *call) MayCount(ctx context.Context, district string, isConfidential bool) (bool, error) {
-	reach, err := c.Reach(ctx, OpReport, district)
-	return !isConfidential || reach > ReachNothing, err
-}
-
 // Hides is isHidden for a case that is not read yet. One that does not exist is not hidden.
 func (c *call) Hides(ctx context.Context, k store.Key) (bool, error) {
 	if seesAll, err := c.seesAll(ctx, k.District); err != nil || seesAll {
@@ -100,6 +96,48 @@ func withoutHidden[T any](ctx context.Context, c *call, items []T, key func(*T) 
 		}
 	}
 	return shown, nil
+}
+
+// mayFollow reports whether confidentiality lets an opening follow an earlier case. Each case shows the other, so both
+// must be ordinary, or both confidential and of one procedure.
+func (c *call) mayFollow(ctx context.Context, r *request, earlier *procedure.Machine) (bool, error) {
+	next, err := c.node.Peek(ctx, r.target())
+	if err != nil {
+		return false, c.requestError(ctx, r, err)
+	}
+	return earlier.Confidential == next.Machine.Confidential && (!earlier.Confidential || earlier.Name == next.Machine.Name), nil
+}
+
+func errMayNotFollow() error {
+	return errs.New(ErrInvalid, "hồ sơ bảo mật chỉ nối tiếp, và chỉ được nối tiếp bằng, hồ sơ bảo mật cùng thủ tục",
+		"a confidential case can only follow, or be followed by, a confidential case of the same procedure").
+		WithHint("tiếp nhận như hồ sơ mới, và ghi thời điểm đã nhận hồ sơ", "open a new case, and state when it was received")
+}
+
+// checkKeyless returns an ErrInvalid if the opening of a confidential case has a key. Anybody could tell
+// that the key is taken.
+func checkKeyless(o *Opening, m *procedure.Machine) error {
+	if o.Key == "" || !m.Confidential {
+		return nil
+	}
+	return errs.New(ErrInvalid, "hồ sơ bảo mật không mang mã tham chiếu", "a confidential case takes no key").
+		WithHint("bỏ mã tham chiếu; muốn gửi lại an toàn thì dùng mã lệnh", "leave out the key; a command id makes a retry safe")
+}
+
+// searchPastHidden runs a search of a log for at most limit cases, in which hidden cases take no place. The result may
+// still have hidden cases, if there was room for them.
+func (c *call) searchPastHidden(ctx context.Context, log string, limit int, search func(limit int) ([]uuid.UUID, error)) ([]uuid.UUID, error) {
+	for n := limit; ; n *= 2 {
+		ids, err := search(n)
+		if err != nil || len(ids) < limit {
+			return ids, tenant.Wrap(err)
+		}
+		isAll := len(ids) < n
+		ids, err = withoutHidden(ctx, c, ids, func(id *uuid.UUID) store.Key { return store.Key{District: log, Case: *id} })
+		if err != nil || isAll || len(ids) >= limit {
+			return ids[:min(len(ids), limit)], err
+		}
+	}
 }
 
 // WithoutHiddenMoves is withoutHidden for the cases that a change of a district affects.

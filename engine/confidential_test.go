@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
@@ -69,9 +71,6 @@ func TestAConfidentialCaseDoesNotExistForOthers(t *testing.T) {
 				if len(secretsIn(text)) > 0 || slices.ContainsFunc(names, func(name string) bool { return strings.Contains(text, name) }) {
 					t.Fatalf("%s shows it:\n%s", r.what, text)
 				}
-			}
-			if city, err := report.For(full.AsOfficer("ward", officer)).Overview(t.Context(), report.OverviewQuery{}); err != nil || city.Cases < len(names)/2 {
-				t.Errorf("the overview counts %d cases: %v", city.Cases, err)
 			}
 		})
 	}
@@ -227,4 +226,163 @@ func TestAReaderIsAskedToAdmitSomebodyWhereTheCaseHasNoReader(t *testing.T) {
 	Must(t, ErrOf(an.Do(ctx, id, engine.Command{Event: engine.Admit, Officer: "moi", Values: anyReason})))
 	Must(t, ErrOf(c.AsOfficer("merged", "moi").Do(ctx, id, engine.Command{Event: "sign"})))
 	c.CheckAudit()
+}
+
+// newPair returns the same ward twice: with the cases of the confidential procedure "secret" among its ordinary ones, and
+// without them. Binh is excluded from each. Afterwards Moi has joined the desk, and Hoa stands in for An.
+func newPair(t *testing.T) (with, without *probed, secrets []string) {
+	files := func(name string) ([]byte, error) {
+		if name == "secret" {
+			return []byte(Replaced(ConfidentialPermit, "procedure: permit", "procedure: secret")), nil
+		}
+		return ProcedureFile(name)
+	}
+	ward := strings.NewReplacer("procedures: {", "procedures: {secret: {version: 1}, ", "parent: desk, head: dung", "parent: committee, head: dung",
+		"  desk: {title: Một cửa | Desk, head: an,", "  committee: {title: Ủy ban | Committee, head: son, officers: {son: []}}\n  desk: {title: Một cửa | Desk, parent: committee, head: an,").Replace(StaffedWard)
+	plantSecrets := func(p *probed, steps ...string) {
+		o := PermitOpening("")
+		o.Procedure, o.At, o.Applicant, o.Values["name"] = "secret", time.Time{}, markedApplicant, markedName
+		o.Documents["form"] = receive(p.City, "%PDF-"+markedAttachment).ID
+		opened, err := p.OpenCase(t.Context(), o)
+		Must(t, err)
+		secrets = append(secrets, opened.Case, opened.Number)
+		if opened.Entry.Opening.Follows == "" { // a follower keeps the exclusion
+			Must(t, ErrOf(p.Do(t.Context(), opened.Case, engine.Command{Event: engine.Exclude, Actor: "an", Officer: "binh", Values: anyReason})))
+		}
+		for _, step := range steps {
+			actor, event, _ := strings.Cut(step, " ")
+			cmd := engine.Command{Event: event, Actor: actor}
+			if event == "back" || event == engine.Void {
+				cmd.Values = anyReason
+			}
+			Must(t, ErrOf(p.Do(t.Context(), opened.Case, cmd)))
+		}
+	}
+	build := func(hasSecrets bool) *probed {
+		return probedWith(t, ward, files, false, func(p *probed) {
+			Must(t, p.Store.SetSecret(t.Context(), "ward", bytes.Repeat([]byte{7}, 32))) // from which the codes on receipts derive
+			Must(t, p.Advance(t.Context(), Monday))
+			if hasSecrets {
+				plantSecrets(p, "an pass", "chi back", "an pass", "chi back", "an claim") // a loop, which will be overdue
+				plantSecrets(p, "an pass", "chi sign", "an give")
+			}
+			p.reopen(t, p.Store, 3) // so that the ordinary cases get the same ids
+			p.plant()
+			for day := 11; hasSecrets && day <= 13; day++ {
+				Must(t, p.Advance(t.Context(), Monday.AddDate(0, 0, day)))
+				plantSecrets(p, "an "+engine.Void, "khanh "+engine.Confirm)
+			}
+			p.file = Replaced(p.file, "binh: [desk]", "binh: [desk], moi: [desk]") + "leave:\n  - {officer: an, from: '2026-03-16', to: '2026-03-16', substitute: hoa}\n"
+		})
+	}
+	return build(true), build(false), secrets
+}
+
+// isLogPosition reports whether a line of a reply shows a position in a log, or the hash of a log.
+var isLogPosition = regexp.MustCompile(`^document\S*\.(Positions?|UpTo|Fingerprint)\b|^document\.\d+\.ID \d+$|^As of|^Drawn from|^Fingerprint`).MatchString
+
+// The accused, his chairman, the administrator, a later officer and a substitute.
+func TestOutsidersSeeTheSameWithAndWithoutConfidentialCases(t *testing.T) {
+	t.Parallel()
+	for _, officer := range []string{"binh", "son", "gam", "moi", "hoa"} {
+		t.Run(officer, func(t *testing.T) {
+			with, without, secrets := newPair(t)
+			refs := []string{with.number, "0001", "0002", secrets[0], secrets[1], strings.ToLower(secrets[1])}
+			clients := func(p *probed) map[string]*engine.Client {
+				c := p.AsOfficer("ward", officer)
+				return map[string]*engine.Client{"now": c, "then": c.At(Monday.Add(time.Hour))}
+			}
+			sameReplies(t, with.probe(clients(with), refs, always), without.probe(clients(without), refs, always), isLogPosition)
+		})
+	}
+}
+
+func TestNoSharedTotalCountsAConfidentialCaseWhoeverAsks(t *testing.T) {
+	t.Parallel()
+	with, without, secrets := newPair(t)
+	clients := func(p *probed) map[string]*engine.Client {
+		return map[string]*engine.Client{"a reader": p.AsOfficer("ward", "an"), "an auditor": p.AsOfficer("ward", "em"), "the operator": p.Client}
+	}
+	isTotal := func(q *question) bool {
+		method, _, _ := strings.Cut(q.name, ",")
+		return slices.Contains([]string{"Overview", "Report", "Inspect", "WorkLog", "Coverage", "LookBack"}, method) || q.name == "Slip, the register"
+	}
+	sameReplies(t, with.probe(clients(with), nil, isTotal), without.probe(clients(without), nil, isTotal), isLogPosition)
+	metrics, err := report.Totals(t.Context(), with.Engine)
+	if want, wantErr := report.Totals(t.Context(), without.Engine); errors.Join(err, wantErr) != nil || metrics != want {
+		t.Errorf("the metrics count %+v, want %+v: %v", metrics, want, errors.Join(err, wantErr))
+	}
+
+	for officer, want := range map[string]int{"em": len(secrets) / 2, "an": 0, "son": 0} {
+		doc, err := report.For(with.AsOfficer("ward", officer)).Report(t.Context(), view.ReportQuery{Procedure: "secret"})
+		Must(t, err)
+		if d := doc.Districts[0]; (d.Cases.Received > 0) != (want > 0) || (len(d.Findings) > 0) != (want > 0) {
+			t.Errorf("the report of %s on the procedure counts %+v, with %d findings", officer, d.Cases, len(d.Findings))
+		}
+	}
+	audited := func(officer string) int {
+		doc, err := audit.For(with.AsOfficer("ward", officer)).Audit(t.Context(), "")
+		Must(t, err)
+		return int(doc.Cases)
+	}
+	if auditor, head := audited("em"), audited("son"); auditor != head+len(secrets)/2 {
+		t.Errorf("the auditor counts %d cases and a head %d", auditor, head)
+	}
+	with.CheckAudit()
+}
+
+func TestConfidentialCasesHaveTheirOwnNumbers(t *testing.T) {
+	t.Parallel()
+	p, without, secrets := newPair(t)
+	if p.number != "ward-260302-0001" || secrets[1] != "ward-260302M-0001" || secrets[3] != "ward-260302M-0002" {
+		t.Fatalf("the numbers are %s and %q", p.number, secrets)
+	}
+	for _, typed := range []string{"ward-260302M-0001", "WARD-260302M-0001", "260302m-0001"} {
+		if doc, err := p.AsOfficer("ward", "an").Case(t.Context(), typed); err != nil || doc.ID != secrets[0] {
+			t.Errorf("a reader types %s: %v", typed, err)
+		}
+	}
+	for typed, id := range map[string]string{"260302-0001": p.id, "ward 260302m 1": secrets[0], "ward-260302m-0001": secrets[0]} {
+		receipt, err := p.ReceiptCode(t.Context(), id)
+		Must(t, err)
+		if _, err := p.Receipt(t.Context(), typed, receipt.Code, "en"); err != nil {
+			t.Errorf("an applicant types %s: %v", typed, err)
+		}
+	}
+
+	// However many end like an ordinary number, they do not crowd it out of a search.
+	for day := range 6 {
+		o := PermitOpening("")
+		o.Procedure, o.At, o.Documents["form"] = "secret", probeTime.AddDate(0, 0, day+1), engine.OnPaper
+		Must(t, ErrOf(p.OpenCase(t.Context(), o)))
+	}
+	_, got := p.AsOfficer("ward", "son").Case(t.Context(), "0001")
+	if _, want := without.AsOfficer("ward", "son").Case(t.Context(), "0001"); got == nil || got.Error() != want.Error() {
+		t.Errorf("an outsider types 0001: %v, want %v", got, want)
+	}
+}
+
+// A key that is taken, or a link to an ordinary case, would show that a confidential case exists.
+func TestAConfidentialCaseTakesNoKeyAndFollowsNoOrdinaryCase(t *testing.T) {
+	t.Parallel()
+	p, _, secrets := newPair(t)
+	open := func(procedure, key, follows string) (engine.Result, error) {
+		o := PermitOpening("")
+		o.Procedure, o.Key, o.Follows, o.At, o.Applicant, o.Documents["form"] = procedure, key, follows, time.Time{}, "another", engine.OnPaper
+		return p.OpenCase(t.Context(), o)
+	}
+	mistake, err := open("permit", "", "")
+	Must(t, err)
+	Must(t, ErrOf(p.Do(t.Context(), mistake.Case, engine.Command{Event: engine.Void, Actor: "binh", Values: anyReason})))
+	Must(t, ErrOf(p.Do(t.Context(), mistake.Case, engine.Command{Event: engine.Confirm, Actor: "an"})))
+	for _, x := range [][3]string{
+		{"secret", "letter-7", ""}, {"secret", "", mistake.Case}, {"permit", "", secrets[0]}, {"permit", "former-260302M-0009", ""},
+	} {
+		if _, err := open(x[0], x[1], x[2]); !errors.Is(err, engine.ErrInvalid) {
+			t.Errorf("%q: %v", x, err)
+		}
+	}
+	if again, err := open("secret", "", ""); err != nil || again.Entry.Opening.Follows != "" {
+		t.Errorf("the applicant's next case is %+v: %v", again.Entry.Opening, err)
+	}
 }

@@ -124,8 +124,8 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 		return Result{}, cmp.Or[error](err, errs.NoCase(r.key.Case.String()))
 	}
 
-	if r.newCase != nil && !c.node.IsTrial {
-		if err := cmp.Or(c.checkOpening(tx.Loaded.Machine), checkInForce(tx.Loaded.Machine, tx.Loaded.Calendar.DateOf(r.now))); err != nil {
+	if m := tx.Loaded.Machine; r.newCase != nil && !c.node.IsTrial {
+		if err := cmp.Or(c.checkOpening(m), checkKeyless(r.opening, m), checkInForce(m, tx.Loaded.Calendar.DateOf(r.now))); err != nil {
 			return Result{}, err
 		}
 	}
@@ -306,9 +306,8 @@ func (c *call) findFollowed(ctx context.Context, r *request) (earlier node.Store
 // follow makes a new case follow an earlier one.
 func (c *call) follow(ctx context.Context, r *request, earlier node.StoredCase) (err error) {
 	k := node.CaseKey(earlier.District, earlier.ID)
-	if earlier.Machine.Confidential && earlier.Procedure != r.opening.Procedure { // the new case would name it to everybody
-		return errs.New(ErrInvalid, "hồ sơ bảo mật chỉ được nối tiếp bằng hồ sơ cùng thủ tục",
-			"a confidential case can only be followed by a case of the same procedure")
+	if may, err := c.mayFollow(ctx, r, earlier.Machine); err != nil || !may {
+		return cmp.Or(err, errMayNotFollow())
 	}
 	r.opening.Follows, r.newCase.Follows = earlier.ID, earlier.ID
 	if r.newCase.Predecessor, err = c.node.Predecessor(ctx, k, r.opening.Procedure, r.now); err != nil {

@@ -51,9 +51,11 @@ func (c *call) duplicates(ctx context.Context, d *describe.Case, self string, r 
 	wanted := r.likenesses(d.ApplicantField())
 	var ids []uuid.UUID
 	for _, w := range wanted {
-		found, err := c.store.Search(ctx, d.File.District, string(w.Value), maxNamesakes)
+		found, err := c.searchPastHidden(ctx, d.File.District, maxNamesakes, func(limit int) ([]uuid.UUID, error) {
+			return c.store.Search(ctx, d.File.District, string(w.Value), limit)
+		})
 		if err != nil {
-			return nil, tenant.Wrap(err)
+			return nil, err
 		}
 		ids = append(ids, found...)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/attachment"
 	"github.com/motcua/motcua/engine/internal/cache"
 	"github.com/motcua/motcua/engine/internal/describe"
@@ -120,8 +121,16 @@ func openUnguarded(ctx context.Context, config Config) (*Engine, error) {
 }
 
 // openCases implements [tenant.Above].OpenCases.
-func (e *Engine) openCases(ctx context.Context, district, procedure string, at, openedBefore time.Time) (view.Cases, error) {
-	return e.Operator().Within(district).At(at).Cases(ctx, Query{Procedure: procedure, Open: true, Own: true, Opened: Span{Until: openedBefore}})
+func (e *Engine) openCases(ctx context.Context, district, procedure string, at, openedBefore time.Time) (open []*casefile.Case, err error) {
+	ctx, q, err := e.Operator().Within(district).At(at).beginQuery(ctx)
+	if err != nil {
+		return nil, err
+	}
+	err = q.Each(ctx, district, Query{Procedure: procedure, Open: true, Own: true, Opened: Span{Until: openedBefore}}, func(d *describe.Case, _ *describe.ExternalCase) bool {
+		open = append(open, d.File)
+		return true
+	})
+	return open, err
 }
 
 // describeHistory implements [tenant.Above].History.

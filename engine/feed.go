@@ -17,9 +17,10 @@ import (
 )
 
 // Feed returns at most limit entries of the log of the client's district, after a position (zero
-// for the beginning), in order. Positions count from 1 in commit order and without gaps, so a
+// for the beginning), in order. Positions count from 1 in commit order, so a
 // caller that continues from the last one misses nothing. Events have no personal values. A limit
-// below 1 is an ErrInvalid. The entries of confidential cases that are closed to the caller are left out.
+// below 1 is an ErrInvalid. The entries of confidential cases that are closed to the caller are left out,
+// so they see gaps in the positions.
 // A position that a restore or a failover has lost is an ErrGone.
 //
 // A position belongs to one log: after a merger, follow each district of the lineage.

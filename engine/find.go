@@ -189,11 +189,13 @@ func (c *call) casesByNumber(ctx context.Context, ref string, logs func() ([]str
 	return nil, nil
 }
 
-// epochMark matches the mark of an epoch in a case number in lower case.
-var epochMark = regexp.MustCompile(`-r(\d{6}-\d{4})`)
+// seriesMarks matches the marks of an epoch and of a confidential case, in a case number in lower case.
+var seriesMarks = regexp.MustCompile(`-r\d{6}m?-\d{4}|\d{6}m-\d{4}`)
 
 // lowerNumber writes a case number as a district without an office code has it.
-func lowerNumber(ref string) string { return epochMark.ReplaceAllString(strings.ToLower(ref), "-R$1") }
+func lowerNumber(ref string) string {
+	return seriesMarks.ReplaceAllStringFunc(strings.ToLower(ref), strings.ToUpper)
+}
 
 // childrenByNumber finds a child case whose parent is in a district that the caller may not see, or that does not
 // answer.
@@ -317,9 +319,11 @@ func (c *call) casesByNumberEnd(ctx context.Context, ref string, logs func() ([]
 	}
 	names, err := c.visibleLogs(ctx, logs)
 	for _, log := range names {
-		ids, err := c.store.CasesByNumberEnd(ctx, log, end, match.MaxSuggestions+1)
+		ids, err := c.searchPastHidden(ctx, log, match.MaxSuggestions+1, func(limit int) ([]uuid.UUID, error) {
+			return c.store.CasesByNumberEnd(ctx, log, end, limit)
+		})
 		if err != nil {
-			return nil, tenant.Wrap(err)
+			return nil, err
 		}
 		for _, id := range ids {
 			found = append(found, foundCase{Key: store.Key{District: log, Case: id}})

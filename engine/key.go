@@ -195,6 +195,7 @@ func (c *call) checkKey(ctx context.Context, district, key, commandID string) er
 	}
 	prefix := cmp.Or(state.Timeline.Latest().Code(), district) + "-"
 	isTaken := len(key) > len(prefix) && strings.EqualFold(key[:len(prefix)], prefix) && numberTail.MatchString(key[len(prefix):])
+	isTaken = isTaken || confidentialNumber.MatchString(key) // under any code, or the answer would tell whether that case exists
 	// A case that is hidden from the caller counts too: for others the key would lead there.
 	found, err := firstOf(c.casesByID, c.casesByNumber)(ctx, key, func() ([]string, error) { return c.registry.Logs(ctx, district) })
 	if err != nil {
@@ -209,6 +210,9 @@ func (c *call) checkKey(ctx context.Context, district, key, commandID string) er
 
 // numberTail matches what follows the office's code in a case number.
 var numberTail = regexp.MustCompile(`(?i)^\d{6}-(r[\d-]+-)?\d{4}(\.\d+)*$`)
+
+// confidentialNumber matches the end of the number of a confidential case.
+var confidentialNumber = regexp.MustCompile(`(?i)-r?\d{6}m-\d{4}(\.\d+)*$`)
 
 func errKeyInUse(key string) error {
 	t := i18n.Textf("đã có hồ sơ mang mã tham chiếu «%s», do người khác tiếp nhận hoặc có nội dung khác",

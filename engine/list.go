@@ -24,21 +24,24 @@ import (
 // pageSize is the most rows that a query reads at a time.
 const pageSize = 500
 
-// Each visits the cases of a district that match a query, up to its limit, and until visit returns false. Exactly one
-// of visit's arguments is not nil.
+// Each visits the cases of a district that match a query, up to its limit, and until visit returns false. It visits no
+// confidential case. Exactly one of visit's arguments is not nil.
 func (c *call) Each(ctx context.Context, district string, q Query, visit func(*describe.Case, *describe.ExternalCase) bool) error {
 	l, visited := lister{call: c, q: &q}, 0
 	return l.list(ctx, district, func(item listItem) bool {
+		if item.own != nil && item.own.Machine.Confidential {
+			return true
+		}
 		visited++
 		return visit(item.own, item.externalCase) && visited != q.Limit
 	})
 }
 
-// CountLogs counts the cases in each group of logs from their summaries, and returns the counts in the order
-// of the groups. recounted replaces the counts of some logs, and may be nil.
+// CountLogs counts the cases in each group of logs from their summaries, except confidential ones, and returns the
+// counts in the order of the groups. recounted replaces the counts of some logs, and may be nil.
 func (c *call) CountLogs(ctx context.Context, logs [][]string, by store.Grouping, recounted map[string][]store.Count) ([][]store.Count, error) {
 	parts, err := node.Gather(ctx, c.node.Directory, slices.Concat(logs...), func(ctx context.Context, logs []string) (map[string][]store.Count, error) {
-		return c.store.Count(ctx, logs, c.now, by)
+		return c.node.Count(ctx, logs, c.now, by)
 	})
 	byLog, all := map[string][]store.Count{}, make([][]store.Count, len(logs))
 	for _, part := range append(parts, recounted) {

@@ -39,8 +39,8 @@ type Migration struct {
 //
 // State, holder, values and counts stay. A running limit is counted again from its start; one that has run out does
 // not change. A case that does not fit the new version stays, with the reason; package casefile has the rules. The
-// response names the cases that the caller may see. It counts all cases, but those of a confidential procedure only
-// in districts whose reports the caller may see.
+// response names the cases that the caller may see. It counts all cases, except confidential ones that are closed to
+// the caller.
 //
 // An unknown version is ErrNotFound. Equal versions and a blank reason are ErrInvalid.
 func (c *Client) Migrate(ctx context.Context, m Migration) (view.Migration, error) {
@@ -113,6 +113,7 @@ func (x *migrator) prepare(ctx context.Context) error {
 		return err
 	}
 	x.from, x.to, x.doc = from.Machine, to.Machine, describe.NewMigration(from.Machine, to.Machine, x.client.lang)
+	x.doc.IsUncounted = from.Machine.Confidential
 	return nil
 }
 
@@ -154,11 +155,6 @@ func (x *migrator) migrateDistrict(ctx context.Context, district, by string) err
 	if err != nil {
 		return err
 	}
-	isCounted, err := x.MayCount(ctx, district, x.from.Confidential)
-	if err != nil {
-		return err
-	}
-	x.doc.IsUncounted = x.doc.IsUncounted || !isCounted
 	for _, log := range logs {
 		for row, err := range store.All(ctx, x.store, store.Query{District: log, Status: store.Open}) {
 			if err != nil {
@@ -166,7 +162,7 @@ func (x *migrator) migrateDistrict(ctx context.Context, district, by string) err
 			}
 			l, err := x.decodeRow(ctx, &row)
 			if err == nil && l.Procedure == x.Procedure && l.Version == x.From {
-				err = x.migrateCase(ctx, l, by, isCounted, reach > ReachNothing)
+				err = x.migrateCase(ctx, l, by, reach > ReachNothing)
 			}
 			if err != nil {
 				return err
@@ -177,7 +173,7 @@ func (x *migrator) migrateDistrict(ctx context.Context, district, by string) err
 }
 
 // migrateCase tries the migration of a case in memory, and then records it if it is to be applied.
-func (x *migrator) migrateCase(ctx context.Context, l node.StoredCase, by string, isCounted, mayList bool) error {
+func (x *migrator) migrateCase(ctx context.Context, l node.StoredCase, by string, mayList bool) error {
 	r, err := x.newRequest(ctx, by, node.CaseKey(l.District, l.ID))
 	if err != nil {
 		return err
@@ -192,7 +188,10 @@ func (x *migrator) migrateCase(ctx context.Context, l node.StoredCase, by string
 			result = describe.MigrationResult{Entry: &done.Entry, After: done.after}
 		}
 	}
-	if err != nil || !isCounted {
+	if err != nil {
+		return err
+	}
+	if isHidden, err := x.isHidden(ctx, l.Machine, before); err != nil || isHidden {
 		return err
 	}
 	if why := result.Refusal; why != nil && (why.Code == casefile.CodeClosed || why.Code == casefile.CodeStale) {
@@ -202,11 +201,7 @@ func (x *migrator) migrateCase(ctx context.Context, l node.StoredCase, by string
 	if err != nil {
 		return err
 	}
-	isHidden, err := x.isHidden(ctx, l.Machine, before)
-	if err != nil {
-		return err
-	}
-	if d.AddMigration(&x.doc, x.to, result, mayList && !isHidden); x.Progress != nil {
+	if d.AddMigration(&x.doc, x.to, result, mayList); x.Progress != nil {
 		x.Progress(x.doc.Migrated + x.doc.Stayed)
 	}
 	return nil

@@ -421,7 +421,7 @@ func TestOnlyAnAdministratorMigrates(t *testing.T) {
 	}
 }
 
-// A confidential case migrates like any other, but is only counted. No migration makes it public.
+// A confidential case migrates like any other, but is not counted for an outsider. No migration makes it public.
 func TestAConfidentialCaseMigratesUnnamed(t *testing.T) {
 	secret := ProcedureTexts["permit"] + "confidential: true\n"
 	c := CityRunning(t, secret)
@@ -433,7 +433,7 @@ func TestAConfidentialCaseMigratesUnnamed(t *testing.T) {
 		c.Load(Replaced(wardOn(version), "{hoa: [desk]}", "{hoa: [desk, administrator]}"))
 		Must(t, c.Advance(t.Context(), Monday.Add(time.Duration(version)*time.Minute)))
 		doc, err := c.AsOfficer("ward", "hoa").Migrate(t.Context(), migration(1, version, true))
-		if Must(t, err); doc.Migrated != i || doc.Stayed != 1-i || len(doc.Cases) > 0 || len(c.Row("ward", id).Former) != i {
+		if Must(t, err); doc.Migrated+doc.Stayed > 0 || !doc.IsUncounted || len(doc.Cases) > 0 || len(c.Row("ward", id).Former) != i {
 			t.Errorf("to version %d: %+v", version, doc)
 		}
 	}

@@ -135,5 +135,5 @@ func parseNumberEnd(text string) (end store.Number, ok bool) {
 	if err != nil || n < 1 || n > store.MaxPerSeries || len(text)-at > len("0001") {
 		return end, false
 	}
-	return store.Number{Series: text[:at], Count: n}, true
+	return store.Number{Series: seriesMarks.ReplaceAllStringFunc(text, strings.ToUpper)[:at], Count: n}, true
 }

@@ -39,7 +39,7 @@ type SlipQuery struct {
 // If the case has no such slip, the error is ErrNotFound.
 //
 // A slip that names the applicant needs the right to read personal values; the control sheet names none. The register
-// names only the applicants whom the caller may read, and leaves out child cases and external cases.
+// names only the applicants whom the caller may read, and leaves out child cases, confidential cases and external cases.
 //
 // An external case has only one slip: an apology, while its time limit runs. The reason and the new date are blank,
 // and so is the applicant unless the name was stored and the caller may read it. Nothing is recorded.
@@ -116,7 +116,7 @@ func (c *Client) registerSlip(ctx context.Context, sq *SlipQuery) (s view.Slip, 
 	page, next, err := q.page(ctx, name, &Query{Opened: opened, Own: true, After: sq.After, Limit: sq.Limit, Applicants: true})
 	s = d.RegisterSlip(sq.From)
 	for _, item := range page {
-		if item.view.Parent == nil {
+		if item.view.Parent == nil && !item.own.Machine.Confidential {
 			s.Cases = append(s.Cases, item.own.RegisterRow())
 		}
 	}
@@ -190,7 +190,7 @@ func (e *Engine) readReceipt(ctx context.Context, number, code string, lang i18n
 }
 
 // shortCount matches a number whose count lacks its leading zeros, as in "261201-7".
-var shortCount = regexp.MustCompile(`(\d{6})[\s\p{Pd}]+(\d{1,3})(\D*)$`)
+var shortCount = regexp.MustCompile(`(\d{6}[Mm]?)[\s\p{Pd}]+(\d{1,3})(\D*)$`)
 
 // asDigits reads the letters that people type for digits.
 var asDigits = strings.NewReplacer("o", "0", "l", "1", "i", "1")
@@ -235,7 +235,7 @@ func (c *call) casesOnReceipt(ctx context.Context, typed string) ([]foundCase, e
 	byEnd := func(ctx context.Context, ref string, logs func() ([]string, error)) ([]foundCase, error) {
 		return c.casesByNumberEnd(ctx, ref, c.today().registry.LogsWithCode(ctx, logs, isOfOffice))
 	}
-	alike, err := c.visibleMatches(ctx, byEnd, end[:6]+"-"+end[6:], "")
+	alike, err := c.visibleMatches(ctx, byEnd, strings.ToUpper(end[:6])+"-"+end[6:], "")
 	if err != nil || len(alike) == 1 && slices.Contains(numberLabels, office) {
 		return alike, err
 	}

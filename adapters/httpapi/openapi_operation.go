@@ -18,7 +18,7 @@ var operationDescriptions = map[string]string{
 	"procedure-show": "Shows the rules of one version, with its texts in both languages.",
 	"procedure-lint": "The body is a procedure file, in YAML. Nothing is stored. A file with errors also gets status 200: read `ok`.",
 	"procedure-look-back": "The body is a procedure file, in YAML. Nothing is stored. Steps and time limits are matched by name, " +
-		"and every recorded instant stays as it is. Cases that are confidential to the caller are not counted.",
+		"and every recorded instant stays as it is. Confidential cases are not counted.",
 	"procedure-publish": "The body is a procedure file, in YAML. The rules of a published version never change. " +
 		"No district uses the version before it is adopted.",
 	"procedure-adopt": "Checks every district first, and records nothing if one is not ready. If some cannot be written, the error names them: " +

@@ -12,8 +12,8 @@ func migrationText(d view.Migration, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line(p.Say("%s, phiên bản %d → phiên bản %d", "%s, version %d → version %d"), d.Title, d.From, d.To)
 	if d.IsUncounted {
-		p.Line("%s", p.Say("Thủ tục này là bảo mật: hồ sơ phù hợp vẫn được chuyển, nhưng chỉ được đếm ở nơi bạn có quyền xem báo cáo.",
-			"The procedure is confidential: cases that fit migrate, but are counted only where you may see reports."))
+		p.Line("%s", p.Say("Thủ tục này là bảo mật: hồ sơ phù hợp vẫn được chuyển, nhưng ở đây chỉ đếm hồ sơ mà bạn được xem.",
+			"The procedure is confidential: cases that fit migrate, but only those that you may see are counted."))
 	}
 	switch {
 	case d.Migrated+d.Stayed == 0 && d.IsUncounted:

@@ -94,6 +94,13 @@ func (d *demo) run(c *cobra.Command, _ []string) error {
 	summary.Districts = slices.DeleteFunc(summary.Districts, func(c view.DistrictCount) bool { return c.District == procedures.CityOffices })
 	doc := view.Demo{Seed: d.seed, Weeks: d.weeks, From: city.Start, Accepted: stats.Accepted, City: summary, ActiveDistricts: d.districts}
 	doc.SetRefusals(stats.Refused)
+	logs, err := st.Districts(ctx)
+	if err != nil {
+		return err
+	}
+	for _, log := range logs {
+		doc.Entries += int(log.Log)
+	}
 	if d.keep {
 		doc.DB = new(cli.Redact(d.DB))
 	}

@@ -550,7 +550,7 @@ func TestAScheduledVersionWaitsToBePublishedAfterAMove(t *testing.T) {
 	moved.expect("a2")
 }
 
-// An administrator who may not see reports cannot tell whether a confidential procedure has cases.
+// An administrator cannot tell whether a confidential procedure has cases.
 func TestNoCountTellsAnAdministratorOfAConfidentialCase(t *testing.T) {
 	answers := func(cases int) (told string, p testProvince) {
 		p = virtualProvince(t)
@@ -600,7 +600,13 @@ func TestNoCountTellsAnAdministratorOfAConfidentialCase(t *testing.T) {
 		t.Errorf("without cases:\n%s\nwith:\n%s", none, some)
 	}
 	Must(t, p.RunOnce(t.Context()))
-	wantText(t, render.Text(p.coverage(), i18n.EN), "2 under version 1, 2 under version 3")
+	migrated, err := p.Within("a").Cases(t.Context(), engine.Query{})
+	if Must(t, err); len(migrated.Cases) != 4 || slices.ContainsFunc(migrated.Cases, func(c view.ListedCase) bool { return c.Version == 2 }) {
+		t.Errorf("after the migration: %+v", migrated.Cases)
+	}
+	if text := render.Text(p.coverage(), i18n.EN); strings.Contains(text, "under version") {
+		t.Errorf("the operator's coverage counts them:\n%s", text)
+	}
 }
 
 // stormCalendar returns a second edition of the calendar, which closes the day 3 after Monday.

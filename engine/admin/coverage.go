@@ -23,8 +23,8 @@ import (
 // that do not answer are listed as missing in the response.
 //
 // The caller needs [engine.OpProcedureShow]. The response has figures only for the districts in which the caller also
-// has [engine.OpReport]. Open cases are counted there, and also where the caller has [engine.OpProcedureAdopt], unless
-// the procedure is confidential.
+// has [engine.OpReport]. Open cases are counted there, and also where the caller has [engine.OpProcedureAdopt]. A
+// procedure that has a confidential version has no figures.
 func (c Client) Coverage(ctx context.Context) (view.Coverage, error) {
 	ctx, call, err := c.begin(ctx, core.Query)
 	if err == nil {
@@ -189,7 +189,7 @@ func (c *call) addOpenCases(ctx context.Context, open map[int]int, d *coveredDis
 	name := versions[0].Name
 	total, run := d.open[name], d.Run(name)
 	switch {
-	case total == 0 || !d.showFigures && slices.ContainsFunc(versions, func(v node.Listed) bool { return v.Confidential }):
+	case total == 0:
 		return nil
 	case len(versions) == 1:
 		open[versions[0].Version] += total

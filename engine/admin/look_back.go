@@ -29,8 +29,7 @@ const lookBackDays = 90
 // reports how many cases would have been late, and at which step. It reads the journal of each case, and writes
 // nothing.
 //
-// Voided cases are left out. So are confidential cases that the caller may not read, because the conditions of a draft
-// could reveal their values.
+// Voided and confidential cases are left out.
 //
 // The caller needs [engine.OpReport] in the client's district. If the client has no district, LookBack covers all in
 // which the caller has that right. The error is [engine.ErrInvalid] if the period ends before it starts, or if the

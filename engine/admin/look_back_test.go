@@ -67,21 +67,28 @@ func TestTheLookBackSaysWhatItCannotKnow(t *testing.T) {
 }
 
 func TestTheLookBackCountsOnlyWhatTheCallerMaySee(t *testing.T) {
-	secret := Replaced(ProcedureTexts["permit"], "version: 1", "version: 1\nconfidential: true")
-	c := CityRunning(t, secret)
+	permit := ProcedureTexts["permit"]
+	c := CityRunning(t, permit)
 	c.Load(OtherWard)
 	c.Open("")
-	for who, want := range map[[2]string]int{{"ward", "an"}: 1, {"ward", "em"}: 1, {"ward", "hoa"}: 0, {"other", "an"}: 0} {
-		if doc := lookBack(t, c.AsOfficer(who[0], who[1]).Within(""), secret); doc.Cases != want || doc.Districts != 1 {
+	for who, want := range map[[2]string]int{{"ward", "an"}: 1, {"ward", "em"}: 1, {"ward", "hoa"}: 1, {"other", "an"}: 0} {
+		if doc := lookBack(t, c.AsOfficer(who[0], who[1]).Within(""), permit); doc.Cases != want || doc.Districts != 1 {
 			t.Errorf("%s counts %d cases in %d wards", who, doc.Cases, doc.Districts)
 		}
 	}
 	for _, client := range []*engine.Client{c.AsOfficer("ward", "gam"), c.AsOfficer("other", "an").Within("ward")} {
-		if _, err := admin.For(client).LookBack(t.Context(), engine.File{Text: []byte(secret)}, admin.LookBackOptions{}); !errors.Is(err, engine.ErrDenied) {
+		if _, err := admin.For(client).LookBack(t.Context(), engine.File{Text: []byte(permit)}, admin.LookBackOptions{}); !errors.Is(err, engine.ErrDenied) {
 			t.Errorf("got %v", err)
 		}
 	}
 	if _, err := admin.For(c.Client).LookBack(t.Context(), engine.File{Text: []byte("language: 2")}, admin.LookBackOptions{}); !errors.Is(err, engine.ErrInvalid) {
 		t.Errorf("a faulty draft: %v", err)
+	}
+	c = CityRunning(t, ConfidentialPermit)
+	c.Open("")
+	for _, officer := range []string{"an", "em", "hoa"} {
+		if doc := lookBack(t, c.AsOfficer("ward", officer), ConfidentialPermit); doc.Cases != 0 {
+			t.Errorf("%s counts %d confidential cases", officer, doc.Cases)
+		}
 	}
 }

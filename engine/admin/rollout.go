@@ -376,8 +376,8 @@ func (r *rollout) describe(ctx context.Context, succeeded bool) (view.Rollout, e
 			d.Warnings = append(d.Warnings, warning.In(lang))
 		}
 		if succeeded && t.From != 0 && t.From != t.To {
-			d.OpenCases, err = r.countOpen(ctx, t)
-			failures = append(failures, err)
+			open, err := r.OpenByVersion(ctx, t.district, r.Procedure, time.Time{}, time.Time{})
+			d.OpenCases, failures = open[t.From], append(failures, err)
 		}
 		adjusted, err := r.WithoutHiddenMoves(ctx, t.adjusted)
 		for _, a := range adjusted {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
@@ -278,17 +277,4 @@ func (r *rollout) writeTarget(ctx context.Context, t *target) (err error) {
 		}
 	}
 	return err
-}
-
-// countOpen counts the open cases on the version that a district leaves. It returns 0 if the caller may not know.
-func (r *rollout) countOpen(ctx context.Context, t *target) (int, error) {
-	left, err := r.version(ctx, t.From)
-	if err != nil {
-		return 0, err
-	}
-	if may, err := r.MayCount(ctx, t.district, left.Confidential); err != nil || !may {
-		return 0, err
-	}
-	open, err := r.OpenByVersion(ctx, t.district, r.Procedure, time.Time{}, time.Time{})
-	return open[t.From], err
 }

@@ -23,7 +23,7 @@ import (
 //
 // If ref is empty, Audit checks the client's district and its predecessors as [Store] does. Others can go on working
 // meanwhile, because the audit stops where the logs ended when it began. It takes as long as deciding every entry
-// again.
+// again. It checks confidential cases for every caller, but counts them only for an auditor.
 //
 // It needs the right [engine.OpAudit]. It returns [engine.ErrNotFound] if ref names no case that the caller may see,
 // and an [*engine.RefusedError] if it names an external case.
@@ -47,6 +47,11 @@ func (c Client) Audit(ctx context.Context, ref string) (doc view.CaseAudit, err 
 	if err != nil {
 		return doc, err
 	}
+	reach, err := call.Reach(ctx, engine.OpAuditExport, district)
+	if err != nil {
+		return doc, err
+	}
+	s.hidesConfidential = reach == engine.ReachNothing
 	doc.Audit, err = replay.Audit(s, nil)
 	return doc, tenant.Wrap(err)
 }

@@ -32,7 +32,9 @@ type storeSource struct {
 	live []store.District
 	// machines, if set, supplies the procedures that the engine has compiled already.
 	machines *node.Machines
-	movedOn  bool // whether the journal that was read last continues past the end of the audit
+	// hidesConfidential is set if the caller is no auditor.
+	hidesConfidential bool
+	movedOn           bool // whether the journal that was read last continues past the end of the audit
 }
 
 // newSource returns a source for the given logs, up to where they end now.
@@ -135,6 +137,8 @@ func (s *storeSource) Names(district string) (items []store.Item, isCurrent bool
 func (s *storeSource) Item(table kv.Table, district, name string) ([]byte, error) {
 	return table.Bytes(s.ctx, s.store, district, name)
 }
+
+func (s *storeSource) HidesConfidential() bool { return s.hidesConfidential }
 
 func (s *storeSource) IsLive() bool { return s.live != nil }
 

@@ -24,6 +24,9 @@
 // computed as of the client's time, so a client from [engine.Client.At] reports on the past. The responses are types of
 // package view, in the client's language.
 //
+// Confidential cases are in no figure, whoever asks. An auditor gets their figures separately, from a [Client.Report]
+// whose query names the confidential procedure.
+//
 // # Errors
 //
 // Each method of Client names the right that it needs; [engine.Rights] says who has it. Besides the errors that it

@@ -33,7 +33,7 @@ type OverviewQuery struct {
 
 // Overview returns the figures of the client's district or, if the client has none, of all districts on which the
 // caller may report. It also says whom to follow up with and whom to praise. [engine.Client.Cases] lists the cases
-// behind each figure, except for confidential cases that the caller may not see.
+// behind each figure.
 //
 // The figures come from stored summaries, so their cost does not grow with the journals. Short logs are counted
 // exactly, and so is the past, for which every journal is read. Otherwise the figures can lag:
@@ -97,7 +97,6 @@ func (o *overview) catchUp(ctx context.Context) error {
 			}
 		}
 		if !isRecounted {
-			o.doc.Entries += int(log.Summarised)
 			o.doc.Behind += int(max(0, log.End-log.Summarised)) // the cursor was read later than the end
 		}
 	}
@@ -126,7 +125,6 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 		if counts[i] = s.Count(); !s.Late.IsZero() && s.Late.Before(o.At) {
 			counts[i].Late, counts[i].LateSince = 1, s.Late
 		}
-		o.doc.Entries += int(s.Seq)
 	}
 	o.recounted[log] = counts
 	return true, tenant.Wrap(err)

@@ -164,7 +164,7 @@ func TestOverviewShowsOnlyTheWardsThatTheCallerMayReportOn(t *testing.T) {
 		for _, d := range doc.Districts {
 			districts = append(districts, d.District)
 		}
-		hasCases := doc.Cases+doc.Entries+len(doc.Units)+len(doc.Praised)+doc.Trend[5].Settled > 0 || doc.Loop != nil
+		hasCases := doc.Cases+len(doc.Units)+len(doc.Praised)+doc.Trend[5].Settled > 0 || doc.Loop != nil
 		if !slices.Equal(districts, x.want) || hasCases != slices.Contains(x.want, "ward") {
 			t.Errorf("want %v, got %+v", x.want, doc)
 		}

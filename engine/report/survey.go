@@ -6,7 +6,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/describe"
@@ -22,7 +26,7 @@ import (
 // survey reads the logs of a district and its predecessors, and everything else that a report on them needs. The caller
 // may set the owner or a callback in of; survey fills in the other fields from the query.
 func (c *call) survey(ctx context.Context, d *describe.District, query *view.ReportQuery, of *finding.Survey) (_ *describe.Survey, err error) {
-	s := &describe.Survey{District: d, Query: *query, Hidden: map[string]bool{}, Others: map[string]*describe.District{}, Survey: of}
+	s := &describe.Survey{District: d, Query: *query, Others: map[string]*describe.District{}, Survey: of}
 	of.Machine = func(identity string) (*procedure.Machine, error) { return c.Node.Machines.Get(ctx, identity) }
 	of.Procedure, of.Unit, of.Designed = query.Procedure, query.Unit, query.Designed
 	if s.From, s.To, err = period(query, d.Calendar().Zone(), c.At); err != nil {
@@ -77,9 +81,29 @@ func period(query *view.ReportQuery, local calendar.Zone, now time.Time) (from, 
 // progressInterval is the number of entries between calls of the function of ReportQuery.Progress.
 const progressInterval = 1000
 
-// surveyLog feeds one log to a survey, and records which of its cases are hidden from the caller.
+// surveyLog feeds one log to a survey. An auditor's survey of one procedure has its confidential cases too.
 func (c *call) surveyLog(ctx context.Context, s *describe.Survey, district string, progress func(int)) error {
+	reach, err := c.Reach(ctx, engine.OpAuditExport, district)
+	if err != nil {
+		return err
+	}
 	n := 0
+	err = c.readLog(ctx, district, s.Query.Procedure != "" && reach > engine.ReachNothing, func(id uuid.UUID, entry *casefile.Entry) error {
+		if n++; progress != nil && n%progressInterval == 0 {
+			progress(n)
+		}
+		return s.Add(id.String(), entry)
+	})
+	if err != nil {
+		return err
+	}
+	return s.Finish()
+}
+
+// readLog visits the entries of a district's log. Every figure that is computed from journals reads them here, so this
+// is where confidential cases are left out.
+func (c *call) readLog(ctx context.Context, district string, withConfidential bool, visit func(uuid.UUID, *casefile.Entry) error) error {
+	omitted := map[uuid.UUID]bool{}
 	for rec, err := range c.Store.Log(ctx, district, 0) {
 		if err != nil {
 			return err
@@ -88,23 +112,23 @@ func (c *call) surveyLog(ctx context.Context, s *describe.Survey, district strin
 		if err != nil {
 			return err
 		}
-		if entry.Opening != nil {
-			m, err := s.Machine(entry.Opening.Identity)
-			if err == nil && m.Confidential {
-				s.Hidden[rec.Case.String()], err = c.Hides(ctx, store.Key{District: district, Case: rec.Case})
-			}
+		if entry.Opening != nil && !withConfidential { // no migration changes whether a case is confidential
+			m, err := c.Node.Machines.Get(ctx, entry.Opening.Identity)
 			if err != nil {
 				return err
 			}
+			if m.Confidential {
+				omitted[rec.Case] = true
+			}
 		}
-		if err := s.Add(rec.Case.String(), &entry); err != nil {
+		if omitted[rec.Case] {
+			continue
+		}
+		if err := visit(rec.Case, &entry); err != nil {
 			return err
 		}
-		if n++; progress != nil && n%progressInterval == 0 {
-			progress(n)
-		}
 	}
-	return s.Finish()
+	return nil
 }
 
 // addSurveyedCases adds the numbers of the cases that a survey names, and the journals of the cases that have an

@@ -26,7 +26,7 @@ type StoreTotals struct {
 // totalsAtOnce is how many districts are counted in one read. It keeps each read short.
 const totalsAtOnce = 200
 
-// Totals counts the cases of all districts. It reads no case, and keeps no register in memory.
+// Totals counts the cases of all districts, except confidential ones. It reads no case, and keeps no register in memory.
 //
 // It has no caller, and checks no right. A district whose database does not answer is left out without an error, which
 // shows in StoreTotals.Districts. Totals fails if the districts cannot be listed, or if what it reads is damaged.
@@ -52,7 +52,7 @@ func Totals(ctx context.Context, eng *engine.Engine) (t StoreTotals, err error) 
 	}
 	for some := range slices.Chunk(names, totalsAtOnce) {
 		parts, _ := node.Gather(ctx, host.Node.Directory, some, func(ctx context.Context, names []string) (StoreTotals, error) {
-			return count(ctx, host.Store, names, now)
+			return count(ctx, host.Node, names, now)
 		}) // t.Districts shows whether some are missing
 		for _, part := range parts {
 			t.Districts, t.Open, t.Overdue = t.Districts+part.Districts, t.Open+part.Open, t.Overdue+part.Overdue
@@ -62,9 +62,9 @@ func Totals(ctx context.Context, eng *engine.Engine) (t StoreTotals, err error) 
 }
 
 // count counts the open and the overdue cases of districts.
-func count(ctx context.Context, s store.Store, names []string, now time.Time) (StoreTotals, error) {
+func count(ctx context.Context, n *node.Node, names []string, now time.Time) (StoreTotals, error) {
 	t := StoreTotals{Districts: len(names)}
-	byDistrict, err := s.Count(ctx, names, now, store.Grouping{Found: true})
+	byDistrict, err := n.Count(ctx, names, now, store.Grouping{Found: true})
 	for _, counts := range byDistrict {
 		for _, c := range counts {
 			if c.Outcome == "" {

@@ -9,20 +9,18 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // WorkLog returns the work that an officer completed in a month. officer is an id or a name, or "" for the caller.
-// month has the form "2026-12", or is "" for the current month. Confidential cases that the caller may not see are left
-// out of the items, but count in the totals. WorkLog reads the logs of the district and its predecessors from their
-// beginning.
+// month has the form "2026-12", or is "" for the current month. WorkLog reads the logs of the district and its
+// predecessors from their beginning.
 //
 // It needs the right [engine.OpWorkLog] for that officer: officers may see their own work, heads that of their units,
 // and auditors everybody's. It returns [engine.ErrNotFound] if the officer is unknown, and [engine.ErrInvalid] if the
@@ -60,17 +58,6 @@ func (c Client) WorkLog(ctx context.Context, officer, month string) (doc view.Wo
 		all, name = append(all, items...), cmp.Or(name, d.Names.Officers[officer].Name)
 	}
 	doc = describe.SumWork(all)
-	shown := doc.Items[:0] // the totals still count the hidden items
-	for _, item := range doc.Items {
-		isHidden, err := call.Hides(ctx, node.CaseKey(item.District, item.Case))
-		if err != nil {
-			return view.WorkLog{}, err
-		}
-		if !isHidden {
-			shown = append(shown, item)
-		}
-	}
-	doc.Items = shown
 	doc.Officer, doc.OfficerName, doc.Month = officer, name, month
 	doc.AsOf, err = call.AsOf(ctx, district)
 	return doc, err
@@ -82,20 +69,14 @@ func (c *call) completedWork(ctx context.Context, district, officer string, from
 		return nil, err
 	}
 	cases := map[uuid.UUID]bool{}
-	for rec, err := range c.Store.Log(ctx, district, 0) {
-		if err != nil {
-			return nil, tenant.Wrap(err)
+	err = c.readLog(ctx, district, false, func(id uuid.UUID, entry *casefile.Entry) error {
+		if describe.IsCompletedWork(entry, officer, from, to) {
+			cases[id] = true
 		}
-		if cases[rec.Case] {
-			continue
-		}
-		entry, err := record.DecodeEntry(rec)
-		if err != nil {
-			return nil, tenant.Wrap(err)
-		}
-		if describe.IsCompletedWork(&entry, officer, from, to) {
-			cases[rec.Case] = true
-		}
+		return nil
+	})
+	if err != nil {
+		return nil, tenant.Wrap(err)
 	}
 	for id := range cases {
 		d, err := c.ReadCase(ctx, store.Key{District: district, Case: id})

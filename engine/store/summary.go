@@ -39,7 +39,7 @@ type Summary struct {
 	Settled     time.Time
 	SettledLate bool
 	// Found lists the ids of the indicators that have findings: sorted, distinct and separated by
-	// spaces.
+	// spaces. In a confidential case they follow [ConfidentialMark].
 	Found string
 	// AwaitsAnswerFrom lists the officers and units that owe an answer to a finding, separated by
 	// spaces. A unit is followed by "/".
@@ -174,6 +174,12 @@ type Group struct {
 	Outcome                string
 	Found                  string
 }
+
+// ConfidentialMark begins Summary.Found in a confidential case, so that its counts stay apart from the others.
+const ConfidentialMark = "!"
+
+// IsConfidential reports whether the group is of confidential cases. Only a grouping by Found can tell.
+func (g Group) IsConfidential() bool { return strings.HasPrefix(g.Found, ConfidentialMark) }
 
 // Settlement returns the two parts of Month.
 func (g Group) Settlement() (month, unit string) {

@@ -16,8 +16,7 @@ type City struct {
 	Cases  int           `json:"cases"`  // the number of all cases, of any period
 	// Children is how many of the cases are child cases. It is null without a census.
 	Children *int `json:"children"`
-	Entries  int  `json:"entries"` // the number of journal entries that the figures rest on
-	Behind   int  `json:"behind"`  // the number of later entries, which they do not include yet
+	Behind   int  `json:"behind"` // the number of the latest entries that the figures do not include yet
 	// OmitsExternal reports that there are too many wards to include the overdue dossiers of
 	// official systems.
 	OmitsExternal bool            `json:"omits_watched"`

@@ -15,6 +15,7 @@ type Demo struct {
 	Weeks    int            `json:"weeks"`
 	From     time.Time      `json:"from"`
 	DB       *string        `json:"db"`       // null if the database was not kept
+	Entries  int            `json:"entries"`  // in all journals
 	Accepted int            `json:"accepted"` // commands
 	Refused  int            `json:"refused"`
 	Refusals []RefusalCount `json:"refusals"` // the most frequent first

@@ -13,8 +13,8 @@ type Migration struct {
 	Migrated  int    `json:"migrated"`  // how many cases go to the new version
 	Later     int    `json:"later"`     // how many of these get more time
 	Stayed    int    `json:"stayed"`    // how many stay on the old version
-	// IsUncounted reports that the procedure is confidential, and that the totals leave out the wards
-	// whose reports the caller may not see. Their cases migrate all the same.
+	// IsUncounted reports that the procedure is confidential, and that the totals leave out the cases
+	// that the caller may not see. Those migrate all the same.
 	IsUncounted bool              `json:"uncounted"`
 	Reasons     []MigrationReason `json:"reasons"`           // why cases stay, the most frequent reason first
 	Advice      string            `json:"advice,omitempty"`  // what can be done with the cases that stay; omitted if none does

@@ -21,7 +21,8 @@ type Report struct {
 
 // ReportQuery selects the content and the form of a report.
 type ReportQuery struct {
-	// Unit and Procedure restrict the report. Each is an id or a title; empty means all.
+	// Unit and Procedure restrict the report. Each is an id or a title; empty means all. Confidential
+	// cases count only if an auditor names their procedure.
 	Unit, Procedure string
 	// From and To bound the period. Each is an instant or a whole date, local to the district.
 	// Empty means from the beginning and until now.

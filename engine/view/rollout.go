@@ -35,7 +35,7 @@ type RolloutDistrict struct {
 	From      int            `json:"from"`               // the version that it ran before; 0 for none, and for a calendar
 	To        int            `json:"to"`                 // the version that it runs afterwards; 0 for none, and for a calendar
 	On        *calendar.Date `json:"on"`                 // the date of the change; null for at once
-	OpenCases int            `json:"open_cases"`         // the number of open cases that stay under From, if To is another; confidential ones count only for those who see reports
+	OpenCases int            `json:"open_cases"`         // the number of open cases that stay under From, if To is another, except confidential ones
 	MovedDues int            `json:"moved_dues"`         // the number of dues of open cases that a calendar moved
 	Roles     []string       `json:"roles,omitempty"`    // who gets or keeps each role that was to be filled, in the reader's language
 	Unfilled  []UnfilledRole `json:"unfilled,omitempty"` // the roles that it must still fill

@@ -111,11 +111,7 @@ type Rights interface {
 	AuthorIn(ctx context.Context, district string) (string, error)
 	// MayRead reports whether the caller may read the personal values of a case.
 	MayRead(ctx context.Context, m *procedure.Machine, f *casefile.Case) (bool, error)
-	// MayCount reports whether the caller may know how many open cases a procedure has in a district.
-	MayCount(ctx context.Context, district string, isConfidential bool) (bool, error)
-	// Hides reports whether a case is confidential, and must not be shown to the caller.
-	Hides(ctx context.Context, k store.Key) (bool, error)
-	// WithoutHiddenMoves removes the adjustments of the cases that Hides reports.
+	// WithoutHiddenMoves removes the adjustments of the confidential cases that the caller may not see.
 	WithoutHiddenMoves(ctx context.Context, moved []node.Adjustment) ([]node.Adjustment, error)
 }
 
@@ -154,11 +150,11 @@ type Reader interface {
 	AddJournal(ctx context.Context, d *describe.Case) error
 	// AddPrivate adds the personal values of a case if the caller may read them, and logs that they did.
 	AddPrivate(ctx context.Context, d *describe.Case) error
-	// Each visits the cases of a district and its predecessors that match a query and are not hidden from
-	// the caller, until the query's limit or until visit returns false. Exactly one argument of visit is
-	// not nil.
+	// Each visits the cases of a district and its predecessors that match a query, until the query's limit or
+	// until visit returns false. It is for figures, so it visits no confidential case, whoever the caller is.
+	// Exactly one argument of visit is not nil.
 	Each(ctx context.Context, district string, q engine.Query, visit func(*describe.Case, *describe.ExternalCase) bool) error
-	// CountLogs counts the cases in each group of logs from their summaries, confidential ones included.
+	// CountLogs counts the cases in each group of logs from their summaries, except confidential ones.
 	// recounted replaces the counts of some logs, and may be nil.
 	CountLogs(ctx context.Context, logs [][]string, by store.Grouping, recounted map[string][]store.Count) ([][]store.Count, error)
 	// ExternalCasesAt returns the external cases of one district, sorted by code, as of the time at. at must not be

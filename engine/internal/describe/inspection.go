@@ -86,9 +86,6 @@ func (s *Survey) Inspection(q *view.InspectionQuery, rounds []Round, numbers map
 		doc.Title = i18n.Textf("Đi lại giữa %s và %s", "Went round between %s and %s", one, other).In(s.Lang)
 	}
 	for _, r := range rounds {
-		if s.Hidden[r.Case] {
-			continue
-		}
 		doc.Cases = append(doc.Cases, view.InspectedCase{
 			CaseRef: view.CaseRef{Case: r.Case, CaseNumber: numbers[r.Case], Procedure: r.Machine.Name, ProcedureTitle: r.Machine.Title.In(s.Lang)},
 			From:    r.From, To: r.To, Count: r.Returns, Entries: r.Entries,

@@ -25,8 +25,6 @@ type Survey struct {
 	// those with an answered finding, both by id.
 	Numbers  map[string]string
 	Journals map[string][]view.Entry
-	// Hidden are the ids of the confidential cases that the report counts but must not name.
-	Hidden map[string]bool
 	// Others are the districts that this district continues, by id.
 	Others map[string]*District
 }
@@ -61,23 +59,12 @@ func (s *Survey) Report() (view.DistrictReport, view.DistrictRank) {
 		doc.Readings = mapSlice(framework.Readings(&s.Sum), func(r finding.Reading) view.Reading { return newReading(&r, s.Lang) })
 		addManifestations(&doc, s.Lang, framework.Data())
 	}
-	s.removeHidden(&doc)
 	place := view.DistrictRank{District: doc.District, Title: doc.Title, First: doc.Cases.First}
 	for i := range doc.Backlogs {
 		place.Late += doc.Backlogs[i].Late
 	}
 	place.Score = s.score(doc.Cases.Received+doc.Children.Received, func(int) bool { return true })
 	return doc, place
-}
-
-// removeHidden removes the evidence that names a hidden case, once everything has been counted.
-func (s *Survey) removeHidden(doc *view.DistrictReport) {
-	doc.Findings = slices.DeleteFunc(doc.Findings, func(f view.CaseFinding) bool { return s.Hidden[f.Case] })
-	doc.Accounts = slices.DeleteFunc(doc.Accounts, func(a view.TimeAccount) bool { return s.Hidden[a.Case] })
-	for i := range doc.Offices {
-		f := &doc.Offices[i]
-		f.Entries = slices.DeleteFunc(slices.Clone(f.Entries), func(c finding.Citation) bool { return s.Hidden[c.Case] })
-	}
 }
 
 // indicator returns an indicator of the framework that found something.

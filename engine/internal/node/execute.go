@@ -265,7 +265,7 @@ func (tx *Txn) encode(private []store.PrivateValue) (change store.Change, err er
 	change.Row.Wake, change.Row.Number = tx.decision.Wake, c.Number
 	if change.Expect == 0 {
 		if change.Row.Number = tx.request.Number; change.Row.Number.Count == 0 {
-			change.Row.Number.Series = c.register.Series(entries[0].At)
+			change.Row.Number.Series = c.register.Series(entries[0].At, c.Machine.Confidential)
 		}
 	}
 	if own := tx.Result.Entry; own != nil {

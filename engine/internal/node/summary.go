@@ -25,7 +25,7 @@ import (
 const (
 	// summaryEdition is the version of summaryOf and of the detectors that it calls. A
 	// program with a newer edition rebuilds all summaries, while work goes on.
-	summaryEdition = 4
+	summaryEdition = 5
 	// summaryPause is how long a running node lets entries accumulate, so that several
 	// changes of a case are summarised once.
 	summaryPause = 20 * time.Second
@@ -141,8 +141,26 @@ func SummaryCursor(ctx context.Context, s store.Cursors, district string) (int64
 // IsObsolete reports whether an older program wrote a summary, so that no query believes it.
 func IsObsolete(s *store.Summary) bool { return s.Edition < summaryEdition<<40 }
 
-// FreshSummaries builds the summaries of all cases of a district from their journals. It stores
-// nothing.
+// Count is [store.Summaries.Count] without the confidential cases. Every shared total comes from here.
+//
+// The stored counts by procedure alone cannot tell such cases apart, so they lose each procedure that has a
+// confidential version. In the other groupings, a group may occur more than once.
+func (n *Node) Count(ctx context.Context, districts []string, now time.Time, by store.Grouping) (all map[string][]store.Count, err error) {
+	var confidential []string
+	if by != (store.Grouping{Procedure: true}) {
+		by.Found = true
+	} else if confidential, err = n.Machines.Confidential(ctx); err != nil {
+		return nil, err
+	}
+	all, err = n.Store.Count(ctx, districts, now, by)
+	for district, counts := range all {
+		all[district] = slices.DeleteFunc(counts, func(c store.Count) bool { return c.IsConfidential() || slices.Contains(confidential, c.Procedure) })
+	}
+	return all, err
+}
+
+// FreshSummaries builds the summaries of the cases of a district that Count counts, from their
+// journals. It stores nothing.
 func (n *Node) FreshSummaries(ctx context.Context, state *register.State, now time.Time) ([]store.Summary, error) {
 	var ids []uuid.UUID
 	for row, err := range store.All(ctx, n.Store, store.Query{District: state.District}) {
@@ -156,7 +174,7 @@ func (n *Node) FreshSummaries(ctx context.Context, state *register.State, now ti
 	if len(failed) > 0 {
 		return nil, errs.join()
 	}
-	return rows, nil
+	return slices.DeleteFunc(rows, func(s store.Summary) bool { return s.Group().IsConfidential() }), nil
 }
 
 // buildSummaries builds the summaries of cases, in order, and returns the cases for which it
@@ -233,7 +251,7 @@ func (n *Node) summaryOf(ctx context.Context, state *register.State, id uuid.UUI
 	if slices.ContainsFunc(found, func(f finding.Finding) bool { return f.UntilReplaced }) && c.MayBeReplaced(state.LatestCalendar(), now) {
 		row.RefreshAt = now.Add(renewalInterval)
 	}
-	row.Found, row.AwaitsAnswerFrom = indicatorIDs(found), awaitedParties(state, h, found)
+	row.Found, row.AwaitsAnswerFrom = strings.TrimSpace(row.Found+" "+indicatorIDs(found)), awaitedParties(state, h, found)
 	if x := finding.SettlementOf(h); !x.At.IsZero() {
 		row.Settled, row.SettledLate, row.Month = x.At, x.IsLate, x.Month+" "+x.Unit
 	}

@@ -68,6 +68,9 @@ func Summary(m *procedure.Machine, c *casefile.Case) (store.Summary, error) {
 	if !c.Ended() {
 		s.Late = lateAfter(m, c)
 	}
+	if m.Confidential {
+		s.Found = store.ConfidentialMark
+	}
 	var err error
 	s.Case, err = uuid.Parse(c.ID)
 	return s, err

@@ -29,11 +29,11 @@ func TestAnEpochMarksTheNumbersOfItsDay(t *testing.T) {
 		t.Errorf("the epoch is %+v", e)
 	}
 	evening := start.Add(15*time.Hour + 59*time.Minute)
-	if got := once.Series(evening); !regexp.MustCompile(`^d-260302-R\d{6}-$`).MatchString(got) || got == twice.Series(evening) {
-		t.Errorf("one backup, restored twice, numbers in %s and %s", got, twice.Series(evening))
+	if got := once.Series(evening, false); !regexp.MustCompile(`^d-260302-R\d{6}-$`).MatchString(got) || got == twice.Series(evening, false) {
+		t.Errorf("one backup, restored twice, numbers in %s and %s", got, twice.Series(evening, false))
 	}
 	for at, want := range map[time.Time]string{noon: "d-260302-", evening.Add(time.Minute): "d-260303-"} {
-		if got := once.Series(at); got != want {
+		if got := once.Series(at, false); got != want {
 			t.Errorf("at %s: series %s, want %s", at, got, want)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -248,13 +249,20 @@ func (s *State) CalendarAt(instant time.Time) *calendar.Calendar {
 // Series returns the prefix of the number of a case opened at an instant: the office's
 // code, or else the district's name, and the local date, as in "H29.12-261201-". For the
 // rest of the day on which an epoch begins, its mark follows: "H29.12-261201-R482913-".
-func (s *State) Series(opened time.Time) string {
+//
+// Confidential cases have a series of their own, so that they leave no gap in the other. It ends
+// in M, for "mật" (secret): "H29.12-261201M-".
+func (s *State) Series(opened time.Time, isConfidential bool) string {
 	code := cmp.Or(s.Timeline.At(opened).Code(), s.District)
 	local := time.Time.UTC
 	if cal := s.CalendarAt(opened); cal != nil {
 		local = cal.Local
 	}
-	return code + local(opened).Format("-060102-") + s.epochMark(opened, local)
+	series := code + local(opened).Format("-060102-") + s.epochMark(opened, local)
+	if isConfidential {
+		return strings.TrimSuffix(series, "-") + "M-"
+	}
+	return series
 }
 
 // LatestCalendar returns the calendar recorded last, or nil.

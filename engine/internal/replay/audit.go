@@ -51,6 +51,9 @@ type Source interface {
 	Item(table kv.Table, district, name string) ([]byte, error)
 	// IsLive reports whether others may write while the audit runs.
 	IsLive() bool
+	// HidesConfidential reports whether the verdict must tell nothing of confidential cases, except that one
+	// has a discrepancy. They are audited all the same.
+	HidesConfidential() bool
 	// IsCurrent reports whether row, whose Journal was read last, is no newer than the entries
 	// read. A case may move, or be opened, while the audit runs.
 	IsCurrent(row *store.Row) bool

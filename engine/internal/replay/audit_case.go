@@ -47,6 +47,11 @@ func (a *audit) auditCase(row *store.Row) error {
 		commitments: map[int64]map[string]casefile.Commitment{},
 		attachments: map[casefile.Commitment]casefile.Files{},
 	}
+	defer func(before view.Audit) {
+		if ca.isHidden() {
+			a.verdict = before // its counts leave the case out
+		}
+	}(a.verdict)
 	for rec, err := range a.Journal(row) {
 		if err != nil {
 			return a.attribute(err, ca.id, ca.chain.Seq()+1)
@@ -74,7 +79,9 @@ func (a *audit) auditCase(row *store.Row) error {
 		return ca.discrepancy(n+1, journal.Missing)
 	}
 	a.head = ca.chain.Head()
-	ca.noteFindings()
+	if !ca.isHidden() {
+		ca.noteFindings()
+	}
 	if err := inOrder(ca.auditNumber, ca.auditChildNumbers); err != nil {
 		return err
 	}
@@ -85,8 +92,17 @@ func (a *audit) auditCase(row *store.Row) error {
 	return inOrder(ca.auditRow, ca.auditSummary, ca.auditPrivate)
 }
 
+// isHidden reports whether the verdict must neither count nor describe this case.
+func (ca *caseAudit) isHidden() bool {
+	return ca.m != nil && ca.m.Confidential && ca.HidesConfidential()
+}
+
 // discrepancy returns a discrepancy in this case.
 func (ca *caseAudit) discrepancy(seq int64, message i18n.Text) *view.Discrepancy {
+	if ca.isHidden() {
+		return ca.audit.discrepancy("", 0, i18n.T("có sai lệch mà chỉ người kiểm tra xem được; hãy báo cho họ",
+			"there is a discrepancy that only an auditor can see; tell them"))
+	}
 	d := ca.audit.discrepancy(ca.id, seq, message)
 	d.Number = ca.row.Number.String()
 	return d
@@ -332,7 +348,8 @@ func (ca *caseAudit) auditNumber() error {
 	if _, _, isChild := n.Parent(); isChild && ca.c.Parent.Case != "" {
 		return nil
 	}
-	if want := ca.state.Series(ca.c.Opened); n.Series != want || n.Count < 1 {
+	isApart := ca.m.Confidential && ca.entries[0].Rules >= 2 // 0.1.0 numbered all cases in one series
+	if want := ca.state.Series(ca.c.Opened, isApart); n.Series != want || n.Count < 1 {
 		return ca.discrepancy(1, journal.Differs("number", n, store.Number{Series: want, Count: max(n.Count, 1)}))
 	}
 	found, err := ca.NumberResolves(ca.row)

@@ -62,7 +62,7 @@ func (ca *caseAudit) auditPrivate() error {
 			default:
 				ca.missing = append(ca.missing, missingValue{commitment, ca.discrepancy(seq,
 					i18n.Textf("thiếu dữ liệu %q kèm mục này mà không có mục nào ghi là đã xóa",
-						"the private value %q is missing, and no entry records its erasure", name))})
+						"the private value %q is missing, and no entry records its erasure", name)), ca.isHidden()})
 			}
 		}
 	}
@@ -147,6 +147,7 @@ func (ca *caseAudit) wrongSearchValue(p store.PrivateValue) error {
 type missingValue struct {
 	commitment  casefile.Commitment
 	discrepancy error
+	isHidden    bool // the verdict must not count it
 }
 
 // auditMissingValues checks that each missing private value was erased in a case that was audited
@@ -156,7 +157,9 @@ func (a *audit) auditMissingValues() error {
 		if !a.erased[v.commitment] {
 			return v.discrepancy
 		}
-		a.verdict.Erased++
+		if !v.isHidden {
+			a.verdict.Erased++
+		}
 	}
 	return nil
 }

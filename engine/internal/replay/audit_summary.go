@@ -65,6 +65,7 @@ func (ca *caseAudit) auditSummary() error {
 		{"month", month, want.Month}, {"last_at", got.Changed.UTC(), want.Changed.UTC()},
 		{"due_at", got.Due.UTC(), want.Due.UTC()}, {"late_at", got.Late.UTC(), want.Late.UTC()},
 		{"settled_at", got.Settled.UTC(), want.Settled.UTC()}, {"late", got.SettledLate, want.SettledLate},
+		{"confidential", got.Group().IsConfidential(), want.Group().IsConfidential()},
 	} {
 		if column.got != column.want {
 			return ca.wrongSummary(journal.Differs(column.name, column.got, column.want))

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
@@ -18,7 +19,6 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // checkedFile is a valid district file, with everything that it refers to.
@@ -302,7 +302,7 @@ func (o *organisations) openCasesText(log string, m *procedure.Machine) (text i1
 		return text, nil
 	}
 	open, err := o.registry.config.Above.OpenCases(o.ctx, log, m.Name, time.Time{}, time.Time{})
-	if n := len(slices.DeleteFunc(open.Cases, func(c view.ListedCase) bool { return c.District != log || c.Version != m.Version })); n > 0 {
+	if n := len(slices.DeleteFunc(open, func(c *casefile.Case) bool { return c.District != log || c.Version != m.Version })); n > 0 {
 		text = i18n.Verbatim(strconv.Itoa(n))
 	}
 	return text, err

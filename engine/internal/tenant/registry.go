@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/cache"
 	"github.com/motcua/motcua/engine/internal/describe"
@@ -40,8 +41,8 @@ type Config struct {
 // They are answered without checking any right.
 type Above struct {
 	// OpenCases lists the cases of a procedure that were open in a lineage at the time at, and had been opened
-	// before openedBefore. A zero at means now, and a zero openedBefore sets no bound.
-	OpenCases func(ctx context.Context, district, procedure string, at, openedBefore time.Time) (view.Cases, error)
+	// before openedBefore. A zero at means now, and a zero openedBefore sets no bound. It lists no confidential case.
+	OpenCases func(ctx context.Context, district, procedure string, at, openedBefore time.Time) ([]*casefile.Case, error)
 	// History describes the changes of a register in the language of d. runs are the procedures whose
 	// titles it may need.
 	History func(ctx context.Context, d *describe.District, changes []register.Change, runs []*procedure.Machine) (view.RegisterHistory, error)

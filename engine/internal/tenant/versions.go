@@ -28,13 +28,13 @@ import (
 // No file gives a district a version that was withdrawn from all districts. An author who administers only some
 // districts can take them to the usual version, and to no other; see mayTakeAlone.
 
-// OpenByVersion counts the open cases of a procedure in a lineage by version, including confidential cases. The
+// OpenByVersion counts the open cases of a procedure in a lineage by version, except confidential cases. The
 // times are as in [Above].OpenCases.
 func (r *Registry) OpenByVersion(ctx context.Context, district, procedure string, at, openedBefore time.Time) (map[int]int, error) {
 	list, err := r.config.Above.OpenCases(ctx, district, procedure, at, openedBefore)
 	open := map[int]int{}
-	for i := range list.Cases {
-		open[list.Cases[i].Version]++
+	for _, c := range list {
+		open[c.Version]++
 	}
 	return open, err
 }
@@ -247,18 +247,14 @@ func (o *organisations) awaitedProcedures(f *organisation.File, known []*procedu
 	return awaited, err
 }
 
-// withdrawalWarnings warns of the open cases under each version that a file has left for an earlier version, unless
-// the procedure is confidential. before is the organisation before the file was recorded, or nil.
+// withdrawalWarnings warns of the open cases under each version that a file has left for an earlier version.
+// before is the organisation before the file was recorded, or nil.
 func (r *Registry) withdrawalWarnings(ctx context.Context, file source.DistrictFile, before *organisation.View) (warnings source.Faults, err error) {
 	for _, p := range file.Procedures {
 		if before == nil || before.Version(p.Name) <= p.Version {
 			continue
 		}
 		left := before.Version(p.Name)
-		if m, readErr := r.Procedure(ctx, p.Name, left); readErr != nil || m.Confidential {
-			err = errors.Join(err, readErr)
-			continue
-		}
 		open, readErr := r.OpenByVersion(ctx, file.District, p.Name, time.Time{}, time.Time{})
 		if err = errors.Join(err, readErr); open[left] > 0 {
 			warnings = append(warnings, file.Warning("procedures."+p.Name, i18n.Textf(
