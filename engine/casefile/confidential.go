@@ -15,12 +15,12 @@ const EventExclude = "exclude_officer"
 // isExcluded reports whether an entry closed the case to an officer.
 func (c *Case) isExcluded(officer string) bool { return slices.Contains(c.fold.excluded, officer) }
 
-// checkConfidential refuses an officer who is no reader of a confidential case. It lets an auditor go on to
-// admit one and, under rules edition 1, a reader's substitute to act for them.
+// checkConfidential refuses an officer who is no reader of a confidential case. Under rules edition 1 it lets
+// a reader's substitute act for them.
 func (d *decider) checkConfidential(now time.Time) error {
 	switch actor := d.cmd.Actor; {
 	case d.waive&WaiveBy != 0 || d.isOpenTo(actor):
-	case d.cmd.Event == EventAdmit && d.isSupervision() && d.isAuditor(actor):
+	case d.cmd.Event == EventAdmit && d.isSupervision(): // which has its own check
 	case d.isShutOut(actor) || !slices.ContainsFunc(d.view.StandsInFor(actor, now), d.isOpenTo):
 		return d.refuse(CodeNotYours, textConfidential)
 	}
@@ -69,8 +69,10 @@ func (d *decider) checkSomebodyIsLeft(h Holder, excluding string) error {
 	if !d.m.Confidential {
 		return nil
 	}
-	officers, isFirstTime := d.view.OfficersInRole(h.Unit, h.Role), !d.hasReached(roleUnit{h.Role, h.Unit})
-	reads := func(o string) bool { return !d.isShutOut(o) || isFirstTime && !d.c.isExcluded(o) }
+	officers := d.view.OfficersInRole(h.Unit, h.Role)
+	reads := func(o string) bool {
+		return !d.isShutOut(o) || !d.c.isExcluded(o) && d.hasHadSinceOpening(o, roleUnit{h.Role, h.Unit})
+	}
 	switch {
 	case len(officers) == 0 || slices.ContainsFunc(officers, func(o string) bool { return o != excluding && reads(o) }):
 	case excluding != "" && d.edition() >= 2 && !slices.ContainsFunc(officers, reads): // it takes no reader from the holder

@@ -269,7 +269,7 @@ func supervisionOptions(m *procedure.Machine, org *organisation.Timeline, c *Cas
 	if !c.Started() {
 		return nil
 	}
-	d := decider{m: m, org: org, c: c, cmd: &Command{Actor: cmd.Actor, For: cmd.For}}
+	d := decider{m: m, org: org, c: c, cmd: &Command{Actor: cmd.Actor, For: cmd.For, Channel: cmd.Channel}}
 	d.setView(now)
 	for _, event := range supervisionEvents {
 		if d.cmd.Event = event; !d.isSupervision() || d.checkRemindable() != nil {

@@ -12,17 +12,19 @@ import (
 )
 
 // A case of a confidential procedure is open only to its readers, whom its journal names. They are the
-// officers who had the role when the case first reached their unit, and those who were admitted. Each is a
-// reader while they keep that role and are not excluded. So a change of the organisation can remove a
-// reader, but never adds one. Rank gives nothing, and neither does standing in for a reader.
+// officers who had had the role since the opening when the case reached their unit, and those who were
+// admitted. Each is a reader while they keep that role and are not excluded. So a later change of the
+// organisation can remove a reader, but never adds one. Rank gives nothing, and neither does standing in for
+// a reader.
 //
 // Under rules edition 1 the readers were whoever had such a role at the time of asking, and the journal
 // named none. A case from that time is open to those who had the role at its last entry, and its next entry
 // names them.
 
 // EventAdmit makes Command.Officer a reader of a confidential case. Any reader may do so and, if none is
-// left, an auditor of the district. An auditor from another district acts as "district:id"; the caller must
-// have checked their post. Like [EventRemind], the name is not reserved.
+// left, an auditor. The district's administrator appoints its own auditors, so one who was appointed after
+// the opening needs [ChannelCommandLine]. An auditor from another district acts as "district:id"; the caller
+// must have checked their post. Like [EventRemind], the name is not reserved.
 const EventAdmit = "admit_reader"
 
 // Reader is an officer who may read a confidential case while they keep a role in a unit or in its successor.
@@ -47,7 +49,7 @@ func Readers(m *procedure.Machine, org *organisation.Timeline, c *Case, now time
 
 // MayAdmit reports whether a person may give [EventAdmit] at an instant.
 func MayAdmit(m *procedure.Machine, org *organisation.Timeline, c *Case, person string, now time.Time) bool {
-	d := decider{m: m, org: org, c: c}
+	d := decider{m: m, org: org, c: c, cmd: &Command{Actor: person}}
 	d.setView(calendar.Later(now, c.At))
 	return d.mayAdmit(person)
 }
@@ -79,10 +81,13 @@ func (d *decider) reachedPosts(c *Case) []roleUnit {
 	return slices.Concat(c.fold.lastUnits, c.fold.formerUnits, receivingPosts(d.m, d.org, c))
 }
 
-// hasReached reports whether the case has been at a post, or at one that this post has succeeded.
-func (d *decider) hasReached(post roleUnit) bool {
-	return slices.ContainsFunc(d.reachedPosts(d.c), func(p roleUnit) bool {
-		return p == post || p.role == post.role && slices.Contains(d.view.Successors(p.unit), post.unit)
+// hasHadSinceOpening reports whether an officer has had a post ever since the case was opened. At that time it
+// may have been in a unit which the post's unit has succeeded.
+func (d *decider) hasHadSinceOpening(officer string, post roleUnit) bool {
+	then := d.org.At(d.c.Opened)
+	return slices.ContainsFunc(then.BoundUnits(d.m.Name, post.role), func(unit string) bool {
+		return (unit == post.unit || slices.Contains(d.view.Successors(unit), post.unit)) &&
+			then.HasRole(officer, unit, post.role) && d.isKept(grant{Reader{officer, post.role, unit}, d.c.Opened})
 	})
 }
 
@@ -134,11 +139,6 @@ func (d *decider) nameReaders(e *Entry) {
 			}
 		}
 	}
-	addAll := func(post roleUnit) {
-		for _, officer := range d.view.OfficersInRole(post.unit, post.role) {
-			add(Reader{officer, post.role, post.unit})
-		}
-	}
 	before := d.c
 	if e.Kind == TakenBack {
 		before = d.c.fold.lastMove.before
@@ -150,19 +150,25 @@ func (d *decider) nameReaders(e *Entry) {
 			}
 		}
 	}
-	if e.Kind == Opened {
-		for _, post := range slices.Concat(openingPosts(d.m, d.view, e.Actor), openingPosts(d.m, d.view, e.For)) {
-			addAll(post)
+	switch post := (roleUnit{e.Holder.Role, e.Holder.Unit}); {
+	case e.Kind == Opened:
+		for _, post := range slices.Concat(openingPosts(d.m, d.view, e.Actor), openingPosts(d.m, d.view, e.For), []roleUnit{post}) {
+			for _, officer := range d.view.OfficersInRole(post.unit, post.role) {
+				add(Reader{officer, post.role, post.unit})
+			}
 		}
 		if isOfficer(e.For) { // the substitute has entered everything, and must print the receipt
 			add(d.asReader(e.Actor)...)
 		}
-	}
-	switch post := (roleUnit{e.Holder.Role, e.Holder.Unit}); {
 	case e.Kind == Admitted:
 		add(d.asReader(e.Officer)...)
-	case (e.Kind.ChangesState() || e.Kind == Forwarded) && !d.hasReached(post):
-		addAll(post)
+	case e.Kind.ChangesState() || e.Kind == Forwarded:
+		for _, officer := range d.view.OfficersInRole(post.unit, post.role) {
+			r := Reader{officer, post.role, post.unit}
+			if !slices.ContainsFunc(d.c.fold.grants, func(g grant) bool { return g.Reader == r }) && d.hasHadSinceOpening(officer, post) {
+				add(r)
+			}
+		}
 	}
 }
 
@@ -205,14 +211,20 @@ func (d *decider) mayAdmit(person string) bool {
 	return d.isOpenTo(person) || d.isAuditor(person) && len(d.readers()) == 0
 }
 
-// isAuditor reports whether a person is an auditor of the district. The register does not name those of
+// isAuditor reports whether a person is an auditor as [EventAdmit] requires. The register does not name those of
 // other districts, so for "district:id" it only checks that another district audits this one.
 func (d *decider) isAuditor(person string) bool {
 	isElsewhere := func(id string) bool { return strings.Contains(id, ":") }
 	if isElsewhere(person) {
 		return slices.ContainsFunc(d.view.BoundUnits("", organisation.Auditor), isElsewhere)
 	}
-	return slices.ContainsFunc(d.view.Units(), func(u organisation.Unit) bool { return d.view.HasRole(person, u.ID, organisation.Auditor) })
+	if d.cmd.Channel == ChannelCommandLine {
+		return slices.ContainsFunc(d.view.Units(), func(u organisation.Unit) bool { return d.view.HasRole(person, u.ID, organisation.Auditor) })
+	}
+	then := d.org.At(d.c.Opened)
+	return slices.ContainsFunc(then.Units(), func(u organisation.Unit) bool {
+		return then.HasRole(person, u.ID, organisation.Auditor) && d.isKept(grant{Reader{person, organisation.Auditor, u.ID}, d.c.Opened})
+	})
 }
 
 // admissible returns the officers whom the actor can admit.
@@ -233,8 +245,8 @@ func (d *decider) admit(e *Entry) error {
 var (
 	labelAdmitted = i18n.T("Người được tiếp cận hồ sơ", "Officer to admit")
 
-	textMayNotAdmit = i18n.T("chỉ người đang được tiếp cận hồ sơ mới cho người khác tiếp cận được; khi không còn ai thì người kiểm tra làm việc này",
-		"only a reader of the case may admit another; if none is left, an auditor may")
+	textMayNotAdmit = i18n.T("chỉ người đang được tiếp cận hồ sơ mới cho người khác tiếp cận được; khi không còn ai thì người kiểm tra đã có từ lúc tiếp nhận hồ sơ, hoặc của địa phương khác, làm việc này",
+		"only a reader of the case may admit another; if none is left, an auditor may, who was one when the case was opened or is of another district")
 	textBadAdmitted = i18n.T("nêu một công chức khác có vai trò xử lý hồ sơ, chưa được tiếp cận hồ sơ này và chưa bị loại trừ",
 		"name another officer who has a role in handling cases, and who is neither a reader of this case nor excluded")
 )

@@ -127,19 +127,21 @@ func TestNoChangeOfTheOrganisationAddsAReader(t *testing.T) {
 	}
 }
 
-func TestAUnitGetsItsReadersWhenTheCaseFirstReachesIt(t *testing.T) {
+func TestAUnitGetsItsReadersWhenTheCaseReachesIt(t *testing.T) {
 	w := newComplaint(t, 2)
-	w.staff(t, "2026-03-02 10:00", theDesk+" ma:desk", theLeaders+" lam:signer")
+	w.staff(t, "2026-03-02 09:30", theDesk, "puppets ma:signer", "leaders le:other le:signer")
+	w.refused(t, "2026-03-02 09:45", "duc pass", CodeNameTheUnit) // the step is bound to an invented officer
+	w.staff(t, "2026-03-02 10:00", theDesk+" ma:desk", "board<leaders le:signer lam:signer")
 	w.do(t, "2026-03-02 11:00", "duc pass")
-	w.readersAre(t, "2026-03-02 11:00", "dao duc lam le")
+	w.readersAre(t, "2026-03-02 11:00", "dao duc le")
 	w.do(t, "2026-03-02 11:01", "duc "+EventTakeBack)
 	w.readersAre(t, "2026-03-02 11:01", "dao duc")
 	w.do(t, "2026-03-02 11:02", "duc pass")
 	w.do(t, "2026-03-02 11:03", "le back reason=so")
-	w.readersAre(t, "2026-03-02 11:03", "dao duc lam le")
+	w.readersAre(t, "2026-03-02 11:03", "dao duc le")
 
 	// It goes back to no unit that has lost its readers.
-	w.staff(t, "2026-03-02 12:00", theDesk+" ma:desk", "leaders ly:signer")
+	w.staff(t, "2026-03-02 12:00", theDesk+" ma:desk", "board<leaders ly:signer")
 	w.refused(t, "2026-03-02 13:00", "duc pass", CodeNameTheUnit)
 	w.do(t, "2026-03-02 13:01", "dao "+EventAdmit+" officer=ly reason=appointed")
 	w.do(t, "2026-03-02 13:02", "duc pass")
@@ -164,11 +166,16 @@ func TestAReaderAdmitsAnotherAndAnAuditorOnlyIfNoneIsLeft(t *testing.T) {
 	w.do(t, "2026-03-02 11:00", admit("duc", "ma"))
 	w.do(t, "2026-03-03 09:00", "ma claim for=duc")
 
-	w.staff(t, "2026-03-04 08:00", "desk dao:desk my:desk", theLeaders)
+	w.staff(t, "2026-03-04 08:00", "desk dao:desk my:desk gia:auditor", theLeaders)
 	w.under(t, 2, "2026-03-04 09:00", "")
 	w.readersAre(t, "2026-03-04 09:00", "")
-	for _, line := range []string{admit("my", "le"), admit("dao", "my"), admit("province:huong", "my"), "em note reason=so"} {
+	for _, line := range []string{admit("my", "le"), admit("dao", "my"), admit("gia", "my"), admit("province:huong", "my"), "em note reason=so"} {
 		w.refused(t, "2026-03-04 09:00", line, CodeNotYours)
+	}
+	typed := w.cmd(admit("gia", "my"))
+	typed.Channel = ChannelCommandLine
+	if err := Decide(w.m, w.cal, w.org, w.c, typed, at("2026-03-04 09:00"), new(Decision)); err != nil {
+		t.Errorf("the operator names an auditor who was appointed later: %v", err)
 	}
 	w.do(t, "2026-03-04 09:00", admit("em", "my"))
 	w.refused(t, "2026-03-04 09:01", admit("em", "le"), CodeNotYours)

@@ -92,6 +92,7 @@ func (in *installation) checkConfidentialCase(t *testing.T) {
 	c, err := in.as("oanh").Case(t.Context(), number)
 	must(t, err)
 	equal(t, "the denouncer", c.Values["denouncer"], "Đỗ Văn Kín")
+	equal(t, "its opener is a reader", slices.ContainsFunc(c.Readers, func(p view.Person) bool { return p.ID == "oanh" }), true)
 
 	if _, err := in.as("binh").Case(t.Context(), number); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("an officer of another unit reads the case: got %v, want ErrNotFound", err)
