@@ -86,6 +86,9 @@ func (c *call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail
 	if doc.ApplicantNotification, err = c.hooks.Told(ctx, d); err != nil {
 		return doc, err
 	}
+	if doc.EventRejected, err = c.rejectedSince(ctx, k); err != nil {
+		return doc, err
+	}
 	if err := c.addChildren(ctx, &doc, d); err != nil {
 		return doc, err
 	}

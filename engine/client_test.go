@@ -437,7 +437,10 @@ func (p *probed) questions() []question {
 			_, err := webhook.For(c).Add(ctx, webhook.Endpoint{URL: "https://portal.example"}) // its id and secret are random
 			return nil, err
 		}},
-		{"Remove", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return nil, webhook.For(c).Remove(ctx, "none") }},
+		{"Change", changing | refused, func(ctx ctx, c client, _ string) (any, error) {
+			return nil, ErrOf(webhook.For(c).Change(ctx, "none", webhook.Change{}))
+		}},
+		{"Remove", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return nil, ErrOf(webhook.For(c).Remove(ctx, "none")) }},
 		{"Retry", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return nil, webhook.For(c).Retry(ctx, "none") }},
 		{"ForgetOfficer", changing, func(ctx ctx, c client, _ string) (any, error) { return nil, admin.For(c).ForgetOfficer(ctx, "binh") }},
 		{"Adopt", changing, func(ctx ctx, c client, _ string) (any, error) {

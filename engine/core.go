@@ -93,14 +93,6 @@ func (r runner) EventOf(ctx context.Context, d node.Delivery) (view.Event, error
 	return r.e.eventOf(ctx, d, false)
 }
 
-func (r runner) Parked(ctx context.Context, district string) ([]node.Parked, error) {
-	return r.e.parked(ctx, district)
-}
-
-func (r runner) RequestRetries(ctx context.Context, all []node.Parked) error {
-	return r.e.requestRetries(ctx, all)
-}
-
 func (r runner) AnnounceSubscriptions(ctx context.Context) error {
 	return r.e.announceSubscriptions(ctx)
 }

@@ -24,8 +24,6 @@ type Health struct {
 	Missing []string
 	// Failures counts the failures of the background work of [Engine.Run], including its jobs.
 	Failures int64
-	// FailedNotifications counts this engine's attempts to send a notification that have failed.
-	FailedNotifications int64
 	// Commits counts this engine's calls to commit a batch of changes, and CommitTime is what they
 	// have taken in all.
 	Commits    int64
@@ -37,6 +35,8 @@ type Health struct {
 	Backup store.Copy
 	// Parked are the cases that this engine's subscriptions have failed to handle, on any engine.
 	Parked []view.Parked
+	// DeadLetters are the cases with a message that the destination of such a subscription has rejected for good.
+	DeadLetters []view.Parked
 }
 
 // Health returns the state of the store. It needs no district to answer, so it fails only if the
@@ -45,7 +45,6 @@ func (e *Engine) Health(ctx context.Context) (h Health, err error) {
 	status := e.node.Status()
 	h = Health{IsVirtual: e.registry.IsVirtual, Missing: status.Missing, Failures: status.Failures}
 	h.Commits, h.CommitTime = e.node.Commits()
-	h.FailedNotifications = e.hooks.Failed()
 	if h.Now, err = e.Now(ctx); err != nil {
 		return h, err
 	}
@@ -55,7 +54,7 @@ func (e *Engine) Health(ctx context.Context) (h Health, err error) {
 	if h.Backup, err = node.CopyInfo(ctx, e.store); err != nil {
 		return h, tenant.Wrap(err)
 	}
-	if h.Parked, err = e.ownParked(ctx); err != nil {
+	if h.Parked, h.DeadLetters, err = e.undelivered(ctx); err != nil {
 		return h, err
 	}
 	if e.registry.IsVirtual {

@@ -130,7 +130,7 @@ var Rights = []Right{
 	{OpPasswordReset, i18n.T("Cấp liên kết đặt mật khẩu", "Issue a link to set a password"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpNotificationChoose, i18n.T("Xem, chọn các thông báo muốn nhận", "See and choose which notices to get"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
 	{OpWebhookList, i18n.T("Xem các webhook", "List webhooks"), ReachNothing, ReachNothing, ReachDistrict, ReachDistrict},
-	{OpWebhookChange, i18n.T("Thêm, xóa webhook, và gửi lại", "Add, remove and retry webhooks"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpWebhookChange, i18n.T("Thêm, sửa, xóa webhook, và gửi lại", "Add, change, remove and retry webhooks"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 }
 
 // DescribeRights returns [Rights] as a response in the given language.

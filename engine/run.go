@@ -87,7 +87,7 @@ func (e *Engine) advanceThroughStops(ctx context.Context, end time.Time) error {
 		}
 		stop := end
 		for _, p := range parked { // one that is due already is another engine's work
-			if at := calendar.Later(p.NextTry, now.Add(minLeg)); p.NextTry.After(now) && at.Before(stop) {
+			if at := calendar.Later(p.Next, now.Add(minLeg)); p.Next.After(now) && at.Before(stop) {
 				stop = at
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -19,6 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -47,11 +49,20 @@ var subscriptionName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$`)
 // again at an earlier event; a repeat has the same Event.ID. Handlers that take more than a few
 // milliseconds run for up to 32 cases at a time, except on a virtual clock.
 //
-// If the handler returns an error, panics or outlasts Config.HandlerTimeout, the case is parked: its
-// event is tried again after 5 seconds, then twice as long each time up to an hour, and is never
-// dropped. Its later events wait, and no other case does. [Engine.Health] lists parked cases and
-// [Engine.Retry] tries them at once. The error's text is stored, and goes as it is to Config.Log and
-// Health.Parked, so it must hold no personal data.
+// After a restore or a failover, the handler gets an event that has only ID, District, Position and NewEpoch: the
+// entries that it has seen after that position of the district's log are lost. No later entry of the district is
+// delivered until the handler has accepted or rejected that event.
+//
+// The handler's result decides what happens next:
+//
+//   - nil accepts the event.
+//   - An [errs.UnreachableError] pauses the whole subscription, and parks the cases that have events meanwhile.
+//   - An [errs.RejectedError] makes the event a dead letter, which the case shows. The case's later events follow.
+//   - Any other error, a panic, or outlasting Config.HandlerTimeout parks only this case.
+//
+// The event of a parked case is tried again after 5 seconds, then twice as long each time up to an hour, and is never
+// dropped. Its later events wait. [Engine.Health] lists parked cases and dead letters, and [Engine.Retry] tries them at
+// once. The error's text is stored, and goes as it is to Config.Log and Health, so it must hold no personal data.
 //
 // No handler is called for a district that awaits approval after a restore; see package backup. Its
 // events wait, and are delivered after the approval.
@@ -64,13 +75,13 @@ func (e *Engine) On(ctx context.Context, name string, h func(context.Context, vi
 	if err := e.node.BeginSubscription(ctx, name); err != nil {
 		return tenant.Wrap(err)
 	}
-	return e.subscribe(&node.Subscription{Name: name, Handle: func(ctx context.Context, d node.Delivery) error {
+	return e.subscribe(&node.Subscription{Name: name, WantsEpochs: true, Handle: func(ctx context.Context, d node.Delivery) error {
 		return e.callHandler(ctx, name, d, func(ctx context.Context) error {
 			event, err := e.eventOf(ctx, d, true)
 			if err != nil {
 				return err
 			}
-			return h(ctx, event)
+			return e.registry.Send(ctx, name, func() error { return h(ctx, event) })
 		})
 	}})
 }
@@ -105,6 +116,13 @@ func (e *Engine) eventOf(ctx context.Context, delivery node.Delivery, withNames 
 	ctx, q, err := e.Operator().begin(ctx)
 	if err != nil {
 		return view.Event{}, err
+	}
+	if delivery.Epoch != nil {
+		district, err := q.District(ctx, delivery.District)
+		if err != nil {
+			return view.Event{}, err
+		}
+		return district.EpochEvent(*delivery.Epoch), nil
 	}
 	j, err := e.node.JournalUpTo(ctx, delivery)
 	if err != nil {
@@ -172,6 +190,9 @@ func (e *Engine) callHandler(outer context.Context, name string, d node.Delivery
 // reportDelivery reports the call of a handler to Config.Observe, and its failure to Config.Log unless the
 // engine has interrupted it.
 func (e *Engine) reportDelivery(ctx context.Context, name string, d node.Delivery, start time.Time, err error, isInterrupted bool) {
+	if !node.WasTried(err) {
+		return
+	}
 	if e.config.Observe != nil {
 		e.config.Observe(Observation{
 			Context: ctx, Kind: ObservedDelivery, Name: name, District: d.District, Case: d.Case.String(), Seq: d.Seq,
@@ -179,62 +200,94 @@ func (e *Engine) reportDelivery(ctx context.Context, name string, d node.Deliver
 		})
 	}
 	if err != nil && !isInterrupted {
-		e.config.Log.WarnContext(ctx, "a handler failed, and its case is parked",
+		message := "a handler failed, and its case is parked"
+		if errors.Is(err, node.ErrRejected) {
+			message = "a message was rejected, and is not tried again"
+		}
+		e.config.Log.WarnContext(ctx, message,
 			"subscription", name, "district", d.District, "case", d.Case.String(), "seq", d.Seq, "attempt", d.Attempt, "error", err)
 	}
 }
 
-// Retry makes the parked cases of a subscription due, whichever engine has it. name is that of
-// [Engine.On], or the task of [Engine.Work]. Running engines try them within Config.Poll. If this engine
-// does not run, it tries those of its own before it returns. A name without parked cases is no error.
+// Retry ends the pause of a subscription, and makes its parked cases and dead letters due, whichever engine has it.
+// A case with a dead letter begins again at the rejected event. name is that of [Engine.On], or the task of
+// [Engine.Work]. Running engines try them within Config.Poll. If this engine does not run, it tries those of its own
+// before it returns. A name without parked cases or dead letters is no error.
 func (e *Engine) Retry(ctx context.Context, name string) error {
-	all, err := e.parked(ctx, "")
-	if err != nil {
+	parked, parkedErr := e.registry.Parked(ctx, "")
+	letters, lettersErr := e.registry.DeadLetters(ctx, "")
+	if err := cmp.Or(parkedErr, lettersErr); err != nil {
 		return tenant.Wrap(err)
 	}
-	all = slices.DeleteFunc(all, func(p node.Parked) bool { return p.Subscription != name && p.Subscription != taskPrefix+name })
-	if err := e.requestRetries(ctx, all); err != nil || e.node.IsRunning() {
+	logs := map[string][]string{} // by subscription
+	for _, p := range parked {
+		logs[p.Subscription] = append(logs[p.Subscription], p.District)
+	}
+	for _, l := range letters {
+		logs[l.Subscription] = append(logs[l.Subscription], l.District)
+	}
+	for _, subscription := range []string{name, taskPrefix + name} {
+		if slices.Sort(logs[subscription]); len(logs[subscription]) == 0 {
+			continue
+		}
+		if err := e.registry.Retry(ctx, subscription, slices.Compact(logs[subscription])); err != nil {
+			return err
+		}
+	}
+	if err := e.announceSubscriptions(ctx); err != nil || e.node.IsRunning() {
 		return err
 	}
 	return e.runSubscriptions(ctx)
 }
 
-// requestRetries makes parked cases due, and with them all others of their subscription and district.
-func (e *Engine) requestRetries(ctx context.Context, all []node.Parked) error {
-	all = slices.CompactFunc(all, func(a, b node.Parked) bool { return a.District == b.District && a.Subscription == b.Subscription })
-	for _, p := range all {
-		if err := e.node.RequestRetry(ctx, p.District, p.Subscription); err != nil {
-			return tenant.Wrap(err)
-		}
-	}
-	if len(all) == 0 {
-		return nil
-	}
-	return e.announceSubscriptions(ctx)
-}
-
-// parked returns the parked cases of a district, or of all for "", sorted by district and subscription.
-// Its errors are those of Items.
-func (e *Engine) parked(ctx context.Context, district string) ([]node.Parked, error) {
-	items, readErr := e.registry.Items(ctx, kv.Parked, district)
-	all, err := node.DecodeParked(items)
-	return all, cmp.Or(err, readErr)
-}
-
-// ownParked describes the parked cases of this engine's subscriptions, in the districts that answer.
-func (e *Engine) ownParked(ctx context.Context) (docs []view.Parked, err error) {
+// ownParked returns the parked cases of this engine's subscriptions, in the districts that answer.
+func (e *Engine) ownParked(ctx context.Context) ([]node.Parked, error) {
 	subs := e.node.Subscriptions()
 	if len(subs) == 0 {
 		return nil, nil
 	}
-	all, err := e.parked(ctx, "")
+	all, err := e.registry.Parked(ctx, "")
+	_, err = node.Missing(err)
+	return slices.DeleteFunc(all, func(p node.Parked) bool { return subs[p.Subscription] == nil }), tenant.Wrap(err)
+}
+
+// undelivered describes the failed cases and the dead letters of this engine's subscriptions, in the districts that
+// answer.
+func (e *Engine) undelivered(ctx context.Context) (parked, rejected []view.Parked, err error) {
+	all, err := e.ownParked(ctx)
+	subs := e.node.Subscriptions()
+	if err != nil || len(subs) == 0 {
+		return nil, nil, err
+	}
 	for _, p := range all {
-		if subs[p.Subscription] != nil {
-			docs = append(docs, tenant.DescribeParked(p, e.config.Language))
+		if p.HasFailed() {
+			parked = append(parked, tenant.DescribeParked(p, e.config.Language))
+		}
+	}
+	letters, err := e.registry.DeadLetters(ctx, "")
+	for _, l := range letters {
+		if subs[l.Subscription] != nil {
+			rejected = append(rejected, tenant.DescribeDeadLetter(l, e.config.Language))
 		}
 	}
 	_, err = node.Missing(err)
-	return docs, tenant.Wrap(err)
+	return parked, rejected, tenant.Wrap(err)
+}
+
+// rejectedSince returns since when a subscription or a webhook has a dead letter about a case, or nil.
+func (c *call) rejectedSince(ctx context.Context, k store.Key) (since *time.Time, err error) {
+	items, err := kv.DeadLetter.Items(ctx, c.store, k.District)
+	if err != nil {
+		return nil, tenant.Wrap(err)
+	}
+	id := k.Case.String()
+	letters, err := node.DecodeDeadLetters(slices.DeleteFunc(items, func(item store.Item) bool { return !strings.HasSuffix(item.Name, id) }))
+	for _, l := range letters {
+		if !node.IsBuiltIn(l.Subscription) && !l.Since.After(c.now) && (since == nil || l.Since.Before(*since)) {
+			since = &l.Since
+		}
+	}
+	return since, tenant.Wrap(err)
 }
 
 // scanSchedule decides when a running engine scans its subscriptions.
@@ -287,7 +340,7 @@ func (e *Engine) scanSubscriptions(ctx context.Context) error {
 	if len(e.node.Subscriptions()) == 0 {
 		return hookErr
 	}
-	all, err := e.parked(ctx, "")
+	all, err := e.registry.Parked(ctx, "")
 	e.node.NoteParked(all)
 	return cmp.Or(hookErr, err)
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -131,6 +132,28 @@ func TestAFailingCaseIsParkedAndHoldsUpNoOther(t *testing.T) {
 	}
 }
 
+func TestAHandlerCanPauseItsSubscriptionOrRejectAnEvent(t *testing.T) {
+	c, ctx, calls := VirtualCity(t), t.Context(), 0
+	var answer error = &errs.UnreachableError{Err: errors.New("down"), RetryAfter: time.Minute}
+	b := c.Subscribe("mail", func(context.Context, view.Event) error {
+		calls++
+		return answer
+	})
+	id := c.Open("").Case
+	c.Open("")
+	if Must(t, c.Advance(ctx, Monday.Add(59*time.Second))); calls != 1 || len(c.Parked()) != 2 {
+		t.Fatalf("%d calls, and parked: %+v", calls, c.Parked())
+	}
+	answer = &errs.RejectedError{Err: errors.New("never")}
+	Must(t, c.Advance(ctx, Monday.Add(time.Hour)))
+	if h, err := c.Health(ctx); err != nil || calls != 3 || len(h.Parked) != 0 || len(h.DeadLetters) != 2 || h.DeadLetters[0].Error != "never" {
+		t.Fatalf("%d calls, and %+v, %v", calls, h, err)
+	}
+	answer = nil
+	Must(t, c.Retry(ctx, "mail"))
+	b.Want(t, id, "opened")
+}
+
 // A backup keeps the subscription's place and its parked cases. An entry that takes the place of a lost
 // one has another id, so that a receiver does not drop it as a repeat.
 func TestASubscriptionGoesOnInARestoredDatabase(t *testing.T) {
@@ -155,7 +178,12 @@ func TestASubscriptionGoesOnInARestoredDatabase(t *testing.T) {
 	restored.Approve()
 	Must(t, restored.RunOnce(ctx))
 	b.Want(t, stuck, "opened")
-	if e := b.Want(t, id, "moved")[0]; e.Entry.Seq != lost.Entry.Seq || e.ID == lost.ID {
+	b.Events = slices.DeleteFunc(b.Events, func(e view.Event) bool { return e.District != "ward" })
+	epoch := b.Events[0].NewEpoch
+	if epoch == nil || epoch.Position != 2 || epoch.Cause != "restore" {
+		t.Fatalf("the first event is %+v", b.Events[0])
+	}
+	if e := b.Want(t, id, "moved")[0]; e.Epoch != epoch.Epoch || e.Entry.Seq != lost.Entry.Seq || e.ID == lost.ID {
 		t.Errorf("%s after %s", e.ID, lost.ID)
 	}
 }

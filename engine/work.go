@@ -51,7 +51,9 @@ func (e *Engine) Work(ctx context.Context, task string, h func(context.Context, 
 			if isDue, err := e.awaitsTask(ctx, d, task); !isDue {
 				return err
 			}
-			return e.callHandler(ctx, name, d, func(ctx context.Context) error { return e.runTask(ctx, d, task, h) })
+			return e.callHandler(ctx, name, d, func(ctx context.Context) error {
+				return e.registry.Send(ctx, name, func() error { return e.runTask(ctx, d, task, h) })
+			})
 		},
 	})
 }

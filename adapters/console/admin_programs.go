@@ -20,6 +20,7 @@ type programsPage struct {
 	FormTitle    string
 	Inputs       []*input
 	Secret       string // of what was just made
+	Submit       string // the title of the form's button, unless it creates something
 }
 
 // programRow has buttons that post its ID under their Value.
@@ -113,7 +114,8 @@ func (a *administration) procedureTitles(names []string) (titles []string) {
 	return titles
 }
 
-// webhooks lists the webhooks. A POST first removes, retries or adds one.
+// webhooks lists the webhooks. A POST first removes, retries, changes or adds one. With the parameter change, the form
+// changes that webhook.
 func (a *administration) webhooks() error {
 	form, err := a.newInputs()
 	if err != nil {
@@ -123,35 +125,75 @@ func (a *administration) webhooks() error {
 		adminLayout: a.newAdminLayout(a.say("Webhook", "Webhooks")), FormTitle: a.say("Thêm webhook", "Add a webhook"),
 		Lead: a.say("Mỗi bước của hồ sơ được báo đến các địa chỉ này, không kèm dữ liệu cá nhân.", "Every move of a case is posted to these addresses, without personal data."),
 	}
-	asked := webhook.Endpoint{
-		URL:        form.ask("url", "url", a.say("Địa chỉ", "Address"), "").required().Value(),
-		Procedures: a.askProcedures(&form).hint(a.say("Không chọn thì báo tất cả.", "Tick none for all.")).Values,
+	const path = "/admin/webhooks"
+	hooks, query := webhook.For(a.client), a.r.URL.Query()
+	changed := query.Get("change")
+	back := func(name, value string) error {
+		if query.Del("change"); name != "" {
+			query.Set(name, value)
+		}
+		return a.redirect(strings.TrimSuffix(path+"?"+query.Encode(), "?"))
+	}
+	if query.Has("dropped") && form.posted == nil {
+		dropped, _ := strconv.Atoi(query.Get("dropped"))
+		p.Lead = a.say("Đã gỡ webhook, và bỏ %d sự kiện chưa gửi được.", "The webhook is removed, and %d undelivered event(s) are dropped.", dropped)
+	}
+	query.Del("dropped")
+	address := form.ask("url", "url", a.say("Địa chỉ", "Address"), "")
+	var submit func() (view.Webhook, error)
+	if changed == "" {
+		asked := webhook.Endpoint{URL: address.required().Value(), Procedures: a.askProcedures(&form).hint(a.say("Không chọn thì báo tất cả.", "Tick none for all.")).Values}
+		submit = func() (view.Webhook, error) { return hooks.Add(a.ctx(), asked) }
+	} else {
+		p.Submit = a.say("Xác nhận", "Confirm")
+		address.hint(a.say("Để trống nếu giữ địa chỉ cũ. Những gì chưa gửi được sẽ được gửi ngay.", "Leave it empty to keep the address. What has not been delivered is then posted at once."))
+		secret := form.tick("secret", a.say("Khóa ký", "Secret"), nil, []view.Choice{{Value: "new", Title: a.say("Cấp khóa ký mới", "Make a new secret")}})
+		submit = func() (view.Webhook, error) {
+			return hooks.Change(a.ctx(), changed, webhook.Change{URL: address.Value(), NewSecret: secret.Has("new")})
+		}
 	}
 	switch p.Inputs = form.all; {
+	case form.posted.Has("change"):
+		return back("change", form.posted.Get("change"))
 	case form.posted.Has("remove"):
-		err = webhook.For(a.client).Remove(a.ctx(), form.posted.Get("remove"))
+		var dropped int
+		if dropped, err = hooks.Remove(a.ctx(), form.posted.Get("remove")); err == nil {
+			return back("dropped", strconv.Itoa(dropped))
+		}
 	case form.posted.Has("retry"):
-		err = webhook.For(a.client).Retry(a.ctx(), form.posted.Get("retry"))
+		err = hooks.Retry(a.ctx(), form.posted.Get("retry"))
 	case form.posted != nil:
-		var added view.Webhook
-		added, err = webhook.For(a.client).Add(a.ctx(), asked)
-		p.Secret = added.Secret
+		var made view.Webhook
+		made, err = submit()
+		p.Secret = made.Secret
 	}
-	doc, listErr := webhook.For(a.client).List(a.ctx())
+	if form.posted != nil && err == nil && p.Secret == "" {
+		return back("", "")
+	}
+	doc, listErr := hooks.List(a.ctx())
 	if listErr != nil {
 		return listErr
 	}
 	for _, w := range doc.Webhooks {
-		row := programRow{ID: w.ID, Title: w.URL, Detail: cmp.Or(strings.Join(a.procedureTitles(w.Procedures), ", "), a.say("Mọi thủ tục", "All procedures"))}
-		if w.IsPartial {
-			row.Detail += a.say("; có từ trước khi sáp nhập nên chỉ nhận một phần hồ sơ", "; from before a merger, so it gets only some of the cases")
+		if p.Rows = append(p.Rows, a.webhookRow(w)); w.ID == changed {
+			p.FormTitle = a.say("Sửa webhook %s", "Change the webhook %s", w.URL)
 		}
-		if w.Failure != nil {
-			row.Warning, row.Detail = a.say("%d hồ sơ chưa gửi được", "%d case(s) not delivered", w.Parked), row.Detail+"; "+w.Failure.Error
-			row.Buttons = []view.Choice{{Value: "retry", Title: a.say("Gửi lại", "Try again")}}
-		}
-		row.Buttons = append(row.Buttons, view.Choice{Value: "remove", Title: a.say("Gỡ", "Remove")})
-		p.Rows = append(p.Rows, row)
 	}
 	return a.showPrograms(p, err)
+}
+
+func (a *administration) webhookRow(w view.Webhook) programRow {
+	row := programRow{ID: w.ID, Title: w.URL, Detail: cmp.Or(strings.Join(a.procedureTitles(w.Procedures), ", "), a.say("Mọi thủ tục", "All procedures"))}
+	if w.IsPartial {
+		row.Detail += a.say("; có từ trước khi sáp nhập nên chỉ nhận một phần hồ sơ", "; from before a merger, so it gets only some of the cases")
+	}
+	if w.IsSuspended {
+		row.Warning = a.say("Tạm ngừng", "Suspended")
+		row.Detail += a.say("; người thêm hoặc sửa nó không còn là quản trị viên, hãy sửa để tiếp quản", "; whoever added or changed it is no longer an administrator, so change it to take it over")
+	} else if f := cmp.Or(w.Failure, w.Rejection); f != nil {
+		row.Warning, row.Detail = a.say("%d hồ sơ chưa gửi được", "%d case(s) not delivered", w.Parked+w.Rejected), row.Detail+"; "+f.Error
+		row.Buttons = []view.Choice{{Value: "retry", Title: a.say("Gửi lại", "Try again")}}
+	}
+	row.Buttons = append(row.Buttons, view.Choice{Value: "change", Title: a.say("Sửa", "Change")}, view.Choice{Value: "remove", Title: a.say("Gỡ", "Remove")})
+	return row
 }

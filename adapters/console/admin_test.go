@@ -279,14 +279,17 @@ func TestATokenIsIssuedAndRevoked(t *testing.T) {
 	act.expect(act.get("lan", "/admin/tokens"), http.StatusOK, "Chưa có.")
 }
 
-func TestAWebhookIsAddedAndRemoved(t *testing.T) {
+func TestAWebhookIsAddedChangedAndRemoved(t *testing.T) {
 	act, _ := newAdministered(t)
 	act.expect(act.post("khoa", "/admin/webhooks", url.Values{"url": {"ftp://portal.example"}}), http.StatusUnprocessableEntity, `value="ftp://portal.example"`)
 	page := act.post("khoa", "/admin/webhooks", url.Values{"url": {"https://portal.example/in"}, "procedures": {"permit"}})
 	act.expect(page, http.StatusOK, "<code>whsec_", "<b>https://portal.example/in</b>")
 	id := regexp.MustCompile(`name="remove" value="([^"]+)"`).FindStringSubmatch(page.text)[1]
+	act.expect(act.get("lan", "/admin/webhooks?change="+id), http.StatusOK, "Sửa webhook https://portal.example/in")
+	page = act.post("lan", "/admin/webhooks?change="+id, url.Values{"url": {"https://new.example/in"}, "secret": {"new"}})
+	act.expect(page, http.StatusOK, "<code>whsec_", "<b>https://new.example/in</b>")
 	act.expect(act.post("lan", "/admin/webhooks", url.Values{"remove": {id}}), http.StatusSeeOther)
-	act.expect(act.get("lan", "/admin/webhooks"), http.StatusOK, "Chưa có.")
+	act.expect(act.get("lan", "/admin/webhooks?dropped=0"), http.StatusOK, "Chưa có.", "bỏ 0 sự kiện")
 	act.expect(act.get("an", "/history"), http.StatusOK, "portal.example")
 }
 

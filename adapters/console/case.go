@@ -135,9 +135,7 @@ func (req *request) newCasePage(c *view.CaseDetail) casePage {
 	case waitsFor != "":
 		p.WaitsFor = "office"
 	}
-	if n := c.ApplicantNotification; n != nil {
-		p.Told = n.Text(c.Zone).In(req.lang)
-	}
+	p.Told = c.DeliveryText().In(req.lang)
 	p.Signs = signsOf(c)
 	if c.External != nil {
 		req.addExternal(&p, c)

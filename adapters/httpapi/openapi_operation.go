@@ -62,10 +62,13 @@ var operationDescriptions = map[string]string{
 	"notices-show": "The e-mail address is that of the district file. Notices are sent only if the server's operator has set a mail server or a gateway.",
 	"notices-set":  "It replaces the caller's whole choice. With no topics they get no notices.",
 	"webhook-add": "From now on each entry of the ward's cases is posted as `{type, timestamp, data}`, where `data` is an event as in the feed. " +
-		"It is signed as Standard Webhooks describes, and comes at least once, in order within its case. Confidential cases are left out.",
-	"webhook-list":   "A case is parked while one of its events is not answered with 2xx. It is posted again after 5 seconds, then up to an hour apart.",
-	"webhook-remove": "The response lists the webhooks that remain.",
-	"webhook-retry":  "The parked cases are posted within a second or so. The response lists the webhooks as they are before that.",
+		"It is signed as Standard Webhooks describes, and comes at least once, in order within its case. Confidential cases are left out. " +
+		"After a restore, a post of the type `district.epoch` names the last position that has survived.",
+	"webhook-list": "While a receiver fails, the cases that have events for it are parked, and are posted when it answers again. " +
+		"An event that it answers with 400, 409, 413 or 422 is rejected, and is posted again only on request.",
+	"webhook-change": "The webhook keeps its position, and what it has not accepted is posted at once. The caller becomes its author, which ends a suspension.",
+	"webhook-remove": "The response lists the webhooks that remain, and says how many events were dropped. To keep those, change the webhook instead.",
+	"webhook-retry":  "The parked and rejected events are posted within a second or so. The response lists the webhooks as they are before that.",
 
 	"token-list": "Lists the tokens that are still valid or suspended, without their secrets. An officer sees their own, an administrator everyone's and those of services.",
 	"token-new": "A program that sends the secret as a bearer token acts as the caller, with the caller's rights. " +

@@ -73,6 +73,7 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"notices-show", "an", http.MethodGet, "/notices", ""},
 	{"webhook-add", "chi", http.MethodPost, "/webhooks", `{"url": "https://portal.example/motcua", "procedures": ["extract"]}`},
 	{"webhook-list", "chi", http.MethodGet, "/webhooks", ""},
+	{"webhook-change", "chi", http.MethodPost, "/webhooks/{webhook}/change", `{"url": "https://new.portal.example/motcua", "new_secret": true}`},
 	{"webhook-retry", "chi", http.MethodPost, "/webhooks/{webhook}/retry", ""},
 	{"webhook-remove", "chi", http.MethodDelete, "/webhooks/{webhook}", ""},
 	{"procedure-publish", "chi", http.MethodPost, "/procedures", strings.NewReplacer("version: 1", "version: 2", "1 working day", "2 working days").Replace(extract)},

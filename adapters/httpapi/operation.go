@@ -124,6 +124,8 @@ var operations = []operation{
 		i18n.T("Các webhook, và hồ sơ chưa gửi được", "List webhooks and their failures")},
 	{"webhook-add", http.MethodPost, "/webhooks", engine.OpWebhookChange, handle((*call).addWebhook),
 		i18n.T("Gửi từng mục nhật ký đến một địa chỉ; khóa ký chỉ hiện một lần", "Have each entry posted to an address; the secret is shown only once")},
+	{"webhook-change", http.MethodPost, "/webhooks/{webhook}/change", engine.OpWebhookChange, handle((*call).changeWebhook),
+		i18n.T("Đổi địa chỉ hoặc khóa ký của một webhook, hoặc tiếp quản nó", "Change a webhook's address or secret, or take it over")},
 	{"webhook-remove", http.MethodDelete, "/webhooks/{webhook}", engine.OpWebhookChange, handle((*call).removeWebhook),
 		i18n.T("Xóa ngay một webhook", "Remove a webhook immediately")},
 	{"webhook-retry", http.MethodPost, "/webhooks/{webhook}/retry", engine.OpWebhookChange, handle((*call).retryWebhook),

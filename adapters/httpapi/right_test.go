@@ -80,6 +80,7 @@ var sampleRequests = map[string]struct{ method, path, body string }{
 	"notices-set":         {http.MethodPut, "/notices", `{"topics": [], "phone": "none"}`},
 	"webhook-list":        {http.MethodGet, "/webhooks?district={district}", ""},
 	"webhook-add":         {http.MethodPost, "/webhooks", `{"url": "none", "district": "{district}"}`},
+	"webhook-change":      {http.MethodPost, "/webhooks/{webhook}/change", `{"url": "none", "district": "{district}"}`},
 	"webhook-remove":      {http.MethodDelete, "/webhooks/{webhook}?district={district}", ""},
 	"webhook-retry":       {http.MethodPost, "/webhooks/{webhook}/retry?district={district}", ""},
 	"token-list":          {http.MethodGet, "/tokens?district={district}", ""},

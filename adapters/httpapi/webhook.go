@@ -26,12 +26,26 @@ type webhookParams struct {
 	District string `query:"district" maxLength:"64" doc:"The webhook's district; defaults to the caller's"`
 }
 
+func (c *call) changeWebhook(in *struct {
+	Webhook string `path:"webhook" maxLength:"64" doc:"The id of a webhook"`
+	Body    struct {
+		URL       string `json:"url,omitempty" maxLength:"2000" doc:"The new address; by default the address stays" example:"https://portal.example/motcua"`
+		NewSecret bool   `json:"new_secret,omitempty" doc:"Replace the secret; the response shows the new one once"`
+		District  string `json:"district,omitempty" maxLength:"64" doc:"The webhook's district; defaults to the caller's"`
+	}
+}) (view.Webhook, error) {
+	return webhook.For(c.within(in.Body.District)).Change(c.ctx(), in.Webhook, webhook.Change{URL: in.Body.URL, NewSecret: in.Body.NewSecret})
+}
+
 func (c *call) removeWebhook(in *webhookParams) (doc view.Webhooks, err error) {
 	client := c.within(in.District)
-	if err := webhook.For(client).Remove(c.ctx(), in.Webhook); err != nil {
+	dropped, err := webhook.For(client).Remove(c.ctx(), in.Webhook)
+	if err != nil {
 		return doc, err
 	}
-	return webhook.For(client).List(c.ctx())
+	doc, err = webhook.For(client).List(c.ctx())
+	doc.Dropped = &dropped
+	return doc, err
 }
 
 func (c *call) retryWebhook(in *webhookParams) (doc view.Webhooks, err error) {

@@ -22,6 +22,7 @@ var (
 	}
 
 	errAddress = &addressError{VI: "không phải địa chỉ HTTP hay HTTPS", EN: "not an HTTP or HTTPS address"}
+	errProxy   = &addressError{VI: "không kết nối an toàn được qua proxy", EN: "no secure connection could be made through the proxy"}
 	errSecret  = &addressError{VI: "khóa ký phải là whsec_ rồi đến base64", EN: "the secret must be whsec_ followed by base64"}
 )
 

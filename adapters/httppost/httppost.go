@@ -8,7 +8,7 @@
 //	webhooks := webhook.New(webhook.Config{Sender: sender}) // for engine.Config.Plugins
 //	gateway, err := sender.Gateway(url, "whsec_…")          // for notification.Config.Gateway
 //
-// Each call makes one attempt and stores nothing. Retries are left to the engine's subscriptions.
+// Each call makes one attempt and stores nothing. Pauses and retries are left to the engine.
 package httppost
 
 import (
@@ -30,6 +30,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -44,13 +45,19 @@ const (
 type Sender struct {
 	policy     policy
 	transports map[string]*http.Transport // by scheme
+	// proxyFor returns the proxy for a request, or nil. proxied is the transport through it.
+	proxyFor func(*http.Request) (*url.URL, error)
+	proxied  *http.Transport
 }
 
 // NewSender returns a sender that reaches public addresses over HTTPS, and the allowed ranges over HTTP or HTTPS. The
 // sender checks the IP address of each connection as it is made, so a host name cannot lead it to an internal address.
-// For the same reason it uses no proxy.
+//
+// HTTPS goes through the proxy that the variables HTTPS_PROXY and NO_PROXY name, except to the allowed ranges. The sender
+// then looks up the host name itself, and refuses it unless all its addresses are public. The proxy may get another
+// answer, but an internal server has no certificate for a name that an outsider controls, so it gets no post.
 func NewSender(allowed []netip.Prefix) *Sender {
-	s := &Sender{policy: newPolicy(allowed), transports: map[string]*http.Transport{}}
+	s := &Sender{policy: newPolicy(allowed), transports: map[string]*http.Transport{}, proxyFor: http.ProxyFromEnvironment}
 	for _, scheme := range []string{"http", "https"} {
 		dialer := &net.Dialer{Control: func(_, address string, _ syscall.RawConn) error {
 			to, err := netip.ParseAddrPort(address)
@@ -64,7 +71,36 @@ func NewSender(allowed []netip.Prefix) *Sender {
 			MaxIdleConns: 256, MaxIdleConnsPerHost: 32, IdleConnTimeout: time.Minute, MaxResponseHeaderBytes: maxResponse,
 		}
 	}
+	s.proxied = s.transports["https"].Clone()
+	s.proxied.DialContext, s.proxied.Proxy = nil, func(req *http.Request) (*url.URL, error) {
+		proxy, err := s.proxyFor(req)
+		if proxy == nil || err != nil { // this transport checks no address, so it must never connect directly
+			return nil, errProxy
+		}
+		return proxy, nil
+	}
 	return s
+}
+
+// transportFor returns the transport of a request whose scheme is known.
+func (s *Sender) transportFor(req *http.Request) (*http.Transport, error) {
+	direct := s.transports[req.URL.Scheme]
+	if proxy, err := s.proxyFor(req); req.URL.Scheme != "https" || proxy == nil && err == nil {
+		return direct, nil
+	}
+	addresses, err := net.DefaultResolver.LookupNetIP(req.Context(), "ip", req.URL.Hostname())
+	if err != nil {
+		return nil, err
+	}
+	for _, ip := range addresses {
+		if err := s.policy.check("https", ip); err != nil {
+			return nil, err
+		}
+		if s.policy.check("http", ip) == nil { // it is in an allowed range
+			return direct, nil
+		}
+	}
+	return s.proxied, nil
 }
 
 // endsInNumber matches a host that is not a domain name. Some resolvers read "0x7f000001" or "127.1" as an IP address.
@@ -99,9 +135,10 @@ func (s *Sender) Check(address string) error {
 // Send makes one attempt to post a JSON body. id identifies the message: it must be the same in every attempt, and
 // contain no dot. secret is "whsec_" followed by the signing key in base64.
 //
-// Send succeeds only if the receiver responds with a 2xx status within 15 seconds. It follows no redirect. It returns
-// [ErrInternal] or [ErrPlain] if the address may not be reached. An error never quotes the response, nor the path and
-// query of the address, which may be secret.
+// Send succeeds only if the receiver responds with a 2xx status within 15 seconds. It follows no redirect. The statuses
+// 400, 409, 413 and 422 concern the message, and give an *errs.RejectedError. Any other failure of the post gives an
+// *errs.UnreachableError with the receiver's Retry-After. That matches [ErrInternal] or [ErrPlain] if the address may not
+// be reached. An error never quotes the response, nor the path and query of the address, which may be secret.
 func (s *Sender) Send(ctx context.Context, address, secret, id string, body []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -120,16 +157,37 @@ func (s *Sender) Send(ctx context.Context, address, secret, id string, body []by
 	req.Header.Set("Webhook-Id", id)
 	req.Header.Set("Webhook-Timestamp", now)
 	req.Header.Set("Webhook-Signature", "v1,"+base64.StdEncoding.EncodeToString(mac.Sum(nil)))
-	response, err := s.transports[req.URL.Scheme].RoundTrip(req)
+	transport, err := s.transportFor(req)
 	if err != nil {
-		return explain(err)
+		return &errs.UnreachableError{Err: explain(err)}
+	}
+	response, err := transport.RoundTrip(req)
+	if err != nil {
+		if transport == s.proxied && ctx.Err() == nil { // the details would tell what listens behind the proxy
+			err = errProxy
+		}
+		return &errs.UnreachableError{Err: explain(err)}
 	}
 	defer response.Body.Close()
 	_, _ = io.CopyN(io.Discard, response.Body, maxResponse) // only the status counts
-	if response.StatusCode/100 != 2 {
-		return i18n.NewError("bên nhận trả lời %d %s", "the receiver answered %d %s", response.StatusCode, http.StatusText(response.StatusCode))
+	if response.StatusCode/100 == 2 {
+		return nil
 	}
-	return nil
+	err = i18n.NewError("bên nhận trả lời %d %s", "the receiver answered %d %s", response.StatusCode, http.StatusText(response.StatusCode))
+	switch response.StatusCode {
+	case http.StatusBadRequest, http.StatusConflict, http.StatusRequestEntityTooLarge, http.StatusUnprocessableEntity:
+		return &errs.RejectedError{Err: err}
+	}
+	return &errs.UnreachableError{Err: err, RetryAfter: retryAfter(response.Header.Get("Retry-After"))}
+}
+
+// retryAfter returns the wait that a header Retry-After asks for, in seconds or as a date, or 0 if it is malformed.
+func retryAfter(header string) time.Duration {
+	if at, err := http.ParseTime(header); err == nil {
+		return max(0, time.Until(at))
+	}
+	seconds, _ := strconv.ParseUint(header, 10, 32) // a larger number gives the largest
+	return time.Duration(seconds) * time.Second
 }
 
 // parseSecret returns the signing key in a secret.

@@ -8,12 +8,17 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
+	"net/url"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 	"golang.org/x/net/dns/dnsmessage"
+
+	"github.com/motcua/motcua/engine/errs"
 )
 
 const secret = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
@@ -62,7 +67,7 @@ func TestOnlyPublicAddressesAreReached(t *testing.T) {
 			t.Errorf("%s: %v", address, err)
 		}
 	}
-	if err := s.Send(t.Context(), "http://8.8.8.8/", secret, "1", nil); err != ErrPlain {
+	if err := s.Send(t.Context(), "http://8.8.8.8/", secret, "1", nil); !errors.Is(err, ErrPlain) {
 		t.Errorf("HTTP to a public address: %v", err)
 	}
 }
@@ -106,7 +111,7 @@ func TestNeitherANameNorARedirectLeadsInside(t *testing.T) {
 	named := strings.Replace(receiver.URL, "127.0.0.1", "hooks.example", 1)
 	send := func(s *Sender, to string) error { return s.Send(t.Context(), to, secret, "1", nil) }
 
-	if err := send(NewSender(nil), named); err != ErrInternal || calls.Load() != 0 {
+	if err := send(NewSender(nil), named); !errors.Is(err, ErrInternal) || calls.Load() != 0 {
 		t.Errorf("a name of this machine: %v", err)
 	}
 	s := NewSender(loopback)
@@ -117,11 +122,72 @@ func TestNeitherANameNorARedirectLeadsInside(t *testing.T) {
 		t.Errorf("a redirect: %v after %d calls", err, calls.Load())
 	}
 	address.Store([4]byte{127, 0, 0, 2})
-	if err := send(s, named); err != ErrInternal {
+	if err := send(s, named); !errors.Is(err, ErrInternal) {
 		t.Errorf("the name was bound anew: %v", err)
 	}
 	receiver.Close()
 	if err := send(s, receiver.URL+"/T0KEN?key=T0KEN"); err == nil || strings.Contains(err.Error(), "T0KEN") || strings.Contains(err.Error(), "127.") {
 		t.Errorf("nobody listens: %v", err)
+	}
+}
+
+func TestAnAnswerConcernsTheReceiverOrTheMessage(t *testing.T) {
+	receiver := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		status, _ := strconv.Atoi(r.FormValue("status"))
+		w.Header().Set("Retry-After", r.FormValue("wait"))
+		w.WriteHeader(status)
+	}))
+	defer receiver.Close()
+	send := func(query string) error {
+		return NewSender(loopback).Send(t.Context(), receiver.URL+"?status="+query, secret, "1", nil)
+	}
+	if _, ok := errors.AsType[*errs.RejectedError](send("422")); !ok {
+		t.Error("422 is no rejection")
+	}
+	inAnHour := url.QueryEscape(time.Now().Add(time.Hour).UTC().Format(http.TimeFormat))
+	for query, want := range map[string]time.Duration{"404": 0, "500": 0, "429&wait=600": 10 * time.Minute, "503&wait=" + inAnHour: time.Hour, "429&wait=-5": 0} {
+		if e, ok := errors.AsType[*errs.UnreachableError](send(query)); !ok || e.RetryAfter.Round(time.Minute) != want {
+			t.Errorf("%s: %#v", query, e)
+		}
+	}
+}
+
+func TestAProxyLeadsOnlyToPublicAddresses(t *testing.T) {
+	receiver := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("Connection", "close") }))
+	defer receiver.Close()
+	var tunnels atomic.Int32
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { // it leads every name to the receiver
+		tunnels.Add(1)
+		far, err := net.Dial("tcp", receiver.Listener.Addr().String())
+		near, _, hijackErr := http.NewResponseController(w).Hijack()
+		if err := errors.Join(err, hijackErr); err != nil {
+			t.Error(err)
+			return
+		}
+		defer near.Close()
+		_, _ = io.WriteString(near, "HTTP/1.1 200 OK\r\n\r\n")
+		go func() { _, _ = io.Copy(far, near); _ = far.Close() }()
+		_, _ = io.Copy(near, far)
+	}))
+	defer proxy.Close()
+	var address atomic.Value
+	address.Store([4]byte{8, 8, 8, 8})
+	resolveAllNames(t, func() [4]byte { return address.Load().([4]byte) })
+	s := NewSender(nil)
+	s.proxyFor = func(*http.Request) (*url.URL, error) { return url.Parse(proxy.URL) }
+	s.proxied.TLSClientConfig = receiver.Client().Transport.(*http.Transport).TLSClientConfig
+	send := func(to string) error { return s.Send(t.Context(), to, secret, "1", nil) }
+
+	if err := send("https://example.com/"); err != nil || tunnels.Load() != 1 {
+		t.Errorf("a public name: %v", err)
+	}
+	if err := send("https://outsider.example/"); !errors.Is(err, errProxy) {
+		t.Errorf("a name that only the proxy leads inside: %v", err)
+	}
+	address.Store([4]byte{10, 0, 0, 1})
+	for _, to := range []string{"https://example.com/", "https://10.0.0.1/", "http://example.com/"} {
+		if err := send(to); !errors.Is(err, ErrInternal) || tunnels.Load() != 2 {
+			t.Errorf("%s: %v", to, err)
+		}
 	}
 }

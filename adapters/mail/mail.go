@@ -14,12 +14,15 @@ import (
 	netmail "net/mail"
 	"net/netip"
 	"net/url"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/wneessen/go-mail"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -47,6 +50,7 @@ type Sender struct {
 // machine that way.
 //
 // from is an address, perhaps with a name: "Ward <motcua@ward.example>". The default name is the ward's.
+// The sender greets the server with the domain of that address, because many servers refuse a machine's short name.
 func NewSender(server, from string) (*Sender, error) {
 	u, err := url.Parse(server)
 	if err != nil || u.Hostname() == "" || strings.Trim(u.Path, "/") != "" || u.RawQuery+u.Fragment != "" {
@@ -78,19 +82,26 @@ func NewSender(server, from string) (*Sender, error) {
 		return nil, ErrFrom
 	}
 	s.from = *address
+	s.options = append(s.options, mail.WithHELO(s.domain()))
 	return s, nil
 }
 
+// domain returns the domain of the sender's address.
+func (s *Sender) domain() string { return s.from.Address[strings.LastIndex(s.from.Address, "@")+1:] }
+
 // SendNotification sends a notice to its e-mail address, once. Its Message-ID is the same at every attempt. An
 // error names no recipient: of the server's answer to a message it has only the code.
+//
+// The error is an *errs.RejectedError if the server has refused the recipient or the message for good, and a plain error
+// if it has deferred only this one. Any other failure is an *errs.UnreachableError.
 func (s *Sender) SendNotification(ctx context.Context, n view.Notification) error {
 	m := mail.NewMsg(mail.WithNoDefaultUserAgent())
 	m.FromMailAddress(&netmail.Address{Name: cmp.Or(s.from.Name, n.Sender), Address: s.from.Address})
 	if m.To(n.To.Email) != nil {
-		return errors.New("the recipient's address is faulty")
+		return &errs.RejectedError{Err: errors.New("the recipient's address is faulty")}
 	}
 	m.Subject(n.Subject)
-	m.SetMessageIDWithValue(n.ID + s.from.Address[strings.LastIndex(s.from.Address, "@"):])
+	m.SetMessageIDWithValue(n.ID + "@" + s.domain())
 	m.SetGenHeader("Auto-Submitted", "auto-generated") // so that nobody's absence note answers
 	m.SetGenHeader(mail.HeaderContentLang, string(n.Language))
 	m.SetBodyString(mail.TypeTextPlain, n.Text)
@@ -100,7 +111,7 @@ func (s *Sender) SendNotification(ctx context.Context, n view.Notification) erro
 	}
 	conn, err := client.DialToSMTPClientWithContext(ctx)
 	if err != nil {
-		return fmt.Errorf("cannot use the SMTP server: %w", err)
+		return &errs.UnreachableError{Err: fmt.Errorf("cannot use the SMTP server: %w", err)}
 	}
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { _ = conn.Text.Close() })()
@@ -110,7 +121,38 @@ func (s *Sender) SendNotification(ctx context.Context, n view.Notification) erro
 		return nil
 	}
 	if failure, ok := errors.AsType[*mail.SendError](err); ok {
-		return fmt.Errorf("the SMTP server failed at %s, with the code %d %s", failure.Reason, failure.ErrorCode(), failure.EnhancedStatusCode())
+		return classify(failure)
 	}
-	return errors.New("the SMTP server did not take the message")
+	return &errs.UnreachableError{Err: errors.New("the SMTP server did not take the message")}
+}
+
+var (
+	// enhancedCode finds a status code of RFC 3463, which some servers give without announcing it.
+	enhancedCode = regexp.MustCompile(`\b[45]\d\d[ -]"?([45]\.\d{1,3}\.\d{1,3})\b`)
+	// aboutRecipient matches the status codes that concern the recipient's address or mailbox, and not the sender's.
+	aboutRecipient = regexp.MustCompile(`^.\.(1\.([0-6]|10)|2\.\d+)$`)
+	// aboutClient matches the words of a server that gives no status code, and refuses this client whatever the recipient.
+	aboutClient = regexp.MustCompile(`(?i)\s(relay|auth|sender|helo|ehlo)`)
+)
+
+// classify says whether a failure concerns the server or one message. Many servers report a fault of the client, such as
+// its greeting or a missing password, only in their answer to the recipient. That must not condemn the address.
+func classify(failure *mail.SendError) error {
+	code, status := failure.ErrorCode(), ""
+	if found := enhancedCode.FindStringSubmatch(failure.Error()); found != nil && !strings.HasSuffix(found[1], ".0.0") { // that says nothing
+		status = found[1]
+	}
+	err := fmt.Errorf("the SMTP server failed at %s, with the code %s", failure.Reason, strings.TrimSpace(fmt.Sprint(code, " ", status)))
+	isAboutMessage := failure.Reason == mail.ErrSMTPDataClose && code != 0 && code != 421
+	if failure.Reason == mail.ErrSMTPRcptTo {
+		isAboutMailbox := slices.Contains([]int{450, 452, 501, 550, 551, 552, 553}, code)
+		isAboutMessage = aboutRecipient.MatchString(status) || code == 450 || isAboutMailbox && status == "" && !aboutClient.MatchString(failure.Error())
+	}
+	switch {
+	case !isAboutMessage:
+		return &errs.UnreachableError{Err: err}
+	case code >= 500:
+		return &errs.RejectedError{Err: err}
+	}
+	return err
 }

@@ -2,6 +2,7 @@ package mail_test
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -52,6 +53,23 @@ func TestNoPasswordLeavesTheMachineInTheClear(t *testing.T) {
 	} {
 		if _, err := mail.NewSender(server, "a@ward.example"); !errors.Is(err, want) {
 			t.Errorf("%s: %v", server, err)
+		}
+	}
+}
+
+func TestOnlyARefusalOfTheRecipientIsFinal(t *testing.T) {
+	server := mailtest.Start(t)
+	for _, c := range []struct{ from, to, want string }{
+		{"motcua@ward.example", "nobody@home.example", "*errs.RejectedError"},
+		{"motcua@ward.example", "later@home.example", "*errors.errorString"},
+		{"motcua@ward", "lan@home.example", "*errs.UnreachableError"}, // the server refuses that greeting
+	} {
+		sender, err := mail.NewSender(server.URL, c.from)
+		if err == nil {
+			err = sender.SendNotification(t.Context(), view.Notification{ID: "1", To: view.Recipient{Email: c.to}})
+		}
+		if got := fmt.Sprintf("%T", err); got != c.want {
+			t.Errorf("from %s to %s: %s: %v", c.from, c.to, got, err)
 		}
 	}
 }

@@ -21,14 +21,23 @@ func webhooksText(v view.Webhooks, lang i18n.Lang) string {
 	rows := Table{{
 		p.Say("Mã", "ID"), p.Say("Địa chỉ", "Address"), p.Say("Địa phương", "District"), p.Say("Thủ tục", "Procedures"),
 		p.Say("Thêm ngày", "Added"), p.Say("Mục đang xếp hàng", "Entries queued"), p.Say("Hồ sơ chờ gửi lại", "Parked cases"),
+		p.Say("Bị từ chối", "Rejected"),
 	}}
 	for _, w := range v.Webhooks {
 		procedures := strings.Join(w.Procedures, ", ") + textIf(len(w.Procedures) == 0, p.Say("tất cả", "all"))
-		rows.Row(w.ID, w.URL, w.DistrictTitle, procedures, view.FormatTime(w.Added, w.Zone), strconv.FormatInt(w.Behind, 10), strconv.Itoa(w.Parked))
+		rows.Row(w.ID, w.URL, w.DistrictTitle, procedures, view.FormatTime(w.Added, w.Zone), strconv.FormatInt(w.Behind, 10), strconv.Itoa(w.Parked),
+			strconv.Itoa(w.Rejected))
 	}
 	p.Table("", len(rows[0]), rows...)
 	for _, w := range v.Webhooks {
-		if f := w.Failure; f != nil {
+		if f := w.Rejection; f != nil {
+			p.Line(p.Say("%s có sự kiện bị từ chối từ %s, chỉ gửi lại khi được yêu cầu: %s", "%s has rejected events since %s, which are posted again only on request: %s"),
+				w.ID, view.FormatTime(f.Since, w.Zone), f.Error)
+		}
+		if w.IsSuspended {
+			p.Line(p.Say("%s tạm ngừng vì người thêm hoặc sửa nó không còn là quản trị viên; sửa webhook để tiếp quản",
+				"%s is suspended, because whoever added or changed it is no longer an administrator; change it to take it over"), w.ID)
+		} else if f := w.Failure; f != nil {
 			p.Line(p.Say("%s có hồ sơ chờ gửi lại từ %s, sẽ thử lại lúc %s; lần trước %s", "%s has a case parked since %s, to be tried again at %s; last time: %s"),
 				w.ID, view.FormatTime(f.Since, w.Zone), view.FormatTime(f.NextTry, w.Zone), f.Error)
 		}

@@ -16,7 +16,7 @@ import (
 
 func webhookCmd(a *app) *cobra.Command {
 	return cli.Group("webhook", a.Say("Báo cho chương trình khác mỗi khi hồ sơ thay đổi", "Tell other programs whenever a case changes"),
-		webhookAddCmd(a), webhookListCmd(a), webhookRemoveCmd(a), webhookRetryCmd(a))
+		webhookAddCmd(a), webhookChangeCmd(a), webhookListCmd(a), webhookRemoveCmd(a), webhookRetryCmd(a))
 }
 
 func webhookAddCmd(a *app) *cobra.Command {
@@ -83,41 +83,83 @@ func webhookListCmd(a *app) *cobra.Command {
 	return c
 }
 
+func webhookChangeCmd(a *app) *cobra.Command {
+	var change webhook.Change
+	c := oneWebhookCmd(a, &cobra.Command{
+		Use:   "change ID",
+		Short: a.Say("Đổi địa chỉ hoặc khóa ký của webhook, không mất sự kiện nào", "Change a webhook's address or secret, and lose no event"),
+		Long: a.Say(`Webhook giữ nguyên vị trí, và những gì bên nhận chưa nhận được gửi lại ngay. Khóa ký mới chỉ hiện một lần.
+Người sửa trở thành người đứng tên webhook, kể cả khi không đổi gì; nhờ đó webhook đang tạm ngừng chạy lại.`,
+			`The webhook keeps its position, and what its receiver has not accepted is posted at once. A new secret is
+printed once. Whoever changes a webhook becomes its author, even without flags, and that ends a suspension.`),
+		Example: "  motcua webhook change 0123456789ab --url https://new.portal.example/motcua\n  motcua webhook change 0123456789ab --new-secret",
+	}, func(ctx context.Context, s *session, id string) error {
+		doc, err := webhook.For(s.Client).Change(ctx, id, change)
+		if err != nil {
+			return err
+		}
+		if change.URL != "" && httppost.NewSender(nil).Check(change.URL) != nil {
+			adviseAllowing(s)
+		}
+		if !change.NewSecret {
+			return a.PrintEither(doc, fmt.Sprintf(a.Say("Đã sửa webhook %s.\n", "Webhook %s is changed.\n"), id))
+		}
+		s.advise("Đã sửa webhook "+id+". Đưa khóa ký này cho bên nhận; nó không hiện lại lần nào nữa.",
+			"Webhook "+id+" is changed. Give this secret to the receiver; it is never shown again.")
+		return a.Print(doc)
+	})
+	f := a.Flags(c)
+	f.Add(&change.URL, "--url URL", "địa chỉ mới", "Post to this address from now on")
+	f.Add(&change.NewSecret, "--new-secret", "cấp khóa ký mới", "Replace the secret")
+	return c
+}
+
 func webhookRemoveCmd(a *app) *cobra.Command {
-	return webhookChangeCmd(a, webhook.Client.Remove, a.Say("Đã xóa webhook %s.", "Webhook %s is removed."), &cobra.Command{
+	return oneWebhookCmd(a, &cobra.Command{
 		Use:   "remove ID",
-		Short: a.Say("Xóa ngay một webhook, trên mọi máy chủ", "Remove a webhook at once on all servers"),
+		Short: a.Say("Xóa ngay một webhook, bỏ cả những gì chưa gửi được", "Remove a webhook at once, and drop what it has not accepted"),
+	}, func(ctx context.Context, s *session, id string) error {
+		dropped, err := webhook.For(s.Client).Remove(ctx, id)
+		if err != nil {
+			return err
+		}
+		doc, err := webhook.For(s.Client).List(ctx)
+		if doc.Dropped = &dropped; err != nil {
+			return err
+		}
+		return a.PrintEither(doc, fmt.Sprintf(a.Say("Đã xóa webhook %s. Số sự kiện chưa gửi được và bị bỏ: %d.\n", "Webhook %s is removed. Undelivered events that are dropped: %d.\n"), id, dropped))
 	})
 }
 
 func webhookRetryCmd(a *app) *cobra.Command {
-	done := a.Say("Máy chủ đang chạy sẽ gửi lại ngay các hồ sơ đang chờ của %s.", "A running server now posts the parked cases of %s again.")
-	return webhookChangeCmd(a, webhook.Client.Retry, done, &cobra.Command{
+	return oneWebhookCmd(a, &cobra.Command{
 		Use:   "retry ID",
 		Short: a.Say("Gửi lại ngay những gì bên nhận chưa nhận", "Post again now what a receiver has not accepted"),
-		Long: a.Say("Máy chủ tự gửi lại sau 5 giây, rồi thưa dần đến mỗi giờ một lần, và không bao giờ bỏ. Lệnh này bảo máy chủ đừng chờ nữa.",
-			`The server tries again by itself after 5 seconds, then less and less often up to once an hour, and never
-gives up. This tells it not to wait.`),
-	})
-}
-
-// webhookChangeCmd completes a verb that changes one webhook. done is its message, with a %s for the id. As JSON it
-// prints the webhooks.
-func webhookChangeCmd(a *app, change func(webhook.Client, context.Context, string) error, done string, c *cobra.Command) *cobra.Command {
-	var district string
-	c.Args = cobra.ExactArgs(1)
-	c.RunE = a.withStore(cli.Existing, func(ctx context.Context, s *session, ids []string) error {
-		if err := s.within(ctx, &district); err != nil {
-			return err
-		}
-		if err := change(webhook.For(s.Client), ctx, ids[0]); err != nil {
+		Long: a.Say(`Khi bên nhận gặp lỗi, máy chủ tự gửi lại, thưa dần, và không bao giờ bỏ. Lệnh này bảo máy chủ đừng chờ nữa.
+Nó cũng gửi lại những sự kiện mà bên nhận đã từ chối hẳn.`,
+			`If a receiver fails, the server tries again by itself, less and less often, and never gives up. This tells
+it not to wait. It also posts the events that the receiver has rejected for good.`),
+	}, func(ctx context.Context, s *session, id string) error {
+		if err := webhook.For(s.Client).Retry(ctx, id); err != nil {
 			return err
 		}
 		doc, err := webhook.For(s.Client).List(ctx)
 		if err != nil {
 			return err
 		}
-		return a.PrintEither(doc, fmt.Sprintf(done, ids[0])+"\n")
+		return a.PrintEither(doc, fmt.Sprintf(a.Say("Máy chủ đang chạy sẽ gửi lại ngay các hồ sơ đang chờ của %s.\n", "A running server now posts the parked cases of %s again.\n"), id))
+	})
+}
+
+// oneWebhookCmd completes a command whose argument is the id of a webhook.
+func oneWebhookCmd(a *app, c *cobra.Command, run func(ctx context.Context, s *session, id string) error) *cobra.Command {
+	var district string
+	c.Args = cobra.ExactArgs(1)
+	c.RunE = a.withStore(cli.Existing, func(ctx context.Context, s *session, ids []string) error {
+		if err := s.within(ctx, &district); err != nil {
+			return err
+		}
+		return run(ctx, s, ids[0])
 	})
 	a.Flags(c).Add(&district, "--district DISTRICT", "chỉ tìm trong địa phương này", "Look for it in this district only")
 	return c

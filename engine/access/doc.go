@@ -22,7 +22,8 @@
 //   - A restore revives no session or invitation, and no token works until the database is approved: see package
 //     backup. It does revive the passwords and posts of the backup's time, and the approval revives its tokens.
 //   - Access by token ends with the token: a token cannot create another token or an
-//     invitation. A page left open does not keep a session alive.
+//     invitation. A page left open does not keep a session alive. A webhook outlives the token that added it, but not
+//     its author's post as an administrator.
 //   - A service's token gives no right to audit or administer, no confidential case, and nothing in another district.
 //     One that an administrator issued never acts for a head, never makes a move that needs a second person, and ends
 //     with that administrator's post. The register says who issued it and for what, each of its entries names it, and

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine"
@@ -131,7 +132,8 @@ func storedAlerts(ctx context.Context, host *core.Host, now time.Time) (all []vi
 			})
 		}
 	}
+	undelivered, deliveryErr := deliveryAlerts(ctx, host, now)
 	ofPlugins, err := host.Hooks().Alerts(ctx, now)
 	_, err = node.Missing(err)
-	return append(all, ofPlugins...), errors.Join(tenant.Wrap(outlineErr), tenant.Wrap(err))
+	return slices.Concat(all, undelivered, ofPlugins), errors.Join(tenant.Wrap(outlineErr), deliveryErr, tenant.Wrap(err))
 }

@@ -84,11 +84,7 @@ func TestNoStoredItemHoldsAForgottenOfficer(t *testing.T) {
 	}
 
 	Must(t, admin.For(c.Client).ForgetOfficer(ctx, "binh"))
-	if got := kindsHolding(c, "Bình"); len(got) > 0 {
-		t.Errorf("the name is left in %v", got)
-	}
-	Must(t, c.RunOnce(ctx)) // sends the alert that tells the old address of the erasure
-	if got := kindsHolding(c, aboutBinh...); len(got) > 0 {
+	if got := kindsHolding(c, append(aboutBinh, "Bình")...); len(got) > 0 {
 		t.Errorf("personal values are left in %v", got)
 	}
 	history, err := admin.For(c.Client).DistrictHistory(ctx)

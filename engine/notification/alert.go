@@ -39,7 +39,7 @@ func (nf *notifier) alertItems(ctx context.Context, district, key string, a aler
 	if err != nil {
 		return nil, tenant.Wrap(err)
 	}
-	if a.To.Phone = choice.Phone; nf.plugin.senderTo(a.To) == nil {
+	if a.To.Phone = choice.Phone; !nf.plugin.reaches(a.To) {
 		return nil, nil
 	}
 	return []store.Item{kv.Alert.JSON(key, a)}, nil
@@ -99,6 +99,40 @@ func (nf *notifier) alertsOfNames(ctx context.Context, s *register.State, names 
 		alerts = append(alerts, items...)
 	}
 	return alerts, nil
+}
+
+// alertOfErasure sends an officer who still has a post their waiting alerts, and one about the erasure of their login.
+// It cannot store that alert, which would keep the address. If sending fails, it refuses the erasure to anybody but the
+// operator, because an administrator could otherwise hide the takeover of an account.
+func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by string) error {
+	r := &round{notifier: nf, districtID: district}
+	ctx, err := r.begin(ctx)
+	if err != nil || !r.district.Organisation().IsServing(officer) || r.district.Organisation().ContinuedBy() != "" {
+		return err
+	}
+	if isSilent, err := nf.Node.IsSilent(ctx, district); isSilent {
+		return tenant.Wrap(err)
+	}
+	now, err := nf.Now(ctx)
+	if err != nil {
+		return err
+	}
+	waiting, err := r.waitingAlerts(ctx)
+	if err != nil {
+		return err
+	}
+	own, err := nf.alertsOfNames(ctx, r.district.Register, []store.Item{kv.Name.Deletion(officer)}, by, now)
+	if err != nil {
+		return err
+	}
+	for _, item := range append(waiting[officer], own...) {
+		if isDone, err := r.sendAlert(ctx, item, now); err != nil || !isDone && by != register.CommandLine {
+			return cmp.Or[error](err, errs.New(errs.ErrUnavailable, "người này còn công tác nên phải được báo trước, mà lúc này chưa gửi được thông báo",
+				"this officer still has a post and must be warned first, but no notice can be sent at present").
+				WithHint("thử lại sau, hoặc ghi nhận việc họ rời đơn vị trước", "try again later, or first record that they have left"))
+		}
+	}
+	return nil
 }
 
 // alertOfPowers stores the alerts about the substitutes and powers in the records that by has added to a register. It
@@ -163,33 +197,26 @@ func gainedUnder(was, is *organisation.View, officer string) map[string][]string
 	return units
 }
 
-// sendAlerts sends the district's alerts, whatever the hour.
-func (r *round) sendAlerts(ctx context.Context, now time.Time) error {
-	if items, err := kv.Alert.Items(ctx, r.Store, r.districtID); len(items) == 0 {
-		return tenant.Wrap(err)
+// waitingAlerts returns the items of the district's alerts, by officer.
+func (r *round) waitingAlerts(ctx context.Context) (map[string][]store.Item, error) {
+	items, err := kv.Alert.Items(ctx, r.Store, r.districtID)
+	byOfficer := map[string][]store.Item{}
+	for _, item := range items {
+		a, _ := kv.Decode[alert](item) // sendAlert reports one that is unreadable
+		byOfficer[a.To.Officer] = append(byOfficer[a.To.Officer], item)
 	}
-	isDone, err := r.Node.Exclusively(ctx, r.districtID, "notices", func(ctx context.Context) error {
-		items, err := kv.Alert.Items(ctx, r.Store, r.districtID) // another engine may have sent some
-		for _, item := range items {
-			err = errors.Join(err, r.sendAlert(ctx, item, now))
-		}
-		return err
-	})
-	if !isDone {
-		r.comeBack(now.Add(r.Config.Lease))
-	}
-	return tenant.Wrap(err)
+	return byOfficer, tenant.Wrap(err)
 }
 
-// sendAlert sends an alert, and deletes it unless it is to be tried again.
-func (r *round) sendAlert(ctx context.Context, item store.Item, now time.Time) error {
+// sendAlert sends an alert and deletes it, and reports whether it did. Otherwise the alert is to be tried again.
+func (r *round) sendAlert(ctx context.Context, item store.Item, now time.Time) (isDone bool, err error) {
 	a, err := kv.Decode[alert](item)
 	if err != nil {
-		return err
+		return false, err
 	}
 	settings, err := r.settingsOf(ctx, r.districtID, a.To.Officer)
 	if err != nil {
-		return err
+		return false, err
 	}
 	names := r.district.Names
 	by := names.Officer(a.By)
@@ -208,8 +235,8 @@ func (r *round) sendAlert(ctx context.Context, item store.Item, now time.Time) e
 	}
 	n := about.Notification(settings.Language)
 	n.ID, n.To = r.districtID+"_account_"+item.Name, a.To
-	if now.Sub(a.At) <= maxNewsAge && r.plugin.senderTo(a.To) != nil && !r.attempt(ctx, n.ID, n, now) {
-		return nil
+	if now.Sub(a.At) <= maxNewsAge && r.plugin.reaches(a.To) && !r.attempt(ctx, n, now) {
+		return false, nil
 	}
-	return r.saveItems(ctx, r.districtID, kv.Alert.Deletion(item.Name))
+	return true, r.saveItems(ctx, r.districtID, kv.Alert.Deletion(item.Name))
 }

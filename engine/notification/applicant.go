@@ -2,16 +2,16 @@ package notification
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
+	"fmt"
 	"slices"
-	"sync"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
@@ -20,126 +20,233 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// maxNewsAge is the age at which an applicant's news or an alert is given up.
-const maxNewsAge = 30 * 24 * time.Hour
+const (
+	// maxNewsAge is the age at which an alert, or the news of a case that has ended, is given up.
+	maxNewsAge = 30 * 24 * time.Hour
+	// requeuePage is how many cases are read or queued at a time after a restore.
+	requeuePage = 256
+)
 
-// sentNews records the last entry of which an applicant was notified, and when the sender accepted the notification.
-// The table kv.Sent holds one for each case.
-type sentNews struct {
-	Seq int64
-	At  time.Time
+// applicant is the applicant of one case: what is true now, what they were last told, and what they are owed.
+type applicant struct {
+	*describe.Case
+	progress view.Progress
+	status   status
+	told     informed
+	owed     difference
 }
 
-// tellApplicants sends at most one notification for each case that has news for its applicant.
-func (r *round) tellApplicants(ctx context.Context) (err error) {
-	rest := slices.DeleteFunc(slices.Clone(r.news), func(n news) bool { return slices.Contains(view.OfficerTopics, n.Topic) })
-	for len(rest) > 0 && ctx.Err() == nil {
-		end := 1
-		for end < len(rest) && rest[end].Case == rest[0].Case {
-			end++
-		}
-		err, rest = errors.Join(err, r.tellApplicant(ctx, rest[:end])), rest[end:]
+// applicantOf compares a case, which must have its history, with what its applicant was last told.
+func (nf *notifier) applicantOf(ctx context.Context, d *describe.Case) (a *applicant, err error) {
+	a = &applicant{Case: new(*d), progress: d.Progress()}
+	a.status = statusOf(d, &a.progress)
+	if a.told, _, err = kv.Get[informed](ctx, nf.Store, kv.Sent, d.File.District, d.File.ID); err != nil {
+		return nil, tenant.Wrap(err)
 	}
-	return err
-}
-
-// tellApplicant sends the latest of a case's news that is still true, and then deletes all of that news. It waits until
-// the latest move can no longer be taken back.
-func (r *round) tellApplicant(ctx context.Context, all []news) error {
-	now, err := r.Now(ctx)
-	if err != nil {
-		return err
-	}
-	if certain := all[len(all)-1].At.Add(casefile.TakeBackWithin); certain.After(now) {
-		r.comeBack(certain)
-		return nil
-	}
-	if all[len(all)-1].mayRecur { // the applicant could be notified twice
-		r.comeBack(now)
-		return nil
-	}
-	k, lang := node.CaseKey(all[0].log, all[0].Case), r.Config.Language
-	if r.district.Calendar().Zone().IsVietnam() { // like the printed slips
-		lang = i18n.VI
-	}
-	d, err := r.readNow(ctx, k, lang)
-	if errors.Is(err, errs.ErrNotFound) { // the case was lost in a restore
-		return r.dropNews(ctx, all)
-	}
-	if err != nil {
-		return err
-	}
-	progress, withValues := d.Progress(), *d
-	if withValues.Private, err = r.Store.Private(ctx, k.District, k.Case); err != nil {
-		return tenant.Wrap(err)
-	}
-	to := describe.ParseContact(withValues.Values()[procedure.Phone])
-	site := r.site
-	if r.plugin.IsInternal {
-		site = ""
-	}
-	var sent []store.Item
-	for _, n := range slices.Backward(all) {
-		if to == (view.Recipient{}) || r.plugin.senderTo(to) == nil || now.Sub(n.At) > maxNewsAge || !n.isTrueOf(d, &progress) {
-			continue
-		}
-		notification := progress.Notification(n.Topic, site, lang)
-		if notification.ID, notification.To = n.log+"_"+n.name(), to; !r.send(ctx, n.Case, notification) {
-			return nil
-		}
-		sent = append(sent, kv.Sent.JSON(n.Case, sentNews{n.Seq, now}))
-		break
-	}
-	r.resends.Delete(r.districtID + " " + all[0].Case)
-	return r.dropNews(ctx, all, sent...)
-}
-
-// applicantNotification says whether the applicant was sent the latest news that is true of a case. It returns nil if
-// the case has no such news, or if the news was not sent and this engine has no sender.
-func (nf *notifier) applicantNotification(ctx context.Context, d *describe.Case) (*view.ApplicantNotification, error) {
-	if d.File.Parent.Case != "" || !nf.plugin.hasSender() && !hasAddress(d.File) {
-		return nil, nil
-	}
-	progress := sync.OnceValue(func() *view.Progress { return new(d.Progress()) })
-	for _, entry := range slices.Backward(d.Entries) {
-		for _, topic := range topicsOf(&entry, nil) {
-			if n := (news{Seq: entry.Seq, Topic: topic}); slices.Contains(view.OfficerTopics, topic) || !n.isTrueOf(d, progress()) {
-				continue
-			}
-			sent, _, err := kv.Get[sentNews](ctx, nf.Store, kv.Sent, d.File.District, d.File.ID)
-			switch err = tenant.Wrap(err); {
-			case sent.Seq == entry.Seq && !sent.At.After(d.Now):
-				return &view.ApplicantNotification{Topic: topic, Sent: &sent.At}, err
-			case sent.Seq <= entry.Seq && nf.plugin.hasSender(): // if later news was sent, the fate of this news is unknown
-				return &view.ApplicantNotification{Topic: topic}, err
-			}
+	a.told.upgrade(d, a.status)
+	isFormer := func(contact string) bool { return contact != "" && contact != contactOf(d.File) }
+	if isFormer(a.told.Contact) || isFormer(a.told.RejectedContact) {
+		if err := nf.addPrivate(ctx, a.Case); err != nil {
 			return nil, err
 		}
 	}
+	if !isSameContact(a.Case, a.told.RejectedContact) {
+		a.told.RejectedAt, a.told.RejectedContact = time.Time{}, ""
+	}
+	a.owed = a.told.differenceTo(a.status, a.Case, &a.progress)
+	return a, nil
+}
+
+// addPrivate adds the personal values to a case.
+func (nf *notifier) addPrivate(ctx context.Context, d *describe.Case) (err error) {
+	d.Private, err = nf.Store.Private(ctx, d.File.District, node.CaseKey(d.File.District, d.File.ID).Case)
+	return tenant.Wrap(err)
+}
+
+// handleApplicant is the handler of the applicants' subscription. Any entry may change what an applicant must know.
+func (nf *notifier) handleApplicant(ctx context.Context, d node.Delivery) error {
+	inform := func(ctx context.Context) error { return nf.inform(ctx, d) }
+	if d.Epoch != nil {
+		inform = func(ctx context.Context) error { return nf.requeueOpenCases(ctx, d) }
+	} else if l, err := nf.LoadCase(ctx, store.Key{District: d.District, Case: d.Case}); err != nil || !mayBeTold(l) {
+		return err
+	}
+	// A mail server limits the connections of one client, and a crash repeats every message that is under way.
+	turn, _ := nf.turns.LoadOrStore(d.District, make(chan struct{}, 1))
+	select {
+	case turn.(chan struct{}) <- struct{}{}:
+		defer func() { <-turn.(chan struct{}) }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	return nf.CallHandler(ctx, applicantSubscription, d, inform)
+}
+
+// mayBeTold reports whether a case is not confidential, and has a value that may contain its applicant's address.
+func mayBeTold(l node.StoredCase) bool { return !l.Machine.Confidential && contactOf(l.Case) != "" }
+
+// inform sends an applicant what they are owed. It postpones that until the district is open, and until the last entry
+// can no longer be taken back.
+func (nf *notifier) inform(ctx context.Context, delivery node.Delivery) error {
+	district, _, err := nf.LineageOf(ctx, delivery.District)
+	if err != nil {
+		return err
+	}
+	r := &round{notifier: nf, districtID: district}
+	if _, err := r.begin(ctx); err != nil {
+		return err
+	}
+	cal, lang := r.district.Calendar(), nf.Config.Language
+	if cal.Zone().IsVietnam() { // like the printed slips
+		lang = i18n.VI
+	}
+	d, err := nf.readNow(ctx, store.Key{District: delivery.District, Case: delivery.Case}, lang)
+	if err != nil {
+		return err
+	}
+	if d.File.Seq < delivery.Seq { // the entry comes from an engine whose clock is ahead, and no query sees it yet
+		return &node.PostponedError{Until: d.Now.Add(casefile.TakeBackWithin)}
+	}
+	a, err := nf.applicantOf(ctx, d)
+	if err != nil {
+		return err
+	}
+	now, err := nf.Now(ctx)
+	if err != nil {
+		return err
+	}
+	letter := node.DeadLetter{Subscription: applicantSubscription, Case: delivery.Case, Seq: delivery.Seq, Number: d.Number, Since: now}
+	if a.owed.topic == "" || d.File.Ended() && now.Sub(d.History.Settled) > maxNewsAge && a.owed.replaces == "" {
+		return nf.dropDeadLetter(ctx, delivery.District, letter)
+	}
+	if !a.told.RejectedAt.IsZero() {
+		return nil
+	}
+	if err := nf.dropDeadLetter(ctx, delivery.District, letter); err != nil {
+		return err
+	}
+	if err := nf.addPrivate(ctx, a.Case); err != nil {
+		return err
+	}
+	to := describe.ParseContact(a.Values()[procedure.Phone])
+	if to == (view.Recipient{}) || !nf.plugin.reaches(to) {
+		return nil
+	}
+	certain := d.Entries[len(d.Entries)-1].At.Add(casefile.TakeBackWithin)
+	if at := calendar.Later(now, certain); at.After(now) || !isOpen(cal, now) {
+		return &node.PostponedError{Until: calendar.Later(cal.NextOpen(at), now.Add(time.Second))}
+	}
+
+	site := r.site
+	if nf.plugin.IsInternal {
+		site = ""
+	}
+	n := a.progress.Notification(a.owed.topic, a.owed.replaces, site, lang)
+	n.ID, n.To = a.notificationID(), to
+	switch err := r.deliver(ctx, n); {
+	case errors.Is(err, node.ErrRejected):
+		letter.Reason, a.told.RejectedAt, a.told.RejectedContact = node.ReasonOf(err), now, contactOf(d.File)
+		nf.Config.Log.WarnContext(ctx, "a notice was rejected, and is not tried again", "district", district, "for", d.File.ID, "error", err)
+		return r.saveItems(ctx, delivery.District, kv.Sent.JSON(d.File.ID, a.told), kv.DeadLetter.JSON(letter.Name(), letter))
+	case err != nil:
+		return err
+	}
+	return r.saveItems(ctx, delivery.District, kv.Sent.JSON(d.File.ID, informed{At: now, Topic: a.owed.topic, Status: a.status, Contact: contactOf(d.File)}))
+}
+
+// notificationID returns the id of the message that an applicant is owed. It is the same at every attempt.
+func (a *applicant) notificationID() string {
+	s, sum := a.status, sha256.New()
+	fmt.Fprintln(sum, s.Seq, s.Due.UnixMicro(), s.Ending, a.told.At.UnixMicro(), contactOf(a.File), a.Register.LastRestore().ID)
+	return fmt.Sprintf("%s_%s_%x_%s", a.File.District, a.File.ID, sum.Sum(nil)[:6], a.owed.topic)
+}
+
+// dropDeadLetter deletes a dead letter. It writes nothing if there is none.
+func (nf *notifier) dropDeadLetter(ctx context.Context, district string, letter node.DeadLetter) error {
+	isStored, err := kv.DeadLetter.Has(ctx, nf.Store, district, letter.Name())
+	if isStored {
+		err = kv.DeadLetter.Delete(ctx, nf.Store, district, letter.Name())
+	}
+	return tenant.Wrap(err)
+}
+
+// requeueOpenCases has the subscription look at every open case of a log again, if an epoch has lost the record of
+// what was sent. The subscription gets that epoch only once the district is approved.
+func (nf *notifier) requeueOpenCases(ctx context.Context, d node.Delivery) error {
+	now, err := nf.Now(ctx)
+	if err != nil || !d.Epoch.NeedsApproval {
+		return err
+	}
+	var items []store.Item
+	for row, err := range store.All(ctx, nf.Store, store.Query{District: d.District, Status: store.Open, Limit: requeuePage}) {
+		if err != nil {
+			return tenant.Wrap(err)
+		}
+		items = append(items, node.Requeue(applicantSubscription, row.Case, row.Seq, now))
+	}
+	for page := range slices.Chunk(items, requeuePage) {
+		if err := kv.Write(ctx, nf.Store, d.District, page...); err != nil {
+			return tenant.Wrap(err)
+		}
+	}
+	return tenant.Wrap(nf.Node.RequestRetry(ctx, d.District, applicantSubscription))
+}
+
+// resends counts the applicants of a log who will be told their status once the district is approved. An engine without
+// a sender cannot know which addresses the others reach, so it counts all.
+func (nf *notifier) resends(ctx context.Context, district string) (n int, err error) {
+	state, err := nf.Register(ctx, district)
+	if err != nil || state.IsApproved(state.LastRestore()) {
+		return 0, err
+	}
+	for row, err := range store.All(ctx, nf.Store, store.Query{District: district, Status: store.Open, Limit: requeuePage}) {
+		if err != nil {
+			return 0, tenant.Wrap(err)
+		}
+		l, err := nf.LoadCase(ctx, store.Key{District: district, Case: row.Case})
+		if err != nil {
+			return 0, err
+		}
+		if !mayBeTold(l) || l.Opened.After(state.LastRestore().At) {
+			continue
+		}
+		d := &describe.Case{File: l.Case}
+		told, _, err := kv.Get[informed](ctx, nf.Store, kv.Sent, district, l.ID)
+		if err := errors.Join(tenant.Wrap(err), nf.addPrivate(ctx, d)); err != nil {
+			return 0, err
+		}
+		to := describe.ParseContact(d.Values()[procedure.Phone])
+		isRejected := !told.RejectedAt.IsZero() && isSameContact(d, told.RejectedContact)
+		if to != (view.Recipient{}) && !isRejected && (!nf.plugin.hasSender() || nf.plugin.reaches(to)) {
+			n++
+		}
+	}
+	return n, nil
+}
+
+// applicantNotification says whether an applicant has been told what is true of a case. It returns nil if there is
+// nothing to tell, or if no notification was ever tried and this engine has no sender.
+func (nf *notifier) applicantNotification(ctx context.Context, d *describe.Case) (*view.ApplicantNotification, error) {
+	if d.File.Parent.Case != "" || !nf.plugin.hasSender() && contactOf(d.File) == "" {
+		return nil, nil
+	}
+	a, err := nf.applicantOf(ctx, d)
+	if err != nil {
+		return nil, err
+	}
+	switch told := &a.told; {
+	case told.At.After(d.Now) || told.RejectedAt.After(d.Now): // what had been told by that time is not recorded
+	case a.owed.topic == "" && told.Topic != "":
+		return &view.ApplicantNotification{Topic: told.Topic, Sent: &told.At}, nil
+	case a.owed.topic != "" && (nf.plugin.hasSender() || told.Topic != "" || !told.RejectedAt.IsZero()):
+		doc := &view.ApplicantNotification{Topic: a.owed.topic}
+		if told.Topic != "" {
+			doc.EarlierTopic, doc.EarlierSent = told.Topic, &told.At
+		}
+		if !told.RejectedAt.IsZero() {
+			doc.Rejected = &told.RejectedAt
+		}
+		return doc, nil
+	}
 	return nil, nil
-}
-
-// hasAddress reports whether a case has a value that may contain its applicant's address. A child case has none.
-func hasAddress(c *casefile.Case) bool {
-	return c.Parent.Case == "" && slices.ContainsFunc(c.Data, func(d casefile.Datum) bool { return d.Name == procedure.Phone })
-}
-
-// isTrueOf reports whether news for an applicant is still true of the case as it is now.
-func (n *news) isTrueOf(d *describe.Case, p *view.Progress) bool {
-	entries := d.History.Entries
-	if n.Seq > int64(len(entries)) || entries[n.Seq-1].Kind == casefile.TakenBack || p.IsVoided {
-		return false
-	}
-	e := &entries[n.Seq-1]
-	hasMovedOn := slices.ContainsFunc(entries[n.Seq:], func(later history.Entry) bool { return later.Kind.ChangesState() })
-	switch n.Topic {
-	case view.TopicSupplement:
-		return !hasMovedOn && d.File.Wait == procedure.WaitsForApplicant && !d.File.Supplied
-	case view.TopicNewDate:
-		return p.Promised != nil && !p.IsReady && !p.IsLate && p.Awaits == "" && d.HasNewDateSince(n.Seq)
-	}
-	if p.Outcome != nil { // a withdrawal is no news to the applicant, nor is collecting a result that was ready
-		return e.Settles && e.Outcome != "" && e.Outcome != procedure.Withdrawn
-	}
-	return e.Settles && p.IsReady
 }

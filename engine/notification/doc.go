@@ -21,8 +21,12 @@
 //   - at once, a leader's reminder, work that was sent back, and a time limit that is about to pass.
 //
 // Applicants are notified during working hours too, if the case's value [procedure.Phone] contains an e-mail address or
-// a telephone number. They are told of a supplement request, a new due date and the result, once the move can no longer
-// be taken back.
+// a telephone number. The engine stores what each was last told, and at which address. Whenever that differs from what is
+// true, it sends the difference, ten minutes after the case's last entry, and until then the case shows that the applicant
+// is not informed. So applicants hear of a supplement request, a new date and the result, and also when any of these no
+// longer holds. A corrected address gets the current status. A withdrawal, a void or the collection of the result is told
+// only to an applicant who had been told something else. Once a restored database is approved, each applicant with an
+// open case gets its status once.
 //
 // Security alerts go to an officer at any hour, whatever the officer has chosen. An alert is sent when this engine
 //
@@ -33,10 +37,12 @@
 //
 // # Delivery
 //
-// A notification is true at the time when it is sent. If sending fails, it is tried again for as long as it stays true:
-// after 15 seconds, and then after twice as long each time, up to 15 minutes. An applicant's notification and an alert
-// are given up after 30 days. After a crash a notification may be sent twice, with the same ID. Several engines may
-// share a store, and only one of them at a time sends for a district.
+// A notification is true at the time when it is sent, and is tried for as long as it stays true. An alert, and the news of a
+// case that has ended, are given up after 30 days. [Sender] says how its errors pause all sending or make a dead letter.
+// A rejected address gets nothing more until it changes; the case shows that, and package admin lists it among the alerts.
+//
+// After a crash a notification may be sent twice, with the same ID. Several engines may share a store, and only one of
+// them at a time sends for a district.
 //
 // # Errors
 //

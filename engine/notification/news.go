@@ -18,27 +18,22 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// news is an entry of which somebody may have to be notified, under one topic. The table kv.News holds it, in the
+// news is an entry of which an officer may have to be notified, under one topic. The table kv.News holds it, in the
 // district whose log has the case, until it has been told or is no longer true.
 type news struct {
 	Case  string
 	Seq   int64
 	At    time.Time
 	Topic view.Topic
-	// Position is the entry's position in the log.
-	Position int64
 
 	// log is the district whose log has the entry.
 	log string
-	// mayRecur is set while the subscription's cursor has not passed the entry. After a crash the entry would be
-	// handled again, and its news recorded again.
-	mayRecur bool
 }
 
 // name returns the name of the item that stores the news.
 func (n *news) name() string { return fmt.Sprintf("%s_%d_%s", n.Case, n.Seq, n.Topic) }
 
-// mayBeNews reports whether the subscription needs to handle an entry.
+// mayBeNews reports whether the officers' subscription needs to handle an entry.
 func mayBeNews(e *casefile.Entry) bool {
 	return e.Kind == casefile.Moved || isPrompt(e) || len(topicsOf(e, nil)) > 0
 }
@@ -58,11 +53,6 @@ func topicsOf(e *casefile.Entry, m *procedure.Machine) (topics []view.Topic) {
 	}
 	add(view.TopicReturned, e.Handover.ReturnNumber > 0 && e.Kind != casefile.RefusedByPolicy || m != nil && e.Kind == casefile.Moved && maySendBack(m, e.Event))
 	add(view.TopicDue, e.Kind == casefile.Warned && e.Deadline.Class == casefile.AdvanceWarning)
-	add(view.TopicSupplement, len(e.Lacks) > 0 || slices.Contains(e.Issued, procedure.SupplementRequest))
-	add(view.TopicNewDate, e.Kind != casefile.Opened && slices.ContainsFunc(e.TimerChanges, func(t casefile.TimerChange) bool {
-		return t.Timer != procedure.VisitClock && t.Kind != casefile.TimerStop && t.Kind != casefile.TimerPause
-	}))
-	add(view.TopicResult, e.Kind == casefile.Moved && (e.Outcome != "" || e.Wait == procedure.WaitsForApplicant))
 	return topics
 }
 
@@ -87,10 +77,8 @@ func (nf *notifier) recordNews(ctx context.Context, d node.Delivery) error {
 	}
 	var items []store.Item
 	for _, topic := range topicsOf(&entry, l.Machine) {
-		if hasAddress(l.Case) || slices.Contains(view.OfficerTopics, topic) {
-			n := news{Case: l.ID, Seq: entry.Seq, At: entry.At, Topic: topic, Position: d.Position}
-			items = append(items, kv.News.JSON(n.name(), n))
-		}
+		n := news{Case: l.ID, Seq: entry.Seq, At: entry.At, Topic: topic}
+		items = append(items, kv.News.JSON(n.name(), n))
 	}
 	if len(items) > 0 {
 		err = kv.Write(ctx, nf.Store, d.District, items...)
@@ -102,43 +90,35 @@ func (nf *notifier) recordNews(ctx context.Context, d node.Delivery) error {
 	return tenant.Wrap(err)
 }
 
-// readNews reads the news of the district and its predecessors, sorted by case and entry. An officer's news that is
-// dated later than now has to wait: its entry comes from an engine whose clock is ahead, and no query sees it yet.
+// readNews reads the news of the district and its predecessors, sorted by case and entry. News that is dated later than
+// now has to wait: its entry comes from an engine whose clock is ahead, and no query sees it yet.
 func (r *round) readNews(ctx context.Context, now time.Time) error {
 	logs, err := r.Logs(ctx, r.districtID)
 	for _, log := range logs {
 		stored, err := kv.All[news](ctx, r.Store, kv.News, log)
-		if err != nil {
-			return tenant.Wrap(err)
-		}
-		if len(stored) == 0 {
-			continue
-		}
-		handled, err := r.Node.Handled(ctx, subscriptionName, log)
-		if err != nil {
-			return tenant.Wrap(err)
-		}
 		for _, item := range stored {
-			n := item.Value
-			if n.At.After(now) && slices.Contains(view.OfficerTopics, n.Topic) {
+			switch n := item.Value; {
+			case !slices.Contains(view.OfficerTopics, n.Topic): // release 0.1.0 kept the applicants' news here too
+				requeued := node.Requeue(applicantSubscription, node.CaseKey(log, n.Case).Case, n.Seq, now)
+				err = cmp.Or(err, kv.Write(ctx, r.Store, log, requeued, kv.News.Deletion(item.Name)), r.Node.RequestRetry(ctx, log, applicantSubscription))
+			case n.At.After(now):
 				r.comeBack(n.At)
-				continue
+			default:
+				n.log = log
+				r.news = append(r.news, n)
 			}
-			n.log, n.mayRecur = log, n.Position > handled
-			r.news = append(r.news, n)
+		}
+		if err != nil {
+			return tenant.Wrap(err)
 		}
 	}
 	slices.SortFunc(r.news, func(a, b news) int { return cmp.Or(strings.Compare(a.Case, b.Case), cmp.Compare(a.Seq, b.Seq)) })
 	return err
 }
 
-// dropNews deletes news that has been told or is no longer true. It stores the items in sent in the same write as the
-// deletion of the first news.
-func (r *round) dropNews(ctx context.Context, all []news, sent ...store.Item) error {
+// dropNews deletes news that has been told or is no longer true.
+func (r *round) dropNews(ctx context.Context, all []news) error {
 	byLog := map[string][]store.Item{}
-	if len(sent) > 0 {
-		byLog[all[0].log] = sent
-	}
 	for _, n := range all {
 		byLog[n.log] = append(byLog[n.log], kv.News.Deletion(n.name()))
 	}

@@ -143,8 +143,8 @@ func TestANotificationIsTrueWhenItIsSent(t *testing.T) {
 	c.IsDown = false
 	wantWords(t, c.expect(time.Hour, "an:returned")[0], "1 hồ sơ bị trả lại (ward-260302-0003)")
 	c.expect(30*time.Minute, "")
-	if h, err := c.Health(t.Context()); err != nil || h.FailedNotifications == 0 || strings.Contains(c.log.String(), ".example") {
-		t.Errorf("%d failures, %v, and the log:\n%s", h.FailedNotifications, err, c.log)
+	if log := c.log.String(); !strings.Contains(log, "error=down") || strings.Contains(log, ".example") {
+		t.Errorf("the log:\n%s", log)
 	}
 	if left, err := c.Store.Items(t.Context(), "news", "ward"); err != nil || len(left) > 0 {
 		t.Errorf("left: %s, %v", left, err)
@@ -336,11 +336,13 @@ func TestAClerkSeesWhetherTheApplicantWasTold(t *testing.T) {
 	c.Act(unreachable, "request", "an")
 	c.IsDown = true
 	c.expect(11*time.Minute, "")
-	want(id, "has not been sent a notice of the request for papers")
+	want(id, "is not informed of the request for papers")
 	c.IsDown = false
 	c.expect(time.Minute, "applicant:supplement")
 	want(id, "was sent a notice of the request for papers at ")
-	want(unreachable, "has not been sent")
+	want(unreachable, "is not informed")
 	c.Act(id, "withdraw", "an")
-	want(id, "")
+	c.Act(unreachable, "withdraw", "an")
+	want(id, "is not informed of the result")
+	want(unreachable, "")
 }

@@ -60,24 +60,48 @@ type keyedItem struct {
 	key string
 }
 
-// tellOfficers sends each officer of the district at most one notification. It then deletes the officers' news that is
-// no longer owed to anybody.
-func (r *round) tellOfficers(ctx context.Context) error {
-	var failures []error
-	owed := map[string]bool{}
-	for _, officer := range r.district.Organisation().People() {
-		untold, err := r.tellOfficer(ctx, officer)
-		for _, item := range untold {
-			owed[item.key] = true
-		}
-		failures = append(failures, err)
+// tellOfficers sends the district's alerts and, with tellsOfWork, at most one notification about work to each officer.
+// It then deletes the news that is no longer owed to anybody.
+//
+// Officers whose last notification failed come last. Otherwise one message that always pauses its sender would hold up
+// all that follow it.
+func (r *round) tellOfficers(ctx context.Context, now time.Time, tellsOfWork bool) error {
+	alerts, err := r.waitingAlerts(ctx)
+	if err == nil && tellsOfWork {
+		err = r.readNews(ctx, now)
 	}
-	if err := errors.Join(failures...); err != nil {
+	if err != nil {
 		return err
 	}
-	return r.dropNews(ctx, slices.DeleteFunc(slices.Clone(r.news), func(n news) bool {
-		return owed[n.name()] || !slices.Contains(view.OfficerTopics, n.Topic)
-	}))
+	staff, officers := r.district.Organisation().People(), slices.Sorted(maps.Keys(alerts))
+	if tellsOfWork {
+		officers = append(officers, slices.DeleteFunc(slices.Clone(staff), func(id string) bool { return alerts[id] != nil })...)
+	}
+	failedAt := func(officer string) time.Time {
+		stored, _ := r.failedAt.Load([2]string{r.districtID, officer})
+		at, _ := stored.(time.Time)
+		return at
+	}
+	slices.SortStableFunc(officers, func(a, b string) int { return failedAt(a).Compare(failedAt(b)) })
+	var failures []error
+	owed := map[string]bool{}
+	for _, officer := range officers {
+		for _, item := range alerts[officer] {
+			_, err := r.sendAlert(ctx, item, now)
+			failures = append(failures, err)
+		}
+		if tellsOfWork && slices.Contains(staff, officer) {
+			untold, err := r.tellOfficer(ctx, officer)
+			for _, item := range untold {
+				owed[item.key] = true
+			}
+			failures = append(failures, err)
+		}
+	}
+	if err := errors.Join(failures...); err != nil || !tellsOfWork {
+		return err
+	}
+	return errors.Join(r.dropNews(ctx, slices.DeleteFunc(r.news, func(n news) bool { return owed[n.name()] })), r.dropOldDeadLetters(ctx, now))
 }
 
 // tellOfficer sends an officer the items that they have not been told yet, unless they are away. It returns the items
@@ -89,7 +113,10 @@ func (r *round) tellOfficer(ctx context.Context, officer string) (untold []keyed
 	}
 	now, err := r.Now(ctx)
 	to := view.Recipient{Officer: officer, Email: settings.Email, Phone: settings.Phone}
-	if err != nil || len(settings.Topics) == 0 || r.plugin.senderTo(to) == nil || !r.district.Organisation().AwayUntil(officer, now).IsZero() {
+	if err != nil || len(settings.Topics) == 0 || !r.plugin.reaches(to) || !r.district.Organisation().AwayUntil(officer, now).IsZero() {
+		return nil, err
+	}
+	if isRejected, err := r.isRejected(ctx, to); isRejected || err != nil {
 		return nil, err
 	}
 	t, _, err := kv.Get[told](ctx, r.Store, kv.Told, r.districtID, officer)
@@ -123,7 +150,7 @@ func (r *round) tellOfficer(ctx context.Context, officer string) (untold []keyed
 		return untold, nil
 	}
 	if len(untold) > 0 {
-		if !r.send(ctx, officer, r.workNotification(to, settings.Language, now, &t, untold)) {
+		if !r.send(ctx, r.workNotification(to, settings.Language, now, &t, untold)) {
 			return untold, nil
 		}
 		t.add(untold, now)
@@ -275,7 +302,7 @@ func (r *round) promptsIn(ctx context.Context, c *view.ListedCase, officer strin
 // newsIn returns the news of a case that an officer holds, unless a later entry has made it obsolete.
 func (r *round) newsIn(ctx context.Context, c *view.ListedCase, officer officerClient) (items []keyedItem, err error) {
 	for _, n := range r.news {
-		if n.Case != c.ID || !slices.Contains(view.OfficerTopics, n.Topic) {
+		if n.Case != c.ID {
 			continue
 		}
 		d, err := r.readNow(ctx, node.CaseKey(n.log, n.Case), officer.lang)

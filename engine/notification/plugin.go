@@ -1,6 +1,7 @@
 package notification
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/motcua/motcua/engine"
@@ -21,30 +22,35 @@ type Plugin struct{ config Config }
 // New returns a plugin with the given configuration.
 func New(config Config) *Plugin { return &Plugin{config} }
 
-// Attach implements [engine.Plugin]. If the plugin has a sender, Attach begins a subscription in the store, and fails
+// Attach implements [engine.Plugin]. If the plugin has a sender, Attach begins two subscriptions in the store, and fails
 // if the store does.
 func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 	nf := &notifier{Host: core.HostOf(e), plugin: p.config}
-	nf.AddHooks(hook.Set{Told: nf.applicantNotification, Failed: nf.failures.Load})
+	nf.AddHooks(hook.Set{Told: nf.applicantNotification, Resends: nf.resends})
 	if !p.config.hasSender() {
 		return nil
 	}
-	if err := nf.Node.BeginSubscription(ctx, subscriptionName); err != nil {
-		return tenant.Wrap(err)
+	for _, name := range []string{applicantSubscription, officerSubscription} {
+		if err := nf.Node.BeginSubscription(ctx, name); err != nil {
+			return tenant.Wrap(err)
+		}
 	}
 	nf.roundSlots = make(chan struct{}, maxRounds)
 	nf.Node.AddJob(node.Job{Name: "notifications", Do: nf.holdRounds, MaxCalls: maxRounds})
 	nf.AddHooks(hook.Set{
-		Appended: nf.alertOfPowers, Renaming: nf.alertsOfNames, Reset: nf.alertOfReset,
+		Appended: nf.alertOfPowers, Renaming: nf.alertsOfNames, Reset: nf.alertOfReset, Forgetting: nf.alertOfErasure, Alerts: nf.outages,
 		Wake: func(district string) { nf.rounds.Delete(district) },
 	})
-	return nf.Subscribe(&node.Subscription{
-		Name: subscriptionName, Wants: mayBeNews,
-		IgnoresTimers: true, // a notification says only what is true when it is sent
-		Handle: func(ctx context.Context, d node.Delivery) error {
-			return nf.CallHandler(ctx, subscriptionName, d, func(ctx context.Context) error { return nf.recordNews(ctx, d) })
-		},
-	})
+	// Both ignore timers, because a notification says only what is true when it is sent.
+	return cmp.Or(
+		nf.Subscribe(&node.Subscription{Name: applicantSubscription, WantsEpochs: true, IgnoresTimers: true, Handle: nf.handleApplicant}),
+		nf.Subscribe(&node.Subscription{
+			Name: officerSubscription, Wants: mayBeNews, IgnoresTimers: true,
+			Handle: func(ctx context.Context, d node.Delivery) error {
+				return nf.CallHandler(ctx, officerSubscription, d, func(ctx context.Context) error { return nf.recordNews(ctx, d) })
+			},
+		}),
+	)
 }
 
 // Config configures the plugin. If it has neither Mail nor Gateway, this engine sends nothing.
@@ -63,29 +69,40 @@ type Config struct {
 // hasSender reports whether the configuration has any sender.
 func (c *Config) hasSender() bool { return c.Mail != nil || c.Gateway != nil }
 
-// senderTo returns the sender that reaches a recipient, or nil if there is none.
-func (c *Config) senderTo(to view.Recipient) Sender {
+// senderTo returns the sender that reaches a recipient, or nil if there is none, and the name of its destination.
+func (c *Config) senderTo(to view.Recipient) (sender Sender, destination string) {
 	prefersGateway := to.Officer != "" && to.Phone != "" && c.Gateway != nil
 	if c.Mail != nil && to.Email != "" && !prefersGateway {
-		return c.Mail
+		return c.Mail, mailDestination
 	}
-	return c.Gateway
+	return c.Gateway, gatewayDestination
+}
+
+// reaches reports whether any sender reaches a recipient.
+func (c *Config) reaches(to view.Recipient) bool {
+	sender, _ := c.senderTo(to)
+	return sender != nil
 }
 
 // Sender sends notifications. It must be safe for concurrent use. Packages adapters/mail and adapters/httppost each
 // have an implementation.
 type Sender interface {
 	// SendNotification makes one attempt to send a notification. The context ends after the engine's HandlerTimeout.
-	// The error is logged, so it must not name the recipient.
+	//
+	// An *errs.UnreachableError pauses the sender for all recipients. After an *errs.RejectedError nothing more goes to
+	// this address. After any other error only this notification is tried again. The error is stored and logged, so
+	// it must not name the recipient.
 	SendNotification(context.Context, view.Notification) error
 }
 
 // notifier sends the notifications of one engine.
 //
-// Notifications are not queued. A subscription records which entries may be [news]. A [round] then looks at the current
-// state of one district, composes a notification from what is still true and has not been told yet, and sends it. So a
-// notification cannot become outdated while it waits for office hours or for a mail server, and no address is copied.
-// The only exception is an [alert].
+// Notifications are not queued, but composed when they are sent. So a notification cannot become outdated while it
+// waits for office hours or for a mail server, and no address is copied. The only exception is an [alert].
+//
+// After each entry, one subscription compares the [status] of the case with what its applicant was last told. Another
+// records which entries may be [news] to an officer. A [round] then looks at the current state of one district, and
+// tells each officer what is still true and has not been told yet.
 type notifier struct {
 	*core.Host
 	plugin Config // Host.Config is the engine's

@@ -8,30 +8,29 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/backoff"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
 const (
-	// subscriptionName names the plugin's subscription. [engine.Engine.On] does not accept this name, so it cannot
-	// clash with a program's own.
-	subscriptionName = "engine:notices"
+	// The plugin's subscriptions. The applicants have the name that release 0.1.0 used for both, and so its position.
+	applicantSubscription = node.BuiltInPrefix + "notices"
+	officerSubscription   = node.BuiltInPrefix + "officers"
+	// The destinations that can be paused.
+	mailDestination    = node.BuiltInPrefix + "mail"
+	gatewayDestination = node.BuiltInPrefix + "gateway"
 	// roundInterval is the longest time between two rounds of a district during working hours.
 	roundInterval = 5 * time.Minute
-	// A notification that has failed is tried again after firstResend, and then after twice as long each time, up to
-	// lastResend.
-	firstResend = 15 * time.Second
-	lastResend  = 15 * time.Minute
 	// maxRounds is how many districts can have their round at the same time.
 	maxRounds = 8
 )
 
-// round is one pass over a district, which sends the notifications that are due there.
+// round is one pass over a district, which sends the officers' notifications that are due there.
 type round struct {
 	*notifier
 	districtID string
@@ -41,13 +40,19 @@ type round struct {
 	next       time.Time // when the district needs its next round
 }
 
+// begin reads the district of a round, and returns a context that caches registers.
+func (r *round) begin(ctx context.Context) (context.Context, error) {
+	ctx, q, err := core.Begin(ctx, r.Engine.Operator(), core.Present)
+	if r.site = strings.TrimSuffix(r.plugin.URL, "/"); err == nil {
+		r.district, err = q.District(ctx, r.districtID)
+	}
+	return ctx, err
+}
+
 // hold holds the round, unless another engine is holding one for the district. A district that is closed at this hour,
 // or that has merged into another, sends only alerts.
 func (r *round) hold(ctx context.Context) error {
-	ctx, q, err := core.Begin(ctx, r.Engine.Operator(), core.Present)
-	if err == nil {
-		r.district, err = q.District(ctx, r.districtID)
-	}
+	ctx, err := r.begin(ctx)
 	if errors.Is(err, errs.ErrNotFound) {
 		return nil
 	}
@@ -64,21 +69,17 @@ func (r *round) hold(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	alertErr := r.sendAlerts(ctx, now)
-	if !isOpen || r.district.Organisation().ContinuedBy() != "" {
-		return alertErr
+	tellsOfWork := isOpen && r.district.Organisation().ContinuedBy() == ""
+	if alerts, err := kv.Alert.Items(ctx, r.Store, r.districtID); !tellsOfWork && len(alerts) == 0 {
+		return tenant.Wrap(err)
 	}
-	r.site = strings.TrimSuffix(r.plugin.URL, "/")
 	isDone, err := r.Node.Exclusively(ctx, r.districtID, "notices", func(ctx context.Context) error {
-		if err := r.readNews(ctx, now); err != nil {
-			return err
-		}
-		return errors.Join(r.tellOfficers(ctx), r.tellApplicants(ctx))
+		return r.tellOfficers(ctx, now, tellsOfWork)
 	})
 	if !isDone {
 		r.comeBack(now.Add(r.Config.Lease))
 	}
-	return errors.Join(alertErr, tenant.Wrap(err))
+	return tenant.Wrap(err)
 }
 
 // wasQuiet reports whether the district was found quiet at some time since it opened today. Its officers then needed no
@@ -91,7 +92,7 @@ func (r *round) wasQuiet(today calendar.Date) bool {
 
 // clock returns the current time, and whether the district is open. If it is closed, clock asks for a round at the time
 // when it opens.
-func (r *round) clock(ctx context.Context) (now time.Time, isOpen bool, err error) {
+func (r *round) clock(ctx context.Context) (now time.Time, isOpenNow bool, err error) {
 	if now, err = r.Node.Now(ctx); err != nil {
 		return now, false, tenant.Wrap(err)
 	}
@@ -99,7 +100,12 @@ func (r *round) clock(ctx context.Context) (now time.Time, isOpen bool, err erro
 	if opens := cal.NextOpen(now); opens.After(now) {
 		r.comeBack(opens)
 	}
-	return now, cal.Between(now, now.Add(calendar.Tick)) > 0, nil
+	return now, isOpen(cal, now), nil
+}
+
+// isOpen reports whether a time is within working hours.
+func isOpen(cal *calendar.Calendar, at time.Time) bool {
+	return cal.Between(at, at.Add(calendar.Tick)) > 0
 }
 
 // comeBack asks for another round no later than the given time.
@@ -117,35 +123,63 @@ func (r *round) saveItems(ctx context.Context, district string, items ...store.I
 	return tenant.Wrap(kv.Write(ctx, r.Store, district, items...))
 }
 
-// send calls [round.attempt] if the district is still open, and reports whether the notification was sent.
-func (r *round) send(ctx context.Context, recipient string, n view.Notification) bool {
-	now, isOpen, _ := r.clock(ctx) // if the clock fails, the district counts as closed
-	return isOpen && r.attempt(ctx, recipient, n, now)
+// deliver hands a notification to the sender that reaches its recipient. The errors are those of [tenant.Registry.Send].
+func (r *round) deliver(ctx context.Context, n view.Notification) error {
+	n.District, n.Sender = r.districtID, r.district.Names.District.In(n.Language)
+	sender, destination := r.plugin.senderTo(n.To)
+	ctx, cancel := context.WithTimeout(ctx, r.Config.HandlerTimeout)
+	defer cancel()
+	return r.Send(ctx, destination, func() error { return sender.SendNotification(ctx, n) })
 }
 
-// attempt sends a notification at any hour, and reports whether the sender accepted it. It sends nothing while the
-// recipient's last failure is waiting for its retry. recipient is the id of an officer, a case or an alert.
-func (r *round) attempt(ctx context.Context, recipient string, n view.Notification, now time.Time) bool {
-	key := r.districtID + " " + recipient
-	stored, _ := r.resends.Load(key)
-	last, _ := stored.(resend)
-	if last.at.After(now) {
-		r.comeBack(last.at)
-		return false
+// send calls [round.attempt] if the district is still open, and reports whether the notification is done with.
+func (r *round) send(ctx context.Context, n view.Notification) bool {
+	now, isOpen, _ := r.clock(ctx) // if the clock fails, the district counts as closed
+	return isOpen && r.attempt(ctx, n, now)
+}
+
+// attempt sends a notification to an officer at any hour, and reports whether it was accepted or has become a dead
+// letter. Otherwise a later round finds that it is still owed.
+func (r *round) attempt(ctx context.Context, n view.Notification, now time.Time) bool {
+	err := r.deliver(ctx, n)
+	if key := [2]string{r.districtID, n.To.Officer}; err == nil {
+		r.failedAt.Delete(key)
+	} else if node.WasTried(err) {
+		r.failedAt.Store(key, now)
 	}
-	n.District, n.Sender = r.districtID, r.district.Names.District.In(n.Language)
-	limited, cancel := context.WithTimeout(ctx, r.Config.HandlerTimeout)
-	defer cancel()
-	err := r.plugin.senderTo(n.To).SendNotification(limited, n)
-	if err == nil {
-		r.resends.Delete(key)
-		return true
+	if postponed, ok := errors.AsType[*node.PostponedError](err); ok {
+		r.comeBack(postponed.Until)
 	}
-	last.failures++
-	last.at = now.Add(backoff.Delay(firstResend, lastResend, last.failures))
-	r.resends.Store(key, last)
-	r.comeBack(last.at)
-	r.failures.Add(1)
-	r.Config.Log.WarnContext(ctx, "a notice was not sent, and will be tried again", "district", r.districtID, "for", recipient, "error", err)
-	return false
+	if errors.Is(err, node.ErrRejected) {
+		r.Config.Log.WarnContext(ctx, "a notice was rejected, and is not tried again", "district", r.districtID, "for", n.To.Officer, "error", err)
+		letter := node.DeadLetter{Officer: n.To.Officer, Address: addressOf(n.To), Since: now, Reason: node.ReasonOf(err)}
+		err = r.saveItems(ctx, r.districtID, kv.DeadLetter.JSON(letter.Name(), letter))
+	}
+	if err != nil && node.WasTried(err) {
+		r.Config.Log.WarnContext(ctx, "a notice was not sent, and will be tried again", "district", r.districtID, "for", n.To.Officer, "error", err)
+	}
+	return err == nil
+}
+
+func addressOf(to view.Recipient) string { return to.Email + " " + to.Phone }
+
+// isRejected reports whether an officer's current address has a dead letter. It deletes that of a former address.
+func (r *round) isRejected(ctx context.Context, to view.Recipient) (bool, error) {
+	letter, found, err := kv.Get[node.DeadLetter](ctx, r.Store, kv.DeadLetter, r.districtID, to.Officer)
+	if !found || letter.Address == addressOf(to) {
+		return found, tenant.Wrap(err)
+	}
+	return false, r.saveItems(ctx, r.districtID, kv.DeadLetter.Deletion(letter.Name()))
+}
+
+// dropOldDeadLetters deletes the dead letters of applicants that are no longer listed, and those of officers who have left.
+func (r *round) dropOldDeadLetters(ctx context.Context, now time.Time) error {
+	letters, err := r.DeadLetters(ctx, r.districtID)
+	for _, l := range letters {
+		isOld := l.Subscription == applicantSubscription && now.Sub(l.Since) > node.RejectedNoticeAge
+		if err == nil && (isOld || l.Officer != "" && !r.district.Organisation().IsServing(l.Officer)) {
+			err = kv.DeadLetter.Delete(ctx, r.Store, r.districtID, l.Name())
+		}
+	}
+	return tenant.Wrap(err)
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -14,21 +13,15 @@ import (
 	"github.com/motcua/motcua/engine/internal/tenant"
 )
 
-// schedule says when this engine holds rounds and tries notifications again. It is only kept in memory, because losing
-// it merely makes that work happen earlier.
+// schedule says when this engine holds rounds. It is only kept in memory, because losing it merely
+// makes that work happen earlier.
 type schedule struct {
-	rounds  sync.Map // the *time.Time of the next round, by district; a district without one is due
-	quietAt sync.Map // the time.Time at which a round was last skipped, by district
-	resends sync.Map // a resend, by district and recipient
+	rounds   sync.Map // the *time.Time of the next round, by district; a district without one is due
+	quietAt  sync.Map // the time.Time at which a round was last skipped, by district
+	failedAt sync.Map // the time.Time at which an officer's last notification failed, by district and officer
+	turns    sync.Map // a chan struct{} that is full while an applicant is being informed, by district
 
 	roundSlots chan struct{} // a semaphore of maxRounds slots
-	failures   atomic.Int64  // failed attempts to send, since the engine was opened
-}
-
-// resend says when a failed notification is tried again, and how often it has failed in a row.
-type resend struct {
-	at       time.Time
-	failures int
 }
 
 // holdRounds is the background job that holds the rounds that are due. No round is due while the system clock is not

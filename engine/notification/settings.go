@@ -36,6 +36,7 @@ func (c Client) Settings(ctx context.Context, officer string) (view.Notification
 // SetSettings stores the Topics, Language and Phone of s for the officer s.Officer, or for the caller if that is "",
 // and returns the resulting settings. It replaces all three: no Topics means no notifications about work, and an empty
 // Language means the default. It ignores the other fields. An officer's e-mail address is set in the district's file.
+// If that address was rejected, it is tried again from now on.
 //
 // It needs the right [engine.OpNotificationChoose], which officers have only for themselves. It returns
 // [engine.ErrNotFound] if the officer is unknown. It returns [engine.ErrInvalid] for a topic that is not among
@@ -63,7 +64,7 @@ func (c Client) SetSettings(ctx context.Context, s view.NotificationSettings) (d
 	if choice.Phone != describe.WithoutPhoneMarks(strings.TrimSpace(s.Phone)) {
 		return doc, errs.New(errs.ErrInvalid, "số điện thoại phải có từ 8 đến 15 chữ số", "a telephone number must have 8 to 15 digits")
 	}
-	if err := kv.Choice.Put(ctx, call.Store, district, officer, choice); err != nil {
+	if err := kv.Write(ctx, call.Store, district, kv.Choice.JSON(officer, choice), kv.DeadLetter.Deletion(officer)); err != nil {
 		return doc, tenant.Wrap(err)
 	}
 	return call.settings(ctx, district, officer)

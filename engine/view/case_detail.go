@@ -38,9 +38,12 @@ type CaseDetail struct {
 	// Progress is what the holder of the receipt would see. It is given only to the applicant, for whom
 	// most other fields are empty.
 	Progress *Progress `json:"progress,omitempty"`
-	// ApplicantNotification says whether the applicant was told of a request for papers, a new date or the result. It is
-	// omitted if there is no such news, or if nothing was sent and the server sends no notices.
+	// ApplicantNotification says whether the applicant has been told what is true of the case now. It is omitted if
+	// there is nothing to tell, or if no notice was ever tried and the server sends none.
 	ApplicantNotification *ApplicantNotification `json:"applicant_notice,omitempty"`
+	// EventRejected is when a webhook or a subscriber rejected an event of the case for good. It is omitted if none has,
+	// and once the event is tried again.
+	EventRejected *time.Time `json:"event_rejected,omitempty"`
 	// Pending is the correction that waits for a head, or null. The option that confirms it has its
 	// preview.
 	Pending *PendingCorrection `json:"pending_correction"`

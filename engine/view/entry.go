@@ -139,6 +139,12 @@ type Event struct {
 	Entry     Entry  `json:"entry"`     // the entry, as the case's journal has it
 	// Key is the name under which the caller's own system opened the case. It is omitted if there is none.
 	Key string `json:"key,omitempty"`
+	// Epoch is the id of the latest restore or failover before the entry was written. It is omitted if there was none.
+	// An entry of a later epoch may have the position and the sequence number of an entry that was lost.
+	Epoch string `json:"epoch,omitempty"`
+	// NewEpoch is set if the event announces an epoch, and not an entry. Position is then the last that has survived.
+	// A feed has no such event.
+	NewEpoch *NewEpoch `json:"-"`
 
 	// Findings are those that the entry proves, such as a loop that it closes. A feed omits them.
 	Findings []Finding `json:"findings,omitempty"`

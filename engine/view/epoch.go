@@ -26,6 +26,19 @@ type Epoch struct {
 	Zone calendar.Zone `json:"-"`
 }
 
+// NewEpoch tells a subscriber or a webhook that a district's history has gone back.
+type NewEpoch struct {
+	ID       string `json:"id"`       // identifies the event; it is the same at every delivery
+	District string `json:"district"` // the id of the district whose log has gone back
+	Epoch    string `json:"epoch"`    // the id of the epoch, as later events name it
+	// PreviousEpoch is the epoch that this one continues; omitted if there is none. If the receiver's latest epoch
+	// is another, then the two histories may have parted before Position.
+	PreviousEpoch string    `json:"previous_epoch,omitempty"`
+	Cause         string    `json:"cause"`    // why it began, such as restore
+	Position      int64     `json:"position"` // the last position in the district's log that has survived
+	At            time.Time `json:"at"`       // when the epoch began
+}
+
 // IsLoss reports whether work may have been lost.
 func (e Epoch) IsLoss() bool { return register.Cause(e.Cause).IsLoss() }
 

@@ -42,6 +42,7 @@ const (
 	TopicSupplement Topic = "supplement" // a request for papers
 	TopicNewDate    Topic = "new_date"   // another date for the result
 	TopicResult     Topic = "result"     // the result is ready, or the case has ended
+	TopicStatus     Topic = "status"     // the case goes on, or was voided, although the applicant may have been told otherwise
 )
 
 // OfficerTopics are the topics among which an officer chooses, the most urgent first.
@@ -58,23 +59,55 @@ func (t Topic) Title() i18n.Text {
 	}[t]
 }
 
-// ApplicantNotification says whether an applicant was told the latest news of their case.
+// ApplicantNotification says whether an applicant has been told what is true of their case.
 type ApplicantNotification struct {
-	Topic Topic      `json:"topic"` // the news: supplement, new_date or result
-	Sent  *time.Time `json:"sent"`  // when the mail server or the gateway accepted the notice; null if none has
+	Topic Topic      `json:"topic"` // what they were told or must be told: supplement, new_date, result or status
+	Sent  *time.Time `json:"sent"`  // when the mail server or the gateway accepted the notice; null if they are not informed
+	// Rejected is when a notice to their address was refused for good. Nothing more goes to that address. It is
+	// omitted otherwise.
+	Rejected *time.Time `json:"rejected,omitempty"`
+	// EarlierTopic is what they were last told, if they are not informed. It is omitted if they were told nothing.
+	EarlierTopic Topic      `json:"earlier_topic,omitempty"`
+	EarlierSent  *time.Time `json:"earlier_sent,omitempty"` // when they were told that
 }
 
-// Text says that in a sentence, without a final stop.
+// Text says that in one or more sentences, without a final stop.
 func (n *ApplicantNotification) Text(zone calendar.Zone) i18n.Text {
 	news := map[Topic]i18n.Text{
 		TopicSupplement: {VI: "yêu cầu bổ sung", EN: "the request for papers"},
 		TopicNewDate:    {VI: "ngày hẹn mới", EN: "the new date"},
 		TopicResult:     {VI: "kết quả", EN: "the result"},
-	}[n.Topic]
-	if n.Sent == nil {
-		return i18n.Textf("Chưa gửi cho người nộp thông báo về %v", "The applicant has not been sent a notice of %v", news)
+		TopicStatus:     {VI: "tình trạng của hồ sơ", EN: "the state of the case"},
 	}
-	return i18n.Textf("Đã gửi cho người nộp thông báo về %v lúc %s", "The applicant was sent a notice of %v at %s", news, FormatTime(*n.Sent, zone))
+	if n.Sent != nil {
+		return i18n.Textf("Đã gửi cho người nộp thông báo về %v lúc %s", "The applicant was sent a notice of %v at %s", news[n.Topic], FormatTime(*n.Sent, zone))
+	}
+	text := i18n.Textf("Người nộp chưa được báo về %v", "The applicant is not informed of %v", news[n.Topic])
+	if n.EarlierSent != nil {
+		text = i18n.Textf("%v. Thông báo gần nhất, lúc %s, là về %v", "%v. The last notice, at %s, was of %v", text, FormatTime(*n.EarlierSent, zone), news[n.EarlierTopic])
+	}
+	if n.Rejected != nil {
+		text = i18n.Textf("%v. Địa chỉ của người nộp bị từ chối lúc %s: hãy gọi điện và sửa địa chỉ",
+			"%v. Their address was refused at %s: telephone them, and correct the address", text, FormatTime(*n.Rejected, zone))
+	}
+	return text
+}
+
+// DeliveryText says whether the applicant is informed, and whether another system has rejected an event of the case.
+// It has no final stop, and is zero if there is nothing to say.
+func (c *CaseDetail) DeliveryText() (text i18n.Text) {
+	if c.ApplicantNotification != nil {
+		text = c.ApplicantNotification.Text(c.Zone)
+	}
+	if c.EventRejected == nil {
+		return text
+	}
+	rejected := i18n.Textf("Một hệ thống khác đã từ chối cập nhật hồ sơ này lúc %s: hãy báo cho quản trị viên",
+		"Another system rejected an update of this case at %s: tell an administrator", FormatTime(*c.EventRejected, c.Zone))
+	if text.IsZero() {
+		return rejected
+	}
+	return i18n.Textf("%v. %v", "%v. %v", text, rejected)
 }
 
 // NotificationSettings are what an officer has chosen to be told, and where.

@@ -151,11 +151,32 @@ func (n *WorkNotification) writeItem(p *Printer, item NotificationItem) {
 
 // Notification returns the subject and the text that tell the applicant of a topic of theirs. The progress must
 // have been described without personal values. site is as in [WorkNotification].
-func (c *Progress) Notification(topic Topic, site string, lang i18n.Lang) Notification {
+//
+// replaces is [TopicResult] if the applicant was told of a result that no longer stands, [TopicStatus] if anything else
+// that they were told may be wrong, and otherwise "".
+func (c *Progress) Notification(topic, replaces Topic, site string, lang i18n.Lang) Notification {
 	p, news := &Printer{Lang: lang}, ""
 	due := func(at *time.Time) string { return LongDue(c.Calendar, *at).In(lang) }
 	p.Line(p.Say("Kính gửi ông, bà,\n\nVề hồ sơ %s (%s):\n", "Dear applicant,\n\nAbout your dossier %s (%s):\n"), c.Number, c.Title)
+	switch replaces {
+	case TopicResult:
+		p.Line("%s", p.Say("Chúng tôi xin rút lại thông báo trước về kết quả, và xin lỗi ông, bà.", "Our earlier message about the result is withdrawn. We apologise."))
+	case TopicStatus:
+		p.Line("%s", p.Say("Thông báo này thay cho các thông báo trước về hồ sơ.", "This message replaces any earlier one about the dossier."))
+	}
 	switch {
+	case c.IsVoided:
+		news = p.Say("đã hủy vì nhập nhầm", "was entered in error, and is cancelled")
+		p.Line("%s", p.Say("Hồ sơ này bị nhập nhầm hoặc nhập trùng nên đã hủy. Đây không phải là từ chối đề nghị của ông, bà.",
+			"This dossier was entered in error or twice, and is cancelled. That is not a refusal of your application."))
+	case topic == TopicStatus:
+		news = p.Say("đang được giải quyết", "is being processed")
+		p.Line("%s", p.Say("Hồ sơ đang được giải quyết.", "The dossier is being processed."))
+		if c.Awaits != "" {
+			p.Line(p.Say("Hồ sơ đang chờ ông, bà: %s.", "It is waiting for you: %s."), c.Awaits)
+		} else if c.Promised != nil && !c.IsLate {
+			p.Line(p.Say("Ngày hẹn trả kết quả là %s.", "The result is due by %s."), due(c.Promised))
+		}
 	case topic == TopicSupplement:
 		news = p.Say("cần bổ sung", "needs more papers")
 		p.Line("%s", p.Say("Hồ sơ cần bổ sung thì mới giải quyết tiếp được.", "We need more from you before we can go on."))
@@ -182,6 +203,9 @@ func (c *Progress) Notification(topic Topic, site string, lang i18n.Lang) Notifi
 	default:
 		news = p.Say("đã có kết quả, mời đến nhận", "has a result for you to collect")
 		p.Line(p.Say("Đã có kết quả. Mời ông, bà mang giấy hẹn đến %s để nhận.", "The result is ready. Please bring your receipt to collect it from: %s."), c.Holder.UnitTitle)
+	}
+	if replaces == TopicResult {
+		news += p.Say(" (đính chính)", " (correction)")
 	}
 	if site != "" {
 		p.Line(p.Say("\nXem chi tiết, bằng tám chữ cái in trên phiếu của ông, bà:\n%s/lookup?number=%s",

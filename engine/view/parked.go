@@ -3,14 +3,14 @@ package view
 import "time"
 
 // Parked is a case whose entry a subscription, a worker or a webhook has failed to handle. Its later
-// entries wait behind that one; other cases do not.
+// entries wait behind that one, unless the entry was rejected for good and is a dead letter.
 type Parked struct {
-	Subscription string    `json:"subscription"` // the name of the subscription; "task:NAME" for a worker, "webhook:ID" for a webhook
-	District     string    `json:"district"`     // the id of the district whose log has the case
-	Case         string    `json:"case"`         // the id of the case
-	Seq          int64     `json:"seq"`          // the sequence number of the entry
-	Attempts     int       `json:"attempts"`     // how often it has failed
-	Since        time.Time `json:"since"`        // when it first failed
-	NextTry      time.Time `json:"next_try"`     // when it is tried again; in the past if that is due
-	Error        string    `json:"error"`        // the last failure, cut to 300 bytes
+	Subscription string    `json:"subscription"`      // the name of the subscription; "task:NAME" for a worker, "webhook:ID" for a webhook
+	District     string    `json:"district"`          // the id of the district whose log has the case
+	Case         string    `json:"case"`              // the id of the case; all zeros if the event is of an epoch
+	Seq          int64     `json:"seq"`               // the sequence number of the entry
+	Attempts     int       `json:"attempts"`          // how often it has failed
+	Since        time.Time `json:"since"`             // when it first failed
+	NextTry      time.Time `json:"next_try,omitzero"` // when it is tried again; in the past if that is due, and omitted for a dead letter
+	Error        string    `json:"error"`             // the last failure, cut to 300 bytes
 }

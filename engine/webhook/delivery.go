@@ -3,16 +3,20 @@ package webhook
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // poster posts entries to webhooks on behalf of one engine.
@@ -30,7 +34,7 @@ func (p *poster) scan(ctx context.Context) error {
 		for _, hook := range hooks {
 			name := hook.subscription()
 			if stored[name] = true; all[name] == nil && len(hook.Logs) > 0 {
-				all[name] = &node.Subscription{Name: name, Districts: hook.Logs, Handle: func(ctx context.Context, d node.Delivery) error {
+				all[name] = &node.Subscription{Name: name, Districts: hook.Logs, WantsEpochs: true, Handle: func(ctx context.Context, d node.Delivery) error {
 					return p.CallHandler(ctx, name, d, func(ctx context.Context) error { return p.post(ctx, &hook, d) })
 				}}
 			}
@@ -44,34 +48,95 @@ func (p *poster) scan(ctx context.Context) error {
 	return err
 }
 
-// post sends an entry to a webhook. It skips the entry if the case is confidential or of a procedure that the webhook
-// did not ask for, or if the webhook has been removed.
+// envelope is the body of a post.
+type envelope struct {
+	Type      string    `json:"type"`
+	Timestamp time.Time `json:"timestamp"`
+	Data      any       `json:"data"`
+}
+
+// post sends an entry or an epoch to a webhook. It skips what the webhook does not get, and everything once the webhook
+// has been removed.
 func (p *poster) post(ctx context.Context, hook *storedWebhook, d node.Delivery) error {
 	event, err := p.EventOf(ctx, d)
-	if err != nil || event.IsConfidential || len(hook.Procedures) > 0 && !slices.Contains(hook.Procedures, event.Procedure) {
-		return err
-	}
-	body, err := json.Marshal(struct {
-		Type      string     `json:"type"`
-		Timestamp time.Time  `json:"timestamp"`
-		Data      view.Event `json:"data"`
-	}{"case." + string(event.Entry.Kind), event.Entry.At, event})
 	if err != nil {
 		return err
 	}
-	if isRemoved, err := p.isRemoved(ctx, hook); isRemoved || err != nil {
+	message, isWanted := envelope{"case." + string(event.Entry.Kind), event.Entry.At, event}, hook.gets(event.Procedure, event.IsConfidential)
+	if e := event.NewEpoch; e != nil {
+		message, isWanted = envelope{"district.epoch", e.At, e}, e.At.After(hook.Added)
+	}
+	if !isWanted {
+		return nil
+	}
+	body, err := json.Marshal(message)
+	if err != nil {
 		return err
 	}
-	if err = p.sender.Send(ctx, hook.URL, hook.Secret, event.ID, body); err != nil {
-		if isRemoved, _ := p.isRemoved(ctx, hook); isRemoved { // a case that was parked now would never be cleaned up
-			return nil
-		}
+	// Another engine may have changed or removed the webhook since the last scan.
+	current, isStored, err := kv.Get[storedWebhook](ctx, p.Store, kv.Webhook, hook.district, hook.id)
+	if !isStored {
+		return tenant.Wrap(err)
 	}
-	return err
+	return p.Send(ctx, hook.subscription(), func() error {
+		switch isSuspended, err := isSuspended(ctx, p.Host, hook); {
+		case err != nil:
+			return err
+		case isSuspended:
+			return &errs.UnreachableError{Err: errSuspended}
+		}
+		failure := p.sender.Send(ctx, current.URL, current.Secret, event.ID, body)
+		if failure != nil {
+			if isStored, err := kv.Webhook.Has(ctx, p.Store, hook.district, hook.id); !isStored && err == nil {
+				return nil // what was stored about the failure now would never be cleaned up
+			}
+		}
+		return failure
+	})
 }
 
-// isRemoved reports whether a webhook is gone from the store. Another engine may have removed it since the last scan.
-func (p *poster) isRemoved(ctx context.Context, hook *storedWebhook) (bool, error) {
-	isStored, err := kv.Webhook.Has(ctx, p.Store, hook.district, hook.id)
-	return !isStored && err == nil, tenant.Wrap(err)
+// gets reports whether the webhook gets the cases of a procedure.
+func (w *storedWebhook) gets(procedure string, isConfidential bool) bool {
+	return !isConfidential && (len(w.Procedures) == 0 || slices.Contains(w.Procedures, procedure))
+}
+
+var errSuspended = i18n.NewError("webhook tạm ngừng vì người thêm hoặc sửa nó không còn là quản trị viên",
+	"the webhook is suspended, because whoever added or changed it is no longer an administrator")
+
+// isSuspended reports whether the officer who last added or changed a webhook has been without a post since, or may no
+// longer change it. The operator's webhooks are never suspended.
+func isSuspended(ctx context.Context, h *core.Host, hook *storedWebhook) (bool, error) {
+	ctx = node.WithRegisterCache(ctx)
+	logs, err := h.LineageLogs(ctx, hook.district)
+	if err != nil {
+		return false, err
+	}
+	var author engine.Identity
+	var since time.Time
+	for _, log := range logs { // a change is recorded in the district that led the lineage at the time
+		state, err := h.Register(ctx, log)
+		if err != nil {
+			return false, err
+		}
+		if by, at := state.WebhookAuthor(hook.id); at.After(since) {
+			author, since = engine.Identity{District: log, Officer: by}, at
+		}
+	}
+	if author.Officer == register.CommandLine || since.IsZero() {
+		return false, nil
+	}
+	if district, officer, isDelegate := strings.Cut(author.Officer, ":"); isDelegate {
+		author = engine.Identity{District: district, Officer: officer}
+	}
+	home, err := h.Register(ctx, author.District)
+	if err == nil && !home.Timeline.HasServedSince(author.Officer, since) {
+		return true, nil
+	}
+	if err == nil {
+		err = h.Engine.As(author).Within(hook.district).Can(ctx, engine.OpWebhookChange, "")
+	}
+	if errors.Is(err, errs.ErrDenied) || errors.Is(err, errs.ErrUnauthenticated) || errors.Is(err, errs.ErrNotFound) {
+		return true, nil
+	}
+	return false, err
 }

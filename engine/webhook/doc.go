@@ -1,8 +1,8 @@
 // Package webhook posts the journal entries of a district's cases to other systems. It is for programs that cannot
 // embed the engine; those that do can subscribe with [engine.Engine.On].
 //
-// The package has two parts. [For] returns a [Client], with which an administrator adds, lists and removes webhooks.
-// They are kept in the store. [New] returns the [Plugin] that makes an engine post to them:
+// The package has two parts. [For] returns a [Client], with which an administrator adds, lists, changes and removes
+// webhooks. They are kept in the store. [New] returns the [Plugin] that makes an engine post to them:
 //
 //	plugin := webhook.New(webhook.Config{Sender: sender}) // package adapters/httppost has a Sender
 //	eng, err := engine.Open(ctx, engine.Config{Store: s, Plugins: []engine.Plugin{plugin}})
@@ -19,6 +19,9 @@
 //   - timestamp is the time of the entry;
 //   - data is a [view.Event]. It has no personal values, and has the ids of officers in place of their names.
 //
+// After a restore or a failover, a webhook gets a post of the type "district.epoch", whose data is a [view.NewEpoch],
+// before any entry that was written since.
+//
 // The [Sender] signs each post with the webhook's secret.
 //
 // # When it is sent
@@ -27,9 +30,11 @@
 // [engine.Engine.RunOnce] or [engine.Engine.Advance]. The guarantees are those of [engine.Engine.On]: each entry is
 // posted at least once, and the entries of a case are posted in order. A repeated post has the same id.
 //
-// If a post fails, its case is parked. The post is tried again after 5 seconds, and then after twice as long each time,
-// up to an hour. It is never dropped. Later entries of that case wait, and other cases do not. [Client.List] shows the
-// failure, and [Client.Retry] ends the wait.
+// A failed post pauses the webhook, parks its case or becomes a dead letter, as On describes. Nothing is dropped until the
+// webhook is removed. [Client.List] shows the failures, and [Client.Retry] posts again at once.
+//
+// A webhook is suspended once the officer who added or last changed it has left, or is no longer an administrator. Its
+// events are kept as during a pause, until an administrator takes it over with [Client.Change].
 //
 // # Errors
 //

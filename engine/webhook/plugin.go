@@ -34,9 +34,10 @@ type Config struct {
 // Sender posts to webhooks. It must be safe for concurrent use. Package adapters/httppost has an implementation.
 type Sender interface {
 	// Check returns an error if the Sender will refuse an address, as far as it can tell without connecting.
-	// [Client.Add] calls it.
+	// [Client.Add] and [Client.Change] call it.
 	Check(url string) error
 	// Send signs a JSON body with the secret, and makes one attempt to post it. id is the same in every attempt for an
-	// entry. ctx ends after the engine's HandlerTimeout. The error is stored, logged and shown to administrators.
+	// event. ctx ends after the engine's HandlerTimeout. The error has the effect that [engine.Engine.On] describes, and
+	// is stored, logged and shown to administrators.
 	Send(ctx context.Context, url, secret, id string, body []byte) error
 }

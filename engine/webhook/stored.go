@@ -11,7 +11,7 @@ import (
 // subscriptionPrefix begins the name of a webhook's subscription. The webhook's id follows.
 const subscriptionPrefix = "webhook:"
 
-// storedWebhook is a webhook as the table kv.Webhook holds it. It never changes once it is stored. The exported fields
+// storedWebhook is a webhook as the table kv.Webhook holds it. Only its URL and Secret can change. The exported fields
 // are the item's value, and id and district are its key.
 type storedWebhook struct {
 	id, district string

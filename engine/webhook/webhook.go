@@ -1,6 +1,7 @@
 package webhook
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/base64"
@@ -8,6 +9,8 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+
+	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
@@ -17,6 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -34,7 +38,7 @@ type Endpoint struct {
 	Procedures []string
 }
 
-// Add adds a webhook to the client's district, and returns it with its secret. No other method returns the secret, so
+// Add adds a webhook to the client's district, and returns it with its secret. No method returns that secret again, so
 // the caller must keep it. The district's register records who added the webhook, and the host of its address.
 //
 // It needs the right [engine.OpWebhookChange]. It returns [engine.ErrInvalid] if the address is malformed, if this
@@ -58,7 +62,7 @@ func (c Client) Add(ctx context.Context, endpoint Endpoint) (doc view.Webhook, e
 		err = call.Node.SkipTo(ctx, hook.subscription(), ends)
 	}
 	if err == nil {
-		err = call.recordWebhook(ctx, hook, false)
+		err = call.recordWebhook(ctx, hook, register.Webhook{})
 	}
 	if err == nil {
 		err = kv.Webhook.Put(ctx, call.Store, hook.district, hook.id, hook)
@@ -74,7 +78,7 @@ func (c Client) Add(ctx context.Context, endpoint Endpoint) (doc view.Webhook, e
 
 // List returns the webhooks of the client's district and its predecessors or, if the client has no district, of all
 // districts in which the caller has the right. For each webhook it says how many entries wait to be posted, how many
-// cases are parked, and why. It omits the secret and the query of the address.
+// cases are parked or have a dead letter, and why. It omits the secret and the query of the address.
 //
 // It needs the right [engine.OpWebhookList].
 func (c Client) List(ctx context.Context) (view.Webhooks, error) {
@@ -92,10 +96,17 @@ func (c Client) List(ctx context.Context) (view.Webhooks, error) {
 		if err != nil {
 			return doc, err
 		}
-		parked, err := call.parkedBy(ctx, hook)
+		parked, letters, err := call.undelivered(ctx, hook)
 		if err != nil {
 			return doc, err
 		}
+		if w.Rejected = len(letters); len(letters) > 0 {
+			w.Rejection = new(tenant.DescribeDeadLetter(slices.MinFunc(letters, func(a, b node.DeadLetter) int { return a.Since.Compare(b.Since) }), call.Lang))
+		}
+		if w.IsSuspended, err = isSuspended(ctx, call.Host, &hook); err != nil {
+			return doc, err
+		}
+		parked = slices.DeleteFunc(parked, func(p node.Parked) bool { return !p.HasFailed() })
 		if w.Behind, err = call.entriesBehind(ctx, hook); err != nil {
 			return doc, err
 		}
@@ -107,32 +118,82 @@ func (c Client) List(ctx context.Context) (view.Webhooks, error) {
 	return doc, nil
 }
 
-// Remove removes a webhook, with its secret and its parked cases. No post begins after Remove has returned. The
-// district's register records who removed the webhook.
+// Change says what [Client.Change] does to a webhook.
+type Change struct {
+	// URL is the new address, as in [Endpoint]. If it is empty, the address stays.
+	URL string
+	// NewSecret replaces the secret with a new one.
+	NewSecret bool
+}
+
+// Change gives a webhook another address or secret, and returns it, with the secret if that is new. The webhook keeps
+// its position, and whatever it has not accepted is posted at once, as by [Client.Retry]. Every post that begins after
+// Change has returned uses the new values.
+//
+// The caller becomes the webhook's author, even if nothing else changes, and that ends a suspension. The district's
+// register records the change.
+//
+// Its right and its errors are those of [Client.Remove]. It returns [engine.ErrInvalid] for an address that
+// [Client.Add] would refuse.
+func (c Client) Change(ctx context.Context, id string, change Change) (doc view.Webhook, err error) {
+	ctx, call, hook, err := c.beginChange(ctx, id)
+	if err == nil && change.URL != "" {
+		hook.URL, err = call.checkAddress(change.URL)
+	}
+	if err != nil {
+		return doc, err
+	}
+	if doc, err = call.describeWebhook(ctx, hook); err != nil {
+		return doc, err
+	}
+	if change.NewSecret {
+		hook.Secret = newSecret()
+		doc.Secret = hook.Secret
+	}
+	if err := call.recordWebhook(ctx, hook, register.Webhook{IsChanged: true}); err != nil {
+		return view.Webhook{}, err
+	}
+	if err := kv.Webhook.Put(ctx, call.Store, hook.district, hook.id, hook); err != nil {
+		return view.Webhook{}, tenant.Wrap(err)
+	}
+	_ = call.retry(ctx, hook) // a failure must not lose the secret; what has not been posted stays listed
+	return doc, nil
+}
+
+// Remove removes a webhook with its secret, and returns how many events it drops because the webhook had not accepted
+// them. To keep those, use [Client.Change] instead. The count may include a few events that were posted in the last
+// seconds, or that followed a dead letter. No post begins after Remove has returned. The district's register records
+// who removed the webhook.
 //
 // It needs the right [engine.OpWebhookChange]. It returns [engine.ErrNotFound] if id is not among the webhooks that
 // [Client.List] returns.
-func (c Client) Remove(ctx context.Context, id string) error {
+func (c Client) Remove(ctx context.Context, id string) (dropped int, err error) {
 	ctx, call, hook, err := c.beginChange(ctx, id)
 	if err != nil {
-		return err
+		return 0, err
 	}
-	if err := call.recordWebhook(ctx, hook, true); err != nil {
-		return err
+	if dropped, err = call.countUndelivered(ctx, hook); err != nil {
+		return 0, tenant.Wrap(err)
 	}
-	if err := kv.Webhook.Delete(ctx, call.Store, hook.district, id); err != nil {
-		return tenant.Wrap(err)
+	if err := call.recordWebhook(ctx, hook, register.Webhook{IsRemoved: true}); err != nil {
+		return 0, err
 	}
-	for _, log := range hook.Logs {
-		if err := call.Node.ForgetParked(ctx, log, hook.subscription()); err != nil {
-			return tenant.Wrap(err)
-		}
+	err = kv.Webhook.Delete(ctx, call.Store, hook.district, id)
+	for i := 0; err == nil && i < len(hook.Logs); i++ {
+		err = call.Node.ForgetSubscription(ctx, hook.Logs[i], hook.subscription())
 	}
-	return call.AnnounceSubscriptions(ctx)
+	if err == nil {
+		err = kv.Pause.Delete(ctx, call.Store, kv.WholeStore, hook.subscription())
+	}
+	if err != nil {
+		return 0, tenant.Wrap(err)
+	}
+	return dropped, call.AnnounceSubscriptions(ctx)
 }
 
-// Retry asks the running engines to try the parked cases of a webhook again at once. It does not wait for the posts,
-// which begin within the Poll interval of [engine.Config].
+// Retry ends the pause of a webhook, and asks the running engines to post its parked cases and dead letters at once. A
+// case with a dead letter begins again at the rejected event. Retry does not wait for the posts, which begin within the
+// Poll interval of [engine.Config].
 //
 // Its right and its errors are those of [Client.Remove].
 func (c Client) Retry(ctx context.Context, id string) error {
@@ -140,11 +201,14 @@ func (c Client) Retry(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
-	parked, err := call.parkedBy(ctx, hook)
-	if err != nil {
+	return call.retry(ctx, hook)
+}
+
+func (c *call) retry(ctx context.Context, hook storedWebhook) error {
+	if err := c.Retry(ctx, hook.subscription(), hook.Logs); err != nil {
 		return err
 	}
-	return call.RequestRetries(ctx, parked)
+	return c.AnnounceSubscriptions(ctx)
 }
 
 // beginChange starts a call that changes a webhook. It checks the right, and finds the webhook.
@@ -164,21 +228,36 @@ func (c Client) beginChange(ctx context.Context, id string) (_ context.Context, 
 		WithHint("lấy mã trong danh sách webhook", "take the id from the list of webhooks")
 }
 
-// newWebhook validates an endpoint, and returns a webhook for it with a new id and secret. It stores nothing.
-func (c *call) newWebhook(ctx context.Context, district string, endpoint Endpoint) (hook storedWebhook, err error) {
-	u, err := url.Parse(endpoint.URL)
-	if err != nil || len(endpoint.URL) > maxURL || u.Scheme != "https" && u.Scheme != "http" || u.Hostname() == "" || u.User != nil || u.Fragment != "" {
-		return hook, errs.New(errs.ErrInvalid, "không dùng được địa chỉ của webhook", "the address of the webhook cannot be used").
+// checkAddress returns an address in its usual form, or ErrInvalid if no webhook can have it.
+func (c *call) checkAddress(address string) (string, error) {
+	u, err := url.Parse(address)
+	if err != nil || len(address) > maxURL || u.Scheme != "https" && u.Scheme != "http" || u.Hostname() == "" || u.User != nil || u.Fragment != "" {
+		return "", errs.New(errs.ErrInvalid, "không dùng được địa chỉ của webhook", "the address of the webhook cannot be used").
 			WithHint("viết như https://cong.tinh.example/motcua, không kèm tên và mật khẩu", "write it like https://portal.example/motcua, without a user or a password")
 	}
 	if p, ok := core.PluginOf[*Plugin](c.Host); ok && p.config.Sender != nil {
-		if err := p.config.Sender.Check(endpoint.URL); err != nil {
-			return hook, errs.Invalid(err)
+		if err := p.config.Sender.Check(address); err != nil {
+			return "", errs.Invalid(err)
 		}
 	}
-	var random [6 + 32]byte
-	rand.Read(random[:]) // never fails; the engine's Config.Random may be guessable
-	hook = storedWebhook{id: hex.EncodeToString(random[:6]), URL: u.String(), Secret: "whsec_" + base64.StdEncoding.EncodeToString(random[6:])}
+	return u.String(), nil
+}
+
+// randomBytes does not use the engine's Config.Random, which may be guessable.
+func randomBytes(n int) []byte {
+	b := make([]byte, n)
+	rand.Read(b) // never fails
+	return b
+}
+
+func newSecret() string { return "whsec_" + base64.StdEncoding.EncodeToString(randomBytes(32)) }
+
+// newWebhook validates an endpoint, and returns a webhook for it with a new id and secret. It stores nothing.
+func (c *call) newWebhook(ctx context.Context, district string, endpoint Endpoint) (hook storedWebhook, err error) {
+	hook = storedWebhook{id: hex.EncodeToString(randomBytes(6)), Secret: newSecret()}
+	if hook.URL, err = c.checkAddress(endpoint.URL); err != nil {
+		return hook, err
+	}
 	if hook.district, _, err = c.LineageOf(ctx, district); err != nil {
 		return hook, err
 	}
@@ -206,8 +285,8 @@ func (c *call) newWebhook(ctx context.Context, district string, endpoint Endpoin
 	return hook, err
 }
 
-// recordWebhook records in the district's register that a webhook is added or removed.
-func (c *call) recordWebhook(ctx context.Context, hook storedWebhook, isRemoved bool) error {
+// recordWebhook records in the district's register that a webhook is added, changed or removed. It adds the host to body.
+func (c *call) recordWebhook(ctx context.Context, hook storedWebhook, body register.Webhook) error {
 	district, _, err := c.LineageOf(ctx, hook.district)
 	if err != nil {
 		return err
@@ -216,7 +295,6 @@ func (c *call) recordWebhook(ctx context.Context, hook storedWebhook, isRemoved 
 	if err != nil {
 		return err
 	}
-	body := register.Webhook{IsRemoved: isRemoved}
 	if u, err := url.Parse(hook.URL); err == nil {
 		body.Host = u.Host
 	}
@@ -284,14 +362,58 @@ func (c *call) webhooksFor(ctx context.Context, op engine.Operation) (all []stor
 	return all, nil
 }
 
-// parkedBy returns the parked cases of a webhook.
-func (c *call) parkedBy(ctx context.Context, hook storedWebhook) (all []node.Parked, err error) {
+// undelivered returns the parked cases and the dead letters of a webhook.
+func (c *call) undelivered(ctx context.Context, hook storedWebhook) (parked []node.Parked, letters []node.DeadLetter, err error) {
 	for _, log := range hook.Logs {
-		parked, err := c.Parked(ctx, log)
-		if err != nil {
-			return nil, tenant.Wrap(err)
+		p, parkedErr := c.Parked(ctx, log)
+		l, lettersErr := c.DeadLetters(ctx, log)
+		if err := cmp.Or(parkedErr, lettersErr); err != nil {
+			return nil, nil, tenant.Wrap(err)
 		}
-		all = append(all, slices.DeleteFunc(parked, func(p node.Parked) bool { return p.Subscription != hook.subscription() })...)
+		parked = append(parked, slices.DeleteFunc(p, func(p node.Parked) bool { return p.Subscription != hook.subscription() })...)
+		letters = append(letters, slices.DeleteFunc(l, func(l node.DeadLetter) bool { return l.Subscription != hook.subscription() })...)
 	}
-	return all, nil
+	return parked, letters, nil
+}
+
+// countUndelivered counts the entries that a webhook would still get if it were retried.
+func (c *call) countUndelivered(ctx context.Context, hook storedWebhook) (n int, err error) {
+	parked, letters, err := c.undelivered(ctx, hook)
+	if err != nil {
+		return 0, err
+	}
+	first := map[store.Key]int64{} // the earliest such entry of each case
+	note := func(log string, id uuid.UUID, seq int64) {
+		if k := (store.Key{District: log, Case: id}); id != uuid.Nil && (first[k] == 0 || seq < first[k]) {
+			first[k] = seq
+		}
+	}
+	for _, p := range parked {
+		note(p.District, p.Case, p.Seq)
+	}
+	for _, l := range letters {
+		note(l.District, l.Case, l.Seq)
+	}
+	for _, log := range hook.Logs {
+		handled, err := c.Node.Handled(ctx, hook.subscription(), log)
+		if err != nil {
+			return 0, err
+		}
+		for rec, err := range c.Store.Log(ctx, log, handled) {
+			if err != nil {
+				return 0, err
+			}
+			note(log, rec.Case, rec.Seq)
+		}
+	}
+	for k, seq := range first {
+		l, err := c.LoadCase(ctx, k)
+		if err != nil {
+			return 0, err
+		}
+		if hook.gets(l.Machine.Name, l.Machine.Confidential) {
+			n += int(l.Seq - seq + 1)
+		}
+	}
+	return n, nil
 }

@@ -95,7 +95,7 @@ func TestAWebhookTakesEffectInARunningServer(t *testing.T) {
 		box.isDown.Store(true)
 		stuck := cli.OpenNow()
 		time.Sleep(3 * time.Second)
-		Must(t, webhook.For(cli.Client).Remove(ctx, hook.ID))
+		Must(t, ErrOf(webhook.For(cli.Client).Remove(ctx, hook.ID)))
 		box.isDown.Store(false)
 		id = server.OpenNow()
 		time.Sleep(time.Minute)
@@ -122,7 +122,7 @@ func TestAPostThatFailsAfterItsWebhookIsRemovedParksNothing(t *testing.T) {
 	c := OpenCity(t, engine.Config{Store: VirtualCity(t).Store, Plugins: []engine.Plugin{webhook.New(webhook.Config{Sender: box})}})
 	hook := addWebhook(c)
 	box.Accept = func(context.Context, view.Event) error {
-		return errors.Join(webhook.For(c.Client).Remove(ctx, hook.ID), errors.New("timeout"))
+		return errors.Join(ErrOf(webhook.For(c.Client).Remove(ctx, hook.ID)), errors.New("timeout"))
 	}
 	c.Open("")
 	Must(t, c.RunOnce(ctx))
@@ -149,7 +149,7 @@ func TestAWebhookGetsOnlyWhatIsItsOwn(t *testing.T) {
 			t.Errorf("%s: %v", url, err)
 		}
 	}
-	if err := webhook.For(c.Within("police")).Remove(ctx, hook.ID); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := webhook.For(c.Within("police")).Remove(ctx, hook.ID); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("removed by another district: %v", err)
 	}
 
@@ -162,7 +162,7 @@ func TestAWebhookGetsOnlyWhatIsItsOwn(t *testing.T) {
 	if list, err := webhook.For(c.Client).List(ctx); err != nil || len(list.Webhooks) != 2 || !list.Webhooks[0].IsPartial {
 		t.Errorf("after the merger: %+v, %v", list, err)
 	}
-	Must(t, webhook.For(c.Client).Remove(ctx, hook.ID))
+	Must(t, ErrOf(webhook.For(c.Client).Remove(ctx, hook.ID)))
 	c.CheckAudit()
 }
 

@@ -25,7 +25,8 @@ import (
 	"github.com/emersion/go-smtp"
 )
 
-// Password is the one that a [Server] wants. It refuses every recipient whose address begins with "nobody".
+// Password is the one that a [Server] wants. It refuses every recipient whose address begins with "nobody", defers
+// those that begin with "later", and refuses all if the client has greeted it with a name that has no dot.
 const Password = "smtp-s3cret"
 
 // Server is an SMTP server that keeps what it is sent.
@@ -68,7 +69,7 @@ func (s *Server) Resume() {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	server := smtp.NewServer(smtp.BackendFunc(func(*smtp.Conn) (smtp.Session, error) { return &session{server: s}, nil }))
+	server := smtp.NewServer(smtp.BackendFunc(func(c *smtp.Conn) (smtp.Session, error) { return &session{server: s, conn: c}, nil }))
 	server.TLSConfig, server.AllowInsecureAuth, server.ErrorLog = s.tls, s.tls == nil, log.New(io.Discard, "", 0)
 	if strings.HasPrefix(s.URL, "smtps:") {
 		l = tls.NewListener(l, s.tls)
@@ -89,6 +90,7 @@ func (s *Server) SignIns() int { return int(s.signIns.Load()) }
 
 type session struct {
 	server     *Server
+	conn       *smtp.Conn
 	isSignedIn bool
 	to         string
 }
@@ -113,8 +115,13 @@ func (s *session) Mail(string, *smtp.MailOptions) error {
 }
 
 func (s *session) Rcpt(to string, _ *smtp.RcptOptions) error {
-	if s.to = to; strings.HasPrefix(to, "nobody") {
+	switch s.to = to; {
+	case !strings.Contains(s.conn.Hostname(), "."):
+		return &smtp.SMTPError{Code: 504, EnhancedCode: smtp.EnhancedCode{5, 5, 2}, Message: "greet with a full host name"}
+	case strings.HasPrefix(to, "nobody"):
 		return &smtp.SMTPError{Code: 550, Message: to + " is not known here"}
+	case strings.HasPrefix(to, "later"):
+		return &smtp.SMTPError{Code: 450, EnhancedCode: smtp.EnhancedCode{4, 2, 0}, Message: to + " is greylisted"}
 	}
 	return nil
 }

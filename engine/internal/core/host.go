@@ -49,14 +49,8 @@ type Runner interface {
 	// CallHandler calls h for a delivery to the named subscription. It limits the call to Config.HandlerTimeout,
 	// turns a panic into an error, and reports the call to Config.Observe.
 	CallHandler(ctx context.Context, name string, d node.Delivery, h func(context.Context) error) error
-	// EventOf describes a delivered entry, with the ids of officers in place of their names.
+	// EventOf describes a delivered entry or epoch, with the ids of officers in place of their names.
 	EventOf(ctx context.Context, d node.Delivery) (view.Event, error)
-	// Parked returns the parked cases of a district, or of all districts for "", sorted by district and
-	// subscription. Its errors are those of [tenant.Registry.Items].
-	Parked(ctx context.Context, district string) ([]node.Parked, error)
-	// RequestRetries makes parked cases due for another attempt, together with all other parked cases of their
-	// subscription and district.
-	RequestRetries(ctx context.Context, all []node.Parked) error
 	// AnnounceSubscriptions makes every running engine call its Scan hooks within Config.Poll.
 	AnnounceSubscriptions(ctx context.Context) error
 

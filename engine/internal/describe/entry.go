@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -111,7 +112,20 @@ func (c *Case) Event(e *casefile.Entry, position int64) view.Event {
 	return view.Event{
 		Position: position, District: c.File.District, Case: c.File.ID, Number: c.Number, Key: c.File.Key, Procedure: c.Machine.Name,
 		Title: c.Machine.Title.In(c.Lang), Entry: c.Entry(e), IsConfidential: c.Machine.Confidential, Zone: c.Calendar().Zone(),
+		Epoch: c.Register.LossBefore(position).ID,
 	}
+}
+
+// EpochEvent describes the beginning of an epoch of the district's own log.
+func (d *District) EpochEvent(e register.Epoch) view.Event {
+	name := d.Register.District
+	doc := &view.NewEpoch{ID: name + "_epoch_" + e.ID, District: name, Epoch: e.ID, Cause: string(e.Cause), Position: e.Position, At: e.At}
+	for _, earlier := range d.Register.Epochs() {
+		if earlier.Record < e.Record && earlier.Cause.IsLoss() {
+			doc.PreviousEpoch = earlier.ID
+		}
+	}
+	return view.Event{ID: doc.ID, District: name, Position: e.Position, Epoch: e.ID, NewEpoch: doc, Zone: d.Calendar().Zone()}
 }
 
 // holderTitle returns the title that the holding unit had at the time of e.

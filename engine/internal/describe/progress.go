@@ -112,31 +112,23 @@ func (c *Case) withoutNames(words string) string {
 }
 
 // printedDue returns the date that the latest receipt promised, or zero.
-func (c *Case) printedDue() (due time.Time) {
-	after := c.History.Case
+func (c *Case) printedDue() time.Time {
 	for _, e := range slices.Backward(c.History.Entries) {
 		if slices.Contains(e.Issued, procedure.Receipt) {
-			due, _ = promisedDue(after.Clocks)
-			break
+			return c.PromisedAfter(e.Seq)
 		}
-		after = e.Before
 	}
-	return due
+	return time.Time{}
 }
 
-// HasNewDateSince reports whether the applicant had a slip before an entry, and the result is now promised
-// for another time than it last was until then.
-func (c *Case) HasNewDateSince(seq int64) bool {
-	var before time.Time
-	hadSlip := false
-	for _, e := range c.History.Entries[:seq] {
-		if due, _ := promisedDue(e.Before.Clocks); !due.IsZero() { // a paused clock has none
-			before = due
-		}
-		hadSlip = hadSlip || e.Seq < seq && (slices.Contains(e.Issued, procedure.Receipt) || e.RequestsSupplement())
+// PromisedAfter returns the date that was promised for the result just after an entry, or zero. The entry must exist.
+func (c *Case) PromisedAfter(seq int64) time.Time {
+	after := c.History.Case
+	if seq < int64(len(c.History.Entries)) {
+		after = c.History.Entries[seq].Before
 	}
-	now, _ := promisedDue(c.File.Clocks)
-	return hadSlip && !before.Equal(now)
+	due, _ := promisedDue(after.Clocks)
+	return due
 }
 
 // receivingUnit returns the unit that took the case in, or else its first holder.

@@ -158,6 +158,9 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 			if w.IsRemoved {
 				return fmt.Sprintf(r.Say("xóa webhook %s đến %s", "webhook %s to %s removed"), id, w.Host)
 			}
+			if w.IsChanged {
+				return fmt.Sprintf(r.Say("sửa webhook %s: nhật ký hồ sơ được gửi đến %s", "webhook %s changed: the entries of cases are posted to %s"), id, w.Host)
+			}
 			return fmt.Sprintf(r.Say("thêm webhook %s: nhật ký hồ sơ được gửi đến %s", "webhook %s added: the entries of cases are posted to %s"), id, w.Host)
 		})
 	case register.GapKind:

@@ -13,13 +13,15 @@ func Example() {
 		fmt.Printf("%s has reset the password of %s in %s\n", by, officer, district)
 		return nil
 	}}
-	mail := hook.Set{Failed: func() int64 { return 2 }}
-	sms := hook.Set{Failed: func() int64 { return 1 }}
+	mail := hook.Set{Resends: func(context.Context, string) (int, error) { return 2, nil }}
+	sms := hook.Set{Resends: func(context.Context, string) (int, error) { return 1, nil }}
 	hooks := hook.List{alerts, mail, sms}
 
 	err := hooks.Reset(context.Background(), "borough", "bob", "invitation-1", "alice")
-	fmt.Println(err, hooks.Failed())
+	fmt.Println(err)
+	fmt.Println(hooks.Resends(context.Background(), "borough"))
 	// Output:
 	// alice has reset the password of bob in borough
-	// <nil> 3
+	// <nil>
+	// 3 <nil>
 }

@@ -31,10 +31,12 @@ type Set struct {
 	Renaming func(ctx context.Context, s *register.State, names []store.Item, by string, now time.Time) ([]store.Item, error)
 	// Wake is called after the items that Renaming returned have been stored in a district, and after an approval.
 	Wake func(district string)
+	// Forgetting is called before by erases an officer's personal data. An error prevents the erasure.
+	Forgetting func(ctx context.Context, district, officer, by string) error
 	// Reset is called when by has issued an invitation that can replace an officer's password. invitation is the id
 	// of the invitation, not its secret.
 	Reset func(ctx context.Context, district, officer, invitation, by string) error
-	// Told says whether the applicant of a case was notified of the case's latest news. It returns nil if there is
+	// Told says whether the applicant of a case has been told what is true of it now. It returns nil if there is
 	// nothing to say. c includes the case's journal.
 	Told func(ctx context.Context, c *describe.Case) (*view.ApplicantNotification, error)
 	// Alerts returns what can expire or has stalled in the plugin, in all districts. now is the engine's time. A server
@@ -43,8 +45,6 @@ type Set struct {
 	// Resends returns how many messages the plugin will send to the applicants of a district's own log once that
 	// district is approved.
 	Resends func(ctx context.Context, district string) (int, error)
-	// Failed returns how many attempts to send a notification have failed since the engine was opened.
-	Failed func() int64
 }
 
 // List has the sets of all plugins of an engine. It must not change once the engine is open. Each method calls the
@@ -96,6 +96,16 @@ func (l List) Wake(district string) {
 	}
 }
 
+// Forgetting calls [Set].Forgetting.
+func (l List) Forgetting(ctx context.Context, district, officer, by string) (err error) {
+	for _, s := range l {
+		if s.Forgetting != nil && err == nil {
+			err = s.Forgetting(ctx, district, officer, by)
+		}
+	}
+	return err
+}
+
 // Reset calls [Set].Reset.
 func (l List) Reset(ctx context.Context, district, officer, invitation, by string) (err error) {
 	for _, s := range l {
@@ -137,14 +147,4 @@ func (l List) Resends(ctx context.Context, district string) (sum int, err error)
 		}
 	}
 	return sum, err
-}
-
-// Failed returns the sum of [Set].Failed.
-func (l List) Failed() (n int64) {
-	for _, s := range l {
-		if s.Failed != nil {
-			n += s.Failed()
-		}
-	}
-	return n
 }

@@ -18,8 +18,8 @@ func Example() {
 	}
 	fmt.Println(kv.Get[settings](ctx, s, kv.Choice, "ward", "an"))
 
-	noPlans := func() (found bool, err error) { return false, nil }
-	if _, err := kv.ForgetOfficer(ctx, s, []string{"ward"}, "an", map[kv.Table]kv.Eraser{kv.Plan: noPlans}); err != nil {
+	nothing := func() (found bool, err error) { return false, nil }
+	if _, err := kv.ForgetOfficer(ctx, s, []string{"ward"}, "an", map[kv.Table]kv.Eraser{kv.Plan: nothing, kv.Alert: nothing}); err != nil {
 		log.Fatal(err)
 	}
 	fmt.Println(kv.Get[settings](ctx, s, kv.Choice, "ward", "an"))

@@ -128,7 +128,7 @@ func TestClearKeepsOneTableAndOtherDistricts(t *testing.T) {
 func TestForgetOfficerFollowsTheRules(t *testing.T) {
 	ctx, s := t.Context(), filled(t, "", "an", "binh")
 	before, inPlan := keys(t, s), false
-	erasers := map[Table]Eraser{Plan: func() (bool, error) { return inPlan, nil }}
+	erasers := map[Table]Eraser{Plan: func() (bool, error) { return inPlan, nil }, Alert: func() (bool, error) { return false, nil }}
 	if _, err := ForgetOfficer(ctx, s, []string{"a"}, "an", nil); !errors.Is(err, store.ErrInvalid) {
 		t.Error("without an eraser:", err)
 	}

@@ -53,6 +53,9 @@ var (
 	// Parked holds the cases that a subscription has failed to handle, under "SUBSCRIPTION CASE SESSION".
 	// The name of the subscription alone holds its latest request to retry.
 	Parked = declare("parked", ToBackup, Nobody)
+	// DeadLetter holds what a destination has rejected for good: under "SUBSCRIPTION CASE" the earliest such entry of a
+	// case, and under an officer's id the address at which that officer's notifications were rejected.
+	DeadLetter = declare("dead-letter", ToBackup, OfficerByID)
 	// Webhook holds each webhook with its secret, under the id of the webhook.
 	Webhook = declare("webhook", ToBackup, Nobody)
 )
@@ -61,16 +64,15 @@ var (
 var (
 	// Choice holds an officer's notification settings and telephone number, under the officer's id.
 	Choice = declare("notice-choice", ToBackup, OfficerByID)
-	// News holds references to the journal entries that somebody may have to be told about.
+	// News holds references to the journal entries that an officer may have to be told about.
 	News = declare("news", ToBackup, Nobody)
 	// Told holds which cases an officer has been told about, under the officer's id.
 	Told = declare("told", ToBackup, Nobody)
-	// Sent holds when an applicant was last notified, under the id of the case.
+	// Sent holds what an applicant was last told, under the id of the case. It has a commitment to the address.
 	Sent = declare("sent", ToBackup, Nobody)
 	// Alert holds the security alerts that wait to be sent, each with the officer's former address and
-	// login, but no name. An alert is deleted once it is sent or has expired. Forgetting the officer
-	// does not delete it, because an administrator could otherwise hide the takeover of an account.
-	Alert = declare("alert", ToBackup, ErasedByOwner)
+	// login, but no name. An alert is deleted once it is sent or has expired.
+	Alert = declare("alert", ToBackup, OfficerInValue)
 )
 
 // The tables of package access. Their values refer to officers only by id.
@@ -109,6 +111,8 @@ var (
 	// Withdrawal has an item NAME@VERSION for each procedure version that is withdrawn from all districts. No
 	// register can record that for a district which never had the version.
 	Withdrawal = declare("withdrawal", ToBackup, Nobody)
+	// Pause holds until when an unreachable destination gets no message, under the name of the destination.
+	Pause = declare("pause", Never, Nobody)
 	// Subscribed has an item, under the name of a subscription, once that subscription has its cursors.
 	Subscribed = declare("subscribed", ToBackup, Nobody)
 	// SubscriptionsChanged gets a new random value, under the empty name, whenever running engines

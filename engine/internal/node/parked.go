@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/backoff"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/store"
@@ -21,12 +21,10 @@ const (
 	// A parked case waits firstBackOff, and twice as long after each further failure, up to maxBackOff.
 	firstBackOff = 5 * time.Second
 	maxBackOff   = time.Hour
-	// maxErrorText is how many bytes of a handler's error are kept.
-	maxErrorText = 300
 )
 
-// Parked is a case whose entry Seq a subscription has failed to handle. The item is stored before the
-// cursor passes the entry. The case's later entries wait, and a retry reads them from its journal.
+// Parked is a case whose entry Seq a subscription has failed to handle, or has postponed. The item is stored before
+// the cursor passes the entry. The case's later entries wait, and a retry reads them from its journal.
 //
 // The store may carry out a write long after its session has lost the claim. So a session passes entries
 // only under an item of its own, which no earlier session can replace or erase.
@@ -39,14 +37,21 @@ type Parked struct {
 	Attempts int
 	// Since is when the entry first failed, and Next when it is tried again, by the node's clock.
 	Since, Next time.Time
-	// Error is the last failure in English. ErrorVI is the same in Vietnamese, if it has such a text.
-	Error   string
-	ErrorVI string `json:",omitempty"`
+	// Reason is the last failure. It is zero if the case only waits for its time.
+	Reason
 	// Request is the latest request to retry that the last attempt knew.
 	Request string `json:",omitempty"`
 
 	items    []string // their names; several after a late write
 	isQueued bool
+}
+
+// HasFailed reports whether the case waits because of a failure, its own or that of its destination.
+func (p *Parked) HasFailed() bool { return p.Error != "" || p.Attempts > 0 }
+
+// parkedName returns the name of the item that a session, or another writer, keeps about a case.
+func parkedName(subscription string, id uuid.UUID, writer string) string {
+	return subscription + " " + id.String() + " " + writer
 }
 
 // DecodeParked returns the parked cases that sorted items of [kv.Parked] hold. Of several items about a case, the
@@ -101,19 +106,21 @@ func (n *Node) RequestRetry(ctx context.Context, district, subscription string) 
 	return kv.Parked.PutBytes(ctx, n.Store, district, subscription, []byte(randomID()))
 }
 
-// ForgetParked erases the items of a subscription that has ended in a district.
-func (n *Node) ForgetParked(ctx context.Context, district, subscription string) error {
-	items, err := kv.Parked.Items(ctx, n.Store, district)
-	if err != nil {
-		return err
-	}
-	var names []string
-	for _, item := range items {
-		if name, _, _ := strings.Cut(item.Name, " "); name == subscription {
-			names = append(names, item.Name)
+// ForgetSubscription erases the parked cases and dead letters of a subscription that has ended in a district.
+func (n *Node) ForgetSubscription(ctx context.Context, district, subscription string) error {
+	var deletions []store.Item
+	for _, table := range []kv.Table{kv.Parked, kv.DeadLetter} {
+		items, err := table.Items(ctx, n.Store, district)
+		if err != nil {
+			return err
+		}
+		for _, item := range items {
+			if name, _, _ := strings.Cut(item.Name, " "); name == subscription {
+				deletions = append(deletions, table.Deletion(item.Name))
+			}
 		}
 	}
-	return kv.Parked.Delete(ctx, n.Store, district, names...)
+	return kv.Write(ctx, n.Store, district, deletions...)
 }
 
 // NoteParked tells the node's subscribers of cases that any node has parked.
@@ -167,6 +174,22 @@ func (p *session) enqueueRetries(ctx context.Context) (more bool, err error) {
 	return len(p.due) > 0, nil
 }
 
+// errRetryRequested ends a session, so that the next one reads the cases that came with the request. See [Requeue].
+var errRetryRequested = errors.New("a retry was requested")
+
+// isDue reports whether a parked case is to be tried now.
+func (p *session) isDue(row Parked, now time.Time) bool {
+	return !row.Next.After(now) || row.Request != p.request
+}
+
+// parkedRow returns how a case is parked, and whether it is.
+func (p *session) parkedRow(id uuid.UUID) (Parked, bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	row, isParked := p.parked[id]
+	return row, isParked
+}
+
 // findDue fills p.due.
 func (p *session) findDue(ctx context.Context) error {
 	now, err := p.node.Trusted(ctx)
@@ -174,24 +197,25 @@ func (p *session) findDue(ctx context.Context) error {
 		return err
 	}
 	request, err := kv.Parked.Bytes(ctx, p.store, p.district, p.sub.Name)
-	if err != nil {
+	if err != nil || string(request) != p.request {
 		p.retryBy(now)
-		return err
+		return cmp.Or(err, errRetryRequested)
 	}
 	var due []Parked
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.request = string(request)
 	for _, row := range p.parked {
 		switch {
 		case row.isQueued:
-		case row.Next.After(now) && row.Request == p.request:
+		case !p.isDue(row, now):
 			p.retryBy(row.Next)
 		default:
 			due = append(due, row)
 		}
 	}
-	slices.SortFunc(due, func(a, b Parked) int { return cmp.Or(a.Next.Compare(b.Next), compareIDs(a.Case, b.Case)) })
+	slices.SortFunc(due, func(a, b Parked) int { // after a pause, the case that caused it must not always be the first
+		return cmp.Or(a.Next.Compare(b.Next), cmp.Compare(a.Attempts, b.Attempts), compareIDs(a.Case, b.Case))
+	})
 	if len(due) > maxHandlers {
 		p.retryBy(now) // the session may end before it has come to all
 	}
@@ -205,10 +229,15 @@ func (p *session) findDue(ctx context.Context) error {
 // retry handles the entries of a parked case to the end of its journal, and then erases its item. It must
 // not stop where this session has read the log, because an earlier one may have passed more under that item.
 func (p *session) retry(ctx context.Context, row Parked) error {
+	if row.Case == uuid.Nil {
+		if ok, err := p.retryEpochs(ctx, row); !ok {
+			return err
+		}
+		return p.unpark(ctx, row, 0)
+	}
 	var position int64
 	for rec, err := range p.store.Journal(ctx, p.district, row.Case, row.Seq-1) {
 		if errors.Is(err, store.ErrCorrupt) {
-			row.Request = p.latestRequest()
 			return p.park(ctx, row, err)
 		}
 		if err != nil {
@@ -217,10 +246,15 @@ func (p *session) retry(ctx context.Context, row Parked) error {
 		if position = rec.Position; !p.wants(rec) {
 			continue
 		}
-		if ok, err := p.attempt(ctx, rec, row); !ok {
+		if ok, err := p.attempt(ctx, Delivery{Record: rec}, row); !ok {
 			return err
 		}
 	}
+	return p.unpark(ctx, row, position)
+}
+
+// unpark erases the items of a case that has been handled up to a position of the log.
+func (p *session) unpark(ctx context.Context, row Parked, position int64) error {
 	if err := kv.Write(ctx, p.store, p.district, row.erasures("")...); err != nil {
 		return err
 	}
@@ -232,54 +266,52 @@ func (p *session) retry(ctx context.Context, row Parked) error {
 	return nil
 }
 
-// attempt hands a record to the handler, and parks its case if that fails. row is how the case is
-// parked so far, or zero.
-func (p *session) attempt(ctx context.Context, rec store.Record, row Parked) (ok bool, err error) {
-	if row.Seq != rec.Seq {
-		row = Parked{Subscription: p.sub.Name, District: p.district, Case: rec.Case, Seq: rec.Seq, items: row.items}
+// attempt hands a record or an epoch to the handler, and reports whether the case can go on. If not, the case is
+// parked. row is how the case is parked so far, or zero.
+func (p *session) attempt(ctx context.Context, d Delivery, row Parked) (ok bool, err error) {
+	if row.Seq != d.Seq {
+		row = Parked{Subscription: p.sub.Name, District: p.district, Case: d.Case, Seq: d.Seq, items: row.items}
 	}
-	row.Request = p.latestRequest()
 	p.handled.Store(true)
-	abandon := func(failure error) { p.drain(ctx, row.Case, p.endTurn(row.Case, p.park(ctx, row, failure))) }
-	if err = p.sub.Handle(ctx, Delivery{Record: rec, District: p.district, Attempt: row.Attempts + 1, Abandon: abandon}); err == nil {
-		return true, nil
+	d.District, d.Attempt = p.district, row.Attempts+1
+	d.Abandon = func(failure error) { p.drain(ctx, row.Case, p.endTurn(row.Case, p.park(ctx, row, failure))) }
+	switch err = p.sub.Handle(ctx, d); {
+	case errors.Is(err, ErrRejected):
+		err = p.bury(ctx, d.Record, err)
+	case err != nil:
+		return false, p.park(ctx, row, err)
 	}
-	return false, p.park(ctx, row, err)
+	return err == nil, err
 }
 
-func (p *session) latestRequest() string {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.request
-}
-
-// park stores that an attempt has failed, unless the end of the session may be the reason.
+// park stores that an attempt has failed or was postponed, unless the end of the session may be the reason.
 func (p *session) park(ctx context.Context, row Parked, failure error) error {
 	now, err := p.node.Trusted(ctx)
 	if err = cmp.Or(ctx.Err(), err); err != nil {
 		return err
 	}
-	if row.Attempts++; row.Since.IsZero() {
+	if !row.HasFailed() {
 		row.Since = now
 	}
-	cut := func(text string) string { return strings.ToValidUTF8(text[:min(len(text), maxErrorText)], "") }
-	row.Error, row.ErrorVI, row.isQueued = cut(failure.Error()), "", false
-	if known, ok := failure.(i18n.Error); ok { // one that wraps it has added words of its own
-		row.ErrorVI = cut(known.Text().VI)
+	row.Next, row.Request, row.isQueued = now, p.request, false
+	reason := ReasonOf(failure)
+	if postponed, ok := errors.AsType[*PostponedError](failure); ok {
+		row.Next, reason = postponed.Until, postponed.Reason
 	}
-	row.Next = now.Add(backoff.Delay(firstBackOff, maxBackOff, row.Attempts))
+	if WasTried(failure) {
+		row.Attempts++
+		row.Next = calendar.Later(row.Next, now.Add(backoff.Delay(firstBackOff, maxBackOff, row.Attempts)))
+	}
+	row.Reason = cmp.Or(reason, row.Reason)
 	if err := p.putParked(ctx, row); err != nil {
 		return err
-	}
-	if row.Request != p.latestRequest() { // a retry was requested during the attempt
-		p.retryBy(now)
 	}
 	p.retryBy(row.Next)
 	return nil
 }
 
 // itemName returns the name of this session's item about a case.
-func (p *session) itemName(id uuid.UUID) string { return p.sub.Name + " " + id.String() + " " + p.id }
+func (p *session) itemName(id uuid.UUID) string { return parkedName(p.sub.Name, id, p.id) }
 
 // putParked stores a parked case in an item of this session, and erases its other items.
 func (p *session) putParked(ctx context.Context, row Parked) error {

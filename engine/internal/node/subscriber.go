@@ -29,10 +29,14 @@ type subscriber struct {
 	wakeup    chan struct{}
 	isRunning atomic.Bool // the loop has a goroutine for it
 	failures  failureLog
+	// awaitsEpoch is set while a parked epoch holds up the log.
+	awaitsEpoch atomic.Bool
 
 	mu      sync.Mutex
 	logEnd  int64
 	nextTry time.Time // the earliest of its parked cases, or zero
+	// lastLoss is when the latest epoch that it must announce began, and lossQueued is its cursor of epochs.
+	lastLoss, lossQueued int64
 }
 
 // subscriber returns the worker's reader for a subscription.
@@ -65,10 +69,11 @@ func (s *subscriber) observe(position int64) int64 {
 	return s.logEnd
 }
 
-// noteCursor records a value of the stored cursor.
-func (s *subscriber) noteCursor(position int64) {
-	s.progress.advanceTo(position)
-	s.progress.setSaved(position)
+// noteCursors records the values of its stored cursors, which are among those of its district.
+func (s *subscriber) noteCursors(cursors map[string]int64) {
+	s.noteEpochCursor(cursors[epochCursorPrefix+s.sub.Name])
+	s.progress.advanceTo(cursors[s.name])
+	s.progress.setSaved(cursors[s.name])
 }
 
 // retryBy records when a parked case is to be tried again.
@@ -91,7 +96,8 @@ func (s *subscriber) isRetryDue(now time.Time, clear bool) bool {
 }
 
 func (s *subscriber) hasWork(now time.Time) bool {
-	return s.progress.isBehind(s.observe(0)) || s.progress.needsSave() || s.isRetryDue(now, false)
+	hasEntries := s.progress.isBehind(s.observe(0)) || s.progress.needsSave()
+	return hasEntries && !s.awaitsEpoch.Load() || s.isRetryDue(now, false) || s.hasNewEpoch()
 }
 
 // session is the work of a subscriber while it holds its claim. One goroutine reads the log and queues
@@ -107,13 +113,14 @@ type session struct {
 	added    int            // how many it has given to the pool
 	due      []uuid.UUID    // the parked cases whose retries are still to be queued, the earliest first
 	handled  atomic.Bool    // a handler was called
+	began    int64          // the position of the log at which it began
+	request  string         // the latest request to retry when it began; see [Node.RequestRetry]
 
 	mu      sync.Mutex
 	queues  map[uuid.UUID][]turn // of the cases that have work; the first of each is under way
 	queued  int64                // the log is queued or done up to here
 	parked  map[uuid.UUID]Parked
 	retried map[uuid.UUID]int64 // the position up to which a retry has handled a case ahead of the log
-	request string              // the latest request to retry; see [Node.RequestRetry]
 }
 
 // turn is a record to handle, or the retry of a parked case.
@@ -161,7 +168,7 @@ func (p *session) prepare(ctx context.Context, started func()) (ok bool, err err
 	if err != nil {
 		return false, err
 	}
-	if p.noteCursor(cursors[p.district][p.name]); !p.hasWork(now) {
+	if p.noteCursors(cursors[p.district]); !p.hasWork(now) {
 		return false, nil
 	}
 	name := claimPrefix + p.sub.Name
@@ -178,7 +185,7 @@ func (p *session) run(outer context.Context, started func(), lingers bool) error
 		load: p.load,
 		work: func(ctx context.Context, stop context.CancelCauseFunc) {
 			p.stop = stop
-			if err := p.dispatch(ctx, started, lingers); err != nil {
+			if err := p.dispatch(ctx, started, lingers); err != nil && !errors.Is(err, errRetryRequested) {
 				stop(err)
 			}
 			p.handlers.Wait()
@@ -186,8 +193,10 @@ func (p *session) run(outer context.Context, started func(), lingers bool) error
 		renew: p.renew,
 		save:  func(ctx context.Context) error { return p.save(ctx, errors.Is(context.Cause(outer), errForgotten)) },
 	})
-	for _, row := range p.parked { // a retry may have been interrupted
-		p.retryBy(row.Next)
+	for id, row := range p.parked { // a retry may have been interrupted
+		if id == uuid.Nil || !p.awaitsEpoch.Load() {
+			p.retryBy(row.Next)
+		}
 	}
 	return err
 }
@@ -221,7 +230,7 @@ func (p *session) load(ctx context.Context) error {
 			}
 		}
 	}
-	p.queued = p.read
+	p.queued, p.began = p.read, p.read
 	return p.loadParked(ctx)
 }
 
@@ -270,6 +279,9 @@ func (p *session) dispatch(ctx context.Context, started func(), lingers bool) er
 	defer idle.Stop()
 	for notedAt, readAtTick := p.read, int64(-1); ctx.Err() == nil; {
 		end := p.observe(0)
+		if isDone, err := p.announceEpochs(ctx); !isDone {
+			return err
+		}
 		if lingers && p.progress.hasGap(p.read, end) {
 			sleep(ctx, gapPatience)
 		}
@@ -394,6 +406,6 @@ func (p *session) take(ctx context.Context, t turn) error {
 	case isParked || isHandled || t.isRetry: // a retry reads the entry from the journal
 		return nil
 	}
-	_, err := p.attempt(ctx, t.Record, Parked{})
+	_, err := p.attempt(ctx, Delivery{Record: t.Record}, Parked{})
 	return err
 }

@@ -11,11 +11,18 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
 // subscriptionPrefix begins the name of a subscription's cursor in a district's log.
 const subscriptionPrefix = "on:"
+
+// BuiltInPrefix begins the names of the subscriptions that send notifications. No program can choose such a name.
+const BuiltInPrefix = "engine:"
+
+// IsBuiltIn reports whether a subscription's name has the [BuiltInPrefix].
+func IsBuiltIn(name string) bool { return strings.HasPrefix(name, BuiltInPrefix) }
 
 // Subscription is a named reader of the logs of districts, which hands their entries to a function:
 // at least once, and in order within a case. A case whose entry fails is parked; see [Parked].
@@ -25,8 +32,11 @@ type Subscription struct {
 	Districts []string
 	// Wants selects the entries to handle. Nil selects all.
 	Wants func(*casefile.Entry) bool
-	// Handle is called concurrently for different cases. It must return soon after ctx ends.
+	// Handle is called concurrently for different cases. It must return soon after ctx ends. An error that matches
+	// [ErrRejected] makes the entry a dead letter. Any other error parks the case, and a [PostponedError] says until when.
 	Handle func(context.Context, Delivery) error
+	// WantsEpochs says that Handle also gets each epoch that may have lost work, before any entry written in it.
+	WantsEpochs bool
 	// ReadsPresent says that Handle acts on the case as it is now, whatever the entry. Such a
 	// subscription reads the past of a district that joins, and retries a parked case at each new entry.
 	ReadsPresent bool
@@ -43,6 +53,8 @@ type Delivery struct {
 	store.Record
 	District string
 	Attempt  int
+	// Epoch is set if the delivery is of an epoch instead. The record then has only Seq, the epoch's number from 1.
+	Epoch *register.Epoch
 	// Abandon fails the attempt of a Handle that does not return, and goes on with the work of its goroutine.
 	// Handle must then never return; it may end that goroutine.
 	Abandon func(error)
@@ -183,7 +195,8 @@ func (n *Node) wakeSubscriber(s *subscriber) {
 }
 
 // busySubscribers returns the subscribers that have work in the logs as they were last planned, in
-// order of district and name. It reads the cursors of new ones, with few calls for all of them.
+// order of district and name. It reads the cursors of new ones and the outlines of changed registers, with few calls
+// for all of them.
 func (n *Node) busySubscribers(ctx context.Context) (busy []*subscriber, err error) {
 	if index := n.subscriptions.byDistrict.Load(); index == nil || len(*index) == 0 {
 		return nil, nil
@@ -192,29 +205,58 @@ func (n *Node) busySubscribers(ctx context.Context) (busy []*subscriber, err err
 	if err != nil {
 		return nil, err
 	}
-	var all []*subscriber
-	fresh := map[string][]*subscriber{}
+	type look struct {
+		worker *districtWorker
+		store.District
+		subscribers []*subscriber
+	}
+	var looks []look
+	unread := map[string]look{} // the districts with a new subscriber or a new record
 	for _, w := range n.workers.all() {
+		l := look{worker: w}
+		w.mu.Lock()
+		l.District = store.District{Name: w.district, Log: w.logEnd, Register: w.registerEnd}
+		isUnread := w.outlined < w.registerEnd
+		w.mu.Unlock()
 		for _, sub := range n.subscriptions.of(w.district) {
-			if end := w.end(); end > 0 {
-				s := w.subscriber(n.Store, sub)
-				s.observe(end)
-				if all = append(all, s); !s.progress.isStarted() {
-					fresh[w.district] = append(fresh[w.district], s)
-				}
-			}
+			s := w.subscriber(n.Store, sub)
+			l.subscribers, isUnread = append(l.subscribers, s), isUnread || !s.progress.isStarted()
+		}
+		if looks = append(looks, l); isUnread && l.Register > 0 && len(l.subscribers) > 0 {
+			unread[w.district] = l
 		}
 	}
-	if len(fresh) > 0 {
-		_, err = Gather(ctx, n.Directory, slices.Sorted(maps.Keys(fresh)), func(ctx context.Context, names []string) (struct{}, error) {
+	if len(unread) > 0 {
+		_, err = Gather(ctx, n.Directory, slices.Sorted(maps.Keys(unread)), func(ctx context.Context, names []string) (struct{}, error) {
 			cursors, err := n.Store.Cursors(ctx, names...)
-			for i := 0; err == nil && i < len(names); i++ {
-				for _, s := range fresh[names[i]] {
-					s.noteCursor(cursors[s.district][s.name])
+			if err != nil {
+				return struct{}{}, err
+			}
+			districts := make([]store.District, len(names))
+			for i, name := range names {
+				districts[i] = unread[name].District
+			}
+			outlines, _ := n.Outlines(ctx, districts) // a session reports a register that cannot be read
+			for _, o := range outlines {
+				unread[o.District].worker.noteOutline(o)
+			}
+			for _, name := range names {
+				for _, s := range unread[name].subscribers {
+					if !s.progress.isStarted() {
+						s.noteCursors(cursors[name])
+					}
 				}
 			}
-			return struct{}{}, err
+			return struct{}{}, nil
 		})
+	}
+	var all []*subscriber
+	for _, l := range looks {
+		for _, s := range l.subscribers {
+			s.observeLoss(l.worker.loss()) // first, so that no session passes the entries after an epoch
+			s.observe(l.Log)
+		}
+		all = append(all, l.subscribers...)
 	}
 	busy = slices.DeleteFunc(all, func(s *subscriber) bool { return !s.progress.isStarted() || !s.hasWork(now) })
 	slices.SortStableFunc(busy, func(a, b *subscriber) int { return strings.Compare(a.district, b.district) })
@@ -277,7 +319,7 @@ func (n *Node) followAll(ctx context.Context) (handled bool, err error) {
 	for _, d := range logs {
 		w := n.workers.get(d.Name)
 		w.mu.Lock()
-		w.logEnd = max(w.logEnd, d.Log)
+		w.logEnd, w.registerEnd = max(w.logEnd, d.Log), max(w.registerEnd, d.Register)
 		w.mu.Unlock()
 	}
 	busy, err := n.busySubscribers(ctx)

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -33,6 +34,9 @@ type districtWorker struct {
 	mu           sync.Mutex
 	hasCursors   bool      // start has been called
 	logEnd       int64     // when the district was last looked at
+	registerEnd  int64     // likewise
+	outlined     int64     // the position of the register up to which lastLoss is known
+	lastLoss     time.Time // the latest epoch that subscribers must announce, or zero
 	sweptAt      time.Time // the instant of the last complete sweep
 	fullySweptAt time.Time // the same, of the last sweep that began at the very beginning
 	renewedAt    time.Time // when the summaries were last brought up to date
@@ -118,7 +122,7 @@ func (w *districtWorker) start(district store.District, cursors map[string]int64
 // observe records where the district's log ends, and reports whether a reader has work.
 func (w *districtWorker) observe(district store.District, now time.Time, summaryLag time.Duration) (hasWork bool) {
 	w.mu.Lock()
-	w.logEnd, hasWork = district.Log, w.childrenAreDue(now)
+	w.logEnd, w.registerEnd, hasWork = district.Log, district.Register, w.childrenAreDue(now)
 	w.mu.Unlock()
 	return hasWork || w.delivery.progress.isBehind(district.Log) || w.delivery.progress.needsSave() ||
 		w.correction.progress.isBehind(district.Register) || w.summariesAreStale(now, summaryLag)
@@ -140,6 +144,22 @@ func (w *districtWorker) end() int64 {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.logEnd
+}
+
+// noteOutline records the latest loss of a district. One that has left announces nothing here.
+func (w *districtWorker) noteOutline(o *register.Outline) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.outlined, w.lastLoss = o.Position, o.LastLoss; o.HasLeft {
+		w.lastLoss = time.Time{}
+	}
+}
+
+// loss returns when the latest epoch began that may have lost work, as far as the worker knows.
+func (w *districtWorker) loss() time.Time {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.lastLoss
 }
 
 // summariesAreStale reports whether the summaries must be brought up to date. They may be

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"math"
 	"slices"
 	"time"
 
@@ -120,6 +121,15 @@ func (s *State) KeepsTokens(epoch string) bool {
 		}
 	}
 	return epoch == "" && !s.HasLeft()
+}
+
+// EndOfLog is a position after every entry.
+const EndOfLog = math.MaxInt64
+
+// LossBefore returns the latest epoch that may have lost work and began before the entry at a position of the log was
+// written. It returns the zero Epoch if there is none.
+func (s *State) LossBefore(position int64) Epoch {
+	return s.lastEpoch(func(e Epoch) bool { return e.Cause.IsLoss() && e.Position < position })
 }
 
 // HasLeft reports whether the district is closed, because it is kept in another database now.

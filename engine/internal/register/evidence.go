@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -22,7 +23,7 @@ const (
 	ListErasureKind = "list-erasure" // the applicant of the dossier whose code is the key was erased
 	TokenKind       = "token"        // a token was issued; the key is its id
 	InvitationKind  = "invitation"   // a link to set a password was issued
-	WebhookKind     = "webhook"      // a webhook was added or removed; the key is its id
+	WebhookKind     = "webhook"      // a webhook was added, changed or removed; the key is its id
 	ApprovalKind    = "approval"     // the epochs so far were approved; the key is the id of [State.LastSignOut]
 )
 
@@ -63,6 +64,7 @@ type Credential struct {
 type Webhook struct {
 	Host      string `json:"host"`
 	IsRemoved bool   `json:"removed,omitempty"`
+	IsChanged bool   `json:"changed,omitempty"`
 }
 
 // Evidence returns a record of one of these kinds for [State.RecordsForEvidence]. body must be its
@@ -98,6 +100,7 @@ func (s *State) addEvidence(r *Record) (reason i18n.Text) {
 		s.evidence = &evidence{erased: r.Key, earlier: s.evidence}
 	case WebhookKind:
 		err = json.Unmarshal([]byte(r.Body), new(Webhook))
+		s.webhooks = append(slices.Clip(s.webhooks), Record{Key: r.Key, By: r.By, At: r.At})
 	default:
 		err = json.Unmarshal([]byte(r.Body), new(Credential))
 	}
@@ -105,6 +108,16 @@ func (s *State) addEvidence(r *Record) (reason i18n.Text) {
 		return journal.Unreadable(err)
 	}
 	return reason
+}
+
+// WebhookAuthor returns the author and the instant of the last record about a webhook, or zeros if there is none.
+func (s *State) WebhookAuthor(id string) (by string, at time.Time) {
+	for _, r := range slices.Backward(s.webhooks) {
+		if r.Key == id {
+			return r.By, r.At
+		}
+	}
+	return "", time.Time{}
 }
 
 // Lists returns the digests of the lists in force by their keys, and the codes of the external cases whose

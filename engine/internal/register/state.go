@@ -46,6 +46,7 @@ type State struct {
 	frameworks []frameworkRecord // likewise
 	epochs     []Epoch           // likewise
 	approval   int64             // the position of the latest approval, or 0
+	webhooks   []Record          // likewise; only their Key, By and At
 	evidence   *evidence
 	names      Names // in force
 

@@ -1,7 +1,6 @@
 package tenant
 
 import (
-	"cmp"
 	"errors"
 	"time"
 
@@ -128,8 +127,13 @@ func RetryConflicts(change func() error) (err error) {
 func DescribeParked(p node.Parked, lang i18n.Lang) view.Parked {
 	return view.Parked{
 		Subscription: p.Subscription, District: p.District, Case: p.Case.String(), Seq: p.Seq,
-		Attempts: p.Attempts, Since: p.Since, NextTry: p.Next, Error: i18n.T(cmp.Or(p.ErrorVI, p.Error), p.Error).In(lang),
+		Attempts: p.Attempts, Since: p.Since, NextTry: p.Next, Error: p.Text().In(lang),
 	}
+}
+
+// DescribeDeadLetter is [DescribeParked] for a dead letter.
+func DescribeDeadLetter(l node.DeadLetter, lang i18n.Lang) view.Parked {
+	return DescribeParked(node.Parked{Subscription: l.Subscription, District: l.District, Case: l.Case, Seq: l.Seq, Attempts: 1, Since: l.Since, Reason: l.Reason}, lang)
 }
 
 // errHeld returns the error for a change during a hold.

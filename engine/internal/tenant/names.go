@@ -14,10 +14,12 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/hook"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // namesTTL is how long names and titles are cached. A change or an erasure by another engine shows after that time.
@@ -56,6 +58,14 @@ func (r *Registry) AppendWithNames(
 	ctx context.Context, district string, people map[string]organisation.Person, by string,
 	changes func(*register.State, time.Time) ([]register.Record, error),
 ) (registerUpdate, error) {
+	return r.appendWithNames(ctx, district, people, by, changes, *r.config.Hooks)
+}
+
+// appendWithNames is [Registry.AppendWithNames] that asks only the given hooks for further items.
+func (r *Registry) appendWithNames(
+	ctx context.Context, district string, people map[string]organisation.Person, by string,
+	changes func(*register.State, time.Time) ([]register.Record, error), hooks hook.List,
+) (registerUpdate, error) {
 	var items, hookItems []store.Item
 	update, err := r.AppendToRegister(ctx, district, func(s *register.State, now time.Time) ([]register.Record, error) {
 		records, err := changes(s, now)
@@ -66,7 +76,7 @@ func (r *Registry) AppendWithNames(
 		if names, items, err = r.nameChanges(ctx, s, people); err != nil {
 			return nil, err
 		}
-		if hookItems, err = r.config.Hooks.Renaming(ctx, s, items, by, now); err != nil {
+		if hookItems, err = hooks.Renaming(ctx, s, items, by, now); err != nil {
 			return nil, err
 		}
 		return s.WithNames(records, names, by, now)
@@ -75,7 +85,7 @@ func (r *Registry) AppendWithNames(
 		return update, err
 	}
 	if len(hookItems) > 0 {
-		defer r.config.Hooks.Wake(district)
+		defer hooks.Wake(district)
 	}
 	return update, r.putNames(ctx, district, append(items, hookItems...))
 }
@@ -91,15 +101,19 @@ func (r *Registry) ForgetOfficer(ctx context.Context, district, officer, by stri
 	if err != nil {
 		return err
 	}
+	if err := r.config.Hooks.Forgetting(ctx, district, officer, by); err != nil {
+		return err
+	}
 	erased, err := kv.ForgetOfficer(ctx, r.Store, logs, officer, map[kv.Table]kv.Eraser{
-		kv.Plan: func() (bool, error) { return r.forgetInPlans(ctx, district, logs, officer) },
+		kv.Plan:  func() (bool, error) { return r.forgetInPlans(ctx, district, logs, officer) },
+		kv.Alert: func() (bool, error) { return r.forgetAlerts(ctx, logs, officer) },
 	})
 	if err != nil {
 		return Wrap(err)
 	}
 	for _, log := range logs {
 		nothingElse := func(*register.State, time.Time) ([]register.Record, error) { return nil, nil }
-		if _, err := r.AppendWithNames(ctx, log, map[string]organisation.Person{officer: {}}, by, nothingElse); err != nil {
+		if _, err := r.appendWithNames(ctx, log, map[string]organisation.Person{officer: {}}, by, nothingElse, nil); err != nil {
 			return err
 		}
 	}
@@ -107,6 +121,22 @@ func (r *Registry) ForgetOfficer(ctx context.Context, district, officer, by stri
 		return r.errNoName(ctx, district, officer)
 	}
 	return nil
+}
+
+// forgetAlerts deletes the unsent security alerts to an officer, and reports whether there were any.
+func (r *Registry) forgetAlerts(ctx context.Context, logs []string, officer string) (found bool, err error) {
+	for _, log := range logs {
+		alerts, err := kv.All[struct{ To view.Recipient }](ctx, r.Store, kv.Alert, log)
+		for _, a := range alerts {
+			if a.Value.To.Officer == officer && err == nil {
+				found, err = true, kv.Alert.Delete(ctx, r.Store, log, a.Name)
+			}
+		}
+		if err != nil {
+			return false, err
+		}
+	}
+	return found, nil
 }
 
 // cachedNames are the names of a district, and when they were read.

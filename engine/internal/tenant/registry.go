@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -76,6 +77,8 @@ type shared struct {
 	lists      listCache
 	lastTitles titleMemory
 	lastChange atomic.Int64 // when this engine last changed a register, in Unix microseconds
+
+	destinations sync.Map // a *destination, by name
 }
 
 // New returns the registry of a node, and adds to the node the job that applies plans. It must be called before the

@@ -3,8 +3,10 @@ package testcity
 import (
 	"context"
 	"errors"
+	"strings"
 	"sync"
 
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -12,6 +14,8 @@ import (
 type Outbox struct {
 	// IsDown makes sending fail.
 	IsDown bool
+	// Rejected counts the notifications to an address that begins with "nobody", which are rejected.
+	Rejected int
 
 	mu    sync.Mutex
 	all   []view.Notification
@@ -23,7 +27,11 @@ func (o *Outbox) SendNotification(_ context.Context, n view.Notification) error 
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.IsDown {
-		return errors.New("down")
+		return &errs.UnreachableError{Err: errors.New("down")}
+	}
+	if strings.HasPrefix(n.To.Email, "nobody") {
+		o.Rejected++
+		return &errs.RejectedError{Err: errors.New("no such mailbox")}
 	}
 	o.all = append(o.all, n)
 	return nil

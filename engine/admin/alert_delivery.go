@@ -1,0 +1,93 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// The alerts about messages that were not delivered. Left is how long after the first failure somebody must act.
+var (
+	waitingEvents = view.Alert{
+		What: "delivery", Left: time.Hour,
+		Cause: i18n.T("Một chương trình khác chưa nhận được thay đổi của hồ sơ.", "Another program is not taking the changes of cases."),
+		Remedy: i18n.T("Xem lỗi ở trang Webhook hoặc trong nhật ký máy chủ. Các thay đổi vẫn được giữ và tự được gửi lại.",
+			"Find the error on the page of webhooks or in the server log. The changes are kept, and are sent again by themselves."),
+	}
+	waitingNotices = view.Alert{
+		What: "notices", Left: 24 * time.Hour, Remedy: readTheLog,
+		Cause: i18n.T("Có thông báo cho người nộp hồ sơ gửi mãi chưa được.", "A notice to an applicant keeps failing."),
+	}
+	rejectedEvents = view.Alert{
+		What: "dead_letter", Left: time.Hour,
+		Cause: i18n.T("Một chương trình khác đã từ chối thay đổi của hồ sơ.", "Another program has rejected changes of cases."),
+		Remedy: i18n.T("Xem lỗi ở trang Webhook hoặc trong nhật ký máy chủ. Khi chương trình ấy đã được sửa, hãy gửi lại.",
+			"Find the error on the page of webhooks or in the server log. Once that program is fixed, have the changes sent again."),
+	}
+	rejectedNotices = view.Alert{
+		What: "notice_rejected", Left: 24 * time.Hour,
+		Cause: i18n.T("Thông báo bị từ chối, thường vì địa chỉ sai: %s.", "Notices were rejected, most likely for a wrong address: %s."),
+		Remedy: i18n.T("Báo cho những người này bằng cách khác, rồi sửa hoặc bỏ địa chỉ ấy.",
+			"Tell these people in another way, and then correct or remove the address."),
+	}
+)
+
+// maxNamed is how many rejected notices an alert names.
+const maxNamed = 10
+
+// deliveryAlerts returns the alerts about the parked cases and the dead letters of this engine's subscriptions, and
+// about rejected notifications. There is one of each kind for a lineage, dated by its oldest failure.
+func deliveryAlerts(ctx context.Context, host *core.Host, now time.Time) (all []view.Alert, err error) {
+	subs := host.Node.Subscriptions()
+	if len(subs) == 0 {
+		return nil, nil
+	}
+	index, named := map[[2]string]int{}, map[int][]string{}
+	add := func(a view.Alert, log, subscription string, since time.Time, reason node.Reason) int {
+		lineage, _, _ := host.LineageOf(ctx, log)
+		a.District, a.Left, a.Err = cmp.Or(lineage, log), a.Left-now.Sub(since), fmt.Errorf("%s: %s", subscription, reason.Error)
+		key := [2]string{a.What, a.District}
+		i, isKnown := index[key]
+		if !isKnown {
+			i, index[key], all = len(all), len(all), append(all, a)
+		} else if a.Left < all[i].Left {
+			all[i] = a
+		}
+		return i
+	}
+	parked, parkedErr := host.Parked(ctx, "")
+	for _, p := range parked {
+		switch {
+		case !p.HasFailed() || subs[p.Subscription] == nil:
+		case node.IsBuiltIn(p.Subscription):
+			add(waitingNotices, p.District, p.Subscription, p.Since, p.Reason)
+		default:
+			add(waitingEvents, p.District, p.Subscription, p.Since, p.Reason)
+		}
+	}
+	letters, lettersErr := host.DeadLetters(ctx, "")
+	for _, l := range letters {
+		if l.Officer == "" && !node.IsBuiltIn(l.Subscription) {
+			if subs[l.Subscription] != nil {
+				add(rejectedEvents, l.District, l.Subscription, l.Since, l.Reason)
+			}
+		} else if now.Sub(l.Since) < node.RejectedNoticeAge {
+			if i := add(rejectedNotices, l.District, "notices", l.Since, l.Reason); len(named[i]) < maxNamed {
+				named[i] = append(named[i], cmp.Or(l.Officer, l.Number))
+			}
+		}
+	}
+	for i, names := range named {
+		all[i].Cause = i18n.Textf(rejectedNotices.Cause.VI, rejectedNotices.Cause.EN, strings.Join(names, ", "))
+	}
+	_, err = node.Missing(cmp.Or(parkedErr, lettersErr))
+	return all, tenant.Wrap(err)
+}

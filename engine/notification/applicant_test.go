@@ -1,0 +1,270 @@
+package notification_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/notification"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// cityOfApplicants is a city whose officers want no notifications.
+func cityOfApplicants(t *testing.T, permit string) *notifyingCity {
+	c := newNotifyingCity(t, permit, nil)
+	for _, officer := range []string{"an", "binh", "chi"} {
+		Must(t, ErrOf(notification.For(c.Client).SetSettings(t.Context(), view.NotificationSettings{Officer: officer})))
+	}
+	return c
+}
+
+// correct makes a correction with a reason, and has Chi confirm it if a head must.
+func (c *notifyingCity) correct(id, event, actor string, values ...string) {
+	c.T.Helper()
+	cmd := engine.Command{Event: event, Actor: actor, Values: map[string]string{engine.Reason: "a mistake"}}
+	for i := 0; i < len(values); i += 2 {
+		cmd.Values[values[i]] = values[i+1]
+	}
+	Must(c.T, ErrOf(c.Do(c.T.Context(), id, cmd)))
+	if c.CaseOf("ward", id).Pending != nil {
+		c.Act(id, engine.Confirm, "chi")
+	}
+}
+
+// wantOnCase checks that the text of a case has some words.
+func (c *notifyingCity) wantOnCase(id string, words ...string) {
+	c.T.Helper()
+	text := strings.Join(strings.Fields(render.Text(c.CaseOf("ward", id), i18n.EN)), " ")
+	for _, w := range words {
+		if !strings.Contains(text, w) {
+			c.T.Errorf("%q is not in %s", w, text)
+		}
+	}
+}
+
+// alert returns the alert of a kind, or the zero Alert.
+func (c *notifyingCity) alert(what string) (found view.Alert) {
+	c.T.Helper()
+	all, err := admin.Alerts(c.T.Context(), c.Engine)
+	Must(c.T, err)
+	for _, a := range all {
+		if a.What == what {
+			found = a
+		}
+	}
+	return found
+}
+
+var endsAtSigning = Replaced(ProcedureTexts["permit"], "not_by: [pass], to: collect}", "not_by: [pass], to: collect}\n      grant: {title: Cấp | Grant, issues: result, to: done}")
+
+func TestAWithdrawnResultIsCorrected(t *testing.T) {
+	c := cityOfApplicants(t, endsAtSigning)
+	id := c.OpenWithContact(citizen)
+	c.Act(id, "pass", "an")
+	c.Act(id, "grant", "chi")
+	first := c.expect(10*time.Minute, "applicant:result")[0]
+	c.correct(id, engine.Reopen, "chi")
+	c.wantOnCase(id, "is not informed of the state of the case", "was of the result")
+	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], "rút lại thông báo trước về kết quả", "đang được giải quyết (đính chính)", "Ngày hẹn trả kết quả là")
+	c.wantOnCase(id, "was sent a notice of the state of the case")
+	c.Act(id, "grant", "chi")
+	if again := c.expect(10*time.Minute, "applicant:result")[0]; again.ID == first.ID {
+		t.Error("the second result has the id of the first, so a mailbox may drop it")
+	}
+	c.expect(time.Hour, "")
+}
+
+func TestOnlyWhoWasToldHearsOfAVoid(t *testing.T) {
+	c := cityOfApplicants(t, ProcedureTexts["permit"])
+	told, untold := c.OpenWithContact(citizen), c.OpenWithContact("other@home.example")
+	c.Act(told, "request", "an")
+	c.expect(10*time.Minute, "applicant:supplement")
+	c.correct(told, engine.Void, "an")
+	c.correct(untold, engine.Void, "an")
+	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], "đã hủy", "không phải là từ chối")
+}
+
+// The result was sent, although the move could still be taken back for one more instant.
+func TestAMoveThatIsTakenBackAfterItWasToldIsCorrected(t *testing.T) {
+	c := cityOfApplicants(t, ProcedureTexts["permit"])
+	id := c.OpenWithContact(citizen)
+	c.Act(id, "pass", "an")
+	c.Act(id, "sign", "chi")
+	c.expect(10*time.Minute, "applicant:result")
+	c.Act(id, engine.TakeBack, "chi")
+	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], "rút lại")
+}
+
+func TestARejectedAddressGetsNothingUntilItIsCorrected(t *testing.T) {
+	c := cityOfApplicants(t, ProcedureTexts["permit"])
+	id, other := c.OpenWithContact("nobody@home.example"), c.OpenWithContact(citizen)
+	c.Act(id, "request", "an")
+	c.Act(other, "request", "an")
+	c.expect(10*time.Minute, "applicant:supplement")
+	c.correct(id, engine.Correct, "an", "phone", "Nobody, nobody@home.example")
+	c.expect(25*time.Hour, "")
+	c.wantOnCase(id, "is not informed of the request for papers", "Their address was refused at")
+	if a := c.alert("notice_rejected"); c.Rejected != 1 || !a.IsDue() || !strings.Contains(a.Cause.EN, "ward-260302-0001") {
+		t.Errorf("%d attempts, and the alert %+v", c.Rejected, a)
+	}
+
+	c.correct(id, engine.Correct, "an", "phone", "mai@home.example")
+	if told := c.expect(10*time.Minute, "applicant:supplement")[0]; told.To.Email != "mai@home.example" || c.alert("notice_rejected").What != "" {
+		t.Errorf("it went to %s, and the alert is %+v", told.To.Email, c.alert("notice_rejected"))
+	}
+
+	// An address that was accepted may be a stranger's.
+	c.correct(id, engine.Correct, "an", "phone", "Mai <mai@home.example>")
+	c.expect(10*time.Minute, "")
+	c.correct(id, engine.Correct, "an", "phone", "mai2@home.example")
+	c.wantOnCase(id, "is not informed of the request for papers")
+	c.expect(10*time.Minute, "applicant:supplement")
+	if items, err := c.Store.Items(t.Context(), "", ""); err != nil || strings.Contains(fmt.Sprintf("%s %s", items, c.log), "home.example") {
+		t.Errorf("an address was copied: %v", err)
+	}
+}
+
+func TestAnOfficersRejectedAddressIsNotTriedEachDay(t *testing.T) {
+	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
+	c.Load(Replaced(WardWithMail, "binh@", "nobody@"))
+	c.expect(time.Second, "binh:account")
+	c.Act(c.OpenWithContact(""), engine.Claim, "binh")
+	c.expect(23*time.Hour, "")
+	c.expect(25*time.Hour, "an:late")
+	if a := c.alert("notice_rejected"); c.Rejected != 1 || !strings.Contains(a.Cause.EN, "binh") {
+		t.Errorf("%d attempts, and the alert %+v", c.Rejected, a)
+	}
+	Must(t, admin.For(c.Client).ForgetOfficer(t.Context(), "binh"))
+	if items, err := c.Store.Items(t.Context(), "", ""); err != nil || strings.Contains(fmt.Sprintf("%s", items), "nobody@") {
+		t.Errorf("the address is left: %v", err)
+	}
+}
+
+func TestAnUnreachableMailServerIsPausedForAll(t *testing.T) {
+	c := cityOfApplicants(t, ProcedureTexts["permit"])
+	for range 5 {
+		c.Act(c.OpenWithContact(citizen), "request", "an")
+	}
+	c.IsDown = true
+	c.expect(10*time.Minute+4*time.Second, "")
+	if n := strings.Count(c.log.String(), "error=down"); n != 1 {
+		t.Errorf("%d attempts:\n%s", n, c.log)
+	}
+	c.expect(61*time.Minute, "")
+	if a := c.alert("notices"); !a.IsDue() {
+		t.Errorf("the alert is %+v", a)
+	}
+	c.IsDown = false
+	c.expect(10*time.Minute, strings.TrimSpace(strings.Repeat("applicant:supplement ", 5)))
+	if a := c.alert("notices"); a.What != "" || len(c.Parked()) > 0 {
+		t.Errorf("the alert is %+v, and parked are %+v", a, c.Parked())
+	}
+}
+
+func TestAfterARestoreEachOpenCaseGetsItsStatusOnce(t *testing.T) {
+	ctx, c := t.Context(), cityOfApplicants(t, ProcedureTexts["permit"])
+	signed, ended := c.OpenWithContact(citizen), c.OpenWithContact(citizen)
+	c.OpenWithContact("")
+	c.Act(ended, "withdraw", "an")
+	c.Act(signed, "pass", "an")
+	c.expect(20*time.Minute, "")
+	copied := c.MustBackUp(backup.Options{}).Store
+	c.Act(signed, "sign", "chi")
+	c.expect(10*time.Minute, "applicant:result")
+
+	c.City = OpenCity(t, engine.Config{Store: copied, Plugins: []engine.Plugin{notification.New(notification.Config{Mail: c.Outbox})}})
+	c.OpenWithContact(citizen)
+	c.expect(20*time.Minute, "")
+	c.wantOnCase(signed, "is not informed")
+	if preview, err := admin.For(c.Operator()).Approval(ctx); err != nil || preview.Messages != 1 {
+		t.Errorf("the approval announces %+v, %v", preview, err)
+	}
+	c.Approve()
+	wantWords(t, c.expect(time.Second, "applicant:status")[0], "thay cho các thông báo trước", "đang được giải quyết")
+	c.expect(time.Hour, "")
+}
+
+// Release 0.1.0 stored only the entry that it had told of, and kept what it had not told yet as news.
+func TestTheRecordsOfTheFirstReleaseAreUnderstood(t *testing.T) {
+	ctx, c := t.Context(), cityOfApplicants(t, endsAtSigning)
+	told, untold := c.OpenWithContact(citizen), c.OpenWithContact(citizen)
+	for _, id := range []string{told, untold} {
+		c.Act(id, "pass", "an")
+		c.Act(id, "grant", "chi")
+	}
+	c.expect(10*time.Minute, "applicant:result applicant:result")
+	at := Monday.Add(5 * time.Minute).Format(time.RFC3339)
+	Must(t, c.Store.PutItems(ctx, "ward", []store.Item{
+		{Kind: "sent", Name: told, Value: fmt.Appendf(nil, `{"Seq":3,"At":%q}`, at)},
+		{Kind: "sent", Name: untold},
+		{Kind: "news", Name: untold + "_3_result", Value: fmt.Appendf(nil, `{"Case":%q,"Seq":3,"At":%q,"Topic":"result","Position":6}`, untold, at)},
+	}))
+	c.wantOnCase(told, "was sent a notice of the result")
+	c.expect(6*time.Minute, "")
+	c.expect(time.Second, "applicant:result")
+	c.correct(told, engine.Reopen, "chi")
+	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], "rút lại")
+}
+
+func TestAServingOfficerIsWarnedBeforeBeingForgotten(t *testing.T) {
+	ctx, c := t.Context(), newNotifyingCity(t, ProcedureTexts["permit"], nil)
+	file := strings.NewReplacer("an@ward.example, roles: [desk", "an@ward.example, roles: [desk, administrator", "  boss: [office]", "  boss: [office]\n  administrator: [desk]").Replace(WardWithMail)
+	c.IsDown = true
+	c.Load(strings.NewReplacer("binh@ward", "binh@town", "chi@ward", "chi@town").Replace(file))
+	administrator := admin.For(c.AsOfficer("ward", "an"))
+	if err := administrator.ForgetOfficer(ctx, "binh"); !errors.Is(err, engine.ErrUnavailable) {
+		t.Errorf("an administrator has silenced an alert: %v", err)
+	}
+	Must(t, admin.For(c.Client).ForgetOfficer(ctx, "chi"))
+	c.IsDown = false
+	c.expect(time.Minute, "binh:account")
+	Must(t, administrator.ForgetOfficer(ctx, "binh"))
+	items, err := c.Store.Items(ctx, "", "")
+	if text := fmt.Sprintf("%s", items); err != nil || strings.Contains(text, "binh@") || strings.Contains(text, "chi@") {
+		t.Errorf("an address is left in %s, %v", text, err)
+	}
+	if told := c.expect(time.Minute, "binh:account")[0]; told.To.Email != "binh@town.example" {
+		t.Errorf("it went to %s", told.To.Email)
+	}
+}
+
+// failsFor is a gateway that fails as a whole whenever it gets a message to one officer.
+type failsFor struct {
+	Outbox
+	officer string
+}
+
+func (g *failsFor) SendNotification(ctx context.Context, n view.Notification) error {
+	if n.To.Officer == g.officer {
+		return &errs.UnreachableError{Err: errors.New("an internal error")}
+	}
+	return g.Outbox.SendNotification(ctx, n)
+}
+
+func TestOneOfficersFailingNotificationHoldsUpNoOther(t *testing.T) {
+	gateway := &failsFor{officer: "an"}
+	c := newNotifyingCity(t, ProcedureTexts["permit"], gateway)
+	for _, officer := range []string{"an", "binh"} {
+		settings := view.NotificationSettings{Officer: officer, Topics: view.OfficerTopics, Phone: "0912345678"}
+		Must(t, ErrOf(notification.For(c.Client).SetSettings(t.Context(), settings)))
+	}
+	id := c.OpenWithContact("")
+	c.Act(id, "pass", "an")
+	c.Act(id, "back", "chi")
+	Must(t, errors.Join(c.Advance(t.Context(), Monday.Add(time.Minute)), c.Advance(t.Context(), Monday.Add(2*time.Minute))))
+	if !slices.ContainsFunc(gateway.Take(), func(n view.Notification) bool { return n.To.Officer == "binh" }) {
+		t.Errorf("Binh was told nothing:\n%s", c.log)
+	}
+}

@@ -1,0 +1,189 @@
+package notification
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// status is what an applicant must know of a case. It depends only on the case as it is, not on how that came about.
+type status struct {
+	// Topic is supplement while the case waits for papers, result once it is decided, and otherwise status.
+	Topic view.Topic
+	// Seq is the entry that asked for the papers or decided the case.
+	Seq int64 `json:",omitempty"`
+	// Due is the last day for the papers, or else the date that is promised for the result.
+	Due time.Time `json:",omitzero"`
+	// Ending is the state in which the case has ended, or voided.
+	Ending string `json:",omitempty"`
+}
+
+// voided is the Ending of a voided case. No state can have this name.
+const voided = "(voided)"
+
+// statusOf returns the status of a case whose progress is p.
+func statusOf(d *describe.Case, p *view.Progress) status {
+	s := status{Topic: view.TopicStatus}
+	switch {
+	case p.IsVoided:
+		s.Ending = voided
+		return s
+	case d.File.Ended():
+		s.Topic, s.Ending = view.TopicResult, d.File.State
+	case p.IsReady:
+		s.Topic = view.TopicResult
+	case p.Promised != nil:
+		s.Due = *p.Promised
+	}
+	awaitsPapers := d.File.Wait == procedure.WaitsForApplicant && !d.File.Supplied
+	for _, e := range slices.Backward(d.History.Entries) {
+		switch {
+		case s.Topic == view.TopicResult:
+			if e.Settles {
+				s.Seq = e.Seq
+				return s
+			}
+		case awaitsPapers && asksForPapers(e.Entry):
+			return status{Topic: view.TopicSupplement, Seq: e.Seq, Due: d.File.Visit.Due}
+		case e.Kind.ChangesState():
+			return s
+		}
+	}
+	return s
+}
+
+func asksForPapers(e *casefile.Entry) bool {
+	return len(e.Lacks) > 0 || slices.Contains(e.Issued, procedure.SupplementRequest)
+}
+
+// isInProgress reports whether the case is neither waiting for papers, nor decided, nor voided.
+func (s status) isInProgress() bool { return s.Topic == view.TopicStatus && s.Ending == "" }
+
+// follows reports whether somebody who was told the status told needs no message about s.
+func (s status) follows(told status, p *view.Progress) bool {
+	if s.isInProgress() && told.isInProgress() { // a date is news only if the applicant can rely on it
+		return s.Due.Equal(told.Due) || s.Due.IsZero() || p.IsLate || p.Awaits != ""
+	}
+	isCollected := told.Topic == view.TopicResult && told.Ending == ""
+	return s.Topic == told.Topic && s.Seq == told.Seq && (s.Ending == told.Ending || isCollected) && (s.Due.Equal(told.Due) || s.Due.IsZero())
+}
+
+// isNoNews reports whether the case has ended in a way that matters only to an applicant who was told something else:
+// it was voided or withdrawn, or its result was collected.
+func (s status) isNoNews(d *describe.Case) bool {
+	return s.Ending == voided || s.Ending != "" && (d.File.Outcome == procedure.Withdrawn || s.Seq > 0 && d.History.Entries[s.Seq-1].Outcome == "")
+}
+
+// informed records what an applicant was last told, and at which address. The table kv.Sent holds one for each case.
+type informed struct {
+	// At is when the sender accepted the last notification, or zero if it has accepted none. Topic is the topic of that
+	// notification, and Contact is the [contactOf] the case at that time.
+	At      time.Time  `json:",omitzero"`
+	Topic   view.Topic `json:",omitempty"`
+	Status  status     `json:",omitzero"`
+	Contact string     `json:",omitempty"`
+	// RejectedAt is when a later notification was rejected for good, and RejectedContact is where it was to go.
+	RejectedAt      time.Time `json:",omitzero"`
+	RejectedContact string    `json:",omitempty"`
+	// Seq is all that release 0.1.0 stored besides At: the entry that it told of.
+	Seq int64 `json:",omitempty"`
+}
+
+// upgrade fills in the status of a record that release 0.1.0 has stored.
+func (i *informed) upgrade(d *describe.Case, now status) {
+	if i.Seq == 0 || i.Seq > int64(len(d.Entries)) {
+		return
+	}
+	switch e := &d.Entries[i.Seq-1]; {
+	case i.Seq == now.Seq:
+		i.Topic, i.Status = now.Topic, now
+	case asksForPapers(e):
+		i.Topic, i.Status = view.TopicSupplement, status{Topic: view.TopicSupplement, Seq: i.Seq}
+	case e.Outcome != "" || e.Wait == procedure.WaitsForApplicant:
+		i.Topic, i.Status = view.TopicResult, status{Topic: view.TopicResult, Seq: i.Seq}
+	default:
+		i.Topic, i.Status = view.TopicNewDate, status{Topic: view.TopicStatus, Due: d.PromisedAfter(i.Seq)}
+	}
+	i.Seq = 0
+}
+
+// difference is a message that an applicant is owed.
+type difference struct {
+	topic view.Topic
+	// replaces is as in [view.Progress.Notification].
+	replaces view.Topic
+}
+
+// differenceTo compares what an applicant was told with the status s, and returns the message that they are owed. Its
+// topic is "" if there is none. The case must have its personal values if its contact has changed.
+func (i *informed) differenceTo(s status, d *describe.Case, p *view.Progress) difference {
+	owed := difference{topic: s.Topic}
+	if s.isInProgress() && p.PromisedBefore != nil && !p.IsLate && p.Awaits == "" {
+		owed.topic = view.TopicNewDate
+	}
+	restore := d.Register.LastRestore().At
+	wasOpen := d.Entries[0].At.Before(restore) && (!d.File.Ended() || d.History.Settled.After(restore))
+	if wasOpen && i.At.Before(restore) { // whatever was told in the lost hours is not recorded
+		owed.replaces = view.TopicStatus
+		return owed
+	}
+	told := i.Status
+	if i.Topic == "" || !isSameContact(d, i.Contact) {
+		if s.isNoNews(d) {
+			return difference{}
+		}
+		if i.Topic != "" || !s.isInProgress() {
+			return owed
+		}
+		receipt := slices.IndexFunc(d.History.Entries, func(e history.Entry) bool { return slices.Contains(e.Issued, procedure.Receipt) })
+		if receipt < 0 {
+			return difference{}
+		}
+		told = status{Topic: view.TopicStatus, Due: d.PromisedAfter(int64(receipt) + 1)}
+	}
+	switch {
+	case s.follows(told, p):
+		return difference{}
+	case told.Topic == view.TopicResult:
+		owed.replaces = view.TopicResult
+	case told.Ending != "":
+		owed.replaces = view.TopicStatus
+	case told.isInProgress() && s.isInProgress():
+		owed.topic = view.TopicNewDate
+	}
+	return owed
+}
+
+// contactOf identifies the value of a case that may contain its applicant's address, without revealing it. It returns ""
+// if the case has no such value. A child case has none.
+func contactOf(c *casefile.Case) string {
+	i := slices.IndexFunc(c.Data, func(d casefile.Datum) bool { return d.Name == procedure.Phone })
+	if i < 0 || c.Parent.Case != "" {
+		return ""
+	}
+	commitment := c.Data[i].Commitment
+	if commitment.IsZero() { // the procedure does not treat it as personal, so the journal has its text
+		commitment = sha256.Sum256([]byte(c.Data[i].Value.Text))
+	}
+	return hex.EncodeToString(commitment[:])
+}
+
+// isSameContact reports whether an earlier [contactOf] a case has the addresses that the case has now. An unknown
+// contact counts as the same.
+func isSameContact(d *describe.Case, earlier string) bool {
+	if earlier == "" || earlier == contactOf(d.File) {
+		return true
+	}
+	var commitment casefile.Commitment
+	decoded, _ := hex.DecodeString(earlier)
+	copy(commitment[:], decoded)
+	typed := d.PrivateValue(procedure.Phone, commitment)
+	return typed != nil && describe.ParseContact(string(typed)) == describe.ParseContact(d.Values()[procedure.Phone])
+}
