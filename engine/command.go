@@ -64,7 +64,8 @@ const (
 	Void = casefile.EventVoid
 	// Reopen restores a case that was ended by mistake, within ten working days and with a Reason. Its number and its
 	// due dates stay. If it lapsed although the applicant had come, the value [Stated] says when, and Documents are
-	// the documents that were requested.
+	// the documents that were requested. The children that its ending closed are reopened too. Its parent waits for
+	// it again; if the parent has moved on, that case gets a request, and returns only if its own head confirms.
 	Reopen = casefile.EventReopen
 	// ReceivedEarlier counts the clocks that reception started from the value [Stated], with a Reason. It is for an
 	// application that was received on paper; see also Opening.Received. If another version was in force then, the case

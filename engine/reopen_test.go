@@ -199,11 +199,10 @@ func TestACaseEndedByMistakeIsReopened(t *testing.T) {
 
 func TestWhatCannotBeReopened(t *testing.T) {
 	c := licenceCity(t)
-	late, followed, consulted, voided := newLicence(c), newLicence(c), newLicence(c), newLicence(c)
-	c.MustDo(consulted, "consult", "chi", march(2, 10))
+	late, followed, voided := newLicence(c), newLicence(c), newLicence(c)
 	expect(c, "", voided, because(engine.Void, "chi", march(2, 10)))
 	c.MustDo(voided, engine.Confirm, "tam", march(2, 10))
-	for _, id := range []string{late, followed, consulted} {
+	for _, id := range []string{late, followed} {
 		c.MustDo(id, "withdraw", "binh", march(2, 11))
 	}
 	expect(c, "", followed, because(engine.Reopen, "binh", march(2, 12)))
@@ -212,7 +211,6 @@ func TestWhatCannotBeReopened(t *testing.T) {
 	_, err := c.OpenCase(t.Context(), follower)
 	Must(t, err)
 	expect(c, "final", followed, engine.Command{Event: engine.Confirm, Actor: "chi", At: march(2, 14)})
-	expect(c, "final", consulted, because(engine.Reopen, "binh", march(2, 14)))
 	expect(c, "final", voided, because(engine.Reopen, "binh", march(2, 14)))
 	expect(c, "", late, because(engine.Reopen, "binh", march(16, 16)))
 	expect(c, "final", late, engine.Command{Event: engine.Confirm, Actor: "chi", At: march(17, 8)})

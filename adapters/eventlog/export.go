@@ -347,6 +347,8 @@ func (j *Export) activity(e *casefile.Entry, titles map[string]i18n.Text) string
 // entry's kind or, where that says more, its deadline class or its event.
 var systemActivities = map[string]i18n.Text{
 	string(casefile.ChildEnded):      {VI: "Hồ sơ thành phần kết thúc", EN: "Child case ended"},
+	string(casefile.ChildReopened):   {VI: "Hồ sơ thành phần được mở lại", EN: "Child case reopened"},
+	casefile.EventParentReopened:     {VI: "Hồ sơ mẹ được mở lại", EN: "Parent case reopened"},
 	casefile.EventParentEnded:        {VI: "Hồ sơ mẹ đã kết thúc", EN: "Parent case ended"},
 	casefile.EventChildNotified:      {VI: "Hồ sơ thành phần đã được báo", EN: "Child case notified"},
 	string(casefile.Supplied):        {VI: "Đủ giấy tờ được yêu cầu", EN: "Documents complete"},

@@ -54,6 +54,7 @@ func Apply(c *Case, e *Entry) error {
 		c.Seq, c.At = e.Seq, e.At
 		return nil
 	}
+	c.rememberReplaced(e)
 	if e.Kind != RefusedByPolicy {
 		c.applyData(e)
 	}
@@ -76,6 +77,8 @@ func Apply(c *Case, e *Entry) error {
 		c.Suspension = Suspension{}
 	case ChildEnded, Notified:
 		c.applyFamilyEvent(e)
+	case ChildReopened:
+		c.applyChildReopening(e)
 	case NotTaken:
 		c.fold.useUp(e)
 		if e.Actor == Parent {
@@ -94,13 +97,16 @@ func Apply(c *Case, e *Entry) error {
 		c.applyHolder(e)
 	case Corrected:
 		c.correctBeforeEnding(e)
+		c.correctWaits(e)
 		c.recordPassedOn(e)
 	case ReceivedEarlier:
 		c.applyReceipt(e)
+		c.correctWaits(e)
 	case Voided:
 		c.applyVoid(e)
 	case Migrated:
 		c.applyMigration(e)
+		c.correctWaits(e)
 	}
 	c.recordActivity(e)
 	c.Seq, c.At = e.Seq, e.At
@@ -120,7 +126,7 @@ func checkOrder(c *Case, e *Entry) string {
 		return "opens another case"
 	case !e.Kind.isKnown():
 		return fmt.Sprintf("unknown kind %q", e.Kind)
-	case c.Ended() && !e.Kind.IsAnnotation() && !slices.Contains([]Kind{ChildEnded, Notified, Observed, Corrected, ReceivedEarlier, Reopened}, e.Kind):
+	case c.Ended() && !e.Kind.IsAnnotation() && !slices.Contains([]Kind{ChildEnded, ChildReopened, Notified, Observed, Corrected, ReceivedEarlier, Reopened}, e.Kind):
 		return "the case has ended"
 	case e.Kind.ChangesState() && e.To == "":
 		return "has no destination state"
@@ -140,10 +146,11 @@ func checkReferences(c *Case, e *Entry) string {
 			return ErrNeedsJournal.Error()
 		}
 	case Reopened:
-		if !c.isReopenable() || e.TakesBack != c.fold.ending.seq {
+		ch, before := c.Child(e.Child.ID), c.snapshotFor(e)
+		if ch == nil && c.fold.ending.seq == 0 || ch != nil && ch.doubted == 0 || before != nil && (!before.Started() || e.TakesBack != before.Seq+1) {
 			return "reopens an ending that is final"
 		}
-		if c.beforeEnding() == nil {
+		if before == nil {
 			return ErrNeedsJournal.Error()
 		}
 	case Suspended, Resumed:
@@ -153,6 +160,10 @@ func checkReferences(c *Case, e *Entry) string {
 	case ChildEnded:
 		if ch := c.Child(e.Child.ID); ch == nil || !ch.Open() {
 			return "ends a child case that is not open"
+		}
+	case ChildReopened:
+		if ch := c.Child(e.Child.ID); ch == nil || ch.Open() {
+			return "reopens a child case that has not ended"
 		}
 	case Notified, Corrected:
 		if e.Child.ID != c.Parent.Case && c.Child(e.Child.ID) == nil && (e.Kind == Notified || e.Child.ID != "") {
@@ -207,8 +218,8 @@ func (c *Case) applyWait(e *Entry) {
 
 // applyFamilyEvent records news from a child or from the parent.
 func (c *Case) applyFamilyEvent(e *Entry) {
-	if e.Child.ID == c.Parent.Case && e.Kind == Notified {
-		c.Notified, c.fold.parentMove = true, e.Child.Event
+	if e.Child.ID == c.Parent.Case && e.Kind != ChildEnded {
+		c.Notified, c.fold.parentMove, c.fold.parentHeard = e.Event != EventParentReopened, e.Child.Event, e.Child.Seq
 		return
 	}
 	ch := c.Child(e.Child.ID)
@@ -217,6 +228,7 @@ func (c *Case) applyFamilyEvent(e *Entry) {
 		return
 	}
 	ch.EndedSeq, ch.EndState, ch.Outcome, ch.EndedAt = e.Seq, e.Child.State, e.Child.Outcome, e.Child.EndedAt
+	ch.heard, ch.isRecalled = e.Child.Seq, e.Child.Event != ""
 }
 
 // enterState begins a visit or ends the case.

@@ -92,6 +92,7 @@ type foldState struct {
 	lastMove        lastMove         // the move that may be taken back
 
 	parentCorrected int64 // the last entry of the parent whose correction has arrived
+	parentHeard     int64 // the last entry of the parent whose ending or reopening has arrived
 }
 
 // usedMove is an automatic move that must not fire again for the same trigger.

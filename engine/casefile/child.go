@@ -28,11 +28,26 @@ type Child struct {
 	EndState string
 	Outcome  procedure.Outcome
 	EndedAt  time.Time
-	// Replied is set once the child's reaction to the parent's end is recorded.
+	// Replied is set once the child's reaction to the parent's first end is recorded.
 	Replied bool
+	// IsDropped means that the move which requested the child was cancelled. The parent no longer waits
+	// for it, and neither its guards nor its values take anything from it.
+	IsDropped bool
 
-	requested int64 // the entry that requested the child
-	corrected int64 // the last entry of the child whose correction has arrived
+	requested   int64 // the entry that requested the child
+	corrected   int64 // the last entry of the child whose correction has arrived
+	heard       int64 // the last entry of the child whose ending or reopening has arrived
+	isRecalled  bool  // it ended by the move that the parent's end called for
+	wasReopened bool  // an ending of it was undone
+	// doubted is the entry that recorded a false ending on which the parent has acted, until its head has
+	// decided whether it returns. Otherwise it is 0.
+	doubted int64
+	// replaced are the values that the child's ending replaced; one that was not set has only its name.
+	// It is never modified, so copies of a case share it.
+	replaced []Datum
+	// wait is the parent before it left the visit in which the child ended, or an unstarted case if it
+	// cannot return there. It is shared too, and not encoded; see ErrNeedsJournal.
+	wait *Case
 }
 
 // Open reports whether the child's end has not been recorded.
@@ -51,10 +66,11 @@ type ChildRequest struct {
 	Documents       []Document
 }
 
-// ChildNotice names a child that must be notified of its parent's end.
+// ChildNotice names a child that must be notified that its parent has ended or no longer needs it.
 type ChildNotice struct {
 	ID       string
 	District string
+	Reopens  bool // instead, the parent's ending was undone
 }
 
 // childID derives a child's id, so that a request delivered twice names one case. The id
@@ -144,7 +160,7 @@ func (d *decider) passToChild(req *ChildRequest, ch *procedure.Child) {
 func (d *decider) notifyChildren(e *Entry) {
 	for i := range d.c.Children {
 		if ch := &d.c.Children[i]; ch.Open() {
-			e.Notices = append(e.Notices, ChildNotice{ch.ID, ch.District})
+			e.Notices = append(e.Notices, ChildNotice{ID: ch.ID, District: ch.District})
 		}
 	}
 }
@@ -170,6 +186,10 @@ func (d *decider) decideDelivery(now time.Time) (done bool, err error) {
 		return true, d.childEnded(now)
 	case EventParentEnded:
 		return true, d.parentEnded(now)
+	case EventChildReopened:
+		return true, d.childReopened(now)
+	case EventParentReopened:
+		return true, d.parentReopened(now)
 	case EventChildNotified:
 		return true, d.childNotified(now)
 	}
@@ -183,12 +203,13 @@ func (d *decider) childEnded(now time.Time) error {
 		return fmt.Errorf("%w: %s", ErrNotRelated, EventChildEnded)
 	}
 	ch := d.c.Child(end.Case)
-	if !ch.Open() {
+	isRecallUndone := end.Event != "" && !d.c.Ended() && !ch.IsDropped // the child is about to be reopened
+	if !ch.Open() || isRecallUndone || d.cmd.Sender.isBefore(ch.heard) {
 		return nil
 	}
 	e := d.draft(now, ChildEnded)
 	e.Event = EventChildEnded
-	e.Child = FamilyEvent{ID: ch.ID, State: end.State, Outcome: end.Outcome, EndedAt: end.At}
+	e.Child = FamilyEvent{ID: ch.ID, State: end.State, Outcome: end.Outcome, EndedAt: end.At, Event: end.Event, Seq: d.cmd.Sender.Seq}
 	e.Data = appendRenamed(e.Data, end.Data, returnedFields(d.m, ch))
 	if err := d.moveUntilDates(e); err != nil {
 		return err
@@ -210,6 +231,9 @@ func appendRenamed(list, values []Datum, pairs []procedure.Pair) []Datum {
 
 // returnedFields returns the fields that the procedure copies back from a child.
 func returnedFields(m *procedure.Machine, ch *Child) []procedure.Pair {
+	if ch.IsDropped {
+		return nil
+	}
 	return declaration(m, ch).Returns
 }
 
@@ -231,12 +255,12 @@ func (d *decider) parentEnded(now time.Time) error {
 	if d.c.Parent.Case == "" {
 		return fmt.Errorf("%w: %s", ErrNotRelated, EventParentEnded)
 	}
-	if d.c.Ended() || d.c.Notified {
+	if d.c.Ended() || d.c.Notified || d.cmd.Sender.isBefore(d.c.fold.parentHeard) {
 		return nil
 	}
 	e := d.draft(now, Notified)
 	e.Event = EventParentEnded
-	e.Child.ID = d.c.Parent.Case
+	e.Child = FamilyEvent{ID: d.c.Parent.Case, Seq: d.cmd.Sender.Seq}
 	for _, mv := range d.m.State(d.c.State).Moves {
 		if slices.Contains(mv.By, procedure.ByParent) {
 			e.Child.Event = mv.Event

@@ -101,6 +101,8 @@ type Command struct {
 	End    *ChildEnd
 	Reply  *NoticeReply
 	Passed *PassedCorrection
+	// Sender is set for the news that a relative has ended or was reopened.
+	Sender Sender
 
 	// Migration makes the command a migration.
 	Migration *MigrationRequest
@@ -153,7 +155,17 @@ type ChildEnd struct {
 	Outcome procedure.Outcome
 	At      time.Time
 	Data    []Datum // all of the child's values, under the child's field names
+	Event   string  // the child's last move if its parent's end called for it, else ""
 }
+
+// Sender names the entry of a relative that a delivery reports. News may arrive twice and out of order, so
+// a case ignores what is older than the last that it has recorded.
+type Sender struct {
+	Case string
+	Seq  int64 // 0 if it is not known
+}
+
+func (s Sender) isBefore(heard int64) bool { return 0 < s.Seq && s.Seq <= heard }
 
 // NoticeReply is a child's reaction to its parent's end. Event is the move it took, or
 // "" if it continues on its own.
@@ -174,8 +186,12 @@ func CommandOf(m *procedure.Machine, c *Case, e *Entry) *Command {
 	switch e.Kind {
 	case ChildEnded:
 		return childEndedCommand(m, c, e)
-	case Notified:
+	case Notified, ChildReopened:
 		return notifiedCommand(e)
+	case Reopened:
+		if e.Actor == Parent {
+			return notifiedCommand(e)
+		}
 	case Migrated:
 		x := cmp.Or(e.Migration, &Migration{})
 		return &Command{
@@ -226,8 +242,8 @@ func CommandOf(m *procedure.Machine, c *Case, e *Entry) *Command {
 
 // childEndedCommand rebuilds the delivery behind a ChildEnded entry.
 func childEndedCommand(m *procedure.Machine, c *Case, e *Entry) *Command {
-	end := &ChildEnd{Case: e.Child.ID, State: e.Child.State, Outcome: e.Child.Outcome, At: e.Child.EndedAt, Data: asInChild(m, c, e)}
-	return &Command{Event: EventChildEnded, End: end}
+	end := &ChildEnd{Case: e.Child.ID, State: e.Child.State, Outcome: e.Child.Outcome, At: e.Child.EndedAt, Data: asInChild(m, c, e), Event: e.Child.Event}
+	return &Command{Event: EventChildEnded, End: end, Sender: Sender{e.Child.ID, e.Child.Seq}}
 }
 
 // passedCommand rebuilds the delivery behind a correction that a relative passed on.
@@ -253,11 +269,10 @@ func asInChild(m *procedure.Machine, c *Case, e *Entry) (data []Datum) {
 	return data
 }
 
-// notifiedCommand rebuilds the delivery behind a Notified entry, in a child or in its
-// parent.
+// notifiedCommand rebuilds the delivery of any other news from a parent or a child.
 func notifiedCommand(e *Entry) *Command {
-	if e.Event == EventParentEnded {
-		return &Command{Event: EventParentEnded}
+	if e.Event == EventParentEnded || e.Event == EventParentReopened || e.Event == EventChildReopened {
+		return &Command{Event: e.Event, Sender: Sender{e.Child.ID, e.Child.Seq}}
 	}
 	return &Command{Event: EventChildNotified, Reply: &NoticeReply{Case: e.Child.ID, Event: e.Child.Event}}
 }

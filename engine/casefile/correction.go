@@ -41,7 +41,7 @@ type Correction struct {
 	// Request is the sequence number of the request, or 0 if none was needed.
 	Request int64
 	// By and For are who asked, as in Entry.Actor and Entry.For. For a correction that a relative
-	// passed on, Entry.Child names that case and its entry.
+	// passed on or caused, Entry.Child names that case.
 	By, For string
 	// Alone means that a head had to confirm, but the one who asked has no head above them.
 	Alone bool
@@ -61,6 +61,9 @@ type PendingCorrection struct {
 	At        time.Time // of the request
 	Data      []Datum
 	Documents []Document
+	// Child is the id of the child whose reopening made the engine ask, or "". The case would then
+	// return to the visit in which it learned of that child's ending.
+	Child string
 }
 
 // answer returns the Correction for the entry that answers the request. Its version is chosen anew.
@@ -283,6 +286,7 @@ func (d *decider) takeCorrection(e *Entry) error {
 			return err
 		}
 		e.Kind, e.Correction = CorrectionDeclined, d.c.Pending.answer()
+		e.Child.ID = d.c.Pending.Child
 		if e.Correction.Event == EventReceivedEarlier {
 			return d.declineReceipt(e)
 		}
@@ -309,6 +313,9 @@ func (d *decider) draftCorrection(e *Entry) error {
 		e.Kind, e.Correction = ruleOf(p.Event).kind, p.answer()
 		e.Data, e.Documents = append(e.Data, p.Data...), append(e.Documents, p.Documents...)
 		e.Correction.Alone = p.isBy(e.Actor)
+		if e.Child.ID = p.Child; p.Child != "" {
+			return nil
+		}
 		return d.checkAdmits(p.Event)
 	}
 	rule := ruleOf(d.cmd.Event)
@@ -395,7 +402,7 @@ func (d *decider) previewCorrection(e *Entry) (*Preview, error) {
 	t := d.fork()
 	trial := t.draft(e.At, e.Kind)
 	t.stampCommand(trial, e.For)
-	trial.Correction, trial.Reason = new(*e.Correction), e.Reason
+	trial.Correction, trial.Reason, trial.Child = new(*e.Correction), e.Reason, e.Child
 	trial.Data, trial.Documents = slices.Clone(e.Data), slices.Clone(e.Documents)
 	tried := trial.Correction
 	if err := rule.take(t, trial); err != nil {
@@ -445,8 +452,11 @@ func (d *decider) addCorrectionForm(o *Option, refused error, now time.Time) err
 func (c *Case) applyPending(e *Entry) {
 	switch {
 	case e.Kind == CorrectionRequested:
-		c.Pending = &PendingCorrection{Correction: *e.Correction, At: e.At, Data: slices.Clone(e.Data), Documents: slices.Clone(e.Documents)}
+		c.Pending = &PendingCorrection{Correction: *e.Correction, At: e.At, Data: slices.Clone(e.Data), Documents: slices.Clone(e.Documents), Child: e.Child.ID}
 	case e.Correction.Request > 0:
+		if ch := c.Child(c.Pending.Child); ch != nil {
+			ch.doubted = 0
+		}
 		c.Pending = nil
 	}
 	c.fold.minExpect = e.Seq
@@ -459,7 +469,7 @@ func checkCorrectionEntry(c *Case, e *Entry) string {
 		return "a correction, and only a correction, must say what it corrects"
 	case e.Correction == nil:
 	case e.Kind == CorrectionRequested:
-		if c.Pending != nil || e.Correction.Request != e.Seq || ruleOf(e.Correction.Event).take == nil {
+		if c.Pending != nil || e.Correction.Request != e.Seq || ruleOf(e.Correction.Event).take == nil || e.Child.ID != "" && c.Child(e.Child.ID) == nil {
 			return "requests a correction that is unknown, or while another is pending"
 		}
 	case e.Correction.Request > 0 && (c.Pending == nil || c.Pending.Request != e.Correction.Request):

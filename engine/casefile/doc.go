@@ -61,6 +61,16 @@
 // and the correction is checked again then. No correction lifts an overdue or sets off an
 // automatic move, and none can be taken back.
 //
+// A reopening reaches the relatives of a case, each in a decision of its own.
+//
+//   - The parent of a reopened child records that, takes back the values that the child returned, and
+//     waits for it again.
+//   - A parent that has moved or ended since never returns by itself. The engine asks its head, who has ten
+//     working days to confirm. Then the case returns to the visit in which the child had ended, and its clocks
+//     count as if it had never left. Later moves and what they issued are cancelled, and the children that they
+//     requested are recalled. The time that each holder had the case, and a step that was late, stay on record.
+//   - Reopening a parent reopens the children that its ending closed, with the dues that they had.
+//
 // # Migration
 //
 // A case keeps the version that it was opened under, unless an administrator moves it off a faulty
@@ -92,5 +102,5 @@ package casefile
 //
 // Edition 1 is that of motcua 0.1.0.
 // In edition 2 the journal of a confidential case names its readers, and a substitute must be one of them.
-// An earlier receipt may also migrate a case.
+// An earlier receipt may also migrate a case, and a case may be reopened whatever its relatives were told.
 const RulesEdition = 2

@@ -89,6 +89,7 @@ func (c *codec) entry(prev *[32]byte, e *Entry) {
 	for i := 0; each(c, 25, &e.Notices, i); i++ {
 		str(c, 1, &e.Notices[i].ID)
 		str(c, 2, &e.Notices[i].District)
+		c.boolean(3, &e.Notices[i].Reopens)
 		c.end()
 	}
 	for i := 0; each(c, 26, &e.TimerChanges, i); i++ {
@@ -110,6 +111,7 @@ func (c *codec) entry(prev *[32]byte, e *Entry) {
 		c.instant(4, &a.EndedAt)
 		str(c, 5, &a.Event)
 		num(c, 6, &a.Seq)
+		c.boolean(7, &a.WasActedOn)
 		c.endOptional()
 	}
 	c.nums(32, &e.Cites)
@@ -188,6 +190,7 @@ func (c *codec) pending(at **PendingCorrection) {
 	c.instant(2, &p.At)
 	c.data(3, &p.Data)
 	c.documents(4, &p.Documents)
+	str(c, 5, &p.Child)
 }
 
 func (c *codec) opening(at **Opening) {
@@ -521,6 +524,12 @@ func (c *codec) child(x *Child) {
 	c.boolean(11, &x.Replied)
 	num(c, 12, &x.requested)
 	num(c, 13, &x.corrected)
+	c.boolean(14, &x.IsDropped)
+	num(c, 15, &x.heard)
+	c.boolean(16, &x.isRecalled)
+	c.boolean(17, &x.wasReopened)
+	num(c, 18, &x.doubted)
+	c.data(19, &x.replaced)
 }
 
 func (c *codec) foldState(m *foldState) {
@@ -596,6 +605,7 @@ func (c *codec) foldState(m *foldState) {
 	}
 	strs(c, 20, &m.excluded)
 	num(c, 21, &m.parentCorrected)
+	num(c, 22, &m.parentHeard)
 	for i := 0; each(c, 30, &m.grants, i); i++ {
 		c.namedReader(&m.grants[i].Reader)
 		c.instant(4, &m.grants[i].since)

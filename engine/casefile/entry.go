@@ -52,7 +52,7 @@ type Entry struct {
 	Effective     time.Time
 	Wait          procedure.WaitsFor // whom the state To waits for
 	ChildRequests []ChildRequest     // children to open
-	Notices       []ChildNotice      // children to notify that the case ended
+	Notices       []ChildNotice      // children to notify that the case ended or was reopened
 	TimerChanges  []TimerChange
 	Handover      Handover
 	NoTakeBack    bool // as in procedure.Move
@@ -60,10 +60,11 @@ type Entry struct {
 	Opening    *Opening      // for Opened only
 	Suspension Suspension    // for Suspended and Recomputed; for Resumed, the suspension that ended
 	Deadline   DeadlineEvent // for Expired, Warned, TargetMissed, Lifted and automatic moves
-	Child      FamilyEvent   // for ChildEnded and Notified; only the ID for a move triggered by any child
+	Child      FamilyEvent   // for news of a relative, and a correction that it causes; only the ID for a move that a child triggers
 	// Cites holds the sequence numbers of the returns that a RefusedByPolicy counts.
 	Cites []int64
-	// TakesBack is the sequence number of the move that a TakenBack or a Reopened undoes.
+	// TakesBack is the sequence number of the move that a TakenBack or a Reopened undoes. A Reopened
+	// cancels every later move too.
 	TakesBack int64
 	// Questions are the findings that an Answered entry answers, at least one.
 	Questions []Question
@@ -225,10 +226,13 @@ type FamilyEvent struct {
 	Outcome procedure.Outcome
 	EndedAt time.Time
 	// Event is set for Notified. It is the move that the child takes, at once or when it
-	// resumes, or "" if the child continues on its own.
+	// resumes, or "" if the child continues on its own. For ChildEnded it is set if that move ended it.
 	Event string
-	// Seq is set for Corrected. It is the relative's entry that made the correction.
+	// Seq is the relative's entry that ended, reopened or corrected it. Rules edition 1 sets it only for
+	// Corrected.
 	Seq int64
+	// WasActedOn is set for ChildReopened if the parent has moved or ended since, and may still return.
+	WasActedOn bool
 }
 
 // Kind tells what an entry records. Only [Opened], [Moved] and [Observed] enter a state.
@@ -266,7 +270,9 @@ const (
 	HandedBack Kind = "handed_back"
 	// ChildEnded records how a child case ended, at the instant the news was delivered.
 	ChildEnded Kind = "child_ended"
-	// Notified records in a child that its parent has ended. In the parent it records which
+	// ChildReopened records that the ending of a child case was undone. The parent waits for it again.
+	ChildReopened Kind = "child_reopened"
+	// Notified records in a child that its parent has ended or was reopened. In the parent it records which
 	// move the child then took, if any.
 	Notified Kind = "told"
 	// NotTaken uses up an automatic move that fell due but could not be taken. See
@@ -321,7 +327,7 @@ const (
 	Corrected Kind = "corrected"
 	// Voided ends, as cancelled, a case that should never have been opened. It enters no state.
 	Voided Kind = "voided"
-	// Reopened restores a case to what it was before its ending.
+	// Reopened restores a case to what it was before its ending, or before it acted on a child's false ending.
 	Reopened Kind = "reopened"
 	// ReceivedEarlier counts the clocks that reception started from the stated instant.
 	ReceivedEarlier Kind = "received_earlier"
@@ -338,7 +344,7 @@ var kinds = [...]Kind{
 	Reminded, Asked, Explained, AnswerAccepted, AnswerReturned, Admitted, Excluded,
 	Suspended, Resumed, Supplied, HandedBack, ChildEnded, Notified, NotTaken, Warned, Expired,
 	TargetMissed, Lifted, RefusedByPolicy, Recomputed, Reorganised, Erased, Answered, TakenBack, Observed,
-	CorrectionRequested, CorrectionDeclined, Corrected, Voided, Reopened, ReceivedEarlier, Migrated,
+	CorrectionRequested, CorrectionDeclined, Corrected, Voided, Reopened, ReceivedEarlier, Migrated, ChildReopened,
 }
 
 // ChangesState reports whether entries of this kind enter a state.

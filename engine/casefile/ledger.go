@@ -31,7 +31,7 @@ type Share struct {
 	Unit    string
 	Role    string
 	Officer string
-	Wait    string // procedure.WaitsFor, or WaitSuspended
+	Wait    string // procedure.WaitsFor, WaitSuspended or WaitParent
 	Work    time.Duration
 	Elapsed time.Duration
 }

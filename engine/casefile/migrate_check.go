@@ -16,7 +16,7 @@ func (d *decider) obstacle(to *procedure.Machine) i18n.Text {
 		return textOtherReaders
 	case c.Suspended():
 		return textIsSuspended
-	case slices.ContainsFunc(c.Children, func(ch Child) bool { return ch.Open() }):
+	case slices.ContainsFunc(c.Children, func(ch Child) bool { return ch.Open() && !ch.IsDropped }):
 		return textOpenChild
 	case c.Pending != nil:
 		return textAwaitsHead

@@ -362,7 +362,7 @@ func (f *facts) Count(event string) int64 { return countOf(f.c.EventCounts, even
 // open.
 func (f *facts) Child(name string) (string, procedure.Outcome) {
 	for i := len(f.c.Children) - 1; i >= 0; i-- {
-		if ch := &f.c.Children[i]; ch.Name == name {
+		if ch := &f.c.Children[i]; ch.Name == name && !ch.IsDropped {
 			return ch.EndState, ch.Outcome
 		}
 	}
@@ -374,7 +374,9 @@ func (f *facts) Child(name string) (string, procedure.Outcome) {
 func (f *facts) Outcomes() []procedure.Outcome {
 	var latest []Child
 	for i := range f.c.Children {
-		latest = upsert(latest, f.c.Children[i].Name, f.c.Children[i], func(c *Child) string { return c.Name })
+		if ch := &f.c.Children[i]; !ch.IsDropped {
+			latest = upsert(latest, ch.Name, *ch, func(c *Child) string { return c.Name })
+		}
 	}
 	outcomes := make([]procedure.Outcome, 0, len(latest))
 	for i := range latest {

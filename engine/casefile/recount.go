@@ -89,7 +89,7 @@ func (r *recounter) step(e *Entry) error {
 		run.overdues = append(run.overdues, e.Seq)
 	case e.Kind == Lifted:
 		r.forget(func(seq int64) bool { return seq == e.Deadline.Lifts })
-	case e.Kind == TakenBack:
+	case e.Kind == TakenBack, e.Kind == Reopened:
 		r.forget(func(seq int64) bool { return seq >= e.TakesBack })
 	}
 	if err := Apply(r.c, e); err != nil {

@@ -19,23 +19,26 @@ type ending struct {
 	actor string
 }
 
+// EndingSeq returns the sequence number of the move that ended the case. It returns 0 if the case is open,
+// was voided or ended at its opening.
+func (c *Case) EndingSeq() int64 { return c.fold.ending.seq }
+
 // ReopenUntil returns the last instant at which an ended case may be reopened. cal is the calendar
 // that the case is counted under. It returns zero if the case can never be reopened.
 func (c *Case) ReopenUntil(cal *calendar.Calendar) time.Time {
-	if !c.isReopenable() {
+	if c.fold.ending.seq == 0 {
 		return time.Time{}
 	}
-	until, _, err := cal.Due(reopenWithin, c.Visit.Stopped, nil)
+	return reopenUntil(cal, c.Visit.Stopped)
+}
+
+// reopenUntil returns when reopenWithin ends, counted from an instant.
+func reopenUntil(cal *calendar.Calendar, from time.Time) time.Time {
+	until, _, err := cal.Due(reopenWithin, from, nil)
 	if err != nil { // the calendar ends sooner
 		return cal.Midnight(cal.Data().To + 1)
 	}
 	return until
-}
-
-// isReopenable reports whether a move ended the case, and no other case was told of that.
-func (c *Case) isReopenable() bool {
-	seq := c.fold.ending.seq
-	return seq > 0 && c.Parent.Case == "" && !slices.ContainsFunc(c.Children, func(ch Child) bool { return ch.Open() || ch.EndedSeq > seq })
 }
 
 // beforeEnding returns the case as it was before its ending, or nil if it needs its journal for that.
@@ -46,14 +49,22 @@ func (c *Case) beforeEnding() *Case {
 	return nil
 }
 
+// snapshotFor returns the case that a Reopened entry restores, or nil if it needs its journal for that.
+func (c *Case) snapshotFor(e *Entry) *Case {
+	if ch := c.Child(e.Child.ID); ch != nil {
+		return ch.wait
+	}
+	return c.beforeEnding()
+}
+
 func checkReopen(c *Case) i18n.Text {
 	switch {
 	case !c.Ended():
 		return textNotEnded
 	case c.fold.ending.seq == 0:
 		return textNothingToRestore
-	case !c.isReopenable():
-		return textEndingWasTold
+	case c.fold.ending.actor == Parent:
+		return textReopenParent
 	}
 	return i18n.Text{}
 }
@@ -92,6 +103,9 @@ func (d *decider) mayReopen(officer string) bool {
 // wait, and with which papers. It may refuse after it has emitted, which the trial
 // that precedes every correction finds out.
 func (d *decider) reopen(e *Entry) error {
+	if e.Child.ID != "" {
+		return d.returnToWait(e)
+	}
 	now, stated, before := e.At, e.Correction.Stated, d.c.beforeEnding()
 	switch until := d.c.ReopenUntil(d.cal); {
 	case now.After(until):
@@ -104,25 +118,32 @@ func (d *decider) reopen(e *Entry) error {
 	if err := d.checkSupply(e, before); err != nil {
 		return err
 	}
-	e.TakesBack = d.c.fold.ending.seq
-	e.To, e.Wait, e.Holder, e.Gap = before.State, before.Wait, d.withUnitDetails(before.Holder), d.gapSinceEnding(before, now)
-	if d.isShutOut(e.Holder.Officer) {
-		e.Holder.Officer = ""
-	}
-	if err := d.emit(e); err != nil {
+	e.Gap = d.gapSinceEnding(before, now)
+	hasNews := d.c.hasNewsOfChildren(before)
+	if err := d.restore(e, before); err != nil {
 		return err
-	}
-	if d.calendars != nil {
-		if _, err := d.applyRegisterChange(now); err != nil {
-			return err
-		}
 	}
 	if !stated.IsZero() {
 		if err := d.endWaitAt(stated); err != nil {
 			return err
 		}
 	}
-	return d.settleWithoutMove(now)
+	return d.settleWithoutMove(now, hasNews)
+}
+
+// restore completes and emits the draft that restores a snapshot, and applies the current register to it.
+func (d *decider) restore(e *Entry, before *Case) error {
+	e.TakesBack = before.Seq + 1
+	e.To, e.Wait, e.Holder = before.State, before.Wait, d.withUnitDetails(before.Holder)
+	if d.isShutOut(e.Holder.Officer) {
+		e.Holder.Officer = ""
+	}
+	d.notifyOfReopening(e, before)
+	if err := d.emit(e); err != nil || d.calendars == nil {
+		return err
+	}
+	_, err := d.applyRegisterChange(e.At)
+	return err
 }
 
 // gapSinceEnding returns the time since the ending. It is charged to the officer who ended the case
@@ -202,8 +223,8 @@ func (d *decider) endWaitAt(stated time.Time) error {
 }
 
 // settleWithoutMove settles after a reopening, and refuses it if a time limit makes
-// the engine move the case at once.
-func (d *decider) settleWithoutMove(now time.Time) error {
+// the engine move the case at once. The end of a child may move it if hasNews is set.
+func (d *decider) settleWithoutMove(now time.Time, hasNews bool) error {
 	n, isWaiting := len(d.out.Entries), awaitsApplicant(d.m, d.c)
 	state := d.m.State(d.c.State)
 	if err := d.settle(now); err != nil {
@@ -217,6 +238,8 @@ func (d *decider) settleWithoutMove(now time.Time) error {
 		switch mv := state.Move(e.Event); {
 		case mv == nil || mv.After.Kind == procedure.TriggerSupplied:
 			return nil // the case went on as the applicant's papers demand
+		case hasNews && (mv.After.Kind == procedure.TriggerAnyChild || mv.After.Kind == procedure.TriggerAllChildren):
+			return nil
 		case isWaiting && d.c.Ended():
 			return d.refuse(CodeNeeds, textWaitRanOut, StatedName)
 		default:
@@ -229,33 +252,53 @@ func (d *decider) settleWithoutMove(now time.Time) error {
 // correctBeforeEnding makes the correction of an ended case outlast a reopening. What the ending
 // itself brought is dropped with it.
 func (c *Case) correctBeforeEnding(e *Entry) {
-	before := c.beforeEnding()
-	if before == nil {
-		return
+	if before := c.beforeEnding(); before != nil {
+		before.replaceKnown(e)
 	}
+}
+
+// replaceKnown takes from an entry the values and documents that the case has.
+func (c *Case) replaceKnown(e *Entry) {
 	for _, is := range e.Data {
-		if was := findDatum(before.Data, is.Name); was != nil {
+		if was := findDatum(c.Data, is.Name); was != nil {
 			*was = is
 		}
 	}
 	for _, is := range e.Documents {
-		if was := findDocument(before.Documents, is.Name); was != nil {
+		if was := findDocument(c.Documents, is.Name); was != nil {
 			*was = is
 		}
 	}
 }
 
-// applyReopening restores the case to before its ending. What was done to supervise it since stays.
+// applyReopening restores the case to before its ending, or to where it waited for a child. What was done
+// to supervise it since stays, and so does what it has learned of its relatives.
 func (c *Case) applyReopening(e *Entry) {
-	before := c.beforeEnding().Clone() // cloned, because the snapshot is part of c
+	before := c.snapshotFor(e).Clone() // cloned, because the snapshot is part of c
+	isReturn := c.Child(e.Child.ID) != nil
+	hasNews := isReturn || c.hasNewsOfChildren(before)
+	if isReturn {
+		before.Visits, before.Items = c.Visits, c.Items // the ids of children and the names of items derive from them
+	}
+	c.passChildrenTo(before)
+	for _, post := range slices.Concat(c.fold.formerUnits, c.fold.lastUnits) {
+		if !slices.Contains(before.fold.lastUnits, post) && !slices.Contains(before.fold.formerUnits, post) {
+			before.fold.formerUnits = append(before.fold.formerUnits, post)
+		}
+	}
+	before.fold.parentCorrected, before.fold.parentHeard = c.fold.parentCorrected, c.fold.parentHeard
+	if e.Child.ID != "" && e.Child.ID == c.Parent.Case {
+		before.applyFamilyEvent(e)
+	}
 	before.Prompts, before.fold.answers = slices.Clone(c.Prompts), slices.Clone(c.fold.answers)
 	before.fold.excluded, before.fold.grants, before.fold.namesReaders = slices.Clone(c.fold.excluded), slices.Clone(c.fold.grants), c.fold.namesReaders
 	c.copyFrom(before)
 	c.applyData(e)
 	c.Holder, c.Pending, c.Seq, c.At = e.Holder, nil, e.Seq, e.At
 	// What fell due in the gap takes effect at its own instant, but nothing precedes a stated supply.
+	// Nor does anybody get the case from a time at which they could not have had it.
 	c.fold.minExpect, c.fold.notBefore = e.Seq, calendar.Later(c.fold.notBefore, e.Gap.From)
-	if !e.Correction.Stated.IsZero() {
+	if hasNews || !e.Correction.Stated.IsZero() {
 		c.fold.notBefore = e.At
 	}
 }
@@ -266,8 +309,6 @@ var (
 	textNotEnded         = i18n.T("hồ sơ chưa kết thúc nên không có gì để mở lại", "the case has not ended, so there is nothing to reopen")
 	textNothingToRestore = i18n.T("hồ sơ đã bị hủy hoặc kết thúc ngay khi tiếp nhận nên không mở lại được"+openAnew.VI,
 		"the case was voided or ended at its reception, so it cannot be reopened"+openAnew.EN)
-	textEndingWasTold = i18n.T("việc kết thúc đã được báo cho hồ sơ mẹ hoặc hồ sơ thành phần nên không mở lại được"+openAnew.VI,
-		"a parent or child case was told of the ending, so the case cannot be reopened"+openAnew.EN)
 	textFollowed = i18n.T("đã có hồ sơ khác tiếp nối hồ sơ này; hãy ghi thời điểm nhận sớm hơn cho hồ sơ đó",
 		"another case follows this one; state the earlier receipt in that case")
 	textWaitRanOut = i18n.T("thời gian chờ đã hết; hãy ghi thời điểm người nộp đã đến trong thời gian chờ, kèm các giấy tờ được yêu cầu",

@@ -18,6 +18,11 @@ const maxSettled = 100_000
 // next one.
 func (d *decider) settle(now time.Time) error {
 	for range maxSettled {
+		if ch := d.c.doubtedChild(); ch != nil {
+			if err := d.askToReturn(ch); err != nil {
+				return err
+			}
+		}
 		d.setFacts(nil, "", d.c.At)
 		next, err := d.nextAlarm(true)
 		if err != nil {
@@ -368,7 +373,7 @@ func (d *decider) offerMoveAlarms(first *alarm, state *procedure.State) error {
 		case procedure.TriggerAnyChild:
 			a.at, a.child = d.nextEndedChild(mv.Event)
 		case procedure.TriggerAllChildren:
-			a.at = d.allChildrenEndedAt(mv.Event)
+			a.at, a.child = d.allChildrenEndedAt(mv.Event)
 		case procedure.TriggerSupplied:
 			if d.c.Supplied && !d.isUsed(mv.Event, "", time.Time{}) {
 				a.at = d.c.fold.notBefore
@@ -404,7 +409,7 @@ func (d *decider) isUsed(event, child string, due time.Time) bool {
 func (d *decider) nextEndedChild(event string) (time.Time, *Child) {
 	for i := range d.c.Children {
 		ch := &d.c.Children[i]
-		if ch.EndedSeq > d.c.fold.visitSeq && !d.isUsed(event, ch.ID, time.Time{}) {
+		if ch.EndedSeq > d.c.fold.visitSeq && !ch.IsDropped && !d.isUsed(event, ch.ID, time.Time{}) {
 			return ch.EndedAt, ch
 		}
 	}
@@ -412,20 +417,26 @@ func (d *decider) nextEndedChild(event string) (time.Time, *Child) {
 }
 
 // allChildrenEndedAt returns when the last child ended. It returns zero if a child is
-// open or the move is used up.
-func (d *decider) allChildrenEndedAt(event string) time.Time {
-	last := d.c.fold.notBefore
+// open or the move is used up. If reopened children have ended again, the move is used up for
+// the last of them, which is returned too.
+func (d *decider) allChildrenEndedAt(event string) (last time.Time, again *Child) {
+	last, id := d.c.fold.notBefore, ""
 	for i := range d.c.Children {
 		ch := &d.c.Children[i]
-		if ch.Open() {
-			return time.Time{}
+		if ch.IsDropped {
+			continue
 		}
-		last = calendar.Later(last, ch.EndedAt)
+		if ch.Open() {
+			return time.Time{}, nil
+		}
+		if last = calendar.Later(last, ch.EndedAt); ch.wasReopened && (again == nil || ch.EndedSeq > again.EndedSeq) {
+			again, id = ch, ch.ID
+		}
 	}
-	if d.isUsed(event, "", time.Time{}) {
-		return time.Time{}
+	if d.isUsed(event, id, time.Time{}) {
+		return time.Time{}, nil
 	}
-	return last
+	return last, again
 }
 
 // afterExpiry returns the instant 1 microsecond after the due that triggers the move,

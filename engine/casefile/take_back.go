@@ -41,6 +41,9 @@ func (c *Case) recordLastMove(e *Entry) {
 	before := c.fold.lastMove.before
 	c.fold.lastMove = lastMove{} // so that the snapshot has no last move of its own
 	before = before.snapshot(nil)
+	if e.Kind == Moved {
+		c.rememberWait()
+	}
 	isPersonsMove := e.isMove() && isPerson(e.Actor) && e.Actor != Program
 	if isPersonsMove && !e.isBinding() || e.Kind == Moved && e.Outcome != "" {
 		before = before.snapshot(c)
@@ -161,13 +164,13 @@ func (d *decider) takeBack(e *Entry) error {
 }
 
 // WithoutTakenBack returns a journal without its TakenBack entries, the moves they undo
-// and the entries in between, and without the endings that were reopened. The result has gaps
+// and the entries in between, and without the moves and expiries that a reopening cancelled. The result has gaps
 // in its sequence numbers.
 func WithoutTakenBack(entries []Entry) []Entry {
 	var kept []Entry
 	for _, e := range entries {
 		if e.Kind == Reopened {
-			kept = slices.DeleteFunc(kept, func(x Entry) bool { return x.Seq == e.TakesBack })
+			kept = slices.DeleteFunc(kept, func(x Entry) bool { return x.Seq >= e.TakesBack && (x.isMove() || x.Kind == Expired) })
 		}
 		if e.Kind != TakenBack {
 			kept = append(kept, e)

@@ -194,7 +194,7 @@ func (r *runner) describe(e *casefile.Entry) string {
 		word("= %s", e.Outcome)
 	}
 	r.describeDeadline(word, e)
-	if e.Child.ID != "" {
+	if e.Kind == casefile.ChildEnded || e.Kind == casefile.Notified && e.Event != casefile.EventParentReopened {
 		word("child %s", r.formatChildEvent(&e.Child))
 	}
 	if !e.Effective.IsZero() && !e.Effective.Equal(e.At) {

@@ -165,7 +165,7 @@ func (repeatedConsultation) find(s *search) {
 			f := Finding{Count: 1, Parties: []Party{holder(Held, e), {Part: Received, Unit: o.Unit}}}
 			var last int64
 			for _, c := range s.Case.Children {
-				if c.Open() || c.EndedSeq > e.Seq || c.Name != o.Name || c.Unit != o.Unit ||
+				if c.Open() || c.IsDropped || c.EndedSeq > e.Seq || c.Name != o.Name || c.Unit != o.Unit ||
 					c.District != o.District || c.Outcome == procedure.Cancelled {
 					continue
 				}

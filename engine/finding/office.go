@@ -167,10 +167,10 @@ func (w *window) add(s *officeScan, suspect bool, size int) {
 	*w = append(*w, windowCase{s.citation(), s.now, suspect})
 }
 
-// dropReopened removes the ending that the scan's current entry undoes, if it is a reopening.
+// dropReopened removes the moves that the scan's current entry undoes, if it is a reopening.
 func (w *window) dropReopened(s *officeScan) {
 	if e := s.entry; e.Kind == casefile.Reopened {
-		*w = slices.DeleteFunc(*w, func(c windowCase) bool { return c.Citation == Citation{s.history.Case.ID, e.TakesBack} })
+		*w = slices.DeleteFunc(*w, func(c windowCase) bool { return c.Case == s.history.Case.ID && c.Seq >= e.TakesBack })
 	}
 }
 

@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -25,6 +26,9 @@ func (d overdue) find(s *search) {
 		if !e.IsOverdue() || d.step != (e.Deadline.Timer == procedure.VisitClock) || d.step && s.isVacant(&e.Before.Holder, e.Deadline.Due) {
 			continue
 		}
+		if s.wasClosedByParent(e) {
+			continue
+		}
 		f := Finding{From: e.Deadline.Due, To: e.Deadline.Due, Timer: e.Deadline.Timer}
 		if d.step {
 			f.Parties = []Party{s.stepHolder(e)}
@@ -36,6 +40,14 @@ func (d overdue) find(s *search) {
 		}
 		s.report(e, f)
 	}
+}
+
+// wasClosedByParent reports whether the limit that e records as overdue ran out while the case was closed
+// because its parent had ended by mistake. That mistake is reported in the parent.
+func (s *search) wasClosedByParent(e *history.Entry) bool {
+	return slices.ContainsFunc(s.Entries[:e.Seq-1], func(x history.Entry) bool {
+		return x.Gap.Wait == casefile.WaitParent && !e.Deadline.Due.Before(x.Gap.From) && e.Deadline.Due.Before(x.Gap.To)
+	})
 }
 
 // stepHolder returns the party answerable for the step that e records as overdue. That is whoever
@@ -66,7 +78,7 @@ func (s *search) overdueSteps(since, until time.Time) (steps []*history.Entry) {
 // stepEnd returns when the case left the step of an entry, but no later than until.
 func (s *search) stepEnd(e *history.Entry, until time.Time) time.Time {
 	for i := e.Seq; i < int64(len(s.Entries)); i++ {
-		if x := &s.Entries[i]; x.Kind.ChangesState() && x.EffectiveAt().Before(until) {
+		if x := &s.Entries[i]; (x.Kind.ChangesState() || x.IsReturnToWait()) && x.EffectiveAt().Before(until) {
 			return x.EffectiveAt()
 		}
 	}

@@ -111,6 +111,8 @@ func (f *caseCount) add(e *history.Entry) {
 		f.lateUnit = unitKey{f.district, e.Holder.Unit}
 		if due := e.Deadline.Due; f.gap.Wait == "" && !due.Before(f.gap.From) && due.Before(f.gap.To) {
 			f.lateUnit.unit = f.gap.Holder.Unit
+		} else if f.gap.Wait == casefile.WaitParent && !due.Before(f.gap.From) && due.Before(f.gap.To) {
+			f.lateUnit = unitKey{}
 		}
 	} else if e.IsOverdue() {
 		f.overdue = append(f.overdue, e.Deadline.Timer)
@@ -121,7 +123,7 @@ func (f *caseCount) add(e *history.Entry) {
 	if e.RequestsSupplement() {
 		f.requests++
 	}
-	if e.Kind.ChangesState() {
+	if e.Kind.ChangesState() || e.IsReturnToWait() {
 		f.lateUnit = unitKey{}
 	}
 }
@@ -172,12 +174,12 @@ func (s *Sum) countStep(f *caseCount, e *history.Entry) {
 	if len(e.Items) > 0 && !e.At.Before(s.From) {
 		s.unit(unitKey{f.district, cmp.Or(c.Holder.Unit, e.Holder.Unit)}).Items += len(e.Items)
 	}
-	if !moved && e.Holder.Unit == c.Holder.Unit && e.Kind != casefile.Suspended && e.Kind != casefile.Resumed && !e.ChangesTurn() {
+	if !moved && e.Holder.Unit == c.Holder.Unit && !e.IsReturnToWait() && e.Kind != casefile.Suspended && e.Kind != casefile.Resumed && !e.ChangesTurn() {
 		return
 	}
 	at := e.EffectiveAt()
 	s.endSpan(f, c, at)
-	if e.Kind == casefile.Voided && f.lateUnit.unit != "" && !at.Before(s.From) { // a late step stays late
+	if (e.Kind == casefile.Voided || e.IsReturnToWait()) && f.lateUnit.unit != "" && !at.Before(s.From) { // a late step stays late
 		s.unit(f.lateUnit).Late++
 	}
 	if f.since = at; !moved || !isWorkState(c) || at.Before(s.From) {

@@ -121,7 +121,7 @@ func (s *Survey) Add(id string, e *casefile.Entry) error {
 	if s.office != nil && !e.Kind.IsAnnotation() {
 		s.office.add(h)
 	}
-	if h.Case.Ended() {
+	if h.Case.Ended() && e.Actor != casefile.Parent { // a child that its parent closed is reopened whenever the parent is
 		s.ended = append(s.ended, endedCase{id, e.Seq, h.Case.ReopenUntil(h.Calendar)})
 	}
 	return nil

@@ -25,6 +25,9 @@ func (c *Case) correction(e *casefile.Entry) *view.Correction {
 		doc.AskedBy.Name = c.say("hồ sơ mẹ", "the parent case")
 		if number, _ := c.childOf(e); e.Actor != casefile.Parent {
 			doc.AskedBy.Name = c.say("hồ sơ thành phần ", "the child case ") + number
+			if x.Event == casefile.EventReopen {
+				doc.Title = c.say("Trở lại bước chờ, vì hồ sơ thành phần "+number+" được mở lại", "Return to the wait, because the child case "+number+" was reopened")
+			}
 		}
 	}
 	if x.Event != casefile.EventCorrect {
@@ -76,6 +79,10 @@ func (c *Case) correctionAction(e *casefile.Entry) string {
 	switch {
 	case e.Kind == casefile.CorrectionRequested:
 		return c.say("Đề nghị ", "Request to ") + view.Uncapitalise(what)
+	case e.Child.ID != "" && x.Request > 0 && e.Kind == casefile.CorrectionDeclined:
+		return c.say("Không chấp nhận: ", "Declined: ") + view.Uncapitalise(what)
+	case e.Child.ID != "" && x.Request > 0:
+		return c.say("Xác nhận: ", "Confirmed: ") + view.Uncapitalise(what)
 	case e.Kind == casefile.CorrectionDeclined && e.Actor == x.AskedBy.ID:
 		return c.say("Rút đề nghị: ", "Request withdrawn: ") + view.Uncapitalise(what)
 	case e.Kind == casefile.CorrectionDeclined:
@@ -138,6 +145,7 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 	switch {
 	case p.Event == casefile.EventReopen:
 		say(c.say("Hồ sơ", "Case"), c.reopening(p.After))
+		c.previewRelatives(p.After, say)
 	case p.Twin != "":
 		say(c.say("Hồ sơ", "Case"), c.say("Hủy vì trùng với hồ sơ "+p.Twin+"; không tính vào báo cáo", "Voided as a duplicate of "+p.Twin+", and counted in no rate")+
 			textIf(isOverdue, c.say(", dù đã quá hạn", ", although it is overdue")))
@@ -212,5 +220,24 @@ func (c *Case) reopening(after *casefile.Case) string {
 	if !status.Limit.IsZero() {
 		text += c.say(", hạn ", ", due ") + c.formatDue(status.Limit) + textIf(status.Limit.Before(after.At), c.say(", đã quá hạn", ", already overdue"))
 	}
+	if p := c.File.Pending; p != nil && p.Child != "" {
+		return text + c.say("; các bước và giấy tờ đã cấp từ khi rời bước chờ bị hủy", "; the moves and slips since it left the wait are cancelled")
+	}
 	return text + c.say("; thời gian từ lúc kết thúc vẫn được tính", "; the time since its ending counts")
+}
+
+// previewRelatives says what a reopening does to the parent and the children of the case.
+func (c *Case) previewRelatives(after *casefile.Case, say func(title, text string)) {
+	if c.File.Parent.Case != "" && c.File.Ended() {
+		say(c.say("Hồ sơ mẹ", "Parent case"), c.say("Chờ lại hồ sơ này; nếu đã chuyển bước thì người đứng đầu ở đó quyết định có trở lại không",
+			"It waits for this case again; if it has moved on, its head decides whether it returns"))
+	}
+	for i := range c.File.Children {
+		switch was, is := &c.File.Children[i], &after.Children[i]; {
+		case is.IsDropped && !was.IsDropped:
+			say(c.say("Hồ sơ thành phần ", "Child case ")+c.Child(i).Number, c.say("Không còn được tính; thu hồi nếu chưa kết thúc", "It no longer counts, and is recalled if it is still open"))
+		case is.Open() && !was.Open():
+			say(c.say("Hồ sơ thành phần ", "Child case ")+c.Child(i).Number, c.say("Được mở lại theo; thời hạn không đổi", "Reopened too; its time limits stay"))
+		}
+	}
 }

@@ -164,9 +164,14 @@ func (c *Case) action(e *casefile.Entry) string {
 	case casefile.ChildEnded:
 		return c.say("hồ sơ thành phần kết thúc: ", "child case ended: ") + childLabel + ", " +
 			cmp.Or(child.States[e.Child.State].In(c.Lang), view.Keyword(string(e.Child.Outcome)).In(c.Lang))
+	case casefile.ChildReopened:
+		return c.say("hồ sơ thành phần được mở lại: ", "child case reopened: ") + childLabel
 	case casefile.Notified:
-		if e.Event == casefile.EventParentEnded {
+		switch e.Event {
+		case casefile.EventParentEnded:
 			return c.say("hồ sơ mẹ đã kết thúc", "parent case ended")
+		case casefile.EventParentReopened:
+			return c.say("hồ sơ mẹ được mở lại", "parent case reopened")
 		}
 		return c.say("hồ sơ thành phần đã được báo: ", "child case notified: ") + childLabel + ", " + c.title(child.Events, e.Child.Event)
 	case casefile.NotTaken:

@@ -85,6 +85,8 @@ func (b *timelineBuilder) addEntry(e *history.Entry) {
 	}
 	if i := slices.Index(b.childIDs, e.Child.ID); i >= 0 && e.Kind == casefile.ChildEnded {
 		b.Consultations[i].To = e.At
+	} else if i >= 0 && e.Kind == casefile.ChildReopened {
+		b.Consultations[i].To = time.Time{}
 	}
 }
 

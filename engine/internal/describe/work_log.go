@@ -33,7 +33,7 @@ func (c *Case) CompletedWork(officer string, from, to time.Time) (all []view.Com
 			all = slices.DeleteFunc(all, func(p view.CompletedWork) bool { return p.Entry == e.TakesBack })
 		} else if e.Kind == casefile.Reopened {
 			receivedAt = e.At
-			all = slices.DeleteFunc(all, func(p view.CompletedWork) bool { return p.Entry == e.TakesBack })
+			all = slices.DeleteFunc(all, func(p view.CompletedWork) bool { return p.Entry >= e.TakesBack })
 		} else if e.To != "" || f.Holder.Unit != before.Unit || before.Officer != "" && f.Holder.Officer != before.Officer {
 			receivedAt = e.EffectiveAt()
 		}

@@ -70,7 +70,12 @@ func (r Route) IsReturn() bool { return r == SentBack || r == Corrected }
 // holder.
 func (e *Entry) IsArrival() bool {
 	was, is := &e.Before.Holder, &e.Holder
-	return e.Kind.ChangesState() || is.Unit != was.Unit || is.Officer != was.Officer
+	return e.Kind.ChangesState() || e.Kind == casefile.Reopened || is.Unit != was.Unit || is.Officer != was.Officer
+}
+
+// IsReturnToWait reports whether the entry takes the case back to where a child's false ending had reached it.
+func (e *Entry) IsReturnToWait() bool {
+	return e.Kind == casefile.Reopened && e.Child.ID != "" && e.Actor != casefile.Parent
 }
 
 // IsActivity reports whether the entry shows that the case is not forgotten: it is an

@@ -98,7 +98,7 @@ func (h *History) Append(e *casefile.Entry) error {
 		return h.takeBack(e)
 	}
 	if e.Kind == casefile.Reopened && 0 < e.TakesBack && e.TakesBack < e.Seq {
-		h.blankEnding(&h.Entries[e.TakesBack-1])
+		h.cancel(h.Entries[e.TakesBack-1:])
 	}
 	h.Entries = append(h.Entries, Entry{Entry: e, Before: h.snapshot(), Machine: h.Machine, DayCalendar: h.Register.Calendar(e.Calendar)})
 	x := &h.Entries[len(h.Entries)-1]
@@ -156,12 +156,30 @@ func (h *History) takeBack(e *casefile.Entry) error {
 	return nil
 }
 
+// cancel takes from the entries that a reopening undoes what they issued and settled. Unlike a move that is
+// taken back, they still show who held the case and which step was late. The clocks are counted again, and
+// record again what has run out.
+func (h *History) cancel(entries []Entry) {
+	for i := range entries {
+		x := &entries[i]
+		if x.Settles {
+			h.Settled, x.Settles = time.Time{}, false
+		}
+		switch {
+		case x.Outcome != "":
+			blankEnding(x)
+		case len(x.Issued) > 0:
+			x.Entry = new(*x.Entry)
+			x.Issued = nil
+		case x.Kind == casefile.Expired || x.Kind == casefile.Warned || x.Kind == casefile.TargetMissed:
+			x.Refuted = x.Refuted || x.Deadline.Timer != procedure.VisitClock
+		}
+	}
+}
+
 // blankEnding blanks an ending that proved false, so that no count, finding or slip rests on it.
 // Nobody holds the case from then until it is reopened.
-func (h *History) blankEnding(x *Entry) {
-	if x.Settles {
-		h.Settled = time.Time{}
-	}
+func blankEnding(x *Entry) {
 	blank := casefile.Entry{
 		Seq: x.Seq, At: x.At, Effective: x.Effective, Kind: casefile.TakenBack, Event: x.Event, Actor: x.Actor, For: x.For,
 		Rules: x.Rules, Register: x.Register, Calendar: x.Calendar, TakesBack: x.Seq,

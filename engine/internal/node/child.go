@@ -79,12 +79,16 @@ func (n *Node) createChild(ctx context.Context, parentKey, key store.Key, req *c
 	return err
 }
 
-// notifyChild tells a child that its parent has ended. It does nothing if the child was
+// notifyChild tells a child that its parent has ended or was reopened. It does nothing if the child was
 // never opened or has ended itself.
 func (n *Node) notifyChild(ctx context.Context, m *message, notice *casefile.ChildNotice) error {
+	cmd := &casefile.Command{Event: casefile.EventParentEnded, Actor: casefile.Parent, Sender: m.sender()}
+	if notice.Reopens {
+		cmd.Event = casefile.EventParentReopened
+	}
 	child, err := relativeKey(m.from, notice.District, notice.ID)
 	if err == nil {
-		err = n.send(ctx, child, &casefile.Command{Event: casefile.EventParentEnded, Actor: casefile.Parent}, m.entry.At, nil)
+		err = n.send(ctx, child, cmd, m.entry.At, nil)
 	}
 	if errors.Is(err, store.ErrNotFound) {
 		return nil
@@ -92,7 +96,7 @@ func (n *Node) notifyChild(ctx context.Context, m *message, notice *casefile.Chi
 	return err
 }
 
-// notifyParent tells the parent of m's case how the case ended, or how it reacted to the
+// notifyParent tells the parent of m's case how the case ended, that it was reopened, or how it reacted to the
 // parent's end. It reports whether there is such a parent to tell.
 func (n *Node) notifyParent(ctx context.Context, m *message) (acted bool, err error) {
 	loaded, err := n.readCase(ctx, m.from)
@@ -104,22 +108,24 @@ func (n *Node) notifyParent(ctx context.Context, m *message) (acted bool, err er
 	if err != nil {
 		return false, err
 	}
-	cmd := &casefile.Command{Actor: casefile.Engine}
+	cmd := &casefile.Command{Actor: casefile.Engine, Sender: m.sender()}
 	var private []store.PrivateValue
 	switch {
+	case e.Kind == casefile.Reopened:
+		cmd.Event = casefile.EventChildReopened
+	case e.Kind == casefile.Moved && e.Seq != c.EndingSeq(): // it has been undone already
+		return false, nil
 	case e.Outcome != "":
 		cmd.Event = casefile.EventChildEnded
-		cmd.End = &casefile.ChildEnd{Case: c.ID, State: c.State, Outcome: c.Outcome, At: e.At, Data: c.Data}
-		if !e.Effective.IsZero() {
-			cmd.End.At = e.Effective
+		cmd.End = &casefile.ChildEnd{Case: c.ID, State: c.State, Outcome: c.Outcome, At: e.EffectiveAt(), Data: c.Data}
+		if e.Kind == casefile.Moved && e.Actor == casefile.Parent {
+			cmd.End.Event = e.Event
 		}
 		if private, err = n.Store.Private(ctx, m.from.District, m.from.Case); err != nil {
 			return false, err
 		}
-	case e.Child.ID == c.Parent.Case:
-		cmd.Event, cmd.Reply = casefile.EventChildNotified, &casefile.NoticeReply{Case: c.ID, Event: e.Child.Event}
 	default:
-		return false, nil
+		cmd.Event, cmd.Reply = casefile.EventChildNotified, &casefile.NoticeReply{Case: c.ID, Event: e.Child.Event}
 	}
 	return true, n.to(ctx, m, parent.District, func(ctx context.Context) error { return n.send(ctx, parent, cmd, e.At, private) })
 }

@@ -37,10 +37,20 @@ type message struct {
 	entry casefile.Entry
 }
 
+// sender names the entry in a command for a relative.
+func (m *message) sender() casefile.Sender {
+	return casefile.Sender{Case: m.from.Case.String(), Seq: m.entry.Seq}
+}
+
 // isMessage reports whether an entry of a case affects other cases.
 func isMessage(e *casefile.Entry, hasParent bool) bool {
 	return len(e.ChildRequests) > 0 || len(e.Notices) > 0 || e.Kind == casefile.Erased || e.Kind == casefile.Corrected ||
-		hasParent && (e.Outcome != "" || e.Kind == casefile.Notified)
+		hasParent && concernsParent(e)
+}
+
+// concernsParent reports whether the parent of a case, if it has one, must learn of an entry.
+func concernsParent(e *casefile.Entry) bool {
+	return e.Outcome != "" || e.Kind == casefile.Reopened || e.Kind == casefile.Notified && e.Event == casefile.EventParentEnded
 }
 
 // mayBeMessage is isMessage for a record of the log, which does not show whether its case
@@ -132,7 +142,7 @@ func (n *Node) deliverMessage(ctx context.Context, m *message) (acted bool, err 
 		}
 		acted = true
 	}
-	if e.Outcome == "" && e.Kind != casefile.Notified {
+	if !concernsParent(e) {
 		return acted, nil
 	}
 	notified, err := n.notifyParent(ctx, m)
@@ -169,7 +179,7 @@ func (n *Node) send(ctx context.Context, to store.Key, cmd *casefile.Command, se
 		}
 		at = calendar.Later(at, now)
 	}
-	_, err := n.execute(ctx, Request{Key: to, At: at}, cmd, inherited)
+	_, err := n.execute(ctx, Request{Key: to, At: at, Refold: cmd.Event == casefile.EventParentReopened}, cmd, inherited)
 	if errors.Is(err, casefile.ErrNotRelated) {
 		n.Log.ErrorContext(ctx, "dropped a message between unrelated cases", "district", to.District, "case", to.Case.String(), "error", err)
 		return nil

@@ -1,0 +1,255 @@
+package casefile
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// The engine's commands that tell a relative of a reopening. Like the events of corrections, they cannot
+// be the name of a move.
+const (
+	EventChildReopened  = "correction.child_reopened"
+	EventParentReopened = "correction.parent_reopened"
+)
+
+// WaitParent is the value of Gap.Wait and Share.Wait for the time in which a child case was closed
+// because its parent had ended by mistake.
+const WaitParent = "parent"
+
+// childReopened records in a parent that a child's ending was undone. If the parent has moved or ended
+// since it learned of that ending, settling then asks its head whether it returns.
+func (d *decider) childReopened(now time.Time) error {
+	from := d.cmd.Sender
+	ch := d.c.Child(from.Case)
+	if ch == nil {
+		return fmt.Errorf("%w: %s", ErrNotRelated, EventChildReopened)
+	}
+	if ch.Open() || from.Seq <= ch.heard {
+		return nil
+	}
+	isTooLate := d.c.Ended() && now.After(d.c.ReopenUntil(d.cal))
+	e := d.draft(now, ChildReopened)
+	e.Event = EventChildReopened
+	e.Child = FamilyEvent{ID: ch.ID, Seq: from.Seq, WasActedOn: ch.EndedSeq < d.c.fold.visitSeq && !ch.IsDropped && !isTooLate}
+	return d.emit(e)
+}
+
+// applyChildReopening makes the case wait for a child again.
+func (c *Case) applyChildReopening(e *Entry) {
+	ch := c.Child(e.Child.ID)
+	if e.Child.WasActedOn && ch.doubted == 0 {
+		ch.doubted = ch.EndedSeq
+	}
+	ch.heard = e.Child.Seq
+	c.forgetEnding(ch)
+}
+
+// forgetEnding makes a child open again, and takes back the values that it returned.
+func (c *Case) forgetEnding(ch *Child) {
+	for _, was := range ch.replaced {
+		c.restoreDatum(was.Name, ch.replaced)
+	}
+	ch.EndedSeq, ch.EndState, ch.Outcome, ch.EndedAt = 0, "", "", time.Time{}
+	ch.replaced, ch.isRecalled, ch.wasReopened = nil, false, true
+	c.fold.forgetTriggers(ch.ID)
+}
+
+// forgetTriggers lets the automatic moves that a child's end has used up fire again.
+func (f *foldState) forgetTriggers(child string) {
+	f.usedMoves = slices.DeleteFunc(f.usedMoves, func(m usedMove) bool { return m.child == child })
+}
+
+// restoreDatum gives a field the value that it has in a list, or none if the list has none.
+func (c *Case) restoreDatum(name string, from []Datum) {
+	if was := findDatum(from, name); was != nil && *was != (Datum{Name: name}) {
+		c.Data = upsert(c.Data, name, *was, nameOfDatum)
+	} else {
+		c.Data = slices.DeleteFunc(c.Data, func(d Datum) bool { return d.Name == name })
+	}
+}
+
+// rememberReplaced notes the values that a child's ending is about to replace. Entries of rules
+// edition 1 name no entry of the child, and the cases that they fold to must keep their bytes.
+func (c *Case) rememberReplaced(e *Entry) {
+	if e.Kind != ChildEnded || e.Child.Seq == 0 {
+		return
+	}
+	var replaced []Datum
+	for i := range e.Data {
+		was := Datum{Name: e.Data[i].Name}
+		if found := findDatum(c.Data, was.Name); found != nil {
+			was = *found
+		}
+		replaced = append(replaced, was)
+	}
+	c.Child(e.Child.ID).replaced = replaced
+}
+
+// rememberWait keeps a snapshot of a case that is about to leave the visit in which children have ended.
+func (c *Case) rememberWait() {
+	var wait *Case
+	for i := range c.Children {
+		if ch := &c.Children[i]; ch.EndedSeq > c.fold.visitSeq && ch.doubted == 0 {
+			if wait == nil {
+				wait = c.Clone()
+			}
+			ch.wait = wait
+		}
+	}
+}
+
+// correctWaits makes a correction outlast a return to an earlier visit. If it has recounted a clock, or
+// the entry is a migration, there is no such return any more, because those visits have other dues.
+func (c *Case) correctWaits(e *Entry) {
+	isFinal := e.Kind != Corrected || slices.ContainsFunc(e.TimerChanges, func(t TimerChange) bool { return t.Timer != procedure.VisitClock })
+	for i := range c.Children {
+		switch ch := &c.Children[i]; {
+		case ch.wait == nil:
+		case isFinal:
+			ch.wait = new(Case)
+		default:
+			ch.wait = ch.wait.Clone()
+			ch.wait.replaceKnown(e)
+		}
+	}
+}
+
+// doubtedChild returns the child about which the head must be asked now, or nil. A case has one request
+// at a time, so this one waits for any other to be answered.
+func (c *Case) doubtedChild() *Child {
+	if c.Pending != nil || c.Voided {
+		return nil
+	}
+	for i := range c.Children {
+		if c.Children[i].doubted > 0 {
+			return &c.Children[i]
+		}
+	}
+	return nil
+}
+
+// askToReturn requests that the case return to the visit in which it learned of a child's false ending.
+func (d *decider) askToReturn(ch *Child) error {
+	e := d.draft(d.c.At, CorrectionRequested)
+	e.Event, e.Child.ID = EventReopen, ch.ID
+	e.Correction = &Correction{Event: EventReopen, Request: e.Seq}
+	return d.emit(e)
+}
+
+// returnToWait completes and emits the draft that confirms such a request.
+func (d *decider) returnToWait(e *Entry) error {
+	wait := d.c.Child(e.Child.ID).wait
+	switch until := reopenUntil(d.cal, d.c.Pending.At); {
+	case e.At.After(until):
+		return d.refuse(CodeFinal, textReturnTooLate(d.cal.Local(until)))
+	case d.cmd.IsFollowed:
+		return d.refuse(CodeFinal, textFollowed)
+	case wait == nil:
+		return ErrNeedsJournal
+	case !wait.Started():
+		return d.refuse(CodeFinal, textRecountedSince)
+	}
+	e.Gap = Gap{From: e.At, To: e.At, Holder: wait.Holder, Wait: string(procedure.WaitsForChild)}
+	if d.c.Ended() {
+		e.Gap.From = d.c.Visit.Stopped
+	}
+	now := e.At
+	if err := d.restore(e, wait); err != nil {
+		return err
+	}
+	return d.settleWithoutMove(now, true)
+}
+
+// notifyOfReopening adds to the draft that restores a snapshot its notices: the children that the ending
+// may have closed go on, and those that cancelled moves have requested are recalled.
+func (d *decider) notifyOfReopening(e *Entry, before *Case) {
+	for i := range d.c.Children {
+		switch ch := &d.c.Children[i]; {
+		case ch.IsDropped:
+		case i >= len(before.Children):
+			if ch.Open() {
+				e.Notices = append(e.Notices, ChildNotice{ID: ch.ID, District: ch.District})
+			}
+		case d.c.Ended() && (ch.Open() || d.c.hasClosed(ch)):
+			e.Notices = append(e.Notices, ChildNotice{ID: ch.ID, District: ch.District, Reopens: true})
+		}
+	}
+}
+
+// hasClosed reports whether the ending of the case has closed a child. Under rules edition 1 the child's
+// end does not say so.
+func (c *Case) hasClosed(ch *Child) bool {
+	return c.Ended() && ch.EndedSeq > c.fold.ending.seq && (ch.isRecalled || ch.heard == 0 && ch.Replied && ch.Outcome == procedure.Cancelled)
+}
+
+// hasNewsOfChildren reports whether a child has ended by itself since a snapshot.
+func (c *Case) hasNewsOfChildren(before *Case) bool {
+	return slices.ContainsFunc(c.Children, func(ch Child) bool { return ch.EndedSeq > before.Seq && !ch.IsDropped && !c.hasClosed(&ch) })
+}
+
+// passChildrenTo gives a snapshot that is about to replace the case what is known of the children now.
+func (c *Case) passChildrenTo(before *Case) {
+	for i := range c.Children {
+		ch := &c.Children[i]
+		if i >= len(before.Children) {
+			ch.IsDropped, ch.doubted = true, 0
+		}
+		if ch.IsDropped {
+			continue
+		}
+		if c.hasClosed(ch) {
+			c.forgetEnding(ch)
+		}
+		if ch.doubted > before.fold.visitSeq {
+			ch.doubted = 0 // the case is back where it learned of that ending
+		}
+		if was := &before.Children[i]; was.EndedSeq != ch.EndedSeq {
+			for _, d := range slices.Concat(was.replaced, ch.replaced) {
+				before.restoreDatum(d.Name, c.Data)
+			}
+			before.fold.forgetTriggers(ch.ID)
+		}
+	}
+	before.Children = slices.Clone(c.Children)
+}
+
+// parentReopened undoes in a child what its parent's end has caused.
+func (d *decider) parentReopened(now time.Time) error {
+	c := d.c
+	if c.Parent.Case == "" {
+		return fmt.Errorf("%w: %s", ErrNotRelated, EventParentReopened)
+	}
+	if !c.Notified || d.cmd.Sender.Seq <= c.fold.parentHeard || c.Ended() && c.fold.ending.actor != Parent {
+		return nil
+	}
+	before := c.beforeEnding()
+	if c.Ended() && before == nil {
+		return ErrNeedsJournal
+	}
+	e := d.draft(now, Notified)
+	e.Event, e.Child = EventParentReopened, FamilyEvent{ID: c.Parent.Case, Seq: d.cmd.Sender.Seq}
+	if !c.Ended() {
+		return d.emit(e)
+	}
+	e.Kind, e.Actor, e.Correction = Reopened, Parent, &Correction{Event: EventReopen, By: Parent}
+	if e.Gap = d.gapSinceEnding(before, now); !before.Suspended() {
+		e.Gap.Wait = WaitParent
+	}
+	return d.restore(e, before)
+}
+
+var (
+	textReopenParent = i18n.T("hồ sơ kết thúc theo hồ sơ mẹ; hãy đề nghị mở lại hồ sơ mẹ, hồ sơ này sẽ được mở lại theo",
+		"the case was closed by its parent; ask for the parent to be reopened, which reopens this case too")
+	textRecountedSince = i18n.T("từ khi hồ sơ rời bước ấy, thời hạn hoặc phiên bản đã thay đổi nên không trở lại được; hãy bác đề nghị này",
+		"the time limits or the version have changed since the case left that step, so it cannot return; decline this request")
+)
+
+func textReturnTooLate(until time.Time) i18n.Text {
+	return i18n.Textf("đề nghị này chỉ có giá trị 10 ngày làm việc, tức là đến %s; hãy bác đề nghị",
+		"this request was valid for ten working days, which ended at %s; decline it", until.Format(minuteLayout))
+}
