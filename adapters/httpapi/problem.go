@@ -202,8 +202,6 @@ func (p *Problem) GetHeaders() http.Header {
 		return http.Header{"Www-Authenticate": {"Bearer"}}
 	case p.Status == http.StatusTooManyRequests, p.Code == web.CodeUnapproved:
 		return http.Header{"Retry-After": {"60"}}
-	case p.Status == http.StatusServiceUnavailable:
-		return http.Header{"Retry-After": {"1"}}
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -60,5 +61,15 @@ func TestAlertsNeedNoRequest(t *testing.T) {
 	defer cancel()
 	if _, err := s.Command(brief, "d2", first.Command()); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("a repeated command is found with %v, although no standby confirms it", err)
+	}
+
+	// PostgreSQL reports success for a commit whose wait is cancelled.
+	committed := make(chan error, 1)
+	go func() { committed <- failure(s.Commit(ctx, []store.Change{opening("d1")})) }()
+	for len(committed) == 0 {
+		db.MustExec(`select pg_cancel_backend(pid), pg_sleep(0.02) from pg_stat_activity where wait_event = 'SyncRep'`)
+	}
+	if err := <-committed; !errors.Is(err, store.ErrUnavailable) || !strings.Contains(err.Error(), "cancelled") {
+		t.Errorf("a commit that no standby has ends with %v", err)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/jmoiron/sqlx"
 
@@ -38,10 +39,16 @@ func prepareCitus(ctx context.Context, c Config, db *sqlx.DB, owner, created boo
 		return false, err
 	}
 	var rest []undistributed
-	if err := db.SelectContext(ctx, &rest, sqlUndistributed); err != nil || len(rest) == 0 {
+	if err := db.SelectContext(ctx, &rest, sqlUndistributed); err != nil {
 		return true, err
 	}
 	mayMigrate := owner && c.Mode != ReadOnly
+	if len(rest) == 0 {
+		if mayMigrate && c.Mode == Migrate { // a worker may have been added
+			_, _ = db.ExecContext(ctx, sqlRevokeFunctions) // it fails if one is down, which Store.Warnings reports
+		}
+		return true, nil
+	}
 	switch begun := !rest[0].First; {
 	case begun && !mayMigrate:
 		return false, store.ErrOlder
@@ -224,7 +231,13 @@ func askWorkers[T any](ctx context.Context, s *Store, statement string) ([]worke
 			}
 			a := &answers[i]
 			a.host = fmt.Sprintf("%s:%d", w.Name, w.Port)
+			if at, ok := s.hungWorkers.Load(a.host); ok && time.Since(at.(time.Time)) < workerTimeout {
+				a.err = context.DeadlineExceeded // one check has several questions, and need not wait for each
+				return
+			}
 			switch a.err = s.db.GetContext(ctx, &got, sqlAskWorker, w.Name, w.Port, statement); {
+			case a.err != nil && ctx.Err() != nil:
+				s.hungWorkers.Store(a.host, time.Now())
 			case a.err != nil:
 			case !got.Success:
 				a.err = errors.New(got.Result)

@@ -147,6 +147,12 @@ func TestCitusThatCameLaterIsTheSame(t *testing.T) {
 	fresh := pgtest.OwnCitus(t)
 	must(t, try(Config{URL: fresh.Address("motcua"), Mode: Migrate}))
 	want := catalogues(t, fresh)
+	added := fresh.Workers[0]
+	must(t, pgtest.Exec(added.Address("motcua"), `set citus.enable_metadata_sync = off; set citus.enable_ddl_propagation = off;
+		grant execute on all functions in schema motcua to public`)) // as on a worker that was added later
+	if must(t, try(Config{URL: fresh.Address("motcua"), Mode: Migrate})); !slices.Equal(catalogues(t, fresh), want) {
+		t.Error("a migration leaves the functions of a new worker to everybody")
+	}
 	firstRelease := fstest.MapFS{}
 	for _, name := range []string{"migration/00001_schema.sql", "migration/00002_function.sql"} {
 		text, err := migrations.ReadFile(name)

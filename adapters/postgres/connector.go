@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/lib/pq"
@@ -44,6 +45,8 @@ type connector struct {
 	prepares bool
 	// check, if not nil, vets each new connection.
 	check func(ctx context.Context, c driver.QueryerContext) error
+	// unconfirmed counts the commits of its connections that no standby has confirmed; see noteWarning.
+	unconfirmed atomic.Int64
 }
 
 // connector returns a connector for the pool or the URL of a configuration. timeout is as for
@@ -140,7 +143,16 @@ func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
 	if socket == nil { // it is borrowed
 		return conn, nil
 	}
+	pq.SetNoticeHandler(conn, c.noteWarning)
 	return &preparingConn{pqConn: conn.(pqConn), connector: c, socket: socket, statements: map[string]*statement{}}, nil
+}
+
+// noteWarning counts the warning with which a commit succeeds if somebody cancels its wait for a standby. It has no
+// code of its own, and its text may be translated. A coordinator of Citus passes on only the text.
+func (c *connector) noteWarning(w *pq.Error) {
+	if w.Routine == "SyncRepWaitForLSN" || strings.Contains(w.Message, "synchronous replication") {
+		c.unconfirmed.Add(1)
+	}
 }
 
 // socketKey is the context key of a *net.Conn, in which the dialer leaves what it has opened last.

@@ -108,6 +108,7 @@ type Store struct {
 	blockersMu   sync.Mutex
 	blockersSeen map[string]time.Time // see evaluateBlockers
 	watch        watch
+	hungWorkers  sync.Map // when a worker last failed to answer in time, by host
 }
 
 // Warnings returns the settings that cost speed, as they were at Open, and the findings of Health,
@@ -196,9 +197,12 @@ func (s *Store) write(ctx context.Context, district any, do func(context.Context
 		detached := context.WithoutCancel(ctx)
 		return translate(retry(ctx, func() error {
 			return s.shares.write(ctx, district, func() error {
+				unconfirmed := s.connector.unconfirmed.Load()
 				err := do(detached)
 				if err != nil {
 					s.dropIdleIfLost(err)
+				} else if s.connector.unconfirmed.Load() != unconfirmed { // perhaps another write's, but a repeat is safe
+					err = fmt.Errorf("%w: the wait for the synchronous standby was cancelled", store.ErrUnavailable)
 				}
 				return err
 			})

@@ -28,7 +28,7 @@ const (
 //
 //   - a district has two connections for its writes;
 //   - all districts whose last write gave up on a lock have a quarter of the pool together;
-//   - the writes of all districts leave an eighth of the pool to reads, because a silent standby stops them all;
+//   - the writes of all districts leave about an eighth of the pool to reads, because a silent standby stops them all;
 //   - on Citus each worker has an equal part, and so have the statements that ask all workers.
 //
 // The zero value limits nothing. It is safe for concurrent use.
@@ -179,7 +179,7 @@ func (s *shares) write(ctx context.Context, district any, run func() error) erro
 		defer release()
 	}
 	return s.onHost(ctx, "", id, func() error {
-		_, release, err := s.take(ctx, shareKey{kind: ofAllWriters}, s.pool-s.pool/8)
+		_, release, err := s.take(ctx, shareKey{kind: ofAllWriters}, s.pool-(s.pool+4)/8)
 		if err != nil {
 			return err
 		}

@@ -102,13 +102,17 @@ func (s *serve) checkAttachments(ctx context.Context, eng *engine.Engine, log *s
 	if !cli.IsPostgres(s.DB) {
 		return nil
 	}
-	if !s.adoptAttachments {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, attachmentsWait)
-		defer cancel()
-	}
 	isNewPlace := s.adoptAttachments && errors.Is(admin.CheckAttachments(ctx, eng), engine.ErrInvalid)
-	err := admin.MarkAttachments(ctx, eng, s.adoptAttachments)
+	marked, patience := make(chan error, 1), time.After(attachmentsWait)
+	if s.adoptAttachments {
+		patience = nil
+	}
+	go func() { marked <- admin.MarkAttachments(ctx, eng, s.adoptAttachments) }() // a mount that hangs ignores any context
+	var err error
+	select {
+	case err = <-marked:
+	case <-patience:
+	}
 	switch {
 	case err == nil && isNewPlace:
 		log.Warn("adopted a new place for papers, which may lack earlier ones; copy them there, check with motcua audit replay, "+

@@ -1,6 +1,7 @@
 package access
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -12,12 +13,17 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// tokenNotice is how long before a token expires somebody must replace it.
-const tokenNotice = 14 * 24 * time.Hour
+const (
+	// tokenNotice is how long before a token expires somebody must replace it.
+	tokenNotice = 14 * 24 * time.Hour
+	// temporaryToken is the life below which a token is meant to expire.
+	temporaryToken = 7 * 24 * time.Hour
+)
 
-// Alerts returns an alert for each token, in all districts that answer. It is due 14 days before the token expires,
-// or in the last third of a life shorter than six weeks. It stays due for as long again after the expiry, unless the
-// token is revoked or the district issues another. Alerts checks no right and writes nothing.
+// Alerts returns an alert for the token of each officer and service that expires last, in all districts that answer.
+// It is due 14 days before the expiry, or in the last third of a life shorter than six weeks. It stays due for as long
+// again afterwards, unless the token is revoked or the district issues another. The alert for a token that lives less
+// than a week counts down to the expiry, and is never due. Alerts checks no right and writes nothing.
 func (a *Access) Alerts(ctx context.Context) (all []view.Alert, err error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
@@ -27,13 +33,24 @@ func (a *Access) Alerts(ctx context.Context) (all []view.Alert, err error) {
 	if _, err = node.Missing(err); err != nil {
 		return nil, err
 	}
+	type holder struct{ district, officer, service string }
+	latest := map[holder]grant{}
 	for _, item := range items {
 		g, err := kv.Decode[grant](item)
-		if err != nil {
-			continue // it lets nobody in
-		}
 		g.district, g.name = item.District, item.Name
-		notice := min(tokenNotice, g.Expires.Sub(g.Created)/3)
+		h := holder{district: g.district, officer: g.Officer}
+		if g.Service != nil {
+			h.service = g.Service.Name
+		}
+		if err == nil && g.Expires.After(latest[h].Expires) { // a token that cannot be read lets nobody in
+			latest[h] = g
+		}
+	}
+	for h, g := range latest {
+		var notice time.Duration
+		if life := g.Expires.Sub(g.Created); life >= temporaryToken {
+			notice = min(tokenNotice, life/3)
+		}
 		alert := view.Alert{What: "token", District: g.district, Left: g.Expires.Sub(now) - notice}
 		if alert.Left < -2*notice {
 			continue
@@ -46,14 +63,10 @@ func (a *Access) Alerts(ctx context.Context) (all []view.Alert, err error) {
 			if err != nil || !g.hasHolder(roster) || errors.Is(a.checkToken(ctx, &g), engine.ErrUnauthenticated) {
 				continue
 			}
-			holder := g.Officer
-			if g.Service != nil {
-				holder = g.Service.Name
-			}
 			alert.Cause = i18n.Textf("Khóa truy cập %s của «%s» chỉ dùng được đến %s.", "The token %s of «%s» is valid only until %s.",
-				g.name[:idLength], holder, view.FormatTime(g.Expires, roster.Zone))
-			alert.Remedy = i18n.T("Cấp khóa mới cho chương trình đang dùng khóa này, rồi thu hồi khóa cũ.",
-				"Issue a new token to the program that uses it, and then revoke the old one.")
+				g.name[:idLength], cmp.Or(h.service, h.officer), view.FormatTime(g.Expires, roster.Zone))
+			alert.Remedy = i18n.T("Cấp khóa mới cho chương trình đang dùng khóa này, hoặc thu hồi nếu không cần nữa.",
+				"Issue a new token to the program that uses it, or revoke it if it is no longer needed.")
 		}
 		all = append(all, alert)
 	}

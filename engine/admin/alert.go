@@ -35,6 +35,9 @@ func Alerts(ctx context.Context, e *engine.Engine) (all []view.Alert, err error)
 	if err == nil {
 		all, err = storedAlerts(ctx, host, now)
 		for district, due := range host.Node.Status().Timers {
+			if o := host.Node.Districts.LastOutline(district); o != nil && o.HasLeft { // its timers fire elsewhere
+				continue
+			}
 			all = append(all, view.Alert{
 				What: "timers", District: district, Left: timerGrace - now.Sub(due),
 				Cause: i18n.T("Việc hẹn giờ đã đến hạn mà chưa chạy. Thời hạn vẫn đúng, nhưng cảnh báo và bước tự động đến muộn.",

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -22,9 +23,13 @@ import (
 type stalledStore struct {
 	*memory.Store
 	failure atomic.Pointer[error]
+	gate    chan struct{} // if set, commits wait for it, whatever their context says
 }
 
 func (s *stalledStore) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
+	if s.gate != nil {
+		<-s.gate
+	}
 	if err := s.failure.Load(); err != nil {
 		return nil, *err
 	}
@@ -93,4 +98,27 @@ func TestFailingWritesAreReportedWithTheirCause(t *testing.T) {
 			want("when writes succeed again", "")
 		})
 	}
+}
+
+func TestACommitThatNeverReturnsIsReported(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := &stalledStore{Store: memory.New(memory.Config{}), gate: make(chan struct{})}
+		city := OpenCity(t, engine.Config{Store: s, Procedures: ProcedureFile, Calendars: procedures.Calendar, Skew: -1})
+		city.Load(Police)
+		city.Load(Ward)
+		isDue := func() bool {
+			all, err := admin.Alerts(t.Context(), city.Engine)
+			Must(t, err)
+			return slices.ContainsFunc(all, func(a view.Alert) bool { return a.What == "write" && a.District == "ward" && a.IsDue() })
+		}
+		go city.OpenNow()
+		time.Sleep(20 * time.Second)
+		early := isDue()
+		time.Sleep(10 * time.Second)
+		late := isDue()
+		close(s.gate)
+		if synctest.Wait(); early || !late || isDue() {
+			t.Errorf("due after 20 s: %t; after 30 s: %t; once the commit has returned: %t", early, late, isDue())
+		}
+	})
 }

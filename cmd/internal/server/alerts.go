@@ -9,6 +9,7 @@ import (
 	"math"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -41,7 +42,8 @@ type alertSource struct {
 	failure view.Alert
 
 	mu       sync.Mutex
-	passedAt time.Time // when it was last read without an error
+	passedAt time.Time    // when it was last read without an error
+	passed   []view.Alert // what was read then
 	err      error
 }
 
@@ -84,7 +86,8 @@ func (s *Server) addSources() {
 	}
 }
 
-// refresh reads the source, and keeps its error.
+// refresh reads the source, and keeps its error. An alert that cannot be read now has not ended, so it stays as it was.
+// Those about writes do not, because the failure is the better explanation.
 func (a *alertSource) refresh(ctx context.Context) []view.Alert {
 	ctx, cancel := context.WithTimeout(ctx, sourceTimeout)
 	defer cancel()
@@ -92,7 +95,17 @@ func (a *alertSource) refresh(ctx context.Context) []view.Alert {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.err = err; err == nil {
-		a.passedAt = time.Now()
+		a.passedAt, a.passed = time.Now(), found
+		return found
+	}
+	isFound := map[alertKey]bool{}
+	for _, alert := range found {
+		isFound[alertKey{alert.What, alert.District}] = true
+	}
+	for _, old := range a.passed {
+		if old.IsDue() && !isAboutWrites(old) && !isFound[alertKey{old.What, old.District}] {
+			found = append(found, old)
+		}
 	}
 	return found
 }
@@ -112,8 +125,8 @@ func (a *alertSource) failing() (_ view.Alert, isFailing bool) {
 	return failure, failure.Err != nil
 }
 
-// Alerts returns everything that can expire or has stalled, the most urgent first. It waits a few seconds at most, and
-// uses the previous reading of whatever takes longer.
+// Alerts returns everything that can expire or has stalled, the most urgent first. It waits until ctx ends or for a few
+// seconds, and uses the previous reading of whatever takes longer.
 func (s *Server) Alerts(ctx context.Context) (all []view.Alert) {
 	var readings []func(context.Context) []view.Alert
 	for _, source := range s.sources {
@@ -131,19 +144,31 @@ func (s *Server) Alerts(ctx context.Context) (all []view.Alert) {
 		return cmp.Or(cmp.Compare(a.Left, b.Left), cmp.Compare(a.District, b.District))
 	})
 	// Commits that wait for a standby keep their locks, so the other alerts about writes would mislead.
-	isStandbySilent := slices.ContainsFunc(all, func(a view.Alert) bool { return a.What == "write_standby" && a.IsDue() })
+	if slices.ContainsFunc(all, func(a view.Alert) bool { return a.What == "write_standby" && a.IsDue() }) {
+		all = slices.DeleteFunc(all, func(a view.Alert) bool { return a.What == "write" || a.What == "write_lock" })
+	}
+	return mergeAlerts(all)
+}
+
+// mergeAlerts keeps the first of the alerts that read the same, and gives it the errors of all.
+func mergeAlerts(all []view.Alert) (merged []view.Alert) {
 	type line struct {
 		alertKey
 		cause string
 	}
-	seen := map[line]bool{} // several sources may find the same trouble
-	return slices.DeleteFunc(all, func(a view.Alert) bool {
+	places := map[line]int{}
+	for _, a := range all {
 		l := line{alertKey{a.What, a.District}, a.Cause.EN}
-		isRepeated := seen[l]
-		seen[l] = true
-		return isRepeated || isStandbySilent && (a.What == "write" || a.What == "write_lock")
-	})
+		if at, isRepeated := places[l]; isRepeated {
+			merged[at].Err = errors.Join(merged[at].Err, a.Err)
+		} else {
+			places[l], merged = len(merged), append(merged, a)
+		}
+	}
+	return merged
 }
+
+func isAboutWrites(a view.Alert) bool { return strings.HasPrefix(a.What, "write") }
 
 // secondsLeft returns the time that an alert has left in whole seconds, which are negative exactly if it is due.
 func secondsLeft(a view.Alert) float64 { return math.Floor(a.Left.Seconds()) }
@@ -204,11 +229,9 @@ func (s *Server) logAlerts(ctx context.Context) {
 				break
 			}
 			at := loggedAt[k][a.Cause.EN]
-			if time.Since(at) >= alertLogInterval {
-				if count[a.What]++; count[a.What] > maxLoggedAlerts {
-					continue // the next round logs it
-				}
+			if time.Since(at) >= alertLogInterval && count[a.What] < maxLoggedAlerts { // later rounds log the rest
 				at = time.Now()
+				count[a.What]++
 				s.Log.ErrorContext(ctx, "somebody must act", "what", a.What, "district", a.District, "seconds_left", int64(secondsLeft(a)),
 					"cause", a.Cause.EN, "remedy", a.Remedy.EN, "error", a.Err)
 			}

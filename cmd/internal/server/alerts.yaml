@@ -12,10 +12,10 @@ groups:
 
       # The gauge already allows for troubles that pass by themselves, so this alert does not wait.
       - alert: MotcuaMustAct
-        expr: min by (job, what) (motcua_seconds_left) < 0
+        expr: motcua_seconds_left < 0
         labels:
           severity: '{{ if match "^(write.*|database|district|worker|attachments|clock|loss|approval)$" $labels.what }}critical{{ else }}warning{{ end }}'
-        annotations: {summary: "Somebody must act on {{ $labels.what }}. The server log and the administration page say why, and what to do."}
+        annotations: {summary: "Somebody must act on {{ $labels.what }}. The log of {{ $labels.instance }} says why, and what to do."}
 
       - alert: MotcuaRequestsFail
         expr: |

@@ -76,6 +76,10 @@ func TestATokenIsAnnouncedBeforeItEnds(t *testing.T) {
 	must(t, err)
 	token, err := auth.Operator(i18n.EN).NewToken(ctx, "north", "an", 90*day)
 	must(t, err)
+	for _, life := range []time.Duration{80 * day, 200 * day} { // the first is replaced
+		_, err := auth.Operator(i18n.EN).NewToken(ctx, "south", "an", life)
+		must(t, err)
+	}
 	var log serverLog
 	s, err := server.New(ctx, server.Settings{}, server.Backend{Engine: eng}, slog.New(slog.NewJSONHandler(&log, nil)))
 	must(t, err)
@@ -92,7 +96,7 @@ func TestATokenIsAnnouncedBeforeItEnds(t *testing.T) {
 			if s.Handler.ServeHTTP(page, r); page.Code != http.StatusOK {
 				t.Fatalf("%s: %d", district, page.Code)
 			}
-			if strings.Contains(html.UnescapeString(page.Body.String()), cause) {
+			if strings.Contains(html.UnescapeString(page.Body.String()), "The token ") {
 				got = append(got, district)
 			}
 		}
@@ -111,6 +115,7 @@ func TestATokenIsAnnouncedBeforeItEnds(t *testing.T) {
 	url := "http://" + run(t, s)
 	awaitMetric(t, url, gauge("token"), -15*86400, -15*86400+1)
 	log.await(t, `"cause":"`+cause+`","remedy":"Issue a new token`)
-	must(t, auth.Operator(i18n.EN).RevokeToken(ctx, "north", token.ID))
+	_, err = auth.Operator(i18n.EN).NewToken(ctx, "north", "an", 90*day)
+	must(t, err)
 	awaitDue(t, url)
 }

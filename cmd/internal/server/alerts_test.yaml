@@ -25,11 +25,12 @@ tests:
           - exp_labels: {severity: critical, job: motcua, instance: a}
             exp_annotations: {summary: "a fails 25% of its requests."}
 
-  # One alert for each kind, however many servers report it. A trouble that passes in time raises none.
+  # Each server has its own alerts. A trouble that passes in time raises none.
   - interval: 10s
     input_series:
       - {series: 'motcua_seconds_left{job="motcua",instance="a",what="write_standby"}', values: 15-10x9}
-      - {series: 'motcua_seconds_left{job="motcua",instance="b",what="write_standby"}', values: 18-10x9}
+      - {series: 'motcua_seconds_left{job="motcua",instance="b",what="write_lock"}', values: 20-10x9}
+      - {series: 'motcua_seconds_left{job="motcua",instance="c",what="write_disk"}', values: _ _ -1-10x9}
       - {series: 'motcua_seconds_left{job="motcua",instance="a",what="write"}', values: 15 5 stale}
       - {series: 'motcua_seconds_left{job="motcua",instance="a",what="certificate"}', values: 10-10x9}
       - {series: 'motcua_seconds_left{job="motcua",instance="b",what="certificate"}', values: 86400-10x9}
@@ -38,7 +39,11 @@ tests:
       - alertname: MotcuaMustAct
         eval_time: 30s
         exp_alerts:
-          - exp_labels: {severity: critical, job: motcua, what: write_standby}
-            exp_annotations: {summary: "Somebody must act on write_standby. The server log and the administration page say why, and what to do."}
-          - exp_labels: {severity: warning, job: motcua, what: certificate}
-            exp_annotations: {summary: "Somebody must act on certificate. The server log and the administration page say why, and what to do."}
+          - exp_labels: {severity: critical, job: motcua, instance: a, what: write_standby}
+            exp_annotations: {summary: "Somebody must act on write_standby. The log of a says why, and what to do."}
+          - exp_labels: {severity: critical, job: motcua, instance: b, what: write_lock}
+            exp_annotations: {summary: "Somebody must act on write_lock. The log of b says why, and what to do."}
+          - exp_labels: {severity: critical, job: motcua, instance: c, what: write_disk}
+            exp_annotations: {summary: "Somebody must act on write_disk. The log of c says why, and what to do."}
+          - exp_labels: {severity: warning, job: motcua, instance: a, what: certificate}
+            exp_annotations: {summary: "Somebody must act on certificate. The log of a says why, and what to do."}

@@ -14,8 +14,11 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// certificateNotice is how long before a certificate expires somebody must act. Automatic renewal comes earlier.
-const certificateNotice = 14 * 24 * time.Hour
+// replaceBy returns when somebody must act on a certificate: a sixth of its life before it expires, but at least a day
+// and a half and at most 14 days. Automatic renewal comes earlier.
+func replaceBy(c *x509.Certificate) time.Time {
+	return c.NotAfter.Add(-min(max(c.NotAfter.Sub(c.NotBefore)/6, 36*time.Hour), 14*24*time.Hour))
+}
 
 var certificateFailure = view.Alert{
 	What:   "certificate",
@@ -24,9 +27,9 @@ var certificateFailure = view.Alert{
 }
 
 // certificateAlert returns the alert about a certificate that must be replaced by some time before it expires.
-func certificateAlert(expires, replaceBy time.Time, remedy i18n.Text) []view.Alert {
+func certificateAlert(expires, due time.Time, remedy i18n.Text) []view.Alert {
 	return []view.Alert{{
-		What: "certificate", Left: time.Until(replaceBy), Remedy: remedy,
+		What: "certificate", Left: time.Until(due), Remedy: remedy,
 		Cause: i18n.Textf("Chứng thư HTTPS của máy chủ chỉ dùng được đến %s.", "The server's HTTPS certificate is valid only until %s.", expires.Local().Format("02/01/2006")),
 	}}
 }
@@ -40,10 +43,19 @@ type certificateFiles struct {
 // load reads the files. After an error, as when only one of them has been replaced yet, the previous certificate stays.
 func (f *certificateFiles) load() error {
 	pair, err := tls.LoadX509KeyPair(f.certificate, f.key)
-	if err == nil {
-		f.current.Store(&pair)
+	if err != nil {
+		return err
 	}
-	return err
+	if old := f.current.Load(); old != nil && isValid(old.Leaf) && !isValid(pair.Leaf) {
+		return errors.New("the new certificate has expired, or is not valid yet")
+	}
+	f.current.Store(&pair)
+	return nil
+}
+
+func isValid(c *x509.Certificate) bool {
+	now := time.Now()
+	return !now.Before(c.NotBefore) && now.Before(c.NotAfter)
 }
 
 func (f *certificateFiles) get(*tls.ClientHelloInfo) (*tls.Certificate, error) {
@@ -60,13 +72,13 @@ func tlsConfig(get func(*tls.ClientHelloInfo) (*tls.Certificate, error)) *tls.Co
 func (f *certificateFiles) alerts(context.Context) ([]view.Alert, error) {
 	err := f.load()
 	pair := f.current.Load()
-	expires := pair.Leaf.NotAfter
+	first := pair.Leaf
 	for _, der := range pair.Certificate[1:] {
-		if issuer, err := x509.ParseCertificate(der); err == nil && issuer.NotAfter.Before(expires) {
-			expires = issuer.NotAfter
+		if issuer, err := x509.ParseCertificate(der); err == nil && issuer.NotAfter.Before(first.NotAfter) {
+			first = issuer
 		}
 	}
-	return certificateAlert(expires, expires.Add(-certificateNotice), i18n.T(
+	return certificateAlert(first.NotAfter, replaceBy(first), i18n.T(
 		"Người vận hành thay các tệp của --certificate và --key. Máy chủ nạp lại chúng trong vòng một phút, không cần khởi động lại.",
 		"The operator replaces the files of --certificate and --key. The server loads them within a minute, without a restart.")), err
 }
@@ -85,7 +97,7 @@ func acmeAlerts(cache autocert.Cache, host string) func(context.Context) ([]view
 		if err != nil {
 			return nil, err
 		}
-		return certificateAlert(pair.Leaf.NotAfter, pair.Leaf.NotAfter.Add(-certificateNotice), i18n.T(
+		return certificateAlert(pair.Leaf.NotAfter, replaceBy(pair.Leaf), i18n.T(
 			"Chứng thư chưa tự gia hạn được. Người vận hành kiểm tra xem nơi cấp có gọi được cổng 443 của máy chủ không, rồi mở một trang.",
 			"It has not been renewed automatically. The operator checks that the authority can reach port 443 of the server, and then opens a page.")), nil
 	}

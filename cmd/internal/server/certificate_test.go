@@ -25,7 +25,7 @@ import (
 func newCertificate(t *testing.T, name string, days int) (certificate, key []byte) {
 	public, private, err := ed25519.GenerateKey(nil)
 	must(t, err)
-	template := &x509.Certificate{Subject: pkix.Name{CommonName: name}, NotAfter: time.Now().Add(time.Duration(days) * 24 * time.Hour)}
+	template := &x509.Certificate{Subject: pkix.Name{CommonName: name}, NotBefore: time.Now(), NotAfter: time.Now().Add(time.Duration(days) * 24 * time.Hour)}
 	certificate, err = x509.CreateCertificate(rand.Reader, template, template, public, private)
 	must(t, err)
 	key, err = x509.MarshalPKCS8PrivateKey(private)

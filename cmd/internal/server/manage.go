@@ -8,11 +8,11 @@ import (
 	"net/http"
 	"net/netip"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -45,7 +45,9 @@ func isLocal(r *http.Request) bool {
 }
 
 func (s *Server) serveReadiness(w http.ResponseWriter, r *http.Request) {
-	ready, _, _ := s.readiness(r.Context())
+	noWait, cancel := context.WithCancel(r.Context())
+	cancel() // a balancer must not wait for a bucket or a worker that hangs, so the last readings will do
+	ready, _ := s.readiness(r.Context(), s.Alerts(noWait))
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Cache-Control", "no-store")
 	if !ready.Ready {
@@ -70,11 +72,10 @@ type Readiness struct {
 // errStoreDown stands in for the store's own error, which may reveal its address.
 var errStoreDown = errors.New("the store is unavailable; see the log")
 
-// readiness queries the store, as a request would, and also returns what the engine said and the alerts.
-func (s *Server) readiness(ctx context.Context) (r Readiness, health engine.Health, alerts []view.Alert) {
+// readiness queries the store, as a request would, and also returns what the engine said.
+func (s *Server) readiness(ctx context.Context, alerts []view.Alert) (r Readiness, health engine.Health) {
 	ctx, cancel := context.WithTimeout(ctx, readinessTimeout)
 	defer cancel()
-	alerts = s.Alerts(ctx)
 	health, err := s.Engine.Health(ctx)
 	if err == nil {
 		progress, _ := admin.Progress(ctx, s.Engine) // districts that do not answer leave the node ready
@@ -85,15 +86,17 @@ func (s *Server) readiness(ctx context.Context) (r Readiness, health engine.Heal
 	if last := s.backups.lastTime(); !last.IsZero() {
 		r.Backup = &last
 	}
-	stop := slices.IndexFunc(alerts, func(a view.Alert) bool { return a.IsDue() && a.District == "" && strings.HasPrefix(a.What, "write") })
+	stop := slices.IndexFunc(alerts, func(a view.Alert) bool { return a.IsDue() && a.District == "" && isAboutWrites(a) })
 	switch {
 	case err != nil:
+		s.Log.Error("the store is unavailable", "error", err)
 		r.Error = errStoreDown.Error()
 	case health.Hold != nil:
-		r.Error = health.Hold.Doubt().EN + "; put the clock right or, if it is right, run motcua clock confirm"
+		r.Error = i18n.Textf("%v; chỉnh lại đồng hồ, hoặc nếu đồng hồ đúng thì chạy motcua clock confirm",
+			"%v; put the clock right or, if it is right, run motcua clock confirm", health.Hold.Doubt()).EN
 	case stop >= 0: // no district can write
 		r.Error = alerts[stop].Cause.EN
 	}
 	r.Ready = r.Error == ""
-	return r, health, alerts
+	return r, health
 }

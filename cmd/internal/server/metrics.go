@@ -30,7 +30,8 @@ func (s *Server) serveMetrics(w http.ResponseWriter, r *http.Request) {
 	e.family("motcua_build_info", "gauge", "The version of the program.")
 	fmt.Fprintf(w, "motcua_build_info{version=%q,goversion=%q} 1\n", s.backend.Version, runtime.Version())
 
-	ready, health, alerts := s.readiness(r.Context())
+	alerts := s.Alerts(brief)
+	ready, health := s.readiness(r.Context(), alerts)
 	writeAlerts(e, alerts)
 	e.gauge("motcua_ready", "Whether /readyz succeeds.", number(ready.Ready))
 	e.gauge("motcua_behind_entries", "The most entries that a reader of a district has yet to process.", float64(ready.Behind))

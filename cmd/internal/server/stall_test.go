@@ -145,8 +145,8 @@ tests:
       - alertname: MotcuaMustAct
         eval_time: 50s
         exp_alerts:
-          - exp_labels: {severity: critical, job: motcua, what: %[2]s}
-            exp_annotations: {summary: "Somebody must act on %[2]s. The server log and the administration page say why, and what to do."}
+          - exp_labels: {severity: critical, job: motcua, instance: a, what: %[2]s}
+            exp_annotations: {summary: "Somebody must act on %[2]s. The log of a says why, and what to do."}
 `, rules, what, strings.TrimSpace(values)), 0o600))
 	if out, err := exec.CommandContext(s.Context(), "promtool", "test", "rules", file).CombinedOutput(); err != nil {
 		s.Fatalf("promtool: %v: %s", err, out)
@@ -192,8 +192,8 @@ func TestStallOfASynchronousStandby(t *testing.T) {
 	s.wantRecovery()
 }
 
-// PostgreSQL shows a commit to everybody once its wait is cancelled, although no standby has it.
-func TestStallIsNotAcknowledgedAfterItsWaitIsCancelled(t *testing.T) {
+// PostgreSQL shows a commit to everybody once its waiting session is ended, although no standby has it.
+func TestStallIsNotAcknowledgedAfterItsSessionIsEnded(t *testing.T) {
 	s := startStalled(t)
 	s.exec(`alter system set synchronous_standby_names = '*'`, `select pg_reload_conf()`, `select pg_sleep(0.2)`)
 	for cases := 0; cases == 0; must(t, s.db.QueryRow(`select count(*) from motcua.cases`).Scan(&cases)) {

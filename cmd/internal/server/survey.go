@@ -8,7 +8,7 @@ import (
 
 // Limits of a survey.
 const (
-	surveyRest    = 50              // times its duration, so that surveys take 2 % of the time
+	surveyRest    = 50              // times its duration, but no longer than its maxRest
 	surveyWait    = 3 * time.Second // of a caller, who then gets the result before
 	surveyTimeout = 2 * time.Minute
 )

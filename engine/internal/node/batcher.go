@@ -304,8 +304,8 @@ type committer struct {
 	store store.Committer
 	batcher[store.Change, store.Outcome]
 	calls, nanoseconds atomic.Int64 // of Commit, in all
-	// observe, if set, gets the result of each call of Commit.
-	observe func(changes []store.Change, took time.Duration, err error)
+	// observe is called before each call of Commit, and the function that it returns gets the result.
+	observe func([]store.Change) (end func(error))
 }
 
 // Commits returns how often the node has asked the store to commit, and how long that took in all.
@@ -314,7 +314,7 @@ func (n *Node) Commits() (int64, time.Duration) {
 }
 
 func newCommitter(s store.Committer, workers int) *committer {
-	c := &committer{store: s}
+	c := &committer{store: s, observe: func([]store.Change) func(error) { return func(error) {} }}
 	c.batcher = batcher[store.Change, store.Outcome]{
 		maxBatch: maxBatchChanges, maxWorkers: workers, minBacklog: minBacklog, mixes: s.MixesDistricts(),
 		keys: changeKeys, call: c.commitBatch,
@@ -373,14 +373,12 @@ func (c *committer) commitWithRetry(ctx context.Context, changes []store.Change,
 	for try := 0; ; try++ {
 		// Callers that give up must not interrupt a commit that has started.
 		callCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTimeout)
-		began := time.Now()
+		began, end := time.Now(), c.observe(changes)
 		outs, err := c.store.Commit(callCtx, changes)
-		took := time.Since(began)
+		end(err)
 		c.calls.Add(1)
-		c.nanoseconds.Add(int64(took))
-		if cancel(); c.observe != nil {
-			c.observe(changes, took, err)
-		}
+		c.nanoseconds.Add(int64(time.Since(began)))
+		cancel()
 		if err == nil && len(outs) != len(changes) {
 			return nil, fmt.Errorf("%w: %d answers to %d changes", store.ErrUnavailable, len(outs), len(changes))
 		}

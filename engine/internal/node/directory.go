@@ -82,11 +82,11 @@ func (d *Directory) Names(ctx context.Context) ([]string, error) {
 	return names, nil
 }
 
-// hasHost reports whether a district is kept on one of several machines.
-func (d *Directory) hasHost(name string) bool {
+// host returns the machine that keeps a district, or "" if the store has only one.
+func (d *Directory) host(name string) string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.hosts[name] != ""
+	return d.hosts[name]
 }
 
 // group returns districts by their host, apart from those that are silent.

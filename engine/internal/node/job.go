@@ -20,7 +20,8 @@ type Job struct {
 	// starts over with its first job. again is ignored if err is not nil.
 	//
 	// Run counts and logs the error, and RunOnce returns it. A job should not return an error of
-	// [Node.Now], which the work on cases reports already.
+	// [Node.Now], which the work on cases reports already. A quarter of an hour of errors raises an alert, and any
+	// call that returns nil ends it.
 	Do func(ctx context.Context) (again bool, err error)
 
 	// BeforeCases makes RunOnce call the job before it works on cases and calls handlers. By default the

@@ -115,9 +115,9 @@ func New(config Config) *Node {
 	}
 	n.id = uuid.New()
 	n.clock = newClock(n.Store, n.LocalNow, n.Skew)
-	n.stalls = stalls{now: n.LocalNow, directory: n.Directory, current: map[stallKey]Stall{}}
+	n.stalls = stalls{now: n.LocalNow, directory: n.Directory, current: map[stallKey]Stall{}, pending: map[*store.Change]pendingCommit{}}
 	n.committer = newCommitter(n.Store, maxCommitters)
-	n.committer.observe = n.stalls.recordCommit
+	n.committer.observe = n.stalls.beginCommit
 	n.rows = newRowLoader(n.Store)
 	n.caseLocks.held = map[store.Key]*caseLock{}
 	n.workers = districtWorkers{store: n.Store, byName: map[string]*districtWorker{}}

@@ -57,7 +57,14 @@ type stalls struct {
 
 	mu       sync.Mutex
 	current  map[stallKey]Stall
+	pending  map[*store.Change]pendingCommit // by the first change of the call
 	probedAt time.Time
+}
+
+// pendingCommit is a call of Commit that has not returned.
+type pendingCommit struct {
+	changes []store.Change
+	began   time.Time
 }
 
 // record records the result of an attempt that took some time.
@@ -71,7 +78,7 @@ func (s *stalls) record(k stallKey, took time.Duration, err error) {
 	now := s.now()
 	began := now.Add(-took)
 	if errors.Is(err, store.ErrNoSpace) {
-		if k = (stallKey{work: Growing, district: k.district}); !s.directory.hasHost(k.district) {
+		if k = (stallKey{work: Growing, district: k.district}); s.directory.host(k.district) == "" {
 			k.district = "" // all districts are on that disk
 		}
 	}
@@ -81,32 +88,60 @@ func (s *stalls) record(k stallKey, took time.Duration, err error) {
 	s.current[k] = Stall{Work: k.work, District: k.district, Since: began, Last: now, Err: err}
 }
 
-// recordCommit records the result of a call of Commit. The failure of a batch that mixes districts is blamed on none,
-// because each is then sent alone.
-func (s *stalls) recordCommit(changes []store.Change, took time.Duration, err error) {
-	first := changes[0].Row.District
-	switch {
-	case err == nil:
+// beginCommit records that a call of Commit begins, and returns the function that records its result. The failure of a
+// batch that mixes districts is blamed on none, because each is then sent alone.
+func (s *stalls) beginCommit(changes []store.Change) (end func(error)) {
+	first, began := &changes[0], time.Now()
+	s.mu.Lock()
+	s.pending[first] = pendingCommit{changes, began}
+	s.mu.Unlock()
+	return func(err error) {
 		s.mu.Lock()
-		defer s.mu.Unlock()
-		for i := 0; len(s.current) > 0 && i < len(changes); i++ {
-			delete(s.current, stallKey{work: Committing, district: changes[i].Row.District})
+		delete(s.pending, first)
+		for i := 0; err == nil && len(s.current) > 0 && i < len(changes); i++ {
+			s.endCommitting(changes[i].Row.District)
 		}
-	case !slices.ContainsFunc(changes, func(c store.Change) bool { return c.Row.District != first }):
-		s.record(stallKey{work: Committing, district: first}, took, err)
+		s.mu.Unlock()
+		if err != nil && !slices.ContainsFunc(changes, func(c store.Change) bool { return c.Row.District != first.Row.District }) {
+			s.record(stallKey{work: Committing, district: first.Row.District}, time.Since(began), err)
+		}
+	}
+}
+
+// endCommitting ends a district's stall of [Committing], if it has one. Apart from a lock, the cause is seldom one
+// district's, so it also ends those of the other districts on its machine, which may not write again for a while. The
+// caller holds s.mu.
+func (s *stalls) endCommitting(district string) {
+	own := stallKey{work: Committing, district: district}
+	ended, ok := s.current[own]
+	if delete(s.current, own); ok && !errors.Is(ended.Err, store.ErrLocked) {
+		maps.DeleteFunc(s.current, func(k stallKey, other Stall) bool {
+			return k.work == Committing && !errors.Is(other.Err, store.ErrLocked) && s.directory.host(k.district) == s.directory.host(district)
+		})
 	}
 }
 
 // isOver reports whether nobody has repeated the work for stallMemory. Only [Node.probeSpace] ends a stall of [Growing].
 func (s Stall) isOver(now time.Time) bool { return s.Work != Growing && now.Sub(s.Last) > stallMemory }
 
-// Stalls returns the work of this node that is failing, in no order. It asks no store.
+var errUnfinished = errors.New("a commit has not returned")
+
+// Stalls returns the work of this node that is failing, and the commits that hang, in no order. It asks no store.
 func (n *Node) Stalls() []Stall {
 	n.stalls.mu.Lock()
 	defer n.stalls.mu.Unlock()
 	now := n.LocalNow()
 	maps.DeleteFunc(n.stalls.current, func(_ stallKey, s Stall) bool { return s.isOver(now) })
-	return slices.Collect(maps.Values(n.stalls.current))
+	all := maps.Clone(n.stalls.current)
+	for _, p := range n.stalls.pending {
+		age := time.Since(p.began)
+		for i := 0; age > patience && i < len(p.changes); i++ {
+			k := stallKey{work: Committing, district: p.changes[i].Row.District}
+			s := all[k]
+			all[k] = Stall{Work: k.work, District: k.district, Since: earlier(s.Since, now.Add(-age)), Last: now, Err: cmp.Or(s.Err, errUnfinished)}
+		}
+	}
+	return slices.Collect(maps.Values(all))
 }
 
 // commandTimeout is how long a command may wait for a database server, including the wait behind other commands for the
@@ -122,13 +157,16 @@ func (n *Node) LimitCommand(ctx context.Context) (context.Context, context.Cance
 	return context.WithTimeout(ctx, commandTimeout)
 }
 
+// answerTimeout is how long a machine must have failed to answer before its districts are refused without asking it.
+const answerTimeout = 5 * time.Second
+
 // CheckAnswering returns a *MissingError if a district is on a machine of its own that has stopped answering the
 // running node. It asks no store. A request that goes on regardless would wait for the store's timeouts.
 func (n *Node) CheckAnswering(district string) error {
 	n.stalls.mu.Lock()
 	s, ok := n.stalls.current[stallKey{work: Reading, district: district}]
 	n.stalls.mu.Unlock()
-	if ok && s.Last.Sub(s.Since) >= patience && n.IsRunning() && n.Directory.hasHost(district) {
+	if ok && s.Last.Sub(s.Since) >= answerTimeout && n.IsRunning() && n.Directory.host(district) != "" {
 		return &MissingError{[]string{district}, errSilent}
 	}
 	return nil
@@ -145,7 +183,7 @@ const (
 func (n *Node) probeSpace(ctx context.Context) (again bool, err error) {
 	var full []stallKey
 	n.stalls.mu.Lock()
-	if time.Since(n.stalls.probedAt) >= spaceProbeInterval {
+	if n.Virtual || time.Since(n.stalls.probedAt) >= spaceProbeInterval {
 		for k := range n.stalls.current {
 			if k.work == Growing {
 				full, n.stalls.probedAt = append(full, k), time.Now()
