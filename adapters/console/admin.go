@@ -179,27 +179,32 @@ func (a *administration) showAdmin() (err error) {
 	return a.render(http.StatusOK, "admin.html", p)
 }
 
-// maxAlertRows is how many alerts the overview shows.
-const maxAlertRows = 20
+// maxAlertRows is how many alerts of one kind the overview shows for other districts.
+const maxAlertRows = 5
 
 // alertRows returns the alerts on which somebody must act now, as far as the user may see them.
 func (a *administration) alertRows() (rows []adminRow) {
 	if a.Alerts == nil {
 		return nil
 	}
+	elsewhere, isCut := map[string]int{}, false
 	for _, alert := range a.Alerts(a.ctx()) {
 		isElsewhere := alert.District != "" && alert.District != a.district.District
 		if !alert.IsDue() || isElsewhere && !a.can(engine.OpDistrictLoad, alert.District) {
 			continue
 		}
-		if len(rows) == maxAlertRows {
-			return append(rows, adminRow{Detail: a.say("Nhật ký máy chủ ghi các việc còn lại.", "The server log lists the rest.")})
-		}
 		row := adminRow{Warning: alert.Cause.In(a.lang), Detail: alert.Remedy.In(a.lang)}
 		if isElsewhere {
+			if elsewhere[alert.What]++; elsewhere[alert.What] > maxAlertRows {
+				isCut = true
+				continue
+			}
 			row.Actions = []link{{alert.District, buildURL("/admin", url.Values{"district": {alert.District}})}}
 		}
 		rows = append(rows, row)
+	}
+	if isCut {
+		rows = append(rows, adminRow{Detail: a.say("Các địa phương khác cũng có những việc này; nhật ký máy chủ ghi đủ.", "More districts have these alerts; the server log lists them all.")})
 	}
 	return rows
 }
