@@ -42,7 +42,8 @@ type Config struct {
 	// DB is a program's own pool, opened with lib/pq for such a role, which allows at least four
 	// connections. The store takes up to Conns of them, by default at most half, and closes each when
 	// it is done, so that none of its settings reach the program. It does not close the pool, and
-	// shares no transaction with it. A URL is faster, and also notices a network that has gone silent.
+	// shares no transaction with it. A URL is faster. Only with a URL does the store notice a network that
+	// has gone silent, or a commit whose wait for the synchronous standby somebody has cancelled.
 	DB   *sql.DB
 	Mode Mode
 	// Virtual gives the database a virtual clock. Open fails with ErrNotVirtual if the database

@@ -28,6 +28,8 @@ const (
 	// sourceTimeout is how long a source may take, and sourceGrace how long it may fail before that is an alert itself.
 	sourceTimeout = 10 * time.Second
 	sourceGrace   = 25 * time.Second
+	// staleAlertLife is how long an alert is kept while its source fails.
+	staleAlertLife = time.Hour
 	// alertLogInterval is how often an alert that stays due is logged.
 	alertLogInterval = time.Hour
 	// maxLoggedAlerts is how many alerts of one kind are logged at a time. Each district of a country may have one.
@@ -86,8 +88,8 @@ func (s *Server) addSources() {
 	}
 }
 
-// refresh reads the source, and keeps its error. An alert that cannot be read now has not ended, so it stays as it was.
-// Those about writes do not, because the failure is the better explanation.
+// refresh reads the source, and keeps its error. An alert that cannot be read now has not ended, so it stays as it was
+// for staleAlertLife. Those about writes do not, because the failure is the better explanation.
 func (a *alertSource) refresh(ctx context.Context) []view.Alert {
 	ctx, cancel := context.WithTimeout(ctx, sourceTimeout)
 	defer cancel()
@@ -96,6 +98,8 @@ func (a *alertSource) refresh(ctx context.Context) []view.Alert {
 	defer a.mu.Unlock()
 	if a.err = err; err == nil {
 		a.passedAt, a.passed = time.Now(), found
+	}
+	if err == nil || time.Since(a.passedAt) > staleAlertLife {
 		return found
 	}
 	isFound := map[alertKey]bool{}

@@ -76,10 +76,12 @@ func TestATokenIsAnnouncedBeforeItEnds(t *testing.T) {
 	must(t, err)
 	token, err := auth.Operator(i18n.EN).NewToken(ctx, "north", "an", 90*day)
 	must(t, err)
-	for _, life := range []time.Duration{80 * day, 200 * day} { // the first is replaced
-		_, err := auth.Operator(i18n.EN).NewToken(ctx, "south", "an", life)
+	issue := func(district string, life time.Duration) {
+		_, err := auth.Operator(i18n.EN).NewToken(ctx, district, "an", life)
 		must(t, err)
 	}
+	issue("north", 200*day) // another program's
+	issue("south", 90*day)
 	var log serverLog
 	s, err := server.New(ctx, server.Settings{}, server.Backend{Engine: eng}, slog.New(slog.NewJSONHandler(&log, nil)))
 	must(t, err)
@@ -107,6 +109,8 @@ func TestATokenIsAnnouncedBeforeItEnds(t *testing.T) {
 
 	must(t, eng.Advance(ctx, start.Add(75*day)))
 	wantShownTo("15 days before the end")
+	issue("south", 90*day)  // replaces the first
+	issue("south", 5*day/2) // is meant to expire
 	must(t, eng.Advance(ctx, start.Add(77*day)))
 	wantShownTo("13 days before the end", "city", "north")
 	must(t, eng.Advance(ctx, start.Add(91*day)))
@@ -115,7 +119,6 @@ func TestATokenIsAnnouncedBeforeItEnds(t *testing.T) {
 	url := "http://" + run(t, s)
 	awaitMetric(t, url, gauge("token"), -15*86400, -15*86400+1)
 	log.await(t, `"cause":"`+cause+`","remedy":"Issue a new token`)
-	_, err = auth.Operator(i18n.EN).NewToken(ctx, "north", "an", 90*day)
-	must(t, err)
+	issue("north", 90*day)
 	awaitDue(t, url)
 }
