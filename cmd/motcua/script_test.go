@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
@@ -69,6 +70,7 @@ func runScripts(t *testing.T, empty string) {
 			return empty != "", nil
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
+			"base":      keepBase,
 			"exits":     exits,
 			"untouched": untouched,
 			"alter":     alter,
@@ -167,4 +169,14 @@ func alter(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("no %q in %s", args[1], args[0])
 	}
 	ts.Check(os.WriteFile(name, bytes.ReplaceAll(b, []byte(args[1]), []byte(args[2])), 0o600))
+}
+
+// keepBase is the script command "base NAME". It sets the variable NAME to the base in the last command's JSON.
+func keepBase(ts *testscript.TestScript, neg bool, args []string) {
+	var doc struct{ Base string }
+	ts.Check(json.Unmarshal([]byte(ts.ReadFile("stdout")), &doc))
+	if neg || len(args) != 1 || doc.Base == "" {
+		ts.Fatalf("usage: base NAME, after a command that prints a base")
+	}
+	ts.Setenv(args[0], doc.Base)
 }
