@@ -22,6 +22,9 @@ import (
 // crashSMTP names the server to which a process that is killed sends its notifications.
 const crashSMTP = "MOTCUA_CRASH_SMTP"
 
+// crashClock says how long after Monday the clock of that process starts.
+const crashClock = "MOTCUA_CRASH_CLOCK"
+
 // announcedMail prints a line just before each attempt.
 type announcedMail struct{ notification.Sender }
 
@@ -41,11 +44,15 @@ func notificationNode(db string) error {
 	if err != nil {
 		return err
 	}
+	start, err := time.ParseDuration(os.Getenv(crashClock))
+	if err != nil {
+		return err
+	}
 	// The clock must run. A round that finds the claim held by another round is repeated only after a lease.
 	began := time.Now()
 	e, err := engine.Open(ctx, engine.Config{
 		Store: s, Poll: 20 * time.Millisecond, Lease: 200 * time.Millisecond, Plugins: []engine.Plugin{notification.New(notification.Config{Mail: announcedMail{sender}})},
-		Now: func() time.Time { return Monday.Add(time.Hour + time.Since(began)) }, Skew: -1,
+		Now: func() time.Time { return Monday.Add(start + time.Since(began)) }, Skew: -1,
 	})
 	if err != nil {
 		return err
@@ -80,10 +87,11 @@ func TestNotificationsSurviveKill9(t *testing.T) {
 			server.Stop()
 			for i := range kills {
 				cmd := exec.CommandContext(ctx, os.Args[0])
-				cmd.Env, cmd.Stderr = append(os.Environ(), crashStore+"="+kind, crashDB+"="+db, crashSMTP+"="+server.URL), os.Stderr
+				start := fmt.Sprint(crashClock, "=", 60+i, "m") // after the pause that the process before has left
+				cmd.Env, cmd.Stderr = append(os.Environ(), crashStore+"="+kind, crashDB+"="+db, crashSMTP+"="+server.URL, start), os.Stderr
 				out, err := cmd.StdoutPipe()
 				Must(t, errors.Join(err, cmd.Start()))
-				_, err = io.ReadFull(out, make([]byte, 1+rand.IntN(5)))
+				_, err = io.ReadFull(out, make([]byte, 1+min(i, 1)*rand.IntN(5))) // a server that is down gets one attempt
 				time.Sleep(rand.N(3 * time.Millisecond))
 				_, _ = cmd.Process.Kill(), cmd.Wait()
 				if Must(t, err); i == 0 {

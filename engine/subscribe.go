@@ -199,13 +199,14 @@ func (e *Engine) reportDelivery(ctx context.Context, name string, d node.Deliver
 			Attempt: d.Attempt, Start: start, Duration: time.Since(start), Err: err,
 		})
 	}
-	if err != nil && !isInterrupted {
-		message := "a handler failed, and its case is parked"
-		if errors.Is(err, node.ErrRejected) {
-			message = "a message was rejected, and is not tried again"
-		}
-		e.config.Log.WarnContext(ctx, message,
-			"subscription", name, "district", d.District, "case", d.Case.String(), "seq", d.Seq, "attempt", d.Attempt, "error", err)
+	if err == nil || isInterrupted {
+		return
+	}
+	log := e.config.Log.With("subscription", name, "district", d.District, "case", d.Case.String(), "seq", d.Seq, "attempt", d.Attempt, "error", err)
+	if errors.Is(err, node.ErrRejected) {
+		log.WarnContext(ctx, "a message was rejected, and is not tried again")
+	} else {
+		log.WarnContext(ctx, "a handler failed, and its case is parked")
 	}
 }
 

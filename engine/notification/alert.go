@@ -129,7 +129,7 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 		if isDone, err := r.sendAlert(ctx, item, now); err != nil || !isDone && by != register.CommandLine {
 			return cmp.Or[error](err, errs.New(errs.ErrUnavailable, "người này còn công tác nên phải được báo trước, mà lúc này chưa gửi được thông báo",
 				"this officer still has a post and must be warned first, but no notice can be sent at present").
-				WithHint("thử lại sau, hoặc ghi nhận việc họ rời đơn vị trước", "try again later, or first record that they have left"))
+				WithHint("thử lại sau, hoặc cho người này thôi công tác trước", "try again later, or first record that they have left"))
 		}
 	}
 	return nil

@@ -65,10 +65,10 @@ func (nf *notifier) addPrivate(ctx context.Context, d *describe.Case) (err error
 
 // handleApplicant is the handler of the applicants' subscription. Any entry may change what an applicant must know.
 func (nf *notifier) handleApplicant(ctx context.Context, d node.Delivery) error {
-	inform := func(ctx context.Context) error { return nf.inform(ctx, d) }
 	if d.Epoch != nil {
-		inform = func(ctx context.Context) error { return nf.requeueOpenCases(ctx, d) }
-	} else if l, err := nf.LoadCase(ctx, store.Key{District: d.District, Case: d.Case}); err != nil || !mayBeTold(l) {
+		return nf.CallHandler(ctx, applicantSubscription, d, func(ctx context.Context) error { return nf.requeueOpenCases(ctx, d) })
+	}
+	if l, err := nf.LoadCase(ctx, store.Key{District: d.District, Case: d.Case}); err != nil || !mayBeTold(l) {
 		return err
 	}
 	// A mail server limits the connections of one client, and a crash repeats every message that is under way.
@@ -79,7 +79,7 @@ func (nf *notifier) handleApplicant(ctx context.Context, d node.Delivery) error 
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	return nf.CallHandler(ctx, applicantSubscription, d, inform)
+	return nf.CallHandler(ctx, applicantSubscription, d, func(ctx context.Context) error { return nf.inform(ctx, d) })
 }
 
 // mayBeTold reports whether a case is not confidential, and has a value that may contain its applicant's address.
