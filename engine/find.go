@@ -190,7 +190,7 @@ func (c *call) casesByNumber(ctx context.Context, ref string, logs func() ([]str
 }
 
 // seriesMarks matches the marks of an epoch and of a confidential case, in a case number in lower case.
-var seriesMarks = regexp.MustCompile(`-r\d{6}m?-\d{4}|\d{6}m-\d{4}`)
+var seriesMarks = regexp.MustCompile(`-r\d{6}m?-\d{4}|\d{6}m-\d{4}|\.r\d{6}\.`)
 
 // lowerNumber writes a case number as a district without an office code has it.
 func lowerNumber(ref string) string {
@@ -228,7 +228,7 @@ func (c *call) childrenByNumber(ctx context.Context, ref string, logs func() ([]
 // casesNumbered returns the cases with a number. Districts that share an office code may each
 // have one. A child case is found through its parent, and may be in another log.
 func (e *Engine) casesNumbered(ctx context.Context, n store.Number, logs []string) (found []foundCase, err error) {
-	parentNumber, nth, isChild := n.Parent()
+	parentNumber, _, isChild := n.Parent()
 	if !isChild {
 		for _, log := range logs {
 			id, err := e.store.CaseByNumber(ctx, log, n)
@@ -244,11 +244,17 @@ func (e *Engine) casesNumbered(ctx context.Context, n store.Number, logs []strin
 	if err != nil {
 		return nil, err
 	}
-	return e.nthChildren(ctx, parents, nth)
+	return e.childrenNumbered(ctx, parents, childEnd.FindString(n.String()))
 }
 
-// nthChildren returns a child of each parent that has so many, counted from 1.
-func (e *Engine) nthChildren(ctx context.Context, parents []foundCase, nth int) (found []foundCase, err error) {
+// childEnd matches what the number of a child adds to that of its parent.
+var childEnd = regexp.MustCompile(`(?i)(\.r\d{6})?\.\d+$`)
+
+// childrenNumbered returns the child of each parent whose number ends in a match of childEnd. The number of a child that
+// a restore has lost does not find the one that has its index now.
+func (e *Engine) childrenNumbered(ctx context.Context, parents []foundCase, end string) (found []foundCase, err error) {
+	dot := strings.LastIndexByte(end, '.')
+	nth, _ := strconv.Atoi(end[dot+1:])
 	for _, p := range parents {
 		parent, err := e.loadCase(ctx, p.Key)
 		if err != nil {
@@ -256,10 +262,25 @@ func (e *Engine) nthChildren(ctx context.Context, parents []foundCase, nth int) 
 		}
 		if nth >= 1 && nth <= len(parent.Children) {
 			child := parent.Children[nth-1]
-			found = append(found, foundCase{Key: node.CaseKey(child.District, child.ID)})
+			key := node.CaseKey(child.District, child.ID)
+			if e.mayHaveSeries(ctx, p.District, key, parent.Number+strings.ToUpper(end[:dot+1])) {
+				found = append(found, foundCase{Key: key})
+			}
 		}
 	}
 	return found, err
+}
+
+// mayHaveSeries reports whether a child's number is in a series, or cannot be read. The child is read only if its parent's
+// district has had an epoch, because its own district may be slow to answer.
+func (e *Engine) mayHaveSeries(ctx context.Context, parentDistrict string, child store.Key, series string) bool {
+	if state, err := e.node.Districts.Get(ctx, parentDistrict); err == nil && len(state.Epochs()) == 0 {
+		return true
+	}
+	row, err := node.Ask(ctx, e.node.Directory, child.District, func(ctx context.Context, _ []string) (store.Row, error) {
+		return store.Case(ctx, e.store, child.District, child.Case)
+	})
+	return err != nil || row.Number.Series == series
 }
 
 func (c *call) externalCasesByCode(ctx context.Context, ref string, logs func() ([]string, error)) (found []foundCase, err error) {
@@ -305,13 +326,12 @@ func (c *call) visibleLogs(ctx context.Context, logs func() ([]string, error)) (
 const minIDLength = 4
 
 func (c *call) casesByNumberEnd(ctx context.Context, ref string, logs func() ([]string, error)) (found []foundCase, err error) {
-	if at := strings.LastIndexByte(ref, '.'); at > strings.LastIndexByte(ref, '-') { // a child, as in "0001.2"
-		nth, _ := strconv.Atoi(ref[at+1:])
-		parents, err := c.casesByNumberEnd(ctx, ref[:at], logs)
+	if end := childEnd.FindString(ref); end != "" { // a child, as in "0001.2"
+		parents, err := c.casesByNumberEnd(ctx, strings.TrimSuffix(ref, end), logs)
 		if err != nil {
 			return nil, err
 		}
-		return c.today().nthChildren(ctx, parents, nth)
+		return c.today().childrenNumbered(ctx, parents, end)
 	}
 	end, ok := parseNumberEnd(ref)
 	if !ok || len(ref) < minIDLength {

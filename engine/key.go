@@ -209,10 +209,10 @@ func (c *call) checkKey(ctx context.Context, district, key, commandID string) er
 }
 
 // numberTail matches what follows the office's code in a case number.
-var numberTail = regexp.MustCompile(`(?i)^\d{6}-(r[\d-]+-)?\d{4}(\.\d+)*$`)
+var numberTail = regexp.MustCompile(`(?i)^\d{6}-(r[\d-]+-)?\d{4}(\.r?\d+)*$`)
 
 // confidentialNumber matches the end of the number of a confidential case.
-var confidentialNumber = regexp.MustCompile(`(?i)-r?\d{6}m-\d{4}(\.\d+)*$`)
+var confidentialNumber = regexp.MustCompile(`(?i)-r?\d{6}m-\d{4}(\.r?\d+)*$`)
 
 func errKeyInUse(key string) error {
 	t := i18n.Textf("đã có hồ sơ mang mã tham chiếu «%s», do người khác tiếp nhận hoặc có nội dung khác",

@@ -2,6 +2,7 @@ package store
 
 import (
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 )
@@ -45,9 +46,13 @@ func (n Number) Parent() (parent Number, nth int, ok bool) {
 	if n.isCounted() || n.Series == "" {
 		return n, 0, false
 	}
-	parent, ok = ParseNumber(n.Series[:len(n.Series)-1])
+	parent, ok = ParseNumber(childSeparator.ReplaceAllString(n.Series, ""))
 	return parent, int(n.Count), ok
 }
+
+// childSeparator matches what stands between the number of a parent and the index of its child. After a restore it
+// includes the mark of the epoch, as in "H29.12-261201-0001.R482913.2".
+var childSeparator = regexp.MustCompile(`(\.R\d{6})?\.$`)
 
 // Part returns the number of the nth child case, or the zero Number if n is zero.
 func (n Number) Part(nth int) Number {

@@ -72,7 +72,15 @@ func (n *Node) createChild(ctx context.Context, parentKey, key store.Key, req *c
 		Parent: casefile.CaseRef{Case: parent.Case.ID, District: parentKey.District},
 	}
 	nth := slices.IndexFunc(parent.Case.Children, func(c casefile.Child) bool { return c.ID == req.ID }) + 1
-	res, err := n.execute(ctx, Request{Key: key, At: at, Open: child, Procedure: req.Procedure, Number: parent.Number.Part(nth)}, cmd, private)
+	state, err := n.Districts.Recent(ctx, parentKey.District)
+	if err != nil {
+		return err
+	}
+	number := parent.Number.Part(nth)
+	if number.Count > 0 {
+		number.Series += state.LossBefore(register.EndOfLog).ChildMark(parent.Case.Opened)
+	}
+	res, err := n.execute(ctx, Request{Key: key, At: at, Open: child, Procedure: req.Procedure, Number: number}, cmd, private)
 	if err == nil && res.Refusal != nil {
 		return res.Refusal
 	}

@@ -63,7 +63,7 @@ func (c Cause) IsLoss() bool { return c != Left && c != Joined }
 // mark returns what the epoch adds to a case number. It has digits only, so that it can be read
 // out over the telephone.
 func (e Epoch) mark() string {
-	return fmt.Sprintf("R%06d-", crc32.ChecksumIEEE([]byte(e.ID))%1_000_000)
+	return fmt.Sprintf("R%06d", crc32.ChecksumIEEE([]byte(e.ID))%1_000_000)
 }
 
 // ErrLeft means that a district cannot change, because it has left for another database.
@@ -193,9 +193,18 @@ func (s *State) epochMark(opened time.Time, local func(time.Time) time.Time) str
 			continue
 		}
 		if local(e.At).Format(time.DateOnly) == local(opened).Format(time.DateOnly) {
-			return e.mark()
+			return e.mark() + "-"
 		}
 		break
+	}
+	return ""
+}
+
+// ChildMark returns the mark in the number of a child that is opened in the epoch, such as "R482913.", or "". A parent that is
+// older than a loss may have had other children, so the mark is needed on any later day too.
+func (e Epoch) ChildMark(parentOpened time.Time) string {
+	if e.ID != "" && e.Cause.IsLoss() && !parentOpened.After(e.At) {
+		return e.mark() + "."
 	}
 	return ""
 }

@@ -4,12 +4,14 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -333,7 +335,11 @@ func (ca *caseAudit) auditChildNumbers() error {
 		if err != nil {
 			return ca.attribute(err, ch.ID, 1)
 		}
-		if child, want := &rows[0], ca.row.Number.Part(i+1); child.Seq > 0 && child.Number != want {
+		child, want := &rows[0], ca.row.Number.Part(i+1)
+		isMarked := slices.ContainsFunc(ca.state.Epochs(), func(e register.Epoch) bool {
+			return child.Number == store.Number{Series: want.Series + e.ChildMark(ca.c.Opened), Count: want.Count}
+		})
+		if child.Seq > 0 && child.Number != want && !isMarked {
 			d := ca.audit.discrepancy(ch.ID, 1, journal.Differs("number", child.Number, want))
 			d.District = child.District
 			return d
