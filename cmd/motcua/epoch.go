@@ -96,6 +96,6 @@ func (s *session) adviseOfApproval(ctx context.Context) {
 		return
 	}
 	text := i18n.Textf("Dữ liệu đang chờ duyệt bằng motcua epoch approve, hoặc trên trang Quản trị.\n%v\n%v",
-		"The database awaits approval with motcua epoch approve, or on the page Administration.\n%v\n%v", doc.Precautions(), doc.Effects())
+		"The database awaits approval with motcua epoch approve, or on the Administration page.\n%v\n%v", doc.Precautions(), doc.Effects())
 	s.advise(text.VI, text.EN)
 }

@@ -79,6 +79,7 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	if options.Attachments, err = a.Attachments(file); err != nil {
 		return err
 	}
+	papers, _ := os.ReadDir(a.AttachmentPlace(a.DB)) // a bucket, or a missing folder, gives no warning
 	attachments, err := a.Attachments(a.DB)
 	if err != nil {
 		return err
@@ -106,6 +107,10 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	doc := cli.DescribeBackup(ctx, to.engine, a.DB, result)
 	doc.Epochs = epochs
 	defer to.adviseOfApproval(ctx)
+	if len(papers) > 0 && district == "" && len(epochs) > 0 {
+		defer to.advise("Chú ý: thư mục giấy tờ đã có sẵn. Nếu cơ sở dữ liệu khác còn dùng nó, giấy tờ bị xóa ở một bên thì bên kia cũng mất. Bản sao để thử cần thư mục riêng (--papers).",
+			"Warning: the folder of papers was not empty. If another database still uses it, a paper that is erased in one is gone from both. A copy for testing needs a folder of its own (--papers).")
+	}
 	switch {
 	case result.Missing > 0:
 		defer to.advise("Đặt thư mục motcua-papers của bản sao cạnh tệp, rồi chạy lại lệnh này trước khi có ai làm việc: giấy tờ còn thiếu sẽ được chép.",

@@ -34,7 +34,10 @@ func (s *serve) openBackend(ctx context.Context, hasDB bool, site string, log *s
 	case s.Demo:
 		st, err = s.OpenEmptyStore(ctx, s.DB)
 	default:
-		st, err = s.openStore(ctx)
+		s.Backups = cmp.Or(s.Backups, s.defaultBackups())
+		if err = s.checkNotLost(ctx, s.Backups); err == nil {
+			st, err = s.OpenStore(ctx, s.DB, cli.Create, false)
+		}
 	}
 	if err != nil {
 		return b, nil, err
@@ -64,18 +67,21 @@ func (s *serve) openBackend(ctx context.Context, hasDB bool, site string, log *s
 	return b, func() { stopCity(); _ = st.Close() }, nil
 }
 
-// openStore opens --db, and creates it unless there are signs that it was lost.
-func (s *serve) openStore(ctx context.Context) (store.Store, error) {
-	if !cli.IsPostgres(s.DB) {
-		s.Backups = cmp.Or(s.Backups, filepath.Join(filepath.Dir(s.DB), "backups"))
-		truncated := cli.CheckNotTruncated(s.DB)
-		if truncated != nil || s.IsStoreMissing(ctx) { // the server checks this too, but by then the file would exist
-			if err := cmp.Or(server.CheckNoBackups(ctx, s.Backups), truncated); err != nil {
-				return nil, err
-			}
-		}
+// defaultBackups returns the folder of the nightly backups if none is named, or "" for PostgreSQL.
+func (a *app) defaultBackups() string {
+	if cli.IsPostgres(a.DB) {
+		return ""
 	}
-	return s.OpenStore(ctx, s.DB, cli.Create, false)
+	return filepath.Join(filepath.Dir(a.DB), "backups")
+}
+
+// checkNotLost refuses to create the file of --db where there are signs that it was lost.
+func (a *app) checkNotLost(ctx context.Context, backups string) error {
+	truncated := cli.CheckNotTruncated(a.DB)
+	if cli.IsPostgres(a.DB) || truncated == nil && !a.IsStoreMissing(ctx) {
+		return nil
+	}
+	return cmp.Or(server.CheckNoBackups(ctx, backups, a.DB), truncated)
 }
 
 // folders returns the folders that the server fills, by what they hold.
@@ -130,7 +136,7 @@ func (s *serve) checkAttachments(ctx context.Context, eng *engine.Engine, log *s
 // newBackend gives the server the same copies and exports as `backup` and `audit export` write.
 func (a *app) newBackend(eng *engine.Engine, st store.Store) server.Backend {
 	return server.Backend{
-		Engine: eng,
+		Engine: eng, Database: a.DB,
 		Backup: func(ctx context.Context, file string, options backup.Options) error {
 			_, err := a.Backup(ctx, eng, file, options)
 			return err

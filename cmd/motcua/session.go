@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
@@ -170,6 +171,9 @@ func (a *app) openAsOf(ctx context.Context, asOf string) (*session, error) {
 // createOrUpdate makes a change to --db, which it creates if necessary. It first tries the change in memory then, so
 // that a faulty file leaves no database behind.
 func (a *app) createOrUpdate(ctx context.Context, change func(context.Context, *session) error) error {
+	if err := a.checkNotLost(ctx, a.defaultBackups()); err != nil {
+		return err
+	}
 	if a.IsStoreMissing(ctx) {
 		silent := &app{&cli.App{Out: io.Discard, Err: io.Discard}}
 		trial, err := silent.openInMemory(ctx)
@@ -185,6 +189,11 @@ func (a *app) createOrUpdate(ctx context.Context, change func(context.Context, *
 		return err
 	}
 	defer s.close()
+	if isEmpty, _ := admin.IsEmpty(ctx, s.engine); isEmpty { // the change reports a failure
+		if err := server.CheckNoBackups(ctx, a.defaultBackups(), a.DB); err != nil {
+			return err
+		}
+	}
 	return change(ctx, s)
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"time"
 
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
@@ -85,6 +86,8 @@ func (a *App) backup(ctx context.Context, from *engine.Engine, to string, option
 type BackupFile struct {
 	// HasData reports a full backup with at least one district. IsOwn is [backup.IsOwn].
 	HasData, IsOwn bool
+	// At is the time as of which the backup was made.
+	At time.Time
 }
 
 // ReadBackupFile says what a file is to an engine, which may be nil. It changes no byte of the file, and fails if that is
@@ -100,7 +103,7 @@ func ReadBackupFile(ctx context.Context, eng *engine.Engine, file string) (f Bac
 		return f, err
 	}
 	districts, err := s.Districts(ctx)
-	if f.HasData = len(districts) > 0; f.HasData && eng != nil {
+	if f.At, f.HasData = mark.At, len(districts) > 0; f.HasData && eng != nil {
 		f.IsOwn, err = backup.IsOwn(ctx, eng, s)
 	}
 	return f, err

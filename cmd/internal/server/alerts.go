@@ -81,7 +81,7 @@ func (s *Server) addSources() {
 	s.watch(attachmentsFailure, s.checkAttachments)
 	s.watch(diskFailure, s.diskAlerts)
 	if s.backups.Folder != "" {
-		s.watch(diskFailure, func(context.Context) ([]view.Alert, error) { return []view.Alert{s.backups.alert(time.Now())}, nil })
+		s.watch(diskFailure, func(context.Context) ([]view.Alert, error) { return s.backups.alerts(time.Now()), nil })
 	}
 	if pg := s.backend.Postgres; pg != nil {
 		s.watch(databaseFailure, pg.Alerts)

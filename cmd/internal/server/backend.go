@@ -18,6 +18,8 @@ import (
 // Backend is an engine, with what needs its store.
 type Backend struct {
 	Engine *engine.Engine
+	// Database is the value of --db, for messages.
+	Database string
 	// Backup writes and verifies a copy of the database, atomically.
 	Backup func(ctx context.Context, file string, options backup.Options) error
 	// NewExport returns an export of the journals of a district.

@@ -36,6 +36,7 @@ type Backups struct {
 
 	since  atomic.Pointer[time.Time] // when the server started, or last found the database empty
 	newest atomic.Pointer[string]    // the database's newest backup, once Ensure has found one
+	others atomic.Pointer[[]string]  // the backups of other databases that Ensure has found
 }
 
 // A backup is due from backupHour, local time. A machine that is off at night makes it in the morning. Its name is the
@@ -49,27 +50,23 @@ const (
 
 var backupName = regexp.MustCompile(`^motcua-\d{4}-\d\d-\d\d(\.\d+)?\.db$`)
 
-// CheckNoBackups is for a database that is missing or empty. It fails if a folder has a nightly backup with data, or one
+// CheckNoBackups is for a database db that is missing or empty. It fails if a folder has a nightly backup with data, or one
 // that cannot be read, because the database was then lost and must not be set up anew.
-func CheckNoBackups(ctx context.Context, folder string) error {
-	var unreadable string
-	for _, file := range slices.Backward(backupFiles(folder)) {
-		if f, err := cli.ReadBackupFile(ctx, nil, file); f.HasData {
-			return errDatabaseLost(folder, file)
-		} else if err != nil && unreadable == "" {
-			unreadable = file
+func CheckNoBackups(ctx context.Context, folder, db string) error {
+	var newest string
+	var at time.Time
+	for _, file := range backupFiles(folder) {
+		if f, err := cli.ReadBackupFile(ctx, nil, file); (f.HasData || err != nil) && !f.At.Before(at) {
+			newest, at = file, f.At
 		}
 	}
-	if unreadable != "" {
-		return errDatabaseLost(folder, unreadable)
+	if newest == "" {
+		return nil
 	}
-	return nil
-}
-
-func errDatabaseLost(folder, newest string) error {
-	return cli.BadInput("cơ sở dữ liệu không còn hoặc trống, mà %q vẫn có bản sao lưu. Kiểm tra --db, hoặc khôi phục bản mới nhất vào đó:\n  motcua restore %q\nNếu đúng là muốn thiết lập lại từ đầu, chuyển thư mục ấy đi nơi khác trước.",
-		"the database is missing or empty, but %q has backups. Check --db, or restore the newest one into it:\n  motcua restore %q\nIf you do want a new set-up, move that folder away first.",
-		folder, newest)
+	command := `motcua restore "` + newest + `" --db "` + cli.Redact(db) + `"` // %q would double the backslashes of Windows
+	return cli.BadInput("cơ sở dữ liệu không còn hoặc trống, mà %q vẫn có bản sao lưu. Kiểm tra --db, hoặc khôi phục bản mới nhất:\n  %s\nNếu đúng là muốn thiết lập lại từ đầu, chuyển thư mục ấy đi nơi khác trước.",
+		"the database is missing or empty, but %q has backups. Check --db, or restore the newest one:\n  %s\nIf you do want a new set-up, move that folder away first.",
+		folder, command)
 }
 
 // BeforeConfirmLayout is the name, as a layout of package time, of the backup that is made before a clock is confirmed.
@@ -151,10 +148,18 @@ func (b *Backups) Ensure(ctx context.Context, now time.Time) error {
 
 // ownFiles returns the nightly backups of the database, the oldest first, and logs the other files with such a name.
 func (b *Backups) ownFiles(ctx context.Context) (own []string) {
+	var others []string
+	defer b.others.Store(&others)
 	for _, file := range backupFiles(b.Folder) {
-		if f, err := cli.ReadBackupFile(ctx, b.Engine, file); f.IsOwn {
+		f, err := cli.ReadBackupFile(ctx, b.Engine, file)
+		if f.IsOwn {
 			own = append(own, file)
-		} else if b.Log != nil && ctx.Err() == nil {
+			continue
+		}
+		if f.HasData && err == nil {
+			others = append(others, file)
+		}
+		if b.Log != nil && ctx.Err() == nil {
 			b.Log.Warn("a file among the backups is not known to be of this database, and is never deleted", "file", file, "error", err)
 		}
 	}
@@ -194,12 +199,20 @@ const (
 	backupGrace = time.Hour
 )
 
-// alert returns the alert about the age of the newest backup.
-func (b *Backups) alert(now time.Time) view.Alert {
-	return view.Alert{
+// alerts returns the alert about the age of the newest backup, and one if the folder has backups of another database.
+func (b *Backups) alerts(now time.Time) (all []view.Alert) {
+	if others := b.others.Load(); others != nil && slices.ContainsFunc(*others, exists) {
+		all = append(all, view.Alert{
+			What: "backup_foreign", Left: view.AtOnce,
+			Cause: i18n.T("Thư mục sao lưu có bản sao của một cơ sở dữ liệu khác.", "The backup folder has backups of another database."),
+			Remedy: i18n.T("Nếu thiếu hồ sơ, người vận hành máy chủ khôi phục từ các tệp mà nhật ký máy chủ nêu tên. Nếu không, chuyển các tệp ấy đi nơi khác.",
+				"If cases are missing, the server's operator restores from the files that the server log names. Otherwise, move those files away."),
+		})
+	}
+	return append(all, view.Alert{
 		What: "backup", Left: calendar.Later(b.lastTime().Add(backupAge), b.since.Load().Add(backupGrace)).Sub(now),
 		Cause: i18n.T("Bản sao lưu hằng đêm chưa được tạo.", "The nightly backup has not been made."),
 		Remedy: i18n.T("Người vận hành máy chủ tìm lý do trong nhật ký máy chủ. Cứ mười phút máy chủ thử lại.",
 			"The server's operator finds the reason in the server log. The server tries again every ten minutes."),
-	}
+	})
 }

@@ -134,4 +134,11 @@ func TestADatabaseDeletesOnlyItsOwnBackups(t *testing.T) {
 	_, err = admin.For(restored.Engine.Operator()).Approve(ctx, "")
 	must(t, err)
 	want(restored.ensure(17), "05", "15.2", "15", "16.2", "16", "17")
+
+	// The newest backup is the one with the latest content, whatever its name.
+	latest := filepath.Join(folder, "motcua-2027-01-16.3.db")
+	must(t, original.Write(ctx, latest))
+	if err := server.CheckNoBackups(ctx, folder, "ward.db"); err == nil || !strings.Contains(err.Error(), latest+`" --db "ward.db"`) {
+		t.Errorf("the refusal is %v", err)
+	}
 }

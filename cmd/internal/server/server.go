@@ -66,7 +66,7 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 		return nil, err
 	}
 	if isEmpty, _ := admin.IsEmpty(ctx, b.Engine); isEmpty { // the set-up link reports a failure
-		if err := CheckNoBackups(ctx, settings.Backups); err != nil {
+		if err := CheckNoBackups(ctx, settings.Backups, b.Database); err != nil {
 			return nil, err
 		}
 	}
