@@ -407,6 +407,7 @@ func TestWhatCountsAsGoingBackInTime(t *testing.T) {
 		"a standby":                       {server{system: "a", timeline: "2", started: before}, true, false},
 		"a standby after a power cut":     {server{system: "a", timeline: "2", started: after}, true, false},
 		"a standby that reads an archive": {server{system: "a", timeline: "2", started: before, readsArchive: true}, true, false},
+		"recovery without an archive":     {server{system: "a", timeline: "2", started: after.Add(time.Hour)}, true, true},
 		"recovery from a base backup":     {server{system: "a", timeline: "2", started: after, readsArchive: true}, true, true},
 	} {
 		if r := (recordedServer{"a", "1", at}).rewind(c.now); (r.Occasion != "") != c.isRewind || r.IsCopy != c.isCopy {

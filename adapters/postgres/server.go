@@ -32,7 +32,7 @@ type server struct {
 	standbys, synchronous int64
 	// waitsForStandby is true if commits need a standby, whether or not one is connected.
 	waitsForStandby bool
-	// readsArchive is true if the server has a restore_command, as one that was restored from a base backup must.
+	// readsArchive is true if the server has a restore_command, as a recovery to an instant usually leaves it.
 	readsArchive bool
 }
 
@@ -72,20 +72,25 @@ type recordedServer struct {
 // Every new timeline counts. The record on a standby is as stale as the rest of it, so it cannot show that
 // nothing was missed.
 //
-// A recovery from a base backup begins a timeline as a promotion does. But it reads an archive, and was not yet running
-// when the record was written. A standby of which both is true is taken for such a copy, which is the safer mistake.
+// A recovery from a base backup begins a timeline as a promotion does. But its server started after the record was
+// written, and either reads an archive or started long after. A standby that looks the same is taken for such a copy,
+// which is the safer mistake.
 func (r recordedServer) rewind(v server) store.Rewind {
 	if r.At.IsZero() || r.System == v.system && r.Timeline == v.timeline {
 		return store.Rewind{}
 	}
 	return store.Rewind{
 		Occasion: fmt.Sprintf("%s/%s/%d", v.system, v.timeline, r.At.UnixMicro()), Since: r.At.UTC(),
-		IsCopy: r.System != v.system || v.readsArchive && v.started.After(r.At),
+		IsCopy: r.System != v.system || v.readsArchive && v.started.After(r.At) || v.started.Sub(r.At) > maxStandbyDowntime,
 	}
 }
 
-// recordInterval is how often the record of a server is renewed.
-const recordInterval = time.Minute
+const (
+	// recordInterval is how often the record of a server is renewed.
+	recordInterval = time.Minute
+	// maxStandbyDowntime is how long after its record a server may have started and still count as a standby.
+	maxStandbyDowntime = time.Hour
+)
 
 // gate keeps the store closed from when it finds a new life of its server until the nodes are ready
 // for it. Calls fail instead of waiting, because what they would write was decided in the old one.
