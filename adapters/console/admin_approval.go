@@ -46,7 +46,11 @@ func (a *administration) approve() error {
 	if err := a.parseForm(); err != nil {
 		return err
 	}
-	switch _, err := admin.For(a.client.Within("")).Approve(a.ctx(), a.r.PostForm.Get("base")); {
+	base := a.r.PostForm.Get("base")
+	if base == "" { // it would approve what nobody has seen
+		return a.redirect(a.url("/admin"))
+	}
+	switch _, err := admin.For(a.client.Within("")).Approve(a.ctx(), base); {
 	case errors.Is(err, engine.ErrConflict):
 		return a.redirect(a.url("/admin"))
 	case err != nil:

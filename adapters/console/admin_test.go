@@ -85,6 +85,7 @@ func TestAnAdministratorApprovesARestore(t *testing.T) {
 	act.expect(stale, http.StatusOK, "Dữ liệu đang chờ duyệt", "số hồ sơ cuối cùng còn lại là "+number, "tình trạng hồ sơ cho người nộp: ")
 	declare()
 	act.post("khoa", "/admin/approval", again(url.Values{}, stale))
+	act.post("khoa", "/admin/approval", url.Values{})
 	act.expect(act.get("binh", "/"), http.StatusOK, waits)
 
 	act.post("khoa", "/admin/approval", again(url.Values{}, act.get("khoa", "/admin")))

@@ -165,8 +165,8 @@ func (req *request) epochNotice() string {
 		return req.say("Chú ý: ", "Note: ") + e.Message().In(req.lang) + "."
 	case e.IsLoss() && req.now.Sub(e.At) < epochNoticeLife:
 		return req.say("Chú ý: ", "Note: ") + e.Message().In(req.lang) + req.say(
-			". Hãy làm lại việc của những giờ ấy; hồ sơ không tìm thấy thì tiếp nhận lại, ghi giờ đã nhận trên giấy hẹn.",
-			". Repeat the work of those hours. Receive a missing dossier again, with the time of receipt that is on its slip.")
+			". Chỉ làm lại việc nào không còn thấy; hồ sơ không tìm thấy thì tiếp nhận lại, ghi giờ đã nhận trên giấy hẹn.",
+			". Repeat only the work that is missing. If you cannot find a case, receive it again, with the time of receipt that is on its slip.")
 	}
 	return ""
 }

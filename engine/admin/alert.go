@@ -110,7 +110,7 @@ func storedAlerts(ctx context.Context, host *core.Host, now time.Time) (all []vi
 				Cause: i18n.T("Dữ liệu đã khôi phục hoặc chuyển đến chưa được duyệt, nên không gửi gì và không nhận khóa truy cập nào.",
 					"The database was restored or moved and is not approved, so it sends nothing and accepts no token."),
 				Remedy: i18n.T("Nếu đây là nơi đang làm việc, quản trị viên duyệt dữ liệu trên trang Quản trị.",
-					"If this is the database in use, an administrator approves it on the page Administration."),
+					"If this is the database in use, an administrator approves it on the Administration page."),
 			})
 		}
 		if o.HasLeft || o.ContinuedBy != "" {

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -13,7 +14,6 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
@@ -24,13 +24,14 @@ import (
 //
 // It covers the lineage of the client's district or, if the client names none, all lineages in which the caller has
 // [engine.OpEpochApprove]. Messages are counted only by an engine that has the plugin of package notification.
+// Districts that do not answer are left out; the operator then also gets an [engine.ErrUnavailable] that names them.
 func (c Client) Approval(ctx context.Context) (view.Approval, error) {
 	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return view.Approval{}, err
 	}
 	doc, _, err := call.approval(ctx)
-	return doc, err
+	return doc, cmp.Or(err, call.unlessOperatorMisses())
 }
 
 // Approve confirms that a database which was restored or moved, or has lost work, is the one in use. Until then its
@@ -46,10 +47,10 @@ func (c Client) Approve(ctx context.Context, base string) (view.Approval, error)
 		return view.Approval{}, err
 	}
 	doc, waiting, err := call.approval(checkCtx)
-	if err != nil || len(waiting) == 0 {
+	if err != nil {
 		return doc, err
 	}
-	if base != "" && base != doc.Base {
+	if len(waiting) > 0 && base != "" && base != doc.Base {
 		return doc, errApprovalIsStale()
 	}
 	for some := range slices.Chunk(waiting, approvalsAtOnce) {
@@ -68,8 +69,20 @@ func (c Client) Approve(ctx context.Context, base string) (view.Approval, error)
 	for i := range doc.Epochs {
 		doc.Epochs[i].AwaitsApproval = false
 	}
-	doc.IsDone = true
-	return doc, nil
+	doc.IsDone = len(waiting) > 0
+	return doc, call.unlessOperatorMisses()
+}
+
+// unlessOperatorMisses fails if the operator has asked about all districts, and some have not answered.
+func (c *call) unlessOperatorMisses() error {
+	var names []string
+	for _, m := range c.MissingDistricts() {
+		names = append(names, m.District)
+	}
+	if !c.IsOperator || len(names) == 0 {
+		return nil
+	}
+	return tenant.MissingError(names)
 }
 
 // approvalsAtOnce is how many registers are written at a time. On a server each write waits for the other nodes.
@@ -82,24 +95,24 @@ func (c *call) approval(ctx context.Context) (doc view.Approval, waiting []*regi
 	if err != nil {
 		return doc, nil, err
 	}
-	logs, err := c.Node.Logs(ctx)
-	if _, err := node.Missing(err); err != nil {
-		return doc, nil, tenant.Wrap(err)
-	}
-	outlines, err := c.Outlines(ctx, logs)
-	if err != nil {
-		return doc, nil, err
-	}
-	base := sha256.New()
-	for _, o := range outlines {
-		if o.UnapprovedSince.IsZero() || !slices.Contains(districts, o.District) && !slices.Contains(districts, o.ContinuedBy) {
-			continue
-		}
-		state, err := c.Register(ctx, o.District)
+	var logs []string
+	for _, district := range districts {
+		lineage, err := c.Logs(ctx, district)
 		if err != nil {
 			return doc, nil, err
 		}
-		messages, err := c.Hooks().Resends(ctx, o.District)
+		logs = append(logs, lineage...)
+	}
+	base := sha256.New()
+	for _, log := range logs {
+		state, err := c.Register(ctx, log)
+		if err != nil {
+			return doc, nil, err
+		}
+		if !state.AwaitsApproval() {
+			continue
+		}
+		messages, err := c.Hooks().Resends(ctx, log)
 		if err != nil {
 			return doc, nil, err
 		}

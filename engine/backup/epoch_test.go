@@ -542,3 +542,61 @@ func newAccess(c *City) *access.Access {
 	Must(c.T, err)
 	return a
 }
+
+// The lost child and the new one have the same index, but they may be different cases.
+func TestALostChildKeepsItsNumber(t *testing.T) {
+	c, ctx := VirtualCity(t), t.Context()
+	parent := c.Open("")
+	first, second := c.MustBackUp(backup.Options{}), c.MustBackUp(backup.Options{})
+	var lost []string
+	for _, x := range []*City{c, first, second} {
+		x.MustDo(parent.Case, "consult", "an", Monday.AddDate(0, 0, 1))
+		Must(t, x.RunOnce(ctx))
+		child := x.CaseOf("police", x.Rows("police")[0].ID)
+		for _, ref := range []string{child.Number, strings.ToLower(child.Number), strings.TrimPrefix(child.Number, "ward-260302-")} {
+			if found, err := x.Engine.Operator().Resolve(ctx, engine.NounCase, engine.Scope{}, ref); err != nil || found != child.ID {
+				t.Errorf("%s finds %s, %v", ref, found, err)
+			}
+		}
+		for _, number := range lost {
+			if found, err := x.Engine.Operator().Resolve(ctx, engine.NounCase, engine.Scope{}, number); !errors.Is(err, engine.ErrNotFound) {
+				t.Errorf("the lost number %s finds %s, %v", number, found, err)
+			}
+		}
+		lost = append(lost, child.Number)
+		x.CheckAudit()
+	}
+}
+
+// A district that is created after a restore may have existed in the lost time. A lineage is approved as a whole.
+func TestANewDistrictSharesTheEpochOfTheOthers(t *testing.T) {
+	ctx, c := t.Context(), VirtualCity(t)
+	c.Open("")
+	c = c.MustBackUp(backup.Options{})
+	wantWaiting := func(district string, want int) {
+		t.Helper()
+		if shown, err := admin.For(c.Engine.Operator().Within(district)).Approval(ctx); err != nil || len(shown.Epochs) != want {
+			t.Fatalf("in %q there wait %+v, %v", district, shown.Epochs, err)
+		}
+	}
+	c.Load(MergedWard)
+	wantWaiting("city-ward", 2)
+	Must(t, ErrOf(admin.For(c.Engine.Operator().Within("city-ward")).Approve(ctx, "")))
+	wantWaiting("", 1)
+
+	c.Load(OtherWard)
+	wantWaiting("other", 0)
+	o := PermitOpening("")
+	o.At = time.Time{}
+	a, err := c.Engine.As(engine.Identity{District: "other", Officer: "an"}).OpenCase(ctx, o)
+	if err != nil || !strings.HasPrefix(a.Number, "other-260302-R") {
+		t.Errorf("number %s, %v", a.Number, err)
+	}
+	c.CheckAudit()
+
+	Must(t, c.Advance(ctx, Monday.AddDate(0, 0, 2)))
+	c.Load(Inspectorate)
+	if d, err := c.Engine.Operator().Within("province").District(ctx); err != nil || len(d.Epochs) > 0 {
+		t.Errorf("two days later a new district has the epochs %+v, %v", d.Epochs, err)
+	}
+}

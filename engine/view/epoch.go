@@ -104,7 +104,7 @@ func (a Approval) Effects() i18n.Text {
 func (Approval) Precautions() i18n.Text {
 	return i18n.T(
 		"Chỉ duyệt nếu đây là nơi duy nhất đang làm việc; đừng duyệt bản sao để thử. Trước khi duyệt, làm lại những lần thu hồi khóa truy cập, gỡ webhook, đổi mật khẩu và cho thôi công tác trong thời gian bị mất.",
-		"Approve only the one database that is in use, never a copy for testing. Before you approve, repeat what was revoked in the lost time: tokens, webhooks, passwords and posts.")
+		"Approve only the one database that is in use, never a copy for testing. Before you approve, repeat the revocations made in the lost time: tokens, webhooks, passwords and posts.")
 }
 
 // Epochs lists the epochs that were just begun.

@@ -43,7 +43,7 @@ type Set struct {
 	// calls it every few seconds, so it should take one read of the store. With an error it returns what it could read.
 	Alerts func(ctx context.Context, now time.Time) ([]view.Alert, error)
 	// Resends returns how many messages the plugin will send to the applicants of a district's own log once that
-	// district is approved.
+	// district is approved. Administrators see the sum, so it must not count confidential cases.
 	Resends func(ctx context.Context, district string) (int, error)
 }
 

@@ -154,8 +154,9 @@ func (n *Node) beginEpochs(ctx context.Context, s store.Store, e register.Epoch,
 		e.Occasion = holdOccasion
 	}
 	var errs errorList
+	machines := newMachines(s)
 	n.parallel(len(districts), maxParallelEpochs, func(i int) {
-		_, err := n.beginEpoch(ctx, s, districts[i].Name, e, now, func(state *register.State) bool {
+		_, err := n.beginEpoch(ctx, s, machines, districts[i].Name, e, now, func(state *register.State) bool {
 			latest := state.LastSignOut() // a node that has seen a loss overrules one that has not
 			if e.Cause == register.Promoted {
 				latest = state.Epoch()
@@ -166,7 +167,10 @@ func (n *Node) beginEpochs(ctx context.Context, s store.Store, e register.Epoch,
 			errs.add(err)
 		}
 	})
-	if err = errs.join(); err == nil && !isHeld && names == nil {
+	if err = errs.join(); err == nil && len(districts) > 0 {
+		err = kv.Restore.Put(ctx, s, kv.WholeStore, inheritableItem, true)
+	}
+	if err == nil && !isHeld && names == nil {
 		err = kv.Restore.Delete(ctx, s, kv.WholeStore, "")
 	}
 	if err == nil {
@@ -197,17 +201,21 @@ func (n *Node) instantIn(ctx context.Context, s store.Store) (now time.Time, isH
 // BeginEpoch begins an epoch in a district, and returns its register. The node's caches stay valid.
 func (n *Node) BeginEpoch(ctx context.Context, district string, cause register.Cause) (*register.State, error) {
 	now, err := n.Now(ctx)
+	if err == nil && cause != register.Left {
+		err = kv.Restore.Put(ctx, n.Store, kv.WholeStore, inheritableItem, true)
+	}
 	if err != nil {
 		return nil, err
 	}
-	return n.beginEpoch(ctx, n.Store, district, register.Epoch{Cause: cause}, now, func(state *register.State) bool {
+	return n.beginEpoch(ctx, n.Store, n.Machines, district, register.Epoch{Cause: cause}, now, func(state *register.State) bool {
 		return cause != register.Left || !state.HasLeft()
 	})
 }
 
-// beginEpoch completes e and appends it to a register of s, if that needs one. It uses no cache.
+// beginEpoch completes e and appends it to a register of s, if that needs one. It uses no cached register.
 func (n *Node) beginEpoch(
-	ctx context.Context, s store.Store, district string, e register.Epoch, now time.Time, isNeeded func(*register.State) bool,
+	ctx context.Context, s store.Store, machines *Machines, district string, e register.Epoch, now time.Time,
+	isNeeded func(*register.State) bool,
 ) (*register.State, error) {
 	registers := newDistricts(s)
 	for range 1 + Retries {
@@ -224,7 +232,7 @@ func (n *Node) beginEpoch(
 		}
 		e.ID, e.Position, e.Since = randomID(), ends[0].Log, calendar.Later(e.Since, ends[0].Last)
 		e.NeedsApproval = e.Cause != register.Promoted && e.Cause != register.Left
-		e.LastNumber = lastNumber(ctx, s, ends[0])
+		e.LastNumber = lastNumber(ctx, s, machines, ends[0])
 		switch last := state.Epoch(); {
 		case last.Cause == register.Promoted && last.Occasion == e.Occasion: // what was done since then is not lost
 			e.Since, e.LastNumber = last.Since, last.LastNumber
@@ -251,11 +259,51 @@ func (n *Node) beginEpoch(
 	return nil, fmt.Errorf("register of %q: %w", district, ErrOvertaken)
 }
 
+// inheritableItem names the item of [kv.Restore] without which [Node.InheritedEpoch] need not look at other districts.
+const inheritableItem = "inheritable"
+
+// InheritedEpoch returns the epoch with which a new district must begin, or the zero Epoch. If all other districts have
+// lost work within a day, the new one may have existed in the lost time and issued today's numbers. If they all await
+// approval, the database may be a copy for testing, and the new district must be silent too.
+func (n *Node) InheritedEpoch(ctx context.Context, now time.Time) (e register.Epoch, err error) {
+	if _, found, err := kv.Get[bool](ctx, n.Store, kv.Restore, kv.WholeStore, inheritableItem); !found {
+		return e, err
+	}
+	logs, err := n.Logs(ctx)
+	if _, err := Missing(err); err != nil {
+		return e, err
+	}
+	model, isRecent, awaitsApproval := "", true, true
+	for _, d := range logs {
+		o, err := n.outline(ctx, d)
+		if err != nil || o.HasLeft { // one unreadable register must not keep other districts from being created
+			continue
+		}
+		isRecent, awaitsApproval = isRecent && now.Sub(o.LastLoss) < 24*time.Hour, awaitsApproval && !o.UnapprovedSince.IsZero()
+		if model = d.Name; !isRecent && !awaitsApproval {
+			return e, kv.Restore.Delete(ctx, n.Store, kv.WholeStore, inheritableItem)
+		}
+	}
+	if model == "" {
+		return e, nil
+	}
+	state, err := n.Districts.Peek(ctx, model)
+	if err != nil {
+		return e, err
+	}
+	if e = state.LastSignOut(); isRecent {
+		e = state.LossBefore(register.EndOfLog)
+	}
+	if e.Cause == register.Promoted && awaitsApproval { // a promotion is never approved
+		e.Cause = register.Restored
+	}
+	return register.Epoch{ID: randomID(), Cause: e.Cause, Since: e.Since, Occasion: e.Occasion, NeedsApproval: awaitsApproval}, nil
+}
+
 // lastNumber returns the number of the case that was opened last among the latest entries of a log, or "". It leaves
 // out child cases, which use up no number, and confidential ones. The number is only a help for people, so an error
 // must not keep an epoch from beginning.
-func lastNumber(ctx context.Context, s store.Store, d store.District) string {
-	machines := newMachines(s)
+func lastNumber(ctx context.Context, s store.Store, machines *Machines, d store.District) string {
 	for _, entries := range []int64{32, 1024} {
 		var opened []uuid.UUID
 		for rec, err := range s.Log(ctx, d.Name, max(0, d.Log-entries)) {
@@ -427,7 +475,7 @@ func (n *Node) shrunk(ctx context.Context, s store.Store, known *register.State)
 	isNew := func(e register.Epoch) bool {
 		return e.ID != "" && !slices.ContainsFunc(known.Epochs(), func(k register.Epoch) bool { return k.ID == e.ID })
 	}
-	state, err := n.beginEpoch(ctx, s, known.District, register.Epoch{Cause: register.Shrunk}, now, func(state *register.State) bool {
+	state, err := n.beginEpoch(ctx, s, newMachines(s), known.District, register.Epoch{Cause: register.Shrunk}, now, func(state *register.State) bool {
 		return !state.HasLeft() && !isNew(state.Epoch())
 	})
 	if err != nil {

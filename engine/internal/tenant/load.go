@@ -146,7 +146,19 @@ func (r *Registry) recordFile(
 		if err := checkIsCurrent(f, position, s); err != nil {
 			return nil, err
 		}
-		return s.RecordsForFile(f, cal, framework, by, now)
+		records, err := s.RecordsForFile(f, cal, framework, by, now)
+		if err != nil || s.Position > 0 {
+			return records, err
+		}
+		epoch, err := r.Node.InheritedEpoch(ctx, now)
+		if err != nil || epoch.ID == "" {
+			return records, err
+		}
+		if s, err = s.With(records); err != nil {
+			return nil, err
+		}
+		more, err := s.RecordsForEpoch(epoch, by, now)
+		return append(records, more...), err
 	})
 }
 
