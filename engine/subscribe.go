@@ -284,7 +284,7 @@ func (c *call) rejectedSince(ctx context.Context, k store.Key) (since *time.Time
 	id := k.Case.String()
 	letters, err := node.DecodeDeadLetters(slices.DeleteFunc(items, func(item store.Item) bool { return !strings.HasSuffix(item.Name, id) }))
 	for _, l := range letters {
-		if !node.IsBuiltIn(l.Subscription) && !l.Since.After(c.now) && (since == nil || l.Since.Before(*since)) {
+		if age := c.now.Sub(l.Since); !node.IsBuiltIn(l.Subscription) && 0 <= age && age < node.DeadLetterAge && (since == nil || l.Since.Before(*since)) {
 			since = &l.Since
 		}
 	}

@@ -98,7 +98,7 @@ func (s *Sender) SendNotification(ctx context.Context, n view.Notification) erro
 	m := mail.NewMsg(mail.WithNoDefaultUserAgent())
 	m.FromMailAddress(&netmail.Address{Name: cmp.Or(s.from.Name, n.Sender), Address: s.from.Address})
 	if m.To(n.To.Email) != nil {
-		return &errs.RejectedError{Err: errors.New("the recipient's address is faulty")}
+		return &errs.RejectedError{Err: errors.New("the recipient's address is faulty"), IsAddress: true}
 	}
 	m.Subject(n.Subject)
 	m.SetMessageIDWithValue(n.ID + "@" + s.domain())
@@ -121,7 +121,7 @@ func (s *Sender) SendNotification(ctx context.Context, n view.Notification) erro
 		return nil
 	}
 	if failure, ok := errors.AsType[*mail.SendError](err); ok {
-		return classify(failure)
+		return classify(failure, n.To.Email)
 	}
 	return &errs.UnreachableError{Err: errors.New("the SMTP server did not take the message")}
 }
@@ -129,30 +129,37 @@ func (s *Sender) SendNotification(ctx context.Context, n view.Notification) erro
 var (
 	// enhancedCode finds a status code of RFC 3463, which some servers give without announcing it.
 	enhancedCode = regexp.MustCompile(`\b[45]\d\d[ -]"?([45]\.\d{1,3}\.\d{1,3})\b`)
-	// aboutRecipient matches the status codes that concern the recipient's address or mailbox, and not the sender's.
-	aboutRecipient = regexp.MustCompile(`^.\.(1\.([0-6]|10)|2\.\d+)$`)
+	// aboutAddress matches the status codes that say that the recipient does not exist, and aboutMailbox those of a mailbox
+	// that takes no such message at present.
+	aboutAddress = regexp.MustCompile(`^.\.(1\.([1-46]|10)|2\.1)$`)
+	aboutMailbox = regexp.MustCompile(`^.\.2\.[023]$`)
 	// aboutClient matches the words of a server that gives no status code, and refuses this client whatever the recipient.
 	aboutClient = regexp.MustCompile(`(?i)\s(relay|auth|sender|helo|ehlo)`)
 )
 
 // classify says whether a failure concerns the server or one message. Many servers report a fault of the client, such as
 // its greeting or a missing password, only in their answer to the recipient. That must not condemn the address.
-func classify(failure *mail.SendError) error {
-	code, status := failure.ErrorCode(), ""
-	if found := enhancedCode.FindStringSubmatch(failure.Error()); found != nil && !strings.HasSuffix(found[1], ".0.0") { // that says nothing
+func classify(failure *mail.SendError, recipient string) error {
+	code, status, answer := failure.ErrorCode(), "", strings.ReplaceAll(failure.Error(), recipient, "")
+	if found := enhancedCode.FindStringSubmatch(answer); found != nil && !strings.HasSuffix(found[1], ".0.0") { // that says nothing
 		status = found[1]
 	}
 	err := fmt.Errorf("the SMTP server failed at %s, with the code %s", failure.Reason, strings.TrimSpace(fmt.Sprint(code, " ", status)))
-	isAboutMessage := failure.Reason == mail.ErrSMTPDataClose && code != 0 && code != 421
-	if failure.Reason == mail.ErrSMTPRcptTo {
-		isAboutMailbox := slices.Contains([]int{450, 452, 501, 550, 551, 552, 553}, code)
-		isAboutMessage = aboutRecipient.MatchString(status) || code == 450 || isAboutMailbox && status == "" && !aboutClient.MatchString(failure.Error())
+	isAddress, isMessage := false, false
+	switch failure.Reason {
+	case mail.ErrSMTPRcptTo:
+		isBare := status == "" && !aboutClient.MatchString(answer)
+		isAddress = aboutAddress.MatchString(status) || isBare && slices.Contains([]int{501, 550, 551, 553}, code)
+		isMessage = aboutMailbox.MatchString(status) || code == 450 || isBare && (code == 452 || code == 552)
+	case mail.ErrSMTPDataClose:
+		isAddress = aboutAddress.MatchString(status)
+		isMessage = code != 0 && code != 421 && !strings.HasSuffix(status, ".4.5") // that is congestion, or the sender's quota
 	}
 	switch {
-	case !isAboutMessage:
+	case !isAddress && !isMessage:
 		return &errs.UnreachableError{Err: err}
 	case code >= 500:
-		return &errs.RejectedError{Err: err}
+		return &errs.RejectedError{Err: err, IsAddress: isAddress}
 	}
 	return err
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/mail"
 	"github.com/motcua/motcua/adapters/mail/mailtest"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -60,7 +61,12 @@ func TestNoPasswordLeavesTheMachineInTheClear(t *testing.T) {
 func TestOnlyARefusalOfTheRecipientIsFinal(t *testing.T) {
 	server := mailtest.Start(t)
 	for _, c := range []struct{ from, to, want string }{
-		{"motcua@ward.example", "nobody@home.example", "*errs.RejectedError"},
+		{"motcua@ward.example", "nobody@home.example", "*errs.RejectedError of the address"},
+		{"motcua@ward.example", "data-550-5.1.1@home.example", "*errs.RejectedError of the address"},
+		{"motcua@ward.example", "rcpt-552-5.2.2@home.example", "*errs.RejectedError"},    // the mailbox is full
+		{"motcua@ward.example", "data-554-5.7.1@home.example", "*errs.RejectedError"},    // it is taken for spam
+		{"motcua@ward.example", "data-550-5.4.5@home.example", "*errs.UnreachableError"}, // the sender's quota is used up
+		{"motcua@ward.example", "rcpt-550-5.1.0@home.example", "*errs.UnreachableError"}, // the sender is refused
 		{"motcua@ward.example", "later@home.example", "*errors.errorString"},
 		{"motcua@ward", "lan@home.example", "*errs.UnreachableError"}, // the server refuses that greeting
 	} {
@@ -68,7 +74,11 @@ func TestOnlyARefusalOfTheRecipientIsFinal(t *testing.T) {
 		if err == nil {
 			err = sender.SendNotification(t.Context(), view.Notification{ID: "1", To: view.Recipient{Email: c.to}})
 		}
-		if got := fmt.Sprintf("%T", err); got != c.want {
+		got := fmt.Sprintf("%T", err)
+		if rejected, ok := errors.AsType[*errs.RejectedError](err); ok && rejected.IsAddress {
+			got += " of the address"
+		}
+		if got != c.want {
 			t.Errorf("from %s to %s: %s: %v", c.from, c.to, got, err)
 		}
 	}

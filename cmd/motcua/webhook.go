@@ -104,8 +104,8 @@ printed once. Whoever changes a webhook becomes its author, even without flags, 
 		if !change.NewSecret {
 			return a.PrintEither(doc, fmt.Sprintf(a.Say("Đã sửa webhook %s.\n", "Webhook %s is changed.\n"), id))
 		}
-		s.advise("Đã sửa webhook "+id+". Đưa khóa ký này cho bên nhận; nó không hiện lại lần nào nữa.",
-			"Webhook "+id+" is changed. Give this secret to the receiver; it is never shown again.")
+		s.advise("Đã sửa webhook "+id+". Đưa khóa ký này cho bên nhận, rồi chạy motcua webhook retry "+id+". Khóa không hiện lại lần nào nữa.",
+			"Webhook "+id+" is changed. Give this secret to the receiver, and then run motcua webhook retry "+id+". The secret is never shown again.")
 		return a.Print(doc)
 	})
 	f := a.Flags(c)

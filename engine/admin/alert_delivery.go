@@ -40,8 +40,12 @@ var (
 	}
 )
 
-// maxNamed is how many rejected notices an alert names.
-const maxNamed = 10
+const (
+	// maxNamed is how many rejected notices an alert names.
+	maxNamed = 10
+	// minNoticeAttempts keeps a notice that has failed just before closing time from raising an alert overnight.
+	minNoticeAttempts = 10
+)
 
 // deliveryAlerts returns the alerts about the parked cases and the dead letters of this engine's subscriptions, and
 // about rejected notifications. There is one of each kind for a lineage, dated by its oldest failure.
@@ -68,21 +72,24 @@ func deliveryAlerts(ctx context.Context, host *core.Host, now time.Time) (all []
 		switch {
 		case !p.HasFailed() || subs[p.Subscription] == nil:
 		case node.IsBuiltIn(p.Subscription):
-			add(waitingNotices, p.District, p.Subscription, p.Since, p.Reason)
+			if p.Attempts >= minNoticeAttempts {
+				add(waitingNotices, p.District, p.Subscription, p.Since, p.Reason)
+			}
 		default:
 			add(waitingEvents, p.District, p.Subscription, p.Since, p.Reason)
 		}
 	}
 	letters, lettersErr := host.DeadLetters(ctx, "")
 	for _, l := range letters {
+		if now.Sub(l.Since) >= node.DeadLetterAge {
+			continue
+		}
 		if l.Officer == "" && !node.IsBuiltIn(l.Subscription) {
 			if subs[l.Subscription] != nil {
 				add(rejectedEvents, l.District, l.Subscription, l.Since, l.Reason)
 			}
-		} else if now.Sub(l.Since) < node.RejectedNoticeAge {
-			if i := add(rejectedNotices, l.District, "notices", l.Since, l.Reason); len(named[i]) < maxNamed {
-				named[i] = append(named[i], cmp.Or(l.Officer, l.Number))
-			}
+		} else if i := add(rejectedNotices, l.District, "notices", l.Since, l.Reason); len(named[i]) < maxNamed {
+			named[i] = append(named[i], cmp.Or(l.Officer, l.Number))
 		}
 	}
 	for i, names := range named {

@@ -32,6 +32,9 @@ func (e *UnreachableError) Unwrap() error { return e.Err }
 type RejectedError struct {
 	// Err is the cause, and must not be nil. Its text is stored, so it must hold no personal data.
 	Err error
+	// IsAddress says that the recipient of a notification does not exist. No later notification then goes to that
+	// address either.
+	IsAddress bool
 }
 
 // Error returns the text of the cause.

@@ -110,7 +110,8 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 	if err != nil || !r.district.Organisation().IsServing(officer) || r.district.Organisation().ContinuedBy() != "" {
 		return err
 	}
-	if isSilent, err := nf.Node.IsSilent(ctx, district); isSilent {
+	isSilent, err := nf.Node.IsSilent(ctx, district)
+	if err != nil || nf.Node.IsTrial {
 		return tenant.Wrap(err)
 	}
 	now, err := nf.Now(ctx)
@@ -126,10 +127,14 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 		return err
 	}
 	for _, item := range append(waiting[officer], own...) {
-		if isDone, err := r.sendAlert(ctx, item, now); err != nil || !isDone && by != register.CommandLine {
+		isDone := false
+		if !isSilent {
+			isDone, err = r.sendAlert(ctx, item, now)
+		}
+		if err != nil || !isDone && by != register.CommandLine {
 			return cmp.Or[error](err, errs.New(errs.ErrUnavailable, "người này còn công tác nên phải được báo trước, mà lúc này chưa gửi được thông báo",
 				"this officer still has a post and must be warned first, but no notice can be sent at present").
-				WithHint("thử lại sau, hoặc cho người này thôi công tác trước", "try again later, or first record that they have left"))
+				WithHint("thử lại sau, hoặc nhờ người vận hành máy chủ", "try again later, or ask the server's operator"))
 		}
 	}
 	return nil

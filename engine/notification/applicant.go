@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -50,10 +51,10 @@ func (nf *notifier) applicantOf(ctx context.Context, d *describe.Case) (a *appli
 			return nil, err
 		}
 	}
-	if !isSameContact(a.Case, a.told.RejectedContact) {
-		a.told.RejectedAt, a.told.RejectedContact = time.Time{}, ""
-	}
 	a.owed = a.told.differenceTo(a.status, a.Case, &a.progress)
+	if id := a.told.RejectedID; !isSameContact(a.Case, a.told.RejectedContact) || id != "" && id != a.notificationID() {
+		a.told.RejectedAt, a.told.RejectedContact, a.told.RejectedID = time.Time{}, "", ""
+	}
 	return a, nil
 }
 
@@ -75,9 +76,14 @@ func (nf *notifier) handleApplicant(ctx context.Context, d node.Delivery) error 
 	turn, _ := nf.turns.LoadOrStore(d.District, make(chan struct{}, 1))
 	select {
 	case turn.(chan struct{}) <- struct{}{}:
-		defer func() { <-turn.(chan struct{}) }()
 	case <-ctx.Done():
 		return ctx.Err()
+	}
+	endTurn, abandon := sync.OnceFunc(func() { <-turn.(chan struct{}) }), d.Abandon
+	defer endTurn()
+	d.Abandon = func(err error) { // the sender may never return
+		endTurn()
+		abandon(err)
 	}
 	return nf.CallHandler(ctx, applicantSubscription, d, func(ctx context.Context) error { return nf.inform(ctx, d) })
 }
@@ -116,7 +122,7 @@ func (nf *notifier) inform(ctx context.Context, delivery node.Delivery) error {
 		return err
 	}
 	letter := node.DeadLetter{Subscription: applicantSubscription, Case: delivery.Case, Seq: delivery.Seq, Number: d.Number, Since: now}
-	if a.owed.topic == "" || d.File.Ended() && now.Sub(d.History.Settled) > maxNewsAge && a.owed.replaces == "" {
+	if a.owed.topic == "" || hasEndedBefore(d, now.Add(-maxNewsAge)) {
 		return nf.dropDeadLetter(ctx, delivery.District, letter)
 	}
 	if !a.told.RejectedAt.IsZero() {
@@ -134,7 +140,10 @@ func (nf *notifier) inform(ctx context.Context, delivery node.Delivery) error {
 	}
 	certain := d.Entries[len(d.Entries)-1].At.Add(casefile.TakeBackWithin)
 	if at := calendar.Later(now, certain); at.After(now) || !isOpen(cal, now) {
-		return &node.PostponedError{Until: calendar.Later(cal.NextOpen(at), now.Add(time.Second))}
+		if at = cal.NextOpen(at); !at.After(now) { // the calendar has ended
+			at = now.Add(time.Hour)
+		}
+		return &node.PostponedError{Until: at}
 	}
 
 	site := r.site
@@ -146,6 +155,9 @@ func (nf *notifier) inform(ctx context.Context, delivery node.Delivery) error {
 	switch err := r.deliver(ctx, n); {
 	case errors.Is(err, node.ErrRejected):
 		letter.Reason, a.told.RejectedAt, a.told.RejectedContact = node.ReasonOf(err), now, contactOf(d.File)
+		if !isAddressRejected(err) {
+			a.told.RejectedID = n.ID
+		}
 		nf.Config.Log.WarnContext(ctx, "a notice was rejected, and is not tried again", "district", district, "for", d.File.ID, "error", err)
 		return r.saveItems(ctx, delivery.District, kv.Sent.JSON(d.File.ID, a.told), kv.DeadLetter.JSON(letter.Name(), letter))
 	case err != nil:
@@ -216,7 +228,7 @@ func (nf *notifier) resends(ctx context.Context, district string) (n int, err er
 			return 0, err
 		}
 		to := describe.ParseContact(d.Values()[procedure.Phone])
-		isRejected := !told.RejectedAt.IsZero() && isSameContact(d, told.RejectedContact)
+		isRejected := !told.RejectedAt.IsZero() && told.RejectedID == "" && isSameContact(d, told.RejectedContact)
 		if to != (view.Recipient{}) && !isRejected && (!nf.plugin.hasSender() || nf.plugin.reaches(to)) {
 			n++
 		}

@@ -76,7 +76,7 @@ func TestAWithdrawnResultIsCorrected(t *testing.T) {
 	c.Act(id, "grant", "chi")
 	first := c.expect(10*time.Minute, "applicant:result")[0]
 	c.correct(id, engine.Reopen, "chi")
-	c.wantOnCase(id, "is not informed of the state of the case", "was of the result")
+	c.wantOnCase(id, "is not informed of the state of the case", "was about the result")
 	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], "rút lại thông báo trước về kết quả", "đang được giải quyết (đính chính)", "Ngày hẹn trả kết quả là")
 	c.wantOnCase(id, "was sent a notice of the state of the case")
 	c.Act(id, "grant", "chi")
@@ -115,7 +115,7 @@ func TestARejectedAddressGetsNothingUntilItIsCorrected(t *testing.T) {
 	c.expect(10*time.Minute, "applicant:supplement")
 	c.correct(id, engine.Correct, "an", "phone", "Nobody, nobody@home.example")
 	c.expect(25*time.Hour, "")
-	c.wantOnCase(id, "is not informed of the request for papers", "Their address was refused at")
+	c.wantOnCase(id, "is not informed of the request for papers", "their address was refused at")
 	if a := c.alert("notice_rejected"); c.Rejected != 1 || !a.IsDue() || !strings.Contains(a.Cause.EN, "ward-260302-0001") {
 		t.Errorf("%d attempts, and the alert %+v", c.Rejected, a)
 	}
@@ -267,4 +267,54 @@ func TestOneOfficersFailingNotificationHoldsUpNoOther(t *testing.T) {
 	if !slices.ContainsFunc(gateway.Take(), func(n view.Notification) bool { return n.To.Officer == "binh" }) {
 		t.Errorf("Binh was told nothing:\n%s", c.log)
 	}
+}
+
+func TestAResultThatRestedOnAReopenedChildIsCorrected(t *testing.T) {
+	ctx, c := t.Context(), cityOfApplicants(t, ProcedureTexts["permit"])
+	id := c.OpenWithContact(citizen)
+	c.Act(id, "consult", "an")
+	c.expect(time.Minute, "")
+	police, child := c.Within("police"), c.Row("ward", id).Children[0].ID
+	Must(t, ErrOf(police.Do(ctx, child, engine.Command{Event: "agree", Actor: "dung"})))
+	c.expect(time.Minute, "")
+	c.Act(id, "sign", "chi")
+	c.expect(10*time.Minute, "applicant:result")
+	Must(t, ErrOf(police.Do(ctx, child, engine.Command{Event: engine.Reopen, Actor: "dung", Values: map[string]string{engine.Reason: "a mistake"}})))
+	c.expect(time.Hour, "") // the result stands until a head decides
+	c.Act(id, engine.Confirm, "an")
+	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], "rút lại")
+}
+
+func TestARejectedMessageDoesNotBlockTheNext(t *testing.T) {
+	c := cityOfApplicants(t, ProcedureTexts["permit"])
+	c.RejectedTopic = view.TopicNewDate
+	id := c.OpenWithContact(citizen)
+	c.Act(id, "more", "an")
+	c.expect(10*time.Minute, "")
+	c.Act(id, "pass", "an")
+	c.expect(10*time.Minute, "")
+	c.wantOnCase(id, "is not informed of the new date", "was refused at")
+	c.Act(id, "sign", "chi")
+	if c.expect(10*time.Minute, "applicant:result"); c.Rejected != 1 || c.alert("notice_rejected").What != "" {
+		t.Errorf("%d attempts, and the alert %+v", c.Rejected, c.alert("notice_rejected"))
+	}
+}
+
+func TestAResultThatWasNeverCollectedIsNoLongerOffered(t *testing.T) {
+	c := cityOfApplicants(t, Replaced(ProcedureTexts["permit"], "within: 5 days", "within: 35 days"))
+	id := c.OpenWithContact(citizen)
+	c.Act(id, "pass", "an")
+	c.Act(id, "sign", "chi")
+	c.expect(10*time.Minute, "applicant:result")
+	c.expect(36*24*time.Hour, "applicant:result")
+}
+
+func TestAMigrationToAnotherLimitGivesANewDate(t *testing.T) {
+	ctx, c := t.Context(), cityOfApplicants(t, ProcedureTexts["permit"])
+	c.OpenWithContact(citizen)
+	second := strings.NewReplacer("version: 1", "version: 2", "within: 5 working days,", "within: 3 working days,").Replace(WithSupplement.Replace(ProcedureTexts["permit"]))
+	Must(t, ErrOf(admin.For(c.Client).Publish(ctx, engine.File{Name: "permit.yaml", Text: []byte(second)})))
+	c.Load(Replaced(WardWithMail, "version: 1", "version: 2"))
+	Must(t, ErrOf(c.Migrate(ctx, engine.Migration{Procedure: "permit", From: 1, To: 2, Reason: "a new law", Apply: true})))
+	wantWords(t, c.expect(10*time.Minute, "applicant:new_date")[0], "05/03")
 }

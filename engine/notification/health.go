@@ -12,10 +12,18 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// outageGrace is how long the mail server or the gateway may be unreachable before somebody must act.
-const outageGrace = time.Hour
+// Somebody must act once the mail server or the gateway has been unreachable for outageGrace, or one officer's
+// notifications have failed for noticeGrace.
+const (
+	outageGrace = time.Hour
+	noticeGrace = 24 * time.Hour
+)
 
-// outages lists the senders that are paused. The core lists the parked cases and the dead letters.
+var readTheLog = i18n.T("Người vận hành máy chủ tìm lỗi trong nhật ký máy chủ. Sửa xong thì thông báo tự được gửi.",
+	"The server's operator finds the error in the server log. Once it is fixed, the notices are sent by themselves.")
+
+// outages lists the senders that are paused, and the officers whom this engine fails to reach. Package admin lists
+// the parked cases and the dead letters.
 func (nf *notifier) outages(ctx context.Context, now time.Time) (all []view.Alert, err error) {
 	pauses, err := kv.All[tenant.Pause](ctx, nf.Store, kv.Pause, kv.WholeStore)
 	for _, p := range pauses {
@@ -25,9 +33,16 @@ func (nf *notifier) outages(ctx context.Context, now time.Time) (all []view.Aler
 		}[p.Name]
 		if !cause.IsZero() && p.Value.IsCurrent(now) {
 			all = append(all, view.Alert{
-				What: "notices", Left: outageGrace - now.Sub(p.Value.Since), Cause: cause, Err: errors.New(cmp.Or(p.Value.Error, p.Name)),
-				Remedy: i18n.T("Người vận hành máy chủ tìm lỗi trong nhật ký máy chủ. Sửa xong thì thông báo tự được gửi.",
-					"The server's operator finds the error in the server log. Once it is fixed, the notices are sent by themselves."),
+				What: "notices", Left: outageGrace - min(now.Sub(p.Value.Since), p.Value.Until.Sub(p.Value.Since)), Cause: cause, Err: errors.New(cmp.Or(p.Value.Error, p.Name)),
+				Remedy: readTheLog,
+			})
+		}
+	}
+	for key, stored := range nf.failedAt.Range {
+		if who, f := key.([2]string), stored.(failures); now.Sub(f.last) < noticeGrace {
+			all = append(all, view.Alert{
+				What: "notices", District: who[0], Left: noticeGrace - f.last.Sub(f.first), Remedy: readTheLog,
+				Cause: i18n.Textf("Thông báo cho %s gửi mãi chưa được.", "The notices to %s keep failing.", who[1]),
 			})
 		}
 	}

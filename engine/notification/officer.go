@@ -77,12 +77,7 @@ func (r *round) tellOfficers(ctx context.Context, now time.Time, tellsOfWork boo
 	if tellsOfWork {
 		officers = append(officers, slices.DeleteFunc(slices.Clone(staff), func(id string) bool { return alerts[id] != nil })...)
 	}
-	failedAt := func(officer string) time.Time {
-		stored, _ := r.failedAt.Load([2]string{r.districtID, officer})
-		at, _ := stored.(time.Time)
-		return at
-	}
-	slices.SortStableFunc(officers, func(a, b string) int { return failedAt(a).Compare(failedAt(b)) })
+	slices.SortStableFunc(officers, func(a, b string) int { return r.failuresOf(a).last.Compare(r.failuresOf(b).last) })
 	var failures []error
 	owed := map[string]bool{}
 	for _, officer := range officers {

@@ -1,6 +1,7 @@
 package notification
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -142,17 +143,20 @@ func (r *round) send(ctx context.Context, n view.Notification) bool {
 // letter. Otherwise a later round finds that it is still owed.
 func (r *round) attempt(ctx context.Context, n view.Notification, now time.Time) bool {
 	err := r.deliver(ctx, n)
-	if key := [2]string{r.districtID, n.To.Officer}; err == nil {
+	if key := [2]string{r.districtID, n.To.Officer}; err == nil || errors.Is(err, node.ErrRejected) {
 		r.failedAt.Delete(key)
 	} else if node.WasTried(err) {
-		r.failedAt.Store(key, now)
+		r.failedAt.Store(key, failures{cmp.Or(r.failuresOf(n.To.Officer).first, now), now})
 	}
 	if postponed, ok := errors.AsType[*node.PostponedError](err); ok {
 		r.comeBack(postponed.Until)
 	}
 	if errors.Is(err, node.ErrRejected) {
 		r.Config.Log.WarnContext(ctx, "a notice was rejected, and is not tried again", "district", r.districtID, "for", n.To.Officer, "error", err)
-		letter := node.DeadLetter{Officer: n.To.Officer, Address: addressOf(n.To), Since: now, Reason: node.ReasonOf(err)}
+		letter := node.DeadLetter{Officer: n.To.Officer, Since: now, Reason: node.ReasonOf(err)}
+		if isAddressRejected(err) {
+			letter.Address = addressOf(n.To)
+		}
 		err = r.saveItems(ctx, r.districtID, kv.DeadLetter.JSON(letter.Name(), letter))
 	}
 	if err != nil && node.WasTried(err) {
@@ -161,22 +165,36 @@ func (r *round) attempt(ctx context.Context, n view.Notification, now time.Time)
 	return err == nil
 }
 
+// failuresOf returns when an officer's notifications have failed since the last one that did not.
+func (r *round) failuresOf(officer string) failures {
+	stored, _ := r.failedAt.Load([2]string{r.districtID, officer})
+	f, _ := stored.(failures)
+	return f
+}
+
+// isAddressRejected reports whether an error says that a recipient does not exist.
+func isAddressRejected(err error) bool {
+	rejected, ok := errors.AsType[*errs.RejectedError](err)
+	return ok && rejected.IsAddress
+}
+
 func addressOf(to view.Recipient) string { return to.Email + " " + to.Phone }
 
 // isRejected reports whether an officer's current address has a dead letter. It deletes that of a former address.
 func (r *round) isRejected(ctx context.Context, to view.Recipient) (bool, error) {
-	letter, found, err := kv.Get[node.DeadLetter](ctx, r.Store, kv.DeadLetter, r.districtID, to.Officer)
-	if !found || letter.Address == addressOf(to) {
-		return found, tenant.Wrap(err)
+	letter, _, err := kv.Get[node.DeadLetter](ctx, r.Store, kv.DeadLetter, r.districtID, to.Officer)
+	if letter.Address == "" || letter.Address == addressOf(to) {
+		return letter.Address != "", tenant.Wrap(err)
 	}
 	return false, r.saveItems(ctx, r.districtID, kv.DeadLetter.Deletion(letter.Name()))
 }
 
-// dropOldDeadLetters deletes the dead letters of applicants that are no longer listed, and those of officers who have left.
+// dropOldDeadLetters deletes the dead letters of notifications that are no longer listed, unless they hold the address
+// of an officer who still has a post.
 func (r *round) dropOldDeadLetters(ctx context.Context, now time.Time) error {
 	letters, err := r.DeadLetters(ctx, r.districtID)
 	for _, l := range letters {
-		isOld := l.Subscription == applicantSubscription && now.Sub(l.Since) > node.RejectedNoticeAge
+		isOld := (l.Subscription == applicantSubscription || l.Officer != "" && l.Address == "") && now.Sub(l.Since) > node.DeadLetterAge
 		if err == nil && (isOld || l.Officer != "" && !r.district.Organisation().IsServing(l.Officer)) {
 			err = kv.DeadLetter.Delete(ctx, r.Store, r.districtID, l.Name())
 		}

@@ -18,11 +18,14 @@ import (
 type schedule struct {
 	rounds   sync.Map // the *time.Time of the next round, by district; a district without one is due
 	quietAt  sync.Map // the time.Time at which a round was last skipped, by district
-	failedAt sync.Map // the time.Time at which an officer's last notification failed, by district and officer
+	failedAt sync.Map // the failures of an officer's notifications, by district and officer
 	turns    sync.Map // a chan struct{} that is full while an applicant is being informed, by district
 
 	roundSlots chan struct{} // a semaphore of maxRounds slots
 }
+
+// failures are the first and the last of the failed attempts in a row.
+type failures struct{ first, last time.Time }
 
 // holdRounds is the background job that holds the rounds that are due. No round is due while the system clock is not
 // trusted. On a virtual clock the rounds are held one after the other, so that a scenario runs the same way every time.

@@ -1,6 +1,7 @@
 package notification
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"slices"
@@ -67,18 +68,29 @@ func asksForPapers(e *casefile.Entry) bool {
 func (s status) isInProgress() bool { return s.Topic == view.TopicStatus && s.Ending == "" }
 
 // follows reports whether somebody who was told the status told needs no message about s.
-func (s status) follows(told status, p *view.Progress) bool {
+func (s status) follows(told status, d *describe.Case, p *view.Progress) bool {
 	if s.isInProgress() && told.isInProgress() { // a date is news only if the applicant can rely on it
 		return s.Due.Equal(told.Due) || s.Due.IsZero() || p.IsLate || p.Awaits != ""
 	}
-	isCollected := told.Topic == view.TopicResult && told.Ending == ""
+	isCollected := told.Ending == "" && s.isCollected(d)
 	return s.Topic == told.Topic && s.Seq == told.Seq && (s.Ending == told.Ending || isCollected) && (s.Due.Equal(told.Due) || s.Due.IsZero())
 }
 
 // isNoNews reports whether the case has ended in a way that matters only to an applicant who was told something else:
 // it was voided or withdrawn, or its result was collected.
 func (s status) isNoNews(d *describe.Case) bool {
-	return s.Ending == voided || s.Ending != "" && (d.File.Outcome == procedure.Withdrawn || s.Seq > 0 && d.History.Entries[s.Seq-1].Outcome == "")
+	return s.Ending == voided || d.File.Outcome == procedure.Withdrawn || s.isCollected(d)
+}
+
+// isCollected reports whether the case has ended with the handing over of a result that was ready.
+func (s status) isCollected(d *describe.Case) bool {
+	isAbandoned := slices.Contains([]procedure.Outcome{procedure.Lapsed, procedure.Cancelled, procedure.Withdrawn}, d.File.Outcome)
+	return s.Ending != "" && !isAbandoned && s.Seq > 0 && d.History.Entries[s.Seq-1].Outcome == ""
+}
+
+// hasEndedBefore reports whether a case has ended, and did so before a time.
+func hasEndedBefore(d *describe.Case, at time.Time) bool {
+	return d.File.Ended() && !slices.ContainsFunc(d.Entries, func(e casefile.Entry) bool { return e.Outcome != "" && !e.At.Before(at) })
 }
 
 // informed records what an applicant was last told, and at which address. The table kv.Sent holds one for each case.
@@ -92,6 +104,8 @@ type informed struct {
 	// RejectedAt is when a later notification was rejected for good, and RejectedContact is where it was to go.
 	RejectedAt      time.Time `json:",omitzero"`
 	RejectedContact string    `json:",omitempty"`
+	// RejectedID is the id of that notification. It is "" if the address itself was rejected, and so every notification.
+	RejectedID string `json:",omitempty"`
 	// Seq is all that release 0.1.0 stored besides At: the entry that it told of.
 	Seq int64 `json:",omitempty"`
 }
@@ -111,6 +125,9 @@ func (i *informed) upgrade(d *describe.Case, now status) {
 	default:
 		i.Topic, i.Status = view.TopicNewDate, status{Topic: view.TopicStatus, Due: d.PromisedAfter(i.Seq)}
 	}
+	for _, e := range d.Entries[:i.Seq] {
+		i.Contact = cmp.Or(contactIn(e.Data), i.Contact)
+	}
 	i.Seq = 0
 }
 
@@ -129,8 +146,8 @@ func (i *informed) differenceTo(s status, d *describe.Case, p *view.Progress) di
 		owed.topic = view.TopicNewDate
 	}
 	restore := d.Register.LastRestore().At
-	wasOpen := d.Entries[0].At.Before(restore) && (!d.File.Ended() || d.History.Settled.After(restore))
-	if wasOpen && i.At.Before(restore) { // whatever was told in the lost hours is not recorded
+	wasOpen := d.Entries[0].At.Before(restore) && !hasEndedBefore(d, restore)
+	if wasOpen && i.At.Before(restore) && contactOf(d.File) != "" && !d.Machine.Confidential { // whatever was told in the lost hours is not recorded
 		owed.replaces = view.TopicStatus
 		return owed
 	}
@@ -149,8 +166,9 @@ func (i *informed) differenceTo(s status, d *describe.Case, p *view.Progress) di
 		told = status{Topic: view.TopicStatus, Due: d.PromisedAfter(int64(receipt) + 1)}
 	}
 	switch {
-	case s.follows(told, p):
+	case s.follows(told, d, p):
 		return difference{}
+	case told.Topic == view.TopicResult && told.Ending == "" && told.Seq == s.Seq: // it was true, but was not collected
 	case told.Topic == view.TopicResult:
 		owed.replaces = view.TopicResult
 	case told.Ending != "":
@@ -164,13 +182,21 @@ func (i *informed) differenceTo(s status, d *describe.Case, p *view.Progress) di
 // contactOf identifies the value of a case that may contain its applicant's address, without revealing it. It returns ""
 // if the case has no such value. A child case has none.
 func contactOf(c *casefile.Case) string {
-	i := slices.IndexFunc(c.Data, func(d casefile.Datum) bool { return d.Name == procedure.Phone })
-	if i < 0 || c.Parent.Case != "" {
+	if c.Parent.Case != "" {
 		return ""
 	}
-	commitment := c.Data[i].Commitment
+	return contactIn(c.Data)
+}
+
+// contactIn is [contactOf] for the values of a case or an entry.
+func contactIn(data []casefile.Datum) string {
+	i := slices.IndexFunc(data, func(d casefile.Datum) bool { return d.Name == procedure.Phone })
+	if i < 0 {
+		return ""
+	}
+	commitment := data[i].Commitment
 	if commitment.IsZero() { // the procedure does not treat it as personal, so the journal has its text
-		commitment = sha256.Sum256([]byte(c.Data[i].Value.Text))
+		commitment = sha256.Sum256([]byte(data[i].Value.Text))
 	}
 	return hex.EncodeToString(commitment[:])
 }

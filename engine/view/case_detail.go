@@ -42,7 +42,7 @@ type CaseDetail struct {
 	// there is nothing to tell, or if no notice was ever tried and the server sends none.
 	ApplicantNotification *ApplicantNotification `json:"applicant_notice,omitempty"`
 	// EventRejected is when a webhook or a subscriber rejected an event of the case for good. It is omitted if none has,
-	// and once the event is tried again.
+	// once the event is tried again, and after a week.
 	EventRejected *time.Time `json:"event_rejected,omitempty"`
 	// Pending is the correction that waits for a head, or null. The option that confirms it has its
 	// preview.

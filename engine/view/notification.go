@@ -63,8 +63,7 @@ func (t Topic) Title() i18n.Text {
 type ApplicantNotification struct {
 	Topic Topic      `json:"topic"` // what they were told or must be told: supplement, new_date, result or status
 	Sent  *time.Time `json:"sent"`  // when the mail server or the gateway accepted the notice; null if they are not informed
-	// Rejected is when a notice to their address was refused for good. Nothing more goes to that address. It is
-	// omitted otherwise.
+	// Rejected is when a notice to their address was refused for good. It is omitted otherwise.
 	Rejected *time.Time `json:"rejected,omitempty"`
 	// EarlierTopic is what they were last told, if they are not informed. It is omitted if they were told nothing.
 	EarlierTopic Topic      `json:"earlier_topic,omitempty"`
@@ -84,11 +83,11 @@ func (n *ApplicantNotification) Text(zone calendar.Zone) i18n.Text {
 	}
 	text := i18n.Textf("Người nộp chưa được báo về %v", "The applicant is not informed of %v", news[n.Topic])
 	if n.EarlierSent != nil {
-		text = i18n.Textf("%v. Thông báo gần nhất, lúc %s, là về %v", "%v. The last notice, at %s, was of %v", text, FormatTime(*n.EarlierSent, zone), news[n.EarlierTopic])
+		text = i18n.Textf("%v. Thông báo gần nhất, lúc %s, là về %v", "%v. The last notice, at %s, was about %v", text, FormatTime(*n.EarlierSent, zone), news[n.EarlierTopic])
 	}
 	if n.Rejected != nil {
-		text = i18n.Textf("%v. Địa chỉ của người nộp bị từ chối lúc %s: hãy gọi điện và sửa địa chỉ",
-			"%v. Their address was refused at %s: telephone them, and correct the address", text, FormatTime(*n.Rejected, zone))
+		text = i18n.Textf("%v. Thông báo gửi đến địa chỉ của họ bị từ chối lúc %s: hãy gọi điện và kiểm tra địa chỉ",
+			"%v. A notice to their address was refused at %s: telephone them, and check the address", text, FormatTime(*n.Rejected, zone))
 	}
 	return text
 }

@@ -73,12 +73,15 @@ func (p *poster) post(ctx context.Context, hook *storedWebhook, d node.Delivery)
 	if err != nil {
 		return err
 	}
-	// Another engine may have changed or removed the webhook since the last scan.
-	current, isStored, err := kv.Get[storedWebhook](ctx, p.Store, kv.Webhook, hook.district, hook.id)
-	if !isStored {
+	// Another engine may have changed or removed the webhook since the last scan, or does so while Send waits.
+	if isStored, err := kv.Webhook.Has(ctx, p.Store, hook.district, hook.id); !isStored {
 		return tenant.Wrap(err)
 	}
 	return p.Send(ctx, hook.subscription(), func() error {
+		current, isStored, err := kv.Get[storedWebhook](ctx, p.Store, kv.Webhook, hook.district, hook.id)
+		if !isStored {
+			return tenant.Wrap(err)
+		}
 		switch isSuspended, err := isSuspended(ctx, p.Host, hook); {
 		case err != nil:
 			return err

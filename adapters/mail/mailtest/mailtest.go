@@ -7,8 +7,10 @@
 package mailtest
 
 import (
+	"cmp"
 	"crypto/tls"
 	"errors"
+	"fmt"
 	"io"
 	"log"
 	"mime"
@@ -26,7 +28,8 @@ import (
 )
 
 // Password is the one that a [Server] wants. It refuses every recipient whose address begins with "nobody", defers
-// those that begin with "later", and refuses all if the client has greeted it with a name that has no dot.
+// those that begin with "later", and refuses all if the client has greeted it with a name that has no dot. An address such as
+// "rcpt-550-5.1.0@…" or "data-554-5.7.1@…" gets that answer at that step.
 const Password = "smtp-s3cret"
 
 // Server is an SMTP server that keeps what it is sent.
@@ -123,12 +126,21 @@ func (s *session) Rcpt(to string, _ *smtp.RcptOptions) error {
 	case strings.HasPrefix(to, "later"):
 		return &smtp.SMTPError{Code: 450, EnhancedCode: smtp.EnhancedCode{4, 2, 0}, Message: to + " is greylisted"}
 	}
-	return nil
+	return s.scripted("rcpt")
+}
+
+// scripted returns the answer that the recipient's address names for a step, or nil.
+func (s *session) scripted(step string) error {
+	answer := &smtp.SMTPError{Message: "as scripted"}
+	if _, err := fmt.Sscanf(s.to, step+"-%d-%d.%d.%d@", &answer.Code, &answer.EnhancedCode[0], &answer.EnhancedCode[1], &answer.EnhancedCode[2]); err != nil {
+		return nil
+	}
+	return answer
 }
 
 func (s *session) Data(r io.Reader) error {
 	m, err := mail.ReadMessage(r)
-	if err != nil {
+	if err = cmp.Or(err, s.scripted("data")); err != nil {
 		return err
 	}
 	text, textErr := io.ReadAll(quotedprintable.NewReader(m.Body))

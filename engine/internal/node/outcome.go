@@ -87,9 +87,9 @@ type DeadLetter struct {
 	Reason
 }
 
-// RejectedNoticeAge is how long the dead letter of a notification is listed. Nobody can have it sent again, so it would
-// otherwise be listed for good. The case shows it for as long as it matters.
-const RejectedNoticeAge = 7 * 24 * time.Hour
+// DeadLetterAge is how long a dead letter raises an alert, and how long a case shows a rejected event. A receiver may
+// mean its rejection, and nobody could then end the alert.
+const DeadLetterAge = 7 * 24 * time.Hour
 
 // Name returns the name of the dead letter's item.
 func (d *DeadLetter) Name() string {

@@ -3,6 +3,7 @@ package testcity
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"sync"
 
@@ -14,8 +15,9 @@ import (
 type Outbox struct {
 	// IsDown makes sending fail.
 	IsDown bool
-	// Rejected counts the notifications to an address that begins with "nobody", which are rejected.
-	Rejected int
+	// Notifications of the RejectedTopic, and those to an address that begins with "nobody", are rejected and counted.
+	RejectedTopic view.Topic
+	Rejected      int
 
 	mu    sync.Mutex
 	all   []view.Notification
@@ -31,7 +33,11 @@ func (o *Outbox) SendNotification(_ context.Context, n view.Notification) error 
 	}
 	if strings.HasPrefix(n.To.Email, "nobody") {
 		o.Rejected++
-		return &errs.RejectedError{Err: errors.New("no such mailbox")}
+		return &errs.RejectedError{Err: errors.New("no such mailbox"), IsAddress: true}
+	}
+	if slices.Contains(n.Topics, o.RejectedTopic) {
+		o.Rejected++
+		return &errs.RejectedError{Err: errors.New("unknown topic")}
 	}
 	o.all = append(o.all, n)
 	return nil
