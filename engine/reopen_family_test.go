@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -100,11 +101,12 @@ type family struct {
 	id string
 }
 
-func newFamily(t testing.TB) family {
+// newFamily opens such a case. edits are pairs of old and new text in the procedures.
+func newFamily(t testing.TB, edits ...string) family {
 	c := OpenCity(t, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar,
 		Procedures: func(name string) ([]byte, error) {
-			return []byte(map[string]string{"works": works, "advice": advice}[name]), nil
+			return []byte(strings.NewReplacer(edits...).Replace(map[string]string{"works": works, "advice": advice}[name])), nil
 		},
 	})
 	c.Load(Replaced(Police, "opinion", "advice"))
@@ -190,9 +192,13 @@ func TestARefusedParentReturnsOnlyIfItsHeadConfirms(t *testing.T) {
 	f.CheckAudit()
 
 	f = refused()
+	f.do("not_yours", because(engine.Decline, "binh", march(17, 9)))
 	f.do("final", confirm("chi", march(18, 9)))
-	f.do("", because(engine.Decline, "chi", march(18, 9)))
-	f.want("refused", "correction_declined")
+	f.do("not_yours", confirm("binh", march(18, 9)))
+	f.do("", because(engine.Decline, "binh", march(18, 9)))
+	if f.want("refused", "correction_declined"); len(f.parent().Data) == 0 {
+		t.Errorf("the refusal has lost its ground: %+v", f.parent().Data)
+	}
 	f.CheckAudit()
 }
 
@@ -259,5 +265,37 @@ func TestReopeningAParentReopensTheChildrenThatItClosed(t *testing.T) {
 	}
 	f.inChild(1, "agree", march(6, 10))
 	f.want("sign", "reopened child_ended moved")
+	f.CheckAudit()
+}
+
+func TestSilenceWhileAChildWasClosedIsNoAnswer(t *testing.T) {
+	f := newFamily(t, "      recall:", "      silent: {title: Im lặng | Silence, after: expiry, to: agreed}\n      recall:")
+	f.do("", engine.Command{Event: "withdraw", Actor: "binh", At: march(2, 11)})
+	f.do("", because(engine.Reopen, "binh", march(6, 9)))
+	f.do("", confirm("chi", march(6, 9)))
+	if f.want("ask", "reopened"); f.child(0).Ended() {
+		t.Errorf("the police have agreed: %s", EntryKinds(f.Entries("police", f.child(0).ID)))
+	}
+	f.inChild(0, "object", march(6, 10))
+	f.inChild(1, "agree", march(6, 10))
+	f.want("refused", "child_ended moved")
+	f.CheckAudit()
+}
+
+// A return restores values from before an erasure and dues from before a closure, and must undo neither.
+func TestAReturnKeepsErasuresAndTheCalendar(t *testing.T) {
+	f := newFamily(t, "ground: {type: string,", "ground: {type: string, personal: true,")
+	f.inChild(0, "object", march(3, 9))
+	f.inChild(1, "agree", march(3, 9))
+	erase := because(engine.Erase, "chi", march(3, 10))
+	erase.Field = "ground"
+	f.do("", erase)
+	f.Load(Replaced(licenceWard("office", ", em: [boss]", []string{`{date: "2026-03-06", title: Bão | Storm, basis: [Thông báo]}`}), "licence", "works"))
+	f.inChild(1, engine.Reopen, march(3, 11))
+	f.do("", confirm("chi", march(3, 11)))
+	f.want("ask", "reopened recomputed")
+	if due, got := f.parent().Clock("legal").Due, fmt.Sprintf("%+v", f.CaseOf("ward", f.id)); due.Day() != 13 || strings.Contains(got, "hẹp") {
+		t.Errorf("due %v: %s", due, got)
+	}
 	f.CheckAudit()
 }

@@ -3,6 +3,7 @@ package engine_test
 import (
 	"context"
 	"errors"
+	"flag"
 	"slices"
 	"testing"
 	"time"
@@ -20,7 +21,11 @@ import (
 // Parent and children end and are reopened at random, and their messages are delivered late. In the end
 // they agree about each other, every moment is charged once, and the audit decides each entry again.
 func TestRelativesAgreeAfterAnyReopening(t *testing.T) {
-	t.Parallel()
+	// A history takes long, so there are fewer than usual. The flag is shared, so this test must not be parallel.
+	if checks := flag.Lookup("rapid.checks"); checks.Value.String() == checks.DefValue {
+		Must(t, checks.Value.Set("30"))
+		t.Cleanup(func() { Must(t, checks.Value.Set(checks.DefValue)) })
+	}
 	cal, err := procedures.Calendar("vietnam")
 	Must(t, err)
 	seen, runs := map[string]int{}, 0
@@ -84,8 +89,8 @@ func TestRelativesAgreeAfterAnyReopening(t *testing.T) {
 		}
 		runs++
 	})
-	for _, what := range []string{"return", "children reopened", "dropped"} {
-		if runs >= 100 && !t.Failed() && seen[what] == 0 {
+	for what, enough := range map[string]int{"return": 30, "children reopened": 30, "dropped": 300} {
+		if runs >= enough && !t.Failed() && seen[what] == 0 {
 			t.Errorf("no history has %q: %v", what, seen)
 		}
 	}

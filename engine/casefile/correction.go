@@ -192,11 +192,16 @@ func (d *decider) authoriseCorrection(now time.Time) (string, error) {
 	}
 	asked := &d.c.Pending.Correction
 	heads, isTop := d.confirmers(asked, now)
+	// The engine's request has no author to withdraw it, and must not hold up others once it has expired.
+	isExpired := d.c.Pending.Child != "" && now.After(reopenUntil(d.cal, d.c.Pending.At))
+	mayAnswer := func(p string) bool {
+		return slices.Contains(heads, p) || isExpired && d.cmd.Event == EventDecline && isOfficer(p) && d.receivedOrHolds(p)
+	}
 	if asked.isBy(d.cmd.Actor) {
 		if d.cmd.For == "" && d.view.IsServing(d.cmd.Actor) && (isTop || d.cmd.Event == EventDecline) {
 			return "", nil
 		}
-	} else if whom, ok := d.findPrincipal(now, func(p string) bool { return slices.Contains(heads, p) }); ok {
+	} else if whom, ok := d.findPrincipal(now, mayAnswer); ok {
 		return whom, nil
 	}
 	if len(heads) == 0 && !isTop {

@@ -48,19 +48,17 @@ func (c *Case) applyChildReopening(e *Entry) {
 	c.forgetEnding(ch)
 }
 
-// forgetEnding makes a child open again, and takes back the values that it returned.
+// forgetEnding makes a child open again. It takes back the values that the child returned, unless the case
+// has moved since: a decision that stands keeps the values on which it rests.
 func (c *Case) forgetEnding(ch *Child) {
-	for _, was := range ch.replaced {
-		c.restoreDatum(was.Name, ch.replaced)
+	if ch.EndedSeq > c.fold.visitSeq {
+		for _, was := range ch.replaced {
+			c.restoreDatum(was.Name, ch.replaced)
+		}
 	}
 	ch.EndedSeq, ch.EndState, ch.Outcome, ch.EndedAt = 0, "", "", time.Time{}
 	ch.replaced, ch.isRecalled, ch.wasReopened = nil, false, true
-	c.fold.forgetTriggers(ch.ID)
-}
-
-// forgetTriggers lets the automatic moves that a child's end has used up fire again.
-func (f *foldState) forgetTriggers(child string) {
-	f.usedMoves = slices.DeleteFunc(f.usedMoves, func(m usedMove) bool { return m.child == child })
+	c.fold.usedMoves = slices.DeleteFunc(c.fold.usedMoves, func(m usedMove) bool { return m.child == ch.ID })
 }
 
 // restoreDatum gives a field the value that it has in a list, or none if the list has none.
@@ -75,18 +73,21 @@ func (c *Case) restoreDatum(name string, from []Datum) {
 // rememberReplaced notes the values that a child's ending is about to replace. Entries of rules
 // edition 1 name no entry of the child, and the cases that they fold to must keep their bytes.
 func (c *Case) rememberReplaced(e *Entry) {
-	if e.Kind != ChildEnded || e.Child.Seq == 0 {
-		return
+	if e.Kind == ChildEnded && e.Child.Seq > 0 {
+		c.Child(e.Child.ID).replaced = c.valuesNamed(e.Data)
 	}
-	var replaced []Datum
-	for i := range e.Data {
-		was := Datum{Name: e.Data[i].Name}
+}
+
+// valuesNamed returns the values that the case has under the names of others. One that is not set has only its name.
+func (c *Case) valuesNamed(others []Datum) (values []Datum) {
+	for i := range others {
+		was := Datum{Name: others[i].Name}
 		if found := findDatum(c.Data, was.Name); found != nil {
 			was = *found
 		}
-		replaced = append(replaced, was)
+		values = append(values, was)
 	}
-	c.Child(e.Child.ID).replaced = replaced
+	return values
 }
 
 // rememberWait keeps a snapshot of a case that is about to leave the visit in which children have ended.
@@ -146,6 +147,8 @@ func (d *decider) returnToWait(e *Entry) error {
 	switch until := reopenUntil(d.cal, d.c.Pending.At); {
 	case e.At.After(until):
 		return d.refuse(CodeFinal, textReturnTooLate(d.cal.Local(until)))
+	case d.c.fold.ending.actor == Parent:
+		return d.refuse(CodeFinal, textReopenParent)
 	case d.cmd.IsFollowed:
 		return d.refuse(CodeFinal, textFollowed)
 	case wait == nil:
@@ -208,10 +211,11 @@ func (c *Case) passChildrenTo(before *Case) {
 			ch.doubted = 0 // the case is back where it learned of that ending
 		}
 		if was := &before.Children[i]; was.EndedSeq != ch.EndedSeq {
-			for _, d := range slices.Concat(was.replaced, ch.replaced) {
+			before.forgetEnding(was)
+			ch.replaced = before.valuesNamed(ch.replaced)
+			for _, d := range ch.replaced {
 				before.restoreDatum(d.Name, c.Data)
 			}
-			before.fold.forgetTriggers(ch.ID)
 		}
 	}
 	before.Children = slices.Clone(c.Children)

@@ -3,6 +3,7 @@ package casefile
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -87,7 +88,7 @@ func (d *decider) takeAutomatic(a *alarm) error {
 		return d.skipMove(a, Unobserved)
 	}
 	err := d.chooseBranch(a.move, nil, a.at)
-	if err == nil && d.endsAtVacantDesk(a) {
+	if err == nil && d.endsUnanswerable(a) {
 		return d.skipMove(a, Vacant)
 	}
 	d.plan.isAutomatic = true
@@ -108,12 +109,16 @@ func (d *decider) takeAutomatic(a *alarm) error {
 	return nil
 }
 
-// endsAtVacantDesk reports whether a timeout would end a child case that no officer
-// could work on. Silence counts as an answer only if somebody could have answered.
-func (d *decider) endsAtVacantDesk(a *alarm) bool {
+// endsUnanswerable reports whether a timeout would end a child case that no officer could work on, or
+// that was closed by its parent when the time ran out. Silence counts as an answer only if somebody
+// could have answered.
+func (d *decider) endsUnanswerable(a *alarm) bool {
 	timed := !a.byParent && (a.move.After.Kind == procedure.TriggerLimit || d.triggerTimer(a.move) != nil)
-	return timed && d.c.Parent.Case != "" && d.c.Wait != procedure.WaitsForApplicant && d.c.Wait != procedure.WaitsForDate &&
-		d.plan.to != nil && d.plan.to.Final() && len(d.view.OfficersInRole(d.c.Holder.Unit, d.c.Holder.Role)) == 0
+	if !timed || d.c.Parent.Case == "" || d.c.Wait == procedure.WaitsForDate || d.plan.to == nil || !d.plan.to.Final() {
+		return false
+	}
+	wasClosed := slices.ContainsFunc(d.out.Entries, func(e Entry) bool { return e.Kind == Reopened && e.Actor == Parent })
+	return wasClosed || d.c.Wait != procedure.WaitsForApplicant && len(d.view.OfficersInRole(d.c.Holder.Unit, d.c.Holder.Role)) == 0
 }
 
 // skipIfRefused uses the move up if err is a refusal, and otherwise returns err.
