@@ -211,3 +211,24 @@ func TestAReplacementTakesTheKeyOfAVoidedCase(t *testing.T) {
 	}
 	c.CheckAudit()
 }
+
+// Otherwise the desk could state a false receipt, withdraw it, and keep its version unseen.
+func TestOnlyAHeadDeclinesAReceiptWhoseVersionStays(t *testing.T) {
+	c := licenceCity(t)
+	adoptLicence(c, 2, march(9, 0), halfTheTime...)
+	open, ended := mustOpen(c, receivedOn("2026-03-06T09:00", march(9, 8))), mustOpen(c, receivedOn("2026-03-06T09:00", march(9, 8)))
+	expect(c, "", open, because(engine.Decline, "binh", march(9, 9)))
+	wantVersion(c, open, 2, 11)
+	c.MustDo(ended, "withdraw", "binh", march(9, 9))
+	expect(c, "not_migrated", ended, because(engine.Decline, "binh", march(9, 9)))
+
+	withdrawLicence(c, 0)
+	abolished := mustOpen(c, receivedOn("2026-03-06T09:00", march(9, 10)))
+	expect(c, "not_migrated", abolished, because(engine.Decline, "binh", march(9, 10)))
+	declined, err := c.Do(t.Context(), abolished, because(engine.Decline, "chi", march(9, 10)))
+	Must(t, err)
+	if answer, err := c.Describe(t.Context(), declined); err != nil || answer.Notice == nil {
+		t.Errorf("declined: %+v, %v", answer, err)
+	}
+	c.CheckAudit()
+}

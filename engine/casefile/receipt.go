@@ -74,14 +74,21 @@ func (d *decider) receiveEarlier(e *Entry) error {
 func (d *decider) declineReceipt(e *Entry) error {
 	trial := *e
 	trial.Correction = new(*e.Correction)
-	err := d.fork().emitAndMigrate(&trial)
-	if _, isRefused := errors.AsType[*Refusal](err); !isRefused {
-		return d.emitAndMigrate(e)
-	}
-	if e.Correction.isBy(e.Actor) {
+	t := d.fork()
+	_, isRefused := errors.AsType[*Refusal](t.emitAndMigrate(&trial))
+	switch {
+	case (isRefused || t.c.HasVersionOfStatedReceipt(d.org)) && e.Correction.isBy(e.Actor) && !e.Correction.Alone:
 		return d.refuse(CodeNotMigrated, textOnlyHeadDeclines)
+	case isRefused:
+		return d.emit(e)
 	}
-	return d.emit(e)
+	return d.emitAndMigrate(e)
+}
+
+// HasVersionOfStatedReceipt reports whether the case has its version only because of an earlier receipt
+// that no head has confirmed.
+func (c *Case) HasVersionOfStatedReceipt(org *organisation.Timeline) bool {
+	return len(c.Former) == 0 && c.Arrived.Equal(c.Opened) && c.Predecessor.Receipt.IsZero() && org.At(c.Opened).Version(c.Procedure) != c.Version
 }
 
 // emitAndMigrate emits the draft that settles when the case was received, and migrates the case to the

@@ -106,6 +106,8 @@ func (r *runner) runCommand(ctx context.Context, l line) error {
 			district = value
 		case "applicant":
 			o.Applicant = value
+		case "received":
+			o.Received = value
 		case "expect":
 			var err error
 			if seen, err = strconv.ParseInt(value, 10, 64); err != nil {

@@ -31,9 +31,11 @@
 //
 // WORD is field=value, doc:NAME, lacks=a,b, unit=U, unit:CHILD=U, for=OFFICER,
 // officer=OFFICER, expect=SEQ, id=ID, add:CLOCK="5 working days", district=DISTRICT,
-// follows=CASE, applicant=WHO or as=NAME; erase takes the name of what it erases. A case is
-// named by as=, and a child case by its name in the procedure; without @CASE a line refers
-// to the first case. Values with spaces need double quotes.
+// follows=CASE, applicant=WHO, received=2026-03-06T09:00 or as=NAME; erase takes the name of
+// what it erases. A case is named by as=, and a child case by its name in the procedure;
+// without @CASE a line refers to the first case. Values with spaces need double quotes.
+//
+// A district file finds its procedures beside it, so a later version goes into a subfolder.
 //
 // Times are local to the calendar of the district that was loaded last.
 //

@@ -121,7 +121,10 @@ func newRunner(ctx context.Context, dir string, script []byte, s Config) (*runne
 
 // loadDistrict loads a district file. New cases are opened in its district.
 func (r *runner) loadDistrict(ctx context.Context, name string, file []byte) error {
-	result, err := admin.For(r.client).LoadDistrict(ctx, engine.File{Name: name, Text: file, Beside: r.lookup}, admin.LoadOptions{})
+	beside := func(procedure string) ([]byte, error) {
+		return os.ReadFile(filepath.Join(r.dir, filepath.Dir(name), procedure+".yaml"))
+	}
+	result, err := admin.For(r.client).LoadDistrict(ctx, engine.File{Name: name, Text: file, Beside: beside}, admin.LoadOptions{})
 	if err != nil {
 		return err
 	}
@@ -137,11 +140,6 @@ func (r *runner) loadDistrict(ctx context.Context, name string, file []byte) err
 	r.district = loaded.District
 	r.calendar, err = r.client.Within(r.district).Calendar(ctx, "")
 	return err
-}
-
-// lookup finds a procedure in the scenario's folder.
-func (r *runner) lookup(name string) ([]byte, error) {
-	return os.ReadFile(filepath.Join(r.dir, name+".yaml"))
 }
 
 // load loads another district file from the scenario's folder.

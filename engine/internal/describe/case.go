@@ -427,10 +427,9 @@ func (c *Case) Notice(e *casefile.Entry) *string {
 			return new(c.say("Chưa có gì thay đổi cho đến khi "+heads+" xác nhận", "Nothing changes until "+heads+" confirms"))
 		}
 	case casefile.CorrectionDeclined:
-		if org := c.Register.Timeline; e.Correction.Event == casefile.EventReceivedEarlier && !c.File.Ended() && len(c.File.Former) == 0 &&
-			c.File.Predecessor.Receipt.IsZero() && org.At(c.File.Arrived).Version(c.File.Procedure) > c.File.Version {
-			return new(c.say("Hồ sơ vẫn theo phiên bản cũ của thủ tục vì không chuyển được; hãy hủy hồ sơ rồi tiếp nhận lại",
-				"The case stays on an earlier version of the procedure, because it cannot migrate; void it and enter it again"))
+		if e.Correction.Event == casefile.EventReceivedEarlier && !c.File.Ended() && c.File.HasVersionOfStatedReceipt(c.Register.Timeline) {
+			return new(c.say("Hồ sơ vẫn theo phiên bản cũ của thủ tục vì không chuyển được; hãy hủy hồ sơ, rồi tiếp nhận lại nếu thủ tục còn áp dụng",
+				"The case stays on an earlier version of the procedure, because it cannot migrate; void it, and enter it again if the procedure is still in force"))
 		}
 	case casefile.Opened:
 		if p := c.File.Pending; p != nil {
