@@ -193,6 +193,10 @@ func (ca *caseAudit) auditOpening(e *casefile.Entry) error {
 	if ca.m = ca.inWording(o.Identity, o.Wording); ca.m == nil {
 		return ca.discrepancy(e.Seq, missingDefinition(o.Procedure, o.Identity))
 	}
+	if !slices.Contains(ca.state.Timeline.VersionsBefore(ca.m.Name, e.At), ca.m.Version) {
+		return ca.discrepancy(e.Seq, i18n.Textf("được tiếp nhận theo phiên bản %d mà địa phương khi ấy chưa từng áp dụng",
+			"it was opened under version %d, which the district had never run", ca.m.Version))
+	}
 	ca.c.Key, ca.c.Applicant, ca.c.Parent, ca.c.Follows, ca.c.Predecessor = o.Key, o.Applicant, o.Parent, o.Follows, o.Predecessor
 	return ca.auditPredecessor(o)
 }

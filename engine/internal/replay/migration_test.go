@@ -1,6 +1,7 @@
 package replay_test
 
 import (
+	"context"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -155,4 +156,60 @@ func TestAProofHasEveryVersionOfItsCase(t *testing.T) {
 	check("with another version", doc, false)
 	doc.Migrations = nil
 	check("without the version", doc, false)
+}
+
+// forger alters the entry of each opening before it is stored.
+type forger struct {
+	store.Store
+	t     *testing.T
+	alter func(e *casefile.Entry)
+}
+
+func (s forger) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
+	for i := range changes {
+		if x := &changes[i]; x.Expect == 0 {
+			e, err := record.DecodeEntry(x.Entries[0])
+			must(s.t, err)
+			s.alter(&e)
+			x.Entries[0], err = record.EncodeEntry([32]byte{}, &e)
+			must(s.t, err)
+			var c casefile.Case
+			must(s.t, casefile.Apply(&c, &e))
+			row, err := record.EncodeCase(&c, x.Entries[0].Hash)
+			must(s.t, err)
+			x.Row.Doc = row.Doc
+		}
+	}
+	return s.Store.Commit(ctx, changes)
+}
+
+func TestAForgedOpeningIsCaught(t *testing.T) {
+	underOlderRules := func(_ *ward, e *casefile.Entry) { e.Rules = 1 }
+	for name, x := range map[string]struct {
+		at    time.Time
+		alter func(w *ward, e *casefile.Entry)
+		want  string
+	}{
+		"during an upgrade": {monday.Add(time.Hour), underOlderRules, ""},
+		"under older rules": {monday.Add(2 * day), underOlderRules, "has followed edition 2"},
+		"under a version that was only published": {monday.Add(time.Hour), func(w *ward, e *casefile.Entry) {
+			p, err := w.engine.Operator().Procedure(w.Context(), "permit", 2)
+			must(w, err)
+			e.Opening.Version, e.Opening.Identity = 2, p.Identity
+		}, "had never run"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := inMemory()
+			w := newWard(t, s)
+			w.play(load(monday.Add(-time.Hour), "an", wardFile), open(monday, "a"))
+			second := strings.Replace(permit, "version: 1", "version: 2", 1)
+			_, err := admin.For(w.engine.Operator()).Publish(t.Context(), engine.File{Name: "permit.yaml", Text: []byte(second)})
+			must(t, err)
+			w.start(forger{s, t, func(e *casefile.Entry) { x.alter(w, e) }})
+			w.play(open(x.at, "b"))
+			if v := auditOf(t, s, nil); v.OK != (x.want == "") || !v.OK && !strings.Contains(v.FirstDiscrepancy.English, x.want) {
+				t.Errorf("the audit:\n%s", render.Text(v, "en"))
+			}
+		})
+	}
 }
