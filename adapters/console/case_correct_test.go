@@ -132,3 +132,20 @@ func TestReceptionShowsTheFormOfTheDayOfReceipt(t *testing.T) {
 	form.Set("later", "1")
 	p.expect(p.submit("binh", "/reception", form), http.StatusOK, "Chờ Nguyễn Văn An xác nhận")
 }
+
+func TestReceptionTakesADossierOfAnAbolishedProcedure(t *testing.T) {
+	p := newFixture(t)
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 1)))
+	_, err := admin.For(p.Operator()).Adopt(t.Context(), admin.Adoption{Procedure: "permit", Withdraw: true})
+	p.check(err)
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 3)))
+	p.expect(p.get("binh", "/reception?procedure=permit"), http.StatusOK, "hiện không áp dụng")
+
+	form := url.Values{"procedure": {"permit"}, "received": {"2026-11-18T15:30"}, "reload": {"1"}}
+	p.expect(p.post("binh", "/reception", form), http.StatusNotFound, "Vào thời điểm ấy")
+	form.Set("received", "2026-11-16T15:30")
+	p.expect(p.post("binh", "/reception", form), http.StatusOK, "Lý do nhập muộn")
+	p.expect(p.submit("binh", "/reception", url.Values{
+		"procedure": {"permit"}, "id": {"1"}, "value.owner": {"Trần Thị Nở"}, "received": form["received"], "value.reason": {"Mất điện"}, "later": {"1"},
+	}), http.StatusOK, "Chờ Nguyễn Văn An xác nhận")
+}

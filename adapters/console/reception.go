@@ -27,6 +27,7 @@ type receptionPage struct {
 	Input            string        // what the user typed to find a procedure
 	Matches          []view.Choice // the procedures that match Input
 	Chosen           view.Choice
+	IsNotInForce     bool // the district does not run the chosen procedure now, so the time of receipt comes first
 	Form             *moveForm
 	IssuesReceipt    bool // the receipt follows immediately if nothing is missing
 	MayCheckLater    bool // the receipt is issued by a move of its own, which may wait
@@ -49,11 +50,18 @@ func (req *request) renderReception(status int, notice *banner, open *moveForm) 
 		}
 	}
 	slices.SortFunc(p.Procedures, func(a, b view.Choice) int { return compareTitles(a.Title, b.Title) })
-	p.choose(req.r.FormValue("procedure"))
-	if c, err := req.r.Cookie(procedureCookie); err == nil && !req.r.Form.Has("procedure") {
-		p.choose(c.Value)
+	if p.choose(req.r.FormValue("procedure"), p.Procedures); len(p.Matches) == 0 && p.Input != "" {
+		others, err := req.proceduresNotInForce()
+		if err != nil {
+			return err
+		}
+		p.choose(p.Input, others)
+		p.IsNotInForce = p.Chosen.Value != ""
 	}
-	if p.Chosen.Value == "" {
+	if c, err := req.r.Cookie(procedureCookie); err == nil && !req.r.Form.Has("procedure") {
+		p.choose(c.Value, p.Procedures)
+	}
+	if p.Chosen.Value == "" || p.IsNotInForce && open == nil {
 		return req.render(status, "reception.html", p)
 	}
 	var err error
@@ -78,6 +86,17 @@ func (req *request) renderReception(status int, notice *banner, open *moveForm) 
 	p.Received, p.Reason = req.r.PostFormValue("received"), req.r.PostFormValue(valuePrefix+engine.Reason)
 	p.HasReason = slices.ContainsFunc(p.Form.Fields, func(f formField) bool { return f.Name == valuePrefix+engine.Reason })
 	return req.render(status, "reception.html", p)
+}
+
+// proceduresNotInForce returns the published procedures that the user's district does not run now.
+func (req *request) proceduresNotInForce() (list []view.Choice, err error) {
+	all, err := req.client.Within(req.home.District).Procedures(req.ctx())
+	for _, v := range slices.Backward(all.Procedures) {
+		if req.home.Runs(v.Procedure).Version == 0 && (len(list) == 0 || list[len(list)-1].Value != v.Procedure) {
+			list = append(list, view.Choice{Value: v.Procedure, Title: v.Title})
+		}
+	}
+	return list, err
 }
 
 // explainContact says in the form of an opening what the applicant's address is for, if they will be told.
@@ -112,10 +131,10 @@ func (req *request) openingForm(name string, given url.Values) (*moveForm, error
 
 // choose selects a procedure by its name, its title, or a part of the title that is
 // unique.
-func (p *receptionPage) choose(input string) {
+func (p *receptionPage) choose(input string, among []view.Choice) {
 	folded := i18n.Fold(input)
 	p.Input, p.Matches = input, nil
-	for _, c := range p.Procedures {
+	for _, c := range among {
 		if c.Value == input || i18n.Fold(c.Title) == folded {
 			p.Matches = []view.Choice{c}
 			break
@@ -145,6 +164,11 @@ func (req *request) postReception() error {
 	}
 	if form.Has("reload") {
 		open, err := req.openingForm(o.Procedure, form)
+		if errors.Is(err, engine.ErrNotFound) {
+			_, status := web.Classify(err)
+			return req.renderReception(status, &banner{IsError: true, Text: req.say(
+				"Vào thời điểm ấy, địa phương không áp dụng thủ tục này.", "This procedure was not in force here at that time.")}, nil)
+		}
 		if err != nil {
 			return err
 		}
