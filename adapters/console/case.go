@@ -89,7 +89,7 @@ func (req *request) showCase() error {
 	}
 	var form *moveForm
 	if option := findOption(c.Next, q.Get("do")); option != nil && option.Possible {
-		given, err := req.client.Draft(req.ctx(), c.ID, option.Event)
+		given, err := req.savedDraft(c.ID, option.Event)
 		if err != nil {
 			return err
 		}

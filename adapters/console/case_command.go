@@ -152,6 +152,15 @@ func (req *request) isStaleID(result *engine.Result, err error) (bool, error) {
 	return false, nil
 }
 
+// savedDraft returns the form that the user has saved for a move, or nil. An admission has none, because an auditor
+// may send it, and auditors keep no drafts.
+func (req *request) savedDraft(ref, event string) (url.Values, error) {
+	if event == engine.Admit {
+		return nil, nil
+	}
+	return req.client.Draft(req.ctx(), ref, event)
+}
+
 // postDraft saves the form of a move, and returns to it. Its files can be handed in for a day only,
 // like any upload.
 func (req *request) postDraft(ref, event string) error {

@@ -85,19 +85,23 @@ func TestAnExplanationIsTypedOnce(t *testing.T) {
 
 // An administrator replaces the readers of a confidential case with a new officer.
 func TestAnAuditorAdmitsAReaderOnThePage(t *testing.T) {
-	p := newFixtureWith(t, permit+"confidential: true\n")
-	p.load(cityFile)
-	number := p.fileCase("Trần Thị Nở")
-	address := "/cases/" + number
-	p.expect(p.get("an", address), http.StatusOK, "<h2>Người được tiếp cận hồ sơ</h2><p>Nguyễn Văn An, Lê Thị Bình</p>", "?do="+engine.Admit)
-	p.load(strings.NewReplacer(
-		"head: an, officers: {an: {name: Nguyễn Văn An, roles: [desk]}, binh: {name: Lê Thị Bình, roles: [desk]}}", "officers: {moi: {name: Vũ Thị Mới, roles: [desk]}}",
-		"roles: {desk", `roles: {auditor: ["thanh-pho:thanh-tra"], desk`).Replace(wardFile))
-	p.check(p.Advance(t.Context(), monday.Add(time.Hour)))
-	p.expect(p.get("moi", address), http.StatusNotFound)
+	for _, auditor := range []string{cityAuditor, "em"} {
+		p := newFixtureWith(t, permit+"confidential: true\n")
+		p.load(cityFile)
+		ward := strings.Replace(wardFile, "roles: {desk", "  kiem-tra: {title: Kiểm tra | Control, officers: {em: [auditor]}}\n"+`roles: {auditor: ["thanh-pho:thanh-tra"], desk`, 1)
+		p.load(ward)
+		p.check(p.Advance(t.Context(), monday.Add(time.Minute)))
+		number := p.fileCase("Trần Thị Nở")
+		address := "/cases/" + number
+		p.expect(p.get("an", address), http.StatusOK, "<h2>Người được tiếp cận hồ sơ</h2><p>Nguyễn Văn An, Lê Thị Bình</p>", "?do="+engine.Admit)
+		p.load(strings.Replace(ward,
+			"head: an, officers: {an: {name: Nguyễn Văn An, roles: [desk]}, binh: {name: Lê Thị Bình, roles: [desk]}}", "officers: {moi: {name: Vũ Thị Mới, roles: [desk]}}", 1))
+		p.check(p.Advance(t.Context(), monday.Add(time.Hour)))
+		p.expect(p.get("moi", address), http.StatusNotFound)
 
-	form := p.get(cityAuditor, address+"?do="+engine.Admit)
-	p.expect(form, http.StatusOK, "Không ai ở đó được tiếp cận hồ sơ", "Vũ Thị Mới")
-	p.expect(p.press(cityAuditor, form, number, engine.Admit, url.Values{"officer": {"moi"}, "value.reason": {"Mới được bổ nhiệm"}}), http.StatusOK)
-	p.expect(p.get("moi", address), http.StatusOK, "Trần Thị Nở", "<p>Vũ Thị Mới</p>")
+		form := p.get(auditor, address+"?do="+engine.Admit)
+		p.expect(form, http.StatusOK, "Không ai ở đó được tiếp cận hồ sơ", "Vũ Thị Mới", `Xác nhận</button> <a href`) // and no button for a draft
+		p.expect(p.press(auditor, form, number, engine.Admit, url.Values{"officer": {"moi"}, "value.reason": {"Mới được bổ nhiệm"}}), http.StatusOK)
+		p.expect(p.get("moi", address), http.StatusOK, "Trần Thị Nở", "<p>Vũ Thị Mới</p>")
+	}
 }

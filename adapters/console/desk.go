@@ -467,7 +467,7 @@ func (b *deskBuilder) openForm(c *view.ListedCase) (*moveForm, error) {
 	}
 	form := &moveForm{moveButton: newMoveButton(&c.Case, option)}
 	form.From = "desk"
-	given, err := b.client.Draft(b.ctx(), c.ID, form.Event)
+	given, err := b.savedDraft(c.ID, form.Event)
 	if err != nil {
 		return nil, err
 	}

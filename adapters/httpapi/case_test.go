@@ -167,3 +167,32 @@ func TestAnOfficerMayHaveAnyID(t *testing.T) {
 		w.send(t, "xa-a/chi", http.MethodDelete, "/api/v1/districts/xa-a/names/"+url.PathEscape(id), "").expect(http.StatusOK)
 	}
 }
+
+// An administrator replaces the readers of a confidential case, which leaves its auditor to admit one.
+func TestAnAuditorAdmitsAReader(t *testing.T) {
+	w := newFixture(t)
+	secret := strings.Replace(extract, "version: 1", "version: 2\nconfidential: true", 1)
+	_, err := admin.For(w.Operator()).Publish(t.Context(), engine.File{Name: "extract.yaml", Text: []byte(secret)})
+	check(t, err)
+	file := strings.Replace(ward("xa-a", "Nguyễn Văn An"), "version: 1", "version: 2", 1)
+	w.load(t, file)
+	check(t, w.Advance(t.Context(), monday.Add(time.Minute)))
+	path := "/api/v1/cases/" + w.open(t).Number
+	w.load(t, strings.ReplaceAll(file, "roles: [desk]", "roles: [signer]"))
+	check(t, w.Advance(t.Context(), monday.Add(2*time.Minute)))
+	w.load(t, file)
+	check(t, w.Advance(t.Context(), monday.Add(3*time.Minute)))
+
+	const admit = `{"event": "admit_reader", "officer": "binh", "values": {"reason": "She has her role again"}}`
+	for _, who := range []string{"xa-a/an", "xa-a/chi", "xa-b/dung"} {
+		w.send(t, who, http.MethodPost, path+"/commands", admit).expect(http.StatusNotFound)
+	}
+	w.send(t, "xa-a/binh", http.MethodGet, path, "").expect(http.StatusNotFound)
+	if answer := w.send(t, "xa-a/dung", http.MethodPost, path+"/commands", admit).expect(http.StatusOK); strings.Contains(answer.Body.String(), "Đỗ Minh") {
+		t.Errorf("the auditor is told the applicant's name: %s", answer.Body)
+	}
+	var doc view.CaseDetail
+	if w.send(t, "xa-a/binh", http.MethodGet, path, "").expect(http.StatusOK, &doc); len(doc.Readers) != 1 || doc.Readers[0].ID != "binh" {
+		t.Errorf("the readers are %+v", doc.Readers)
+	}
+}
