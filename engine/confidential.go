@@ -116,12 +116,21 @@ func errMayNotFollow() error {
 
 // checkKeyless returns an ErrInvalid if the opening of a confidential case has a key. Anybody could tell
 // that the key is taken.
-func checkKeyless(o *Opening, m *procedure.Machine) error {
-	if o.Key == "" || !m.Confidential {
+func (c *call) checkKeyless(ctx context.Context, r *request, m *procedure.Machine) error {
+	if r.opening.Key == "" || !m.Confidential {
 		return nil
 	}
-	return errs.New(ErrInvalid, "hồ sơ bảo mật không mang mã tham chiếu", "a confidential case takes no key").
-		WithHint("bỏ mã tham chiếu; muốn gửi lại an toàn thì dùng mã lệnh", "leave out the key; a command id makes a retry safe")
+	return c.unlessRetry(ctx, r, errs.New(ErrInvalid, "hồ sơ bảo mật không mang mã tham chiếu", "a confidential case takes no key").
+		WithHint("bỏ mã tham chiếu; muốn gửi lại an toàn thì dùng mã lệnh", "leave out the key; a command id makes a retry safe"))
+}
+
+// unlessRetry returns the refusal of an opening, or nil if a command with its id was accepted under other rules. The
+// opening then gets the first answer; told to change it, the caller would open a second case.
+func (c *call) unlessRetry(ctx context.Context, r *request, refusal error) error {
+	if _, err := c.store.Command(ctx, r.key.District, r.id); !errors.Is(err, store.ErrNotFound) {
+		return tenant.Wrap(err)
+	}
+	return refusal
 }
 
 // searchPastHidden runs a search of a log for at most limit cases, in which hidden cases take no place. The result may

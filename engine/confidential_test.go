@@ -6,6 +6,7 @@ import (
 	"errors"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -385,4 +386,76 @@ func TestAConfidentialCaseTakesNoKeyAndFollowsNoOrdinaryCase(t *testing.T) {
 	if again, err := open("secret", "", ""); err != nil || again.Entry.Opening.Follows != "" {
 		t.Errorf("the applicant's next case is %+v: %v", again.Entry.Opening, err)
 	}
+}
+
+// adoptText publishes a text as a version of the permit, and puts it in force an hour later than the one before.
+func adoptText(t *testing.T, c *City, version int, text string) {
+	t.Helper()
+	at := Monday.Add(time.Duration(version-1) * time.Hour)
+	Must(t, c.Advance(t.Context(), at))
+	file := engine.File{Name: "permit.yaml", Text: []byte(Replaced(text, "version: 1", "version: "+strconv.Itoa(version)))}
+	Must(t, ErrOf(admin.For(c.Client).Publish(t.Context(), file)))
+	c.Load(wardOn(version))
+	Must(t, c.Advance(t.Context(), at.Add(time.Minute)))
+}
+
+func TestAProcedureBecomesConfidential(t *testing.T) {
+	ctx, c := t.Context(), CityRunning(t, Replaced(ConfidentialPermit, "\nconfidential: true", ""))
+	keyed, follower := PermitOpening(""), PermitOpening("follower")
+	keyed.Key, keyed.At, follower.Follows, follower.At = "letter-7", time.Time{}, "letter-7", time.Time{}
+	Must(t, c.Advance(ctx, Monday))
+	first := map[*engine.Opening]string{}
+	for _, o := range []*engine.Opening{&keyed, &follower} {
+		opened, err := c.OpenCase(ctx, *o)
+		Must(t, err)
+		first[o] = opened.Case
+	}
+	adoptText(t, c, 2, ConfidentialPermit)
+	for o, id := range first {
+		if again, err := AnotherNode(t, c.Store, nil).OpenCase(ctx, *o); err != nil || !again.Replayed || again.Case != id {
+			t.Errorf("the retry of %+v gets %s, want %s: %v", o, again.Case, id, err)
+		}
+	}
+
+	// A dossier that was received under the ordinary version.
+	o := PermitOpening("")
+	o.At, o.Received, o.Values[engine.Reason] = time.Time{}, Monday.Add(time.Minute).Format(time.RFC3339), "it came by post"
+	late, err := c.OpenCase(ctx, o)
+	Must(t, err)
+	if _, err := c.AsOfficer("ward", "hoa").Case(ctx, late.Case); !errors.Is(err, engine.ErrNotFound) {
+		t.Errorf("an outsider reads %s: %v", late.Number, err)
+	}
+	Must(t, ErrOf(c.Do(ctx, late.Case, engine.Command{Event: engine.Confirm, Actor: "binh"})))
+
+	Must(t, c.RunOnce(ctx))
+	coverage, err := admin.For(c.Client).Coverage(ctx)
+	Must(t, err)
+	permit := coverage.Procedures[slices.IndexFunc(coverage.Procedures, func(p view.ProcedureCoverage) bool { return p.Procedure == "permit" })]
+	if permit.Districts[0].Cases != 2 || permit.Versions[0].OpenCases != 2 || permit.Versions[1].OpenCases != 0 {
+		t.Errorf("the coverage is %+v, want the two ordinary cases", permit)
+	}
+
+	// An ordinary case would show the number of the case that it duplicates.
+	adoptText(t, c, 3, Replaced(ConfidentialPermit, "\nconfidential: true", ""))
+	void := engine.Command{Event: engine.Void, Actor: "an", Values: map[string]string{engine.Reason: "twice", engine.Twin: late.Number}}
+	if _, err := c.Do(ctx, c.OpenNow(), void); !errors.Is(err, engine.ErrRefused) {
+		t.Errorf("voided as the duplicate of a confidential case: %v", err)
+	}
+	c.CheckAudit()
+}
+
+func TestAnExclusionPassesToAChildCase(t *testing.T) {
+	ctx, c := t.Context(), CityRunning(t, ProcedureTexts["permit"]+"confidential: true\n")
+	c.Load(strings.NewReplacer(`police: ["police:hq"]`, "police: [lab]\n  expert: [lab]", "procedures: {", "procedures: {opinion: {version: 1}, ",
+		"units:", "units:\n  lab: {title: Giám định | Lab, officers: {kim: [police, expert], lam: [police, expert]}}").Replace(StaffedWard))
+	parent := c.Open("")
+	Must(t, ErrOf(c.Do(ctx, parent.Case, engine.Command{Event: engine.Exclude, Actor: "an", Officer: "kim", Values: anyReason})))
+	c.MustDo(parent.Case, "consult", "an", Monday.Add(time.Hour))
+	Must(t, c.RunOnce(ctx))
+	for officer, want := range map[string]error{"lam": nil, "kim": engine.ErrNotFound} {
+		if _, err := c.AsOfficer("ward", officer).Case(ctx, parent.Number+".1"); !errors.Is(err, want) {
+			t.Errorf("%s reads the child: got %v, want %v", officer, err, want)
+		}
+	}
+	c.CheckAudit()
 }

@@ -43,7 +43,8 @@ func (c *call) findTwin(ctx context.Context, r *request) error {
 	case k == r.key || twin.Opened.After(own.Opened):
 		why = i18n.Textf("hồ sơ %s không được tiếp nhận trước hồ sơ này; trong hai hồ sơ trùng, hủy hồ sơ nhập sau",
 			"case %s was not opened before this one; of two duplicates, void the later", number)
-	case twin.Procedure != own.Procedure || twin.Voided || twin.Ended() && twin.Visit.Stopped.Before(own.Opened):
+	case twin.Procedure != own.Procedure || twin.Machine.Confidential != own.Machine.Confidential ||
+		twin.Voided || twin.Ended() && twin.Visit.Stopped.Before(own.Opened):
 		why = i18n.Textf("hồ sơ %s thuộc thủ tục khác, đã bị hủy, hoặc kết thúc trước khi có hồ sơ này nên không phải hồ sơ trùng",
 			"case %s is no duplicate: it has another procedure, was voided, or ended before this one was opened", number)
 	case !later.is(earlier) && !(later.isUnknown() && earlier.isUnknown()):

@@ -125,7 +125,7 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 	}
 
 	if m := tx.Loaded.Machine; r.newCase != nil && !c.node.IsTrial {
-		if err := cmp.Or(c.checkOpening(m), checkKeyless(r.opening, m), checkInForce(m, tx.Loaded.Calendar.DateOf(r.now))); err != nil {
+		if err := cmp.Or(c.checkOpening(m), c.checkKeyless(ctx, r, m), checkInForce(m, tx.Loaded.Calendar.DateOf(r.now))); err != nil {
 			return Result{}, err
 		}
 	}
@@ -306,17 +306,17 @@ func (c *call) findFollowed(ctx context.Context, r *request) (earlier node.Store
 // follow makes a new case follow an earlier one.
 func (c *call) follow(ctx context.Context, r *request, earlier node.StoredCase) (err error) {
 	k := node.CaseKey(earlier.District, earlier.ID)
-	if may, err := c.mayFollow(ctx, r, earlier.Machine); err != nil || !may {
-		return cmp.Or(err, errMayNotFollow())
-	}
 	r.opening.Follows, r.newCase.Follows = earlier.ID, earlier.ID
 	if r.newCase.Predecessor, err = c.node.Predecessor(ctx, k, r.opening.Procedure, r.now); err != nil {
 		return tenant.Wrap(err)
 	}
+	if err := c.chooseVersion(ctx, r); err != nil { // which may be confidential, and whose fields name the applicant
+		return err
+	}
+	if may, err := c.mayFollow(ctx, r, earlier.Machine); err != nil || !may {
+		return cmp.Or(err, c.unlessRetry(ctx, r, errMayNotFollow()))
+	}
 	if earlier.Voided { // the new case takes over its receipt and its lateness
-		if err := c.chooseVersion(ctx, r); err != nil { // whose fields name the applicant
-			return err
-		}
 		theirs, err := c.applicantOf(ctx, earlier, earlier.Seq)
 		if err != nil {
 			return err

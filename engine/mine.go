@@ -75,7 +75,7 @@ func (l *lister) collectWork(ctx context.Context, district string) error {
 // addOpenConfidential adds the open confidential cases of a district's log to a set. Any of them may wait for a reader
 // to be admitted, which changes with the organisation and so is in no summary.
 func (l *lister) addOpenConfidential(ctx context.Context, d *describe.District, ids map[uuid.UUID]bool) error {
-	names, err := l.node.Machines.Confidential(ctx)
+	names, _, err := l.node.Machines.Confidential(ctx)
 	for _, name := range names {
 		if len(d.Register.Timeline.Versions(name)) == 0 {
 			continue

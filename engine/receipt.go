@@ -27,7 +27,7 @@ func (c *call) registerIfVersionChanged(ctx context.Context, district, name stri
 }
 
 // chooseVersion gives an opening the version of the receipt that it will count from: the stated one, or that
-// of the voided case which it replaces.
+// of the voided case which it replaces. An earlier receipt never takes a case out of a confidential version.
 func (c *call) chooseVersion(ctx context.Context, r *request) error {
 	if r.opening.Received == "" && r.newCase.Predecessor.Receipt.IsZero() {
 		return nil
@@ -47,9 +47,15 @@ func (c *call) chooseVersion(ctx context.Context, r *request) error {
 		return nil
 	}
 	m, err := c.registry.VersionAt(ctx, state, r.opening.Procedure, receipt)
-	if m != nil {
-		r.version = m.Version
+	if m == nil {
+		return err
 	}
+	if current := state.Timeline.At(r.now).Version(m.Name); current > 0 && !m.Confidential {
+		if p, err := c.registry.Procedure(ctx, m.Name, current); err != nil || p.Confidential {
+			return err
+		}
+	}
+	r.version = m.Version
 	return err
 }
 

@@ -23,8 +23,8 @@ import (
 // that do not answer are listed as missing in the response.
 //
 // The caller needs [engine.OpProcedureShow]. The response has figures only for the districts in which the caller also
-// has [engine.OpReport]. Open cases are counted there, and also where the caller has [engine.OpProcedureAdopt]. A
-// procedure that has a confidential version has no figures.
+// has [engine.OpReport]. Open cases are counted there, and also where the caller has [engine.OpProcedureAdopt].
+// Confidential cases are in no figure.
 func (c Client) Coverage(ctx context.Context) (view.Coverage, error) {
 	ctx, call, err := c.begin(ctx, core.Query)
 	if err == nil {

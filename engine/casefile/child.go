@@ -64,6 +64,7 @@ type ChildRequest struct {
 	Unit            string // "" leaves the choice to the child's own binding
 	Data            []Datum
 	Documents       []Document
+	Excluded        string // as in Predecessor; "" in another district, where the ids are other people's
 }
 
 // ChildNotice names a child that must be notified that its parent has ended or no longer needs it.
@@ -124,6 +125,9 @@ func (d *decider) requestChildren(e *Entry, to *procedure.State) error {
 				req.District, req.InOtherDistrict, unit = district, true, own
 			}
 			req.Unit = unit
+		}
+		if d.edition() >= 2 && !req.InOtherDistrict {
+			req.Excluded = strings.Join(d.c.fold.excluded, " ")
 		}
 		d.passToChild(&req, ch)
 		e.ChildRequests = append(e.ChildRequests, req)

@@ -103,6 +103,7 @@ package casefile
 // New entries are always decided under the latest edition, also in a case that began under an earlier one.
 //
 // Edition 1 is that of motcua 0.1.0.
-// In edition 2 the journal of a confidential case names its readers, and a substitute must be one of them.
+// In edition 2 the journal of a confidential case names its readers, a substitute must be one of them, and a child
+// case takes over its exclusions.
 // An earlier receipt may also migrate a case, and a case may be reopened whatever its relatives were told.
 const RulesEdition = 2

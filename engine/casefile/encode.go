@@ -84,6 +84,7 @@ func (c *codec) entry(prev *[32]byte, e *Entry) {
 		str(c, 6, &req.Unit)
 		c.data(7, &req.Data)
 		c.documents(8, &req.Documents)
+		str(c, 9, &req.Excluded)
 		c.end()
 	}
 	for i := 0; each(c, 25, &e.Notices, i); i++ {

@@ -12,6 +12,7 @@ import (
 // Predecessor is a snapshot of the earlier case that a new case follows, taken at the
 // opening. It lets a resubmitted case show its true age from its own journal. It is zero
 // if the earlier case ran another procedure, as before an appeal, unless it was voided.
+// A child case has only Excluded, which is that of its parent.
 type Predecessor struct {
 	// Inferred means that nobody named the earlier case: it was found by its applicant.
 	Inferred bool

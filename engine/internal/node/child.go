@@ -68,7 +68,7 @@ func (n *Node) createChild(ctx context.Context, parentKey, key store.Key, req *c
 		cmd.Inputs = append(cmd.Inputs, req.Data[i].Input())
 	}
 	child := &casefile.Case{
-		ID: req.ID, District: req.District, Applicant: parent.Case.Applicant,
+		ID: req.ID, District: req.District, Applicant: parent.Case.Applicant, Predecessor: casefile.Predecessor{Excluded: req.Excluded},
 		Parent: casefile.CaseRef{Case: parent.Case.ID, District: parentKey.District},
 	}
 	nth := slices.IndexFunc(parent.Case.Children, func(c casefile.Child) bool { return c.ID == req.ID }) + 1

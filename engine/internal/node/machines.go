@@ -170,15 +170,17 @@ func (m *Machines) Find(ctx context.Context, name string, number int) (Published
 	return Published{}, fmt.Errorf("procedure %q version %d: %w", name, number, store.ErrNotFound)
 }
 
-// Confidential returns the names of the procedures that have a confidential version, sorted.
-func (m *Machines) Confidential(ctx context.Context) (names []string, err error) {
+// Confidential returns the names of the procedures that have a confidential version, sorted, and whether one of
+// them has an ordinary version too.
+func (m *Machines) Confidential(ctx context.Context) (names []string, isMixed bool, err error) {
 	list, err := m.List(ctx)
 	for i := range list {
 		if list[i].Confidential {
 			names = append(names, list[i].Name)
 		}
 	}
-	return slices.Compact(names), err
+	isMixed = slices.ContainsFunc(list, func(v Listed) bool { return !v.Confidential && slices.Contains(names, v.Name) })
+	return slices.Compact(names), isMixed, err
 }
 
 // Listed is a stored version as a list shows it.

@@ -143,18 +143,20 @@ func IsObsolete(s *store.Summary) bool { return s.Edition < summaryEdition<<40 }
 
 // Count is [store.Summaries.Count] without the confidential cases. Every shared total comes from here.
 //
-// The stored counts by procedure alone cannot tell such cases apart, so they lose each procedure that has a
-// confidential version. In the other groupings, a group may occur more than once.
+// It groups by Found as well, so a group may occur more than once. By procedure alone, that would take the largest
+// of the stored groupings; there it goes by the procedures' names, as long as these tell such cases apart.
 func (n *Node) Count(ctx context.Context, districts []string, now time.Time, by store.Grouping) (all map[string][]store.Count, err error) {
 	var confidential []string
 	if by != (store.Grouping{Procedure: true}) {
 		by.Found = true
-	} else if confidential, err = n.Machines.Confidential(ctx); err != nil {
+	} else if confidential, by.Found, err = n.Machines.Confidential(ctx); err != nil {
 		return nil, err
 	}
 	all, err = n.Store.Count(ctx, districts, now, by)
 	for district, counts := range all {
-		all[district] = slices.DeleteFunc(counts, func(c store.Count) bool { return c.IsConfidential() || slices.Contains(confidential, c.Procedure) })
+		all[district] = slices.DeleteFunc(counts, func(c store.Count) bool {
+			return c.IsConfidential() || !by.Found && slices.Contains(confidential, c.Procedure)
+		})
 	}
 	return all, err
 }

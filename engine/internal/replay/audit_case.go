@@ -287,7 +287,7 @@ func (a *audit) inWording(identity, wording string) *procedure.Machine {
 // auditPredecessor checks an opening's description of the case it follows against that case's
 // journal.
 func (ca *caseAudit) auditPredecessor(o *casefile.Opening) error {
-	if o.Predecessor == (casefile.Predecessor{}) {
+	if p := o.Predecessor; p == (casefile.Predecessor{}) || o.Parent.Case != "" && p == (casefile.Predecessor{Excluded: p.Excluded}) {
 		return nil
 	}
 	var past casefile.PredecessorBuilder

@@ -50,10 +50,13 @@ func (r *Registry) VersionAt(ctx context.Context, state *register.State, name st
 }
 
 // VersionToMigrateTo returns the version that an open case must take in order to count from a receipt, or nil if it
-// keeps its own. It does not return to a version from which it was migrated.
+// keeps its own. It does not return to a version from which it was migrated, and it stays confidential.
 func (r *Registry) VersionToMigrateTo(ctx context.Context, state *register.State, c *casefile.Case, receipt time.Time) (*procedure.Machine, error) {
 	m, err := r.VersionAt(ctx, state, c.Procedure, receipt)
 	if err != nil || m == nil || m.Version == c.Version || slices.Contains(c.Former, m.Identity) {
+		return nil, err
+	}
+	if own, err := r.Procedure(ctx, c.Procedure, c.Version); err != nil || own.Confidential && !m.Confidential {
 		return nil, err
 	}
 	return m, nil

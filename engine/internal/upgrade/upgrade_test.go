@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/webhook"
 )
@@ -39,6 +40,7 @@ func TestUpgrade(t *testing.T) {
 		t.Run("states", in.checkStates)
 		t.Run("attachments", in.checkAttachments)
 		t.Run("confidential case", in.checkConfidentialCase)
+		t.Run("totals of the release", in.checkTotals)
 		t.Run("corrections", in.checkCorrections)
 		t.Run("versions", in.checkVersions)
 		t.Run("official list", in.checkOfficialList)
@@ -49,6 +51,7 @@ func TestUpgrade(t *testing.T) {
 		t.Run("digests", in.checkDigests)
 		t.Run("scheduled file", in.checkScheduledFile)
 		t.Run("deliveries", in.checkDeliveries)
+		t.Run("rebuilt totals", in.checkTotals)
 
 		after, err := f.replay(t, s)
 		must(t, err)
@@ -103,6 +106,15 @@ func (in *installation) checkConfidentialCase(t *testing.T) {
 		isListed := slices.ContainsFunc(list.Cases, func(c view.ListedCase) bool { return c.Number == number })
 		equal(t, "listed for "+officer, isListed, want)
 	}
+}
+
+// checkTotals checks that the overview leaves out the confidential case, which the release counted.
+func (in *installation) checkTotals(t *testing.T) {
+	all, err := in.operator().Cases(t.Context(), engine.Query{Own: true})
+	must(t, err)
+	overview, err := report.For(in.operator()).Overview(t.Context(), report.OverviewQuery{})
+	must(t, err)
+	equal(t, "the cases in the overview", overview.Cases, len(all.Cases)-1)
 }
 
 func (in *installation) checkCorrections(t *testing.T) {
