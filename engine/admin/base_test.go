@@ -151,3 +151,54 @@ func TestAnAdoptionIsToldOfAScheduledDeparture(t *testing.T) {
 		}
 	}
 }
+
+// Both authors set the desk's telephone number. The second one's stays, and the first one's other changes are made.
+func TestAScheduledFileOverwritesOnlyWhatItsAuthorWasToldOf(t *testing.T) {
+	for name, x := range map[string]struct {
+		second  calendar.Date
+		warning string
+	}{
+		"a later change":            {0, "will not overwrite"},
+		"a later file, due earlier": {inMarch(5), "will not overwrite"},
+		"a later file, due later":   {inMarch(20), "the file prevails"},
+	} {
+		c := wardWithHistory(t)
+		first := editedFile(c, func(f *organisation.File) { withPhone("113")(f); titled("Town")(f); leaving("binh")(f) })
+		Must(t, ErrOf(c.TryLoad(first, admin.LoadOptions{On: inMarch(10)})))
+		l, err := c.TryLoad(editedFile(c, func(f *organisation.File) { withPhone("115")(f); named("Bình An")(f) }), admin.LoadOptions{On: x.second})
+		Must(t, err)
+		Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 20)))
+		editedFile(c, func(f *organisation.File) {
+			if f.Unit("desk").Phone != "115" || f.Title.EN != "Town" || f.HasOfficer("binh") || !strings.Contains(fmt.Sprint(l.Warnings), x.warning) {
+				t.Errorf("%s: warnings %q\n%s", name, l.Warnings, source.FormatDistrict(f))
+			}
+		})
+	}
+}
+
+// Taking an edit out of a file that was loaded makes it equal to its base again, which asks for no change.
+func TestAFileThatIsLoadedAgainIsToldWhatStays(t *testing.T) {
+	c := wardWithHistory(t)
+	without := editedFile(c, withPhone("115"))
+	with := editedFile(c, func(f *organisation.File) { withPhone("115")(f); f.SetPost("desk", "cam", []string{"desk"}) })
+	c.Load(with)
+	if got := fmt.Sprint(c.Load(with).Warnings); strings.Contains(got, "the later changes") {
+		t.Errorf("the same file: %s", got)
+	}
+	if got := fmt.Sprint(c.Load(without).Warnings); !strings.Contains(got, "the later changes to the officer «cam» stay") || !strings.Contains(got, "delete the line «base»") {
+		t.Errorf("without the officer: %s", got)
+	}
+}
+
+func TestAnExportOfTheFirstReleaseIsRefusedOnceItIsStale(t *testing.T) {
+	for _, comment := range []string{"# From the register up to record %d.\n", "\ufeff# Theo sổ đăng ký đến mục %d.\r\n"} {
+		c := wardWithHistory(t)
+		text := content(c)
+		old := fmt.Sprintf(comment, c.Load(text).Position) + text
+		c.Load(old)
+		c.Load(editedFile(c, leaving("binh")))
+		if _, err := c.TryLoad(old, admin.LoadOptions{}); !errors.Is(err, engine.ErrConflict) {
+			t.Errorf("%q: %v", comment, err)
+		}
+	}
+}

@@ -24,8 +24,9 @@ type LoadOptions struct {
 	// file is checked immediately and stored as a plan. It replaces a plan with the same file name, author and date.
 	// Engine.Run records the plan in the first minute of that date; without Run, the next command does.
 	//
-	// The plan applies only the changes that the file would make today, so it undoes nothing that is done in the
-	// meantime. It is discarded if its author loses the right to load it before the date.
+	// The plan applies only the changes that the file would make today. A value that somebody changes in the meantime
+	// stays, but what the file removes is removed. The plan does prevail in the things that a plan for an earlier date
+	// already changes. It is discarded if its author loses the right to load it before the date.
 	On calendar.Date
 	// DryRun checks the file, and reports its changes and the open cases that they affect. Nothing is written.
 	DryRun bool
@@ -44,7 +45,8 @@ type LoadOptions struct {
 // [engine.Engine.RunOnce] completes it.
 //
 // A file from [Client.DistrictFile] names its base, the state from which it was exported. Only its differences from
-// that state are applied, so it undoes nothing that was done since. A file without a base replaces the current state.
+// that state are applied, so it undoes nothing that was done since, not even an earlier load of the same file. A file
+// without a base replaces the current state.
 // The result warns of each scheduled file that conflicts with the change, or that can no longer be recorded.
 //
 // Procedures that the file names and the store lacks are published too. They are looked up with f.Beside, if the caller

@@ -12,14 +12,27 @@ import (
 // Conflicts names the things that edited and current have both changed from base, in different ways. That includes
 // a change to an officer, a unit or a procedure that the other file has removed. If there are none, [Merge] keeps
 // the changes of both. The result is sorted.
-func Conflicts(base, edited, current *File) (names []i18n.Text) {
-	b, e, c := base.parts(nil), edited.parts(base), current.parts(base)
+func Conflicts(base, edited, current *File) []i18n.Text {
+	b := base.parts(nil)
+	return differing(edited.parts(base), current.parts(base), func(p part, e, c any) bool {
+		return !reflect.DeepEqual(b[p], e) && !reflect.DeepEqual(b[p], c)
+	})
+}
+
+// Differences names the things in which a file differs from current, in the words of [Conflicts]. It ignores sets,
+// such as the units of a role, and a version that the file leaves out. The result is sorted.
+func Differences(file, current *File) []i18n.Text {
+	return differing(file.parts(current), current.parts(nil), func(part, any, any) bool { return true })
+}
+
+// differing names the things that have a part which differs between e and c, and which counts.
+func differing(e, c map[part]any, counts func(p part, e, c any) bool) (names []i18n.Text) {
 	for _, parts := range []map[part]any{e, c} {
 		for _, p := range slices.SortedFunc(maps.Keys(parts), func(x, y part) int { return byEnglish(x.of, y.of) }) {
 			if p.field == wholePart && e[p] != nil && c[p] != nil {
 				continue // its fields are compared one by one
 			}
-			if !reflect.DeepEqual(b[p], e[p]) && !reflect.DeepEqual(b[p], c[p]) && !reflect.DeepEqual(e[p], c[p]) {
+			if !reflect.DeepEqual(e[p], c[p]) && counts(p, e[p], c[p]) {
 				names = append(names, p.of)
 			}
 		}

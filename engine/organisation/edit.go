@@ -105,7 +105,7 @@ func (f *File) Dissolve(unit, successor string) {
 		return
 	}
 	heir.Succeeds, heir.Head = append(heir.Succeeds, unit), cmp.Or(heir.Head, old.Head)
-	heir.Officers = mergeList(nil, old.Officers, heir.Officers, officerID, mergeOfficer)
+	heir.Officers = mergeList(false, nil, old.Officers, heir.Officers, officerID, mergeOfficer)
 	replace := func(bindings []Binding) {
 		for i := range bindings {
 			if at := slices.Index(bindings[i].Units, unit); at >= 0 {

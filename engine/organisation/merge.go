@@ -14,20 +14,28 @@ import (
 // removed everywhere. The result shares memory with the arguments, which must not be used again.
 // It may fail Check. The error is an i18n.Error if both gave one new id to different people.
 func Merge(base, edited, current *File) (*File, error) {
-	b, e, c := base, edited, current
+	return mergeFiles(false, base, edited, current)
+}
+
+// MergeYielding is [Merge], except that current wins where both changed one value. What edited removes is still removed.
+func MergeYielding(base, edited, current *File) (*File, error) {
+	return mergeFiles(true, base, edited, current)
+}
+
+func mergeFiles(yields bool, b, e, c *File) (*File, error) {
 	before, planned, now := b.People(), e.People(), c.People()
 	ignoreSpelling(b, e)
 	f := &File{
-		District: c.District, Title: pick(b.Title, e.Title, c.Title), Code: pick(b.Code, e.Code, c.Code),
-		Calendar: pick(b.Calendar, e.Calendar, c.Calendar), Indicators: pick(b.Indicators, e.Indicators, c.Indicators),
-		Continues: mergeSet(b.Continues, e.Continues, c.Continues), Sessions: pick(b.Sessions, e.Sessions, c.Sessions),
-		Closures:   mergeList(b.Closures, e.Closures, c.Closures, func(x calendar.Closure) calendar.Date { return x.Date }, pick),
-		Worked:     mergeList(b.Worked, e.Worked, c.Worked, func(x calendar.WorkedDay) calendar.Date { return x.Date }, pick),
+		District: c.District, Title: pick(yields, b.Title, e.Title, c.Title), Code: pick(yields, b.Code, e.Code, c.Code),
+		Calendar: pick(yields, b.Calendar, e.Calendar, c.Calendar), Indicators: pick(yields, b.Indicators, e.Indicators, c.Indicators),
+		Continues: mergeSet(b.Continues, e.Continues, c.Continues), Sessions: pick(yields, b.Sessions, e.Sessions, c.Sessions),
+		Closures:   mergeList(yields, b.Closures, e.Closures, c.Closures, func(x calendar.Closure) calendar.Date { return x.Date }, pick),
+		Worked:     mergeList(yields, b.Worked, e.Worked, c.Worked, func(x calendar.WorkedDay) calendar.Date { return x.Date }, pick),
 		Announced:  mergeSet(b.Announced, e.Announced, c.Announced),
-		Units:      mergeList(b.Units, e.Units, c.Units, func(u Unit) string { return u.ID }, mergeUnit),
-		Leave:      mergeList(b.Leave, e.Leave, c.Leave, func(l Leave) string { return l.key() }, pick),
+		Units:      mergeList(yields, b.Units, e.Units, c.Units, func(u Unit) string { return u.ID }, mergeUnit),
+		Leave:      mergeList(yields, b.Leave, e.Leave, c.Leave, func(l Leave) string { return l.key() }, pick),
 		Roles:      mergeBindings(b.Roles, e.Roles, c.Roles),
-		Procedures: mergeList(b.Procedures, e.Procedures, c.Procedures, func(p Procedure) string { return p.Name }, mergeProcedure),
+		Procedures: mergeList(yields, b.Procedures, e.Procedures, c.Procedures, func(p Procedure) string { return p.Name }, mergeProcedure),
 	}
 	for _, id := range slices.Sorted(maps.Keys(f.People())) {
 		old, wasListed := before[id]
@@ -37,7 +45,8 @@ func Merge(base, edited, current *File) (*File, error) {
 			return nil, i18n.NewError("mã «%s» đã được cấp cho người khác; chọn mã khác", "the id «%s» has been given to somebody else; choose another", id)
 		}
 		f.SetPerson(id, Person{
-			pick(old.Name, p.Name, q.Name), pick(old.Login, p.Login, q.Login), pick(old.Email, p.Email, q.Email), pick(old.ListedAs, p.ListedAs, q.ListedAs),
+			pick(yields, old.Name, p.Name, q.Name), pick(yields, old.Login, p.Login, q.Login),
+			pick(yields, old.Email, p.Email, q.Email), pick(yields, old.ListedAs, p.ListedAs, q.ListedAs),
 		})
 	}
 	for _, id := range slices.Sorted(maps.Keys(before)) {
@@ -64,16 +73,16 @@ func ignoreSpelling(base, edited *File) {
 	}
 }
 
-// pick merges a value that has no parts.
-func pick[T any](base, edited, current T) T {
-	if reflect.DeepEqual(base, edited) {
+// pick merges a value that has no parts. yields lets current win if both have changed it.
+func pick[T any](yields bool, base, edited, current T) T {
+	if reflect.DeepEqual(base, edited) || yields && !reflect.DeepEqual(base, current) {
 		return current
 	}
 	return edited
 }
 
 // mergeList merges lists whose items have keys. An item that both added is merged from the zero value.
-func mergeList[T any, K comparable](base, edited, current []T, key func(T) K, merge func(base, edited, current T) T) (merged []T) {
+func mergeList[T any, K comparable](yields bool, base, edited, current []T, key func(T) K, merge func(yields bool, base, edited, current T) T) (merged []T) {
 	if reflect.DeepEqual(base, current) {
 		return edited // in its order
 	}
@@ -86,7 +95,7 @@ func mergeList[T any, K comparable](base, edited, current []T, key func(T) K, me
 	for _, c := range current {
 		b, wasThere := find(base, c)
 		if e, isKept := find(edited, c); isKept {
-			merged = append(merged, merge(b, e, c))
+			merged = append(merged, merge(yields, b, e, c))
 		} else if !wasThere {
 			merged = append(merged, c)
 		}
@@ -101,33 +110,33 @@ func mergeList[T any, K comparable](base, edited, current []T, key func(T) K, me
 }
 
 func mergeSet[T comparable](base, edited, current []T) []T {
-	return mergeList(base, edited, current, func(x T) T { return x }, func(_, _, x T) T { return x })
+	return mergeList(false, base, edited, current, func(x T) T { return x }, func(_ bool, _, _, x T) T { return x })
 }
 
-func mergeUnit(b, e, c Unit) Unit {
+func mergeUnit(yields bool, b, e, c Unit) Unit {
 	return Unit{
-		ID: c.ID, Title: pick(b.Title, e.Title, c.Title), Parent: pick(b.Parent, e.Parent, c.Parent), Level: pick(b.Level, e.Level, c.Level),
-		Division: pick(b.Division, e.Division, c.Division), Head: pick(b.Head, e.Head, c.Head),
-		Phone: pick(b.Phone, e.Phone, c.Phone), Address: pick(b.Address, e.Address, c.Address),
-		Officers: mergeList(b.Officers, e.Officers, c.Officers, officerID, mergeOfficer), Succeeds: mergeSet(b.Succeeds, e.Succeeds, c.Succeeds),
+		ID: c.ID, Title: pick(yields, b.Title, e.Title, c.Title), Parent: pick(yields, b.Parent, e.Parent, c.Parent), Level: pick(yields, b.Level, e.Level, c.Level),
+		Division: pick(yields, b.Division, e.Division, c.Division), Head: pick(yields, b.Head, e.Head, c.Head),
+		Phone: pick(yields, b.Phone, e.Phone, c.Phone), Address: pick(yields, b.Address, e.Address, c.Address),
+		Officers: mergeList(yields, b.Officers, e.Officers, c.Officers, officerID, mergeOfficer), Succeeds: mergeSet(b.Succeeds, e.Succeeds, c.Succeeds),
 	}
 }
 
 func officerID(o Officer) string { return o.ID }
 
-func mergeOfficer(b, e, c Officer) Officer {
+func mergeOfficer(_ bool, b, e, c Officer) Officer {
 	c.Roles = mergeSet(b.Roles, e.Roles, c.Roles)
 	return c
 }
 
 func mergeBindings(base, edited, current []Binding) []Binding {
-	return mergeList(base, edited, current, func(b Binding) string { return b.Role }, func(b, e, c Binding) Binding {
+	return mergeList(false, base, edited, current, func(b Binding) string { return b.Role }, func(_ bool, b, e, c Binding) Binding {
 		return Binding{c.Role, mergeSet(b.Units, e.Units, c.Units)}
 	})
 }
 
-func mergeProcedure(b, e, c Procedure) Procedure {
-	c.Version, c.Roles = pick(b.Version, e.Version, c.Version), mergeBindings(b.Roles, e.Roles, c.Roles)
-	c.Within = mergeList(b.Within, e.Within, c.Within, func(t Tightening) string { return t.Name }, pick)
+func mergeProcedure(yields bool, b, e, c Procedure) Procedure {
+	c.Version, c.Roles = pick(yields, b.Version, e.Version, c.Version), mergeBindings(b.Roles, e.Roles, c.Roles)
+	c.Within = mergeList(yields, b.Within, e.Within, c.Within, func(t Tightening) string { return t.Name }, pick)
 	return c
 }

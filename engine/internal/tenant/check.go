@@ -223,7 +223,8 @@ func checkPosition(position, changed, last int64) error {
 	if position == 0 || changed <= position && position <= last {
 		return nil
 	}
-	return errStaleFile(i18n.T("trong lúc đó đã có người khác thay đổi địa phương này", "somebody else has changed the district in the meantime"))
+	return errs.New(errs.ErrConflict, "trong lúc đó đã có người khác thay đổi địa phương này", "somebody else has changed the district in the meantime").
+		WithHint("lấy tệp hiện tại rồi sửa lại", "get the current file and make your change again")
 }
 
 // checkKeepsRight returns ErrInvalid if a valid file takes the administration of its district away from the file's

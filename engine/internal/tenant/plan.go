@@ -26,6 +26,8 @@ type Plan struct {
 	// differences between Base and File are recorded. Changes describes those differences.
 	Base    []byte      `json:"base,omitempty"`
 	Changes []i18n.Text `json:"changes,omitempty"`
+	// Overrides names the things that a file for an earlier date also changes, as the author was warned.
+	Overrides []i18n.Text `json:"overrides,omitempty"`
 	// Author is By with their district. The plan lapses if they stop administering any district in Rights.
 	Author planAuthor `json:"author,omitzero"`
 	Rights []string   `json:"rights,omitempty"`

@@ -120,7 +120,6 @@ func (r *Registry) addRights(ctx context.Context, p *Plan) error {
 }
 
 // checkPlan applies the changes of a plan to the district's current file, and checks the result.
-// Where the plan conflicts with a change that was made since, the plan wins; [Registry.foreseePlans] has warned of it.
 func (r *Registry) checkPlan(ctx context.Context, p *Plan) (*checkedFile, error) {
 	if p.Base == nil {
 		return r.checkPlanAs(ctx, p, p.File, 0)
@@ -228,7 +227,7 @@ func (r *Registry) reviewPlans(ctx context.Context, l *Loaded, now time.Time) er
 
 // foreseePlans applies a district's scheduled files to a file in the order of their dates, and writes nothing. It
 // adds a warning to l for each that conflicts with an earlier change, or that could not be recorded. added, which may
-// be nil, is a plan that is about to be stored.
+// be nil, is a plan that is about to be stored; foreseePlans sets its Overrides.
 func (r *Registry) foreseePlans(ctx context.Context, l *Loaded, file *organisation.File, added *Plan, now time.Time) error {
 	plans, err := r.Plans(ctx, l.District)
 	if err != nil {
@@ -241,17 +240,26 @@ func (r *Registry) foreseePlans(ctx context.Context, l *Loaded, file *organisati
 	}
 	for i := range plans {
 		p := &plans[i]
+		if added != nil && p.ID == added.ID {
+			p = added
+			_, p.Overrides, _ = p.AppliedTo(file) // foreseePlan meets the same error
+		}
 		next, conflicts, err := r.foreseePlan(ctx, p, file)
 		switch {
-		case errors.Is(err, errs.ErrInvalid), errors.Is(err, errs.ErrDenied):
+		case errors.Is(err, errs.ErrInvalid), errors.Is(err, errs.ErrDenied), errors.Is(err, errs.ErrConflict):
 			l.warnOfPlan(p, i18n.Textf("tệp chờ ngày %s không còn ghi được; sửa rồi nạp lại cho ngày đó: %v",
 				"the file scheduled for %s can no longer be recorded; correct it and load it again for that date: %v", p.Date(), i18n.ErrorText(err)))
 			continue
 		case err != nil:
 			return err
 		case len(conflicts) > 0:
-			l.warnOfPlan(p, i18n.Textf("tệp chờ ngày %s và một thay đổi trước ngày đó cùng sửa %v; hãy xem lại cả hai",
-				"the file scheduled for %s and a change before that date both alter %v; review the two", p.Date(), joinTexts(conflicts)))
+			outcome := i18n.T("tệp không ghi đè giá trị mà thay đổi kia đã đặt, nhưng những gì tệp xóa thì vẫn bị xóa",
+				"the file will not overwrite the values of that change, but what it removes is still removed")
+			if p.overrides(conflicts) {
+				outcome = i18n.T("từ ngày đó áp dụng theo tệp", "from that date the file prevails")
+			}
+			l.warnOfPlan(p, i18n.Textf("tệp chờ ngày %s và một thay đổi trước ngày đó cùng sửa %v; %v",
+				"the file scheduled for %s and a change before that date both alter %v; %v", p.Date(), joinTexts(conflicts), outcome))
 		}
 		file = next
 	}
@@ -259,12 +267,22 @@ func (r *Registry) foreseePlans(ctx context.Context, l *Loaded, file *organisati
 }
 
 // AppliedTo returns what a scheduled file makes of a district's file, and where it conflicts with the changes that
-// were made since it was scheduled. The result may have errors of its own.
+// were made since it was scheduled. In a conflict it overwrites no value, unless its author was warned of every
+// conflict. The result may have errors of its own.
 func (p *Plan) AppliedTo(before *organisation.File) (after *organisation.File, conflicts []i18n.Text, err error) {
 	if p.Base == nil {
 		return source.District(p.Name, p.File).File, nil, nil
 	}
-	return mergeFiles(p.Base, p.File, source.FormatDistrict(before))
+	current := source.FormatDistrict(before)
+	if after, conflicts, err = mergeFiles(organisation.Merge, p.Base, p.File, current); p.overrides(conflicts) {
+		return after, conflicts, err
+	}
+	return mergeFiles(organisation.MergeYielding, p.Base, p.File, current)
+}
+
+// overrides reports whether the plan's author was warned of all the conflicts.
+func (p *Plan) overrides(conflicts []i18n.Text) bool {
+	return !slices.ContainsFunc(conflicts, func(thing i18n.Text) bool { return !slices.Contains(p.Overrides, thing) })
 }
 
 // foreseePlan is [Plan.AppliedTo] that also checks the result.

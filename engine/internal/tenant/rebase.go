@@ -6,7 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/motcua/motcua/engine/errs"
@@ -28,14 +30,18 @@ func titleDigest(title i18n.Text) string {
 	return fmt.Sprintf("%x", sum[:4])
 }
 
+// oldExport finds the position of the register in the comment that heads a file which version 0.1.0 exported.
+var oldExport = regexp.MustCompile(`^\x{FEFF}?# (?:From the register up to record|Theo sổ đăng ký đến mục) (\d+)\.`)
+
 // rebase brings a file that names its base up to date: the result is the district's current file with the changes
 // that lead from the base to the given file. It also sets opts.Position, so that the load notices a concurrent
 // change. A file without a base, with errors, or of a new district stays as it is.
 //
-// It returns ErrConflict if the register does not have the base, or if the file conflicts with a later change.
+// It returns ErrConflict if the register does not have the base, or if the file conflicts with a later change. An
+// export of version 0.1.0 has no hash to prove its base, so every later change conflicts with it.
 func (r *Registry) rebase(ctx context.Context, file *source.File, opts *LoadOptions) (warnings source.Faults, err error) {
-	edited := source.District(file.Name, file.Text)
-	if edited.Base == "" || edited.Faults().Err() != nil {
+	edited, comment := source.District(file.Name, file.Text), oldExport.FindSubmatch(file.Text)
+	if edited.Base == "" && comment == nil || edited.Faults().Err() != nil {
 		return nil, nil
 	}
 	current, position, err := r.CurrentFile(ctx, edited.District)
@@ -45,47 +51,58 @@ func (r *Registry) rebase(ctx context.Context, file *source.File, opts *LoadOpti
 	if opts.Position = position; err != nil || current.Base == edited.Base {
 		return nil, err
 	}
-	base, renamed, err := r.fileAtBase(ctx, edited.File, current)
+	if edited.Base == "" {
+		exportedAt, _ := strconv.ParseInt(string(comment[1]), 10, 64) // an absurd one is a conflict
+		if checkPosition(exportedAt, r.Node.Districts.Cached(edited.District).Changed, position) == nil {
+			return nil, nil
+		}
+		return nil, errs.New(errs.ErrConflict, "địa phương đã thay đổi sau khi xuất tệp này", "the district has changed since this file was exported").
+			WithHint("xuất lại rồi sửa lại; nếu muốn tệp này thay thế toàn bộ, hãy xóa dòng đầu tiên của nó",
+				"export it again and repeat your edits; if this file is to replace everything, delete its first line")
+	}
+	base, err := r.fileAtBase(ctx, edited.File, current)
 	if err != nil {
 		return nil, err
 	}
-	warnings = append(warnings, edited.Warning("base", i18n.T(
-		"địa phương đã thay đổi sau khi xuất tệp này, nên chỉ áp dụng những chỗ đã sửa trong tệp; hãy xuất lại trước khi sửa tiếp",
-		"the district has changed since this file was exported, so only the file's own changes apply; export it again before the next edit")))
-	for _, officer := range renamed {
-		warnings = append(warnings, edited.Warning("base", i18n.Textf(
-			"tên, tên đăng nhập hoặc địa chỉ của «%s» đã đổi sau khi xuất tệp, nên không lấy theo tệp",
-			"the name, login or address of «%s» has changed since the export, and is not taken from the file", officer)))
-	}
-	merged, conflicts, err := mergeFiles(source.FormatDistrict(base), file.Text, source.FormatDistrict(current))
+	merged, conflicts, err := mergeFiles(organisation.Merge, source.FormatDistrict(base), file.Text, source.FormatDistrict(current))
 	if len(conflicts) > 0 {
-		return nil, errStaleFile(i18n.Textf("sau khi xuất tệp này, người khác cũng đã thay đổi %v",
-			"since this file was exported, somebody else has also changed %v", joinTexts(conflicts)))
+		return nil, errStaleExport(i18n.Textf("sau khi xuất tệp này, một thay đổi khác cũng đã sửa %v",
+			"since this file was exported, another change has also altered %v", joinTexts(conflicts)))
 	}
 	if err != nil {
 		return nil, err
 	}
 	merged.Revision = edited.Revision
 	file.Text = source.FormatDistrict(merged)
-	for _, fault := range source.District(file.Name, file.Text).Faults() {
+	result := source.District(file.Name, file.Text)
+	for _, fault := range result.Faults() {
 		if !fault.Warning {
-			return nil, errStaleFile(i18n.Textf("tệp không còn khớp với những thay đổi sau khi xuất: %v",
+			return nil, errStaleExport(i18n.Textf("tệp không còn khớp với những thay đổi sau khi xuất: %v",
 				"the file does not fit the changes that were made since its export: %v", fault.Text()))
 		}
 	}
-	return warnings, nil
+	warning := i18n.T("địa phương đã thay đổi sau khi xuất tệp này, nên chỉ áp dụng những chỗ tệp khác với lúc xuất",
+		"the district has changed since this file was exported, so only its differences from that export apply")
+	if kept := organisation.Differences(edited.File, result.File); len(kept) > 0 { // the author may have meant to undo them
+		warning = i18n.Textf("%v; giữ nguyên những thay đổi sau đó về %v", "%v; the later changes to %v stay", warning, joinTexts(kept))
+	}
+	return source.Faults{edited.Warning("base", i18n.Textf("%v; %v", "%v; %v", warning, staleExportHint))}, nil
 }
 
-func errStaleFile(why i18n.Text) error {
-	return errs.New(errs.ErrConflict, why.VI, why.EN).WithHint("lấy tệp hiện tại rồi sửa lại", "get the current file and make your change again")
+var staleExportHint = i18n.T("hãy sửa trên một bản xuất mới, hoặc xóa dòng «base» nếu muốn tệp này thay thế toàn bộ",
+	"make your edits in a new export, or delete the line «base» if this file is to replace everything")
+
+func errStaleExport(why i18n.Text) error {
+	return &errs.Error{Kind: errs.ErrConflict, Message: why, Hint: staleExportHint}
 }
 
-// mergeFiles is [organisation.Merge] and [organisation.Conflicts] for three texts. Parsing all three makes equal
-// values look alike.
-func mergeFiles(base, edited, current []byte) (merged *organisation.File, conflicts []i18n.Text, err error) {
+// mergeFiles applies merge and [organisation.Conflicts] to three texts. Parsing all three makes equal values look alike.
+func mergeFiles(
+	merge func(base, edited, current *organisation.File) (*organisation.File, error), base, edited, current []byte,
+) (merged *organisation.File, conflicts []i18n.Text, err error) {
 	b, e, c := source.District("", base).File, source.District("", edited).File, source.District("", current).File
 	conflicts = organisation.Conflicts(b, e, c)
-	if merged, err = organisation.Merge(b, e, c); err != nil {
+	if merged, err = merge(b, e, c); err != nil {
 		return nil, conflicts, errs.Invalid(err)
 	}
 	return merged, conflicts, nil
@@ -104,26 +121,26 @@ func joinTexts(texts []i18n.Text) (all i18n.Text) {
 // fileAtBase rebuilds the file from which edited was made.
 //
 // Former names are not kept, so nobody can tell whether the author has edited a name that was changed or erased in
-// the meantime. Such a name counts as not edited. renamed are the officers for whom that makes a difference.
-func (r *Registry) fileAtBase(ctx context.Context, edited, current *organisation.File) (base *organisation.File, renamed []string, err error) {
+// the meantime. Such a name counts as not edited.
+func (r *Registry) fileAtBase(ctx context.Context, edited, current *organisation.File) (base *organisation.File, err error) {
 	point, title, _ := strings.Cut(edited.Base, ".")
 	at, ok := record.ParseBase(point)
 	records, err := r.Node.Districts.Records(ctx, edited.District, 0)
 	if err != nil {
-		return nil, nil, Wrap(err)
+		return nil, Wrap(err)
 	}
 	if !ok || at.Seq < 1 || at.Seq > int64(len(records)) || record.NewBase(at.Seq, records[at.Seq-1].Hash) != at {
-		return nil, nil, errStaleFile(i18n.T("tệp được xuất từ một cơ sở dữ liệu khác, hoặc từ phần đã mất khi khôi phục",
+		return nil, errStaleExport(i18n.T("tệp được xuất từ một cơ sở dữ liệu khác, hoặc từ phần đã mất khi khôi phục",
 			"the file was exported from another database, or from changes that a restore has lost"))
 	}
 	then, err := r.Node.Districts.Empty(edited.District).With(records[:at.Seq])
 	if err != nil {
-		return nil, nil, Wrap(err)
+		return nil, Wrap(err)
 	}
 	now := r.Node.Districts.Cached(edited.District)
 	names, err := r.DisplayNames(ctx, edited.District)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	people, inFile := map[string]organisation.Person{}, edited.People()
 	for _, id := range slices.Sorted(maps.Keys(then.Names())) {
@@ -133,14 +150,12 @@ func (r *Registry) fileAtBase(ctx context.Context, edited, current *organisation
 		case commitment == now.Names()[id] || !isListed:
 			people[id] = names.Officers[id]
 		default:
-			if people[id] = person; person != names.Officers[id] && current.HasOfficer(id) {
-				renamed = append(renamed, id)
-			}
+			people[id] = person
 		}
 	}
 	kept, err := r.overlayOf(ctx, now)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	if cal := then.LatestCalendar(); cal != nil && cal.Version() != kept.Version {
 		kept = r.deriveOverlay(edited.District, cal, kept.Base)
@@ -154,5 +169,5 @@ func (r *Registry) fileAtBase(ctx context.Context, edited, current *organisation
 	default: // both have changed it
 		base.Title = i18n.Verbatim(title)
 	}
-	return base, renamed, err
+	return base, err
 }
