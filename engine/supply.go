@@ -2,6 +2,7 @@ package engine
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -35,9 +36,12 @@ type Upload struct {
 // also for the limit on attempts. It makes the applicant's own move of the procedure, and returns the progress after
 // it. files is not read unless the code is right and the case has [view.Progress.Uploads].
 //
-// Each of those needs at least one file, which is a picture or a PDF. Anything else, or more than the limits
+// base is the Base of the progress that the applicant saw, or "" for the current one. If somebody has acted on the
+// case since, the error is ErrConflict, because the files may answer an earlier request.
+//
+// Each of the uploads needs at least one file, which is a picture or a PDF. Anything else, or more than the limits
 // allow, is an ErrInvalid or an ErrQuota, and changes nothing. An error of files is returned as it is.
-func (e *Engine) Supply(ctx context.Context, number, code string, files iter.Seq2[Upload, error], lang i18n.Lang) (doc view.Progress, err error) {
+func (e *Engine) Supply(ctx context.Context, number, code, base string, files iter.Seq2[Upload, error], lang i18n.Lang) (doc view.Progress, err error) {
 	d, err := e.readReceipt(ctx, number, code, lang)
 	if err != nil {
 		return doc, err
@@ -71,7 +75,7 @@ func (e *Engine) Supply(ctx context.Context, number, code string, files iter.Seq
 	}
 	applicant := e.Operator().Within(d.File.District).In(lang)
 	applicant.who.Channel = casefile.ChannelReceipt
-	if _, err := applicant.Do(ctx, d.File.ID, Command{Event: mv.Event, Actor: Applicant, Base: d.Base(), Documents: documents}); err != nil {
+	if _, err := applicant.Do(ctx, d.File.ID, Command{Event: mv.Event, Actor: Applicant, Base: cmp.Or(base, d.Base()), Documents: documents}); err != nil {
 		return doc, err
 	}
 	e.uploads.forget(sender)

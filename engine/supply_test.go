@@ -44,7 +44,7 @@ func TestAnApplicantSendsAttachmentsWithTheCodeOnTheSlip(t *testing.T) {
 	refused := func(what string, kind error, number string, files iter.Seq2[engine.Upload, error]) {
 		t.Helper()
 		before := len(c.Entries("ward", ids[0])) + len(c.Entries("ward", ids[1]))
-		if _, err := c.Supply(ctx, number, codes[0], files, i18n.EN); !errors.Is(err, kind) || len(c.Entries("ward", ids[0]))+len(c.Entries("ward", ids[1])) != before {
+		if _, err := c.Supply(ctx, number, codes[0], "", files, i18n.EN); !errors.Is(err, kind) || len(c.Entries("ward", ids[0]))+len(c.Entries("ward", ids[1])) != before {
 			t.Errorf("%s: %v", what, err)
 		}
 	}
@@ -60,7 +60,7 @@ func TestAnApplicantSendsAttachmentsWithTheCodeOnTheSlip(t *testing.T) {
 	refused("too many", engine.ErrInvalid, numbers[0], uploads(pdf, slices.Repeat([]string{"plan", "item-1"}, 11)...))
 	refused("a broken connection", io.ErrUnexpectedEOF, numbers[0], func(yield func(engine.Upload, error) bool) { yield(engine.Upload{}, io.ErrUnexpectedEOF) })
 
-	progress, err := c.Supply(ctx, numbers[0], codes[0], uploads(pdf, "plan", "item-1", "plan"), i18n.EN)
+	progress, err := c.Supply(ctx, numbers[0], codes[0], "", uploads(pdf, "plan", "item-1", "plan"), i18n.EN)
 	Must(t, err)
 	last := c.CaseOf("ward", ids[0]).Journal[2]
 	if progress.State != "check" || readAttachment(c, "ward", ids[0], "plan.2") != pdf || !strings.Contains(last.Message, "from the look-up page") {
@@ -70,7 +70,7 @@ func TestAnApplicantSendsAttachmentsWithTheCodeOnTheSlip(t *testing.T) {
 	c.CheckAudit()
 
 	for try := 0; !errors.Is(err, engine.ErrQuota); try++ { // failed attempts cannot fill the disk
-		if _, err = c.Supply(ctx, numbers[1], codes[1], uploads(pdf, slices.Repeat([]string{"plan"}, 20)...), i18n.EN); try > 30 {
+		if _, err = c.Supply(ctx, numbers[1], codes[1], "", uploads(pdf, slices.Repeat([]string{"plan"}, 20)...), i18n.EN); try > 30 {
 			t.Fatalf("no end: %v", err)
 		}
 	}
@@ -89,7 +89,9 @@ func TestAProcedureCanHaveTheDeskCheckAnUpload(t *testing.T) {
 		c.Act(a.Case, "request", "an")
 		slip, err := c.Slip(ctx, engine.SlipQuery{Kind: "supplement_request", Case: a.Case})
 		Must(t, err)
-		progress, err := c.Supply(ctx, a.Number, slip.Code, uploads("%PDF-1.7 blurred", "plan", "item-1"), i18n.EN)
+		seen, err := c.Receipt(ctx, a.Number, slip.Code, i18n.EN)
+		Must(t, err)
+		progress, err := c.Supply(ctx, a.Number, slip.Code, seen.Base, uploads("%PDF-1.7 blurred", "plan", "item-1"), i18n.EN)
 		if !isChecked {
 			if !errors.Is(err, engine.ErrInvalid) {
 				t.Errorf("the desk's move: %v", err)
@@ -100,6 +102,9 @@ func TestAProcedureCanHaveTheDeskCheckAnUpload(t *testing.T) {
 		Must(t, c.RunOnce(ctx))
 		_, err = c.Do(ctx, a.Case, engine.Command{Event: "hand_back", Actor: "an", Lacks: []string{"plan"}, Values: map[string]string{engine.Reason: "mờ"}})
 		Must(t, err)
+		if _, err := c.Supply(ctx, a.Number, slip.Code, seen.Base, uploads("%PDF-1.7 blurred", "plan"), i18n.EN); !errors.Is(err, engine.ErrConflict) {
+			t.Errorf("the answer to the first request, sent again: %v", err)
+		}
 		again, err := c.Receipt(ctx, a.Number, slip.Code, i18n.EN)
 		if err != nil || progress.State != "lacking" || len(again.Uploads) != 1 {
 			t.Errorf("in %s, then asked for %v: %v", progress.State, again.Uploads, err)

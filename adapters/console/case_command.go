@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/externallist"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -125,6 +126,10 @@ func (req *request) doneBanner(c *view.CaseDetail) *banner {
 // retried as a new command. The engine then refuses it, because the case has changed
 // since the form was shown, and reports those changes.
 func (req *request) doOnce(ref string, cmd engine.Command) (engine.Result, error) {
+	if !strings.Contains(cmd.Base, "-") { // a page of 0.1.0 has no base, or a sequence number in its place
+		return engine.Result{}, &engine.Error{Kind: engine.ErrConflict, Message: i18n.T(
+			"trang đã cũ, nên chưa ghi gì; hãy xem lại hồ sơ rồi gửi lại", "the page was out of date, so nothing was recorded; review the case and send the form again")}
+	}
 	cmd.ID = ref + "/" + cmd.Base + "/" + cmd.Event
 	result, err := req.client.Do(req.ctx(), ref, cmd)
 	if stale, err := req.isStaleID(&result, err); err != nil || !stale {

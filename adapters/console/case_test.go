@@ -148,7 +148,7 @@ func TestOneDelayIsOneItem(t *testing.T) {
 func TestErasedValueLeavesThePage(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
-	page := p.submit("an", "/cases/"+number, url.Values{"do": {"erase"}, "lacks": {"owner"}, "value.reason": {"Theo yêu cầu"}})
+	page := p.submit("an", "/cases/"+number, url.Values{"do": {"erase"}, "base": {p.base(number)}, "lacks": {"owner"}, "value.reason": {"Theo yêu cầu"}})
 	if p.expect(page, http.StatusOK, "<small>Chủ hộ</small>"); strings.Contains(page.text, "Trần Thị Nở") {
 		t.Error("the erased value is still shown")
 	}
@@ -169,20 +169,30 @@ func TestCityAuditorReadsAWardsCases(t *testing.T) {
 	}
 	p.expect(p.get(cityAuditor, "/cases/H99-1"), http.StatusOK, "Cấp bản sao", "Người nộp: Đỗ Minh.", "0912 345 678")
 	p.expect(p.get(cityAuditor, "/audit?now"), http.StatusOK, "<b>2 mục</b>")
-	for _, form := range []url.Values{{"do": {"claim"}}, {"do": {"note"}, "draft": {"1"}}} {
+	for _, form := range []url.Values{{"do": {"claim"}, "base": {p.base(number)}}, {"do": {"note"}, "draft": {"1"}}} {
 		p.expect(p.post(cityAuditor, "/cases/"+number, form), http.StatusForbidden)
 	}
 	p.expect(p.get(cityAdministrator, "/cases/"+number), http.StatusNotFound)
 }
 
+// A page that version 0.1.0 rendered posts a sequence number, and no base.
+func TestAFormWithoutABaseIsShownAgain(t *testing.T) {
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
+	base := p.base(number)
+	got := p.post("an", "/cases/"+number, url.Values{"do": {"note"}, "seq": {"1"}, "value.reason": {"Đã gọi điện"}})
+	p.expect(got, http.StatusConflict, "Trang đã cũ", "Đã gọi điện", `name="base" value="`+base+`"`)
+	p.expect(p.post("an", "/many", url.Values{"do": {"claim"}, "case": {number + " 1"}}), http.StatusConflict, "trang đã cũ")
+}
+
 // A command that the case cannot have is refused on the case's own page.
 func TestImpossibleCommandsAreRefused(t *testing.T) {
 	p := newFixtureWithCity(t)
-	p.expect(p.post("binh", "/cases/H99-1", url.Values{"do": {"claim"}}), http.StatusConflict, "thuộc hệ thống chính thức iGate", "Cấp bản sao")
-	p.expect(p.post("binh", "/many", url.Values{"do": {"claim"}, "case": {"H99-1 0"}}), http.StatusConflict, "thuộc hệ thống chính thức iGate")
+	p.expect(p.post("binh", "/cases/H99-1", url.Values{"do": {"claim"}, "base": {"1-0123456789abcdef"}}), http.StatusConflict, "thuộc hệ thống chính thức iGate", "Cấp bản sao")
+	p.expect(p.post("binh", "/many", url.Values{"do": {"claim"}, "case": {"H99-1 1-0123456789abcdef"}}), http.StatusConflict, "thuộc hệ thống chính thức iGate")
 	number := p.fileCase("Trần Thị Nở")
 	for _, event := range []string{"fly", ""} {
-		got := p.post("an", "/cases/"+number, url.Values{"do": {event}})
+		got := p.post("an", "/cases/"+number, url.Values{"do": {event}, "base": {p.base(number)}})
 		if p.expect(got, http.StatusConflict, `class="notice fault"`, "<b>Một cửa</b> phải"); strings.Contains(got.text, "Xác nhận") {
 			t.Errorf("the move %q has a form", event)
 		}

@@ -20,7 +20,7 @@ const supplyTimeout = 15 * time.Minute
 // in the address, so nothing of the body is read before they are checked.
 func (req *request) supply() error {
 	q := req.r.URL.Query()
-	_, err := req.Access.Supply(req.ctx(), q.Get("number"), q.Get("letters"), req.r.RemoteAddr, req.uploads(), req.lang)
+	_, err := req.Access.Supply(req.ctx(), q.Get("number"), q.Get("letters"), q.Get("base"), req.r.RemoteAddr, req.uploads(), req.lang)
 	if err == nil {
 		return req.redirect(lookupURL("", q.Get("number"), q.Get("letters")) + "&sent=1")
 	}
@@ -35,7 +35,7 @@ func (req *request) supply() error {
 	case errors.Is(err, engine.ErrQuota):
 		p.Error = req.say("Hôm nay hồ sơ này không nhận thêm tệp được nữa; xin mang giấy tờ đến.", "This dossier can take no more files today; please bring the papers.")
 	case isRefusal(err):
-		p.Error = req.say("Hãy gửi lại, hoặc mang giấy tờ đến.", "Please send them again, or bring the papers.")
+		p.Error = req.say("Hãy xem lại giấy tờ hiện còn thiếu rồi gửi lại, hoặc mang đến.", "Please check which papers are needed now and send them again, or bring them.")
 	default:
 		req.Log.ErrorContext(req.ctx(), "a page failed", "route", req.r.Pattern, "error", err)
 		p.Error = req.say("Máy chủ gặp lỗi. Hãy thử lại sau.", "The server failed. Please try again later.")

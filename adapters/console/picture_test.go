@@ -170,7 +170,7 @@ func TestNobodyActsInAnotherWard(t *testing.T) {
 	a, err := p.in("xa-dong-anh").OpenCase(t.Context(), o)
 	p.check(err)
 	for _, got := range []response{ // a user of this ward whose id also exists in the other
-		p.get("em", "/cases/"+a.Number), p.get("em", "/cases/"+a.Number+"/receipt"), p.post("em", "/cases/"+a.Number, url.Values{"do": {"claim"}}),
+		p.get("em", "/cases/"+a.Number), p.get("em", "/cases/"+a.Number+"/receipt"), p.post("em", "/cases/"+a.Number, url.Values{"do": {"claim"}, "base": {"1-0123456789abcdef"}}),
 		p.post("em", "/many", url.Values{"do": {"claim"}, "case": {a.Number + " 1-0123456789abcdef"}}),
 	} {
 		if got.Code != http.StatusNotFound || !strings.Contains(got.text, "Không có hồ sơ «"+a.Number+"».") || strings.Contains(got.text, "Lê Thị Xa") {

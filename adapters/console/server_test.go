@@ -687,8 +687,11 @@ func TestReceptionWarnsOfAVersionThatNoLongerApplies(t *testing.T) {
 }
 
 // selected returns the value of the checkbox that selects a case as it is now.
-func (p *fixture) selected(number string) string {
+func (p *fixture) selected(number string) string { return number + " " + p.base(number) }
+
+// base returns the base of a case as it is now.
+func (p *fixture) base(number string) string {
 	c, err := p.Operator().Case(p.t.Context(), number)
 	p.check(err)
-	return number + " " + c.Base
+	return c.Base
 }

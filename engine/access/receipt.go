@@ -17,8 +17,8 @@ func (a *Access) Receipt(ctx context.Context, number, code, from string, lang i1
 }
 
 // Supply is [engine.Engine.Supply] for the public. Its failed attempts count with those of [Access.Receipt].
-func (a *Access) Supply(ctx context.Context, number, code, from string, files iter.Seq2[engine.Upload, error], lang i18n.Lang) (view.Progress, error) {
-	return a.withReceipt(ctx, number, from, func() (view.Progress, error) { return a.engine.Supply(ctx, number, code, files, lang) })
+func (a *Access) Supply(ctx context.Context, number, code, base, from string, files iter.Seq2[engine.Upload, error], lang i18n.Lang) (view.Progress, error) {
+	return a.withReceipt(ctx, number, from, func() (view.Progress, error) { return a.engine.Supply(ctx, number, code, base, files, lang) })
 }
 
 // withReceipt makes an attempt with a receipt, unless too many have failed.
