@@ -144,11 +144,19 @@ func correctionOptions(m *procedure.Machine, c *Case) (list []Option) {
 		add(EventDecline, []string{ByHead}, builtinNeeds(EventDecline))
 	}
 	for _, event := range correctionEvents {
-		if rule := ruleOf(event); rule.check(c).IsZero() {
+		if rule := ruleOf(event); rule.check(c).IsZero() && (event != EventCorrect || hasOwnValues(m, c)) {
 			add(event, rule.by, rule.allNeeds(m, c))
 		}
 	}
 	return list
+}
+
+// hasOwnValues reports whether a case has anything that an officer could replace. A child may have only what its parent gave it.
+func hasOwnValues(m *procedure.Machine, c *Case) bool {
+	return slices.ContainsFunc(correctNeeds(m, c), func(n procedure.Need) bool {
+		f := m.Field(n.Name)
+		return f == nil || !f.FromParent
+	})
 }
 
 // allNeeds returns the rule's needs, followed by the reason.
