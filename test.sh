@@ -5,6 +5,7 @@
 #   ./test.sh quick    gofmt, vet and go test -short: installs nothing, and says what it skipped
 #   ./test.sh race     the most concurrent tests under -race; with MOTCUA_RACE=all, all packages with goroutines
 #   ./test.sh crash    200 kill -9 rounds on each store instead of 20 (MOTCUA_CRASH_ROUNDS)
+#   ./test.sh sim      an hour of the simulation of all features together, with new seeds (MOTCUA_SIM_TIME)
 #   ./test.sh cities   ten simulated cities of each kind instead of one (MOTCUA_SIMULATE_SEEDS)
 #   ./test.sh nodes    an hour of many nodes on one database while everything fails (MOTCUA_NODES_TIME), and planted bugs
 #   ./test.sh scripts  every script of the command line on PostgreSQL too, instead of fifteen
@@ -242,6 +243,14 @@ crash() {
   go test -count=1 -timeout 60m -v -run 'Crash|Kill' "${packages[@]}"
 }
 
+sim() {
+  usual_settings
+  memory
+  export MOTCUA_SIM_TIME=${MOTCUA_SIM_TIME:-1h}
+  say "the simulation, $MOTCUA_SIM_TIME"
+  (cd cmd/internal/sim && go test -count=1 -timeout 0) # without a package named, go test prints a failure at once
+}
+
 cities() {
   export MOTCUA_SIMULATE_SEEDS=${MOTCUA_SIMULATE_SEEDS:-10}
   say "$MOTCUA_SIMULATE_SEEDS simulated cities of each kind"
@@ -368,7 +377,7 @@ bench() {
 case "${1:-}" in
   "") everything ;;
   install) go_install ;;
-  quick | race | scripts | bucket | otel | alerts | release | crash | cities | seals | nodes | citus | fuzz | bench) "$1" ;;
+  quick | race | scripts | bucket | otel | alerts | release | crash | sim | cities | seals | nodes | citus | fuzz | bench) "$1" ;;
   *) sed -n '2,/^set /{/^#/p}' "$0"; exit 2 ;;
 esac
 say "done$skipped"

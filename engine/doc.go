@@ -107,6 +107,8 @@
 //     no code, and a lawyer's questions as scenarios of package enginetest.
 //   - An audit names altered history: rows, columns and bytes are altered one by one.
 //     Generated rewrites of sealed history are caught, and honest ones pass (./test.sh seals).
+//   - The laws hold where features meet: a simulation mixes all operations with restarts, restores and
+//     failing peers, and checks its invariants from outside (./test.sh sim).
 //   - Deliberate misconduct is found, and similar honest work is not: simulated cities
 //     (motcua-lab simulate --score).
 //

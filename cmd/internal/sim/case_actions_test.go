@@ -1,0 +1,436 @@
+package sim
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"maps"
+	"mime/multipart"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// maxCases is how many cases a run opens. With few of them, steps meet in the same case.
+const maxCases = 3
+
+// The built-in events, by the action that sends them. Every other event belongs to the action "move".
+var (
+	routingEvents = []string{engine.Claim, engine.Release, engine.Assign, engine.Forward, engine.Note, engine.Exclude, engine.Admit}
+	leadingEvents = []string{engine.Remind, engine.AskExplanation, engine.Explain, engine.AnswerFinding, engine.AcceptAnswer, engine.ReturnAnswer}
+)
+
+func among(events []string) func(string) bool {
+	return func(event string) bool { return slices.Contains(events, event) }
+}
+
+func isCorrection(event string) bool { return strings.HasPrefix(event, "correction.") }
+
+func isMove(event string) bool {
+	return !isCorrection(event) && event != engine.Erase && !slices.Contains(routingEvents, event) && !slices.Contains(leadingEvents, event)
+}
+
+// nextLabel returns the label of the next case, and whether the run may open one more.
+func (w *world) nextLabel() (int, bool) {
+	opened := len(filter(w.steps, func(s step) bool { return s.action() == "open" || s.action() == "misentry" }))
+	return opened + 1, opened < 2*maxCases && len(w.labelsOf(func(c *view.CaseDetail) bool { return c.Parent == nil })) < maxCases
+}
+
+func drawOpening(w *world, d dice, s step) (step, bool) {
+	label, ok := w.nextLabel()
+	name, by := pick(d, w.swarm.procedures...), pick(d, "an", "binh", "binh", applicant)
+	switch {
+	case name == "complaint":
+		by = pick(d, "hoa", "lan")
+	case name == "permit" && d.oneIn(5):
+		by = "xa-b/cuong"
+	}
+	s = s.with("case", label).with("procedure", name).with("by", by).with("phone", pick(d, "", "good", "good", "good", "good", "unknown"))
+	s = s.with("floors", d.maybe(2, map[string]string{"permit": "3"}[name])).with("files", d.maybe(3, "yes"))
+	if by != applicant {
+		s = s.with("received", d.maybe(3, pick(d, "1h", "26h", "72h")))
+	}
+	if by != applicant && d.oneIn(4) {
+		return s.with("via", "page"), ok
+	}
+	follows := pick(d, w.labelsOf(func(c *view.CaseDetail) bool { return c.Procedure == name && c.Outcome != nil })...)
+	return w.maybeHeld(d, 10, s.with("key", d.maybe(2, fmt.Sprint("HS-", label))).with("follows", d.maybe(2, follows))), ok
+}
+
+// open opens a case through the API or on the page.
+func (w *world) open(s step) {
+	if wr := w.prepareOpening(s); wr != nil && w.cases[wr.label] == nil {
+		w.submit(wr)
+	}
+}
+
+// prepareOpening asks for the form of an opening and fills it in. It returns nil if the sender gets no form.
+func (w *world) prepareOpening(s step) *write {
+	wr := &write{request: request{by: s.get("by"), method: http.MethodPost, path: "/api/v1/cases"}, step: s, label: s.get("case")}
+	opening := httpapi.Opening{Procedure: s.get("procedure"), Key: s.get("key"), Follows: deref(w.cases[s.get("follows")]).ID}
+	if s.has("received") {
+		opening.Received = w.now.Add(-s.duration("received")).Format(time.RFC3339)
+	}
+	got := w.call(wr.by, http.MethodPost, "/cases/options", opening)
+	if !got.ok() {
+		return nil
+	}
+	opening.Form = w.fill(wr, &decode[view.Options](w, got).Options[0])
+	if s.has("received") {
+		opening.Values[engine.Reason] = w.mark(wr, engine.Reason)
+	}
+	wr.body, wr.header = opening, map[string]string{"Idempotency-Key": w.commandID()}
+	if s.get("via") == "page" {
+		form := pageForm(opening.Form)
+		maps.Copy(form, url.Values{"procedure": {opening.Procedure}, "received": {opening.Received}, "id": {w.commandID()}, "despite": {"yes"}})
+		wr.path, wr.body, wr.header = "/reception", form, nil
+	}
+	return wr
+}
+
+// commandID returns an idempotency key that no other command has.
+func (w *world) commandID() string {
+	w.draws["command"]++
+	return fmt.Sprint("step-", w.index+1, "-", w.draws["command"])
+}
+
+// mark returns a new personal value for a field of a write.
+func (w *world) mark(wr *write, field string) string {
+	if wr.markers == nil {
+		wr.markers = map[string]string{}
+	}
+	w.draws["marker "+field]++
+	wr.markers[field] = w.marker(field + strings.Repeat("z", w.draws["marker "+field]-1))
+	return wr.markers[field]
+}
+
+// fill fills in a form: the fields that the step has as arguments, and all that are required.
+func (w *world) fill(wr *write, option *view.Option) httpapi.Form {
+	form := httpapi.Form{For: deref(option.For), Values: map[string]string{}, Documents: map[string]string{}}
+	for _, f := range option.Fields {
+		given := wr.step.get(argumentFor(&f))
+		if given == "" && f.Need != casefile.Required {
+			continue
+		}
+		if given == "" && len(f.Choices) > 0 {
+			given = f.Choices[0].Value
+		}
+		switch f.Kind {
+		case casefile.UnitField:
+			form.Unit = given
+		case casefile.OfficerField:
+			form.Officer = given
+		case casefile.AnswerField:
+			form.Answer, _ = strconv.ParseInt(given, 10, 64) // a wrong one is refused
+		case casefile.LacksField:
+			form.Lacks = []string{given}
+		case casefile.DocumentField:
+			form.Documents[f.Name] = w.document(wr, f.Name)
+		case casefile.ValueField, casefile.ReasonField:
+			form.Values[f.Name] = w.value(wr, &f, given)
+		}
+	}
+	return form
+}
+
+// argumentFor returns the key of the argument that fills in a field.
+func argumentFor(f *view.FormField) string {
+	if f.Kind == casefile.ValueField || f.Kind == casefile.ReasonField || f.Kind == casefile.DocumentField {
+		return f.Name
+	}
+	return string(f.Kind)
+}
+
+// value returns what to enter in a field. A stated time is given as the time before the latest that is allowed.
+func (w *world) value(wr *write, f *view.FormField, given string) string {
+	switch {
+	case f.Name == engine.Stated:
+		latest, err := time.Parse(time.RFC3339Nano, cmp.Or(deref(f.Max), w.now.Format(time.RFC3339Nano)))
+		w.check(err)
+		return latest.Add(-cmp.Or(wr.step.duration(f.Name), time.Hour)).Format(time.RFC3339)
+	case deref(f.Type) == "integer":
+		return cmp.Or(given, "1")
+	case f.Name == "extract": // it is not personal
+		return fmt.Sprint("extract of step ", w.index+1)
+	case f.Name == procedure.Phone: // the mail server knows no address that begins with "nobody"
+		return map[string]string{"unknown": "nobody."}[given] + w.mark(wr, f.Name) + "@mail.example"
+	case f.Name == "owner" && w.cases[wr.step.get("follows")] != nil: // the same person files again
+		return cmp.Or(w.cases[wr.step.get("follows")].Values["owner"], "Unknown")
+	}
+	return w.mark(wr, f.Name)
+}
+
+// document hands a document in on paper, or uploads a file with a marker in it.
+func (w *world) document(wr *write, name string) string {
+	if !wr.step.has("files") && wr.by != applicant {
+		return engine.OnPaper
+	}
+	got := w.send(request{
+		by: wr.by, method: http.MethodPost, path: "/api/v1/documents", body: []byte("%PDF-1.7 " + w.mark(wr, name)),
+		header: map[string]string{"Content-Type": "application/pdf", "File-Name": wr.markers[name] + ".pdf"},
+	})
+	if !got.ok() {
+		return engine.OnPaper
+	}
+	return decode[view.UploadedAttachment](w, got).Document
+}
+
+// pageForm returns a form as a page posts it.
+func pageForm(f httpapi.Form) url.Values {
+	form := url.Values{"for": {f.For}, "unit": {f.Unit}, "officer": {f.Officer}, "answer": {strconv.FormatInt(f.Answer, 10)}, "lacks": f.Lacks}
+	for name, value := range f.Values {
+		form.Set("value."+name, value)
+	}
+	for name, id := range f.Documents {
+		form.Set(map[bool]string{true: "paper.", false: "kept."}[id == engine.OnPaper]+name, id)
+	}
+	return form
+}
+
+// options returns what an officer is offered in a case.
+func (w *world) options(name string, c *view.CaseDetail) []view.Option {
+	doc, _ := w.engine.As(identityOf(name)).Options(w.ctx, c.ID, engine.Opening{}) // who may not see the case is offered nothing
+	return doc.Options
+}
+
+// concerned returns the officers who are most likely to have something to do in a case. One may be named more than once.
+func concerned(district *view.District, c *view.CaseDetail) (names []string) {
+	ids, last := []string{c.Journal[0].Actor}, c.Journal[len(c.Journal)-1]
+	for _, head := range deref(c.Pending).Confirmers {
+		ids = append(ids, head.ID, head.ID)
+	}
+	for _, unit := range district.Units {
+		if unit.ID == deref(c.Holder).Unit {
+			ids = append(append(ids, sortedKeys(unit.Officers)...), deref(unit.Head))
+		}
+	}
+	for _, id := range append(ids, last.Actor, last.Officer) {
+		if id != "" && id != engine.Applicant && id != engine.Program {
+			names = append(names, nameOf(district.District, id))
+		}
+	}
+	return names
+}
+
+// drawOption finds an officer and an option of theirs in a case that keep accepts.
+func (w *world) drawOption(d dice, s step, label string, keep func(*view.Option) bool) (step, bool) {
+	c := w.cases[label]
+	if c == nil {
+		return s, false
+	}
+	district := w.answersFor(c.District)
+	officers := append(shuffled(d, concerned(district, c)), pick(d, staffOf(district, "")...))
+	if d.oneIn(5) {
+		slices.Reverse(officers)
+	}
+	for _, name := range officers[:min(len(officers), 4)] {
+		if offered := filter(w.options(name, c), func(o view.Option) bool { return keep(&o) }); len(offered) > 0 {
+			option := offered[min(d.IntN(len(offered)), d.IntN(len(offered)))] // those that lead onward are listed first
+			if i := slices.IndexFunc(offered, func(o view.Option) bool { return o.Event == engine.Confirm }); i >= 0 && !d.oneIn(3) {
+				option = offered[i]
+			}
+			return drawArguments(d, s.with("case", label).with("by", name).with("event", option.Event), &option), true
+		}
+	}
+	return s, false
+}
+
+// drawArguments chooses among the inputs of a form.
+func drawArguments(d dice, s step, option *view.Option) step {
+	optional := filter(option.Fields, func(f view.FormField) bool { return f.Need != casefile.Required })
+	surely := pick(d, optional...).Name // a correction must replace something
+	for _, f := range option.Fields {
+		switch key := argumentFor(&f); {
+		case f.Name == engine.Twin, f.Kind == casefile.AmountField, f.Need != casefile.Required && f.Name != surely && !d.oneIn(3):
+		case len(f.Choices) > 0:
+			s = s.with(key, pick(d, f.Choices...).Value)
+		case f.Name == engine.Stated:
+			s = s.with(key, pick(d, "1h", "26h", "72h"))
+		case deref(f.Type) == "integer":
+			s = s.with(key, 1+d.IntN(4))
+		case f.Need != casefile.Required:
+			s = s.with(key, "yes")
+		}
+	}
+	return s
+}
+
+// drawCommand returns a function that draws a possible command with one of some events.
+func drawCommand(keep func(event string) bool) func(*world, dice, step) (step, bool) {
+	return func(w *world, d dice, s step) (step, bool) {
+		s, ok := w.drawOption(d, s, pick(d, sortedKeys(w.cases)...), func(o *view.Option) bool { return o.Possible && keep(o.Event) })
+		return w.maybeHeld(d, 7, s.with("via", d.maybe(3, "page")).with("files", d.maybe(4, "yes"))), ok
+	}
+}
+
+func drawImpossibleCommand(w *world, d dice, s step) (step, bool) {
+	s, ok := w.drawOption(d, s, pick(d, sortedKeys(w.cases)...), func(o *view.Option) bool { return !o.Possible })
+	return s.with("via", d.maybe(2, "page")), ok
+}
+
+// command sends a command to a case, through the API or on the page.
+func (w *world) command(s step) {
+	if wr := w.prepareCommand(s); wr != nil {
+		w.submit(wr)
+	}
+}
+
+// prepareCommand reads a case as the sender, and fills in the form of an event. It returns nil if the case does not list it.
+func (w *world) prepareCommand(s step) *write {
+	wr := &write{request: request{by: s.get("by"), method: http.MethodPost}, step: s, label: s.get("case"), seen: w.cases[s.get("case")]}
+	if wr.seen == nil {
+		return nil
+	}
+	address := "/cases/" + wr.seen.ID
+	got := w.call(wr.by, http.MethodGet, address, nil)
+	if !got.ok() {
+		return nil
+	}
+	c := decode[view.CaseDetail](w, got)
+	i := slices.IndexFunc(c.Next, func(o view.Option) bool { return o.Event == s.get("event") })
+	if i < 0 {
+		return nil
+	}
+	command := httpapi.Command{Event: s.get("event"), Form: w.fill(wr, &c.Next[i])}
+	if got := w.call(wr.by, http.MethodPost, address+"/options", command); got.ok() {
+		wr.offered = &decode[view.Options](w, got).Options[0]
+	}
+	wr.path, wr.body = "/api/v1"+address+"/commands", command
+	wr.header = map[string]string{"Idempotency-Key": w.commandID(), "If-Match": got.Header().Get("ETag")}
+	if s.get("via") == "page" {
+		form := pageForm(command.Form)
+		form.Set("do", command.Event)
+		form.Set("base", c.Base)
+		wr.path, wr.body, wr.header = address, form, nil
+	}
+	return wr
+}
+
+// saveDraft saves the form of a move on its page.
+func (w *world) saveDraft(s step) {
+	if wr := w.prepareCommand(step("draft via=page") + s[len("draft"):]); wr != nil {
+		wr.body.(url.Values).Set("draft", "yes")
+		wr.body.(url.Values).Set("value."+engine.Reason, w.mark(wr, engine.Reason))
+		wr.label, wr.offered = "", nil // it makes no entry
+		w.deliver(wr)
+	}
+}
+
+func drawErasure(w *world, d dice, s step) (step, bool) {
+	label := pick(d, sortedKeys(w.cases)...)
+	c := w.cases[label]
+	if c == nil {
+		return s, false
+	}
+	by, district := "", w.answersFor(c.District)
+	for _, e := range c.Journal { // the head of the unit that held it last may erase
+		for _, unit := range district.Units {
+			if e.Holder != nil && e.Holder.Unit == unit.ID && unit.Head != nil {
+				by = nameOf(district.District, *unit.Head)
+			}
+		}
+	}
+	return s.with("case", label).with("by", by).with("field", pick(d, "owner", "owner", "neighbour", "form", "plan", engine.Reason, engine.Applicant)), by != ""
+}
+
+// erase erases a personal value.
+func (w *world) erase(s step) {
+	if c := w.cases[s.get("case")]; c != nil {
+		command := httpapi.Command{Event: engine.Erase, Form: httpapi.Form{Lacks: []string{s.get("field")}, Values: map[string]string{engine.Reason: "On request"}}}
+		w.deliver(&write{step: s, label: s.get("case"), seen: c, request: request{
+			by: s.get("by"), method: http.MethodPost, path: "/api/v1/cases/" + c.ID + "/commands", body: command,
+			header: map[string]string{"Idempotency-Key": w.commandID()},
+		}})
+	}
+}
+
+func drawSupply(w *world, d dice, s step) (step, bool) {
+	label := pick(d, w.labelsOf(func(c *view.CaseDetail) bool { return c.State == "lacking" })...)
+	return s.with("case", label), label != ""
+}
+
+// supply makes the applicant look a case up with the code on the receipt, and send what it lacks.
+func (w *world) supply(s step) {
+	c := w.cases[s.get("case")]
+	if c == nil {
+		return
+	}
+	receipt, err := w.engine.Operator().ReceiptCode(w.ctx, c.ID)
+	w.check(err)
+	w.call(anonymous, http.MethodPost, "/lookup", receipt)
+	progress, err := w.engine.Receipt(w.ctx, receipt.Number, receipt.Code, i18n.EN)
+	w.check(err)
+	wr, body := &write{step: s}, new(bytes.Buffer)
+	form := multipart.NewWriter(body)
+	for _, wanted := range progress.Uploads {
+		file, err := form.CreateFormFile("document."+wanted.Value, "scan.pdf")
+		w.check(err)
+		fmt.Fprint(file, "%PDF-1.7 ", w.mark(wr, wanted.Value))
+	}
+	w.check(form.Close())
+	wr.request = request{
+		method: http.MethodPost, path: "/lookup?" + url.Values{"number": {receipt.Number}, "letters": {receipt.Code}}.Encode(),
+		body: body.Bytes(), header: map[string]string{"Content-Type": form.FormDataContentType()},
+	}
+	w.deliver(wr)
+}
+
+func drawAnswer(w *world, d dice, s step) (step, bool) {
+	label := pick(d, w.labelsOf(func(c *view.CaseDetail) bool { return c.Task != "" })...)
+	return w.maybeHeld(d, 2, s.with("case", label).with("bare", d.maybe(2, "yes"))), label != ""
+}
+
+// extractOf is the right answer to the task of a survey.
+func extractOf(c *view.CaseDetail) string { return "extract of plot " + c.Values["plot"] }
+
+// answer makes a program do a task over HTTP. With bare, it does not say which task it answers.
+func (w *world) answer(s step) {
+	seen := w.cases[s.get("case")]
+	if seen == nil {
+		return
+	}
+	got := w.call(program, http.MethodGet, "/cases/"+seen.ID, nil)
+	if !got.ok() {
+		return
+	}
+	c := decode[view.CaseDetail](w, got)
+	wr := &write{step: s, label: s.get("case"), seen: seen, request: request{
+		by: program, method: http.MethodPost, path: "/api/v1/cases/" + c.ID + "/commands", header: map[string]string{"Idempotency-Key": w.commandID()},
+		body: httpapi.Command{Event: "found", Form: httpapi.Form{Values: map[string]string{"extract": extractOf(&c)}}},
+	}}
+	if !s.has("bare") {
+		wr.header["If-Match"] = got.Header().Get("ETag")
+	}
+	w.submit(wr)
+}
+
+func drawReassignment(w *world, d dice, s step) (step, bool) {
+	c := w.cases[pick(d, w.labelsOf(func(c *view.CaseDetail) bool { return c.District == wardA && deref(c.Holder).Officer != nil })...)]
+	if c == nil {
+		return s, false
+	}
+	to := pick(d, staffOf(w.districts[wardA], c.Holder.Role)...)
+	return s.with("by", pick(d, "chi", "chi", "hoa", "uyen")).with("from", *c.Holder.Officer).with("to", to), to != ""
+}
+
+// reassign gives all cases of an officer to another.
+func (w *world) reassign(s step) {
+	w.change(s, http.MethodPost, "/cases/reassign", httpapi.Takeover{From: s.get("from"), To: s.get("to")})
+}
+
+// change sends a write of the API that is no command to one case. By default the administrator of the city sends it.
+func (w *world) change(s step, method, path string, body any) *write {
+	wr := &write{step: s, request: request{by: cmp.Or(s.get("by"), cityAdministrator), method: method, path: "/api/v1" + path, body: body}}
+	w.deliver(wr)
+	return wr
+}

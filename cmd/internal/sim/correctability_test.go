@@ -1,0 +1,82 @@
+package sim
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// correctability: a mistake that is corrected promptly leaves the version, due dates, key and outcome of a paired
+// run without it. An application that is entered late gets the version that it would have got at once.
+type correctability struct{}
+
+func (*correctability) afterStep(w *world) {
+	for _, label := range sortedKeys(w.cases) {
+		if slices.ContainsFunc(w.newEntries(label), func(e view.Entry) bool { return e.Kind == casefile.Opened || e.Kind == casefile.ReceivedEarlier }) {
+			checkVersion(w, label)
+		}
+	}
+	for _, m := range w.mistakes {
+		if m.obstacle != "" {
+			w.fail("a mistake in case %s cannot be corrected: "+m.obstacle, m.label)
+		}
+	}
+}
+
+// checkVersion checks that a case has the version that was in force at its receipt.
+func checkVersion(w *world, label string) {
+	c := w.cases[label]
+	isOverridden := slices.ContainsFunc(w.sent, func(wr *write) bool {
+		return wr.isAccepted && wr.step.get("procedure") == c.Procedure && (wr.step.has("withdraw") || wr.step.action() == "migrate")
+	})
+	if isOverridden || c.Parent != nil || w.answersFor(c.District).District != c.District {
+		return
+	}
+	received := c.Opened
+	for _, e := range c.Journal {
+		// A receipt that is stated with the opening chooses the version even before a head confirms it.
+		isPending := e.Seq == 2 && c.Pending != nil && c.Pending.Event == engine.ReceivedEarlier && e.At.Sub(c.Opened) < time.Millisecond
+		if e.Kind == casefile.ReceivedEarlier || isPending {
+			received = *e.Correction.Stated
+		}
+	}
+	then, err := w.engine.Operator().Within(c.District).At(received).District(w.ctx)
+	if w.check(err); versionIn(&then, c.Procedure) != c.Version {
+		w.fail("case %s has version %d, but version %d was in force at its receipt", label, c.Version, versionIn(&then, c.Procedure))
+	}
+}
+
+// standing is what a mistake must not change.
+func standing(c *view.CaseDetail) string {
+	text := fmt.Sprintf("version %d, key %q, state %s, outcome %q", c.Version, c.Key, c.State, deref(c.Outcome))
+	for _, clock := range c.Clocks {
+		if clock.Running && clock.Name != procedure.VisitClock {
+			text += fmt.Sprintf(", %s due %s", clock.Name, deref(clock.Due).Truncate(time.Second))
+		}
+	}
+	return text
+}
+
+func (*correctability) atEnd(w *world) {
+	for _, m := range w.mistakes {
+		w.pair(w.steps[:m.index+1], m.index, func(pair *world) {
+			family := pair.family(m.label)
+			for _, label := range family {
+				if slices.ContainsFunc(pair.newEntries(label), func(e view.Entry) bool { return e.Kind == casefile.Moved || e.Kind == casefile.Resumed }) {
+					return // the time alone moved a case, so the correction was not prompt
+				}
+			}
+			for _, label := range family {
+				if got, want := standing(cmp.Or(m.after[label], new(view.CaseDetail))), standing(pair.cases[label]); got != want {
+					w.fail("after a corrected mistake, case %s has\n%s; without the mistake it has\n%s", label, got, want)
+				}
+			}
+		})
+	}
+}

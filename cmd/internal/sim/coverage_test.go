@@ -1,0 +1,155 @@
+package sim
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine/admin"
+)
+
+// exempt stands for the action of an operation that the simulation leaves out.
+const exempt = "!"
+
+// readOperations returns the action of each name in testdata/operations.txt.
+func readOperations(t *testing.T) map[string]string {
+	text, err := os.ReadFile(filepath.Join("testdata", "operations.txt"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	table, action := map[string]string{}, ""
+	for _, line := range parseScript(string(text)) {
+		switch sign, rest, _ := strings.Cut(string(line), " "); {
+		case sign == exempt && rest != "":
+			action = exempt
+		case sign == "=" && findAction(rest) == nil:
+			t.Errorf("operations.txt names the action %q, which does not exist", rest)
+		case sign == "=":
+			action = rest
+		default:
+			for name := range strings.SplitSeq(string(line), ", ") {
+				table[name] = action
+			}
+		}
+	}
+	return table
+}
+
+// libraryOperations returns the operations among the exported names of the core and its features.
+func libraryOperations() (names []string) {
+	const packages = `(?m)^package (?:engine/)?(engine|access|admin|audit|backup|external|notification|report|webhook)\n((?:\t.*\n)+)`
+	for _, p := range searchSource(packages, "engine/internal/arch/testdata/surface.txt") {
+		for _, function := range matches(regexp.MustCompile(`(?m)^\tfunc (\w+)\(ctx `), p[2]) {
+			names = append(names, p[1]+"."+function)
+		}
+		for _, receiver := range regexp.MustCompile(`(?m)^\ttype (Client|Engine|Access|Sealer)\{.*\n((?:\t\t.*\n)+)`).FindAllStringSubmatch(p[2], -1) {
+			for _, method := range matches(regexp.MustCompile(`(?m)^\t\t(\w+)\(`), receiver[2]) {
+				names = append(names, p[1]+"."+receiver[1]+"."+method)
+			}
+		}
+	}
+	return names
+}
+
+// storedKinds returns the kinds of entry, record and item that the source declares, such as "entry opened".
+func storedKinds() (names []string) {
+	for class, found := range map[string][][]string{
+		"entry ":  searchSource(`\w Kind = "(.+?)"`, "engine/casefile/entry.go"),
+		"record ": searchSource(`Kind += "(.+?)"`, "engine/internal/register/*.go", "engine/organisation/fact.go"),
+		"item ":   searchSource(`= declare\("(.+?)"`, "engine/internal/kv/tables.go"),
+	} {
+		for _, m := range found {
+			names = append(names, class+m[1])
+		}
+	}
+	return names
+}
+
+// Joining is compulsory: each operation has an action, or a reason why it has none. A test of cmd/motcua checks the commands.
+func TestEveryOperationJoins(t *testing.T) {
+	table, operations := readOperations(t), slices.Concat(libraryOperations(), routes())
+	for _, name := range operations {
+		if table[name] == "" && !strings.HasPrefix(name, "GET ") {
+			t.Errorf("%s is not in the simulation; give it an action or an exemption in testdata/operations.txt", name)
+		}
+	}
+	for _, name := range slices.Concat(operations, storedKinds()) {
+		delete(table, name)
+	}
+	for name := range table {
+		if !strings.HasPrefix(name, "motcua ") {
+			t.Errorf("%s does not exist; remove it from testdata/operations.txt", name)
+		}
+	}
+}
+
+// coverage records what has occurred in some runs. A nil coverage records nothing.
+type coverage struct {
+	// seen has the kinds that were stored, and each route that has succeeded, followed by the action that used it.
+	seen map[string]bool
+	mux  *http.ServeMux
+}
+
+func newCoverage() *coverage {
+	c := &coverage{seen: map[string]bool{}, mux: http.NewServeMux()}
+	for _, route := range routes() {
+		c.mux.Handle(route, http.NotFoundHandler())
+	}
+	return c
+}
+
+// addRequest records a request that has succeeded.
+func (c *coverage) addRequest(action string, r request) {
+	if c != nil {
+		_, route := c.mux.Handler(httptest.NewRequest(r.method, r.path, nil))
+		c.seen[route+" "+action] = true
+	}
+}
+
+// addStored records what the database holds after a step.
+func (c *coverage) addStored(w *world) {
+	if c == nil {
+		return
+	}
+	for label := range w.cases {
+		for _, e := range w.newEntries(label) {
+			c.seen["entry "+string(e.Kind)] = true
+		}
+	}
+	items, err := w.store.Items(w.ctx, "", "")
+	w.check(err)
+	for _, item := range items {
+		c.seen["item "+item.Kind] = true
+	}
+	if w.step() != ending[0] { // a register only grows
+		return
+	}
+	for district := range w.districts {
+		history, err := admin.For(w.engine.Operator().Within(district)).DistrictHistory(w.ctx)
+		w.check(err)
+		for _, change := range history.Changes {
+			c.seen["record "+change.Kind] = true
+		}
+	}
+}
+
+// missing returns what should have occurred, but has not, sorted.
+func (c *coverage) missing(table map[string]string) (names []string) {
+	for _, kind := range storedKinds() {
+		if !c.seen[kind] && table[kind] != exempt {
+			names = append(names, kind)
+		}
+	}
+	for _, route := range routes() {
+		if action := table[route]; action != "" && action != exempt && !c.seen[route+" "+action] {
+			names = append(names, route)
+		}
+	}
+	slices.Sort(names)
+	return names
+}

@@ -1,0 +1,71 @@
+package sim
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// custody: through every change of people, units and districts, an open case is held by a unit that exists, and by an
+// officer who works there. Each working moment of a case is charged to exactly one holder.
+type custody struct{}
+
+func (*custody) afterStep(w *world) {
+	for _, label := range w.labelsOf(func(c *view.CaseDetail) bool { return c.Outcome == nil }) {
+		c := w.cases[label]
+		if c.Holder == nil || c.Duty == nil && c.Wait == nil {
+			w.fail("case %s has no holder, or no duty", label)
+		}
+		units := w.answersFor(c.District).Units
+		i := slices.IndexFunc(units, func(u view.Unit) bool { return u.ID == c.Holder.Unit })
+		if i < 0 {
+			w.fail("case %s is with %s, which is no unit", label, c.Holder.Unit)
+		}
+		able := filter(sortedKeys(units[i].Officers), func(id string) bool { return slices.Contains(units[i].Officers[id], c.Holder.Role) })
+		if officer := c.Holder.Officer; len(able) == 0 && !c.Holder.Vacant || len(able) > 0 && c.Holder.Vacant && !isConfidential(c) || officer != nil && !slices.Contains(able, *officer) {
+			w.fail("case %s is with %q in %s, vacant: %t; the role is that of %v", label, deref(officer), c.Holder.Unit, c.Holder.Vacant, able)
+		}
+	}
+}
+
+func (*custody) atEnd(w *world) {
+	for _, label := range sortedKeys(w.cases) {
+		c := w.readCase(w.cases[label].ID)
+		cal, err := w.engine.Operator().Within(c.District).Calendar(w.ctx, "")
+		w.check(err)
+		var ledger casefile.Ledger
+		file := w.fold(c.ID, func(e *casefile.Entry, _ *casefile.Case) { ledger.Step(e) })
+		until := w.now
+		if file.Ended() {
+			until = file.Visit.Stopped
+		}
+		var work, elapsed time.Duration
+		for _, share := range ledger.Shares(cal, w.now) {
+			if work, elapsed = work+share.Work, elapsed+share.Elapsed; share.Unit == "" || share.Elapsed < 0 {
+				w.fail("case %s has the share %+v", label, share)
+			}
+		}
+		if want := cal.Between(file.Arrived, until); work != want || elapsed != until.Sub(file.Arrived) {
+			w.fail("in case %s, %v of work are charged in %v, but there were %v in %v", label, work, elapsed, want, until.Sub(file.Arrived))
+		}
+		for _, h := range c.Holders {
+			c.Time -= h.Worked + h.Waited
+		}
+		if c.Time != 0 {
+			w.fail("in case %s, the times of the holders miss the whole by %d µs", label, c.Time)
+		}
+	}
+}
+
+// fold applies the entries of a case in turn, calls visit after each, and returns the case.
+func (w *world) fold(id string, visit func(*casefile.Entry, *casefile.Case)) *casefile.Case {
+	file := &casefile.Case{}
+	for e, err := range w.engine.Operator().Journal(w.ctx, id, 0) {
+		w.check(err)
+		w.check(casefile.Apply(file, &e))
+		visit(&e, file)
+	}
+	return file
+}

@@ -1,0 +1,91 @@
+package sim
+
+import (
+	"bytes"
+	"cmp"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// erasure: a personal value that was erased is in no live file and in no later backup. No personal value is ever in
+// the log. Every such value is a marker, which can be searched for.
+type erasure struct{}
+
+// isName reports whether a marker is the name of an officer.
+func isName(marker string) bool { return strings.HasSuffix(marker, "namex") }
+
+// erasedBy returns the markers that an accepted write has erased.
+func erasedBy(w *world, erasing *write) (markers []string) {
+	s := erasing.step
+	for _, wr := range w.sent[:slices.Index(w.sent, erasing)] {
+		switch {
+		case !wr.isAccepted || !w.survives(wr.index):
+		case s.action() == "forget" && wr.step.get("officer") == s.get("officer"):
+			markers = append(markers, wr.markers["name"])
+		case s.action() == "erase" && wr.step.get("case") == s.get("case") && cmp.Or(wr.caseID, erasing.caseID) == erasing.caseID:
+			markers = append(markers, wr.markers[strings.Replace(s.get("field"), engine.Applicant, procedure.Phone, 1)])
+		}
+	}
+	return filter(markers, func(marker string) bool { return marker != "" })
+}
+
+// erased returns the markers that were erased by some steps.
+func erased(w *world, indexes []int) (markers []string) {
+	for _, wr := range w.sent {
+		if wr.isAccepted && wr.first == nil && slices.Contains(indexes, wr.index) {
+			markers = append(markers, erasedBy(w, wr)...)
+		}
+	}
+	return markers
+}
+
+func (*erasure) afterStep(w *world) {
+	if markers := erased(w, []int{w.index}); len(markers) > 0 {
+		checkLiveFiles(w, markers)
+	}
+	for _, b := range w.backups {
+		if b.index == w.index {
+			checkFile(w, b.path, erased(w, b.surviving), "a later backup")
+		}
+	}
+}
+
+func (*erasure) atEnd(w *world) {
+	checkLiveFiles(w, erased(w, w.surviving))
+	if marker := markerPattern.FindString(w.log.String()); marker != "" {
+		w.fail("the log has the personal value %s", marker)
+	}
+}
+
+func checkLiveFiles(w *world, markers []string) {
+	w.check(filepath.WalkDir(filepath.Dir(w.database()), func(name string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case name == w.nightly.Folder:
+			return fs.SkipDir
+		case !entry.IsDir() && !strings.HasSuffix(name, "-shm"):
+			checkFile(w, name, markers, "a live file")
+		}
+		return nil
+	}))
+}
+
+func checkFile(w *world, name string, markers []string, what string) {
+	if len(markers) == 0 {
+		return
+	}
+	content, err := os.ReadFile(name)
+	w.check(err)
+	for _, marker := range markers {
+		if i := bytes.Index(content, []byte(marker)); i >= 0 {
+			w.fail("the erased value %s is in "+what+", %s: %q", marker, filepath.Base(name), content[max(0, i-100):min(len(content), i+60)])
+		}
+	}
+}

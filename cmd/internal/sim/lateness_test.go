@@ -1,0 +1,91 @@
+package sim
+
+import (
+	"slices"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// lateness: no correction or migration hides that a case was late, and no correction wins time unless a head has
+// confirmed it and a finding reports it. A migration moves no case.
+type lateness struct{}
+
+// lateEntries returns the entries by which the findings of a case prove that it was late.
+func lateEntries(c *view.CaseDetail) (entries []int64) {
+	for _, f := range c.Findings {
+		if f.Indicator == "overdue" || f.Indicator == "overdue-step" {
+			entries = append(entries, slices.Max(f.Entries))
+		}
+	}
+	return entries
+}
+
+func (*lateness) afterStep(w *world) {
+	for _, label := range sortedKeys(w.cases) {
+		before, after, entries := w.before[label], w.cases[label], w.newEntries(label)
+		if before == nil || before.ID != after.ID || len(entries) == 0 {
+			continue
+		}
+		has := func(kind casefile.Kind) bool {
+			return slices.ContainsFunc(entries, func(e view.Entry) bool { return e.Kind == kind })
+		}
+		// A voided duplicate counts nowhere, and a closure may refute a delay.
+		isExcused := has(casefile.Voided) || has(casefile.Lifted) || after.Journal[len(after.Journal)-1].Calendar != before.Journal[len(before.Journal)-1].Calendar
+		for _, seq := range lateEntries(before) {
+			if !isExcused && !slices.Contains(lateEntries(after), seq) {
+				w.fail("the delay that entry %d of case %s records is no longer reported", seq, label)
+			}
+		}
+		if w.step().action() == "migrate" && (before.State != after.State || before.Holder.Unit != after.Holder.Unit || before.Overdue && !after.Overdue) {
+			w.fail("a migration moves case %s, or makes it punctual", label)
+		}
+	}
+}
+
+func (*lateness) atEnd(w *world) {
+	for _, label := range sortedKeys(w.cases) {
+		c, open := w.readCase(w.cases[label].ID), &casefile.Case{} // open is the case when it last was so
+		w.fold(c.ID, func(e *casefile.Entry, after *casefile.Case) {
+			if e.Correction != nil && !e.Kind.IsAnnotation() && e.Child.ID == "" { // what a relative passes on is checked there
+				checkCorrection(w, &c, e, open, after)
+			}
+			if !after.Ended() {
+				open = after.Clone()
+			}
+		})
+	}
+}
+
+// checkCorrection checks what an entry that carries out a correction did to the time limits.
+func checkCorrection(w *world, c *view.CaseDetail, e *casefile.Entry, before, after *casefile.Case) {
+	label, x := w.labels[c.ID], e.Correction
+	isReported := func(indicator string) bool {
+		return slices.ContainsFunc(c.Findings, func(f view.Finding) bool { return f.Indicator == indicator && slices.Contains(f.Entries, e.Seq) })
+	}
+	isConfirmed := x.Request > 0 && e.Actor != x.By || x.Alone
+	switch {
+	case e.Kind == casefile.Reopened && !isReported("reopened"):
+		w.fail("the reopening in entry %d of case %s is not reported", e.Seq, label)
+	case !isConfirmed && e.Kind != casefile.Corrected:
+		w.fail("no head confirmed entry %d of case %s", e.Seq, label)
+	case after.Ended():
+		return
+	}
+	for _, name := range []string{"legal", procedure.VisitClock} {
+		was, is := before.Timer(name), after.Timer(name)
+		if was == nil || is == nil {
+			continue
+		}
+		isLater := !was.Due.IsZero() && (is.Due.IsZero() || is.Due.After(was.Due)) || is.Limit.N > was.Limit.N
+		switch {
+		case is.FirstDue.After(was.FirstDue) || e.Kind != casefile.ReceivedEarlier && !is.FirstDue.Equal(was.FirstDue):
+			w.fail("entry %d of case %s moves the first due date of %s from %v to %v", e.Seq, label, name, was.FirstDue, is.FirstDue)
+		case was.Expired && (isLater || !is.Expired):
+			w.fail("entry %d of case %s gives the expired limit %s more time", e.Seq, label, name)
+		case isLater && (e.Kind != casefile.Corrected || !isConfirmed || !isReported("due-moved")):
+			w.fail("entry %d of case %s moves the due date of %s later, unconfirmed or unreported", e.Seq, label, name)
+		}
+	}
+}

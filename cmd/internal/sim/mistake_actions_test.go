@@ -1,0 +1,143 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// mistake is one that a step has made, and has then corrected with the means that the product offered.
+type mistake struct {
+	index int
+	// label names the case. after are all cases at the end of the step.
+	label string
+	after map[string]*view.CaseDetail
+	// obstacle says why it could not be corrected, or is "".
+	obstacle string
+}
+
+// maxMistakes is how many mistakes a run makes. Each costs a paired run.
+const maxMistakes = 2
+
+// do sends a command as part of a longer step, does the work that follows from it, and reports whether it was accepted.
+func (w *world) do(s step) bool {
+	wr := w.prepareCommand(s)
+	if wr == nil {
+		return false
+	}
+	w.deliver(wr)
+	w.settle()
+	return wr.isAccepted
+}
+
+// settle does the background work without letting time pass.
+func (w *world) settle() {
+	w.pass(0)
+	w.observe()
+}
+
+// confirm has a head confirm the correction that waits in a case, if there is one. It reports false if one still waits.
+func (w *world) confirm(label string) bool {
+	c := w.cases[label]
+	if c == nil || c.Pending == nil {
+		return true
+	}
+	for _, head := range w.readCase(c.ID).Pending.Confirmers {
+		if w.do(step("correct").with("case", label).with("by", nameOf(w.answersFor(c.District).District, head.ID)).with("event", engine.Confirm)) {
+			return true
+		}
+	}
+	return false
+}
+
+// family returns the labels of a case, its parent and its siblings or children.
+func (w *world) family(label string) []string {
+	root, _, _ := strings.Cut(label, ".")
+	return filter(sortedKeys(w.cases), func(other string) bool { return other == root || strings.HasPrefix(other, root+".") })
+}
+
+func drawMisstep(w *world, d dice, s step) (step, bool) {
+	s, ok := w.drawOption(d, s, pick(d, sortedKeys(w.cases)...), func(o *view.Option) bool {
+		return o.Possible && isMove(o.Event) && o.Event != engine.TakeBack
+	})
+	return s.with("for", pick(d, "1m", "5m", "2h")), ok && len(w.mistakes) < maxMistakes
+}
+
+// misstep makes a wrong move, and notices it after a while. Its author takes it back or, if it ended the case, has the
+// case reopened. Some moves cannot be undone by design, such as those that issue a slip. They simply stand.
+func (w *world) misstep(s step) {
+	label := s.get("case")
+	isDisputed := slices.ContainsFunc(w.family(label), func(relative string) bool { return w.cases[relative].Pending != nil })
+	if w.flawless == w.index || isDisputed || deref(w.cases[label]).Outcome != nil || !w.do(s) {
+		w.pass(s.duration("for"))
+		return
+	}
+	hasEnded := w.cases[label].Outcome != nil
+	w.pass(s.duration("for"))
+	w.settle()
+	m, undo := mistake{index: w.index, label: label}, step("correct").with("case", label).with("by", s.get("by"))
+	switch {
+	case w.do(undo.with("event", engine.TakeBack)):
+	case !hasEnded, len(w.cases[label].Followers) > 0:
+		return
+	case !slices.ContainsFunc(append([]string{s.get("by")}, staffOf(w.answersFor(w.cases[label].District), "")...), func(by string) bool {
+		return w.do(step("correct").with("case", label).with("by", by).with("event", engine.Reopen))
+	}):
+		m.obstacle = "nobody can reopen the case"
+	case !w.confirm(label) || slices.ContainsFunc(w.family(label), func(relative string) bool { return !w.confirm(relative) }):
+		return // the heads have left
+	}
+	m.after = w.cases
+	w.mistakes = append(w.mistakes, m)
+}
+
+func drawMisentry(w *world, d dice, s step) (step, bool) {
+	label, ok := w.nextLabel()
+	s = s.with("case", label).with("key", d.maybe(2, fmt.Sprint("HS-", label))).with("phone", d.maybe(2, "good"))
+	return s.with("remedy", pick(d, "replace", "void")).with("for", pick(d, "5m", "2h", "20h")), ok && len(w.mistakes) < maxMistakes
+}
+
+// misentry opens a permit with a wrong value, and notices it after a while. The desk replaces the value, or voids the
+// case and enters the application again with the time of its receipt.
+func (w *world) misentry(s step) {
+	label, opening := s.get("case"), s.with("procedure", "permit").with("by", "binh")
+	enter := func(s step) bool {
+		wr := w.prepareOpening(s)
+		if wr != nil {
+			w.deliver(wr)
+			w.settle()
+		}
+		return wr != nil && wr.isAccepted
+	}
+	isEntered := w.cases[label] == nil && enter(opening.with("floors", map[bool]int{true: 1, false: 3}[w.flawless == w.index]))
+	w.pass(s.duration("for"))
+	w.settle()
+	if !isEntered || w.flawless == w.index {
+		return
+	}
+	m, correction := mistake{index: w.index, label: label}, step("correct").with("case", label).with("by", "binh")
+	if s.get("remedy") == "replace" {
+		correction = correction.with("event", engine.Correct).with("floors", 1)
+	} else {
+		correction = correction.with("event", engine.Void)
+	}
+	switch {
+	case !w.do(correction):
+		m.obstacle = "the correction is refused"
+	case !w.confirm(label):
+		return // the heads have left
+	case s.get("remedy") == "void":
+		w.labels[w.cases[label].ID] = label + "-void"
+		w.settle()
+		if !enter(opening.with("floors", 1).with("follows", label+"-void").with("received", s.get("for"))) {
+			m.obstacle = "the application cannot be entered again"
+		} else if !w.confirm(label) {
+			return
+		}
+	}
+	m.after = w.cases
+	w.mistakes = append(w.mistakes, m)
+}

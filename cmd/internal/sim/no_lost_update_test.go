@@ -1,0 +1,103 @@
+package sim
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/casefile"
+)
+
+// noLostUpdate: a write that is sent late, or takes effect late, undoes nothing that its author had not seen. No
+// district file undoes an adoption.
+type noLostUpdate struct {
+	// file, the adopted versions and the position of the register are those of ward A before the current step.
+	file     facts
+	versions map[string]int
+	position int64
+}
+
+func (n *noLostUpdate) afterStep(w *world) {
+	for _, wr := range w.accepted() {
+		if wr.seen != nil && wr.caseID != "" && !wr.isReplay && (wr.first == nil || !w.survives(wr.first.index)) {
+			checkBase(w, wr)
+		}
+	}
+	n.checkFile(w)
+}
+
+// checkBase checks that an accepted command was made on the facts that its author saw.
+func checkBase(w *world, wr *write) {
+	c := w.cases[w.labels[wr.caseID]]
+	switch {
+	case wr.by == program:
+		if sent := wr.body.(httpapi.Command).Values["extract"]; sent != extractOf(c) {
+			w.fail("case %s takes the %s, although it is about plot %s", wr.label, sent, c.Values["plot"])
+		}
+		return
+	case wr.step.action() == "erase": // it is bare, and means "on the current state"
+		return
+	}
+	for _, e := range wr.seen.Journal {
+		if e.Actor != "" && !hasEntry(c, e) {
+			w.fail("case %s accepts %q, which was prepared on a history that is lost", wr.label, wr.step)
+		}
+	}
+	if slices.Contains(leadingEvents, wr.step.get("event")) { // questions and answers change nothing that others have done
+		return
+	}
+	for _, e := range c.Journal[:wr.seq-1] {
+		if !hasEntry(wr.seen, e) && (e.Kind.ChangesState() || e.Kind == casefile.Corrected) {
+			w.fail("case %s accepts %q, whose author had not seen entry %d (%s)", wr.label, wr.step, e.Seq, e.Kind)
+		}
+	}
+}
+
+// checkFile checks that each change of ward A is one that an author has made.
+func (n *noLostUpdate) checkFile(w *world) {
+	if action := w.step().action(); n.file != nil && w.restored != w.index && w.districts[wardA].Position == n.position && action != "forget" && len(w.accepted()) == 0 {
+		return
+	}
+	doc, err := admin.For(w.engine.Operator().Within(wardA)).DistrictFile(w.ctx)
+	w.check(err)
+	before, after := *n, w.factsOf(doc.File)
+	n.file, n.position, n.versions = after, w.districts[wardA].Position, map[string]int{}
+	for _, name := range doc.Adopted {
+		n.versions[name] = versionIn(w.districts[wardA], name)
+	}
+	if before.file == nil || w.restored == w.index || w.step().action() == "forget" {
+		return
+	}
+	var intended []string
+	isAdopting := false
+	for _, wr := range w.sent {
+		if wr.isAccepted && (wr.index == w.index || wr.step.has("on") && w.survives(wr.index)) {
+			intended, isAdopting = append(intended, wr.base.differences(wr.edited)...), isAdopting || wr.step.action() == "adopt"
+		}
+	}
+	for _, key := range before.file.differences(after) {
+		if !isIntended(key, intended) {
+			w.fail("%s changes from %q to %q, which no author meant", key, before.file[key], after[key])
+		}
+	}
+	for name, version := range before.versions {
+		if now := versionIn(w.districts[wardA], name); now != version && !isAdopting {
+			w.fail("the adopted version %d of %s becomes %d", version, name, now)
+		}
+	}
+}
+
+// personalFact matches the key of a statement about a person, which the file repeats in each unit of theirs.
+var personalFact = regexp.MustCompile(`^units/[^/]+/(officers/[^/]+)/(?:name|email|login)$`)
+
+// isIntended reports whether a statement is among those that authors have changed, or follows from them.
+func isIntended(key string, intended []string) bool {
+	if m := personalFact.FindStringSubmatch(key); m != nil {
+		return slices.ContainsFunc(intended, func(own string) bool { return strings.Contains(own, "/"+m[1]+"/") })
+	}
+	return slices.Contains(intended, key) || strings.HasPrefix(key, "procedures/") || key == "base"
+}
+
+func (*noLostUpdate) atEnd(*world) {}

@@ -1,0 +1,109 @@
+package sim
+
+import (
+	"fmt"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// nonInterference: whoever is no reader of a confidential case sees the same as in a paired run without such cases.
+// That includes officers who were appointed after the case had reached their unit.
+type nonInterference struct {
+	// insiders are the officers who may rightly know of a confidential case.
+	insiders map[string]bool
+	// outsiders are the indexes of the steps in which another officer looked.
+	outsiders []int
+}
+
+func (n *nonInterference) afterStep(w *world) {
+	ward := w.districts[wardA]
+	for _, name := range append(staffOf(ward, "auditor"), cityAuditor) {
+		n.insiders[name] = true
+	}
+	for _, label := range w.labelsOf(isConfidential) {
+		for _, e := range w.newEntries(label) {
+			switch {
+			case e.Kind == casefile.Admitted:
+				n.insiders[e.Officer] = true
+			case e.Kind == casefile.Opened, e.Handover != nil && e.Kind != casefile.Reorganised:
+				n.admitUnit(ward, e.Holder)
+			}
+		}
+	}
+	s := w.step()
+	if s.action() != "look" || n.insiders[s.get("by")] {
+		return
+	}
+	n.outsiders = append(n.outsiders, w.index)
+	for _, label := range w.labelsOf(isConfidential) {
+		if got := w.call(s.get("by"), http.MethodGet, "/cases/"+w.cases[label].ID, nil); got.ok() {
+			w.fail("%s reads the confidential case %s without being a reader", s.get("by"), label)
+		}
+	}
+}
+
+// admitUnit makes insiders of those who have the role in which a confidential case has reached their unit.
+func (n *nonInterference) admitUnit(ward *view.District, holder *view.Holder) {
+	for _, name := range staffOf(ward, holder.Role) {
+		n.insiders[name] = true
+	}
+}
+
+// incidental matches what a paired run may change: ids, hashes, ports, and positions in the log.
+var incidental = regexp.MustCompile(strings.Join([]string{
+	`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`, `[0-9a-f]{12,}`, `127\.0\.0\.1:\d+`, `"up_to":\{.*?\}`, `"as_of":\{.*?\}\}`, `"(position|entries|behind)":\d+`,
+}, "|"))
+
+// revealsLogSize reports whether an address shows how long the log is. The guide says that gaps remain visible.
+func revealsLogSize(address string) bool { return strings.HasSuffix(address, "/seal") }
+
+func (n *nonInterference) atEnd(w *world) {
+	var secret []string
+	for _, s := range w.steps {
+		if s.action() == "open" && s.get("procedure") == "complaint" {
+			secret = append(secret, s.get("case"))
+		}
+	}
+	if len(secret) == 0 || len(n.outsiders) == 0 {
+		return
+	}
+	steps := slices.Clone(w.steps[:slices.Max(n.outsiders)+1])
+	for i, s := range steps {
+		if slices.Contains(secret, s.get("case")) && s.action() != "look" {
+			steps[i] = skip
+			if s.has("for") {
+				steps[i] = step("wait").with("for", s.get("for"))
+			}
+		}
+	}
+	w.pair(steps, -1, func(pair *world) {
+		for _, index := range n.outsiders {
+			for i, got := range w.looks[index] {
+				if id := deref(w.cases[w.steps[index].get("case")]).ID; revealsLogSize(got.address) || got.address != pair.looks[index][i].address && id != "" && got.status >= 400 {
+					continue
+				}
+				if with, without := firstDifference(got, pair.looks[index][i]); with != without {
+					w.fail("%s learns of a confidential case at %s:\nwith it:    %s\nwithout it: %s", w.steps[index].get("by"), got.address, with, without)
+				}
+			}
+		}
+	})
+}
+
+// firstDifference returns the surroundings of the first place in which two responses differ.
+func firstDifference(a, b glance) (inA, inB string) {
+	inA, inB = fmt.Sprint(a.status, " ", incidental.ReplaceAllString(a.body, "…")), fmt.Sprint(b.status, " ", incidental.ReplaceAllString(b.body, "…"))
+	same := 0
+	for same < min(len(inA), len(inB)) && inA[same] == inB[same] {
+		same++
+	}
+	excerpt := func(text string) string {
+		return strings.ToValidUTF8(text[max(0, same-100):min(len(text), same+100)], "")
+	}
+	return excerpt(inA), excerpt(inB)
+}

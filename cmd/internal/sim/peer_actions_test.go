@@ -1,0 +1,111 @@
+package sim
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/seal"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/webhook"
+)
+
+// drawMode returns a function that draws one of some modes.
+func drawMode(modes ...mode) func(*world, dice, step) (step, bool) {
+	return func(_ *world, d dice, s step) (step, bool) { return s.with("is", pick(d, modes...)), true }
+}
+
+func (w *world) setMailServer(s step) { w.mail.setMode(mode(s.get("is"))) }
+
+func (w *world) setReceiver(s step) {
+	w.receiver.update(func() { w.receiver.mode = mode(s.get("is")) })
+}
+
+// setWorker changes how the worker in the server's process behaves. There is none before the first such step.
+func (w *world) setWorker(s step) {
+	if w.worker == "" {
+		w.check(w.engine.Work(w.ctx, "lookup", w.lookUpPlot))
+	}
+	w.worker = mode(s.get("is"))
+}
+
+// lookUpPlot is that worker.
+func (w *world) lookUpPlot(_ context.Context, c view.CaseDetail) (engine.Command, error) {
+	if w.worker != up {
+		return engine.Command{}, errors.New("the land register does not answer")
+	}
+	return engine.Command{Event: "found", Values: map[string]string{"extract": extractOf(&c)}}, nil
+}
+
+// currentWebhook returns the webhook of ward A, or nil. A run has at most one at a time.
+func (w *world) currentWebhook() *view.Webhook {
+	doc, err := webhook.For(w.engine.Operator().Within(wardA)).List(w.ctx)
+	if w.check(err); len(doc.Webhooks) == 0 {
+		return nil
+	}
+	return &doc.Webhooks[0]
+}
+
+func drawWebhook(w *world, d dice, s step) (step, bool) {
+	if w.currentWebhook() == nil {
+		return s.with("do", "add").with("by", pick(d, "ich", "oanh")), true
+	}
+	return s.with("do", pick(d, "move", "move", "retry", "remove")), d.oneIn(3)
+}
+
+// manageWebhook adds, retries or removes the webhook, or follows the receiver to a new address.
+func (w *world) manageWebhook(s step) {
+	switch hook, do := w.currentWebhook(), s.get("do"); {
+	case hook == nil && do == "add":
+		w.setWebhook(s, "/webhooks", map[string]any{})
+	case hook == nil:
+	case do == "move":
+		w.receiver.update(func() { w.receiver.moves++ })
+		w.setWebhook(s, "/webhooks/"+hook.ID+"/change", map[string]any{"new_secret": true})
+	case do == "retry":
+		w.change(s, http.MethodPost, "/webhooks/"+hook.ID+"/retry?district="+wardA, nil)
+	case do == "remove":
+		w.change(s, http.MethodDelete, "/webhooks/"+hook.ID+"?district="+wardA, nil)
+	}
+}
+
+// setWebhook adds or changes a webhook so that it has the receiver's address, and gives the receiver the secret.
+func (w *world) setWebhook(s step, path string, body map[string]any) {
+	body["url"], body["district"] = w.receiver.address(), wardA
+	if wr := w.change(s, http.MethodPost, path, body); wr.isAccepted {
+		w.receiver.update(func() { w.receiver.secrets = append(w.receiver.secrets, decode[view.Webhook](w, wr.response).Secret) })
+	}
+}
+
+// recoverPeers ends all failures. The operator approves the database if it waits for that, and an administrator
+// sees to it that the webhook has an author and the right address, and sends what was rejected.
+func (w *world) recoverPeers(s step) {
+	w.mail.setMode(up)
+	w.receiver.update(func() { w.receiver.mode = up })
+	if w.worker != "" {
+		w.worker = up
+	}
+	w.approve("approve")
+	if hook := w.currentWebhook(); hook != nil && (hook.IsSuspended || hook.URL != w.receiver.address()) {
+		w.setWebhook(s, "/webhooks/"+hook.ID+"/change", map[string]any{"new_secret": true})
+	}
+	w.manageWebhook(s.with("do", "retry"))
+}
+
+// takeSeals makes the witness take a seal of each district. A seal may contradict the last one only after a restore.
+func (w *world) takeSeals(step) {
+	for _, district := range decode[view.SealedLogs](w, w.call(anonymous, http.MethodGet, "/seals", nil)).Districts {
+		last, err := w.witness.Last(district)
+		w.check(err)
+		address := fmt.Sprintf("/districts/%s/seal?since=%d&register_since=%d", district, last.Log.N, last.Register.N)
+		sent := decode[view.Seal](w, w.call(anonymous, http.MethodGet, address, nil))
+		taken, err := seal.Parse(sent.Signed)
+		w.check(err)
+		kept, err := w.witness.Keep(seal.Kept{Seal: taken, Received: w.now}, &seal.Consistency{Log: sent.Proof, Register: sent.RegisterProof})
+		if w.check(err); kept.Status == view.SealContradicts && taken.Epoch == last.Epoch {
+			w.fail("the seal of %s contradicts the last one: %s", district, kept.Message.EN)
+		}
+	}
+}

@@ -1,0 +1,110 @@
+package sim
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// progress: the server respects what its peers answer. While its work cannot finish, the gauge turns negative, and once
+// the peers have recovered, the work finishes.
+type progress struct {
+	// refused are the addresses that the mail server has refused for good since the last restore.
+	refused map[string]bool
+	// quietUntil is the time before which the receiver has asked to be left alone.
+	quietUntil time.Time
+	// failingSince is the time of the first post that the receiver has turned away since it last accepted one, or zero.
+	failingSince time.Time
+}
+
+// isAlerted reports whether the server's list of alerts has a line that is due.
+func isAlerted(w *world, what string) bool {
+	return slices.ContainsFunc(w.alerts(w.ctx), func(a view.Alert) bool { return a.What == what && a.IsDue() })
+}
+
+func (p *progress) afterStep(w *world) {
+	if w.restored == w.index {
+		clear(p.refused) // a restore loses the record of what was sent
+	}
+	for _, msg := range w.mail.find(func(msg message) bool { return msg.index == w.index && msg.isRefused }) {
+		if p.refused[msg.to] {
+			w.fail("the mailbox %s does not exist, and is tried again", msg.to)
+		}
+		p.refused[msg.to] = true
+	}
+	if action := w.step().action(); action == "webhook" || action == "recover" || w.restored == w.index {
+		p.quietUntil, p.failingSince = time.Time{}, time.Time{} // an administrator may end the pause
+	}
+	for _, post := range w.receiver.postsIn(w.index) {
+		if post.at.Before(p.quietUntil) {
+			w.fail("the receiver asked for a pause, and gets a post %v before its end", p.quietUntil.Sub(post.at))
+		}
+		if post.status == http.StatusTooManyRequests {
+			p.quietUntil = post.at.Add(pause)
+		}
+		if post.status != http.StatusTooManyRequests && post.status != http.StatusServiceUnavailable {
+			p.failingSince = time.Time{}
+		} else if p.failingSince.IsZero() {
+			p.failingSince = post.at
+		}
+	}
+	if w.step().has("for") || w.restored == w.index {
+		p.checkAlerts(w)
+	}
+}
+
+func (p *progress) checkAlerts(w *world) {
+	if w.isUnapproved {
+		if !isAlerted(w, "approval") {
+			w.fail("the database awaits approval, and no alert is due")
+		}
+		return
+	}
+	if !p.failingSince.IsZero() && w.now.Sub(p.failingSince) > 2*time.Hour && !isAlerted(w, "delivery") {
+		w.fail("the receiver has failed for %v, and no alert is due", w.now.Sub(p.failingSince))
+	}
+	since := w.mail.firstFailure()
+	if since.IsZero() || w.now.Sub(since) < 25*time.Hour || w.restored >= 0 {
+		return
+	}
+	for _, label := range w.labelsOf(func(c *view.CaseDetail) bool { return c.At.Add(casefile.TakeBackWithin).Before(since) }) {
+		if isOwedNews(w, label) && !isAlerted(w, "notices") {
+			w.fail("the applicant of case %s has waited for the mail server for %v, and no alert is due", label, w.now.Sub(since))
+		}
+	}
+}
+
+// isOwedNews reports whether a case says that its applicant is not informed, although their mailbox exists.
+func isOwedNews(w *world, label string) bool {
+	c := w.readCase(w.cases[label].ID)
+	n, address := c.ApplicantNotification, c.Values[procedure.Phone]
+	return n != nil && n.Sent == nil && !isConfidential(&c) && address != "" && !strings.HasPrefix(address, "nobody")
+}
+
+func (*progress) atEnd(w *world) {
+	for _, label := range w.labelsOf(func(c *view.CaseDetail) bool { return c.At.Before(w.times[w.index-1]) }) { // a new entry is told later
+		if isOwedNews(w, label) {
+			w.fail("the mail server is up, but the applicant of case %s is not informed", label)
+		}
+	}
+	for _, a := range w.alerts(w.ctx) {
+		if a.IsDue() && slices.Contains([]string{"delivery", "dead_letter", "notices", "approval", "timers", "background", "write", "district"}, a.What) {
+			w.fail("all peers are up, but the alert "+a.What+" is due: %s", a.Cause.EN)
+		}
+	}
+	for label, c := range w.cases {
+		if c.Task != "" && w.worker == up && !c.Suspended {
+			w.fail("the worker is up, but case %s waits for it", label)
+		}
+		for _, child := range c.Children {
+			if own := w.cases[w.labels[child.ID]]; own != nil && deref(own.Outcome) != deref(child.Outcome) && c.Outcome == nil && c.Pending == nil && c.State == "opinions" {
+				w.fail("case %s has the outcome %q for a child whose outcome is %q", label, deref(child.Outcome), deref(own.Outcome))
+			}
+		}
+	}
+}

@@ -1,0 +1,140 @@
+package sim
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+)
+
+// The environment of [TestSimulation]; the package comment describes it.
+var (
+	timeSetting       = os.Getenv("MOTCUA_SIM_TIME")
+	seedSetting       = os.Getenv("MOTCUA_SIM_SEED")
+	invariantsSetting = os.Getenv("MOTCUA_SIM_INVARIANTS")
+	isVerbose         = os.Getenv("MOTCUA_SIM_VERBOSE") != ""
+)
+
+const (
+	// stepsPerRun is the length of a script that is drawn.
+	stepsPerRun = 40
+	// shortRuns is how many seeds are run unless a time is set.
+	shortRuns = 16
+	// coveringRuns is the number of runs in which everything must have occurred.
+	coveringRuns = 2000
+)
+
+// checkedInvariants returns the names of the invariants to check.
+func checkedInvariants() []string {
+	if invariantsSetting == "" {
+		return sortedKeys(newInvariants())
+	}
+	return strings.Split(invariantsSetting, ",")
+}
+
+// simulate draws a script from a seed while it plays it, and returns the script with the violations.
+func simulate(t *testing.T, seed uint64, c *coverage) (script, []violation) {
+	w, d := newWorld(t, checkedInvariants()), dice{rand.New(rand.NewPCG(seed, 0))}
+	defer w.close()
+	w.swarm, w.coverage = drawSwarm(d), c
+	w.run(func() step {
+		if len(w.steps) == stepsPerRun {
+			return ""
+		}
+		return w.drawStep(d)
+	})
+	return w.steps[:min(len(w.steps), stepsPerRun)], w.violations
+}
+
+// replay plays a script, and returns the violations.
+func replay(t *testing.T, steps script, invariants []string) []violation {
+	w := newWorld(t, invariants)
+	defer w.close()
+	w.replay(steps)
+	return w.violations
+}
+
+// explain shrinks the script of a violation, and returns it in the form of a file of testdata/regression.
+func explain(t *testing.T, steps script, v violation) string {
+	invariants := filter([]string{v.invariant}, func(name string) bool { return name != serving })
+	steps = shrink(steps[:min(len(steps), v.step+1)], func(shorter script) bool {
+		found := replay(t, shorter, invariants)
+		i := slices.IndexFunc(found, v.isLike)
+		if i >= 0 {
+			v = found[i]
+		}
+		return i >= 0
+	})
+	return fmt.Sprintf("# %s: %s\n%s", v.invariant, strings.ReplaceAll(v.message, "\n", "\n# "), steps)
+}
+
+// TestSimulation plays a script for each of many seeds. It goes on after a violation, and reports each kind once.
+func TestSimulation(t *testing.T) {
+	first, runs, end := uint64(1), uint64(shortRuns), time.Time{}
+	var c *coverage
+	if testing.Short() {
+		runs /= 5
+	}
+	if timeSetting != "" {
+		length, err := time.ParseDuration(timeSetting)
+		if err != nil {
+			t.Fatal("MOTCUA_SIM_TIME: ", err)
+		}
+		first, runs, end, c = uint64(time.Now().Unix())*1000, 0, time.Now().Add(length), newCoverage()
+	}
+	if seedSetting != "" {
+		var err error
+		if first, err = strconv.ParseUint(seedSetting, 10, 64); err != nil {
+			t.Fatal("MOTCUA_SIM_SEED: ", err)
+		}
+		runs = 1
+	}
+	var reported []violation
+	seed := first
+	for ; seed < first+runs || time.Now().Before(end); seed++ {
+		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
+			steps, found := simulate(t, seed, c)
+			for _, v := range found {
+				if !slices.ContainsFunc(reported, v.isLike) {
+					reported = append(reported, v)
+					text := explain(t, steps, v)
+					fmt.Printf("MOTCUA_SIM_SEED=%d fails. Save these lines in testdata/regression:\n\n%s\n", seed, text) // at once, because a run is long
+					t.Fail()
+				}
+			}
+		})
+	}
+	fmt.Printf("%d runs, from seed %d\n", seed-first, first)
+	if c == nil {
+		return
+	}
+	if missing := c.missing(readOperations(t)); len(missing) > 0 {
+		if fmt.Printf("never occurred: %s\n", strings.Join(missing, ", ")); seed-first >= coveringRuns {
+			t.Error("add an action that brings these about, or an exemption in testdata/operations.txt")
+		}
+	}
+}
+
+// TestRegressions plays the scripts that once failed.
+func TestRegressions(t *testing.T) {
+	files, err := filepath.Glob(filepath.Join("testdata", "regression", "*.txt"))
+	if err != nil || len(files) == 0 {
+		t.Fatal("no scripts: ", err)
+	}
+	for _, file := range files {
+		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
+			text, err := os.ReadFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, v := range replay(t, parseScript(string(text)), checkedInvariants()) {
+				t.Errorf("%s, after step %d: %s", v.invariant, v.step+1, v.message)
+			}
+		})
+	}
+}

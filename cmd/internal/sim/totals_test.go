@@ -1,0 +1,79 @@
+package sim
+
+import (
+	"net/http"
+	"slices"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// totals: every figure equals a count of the cases, read one by one. No shared figure counts a confidential case.
+// External cases are not compared yet.
+type totals struct{}
+
+func (t *totals) afterStep(w *world) {
+	if w.step().action() == "look" {
+		t.atEnd(w)
+	}
+}
+
+func (*totals) atEnd(w *world) {
+	count := func(district string, keep func(*view.CaseDetail) bool) int {
+		return len(w.labelsOf(func(c *view.CaseDetail) bool {
+			return !isConfidential(c) && (district == "" || w.answersFor(c.District).District == district) && keep(c)
+		}))
+	}
+	expect := func(what string, got, want int) {
+		if got != want {
+			w.fail(what+" is %d, but a count of the cases gives %d", got, want)
+		}
+	}
+	all := func(*view.CaseDetail) bool { return true }
+	isOpen := func(c *view.CaseDetail) bool { return c.Outcome == nil }
+	isOverdue := func(c *view.CaseDetail) bool { return c.Overdue }
+	hasOutcome := func(outcomes ...string) func(*view.CaseDetail) bool {
+		return func(c *view.CaseDetail) bool { return slices.Contains(outcomes, deref(c.Outcome)) }
+	}
+	hasLists := slices.ContainsFunc(w.steps, func(s step) bool { return s.action() == "list" })
+
+	overview := decode[view.City](w, w.call(cityAuditor, http.MethodGet, "/overview", nil))
+	expect("the overview's number of cases", overview.Cases, count("", all))
+	for _, d := range overview.Districts {
+		expect("the overview's number of open cases", d.Open, count(d.District, isOpen))
+		expect("the overview's number of results", d.Done, count(d.District, hasOutcome("done")))
+		expect("the overview's number of refusals", d.Refused, count(d.District, hasOutcome("refused")))
+		expect("the overview's number of withdrawals", d.Withdrawn, count(d.District, hasOutcome("withdrawn")))
+		expect("the overview's number of other endings", d.Other, count(d.District, hasOutcome("lapsed", "transferred", "cancelled")))
+		if !hasLists {
+			expect("the overview's number of overdue cases", d.Overdue, count(d.District, isOverdue))
+		}
+	}
+	w.check(w.engine.RunOnce(w.ctx)) // metrics read only the summaries, whereas the overview adds what these lack
+	sums, err := report.Totals(w.ctx, w.engine)
+	w.check(err)
+	expect("the metric of open cases", int(sums.Open), count("", isOpen))
+
+	for name, query := range map[string]engine.Query{"open": {Open: true}, "overdue": {Overdue: true}, "ended": {Ended: true}} {
+		query.Own = true
+		listed, err := w.engine.Operator().Within(wardA).Cases(w.ctx, query)
+		w.check(err)
+		keep := map[string]func(*view.CaseDetail) bool{"open": isOpen, "overdue": isOverdue, "ended": func(c *view.CaseDetail) bool { return !isOpen(c) }}[name]
+		expect("the length of the list of "+name+" cases", len(filter(listed.Cases, func(c view.ListedCase) bool { return c.Procedure != "complaint" })), count(wardA, keep))
+	}
+
+	doc := decode[view.Report](w, w.call(cityAuditor, http.MethodGet, "/reports/"+wardA, nil)).Districts[0]
+	expect("the report's number of unsettled cases", doc.Cases.Due.Open(), count(wardA, func(c *view.CaseDetail) bool {
+		return c.Parent == nil && isOpen(c) && c.State != "collect"
+	}))
+	reported, made := 0, 0
+	for _, unit := range doc.Corrections {
+		reported += unit.Corrected + unit.Voided + unit.Reopened + unit.ReceivedEarlier
+	}
+	count(wardA, func(c *view.CaseDetail) bool { // a correction that a relative passes on counts there
+		made += len(filter(c.Journal, func(e view.Entry) bool { return e.Correction != nil && !e.Kind.IsAnnotation() && e.Child == nil }))
+		return true
+	})
+	expect("the report's number of corrections", reported, made)
+}

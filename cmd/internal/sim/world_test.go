@@ -1,0 +1,388 @@
+package sim
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"hash/fnv"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"testing/cryptotest"
+	"time"
+
+	"github.com/motcua/motcua/adapters/sealfolder"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// The districts of testdata/town.
+const (
+	city  = "city"
+	wardA = "xa-a"
+	wardB = "xa-b"
+)
+
+// The officers of the city who administer and audit both wards. No step removes them.
+const (
+	cityAdministrator = "city/quan"
+	cityAuditor       = "city/dung"
+)
+
+// begin is the time of the first step, a Monday at nine. The districts were loaded two weeks before.
+var begin = time.Date(2026, 11, 16, 9, 0, 0, 0, time.FixedZone("", 7*60*60))
+
+// world is one run: a server, its peers, and what the harness remembers of them.
+type world struct {
+	t      *testing.T
+	ctx    context.Context
+	folder string
+	// now is the time. The harness owns it, because a restore rewinds the clock of the database.
+	now time.Time
+
+	*installation
+	log      syncBuffer
+	mail     *mailServer
+	receiver *receiver
+	worker   mode
+	witness  sealfolder.Folder
+
+	swarm swarm
+	// steps are those played so far, and index is that of the current one.
+	steps script
+	index int
+	// times are when each step began.
+	times []time.Time
+	// surviving are the indexes of the steps whose effects the database has. A restore takes it back to those of the backup.
+	surviving []int
+	// flawless is the index of the step whose mistake a paired run does not make, or -1.
+	flawless int
+	// draws counts the seeds that this step has derived for each purpose.
+	draws map[string]int
+
+	// cases are the cases by label as the operator sees them, and before are those before the current step.
+	cases, before map[string]*view.CaseDetail
+	// labels are the names by which scripts call cases, by case id. A child's label is that of its parent and a suffix.
+	labels    map[string]string
+	districts map[string]*view.District
+
+	sessions map[string]string
+	// token is that of the service. It was issued in the step with the index tokenIssued.
+	token       string
+	tokenIssued int
+	// held are the writes that were prepared, but not sent. sent are those that were, in order.
+	held map[string]*write
+	sent []*write
+	// looks are the responses that each step "look" got, by the index of the step.
+	looks    map[int][]glance
+	mistakes []mistake
+
+	backups  []*copyFile
+	snapshot *copyFile
+	// isUnapproved is set from a restore until its approval. restored is the index of the latest restore, or -1.
+	isUnapproved bool
+	restored     int
+
+	invariants map[string]invariant
+	violations []violation
+	coverage   *coverage // nil if it is not recorded
+}
+
+// newWorld returns a town in which nothing has happened. It checks the named invariants.
+func newWorld(t *testing.T, invariants []string) *world {
+	w := newEmptyWorld(t)
+	all := newInvariants()
+	for _, name := range invariants {
+		if w.invariants[name] = all[name]; all[name] == nil {
+			t.Fatalf("there is no invariant %q; there are %v", name, sortedKeys(all))
+		}
+	}
+	if foundedTown == nil {
+		foundedTown = foundTown(t)
+	}
+	w.check(os.WriteFile(w.database(), foundedTown, 0o600))
+	w.check(w.start())
+	w.observe()
+	return w
+}
+
+func newEmptyWorld(t *testing.T) *world {
+	folder, err := os.MkdirTemp("", "motcua-sim-")
+	if err == nil {
+		err = os.Mkdir(filepath.Join(folder, "live"), 0o700)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	w := &world{
+		t: t, ctx: t.Context(), folder: folder, now: begin, index: -1, flawless: -1, restored: -1,
+		witness: sealfolder.Folder(filepath.Join(folder, "seals")), draws: map[string]int{}, labels: map[string]string{},
+		sessions: map[string]string{}, held: map[string]*write{}, looks: map[int][]glance{}, invariants: map[string]invariant{},
+	}
+	w.mail, w.receiver = startMailServer(w), startReceiver(w)
+	return w
+}
+
+func (w *world) close() {
+	w.stop()
+	w.mail.close()
+	w.receiver.Close()
+	_ = os.RemoveAll(w.folder) // it is temporary
+}
+
+// foundedTown is the database with which every run begins.
+var foundedTown []byte
+
+// foundTown publishes three versions of each procedure, loads the districts, and returns the database.
+func foundTown(t *testing.T) []byte {
+	w := newEmptyWorld(t)
+	defer w.close()
+	w.now = begin.AddDate(0, 0, -14)
+	w.reseed("founding")
+	w.check(w.start())
+	operator := admin.For(w.engine.Operator())
+	for version := 1; version <= 3; version++ {
+		for _, name := range []string{"opinion", "permit", "survey", "consent", "complaint"} {
+			_, err := operator.Publish(w.ctx, w.procedureFile(name, version))
+			w.check(err)
+		}
+	}
+	for _, district := range []string{city, wardA, wardB} {
+		_, err := operator.LoadDistrict(w.ctx, w.townFile(district), admin.LoadOptions{})
+		w.check(err)
+	}
+	w.pass(begin.Sub(w.now))
+	w.stop()
+	database, err := os.ReadFile(w.database())
+	w.check(err)
+	return database
+}
+
+func (w *world) townFile(name string) engine.File {
+	text, err := os.ReadFile(filepath.Join("testdata", "town", name+".yaml"))
+	w.check(err)
+	return engine.File{Name: name + ".yaml", Text: text}
+}
+
+// procedureFile returns a version of a procedure. Versions differ in their time limit, and version 2 needs one more document.
+func (w *world) procedureFile(name string, version int) engine.File {
+	file := w.townFile(name)
+	file.Text = []byte(strings.NewReplacer(
+		"$VERSION", strconv.Itoa(version), "$DAYS", []string{"5", "3", "8", "6"}[version-1], "$PAPERS", map[int]string{2: ", plan"}[version],
+	).Replace(string(file.Text)))
+	return file
+}
+
+// ending is played after every script. The peers recover, and the server gets the time to finish its work.
+var ending = script{"recover", "wait for=2h", "wait until=open", "wait for=20m", "wait for=20m"}
+
+// run plays the steps that next returns until it returns "", then plays the ending, and makes the last checks.
+func (w *world) run(next func() step) {
+	isServing := w.guard(serving, func() {
+		for s := next(); s != ""; s = next() {
+			w.play(s)
+		}
+		for _, s := range ending {
+			w.play(s)
+		}
+	})
+	if isServing {
+		w.checkInvariants(invariant.atEnd)
+	}
+}
+
+// replay runs a script.
+func (w *world) replay(steps script) {
+	w.run(func() step {
+		if len(w.steps) == len(steps) {
+			return ""
+		}
+		return steps[len(w.steps)]
+	})
+}
+
+// play plays one step, which takes a second, and checks the invariants.
+func (w *world) play(s step) {
+	w.index, w.steps, w.draws = len(w.steps), append(w.steps, s), map[string]int{}
+	w.times = append(w.times, w.now)
+	if isVerbose {
+		w.t.Logf("%d. %s", w.index+1, s)
+	}
+	a := findAction(s.action())
+	if a == nil {
+		w.fail("there is no action %q", s.action())
+	}
+	w.reseed("step")
+	w.before = w.cases
+	a.play(w, s)
+	w.surviving = append(w.surviving, w.index)
+	w.pass(time.Second)
+	w.observe()
+	w.coverage.addStored(w)
+	w.checkInvariants(invariant.afterStep)
+}
+
+// step returns the current step.
+func (w *world) step() step { return w.steps[w.index] }
+
+// survives reports whether the database still has the effects of a step.
+func (w *world) survives(index int) bool { return slices.Contains(w.surviving, index) }
+
+// pair plays other steps in a world of its own, without invariants or an ending, and calls compare with it. In the
+// step with the index flawless, nobody makes a mistake.
+func (w *world) pair(steps script, flawless int, compare func(pair *world)) {
+	pair := newWorld(w.t, nil)
+	defer pair.close()
+	pair.flawless = flawless
+	for _, s := range steps {
+		pair.play(s)
+	}
+	compare(pair)
+}
+
+// reseed makes all that crypto/rand returns next depend only on the current step and a purpose. So a case has the
+// same id in a paired run, whatever else happened there.
+func (w *world) reseed(purpose string) {
+	w.draws[purpose]++
+	hash := fnv.New64a()
+	fmt.Fprint(hash, w.index, purpose, w.draws[purpose])
+	cryptotest.SetGlobalRandom(w.t, hash.Sum64())
+}
+
+// pass lets time pass, in which the server does its background work.
+func (w *world) pass(d time.Duration) {
+	if w.now = w.now.Add(d); d >= 10*time.Minute {
+		clear(w.sessions) // they may have expired
+	}
+	w.reseed("background")
+	err := w.engine.Advance(w.ctx, w.now)
+	for line := range strings.Lines(fmt.Sprint(err)) {
+		if !strings.Contains(line, "has been discarded") { // a scheduled file that can no longer be loaded is reported so
+			w.check(err)
+		}
+	}
+}
+
+// observe reads the districts, and the cases that have changed.
+func (w *world) observe() {
+	operator := w.engine.Operator()
+	districts, err := operator.Districts(w.ctx)
+	w.check(err)
+	w.districts = map[string]*view.District{}
+	for i, d := range districts.Districts {
+		w.districts[d.District] = &districts.Districts[i]
+	}
+	listed, err := operator.Cases(w.ctx, engine.Query{Own: true})
+	w.check(err)
+	known := w.cases
+	w.cases = map[string]*view.CaseDetail{}
+	slices.SortFunc(listed.Cases, func(a, b view.ListedCase) int { return strings.Compare(a.Number, b.Number) })
+	for _, c := range listed.Cases {
+		if _, ok := w.labels[c.ID]; !ok {
+			w.labels[c.ID] = c.Number
+			if c.Parent != nil {
+				w.labels[c.ID] = w.labels[*c.Parent] + path.Ext(c.Number)
+			}
+		}
+		label := w.labels[c.ID]
+		detail := deref(known[label])
+		if detail.ID != c.ID || detail.Seq != c.Seq || !detail.At.Equal(c.At) {
+			detail = w.readCase(c.ID)
+		}
+		detail.Case = c.Case
+		w.cases[label] = &detail
+	}
+}
+
+// readCase returns a case as the operator sees it now.
+func (w *world) readCase(id string) view.CaseDetail {
+	c, err := w.engine.Operator().In(i18n.EN).Case(w.ctx, id)
+	w.check(err)
+	return c
+}
+
+// labelsOf returns the labels of the cases that keep accepts, sorted.
+func (w *world) labelsOf(keep func(*view.CaseDetail) bool) []string {
+	return filter(sortedKeys(w.cases), func(label string) bool { return keep(w.cases[label]) })
+}
+
+// newEntries returns the entries that a case has got in the current step. A restore adds none.
+func (w *world) newEntries(label string) []view.Entry {
+	before, after := deref(w.before[label]), w.cases[label]
+	switch {
+	case w.restored == w.index:
+		return nil
+	case before.ID != after.ID:
+		return after.Journal
+	}
+	return after.Journal[min(len(before.Journal), len(after.Journal)):]
+}
+
+func isConfidential(c *view.CaseDetail) bool { return c.Procedure == "complaint" }
+
+// answersFor returns the district that answers for the cases of another, which differs after a merger.
+func (w *world) answersFor(district string) *view.District {
+	if d := w.districts[district]; d != nil && d.ContinuedBy == "" {
+		return d
+	}
+	return w.districts[wardA]
+}
+
+// nameOf returns what scripts call an officer: "xa-b/phuc", or only the id in ward A.
+func nameOf(district, officer string) string {
+	return strings.TrimPrefix(district+"/"+officer, wardA+"/")
+}
+
+// identityOf is the inverse of nameOf.
+func identityOf(name string) engine.Identity {
+	if district, officer, ok := strings.Cut(name, "/"); ok {
+		return engine.Identity{District: district, Officer: officer}
+	}
+	return engine.Identity{District: wardA, Officer: name}
+}
+
+// staffOf returns the names of the officers of a district who have a role, or any role for "", sorted.
+func staffOf(d *view.District, role string) (names []string) {
+	for _, unit := range deref(d).Units {
+		for officer, roles := range unit.Officers {
+			if role == "" || slices.Contains(roles, role) {
+				names = append(names, nameOf(d.District, officer))
+			}
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// everybody returns the names of the officers of all districts.
+func (w *world) everybody() (names []string) {
+	for _, district := range sortedKeys(w.districts) {
+		names = append(names, staffOf(w.districts[district], "")...)
+	}
+	return names
+}
+
+// syncBuffer is a buffer that is safe for concurrent use.
+type syncBuffer struct {
+	mu     sync.Mutex
+	buffer bytes.Buffer
+}
+
+func (b *syncBuffer) Write(p []byte) (int, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.buffer.Write(p)
+}
+
+func (b *syncBuffer) String() string {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.buffer.String()
+}
