@@ -112,7 +112,7 @@ func printFlags(p *render.Printer, set *pflag.FlagSet) {
 
 // placeholders translates the names of arguments and of the values of flags into Vietnamese.
 var placeholders = map[string]string{
-	"ADDRESS": "ĐỊA-CHỈ", "CASE": "HỒ-SƠ", "CLOCK": "THỜI-HẠN", "COLUMN": "CỘT", "COMMAND": "LỆNH", "CURSOR": "VỊ-TRÍ",
+	"ADDRESS": "ĐỊA-CHỈ", "BASE": "MỐC", "CASE": "HỒ-SƠ", "CLOCK": "THỜI-HẠN", "COLUMN": "CỘT", "COMMAND": "LỆNH", "CURSOR": "VỊ-TRÍ",
 	"DATABASE": "CƠ-SỞ-DỮ-LIỆU", "DATE": "NGÀY", "DIGEST": "MÃ-BĂM", "DISTRICT": "ĐỊA-PHƯƠNG", "DOCUMENT": "GIẤY-TỜ",
 	"DURATION": "THỜI-GIAN", "EVENT": "SỰ-KIỆN", "FIELD": "TRƯỜNG", "FILE": "TỆP", "FINDING": "DẤU-HIỆU", "FOLDER": "THƯ-MỤC",
 	"FORMAT": "DẠNG", "FROM": "TỪ", "HEADING": "TIÊU-ĐỀ", "HOST": "MÁY", "ID": "MÃ", "INDICATOR": "CHỈ-SỐ", "KEY": "KHOÁ", "KIND": "LOẠI",
