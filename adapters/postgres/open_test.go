@@ -168,7 +168,7 @@ func TestTheApplicationNeedsNoOwner(t *testing.T) {
 	if err := try(Config{URL: as(t, bare, userOf(t, member)), Mode: Create}); err == nil {
 		t.Error("a member made a schema in a database of others")
 	}
-	if err := pgtest.Exec(owned, "delete from motcua.goose_db_version where version_id = 2"); err != nil {
+	if err := pgtest.Exec(owned, "delete from motcua.goose_db_version where version_id >= 2"); err != nil {
 		t.Fatal(err)
 	}
 	if err := try(Config{URL: member}); !errors.Is(err, store.ErrOlder) {

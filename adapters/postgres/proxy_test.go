@@ -81,7 +81,7 @@ func TestTheDriverAloneExecutesTwice(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer db.Close()
-	s := &Store{db: db, wall: time.Now}
+	s := &Store{db: db, connector: new(connector), wall: time.Now}
 	c := move("d1", uuid.Must(uuid.NewV7()), 0)
 	p.CutOn("commit_v1", pgtest.CutEOF, 50*time.Millisecond)
 	out, err := s.Commit(ctx, []store.Change{c})
