@@ -78,15 +78,16 @@ func (p *poster) post(ctx context.Context, hook *storedWebhook, d node.Delivery)
 		return tenant.Wrap(err)
 	}
 	return p.Send(ctx, hook.subscription(), func() error {
-		current, isStored, err := kv.Get[storedWebhook](ctx, p.Store, kv.Webhook, hook.district, hook.id)
-		if !isStored {
-			return tenant.Wrap(err)
-		}
 		switch isSuspended, err := isSuspended(ctx, p.Host, hook); {
 		case err != nil:
 			return err
 		case isSuspended:
 			return &errs.UnreachableError{Err: errSuspended}
+		}
+		// The address is read last, because the change that ends a suspension may replace it.
+		current, isStored, err := kv.Get[storedWebhook](ctx, p.Store, kv.Webhook, hook.district, hook.id)
+		if !isStored {
+			return tenant.Wrap(err)
 		}
 		failure := p.sender.Send(ctx, current.URL, current.Secret, event.ID, body)
 		if failure != nil {

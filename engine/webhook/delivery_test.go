@@ -256,3 +256,36 @@ func TestAReceiverHearsOfARestoreBeforeAnythingElse(t *testing.T) {
 	wait(c, time.Second)
 	r.take(t, "district.epoch district.epoch")
 }
+
+// webhookKeeper is a store in which no webhook can be changed or deleted.
+type webhookKeeper struct{ store.Store }
+
+func (s webhookKeeper) PutItems(ctx context.Context, district string, items []store.Item) error {
+	if len(items) > 0 && items[0].Kind == "webhook" {
+		return store.ErrUnavailable
+	}
+	return s.Store.PutItems(ctx, district, items)
+}
+
+func TestAFailedChangeOrRemovalEndsNoSuspension(t *testing.T) {
+	ctx, r := t.Context(), new(receiver)
+	c := postingCity(t, VirtualCity(t).Store, r)
+	file := strings.NewReplacer("an: [desk]", "an: [desk, administrator], ich: [administrator]", "  boss: [office]", "  boss: [office]\n  administrator: [desk]").Replace(Ward)
+	c.Load(file)
+	hook, err := webhook.For(c.AsOfficer("ward", "ich")).Add(ctx, webhook.Endpoint{URL: hookURL})
+	Must(t, err)
+	c.Load(Replaced(file, ", ich: [administrator]", ""))
+	c.Open("")
+
+	c = postingCity(t, webhookKeeper{c.Store}, r)
+	an := webhook.For(c.AsOfficer("ward", "an"))
+	for _, try := range []func() error{
+		func() error { return ErrOf(an.Change(ctx, hook.ID, webhook.Change{URL: "https://new.example/hook"})) },
+		func() error { return ErrOf(an.Remove(ctx, hook.ID)) },
+	} {
+		err := try()
+		if wait(c, time.Hour); !errors.Is(err, engine.ErrUnavailable) || r.attempts > 0 || !listed(c).IsSuspended {
+			t.Fatalf("%d attempts after %v, and %+v", r.attempts, err, listed(c))
+		}
+	}
+}

@@ -150,10 +150,19 @@ func (c Client) Change(ctx context.Context, id string, change Change) (doc view.
 		hook.Secret = newSecret()
 		doc.Secret = hook.Secret
 	}
-	if err := call.recordWebhook(ctx, hook, register.Webhook{IsChanged: true}); err != nil {
-		return view.Webhook{}, err
+	// No post may go to an address that is not recorded. But the record ends a suspension, and the old address must be
+	// gone by then.
+	wasSuspended, err := isSuspended(ctx, call.Host, &hook)
+	if err == nil && wasSuspended {
+		err = kv.Webhook.Put(ctx, call.Store, hook.district, hook.id, hook)
 	}
-	if err := kv.Webhook.Put(ctx, call.Store, hook.district, hook.id, hook); err != nil {
+	if err == nil {
+		err = call.recordWebhook(ctx, hook, register.Webhook{IsChanged: true})
+	}
+	if err == nil && !wasSuspended {
+		err = kv.Webhook.Put(ctx, call.Store, hook.district, hook.id, hook)
+	}
+	if err != nil {
 		return view.Webhook{}, tenant.Wrap(err)
 	}
 	_ = call.retry(ctx, hook) // a failure must not lose the secret; what has not been posted stays listed

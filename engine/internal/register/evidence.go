@@ -99,8 +99,10 @@ func (s *State) addEvidence(r *Record) (reason i18n.Text) {
 	case ListErasureKind:
 		s.evidence = &evidence{erased: r.Key, earlier: s.evidence}
 	case WebhookKind:
-		err = json.Unmarshal([]byte(r.Body), new(Webhook))
-		s.webhooks = append(slices.Clip(s.webhooks), Record{Key: r.Key, By: r.By, At: r.At})
+		var body Webhook
+		if err = json.Unmarshal([]byte(r.Body), &body); !body.IsRemoved { // a removal that then fails must not end a suspension
+			s.webhooks = append(slices.Clip(s.webhooks), Record{Key: r.Key, By: r.By, At: r.At})
+		}
 	default:
 		err = json.Unmarshal([]byte(r.Body), new(Credential))
 	}
@@ -110,7 +112,7 @@ func (s *State) addEvidence(r *Record) (reason i18n.Text) {
 	return reason
 }
 
-// WebhookAuthor returns the author and the instant of the last record about a webhook, or zeros if there is none.
+// WebhookAuthor returns the author and the instant of a webhook's addition or last change, or zeros if there is none.
 func (s *State) WebhookAuthor(id string) (by string, at time.Time) {
 	for _, r := range slices.Backward(s.webhooks) {
 		if r.Key == id {
