@@ -31,9 +31,13 @@ const (
 // as a whole, it returns the alerts that need no store together with the error.
 func Alerts(ctx context.Context, e *engine.Engine) (all []view.Alert, err error) {
 	host := core.HostOf(e)
+	var lags []node.Stall
 	now, err := host.Now(ctx)
 	if err == nil {
+		var lagErr error
 		all, err = storedAlerts(ctx, host, now)
+		lags, lagErr = host.Node.Lags(ctx)
+		err = cmp.Or(err, tenant.Wrap(lagErr))
 		for district, due := range host.Node.Status().Timers {
 			if o := host.Node.Districts.LastOutline(district); o != nil && o.HasLeft { // its timers fire elsewhere
 				continue
@@ -46,7 +50,7 @@ func Alerts(ctx context.Context, e *engine.Engine) (all []view.Alert, err error)
 			})
 		}
 	}
-	for _, s := range host.Node.Stalls() {
+	for _, s := range append(host.Node.Stalls(), lags...) {
 		a := stallAlerts[s.Work]
 		a.District, a.Left, a.Err = s.District, a.Left-s.Last.Sub(s.Since), s.Err
 		if s.Work == node.Committing && errors.Is(s.Err, store.ErrLocked) {
@@ -81,6 +85,13 @@ var stallAlerts = map[node.Work]view.Alert{
 	node.Background: {
 		What: "background", Left: 15 * time.Minute, Remedy: readTheLog,
 		Cause: i18n.T("Việc chạy nền liên tục gặp lỗi.", "Background work keeps failing."),
+	},
+	node.Lagging: {
+		What: "lag", Left: 30 * time.Minute,
+		Cause: i18n.T("Việc chạy nền bị treo hoặc không theo kịp, nên hồ sơ con, danh sách hoặc thông báo có thể bị chậm.",
+			"Background work hangs or cannot keep up, so child cases, lists or notices may be late."),
+		Remedy: i18n.T("Sau khi khôi phục hoặc nhập nhiều dữ liệu, hãy chờ. Nếu không, người vận hành máy chủ xem nhật ký máy chủ rồi khởi động lại máy chủ.",
+			"After a restore or a large import, wait. Otherwise the server's operator reads the server log and restarts the server."),
 	},
 }
 

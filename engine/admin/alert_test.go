@@ -10,9 +10,13 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/node"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -114,11 +118,53 @@ func TestACommitThatNeverReturnsIsReported(t *testing.T) {
 		go city.OpenNow()
 		time.Sleep(20 * time.Second)
 		early := isDue()
-		time.Sleep(10 * time.Second)
+		time.Sleep(6 * time.Second) // at 30 s the commit would time out
 		late := isDue()
 		close(s.gate)
 		if synctest.Wait(); early || !late || isDue() {
-			t.Errorf("due after 20 s: %t; after 30 s: %t; once the commit has returned: %t", early, late, isDue())
+			t.Errorf("due after 20 s: %t; after 26 s: %t; once the commit has returned: %t", early, late, isDue())
 		}
+	})
+}
+
+func TestBackgroundWorkThatHangsIsReported(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, gate := memory.New(memory.Config{}), make(chan struct{})
+		city := OpenCity(t, engine.Config{Store: s, Procedures: ProcedureFile, Calendars: procedures.Calendar, Skew: -1, Poll: time.Minute})
+		city.Load(Police)
+		city.Load(Ward)
+		core.HostOf(city.Engine).Node.AddJob(node.Job{Name: "stuck", Do: func(context.Context) (bool, error) {
+			<-gate
+			return false, nil
+		}})
+		// Another node holds the ward, and does nothing.
+		Must(t, ErrOf(s.Lease(t.Context(), "ward", uuid.New(), 40*time.Minute)))
+		city.OpenNow()
+		defer StartRun(t, city.Engine)()
+		wantAfter := func(minutes int, wanted ...string) {
+			t.Helper()
+			var due []string
+			for range minutes {
+				time.Sleep(time.Minute)
+				all, err := admin.Alerts(t.Context(), city.Engine)
+				Must(t, err)
+				due = nil
+				for _, a := range all {
+					if a.What == "lag" && a.IsDue() {
+						due = append(due, a.District)
+					}
+				}
+			}
+			if slices.Sort(due); !slices.Equal(due, wanted) {
+				t.Errorf("%q lag, want %q", due, wanted)
+			}
+		}
+		wantAfter(29)
+		wantAfter(5, "", "ward")
+		close(gate)
+		wantAfter(2, "ward")
+		wantAfter(10)
+		city.OpenNow()
+		wantAfter(35)
 	})
 }

@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -21,7 +22,7 @@ type Job struct {
 	//
 	// Run counts and logs the error, and RunOnce returns it. A job should not return an error of
 	// [Node.Now], which the work on cases reports already. A quarter of an hour of errors raises an alert, and any
-	// call that returns nil ends it.
+	// call that returns nil ends it. A call that takes half an hour raises one too.
 	Do func(ctx context.Context) (again bool, err error)
 
 	// BeforeCases makes RunOnce call the job before it works on cases and calls handlers. By default the
@@ -58,11 +59,15 @@ func (n *Node) repeat(ctx context.Context, job Job, poll time.Duration) {
 	var calls sync.WaitGroup
 	defer calls.Wait()
 	var failures failureLog
+	unfinished := fmt.Errorf("the job %q has not returned", job.Name)
 	slots := make(chan struct{}, max(job.MaxCalls, 1))
 	for ctx.Err() == nil {
 		slots <- struct{}{}
 		calls.Go(func() {
 			defer func() { <-slots }()
+			call := &awaited{began: time.Now(), err: unfinished}
+			n.stalls.awaited.Store(call, call)
+			defer n.stalls.awaited.Delete(call)
 			var err error
 			for again := true; again && err == nil && ctx.Err() == nil; {
 				again, err = job.Do(ctx)

@@ -27,6 +27,8 @@ const (
 	Reading
 	// Background is a pass over a district, a subscription's reading of a log, or a call of a [Job].
 	Background
+	// Lagging is background work that has not ended, whether or not anything fails. See [Node.Lags].
+	Lagging
 )
 
 // Stall is work that has failed on every attempt since some time.
@@ -54,6 +56,7 @@ type stallKey struct {
 type stalls struct {
 	now       func() time.Time
 	directory *Directory
+	awaited   sync.Map // the *awaited work of a district's readers by its name, and each call of a job by itself
 
 	mu       sync.Mutex
 	current  map[stallKey]Stall
@@ -142,6 +145,44 @@ func (n *Node) Stalls() []Stall {
 		}
 	}
 	return slices.Collect(maps.Values(all))
+}
+
+// awaited is background work that should end.
+type awaited struct {
+	district string
+	position int64 // of the log, which the district's readers must pass
+	began    time.Time
+	err      error // says what it is
+}
+
+var errReadersBehind = errors.New("messages between cases, or summaries, are behind the log")
+
+// Lags returns the calls of jobs that have not returned, and the districts whose messages or summaries have not reached
+// the end that the log had at an earlier call. It reads the stored cursors, so it does not matter which node has the
+// work, or why that is late. A cursor with nothing to do may be left unsaved for renewalInterval.
+//
+// Only a node that runs on a real clock has lags. Districts that do not answer stay as they were.
+func (n *Node) Lags(ctx context.Context) (all []Stall, err error) {
+	if !n.IsRunning() || n.Virtual {
+		return nil, nil
+	}
+	logs, err := n.Progress(ctx)
+	for _, l := range logs {
+		reached := min(l.Delivered, l.Summarised)
+		if o := n.Districts.LastOutline(l.District); reached >= l.End || o != nil && o.HasLeft {
+			n.stalls.awaited.Delete(l.District)
+		} else if old, ok := n.stalls.awaited.Load(l.District); !ok || reached >= old.(*awaited).position {
+			n.stalls.awaited.Store(l.District, &awaited{l.District, l.End, time.Now(), errReadersBehind})
+		}
+	}
+	now := n.LocalNow()
+	for _, value := range n.stalls.awaited.Range {
+		if a := value.(*awaited); time.Since(a.began) > patience {
+			all = append(all, Stall{Work: Lagging, District: a.district, Since: now.Add(-time.Since(a.began)), Last: now, Err: a.err})
+		}
+	}
+	_, err = Missing(err)
+	return all, err
 }
 
 // commandTimeout is how long a command may wait for a database server, including the wait behind other commands for the
