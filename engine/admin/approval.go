@@ -95,24 +95,25 @@ func (c *call) approval(ctx context.Context) (doc view.Approval, waiting []*regi
 	if err != nil {
 		return doc, nil, err
 	}
-	var logs []string
-	for _, district := range districts {
-		lineage, err := c.Logs(ctx, district)
-		if err != nil {
-			return doc, nil, err
-		}
-		logs = append(logs, lineage...)
+	outlines, err := c.outlinesOf(ctx, districts)
+	var continued []string
+	for _, o := range outlines {
+		continued = append(continued, o.Continues...)
+	}
+	predecessors, predecessorsErr := c.outlinesOf(ctx, continued)
+	if err := cmp.Or(err, predecessorsErr); err != nil {
+		return doc, nil, err
 	}
 	base := sha256.New()
-	for _, log := range logs {
-		state, err := c.Register(ctx, log)
+	for _, o := range append(outlines, predecessors...) {
+		if o.UnapprovedSince.IsZero() { // the registers of a whole country would take long to read
+			continue
+		}
+		state, err := c.Register(ctx, o.District)
 		if err != nil {
 			return doc, nil, err
 		}
-		if !state.AwaitsApproval() {
-			continue
-		}
-		messages, err := c.Hooks().Resends(ctx, log)
+		messages, err := c.Hooks().Resends(ctx, o.District)
 		if err != nil {
 			return doc, nil, err
 		}
@@ -122,6 +123,18 @@ func (c *call) approval(ctx context.Context) (doc view.Approval, waiting []*regi
 	}
 	doc.Base = hex.EncodeToString(base.Sum(nil)[:16])
 	return doc, waiting, nil
+}
+
+// outlinesOf returns the outlines of the named districts.
+func (c *call) outlinesOf(ctx context.Context, districts []string) ([]*register.Outline, error) {
+	if len(districts) == 0 {
+		return nil, nil
+	}
+	logs, err := c.Node.Logs(ctx, districts...)
+	if err != nil {
+		return nil, tenant.Wrap(err)
+	}
+	return c.Outlines(ctx, logs)
 }
 
 // recordApproval approves a district, unless it has begun another epoch since its register was seen.
