@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // dateSchema and momentSchema supply the schemas of calendar.Date and externallist.Moment, so
@@ -151,6 +152,7 @@ func (s *server) serveOpenAPI() error {
 	for _, name := range []string{"V2ErrorModel", "V2ErrorDetail"} { // huma's own; transform replaces them with Problem
 		delete(schemas.Map(), name)
 	}
+	schemas.Schema(reflect.TypeFor[view.NewEpoch](), true, "") // webhooks get it, but no operation returns it
 	if err := describeSchemas(schemas); err != nil {
 		return err
 	}

@@ -63,7 +63,7 @@ var operationDescriptions = map[string]string{
 	"notices-set":  "It replaces the caller's whole choice. With no topics they get no notices.",
 	"webhook-add": "From now on each entry of the ward's cases is posted as `{type, timestamp, data}`, where `data` is an event as in the feed. " +
 		"It is signed as Standard Webhooks describes, and comes at least once, in order within its case. Confidential cases are left out. " +
-		"After a restore, a post of the type `district.epoch` names the last position that has survived.",
+		"After a restore, a post of the type `district.epoch` names the last position that has survived; its `data` has the schema `NewEpoch`.",
 	"webhook-list": "While a receiver fails, the cases that have events for it are parked, and are posted when it answers again. " +
 		"An event that it answers with 400, 409, 413 or 422 is rejected, and is posted again only on request.",
 	"webhook-change": "The webhook keeps its position, and what it has not accepted is posted at once. The caller becomes its author, which ends a suspension.",

@@ -26,7 +26,7 @@ type Epoch struct {
 	Zone calendar.Zone `json:"-"`
 }
 
-// NewEpoch tells a subscriber or a webhook that a district's history has gone back.
+// NewEpoch is the event that tells a subscriber or a webhook that a district's history has gone back.
 type NewEpoch struct {
 	ID       string `json:"id"`       // identifies the event; it is the same at every delivery
 	District string `json:"district"` // the id of the district whose log has gone back
