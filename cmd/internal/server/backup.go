@@ -64,8 +64,8 @@ func CheckNoBackups(ctx context.Context, folder, db string) error {
 		return nil
 	}
 	command := `motcua restore "` + newest + `" --db "` + cli.Redact(db) + `"` // %q would double the backslashes of Windows
-	return cli.BadInput("cơ sở dữ liệu không còn hoặc trống, mà %q vẫn có bản sao lưu. Kiểm tra --db, hoặc khôi phục bản mới nhất:\n  %s\nNếu đúng là muốn thiết lập lại từ đầu, chuyển thư mục ấy đi nơi khác trước.",
-		"the database is missing or empty, but %q has backups. Check --db, or restore the newest one:\n  %s\nIf you do want a new set-up, move that folder away first.",
+	return cli.BadInput("cơ sở dữ liệu không còn hoặc trống, mà %q vẫn có bản sao lưu. Kiểm tra --db, hoặc khôi phục bản mới nhất:\n  %s\nNếu đúng là muốn thiết lập lại từ đầu, hãy đặt cơ sở dữ liệu ở thư mục khác, hoặc chuyển các bản sao lưu ấy đi trước.",
+		"the database is missing or empty, but %q has backups. Check --db, or restore the newest one:\n  %s\nIf you do want a new set-up, put the database in another folder, or move those backups away first.",
 		folder, command)
 }
 
