@@ -10,7 +10,6 @@ import (
 	"runtime"
 	"runtime/debug"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -72,7 +71,7 @@ func (e *Engine) On(ctx context.Context, name string, h func(context.Context, vi
 	if err := checkSubscription(name, h == nil); err != nil {
 		return err
 	}
-	if err := e.node.BeginSubscription(ctx, name); err != nil {
+	if err := e.node.BeginSubscription(ctx, name, ""); err != nil {
 		return tenant.Wrap(err)
 	}
 	return e.subscribe(&node.Subscription{Name: name, WantsEpochs: true, Handle: func(ctx context.Context, d node.Delivery) error {
@@ -277,14 +276,14 @@ func (e *Engine) undelivered(ctx context.Context) (parked, rejected []view.Parke
 
 // rejectedSince returns since when a subscription or a webhook has a dead letter about a case, or nil.
 func (c *call) rejectedSince(ctx context.Context, k store.Key) (since *time.Time, err error) {
-	items, err := kv.DeadLetter.Items(ctx, c.store, k.District)
-	if err != nil {
-		return nil, tenant.Wrap(err)
-	}
-	id := k.Case.String()
-	letters, err := node.DecodeDeadLetters(slices.DeleteFunc(items, func(item store.Item) bool { return !strings.HasSuffix(item.Name, id) }))
-	for _, l := range letters {
-		if age := c.now.Sub(l.Since); !node.IsBuiltIn(l.Subscription) && 0 <= age && age < node.DeadLetterAge && (since == nil || l.Since.Before(*since)) {
+	subscriptions, err := kv.Rejecter.Items(ctx, c.store, k.District)
+	for _, s := range subscriptions {
+		wanted := node.DeadLetter{Subscription: s.Name, Case: k.Case}
+		l, found, err := kv.Get[node.DeadLetter](ctx, c.store, kv.DeadLetter, k.District, wanted.Name())
+		if err != nil {
+			return nil, tenant.Wrap(err)
+		}
+		if age := c.now.Sub(l.Since); found && 0 <= age && age < node.DeadLetterAge && (since == nil || l.Since.Before(*since)) {
 			since = &l.Since
 		}
 	}

@@ -33,7 +33,8 @@ const (
 // harmless. If the case has left the state meanwhile, the result is dropped.
 //
 // A failure, or a move that the procedure refuses, parks the case as in [Engine.On], under the name
-// "task:" and the task. The error's text is stored and logged, so it must quote no personal value.
+// "task:" and the task. A dead letter is deleted when a later run succeeds. The error's text is
+// stored and logged, so it must quote no personal value.
 // The limit is the state's own: when its move "after: expiry" is taken, the attempts end. The time
 // in the state is charged to no officer. A task that no published version of a procedure has is an
 // ErrNotFound. All else, and the other errors, are as for On.

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
@@ -217,5 +218,24 @@ func TestAWorkerNeedsItsTask(t *testing.T) {
 	err := taskCity(t).Work(t.Context(), "regsitry", func(context.Context, view.CaseDetail) (engine.Command, error) { return found, nil })
 	if !errors.Is(err, engine.ErrNotFound) || !strings.Contains(err.Error(), "registry") {
 		t.Errorf("a mistyped task: %v", err)
+	}
+}
+
+func TestALaterSuccessEndsAWorkersDeadLetter(t *testing.T) {
+	c, ctx := taskCity(t), t.Context()
+	var answer error = &errs.RejectedError{Err: errors.New("no such person")}
+	Must(t, c.Work(ctx, "registry", func(context.Context, view.CaseDetail) (engine.Command, error) { return found, answer }))
+	id, other := c.Open("").Case, c.Open("").Case
+	c.MustDo(id, "verify", "an", Monday)
+	if Must(t, c.RunOnce(ctx)); c.CaseOf("ward", id).EventRejected == nil || c.CaseOf("ward", other).EventRejected != nil {
+		t.Fatal("the rejection is not shown on its case alone")
+	}
+	answer = nil
+	c.MustDo(id, engine.TakeBack, "an", Monday)
+	c.MustDo(id, "verify", "an", Monday)
+	Must(t, c.RunOnce(ctx))
+	h, err := c.Health(ctx)
+	if v := c.CaseOf("ward", id); err != nil || v.State != "sign" || v.EventRejected != nil || len(h.DeadLetters) > 0 {
+		t.Errorf("in %s, rejected at %v, with the dead letters %+v, %v", v.State, v.EventRejected, h.DeadLetters, err)
 	}
 }

@@ -318,3 +318,25 @@ func TestAMigrationToAnotherLimitGivesANewDate(t *testing.T) {
 	Must(t, ErrOf(c.Migrate(ctx, engine.Migration{Procedure: "permit", From: 1, To: 2, Reason: "a new law", Apply: true})))
 	wantWords(t, c.expect(10*time.Minute, "applicant:new_date")[0], "05/03")
 }
+
+func TestAnOfficersNotificationsMustFailForADayToRaiseAnAlert(t *testing.T) {
+	ctx, c := t.Context(), newNotifyingCity(t, ProcedureTexts["permit"], &failsFor{officer: "an"})
+	isDueAfter := func(d time.Duration, topics ...view.Topic) bool {
+		Must(t, ErrOf(notification.For(c.Client).SetSettings(ctx, view.NotificationSettings{Officer: "an", Topics: topics, Phone: "0912345678"})))
+		id := c.OpenWithContact("")
+		c.Act(id, "pass", "an")
+		c.Act(id, "back", "chi")
+		now, err := c.Engine.Now(ctx)
+		for passed := time.Duration(0); passed <= d; passed += time.Hour {
+			Must(t, errors.Join(err, c.Advance(ctx, now.Add(passed))))
+		}
+		all, err := admin.Alerts(ctx, c.Engine)
+		Must(t, err)
+		return slices.ContainsFunc(all, func(a view.Alert) bool { return a.What == "notices" && a.District == "ward" && a.IsDue() })
+	}
+	first, unwanted := isDueAfter(time.Hour, view.OfficerTopics...), isDueAfter(47*time.Hour)
+	again, lasting := isDueAfter(time.Hour, view.OfficerTopics...), isDueAfter(25*time.Hour, view.OfficerTopics...)
+	if first || unwanted || again || !lasting {
+		t.Errorf("due after an hour: %t; when nothing is owed: %t; after another hour two days later: %t; a day after that: %t", first, unwanted, again, lasting)
+	}
+}

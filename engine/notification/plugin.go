@@ -30,10 +30,12 @@ func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 	if !p.config.hasSender() {
 		return nil
 	}
-	for _, name := range []string{applicantSubscription, officerSubscription} {
-		if err := nf.Node.BeginSubscription(ctx, name); err != nil {
-			return tenant.Wrap(err)
-		}
+	err := nf.Node.BeginSubscription(ctx, applicantSubscription, "")
+	if err == nil { // in release 0.1.0 that subscription served the officers too
+		err = nf.Node.BeginSubscription(ctx, officerSubscription, applicantSubscription)
+	}
+	if err != nil {
+		return tenant.Wrap(err)
 	}
 	nf.roundSlots = make(chan struct{}, maxRounds)
 	nf.Node.AddJob(node.Job{Name: "notifications", Do: nf.holdRounds, MaxCalls: maxRounds})

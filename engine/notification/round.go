@@ -1,7 +1,6 @@
 package notification
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -146,7 +145,11 @@ func (r *round) attempt(ctx context.Context, n view.Notification, now time.Time)
 	if key := [2]string{r.districtID, n.To.Officer}; err == nil || errors.Is(err, node.ErrRejected) {
 		r.failedAt.Delete(key)
 	} else if node.WasTried(err) {
-		r.failedAt.Store(key, failures{cmp.Or(r.failuresOf(n.To.Officer).first, now), now})
+		f := r.failuresOf(n.To.Officer)
+		if now.Sub(f.last) >= noticeGrace { // what failed then has not been owed since
+			f.first = now
+		}
+		r.failedAt.Store(key, failures{f.first, now})
 	}
 	if postponed, ok := errors.AsType[*node.PostponedError](err); ok {
 		r.comeBack(postponed.Until)

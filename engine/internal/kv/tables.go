@@ -56,6 +56,9 @@ var (
 	// DeadLetter holds what a destination has rejected for good: under "SUBSCRIPTION CASE" the earliest such entry of a
 	// case, and under an officer's id the address at which that officer's notifications were rejected.
 	DeadLetter = declare("dead-letter", ToBackup, OfficerByID)
+	// Rejecter has an item under the name of each subscription that has had a dead letter in the district, so that
+	// those of one case can be read by name.
+	Rejecter = declare("rejecter", ToBackup, Nobody)
 	// Webhook holds each webhook with its secret, under the id of the webhook.
 	Webhook = declare("webhook", ToBackup, Nobody)
 )

@@ -123,7 +123,16 @@ func (p *session) bury(ctx context.Context, rec store.Record, failure error) err
 	if err != nil || found && old.Seq <= letter.Seq {
 		return err
 	}
-	return kv.DeadLetter.Put(ctx, p.store, p.district, letter.Name(), letter)
+	return kv.Write(ctx, p.store, p.district, kv.DeadLetter.JSON(letter.Name(), letter), kv.Rejecter.JSON(p.sub.Name, true))
+}
+
+// dropDeadLetter deletes the dead letter of a case, if it has one.
+func (p *session) dropDeadLetter(ctx context.Context, id uuid.UUID) error {
+	letter := DeadLetter{Subscription: p.sub.Name, Case: id}
+	if found, err := kv.DeadLetter.Has(ctx, p.store, p.district, letter.Name()); !found {
+		return err
+	}
+	return kv.DeadLetter.Delete(ctx, p.store, p.district, letter.Name())
 }
 
 // Requeue returns an item that parks a case without a failure, so that a subscription handles its entries again from

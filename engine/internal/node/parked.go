@@ -109,7 +109,7 @@ func (n *Node) RequestRetry(ctx context.Context, district, subscription string) 
 // ForgetSubscription erases the parked cases and dead letters of a subscription that has ended in a district.
 func (n *Node) ForgetSubscription(ctx context.Context, district, subscription string) error {
 	var deletions []store.Item
-	for _, table := range []kv.Table{kv.Parked, kv.DeadLetter} {
+	for _, table := range []kv.Table{kv.Parked, kv.DeadLetter, kv.Rejecter} {
 		items, err := table.Items(ctx, n.Store, district)
 		if err != nil {
 			return err
@@ -280,6 +280,8 @@ func (p *session) attempt(ctx context.Context, d Delivery, row Parked) (ok bool,
 		err = p.bury(ctx, d.Record, err)
 	case err != nil:
 		return false, p.park(ctx, row, err)
+	case p.sub.ReadsPresent:
+		err = p.dropDeadLetter(ctx, d.Case)
 	}
 	return err == nil, err
 }

@@ -38,7 +38,8 @@ type Subscription struct {
 	// WantsEpochs says that Handle also gets each epoch that may have lost work, before any entry written in it.
 	WantsEpochs bool
 	// ReadsPresent says that Handle acts on the case as it is now, whatever the entry. Such a
-	// subscription reads the past of a district that joins, and retries a parked case at each new entry.
+	// subscription reads the past of a district that joins, and retries a parked case at each new entry. A success
+	// deletes the case's dead letter.
 	ReadsPresent bool
 	// IgnoresTimers says that it does not matter when Handle sees the entry of a timer. A virtual clock
 	// then need not stop at each timer for this subscription.
@@ -122,13 +123,17 @@ func (n *Node) ChangeSubscriptions(change func(map[string]*Subscription)) {
 	signal(n.wakeup)
 }
 
-// BeginSubscription makes a new subscription of all districts skip what their logs hold so far. It does
-// nothing if the store knows the name. A district without a cursor is read from its beginning.
-func (n *Node) BeginSubscription(ctx context.Context, name string) error {
+// BeginSubscription makes a new subscription of all districts skip what their logs hold so far or, unless predecessor
+// is "", what that subscription has handled. It does nothing if the store knows the name. A district without a cursor
+// is read from its beginning.
+func (n *Node) BeginSubscription(ctx context.Context, name, predecessor string) error {
 	if isKnown, err := kv.Subscribed.Has(ctx, n.Store, kv.WholeStore, name); isKnown || err != nil {
 		return err
 	}
 	ends, err := n.Logs(ctx)
+	for i := 0; err == nil && predecessor != "" && i < len(ends); i++ {
+		ends[i].Log, err = n.Handled(ctx, predecessor, ends[i].Name)
+	}
 	if err != nil {
 		return err
 	}
