@@ -356,17 +356,40 @@ func (c *Client) Describe(ctx context.Context, r Result) (doc view.Answer, err e
 		return doc, err
 	}
 	if c.who.isApplicant() {
-		return view.Answer{Case: describe.WithoutOfficers(d.Summary()), Command: r.Command, Replayed: r.Replayed, Entry: d.ApplicantEntry(&r.Entry)}, nil
+		doc = view.Answer{Case: d.Summary(), Command: r.Command, Replayed: r.Replayed, Entry: d.ApplicantEntry(&r.Entry)}
+		q.addNewsSince(ctx, d, &doc)
+		doc.Case = describe.WithoutOfficers(doc.Case)
+		return doc, nil
 	}
 	doc = view.Answer{Case: d.Summary(), Command: r.Command, Replayed: r.Replayed, Entry: d.Entry(&r.Entry), Notice: d.Notice(&r.Entry)}
 	if r.opening != nil {
 		doc.Notice = q.duplicateNotice(ctx, d, r.opening, doc.Notice)
 	}
 	doc.Notice = d.WithCalendarNotice(doc.Notice)
+	q.addNewsSince(ctx, d, &doc)
 	if doc.Overdue {
 		doc.Inherited, _ = q.inherited(ctx, d) // optional, like the names
 	}
 	return doc, nil
+}
+
+// addNewsSince keeps a replayed answer from misleading its reader: it says what is in doubt now, and that the case
+// has been voided since. The answer stays as it is if the case cannot be read.
+func (c *call) addNewsSince(ctx context.Context, then *describe.Case, doc *view.Answer) {
+	if !doc.Replayed {
+		return
+	}
+	k := node.CaseKey(then.File.District, then.File.ID)
+	current, err := c.loadCase(ctx, k)
+	if err != nil {
+		return
+	}
+	d := *then
+	d.File, d.Machine, d.Now = current.Case, current.Machine, current.At
+	if doc.Doubt = d.Doubt(); current.Voided && !then.File.Voided {
+		isFollowed, _ := c.isFollowed(ctx, k)
+		doc.Notice = d.WithVoidedNotice(doc.Notice, isFollowed)
+	}
 }
 
 // caseAfter folds the case of a replayed result, up to the last entry that its command caused.

@@ -55,6 +55,9 @@ func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.O
 	}
 	if doc.Zone, doc.Version = d.Calendar().Zone(), d.Machine.Version; ref != "" {
 		doc.Case, doc.Base, doc.IsEnded = d.File.ID, d.Base(), d.File.Ended()
+		if !c.who.isOutsider() {
+			doc.Doubt = d.Doubt()
+		}
 	} else if o.Received != "" && doc.Options[0].Possible {
 		if err := q.addReceiptPreview(ctx, r, &doc.Options[0]); err != nil {
 			return doc, err

@@ -119,7 +119,7 @@ func TestACaseThatCannotTakeTheVersionOfItsReceipt(t *testing.T) {
 	expect(c, "not_migrated", stated, because(engine.Decline, "binh", march(9, 10)))
 	declined, err := c.Do(t.Context(), stated, because(engine.Decline, "chi", march(9, 10)))
 	Must(t, err)
-	if answer, err := c.Describe(t.Context(), declined); err != nil || answer.Version != 1 || answer.Notice == nil {
+	if answer, err := c.Describe(t.Context(), declined); err != nil || answer.Version != 1 || !strings.Contains(answer.Doubt, "void it") {
 		t.Errorf("declined: %+v, %v", answer, err)
 	}
 	mustVoid(c, stated, march(9, 11))
@@ -187,7 +187,18 @@ func TestAReplacementTakesTheKeyOfAVoidedCase(t *testing.T) {
 	if _, err := c.OpenCase(t.Context(), opening("HS-77", "", 4)); !errors.Is(err, engine.ErrConflict) {
 		t.Errorf("without naming the voided case: %v", err)
 	}
+	wantNotice := func(want string) {
+		t.Helper()
+		again, err := c.OpenCase(t.Context(), opening("HS-77", "", 3))
+		Must(t, err)
+		answer, err := c.Describe(t.Context(), again)
+		if Must(t, err); answer.Seq != 1 || answer.Notice == nil || !strings.Contains(*answer.Notice, want) {
+			t.Errorf("the first answer does not say %q: %+v", want, answer)
+		}
+	}
+	wantNotice("voided; to enter it again, name «HS-77»")
 	second := mustOpen(c, opening("HS-77", "HS-77", 4))
+	wantNotice("voided, and another case follows it")
 	wantReplay(opening("HS-77", "", 3), first)
 	wantReplay(opening("HS-77", "HS-77", 4), second)
 	for _, follows := range []string{"HS-77", first} {
@@ -227,8 +238,72 @@ func TestOnlyAHeadDeclinesAReceiptWhoseVersionStays(t *testing.T) {
 	expect(c, "not_migrated", abolished, because(engine.Decline, "binh", march(9, 10)))
 	declined, err := c.Do(t.Context(), abolished, because(engine.Decline, "chi", march(9, 10)))
 	Must(t, err)
-	if answer, err := c.Describe(t.Context(), declined); err != nil || answer.Notice == nil {
+	if answer, err := c.Describe(t.Context(), declined); err != nil || answer.Doubt == "" {
 		t.Errorf("declined: %+v, %v", answer, err)
 	}
+	c.CheckAudit()
+}
+
+// wantDoubt checks that a case, its options and its row in a list have the same doubt, which contains a text.
+// For "" there must be none.
+func wantDoubt(c *City, id, want string) {
+	c.T.Helper()
+	got := c.CaseOf("ward", id).Doubt
+	options, err := c.Options(c.T.Context(), id, engine.Opening{})
+	Must(c.T, err)
+	list, err := c.Cases(c.T.Context(), engine.Query{})
+	Must(c.T, err)
+	isListed := slices.ContainsFunc(list.Cases, func(row view.ListedCase) bool { return row.ID == id && row.Doubt == got })
+	if !strings.Contains(got, want) || want == "" && got != "" || options.Doubt != got || !isListed {
+		c.T.Errorf("the doubt is %q, with its options %q, listed: %v; want %q", got, options.Doubt, isListed, want)
+	}
+}
+
+// wantPreview checks that the preview of a command contains each of the texts.
+func wantPreview(c *City, id string, o engine.Opening, texts ...string) {
+	c.T.Helper()
+	doc, err := c.Options(c.T.Context(), id, o)
+	if Must(c.T, err); doc.Options[0].Preview == nil {
+		c.T.Fatalf("no preview: %+v", doc.Options[0])
+	}
+	for _, want := range texts {
+		if got := doc.Options[0].Preview.String(); !strings.Contains(got, want) {
+			c.T.Errorf("the preview lacks %q:\n%s", want, got)
+		}
+	}
+}
+
+func TestACaseSaysThatItsVersionIsInDoubt(t *testing.T) {
+	c := licenceCity(t)
+	neighbour := mustOpen(c, openLicence(3, march(6, 9)))
+	adoptLicence(c, 2, march(9, 0), halfTheTime...)
+	Must(t, c.Advance(t.Context(), march(9, 8)))
+	friday := func() engine.Opening { return receivedOn("2026-03-06T09:00", march(9, 8)) }
+	by := func(event string) engine.Opening {
+		return engine.Opening{Command: engine.Command{Event: event, Actor: "chi"}}
+	}
+	wantPreview(c, "", friday(), "Follows version 1", "until then the time limits count")
+	confirmed, declined, ended := mustOpen(c, friday()), mustOpen(c, friday()), mustOpen(c, friday())
+	wantDoubt(c, neighbour, "")
+	wantDoubt(c, confirmed, "version 1 of the procedure only because of an earlier receipt, which")
+
+	wantPreview(c, confirmed, by(engine.Confirm), "only if this time is confirmed")
+	c.MustDo(confirmed, engine.Confirm, "chi", march(9, 9))
+	wantDoubt(c, confirmed, "")
+
+	wantPreview(c, declined, by(engine.Decline), "Migrates to version 2", "→ 11/03/2026")
+	expect(c, "", declined, because(engine.Decline, "chi", march(9, 9)))
+	wantDoubt(c, declined, "")
+
+	c.MustDo(ended, "withdraw", "binh", march(9, 9))
+	wantPreview(c, ended, by(engine.Decline), "Stays on version 1")
+	expect(c, "", ended, because(engine.Decline, "chi", march(9, 9)))
+	wantDoubt(c, ended, "ended under version 1")
+
+	// The replacement of a voided case may state a receipt too.
+	mustVoid(c, declined, march(9, 10))
+	again := receivedOn("2026-03-06T09:00", march(9, 11))
+	again.Follows = declined
+	wantDoubt(c, mustOpen(c, again), "has yet to confirm")
 	c.CheckAudit()
 }

@@ -2,6 +2,7 @@ package engine_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -228,6 +229,36 @@ func TestAReturnCancelsLaterMovesSlipsAndChildren(t *testing.T) {
 	f.want("collect", "child_ended moved")
 	if found := f.CaseOf("ward", f.id).Findings; len(found) == 0 || found[0].Indicator != "overdue-step" || found[0].Parties[0].Unit != "office" {
 		t.Errorf("the late signature is forgotten: %+v", found)
+	}
+	f.CheckAudit()
+}
+
+func TestAParentGoesOnInDoubtAndItsRequestStays(t *testing.T) {
+	f := newFamily(t)
+	f.inChild(0, "agree", march(2, 10))
+	f.inChild(1, "agree", march(2, 10))
+	f.inChild(0, engine.Reopen, march(2, 10))
+	f.inChild(0, "object", march(2, 10))
+	const doubt = "an answer that has since been withdrawn"
+	wantDoubt(f.City, f.id, doubt)
+	signed, err := f.Describe(t.Context(), f.MustDo(f.id, "sign", "chi", march(2, 11)))
+	if Must(t, err); !strings.Contains(signed.Doubt, doubt) {
+		t.Errorf("the signer is told %q", signed.Doubt)
+	}
+	Must(t, f.RunOnce(t.Context()))
+	f.do("not_yours", confirm("an", march(2, 11))) // who heads the desk, where the case is now
+	f.inChild(2, "agree", march(2, 11))
+	f.do("", engine.Command{Event: "give", Actor: "binh", At: march(2, 11)})
+	isPraised := func() bool {
+		return slices.ContainsFunc(f.CaseOf("ward", f.id).Findings, func(x view.Finding) bool { return x.IsPraise() })
+	}
+	if wantDoubt(f.City, f.id, doubt); isPraised() {
+		t.Error("a case in doubt is praised")
+	}
+	wantPreview(f.City, f.id, engine.Opening{Command: confirm("chi", time.Time{})}, "moves on at once to «Refused»;")
+	f.do("", because(engine.Decline, "chi", march(2, 11)))
+	if wantDoubt(f.City, f.id, ""); !isPraised() {
+		t.Error("the decision stands, but is not praised")
 	}
 	f.CheckAudit()
 }

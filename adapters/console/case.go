@@ -32,6 +32,7 @@ type casePage struct {
 	Due, Left, Wait          string
 	Late                     bool
 	Inherited                string // where the case became late, if not with its holder
+	Doubt                    string
 	Result, Ended            string // the final state, and when it was reached
 	Ready, Margin            string // since when the result can be collected, and how early or late that was
 	Vacant, LacksReader      bool
@@ -107,7 +108,7 @@ func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, o
 	p := req.newCasePage(c)
 	p.layout, p.Notice, p.Form = req.newLayout(p.Name+" "+p.Number, ""), cmp.Or(notice, p.Notice), open
 	req.drawThread(&p, &c.Timeline, c.Calendar)
-	p.Pending, p.IsPartial = req.newPendingNote(c), !c.IsReadable
+	p.Pending, p.Doubt, p.IsPartial = req.newPendingNote(c), c.Doubt, !c.IsReadable
 	req.addSupervision(&p, c)
 	req.addMoves(&p, &c.Case, c.Next)
 	return req.render(status, "case.html", p)
@@ -288,7 +289,7 @@ func (req *request) relatives(c *view.CaseDetail) (list []relatedCase) {
 			state = req.say("chưa có người nhận được", "nobody there can take it")
 		}
 		if child.Outcome != nil {
-			state = req.say("đã trả lời", "answered")
+			state = req.say("đã trả lời: %s", "answered: %s", child.StateTitle)
 		}
 		add("Hồ sơ thành phần", "Child case", child.Number, state, child.IsVisible)
 	}

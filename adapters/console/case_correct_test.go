@@ -130,7 +130,12 @@ func TestReceptionShowsTheFormOfTheDayOfReceipt(t *testing.T) {
 	form.Del("reload")
 	form.Del("number.floors")
 	form.Set("later", "1")
-	p.expect(p.submit("binh", "/reception", form), http.StatusOK, "Chờ Nguyễn Văn An xác nhận")
+	const doubt = "Hồ sơ theo phiên bản 1 của thủ tục chỉ vì một thời điểm nhận sớm hơn"
+	page = p.submit("binh", "/reception", form)
+	p.expect(page, http.StatusOK, "Chờ Nguyễn Văn An xác nhận", doubt)
+	p.expect(p.get("an", "/"), http.StatusOK, doubt)
+	number := regexp.MustCompile(`/cases/([^/"?#]+)/`).FindStringSubmatch(page.text)[1]
+	p.expect(p.get("an", "/cases/"+number+"?do="+engine.Decline), http.StatusOK, "phiên bản áp dụng nếu không có thời điểm đã nêu")
 }
 
 func TestReceptionTakesADossierOfAnAbolishedProcedure(t *testing.T) {

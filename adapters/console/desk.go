@@ -63,6 +63,7 @@ type caseRow struct {
 	Class                  string // late, today, later
 	Left, Due              string
 	Inherited              string // where the case became late, if not with its holder
+	Doubt                  string
 	Remark                 string // what happened last, or what else the user should know
 	IsNew                  bool   // somebody else has acted since the user last saw the desk
 	Phone, Dial            string // as it was entered, and the digits to call
@@ -105,6 +106,9 @@ func (req *request) deskBanner() (*banner, error) {
 	notice := req.doneBanner(&c)
 	if notice == nil {
 		return nil, err
+	}
+	if c.Doubt != "" {
+		notice.Lines = []string{c.Doubt + "."}
 	}
 	seq, _ := strconv.ParseInt(q.Get("seq"), 10, 64) // doneBanner has checked it
 	undo := findOption(c.Next, engine.TakeBack)
@@ -401,7 +405,8 @@ func (b *deskBuilder) callRow(c *view.ListedCase) caseRow {
 // newCaseRow returns the basic row of a case.
 func (req *request) newCaseRow(c *view.ListedCase) caseRow {
 	r := caseRow{
-		URL: caseURL(c.Number), Number: externallist.Number(c.Number), Anchor: c.Number,
+		Doubt: c.Doubt,
+		URL:   caseURL(c.Number), Number: externallist.Number(c.Number), Anchor: c.Number,
 		Applicant: c.Applicant, Title: c.Heading(), Duty: deref(c.Duty), Inherited: view.Capitalise(deref(c.Inherited).Message),
 	}
 	if w := c.External; w != nil {

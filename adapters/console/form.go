@@ -40,8 +40,9 @@ type moveForm struct {
 	moveButton
 	version int // of the procedure
 	Fields  []formField
-	Warning string // a consequence to consider before confirming
-	Refusal string // why the move is impossible, whatever the input
+	Warning string        // a consequence to consider before confirming
+	Refusal string        // why the move is impossible, whatever the input
+	Preview *view.Preview // what declining a correction would do
 	// MayRepeat is set if an opening seems to repeat an open case, so the user must say that it does not.
 	MayRepeat bool
 }
@@ -124,6 +125,9 @@ func (req *request) warning(option *view.Option) string {
 // addFields fills f from an option and the values given so far.
 func (req *request) addFields(f *moveForm, option *view.Option, given url.Values) {
 	f.Title, f.Warning = option.Title, req.warning(option)
+	if option.Event == engine.Decline {
+		f.Preview = option.Preview
+	}
 	if option.Refusal != nil {
 		f.Refusal = sentence(option.Refusal.Reason)
 	}

@@ -18,6 +18,7 @@ func answerText(a view.Answer, lang i18n.Lang) string {
 	}
 	p.Line("%s: %s %s, %s %d", head, p.Say("hồ sơ", "case"), a.Number, p.Say("mục", "entry"), a.Entry.Seq)
 	p.Table("", 2, p.summaryRows(&a.Case)...)
+	p.writeDoubt("", a.Doubt)
 	if a.Notice != nil {
 		p.Line("%s.", *a.Notice)
 	}

@@ -75,5 +75,12 @@ func (p *Printer) summaryRows(c *view.Case) (rows [][]string) {
 	return rows
 }
 
+// writeDoubt writes a case's doubt, if it has one. number is "" unless several cases are shown.
+func (p *Printer) writeDoubt(number, doubt string) {
+	if doubt != "" {
+		p.Line("%s%s: %s.", p.Say("CHÚ Ý", "WARNING"), textIf(number != "", ", "+number), doubt)
+	}
+}
+
 // receiptCodeText returns the number and the code.
 func receiptCodeText(r view.ReceiptCode, _ i18n.Lang) string { return r.Number + " " + r.Code + "\n" }

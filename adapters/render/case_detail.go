@@ -45,6 +45,7 @@ func caseDetailText(v view.CaseDetail, lang i18n.Lang) string {
 		p.Say("Ngày tiếp nhận:", "Received:"), view.FormatTime(*v.Received, v.Zone) + " (" + p.Count(v.AgeDays, "ngày", "day", "days") + ")",
 	})
 	p.Table("", 2, slices.Concat(rows, p.clockRows(&v), p.documentRows(&v), p.familyRows(&v))...)
+	p.writeDoubt("", v.Doubt)
 	if text := v.DeliveryText(); !text.IsZero() {
 		p.Line("%s.", text.In(lang))
 	}

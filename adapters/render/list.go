@@ -26,6 +26,9 @@ func casesText(l view.Cases, lang i18n.Lang) string {
 		rows = p.caseRows(l.Cases)
 	}
 	p.Table("", len(rows[0]), rows...)
+	for i := range l.Cases {
+		p.writeDoubt(l.Cases[i].Number, l.Cases[i].Doubt)
+	}
 	if l.Sample != nil {
 		p.Line("%s", l.Sample.Message().In(lang))
 	}

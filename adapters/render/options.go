@@ -17,6 +17,7 @@ func optionsText(o view.Options, lang i18n.Lang) string {
 	if o.IsEnded || len(o.Options) == 0 {
 		p.Line("%s", p.Say("Hồ sơ đã kết thúc.", "The case has ended."))
 	}
+	p.writeDoubt("", o.Doubt)
 	var refused [][]string
 	for i := range o.Options {
 		n := &o.Options[i]

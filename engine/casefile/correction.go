@@ -64,6 +64,8 @@ type PendingCorrection struct {
 	// Child is the id of the child whose reopening made the engine ask, or "". The case would then
 	// return to the visit in which it learned of that child's ending.
 	Child string
+	// unit held the case when the engine asked, or is "". Its head answers, wherever the case goes meanwhile.
+	unit string
 }
 
 // answer returns the Correction for the entry that answers the request. Its version is chosen anew.
@@ -255,13 +257,17 @@ func (d *decider) receivedOrHolds(officer string) bool {
 
 // confirmers returns who may confirm a correction, the nearest first: the head of the unit that
 // holds the case or held it last and, while a head is away, the next one above. A head's own
-// request goes to the heads above them. isTop reports that there are none.
+// request goes to the heads above them. isTop reports that there are none. The engine's request
+// stays with the unit that it was made in.
 func (d *decider) confirmers(asked *Correction, now time.Time) (heads []string, isTop bool) {
 	if d.m.Confidential {
 		return d.secondReaders(asked), false
 	}
-	unit := d.view.CurrentUnit(cmp.Or(d.c.Holder.Unit, d.c.fold.finalUnit))
-	for u := d.view.Unit(unit); u != nil; u = d.view.Unit(u.Parent) {
+	unit := cmp.Or(d.c.Holder.Unit, d.c.fold.finalUnit)
+	if p := d.c.Pending; p != nil && p.Request == asked.Request {
+		unit = cmp.Or(p.unit, unit)
+	}
+	for u := d.view.Unit(d.view.CurrentUnit(unit)); u != nil; u = d.view.Unit(u.Parent) {
 		if asked.isBy(u.Head) {
 			heads, isTop = nil, true
 		} else if u.Head != "" && !slices.Contains(heads, u.Head) {
@@ -379,7 +385,7 @@ func (d *decider) checkOwnFields(rule *correctionRule, now time.Time) error {
 
 // Preview tells what a correction would do if it took effect now.
 type Preview struct {
-	// Event is the correction, also in the preview of its confirmation.
+	// Event is the correction, also in the preview of an answer to its request.
 	Event string
 	// Twin is as in [Correction].
 	Twin string
@@ -389,6 +395,8 @@ type Preview struct {
 	Alone      bool
 	// After is the case as the correction would leave it.
 	After *Case
+	// MovesOn means that a reopened case would at once leave the state that is restored.
+	MovesOn bool
 }
 
 // previewCorrection fills in the draft, finds out who must confirm it, and tries it on a copy
@@ -425,7 +433,7 @@ func (d *decider) previewCorrection(e *Entry) (*Preview, error) {
 	if err := t.settleUnmoved(e.At); err != nil {
 		return nil, err
 	}
-	p.After = t.c
+	p.After, p.MovesOn = t.c, slices.ContainsFunc(t.out.Entries, func(x Entry) bool { return x.Kind == Moved })
 	return p, nil
 }
 
@@ -450,14 +458,19 @@ func (d *decider) addCorrectionForm(o *Option, refused error, now time.Time) err
 		o.Fields = append(fields(d, now), o.Fields...)
 	}
 	isEmpty := o.Event == EventCorrect && !slices.ContainsFunc(o.Fields, func(f Field) bool { return f.Filled && f.Kind != ReasonField })
-	if o.Event == EventDecline || isEmpty || refused != nil && o.Event != EventConfirm ||
+	isIdle := o.Event == EventDecline && (d.c.Pending == nil || d.c.Pending.Event != EventReceivedEarlier)
+	if isIdle || isEmpty || refused != nil && o.Event != EventConfirm ||
 		slices.ContainsFunc(o.Fields, func(f Field) bool { return f.IsMissing() && f.Kind != ReasonField }) {
 		return refused
 	}
 	e := d.draft(now, Noted)
 	d.stampCommand(e, o.For)
 	var err error
-	o.Preview, err = d.previewCorrection(e)
+	if o.Event == EventDecline {
+		o.Preview, err = d.previewDeclinedReceipt(e)
+	} else {
+		o.Preview, err = d.previewCorrection(e)
+	}
 	return cmp.Or(refused, err)
 }
 
@@ -466,6 +479,9 @@ func (c *Case) applyPending(e *Entry) {
 	switch {
 	case e.Kind == CorrectionRequested:
 		c.Pending = &PendingCorrection{Correction: *e.Correction, At: e.At, Data: slices.Clone(e.Data), Documents: slices.Clone(e.Documents), Child: e.Child.ID}
+		if e.Child.ID != "" {
+			c.Pending.unit = cmp.Or(c.Holder.Unit, c.fold.finalUnit)
+		}
 	case e.Correction.Request > 0:
 		if ch := c.Child(c.Pending.Child); ch != nil {
 			ch.doubted = 0

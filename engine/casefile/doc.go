@@ -66,7 +66,8 @@
 //   - The parent of a reopened child records that, takes back the values that the child returned, and
 //     waits for it again.
 //   - A parent that has moved or ended since keeps those values, and never returns by itself. The engine asks
-//     its head, who has ten working days to confirm; after that, whoever may ask for a correction may decline.
+//     the head of the unit that has it then, who has ten working days to confirm; after that, whoever may ask
+//     for a correction may decline. Meanwhile the case goes on, but it is in doubt ([Case.IsInDoubt]).
 //     Once confirmed, the case returns to the visit in which the child had ended, and its clocks
 //     count as if it had never left. Later moves and what they issued are cancelled, and the children that they
 //     requested are recalled. The time that each holder had the case, and a step that was late, stay on record.

@@ -192,6 +192,7 @@ func (c *codec) pending(at **PendingCorrection) {
 	c.data(3, &p.Data)
 	c.documents(4, &p.Documents)
 	str(c, 5, &p.Child)
+	str(c, 6, &p.unit)
 }
 
 func (c *codec) opening(at **Opening) {

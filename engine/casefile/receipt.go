@@ -85,10 +85,28 @@ func (d *decider) declineReceipt(e *Entry) error {
 	return d.emitAndMigrate(e)
 }
 
+// previewDeclinedReceipt tries on a copy of the case the draft that declines its earlier receipt.
+func (d *decider) previewDeclinedReceipt(e *Entry) (*Preview, error) {
+	t := d.fork()
+	trial := t.draft(e.At, CorrectionDeclined)
+	t.stampCommand(trial, e.For)
+	trial.Correction = d.c.Pending.answer()
+	if err := t.declineReceipt(trial); err != nil {
+		return nil, err
+	}
+	return &Preview{Event: EventReceivedEarlier, After: t.c}, nil
+}
+
 // HasVersionOfStatedReceipt reports whether the case has its version only because of an earlier receipt
 // that no head has confirmed.
 func (c *Case) HasVersionOfStatedReceipt(org *organisation.Timeline) bool {
-	return len(c.Former) == 0 && c.Arrived.Equal(c.Opened) && c.Predecessor.Receipt.IsZero() && org.At(c.Opened).Version(c.Procedure) != c.Version
+	if org == nil || len(c.Former) > 0 || c.Parent.Case != "" || !c.Arrived.Equal(c.Opened) || org.At(c.Opened).Version(c.Procedure) == c.Version {
+		return false
+	}
+	// The replacement of a voided case may have any version that has been in force since that case was received.
+	versions := org.VersionsBefore(c.Procedure, c.Opened)
+	first := len(org.VersionsBefore(c.Procedure, earlierDue(c.Predecessor.Receipt, c.Opened))) - 1
+	return len(versions) > 1 && !slices.Contains(versions[max(0, first):], c.Version)
 }
 
 // emitAndMigrate emits the draft that settles when the case was received, and migrates the case to the

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -117,6 +118,16 @@ func (c *Case) correctWaits(e *Entry) {
 			ch.wait.replaceKnown(e)
 		}
 	}
+}
+
+// IsInDoubt reports whether the parent has acted on an ending of the child that was undone, and no head has
+// decided yet whether it returns.
+func (ch Child) IsInDoubt() bool { return ch.doubted > 0 }
+
+// IsInDoubt reports whether the case rests on such an ending, or on a version that only an unconfirmed or
+// declined receipt gave it. That stops no move. A voided case is never in doubt.
+func (c *Case) IsInDoubt(org *organisation.Timeline) bool {
+	return !c.Voided && (slices.ContainsFunc(c.Children, Child.IsInDoubt) || c.HasVersionOfStatedReceipt(org))
 }
 
 // doubtedChild returns the child about which the head must be asked now, or nil. A case has one request

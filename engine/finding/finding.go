@@ -122,6 +122,9 @@ func find(r Register, h *History, designed, onlyLatest bool) []Finding {
 	}
 	s := search{History: h, designed: designed, framework: f}
 	for i := range f.cases {
+		if f.cases[i].indicator.Severity == indicator.Praise && h.Case.IsInDoubt(r.Organisation()) {
+			break // praise comes last
+		}
 		s.indicator, s.first = f.cases[i].indicator, len(s.found)
 		if d := f.cases[i].detector; onlyLatest {
 			s.findLatest(d)

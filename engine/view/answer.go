@@ -7,7 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Answer is the result of a command: its entry, and the case right after it.
+// Answer is the result of a command: its entry, and the case right after it. If the command is replayed,
+// its doubt is the current one, and its notice also says whether the case has been voided since.
 type Answer struct {
 	Case
 	Command  string  `json:"command"`  // the id of the command, as its entry records it

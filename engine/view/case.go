@@ -61,6 +61,10 @@ type Case struct {
 	// Prompts are the reminder and the requests for explanations to which nobody has responded yet,
 	// the oldest first. They are omitted if there are none.
 	Prompts []Prompt `json:"prompts,omitempty"`
+	// Doubt warns, in the reader's language, that the case rests on something in doubt: a version that only an
+	// unconfirmed or declined receipt gave it, or the ending of a child case that was undone since. It stops no
+	// move. It is omitted if there is nothing of the kind, and for an applicant.
+	Doubt string `json:"doubt,omitempty"`
 
 	// BindingDue is the first date that the procedure sets. It differs from Due only if DueIsTarget.
 	BindingDue *time.Time `json:"-"`

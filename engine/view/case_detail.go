@@ -114,7 +114,7 @@ func (v *CaseDetail) PersonalValues() PersonalValues {
 // applicant did and the entries that issued them a slip. next are the applicant's options.
 func (v *CaseDetail) ForApplicant(next []Option) CaseDetail {
 	doc := *v
-	doc.Next, doc.Prompts, doc.Inherited, doc.Pending, doc.Item = next, nil, nil, nil, nil
+	doc.Next, doc.Prompts, doc.Inherited, doc.Pending, doc.Item, doc.Doubt = next, nil, nil, nil, nil, ""
 	doc.Findings, doc.Holders, doc.Timeline, doc.Readers = []Finding{}, []HolderTime{}, Timeline{}, nil
 	doc.Journal = slices.DeleteFunc(slices.Clone(v.Journal), func(e Entry) bool {
 		return e.Kind != casefile.Opened && e.Actor != casefile.Applicant && len(e.Slips)+len(e.Lacks) == 0
@@ -164,6 +164,8 @@ type Child struct {
 	Vacant        bool    `json:"vacant"`                   // whether it is open, and nobody in its district can take it
 	// IsVisible reports that the caller may see the child case itself. It is not set in entries.
 	IsVisible bool `json:"-"`
+	// StateTitle is the title of State, or "".
+	StateTitle string `json:"-"`
 }
 
 // CaseDocument is a document that was handed in: one or more files, or a paper original.

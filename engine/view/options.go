@@ -31,7 +31,7 @@ type Option struct {
 	// Refusal says why it is not possible. It is null if it is.
 	Refusal *RefusalDetail `json:"refusal"`
 	// Preview says what a correction would do. It is given once nothing but the reason is missing,
-	// and for the confirmation of one that is pending.
+	// for the confirmation of one that is pending, and for declining an earlier receipt.
 	Preview *Preview `json:"preview,omitempty"`
 
 	// Onward reports that it leads towards the result: it does not send the case back, ask for
@@ -70,9 +70,10 @@ type Choice struct {
 
 // Options lists the commands for a case, or for opening one.
 type Options struct {
-	Options []Option `json:"options"`        // the moves that lead onward first, built-in commands last
-	Base    string   `json:"base,omitempty"` // names the state of the case that has these options; omitted for an opening
-	AsOf    AsOf     `json:"as_of"`          // the instant and the log positions that the document reflects
+	Options []Option `json:"options"`         // the moves that lead onward first, built-in commands last
+	Base    string   `json:"base,omitempty"`  // names the state of the case that has these options; omitted for an opening
+	Doubt   string   `json:"doubt,omitempty"` // what the case rests on that is in doubt, as the case itself says it; omitted if nothing is
+	AsOf    AsOf     `json:"as_of"`           // the instant and the log positions that the document reflects
 
 	// Case is the id of the case, or "" for an opening.
 	Case string `json:"-"`

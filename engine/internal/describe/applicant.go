@@ -14,7 +14,7 @@ import (
 
 // WithoutOfficers returns a summary that names no person.
 func WithoutOfficers(doc view.Case) view.Case {
-	doc.Prompts, doc.Inherited, doc.Holder = nil, nil, withoutOfficer(doc.Holder)
+	doc.Prompts, doc.Inherited, doc.Doubt, doc.Holder = nil, nil, "", withoutOfficer(doc.Holder)
 	doc.TaskID = "" // it would confirm a guess at the values that officers entered
 	return doc
 }

@@ -65,6 +65,7 @@ func (c *Case) Summary() view.Case {
 		District: f.District, DistrictTitle: c.Title(), State: f.State, StateTitle: status.Title.In(c.Lang),
 		Outcome: orNull(string(f.Outcome)), Suspended: f.Suspended(), Seq: f.Seq, Base: c.Base(), At: f.At, Opened: f.Opened,
 		Received: timeOrNull(f.Received()), Offset: cal.Zone().OffsetAt(f.Opened), Zone: cal.Zone(), Follows: orNull(f.Follows), Parent: orNull(f.Parent.Case),
+		Doubt: c.Doubt(),
 	}
 	for i := range f.Prompts {
 		doc.Prompts = append(doc.Prompts, c.prompt(&f.Prompts[i]))
@@ -263,7 +264,7 @@ func (c *Case) Child(i int) view.Child {
 	return view.Child{
 		Number: c.Number + "." + strconv.Itoa(i+1), ID: ch.ID, Name: ch.Name, Procedure: ch.Procedure,
 		Title: c.childLabels(ch.Procedure).Title.In(c.Lang), District: ch.District,
-		State: orNull(ch.EndState), Outcome: orNull(string(ch.Outcome)),
+		State: orNull(ch.EndState), Outcome: orNull(string(ch.Outcome)), StateTitle: c.title(c.childLabels(ch.Procedure).States, ch.EndState),
 	}
 }
 
@@ -423,18 +424,12 @@ func (c *Case) Notice(e *casefile.Entry) *string {
 		return new(c.say("Bản sao lưu có từ trước vẫn còn dữ liệu này; xóa hoặc thay cả các bản ấy",
 			"Earlier backups still contain this data; delete or replace them too"))
 	case casefile.CorrectionRequested:
-		if heads := joinMapped(casefile.Confirmers(c.Machine, c.Register.Timeline, c.File, e.At), c.say(" hoặc ", " or "), c.Names.Officer); heads != "" {
+		if heads := c.confirmers(e.At); heads != "" {
 			return new(c.say("Chưa có gì thay đổi cho đến khi "+heads+" xác nhận", "Nothing changes until "+heads+" confirms"))
-		}
-	case casefile.CorrectionDeclined:
-		if e.Correction.Event == casefile.EventReceivedEarlier && !c.File.Ended() && c.File.HasVersionOfStatedReceipt(c.Register.Timeline) {
-			return new(c.say("Hồ sơ vẫn theo phiên bản cũ của thủ tục vì không chuyển được; hãy hủy hồ sơ, rồi tiếp nhận lại nếu thủ tục còn áp dụng",
-				"The case stays on an earlier version of the procedure, because it cannot migrate; void it, and enter it again if the procedure is still in force"))
 		}
 	case casefile.Opened:
 		if p := c.File.Pending; p != nil {
-			heads := joinMapped(casefile.Confirmers(c.Machine, c.Register.Timeline, c.File, c.Now), c.say(" hoặc ", " or "), c.Names.Officer)
-			from := view.FormatTime(p.Stated, c.Calendar().Zone())
+			heads, from := c.confirmers(c.Now), view.FormatTime(p.Stated, c.Calendar().Zone())
 			return new(c.say("Thời hạn sẽ tính từ "+from+" sau khi "+heads+" xác nhận", "The time limits will count from "+from+" once "+heads+" confirms"))
 		}
 		if p := &c.File.Predecessor; p.TakesOver(c.Calendar(), c.File.Opened) {

@@ -1,7 +1,9 @@
 package describe
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
@@ -110,6 +112,60 @@ func (c *Case) pending(journal []view.Entry) *view.PendingCorrection {
 	}
 }
 
+// confirmers names the heads of whom one must answer the pending request at an instant, or returns "".
+func (c *Case) confirmers(at time.Time) string {
+	return joinMapped(casefile.Confirmers(c.Machine, c.Register.Timeline, c.File, at), c.say(" hoặc ", " or "), c.Names.Officer)
+}
+
+// Doubt says what the case rests on that is in doubt, without a final full stop. It returns "" if nothing is.
+func (c *Case) Doubt() string {
+	f := c.File
+	if !f.IsInDoubt(c.Register.Timeline) {
+		return ""
+	}
+	var sentences, children []string
+	add := func(vi, en string, args ...any) {
+		sentences = append(sentences, i18n.Textf(vi, en, args...).In(c.Lang))
+	}
+	pending, heads, anyHead := deref(f.Pending), c.confirmers(c.Now), c.say("người đứng đầu", "a head")
+	switch {
+	case !f.HasVersionOfStatedReceipt(c.Register.Timeline):
+	case pending.Event == casefile.EventReceivedEarlier:
+		add("Hồ sơ theo phiên bản %d của thủ tục chỉ vì một thời điểm nhận sớm hơn mà %s chưa xác nhận",
+			"The case follows version %d of the procedure only because of an earlier receipt, which %s has yet to confirm", f.Version, cmp.Or(heads, anyHead))
+	case f.Ended():
+		add("Hồ sơ đã được giải quyết theo phiên bản %d của thủ tục chỉ vì một thời điểm nhận sớm hơn không được xác nhận",
+			"The case ended under version %d of the procedure only because of an earlier receipt that was not confirmed", f.Version)
+	default:
+		add("Hồ sơ theo phiên bản %d của thủ tục chỉ vì một thời điểm nhận sớm hơn không được xác nhận; hãy hủy hồ sơ, rồi tiếp nhận lại nếu thủ tục còn áp dụng",
+			"The case follows version %d of the procedure only because of an earlier receipt that was not confirmed; void it, and enter it again if the procedure is still in force", f.Version)
+	}
+	for i := range f.Children {
+		if f.Children[i].IsInDoubt() {
+			children = append(children, c.Child(i).Number)
+		}
+	}
+	if len(children) > 0 {
+		add("Hồ sơ đã chuyển bước dựa trên kết quả của hồ sơ thành phần %s, nhưng kết quả ấy đã bị rút lại; %s chưa quyết định hồ sơ có trở lại bước chờ không",
+			"The case moved on after an answer that has since been withdrawn (child case %s); %s has yet to decide whether it returns to its wait",
+			strings.Join(children, ", "), cmp.Or(textIf(pending.Child != "", heads), anyHead))
+	}
+	return strings.Join(sentences, ". ")
+}
+
+// WithVoidedNotice adds to the notice of a replay, which may be nil, that the case has been voided since.
+func (c *Case) WithVoidedNotice(notice *string, isFollowed bool) *string {
+	text := i18n.Textf("Sau đó hồ sơ này đã bị hủy; muốn tiếp nhận lại, hãy nêu «%s» là hồ sơ được tiếp nối",
+		"This case has since been voided; to enter it again, name «%s» as the case that the new one follows", cmp.Or(c.File.Key, c.Number)).In(c.Lang)
+	if isFollowed {
+		text = c.say("Sau đó hồ sơ này đã bị hủy, và đã có hồ sơ khác tiếp nối", "This case has since been voided, and another case follows it")
+	}
+	if notice != nil {
+		text = *notice + ". " + text
+	}
+	return &text
+}
+
 // preview describes what the correction of an option would do.
 func (c *Case) preview(o *casefile.Option) *view.Preview {
 	p := o.Preview
@@ -138,13 +194,14 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 		isLate := is.Expired || !is.Active && !is.Due.IsZero() && is.Stopped.After(is.Due)
 		say(c.limitTitle(is.Name), text+textIf(isLate, c.say(", đã quá hạn", ", already overdue")))
 	}
-	if v := p.After.Version; v != c.File.Version {
-		say(c.say("Thủ tục", "Procedure"), i18n.Textf("Chuyển sang phiên bản %d, là phiên bản áp dụng lúc đó", "Migrates to version %d, which was in force then", v).In(c.Lang))
+	version := c.versionEffect(o)
+	if !version.IsZero() {
+		say(c.say("Thủ tục", "Procedure"), version.In(c.Lang))
 	}
 	isOverdue := slices.ContainsFunc(p.After.Clocks, func(t casefile.Timer) bool { return t.Expired })
 	switch {
 	case p.Event == casefile.EventReopen:
-		say(c.say("Hồ sơ", "Case"), c.reopening(p.After))
+		say(c.say("Hồ sơ", "Case"), c.reopening(p))
 		c.previewRelatives(p.After, say)
 	case p.Twin != "":
 		say(c.say("Hồ sơ", "Case"), c.say("Hủy vì trùng với hồ sơ "+p.Twin+"; không tính vào báo cáo", "Voided as a duplicate of "+p.Twin+", and counted in no rate")+
@@ -173,16 +230,38 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 		c.previewReach(p.After, say)
 	}
 	switch who := c.say("Người xác nhận", "Confirmed by"); {
-	case o.Event == casefile.EventConfirm:
+	case o.Event == casefile.EventConfirm, o.Event == casefile.EventDecline:
 	case p.Alone:
 		say(who, c.say("Không có cấp trên; nhật ký ghi rõ là tự quyết định", "Nobody is above you; the journal will say that you acted alone"))
 	case len(p.Confirmers) == 0:
 		say(who, c.say("Không cần", "Not needed"))
 	default:
-		say(who, joinMapped(p.Confirmers, c.say(" hoặc ", " or "), c.Names.Officer)+
-			c.say("; chưa xác nhận thì chưa có gì thay đổi", "; nothing changes until then"))
+		until := c.say("; chưa xác nhận thì chưa có gì thay đổi", "; nothing changes until then")
+		if !version.IsZero() && p.After.Version == c.File.Version {
+			until = c.say("; chưa xác nhận thì thời hạn vẫn tính từ lúc nhập hồ sơ", "; until then the time limits count from when the case was entered")
+		}
+		say(who, joinMapped(p.Confirmers, c.say(" hoặc ", " or "), c.Names.Officer)+until)
 	}
 	return doc
+}
+
+// versionEffect says what stating, confirming or declining an earlier receipt means for the version of the
+// case. It returns the zero text if it means nothing.
+func (c *Case) versionEffect(o *casefile.Option) i18n.Text {
+	v, declines := o.Preview.After.Version, o.Event == casefile.EventDecline
+	switch {
+	case v != c.File.Version && declines:
+		return i18n.Textf("Chuyển sang phiên bản %d, là phiên bản áp dụng nếu không có thời điểm đã nêu", "Migrates to version %d, which applies without the stated time", v)
+	case v != c.File.Version:
+		return i18n.Textf("Chuyển sang phiên bản %d, là phiên bản áp dụng lúc đó", "Migrates to version %d, which was in force then", v)
+	case o.Preview.Event != casefile.EventReceivedEarlier || !c.File.HasVersionOfStatedReceipt(c.Register.Timeline):
+		return i18n.Text{}
+	case declines:
+		return i18n.Textf("Vẫn theo phiên bản %d vì không chuyển được; hồ sơ sẽ ghi rõ là phiên bản ấy còn nghi vấn",
+			"Stays on version %d, because it cannot migrate; the case will say that its version is in doubt", v)
+	}
+	return i18n.Textf("Theo ngay phiên bản %d, là phiên bản áp dụng lúc đó; hồ sơ chỉ được giữ các bước và thời hạn của phiên bản ấy nếu thời điểm này được xác nhận",
+		"Follows version %d, which was in force then, from the start; it may keep that version's steps and time limits only if this time is confirmed", v)
 }
 
 // previewReach says how far new values reach: to which relatives, and not into the past.
@@ -214,9 +293,13 @@ func (c *Case) previewReach(after *casefile.Case, say func(title, text string)) 
 }
 
 // reopening says where a reopened case would stand.
-func (c *Case) reopening(after *casefile.Case) string {
+func (c *Case) reopening(preview *casefile.Preview) string {
+	after, text := preview.After, c.say("Trở lại bước «", "Back in step «")
+	if preview.MovesOn {
+		text = c.say("Được khôi phục, rồi chuyển ngay sang «", "Restored, and moves on at once to «")
+	}
 	status := casefile.StatusOf(c.Machine, after)
-	text := c.say("Trở lại bước «", "Back in step «") + status.Title.In(c.Lang) + "», " + c.UnitTitle(after.Holder.Unit)
+	text += status.Title.In(c.Lang) + "»" + textIf(!after.Ended(), ", "+c.UnitTitle(after.Holder.Unit))
 	if !status.Limit.IsZero() {
 		text += c.say(", hạn ", ", due ") + c.formatDue(status.Limit) + textIf(status.Limit.Before(after.At), c.say(", đã quá hạn", ", already overdue"))
 	}
@@ -229,8 +312,8 @@ func (c *Case) reopening(after *casefile.Case) string {
 // previewRelatives says what a reopening does to the parent and the children of the case.
 func (c *Case) previewRelatives(after *casefile.Case, say func(title, text string)) {
 	if c.File.Parent.Case != "" && c.File.Ended() {
-		say(c.say("Hồ sơ mẹ", "Parent case"), c.say("Chờ lại hồ sơ này; nếu đã chuyển bước thì người đứng đầu ở đó quyết định có trở lại không",
-			"It waits for this case again; if it has moved on, its head decides whether it returns"))
+		say(c.say("Hồ sơ mẹ", "Parent case"), c.say("Chờ lại hồ sơ này; nếu đã chuyển bước thì người đứng đầu đơn vị đang giữ, hoặc giữ sau cùng, hồ sơ mẹ quyết định có trở lại bước chờ không",
+			"It waits for this case again; if it has moved on, the head of the unit that holds the parent case, or held it last, decides whether it returns to that wait"))
 	}
 	for i := range c.File.Children {
 		switch was, is := &c.File.Children[i], &after.Children[i]; {
