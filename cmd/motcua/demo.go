@@ -2,17 +2,17 @@ package main
 
 import (
 	"fmt"
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -30,11 +30,11 @@ func demoCmd(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "demo",
 		Short: a.Say("Một thành phố nhỏ, vài tuần làm việc mô phỏng", "Simulate a few weeks of work in a small city"),
-		Long: a.Say(`Dựng một thành phố nhỏ trong cơ sở dữ liệu SQLite tạm, chạy các thủ tục thật qua vài tuần làm việc trên đồng hồ ảo,
+		Long: a.Say(`Dựng một thành phố nhỏ trong bộ nhớ, chạy các thủ tục thật qua vài tuần làm việc trên đồng hồ ảo,
 rồi in: hồ sơ theo địa phương và trạng thái, hồ sơ quá hạn và ai đang xử lý, ba hồ sơ luân chuyển nhiều nhất.
 Cùng một mã khởi tạo thì cùng một kết quả. Quá ba địa phương thì nhân bản các địa phương mẫu; ít hơn thì nơi còn lại chỉ trả lời.
 Có --db (tệp, hoặc địa chỉ PostgreSQL, còn trống) thì giữ lại ở đó; MOTCUA_DB không được dùng. Tên người đều là bịa.`,
-			`Build a small city in a temporary SQLite database and run real procedures for a few weeks on a virtual
+			`Build a small city in memory and run real procedures for a few weeks on a virtual
 clock. Then print the cases by district and state, the overdue ones with their holders, and the three
 that travelled most. The same seed gives the same output. All names of people are invented.
 
@@ -53,20 +53,13 @@ To keep the city, give a new file or an empty PostgreSQL database with --db. MOT
 	return c
 }
 
-func (d *demo) run(c *cobra.Command, _ []string) error {
-	ctx, file := c.Context(), d.DB
-	d.keep = c.Flags().Changed("db")
-	if !d.keep {
-		folder, err := os.MkdirTemp("", "motcua-demo-")
-		if err != nil {
-			return cli.Failed(err, "không tạo được thư mục tạm", "cannot create a temporary folder")
+func (d *demo) run(c *cobra.Command, _ []string) (err error) {
+	ctx := c.Context()
+	var st store.Store = memory.New(memory.Config{Virtual: true})
+	if d.keep = c.Flags().Changed("db"); d.keep {
+		if st, err = d.OpenEmptyStore(ctx, d.DB); err != nil {
+			return err
 		}
-		defer os.RemoveAll(folder)
-		file = filepath.Join(folder, "city.db")
-	}
-	st, err := d.OpenEmptyStore(ctx, file)
-	if err != nil {
-		return err
 	}
 	defer st.Close()
 	files, err := city.SampleDistricts(d.districts)
