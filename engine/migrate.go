@@ -89,8 +89,8 @@ const maxReasonBytes = 4096
 type migrator struct {
 	*call
 	Migration
-	from, to *procedure.Machine
-	doc      view.Migration
+	to  *procedure.Machine
+	doc view.Migration
 }
 
 // prepare checks the request and finds its versions.
@@ -112,7 +112,7 @@ func (x *migrator) prepare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	x.from, x.to, x.doc = from.Machine, to.Machine, describe.NewMigration(from.Machine, to.Machine, x.client.lang)
+	x.to, x.doc = to.Machine, describe.NewMigration(from.Machine, to.Machine, x.client.lang)
 	x.doc.IsUncounted = from.Machine.Confidential
 	return nil
 }

@@ -123,13 +123,13 @@ func (nf *notifier) inform(ctx context.Context, delivery node.Delivery) error {
 	}
 	letter := node.DeadLetter{Subscription: applicantSubscription, Case: delivery.Case, Seq: delivery.Seq, Number: d.Number, Since: now}
 	if a.owed.topic == "" || hasEndedBefore(d, now.Add(-maxNewsAge)) {
-		return nf.dropDeadLetter(ctx, delivery.District, letter)
+		return tenant.Wrap(node.DropDeadLetter(ctx, nf.Store, delivery.District, letter))
 	}
 	if !a.told.RejectedAt.IsZero() {
 		return nil
 	}
-	if err := nf.dropDeadLetter(ctx, delivery.District, letter); err != nil {
-		return err
+	if err := node.DropDeadLetter(ctx, nf.Store, delivery.District, letter); err != nil {
+		return tenant.Wrap(err)
 	}
 	if err := nf.addPrivate(ctx, a.Case); err != nil {
 		return err
@@ -171,15 +171,6 @@ func (a *applicant) notificationID() string {
 	s, sum := a.status, sha256.New()
 	fmt.Fprintln(sum, s.Seq, s.Due.UnixMicro(), s.Ending, a.told.At.UnixMicro(), contactOf(a.File), a.Register.LastRestore().ID)
 	return fmt.Sprintf("%s_%s_%x_%s", a.File.District, a.File.ID, sum.Sum(nil)[:6], a.owed.topic)
-}
-
-// dropDeadLetter deletes a dead letter. It writes nothing if there is none.
-func (nf *notifier) dropDeadLetter(ctx context.Context, district string, letter node.DeadLetter) error {
-	isStored, err := kv.DeadLetter.Has(ctx, nf.Store, district, letter.Name())
-	if isStored {
-		err = kv.DeadLetter.Delete(ctx, nf.Store, district, letter.Name())
-	}
-	return tenant.Wrap(err)
 }
 
 // requeueOpenCases has the subscription look at every open case of a log again, if an epoch has lost the record of

@@ -126,13 +126,12 @@ func (p *session) bury(ctx context.Context, rec store.Record, failure error) err
 	return kv.Write(ctx, p.store, p.district, kv.DeadLetter.JSON(letter.Name(), letter), kv.Rejecter.JSON(p.sub.Name, true))
 }
 
-// dropDeadLetter deletes the dead letter of a case, if it has one.
-func (p *session) dropDeadLetter(ctx context.Context, id uuid.UUID) error {
-	letter := DeadLetter{Subscription: p.sub.Name, Case: id}
-	if found, err := kv.DeadLetter.Has(ctx, p.store, p.district, letter.Name()); !found {
+// DropDeadLetter deletes a dead letter. It writes nothing if there is none.
+func DropDeadLetter(ctx context.Context, s store.Store, district string, letter DeadLetter) error {
+	if found, err := kv.DeadLetter.Has(ctx, s, district, letter.Name()); !found {
 		return err
 	}
-	return kv.DeadLetter.Delete(ctx, p.store, p.district, letter.Name())
+	return kv.DeadLetter.Delete(ctx, s, district, letter.Name())
 }
 
 // Requeue returns an item that parks a case without a failure, so that a subscription handles its entries again from

@@ -281,7 +281,7 @@ func (p *session) attempt(ctx context.Context, d Delivery, row Parked) (ok bool,
 	case err != nil:
 		return false, p.park(ctx, row, err)
 	case p.sub.ReadsPresent:
-		err = p.dropDeadLetter(ctx, d.Case)
+		err = DropDeadLetter(ctx, p.store, p.district, DeadLetter{Subscription: p.sub.Name, Case: d.Case})
 	}
 	return err == nil, err
 }

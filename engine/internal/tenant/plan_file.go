@@ -259,7 +259,7 @@ func (r *Registry) foreseePlans(ctx context.Context, l *Loaded, file *organisati
 				outcome = i18n.T("từ ngày đó áp dụng theo tệp", "from that date the file prevails")
 			}
 			l.warnOfPlan(p, i18n.Textf("tệp chờ ngày %s và một thay đổi trước ngày đó cùng sửa %v; %v",
-				"the file scheduled for %s and a change before that date both alter %v; %v", p.Date(), joinTexts(conflicts), outcome))
+				"the file scheduled for %s and a change before that date both alter %v; %v", p.Date(), i18n.Join(conflicts, ", "), outcome))
 		}
 		file = next
 	}

@@ -67,7 +67,7 @@ func (r *Registry) rebase(ctx context.Context, file *source.File, opts *LoadOpti
 	merged, conflicts, err := mergeFiles(organisation.Merge, source.FormatDistrict(base), file.Text, source.FormatDistrict(current))
 	if len(conflicts) > 0 {
 		return nil, errStaleExport(i18n.Textf("sau khi xuất tệp này, một thay đổi khác cũng đã sửa %v",
-			"since this file was exported, another change has also altered %v", joinTexts(conflicts)))
+			"since this file was exported, another change has also altered %v", i18n.Join(conflicts, ", ")))
 	}
 	if err != nil {
 		return nil, err
@@ -84,7 +84,7 @@ func (r *Registry) rebase(ctx context.Context, file *source.File, opts *LoadOpti
 	warning := i18n.T("địa phương đã thay đổi sau khi xuất tệp này, nên chỉ áp dụng những chỗ tệp khác với lúc xuất",
 		"the district has changed since this file was exported, so only its differences from that export apply")
 	if kept := organisation.Differences(edited.File, result.File); len(kept) > 0 { // the author may have meant to undo them
-		warning = i18n.Textf("%v; giữ nguyên những thay đổi sau đó về %v", "%v; the later changes to %v stay", warning, joinTexts(kept))
+		warning = i18n.Textf("%v; giữ nguyên những thay đổi sau đó về %v", "%v; the later changes to %v stay", warning, i18n.Join(kept, ", "))
 	}
 	return source.Faults{edited.Warning("base", i18n.Textf("%v; %v", "%v; %v", warning, staleExportHint))}, nil
 }
@@ -106,16 +106,6 @@ func mergeFiles(
 		return nil, conflicts, errs.Invalid(err)
 	}
 	return merged, conflicts, nil
-}
-
-func joinTexts(texts []i18n.Text) (all i18n.Text) {
-	for i, t := range texts {
-		if i > 0 {
-			t = i18n.Textf("%v, %v", "%v, %v", all, t)
-		}
-		all = t
-	}
-	return all
 }
 
 // fileAtBase rebuilds the file from which edited was made.
