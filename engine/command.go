@@ -43,8 +43,9 @@ const (
 	AcceptAnswer = casefile.EventAcceptAnswer
 	ReturnAnswer = casefile.EventReturnAnswer
 	// Admit makes Command.Officer a reader of a confidential case, for as long as they keep their role. Any
-	// reader may do so, with a Reason. If no reader is left, an auditor may who was one when the case was
-	// opened, or is of another district. On the [CommandLine], any auditor may.
+	// reader may do so, with a Reason. An auditor may if no reader is left, or if the case is open and all are on
+	// leave. The auditor must have been appointed before the case was opened, or belong to another district. On the
+	// [CommandLine], any auditor may.
 	Admit = casefile.EventAdmit
 	// Exclude closes a case of a confidential procedure to Command.Officer for good. Whoever
 	// received or holds the case may do so, with a Reason.

@@ -356,7 +356,7 @@ func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
 	case c.Confirms:
 		r.Remark = c.Latest.By + ": " + view.Uncapitalise(c.Latest.Brief.Action)
 	case *c.Why == view.WhyVacant && c.Holder.LacksReader:
-		r.Remark = b.say("Không ai tại %s được tiếp cận hồ sơ", "Nobody at %s is a reader", c.Holder.UnitTitle)
+		r.Remark = b.say("Không ai có mặt tại %s được tiếp cận hồ sơ", "No reader at %s can take it", c.Holder.UnitTitle)
 	case *c.Why == view.WhyVacant:
 		r.Remark = b.say("Khuyết người tại %s", "Nobody at %s has this role", c.Holder.UnitTitle)
 	case *c.Why == view.WhyAbsent:

@@ -159,7 +159,7 @@ func (d *decider) authoriseSupervision(now time.Time) (string, error) {
 		return "", d.refuse(CodeNoSuchMove, textNotConfidential)
 	case event == EventExclude:
 		test, otherwise = d.mayExclude, textMayNotExclude
-	case d.cmd.For == "" && d.mayAdmit(d.cmd.Actor):
+	case d.cmd.For == "" && d.mayAdmit(d.cmd.Actor, now):
 		return "", nil
 	default:
 		return "", d.refuse(CodeNotYours, textMayNotAdmit)

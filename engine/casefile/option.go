@@ -41,7 +41,7 @@ const (
 	ByOfficer = "officer" // any officer with a role of the procedure
 	ByMaker   = "maker"   // the person who made the last move
 	ByLeader  = "leader"  // the head of a unit that holds or held the case, or of a unit above
-	// ByReader is a reader of a confidential case or, if none is left, an auditor.
+	// ByReader is a reader of a confidential case or, if all are gone or on leave, an auditor.
 	ByReader = "reader"
 	// ByReceiver is an officer of the unit that received the case.
 	ByReceiver = "receiver"

@@ -21,8 +21,10 @@ import (
 // named none. A case from that time is open to those who had the role at its last entry, and its next entry
 // names them.
 
-// EventAdmit makes Command.Officer a reader of a confidential case. Any reader may do so and, if none is
-// left, an auditor. The district's administrator appoints its own auditors, so one who was appointed after
+// EventAdmit makes Command.Officer a reader of a confidential case. Any reader may do so. An auditor may
+// if no reader is left, or if the case is open and all are on leave.
+//
+// The district's administrator appoints its own auditors, so one who was appointed after
 // the opening needs [ChannelCommandLine]. An auditor from another district acts as "district:id"; the caller
 // must have checked their post. Like [EventRemind], the name is not reserved.
 const EventAdmit = "admit_reader"
@@ -51,7 +53,7 @@ func Readers(m *procedure.Machine, org *organisation.Timeline, c *Case, now time
 func MayAdmit(m *procedure.Machine, org *organisation.Timeline, c *Case, person string, now time.Time) bool {
 	d := decider{m: m, org: org, c: c, cmd: &Command{Actor: person}}
 	d.setView(calendar.Later(now, c.At))
-	return d.mayAdmit(person)
+	return d.mayAdmit(person, calendar.Later(now, c.At))
 }
 
 func (d *decider) readers() []string {
@@ -203,12 +205,13 @@ func (d *decider) asReader(officer string) []Reader {
 	return others
 }
 
-// mayAdmit reports whether a person is a reader or, if none is left, an auditor.
-func (d *decider) mayAdmit(person string) bool {
+// mayAdmit reports whether a person is a reader, or an auditor while no reader can act.
+func (d *decider) mayAdmit(person string, now time.Time) bool {
 	if !d.m.Confidential || !d.c.Started() || d.edition() < 2 || !isOfficer(person) || d.c.isExcluded(person) {
 		return false
 	}
-	return d.isOpenTo(person) || d.isAuditor(person) && len(d.readers()) == 0
+	canAct := func(reader string) bool { return d.c.Ended() || d.view.AwayUntil(reader, now).IsZero() }
+	return d.isOpenTo(person) || d.isAuditor(person) && !slices.ContainsFunc(d.readers(), canAct)
 }
 
 // isAuditor reports whether a person is an auditor as [EventAdmit] requires. The register does not name those of
@@ -245,8 +248,8 @@ func (d *decider) admit(e *Entry) error {
 var (
 	labelAdmitted = i18n.T("Người được tiếp cận hồ sơ", "Officer to admit")
 
-	textMayNotAdmit = i18n.T("chỉ người đang được tiếp cận hồ sơ mới cho người khác tiếp cận được; khi không còn ai thì người kiểm tra đã có từ lúc tiếp nhận hồ sơ, hoặc của địa phương khác, làm việc này",
-		"only a reader of the case may admit another; if none is left, an auditor may, who was one when the case was opened or is of another district")
+	textMayNotAdmit = i18n.T("chỉ người đang được tiếp cận hồ sơ mới cho người khác tiếp cận được. Nếu họ không còn ai hoặc đều đang nghỉ, hãy nhờ người kiểm tra. Người đó phải được bổ nhiệm trước khi tiếp nhận hồ sơ, hoặc thuộc địa phương khác",
+		"only a reader of the case may admit another. If all readers have left or are on leave, ask an auditor. The auditor must have been appointed before the case was opened, or belong to another district")
 	textBadAdmitted = i18n.T("nêu một công chức khác có vai trò xử lý hồ sơ, chưa được tiếp cận hồ sơ này và chưa bị loại trừ",
 		"name another officer who has a role in handling cases, and who is neither a reader of this case nor excluded")
 )

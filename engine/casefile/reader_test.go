@@ -182,6 +182,21 @@ func TestAReaderAdmitsAnotherAndAnAuditorOnlyIfNoneIsLeft(t *testing.T) {
 	w.do(t, "2026-03-04 09:02", "my pass")
 }
 
+func TestLeaveLetsOnlyTheSameAuditorsAdmitAsADeparture(t *testing.T) {
+	w := newComplaint(t, 2)
+	admit := " " + EventAdmit + " officer=ma reason=away"
+	w.do(t, "2026-03-02 09:01", "duc "+EventExclude+" officer=dao reason=accused")
+	w.staff(t, "2026-03-02 10:00", theDesk+" gia:auditor", theLeaders+" ma:other")
+	w.refused(t, "2026-03-02 23:59", "em"+admit, CodeNotYours)
+	w.refused(t, "2026-03-04 00:00", "em"+admit, CodeNotYours)
+	for _, other := range []string{"gia", "ma", "dao"} {
+		w.refused(t, "2026-03-03 09:00", other+admit, CodeNotYours)
+	}
+	w.do(t, "2026-03-03 09:00", "em"+admit)
+	w.refused(t, "2026-03-03 09:01", "em "+EventAdmit+" officer=le reason=so", CodeNotYours)
+	w.do(t, "2026-03-03 09:02", "ma pass for=duc")
+}
+
 func TestEditionOneStillLetsALaterOfficerAndASubstituteAct(t *testing.T) {
 	w := newComplaint(t, 1)
 	w.staff(t, "2026-03-02 10:00", theDesk+" my:desk", theLeaders+" ma:other")

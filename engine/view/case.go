@@ -109,10 +109,11 @@ type Holder struct {
 	RoleTitle   string  `json:"role_title,omitempty"`   // the title of that role; omitted if unknown
 	Officer     *string `json:"officer"`                // the id of the officer; null until the case is claimed or assigned, and for an applicant
 	OfficerName string  `json:"officer_name,omitempty"` // the officer's name; omitted if unknown
-	// Vacant reports whether nobody in the unit has the role or, in a confidential case, no reader has.
+	// Vacant reports whether nobody in the unit has the role or, in a confidential case, no reader is there to take it.
 	// It is set only for a case's current holder.
 	Vacant bool `json:"vacant"`
-	// LacksReader reports that it is vacant although officers have the role, because none of them is a reader.
+	// LacksReader reports that it is vacant although officers have the role, because they are no readers, or on leave
+	// without a substitute who is one.
 	LacksReader bool `json:"-"`
 	// Back is when the officer returns from leave. It is null unless they hold the case now and are
 	// on leave.

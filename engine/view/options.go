@@ -14,7 +14,7 @@ type Option struct {
 	// By lists who may do it: roles of the procedure, or "holder", "applicant", "parent", "program", "head" (of
 	// the holding unit), "officer" (any of the procedure), "maker" (of the last move), "receiver"
 	// (the unit that received the case), "leader" (a head of or above a unit that held it), "reader" (of a
-	// confidential case or, if none is left, an auditor) or "respondent" (whom a finding concerns, or who
+	// confidential case or, if all are gone or on leave, an auditor) or "respondent" (whom a finding concerns, or who
 	// was asked to explain).
 	By []string `json:"by"`
 	// ByTitles describes each element of By in words.

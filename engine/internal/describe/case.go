@@ -167,12 +167,28 @@ func (c *Case) currentHolder() *view.Holder {
 		doc.RoleTitle = r.Title.In(c.Lang)
 	}
 	officers := org.OfficersInRole(h.Unit, h.Role)
-	doc.LacksReader = c.Machine.Confidential && len(officers) > 0 && !slices.ContainsFunc(c.readers(), func(id string) bool { return slices.Contains(officers, id) })
+	doc.LacksReader = c.Machine.Confidential && len(officers) > 0 && !c.hasReaderAtWork(officers)
 	doc.Vacant = len(officers) == 0 || doc.LacksReader
 	if h.Officer != "" {
 		doc.Back = timeOrNull(casefile.BackAtWork(org, c.Calendar(), h.Officer, c.Now))
 	}
 	return &doc
+}
+
+// hasReaderAtWork reports whether a reader who is not on leave can take a confidential case, or can assign it in the
+// absence of the officer who has claimed it. officers are those who have the holder's role.
+func (c *Case) hasReaderAtWork(officers []string) bool {
+	h, org, readers := c.File.Holder, c.Organisation(), c.readers()
+	if h.Officer != "" {
+		officers = []string{h.Officer}
+	}
+	return slices.ContainsFunc(readers, func(reader string) bool {
+		takesFor := func(officer string) bool {
+			return officer == reader || org.IsSubstitute(reader, officer, c.Now) && slices.Contains(readers, officer)
+		}
+		assigns := !org.IsCovered(h.Officer, c.Now) && org.IsInCharge(reader, h.Unit, c.Now)
+		return org.AwayUntil(reader, c.Now).IsZero() && (assigns || slices.ContainsFunc(officers, takesFor))
+	})
 }
 
 // readers returns who may read a confidential case at the time of the answer.
