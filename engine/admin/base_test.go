@@ -176,6 +176,26 @@ func TestAScheduledFileOverwritesOnlyWhatItsAuthorWasToldOf(t *testing.T) {
 	}
 }
 
+func TestAConflictWithAScheduledFileIsToldToItsAuthorAndRecorded(t *testing.T) {
+	c := wardWithHistory(t)
+	Must(t, ErrOf(c.TryLoad(editedFile(c, withPhone("113")), admin.LoadOptions{On: inMarch(10)})))
+	for i, x := range []struct {
+		edit     edit
+		isWarned bool
+	}{{withPhone("115"), true}, {titled("Town"), false}, {withPhone("116"), true}} {
+		got := fmt.Sprint(c.Load(editedFile(c, x.edit)).Warnings)
+		if strings.Contains(got, "both alter") != x.isWarned || strings.Contains(got, "district: C04") {
+			t.Errorf("load %d: %s", i, got)
+		}
+	}
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 20)))
+	history, err := admin.For(c.Operator().Within("ward").In(i18n.EN)).DistrictHistory(t.Context())
+	Must(t, err)
+	if got := history.Changes[len(history.Changes)-1].Message; got != "their file scheduled for 10/03/2026 did not overwrite other changes to the unit «desk»" {
+		t.Errorf("the last record: %s", got)
+	}
+}
+
 // Taking an edit out of a file that was loaded makes it equal to its base again, which asks for no change.
 func TestAFileThatIsLoadedAgainIsToldWhatStays(t *testing.T) {
 	c := wardWithHistory(t)

@@ -163,6 +163,14 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 			}
 			return fmt.Sprintf(r.Say("thêm webhook %s: nhật ký hồ sơ được gửi đến %s", "webhook %s added: the entries of cases are posted to %s"), id, w.Host)
 		})
+	case register.OmissionKind:
+		return describeAs(ch, func(_ string, _, o *register.Omission) string {
+			file := r.Say("tệp của người này chờ ngày ", "their file scheduled for ") + view.FormatDate(o.On)
+			if len(o.Conflicts) == 0 {
+				return file + r.Say(" bị bỏ, không được ghi", " was discarded without being recorded")
+			}
+			return file + r.Say(" không ghi đè các thay đổi khác về ", " did not overwrite other changes to ") + i18n.Join(o.Conflicts, ", ").In(r.Lang)
+		})
 	case register.GapKind:
 		return describeAs(ch, func(_ string, _, gap *register.Gap) string {
 			return fmt.Sprintf(r.Say("xác nhận đồng hồ: từ %s đến %s", "clock confirmed: from %s to %s"),

@@ -25,11 +25,12 @@ const (
 	InvitationKind  = "invitation"   // a link to set a password was issued
 	WebhookKind     = "webhook"      // a webhook was added, changed or removed; the key is its id
 	ApprovalKind    = "approval"     // the epochs so far were approved; the key is the id of [State.LastSignOut]
+	OmissionKind    = "omission"     // a scheduled file was not recorded, or not all of it; the key is its id
 )
 
 func isEvidence(kind string) bool {
 	switch kind {
-	case ListKind, ListErasureKind, TokenKind, InvitationKind, WebhookKind, ApprovalKind:
+	case ListKind, ListErasureKind, TokenKind, InvitationKind, WebhookKind, ApprovalKind, OmissionKind:
 		return true
 	}
 	return false
@@ -67,8 +68,15 @@ type Webhook struct {
 	IsChanged bool   `json:"changed,omitempty"`
 }
 
+// Omission is what was left out of a scheduled file.
+type Omission struct {
+	On calendar.Date `json:"on"`
+	// Conflicts names the things in which the file yielded to other changes. Without any, the whole file was discarded.
+	Conflicts []i18n.Text `json:"conflicts,omitempty"`
+}
+
 // Evidence returns a record of one of these kinds for [State.RecordsForEvidence]. body must be its
-// List, Erasure, Credential or Webhook, or an empty struct for an approval.
+// List, Erasure, Credential, Webhook or Omission, or an empty struct for an approval.
 func Evidence(kind, key string, body any) Record {
 	text, _ := json.Marshal(body) // these types cannot fail
 	return Record{Kind: kind, Key: key, Body: string(text)}
@@ -103,6 +111,8 @@ func (s *State) addEvidence(r *Record) (reason i18n.Text) {
 		if err = json.Unmarshal([]byte(r.Body), &body); !body.IsRemoved { // a removal that then fails must not end a suspension
 			s.webhooks = append(slices.Clip(s.webhooks), Record{Key: r.Key, By: r.By, At: r.At})
 		}
+	case OmissionKind:
+		err = json.Unmarshal([]byte(r.Body), new(Omission))
 	default:
 		err = json.Unmarshal([]byte(r.Body), new(Credential))
 	}

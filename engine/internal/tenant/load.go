@@ -94,6 +94,7 @@ func (r *Registry) loadNow(ctx context.Context, file source.File, opts LoadOptio
 	if err != nil {
 		return l, err
 	}
+	before, _, _ := r.CurrentFile(ctx, f.District) // without it, the load warns of every conflict
 	if opts.DryRun {
 		l, err = r.preview(ctx, f)
 	} else if l, err = r.record(ctx, f); err == nil {
@@ -102,7 +103,7 @@ func (r *Registry) loadNow(ctx context.Context, file source.File, opts LoadOptio
 	if err != nil {
 		return l, err
 	}
-	return l, r.foreseePlans(ctx, &l, f.File, nil, now)
+	return l, r.foreseePlans(ctx, &l, before, f.File, nil, now)
 }
 
 // record publishes the procedures of a checked file, and records the file in the registers of its

@@ -114,9 +114,12 @@ func (r *Registry) applyPlan(ctx context.Context, p *Plan) error {
 	}
 	var l Loaded
 	err := RetryConflicts(func() error {
-		f, err := r.checkPlan(ctx, p)
+		f, conflicts, err := r.checkPlan(ctx, p)
 		if err == nil {
 			l, err = r.record(ctx, f)
+		}
+		if err == nil && !p.overrides(conflicts) {
+			err = r.recordOmission(ctx, p, conflicts)
 		}
 		return err
 	})

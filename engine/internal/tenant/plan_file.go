@@ -40,7 +40,7 @@ func (r *Registry) planFile(ctx context.Context, file source.File, opts LoadOpti
 	if l.Position > 0 {
 		current, err := r.addBase(ctx, &p, l.Position)
 		if err == nil {
-			err = r.foreseePlans(ctx, &l, current, &p, now)
+			err = r.foreseePlans(ctx, &l, current, current, &p, now)
 		}
 		if err != nil {
 			return l, err
@@ -119,23 +119,26 @@ func (r *Registry) addRights(ctx context.Context, p *Plan) error {
 	return Wrap(orgs.err)
 }
 
-// checkPlan applies the changes of a plan to the district's current file, and checks the result.
-func (r *Registry) checkPlan(ctx context.Context, p *Plan) (*checkedFile, error) {
+// checkPlan applies the changes of a plan to the district's current file, and checks the result. conflicts are those
+// of [Plan.AppliedTo].
+func (r *Registry) checkPlan(ctx context.Context, p *Plan) (f *checkedFile, conflicts []i18n.Text, err error) {
 	if p.Base == nil {
-		return r.checkPlanAs(ctx, p, p.File, 0)
+		f, err = r.checkPlanAs(ctx, p, p.File, 0)
+		return f, nil, err
 	}
 	current, position, err := r.CurrentFile(ctx, p.District)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	merged, _, err := p.AppliedTo(current)
+	merged, conflicts, err := p.AppliedTo(current)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if revision := source.District(p.Name, p.File).Revision; revision > r.Node.Districts.Cached(p.District).Revision {
 		merged.Revision = revision
 	}
-	return r.checkPlanAs(ctx, p, source.FormatDistrict(merged), position)
+	f, err = r.checkPlanAs(ctx, p, source.FormatDistrict(merged), position)
+	return f, conflicts, err
 }
 
 // checkPlanAs checks a text in the place of a plan's file.
@@ -154,7 +157,32 @@ func (r *Registry) dropIfLapsed(ctx context.Context, p *Plan) (bool, error) {
 	if !slices.ContainsFunc(p.Rights, isLost) || orgs.err != nil {
 		return false, Wrap(orgs.err)
 	}
-	return true, r.DropPlan(ctx, p)
+	return true, r.discard(ctx, p)
+}
+
+// discard removes a scheduled file that will never be recorded, and says so in the register.
+func (r *Registry) discard(ctx context.Context, p *Plan) error {
+	if err := r.recordOmission(ctx, p, nil); err != nil {
+		return err
+	}
+	return r.DropPlan(ctx, p)
+}
+
+// recordOmission records that a scheduled file has yielded in conflicts or, without any, that it was discarded. It
+// records nothing for a district that does not exist yet, or if an earlier attempt or another node has done so.
+func (r *Registry) recordOmission(ctx context.Context, p *Plan, conflicts []i18n.Text) error {
+	isIt := func(x register.Record) bool {
+		return x.Kind == register.OmissionKind && x.Key == p.ID && !x.At.Before(p.At)
+	}
+	return r.AppendEvidence(ctx, p.District, p.By, func(s *register.State) ([]register.Record, error) {
+		if s.Position == 0 {
+			return nil, nil
+		}
+		if all, err := r.Node.Districts.Records(ctx, p.District, 0); err != nil || slices.ContainsFunc(all, isIt) {
+			return nil, err
+		}
+		return []register.Record{register.Evidence(register.OmissionKind, p.ID, register.Omission{On: p.Date(), Conflicts: conflicts})}, nil
+	})
 }
 
 // lapsedText says that the plan was discarded because its author lost the right to load it.
@@ -179,7 +207,7 @@ func (r *Registry) dropSuperseded(ctx context.Context, l *Loaded, until time.Tim
 			if p.Adoption != nil {
 				continue
 			}
-			if err := r.DropPlan(ctx, &p); err != nil {
+			if err := r.discard(ctx, &p); err != nil {
 				return nil, err
 			}
 			dropped = append(dropped, p)
@@ -190,9 +218,7 @@ func (r *Registry) dropSuperseded(ctx context.Context, l *Loaded, until time.Tim
 
 // warnOfPlan adds a warning about a plan.
 func (l *Loaded) warnOfPlan(p *Plan, message i18n.Text) {
-	l.Warnings = append(l.Warnings, source.Fault{
-		File: p.Name, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C04", Path: "district", Warning: true}, Message: message,
-	})
+	l.Warnings = append(l.Warnings, source.Fault{File: p.Name, Fault: procedure.Fault{Warning: true}, Message: message})
 }
 
 // reviewPlans drops the plans that a file which was just recorded has superseded or deprived of their author. It adds
@@ -226,9 +252,9 @@ func (r *Registry) reviewPlans(ctx context.Context, l *Loaded, now time.Time) er
 }
 
 // foreseePlans applies a district's scheduled files to a file in the order of their dates, and writes nothing. It
-// adds a warning to l for each that conflicts with an earlier change, or that could not be recorded. added, which may
-// be nil, is a plan that is about to be stored; foreseePlans sets its Overrides.
-func (r *Registry) foreseePlans(ctx context.Context, l *Loaded, file *organisation.File, added *Plan, now time.Time) error {
+// adds a warning to l for each that could not be recorded, or that conflicts with this load. before is the district's
+// file without this load, or nil. added, which may be nil, is a plan that is about to be stored; foreseePlans sets its Overrides.
+func (r *Registry) foreseePlans(ctx context.Context, l *Loaded, before, file *organisation.File, added *Plan, now time.Time) error {
 	plans, err := r.Plans(ctx, l.District)
 	if err != nil {
 		return err
@@ -240,9 +266,14 @@ func (r *Registry) foreseePlans(ctx context.Context, l *Loaded, file *organisati
 	}
 	for i := range plans {
 		p := &plans[i]
+		var known []i18n.Text // the conflicts that exist without this load, in things that it leaves alone
 		if added != nil && p.ID == added.ID {
 			p = added
 			_, p.Overrides, _ = p.AppliedTo(file) // foreseePlan meets the same error
+		} else if before != nil {
+			changed := organisation.Differences(reparsed(file), reparsed(before))
+			before, known, _ = p.AppliedTo(before) // after an error, no conflict of a later plan counts as known
+			known = without(known, changed)
 		}
 		next, conflicts, err := r.foreseePlan(ctx, p, file)
 		switch {
@@ -252,14 +283,14 @@ func (r *Registry) foreseePlans(ctx context.Context, l *Loaded, file *organisati
 			continue
 		case err != nil:
 			return err
-		case len(conflicts) > 0:
+		case len(without(conflicts, known)) > 0:
 			outcome := i18n.T("tệp không ghi đè giá trị mà thay đổi kia đã đặt, nhưng những gì tệp xóa thì vẫn bị xóa",
 				"the file will not overwrite the values of that change, but what it removes is still removed")
 			if p.overrides(conflicts) {
 				outcome = i18n.T("từ ngày đó áp dụng theo tệp", "from that date the file prevails")
 			}
 			l.warnOfPlan(p, i18n.Textf("tệp chờ ngày %s và một thay đổi trước ngày đó cùng sửa %v; %v",
-				"the file scheduled for %s and a change before that date both alter %v; %v", p.Date(), i18n.Join(conflicts, ", "), outcome))
+				"the file scheduled for %s and a change before that date both alter %v; %v", p.Date(), i18n.Join(without(conflicts, known), ", "), outcome))
 		}
 		file = next
 	}
@@ -282,7 +313,17 @@ func (p *Plan) AppliedTo(before *organisation.File) (after *organisation.File, c
 
 // overrides reports whether the plan's author was warned of all the conflicts.
 func (p *Plan) overrides(conflicts []i18n.Text) bool {
-	return !slices.ContainsFunc(conflicts, func(thing i18n.Text) bool { return !slices.Contains(p.Overrides, thing) })
+	return len(without(conflicts, p.Overrides)) == 0
+}
+
+// without returns a copy of things that lacks the others.
+func without(things, others []i18n.Text) []i18n.Text {
+	return slices.DeleteFunc(slices.Clone(things), func(thing i18n.Text) bool { return slices.Contains(others, thing) })
+}
+
+// reparsed returns a copy of a file in which equal values look alike.
+func reparsed(f *organisation.File) *organisation.File {
+	return source.District("", source.FormatDistrict(f)).File
 }
 
 // foreseePlan is [Plan.AppliedTo] that also checks the result.

@@ -30,8 +30,12 @@ func (f Fault) Text() i18n.Text {
 	return f.Message
 }
 
-// In formats the fault in one language, as "file:line:col path: Cnn problem; remedy".
+// In formats the fault in one language, as "file:line:col path: Cnn problem; remedy". A warning about a whole file has
+// no code, and is formatted as "file: text".
 func (f Fault) In(l i18n.Lang) string {
+	if f.Code == "" {
+		return sanitise(f.File + ": " + f.Text().In(l))
+	}
 	at := fmt.Sprintf("%s:%d:%d", f.File, f.Line, f.Col)
 	if f.Path != "" {
 		at += " " + f.Path
