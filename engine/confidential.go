@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -15,11 +16,25 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// actAs makes the operator meet confidential cases as the officer whom they name would.
-func (c *call) actAs(actor string) {
+// ActAs makes the operator meet confidential cases as the officer whom they name would. The name is an id or a
+// display name, or "district:id" for an officer of another district.
+func (c *call) ActAs(actor string) {
 	if c.client.isOperator && actor != Applicant && actor != Program {
 		c.actor = actor
 	}
+}
+
+// actorIn returns the id that the name given to ActAs has in a district's lineage. A name that fits nobody stays as it is,
+// and is no reader's.
+func (c *call) actorIn(ctx context.Context, district string) string {
+	if strings.Contains(c.actor, ":") {
+		return c.actor
+	}
+	id, err := c.resolve(ctx, NounOfficer, cmp.Or(c.registry.ContinuedBy(ctx, district), district), "", c.actor)
+	if err != nil {
+		return c.actor
+	}
+	return id
 }
 
 // isHidden reports whether a case is confidential and closed to the caller, or is none of their
@@ -47,7 +62,7 @@ func (c *call) seesAll(ctx context.Context, district string) (bool, error) {
 	}
 	home, officer, isDelegate := strings.Cut(c.actor, ":")
 	if !isDelegate {
-		home, officer = district, c.actor
+		home, officer = district, c.actorIn(ctx, district)
 	}
 	p, err := c.client.engine.registry.PostOf(ctx, home, officer, district)
 	if errors.Is(err, ErrNotFound) {

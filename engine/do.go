@@ -340,7 +340,7 @@ func (c *Client) Describe(ctx context.Context, r Result) (doc view.Answer, err e
 	if r.isExternal {
 		return q.describeExternalErasure(ctx, &r)
 	}
-	q.actAs(r.Entry.Actor)
+	q.ActAs(r.Entry.Actor)
 	after := node.StoredCase{Case: r.after, Machine: r.machine, Number: r.Number, Head: r.head}
 	if r.after == nil {
 		after, err = q.caseAfter(ctx, &r)

@@ -40,7 +40,7 @@ type Migration struct {
 // State, holder, values and counts stay. A running limit is counted again from its start; one that has run out does
 // not change. A case that does not fit the new version stays, with the reason; package casefile has the rules. The
 // response names the cases that the caller may see. It counts all cases, except confidential ones that are closed to
-// the caller.
+// the caller or to m.By.
 //
 // An unknown version is ErrNotFound. Equal versions and a blank reason are ErrInvalid.
 func (c *Client) Migrate(ctx context.Context, m Migration) (view.Migration, error) {
@@ -191,6 +191,7 @@ func (x *migrator) migrateCase(ctx context.Context, l node.StoredCase, by string
 	if err != nil {
 		return err
 	}
+	x.ActAs(by)
 	if isHidden, err := x.isHidden(ctx, l.Machine, before); err != nil || isHidden {
 		return err
 	}

@@ -133,7 +133,7 @@ func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
 func (c *call) resolveQuery(ctx context.Context, q *Query) (district string, err error) {
 	if district = c.client.district; q.Mine != "" {
 		district, q.Mine, err = c.OfficerFor(ctx, OpWorkList, q.Mine)
-		c.actAs(q.Mine)
+		c.ActAs(q.Mine)
 	} else if _, err = c.DistrictsFor(ctx, OpCaseList); err == nil && q.Officer != "" && district == "" {
 		district, _, err = c.resolveOfficer(ctx, q.Officer)
 		err = errs.AsInvalid(err)

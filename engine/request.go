@@ -104,7 +104,7 @@ func (c *call) draftRequest(cmd Command) (*request, error) {
 		return nil, errs.New(ErrInvalid, "không có lối vào ấy", "unknown channel").WithHint("để trống Channel", "leave Channel empty")
 	}
 	cmd.Actor, cmd.Values = cmp.Or(cmd.Actor, who.actor()), normalise(cmd.Values)
-	c.actAs(cmd.Actor)
+	c.ActAs(cmd.Actor)
 	if cmd.Event == Erase && cmd.Field == "" && len(cmd.Lacks) == 1 { // as the form of Erase asks for it
 		cmd.Field = cmd.Lacks[0]
 	}

@@ -24,6 +24,9 @@ type Scope struct {
 	Case string
 	// Officer is someone whose district is asked for.
 	Officer string
+	// Actor is the officer for whom [Engine.Operator] asks, by id or name, or "district:id". A confidential case that is
+	// closed to them does not exist. Any other client ignores it.
+	Actor string
 }
 
 // Resolve returns the id of the thing that someone typed: its id, title or name, with or without
@@ -39,6 +42,7 @@ func (c *Client) Resolve(ctx context.Context, noun Noun, in Scope, typed string)
 		return "", err
 	}
 	q.isResolving = true
+	q.ActAs(in.Actor)
 	switch typed = strings.TrimSpace(typed); {
 	case noun == NounDistrict:
 		if err := q.Check(ctx, OpDistrictList, "", ""); err != nil {

@@ -364,7 +364,7 @@ func (c *call) access(ctx context.Context, m *procedure.Machine, f *casefile.Cas
 	case c.client.who.isOutsider():
 		return c.outsidersAccess(ctx, m, f)
 	case c.actor != "" && m.Confidential:
-		return c.accessOf(ctx, m, f, c.actor)
+		return c.accessOf(ctx, m, f, c.actorIn(ctx, f.District))
 	case c.client.isOperator || reach >= ReachDistrict && !m.Confidential:
 		return casefile.MemberAccess, nil
 	}

@@ -90,7 +90,7 @@ func (x *auditExport) selectCases(ctx context.Context, s *session) (*eventlog.Ex
 	if err != nil || x.ref == "" {
 		return export, err
 	}
-	district, id, err := s.locate(ctx, x.ref)
+	district, id, err := s.locate(ctx, x.ref, "")
 	if err != nil {
 		return nil, err
 	}

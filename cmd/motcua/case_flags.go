@@ -134,7 +134,7 @@ func (f *commandFlags) complete(ctx context.Context, s *session, typedCase strin
 	if typedCase == "" {
 		f.district, err = s.Resolve(ctx, engine.NounDistrict, engine.Scope{}, "")
 	} else {
-		f.district, f.ref, err = s.locate(ctx, typedCase)
+		f.district, f.ref, err = s.locate(ctx, typedCase, f.Actor)
 	}
 	if err != nil {
 		return err

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"io"
 
 	"github.com/spf13/cobra"
@@ -129,8 +130,11 @@ func (q *caseQuery) resolve(ctx context.Context, s *session, typed string) (ref 
 		return "", err
 	}
 	if ref = typed; q.viewer != "" {
-		if q.district, _, err = s.locate(ctx, typed); err == nil {
-			err = s.viewAs(ctx, q.district, q.viewer)
+		var district string
+		if district, _, err = s.locate(ctx, typed, q.viewer); err == nil {
+			err = s.viewAs(ctx, district, q.viewer)
+		} else if errors.Is(err, engine.ErrNotFound) && s.viewAs(ctx, q.district, q.viewer) == nil {
+			err = nil // an auditor of another district may still find it
 		}
 	}
 	if q.entry > 0 {

@@ -57,12 +57,12 @@ func (s *session) parseInstant(ctx context.Context, typed string) (time.Time, er
 	return zone.Local(at), err
 }
 
-// locate returns the district and the id of the case that the user typed.
-func (s *session) locate(ctx context.Context, typed string) (district, id string, err error) {
-	if id, err = s.Resolve(ctx, engine.NounCase, engine.Scope{}, typed); err != nil {
+// locate returns the district and the id of the case that the user typed. actor is the value of --as, or "".
+func (s *session) locate(ctx context.Context, typed, actor string) (district, id string, err error) {
+	if id, err = s.Resolve(ctx, engine.NounCase, engine.Scope{Actor: actor}, typed); err != nil {
 		return "", "", err
 	}
-	district, err = s.Resolve(ctx, engine.NounDistrict, engine.Scope{Case: typed}, "")
+	district, err = s.Resolve(ctx, engine.NounDistrict, engine.Scope{Case: typed, Actor: actor}, "")
 	if err == nil {
 		err = s.setHome(ctx, district)
 	}

@@ -26,14 +26,15 @@ type LoadOptions struct {
 	//
 	// The plan applies only the changes that the file would make today. A value that somebody changes in the meantime
 	// stays, but what the file removes is removed. The plan does prevail in the things that a plan for an earlier date
-	// already changes. It is discarded if its author loses the right to load it before the date.
+	// already changes. It is discarded if its author loses the right to load it before the date. The history
+	// records where it has yielded, or that it was discarded.
 	On calendar.Date
 	// DryRun checks the file, and reports its changes and the open cases that they affect. Nothing is written.
 	DryRun bool
 	// By is the author that the register records: the id of an officer who serves in the district before the change, or
 	// "district:officer" for an officer of another district. The first file of a district may name any of its own
 	// officers. Only the operator may name an author, and is otherwise recorded as the command line. Any other caller
-	// is always the author.
+	// is always the author. The result omits the confidential cases that are closed to the author.
 	By string
 	// Alongside are the ids of districts that need not exist yet. A binding to one of them gives no warning.
 	Alongside []string
@@ -47,7 +48,7 @@ type LoadOptions struct {
 // A file from [Client.DistrictFile] names its base, the state from which it was exported. Only its differences from
 // that state are applied, so it undoes nothing that was done since, not even an earlier load of the same file. A file
 // without a base replaces the current state.
-// The result warns of each scheduled file that conflicts with the change, or that can no longer be recorded.
+// The result warns of each scheduled file that conflicts with this change, or that can no longer be recorded.
 //
 // Procedures that the file names and the store lacks are published too. They are looked up with f.Beside, if the caller
 // is a central administrator, and otherwise with Config.Procedures.
@@ -135,6 +136,7 @@ func (c Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory, 
 func (c Client) loadDistrict(ctx context.Context, f engine.File, o tenant.LoadOptions) (view.LoadResult, error) {
 	checkCtx, call, err := c.begin(ctx, core.Change) // only checks use the cache: a write must see every new record
 	if err == nil {
+		call.ActAs(o.By)
 		o.By, err = call.authorOf(checkCtx, &f, o.By)
 	}
 	if err != nil {

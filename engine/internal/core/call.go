@@ -111,6 +111,8 @@ type Rights interface {
 	AuthorIn(ctx context.Context, district string) (string, error)
 	// MayRead reports whether the caller may read the personal values of a case.
 	MayRead(ctx context.Context, m *procedure.Machine, f *casefile.Case) (bool, error)
+	// ActAs hides from the operator the confidential cases that are closed to an officer. For "" it hides none.
+	ActAs(officer string)
 	// WithoutHiddenMoves removes the adjustments of the confidential cases that the caller may not see.
 	WithoutHiddenMoves(ctx context.Context, moved []node.Adjustment) ([]node.Adjustment, error)
 }
