@@ -13,12 +13,13 @@ import (
 func TestAContactThatCannotBeReachedIsRefused(t *testing.T) {
 	c := StaffedCity(t)
 	for contact, want := range map[string]string{
-		"hoa@mail,example":           "e-mail address is misspelt",
-		"0912 345 678, hoa@mail":     "e-mail address is misspelt",
-		"0912 34":                    "8 to 15 digits",
-		"hoa@mail.example":           "",
-		"0912 345 678, Zalo @hoa123": "",
-		"none":                       "",
+		"hoa@mail,example":                  "e-mail address is misspelt",
+		"0912 345 678, hoa@mail":            "e-mail address is misspelt",
+		"a@ex.example\r\nBcc: b@ex.example": "on one line",
+		"0912 34":                           "8 to 15 digits",
+		"hoa@mail.example":                  "",
+		"0912 345 678, Zalo @hoa123":        "",
+		"none":                              "",
 	} {
 		o := PermitOpening("")
 		o.At, o.Values["phone"] = time.Time{}, contact

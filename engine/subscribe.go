@@ -50,7 +50,7 @@ var subscriptionName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$`)
 //
 // After a restore or a failover, the handler gets an event that has only ID, District, Position and NewEpoch: the
 // entries that it has seen after that position of the district's log are lost. No later entry of the district is
-// delivered until the handler has accepted or rejected that event.
+// delivered until the handler has accepted that event. It cannot be rejected: an [errs.RejectedError] pauses the subscription.
 //
 // The handler's result decides what happens next:
 //
@@ -80,7 +80,7 @@ func (e *Engine) On(ctx context.Context, name string, h func(context.Context, vi
 			if err != nil {
 				return err
 			}
-			return e.registry.Send(ctx, name, func() error { return h(ctx, event) })
+			return e.registry.Send(ctx, name, func() error { return tenant.InsistOnEpoch(d, h(ctx, event)) })
 		})
 	}})
 }
@@ -205,7 +205,7 @@ func (e *Engine) reportDelivery(ctx context.Context, name string, d node.Deliver
 	if errors.Is(err, node.ErrRejected) {
 		log.WarnContext(ctx, "a message was rejected, and is not tried again")
 	} else {
-		log.WarnContext(ctx, "a handler failed, and its case is parked")
+		log.WarnContext(ctx, "a message was not delivered, and is kept for another attempt")
 	}
 }
 

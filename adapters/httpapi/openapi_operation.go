@@ -65,7 +65,8 @@ var operationDescriptions = map[string]string{
 		"It is signed as Standard Webhooks describes, and comes at least once, in order within its case. Confidential cases are left out. " +
 		"After a restore, a post of the type `district.epoch` names the last position that has survived; its `data` has the schema `NewEpoch`.",
 	"webhook-list": "While a receiver fails, the cases that have events for it are parked, and are posted when it answers again. " +
-		"An event that it answers with 400, 409, 413 or 422 is rejected, and is posted again only on request.",
+		"An event that it answers with 400, 409, 413 or 422 is rejected, and is posted again only on request. " +
+		"But `district.epoch` cannot be rejected: the webhook is paused until it is accepted.",
 	"webhook-change": "The webhook keeps its position, and what it has not accepted is posted at once. The caller becomes its author, which ends a suspension.",
 	"webhook-remove": "The response lists the webhooks that remain, and says how many events were dropped. To keep those, change the webhook instead.",
 	"webhook-retry":  "The parked and rejected events are posted within a second or so. The response lists the webhooks as they are before that.",

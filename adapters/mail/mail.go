@@ -97,7 +97,7 @@ func (s *Sender) domain() string { return s.from.Address[strings.LastIndex(s.fro
 func (s *Sender) SendNotification(ctx context.Context, n view.Notification) error {
 	m := mail.NewMsg(mail.WithNoDefaultUserAgent())
 	m.FromMailAddress(&netmail.Address{Name: cmp.Or(s.from.Name, n.Sender), Address: s.from.Address})
-	if m.To(n.To.Email) != nil {
+	if strings.Contains(n.To.Email, `"`) || m.To(n.To.Email) != nil { // quotes could hide parameters of the SMTP command
 		return &errs.RejectedError{Err: errors.New("the recipient's address is faulty"), IsAddress: true}
 	}
 	m.Subject(n.Subject)

@@ -83,3 +83,22 @@ func TestOnlyARefusalOfTheRecipientIsFinal(t *testing.T) {
 		}
 	}
 }
+
+func TestNoTextAddsAHeaderOrARecipient(t *testing.T) {
+	server := mailtest.Start(t)
+	sender, err := mail.NewSender(server.URL, "motcua@ward.example")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, to := range []string{"lan@home.example, x@home.example", "lan@home.example\nBcc: x@home.example", `"x@home.example> ORCPT=rfc822;lan"@home.example`} {
+		if _, ok := errors.AsType[*errs.RejectedError](sender.SendNotification(t.Context(), view.Notification{ID: "1", To: view.Recipient{Email: to}})); !ok {
+			t.Errorf("%q is not rejected", to)
+		}
+	}
+	const attack = "A\r\nMessage-ID: <forged>\r\nBcc: x@home.example\r\n\r\nforged"
+	const text = "text\n.\nRCPT TO:<x@home.example>\n"
+	err = sender.SendNotification(t.Context(), view.Notification{ID: "1", Sender: attack, Subject: attack, To: view.Recipient{Email: "lan@home.example"}, Text: text})
+	if got := server.Messages(); err != nil || len(got) != 1 || got[0].ID != "<1@ward.example>" || got[0].To != "lan@home.example" || got[0].Text != text {
+		t.Errorf("%q, %v", got, err)
+	}
+}

@@ -35,8 +35,8 @@ func webhooksText(v view.Webhooks, lang i18n.Lang) string {
 				w.ID, view.FormatTime(f.Since, w.Zone), f.Error)
 		}
 		if w.IsSuspended {
-			p.Line(p.Say("%s tạm ngừng vì người thêm hoặc sửa nó không còn là quản trị viên; sửa webhook để tiếp quản",
-				"%s is suspended, because whoever added or changed it is no longer an administrator; change it to take it over"), w.ID)
+			p.Line(p.Say("%s tạm ngừng vì người thêm hoặc sửa nó không còn là quản trị viên; sửa webhook để tiếp quản, và cấp khóa ký mới",
+				"%s is suspended, because whoever added or changed it is no longer an administrator; change it to take it over, and make a new secret"), w.ID)
 		} else if f := w.Failure; f != nil {
 			p.Line(p.Say("%s có hồ sơ chờ gửi lại từ %s, sẽ thử lại lúc %s; lần trước %s", "%s has a case parked since %s, to be tried again at %s; last time: %s"),
 				w.ID, view.FormatTime(f.Since, w.Zone), view.FormatTime(f.NextTry, w.Zone), f.Error)

@@ -26,12 +26,15 @@ func epochApproveCmd(a *app) *cobra.Command {
 		Short: a.Say("Duyệt dữ liệu đã khôi phục, để nó lại gửi tin và nhận khóa truy cập", "Approve a restored database, so that it sends messages and accepts tokens"),
 		Long: a.Say(`Dữ liệu vừa khôi phục, vừa chuyển đến hoặc đã bị mất một phần thì không gửi gì, không xóa bản sao lưu nào và không nhận
 khóa truy cập nào cho đến khi được duyệt. Trong lúc ấy cán bộ vẫn đăng nhập và làm việc được. Đừng duyệt bản sao để thử.
-Việc duyệt làm sống lại các khóa đã thu hồi trong thời gian bị mất, nên hãy thu hồi lại trước (token list, token revoke).`,
+Việc duyệt làm sống lại các khóa đã thu hồi trong thời gian bị mất, nên hãy thu hồi lại trước (token list, token revoke).
+Cũng làm lại trước các lệnh webhook add, webhook change, webhook remove, các bước xử lý và những lần mở lại hồ sơ đã mất.`,
 			`A database that was restored or moved, or has lost work, sends nothing, deletes no backup and accepts
 no token until it is approved. Officers can sign in and work meanwhile. Never approve a copy for testing.
 
 The approval revives the tokens that were revoked in the lost time, so revoke them again first
-(token list, token revoke). Each applicant with an open case is then told its status once.`),
+(token list, token revoke). Also repeat webhook add, webhook change and webhook remove, and the lost
+moves and reopenings of cases. Each applicant with an open case is then told its status once, and the
+notices that were waiting are sent.`),
 		Example: "  motcua epoch approve --dry-run\n  motcua epoch approve",
 		Args:    cobra.NoArgs,
 		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, _ []string) error {

@@ -102,6 +102,8 @@ printed once. Whoever changes a webhook becomes its author, even without flags, 
 			adviseAllowing(s)
 		}
 		if !change.NewSecret {
+			defer s.advise("Khóa ký vẫn như cũ. Nếu người đã thôi việc biết khóa này, hãy chạy motcua webhook change "+id+" --new-secret.",
+				"The secret is unchanged. If somebody who has left knows it, run motcua webhook change "+id+" --new-secret.")
 			return a.PrintEither(doc, fmt.Sprintf(a.Say("Đã sửa webhook %s.\n", "Webhook %s is changed.\n"), id))
 		}
 		s.advise("Đã sửa webhook "+id+". Đưa khóa ký này cho bên nhận, rồi chạy motcua webhook retry "+id+". Khóa không hiện lại lần nào nữa.",

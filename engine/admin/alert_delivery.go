@@ -7,6 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -21,6 +24,13 @@ var (
 		Cause: i18n.T("Một chương trình khác chưa nhận được thay đổi của hồ sơ.", "Another program is not taking the changes of cases."),
 		Remedy: i18n.T("Xem lỗi ở trang Webhook hoặc trong nhật ký máy chủ. Các thay đổi vẫn được giữ và tự được gửi lại.",
 			"Find the error on the page of webhooks or in the server log. The changes are kept, and are sent again by themselves."),
+	}
+	waitingEpoch = view.Alert{
+		What: "delivery", Left: time.Hour,
+		Cause: i18n.T("Một chương trình khác chưa nhận tin báo dữ liệu đã được khôi phục, nên mọi thay đổi của hồ sơ đang phải chờ.",
+			"Another program has not accepted the news of a restore or a failover, so all changes of cases wait for it."),
+		Remedy: i18n.T("Xem lỗi ở trang Webhook hoặc trong nhật ký máy chủ. Chương trình viết cho motcua 0.1.0 có thể từ chối loại sự kiện district.epoch; cần sửa để nó chấp nhận.",
+			"Find the error on the page of webhooks or in the server log. A program written for motcua 0.1.0 may reject the type district.epoch, and must be changed to accept it."),
 	}
 	waitingNotices = view.Alert{
 		What: "notices", Left: 24 * time.Hour, Remedy: readTheLog,
@@ -43,7 +53,8 @@ var (
 const (
 	// maxNamed is how many rejected notices an alert names.
 	maxNamed = 10
-	// minNoticeAttempts keeps a notice that has failed just before closing time from raising an alert overnight.
+	// minNoticeAttempts keeps a notice that has failed just before closing time from raising an alert overnight. With
+	// fewer attempts, its countdown stops an hour before the end.
 	minNoticeAttempts = 10
 )
 
@@ -58,7 +69,7 @@ func deliveryAlerts(ctx context.Context, host *core.Host, now time.Time) (all []
 	add := func(a view.Alert, log, subscription string, since time.Time, reason node.Reason) int {
 		lineage, _, _ := host.LineageOf(ctx, log)
 		a.District, a.Left, a.Err = cmp.Or(lineage, log), a.Left-now.Sub(since), fmt.Errorf("%s: %s", subscription, reason.Error)
-		key := [2]string{a.What, a.District}
+		key := [2]string{a.Cause.EN, a.District}
 		i, isKnown := index[key]
 		if !isKnown {
 			i, index[key], all = len(all), len(all), append(all, a)
@@ -72,9 +83,14 @@ func deliveryAlerts(ctx context.Context, host *core.Host, now time.Time) (all []
 		switch {
 		case !p.HasFailed() || subs[p.Subscription] == nil:
 		case node.IsBuiltIn(p.Subscription):
-			if p.Attempts >= minNoticeAttempts {
+			if p.Attempts < minNoticeAttempts {
+				p.Since = calendar.Later(p.Since, now.Add(time.Hour-waitingNotices.Left))
+			}
+			if p.Attempts > 0 { // the others only wait for a sender that is paused, which has its own alert
 				add(waitingNotices, p.District, p.Subscription, p.Since, p.Reason)
 			}
+		case p.Case == uuid.Nil:
+			add(waitingEpoch, p.District, p.Subscription, p.Since, p.Reason)
 		default:
 			add(waitingEvents, p.District, p.Subscription, p.Since, p.Reason)
 		}

@@ -1,6 +1,7 @@
 package notification
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -9,8 +10,11 @@ import (
 	"sync"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -56,6 +60,11 @@ func (nf *notifier) applicantOf(ctx context.Context, d *describe.Case) (a *appli
 		a.told.RejectedAt, a.told.RejectedContact, a.told.RejectedID = time.Time{}, "", ""
 	}
 	return a, nil
+}
+
+// isOwedNews reports whether the applicant is owed a message that is still worth sending.
+func (a *applicant) isOwedNews(now time.Time) bool {
+	return a.owed.topic != "" && !hasEndedBefore(a.Case, now.Add(-maxNewsAge))
 }
 
 // addPrivate adds the personal values to a case.
@@ -122,7 +131,7 @@ func (nf *notifier) inform(ctx context.Context, delivery node.Delivery) error {
 		return err
 	}
 	letter := node.DeadLetter{Subscription: applicantSubscription, Case: delivery.Case, Seq: delivery.Seq, Number: d.Number, Since: now}
-	if a.owed.topic == "" || hasEndedBefore(d, now.Add(-maxNewsAge)) {
+	if !a.isOwedNews(now) {
 		return tenant.Wrap(node.DropDeadLetter(ctx, nf.Store, delivery.District, letter))
 	}
 	if !a.told.RejectedAt.IsZero() {
@@ -195,42 +204,87 @@ func (nf *notifier) requeueOpenCases(ctx context.Context, d node.Delivery) error
 	return tenant.Wrap(nf.Node.RequestRetry(ctx, d.District, applicantSubscription))
 }
 
-// resends counts the applicants of a log who will be told their status once the district is approved. An engine without
+// resends counts the applicants of a log who will be sent a message once the district is approved. An engine without
 // a sender cannot know which addresses the others reach, so it counts all.
 func (nf *notifier) resends(ctx context.Context, district string) (n int, err error) {
-	state, err := nf.Register(ctx, district)
-	if err != nil || state.IsApproved(state.LastRestore()) {
-		return 0, err
+	cases, err := nf.queuedCases(ctx, district)
+	if err != nil {
+		return 0, tenant.Wrap(err)
 	}
-	for row, err := range store.All(ctx, nf.Store, store.Query{District: district, Status: store.Open, Limit: requeuePage}) {
-		if err != nil {
-			return 0, tenant.Wrap(err)
-		}
-		l, err := nf.LoadCase(ctx, store.Key{District: district, Case: row.Case})
+	for id := range cases {
+		k := store.Key{District: district, Case: id}
+		l, err := nf.LoadCase(ctx, k)
 		if err != nil {
 			return 0, err
 		}
-		if !mayBeTold(l) || l.Opened.After(state.LastRestore().At) {
+		if !mayBeTold(l) {
 			continue
 		}
-		d := &describe.Case{File: l.Case}
-		told, _, err := kv.Get[informed](ctx, nf.Store, kv.Sent, district, l.ID)
-		if err := errors.Join(tenant.Wrap(err), nf.addPrivate(ctx, d)); err != nil {
+		d, err := nf.readNow(ctx, k, nf.Config.Language)
+		if errors.Is(err, errs.ErrUnavailable) {
+			return 0, err
+		} else if err != nil { // a damaged case gets no message, and must not prevent the approval
+			continue
+		}
+		a, err := nf.applicantOf(ctx, d)
+		if err := errors.Join(err, nf.addPrivate(ctx, d)); err != nil {
 			return 0, err
 		}
 		to := describe.ParseContact(d.Values()[procedure.Phone])
-		isRejected := !told.RejectedAt.IsZero() && told.RejectedID == "" && isSameContact(d, told.RejectedContact)
-		if to != (view.Recipient{}) && !isRejected && (!nf.plugin.hasSender() || nf.plugin.reaches(to)) {
+		isReached := to != (view.Recipient{}) && a.told.RejectedAt.IsZero() && (!nf.plugin.hasSender() || nf.plugin.reaches(to))
+		if isReached && a.isOwedNews(d.Now) {
 			n++
 		}
 	}
 	return n, nil
 }
 
+// queuedCases returns the cases of a log that the applicants' subscription will look at once the district is approved:
+// those that it has parked or not read yet and, after a restore, all open ones.
+func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.UUID]bool, error) {
+	state, stateErr := nf.Register(ctx, district)
+	parked, parkedErr := nf.Parked(ctx, district)
+	handled, err := nf.Node.Handled(ctx, applicantSubscription, district)
+	if err := cmp.Or(stateErr, parkedErr, err); err != nil {
+		return nil, err
+	}
+	cases := map[uuid.UUID]bool{}
+	for _, p := range parked {
+		if p.Subscription == applicantSubscription && p.Case != uuid.Nil {
+			cases[p.Case] = true
+		}
+	}
+	if handled > 0 { // otherwise no engine has sent notifications here, and the past is no news
+		for rec, err := range nf.Store.Log(ctx, district, handled) {
+			if err != nil {
+				return nil, err
+			}
+			cases[rec.Case] = true
+		}
+	}
+	if !state.IsApproved(state.LastRestore()) {
+		for row, err := range store.All(ctx, nf.Store, store.Query{District: district, Status: store.Open, Limit: requeuePage}) {
+			if err != nil {
+				return nil, err
+			}
+			cases[row.Case] = true
+		}
+	}
+	return cases, nil
+}
+
 // applicantNotification says whether an applicant has been told what is true of a case. It returns nil if there is
-// nothing to tell, or if no notification was ever tried and this engine has no sender.
+// nothing to tell, or if neither this engine nor any other has had a sender for the district.
 func (nf *notifier) applicantNotification(ctx context.Context, d *describe.Case) (*view.ApplicantNotification, error) {
-	if d.File.Parent.Case != "" || !nf.plugin.hasSender() && contactOf(d.File) == "" {
+	isSending := nf.plugin.hasSender()
+	if !isSending { // a command leaves the sending to the server
+		handled, err := nf.Node.Handled(ctx, applicantSubscription, d.File.District)
+		if err != nil {
+			return nil, tenant.Wrap(err)
+		}
+		isSending = handled > 0
+	}
+	if d.File.Parent.Case != "" || !isSending && contactOf(d.File) == "" {
 		return nil, nil
 	}
 	a, err := nf.applicantOf(ctx, d)
@@ -241,7 +295,7 @@ func (nf *notifier) applicantNotification(ctx context.Context, d *describe.Case)
 	case told.At.After(d.Now) || told.RejectedAt.After(d.Now): // what had been told by that time is not recorded
 	case a.owed.topic == "" && told.Topic != "":
 		return &view.ApplicantNotification{Topic: told.Topic, Sent: &told.At}, nil
-	case a.owed.topic != "" && (nf.plugin.hasSender() || told.Topic != "" || !told.RejectedAt.IsZero()):
+	case a.owed.topic != "" && (isSending || told.Topic != "" || !told.RejectedAt.IsZero()):
 		doc := &view.ApplicantNotification{Topic: a.owed.topic}
 		if told.Topic != "" {
 			doc.EarlierTopic, doc.EarlierSent = told.Topic, &told.At

@@ -54,13 +54,13 @@ func (c *notifyingCity) wantOnCase(id string, words ...string) {
 	}
 }
 
-// alert returns the alert of a kind, or the zero Alert.
+// alert returns the most urgent alert of a kind, or the zero Alert.
 func (c *notifyingCity) alert(what string) (found view.Alert) {
 	c.T.Helper()
 	all, err := admin.Alerts(c.T.Context(), c.Engine)
 	Must(c.T, err)
 	for _, a := range all {
-		if a.What == what {
+		if a.What == what && (found.What == "" || a.Left < found.Left) {
 			found = a
 		}
 	}
@@ -339,4 +339,55 @@ func TestAnOfficersNotificationsMustFailForADayToRaiseAnAlert(t *testing.T) {
 	if first || unwanted || again || !lasting {
 		t.Errorf("due after an hour: %t; when nothing is owed: %t; after another hour two days later: %t; a day after that: %t", first, unwanted, again, lasting)
 	}
+}
+
+// withoutSender opens a store as a command does, which leaves the sending to the server.
+func withoutSender(t *testing.T, s store.Store) *notifyingCity {
+	return &notifyingCity{City: OpenCity(t, engine.Config{Store: s, Plugins: []engine.Plugin{notification.New(notification.Config{})}})}
+}
+
+func TestTheApprovalCountsTheNoticesThatWereWaiting(t *testing.T) {
+	c := cityOfApplicants(t, endsAtSigning)
+	told, parked, unread := c.OpenWithContact(citizen), c.OpenWithContact(citizen), c.OpenWithContact(citizen)
+	grant := func(id string) {
+		c.Act(id, "pass", "an")
+		c.Act(id, "grant", "chi")
+	}
+	grant(told)
+	c.expect(10*time.Minute, "applicant:result")
+	grant(parked)
+	c.expect(time.Minute, "")
+	grant(unread)
+	copied := c.MustBackUp(backup.Options{}).Store
+	if preview, err := admin.For(withoutSender(t, copied).Operator()).Approval(t.Context()); err != nil || preview.Messages != 2 {
+		t.Errorf("the approval announces %+v, %v", preview, err)
+	}
+	c.City = OpenCity(t, engine.Config{Store: copied, Plugins: []engine.Plugin{notification.New(notification.Config{Mail: c.Outbox})}})
+	c.Approve()
+	c.expect(20*time.Minute, "applicant:result applicant:result")
+}
+
+func TestADeferredNoticeIsShownFromItsFirstFailure(t *testing.T) {
+	c := cityOfApplicants(t, ProcedureTexts["permit"])
+	id := c.OpenWithContact("later@home.example")
+	c.Act(id, "request", "an")
+	c.expect(11*time.Minute, "")
+	if a := c.alert("notices"); a.Left < 23*time.Hour || a.Left >= 24*time.Hour {
+		t.Errorf("the alert is %+v", a)
+	}
+	withoutSender(t, c.Store).wantOnCase(id, "is not informed of the request for papers")
+	if c.expect(24*time.Hour, ""); !c.alert("notices").IsDue() {
+		t.Errorf("after a day the alert is %+v", c.alert("notices"))
+	}
+}
+
+func TestAFirstDateIsNotCalledNew(t *testing.T) {
+	c := cityOfApplicants(t, ProcedureTexts["permit"])
+	id := c.OpenWithContact(citizen)
+	c.Act(id, "more", "an")
+	wantWords(t, c.expect(10*time.Minute, "applicant:new_date")[0], "có ngày hẹn trả mới", "thay cho ngày ghi trên giấy hẹn")
+
+	c = cityOfApplicants(t, Replaced(ProcedureTexts["permit"], "within: 5 working days,", "within: 5 working days, starts: [sign],"))
+	c.Act(c.OpenWithContact(citizen), "pass", "an")
+	wantWords(t, c.expect(10*time.Minute, "applicant:new_date")[0], "có ngày hẹn trả: ")
 }

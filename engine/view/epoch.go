@@ -87,7 +87,7 @@ func (e Epoch) Message() i18n.Text {
 // Approval describes the approval of a database that was restored or moved, or has lost work.
 type Approval struct {
 	Epochs   []Epoch `json:"epochs"`   // those that await the approval, or that it has approved; empty if nothing waits
-	Messages int     `json:"messages"` // how many applicants with an open case are told its status again after the approval
+	Messages int     `json:"messages"` // how many applicants are sent a message after the approval: the status of an open case, or a notice that was waiting
 	Base     string  `json:"base"`     // identifies the epochs; send it with the approval, so that no later one is approved unseen
 	IsDone   bool    `json:"done"`     // whether this request has recorded the approval
 }
@@ -95,16 +95,20 @@ type Approval struct {
 // Effects says what the approval does, in full sentences.
 func (a Approval) Effects() i18n.Text {
 	return i18n.Textf(
-		"Sau khi duyệt, khóa truy cập lại dùng được, thông báo và webhook lại được gửi, bản sao lưu cũ lại được dọn. Số tin báo lại tình trạng hồ sơ cho người nộp: %d.",
-		"After the approval, tokens work, notifications and webhooks are sent, and old backups are deleted. Messages that tell applicants the status of their case again: %d.",
+		"Sau khi duyệt, khóa truy cập lại dùng được, thông báo và webhook lại được gửi, bản sao lưu cũ lại được dọn. Số tin báo tình trạng hồ sơ cho người nộp: %d.",
+		"After the approval, tokens work, notifications and webhooks are sent, and old backups are deleted. Messages that tell applicants the status of their case: %d.",
 		a.Messages)
 }
 
 // Precautions says what to do before the approval, in full sentences.
 func (Approval) Precautions() i18n.Text {
 	return i18n.T(
-		"Chỉ duyệt nếu đây là nơi duy nhất đang làm việc; đừng duyệt bản sao để thử. Trước khi duyệt, làm lại những lần thu hồi khóa truy cập, gỡ webhook, đổi mật khẩu và cho thôi công tác trong thời gian bị mất.",
-		"Approve only the one database that is in use, never a copy for testing. Before you approve, repeat the revocations made in the lost time: tokens, webhooks, passwords and posts.")
+		"Chỉ duyệt nếu đây là nơi duy nhất đang làm việc; đừng duyệt bản sao để thử. Trước khi duyệt, làm lại những lần thu hồi khóa truy cập, đổi mật khẩu và cho thôi công tác trong thời gian bị mất. "+
+			"Thêm, sửa và gỡ lại webhook, vì địa chỉ và khóa ký cũ đã quay lại; bên nhận của webhook thêm lại phải đọc lại các hồ sơ. "+
+			"Làm lại cả các bước xử lý và những lần mở lại hồ sơ, nếu không người nộp có thể được báo lại một kết quả đã rút.",
+		"Approve only the one database that is in use, never a copy for testing. Before you approve, repeat the revocations made in the lost time: tokens, passwords and posts. "+
+			"Add, change and remove webhooks again, because their old addresses and secrets are back; the receiver of one that is added again must read its cases again. "+
+			"Repeat the lost moves and reopenings of cases too, or an applicant may be told again of a result that was withdrawn.")
 }
 
 // Epochs lists the epochs that were just begun.

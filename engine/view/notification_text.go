@@ -191,12 +191,13 @@ func (c *Progress) Notification(topic, replaces Topic, site string, lang i18n.La
 			p.Line("%s", p.Say("Ông, bà có thể gửi ảnh chụp ở trang tra cứu dưới đây, hoặc mang đến nơi tiếp nhận.",
 				"You can send photos on the page below, or bring the papers to the desk."))
 		}
+	case topic == TopicNewDate && c.PromisedBefore == nil: // it may be the first date that the applicant is given
+		news = p.Say("có ngày hẹn trả: ", "has a date for its result: ") + due(c.Promised)
+		p.Line(p.Say("Ngày hẹn trả kết quả là %s.", "The result is due by %s."), due(c.Promised))
 	case topic == TopicNewDate:
 		news = p.Say("có ngày hẹn trả mới: ", "has a new date: ") + due(c.Promised)
 		p.Line(p.Say("Ngày hẹn trả kết quả nay là %s.", "The result is now due by %s."), due(c.Promised))
-		if c.PromisedBefore != nil {
-			p.Line(p.Say("Ngày này thay cho ngày ghi trên giấy hẹn (%s).", "This replaces the date on your receipt (%s)."), due(c.PromisedBefore))
-		}
+		p.Line(p.Say("Ngày này thay cho ngày ghi trên giấy hẹn (%s).", "This replaces the date on your receipt (%s)."), due(c.PromisedBefore))
 	case c.Outcome != nil:
 		news = p.Say("đã kết thúc: ", "is closed: ") + c.StateTitle
 		p.Line(p.Say("Hồ sơ đã kết thúc: %s.", "The dossier is closed: %s."), c.StateTitle)

@@ -95,7 +95,7 @@ func (p *poster) post(ctx context.Context, hook *storedWebhook, d node.Delivery)
 				return nil // what was stored about the failure now would never be cleaned up
 			}
 		}
-		return failure
+		return tenant.InsistOnEpoch(d, failure)
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -202,6 +203,9 @@ func TestAWebhookIsSuspendedWhenItsAuthorLeaves(t *testing.T) {
 	if wait(c, time.Hour); r.attempts != 1 || !listed(c).IsSuspended || !isAlertDue(c, "delivery") {
 		t.Errorf("%d attempts, and %+v", r.attempts, listed(c))
 	}
+	if err := webhook.For(c.Client).Retry(ctx, hook.ID); !errors.Is(err, engine.ErrConflict) {
+		t.Errorf("a retry of the suspended webhook returns %v", err)
+	}
 	Must(t, ErrOf(webhook.For(c.AsOfficer("ward", "an")).Change(ctx, hook.ID, webhook.Change{})))
 	wait(c, time.Second)
 	r.take(t, "opened")
@@ -231,15 +235,26 @@ func TestAReceiverHearsOfARestoreBeforeAnythingElse(t *testing.T) {
 	wait(c, time.Minute)
 	r.take(t, "")
 	c.Approve()
+	failure := errors.New("a bug of the receiver")
 	r.answer = func(p post) error {
 		if p.Type == "district.epoch" {
-			return errors.New("a bug of the receiver")
+			return failure
 		}
 		return nil
 	}
 	wait(c, time.Minute)
 	r.take(t, "")
+	failure = &errs.RejectedError{Err: errors.New("unknown type")}
+	wait(c, 2*time.Hour)
+	r.take(t, "")
+	alerts, err := admin.Alerts(t.Context(), c.Engine)
+	Must(t, err)
+	isExplained := slices.ContainsFunc(alerts, func(a view.Alert) bool { return a.IsDue() && strings.Contains(a.Remedy.EN, "district.epoch") })
+	if w := listed(c); !isExplained || w.Rejected != 0 || w.Failure == nil || !strings.Contains(w.Failure.Error, "district.epoch") {
+		t.Errorf("the webhook is %+v, and the alerts are %+v", w, alerts)
+	}
 	r.answer = nil
+	Must(t, webhook.For(c.Client).Retry(t.Context(), listed(c).ID))
 	wait(c, time.Minute)
 	posts := r.take(t, "district.epoch moved")
 	if epoch, next := posts[0].Data, posts[1].Data; epoch.Position != 1 || epoch.Epoch == "" || next.Epoch != epoch.Epoch || lost.Epoch != "" || next.Entry.Seq != lost.Entry.Seq {

@@ -20,7 +20,7 @@
 //   - data is a [view.Event]. It has no personal values, and has the ids of officers in place of their names.
 //
 // After a restore or a failover, a webhook gets a post of the type "district.epoch", whose data is a [view.NewEpoch],
-// before any entry that was written since.
+// before any entry that was written since. That post cannot be rejected: the webhook is paused until it is accepted.
 //
 // The [Sender] signs each post with the webhook's secret.
 //

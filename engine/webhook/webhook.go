@@ -204,11 +204,20 @@ func (c Client) Remove(ctx context.Context, id string) (dropped int, err error) 
 // case with a dead letter begins again at the rejected event. Retry does not wait for the posts, which begin within the
 // Poll interval of [engine.Config].
 //
-// Its right and its errors are those of [Client.Remove].
+// Its right and its errors are those of [Client.Remove]. It returns [engine.ErrConflict] if the webhook is suspended.
 func (c Client) Retry(ctx context.Context, id string) error {
 	ctx, call, hook, err := c.beginChange(ctx, id)
 	if err != nil {
 		return err
+	}
+	switch isSuspended, err := isSuspended(ctx, call.Host, &hook); {
+	case err != nil:
+		return err
+	case isSuspended:
+		return &errs.Error{
+			Kind: errs.ErrConflict, Message: i18n.ErrorText(errSuspended),
+			Hint: i18n.T("sửa webhook để tiếp quản, và cấp khóa ký mới", "change it to take it over, and make a new secret"),
+		}
 	}
 	return call.retry(ctx, hook)
 }

@@ -41,9 +41,12 @@ func ParseContact(typed string) (to view.Recipient) {
 func WithoutPhoneMarks(number string) string { return phoneMarks.Replace(number) }
 
 // ContactFault says what is wrong with a contact that is meant as an e-mail address or a telephone number, but to which
-// nothing could be sent. It returns the zero Text for anything else, including a remark such as "none".
+// nothing could be sent, or which has several lines. It returns the zero Text for anything else, including a remark such
+// as "none".
 func ContactFault(typed string) i18n.Text {
 	switch to := ParseContact(typed); {
+	case strings.ContainsAny(strings.TrimSpace(typed), "\r\n"):
+		return i18n.T("số điện thoại và email phải viết trên một dòng", "the telephone number and the e-mail address must be on one line")
 	case to.Email == "" && meantAsEmail.MatchString(typed):
 		return i18n.T("địa chỉ email viết sai; viết như ten@vidu.vn, hoặc bỏ đi", "the e-mail address is misspelt; write it like name@example.org, or leave it out")
 	case to.Phone == "" && meantAsPhone.MatchString(typed):

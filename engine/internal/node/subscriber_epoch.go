@@ -12,7 +12,7 @@ import (
 )
 
 // A subscription gets the epochs of a district as the entries of one more case, whose id is uuid.Nil. So an epoch
-// is parked, retried and rejected like an entry. Unlike a case, a parked epoch holds up the whole log, because a
+// is parked and retried like an entry. Unlike a case, a parked epoch holds up the whole log, because a
 // receiver must drop what was lost before it gets what has taken its place.
 
 // epochCursorPrefix begins the name of the cursor that says up to which instant, in microseconds, a district's epochs

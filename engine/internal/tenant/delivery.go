@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/backoff"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -92,6 +93,16 @@ func (r *Registry) Send(ctx context.Context, name string, send func() error) err
 	}
 	if _, ok := errors.AsType[*errs.RejectedError](err); ok {
 		return rejection{err}
+	}
+	return err
+}
+
+// InsistOnEpoch returns the result of sending d, but turns the rejection of an epoch into a pause. If later entries
+// overtook an epoch, their receiver would drop them when it finally got that epoch.
+func InsistOnEpoch(d node.Delivery, err error) error {
+	if rejected, ok := errors.AsType[*errs.RejectedError](err); ok && d.Epoch != nil {
+		return &errs.UnreachableError{Err: i18n.NewError("bên nhận phải chấp nhận sự kiện district.epoch thì mới nhận được sự kiện khác: %v",
+			"the receiver must accept the event district.epoch before it gets any other: %v", rejected.Text())}
 	}
 	return err
 }

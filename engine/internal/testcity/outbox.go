@@ -24,7 +24,8 @@ type Outbox struct {
 	taken int
 }
 
-// SendNotification keeps a notification, or fails while [Outbox.IsDown] is set. It is safe for concurrent use.
+// SendNotification keeps a notification, or fails while [Outbox.IsDown] is set. It defers those to an address that
+// begins with "later". It is safe for concurrent use.
 func (o *Outbox) SendNotification(_ context.Context, n view.Notification) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -34,6 +35,9 @@ func (o *Outbox) SendNotification(_ context.Context, n view.Notification) error 
 	if strings.HasPrefix(n.To.Email, "nobody") {
 		o.Rejected++
 		return &errs.RejectedError{Err: errors.New("no such mailbox"), IsAddress: true}
+	}
+	if strings.HasPrefix(n.To.Email, "later") {
+		return errors.New("try later")
 	}
 	if slices.Contains(n.Topics, o.RejectedTopic) {
 		o.Rejected++
