@@ -151,6 +151,9 @@ func (s *Store) prepare(ctx context.Context, c Config, upToDate bool) (err error
 		if s.conn, err = s.writer.Connx(ctx); err != nil {
 			return err
 		}
+		if err := s.recordPlace(ctx); err != nil {
+			return err
+		}
 	}
 	if c.Virtual && c.Mode != ReadOnly {
 		if err := s.makeVirtual(ctx); err != nil {

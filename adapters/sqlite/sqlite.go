@@ -51,6 +51,7 @@ type Store struct {
 	isView  bool       // of Atomically: everything goes through conn, on which a transaction is open
 	copy    store.Copy // the file's mark as a copy; guarded by writeLock
 	wall    func() time.Time
+	place   place // unset in a reader and in a view
 
 	writeLock chan struct{} // a mutex that can be waited for with a context
 
@@ -94,6 +95,9 @@ func (s *Store) write(ctx context.Context, do func(*tx) error) error {
 	if s.isView {
 		return translate(do(&tx{ctx: ctx, s: s}))
 	}
+	if err := s.place.check(); err != nil {
+		return err
+	}
 	t, err := s.conn.BeginTxx(ctx, nil)
 	if err != nil {
 		return translate(err)
@@ -113,7 +117,7 @@ func (s *Store) write(ctx context.Context, do func(*tx) error) error {
 		return translate(err)
 	}
 	s.copy = store.Copy{}
-	return nil
+	return s.place.check() // the file may have gone during the transaction
 }
 
 // lockWriter takes the write lock.

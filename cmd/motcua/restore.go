@@ -5,12 +5,14 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -47,6 +49,18 @@ sign in again, and the database sends nothing and accepts no token until epoch a
 // zeros.
 const backupPage = 4096
 
+// mayShareAttachments reports whether the folder of papers of --db has files, or is also the default of a database next to
+// it other than the backup. It is false for a bucket.
+func (a *app) mayShareAttachments(backup string) bool {
+	if papers, _ := os.ReadDir(a.AttachmentPlace(a.DB)); len(papers) > 0 || a.AttachmentsAt != "" {
+		return len(papers) > 0
+	}
+	neighbours, _ := os.ReadDir(filepath.Dir(a.AttachmentPlace(a.DB)))
+	return slices.ContainsFunc(neighbours, func(f fs.DirEntry) bool {
+		return filepath.Ext(f.Name()) == ".db" && f.Name() != filepath.Base(a.DB) && f.Name() != filepath.Base(backup)
+	})
+}
+
 // restore checks the backup before it opens --db, so that a mistyped name leaves no database behind.
 func (a *app) restore(ctx context.Context, file, district string) error {
 	switch info, err := os.Stat(file); {
@@ -79,18 +93,18 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	if options.Attachments, err = a.Attachments(file); err != nil {
 		return err
 	}
-	papers, _ := os.ReadDir(a.AttachmentPlace(a.DB)) // a bucket, or a missing folder, gives no warning
+	mayShare := a.mayShareAttachments(file)
 	attachments, err := a.Attachments(a.DB)
 	if err != nil {
 		return err
 	}
 	st, err := a.OpenStore(ctx, a.DB, cli.Create, cli.KeepsVirtualClock(health))
 	if err != nil {
-		return err
+		return server.AdviseOfDamage(ctx, a.defaultBackups(), a.DB, err)
 	}
 	to, err := a.newSession(ctx, st, attachments)
 	if err != nil {
-		return err
+		return server.AdviseOfDamage(ctx, a.defaultBackups(), a.DB, err)
 	}
 	defer to.close()
 	bar := a.Progress(-1, a.Say("Khôi phục", "Restoring"))
@@ -107,9 +121,9 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	doc := cli.DescribeBackup(ctx, to.engine, a.DB, result)
 	doc.Epochs = epochs
 	defer to.adviseOfApproval(ctx)
-	if len(papers) > 0 && district == "" && len(epochs) > 0 {
-		defer to.advise("Chú ý: thư mục giấy tờ đã có sẵn. Nếu cơ sở dữ liệu khác còn dùng nó, giấy tờ bị xóa ở một bên thì bên kia cũng mất. Bản sao để thử cần thư mục riêng (--papers).",
-			"Warning: the folder of papers was not empty. If another database still uses it, a paper that is erased in one is gone from both. A copy for testing needs a folder of its own (--papers).")
+	if mayShare && district == "" && len(epochs) > 0 {
+		defer to.advise("Chú ý: có thể một cơ sở dữ liệu khác cũng dùng thư mục giấy tờ này. Khi đó giấy tờ bị xóa ở một bên thì bên kia cũng mất. Bản sao để thử cần thư mục riêng (--papers).",
+			"Warning: another database may use the same folder of papers. If so, a paper that is erased in one is gone from both. A copy for testing needs a folder of its own (--papers).")
 	}
 	switch {
 	case result.Missing > 0:

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"database/sql"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/url"
 	"os"
@@ -254,4 +256,15 @@ func TestARestoreThatIsKilledLeavesNothing(t *testing.T) {
 	if fingerprint(t, db) != fingerprint(t, "ward/motcua.db") {
 		t.Error("the fingerprint has changed")
 	}
+}
+
+// A district's row is ahead of its register, as when the pages of two files are mixed.
+func TestAMixedFileIsReportedAsDamaged(t *testing.T) {
+	newWard(t)
+	wantOutput(t, 0, "", "backup", "out/night.db", "--db", "ward/motcua.db")
+	db, err := sql.Open("sqlite", "out/night.db")
+	must(t, err)
+	_, err = db.ExecContext(t.Context(), "update district set register_size = register_size + 1")
+	must(t, errors.Join(err, db.Close()))
+	wantOutput(t, cli.StatusFailed, "with its -wal and -shm files", "serve", "--listen", "127.0.0.1:0", "--db", "out/night.db")
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/postgres"
+	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
@@ -40,7 +41,7 @@ func (s *serve) openBackend(ctx context.Context, hasDB bool, site string, log *s
 		}
 	}
 	if err != nil {
-		return b, nil, err
+		return b, nil, server.AdviseOfDamage(ctx, s.Backups, s.DB, err)
 	}
 	var eng *engine.Engine
 	var clock *server.DemoClock
@@ -52,15 +53,18 @@ func (s *serve) openBackend(ctx context.Context, hasDB bool, site string, log *s
 		eng, stopCity, err = server.StartDemo(ctx, st, attachments, clock, log, bar.Set)
 		bar.Done()
 	} else if eng, err = openEngine(ctx, engine.Config{Store: st, Attachments: attachments, Language: s.Lang, Log: log, Plugins: plugins(notifications, s.WebhookSender())}); err == nil {
-		err = s.checkAttachments(ctx, eng, log)
+		if err = server.CheckNotSetUpAnew(ctx, s.Backups, s.DB, st); err == nil {
+			err = s.checkAttachments(ctx, eng, log)
+		}
 	}
 	if err != nil {
 		_ = st.Close() // the first error is the one to report
-		return b, nil, err
+		return b, nil, server.AdviseOfDamage(ctx, s.Backups, s.DB, err)
 	}
 	b = s.newBackend(eng, st)
 	b.DemoClock = clock
 	b.Postgres, _ = st.(*postgres.Store)
+	b.SQLite, _ = st.(*sqlite.Store)
 	if b.Version = thisBuild().Version; !s.Demo {
 		b.Folders = s.folders()
 	}

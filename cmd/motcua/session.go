@@ -106,11 +106,15 @@ func (a *app) open(ctx context.Context, db string, mode cli.OpenMode) (*session,
 	if err != nil {
 		return nil, err
 	}
+	var s *session
 	st, err := a.OpenStore(ctx, db, mode, false)
-	if err != nil {
-		return nil, err
+	if err == nil {
+		s, err = a.newSession(ctx, st, attachments)
 	}
-	return a.newSession(ctx, st, attachments)
+	if db == a.DB {
+		err = server.AdviseOfDamage(ctx, a.defaultBackups(), db, err)
+	}
+	return s, err
 }
 
 // storeZone returns the local time of the first district of --db. It is that of Viet Nam if there is none, or if the

@@ -95,8 +95,8 @@ type Approval struct {
 // Effects says what the approval does, in full sentences.
 func (a Approval) Effects() i18n.Text {
 	return i18n.Textf(
-		"Sau khi duyệt, khóa truy cập lại dùng được, thông báo và webhook lại được gửi, bản sao lưu cũ lại được dọn. Số tin báo tình trạng hồ sơ cho người nộp: %d.",
-		"After the approval, tokens work, notifications and webhooks are sent, and old backups are deleted. Messages that tell applicants the status of their case: %d.",
+		"Sau khi duyệt, khóa truy cập lại dùng được, thông báo và webhook lại được gửi. Máy chủ lại chỉ giữ 14 bản sao lưu hằng đêm mới nhất của chính nó, và không xóa bản sao lưu nào khác. Số tin báo tình trạng hồ sơ cho người nộp: %d.",
+		"After the approval, tokens work, and notifications and webhooks are sent. The server again keeps the newest 14 of its own nightly backups, and deletes no other backup. Messages that tell applicants the status of their case: %d.",
 		a.Messages)
 }
 

@@ -88,6 +88,8 @@ type BackupFile struct {
 	HasData, IsOwn bool
 	// At is the time as of which the backup was made.
 	At time.Time
+	// Secrets has the secret of each district, which tells it from one that was set up again under its name.
+	Secrets map[string][]byte
 }
 
 // ReadBackupFile says what a file is to an engine, which may be nil. It changes no byte of the file, and fails if that is
@@ -103,6 +105,12 @@ func ReadBackupFile(ctx context.Context, eng *engine.Engine, file string) (f Bac
 		return f, err
 	}
 	districts, err := s.Districts(ctx)
+	f.Secrets = map[string][]byte{}
+	for _, d := range districts {
+		if secret, err := s.Secret(ctx, d.Name); err == nil {
+			f.Secrets[d.Name] = secret
+		}
+	}
 	if f.At, f.HasData = mark.At, len(districts) > 0; f.HasData && eng != nil {
 		f.IsOwn, err = backup.IsOwn(ctx, eng, s)
 	}

@@ -40,12 +40,33 @@ func (a *App) OpenStore(ctx context.Context, db string, mode OpenMode, virtual b
 			return nil, err
 		}
 	}
+	if mode != ReadOnly && hasForeignWAL(db) {
+		return nil, &ExitError{Status: StatusFailed, Cause: store.ErrCorrupt, Message: i18n.Textf(
+			"%q đã bị chép đè, còn tệp -wal bên cạnh là của cơ sở dữ liệu trước đó", "%q was replaced, and the -wal file next to it belongs to the earlier database", db)}
+	}
 	storeMode := map[OpenMode]sqlite.Mode{Existing: sqlite.Existing, Create: sqlite.Create, ReadOnly: sqlite.ReadOnly, Migrate: sqlite.Create}[mode]
 	st, err := sqlite.Open(ctx, sqlite.Config{Path: db, Mode: storeMode, Virtual: virtual})
 	if err != nil {
 		return nil, openError(db, mode, err)
 	}
 	return st, nil
+}
+
+// hasForeignWAL reports whether a backup was copied over a database whose -wal is still there. SQLite would mix the two.
+// The process must not have the database open, because closing any descriptor of a file drops its locks.
+func hasForeignWAL(db string) bool {
+	if wal, err := os.Stat(db + "-wal"); err != nil || wal.Size() == 0 {
+		return false
+	}
+	f, err := os.Open(db)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	const formatOffset, withoutWAL = 18, 1 // in SQLite's header; a backup gets a WAL when it is first opened for writing
+	var format [1]byte
+	_, err = f.ReadAt(format[:], formatOffset)
+	return err == nil && format[0] == withoutWAL
 }
 
 // CheckNotTruncated refuses a database file of zero bytes, as a failed copy leaves it. SQLite would take it for a new one.
@@ -131,8 +152,8 @@ func openError(db string, mode OpenMode, err error) error {
 		return BadInput("%q chưa có bảng, và chỉ chủ sở hữu được tạo; chạy motcua migrate với địa chỉ của chủ sở hữu",
 			"%q has no tables yet, and only its owner can create them; run motcua migrate with the owner's URL", name)
 	case errors.Is(err, store.ErrMissing):
-		return BadInput("không có cơ sở dữ liệu %q; tạo bằng motcua district load, hoặc motcua migrate",
-			"no database %q; create it with motcua district load or motcua migrate", name)
+		return BadInput("không có cơ sở dữ liệu %q; tạo bằng motcua district load, hoặc motcua migrate. Nếu nó bị mất thì đừng tạo mới: khôi phục bản sao lưu bằng motcua restore TỆP",
+			"no database %q; create it with motcua district load or motcua migrate. If it was lost, do not create it: restore a backup with motcua restore FILE", name)
 	case errors.Is(err, sqlite.ErrUnfinished):
 		return BadInput("%q nằm trong thư mục chỉ đọc, và tệp -wal bên cạnh còn dữ liệu chưa ghi vào tệp chính; chép cả hai sang thư mục ghi được rồi hỏi ở đó",
 			"%q is in a read-only folder, and its -wal file holds data that is not in the main file yet; copy both files to a writable folder and use the copy", name)

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
@@ -86,6 +87,27 @@ func (s *Server) addSources() {
 	if pg := s.backend.Postgres; pg != nil {
 		s.watch(databaseFailure, pg.Alerts)
 	}
+	if s.backend.SQLite != nil {
+		s.watch(databaseFailure, s.rescueFile)
+	}
+}
+
+// rescueFile returns an alert if the SQLite file is no longer in its place, and saves what the open file has.
+func (s *Server) rescueFile(ctx context.Context) ([]view.Alert, error) {
+	file, err := s.backend.SQLite.Rescue(ctx)
+	if !errors.Is(err, sqlite.ErrDisplaced) { // other failures have alerts of their own
+		return nil, nil
+	}
+	remedy := i18n.T("Không cứu được dữ liệu; nhật ký máy chủ ghi lý do. Người vận hành máy chủ khắc phục lý do ấy nếu được, vì máy chủ vẫn thử lại. Nếu không, dừng máy chủ, chuyển những gì còn lại của cơ sở dữ liệu đi nơi khác, rồi chạy motcua restore với bản sao lưu mới nhất.",
+		"The data could not be saved, and the server log says why. The server's operator removes that cause if possible, because the server keeps trying. Otherwise: stop the server, move away what is left of the database, and run motcua restore with the newest backup.")
+	if file != "" {
+		remedy = i18n.Textf("Mọi việc đã xác nhận được cứu vào tệp %s trong thư mục của cơ sở dữ liệu. Người vận hành dừng máy chủ, chuyển những gì còn lại của cơ sở dữ liệu (cả -wal và -shm) đi nơi khác, đổi tên tệp ấy thành tên cơ sở dữ liệu, rồi chạy lại máy chủ.",
+			"All acknowledged work is saved as %s in the database's folder. The operator stops the server, moves away what is left of the database (also -wal and -shm), gives that file the database's name, and starts the server.", filepath.Base(file))
+	}
+	return []view.Alert{{
+		What: "write_file", Left: view.AtOnce, Remedy: remedy, Err: err,
+		Cause: i18n.T("Tệp cơ sở dữ liệu đã bị xóa, chuyển đi hoặc thay thế, nên không ghi được gì nữa.", "The database file was deleted, moved or replaced, so nothing more can be saved."),
+	}}, nil
 }
 
 // refresh reads the source, and keeps its error. An alert that cannot be read now has not ended, so it stays as it was
@@ -147,8 +169,9 @@ func (s *Server) Alerts(ctx context.Context) (all []view.Alert) {
 	slices.SortStableFunc(all, func(a, b view.Alert) int {
 		return cmp.Or(cmp.Compare(a.Left, b.Left), cmp.Compare(a.District, b.District))
 	})
-	// Commits that wait for a standby keep their locks, so the other alerts about writes would mislead.
-	if slices.ContainsFunc(all, func(a view.Alert) bool { return a.What == "write_standby" && a.IsDue() }) {
+	// Commits that wait for a standby keep their locks, so the other alerts about writes would mislead. So they would
+	// if the file is gone.
+	if slices.ContainsFunc(all, func(a view.Alert) bool { return (a.What == "write_standby" || a.What == "write_file") && a.IsDue() }) {
 		all = slices.DeleteFunc(all, func(a view.Alert) bool { return a.What == "write" || a.What == "write_lock" })
 	}
 	return mergeAlerts(all)
@@ -222,6 +245,11 @@ var folderTitles = map[string]i18n.Text{
 // alertKey identifies the alerts of one kind in one district.
 type alertKey struct{ what, district string }
 
+func (s *Server) logAlert(ctx context.Context, a view.Alert) {
+	s.Log.ErrorContext(ctx, "somebody must act", "what", a.What, "district", a.District, "seconds_left", int64(secondsLeft(a)),
+		"cause", a.Cause.EN, "remedy", a.Remedy.EN, "error", a.Err)
+}
+
 // logAlerts logs each alert when it falls due, once an hour while it stays so, and when it has ended, until ctx ends.
 func (s *Server) logAlerts(ctx context.Context) {
 	loggedAt := map[alertKey]map[string]time.Time{} // then by cause
@@ -236,8 +264,7 @@ func (s *Server) logAlerts(ctx context.Context) {
 			if time.Since(at) >= alertLogInterval && count[a.What] < maxLoggedAlerts { // later rounds log the rest
 				at = time.Now()
 				count[a.What]++
-				s.Log.ErrorContext(ctx, "somebody must act", "what", a.What, "district", a.District, "seconds_left", int64(secondsLeft(a)),
-					"cause", a.Cause.EN, "remedy", a.Remedy.EN, "error", a.Err)
+				s.logAlert(ctx, a)
 			}
 			if due[k] == nil {
 				due[k] = map[string]time.Time{}

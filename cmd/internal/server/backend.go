@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/adapters/postgres"
+	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
@@ -30,6 +31,7 @@ type Backend struct {
 	// The rest is for metrics and alerts.
 	Version  string
 	Postgres *postgres.Store   // nil for another store
+	SQLite   *sqlite.Store     // nil for another store
 	Folders  map[string]string // whose disks are watched, by what they hold
 }
 

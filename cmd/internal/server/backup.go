@@ -1,6 +1,8 @@
 package server
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,6 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -53,20 +56,59 @@ var backupName = regexp.MustCompile(`^motcua-\d{4}-\d\d-\d\d(\.\d+)?\.db$`)
 // CheckNoBackups is for a database db that is missing or empty. It fails if a folder has a nightly backup with data, or one
 // that cannot be read, because the database was then lost and must not be set up anew.
 func CheckNoBackups(ctx context.Context, folder, db string) error {
-	var newest string
-	var at time.Time
-	for _, file := range backupFiles(folder) {
-		if f, err := cli.ReadBackupFile(ctx, nil, file); (f.HasData || err != nil) && !f.At.Before(at) {
-			newest, at = file, f.At
-		}
-	}
-	if newest == "" {
+	command := restoreCommand(ctx, folder, db, func(f cli.BackupFile, err error) bool { return f.HasData || err != nil })
+	if command == "" {
 		return nil
 	}
-	command := `motcua restore "` + newest + `" --db "` + cli.Redact(db) + `"` // %q would double the backslashes of Windows
 	return cli.BadInput("cơ sở dữ liệu không còn hoặc trống, mà %q vẫn có bản sao lưu. Kiểm tra --db, hoặc khôi phục bản mới nhất:\n  %s\nNếu đúng là muốn thiết lập lại từ đầu, hãy đặt cơ sở dữ liệu ở thư mục khác, hoặc chuyển các bản sao lưu ấy đi trước.",
 		"the database is missing or empty, but %q has backups. Check --db, or restore the newest one:\n  %s\nIf you do want a new set-up, put the database in another folder, or move those backups away first.",
 		folder, command)
+}
+
+// CheckNotSetUpAnew fails if a folder has nightly backups of districts of the database db, which is open as st, and all of
+// them come from another set-up. The database has then taken the place of a lost one, and would issue its numbers again.
+func CheckNotSetUpAnew(ctx context.Context, folder, db string, st store.Store) error {
+	hasOwn := false
+	command := restoreCommand(ctx, folder, db, func(f cli.BackupFile, _ error) (isOther bool) {
+		for district, theirs := range f.Secrets {
+			if ours, err := st.Secret(ctx, district); err == nil {
+				isSame := bytes.Equal(ours, theirs)
+				hasOwn, isOther = hasOwn || isSame, isOther || !isSame
+			}
+		}
+		return isOther
+	})
+	if hasOwn || command == "" {
+		return nil
+	}
+	return cli.BadInput("cơ sở dữ liệu này được thiết lập lại từ đầu, mà %q có bản sao lưu của cùng địa phương từ một cơ sở dữ liệu khác, nên số hồ sơ có thể bị cấp trùng. Kiểm tra --db, hoặc chuyển cơ sở dữ liệu này đi nơi khác rồi khôi phục bản mới nhất:\n  %s\nNếu đúng là muốn thiết lập lại từ đầu, chọn thư mục khác bằng --backups.",
+		"this database was set up anew, but %q has backups of the same district from another database, so case numbers could be issued twice. Check --db, or move this database away and restore the newest backup:\n  %s\nIf you do want a new set-up, name another folder with --backups.",
+		folder, command)
+}
+
+// AdviseOfDamage adds the way out to an error which says that the SQLite file db is corrupt. It returns other errors unchanged.
+func AdviseOfDamage(ctx context.Context, folder, db string, err error) error {
+	damage, ok := errors.AsType[i18n.Error](err)
+	if !ok || !errors.Is(err, store.ErrCorrupt) || cli.IsPostgres(db) {
+		return err
+	}
+	command := restoreCommand(ctx, folder, db, func(f cli.BackupFile, err error) bool { return f.HasData && err == nil })
+	return &cli.ExitError{Status: cli.StatusFailed, Cause: err, Message: i18n.Textf(
+		"%v\nNếu --db đúng, chuyển tệp ấy cùng các tệp -wal và -shm của nó sang thư mục khác và giữ lại, rồi khôi phục bản sao lưu mới nhất:\n  %s",
+		"%v\nIf --db is right, move that file with its -wal and -shm files to another folder and keep them. Then restore the newest backup:\n  %s",
+		damage.Text(), cmp.Or(command, `motcua restore FILE --db "`+db+`"`))}
+}
+
+// restoreCommand returns the command that restores into db the nightly backup with the latest content among those that
+// match, or "" if none does.
+func restoreCommand(ctx context.Context, folder, db string, matches func(cli.BackupFile, error) bool) (command string) {
+	var at time.Time
+	for _, file := range backupFiles(folder) {
+		if f, err := cli.ReadBackupFile(ctx, nil, file); matches(f, err) && !f.At.Before(at) {
+			command, at = `motcua restore "`+file+`" --db "`+cli.Redact(db)+`"`, f.At // %q would double the backslashes of Windows
+		}
+	}
+	return command
 }
 
 // BeforeConfirmLayout is the name, as a layout of package time, of the backup that is made before a clock is confirmed.

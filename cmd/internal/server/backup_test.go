@@ -7,12 +7,14 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
@@ -92,6 +94,26 @@ func TestACopyEachNight(t *testing.T) {
 	}
 }
 
+func TestAServerWhoseFileIsDeletedSavesItsData(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("an open file cannot be deleted")
+	}
+	ctx, file := t.Context(), filepath.Join(t.TempDir(), "motcua.db")
+	st, err := sqlite.Open(ctx, sqlite.Config{Path: file, Mode: sqlite.Create})
+	must(t, err)
+	defer st.Close()
+	s, err := server.New(ctx, server.Settings{}, server.Backend{Engine: newNightly(t, "", st).setUp().Engine, SQLite: st}, slog.New(slog.DiscardHandler))
+	must(t, err)
+	must(t, os.Remove(file))
+	rescued, _ := st.Rescue(ctx)
+	for _, a := range s.Alerts(ctx) {
+		if a.What == "write_file" && a.IsDue() && rescued != "" && strings.Contains(a.Remedy.EN, filepath.Base(rescued)) {
+			return
+		}
+	}
+	t.Errorf("no alert names %q", rescued)
+}
+
 // Three databases share a folder: the original, one that is set up from the same file, and a restored copy.
 func TestADatabaseDeletesOnlyItsOwnBackups(t *testing.T) {
 	ctx, folder := t.Context(), t.TempDir()
@@ -110,13 +132,19 @@ func TestADatabaseDeletesOnlyItsOwnBackups(t *testing.T) {
 	}
 	want(original.ensure(15), "02", "14", "15")
 
-	other := newNightly(t, folder, nil)
+	anew := memory.New(memory.Config{})
+	other := newNightly(t, folder, anew)
 	_, err = server.New(ctx, server.Settings{Backups: folder}, server.Backend{Engine: other.Engine}, slog.New(slog.DiscardHandler))
 	if err == nil || !strings.Contains(err.Error(), "motcua restore") || !strings.Contains(err.Error(), "motcua-2027-01-15.db") {
 		t.Errorf("a server with an empty database: %v", err)
 	}
 	want(other.ensure(16), "02", "15")
-	want(other.setUp().ensure(15), "02", "15.2", "15")
+	other.setUp()
+	if err := server.CheckNotSetUpAnew(ctx, folder, "ward.db", anew); err == nil {
+		t.Error("a database that was set up anew is accepted")
+	}
+	want(other.ensure(15), "02", "15.2", "15")
+	must(t, server.CheckNotSetUpAnew(ctx, folder, "ward.db", anew)) // it has a backup of its own now
 	if err := other.Write(ctx, filepath.Join(folder, "motcua-2027-01-15.db")); err == nil {
 		t.Error("another database replaces a backup")
 	}

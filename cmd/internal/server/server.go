@@ -161,6 +161,12 @@ func (s *Server) Run(ctx context.Context, l net.Listener) error {
 		background.Go(func() { s.logAlerts(working) })
 		err := s.Engine.Run(working)
 		background.Wait()
+		if s.backend.SQLite != nil { // the file may have gone since the last check, and closing it would discard it
+			alerts, _ := s.rescueFile(context.WithoutCancel(ctx))
+			for _, a := range alerts {
+				s.logAlert(ctx, a)
+			}
+		}
 		worked <- err
 	}()
 	if s.Manage != nil {

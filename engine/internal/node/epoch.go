@@ -218,6 +218,7 @@ func (n *Node) beginEpoch(
 	isNeeded func(*register.State) bool,
 ) (*register.State, error) {
 	registers := newDistricts(s)
+	conflicts := map[int64]int{} // by the position that was read
 	for range 1 + Retries {
 		state, err := registers.Refresh(ctx, district)
 		if err != nil || !isNeeded(state) {
@@ -242,8 +243,14 @@ func (n *Node) beginEpoch(
 			e.Cause, e.Since = register.Reopened, last.At
 		}
 		records, err := state.RecordsForEpoch(e, register.CommandLine, calendar.Later(now, ends[0].Last))
+		position := state.Position
 		if err == nil {
 			state, err = registers.Append(ctx, state, records)
+		}
+		if errors.Is(err, store.ErrConflict) {
+			if conflicts[position]++; conflicts[position] > Retries { // another writer would have added a record
+				return nil, fmt.Errorf("%w: the register of %q does not have its stored size", store.ErrCorrupt, district)
+			}
 		}
 		if errors.Is(err, store.ErrConflict) || errors.Is(err, store.ErrPast) {
 			continue

@@ -1,0 +1,59 @@
+//go:build unix
+
+package sqlite
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine/store"
+)
+
+func TestNoWriteIsAcknowledgedOnceTheFileIsDisplaced(t *testing.T) {
+	for name, displace := range map[string]func(path string) error{
+		"folder deleted": func(path string) error { return os.RemoveAll(filepath.Dir(path)) },
+		"wal deleted":    func(path string) error { return os.Remove(path + "-wal") },
+		"moved":          func(path string) error { return os.Rename(path, path+".old") },
+		"replaced": func(path string) error {
+			return errors.Join(os.Remove(path), os.WriteFile(path, make([]byte, 1<<20), 0o600))
+		},
+		"cut short": func(path string) error { return os.Truncate(path, 100) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			path, id := filepath.Join(t.TempDir(), "motcua.db"), uuid.New()
+			s, err := Open(ctx, Config{Path: path, Mode: Create})
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer s.Close()
+			enrol(t, s)
+			win(t, s, change(id, 0, uuid.New()))
+			if file, err := s.Rescue(ctx); file != "" || err != nil {
+				t.Fatalf("a file in its place is rescued as %q: %v", file, err)
+			}
+			if err := displace(path); err != nil {
+				t.Fatal(err)
+			}
+			if _, err := s.Commit(ctx, []store.Change{change(id, 1, uuid.New())}); !errors.Is(err, ErrDisplaced) {
+				t.Fatalf("the commit returns %v", err)
+			}
+			file, err := s.Rescue(ctx)
+			if again, _ := s.Rescue(ctx); !errors.Is(err, ErrDisplaced) || again != file || (file == "") != (name == "cut short") {
+				t.Fatalf("rescued as %q and %q: %v", file, again, err)
+			}
+			if file == "" {
+				return
+			}
+			rescued, err := Open(ctx, Config{Path: file})
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer rescued.Close()
+			win(t, rescued, change(id, 1, uuid.New())) // follows the acknowledged commit, and not the refused one
+		})
+	}
+}
