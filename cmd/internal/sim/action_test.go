@@ -40,7 +40,7 @@ func init() { // a paired run plays actions, so they cannot initialise the varia
 		{"repeat", 2, drawRepeat, (*world).repeat},
 		// district_actions_test.go
 		{"edit", 7, drawEdit, (*world).edit},
-		{"cancel", 1, always, (*world).cancelPlan},
+		{"cancel", 2, drawCancellation, (*world).cancelPlan},
 		{"forget", 2, drawForgetting, (*world).forget},
 		{"publish", 1, drawPublication, (*world).publish},
 		{"adopt", 3, drawAdoption, (*world).adopt},

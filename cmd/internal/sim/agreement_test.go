@@ -74,14 +74,14 @@ func compareFrontEnds(w *world, by string, c *view.CaseDetail) {
 		}
 	}
 	mayRead := w.call(by, http.MethodGet, address+"/values", nil).ok()
-	switch isElsewhere := identityOf(by).District != w.answersFor(c.District).District; {
+	switch isElsewhere := w.answersFor(identityOf(by).District).District != w.answersFor(c.District).District; {
 	case len(inAPI) > 0 && !mayRead:
 		w.fail("%s is shown %v, but may not read personal values", by, inAPI)
 	case by == cityAuditor && !isConfidential(c) && !mayRead:
 		w.fail("the auditor may not read personal values")
 	case mayRead && slices.Contains([]string{"my", "ich", "oanh"}, by) && !slices.ContainsFunc(w.steps, func(s step) bool { return s.get("officer") == by }):
 		w.fail("%s reads personal values without a post in any procedure", by)
-	case mayRead && by != cityAuditor && isElsewhere && identityOf(by).District != c.District:
+	case mayRead && by != cityAuditor && isElsewhere:
 		w.fail("%s reads personal values in another district", by)
 	}
 	if strings.Contains(page.Body.String(), `/correct"`) { // corrections have a page of their own

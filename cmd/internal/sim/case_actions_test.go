@@ -30,6 +30,9 @@ var (
 	leadingEvents = []string{engine.Remind, engine.AskExplanation, engine.Explain, engine.AnswerFinding, engine.AcceptAnswer, engine.ReturnAnswer}
 )
 
+// replies are events that are offered only after certain others. They are preferred then, or few runs would reach them.
+var replies = []string{engine.Confirm, engine.Explain, engine.AcceptAnswer, engine.ReturnAnswer, engine.HandBack}
+
 func among(events []string) func(string) bool {
 	return func(event string) bool { return slices.Contains(events, event) }
 }
@@ -165,7 +168,9 @@ func (w *world) value(wr *write, f *view.FormField, given string) string {
 	case f.Name == procedure.Phone: // the mail server knows no address that begins with "nobody"
 		return map[string]string{"unknown": "nobody."}[given] + w.mark(wr, f.Name) + "@mail.example"
 	case f.Name == "owner" && w.cases[wr.step.get("follows")] != nil: // the same person files again
-		return cmp.Or(w.cases[wr.step.get("follows")].Values["owner"], "Unknown")
+		owner := cmp.Or(w.cases[wr.step.get("follows")].Values["owner"], "Unknown")
+		w.refiled[owner] = true
+		return owner
 	}
 	return w.mark(wr, f.Name)
 }
@@ -236,8 +241,8 @@ func (w *world) drawOption(d dice, s step, label string, keep func(*view.Option)
 	for _, name := range officers[:min(len(officers), 4)] {
 		if offered := filter(w.options(name, c), func(o view.Option) bool { return keep(&o) }); len(offered) > 0 {
 			option := offered[min(d.IntN(len(offered)), d.IntN(len(offered)))] // those that lead onward are listed first
-			if i := slices.IndexFunc(offered, func(o view.Option) bool { return o.Event == engine.Confirm }); i >= 0 && !d.oneIn(3) {
-				option = offered[i]
+			if rare := filter(offered, func(o view.Option) bool { return slices.Contains(replies, o.Event) }); len(rare) > 0 && !d.oneIn(3) {
+				option = pick(d, rare...)
 			}
 			return drawArguments(d, s.with("case", label).with("by", name).with("event", option.Event), &option), true
 		}
@@ -268,7 +273,9 @@ func drawArguments(d dice, s step, option *view.Option) step {
 // drawCommand returns a function that draws a possible command with one of some events.
 func drawCommand(keep func(event string) bool) func(*world, dice, step) (step, bool) {
 	return func(w *world, d dice, s step) (step, bool) {
-		s, ok := w.drawOption(d, s, pick(d, sortedKeys(w.cases)...), func(o *view.Option) bool { return o.Possible && keep(o.Event) })
+		s, ok := w.drawOption(d, s, pick(d, sortedKeys(w.cases)...), func(o *view.Option) bool {
+			return keep(o.Event) && (o.Possible || o.Refusal.Code == casefile.CodeLoopPolicy) // that refusal makes an entry too
+		})
 		return w.maybeHeld(d, 7, s.with("via", d.maybe(3, "page")).with("files", d.maybe(4, "yes"))), ok
 	}
 }
@@ -356,7 +363,7 @@ func (w *world) erase(s step) {
 
 func drawSupply(w *world, d dice, s step) (step, bool) {
 	label := pick(d, w.labelsOf(func(c *view.CaseDetail) bool { return c.State == "lacking" })...)
-	return s.with("case", label), label != ""
+	return w.maybeHeld(d, 4, s.with("case", label)), label != ""
 }
 
 // supply makes the applicant look a case up with the code on the receipt, and send what it lacks.
@@ -379,10 +386,10 @@ func (w *world) supply(s step) {
 	}
 	w.check(form.Close())
 	wr.request = request{
-		method: http.MethodPost, path: "/lookup?" + url.Values{"number": {receipt.Number}, "letters": {receipt.Code}}.Encode(),
+		method: http.MethodPost, path: "/lookup?" + url.Values{"number": {receipt.Number}, "letters": {receipt.Code}, "base": {progress.Base}}.Encode(),
 		body: body.Bytes(), header: map[string]string{"Content-Type": form.FormDataContentType()},
 	}
-	w.deliver(wr)
+	w.submit(wr)
 }
 
 func drawAnswer(w *world, d dice, s step) (step, bool) {

@@ -129,7 +129,7 @@ func (c *coverage) addStored(w *world) {
 	if w.step() != ending[0] { // a register only grows
 		return
 	}
-	for district := range w.districts {
+	for _, district := range []string{wardA, wardB} {
 		history, err := admin.For(w.engine.Operator().Within(district)).DistrictHistory(w.ctx)
 		w.check(err)
 		for _, change := range history.Changes {

@@ -65,8 +65,11 @@ var edits = map[string]func(w *world, wr *write, file mapping){
 		file.at("units", wr.step.get("unit"))["head"] = wr.step.get("officer")
 	},
 	"name": func(w *world, wr *write, file mapping) {
-		officer := file.at("units", wr.step.get("unit"), "officers", wr.step.get("officer"))
-		officer["name"], officer["email"] = w.mark(wr, "name"), fmt.Sprintf("%s.%d@xa-a.example", wr.step.get("officer"), w.index+1)
+		name, id := w.mark(wr, "name"), wr.step.get("officer")
+		for unit := range file.at("units") {
+			officer := file.at("units", unit, "officers", id)
+			officer["name"], officer["email"] = name, fmt.Sprintf("%s.%d@xa-a.example", id, w.index+1)
+		}
 	},
 	"retitle": func(w *world, wr *write, file mapping) {
 		file.at("units", wr.step.get("unit"))["title"] = fmt.Sprintf("Phòng %[1]d | Office %[1]d", w.index+1)
@@ -132,7 +135,9 @@ func drawEdit(w *world, d dice, s step) (step, bool) {
 	switch s = s.with("what", what).with("by", by); what {
 	case "hire":
 		s = s.with("unit", unit.ID).with("officer", pick(d, "xuan", "xuan", "ich", "my"))
-	case "dismiss", "promote", "name":
+	case "name":
+		s = s.with("officer", officer)
+	case "dismiss", "promote":
 		s = s.with("unit", unit.ID).with("officer", officer)
 	case "retitle", "reorganise":
 		s = s.with("unit", unit.ID)
@@ -198,6 +203,10 @@ func (f facts) differences(other facts) []string {
 	return filter(slices.Compact(keys), func(key string) bool { return f[key] != other[key] })
 }
 
+func drawCancellation(w *world, _ dice, s step) (step, bool) {
+	return s, len(w.districts[wardA].Planned) > 0
+}
+
 // cancelPlan cancels the first file that waits for its date.
 func (w *world) cancelPlan(s step) {
 	history := decode[view.RegisterHistory](w, w.call(cityAdministrator, http.MethodGet, "/districts/"+wardA+"/history", nil))
@@ -230,6 +239,9 @@ func (w *world) publish(s step) {
 
 func drawAdoption(w *world, d dice, s step) (step, bool) {
 	s = s.with("procedure", pick(d, w.swarm.procedures...)).with("version", pick(d, 1, 2, 2, 3, 3, 4))
+	if s.get("procedure") == "consent" && d.oneIn(3) { // its children then wait for their procedure
+		return pick[step](d, "adopt procedure=opinion withdraw=yes", "adopt procedure=opinion version=2"), true
+	}
 	if d.oneIn(4) {
 		return s.with(pick(d, "withdraw", "withdraw", "cancel"), "yes"), true
 	}
@@ -237,8 +249,15 @@ func drawAdoption(w *world, d dice, s step) (step, bool) {
 }
 
 // adopt puts a version in force in the wards that run the procedure, withdraws it, or cancels its scheduled adoption.
+// For opinions it concerns only the city.
 func (w *world) adopt(s step) {
-	body := map[string]any{"procedure": s.get("procedure"), "version": s.number("version"), "withdraw": s.has("withdraw"), "cancel": s.has("cancel")}
+	body := map[string]any{"procedure": s.get("procedure"), "withdraw": s.has("withdraw"), "cancel": s.has("cancel")}
+	if s.get("procedure") == "opinion" {
+		body["districts"] = []string{city}
+	}
+	if s.has("version") {
+		body["version"] = s.number("version")
+	}
 	if s.has("on") {
 		body["on"] = w.day(s.number("on"))
 	}

@@ -14,7 +14,7 @@
 //	MOTCUA_SIM_TIME=10m                   plays new seeds for so long
 //	MOTCUA_SIM_SEED=17                    plays only this seed, or begins with it
 //	MOTCUA_SIM_INVARIANTS=mirror,totals   checks only these invariants
-//	MOTCUA_SIM_VERBOSE=1                  logs each step and each refusal, with go test -v
+//	MOTCUA_SIM_VERBOSE=1                  logs each step, refusal and warning, with go test -v
 //
 // A failure prints its seed, and a script that is shrunk to the steps that matter:
 //
@@ -42,5 +42,6 @@
 // # Limits
 //
 // Nothing runs concurrently, so the simulation finds no races; engine/internal/chaos does. It uses neither PostgreSQL, TLS
-// nor the system clock. It checks that honest runs pass the audit, but alters no stored data.
+// nor the system clock. It checks that honest runs pass the audit, but alters no stored data. It restores whole
+// databases, and transfers no single district.
 package sim

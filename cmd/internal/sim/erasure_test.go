@@ -32,7 +32,7 @@ func erasedBy(w *world, erasing *write) (markers []string) {
 			markers = append(markers, wr.markers[strings.Replace(s.get("field"), engine.Applicant, procedure.Phone, 1)])
 		}
 	}
-	return filter(markers, func(marker string) bool { return marker != "" })
+	return filter(markers, func(marker string) bool { return marker != "" && !w.refiled[marker] })
 }
 
 // erased returns the markers that were erased by some steps.

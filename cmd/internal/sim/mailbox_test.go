@@ -49,7 +49,7 @@ func (m *mailbox) afterStep(w *world) {
 
 // hasResult reports whether the applicant of a case has something to collect, or has been refused.
 func hasResult(c *view.CaseDetail) bool {
-	return c.State == "collect" || c.State == "refused" || c.State == "done" && c.Procedure != "permit"
+	return c.State == "collect" && c.Outcome == nil || c.State == "refused" || c.State == "done" && c.Procedure != "permit"
 }
 
 // claimsResult reports whether a message says that a case has a result or has ended.

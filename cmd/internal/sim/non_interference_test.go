@@ -36,7 +36,8 @@ func (n *nonInterference) afterStep(w *world) {
 		}
 	}
 	s := w.step()
-	if s.action() != "look" || n.insiders[s.get("by")] {
+	who := identityOf(s.get("by")) // after a merger, an officer of ward B is the one of ward A with the same id
+	if s.action() != "look" || n.insiders[nameOf(w.answersFor(who.District).District, who.Officer)] {
 		return
 	}
 	n.outsiders = append(n.outsiders, w.index)

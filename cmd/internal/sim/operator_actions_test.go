@@ -203,7 +203,8 @@ func (w *world) serveCopy(s step) {
 	messages, posts := len(w.mail.find(func(message) bool { return true })), len(w.receiver.postsIn(w.index))
 	second, err := w.install(filepath.Join(folder, "motcua.db"))
 	w.check(err)
-	w.check(errors.Join(second.engine.Advance(w.ctx, w.now.Add(48*time.Hour)), second.store.Close()))
+	w.checkBackground(second.engine.Advance(w.ctx, w.now.Add(48*time.Hour)))
+	w.check(second.store.Close())
 	if len(w.mail.find(func(message) bool { return true })) > messages || len(w.receiver.postsIn(w.index)) > posts {
 		w.fail("a copy of the database sends messages")
 	}

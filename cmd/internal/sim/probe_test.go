@@ -99,6 +99,7 @@ type glance struct {
 
 // look makes an officer open a part of all GET routes. The invariants examine what they were shown.
 func (w *world) look(s step) {
+	w.checkBackground(w.engine.RunOnce(w.ctx)) // some figures come from the summaries, which otherwise lag by real time
 	for i, address := range w.probes(deref(w.cases[s.get("case")]).ID) {
 		if i%probeParts+1 == s.number("part") {
 			got := w.get(s.get("by"), address)

@@ -165,12 +165,14 @@ func (w *world) submit(wr *write) {
 	w.deliver(wr)
 }
 
+var warningsPattern = regexp.MustCompile(`"warnings":\[".*?"\]`)
+
 // deliver sends a write, and records what became of it.
 func (w *world) deliver(wr *write) {
 	got := w.send(wr.request)
 	wr.index, wr.response, wr.isAccepted, w.sent = w.index, got, got.ok(), append(w.sent, wr)
-	if isVerbose && !got.ok() {
-		w.t.Logf("    %s gets %d %.400s", wr.step, got.Code, got.Body)
+	if warnings := warningsPattern.FindString(got.Body.String()); isVerbose && (!got.ok() || warnings != "") {
+		w.t.Logf("    %s gets %d %.600s", wr.step, got.Code, cmp.Or(warnings, got.Body.String()))
 	}
 	if !wr.isAccepted || wr.label == "" {
 		return

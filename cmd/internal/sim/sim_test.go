@@ -25,8 +25,10 @@ const (
 	stepsPerRun = 40
 	// shortRuns is how many seeds are run unless a time is set.
 	shortRuns = 16
+	// shrinkTime is how long a script is shrunk at most.
+	shrinkTime = 2 * time.Minute
 	// coveringRuns is the number of runs in which everything must have occurred.
-	coveringRuns = 2000
+	coveringRuns = 1500
 )
 
 // checkedInvariants returns the names of the invariants to check.
@@ -52,9 +54,10 @@ func simulate(t *testing.T, seed uint64, c *coverage) (script, []violation) {
 }
 
 // replay plays a script, and returns the violations.
-func replay(t *testing.T, steps script, invariants []string) []violation {
+func replay(t *testing.T, steps script, invariants []string, c *coverage) []violation {
 	w := newWorld(t, invariants)
 	defer w.close()
+	w.coverage = c
 	w.replay(steps)
 	return w.violations
 }
@@ -62,8 +65,12 @@ func replay(t *testing.T, steps script, invariants []string) []violation {
 // explain shrinks the script of a violation, and returns it in the form of a file of testdata/regression.
 func explain(t *testing.T, steps script, v violation) string {
 	invariants := filter([]string{v.invariant}, func(name string) bool { return name != serving })
+	end := time.Now().Add(shrinkTime)
 	steps = shrink(steps[:min(len(steps), v.step+1)], func(shorter script) bool {
-		found := replay(t, shorter, invariants)
+		if time.Now().After(end) {
+			return false
+		}
+		found := replay(t, shorter, invariants, nil)
 		i := slices.IndexFunc(found, v.isLike)
 		if i >= 0 {
 			v = found[i]
@@ -74,6 +81,7 @@ func explain(t *testing.T, steps script, v violation) string {
 }
 
 // TestSimulation plays a script for each of many seeds. It goes on after a violation, and reports each kind once.
+// A long run also plays testdata/rare, which has what fewer than one seed in a hundred reaches.
 func TestSimulation(t *testing.T) {
 	first, runs, end := uint64(1), uint64(shortRuns), time.Time{}
 	var c *coverage
@@ -113,6 +121,7 @@ func TestSimulation(t *testing.T) {
 	if c == nil {
 		return
 	}
+	playFolder(t, "rare", c)
 	if missing := c.missing(readOperations(t)); len(missing) > 0 {
 		if fmt.Printf("never occurred: %s\n", strings.Join(missing, ", ")); seed-first >= coveringRuns {
 			t.Error("add an action that brings these about, or an exemption in testdata/operations.txt")
@@ -121,8 +130,11 @@ func TestSimulation(t *testing.T) {
 }
 
 // TestRegressions plays the scripts that once failed.
-func TestRegressions(t *testing.T) {
-	files, err := filepath.Glob(filepath.Join("testdata", "regression", "*.txt"))
+func TestRegressions(t *testing.T) { playFolder(t, "regression", nil) }
+
+// playFolder plays each script in a folder of testdata.
+func playFolder(t *testing.T, folder string, c *coverage) {
+	files, err := filepath.Glob(filepath.Join("testdata", folder, "*.txt"))
 	if err != nil || len(files) == 0 {
 		t.Fatal("no scripts: ", err)
 	}
@@ -132,7 +144,7 @@ func TestRegressions(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, v := range replay(t, parseScript(string(text)), checkedInvariants()) {
+			for _, v := range replay(t, parseScript(string(text)), checkedInvariants(), c) {
 				t.Errorf("%s, after step %d: %s", v.invariant, v.step+1, v.message)
 			}
 		})

@@ -50,7 +50,7 @@ func (*totals) atEnd(w *world) {
 			expect("the overview's number of overdue cases", d.Overdue, count(d.District, isOverdue))
 		}
 	}
-	w.check(w.engine.RunOnce(w.ctx)) // metrics read only the summaries, whereas the overview adds what these lack
+	w.checkBackground(w.engine.RunOnce(w.ctx)) // metrics read only the summaries, whereas the overview adds what these lack
 	sums, err := report.Totals(w.ctx, w.engine)
 	w.check(err)
 	expect("the metric of open cases", int(sums.Open), count("", isOpen))

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -80,6 +81,8 @@ type world struct {
 	// held are the writes that were prepared, but not sent. sent are those that were, in order.
 	held map[string]*write
 	sent []*write
+	// refiled are the markers that were entered in a second case, and so outlive their erasure from the first.
+	refiled map[string]bool
 	// looks are the responses that each step "look" got, by the index of the step.
 	looks    map[int][]glance
 	mistakes []mistake
@@ -124,7 +127,8 @@ func newEmptyWorld(t *testing.T) *world {
 	w := &world{
 		t: t, ctx: t.Context(), folder: folder, now: begin, index: -1, flawless: -1, restored: -1,
 		witness: sealfolder.Folder(filepath.Join(folder, "seals")), draws: map[string]int{}, labels: map[string]string{},
-		sessions: map[string]string{}, held: map[string]*write{}, looks: map[int][]glance{}, invariants: map[string]invariant{},
+		sessions: map[string]string{}, held: map[string]*write{}, refiled: map[string]bool{}, looks: map[int][]glance{},
+		invariants: map[string]invariant{},
 	}
 	w.mail, w.receiver = startMailServer(w), startReceiver(w)
 	return w
@@ -262,12 +266,19 @@ func (w *world) pass(d time.Duration) {
 		clear(w.sessions) // they may have expired
 	}
 	w.reseed("background")
-	err := w.engine.Advance(w.ctx, w.now)
-	for line := range strings.Lines(fmt.Sprint(err)) {
-		if !strings.Contains(line, "has been discarded") { // a scheduled file that can no longer be loaded is reported so
-			w.check(err)
-		}
+	w.checkBackground(w.engine.Advance(w.ctx, w.now))
+}
+
+// planFailure matches the error about a scheduled change that later changes have made impossible.
+var planFailure = regexp.MustCompile(`^[\w-]+, \d{4}-\d\d-\d\d-`)
+
+// checkBackground fails if the background work has another error. One that is joined to the failure of a plan recurs in
+// the next step, because a plan fails only once.
+func (w *world) checkBackground(err error) {
+	if err == nil || planFailure.MatchString(err.Error()) {
+		return
 	}
+	w.check(err)
 }
 
 // observe reads the districts, and the cases that have changed.

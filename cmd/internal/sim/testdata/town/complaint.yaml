@@ -8,6 +8,7 @@ confidential: true
 roles: {reception: Tiếp công dân | Reception, inspector: Xác minh | Inspector}
 data:
   owner: {type: string, personal: true, title: Người tố cáo | Complainant}
+loop_policy: {at_most: 1, refuse: Hãy trao đổi trực tiếp | Talk to each other}
 clocks:
   legal: {title: Thời hạn | Time limit, basis: [Luật Tố cáo 2018], within: $DAYS working days}
 open: {title: Tiếp nhận | Receive, by: reception, needs: [owner], issues: receipt, to: classify}

@@ -44,7 +44,7 @@ states:
     within: 2 days
     moves:
       bring: {title: Nộp bổ sung | Bring papers, by: [applicant, desk], needs: ["form?", "plan?"]}
-      supplied: {title: Đã bổ sung | Supplied, after: supplied, to: examine}
+      supplied: {title: Đã bổ sung | Supplied, to: examine}
       lapse: {title: Hết hạn | Lapse, after: expiry, to: lapsed}
   sign:
     national_status: 4
@@ -60,7 +60,7 @@ states:
     owner: desk
     duty: Trả kết quả | Hand over
     waits_for: applicant
-    within: 5 days
+    within: 2 days
     moves:
       give: {title: Trả | Give, issues: result, to: done}
       shelve: {title: Lưu kho | Shelve, after: expiry, when: data.floors < 2, to: lapsed}

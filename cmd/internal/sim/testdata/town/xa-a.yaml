@@ -11,7 +11,7 @@ units:
     title: Địa chính | Land
     parent: board
     head: cuong
-    officers: {cuong: {name: Cường, email: cuong@xa-a.example, roles: [examiner]}, dung: [examiner], em: [examiner]}
+    officers: {cuong: {name: Cường, login: cuong, email: cuong@xa-a.example, roles: [examiner]}, dung: [examiner], em: [examiner]}
   office: {title: Văn phòng | Office, officers: {ich: [administrator], khoa: [auditor], oanh: [administrator]}}
   reception: {title: Tiếp công dân | Reception, head: hoa, officers: {hoa: [reception], lan: [reception]}}
   works: {title: Xây dựng | Works, parent: board, officers: {giang: [examiner]}}

@@ -3,6 +3,6 @@ language: 1
 district: xa-b
 calendar: vietnam
 units:
-  all: {title: Ủy ban | Committee, head: phuc, officers: {cuong: {name: Cường, roles: [desk, examiner, signer]}, phuc: [desk, examiner, signer]}}
+  all: {title: Ủy ban | Committee, head: phuc, officers: {cuong: {name: Cường, login: cuong, roles: [desk, examiner, signer]}, phuc: [desk, examiner, signer]}}
 roles: {desk: [all], examiner: [all], signer: [all], auditor: ["city:inspectorate"], administrator: ["city:office"]}
 procedures: {permit: {version: 1}}
