@@ -23,7 +23,7 @@ type Draft struct {
 func (r *Report) Drafts(published []view.CatalogueVersion) []Draft {
 	theirs, codesOf, taken := map[string][]string{}, map[string][]string{}, map[string]bool{}
 	for _, v := range published {
-		taken[v.Procedure], codesOf[v.Procedure] = true, nationalCode.FindAllString(v.Code, -1)
+		taken[v.Procedure], codesOf[v.Procedure] = true, nationalCode().FindAllString(v.Code, -1)
 		for _, key := range keysOf(v.Title, codesOf[v.Procedure]) {
 			if !slices.Contains(theirs[key], v.Procedure) {
 				theirs[key] = append(theirs[key], v.Procedure)

@@ -152,7 +152,7 @@ func readText(text string) (*office.Book, error) {
 		for _, r := range records {
 			if _, ok := readHeadings(r); ok {
 				headings++
-			} else if len(r.cells) > 1 && stepLabel.MatchString(words(r.cells[0])) {
+			} else if len(r.cells) > 1 && stepLabel().MatchString(words(r.cells[0])) {
 				labels++
 			}
 			for i, c := range r.cells {

@@ -2,7 +2,6 @@ package annex
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -46,38 +45,38 @@ const numberForm = `\d+(?:[.,]\d+|/\d+)?|[½¼¾]`
 var (
 	// amountForm matches an amount, and the words before it that make it a date, a time of day or
 	// one end of a range.
-	amountForm = regexp.MustCompile(`((?:ngày|tháng|trước|sau|lúc|\d ?[-–]|\d đến|\d hoặc|\d) ?)??(` + numberForm +
+	amountForm = pattern(`((?:ngày|tháng|trước|sau|lúc|\d ?[-–]|\d đến|\d hoặc|\d) ?)??(` + numberForm +
 		`) ?(?:\([\p{L} ]+\) ?)?(ngày|giờ|tiếng|phút|tuần|tháng|năm|h\b)( \(?(?:làm việc|lv\b|hành chính))?`)
-	bareNumber = regexp.MustCompile(`^(?:` + numberForm + `)$`)
-	looseMark  = regexp.MustCompile(`(\d) ?([,/]) ?(\d)`)
-	brackets   = regexp.MustCompile(`\([^()]*\)`)
+	bareNumber = pattern(`^(?:` + numberForm + `)$`)
+	looseMark  = pattern(`(\d) ?([,/]) ?(\d)`)
+	brackets   = pattern(`\([^()]*\)`)
 	spelling   = strings.NewReplacer("nửa ngày", "1/2 ngày", "một ngày", "1 ngày", "nửa giờ", "30 phút", "1⁄2", "1/2", "1⁄4", "1/4", "½", " 1/2", "¼", " 1/4", "¾", " 3/4")
 	// spelledOut matches a cell that is one small number in words, halfDay one that is a morning or
 	// an afternoon, and minuteMark one like 30'.
-	spelledOut  = regexp.MustCompile(`^(\p{L}+) (?:ngày|giờ)`)
+	spelledOut  = pattern(`^(\p{L}+) (?:ngày|giờ)`)
 	numberWords = []string{"một", "hai", "ba", "bốn", "năm", "sáu", "bảy", "tám", "chín", "mười"}
-	halfDay     = regexp.MustCompile(`^(?:0?1|một) buổi`)
-	minuteMark  = regexp.MustCompile(`^(\d+) ?['’p]$`)
+	halfDay     = pattern(`^(?:0?1|một) buổi`)
+	minuteMark  = pattern(`^(\d+) ?['’p]$`)
 	// mixedNumber matches "2 1/2" and "2 và 1/2", and andAHalf "2 ngày rưỡi".
-	mixedNumber = regexp.MustCompile(`(?:^|[ (])\d+ +(?:và +)?(?:1/2|1/4|3/4) `)
-	andAHalf    = regexp.MustCompile(`(\d+) (ngày|giờ) rưỡi`)
+	mixedNumber = pattern(`(?:^|[ (])\d+ +(?:và +)?(?:1/2|1/4|3/4) `)
+	andAHalf    = pattern(`(\d+) (ngày|giờ) rưỡi`)
 	decimals    = strings.NewReplacer(" và", "", " 1/2", ",5", " 1/4", ",25", " 3/4", ",75")
 	// compound matches "01 ngày 04 giờ" and "1 giờ 30 phút".
-	compound = regexp.MustCompile(`^\d+ (?:ngày(?: làm việc)?,? (?:và )?\d+ giờ|giờ,? (?:và )?\d+ phút)(?: làm việc)?$`)
+	compound = pattern(`^\d+ (?:ngày(?: làm việc)?,? (?:và )?\d+ giờ|giờ,? (?:và )?\d+ phút)(?: làm việc)?$`)
 )
 
 // inDigits returns a text in lower case, with its amounts written as the procedure language has them.
 func inDigits(text string) string {
-	text = looseMark.ReplaceAllString(strings.ToLower(strings.TrimRight(text, ".;* ")), "$1$2$3")
-	if bareNumber.MatchString(text) {
+	text = looseMark().ReplaceAllString(strings.ToLower(strings.TrimRight(text, ".;* ")), "$1$2$3")
+	if bareNumber().MatchString(text) {
 		return text
 	}
 	text = strings.Join(strings.Fields(spelling.Replace(text)), " ")
-	if m := spelledOut.FindStringSubmatch(text); m != nil && slices.Contains(numberWords, m[1]) {
+	if m := spelledOut().FindStringSubmatch(text); m != nil && slices.Contains(numberWords, m[1]) {
 		text = fmt.Sprint(slices.Index(numberWords, m[1])+1) + text[len(m[1]):]
 	}
-	text = minuteMark.ReplaceAllString(halfDay.ReplaceAllString(text, "1/2 ngày"), "$1 phút")
-	return mixedNumber.ReplaceAllStringFunc(andAHalf.ReplaceAllString(text, "$1,5 $2"), decimals.Replace)
+	text = minuteMark().ReplaceAllString(halfDay().ReplaceAllString(text, "1/2 ngày"), "$1 phút")
+	return mixedNumber().ReplaceAllStringFunc(andAHalf().ReplaceAllString(text, "$1,5 $2"), decimals.Replace)
 }
 
 // oneAmount returns the amount that the time of a step comes to, or zero if it is none or several.
@@ -85,9 +84,9 @@ func oneAmount(text, unit string) amount {
 	list, ok := mainAmounts(text, unit)
 	switch {
 	case !ok || len(list) == 0 || len(list) > 2 || begins(words(text), "khong tinh"):
-	case len(list) == 1, list[0].unit != list[1].unit && list[0].minutes() == list[1].minutes() && !compound.MatchString(inDigits(text)):
+	case len(list) == 1, list[0].unit != list[1].unit && list[0].minutes() == list[1].minutes() && !compound().MatchString(inDigits(text)):
 		return list[0]
-	case compound.MatchString(inDigits(text)):
+	case compound().MatchString(inDigits(text)):
 		return amountOfMinutes(list[0].minutes()+list[1].minutes(), hasPrefix(list[0].unit, "giờ"), list[0].isWorking() || list[1].isWorking())
 	}
 	return amount{}
@@ -96,11 +95,11 @@ func oneAmount(text, unit string) amount {
 // amountsIn returns the amounts in a text. It reports false if there are also some that cannot be
 // read. A number alone is in the given unit, if there is one.
 func amountsIn(text, unit string) (list []amount, ok bool) {
-	if text = inDigits(text); bareNumber.MatchString(text) {
+	if text = inDigits(text); bareNumber().MatchString(text) {
 		text += " " + unit
 	}
 	ok = true
-	for _, m := range amountForm.FindAllStringSubmatch(text, 20) {
+	for _, m := range amountForm().FindAllStringSubmatch(text, 20) {
 		before, a := strings.TrimSpace(m[1]), amount{m[2], m[3]}
 		if a.unit == "h" || a.unit == "tiếng" {
 			a.unit = "giờ"
@@ -124,7 +123,7 @@ func amountsIn(text, unit string) (list []amount, ok bool) {
 // amount, or before an equals sign.
 func mainAmounts(text, unit string) ([]amount, bool) {
 	text = text[strings.LastIndexByte(text, '=')+1:]
-	if list, ok := amountsIn(strings.TrimSpace(brackets.ReplaceAllStringFunc(text, func(s string) string {
+	if list, ok := amountsIn(strings.TrimSpace(brackets().ReplaceAllStringFunc(text, func(s string) string {
 		if strings.ContainsAny(s, "0123456789") {
 			return ""
 		}
@@ -136,7 +135,7 @@ func mainAmounts(text, unit string) ([]amount, bool) {
 }
 
 // usualWords matches what may stand around an amount without changing it.
-var usualWords = regexp.MustCompile(`^(?:(?:trong|thoi han|thoi gian|khong qua|toi da|vong) )*[\d ]*(?:ngay|gio|phut|tuan|thang|nam)?(?: lam viec)?$`)
+var usualWords = pattern(`^(?:(?:trong|thoi han|thoi gian|khong qua|toi da|vong) )*[\d ]*(?:ngay|gio|phut|tuan|thang|nam)?(?: lam viec)?$`)
 
 // unitOfHeading returns the unit of the numbers in a column, such as "ngày làm việc", or "".
 func unitOfHeading(heading string) string {
@@ -184,7 +183,7 @@ func (t *table) note(vi, en string, args ...any) {
 func (t *table) readTotal(closing *row) amount {
 	var above amount
 	for _, r := range t.about {
-		at := statedTotal.FindStringIndex(r.text())
+		at := statedTotal().FindStringIndex(r.text())
 		if at != nil && above.isZero() {
 			if above = t.firstAmount(r.line, r.text()[at[0]:], ""); !above.isZero() {
 				continue
@@ -204,7 +203,7 @@ func (t *table) readTotal(closing *row) amount {
 		text := closing.own(t.columns.time)
 		if list, _ := mainAmounts(text, "ngày"); len(list) == 0 {
 			texts := closing.filled()
-			if text = closing.text(); bareNumber.MatchString(texts[len(texts)-1]) {
+			if text = closing.text(); bareNumber().MatchString(texts[len(texts)-1]) {
 				text = texts[len(texts)-1]
 			}
 		}
@@ -245,7 +244,7 @@ func (t *table) countsEightHours(closing *row) bool {
 }
 
 // statedTotal matches where a title, or a line above a table, begins to state the total.
-var statedTotal = regexp.MustCompile(`(?i)thời (?:hạn|gian)(?: (?:giải quyết|thực hiện|xử lý)[^:\d]{0,60})?(?::| \d| là)|tổng (?:số )?(?:thời|ngày)|[(:–-] ?\d+(?:,\d+)? (?:ngày|giờ)`)
+var statedTotal = pattern(`(?i)thời (?:hạn|gian)(?: (?:giải quyết|thực hiện|xử lý)[^:\d]{0,60})?(?::| \d| là)|tổng (?:số )?(?:thời|ngày)|[(:–-] ?\d+(?:,\d+)? (?:ngày|giờ)`)
 
 // firstAmount returns the first amount of a text that states a total, or zero.
 func (t *table) firstAmount(line int, text, unit string) amount {
@@ -268,21 +267,21 @@ func (t *table) noteReading(line int, text string, a amount) {
 
 var (
 	// hoursADay matches the factor in "5 ngày x 08 giờ", and countedFrom says when a limit starts.
-	hoursADay   = regexp.MustCompile(`[x×*] ?0?8 ?(?:giờ|h\b)|\b0?8 ?giờ ?(?:[x×*]|/ ?ngày)`)
-	countedFrom = regexp.MustCompile(`(?:kể|tính) từ[^,;()]*`)
+	hoursADay   = pattern(`[x×*] ?0?8 ?(?:giờ|h\b)|\b0?8 ?giờ ?(?:[x×*]|/ ?ngày)`)
+	countedFrom = pattern(`(?:kể|tính) từ[^,;()]*`)
 )
 
 // namesAnother reports whether a text has an amount that is not the equivalent of a.
 func namesAnother(text string, a amount) bool {
-	list, _ := amountsIn(hoursADay.ReplaceAllString(strings.ToLower(text), " "), "")
+	list, _ := amountsIn(hoursADay().ReplaceAllString(strings.ToLower(text), " "), "")
 	return slices.ContainsFunc(list, func(o amount) bool { return o.minutes() != a.minutes() })
 }
 
 // saysMore reports whether a text that states a total has a proviso, or other words after its amount
 // than those that say when it starts.
 func saysMore(text string) bool {
-	parts := amountForm.Split(countedFrom.ReplaceAllString(hoursADay.ReplaceAllString(inDigits(text), " "), ""), -1)
-	return hasProviso(text) || len(parts) > 1 && !usualWords.MatchString(words(titleCode.ReplaceAllString(strings.Join(parts[1:], " "), "")))
+	parts := amountForm().Split(countedFrom().ReplaceAllString(hoursADay().ReplaceAllString(inDigits(text), " "), ""), -1)
+	return hasProviso(text) || len(parts) > 1 && !usualWords().MatchString(words(titleCode().ReplaceAllString(strings.Join(parts[1:], " "), "")))
 }
 
 // hasProviso reports whether a text leaves some time out of a limit, or confines it to some cases.

@@ -3,7 +3,6 @@ package annex
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -22,8 +21,8 @@ type step struct {
 }
 
 var (
-	columnNumbers = regexp.MustCompile(`^(?:\(?[\dA-F]\)? ?)+$`)
-	subLabel      = regexp.MustCompile(`\d\.\d|\d[a-z]\b|^[a-zđ+-][.)]?$|^$`)
+	columnNumbers = pattern(`^(?:\(?[\dA-F]\)? ?)+$`)
+	subLabel      = pattern(`\d\.\d|\d[a-z]\b|^[a-zđ+-][.)]?$|^$`)
 )
 
 // readSteps returns the steps of a table, and the row of its total if it has one.
@@ -34,12 +33,12 @@ func (t *table) readSteps() (steps []step, closing *row) {
 	for _, r := range t.rows {
 		s := step{line: r.line, label: r.own(c.label), duty: r.cell(c.duty), section: section}
 		s.Role, s.Time = cmp.Or(r.cell(c.role), r.cell(c.agency)), r.own(c.time)
-		s.isSub = subLabel.MatchString(s.label) && c.label >= 0
-		if c.duty < 0 || s.duty == "" && !plainLabel.MatchString(s.label) {
+		s.isSub = subLabel().MatchString(s.label) && c.label >= 0
+		if c.duty < 0 || s.duty == "" && !plainLabel().MatchString(s.label) {
 			s.duty = r.cell(c.label)
 		}
 		switch {
-		case len(steps) == 0 && len(r.filled()) > 2 && columnNumbers.MatchString(r.text()):
+		case len(steps) == 0 && len(r.filled()) > 2 && columnNumbers().MatchString(r.text()):
 		case len(steps) == 0 && r.text() == s.Time && c.unit == "" && !strings.ContainsAny(s.Time, "0123456789"):
 			c.unit = unitOfHeading(s.Time) // the second row of the headings
 		case len(steps) == 0 && s.label+s.duty+s.Role == "" && oneAmount(s.Time, "ngày").isZero() && len(r.filled()) > 1:
@@ -136,7 +135,7 @@ func (t *table) setLimits(steps []step) {
 				s.amount = s.amount.inWorkingTime()
 			}
 			s.within, shared = s.amount.String(), s.name
-			if !usualWords.MatchString(w) || t.columns.unit == "" && bareNumber.MatchString(s.Time) {
+			if !usualWords().MatchString(w) || t.columns.unit == "" && bareNumber().MatchString(s.Time) {
 				t.noteReading(s.line, s.Time, s.amount)
 			}
 			continue
@@ -167,7 +166,7 @@ func (t *table) setLimits(steps []step) {
 type role struct{ name, title string }
 
 // applicant matches the words for whoever files the dossier.
-var applicant = regexp.MustCompile(`^(?:(?:to chuc|ca nhan|cong dan|doanh nghiep|nguoi nop(?: ho so)?|nguoi dan|nha dau tu|hoac|va)(?: |$))+$`)
+var applicant = pattern(`^(?:(?:to chuc|ca nhan|cong dan|doanh nghiep|nguoi nop(?: ho so)?|nguoi dan|nha dau tu|hoac|va)(?: |$))+$`)
 
 // roleName names a role after its title. A ward binds a name for all its procedures, so a mere number
 // would give one office the work of another.
@@ -181,13 +180,13 @@ func roleName(title string, taken []role) string {
 }
 
 // roleSeparator matches what stands between two people in one cell.
-var roleSeparator = regexp.MustCompile(`[;,/]| và | hoặc `)
+var roleSeparator = pattern(`[;,/]| và | hoặc `)
 
 // checkOwners notes the steps that name several roles, since a step has one owner.
 func (t *table) checkOwners(steps []step) {
 	for _, s := range steps {
 		kinds := map[string]bool{}
-		for _, part := range roleSeparator.Split(s.Role, -1) {
+		for _, part := range roleSeparator().Split(s.Role, -1) {
 			kinds[RoleOf(part)] = true
 		}
 		if delete(kinds, ""); len(kinds) > 1 || RoleOf(s.Role) != "" && has(words(s.Role), "phoi hop") {
@@ -213,7 +212,7 @@ func (t *table) setOwners(steps []step) (own []role) {
 		case kind == "one_stop" || s.Role == "" && s.name == "collect":
 			s.owner = "one_stop"
 			continue
-		case applicant.MatchString(text):
+		case applicant().MatchString(text):
 			s.owner = "one_stop"
 			t.note("dòng %d là việc của người nộp; Bộ phận Một cửa giữ hồ sơ ở bước này", "line %d is the applicant's; the one-stop desk holds the case there", s.line)
 			continue

@@ -2,7 +2,6 @@ package annex
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -27,7 +26,7 @@ func readHeadings(r row) (columns, bool) {
 	var labels, duties, roles, others []int
 	for i, text := range r.cells {
 		switch w := words(text); {
-		case stepLabel.MatchString(w):
+		case stepLabel().MatchString(w):
 			return c, false
 		case w == "" || len(w) > 110:
 		case begins(w, "thoi gian", "thoi han", "thoi luong", "so ngay", "so gio", "tong thoi gian", "dinh muc thoi gian", "tg"):
@@ -51,7 +50,7 @@ func readHeadings(r row) (columns, bool) {
 		}
 	}
 	// In what is surely a row of headings, a column that is still missing may have its word anywhere.
-	if len(labels) > 0 || len(duties) > 0 && c.time >= 0 && !timeWords.MatchString(words(r.cells[c.time])) {
+	if len(labels) > 0 || len(duties) > 0 && c.time >= 0 && !timeWords().MatchString(words(r.cells[c.time])) {
 		for _, i := range others {
 			switch w := words(r.cells[i]); {
 			case c.time < 0 && has(w, "thoi gian", "thoi han"):
@@ -105,10 +104,10 @@ type table struct {
 // number returns the number of the step in a row, or "".
 func (c columns) number(r row) string {
 	label := r.own(max(c.label, 0))
-	if m := stepLabel.FindStringSubmatch(words(label)); m != nil {
+	if m := stepLabel().FindStringSubmatch(words(label)); m != nil {
 		return m[1]
 	}
-	if plainLabel.MatchString(label) && label[0] >= '0' && label[0] <= '9' {
+	if plainLabel().MatchString(label) && label[0] >= '0' && label[0] <= '9' {
 		return strings.TrimLeft(strings.TrimRight(label, ".)"), "0")
 	}
 	return ""
@@ -119,11 +118,11 @@ func (c columns) isStep(r row) bool {
 	if len(r.filled()) < 2 || isTotal(r) {
 		return false
 	}
-	return stepLabel.MatchString(words(r.cell(max(c.label, 0)))) || r.cell(c.role) != "" && timeWords.MatchString(words(r.cell(c.time)))
+	return stepLabel().MatchString(words(r.cell(max(c.label, 0)))) || r.cell(c.role) != "" && timeWords().MatchString(words(r.cell(c.time)))
 }
 
 // timeWords matches the words of a cell that says how long a step may take.
-var timeWords = regexp.MustCompile(`\d|^(?:khong|gio|ngay|trong|nua)\b`)
+var timeWords = pattern(`\d|^(?:khong|gio|ngay|trong|nua)\b`)
 
 // finder divides the rows of a sheet into tables.
 type finder struct {
@@ -222,7 +221,7 @@ func (f *finder) beginsAnother(r row) bool {
 	if n := len(f.pending); n > 0 && f.pending[n-1].isFull() {
 		return true
 	}
-	isPart := func(p row) bool { return partWords.MatchString(p.text()) }
+	isPart := func(p row) bool { return partWords().MatchString(p.text()) }
 	return t.isHeadless || r.own(t.columns.name) != "" || slices.ContainsFunc(f.pending, namesProcedure) ||
 		t.isClosed() && len(f.pending) > 0 && !slices.ContainsFunc(f.pending, isPart)
 }
@@ -231,11 +230,11 @@ func (f *finder) beginsAnother(r row) bool {
 func (r row) isFull() bool { return len(r.filled()) >= 4 }
 
 // partWords matches a row that begins a part of one procedure: an agency's, or a phase.
-var partWords = regexp.MustCompile(`^[IVXA-E]{1,4}[. ]|(?i:giai đoạn|^.{0,40}\btại (?:cấp|sở|ubnd|văn phòng))`)
+var partWords = pattern(`^[IVXA-E]{1,4}[. ]|(?i:giai đoạn|^.{0,40}\btại (?:cấp|sở|ubnd|văn phòng))`)
 
 // namesProcedure reports whether a row names a procedure, or one of its cases.
 func namesProcedure(r row) bool {
-	return nationalCode.MatchString(r.text()) || isCase(r.text()) || begins(unnumbered(r.text()), "thu tuc", "ten thu tuc")
+	return nationalCode().MatchString(r.text()) || isCase(r.text()) || begins(unnumbered(r.text()), "thu tuc", "ten thu tuc")
 }
 
 func isCase(title string) bool { return begins(unnumbered(title), "truong hop", "doi voi") }
@@ -281,32 +280,32 @@ func (f *finder) introduce(t *table, text []row) {
 	}
 	t.line, t.title, t.about = text[at].line, text[at].text(), text[at:]
 	for _, r := range text[:at] {
-		if !isCase(t.title) && nationalCode.MatchString(t.title) && nationalCode.MatchString(r.text()) && len(r.filled()) == 1 {
+		if !isCase(t.title) && nationalCode().MatchString(t.title) && nationalCode().MatchString(r.text()) && len(r.filled()) == 1 {
 			t.note("dòng %d nêu một thủ tục không có bảng riêng; nếu dùng chung bảng này, hãy thêm mã của nó: «%s»",
 				"line %d names a procedure that has no table of its own; if it shares this one, add its code: «%s»", r.line, shorten(r.text(), 200))
 		}
 	}
-	if !isCase(t.title) || nationalCode.MatchString(t.title) {
+	if !isCase(t.title) || nationalCode().MatchString(t.title) {
 		return
 	}
-	if i := titleAmong(text[:at]); i < at && (before == nil || !laterCase.MatchString(t.title)) {
+	if i := titleAmong(text[:at]); i < at && (before == nil || !laterCase().MatchString(t.title)) {
 		t.parent = text[i].text()
 		for _, r := range text[i+1 : at] {
-			t.parent += " " + strings.Join(nationalCode.FindAllString(r.text(), -1), " ")
+			t.parent += " " + strings.Join(nationalCode().FindAllString(r.text(), -1), " ")
 		}
 	} else if before != nil {
-		t.parent = cmp.Or(before.parent, firstCase.ReplaceAllString(before.title, ""))
+		t.parent = cmp.Or(before.parent, firstCase().ReplaceAllString(before.title, ""))
 	}
 }
 
 var (
 	// firstCase matches the end of a title that goes on to name the first of several cases.
-	firstCase = regexp.MustCompile(`(?i)[ —–-]+(?:(?:a\)|a\.|[\d.]*1[.)]?|\*) (?:đối với|trường hợp)|trường hợp 1).*$`)
-	laterCase = regexp.MustCompile(`^(?:[b-zđ][.)]|\d+\.[2-9])`)
+	firstCase = pattern(`(?i)[ —–-]+(?:(?:a\)|a\.|[\d.]*1[.)]?|\*) (?:đối với|trường hợp)|trường hợp 1).*$`)
+	laterCase = pattern(`^(?:[b-zđ][.)]|\d+\.[2-9])`)
 )
 
 // keyed matches a line that gives a value after a few words, such as "Địa điểm thực hiện: …".
-var keyed = regexp.MustCompile(`^[^:(]{1,50}:`)
+var keyed = pattern(`^[^:(]{1,50}:`)
 
 // titleAmong returns the index of the title among the lines above a table, or their number if
 // none is a title. It is the last paragraph that is not a detail, or else the last such row.
@@ -316,8 +315,8 @@ func titleAmong(text []row) int {
 		w := unnumbered(r.text())
 		isDetail := strings.Count(w, " ") < 1 || hasPrefix(r.text(), "(") || isTotal(r) ||
 			begins(w, "thoi han", "thoi gian", "ma tthc", "ma so", "ma thu tuc", "ghi chu", "luu y", "so do", "co quan thuc hien", "le phi", "phi le phi") ||
-			begins(w, "dia diem", "doi tuong", "co quan", "noi", "cach thuc", "ket qua", "thanh phan", "can cu", "yeu cau", "phi") && keyed.MatchString(r.text()) ||
-			begins(w, "quy trinh", "trinh tu", "cac buoc", "noi dung quy trinh") && strings.Count(w, " ") < 7 && !nationalCode.MatchString(r.text())
+			begins(w, "dia diem", "doi tuong", "co quan", "noi", "cach thuc", "ket qua", "thanh phan", "can cu", "yeu cau", "phi") && keyed().MatchString(r.text()) ||
+			begins(w, "quy trinh", "trinh tu", "cac buoc", "noi dung quy trinh") && strings.Count(w, " ") < 7 && !nationalCode().MatchString(r.text())
 		switch {
 		case isDetail:
 		case len(r.filled()) == 1 && r.cell(0) != "", namesProcedure(r):

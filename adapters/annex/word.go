@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"unicode"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -51,20 +52,20 @@ func shorten(s string, n int) string {
 
 var (
 	// stepLabel matches the words of "Bước 1", "B1" and "Bước 3.2: Thẩm định".
-	stepLabel = regexp.MustCompile(`^(?:buoc|b) ?0*(\d+)`)
+	stepLabel = pattern(`^(?:buoc|b) ?0*(\d+)`)
 	// plainLabel matches "1", "3.2", "II." and "a)".
-	plainLabel = regexp.MustCompile(`^(?:\d{1,2}(?:\.\d{1,2})*[a-z]?|[IVX]{1,4}|[A-Za-zđ]|[-+*])[.)]?$`)
+	plainLabel = pattern(`^(?:\d{1,2}(?:\.\d{1,2})*[a-z]?|[IVX]{1,4}|[A-Za-zđ]|[-+*])[.)]?$`)
 	// numbering matches what numbers a title.
-	numbering = regexp.MustCompile(`^(?:\d{1,3}(?:\.\d{1,2})*(?: ?[.):] ?| )|(?:[IVX]{1,4}|[A-Za-zđ])[.)] ?|[-+*•] ?)`)
+	numbering = pattern(`^(?:\d{1,3}(?:\.\d{1,2})*(?: ?[.):] ?| )|(?:[IVX]{1,4}|[A-Za-zđ])[.)] ?|[-+*•] ?)`)
 	// nationalCode matches the code of a procedure, without a province's suffix.
-	nationalCode = regexp.MustCompile(`\b\d\.\d{6}\b`)
-	totalWords   = regexp.MustCompile(`^(?:tong|cong|tong cong|tong so)(?:$| \d| (?:thoi|ngay|gio|buoc)\b)`)
+	nationalCode = pattern(`\b\d\.\d{6}\b`)
+	totalWords   = pattern(`^(?:tong|cong|tong cong|tong so)(?:$| \d| (?:thoi|ngay|gio|buoc)\b)`)
 )
 
-func isLabel(s string) bool { return plainLabel.MatchString(s) || stepLabel.MatchString(words(s)) }
+func isLabel(s string) bool { return plainLabel().MatchString(s) || stepLabel().MatchString(words(s)) }
 
 // unnumbered returns the words of a line after its number or bullet.
-func unnumbered(s string) string { return words(numbering.ReplaceAllString(s, "")) }
+func unnumbered(s string) string { return words(numbering().ReplaceAllString(s, "")) }
 
 // isTotal reports whether a row gives a total or a subtotal.
 func isTotal(r row) bool {
@@ -76,7 +77,7 @@ func isTotal(r row) bool {
 		return false
 	}
 	first := unnumbered(texts[0])
-	return totalWords.MatchString(first) || begins(first, "tong cong") ||
+	return totalWords().MatchString(first) || begins(first, "tong cong") ||
 		len(texts) <= 2 && begins(first, "thoi gian giai quyet", "thoi han giai quyet", "thoi gian thuc hien")
 }
 
@@ -128,7 +129,7 @@ func findDecision(sheets [][]row) string {
 			if _, ok := readHeadings(r); ok {
 				break
 			}
-			if m := decisionNumber.FindStringSubmatch(r.text()); m != nil {
+			if m := decisionNumber().FindStringSubmatch(r.text()); m != nil {
 				return "Quyết định " + strings.ReplaceAll(m[1], " ", "")
 			}
 		}
@@ -136,4 +137,9 @@ func findDecision(sheets [][]row) string {
 	return ""
 }
 
-var decisionNumber = regexp.MustCompile(`(?i)kèm theo quyết định(?: số)?:? ?(\d+ ?(?:/\d{4})?/ ?QĐ-[\p{L}-]+)`)
+var decisionNumber = pattern(`(?i)kèm theo quyết định(?: số)?:? ?(\d+ ?(?:/\d{4})?/ ?QĐ-[\p{L}-]+)`)
+
+// pattern compiles a regular expression on its first use, because most commands read no annex.
+func pattern(expr string) func() *regexp.Regexp {
+	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(expr) })
+}

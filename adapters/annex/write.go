@@ -3,7 +3,6 @@ package annex
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -116,30 +115,30 @@ func (t *table) checkSum(steps []step, total amount) amount {
 
 var (
 	// titleLead matches the words that every title of an annex begins with.
-	titleLead = regexp.MustCompile(`(?i)^(?-i:\P{Ll}*LĨNH VỰC \P{Ll}*? \d+\. )?(?:quy trình[^:“"]{0,70}: ?|tên (?:thủ tục|tthc)[^:]{0,20}: ?)?[“"]?(?:thủ tục:? )?`)
+	titleLead = pattern(`(?i)^(?-i:\P{Ll}*LĨNH VỰC \P{Ll}*? \d+\. )?(?:quy trình[^:“"]{0,70}: ?|tên (?:thủ tục|tthc)[^:]{0,20}: ?)?[“"]?(?:thủ tục:? )?`)
 	// titleCode matches the codes in a title, and titleTime the total at its end.
-	titleCode = regexp.MustCompile(`(?i)[ –-]*\(?(?:mã [\p{L} ]{0,30}:? ?)?(?:\d\.\d{6}[.\dH]*[,; ]*)+\)?`)
-	titleTime = regexp.MustCompile(`(?i)[ .(–-]+(?:tổng )?thời (?:gian|hạn) (?:giải quyết|thực hiện)(?:[^:]{0,20}:| \d).*$`)
+	titleCode = pattern(`(?i)[ –-]*\(?(?:mã [\p{L} ]{0,30}:? ?)?(?:\d\.\d{6}[.\dH]*[,; ]*)+\)?`)
+	titleTime = pattern(`(?i)[ .(–-]+(?:tổng )?thời (?:gian|hạn) (?:giải quyết|thực hiện)(?:[^:]{0,20}:| \d).*$`)
 )
 
 // titleLabel matches what a title says before its colon, and usualLabel the words of one that says nothing.
 var (
-	titleLabel = regexp.MustCompile(`(?i)^quy trình([^:“"]{0,70}):`)
-	usualLabel = regexp.MustCompile(`^(?:(?:noi bo|dien tu|giai quyet|thuc hien|doi voi|thu tuc|hanh chinh|tthc|so|qt|\w*\d\w*|[ivx]+)(?: |$))*$`)
+	titleLabel = pattern(`(?i)^quy trình([^:“"]{0,70}):`)
+	usualLabel = pattern(`^(?:(?:noi bo|dien tu|giai quyet|thuc hien|doi voi|thu tuc|hanh chinh|tthc|so|qt|\w*\d\w*|[ivx]+)(?: |$))*$`)
 )
 
 // checkTitle notes words of the title that plainTitle takes for a mere label.
 func (t *table) checkTitle() {
-	title := titleTime.ReplaceAllString(titleCode.ReplaceAllString(t.title, " "), "")
-	if m := titleLabel.FindStringSubmatch(numbering.ReplaceAllString(title, "")); m != nil && !usualLabel.MatchString(words(m[1])) {
+	title := titleTime().ReplaceAllString(titleCode().ReplaceAllString(t.title, " "), "")
+	if m := titleLabel().FindStringSubmatch(numbering().ReplaceAllString(title, "")); m != nil && !usualLabel().MatchString(words(m[1])) {
 		t.note("tên «%s» được rút gọn thành «%s»", "the title «%s» was shortened to «%s»", shorten(t.title, 200), shorten(plainTitle(t.title), 200))
 	}
 }
 
 // plainTitle returns a title without its number, codes and total.
 func plainTitle(title string) string {
-	title = titleTime.ReplaceAllString(titleCode.ReplaceAllString(title, " "), "")
-	title = titleLead.ReplaceAllString(numbering.ReplaceAllString(title, ""), "")
+	title = titleTime().ReplaceAllString(titleCode().ReplaceAllString(title, " "), "")
+	title = titleLead().ReplaceAllString(numbering().ReplaceAllString(title, ""), "")
 	letters := []rune(strings.Trim(strings.Join(strings.Fields(strings.NewReplacer("“", "", "”", "").Replace(title)), " "), ` .:"`))
 	if len(letters) == 0 {
 		return ""
@@ -160,7 +159,7 @@ func (t *table) codes() []string {
 	for _, r := range t.about {
 		text += " " + r.text()
 	}
-	codes := nationalCode.FindAllString(text, 100)
+	codes := nationalCode().FindAllString(text, 100)
 	slices.Sort(codes)
 	return slices.Compact(codes)
 }
@@ -234,7 +233,7 @@ func (t *table) format(from origin, steps []step, roles []role, total amount) st
 			line("    within: %s", quote(s.within))
 		}
 		duty := cmp.Or(s.duty, s.label, s.Role, s.name)
-		if title := shorten(cmp.Or(numbering.ReplaceAllString(duty, ""), duty), 60); title != duty {
+		if title := shorten(cmp.Or(numbering().ReplaceAllString(duty, ""), duty), 60); title != duty {
 			line("    title: %s", quote(title))
 		}
 		line("    duty: %s", quote(duty))

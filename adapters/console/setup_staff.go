@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"unicode"
 	"unicode/utf8"
 
@@ -37,7 +38,9 @@ var (
 var (
 	serialNumber  = regexp.MustCompile(`^(\d+|[IVX]+|[A-Z])[.)]?$`)
 	leadingNumber = regexp.MustCompile(`^(\d+|[IVX]+|[A-Z])[.)] +`)
-	personName    = regexp.MustCompile(`^[\pL\pM][\pL\pM .'’-]+$`)
+	personName    = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`^[\pL\pM][\pL\pM .'’-]+$`)
+	})
 )
 
 // maxNameLength is in letters. As a bound in personName it would take a tenth of every command's time to compile.
@@ -66,7 +69,7 @@ func parseStaff(pasted string) (rows []staffRow, skipped []string, guessed []sta
 		switch title := leadingNumber.ReplaceAllString(words[0], ""); {
 		case len(words) == 1 && unitName.MatchString(i18n.Fold(title)) && !(isNumbered && row.Name != ""):
 			unit, section = title, title
-		case !personName.MatchString(row.Name) || utf8.RuneCountInString(row.Name) > maxNameLength || len(words) == 1 && !isNumbered && !isOneColumn:
+		case !personName().MatchString(row.Name) || utf8.RuneCountInString(row.Name) > maxNameLength || len(words) == 1 && !isNumbered && !isOneColumn:
 			skipped = append(skipped, strings.Join(words, " "))
 		default:
 			isGuessed := row.Unit == "" && unit != section

@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
@@ -30,7 +31,9 @@ var (
 var signInPolicy = "default-src 'none'; font-src 'self'; style-src 'self' " + HashSource(signInStyle) +
 	"; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
 
-var signInTemplates = parsePage(signInTemplate, template.FuncMap{"style": func() template.CSS { return template.CSS(signInStyle) }})
+var signInTemplates = sync.OnceValue(func() map[i18n.Lang]*template.Template {
+	return parsePage(signInTemplate, template.FuncMap{"style": func() template.CSS { return template.CSS(signInStyle) }})
+})
 
 // signInPage is the model of signin.html, which serves all sign-in and password forms.
 // The fields that are set select the form.
@@ -155,7 +158,7 @@ func (s *server) renderSignIn(w http.ResponseWriter, r *http.Request, status int
 		return
 	}
 	var body bytes.Buffer
-	if err := signInTemplates[lang].Execute(&body, page); err != nil {
+	if err := signInTemplates()[lang].Execute(&body, page); err != nil {
 		s.writeError(w, r, err)
 		return
 	}

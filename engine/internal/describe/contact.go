@@ -3,13 +3,16 @@ package describe
 import (
 	"regexp"
 	"strings"
+	"sync"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
 var (
-	emailAddress = regexp.MustCompile(`[A-Za-z0-9._%+'-]{1,64}@[A-Za-z0-9-]{1,63}(\.[A-Za-z0-9-]{1,63}){1,6}`)
+	emailAddress = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`[A-Za-z0-9._%+'-]{1,64}@[A-Za-z0-9-]{1,63}(\.[A-Za-z0-9-]{1,63}){1,6}`)
+	})
 	phoneNumber  = regexp.MustCompile(`\+?[0-9][0-9 .()-]{6,}[0-9]`)
 	meantAsEmail = regexp.MustCompile(`\S@|@\S*\.`)
 	meantAsPhone = regexp.MustCompile(`^[\s+.()-]*[0-9][0-9\s.()-]*$`)
@@ -24,7 +27,7 @@ func ParseContact(typed string) (to view.Recipient) {
 		if !strings.Contains(word, "@") {
 			continue
 		}
-		if address := strings.Trim(word, ".()"); to.Email == "" && emailAddress.FindString(address) == address {
+		if address := strings.Trim(word, ".()"); to.Email == "" && emailAddress().FindString(address) == address {
 			to.Email = address
 		}
 		typed = strings.Replace(typed, word, ",", 1)
