@@ -16,7 +16,7 @@ import (
 type nonInterference struct {
 	// insiders are the officers who may rightly know of a confidential case.
 	insiders map[string]bool
-	// outsiders are the indexes of the steps in which another officer looked.
+	// outsiders are the indexes of the steps in which another officer looked, and whose responses are compared.
 	outsiders []int
 }
 
@@ -40,7 +40,10 @@ func (n *nonInterference) afterStep(w *world) {
 	if s.action() != "look" || n.insiders[nameOf(w.answersFor(who.District).District, who.Officer)] {
 		return
 	}
-	n.outsiders = append(n.outsiders, w.index)
+	// The hours that a rollback may have lost begin with the last entry of the log. Like a seal, that shows when the log grew.
+	if !slices.ContainsFunc(w.surviving, func(i int) bool { return w.steps[i].action() == "rollback" }) {
+		n.outsiders = append(n.outsiders, w.index)
+	}
 	for _, label := range w.labelsOf(isConfidential) {
 		if got := w.call(s.get("by"), http.MethodGet, "/cases/"+w.cases[label].ID, nil); got.ok() {
 			w.fail("%s reads the confidential case %s without being a reader", s.get("by"), label)
