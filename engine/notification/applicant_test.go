@@ -96,6 +96,18 @@ func TestOnlyWhoWasToldHearsOfAVoid(t *testing.T) {
 	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], "đã hủy", "không phải là từ chối")
 }
 
+func TestTheReplacementOfAVoidedCaseIsAnnounced(t *testing.T) {
+	c := cityOfApplicants(t, ProcedureTexts["permit"])
+	voided := c.OpenWithContact(citizen)
+	c.correct(voided, engine.Void, "an")
+	o := PermitOpening("")
+	o.At, o.Follows, o.Values["phone"] = time.Time{}, voided, citizen
+	replacement, err := c.OpenCase(t.Context(), o)
+	Must(t, err)
+	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], replacement.Number, "đang được giải quyết")
+	c.expect(time.Hour, "")
+}
+
 // The result was sent, although the move could still be taken back for one more instant.
 func TestAMoveThatIsTakenBackAfterItWasToldIsCorrected(t *testing.T) {
 	c := cityOfApplicants(t, ProcedureTexts["permit"])

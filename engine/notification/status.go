@@ -156,7 +156,8 @@ func (i *informed) differenceTo(s status, d *describe.Case, p *view.Progress) di
 		if s.isNoNews(d) {
 			return difference{}
 		}
-		if i.Topic != "" || !s.isInProgress() {
+		isReplacement := !d.File.Predecessor.Receipt.IsZero() // the applicant may know only the number of the voided case
+		if i.Topic != "" || !s.isInProgress() || isReplacement {
 			return owed
 		}
 		receipt := slices.IndexFunc(d.History.Entries, func(e history.Entry) bool { return slices.Contains(e.Issued, procedure.Receipt) })
