@@ -88,10 +88,13 @@ func (n *nonInterference) atEnd(w *world) {
 	w.pair(steps, -1, func(pair *world) {
 		for _, index := range n.outsiders {
 			for i, got := range w.looks[index] {
-				if id := deref(w.cases[w.steps[index].get("case")]).ID; revealsLogSize(got.address) || got.address != pair.looks[index][i].address && id != "" && got.status >= 400 {
+				paired := pair.looks[index][i]
+				// The paired run has no such case, and asks for another.
+				isAboutCase := got.address != paired.address
+				if revealsLogSize(got.address) || isAboutCase && got.status >= 400 && got.status == paired.status { // a refusal repeats the address
 					continue
 				}
-				if with, without := firstDifference(got, pair.looks[index][i]); with != without {
+				if with, without := firstDifference(got, paired); with != without {
 					w.fail("%s learns of a confidential case at %s:\nwith it:    %s\nwithout it: %s", w.steps[index].get("by"), got.address, with, without)
 				}
 			}

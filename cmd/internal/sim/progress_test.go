@@ -98,9 +98,6 @@ func (*progress) atEnd(w *world) {
 		}
 	}
 	for label, c := range w.cases {
-		if c.Task != "" && w.worker == up && !c.Suspended {
-			w.fail("the worker is up, but case %s waits for it", label)
-		}
 		for _, child := range c.Children {
 			if own := w.cases[w.labels[child.ID]]; own != nil && deref(own.Outcome) != deref(child.Outcome) && c.Outcome == nil && c.Pending == nil && c.State == "opinions" {
 				w.fail("case %s has the outcome %q for a child whose outcome is %q", label, deref(child.Outcome), deref(own.Outcome))

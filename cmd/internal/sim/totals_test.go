@@ -20,9 +20,13 @@ func (t *totals) afterStep(w *world) {
 }
 
 func (*totals) atEnd(w *world) {
+	var cases []view.CaseDetail // w.cases would not do, because its summaries come from a list
+	for _, c := range w.cases {
+		cases = append(cases, w.readCase(c.ID))
+	}
 	count := func(district string, keep func(*view.CaseDetail) bool) int {
-		return len(w.labelsOf(func(c *view.CaseDetail) bool {
-			return !isConfidential(c) && (district == "" || w.answersFor(c.District).District == district) && keep(c)
+		return len(filter(cases, func(c view.CaseDetail) bool {
+			return !isConfidential(&c) && (district == "" || w.answersFor(c.District).District == district) && keep(&c)
 		}))
 	}
 	expect := func(what string, got, want int) {
