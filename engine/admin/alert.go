@@ -88,7 +88,7 @@ var stallAlerts = map[node.Work]view.Alert{
 	},
 	node.Lagging: {
 		What: "lag", Left: 30 * time.Minute,
-		Cause: i18n.T("Việc chạy nền bị treo hoặc không theo kịp, nên hồ sơ con, danh sách hoặc thông báo có thể bị chậm.",
+		Cause: i18n.T("Việc chạy nền bị treo hoặc không theo kịp, nên hồ sơ thành phần, danh sách hoặc thông báo có thể bị chậm.",
 			"Background work hangs or cannot keep up, so child cases, lists or notices may be late."),
 		Remedy: i18n.T("Sau khi khôi phục hoặc nhập nhiều dữ liệu, hãy chờ. Nếu không, người vận hành máy chủ xem nhật ký máy chủ rồi khởi động lại máy chủ.",
 			"After a restore or a large import, wait. Otherwise the server's operator reads the server log and restarts the server."),
