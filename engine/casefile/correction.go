@@ -457,7 +457,13 @@ func (d *decider) addCorrectionForm(o *Option, refused error, now time.Time) err
 	if fields := ruleOf(o.Event).fields; fields != nil {
 		o.Fields = append(fields(d, now), o.Fields...)
 	}
-	isEmpty := o.Event == EventCorrect && !slices.ContainsFunc(o.Fields, func(f Field) bool { return f.Filled && f.Kind != ReasonField })
+	hasInput := slices.ContainsFunc(o.Fields, func(f Field) bool { return f.Filled && f.Kind != ReasonField })
+	if o.Event == EventReopen && hasInput { // the time at which the applicant came goes with all that they brought
+		for i := range o.Fields {
+			o.Fields[i].Need = Required
+		}
+	}
+	isEmpty := o.Event == EventCorrect && !hasInput
 	isIdle := o.Event == EventDecline && (d.c.Pending == nil || d.c.Pending.Event != EventReceivedEarlier)
 	if isIdle || isEmpty || refused != nil && o.Event != EventConfirm ||
 		slices.ContainsFunc(o.Fields, func(f Field) bool { return f.IsMissing() && f.Kind != ReasonField }) {

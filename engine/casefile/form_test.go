@@ -152,6 +152,10 @@ func fillIn(r *rapid.T, cmd *Command, f *Field, now time.Time) {
 	case OfficerField:
 		cmd.Officer = text
 	default:
+		if f.Name == StatedName { // the engine parses this value, so it is no input of the procedure
+			cmd.Stated, _ = time.Parse(time.RFC3339Nano, f.Min)
+			return
+		}
 		if text == "" {
 			text = drawText(r, f, now)
 		}
