@@ -12,15 +12,8 @@ import (
 // confirmed it and a finding reports it. A migration moves no case.
 type lateness struct{}
 
-// lateEntries returns the entries by which the findings of a case prove that it was late.
-func lateEntries(c *view.CaseDetail) (entries []int64) {
-	for _, f := range c.Findings {
-		if f.Indicator == "overdue" || f.Indicator == "overdue-step" {
-			entries = append(entries, slices.Max(f.Entries))
-		}
-	}
-	return entries
-}
+// isDelay reports whether a finding says that a case was late. Its last entry is the one that records the delay.
+func isDelay(f view.Finding) bool { return f.Indicator == "overdue" || f.Indicator == "overdue-step" }
 
 func (*lateness) afterStep(w *world) {
 	for _, label := range sortedKeys(w.cases) {
@@ -33,9 +26,14 @@ func (*lateness) afterStep(w *world) {
 		}
 		// A voided duplicate counts nowhere, and a closure may refute a delay.
 		isExcused := has(casefile.Voided) || has(casefile.Lifted) || after.Journal[len(after.Journal)-1].Calendar != before.Journal[len(before.Journal)-1].Calendar
-		for _, seq := range lateEntries(before) {
-			if !isExcused && !slices.Contains(lateEntries(after), seq) {
-				w.fail("the delay that entry %d of case %s records is no longer reported", seq, label)
+		for _, f := range filter(before.Findings, isDelay) {
+			// A parent that returns to its wait counts its clocks again, and records in new entries those that have run out.
+			isRecounted := f.Indicator == "overdue" && has(casefile.Reopened)
+			isSame := func(g view.Finding) bool {
+				return g.Indicator == f.Indicator && (isRecounted || slices.Max(g.Entries) == slices.Max(f.Entries))
+			}
+			if !isExcused && !slices.ContainsFunc(after.Findings, isSame) {
+				w.fail("the delay that entry %d of case %s records is no longer reported", slices.Max(f.Entries), label)
 			}
 		}
 		if w.step().action() == "migrate" && (before.State != after.State || before.Holder.Unit != after.Holder.Unit || before.Overdue && !after.Overdue) {
