@@ -10,7 +10,7 @@ import (
 
 // PassedCorrection delivers corrected values to a relative that was given the wrong ones. The
 // relative keeps its time limits. One that has ended takes nothing, because only its own head
-// can correct what it issued.
+// can correct what it issued. It gets the values if it is reopened.
 type PassedCorrection struct {
 	To   CaseRef
 	From string // the id of the corrected case

@@ -146,21 +146,81 @@ func (n *Node) passOn(ctx context.Context, m *message) (acted bool, err error) {
 		return false, err
 	}
 	for _, p := range casefile.PassOn(loaded.Machine, loaded.Case, &m.entry) {
-		to, err := relativeKey(m.from, p.To.District, p.To.Case)
-		if err != nil {
-			return acted, err
-		}
-		private, err := n.Store.Private(ctx, m.from.District, m.from.Case)
-		if err != nil {
-			return acted, err
-		}
-		err = n.send(ctx, to, &casefile.Command{Event: casefile.EventCorrect, Actor: casefile.Engine, Passed: &p}, m.entry.At, private)
-		if err != nil && !errors.Is(err, store.ErrNotFound) {
+		if err := n.sendCorrection(ctx, m.from, &p, m.entry.At); err != nil {
 			return acted, err
 		}
 		acted = true
 	}
 	return acted, nil
+}
+
+// sendCorrection delivers the corrected values of a case to one relative, not before the instant sentAt.
+func (n *Node) sendCorrection(ctx context.Context, from store.Key, p *casefile.PassedCorrection, sentAt time.Time) error {
+	to, err := relativeKey(from, p.To.District, p.To.Case)
+	if err != nil {
+		return err
+	}
+	private, err := n.Store.Private(ctx, from.District, from.Case)
+	if err != nil {
+		return err
+	}
+	err = n.send(ctx, to, &casefile.Command{Event: casefile.EventCorrect, Actor: casefile.Engine, Passed: p}, sentAt, private)
+	if errors.Is(err, store.ErrNotFound) {
+		return nil
+	}
+	return err
+}
+
+// catchUp gives the case that m reopens the corrections of its relatives, which it did not take while it had ended.
+// It reports whether there are any.
+func (n *Node) catchUp(ctx context.Context, m *message) (acted bool, err error) {
+	own, err := n.readCase(ctx, m.from)
+	if err != nil {
+		return false, err
+	}
+	var relatives []casefile.CaseRef
+	if own.Case.Parent.Case != "" {
+		relatives = append(relatives, own.Case.Parent)
+	}
+	for _, ch := range own.Case.Children {
+		relatives = append(relatives, casefile.CaseRef{Case: ch.ID, District: ch.District})
+	}
+	for _, ref := range relatives {
+		from, err := relativeKey(m.from, ref.District, ref.Case)
+		if err != nil {
+			return acted, err
+		}
+		var passed []casefile.PassedCorrection
+		err = n.to(ctx, m, from.District, func(ctx context.Context) (err error) {
+			passed, err = n.correctionsFor(ctx, from, own.Case.ID)
+			return err
+		})
+		for i := 0; err == nil && i < len(passed); i++ {
+			acted, err = true, n.sendCorrection(ctx, from, &passed[i], m.entry.At)
+		}
+		if err != nil {
+			return acted, err
+		}
+	}
+	return acted, nil
+}
+
+// correctionsFor returns, in order, all corrections that a case passes on to one relative. A child that was never
+// opened has none.
+func (n *Node) correctionsFor(ctx context.Context, from store.Key, relative string) (all []casefile.PassedCorrection, err error) {
+	loaded, err := n.readCase(ctx, from)
+	if errors.Is(err, store.ErrNotFound) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	entries, _, _, err := n.ReadJournal(ctx, from)
+	for i := range entries {
+		if entries[i].Kind == casefile.Corrected {
+			all = append(all, casefile.PassOn(loaded.Machine, loaded.Case, &entries[i])...)
+		}
+	}
+	return slices.DeleteFunc(all, func(p casefile.PassedCorrection) bool { return p.To.Case != relative }), err
 }
 
 // committedTo returns the values to which an entry commits, under the names that they

@@ -45,7 +45,7 @@ func (m *message) sender() casefile.Sender {
 // isMessage reports whether an entry of a case affects other cases.
 func isMessage(e *casefile.Entry, hasParent bool) bool {
 	return len(e.ChildRequests) > 0 || len(e.Notices) > 0 || e.Kind == casefile.Erased || e.Kind == casefile.Corrected ||
-		hasParent && concernsParent(e)
+		e.Kind == casefile.Reopened || hasParent && concernsParent(e)
 }
 
 // concernsParent reports whether the parent of a case, if it has one, must learn of an entry.
@@ -141,6 +141,12 @@ func (n *Node) deliverMessage(ctx context.Context, m *message) (acted bool, err 
 			return acted, err
 		}
 		acted = true
+	}
+	if e.Kind == casefile.Reopened {
+		corrected, err := n.catchUp(ctx, m)
+		if acted = acted || corrected; err != nil {
+			return acted, err
+		}
 	}
 	if !concernsParent(e) {
 		return acted, nil
