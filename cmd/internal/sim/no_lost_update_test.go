@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // noLostUpdate: a write that is sent late, or takes effect late, undoes nothing that its author had not seen. No
@@ -78,7 +79,7 @@ func (n *noLostUpdate) checkFile(w *world) {
 		}
 	}
 	for _, key := range before.file.differences(after) {
-		if !isIntended(key, intended) {
+		if !isIntended(key, intended) && !isLeaveOfDeparted(key, w.districts[wardA]) {
 			w.fail("%s changes from %q to %q, which no author meant", key, before.file[key], after[key])
 		}
 	}
@@ -91,6 +92,15 @@ func (n *noLostUpdate) checkFile(w *world) {
 
 // personalFact matches the key of a statement about a person, which the file repeats in each unit of theirs.
 var personalFact = regexp.MustCompile(`^units/[^/]+/(officers/[^/]+)/(?:name|email|login)$`)
+
+// leaveFact matches the key of a leave, and finds its officer.
+var leaveFact = regexp.MustCompile(`^leave/.*\bofficer:([^ \]]+)`)
+
+// isLeaveOfDeparted reports whether a statement is the leave of an officer who has left, which ends with their post.
+func isLeaveOfDeparted(key string, d *view.District) bool {
+	m := leaveFact.FindStringSubmatch(key)
+	return m != nil && !slices.Contains(staffOf(d, ""), m[1])
+}
 
 // isIntended reports whether a statement is among those that authors have changed, or follows from them.
 func isIntended(key string, intended []string) bool {

@@ -20,19 +20,25 @@ func drawWait(_ *world, d dice, s step) (step, bool) {
 
 // wait lets some time pass or, with until=open, as much as it takes for every district to have an hour's work ahead.
 func (w *world) wait(s step) {
-	until := w.now.Add(s.duration("for"))
-	if s.has("until") {
-		var calendars []*calendar.Calendar
-		for district := range w.districts {
-			cal, err := w.engine.Operator().Within(district).Calendar(w.ctx, "")
-			w.check(err)
-			calendars = append(calendars, cal)
-		}
-		for slices.ContainsFunc(calendars, func(cal *calendar.Calendar) bool { return cal.Between(until, until.Add(time.Hour)) < time.Hour }) {
-			until = until.Add(30 * time.Minute)
-		}
+	w.pass(s.duration("for"))
+	for s.has("until") && w.untilOpen() > 0 { // a scheduled file may close the day that the wait has reached
+		w.pass(w.untilOpen())
 	}
-	w.pass(until.Sub(w.now))
+}
+
+// untilOpen returns how long it takes until all districts are open for an hour, by the calendars that are in force.
+func (w *world) untilOpen() time.Duration {
+	var calendars []*calendar.Calendar
+	for district := range w.districts {
+		cal, err := w.engine.Operator().Within(district).Calendar(w.ctx, "")
+		w.check(err)
+		calendars = append(calendars, cal)
+	}
+	until := w.now
+	for slices.ContainsFunc(calendars, func(cal *calendar.Calendar) bool { return cal.Between(until, until.Add(time.Hour)) < time.Hour }) {
+		until = until.Add(30 * time.Minute)
+	}
+	return until.Sub(w.now)
 }
 
 func drawRestart(_ *world, d dice, s step) (step, bool) {
