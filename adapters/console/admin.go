@@ -161,14 +161,17 @@ func (a *administration) showAdmin() (err error) {
 			a.link("Nạp tệp địa phương", "Upload a district file", "/admin/file"),
 		},
 	}}
-	if rows := a.alertRows(); rows != nil {
+	if p.Approval, err = a.newApprovalForm(); err != nil {
+		return err
+	}
+	if p.Approval != nil && p.AwaitsApproval && a.district.District == a.home.District {
+		p.Epoch, p.AwaitsApproval = "", false // the form says both
+	}
+	if rows := a.alertRows(p.Approval != nil); rows != nil {
 		p.Sections = slices.Insert(p.Sections, 0, adminSection{Title: a.say("Cần xử lý ngay", "Needs attention now"), Rows: rows})
 	}
 	if s := a.serverSection(); s.Rows != nil {
 		p.Sections = append(p.Sections, s)
-	}
-	if p.Approval, err = a.newApprovalForm(); err != nil {
-		return err
 	}
 	if p.History, err = a.history(5, 0); err != nil {
 		return err
@@ -183,7 +186,8 @@ func (a *administration) showAdmin() (err error) {
 const maxAlertRows = 5
 
 // alertRows returns the alerts on which somebody must act now, as far as the user may see them.
-func (a *administration) alertRows() (rows []adminRow) {
+// It omits the one that would only send the user to the approval form on the same page.
+func (a *administration) alertRows(hasApprovalForm bool) (rows []adminRow) {
 	if a.Alerts == nil {
 		return nil
 	}
@@ -191,6 +195,9 @@ func (a *administration) alertRows() (rows []adminRow) {
 	for _, alert := range a.Alerts(a.ctx()) {
 		isElsewhere := alert.District != "" && alert.District != a.district.District
 		if !alert.IsDue() || isElsewhere && !a.can(engine.OpDistrictLoad, alert.District) {
+			continue
+		}
+		if hasApprovalForm && alert.What == "approval" && !isElsewhere {
 			continue
 		}
 		row := adminRow{Warning: alert.Cause.In(a.lang), Detail: alert.Remedy.In(a.lang)}

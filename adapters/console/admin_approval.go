@@ -2,6 +2,7 @@ package console
 
 import (
 	"errors"
+	"strings"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
@@ -10,9 +11,10 @@ import (
 
 // approvalForm asks an administrator to approve a restored database, in all districts that they administer.
 type approvalForm struct {
-	Losses                             []adminRow
-	Precautions, Effects, Base, Action string
-	TokensURL                          string
+	Losses                []adminRow
+	Precautions           []string // one sentence each
+	Effects, Base, Action string
+	TokensURL             string
 }
 
 // maxLossRows is how many epochs the form names.
@@ -25,7 +27,7 @@ func (a *administration) newApprovalForm() (*approvalForm, error) {
 		return nil, err
 	}
 	form := &approvalForm{
-		Precautions: doc.Precautions().In(a.lang), Effects: doc.Effects().In(a.lang), Base: doc.Base,
+		Precautions: strings.SplitAfter(doc.Precautions().In(a.lang), ". "), Effects: doc.Effects().In(a.lang), Base: doc.Base,
 		Action: a.url("/admin/approval"), TokensURL: a.url("/admin/tokens"),
 	}
 	for _, e := range firstN(doc.Epochs, maxLossRows) {

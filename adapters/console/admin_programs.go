@@ -189,7 +189,8 @@ func (a *administration) webhookRow(w view.Webhook) programRow {
 	}
 	if w.IsSuspended {
 		row.Warning = a.say("Tạm ngừng", "Suspended")
-		row.Detail += a.say("; người thêm hoặc sửa nó không còn là quản trị viên, hãy sửa để tiếp quản và cấp khóa ký mới", "; whoever added or changed it is no longer an administrator, so change it to take it over, and make a new secret")
+		row.Detail += a.say(". Người thêm hoặc sửa webhook này không còn là quản trị viên. Để tiếp quản, hãy bấm Sửa và cấp khóa ký mới.",
+			". Whoever added or changed this webhook is no longer an administrator. To take it over, press Change and make a new secret.")
 	} else if f := cmp.Or(w.Failure, w.Rejection); f != nil {
 		row.Warning, row.Detail = a.say("%d hồ sơ chưa gửi được", "%d case(s) not delivered", w.Parked+w.Rejected), row.Detail+"; "+f.Error
 		row.Buttons = []view.Choice{{Value: "retry", Title: a.say("Gửi lại", "Try again")}}

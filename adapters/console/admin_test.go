@@ -83,6 +83,9 @@ func TestAnAdministratorApprovesARestore(t *testing.T) {
 	declare()
 	stale := act.get("khoa", "/admin")
 	act.expect(stale, http.StatusOK, "Dữ liệu đang chờ duyệt", "số hồ sơ cuối cùng còn lại là "+number, "tình trạng hồ sơ cho người nộp: ")
+	if strings.Contains(stale.text, "trên trang Quản trị") || strings.Contains(stale.text, "Chú ý: ") {
+		t.Errorf("a banner or an alert repeats the form:\n%s", stale.text)
+	}
 	declare()
 	act.post("khoa", "/admin/approval", again(url.Values{}, stale))
 	act.post("khoa", "/admin/approval", url.Values{})

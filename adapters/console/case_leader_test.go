@@ -93,7 +93,7 @@ func TestAnAuditorAdmitsAReaderOnThePage(t *testing.T) {
 		p.check(p.Advance(t.Context(), monday.Add(time.Minute)))
 		number := p.fileCase("Trần Thị Nở")
 		address := "/cases/" + number
-		p.expect(p.get("an", address), http.StatusOK, "<h2>Người được tiếp cận hồ sơ</h2><p>Nguyễn Văn An, Lê Thị Bình</p>", "?do="+engine.Admit)
+		p.expect(p.get("an", address), http.StatusOK, `<h2>Người được tiếp cận hồ sơ</h2><p class="readers">Nguyễn Văn An, Lê Thị Bình</p>`, "?do="+engine.Admit)
 		p.load(strings.Replace(ward,
 			"head: an, officers: {an: {name: Nguyễn Văn An, roles: [desk]}, binh: {name: Lê Thị Bình, roles: [desk]}}", "officers: {moi: {name: Vũ Thị Mới, roles: [desk]}}", 1))
 		p.check(p.Advance(t.Context(), monday.Add(time.Hour)))
@@ -102,6 +102,6 @@ func TestAnAuditorAdmitsAReaderOnThePage(t *testing.T) {
 		form := p.get(auditor, address+"?do="+engine.Admit)
 		p.expect(form, http.StatusOK, "Không ai có mặt ở đó được tiếp cận hồ sơ", "Vũ Thị Mới", `Xác nhận</button> <a href`) // and no button for a draft
 		p.expect(p.press(auditor, form, number, engine.Admit, url.Values{"officer": {"moi"}, "value.reason": {"Mới được bổ nhiệm"}}), http.StatusOK)
-		p.expect(p.get("moi", address), http.StatusOK, "Trần Thị Nở", "<p>Vũ Thị Mới</p>")
+		p.expect(p.get("moi", address), http.StatusOK, "Trần Thị Nở", `<p class="readers">Vũ Thị Mới</p>`)
 	}
 }
