@@ -129,7 +129,8 @@ func (s *Store) PutDefinitions(ctx context.Context, ds []store.Definition) error
 }
 
 // Erase implements [store.PrivateValues]. SQLite overwrites the freed pages, and the WAL, which
-// holds older copies of them, is emptied.
+// holds older copies of them, is emptied. A row that SQLite once moved to another page may have left a copy
+// in the unused part of its former page. No query or backup reads that copy, but only VACUUM removes it.
 func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...string) (int, error) {
 	erased := 0
 	err := s.write(ctx, func(t *tx) error {
