@@ -46,6 +46,9 @@ func checkVersion(w *world, label string) {
 			received = *e.Correction.Stated
 		}
 	}
+	if c.Follows != nil && c.Received.Before(received) && isVoided(w.cases[w.labels[*c.Follows]]) {
+		received = *c.Received // a replacement counts from the receipt of the voided case
+	}
 	then, err := w.engine.Operator().Within(c.District).At(received).District(w.ctx)
 	if w.check(err); versionIn(&then, c.Procedure) != c.Version {
 		w.fail("case %s has version %d, but version %d was in force at its receipt", label, c.Version, versionIn(&then, c.Procedure))
@@ -79,4 +82,8 @@ func (*correctability) atEnd(w *world) {
 			}
 		})
 	}
+}
+
+func isVoided(c *view.CaseDetail) bool {
+	return slices.ContainsFunc(deref(c).Journal, func(e view.Entry) bool { return e.Kind == casefile.Voided })
 }
