@@ -83,18 +83,21 @@ func (n *Node) eraseOwn(ctx context.Context, k store.Key, e *casefile.Entry) err
 }
 
 // erasedValues returns the private values of a case to which an entry commits, under the
-// names that they have in that case.
+// names that they have in that case. It adds the earlier and later values of those names,
+// because a store erases by name, and the case's journal must record all that is gone.
 func (n *Node) erasedValues(ctx context.Context, k store.Key, e *casefile.Entry) ([]casefile.Document, error) {
 	private, err := n.Store.Private(ctx, k.District, k.Case)
-	var erased []casefile.Document
+	var values []casefile.Document
+	isErased := map[string]bool{}
 	for _, p := range private {
 		if p.Name == store.HandleName || len(p.Value) == 0 {
 			continue
 		}
-		commitment := record.Commitment(p.Salt, p.Value)
-		if i := slices.IndexFunc(e.Documents, func(d casefile.Document) bool { return d.Commitment == commitment }); i >= 0 {
-			erased = append(erased, casefile.Document{Name: p.Name, Commitment: commitment, Files: e.Documents[i].Files})
+		value := casefile.Document{Name: p.Name, Commitment: record.Commitment(p.Salt, p.Value)}
+		if i := slices.IndexFunc(e.Documents, func(d casefile.Document) bool { return d.Commitment == value.Commitment }); i >= 0 {
+			value.Files, isErased[p.Name] = e.Documents[i].Files, true
 		}
+		values = append(values, value)
 	}
-	return erased, err
+	return slices.DeleteFunc(values, func(d casefile.Document) bool { return !isErased[d.Name] }), err
 }
