@@ -628,7 +628,6 @@ func TestWhoIsLetIn(t *testing.T) {
 		t.Errorf("who is not signed in gets %d, %s", got.Code, got.Header().Get("Location"))
 	}
 	p.expect(p.get("an", "/nowhere"), http.StatusNotFound, "Không có trang này.")
-	p.expect(p.get("", "/assets/fonts.css"), 200, "@font-face") // the sign-in page uses them
 }
 
 // A page shows its help on the first visit, and again on request.

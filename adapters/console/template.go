@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"embed"
-	"encoding/base64"
 	"encoding/hex"
 	"fmt"
 	"html/template"
@@ -24,8 +23,6 @@ import (
 var (
 	//go:embed *.html
 	templateFiles embed.FS
-	//go:embed font/*.woff2
-	fontFiles embed.FS
 	//go:embed console.css
 	style string
 	//go:embed console.js
@@ -107,13 +104,9 @@ func execute(w io.Writer, name string, l i18n.Lang, model any) error {
 	return nil
 }
 
-// assetPrefix is the path of the style sheet, script, icon and fonts. Their names
+// assetPrefix is the path of the style sheet, script and icon. Their names
 // contain a hash of their content, so browsers can cache them for ever.
 const assetPrefix = "/assets/"
-
-// fontSheetURL serves only the font faces, under a fixed name that the sign-in page
-// links to.
-const fontSheetURL = assetPrefix + "fonts.css"
 
 // servedAssets returns the assets by URL, and the HTML that links to them.
 var servedAssets = sync.OnceValues(func() (files map[string][]byte, head template.HTML) {
@@ -125,10 +118,7 @@ var servedAssets = sync.OnceValues(func() (files map[string][]byte, head templat
 		files[address] = content
 		return address
 	}
-	source := func(file string) string { return path.Base(add(file, readFont(file))) } // beside the sheet, under any base
-	css := add("console.css", []byte(fontFaces(source, "italic", 500)+styleSheet(source)))
-	files[fontSheetURL] = []byte(uprightFaces(source))
-	js, favicon := add("console.js", []byte(script)), add("icon.svg", icon)
+	css, js, favicon := add("console.css", []byte(styleSheet())), add("console.js", []byte(script)), add("icon.svg", icon)
 	return files, template.HTML(`<link rel="stylesheet" href="` + css + `">
 <link rel="icon" href="` + favicon + `">
 <script type="module" src="` + js + `"></script>`)
@@ -147,61 +137,18 @@ func serveAsset(w http.ResponseWriter, r *http.Request) {
 		http.NotFound(w, r)
 		return
 	}
-	cacheControl := "public, max-age=31536000, immutable"
-	if r.URL.Path == fontSheetURL {
-		cacheControl = "public, max-age=3600"
-	}
-	w.Header().Set("Cache-Control", cacheControl)
+	w.Header().Set("Cache-Control", "public, max-age=31536000, immutable")
 	http.ServeContent(w, r, path.Base(r.URL.Path), time.Time{}, bytes.NewReader(content))
 }
 
-// unicodeRanges lists the subsets of the font and the characters that each covers.
-var unicodeRanges = [...][2]string{
-	{"latin", "U+0-FF,U+2000-206F,U+2191,U+2193,U+2212"},
-	{"vietnamese", "U+102-103,U+110-111,U+128-129,U+168-169,U+1A0-1A1,U+1AF-1B0,U+300-303,U+309,U+323,U+1EA0-1EF9,U+20AB"},
-}
+// styleSheet returns the complete style sheet.
+func styleSheet() string { return render.TimelineStyle + style }
 
-// styleSheet returns the complete style sheet. urlOf gives the URL of a font file.
-func styleSheet(urlOf func(file string) string) string {
-	return uprightFaces(urlOf) + render.TimelineStyle + style
-}
-
-func uprightFaces(urlOf func(file string) string) string {
-	return fontFaces(urlOf, "normal", 500, 700, 800)
-}
-
-func fontFaces(urlOf func(file string) string, slant string, weights ...int) string {
-	var css strings.Builder
-	for _, weight := range weights {
-		for _, r := range unicodeRanges {
-			fmt.Fprintf(&css, "@font-face{font-family:\"Alegreya Sans\";font-style:%s;font-weight:%d;font-display:swap;src:url(%s);unicode-range:%s}\n",
-				slant, weight, urlOf(fmt.Sprintf("font/alegreya-sans-%s-%d-%s.woff2", r[0], weight, slant)), r[1])
-		}
-	}
-	return css.String()
-}
-
-func readFont(file string) []byte {
-	b, err := fontFiles.ReadFile(file)
-	if err != nil {
-		panic(err) // the fonts are embedded, so only a wrong name fails
-	}
-	return b
-}
-
-func fontDataURL(file string) string {
-	return "data:font/woff2;base64," + base64.StdEncoding.EncodeToString(readFont(file))
-}
-
-// Fonts returns a style sheet with the console's fonts embedded. A stand-alone drawing
-// needs it, because its labels are positioned for the widths of these fonts.
-func Fonts() string { return fontFaces(fontDataURL, "normal", 500, 700) }
-
-// inlineHead returns the head elements of a self-contained page: the style with its
-// fonts, the script, and a Content-Security-Policy that allows only these two.
+// inlineHead returns the head elements of a self-contained page: the style, the script, and a
+// Content-Security-Policy that allows only these two.
 var inlineHead = sync.OnceValue(func() template.HTML {
-	css := styleSheet(fontDataURL)
-	policy := "default-src 'none'; font-src data:; style-src " + httpapi.HashSource(css) +
+	css := styleSheet()
+	policy := "default-src 'none'; style-src " + httpapi.HashSource(css) +
 		"; script-src " + httpapi.HashSource(script) + "; base-uri 'none'; form-action 'none'"
 	return template.HTML(`<meta http-equiv="Content-Security-Policy" content="` + policy + `">
 <style>` + css + `</style>

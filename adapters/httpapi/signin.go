@@ -27,8 +27,8 @@ var (
 	signInStyle string
 )
 
-// signInPolicy allows the page's inline style and the console's fonts.
-var signInPolicy = "default-src 'none'; font-src 'self'; style-src 'self' " + HashSource(signInStyle) +
+// signInPolicy allows the page's inline style.
+var signInPolicy = "default-src 'none'; style-src " + HashSource(signInStyle) +
 	"; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
 
 var signInTemplates = sync.OnceValue(func() map[i18n.Lang]*template.Template {
@@ -52,7 +52,7 @@ type signInPage struct {
 	CanImpersonate bool      // the visitor can pick any officer
 	NeedsSetup     bool      // there is no district
 
-	HasConsole  bool   // the console's fonts are available
+	HasConsole  bool   // the guide and the public look-up are served
 	Invitation  string // the secret of the invitation
 	Login       string
 	NeedsFactor bool // the officer must set up a second factor

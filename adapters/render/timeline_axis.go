@@ -16,13 +16,14 @@ type TimelineAxis struct {
 	now     time.Time // zero for a case that has ended
 }
 
-// column is a part of an axis with its own scale: one day, a part of today, or a fold.
+// column is a part of an axis with its own scale: one day, a part of a day, or a fold.
 type column struct {
 	from, to   time.Time
 	x, end     px
 	first      calendar.Date
 	last       calendar.Date
-	foldedDays int // the number of working days in a fold; 0 otherwise
+	foldedDays int   // the number of working days in a fold; 0 otherwise
+	magnified  int64 // the weight of the hours in which a one-day case was handled; 0 otherwise
 }
 
 // scale sets the number of days before and after today, and their widths.
@@ -129,7 +130,7 @@ const maxQuietDays = 3
 const foldWidth px = 520
 
 // timelineAxis returns the axis of a whole timeline. Each day is as wide as its working time, and long
-// quiet periods are folded.
+// quiet periods are folded. If all entries are of one day, their hours are magnified.
 func timelineAxis(t *view.Timeline, cal *calendar.Calendar, from, to px) *TimelineAxis {
 	busy := busyDates(t, cal)
 	a := &TimelineAxis{cal: cal, now: t.Now}
@@ -158,8 +159,28 @@ func timelineAxis(t *view.Timeline, cal *calendar.Calendar, from, to px) *Timeli
 		}
 		add(d, d, 0)
 	}
+	if n := len(t.Entries); n > 0 {
+		a.magnify(t.Entries[0].At, t.Entries[n-1].At)
+	}
 	a.distribute(from, to)
 	return a
+}
+
+// magnify gives two thirds of the axis to a period within one day, and drops the hours of that day before it.
+// It does nothing for any other period.
+func (a *TimelineAxis) magnify(from, to time.Time) {
+	i := slices.IndexFunc(a.columns, func(c column) bool { return c.first == a.cal.DateOf(from) })
+	if i < 0 || !from.Before(to) || !to.Before(a.columns[i].to) {
+		return
+	}
+	period := a.columns[i]
+	period.from, period.to, a.columns[i].from = from, to, to
+	for _, c := range a.columns {
+		if c.foldedDays == 0 {
+			period.magnified += 2 * max(1, a.weight(c))
+		}
+	}
+	a.columns = slices.Insert(a.columns, i, period)
 }
 
 // distribute divides the range among the columns. Folds take at most half, and the days share
@@ -191,6 +212,9 @@ func (a *TimelineAxis) distribute(from, to px) {
 // weight returns the working minutes of a column. A closed day with events, or a day outside
 // the calendar, counts as eight hours.
 func (a *TimelineAxis) weight(c column) int64 {
+	if c.magnified > 0 {
+		return c.magnified
+	}
 	if open := a.cal.Between(c.from, c.to); open > 0 {
 		return int64(open / time.Minute)
 	}

@@ -74,28 +74,27 @@ func escape(s string) string {
 	return b.String()
 }
 
-// StandaloneTimeline turns the result of [Timeline] into an SVG file that includes its style. fonts is a
-// style sheet that provides Alegreya Sans; with a wider font, labels may overlap.
-func StandaloneTimeline(drawing, fonts string) string {
+// StandaloneTimeline turns the result of [Timeline] into an SVG file that includes its style.
+func StandaloneTimeline(drawing string) string {
 	head, body, _ := strings.Cut(drawing, ">")
-	return head + ` xmlns="http://www.w3.org/2000/svg"><style>` + fonts + TimelineStyle + "</style>" + body + "\n"
+	return head + ` xmlns="http://www.w3.org/2000/svg"><style>` + TimelineStyle + "</style>" + body + "\n"
 }
 
 // Font sizes, as in the style sheet.
 const (
-	textSize   px = 150
-	numberSize px = 130
+	textSize   px = 130
+	numberSize px = 120
 )
 
 // advances holds the widths of the characters from space to tilde, in thousandths of the font
-// size. They are for Alegreya Sans 700, the widest font used.
+// size. They are those of Arial Bold; the style sheet scales other fonts to about the same width.
 var advances = [...]int{
-	151, 264, 354, 549, 450, 854, 711, 205, 295, 300, 383, 480, 229, 304, 229, 284, 475, 475,
-	475, 475, 475, 475, 475, 475, 475, 475, 229, 229, 480, 480, 480, 340,
-	844, 600, 579, 517, 655, 509, 456, 598, 696, 295, 335, 584, 433, 797, 695, 643, 553, 649,
-	590, 498, 503, 638, 587, 903, 623, 558, 547, 295, 284, 295, 441, 444,
-	389, 481, 523, 385, 526, 472, 329, 500, 533, 261, 285, 495, 263, 807, 529, 494, 518,
-	519, 348, 384, 338, 522, 445, 698, 461, 447, 424, 295, 307, 295, 480,
+	278, 333, 474, 556, 556, 889, 722, 238, 333, 333, 389, 584, 278, 333, 278, 278, 556, 556,
+	556, 556, 556, 556, 556, 556, 556, 556, 333, 333, 584, 584, 584, 611,
+	975, 722, 722, 722, 722, 667, 611, 778, 722, 278, 556, 722, 611, 833, 722, 778, 667, 778,
+	722, 667, 611, 722, 667, 944, 667, 667, 611, 333, 278, 333, 584, 556,
+	333, 556, 611, 556, 611, 556, 333, 611, 611, 278, 278, 556, 278, 889, 611, 611, 611,
+	611, 389, 556, 333, 611, 556, 778, 556, 556, 500, 389, 280, 389, 584,
 }
 
 // textWidth estimates the width of text. Accents take no room, and characters of other scripts
@@ -123,9 +122,9 @@ func advance(r rune) int {
 	case r >= ' ' && r <= '~':
 		return advances[r-' ']
 	case r == 'đ' || r == 'Đ':
-		return 680
+		return 722
 	case r == '\u031b': // the horn of ơ and ư
-		return 40
+		return 100
 	case r >= '\u0300' && r <= '\u036f', unicode.Is(unicode.Mn, r): // the first are the usual marks, and quick to tell
 		return 0
 	}

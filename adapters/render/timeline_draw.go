@@ -95,6 +95,12 @@ func (d *drawing) drawDays() {
 			i18n.Weekday(name).In(d.lang) + " " + date,
 			i18n.ShortWeekday(name).In(d.lang) + " " + date, date, strconv.Itoa(day),
 		}
+		clock := func(t time.Time) string { return d.axis.cal.Local(t).Format("15:04") }
+		if c.magnified > 0 {
+			forms = slices.Insert(forms, 0, forms[0]+", "+clock(c.from)+"–"+clock(c.to), date+", "+clock(c.from)+"–"+clock(c.to))
+		} else if i > 0 && d.axis.columns[i-1].magnified > 0 {
+			label, forms = "", []string{sprintf(d.lang, "sau %s", "after %s", clock(c.from))}
+		}
 		for _, w := range forms {
 			if textWidth(w, textSize)+80 <= c.end-c.x {
 				label = w
@@ -114,7 +120,7 @@ func (d *drawing) drawDays() {
 // drawHeading draws text above the lanes, if the space is free.
 func (d *drawing) drawHeading(x px, label string) {
 	b := box{x - 20, drawingTop - 230, x + textWidth(label, textSize) + 20, drawingTop - 60}
-	if b.right <= d.width && d.isFree(b) {
+	if label != "" && b.right <= d.width && d.isFree(b) {
 		d.taken = append(d.taken, b)
 		d.text("day", x, drawingTop-100, label)
 	}

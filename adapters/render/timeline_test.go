@@ -132,6 +132,16 @@ func crowd() *view.Timeline {
 	return t
 }
 
+// oneDay returns a case that went through three offices in 35 minutes.
+func oneDay() *view.Timeline {
+	t := &view.Timeline{
+		Lanes:  lanes("Bộ phận Một cửa", "Lãnh đạo", "Văn thư"),
+		Limits: []view.TimelineLimit{{At: at(8, 17, 0), Text: "thời hạn chứng thực 17:00"}},
+	}
+	through(t, []time.Time{at(8, 9, 10), at(8, 9, 18), at(8, 9, 33), at(8, 9, 37), at(8, 9, 45)}, 0, 1, 2, 0)
+	return t
+}
+
 func TestDraw(t *testing.T) {
 	cal := national(t)
 	forty := passed(41, 3, 3*time.Hour)
@@ -144,6 +154,7 @@ func TestDraw(t *testing.T) {
 		"forty-phone":     render.Timeline(forty, cal, render.PhoneTimeline, i18n.VI),
 		"months":          render.Timeline(months(), cal, render.WideTimeline, i18n.VI),
 		"months-phone":    render.Timeline(months(), cal, render.PhoneTimeline, i18n.VI),
+		"one-day":         render.Timeline(oneDay(), cal, render.WideTimeline, i18n.VI),
 		"crowd":           render.Timeline(crowd(), cal, render.WideTimeline, i18n.VI),
 	} {
 		golden(t, name, svg)
@@ -153,7 +164,7 @@ func TestDraw(t *testing.T) {
 // golden compares a drawing with its reviewed file.
 func golden(t *testing.T, name, svg string) {
 	t.Helper()
-	file, got := filepath.Join("testdata", "timeline", name+".svg"), render.StandaloneTimeline(svg, "")
+	file, got := filepath.Join("testdata", "timeline", name+".svg"), render.StandaloneTimeline(svg)
 	if *update {
 		if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
 			t.Fatal(err)

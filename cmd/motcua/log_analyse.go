@@ -6,7 +6,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/motcua/motcua/adapters/console"
 	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
@@ -132,7 +131,7 @@ func (l *logAnalyse) run(c *cobra.Command, _ []string) (err error) {
 	}
 	svg, err := l.DrawThread(page, l.Lang)
 	if err == nil {
-		_, err = fmt.Fprint(l.Out, render.StandaloneTimeline(svg, console.Fonts()))
+		_, err = fmt.Fprint(l.Out, render.StandaloneTimeline(svg))
 	}
 	return err
 }

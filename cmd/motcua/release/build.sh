@@ -44,7 +44,6 @@ notices() {
   local module folder files
   echo "motcua $version contains the work of others, under the terms below."
   notice "Go $(go env GOVERSION)" "$(go env GOROOT)/LICENSE"
-  notice "Alegreya Sans" adapters/console/font/LICENSE
   GOOS=$1 GOARCH=$2 go list -deps -f '{{with .Module}}{{if not .Main}}{{.Path}}@{{.Version}} {{.Dir}}{{end}}{{end}}' ./cmd/motcua | sort -u |
     while read -r module folder; do
       mapfile -t files < <(find "$folder" -type f ! -name '*.go' ! -path '*/testdata/*' \
