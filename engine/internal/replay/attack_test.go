@@ -130,6 +130,26 @@ func (s *scene) onlySealsCatch(by view.Check, want ...string) {
 	s.isCaught(s.seals, by, want...)
 }
 
+// auditCopy writes an audit copy of the database, and audits it against the seals.
+func (s *scene) auditCopy() (v view.Audit) {
+	s.Helper()
+	path := filepath.Join(s.TempDir(), "audit.db")
+	must(s, sqlite.WriteAtomically(s.Context(), sqlite.Config{Path: path}, true, func(to *sqlite.Store) error {
+		_, err := backup.Write(s.Context(), s.engine, to, backup.Options{ForAudit: true})
+		return err
+	}, func(written *sqlite.Store) error {
+		v = auditOf(s, written, s.seals)
+		return nil
+	}))
+	return v
+}
+
+// onBoth is expect for the audits of the database and of an audit copy, against the seals. It returns both.
+func (s *scene) onBoth(failedAt view.Check, want ...string) []view.Audit {
+	s.Helper()
+	return []view.Audit{expect(s, auditOf(s, s.store, s.seals), failedAt, want...), expect(s, s.auditCopy(), failedAt, want...)}
+}
+
 // expect fails unless an audit failed at a check, or passed for "", and its text has each of want.
 func expect(t testing.TB, v view.Audit, failedAt view.Check, want ...string) view.Audit {
 	t.Helper()
@@ -161,12 +181,15 @@ func (s *scene) wantOverdue(n int) {
 	}
 }
 
-// attacks are the ways in which a dishonest operator once passed an audit. Each begins with its honest
-// twin, and every cheat is then played on the same database.
-var attacks = []struct {
+// An attack is a way in which a cheat once passed an audit. It starts from a district after its week. It plays
+// the honest counterpart first, and then the cheat on the same database.
+type attack struct {
 	name string
 	play func(s *scene)
-}{
+}
+
+// attacks are those that alter the history or its meaning.
+var attacks = []attack{
 	{"a late case is made punctual", func(s *scene) {
 		s.passes("Unchanged since 12:00 on 2 March 2026, by 3 seals. Longest gap 48 hours; 0 entries are newer.")
 		s.play(open(thursday.Add(time.Hour), "new"), move(thursday.Add(2*time.Hour), "new", "pass", "an"))
@@ -202,14 +225,7 @@ var attacks = []struct {
 	{"a case is dropped", func(s *scene) {
 		s.play(erase(thursday.Add(time.Hour), "idle", "an"))
 		s.passes("1 personal value erased")
-		path := filepath.Join(s.TempDir(), "audit.db")
-		must(s, sqlite.WriteAtomically(s.Context(), sqlite.Config{Path: path}, true, func(to *sqlite.Store) error {
-			_, err := backup.Write(s.Context(), s.engine, to, backup.Options{ForAudit: true})
-			return err
-		}, func(auditCopy *sqlite.Store) error {
-			expect(s, auditOf(s, auditCopy, s.seals), "", "Unchanged since", "left out of this copy")
-			return nil
-		}))
+		expect(s, s.auditCopy(), "", "Unchanged since", "left out of this copy")
 
 		s.rewrite(without(week(), "idle"))
 		s.onlySealsCatch(view.CheckSealLog, "the log was changed somewhere from position 1 to 5, by the seal received at 02/03/2026 12:00")
@@ -311,7 +327,7 @@ func TestEachAttackIsCaughtAndItsHonestTwinPasses(t *testing.T) {
 	for name, newDatabase := range map[string]func(*testing.T) *database{"SQLite": newSQLite, "PostgreSQL": newPostgres} {
 		t.Run(name, func(t *testing.T) {
 			db, scratch := newDatabase(t), newDatabase(t)
-			for _, attack := range attacks {
+			for _, attack := range slices.Concat(attacks) {
 				t.Run(attack.name, func(t *testing.T) {
 					s := &scene{newWard(t, db.open(t)), db, scratch}
 					db.empty(t)
