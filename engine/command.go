@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"context"
+	"database/sql"
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
@@ -165,6 +167,17 @@ type Command struct {
 	// At is the time of the decision; zero means now. Only a store with a virtual clock
 	// accepts another value.
 	At time.Time
+	// InTx, if set, writes the program's own rows in the transaction of the command. They commit exactly once, and
+	// only together with the command's entry. For a correction that must wait for a head, that entry is the request.
+	//
+	// It is called after the command was found acceptable, and again if another writer was faster, so it must have no
+	// effect outside the transaction. It may be called for a retry too; its rows are then rolled back, and the result
+	// is the first one even if it fails. Otherwise its error or panic reaches the caller as it is, and nothing is
+	// saved. It has two seconds, after which the command fails with ErrUnavailable. It must not end the transaction
+	// or send a command.
+	//
+	// It needs SQLite, or PostgreSQL with Config.DB and without Citus. With any other store the command is ErrInvalid.
+	InTx func(context.Context, *sql.Tx) error `json:"-"`
 }
 
 // Opening is a command that opens a case of a procedure. Its Event must be empty.

@@ -567,7 +567,9 @@ func (c *call) useDisplayNames(ctx context.Context, district string, r *casefile
 
 // requestError explains an error of the node in terms of the request.
 func (e *Engine) requestError(ctx context.Context, r *request, err error) error {
-	switch {
+	switch failure, isProgram := errors.AsType[*store.ProgramError](err); {
+	case isProgram:
+		return programError(failure)
 	case errors.Is(err, node.ErrOvertaken):
 		return errs.New(ErrConflict, "hồ sơ đang bị nhiều người cùng sửa", "too many people are changing the case at once").
 			WithHint("thử lại", "try again").WithCause(err)

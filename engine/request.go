@@ -61,6 +61,9 @@ func (c *call) newRequest(ctx context.Context, cmd Command) (r *request, err err
 	if r, err = c.draftRequest(cmd); err != nil {
 		return nil, err
 	}
+	if err := c.checkJoin(&cmd); err != nil {
+		return nil, err
+	}
 	if r.now, err = c.commandTime(ctx, cmd.At); err != nil {
 		return nil, err
 	}
@@ -165,7 +168,7 @@ func (c *Command) separateAmounts(m *procedure.Machine) error {
 
 // target tells the node which case to load.
 func (r *request) target() node.Request {
-	t := node.Request{Key: r.key, At: r.now, Refold: slices.Contains([]string{TakeBack, Reopen, Confirm}, r.cmd.Event)}
+	t := node.Request{Key: r.key, At: r.now, InTx: r.cmd.InTx, Refold: slices.Contains([]string{TakeBack, Reopen, Confirm}, r.cmd.Event)}
 	if r.newCase != nil {
 		t.Open, t.Procedure, t.Version = r.newCase, r.opening.Procedure, r.version
 	}

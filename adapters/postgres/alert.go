@@ -171,7 +171,18 @@ func (w standbyWait) duration() time.Duration { return max(0, w.Now.Sub(w.Since)
 // readStandbyWait returns how long the oldest commit has waited for a standby, and notes whether that is too long.
 func (s *Store) readStandbyWait(ctx context.Context) (time.Duration, error) {
 	var w standbyWait
-	if err := s.get(ctx, &w, sqlAsLogin+sqlStandbyWait); err != nil {
+	err := s.read(ctx, sqlStandbyWait, nil, func() error {
+		t, err := s.db.BeginTxx(ctx, nil)
+		if err != nil {
+			return err
+		}
+		defer func() { _ = t.Rollback() }() // undoes the switch of role
+		if _, err := t.ExecContext(ctx, sqlAsLogin); err != nil {
+			return err
+		}
+		return t.GetContext(ctx, &w, sqlStandbyWait)
+	})
+	if err != nil {
 		return 0, err
 	}
 	s.watch.isStandbySilent.Store(w.duration() > standbyTimeout)

@@ -156,6 +156,9 @@ type intArray []int64
 
 // Scan implements [sql.Scanner].
 func (a *intArray) Scan(value any) error {
+	if text, ok := value.(string); ok { // as pgx gives it
+		value = []byte(text)
+	}
 	b, ok := value.([]byte)
 	if !ok || len(b) < 2 || b[0] != '{' {
 		return fmt.Errorf("%w: got %T, expected an array of numbers", store.ErrCorrupt, value)

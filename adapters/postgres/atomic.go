@@ -5,8 +5,6 @@ import (
 	"database/sql/driver"
 	"fmt"
 
-	"github.com/lib/pq"
-
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -45,7 +43,7 @@ func (s *Store) Atomically(ctx context.Context, do func(store.Store) error) erro
 		return fmt.Errorf("%w: the connection was lost in the middle of a transaction", store.ErrUnavailable)
 	}
 	if view.distributed {
-		if err := exec(sqlActAsOwner); pq.As(err, "42501") != nil {
+		if err := exec(sqlActAsOwner); hasState(err, "42501") {
 			return ErrNotOwner
 		} else if err != nil {
 			return err

@@ -144,7 +144,7 @@ func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
 		return conn, nil
 	}
 	pq.SetNoticeHandler(conn, c.noteWarning)
-	return &preparingConn{pqConn: conn.(pqConn), connector: c, socket: socket, statements: map[string]*statement{}}, nil
+	return &preparingConn{usableConn: conn.(usableConn), connector: c, socket: socket, statements: map[string]*statement{}}, nil
 }
 
 // noteWarning counts the warning with which a commit succeeds if somebody cancels its wait for a standby. It has no

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/lib/pq"
@@ -18,14 +20,29 @@ func translate(err error) error {
 	if err == nil || store.IsStoreError(err) {
 		return err
 	}
-	switch e := pq.As(err); {
+	switch code := sqlState(err); {
 	case errors.Is(err, sql.ErrNoRows):
 		return fmt.Errorf("%w: %w", store.ErrNotFound, err)
-	case e == nil: // the network, the pool, the context
+	case code == "": // the network, the pool, the context
 		return fmt.Errorf("%w: %w", store.ErrUnavailable, err)
 	default:
-		return fmt.Errorf("%w: %w", errorForCode(string(e.Code)), err)
+		return fmt.Errorf("%w: %w", errorForCode(code), err)
 	}
+}
+
+// sqlState returns the SQLSTATE of any driver's error, or "" if the server has not sent one.
+func sqlState(err error) string {
+	var e interface{ SQLState() string }
+	if errors.As(err, &e) {
+		return e.SQLState()
+	}
+	return ""
+}
+
+// hasState reports whether the SQLSTATE of an error is one of some codes, or is in one of some classes.
+func hasState(err error, codesOrClasses ...string) bool {
+	state := sqlState(err)
+	return slices.ContainsFunc(codesOrClasses, func(prefix string) bool { return strings.HasPrefix(state, prefix) })
 }
 
 // errorForCode returns the error of package store for an SQLSTATE.
@@ -61,27 +78,24 @@ const (
 // isTransient reports whether the server rolled the statement back for a temporary reason: a
 // serialization failure, a deadlock or a lock timeout.
 func isTransient(err error) bool {
-	return pq.As(err, "40001", "40P01", "55P03") != nil
+	return hasState(err, "40001", "40P01", "55P03")
 }
 
 // isPoison reports whether the server rejected the data, so that the batch may succeed without one
 // of its changes.
-func isPoison(err error) bool {
-	e := pq.As(err)
-	return e != nil && (e.Code.Class() == "22" || e.Code.Class() == "23" || e.Code.Class() == "54")
-}
+func isPoison(err error) bool { return hasState(err, "22", "23", "54") }
 
 // isLost reports whether the connection broke or could not be opened.
 func isLost(err error) bool {
-	e := pq.As(err)
-	if e == nil {
+	if sqlState(err) == "" {
 		return !errors.Is(err, sql.ErrNoRows) && !errors.Is(err, context.Canceled) && !errors.Is(err, context.DeadlineExceeded)
 	}
-	return e.Code.Class() == "08" || e.Code.Class() == "57" && e.Code != "57014" || e.Code == "25006"
+	return hasState(err, "08", "57", "25006") && !hasState(err, "57014")
 }
 
 // isOfWorker reports whether a coordinator says that a connection broke, and goes on with the session.
-// It was then its connection to a worker.
+// It was then its connection to a worker. Only the errors of lib/pq tell that; with another driver the
+// store closes its idle connections needlessly.
 func isOfWorker(err error) bool {
 	e := pq.As(err)
 	return e != nil && !e.Fatal() && e.Code != "25006"
@@ -105,4 +119,4 @@ func retry(ctx context.Context, do func() error) error {
 }
 
 // isDuplicate reports whether another session created the same object first.
-func isDuplicate(err error) bool { return pq.As(err, "23505", "42P06") != nil }
+func isDuplicate(err error) bool { return hasState(err, "23505", "42P06") }

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/jmoiron/sqlx"
-	"github.com/lib/pq"
 	"github.com/pressly/goose/v3"
 	"github.com/pressly/goose/v3/lock"
 
@@ -39,18 +38,20 @@ type Config struct {
 	// URL begins with postgres://, and names the owner or a member of the application role. See the
 	// package comment.
 	URL string
-	// DB is a program's own pool, opened with lib/pq for such a role, which allows at least four
-	// connections. The store takes up to Conns of them, by default at most half, and closes each when
-	// it is done, so that none of its settings reach the program. It does not close the pool, and
-	// shares no transaction with it. A URL is faster. Only with a URL does the store notice a network that
-	// has gone silent, or a commit whose wait for the synchronous standby somebody has cancelled.
+	// DB is a program's own pool for such a role, of lib/pq or pgx, which allows at least four connections. The store
+	// takes up to Conns of them, and gives each back with the settings that it had. It does not close the pool. Only
+	// with DB can a command write the program's rows in its transaction; see [Store.CommitWith].
+	//
+	// A URL is faster. Only with a URL does the store notice a network that has gone silent, or a commit whose wait
+	// for the synchronous standby somebody has cancelled.
 	DB   *sql.DB
 	Mode Mode
 	// Virtual gives the database a virtual clock. Open fails with ErrNotVirtual if the database
 	// already has districts on a real clock. A database keeps its virtual clock even if this is
 	// false.
 	Virtual bool
-	// Conns is the size of the pool; 0 means 16.
+	// Conns is the size of the store's pool; 0 means 16, but at most half of what DB allows. The limit of a pgxpool
+	// does not show in the DB that wraps it, so for a DB of pgx without a limit 0 means 2.
 	Conns int
 	// Unsafe accepts a server with unsafe settings, which [Store.Refused] then lists.
 	Unsafe bool
@@ -62,10 +63,7 @@ type Config struct {
 
 func (c Config) withDefaults() Config {
 	if c.Conns <= 0 {
-		c.Conns = 16
-		if c.DB != nil && c.DB.Stats().MaxOpenConnections > 0 {
-			c.Conns = min(c.Conns, c.DB.Stats().MaxOpenConnections/2)
-		}
+		c.Conns = c.defaultConns()
 	}
 	if c.Now == nil {
 		c.Now = time.Now
@@ -197,6 +195,7 @@ func open(ctx context.Context, c Config) (_ *Store, err error) {
 	if err := s.start(ctx, c, conn); err != nil {
 		return nil, explainDenial(ctx, db, err)
 	}
+	c.warnOfSearchPath(ctx)
 	return s, nil
 }
 
@@ -207,7 +206,7 @@ var ErrNotGranted = errors.New("the schema grants nothing to motcua_app")
 // explainDenial adds ErrNotGranted to a lack of privileges that membership of the application role
 // would not cure, because the role is a member. It returns any other error as it is.
 func explainDenial(ctx context.Context, db *sqlx.DB, denial error) error {
-	if pq.As(denial, "42501") == nil {
+	if !hasState(denial, "42501") {
 		return denial
 	}
 	t, err := db.BeginTx(ctx, nil)

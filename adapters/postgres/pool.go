@@ -7,7 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
+	"maps"
 	"net"
+	"slices"
+	"strings"
+	"time"
 
 	"github.com/google/uuid"
 	"github.com/lib/pq"
@@ -31,6 +36,30 @@ func (c Config) checkPool() error {
 	return nil
 }
 
+// defaultConns returns the size of the store's pool if Config.Conns is 0.
+func (c Config) defaultConns() int {
+	const most = 16
+	if c.DB == nil {
+		return most
+	}
+	if limit := c.DB.Stats().MaxOpenConnections; limit > 0 {
+		return min(most, limit/2)
+	}
+	if _, isPQ := c.DB.Driver().(*pq.Driver); !isPQ { // a pgxpool may lie behind it, whose limit is hidden and at least 4 by default
+		return 2
+	}
+	return most
+}
+
+// warnOfSearchPath logs a warning if a table that the program creates without naming a schema would be put into the
+// store's. PostgreSQL does that by default for a role that is named like a schema.
+func (c Config) warnOfSearchPath(ctx context.Context) {
+	var isOurs bool
+	if c.DB != nil && c.DB.QueryRowContext(ctx, sqlCreatesInSchema).Scan(&isOurs) == nil && isOurs {
+		slog.WarnContext(ctx, "tables that this program creates without naming a schema go into the schema motcua; set the search_path of its role or pool to public")
+	}
+}
+
 // lender is a connector that takes its connections out of a program's own pool. So they are made with
 // that program's credentials and count against its limit, and the store treats them like any others.
 type lender struct{ pool *sql.DB }
@@ -41,41 +70,45 @@ func (l lender) Driver() driver.Driver { return l.pool.Driver() }
 // Connect implements [driver.Connector]. Package sql lends a driver's connection only for the time of
 // a call, so that call lasts until the connection is closed.
 func (l lender) Connect(ctx context.Context) (driver.Conn, error) {
-	if _, ok := l.pool.Driver().(*pq.Driver); !ok {
-		return nil, fmt.Errorf("%w: the pool has the driver %T; open it with lib/pq, or give a URL", store.ErrInvalid, l.pool.Driver())
-	}
 	conn, err := l.pool.Conn(ctx)
 	if err != nil {
 		return nil, err
 	}
-	lent, returned, ended := make(chan pqConn), make(chan struct{}), make(chan error, 1)
+	lent, returned, ended := make(chan *borrowedConn), make(chan struct{}), make(chan error, 1)
 	go func() {
-		defer conn.Close()
-		ended <- conn.Raw(func(raw any) error {
-			c, ok := raw.(pqConn)
+		err := conn.Raw(func(raw any) (err error) {
+			inner, ok := raw.(usableConn)
 			if !ok {
 				return fmt.Errorf("%w: the pool wraps its connections as %T; give a URL instead", store.ErrInvalid, raw)
 			}
+			c := &borrowedConn{usableConn: inner, returned: returned, ended: ended}
+			if c.lentWith, err = readFacts(ctx, c, sqlLentSettings); err != nil {
+				return errors.Join(err, driver.ErrBadConn)
+			}
 			lent <- c
 			<-returned
-			return driver.ErrBadConn // the pool closes it
+			// The pool closes it, but the driver may keep the session in a pool of its own, as pgxpool does.
+			ctx, cancel := context.WithTimeout(context.Background(), lockTimeout)
+			defer cancel()
+			_, _ = c.ExecContext(ctx, c.setAsLent("session", slices.Collect(maps.Keys(c.lentWith))...), nil) // fails only if the session is lost
+			return driver.ErrBadConn
 		})
+		_ = conn.Close()
+		ended <- err
 	}()
 	select {
 	case err := <-ended:
 		return nil, err
 	case c := <-lent:
-		borrowed := &borrowedConn{pqConn: c, giveBack: func() { close(returned); <-ended }}
 		if _, err := c.ExecContext(ctx, "set timezone = 'UTC'", nil); err != nil {
-			borrowed.giveBack()
-			return nil, err
+			return nil, errors.Join(err, c.Close())
 		}
-		return borrowed, nil
+		return c, nil
 	}
 }
 
-// pqConn is what the store uses of a connection of lib/pq.
-type pqConn interface {
+// usableConn is what the store uses of a connection of lib/pq or pgx.
+type usableConn interface {
 	driver.Conn
 	driver.ConnBeginTx
 	driver.ConnPrepareContext
@@ -83,19 +116,51 @@ type pqConn interface {
 	driver.QueryerContext
 	driver.NamedValueChecker
 	driver.SessionResetter
-	driver.Validator
+}
+
+// isValid reports whether a connection may be used again. A driver need not be able to tell.
+func isValid(c usableConn) bool {
+	v, ok := c.(driver.Validator)
+	return !ok || v.IsValid()
 }
 
 // borrowedConn is a connection of a program's own pool.
 type borrowedConn struct {
-	pqConn
-	giveBack func()
+	usableConn
+	lentWith facts // the settings that the store changes, as the program had them
+	isAtomic bool  // it has begun the transaction of [Store.Atomically]
+	returned chan<- struct{}
+	ended    <-chan error
 }
 
-// Close implements [driver.Conn].
+// Close implements [driver.Conn]. It gives the connection back, and waits for that unless the network is silent.
 func (c *borrowedConn) Close() error {
-	c.giveBack()
+	close(c.returned)
+	select {
+	case <-c.ended:
+	case <-time.After(lockTimeout):
+	}
 	return nil
+}
+
+// IsValid implements [driver.Validator].
+func (c *borrowedConn) IsValid() bool { return isValid(c.usableConn) }
+
+// ResetSession implements [driver.SessionResetter]. pgx would discard a connection with an open transaction.
+func (c *borrowedConn) ResetSession(ctx context.Context) error {
+	if c.isAtomic {
+		return nil
+	}
+	return c.usableConn.ResetSession(ctx)
+}
+
+// setAsLent returns the statements that give settings the values that the program had. scope is "session" or "local".
+func (c *borrowedConn) setAsLent(scope string, names ...string) string {
+	var statements strings.Builder
+	for _, name := range names {
+		fmt.Fprintf(&statements, "set %s %s = %s;", scope, name, pq.QuoteLiteral(c.lentWith[name]))
+	}
+	return statements.String()
 }
 
 // CheckNamedValue implements [driver.NamedValueChecker]. It turns into text what the store sends in
@@ -109,20 +174,21 @@ func (c *borrowedConn) CheckNamedValue(arg *driver.NamedValue) error {
 	case sqlstore.UUID:
 		arg.Value = uuid.UUID(v).String()
 	default:
-		return c.pqConn.CheckNamedValue(arg)
+		return c.usableConn.CheckNamedValue(arg)
 	}
 	return nil
 }
 
 // ExecContext implements [driver.ExecerContext].
 func (c *borrowedConn) ExecContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Result, error) {
-	result, err := c.pqConn.ExecContext(ctx, query, args)
+	c.isAtomic = c.isAtomic || query == sqlBegin
+	result, err := c.usableConn.ExecContext(ctx, query, args)
 	return result, neverRepeated(err)
 }
 
 // QueryContext implements [driver.QueryerContext].
 func (c *borrowedConn) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
-	rows, err := c.pqConn.QueryContext(ctx, query, args)
+	rows, err := c.usableConn.QueryContext(ctx, query, args)
 	return rows, neverRepeated(err)
 }
 

@@ -1,12 +1,18 @@
 package postgres
 
 import (
+	"context"
 	"database/sql"
 	"errors"
+	"log/slog"
 	"os"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+	"github.com/jackc/pgx/v5/stdlib"
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine/store"
@@ -14,9 +20,9 @@ import (
 )
 
 // ownPool opens a pool as a program would.
-func ownPool(t testing.TB, address string, conns int) *sql.DB {
+func ownPool(t testing.TB, driver, address string, conns int) *sql.DB {
 	t.Helper()
-	pool, err := sql.Open("postgres", address)
+	pool, err := sql.Open(driver, address)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -25,12 +31,8 @@ func ownPool(t testing.TB, address string, conns int) *sql.DB {
 	return pool
 }
 
-func TestAProgramGetsItsPoolBackAsItWas(t *testing.T) {
-	address := pgtest.Start(t)
-	if _, err := Open(ctx, Config{DB: ownPool(t, address, 3), Mode: Create}); !errors.Is(err, store.ErrInvalid) {
-		t.Errorf("a pool that would deadlock: %v", err)
-	}
-	pool := ownPool(t, address, 4)
+// useAndClose sends a store the statements on which drivers differ.
+func useAndClose(t *testing.T, pool *sql.DB) {
 	s, err := Open(ctx, Config{DB: pool, Mode: Create})
 	if err != nil {
 		t.Fatal(err)
@@ -45,30 +47,89 @@ func TestAProgramGetsItsPoolBackAsItWas(t *testing.T) {
 	checks := storetest.Checks()
 	commits := slices.IndexFunc(checks, func(c storetest.Check) bool { return strings.HasPrefix(c.Name, "openings that win") })
 	checks[commits].Run(t, s) // a commit sends arrays of every type that a borrowed connection converts
-	if err := s.Close(); err != nil || pool.Stats().InUse != 0 {
+	_, warningsErr := s.Warnings(ctx)
+	_, waitErr := s.readStandbyWait(ctx)
+	atomicErr := s.Atomically(ctx, func(view store.Store) error { return view.PutItems(ctx, "ward", []store.Item{item}) })
+	if err := errors.Join(warningsErr, waitErr, atomicErr, s.CheckServer(ctx), s.Close()); err != nil || pool.Stats().InUse != 0 {
 		t.Errorf("%d connections are still in use: %v", pool.Stats().InUse, err)
-	}
-	var isOwnRole bool
-	var timeout string
-	err = pool.QueryRow("select current_user = session_user, current_setting('statement_timeout')").Scan(&isOwnRole, &timeout)
-	if err != nil || !isOwnRole || timeout != "0" {
-		t.Errorf("own role: %v, timeout %s: %v", isOwnRole, timeout, err)
 	}
 }
 
-// The whole suite takes some seconds, so it runs only with the crash tests.
+const sqlSession = `select concat_ws(' ', current_user = session_user, current_setting('statement_timeout'), current_setting('TimeZone'))`
+
+func TestAProgramGetsItsPoolBackAsItWas(t *testing.T) {
+	address := address(fresh(t, false))
+	if _, err := Open(ctx, Config{DB: ownPool(t, "postgres", address, 3), Mode: Create}); !errors.Is(err, store.ErrInvalid) {
+		t.Errorf("a pool that would deadlock: %v", err)
+	}
+	pool := ownPool(t, "postgres", address+"&timezone=Europe/Berlin", 4)
+	useAndClose(t, pool)
+	var session string
+	if err := pool.QueryRow(sqlSession).Scan(&session); err != nil || session != "t 0 Europe/Berlin" {
+		t.Errorf("the session is %q: %v", session, err)
+	}
+}
+
+// A pgxpool keeps the sessions that package sql closes, and hides its limit.
+func TestAProgramGetsItsPgxpoolBackAsItWas(t *testing.T) {
+	config, err := pgxpool.ParseConfig(pgtest.Start(t) + "&pool_max_conns=4")
+	if err != nil {
+		t.Fatal(err)
+	}
+	config.AfterConnect = func(ctx context.Context, c *pgx.Conn) error {
+		_, err := c.Exec(ctx, "set timezone = 'Europe/Berlin'; set statement_timeout = '7s'")
+		return err
+	}
+	pool, err := pgxpool.NewWithConfig(ctx, config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer pool.Close()
+	useAndClose(t, stdlib.OpenDBFromPool(pool))
+	idle := pool.AcquireAllIdle(ctx)
+	if len(idle) == 0 {
+		t.Error("no connection came back")
+	}
+	for _, c := range idle {
+		var session string
+		if err := c.QueryRow(ctx, sqlSession).Scan(&session); err != nil || session != "t 7s Europe/Berlin" {
+			t.Errorf("the session is %q: %v", session, err)
+		}
+		c.Release()
+	}
+}
+
+func TestAProgramIsWarnedIfItsTablesWouldLandInOurSchema(t *testing.T) {
+	address := address(fresh(t, false))
+	var log strings.Builder
+	defer slog.SetDefault(slog.Default())
+	slog.SetDefault(slog.New(slog.NewTextHandler(&log, nil)))
+	for path, isWarned := range map[string]bool{"motcua,public": true, "public,motcua": false} {
+		log.Reset()
+		err := try(Config{DB: ownPool(t, "postgres", address+"&search_path="+path, 4)})
+		if err != nil || strings.Contains(log.String(), "search_path") != isWarned {
+			t.Errorf("with the path %s: %v, and the log is %q", path, err, log.String())
+		}
+	}
+}
+
+// The whole suite takes some seconds for each driver, so it runs only with the crash tests.
 func TestStoreInAProgramsPoolWithCrashTests(t *testing.T) {
 	if os.Getenv("MOTCUA_CRASH_ROUNDS") == "" {
 		t.Skip("runs with ./test.sh crash")
 	}
 	one := address(fresh(t, false))
-	storetest.Run(t, func(t testing.TB, virtual bool) store.Store {
-		empty(t, one)
-		s, err := Open(ctx, Config{DB: ownPool(t, one, 16), Virtual: virtual})
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { _ = s.Close() })
-		return s
-	}, storetest.Capabilities{})
+	for _, driver := range []string{"postgres", "pgx"} {
+		t.Run(driver, func(t *testing.T) {
+			storetest.Run(t, func(t testing.TB, virtual bool) store.Store {
+				empty(t, one)
+				s, err := Open(ctx, Config{DB: ownPool(t, driver, one+"&search_path=public", 16), Virtual: virtual})
+				if err != nil {
+					t.Fatal(err)
+				}
+				t.Cleanup(func() { _ = s.Close() })
+				return s
+			}, storetest.Capabilities{})
+		})
+	}
 }

@@ -35,7 +35,7 @@ var lookups = append([]string{sqlRows, sqlMixedRows, sqlNoteAndTables}, sqlstore
 // It does so only if it ends at the server itself. The driver names statements by number, so behind a
 // pooler a name could stand for another client's statement.
 type preparingConn struct {
-	pqConn
+	usableConn
 	connector *connector
 	socket    net.Conn
 
@@ -43,6 +43,9 @@ type preparingConn struct {
 	since      time.Time // when statements were last forgotten
 	statements map[string]*statement
 }
+
+// IsValid implements [driver.Validator].
+func (c *preparingConn) IsValid() bool { return isValid(c.usableConn) }
 
 // route says what a connection leads to.
 type route uint8
@@ -66,7 +69,7 @@ func (c *preparingConn) QueryContext(ctx context.Context, query string, args []d
 	case err != nil:
 		return nil, err
 	case prepared == nil:
-		return c.pqConn.QueryContext(ctx, query, args)
+		return c.usableConn.QueryContext(ctx, query, args)
 	}
 	return prepared.(driver.StmtQueryContext).QueryContext(ctx, args)
 }
@@ -119,7 +122,7 @@ func (c *preparingConn) forget() error {
 // findRoute asks the server for both ends of its connection. If they are those of the socket, nothing
 // stands between. A Unix socket has no such ends, and counts as indirect.
 func (c *preparingConn) findRoute(ctx context.Context) (route, error) {
-	ends, err := readFacts(ctx, c.pqConn, sqlEnds)
+	ends, err := readFacts(ctx, c.usableConn, sqlEnds)
 	if err != nil {
 		return unknownRoute, err
 	}

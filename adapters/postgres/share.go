@@ -9,8 +9,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/lib/pq"
-
 	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -29,6 +27,7 @@ const (
 //   - a district has two connections for its writes;
 //   - all districts whose last write gave up on a lock have a quarter of the pool together;
 //   - the writes of all districts leave about an eighth of the pool to reads, because a silent standby stops them all;
+//   - the transactions that run a program's function have half of the pool;
 //   - on Citus each worker has an equal part, and so have the statements that ask all workers.
 //
 // The zero value limits nothing. It is safe for concurrent use.
@@ -61,6 +60,7 @@ const (
 	ofAllWriters
 	ofHost
 	ofAllHosts
+	ofJoined
 )
 
 // share is a semaphore. It exists only while it is held, waited for or locked.
@@ -185,7 +185,7 @@ func (s *shares) write(ctx context.Context, district any, run func() error) erro
 		}
 		defer release()
 		err = run()
-		writers.isLocked.Store(pq.As(err, "55P03") != nil)
+		writers.isLocked.Store(hasState(err, "55P03"))
 		return err
 	})
 }

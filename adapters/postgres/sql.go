@@ -46,6 +46,13 @@ const (
 	sqlEnd        = `select 1; commit`
 	sqlActAsOwner = `select set_config('role', pg_get_userbyid(nspowner), true) from pg_namespace where nspname = 'motcua'`
 
+	// The settings that the store changes on a connection of a program's pool.
+	sqlLentSettings = `select name, current_setting(name) from unnest(array['role', 'TimeZone', 'lock_timeout', 'statement_timeout',
+		'idle_in_transaction_session_timeout', 'jit']) name`
+	sqlCreatesInSchema = `select coalesce(current_schema() = 'motcua', false)`
+	// A program's deferred constraints are checked before the district is locked, because they may wait for other locks.
+	sqlAfterProgram = `set constraints all immediate; set local role motcua_app; set local timezone = 'UTC'`
+
 	sqlSchema = `select pg_has_role(nspowner, 'usage') as owner, to_regclass('motcua.goose_db_version') is not null as begun,
 			exists (select from pg_class c where c.relnamespace = n.oid) as used
 		from pg_namespace n where nspname = 'motcua'`
@@ -56,8 +63,8 @@ const (
 	sqlRole   = `set role motcua_app`
 	sqlHealth = `select o_what, o_since, o_holds, o_now, o_seen from motcua.health_v1()`
 	sqlWall   = `select clock_timestamp()`
-	// Only the role that logged in may see what its sessions wait for. This prefix switches to it for one call.
-	sqlAsLogin     = `set local role none; `
+	// Only the role that logged in may see what its sessions wait for.
+	sqlAsLogin     = `set local role none`
 	sqlStandbyWait = `select coalesce(min(query_start), statement_timestamp()) as since, statement_timestamp() as now
 		from pg_stat_activity where wait_event = 'SyncRep'`
 	sqlPasswordEnd = `select rolvaliduntil from pg_roles where rolname = session_user and isfinite(rolvaliduntil)`

@@ -95,26 +95,31 @@ func (s *Store) write(ctx context.Context, do func(*tx) error) error {
 	if s.isView {
 		return translate(do(&tx{ctx: ctx, s: s}))
 	}
+	return translate(s.transact(ctx, func(w *tx, _ *sql.Tx) error { return do(w) }))
+}
+
+// transact runs do in a transaction, and commits it unless do fails or panics. The caller holds the write lock.
+func (s *Store) transact(ctx context.Context, do func(*tx, *sql.Tx) error) error {
 	if err := s.place.check(); err != nil {
 		return err
 	}
-	t, err := s.conn.BeginTxx(ctx, nil)
+	t, err := s.conn.BeginTx(ctx, nil)
 	if err != nil {
-		return translate(err)
+		return err
 	}
+	defer func() { _ = t.Rollback() }() // a no-op after Commit
 	w := &tx{ctx: ctx, s: s}
 	if !s.copy.At.IsZero() { // a backup that is written to stops being a backup
 		_, err = w.exec(sqlUnmarkCopy)
 	}
 	if err == nil {
-		err = do(w)
+		err = do(w, t)
+	}
+	if err == nil {
+		err = t.Commit()
 	}
 	if err != nil {
-		_ = t.Rollback() // the original error is more useful
-		return translate(err)
-	}
-	if err := t.Commit(); err != nil {
-		return translate(err)
+		return err
 	}
 	s.copy = store.Copy{}
 	return s.place.check() // the file may have gone during the transaction

@@ -84,6 +84,9 @@ func check(p *pkg) (breaches []string) {
 		if !in(file, itemStores) {
 			checkItems(p.info, tree, report)
 		}
+		if within(file, "engine") && !within(file, "engine/examples") {
+			checkNoSQL(p.info, tree, report)
+		}
 		if isPure(file) {
 			checkPurity(p.info, tree, report)
 		}
@@ -261,4 +264,15 @@ func checkPurity(info *types.Info, tree *ast.File, report reporter) {
 		}
 		return true
 	})
+}
+
+// checkNoSQL reports each use of package database/sql other than the type Tx, which the engine only passes on.
+func checkNoSQL(info *types.Info, tree *ast.File, report reporter) {
+	for n := range ast.Preorder(tree) {
+		if id, ok := n.(*ast.Ident); ok {
+			if used := info.Uses[id]; used != nil && used.Pkg() != nil && used.Pkg().Path() == "database/sql" && used.Name() != "Tx" {
+				report(id, "uses sql.%s; the engine only passes a *sql.Tx on", used.Name())
+			}
+		}
+	}
 }

@@ -41,6 +41,14 @@ var planted = map[string]string{
 
 import _ "github.com/motcua/motcua/engine/store" // may not import
 `,
+	"engine/store/planted.go": `package planted
+
+import "database/sql"
+
+var pool *sql.DB // only passes a *sql.Tx on
+
+func query(t *sql.Tx) { t.Exec("") } // only passes a *sql.Tx on
+`,
 	"engine/internal/kv/planted.go": `package planted
 
 import _ "github.com/motcua/motcua/engine/casefile" // may not import

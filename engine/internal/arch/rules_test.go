@@ -181,7 +181,7 @@ var libraryUsers = map[string][]string{
 	"github.com/looplab/fsm":       {fsmCaller},
 	"github.com/goccy/go-yaml":     {"engine/procedure/source", "adapters/eventlog", "cmd/internal/cli"},
 	"cel.dev/cel-go":               {"engine/procedure"},
-	"database/sql":                 {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore", "engine/examples", postgresCeiling, sqliteCeiling, sharedCeiling},
+	"database/sql":                 {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore", "engine/examples", "engine/command.go", "engine/store/join.go", "engine/internal/node/execute.go", "engine/internal/node/join.go", postgresCeiling, sqliteCeiling, sharedCeiling},
 	"github.com/jmoiron/sqlx":      {"adapters/sqlite", "adapters/postgres"},
 	"github.com/lib/pq":            {"adapters/postgres", "engine/examples", postgresCeiling},
 	"modernc.org/sqlite":           {"adapters/sqlite", sqliteCeiling},
@@ -198,6 +198,7 @@ var libraryUsers = map[string][]string{
 	"github.com/coreos/go-oidc/v3":     {"adapters/httpapi"},
 	"github.com/danielgtaylor/huma/v2": {"adapters/httpapi"},
 
+	"github.com/jackc/pgx/v5":                                  nil, // tests show that a program's pool may be one of pgx
 	"github.com/transparency-dev/merkle":                       nil, // a second opinion for tests
 	"github.com/standard-webhooks/standard-webhooks/libraries": nil, // likewise
 	"github.com/santhosh-tekuri/jsonschema/v6":                 nil, // schemas serve editors and tests

@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 	"time"
@@ -43,6 +44,8 @@ type Request struct {
 	Refold bool
 	// Fence is the lease's fencing token for background work, and 0 for a caller's command.
 	Fence int64
+	// InTx, if set, is called in the transaction of an accepted command. [Node.CheckJoin] must allow it.
+	InTx func(context.Context, *sql.Tx) error
 }
 
 // Result is the outcome of a transaction. A refused command is a result, not an error.
@@ -188,7 +191,7 @@ func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (sta
 		return false, err
 	}
 	seen := n.rollbacks.lastSeen(key.District)
-	out, err := n.committer.commit(ctx, change)
+	out, err := tx.send(ctx, change)
 	if err != nil || out.Kind != store.Won {
 		n.cache.remove(key)
 	}
