@@ -117,7 +117,8 @@ func (a *administration) newAdminLayout(title string) adminLayout {
 type adminPage struct {
 	adminLayout
 	Approval    *approvalForm
-	Sections    []adminSection
+	Alerts      *adminSection
+	Columns     [2][]adminSection
 	Staff, Runs int
 	HasVacancy  bool
 	History     history
@@ -127,7 +128,8 @@ type adminPage struct {
 type adminSection struct {
 	Title   string
 	Rows    []adminRow
-	Actions []link
+	Actions []link // buttons beside the title
+	Links   []link // rarely needed, and folded away
 }
 
 // adminRow is something with the changes that can be made to it. Warning is shown in red.
@@ -151,16 +153,7 @@ func (a *administration) showAdmin() (err error) {
 		p.Notice = &banner{Text: a.say("Đã ghi thay đổi.", "The change is recorded.")}
 	}
 	p.HasVacancy = slices.ContainsFunc(a.district.Units, func(u view.Unit) bool { return len(u.Vacant) > 0 })
-	p.Sections = []adminSection{a.staffSection(), a.calendarSection(), a.unitSection(), a.procedureSection(), {
-		Title:   a.say("Chương trình khác", "Other programs"),
-		Actions: []link{a.link("Khóa truy cập", "Tokens", "/admin/tokens"), a.link("Webhook", "Webhooks", "/admin/webhooks")},
-	}, {
-		Title: a.say("Tệp địa phương", "District file"),
-		Actions: []link{
-			a.link("Tải tệp địa phương về", "Download the district file", "/admin/district.yaml"),
-			a.link("Nạp tệp địa phương", "Upload a district file", "/admin/file"),
-		},
-	}}
+	p.Columns = [2][]adminSection{{a.staffSection(), a.unitSection()}, {a.wardSection(), a.calendarSection(), a.procedureSection()}}
 	if p.Approval, err = a.newApprovalForm(); err != nil {
 		return err
 	}
@@ -168,11 +161,9 @@ func (a *administration) showAdmin() (err error) {
 		p.Epoch, p.AwaitsApproval = "", false // the form says both
 	}
 	if rows := a.alertRows(p.Approval != nil); rows != nil {
-		p.Sections = slices.Insert(p.Sections, 0, adminSection{Title: a.say("Cần xử lý ngay", "Needs attention now"), Rows: rows})
+		p.Alerts = &adminSection{Title: a.say("Cần xử lý ngay", "Needs attention now"), Rows: rows}
 	}
-	if s := a.serverSection(); s.Rows != nil {
-		p.Sections = append(p.Sections, s)
-	}
+	p.Columns[1] = append(p.Columns[1], a.serverSection())
 	if p.History, err = a.history(5, 0); err != nil {
 		return err
 	}
@@ -216,9 +207,14 @@ func (a *administration) alertRows(hasApprovalForm bool) (rows []adminRow) {
 	return rows
 }
 
-// serverSection names what the server cannot do as it was started. Only whoever runs it can change that.
+// serverSection is for whoever runs the server. It names what the server cannot do as it was started, and leads to the
+// technical pages.
 func (a *administration) serverSection() adminSection {
-	s := adminSection{Title: a.say("Máy chủ", "The server")}
+	s := adminSection{Title: a.say("Máy chủ", "The server"), Links: []link{
+		a.link("Kết nối chương trình khác", "Connect other programs", "/admin/tokens"),
+		a.link("Tải tệp địa phương về", "Download the district file", "/admin/district.yaml"),
+		a.link("Nạp tệp địa phương", "Upload a district file", "/admin/file"),
+	}}
 	if n, err := notification.For(a.request.client).Settings(a.ctx(), ""); err == nil && !n.HasMail && !n.HasGateway { // the page does without
 		s.Rows = append(s.Rows, adminRow{Title: a.say("Chưa gửi thông báo", "No notices are sent"), Detail: a.say(
 			"Cán bộ và người nộp không được báo gì. Người cài đặt máy chủ bật bằng --smtp và --mail-from.",
@@ -244,6 +240,15 @@ func (a *administration) othersAdministered() (links []link, err error) {
 		}
 	}
 	return links, err
+}
+
+func (a *administration) wardSection() adminSection {
+	row := adminRow{Title: a.district.Title, Detail: a.say("Mã cơ quan: %s", "Code: %s", cmp.Or(a.file.Code, a.say("chưa có", "none")))}
+	if chair := deref(a.topUnit()).Head; chair != "" {
+		row.Detail += a.say("; Chủ tịch: %s", "; chair: %s", a.district.OfficerName(chair))
+	}
+	row.Actions = []link{a.link("Sửa", "Edit", "/admin/ward")}
+	return adminSection{Title: a.say("Xã, phường", "The ward"), Rows: []adminRow{row}}
 }
 
 func (a *administration) staffSection() adminSection {

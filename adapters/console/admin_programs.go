@@ -15,6 +15,7 @@ import (
 // programsPage lists what lets other programs into a district, with a form for one more.
 type programsPage struct {
 	adminLayout
+	Other        link // to the webhooks from the tokens, and back
 	Lead, Action string
 	Rows         []programRow
 	FormTitle    string
@@ -51,6 +52,7 @@ func (a *administration) tokens() error {
 		return err
 	}
 	p := &programsPage{
+		Other:       a.link("Xem các webhook", "See the webhooks", "/admin/webhooks"),
 		adminLayout: a.newAdminLayout(a.say("Khóa truy cập", "Tokens")), FormTitle: a.say("Cấp khóa cho một chương trình", "Issue a token to a program"),
 		Lead: a.say("Chương trình khác dùng khóa để làm việc với địa phương này. Nhật ký ghi tên chương trình ở mỗi bước nó làm.",
 			"Other programs use tokens to work in this district. The journal names the program at each of its moves."),
@@ -122,6 +124,7 @@ func (a *administration) webhooks() error {
 		return err
 	}
 	p := &programsPage{
+		Other:       a.link("Xem các khóa truy cập", "See the tokens", "/admin/tokens"),
 		adminLayout: a.newAdminLayout(a.say("Webhook", "Webhooks")), FormTitle: a.say("Thêm webhook", "Add a webhook"),
 		Lead: a.say("Mỗi bước của hồ sơ được báo đến các địa chỉ này, không kèm dữ liệu cá nhân.", "Every move of a case is posted to these addresses, without personal data."),
 	}

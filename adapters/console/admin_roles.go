@@ -159,7 +159,7 @@ func (c *change) fillOutside(roles []neededRole, suggest func(neededRole) string
 			c.say("Họ trả lời bằng văn bản. Thời gian chờ họ không tính cho phòng ban nào của bạn.", "They answer by letter. The wait is charged to none of your offices."))
 	}
 	if has < 2 && slices.ContainsFunc(roles, func(r neededRole) bool { return r.needsPerson && r.needsTwo }) {
-		ask(outsideUnit+headSuffix, c.say("Ai nữa cũng làm việc ấy?", "Who else does that?"),
+		ask(outsideUnit+headSuffix, c.say("Người làm thay", "Second person"),
 			c.say("Có bước phải do người thứ hai ghi.", "Some steps must be entered by a second person."))
 	}
 	for _, role := range roles {

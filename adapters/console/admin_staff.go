@@ -209,7 +209,7 @@ func (c *change) editUnit() error {
 	}
 	parents := c.units(id)
 	if u == nil {
-		c.file.Units = append(c.file.Units, organisation.Unit{})
+		c.file.Units = append(c.file.Units, organisation.Unit{Parent: deref(c.topUnit()).ID})
 		u = c.file.Unit("")
 	}
 	c.title = cmp.Or(u.Title.In(c.lang), c.say("Thêm đơn vị", "Add a unit"))

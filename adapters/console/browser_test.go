@@ -33,6 +33,17 @@ func browse(t testing.TB, page string, flags ...string) string {
 	return string(out)
 }
 
+// browse starts a browser, and returns it with the address of the console. Its user is the officer that user names at
+// each request.
+func (act *fixture) browse(user *string) (*browsertest.Browser, string) {
+	b := browsertest.Start(act.t)
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		act.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), userKey{}, *user)))
+	}))
+	act.t.Cleanup(s.Close)
+	return b, s.URL
+}
+
 // writePage saves a page in a temporary folder and returns its path.
 func writePage(t *testing.T, name, page string) string {
 	t.Helper()

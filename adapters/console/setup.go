@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -32,13 +33,15 @@ type setup struct {
 
 type setupPage struct {
 	layout
-	Notice       *banner
-	Action       string
-	Ward, Pasted *input
-	Staff        []staffMember
-	Skipped      []string // pasted rows that were not understood
-	Checks       []string // what seems wrong in the staff list, and how to put it right
-	Procedures   *input
+	Notice             *banner
+	Action             string
+	Ward, Code, Pasted *input
+	Staff              []staffMember
+	Skipped            []string // pasted rows that were not understood
+	Repeated           []string // the names in pasted rows that were taken only once
+	Units              []setupUnit
+	Chair              *input
+	Procedures         *input
 	// Common are the procedures that are shown at once, and Rest the folded ones.
 	Common, Rest  []view.Choice
 	Roles         []*input
@@ -52,8 +55,22 @@ type setupPage struct {
 type staffMember struct {
 	staffRow
 	Login, Remark string
-	unit          string // the id
+	// NameProblem and EmailProblem say why a cell cannot stay as it is.
+	NameProblem, EmailProblem string
+	unit                      string // the id
 }
+
+// setupUnit is a unit that the staff list names.
+type setupUnit struct {
+	Title string
+	Size  int
+	Head  *input
+	// Likely is the unit that this one seems to abbreviate, if any, and Others are the rest. The values merge the two.
+	Likely, Others []view.Choice
+}
+
+// Number returns the number of the row with index i.
+func (setupPage) Number(i int) int { return i + 1 }
 
 // post returns the member as an answer of [change.fillRoles].
 func (m staffMember) post() string { return m.unit + " " + m.Login }
@@ -88,6 +105,8 @@ func (req *request) setUp() error {
 	}
 	s.askWard()
 	s.askStaff()
+	s.askUnits()
+	s.askChair()
 	administrator := s.askAdministrator()
 	if err := s.askProcedures(); err != nil {
 		return err
@@ -112,6 +131,7 @@ func (s *setup) askWard() {
 	if s.district.District, s.district.Title = s.file.District, in.Value(); s.file.District == "" {
 		in.refuse("Tên cần có chữ cái Latinh hoặc chữ số.", "The name needs a Latin letter or a digit.")
 	}
+	s.page.Code = s.askCode()
 }
 
 // maxSlug is the most bytes of an id that is made of a title.
@@ -132,75 +152,98 @@ const maxStaff = 500
 
 // askStaff adds the pasted rows to those that the form has kept, and puts them into the file.
 func (s *setup) askStaff() {
-	var rows []staffRow
-	for i, encoded := range s.posted["staff"] {
-		if s.posted.Get("remove") != strconv.Itoa(i) {
-			rows = append(rows, decodeStaffRow(encoded))
-		}
-	}
+	rows := s.keptRows()
 	in := s.ask("pasted", "long", s.say("Dán từ bảng tính", "Paste from a spreadsheet"), "")
 	in.hint(s.say("Các cột: họ tên, đơn vị, chức vụ, và e-mail để nhận thông báo (nếu có). Nếu chép cả dòng tiêu đề thì cột xếp thế nào cũng được.",
 		"Columns: name, unit, post and, for notices, e-mail. If you copy the headings too, the columns can be in any order."))
-	pasted, skipped, guessed := parseStaff(s.posted.Get("pasted"))
-	var repeated []staffRow
+	pasted, skipped := parseStaff(s.posted.Get("pasted"))
 	for i, row := range pasted {
 		if slices.Contains(pasted[:i], row) {
-			repeated = append(repeated, row)
+			s.page.Repeated = append(s.page.Repeated, row.Name)
 		} else if !slices.Contains(rows, row) {
 			rows = append(rows, row)
 		}
 	}
-	s.checkRows(repeated, "Dòng lặp lại chỉ được lấy một lần: %s. Nếu là hai người, hãy dán lại dòng đó kèm thư điện tử.",
-		"A repeated row is taken once: %s. If they are two people, paste the row again with an e-mail address.")
-	s.checkRows(guessed, "Dòng không ghi đơn vị được xếp vào đơn vị của dòng trên: %s. Nếu sai, hãy bỏ dòng đó rồi dán lại kèm đơn vị.",
-		"A row without a unit has got that of the row above: %s. If that is wrong, remove the row and paste it again with its unit.")
 	if in.Values = nil; len(rows) > maxStaff {
 		rows = rows[:maxStaff]
 		in.refuse("Chỉ nhận %d người đầu; những người khác hãy thêm sau.", "Only the first %d people are taken; add the others later.", maxStaff)
 	}
+	s.mergeUnits(rows)
 	for _, row := range rows {
 		s.addMember(row)
 	}
-	s.checkUnits()
-	s.addCommittee()
+	s.checkCells()
 	s.page.Pasted, s.page.Skipped, s.page.Staff = in, skipped, s.staff
 }
 
-// checkRows names some rows, if there are any, in a sentence on the page.
-func (s *setup) checkRows(rows []staffRow, vi, en string) {
-	var names []string
-	for _, r := range rows {
-		names = append(names, strings.TrimSuffix(r.Name+", "+r.Unit, ", "))
+// keptRows returns the rows of the form's table as the user has edited them, without one that they have removed.
+func (s *setup) keptRows() (rows []staffRow) {
+	for i := range s.posted["staff.name"] {
+		cell := func(column string) string {
+			if cells := s.posted["staff."+column]; i < len(cells) {
+				return cleanCell(cells[i])
+			}
+			return ""
+		}
+		if s.posted.Get("remove") != strconv.Itoa(i) {
+			rows = append(rows, staffRow{cell("name"), cell("unit"), cell("post"), cell("email")})
+		}
 	}
-	if names != nil {
-		s.page.Checks = append(s.page.Checks, s.say(vi, en, strings.Join(names, "; ")))
-	}
+	return rows
 }
 
-// checkUnits points out each unit whose title seems to be short for that of another.
-func (s *setup) checkUnits() {
-	spelt := map[string]string{} // the first title with some initials
-	for _, u := range s.file.Units {
-		title := u.Title.In(s.lang)
-		letters, words := initials(title)
-		if _, others := initials(spelt[letters]); others == 0 {
-			spelt[letters] = title
-		} else if others != words {
-			s.page.Checks = append(s.page.Checks, s.say("«%s» và «%s» sẽ là hai đơn vị. Nếu là một, hãy bỏ các dòng của một tên rồi dán lại với tên kia.",
-				"«%s» and «%s» will be two units. If they are one, remove the rows of one name and paste them again with the other.", spelt[letters], title))
+// mergeUnits gives the rows of one unit the title of another, if the user has asked for that. Answers that name the
+// first unit then name the second.
+func (s *setup) mergeUnits(rows []staffRow) {
+	from, title, ok := strings.Cut(s.posted.Get("merge"), " ")
+	if !ok {
+		return
+	}
+	for i := range rows {
+		if s.unitID(rows[i].Unit) == from {
+			rows[i].Unit = cleanCell(title)
+		}
+	}
+	for name, values := range s.posted {
+		if unit, _, _ := strings.Cut(values[0], " "); unit == from && strings.HasPrefix(strings.TrimPrefix(name, wasPrefix), "role.") {
+			values[0] = s.unitID(title) + strings.TrimPrefix(values[0], from)
 		}
 	}
 }
 
+// checkCells marks the cells for which the district's file would be refused.
+func (s *setup) checkCells() {
+	faults := source.District("", s.districtFile().Text).Faults()
+	for i := range s.staff {
+		m := &s.staff[i]
+		if !isPersonName(m.Name) {
+			m.NameProblem = s.say("Hãy ghi họ tên, chỉ bằng chữ.", "Enter a name, in letters only.")
+		}
+		if slices.ContainsFunc(faults, func(f source.Fault) bool { return strings.HasSuffix(f.Path, "."+m.Login+".email") }) {
+			m.EmailProblem = s.say("Hãy viết như ten@phuong.gov.vn, hoặc để trống.", "Write it like name@ward.example, or leave it empty.")
+		}
+	}
+}
+
+// unitTitle returns the title of the unit that a cell names.
+func (s *setup) unitTitle(cell string) string {
+	return cmp.Or(strings.ReplaceAll(cell, "|", "/"), s.say("Văn phòng", "Office"))
+}
+
+// unitID returns the id of the unit that a cell names.
+func (s *setup) unitID(cell string) string {
+	id := cmp.Or(slug(s.unitTitle(cell)), "unit")
+	if id == outsideUnit || id == committeeUnit {
+		id += "-2"
+	}
+	return id
+}
+
 // addMember puts a row into the file. Namesakes are different people, unless they have the same e-mail address.
 func (s *setup) addMember(row staffRow) {
-	title := cmp.Or(row.Unit, s.say("Văn phòng", "Office"))
-	m := staffMember{staffRow: row, unit: cmp.Or(slug(title), "unit")}
-	if m.unit == outsideUnit || m.unit == committeeUnit {
-		m.unit += "-2"
-	}
+	m := staffMember{staffRow: row, unit: s.unitID(row.Unit)}
 	if s.file.Unit(m.unit) == nil {
-		s.file.Units = append(s.file.Units, organisation.Unit{ID: m.unit, Title: i18n.Verbatim(strings.ReplaceAll(title, "|", "/")), Level: communeLevel})
+		s.file.Units = append(s.file.Units, organisation.Unit{ID: m.unit, Title: i18n.Verbatim(s.unitTitle(row.Unit)), Level: communeLevel})
 	}
 	if i := slices.IndexFunc(s.staff, func(o staffMember) bool { return o.Name == row.Name && o.Email == row.Email }); i >= 0 && row.Email != "" {
 		m.Login = s.staff[i].Login
@@ -209,45 +252,71 @@ func (s *setup) addMember(row staffRow) {
 	}
 	s.file.SetPost(m.unit, m.Login, nil)
 	s.file.SetPerson(m.Login, organisation.Person{Name: row.Name, Login: m.Login, Email: row.Email})
-	if post, u := i18n.Fold(row.Post), s.file.Unit(m.unit); u.Head == "" && headPost.MatchString(post) {
-		u.Head = m.Login
-	}
 	s.staff = append(s.staff, m)
 }
 
-// The unit above all others, and the level of a ward's units.
-const (
-	committeeUnit = "committee"
-	communeLevel  = "commune"
-)
+// communeLevel is the level of a ward's units.
+const communeLevel = "commune"
 
-// addCommittee puts all units under the chair, if the staff has one. It adds the committee unless the staff names it.
-func (s *setup) addCommittee() {
-	chair := slices.IndexFunc(s.staff, func(m staffMember) bool { return chairPost.MatchString(i18n.Fold(m.Post)) })
-	if chair < 0 {
-		return
+// people returns the staff of a unit as choices, or all staff for "". likely is the first whose post matches, or "".
+func (s *setup) people(unit string, post *regexp.Regexp) (choices []view.Choice, likely string) {
+	for _, m := range s.staff {
+		if unit != "" && m.unit != unit {
+			continue
+		}
+		if likely == "" && m.hasPost(post) {
+			likely = m.Login
+		}
+		if !slices.ContainsFunc(choices, func(c view.Choice) bool { return c.Value == m.Login }) {
+			choices = append(choices, view.Choice{Value: m.Login, Title: strings.TrimSuffix(m.Name+", "+cmp.Or(m.Post, m.Unit), ", ")})
+		}
 	}
-	top := slices.IndexFunc(s.file.Units, func(u organisation.Unit) bool { return committeeName.MatchString(i18n.Fold(u.Title.VI)) })
-	if top < 0 {
-		top = len(s.file.Units)
-		s.file.Units = append(s.file.Units, organisation.Unit{ID: committeeUnit, Title: i18n.T("Ủy ban nhân dân", "People's Committee"), Level: communeLevel})
-	}
+	return choices, likely
+}
+
+// askUnits asks who heads each unit, and offers to merge it into another.
+func (s *setup) askUnits() {
 	for i := range s.file.Units {
-		s.file.Units[i].Parent = s.file.Units[top].ID
+		u := &s.file.Units[i]
+		members, likely := s.people(u.ID, headPost)
+		row := setupUnit{Title: u.Title.VI, Size: len(members)}
+		row.Head = s.choose("head."+u.ID, s.say("Người đứng đầu", "Head"), likely, s.say("Chưa có ai", "Nobody yet"), members)
+		u.Head = row.Head.Value()
+		for _, other := range s.file.Units {
+			switch choice := (view.Choice{Value: u.ID + " " + other.Title.VI, Title: other.Title.VI}); {
+			case other.ID == u.ID:
+			case len(choice.Title) >= len(row.Title) && abbreviates(row.Title, choice.Title):
+				row.Likely = append(row.Likely, choice)
+			default:
+				row.Others = append(row.Others, choice)
+			}
+		}
+		s.page.Units = append(s.page.Units, row)
 	}
-	s.file.Units[top].Parent, s.file.Units[top].Head = "", s.staff[chair].Login
+}
+
+// noChair is the answer of a ward whose chair does not use motcua. No login has a space.
+const noChair = "no chair"
+
+// askChair asks who the chair is. A ward must answer, because the chair oversees all units.
+func (s *setup) askChair() {
+	all, likely := s.people("", chairPost)
+	s.page.Chair = s.chooseChair(likely, "", append(all, view.Choice{Value: noChair, Title: s.say("Không có trong danh sách", "Not in this list")})).required()
+	if chair := s.page.Chair.Value(); chair != "" && chair != noChair {
+		s.putUnder(chair)
+	}
 }
 
 // askAdministrator asks who of the staff the user is, and returns their id, or "".
 func (s *setup) askAdministrator() string {
-	in := s.choose("administrator", s.say("Bạn là ai?", "Who are you?"), "", "", s.posts()).required()
+	all, _ := s.people("", chairPost)
+	in := s.choose("administrator", s.say("Bạn là ai?", "Who are you?"), "", "", all).required()
 	s.page.Administrator = in.hint(s.say("Bạn sẽ là quản trị viên. Hãy cầm sẵn điện thoại có ứng dụng xác thực.",
 		"You become the administrator. Have a phone with an authenticator app at hand."))
-	unit, officer, ok := strings.Cut(in.Value(), " ")
-	if ok {
-		s.file.SetPost(unit, officer, []string{organisation.Administrator})
+	if i := slices.IndexFunc(s.staff, func(m staffMember) bool { return m.Login == in.Value() }); i >= 0 {
+		s.file.SetPost(s.staff[i].unit, in.Value(), []string{organisation.Administrator})
 	}
-	return officer
+	return in.Value()
 }
 
 // commonProcedures are offered before the others.
@@ -285,9 +354,6 @@ func (s *setup) completeStaff() {
 	for i := range s.staff {
 		m, remarks := &s.staff[i], []string(nil)
 		s.district.Names[m.Login] = m.Name
-		if s.file.Unit(m.unit).Head == m.Login {
-			remarks = append(remarks, s.say("đứng đầu", "head"))
-		}
 		if slices.ContainsFunc(s.staff, func(o staffMember) bool { return o.Name == m.Name && o.Login != m.Login }) {
 			remarks = append(remarks, s.say("trùng tên: nếu là một người, hãy bỏ một dòng", "namesake: if it is one person, remove a row"))
 		}
@@ -314,7 +380,11 @@ func (s *setup) finish(administrator string) error {
 	if err := s.check(); err != nil {
 		return err
 	}
-	if strings.TrimSpace(s.posted.Get("pasted")) != "" || slices.ContainsFunc(s.page.Roles, func(in *input) bool { return in.Value() != s.posted.Get(in.Name) }) {
+	if slices.ContainsFunc(s.staff, func(m staffMember) bool { return m.NameProblem+m.EmailProblem != "" }) {
+		return badRequest(nil, "chưa ghi gì: hãy sửa những ô được đánh dấu trong danh sách cán bộ", "nothing is recorded yet: correct the marked cells of the staff list")
+	}
+	isUnseen := func(in *input) bool { return in.Kind == "select" && in.Value() != s.posted.Get(in.Name) }
+	if strings.TrimSpace(s.posted.Get("pasted")) != "" || slices.ContainsFunc(s.all, isUnseen) {
 		return badRequest(nil, "chưa ghi gì: hãy xem lại danh sách và ai làm việc gì, rồi bấm Hoàn tất lần nữa",
 			"nothing is recorded yet: check the staff and who does what, then press Finish again")
 	}

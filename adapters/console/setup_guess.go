@@ -26,11 +26,10 @@ var usualHolders = map[string][]string{
 	"signer":        {leaders},
 	"assigner":      {leaders},
 	"dialogue_host": {leaders},
-	"decider":       {chairPost.String()},
 	"police":        {"congan|police"},
 }
 
-const leaders = "chutich|chair|^lanhdao|^leader"
+const leaders = "chutich|chair|^p?ct(ubnd|$)|^lanhdao|^leader"
 
 // outsideRoles are usually those of other bodies.
 var outsideRoles = []string{"elsewhere", "verifier", "consulted", "fire_police", "infrastructure", "police", "insurer", "land_registry"}
@@ -61,6 +60,9 @@ func (s *setup) suggest(role neededRole) string {
 
 // usuallyHolding returns the staff that match the first of a role's patterns that anybody matches.
 func (s *setup) usuallyHolding(role string) (found []staffMember) {
+	if i := slices.IndexFunc(s.staff, func(m staffMember) bool { return m.Login == s.page.Chair.Value() }); i >= 0 && role == "decider" {
+		return s.staff[i : i+1]
+	}
 	for _, pattern := range usualHolders[role] {
 		matches := regexp.MustCompile(pattern).MatchString
 		for _, field := range []func(staffMember) string{func(m staffMember) string { return m.Unit }, func(m staffMember) string { return m.Post }} {

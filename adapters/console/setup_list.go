@@ -24,7 +24,7 @@ func (s *setup) externalOnly() error {
 		return err
 	}
 	up, err := s.readUpload(cal.DateOf(now))
-	typed := func(name string) string { return strings.Join(strings.Fields(i18n.Plain(s.r.PostForm.Get(name))), " ") }
+	typed := func(name string) string { return cleanCell(s.r.PostForm.Get(name)) }
 	if s.page.ListWard, s.page.ListUser = typed("ward"), typed("name"); err != nil {
 		return err
 	}

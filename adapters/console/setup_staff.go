@@ -29,15 +29,17 @@ var (
 		"post":   regexp.MustCompile(`^(chucvu|chucdanh|vitri|post|(job)?title|role)|^position`),
 	}
 	unitName      = regexp.MustCompile(`^(phong|vanphong|trungtam|bophan|ban|lanhdao|thuongtruc|ubnd|uyban|motcua|congan)|(office|department|division|desk|leaders|centre)$`)
-	headPost      = regexp.MustCompile(`^(quyen|q)?(chutich|truong|giamdoc|chanh|chihuytruong|chair|head|director|chief|manager)`)
 	committeeName = regexp.MustCompile(`^(ubnd|uybannhandan|peoplescommittee)`)
-	chairPost     = regexp.MustCompile(`^(quyen|q)?(chutich|chair)`)
+	headPost      = regexp.MustCompile(`^(quyen|q)?(chutich|truong|giamdoc|chanh|chihuytruong|chair|head|director|chief|manager|(ct|tp|gd|cvp)(ubnd|$))`)
+	chairPost     = regexp.MustCompile(`^(quyen|q)?(chutich|ct|chair(man|woman)?)(ubnd|uybannhandan|xa|phuong|of|$)`)
 )
 
 // These match cells as they are.
 var (
 	serialNumber  = regexp.MustCompile(`^(\d+|[IVX]+|[A-Z])[.)]?$`)
 	leadingNumber = regexp.MustCompile(`^(\d+|[IVX]+|[A-Z])[.)] +`)
+	ditto         = regexp.MustCompile(`(?i)^[-– ]*(nt|n/t|như trên|ditto|["”“〃]|'')[-–. ]*$`)
+	postSeparator = regexp.MustCompile(`(?i)[,;/]| [-–] | kiêm | và | and `)
 	personName    = sync.OnceValue(func() *regexp.Regexp {
 		return regexp.MustCompile(`^[\pL\pM][\pL\pM .'’-]+$`)
 	})
@@ -46,16 +48,20 @@ var (
 // maxNameLength is in letters. As a bound in personName it would take a tenth of every command's time to compile.
 const maxNameLength = 80
 
+func isPersonName(name string) bool {
+	return personName().MatchString(name) && utf8.RuneCountInString(name) <= maxNameLength
+}
+
 // parseStaff reads rows that were copied from a spreadsheet. The columns are those that a heading
 // names, or else name, unit and post. A row without a unit has that of the row above, as merged cells
-// do. skipped are the rows that are neither a person, a heading nor the title of a unit. guessed are
-// those of rows that took their unit from the person above.
-func parseStaff(pasted string) (rows []staffRow, skipped []string, guessed []staffRow) {
+// do, and a ditto mark repeats the cell above. skipped are the rows that are neither a person, a heading nor the
+// title of a unit.
+func parseStaff(pasted string) (rows []staffRow, skipped []string) {
 	table := splitTable(pasted)
 	isOneColumn := !slices.ContainsFunc(table, func(cells []string) bool { return len(wordsAmong(cells)) > 1 })
 	heading := slices.IndexFunc(table, func(cells []string) bool { return columnsOf(cells) != nil })
 	var columns map[string]int
-	var unit, section string
+	var above staffRow
 	for i, cells := range table {
 		words := wordsAmong(cells)
 		if found := columnsOf(cells); found != nil {
@@ -68,20 +74,24 @@ func parseStaff(pasted string) (rows []staffRow, skipped []string, guessed []sta
 		row, isNumbered := readRow(cells, columns), cells[0] != "" && strings.Trim(cells[0], "0123456789.") == ""
 		switch title := leadingNumber.ReplaceAllString(words[0], ""); {
 		case len(words) == 1 && unitName.MatchString(i18n.Fold(title)) && !(isNumbered && row.Name != ""):
-			unit, section = title, title
-		case !personName().MatchString(row.Name) || utf8.RuneCountInString(row.Name) > maxNameLength || len(words) == 1 && !isNumbered && !isOneColumn:
+			above.Unit = title
+		case !isPersonName(row.Name) || len(words) == 1 && !isNumbered && !isOneColumn:
 			skipped = append(skipped, strings.Join(words, " "))
 		default:
-			isGuessed := row.Unit == "" && unit != section
-			unit = cmp.Or(row.Unit, unit)
-			if row.Unit = unit; isGuessed {
-				guessed = append(guessed, row)
+			if row.Unit == "" || ditto.MatchString(row.Unit) {
+				row.Unit = above.Unit
 			}
-			rows = append(rows, row)
+			if ditto.MatchString(row.Post) {
+				row.Post = above.Post
+			}
+			rows, above = append(rows, row), row
 		}
 	}
-	return rows, skipped, guessed
+	return rows, skipped
 }
+
+// cleanCell returns the text of a cell on one line, with single spaces.
+func cleanCell(cell string) string { return strings.Join(strings.Fields(i18n.Plain(cell)), " ") }
 
 // splitTable returns the cells of text whose columns are separated by tabs, semicolons or commas.
 func splitTable(pasted string) (table [][]string) {
@@ -95,7 +105,7 @@ func splitTable(pasted string) (table [][]string) {
 	table, _ = r.ReadAll() // with these settings it accepts any text
 	for _, cells := range table {
 		for i, cell := range cells {
-			cells[i] = strings.Join(strings.Fields(i18n.Plain(cell)), " ")
+			cells[i] = cleanCell(cell)
 		}
 	}
 	return table
@@ -149,25 +159,36 @@ func readRow(cells []string, columns map[string]int) (row staffRow) {
 	return row
 }
 
-// Encoded returns the row as the form keeps it.
-func (r staffRow) Encoded() string {
-	return strings.Join([]string{r.Name, r.Unit, r.Post, r.Email}, "\t")
+// hasPost reports whether one of the row's posts matches. "Phó Bí thư, Chủ tịch UBND" names two posts.
+func (r staffRow) hasPost(pattern *regexp.Regexp) bool {
+	return slices.ContainsFunc(postSeparator.Split(r.Post, -1), func(post string) bool { return pattern.MatchString(i18n.Fold(post)) })
 }
 
-func decodeStaffRow(encoded string) staffRow {
-	cells := append(strings.Split(encoded, "\t"), "", "", "")
-	return staffRow{cells[0], cells[1], cells[2], cells[3]}
-}
-
-// initials returns the folded initials of a title, and how many words it has. A word in capitals counts
-// as initials already, so "TT Phục vụ HCC" has those of "Trung tâm Phục vụ hành chính công".
-func initials(title string) (letters string, words int) {
-	for word := range strings.FieldsFuncSeq(title, func(r rune) bool { return !unicode.In(r, unicode.L, unicode.M, unicode.N) }) {
-		folded := []rune(i18n.Fold(word))
-		if word != strings.ToUpper(word) || strings.ContainsFunc(word, func(r rune) bool { return r > 'Z' && r != 'Đ' }) {
-			folded = folded[:min(1, len(folded))]
-		}
-		letters, words = letters+string(folded), words+1
+// abbreviates reports whether one title of a unit may be short for another: its words, or their initials, occur in
+// the other in the same order. Both must begin alike, apart from the word "Phòng".
+func abbreviates(short, long string) bool {
+	isAlike := func(a, b string) bool { return a == b || (len(a) == 1 || len(b) == 1) && a[0] == b[0] }
+	some, all := wordsOfTitle(short), wordsOfTitle(long)
+	if len(some) < 2 || len(all) < 2 || !isAlike(some[0], all[0]) && (all[0] != "phong" || !isAlike(some[0], all[1])) {
+		return false
 	}
-	return letters, words
+	for _, word := range all {
+		if len(some) > 0 && isAlike(some[0], word) {
+			some = some[1:]
+		}
+	}
+	return len(some) == 0
+}
+
+// wordsOfTitle returns the folded words of a title, without "và". Each letter of an abbreviation such as "HĐND" is a word.
+func wordsOfTitle(title string) (words []string) {
+	for word := range strings.FieldsFuncSeq(title, func(r rune) bool { return !unicode.In(r, unicode.L, unicode.M, unicode.N) }) {
+		switch folded := i18n.Fold(word); {
+		case strings.Trim(word, "ABCDĐEFGHIJKLMNOPQRSTUVWXYZ") == "":
+			words = append(words, strings.Split(folded, "")...)
+		case folded != "va" && folded != "":
+			words = append(words, folded)
+		}
+	}
+	return words
 }

@@ -24,18 +24,53 @@ var pastedStaff = []struct{ name, pasted, want, skipped string }{
 		"Nguyễn Đức Anh|Lãnh đạo UBND|Chủ tịch|; Lê Thu Hà|Văn phòng|Văn thư|", "",
 	},
 	{"a unit is no heading", "Lê Thu Hà\tPhòng\tCán bộ\nĐỗ Thị My\tOffice\tOfficer", "Lê Thu Hà|Phòng|Cán bộ|; Đỗ Thị My|Office|Officer|", ""},
+	{"ditto marks", "Lê Thu Hà\tMột cửa\tChuyên viên\nĐỗ Thị My\tnt\t-nt-", "Lê Thu Hà|Một cửa|Chuyên viên|; Đỗ Thị My|Một cửa|Chuyên viên|", ""},
 	{"in English", "Department\tName\tJob title\nDesk\tAnn O'Neil\tHead", "Ann O'Neil|Desk|Head|", ""},
 }
 
 func TestStaffIsReadFromASpreadsheet(t *testing.T) {
 	for _, c := range pastedStaff {
-		rows, skipped, _ := parseStaff(c.pasted)
+		rows, skipped := parseStaff(c.pasted)
 		var got []string
 		for _, r := range rows {
-			got = append(got, strings.ReplaceAll(r.Encoded(), "\t", "|"))
+			got = append(got, r.Name+"|"+r.Unit+"|"+r.Post+"|"+r.Email)
 		}
 		if diff := cmp.Diff([]string{c.want, c.skipped}, []string{strings.Join(got, "; "), strings.Join(skipped, "; ")}); diff != "" {
 			t.Errorf("%s:\n%s", c.name, diff)
+		}
+	}
+}
+
+func TestTheChairAndHeadsAreProposedByTheirPosts(t *testing.T) {
+	for post, want := range map[string][2]bool{
+		"Phó Bí thư, Chủ tịch UBND":  {true, true},
+		"Q. Chủ tịch phường":         {true, true},
+		"PBT - CT UBND":              {true, true},
+		"Bí thư, Chủ tịch HĐND":      {false, true},
+		"Phó Chủ tịch kiêm Giám đốc": {false, true},
+		"TP":                         {false, true},
+		"Phó Chủ tịch UBND":          {false, false},
+		"Phó Trưởng phòng":           {false, false},
+	} {
+		if r := (staffRow{Post: post}); [2]bool{r.hasPost(chairPost), r.hasPost(headPost)} != want {
+			t.Errorf("%q: chair and head are not %v", post, want)
+		}
+	}
+}
+
+func TestAbbreviatedUnitsAreRecognised(t *testing.T) {
+	for titles, want := range map[[2]string]bool{
+		{"P. KT,HT&ĐT", "Phòng Kinh tế, Hạ tầng và Đô thị"}:   true,
+		{"Phòng Kinh tế", "Phòng Kinh tế, Hạ tầng và Đô thị"}: true,
+		{"TT HCC", "Trung tâm Phục vụ hành chính công"}:       true,
+		{"VH-XH", "Phòng Văn hóa - Xã hội"}:                   true,
+		{"VP HĐND&UBND", "Văn phòng HĐND và UBND"}:            true,
+		{"UBND", "Văn phòng HĐND và UBND"}:                    false,
+		{"Phòng Kế toán", "Phòng Kinh tế"}:                    false,
+		{"Văn phòng", "Phòng Văn hóa - Xã hội"}:               false,
+	} {
+		if abbreviates(titles[0], titles[1]) != want {
+			t.Errorf("%q: want %v", titles, want)
 		}
 	}
 }
@@ -45,9 +80,9 @@ func FuzzParseStaff(f *testing.F) {
 		f.Add(c.pasted)
 	}
 	f.Fuzz(func(t *testing.T, pasted string) {
-		rows, _, _ := parseStaff(pasted)
+		rows, _ := parseStaff(pasted)
 		for _, r := range rows {
-			if r.Name == "" || decodeStaffRow(r.Encoded()) != r {
+			if !isPersonName(r.Name) || cleanCell(r.Unit) != r.Unit {
 				t.Errorf("%q does not survive the form", r)
 			}
 		}

@@ -3,6 +3,7 @@ package console_test
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"html"
 	"io"
 	"mime/multipart"
@@ -69,13 +70,13 @@ func TestAWardIsSetUp(t *testing.T) {
 	page := act.post("", address, filledIn(act.get("", address), finish))
 	act.expect(page, http.StatusUnprocessableEntity, "Hãy điền vào đây")
 	page = act.post("", address, filledIn(page, url.Values{"ward": {"Phường An Hòa"}, "pasted": {wardStaff + "\nAi Đó\tNơi khác"}}))
-	act.expect(page, http.StatusOK, "trùng tên", "Lê Thu Hà (halt2)")
+	act.expect(page, http.StatusOK, "trùng tên", "Lê Thu Hà, Giám đốc")
 	page = act.post("", address, filledIn(page, url.Values{"pasted": {wardStaff}, "remove": {"11"}}))
-	if n := len(filledIn(page, nil)["staff"]); n != 11 {
+	if n := len(filledIn(page, nil)["staff.name"]); n != 11 {
 		t.Errorf("%d people after pasting again", n)
 	}
 	page = act.post("", address, filledIn(page, url.Values{
-		"procedures": procedures.Names(), "administrator": {"van-phong-hdnd-va-ubnd khoatv"}, "finish": {"1"},
+		"procedures": procedures.Names(), "administrator": {"khoatv"}, "finish": {"1"},
 		"role.lead": {"phong-van-hoa-xa-hoi"}, "role.supporter": {"van-phong-hdnd-va-ubnd"},
 	}))
 	act.expect(page, http.StatusUnprocessableEntity, "hãy xem lại danh sách và ai làm việc gì")
@@ -107,24 +108,65 @@ func TestAWardIsSetUp(t *testing.T) {
 	}
 }
 
-func TestTheSetupPointsOutAMessyStaffList(t *testing.T) {
+// The list has the usual titles, abbreviations and slips of the pen. No row is typed again.
+func TestAStaffListIsCorrectedInPlace(t *testing.T) {
 	act, address := newSetup(t)
-	page := act.post("", address, url.Values{"ward": {"Xã A"}, "procedures": {"certified-copy"}, "pasted": {`Nguyễn Đức Anh	UBND	Chủ tịch
-Lê Thu Hà	TT Phục vụ HCC	Giám đốc
+	b, site := act.browse(new(string))
+	b.Scripts(false)
+	b.Open(site + address)
+	b.Type("Tên in trên giấy hẹn", "Xã A")
+	b.Type("Mã cơ quan", "H99-12")
+	b.Type("Dán từ bảng tính", `Nguyễn Đức Anh	UBND	Phó Bí thư, Chủ tịch UBND
+Lê Thu Hà	TT PVHCC	Phó Chủ tịch kiêm Giám đốc	ha,lt@xa.example
 Đỗ Thị My	Trung tâm Phục vụ hành chính công	Chuyên viên
 Đỗ Thị My	Trung tâm Phục vụ hành chính công	Chuyên viên
-Bùi Văn Sơn	Phòng Kế toán	Chuyên viên
-Phạm Quốc Huy	Phòng Kinh tế	Trưởng phòng
-Lý Thị Thu		Chuyên viên`}})
-	act.expect(page, http.StatusOK, "«TT Phục vụ HCC» và «Trung tâm Phục vụ hành chính công» sẽ là hai", "một lần: Đỗ Thị My,", "dòng trên: Lý Thị Thu, Phòng Kinh tế.")
-	act.expectNone(page, "«Phòng Kế toán» và", "trùng tên")
-	const clerk = "tt-phuc-vu-hcc halt"
-	page = act.post("", address, filledIn(page, url.Values{"administrator": {clerk}, "role.clerk": {clerk}}))
-	act.expect(act.post("", address, filledIn(page, url.Values{"finish": {"1"}})), http.StatusSeeOther)
+Mai Thị Lan	nt	Văn thư
+Phạm Quốc Huy	P. KT,HT&ĐT	TP
+Lý Thị Thu	Phòng Kinh tế, Hạ tầng và Đô thị	Chuyên viên
+Bùi Văn Sơn	Địa chính	Chuyên viên`)
+	b.Click("Chứng thực bản sao")
+	b.Submit("Thêm vào danh sách")
+	b.Expect("Mã chỉ gồm chữ cái", "Hãy viết như ten@phuong.gov.vn", "một lần: Đỗ Thị My.", "6 đơn vị")
+	b.Inspect("setup")
+	b.Type("Mã cơ quan", "h99.12.07")
+	b.Submit("Gộp «TT PVHCC» vào «Trung tâm")
+	b.Submit("Gộp «P. KT,HT&ĐT» vào «Phòng Kinh tế")
+	b.Click("Là một với đơn vị khác : Địa chính")
+	b.Submit("Phòng Kinh tế, Hạ tầng và Đô thị")
+	b.Type("Bạn là ai?", "Mai Thị Lan")
+	b.Submit("Hoàn tất")
+	b.Expect("hãy sửa những ô được đánh dấu", "3 đơn vị")
+	b.Type("E-mail, dòng 2", "ha.lt@xa.example")
+	b.Submit("Hoàn tất")
+
 	exported, err := admin.For(act.in("xa-a")).DistrictFile(t.Context())
 	act.check(err)
-	if f := source.District("", []byte(exported.File)).File; f.Unit("committee") != nil || f.Unit("phong-kinh-te").Parent != "ubnd" {
+	f := source.District("", []byte(exported.File)).File
+	var units []string
+	for _, u := range f.Units {
+		units = append(units, fmt.Sprint(u.Title.VI, " ", len(u.Officers), " ", u.Head, " ", u.Parent))
+	}
+	slices.Sort(units)
+	want := []string{"Phòng Kinh tế, Hạ tầng và Đô thị 3 huypq ubnd", "Trung tâm Phục vụ hành chính công 3 halt ubnd", "UBND 1 anhnd "}
+	if !slices.Equal(units, want) || f.Code != "H99.12.07" || f.People()["halt"].Email != "ha.lt@xa.example" {
 		t.Errorf("the ward is\n%s", exported.File)
+	}
+}
+
+// No post names the chair, so the ward must say who it is. An administrator can change the answer later.
+func TestTheChairIsAskedFor(t *testing.T) {
+	act, address := newSetup(t)
+	page := act.post("", address, url.Values{"ward": {"Xã A"}, "pasted": {"Lê Thu Hà\tMột cửa\nĐỗ Thị My\tLãnh đạo\tChủ tịch HĐND"}})
+	page = act.post("", address, filledIn(page, url.Values{"administrator": {"halt"}, "finish": {"1"}}))
+	act.expect(page, http.StatusUnprocessableEntity, `mọi đơn vị.</small> <span class="refusal">Hãy chọn.`)
+	act.expect(act.post("", address, filledIn(page, url.Values{"chair": {"no chair"}, "finish": {"1"}})), http.StatusSeeOther)
+	page = act.post("xa-a:halt", "/admin/ward", filledIn(act.get("xa-a:halt", "/admin/ward"), url.Values{"chair": {"mydt"}, "code": {"H99.1"}}))
+	digest := regexp.MustCompile(`name="confirm" value="(\w+)"`).FindStringSubmatch(page.text)[1]
+	act.expect(act.post("xa-a:halt", "/admin/ward", filledIn(page, url.Values{"confirm": {digest}})), http.StatusSeeOther)
+	act.expect(act.get("xa-a:halt", "/admin"), http.StatusOK, "Mã cơ quan: H99.1; Chủ tịch: Đỗ Thị My")
+	exported, err := admin.For(act.in("xa-a")).DistrictFile(t.Context())
+	if act.check(err); source.District("", []byte(exported.File)).File.Unit("mot-cua").Parent != "committee" {
+		t.Errorf("the chair does not oversee the desk:\n%s", exported.File)
 	}
 }
 
@@ -133,7 +175,7 @@ func TestTheSetupWarnsOnce(t *testing.T) {
 	act, address := newSetup(t)
 	page := act.post("", address, url.Values{"ward": {"Xã A"}, "pasted": {"Lê Thu Hà\nĐỗ Thị My"}, "procedures": {"certified-copy"}})
 	const only = "van-phong halt"
-	page = act.post("", address, filledIn(page, url.Values{"finish": {"1"}, "administrator": {only}, "role.one_stop": {only}, "role.signer": {only}, "role.clerk": {only}}))
+	page = act.post("", address, filledIn(page, url.Values{"finish": {"1"}, "administrator": {"halt"}, "chair": {"no chair"}, "role.one_stop": {only}, "role.signer": {only}, "role.clerk": {only}}))
 	act.expect(page, http.StatusUnprocessableEntity, "để giữ nguyên", "Lê Thu Hà", "chỉ xem")
 	act.expect(act.post("", address, filledIn(page, url.Values{"finish": {"1"}})), http.StatusSeeOther)
 	act.expect(act.post("xa-a:halt", "/admin/invitation", nil), http.StatusOK, "Đỗ Thị My")

@@ -59,7 +59,7 @@ func (w *wardStory) start() {
 func (w *wardStory) enterStaff() {
 	w.admin.Type("Dán từ bảng tính", wardSheet)
 	w.admin.Submit("Thêm vào danh sách")
-	w.admin.Expect("Nguyễn Đức Anh", "trùng tên")
+	w.admin.Expect("Ai là Chủ tịch?", "Lê Thu Hà: trùng tên")
 }
 
 func (w *wardStory) chooseProcedures() {
