@@ -505,3 +505,29 @@ func TestACorruptJournalHoldsBackNoSummary(t *testing.T) {
 	s.id = uuid.Nil
 	runOnce(32*time.Minute, nil, 1)
 }
+
+// summaryCounter counts the summaries that are written.
+type summaryCounter struct {
+	store.Store
+	written int
+}
+
+func (s *summaryCounter) Summarise(ctx context.Context, district, reader string, from, to int64, rows []store.Summary) error {
+	s.written += len(rows)
+	return s.Store.Summarise(ctx, district, reader, from, to, rows)
+}
+
+// A case that waits is summarised about once a day, although the engine looks every quarter of an hour.
+func TestAWaitingCaseIsSeldomSummarised(t *testing.T) {
+	s := &summaryCounter{Store: memory.New(memory.Config{Virtual: true})}
+	c := NewCity(t, s, nil)
+	id := c.Open("").Case
+	const days = 14
+	for now := Monday; now.Before(Monday.AddDate(0, 0, days)); now = now.Add(15 * time.Minute) {
+		Must(t, s.Advance(t.Context(), now))
+		Must(t, c.RunOnce(t.Context()))
+	}
+	if renewals := s.written - int(c.Row("ward", id).Seq); renewals < days/2 || renewals > 2*days {
+		t.Errorf("%d summaries in %d days, beside those for new entries", renewals, days)
+	}
+}

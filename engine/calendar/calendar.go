@@ -22,6 +22,14 @@ func Later(a, b time.Time) time.Time {
 	return a
 }
 
+// Sooner returns the earlier of two instants, of which zero means never.
+func Sooner(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
+		return b
+	}
+	return a
+}
+
 // Truncate returns t in the form used throughout motcua: UTC, in whole microseconds.
 func Truncate(t time.Time) time.Time { return t.UTC().Truncate(Tick) }
 

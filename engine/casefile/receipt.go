@@ -105,7 +105,7 @@ func (c *Case) HasVersionOfStatedReceipt(org *organisation.Timeline) bool {
 	}
 	// The replacement of a voided case may have any version that has been in force since that case was received.
 	versions := org.VersionsBefore(c.Procedure, c.Opened)
-	first := len(org.VersionsBefore(c.Procedure, earlierDue(c.Predecessor.Receipt, c.Opened))) - 1
+	first := len(org.VersionsBefore(c.Procedure, calendar.Sooner(c.Predecessor.Receipt, c.Opened))) - 1
 	return len(versions) > 1 && !slices.Contains(versions[max(0, first):], c.Version)
 }
 
@@ -181,7 +181,7 @@ func (d *decider) backdateTimer(e *Entry, t *Timer) error {
 		if err != nil {
 			return err
 		}
-		change.FirstDue = earlierDue(first, t.FirstDue)
+		change.FirstDue = calendar.Sooner(first, t.FirstDue)
 	}
 	if t.Run == 1 && t.Limit.Until == "" {
 		t.Started = e.Gap.From
@@ -196,18 +196,10 @@ func (d *decider) backdateTimer(e *Entry, t *Timer) error {
 		if err != nil {
 			return err
 		}
-		change.Due, change.Target = earlierDue(due, t.Due), earlierDue(target, t.Target)
+		change.Due, change.Target = calendar.Sooner(due, t.Due), calendar.Sooner(target, t.Target)
 	}
 	e.TimerChanges = append(e.TimerChanges, change)
 	return nil
-}
-
-// earlierDue returns the earlier of two dues, of which zero means none.
-func earlierDue(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
-		return b
-	}
-	return a
 }
 
 // receiver returns the officer who opened the case, in the unit and role in which they did so. If

@@ -15,6 +15,9 @@
 // acquit but never accuse. The same detectors read our journals and, through
 // [ForeignSystem], the logs and lists of other systems.
 //
+// Some findings arise by time alone. Their detectors also say when they could fire next
+// ([FindWithNext]), so that stored findings need not be computed again before then.
+//
 // The holder is answerable, never the person who clicked (law 4). Rounds that the
 // procedure designs in are not findings: only forwards and moves marked sends_back count
 // as circulation, and a round that brings progress is work. [Find] can show the rounds

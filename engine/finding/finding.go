@@ -99,16 +99,34 @@ func Of(r Register, m *procedure.Machine, entries []casefile.Entry, until time.T
 // that the procedure designs in count too. The additional findings are marked Designed,
 // and the others stay the same.
 func Find(r Register, h *History, designed bool) []Finding {
-	return find(r, h, designed, false)
+	return (&search{History: h, designed: designed}).run(r, false)
+}
+
+// FindWithNext is [Find] without designed rounds. It also returns the next instant at which time alone may
+// change the findings or the settlement, or zero for never. Until just before then, only a new entry or a new
+// record of the register changes them. The instant may be too early, but is never too late.
+func FindWithNext(r Register, h *History) (found []Finding, next time.Time) {
+	s := search{History: h, wantsNext: true}
+	found = s.run(r, false)
+	if !h.Case.Ended() {
+		s.next = calendar.Sooner(s.next, h.Wake())
+		// A record takes effect a tick after its instant, and a detector may look at the organisation a tick before the end.
+		if at := r.Organisation().NextChange(h.Until.Add(-calendar.Tick)); !at.IsZero() {
+			s.next = calendar.Sooner(s.next, calendar.Later(at, h.Until).Add(calendar.Tick))
+		}
+	}
+	return found, s.next
 }
 
 // FindLatest is a faster [Find] for callers that want the findings whose Seq is the last entry. It may
 // leave out any other, or return an earlier version of it. That changes no [ID] of those that are wanted.
 func FindLatest(r Register, h *History) []Finding {
-	return find(r, h, false, !h.Case.Ended()) // praise for an ending depends on all other findings
+	return (&search{History: h}).run(r, !h.Case.Ended()) // praise for an ending depends on all other findings
 }
 
-func find(r Register, h *History, designed, onlyLatest bool) []Finding {
+// run runs all case detectors that are in force, and returns their findings.
+func (s *search) run(r Register, onlyLatest bool) []Finding {
+	h := s.History
 	if len(h.Entries) == 0 {
 		return nil
 	}
@@ -120,7 +138,7 @@ func find(r Register, h *History, designed, onlyLatest bool) []Finding {
 	if f == nil {
 		return nil
 	}
-	s := search{History: h, designed: designed, framework: f}
+	s.framework = f
 	for i := range f.cases {
 		if f.cases[i].indicator.Severity == indicator.Praise && h.Case.IsInDoubt(r.Organisation()) {
 			break // praise comes last
@@ -129,7 +147,7 @@ func find(r Register, h *History, designed, onlyLatest bool) []Finding {
 		if d := f.cases[i].detector; onlyLatest {
 			s.findLatest(d)
 		} else {
-			d.find(&s)
+			d.find(s)
 		}
 	}
 	slices.SortStableFunc(s.found, func(a, b Finding) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Seq, b.Seq)) })

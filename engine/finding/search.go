@@ -25,6 +25,20 @@ type search struct {
 	first int // the index in found where the current indicator's findings begin
 	// skip is the number of entries that a detector need not report. It may ignore that.
 	skip int64
+
+	// next is the earliest instant after Until at which a detector could report something else. It is
+	// collected only if wantsNext is set.
+	next      time.Time
+	wantsNext bool
+}
+
+// hasCome reports whether an instant lies within a span. If it does not and the span lasts, time alone will
+// bring it, so it is noted in s.next. A detector must ask this of every instant that it waits for.
+func (s *search) hasCome(at time.Time, x *span) bool {
+	if at.After(x.end) && x.to == nil {
+		s.next = calendar.Sooner(s.next, at)
+	}
+	return !at.After(x.end)
 }
 
 // findLatest runs a detector for its findings whose Seq is the last entry, and for those on which their ids
@@ -207,13 +221,13 @@ func isWithin(cal *calendar.Calendar, l calendar.Limit, from, to time.Time) bool
 }
 
 // expiry returns when a limit that starts at from expires, one Tick after its due. It is
-// zero if that is after end.
-func (s *search) expiry(l calendar.Limit, from, end time.Time, pauses []calendar.Pause) time.Time {
-	if end.Sub(from) < minDuration(l) {
+// zero if that is after the end of a span.
+func (s *search) expiry(l calendar.Limit, from time.Time, x *span, pauses []calendar.Pause) time.Time {
+	if x.end.Sub(from) < minDuration(l) && (x.to != nil || !s.wantsNext) {
 		return time.Time{} // spares most entries the calendar lookup
 	}
 	due, _, err := s.Calendar.Due(l, from, pauses)
-	if err != nil || due.IsZero() || !due.Before(end) {
+	if err != nil || due.IsZero() || !s.hasCome(due.Add(calendar.Tick), x) {
 		return time.Time{}
 	}
 	return due.Add(calendar.Tick)

@@ -47,14 +47,14 @@ func (s *search) eachSpan(isBoundary func(*history.Entry) bool, look func(x span
 // version stands. Time in which the desk was vacant does not count.
 func (s *search) reportIfLong(x span, l calendar.Limit, allowedUntil time.Time, pauses []calendar.Pause) {
 	from, since, at, after := x.from.EffectiveAt(), time.Time{}, time.Time{}, l
-	if s.expiry(l, from, x.end, pauses).IsZero() {
+	allowedUntil = calendar.Later(allowedUntil, x.from.At) // a finding cannot precede its proof
+	if !s.hasCome(allowedUntil, &x) || s.expiry(l, from, &x, pauses).IsZero() {
 		return
 	}
 	pauses = s.withVacancies(&x, from, pauses)
-	allowedUntil = calendar.Later(allowedUntil, x.from.At) // a finding cannot precede its proof
 	for {
-		expires := s.expiry(l, from, x.end, pauses)
-		if expires.IsZero() || calendar.Later(expires, allowedUntil).After(x.end) {
+		expires := s.expiry(l, from, &x, pauses)
+		if expires.IsZero() {
 			break
 		}
 		if at = calendar.Later(expires, allowedUntil); since.IsZero() {
@@ -90,7 +90,7 @@ func (s *search) withVacancies(x *span, since time.Time, pauses []calendar.Pause
 func (s *search) idleParty(x *span, l calendar.Limit, since time.Time, pauses []calendar.Pause) Party {
 	p := x.holder()
 	away := s.Register.Organisation().Absences(p.Officer, since, x.end)
-	if len(away) > 0 && s.expiry(l, since, x.end, joinPauses(pauses, away)).IsZero() {
+	if len(away) > 0 && s.expiry(l, since, x, joinPauses(pauses, away)).IsZero() {
 		p.Officer = ""
 	}
 	return p
@@ -209,8 +209,8 @@ func (d warningIgnored) find(s *search) {
 				continue
 			}
 			pauses := s.withVacancies(&x, warned.At, x.pauses())
-			expires := s.expiry(d.after, warned.At, x.end, pauses)
-			if at := calendar.Later(expires, s.allowedUntil(&x)); !expires.IsZero() && !at.After(x.end) && isWorkOwed(x.state) {
+			expires := s.expiry(d.after, warned.At, &x, pauses)
+			if at := calendar.Later(expires, s.allowedUntil(&x)); !expires.IsZero() && isWorkOwed(x.state) && s.hasCome(at, &x) {
 				s.add(at, Finding{
 					Cites: []int64{warned.Seq}, From: warned.At, To: at, Parties: []Party{s.idleParty(&x, d.after, warned.At, pauses)},
 					Lost: runningTime(s.Calendar, warned.At, at, pauses),

@@ -18,8 +18,8 @@ type Summary struct {
 	Seq int64
 	// Edition is the edition of the code that computed the row. A later edition recomputes it.
 	Edition int64
-	// RefreshAt is when the row must be recomputed because time alone may change its findings, or
-	// zero for never.
+	// RefreshAt is the first instant at which time alone may change the row, so that it must be
+	// recomputed then. It is zero for never.
 	RefreshAt time.Time
 	Procedure string
 	State     string

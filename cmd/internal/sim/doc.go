@@ -14,6 +14,7 @@
 //	MOTCUA_SIM_TIME=10m                   plays new seeds for so long
 //	MOTCUA_SIM_SEED=17                    plays only this seed, or begins with it
 //	MOTCUA_SIM_INVARIANTS=mirror,totals   checks only these invariants
+//	MOTCUA_SIM_QUARTERS=1                 checks the summaries at every quarter of an hour of every wait
 //	MOTCUA_SIM_VERBOSE=1                  logs each step, refusal and warning, with go test -v
 //
 // A failure prints its seed, and a script that is shrunk to the steps that matter:

@@ -33,6 +33,7 @@ func newInvariants() map[string]invariant {
 		"custody":          &custody{},
 		"lateness":         &lateness{},
 		"hindsight":        &hindsight{},
+		"summaries":        &summaries{},
 	}
 }
 

@@ -19,8 +19,16 @@ func drawWait(_ *world, d dice, s step) (step, bool) {
 }
 
 // wait lets some time pass or, with until=open, as much as it takes for every district to have an hour's work ahead.
+// With quarters=yes, the summaries are checked at every quarter of an hour on the way.
 func (w *world) wait(s step) {
-	w.pass(s.duration("for"))
+	left := s.duration("for")
+	for ; left > quarter && (s.has("quarters") || isQuartered); left -= quarter {
+		w.pass(quarter)
+		w.renewSummaries()
+	}
+	if w.pass(left); left >= quarter {
+		w.renewSummaries()
+	}
 	for s.has("until") && w.untilOpen() > 0 { // a scheduled file may close the day that the wait has reached
 		w.pass(w.untilOpen())
 	}

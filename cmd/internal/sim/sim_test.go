@@ -17,6 +17,7 @@ var (
 	timeSetting       = os.Getenv("MOTCUA_SIM_TIME")
 	seedSetting       = os.Getenv("MOTCUA_SIM_SEED")
 	invariantsSetting = os.Getenv("MOTCUA_SIM_INVARIANTS")
+	isQuartered       = os.Getenv("MOTCUA_SIM_QUARTERS") != ""
 	isVerbose         = os.Getenv("MOTCUA_SIM_VERBOSE") != ""
 )
 

@@ -206,6 +206,15 @@ func (h *History) Settle(until time.Time) error {
 	return nil
 }
 
+// Wake returns the next instant after Until at which something falls due by itself, or zero if there is none.
+func (h *History) Wake() time.Time {
+	var d casefile.Decision
+	if h.Machine != nil && h.Case.Started() && !h.Case.Ended() {
+		_ = casefile.DecideIn(h.Machine, h.Register, h.Register.Organisation(), h.Case, nil, h.Until, &d) // Settle reports its errors
+	}
+	return d.Wake
+}
+
 // snapshot copies the current case. Apply changes timers in place, so they are cloned;
 // the other fields that it changes in place are dropped.
 func (h *History) snapshot() *casefile.Case {

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -185,7 +186,7 @@ func (n *Node) plan(ctx context.Context, summaryLag time.Duration) (todo []*dist
 		if o.worker.observe(o.District, now, summaryLag) || isDue {
 			todo = append(todo, o.worker)
 		} else {
-			next = earlier(next, o.timer)
+			next = calendar.Sooner(next, o.timer)
 		}
 	}
 	slices.SortFunc(todo, func(a, b *districtWorker) int { return strings.Compare(a.district, b.district) })
@@ -198,14 +199,6 @@ func (n *Node) plan(ctx context.Context, summaryLag time.Duration) (todo []*dist
 		n.status.planned.Store(&Status{Missing: names})
 	}
 	return todo, next, err
-}
-
-// earlier returns the earlier of two instants, of which zero means never.
-func earlier(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
-		return b
-	}
-	return a
 }
 
 // outlook is what planning reads of a district.

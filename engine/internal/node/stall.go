@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -141,7 +142,7 @@ func (n *Node) Stalls() []Stall {
 		for i := 0; age > patience && i < len(p.changes); i++ {
 			k := stallKey{work: Committing, district: p.changes[i].Row.District}
 			s := all[k]
-			all[k] = Stall{Work: k.work, District: k.district, Since: earlier(s.Since, now.Add(-age)), Last: now, Err: cmp.Or(s.Err, errUnfinished)}
+			all[k] = Stall{Work: k.work, District: k.district, Since: calendar.Sooner(s.Since, now.Add(-age)), Last: now, Err: cmp.Or(s.Err, errUnfinished)}
 		}
 	}
 	return slices.Collect(maps.Values(all))

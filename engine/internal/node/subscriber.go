@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
@@ -80,7 +81,7 @@ func (s *subscriber) noteCursors(cursors map[string]int64) {
 func (s *subscriber) retryBy(at time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.nextTry = earlier(s.nextTry, at)
+	s.nextTry = calendar.Sooner(s.nextTry, at)
 }
 
 // isRetryDue reports whether a parked case is to be tried now. With clear it then forgets when the

@@ -29,9 +29,12 @@ const (
 	// summaryPause is how long a running node lets entries accumulate, so that several
 	// changes of a case are summarised once.
 	summaryPause = 20 * time.Second
-	// renewalInterval is how often the summaries of open cases are rebuilt, because time
-	// alone can cause findings.
+	// renewalInterval is how often a district is asked for summaries that time alone, or a
+	// change of its register, has made out of date.
 	renewalInterval = 15 * time.Minute
+	// summaryLife is how long the summary of an open case is kept at most. It bounds the harm of
+	// a detector that fails to say when it could fire.
+	summaryLife = 24 * time.Hour
 )
 
 // editionOf returns the edition of a district's summaries. A corrected calendar raises it,
@@ -65,7 +68,10 @@ func (n *Node) summarise(ctx context.Context, w *districtWorker, now time.Time) 
 	if err != nil || !r.loaded {
 		return errors.Join(errs.join(), err)
 	}
-	if err := n.renewSummaries(ctx, state, now, &errs); err != nil {
+	if err = n.renewSummaries(ctx, state, now, &errs); err == nil {
+		err = n.renewOpenCases(ctx, w, state, now, &errs)
+	}
+	if err != nil {
 		w.setRenewed(time.Time{}) // so that the next round tries again
 		return errors.Join(errs.join(), err)
 	}
@@ -93,6 +99,42 @@ func (n *Node) renewSummaries(ctx context.Context, state *register.State, now ti
 		}
 	}
 	return nil
+}
+
+// renewOpenCases rebuilds the summaries of all open cases if the register has changed since the last
+// renewal, because a finding may depend on who serves now. It writes only those that differ.
+func (n *Node) renewOpenCases(ctx context.Context, w *districtWorker, state *register.State, now time.Time, errs *errorList) error {
+	if err := w.renewalEdition.load(ctx); err != nil || w.renewalEdition.value >= editionUpTo(state.Changed) {
+		return err
+	}
+	q := store.SummaryQuery{District: w.district, Status: store.Open, Limit: readerPage}
+	for isComplete := true; ; {
+		page, err := n.Store.Summaries(ctx, q)
+		if err != nil {
+			return err
+		}
+		stored := map[uuid.UUID]store.Summary{}
+		for _, s := range page {
+			stored[s.Case] = s
+		}
+		rows, failed := n.buildSummaries(ctx, state, slices.SortedFunc(maps.Keys(stored), compareIDs), now, errs)
+		isComplete = isComplete && len(failed) == 0
+		rows = slices.DeleteFunc(rows, func(fresh store.Summary) bool {
+			old := stored[fresh.Case]
+			return old.Found == fresh.Found && old.AwaitsAnswerFrom == fresh.AwaitsAnswerFrom && !fresh.RefreshAt.Before(old.RefreshAt)
+		})
+		if len(rows) > 0 {
+			err = n.Store.Summarise(ctx, w.district, summaryReader, 0, 0, rows)
+		}
+		switch {
+		case err == nil && len(page) == readerPage:
+			q.After = new(page[len(page)-1].PageKey(q.Order))
+		case err == nil && isComplete:
+			return w.renewalEdition.moveTo(ctx, editionUpTo(state.Changed))
+		default:
+			return err
+		}
+	}
 }
 
 // saveRenewal stores when (in microseconds since 1970) and under which edition all
@@ -242,7 +284,7 @@ func (n *Node) summaryOf(ctx context.Context, state *register.State, id uuid.UUI
 	if err != nil {
 		return store.Summary{}, err
 	}
-	found := finding.Find(state, h, false)
+	found, next := finding.FindWithNext(state, h)
 	switch isReplaced, err := n.IsReplaced(ctx, state, c); {
 	case err != nil:
 		return store.Summary{}, err
@@ -250,6 +292,7 @@ func (n *Node) summaryOf(ctx context.Context, state *register.State, id uuid.UUI
 		found = finding.Replaced(found)
 	}
 	row, err := baseSummary(state, m, c, now)
+	row.RefreshAt = calendar.Sooner(row.RefreshAt, next)
 	if slices.ContainsFunc(found, func(f finding.Finding) bool { return f.UntilReplaced }) && c.MayBeReplaced(state.LatestCalendar(), now) {
 		row.RefreshAt = now.Add(renewalInterval)
 	}
@@ -272,7 +315,7 @@ func baseSummary(state *register.State, m *procedure.Machine, c *casefile.Case, 
 	row, err := record.Summary(m, c)
 	row.Edition = editionOf(state)
 	if !c.Ended() {
-		row.RefreshAt = now.Add(renewalInterval)
+		row.RefreshAt = now.Add(summaryLife)
 	}
 	return row, err
 }

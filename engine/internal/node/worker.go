@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -136,7 +137,7 @@ func (w *districtWorker) childrenAreDue(now time.Time) bool {
 func (w *districtWorker) expectChildren(at time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.childrenDue = earlier(w.childrenDue, at)
+	w.childrenDue = calendar.Sooner(w.childrenDue, at)
 }
 
 // end returns where the log ended when the district was last observed.

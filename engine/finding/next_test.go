@@ -1,0 +1,77 @@
+package finding_test
+
+import (
+	"reflect"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"pgregory.net/rapid"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/organisation"
+)
+
+// A case is left alone, while its officers go on leave. From each instant that the detectors name to the
+// tick before the next, nothing changes. A detector that waits for an instant without asking hasCome fails here.
+func TestNothingChangesBeforeTheNextInstant(t *testing.T) {
+	all, changes := machines(t), map[string]int{}
+	rapid.Check(t, func(r *rapid.T) {
+		w := newWalk(r, rapid.SampledFrom(all).Draw(r, "procedure"))
+		for range rapid.IntRange(1, 8).Draw(r, "steps") {
+			w.step()
+		}
+		if !w.c.Started() {
+			return
+		}
+		w.sendOnLeave()
+		type statement struct {
+			Found      []finding.Finding
+			Settlement finding.Settlement
+		}
+		stateAt := func(at time.Time) (statement, time.Time) {
+			h, err := history.Of(w.register, w.machine, w.entries, at)
+			if err != nil {
+				r.Fatal(err)
+			}
+			found, next := finding.FindWithNext(w.register, h)
+			if !next.IsZero() && !next.After(at) || !reflect.DeepEqual(found, finding.Find(w.register, h, false)) {
+				r.Fatalf("at %v the next instant is %v, with %+v", at, next, found)
+			}
+			return statement{found, finding.SettlementOf(h)}, next
+		}
+		now, end := w.now, w.now.AddDate(0, 2, 0)
+		for i := 0; i < 12 && now.Before(end); i++ {
+			stored, next := stateAt(now)
+			next = calendar.Sooner(next, end)
+			for _, at := range []time.Time{now.Add(next.Sub(now) / 2).Truncate(calendar.Tick), next.Add(-calendar.Tick)} {
+				if fresh, _ := stateAt(at); !reflect.DeepEqual(stored, fresh) {
+					r.Fatalf("from %v nothing should change before %v, but at %v: %s", now, next, at, cmp.Diff(stored, fresh))
+				}
+			}
+			for _, f := range stored.Found {
+				if i > 0 && f.Since.Equal(now) {
+					changes[f.Indicator]++
+				}
+			}
+			now = next
+		}
+	})
+	if changes["idle"] == 0 || changes["unclaimed"] == 0 {
+		t.Errorf("time alone caused only %v", changes)
+	}
+}
+
+// sendOnLeave gives some officers of the holding unit a leave without a substitute.
+func (w *walk) sendOnLeave() {
+	today := w.register.LatestCalendar().DateOf(w.now)
+	for _, suffix := range []string{"-a", "-b", "-c"}[:rapid.IntRange(0, 3).Draw(w.T, "absent")] {
+		if from := today + calendar.Date(rapid.IntRange(0, 3).Draw(w.T, "from")); !w.c.Ended() {
+			until := from + calendar.Date(rapid.IntRange(0, 12).Draw(w.T, "days"))
+			w.file.Leave = append(w.file.Leave, organisation.Leave{Officer: w.c.Holder.Unit + suffix, From: from, To: until})
+		}
+	}
+	w.load(w.now)
+}
