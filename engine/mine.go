@@ -18,8 +18,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// collectWork collects the work of the officer Query.Mine in a district. A page is read
-// through summaries, and the whole list unit by unit. Three kinds of case are loaded up
+// collectWork collects the work of the officer Query.Mine in a district. It is read
+// through the summaries, unit by unit. Three kinds of case are loaded up
 // front: those whose summaries are out of date; those with a finding that the officer must
 // answer, which may have ended or be held by others; and the open confidential ones.
 func (l *lister) collectWork(ctx context.Context, district string) error {
@@ -62,12 +62,8 @@ func (l *lister) collectWork(ctx context.Context, district string) error {
 	}
 	l.loaded = slices.DeleteFunc(l.loaded, func(item listItem) bool { return item.log == district && !w.includes(item.view) })
 	for _, unit := range w.units {
-		if l.q.Limit > 0 {
-			s := l.addStream(district, loaded)
-			s.Unit, s.Status, s.workload = unit, store.Open, &w
-		} else if err := l.collectUnit(ctx, &w, loaded, store.Query{District: district, Unit: unit, Status: store.Open}); err != nil {
-			return err
-		}
+		s := l.addStream(district, loaded)
+		s.Unit, s.Status, s.workload = unit, store.Open, &w
 	}
 	return l.collectExternalWork(ctx, district)
 }
@@ -182,26 +178,6 @@ func (l *lister) casesAwaitingAnswer(
 		}
 	}
 	return asked, nil
-}
-
-// collectUnit adds the cases of a unit that are part of the work and not loaded yet.
-func (l *lister) collectUnit(ctx context.Context, w *workload, loaded map[uuid.UUID]bool, q store.Query) error {
-	for row, err := range store.All(ctx, l.store, q) {
-		if err != nil {
-			return tenant.Wrap(err)
-		}
-		if loaded[row.Case] || !w.mayInclude(row.Officer) {
-			continue
-		}
-		item, err := l.decode(ctx, &row)
-		if err != nil {
-			return err
-		}
-		if item.view != nil && w.includes(item.view) {
-			l.add(item)
-		}
-	}
-	return nil
 }
 
 // collectExternalWork adds the external cases whose lists name the officer, or only a unit of theirs.

@@ -6,10 +6,7 @@ import (
 	"fmt"
 	"iter"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -18,12 +15,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/adapters/memory"
-	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/external"
-	"github.com/motcua/motcua/engine/internal/record"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
@@ -356,91 +350,12 @@ func TestANewProcessLooksWhereSomethingIsUndone(t *testing.T) {
 	next("at that instant")
 }
 
-// BenchmarkSummaries builds summaries from journals of six entries. MOTCUA_BENCH_CASES
-// sets the number of cases; the default is 1,000.
-func BenchmarkSummaries(b *testing.B) {
-	cases := 1000
-	if n, err := strconv.Atoi(os.Getenv("MOTCUA_BENCH_CASES")); err == nil {
-		cases = n
-	}
-	s, err := sqlite.Open(b.Context(), sqlite.Config{Path: filepath.Join(b.TempDir(), "city.db"), Mode: sqlite.Create, Virtual: true})
-	if err != nil {
-		b.Fatal(err)
-	}
-	defer s.Close()
-	c := NewCity(b, s, nil)
-	id := c.Open("").Case
-	for i := range 2 {
-		c.MustDo(id, "pass", "an", Monday.Add(time.Duration(2*i+1)*time.Hour))
-		if _, err := c.Do(b.Context(), id, engine.Command{Event: "back", Actor: "chi", At: Monday.Add(time.Duration(2*i+2) * time.Hour), Values: map[string]string{"reason": "x"}}); err != nil {
-			b.Fatal(err)
-		}
-	}
-	if err := c.RunOnce(b.Context()); err != nil {
-		b.Fatal(err)
-	}
-	model, like := c.Entries("ward", id), c.Row("ward", id)
-	var batch []store.Change
-	for i := range cases {
-		ch, err := copyOfCase(model, uuid.Must(uuid.NewV7()))
-		if err != nil {
-			b.Fatal(err)
-		}
-		if batch = append(batch, ch); len(batch) < 250 && i < cases-1 {
-			continue
-		}
-		if out, err := s.Commit(b.Context(), batch); err != nil || out[0].Kind != store.Won {
-			b.Fatal(out, err)
-		}
-		batch = nil
-	}
-	b.ResetTimer()
-	began := time.Now()
-	if err := c.RunOnce(b.Context()); err != nil {
-		b.Fatal(err)
-	}
-	took := time.Since(began)
-	if o, n, _ := summaries(c); n != int64(cases)+1 || o.Behind != 0 || like.Seq < 5 {
-		b.Fatalf("%d cases counted, %d entries behind, of %d entries each", n, o.Behind, like.Seq)
-	}
-	b.ReportMetric(float64(cases)/took.Seconds(), "cases/s")
-}
-
-// copyOfCase returns a change that opens a case with the journal of another, under a new id.
-func copyOfCase(model []casefile.Entry, id uuid.UUID) (ch store.Change, err error) {
-	c, head := &casefile.Case{}, [32]byte{}
-	for i := range model {
-		e := model[i]
-		if e.Opening != nil {
-			o := *e.Opening
-			o.Case, e.Opening = id.String(), &o
-		}
-		if e.Command != "" {
-			e.Command = uuid.Must(uuid.NewV7()).String()
-		}
-		rec, err := record.EncodeEntry(head, &e)
-		if err == nil {
-			err = casefile.Apply(c, &e)
-		}
-		if err != nil {
-			return ch, err
-		}
-		head, ch.Register, ch.Entries = rec.Hash, e.Register, append(ch.Entries, rec)
-	}
-	// A change may hold only one command.
-	for i := range ch.Entries[:len(ch.Entries)-1] {
-		ch.Entries[i].Command = uuid.Nil
-	}
-	ch.Row, err = record.EncodeCase(c, head)
-	return ch, err
-}
-
 // A summary that could not be built is built by the next pass of the same engine.
 func TestAFailedSummaryIsTriedAgain(t *testing.T) {
 	s := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
 	c := NewCity(t, s, nil)
 	c.Open("")
-	s.Inject(storetest.Fault{Op: "Journal", Call: 1})
+	s.Inject(storetest.Fault{Op: "Journals", Call: 1})
 	if err := c.RunOnce(t.Context()); !errors.Is(err, engine.ErrUnavailable) {
 		t.Fatal(err)
 	}
@@ -458,13 +373,11 @@ type corruptJournalStore struct {
 	id uuid.UUID
 }
 
-func (s *corruptJournalStore) Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
-	if id != s.id {
-		return s.Store.Journal(ctx, district, id, after)
+func (s *corruptJournalStore) Journals(ctx context.Context, district string, ids []uuid.UUID) ([][]store.Record, error) {
+	if slices.Contains(ids, s.id) {
+		return nil, &store.CorruptError{District: district, Case: s.id, Seq: 1}
 	}
-	return func(yield func(store.Record, error) bool) {
-		yield(store.Record{Case: id, Seq: 1, Bytes: []byte("?")}, nil)
-	}
+	return s.Store.Journals(ctx, district, ids)
 }
 
 // A case with a corrupt journal is counted without findings, and tried again at the next

@@ -35,7 +35,7 @@ func (s *Store) List(ctx context.Context, q store.Query) ([]store.Row, error) {
 	}
 	return readDistrict(ctx, s, q.District, func(d *district) (rows []store.Row, _ error) {
 		ids := d.caseIDs(func(r *store.Row) bool {
-			return compareIDs(r.Case, q.After) > 0 && matches(q.Unit, r.Unit) && hasStatus(q.Status, r.Outcome)
+			return compareIDs(r.Case, q.After) > 0 && hasStatus(q.Status, r.Outcome)
 		})
 		for _, id := range truncate(ids, q.Limit) {
 			rows = append(rows, copyRow(d.cases[id].row))
@@ -91,6 +91,21 @@ func (s *Store) Journal(ctx context.Context, name string, id uuid.UUID, after in
 			return c.entries
 		}
 		return nil
+	})
+}
+
+// Journals implements [store.Cases].
+func (s *Store) Journals(ctx context.Context, name string, ids []uuid.UUID) ([][]store.Record, error) {
+	return readDistrict(ctx, s, name, func(d *district) ([][]store.Record, error) {
+		journals := make([][]store.Record, len(ids))
+		for i, id := range ids {
+			if c := d.cases[id]; c != nil {
+				for _, rec := range c.entries {
+					journals[i] = append(journals[i], copyRecord(*rec))
+				}
+			}
+		}
+		return journals, nil
 	})
 }
 

@@ -192,3 +192,12 @@ func idArray(ids []int64) any {
 	}
 	return districtIDs{ids[0], a.bytes()}
 }
+
+// caseArray returns case ids as the parameter of a statement.
+func caseArray(ids []uuid.UUID) any {
+	a := array{elem: oid.T_uuid}
+	for _, id := range ids {
+		a.blob(id[:])
+	}
+	return a.bytes()
+}

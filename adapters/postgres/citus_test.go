@@ -264,11 +264,12 @@ func TestCitusSendsOneCommandToOneShard(t *testing.T) {
 	reads := map[string]func() error{
 		"Districts":        func() error { return failure(s.Districts(ctx, d)) },
 		"Rows":             func() error { return failure(s.Rows(ctx, []store.Key{{District: d, Case: id}, {District: d}})) },
-		"List":             func() error { return failure(s.List(ctx, store.Query{District: d, Unit: "u", Limit: 5})) },
+		"List":             func() error { return failure(s.List(ctx, store.Query{District: d, Limit: 5})) },
 		"Followers":        func() error { return failure(s.Followers(ctx, d, id)) },
 		"CaseByNumber":     func() error { return failure(s.CaseByNumber(ctx, d, store.Number{Series: "s-", Count: 1})) },
 		"CasesByNumberEnd": func() error { return failure(s.CasesByNumberEnd(ctx, d, store.Number{Count: 1}, 5)) },
 		"Journal":          func() error { return firstError(s.Journal(ctx, d, id, 0)) },
+		"Journals":         func() error { return failure(s.Journals(ctx, d, []uuid.UUID{id})) },
 		"Log":              func() error { return firstError(s.Log(ctx, d, 0)) },
 		"Register":         func() error { return firstError(s.Register(ctx, d, 0)) },
 		"Due":              func() error { _, _, _, err := s.Due(ctx, d, store.PageKey{}, start, 5); return err },

@@ -273,12 +273,12 @@ func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error)
 
 // districtRows is Rows for the keys of one district.
 func (s *Store) districtRows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
-	cases := array{elem: oid.T_uuid}
-	for _, k := range keys {
-		cases.blob(k.Case[:])
+	ids := make([]uuid.UUID, len(keys))
+	for i, k := range keys {
+		ids[i] = k.Case
 	}
 	var found []sqlstore.CaseRow
-	if err := s.all(ctx, &found, sqlRows, sqlstore.DistrictID(keys[0].District), cases.bytes()); err != nil {
+	if err := s.all(ctx, &found, sqlRows, sqlstore.DistrictID(keys[0].District), caseArray(ids)); err != nil {
 		return nil, err
 	}
 	byID := make(map[uuid.UUID]*sqlstore.CaseRow, len(found))

@@ -132,7 +132,7 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 		"sqlRegisterPage":     {"register_pkey", []any{district, 0, 5}},
 		"sqlRows":             {"cases_pkey", []any{district, cases.bytes()}},
 		"sqlCases":            {"cases_pkey", []any{district, id, 5, 1}},
-		"sqlCasesOfUnit":      {"cases_unit", []any{district, id, 5, 1, "u"}},
+		"sqlJournals":         {"journal_pkey", []any{district, cases.bytes()}},
 		"sqlCaseByNumber":     {"numbers_pkey", []any{district, "s", 5}},
 		"sqlFollowers":        {"cases_follows", []any{district, id}},
 		"sqlDue":              {"cases_sweep", []any{district, at, id, at.Add(time.Hour), 5}},
@@ -251,7 +251,7 @@ func TestFunctionsNeverReadAWholeTable(t *testing.T) {
 	}
 	var other []string // secondary indexes that a commit was planned over
 	if err := watch.db.Select(&other, `select indexrelname from pg_stat_user_indexes where schemaname = 'motcua' and idx_scan > 0
-		and indexrelname in ('cases_unit', 'cases_sweep', 'cases_follows')`); err != nil || len(other) > 0 {
+		and indexrelname in ('cases_sweep', 'cases_follows')`); err != nil || len(other) > 0 {
 		t.Errorf("cases are looked up over %v (%v)", other, err)
 	}
 	if perChange := rows / 3500; rows == 0 || perChange > 40 {

@@ -34,7 +34,7 @@ const (
 	Create
 	// ReadOnly opens a database without changing a byte of it or leaving files next to it, and
 	// works in a read-only folder. A file whose first migration was interrupted is ErrMissing. One
-	// with pending migrations is ErrOlder.
+	// with pending migrations is ErrOlder, unless readers need none of them.
 	ReadOnly
 )
 
@@ -135,7 +135,7 @@ func newStore(path string, wall func() time.Time) *Store {
 	s.Reader = sqlstore.NewReader(sqlstore.Dialect{
 		Get: s.get, Select: s.all, Instant: sortableInstant, IDs: idArray, MoveSweeps: s.moveSweeps, Summaries: summariesStatement,
 		CasesByNumberEnd: sqlCasesByNumberEnd, SearchSummaries: sqlSearchSummaries, AwaitingAnswer: sqlAwaitingAnswer, Count: sqlCount,
-		SomeDistricts: sqlSomeDistricts, SomeCursors: sqlSomeCursors,
+		SomeDistricts: sqlSomeDistricts, SomeCursors: sqlSomeCursors, CaseIDs: caseArray, Journals: sqlJournals,
 	})
 	return s
 }
@@ -225,7 +225,7 @@ func probe(ctx context.Context, c Config) (upToDate bool, err error) {
 		return db.GetContext(ctx, dest, fromPostgres.Replace(statement), args...)
 	}
 	if upToDate, err = c.migrations.IsComplete(ctx, steps, get); err == nil && !upToDate && steps > 0 && c.Mode == ReadOnly {
-		err = store.ErrOlder
+		upToDate, err = true, c.migrations.CheckReadable(steps)
 	}
 	if err != nil || !upToDate || c.Mode == ReadOnly {
 		return upToDate, err

@@ -158,7 +158,8 @@ func TestADamagedFileIsCorrupt(t *testing.T) {
 	}
 }
 
-// The next writer finishes an interrupted migration. A reader does not.
+// The next writer finishes an interrupted migration. A reader does not, but reads a file of any release:
+// otherwise its backups could be neither restored nor deleted, and its audit copies not audited.
 func TestAHalfDoneMigrationIsFinished(t *testing.T) {
 	known, err := sqlstore.Migrations{FS: migrations}.Count()
 	if err != nil || known < 1 {
@@ -195,9 +196,9 @@ func TestAHalfDoneMigrationIsFinished(t *testing.T) {
 				db.Close()
 			}
 			s, err := Open(ctx, Config{Path: path, Mode: mode})
-			if mode == ReadOnly && step < known {
-				if want := map[bool]error{true: store.ErrMissing, false: store.ErrOlder}[step < 1]; !errors.Is(err, want) {
-					t.Errorf("after step %d: error %v, want %v", step, err, want)
+			if mode == ReadOnly && step < 1 {
+				if !errors.Is(err, store.ErrMissing) {
+					t.Errorf("after step %d: error %v, want %v", step, err, store.ErrMissing)
 				}
 				continue
 			}

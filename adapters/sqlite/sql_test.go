@@ -134,7 +134,7 @@ func TestEveryStatementUsesAnIndex(t *testing.T) {
 			}
 		}
 		for table, index := range map[string]string{
-			"sqlDue": "cases_sweep", "sqlNextSweep": "cases_sweep", "sqlCasesOfUnit": "cases_unit", "sqlFollowers": "cases_follows",
+			"sqlDue": "cases_sweep", "sqlNextSweep": "cases_sweep", "sqlFollowers": "cases_follows",
 			"sqlLog": "journal_position", "sqlAwaitingAnswer": "summary_asked", "sqlOutdated": "summary_again", "SQLCommand": "journal_command", "sqlCasesByHandle": "private_handle",
 		} {
 			if name == table && !strings.Contains(fmt.Sprint(plan), index) {

@@ -19,7 +19,6 @@ import (
 	"context"
 	"database/sql"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
@@ -254,18 +253,14 @@ func (t *tx) district(name string) (districtRow, error) {
 
 // Rows implements [store.Cases] with one statement per district.
 func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
-	ids := map[string][]string{}
+	ids := map[string][]uuid.UUID{}
 	for _, k := range keys {
-		ids[k.District] = append(ids[k.District], hex.EncodeToString(k.Case[:]))
+		ids[k.District] = append(ids[k.District], k.Case)
 	}
 	byKey := make(map[store.Key]store.Row, len(keys))
-	for district, hexIDs := range ids {
-		list, err := json.Marshal(hexIDs)
-		if err != nil {
-			return nil, err
-		}
+	for district, cases := range ids {
 		var found []sqlstore.CaseRow
-		if err := s.all(ctx, &found, sqlCasesByID, sqlstore.DistrictID(district), string(list)); err != nil {
+		if err := s.all(ctx, &found, sqlCasesByID, sqlstore.DistrictID(district), caseArray(cases)); err != nil {
 			return nil, err
 		}
 		for i := range found {
@@ -362,3 +357,12 @@ func (s *Store) checkUsable(ctx context.Context) error {
 
 // idArray implements [sqlstore.Dialect.IDs] with a JSON array.
 func idArray(ids []int64) any { return strings.ReplaceAll(fmt.Sprint(ids), " ", ",") }
+
+// caseArray implements [sqlstore.Dialect.CaseIDs] with a JSON array of hexadecimal strings.
+func caseArray(ids []uuid.UUID) any {
+	quoted := make([]string, len(ids))
+	for i, id := range ids {
+		quoted[i] = `"` + hex.EncodeToString(id[:]) + `"`
+	}
+	return "[" + strings.Join(quoted, ",") + "]"
+}

@@ -269,6 +269,11 @@ func (s *journalCounter) Journal(ctx context.Context, district string, id uuid.U
 	return s.Store.Journal(ctx, district, id, after)
 }
 
+func (s *journalCounter) Journals(ctx context.Context, district string, ids []uuid.UUID) ([][]store.Record, error) {
+	s.journals += len(ids)
+	return s.Store.Journals(ctx, district, ids)
+}
+
 // A long log is not read for its figures, even if they are behind. The overview then says so.
 func TestOverviewOfALongLog(t *testing.T) {
 	c := VirtualCity(t)

@@ -73,6 +73,9 @@ type Cases interface {
 	// case yields nothing. The sequence ends at the first error, and holds no lock while the caller
 	// works.
 	Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[Record, error]
+	// Journals returns the whole journal of case ids[i] at i, in one read. The ids must be distinct.
+	// An unknown case has no entries.
+	Journals(ctx context.Context, district string, ids []uuid.UUID) ([][]Record, error)
 	// Log is like Journal for the entries of a district whose position is greater than after. The
 	// log is the outbox: each reader keeps a cursor in it.
 	Log(ctx context.Context, district string, after int64) iter.Seq2[Record, error]

@@ -26,7 +26,6 @@ type Listing struct {
 // Query selects cases of one district. An empty filter matches all.
 type Query struct {
 	District string
-	Unit     string
 	Status   Status
 	// After is the last case id of the previous page, or uuid.Nil.
 	After uuid.UUID

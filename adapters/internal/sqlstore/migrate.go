@@ -1,6 +1,7 @@
 package sqlstore
 
 import (
+	"bytes"
 	"context"
 	"database/sql"
 	"fmt"
@@ -41,6 +42,22 @@ func (m Migrations) IsComplete(ctx context.Context, done int64, get Query) (bool
 		return false, fmt.Errorf("%w: its schema needs a program that knows %d migrations, this one knows %d", store.ErrNewer, oldest, known)
 	}
 	return true, nil
+}
+
+// notForReaders is the line by which a migration says that a program can read a database that lacks it.
+const notForReaders = "-- Readers do not need this migration.\n"
+
+// CheckReadable returns ErrOlder unless a database with done migrations applied can be read as it is.
+// Backups and audit copies are never migrated, so they stay usable only while that holds.
+func (m Migrations) CheckReadable(done int64) error {
+	files, err := fs.Glob(m, "migration/*.sql")
+	for ; err == nil && done < int64(len(files)); done++ {
+		var text []byte
+		if text, err = fs.ReadFile(m, files[done]); err == nil && !bytes.Contains(text, []byte(notForReaders)) {
+			err = store.ErrOlder
+		}
+	}
+	return err
 }
 
 // Apply applies the pending migrations, each in its own transaction, so that the next call finishes

@@ -6,6 +6,7 @@
 package sqlstore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,6 +32,8 @@ type Dialect struct {
 	Instant func(time.Time) any
 	// IDs converts a list of district ids to a parameter.
 	IDs func([]int64) any
+	// CaseIDs converts a list of case ids to a parameter.
+	CaseIDs func([]uuid.UUID) any
 	// MoveSweeps moves the sweep bounds of cases to their wake times, unless a case has changed
 	// since it was read. It does nothing in a read-only store.
 	MoveSweeps func(ctx context.Context, district string, cases []SweptRow) error
@@ -40,6 +43,8 @@ type Dialect struct {
 	CasesByNumberEnd, SearchSummaries, AwaitingAnswer string
 	// So do these, which take a list of district ids.
 	Count, SomeDistricts, SomeCursors string
+	// And these, which take a district and a list of case ids.
+	Journals string
 }
 
 // Reader implements the reading methods of [store.Store].
@@ -113,12 +118,8 @@ func (r *Reader) List(ctx context.Context, q store.Query) ([]store.Row, error) {
 	if err := store.CheckLimit(q.Limit); err != nil {
 		return nil, err
 	}
-	statement, args := sqlCases, []any{DistrictID(q.District), UUID(q.After), q.Limit, int(q.Status)}
-	if q.Unit != "" {
-		statement, args = sqlCasesOfUnit, append(args, q.Unit)
-	}
 	var found []CaseRow
-	if err := r.db.Select(ctx, &found, statement, args...); err != nil {
+	if err := r.db.Select(ctx, &found, sqlCases, DistrictID(q.District), UUID(q.After), q.Limit, int(q.Status)); err != nil {
 		return nil, err
 	}
 	var rows []store.Row
@@ -214,6 +215,28 @@ func (r *Reader) Journal(ctx context.Context, district string, id uuid.UUID, aft
 	return pages(district, store.Record{Seq: after}, (*JournalRow).Record, func(rows *[]JournalRow, last store.Record) error {
 		return r.db.Select(ctx, rows, sqlJournal, DistrictID(district), UUID(id), last.Seq, PageSize)
 	})
+}
+
+// Journals implements [store.Cases].
+func (r *Reader) Journals(ctx context.Context, district string, ids []uuid.UUID) ([][]store.Record, error) {
+	var rows []JournalRow
+	if err := r.db.Select(ctx, &rows, r.db.Journals, DistrictID(district), r.db.CaseIDs(ids)); err != nil {
+		return nil, err
+	}
+	byCase := make(map[uuid.UUID][]store.Record, len(ids))
+	for i := range rows {
+		rec, err := rows[i].Record(district)
+		if err != nil {
+			return nil, err
+		}
+		byCase[rec.Case] = append(byCase[rec.Case], rec)
+	}
+	journals := make([][]store.Record, len(ids))
+	for i, id := range ids {
+		journals[i] = byCase[id]
+		slices.SortFunc(journals[i], func(a, b store.Record) int { return cmp.Compare(a.Seq, b.Seq) })
+	}
+	return journals, nil
 }
 
 // Log implements [store.Cases].

@@ -26,8 +26,6 @@ const (
 
 	sqlCases = `select ` + CaseColumns + ` from motcua.cases where district_id = $1 and case_id > $2
 		and ($4 = 0 or (outcome <> '') = ($4 = 2)) order by case_id limit $3`
-	sqlCasesOfUnit = `select ` + CaseColumns + ` from motcua.cases where district_id = $1 and unit = $5 and unit <> '' and case_id > $2
-		and ($4 = 0 or (outcome <> '') = ($4 = 2)) order by case_id limit $3`
 	sqlDue = `select ` + CaseColumns + `, sweep_at from motcua.cases
 		where district_id = $1 and (sweep_at, case_id) > ($2, $3) and sweep_at <= $4 order by sweep_at, case_id limit $5`
 	sqlFollowers    = `select case_id from motcua.cases where district_id = $1 and follows = $2 order by case_id`

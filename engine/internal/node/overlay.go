@@ -288,7 +288,7 @@ func (s *Overlay) changedRows(q *store.Query, after, upTo uuid.UUID) (rows []sto
 }
 
 func matches(q *store.Query, r *store.Row) bool {
-	return (q.Unit == "" || q.Unit == r.Unit) && (q.Status == store.AnyStatus || (q.Status == store.Ended) == (r.Outcome != ""))
+	return q.Status == store.AnyStatus || (q.Status == store.Ended) == (r.Outcome != "")
 }
 
 // Followers implements [store.Cases].
@@ -343,6 +343,20 @@ func (s *Overlay) Journal(ctx context.Context, district string, id uuid.UUID, af
 			}
 		}
 	}
+}
+
+// Journals implements [store.Cases].
+func (s *Overlay) Journals(ctx context.Context, district string, ids []uuid.UUID) ([][]store.Record, error) {
+	journals := make([][]store.Record, len(ids))
+	for i, id := range ids {
+		for rec, err := range s.Journal(ctx, district, id, 0) {
+			if err != nil {
+				return nil, err
+			}
+			journals[i] = append(journals[i], rec)
+		}
+	}
+	return journals, nil
 }
 
 // isLater reports whether an entry is later than the overlay's instant.

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
@@ -227,19 +228,32 @@ func (n *Node) buildSummaries(
 	ctx context.Context, state *register.State, ids []uuid.UUID, now time.Time, errs *errorList,
 ) (rows []store.Summary, failed []uuid.UUID) {
 	rows = make([]store.Summary, 0, len(ids))
-	for _, id := range ids {
-		row, err := n.summaryOf(ctx, state, id, now)
-		if err != nil {
-			errs.add(fmt.Errorf("summary of case %s: %w", id, err))
-		}
-		if errors.Is(err, store.ErrCorrupt) {
-			row, err = n.provisionalSummary(ctx, state, id, now)
-		}
-		if err != nil {
-			failed = append(failed, id)
+	for page := range slices.Chunk(ids, readerPage) {
+		journals, pageErr := n.Store.Journals(ctx, state.District, page)
+		if errors.Is(pageErr, store.ErrCorrupt) && len(page) > 1 { // each is read alone, so that only the corrupt one suffers
+			for i := range page {
+				row, bad := n.buildSummaries(ctx, state, page[i:i+1], now, errs)
+				rows, failed = append(rows, row...), append(failed, bad...)
+			}
 			continue
 		}
-		rows = append(rows, row)
+		for i, id := range page {
+			row, err := store.Summary{}, pageErr
+			if err == nil {
+				row, err = n.summaryOf(ctx, state, id, journals[i], now)
+			}
+			if err != nil {
+				errs.add(fmt.Errorf("summary of case %s: %w", id, err))
+			}
+			if errors.Is(err, store.ErrCorrupt) {
+				row, err = n.provisionalSummary(ctx, state, id, now)
+			}
+			if err != nil {
+				failed = append(failed, id)
+				continue
+			}
+			rows = append(rows, row)
+		}
 	}
 	return rows, failed
 }
@@ -257,19 +271,18 @@ func (n *Node) provisionalSummary(ctx context.Context, state *register.State, id
 }
 
 // summaryOf builds the summary of a case from its journal, as of an instant.
-func (n *Node) summaryOf(ctx context.Context, state *register.State, id uuid.UUID, now time.Time) (store.Summary, error) {
-	var entries []casefile.Entry
-	k := store.Key{District: state.District, Case: id}
-	c := emptyCase(k)
-	_, err := walkJournal(ctx, n.Store, k, math.MaxInt64, func(e *casefile.Entry) error {
-		entries = append(entries, *e)
-		return casefile.Apply(c, e)
-	})
-	if err == nil && len(entries) == 0 {
-		err = store.ErrNotFound
+func (n *Node) summaryOf(ctx context.Context, state *register.State, id uuid.UUID, records []store.Record, now time.Time) (_ store.Summary, err error) {
+	if len(records) == 0 {
+		return store.Summary{}, store.ErrNotFound
 	}
-	if err != nil {
-		return store.Summary{}, err
+	c, entries := emptyCase(store.Key{District: state.District, Case: id}), make([]casefile.Entry, len(records))
+	for i, rec := range records {
+		if entries[i], err = record.DecodeEntry(rec); err != nil {
+			return store.Summary{}, err
+		}
+		if err := casefile.Apply(c, &entries[i]); err != nil {
+			return store.Summary{}, &store.CorruptError{District: state.District, Case: id, Seq: rec.Seq, Why: journal.Unreadable(err)}
+		}
 	}
 	m, err := n.Machines.Get(ctx, c.Identity)
 	if err != nil {

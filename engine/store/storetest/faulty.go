@@ -225,6 +225,10 @@ func (s proxy) Journal(ctx context.Context, district string, id uuid.UUID, after
 	return stream(ctx, s.of(district), "Journal", s.inner.Journal(ctx, district, id, after))
 }
 
+func (s proxy) Journals(ctx context.Context, district string, ids []uuid.UUID) ([][]store.Record, error) {
+	return get(ctx, s.of(district), "Journals", func() ([][]store.Record, error) { return s.inner.Journals(ctx, district, ids) })
+}
+
 func (s proxy) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
 	return stream(ctx, s.of(district), "Log", s.inner.Log(ctx, district, after))
 }

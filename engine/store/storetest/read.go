@@ -71,6 +71,15 @@ var readChecks = []Check{
 		}
 		win(t, s, change("d1", id(1), n, 1, uuid.Nil)) // an abandoned stream must not block this
 	}},
+	{Name: "the journals of many cases are those of each", Run: func(t testing.TB, s store.Store) {
+		enrol(t, s, "d1", "d2")
+		win(t, s, change("d1", id(1), 0, 2, uuid.Nil), change("d1", id(2), 0, 1, cmd(1)), change("d1", id(3), 0, 300, uuid.Nil))
+		win(t, s, change("d1", id(1), 2, 1, cmd(2)))
+		win(t, s, change("d2", id(4), 0, 1, uuid.Nil))
+		got, err := s.Journals(ctx, "d1", []uuid.UUID{id(3), id(4), id(1)})
+		ok(t, err)
+		same(t, "journals", got, [][]store.Record{journal(t, s, "d1", id(3)), nil, journal(t, s, "d1", id(1))})
+	}},
 	{Name: "a caller may write while a stream is open", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		win(t, s, change("d1", id(1), 0, 2, uuid.Nil))
@@ -163,13 +172,9 @@ func checkList(t testing.TB, s store.Store) {
 		q    store.Query
 		keep func(r store.Row) bool
 	}{
-		"all":             {store.Query{}, func(store.Row) bool { return true }},
-		"unit":            {store.Query{Unit: "u3"}, func(r store.Row) bool { return r.Unit == "u3" }},
-		"open":            {store.Query{Status: store.Open}, func(r store.Row) bool { return r.Outcome == "" }},
-		"ended":           {store.Query{Status: store.Ended}, func(r store.Row) bool { return r.Outcome != "" }},
-		"ended of a unit": {store.Query{Status: store.Ended, Unit: "u0"}, func(r store.Row) bool { return r.Outcome != "" && r.Unit == "u0" }},
-		"nothing":         {store.Query{Unit: "none"}, func(store.Row) bool { return false }},
-		"open of a unit":  {store.Query{Status: store.Open, Unit: "u1"}, func(r store.Row) bool { return r.Outcome == "" && r.Unit == "u1" }},
+		"all":   {store.Query{}, func(store.Row) bool { return true }},
+		"open":  {store.Query{Status: store.Open}, func(r store.Row) bool { return r.Outcome == "" }},
+		"ended": {store.Query{Status: store.Ended}, func(r store.Row) bool { return r.Outcome != "" }},
 	} {
 		var want []store.Row
 		for _, r := range rows {
