@@ -372,6 +372,7 @@ fuzz() {
 bench() {
   postgres
   go test -run '^$' -bench . -benchmem ./...
+  go run ./cmd/motcua-lab bench --life 8
 }
 
 case "${1:-}" in

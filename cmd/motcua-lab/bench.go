@@ -15,7 +15,7 @@ import (
 )
 
 func benchCmd(a *cli.App) *cobra.Command {
-	o := bench.Options{Time: time.Second, Rounds: 3, Cases: 9000, Program: "motcua", Pending: 1_000_000, Storm: 100_000, Events: 500_000, Sealed: 10_000_000}
+	o := bench.Options{Time: time.Second, Rounds: 3, Cases: 9000, Program: "motcua", Pending: 1_000_000, Storm: 100_000, Sealed: 10_000_000}
 	stores, districts, callers := "sqlite,postgres", "1,20,200", "1,16,64,256"
 	var timers bool
 	c := &cobra.Command{
@@ -24,7 +24,7 @@ func benchCmd(a *cli.App) *cobra.Command {
 		Long: a.Say(`Đo cả động cơ (điều kiện, đồng hồ, chuỗi băm) trên SQLite và PostgreSQL, bên cạnh mức trần: cùng những dòng ấy, ghi bằng một câu lệnh
 chuẩn bị sẵn, mỗi lần một giao dịch, 16 kết nối. Tỷ lệ luôn tính với mức trần của cùng vòng đo; giá trị giữa, kèm thấp nhất và cao nhất.
 Không có --db thì tự dựng một máy chủ PostgreSQL tạm (cần cài sẵn) và một tệp SQLite tạm. Có --db postgres://… thì đo cơ sở dữ liệu ấy, phải trống.
-Với --city thì chỉ đo motcua serve trên thành phố ấy, 4 người gọi, trừ khi có --districts, --callers, --events; --wards cũng vậy.`,
+Với --city thì chỉ đo motcua serve trên thành phố ấy, 4 người gọi, trừ khi có --districts, --callers; --wards cũng vậy.`,
 			`Measure the whole engine (guards, clocks, hash chain) on SQLite and PostgreSQL, and compare it with
 the ceiling: the same rows written by one prepared statement, one commit each, over 16 connections.
 Each ratio is to the ceiling of the same round; the report gives the median, lowest and highest.
@@ -32,16 +32,17 @@ Each ratio is to the ceiling of the same round; the report gives the median, low
 Without --db, a temporary SQLite file and a temporary PostgreSQL server are used; PostgreSQL must be
 installed. With --db postgres://…, that database is measured, and must be empty.
 
-With --city, only motcua serve is measured, with 4 callers, unless you also give --districts,
---callers or --events. The same goes for --wards.`),
+With --city, only motcua serve is measured, with 4 callers, unless you also give --districts
+or --callers. The same goes for --wards.`),
 		Example: "  motcua-lab bench\n" +
 			"  motcua-lab bench --store postgres --districts 20 --time 5s --json\n" +
 			"  motcua-lab bench --store postgres --districts 20 --timers\n" +
 			"  motcua-lab bench --store postgres --districts 20 --history 1000000\n" +
 			"  motcua-lab bench --subscriber --time 3s\n" +
 			"  motcua-lab bench --audit 100000\n" +
+			"  motcua-lab bench --life 8\n" +
 			"  motcua-lab bench --store postgres --wards 3300 --program ./motcua\n" +
-			"  motcua-lab bench --city 6000000 --steady 1m --program ./motcua",
+			"  motcua-lab bench --city 6000000 --program ./motcua",
 		Args: cobra.NoArgs,
 	}
 	f := a.Flags(c)
@@ -57,8 +58,6 @@ With --city, only motcua serve is measured, with 4 callers, unless you also give
 	f.Range(&o.Wards, 0, cli.Unlimited, "--wards N", "đo những yêu cầu đầu tiên và bộ nhớ của motcua serve khi có bấy nhiêu địa phương; 0: không đo",
 		"Measure the first requests and the memory of motcua serve with N wards")
 	f.Add(&o.Program, "--program FILE", "chương trình motcua để chạy (với --city, --wards)", "With --city or --wards, start this motcua program")
-	f.Add(&o.Steady, "--steady DURATION", "rồi cho máy chủ ấy làm việc bấy lâu, theo dõi bộ nhớ (với --city)",
-		"With --city, keep the server under load for this long and record its memory")
 	f.Range(&o.Audit, 400, 180_000, "--audit N", "chỉ đo việc kiểm tra lại một địa phương có bấy nhiêu mục, rồi niêm phong nó",
 		"Measure only the audit of a ward with N entries, and then its seal") // a district has 9,999 case numbers a day
 	f.Range(&o.Sealed, 0, cli.Unlimited, "--sealed N", "kéo nhật ký ấy dài đến bấy nhiêu mục trước khi niêm phong (với --audit)",
@@ -68,8 +67,8 @@ With --city, only motcua serve is measured, with 4 callers, unless you also give
 	f.Add(&timers, "--timers", "đo cả hạn giờ", "Also measure timers")
 	f.Range(&o.Pending, 100, cli.Unlimited, "--pending N", "hồ sơ đang chờ hạn xa (với --timers)", "With --timers, keep N cases waiting for a distant deadline")
 	f.Range(&o.Storm, 100, cli.Unlimited, "--storm N", "hồ sơ đến hạn cùng lúc (với --timers)", "With --timers, make N cases fall due at the same instant")
-	f.Add(&o.Events, "--events N", "đo việc đọc nhật ký ngoài dài bấy nhiêu sự kiện, và nhật ký của ta; 0: không đo",
-		"Measure reading an event log of N events, and motcua's own journals; 0 skips this")
+	f.Range(&o.Life, 2, 52, "--life N", "chỉ đo chi phí cả đời một hồ sơ trong thành phố mẫu N tuần tuổi, trên PostgreSQL, rồi kiểm tra lại thành phố ấy",
+		"Measure only the whole life of a case in a sample city of N weeks, on PostgreSQL, and then its audit")
 	c.RunE = cli.Interruptible(func(c *cobra.Command, _ []string) error {
 		var err error
 		given := c.Flags().Changed
@@ -77,9 +76,6 @@ With --city, only motcua serve is measured, with 4 callers, unless you also give
 			callers = "4" // callers never pause, so four exceed the load of a city
 		}
 		serves := o.City > 0 || o.Wards > 0
-		if (serves || o.Audit > 0 || o.Subscriber) && !given("events") {
-			o.Events = 0
-		}
 		if !serves && o.Audit == 0 && !o.Subscriber || given("districts") {
 			if o.Districts, err = parseNumbers("--districts", districts, 1, 1000); err != nil {
 				return err
@@ -97,9 +93,8 @@ With --city, only motcua serve is measured, with 4 callers, unless you also give
 		if !timers {
 			o.Pending = 0
 		}
-		if o.Time < 10*time.Millisecond || o.Steady < 0 || o.City != 0 && o.City < 120 || o.Events != 0 && o.Events < 1000 {
-			return cli.BadInput("--time ít nhất 10ms, --steady không âm, --events là 0 hoặc ít nhất 1000, --city là 0 hoặc ít nhất 120",
-				"--time must be at least 10ms, --steady not negative, --events 0 or at least 1000, and --city 0 or at least 120")
+		if o.Time < 10*time.Millisecond || o.City != 0 && o.City < 120 {
+			return cli.BadInput("--time ít nhất 10ms, --city là 0 hoặc ít nhất 120", "--time must be at least 10ms, and --city 0 or at least 120")
 		}
 		if serves { // fail now, not after minutes of filling the database
 			if _, err := exec.LookPath(o.Program); err != nil {

@@ -9,24 +9,16 @@ import (
 )
 
 // quick are the arguments of a quick benchmark.
-var quick = []string{"bench", "--store", "sqlite", "--districts", "2", "--callers", "1,4", "--time", "100ms", "--rounds", "1", "--cases", "512", "--events", "2000"}
+var quick = []string{"bench", "--store", "sqlite", "--districts", "2", "--callers", "1,4", "--time", "100ms", "--rounds", "1", "--cases", "512"}
 
 func TestBenchPrintsRowsAsJSON(t *testing.T) {
 	status, out, errs := runIn(t, append([]string{"--json"}, quick...)...)
 	if status != 0 || errs != "" {
 		t.Fatalf("exit %d: %s", status, errs)
 	}
-	var doc struct {
-		Rows    []map[string]any
-		Reading map[string]float64
-	}
+	var doc struct{ Rows []map[string]any }
 	if err := json.Unmarshal([]byte(out), &doc); err != nil {
 		t.Fatal(err)
-	}
-	for _, field := range []string{"folded_per_second", "applied_per_second", "events", "seconds", "floor_seconds", "ratio", "peak_bytes"} {
-		if doc.Reading[field] <= 0 {
-			t.Errorf("reading, %s: %v", field, doc.Reading[field])
-		}
 	}
 	if len(doc.Rows) != 3 {
 		t.Fatalf("%d rows:\n%s", len(doc.Rows), out)
@@ -67,7 +59,7 @@ func TestBenchAuditsAndSeals(t *testing.T) {
 func TestBenchRefusesNonsense(t *testing.T) {
 	for _, args := range [][]string{
 		{"--districts", "0"}, {"--districts", "1,x"}, {"--callers", ""}, {"--callers", "5000"}, {"--store", "oracle"}, {"--time", "1ms"},
-		{"--rounds", "0"}, {"--cases", "10"}, {"--history", "-1"}, {"--events", "10"}, {"--timers", "--storm", "1"}, {"--city", "5"}, {"--city", "1200", "--program", "none"}, {"--db", "bench.db"}, {"extra"},
+		{"--rounds", "0"}, {"--cases", "10"}, {"--history", "-1"}, {"--life", "1"}, {"--timers", "--storm", "1"}, {"--city", "5"}, {"--city", "1200", "--program", "none"}, {"--db", "bench.db"}, {"extra"},
 	} {
 		if status, out, errs := runIn(t, append([]string{"bench"}, args...)...); status != cli.StatusBadInput || out != "" || errs == "" {
 			t.Errorf("%v: exit %d, %q, %q", args, status, out, errs)

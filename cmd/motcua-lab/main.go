@@ -3,7 +3,7 @@
 //
 //	motcua-lab simulate --score
 //	motcua-lab bench --store postgres
-//	motcua-lab bench --city 6000000 --steady 1m --program ./motcua
+//	motcua-lab bench --city 6000000 --program ./motcua
 //
 // It has the global flags and exit statuses of motcua.
 //

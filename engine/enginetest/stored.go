@@ -1,32 +1,11 @@
 package enginetest
 
 import (
-	"context"
-
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
-
-// Register reads a district's register from a store, for calling package finding directly.
-// The error is the store's, or says which record is damaged.
-func Register(ctx context.Context, s store.Store, district string) (finding.Register, error) {
-	var records []register.Record
-	for rec, err := range s.Register(ctx, district, 0) {
-		if err != nil {
-			return nil, err
-		}
-		r, err := register.Decode(rec.Bytes)
-		if err != nil {
-			return nil, err
-		}
-		records = append(records, r)
-	}
-	return register.Fold(district, records)
-}
 
 // CloneCase copies a case under a new id, with new hashes, so that a benchmark can fill a store
 // quickly. m holds the row and the whole journal. A damaged one gives a *store.CorruptError.

@@ -6,7 +6,8 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"runtime"
+	"os"
+	"runtime/debug"
 	"strconv"
 	"time"
 
@@ -30,7 +31,7 @@ type AuditResult struct {
 	SealSeconds float64 `json:"seal_seconds"`
 }
 
-// AuditRow is the cost of an audit against a seal.
+// AuditRow is the cost of one audit.
 type AuditRow struct {
 	Entries int64 `json:"entries"`
 	// PerSecond is entries audited, and Floor entries that are only read and hashed. Ratio is the one
@@ -38,8 +39,10 @@ type AuditRow struct {
 	PerSecond float64 `json:"per_second"`
 	Floor     float64 `json:"floor_per_second"`
 	Ratio     float64 `json:"ratio"`
-	// Heap is the most memory that the audit kept in use, in bytes.
-	Heap int64 `json:"heap_bytes"`
+	// CPU is the processor time of this process for each entry that is audited, in microseconds.
+	CPU float64 `json:"cpu_us"`
+	// Peak is the peak memory of the whole process in bytes, or null if the system does not report it.
+	Peak *int64 `json:"peak_bytes"`
 }
 
 const (
@@ -56,7 +59,11 @@ func measureAudit(ctx context.Context, o Options, p database, steps *progress) (
 		if err := growWard(ctx, p, more); err != nil {
 			return r, err
 		}
-		row, err := measureOneAudit(ctx, p, o.Rounds)
+		sealed, _, err := takeSeal(ctx, p, seal.Seal{})
+		if err != nil {
+			return r, err
+		}
+		row, err := measureOneAudit(ctx, p, o.Rounds, oneSeal{Seal: sealed, Received: time.Now()})
 		if err != nil {
 			return r, err
 		}
@@ -110,28 +117,33 @@ type oneSeal seal.Kept
 func (s oneSeal) Districts() ([]string, error)      { return []string{s.District}, nil }
 func (s oneSeal) Seals(string) ([]seal.Kept, error) { return []seal.Kept{seal.Kept(s)}, nil }
 
-func measureOneAudit(ctx context.Context, p database, rounds int) (row AuditRow, err error) {
-	sealed, _, err := takeSeal(ctx, p, seal.Seal{})
-	if err != nil {
-		return row, err
-	}
+// measureOneAudit audits a whole database, against seals unless they are nil.
+func measureOneAudit(ctx context.Context, p database, rounds int, seals seal.Archive) (row AuditRow, err error) {
 	s, err := p.open(ctx)
 	if err != nil {
 		return row, err
 	}
 	defer s.Close()
-	row.Entries = sealed.Log.N
-	var rates, floors, ratios []float64
+	districts, err := s.Districts(ctx)
+	if err != nil {
+		return row, err
+	}
+	debug.FreeOSMemory()
+	resetPeakMemory()
+	var rates, floors, ratios, cpu []float64
 	for range rounds {
+		row.Entries = 0
 		from := time.Now()
-		for rec, err := range s.Log(ctx, auditedWard, 0) {
-			if err != nil || sha256.Sum256(rec.Bytes) != rec.Hash {
-				return row, cmp.Or(err, store.ErrCorrupt)
+		for _, d := range districts {
+			for rec, err := range s.Log(ctx, d.Name, 0) {
+				if row.Entries++; err != nil || sha256.Sum256(rec.Bytes) != rec.Hash {
+					return row, cmp.Or(err, store.ErrCorrupt)
+				}
 			}
 		}
 		floor := float64(row.Entries) / time.Since(from).Seconds()
-		from = time.Now()
-		v, err := audit.Sealed(ctx, s, nil, oneSeal{Seal: sealed, Received: from}, nil)
+		from, used := time.Now(), ownCPU()
+		v, err := audit.Sealed(ctx, s, nil, seals, nil)
 		rate := float64(v.Entries) / time.Since(from).Seconds()
 		if err == nil && !v.OK {
 			err = v.FirstDiscrepancy
@@ -140,38 +152,11 @@ func measureOneAudit(ctx context.Context, p database, rounds int) (row AuditRow,
 			return row, err
 		}
 		rates, floors, ratios = append(rates, rate), append(floors, floor), append(ratios, rate/floor)
+		cpu = append(cpu, float64((ownCPU()-used).Microseconds())/float64(v.Entries))
 	}
-	row.PerSecond, row.Floor, row.Ratio = median(rates), median(floors), median(ratios)
-	listed, before := &heapWatcher{Store: s}, liveHeap() // in an audit of its own, because collecting takes time
-	_, err = audit.Sealed(ctx, listed, nil, oneSeal{Seal: sealed, Received: time.Now()}, nil)
-	row.Heap = listed.most - before
-	return row, err
-}
-
-// heapWatcher is a store that measures the live heap whenever a page of cases is read. An audit does
-// that in each of its passes.
-type heapWatcher struct {
-	store.Store
-	most int64
-}
-
-func liveHeap() int64 {
-	runtime.GC()
-	var stats runtime.MemStats
-	runtime.ReadMemStats(&stats)
-	return int64(stats.HeapAlloc)
-}
-
-func (w *heapWatcher) List(ctx context.Context, q store.Query) ([]store.Row, error) {
-	rows, err := w.Store.List(ctx, q)
-	w.most = max(w.most, liveHeap())
-	return rows, err
-}
-
-func (w *heapWatcher) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
-	rows, err := w.Store.Rows(ctx, keys)
-	w.most = max(w.most, liveHeap())
-	return rows, err
+	row.PerSecond, row.Floor, row.Ratio, row.CPU = median(rates), median(floors), median(ratios), median(cpu)
+	row.Peak = peakMemory(os.Getpid())
+	return row, nil
 }
 
 // measureSeal lengthens the ward's log to o.Sealed entries, and measures the seal of its last hour.
@@ -244,10 +229,14 @@ func writeFiller(ctx context.Context, p database, size int64) error {
 func printAudit(p *render.Printer, r *AuditResult) {
 	p.WriteString("\n")
 	for _, a := range r.Audits {
-		p.Line(p.Say("%s, kiểm tra lại %d mục: %.0f mục mỗi giây, bằng %.2f lần chỉ đọc và băm (%.0f); heap %.1f MB",
-			"%s, audit of %d entries: %.0f per second, or %.2f of the rate of only reading and hashing them (%.0f); heap %.1f MB"),
-			r.Store, a.Entries, a.PerSecond, a.Ratio, a.Floor, float64(a.Heap)/1e6)
+		printAuditRow(p, r.Store, a)
 	}
 	p.Line(p.Say("%s, niêm phong mỗi giờ của %d mục, kèm chứng minh: %.3f s", "%s, hourly seal of %d entries, with its proof: %.3f s"),
 		r.Store, r.Sealed, r.SealSeconds)
+}
+
+func printAuditRow(p *render.Printer, store string, a AuditRow) {
+	p.Line(p.Say("%s, kiểm tra lại %d mục: %.0f mục mỗi giây, bằng %.2f lần chỉ đọc và băm (%.0f); %.0f µs CPU mỗi mục; bộ nhớ nhiều nhất %s MB",
+		"%s, audit of %d entries: %.0f per second, or %.2f of the rate of only reading and hashing them (%.0f); %.0f µs of CPU each; peak memory %s MB"),
+		store, a.Entries, a.PerSecond, a.Ratio, a.Floor, a.CPU, formatMegabytes(a.Peak))
 }

@@ -32,11 +32,10 @@ type Options struct {
 	Cases int
 	// History is the number of entries of ended cases that are written first.
 	History int
-	// City, if not 0, is the number of past cases in a city that Program, a motcua binary, serves. Steady is the length
-	// of the load under which its memory is then sampled. With City, Districts has no default.
+	// City, if not 0, is the number of past cases in a city that Program, a motcua binary, serves.
+	// With City, Districts has no default.
 	City    int
 	Program string
-	Steady  time.Duration
 	// Wards, if not 0, is the number of wards on which Program is started; see CountryResult. With Wards, Districts has
 	// no default.
 	Wards int
@@ -47,8 +46,9 @@ type Options struct {
 	Audit, Sealed int
 	// Subscriber measures a subscription; see SubscriberResult. With Subscriber, Districts has no default.
 	Subscriber bool
-	// Events, if not 0, turns the reading benchmark on, and is the size of its foreign log.
-	Events int
+	// Life, if not 0, is the number of weeks for which the sample city is simulated on PostgreSQL; see LifeResult. It
+	// must be at least 2, and nothing else is then measured.
+	Life int
 	// Progress, if set, is called after each step.
 	Progress func(done, of int)
 }
@@ -80,8 +80,7 @@ type Report struct {
 	Audits      []AuditResult      `json:"audits,omitempty"`
 	Country     []CountryResult    `json:"country,omitempty"`
 	Subscribers []SubscriberResult `json:"subscribers,omitempty"`
-	// Reading is null if it was not requested.
-	Reading *ReadResult `json:"reading"`
+	Life        *LifeResult        `json:"life,omitempty"`
 }
 
 // Row is the result of one contender, "ceiling" or "engine", on one store.
@@ -103,6 +102,11 @@ type Row struct {
 	Rows    *float64 `json:"rows"`
 	WAL     *float64 `json:"wal_bytes"`
 	CPU     *float64 `json:"cpu_us"`
+	// SummaryWAL and SummaryCPU are the costs of a summary. In real work each transition gets one, because the next
+	// comes much later. HOT is the share of the updates of cases that PostgreSQL made without writing to an index.
+	SummaryWAL *float64 `json:"summary_wal_bytes"`
+	SummaryCPU *float64 `json:"summary_cpu_us"`
+	HOT        *float64 `json:"hot"`
 	// P50 and P99 are latencies in milliseconds.
 	P50 float64 `json:"p50_ms"`
 	P99 float64 `json:"p99_ms"`
@@ -117,14 +121,11 @@ func Run(ctx context.Context, o Options) (Report, error) {
 	o = o.withDefaults()
 	r := Report{Machine: thisMachine()}
 	steps := &progress{report: o.Progress, total: o.stepCount()}
-	if o.Events > 0 { // first, so that the stores do not count towards its peak memory
-		var err error
-		if r.Reading, err = measureReading(ctx, o, steps); err != nil {
-			return r, fmt.Errorf("reading: %w", err)
-		}
-	}
 	if os.Getenv("GOGC") == "" {
 		defer debug.SetGCPercent(debug.SetGCPercent(gcPercent))
+	}
+	if o.Life > 0 {
+		return r, measureLife(ctx, o, &r)
 	}
 	for _, name := range o.Stores {
 		p, err := openDatabase(ctx, name, o)
@@ -196,6 +197,8 @@ type contender struct {
 	row     Row
 	run     func(ctx context.Context, callers int, warm, measured time.Duration) (sample, error)
 	samples []sample
+	// summaries are the costs of summarising the cases that each round has moved. The ceiling has none.
+	summaries []sample
 }
 
 // compare measures the ceiling and the engine with the load spread over some districts.
@@ -217,6 +220,9 @@ func compare(ctx context.Context, o Options, p database, districts int, steps *p
 	if err := p.vacuum(ctx); err != nil {
 		return nil, err
 	}
+	if _, err := c.summarise(ctx); err != nil {
+		return nil, err
+	}
 	for round := range o.Rounds {
 		for i := range all {
 			k := all[(i+round)%len(all)]
@@ -224,7 +230,12 @@ func compare(ctx context.Context, o Options, p database, districts int, steps *p
 			if err != nil {
 				return nil, fmt.Errorf("%s, %d callers: %w", k.row.Contender, k.row.Callers, err)
 			}
-			k.samples = append(k.samples, l)
+			if k.samples = append(k.samples, l); k != all[0] {
+				if l, err = p.measure(ctx, func() (sample, error) { return c.summarise(ctx) }); err != nil {
+					return nil, fmt.Errorf("summaries: %w", err)
+				}
+				k.summaries = append(k.summaries, l)
+			}
 			steps.step()
 		}
 	}
@@ -249,21 +260,32 @@ func (k *contender) summarise(ceiling []sample) Row {
 	r.PerSecond, r.Lowest, r.Highest = medianAndRange(rates)
 	r.P50 = median(p50)
 	r.P99 = median(p99)
-	r.Commits = k.perTransition(func(s sample) int64 { return s.commits })
-	r.Rows = k.perTransition(func(s sample) int64 { return s.rows })
-	r.WAL = k.perTransition(func(s sample) int64 { return s.wal })
-	r.CPU = k.perTransition(func(s sample) int64 { return s.cpu.Microseconds() })
+	wal, cpu := func(s sample) int64 { return s.wal }, func(s sample) int64 { return s.cpu.Microseconds() }
+	r.Commits = perAction(k.samples, func(s sample) int64 { return s.commits })
+	r.Rows = perAction(k.samples, func(s sample) int64 { return s.rows })
+	r.WAL, r.CPU = perAction(k.samples, wal), perAction(k.samples, cpu)
+	r.SummaryWAL, r.SummaryCPU = perAction(k.summaries, wal), perAction(k.summaries, cpu)
+	var updates, hot int64
+	for _, s := range k.samples {
+		updates, hot = updates+s.updates, hot+s.hotUpdates
+	}
+	if updates > 0 {
+		r.HOT = new(float64(hot) / float64(updates))
+	}
 	return r
 }
 
-// perTransition returns the median of a cost per transition, or nil if the cost is unknown for any round.
-func (k *contender) perTransition(cost func(sample) int64) *float64 {
+// perAction returns the median of a cost per transition or summary, or nil if the cost is unknown for any round.
+func perAction(rounds []sample, cost func(sample) int64) *float64 {
 	var all []float64
-	for _, s := range k.samples {
+	for _, s := range rounds {
 		if cost(s) <= 0 {
 			return nil
 		}
 		all = append(all, float64(cost(s))/float64(s.total))
+	}
+	if len(all) == 0 {
+		return nil
 	}
 	return new(median(all))
 }
@@ -298,11 +320,7 @@ func (o Options) stepCount() int {
 	if o.City > 0 {
 		each += 1 + len(o.Callers)*(queryCount+o.Rounds)
 	}
-	all := each * len(o.Stores)
-	if o.Events > 0 {
-		all += o.Rounds
-	}
-	return all
+	return each * len(o.Stores)
 }
 
 func median(all []float64) float64 {

@@ -52,6 +52,9 @@ func TestRun(t *testing.T) {
 				if !ceiling && *row.Rows < 2 { // the case and the entry; the district once a batch
 					t.Errorf("engine: %v rows", *row.Rows)
 				}
+				if (row.SummaryCPU == nil) != ceiling || (row.SummaryWAL == nil) != ceiling || (row.HOT != nil) != (name == "postgres" && !ceiling) {
+					t.Errorf("row %d: %+v", i, row)
+				}
 				if row.WAL == nil || *row.WAL < 500 || row.CPU == nil || *row.CPU <= 0 {
 					t.Errorf("row %d: %v WAL, %v CPU", i, row.WAL, row.CPU)
 				}

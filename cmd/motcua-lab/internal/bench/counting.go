@@ -93,6 +93,20 @@ type countingStore struct {
 	store.Store
 	counter *writeCounter
 	after   func() // called after each commit
+	// summarised, if set, is called with the summaries that are written. Its calls do not overlap.
+	summarised func([]store.Summary)
+}
+
+// Summarise implements [store.Summaries].
+func (c *countingStore) Summarise(ctx context.Context, district, reader string, from, to int64, rows []store.Summary) error {
+	err := c.Store.Summarise(ctx, district, reader, from, to, rows)
+	c.after()
+	c.counter.mu.Lock()
+	defer c.counter.mu.Unlock()
+	if c.summarised != nil {
+		c.summarised(rows)
+	}
+	return err
 }
 
 // Commit implements [store.Committer].
@@ -127,15 +141,16 @@ func (c countingWallStore) IsElsewhere(ctx context.Context) (bool, error) {
 	return c.Store.(store.WallClock).IsElsewhere(ctx)
 }
 
-// reconnect makes an idle counting store use the connections of another one of the same type.
-func reconnect(s, other store.Store) {
-	switch s := s.(type) {
-	case countingWallStore:
-		s.Store = other.(countingWallStore).Store
-	case *countingStore:
-		s.Store = other.(*countingStore).Store
+// counting returns the countingStore within a result of newCountingStore.
+func counting(s store.Store) *countingStore {
+	if wall, ok := s.(countingWallStore); ok {
+		return wall.countingStore
 	}
+	return s.(*countingStore)
 }
+
+// reconnect makes an idle counting store use the connections of another one.
+func reconnect(s, other store.Store) { counting(s).Store = counting(other).Store }
 
 // newCountingStore wraps a store. It calls after at the end of each commit.
 func newCountingStore(s store.Store, t *writeCounter, after func()) store.Store {

@@ -12,7 +12,6 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
 )
@@ -97,7 +96,6 @@ func openEngine(ctx context.Context, p database, now func() time.Time) (*engine.
 	c := engine.Config{
 		Store: s, Calendars: procedures.Calendar, Now: now,
 		Procedures: func(string) ([]byte, error) { return []byte(procedureFile), nil },
-		Indicators: func(string) (*finding.Framework, error) { return nil, nil }, // findings are measured by the reading benchmark
 	}
 	if now != nil {
 		c.Skew = -1 // the database's clock is not compared with ours
@@ -193,6 +191,19 @@ func (c *fixture) run(ctx context.Context, callers int, warm, measured time.Dura
 	defer s.Close()
 	reconnect(c.store, s)
 	return runLoad(ctx, callers, warm, measured, moveRandomCase(ctx, c.cases, direct(c.engine)))
+}
+
+// summarise has the summaries of the cases that were moved written, and counts them. Like run, it uses new connections.
+func (c *fixture) summarise(ctx context.Context) (l sample, err error) {
+	s, err := c.db.open(ctx)
+	if err != nil {
+		return l, err
+	}
+	defer s.Close()
+	reconnect(c.store, s)
+	counting(c.store).summarised = func(rows []store.Summary) { l.total += len(rows) }
+	err = c.engine.RunOnce(ctx)
+	return l, err
 }
 
 // mover sends a command, directly or over HTTP.

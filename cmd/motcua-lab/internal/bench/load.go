@@ -15,10 +15,24 @@ type sample struct {
 	duration  time.Duration // of the measurement
 	total     int           // transitions including the warm-up
 	latencies []time.Duration
-	commits   int64
-	rows      int64
-	wal       int64
-	cpu       time.Duration
+	costs
+}
+
+// costs are what some work has cost. Each is 0 if the store does not report it.
+type costs struct {
+	commits, statements int64
+	rows                int64 // inserted or updated
+	updates, hotUpdates int64 // of cases
+	wal                 int64 // bytes
+	cpu                 time.Duration
+}
+
+// since returns the costs that have been added since an earlier reading of the same counters.
+func (c costs) since(b costs) costs {
+	return costs{
+		c.commits - b.commits, c.statements - b.statements, c.rows - b.rows,
+		c.updates - b.updates, c.hotUpdates - b.hotUpdates, c.wal - b.wal, c.cpu - b.cpu,
+	}
 }
 
 func (l *sample) rate() float64 { return float64(l.measured) / l.duration.Seconds() }

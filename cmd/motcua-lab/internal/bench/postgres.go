@@ -22,6 +22,8 @@ type postgresDB struct {
 	cluster *pgtest.Cluster // nil if the server is the caller's
 	admin   *sql.DB         // for statistics and maintenance
 	counter writeCounter
+	// isVirtual gives the database a virtual clock.
+	isVirtual bool
 }
 
 // start starts a server unless there is a URL, and checks that the database is empty.
@@ -81,7 +83,7 @@ func (p *postgresDB) version(ctx context.Context) (version string, err error) {
 }
 
 func (p *postgresDB) open(ctx context.Context) (store.Store, error) {
-	s, err := postgres.Open(ctx, postgres.Config{URL: p.url, Mode: postgres.Create})
+	s, err := postgres.Open(ctx, postgres.Config{URL: p.url, Mode: postgres.Create, Virtual: p.isVirtual})
 	if err != nil {
 		return nil, err
 	}
@@ -123,28 +125,18 @@ func (p *postgresDB) measure(ctx context.Context, run func() (sample, error)) (s
 	if err != nil {
 		return sample{}, err
 	}
-	p.counter.reset()
-	own := ownCPU()
 	s, err := run()
 	if err != nil {
 		return s, err
 	}
-	own = ownCPU() - own
-	s.commits, _ = p.counter.totals()
 	after, err := p.readCounters(ctx)
-	s.rows, s.wal, s.cpu = after.rows-before.rows, after.wal-before.wal, after.cpu-before.cpu+own
+	s.costs = after.since(before)
 	return s, err
 }
 
-// serverCounters are cumulative.
-type serverCounters struct {
-	rows int64         // inserted or updated
-	wal  int64         // bytes
-	cpu  time.Duration // 0 if the server runs on another machine
-}
-
-// readCounters first waits up to two seconds for other sessions to end, because a session reports its counts at its end.
-func (p *postgresDB) readCounters(ctx context.Context) (c serverCounters, err error) {
+// readCounters returns the costs so far, of the server and of this process. It first waits up to two seconds for other
+// sessions to end, because a session reports its counts at its end. The store sends each statement as a transaction.
+func (p *postgresDB) readCounters(ctx context.Context) (c costs, err error) {
 	for range 100 {
 		var others int
 		err = p.admin.QueryRowContext(ctx, `select count(1) from pg_stat_activity
@@ -160,10 +152,11 @@ func (p *postgresDB) readCounters(ctx context.Context) (c serverCounters, err er
 	var pid int
 	err = p.admin.QueryRowContext(ctx, `select
 		(select coalesce(sum(n_tup_ins + n_tup_upd), 0)::bigint from pg_stat_user_tables where schemaname in ('motcua', 'motcua_ceiling')),
-		pg_wal_lsn_diff(pg_current_wal_insert_lsn(), '0/0')::bigint, pg_backend_pid()`).Scan(&c.rows, &c.wal, &pid)
-	if err == nil {
-		c.cpu = serverCPU(pid)
-	}
+		(select xact_commit + xact_rollback from pg_stat_database where datname = current_database()),
+		pg_stat_get_tuples_updated('motcua.cases'::regclass), pg_stat_get_tuples_hot_updated('motcua.cases'::regclass),
+		pg_wal_lsn_diff(pg_current_wal_insert_lsn(), '0/0')::bigint, pg_backend_pid()`).Scan(&c.rows, &c.statements, &c.updates, &c.hotUpdates, &c.wal, &pid)
+	c.commits, _ = p.counter.totals()
+	c.cpu = serverCPU(pid) + ownCPU()
 	return c, err
 }
 

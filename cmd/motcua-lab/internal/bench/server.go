@@ -34,11 +34,6 @@ type ServerResult struct {
 	Latencies []Latency `json:"answers"`
 	// Moves compares moves over HTTP with those through the library, for each number of callers.
 	Moves []MoveRatio `json:"moves"`
-	// Memory holds the samples of the steady load, in order.
-	Memory []MemorySample `json:"memory,omitempty"`
-	// Behind is the number of seconds that the readers needed to catch up after the steady load. It is left out if that
-	// took longer than the load.
-	Behind *float64 `json:"behind_seconds,omitempty"`
 }
 
 // Latency is the speed of one query, over HTTP or through the library.
@@ -133,14 +128,6 @@ func measureServer(ctx context.Context, o Options, p database, steps *progress) 
 	}
 	if err := s.compareMoves(ctx, o, c, w, steps); err != nil {
 		return s, fmt.Errorf("move: %w", err)
-	}
-	if o.Steady > 0 {
-		if s.Memory, err = w.runSteadyLoad(ctx, c, c.queries(w, lookup)[2:], o.Steady); err != nil {
-			return s, fmt.Errorf("steady load: %w", err)
-		}
-		if s.Behind, err = w.catchUp(ctx, o.Steady); err != nil {
-			return s, err
-		}
 	}
 	s.Peak = peakMemory(program.Process.Pid)
 	return s, nil

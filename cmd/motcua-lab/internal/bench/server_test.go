@@ -72,7 +72,7 @@ func TestServed(t *testing.T) {
 	if testing.Short() {
 		t.Skip("SKIPPED: -short runs no whole benchmark")
 	}
-	o := Options{Callers: []int{2}, Time: 20 * time.Millisecond, Cases: 512, City: 1200, Steady: 100 * time.Millisecond, Program: os.Args[0]}.withDefaults()
+	o := Options{Callers: []int{2}, Time: 20 * time.Millisecond, Cases: 512, City: 1200, Program: os.Args[0]}.withDefaults()
 	p, err := openDatabase(t.Context(), "sqlite", o)
 	if err != nil {
 		t.Fatal(err)
@@ -84,9 +84,6 @@ func TestServed(t *testing.T) {
 	}
 	if s.Summaries != 1712 || s.Cases != 512 || s.FirstAnswer <= 0 || *s.Peak <= 0 || len(s.Latencies) != queryCount+9 || len(s.Moves) != 1 || min(s.Moves[0].Ratio, s.Moves[0].Ceiling) <= 0 {
 		t.Errorf("%+v", s)
-	}
-	if last := len(s.Memory) - 1; last < 1 || s.Memory[last].Seconds < 0.1 || s.Memory[last].Requests == 0 || s.Memory[last].Heap > s.Memory[last].Resident {
-		t.Errorf("%+v", s.Memory)
 	}
 	for _, a := range s.Latencies {
 		if a.PerSecond <= 0 || a.P50 <= 0 || a.P99 < a.P50 {

@@ -14,8 +14,10 @@ func (r *Report) Text(lang i18n.Lang) string {
 	p := render.NewPrinter(lang)
 	m := &r.Machine
 	fmt.Fprintf(p, "%s, %d %s, %s, %s; %s\n", m.CPU, m.Cores, p.Say("lõi", "cores"), m.OS, m.Go, strings.Join(m.Stores, ", "))
-	fmt.Fprintln(p, p.Say("Mức trần = 1 là chính kho lưu ghi cùng những dòng ấy, 16 người gọi. Số trong ngoặc: thấp nhất đến cao nhất.",
-		"Ratios are to the ceiling: the store itself writing the same rows for 16 callers. Brackets show the lowest and highest."))
+	if len(r.Rows) > 0 {
+		fmt.Fprintln(p, p.Say("Mức trần = 1 là chính kho lưu ghi cùng những dòng ấy, 16 người gọi. Số trong ngoặc: thấp nhất đến cao nhất.",
+			"Ratios are to the ceiling: the store itself writing the same rows for 16 callers. Brackets show the lowest and highest."))
+	}
 	heading := ""
 	var w *tabwriter.Writer
 	for i := range r.Rows {
@@ -27,15 +29,16 @@ func (r *Report) Text(lang i18n.Lang) string {
 			heading = at
 			fmt.Fprintf(p, "\n%s\n", heading)
 			w = tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
-			fmt.Fprintln(w, p.Say("\tngười gọi\ttỷ lệ\t\tmỗi giây\tgiao dịch\tdòng\tWAL byte\tCPU µs\tp50 ms\tp99 ms\t",
-				"\tcallers\tratio\t\tper second\tcommits\trows\tWAL bytes\tCPU µs\tp50 ms\tp99 ms\t"))
+			fmt.Fprintln(w, p.Say("\tngười gọi\ttỷ lệ\t\tmỗi giây\tgiao dịch\tdòng\tWAL byte\tCPU µs\tHOT\ttóm tắt: WAL\tCPU µs\tp50 ms\tp99 ms\t",
+				"\tcallers\tratio\t\tper second\tcommits\trows\tWAL bytes\tCPU µs\tHOT\tsummary: WAL\tCPU µs\tp50 ms\tp99 ms\t"))
 		}
 		name := map[string]string{
 			"ceiling": p.Say("mức trần", "ceiling"), "engine": p.Say("động cơ", "engine"),
 		}[row.Contender]
-		fmt.Fprintf(w, "%s\t%d\t%.2f\t(%.2f–%.2f)\t%.0f\t%s\t%s\t%s\t%s\t%.1f\t%.1f\t\n",
+		fmt.Fprintf(w, "%s\t%d\t%.2f\t(%.2f–%.2f)\t%.0f\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%.1f\t%.1f\t\n",
 			name, row.Callers, row.Ratio, row.RatioLowest, row.RatioHighest, row.PerSecond,
-			formatOptional(row.Commits, 3), formatOptional(row.Rows, 2), formatOptional(row.WAL, 0), formatOptional(row.CPU, 0), row.P50, row.P99)
+			formatOptional(row.Commits, 3), formatOptional(row.Rows, 2), formatOptional(row.WAL, 0), formatOptional(row.CPU, 0),
+			formatOptional(row.HOT, 2), formatOptional(row.SummaryWAL, 0), formatOptional(row.SummaryCPU, 0), row.P50, row.P99)
 	}
 	if w != nil {
 		w.Flush()
@@ -62,7 +65,9 @@ func (r *Report) Text(lang i18n.Lang) string {
 		printCountry(p, &r.Country[i])
 	}
 	printSubscribers(p, r.Subscribers)
-	printReading(p, r.Reading)
+	if r.Life != nil {
+		printLife(p, r.Life)
+	}
 	return p.String()
 }
 
@@ -86,13 +91,6 @@ func printServed(p *render.Printer, s *ServerResult) {
 			"moves over HTTP against the library, %d callers: %.2f (%.2f–%.2f); a bare handler reaches %.2f\n"),
 			m.Callers, m.Ratio, m.Lowest, m.Highest, m.Ceiling)
 	}
-	for _, m := range s.Memory {
-		fmt.Fprintf(p, p.Say("sau %4.0f s, %d yêu cầu: heap %d MB, bộ nhớ %d MB\n", "after %4.0f s, %d requests: heap %d MB, resident %d MB\n"),
-			m.Seconds, m.Requests, m.Heap/1_000_000, m.Resident/1_000_000)
-	}
-	if s.Behind != nil {
-		fmt.Fprintf(p, p.Say("tổng quan tính đủ mọi hồ sơ %.0f s sau đó\n", "the overview included all cases %.0f s later\n"), *s.Behind)
-	}
 }
 
 // printCountry prints the times of a clerk's first requests.
@@ -101,28 +99,9 @@ func printCountry(p *render.Printer, c *CountryResult) {
 	w := tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, p.Say("\tlần đầu, ms\tlần sau, ms\tbộ nhớ nhiều nhất, MB\t", "\tfirst ms\tagain ms\tpeak memory MB\t"))
 	for _, x := range c.Requests {
-		var megabytes *float64
-		if x.Peak != nil {
-			megabytes = new(float64(*x.Peak) / 1e6)
-		}
-		fmt.Fprintf(w, "%s\t%.0f\t%.0f\t%s\t\n", x.Path, x.First, x.Again, formatOptional(megabytes, 0))
+		fmt.Fprintf(w, "%s\t%.0f\t%.0f\t%s\t\n", x.Path, x.First, x.Again, formatMegabytes(x.Peak))
 	}
 	w.Flush()
-}
-
-func printReading(p *render.Printer, r *ReadResult) {
-	if r == nil {
-		return
-	}
-	fmt.Fprintf(p, p.Say("\nĐọc nhật ký tìm dấu hiệu cần kiểm tra: %.0f mục mỗi giây (chỉ áp dụng vào hồ sơ: %.0f).\n",
-		"\nReading journals for findings: %.0f entries per second (applying entries only: %.0f).\n"), r.Folded, r.Applied)
-	fmt.Fprintf(p, p.Say("Nhật ký XES nén, %d sự kiện, ra số liệu: %.2f s, gấp %.2f lần chỉ giải nén và tìm thẻ (%.2f s)",
-		"Analysing a compressed XES log of %d events: %.2f s, or %.2f times the time to decompress it and find its tags (%.2f s)"),
-		r.Events, r.Seconds, r.Ratio, r.Floor)
-	if r.Peak != nil {
-		fmt.Fprintf(p, p.Say("; nhiều nhất %d MB bộ nhớ", "; peak memory %d MB"), *r.Peak/1_000_000)
-	}
-	p.WriteString(".\n")
 }
 
 // formatOptional formats a value that the store may not report.
@@ -131,4 +110,12 @@ func formatOptional(v *float64, digits int) string {
 		return "·"
 	}
 	return fmt.Sprintf("%.*f", digits, *v)
+}
+
+// formatMegabytes formats a number of bytes that the system may not report.
+func formatMegabytes(bytes *int64) string {
+	if bytes == nil {
+		return formatOptional(nil, 0)
+	}
+	return fmt.Sprint(*bytes / 1_000_000)
 }
