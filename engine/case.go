@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"iter"
@@ -76,6 +77,9 @@ func (c *call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail
 		doc.Documents = slices.DeleteFunc(doc.Documents, func(p view.CaseDocument) bool { return !d.IsApplicantsDocument(p.Name) })
 		return doc, nil
 	}
+	if doc.Applicant, doc.Phone, err = c.nameAndContact(ctx, d); err != nil {
+		return doc, err
+	}
 	if len(d.Lacks()) > 0 && !d.File.Ended() {
 		cycles, err := c.registry.FindCycles(ctx, d.Organisation(), d.Machine)
 		if err != nil {
@@ -93,6 +97,28 @@ func (c *call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail
 		return doc, err
 	}
 	return doc, c.addFollowers(ctx, &doc, k)
+}
+
+// nameAndContact returns the applicant's name and contact from a case that has its personal values. A child case takes
+// those that it lacks from a parent in the same district, if the caller may read both cases.
+func (c *call) nameAndContact(ctx context.Context, d *describe.Case) (name, contact string, err error) {
+	name, contact = d.Applicant(), d.Values()[procedure.Phone]
+	if parent := d.File.Parent; d.IsReadable && parent.District == d.File.District && (name == "" || contact == "") {
+		p, err := c.ReadCase(ctx, node.CaseKey(parent.District, parent.Case))
+		if err == nil {
+			err = c.AddPrivate(ctx, p)
+		}
+		if err != nil {
+			return "", "", err
+		}
+		if d.ApplicantField() == "" {
+			name = p.Applicant()
+		}
+		if name == p.Applicant() { // else the child is about somebody else
+			contact = cmp.Or(contact, p.Values()[procedure.Phone])
+		}
+	}
+	return name, contact, nil
 }
 
 // addChildren adds the child cases, and says which relatives the caller may see.

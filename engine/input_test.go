@@ -17,6 +17,8 @@ func TestAContactThatCannotBeReachedIsRefused(t *testing.T) {
 		"0912 345 678, hoa@mail":            "e-mail address is misspelt",
 		"a@ex.example\r\nBcc: b@ex.example": "on one line",
 		"0912 34":                           "8 to 15 digits",
+		"01002224":                          "has 10 digits",
+		"024 3825 1234":                     "",
 		"hoa@mail.example":                  "",
 		"0912 345 678, Zalo @hoa123":        "",
 		"none":                              "",

@@ -179,7 +179,9 @@ func (l *lister) complete(ctx context.Context, item *listItem) (err error) {
 		if err := l.AddPrivate(ctx, item.own); err != nil {
 			return err
 		}
-		doc.Applicant, doc.Phone = item.own.Applicant(), item.own.Values()[procedure.Phone]
+		if doc.Applicant, doc.Phone, err = l.nameAndContact(ctx, item.own); err != nil {
+			return err
+		}
 	}
 	if !l.q.Details {
 		return nil

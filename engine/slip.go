@@ -185,7 +185,7 @@ func (e *Engine) readReceipt(ctx context.Context, number, code string, lang i18n
 		}
 		return d, err
 	}
-	return nil, errs.New(ErrUnauthenticated, "không có hồ sơ nào có mã và tám chữ cái ấy", "no case matches that number and eight-letter code").
+	return nil, errs.New(ErrUnauthenticated, "không có hồ sơ nào khớp với mã hồ sơ và mã tra cứu ấy", "no case matches that number and eight-letter code").
 		WithHint("xem lại trên giấy hẹn, và nhập cả phần đầu của mã", "check the receipt, and type the whole number")
 }
 

@@ -52,7 +52,7 @@ func (r *request) readTyped(t procedure.Type, typed string, local calendar.Zone)
 // faultOf says why a value that looks right for its field cannot be used, or returns the zero Text.
 func faultOf(f *procedure.Field, text string, local calendar.Zone) i18n.Text {
 	if f.Name == procedure.Phone && f.Type == procedure.String {
-		return describe.ContactFault(text)
+		return describe.ContactFault(text, local.IsVietnam())
 	}
 	if f.Type == procedure.Instant {
 		if err := calendar.CheckSkipped(text, local); err != nil {

@@ -24,7 +24,7 @@ type casePage struct {
 	layout
 	Notice                   *banner
 	Name, Number             string
-	Applicant, Phone         string // Phone is that of a watched dossier, which has no Values
+	Applicant, Phone         string
 	Key, Received            string
 	Told                     string // whether the applicant was sent the latest news
 	Holder, Officer, Duty    string
@@ -40,6 +40,7 @@ type casePage struct {
 	Trial                    bool          // the case belongs to a trial run
 	Moves, MoreMoves         []moveButton  // those in the row of buttons, and those folded away
 	Form                     *moveForm
+	Extras                   *moveForm // the optional inputs of the first move, which stand beside its button
 	Signs                    []findingNote
 	Documents                []documentRow
 	WideThread, NarrowThread template.HTML
@@ -47,6 +48,7 @@ type casePage struct {
 	Dues                     []dueDetail
 	Holders                  []holderTime
 	Relatives                []relatedCase
+	CanAudit                 bool // the user is offered the replay
 	ControlSheetURL          string
 	Values                   []valueRow
 	IsPartial                bool // personal values, reasons and files are hidden from the user
@@ -109,8 +111,12 @@ func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, o
 	p.layout, p.Notice, p.Form = req.newLayout(p.Name+" "+p.Number, ""), cmp.Or(notice, p.Notice), open
 	req.drawThread(&p, &c.Timeline, c.Calendar)
 	p.Pending, p.Doubt, p.IsPartial = req.newPendingNote(c), c.Doubt, !c.IsReadable
+	p.CanAudit = req.can(engine.OpAudit, c.District)
 	req.addSupervision(&p, c)
 	req.addMoves(&p, &c.Case, c.Next)
+	if len(p.Moves) > 0 && p.Moves[0].Primary && open == nil {
+		p.Extras = req.extrasOf(&p.Moves[0], findOption(c.Next, p.Moves[0].Event))
+	}
 	return req.render(status, "case.html", p)
 }
 
@@ -119,14 +125,14 @@ func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, o
 func (req *request) newCasePage(c *view.CaseDetail) casePage {
 	cal, now, holder := c.Calendar, c.AsOf.At, deref(c.Holder)
 	p := casePage{
-		Name: c.Heading(), Number: externallist.Number(c.Number), Key: c.Key, Applicant: c.Applicant, Received: formatReceived(&c.Case, cal),
+		Name: c.Heading(), Number: externallist.Number(c.Number), Key: c.Key, Applicant: c.Applicant, Phone: c.Phone, Received: formatReceived(&c.Case, cal),
 		Holder: holder.UnitTitle, Officer: cmp.Or(holder.OfficerName, deref(holder.Officer)), Vacant: holder.Vacant,
 		LacksReader: holder.LacksReader, Readers: c.Readers,
 		Duty: view.Uncapitalise(deref(c.Duty)), Wait: view.Uncapitalise(deref(c.Wait)), Inherited: view.Capitalise(deref(c.Inherited).Message),
 		Values: req.valueRows(c), Margin: c.Timeline.ResultText, ControlSheetURL: caseURL(c.Number) + "/" + string(view.SlipControl),
 	}
 	if due := c.DueAt(now); !due.IsZero() {
-		p.Due, p.Left, p.Late = c.LongDue(cal, due).In(req.lang), view.TimeLeft(cal, due, now).In(req.lang), c.IsLateAt(now)
+		p.Due, p.Left, p.Late = c.LongDue(cal, due, now).In(req.lang), view.TimeLeft(cal, due, now).In(req.lang), c.IsLateAt(now)
 	}
 	switch waitsFor := procedure.WaitsFor(deref(c.WaitsFor)); {
 	case c.Suspended:
@@ -255,6 +261,16 @@ func (req *request) addMoves(p *casePage, c *view.Case, options []view.Option) {
 		p.MoreMoves = append(p.MoreMoves, moveButton{Title: req.say("Sửa sai sót", "Correct a mistake"), FormURL: correctURL(c.Number, "")})
 	}
 	p.MoreMoves = append(p.MoreMoves, grave...)
+}
+
+// extrasOf returns the form of an onward move that can be made without any input although it takes some, or else nil.
+func (req *request) extrasOf(m *moveButton, option *view.Option) *moveForm {
+	if !option.Onward || len(option.Fields) == 0 || needsInput(option) {
+		return nil
+	}
+	form := &moveForm{moveButton: *m}
+	req.addFields(form, option, nil)
+	return form
 }
 
 // drawThread draws the thread of a case twice, for wide screens and for phones.

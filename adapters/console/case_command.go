@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"errors"
 	"net/url"
 	"slices"
@@ -32,6 +33,9 @@ func (req *request) postCommand() error {
 	if req.withheld != nil {
 		return req.renderRefusal(ref, req.withheld)
 	}
+	if form.Has("claim") {
+		cmd.Base = req.claimFor(ref, cmd)
+	}
 	result, err := req.doOnce(ref, cmd)
 	if isRefusal(err) {
 		return req.renderRefusal(ref, err)
@@ -50,6 +54,24 @@ func (req *request) postCommand() error {
 	return req.redirect(to + "?" + url.Values{"done": {result.Number}, "seq": {strconv.FormatInt(result.Entry.Seq, 10)}}.Encode())
 }
 
+// claimFor claims a case for the user if their move seems complete, and returns the base from which to make the move. The
+// engine accepts a move without a claim, so after any error it returns the move's own base and the move reports the cause.
+func (req *request) claimFor(ref string, move engine.Command) (base string) {
+	doc, err := req.client.Options(req.ctx(), ref, engine.Opening{Command: move})
+	if err == nil && doc.Base == move.Base { // else this may be the second half of a double click, which must repeat the first
+		option := deref(findOption(doc.Options, move.Event))
+		if !option.Possible || slices.ContainsFunc(option.Fields, func(f view.FormField) bool { return f.Need == casefile.Required && !f.Given }) {
+			return move.Base
+		}
+	}
+	claim, err := req.doOnce(ref, engine.Command{Event: engine.Claim, For: move.For, Base: move.Base})
+	if err != nil {
+		return move.Base
+	}
+	claimed, _ := req.client.AtEntry(claim.Case, claim.Entry.Seq).Case(req.ctx(), ref)
+	return cmp.Or(claimed.Base, move.Base)
+}
+
 // renderRefusal shows the form again, with the reason for the refusal or the entries
 // that others have added in the meantime.
 func (req *request) renderRefusal(ref string, cause error) error {
@@ -62,6 +84,7 @@ func (req *request) renderRefusal(ref string, cause error) error {
 		refusal = &refused.Detail
 	}
 	form := &moveForm{moveButton: moveButton{Case: c.Number, Base: c.Base, Event: posted.Get("do"), For: posted.Get("for"), From: posted.Get("from")}}
+	form.Claims = posted.Has("claim") && deref(c.Holder).Officer == nil
 	if err := req.loadForm(form, ref, "", posted); err != nil && !errors.Is(err, engine.ErrRefused) {
 		return err
 	}

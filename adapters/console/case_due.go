@@ -48,7 +48,7 @@ func (req *request) dueDetails(c *view.CaseDetail) (dues []dueDetail) {
 			due.Explanation = *d.Explanation
 		}
 		if d.Due != nil {
-			due.Due = view.LongDue(cal, *d.Due).In(req.lang)
+			due.Due = view.LongDue(cal, *d.Due, c.AsOf.At).In(req.lang)
 			if d.Running && c.Outcome == nil {
 				due.Left = view.TimeLeft(cal, *d.Due, c.AsOf.At).In(req.lang)
 			}
@@ -73,7 +73,7 @@ func (req *request) dueDetails(c *view.CaseDetail) (dues []dueDetail) {
 				due.Changes = append(due.Changes, req.say(
 					"Mục %d: %s, trước là %s",
 					"Entry %d: %s, previously %s",
-					ch.Entry, view.LongDue(cal, *ch.To).In(req.lang), view.LongDue(cal, *ch.From).In(req.lang)))
+					ch.Entry, view.LongDue(cal, *ch.To, c.AsOf.At).In(req.lang), view.LongDue(cal, *ch.From, c.AsOf.At).In(req.lang)))
 			}
 		}
 		dues = append(dues, due)

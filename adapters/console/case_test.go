@@ -241,7 +241,7 @@ func TestDeskCountsUnclaimedWork(t *testing.T) {
 		desk = response{ResponseRecorder: httptest.NewRecorder()}
 		p.ServeHTTP(desk, r)
 		desk.text = desk.Body.String()
-		p.expect(desk, http.StatusOK, "<title>(1) ", ">Việc của tôi (1)</a>", "Có <b>1 hồ sơ</b> phải xử lý", `class="act">Nhận xử lý<`)
+		p.expect(desk, http.StatusOK, "<title>(1) ", ">Việc của tôi (1)</a>", "Có <b>1 hồ sơ</b> phải xử lý", `class="act">Ký<`, `class="act quiet">Nhận xử lý<`)
 		if strings.Contains(desk.text, "<mark>Mới</mark> Nguyễn Văn An: trình ký") != isNew {
 			t.Errorf("the case is marked as new: %t", !isNew)
 		}

@@ -19,8 +19,8 @@ document.addEventListener("keydown", (e) => {
     ArrowDown: () => rows[Math.min(at + 1, rows.length - 1)]?.focus(),
     ArrowUp: () => rows[Math.max(at - 1, 0)]?.focus(),
     Enter: () => row?.querySelector(".what a").click(),
-    1: () => row?.querySelector(".acts .act")?.click(),
-    n: () => (row?.closest("#pool") ? row.querySelector(".act") : document.querySelector("[data-next]"))?.click(),
+    1: () => row?.querySelector(".acts > .act, .acts > form .act")?.click(),
+    n: () => (row?.closest("#pool") ? row.querySelector(".minor .act") : document.querySelector("[data-next]"))?.click(),
     "/": () => document.querySelector("[type=search]")?.focus(),
   };
   const act = keys[e.key.toLowerCase()] ?? keys[e.key];
@@ -165,7 +165,7 @@ if (slider) {
 }
 
 // Disable the buttons of a submitted form, so that it is sent only once.
-const enable = (form, enabled) => form.querySelectorAll("button").forEach((b) => (b.disabled = !enabled));
+const enable = (form, enabled) => [...form.elements].forEach((e) => e.matches("button") && (e.disabled = !enabled));
 addEventListener("submit", (e) => {
   noteSubmit(e.target);
   const stays = e.submitter?.hasAttribute("data-stays");

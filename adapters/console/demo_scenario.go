@@ -68,7 +68,7 @@ var scenarios = []scenario{
 				"Đây là mọi hồ sơ đang trễ: con số nào ở trang Điều hành cũng mở ra được như vậy.",
 				"These are all the late cases. Every figure on the overview opens its cases like this.")},
 			{"/", nil, i18n.T(
-				"Đây là việc của chính lãnh đạo. “Ai đang giữ bao nhiêu” giúp phân công cho đều.",
+				"Đây là việc của chính lãnh đạo. “Hồ sơ theo cán bộ” giúp phân công cho đều.",
 				"This is the leader's own work. “Workload” helps to share work evenly.")},
 		}},
 	{"city", i18n.T("Lãnh đạo thành phố nhìn các phường", "A city leader looks at the wards"),

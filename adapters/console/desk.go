@@ -64,10 +64,11 @@ type caseRow struct {
 	Left, Due              string
 	Inherited              string // where the case became late, if not with its holder
 	Doubt                  string
-	Remark                 string // what happened last, or what else the user should know
-	IsNew                  bool   // somebody else has acted since the user last saw the desk
-	Phone, Dial            string // as it was entered, and the digits to call
-	Move                   *moveButton
+	Remark                 string      // what happened last, or what else the user should know
+	IsNew                  bool        // somebody else has acted since the user last saw the desk
+	Phone, Dial            string      // as it was entered, and the digits to call
+	Move, Second           *moveButton // the usual move, and what else is often done
+	ExtrasURL              string      // opens the optional inputs of Move
 	Form                   *moveForm
 	CheckboxValue          string // the case number and sequence, for a bulk action
 	System, SystemURL      string // set for a watched dossier
@@ -119,7 +120,7 @@ func (req *request) deskBanner() (*banner, error) {
 	}
 	if undo != nil && undo.Possible {
 		notice.Undo = new(newMoveButton(&c.Case, undo))
-		notice.Undo.From = "desk"
+		notice.Undo.From, notice.Undo.Title = "desk", req.say("Hoàn tác", "Undo")
 	}
 	return notice, nil
 }
@@ -335,7 +336,7 @@ func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
 	if c.Outcome != nil {
 		r.Left, r.Duty = b.say("đã kết thúc", "ended"), c.StateTitle
 	} else if due := c.DueAt(b.now); !due.IsZero() {
-		r.Left, r.Due = view.TimeLeft(b.cal, due, b.now).In(b.lang), c.LongDue(b.cal, due).In(b.lang)
+		r.Left, r.Due = view.TimeLeft(b.cal, due, b.now).In(b.lang), c.LongDue(b.cal, due, b.now).In(b.lang)
 		if c.IsLateAt(b.now) {
 			r.Class = "late"
 		} else if b.cal.DueDate(due) == b.cal.DateOf(b.now) {
@@ -363,20 +364,28 @@ func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
 		r.Remark = b.say("%s đang nghỉ", "%s is away", c.Holder.OfficerName)
 	case len(c.Prompts) > 0:
 		r.Remark = view.Capitalise(c.Prompts[len(c.Prompts)-1].Message)
+	case r.IsNew && c.Latest.Actor == casefile.Parent:
+		r.Remark = b.say("Từ hồ sơ liên thông", "From an interlinked case")
+	case c.Latest.Kind == casefile.Moved && c.Latest.ReasonText != "":
+		r.Remark = c.Latest.By + ": " + view.Uncapitalise(shortTitle(c.Latest.Brief.Action)) + ". “" + c.Latest.ReasonText + "”"
 	case r.IsNew:
 		r.Remark = c.Latest.By + ": " + view.Uncapitalise(shortTitle(c.Latest.Brief.Action))
 	case c.Asked:
 		r.Remark = b.say("Có dấu hiệu cần giải trình", "A sign to check awaits your answer")
 	}
-	r.Move, r.CheckboxValue = b.nextMove(c), c.Number+" "+c.Base
+	r.CheckboxValue = c.Number + " " + c.Base
+	b.addMove(&r, c)
+	if claim := findOption(c.Next, engine.Claim); claim != nil && claim.Possible {
+		r.Second = b.deskButton(c, claim)
+	}
 	return r
 }
 
 // phoneNumber matches a telephone number in a text that may also have an e-mail address.
 var phoneNumber = regexp.MustCompile(`\+?\d[\d .-]{6,}\d`)
 
-// callRow returns the row of a case whose applicant must bring or collect something. Its button
-// records the call as a note.
+// callRow returns the row of a case whose applicant must bring or collect something. Its second
+// button records the call as a note.
 func (b *deskBuilder) callRow(c *view.ListedCase) caseRow {
 	r := b.newCaseRow(c)
 	r.Phone, r.Dial = c.Phone, strings.NewReplacer(" ", "", ".", "", "-", "").Replace(phoneNumber.FindString(c.Phone))
@@ -387,17 +396,16 @@ func (b *deskBuilder) callRow(c *view.ListedCase) caseRow {
 	case c.Settled != nil:
 		r.Duty = b.say("Kết quả có từ %s, chưa đến nhận", "The result has been ready since %s", day(*c.Settled))
 	}
-	if due := c.DueAt(b.now); due.After(b.now.AddDate(0, 3, 0)) { // a result is kept for up to a year
-		r.Due = view.LongDate(b.cal.DueDate(due)).In(b.lang) + view.ProvisionalNote(view.IsProvisional(b.cal, due)).In(b.lang)
-	} else if !due.IsZero() {
-		r.Due = c.LongDue(b.cal, due).In(b.lang)
+	if due := c.DueAt(b.now); !due.IsZero() {
+		r.Due = c.LongDue(b.cal, due, b.now).In(b.lang)
 	}
 	if c.Latest.Event == engine.Note && c.Latest.ReasonText != "" {
 		r.Remark = day(c.Latest.At) + ", " + c.Latest.By + ": " + c.Latest.ReasonText
 	}
+	b.addMove(&r, c)
 	if note := findOption(c.Next, engine.Note); note != nil && note.Possible {
-		r.Move = new(newMoveButton(&c.Case, note))
-		r.Move.From, r.Move.Title, r.Move.Reason = "desk", b.say("Đã gọi", "Called"), b.say("Đã gọi cho người nộp", "Called the applicant")
+		r.Second = b.deskButton(c, note)
+		r.Second.FormURL, r.Second.Title, r.Second.Reason = "", b.say("Đã gọi", "Called"), b.say("Đã gọi cho người nộp", "Called the applicant")
 	}
 	return r
 }
@@ -419,45 +427,64 @@ func (req *request) newCaseRow(c *view.ListedCase) caseRow {
 	return r
 }
 
-// nextMove returns the one button of a row, or nil. The case page offers all other moves.
-func (b *deskBuilder) nextMove(c *view.ListedCase) *moveButton {
-	if c.Confirms { // the case page has the reason and the preview
-		return &moveButton{Title: b.say("Xem đề nghị", "See the request"), FormURL: caseURL(c.Number) + "#pending"}
-	}
-	i := slices.IndexFunc(c.Next, func(n view.Option) bool { return n.Possible && belongsOnDesk(c, &n) && len(n.Ends) == 0 })
+// addMove gives a row its main button, if it has one. The case page offers all other moves.
+func (b *deskBuilder) addMove(r *caseRow, c *view.ListedCase) {
 	// A leader's question comes before the work. A finding does not, so it has the button only if there is no work.
 	isQuestioned := slices.ContainsFunc(c.Prompts, func(x view.Prompt) bool { return x.Kind == casefile.Asked && x.Officer == b.user.Officer })
-	if isQuestioned || c.Asked && (*c.Why == view.WhyAsked || *c.Why == view.WhyWaiting) {
-		return &moveButton{Title: b.say("Giải trình", "Explain"), FormURL: caseURL(c.Number) + "#signs"}
+	switch option := usualOption(c); {
+	case c.Confirms: // the case page has the reason and the preview
+		r.Move = &moveButton{Title: b.say("Xem đề nghị", "See the request"), FormURL: caseURL(c.Number) + "#pending"}
+	case isQuestioned || c.Asked && (*c.Why == view.WhyAsked || *c.Why == view.WhyWaiting):
+		r.Move = &moveButton{Title: b.say("Giải trình", "Explain"), FormURL: caseURL(c.Number) + "#signs"}
+	case option != nil:
+		if r.Move = b.deskButton(c, option); r.Move.FormURL == "" && len(option.Fields) > 0 {
+			r.ExtrasURL = b.formURL(c, option)
+		}
+	case c.Asked: // the case page has the moves that end it, and the finding
+		r.Move = &moveButton{Title: b.say("Xem hồ sơ", "See the case"), FormURL: caseURL(c.Number)}
 	}
-	if i < 0 && c.Asked { // the case page has the moves that end it, and the finding
-		return &moveButton{Title: b.say("Xem hồ sơ", "See the case"), FormURL: caseURL(c.Number)}
+}
+
+// usualOption returns what the user usually does next with a case of their desk, or nil. That is the holder's move
+// towards the result or, for a leader who cannot work on the case, giving it to somebody who can.
+func usualOption(c *view.ListedCase) *view.Option {
+	option := onwardMove(&c.Case, c.Next)
+	switch why := *c.Why; {
+	case why == view.WhyVacant && c.Holder.LacksReader:
+		option = findOption(c.Next, engine.Admit)
+	case why == view.WhyVacant, why == view.WhyAbsent, why == view.WhyUnclaimed && option == nil:
+		option = findOption(c.Next, engine.Assign)
 	}
-	if i < 0 {
+	if !deref(option).Possible {
 		return nil
 	}
-	n := &c.Next[i]
-	m := newMoveButton(&c.Case, n)
-	m.From = "desk"
-	if slices.ContainsFunc(n.Fields, func(f view.FormField) bool { return f.Need != casefile.Optional }) {
-		q := b.r.URL.Query()
-		q.Set("case", c.Number)
-		q.Set("do", n.Event)
-		m.FormURL = "/?" + q.Encode() + "#" + c.Number
+	return option
+}
+
+// onwardMove returns the first move towards the result that the user can make as the holder of a case, or nil.
+func onwardMove(c *view.Case, options []view.Option) *view.Option {
+	if i := slices.IndexFunc(options, func(o view.Option) bool { return o.Possible && o.Onward && isHoldersMove(c, &o) }); i >= 0 {
+		return &options[i]
+	}
+	return nil
+}
+
+// deskButton returns the button for an option. It opens a form only if the option needs input.
+func (b *deskBuilder) deskButton(c *view.ListedCase, option *view.Option) *moveButton {
+	m := newMoveButton(&c.Case, option)
+	if m.From = "desk"; needsInput(option) {
+		m.FormURL = b.formURL(c, option)
 	}
 	return &m
 }
 
-// belongsOnDesk reports whether a move can be the button of a row: the claim of a case in the
-// pool, the assignment of one that has nobody, or else one of the holder's own.
-func belongsOnDesk(c *view.ListedCase, n *view.Option) bool {
-	switch *c.Why {
-	case view.WhyUnclaimed: // a head without the role can only assign it
-		return n.Event == engine.Claim || n.Event == engine.Assign && !deref(findOption(c.Next, engine.Claim)).Possible
-	case view.WhyVacant, view.WhyAbsent:
-		return n.Event == engine.Assign && !c.Holder.LacksReader || n.Event == engine.Admit && c.Holder.LacksReader
-	}
-	return casefile.BuiltinTitles[n.Event].IsZero() && (slices.Contains(n.By, procedure.ByHolder) || slices.Contains(n.By, deref(c.Holder).Role))
+// formURL returns the address of the desk with the form of an option open under its row.
+func (b *deskBuilder) formURL(c *view.ListedCase, option *view.Option) string {
+	q := b.r.URL.Query()
+	q.Del("done")
+	q.Set("case", c.Number)
+	q.Set("do", option.Event)
+	return "/?" + q.Encode() + "#" + c.Number
 }
 
 // openForm returns the form that is open under the row of a case, or nil.

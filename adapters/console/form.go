@@ -23,11 +23,26 @@ type moveButton struct {
 	Reason       string // is sent with a move that has no form, or begins the text of an explanation
 	From         string // the page that it is on: "desk", "correct", or "" for the case page
 	FormURL      string // opens the move's form; "" if the move needs no input or confirmation
+	Claims       bool   // nobody has the case, so the user claims it by making the move
 	Primary      bool   // the first move that leads towards the result
 }
 
 func newMoveButton(c *view.Case, option *view.Option) moveButton {
-	return moveButton{Case: c.Number, Base: c.Base, Event: option.Event, Title: shortTitle(option.Title), For: deref(option.For)}
+	return moveButton{
+		Case: c.Number, Base: c.Base, Event: option.Event, Title: shortTitle(option.Title), For: deref(option.For),
+		Claims: isHoldersMove(c, option) && c.Holder.Officer == nil,
+	}
+}
+
+// isHoldersMove reports whether an option is a move of the procedure that the holder of the case may make.
+func isHoldersMove(c *view.Case, option *view.Option) bool {
+	return c.Holder != nil && casefile.BuiltinTitles[option.Event].IsZero() &&
+		(slices.Contains(option.By, procedure.ByHolder) || slices.Contains(option.By, c.Holder.Role))
+}
+
+// needsInput reports whether a move cannot be made by its button alone.
+func needsInput(option *view.Option) bool {
+	return slices.ContainsFunc(option.Fields, func(f view.FormField) bool { return f.Need != casefile.Optional })
 }
 
 // formURL returns the address of a case's page with the form of a move open.
@@ -55,6 +70,7 @@ type formField struct {
 	Input       string // text, long, number, date, instant, file, one, many
 	Unit        string // of a number, or ""
 	Optional    bool
+	IsYesOrNo   bool // the reception shows it as one check box
 	Given       []string
 	Choices     []view.Choice
 	Min, Max    string
@@ -183,6 +199,7 @@ func (req *request) newField(f *view.FormField) formField {
 		case procedure.Instant:
 			field.Input = "instant"
 		case procedure.Boolean:
+			field.IsYesOrNo = true
 			field.Choices = []view.Choice{{Value: "true", Title: req.say("Có", "Yes")}, {Value: "false", Title: req.say("Không", "No")}}
 		}
 	}

@@ -31,6 +31,7 @@ type layout struct {
 	Epoch            string    // says that work was lost lately, or that the district has moved away
 	AwaitsApproval   bool      // the user's district sends nothing until an administrator approves it
 	Missing          string    // names the districts that the page lacks
+	HasRegister      bool      // the district receives cases of its own
 	Demo             bool      // users have no passwords
 	ClockBar         *clockBar // nil outside a demo
 }
@@ -48,8 +49,8 @@ var tabs = []struct {
 	title, help i18n.Text
 }{
 	{"/", i18n.T("Việc của tôi", "My work"), i18n.T(
-		"Hồ sơ xếp theo thời gian còn lại, việc gấp ở trên; nút ở mỗi dòng là bước thường làm tiếp theo.",
-		"Cases are sorted by time left, most urgent first; the button of each row is the usual next move.")},
+		"Hồ sơ xếp theo thời gian còn lại, việc gấp ở trên; nút ở mỗi dòng làm bước tiếp theo, không cần nhận xử lý trước.",
+		"Cases are sorted by time left, most urgent first; the button of each row makes the next move, without a claim first.")},
 	{"/reception", i18n.T("Tiếp nhận", "Reception"), i18n.T(
 		"Chọn thủ tục, điền từ trên xuống; tiếp nhận xong thì giấy hẹn sẵn sàng để in.",
 		"Choose the procedure and fill in the form from top to bottom; the receipt is then ready to print.")},
@@ -108,6 +109,7 @@ func (req *request) newLayout(title, tab string) layout {
 	if req.hold != nil {
 		l.Hold, l.MayConfirmClock = render.Text(*req.hold, req.lang), req.can(engine.OpClockConfirm, "")
 	}
+	l.HasRegister = len(req.home.Procedures) > 0 && req.can(engine.OpCaseList, req.user.District)
 	l.Epoch = req.epochNotice()
 	l.AwaitsApproval = slices.ContainsFunc(req.home.Epochs, func(e view.Epoch) bool { return e.AwaitsApproval })
 	if req.cal != nil { // else this is the error page of load

@@ -65,7 +65,7 @@ func (req *request) showLegend() error {
 			{Lane: 2, From: at(1, 15, 0), To: at(2, 9, 0)}, {Lane: 1, From: at(2, 9, 0), To: at(2, 14, 0), Returned: true},
 			{Lane: 2, From: at(2, 14, 0), To: at(2, 16, 0)}, {Lane: 0, From: at(2, 16, 0), To: at(4, 9, 0), Kind: view.SegmentWaitsForApplicant},
 		},
-		Limits: []view.TimelineLimit{{At: due, Text: req.say("thời hạn ", "time limit ") + view.LongDue(cal, due).In(req.lang)}},
+		Limits: []view.TimelineLimit{{At: due, Text: req.say("thời hạn ", "time limit ") + view.LongDue(cal, due, due).In(req.lang)}},
 		Result: at(2, 16, 0), ResultText: view.TimeSaved(cal, at(2, 16, 0), due).In(req.lang),
 		Findings: []view.TimelineFinding{{Number: 1, Entry: 5, Cites: []int{4}}},
 		Label: req.say(

@@ -97,7 +97,7 @@ func (p *lookupPage) fill(req *request, c *view.Progress) {
 		if at == nil {
 			return ""
 		}
-		return view.LongDue(cal, *at).In(req.lang)
+		return view.LongDue(cal, *at, c.Now).In(req.lang)
 	}
 	p.Case, p.Number, p.Title = c, c.Number, shortTitle(c.Title)
 	p.Promised, p.PromisedBefore, p.AwaitedBy = due(c.Promised), due(c.PromisedBefore), due(c.AwaitedBy)

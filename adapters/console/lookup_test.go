@@ -72,7 +72,7 @@ func TestAReceiptTellsWhereTheCaseIs(t *testing.T) {
 	p.expect(p.get("", at(number, letters)), http.StatusOK, "còn thiếu <b>1 giấy tờ", "<h2>Bản vẽ</h2>", "Vì sao cần: Thiếu bản vẽ")
 	p.move(other, "an", "submit")
 	lettersOfOther := p.receiptCode(other)
-	p.expect(p.get("an", "/cases/"+other+"/receipt"), http.StatusOK, "tám chữ cái <b>"+lettersOfOther+"</b>", "example.com/lookup", "<svg")
+	p.expect(p.get("an", "/cases/"+other+"/receipt"), http.StatusOK, "mã tra cứu <b>"+lettersOfOther+"</b>", "example.com/lookup", "<svg")
 	page := p.get("", at(other, lettersOfOther))
 	p.expect(page, http.StatusOK, "Hẹn trả kết quả", "23/11", "Tại Lãnh đạo")
 	for _, name := range []string{"Đỗ Minh", "Nguyễn Văn An", "Phạm Chi", "Thiếu bản vẽ"} {
@@ -84,7 +84,7 @@ func TestAReceiptTellsWhereTheCaseIs(t *testing.T) {
 	p.expect(p.get("", at(other, lettersOfOther)), http.StatusOK, "đã quá hẹn")
 
 	wrong := p.get("", at(number, lettersOfOther))
-	p.expect(wrong, http.StatusNotFound, "Không có hồ sơ nào có mã và tám chữ cái ấy")
+	p.expect(wrong, http.StatusNotFound, "Không có hồ sơ nào khớp với mã hồ sơ và mã tra cứu ấy")
 	if none := p.get("", at("xa-a-261116-0099", letters)); none.Code != wrong.Code || strings.ReplaceAll(none.text, "xa-a-261116-0099", number) != strings.ReplaceAll(wrong.text, lettersOfOther, letters) {
 		t.Errorf("a number that there is not is told apart:\n%s", none.text)
 	}

@@ -74,7 +74,7 @@ func TestPeopleAreToldInTheBrowser(t *testing.T) {
 	p.move(number, "an", "ask")
 	b.Scripts(false)
 	b.Open(s.URL + "/lookup?number=" + number) // the link in a notice
-	b.Type("Tám chữ cái", p.receiptCode(number))
+	b.Type("Mã tra cứu", p.receiptCode(number))
 	b.Submit("Xem hồ sơ")
 	b.Inspect("lookup-upload")
 	b.Upload("Ảnh chụp hoặc tệp PDF", scan)

@@ -294,6 +294,38 @@ func TestWorkIsDoneFromTheDesk(t *testing.T) {
 	p.expect(p.press("an", desk, number, "submit", nil), http.StatusPreconditionFailed, "Hồ sơ đã thay đổi trong lúc đó", "Nguyễn Văn An: Yêu cầu bổ sung")
 }
 
+// The button of a case that nobody has claimed is its move, which claims it first.
+func TestActingClaims(t *testing.T) {
+	p := newFixture(t)
+	events := func(number string) (all string) {
+		c, err := p.Operator().Case(t.Context(), number)
+		p.check(err)
+		for _, e := range c.Journal[1:] {
+			all += e.Actor + " " + e.Event + "; "
+		}
+		return all
+	}
+	number := p.fileCase("Trần Thị Nở")
+	desk, othersDesk := p.get("binh", "/"), p.get("an", "/")
+	for range 2 { // pressed twice
+		p.expect(p.press("binh", desk, number, "submit", nil), 200, "Đã ghi “Trình ký”")
+	}
+	p.expect(p.press("an", othersDesk, number, "submit", nil), http.StatusPreconditionFailed, "Lê Thị Bình: Trình ký")
+	if got := events(number); got != "binh claim; binh submit; " {
+		t.Errorf("the journal has %s", got)
+	}
+
+	number = p.fileCase("Lê Văn Tám")
+	refused := p.press("binh", p.get("binh", "/?case="+number+"&do=ask"), number, "ask", nil)
+	if p.expect(refused, http.StatusUnprocessableEntity); events(number) != "" {
+		t.Errorf("a refused move has left %s", events(number))
+	}
+	p.press("binh", refused, number, "ask", url.Values{"value.reason": {"Thiếu bản vẽ"}, "lacks": {"drawing"}})
+	if got := events(number); got != "binh claim; binh ask; " {
+		t.Errorf("the journal has %s", got)
+	}
+}
+
 // After each entry the thread is in the holder's lane, and its style shows how they hold
 // the case.
 func TestThreadFollowsTheHolder(t *testing.T) {
@@ -392,6 +424,7 @@ func TestCaseIsReplayed(t *testing.T) {
 	p.move(number, "an", "submit")
 	p.move(number, "chi", "send_back")
 	p.expect(p.get("an", "/cases/"+number), 200, `<a href="?entry=1">Xem lại từng mục</a>`)
+	p.expectNone(p.get("binh", "/cases/"+number), "Xem lại từng mục", "Xem tại ngày")
 	page := p.get("an", "/cases/"+number+"?entry=2")
 	p.expect(page, 200, "<mark>Mục 2/3</mark> 09:00 thứ hai 16/11", `href="/cases/`+number+`?entry=1">Mục trước`, `href="/cases/`+number+`?entry=3">Mục sau`, "phải <b>ký",
 		`<li class="been"><div`, `<li aria-current="step"><div`, "<p>Ký</p>")
@@ -463,7 +496,7 @@ func TestHeadHandsOutManyCases(t *testing.T) {
 	p := newFixture(t)
 	a, b := p.fileCase("Lê Văn Tám"), p.fileCase("Trần Thị Nở")
 	page := p.get("an", "/?many=1")
-	p.expect(page, 200, "Ai đang giữ bao nhiêu", `value="`+p.selected(a)+`"`, `<option value="binh">Lê Thị Bình, đang giữ 0</option>`)
+	p.expect(page, 200, "Hồ sơ theo cán bộ", `value="`+p.selected(a)+`"`, `<option value="binh">Lê Thị Bình, đang giữ 0</option>`)
 	if strings.Contains(page.text, "Chuyển cho") {
 		t.Error("a hand-over is offered to units that cannot get the cases")
 	}
@@ -475,7 +508,7 @@ func TestHeadHandsOutManyCases(t *testing.T) {
 	p.expect(p.get("an", "/cases?officer=binh"), 200, "Lê Văn Tám")
 	got = p.post("an", "/many", url.Values{"do": {"assign"}, "officer": {"an"}, "case": {p.selected(p.fileCase("Vũ Nam"))}})
 	p.expect(p.get("an", got.Header().Get("Location")), 200, "Đã ghi 1 hồ sơ.")
-	if strings.Contains(p.get("binh", "/").text, "Ai đang giữ") {
+	if strings.Contains(p.get("binh", "/").text, "Hồ sơ theo cán bộ") {
 		t.Error("who leads nobody sees who has how much")
 	}
 	c := p.fileCase("Đỗ Minh")

@@ -21,6 +21,8 @@ type slipPage struct {
 	layout
 	Slip    view.Slip
 	CaseURL string // "" for the register
+	// Next is the move that the user can make at once, from the receipt.
+	Next *moveButton
 	// Letters and QRCode let the applicant look the case up at Site.
 	Letters, Site string
 	QRCode        template.HTML
@@ -66,6 +68,16 @@ func (req *request) showSlip() error {
 		return err
 	}
 	p.layout, p.CaseURL = req.newLayout(title.In(req.lang), ""), caseURL(slip.Case)
+	if kind == view.SlipReceipt {
+		c, err := req.client.Case(req.ctx(), req.r.PathValue("case"))
+		if err != nil {
+			return err
+		}
+		if option := onwardMove(&c.Case, c.Next); option != nil && c.WaitsFor == nil && !needsInput(option) {
+			p.Next = new(newMoveButton(&c.Case, option))
+			p.Next.From = "desk"
+		}
+	}
 	return req.render(http.StatusOK, "slip.html", p)
 }
 

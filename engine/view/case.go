@@ -127,11 +127,11 @@ func (c *Case) Heading() string { return c.Title + textIf(c.Subject != "", ": "+
 
 // LongDue formats a due of the case with [LongDue]. The due of a watched dossier is never
 // provisional, because its own system has set it.
-func (c *Case) LongDue(cal *calendar.Calendar, due time.Time) i18n.Text {
+func (c *Case) LongDue(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	if c.External != nil {
 		return LongTime(cal, due)
 	}
-	return LongDue(cal, due)
+	return LongDue(cal, due, now)
 }
 
 // DueAt returns the date to work to at an instant, or the zero time. The district's own target

@@ -15,7 +15,7 @@ type CaseDetail struct {
 	// Identity is the SHA-256, in hexadecimal, of the rules under which the case runs. It is empty
 	// for a watched dossier.
 	Identity string `json:"identity"`
-	// Applicant is the applicant's name. It is omitted unless the caller may read it.
+	// Applicant is the applicant's name, which a child case may have from its parent. It is omitted unless the caller may read it.
 	Applicant string `json:"applicant,omitempty"`
 	// Recognised reports whether the case that this one follows was found by its applicant, rather
 	// than named at the opening.
@@ -71,6 +71,8 @@ type CaseDetail struct {
 
 	// IsReadable reports that the caller may read personal values, reasons and papers.
 	IsReadable bool `json:"-"`
+	// Phone is how to reach the applicant. It is set like Applicant.
+	Phone string `json:"-"`
 	// Fields are Values as people read them, in the order of the opening's form.
 	Fields []Value `json:"-"`
 	// Dues are those of [CaseDues].

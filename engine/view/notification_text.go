@@ -132,9 +132,9 @@ func (n *WorkNotification) writeItem(p *Printer, item NotificationItem) {
 	switch due := c.DueAt(n.Now); {
 	case due.IsZero() || c.Outcome != nil:
 	case c.IsLateAt(n.Now): // in the morning, working time would make a night's delay look like none
-		sentences = append(sentences, p.Say("đã quá hạn; hạn là ", "overdue; it was due by ")+c.LongDue(n.Calendar, due).In(lang))
+		sentences = append(sentences, p.Say("đã quá hạn; hạn là ", "overdue; it was due by ")+c.LongDue(n.Calendar, due, n.Now).In(lang))
 	default:
-		sentences = append(sentences, fmt.Sprintf(p.Say("hạn %s, %s", "due by %s, %s"), c.LongDue(n.Calendar, due).In(lang), TimeLeft(n.Calendar, due, n.Now).In(lang)))
+		sentences = append(sentences, fmt.Sprintf(p.Say("hạn %s, %s", "due by %s, %s"), c.LongDue(n.Calendar, due, n.Now).In(lang), TimeLeft(n.Calendar, due, n.Now).In(lang)))
 	}
 	if c.External != nil {
 		sentences = append(sentences, c.External.Origin, p.Say("theo danh sách ngày ", "according to the list of ")+ShortDate(c.External.Listed).In(lang))
@@ -156,7 +156,7 @@ func (n *WorkNotification) writeItem(p *Printer, item NotificationItem) {
 // that they were told may be wrong, and otherwise "".
 func (c *Progress) Notification(topic, replaces Topic, site string, lang i18n.Lang) Notification {
 	p, news := &Printer{Lang: lang}, ""
-	due := func(at *time.Time) string { return LongDue(c.Calendar, *at).In(lang) }
+	due := func(at *time.Time) string { return LongDue(c.Calendar, *at, c.Now).In(lang) }
 	p.Line(p.Say("Kính gửi ông, bà,\n\nVề hồ sơ %s (%s):\n", "Dear applicant,\n\nAbout your dossier %s (%s):\n"), c.Number, c.Title)
 	switch replaces {
 	case TopicResult:
@@ -209,7 +209,7 @@ func (c *Progress) Notification(topic, replaces Topic, site string, lang i18n.La
 		news += p.Say(" (đính chính)", " (correction)")
 	}
 	if site != "" {
-		p.Line(p.Say("\nXem chi tiết, bằng tám chữ cái in trên phiếu của ông, bà:\n%s/lookup?number=%s",
+		p.Line(p.Say("\nXem chi tiết, bằng mã tra cứu in trên phiếu của ông, bà:\n%s/lookup?number=%s",
 			"\nFor the details, enter the eight-letter code from your slip at:\n%s/lookup?number=%s"), site, url.QueryEscape(c.Number))
 	} else {
 		p.Line("\n%s", p.Say("Để biết chi tiết, xin liên hệ nơi tiếp nhận dưới đây.", "For the details, please ask the desk below."))

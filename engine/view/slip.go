@@ -88,7 +88,7 @@ func (s Slip) Rows(lang i18n.Lang) (rows [][]string) {
 	row("Nhận hồ sơ lúc", "Received", s.Received)
 	row("Đã hẹn trước đó", "Promised before", s.Before)
 	row("Hạn", "Due", s.Due)
-	row("Tám chữ cái để tra cứu", "Code for the look-up", s.Code)
+	row("Mã tra cứu", "Code for the look-up", s.Code)
 	row("Người ký", "Signed by", s.Signer)
 	return rows
 }

@@ -109,9 +109,14 @@ func ProvisionalNote(isProvisional bool) i18n.Text {
 	return i18n.Text{VI: " (tạm tính)", EN: " (provisional)"}
 }
 
-// LongDue is [LongTime] for a due instant. It says if the due is provisional.
-func LongDue(cal *calendar.Calendar, due time.Time) i18n.Text {
-	return i18n.Textf("%s%s", "%s%s", LongTime(cal, due), ProvisionalNote(IsProvisional(cal, due)))
+// LongDue is [LongTime] for a due instant. It adds the year if the due is more than three months after now, and says if
+// the due is provisional.
+func LongDue(cal *calendar.Calendar, due, now time.Time) i18n.Text {
+	text := LongTime(cal, due)
+	if due.After(now.AddDate(0, 3, 0)) {
+		text = i18n.Textf("%s/%d", "%s %d", text, cal.DueDate(due).Year())
+	}
+	return i18n.Textf("%s%s", "%s%s", text, ProvisionalNote(IsProvisional(cal, due)))
 }
 
 // LongTime formats an instant with its weekday: "17:00 thứ sáu 25/12", "hết thứ ba 15/12".

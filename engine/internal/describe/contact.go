@@ -16,6 +16,7 @@ var (
 	phoneNumber  = regexp.MustCompile(`\+?[0-9][0-9 .()-]{6,}[0-9]`)
 	meantAsEmail = regexp.MustCompile(`\S@|@\S*\.`)
 	meantAsPhone = regexp.MustCompile(`^[\s+.()-]*[0-9][0-9\s.()-]*$`)
+	isNational   = regexp.MustCompile(`^0[1-9]`)
 	phoneMarks   = strings.NewReplacer(" ", "", ".", "", "-", "", "(", "", ")", "")
 )
 
@@ -45,8 +46,8 @@ func WithoutPhoneMarks(number string) string { return phoneMarks.Replace(number)
 
 // ContactFault says what is wrong with a contact that is meant as an e-mail address or a telephone number, but to which
 // nothing could be sent, or which has several lines. It returns the zero Text for anything else, including a remark such
-// as "none".
-func ContactFault(typed string) i18n.Text {
+// as "none". In Viet Nam it also checks the length of a national number.
+func ContactFault(typed string, isVietnam bool) i18n.Text {
 	switch to := ParseContact(typed); {
 	case strings.ContainsAny(strings.TrimSpace(typed), "\r\n"):
 		return i18n.T("số điện thoại và email phải viết trên một dòng", "the telephone number and the e-mail address must be on one line")
@@ -54,6 +55,8 @@ func ContactFault(typed string) i18n.Text {
 		return i18n.T("địa chỉ email viết sai; viết như ten@vidu.vn, hoặc bỏ đi", "the e-mail address is misspelt; write it like name@example.org, or leave it out")
 	case to.Phone == "" && meantAsPhone.MatchString(typed):
 		return i18n.T("số điện thoại phải có từ 8 đến 15 chữ số", "a telephone number must have 8 to 15 digits")
+	case isVietnam && isNational.MatchString(to.Phone) && len(to.Phone) != 10 && len(to.Phone) != 11 && meantAsPhone.MatchString(typed):
+		return i18n.T("số di động có 10 chữ số, số cố định có 11; hãy xem lại", "a mobile number has 10 digits and a landline has 11; check the number")
 	}
 	return i18n.Text{}
 }

@@ -423,11 +423,11 @@ func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
 	if was, is := r.hours(old.Sessions), r.hours(now.Sessions); was != is {
 		parts = append(parts, r.nowAndBefore(r.Say("giờ làm việc", "hours"), was, is))
 	}
-	parts = append(parts, r.closures(r.Say("đóng cửa ", "closed "), closuresNotIn(now.Closures, old.Closures))...)
+	parts = append(parts, r.closures(r.Say("nghỉ làm việc ", "closed "), closuresNotIn(now.Closures, old.Closures))...)
 	reopened := slices.DeleteFunc(closuresNotIn(old.Closures, now.Closures), func(c calendar.Closure) bool {
 		return slices.ContainsFunc(now.Closures, func(x calendar.Closure) bool { return x.Date == c.Date && len(x.Hours) == 0 })
 	})
-	parts = append(parts, r.closures(r.Say("không còn đóng cửa ", "no longer closed "), reopened)...)
+	parts = append(parts, r.closures(r.Say("không còn nghỉ làm việc ", "no longer closed "), reopened)...)
 	for _, w := range workedNotIn(now.Worked, old.Worked) {
 		parts = append(parts, r.Say("làm bù ", "worked by swap ")+r.dateRange(w.Date, w.Date))
 	}

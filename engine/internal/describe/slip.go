@@ -232,10 +232,23 @@ func promisedDue(clocks []casefile.Timer) (due time.Time, limit i18n.Text) {
 		k := &clocks[i]
 		last := calendar.Later(k.Due, k.Promised)
 		if k.Active == runs && last.After(due) {
-			due, limit = last, k.Limit.Text()
+			due, limit = last, limitForApplicants(k.Limit)
 		}
 	}
 	return due, limit
+}
+
+// limitForApplicants formats a limit, and explains its cut-off.
+func limitForApplicants(l procedure.Limit) i18n.Text {
+	if l.CutOff <= 0 {
+		return l.Text()
+	}
+	hour, minute := l.CutOff/60, l.CutOff%60
+	at := i18n.T(fmt.Sprintf("%d giờ", hour)+textIf(minute > 0, fmt.Sprintf(" %02d", minute)), fmt.Sprintf("%02d:%02d", hour, minute))
+	if l.CutOff = 0; l.Unit == calendar.SameDay {
+		return i18n.Textf("%s; nhận sau %s thì trả ngày làm việc tiếp theo", "%s; the next working day if received after %s", l.Text(), at)
+	}
+	return i18n.Textf("%s; nhận sau %s thì tính như nhận ngày tiếp theo", "%s; a case received after %s counts as the next day's", l.Text(), at)
 }
 
 // handovers returns the rows of the control sheet. A unit was late if a visit expired while it

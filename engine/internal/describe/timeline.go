@@ -119,7 +119,7 @@ func (c *Case) annotate(t *view.Timeline, doc *view.CaseDetail) {
 	h, cal, lang, found := c.History, c.History.Calendar, c.Lang, doc.Findings
 	mark := func(title i18n.Text, due time.Time, late bool) {
 		if !due.IsZero() {
-			t.Limits = append(t.Limits, view.TimelineLimit{At: due, Text: view.Uncapitalise(title.In(lang)) + " " + view.LongDue(cal, due).In(lang), Late: late})
+			t.Limits = append(t.Limits, view.TimelineLimit{At: due, Text: view.Uncapitalise(title.In(lang)) + " " + view.LongDue(cal, due, c.Now).In(lang), Late: late})
 		}
 	}
 	for i := range h.Case.Clocks {
