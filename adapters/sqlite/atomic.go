@@ -25,5 +25,5 @@ func (s *Store) Atomically(ctx context.Context, do func(store.Store) error) erro
 	case err != nil:
 		return err
 	}
-	return s.emptyWAL(ctx) // the view may have erased something
+	return s.removeRemnants(ctx) // the view may have erased something
 }

@@ -5,8 +5,10 @@ import (
 	"database/sql"
 	"errors"
 	"io/fs"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -391,6 +393,36 @@ func TestErasedBytesLeaveTheFiles(t *testing.T) {
 	}
 	if holds() {
 		t.Error("the marker is still in the files")
+	}
+}
+
+// Rows of different sizes in random order make SQLite move rows between pages.
+func TestAnErasedRowLeavesNoCopyOnItsFormerPage(t *testing.T) {
+	s := create(t, false)
+	defer s.Close()
+	enrol(t, s)
+	random := rand.NewChaCha8([32]byte{})
+	var ids []uuid.UUID
+	for i := range 300 {
+		c := change(uuid.Must(uuid.NewRandomFromReader(random)), 0, uuid.New())
+		value := []byte([]string{"erased-", "remains-"}[i%2] + strings.Repeat("x", int(random.Uint64()%300)))
+		c.Private = []store.PrivateValue{{Seq: 1, Name: "name", Salt: []byte("salt"), Value: value}, {Seq: 1, Name: store.SearchPrefix + ">name", Value: value}}
+		win(t, s, c)
+		ids = append(ids, c.Row.Case)
+	}
+	err := s.Atomically(ctx, func(view store.Store) (err error) {
+		for i := 0; i < len(ids) && err == nil; i += 2 {
+			_, err = view.Erase(ctx, "d1", ids[i], "name")
+		}
+		return err
+	})
+	file, readErr := os.ReadFile(s.path)
+	var integrity string
+	if err := errors.Join(err, readErr, s.conn.QueryRowContext(ctx, "pragma integrity_check").Scan(&integrity)); err != nil || integrity != "ok" {
+		t.Fatal(integrity, err)
+	}
+	if erased, remaining := bytes.Count(file, []byte("erased-")), bytes.Count(file, []byte("remains-")); erased > 0 || remaining < len(ids) {
+		t.Errorf("the file has %d copies of erased values, and %d of the others", erased, remaining)
 	}
 }
 

@@ -103,7 +103,7 @@ func (s *Store) PutItems(ctx context.Context, district string, items []store.Ite
 	if err != nil || erased == 0 {
 		return err
 	}
-	return s.emptyWAL(ctx)
+	return s.removeRemnants(ctx)
 }
 
 // PutDefinitions implements [store.Definitions].
@@ -128,9 +128,7 @@ func (s *Store) PutDefinitions(ctx context.Context, ds []store.Definition) error
 	})
 }
 
-// Erase implements [store.PrivateValues]. SQLite overwrites the freed pages, and the WAL, which
-// holds older copies of them, is emptied. A row that SQLite once moved to another page may have left a copy
-// in the unused part of its former page. No query or backup reads that copy, but only VACUUM removes it.
+// Erase implements [store.PrivateValues]. It leaves no copy of the values in the file or its WAL.
 func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...string) (int, error) {
 	erased := 0
 	err := s.write(ctx, func(t *tx) error {
@@ -158,7 +156,7 @@ func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...s
 	if err != nil || erased == 0 {
 		return 0, err
 	}
-	return erased, s.emptyWAL(ctx)
+	return erased, s.removeRemnants(ctx)
 }
 
 // SetSecret implements [store.PrivateValues].
@@ -177,28 +175,6 @@ func (s *Store) SetSecret(ctx context.Context, name string, secret []byte) error
 		}
 		return err
 	})
-}
-
-// emptyWAL checkpoints and truncates the WAL. It fails if a reader holds an old snapshot for longer
-// than the busy timeout; the old copies of erased values then stay until the next checkpoint.
-func (s *Store) emptyWAL(ctx context.Context) error {
-	if s.isView { // Atomically does it in the end
-		return nil
-	}
-	release, err := s.lockWriter(ctx)
-	if err != nil {
-		return err
-	}
-	defer release()
-	var busy, frames, moved int
-	row := s.conn.QueryRowContext(context.WithoutCancel(ctx), "pragma wal_checkpoint(truncate)")
-	if err := row.Scan(&busy, &frames, &moved); err != nil {
-		return translate(err)
-	}
-	if busy != 0 {
-		return fmt.Errorf("%w: erased, but an open reader keeps the old bytes in the WAL", store.ErrUnavailable)
-	}
-	return nil
 }
 
 // Lease implements [store.Leases].
