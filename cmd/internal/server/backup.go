@@ -54,8 +54,12 @@ const (
 var backupName = regexp.MustCompile(`^motcua-\d{4}-\d\d-\d\d(\.\d+)?\.db$`)
 
 // CheckNoBackups is for a database db that is missing or empty. It fails if a folder has a nightly backup with data, or one
-// that cannot be read, because the database was then lost and must not be set up anew.
+// that cannot be read, or if a rescued file lies beside db. The database was then lost, and must not be set up anew.
 func CheckNoBackups(ctx context.Context, folder, db string) error {
+	if file := rescuedFile(folder, db); file != "" {
+		return cli.BadInput("cơ sở dữ liệu không còn hoặc trống, nhưng máy chủ đã kịp lưu nó thành %s, mới hơn mọi bản sao lưu. Đổi tên tệp ấy thành %s, rồi chạy lại.",
+			"the database is missing or empty, but the server saved it as %s, which is newer than any backup. Rename that file to %s, and start again.", file, db)
+	}
 	command := restoreCommand(ctx, folder, db, func(f cli.BackupFile, err error) bool { return f.HasData || err != nil })
 	if command == "" {
 		return nil
@@ -63,6 +67,28 @@ func CheckNoBackups(ctx context.Context, folder, db string) error {
 	return cli.BadInput("cơ sở dữ liệu không còn hoặc trống, mà %q vẫn có bản sao lưu. Kiểm tra --db, hoặc khôi phục bản mới nhất:\n  %s\nNếu đúng là muốn thiết lập lại từ đầu, hãy đặt cơ sở dữ liệu ở thư mục khác, hoặc chuyển các bản sao lưu ấy đi trước.",
 		"the database is missing or empty, but %q has backups. Check --db, or restore the newest one:\n  %s\nIf you do want a new set-up, put the database in another folder, or move those backups away first.",
 		folder, command)
+}
+
+// rescuedFile returns the newest file that [sqlite.Store.Rescue] has saved beside db, or "" if there is none that is
+// newer than the nightly backups.
+func rescuedFile(folder, db string) (newest string) {
+	if cli.IsPostgres(db) {
+		return ""
+	}
+	rescued, _ := fs.Glob(os.DirFS(filepath.Dir(db)), "rescued-*.db") // the pattern is valid
+	for i := range rescued {
+		rescued[i] = filepath.Join(filepath.Dir(db), rescued[i])
+	}
+	var at time.Time
+	for _, file := range slices.Concat(backupFiles(folder), rescued) {
+		if info, err := os.Stat(file); err == nil && !info.ModTime().Before(at) {
+			newest, at = file, info.ModTime()
+		}
+	}
+	if !slices.Contains(rescued, newest) {
+		return ""
+	}
+	return newest
 }
 
 // CheckNotSetUpAnew fails if a folder has nightly backups of districts of the database db, which is open as st, and all of

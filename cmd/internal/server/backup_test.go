@@ -169,4 +169,14 @@ func TestADatabaseDeletesOnlyItsOwnBackups(t *testing.T) {
 	if err := server.CheckNoBackups(ctx, folder, "ward.db"); err == nil || !strings.Contains(err.Error(), latest+`" --db "ward.db"`) {
 		t.Errorf("the refusal is %v", err)
 	}
+
+	// A rescued database is named instead, unless a backup was made since.
+	db, rescued := filepath.Join(t.TempDir(), "ward.db"), "rescued-1.db"
+	must(t, os.WriteFile(filepath.Join(filepath.Dir(db), rescued), nil, 0o600))
+	for _, age := range []time.Duration{-time.Hour, time.Hour} {
+		must(t, os.Chtimes(filepath.Join(filepath.Dir(db), rescued), time.Time{}, time.Now().Add(-age)))
+		if err := server.CheckNoBackups(ctx, folder, db); err == nil || strings.Contains(err.Error(), rescued) != (age < 0) {
+			t.Errorf("with a rescued file of the age %v, the refusal is %v", age, err)
+		}
+	}
 }
