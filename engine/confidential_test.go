@@ -459,3 +459,20 @@ func TestAnExclusionPassesToAChildCase(t *testing.T) {
 	}
 	c.CheckAudit()
 }
+
+func TestAnExclusionReachesAChildThatIsAlreadyOpen(t *testing.T) {
+	ctx, c := t.Context(), CityRunning(t, ProcedureTexts["permit"]+"confidential: true\n")
+	c.Load(strings.NewReplacer(`police: ["police:hq"]`, "police: [lab]\n  expert: [lab]", "procedures: {", "procedures: {opinion: {version: 1}, ",
+		"units:", "units:\n  lab: {title: Giám định | Lab, officers: {kim: [police, expert], lam: [police, expert]}}").Replace(StaffedWard))
+	parent := c.Open("")
+	c.MustDo(parent.Case, "consult", "an", Monday.Add(time.Hour))
+	Must(t, c.RunOnce(ctx))
+	Must(t, ErrOf(c.AsOfficer("ward", "kim").Do(ctx, parent.Number+".1", engine.Command{Event: engine.Claim})))
+	Must(t, ErrOf(c.Do(ctx, parent.Case, engine.Command{Event: engine.Exclude, Actor: "an", Officer: "kim", Values: anyReason})))
+	Must(t, c.RunOnce(ctx))
+	if _, err := c.AsOfficer("ward", "kim").Case(ctx, parent.Number+".1"); !errors.Is(err, engine.ErrNotFound) {
+		t.Errorf("the excluded officer reads the child: %v", err)
+	}
+	Must(t, ErrOf(c.AsOfficer("ward", "lam").Do(ctx, parent.Number+".1", engine.Command{Event: "agree"})))
+	c.CheckAudit()
+}

@@ -102,6 +102,38 @@ func TestACorrectionReachesAnOpenChild(t *testing.T) {
 	c.CheckAudit()
 }
 
+func TestAReopenedChildKeepsItsOwnLaterCorrection(t *testing.T) {
+	for _, isOwnLater := range []bool{true, false} {
+		c := licenceCity(t)
+		id := licenceOf(c, "Mai Thị Hao", Monday)
+		c.MustDo(id, "consult", "chi", march(2, 10))
+		Must(t, c.RunOnce(t.Context()))
+		child := c.Row("ward", id).Children[0].ID
+		inChild := func(cmd engine.Command) {
+			t.Helper()
+			Must(t, errors.Join(ErrOf(c.Within("police").Do(t.Context(), child, cmd)), c.RunOnce(t.Context())))
+			if c.Row("police", child).Pending != nil {
+				t.Fatal("a head must confirm")
+			}
+		}
+		inChild(engine.Command{Event: "agree", Actor: "dung", At: march(2, 11)})
+		want := "From the parent"
+		if !isOwnLater {
+			inChild(because(engine.Correct, "dung", march(2, 12), "about", "Own"))
+		}
+		expect(c, "", id, because(engine.Correct, "binh", march(2, 14), "name", want))
+		if Must(t, c.RunOnce(t.Context())); isOwnLater {
+			want = "Own"
+			inChild(because(engine.Correct, "dung", march(2, 15), "about", want))
+		}
+		inChild(because(engine.Reopen, "dung", march(2, 16)))
+		if got := c.CaseOf("police", child).Values["about"]; got != want {
+			t.Errorf("the child has %q, want %q", got, want)
+		}
+		c.CheckAudit()
+	}
+}
+
 func TestAThrowawayCaseCannotTakeAwayLateness(t *testing.T) {
 	c := licenceCity(t)
 	late := licenceOf(c, "Mai Thị Hòa", Monday)

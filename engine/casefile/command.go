@@ -204,6 +204,10 @@ func CommandOf(m *procedure.Machine, c *Case, e *Entry) *Command {
 		if e.Child.ID != "" {
 			return passedCommand(m, c, e)
 		}
+	case Excluded:
+		if e.Actor == Parent {
+			return &Command{Event: EventExclude, Actor: Parent, Officer: e.Officer}
+		}
 	case Erased:
 		if e.Actor == Engine {
 			return &Command{Event: EventErase, Documents: e.Documents}

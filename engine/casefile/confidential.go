@@ -2,6 +2,7 @@ package casefile
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -9,7 +10,8 @@ import (
 )
 
 // EventExclude closes a confidential case to Command.Officer for good, and releases it if they hold
-// it. Whoever received or holds the case may do so. Like [EventRemind], the name is not reserved.
+// it. Whoever received or holds the case may do so. The exclusion passes on to the case's children in the
+// same district, with Parent as its actor. Like [EventRemind], the name is not reserved.
 const EventExclude = "exclude_officer"
 
 // isExcluded reports whether an entry closed the case to an officer.
@@ -49,6 +51,22 @@ func (d *decider) exclude(e *Entry) error {
 		return err
 	}
 	if e.Holder.Officer == e.Officer {
+		e.Holder.Officer = ""
+	}
+	return d.emit(e)
+}
+
+// takeExclusion closes a child case to an officer to whom its parent was closed. That may leave it without a
+// reader, until an auditor admits one.
+func (d *decider) takeExclusion(now time.Time) error {
+	if d.c.Parent.Case == "" {
+		return fmt.Errorf("%w: %s", ErrNotRelated, EventExclude)
+	}
+	if !d.m.Confidential || d.c.isExcluded(d.cmd.Officer) {
+		return nil
+	}
+	e := d.draft(now, Excluded)
+	if e.Event, e.Actor, e.Officer = EventExclude, Parent, d.cmd.Officer; e.Holder.Officer == e.Officer {
 		e.Holder.Officer = ""
 	}
 	return d.emit(e)

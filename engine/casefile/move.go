@@ -15,6 +15,9 @@ func (d *decider) decideCommand(now time.Time) error {
 	if d.cmd.Migration != nil {
 		return d.migrate(now)
 	}
+	if d.cmd.Event == EventExclude && d.cmd.Actor == Parent && d.cmd.ID == "" {
+		return d.takeExclusion(now)
+	}
 	if done, err := d.decideDelivery(now); done {
 		return err
 	}

@@ -437,8 +437,12 @@ func DependencyCycles(m *procedure.Machine, cycles []procedure.DependencyCycle, 
 func (c *Case) Notice(e *casefile.Entry) *string {
 	switch e.Kind {
 	case casefile.Erased:
-		return new(c.say("Bản sao lưu có từ trước vẫn còn dữ liệu này; xóa hoặc thay cả các bản ấy",
-			"Earlier backups still contain this data; delete or replace them too"))
+		return new(textIf(len(c.File.Relatives()) > 0, c.say("Dữ liệu này cũng bị xóa ở hồ sơ mẹ và các hồ sơ thành phần có dùng nó. ",
+			"The data is also erased in the parent and child cases that share it. ")) +
+			textIf(c.File.Follows != "", c.say("Hồ sơ trước mà hồ sơ này tiếp nối giữ bản riêng; hãy xóa cả ở đó. ",
+				"The earlier case that this one follows has its own copy; erase that too. ")) +
+			c.say("Bản sao lưu có từ trước vẫn còn dữ liệu này; xóa hoặc thay cả các bản ấy",
+				"Earlier backups still contain this data; delete or replace them too"))
 	case casefile.CorrectionRequested:
 		if heads := c.confirmers(e.At); heads != "" {
 			return new(c.say("Chưa có gì thay đổi cho đến khi "+heads+" xác nhận", "Nothing changes until "+heads+" confirms"))

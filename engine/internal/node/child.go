@@ -154,6 +154,25 @@ func (n *Node) passOn(ctx context.Context, m *message) (acted bool, err error) {
 	return acted, nil
 }
 
+// passExclusion closes the children of a case to the officer whom m excludes. In another district the same id
+// is somebody else's. A child that is requested later takes the exclusion from its request.
+func (n *Node) passExclusion(ctx context.Context, m *message) (acted bool, err error) {
+	own, err := n.readCase(ctx, m.from)
+	if err != nil {
+		return false, err
+	}
+	for _, ch := range own.Case.Children {
+		to, err := relativeKey(m.from, ch.District, ch.ID)
+		if err == nil && to.District == m.from.District {
+			acted, err = true, n.send(ctx, to, &casefile.Command{Event: casefile.EventExclude, Actor: casefile.Parent, Officer: m.entry.Officer}, m.entry.At, nil)
+		}
+		if err != nil && !errors.Is(err, store.ErrNotFound) {
+			return acted, err
+		}
+	}
+	return acted, nil
+}
+
 // sendCorrection delivers the corrected values of a case to one relative, not before the instant sentAt.
 func (n *Node) sendCorrection(ctx context.Context, from store.Key, p *casefile.PassedCorrection, sentAt time.Time) error {
 	to, err := relativeKey(from, p.To.District, p.To.Case)
@@ -178,21 +197,18 @@ func (n *Node) catchUp(ctx context.Context, m *message) (acted bool, err error) 
 	if err != nil {
 		return false, err
 	}
-	var relatives []casefile.CaseRef
-	if own.Case.Parent.Case != "" {
-		relatives = append(relatives, own.Case.Parent)
+	journal, _, _, err := n.ReadJournal(ctx, m.from)
+	if err != nil {
+		return false, err
 	}
-	for _, ch := range own.Case.Children {
-		relatives = append(relatives, casefile.CaseRef{Case: ch.ID, District: ch.District})
-	}
-	for _, ref := range relatives {
+	for _, ref := range own.Case.Relatives() {
 		from, err := relativeKey(m.from, ref.District, ref.Case)
 		if err != nil {
 			return acted, err
 		}
 		var passed []casefile.PassedCorrection
 		err = n.to(ctx, m, from.District, func(ctx context.Context) (err error) {
-			passed, err = n.correctionsFor(ctx, from, own.Case.ID)
+			passed, err = n.correctionsFor(ctx, from, own.Case.ID, journal)
 			return err
 		})
 		for i := 0; err == nil && i < len(passed); i++ {
@@ -205,9 +221,9 @@ func (n *Node) catchUp(ctx context.Context, m *message) (acted bool, err error) 
 	return acted, nil
 }
 
-// correctionsFor returns, in order, all corrections that a case passes on to one relative. A child that was never
-// opened has none.
-func (n *Node) correctionsFor(ctx context.Context, from store.Key, relative string) (all []casefile.PassedCorrection, err error) {
+// correctionsFor returns, in order, all corrections that a case passes on to one relative, whose journal is given. They
+// leave out what the relative has itself corrected later. A child that was never opened has none.
+func (n *Node) correctionsFor(ctx context.Context, from store.Key, relative string, journal []casefile.Entry) (all []casefile.PassedCorrection, err error) {
 	loaded, err := n.readCase(ctx, from)
 	if errors.Is(err, store.ErrNotFound) {
 		return nil, nil
@@ -216,11 +232,28 @@ func (n *Node) correctionsFor(ctx context.Context, from store.Key, relative stri
 	}
 	entries, _, _, err := n.ReadJournal(ctx, from)
 	for i := range entries {
-		if entries[i].Kind == casefile.Corrected {
-			all = append(all, casefile.PassOn(loaded.Machine, loaded.Case, &entries[i])...)
+		if entries[i].Kind != casefile.Corrected {
+			continue
+		}
+		isSuperseded := func(name string) bool {
+			return slices.ContainsFunc(journal, func(own casefile.Entry) bool {
+				return own.Kind == casefile.Corrected && own.Child.ID == "" && own.At.After(entries[i].At) &&
+					(slices.ContainsFunc(own.Data, func(d casefile.Datum) bool { return d.Name == name }) ||
+						slices.ContainsFunc(own.Documents, func(d casefile.Document) bool { return d.Name == name }))
+			})
+		}
+		for _, p := range casefile.PassOn(loaded.Machine, loaded.Case, &entries[i]) {
+			if p.To.Case != relative {
+				continue
+			}
+			if p.To != loaded.Case.Parent { // a parent cannot correct what a child has returned
+				p.Data = slices.DeleteFunc(p.Data, func(d casefile.Datum) bool { return isSuperseded(d.Name) })
+				p.Documents = slices.DeleteFunc(p.Documents, func(d casefile.Document) bool { return isSuperseded(d.Name) })
+			}
+			all = append(all, p)
 		}
 	}
-	return slices.DeleteFunc(all, func(p casefile.PassedCorrection) bool { return p.To.Case != relative }), err
+	return all, err
 }
 
 // committedTo returns the values to which an entry commits, under the names that they

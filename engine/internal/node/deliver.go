@@ -27,8 +27,8 @@ const (
 	abroadPause   = 10 * time.Second
 )
 
-// message is an entry that affects other cases: it requests children, notifies them,
-// reports to a parent, or corrects or erases values that relatives hold, too.
+// message is an entry that affects other cases: it requests children, notifies them, closes them
+// to an officer, reports to a parent, or corrects or erases values that relatives hold, too.
 //
 // A message takes effect once, however often it is delivered: the ids of children are
 // derived, and a case remembers which messages have reached it.
@@ -45,7 +45,7 @@ func (m *message) sender() casefile.Sender {
 // isMessage reports whether an entry of a case affects other cases.
 func isMessage(e *casefile.Entry, hasParent bool) bool {
 	return len(e.ChildRequests) > 0 || len(e.Notices) > 0 || e.Kind == casefile.Erased || e.Kind == casefile.Corrected ||
-		e.Kind == casefile.Reopened || hasParent && concernsParent(e)
+		e.Kind == casefile.Reopened || e.Kind == casefile.Excluded || hasParent && concernsParent(e)
 }
 
 // concernsParent reports whether the parent of a case, if it has one, must learn of an entry.
@@ -127,6 +127,9 @@ func (n *Node) deliverMessage(ctx context.Context, m *message) (acted bool, err 
 	}
 	if e.Kind == casefile.Corrected {
 		return n.passOn(ctx, m)
+	}
+	if e.Kind == casefile.Excluded {
+		return n.passExclusion(ctx, m)
 	}
 	for i := range e.ChildRequests {
 		req := &e.ChildRequests[i]
