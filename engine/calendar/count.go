@@ -314,7 +314,7 @@ func (c *Calendar) AtPercent(l Limit, percent int, start time.Time, pauses []Pau
 	return at, err
 }
 
-// BeforeDue returns the instant of a warning l before the due of an "until" limit. For n
+// BeforeDue returns the instant of a warning l before a due. For n
 // counted dates that is the close (24:00 for days and months) of the nth date before the
 // due's own. For minutes it is the latest instant that leaves that much time until the
 // due.

@@ -323,14 +323,18 @@ func (d *decider) warningAt(t *Timer, w *procedure.Warning, index int) (time.Tim
 }
 
 // advanceWarningAt returns the instant of a warning before the due, not yet moved into
-// office hours.
+// office hours. A warning in another kind of unit than the limit counts back from the due.
 func (d *decider) advanceWarningAt(t *Timer, w *procedure.Warning) (time.Time, error) {
 	switch {
-	case t.Limit.Until != "":
-		if t.Due.IsZero() {
+	case t.Limit.Until != "", w.Percent == 0 && w.Limit.Unit.Kind() != t.Limit.Unit.Kind():
+		due := t.Due
+		if due.IsZero() {
 			return time.Time{}, nil
 		}
-		return ignoreRange(d.cal.BeforeDue(w.Limit, t.Due))
+		if t.Limit.Until == "" && w.Limit.Unit != calendar.Minute && w.Limit.Unit != calendar.WorkingMinute {
+			due = due.Add(-calendar.Tick) // a due at 24:00 belongs to the date that it ends
+		}
+		return ignoreRange(d.cal.BeforeDue(w.Limit, due))
 	case t.Limit.N == 0:
 		return time.Time{}, nil
 	case w.Percent > 0:

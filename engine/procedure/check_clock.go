@@ -355,8 +355,8 @@ func (c *compiler) checkWarnings(path string, warnings []Warning, a AllowanceDef
 			if w.Percent < 1 || w.Percent > 100 || w.Limit != (calendar.Limit{}) || !allowsPercent(a.Limits) {
 				c.fault("C04", at, "warn_at", wantPercent)
 			}
-		case !isAmount(Limit{Limit: w.Limit}) || !warningFits(w, a.Limits):
-			c.fault("C04", at, "warn_at", wantKind)
+		case !isAmount(Limit{Limit: w.Limit}):
+			c.fault("C04", at, "warn_at", wantAmount)
 		}
 	}
 }
@@ -365,23 +365,6 @@ func (c *compiler) checkWarnings(path string, warnings []Warning, a AllowanceDef
 func allowsPercent(limits []LimitDef) bool {
 	for _, l := range limits {
 		if l.Limit.Until != "" || l.Limit.Unit == calendar.Month || l.Limit.Unit == calendar.SameDay {
-			return false
-		}
-	}
-	return true
-}
-
-// warningFits reports whether a warning that is a time before or after due suits every limit.
-// It must be of the limit's kind. For an until, it must count days if it comes before, and may
-// be of any kind if it comes after.
-func warningFits(w Warning, limits []LimitDef) bool {
-	dates := w.Limit.Unit == calendar.Day || w.Limit.Unit == calendar.WorkingDay
-	for _, l := range limits {
-		if l.Limit.Until != "" {
-			if !w.After && !dates {
-				return false
-			}
-		} else if l.Limit.Unit.Kind() != w.Limit.Unit.Kind() {
 			return false
 		}
 	}

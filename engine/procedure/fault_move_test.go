@@ -32,10 +32,9 @@ func TestFaultsOfStates(t *testing.T) {
 		{"until a personal date", func(d *Definition) { d.Data[4].Personal = true }, `C20 states.inspect.within [inspect_on]`},
 		{"a share of months", func(d *Definition) { d.Clocks[1].WarnAt = []Warning{{Percent: 50}} }, `C04 clocks.whole.warn_at [warn_at] [1% to 100%, and not with months, years, same day or until]`},
 		{"a share of 101 percent", func(d *Definition) { d.Clocks[0].WarnAt[0].Percent = 101 }, `C04 clocks.legal.warn_at.1 [warn_at] [1% to 100%, and not with months, years, same day or until]`},
-		{"a warning of another kind", func(d *Definition) { d.Clocks[0].WarnAt[1].Limit = lim("3 working days").Limit }, `C04 clocks.legal.warn_at.2 [warn_at] [the same kind of unit as the limit, without a cut-off]`},
-		{"hours before an until", func(d *Definition) {
-			d.stateDef("inspect").WarnAt = []Warning{{Limit: lim("3 hours").Limit}, {Limit: lim("1 day").Limit}, {Limit: lim("3 hours").Limit, After: true}}
-		}, `C04 states.inspect.warn_at.1 [warn_at] [the same kind of unit as the limit, without a cut-off]`},
+		{"a warning of another kind", func(d *Definition) { d.Clocks[0].WarnAt[1].Limit = lim("3 working days").Limit }, ""},
+		{"a warning that is no amount", func(d *Definition) { d.Clocks[0].WarnAt[1].Limit = lim("same day").Limit },
+			`C04 clocks.legal.warn_at.2 [warn_at] [an amount of time such as «2 working days», without a cut-off]`},
 	})
 }
 
