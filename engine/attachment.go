@@ -361,11 +361,12 @@ func (c *Client) Attachment(ctx context.Context, ref, name string) (*AttachmentF
 		return nil, err
 	}
 	name, place, isLater := strings.Cut(name, ".")
-	i := slices.IndexFunc(current.Documents, func(doc casefile.Document) bool { return doc.Name == name })
-	if i < 0 || c.who.isApplicant() && !d.IsApplicantsDocument(name) {
+	documents := q.readableDocuments(d)
+	i := slices.IndexFunc(documents, func(doc casefile.Document) bool { return doc.Name == name })
+	if i < 0 {
 		return nil, errs.New(ErrNotFound, "hồ sơ không có giấy tờ «"+name+"»", "the case has no document «"+name+"»")
 	}
-	files, _, isKept := record.DecodeFiles(record.Find(d.Private, current.Documents[i].Commitment))
+	files, _, isKept := record.DecodeFiles(record.Find(d.Private, documents[i].Commitment))
 	nth := 1
 	if isLater {
 		nth, _ = strconv.Atoi(place)
@@ -397,6 +398,14 @@ func (c *Client) Attachment(ctx context.Context, ref, name string) (*AttachmentF
 	return file, nil
 }
 
+// readableDocuments returns the documents of a case that exist for the caller. For an applicant it needs the journal.
+func (c *call) readableDocuments(d *describe.Case) []casefile.Document {
+	if c.client.who.isApplicant() {
+		return d.ApplicantsDocuments()
+	}
+	return d.File.Documents
+}
+
 // documents lists the documents of a case. The names and types of their files are personal data. The sizes of the
 // files are not, nor is the fact that a document was erased.
 func (c *call) documents(ctx context.Context, d *describe.Case) ([]view.CaseDocument, error) {
@@ -409,8 +418,9 @@ func (c *call) documents(ctx context.Context, d *describe.Case) ([]view.CaseDocu
 	if err != nil {
 		return nil, tenant.Wrap(err)
 	}
-	attachments := make([]view.CaseDocument, len(d.File.Documents))
-	for i, doc := range d.File.Documents {
+	documents := c.readableDocuments(d)
+	attachments := make([]view.CaseDocument, len(documents))
+	for i, doc := range documents {
 		p := &attachments[i]
 		p.Name, p.Title = doc.Name, d.DocumentTitle(doc.Name)
 		files, _, isKept := record.DecodeFiles(record.Find(private, doc.Commitment))

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"iter"
-	"slices"
 
 	"github.com/google/uuid"
 
@@ -74,7 +73,6 @@ func (c *call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail
 		return doc, err
 	}
 	if isApplicant {
-		doc.Documents = slices.DeleteFunc(doc.Documents, func(p view.CaseDocument) bool { return !d.IsApplicantsDocument(p.Name) })
 		return doc, nil
 	}
 	if doc.Applicant, doc.Phone, err = c.nameAndContact(ctx, d); err != nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -116,7 +117,7 @@ type lister struct {
 	order        store.Order
 	descending   bool
 	logCount     int               // how many logs are merged
-	search       store.SearchTerms // the parsed Query.Text
+	search       store.SearchTerms // the parsed Query.Text, or else one of Query.Values
 	directBudget int               // how many more cases a text search may load without summaries
 	loaded       []listItem
 	streams      []*summaryStream
@@ -149,6 +150,9 @@ func (l *lister) list(ctx context.Context, district string, yield func(listItem)
 		collect = l.collectNamed
 	case q.Text != "":
 		collect, l.search, l.directBudget = l.collectByText, parseSearch(l.q.Text), pageSize
+	case len(q.Values) > 0:
+		name := slices.Min(slices.Collect(maps.Keys(q.Values))) // the others only filter
+		collect, l.search.Prefixes[0], l.directBudget = l.collectByText, record.FieldSearchText(name, q.Values[name]), pageSize
 	}
 	for _, log := range logs {
 		if err := collect(ctx, log); err != nil {
@@ -461,7 +465,7 @@ func (l *lister) merge(ctx context.Context, yield func(listItem) bool) error {
 				items[0].listPosition, items[0].workload = item.listPosition, item.workload
 				item, items = items[0], items[1:]
 			}
-			if item.view == nil || item.workload != nil && !item.workload.includes(item.view) || !l.q.matches(&item.view.Case) {
+			if item.view == nil || item.workload != nil && !item.workload.includes(item.view) || !l.q.matches(&item.view.Case) || !l.matchesValues(&item) {
 				continue
 			}
 			matches, err := l.matchesText(ctx, &item)

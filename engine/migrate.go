@@ -22,6 +22,11 @@ type Migration struct {
 	Procedure string
 	// From and To are published versions. To must be in force in a case's district, and may be lower than From.
 	From, To int
+	// States maps states of From to their names in To, one to one. A state that is not named keeps its name. A step that
+	// maps to "" is waived: a case that has yet to reach it migrates although To removes it, bypasses it or gives it to
+	// somebody else. Each such case gets a finding that names the administrator and the step, and an audit lists it. The
+	// step that a case is in cannot be waived, and neither can the not_by of a move that remains.
+	States map[string]string
 	// Reason is required. Each case keeps it, like the reason of a move.
 	Reason string
 	// By is the administrator whom the entries name, by id or name, or "district:id" for one of another district or
@@ -37,12 +42,12 @@ type Migration struct {
 // caller administers. Each case gets one entry in a transaction of its own, so after an error or a crash a repeat
 // migrates the rest.
 //
-// State, holder, values and counts stay. A running limit is counted again from its start; one that has run out does
+// Step, holder, values and counts stay. A running limit is counted again from its start; one that has run out does
 // not change. A case that does not fit the new version stays, with the reason; package casefile has the rules. The
 // response names the cases that the caller may see. It counts all cases, except confidential ones that are closed to
 // the caller or to m.By.
 //
-// An unknown version is ErrNotFound. Equal versions and a blank reason are ErrInvalid.
+// An unknown version is ErrNotFound. Equal versions, a blank reason and States that do not fit the versions are ErrInvalid.
 func (c *Client) Migrate(ctx context.Context, m Migration) (view.Migration, error) {
 	begin := c.begin
 	if m.Apply || c.isRewound() {
@@ -111,6 +116,9 @@ func (x *migrator) prepare(ctx context.Context) error {
 	to, err := x.registry.Procedure(ctx, x.Procedure, x.To)
 	if err != nil {
 		return err
+	}
+	if why := casefile.CheckStateMap(from.Machine, to.Machine, casefile.NewStateMap(x.States)); !why.IsZero() {
+		return &Error{Kind: ErrInvalid, Message: why}
 	}
 	x.to, x.doc = to.Machine, describe.NewMigration(from.Machine, to.Machine, x.client.lang)
 	x.doc.IsUncounted = from.Machine.Confidential
@@ -218,7 +226,7 @@ func (x *migrator) newRequest(ctx context.Context, by string, k store.Key) (*req
 		return nil, err
 	}
 	r.cmd.Actor, r.key, r.now = casefile.Engine, k, x.now
-	r.migration = &casefile.MigrationRequest{From: x.From, To: x.to, By: by}
+	r.migration = &casefile.MigrationRequest{From: x.From, To: x.to, By: by, States: casefile.NewStateMap(x.States)}
 	r.id, err = node.NewID(r.now, r.random)
 	return r, err
 }

@@ -46,6 +46,7 @@ var amendments = map[string][]string{
   collect:
 `},
 	"renamed":      {"pass: {", "submit: {", "not_by: [pass]", "not_by: [submit]"},
+	"new names":    {"  check:", "  examine:", "to: check}", "to: examine}", "  sign:\n", "  check:\n", "to: sign}", "to: check}"},
 	"one person":   {"not_by: [pass], ", ""},
 	"one, renamed": {"sign: {title: Ký | Sign, not_by: [pass], ", "seal: {title: Ký | Sign, "},
 	"desk signs":   {"owner: boss", "owner: desk", "boss: Lãnh đạo | Boss, ", ""},
@@ -115,7 +116,7 @@ func TestACaseThatDoesNotFitStaysBehind(t *testing.T) {
 		{"one person", "pass sign", 0, "1 case would migrate"},
 		{"one, renamed", "pass", 0, "no longer requires another person"},
 		{"renamed", "", 0, "1 case would migrate"},
-		{"a review", "pass", 0, "have it voided"},
+		{"a review", "pass", 0, "map its state to the new name"},
 		{"a shortcut", "", 0, "must still pass «Sign»"},
 		{"silence", "", 0, "must still pass «Sign»"},
 		{"a review", "pass", 0, "requires a step that the case has not been through"},
@@ -516,4 +517,73 @@ func TestAMigrationSurvivesKill9(t *testing.T) {
 		}
 	}
 	checkMigratedOnce(c, cases)
+}
+
+func migrateMapped(c *City, states map[string]string) (view.Migration, error) {
+	m := migration(1, 2, true)
+	m.States, m.By = states, "gam"
+	return c.Within("ward").Migrate(c.T.Context(), m)
+}
+
+// The new version gives the name of the first step to the second.
+func TestARenamedStepKeepsItsHolderAndItsLateness(t *testing.T) {
+	c := CityRunning(t, ProcedureTexts["permit"])
+	checking, signing := c.Open("").Case, c.Open("").Case
+	c.Act(signing, "pass", "an")
+	amend(c, 2, "new names")
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 9)))
+	before := c.CaseOf("ward", signing)
+	for _, states := range []map[string]string{{"nowhere": "check"}, {"check": "nowhere"}, {"sign": "check"}, {"check": "done"}, {"done": "lapsed"}, {"done": ""}} {
+		if _, err := migrateMapped(c, states); !errors.Is(err, engine.ErrInvalid) {
+			t.Errorf("%v: got %v", states, err)
+		}
+	}
+	if doc := migrate(c, 1, 2, false); doc.Migrated > 0 {
+		t.Errorf("without a map:\n%s", render.Text(doc, "en"))
+	}
+	doc, err := migrateMapped(c, map[string]string{"check": "examine", "sign": "check"})
+	if Must(t, err); doc.Migrated != 2 || len(doc.Waived) > 0 {
+		t.Fatal(render.Text(doc, "en"))
+	}
+	after := c.CaseOf("ward", signing)
+	if after.State != "check" || after.StateTitle != "Sign" || !after.Overdue || !after.Due.Equal(*before.Due) || after.Holder.Unit != before.Holder.Unit ||
+		len(after.Findings) != len(before.Findings) || after.Journal[0].Message != before.Journal[0].Message || c.CaseOf("ward", checking).State != "examine" {
+		t.Errorf("the case was\n%s\nand is\n%s", render.Text(before, "en"), render.Text(after, "en"))
+	}
+	checkEverythingReads(c)
+	c.Act(signing, "sign", "chi")
+	c.Act(checking, "pass", "an")
+	checkEverythingReads(c)
+}
+
+func TestAWaivedStepIsAFinding(t *testing.T) {
+	for _, x := range []struct {
+		amendments, moves, want string
+	}{
+		{"no signing", "", "«Sign» is waived for 1 case"},
+		{"desk signs", "", "«Sign» is waived for 1 case"},
+		{"a shortcut", "", "«Sign» is waived for 1 case"},
+		{"no signing", "pass", "has no step «Sign»"},
+		{"silence", "pass", "must still pass «Sign»"},
+		{"desk signs+one person", "", "no longer requires another person"},
+		{"no signing", "pass sign", "1 case migrated"},
+		{"longer", "", "1 case migrated"},
+	} {
+		c := CityRunning(t, ProcedureTexts["permit"])
+		id := c.Open("").Case
+		for event := range strings.FieldsSeq(x.moves) {
+			c.Act(id, event, cmp.Or(map[string]string{"sign": "chi"}[event], "an"))
+		}
+		amend(c, 2, strings.Split(x.amendments, "+")...)
+		doc, err := migrateMapped(c, map[string]string{"sign": ""})
+		if Must(t, err); !strings.Contains(render.Text(doc, "en"), x.want) {
+			t.Errorf("%s, after %q: no %q in\n%s", x.amendments, x.moves, x.want, render.Text(doc, "en"))
+		}
+		shown := c.CaseOf("ward", id)
+		i := slices.IndexFunc(shown.Findings, func(f view.Finding) bool { return f.Indicator == "waived-step" })
+		if i >= 0 != strings.Contains(x.want, "waived") || i >= 0 && (shown.Findings[i].Parties[0].Officer != "gam" || !strings.Contains(shown.Findings[i].Message, "«Sign»")) {
+			t.Errorf("%s, after %q:\n%s", x.amendments, x.moves, render.Text(shown, "en"))
+		}
+		checkEverythingReads(c)
+	}
 }

@@ -17,10 +17,13 @@ import (
 type Query struct {
 	// Text finds cases by a key, by a number or its end, by the beginning or end of the applicant's
 	// name without diacritics, or by an identity or telephone number. A case whose personal
-	// values the caller may not read is found only by its key or number. Mine selects the work of an
-	// officer, and overrides Text and IDs.
+	// values the caller may not read is not found by those. Text also finds the beginning of a field that is
+	// declared with search: true. Mine selects the work of an officer, and overrides Text and IDs.
 	Text string
 	Mine string
+	// Values selects the cases in which each named field has exactly that value now, written as [Command.Values] takes it
+	// in its plainest form: "2026-03-02", "1500", "true". Only a field that is declared with search: true matches.
+	Values map[string]string
 	// IDs, unless nil, selects cases by id and external cases by code. It overrides Text.
 	IDs []string
 

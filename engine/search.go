@@ -9,10 +9,12 @@ import (
 	"github.com/google/uuid"
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -20,7 +22,7 @@ import (
 // minNameLength is the fewest letters with which a name is searched.
 const minNameLength = 2
 
-// collectByText collects the cases of a district that Query.Text finds. External cases are found by their code and by
+// collectByText collects the cases of a district that Query.Text or Query.Values finds. External cases are found by their code and by
 // the applicant in their lists.
 //
 // Personal values are searched where they are stored, outside the journal. So an erased
@@ -114,17 +116,35 @@ func (l *lister) matchesCode(code string) bool {
 
 // matchesText reports whether the text, if there is one, finds a case for this caller.
 func (l *lister) matchesText(ctx context.Context, item *listItem) (bool, error) {
-	if l.search == (store.SearchTerms{}) || l.matchesNumber(item.view) {
+	if l.q.Text == "" || l.search == (store.SearchTerms{}) || l.matchesNumber(item.view) {
 		return true, nil
 	}
 	if item.externalCase != nil {
 		return l.mayReadExternalCase(ctx, item.externalCase)
 	}
-	if may, err := l.MayRead(ctx, item.own.Machine, item.own.File); err != nil || !may || !item.needsTextCheck {
+	m, file := item.own.Machine, item.own.File
+	if slices.ContainsFunc(record.FieldSearchValues(m, file.Data), l.search.Matches) {
+		return true, nil
+	}
+	mayBeStale := len(file.Former) > 0 || slices.ContainsFunc(m.Fields, func(f procedure.Field) bool { return f.Search })
+	if may, err := l.MayRead(ctx, m, file); err != nil || !may || !item.needsTextCheck && !mayBeStale {
 		return may, err
 	}
 	private, err := l.store.Private(ctx, item.log, uuid.MustParse(item.id))
-	return slices.ContainsFunc(private, l.search.Matches), tenant.Wrap(err)
+	return slices.ContainsFunc(slices.DeleteFunc(private, record.IsFieldSearchValue), l.search.Matches), tenant.Wrap(err)
+}
+
+// matchesValues reports whether a case has all of Query.Values now.
+func (l *lister) matchesValues(item *listItem) bool {
+	for name, value := range l.q.Values {
+		if item.own == nil || !slices.ContainsFunc(item.own.File.Data, func(d casefile.Datum) bool {
+			f := item.own.Machine.Field(d.Name)
+			return d.Name == name && f != nil && f.Search && norm.NFC.String(d.Input().Text) == norm.NFC.String(value)
+		}) {
+			return false
+		}
+	}
+	return true
 }
 
 // parseNumberEnd parses the end of a case number: "0001", "261201-0001" or all of it. It

@@ -2,10 +2,15 @@ package engine_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/audit"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -65,4 +70,57 @@ func TestACommonNameFindsEveryCase(t *testing.T) {
 	if got := chi.CaseIDs(engine.Query{Text: c.CaseOf("ward", ids[0]).Number}); !slices.Equal(got, ids[:1]) {
 		t.Errorf("by the number: %q", got)
 	}
+}
+
+func TestCasesAreFoundByTheCurrentValueOfASearchableField(t *testing.T) {
+	withPlot := strings.NewReplacer("data:\n", "data:\n  plot: {type: string, search: true, title: Thửa | Plot}\n", "name, size]", "name, size, plot]")
+	ctx, c := t.Context(), CityRunning(t, withPlot.Replace(ProcedureTexts["permit"]))
+	open := func(plot string) string {
+		o := PermitOpening("")
+		o.Values["plot"] = plot
+		r, err := c.Within("ward").OpenCase(ctx, o)
+		Must(t, err)
+		return r.Case
+	}
+	lane, laneEnd, sign := open("Elm Lane"), open("Elm Lane End"), open("§")
+	check := func(q engine.Query, want ...string) {
+		t.Helper()
+		if got := c.CaseIDs(q); !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(want))) {
+			t.Errorf("%q %v finds %v, want %v", q.Text, q.Values, got, want)
+		}
+	}
+	plot := func(value string) engine.Query { return engine.Query{Values: map[string]string{"plot": value}} }
+	check(engine.Query{Text: "elm la"}, lane, laneEnd)
+	check(plot("Elm Lane"), lane)
+	check(plot("elm lane"))
+	check(plot("§"), sign)
+	check(engine.Query{Values: map[string]string{"plot": "§", "size": PermitOpening("").Values["size"]}}) // size is not searchable
+
+	Must(t, ErrOf(c.Do(ctx, lane, engine.Command{Event: engine.Correct, Actor: "an", Values: map[string]string{"plot": "Oak Road", engine.Reason: "misread"}})))
+	check(engine.Query{Text: "elm la"}, laneEnd)
+	check(engine.Query{Text: "oak"}, lane)
+	check(plot("Elm Lane"))
+	check(plot("Oak Road"), lane)
+	Must(t, c.RunOnce(ctx))
+	c.CheckAudit()
+
+	Must(t, ErrOf(c.Store.Erase(ctx, "ward", uuid.MustParse(sign))))
+	if verdict, err := audit.Store(ctx, c.Store, nil); err == nil && verdict.OK {
+		t.Error("the audit passes although a case can no longer be found")
+	}
+}
+
+func TestAMigrationMakesAFieldSearchableButAConfidentialCaseStaysHidden(t *testing.T) {
+	ctx, c := t.Context(), CityRunning(t, ConfidentialPermit)
+	id, q := c.Open("").Case, engine.Query{Values: map[string]string{"size": PermitOpening("").Values["size"]}}
+	text := strings.NewReplacer("version: 1", "version: 2", "size: {", "size: {search: true, ").Replace(ConfidentialPermit)
+	Must(t, ErrOf(admin.For(c.Client).Publish(ctx, engine.File{Name: "permit.yaml", Text: []byte(text)})))
+	c.Load(wardOn(2))
+	migrate(c, 1, 2, true)
+	for officer, want := range map[string]int{"an": 1, "chi": 0} {
+		if found, err := c.AsOfficer("ward", officer).Cases(ctx, q); err != nil || len(found.Cases) != want || want > 0 && found.Cases[0].ID != id {
+			t.Errorf("%s finds %d cases, want %d: %v", officer, len(found.Cases), want, err)
+		}
+	}
+	c.CheckAudit()
 }

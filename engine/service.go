@@ -276,7 +276,7 @@ func (c *call) confineQuery(ctx context.Context, q *Query) (err error) {
 	if q.Own = true; !who.isOutsider() {
 		return nil
 	}
-	if q.Text+q.Mine+q.Unit+q.Officer != "" || q.IDs != nil || q.Sample != nil || q.isCirculating() || q.SettledBy != "" || q.Applicants || q.Details {
+	if q.Text+q.Mine+q.Unit+q.Officer != "" || q.IDs != nil || len(q.Values) > 0 || q.Sample != nil || q.isCirculating() || q.SettledBy != "" || q.Applicants || q.Details {
 		return errs.New(ErrDenied, "dịch vụ chỉ tra cứu được như vậy khi làm thay một công chức", "a service may search like this only for an officer")
 	}
 	if who.isApplicant() {

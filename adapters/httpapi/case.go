@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
@@ -63,33 +64,34 @@ func (c *call) lookUp(in *struct{ Body view.ReceiptCode }) (doc view.Progress, e
 // ListParams are the filters, order and paging of a list of cases.
 type ListParams struct {
 	AsOfParam
-	District     string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
-	Procedure    string `query:"procedure" maxLength:"64" doc:"Only cases of this procedure"`
-	State        string `query:"state" maxLength:"64" doc:"Only cases in this state"`
-	Outcome      string `query:"outcome" enum:"done,refused,withdrawn,lapsed,transferred,cancelled,ended,unlisted" doc:"Only cases with this outcome"`
-	Unit         string `query:"unit" maxLength:"64" doc:"Only cases held by this unit"`
-	Officer      string `query:"officer" maxLength:"128" doc:"Only cases claimed by this officer"`
-	WaitsFor     string `query:"waits_for" enum:"applicant,agency,child,date,program" doc:"Only cases waiting for this"`
-	Task         string `query:"task" maxLength:"64" doc:"Only cases that wait for a program to do this task"`
-	Open         bool   `query:"open" doc:"Only open cases"`
-	Ended        bool   `query:"ended" doc:"Only ended cases"`
-	Overdue      bool   `query:"overdue" doc:"Only cases in which an office is late"`
-	Suspended    bool   `query:"suspended" doc:"Only suspended cases"`
-	Circulating  bool   `query:"circulating" doc:"Only open cases in which work came back"`
-	Settled      string `query:"settled" maxLength:"7" doc:"Only applications settled in this month, quarter or year, such as 2026-11, 2026-Q4 or 2026"`
-	SettledBy    string `query:"settled_by" maxLength:"64" doc:"With settled: only the results that count for this unit"`
-	OnTime       bool   `query:"on_time" doc:"With settled: only cases settled on time"`
-	Late         bool   `query:"late" doc:"With settled: only cases settled late"`
-	External     bool   `query:"watched" doc:"Only dossiers tracked from the lists of official systems"`
-	DueFrom      string `query:"due_from" maxLength:"40" doc:"Due on or after this date or time" example:"2026-11-16"`
-	DueUntil     string `query:"due_until" maxLength:"40" doc:"Due on or before this date or time" example:"2026-12-31"`
-	OpenedFrom   string `query:"opened_from" maxLength:"40" doc:"Opened on or after this date or time"`
-	OpenedUntil  string `query:"opened_until" maxLength:"40" doc:"Opened on or before this date or time"`
-	ChangedFrom  string `query:"changed_from" maxLength:"40" doc:"Last changed on or after this date or time"`
-	ChangedUntil string `query:"changed_until" maxLength:"40" doc:"Last changed on or before this date or time"`
-	Order        string `query:"order" enum:"opened,due,changed,-opened,-due,-changed" doc:"The time to sort by; a leading - puts the latest first"`
-	Limit        int    `query:"limit" minimum:"1" maximum:"500" default:"100" doc:"The maximum number of cases per page"`
-	After        string `query:"after" maxLength:"256" doc:"The value of next from the previous page; use the same order"`
+	District     string   `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
+	Procedure    string   `query:"procedure" maxLength:"64" doc:"Only cases of this procedure"`
+	State        string   `query:"state" maxLength:"64" doc:"Only cases in this state"`
+	Outcome      string   `query:"outcome" enum:"done,refused,withdrawn,lapsed,transferred,cancelled,ended,unlisted" doc:"Only cases with this outcome"`
+	Unit         string   `query:"unit" maxLength:"64" doc:"Only cases held by this unit"`
+	Officer      string   `query:"officer" maxLength:"128" doc:"Only cases claimed by this officer"`
+	WaitsFor     string   `query:"waits_for" enum:"applicant,agency,child,date,program" doc:"Only cases waiting for this"`
+	Task         string   `query:"task" maxLength:"64" doc:"Only cases that wait for a program to do this task"`
+	Values       []string `query:"value,explode" maxItems:"8" doc:"Only cases in which a searchable field has exactly this value, as name=value; may be repeated"`
+	Open         bool     `query:"open" doc:"Only open cases"`
+	Ended        bool     `query:"ended" doc:"Only ended cases"`
+	Overdue      bool     `query:"overdue" doc:"Only cases in which an office is late"`
+	Suspended    bool     `query:"suspended" doc:"Only suspended cases"`
+	Circulating  bool     `query:"circulating" doc:"Only open cases in which work came back"`
+	Settled      string   `query:"settled" maxLength:"7" doc:"Only applications settled in this month, quarter or year, such as 2026-11, 2026-Q4 or 2026"`
+	SettledBy    string   `query:"settled_by" maxLength:"64" doc:"With settled: only the results that count for this unit"`
+	OnTime       bool     `query:"on_time" doc:"With settled: only cases settled on time"`
+	Late         bool     `query:"late" doc:"With settled: only cases settled late"`
+	External     bool     `query:"watched" doc:"Only dossiers tracked from the lists of official systems"`
+	DueFrom      string   `query:"due_from" maxLength:"40" doc:"Due on or after this date or time" example:"2026-11-16"`
+	DueUntil     string   `query:"due_until" maxLength:"40" doc:"Due on or before this date or time" example:"2026-12-31"`
+	OpenedFrom   string   `query:"opened_from" maxLength:"40" doc:"Opened on or after this date or time"`
+	OpenedUntil  string   `query:"opened_until" maxLength:"40" doc:"Opened on or before this date or time"`
+	ChangedFrom  string   `query:"changed_from" maxLength:"40" doc:"Last changed on or after this date or time"`
+	ChangedUntil string   `query:"changed_until" maxLength:"40" doc:"Last changed on or before this date or time"`
+	Order        string   `query:"order" enum:"opened,due,changed,-opened,-due,-changed" doc:"The time to sort by; a leading - puts the latest first"`
+	Limit        int      `query:"limit" minimum:"1" maximum:"500" default:"100" doc:"The maximum number of cases per page"`
+	After        string   `query:"after" maxLength:"256" doc:"The value of next from the previous page; use the same order"`
 }
 
 // queryCases returns one page of cases. The caller sets in q whose work is wanted or
@@ -100,6 +102,13 @@ func (c *call) queryCases(in *ListParams, q engine.Query) (doc view.Cases, err e
 	q.WaitsFor, q.Order, q.Limit, q.After = procedure.WaitsFor(in.WaitsFor), engine.Order(in.Order), in.Limit, in.After
 	q.Task, q.Circulating = in.Task, in.Circulating
 	q.Settled, q.SettledBy, q.OnTime, q.Late = view.Period(in.Settled), in.SettledBy, in.OnTime, in.Late
+	q.Values = map[string]string{}
+	for _, pair := range in.Values {
+		name, value, ok := strings.Cut(pair, "=")
+		if q.Values[name] = value; !ok {
+			return doc, c.invalid("query.value", "phải có dạng tên=giá trị", "must have the form name=value")
+		}
+	}
 	dates := engine.DateFilters{
 		DueFrom: in.DueFrom, DueUntil: in.DueUntil,
 		OpenedFrom: in.OpenedFrom, OpenedUntil: in.OpenedUntil,

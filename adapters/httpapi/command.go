@@ -57,12 +57,13 @@ type Takeover struct {
 
 // VersionMove is the request body that migrates the open cases of a procedure.
 type VersionMove struct {
-	Procedure string `json:"procedure" minLength:"1" maxLength:"64" doc:"The name of the procedure"`
-	From      int    `json:"from" minimum:"1" doc:"The faulty version"`
-	To        int    `json:"to" minimum:"1" doc:"The version that is in force"`
-	Reason    string `json:"reason" minLength:"1" maxLength:"2000" doc:"Why; it is recorded in each case"`
-	District  string `json:"district,omitempty" maxLength:"64" doc:"Only this district; defaults to all that the caller administers"`
-	Apply     bool   `json:"apply,omitempty" doc:"Record the migration; without it nothing changes"`
+	Procedure string            `json:"procedure" minLength:"1" maxLength:"64" doc:"The name of the procedure"`
+	From      int               `json:"from" minimum:"1" doc:"The faulty version"`
+	To        int               `json:"to" minimum:"1" doc:"The version that is in force"`
+	Reason    string            `json:"reason" minLength:"1" maxLength:"2000" doc:"Why; it is recorded in each case"`
+	States    map[string]string `json:"states,omitempty" maxProperties:"64" doc:"Maps states of the faulty version to their new names. An empty name waives a step that a case has yet to reach, which gives the case a finding"`
+	District  string            `json:"district,omitempty" maxLength:"64" doc:"Only this district; defaults to all that the caller administers"`
+	Apply     bool              `json:"apply,omitempty" doc:"Record the migration; without it nothing changes"`
 }
 
 // IdempotencyParam is embedded in the input of operations that are safe to retry.
@@ -150,5 +151,5 @@ func (c *call) reassign(in *struct{ Body Takeover }) (doc view.Reassignment, err
 
 func (c *call) migrate(in *struct{ Body VersionMove }) (doc view.Migration, err error) {
 	b := &in.Body
-	return c.client.Within(b.District).Migrate(c.ctx(), engine.Migration{Procedure: b.Procedure, From: b.From, To: b.To, Reason: b.Reason, Apply: b.Apply})
+	return c.client.Within(b.District).Migrate(c.ctx(), engine.Migration{Procedure: b.Procedure, From: b.From, To: b.To, States: b.States, Reason: b.Reason, Apply: b.Apply})
 }

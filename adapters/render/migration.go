@@ -28,6 +28,10 @@ func migrationText(d view.Migration, lang i18n.Lang) string {
 	if d.Later > 0 {
 		p.Line(p.Say("Được thêm thời gian: %s. Hạn ban đầu vẫn giữ trong báo cáo.", "More time is given to %s. Reports keep the first due."), p.Cases(d.Later))
 	}
+	for _, w := range d.Waived {
+		p.Line(p.Say("Miễn bước «%s»: %s. Mỗi hồ sơ ấy có một dấu hiệu nêu tên người chuyển.",
+			"«%s» is waived for %s. Each gets a finding that names who migrated it."), w.Title, p.Cases(w.Cases))
+	}
 	for _, r := range d.Reasons {
 		p.Line(p.Say("Ở lại (%s): %s", "Staying (%s): %s"), strconv.Itoa(r.Cases), r.Reason)
 		p.writeMigratedCases(&d, r.Reason)

@@ -48,6 +48,7 @@ command again, also after it was interrupted.`),
 	f.Require(&from, "--from VERSION", "phiên bản bị sai", "Take the open cases of this version")
 	f.Require(&to, "--to VERSION", "phiên bản đang áp dụng", "Move them to this version, which must be in force")
 	f.Require(&m.Reason, "--reason TEXT", "vì sao; được ghi vào từng hồ sơ", "Record this reason in each case")
+	f.Add(&m.States, "--state OLD=NEW", "tên mới của một trạng thái; để trống NEW là miễn bước mà hồ sơ chưa đến", "Map a state to its new name; an empty NEW waives a step that a case has yet to reach")
 	f.Add(&m.Apply, "--apply", "ghi thật; không có thì chỉ liệt kê", "Record the migration; without it nothing changes")
 	f.Add(&district, "--district DISTRICT", "chỉ địa phương này; bỏ trống là tất cả", "Migrate only in this district (default: all)")
 	f.Add(&m.By, "--as OFFICER", "quản trị viên nào chuyển; bỏ trống thì ghi: người vận hành", "Record this administrator as the author (default: the operator)")

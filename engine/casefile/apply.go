@@ -277,7 +277,7 @@ func (c *Case) applyHolder(e *Entry) {
 func (c *Case) recordActivity(e *Entry) {
 	f := &c.fold
 	person := isPerson(e.Actor)
-	f.hasResult = f.hasResult || slices.Contains(e.Issued, procedure.Result)
+	f.hasResult = f.hasResult || slices.Contains(e.Issued, procedure.Result) || len(e.IssuedFiles) > 0
 	if e.Kind == Opened {
 		f.recordMakers(EventOpen, e)
 	}

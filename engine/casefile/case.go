@@ -82,7 +82,7 @@ type foldState struct {
 	parentMove      string           // the move to take because the parent ended; "" for none
 	awaitsDocuments bool             // the current visit began with a request for papers
 	finalUnit       string           // the unit that held the case when it ended
-	hasResult       bool             // a move issued the result
+	hasResult       bool             // a move issued the result, or a file
 	ending          ending           // the move that ended the case
 	formerUnits     []roleUnit       // the units that held the case in a role before those in lastUnits
 	excluded        []string         // the officers to whom a confidential case is closed

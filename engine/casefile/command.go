@@ -195,7 +195,7 @@ func CommandOf(m *procedure.Machine, c *Case, e *Entry) *Command {
 	case Migrated:
 		x := cmp.Or(e.Migration, &Migration{})
 		return &Command{
-			ID: e.Command, Digest: e.Digest, Channel: e.Channel, Migration: &MigrationRequest{From: x.From, By: x.By},
+			ID: e.Command, Digest: e.Digest, Channel: e.Channel, Migration: &MigrationRequest{From: x.From, By: x.By, States: x.States},
 			Inputs: []Input{{Name: procedure.NeedReason, Commitment: e.Reason}},
 		}
 	case Recomputed, Observed:

@@ -79,10 +79,11 @@
 // A case keeps the version that it was opened under, unless an administrator moves it off a faulty
 // one with [Command.Migration]. The case is settled under the old version, and gets one entry.
 //
-//   - The new version must be in force in the district. The entry changes no state, holder, value or
+//   - The new version must be in force in the district. The entry changes no step, holder, value or
 //     count, and makes the last move final.
 //   - No step is skipped. The case's state must exist in the new version with the same owner, and be
-//     reachable there through steps that the case has been in.
+//     reachable there through steps that the case has been in. A [StateMap] gives states new names, and
+//     may waive steps that are still ahead. The entry records the map and the steps that were waived.
 //   - No lateness is hidden or made. Every clock must start, pause and stop as before. A running limit
 //     is counted again from its start, and the first due stays. A limit that has run out does not
 //     change. If a new due has passed, or a move would follow by itself, the case stays.

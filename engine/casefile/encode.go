@@ -26,6 +26,7 @@ import (
 //	                                             37 gap {}
 //	38 officer          39 answer (seq)          40 item {} *
 //	41 no take-back     45 service               50 migration {}
+//	                                             51 issued file {} *
 //
 // {} is a group and * a list. Numbers are uvarints, except that values and calendar limits are
 // signed. Enumerations are written by name, never by number. The codec's methods list the
@@ -150,6 +151,7 @@ func (c *codec) entry(prev *[32]byte, e *Entry) {
 		c.migration(&e.Migration)
 		c.end()
 	}
+	c.documents(51, &e.IssuedFiles)
 }
 
 func (c *codec) migration(at **Migration) {
@@ -165,6 +167,12 @@ func (c *codec) migration(at **Migration) {
 	str(c, 6, &x.By)
 	strs(c, 7, &x.NewWarnings)
 	c.boolean(8, &x.ForReceipt)
+	for i := 0; each(c, 9, (*[]StateMapping)(&x.States), i); i++ {
+		str(c, 1, &x.States[i].From)
+		str(c, 2, &x.States[i].To)
+		c.end()
+	}
+	strs(c, 10, &x.Waived)
 }
 
 func (c *codec) correction(x *Correction) {

@@ -42,6 +42,8 @@ type Entry struct {
 	Lacks     []string
 	Items     []Document // those of Lacks that are new and in free words, as in Command
 	Issued    []procedure.IssuedDocument
+	// IssuedFiles are the declared documents that the move issued, as the case held them then.
+	IssuedFiles []Document
 
 	// Fields of a move. Branch counts from 1 and is 0 if the move has only one. To is "" if
 	// the state does not change. Effective is set if the entry takes effect before At, as

@@ -19,6 +19,8 @@ type MigrationRequest struct {
 	To *procedure.Machine
 	// By is an administrator's id, "district:id" for one of another district, or "" for the operator.
 	By string
+	// States must pass [CheckStateMap].
+	States StateMap
 }
 
 // Migration holds the fields that only a Migrated entry has. The entry also has one TimerMigrate for
@@ -37,6 +39,21 @@ type Migration struct {
 	// ForReceipt means that the entry before has settled when the case was received, and that this
 	// is the version of that time. By is then the actor of that entry.
 	ForReceipt bool
+	// States is the map of the request. Waived names, as the old version does, the steps that were ahead of the case,
+	// and that the new version removes, bypasses or gives to somebody else.
+	States StateMap
+	Waived []string
+}
+
+// Target returns the version to which a Migrated entry of the command pins the case.
+func (cmd *Command) Target(e *Entry) *procedure.Machine {
+	if cmd.Migration != nil {
+		return cmd.Migration.To
+	}
+	if to := cmd.Versions.IfConfirmed; to != nil && to.Identity == e.Migration.Identity {
+		return to
+	}
+	return cmd.Versions.IfDeclined
 }
 
 // migrate decides a migration. Afterwards the decider works under the new version.
@@ -60,22 +77,29 @@ func (d *decider) migrate(now time.Time) error {
 	if d.view.Version(r.To.Name) != r.To.Version {
 		return d.refuse(CodeNotMigrated, textNotInForce(r.To.Version))
 	}
-	if why := d.obstacle(r.To); !why.IsZero() {
+	if why := CheckStateMap(d.m, r.To, r.States); !why.IsZero() {
 		return d.refuse(CodeNotMigrated, why)
 	}
-	from := d.m
+	renamed := d.fork() // every check and count runs under the new names
+	renamed.m = d.m.WithStatesRenamed(r.States.rename)
+	renamed.c.renameStates(r.States)
+	if why := renamed.obstacle(r.To); !why.IsZero() {
+		return d.refuse(CodeNotMigrated, why)
+	}
 	e := d.draft(now, Migrated)
 	e.Command, e.Digest, e.Channel, e.Reason = d.cmd.ID, d.cmd.Digest, d.cmd.Channel, reason
-	d.m = r.To
-	err := d.migrateTimers(e, from, r.By)
+	from, waived := renamed.m, renamed.waivedSteps(r.To)
+	renamed.m = r.To
+	err := renamed.migrateTimers(e, from, r.By)
 	if err == nil {
-		err = d.checkNothingFollows(e)
+		e.Migration.States, e.Migration.Waived = r.States, waived
+		err = d.checkNothingFollows(e, r.To)
 	}
 	if err != nil {
-		d.m = from
 		d.drop()
 		return err
 	}
+	d.m = r.To
 	return d.emit(e)
 }
 
@@ -187,8 +211,8 @@ func (d *decider) migrateTarget(e *Entry, t *Timer, change *TimerChange) (err er
 
 // checkNothingFollows refuses a migration after which a limit would expire, or the engine move the
 // case, at once.
-func (d *decider) checkNothingFollows(e *Entry) error {
-	trial := decider{m: d.m, cal: d.cal, c: d.c.Clone()}
+func (d *decider) checkNothingFollows(e *Entry, to *procedure.Machine) error {
+	trial := decider{m: to, cal: d.cal, c: d.c.Clone()}
 	if err := Apply(trial.c, e); err != nil {
 		return err
 	}
@@ -197,7 +221,7 @@ func (d *decider) checkNothingFollows(e *Entry) error {
 	case err != nil || next.rank == rankNone || next.at.After(e.At):
 		return err
 	case next.timer != nil:
-		return d.refuse(CodeNotMigrated, textNewDuePassed(d.timerTitle(next.name)))
+		return d.refuse(CodeNotMigrated, textNewDuePassed(trial.timerTitle(next.name)))
 	case next.move != nil:
 		return d.refuse(CodeNotMigrated, textMovesAtOnce(next.move.Title))
 	}
@@ -225,6 +249,7 @@ func (d *decider) declaredLimit(t *Timer, kept procedure.Limit, index int) proce
 // applyMigration pins the case to the entry's version.
 func (c *Case) applyMigration(e *Entry) {
 	x := e.Migration
+	c.renameStates(x.States)
 	c.Former = append(c.Former, c.Identity)
 	c.Version, c.Identity, c.Wording = x.Version, x.Identity, x.Wording
 	c.Tightened = append(c.Tightened[:0], x.Tightened...)
@@ -253,7 +278,7 @@ func checkMigrationEntry(c *Case, e *Entry) string {
 	case !isMigration:
 	case e.Migration.From != c.Version:
 		return "migrates from a version that the case is not on"
-	case e.To != "" || e.Outcome != "" || len(e.Data)+len(e.Documents)+len(e.Issued) > 0 || e.Correction != nil ||
+	case e.To != "" || e.Outcome != "" || len(e.Data)+len(e.Documents)+len(e.Issued)+len(e.IssuedFiles) > 0 || e.Correction != nil ||
 		h.Unit != c.Holder.Unit || h.Role != c.Holder.Role || h.Officer != c.Holder.Officer:
 		return "a migration changes the state, the holder, a value or a paper"
 	}

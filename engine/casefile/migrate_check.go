@@ -26,13 +26,14 @@ func (d *decider) obstacle(to *procedure.Machine) i18n.Text {
 	return cmp.Or(d.stepObstacle(to), d.pastObstacle(to), d.futureObstacle(to), d.clockObstacle(to), d.dataObstacle(to), d.moveObstacle(to))
 }
 
-// stepObstacle requires the case's state to be the same step in both versions. No state is mapped to
-// another, so a case in a removed step must complete it.
+// stepObstacle requires the case's state to be the same step in both versions. That step cannot be waived,
+// so a case in a removed step must complete it.
 func (d *decider) stepObstacle(to *procedure.Machine) i18n.Text {
 	was, is := d.m.State(d.c.State), to.State(d.c.State)
 	switch {
 	case is == nil || is.Final():
-		return i18n.Textf("phiên bản mới không có bước «%s»; hồ sơ phải qua bước này trước", "the new version has no step «%s»; the case must complete it first", was.Title)
+		return i18n.Textf("phiên bản mới không có bước «%s»; nếu bước chỉ đổi tên thì hãy nêu tên mới, nếu không hồ sơ phải qua bước này trước",
+			"the new version has no step «%s»; map the step if it was renamed, or else the case must complete it first", was.Title)
 	case is.Owner != was.Owner || is.WaitsFor != was.WaitsFor || is.Task != was.Task || opensMore(is, was):
 		return i18n.Textf("ở phiên bản mới, bước «%s» do người khác xử lý hoặc chờ việc khác",
 			"in the new version, «%s» has another holder or waits for something else", was.Title)
@@ -66,19 +67,27 @@ func (d *decider) pastObstacle(to *procedure.Machine) i18n.Text {
 		"before «%s», the new version requires a step that the case has not been through", d.m.State(d.c.State).Title)
 }
 
-// futureObstacle requires the new version to have every step that is still ahead of the case, with the
-// same owner, and to open no way round a step that the case could not avoid.
+// futureObstacle requires that the migration waives every step that the case would lose.
 func (d *decider) futureObstacle(to *procedure.Machine) i18n.Text {
-	for _, was := range d.m.Ahead(d.c.State, func(*procedure.State, *procedure.Move) bool { return true }) {
-		if was.Final() {
-			continue
-		}
-		if is := to.State(was.Name); is == nil || is.Owner != was.Owner || canAvoid(to, d.c.State, is) && !canAvoid(d.m, d.c.State, was) {
+	for _, was := range d.lostSteps(to) {
+		if was.Name == d.c.State || d.stateMap().waived(was.Name) == "" {
 			return i18n.Textf("hồ sơ còn phải qua bước «%s», mà phiên bản mới bỏ, cho phép bỏ qua hoặc giao cho người khác",
 				"the case must still pass «%s», which the new version removes, bypasses or gives to somebody else", was.Title)
 		}
 	}
 	return i18n.Text{}
+}
+
+// lostSteps returns the steps ahead of the case that the new version lacks or gives to another owner, and those round
+// which it opens a way although the case could not avoid them.
+func (d *decider) lostSteps(to *procedure.Machine) (lost []*procedure.State) {
+	for _, was := range d.m.Ahead(d.c.State, func(*procedure.State, *procedure.Move) bool { return true }) {
+		is := to.State(was.Name)
+		if !was.Final() && (is == nil || is.Owner != was.Owner || canAvoid(to, d.c.State, is) && !canAvoid(d.m, d.c.State, was)) {
+			lost = append(lost, was)
+		}
+	}
+	return lost
 }
 
 // canAvoid reports whether a case can get from a state to the outcome done without the owner of a step
@@ -96,7 +105,7 @@ func canAvoid(m *procedure.Machine, from string, step *procedure.State) bool {
 func (d *decider) moveObstacle(to *procedure.Machine) i18n.Text {
 	for _, was := range d.m.Ahead(d.c.State, func(*procedure.State, *procedure.Move) bool { return true }) {
 		for _, mv := range movesOf(to, was.Name) {
-			former := formerMoves(was, mv)
+			former := d.formerMoves(to, was, mv)
 			isKept := func(old *procedure.Move) bool {
 				return d.keepsConditions(old, mv) && !slices.ContainsFunc(old.NotBy, func(event string) bool { return !d.stillBars(to, mv, event) })
 			}
@@ -118,23 +127,31 @@ func movesOf(m *procedure.Machine, state string) []*procedure.Move {
 }
 
 // formerMoves returns the moves of a state that a move of the new version stands for: the one with its
-// name, or else those that lead to the same state.
-func formerMoves(was *procedure.State, mv *procedure.Move) []*procedure.Move {
+// name, or else those that lead to the same state, or else those that led to a waived step and are gone.
+func (d *decider) formerMoves(to *procedure.Machine, was *procedure.State, mv *procedure.Move) []*procedure.Move {
 	if old := was.Move(mv.Event); old != nil {
 		return []*procedure.Move{old}
 	}
 	sharesTarget := func(b procedure.Branch) bool {
 		return b.To != "" && slices.ContainsFunc(mv.Branches, func(o procedure.Branch) bool { return o.To == b.To })
 	}
-	return slices.DeleteFunc(slices.Clone(was.Moves), func(old *procedure.Move) bool { return !slices.ContainsFunc(old.Branches, sharesTarget) })
+	former := slices.DeleteFunc(slices.Clone(was.Moves), func(old *procedure.Move) bool { return !slices.ContainsFunc(old.Branches, sharesTarget) })
+	for _, old := range was.Moves {
+		if to.State(was.Name).Move(old.Event) == nil && len(former) == 0 && slices.ContainsFunc(old.Branches, d.leadsToWaived) {
+			former = append(former, old)
+		}
+	}
+	return former
 }
 
+func (d *decider) leadsToWaived(b procedure.Branch) bool { return d.stateMap().waived(b.To) != "" }
+
 // keepsConditions reports whether a move has the condition of its earlier form, and chooses its branches
-// alike. A branch may lead to a step that is new.
+// alike. A branch may lead to a step that is new, or past one that is waived.
 func (d *decider) keepsConditions(old, mv *procedure.Move) bool {
 	isSame := func(a, b *procedure.Guard) bool { return a == b || a != nil && b != nil && a.Source == b.Source }
 	return (old.When == nil || isSame(old.When, mv.When)) && slices.EqualFunc(old.Branches, mv.Branches, func(was, is procedure.Branch) bool {
-		return isSame(was.When, is.When) && (len(old.Branches) == 1 || was.To == is.To || is.To != "" && d.m.State(is.To) == nil)
+		return isSame(was.When, is.When) && (len(old.Branches) == 1 || was.To == is.To || is.To != "" && d.m.State(is.To) == nil || d.leadsToWaived(was))
 	})
 }
 
@@ -146,7 +163,7 @@ func (d *decider) stillBars(to *procedure.Machine, mv *procedure.Move, event str
 	}
 	for _, s := range d.m.States {
 		for _, next := range movesOf(to, s.Name) {
-			if slices.Contains(formerMoves(s, next), s.Move(event)) && !slices.Contains(mv.NotBy, next.Event) {
+			if slices.Contains(d.formerMoves(to, s, next), s.Move(event)) && !slices.Contains(mv.NotBy, next.Event) {
 				return false
 			}
 		}

@@ -1,6 +1,7 @@
 package casefile
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -240,7 +241,9 @@ func (d *decider) makeOpening(e *Entry) {
 func (d *decider) takeMove(e *Entry) error {
 	p := &d.plan
 	e.Branch, e.NoTakeBack = p.branchNumber, p.move.NoTakeBack
-	e.Issued = append(append(e.Issued, p.move.Issues...), p.branch.Issues...)
+	if err := cmp.Or(d.issue(e, p.move.Issues), d.issue(e, p.branch.Issues)); err != nil {
+		return err
+	}
 	if err := d.moveUntilDates(e); err != nil {
 		return err
 	}
@@ -263,6 +266,29 @@ func (d *decider) takeMove(e *Entry) error {
 		}
 	}
 	return d.emit(e)
+}
+
+// issue adds to the draft what its move issues. A declared document needs a file, which the case holds or
+// the move brings.
+func (d *decider) issue(e *Entry, list []procedure.IssuedDocument) error {
+	for _, issued := range list {
+		name := string(issued)
+		if !issued.IsAttachment() {
+			e.Issued = append(e.Issued, issued)
+		} else if held := cmp.Or(findDocument(e.Documents, name), findDocument(d.c.Documents, name)); held != nil && held.Files != "" {
+			e.IssuedFiles = upsert(e.IssuedFiles, name, *held, nameOfDocument)
+		} else if d.waive&WaiveNeeds == 0 {
+			return NoFileToIssue(d.m, d.c, e.Event, name)
+		}
+	}
+	return nil
+}
+
+// NoFileToIssue returns the refusal of a move that issues a declared document of which the case has no file. Decide
+// cannot know that a file was erased, so its caller uses this refusal for that case.
+func NoFileToIssue(m *procedure.Machine, c *Case, event, document string) error {
+	d := decider{m: m, c: c, cmd: &Command{Event: event}}
+	return d.refuse(CodeNeeds, i18n.Textf("hồ sơ không có tệp của «%s» để trả", "the case has no file of «%s» to issue", d.titleOf(document)), document)
 }
 
 // arrive adds the effects of entering the planned state to the draft: holder and clocks,

@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
 )
 
@@ -161,4 +162,29 @@ func (s *Sum) countsVoided(f *caseCount) bool {
 	}
 	s.overdueVoids[c.ID] = overdueVoid{c.Procedure, c.Opened.Before(s.From)}
 	return true
+}
+
+// waivedStep finds each step that a migration took from a case: the new version removes it, bypasses it, or gives it to
+// somebody else. The administrator who accepted that is answerable, and no officer of the case. It cannot know whether
+// the step was a mistake of the old version.
+type waivedStep struct{}
+
+func (waivedStep) find(s *search) {
+	for e := range s.reportable() {
+		if e.Migration == nil || len(e.Migration.Waived) == 0 {
+			continue
+		}
+		f := Finding{From: e.At, Count: len(e.Migration.Waived), Parties: []Party{{Part: Held, Officer: e.Migration.By}}}
+		if by := e.Migration.By; by == "" || strings.Contains(by, ":") { // nobody of this district can be asked
+			f.Parties, f.OtherActor = []Party{{Part: Received, Unit: e.Holder.Unit}}, cmp.Or(i18n.Verbatim(by), i18n.T("người vận hành", "the operator"))
+		}
+		var titles []i18n.Text
+		for _, name := range e.Migration.Waived {
+			if step := e.Machine.State(name); step != nil {
+				titles = append(titles, step.Title)
+			}
+		}
+		f.Steps = i18n.Join(titles, "», «")
+		s.report(e, f)
+	}
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // placeholders are the names that an indicator's message may use in braces.
-var placeholders = []string{"holder", "sender", "returner", "receiver", "hub", "breaker", "units", "count", "lost", "from", "to", "timer"}
+var placeholders = []string{"holder", "sender", "returner", "receiver", "hub", "breaker", "units", "count", "lost", "from", "to", "timer", "steps"}
 
 var (
 	placeholderPattern = regexp.MustCompile(`\{[^{}]*\}`)
@@ -64,6 +64,8 @@ func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 		return i18n.Verbatim(names.Local(f.From).Format(instantLayout))
 	case "to":
 		return i18n.Verbatim(names.Local(f.To).Format(instantLayout))
+	case "steps":
+		return f.Steps
 	case "timer":
 		return names.Timer(f.Timer)
 	}

@@ -48,6 +48,8 @@ type Finding struct {
 	Parameters []indicator.Parameter `json:"parameters"`
 	// OtherActor takes the holder's place in the message if no officer did what is reported.
 	OtherActor i18n.Text `json:"other_actor,omitzero"`
+	// Steps are the titles of the steps concerned, if the indicator names any.
+	Steps i18n.Text `json:"steps,omitzero"`
 }
 
 // Party is a unit, or one of its officers, involved in a finding.

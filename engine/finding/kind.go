@@ -65,6 +65,7 @@ var detectorKinds = []kind{
 	{"reopened", func(p *params) any { return reopened{p.limit("within")} }},
 	{"second-apology", func(*params) any { return secondApology{} }},
 	{"supplement-at-deadline", func(p *params) any { return supplementAtDeadline{p.percent("left")} }},
+	{"waived-step", func(*params) any { return waivedStep{} }},
 
 	// Habits of offices.
 	{"after-cut-off", func(p *params) any {

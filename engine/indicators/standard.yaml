@@ -360,6 +360,13 @@ indicators:
     weight: 2
     measures: [W12]
     source: ["Nghị định 61/2018/NĐ-CP: Điều 17"]
+  waived-step:
+    title: Miễn một bước khi chuyển phiên bản | Step waived by a migration
+    detector: waived-step
+    says: "Lúc {to}, {holder} chuyển hồ sơ sang phiên bản không còn đòi bước «{steps}» như trước | On {to}, {holder} migrated the case to a version that no longer requires «{steps}» as before"
+    severity: warning
+    weight: 2
+    measures: [W12]
   early:
     title: Xong sớm | Finished early
     detector: early

@@ -94,6 +94,9 @@ func (c *compiler) checkFieldDef(path string, f Field) {
 	if !checkOneOf(c, path+".type", f.Type, fieldTypes) {
 		return
 	}
+	if f.Search && f.Personal {
+		c.fault("C04", path+".search", "search", wantPublic)
+	}
 	if (f.Type == Enum) != (len(f.Values) > 0) {
 		c.fault("C04", path+".values", "values", wantSlug)
 	}

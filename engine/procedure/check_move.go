@@ -86,7 +86,9 @@ func (c *compiler) checkNeedsAndIssues(path string, needs []Need, issues []Issue
 		}
 	}
 	c.checkSet(path+".issues", toStrings(issues), func(at, name string) {
-		checkOneOf(c, at, IssuedDocument(name), issuedDocuments)
+		if !hasDocument(c.def.Documents, name) {
+			checkOneOf(c, at, IssuedDocument(name), issuedDocuments)
+		}
 	})
 }
 
@@ -194,6 +196,9 @@ func (c *compiler) checkGrounds(m *Move) {
 			continue
 		}
 		issues := slices.Concat(m.Issues, b.Issues)
+		if i := slices.IndexFunc(issues, IssuedDocument.IsAttachment); i >= 0 && (m.Automatic() || slices.Contains(m.By, ByParent)) {
+			c.fault("C04", b.path, string(issues[i]), wantPerson) // nobody could be told that the file is missing
+		}
 		has := func(s IssuedDocument) bool { return slices.Contains(issues, s) }
 		grounds, lacks, dates := false, false, 0
 		for _, n := range slices.Concat(m.Needs, b.Needs) {

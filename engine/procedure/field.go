@@ -16,6 +16,8 @@ type Field struct {
 	Personal bool                 // the journal gets a commitment, never the value
 	// FromParent marks a fact that only a parent case gives. No form asks for it.
 	FromParent bool
+	// Search lets cases be found by the value of a field that is not personal.
+	Search bool
 }
 
 // ValueTitle returns the title of a member of an Enum, or its name if it has no title.

@@ -58,7 +58,7 @@ func (m *Machine) Canonical() []byte {
 }
 
 func (f Field) form() object {
-	return compact(object{"type": f.Type, "values": sortedSet(f.Values), "personal": f.Personal, "from_parent": f.FromParent})
+	return compact(object{"type": f.Type, "values": sortedSet(f.Values), "personal": f.Personal, "from_parent": f.FromParent, "search": f.Search})
 }
 
 func (k *Clock) form() object {

@@ -89,7 +89,11 @@ const (
 	Result            IssuedDocument = "result"             // the result itself (kết quả)
 )
 
-// issuedDocuments lists every IssuedDocument, sorted.
+// IsAttachment reports whether d is none of the constants. It then names a declared document, whose attachment
+// the move issues.
+func (d IssuedDocument) IsAttachment() bool { return !slices.Contains(issuedDocuments, d) }
+
+// issuedDocuments lists the constants of IssuedDocument, sorted.
 var issuedDocuments = []IssuedDocument{Apology, Notice, Receipt, Refusal, Result, SupplementRequest}
 
 // Reserved names.

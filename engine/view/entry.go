@@ -38,6 +38,7 @@ type Entry struct {
 	Documents  []string                   `json:"documents,omitempty"`   // the names of the documents handed in, or of what was erased
 	Lacks      []string                   `json:"lacks,omitempty"`       // the names of the documents asked of the applicant
 	Slips      []procedure.IssuedDocument `json:"slips,omitempty"`       // the documents that the move issued
+	Issued     []string                   `json:"issued,omitempty"`      // the declared documents whose files it issued
 	Clocks     []TimerChange              `json:"clocks,omitempty"`      // what it did to the time limits
 	Handover   *Handover                  `json:"handover,omitempty"`    // the change of the holding unit, if there was one
 	Deadline   *DeadlineEvent             `json:"deadline,omitempty"`    // the due, target or warning that passed or was lifted

@@ -16,10 +16,18 @@ type Migration struct {
 	// IsUncounted reports that the procedure is confidential, and that the totals leave out the cases
 	// that the caller may not see. Those migrate all the same.
 	IsUncounted bool              `json:"uncounted"`
+	Waived      []WaivedStep      `json:"waived"`            // the steps that migrating cases no longer pass as the old version required
 	Reasons     []MigrationReason `json:"reasons"`           // why cases stay, the most frequent reason first
 	Advice      string            `json:"advice,omitempty"`  // what can be done with the cases that stay; omitted if none does
 	Cases       []MigrationCase   `json:"cases"`             // by ward and number
 	Missing     Missing           `json:"missing,omitempty"` // the wards that could not be read, and were left as they are
+}
+
+// WaivedStep counts the cases that lose one step by a migration.
+type WaivedStep struct {
+	State string `json:"state"` // the name of the step in the old version
+	Title string `json:"title"` // its title
+	Cases int    `json:"cases"` // how many
 }
 
 // MigrationReason counts the cases that stay on their version for one reason.
@@ -33,7 +41,7 @@ type MigrationCase struct {
 	ID         string     `json:"id"`          // the id of the case
 	Number     string     `json:"number"`      // its public case number
 	District   string     `json:"district"`    // the id of the district whose log has it
-	State      string     `json:"state"`       // the name of its state, which does not change
+	State      string     `json:"state"`       // the name of its state in the old version
 	StateTitle string     `json:"state_title"` // the title of that state
 	Holder     *Holder    `json:"holder"`      // who holds it, which does not change
 	Overdue    bool       `json:"overdue"`     // whether an office is late, which does not change
@@ -51,4 +59,7 @@ type VersionChange struct {
 	To       int    `json:"to"`           // the version from this entry on
 	Identity string `json:"identity"`     // the SHA-256, in hexadecimal, of that version's rules
 	By       string `json:"by,omitempty"` // the administrator's id, or "district:id"; omitted for the operator
+	// States maps old states to their new names, or to "" for a step that may be waived.
+	States map[string]string `json:"states,omitempty"`
+	Waived []string          `json:"waived,omitempty"` // the steps of the old version that were waived for this case
 }

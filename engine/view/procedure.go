@@ -69,6 +69,7 @@ type ProcedureField struct {
 	Titles     map[string]i18n.Text `json:"value_titles,omitempty"` // the titles of those values that have one, by value
 	Personal   bool                 `json:"personal"`               // whether it is personal data, which few may read and which can be erased
 	FromParent bool                 `json:"from_parent,omitempty"`  // whether only a parent case gives it, so that no form asks for it
+	Search     bool                 `json:"search,omitempty"`       // whether cases can be found by its value
 }
 
 // ValueList joins values of the field with commas. A value that has a title is written as "title (value)".
@@ -200,7 +201,7 @@ func NewProcedure(m *procedure.Machine, d *procedure.Definition) Procedure {
 		p.Documents = append(p.Documents, ProcedureDocument{Named{f.Name, f.Title}, slices.Clone(f.ResultOf)})
 	}
 	for _, f := range d.Data {
-		p.Data = append(p.Data, ProcedureField{Named{f.Name, f.Title}, string(f.Type), slices.Clone(f.Values), maps.Clone(f.Titles), f.Personal, f.FromParent})
+		p.Data = append(p.Data, ProcedureField{Named{f.Name, f.Title}, string(f.Type), slices.Clone(f.Values), maps.Clone(f.Titles), f.Personal, f.FromParent, f.Search})
 	}
 	for _, k := range d.Clocks {
 		p.Clocks = append(p.Clocks, newProcedureClock(m.Clock(k.Name)))

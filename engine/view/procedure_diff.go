@@ -174,7 +174,8 @@ func outline(p, titled Procedure, lang i18n.Lang) section {
 	for _, f := range p.Data {
 		kind := procedure.Type(f.Type).Title().In(lang) +
 			textIf(len(f.Values) > 0, " "+f.ValueList(slices.Sorted(slices.Values(f.Values)), lang)) +
-			textIf(f.Personal, w.say(", cá nhân", ", personal")) + textIf(f.FromParent, w.say(", do hồ sơ mẹ nêu", ", from the parent case"))
+			textIf(f.Personal, w.say(", cá nhân", ", personal")) + textIf(f.FromParent, w.say(", do hồ sơ mẹ nêu", ", from the parent case")) +
+			textIf(f.Search, w.say(", tìm được", ", searchable"))
 		named("data.", f.Named, "dữ kiện", "the field", property{".type", w.say("loại", "type"), kind})
 	}
 	for _, k := range p.Clocks {

@@ -282,9 +282,11 @@ func drawMigration(w *world, d dice, s step) (step, bool) {
 
 // migrate moves the open cases of a version to the one in force.
 func (w *world) migrate(s step) {
-	w.change(s, http.MethodPost, "/cases/migrate", httpapi.VersionMove{
-		Procedure: s.get("procedure"), From: s.number("from"), To: s.number("to"), Reason: "The limit was wrong", Apply: true,
-	})
+	m := httpapi.VersionMove{Procedure: s.get("procedure"), From: s.number("from"), To: s.number("to"), Reason: "The limit was wrong", Apply: true}
+	if m.Procedure == "permit" {
+		m.States = map[string]string{signingState(m.From): signingState(m.To), "lacking": ""}
+	}
+	w.change(s, http.MethodPost, "/cases/migrate", m)
 }
 
 // trial tries a draft in a copy of ward A: a case is opened, refused and left there for a day. Nobody outside may notice.

@@ -36,7 +36,7 @@ func (*lateness) afterStep(w *world) {
 				w.fail("the delay that entry %d of case %s records is no longer reported", slices.Max(f.Entries), label)
 			}
 		}
-		if w.step().action() == "migrate" && (before.State != after.State || before.Holder.Unit != after.Holder.Unit || before.Overdue && !after.Overdue) {
+		if w.step().action() == "migrate" && (before.StateTitle != after.StateTitle || before.Holder.Unit != after.Holder.Unit || before.Overdue && !after.Overdue) {
 			w.fail("a migration moves case %s, or makes it punctual", label)
 		}
 	}

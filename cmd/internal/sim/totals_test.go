@@ -67,6 +67,14 @@ func (*totals) atEnd(w *world) {
 		expect("the length of the list of "+name+" cases", len(filter(listed.Cases, func(c view.ListedCase) bool { return c.Procedure != "complaint" })), count(wardA, keep))
 	}
 
+	for _, floors := range []string{"1", "3"} {
+		found, err := w.engine.Operator().Within(wardA).Cases(w.ctx, engine.Query{Values: map[string]string{"floors": floors}})
+		w.check(err)
+		expect("the number of cases found by a value", len(found.Cases), count(wardA, func(c *view.CaseDetail) bool {
+			return c.Procedure == "permit" && c.Values["floors"] == floors
+		}))
+	}
+
 	doc := decode[view.Report](w, w.call(cityAuditor, http.MethodGet, "/reports/"+wardA, nil)).Districts[0]
 	expect("the report's number of unsettled cases", doc.Cases.Due.Open(), count(wardA, func(c *view.CaseDetail) bool {
 		return c.Parent == nil && isOpen(c) && c.State != "collect"

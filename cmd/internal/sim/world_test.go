@@ -180,8 +180,17 @@ func (w *world) procedureFile(name string, version int) engine.File {
 	file := w.townFile(name)
 	file.Text = []byte(strings.NewReplacer(
 		"$VERSION", strconv.Itoa(version), "$DAYS", []string{"5", "3", "8", "6"}[version-1], "$PAPERS", map[int]string{2: ", plan"}[version],
+		"$SIGN", signingState(version),
 	).Replace(string(file.Text)))
 	return file
+}
+
+// signingState returns the name of the state in which a version of the permit is signed.
+func signingState(version int) string {
+	if version == 4 {
+		return "approve"
+	}
+	return "sign"
 }
 
 // ending is played after every script. The peers recover, and the server gets the time to finish its work.

@@ -61,24 +61,42 @@ func (c *Case) isApplicantsValue(name string) bool {
 	})
 }
 
-// IsApplicantsDocument reports whether the applicant handed in the current attachment of a document, or it was
-// issued to them.
-func (c *Case) IsApplicantsDocument(name string) bool {
-	i := slices.IndexFunc(c.File.Documents, func(d casefile.Document) bool { return d.Name == name })
-	return i >= 0 && (c.isIssued(name) || slices.ContainsFunc(c.Entries, func(e casefile.Entry) bool {
-		return isFromApplicant(&e) && slices.Contains(e.Documents, c.File.Documents[i])
-	}))
-}
-
-// isIssued reports whether a document came with a move that issued the result or a refusal. A correction
-// of it is issued too, but not an attachment that a later move files under its name.
-func (c *Case) isIssued(name string) bool {
-	for _, e := range slices.Backward(c.sinceReopening()) {
-		if !e.Kind.IsCorrection() && e.Kind != casefile.Erased && slices.Contains(documentNames(&e), name) {
-			return slices.Contains(e.Issued, procedure.Result) || slices.Contains(e.Issued, procedure.Refusal)
+// ApplicantsDocuments returns the documents that the applicant may read: each as they handed it in, if that is still
+// its current attachment, or else as it was issued to them. It needs the journal.
+func (c *Case) ApplicantsDocuments() (all []casefile.Document) {
+	for _, current := range c.File.Documents {
+		if slices.ContainsFunc(c.Entries, func(e casefile.Entry) bool { return isFromApplicant(&e) && slices.Contains(e.Documents, current) }) {
+			all = append(all, current)
+		} else if issued := c.issued(current.Name); issued != nil {
+			all = append(all, *issued)
 		}
 	}
-	return false
+	return all
+}
+
+// issued returns the attachment of a document that was issued last, or nil. A move issues the documents that it names,
+// and those that it brings together with the result or a refusal. A correction of an issued attachment is issued too,
+// but not an attachment that a later move files under its name.
+func (c *Case) issued(name string) (issued *casefile.Document) {
+	find := func(list []casefile.Document) *casefile.Document {
+		if i := slices.IndexFunc(list, func(d casefile.Document) bool { return d.Name == name }); i >= 0 {
+			return &list[i]
+		}
+		return nil
+	}
+	isCurrent := false
+	for _, e := range c.sinceReopening() {
+		switch named, brought := find(e.IssuedFiles), find(e.Documents); {
+		case named != nil:
+			issued, isCurrent = named, true
+		case brought == nil:
+		case e.Kind == casefile.Corrected && isCurrent, slices.Contains(e.Issued, procedure.Result), slices.Contains(e.Issued, procedure.Refusal):
+			issued, isCurrent = brought, true
+		case !e.Kind.IsCorrection() && e.Kind != casefile.Erased:
+			isCurrent = false
+		}
+	}
+	return issued
 }
 
 // ApplicantOptions keeps the options that are meant for the applicant, and names nobody else in them.

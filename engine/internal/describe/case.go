@@ -481,7 +481,7 @@ func (c *Case) stages() []view.Stage {
 	stages := []view.Stage{}
 	for i := range c.History.Entries {
 		if e := &c.History.Entries[i]; e.To != "" {
-			stages = append(stages, view.Stage{State: e.To, Title: c.title(c.Labels.States, e.To), Since: e.At})
+			stages = append(stages, view.Stage{State: e.To, Title: c.titleOfTarget(e.Seq, e.To), Since: e.At})
 		} else if e.Kind == casefile.Voided {
 			stages = append(stages, view.Stage{Title: casefile.VoidedTitle.In(c.Lang), Since: e.At})
 		}

@@ -65,6 +65,9 @@ func (c *Case) Entry(e *casefile.Entry) view.Entry {
 		Slips: e.Issued, Cites: e.Cites, TakesBack: e.TakesBack, Officer: e.Officer, Answer: e.Answer,
 		By: textIf(e.Actor != casefile.Engine || e.Migration != nil, c.actor(e)), Message: c.message(e),
 	}
+	for _, d := range e.IssuedFiles {
+		doc.Issued = append(doc.Issued, d.Name)
+	}
 	if !e.Holder.IsZero() {
 		doc.Holder = new(c.Holder(e.Holder))
 		doc.Holder.UnitTitle, doc.Holder.RoleTitle = c.holderTitle(e), c.Labels.Roles[e.Holder.Role].In(c.Lang)
@@ -99,7 +102,7 @@ func (c *Case) Entry(e *casefile.Entry) view.Entry {
 		doc.Correction = c.correction(e)
 	}
 	if x := e.Migration; x != nil {
-		doc.Migration = &view.VersionChange{From: x.From, To: x.Version, Identity: x.Identity, By: x.By}
+		doc.Migration = versionChange(x)
 	}
 	if len(e.Questions) > 0 {
 		doc.Finding, doc.Cites = e.Questions[0].Indicator, questionCites(e)

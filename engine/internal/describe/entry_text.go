@@ -51,6 +51,9 @@ func (c *Case) message(e *casefile.Entry) string {
 	for _, d := range e.Issued {
 		parts = append(parts, issuedTitles[d].In(c.Lang))
 	}
+	for _, d := range e.IssuedFiles {
+		parts = append(parts, c.say("trả: ", "issues: ")+c.DocumentTitle(d.Name))
+	}
 	for _, r := range e.ChildRequests {
 		title := cmp.Or(c.childLabels(r.Procedure).Title.In(c.Lang), r.Name)
 		parts = append(parts, c.say("lập hồ sơ thành phần: ", "opens child case: ")+title)
@@ -148,7 +151,7 @@ func (c *Case) action(e *casefile.Entry) string {
 	childLabel, child := c.childOf(e)
 	switch e.Kind {
 	case casefile.Opened, casefile.Moved, casefile.Observed:
-		return who + event + " → " + c.title(c.Labels.States, e.To)
+		return who + event + " → " + c.titleOfTarget(e.Seq, e.To)
 	case casefile.Assigned:
 		return who + event + " → " + c.Names.Officer(e.Holder.Officer)
 	case casefile.Reminded, casefile.Asked, casefile.Admitted, casefile.Excluded:
@@ -182,7 +185,7 @@ func (c *Case) action(e *casefile.Entry) string {
 		return c.say("tính lại hạn theo lịch ", "due dates recalculated with calendar ") + e.Calendar + c.heldBy(e)
 	case casefile.Migrated:
 		return who + i18n.Textf("chuyển từ phiên bản %d sang phiên bản %d của thủ tục", "migrated from version %d to version %d of the procedure",
-			e.Migration.From, e.Migration.Version).In(c.Lang) +
+			e.Migration.From, e.Migration.Version).In(c.Lang) + c.waivedSteps(e.Migration) +
 			textIf(e.Migration.ForReceipt, c.say(", là phiên bản áp dụng lúc nhận hồ sơ", ", which was in force when the case was received"))
 	case casefile.Reorganised:
 		return c.say("tổ chức thay đổi", "the organisation changed") + c.heldBy(e)

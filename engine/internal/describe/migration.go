@@ -14,7 +14,8 @@ import (
 // NewMigration returns the document of a migration without cases.
 func NewMigration(from, to *procedure.Machine, lang i18n.Lang) view.Migration {
 	return view.Migration{
-		Procedure: to.Name, Title: to.Title.In(lang), From: from.Version, To: to.Version, Reasons: []view.MigrationReason{}, Cases: []view.MigrationCase{},
+		Procedure: to.Name, Title: to.Title.In(lang), From: from.Version, To: to.Version,
+		Waived: []view.WaivedStep{}, Reasons: []view.MigrationReason{}, Cases: []view.MigrationCase{},
 	}
 }
 
@@ -37,6 +38,13 @@ func (c *Case) AddMigration(doc *view.Migration, to *procedure.Machine, r Migrat
 			doc.Later++
 		}
 		x.DueAfter, x.Dues = timeOrNull(casefile.StatusOf(to, r.After).Limit), c.movedDues(r.Entry)
+		for _, name := range r.Entry.Migration.Waived {
+			i := indexOrLen(doc.Waived, func(w view.WaivedStep) bool { return w.State == name })
+			if i == len(doc.Waived) {
+				doc.Waived = append(doc.Waived, view.WaivedStep{State: name, Title: c.Machine.State(name).Title.In(c.Lang)})
+			}
+			doc.Waived[i].Cases++
+		}
 	} else {
 		x.Reason = new(r.Refusal.Reason.In(c.Lang))
 		i := indexOrLen(doc.Reasons, func(o view.MigrationReason) bool { return o.Reason == *x.Reason })
@@ -57,9 +65,9 @@ func (c *Case) AddMigration(doc *view.Migration, to *procedure.Machine, r Migrat
 
 var adviceOnStaying = i18n.T(
 	"Hồ sơ ở lại vẫn chạy tiếp theo phiên bản cũ, kể cả khi phiên bản đó đã bị thu hồi; hãy báo ngay cho người đang giữ.\n"+
-		"Nếu hồ sơ không được phép kết thúc như vậy, hãy cho hủy rồi nhập lại; hồ sơ mới tính từ lúc tiếp nhận ban đầu.",
+		"Nếu một bước đã đổi tên, hãy nêu tên mới của nó. Nếu chấp nhận bỏ một bước mà hồ sơ chưa đến, hãy để trống tên mới.",
 	"A case that stays goes on under the old version, even if that is withdrawn; tell its holder now.\n"+
-		"If it must not end that way, have it voided and then entered again; the new case counts from the first receipt.")
+		"If a step was renamed, map its state to the new name. To waive a step that the case has yet to reach, map it to an empty name.")
 
 // movedDues describes the dues that a migration moves. A paused timer has none, so it shows its limit.
 func (c *Case) movedDues(e *casefile.Entry) (dues []string) {
@@ -83,9 +91,46 @@ func SortMigration(doc *view.Migration) {
 	slices.SortFunc(doc.Cases, func(a, b view.MigrationCase) int {
 		return cmp.Or(cmp.Compare(a.District, b.District), cmp.Compare(a.Number, b.Number))
 	})
+	slices.SortFunc(doc.Waived, func(a, b view.WaivedStep) int { return cmp.Compare(a.State, b.State) })
 	slices.SortFunc(doc.Reasons, func(a, b view.MigrationReason) int {
 		return cmp.Or(cmp.Compare(b.Cases, a.Cases), cmp.Compare(a.Reason, b.Reason))
 	})
+}
+
+// versionChange describes the part of an entry that migrates its case.
+func versionChange(x *casefile.Migration) *view.VersionChange {
+	doc := &view.VersionChange{From: x.From, To: x.Version, Identity: x.Identity, By: x.By, Waived: x.Waived}
+	if len(x.States) > 0 {
+		doc.States = map[string]string{}
+	}
+	for _, s := range x.States {
+		doc.States[s.From] = s.To
+	}
+	return doc
+}
+
+// titleOfTarget returns the title of the state that an entry entered. A later migration may have given its name to
+// another state.
+func (c *Case) titleOfTarget(seq int64, state string) string {
+	for i := range c.Entries {
+		if x := c.Entries[i].Migration; x != nil && len(x.States) > 0 && c.Entries[i].Seq > seq {
+			return c.formerTitle(x, state)
+		}
+	}
+	return c.title(c.Labels.States, state)
+}
+
+// formerTitle returns the title of a state in the version that a migration left.
+func (c *Case) formerTitle(x *casefile.Migration, state string) string {
+	if i := slices.IndexFunc(c.Former, func(m *procedure.Machine) bool { return m.Version == x.From }); i >= 0 && c.Former[i].State(state) != nil {
+		return c.Former[i].State(state).Title.In(c.Lang)
+	}
+	return c.title(c.Labels.States, state)
+}
+
+// waivedSteps words the steps that a migration waived, or returns "".
+func (c *Case) waivedSteps(x *casefile.Migration) string {
+	return textIf(len(x.Waived) > 0, c.say("; miễn bước: ", "; waives: ")+joinMapped(x.Waived, ", ", func(name string) string { return c.formerTitle(x, name) }))
 }
 
 // migrator names who migrated a case.

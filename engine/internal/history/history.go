@@ -168,9 +168,9 @@ func (h *History) cancel(entries []Entry) {
 		switch {
 		case x.Outcome != "":
 			blankEnding(x)
-		case len(x.Issued) > 0:
+		case len(x.Issued)+len(x.IssuedFiles) > 0:
 			x.Entry = new(*x.Entry)
-			x.Issued = nil
+			x.Issued, x.IssuedFiles = nil, nil
 		case x.Kind == casefile.Expired || x.Kind == casefile.Warned || x.Kind == casefile.TargetMissed:
 			x.Refuted = x.Refuted || x.Deadline.Timer != procedure.VisitClock
 		}

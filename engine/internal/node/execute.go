@@ -6,6 +6,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -164,6 +165,9 @@ func (tx *Txn) Commit(ctx context.Context, private []store.PrivateValue) (done b
 
 // tryCommit commits the decision, if it has entries, and completes Result.
 func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (stale bool, err error) {
+	if err := tx.refuseErasedFiles(ctx); err != nil {
+		return false, err
+	}
 	isEmpty := len(tx.decision.Entries) == 0
 	if tx.rejected != nil || isEmpty {
 		if stale, err = tx.verify(ctx); stale || err != nil || tx.Result.First != nil {
@@ -224,6 +228,26 @@ func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (sta
 	return false, nil
 }
 
+// refuseErasedFiles turns the decision into a refusal if the command issues a file that was erased.
+func (tx *Txn) refuseErasedFiles(ctx context.Context) error {
+	e := tx.Result.Entry
+	if e == nil || len(e.IssuedFiles) == 0 {
+		return nil
+	}
+	private, err := tx.node.Store.Private(ctx, tx.request.District, tx.request.Case)
+	if err != nil {
+		return err
+	}
+	for _, issued := range e.IssuedFiles {
+		if !slices.Contains(e.Documents, issued) && record.Find(private, issued.Commitment) == nil {
+			tx.rejected = casefile.NoFileToIssue(tx.Loaded.Machine, tx.Loaded.Case, e.Event, issued.Name)
+			tx.decision.Entries, tx.Result = nil, Result{}
+			break
+		}
+	}
+	return nil
+}
+
 // verify rechecks a refusal or an empty decision, because otherwise only a commit
 // detects stale input. The case may have changed since it was cached, or the register
 // may have grown. A command may also be refused because it was accepted before; then
@@ -277,7 +301,27 @@ func (tx *Txn) encode(private []store.PrivateValue) (change store.Change, err er
 			private[i].Seq = own.Seq
 		}
 	}
-	return change, nil
+	found, err := tx.searchValues()
+	change.Private = append(slices.Clip(change.Private), found...)
+	return change, err
+}
+
+// searchValues returns the search values of the decided entries.
+func (tx *Txn) searchValues() (found []store.PrivateValue, err error) {
+	m, c, entries := tx.Loaded.Machine, tx.decision.After(), tx.decision.Entries
+	for i := range entries {
+		if e := &entries[i]; e.Migration != nil {
+			c = tx.Loaded.Case.Clone()
+			for j := range entries[:i+1] {
+				if err := casefile.Apply(c, &entries[j]); err != nil {
+					return nil, err
+				}
+			}
+			m = tx.command.Target(e)
+		}
+		found = append(found, record.EntrySearchValues(m, c, &entries[i])...)
+	}
+	return found, nil
 }
 
 // reload reads the case from the store for another decision.

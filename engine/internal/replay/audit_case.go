@@ -19,6 +19,7 @@ import (
 
 // caseAudit holds the state of auditing one case.
 type caseAudit struct {
+	fieldValues []store.PrivateValue // the search values of searchable fields that the entries call for
 	*audit
 	row         *store.Row
 	id          string
@@ -154,6 +155,7 @@ func (ca *caseAudit) auditEntry(rec store.Record) error {
 	if e.Migration != nil {
 		ca.former, ca.m = append(ca.former, ca.m), ca.machines[ca.c.Identity]
 	}
+	ca.fieldValues = append(ca.fieldValues, record.EntrySearchValues(ca.m, ca.c, &e)...)
 	ca.noteInstant(e.At)
 	ca.entries = append(ca.entries, e)
 	ca.commitments[e.Seq] = record.Commitments(&e)

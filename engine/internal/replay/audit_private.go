@@ -20,6 +20,10 @@ func (ca *caseAudit) auditPrivate() error {
 	if err != nil {
 		return ca.attribute(err, ca.id, ca.chain.Seq())
 	}
+	if err := ca.auditFieldSearchValues(values); err != nil {
+		return err
+	}
+	values = slices.DeleteFunc(values, record.IsFieldSearchValue)
 	present := map[casefile.Commitment]bool{}
 	for _, p := range values {
 		if p.Name == store.HandleName || strings.HasPrefix(p.Name, store.SearchPrefix) {
@@ -96,6 +100,22 @@ func (ca *caseAudit) auditAttachment(p store.PrivateValue, to casefile.Commitmen
 		}
 	case len(files) > 0:
 		ca.verdict.Attachments++
+	}
+	return nil
+}
+
+// auditFieldSearchValues checks that the case has exactly the search values that its searchable fields call for. An
+// audit copy has none.
+func (ca *caseAudit) auditFieldSearchValues(values []store.PrivateValue) error {
+	lacks := func(list []store.PrivateValue, p store.PrivateValue) bool {
+		return !slices.ContainsFunc(list, func(o store.PrivateValue) bool {
+			return o.Seq == p.Seq && o.Name == p.Name && bytes.Equal(o.Value, p.Value)
+		})
+	}
+	for _, p := range slices.Concat(values, ca.fieldValues) {
+		if record.IsFieldSearchValue(p) && p.Seq <= ca.chain.Seq() && (lacks(ca.fieldValues, p) || !ca.isAuditCopy && lacks(values, p)) {
+			return ca.wrongSearchValue(p)
+		}
 	}
 	return nil
 }

@@ -181,6 +181,7 @@ func formatField(x procedure.Field) (f form) {
 	}
 	f.set("personal", truth(x.Personal))
 	f.set("from_parent", truth(x.FromParent))
+	f.set("search", truth(x.Search))
 	f.set("title", phrase(x.Title))
 	return f
 }

@@ -250,6 +250,7 @@ func fieldKeys(f *procedure.Field, name string) mapping {
 		key("values", decodeFunc(func(r *reader, n *node, path string) { f.Values, f.Titles = r.enumValues(n, path) })),
 		key("personal", boolean(&f.Personal)),
 		key("from_parent", boolean(&f.FromParent)),
+		key("search", boolean(&f.Search)),
 		key("title", text(&f.Title)),
 	}
 }

@@ -183,7 +183,7 @@ func TestTheSchemaRefusesWhatIsStructurallyBroken(t *testing.T) {
 	// A schema cannot catch these: they need a comparison across the file, or the file has no
 	// tree.
 	beyond := map[string]bool{
-		"c04-depth": true, "c04-warn-kind": true, "c05-no-title": true, "c05-hash": true, "c05-two-titles": true, "c04-root": true,
+		"c04-depth": true, "c04-slip": true, "c05-no-title": true, "c05-hash": true, "c05-two-titles": true, "c04-root": true,
 	}
 	_, s := readSchema(t, "procedure.schema.json")
 	paths, _ := brokenFiles(t)

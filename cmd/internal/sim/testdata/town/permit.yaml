@@ -10,7 +10,7 @@ documents: {form: Đơn | Form, plan: Bản vẽ | Plan}
 data:
   owner: {type: string, personal: true, title: Chủ hộ | Owner}
   neighbour: {type: string, personal: true, title: Hộ liền kề | Neighbour}
-  floors: {type: integer, title: Số tầng | Floors}
+  floors: {type: integer, search: true, title: Số tầng | Floors}
 loop_policy: {at_most: 1, refuse: Hãy trao đổi trực tiếp | Talk to each other}
 clocks:
   legal:
@@ -30,7 +30,7 @@ states:
     duty: Thẩm định | Examine
     within: 2 working days
     moves:
-      submit: {title: Trình ký | Submit, to: sign}
+      submit: {title: Trình ký | Submit, to: $SIGN}
       visit: {title: Đến xem | Visit, needs: [neighbour], at_most: 1}
       waive: {title: Miễn phép | Waive, when: data.floors < 2, to: collect}
       request: {title: Yêu cầu bổ sung | Request papers, needs: [reason, lacks], at_most: 1, issues: supplement_request, to: lacking}
@@ -46,7 +46,7 @@ states:
       bring: {title: Nộp bổ sung | Bring papers, by: [applicant, desk], needs: ["form?", "plan?"]}
       supplied: {title: Đã bổ sung | Supplied, to: examine}
       lapse: {title: Hết hạn | Lapse, after: expiry, to: lapsed}
-  sign:
+  $SIGN:
     national_status: 4
     owner: signer
     duty: Ký | Sign

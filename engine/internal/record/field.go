@@ -1,0 +1,62 @@
+package record
+
+import (
+	"slices"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// The marks of the two search values of a searchable field: its words, and its exact value.
+const (
+	fieldWordsMark = "~"
+	fieldExactMark = "#"
+)
+
+// FieldSearchValues returns the search values for those of some data whose fields are declared searchable. They have
+// no sequence number yet.
+func FieldSearchValues(m *procedure.Machine, data []casefile.Datum) (found []store.PrivateValue) {
+	for i := range data {
+		name := data[i].Name
+		if f := m.Field(name); f == nil || !f.Search {
+			continue
+		}
+		value := data[i].Input().Text
+		found = append(found, store.PrivateValue{Name: store.SearchPrefix + fieldExactMark + name, Value: []byte(FieldSearchText(name, value))})
+		if words := SearchValues(name, value); len(words) > 0 {
+			found = append(found, store.PrivateValue{Name: store.SearchPrefix + fieldWordsMark + name, Value: words[0].Value})
+		}
+	}
+	return found
+}
+
+// EntrySearchValues returns the search values that an entry adds for searchable fields. m and c are the version and the
+// case after the entry. A migration adds them for all values, because the new version may make more fields searchable.
+// Those of a replaced value stay, so whoever searches must check the current value.
+func EntrySearchValues(m *procedure.Machine, c *casefile.Case, e *casefile.Entry) []store.PrivateValue {
+	data := e.Data
+	if e.Migration != nil {
+		data = c.Data
+	}
+	found := FieldSearchValues(m, data)
+	for i := range found {
+		found[i].Seq = e.Seq
+	}
+	return found
+}
+
+// IsFieldSearchValue reports whether p is one of the [FieldSearchValues].
+func IsFieldSearchValue(p store.PrivateValue) bool {
+	return slices.ContainsFunc([]string{fieldWordsMark, fieldExactMark}, func(mark string) bool { return strings.HasPrefix(p.Name, store.SearchPrefix+mark) })
+}
+
+// FieldSearchText returns the text that finds the cases in which a searchable field has had a value. No typed text
+// matches it.
+func FieldSearchText(name, value string) string {
+	text := norm.NFC.String(value) + "\x00"
+	return "\x02" + name + "\x00" + text[:min(len(text), maxSearchBytes)]
+}
