@@ -11,7 +11,7 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/describe"
-	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
@@ -157,7 +157,7 @@ func (l *lister) casesAwaitingAnswer(
 	}
 	asked := map[uuid.UUID]bool{}
 	for id, who := range all {
-		if strings.HasPrefix(who, node.AwaitsHead) {
+		if strings.HasPrefix(who, record.AwaitsHead) {
 			asked[id] = false
 		}
 		if slices.ContainsFunc(strings.Fields(who), func(who string) bool {

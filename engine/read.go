@@ -75,12 +75,12 @@ func (c *call) addProcedure(ctx context.Context, d *describe.Case) error {
 	if d.Definition != nil {
 		return nil
 	}
-	published, err := c.node.Machines.Find(ctx, d.Machine.Name, d.Machine.Version)
+	published, err := c.node.Machines.Worded(ctx, d.Machine.Identity, d.Machine.Wording)
 	if err != nil {
 		return tenant.Wrap(err)
 	}
 	d.Definition, d.Labels, d.ChildLabels = published.Definition, c.labelsOf(d.Machine), map[string]*describe.Labels{}
-	if d.Former, err = c.node.Machines.Former(ctx, d.File); err != nil {
+	if d.Former, err = c.formerVersions(ctx, d); err != nil {
 		return tenant.Wrap(err)
 	}
 	for _, m := range slices.Backward(d.Former) {
@@ -95,6 +95,22 @@ func (c *call) addProcedure(ctx context.Context, d *describe.Case) error {
 		}
 	}
 	return nil
+}
+
+// formerVersions returns the versions that a case has migrated from, each in the wording that the case had then.
+func (c *call) formerVersions(ctx context.Context, d *describe.Case) (former []*procedure.Machine, err error) {
+	entries := d.Entries
+	if entries == nil && len(d.File.Former) > 0 {
+		entries, _, _, err = c.node.ReadJournal(ctx, node.CaseKey(d.File.District, d.File.ID))
+	}
+	for i := 0; err == nil && i < len(entries) && len(former) < len(d.File.Former); i++ {
+		if entries[i].Pins() != "" {
+			var p node.Published
+			p, err = c.node.Machines.Pinned(ctx, &entries[i])
+			former = append(former, p.Machine)
+		}
+	}
+	return former, err
 }
 
 func (e *Engine) labelsOf(m *procedure.Machine) *describe.Labels {
@@ -113,7 +129,7 @@ func (c *call) AddEntries(ctx context.Context, d *describe.Case) (err error) {
 	d.Entries, d.File, d.Head, err = c.node.ReadJournal(ctx, node.CaseKey(d.File.District, d.File.ID))
 	if err == nil && len(d.File.Former) != migrations { // it has migrated since its row was read
 		d.Definition = nil
-		d.Machine, err = c.node.Machines.Get(ctx, d.File.Identity)
+		d.Machine, err = c.node.Machines.Of(ctx, d.File)
 	}
 	if err != nil {
 		return tenant.Wrap(err)

@@ -38,13 +38,13 @@ procedures: {certified-copy: {version: 1}, certified-signature: {version: 1}}
 // unchecked are the columns, by table, in which an audit cannot detect a change, because a store
 // could have written the new value. Altering them must not make the audit itself fail.
 var unchecked = map[string]string{
-	"summary":  "edition again_at asked",        // they are not compared with the journal
+	"summary":  "edition again_at",              // they only say when to renew a row
 	"reader":   "reader",                        // others keep it
 	"district": "fence lease_owner lease_until", // who works on the district
 }
 
-// lost are the tables from which a row may vanish unnoticed: search values and cursors.
-var lost = map[string]bool{"private": true, "reader": true}
+// lost are the tables from which a row may vanish unnoticed.
+var lost = map[string]bool{"reader": true}
 
 // archive is a database with one fully populated district, a store that audits it, and a direct
 // connection.
@@ -215,15 +215,9 @@ func TestEveryAlteredColumnIsFound(t *testing.T) {
 				t.Fatalf("%s.%s: how is %s altered?", table, column, kind)
 			}
 			for _, offset := range []int{0, len(rows) - 1} {
-				if table == "tally" && offset == 0 && (column == "procedure" || column == "month" || column == "unit") {
-					continue // the first grouping does not read them
-				}
 				for _, value := range alterations[kind] {
 					where := fmt.Sprintf("(%[1]s) = (select %[1]s from public.kept_%[2]s order by %[1]s limit 1 offset %[3]d)", key, table, offset)
 					if column == "sweep_at" {
-						if strings.Contains(value, "-infinity") {
-							continue // too early only costs one needless sweep
-						}
 						where = "wake_at is not null" // without a wake time the bound does not matter
 					}
 					change := fmt.Sprintf("update motcua.%s set %s = %s where %s", table, column, strings.ReplaceAll(value, "@", column), where)
@@ -298,7 +292,7 @@ func TestRowsThatBelongNowhereAreFound(t *testing.T) {
 	} {
 		a.finds(c.table, c.change, c.why)
 	}
-	harmless := "update motcua.cases set sweep_at = sweep_at - interval '1 hour'"
+	harmless := "update motcua.cases set sweep_at = at"
 	if v := a.tampered("cases", harmless); !v.OK {
 		t.Errorf("%s: %v", harmless, v.FirstDiscrepancy)
 	}

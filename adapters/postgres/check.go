@@ -18,7 +18,6 @@ var _ store.Checker = (*Store)(nil)
 //   - rows of a district that does not exist;
 //   - districts whose id does not match their name, which the directory lacks, or whose cursors or
 //     lease are impossible;
-//   - sweep bounds that would miss a wake time;
 //   - private values without an entry, and numbers without a case;
 //   - gaps in the numbering of definitions, and an invalid virtual clock.
 //
@@ -69,7 +68,6 @@ func (s *Store) Check(ctx context.Context) error {
 			statement string
 			next      func(keyRow) []any
 		}{
-			{sqlKeysOfCases, func(k keyRow) []any { return []any{k.CaseID} }},
 			{sqlKeysOfNumbers, func(k keyRow) []any { return []any{k.Name, k.Number} }},
 			{sqlKeysOfPrivate, func(k keyRow) []any { return []any{k.CaseID, k.Seq, k.Name} }},
 		} {

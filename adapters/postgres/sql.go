@@ -187,14 +187,8 @@ const (
 				then 'reader.position'
 			when d.fence < 0 or (d.fence > 0) <> (d.lease_owner is not null) or (d.fence > 0) <> (d.lease_until is not null)
 				then 'district.lease_owner'
-			when d.epoch_at is distinct from (select max(r.at) from motcua.register r where r.district_id = d.district_id and r.kind = 'epoch')
-				then 'district.epoch_at'
 			else '' end as wrong
 		from motcua.district d order by d.district_id`
-	sqlKeysOfCases = `select case_id, seq, case
-			when wake_at is not null and not coalesce(sweep_at <= greatest(wake_at, at), false) then 'cases.sweep_at'
-			else '' end as wrong
-		from motcua.cases c where district_id = $1 and case_id > $3 order by case_id limit $2`
 	sqlKeysOfPrivate = `select case_id, seq, name, case when not exists (select from motcua.journal j
 				where j.district_id = $1 and j.case_id = p.case_id and j.seq = p.seq limit 1)
 			then 'private.seq' else '' end as wrong

@@ -155,7 +155,6 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 		"sqlAwaitingAnswer":   {"summary_asked", []any{district}},
 		"sqlOutdated":         {"summary_again", []any{district, 1, at, 5}},
 		"sqlCount":            {"tally_pkey", []any{districts.bytes(), at, 1, true, false, false, false}},
-		"sqlKeysOfCases":      {"cases_pkey", []any{district, 5, id}},
 		"sqlKeysOfNumbers":    {"numbers_pkey", []any{district, 5, "s", 0}},
 		"sqlKeysOfPrivate":    {"private_pkey", []any{district, 5, id, 0, "n"}},
 	} {

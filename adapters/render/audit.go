@@ -1,6 +1,7 @@
 package render
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -11,13 +12,14 @@ import (
 func auditText(v view.Audit, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s", v.Verdict.In(lang))
-	if b := v.FirstDiscrepancy; b != nil {
+	if b := v.FirstDiscrepancy; b != nil && !v.IsLost() {
 		if b.Number != "" {
 			p.Line("  "+p.Say("mã nội bộ: %s", "internal id: %s"), b.Case)
 		}
 		return p.String()
 	}
 	p.Line("%s: %s.", p.Say("Đã kiểm tra", "Checked"), strings.Join(p.auditTotals(v), ", "))
+	p.auditFigures(v.Figures)
 	p.Line("%s: %s", p.Say("Dấu đối chiếu", "Fingerprint"), ShortFingerprint(v.Fingerprint))
 	if m := v.FirstMissingAttachment; m != nil {
 		p.Line(p.Say("Giấy tờ đầu tiên không có tệp: hồ sơ %s, mục %d: %s", "First document without a file: case %s, entry %d: %s"),
@@ -31,6 +33,25 @@ func auditText(v view.Audit, lang i18n.Lang) string {
 	list(p.Say("Cần giải trình:", "To be explained:"), v.Findings)
 	list(p.Say("Để biết:", "For information:"), v.Notes)
 	return p.String()
+}
+
+// auditFigures prints the recomputed figures of each district that has cases, and their sum if there are several.
+func (p *Printer) auditFigures(all []view.AuditFigures) {
+	all = slices.DeleteFunc(slices.Clone(all), func(f view.AuditFigures) bool { return f.Cases == 0 })
+	if len(all) > 1 {
+		sum := view.AuditFigures{District: p.Say("tổng cộng", "in all")}
+		for _, f := range all {
+			sum.Cases, sum.Open, sum.Overdue = sum.Cases+f.Cases, sum.Open+f.Open, sum.Overdue+f.Overdue
+			sum.InLoop, sum.Settled, sum.OnTime = sum.InLoop+f.InLoop, sum.Settled+f.Settled, sum.OnTime+f.OnTime
+		}
+		all = append(all, sum)
+	}
+	for i, f := range all {
+		p.Line(p.Say("%s  %s: %s; đúng hạn %d trên %d; đang giải quyết %d, trong đó quá hạn %d, lòng vòng %d",
+			"%s  %s: %s; %d of %d settled on time; %d open, of which %d overdue and %d in a loop"),
+			textIf(i == 0, p.Say("Số liệu tính lại từ nhật ký:\n", "Figures recomputed from the journals:\n")),
+			f.District, p.Cases(int(f.Cases)), f.OnTime, f.Settled, f.Open, f.Overdue, f.InLoop)
+	}
 }
 
 // auditTotals counts what was audited, and what was not available to check.

@@ -94,7 +94,7 @@ func TestEveryStatementIsUsedAndStandsInSqlGo(t *testing.T) {
 func isStray(name string) bool { return strings.HasPrefix(name, "sqlStray") }
 
 // scans are the statements that may scan or sort: they read few rows, or count a whole district.
-var scans = map[string]bool{"sqlCount": true, "SQLDistricts": true, "sqlDirectory": true, "sqlCursors": true, "sqlAllNotes": true, "sqlOtherDefinition": true, "sqlVersion": true, "sqlTables": true}
+var scans = map[string]bool{"sqlCount": true, "SQLDistricts": true, "sqlDirectory": true, "sqlCursors": true, "sqlAllNotes": true, "sqlOtherDefinition": true, "sqlVersion": true, "sqlTables": true, "sqlWrongTally": true}
 
 // explain returns the query plan of a statement.
 func explain(t *testing.T, s *Store, statement string) (steps []string) {

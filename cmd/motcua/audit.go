@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/external"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -24,16 +26,18 @@ func auditCmd(a *app) *cobra.Command {
 
 func auditReplayCmd(a *app) *cobra.Command {
 	var folder, until, ref string
+	var accepted []string
 	c := &cobra.Command{
 		Use:   "replay",
 		Short: a.Say("Quyết định lại từng mục nhật ký; nêu hồ sơ và mục đầu tiên không khớp", "Replay all journals and report the first entry that does not match"),
 		Long: a.Say(`Quyết định lại từng mục nhật ký và so với những gì đã lưu. Như thế chỉ biết cơ sở dữ liệu có nhất quán không.
 Với --seals, lệnh còn đối chiếu với các niêm phong mà motcua audit witness đã giữ, nên phát hiện được nhật ký bị viết lại,
-cắt bớt hay ghi lùi ngày. Mã thoát là 1 nếu có chỗ không khớp.`,
+cắt bớt hay ghi lùi ngày. Mã thoát là 1 nếu có chỗ không khớp, và là 4 nếu một lần khôi phục chưa được chấp nhận
+đã làm mất những mục có niêm phong.`,
 			`Decide every entry again, and compare the result with what is stored. That shows only whether the
 database agrees with itself. With --seals it is also held against the seals that motcua audit witness has
 kept, which shows a history that was rewritten, cut or back-dated. The exit status is 1 if anything
-disagrees.`),
+disagrees, and 4 if a restore that you have not accepted has lost sealed entries.`),
 		Example: `  motcua audit replay
   motcua audit replay --case 0001
   motcua audit replay --db audit.db --seals seals`,
@@ -66,6 +70,10 @@ disagrees.`),
 			if err != nil {
 				return err
 			}
+			v, unknown := v.Accept(accepted...)
+			if len(unknown) > 0 && (v.OK || v.IsLost()) {
+				fmt.Fprintf(a.Err, a.Say("Không có lần khôi phục nào mang mã %s.\n", "No restore has the code %s.\n"), strings.Join(unknown, ", "))
+			}
 			if seals != nil && v.OK && v.Seals == nil {
 				fmt.Fprintln(a.Err, a.Say("Không dùng được niêm phong nào: chúng được nhận sau --until, hoặc đã hỏng vì khôi phục dữ liệu.",
 					"None of the seals was of use: they were received after --until, or a restore has broken them."))
@@ -73,12 +81,22 @@ disagrees.`),
 			if err := a.Print(v); err != nil || v.OK {
 				return err
 			}
-			return cli.ErrRejected
+			if !v.IsLost() {
+				return cli.ErrRejected
+			}
+			flags := ""
+			for _, l := range v.Losses {
+				flags += " --accept " + l.Code
+			}
+			return &cli.ExitError{Status: cli.StatusLost, Message: i18n.Textf(
+				"hãy hỏi lý do khôi phục và những gì đã mất; nếu chấp nhận lời giải trình thì chạy lại với%s",
+				"ask why the database was restored, and what was lost; if you accept the explanation, run this again with%s", flags)}
 		},
 	}
 	f := a.Flags(c)
 	f.Add(&folder, "--seals FOLDER", "đối chiếu với các niêm phong trong thư mục này", "Hold the database against the seals in this folder")
 	f.Add(&until, "--until TIME", "bỏ qua các niêm phong nhận sau lúc này, vì chúng mới hơn bản sao", "Leave out the seals received after this time, which are newer than the copy")
+	f.Add(&accepted, "--accept CODE", "chấp nhận lần khôi phục có mã này, dù nó làm mất mục có niêm phong", "Accept the restore with this code, although it has lost sealed entries")
 	f.Add(&ref, "--case CASE", "chỉ hồ sơ này; để đối chiếu với niêm phong, dùng audit prove", "Replay only this case; audit prove holds it against a seal")
 	return c
 }

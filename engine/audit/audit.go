@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/seal"
@@ -98,7 +99,8 @@ func Store(ctx context.Context, s store.Store, attachments store.Attachments) (v
 
 // Sealed audits a store as [Store] does, and also compares it with the seals that a witness took from it. Each log and
 // register must begin with what each seal covers. No later command or record may be dated more than five minutes before
-// the seal was received. If seals is nil, that comparison is skipped.
+// the seal was received. If seals is nil, that comparison is skipped. If a restore has lost sealed history, the audit
+// fails until [view.Audit.Accept] is called for that restore.
 //
 // calendars returns a base calendar by name, like the field Calendars of [engine.Config], and may be nil. The audit
 // counts the days on which a district closed of its own accord. It counts them against the calendar that was adopted
@@ -115,9 +117,9 @@ func Sealed(
 	if err != nil && !errors.Is(err, store.ErrCorrupt) { // the audit reports damage as a discrepancy
 		return view.Audit{}, tenant.Wrap(err)
 	}
-	source := &storeSource{ctx: ctx, store: s, attachments: attachments, calendars: calendars}
+	source := &storeSource{ctx: ctx, store: s, node: node.New(node.Config{Store: s}), attachments: attachments, calendars: calendars}
 	v, auditErr := replay.Audit(source, seals)
-	if err != nil || auditErr != nil || v.OK {
+	if err != nil || auditErr != nil || v.OK || v.IsLost() {
 		return v, tenant.Wrap(auditErr)
 	}
 	after, err := readProgress(ctx, s)

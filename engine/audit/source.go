@@ -14,6 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -24,6 +26,7 @@ import (
 type storeSource struct {
 	ctx   context.Context
 	store store.Store
+	node  *node.Node // over store
 	// attachments and calendars may be nil.
 	attachments store.Attachments
 	calendars   func(name string) (*calendar.Calendar, error)
@@ -41,7 +44,7 @@ type storeSource struct {
 func (c *call) newSource(ctx context.Context, logs []string) (*storeSource, error) {
 	all, err := c.Store.Districts(ctx)
 	live := slices.DeleteFunc(all, func(d store.District) bool { return !slices.Contains(logs, d.Name) })
-	return &storeSource{ctx: ctx, store: c.Store, attachments: c.Config.Attachments, calendars: c.Config.Calendars, live: live}, tenant.Wrap(err)
+	return &storeSource{ctx: ctx, store: c.Store, node: c.Node, attachments: c.Config.Attachments, calendars: c.Config.Calendars, live: live}, tenant.Wrap(err)
 }
 
 // takeUntil ends a sequence before the first element for which isPast returns true.
@@ -95,10 +98,6 @@ func (s *storeSource) Cases(district string) iter.Seq2[store.Row, error] {
 	return store.All(s.ctx, s.store, store.Query{District: district})
 }
 
-func (s *storeSource) Summaries(district string) iter.Seq2[store.Summary, error] {
-	return store.AllSummaries(s.ctx, s.store, store.SummaryQuery{District: district})
-}
-
 func (s *storeSource) Rows(keys []store.Key) ([]store.Row, error) { return s.store.Rows(s.ctx, keys) }
 
 func (s *storeSource) Summary(district string, key store.PageKey) (row store.Summary, isObsolete bool, err error) {
@@ -115,23 +114,33 @@ func (s *storeSource) Summary(district string, key store.PageKey) (row store.Sum
 	return rows[0], node.IsObsolete(&rows[0]), nil
 }
 
-func (s *storeSource) SummaryCursor(district string) (int64, error) {
-	return node.SummaryCursor(s.ctx, s.store, district)
+func (s *storeSource) Summarised(district string) (c replay.Summarised, err error) {
+	c.Log, c.Register, err = node.SummaryCursors(s.ctx, s.store, district)
+	return c, err
 }
 
-func (s *storeSource) Count(district string, by store.Grouping) ([]store.Count, error) {
-	counts, err := s.store.Count(s.ctx, []string{district}, tenant.VirtualEpoch, by) // nothing was late by then
-	return counts[district], err
-}
-
-func (s *storeSource) Names(district string) (items []store.Item, isCurrent bool, err error) {
-	if items, err = kv.Name.Items(s.ctx, s.store, district); err != nil {
-		return nil, false, err
+func (s *storeSource) CountSummaries(district string) (n int64, err error) {
+	counts, err := s.store.Count(s.ctx, []string{district}, tenant.VirtualEpoch, store.Grouping{Found: true}) // nothing was late by then
+	for _, c := range counts[district] {
+		n += c.Cases
 	}
+	return n, err
+}
+
+func (s *storeSource) IsReplaced(state *register.State, c *casefile.Case) (bool, error) {
+	return s.node.IsReplaced(s.ctx, state, c)
+}
+
+func (s *storeSource) Names(district string) ([]store.Item, error) {
+	items, err := kv.Name.Items(s.ctx, s.store, district)
+	return slices.DeleteFunc(items, func(item store.Item) bool { return item.Name == "" }), err // without the district's title
+}
+
+func (s *storeSource) HasRegisterGrown(district string) (bool, error) {
 	for _, err := range s.store.Register(s.ctx, district, s.end(district).Register) {
-		return nil, false, err
+		return true, err
 	}
-	return slices.DeleteFunc(items, func(item store.Item) bool { return item.Name == "" }), true, nil // without the district's title
+	return false, nil
 }
 
 func (s *storeSource) Item(table kv.Table, district, name string) ([]byte, error) {
@@ -163,25 +172,14 @@ func (s *storeSource) SharedCalendar(name string) (cal *calendar.Calendar) {
 	return cal
 }
 
-// Definitions returns all definitions, or only the latest wording of each if the engine's
-// compiled procedures are used.
 func (s *storeSource) Definitions() ([]store.Definition, error) {
-	all, err := s.store.ListDefinitions(s.ctx, 0)
-	if s.machines == nil || err != nil {
-		return all, err
-	}
-	var latest []store.Definition
-	for i, d := range all {
-		if !slices.ContainsFunc(all[i+1:], func(later store.Definition) bool { return later.Identity == d.Identity }) {
-			latest = append(latest, d)
-		}
-	}
-	return latest, nil
+	return s.store.ListDefinitions(s.ctx, 0)
 }
 
 func (s *storeSource) Compile(all []store.Definition, i int) (*procedure.Machine, error) {
 	if s.machines != nil {
-		return s.machines.Get(s.ctx, all[i].Identity)
+		found, err := s.machines.Worded(s.ctx, all[i].Identity, all[i].Wording)
+		return found.Machine, err
 	}
 	return node.Compile(all, i)
 }
@@ -205,6 +203,12 @@ func (s *storeSource) AttachmentDigest(commitment casefile.Commitment) (digest [
 }
 
 func (s *storeSource) Copy() (store.Copy, error) { return node.CopyInfo(s.ctx, s.store) }
+
+func (s *storeSource) HasAttachments() bool { return s.attachments != nil }
+
+func (s *storeSource) CheckDistrict(district string) error {
+	return node.CheckDistrict(s.ctx, s.store, district)
+}
 
 // Check runs the store's own integrity check, if the store has one and nobody writes to it.
 func (s *storeSource) Check() error {

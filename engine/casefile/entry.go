@@ -109,6 +109,17 @@ func (e *Entry) Pins() string {
 	return ""
 }
 
+// Wording returns the wording of the version that [Entry.Pins] returns, or "".
+func (e *Entry) Wording() string {
+	switch {
+	case e.Opening != nil:
+		return e.Opening.Wording
+	case e.Migration != nil:
+		return e.Migration.Wording
+	}
+	return ""
+}
+
 // AllowsMoreTime reports whether a correction or a migration gave a running timer a longer limit.
 func (e *Entry) AllowsMoreTime() bool {
 	return slices.ContainsFunc(e.TimerChanges, func(t TimerChange) bool { return t.Later })

@@ -20,6 +20,8 @@ const maxOverdue = 10
 const (
 	// maxRecounted is how many entries an overview of the present may read to count short logs exactly.
 	maxRecounted = 1000
+	// maxRecountedAfterUpgrade is how many more it reads in place of summaries that an older program wrote.
+	maxRecountedAfterUpgrade = 100_000
 	// maxDistrictsWithExternal is the largest number of districts for which an overview counts external cases,
 	// which have no summaries.
 	maxDistrictsWithExternal = 4
@@ -77,7 +79,7 @@ type overview struct {
 }
 
 // catchUp recounts the short logs whose summaries are behind, and all logs if the overview is of the past. For the
-// other logs it records how far their summaries are behind.
+// other logs it records how far their summaries are behind. A log with obsolete summaries is recounted too, or left out.
 func (o *overview) catchUp(ctx context.Context) error {
 	logs, err := o.LogsOfEach(ctx, o.districts)
 	if err != nil || len(logs) == 0 {
@@ -89,12 +91,20 @@ func (o *overview) catchUp(ctx context.Context) error {
 	}
 	budget := int64(maxRecounted)
 	for _, log := range progress {
-		isRecounted := false
-		if log.End > 0 && (log.End <= budget || o.Present != nil) {
+		isShort, isRecounted, isObsolete := log.End <= budget || o.Present != nil, false, false
+		if !isShort {
+			if isObsolete, err = o.Node.HasObsoleteSummaries(ctx, log); err != nil {
+				return tenant.Wrap(err)
+			}
+		}
+		if log.End > 0 && (isShort || isObsolete && log.End <= budget+maxRecountedAfterUpgrade) {
 			budget -= log.End
 			if isRecounted, err = o.recount(ctx, log.District); err != nil {
 				return err
 			}
+		}
+		if isObsolete && !isRecounted {
+			o.recounted[log.District], log.Summarised = nil, 0
 		}
 		if !isRecounted {
 			o.doc.Behind += int(max(0, log.End-log.Summarised)) // the cursor was read later than the end

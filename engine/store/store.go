@@ -331,6 +331,9 @@ func AllSummaries(ctx context.Context, s Summaries, query SummaryQuery) iter.Seq
 type Checker interface {
 	// Check returns a *CorruptError for the first damaged row, or nil.
 	Check(ctx context.Context) error
+	// CheckDistrict is like Check for what the store derives by itself in one district: the sweep bounds, the
+	// counts of the summaries, and the time of the last epoch. Others may write meanwhile.
+	CheckDistrict(ctx context.Context, district string) error
 }
 
 // Attachments keeps uploaded files outside the database, in a folder or an object store. An attachment's name is its

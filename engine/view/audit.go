@@ -3,6 +3,7 @@ package view
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -23,8 +24,13 @@ type Audit struct {
 	// Notes need no explanation. Each counts the days that a ward has closed beyond the shared calendar. It is
 	// omitted if there are none.
 	Notes []AuditFinding `json:"notes,omitempty"`
+	// Losses are the restores that have lost sealed history. Each fails the audit until it is accepted. It is omitted
+	// if there are none.
+	Losses []Loss `json:"losses,omitempty"`
+	// Figures are those of each district, recomputed from its journals. There are none for the audit of one case.
+	Figures []AuditFigures `json:"figures"`
 	// InUse reports that others wrote during the audit of a whole store. It then went as far as the logs reached
-	// at one instant, and checked neither the counts of the overview nor that no row is an orphan. It is
+	// at one instant, and did not check that no row is an orphan. It is
 	// omitted if false.
 	InUse bool `json:"in_use,omitempty"`
 	// Cases is the number of cases that were verified.
@@ -50,6 +56,79 @@ type Audit struct {
 	Fingerprint string `json:"fingerprint"`
 	// FirstDiscrepancy is where the audit stopped. It is null if the audit found nothing wrong.
 	FirstDiscrepancy *Discrepancy `json:"first_bad"`
+}
+
+// AuditFigures are the figures of one district's own cases, as an audit has recomputed them. Like every shared total,
+// they leave out confidential cases.
+type AuditFigures struct {
+	// District is the id of the district.
+	District string `json:"district"`
+	// Cases counts all cases.
+	Cases int64 `json:"cases"`
+	// Open counts those that have not ended.
+	Open int64 `json:"open"`
+	// Overdue counts the open cases in which an office is late.
+	Overdue int64 `json:"overdue"`
+	// InLoop counts the open cases that have a finding of a loop.
+	InLoop int64 `json:"in_loop"`
+	// Settled counts the cases that were settled under a time limit.
+	Settled int64 `json:"settled"`
+	// OnTime counts those of Settled that met the due date in force.
+	OnTime int64 `json:"on_time"`
+}
+
+// Loss is the sealed history that one restore has lost.
+type Loss struct {
+	// Code names the restore for its acceptance. It has 20 hexadecimal digits, and differs between copies with
+	// different districts.
+	Code string `json:"code"`
+	// Epoch is the id of the epoch that the restore began.
+	Epoch string `json:"epoch"`
+	// At is when the restore was recorded.
+	At time.Time `json:"at"`
+	// Districts are the ids of the districts that have lost something.
+	Districts []string `json:"districts"`
+	// Entries counts the sealed journal entries that are gone.
+	Entries int64 `json:"entries"`
+	// Records counts the sealed records of registers that are gone.
+	Records int64 `json:"records"`
+	// IsAccepted reports whether the auditor has accepted the restore.
+	IsAccepted bool `json:"accepted"`
+	// Zone is the local time in which the text shows At.
+	Zone calendar.Zone `json:"-"`
+}
+
+// IsLost reports whether the audit fails only because a restore that has lost sealed history is not accepted.
+func (v Audit) IsLost() bool {
+	return v.FirstDiscrepancy != nil && v.FirstDiscrepancy.Check == CheckLost
+}
+
+// Accept returns the result of the audit once the auditor has accepted the restores with the given codes. unknown are
+// the codes that name no [Loss]. Any other discrepancy stays.
+func (v Audit) Accept(codes ...string) (_ Audit, unknown []string) {
+	unknown, v.Losses = slices.Clone(codes), slices.Clone(v.Losses)
+	if v.IsLost() {
+		v.FirstDiscrepancy = nil
+	}
+	for i := range v.Losses {
+		l := &v.Losses[i]
+		l.IsAccepted = l.IsAccepted || slices.Contains(codes, l.Code)
+		unknown = slices.DeleteFunc(unknown, func(code string) bool { return code == l.Code })
+		if !l.IsAccepted && v.FirstDiscrepancy == nil {
+			why := l.Text()
+			v.FirstDiscrepancy = &Discrepancy{Check: CheckLost, District: l.Districts[0], Message: why, English: why.EN}
+		}
+	}
+	v.OK = v.FirstDiscrepancy == nil
+	v.Verdict = v.Claim()
+	return v, unknown
+}
+
+// Text says what the restore has lost, in both languages.
+func (l *Loss) Text() i18n.Text {
+	return i18n.Textf("lần khôi phục lúc %s đã làm mất phần lịch sử có niêm phong của %s (số mục nhật ký: %d; số bản ghi của sổ đăng ký: %d)",
+		"the restore of %s has lost sealed history of %s (journal entries: %d; register records: %d)",
+		FormatTime(l.At, l.Zone), strings.Join(l.Districts, ", "), l.Entries, l.Records)
 }
 
 // SealCover says how well seals cover the history that was audited.
@@ -95,6 +174,9 @@ const (
 	CheckCommandLine  Check = "command-line"  // commands came from somebody who had signed in
 	CheckService      Check = "service"       // no service acted under an officer's name
 	CheckRestore      Check = "restore"       // no history was lost, and none is dated into the lost hours
+	CheckLost         Check = "lost"          // no restore has lost sealed history, unless the auditor accepts it
+	CheckWording      Check = "wording"       // cases are shown in the wording that their entries name
+	CheckAttachments  Check = "attachments"   // no file is gone without an erasure
 	CheckSealLog      Check = "seal-log"      // the log begins with what each seal covers
 	CheckSealRegister Check = "seal-register" // the register begins with what each seal covers
 	CheckSealTime     Check = "seal-time"     // nothing after a seal is dated before its receipt
@@ -179,12 +261,14 @@ func (d *Discrepancy) Text() i18n.Text {
 // Claim returns the verdict that the other fields bear out.
 func (v Audit) Claim() i18n.Text {
 	switch {
+	case v.IsLost():
+		return i18n.Textf("MẤT DỮ LIỆU: %v. Phần còn lại thì nhất quán.", "LOST: %v. What remains is consistent.", v.FirstDiscrepancy.Message)
 	case v.FirstDiscrepancy != nil:
 		return i18n.Textf("SAI: %v", "MISMATCH: %v", v.FirstDiscrepancy.Text())
 	case v.InUse:
 		v.InUse = false
-		return i18n.Textf("%v Cơ sở dữ liệu đang được dùng, nên chưa kiểm tra số liệu tổng hợp và các dòng thừa; muốn đủ thì kiểm tra trên một bản sao.",
-			"%v The database was in use, so its counts and stray rows were not checked; audit a copy for those.", v.Claim())
+		return i18n.Textf("%v Cơ sở dữ liệu đang được dùng, nên chưa kiểm tra các dòng thừa; muốn đủ thì kiểm tra trên một bản sao.",
+			"%v The database was in use, so stray rows were not checked; audit a copy for those.", v.Claim())
 	case v.Seals != nil:
 		return i18n.Text{VI: v.Seals.claim(i18n.VI), EN: v.Seals.claim(i18n.EN)}
 	}

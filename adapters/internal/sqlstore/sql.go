@@ -62,6 +62,22 @@ const (
 		order by opened_at, case_id limit $4`
 	sqlOutdated = `select case_id from motcua.summary
 		where district_id = $1 and (edition, again_at) <= ($2, $3) order by edition, again_at limit $4`
+
+	// The statements of [Reader.CheckDistrict] read all rows of a district.
+	sqlWrongSweep = `select case_id, seq from motcua.cases where district_id = $1
+		and (sweep_at < at or wake_at is not null and (sweep_at is null or sweep_at > wake_at and sweep_at > at)) limit 1`
+	sqlWrongEpoch = `select 0 as seq from motcua.district where district_id = $1
+		and epoch_at is distinct from (select max(at) from motcua.register where district_id = $1 and kind = 'epoch')`
+	// g is the index in store.StoredGroupings.
+	sqlWrongTally = `select 0 as seq from (
+			select grouping_id, procedure, month, unit, outcome, found, cases, settled, late from motcua.tally where district_id = $1
+			union all
+			select g, case when g = 0 then '' else procedure end, case when g = 2 then month else '' end,
+				case when g = 2 then unit else '' end, outcome, case when g = 1 then '' else found end,
+				-1, case when settled_at is null then 0 else -1 end, case when late then -1 else 0 end
+			from motcua.summary cross join (select 0 as g union all select 1 union all select 2) groupings where district_id = $1) counts
+		group by grouping_id, procedure, month, unit, outcome, found
+		having sum(cases) <> 0 or sum(settled) <> 0 or sum(late) <> 0 limit 1`
 )
 
 // Lookups are the frequent statements that read by a key, so that one plan suits all their parameters.

@@ -26,6 +26,7 @@ const (
 	StatusRejected = 1 // a command was refused or overtaken, or a check failed
 	StatusBadInput = 2 // usage or bad input
 	StatusFailed   = 3 // the store or the machine failed
+	StatusLost     = 4 // an audit found that a restore has lost sealed history
 )
 
 // ExitError is an error with an exit status and a message for the user.

@@ -63,6 +63,8 @@ var columnTitles = map[string]i18n.Text{
 	"late":          {VI: "dấu «trễ hạn»", EN: "the mark «settled late»"},
 	"month":         {VI: "tháng giải quyết", EN: "the month of settlement"},
 	"settled_at":    {VI: "thời điểm giải quyết xong", EN: "the time of settlement"},
+	"found":         {VI: "danh sách dấu hiệu", EN: "the list of findings"},
+	"asked":         {VI: "danh sách những người phải giải trình", EN: "the list of those who owe an answer"},
 	"follows":       {VI: "hồ sơ trước đó", EN: "the previous case"},
 	"hash":          {VI: "dấu đối chiếu", EN: "the fingerprint"},
 	"identity":      {VI: "mã nội dung của thủ tục", EN: "the procedure identity"},

@@ -10,6 +10,7 @@
 //
 // To store something new, declare a table there, and use [Table.Put], [Get], [All] and [Table.Delete].
 // They encode values as JSON. To change several items of a district atomically, use [Write].
+// Give the table a class in stored.txt of package replay, which says whether an audit must check it.
 //
 // Functions return the errors of package store. A value that cannot be decoded is a *store.CorruptError.
 package kv

@@ -46,6 +46,9 @@ var (
 	// Seal holds the seal of an audit copy, under the empty name, because such a copy lacks the secret
 	// to sign one. The backup writes it.
 	Seal = declare("seal", ToBackup, Nobody)
+	// Damage holds, under the empty name in an audit copy, what the original's store had derived wrongly. The copy's
+	// store derives it anew, which would otherwise remove the evidence.
+	Damage = declare("damage", Never, Nobody)
 )
 
 // The tables of subscriptions and webhooks.

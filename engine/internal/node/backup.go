@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -457,7 +458,7 @@ func (c *copier) finish(ctx context.Context) error {
 	for _, l := range c.logs {
 		c.result.Districts++
 		if c.options.ForAudit {
-			if err := c.sealCopy(ctx, l.District); err != nil {
+			if err := cmp.Or(c.sealCopy(ctx, l.District), c.copyDamage(ctx, l.Name)); err != nil {
 				return err
 			}
 		}
@@ -527,13 +528,37 @@ func (c *copier) copyLists(ctx context.Context, district string) error {
 	return kv.Write(ctx, c.to.Store, district, items...)
 }
 
-// copySummaries copies the summaries that match the last copied entry of their case, and
-// rebuilds the others.
+// copyDamage records in an audit copy what [CheckDistrict] finds in the original.
+func (c *copier) copyDamage(ctx context.Context, district string) error {
+	err := CheckDistrict(ctx, c.Store, district)
+	if damage, ok := errors.AsType[*store.CorruptError](err); ok {
+		return kv.Damage.Put(ctx, c.to.Store, district, "", damage)
+	}
+	return err
+}
+
+// CheckDistrict is [store.Checker.CheckDistrict] for any store. In an audit copy, it also returns what that
+// check found in the original.
+func CheckDistrict(ctx context.Context, s store.Store, district string) error {
+	damage, found, err := kv.Get[store.CorruptError](ctx, s, kv.Damage, district, "")
+	if found {
+		return &damage
+	}
+	if checker, ok := s.(store.Checker); ok && err == nil {
+		return checker.CheckDistrict(ctx, district)
+	}
+	return err
+}
+
+// copySummaries copies the summaries that match the last copied entry of their case, and rebuilds the others.
+//
+// An audit copy must not repair anything. It gets all summaries and their cursors as they are, except for the summaries
+// of cases that have moved since the end of the copy.
 func (c *copier) copySummaries(ctx context.Context, l *copiedLog) error {
-	missing := make(map[uuid.UUID]int64, len(l.cases))
+	rebuild := map[uuid.UUID]bool{}
 	for id, k := range l.cases {
-		if k.seq > 0 {
-			missing[id] = k.seq
+		if k.seq > 0 && !c.options.ForAudit {
+			rebuild[id] = true
 		}
 	}
 	q := store.SummaryQuery{District: l.Name, Limit: copyPage}
@@ -547,11 +572,25 @@ func (c *copier) copySummaries(ctx context.Context, l *copiedLog) error {
 			q.After = &last
 		}
 		slices.SortFunc(rows, func(a, b store.Summary) int { return compareIDs(a.Case, b.Case) })
-		rows = slices.DeleteFunc(rows, func(r store.Summary) bool { return missing[r.Case] != r.Seq })
-		for i := range rows {
-			delete(missing, rows[i].Case)
+		var kept []store.Summary
+		for _, r := range rows {
+			copied := l.caseOf(r.Case).seq
+			isKept := r.Seq == copied || c.options.ForAudit
+			if isKept && r.Seq > copied {
+				current, err := c.Store.Rows(ctx, []store.Key{{District: l.Name, Case: r.Case}})
+				if err != nil {
+					return err
+				}
+				isKept = current[0].Seq <= copied
+			}
+			if isKept {
+				kept = append(kept, r)
+				delete(rebuild, r.Case)
+			} else if copied > 0 {
+				rebuild[r.Case] = true
+			}
 		}
-		if err := c.to.Store.Summarise(ctx, l.Name, summaryReader, 0, 0, rows); err != nil {
+		if err := c.to.Store.Summarise(ctx, l.Name, summaryReader, 0, 0, kept); err != nil {
 			return err
 		}
 	}
@@ -562,17 +601,22 @@ func (c *copier) copySummaries(ctx context.Context, l *copiedLog) error {
 	if err != nil {
 		return err
 	}
-	upTo := l.Log
 	var errs errorList
-	rows, _ := c.to.buildSummaries(ctx, state, slices.SortedFunc(maps.Keys(missing), compareIDs), c.result.At, &errs)
+	rows, _ := c.to.buildSummaries(ctx, state, slices.SortedFunc(maps.Keys(rebuild), compareIDs), c.result.At, &errs)
 	if err := errs.join(); err != nil {
-		upTo = l.cursors[summaryReader] // queries read the cases after the cursor themselves
 		c.Log.WarnContext(ctx, "cannot summarise a case", "district", l.Name, "error", err)
 	}
 	if err := c.to.Store.Summarise(ctx, l.Name, summaryReader, 0, 0, rows); err != nil {
 		return err
 	}
-	return c.moveCursor(ctx, l.Name, summaryReader, upTo)
+	if c.options.ForAudit {
+		if err := c.moveCursor(ctx, l.Name, renewalEditionCursor, l.cursors[renewalEditionCursor]); err != nil {
+			return err
+		}
+	} else if errs.join() == nil {
+		return c.moveCursor(ctx, l.Name, summaryReader, l.Log)
+	}
+	return c.moveCursor(ctx, l.Name, summaryReader, l.cursors[summaryReader]) // queries read the later cases themselves
 }
 
 // logSum is a digest of a district's register and log.

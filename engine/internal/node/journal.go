@@ -68,10 +68,10 @@ func (n *Node) JournalUpTo(ctx context.Context, d Delivery) (j Journal, err erro
 	}
 	j.Entries = slices.Clip(j.Entries)
 	for i := 0; err == nil && i < len(j.Entries); i++ {
-		if identity := j.Entries[i].Pins(); identity != "" {
-			var m *procedure.Machine
-			m, err = n.Machines.Get(ctx, identity)
-			j.Versions = append(j.Versions, m)
+		if e := &j.Entries[i]; e.Pins() != "" {
+			var p Published
+			p, err = n.Machines.Pinned(ctx, e)
+			j.Versions = append(j.Versions, p.Machine)
 		}
 	}
 	return j, err

@@ -21,8 +21,9 @@ type Machines struct {
 	store store.Definitions
 
 	mu         sync.RWMutex
-	defs       []store.Definition // those read so far, in the order of publication
-	byIdentity map[string]Published
+	defs       []store.Definition      // those read so far, in the order of publication
+	byIdentity map[string]Published    // in the latest wording
+	byWording  map[[2]string]Published // by identity and wording, if that is an earlier one
 	identities map[versionKey]string
 	byFileHash map[[32]byte]Published // those published by this process
 	listed     []Listed               // the result of List for the first listedDefs of defs
@@ -35,7 +36,7 @@ type versionKey struct {
 }
 
 func newMachines(s store.Definitions) *Machines {
-	return &Machines{store: s, byIdentity: map[string]Published{}, identities: map[versionKey]string{}, byFileHash: map[[32]byte]Published{}}
+	return &Machines{store: s, byIdentity: map[string]Published{}, byWording: map[[2]string]Published{}, identities: map[versionKey]string{}, byFileHash: map[[32]byte]Published{}}
 }
 
 // forget drops what was read from the store. An identity may come back in another wording.
@@ -44,6 +45,7 @@ func (m *Machines) forget() {
 	defer m.mu.Unlock()
 	m.defs, m.listed, m.listedDefs = nil, nil, 0
 	clear(m.byIdentity)
+	clear(m.byWording)
 	clear(m.identities)
 	clear(m.byFileHash)
 }
@@ -99,14 +101,53 @@ func (m *Machines) Mentioning(ctx context.Context, word string) (identities []st
 	return identities, err
 }
 
-// Get returns the machine of an identity. A definition is compiled against the children
+// Get returns the machine of an identity, in its latest wording. A definition is compiled against the children
 // published before it, so that a procedure that was valid when published stays valid.
 func (m *Machines) Get(ctx context.Context, identity string) (*procedure.Machine, error) {
 	found, err := m.get(ctx, identity)
 	return found.Machine, err
 }
 
-// Former returns the versions that a case has migrated from, in that order.
+// Worded returns a version in the wording that a case or an entry names, so that later texts change no history. If
+// that wording is not stored, it returns the latest one. A district that has joined another database may have left
+// its wording behind.
+func (m *Machines) Worded(ctx context.Context, identity, wording string) (Published, error) {
+	latest, err := m.get(ctx, identity)
+	if err != nil || latest.Wording == wording {
+		return latest, err
+	}
+	key := [2]string{identity, wording}
+	m.mu.RLock()
+	found, isCached := m.byWording[key]
+	m.mu.RUnlock()
+	if isCached {
+		return found, nil
+	}
+	all, err := m.definitions(ctx)
+	found = latest
+	if i := slices.IndexFunc(all, func(d store.Definition) bool { return d.Identity == identity && d.Wording == wording }); i >= 0 && err == nil {
+		found, err = compileStored(all, i)
+	}
+	if err == nil {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		m.byWording[key] = found
+	}
+	return found, err
+}
+
+// Of returns the version that a case is pinned to, in the case's wording.
+func (m *Machines) Of(ctx context.Context, c *casefile.Case) (*procedure.Machine, error) {
+	found, err := m.Worded(ctx, c.Identity, c.Wording)
+	return found.Machine, err
+}
+
+// Pinned returns the version to which an opening or a migration pins its case, in the wording that the entry names.
+func (m *Machines) Pinned(ctx context.Context, e *casefile.Entry) (Published, error) {
+	return m.Worded(ctx, e.Pins(), e.Wording())
+}
+
+// Former returns the versions that a case has migrated from, in that order. They have their latest wording.
 func (m *Machines) Former(ctx context.Context, c *casefile.Case) (former []*procedure.Machine, err error) {
 	for _, identity := range c.Former {
 		found, err := m.Get(ctx, identity)
@@ -278,12 +319,21 @@ func (m *Machines) cached(identity string) Published {
 	return m.byIdentity[identity]
 }
 
-// compileAndCache compiles the stored definition all[i], and checks its identity.
-func (m *Machines) compileAndCache(all []store.Definition, i int) (Published, error) {
+// compileStored compiles the stored definition all[i], and checks its identity.
+func compileStored(all []store.Definition, i int) (Published, error) {
 	found, err := compile(all, i)
 	if d := &all[i]; err != nil || found.Identity != d.Identity {
 		return Published{}, fmt.Errorf("%w: definition of %q does not compile to identity %s: %v",
 			store.ErrCorrupt, d.Procedure, d.Identity, err)
+	}
+	return found, nil
+}
+
+// compileAndCache is compileStored for the latest wording of an identity.
+func (m *Machines) compileAndCache(all []store.Definition, i int) (Published, error) {
+	found, err := compileStored(all, i)
+	if err != nil {
+		return found, err
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()

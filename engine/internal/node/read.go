@@ -41,7 +41,7 @@ func (n *Node) decode(ctx context.Context, row *store.Row) (c *LoadedCase, err e
 	}
 	c = &LoadedCase{Number: row.Number}
 	if c.Case, c.head, err = record.DecodeCase(row); err == nil {
-		c.Machine, err = n.Machines.Get(ctx, c.Case.Identity)
+		c.Machine, err = n.Machines.Of(ctx, c.Case)
 	}
 	return c, err
 }
@@ -147,7 +147,7 @@ func (n *Node) Fold(ctx context.Context, k store.Key, seq int64) (c *LoadedCase,
 		err = fmt.Errorf("entry %d of case %s: %w", seq, k.Case, store.ErrNotFound)
 	}
 	if err == nil {
-		c.Machine, err = n.Machines.Get(ctx, c.Case.Identity)
+		c.Machine, err = n.Machines.Of(ctx, c.Case)
 	}
 	return c, err
 }

@@ -340,6 +340,8 @@ type Log struct {
 	District string
 	// End is the position of the last entry. Delivered and Summarised are the stored cursors.
 	End, Delivered, Summarised int64
+	// Renewed is the position of the register that all summaries reflect, or 0 if some may be of an older program.
+	Renewed int64
 }
 
 // Progress returns the logs of the named districts that exist, sorted, or of all if none is named.
@@ -357,7 +359,7 @@ func (n *Node) Progress(ctx context.Context, names ...string) (logs []Log, err e
 		}
 		districts, err := n.Store.Districts(ctx, names...)
 		for _, d := range districts {
-			logs = append(logs, Log{d.Name, d.Log, cursors[d.Name][deliveryReader], cursors[d.Name][summaryReader]})
+			logs = append(logs, Log{d.Name, d.Log, cursors[d.Name][deliveryReader], cursors[d.Name][summaryReader], renewedUpTo(cursors[d.Name])})
 		}
 		return logs, err
 	})

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -19,12 +18,11 @@ import (
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
 
 const (
-	// summaryEdition is the version of summaryOf and of the detectors that it calls. A
+	// summaryEdition is the version of record.FullSummary and of the detectors that it calls. A
 	// program with a newer edition rebuilds all summaries, while work goes on.
 	summaryEdition = 5
 	// summaryPause is how long a running node lets entries accumulate, so that several
@@ -176,9 +174,26 @@ func (n *Node) Unsummarised(ctx context.Context, district string) ([]uuid.UUID, 
 	return slices.SortedFunc(maps.Keys(cases), compareIDs), err
 }
 
-// SummaryCursor returns the position of a district's log up to which queries believe the summaries.
-func SummaryCursor(ctx context.Context, s store.Cursors, district string) (int64, error) {
-	return s.Cursor(ctx, district, summaryReader)
+// SummaryCursors returns the positions of a district's log and register up to which queries believe the summaries.
+// The second is 0 as long as summaries of an older program may remain.
+func SummaryCursors(ctx context.Context, s store.Cursors, district string) (log, register int64, err error) {
+	all, err := s.Cursors(ctx, district)
+	return all[district][summaryReader], renewedUpTo(all[district]), err
+}
+
+// renewedUpTo returns the position of the register that all of a district's summaries reflect, by its cursors.
+func renewedUpTo(cursors map[string]int64) int64 {
+	return max(0, cursors[renewalEditionCursor]-editionUpTo(0))
+}
+
+// HasObsoleteSummaries reports whether a log has summaries that an older program wrote. No audit can check those, so
+// their counts must not be shown.
+func (n *Node) HasObsoleteSummaries(ctx context.Context, log Log) (bool, error) {
+	if log.Renewed > 0 {
+		return false, nil
+	}
+	ids, err := n.Store.Outdated(ctx, log.District, editionUpTo(0), time.Time{}, 1)
+	return len(ids) > 0, err
 }
 
 // IsObsolete reports whether an older program wrote a summary, so that no query believes it.
@@ -265,8 +280,8 @@ func (n *Node) provisionalSummary(ctx context.Context, state *register.State, id
 	if err != nil {
 		return store.Summary{}, err
 	}
-	row, err := baseSummary(state, c.Machine, c.Case, now)
-	row.RefreshAt = now.Add(renewalInterval)
+	row, err := record.Summary(c.Machine, c.Case)
+	row.Edition, row.RefreshAt = editionOf(state), now.Add(renewalInterval)
 	return row, err
 }
 
@@ -304,62 +319,12 @@ func (n *Node) summaryOf(ctx context.Context, state *register.State, id uuid.UUI
 	case isReplaced:
 		found = finding.Replaced(found)
 	}
-	row, err := baseSummary(state, m, c, now)
-	row.RefreshAt = calendar.Sooner(row.RefreshAt, next)
+	row, err := record.FullSummary(state, m, c, h, found)
+	if row.Edition, row.RefreshAt = editionOf(state), next; !c.Ended() {
+		row.RefreshAt = calendar.Sooner(now.Add(summaryLife), next)
+	}
 	if slices.ContainsFunc(found, func(f finding.Finding) bool { return f.UntilReplaced }) && c.MayBeReplaced(state.LatestCalendar(), now) {
 		row.RefreshAt = now.Add(renewalInterval)
 	}
-	row.Found, row.AwaitsAnswerFrom = strings.TrimSpace(row.Found+" "+indicatorIDs(found)), awaitedParties(state, h, found)
-	if x := finding.SettlementOf(h); !x.At.IsZero() {
-		row.Settled, row.SettledLate, row.Month = x.At, x.IsLate, x.Month+" "+x.Unit
-	}
-	if c.Pending != nil {
-		row.AwaitsAnswerFrom = strings.TrimSpace(AwaitsHead + " " + row.AwaitsAnswerFrom)
-	}
 	return row, err
-}
-
-// AwaitsHead begins Summary.AwaitsAnswerFrom while a correction is pending. It names nobody,
-// because who may confirm changes with leave, without a change of the case.
-const AwaitsHead = "?"
-
-// baseSummary returns the part of a summary that needs no history.
-func baseSummary(state *register.State, m *procedure.Machine, c *casefile.Case, now time.Time) (store.Summary, error) {
-	row, err := record.Summary(m, c)
-	row.Edition = editionOf(state)
-	if !c.Ended() {
-		row.RefreshAt = now.Add(summaryLife)
-	}
-	return row, err
-}
-
-// indicatorIDs returns the distinct indicators of findings, sorted and separated by spaces.
-func indicatorIDs(found []finding.Finding) string {
-	var ids []string
-	for i := range found {
-		ids = append(ids, found[i].Indicator)
-	}
-	slices.Sort(ids)
-	return strings.Join(slices.Compact(ids), " ")
-}
-
-// awaitedParties returns the officers and units (with a trailing "/") that have yet to
-// answer a finding or a leader's question, sorted and separated by spaces.
-func awaitedParties(state *register.State, h *history.History, found []finding.Finding) string {
-	var parties []string
-	for _, i := range finding.Unanswered(state, found, finding.AnswerEntries(h)) {
-		for _, p := range found[i].Answerable() {
-			parties = append(parties, p.Unit+"/")
-			if p.Officer != "" {
-				parties = append(parties, p.Officer)
-			}
-		}
-	}
-	for _, p := range h.Case.Prompts {
-		if p.Kind == casefile.Asked {
-			parties = append(parties, p.Officer)
-		}
-	}
-	slices.Sort(parties)
-	return strings.Join(slices.Compact(parties), " ")
 }

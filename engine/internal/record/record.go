@@ -302,6 +302,35 @@ func SearchValues(name, value string) []store.PrivateValue {
 	return found
 }
 
+// SearchValuesOf returns the search values and the handle that are stored with an entry. m is the version under which
+// the entry was decided, values are its private values, and secret is that of its district. The values that a case
+// gets from a relative have none.
+func SearchValuesOf(m *procedure.Machine, e *casefile.Entry, values []store.PrivateValue, secret []byte) (found []store.PrivateValue) {
+	if e.Actor == casefile.Engine || e.Actor == casefile.Parent || e.Opening != nil && e.Opening.Parent.Case != "" {
+		return nil
+	}
+	for _, p := range values {
+		document := slices.IndexFunc(e.Documents, func(d casefile.Document) bool { return d.Name == p.Name })
+		switch f := m.Field(p.Name); {
+		case len(p.Value) == 0:
+		case p.Name == ApplicantName:
+			found = append(found, store.PrivateValue{Name: store.HandleName, Value: Handle(secret, m.Name, string(p.Value))})
+			found = append(found, SearchValues(p.Name, string(p.Value))...)
+		case document >= 0:
+			found = append(found, FileSearchValues(e.Documents[document])...)
+			if files, _, _ := DecodeFiles(p.Value); e.Opening != nil {
+				found = append(found, ScanSearchValues(p.Name, files)...)
+			}
+		case f != nil && (f.Type == procedure.String || f.Type == procedure.PersonalNumber):
+			found = append(found, SearchValues(p.Name, string(p.Value))...)
+		}
+	}
+	for i := range found {
+		found[i].Seq = e.Seq
+	}
+	return found
+}
+
 // Handle returns the value that identifies an applicant's cases under one procedure. It is an HMAC
 // under the district's secret, so it reveals nothing by itself. Case, spacing, look-alikes and
 // Unicode composition do not affect it. It is stored as a private value of the opening, and must be

@@ -75,6 +75,13 @@ func (d *database) empty(t testing.TB) {
 	}
 }
 
+// unpublish removes all procedures.
+func (d *database) unpublish(t testing.TB) {
+	if d.exec(t, "delete from @definition"); d.schema != "" {
+		d.exec(t, "update @catalogue set size = 0")
+	}
+}
+
 // overwrite replaces the history in d with that in another database, row by row.
 func (d *database) overwrite(t testing.TB, from *database) {
 	d.empty(t)
@@ -207,7 +214,8 @@ var attacks = []attack{
 		cut := without(week(), "sign late", "settle")
 		s.rewrite(cut)
 		s.play(recordRestore(thursday.Add(time.Hour), "chi"), open(thursday.Add(2*time.Hour), "new"), witness(thursday.Add(3*time.Hour)))
-		s.passes("by 3 seals, except for 5 sealed entries lost in a restore", "05/03/2026 11:00, by «chi»", "sealed entries gone: 5")
+		s.isCaught(s.seals, view.CheckLost, "05/03/2026 11:00, by «chi»", "sealed entries gone: 5")
+		expect(s, acceptingAll(auditOf(s, s.store, s.seals)), "", "by 3 seals, except for 5 sealed entries lost in a restore")
 
 		s.seals["ward"] = s.seals["ward"][:3]
 		s.rewrite(append(slices.Clip(cut), open(thursday.Add(30*time.Minute), "fake"))) // and is then said to have survived
@@ -215,7 +223,7 @@ var attacks = []attack{
 		s.onlySealsCatch(view.CheckSealLog, "said to have survived a restore")
 		s.rewrite(append(slices.Clip(cut), open(thursday.Add(-30*time.Minute), "fake"))) // nothing can disprove this one
 		s.play(recordRestore(thursday.Add(time.Hour), "chi"))
-		s.passes("so a rewrite there cannot be ruled out")
+		expect(s, acceptingAll(auditOf(s, s.store, s.seals)), "", "so a rewrite there cannot be ruled out")
 
 		s.rewrite(cut)
 		s.onlySealsCatch(view.CheckSealLog, "the log had 11 entries, and now has 6")
@@ -290,14 +298,13 @@ var attacks = []attack{
 			{"update @summary set late_at = null, seq = 1", "in case lists, the entry number is 1"},
 			{"delete from @summary where outcome = ''", "in case lists, the case is missing"},
 			{"update @summary set late = not late where outcome <> ''", "the mark «settled late»"},
-			{"update @tally set late = 0", "the totals for overviews"},
 		} {
 			s.rewrite(week())
 			s.db.exec(s, cheat.change)
 			if strings.Contains(cheat.change, "late_at") {
 				s.wantOverdue(0)
 			}
-			s.isCaught(nil, view.CheckSummary, cheat.why)
+			s.onBoth(view.CheckSummary, cheat.why)
 		}
 	}},
 	{"the operator acts as an officer", func(s *scene) {
@@ -327,10 +334,11 @@ func TestEachAttackIsCaughtAndItsHonestTwinPasses(t *testing.T) {
 	for name, newDatabase := range map[string]func(*testing.T) *database{"SQLite": newSQLite, "PostgreSQL": newPostgres} {
 		t.Run(name, func(t *testing.T) {
 			db, scratch := newDatabase(t), newDatabase(t)
-			for _, attack := range slices.Concat(attacks) {
+			for _, attack := range slices.Concat(attacks, frauds) {
 				t.Run(attack.name, func(t *testing.T) {
 					s := &scene{newWard(t, db.open(t)), db, scratch}
 					db.empty(t)
+					db.unpublish(t)
 					s.play(week()...)
 					attack.play(s)
 				})

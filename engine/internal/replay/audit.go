@@ -35,18 +35,20 @@ type Source interface {
 	Log(district string) iter.Seq2[store.Record, error]
 	// Rows is [store.Cases.Rows].
 	Rows(keys []store.Key) ([]store.Row, error)
-	// Summaries yields the summary rows of a district's cases.
-	Summaries(district string) iter.Seq2[store.Summary, error]
 	// Summary returns the summary row with a key in the order of openings, or the zero value.
 	// isObsolete reports that no query believes the row.
 	Summary(district string, key store.PageKey) (row store.Summary, isObsolete bool, err error)
-	// SummaryCursor returns the log position up to which queries believe the summaries.
-	SummaryCursor(district string) (int64, error)
-	// Count returns the stored counts of a district's summaries.
-	Count(district string, by store.Grouping) ([]store.Count, error)
-	// Names returns the items with the names of a district's officers. isCurrent is false if the
-	// register has grown since the audit began, so that they may be newer.
-	Names(district string) (items []store.Item, isCurrent bool, err error)
+	// Summarised returns the cursors of a district's summaries.
+	Summarised(district string) (Summarised, error)
+	// CountSummaries returns the stored count of a district's summaries.
+	CountSummaries(district string) (int64, error)
+	// IsReplaced reports whether another case counts from the receipt of a voided one.
+	IsReplaced(state *register.State, c *casefile.Case) (bool, error)
+	// Names returns the items with the names of a district's officers.
+	Names(district string) ([]store.Item, error)
+	// HasRegisterGrown reports whether a register has grown since the audit began, so that what was read
+	// of its district may be newer.
+	HasRegisterGrown(district string) (bool, error)
 	// Item returns the value of a district's item, or nil.
 	Item(table kv.Table, district, name string) ([]byte, error)
 	// IsLive reports whether others may write while the audit runs.
@@ -76,6 +78,10 @@ type Source interface {
 	// AttachmentDigest returns the SHA-256 of the attachment that an entry commits to, or nil if its
 	// file is not available.
 	AttachmentDigest(to casefile.Commitment) (digest []byte, err error)
+	// HasAttachments reports whether the auditor has the place where attachments are kept.
+	HasAttachments() bool
+	// CheckDistrict is [store.Checker.CheckDistrict].
+	CheckDistrict(district string) error
 	// Check returns a *store.CorruptError for damage that no other method would encounter.
 	Check() error
 }
@@ -84,11 +90,11 @@ type Source interface {
 // checks:
 //
 //   - the hash chains, and every column that repeats part of the hashed bytes;
-//   - the definitions of procedures, including that every version in force has one;
+//   - the definitions of procedures, including that every version in force has one, and every case its wording;
 //   - every decision: the same command or sweep at the same instant, under the same register,
 //     must give the same bytes;
 //   - each case row against the fold of its entries, including its next wake-up;
-//   - each summary, except for its findings, and the counts of the summaries;
+//   - each summary against the one that a node would write, the counts of the summaries, and the sweep bounds;
 //   - officers' names against the commitments in the register, and lists against their digests;
 //   - the private values and attachments against their commitments;
 //   - that nothing is dated in the future, that commands are in the order of time, and that the
@@ -114,7 +120,7 @@ func Audit(s Source, seals seal.Archive) (view.Audit, error) {
 // fingerprint is the hash of the last entry, which covers all earlier ones.
 func AuditCase(s Source, d store.District, row *store.Row) (view.Audit, error) {
 	a := newAudit(s, d)
-	err := inOrder(a.readClock, a.auditDefinitions, a.auditSecret, a.auditRegister, a.readSummaryCursor,
+	err := inOrder(a.readClock, a.auditDefinitions, a.auditSecret, a.auditRegister, a.readSummaryCursors,
 		func() error { return a.auditCase(row) }, a.auditMissingValues)
 	a.reportCases()
 	return a.finish(err, a.head[:])
@@ -137,6 +143,7 @@ type audit struct {
 	districtScope
 	verdict             view.Audit
 	machines            map[string]*procedure.Machine // by identity, with the latest wording
+	wordings            map[[2]string]bool            // that are stored, by identity and wording
 	versions            map[version]string            // their identities
 	latest              time.Time                     // latest instant of all districts
 	now                 time.Time                     // of the store
@@ -158,8 +165,9 @@ func newAudit(s Source, d store.District) *audit {
 		Source:        s,
 		districtScope: newDistrictScope(d),
 		machines:      map[string]*procedure.Machine{},
+		wordings:      map[[2]string]bool{},
 		versions:      map[version]string{},
-		verdict:       view.Audit{Findings: []view.AuditFinding{}},
+		verdict:       view.Audit{Findings: []view.AuditFinding{}, Figures: []view.AuditFigures{}},
 		cover:         view.SealCover{Unsealed: []string{}, Absent: []string{}},
 		fingerprint:   sha256.New(),
 		erased:        map[casefile.Commitment]bool{},
@@ -177,7 +185,7 @@ func (a *audit) finish(err error, fingerprint []byte) (view.Audit, error) {
 		a.verdict.Seals = &a.cover
 	}
 	if err == nil {
-		a.verdict.Verdict = a.verdict.Claim()
+		a.verdict, _ = a.verdict.Accept() // no restore has been accepted yet
 	}
 	return a.verdict, err
 }
@@ -192,11 +200,13 @@ func (a *audit) run() error {
 	}
 	for _, d := range districts {
 		a.districtScope = newDistrictScope(d)
-		err := inOrder(a.auditSecret, a.auditRegister, a.readSeals, a.readSummaryCursor, a.auditCases, a.auditLog, a.auditLastInstant,
-			a.auditSeals, a.auditTimes, a.auditKindOfClock, a.auditNames, a.auditOutline, a.auditLists, a.auditSummaries)
+		err := inOrder(a.auditSecret, a.auditRegister, a.readSeals, a.readSummaryCursors, a.auditCases, a.auditLog, a.auditLastInstant,
+			a.auditSeals, a.auditTimes, a.auditKindOfClock, a.auditNames, a.auditOutline, a.auditLists, a.auditTotals)
 		if err != nil {
 			return err
 		}
+		a.noteLosses()
+		a.reportMissing()
 		a.reportRegister()
 		a.reportOwnClosures()
 		a.reportCases()
@@ -205,7 +215,7 @@ func (a *audit) run() error {
 	if err := inOrder(a.auditStore, a.auditClock, a.auditMissingValues, func() error { return a.auditSealedDistricts(districts) }); err != nil {
 		return err
 	}
-	if a.verdict.Entries+a.verdict.Lists == 0 {
+	if a.verdict.Entries+a.verdict.Lists == 0 && len(a.verdict.Losses) == 0 {
 		return a.discrepancy("", 0, i18n.Text{VI: "không có hồ sơ nào nên chưa kiểm tra được gì", EN: "there are no cases, so nothing was audited"})
 	}
 	return nil
@@ -317,6 +327,7 @@ func (a *audit) auditDefinitions() error {
 			return fail(journal.Differs("wording", d.Wording, m.Wording))
 		}
 		a.machines[m.Identity], a.versions[version{d.Procedure, d.Version}] = m, m.Identity
+		a.wordings[[2]string{m.Identity, m.Wording}] = true
 	}
 	return nil
 }

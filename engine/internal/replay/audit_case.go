@@ -19,7 +19,6 @@ import (
 
 // caseAudit holds the state of auditing one case.
 type caseAudit struct {
-	fieldValues []store.PrivateValue // the search values of searchable fields that the entries call for
 	*audit
 	row         *store.Row
 	id          string
@@ -32,6 +31,13 @@ type caseAudit struct {
 	redecided   []redecidedEntry                         // expected next in the journal
 	commitments map[int64]map[string]casefile.Commitment // by seq and name
 	attachments map[casefile.Commitment]casefile.Files   // the commitments to documents
+	fieldValues []store.PrivateValue                     // the search values of searchable fields that the entries call for
+
+	summary    store.Summary // rebuilt, as of now
+	isReplaced bool
+	isListed   bool  // it has a stored summary
+	isReworded bool  // a wording that it names is not stored
+	lostFiles  int64 // documents whose file is gone
 }
 
 // redecidedEntry is an entry that deciding again produced.
@@ -85,14 +91,18 @@ func (a *audit) auditCase(row *store.Row) error {
 	if !ca.isHidden() {
 		ca.noteFindings()
 	}
-	if err := inOrder(ca.auditNumber, ca.auditChildNumbers); err != nil {
+	if err := inOrder(ca.auditNumber, ca.auditChildNumbers, ca.auditWordings, ca.rebuildSummary); err != nil {
 		return err
 	}
 	a.verdict.Cases++
-	if !ca.IsCurrent(row) {
-		return nil // the row and the private values are newer than the entries read
+	if ca.IsCurrent(row) { // otherwise the row and the private values are newer than the entries read
+		if err := inOrder(ca.auditRow, ca.auditSummary, ca.auditPrivate); err != nil {
+			return err
+		}
 	}
-	return inOrder(ca.auditRow, ca.auditSummary, ca.auditPrivate)
+	ca.noteFigures()
+	ca.noteMissing()
+	return nil
 }
 
 // isHidden reports whether the verdict must neither count nor describe this case.
@@ -284,6 +294,26 @@ func (a *audit) inWording(identity, wording string) *procedure.Machine {
 	reworded := *m
 	reworded.Wording = wording
 	return &reworded
+}
+
+// auditWordings checks that the store has each wording that the case names, because the case is shown in it. A district
+// that has joined another database does not bring a wording of a version that was there already.
+func (ca *caseAudit) auditWordings() error {
+	for i := range ca.entries {
+		e := &ca.entries[i]
+		if e.Pins() == "" || ca.wordings[[2]string{e.Pins(), e.Wording()}] {
+			continue
+		}
+		ca.isReworded = true
+		if !slices.ContainsFunc(ca.state.Epochs(), func(x register.Epoch) bool {
+			return (x.Cause == register.Joined || x.Cause == register.Restored) && !x.At.Before(e.At)
+		}) {
+			return failed(view.CheckWording, ca.discrepancy(e.Seq, i18n.Textf(
+				"lời văn của thủ tục %q mà mục này nêu không còn được lưu, nên hồ sơ đang hiện bằng lời văn khác",
+				"the wording of the procedure %q that this entry names is no longer stored, so the case is shown with other texts", ca.c.Procedure)))
+		}
+	}
+	return nil
 }
 
 // auditPredecessor checks an opening's description of the case it follows against that case's

@@ -31,7 +31,11 @@ type districtScope struct {
 	names      map[string]register.Name // by officer; nil unless all have been checked
 	last       time.Time                // latest instant seen so far
 	openings   map[string]int64         // seen in the log so far, by series
-	summarised int64                    // the log position up to which queries believe the summaries
+	summarised Summarised
+	listed     int64 // cases that have a summary
+	figures    view.AuditFigures
+	// The cases with a document whose file is gone, and those whose wording stayed in another database.
+	withoutFiles, reworded tally
 	// A case row without a journal, and an entry that is after the next one of its case in the log.
 	// They are reported unless the log explains them.
 	orphan, misplaced error
@@ -47,7 +51,7 @@ type districtScope struct {
 
 func newDistrictScope(d store.District) districtScope {
 	return districtScope{
-		district: d, openings: map[string]int64{}, services: map[string]*tally{}, lifted: map[int64]*tally{},
+		district: d, figures: view.AuditFigures{District: d.Name}, openings: map[string]int64{}, services: map[string]*tally{}, lifted: map[int64]*tally{},
 		migrations: map[migration]*migrated{},
 	}
 }
@@ -205,8 +209,11 @@ func (a *audit) auditLastInstant() error {
 // auditNames checks that the stored names of officers are exactly those to which the register
 // commits. An audit copy has none.
 func (a *audit) auditNames() error {
-	items, isCurrent, err := a.Names(a.district.Name)
-	if err != nil || !isCurrent {
+	items, err := a.Names(a.district.Name)
+	if err != nil {
+		return a.attribute(err, "", 0)
+	}
+	if hasGrown, err := a.HasRegisterGrown(a.district.Name); err != nil || hasGrown {
 		return a.attribute(err, "", 0)
 	}
 	missing, names := maps.Clone(a.state.Names()), map[string]register.Name{}

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // auditPrivate checks each private value against the commitment of the same name in the
@@ -20,13 +21,9 @@ func (ca *caseAudit) auditPrivate() error {
 	if err != nil {
 		return ca.attribute(err, ca.id, ca.chain.Seq())
 	}
-	if err := ca.auditFieldSearchValues(values); err != nil {
-		return err
-	}
-	values = slices.DeleteFunc(values, record.IsFieldSearchValue)
 	present := map[casefile.Commitment]bool{}
 	for _, p := range values {
-		if p.Name == store.HandleName || strings.HasPrefix(p.Name, store.SearchPrefix) {
+		if isForSearch(p) {
 			continue
 		}
 		commitment, ok := ca.commitments[p.Seq][p.Name]
@@ -43,16 +40,8 @@ func (ca *caseAudit) auditPrivate() error {
 			return err
 		}
 	}
-	for _, p := range values { // the handle and the search values are derived from the others
-		var err error
-		if p.Name == store.HandleName {
-			err = ca.auditHandle(p, values)
-		} else if strings.HasPrefix(p.Name, store.SearchPrefix) {
-			err = ca.auditSearchValue(p, values)
-		}
-		if err != nil {
-			return err
-		}
+	if err := ca.auditSearchValues(values); err != nil {
+		return err
 	}
 	for seq := int64(1); seq <= ca.chain.Seq(); seq++ {
 		for _, name := range slices.Sorted(maps.Keys(ca.commitments[seq])) {
@@ -95,6 +84,9 @@ func (ca *caseAudit) auditAttachment(p store.PrivateValue, to casefile.Commitmen
 		return ca.discrepancy(p.Seq, i18n.Textf("tệp của giấy tờ %q không phải tệp đã nộp",
 			"the file of the document %q is not the one that was submitted", p.Name))
 	case isMissing:
+		if ca.HasAttachments() && !ca.erased[to] {
+			ca.lostFiles++
+		}
 		if ca.verdict.MissingAttachments++; ca.verdict.FirstMissingAttachment == nil {
 			ca.verdict.FirstMissingAttachment = ca.discrepancy(p.Seq, i18n.Verbatim(p.Name))
 		}
@@ -104,55 +96,43 @@ func (ca *caseAudit) auditAttachment(p store.PrivateValue, to casefile.Commitmen
 	return nil
 }
 
-// auditFieldSearchValues checks that the case has exactly the search values that its searchable fields call for. An
-// audit copy has none.
-func (ca *caseAudit) auditFieldSearchValues(values []store.PrivateValue) error {
-	lacks := func(list []store.PrivateValue, p store.PrivateValue) bool {
-		return !slices.ContainsFunc(list, func(o store.PrivateValue) bool {
-			return o.Seq == p.Seq && o.Name == p.Name && bytes.Equal(o.Value, p.Value)
-		})
-	}
-	for _, p := range slices.Concat(values, ca.fieldValues) {
-		if record.IsFieldSearchValue(p) && p.Seq <= ca.chain.Seq() && (lacks(ca.fieldValues, p) || !ca.isAuditCopy && lacks(values, p)) {
-			return ca.wrongSearchValue(p)
-		}
-	}
-	return nil
+// isForSearch reports whether a private value is derived from others, so that a search finds its case.
+func isForSearch(p store.PrivateValue) bool {
+	return p.Name == store.HandleName || strings.HasPrefix(p.Name, store.SearchPrefix)
 }
 
-// auditSearchValue checks that a search value derives from a private value of the case, unless
-// that was erased.
-func (ca *caseAudit) auditSearchValue(search store.PrivateValue, values []store.PrivateValue) error {
+// auditSearchValues derives the handle and the search values from the entries and the other private values, and
+// compares them with the stored ones. A missing one would hide the case from a search, and from the check for a
+// repeated application.
+func (ca *caseAudit) auditSearchValues(values []store.PrivateValue) error {
+	var want []store.PrivateValue
+	if !ca.isAuditCopy {
+		want = ca.fieldValues
+	}
+	m := ca.m
+	for i := range ca.entries {
+		e := &ca.entries[i]
+		if e.Pins() != "" {
+			m = ca.machines[e.Pins()]
+		}
+		own := slices.DeleteFunc(slices.Clone(values), func(p store.PrivateValue) bool { return p.Seq != e.Seq || isForSearch(p) })
+		want = append(want, record.SearchValuesOf(m, e, own, ca.secret)...)
+	}
 	for _, p := range values {
-		if p.Seq != search.Seq || !strings.HasSuffix(search.Name, p.Name) || len(search.Name) != len(store.SearchPrefix)+1+len(p.Name) {
+		if !isForSearch(p) || len(p.Value) == 0 {
 			continue
 		}
-		matches := func(w store.PrivateValue) bool { return w.Name == search.Name && bytes.Equal(w.Value, search.Value) }
-		attachment := casefile.Document{Name: p.Name, Files: ca.attachments[ca.commitments[p.Seq][p.Name]]}
-		files, _, _ := record.DecodeFiles(p.Value) // any other value has none
-		derived := slices.Concat(record.SearchValues(p.Name, string(p.Value)), record.FileSearchValues(attachment), record.ScanSearchValues(p.Name, files))
-		if len(p.Value) > 0 && len(search.Value) > 0 && !slices.ContainsFunc(derived, matches) {
-			return ca.wrongSearchValue(search)
+		i := slices.IndexFunc(want, func(w store.PrivateValue) bool {
+			return w.Seq == p.Seq && w.Name == p.Name && bytes.Equal(w.Value, p.Value)
+		})
+		if i < 0 || len(p.Salt) > 0 {
+			return ca.wrongSearchValue(p)
 		}
-		return nil
+		want = slices.Delete(want, i, i+1)
 	}
-	if len(ca.commitments[search.Seq]) == 0 {
-		return ca.wrongSearchValue(search)
-	}
-	return nil
-}
-
-// auditHandle checks that the handle derives from the case's applicant, unless the applicant
-// was erased.
-func (ca *caseAudit) auditHandle(handle store.PrivateValue, values []store.PrivateValue) error {
-	if handle.Seq != 1 || len(handle.Salt) > 0 || ca.c.Applicant.IsZero() {
-		return ca.wrongSearchValue(handle)
-	}
-	for _, p := range values {
-		known := p.Name == record.ApplicantName && len(p.Value) > 0 && len(handle.Value) > 0
-		if known && !bytes.Equal(handle.Value, record.Handle(ca.secret, ca.c.Procedure, string(p.Value))) {
-			return ca.wrongSearchValue(handle)
-		}
+	if len(want) > 0 {
+		return ca.discrepancy(want[0].Seq, i18n.Textf("thiếu mục tìm kiếm %q, nên không tìm được hồ sơ theo mục ấy",
+			"the search key %q is missing, so the case cannot be found by it", want[0].Name))
 	}
 	return nil
 }
@@ -161,6 +141,33 @@ func (ca *caseAudit) auditHandle(handle store.PrivateValue, values []store.Priva
 func (ca *caseAudit) wrongSearchValue(p store.PrivateValue) error {
 	return ca.discrepancy(p.Seq, i18n.Textf("mục tìm kiếm %q không khớp dữ liệu của hồ sơ",
 		"the search key %q does not match the case's data", p.Name))
+}
+
+// noteMissing counts the case if it has lost a file or a wording.
+func (ca *caseAudit) noteMissing() {
+	if ca.isHidden() {
+		return
+	}
+	ca.withoutFiles.add(ca, ca.lostFiles, maxCases)
+	if ca.isReworded {
+		ca.reworded.add(ca, 1, maxCases)
+	}
+}
+
+// reportMissing reports the files and wordings that are gone. They remove evidence, but a move or a restore can
+// lose them too.
+func (a *audit) reportMissing() {
+	if t := &a.withoutFiles; t.count > 0 {
+		a.report(view.AuditFinding{Check: view.CheckAttachments, Count: t.count, Cases: t.cases, Message: i18n.Textf(
+			"số giấy tờ không còn tệp mà không có mục nào ghi là đã xóa là %d%s",
+			"documents whose file is gone, although no entry records an erasure: %d%s", t.count, t.list(maxCases))})
+	}
+	if t := &a.reworded; t.count > 0 {
+		a.report(view.AuditFinding{Check: view.CheckWording, Count: t.count, Cases: t.cases, Message: i18n.Textf(
+			"số hồ sơ đang hiện bằng lời văn khác lúc tiếp nhận, vì lời văn ấy không được chuyển sang cơ sở dữ liệu này, là %d%s",
+			"cases that are shown with other texts than they were opened with, because their wording did not come to this database: %d%s",
+			t.count, t.list(maxCases))})
+	}
 }
 
 // missingValue is a private value that an entry commits to but that is not stored.

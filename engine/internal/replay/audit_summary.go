@@ -1,10 +1,14 @@
 package replay
 
 import (
+	"cmp"
+	"reflect"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
@@ -14,140 +18,194 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// Summarised is what a district's cursors claim about its summaries. Queries rely on these claims, so the audit
+// checks them.
+type Summarised struct {
+	// Log is the position up to which every entry has been summarised.
+	Log int64
+	// Register is the position up to which every summary reflects the register. It is 0 while summaries of an older
+	// program may remain, which no query shows.
+	Register int64
+}
+
 // inLists returns the message for a summary that disagrees with the journal.
 func inLists(why i18n.Text) i18n.Text {
 	return i18n.Textf("trong danh sách, %v", "in case lists, %v", why)
 }
 
-// readSummaryCursor must run before any summary is read, so that none is older than the cursor.
-func (a *audit) readSummaryCursor() (err error) {
-	a.summarised, err = a.SummaryCursor(a.district.Name)
+// readSummaryCursors must run before any summary is read, so that none is older than the cursors.
+func (a *audit) readSummaryCursors() (err error) {
+	a.summarised, err = a.Summarised(a.district.Name)
 	return a.attribute(err, "", 0)
 }
 
-// auditSummary compares the case's summary with its journal, unless queries ignore the summary
-// because it lags behind.
+// rebuildSummary computes the summary that the case has now.
+func (ca *caseAudit) rebuildSummary() (err error) {
+	if ca.c.Voided {
+		if ca.isReplaced, err = ca.IsReplaced(ca.state, ca.c); err != nil {
+			return ca.attribute(err, ca.id, ca.c.Seq)
+		}
+	}
+	ca.summary, err = ca.summaryAt(ca.c.Seq, ca.now, ca.isReplaced)
+	return err
+}
+
+// summaryAt returns the summary that a node would write at an instant for the first seq entries.
+func (ca *caseAudit) summaryAt(seq int64, at time.Time, isReplaced bool) (row store.Summary, err error) {
+	c, m, former := ca.c, ca.m, ca.former
+	if seq < c.Seq {
+		c = &casefile.Case{ID: c.ID, District: c.District}
+		for i := range seq {
+			err = cmp.Or(err, casefile.Apply(c, &ca.entries[i]))
+		}
+		m, former = ca.machines[c.Identity], former[:len(c.Former)]
+	}
+	h, historyErr := history.Of(ca.state, m, ca.entries[:seq], calendar.Later(at, c.At), former...)
+	if err = cmp.Or(err, historyErr); err == nil {
+		found := finding.Find(ca.state, h, false)
+		if isReplaced && c.Voided {
+			found = finding.Replaced(found)
+		}
+		row, err = record.FullSummary(ca.state, m, c, h, found)
+	}
+	if err != nil {
+		return row, ca.discrepancy(seq, journal.Unreadable(err))
+	}
+	return row, nil
+}
+
+// auditSummary compares the case's stored summary with the rebuilt one.
 func (ca *caseAudit) auditSummary() error {
 	got, isObsolete, err := ca.Summary(ca.row.District, store.PageKey{At: ca.c.Opened, Case: ca.row.Case})
-	isBehind, isAhead := got.Seq < ca.c.Seq, got.Seq > ca.c.Seq
+	ca.isListed = got.Case == ca.row.Case
+	mayLag := ca.position > ca.summarised.Log
 	switch {
 	case err != nil:
 		return ca.attribute(err, ca.id, ca.c.Seq)
-	case isObsolete, isBehind && ca.position > ca.summarised, isAhead && ca.IsLive():
+	case !ca.isListed && mayLag, got.Seq > ca.c.Seq && ca.IsLive():
 		return nil
-	case got.Seq == 0:
+	case !ca.isListed:
 		return ca.wrongSummary(i18n.Text{VI: "thiếu hồ sơ này, hoặc sai ngày tiếp nhận", EN: "the case is missing, or has another date of receipt"})
+	case isObsolete && ca.summarised.Register == 0:
+		return nil
+	case isObsolete:
+		return ca.wrongSummary(i18n.Text{
+			VI: "hồ sơ được ghi là do phiên bản cũ của chương trình tính, dù tất cả đã được tính lại",
+			EN: "the case is marked as computed by an older release, although all cases have been computed again",
+		})
+	case got.Seq < 1, got.Seq > ca.c.Seq, got.Seq < ca.c.Seq && !mayLag:
+		return ca.wrongSummary(journal.Differs("seq", got.Seq, ca.c.Seq))
+	case difference(got, ca.summary).IsZero():
+		return nil
 	}
-	want, err := record.Summary(ca.m, ca.c)
-	// A result may come to count as late by time alone, and the summary is of some instant in between.
-	for _, at := range []time.Time{ca.c.At, calendar.Later(ca.c.At, ca.now)} {
-		var h *history.History
-		if err == nil {
-			h, err = history.Of(ca.state, ca.m, ca.entries, at, ca.former...)
-		}
-		if err != nil {
-			return ca.discrepancy(ca.c.Seq, journal.Unreadable(err))
-		}
-		if want.Settled, want.SettledLate = finding.SettledAt(h); got.Settled.Equal(want.Settled) && got.SettledLate == want.SettledLate {
-			break
-		}
+	return ca.auditEarlierSummary(got)
+}
+
+// auditEarlierSummary checks a summary that is not the present one. It must have been right when it was last
+// renewed, and be marked for renewal since: by the cursor of the log, by its RefreshAt, or by a record of the register.
+func (ca *caseAudit) auditEarlierSummary(got store.Summary) error {
+	until, _, err := ca.Clock() // a node may have renewed it since the audit began
+	if err != nil {
+		return err
 	}
-	month, _ := got.Group().Settlement() // the unit is not checked: an absence that is recorded later may refute its findings
-	if !want.Settled.IsZero() {
-		want.Month = ca.state.LatestCalendar().Local(want.Settled).Format("2006-01")
+	if !got.RefreshAt.IsZero() && !got.RefreshAt.After(until) {
+		until = got.RefreshAt.Add(-calendar.Tick)
 	}
-	for _, column := range []struct {
-		name      string
-		got, want any
-	}{
-		{"seq", got.Seq, want.Seq}, {"procedure", got.Procedure, want.Procedure}, {"state", got.State, want.State},
-		{"outcome", got.Outcome, want.Outcome}, {"unit", got.Unit, want.Unit}, {"officer", got.Officer, want.Officer},
-		{"month", month, want.Month}, {"last_at", got.Changed.UTC(), want.Changed.UTC()},
-		{"due_at", got.Due.UTC(), want.Due.UTC()}, {"late_at", got.Late.UTC(), want.Late.UTC()},
-		{"settled_at", got.Settled.UTC(), want.Settled.UTC()}, {"late", got.SettledLate, want.SettledLate},
-		{"confidential", got.Group().IsConfidential(), want.Group().IsConfidential()},
-	} {
-		if column.got != column.want {
-			return ca.wrongSummary(journal.Differs(column.name, column.got, column.want))
+	instants := []time.Time{until}
+	for _, r := range ca.records {
+		isPending := r.Position > ca.summarised.Register || got.Seq < ca.c.Seq
+		if isPending && r.At.Before(until) && !r.At.Before(ca.entries[got.Seq-1].At) {
+			instants = append(instants, r.At)
 		}
 	}
-	return nil
+	replaced := []bool{ca.isReplaced}
+	if ca.isReplaced && !got.RefreshAt.IsZero() {
+		replaced = append(replaced, false)
+	}
+	var why i18n.Text
+	for _, at := range slices.CompactFunc(instants, time.Time.Equal) {
+		for _, isReplaced := range replaced {
+			want, err := ca.summaryAt(got.Seq, at, isReplaced)
+			if err != nil || difference(got, want).IsZero() {
+				return err
+			}
+			why = cmp.Or(why, difference(got, want))
+		}
+	}
+	if hasGrown, err := ca.HasRegisterGrown(ca.row.District); err != nil || hasGrown {
+		return err
+	}
+	return ca.wrongSummary(why)
+}
+
+// difference describes the first field in which a stored summary differs from a rebuilt one, or returns the zero
+// text. Edition and RefreshAt only say when to rebuild a summary.
+func difference(got, want store.Summary) i18n.Text {
+	want.Edition, want.RefreshAt = got.Edition, got.RefreshAt
+	stored, rebuilt := reflect.ValueOf(&got).Elem(), reflect.ValueOf(&want).Elem()
+	for i := range stored.NumField() {
+		g, w := stored.Field(i), rebuilt.Field(i)
+		if at, isTime := g.Addr().Interface().(*time.Time); isTime && at.Equal(*w.Addr().Interface().(*time.Time)) || g.Equal(w) {
+			continue
+		}
+		name := stored.Type().Field(i).Name
+		return journal.Differs(cmp.Or(summaryColumns[name], strings.ToLower(name)), g.Interface(), w.Interface())
+	}
+	return i18n.Text{}
+}
+
+// summaryColumns has, for messages, the columns of those fields of a summary that have another name.
+var summaryColumns = map[string]string{
+	"Changed": "last_at", "Due": "due_at", "Late": "late_at", "Settled": "settled_at", "SettledLate": "late", "AwaitsAnswerFrom": "asked",
 }
 
 func (ca *caseAudit) wrongSummary(why i18n.Text) error {
 	return failed(view.CheckSummary, ca.discrepancy(ca.c.Seq, inLists(why)))
 }
 
-// summaryPage is how many summaries are looked up among the cases at a time.
-const summaryPage = 256
-
-// auditSummaries checks that each summary has a case, and that the stored counts are those of the
-// summaries. Both change all the time in a live store, so there it checks neither.
-func (a *audit) auditSummaries() error {
-	if a.IsLive() {
-		return nil
+// noteFigures adds the case to the figures of its district. Like every shared total, they omit a confidential case.
+func (ca *caseAudit) noteFigures() {
+	if ca.isListed {
+		ca.listed++
 	}
-	if a.summarised > a.district.Log {
-		return failed(view.CheckSummary, a.discrepancy("", 0, inLists(journal.Differs("position", a.summarised, a.district.Log))))
+	s, f := &ca.summary, &ca.figures
+	if ca.m.Confidential {
+		return
 	}
-	var keys []store.Key
-	counts := [len(store.StoredGroupings)]groupCounts{{}, {}, {}}
-	for s, err := range a.Summaries(a.district.Name) {
-		if err != nil {
-			return a.attribute(err, "", 0)
-		}
-		for i, by := range store.StoredGroupings {
-			counts[i].add(by.Reduce(s.Group()), s.Count(), 1)
-		}
-		if keys = append(keys, store.Key{District: a.district.Name, Case: s.Case}); len(keys) == summaryPage {
-			if err := a.auditListed(keys); err != nil {
-				return err
-			}
-			keys = keys[:0]
+	count := func(n *int64, is bool) {
+		if is {
+			*n++
 		}
 	}
-	return inOrder(func() error { return a.auditListed(keys) }, func() error { return a.auditCounts(counts[:]) })
+	f.Cases++
+	count(&f.Open, s.Outcome == "")
+	count(&f.Overdue, !s.Late.IsZero() && s.Late.Before(ca.now))
+	count(&f.InLoop, s.Outcome == "" && slices.ContainsFunc(strings.Fields(s.Found), finding.IsLoop))
+	count(&f.Settled, !s.Settled.IsZero())
+	count(&f.OnTime, !s.Settled.IsZero() && !s.SettledLate)
 }
 
-// auditListed checks that cases exist.
-func (a *audit) auditListed(keys []store.Key) error {
-	rows, err := a.Rows(keys)
-	if i := slices.IndexFunc(rows, func(r store.Row) bool { return r.Seq == 0 }); i >= 0 && err == nil {
-		why := i18n.Text{VI: "có hồ sơ này, nhưng không có nhật ký của nó", EN: "the case appears, but it has no journal"}
-		return failed(view.CheckSummary, a.discrepancy(keys[i].Case.String(), 1, inLists(why)))
-	}
-	return a.attribute(err, "", 0)
-}
-
-// auditCounts compares the stored counts with those of the summaries, for each stored grouping.
-func (a *audit) auditCounts(counts []groupCounts) error {
-	for i, by := range store.StoredGroupings {
-		stored, err := a.Count(a.district.Name, by)
-		if err != nil {
-			return a.attribute(err, "", 0)
+// auditTotals has the store check what it derives itself, such as the totals of the summaries. Unless the store is
+// live, it also checks that those totals count no summary beyond the ones that were compared with their cases.
+func (a *audit) auditTotals() error {
+	err := a.attribute(a.CheckDistrict(a.district.Name), "", 0)
+	if d, ok := err.(*view.Discrepancy); ok {
+		if a.HidesConfidential() {
+			d.Case, d.Seq = "", 0
 		}
-		for _, c := range stored {
-			counts[i].add(c.Group, c, -1)
-		}
-		if len(counts[i]) > 0 {
-			return failed(view.CheckSummary, a.discrepancy("", 0, i18n.Text{
-				VI: "số liệu tổng hợp không khớp danh sách hồ sơ", EN: "the totals for overviews do not add up to the cases in the lists",
-			}))
-		}
+		return failed(view.CheckSummary, d)
 	}
-	return nil
-}
-
-// groupCounts holds the figures of each group in which they are not all zero.
-type groupCounts map[store.Group]store.Count
-
-// add adds sign times the stored figures of c to a group.
-func (g groupCounts) add(group store.Group, c store.Count, sign int64) {
-	sum := g[group]
-	sum.Cases += sign * c.Cases
-	sum.Settled += sign * c.Settled
-	sum.SettledLate += sign * c.SettledLate
-	if g[group] = sum; sum == (store.Count{}) {
-		delete(g, group)
+	a.verdict.Figures = append(a.verdict.Figures, a.figures)
+	if err != nil || a.IsLive() {
+		return err
 	}
+	if a.summarised.Log > a.district.Log {
+		return failed(view.CheckSummary, a.discrepancy("", 0, inLists(journal.Differs("position", a.summarised.Log, a.district.Log))))
+	}
+	stored, err := a.CountSummaries(a.district.Name)
+	if err != nil || stored == a.listed {
+		return a.attribute(err, "", 0)
+	}
+	return failed(view.CheckSummary, a.discrepancy("", 0, inLists(i18n.Textf("số hồ sơ không có nhật ký tương ứng là %d",
+		"cases that match no journal: %d", stored-a.listed))))
 }

@@ -219,7 +219,7 @@ var rewrites = []func(t *testing.T, r *rand.Rand, h *history) store.Store{
 // caughtBy returns the check that fails, or else the one that asks for an explanation which the honest
 // history does not owe, or "".
 func caughtBy(v view.Audit) view.Check {
-	if !v.OK {
+	if v = acceptingAll(v); !v.OK {
 		return v.FirstDiscrepancy.Check
 	}
 	for _, f := range v.Findings {

@@ -104,6 +104,8 @@ type ward struct {
 	now    time.Time
 	random *rand.ChaCha8
 	seals  archive // of its witness
+	// configure, if set, changes the configuration of the engines that start from now on.
+	configure func(*engine.Config)
 }
 
 func newWard(t testing.TB, s store.Store) *ward {
@@ -114,12 +116,16 @@ func newWard(t testing.TB, s store.Store) *ward {
 
 // start starts a new engine, which has nothing cached.
 func (w *ward) start(s store.Store) {
-	e, err := engine.Open(w.Context(), engine.Config{
+	config := engine.Config{
 		Store: s, Now: func() time.Time { return w.now }, Skew: -1, Random: w.random, Language: i18n.EN,
 		Procedures: func(string) ([]byte, error) { return []byte(permit), nil },
 		Calendars:  func(string) (*calendar.Calendar, error) { return vietnam() },
 		Indicators: func(string) (*finding.Framework, error) { return nil, nil },
-	})
+	}
+	if w.configure != nil {
+		w.configure(&config)
+	}
+	e, err := engine.Open(w.Context(), config)
 	must(w, err)
 	w.store, w.engine = s, e
 }

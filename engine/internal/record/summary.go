@@ -1,0 +1,62 @@
+package record
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// AwaitsHead begins Summary.AwaitsAnswerFrom while a correction is pending. It names nobody,
+// because who may confirm changes with leave, without a change of the case.
+const AwaitsHead = "?"
+
+// FullSummary is [Summary] with the fields that need the history of c and its findings. It sets all but Edition and
+// RefreshAt. Nodes store its result and audits compare with it, so a new field belongs here or in Summary.
+func FullSummary(state *register.State, m *procedure.Machine, c *casefile.Case, h *history.History, found []finding.Finding) (store.Summary, error) {
+	row, err := Summary(m, c)
+	row.Found, row.AwaitsAnswerFrom = strings.TrimSpace(row.Found+" "+indicatorIDs(found)), awaitedParties(state, h, found)
+	if x := finding.SettlementOf(h); !x.At.IsZero() {
+		row.Settled, row.SettledLate, row.Month = x.At, x.IsLate, x.Month+" "+x.Unit
+	}
+	if c.Pending != nil {
+		row.AwaitsAnswerFrom = strings.TrimSpace(AwaitsHead + " " + row.AwaitsAnswerFrom)
+	}
+	return row, err
+}
+
+// indicatorIDs returns the distinct indicators of findings, sorted and separated by spaces.
+func indicatorIDs(found []finding.Finding) string {
+	var ids []string
+	for i := range found {
+		ids = append(ids, found[i].Indicator)
+	}
+	slices.Sort(ids)
+	return strings.Join(slices.Compact(ids), " ")
+}
+
+// awaitedParties returns the officers and units (with a trailing "/") that have yet to
+// answer a finding or a leader's question, sorted and separated by spaces.
+func awaitedParties(state *register.State, h *history.History, found []finding.Finding) string {
+	var parties []string
+	for _, i := range finding.Unanswered(state, found, finding.AnswerEntries(h)) {
+		for _, p := range found[i].Answerable() {
+			parties = append(parties, p.Unit+"/")
+			if p.Officer != "" {
+				parties = append(parties, p.Officer)
+			}
+		}
+	}
+	for _, p := range h.Case.Prompts {
+		if p.Kind == casefile.Asked {
+			parties = append(parties, p.Officer)
+		}
+	}
+	slices.Sort(parties)
+	return strings.Join(slices.Compact(parties), " ")
+}

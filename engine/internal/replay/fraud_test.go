@@ -1,0 +1,238 @@
+package replay_test
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/attachmentfolder"
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// acceptingAll returns a verdict as it is once the auditor has accepted every restore.
+func acceptingAll(v view.Audit) view.Audit {
+	for _, loss := range v.Losses {
+		v, _ = v.Accept(loss.Code)
+	}
+	return v
+}
+
+// weekFigures are the recomputed figures of the week.
+const weekFigures = "ward: 3 cases; 1 of 2 settled on time; 1 open, of which 1 overdue and 0 in a loop"
+
+// publish publishes a procedure file.
+func publish(at time.Time, file string) step {
+	return step{"publish", at, func(w *ward) error {
+		_, err := admin.For(w.engine.Operator()).Publish(w.Context(), engine.File{Name: "permit.yaml", Text: []byte(file)})
+		return err
+	}}
+}
+
+// show returns the text of a case, from an engine that has nothing cached.
+func (s *scene) show(name string) string {
+	s.start(s.store)
+	shown, err := s.engine.Operator().Case(s.Context(), id(name))
+	must(s, err)
+	return render.Text(shown, i18n.EN)
+}
+
+// wantOnTime fails unless the overview shows that many cases as settled on time.
+func (w *ward) wantOnTime(n int) {
+	w.Helper()
+	w.start(w.store)
+	doc, err := report.For(w.engine.Operator()).Overview(w.Context(), report.OverviewQuery{})
+	if must(w, err); doc.Districts[0].Punctuality.OnTime != n {
+		w.Errorf("the overview shows %+v, want %d on time", doc.Districts[0].Punctuality, n)
+	}
+}
+
+// frauds are the attacks that leave the sealed history alone, and change what people read of it.
+var frauds = []attack{
+	{"a timer is switched off", func(s *scene) {
+		s.play(open(thursday, "new"), settle(thursday))
+		s.db.exec(s, "update @cases set sweep_at = at where sweep_at is not null") // too early only costs a sweep
+		s.onBoth("")
+		s.db.exec(s, "update @cases set sweep_at = null")
+		s.onBoth(view.CheckSummary, "its timers would not fire on time")
+	}},
+	{"the totals are improved", func(s *scene) {
+		s.onBoth("", weekFigures)
+		s.db.exec(s, "update @tally set late = 0")
+		s.wantOnTime(2)
+		s.onBoth(view.CheckSummary, "the totals for overviews")
+	}},
+	{"findings are removed from lists and totals", func(s *scene) {
+		s.configure = func(c *engine.Config) { c.Indicators = nil } // the standard ones
+		s.start(s.store)
+		s.play(load(thursday, "an", wardFile), open(thursday.Add(time.Minute), "new"), settle(thursday.Add(7*day)))
+		s.onBoth("")
+		for _, column := range []string{"asked", "found"} {
+			if s.db.exec(s, "update @summary set "+column+" = '' where "+column+" <> ''") == 0 {
+				s.Fatal("no case has a finding")
+			}
+		}
+		s.recount()
+		s.onBoth(view.CheckSummary, "the list of findings is empty")
+	}},
+	{"a summary is passed off as not yet renewed", func(s *scene) {
+		s.db.exec(s, "delete from @reader where reader = 'summary'") // the summaries lag behind
+		s.onBoth("", weekFigures)
+		s.db.exec(s, "update @summary set seq = seq - 1, late = false")
+		s.recount()
+		s.onBoth(view.CheckSummary, "in case lists")
+	}},
+	{"a summary is passed off as that of an older release", func(s *scene) {
+		s.db.exec(s, "update @summary set edition = 0, late = false")
+		s.recount()
+		s.onBoth(view.CheckSummary, "computed by an older release")
+
+		s.db.exec(s, "delete from @reader where reader = 'renewal-edition'") // as after an upgrade
+		s.onBoth("", weekFigures)
+		s.wantOnTime(1)
+	}},
+	{"a version is published with other texts", func(s *scene) {
+		before := s.show("good")
+		s.play(publish(thursday, strings.NewReplacer("| Sign", "| Refuse", "| Permit", "| Licence").Replace(permit)), open(thursday, "new"))
+		if after := s.show("good"); after != before || !strings.Contains(s.show("new"), "Licence") {
+			s.Errorf("only a new case may have the new texts:\n%s\n%s", after, s.show("new"))
+		}
+		s.onBoth("")
+
+		s.db.exec(s, "delete from @definition where number = 1")
+		s.db.exec(s, "update @definition set number = 1")
+		if s.db.schema != "" {
+			s.db.exec(s, "update @catalogue set size = 1")
+		}
+		s.onBoth(view.CheckWording, "is no longer stored")
+	}},
+	{"the first backup is put back", func(s *scene) {
+		s.play(recordRestore(thursday.Add(time.Hour), "chi")) // it has lost nothing
+		s.onBoth("", "Unchanged since")
+
+		s.rewrite(week()[:1])
+		s.play(recordRestore(thursday.Add(time.Hour), "chi"))
+		verdicts := s.onBoth(view.CheckLost, "LOST: the restore of 05/03/2026 11:00 has lost sealed history of ward (journal entries: 11;")
+		code := verdicts[0].Losses[0].Code
+		accepted, unknown := verdicts[1].Accept(code, "other")
+		if expect(s, accepted, "", "sealed entries gone: 11"); !slices.Equal(unknown, []string{"other"}) {
+			s.Errorf("unknown codes: %v", unknown)
+		}
+
+		s.rewrite(week()[:2]) // another restore, to which the operator gives the same id
+		s.play(recordRestore(thursday.Add(time.Hour), "chi"))
+		accepted, _ = auditOf(s, s.store, s.seals).Accept(code)
+		expect(s, accepted, view.CheckLost)
+	}},
+	{"sealed records of the register are lost", func(s *scene) {
+		s.play(load(thursday.Add(time.Hour), "an", strings.Replace(wardFile, "Trần Bình", "Trần Thị Bình", 1)), witness(thursday.Add(2*time.Hour)))
+		s.onBoth("")
+		s.rewrite(week())
+		s.play(recordRestore(thursday.Add(3*time.Hour), "chi"))
+		s.onBoth(view.CheckLost, "journal entries: 0; register records: ")
+	}},
+	{"two witnesses get different histories", func(s *scene) {
+		s.play(witness(thursday.Add(time.Hour))) // a second witness of the same history
+		s.onBoth("", "by 4 seals")
+
+		first := s.seals["ward"]
+		s.seals = archive{}
+		s.rewrite(without(week(), "idle"))
+		s.play(witness(thursday.Add(2 * time.Hour)))
+		s.onBoth("", "by 1 seal") // the second witness alone sees nothing
+		s.seals["ward"] = append(first, s.seals["ward"]...)
+		s.onBoth(view.CheckSealLog)
+	}},
+	{"a personal value is changed, or hidden from searches", func(s *scene) {
+		s.play(erase(thursday, "idle", "an"))
+		s.onBoth("")
+		s.db.exec(s, "delete from @private where name = $1", store.HandleName)
+		s.isCaught(nil, view.CheckRules, `the search key "@handle" is missing`)
+		s.db.exec(s, "update @private set value = salt where name = 'name'")
+		s.isCaught(nil, view.CheckRules, `the private value "name" does not match`)
+		expect(s, s.auditCopy(), "", "left out of this copy") // it takes the full database
+	}},
+	{"a file is swapped, and then deleted", func(s *scene) {
+		folder := s.TempDir()
+		attachments := attachmentfolder.New(folder)
+		s.configure = func(c *engine.Config) { c.Attachments = attachments }
+		s.start(s.store)
+		withScan := strings.NewReplacer("version: 1", "version: 2", "needs: [name]", "needs: [name, scan]", "clocks:", "documents: {scan: Bản chụp | Scan}\nclocks:")
+		s.play(publish(thursday, withScan.Replace(permit)), load(thursday, "an", strings.Replace(wardFile, "version: 1", "version: 2", 1)))
+		s.play(step{"scan", thursday.Add(time.Hour), func(w *ward) error {
+			an := w.as("an", engine.SignedIn)
+			scan, err := an.Upload(w.Context(), strings.NewReader("the true paper"))
+			must(w, err)
+			_, err = an.OpenCase(w.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{
+				Values: map[string]string{"name": "Lê Văn Giấy"}, Documents: map[string]string{"scan": scan.ID},
+			}})
+			return err
+		}})
+		withFiles := func(change func(path string) error) view.Audit {
+			must(s, filepath.WalkDir(folder, func(path string, d os.DirEntry, err error) error {
+				if err != nil || d.IsDir() {
+					return err
+				}
+				return change(path)
+			}))
+			v, err := audit.Store(s.Context(), s.store, attachments)
+			must(s, err)
+			return v
+		}
+		if v := expect(s, withFiles(func(path string) error { return os.Chmod(path, 0o600) }), ""); len(v.Findings) > 0 || v.Attachments != 1 {
+			s.Errorf("an honest ward: %+v", v)
+		}
+		expect(s, withFiles(func(path string) error { return os.WriteFile(path, []byte("another"), 0o600) }), view.CheckRules, "is not the one that was submitted")
+		expect(s, withFiles(os.Remove), "", "To be explained", "although no entry records an erasure: 1 (ward-260305-0001)")
+		expect(s, s.auditCopy(), "", "left out of this copy") // it takes the full database
+	}},
+}
+
+// justUpgraded is a store whose summaries have not been renewed since an upgrade.
+type justUpgraded struct{ store.Store }
+
+func (s justUpgraded) Cursors(ctx context.Context, districts ...string) (map[string]map[string]int64, error) {
+	all, err := s.Store.Cursors(ctx, districts...)
+	delete(all["ward"], "renewal-edition")
+	return all, err
+}
+
+// An audit cannot check the summaries of an older release, so even the overview of a long log does not show them.
+func TestObsoleteSummariesAreNotShown(t *testing.T) {
+	w := newWard(t, justUpgraded{inMemory()})
+	w.play(week()...)
+	for i := range 340 { // each has three entries in the end
+		w.play(open(thursday, strconv.Itoa(i)))
+	}
+	w.play(settle(thursday.Add(7 * day)))
+	rows, err := w.store.Summaries(t.Context(), store.SummaryQuery{District: "ward", Status: store.Ended, Limit: 2})
+	must(t, err)
+	for _, row := range rows {
+		row.Edition, row.SettledLate = 0, false
+		must(t, w.store.Summarise(t.Context(), "ward", "", 0, 0, []store.Summary{row}))
+	}
+	if v := expect(t, auditOf(t, w.store, nil), ""); v.Entries <= 1000 {
+		t.Fatalf("the overview recounts a log of %d entries anyway", v.Entries)
+	}
+	w.wantOnTime(1)
+}
+
+// recount makes the totals agree with the summaries, as a careful cheat would.
+func (s *scene) recount() {
+	s.db.exec(s, "delete from @tally")
+	for id, columns := range []string{"'', '', '', outcome, found", "procedure, '', '', outcome, ''", "procedure, month, unit, outcome, found"} {
+		s.db.exec(s, "insert into @tally select district_id, "+strconv.Itoa(id)+", "+columns+
+			", count(*), count(settled_at), count(case when late then 1 end) from @summary group by 1, 3, 4, 5, 6, 7")
+	}
+}
