@@ -140,7 +140,7 @@ type Command struct {
 	// that is named like a clock is taken as one of Amounts.
 	Values map[string]string
 	// Typed says that a person typed Values. Numbers are then read as the client's language
-	// writes them, "1.250,5" or "1,250.5", and dates may have the day first, "9/3/26". What
+	// writes them, "1.250,5" or "1,250.5", and dates may be in the order of the district's calendar, "9/3/26". What
 	// cannot be read for certain is refused.
 	Typed bool
 	// Documents maps the name of a document to the ID of a file that [Client.Upload] returned within the last day, to

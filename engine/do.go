@@ -6,6 +6,7 @@ import (
 	"errors"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/google/uuid"
 	"golang.org/x/text/unicode/norm"
@@ -125,7 +126,7 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 	}
 
 	if m := tx.Loaded.Machine; r.newCase != nil && !c.node.IsTrial {
-		if err := cmp.Or(c.checkOpening(m), c.checkKeyless(ctx, r, m), checkInForce(m, tx.Loaded.Calendar.DateOf(r.now))); err != nil {
+		if err := cmp.Or(c.checkOpening(m), c.checkKeyless(ctx, r, m), checkInForce(m, tx.Loaded.Calendar, r.now)); err != nil {
 			return Result{}, err
 		}
 	}
@@ -194,12 +195,12 @@ func (r *request) lastSeen(ctx context.Context, tx *node.Txn) (int64, error) {
 }
 
 // checkInForce returns an ErrInvalid if a version of a procedure takes effect only after today.
-func checkInForce(m *procedure.Machine, today calendar.Date) error {
-	if today >= m.Legal.From {
+func checkInForce(m *procedure.Machine, cal *calendar.Calendar, now time.Time) error {
+	if cal.DateOf(now) >= m.Legal.From {
 		return nil
 	}
 	t := i18n.Textf("phiên bản %d của «%s» chỉ áp dụng từ ngày %s", "version %d of «%s» takes effect only on %s",
-		m.Version, m.Title, view.FormatDate(m.Legal.From))
+		m.Version, m.Title, cal.Zone().FormatDate(m.Legal.From))
 	return errs.New(ErrInvalid, t.VI, t.EN).
 		WithHint("đề nghị quản trị viên áp dụng phiên bản đang có hiệu lực", "ask an administrator to put the current version in force")
 }

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 	"testing/fstest"
+	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
@@ -262,5 +263,24 @@ func TestSetStaffKeepsACalendarThatItsEngineDoesNotKnow(t *testing.T) {
 	Must(t, err)
 	if _, after := exportedFile(c); after != base {
 		t.Errorf("the register grew from %s to %s", base, after)
+	}
+}
+
+func TestChicagoWritesTheMonthFirst(t *testing.T) {
+	files := release(1, ownBorough)
+	for _, f := range files {
+		f.Data = []byte(strings.NewReplacer(`offset: "+00:00"`, "zone: America/Chicago\ndates: mdy",
+			"open: {title: Receive,", "data: {hearing: {type: date, title: Hearing}}\nopen: {title: Receive, needs: [hearing],").Replace(string(f.Data)))
+	}
+	c, _ := start(t, memory.New(memory.Config{Virtual: true}), files)
+	alice := c.AsOfficer("borough", "alice").In("en")
+	opened, err := alice.OpenCase(t.Context(), engine.Opening{Procedure: "licence", Command: engine.Command{
+		At: time.Date(2026, time.April, 3, 15, 0, 0, 0, time.UTC), Typed: true, Values: map[string]string{"hearing": "5/6/26"},
+	}})
+	Must(t, err)
+	seen, err := alice.Case(t.Context(), opened.Case)
+	Must(t, err)
+	if seen.Values["hearing"] != "2026-05-06" || seen.Fields[0].Value != "05/06/2026" || !strings.Contains(seen.Journal[0].Message, "04/07/2026") {
+		t.Errorf("the hearing is on %s, shown as %s, and the journal says %q", seen.Values["hearing"], seen.Fields[0].Value, seen.Journal[0].Message)
 	}
 }

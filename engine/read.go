@@ -49,7 +49,7 @@ func (e *Engine) caseNotFound(ctx context.Context, k store.Key, err error) error
 	if laterErr != nil || registerErr != nil {
 		return err
 	}
-	day := reg.LatestCalendar().Local(later.Opened).Format("02/01/2006 15:04")
+	day := reg.LatestCalendar().Zone().Format(later.Opened, "{date} 15:04")
 	return errs.New(ErrNotFound,
 		"lúc đó chưa tiếp nhận hồ sơ «"+later.Number+"»: hồ sơ vào sổ "+day,
 		"the case «"+later.Number+"» had not been received at that time: it was opened on "+day)

@@ -13,7 +13,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // registerIfVersionChanged returns the register of a district if it has ever changed or dropped its version of a
@@ -121,7 +120,7 @@ func checkReceipt(cmd *casefile.Command, m *procedure.Machine, cal *calendar.Cal
 	}
 	t := i18n.Textf("phiên bản %d của «%s» chỉ áp dụng từ ngày %s, nên không dùng được cho hồ sơ đã nhận ngày %s",
 		"version %d of «%s» applies only from %s, so it cannot take a dossier that was received on %s",
-		m.Version, m.Title, view.FormatDate(m.Legal.From), view.FormatDate(cal.DateOf(cmd.Stated)))
+		m.Version, m.Title, cal.Zone().FormatDate(m.Legal.From), cal.Zone().FormatDate(cal.DateOf(cmd.Stated)))
 	return errs.New(ErrInvalid, t.VI, t.EN).WithHint("đề nghị quản trị viên tạm áp dụng phiên bản của ngày ấy để tiếp nhận hồ sơ này",
 		"ask an administrator to put the version of that day in force while you enter this dossier")
 }

@@ -40,7 +40,7 @@ func (r *request) readTyped(t procedure.Type, typed string, local calendar.Zone)
 	case procedure.PersonalNumber:
 		return strings.NewReplacer(" ", "", ".", "", "-", "").Replace(plain), true
 	case procedure.Date:
-		d, ok := calendar.ParseTypedDate(plain)
+		d, ok := local.ParseDate(plain)
 		return d.String(), ok && isCertain(d.Year())
 	case procedure.Instant:
 		at, ok := calendar.ParseTypedInstant(plain, local)

@@ -148,7 +148,7 @@ func (a *administration) showAdmin() (err error) {
 	p := adminPage{adminLayout: a.newAdminLayout(a.say("Quản trị", "Administration")), Staff: len(a.file.People()), Runs: len(a.district.Procedures)}
 	q := a.r.URL.Query()
 	if on, isPlanned := calendar.ParseDate(q.Get("planned")); isPlanned {
-		p.Notice = &banner{Text: a.say("Thay đổi sẽ được ghi vào ngày %s.", "The change will be recorded on %s.", view.FormatDate(on))}
+		p.Notice = &banner{Text: a.say("Thay đổi sẽ được ghi vào ngày %s.", "The change will be recorded on %s.", a.cal.Zone().FormatDate(on))}
 	} else if q.Has("recorded") {
 		p.Notice = &banner{Text: a.say("Đã ghi thay đổi.", "The change is recorded.")}
 	}
@@ -275,7 +275,7 @@ func (a *administration) staffSection() adminSection {
 			posts[0].Title = a.say("Sửa tên, đơn vị, vai trò", "Edit name, unit and roles")
 		}
 		for _, l := range a.file.Leave {
-			if days := dateRange(l.From, l.To); l.Officer == id && l.To >= a.today {
+			if days := dateRange(a.cal.Zone(), l.From, l.To); l.Officer == id && l.To >= a.today {
 				details = append(details, a.say("vắng %s", "away %s", days))
 				row.Actions = append(row.Actions, link{a.say("Sửa lần vắng %s", "Edit the absence %s", days), a.url("/admin/absence", "officer", id, "from", l.From.String())})
 			}
@@ -311,7 +311,7 @@ func (a *administration) calendarSection() adminSection {
 	for _, c := range slices.SortedFunc(slices.Values(a.file.Closures), func(x, y calendar.Closure) int { return cmp.Compare(x.Date, y.Date) }) {
 		if a.today-30 <= c.Date && (c.Date <= a.today+30 || !slices.Contains(a.file.Announced, c.Date.Year())) {
 			s.Rows = append(s.Rows, adminRow{
-				Title: view.FormatDate(c.Date) + view.FormatSpans(c.Hours), Detail: c.Title.In(a.lang),
+				Title: a.cal.Zone().FormatDate(c.Date) + view.FormatSpans(c.Hours), Detail: c.Title.In(a.lang),
 				Actions: []link{a.link("Bỏ ngày nghỉ", "Open it again", "/admin/reopening", "date", c.Date.String())},
 			})
 		}
@@ -376,11 +376,11 @@ func sortedChoices(list []view.Choice) []view.Choice {
 	return list
 }
 
-func dateRange(from, to calendar.Date) string {
+func dateRange(local calendar.Zone, from, to calendar.Date) string {
 	if from == to {
-		return view.FormatDate(from)
+		return local.FormatDate(from)
 	}
-	return view.FormatDate(from) + " – " + view.FormatDate(to)
+	return local.FormatDate(from) + " – " + local.FormatDate(to)
 }
 
 func (a *administration) downloadDistrict() error {

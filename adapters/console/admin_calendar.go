@@ -45,7 +45,7 @@ func (c *change) closeDays() error {
 	}
 	for closure.Date = from; closure.Date <= to; closure.Date++ {
 		if slices.ContainsFunc(c.file.Closures, func(x calendar.Closure) bool { return x.Date == closure.Date }) {
-			first.refuse("Ngày %s đã được ghi là ngày nghỉ; muốn sửa thì bỏ nó trước.", "%s is closed already; to change that, open it again first.", view.FormatDate(closure.Date))
+			first.refuse("Ngày %s đã được ghi là ngày nghỉ; muốn sửa thì bỏ nó trước.", "%s is closed already; to change that, open it again first.", c.cal.Zone().FormatDate(closure.Date))
 		}
 		c.file.Closures = append(c.file.Closures, closure)
 	}
@@ -70,7 +70,7 @@ func (c *change) findListed(from, to calendar.Date) error {
 		if d := m.Latest(snapshots[0].Code); d != nil && d.Condition == externallist.InProgress && from <= d.Due.Date && d.Due.Date <= to {
 			c.listed = append(c.listed, touchedCase{Number: d.Code, Effects: []string{c.say(
 				"hạn trong danh sách chính thức vẫn là %s: hãy giải quyết trước khi nghỉ, hoặc đổi hạn ở hệ thống đó",
-				"still due %s on the official list: finish it before the closure, or move the due in that system", view.FormatDate(d.Due.Date))}})
+				"still due %s on the official list: finish it before the closure, or move the due in that system", c.cal.Zone().FormatDate(d.Due.Date))}})
 		}
 	}
 	return nil
@@ -96,7 +96,7 @@ func (c *change) reopenDay() error {
 	if i < 0 {
 		return errGone
 	}
-	c.title = c.say("Bỏ ngày nghỉ %s", "Open %s again", view.FormatDate(day))
+	c.title = c.say("Bỏ ngày nghỉ %s", "Open %s again", c.cal.Zone().FormatDate(day))
 	c.lead = c.say("Hạn của các hồ sơ đang giải quyết có thể sớm lên.", "The deadlines of open cases may come earlier.")
 	c.file.Closures = slices.Delete(c.file.Closures, i, i+1)
 	return nil
@@ -125,7 +125,7 @@ func (c *change) editYear() error {
 	var swaps []string
 	for _, w := range worked {
 		if w.Date.Year() == year {
-			swaps = append(swaps, c.say("%s làm bù cho %s", "%s instead of %s", view.FormatDate(w.Date), view.FormatDate(w.For)))
+			swaps = append(swaps, c.say("%s làm bù cho %s", "%s instead of %s", c.cal.Zone().FormatDate(w.Date), c.cal.Zone().FormatDate(w.For)))
 		}
 	}
 	off := c.ask("closed", "long", c.say("Ngày nghỉ", "Days off"), formatClosures(closed, c.lang)).
@@ -150,7 +150,7 @@ func formatClosures(list []calendar.Closure, lang i18n.Lang) string {
 		for n < min(len(list), maxClosedDays) && list[n].Date == list[n-1].Date+1 && list[n].Title == list[0].Title {
 			n++
 		}
-		days, title := dateRange(list[0].Date, list[n-1].Date), list[0].Title.In(lang)
+		days, title := dateRange(calendar.Zone{}, list[0].Date, list[n-1].Date), list[0].Title.In(lang)
 		if _, _, words := readDays(days+" "+title, list[0].Date.Year()); words != title { // it begins like a date, for example
 			title = "«" + title + "»"
 		}

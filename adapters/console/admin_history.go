@@ -37,7 +37,7 @@ func (a *administration) history(n int, before int64) (h history, err error) {
 	doc, err := admin.For(a.client).DistrictHistory(a.ctx())
 	mayCancel := a.can(engine.OpDistrictLoad, a.district.District)
 	for _, plan := range doc.Plans {
-		row := newHistoryRow(view.FormatDate(plan.On), plan.Author(a.lang), plan.Changes)
+		row := newHistoryRow(a.cal.Zone().FormatDate(plan.On), plan.Author(a.lang), plan.Changes)
 		if mayCancel && plan.ID != "" {
 			row.CancelURL = a.url("/admin/cancellation", "plan", plan.ID)
 		}

@@ -72,7 +72,7 @@ func (a *administration) tokens() error {
 		return listErr
 	}
 	for _, t := range doc.Tokens {
-		row := programRow{ID: t.ID, Title: t.Name, Detail: dateRange(a.cal.DateOf(t.Made), a.cal.DateOf(t.Until))}
+		row := programRow{ID: t.ID, Title: t.Name, Detail: dateRange(a.cal.Zone(), a.cal.DateOf(t.Made), a.cal.DateOf(t.Until))}
 		if t.Service != nil {
 			s := *t.Service
 			s.Procedures = a.procedureTitles(s.Procedures)

@@ -41,7 +41,7 @@ func (req *request) showInspection() error {
 	for i := range doc.Cases {
 		c := &doc.Cases[i]
 		p.Rows = append(p.Rows, caseRow{
-			URL: caseURL(c.CaseNumber), Number: c.CaseNumber, Title: c.ProcedureTitle, Duty: c.Message, Left: doc.Zone.Local(c.To).Format("02/01/2006"),
+			URL: caseURL(c.CaseNumber), Number: c.CaseNumber, Title: c.ProcedureTitle, Duty: c.Message, Left: doc.Zone.Format(c.To, "{date}"),
 		})
 	}
 	return req.render(http.StatusOK, "audit_cases.html", p)

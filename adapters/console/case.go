@@ -325,9 +325,9 @@ func formatReceived(c *view.Case, cal *calendar.Calendar) string {
 	case c.Received == nil:
 		return ""
 	case c.External != nil && at.Hour() == 0 && at.Minute() == 0:
-		return at.Format("02/01/2006")
+		return cal.Zone().Format(at, "{date}")
 	default:
-		return at.Format("15:04 02/01/2006")
+		return cal.Zone().Format(at, "15:04 {date}")
 	}
 }
 

@@ -57,7 +57,7 @@ func (req *request) dueDetails(c *view.CaseDetail) (dues []dueDetail) {
 			if l, err := calendar.ParseLimit(d.Proof.Limit); err == nil {
 				due.Limit = l.Text().In(req.lang)
 			}
-			due.From = cal.Local(d.Proof.Start).Format("15:04 02/01")
+			due.From = cal.Zone().Format(d.Proof.Start, "15:04 {day}")
 			if due.Weeks = calendarGrid(d.Proof, cal, req.lang); due.Weeks == nil {
 				due.Proof = d.Proof.Summary(req.lang)
 			}
@@ -66,7 +66,7 @@ func (req *request) dueDetails(c *view.CaseDetail) (dues []dueDetail) {
 			}
 		}
 		if d.Stopped != nil && d.Due != nil {
-			due.Ended = req.say("Kết thúc %s, %s", "Ended at %s, %s", cal.Local(*d.Stopped).Format("15:04 02/01"), view.TimeSaved(cal, *d.Stopped, *d.Due).In(req.lang))
+			due.Ended = req.say("Kết thúc %s, %s", "Ended at %s, %s", cal.Zone().Format(*d.Stopped, "15:04 {day}"), view.TimeSaved(cal, *d.Stopped, *d.Due).In(req.lang))
 		}
 		for _, ch := range d.Changes {
 			if ch.From != nil && ch.To != nil {

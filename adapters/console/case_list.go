@@ -157,7 +157,7 @@ func (req *request) newListRow(c *view.ListedCase) caseRow {
 		row.Duty += ", " + c.Holder.UnitTitle
 	}
 	if c.Settled != nil {
-		row.Left = c.Calendar.Local(*c.Settled).Format("02/01/2006")
+		row.Left = c.Calendar.Zone().Format(*c.Settled, "{date}")
 	} else if due := c.DueAt(req.now); !due.IsZero() {
 		if row.Left = view.TimeLeft(c.Calendar, due, req.now).In(req.lang); due.Before(req.now) {
 			row.Class = "late"

@@ -205,7 +205,7 @@ func (c *coverage) calendarRows() []coverageRow {
 
 func (c *coverage) scheduledRows() (rows []coverageRow) {
 	for _, s := range c.doc.Scheduled {
-		row := coverageRow{Date: view.FormatDate(s.On), Title: s.Title, Most: s.What(c.lang), IsOverdue: s.IsOverdue}
+		row := coverageRow{Date: c.cal.Zone().FormatDate(s.On), Title: s.Title, Most: s.What(c.lang), IsOverdue: s.IsOverdue}
 		if row.Groups = []wardGroup{c.group("", s.Districts)}; len(s.Districts) == len(c.doc.Districts) {
 			row.Groups = []wardGroup{{First: c.places(len(s.Districts))}}
 		}

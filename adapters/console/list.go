@@ -104,7 +104,7 @@ func (req *request) renderLists(status int, p listsPage) error {
 		return err
 	}
 	if latest != 0 {
-		p.Latest, p.IsStale = view.FormatDate(latest), req.cal.Between(req.cal.Midnight(latest+1), req.now) > 0
+		p.Latest, p.IsStale = req.cal.Zone().FormatDate(latest), req.cal.Between(req.cal.Midnight(latest+1), req.now) > 0
 	}
 	return req.render(status, "list.html", p)
 }

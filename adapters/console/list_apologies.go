@@ -56,7 +56,7 @@ func (req *request) showApologies() error {
 		externalCases.Values = externalCases.Values[:maxApologies]
 		externalCases.refuse("Mỗi lần in được %d phiếu; hãy in số còn lại sau.", "%d are printed at a time; print the others afterwards.", maxApologies)
 	}
-	p := apologiesPage{layout: req.newLayout(slipTitles[view.SlipApology].In(req.lang), "/lists"), Latest: view.FormatDate(m.Today()), Inputs: form.all}
+	p := apologiesPage{layout: req.newLayout(slipTitles[view.SlipApology].In(req.lang), "/lists"), Latest: req.cal.Zone().FormatDate(m.Today()), Inputs: form.all}
 	p.Help, p.HelpURL = "", ""
 	for _, code := range slices.Compact(slices.Sorted(slices.Values(externalCases.Values))) {
 		slip, err := req.client.Slip(req.ctx(), engine.SlipQuery{Kind: view.SlipApology, Case: code})
@@ -70,7 +70,7 @@ func (req *request) showApologies() error {
 			externalCases.Choices = append(externalCases.Choices, view.Choice{Value: code, Title: externallist.Number(code)})
 		}
 		if slip.Reason = reason.Value(); due != 0 {
-			slip.Due = i18n.Textf("%s ngày %s", "%s %s", i18n.Weekday(due.Weekday()), view.FormatDate(due)).In(slip.Language)
+			slip.Due = i18n.Textf("%s ngày %s", "%s %s", i18n.Weekday(due.Weekday()), req.cal.Zone().FormatDate(due)).In(slip.Language)
 		}
 		p.Slips = append(p.Slips, slipPage{Slip: slip})
 	}

@@ -125,7 +125,7 @@ func (req *request) showProcedure() error {
 func (req *request) addDistrictUse(p *procedurePage, version int, a view.Adoption) {
 	use := districtUse{District: a.DistrictTitle}
 	if !a.Since.IsZero() {
-		use.Since = req.cal.Local(a.Since).Format("02/01/2006")
+		use.Since = req.cal.Zone().Format(a.Since, "{date}")
 	}
 	if version != p.Version {
 		use.Version = version

@@ -74,7 +74,7 @@ func (req *request) renderReception(status int, notice *banner, open *moveForm) 
 	if err != nil {
 		return err
 	}
-	if warning := view.ExpiryWarning(doc.Machine, req.cal.DateOf(req.now)); notice == nil && !warning.IsZero() {
+	if warning := view.ExpiryWarning(doc.Machine, req.now, req.cal.Zone()); notice == nil && !warning.IsZero() {
 		p.Notice = &banner{Text: warning.In(req.lang) + ".", IsError: true}
 	}
 	p.Fee, p.IssuesReceipt = deref(doc.Fee).In(req.lang), doc.ReceiptEvent() != ""

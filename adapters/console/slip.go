@@ -112,7 +112,7 @@ func (req *request) showRegister() error {
 	if on == "" {
 		on = day.String()
 	}
-	from, isDay := calendar.ParseTypedDate(on)
+	from, isDay := req.cal.Zone().ParseDate(on)
 	until := from + 1
 	if !isDay {
 		var isMonth bool

@@ -12,7 +12,7 @@ import (
 // demoText describes the simulation, then the city.
 func demoText(d view.Demo, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	day := func(t time.Time) string { return calendar.Vietnam.Local(t).Format("02/01/2006") }
+	day := func(t time.Time) string { return calendar.Vietnam.Zone().Format(t, "{date}") }
 	p.Line(p.Say("Thành phố mẫu: %d địa phương, %d tuần, từ %s đến %s, mã khởi tạo %d.",
 		"A sample city: %d districts, %d weeks, from %s to %s, seed %d."),
 		d.ActiveDistricts, d.Weeks, day(d.From), day(d.Until), d.Seed)

@@ -49,11 +49,11 @@ func (p *Printer) writeDistrict(d *view.District) {
 	}
 	for _, l := range d.Leave {
 		p.Line(p.Say("  %s  %s đến %s%s%s", "  %s  %s to %s%s%s"), titleOf(d.Names, l.Officer),
-			view.FormatDate(l.From), view.FormatDate(l.To), view.FormatSpans(l.Hours),
+			d.Zone.FormatDate(l.From), d.Zone.FormatDate(l.To), view.FormatSpans(l.Hours),
 			textIf(l.Substitute != "", ", "+titleOf(d.Names, l.Substitute)+p.Say(" thay", " substitutes")))
 	}
 	for _, on := range d.Planned {
-		p.Line("%s %s", p.Say("Có tệp chờ đến ngày", "A file is scheduled for"), view.FormatDate(on))
+		p.Line("%s %s", p.Say("Có tệp chờ đến ngày", "A file is scheduled for"), d.Zone.FormatDate(on))
 	}
 	p.Line("%s", p.Say("Thủ tục:", "Procedures:"))
 	for _, r := range d.Procedures {

@@ -47,7 +47,7 @@ func (p *reportPrinter) visibleItems(d *view.DistrictReport) (list []shownFindin
 		found := visible[f.Case]
 		if f.Ready || p.All || p.Unit != "" {
 			if found = append(found, f.Finding); len(found) == 1 {
-				key := day{f.Parties[0].Unit, view.FormatTime(f.Since, d.Zone)[:len("02/01/2006")]}
+				key := day{f.Parties[0].Unit, d.Zone.Format(f.Since, "{date}")}
 				if shown[key]++; p.All || shown[key] <= maxFindingsPerDay {
 					list = append(list, shownFinding{CaseFinding: f})
 				}

@@ -28,6 +28,8 @@ type Data struct {
 	Changes []ClockChange `json:"changes,omitempty"`
 	// NoRollForward leaves a due on a closed date. Otherwise it moves to the next open day.
 	NoRollForward bool `json:"no_roll_forward,omitempty"`
+	// Dates says how people write dates. No count depends on it.
+	Dates DateOrder `json:"dates,omitempty"`
 }
 
 // Sessions gives the opening hours on some days of the week, for a season or the whole year. If

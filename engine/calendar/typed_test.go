@@ -2,6 +2,7 @@ package calendar_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 )
@@ -19,5 +20,22 @@ func TestTypedInstants(t *testing.T) {
 		if got != want {
 			t.Errorf("%q is read as %q, want %q", typed, got, want)
 		}
+	}
+}
+
+func TestAZoneWritesAndReadsDatesInItsOrder(t *testing.T) {
+	april := calendar.DateOf(2026, time.April, 7)
+	for order, want := range map[calendar.DateOrder]string{calendar.DayFirst: "07/04/2026", calendar.MonthFirst: "04/07/2026", calendar.YearFirst: "2026-04-07"} {
+		z := (&calendar.Data{Offset: -300, Dates: order}).LocalZone()
+		evening := z.At(april, 22*60) // the next day in UTC
+		read, _ := z.ParseDate(want)
+		standard, _ := z.ParseDate("2026-04-07")
+		at, _ := calendar.ParseTypedInstant(want+" 22:00", z)
+		if z.FormatDate(april) != want || z.Format(evening, "{date} 15:04") != want+" 22:00" || read != april || standard != april || !at.Equal(evening) {
+			t.Errorf("%s is written %s, and read as %s and %s", want, z.FormatDate(april), read, at)
+		}
+	}
+	if d, ok := (&calendar.Data{Dates: calendar.YearFirst}).LocalZone().ParseDate("07/04/26"); ok {
+		t.Errorf("a date in doubt is read as %s", d)
 	}
 }

@@ -11,15 +11,18 @@ import (
 //
 // A local time that the clocks skip means the instant of the change. One that they repeat
 // means its first occurrence. Before the first change and after the last, the offset stays.
+//
+// The zone of a calendar also formats and parses dates in that calendar's [DateOrder].
 type Zone struct {
 	offset Offset // before the first change
 	named  *namedZone
+	dates  DateOrder
 }
 
 // Equal reports whether two zones have the same name, offset and changes.
 func (z Zone) Equal(other Zone) bool {
 	if z.named == nil || other.named == nil {
-		return z == other
+		return z.offset == other.offset && z.named == other.named
 	}
 	return z.offset == other.offset && z.named.name == other.named.name && slices.Equal(z.named.changes, other.named.changes)
 }
@@ -43,7 +46,7 @@ func (o Offset) Zone() Zone { return Zone{offset: o} }
 
 // LocalZone returns the local time that the data describes. It does not check the data.
 func (d *Data) LocalZone() Zone {
-	z := d.Offset.Zone()
+	z := Zone{offset: d.Offset, dates: d.Dates}
 	if d.Zone == "" {
 		return z
 	}

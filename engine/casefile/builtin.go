@@ -143,7 +143,7 @@ func (d *decider) checkReceiver(now time.Time) error {
 		}
 		if back := BackAtWork(d.view, d.cal, d.cmd.Officer, now); !back.IsZero() {
 			present := d.presentOfficers(now)
-			return d.refuseWithNames(CodeAway, textAway(d.cmd.Officer, d.cal.Local(back), present), present...)
+			return d.refuseWithNames(CodeAway, textAway(d.cmd.Officer, d.cal.Zone().Format(back, "{date} 15:04"), present), present...)
 		}
 	case EventForward:
 		state, unit := d.m.State(d.c.State), d.cmd.Unit

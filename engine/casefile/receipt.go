@@ -51,10 +51,10 @@ func (d *decider) statedField(title i18n.Text, from, until time.Time) Field {
 func (d *decider) receiveEarlier(e *Entry) error {
 	asked := e.Correction
 	if !asked.Stated.Before(d.c.Arrived) {
-		return d.refuse(CodeNeeds, textNotEarlier(d.cal.Local(d.c.Arrived)), StatedName)
+		return d.refuse(CodeNeeds, textNotEarlier(d.minute(d.c.Arrived)), StatedName)
 	}
 	if first := d.cal.Midnight(d.cal.Data().From); asked.Stated.Before(first) {
-		return d.refuse(CodeNeeds, textBeforeCalendar(d.cal.Local(first)), StatedName)
+		return d.refuse(CodeNeeds, textBeforeCalendar(d.cal.Zone().Format(first, "{date}")), StatedName)
 	}
 	e.Gap = Gap{From: asked.Stated, To: d.c.Arrived, Holder: d.receiver(asked)}
 	d.setFacts(nil, "", e.At)
@@ -248,11 +248,11 @@ func textOtherVersionThen(version int, why i18n.Text) i18n.Text {
 		"a case that was received then must follow version %d of the procedure, but this one cannot migrate: %s. Void it, and enter it again with that time of receipt", version, why)
 }
 
-func textNotEarlier(arrived time.Time) i18n.Text {
+func textNotEarlier(arrived string) i18n.Text {
 	return i18n.Textf("hồ sơ đang ghi là nhận lúc %s; thời điểm nhận phải sớm hơn lúc đó", "the case counts as received at %s; state an earlier time",
-		arrived.Format(minuteLayout))
+		arrived)
 }
 
-func textBeforeCalendar(first time.Time) i18n.Text {
-	return i18n.Textf("lịch làm việc chỉ có từ ngày %s; hãy xem lại năm", "the calendar begins on %s; check the year", first.Format("02/01/2006"))
+func textBeforeCalendar(first string) i18n.Text {
+	return i18n.Textf("lịch làm việc chỉ có từ ngày %s; hãy xem lại năm", "the calendar begins on %s; check the year", first)
 }

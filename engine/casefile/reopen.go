@@ -109,7 +109,7 @@ func (d *decider) reopen(e *Entry) error {
 	now, stated, before := e.At, e.Correction.Stated, d.c.beforeEnding()
 	switch until := d.c.ReopenUntil(d.cal); {
 	case now.After(until):
-		return d.refuse(CodeFinal, textReopenTooLate(d.cal.Local(until)))
+		return d.refuse(CodeFinal, textReopenTooLate(d.minute(until)))
 	case d.cmd.IsFollowed:
 		return d.refuse(CodeFinal, textFollowed)
 	case before == nil:
@@ -186,7 +186,7 @@ func (d *decider) checkSupply(e *Entry, before *Case) error {
 	}
 	from, until := supplyBounds(before, e.At)
 	if stated.Before(from) || stated.After(until) {
-		return d.refuse(CodeNeeds, textOutsideWait(d.cal.Local(from), d.cal.Local(until)), StatedName)
+		return d.refuse(CodeNeeds, textOutsideWait(d.minute(from), d.minute(until)), StatedName)
 	}
 	missing := slices.DeleteFunc(slices.Clone(before.Lacks), func(name string) bool { return findDocument(e.Documents, name) != nil })
 	if len(missing) > 0 {
@@ -316,14 +316,14 @@ var (
 	openAnew = i18n.T("; hãy tiếp nhận hồ sơ mới và ghi thời điểm nhận sớm hơn", "; open a new case and state its earlier receipt")
 )
 
-const minuteLayout = "15:04 02/01/2006"
+// minute formats an instant for a reason.
+func (d *decider) minute(t time.Time) string { return d.cal.Zone().Format(t, "15:04 {date}") }
 
-func textReopenTooLate(until time.Time) i18n.Text {
-	at := until.Format(minuteLayout)
+func textReopenTooLate(at string) i18n.Text {
 	return i18n.T("chỉ mở lại được trong 10 ngày làm việc, tức là đến "+at+openAnew.VI, "a case can be reopened for ten working days, which ended at "+at+openAnew.EN)
 }
 
-func textOutsideWait(from, until time.Time) i18n.Text {
+func textOutsideWait(from, until string) i18n.Text {
 	return i18n.Textf("hãy ghi thời điểm người nộp đã đến, trong thời gian chờ từ %s đến %s", "state when the applicant came, within the wait from %s to %s",
-		from.Format(minuteLayout), until.Format(minuteLayout))
+		from, until)
 }

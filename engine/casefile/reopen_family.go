@@ -157,7 +157,7 @@ func (d *decider) returnToWait(e *Entry) error {
 	wait := d.c.Child(e.Child.ID).wait
 	switch until := reopenUntil(d.cal, d.c.Pending.At); {
 	case e.At.After(until):
-		return d.refuse(CodeFinal, textReturnTooLate(d.cal.Local(until)))
+		return d.refuse(CodeFinal, textReturnTooLate(d.minute(until)))
 	case d.c.fold.ending.actor == Parent:
 		return d.refuse(CodeFinal, textReopenParent)
 	case d.cmd.IsFollowed:
@@ -264,7 +264,7 @@ var (
 		"the time limits or the version have changed since the case left that step, so it cannot return; decline this request")
 )
 
-func textReturnTooLate(until time.Time) i18n.Text {
+func textReturnTooLate(until string) i18n.Text {
 	return i18n.Textf("đề nghị này chỉ có giá trị 10 ngày làm việc, tức là đến %s; hãy bác đề nghị",
-		"this request was valid for ten working days, which ended at %s; decline it", until.Format(minuteLayout))
+		"this request was valid for ten working days, which ended at %s; decline it", until)
 }

@@ -323,8 +323,7 @@ func textNotServing(officer string) reasonFunc {
 	}
 }
 
-func textAway(officer string, back time.Time, present []string) reasonFunc {
-	day := back.Format("02/01/2006 15:04")
+func textAway(officer, day string, present []string) reasonFunc {
 	return func(nameOf func(string) string) i18n.Text {
 		now := textPresent(present, nameOf)
 		return i18n.Textf("%s đang nghỉ, trở lại %s; %s", "%s is away until %s; %s", nameOf(officer), day, now)

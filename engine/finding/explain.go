@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -26,8 +27,8 @@ type Names interface {
 	// Party returns the name of a unit or an officer, Timer the name of a clock.
 	Party(Party) i18n.Text
 	Timer(name string) i18n.Text
-	// Local converts an instant to the district's local time.
-	Local(time.Time) time.Time
+	// Zone returns the district's local time.
+	Zone() calendar.Zone
 }
 
 // Explain describes the finding in one sentence, by filling in the message of x, its indicator.
@@ -61,9 +62,9 @@ func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 	case "lost":
 		return FormatWorkingTime(f.Lost)
 	case "from":
-		return i18n.Verbatim(names.Local(f.From).Format(instantLayout))
+		return i18n.Verbatim(names.Zone().Format(f.From, instantLayout))
 	case "to":
-		return i18n.Verbatim(names.Local(f.To).Format(instantLayout))
+		return i18n.Verbatim(names.Zone().Format(f.To, instantLayout))
 	case "steps":
 		return f.Steps
 	case "timer":
@@ -81,8 +82,7 @@ func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 	return i18n.Join(parties, ", ")
 }
 
-// instantLayout is the Vietnamese way to write a date and time.
-const instantLayout = "02/01/2006 15:04"
+const instantLayout = "{date} 15:04"
 
 // FormatWorkingTime formats a duration in hours and minutes, truncated to the minute.
 func FormatWorkingTime(d time.Duration) i18n.Text {

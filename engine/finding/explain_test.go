@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/indicator"
@@ -14,7 +15,7 @@ type plain struct{}
 
 func (plain) Party(p finding.Party) i18n.Text { return i18n.Text{VI: p.Unit, EN: p.Unit} }
 func (plain) Timer(name string) i18n.Text     { return i18n.Text{VI: name, EN: name} }
-func (plain) Local(t time.Time) time.Time     { return t.UTC() }
+func (plain) Zone() calendar.Zone             { return calendar.Zone{} }
 
 // Text in brackets appears only if its placeholders have values.
 func TestOptionalParts(t *testing.T) {

@@ -179,8 +179,8 @@ func (o ForeignSystem) Framework(int64) *Framework { return o.Indicators }
 // Timer implements [Names].
 func (o ForeignSystem) Timer(string) i18n.Text { return i18n.Text{} }
 
-// Local implements [Names].
-func (o ForeignSystem) Local(t time.Time) time.Time { return o.Hours.Local(t) }
+// Zone implements [Names].
+func (o ForeignSystem) Zone() calendar.Zone { return o.Hours.Zone() }
 
 // Party implements [Names].
 func (o ForeignSystem) Party(p Party) i18n.Text {

@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
@@ -99,7 +100,7 @@ type names struct{}
 
 func (names) Party(p finding.Party) i18n.Text { return i18n.Text{EN: p.Unit + p.Officer} }
 func (names) Timer(name string) i18n.Text     { return i18n.Text{EN: name} }
-func (names) Local(t time.Time) time.Time     { return t }
+func (names) Zone() calendar.Zone             { return calendar.Zone{} }
 
 func TestEntriesThatDoNotFollowProveNothing(t *testing.T) {
 	w := newTask(t)

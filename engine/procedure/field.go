@@ -80,7 +80,7 @@ func (t Type) TypedText() i18n.Text {
 	case Decimal:
 		return i18n.Text{VI: "số có dấu phẩy trước phần lẻ, như 1.250,5", EN: "a number with a point before its decimals, such as 1,250.5"}
 	case Date:
-		return i18n.Text{VI: "ngày, viết như 24/12/2026 hoặc 2026-12-24", EN: "a date, such as 2026-12-24 or 24/12/2026"}
+		return i18n.Text{VI: "ngày, viết như 24/12/2026 hoặc 2026-12-24", EN: "a date, such as 2026-12-24"}
 	}
 	return t.Text()
 }

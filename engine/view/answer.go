@@ -1,6 +1,8 @@
 package view
 
 import (
+	"time"
+
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -19,13 +21,13 @@ type Answer struct {
 
 // ExpiryWarning returns the warning for a case that is opened on a date after the last one of
 // its procedure version, or the zero Text.
-func ExpiryWarning(m *procedure.Machine, on calendar.Date) i18n.Text {
-	if m.Legal.To == 0 || on <= m.Legal.To {
+func ExpiryWarning(m *procedure.Machine, at time.Time, local calendar.Zone) i18n.Text {
+	if m.Legal.To == 0 || local.DateOf(at) <= m.Legal.To {
 		return i18n.Text{}
 	}
 	return i18n.Textf("Phiên bản %d của thủ tục này chỉ áp dụng cho hồ sơ tiếp nhận đến hết ngày %s; đề nghị quản trị viên nạp phiên bản tiếp theo",
 		"Version %d of this procedure applies only to cases received until %s; ask an administrator to load the next version",
-		m.Version, FormatDate(m.Legal.To))
+		m.Version, local.FormatDate(m.Legal.To))
 }
 
 // Refusal is the result of a command that was refused.

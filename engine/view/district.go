@@ -45,6 +45,9 @@ type District struct {
 	Elsewhere map[string]string `json:"elsewhere"`
 	// Procedures are those for which the district opens new cases.
 	Procedures []DistrictProcedure `json:"procedures"`
+
+	// Zone is the local time, in whose order the text shows dates.
+	Zone calendar.Zone `json:"-"`
 }
 
 // OfficerName returns the name of an officer, or their id if it is unknown.

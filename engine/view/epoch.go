@@ -75,9 +75,9 @@ func (e Epoch) Message() i18n.Text {
 	case !e.IsLoss():
 		return i18n.Textf("địa phương đã chuyển đến từ cơ sở dữ liệu khác lúc %s", "the district arrived from another database at %s", at)
 	}
-	const layout = "02/01/2006 15:04:05" // a failover loses seconds
+	const layout = "{date} 15:04:05" // a failover loses seconds
 	text := i18n.Textf("%s; việc đã làm từ %s đến %s có thể không còn", "%s; what was done from %s to %s may be lost",
-		epochCauses[register.Cause(e.Cause)], e.Zone.Local(e.Since).Format(layout), e.Zone.Local(e.At).Format(layout))
+		epochCauses[register.Cause(e.Cause)], e.Zone.Format(e.Since, layout), e.Zone.Format(e.At, layout))
 	if e.LastNumber == "" {
 		return text
 	}

@@ -34,7 +34,7 @@ func (n AccountNotification) Notification(lang i18n.Lang) Notification {
 	case n.Substitute != "":
 		subject = p.Say("Có người được cử làm thay bạn", "A substitute was named for you")
 		detail = fmt.Sprintf(p.Say("Bạn được ghi là vắng từ %s đến %s. Trong thời gian đó %s được làm việc và ký thay bạn.",
-			"You are recorded as away from %s to %s. In that time %s may act and sign for you."), FormatDate(n.From), FormatDate(n.To), n.Substitute)
+			"You are recorded as away from %s to %s. In that time %s may act and sign for you."), n.Zone.FormatDate(n.From), n.Zone.FormatDate(n.To), n.Substitute)
 	case len(n.Units) > 0:
 		subject = p.Say("Một quản trị viên đã tự giao thêm quyền cho mình", "An administrator gave themselves more power")
 		detail = fmt.Sprintf(p.Say("Người đó có vai trò mới, hoặc quyền của người đứng đầu, ở: %s. Chi tiết có trong lịch sử thay đổi.",

@@ -142,7 +142,7 @@ func LongDate(d calendar.Date) i18n.Text {
 
 // FormatTime formats t in local time, to the minute.
 func FormatTime(t time.Time, at calendar.Zone) string {
-	return at.Local(t).Format("02/01/2006 15:04")
+	return at.Format(t, "{date} 15:04")
 }
 
 // FormatSpans formats opening hours, each with a leading space.
@@ -153,16 +153,13 @@ func FormatSpans(hours []calendar.Span) string {
 // FormatDue is FormatTime for due instants: midnight reads as 24:00 of the day before.
 func FormatDue(t time.Time, at calendar.Zone) string {
 	if before := at.Local(t.Add(-time.Nanosecond)); before.Day() != at.Local(t).Day() {
-		return before.Format("02/01/2006") + " 24:00"
+		return at.Format(before, "{date}") + " 24:00"
 	}
 	return FormatTime(t, at)
 }
 
-// FormatDate formats a date as day/month/year.
-func FormatDate(d calendar.Date) string {
-	year, month, day := d.Civil()
-	return fmt.Sprintf("%02d/%02d/%d", day, month, year)
-}
+// FormatDate formats a date that belongs to no district, with the day first. For any other use [calendar.Zone.FormatDate].
+func FormatDate(d calendar.Date) string { return calendar.Zone{}.FormatDate(d) }
 
 // ParseInstant parses an instant typed by a user. Without an offset it is local to at.
 func ParseInstant(s string, at calendar.Zone) (time.Time, error) {
@@ -189,7 +186,7 @@ func ParseBound(s string, at calendar.Zone, days calendar.Date, nudge time.Durat
 	if s == "" {
 		return time.Time{}, nil
 	}
-	if d, ok := calendar.ParseTypedDate(s); ok {
+	if d, ok := at.ParseDate(s); ok {
 		_, err := ParseInstant(d.String()+"T00:00", at.OffsetAt(at.At(d, 0)).Zone()) // for its range; the clocks may skip midnight
 		return at.At(d+days, 0).Add(nudge), err
 	}

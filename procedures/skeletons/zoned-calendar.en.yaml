@@ -6,6 +6,7 @@ calendar: NAME
 edition: "1"                 # change it whenever the calendar changes
 title: Working calendar
 zone: ZONE
+dates: dmy                   # how dates are shown and typed: dmy (31/12/2026), mdy (12/31/2026) or ymd (2026-12-31)
 roll_forward: false          # true moves a due date that falls on a day off to the next working day
 from: "FIRST-01-01"           # the first date it covers
 to: "LAST-12-31"             # the last date; no limit can be counted beyond it

@@ -6,6 +6,7 @@ calendar: NAME
 edition: "1"                 # đổi khi sửa lịch
 title: Lịch làm việc | Working calendar
 zone: ZONE
+dates: dmy                   # cách hiện và nhập ngày: dmy (31/12/2026), mdy (12/31/2026) hoặc ymd (2026-12-31)
 roll_forward: false          # true: hạn rơi vào ngày nghỉ thì lùi đến ngày làm việc kế tiếp, như ở Việt Nam
 from: "FIRST-01-01"           # lịch dùng được từ ngày này
 to: "LAST-12-31"             # đến hết ngày này; thời hạn không tính quá ngày này

@@ -6,6 +6,7 @@ calendar: england
 edition: "2026-12"
 title: England and Wales 2024-2035
 zone: Europe/London
+dates: dmy
 roll_forward: false
 from: "2024-01-01"
 to: "2035-12-31"

@@ -151,7 +151,7 @@ func (d *District) Inherited(h *history.History) *view.Inherited {
 }
 
 func (c *Case) prompt(p *casefile.Prompt) view.Prompt {
-	by, day := c.Names.Officer(p.By), c.Calendar().Local(p.At).Format("02/01")
+	by, day := c.Names.Officer(p.By), c.Calendar().Zone().Format(p.At, "{day}")
 	message := i18n.Textf("%s đôn đốc ngày %s", "reminded by %s on %s", by, day)
 	if p.Kind == casefile.Asked {
 		message = i18n.Textf("%s yêu cầu %s giải trình ngày %s", "%s asked %s for an explanation on %s", by, c.Names.Officer(p.Officer), day)
@@ -457,7 +457,7 @@ func (c *Case) Notice(e *casefile.Entry) *string {
 			return new(c.say("Hồ sơ này thay hồ sơ đã hủy của cùng người nộp, nên thời hạn tính từ "+from,
 				"This case replaces a voided one of the same applicant, so its time limits count from "+from))
 		}
-		return orNull(view.ExpiryWarning(c.Machine, c.Calendar().DateOf(c.File.Opened)).In(c.Lang))
+		return orNull(view.ExpiryWarning(c.Machine, c.File.Opened, c.Calendar().Zone()).In(c.Lang))
 	}
 	return nil
 }
@@ -467,7 +467,7 @@ func (c *Case) WithCalendarNotice(notice *string) *string {
 	if len(c.File.BeyondCalendar()) == 0 {
 		return notice
 	}
-	last := view.FormatDate(c.Calendar().Data().To)
+	last := c.Calendar().Zone().FormatDate(c.Calendar().Data().To)
 	text := c.say("Có thời hạn chưa tính được ngày hết hạn, vì lịch làm việc chỉ đến "+last+"; đề nghị quản trị viên nạp lịch dài hơn",
 		"A time limit has no due date yet, because the calendar ends on "+last+"; ask an administrator to load a longer one")
 	if notice != nil {

@@ -87,7 +87,7 @@ func (d *District) Document(runs []*procedure.Machine) view.District {
 	org := d.Organisation()
 	doc := view.District{
 		District: d.Register.District, Title: d.Title(), Continues: slices.Clone(org.Continues()), ContinuedBy: org.ContinuedBy(),
-		Position: d.Register.Position, Calendar: d.Calendar().Version(), Epochs: Epochs(d.Register),
+		Position: d.Register.Position, Calendar: d.Calendar().Version(), Epochs: Epochs(d.Register), Zone: d.Calendar().Zone(),
 		Units: []view.Unit{}, Leave: []view.Leave{}, Names: map[string]string{}, Roles: d.roleTitles(runs),
 		Procedures: []view.DistrictProcedure{},
 	}

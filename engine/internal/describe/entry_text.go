@@ -131,7 +131,7 @@ func (c *Case) written(field, text string) string {
 		return c.say("không", "no")
 	case procedure.Date:
 		if day, ok := calendar.ParseDate(text); ok {
-			return view.FormatDate(day)
+			return c.Calendar().Zone().FormatDate(day)
 		}
 	case procedure.Instant:
 		if at, ok := calendar.ParseInstant(text, calendar.Zone{}); ok {

@@ -2,8 +2,8 @@ package describe
 
 import (
 	"slices"
-	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
@@ -119,5 +119,5 @@ func (n findingNamer) Timer(name string) i18n.Text {
 	return i18n.T("hạn của bước", "step time limit")
 }
 
-// Local converts an instant to the district's local time.
-func (n findingNamer) Local(t time.Time) time.Time { return n.district.Calendar().Local(t) }
+// Zone returns the district's local time.
+func (n findingNamer) Zone() calendar.Zone { return n.district.Calendar().Zone() }

@@ -134,7 +134,7 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 	case register.ListKind:
 		return describeAs(ch, func(_ string, old, l *register.List) string {
 			text := fmt.Sprintf(r.Say("danh sách %s ngày %s, %q, số hồ sơ: %d; mã băm %.12s", "list of %s of %s, %q, dossiers: %d; digest %.12s"),
-				l.System, view.FormatDate(l.Day), l.File, l.Cases, l.Digest)
+				l.System, r.zone.FormatDate(l.Day), l.File, l.Cases, l.Digest)
 			return text + textIf(old != nil, fmt.Sprintf(r.Say("; thay cho %.12s", "; replaces %.12s"), deref(old).Digest))
 		})
 	case register.ListErasureKind:
@@ -165,7 +165,7 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 		})
 	case register.OmissionKind:
 		return describeAs(ch, func(_ string, _, o *register.Omission) string {
-			file := r.Say("tệp của người này chờ ngày ", "their file scheduled for ") + view.FormatDate(o.On)
+			file := r.Say("tệp của người này chờ ngày ", "their file scheduled for ") + r.zone.FormatDate(o.On)
 			if len(o.Conflicts) == 0 {
 				return file + r.Say(" bị bỏ, không được ghi", " was discarded without being recorded")
 			}

@@ -47,7 +47,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 		if x.Kind != casefile.Corrected && (x.Migration == nil || !x.Migration.ForReceipt) {
 			continue
 		}
-		s.Corrected = view.FormatDate(h.Calendar.DateOf(x.At))
+		s.Corrected = h.Calendar.Zone().FormatDate(h.Calendar.DateOf(x.At))
 		if kind == view.SlipReceipt && slices.ContainsFunc(x.TimerChanges, func(t casefile.TimerChange) bool { return t.Timer != procedure.VisitClock }) {
 			clocks := h.Case.Clocks
 			if i+1 < len(h.Entries) {
@@ -135,15 +135,15 @@ func (d *District) RegisterSlip(on calendar.Date) view.Slip {
 func (c *Case) RegisterRow() view.SlipCase {
 	cal := c.Calendar()
 	row := view.SlipCase{
-		Number: c.Number, Procedure: c.Machine.Title.In(c.Lang), Received: view.FormatDate(cal.DateOf(c.File.Arrived)), Applicant: c.Applicant(),
+		Number: c.Number, Procedure: c.Machine.Title.In(c.Lang), Received: cal.Zone().FormatDate(cal.DateOf(c.File.Arrived)), Applicant: c.Applicant(),
 	}
 	address, phone, resultBy := c.contact()
 	row.Contact, row.ResultBy = address+textIf(address != "" && phone != "", ", ")+phone, resultBy
 	if due, _ := promisedDue(c.File.Clocks); !due.IsZero() {
-		row.Due = view.FormatDate(cal.DueDate(due)) + view.ProvisionalNote(view.IsProvisional(cal, due)).In(c.Lang)
+		row.Due = cal.Zone().FormatDate(cal.DueDate(due)) + view.ProvisionalNote(view.IsProvisional(cal, due)).In(c.Lang)
 	}
 	if c.File.Ended() {
-		row.Ended, row.Note = view.FormatDate(cal.DateOf(c.File.Visit.Stopped)), casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang)
+		row.Ended, row.Note = cal.Zone().FormatDate(cal.DateOf(c.File.Visit.Stopped)), casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang)
 	}
 	return row
 }
@@ -304,7 +304,7 @@ func (d *District) slipTime(cal *calendar.Calendar, t time.Time) string {
 		return ""
 	}
 	date := cal.DueDate(t)
-	day := i18n.Weekday(date.Weekday()).In(d.Lang) + d.say(" ngày "+view.FormatDate(date), " "+d.slipDay(date))
+	day := i18n.Weekday(date.Weekday()).In(d.Lang) + d.say(" ngày "+cal.Zone().FormatDate(date), " "+d.slipDay(date))
 	if t.Equal(cal.Midnight(date + 1)) {
 		return day
 	}

@@ -151,7 +151,7 @@ func (a *audit) reportRegister() {
 
 func (a *audit) reportRestore(r *register.Record, e register.Epoch) {
 	what := i18n.Textf("khôi phục dữ liệu về vị trí %d của nhật ký; việc đã làm từ %s có thể đã mất",
-		"restored to position %d of the log; what was done since %s may be lost", e.Position, a.zone.Local(e.Since).Format("02/01/2006 15:04:05"))
+		"restored to position %d of the log; what was done since %s may be lost", e.Position, a.zone.Format(e.Since, "{date} 15:04:05"))
 	if e.Cause == register.Promoted || e.Cause == register.FailedOver {
 		what = i18n.Textf("máy dự phòng thay máy chính: %v", "a standby took over: %v", what)
 	}
@@ -178,7 +178,7 @@ func (a *audit) reportClosures(r *register.Record, before, after *calendar.Calen
 	var dates []string
 	for d, today := after.Data().From, after.DateOf(r.At); d < today && after.Covers(d); d++ {
 		if before.Covers(d) && openMinutes(after, d) < openMinutes(before, d) {
-			dates = append(dates, view.FormatDate(d))
+			dates = append(dates, a.zone.FormatDate(d))
 		}
 	}
 	if len(dates) == 0 {
@@ -211,7 +211,7 @@ func (a *audit) reportOwnClosures() {
 	for d := max(own.DateOf(a.records[0].At), own.Data().From, shared.Data().From); d <= last && own.Covers(d) && shared.Covers(d); d++ {
 		switch isOpen, isUsual := openMinutes(own, d) > 0, openMinutes(shared, d) > 0; {
 		case isUsual && (!isOpen || isOwn[d]):
-			dates = append(dates, view.FormatDate(d))
+			dates = append(dates, a.zone.FormatDate(d))
 		case isOpen && !isUsual:
 			opened++
 		}

@@ -30,15 +30,15 @@ func (a *audit) auditLists() error {
 		if err != nil || stored.Digest() != l.Digest || json.Unmarshal(stored.Public, &list) != nil {
 			return failed(view.CheckLists, a.discrepancy("", 0, i18n.Textf(
 				"danh sách %q ngày %s (bản ghi %d của sổ đăng ký) đã mất hoặc bị sửa",
-				"the list %q of %s (record %d of the register) is missing or was altered", l.File, view.FormatDate(l.Day), r.Position)))
+				"the list %q of %s (record %d of the register) is missing or was altered", l.File, a.zone.FormatDate(l.Day), r.Position)))
 		}
 		day := l.System + "/" + l.Day.String()
 		if old, ok := earlier[day]; ok && old.File != l.File {
 			a.reportRecord(view.CheckLists, r, &tally{}, i18n.Textf("nạp danh sách thứ hai cho ngày %s: %q (%.12s) bên cạnh %q (%.12s)",
-				"loaded a second list of %s: %q (%.12s) beside %q (%.12s)", view.FormatDate(l.Day), l.File, l.Digest, old.File, old.Digest))
+				"loaded a second list of %s: %q (%.12s) beside %q (%.12s)", a.zone.FormatDate(l.Day), l.File, l.Digest, old.File, old.Digest))
 		} else if ok {
 			a.reportRecord(view.CheckLists, r, &tally{}, i18n.Textf("thay danh sách %q ngày %s: %.12s bằng %.12s",
-				"replaced the list %q of %s: %.12s by %.12s", l.File, view.FormatDate(l.Day), old.Digest, l.Digest))
+				"replaced the list %q of %s: %.12s by %.12s", l.File, a.zone.FormatDate(l.Day), old.Digest, l.Digest))
 		}
 		earlier[day] = l
 		var taken tally

@@ -274,7 +274,7 @@ func (r *Registry) scheduleWarnings(ctx context.Context, file source.DistrictFil
 			}
 			if !why.IsZero() {
 				warnings = append(warnings, file.Warning("roles", i18n.Textf("đã lên lịch cho ngày %s, nhưng %v", "scheduled for %s, but %v",
-					view.FormatDate(state.LatestCalendar().DateOf(p.At)), why)))
+					state.Zone().FormatDate(state.LatestCalendar().DateOf(p.At)), why)))
 			}
 		}
 	}

@@ -59,6 +59,10 @@ func (r *Registry) checkFile(ctx context.Context, file source.File, opts LoadOpt
 	}
 	adopted, overruled := adoptedCalendar(f.DistrictFile, file.Beside)
 	f.warnings = append(f.warnings, overruled...)
+	if file.Beside != nil {
+		own, _ := file.Beside(f.Calendar) // loadRules reports a calendar that is missing
+		f.warnings = append(f.warnings, source.CalendarWarnings(f.Calendar+".yaml", own)...)
+	}
 	if f.calendar, f.overlay, f.framework, err = r.loadRules(ctx, f.File, file.Beside, adopted, opts.KeepsRules); err != nil {
 		return nil, err
 	}

@@ -18,6 +18,7 @@ const wantZone = "tên múi giờ IANA, như Asia/Ho_Chi_Minh | the IANA name of
 //	title: Vietnamese | English
 //	zone: Europe/London               # an IANA time zone; or else a fixed offset: "+07:00"
 //	roll_forward: true                # a due on a closed date moves to the next open day
+//	dates: dmy                        # how people write dates: dmy, mdy or ymd
 //	from: "2020-01-01"                # validity, both dates included
 //	to: "2030-12-31"
 //	sessions:                         # the first that matches a date applies
@@ -49,6 +50,21 @@ func Calendar(file string, b []byte) (*calendar.Calendar, error) {
 		return nil, r.faults.Err()
 	}
 	return c, nil
+}
+
+// CalendarWarnings returns the warnings about a calendar file. It returns none for a file of any other kind.
+func CalendarWarnings(file string, b []byte) Faults {
+	const unstated = calendar.YearFirst + 1
+	d := calendarFile{Data: calendar.Data{Dates: unstated}}
+	r, _ := decodeFile(file, b, calendarKeys(&d))
+	if len(r.faults) > 0 || d.zone.Location == nil || d.Dates != unstated || (&calendar.Data{Zone: d.zone.String()}).LocalZone().IsVietnam() {
+		return nil
+	}
+	f := r.fault("C04", "zone")
+	f.Warning, f.Message = true, i18n.T(
+		"lịch không nêu cách ghi ngày nên ngày 7 tháng 4 được ghi là 07/04; thêm «dates: dmy», «dates: mdy» hoặc «dates: ymd»",
+		"the calendar does not say how dates are written, so 7 April is 07/04; add «dates: dmy», «dates: mdy» or «dates: ymd»")
+	return r.faults
 }
 
 // calendarFile is a calendar as its file states it.
@@ -88,6 +104,7 @@ func calendarKeys(d *calendarFile) mapping {
 		required("title", text(&d.Title)),
 		key("zone", textValue(&d.zone, wantZone)),
 		key("roll_forward", decodeFunc(func(r *reader, n *node, path string) { d.rollForward = new(r.boolean(n, path)) })),
+		key("dates", textValue(&d.Dates, "dmy, mdy hoặc ymd | dmy, mdy or ymd")),
 		key("offset", textValue(&d.Offset, wantOffset)),
 		required("from", date(&d.From)),
 		required("to", date(&d.To)),

@@ -158,3 +158,20 @@ func FuzzCalendar(f *testing.F) {
 		}
 	})
 }
+
+func TestACalendarWithAZoneShouldSayHowDatesAreWritten(t *testing.T) {
+	versions := map[string]string{}
+	for lines, warnings := range map[string]int{
+		"zone: America/Chicago": 1, "zone: America/Chicago\ndates: dmy": 0, "zone: America/Chicago\ndates: mdy": 0, "zone: Asia/Ho_Chi_Minh": 0, `offset: "+01:00"`: 0,
+	} {
+		file := []byte(strings.Replace(goodCalendar, `offset: "+01:00"`, lines, 1))
+		c, err := source.Calendar("office.yaml", file)
+		if got := source.CalendarWarnings("office.yaml", file); err != nil || len(got) != warnings || got.Err() != nil {
+			t.Fatalf("%s: %v, %v", lines, got, err)
+		}
+		versions[lines] = c.Version()
+	}
+	if unstated := versions["zone: America/Chicago"]; versions["zone: America/Chicago\ndates: dmy"] != unstated || versions["zone: America/Chicago\ndates: mdy"] == unstated {
+		t.Errorf("only another order may change the version: %v", versions)
+	}
+}
