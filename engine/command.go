@@ -15,7 +15,8 @@ const Applicant = casefile.Applicant
 // Program, as Command.Actor, is the program that does the task of a state; see [Engine.Work].
 const Program = casefile.Program
 
-// Built-in events for Command.Event. Every case has them, whatever its procedure declares.
+// Built-in events for Command.Event. Every case has them, whatever its procedure declares, unless
+// Config.Builtins switches them off.
 const (
 	Claim   = casefile.EventClaim   // an officer of the holding unit takes the case
 	Release = casefile.EventRelease // returns the case to the unit's pool

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/indicators"
@@ -70,6 +71,12 @@ type Config struct {
 	Indicators func(name string) (*finding.Framework, error)
 	// Language is the language of a client's responses, unless [Client.In] names another. The default is Vietnamese.
 	Language i18n.Lang
+	// Builtins lists the built-in events, such as [Claim], that commands may use; nil means all. Any other is refused
+	// with the code "disabled", and is not among a case's options. The list is a permission and not a rule: journals
+	// replay as before, and a command that was accepted earlier still gets its first result.
+	//
+	// [Resume] and [Erase] are always on. So are [Confirm] and [Decline], which are offered only while a correction waits.
+	Builtins []string
 	// OperatorChannel is recorded with the commands of [Engine.Operator]. A command line sets
 	// it to CommandLine; a program that embeds the engine leaves it empty.
 	OperatorChannel Channel
@@ -152,6 +159,19 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
+// disabledBuiltins returns the built-in events that Builtins switches off.
+func (c *Config) disabledBuiltins() (disabled []string) {
+	if c.Builtins == nil {
+		return nil
+	}
+	for event := range casefile.BuiltinTitles {
+		if !slices.Contains(c.Builtins, event) && !slices.Contains([]string{Resume, Erase, Confirm, Decline}, event) {
+			disabled = append(disabled, event)
+		}
+	}
+	return disabled
+}
+
 // validate returns one ErrInvalid that names every error of a configuration, a line each, or nil. The configuration
 // must have its defaults. filesErr is the error of reading Config.Files, or nil.
 func (c Config) validate(filesErr error) error {
@@ -170,6 +190,9 @@ func (c Config) validate(filesErr error) error {
 	check(c.HandlerTimeout < 0, negativeVI, negativeEN, "HandlerTimeout")
 	check(c.Poll < 0, negativeVI, negativeEN, "Poll")
 	check(c.Lease < 0, negativeVI, negativeEN, "Lease")
+	for _, event := range c.Builtins {
+		check(casefile.BuiltinTitles[event].IsZero(), "«%s» trong Config.Builtins không phải lệnh có sẵn", "«%s» in Config.Builtins is no built-in event", event)
+	}
 	for i, d := range c.Definitions {
 		check(d == nil, "Definitions[%d] là nil", "Definitions[%d] is nil", i)
 	}

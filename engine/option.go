@@ -132,7 +132,7 @@ func (c *call) options(ctx context.Context, r *request, d *describe.Case) (_ []v
 	}
 	event := r.cmd.Event
 	options, err := r.forms(d)
-	if err == nil && isInside && (event == "" || event == AnswerFinding) {
+	if err == nil && isInside && (event == "" || event == AnswerFinding) && !slices.Contains(r.disabled, AnswerFinding) {
 		options, err = r.addAnswerOption(d, options)
 	}
 	if err != nil {

@@ -89,7 +89,7 @@ func (c *call) tryReceipt(ctx context.Context, r *request) (t triedReceipt, err 
 			Event: ReceivedEarlier, Actor: r.cmd.Actor, For: r.cmd.For,
 			Values: map[string]string{Stated: r.opening.Received, Reason: r.cmd.Values[Reason]},
 		},
-		channel: r.channel, id: uuid.NewSHA1(r.id, []byte(ReceivedEarlier)), now: r.now, key: r.key, random: r.random,
+		channel: r.channel, disabled: r.disabled, id: uuid.NewSHA1(r.id, []byte(ReceivedEarlier)), now: r.now, key: r.key, random: r.random,
 	}
 	if r.cmd.For == Applicant { // the desk files for the applicant, but vouches for the receipt itself
 		t.request.cmd.For = ""

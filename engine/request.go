@@ -30,15 +30,16 @@ import (
 // request is a caller's command with everything that the engine adds to it before the
 // decision.
 type request struct {
-	cmd     Command
-	channel Channel
-	service *Service    // that sends it, or nil
-	lang    i18n.Lang   // in which typed values are read
-	id      uuid.UUID   // of the command
-	base    record.Base // of the command; zero if it names none
-	now     time.Time
-	key     store.Key // the case, and the district in whose log it is
-	random  io.Reader // for salts
+	cmd      Command
+	channel  Channel
+	service  *Service    // that sends it, or nil
+	disabled []string    // the built-in events that are switched off
+	lang     i18n.Lang   // in which typed values are read
+	id       uuid.UUID   // of the command
+	base     record.Base // of the command; zero if it names none
+	now      time.Time
+	key      store.Key // the case, and the district in whose log it is
+	random   io.Reader // for salts
 	// private are the values to store with the command's entry, outside the hash chain.
 	private []store.PrivateValue
 
@@ -114,7 +115,7 @@ func (c *call) draftRequest(cmd Command) (*request, error) {
 	if cmd.Event == Erase && cmd.Field != "" {
 		cmd.Lacks = []string{cmd.Field}
 	}
-	r := &request{cmd: cmd, base: base, channel: who.Channel, service: who.Service, lang: c.client.lang, now: c.now, random: c.config.Random}
+	r := &request{cmd: cmd, base: base, channel: who.Channel, service: who.Service, disabled: c.config.disabledBuiltins(), lang: c.client.lang, now: c.now, random: c.config.Random}
 	if who.Service != nil {
 		r.channel = casefile.ChannelService
 	}
@@ -212,7 +213,7 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 		Actor: r.cmd.Actor, For: r.cmd.For, Channel: r.channel,
 		Unit: r.cmd.Unit, Officer: r.cmd.Officer, Answer: r.cmd.Answer,
 		Lacks: r.cmd.Lacks, Questions: r.questions, Twin: r.twin, IsFollowed: r.isFollowed, IsTwinVoided: r.isTwinVoided,
-		Migration: r.migration, Versions: r.versions,
+		Migration: r.migration, Versions: r.versions, Disabled: r.disabled,
 	}
 	if s := r.service; s != nil {
 		cmd.Service, cmd.IsUnwitnessed, cmd.Tasks = s.Name, !s.ForHeads, s.Tasks

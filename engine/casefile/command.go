@@ -52,6 +52,9 @@ type Command struct {
 	IsUnwitnessed bool
 	// Tasks, unless it is nil, are the only ones in which the sender may move as the Program.
 	Tasks []string
+	// Disabled are the built-in events that the sender may not use. Like Tasks it is a permission, which no entry
+	// records and no replay knows.
+	Disabled []string
 
 	Event string
 	// Actor is an officer's id, Applicant, Parent, Program, or Engine for deliveries.

@@ -90,6 +90,7 @@ func Forms(m *procedure.Machine, calendars Calendars, org *organisation.Timeline
 	f.now = calendar.Later(f.now, f.c.At)
 	list := slices.Concat(Options(m, org.At(f.now), f.c, f.now), exhaustedOptions(m, f.c, cmd.Actor, f.now),
 		supervisionOptions(m, org, f.c, cmd, f.now), correctionOptions(m, f.c))
+	list = slices.DeleteFunc(list, cmd.disables)
 	if cmd.Event != "" {
 		list = slices.DeleteFunc(list, func(o Option) bool { return o.Event != cmd.Event })
 		if len(list) == 0 {

@@ -73,6 +73,9 @@ func (d *decider) resolveEvent(now time.Time) (*procedure.Move, error) {
 		}
 		return d.m.Open, nil
 	}
+	if slices.Contains(d.cmd.Disabled, event) && d.m.State(c.State).Move(event) == nil {
+		return nil, d.refuse(CodeDisabled, textDisabled(event))
+	}
 	if d.cmd.Expect > c.Seq { // even a command that tolerates later entries must not rest on lost ones
 		return nil, d.refuse(CodeStale, textStale(c))
 	}

@@ -94,6 +94,14 @@ func Options(m *procedure.Machine, org *organisation.View, c *Case, now time.Tim
 	return list
 }
 
+// IsBuiltin reports whether the option is a built-in event, and not a move of the procedure.
+func (o *Option) IsBuiltin() bool { return o.Move == nil && !BuiltinTitles[o.Event].IsZero() }
+
+// disables reports whether an option is among the command's Disabled.
+func (cmd *Command) disables(o Option) bool {
+	return o.Move == nil && slices.Contains(cmd.Disabled, o.Event)
+}
+
 func optionOf(mv *procedure.Move) Option {
 	return Option{Event: mv.Event, Title: mv.Title, By: mv.By, Needs: mv.Needs, Move: mv}
 }

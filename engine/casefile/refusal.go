@@ -16,6 +16,7 @@ const (
 	CodeNoBase      Code = "no_base"              // a program did not say which state of the case it answers; checked before Decide
 	CodeClosed      Code = "closed"               // the case has ended, or was never opened
 	CodeContinued   Code = "continued"            // another district has taken over from this one
+	CodeDisabled    Code = "disabled"             // the program has switched this built-in command off
 	CodeSuspended   Code = "suspended"            // the case must be resumed first
 	CodeStale       Code = "stale"                // the case changed after the caller read it
 	CodeNoSuchMove  Code = "no_such_move"         // this state has no such event
@@ -109,7 +110,7 @@ func (d *decider) listAllowed(r *Refusal, now time.Time) {
 	if d.cmd.Actor == Engine {
 		options = Options(d.m, d.view, d.c, now)
 	}
-	for _, o := range options {
+	for _, o := range slices.DeleteFunc(options, d.cmd.disables) {
 		if o.Event != r.Event || r.Code != CodeLoopPolicy && r.Code != CodeContinued { // these two refuse the event to everybody
 			r.Allowed = append(r.Allowed, o.Event)
 			r.Titles[o.Event] = o.Title

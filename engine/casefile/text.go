@@ -130,6 +130,10 @@ func textStale(c *Case) i18n.Text {
 	return i18n.Textf("hồ sơ đã thay đổi, nay ở bước ghi thứ %d; xem lại rồi làm", "the case has changed and is now at entry %d; review it and try again", c.Seq)
 }
 
+func textDisabled(event string) i18n.Text {
+	return i18n.Textf("phần mềm này không dùng «%s»", "«%s» is not available in this program", BuiltinTitles[event])
+}
+
 func textAutomatic(mv *procedure.Move) i18n.Text {
 	return i18n.Textf("«%s» tự diễn ra, không ai làm thay", "«%s» is automatic and cannot be done by hand", mv.Title)
 }

@@ -11,6 +11,8 @@ type Option struct {
 	Event string `json:"event"`
 	// Title is what the action is called, in the reader's language.
 	Title string `json:"title"`
+	// Builtin reports whether it is a command that every case has, such as "claim", and not a move of the procedure.
+	Builtin bool `json:"builtin"`
 	// By lists who may do it: roles of the procedure, or "holder", "applicant", "parent", "program", "head" (of
 	// the holding unit), "officer" (any of the procedure), "maker" (of the last move), "receiver"
 	// (the unit that received the case), "leader" (a head of or above a unit that held it), "reader" (of a

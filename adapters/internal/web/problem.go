@@ -67,6 +67,7 @@ var kinds = map[string]struct {
 	string(casefile.CodeNoBase):      {http.StatusPreconditionRequired, i18n.T("Câu trả lời của chương trình cần If-Match", "A program's answer needs If-Match")},
 	string(casefile.CodeClosed):      {http.StatusConflict, i18n.T("Hồ sơ đã kết thúc", "The case has ended")},
 	string(casefile.CodeContinued):   {http.StatusConflict, i18n.T("Địa phương đã nhập vào nơi khác", "The district has merged into another")},
+	string(casefile.CodeDisabled):    {http.StatusForbidden, i18n.T("Lệnh có sẵn này đã bị tắt", "This built-in command is switched off")},
 	string(casefile.CodeSuspended):   {http.StatusConflict, i18n.T("Hồ sơ đang tạm đình chỉ", "The case is suspended")},
 	string(casefile.CodeStale):       {http.StatusPreconditionFailed, i18n.T("Hồ sơ đã thay đổi", "The case has changed")},
 	string(casefile.CodeNoSuchMove):  {http.StatusConflict, i18n.T("Không có bước này", "There is no such move")},

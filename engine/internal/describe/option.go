@@ -63,7 +63,7 @@ func withBranchNeeds(needs []procedure.Need, mv *procedure.MoveDef) []procedure.
 // option describes one option, with the fields of its form in the order of needs.
 func (c *Case) option(o *casefile.Option, needs []procedure.Need) view.Option {
 	doc := view.Option{
-		Event: o.Event, Title: o.Title.In(c.Lang), By: nonNil(o.By), For: orNull(o.For),
+		Event: o.Event, Title: o.Title.In(c.Lang), Builtin: o.IsBuiltin(), By: nonNil(o.By), For: orNull(o.For),
 		ByTitles: mapSlice(o.By, func(by string) string { return c.actorTitle(o, by) }),
 		Needs:    mapSlice(o.Needs, func(n procedure.Need) string { return n.Name + textIf(n.Optional, "?") }),
 		Fields:   mapSlice(o.Fields, c.formField), Possible: o.Refusal == nil, IsSpent: o.IsSpent,
