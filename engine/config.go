@@ -16,7 +16,6 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/indicators"
-	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -69,7 +68,8 @@ type Config struct {
 	// default is [indicators.Framework]. If it returns nil, the district keeps the framework that it has; without
 	// one, its cases have no findings.
 	Indicators func(name string) (*finding.Framework, error)
-	// Language is the language of a client's responses, unless [Client.In] names another. The default is Vietnamese.
+	// Language is the language of a client's responses, unless [Client.In] names another. The default is Vietnamese,
+	// and any other language gives English.
 	Language i18n.Lang
 	// Builtins lists the built-in events, such as [Claim], that commands may use; nil means all. Any other is refused
 	// with the code "disabled", and is not among a case's options. The list is a permission and not a rule: journals
@@ -129,9 +129,7 @@ func (c Config) withDefaults() Config {
 	if c.Indicators == nil {
 		c.Indicators = indicators.Framework
 	}
-	if c.Language == "" {
-		c.Language = i18n.VI
-	}
+	c.Language = c.Language.Known()
 	if c.Now == nil {
 		c.Now = time.Now
 	}
@@ -182,9 +180,6 @@ func (c Config) validate(filesErr error) error {
 		}
 	}
 	check(c.Store == nil, "thiếu nơi lưu trữ; đặt Config.Store", "no store is configured; set Config.Store")
-	if c.Language != i18n.VI && c.Language != i18n.EN {
-		lines = append(lines, i18n.ErrorText(tenant.LanguageError(c.Language)))
-	}
 	const negativeVI, negativeEN = "Config.%s không được âm", "Config.%s cannot be negative"
 	check(c.UploadQuota < 0, negativeVI, negativeEN, "UploadQuota")
 	check(c.HandlerTimeout < 0, negativeVI, negativeEN, "HandlerTimeout")

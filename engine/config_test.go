@@ -16,14 +16,14 @@ import (
 func TestOpenReportsAllErrorsOfAConfigurationAtOnce(t *testing.T) {
 	plugin := webhook.New(webhook.Config{})
 	_, err := engine.Open(t.Context(), engine.Config{
-		Language: "de", UploadQuota: -1, HandlerTimeout: -1, Poll: -1, Lease: -1,
+		UploadQuota: -1, HandlerTimeout: -1, Poll: -1, Lease: -1,
 		Definitions: []*procedure.Definition{nil}, Plugins: []engine.Plugin{nil, plugin, plugin},
 		Files: fstest.MapFS{"broken.yaml": {Data: []byte("language: 1\ncalendar: broken\n")}},
 	})
 	if _, hasFaults := errors.AsType[*source.Error](err); !errors.Is(err, engine.ErrInvalid) || !hasFaults {
 		t.Fatalf("got %v, want an ErrInvalid that carries the errors of the file", err)
 	}
-	names := []string{"Config.Store", "«de»", "UploadQuota", "HandlerTimeout", "Poll", "Lease", "Definitions[0]", "Plugins[0]", "Plugins[2]"}
+	names := []string{"Config.Store", "UploadQuota", "HandlerTimeout", "Poll", "Lease", "Definitions[0]", "Plugins[0]", "Plugins[2]"}
 	for _, text := range []string{err.Error(), i18n.ErrorText(err).EN, i18n.ErrorText(err).VI} {
 		for _, name := range names {
 			if strings.Count(text, name) != 1 {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"math"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/google/uuid"
@@ -522,7 +523,7 @@ func (c *call) loopPolicyError(ctx context.Context, r *request, entry *casefile.
 		Code: casefile.CodeLoopPolicy, Event: entry.Event, State: current.State, Names: []string{entry.Handover.From, entry.Handover.To},
 	}
 	if policy := current.Machine.LoopPolicy; policy != nil {
-		refusal.Reason = policy.Refuse
+		refusal.Reason, refusal.Args = policy.Refuse, map[string]string{"limit": strconv.Itoa(policy.AtMost)}
 	}
 	return c.refusalError(ctx, r, current.Machine, refusal)
 }
@@ -558,6 +559,7 @@ func (c *call) refused(district, id string, refusal *casefile.Refusal) *RefusedE
 func (c *call) useDisplayNames(ctx context.Context, district string, r *casefile.Refusal) {
 	if c.client.who.isApplicant() {
 		r.UseDisplayNames(func(string) string { return "…" })
+		delete(r.Args, "officer")
 	} else if n, err := c.registry.DisplayNames(ctx, district); err == nil { // otherwise the ids stay
 		r.UseDisplayNames(n.Officer)
 	}

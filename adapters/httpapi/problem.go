@@ -29,10 +29,11 @@ type Problem struct {
 
 	RequestID string `json:"request_id" doc:"The id of the request in the server's log; every response has it in the header X-Request-Id"`
 
-	Names   []string       `json:"names,omitempty" doc:"The names that the detail refers to: fields, documents, clocks, units"`
-	Allowed []string       `json:"allowed,omitempty" doc:"The events that are possible now"`
-	Since   []view.Entry   `json:"since,omitempty" doc:"The entries that the caller has not seen, if someone else changed the case first"`
-	Faults  []InvalidInput `json:"errors,omitempty" doc:"Every error in the input, if there is more than one"`
+	Names   []string          `json:"names,omitempty" doc:"The names that the detail refers to: fields, documents, clocks, units"`
+	Args    map[string]string `json:"args,omitempty" doc:"The facts of a refusal, under keys that are fixed for its code, from which a program can word it itself"`
+	Allowed []string          `json:"allowed,omitempty" doc:"The events that are possible now"`
+	Since   []view.Entry      `json:"since,omitempty" doc:"The entries that the caller has not seen, if someone else changed the case first"`
+	Faults  []InvalidInput    `json:"errors,omitempty" doc:"Every error in the input, if there is more than one"`
 
 	Position *int64 `json:"position,omitempty" doc:"With code gone: the last position that the follower's log is known to share with this one"`
 	After    string `json:"after,omitempty" doc:"With code gone: that position as a feed id, after which to go on"`
@@ -119,7 +120,7 @@ func (c *call) toProblem(err error) *Problem {
 func (c *call) refusalProblem(r view.RefusalDetail) *Problem {
 	p := newProblem(string(r.Code), c.lang)
 	p.Place = c.redactRefusal(&r)
-	p.Detail, p.Names, p.Allowed, p.Since = r.Reason, r.Names, r.Allowed, r.Since
+	p.Detail, p.Names, p.Args, p.Allowed, p.Since = r.Reason, r.Names, r.Args, r.Allowed, r.Since
 	return p
 }
 

@@ -2,6 +2,7 @@ package casefile
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -67,7 +68,7 @@ func (d *decider) refuseActor(by []string) error {
 	if actor := d.cmd.Actor; d.cmd.For == "" && isOfficer(actor) && !d.view.IsServing(actor) {
 		return d.refuseWithNames(CodeNotYours, textNotServing(actor))
 	}
-	return d.refuse(CodeNotYours, textNotYours(d.m, by))
+	return withArg(d.refuse(CodeNotYours, textNotYours(d.m, by)), "by", strings.Join(by, ","))
 }
 
 // allows reports whether the by list includes a person in their own right.
@@ -119,11 +120,11 @@ func (d *decider) checkRestrictions(mv *procedure.Move, whom string) error {
 	for _, a := range d.c.fold.actions {
 		mine := a.person == d.cmd.Actor || whom != "" && a.person == whom
 		if mine && d.waive&WaiveNotBy == 0 && slices.Contains(mv.NotBy, a.event) {
-			return d.refuseWithNames(CodeSeparation, textSeparation(d.m, a), a.event)
+			return withArg(d.refuseWithNames(CodeSeparation, textSeparation(d.m, a), a.event), "officer", a.person)
 		}
 	}
 	if isUsedUp(d.c, mv) {
-		return d.refuse(CodeAtMost, textAtMost(mv))
+		return d.refuseAtMost(mv)
 	}
 	return nil
 }
@@ -148,7 +149,7 @@ func (d *decider) authoriseBuiltin(now time.Time) (string, error) {
 	switch d.cmd.Event {
 	case EventClaim:
 		if h.Officer != "" {
-			return "", d.refuseWithNames(CodeNotYours, textClaimed(h.Officer))
+			return "", withArg(d.refuseWithNames(CodeNotYours, textClaimed(h.Officer)), "officer", h.Officer)
 		}
 		return d.authorise(byHolder, now)
 	case EventRelease:

@@ -120,7 +120,7 @@ func (d *decider) checkBuiltinInput(e *Entry) error {
 	}
 	for _, name := range d.inputNames(e) {
 		if name != procedure.NeedReason && (name != procedure.NeedLacks || d.cmd.Event != EventHandBack) {
-			return d.refuse(CodeNeeds, textNotNeeded(d.titleOf(name)), name)
+			return d.refuseUnwanted(textNotNeeded(d.titleOf(name)), name)
 		}
 	}
 	if len(d.cmd.Amounts) > 0 {
@@ -143,7 +143,7 @@ func (d *decider) checkReceiver(now time.Time) error {
 		}
 		if back := BackAtWork(d.view, d.cal, d.cmd.Officer, now); !back.IsZero() {
 			present := d.presentOfficers(now)
-			return d.refuseWithNames(CodeAway, textAway(d.cmd.Officer, d.cal.Zone().Format(back, "{date} 15:04"), present), present...)
+			return withUntil(d.refuseWithNames(CodeAway, textAway(d.cmd.Officer, d.cal.Zone().Format(back, "{date} 15:04"), present), present...), back)
 		}
 	case EventForward:
 		state, unit := d.m.State(d.c.State), d.cmd.Unit
@@ -218,7 +218,7 @@ func (d *decider) erase(e *Entry) error {
 	}
 	inputs := d.cmd.Inputs
 	if len(inputs) != 1 || inputs[0].Name != procedure.NeedReason || inputs[0].Commitment.IsZero() {
-		return d.refuse(CodeNeeds, d.textMissing([]string{procedure.NeedReason}), procedure.NeedReason)
+		return d.refuseMissing(procedure.NeedReason)
 	}
 	e.Kind, e.Reason = Erased, inputs[0].Commitment
 	e.Documents = append(e.Documents, d.cmd.Documents...)

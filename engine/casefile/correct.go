@@ -44,12 +44,12 @@ func (d *decider) decidesNothing(e *Entry) bool {
 // correct completes and emits the draft that replaces values and papers.
 func (d *decider) correct(e *Entry) error {
 	if len(e.Data)+len(e.Documents) == 0 {
-		return d.refuse(CodeNeeds, textNameWhat)
+		return withArg(d.refuse(CodeNeeds, textNameWhat), "problem", "missing")
 	}
 	for i := range e.Data {
 		is := &e.Data[i]
 		if was := findDatum(d.c.Data, is.Name); was != nil && was.Input() == is.Input() {
-			return d.refuse(CodeNeeds, textUnchanged(d.titleOf(is.Name)), is.Name)
+			return withArg(d.refuse(CodeNeeds, textUnchanged(d.titleOf(is.Name)), is.Name), "problem", "unchanged")
 		}
 	}
 	if d.c.Ended() {

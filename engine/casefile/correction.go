@@ -346,7 +346,7 @@ func (d *decider) draftCorrection(e *Entry) error {
 	needs, names := rule.allNeeds(d.m, d.c), d.inputNames(e)
 	for _, name := range names {
 		if !hasNeed(needs, name) {
-			return d.refuse(CodeNeeds, textNotCorrectable(d.titleOf(name)), name)
+			return d.refuseUnwanted(textNotCorrectable(d.titleOf(name)), name)
 		}
 	}
 	if len(d.cmd.Amounts) > 0 {
@@ -369,15 +369,15 @@ func (d *decider) checkOwnFields(rule *correctionRule, now time.Time) error {
 	}
 	switch {
 	case d.cmd.Twin != "" && lacks(TwinName):
-		return d.refuse(CodeNeeds, textNotNeeded(i18n.Verbatim(TwinName)), TwinName)
+		return d.refuseUnwanted(textNotNeeded(i18n.Verbatim(TwinName)), TwinName)
 	case !d.cmd.Stated.IsZero() && lacks(StatedName):
-		return d.refuse(CodeNeeds, textNotNeeded(i18n.Verbatim(StatedName)), StatedName)
+		return d.refuseUnwanted(textNotNeeded(i18n.Verbatim(StatedName)), StatedName)
 	case !d.cmd.Stated.Before(now):
 		return d.refuse(CodeNeeds, textStatedAhead, StatedName)
 	}
 	for i := range fields {
 		if f := &fields[i]; f.IsMissing() {
-			return d.refuse(CodeNeeds, i18n.Textf("còn thiếu: %s", "missing: %s", f.Title), f.Name)
+			return withArg(d.refuse(CodeNeeds, textMissing(f.Title), f.Name), "problem", "missing")
 		}
 	}
 	return nil

@@ -205,7 +205,7 @@ func (d *decider) buildForm(o *Option, now time.Time) error {
 	case d.cmd.Actor != Engine:
 		err = d.authoriseOption(o, now)
 	case o.Move != nil && isUsedUp(d.c, o.Move):
-		err = d.refuse(CodeAtMost, textAtMost(o.Move))
+		err = d.refuseAtMost(o.Move)
 	}
 	for _, n := range o.Needs {
 		if !d.isForParent(n.Name) {

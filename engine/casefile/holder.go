@@ -2,6 +2,7 @@ package casefile
 
 import (
 	"slices"
+	"strconv"
 
 	"github.com/motcua/motcua/engine/organisation"
 )
@@ -61,9 +62,9 @@ func (d *decider) pickUnit(bound []string, named, last, role string) (string, er
 	title := d.m.Role(role).Title
 	switch {
 	case len(bound) == 0:
-		return "", d.refuse(CodeNameTheUnit, textUnbound(title))
+		return "", withArg(d.refuse(CodeNameTheUnit, textUnbound(title)), "role", role)
 	case named != "" && !slices.Contains(bound, named):
-		return "", d.refuse(CodeNameTheUnit, textNotBound(d.unitTitle(named), title), bound...)
+		return "", withArg(d.refuse(CodeNameTheUnit, textNotBound(d.unitTitle(named), title), bound...), "role", role)
 	case len(bound) == 1:
 		return bound[0], nil
 	case named != "":
@@ -73,7 +74,7 @@ func (d *decider) pickUnit(bound []string, named, last, role string) (string, er
 	case d.plan.isAutomatic:
 		return bound[0], nil
 	}
-	return "", d.refuse(CodeNameTheUnit, textNameOne(title), bound...)
+	return "", withArg(d.refuse(CodeNameTheUnit, textNameOne(title), bound...), "role", role)
 }
 
 // lastUnit returns the unit that last held the case in a role, or "".
@@ -180,7 +181,7 @@ func (d *decider) checkLoopPolicy() error {
 	if !slices.ContainsFunc(d.c.fold.refusedPairs, func(o unitPair) bool { return o.current(d.view) == p }) {
 		d.plan.refusedReturn = h
 	}
-	return d.refuse(CodeLoopPolicy, policy.Refuse, p.a, p.b)
+	return withArg(d.refuse(CodeLoopPolicy, policy.Refuse, p.a, p.b), "limit", strconv.Itoa(policy.AtMost))
 }
 
 // recordPolicyRefusal turns the draft, which so far holds only the command's input, into

@@ -98,7 +98,7 @@ func (d *decider) checkInput(e *Entry, mv *procedure.Move) error {
 	}
 	for _, name := range d.inputNames(e) {
 		if d.waive&WaiveNeeds == 0 && !acceptsInput(mv, name) && !(d.c.hasItem(name) && takesItems(d.m, d.c, mv)) {
-			return d.refuse(CodeNeeds, textNotNeeded(d.titleOf(name)), name)
+			return d.refuseUnwanted(textNotNeeded(d.titleOf(name)), name)
 		}
 	}
 	if needsFutureDates(mv) {
@@ -116,7 +116,7 @@ func (d *decider) copyInput(e *Entry) error {
 		in := &d.cmd.Inputs[i]
 		if in.Name == procedure.NeedReason {
 			if in.Commitment.IsZero() || !e.Reason.IsZero() {
-				return d.refuse(CodeNeeds, textNotNeeded(d.titleOf(in.Name)), in.Name)
+				return d.refuseUnwanted(textNotNeeded(d.titleOf(in.Name)), in.Name)
 			}
 			e.Reason = in.Commitment
 			continue
@@ -124,11 +124,11 @@ func (d *decider) copyInput(e *Entry) error {
 		f := d.m.Field(in.Name)
 		switch {
 		case f == nil:
-			return d.refuse(CodeNeeds, textNoField(d.m, in.Name), in.Name)
+			return d.refuseUnwanted(textNoField(d.m, in.Name), in.Name)
 		case findDatum(e.Data, in.Name) != nil:
 			return d.refuse(CodeNeeds, textGivenTwice(f.Title), in.Name)
 		case d.waive&WaiveNeeds == 0 && d.isForParent(in.Name):
-			return d.refuse(CodeNeeds, textNotNeeded(d.titleOf(in.Name)), in.Name)
+			return d.refuseUnwanted(textNotNeeded(d.titleOf(in.Name)), in.Name)
 		}
 		datum, ok := parseInput(f, in)
 		if !in.Fault.IsZero() {
@@ -145,11 +145,11 @@ func (d *decider) copyInput(e *Entry) error {
 	for _, doc := range d.cmd.Documents {
 		switch {
 		case d.m.Document(doc.Name) == nil && !d.c.hasItem(doc.Name):
-			return d.refuse(CodeNeeds, textNoDocument(d.m, doc.Name), doc.Name)
+			return d.refuseUnwanted(textNoDocument(d.m, doc.Name), doc.Name)
 		case findDocument(e.Documents, doc.Name) != nil:
 			return d.refuse(CodeNeeds, textGivenTwice(d.titleOf(doc.Name)), doc.Name)
 		case doc.Commitment.IsZero():
-			return d.refuse(CodeNeeds, textNotNeeded(d.titleOf(doc.Name)), doc.Name)
+			return d.refuseUnwanted(textNotNeeded(d.titleOf(doc.Name)), doc.Name)
 		}
 		e.Documents = upsert(e.Documents, doc.Name, doc, nameOfDocument)
 	}
@@ -158,7 +158,7 @@ func (d *decider) copyInput(e *Entry) error {
 	}
 	for _, name := range d.cmd.Lacks {
 		if d.m.Document(name) == nil && !d.c.hasItem(name) && findDocument(e.Items, name) == nil {
-			return d.refuse(CodeNeeds, textNoDocument(d.m, name), name)
+			return d.refuseUnwanted(textNoDocument(d.m, name), name)
 		}
 	}
 	e.Lacks = append(e.Lacks, d.cmd.Lacks...)
@@ -185,7 +185,7 @@ func (d *decider) checkRequired(needs []procedure.Need) error {
 		}
 	}
 	if len(missing) > 0 {
-		return d.refuse(CodeNeeds, d.textMissing(missing), missing...)
+		return d.refuseMissing(missing...)
 	}
 	return nil
 }
@@ -240,7 +240,7 @@ func (d *decider) checkBranchNeeds() error {
 	for i := range d.plan.move.Branches {
 		for _, n := range d.plan.move.Branches[i].Needs {
 			if d.hasInput(n.Name) && !d.plan.needs(n.Name) {
-				return d.refuse(CodeNeeds, textNotNeeded(d.titleOf(n.Name)), n.Name)
+				return d.refuseUnwanted(textNotNeeded(d.titleOf(n.Name)), n.Name)
 			}
 		}
 	}
@@ -287,7 +287,11 @@ func (d *decider) checkAmounts(mv *procedure.Move) error {
 		}
 		if x == nil || a.Limit.Check() != nil || a.Limit.CutOff != 0 ||
 			a.Limit.Unit.Kind() != x.Limit.Unit.Kind() || a.Limit.N > x.Limit.N {
-			return d.refuse(CodeClock, textBadAmount(d.titleOf(a.Clock), x), a.Clock)
+			refusal := d.refuse(CodeClock, textBadAmount(d.titleOf(a.Clock), x), a.Clock)
+			if x == nil {
+				return refusal
+			}
+			return withArg(refusal, "limit", x.Limit.String())
 		}
 	}
 	for i := range mv.Extends {

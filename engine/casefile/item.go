@@ -47,7 +47,7 @@ func (c *Case) hasItem(name string) bool {
 func (d *decider) copyItems(e *Entry) error {
 	for i, item := range d.cmd.Items {
 		if item.Name != ItemName(d.c.Items+i+1) || item.Commitment.IsZero() || !slices.Contains(d.cmd.Lacks, item.Name) {
-			return d.refuse(CodeNeeds, textNoDocument(d.m, item.Name), item.Name)
+			return d.refuseUnwanted(textNoDocument(d.m, item.Name), item.Name)
 		}
 	}
 	e.Items = slices.Clone(d.cmd.Items)

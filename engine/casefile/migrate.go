@@ -72,7 +72,7 @@ func (d *decider) migrate(now time.Time) error {
 	case !d.administers(r.By):
 		return d.refuse(CodeNotYours, textNoAdministrator)
 	case reason.IsZero():
-		return d.refuse(CodeNeeds, d.textMissing([]string{procedure.NeedReason}), procedure.NeedReason)
+		return d.refuseMissing(procedure.NeedReason)
 	}
 	if d.view.Version(r.To.Name) != r.To.Version {
 		return d.refuse(CodeNotMigrated, textNotInForce(r.To.Version))

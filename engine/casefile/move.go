@@ -291,7 +291,8 @@ func (d *decider) issue(e *Entry, list []procedure.IssuedDocument) error {
 // cannot know that a file was erased, so its caller uses this refusal for that case.
 func NoFileToIssue(m *procedure.Machine, c *Case, event, document string) error {
 	d := decider{m: m, c: c, cmd: &Command{Event: event}}
-	return d.refuse(CodeNeeds, i18n.Textf("hồ sơ không có tệp của «%s» để trả", "the case has no file of «%s» to issue", d.titleOf(document)), document)
+	reason := i18n.Textf("hồ sơ không có tệp của «%s» để trả", "the case has no file of «%s» to issue", d.titleOf(document))
+	return withArg(d.refuse(CodeNeeds, reason, document), "problem", "missing")
 }
 
 // arrive adds the effects of entering the planned state to the draft: holder and clocks,
@@ -331,7 +332,11 @@ func (d *decider) refuseGuard(mv *procedure.Move, err error) error {
 	if err != nil {
 		return d.refuse(CodeGuardError, textGuardError(fmt.Sprint(err)))
 	}
-	return d.refuse(CodeGuard, textGuardFalse(mv))
+	condition := "false"
+	if mv.When != nil {
+		condition = mv.When.Source
+	}
+	return withArg(d.refuse(CodeGuard, textGuardFalse(mv)), "condition", condition)
 }
 
 // facts implements procedure.Facts for the guards of one entry. Guards see the case at

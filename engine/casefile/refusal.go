@@ -2,6 +2,7 @@ package casefile
 
 import (
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -39,6 +40,14 @@ const (
 	CodeExternal    Code = "watched"              // the dossier is only watched: an official system moves it
 )
 
+// RefusalArgs lists the keys of [Refusal.Args] for each code that has any. The reference in the folder of package view
+// says what they mean. The value of "text" is the Reason, because the procedure has worded it.
+var RefusalArgs = map[Code][]string{
+	CodeClosed: {"outcome"}, CodeStale: {"seq"}, CodeNoSuchMove: {"state"}, CodeFinal: {"until"}, CodeNotYours: {"by", "officer"},
+	CodeAway: {"until"}, CodeSeparation: {"officer"}, CodeAtMost: {"limit"}, CodeNeeds: {"problem"}, CodeClock: {"limit", "nearest"},
+	CodeGuard: {"condition", "text"}, CodeNameTheUnit: {"role"}, CodeLoopPolicy: {"limit", "text"},
+}
+
 // Refusal tells why a command was not accepted and what the actor can do instead. It is
 // the only error that Decide returns for valid arguments.
 type Refusal struct {
@@ -49,6 +58,8 @@ type Refusal struct {
 	Reason i18n.Text
 	// Names lists the needs, clocks, units or events that the reason is about, sorted.
 	Names []string
+	// Args holds the other facts of the reason, without a language. A key of [RefusalArgs] that does not apply is absent.
+	Args map[string]string
 	// Allowed lists the events that the actor may make now, built-in commands included,
 	// sorted. Their guards and needs may still refuse.
 	Allowed []string
@@ -83,6 +94,14 @@ func (d *decider) refuse(code Code, reason i18n.Text, names ...string) error {
 	if d.cmd != nil {
 		r.Event = d.cmd.Event
 	}
+	switch code {
+	case CodeClosed:
+		r.Args = map[string]string{"outcome": string(d.c.Outcome)}
+	case CodeStale:
+		r.Args = map[string]string{"seq": strconv.FormatInt(d.c.Seq, 10)}
+	case CodeNoSuchMove:
+		r.Args = map[string]string{"state": d.c.State}
+	}
 	for _, name := range names {
 		title := d.titleOf(name)
 		if code == CodeNameTheUnit || code == CodeLoopPolicy {
@@ -93,6 +112,40 @@ func (d *decider) refuse(code Code, reason i18n.Text, names ...string) error {
 		}
 	}
 	return r
+}
+
+// withArg adds an argument to a refusal that refuse has returned.
+func withArg(refusal error, key, value string) error {
+	r := refusal.(*Refusal)
+	if r.Args == nil {
+		r.Args = map[string]string{}
+	}
+	r.Args[key] = value
+	return r
+}
+
+// withUntil adds the argument "until" to a refusal.
+func withUntil(refusal error, until time.Time) error {
+	return withArg(refusal, "until", until.UTC().Format(time.RFC3339))
+}
+
+// refuseMissing refuses a command that lacks required inputs.
+func (d *decider) refuseMissing(names ...string) error {
+	var titles []i18n.Text
+	for _, name := range names {
+		titles = append(titles, d.titleOf(name))
+	}
+	return withArg(d.refuse(CodeNeeds, textMissing(titles...), names...), "problem", "missing")
+}
+
+// refuseUnwanted refuses a command for an input that it must leave out.
+func (d *decider) refuseUnwanted(reason i18n.Text, name string) error {
+	return withArg(d.refuse(CodeNeeds, reason, name), "problem", "not_accepted")
+}
+
+// refuseAtMost refuses a move that was made as often as allowed.
+func (d *decider) refuseAtMost(mv *procedure.Move) error {
+	return withArg(d.refuse(CodeAtMost, textAtMost(mv)), "limit", strconv.Itoa(mv.AtMost))
 }
 
 // refuseWithNames is refuse for a reason that mentions officers.

@@ -109,7 +109,7 @@ func (d *decider) reopen(e *Entry) error {
 	now, stated, before := e.At, e.Correction.Stated, d.c.beforeEnding()
 	switch until := d.c.ReopenUntil(d.cal); {
 	case now.After(until):
-		return d.refuse(CodeFinal, textReopenTooLate(d.minute(until)))
+		return withUntil(d.refuse(CodeFinal, textReopenTooLate(d.minute(until))), until)
 	case d.cmd.IsFollowed:
 		return d.refuse(CodeFinal, textFollowed)
 	case before == nil:
@@ -190,7 +190,7 @@ func (d *decider) checkSupply(e *Entry, before *Case) error {
 	}
 	missing := slices.DeleteFunc(slices.Clone(before.Lacks), func(name string) bool { return findDocument(e.Documents, name) != nil })
 	if len(missing) > 0 {
-		return d.refuse(CodeNeeds, d.textMissing(missing), missing...)
+		return d.refuseMissing(missing...)
 	}
 	return nil
 }

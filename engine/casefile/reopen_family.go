@@ -157,7 +157,7 @@ func (d *decider) returnToWait(e *Entry) error {
 	wait := d.c.Child(e.Child.ID).wait
 	switch until := reopenUntil(d.cal, d.c.Pending.At); {
 	case e.At.After(until):
-		return d.refuse(CodeFinal, textReturnTooLate(d.minute(until)))
+		return withUntil(d.refuse(CodeFinal, textReturnTooLate(d.minute(until))), until)
 	case d.c.fold.ending.actor == Parent:
 		return d.refuse(CodeFinal, textReopenParent)
 	case d.cmd.IsFollowed:

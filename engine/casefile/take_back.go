@@ -102,7 +102,7 @@ func (d *decider) checkTakeBack(now time.Time) error {
 	case last.isFinal:
 		return d.refuse(CodeFinal, textFinal(d.m))
 	case !d.c.mayTakeBack(now):
-		return d.refuse(CodeFinal, textTooLate)
+		return withUntil(d.refuse(CodeFinal, textTooLate), d.c.fold.lastMove.at.Add(TakeBackWithin))
 	}
 	if last.before == nil || !last.before.Started() {
 		return ErrNeedsJournal
@@ -129,7 +129,7 @@ func (d *decider) checkTakeBack(now time.Time) error {
 func (d *decider) authoriseTakeBack() (string, error) {
 	last := &d.c.fold.lastMove
 	if d.cmd.Actor != last.actor || d.cmd.For != "" && d.cmd.For != last.principal {
-		return "", d.refuseWithNames(CodeNotYours, textNotMaker(last.actor))
+		return "", withArg(d.refuseWithNames(CodeNotYours, textNotMaker(last.actor)), "officer", last.actor)
 	}
 	if last.actor != Applicant && !d.view.IsServing(last.actor) {
 		return "", d.refuseWithNames(CodeNotYours, textNotServing(last.actor))

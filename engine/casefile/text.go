@@ -186,11 +186,7 @@ func textAtMost(mv *procedure.Move) i18n.Text {
 	return i18n.Textf("«%s» chỉ được làm %d lần", "«%s» has already been done the maximum number of times (%d)", mv.Title, mv.AtMost)
 }
 
-func (d *decider) textMissing(names []string) i18n.Text {
-	var titles []i18n.Text
-	for _, name := range names {
-		titles = append(titles, d.titleOf(name))
-	}
+func textMissing(titles ...i18n.Text) i18n.Text {
 	return i18n.Textf("còn thiếu: %s", "missing: %s", i18n.Join(titles, ", "))
 }
 

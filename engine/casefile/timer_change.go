@@ -177,7 +177,8 @@ func (d *decider) amountUntil(t *Timer, x *procedure.Extension, until calendar.D
 	case nearest == 0:
 		return added, d.refuse(CodeClock, textNoDueToExtend(d.titleOf(x.Clock)), x.Clock)
 	case nearest != until:
-		return added, d.refuse(CodeClock, textBadDate(d.titleOf(x.Clock), x, until, nearest), x.Clock)
+		refusal := d.refuse(CodeClock, textBadDate(d.titleOf(x.Clock), x, until, nearest), x.Clock)
+		return added, withArg(withArg(refusal, "limit", x.Limit.String()), "nearest", nearest.String())
 	}
 	added = calendar.Limit{N: int64(n), Unit: x.Limit.Unit}
 	return added, nil

@@ -115,10 +115,18 @@ func ErrorText(err error) Text {
 	return Verbatim(err.Error())
 }
 
-// In returns the text in the given language. Any language other than EN gives
-// Vietnamese.
+// Known returns the language in which motcua answers a request for l. That is Vietnamese for "", "vi" and its regional
+// tags, and English for any other.
+func (l Lang) Known() Lang {
+	if l == "" || l == VI || strings.HasPrefix(string(l), "vi-") {
+		return VI
+	}
+	return EN
+}
+
+// In returns the text in the language that [Lang.Known] chooses for l.
 func (t Text) In(l Lang) string {
-	if l == EN {
+	if l.Known() == EN {
 		return t.EN
 	}
 	return t.VI

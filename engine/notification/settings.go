@@ -59,7 +59,8 @@ func (c Client) SetSettings(ctx context.Context, s view.NotificationSettings) (d
 		}
 	}
 	if !slices.Contains([]i18n.Lang{"", i18n.VI, i18n.EN}, s.Language) {
-		return doc, tenant.LanguageError(s.Language)
+		return doc, errs.New(errs.ErrInvalid, "không có ngôn ngữ «"+string(s.Language)+"»", "no language «"+string(s.Language)+"»").
+			WithHint("chọn vi hoặc en", "choose vi or en")
 	}
 	if choice.Phone != describe.WithoutPhoneMarks(strings.TrimSpace(s.Phone)) {
 		return doc, errs.New(errs.ErrInvalid, "số điện thoại phải có từ 8 đến 15 chữ số", "a telephone number must have 8 to 15 digits")

@@ -37,11 +37,14 @@ type Refusal struct {
 
 // RefusalDetail explains why a command is not possible, and lists the events that are.
 type RefusalDetail struct {
-	Code    casefile.Code `json:"code"`              // the kind of refusal, for programs
-	Reason  string        `json:"reason"`            // why, and what to do instead, in the reader's language
-	Names   []string      `json:"names,omitempty"`   // the fields, documents, clocks, units or events that it is about
-	Allowed []string      `json:"allowed,omitempty"` // the events that the caller may try now
-	Since   []Entry       `json:"since,omitempty"`   // the entries that overtook the command, if any
+	Code   casefile.Code `json:"code"`            // the kind of refusal, for programs
+	Reason string        `json:"reason"`          // why, and what to do instead, in the reader's language
+	Names  []string      `json:"names,omitempty"` // the fields, documents, clocks, units or events that it is about
+	// Args are the facts from which a program can word the refusal itself. Each code has fixed keys, and a value that
+	// does not apply is empty. It is omitted if the code has none.
+	Args    map[string]string `json:"args,omitempty"`
+	Allowed []string          `json:"allowed,omitempty"` // the events that the caller may try now
+	Since   []Entry           `json:"since,omitempty"`   // the entries that overtook the command, if any
 	// Machine is the procedure that refused, or nil if none was asked. It is shared, and must not
 	// be changed.
 	Machine *procedure.Machine `json:"-"`

@@ -66,8 +66,9 @@ type Case struct {
 	// move. It is omitted if there is nothing of the kind, and for an applicant.
 	Doubt string `json:"doubt,omitempty"`
 
-	// BindingDue is the first date that the procedure sets. It differs from Due only if DueIsTarget.
-	BindingDue *time.Time `json:"-"`
+	// BindingDue is the first date that the procedure sets. It differs from Due only if DueIsTarget, and is null if
+	// no such limit runs.
+	BindingDue *time.Time `json:"binding_due"`
 	// DueText is Due as the text shows it, with the title of its limit, or "".
 	DueText string `json:"-"`
 }
@@ -114,12 +115,12 @@ type Holder struct {
 	Vacant bool `json:"vacant"`
 	// LacksReader reports that it is vacant although officers have the role, because they are no readers, or on leave
 	// without a substitute who is one.
-	LacksReader bool `json:"-"`
+	LacksReader bool `json:"lacks_reader,omitempty"`
 	// Back is when the officer returns from leave. It is null unless they hold the case now and are
 	// on leave.
 	Back *time.Time `json:"back"`
 	// IsUnnamed reports that the reader is not told whether an officer has the case.
-	IsUnnamed bool `json:"-"`
+	IsUnnamed bool `json:"unnamed,omitempty"`
 }
 
 // Heading returns the title of the procedure, followed by the subject if there is one.
@@ -193,10 +194,10 @@ type Progress struct {
 	IsConfidential bool `json:"confidential"`
 
 	// Uploads are the names and titles of Lacks if the applicant can send them with the code on their slip.
-	Uploads []Choice `json:"-"`
+	Uploads []Choice `json:"uploads,omitempty"`
 	// IsLate reports that the promised date has passed or, if there is none, that an office is
 	// overdue. A delay within the promised time is no concern of the applicant's.
-	IsLate bool `json:"-"`
+	IsLate bool `json:"late"`
 	// Calendar is the district's, and Now the instant of the answer.
 	Now      time.Time          `json:"-"`
 	Calendar *calendar.Calendar `json:"-"`

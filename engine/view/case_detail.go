@@ -70,31 +70,32 @@ type CaseDetail struct {
 	Time int64 `json:"working_microseconds"`
 
 	// IsReadable reports that the caller may read personal values, reasons and papers.
-	IsReadable bool `json:"-"`
-	// Phone is how to reach the applicant. It is set like Applicant.
-	Phone string `json:"-"`
+	IsReadable bool `json:"readable"`
+	// Phone is how to reach the applicant. It is omitted unless the caller may read it.
+	Phone string `json:"phone,omitempty"`
 	// Fields are Values as people read them, in the order of the opening's form.
-	Fields []Value `json:"-"`
+	Fields []Value `json:"fields,omitempty"`
 	// Dues are those of [CaseDues].
 	Dues []CaseDue `json:"-"`
 	// Settled is since when no office owes work, because the result is ready or the case has ended.
-	Settled *time.Time `json:"-"`
+	// It is null before that, and for an applicant.
+	Settled *time.Time `json:"settled"`
 	// IsParentVisible reports that the caller may see the parent case.
-	IsParentVisible bool `json:"-"`
+	IsParentVisible bool `json:"parent_visible,omitempty"`
 	// Timeline is the way of the case, with its limits and findings.
 	Timeline Timeline `json:"-"`
-	// Stages are those of [Progress].
-	Stages []Stage `json:"-"`
+	// Stages are the states that the case has entered, in order.
+	Stages []Stage `json:"stages,omitempty"`
 	// Calendar is the one in force in the case's district. It is shared.
 	Calendar *calendar.Calendar `json:"-"`
 }
 
 // Value is the current value of a field, as people read it.
 type Value struct {
-	Name       string `json:"name"`  // the name of the field in the procedure
-	Title      string `json:"title"` // the field's label, in the reader's language
-	Value      string `json:"value"` // the value as text; for a choice, its title
-	IsPersonal bool   `json:"-"`
+	Name       string `json:"name"`     // the name of the field in the procedure
+	Title      string `json:"title"`    // the field's label, in the reader's language
+	Value      string `json:"value"`    // the value as text; for a choice, its title
+	IsPersonal bool   `json:"personal"` // whether the field is personal data
 }
 
 // PersonalValues holds the personal values of a case, except those that were erased.
@@ -148,8 +149,8 @@ type Clock struct {
 	Promised *time.Time `json:"promised"` // the new date that an apology gave, or null
 	// Provisional reports that Due is in a year whose days off are not announced yet, so that it may move.
 	Provisional bool `json:"provisional"`
-	// Stopped is when its last run ended, or nil.
-	Stopped *time.Time `json:"-"`
+	// Stopped is when its last run ended, or null.
+	Stopped *time.Time `json:"stopped"`
 }
 
 // Child is a case that another case opened.
@@ -165,9 +166,9 @@ type Child struct {
 	Outcome       *string `json:"outcome"`                  // how it ended; null while it is open, and in an entry
 	Vacant        bool    `json:"vacant"`                   // whether it is open, and nobody in its district can take it
 	// IsVisible reports that the caller may see the child case itself. It is not set in entries.
-	IsVisible bool `json:"-"`
-	// StateTitle is the title of State, or "".
-	StateTitle string `json:"-"`
+	IsVisible bool `json:"visible,omitempty"`
+	// StateTitle is the title of State. It is omitted if that is null.
+	StateTitle string `json:"state_title,omitempty"`
 }
 
 // CaseDocument is a document that was handed in: one or more files, or a paper original.

@@ -11,24 +11,26 @@ import (
 // Entry is one entry of a journal. Its kind determines which fields it has; empty ones are
 // omitted.
 type Entry struct {
-	Seq       int64            `json:"seq"`                 // its sequence number in the case's journal, from 1 without gaps
-	At        time.Time        `json:"at"`                  // when it was recorded
-	Kind      casefile.Kind    `json:"kind"`                // what it records
-	Event     string           `json:"event,omitempty"`     // the name of the move or of the built-in command
-	Actor     string           `json:"actor,omitempty"`     // an officer's id, "applicant", "parent" or "program"; omitted for the engine
-	By        string           `json:"by,omitempty"`        // the names of the actor and of whom they acted for
-	For       string           `json:"for,omitempty"`       // whom the actor acted for: an officer's id or "applicant"
-	Channel   casefile.Channel `json:"channel,omitempty"`   // how the command arrived
-	Service   string           `json:"service,omitempty"`   // the name of the service that sent the command for the actor
-	Command   string           `json:"command,omitempty"`   // the id of the command; omitted if only time passed
-	Rules     int              `json:"rules"`               // the edition of the engine's rules that decided it
-	Register  int64            `json:"register"`            // the position of the district's register that it was decided by
-	Calendar  string           `json:"calendar"`            // the version of the calendar that counted its dates
-	Holder    *Holder          `json:"holder"`              // who holds the case after it; null once the case has ended
-	To        string           `json:"to,omitempty"`        // the state that the case entered; omitted if it stayed
-	Outcome   string           `json:"outcome,omitempty"`   // how the case ended, if this entry ended it
-	Branch    int              `json:"branch,omitempty"`    // which of the move's branches was taken, from 1, if it has several
-	Effective *time.Time       `json:"effective,omitempty"` // when it took effect, if that was before At
+	Seq        int64            `json:"seq"`                   // its sequence number in the case's journal, from 1 without gaps
+	At         time.Time        `json:"at"`                    // when it was recorded
+	Kind       casefile.Kind    `json:"kind"`                  // what it records
+	Event      string           `json:"event,omitempty"`       // the name of the move or of the built-in command
+	EventTitle string           `json:"event_title,omitempty"` // the title that the procedure gives that move; omitted for a built-in command
+	Actor      string           `json:"actor,omitempty"`       // an officer's id, "applicant", "parent" or "program"; omitted for the engine
+	By         string           `json:"by,omitempty"`          // the names of the actor and of whom they acted for
+	For        string           `json:"for,omitempty"`         // whom the actor acted for: an officer's id or "applicant"
+	Channel    casefile.Channel `json:"channel,omitempty"`     // how the command arrived
+	Service    string           `json:"service,omitempty"`     // the name of the service that sent the command for the actor
+	Command    string           `json:"command,omitempty"`     // the id of the command; omitted if only time passed
+	Rules      int              `json:"rules"`                 // the edition of the engine's rules that decided it
+	Register   int64            `json:"register"`              // the position of the district's register that it was decided by
+	Calendar   string           `json:"calendar"`              // the version of the calendar that counted its dates
+	Holder     *Holder          `json:"holder"`                // who holds the case after it; null once the case has ended
+	To         string           `json:"to,omitempty"`          // the state that the case entered; omitted if it stayed
+	ToTitle    string           `json:"to_title,omitempty"`    // the title of that state
+	Outcome    string           `json:"outcome,omitempty"`     // how the case ended, if this entry ended it
+	Branch     int              `json:"branch,omitempty"`      // which of the move's branches was taken, from 1, if it has several
+	Effective  *time.Time       `json:"effective,omitempty"`   // when it took effect, if that was before At
 	// Data holds the values that the entry set, by field. A personal value appears only as its
 	// salted hash: {"commitment": "…"}.
 	Data       map[string]any             `json:"data,omitempty"`

@@ -38,15 +38,15 @@ type Option struct {
 
 	// Onward reports that it leads towards the result: it does not send the case back, ask for
 	// missing papers, or end the case without a result. The first such option is the usual one.
-	Onward bool `json:"-"`
-	// Ends are the titles of the final states without a result to which it leads. It is empty
+	Onward bool `json:"onward"`
+	// Ends are the titles of the final states without a result to which it leads. It is omitted
 	// if the case may stay open or get a result.
-	Ends []string `json:"-"`
+	Ends []string `json:"ends,omitempty"`
 	// AskedBefore is the entry that first asked for missing papers, if this move would ask
-	// again, and otherwise 0. The national portal counts a second request as late.
-	AskedBefore int64 `json:"-"`
+	// again, and otherwise omitted. The national portal counts a second request as late.
+	AskedBefore int64 `json:"asked_before,omitempty"`
 	// IsSpent reports that nobody can make the move any more. It is listed to say why.
-	IsSpent bool `json:"-"`
+	IsSpent bool `json:"spent,omitempty"`
 }
 
 // FormField is one input of a form.

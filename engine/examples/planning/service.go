@@ -34,6 +34,7 @@ var files embed.FS
 func start(ctx context.Context, db store.Store, c council) (*service, error) {
 	eng, err := engine.Open(ctx, engine.Config{
 		Store: db, Files: files, Calendars: procedures.Calendar, Language: "en", Log: slog.Default(),
+		Builtins: []string{engine.Claim, engine.Note, engine.TakeBack},
 	})
 	if err != nil {
 		return nil, err

@@ -68,6 +68,9 @@ func (c *Case) Entry(e *casefile.Entry) view.Entry {
 	for _, d := range e.IssuedFiles {
 		doc.Issued = append(doc.Issued, d.Name)
 	}
+	if doc.ToTitle = c.Labels.States[e.To].In(c.Lang); c.Labels.Events[e.Event] != casefile.BuiltinTitles[e.Event] {
+		doc.EventTitle = c.Labels.Events[e.Event].In(c.Lang)
+	}
 	if !e.Holder.IsZero() {
 		doc.Holder = new(c.Holder(e.Holder))
 		doc.Holder.UnitTitle, doc.Holder.RoleTitle = c.holderTitle(e), c.Labels.Roles[e.Holder.Role].In(c.Lang)

@@ -167,5 +167,14 @@ func (c *Case) actorTitle(o *casefile.Option, by string) string {
 
 // Refusal describes why a command is not possible.
 func Refusal(r *casefile.Refusal, lang i18n.Lang) view.RefusalDetail {
-	return view.RefusalDetail{Code: r.Code, Reason: r.Reason.In(lang), Names: r.Names, Allowed: r.Allowed}
+	doc := view.RefusalDetail{Code: r.Code, Reason: r.Reason.In(lang), Names: r.Names, Args: map[string]string{}, Allowed: r.Allowed}
+	for _, key := range casefile.RefusalArgs[r.Code] {
+		switch doc.Args[key] = r.Args[key]; {
+		case key == "text" && r.Args["condition"] == "":
+			doc.Args[key] = doc.Reason
+		case key == "problem":
+			doc.Args[key] = cmp.Or(r.Args[key], "invalid")
+		}
+	}
+	return doc
 }

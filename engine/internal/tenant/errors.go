@@ -107,11 +107,6 @@ func ImpersonationError() error {
 	return errs.New(errs.ErrDenied, "không ai được làm dưới tên người khác", "nobody can act under another person's name")
 }
 
-// LanguageError returns the ErrInvalid for a language other than Vietnamese and English.
-func LanguageError(l i18n.Lang) error {
-	return errs.New(errs.ErrInvalid, "không có ngôn ngữ «"+string(l)+"»", "no language «"+string(l)+"»").WithHint("chọn vi hoặc en", "choose vi or en")
-}
-
 // RetryConflicts calls change until it returns anything but ErrConflict, at most [node.Retries] times, and returns
 // its last error. change must read its input afresh in each call.
 func RetryConflicts(change func() error) (err error) {

@@ -1,0 +1,150 @@
+package main
+
+import (
+	"cmp"
+	_ "embed"
+	"errors"
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/view"
+)
+
+//go:embed german.txt
+var sentences string
+
+// german words responses from their codes and arguments, without reading a message of the engine.
+type german struct{ zone calendar.Zone }
+
+// say returns the sentence for a key, with each {argument} filled in.
+func say(key string, args map[string]string) string {
+	_, sentence, isKnown := strings.Cut(sentences, "\n"+strings.TrimSpace(key)+" = ")
+	if !isKnown {
+		return cmp.Or(args["otherwise"], say("unknown", nil))
+	}
+	sentence, _, _ = strings.Cut(sentence, "\n")
+	var pairs []string
+	for name, value := range args {
+		pairs = append(pairs, "{"+name+"}", value)
+	}
+	return strings.TrimSpace(strings.NewReplacer(pairs...).Replace(sentence))
+}
+
+func (g german) time(t time.Time) string { return g.zone.Format(t, "02.01.2006 15:04") }
+
+func (g german) refusal(r view.RefusalDetail) string {
+	args := map[string]string{"names": strings.Join(r.Names, ", ")}
+	for name, value := range r.Args {
+		if t, err := time.Parse(time.RFC3339, value); err == nil {
+			value = g.time(t)
+		}
+		args[name] = value
+	}
+	return say("refusal "+string(r.Code)+" "+r.Args["problem"], args)
+}
+
+func (g german) entry(e view.Entry) string {
+	args := map[string]string{
+		"actor": say("actor "+e.Actor, map[string]string{"otherwise": e.Actor}), "officer": e.Officer, "event_title": e.EventTitle, "to_title": e.ToTitle,
+	}
+	if e.Holder != nil {
+		args["holder"] = e.Holder.Label()
+	}
+	if e.Deadline != nil && e.Deadline.Due != nil {
+		args["due"] = g.time(*e.Deadline.Due)
+	}
+	return say("entry "+string(e.Kind), args)
+}
+
+func (g german) finding(f view.Finding) string {
+	args := map[string]string{
+		"count": fmt.Sprint(f.Count), "from": g.time(f.From), "to": g.time(f.To), "working_seconds": fmt.Sprintf("%.0f Std.", f.WorkingSeconds/3600),
+	}
+	if f.Clock != nil {
+		args["clock"] = *f.Clock
+	}
+	for _, p := range f.Parties {
+		for _, name := range []string{string(p.Part), "parties"} {
+			args[name] = strings.TrimPrefix(args[name]+", "+cmp.Or(p.Officer, p.Unit), ", ")
+		}
+	}
+	return say("finding "+f.Indicator, args)
+}
+
+func TestACaseInGerman(t *testing.T) {
+	ctx, s := t.Context(), applied(t, demoCouncil())
+	check(t, s.engine.Advance(ctx, at("2026-06-15T17:00:01+01:00")))
+	alice := s.officer("alice@ambridge.gov.uk").In("de")
+	seen, err := alice.Case(ctx, reference)
+	check(t, err)
+	g := german{seen.Zone}
+	said := []string{g.entry(seen.Journal[0]), g.entry(seen.Journal[len(seen.Journal)-1]), g.finding(seen.Findings[0])}
+	for _, cmd := range []engine.Command{{Event: "reject"}, {Event: "validate", Values: demoForm}, {Event: engine.Forward}} {
+		_, err := alice.Do(ctx, reference, cmd)
+		if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
+			said = append(said, g.refusal(refused.Detail))
+		}
+	}
+	want := `Antragsteller: Apply. Nächster Schritt: Look the site up in the Land Registry.
+Die Frist ist abgelaufen: 15.06.2026 17:00.
+Bei validation ist von 08.06.2026 10:00 bis 15.06.2026 17:00 nichts geschehen.
+Es fehlt: reason
+Hier nicht vorgesehen: name
+Diese Funktion ist abgeschaltet.`
+	if got := strings.Join(said, "\n"); got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+	if !strings.HasPrefix(seen.Journal[0].Message, "applicant: ") {
+		t.Errorf("an unknown language gives %q", seen.Journal[0].Message)
+	}
+}
+
+// Each code of the reference is worded from the arguments that the reference promises for it.
+func TestEveryCodeInGerman(t *testing.T) {
+	text, err := os.ReadFile("../../view/README.md")
+	check(t, err)
+	sections, now, g := strings.Split(string(text), "\n## "), time.Now(), german{}
+	for i, word := range []func(code, row string) string{
+		func(code, _ string) string {
+			r := view.RefusalDetail{Code: casefile.Code(code), Args: map[string]string{}}
+			for _, key := range casefile.RefusalArgs[r.Code] {
+				r.Args[key] = "invalid"
+			}
+			return g.refusal(r)
+		},
+		func(kind, row string) string {
+			e := view.Entry{Kind: casefile.Kind(kind), Holder: &view.Holder{}}
+			if strings.Contains(row, "`deadline`") {
+				e.Deadline = &view.DeadlineEvent{Due: &now}
+			}
+			return g.entry(e)
+		},
+		func(indicator, row string) string {
+			f := view.Finding{Indicator: indicator}
+			for _, arg := range regexp.MustCompile("`(\\w+)`").FindAllStringSubmatch(row, -1) {
+				if f.Parties = append(f.Parties, finding.Party{Part: finding.Part(arg[1]), Unit: "Amt"}); arg[1] == "clock" {
+					f.Clock = new("Bescheid")
+				}
+			}
+			return g.finding(f)
+		},
+	} {
+		rows := regexp.MustCompile("(?m)^\\| `([^`]+)`(.*)").FindAllStringSubmatch(sections[i+1], -1)
+		for _, row := range rows {
+			if sentence := word(row[1], row[2]); sentence == say("unknown", nil) || strings.Contains(sentence, "{") {
+				t.Errorf("german.txt words %s as %q", row[1], sentence)
+			}
+		}
+		if len(rows) < 20 {
+			t.Errorf("section %d has only %d codes", i+1, len(rows))
+		}
+	}
+}

@@ -1,0 +1,169 @@
+package view_test
+
+import (
+	"encoding/json"
+	"maps"
+	"os"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/indicators"
+	"github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/view"
+)
+
+const addIt = "list it in engine/view/README.md, and give it a sentence in engine/examples/planning/german.txt"
+
+// matches returns the first group of each match.
+func matches(pattern, text string) (all []string) {
+	for _, m := range regexp.MustCompile(pattern).FindAllStringSubmatch(text, -1) {
+		all = append(all, m[1])
+	}
+	return all
+}
+
+func readAll(t *testing.T, pattern string) string {
+	files, err := filepath.Glob(pattern)
+	testcity.Must(t, err)
+	var all strings.Builder
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		testcity.Must(t, err)
+		all.Write(text)
+	}
+	return all.String()
+}
+
+// reference returns a section of the README, and the sorted arguments in the last column of each of its rows.
+func reference(t *testing.T, heading string) (section string, rows map[string][]string) {
+	_, section, _ = strings.Cut(readAll(t, "README.md"), "\n## "+heading+"\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	rows = map[string][]string{}
+	for _, m := range regexp.MustCompile("(?m)^\\| `([^`]+)` .*\\|([^|]*)\\|$").FindAllStringSubmatch(section, -1) {
+		rows[m[1]] = slices.Sorted(slices.Values(matches("`(\\w+)`", m[2])))
+	}
+	return section, rows
+}
+
+// compare fails unless the rows of the reference are the wanted ones.
+func compare(t *testing.T, rows, want map[string][]string) {
+	t.Helper()
+	for code, args := range want {
+		if listed, ok := rows[code]; !ok || !slices.Equal(listed, slices.Compact(slices.Sorted(slices.Values(args)))) {
+			t.Errorf("%s has the arguments %v, and the reference says %v; %s", code, args, listed, addIt)
+		}
+	}
+	for code := range rows {
+		if _, ok := want[code]; !ok {
+			t.Errorf("the reference lists %s, which does not exist", code)
+		}
+	}
+}
+
+func TestTheReferenceListsEveryRefusal(t *testing.T) {
+	source, want := readAll(t, "../casefile/*.go"), map[string][]string{}
+	for _, code := range matches(`\w +Code = "(\w+)"`, source) {
+		want[code] = casefile.RefusalArgs[casefile.Code(code)]
+	}
+	_, rows := reference(t, "Refusals")
+	compare(t, rows, want)
+	for _, key := range matches(`withArg\(.*, "(\w+)", .*\)`, source) {
+		if !slices.Contains(slices.Concat(slices.Collect(maps.Values(want))...), key) {
+			t.Errorf("no code has the argument %s in casefile.RefusalArgs", key)
+		}
+	}
+}
+
+func TestTheReferenceListsEveryEntry(t *testing.T) {
+	section, rows := reference(t, "Entries")
+	want := map[string][]string{}
+	for _, kind := range matches(`\w +Kind = "(\w+)"`, readAll(t, "../casefile/*.go")) {
+		want[kind] = rows[kind]
+	}
+	compare(t, rows, want)
+	common := matches("`(\\w+)`", matches("(Any entry may have .*)", section)[0])
+	var fields []string
+	for f := range reflect.TypeFor[view.Entry]().Fields() {
+		if name, _, _ := strings.Cut(f.Tag.Get("json"), ","); name != "-" {
+			fields = append(fields, name)
+		}
+	}
+	listed := slices.Concat(append(slices.Collect(maps.Values(rows)), common)...)
+	compare(t, map[string][]string{"Entry": slices.Compact(slices.Sorted(slices.Values(listed)))}, map[string][]string{"Entry": fields})
+
+	c := testcity.VirtualCity(t)
+	c.Open("")
+	c.WorkAtRandom(1, 80)
+	for _, id := range c.CaseIDs(engine.Query{}) {
+		for _, e := range c.CaseOf("ward", id).Journal {
+			var has map[string]any
+			text, _ := json.Marshal(e)
+			testcity.Must(t, json.Unmarshal(text, &has))
+			for field := range has {
+				if !slices.Contains(common, field) && !slices.Contains(rows[string(e.Kind)], field) {
+					t.Fatalf("an entry of the kind %s has the field %s, which the reference does not list", e.Kind, field)
+				}
+			}
+		}
+	}
+}
+
+func TestTheReferenceListsEveryIndicator(t *testing.T) {
+	inJSON := strings.NewReplacer("{holder}", "{held}", "{sender}", "{sent}", "{returner}", "{returned}", "{receiver}", "{received}",
+		"{hub}", "{routed}", "{breaker}", "{broke}", "{units}", "{parties}", "{lost}", "{working_seconds}", "{timer}", "{clock}")
+	standard, err := indicators.Framework("standard")
+	testcity.Must(t, err)
+	want := map[string][]string{}
+	for _, x := range standard.Data().Indicators {
+		if x.Detector != "" {
+			want[x.ID] = matches(`\{(\w+)\}`, inJSON.Replace(x.Message.String()))
+		}
+	}
+	_, rows := reference(t, "Findings")
+	compare(t, rows, want)
+}
+
+// notInJSON says, for each field of a case that its JSON omits, where a program gets the same facts.
+var notInJSON = map[string]string{
+	"Case.DueText":          "due, due_of and due_is_provisional",
+	"CaseDetail.Dues":       "the response of Client.Deadlines",
+	"CaseDetail.Timeline":   "it is a drawing of journal, clocks, children and findings",
+	"CaseDetail.Calendar":   "the response of Client.Calendar",
+	"Progress.Calendar":     "zone",
+	"AsOf.Zone":             "zone",
+	"ClockHold.Zone":        "zone",
+	"AsOf.Unsettled":        "only the command line shows it",
+	"Progress.Now":          "as_of",
+	"Entry.Brief":           "it is a wording of the entry's other fields",
+	"RefusalDetail.Machine": "the response of Client.Procedure",
+}
+
+func TestWhatThePagesShowOfACaseIsInItsJSON(t *testing.T) {
+	seen := map[reflect.Type]bool{}
+	var visit func(reflect.Type)
+	visit = func(typ reflect.Type) {
+		switch typ.Kind() {
+		case reflect.Pointer, reflect.Slice, reflect.Map:
+			visit(typ.Elem())
+		case reflect.Struct:
+			if seen[typ] || !strings.HasSuffix(typ.PkgPath(), "/view") {
+				return
+			}
+			seen[typ] = true
+			for f := range typ.Fields() {
+				if name := typ.Name() + "." + f.Name; f.Tag.Get("json") != "-" {
+					visit(f.Type)
+				} else if notInJSON[name] == "" {
+					t.Errorf("only the pages can show %s; give it a JSON name", name)
+				}
+			}
+		}
+	}
+	visit(reflect.TypeFor[view.CaseDetail]())
+}
