@@ -46,7 +46,10 @@ type Config struct {
 	// It loads a district's file only if the store lacks the district, or if the file's key revision (by default 1)
 	// is higher than any that the district has had. So an older replica undoes nothing. To have an edit of the file
 	// or its calendar take effect, raise the revision; until then Open warns through Log, or through slog's default
-	// logger. A file that lists no officer leaves the staff to SetStaff of package admin: officers, heads and leave
+	// logger. A procedure for which the file names no version follows Files: new cases get its highest version
+	// there that has taken effect, unless one was adopted with package admin. Open warns of a newer version that is unused.
+	//
+	// A file that lists no officer leaves the staff to SetStaff of package admin: officers, heads and leave
 	// stay as they are, and so do the units that it does not name.
 	Files fs.FS
 	// Definitions are procedures as Go values, which are published like those of Files.
@@ -88,11 +91,11 @@ type Config struct {
 	// it is negative, Now decides and is always trusted: the store's clock is ignored, and a jump of the clock never
 	// causes a hold.
 	Skew time.Duration
-	// Log receives the failures that no caller sees, such as those of Run, and a record of each
-	// look at personal values: who, through which channel, at which case. The engine gives it no personal
-	// data, but a handler's error is logged as it is.
-	// If it is nil, they are discarded.
+	// Log receives the failures that no caller sees, such as those of Run. The engine gives it no personal
+	// data, but a handler's error is logged as it is. If it is nil, they are discarded.
 	Log *slog.Logger
+	// AccessLog, if set, receives a record of each read of personal values: who, through which channel, of which case.
+	AccessLog *slog.Logger
 	// OnEpoch, if set, is called for each epoch that this engine begins, perhaps concurrently. It must
 	// not use the engine.
 	OnEpoch func(view.Epoch)

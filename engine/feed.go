@@ -70,6 +70,9 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 			continue
 		}
 		event := d.Event(&entry, rec.Position)
+		if event.ParentKey, err = q.parentKey(ctx, d.File); err != nil {
+			return events, err
+		}
 		event.ID = view.FeedID{Epoch: state.Epoch().ID, Position: rec.Position}.String()
 		if events = append(events, event); len(events) == limit {
 			break

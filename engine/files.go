@@ -171,16 +171,17 @@ func (own *ownFiles) offer(config *Config) {
 }
 
 // loadOwnFiles publishes the procedures among the files, and loads the districts that need it.
-func (e *Engine) loadOwnFiles(ctx context.Context, own *ownFiles) error {
+func (e *Engine) loadOwnFiles(ctx context.Context, own *ownFiles) (err error) {
+	var published []node.Published
 	if len(own.procedures) > 0 {
-		if _, err := e.registry.Publish(ctx, own.procedures); err != nil {
+		if published, err = e.registry.Publish(ctx, own.procedures); err != nil {
 			return err
 		}
 	}
 	var first, merged []ownDistrict // a district is loaded after those that it continues
 	var districts []string
 	for _, f := range own.districts {
-		d := ownDistrict{f, source.District(f.Name, f.Text)}
+		d := ownDistrict{f, source.District(f.Name, f.Text), published}
 		if err := d.parsed.Faults().Err(); err != nil {
 			return errs.Invalid(err)
 		}
@@ -198,6 +199,9 @@ func (e *Engine) loadOwnFiles(ctx context.Context, own *ownFiles) error {
 		if err := tenant.RetryConflicts(func() error { return e.loadOwnDistrict(ctx, d, districts, own.log) }); err != nil {
 			return err
 		}
+		if err := tenant.RetryConflicts(func() error { return e.followOwnVersions(ctx, d, own.log) }); err != nil {
+			return err
+		}
 	}
 	return nil
 }
@@ -205,7 +209,67 @@ func (e *Engine) loadOwnFiles(ctx context.Context, own *ownFiles) error {
 // ownDistrict is a district file of Config.Files.
 type ownDistrict struct {
 	File
-	parsed source.DistrictFile
+	parsed     source.DistrictFile
+	procedures []node.Published // of Config.Files and Config.Definitions
+}
+
+// newerVersions compares the procedures of Config.Files with those that a district runs. follow has the versions that
+// the district should now run, because its file names none. unused has any other that is newer.
+func (e *Engine) newerVersions(ctx context.Context, d ownDistrict, current *organisation.File) (follow map[string]int, unused []node.Published, err error) {
+	state, err := e.registry.Register(ctx, d.parsed.District)
+	if err != nil {
+		return nil, nil, err
+	}
+	now, err := e.node.Trusted(ctx)
+	org, follow := state.Timeline.Latest(), map[string]int{}
+	if err != nil || org.ContinuedBy() != "" || state.HasLeft() || max(d.parsed.Revision, 1) < state.Revision {
+		return nil, nil, tenant.Wrap(err)
+	}
+	for _, p := range d.procedures {
+		isUnnamed := slices.ContainsFunc(d.parsed.Procedures, func(x organisation.Procedure) bool { return x.Name == p.Name && x.Version == 0 })
+		isAdopted := slices.ContainsFunc(current.Procedures, func(x organisation.Procedure) bool { return x.Name == p.Name && x.Version == 0 })
+		switch running := org.Version(p.Name); {
+		case running == 0 || p.Version <= running:
+		case isUnnamed && !isAdopted && p.Legal.From <= state.LatestCalendar().DateOf(now):
+			follow[p.Name] = max(follow[p.Name], p.Version)
+		default:
+			unused = append(unused, p)
+		}
+	}
+	return follow, unused, nil
+}
+
+// setVersions puts versions into a district file.
+func setVersions(f *organisation.File, versions map[string]int) {
+	for i, p := range f.Procedures {
+		f.Procedures[i].Version = cmp.Or(versions[p.Name], p.Version)
+	}
+}
+
+// followOwnVersions has a district run the newer versions that it should follow, and changes nothing else. It warns of
+// those that stay unused.
+func (e *Engine) followOwnVersions(ctx context.Context, d ownDistrict, log *slog.Logger) error {
+	current, position, err := e.registry.CurrentFile(ctx, d.parsed.District)
+	if err != nil {
+		return err
+	}
+	follow, unused, err := e.newerVersions(ctx, d, current)
+	for _, p := range unused {
+		log.WarnContext(ctx, "new cases do not get this version: the district's file names another, another was adopted, or it has not taken effect",
+			"district", d.parsed.District, "procedure", p.Name, "version", p.Version)
+	}
+	if err != nil || len(follow) == 0 {
+		return err
+	}
+	if err := e.registry.CheckClock(ctx); err != nil {
+		return err
+	}
+	setVersions(current, follow)
+	_, err = e.registry.Load(ctx, File{Name: source.Generated, Text: source.FormatDistrict(current)}, tenant.LoadOptions{
+		By: register.CommandLine, Position: position, IgnoresBase: true, KeepsRules: true,
+		Amend: func(f *source.DistrictFile) { f.AllowsVacancies = true },
+	})
+	return err
 }
 
 // loadOwnDistrict loads a district file if the store lacks the district or has a lower revision, or if
@@ -236,7 +300,7 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside [
 	putRevision := func(value string) error {
 		return tenant.Wrap(kv.Revision.PutBytes(ctx, e.store, district, name, []byte(value)))
 	}
-	options, err := e.ownOptions(ctx, d.parsed, isNew)
+	options, err := e.ownOptions(ctx, d, isNew)
 	if options.Alongside = alongside; err == nil {
 		err = putRevision(digest + "?")
 	}
@@ -250,23 +314,29 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside [
 	if err != nil {
 		return err
 	}
-	if len(d.parsed.People()) > 0 { // otherwise SetStaff will return them
-		for _, warning := range result.Warnings {
-			log.WarnContext(ctx, warning.In(i18n.EN))
-		}
+	if len(d.parsed.People()) == 0 { // SetStaff will return the others
+		result.Warnings = source.CalendarWarnings(d.parsed.Calendar+".yaml", base)
+	}
+	for _, warning := range result.Warnings {
+		log.WarnContext(ctx, warning.In(i18n.EN))
 	}
 	return putRevision(digest)
 }
 
 // ownOptions returns how a district file of Config.Files is loaded. A file that lists no officer leaves the staff to
 // SetStaff of package admin.
-func (e *Engine) ownOptions(ctx context.Context, d source.DistrictFile, isNew bool) (o tenant.LoadOptions, err error) {
-	hasStaff, current := len(d.People()) > 0, new(organisation.File)
-	if !hasStaff && !isNew {
-		current, o.Position, err = e.registry.CurrentFile(ctx, d.District)
+func (e *Engine) ownOptions(ctx context.Context, d ownDistrict, isNew bool) (o tenant.LoadOptions, err error) {
+	hasStaff, current := len(d.parsed.People()) > 0, new(organisation.File)
+	var follow map[string]int
+	if !isNew {
+		if current, o.Position, err = e.registry.CurrentFile(ctx, d.parsed.District); err != nil {
+			return o, err
+		}
+		follow, _, err = e.newerVersions(ctx, d, current)
 	}
 	o.By, o.IgnoresBase = register.CommandLine, true // its revision orders such a file, which may come from another database
 	o.Amend = func(f *source.DistrictFile) {
+		setVersions(f.File, follow)
 		if f.Revision = max(f.Revision, 1); !hasStaff {
 			f.AllowsVacancies = true
 			keepStaff(f.File, current)

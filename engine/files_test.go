@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"maps"
 	"strconv"
 	"strings"
 	"sync"
@@ -282,5 +283,40 @@ func TestChicagoWritesTheMonthFirst(t *testing.T) {
 	Must(t, err)
 	if seen.Values["hearing"] != "2026-05-06" || seen.Fields[0].Value != "05/06/2026" || !strings.Contains(seen.Journal[0].Message, "04/07/2026") {
 		t.Errorf("the hearing is on %s, shown as %s, and the journal says %q", seen.Values["hearing"], seen.Fields[0].Value, seen.Journal[0].Message)
+	}
+}
+
+func TestADistrictThatNamesNoVersionRunsTheOneInFiles(t *testing.T) {
+	for _, c := range []struct {
+		named, from string
+		want        int
+	}{{"{}", "2026-01-01", 2}, {"{version: 1}", "2026-01-01", 1}, {"{}", "2026-12-01", 1}} {
+		s, files := memory.New(memory.Config{Virtual: true}), release(1, Replaced(ownBorough, "{version: 1}", c.named))
+		city, _ := start(t, s, files)
+		Must(t, city.Advance(t.Context(), Monday))
+		Must(t, ErrOf(admin.For(city.Client).SetStaff(t.Context(), desk("bob"))))
+		newer := maps.Clone(files)
+		newer["rules/licence.yaml"] = &fstest.MapFile{Data: []byte(strings.NewReplacer("version: 1", "version: 2", "[An act]", `[An act], from: "`+c.from+`"`).Replace(ownLicence))}
+		city, logged := start(t, s, newer)
+		if f, _ := exportedFile(city); versionInForce(city) != c.want || strings.Contains(logged, "WARN") != (c.want == 1) || f.Units[0].Officers[0].ID != "bob" {
+			t.Errorf("%+v: it runs version %d with %v, and logs %q", c, versionInForce(city), f.Units[0].Officers, logged)
+		}
+		if city, logged = start(t, s, files); versionInForce(city) != c.want || logged != "" {
+			t.Errorf("%+v: after an older replica it runs version %d, and logs %q", c, versionInForce(city), logged)
+		}
+		city.CheckAudit()
+	}
+}
+
+func TestSetStaffKeepsOtherUnitsAndNamesTheOfficer(t *testing.T) {
+	c, _ := start(t, memory.New(memory.Config{Virtual: true}), release(1, ownBorough))
+	Must(t, ErrOf(admin.For(c.Client).SetStaff(t.Context(), admin.Staff{Units: []organisation.Unit{{ID: "archive", Parent: "desk"}}})))
+	if f, _ := exportedFile(c); len(f.Units) != 2 || f.Unit("desk").Head != "alice" {
+		t.Errorf("the units are %+v", f.Units)
+	}
+	staff := desk("bob")
+	staff.Units[0].Officers[0].Email = "no address"
+	if _, err := admin.For(c.Client).SetStaff(t.Context(), staff); err == nil || !strings.HasPrefix(err.Error(), "units.desk.officers.bob.email: ") {
+		t.Errorf("the error is %v", err)
 	}
 }

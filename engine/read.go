@@ -195,6 +195,9 @@ func (c *call) AddPrivate(ctx context.Context, d *describe.Case) error {
 // logLook logs that the caller is given the personal values of an own or external case. A leader reads by rank alone,
 // and is marked.
 func (c *call) logLook(ctx context.Context, district, id string, access casefile.Access) {
+	if c.config.AccessLog == nil {
+		return
+	}
 	who := c.client.who.District + "/" + c.client.who.key()
 	if c.client.isOperator {
 		who = "operator"
@@ -203,7 +206,7 @@ func (c *call) logLook(ctx context.Context, district, id string, access casefile
 	if access == casefile.LeaderAccess {
 		attrs = append(attrs, "leader", true)
 	}
-	c.config.Log.InfoContext(ctx, "personal values were read", attrs...)
+	c.config.AccessLog.InfoContext(ctx, "personal values were read", attrs...)
 }
 
 // requirePrivate is AddPrivate for a response that is useless without the personal values.

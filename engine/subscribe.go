@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/history"
@@ -146,9 +147,24 @@ func (e *Engine) eventOf(ctx context.Context, delivery node.Delivery, withNames 
 		event.Findings, event.BeyondCalendar = d.Proved(), h.Case.BeyondCalendar()
 		x := &event.Entry // the handler may change what it gets, and the entry is cached
 		x.Lacks, x.Slips, x.Cites = slices.Clone(x.Lacks), slices.Clone(x.Slips), slices.Clone(x.Cites)
-		return nil
+		event.ParentKey, err = q.parentKey(ctx, h.Case)
+		return err
 	})
 	return event, tenant.Wrap(err)
+}
+
+// parentKey returns the key of a case's parent. It returns "" if there is none, or the parent is in another database.
+func (c *call) parentKey(ctx context.Context, f *casefile.Case) (string, error) {
+	if f.Parent.Case == "" {
+		return "", nil
+	}
+	parent, err := c.loadCase(ctx, node.CaseKey(f.Parent.District, f.Parent.Case))
+	if errors.Is(err, ErrNotFound) {
+		return "", nil
+	} else if err != nil {
+		return "", err
+	}
+	return parent.Key, nil
 }
 
 // callHandler calls a handler of the program, which may panic, end its goroutine or never return. A goroutine

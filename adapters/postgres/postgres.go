@@ -60,6 +60,7 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -171,6 +172,9 @@ func (s *Store) read(ctx context.Context, statement string, args []any, do func(
 		isWorkerHung := s.distributed && errors.Is(err, os.ErrDeadlineExceeded) // a second attempt would hang as long
 		if err != nil && s.dropIdleIfLost(err) && !isWorkerHung {
 			err = retry(ctx, do)
+		}
+		if hasState(err, "57014") { // how lib/pq reports the end of a context
+			err = cmp.Or(ctx.Err(), err)
 		}
 		return err
 	}))

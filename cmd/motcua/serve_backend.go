@@ -52,7 +52,7 @@ func (s *serve) openBackend(ctx context.Context, hasDB bool, site string, log *s
 		clock = &server.DemoClock{}
 		eng, stopCity, err = server.StartDemo(ctx, st, attachments, clock, log, bar.Set)
 		bar.Done()
-	} else if eng, err = openEngine(ctx, engine.Config{Store: st, Attachments: attachments, Language: s.Lang, Log: log, Plugins: plugins(notifications, s.WebhookSender())}); err == nil {
+	} else if eng, err = openEngine(ctx, engine.Config{Store: st, Attachments: attachments, Language: s.Lang, Log: log, AccessLog: log, Plugins: plugins(notifications, s.WebhookSender())}); err == nil {
 		if err = server.CheckNotSetUpAnew(ctx, s.Backups, s.DB, st); err == nil {
 			err = s.checkAttachments(ctx, eng, log)
 		}

@@ -89,7 +89,7 @@ func TestALeapEndsNoCaseAndMakesNobodyLate(t *testing.T) {
 			c, stop := m.run()
 			m.leap(by)
 			time.Sleep(3 * time.Minute)
-			if err := claim(c, id); !errors.Is(err, engine.ErrUnavailable) || !strings.Contains(err.Error(), "clock shows") {
+			if err := claim(c, id); !errors.Is(err, engine.ErrUnavailable) || !strings.Contains(err.Error(), "clock shows") || !strings.Contains(err.Error(), "ConfirmClock") {
 				t.Errorf("%v: a command: %v", by, err)
 			}
 			list, err := c.Cases(t.Context(), engine.Query{})

@@ -17,8 +17,9 @@ import (
 
 // Staff is the organisation of a district, as a program keeps it in its own tables.
 type Staff struct {
-	// Units are all units, with their officers. A unit without a title keeps its current one, and a title in one
-	// language is enough. A unit that is left out must be in the Succeeds of another unit, which takes over its cases.
+	// Units are units with all their officers. A unit without a title keeps its current one, and a title in one
+	// language is enough. A unit that is left out stays as it is, with its officers, unless it is in the Succeeds of
+	// another unit, which then takes over its cases. To empty a unit, give it without officers.
 	Units []organisation.Unit
 	// Roles say which units have each role of the procedures. If Roles is empty, the current bindings stay.
 	Roles []organisation.Binding
@@ -29,22 +30,17 @@ type Staff struct {
 	Base string
 }
 
-// SetStaff replaces the units, roles and leave of the client's district, and keeps its calendar and procedures. It
+// SetStaff sets the units, roles and leave of the client's district, and keeps its calendar and procedures. It
 // records only the differences, so a program may call it at every start and after every change to its own tables.
 //
-// An officer who is left out loses their rights immediately, and their cases return to their unit. A vacant role gives
+// An officer who is left out of their unit loses its rights immediately, and their cases return to it. A vacant role gives
 // only a warning, and its cases wait until an officer gets the role.
 //
 // The caller needs [engine.OpDistrictLoad]. The errors are those of [Client.LoadDistrict], and name the place of a
-// mistake by its path in a district file.
+// mistake by its path in a district file, such as units.desk.officers.alice.
 func (c Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, err error) {
 	if _, _, err := c.begin(ctx, core.Change); err != nil {
 		return doc, err
-	}
-	for _, fault := range (&organisation.File{Units: s.Units, Leave: s.Leave}).Check() { // errors that a file could not even express
-		if !fault.Warning {
-			return doc, &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Textf("%s: %v", "%s: %v", fault.Path, fault.Text)}
-		}
 	}
 	set := func() error {
 		current, err := c.DistrictFile(ctx)
@@ -52,11 +48,16 @@ func (c Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, err
 			return err
 		}
 		f := source.District("", []byte(current.File)).File
-		f.Units, f.Leave, f.Base = withTitles(s.Units, f), s.Leave, cmp.Or(s.Base, f.Base)
+		f.Units, f.Leave, f.Base = withOthers(withTitles(s.Units, f), f), s.Leave, cmp.Or(s.Base, f.Base)
+		for _, fault := range (&organisation.File{Units: f.Units, Leave: f.Leave}).Check() { // errors that a file could not even express
+			if !fault.Warning {
+				return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Textf("%s: %v", "%s: %v", fault.Path, fault.Text)}
+			}
+		}
 		if len(s.Roles) > 0 {
 			f.Roles = s.Roles
 		}
-		doc, err = c.loadDistrict(ctx, engine.File{Name: "staff", Text: source.FormatDistrict(f)}, tenant.LoadOptions{
+		doc, err = c.loadDistrict(ctx, engine.File{Name: source.Generated, Text: source.FormatDistrict(f)}, tenant.LoadOptions{
 			KeepsRules: true, Amend: func(f *source.DistrictFile) { f.AllowsVacancies = true },
 		})
 		return err
@@ -97,6 +98,16 @@ func (c Client) ForgetOfficer(ctx context.Context, officer string) error {
 		return err
 	}
 	return call.ForgetOfficer(ctx, district, officer, by)
+}
+
+// withOthers returns units, and those of the current file that they neither replace nor succeed.
+func withOthers(units []organisation.Unit, current *organisation.File) []organisation.Unit {
+	for i, other := range current.Units {
+		if !slices.ContainsFunc(units, func(u organisation.Unit) bool { return u.ID == other.ID || slices.Contains(u.Succeeds, other.ID) }) {
+			units = slices.Insert(units, min(i, len(units)), other)
+		}
+	}
+	return units
 }
 
 // withTitles returns a copy of units in which each unit has a title in both languages.

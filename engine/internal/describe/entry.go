@@ -118,7 +118,7 @@ func (c *Case) Event(e *casefile.Entry, position int64) view.Event {
 	return view.Event{
 		Position: position, District: c.File.District, Case: c.File.ID, Number: c.Number, Key: c.File.Key, Procedure: c.Machine.Name,
 		Title: c.Machine.Title.In(c.Lang), Entry: c.Entry(e), IsConfidential: c.Machine.Confidential, Zone: c.Calendar().Zone(),
-		Epoch: c.Register.LossBefore(position).ID,
+		Epoch: c.Register.LossBefore(position).ID, Parent: c.File.Parent.Case,
 	}
 }
 

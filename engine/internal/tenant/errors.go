@@ -1,6 +1,7 @@
 package tenant
 
 import (
+	"context"
 	"errors"
 	"time"
 
@@ -36,6 +37,9 @@ func Wrap(err error) error {
 			"đồng hồ máy này nhanh hơn đồng hồ cơ sở dữ liệu "+by+" (số âm: chậm hơn)",
 			"this machine's clock is ahead of the database's by "+by+" (behind if negative)").
 			WithHint("chỉnh lại đồng hồ của máy sai", "correct the clock that is wrong").WithCause(err)
+	case errors.Is(err, context.Canceled):
+		return errs.New(errs.ErrUnavailable, "yêu cầu đã bị hủy", "the call was cancelled").
+			WithHint("nếu đó là một lệnh, gửi lại đúng lệnh ấy với cùng mã", "if it was a command, send it again with the same id").WithCause(err)
 	case errors.Is(err, store.ErrNotFound):
 		return errs.New(errs.ErrNotFound, "không có trong cơ sở dữ liệu này", "not found in this database").
 			WithCause(err)
@@ -137,6 +141,7 @@ func errHeld(hold *node.HoldError) *errs.Error {
 		Kind: errs.ErrUnavailable, Noun: errs.NounTime, Message: view.ClockHold{Seen: hold.Seen, Trusted: hold.Trusted, Zone: hold.Zone}.Doubt(),
 		Hint: i18n.T("chỉnh lại đồng hồ của máy; nếu đồng hồ đúng thì quản trị viên xác nhận ngày giờ",
 			"put the machine's clock right or, if it is right, have an administrator confirm the date and time"),
+		Err: errors.New("a program confirms them with ConfirmClock of package admin"),
 	}
 }
 

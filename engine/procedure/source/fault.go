@@ -30,9 +30,16 @@ func (f Fault) Text() i18n.Text {
 	return f.Message
 }
 
+// Generated is the name of a file that was made from Go values, and that nobody can open. Its faults are formatted
+// without a line, as "path: problem; remedy".
+const Generated = "(generated)"
+
 // In formats the fault in one language, as "file:line:col path: Cnn problem; remedy". A warning about a whole file has
 // no code, and is formatted as "file: text".
 func (f Fault) In(l i18n.Lang) string {
+	if f.File == Generated {
+		return sanitise(strings.TrimPrefix(f.Path+": ", ": ") + f.Text().In(l))
+	}
 	if f.Code == "" {
 		return sanitise(f.File + ": " + f.Text().In(l))
 	}

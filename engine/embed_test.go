@@ -1,0 +1,64 @@
+package engine_test
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func TestAChildsEventsNameItsParent(t *testing.T) {
+	ctx, c := t.Context(), VirtualCity(t)
+	var delivered []view.Event
+	Must(t, c.On(ctx, "all", func(_ context.Context, e view.Event) error { delivered = append(delivered, e); return nil }))
+	opening := PermitOpening("")
+	opening.Key = "P-1"
+	parent, err := c.OpenCase(ctx, opening)
+	Must(t, err)
+	c.MustDo(parent.Case, "consult", "an", Monday.Add(time.Hour))
+	Must(t, c.RunOnce(ctx))
+	fed, err := c.Within("police").Feed(ctx, view.FeedID{}, 100)
+	Must(t, err)
+	for _, events := range [][]view.Event{delivered, fed} {
+		if !slices.ContainsFunc(events, func(e view.Event) bool { return e.Case != parent.Case }) {
+			t.Error("the child has no event")
+		}
+		for _, e := range events {
+			if isChild := e.Case != parent.Case; (e.Parent == parent.Case) != isChild || (e.ParentKey == "P-1") != isChild {
+				t.Errorf("an event of %s has the parent %q with the key %q", e.Number, e.Parent, e.ParentKey)
+			}
+		}
+	}
+}
+
+func TestReadsAreNotLoggedAmongFailures(t *testing.T) {
+	var failures, reads strings.Builder
+	c := CityWith(t, engine.Config{
+		Store: memory.New(memory.Config{Virtual: true}),
+		Log:   slog.New(slog.NewTextHandler(&failures, nil)), AccessLog: slog.New(slog.NewTextHandler(&reads, nil)),
+	}, ProcedureTexts["permit"])
+	Must(t, ErrOf(c.AsOfficer("ward", "an").Case(t.Context(), c.Open("").Case)))
+	if failures.Len() > 0 || !strings.Contains(reads.String(), "who=ward/an") {
+		t.Errorf("failures: %q; reads: %q", failures.String(), reads.String())
+	}
+}
+
+func TestACancelledCallSaysSo(t *testing.T) {
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	for _, err := range []error{ErrOf(c.Case(ctx, id)), ErrOf(c.Do(ctx, id, engine.Command{Event: "pass", Actor: "an"}))} {
+		if !errors.Is(err, context.Canceled) || !errors.Is(err, engine.ErrUnavailable) || !strings.HasPrefix(err.Error(), "the call was cancelled") {
+			t.Errorf("the error is %v", err)
+		}
+	}
+}
