@@ -29,7 +29,7 @@ func untestedBlocks(t *testing.T, guide string) (untested []string) {
 	files, err := filepath.Glob("examples/*/*.*")
 	Must(t, err)
 	var examples []string
-	for _, file := range append(files, "example_test.go") {
+	for _, file := range append(files, "example_test.go", "../adapters/postgres/example_test.go") {
 		examples = append(examples, indentation.ReplaceAllString("\n"+readText(t, file), ""))
 	}
 	guide, _, _ = strings.Cut(guide, "\n## Over HTTP")

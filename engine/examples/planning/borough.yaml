@@ -9,4 +9,4 @@ units:
   committee: {title: Committee services}
 roles: {validator: [validation], planner: [planning], clerk: [committee]}
 procedures:
-  planning: {version: 1}
+  planning: {}

@@ -35,6 +35,7 @@ states:
     within: 5 working days
     moves:
       validate: {title: Validate, take_back: false, to: consultation}
+      fee: {title: Record the fee, at_most: 1, take_back: false}
       reject: {title: Return as invalid, needs: [reason], issues: refusal, to: invalid}
   consultation:
     owner: planner

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"database/sql"
 	"embed"
 	"log/slog"
 
@@ -79,6 +80,17 @@ func (s *service) officer(email string) *engine.Client {
 func (s *service) apply(ctx context.Context, account, reference string, form map[string]string) error {
 	_, err := s.applicant(account).OpenCase(ctx, engine.Opening{
 		Procedure: "planning", Key: reference, Command: engine.Command{Values: form},
+	})
+	return err
+}
+
+func (s *service) recordFee(ctx context.Context, email, reference, receipt string, pence int) error {
+	_, err := s.officer(email).Do(ctx, reference, engine.Command{
+		ID: "fee " + receipt, Event: "fee",
+		InTx: func(ctx context.Context, tx *sql.Tx) error {
+			_, err := tx.ExecContext(ctx, `insert into fee (receipt, reference, pence) values ($1, $2, $3)`, receipt, reference, pence)
+			return err
+		},
 	})
 	return err
 }

@@ -2,7 +2,9 @@ package main
 
 import (
 	"context"
+	"database/sql"
 	"errors"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -10,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -93,6 +96,32 @@ func TestAnApplicantHasOnlyTheirOwnCase(t *testing.T) {
 	}
 	_, err := s.applicant("account-17").Do(ctx, reference, engine.Command{Event: "withdraw"})
 	check(t, err)
+}
+
+func TestAFeeIsStoredOnlyWithItsMove(t *testing.T) {
+	ctx, path := t.Context(), filepath.Join(t.TempDir(), "planning.db")
+	db, err := sqlite.Open(ctx, sqlite.Config{Path: path, Mode: sqlite.Create})
+	check(t, err)
+	defer db.Close()
+	own, err := sql.Open("sqlite", path+"?_pragma=busy_timeout(5000)") // the same file, after the store has created it
+	check(t, err)
+	defer own.Close()
+	_, err = own.ExecContext(ctx, `create table fee (receipt text primary key, reference text not null, pence integer not null)`)
+	check(t, err)
+	s, err := start(ctx, db, demoCouncil())
+	check(t, err)
+	check(t, s.apply(ctx, "account-17", reference, demoForm))
+	check(t, s.engine.RunOnce(ctx))
+	for range 2 { // the form was sent twice
+		check(t, s.recordFee(ctx, "alice@ambridge.gov.uk", reference, "R-1", 25800))
+	}
+	if err := s.recordFee(ctx, "alice@ambridge.gov.uk", reference, "R-2", 25800); !errors.Is(err, engine.ErrRefused) {
+		t.Errorf("a second fee: %v", err)
+	}
+	var paid int
+	if check(t, own.QueryRowContext(ctx, `select sum(pence) from fee`).Scan(&paid)); paid != 25800 {
+		t.Errorf("%d pence are recorded", paid)
+	}
 }
 
 func TestItRunsOnSQLite(t *testing.T) {

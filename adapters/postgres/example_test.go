@@ -1,0 +1,25 @@
+package postgres_test
+
+import (
+	"context"
+	"log"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+	"github.com/jackc/pgx/v5/stdlib"
+
+	"github.com/motcua/motcua/adapters/postgres"
+)
+
+// The store can take its connections from a program's pool of pgx.
+func ExampleOpen_pgx() {
+	ctx, url := context.Background(), "postgres://planning@db/council?sslmode=verify-full"
+	pool, err := pgxpool.New(ctx, url+"&pool_max_conns=16")
+	if err != nil {
+		log.Fatal(err)
+	}
+	db, err := postgres.Open(ctx, postgres.Config{DB: stdlib.OpenDBFromPool(pool), Conns: 8, Mode: postgres.Create})
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer db.Close()
+}
