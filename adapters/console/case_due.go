@@ -17,6 +17,7 @@ type dueDetail struct {
 	Left         string
 	Late, Paused bool
 	Explanation  string            // why there is no due date, or which field supplies it
+	Published    string            // the published time beside the allowed one
 	Weeks        [][7]calendarCell // the counted days as a calendar
 	Weekdays     [7]string         // its column headings
 	Proof        string            // the derivation as text, if there are no Weeks
@@ -46,6 +47,9 @@ func (req *request) dueDetails(c *view.CaseDetail) (dues []dueDetail) {
 		}
 		if d.Explanation != nil {
 			due.Explanation = *d.Explanation
+		}
+		if d.Published != nil {
+			due.Published = *d.Published
 		}
 		if d.Due != nil {
 			due.Due = view.LongDue(cal, *d.Due, c.AsOf.At).In(req.lang)

@@ -31,6 +31,9 @@ func (p *Printer) writeDue(d *view.CaseDue, at calendar.Zone) {
 		state = p.Say(" — đã kết thúc", " — stopped")
 	}
 	p.Line("\n%s%s%s", d.Title, inParentheses(d.Basis, "; "), state)
+	if d.Published != nil {
+		p.Line("  %s", *d.Published)
+	}
 	switch {
 	case d.Proof != nil:
 		p.writeIndented("  ", d.Proof.Text(p.Lang))

@@ -71,6 +71,7 @@ func (p *reportPrinter) district(d *view.DistrictReport) {
 	}
 	p.praise(d)
 	p.units(d)
+	p.agencies(d)
 	p.items(d)
 	p.corrections(d)
 	p.cases(d)
@@ -241,6 +242,18 @@ func (p *reportPrinter) units(d *view.DistrictReport) {
 			FormatCount(u.Early), FormatCount(u.InTime), FormatCount(u.Late), FormatCount(u.Open), fmt.Sprint(int(u.Worked/3600)))
 	}
 	p.Table("  ", 2, rows...)
+}
+
+func (p *reportPrinter) agencies(d *view.DistrictReport) {
+	if len(d.Agencies) == 0 {
+		return
+	}
+	p.heading("THỜI GIAN CHỜ CƠ QUAN KHÁC", "TIME SPENT WAITING FOR OUTSIDE BODIES")
+	rows := Table{{"", p.Say("lượt hỏi", "asked"), p.Say("quá hạn", "late"), p.Say("giờ làm việc", "hours")}}
+	for _, x := range d.Agencies {
+		rows.Row(truncate(x.Title, 40), FormatCount(x.Asked), FormatCount(x.Late), fmt.Sprint(int(x.Waited/3600)))
+	}
+	p.Table("  ", 1, rows...)
 }
 
 func (p *reportPrinter) items(d *view.DistrictReport) {

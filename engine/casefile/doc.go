@@ -108,4 +108,5 @@ package casefile
 // In edition 2 the journal of a confidential case names its readers, a substitute must be one of them, and a child
 // case takes over its exclusions.
 // An earlier receipt may also migrate a case, and a case may be reopened whatever its relatives were told.
+// A case whose requested documents have come returns to the officer who asked for them.
 const RulesEdition = 2

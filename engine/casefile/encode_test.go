@@ -30,6 +30,10 @@ func fill(v reflect.Value, n *int) {
 	case calendar.Limit:
 		v.Set(reflect.ValueOf(calendar.Limit{N: int64(*n), Unit: calendar.WorkingDay, CutOff: -1}))
 		return
+	case procedure.Limit: // a case never holds a share of the total, only the minutes that it gave
+		fill(v.FieldByName("Limit"), n)
+		fill(v.FieldByName("Until"), n)
+		return
 	case Kind:
 		v.SetString(string(Moved))
 		return

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
 )
 
 // Holder is who holds a case: a unit in a role and, once the case is claimed, one of its
@@ -51,10 +52,27 @@ func (d *decider) assignHolder(named string) error {
 		return err
 	}
 	d.plan.holder = d.withUnitDetails(Holder{Unit: unit, Role: to.Owner})
+	d.plan.holder.Officer = d.officerWhoAsked(d.plan.holder)
 	if d.plan.isAutomatic {
 		return nil
 	}
 	return d.checkSomebodyIsLeft(d.plan.holder, "")
+}
+
+// officerWhoAsked returns the officer to whom a case returns when the planned move ends a wait for documents: the one
+// who asked for them in the role of h. It returns "" for any other move, and if that officer cannot take the case now.
+func (d *decider) officerWhoAsked(h Holder) string {
+	if d.edition() < 2 || !d.c.fold.awaitsDocuments || d.plan.move != d.m.SupplementMove(d.m.State(d.c.State)) {
+		return ""
+	}
+	for _, a := range slices.Backward(d.c.fold.actions) {
+		asked := d.plan.to.Move(a.event)
+		if asked != nil && slices.ContainsFunc(asked.Branches, func(b procedure.Branch) bool { return b.To == d.c.State }) &&
+			d.view.HasRole(a.person, h.Unit, h.Role) && d.view.AwayUntil(a.person, d.facts.instant).IsZero() && !d.isShutOut(a.person) {
+			return a.person
+		}
+	}
+	return ""
 }
 
 // pickUnit chooses among the units bound to a role.

@@ -33,8 +33,9 @@ func TestTimeIsChargedToTheHolderOfEachMoment(t *testing.T) {
 	want := []Share{
 		{Unit: "desk", Role: "desk", Work: 90 * time.Minute, Elapsed: 150 * time.Minute},
 		{Unit: "desk", Role: "desk", Wait: "applicant", Work: 8 * time.Hour, Elapsed: 24 * time.Hour},
-		{Unit: "north", Role: "expert", Work: 7 * time.Hour, Elapsed: 22 * time.Hour},
-		{Unit: "north", Role: "expert", Wait: WaitSuspended, Work: 8 * time.Hour, Elapsed: 24 * time.Hour},
+		{Unit: "north", Role: "expert", Work: 5 * time.Hour, Elapsed: 20 * time.Hour},
+		{Unit: "north", Role: "expert", Officer: "han", Work: 2 * time.Hour, Elapsed: 2 * time.Hour}, // who asked for the drawings
+		{Unit: "north", Role: "expert", Officer: "han", Wait: WaitSuspended, Work: 8 * time.Hour, Elapsed: 24 * time.Hour},
 		{Unit: "north", Role: "expert", Officer: "hoa", Work: 90 * time.Minute, Elapsed: 90 * time.Minute},
 	}
 	if got := l.Shares(w.cal, until); !slices.Equal(got, want) {

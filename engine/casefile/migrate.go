@@ -160,6 +160,13 @@ func (d *decider) migrateLimit(t *Timer, was *decider) (TimerChange, error) {
 	if change.LimitIndex, change.BaseLimit, err = d.chooseLimit(a); err != nil {
 		return kept, err
 	}
+	if change.BaseLimit.IsShare() {
+		total, err := d.migratedTotal(was)
+		if err != nil {
+			return kept, err
+		}
+		change.BaseLimit = d.allowedOf(change.BaseLimit, &total, t.Started)
+	}
 	old, next := kept.BaseLimit, change.BaseLimit
 	switch isExtended := t.Limit != old; {
 	case next == old:
@@ -180,6 +187,17 @@ func (d *decider) migrateLimit(t *Timer, was *decider) (TimerChange, error) {
 	change.Later = isLater(after, before)
 	change.Due, err = d.limitDue(change.Limit, t.Started, t.Pauses)
 	return change, err
+}
+
+// migratedTotal returns the only clock of the new version as the migration leaves it, or zero if it has not started.
+func (d *decider) migratedTotal(was *decider) (total Timer, err error) {
+	if k := d.c.Clock(d.m.Clocks[0].Name); k != nil {
+		var change TimerChange
+		change, err = d.migrateLimit(k, was)
+		total = *k
+		total.Limit, total.Due = change.Limit, change.Due
+	}
+	return total, err
 }
 
 // migrateTarget counts the district's tighter limit for the new version. The old one stays in force
@@ -238,9 +256,13 @@ func (d *decider) firstLimit(t *Timer) procedure.Limit {
 	return d.declaredLimit(t, t.FirstLimit, t.FirstLimitIndex)
 }
 
-// declaredLimit returns the limit that a migration kept, or else the procedure's with that index.
+// declaredLimit returns the limit that a migration kept, or else the procedure's with that index. A share of the
+// total is never extended, so the timer has what it gave.
 func (d *decider) declaredLimit(t *Timer, kept procedure.Limit, index int) procedure.Limit {
 	if limits := d.allowance(t.Name).Limits; index < len(limits) && t.Limit != (procedure.Limit{}) {
+		if limits[index].Limit.IsShare() {
+			return cmp.Or(kept, t.Limit)
+		}
 		return cmp.Or(kept, limits[index].Limit)
 	}
 	return kept

@@ -182,6 +182,14 @@ func (f *foldState) applyReaders(e *Entry) {
 	}
 }
 
+// servesProcedure reports whether a role or rank in a unit gives its holder a role of the procedure.
+func (d *decider) servesProcedure(held, unit string) bool {
+	return slices.ContainsFunc(d.m.Roles, func(r procedure.Named) bool {
+		rank, _ := procedure.SplitRole(r.Name)
+		return (r.Name == held || rank == held) && slices.Contains(d.view.BoundUnits(d.m.Name, r.Name), unit)
+	})
+}
+
 // asReader returns the posts to which an officer's admission is tied: those with a role of the procedure or,
 // if they have none, all in which they work on cases.
 func (d *decider) asReader(officer string) []Reader {
@@ -191,7 +199,7 @@ func (d *decider) asReader(officer string) []Reader {
 			for _, role := range o.Roles {
 				switch {
 				case o.ID != officer || organisation.IsBuiltInRole(role):
-				case d.m.Role(role) != nil && slices.Contains(d.view.BoundUnits(d.m.Name, role), u.ID):
+				case d.servesProcedure(role, u.ID):
 					own = append(own, Reader{officer, role, u.ID})
 				default:
 					others = append(others, Reader{officer, role, u.ID})

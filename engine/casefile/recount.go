@@ -149,6 +149,20 @@ func (r *recounter) choose(run *recordedRun, e *Entry, recorded procedure.Limit)
 	run.IsUnknown = err != nil || run.tried.Until != "" && run.tried != recorded
 }
 
+// resolveShare replaces the tried share of a step by what the tried total would have allowed when the step began.
+func (r *recounter) resolveShare(step *recordedRun) (err error) {
+	var total Timer
+	for _, run := range r.runs {
+		if run.Timer == r.m.Clocks[0].Name && run.seq <= step.seq && !run.IsUnknown {
+			total = Timer{Active: true, Limit: run.tried, Started: run.timer.Started}
+			total.Pauses = slices.DeleteFunc(slices.Clone(run.timer.Pauses), func(p calendar.Pause) bool { return p.Open() || p.To.After(step.timer.Started) })
+		}
+	}
+	total.Due, err = r.limitDue(total.Limit, total.Started, total.Pauses)
+	step.tried = r.allowedOf(step.tried, &total, step.timer.Started)
+	return err
+}
+
 // forget drops what the entries that were undone had recorded.
 func (r *recounter) forget(isUndone func(seq int64) bool) {
 	r.runs = slices.DeleteFunc(r.runs, func(run *recordedRun) bool { return isUndone(run.seq) })
@@ -161,6 +175,11 @@ func (r *recounter) forget(isUndone func(seq int64) bool) {
 // judge finds out whether a run that lasted until end would have been late.
 func (r *recounter) judge(run *recordedRun, end time.Time) error {
 	run.WasLate = len(run.overdues) > 0
+	if run.tried.IsShare() && !run.IsUnknown {
+		if err := r.resolveShare(run); err != nil {
+			return err
+		}
+	}
 	state := r.m.State(run.State)
 	switch {
 	case run.IsUnknown:

@@ -78,6 +78,9 @@ func (d *decider) startTimer(e *Entry, name string, run int, a *procedure.Allowa
 	if err != nil {
 		return err
 	}
+	if limit.IsShare() {
+		limit = d.allowedOf(limit, d.draftTimer(e, d.m.Clocks[0].Name), at)
+	}
 	change := TimerChange{Timer: name, Kind: TimerStart, Run: run, Limit: limit, LimitIndex: index, KeptStart: d.keptStart(name)}
 	at = cmp.Or(change.KeptStart, at)
 	if change.FirstDue, err = d.limitDue(limit, at, nil); err != nil {

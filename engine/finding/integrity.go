@@ -258,7 +258,7 @@ func (d mutualRefusal) find(s *search) {
 // turnsAway reports whether an outcome sends the applicant elsewhere.
 func turnsAway(o procedure.Outcome) bool { return o == procedure.Refused || o == procedure.Transferred }
 
-// reopened finds every ending that was undone, and a case that reached its result and was
+// reopened finds every ending that was undone, other than a hand-over, and a case that reached its result and was
 // soon continued by another case of the same procedure, which suggests that the result was
 // not one. An appeal is a different procedure. It cannot know whose fault the new work is. If no
 // officer made the ending, the last holder is only asked to explain.
@@ -270,6 +270,9 @@ func (d reopened) find(s *search) {
 	}
 	for e := range s.reportable() {
 		if e.Kind != casefile.Reopened || e.Child.ID != "" { // a relative's mistake is reported there
+			continue
+		}
+		if s.UndoesHandOver(e) {
 			continue
 		}
 		f := Finding{Cites: []int64{e.TakesBack}, From: e.Gap.From, Parties: []Party{gapHolder(e)}}

@@ -23,7 +23,7 @@ type overdue struct{ step bool }
 
 func (d overdue) find(s *search) {
 	for e := range s.reportable() {
-		if !e.IsOverdue() || d.step != (e.Deadline.Timer == procedure.VisitClock) || d.step && s.isVacant(&e.Before.Holder, e.Deadline.Due) {
+		if !e.IsOverdue() || d.step != (e.Deadline.Timer == procedure.VisitClock) || d.step && s.isStepExcused(e, s.Until) {
 			continue
 		}
 		if s.wasClosedByParent(e) {
@@ -36,7 +36,7 @@ func (d overdue) find(s *search) {
 			f.From, f.Lost, f.Cites, f.Parties = s.worstDelay(e, e.Before.Clock(e.Deadline.Timer).Started, e.Deadline.Due)
 		}
 		if len(f.Parties) == 0 {
-			continue // the case lay at a vacant desk
+			continue // the case lay at a vacant desk, or with an outside body
 		}
 		s.report(e, f)
 	}
@@ -64,15 +64,46 @@ func (s *search) stepHolder(e *history.Entry) Party {
 }
 
 // overdueSteps returns the entries that record a step's expiry in [since, until], except
-// steps at a vacant desk.
+// those that are excused by then.
 func (s *search) overdueSteps(since, until time.Time) (steps []*history.Entry) {
 	for i := range s.Entries {
 		if e := &s.Entries[i]; e.IsOverdue() && e.Deadline.Timer == procedure.VisitClock &&
-			!e.Deadline.Due.Before(since) && !e.Deadline.Due.After(until) && !s.isVacant(&e.Before.Holder, e.Deadline.Due) {
+			!e.Deadline.Due.Before(since) && !e.Deadline.Due.After(until) && !s.isStepExcused(e, until) {
 			steps = append(steps, e)
 		}
 	}
 	return steps
+}
+
+// isStepExcused reports whether nobody answers for the step that e records as overdue: it lay at a vacant desk, or
+// was still within its published time when it ended, or at until.
+func (s *search) isStepExcused(e *history.Entry, until time.Time) bool {
+	if s.isVacant(&e.Before.Holder, e.Deadline.Due) {
+		return true
+	}
+	from := s.answerableFrom(e.Machine, e.Before)
+	if !from.After(e.Before.Visit.Due) {
+		return false
+	}
+	step := span{end: s.stepEnd(e, until)}
+	if step.end.Before(s.Until) {
+		step.to = e // it is over, so time will not change the answer
+	}
+	return !s.hasCome(from.Add(calendar.Tick), &step)
+}
+
+// answerableFrom returns the due after which the holder of a case answers for its current step, or zero if there is
+// none. It is later than the step's due if a faulty table has cut the step short; see [casefile.PublishedTime].
+func (s *search) answerableFrom(m *procedure.Machine, c *casefile.Case) time.Time {
+	if m == nil || c.Visit.Due.IsZero() {
+		return c.Visit.Due
+	}
+	if published, isExcused := casefile.PublishedTime(m, c); isExcused {
+		if due, _, err := s.Calendar.Due(published, c.Visit.Started, c.Visit.Pauses); err == nil {
+			return calendar.Later(due, c.Visit.Due)
+		}
+	}
+	return c.Visit.Due
 }
 
 // stepEnd returns when the case left the step of an entry, but no later than until.
@@ -116,7 +147,7 @@ func (s *search) worstDelay(e *history.Entry, since, until time.Time) (from time
 			from, lost, cites, parties = calendar.Later(x.Gap.From, since), over, []int64{x.Seq}, []Party{gapHolder(x)}
 		}
 	}
-	if h := holder(Received, e); (len(parties) == 0 || parties[0].Unit != h.Unit) && !s.isVacant(&e.Before.Holder, until) {
+	if h := holder(Received, e); (len(parties) == 0 || parties[0].Unit != h.Unit) && !s.isVacant(&e.Before.Holder, until) && e.Agency().IsZero() {
 		parties = append(parties, h)
 	}
 	return from, lost, cites, parties

@@ -117,7 +117,11 @@ func isTouch(e *history.Entry) bool { return e.IsActivity() || e.ChangesTurn() }
 // allowedUntil returns when the step's limit expires, or zero if it has none. If it runs out at a
 // vacant desk, the holder keeps what was left of it when the vacancy began.
 func (s *search) allowedUntil(x *span) time.Time {
-	due, h := x.state.Visit.Due, &x.state.Holder
+	m := s.Machine
+	if x.to != nil {
+		m = x.to.Machine
+	}
+	due, h := s.answerableFrom(m, x.state), &x.state.Holder
 	if due.IsZero() {
 		return time.Time{}
 	}
@@ -185,15 +189,8 @@ func (d unclaimed) find(s *search) {
 
 // countEligible counts the officers of the holding unit who had the holder's role at an
 // instant.
-func (s *search) countEligible(h *casefile.Holder, at time.Time) (n int) {
-	if u := s.Register.Organisation().At(at).Unit(h.Unit); u != nil {
-		for i := range u.Officers {
-			if slices.Contains(u.Officers[i].Roles, h.Role) {
-				n++
-			}
-		}
-	}
-	return n
+func (s *search) countEligible(h *casefile.Holder, at time.Time) int {
+	return len(s.Register.Organisation().At(at).OfficersInRole(h.Unit, h.Role))
 }
 
 // warningIgnored finds a leader's reminder after which the holder did nothing for a time, not even

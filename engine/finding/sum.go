@@ -25,6 +25,8 @@ type Sum struct {
 	Procedures []ProcedureTally
 	// Units is sorted by unit, then district.
 	Units []UnitWork
+	// Agencies is sorted by title.
+	Agencies []AgencyWait
 	// Queues is sorted by unit, procedure and state.
 	Queues []Queue
 	// Corrections is sorted like Units, and has only the units that have any.
@@ -50,9 +52,13 @@ func (s *Sum) Add(h *History) bool {
 	for i := range h.Entries {
 		s.countStep(&f, &h.Entries[i])
 		s.countGap(&f, &h.Entries[i].Gap)
+		if e := &h.Entries[i]; e.Kind.ChangesState() {
+			s.countWait(h, e.Agency(), &e.Before.Visit, e.EffectiveAt())
+		}
 		f.add(&h.Entries[i])
 	}
 	if !h.Case.Ended() {
+		s.countWait(h, history.AgencyOf(h.Machine, h.Case), &h.Case.Visit, s.To)
 		s.endSpan(&f, h.Case, s.To)
 		s.countOpenStep(&f)
 	}
@@ -247,6 +253,33 @@ func (s *Sum) countOpenStep(f *caseCount) {
 		s.unit(f.lateUnit).Late++
 	}
 	s.enqueue(f)
+}
+
+// AgencyWait is the time for which cases waited for one outside body. The desk that recorded the answers is not
+// charged with it.
+type AgencyWait struct {
+	Title i18n.Text
+	// Asked counts the waits that reached into the period, and Late those that outlasted their limit.
+	Asked, Late int
+	// Waited is their working time within the period.
+	Waited time.Duration
+}
+
+// countWait charges a step that lasted until an instant to the outside body that it waited for, if there is one.
+func (s *Sum) countWait(h *History, agency i18n.Text, visit *casefile.Timer, until time.Time) {
+	if agency.IsZero() || until.Before(s.From) {
+		return
+	}
+	i, known := slices.BinarySearchFunc(s.Agencies, agency, func(a AgencyWait, title i18n.Text) int { return strings.Compare(a.Title.VI, title.VI) })
+	if !known {
+		s.Agencies = slices.Insert(s.Agencies, i, AgencyWait{Title: agency})
+	}
+	x := &s.Agencies[i]
+	x.Asked++
+	x.Waited += h.Calendar.Between(calendar.Later(visit.Started, s.From), until)
+	if visit.Expired {
+		x.Late++
+	}
 }
 
 // Queue describes the open cases that wait for a unit at one step.

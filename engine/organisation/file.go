@@ -138,7 +138,7 @@ func (u *Unit) ListsOfficer(officer string) bool {
 func (u *Unit) OfficersInRole(role string) []string {
 	var list []string
 	for i := range u.Officers {
-		if slices.Contains(u.Officers[i].Roles, role) {
+		if u.Officers[i].HasRole(role) {
 			list = append(list, u.Officers[i].ID)
 		}
 	}
@@ -182,6 +182,13 @@ type Officer struct {
 	Person `json:"-"`
 }
 
+// HasRole reports whether the officer has a role or, for one written rank@body, its rank. It does not
+// check that their unit belongs to the body.
+func (o *Officer) HasRole(role string) bool {
+	rank, _, hasBody := strings.Cut(role, "@")
+	return slices.Contains(o.Roles, role) || hasBody && slices.Contains(o.Roles, rank)
+}
+
 // MaxOfficerID is the most bytes of an officer's id.
 const MaxOfficerID = 128
 
@@ -218,7 +225,7 @@ type Leave struct {
 	Substitute string `json:"substitute,omitempty"`
 }
 
-// Binding assigns a role to units, the default unit first. "district:unit" is a unit of
+// Binding assigns a role or a body to units, the default unit first. "district:unit" is a unit of
 // another district, which can only be the first holder of a child case.
 type Binding struct {
 	Role  string   `json:"role"`

@@ -2,6 +2,7 @@ package organisation
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -112,16 +113,38 @@ func (v *View) IsAbove(a, b string) bool {
 }
 
 // BoundUnits returns the units that a role of a procedure is bound to, the default unit
-// first. The procedure's own binding takes precedence over the district's.
+// first. The procedure's own binding takes precedence over the district's. A role written
+// rank@body needs no binding of its own; see [UnitsOfBody].
 func (v *View) BoundUnits(procedure, role string) []string {
-	units := v.bindings.find(procedure, role)
-	if units == nil {
-		units = v.bindings.find("", role)
+	_, body, hasBody := strings.Cut(role, "@")
+	for _, owner := range [...]string{procedure, ""} {
+		if units := v.bindings.find(owner, role); units != nil {
+			return *units
+		}
+		if !hasBody {
+			continue
+		}
+		if units := v.bindings.find(owner, body); units != nil {
+			return UnitsOfBody(*units, role, v.Unit)
+		}
 	}
-	if units == nil {
-		return nil
+	return nil
+}
+
+// UnitsOfBody returns the units to which a role written rank@body belongs: those of the body's units in which
+// somebody has the rank, or else the first. find returns a unit by its id, or nil.
+func UnitsOfBody(units []string, role string, find func(id string) *Unit) []string {
+	if len(units) < 2 {
+		return units
 	}
-	return *units
+	staffed := slices.DeleteFunc(slices.Clone(units), func(id string) bool {
+		u := find(id)
+		return u == nil || len(u.OfficersInRole(role)) == 0
+	})
+	if len(staffed) == 0 {
+		return units[:1:1]
+	}
+	return staffed
 }
 
 // HasRole reports whether an officer has a role in a unit in their own right.
@@ -131,7 +154,7 @@ func (v *View) HasRole(officer, unit, role string) bool {
 		return false
 	}
 	for i := range u.Officers {
-		if u.Officers[i].ID == officer && slices.Contains(u.Officers[i].Roles, role) {
+		if u.Officers[i].ID == officer && u.Officers[i].HasRole(role) {
 			return true
 		}
 	}

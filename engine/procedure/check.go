@@ -32,7 +32,9 @@ const (
 	wantWarnable  = "thời hạn để cảnh báo | a limit to warn about"
 	wantSlug      = "các giá trị chữ thường không dấu | values in lower-case letters"
 	wantStatus    = "mã trạng thái hồ sơ quốc gia từ 1 đến 10 | a national status code from 1 to 10"
-	wantOpener    = "vai trò, applicant hoặc parent | a role, applicant or parent"
+	wantShare     = "một phần của tổng thời hạn: là thời hạn duy nhất của một trạng thái, không quá tổng các bước, trong thủ tục có đúng một clock | " +
+		"a share of the total: the only limit of a state, at most the sum of the steps, in a procedure with exactly one clock"
+	wantOpener = "vai trò, applicant hoặc parent | a role, applicant or parent"
 )
 
 // checkHeader checks the top-level keys and the declarations of roles, documents and fields.
@@ -48,6 +50,9 @@ func (c *compiler) checkHeader() {
 	c.checkSlug("procedure", d.Name, "-")
 	if d.Version < 1 {
 		c.fault("C04", "version", "version", wantCount)
+	}
+	if d.Level != "" {
+		checkOneOf(c, "level", d.Level, []string{"commune", "ministry", "province"})
 	}
 	c.checkTitle("title", d.Title)
 	if len(d.Legal.Basis) == 0 {
@@ -178,7 +183,9 @@ func (c *compiler) checkNames() {
 	newNamespace := func() func(path, name string, reserved ...string) {
 		var used []string
 		return func(path, name string, reserved ...string) {
-			c.checkSlug(path, name, "_")
+			if !strings.HasPrefix(path, "roles.") || !isRankOfBody(name) {
+				c.checkSlug(path, name, "_")
+			}
 			if slices.Contains(reserved, name) {
 				c.fault("C10 reserved", path)
 			} else if slices.Contains(used, name) {

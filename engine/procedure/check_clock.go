@@ -328,15 +328,23 @@ func (c *compiler) checkLimit(path string, l Limit) {
 		}
 		return
 	}
-	if l.Check() != nil {
+	if l.Check() != nil || l.IsShare() {
 		c.fault("C04", path, l.String(), wantLimit)
+	}
+}
+
+// checkShare checks a state's share of the total.
+func (c *compiler) checkShare(path string, l Limit) {
+	isPart := l.Unit == calendar.WorkingMinute && l.CutOff == 0 && 0 < l.N && l.N <= l.Of && !l.IsRest
+	if len(c.def.Clocks) != 1 || c.def.Clocks[0].Within.hasUntil() || !isPart && l != (Limit{IsRest: true}) {
+		c.fault("C04", path, l.String(), wantShare)
 	}
 }
 
 // isAmount reports whether l can be added to or subtracted from another limit: it is valid,
 // has no cut-off, and is neither "same day" nor an until.
 func isAmount(l Limit) bool {
-	return l.Until == "" && l.Check() == nil && l.Unit != calendar.SameDay && l.CutOff == 0
+	return l.Until == "" && !l.IsShare() && l.Check() == nil && l.Unit != calendar.SameDay && l.CutOff == 0
 }
 
 // checkWarnings checks that warn_at suits its allowance (C04).
@@ -419,7 +427,7 @@ func (c *compiler) checkExtensions(s *StateDef, m *Move) {
 			}
 			within = k.Within
 		}
-		otherKind := func(l LimitDef) bool { return l.Limit.Unit.Kind() != e.Limit.Unit.Kind() }
+		otherKind := func(l LimitDef) bool { return l.Limit.Unit.Kind() != e.Limit.Unit.Kind() || l.Limit.IsShare() }
 		switch path := m.path + ".extends." + e.Clock; {
 		case within.isUnreadable(): // C04
 		case within.hasUntil():

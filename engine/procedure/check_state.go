@@ -38,7 +38,7 @@ func (c *compiler) checkNationalStatus() {
 
 func (c *compiler) checkFinalState(path string, s *StateDef) {
 	checkOneOf(c, path+".outcome", s.Outcome, outcomes)
-	hasOpenKeys := s.Owner != "" || !s.Duty.IsZero() || s.Within.isSet() || s.WaitsFor != "" || s.Task != "" ||
+	hasOpenKeys := s.Owner != "" || !s.Duty.IsZero() || s.Within.isSet() || s.WaitsFor != "" || s.Task != "" || !s.Agency.IsZero() ||
 		len(s.ForwardTo)+len(s.WarnAt)+len(s.Opens)+len(s.Moves) > 0
 	if hasOpenKeys {
 		c.fault("C06 final", path)
@@ -72,7 +72,14 @@ func (c *compiler) checkOpenState(path string, s *StateDef) {
 	if s.WaitsFor != "" {
 		checkOneOf(c, path+".waits_for", s.WaitsFor, waitTargets)
 	}
-	c.checkAllowance(path+".within", s.Within)
+	if !s.Agency.IsZero() && s.WaitsFor != WaitsForAgency {
+		c.fault("C04", path+".agency", "agency", "waits_for: agency")
+	}
+	if limits := s.Within.Limits; len(limits) == 1 && limits[0].Limit.IsShare() {
+		c.checkShare(path+".within", limits[0].Limit)
+	} else {
+		c.checkAllowance(path+".within", s.Within)
+	}
 	c.checkWarnings(path+".warn_at", s.WarnAt, s.Within)
 	c.checkSet(path+".forward_to", s.ForwardTo, c.checkRoleName)
 }

@@ -112,7 +112,7 @@ func indexPath(path string, i int) string { return path + "." + strconv.Itoa(i+1
 func (c *compiler) build() {
 	d := c.def
 	m := &Machine{
-		Language: d.Language, Name: d.Name, Version: d.Version, Code: d.Code,
+		Language: d.Language, Name: d.Name, Version: d.Version, Code: d.Code, Level: d.Level,
 		Title: d.Title, Legal: d.Legal, Fee: d.Fee, Confidential: d.Confidential,
 		Roles:      sortedByName(d.Roles, func(n Named) string { return n.Name }),
 		Documents:  sortedByName(d.Documents, func(n Document) string { return n.Name }),
@@ -168,7 +168,7 @@ func (c *compiler) buildState(def *StateDef) *State {
 		Within:    c.buildAllowance(path+".within", def.Within),
 		ForwardTo: sortedSet(def.ForwardTo),
 		WarnAt:    sortedWarnings(def.WarnAt),
-		Outcome:   def.Outcome, NationalStatus: def.NationalStatus, Task: def.Task,
+		Outcome:   def.Outcome, NationalStatus: def.NationalStatus, Task: def.Task, Agency: def.Agency,
 	}
 	if s.Task != "" {
 		s.WaitsFor = WaitsForProgram

@@ -22,6 +22,7 @@ type Definition struct {
 	Name         string      // key procedure
 	Version      int         // key version
 	Code         string      // key code; several are joined by ", "
+	Level        string      // key level: commune, province or ministry
 	Title        i18n.Text   // key title
 	Legal        Legal       // key legal
 	Fee          i18n.Text   // key fee
@@ -54,6 +55,7 @@ type Document struct {
 // Legal is the legal basis of a procedure.
 type Legal struct {
 	Basis      []string // the provisions relied on
+	Decision   string   // the number and date of the decision that published this version, or ""
 	Source     string   // where their text was read
 	Unverified []string // points that no jurist has confirmed
 	// From and To are the first and last dates on which these rules apply to new cases;
@@ -111,6 +113,7 @@ type StateDef struct {
 	Duty      i18n.Text
 	Within    AllowanceDef
 	WaitsFor  WaitsFor
+	Agency    i18n.Text
 	Task      string
 	ForwardTo []string
 	WarnAt    []Warning

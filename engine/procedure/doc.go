@@ -44,7 +44,7 @@
 //	trigger   = limit | "expiry" | {"expiry_of": CLOCK} | "all_children" | "any_child" | "supplied"
 //	warning   = {"before": limit} | {"after": limit} | {"percent": INT}
 //	guarded   = limit with "when": CEL
-//	limit     = {"cut": "HH:MM", "n": INT, "unit": UNIT} | {"until": FIELD}
+//	limit     = {"cut": "HH:MM", "n": INT, "of": INT, "unit": UNIT} | {"until": FIELD} | {"rest": true}
 //	UNIT      = "same_day" | "working_day" | "working_minute" | "day" | "month" | "minute"
 //
 // Members with a default value are omitted: an empty list, object or string, 0, false,
@@ -57,12 +57,13 @@
 //
 // The paths of the wording are as follows, with N counting from 1:
 //
-//	title, code, fee, open, loop_policy.refuse, roles.R, events.E
-//	legal.basis.N, legal.source, legal.from, legal.to, legal.unverified.N, legal.differs.RULE
+//	title, code, level, fee, open, loop_policy.refuse, roles.R, events.E
+//	legal.basis.N, legal.decision, legal.source, legal.from, legal.to, legal.unverified.N, legal.differs.RULE
 //	documents.D, documents.D.result_of.N         procedure names, sorted
 //	data.F, data.F.values.V, clocks.K, clocks.K.basis.N
 //	states.S                                     only if the title differs from the duty
-//	states.S.duty, states.S.within               within only for a stated wait
+//	states.S.duty, states.S.agency
+//	states.S.within                              only for a stated wait
 //	states.S.national_status                     a number, omitted if 0
 //	states.S.opens.C                             always empty: people read the child's name
 //	states.S.moves.E.suspends, states.S.moves.E.branches.N.refuse, open.branches.N.refuse

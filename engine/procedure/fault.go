@@ -406,6 +406,10 @@ var messages = map[string]i18n.Text{
 		EN: "if the program never answers, a case stays in «{0}» for good; add a move with after: expiry, or one that an officer can make",
 		VI: "nếu chương trình không trả lời, hồ sơ nằm mãi ở «{0}»; thêm một bước có after: expiry, hoặc một bước do công chức làm",
 	},
+	"C50": {
+		EN: "nobody can send a case back; give the examining step to an officer and a later step to a head or a signer, or add back_to",
+		VI: "không ai trả lại hồ sơ được; giao bước thẩm định cho officer và một bước sau đó cho head hoặc signer, hoặc thêm back_to",
+	},
 	"L01": {
 		EN: "papers can be requested more than once, but all defects must be listed in one notice (Decree 309/2026/NĐ-CP, art. 9); " +
 			"use one event with at_most: 1, or give the reason under legal.differs.one_supplement",

@@ -121,6 +121,17 @@ type Value struct {
 // the title of the procedure, unless it is personal.
 const Subject = "subject"
 
+// The names of the documents and fields with which a procedure ends. Pages and books recognise the ending by them.
+const (
+	Draft        = "draft"         // the document that the signer reads
+	Signed       = "signed"        // the signed result or refusal
+	ResultNumber = "result_number" // its number
+	CollectedBy  = "collected_by"  // who collected it at the desk
+	PostalCode   = "postal_code"   // the tracking code, if it went by post
+	FeePaid      = "fee_paid"      // the amount that was paid
+	IsPart       = "is_part"       // set by a parent case, so that its part ends when it is decided
+)
+
 // The names of the [ContactFields].
 const (
 	Address  = "address"

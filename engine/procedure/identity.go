@@ -162,7 +162,11 @@ func (l Limit) form() object {
 	if l.Until != "" {
 		return object{"until": l.Until}
 	}
+	if l.IsRest {
+		return object{"rest": true}
+	}
 	o := object{"n": l.N, "unit": l.Unit.String()}
+	o.set("of", l.Of)
 	if l.CutOff != 0 {
 		minutes := max(l.CutOff, 0)
 		o["cut"] = fmt.Sprintf("%02d:%02d", minutes/60, minutes%60)
@@ -206,7 +210,9 @@ func (m *Machine) wordingForm() []byte {
 		}
 	}
 	o.set("code", m.Code)
+	o.set("level", m.Level)
 	text("title", m.Title)
+	o.set("legal.decision", m.Legal.Decision)
 	texts("legal.basis", m.Legal.Basis)
 	o.set("legal.source", m.Legal.Source)
 	date := func(path string, d calendar.Date) {
@@ -252,6 +258,7 @@ func (m *Machine) wordingForm() []byte {
 			text(path, s.Title)
 		}
 		text(path+".duty", s.Duty)
+		text(path+".agency", s.Agency)
 		text(path+".within", s.Within.Reason)
 		o.set(path+".national_status", int(s.NationalStatus))
 		for _, c := range s.Opens {

@@ -259,6 +259,9 @@ func leaves(v reflect.Value, path string, list []leaf) []leaf {
 			if name == "After" && v.Type() == reflect.TypeFor[Warning]() && !v.Field(0).IsZero() {
 				continue // a percentage is neither before nor after
 			}
+			if name == "IsRest" && v.FieldByName("Unit").IsZero() {
+				continue // it counts nothing
+			}
 			list = leaves(v.Field(i), path+"."+name, list)
 		}
 	case reflect.Slice:

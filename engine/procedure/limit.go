@@ -2,6 +2,7 @@ package procedure
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -10,23 +11,69 @@ import (
 
 // Limit is a time limit. It is a count in the calendar or, if Until is set, lasts until the
 // value of that date or instant field.
+//
+// The limit of a state may instead be a share of the total, which is the procedure's only clock. A case turns it into
+// working minutes when it enters the state, so no journal holds a share.
 type Limit struct {
 	calendar.Limit
 	Until string
+	// Of is the working minutes that all rows of a table add up to, of which this limit is N. It is 0 for a limit that
+	// never shrinks.
+	Of int64
+	// IsRest means that the step has no time of its own, and is due at the total's last office minute.
+	IsRest bool
+}
+
+// IsShare reports whether the limit depends on the total.
+func (l Limit) IsShare() bool { return l.Of != 0 || l.IsRest }
+
+// OfficeMinutes returns the limit as published tables add it up: any day has eight office hours, and a month has
+// 30 days. It is 0 for an until and for the rest of the total. The templates use it, so it must never change.
+func (l Limit) OfficeMinutes() int64 {
+	const day = 8 * 60
+	switch n := min(l.N, 1<<30); l.Unit {
+	case calendar.WorkingMinute:
+		return n
+	case calendar.Minute:
+		return n / 3
+	case calendar.SameDay, calendar.WorkingDay, calendar.Day:
+		return max(n, 1) * day
+	case calendar.Month:
+		return n * 30 * day
+	}
+	return 0
+}
+
+// PublishedMinutes returns the working minutes of a share before it shrinks. A row without a time has those of the total.
+func (l Limit) PublishedMinutes(total Limit) int64 {
+	if l.IsRest {
+		return total.OfficeMinutes()
+	}
+	return l.N
 }
 
 // String formats the limit as files write it.
 func (l Limit) String() string {
-	if l.Until != "" {
+	switch {
+	case l.Until != "":
 		return "until " + l.Until
+	case l.IsRest:
+		return l.Text().EN
+	case l.Of != 0 && l.N%60 == 0 && l.Of%60 == 0:
+		return fmt.Sprintf("%d of %d working hours", l.N/60, l.Of/60)
+	case l.Of != 0:
+		return fmt.Sprintf("%d of %d working minutes", l.N, l.Of)
 	}
 	return l.Limit.String()
 }
 
-// Text formats the limit for people.
+// Text formats the limit for people. A share is shown with its published time.
 func (l Limit) Text() i18n.Text {
-	if l.Until != "" {
+	switch {
+	case l.Until != "":
 		return i18n.Text{VI: "đến " + l.Until, EN: "until " + l.Until}
+	case l.IsRest:
+		return i18n.Text{VI: "phần còn lại của tổng thời hạn", EN: "rest of the total"}
 	}
 	return l.Limit.Text()
 }

@@ -14,6 +14,7 @@ type Machine struct {
 	Name       string
 	Version    int
 	Code       string
+	Level      string // of the administration that decides its cases; "" if the file does not say
 	Title      i18n.Text
 	Legal      Legal
 	Fee        i18n.Text
@@ -65,8 +66,9 @@ type State struct {
 	Duty      i18n.Text
 	Within    Allowance
 	WaitsFor  WaitsFor
-	Task      string   // what a program does here, or ""; the state then waits for that program
-	ForwardTo []string // roles
+	Agency    i18n.Text // the outside body that the state waits for and charges its time to, or the zero Text
+	Task      string    // what a program does here, or ""; the state then waits for that program
+	ForwardTo []string  // roles
 	WarnAt    []Warning
 	Opens     []Child
 	Moves     []*Move // sorted by event; includes the moves of everywhere

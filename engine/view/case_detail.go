@@ -20,6 +20,11 @@ type CaseDetail struct {
 	// Recognised reports whether the case that this one follows was found by its applicant, rather
 	// than named at the opening.
 	Recognised bool `json:"recognised"`
+	// Decided is when the result or the refusal was issued, and null until then.
+	Decided *time.Time `json:"decided"`
+	// HandedOver is when the applicant got it. It is null until then, after the hand-over was undone, and for a part
+	// whose parent hands it over.
+	HandedOver *time.Time `json:"handed_over"`
 	// Values are the current values by field, written as a command gives them. Personal ones
 	// are there only if the caller may read them, and until they are erased.
 	Values map[string]string `json:"values"`

@@ -32,6 +32,9 @@ type CaseDue struct {
 	// Explanation says why no date can be counted: the procedure gives the limit only in words, or
 	// the calendar ends too soon. Otherwise it is null.
 	Explanation *string `json:"words"`
+	// Published sets the time that the procedure publishes for the step beside the time that this case allows, in the
+	// reader's language. It is omitted unless the limit is a share of the total.
+	Published *string `json:"published,omitempty"`
 	// Until is the name of the field that holds the date, or null if the date is not taken from a
 	// field.
 	Until *string `json:"until"`

@@ -20,6 +20,7 @@ type Procedure struct {
 	Title      i18n.Text           `json:"title"`                 // its official name
 	Legal      Legal               `json:"legal"`                 // the law on which it rests
 	Fee        *i18n.Text          `json:"fee,omitempty"`         // what it costs, in words; omitted if the file does not say
+	Level      string              `json:"level,omitempty"`       // "commune", "province" or "ministry"; omitted if the file does not say
 	Roles      []Named             `json:"roles"`                 // the roles to which a district binds its units
 	Documents  []ProcedureDocument `json:"documents"`             // the documents that can be handed in
 	Data       []ProcedureField    `json:"data"`                  // the fields that a case can have values for
@@ -40,6 +41,7 @@ type Procedure struct {
 // Legal is the legal basis of a procedure.
 type Legal struct {
 	Basis      []string       `json:"basis"`                // the provisions relied on
+	Decision   string         `json:"decision,omitempty"`   // the number and date of the decision that published the version
 	Source     string         `json:"source,omitempty"`     // where their text was read
 	Unverified []string       `json:"unverified,omitempty"` // the points that no jurist has confirmed
 	From       *calendar.Date `json:"from,omitempty"`       // the first date on which the rules apply to new cases, if there is one
@@ -118,6 +120,7 @@ type State struct {
 	Owner     string            `json:"owner,omitempty"`      // the role that holds a case here
 	Duty      *i18n.Text        `json:"duty,omitempty"`       // what the holder must do
 	WaitsFor  string            `json:"waits_for,omitempty"`  // what a case waits for here; omitted if the owner works
+	Agency    *i18n.Text        `json:"agency,omitempty"`     // the outside body that it waits for, if the file names one
 	Task      string            `json:"task,omitempty"`       // the task that a program does here, if any
 	Allowance *i18n.Text        `json:"allowance,omitempty"`  // the time allowed for the step, in words
 	Within    []Limit           `json:"within,omitempty"`     // the same; the first limit whose condition holds applies
@@ -190,7 +193,7 @@ func shownFee(m *procedure.Machine, d *procedure.Definition) i18n.Text {
 // NewProcedure returns the document of a compiled procedure. d supplies the order of the file.
 func NewProcedure(m *procedure.Machine, d *procedure.Definition) Procedure {
 	p := Procedure{
-		VersionRef: VersionRef{m.Name, m.Version, m.Identity, m.Wording}, Code: m.Code,
+		VersionRef: VersionRef{m.Name, m.Version, m.Identity, m.Wording}, Code: m.Code, Level: m.Level,
 		Title: m.Title, Legal: newLegal(m.Legal), Fee: orNull(shownFee(m, d)), Confidential: m.Confidential,
 		Roles: mapSlice(d.Roles, newNamed), Documents: []ProcedureDocument{},
 		Data: []ProcedureField{}, Clocks: []ProcedureClock{}, States: []State{},
@@ -237,7 +240,7 @@ func (p *Procedure) ReceiptEvent() string {
 
 func newLegal(l procedure.Legal) Legal {
 	return Legal{
-		Basis: slices.Clone(l.Basis), Source: l.Source, Unverified: slices.Clone(l.Unverified),
+		Basis: slices.Clone(l.Basis), Decision: l.Decision, Source: l.Source, Unverified: slices.Clone(l.Unverified),
 		From: orNull(l.From), To: orNull(l.To), Differs: mapSlice(l.Differs, newNamed),
 	}
 }
@@ -258,6 +261,7 @@ func newState(m *procedure.Machine, s *procedure.State) State {
 		return v
 	}
 	v.Owner, v.Duty, v.WaitsFor, v.Task = s.Owner, orNull(s.Duty), string(s.WaitsFor), s.Task
+	v.Agency = orNull(s.Agency)
 	v.Allowance, v.Within = orNull(s.Within.Text()), newLimits(s.Within)
 	v.WarnAt, v.ForwardTo = mapSlice(s.WarnAt, formatWarning), slices.Clone(s.ForwardTo)
 	for _, c := range s.Opens {

@@ -85,6 +85,8 @@ type DistrictReport struct {
 	Readings   []Reading        `json:"readings"`    // the figures that the set of indicators asks for
 	External   []SystemCount    `json:"watched"`     // the dossiers of official systems, which are counted only here
 
+	// Agencies are the outside bodies that cases waited for, sorted by title. They are omitted if there are none.
+	Agencies []AgencyWait `json:"agencies,omitempty"`
 	// Corrections counts, for each unit that has any, the mistakes that were put right in the period.
 	Corrections []UnitCorrections `json:"corrections"`
 	// Manifestations are the kinds of conduct that the set of indicators names, each with its number
@@ -100,6 +102,14 @@ type DistrictReport struct {
 
 	Offset calendar.Offset `json:"offset"` // the offset of local time from UTC at the end of the period, such as "+07:00"
 	Zone   calendar.Zone   `json:"zone"`   // the district's time zone, such as "Europe/London", or its fixed offset
+}
+
+// AgencyWait is the time for which cases waited for one outside body.
+type AgencyWait struct {
+	Title  string  `json:"title"`           // the name of the body, in the reader's language
+	Asked  int     `json:"asked"`           // the number of waits for its answer that reached into the period
+	Late   int     `json:"late"`            // the number of those that outlasted their time limit
+	Waited float64 `json:"waiting_seconds"` // their working time within the period, in seconds
 }
 
 // UnitCorrections counts the corrections of one unit.

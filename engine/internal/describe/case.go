@@ -252,7 +252,7 @@ func (c *Case) Detail() (doc view.CaseDetail, err error) {
 	doc.Findings = c.Findings(doc.Journal)
 	doc.Item = view.ItemOf(doc.Findings)
 	doc.Holders, doc.Time = c.holderTimes()
-	doc.Settled = timeOrNull(c.History.Settled)
+	doc.Settled, doc.Decided, doc.HandedOver = timeOrNull(c.History.Settled), timeOrNull(c.History.Decided()), timeOrNull(c.History.HandedOver())
 	doc.Timeline, doc.Stages, doc.Calendar = c.Timeline(), c.stages(), c.Calendar()
 	c.annotate(&doc.Timeline, &doc)
 	doc.Dues, err = c.Dues("")

@@ -90,6 +90,9 @@ func (c *Case) prove(doc *view.CaseDue, t *casefile.Timer) error {
 	} else {
 		doc.Title = c.say("Hạn của bước «", "Time limit of step «") + state.Title.In(c.Lang) + "»"
 	}
+	if published, _ := casefile.PublishedTime(c.Machine, c.File); t.Name == procedure.VisitClock && published.N > 0 {
+		doc.Published = new(publishedTime(within.Limits[0].Limit, published, t.Limit.Limit).In(c.Lang))
+	}
 	if doc.Due != nil {
 		doc.Expires = new(doc.Due.Add(calendar.Tick))
 	}
@@ -122,6 +125,25 @@ func (c *Case) prove(doc *view.CaseDue, t *casefile.Timer) error {
 		}
 	}
 	return err
+}
+
+// publishedTime sets the time that the table publishes for a step beside the time that this case allows.
+func publishedTime(share procedure.Limit, published, allowed calendar.Limit) i18n.Text {
+	hours := func(l calendar.Limit) i18n.Text {
+		if l.N < 60 || l.N%60 == 0 {
+			return l.Text()
+		}
+		return i18n.Textf("%d giờ %d phút làm việc", "%d h %d min of working time", l.N/60, l.N%60)
+	}
+	switch {
+	case share.IsRest:
+		return i18n.Textf("Quy trình không công bố thời gian riêng cho bước này; hồ sơ này được %s.",
+			"No time is published for this step; this case allows %s.", hours(allowed))
+	case allowed.N >= published.N:
+		return i18n.Textf("Thời gian công bố: %s; hồ sơ này được đủ thời gian ấy.", "Published time: %s; this case allows all of it.", hours(published))
+	}
+	return i18n.Textf("Thời gian công bố: %s; hồ sơ này được %s, vì tổng thời hạn có ít giờ làm việc hơn các bước cộng lại.",
+		"Published time: %s; this case allows %s, because its total holds fewer office hours than the steps add up to.", hours(published), hours(allowed))
 }
 
 // RecomputedDue describes a due of a case that a change of the calendar moved. The visit has no title.

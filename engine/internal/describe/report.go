@@ -43,6 +43,9 @@ func (s *Survey) Report() (view.DistrictReport, view.DistrictRank) {
 	s.addBacklogs(&doc)
 	s.addOffices(&doc)
 	s.addUnits(&doc)
+	for _, x := range s.Sum.Agencies {
+		doc.Agencies = append(doc.Agencies, view.AgencyWait{Title: x.Title.In(s.Lang), Asked: x.Asked, Late: x.Late, Waited: x.Waited.Seconds()})
+	}
 	doc.Corrections = mapSlice(s.Sum.Corrections, func(x finding.Corrections) view.UnitCorrections {
 		return view.UnitCorrections{Corrections: x, Title: cmp.Or(s.Others[x.District], s.District).UnitTitle(x.Unit)}
 	})

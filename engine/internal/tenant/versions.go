@@ -228,13 +228,18 @@ func (o *organisations) awaitedProcedures(f *organisation.File, known []*procedu
 	}
 	explains := func(m *procedure.Machine) bool {
 		before := len(roles)
-		roles = slices.DeleteFunc(roles, func(role string) bool { return m.Role(role) != nil })
+		roles = slices.DeleteFunc(roles, func(name string) bool {
+			return slices.ContainsFunc(m.Roles, func(r procedure.Named) bool {
+				_, body := procedure.SplitRole(r.Name)
+				return name == r.Name || name == body
+			})
+		})
 		return len(roles) < before
 	}
 	for _, m := range known {
 		explains(m)
 	}
-	if roles = slices.DeleteFunc(roles, organisation.IsBuiltInRole); len(roles) == 0 {
+	if roles = slices.DeleteFunc(slices.DeleteFunc(roles, organisation.IsBuiltInRole), procedure.IsRank); len(roles) == 0 {
 		return nil, nil
 	}
 	published, err := o.registry.Node.Machines.List(o.ctx)

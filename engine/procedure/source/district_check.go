@@ -44,10 +44,11 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 	if c.current, _ = inForce(f.District); c.current == nil {
 		c.current = new(organisation.View)
 	}
+	for _, rank := range procedure.Ranks {
+		c.roles[rank.Name] = true
+	}
 	for _, m := range others {
-		for _, role := range m.Roles {
-			c.roles[role.Name] = true
-		}
+		c.addRoles(m)
 	}
 	for i := range f.Procedures {
 		p := &f.Procedures[i]
@@ -134,27 +135,47 @@ func (c *districtCheck) reportUnknown(p *organisation.Procedure) {
 // checkBindings checks the bindings of one procedure's roles.
 func (c *districtCheck) checkBindings(p *organisation.Procedure, m *procedure.Machine) {
 	path := pathOf(p)
-	var names []string
-	for _, role := range m.Roles {
-		names = append(names, role.Name)
-		c.roles[role.Name] = true
-	}
+	names := c.addRoles(m)
 	for _, b := range p.Roles {
-		inOtherVersion := func(o *procedure.Machine) bool { return o.Name == m.Name && o.Role(b.Role) != nil }
+		inOtherVersion := func(o *procedure.Machine) bool { return o.Name == m.Name && slices.Contains(bindableNames(o), b.Role) }
 		if !slices.Contains(names, b.Role) && !slices.ContainsFunc(c.others, inOtherVersion) {
 			c.fault("C03", path+".roles."+b.Role, excerpt(b.Role)).Hint = didYouMean(b.Role, names)
 		}
 	}
 	isFaulty := c.hasFault(path, path) // which may be why a binding is missing
-	for _, name := range names {
-		at, units := c.boundUnits(p, name)
+	for _, role := range m.Roles {
+		at, units := c.boundUnits(p, role.Name)
+		name, kind := role.Name, i18n.T("vai trò", "role")
+		if _, body := procedure.SplitRole(name); body != "" {
+			name, kind = body, i18n.T("cơ quan", "body")
+		}
 		if units == nil && !isFaulty && (at == path || !c.hasFault(at, at)) && !slices.Contains(c.unbound, name) {
 			c.unbound = append(c.unbound, name)
-			c.report(path, "vai trò «%s» của thủ tục chưa gắn với đơn vị nào; ghi trong roles",
-				"role «%s» of the procedure is not bound to a unit; bind it under roles", name)
+			c.report(path, "%s «%s» của thủ tục chưa gắn với đơn vị nào; ghi trong roles",
+				"%s «%s» of the procedure is not bound to a unit; bind it under roles", kind, name)
 		}
-		c.checkLocal(at, m, name, units)
+		c.checkLocal(at, m, role.Name, units)
 	}
+}
+
+// addRoles accepts the [bindableNames] of a procedure in the file, and returns them.
+func (c *districtCheck) addRoles(m *procedure.Machine) []string {
+	names := bindableNames(m)
+	for _, name := range names {
+		c.roles[name] = true
+	}
+	return names
+}
+
+// bindableNames returns the roles of a procedure and their bodies.
+func bindableNames(m *procedure.Machine) (names []string) {
+	for _, role := range m.Roles {
+		names = append(names, role.Name)
+		if _, body := procedure.SplitRole(role.Name); body != "" {
+			names = append(names, body)
+		}
+	}
+	return names
 }
 
 // checkLocal checks that a role which holds or moves cases is bound within the district.
@@ -213,16 +234,16 @@ func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.B
 }
 
 // boundUnits returns the path of a role's binding and its units. A binding under the procedure
-// overrides the district's.
+// overrides the district's, and that of a role the one of its body.
 func (c *districtCheck) boundUnits(p *organisation.Procedure, role string) (string, []string) {
-	for _, b := range p.Roles {
-		if b.Role == role {
-			return pathOf(p) + ".roles." + role, b.Units
+	_, body := procedure.SplitRole(role)
+	for i, bindings := range [...][]organisation.Binding{p.Roles, c.file.Roles} {
+		path := [...]string{pathOf(p) + ".roles.", "roles."}[i]
+		if j := slices.IndexFunc(bindings, func(b organisation.Binding) bool { return b.Role == role }); j >= 0 {
+			return path + role, bindings[j].Units
 		}
-	}
-	for _, b := range c.file.Roles {
-		if b.Role == role {
-			return "roles." + role, b.Units
+		if j := slices.IndexFunc(bindings, func(b organisation.Binding) bool { return b.Role == body }); j >= 0 && body != "" {
+			return path + body, organisation.UnitsOfBody(bindings[j].Units, role, c.unit)
 		}
 	}
 	return pathOf(p), nil
@@ -303,7 +324,7 @@ func allowanceOf(m *procedure.Machine, name string) (a procedure.Allowance, fixe
 		a, fixed, known = s.Within, !s.Works(), true
 	}
 	for _, l := range a.Limits {
-		fixed = fixed || l.Limit.Until != ""
+		fixed = fixed || l.Limit.Until != "" || l.Limit.IsRest
 	}
 	return a, fixed || len(a.Limits) == 0, known
 }
@@ -414,6 +435,7 @@ func designedPathFaults(d *procedure.Definition) []procedure.Fault {
 
 // checkRoleNames checks that every role that the district binds or gives to an officer belongs
 // to one of its procedures. One that is in force may stay, for the cases of a procedure that was dropped.
+// A district may also name its bodies before any procedure needs them.
 func (c *districtCheck) checkRoleNames() {
 	if c.rolesIncomplete {
 		return
@@ -429,7 +451,9 @@ func (c *districtCheck) checkRoleNames() {
 		}
 	}
 	for _, b := range c.file.Roles {
-		check("roles."+b.Role, b.Role)
+		if !c.isBody(b) {
+			check("roles."+b.Role, b.Role)
+		}
 	}
 	for _, u := range c.file.Units {
 		for _, o := range u.Officers {
@@ -443,6 +467,20 @@ func (c *districtCheck) checkRoleNames() {
 			}
 		}
 	}
+}
+
+// isBody reports whether a binding can be that of a body: somebody in its units has a rank, and nobody has its name as a role.
+func (c *districtCheck) isBody(b organisation.Binding) bool {
+	hasRank := false
+	for _, u := range c.file.Units {
+		for _, o := range u.Officers {
+			if slices.Contains(o.Roles, b.Role) {
+				return false
+			}
+			hasRank = hasRank || slices.Contains(b.Units, u.ID) && slices.ContainsFunc(o.Roles, procedure.IsRank)
+		}
+	}
+	return hasRank
 }
 
 // report records a C04 at path with a message of its own, formatted as by i18n.Textf.

@@ -44,6 +44,7 @@ func VacantUnits(m *procedure.Machine, role string, units []string, find func(st
 
 // reportVacant reports that no officer of u has a role that is bound to it.
 func (c *districtCheck) reportVacant(at, role string, u *organisation.Unit, inForce bool) {
+	role, _ = procedure.SplitRole(role) // people have only the rank
 	advice := i18n.Text{VI: "thêm người có vai trò này vào đơn vị, hoặc gắn với đơn vị khác", EN: "add an officer with this role, or bind another unit"}
 	if len(u.Officers) > 0 {
 		var officers []string

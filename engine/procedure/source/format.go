@@ -20,6 +20,7 @@ func Format(d *procedure.Definition) []byte {
 	top.set("procedure", scalar(d.Name))
 	top.set("version", number(d.Version))
 	top.set("code", scalar(d.Code))
+	top.set("level", scalar(d.Level))
 	top.set("title", phrase(d.Title))
 	top.nest("legal", formatLegal(d.Legal))
 	top.set("fee", formatFee(d))
@@ -87,7 +88,7 @@ func (f form) flow() string {
 }
 
 // needsNoQuotes matches texts that YAML reads as they stand, even inside brackets.
-var needsNoQuotes = regexp.MustCompile(`^[\pL\pN]([\pL\pN _|()./%-]*[\pL\pN).%])?$`)
+var needsNoQuotes = regexp.MustCompile(`^[\pL\pN]([\pL\pN _|()./%@-]*[\pL\pN).%])?$`)
 
 func scalar(s string) string {
 	if s == "" || needsNoQuotes.MatchString(s) && !isAmbiguous(s) && !isDecimal(s) {
@@ -160,6 +161,7 @@ func formatLegal(l procedure.Legal) (f form) {
 		return scalar(d.String())
 	}
 	f.set("basis", listOf(l.Basis, inQuotes))
+	f.set("decision", scalar(l.Decision))
 	f.set("source", scalar(l.Source))
 	f.set("from", day(l.From))
 	f.set("to", day(l.To))
@@ -204,6 +206,7 @@ func formatState(s procedure.StateDef) (f form) {
 	f.set("owner", scalar(s.Owner))
 	f.set("duty", phrase(s.Duty))
 	f.set("waits_for", string(s.WaitsFor))
+	f.set("agency", phrase(s.Agency))
 	f.set("task", scalar(s.Task))
 	f.set("within", formatAllowance(s.Within))
 	f.set("warn_at", listOf(s.WarnAt, formatWarning))
@@ -329,7 +332,7 @@ func formatReason(t i18n.Text) string { return scalar(t.VI + " | " + t.EN) }
 
 // formatLimit writes hours rather than minutes where it can.
 func formatLimit(l procedure.Limit) string {
-	if l.Until != "" || l.CutOff != 0 {
+	if l.Until != "" || l.CutOff != 0 || l.IsShare() {
 		return scalar(l.String())
 	}
 	return l.Text().EN

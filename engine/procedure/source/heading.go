@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -13,15 +14,18 @@ type Heading struct {
 	Name         string
 	Version      int
 	Code         string
+	Level        string
 	Title        i18n.Text
+	Decision     string        // as in [procedure.Legal]
+	From         calendar.Date // likewise
 	Confidential bool
 }
 
 // headingKeys are the top-level keys that make up a Heading.
-var headingKeys = []string{"procedure", "version", "code", "title", "confidential"}
+var headingKeys = []string{"procedure", "version", "code", "level", "title", "legal", "confidential"}
 
 // ReadHeading returns the heading of a procedure file that has no errors. It parses only the lines
-// of these keys if it can, which is some thirty times faster than [Read]. For a faulty file the
+// of these keys if it can, which is many times faster than [Read]. For a faulty file the
 // result may be incomplete.
 func ReadHeading(b []byte) Heading {
 	d := &procedure.Definition{}
@@ -29,7 +33,10 @@ func ReadHeading(b []byte) Heading {
 	if len(r.faults) > 0 || d.Name == "" || d.Version == 0 || d.Title.IsZero() {
 		d = Read(b).Definition
 	}
-	return Heading{Name: d.Name, Version: d.Version, Code: d.Code, Title: d.Title, Confidential: d.Confidential}
+	return Heading{
+		Name: d.Name, Version: d.Version, Code: d.Code, Level: d.Level, Title: d.Title, Decision: d.Legal.Decision, From: d.Legal.From,
+		Confidential: d.Confidential,
+	}
 }
 
 // headingLines returns the lines of the heading's keys. It returns none if a line at the margin is

@@ -20,6 +20,9 @@ func (r *reader) allowance(n *node, path, want string) procedure.AllowanceDef {
 	if name, ok := strings.CutPrefix(n.text, "as "); ok && want == wantReason && !isProse(n) && name != "" && len(name) <= maxName {
 		return procedure.AllowanceDef{As: name}
 	}
+	if l, ok := parseShare(n.text); ok && want == wantReason {
+		return procedure.AllowanceDef{Limits: []procedure.LimitDef{{Limit: l}}}
+	}
 	if isProse(n) {
 		return procedure.AllowanceDef{Reason: r.text(n, path)}
 	}
@@ -77,6 +80,18 @@ func (r *reader) limit(n *node, path, want string) (procedure.Limit, bool) {
 func parseLimit(s string) (calendar.Limit, bool) {
 	l, err := calendar.ParseLimit(s)
 	return l, err == nil
+}
+
+// parseShare parses a share of the total: "40 of 80 working hours", or "rest of the total".
+func parseShare(s string) (procedure.Limit, bool) {
+	if rest := (procedure.Limit{IsRest: true}); s == rest.String() {
+		return rest, true
+	}
+	amount, whole, _ := strings.Cut(s, " of ")
+	_, unit, _ := strings.Cut(whole, " ")
+	part, isPart := parseLimit(amount + " " + unit)
+	sum, isSum := parseLimit(whole)
+	return procedure.Limit{Limit: part, Of: sum.N}, isPart && isSum && part.Unit == sum.Unit
 }
 
 // resolveShared gives each state that says "within: as NAME" the limits of that clock or state.

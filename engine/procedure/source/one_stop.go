@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// oneStop names the template of this file: the one-stop mechanism, as the catalogue has it.
+// oneStop names the template of this file: the one-stop mechanism, as motcua 0.1.0 had it.
 //
 // Stores keep short files as they were written and expand them whenever they read them, so
 // nothing here may ever change what a file expands to, not even a title. A better template
@@ -46,16 +46,8 @@ var (
 
 // expand completes s.def from the steps and the template.
 func (s *shortForm) expand() {
-	s.origins = map[string]string{
-		"states": "follows", "everywhere": "follows", "open": "follows", "clocks": "follows",
-		"open.needs": "needs", "clocks.legal.within": "within", "clocks.legal.warn_at": "warn_at", "clocks.legal": "within",
-		"clocks.legal.basis": "legal.basis",
-	}
 	s.addDeclarations()
-	last := step{}
-	if n := len(s.steps) - 1; s.steps[n].state.Name == collectState {
-		last, s.steps = s.steps[n], s.steps[:n]
-	}
+	last := s.takeHandOver()
 	examiner := s.examiner()
 	s.addOpening()
 	s.addSteps(examiner)

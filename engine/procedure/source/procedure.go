@@ -149,6 +149,7 @@ func headerKeys(d *procedure.Definition) mapping {
 		key("procedure", word(&d.Name)),
 		key("version", positiveInt(&d.Version)),
 		key("code", with(&d.Code, (*reader).codes)),
+		key("level", word(&d.Level)),
 		key("title", text(&d.Title)),
 		key("legal", with(&d.Legal, (*reader).legal)),
 		key("fee", with(&d.Fee, (*reader).fee)),
@@ -203,6 +204,7 @@ var shortSections = []section{
 func legalKeys(l *procedure.Legal) mapping {
 	return mapping{
 		key("basis", strs(&l.Basis)),
+		key("decision", str(&l.Decision)),
 		key("source", str(&l.Source)),
 		key("from", date(&l.From)),
 		key("to", date(&l.To)),
@@ -297,6 +299,7 @@ func stateKeys(s *procedure.StateDef, name string) mapping {
 		key("owner", word(&s.Owner)),
 		key("duty", text(&s.Duty)),
 		key("waits_for", word(&s.WaitsFor)),
+		key("agency", text(&s.Agency)),
 		key("task", word(&s.Task)),
 		key("within", allowance(&s.Within, wantReason)),
 		key("warn_at", with(&s.WarnAt, (*reader).warnings)),

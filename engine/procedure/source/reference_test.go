@@ -62,6 +62,9 @@ func TestTheExamplesOfTheReferenceHold(t *testing.T) {
 		if code == "C40" { // only a store can tell
 			continue
 		}
+		if strings.Contains(item, "In the short form above") {
+			text = example(t, "The short form")
+		}
 		for _, c := range change.FindAllStringSubmatch(item, -1) {
 			if c[3] != "" {
 				c[2] += "\n    " + c[3]

@@ -2,10 +2,12 @@ package source
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -14,12 +16,14 @@ import (
 // The template that it follows adds the rest; see [shortForm.expand].
 type shortForm struct {
 	// def holds the keys that both forms have, and after expand the whole procedure.
-	def    *procedure.Definition
-	online bool
-	within procedure.AllowanceDef
-	warnAt []procedure.Warning
-	needs  []procedure.Need
-	steps  []step
+	def     *procedure.Definition
+	follows string // the template
+	online  bool
+	within  procedure.AllowanceDef
+	warnAt  []procedure.Warning
+	needs   []procedure.Need
+	steps   []step
+	rows    []Row // the steps as they are written
 
 	// totalInHours is set if the total says "giờ" alone: the office counts round the clock.
 	totalInHours bool
@@ -31,10 +35,28 @@ type shortForm struct {
 type step struct {
 	state      procedure.StateDef // its name, title, owner, duty, within and waits_for
 	move       procedure.MoveDef  // the move that ends it, without its destination
+	written    i18n.Text          // who acts, in the words of the table
 	pauses     bool
 	examines   bool
 	backTo     string
 	backAtMost int
+}
+
+// Row says who acts in one step of a short file.
+type Row struct {
+	Name      string // of the step
+	Owner     string // the role
+	Written   string // who acts, in the Vietnamese words of the published table; "" if the file does not say
+	IsOutside bool   // the role belongs to an outside body, which no district binds
+}
+
+// Rows returns the steps of a short file as they are written, before the template joins any. It returns nil for the
+// long form and for a file with an error. The caller must not change them.
+func (p *Parsed) Rows() []Row {
+	if p.short == nil {
+		return nil
+	}
+	return p.short.rows
 }
 
 // notCounted is what tables write in place of a limit for a step that pauses the clock.
@@ -43,13 +65,21 @@ var notCounted = i18n.Text{VI: "Không tính thời gian", EN: "The time is not 
 // readShort reads a short file into d. It returns nil if the file has an error, because faults
 // of the expansion would then only mislead.
 func (r *reader) readShort(root *node, d *procedure.Definition) *shortForm {
-	s := &shortForm{def: d}
+	s := &shortForm{def: d, follows: root.get("follows").String(), origins: map[string]string{
+		"states": "follows", "everywhere": "follows", "open": "follows", "clocks": "follows",
+		"open.needs": "needs", "clocks.legal.within": "within", "clocks.legal.warn_at": "warn_at", "clocks.legal": "within",
+		"clocks.legal.basis": "legal.basis",
+	}}
 	// The total comes first, wherever it stands: the limits of the steps are read in its light.
 	sorted := *root
 	sorted.pairs = slices.Clone(root.pairs)
 	if i := slices.IndexFunc(sorted.pairs, func(p pair) bool { return p.key.text == "within" }); i >= 0 {
 		total := sorted.pairs[i]
 		s.totalInHours = strings.HasSuffix(strings.ToLower(total.value.text), " giờ")
+		if s.totalInHours && s.follows != oneStop {
+			s.totalInHours = false
+			total.value = s.inKindOfTotal(total.value)
+		}
 		sorted.pairs = slices.Insert(slices.Delete(sorted.pairs, i, i+1), 0, total)
 	}
 	s.keys().decode(r, &sorted, "")
@@ -59,16 +89,56 @@ func (r *reader) readShort(root *node, d *procedure.Definition) *shortForm {
 	if r.faults.ErrorCount() > 0 {
 		return nil
 	}
-	s.expand()
+	for _, x := range s.steps {
+		s.rows = append(s.rows, Row{x.state.Name, x.state.Owner, x.written.VI, s.follows == oneStop2 && x.isOutside()})
+	}
+	if s.follows == oneStop {
+		s.expand()
+	} else {
+		s.expand2()
+	}
+	s.checkSendsBack(r)
 	return s
+}
+
+// checkSendsBack warns if one role hands its work to another, and yet nobody can send a case back (C50).
+func (s *shortForm) checkSendsBack(r *reader) {
+	var last string
+	for _, x := range s.steps {
+		switch rank := x.rank(); {
+		case rank == "" || rank == procedure.RankClerk || x.state.Owner == "agency":
+		case last != "" && last != x.state.Owner:
+			if !s.hasMove(func(m *procedure.MoveDef) bool { return m.SendsBack }) {
+				r.fault("C50", "steps").Warning = true
+			}
+			return
+		default:
+			last = x.state.Owner
+		}
+	}
+}
+
+// hasMove reports whether a move of the states so far passes a test.
+func (s *shortForm) hasMove(test func(*procedure.MoveDef) bool) bool {
+	return slices.ContainsFunc(s.def.States, func(state procedure.StateDef) bool {
+		return slices.ContainsFunc(state.Moves, func(m procedure.MoveDef) bool { return test(&m) })
+	})
+}
+
+// takeHandOver removes the last step and returns it, if it describes the hand-over.
+func (s *shortForm) takeHandOver() (last step) {
+	if n := len(s.steps) - 1; s.steps[n].state.Name == collectState {
+		last, s.steps = s.steps[n], s.steps[:n]
+	}
+	return last
 }
 
 // keys returns the top-level keys of a short file.
 func (s *shortForm) keys() mapping {
 	return append(headerKeys(s.def),
 		required("follows", decodeFunc(func(r *reader, n *node, path string) {
-			if name := r.name(n, path); name != "" && name != oneStop {
-				r.fault("C04", path, excerpt(name), oneStop)
+			if name := r.name(n, path); name != "" && name != oneStop && name != oneStop2 {
+				r.fault("C04", path, excerpt(name), oneStop2)
 			}
 		})),
 		key("online", boolean(&s.online)),
@@ -81,7 +151,7 @@ func (s *shortForm) keys() mapping {
 
 func (s *shortForm) stepKeys(x *step, name string) mapping {
 	x.state.Name = name
-	return mapping{
+	keys := mapping{
 		key("title", text(&x.state.Title)),
 		required("owner", word(&x.state.Owner)),
 		required("duty", text(&x.state.Duty)),
@@ -91,18 +161,24 @@ func (s *shortForm) stepKeys(x *step, name string) mapping {
 				return
 			}
 			x.state.Within = r.allowance(s.inKindOfTotal(n), path, wantReason)
+			if limits := x.state.Within.Limits; s.follows != oneStop && len(limits) == 1 && limits[0].Limit.Unit == calendar.Minute && !isInDays.MatchString(n.text) {
+				limits[0].Limit.Unit = calendar.WorkingMinute // the hours of a row are office hours in any language
+			}
 		})),
 		key("waits_for", word(&x.state.WaitsFor)),
 		key("pauses", decodeFunc(func(r *reader, n *node, path string) { x.pauses = r.boolean(n, path) || x.pauses })),
-		key("examines", boolean(&x.examines)),
 		key("event", word(&x.move.Event)),
-		key("action", text(&x.move.Title)),
 		key("needs", with(&x.move.Needs, (*reader).needs)),
 		key("not_by", words(&x.move.NotBy)),
 		key("back_to", word(&x.backTo)),
-		key("back_at_most", positiveInt(&x.backAtMost)),
 	}
+	if s.follows == oneStop {
+		return append(keys, key("examines", boolean(&x.examines)), key("action", text(&x.move.Title)), key("back_at_most", positiveInt(&x.backAtMost)))
+	}
+	return append(keys, key("written", text(&x.written)))
 }
+
+var isInDays = regexp.MustCompile(`(?i)day|week|ngày|tuần`)
 
 // inKindOfTotal returns the limit of a step with the "làm việc" that tables leave out: after
 // "ngày" under a total in working time, and after "giờ" and "phút" unless the total is in plain
@@ -137,10 +213,10 @@ func (s *shortForm) check(r *reader) {
 		path := "steps." + name
 		handsOver := name == collectState && i == len(s.steps)-1
 		switch {
-		case handsOver && (len(x.state.Within.Limits) > 0 || x.state.Within.As != "" || x.examines || x.backTo != ""):
+		case handsOver && (len(x.state.Within.Limits) > 0 || x.state.Within.As != "" || x.examines || x.backTo != "" || s.follows != oneStop && x.isOutside()):
 			r.fault("C10 reserved", path).Hint = i18n.T("collect là lúc chờ người nộp đến nhận, không tính thời gian",
 				"collect is the wait for the applicant, whose time is not counted")
-		case !handsOver && slices.Contains(templateNames, name):
+		case !handsOver && slices.Contains(templateNames, name), s.follows != oneStop && isReservedIn2(name):
 			r.fault("C10 reserved", path)
 		}
 		if x.backTo != "" && !slices.Contains(earlier, x.backTo) {
@@ -194,7 +270,7 @@ func (s *shortForm) forward(i int, next string) procedure.MoveDef {
 	m := x.move
 	m.To = next
 	if m.Event == "" {
-		if m.Event = x.state.Name; procedure.IsReservedEvent(m.Event) || slices.Contains(templateEvents, m.Event) {
+		if m.Event = x.state.Name; procedure.IsReservedEvent(m.Event) || s.isTemplateEvent(m.Event) {
 			m.Event += "_done"
 		}
 	}
@@ -204,4 +280,9 @@ func (s *shortForm) forward(i int, next string) procedure.MoveDef {
 	}
 	m.Title = cmp.Or(m.Title, title)
 	return m
+}
+
+// isTemplateEvent reports whether the file's template has a move of that name.
+func (s *shortForm) isTemplateEvent(event string) bool {
+	return slices.Contains(templateEvents, event) || s.follows != oneStop && slices.Contains(endingEvents, event)
 }

@@ -1,0 +1,154 @@
+package engine_test
+
+import (
+	"strings"
+	"testing"
+	"testing/fstest"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+// Its rows add up to 80 office hours. From a Monday morning, ten plain days hold 72.
+const beesFile = `language: 1
+procedure: bees
+version: 1
+title: Bees
+legal: {decision: 15/QĐ-UBND}
+follows: one-stop-2
+within: 10 ngày
+steps:
+  examine: {owner: officer@kinh_te, within: 5 ngày, duty: Examine}
+  consult: {owner: signer@so_y_te, written: Health, waits_for: agency, within: 2 ngày, duty: Advise}
+  review: {owner: head@kinh_te, within: 1 ngày, duty: Review}
+  sign: {owner: signer, within: 1 ngày, duty: Sign}
+  seal: {owner: clerk, within: 1 ngày, duty: Seal}
+`
+
+// The body kinh_te has its head in one unit and its officers in another. No procedure uses the body van_hoa yet.
+const beesWard = `language: 1
+district: ward
+title: Ward
+calendar: weekdays
+units:
+  top: {title: Committee, head: an, officers: {an: [signer], em: [clerk], dao: [one_stop]}}
+  economy: {title: Economy, parent: top, head: binh, officers: {binh: [head]}}
+  farming: {title: Farming, parent: economy, officers: {chi: [officer], cuc: [officer]}}
+  culture: {title: Culture, parent: top, head: gia, officers: {gia: [head], ha: [officer]}}
+roles: {one_stop: [top], signer: [top], clerk: [top], kinh_te: [economy, farming], van_hoa: [culture]}
+procedures: [bees]
+`
+
+// beesCase is a case of a variant of beesFile, opened on Monday 2 March 2026 when the office opens.
+type beesCase struct {
+	*testcity.City
+	id  string
+	now time.Time
+}
+
+func openBees(t *testing.T, file string) *beesCase {
+	s := memory.New(memory.Config{Virtual: true})
+	c := &beesCase{City: testcity.OpenCity(t, engine.Config{Store: s, Calendars: procedures.Calendar, Files: fstest.MapFS{"bees.yaml": {Data: []byte(file)}}})}
+	_, err := c.TryLoad(beesWard, admin.LoadOptions{})
+	testcity.Must(t, err)
+	cal, err := c.Calendar(t.Context(), "")
+	testcity.Must(t, err)
+	c.now = cal.NextOpen(time.Date(2026, 3, 1, 0, 0, 0, 0, time.UTC))
+	opened, err := c.OpenCase(t.Context(), engine.Opening{Procedure: "bees", Command: engine.Command{Actor: "dao", At: c.now}})
+	testcity.Must(t, err)
+	c.id = opened.Number
+	return c
+}
+
+func (c *beesCase) do(actor, event string, cmd engine.Command) view.CaseDetail {
+	c.T.Helper()
+	cmd.Actor, cmd.Event, cmd.At = actor, event, c.now
+	_, err := c.Do(c.T.Context(), c.id, cmd)
+	testcity.Must(c.T, err)
+	return c.read()
+}
+
+func (c *beesCase) read() view.CaseDetail {
+	testcity.Must(c.T, c.Advance(c.T.Context(), c.now))
+	return c.CaseOf("ward", c.id)
+}
+
+func (c *beesCase) found(indicator string) (messages []string) {
+	for _, f := range c.read().Findings {
+		if f.Indicator == indicator {
+			messages = append(messages, f.Message)
+		}
+	}
+	return messages
+}
+
+func TestWhoeverKeepsTheirRowKeepsTheTotal(t *testing.T) {
+	c := openBees(t, beesFile)
+	v := c.read()
+	if published := testcity.Deref(v.Dues[0].Published); !strings.Contains(published, "40 working hours") || !strings.Contains(published, "36 working hours") {
+		t.Errorf("the published time is not beside the allowed one: %q", published)
+	}
+	for _, step := range [][3]string{{"farming", "chi", "examine"}, {"top", "dao", "consult"}, {"economy", "binh", "review"}, {"top", "an", "sign"}, {"top", "em", "seal"}} {
+		if v.Holder.Unit != step[0] || v.Decided != nil {
+			t.Fatalf("%s is at %s, decided %v", v.State, v.Holder.Unit, v.Decided)
+		}
+		c.now = *v.StepDue
+		v = c.do(step[1], step[2], engine.Command{})
+	}
+	if v.Clocks[0].Overdue || !testcity.Deref(v.Decided).Equal(c.now) || v.HandedOver != nil {
+		t.Errorf("overdue %v, decided %v, handed over %v", v.Clocks[0].Overdue, v.Decided, v.HandedOver)
+	}
+	r, err := report.For(c.At(c.now).In(i18n.EN)).Report(t.Context(), view.ReportQuery{})
+	testcity.Must(t, err)
+	if got := r.Districts[0].Agencies; len(got) != 1 || got[0] != (view.AgencyWait{Title: "Health", Asked: 1, Waited: 864 * 60}) {
+		t.Errorf("the outside body is charged with %+v", got)
+	}
+}
+
+func TestAFaultyTableAccusesNobodyWhoKeptThePublishedTime(t *testing.T) {
+	for total, isExcused := range map[string]bool{"10 ngày": false, "9 ngày": true} {
+		c := openBees(t, testcity.Replaced(beesFile, "10 ngày", total))
+		opened := c.now
+		c.now = c.read().StepDue.Add(time.Minute)
+		if !c.read().Overdue || (len(c.found("overdue-step")) == 0) != isExcused {
+			t.Errorf("%s, after the allowed time: overdue %v, findings %q", total, c.read().Overdue, c.found("overdue-step"))
+		}
+		if c.now = opened.AddDate(0, 0, 7); len(c.found("overdue-step")) != 1 {
+			t.Errorf("%s, after the published time: findings %q", total, c.found("overdue-step"))
+		}
+	}
+}
+
+func TestARefusalIsSignedSealedAndHandedOver(t *testing.T) {
+	c, because := openBees(t, beesFile), engine.Command{Values: map[string]string{"reason": "too near a school"}}
+	if _, err := c.Do(t.Context(), c.id, engine.Command{Actor: "ha", Event: "examine", At: c.now}); err == nil {
+		t.Error("an officer of another body acted")
+	}
+	c.do("cuc", "request_supplement", engine.Command{Values: because.Values, Lacks: []string{"application"}})
+	if v := c.do("dao", "supplied", engine.Command{}); v.State != "examine" || testcity.Deref(v.Holder.Officer) != "cuc" {
+		t.Errorf("the supplied case is in %s with %s", v.State, v.Holder.Label())
+	}
+	c.do("cuc", "propose_refusal", because)
+	c.do("an", "sign_refusal", engine.Command{})
+	c.do("em", "seal_refusal", because)
+	decided := c.now
+	c.now = c.now.Add(time.Hour)
+	v := c.do("dao", "give_refusal", engine.Command{})
+	if testcity.Deref(v.Outcome) != "refused" || !testcity.Deref(v.Decided).Equal(decided) || !testcity.Deref(v.HandedOver).Equal(c.now) {
+		t.Errorf("%s, decided %v, handed over %v", v.State, v.Decided, v.HandedOver)
+	}
+	c.do("dao", casefile.EventReopen, because)
+	v = c.do("an", casefile.EventConfirm, engine.Command{})
+	if v.State != "collect_refusal" || !testcity.Deref(v.Decided).Equal(decided) || v.HandedOver != nil || len(c.found("reopened")) > 0 {
+		t.Errorf("after the undo: %s, decided %v, handed over %v, findings %+v", v.State, v.Decided, v.HandedOver, c.found("reopened"))
+	}
+	c.CheckAudit()
+}

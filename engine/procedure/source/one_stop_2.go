@@ -1,0 +1,421 @@
+package source
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// oneStop2 names the template of this file. Like [oneStop], whose opening and declarations it shares, it must never
+// change what a file expands to.
+const oneStop2 = "one-stop-2"
+
+// The states of a refusal. The first two are also the names of their moves.
+const (
+	signRefusalState    = "sign_refusal"
+	sealRefusalState    = "seal_refusal"
+	collectRefusalState = "collect_refusal"
+)
+
+var (
+	endingEvents = []string{"propose_refusal", "record_refusal", "give_refusal"}
+
+	endingDocuments = []procedure.Document{
+		{Name: procedure.Draft, Title: i18n.Text{VI: "Dự thảo văn bản", EN: "Draft"}},
+		{Name: procedure.Signed, Title: i18n.Text{VI: "Văn bản đã ký", EN: "Signed document"}},
+	}
+	endingFields = []procedure.Field{
+		{Name: procedure.ResultNumber, Type: procedure.String, Title: i18n.Text{VI: "Số văn bản", EN: "Number of the document"}},
+		{Name: procedure.CollectedBy, Type: procedure.String, Personal: true, Title: i18n.Text{VI: "Người nhận", EN: "Collected by"}},
+		{Name: procedure.PostalCode, Type: procedure.String, Personal: true, Title: i18n.Text{VI: "Mã vận đơn bưu chính", EN: "Postal tracking code"}},
+		{Name: procedure.FeePaid, Type: procedure.Money, Title: i18n.Text{VI: "Phí, lệ phí đã thu", EN: "Fee paid"}},
+		{Name: procedure.IsPart, Type: procedure.Boolean, FromParent: true, Title: i18n.Text{VI: "Thuộc hồ sơ liên thông", EN: "Part of an interlinked case"}},
+	}
+)
+
+const whenPart = "has(data." + procedure.IsPart + ")"
+
+// isReservedIn2 reports whether this template uses a name for a state, besides the templateNames.
+func isReservedIn2(name string) bool {
+	return name == signRefusalState || name == sealRefusalState || name == collectRefusalState || strings.HasPrefix(name, supplementState+"_")
+}
+
+// expansion is a short file on its way through this template.
+type expansion struct {
+	*shortForm
+	signs   int      // the step that decides the case
+	issues  int      // the step whose move issues the result: the clerk's after that, or else the same
+	waits   []string // the states that wait for the applicant while the total is off
+	askers  []string // the steps that may ask for a supplement
+	refuses bool     // some step proposes a refusal
+}
+
+// expand2 completes s.def from the steps and this template.
+func (s *shortForm) expand2() {
+	s.titleRoles()
+	s.countRowTimes()
+	s.joinOutsideRows()
+	s.def.Roles = slices.DeleteFunc(s.def.Roles, func(r procedure.Named) bool { return s.isOnlyWritten(r.Name) })
+	s.addDeclarations()
+	handOver := s.takeHandOver()
+	if legal := &s.def.Legal; len(legal.Basis) == 0 && legal.Decision != "" {
+		legal.Basis = []string{legal.Decision}
+	}
+
+	x := &expansion{shortForm: s, signs: s.signingStep()}
+	x.issues = x.sealAfter(x.signs)
+	x.addOpening()
+	for i := range x.steps {
+		x.addRow(i)
+	}
+	x.addRefusal()
+	x.addHandOvers(handOver)
+	x.addSupplements()
+	x.addFinalStates()
+	x.addClock()
+	x.addEverywhere()
+	x.declareEnding()
+	x.dropRepeatedTitles()
+	resolveShared(x.def)
+}
+
+// rank returns what the holder of a step counts as: a rank, or "" for the desk and for whoever only waits. A role of
+// the file's own counts as an officer.
+func (x *step) rank() string {
+	switch rank, _ := procedure.SplitRole(x.state.Owner); {
+	case x.pauses || x.state.WaitsFor != "" || rank == deskRole:
+		return ""
+	case procedure.IsRank(rank):
+		return rank
+	}
+	return procedure.RankOfficer
+}
+
+// lastOf returns the last step with a rank among those before end, or -1.
+func (s *shortForm) lastOf(rank string, end int) int {
+	for i, x := range slices.Backward(s.steps[:end]) {
+		if x.rank() == rank {
+			return i
+		}
+	}
+	return -1
+}
+
+// ownSigner returns the step at which the office itself signs: the last signer's, else that of the last head after
+// an officer, else -1.
+func (s *shortForm) ownSigner() int {
+	if i := s.lastOf(procedure.RankSigner, len(s.steps)); i >= 0 {
+		return i
+	}
+	if i := s.lastOf(procedure.RankHead, len(s.steps)); i >= 0 && s.lastOf(procedure.RankOfficer, i) >= 0 {
+		return i
+	}
+	return -1
+}
+
+// signingStep returns the step that decides a case. That is the office's own signature, unless an outside body
+// answers after it and no head reviews the answer. If nobody signs, it is the last officer's step or the last step.
+func (s *shortForm) signingStep() int {
+	signs, head := s.ownSigner(), s.lastOf(procedure.RankHead, len(s.steps))
+	for i := signs + 1; i < len(s.steps); i++ {
+		if s.steps[i].isOutside() {
+			signs = max(i, head)
+		}
+	}
+	if signs < 0 {
+		signs = s.lastOf(procedure.RankOfficer, len(s.steps))
+	}
+	if signs < 0 {
+		signs = len(s.steps) - 1
+	}
+	return signs
+}
+
+// sealAfter returns the first clerk's step after a signature, or the signature itself if there is none.
+func (s *shortForm) sealAfter(signs int) int {
+	return signs + 1 + slices.IndexFunc(s.steps[signs+1:], func(x step) bool { return x.rank() == procedure.RankClerk })
+}
+
+// examines reports whether step i may ask for a supplement and refuse: it is an officer's step up to the signature or,
+// if there is none, the first step at which the office works.
+func (x *expansion) examines(i int) bool {
+	if x.lastOf(procedure.RankOfficer, x.signs+1) >= 0 {
+		return i <= x.signs && x.steps[i].rank() == procedure.RankOfficer
+	}
+	return i <= x.signs && i == slices.IndexFunc(x.steps, func(o step) bool { return !o.pauses && o.state.WaitsFor == "" })
+}
+
+// sendBack returns the move with which step i sends a case back, if it has one. Unless the file says otherwise, a
+// head or a signer sends back to the nearest earlier officer's step, until the result is signed.
+func (x *expansion) sendBack(i int) []procedure.MoveDef {
+	to, rank := x.steps[i].backTo, x.steps[i].rank()
+	if officer := x.lastOf(procedure.RankOfficer, i); to == "" && officer >= 0 && i <= x.signs && (rank == procedure.RankHead || rank == procedure.RankSigner) {
+		to = x.steps[officer].state.Name
+	}
+	if to == "" {
+		return nil
+	}
+	return []procedure.MoveDef{{Event: "send_back", Title: i18n.Text{VI: "Trả lại để sửa", EN: "Send back"}, Needs: needsReason, SendsBack: true, To: to}}
+}
+
+// addOpening lets a parent case open a part too, which the desk of the parent has received already.
+func (x *expansion) addOpening() {
+	x.shortForm.addOpening()
+	open := x.def.Open
+	open.By, open.Needs = append(slices.Clone(open.By), procedure.ByParent), withOptional(open.Needs, procedure.IsPart)
+	if x.online {
+		open.To, open.Choose = "", []procedure.BranchDef{{When: whenPart, To: x.steps[0].state.Name}, {To: arrivedState}}
+	}
+}
+
+// addRow makes a state of step i.
+func (x *expansion) addRow(i int) {
+	state, next := x.steps[i].state, collectState
+	if i+1 < len(x.steps) {
+		next = x.steps[i+1].state.Name
+	}
+	state.NationalStatus = 4
+	if x.steps[i].pauses {
+		if state.WaitsFor = cmp.Or(state.WaitsFor, procedure.WaitsForAgency); len(state.Within.Limits) == 0 {
+			state.Within.Reason = cmp.Or(state.Within.Reason, notCounted)
+		}
+	}
+	forward := x.forward(i, next)
+	if i == x.issues {
+		forward = decide(forward, procedure.Result, "done")
+	} else if i == x.lastOf(procedure.RankOfficer, x.signs) || i == x.lastOf(procedure.RankOfficer, max(x.ownSigner(), 0)) {
+		forward.Needs = withOptional(forward.Needs, procedure.Draft)
+	}
+	state.Moves = append([]procedure.MoveDef{forward}, x.sendBack(i)...)
+	switch {
+	case x.steps[i].isOutside() && i <= x.signs:
+		state.Moves = append(state.Moves, refusal("record_refusal", "Ghi nhận từ chối", "Record a refusal", collectRefusalState))
+	case x.examines(i):
+		state.Moves = append(state.Moves, x.askForSupplement(state.Name), x.refuse(i))
+	}
+	x.addStep(state)
+}
+
+// decide makes a move issue the result or the refusal. A part ends with it, in the state final, because its parent
+// does the handing over.
+func decide(m procedure.MoveDef, issued procedure.IssuedDocument, final string) procedure.MoveDef {
+	m.Needs, m.Issues = withOptional(m.Needs, procedure.Signed, procedure.ResultNumber), []procedure.IssuedDocument{issued}
+	m.To, m.Choose = "", []procedure.BranchDef{{When: whenPart, To: final}, {To: m.To}}
+	return m
+}
+
+// refusal returns a move that issues the refusal.
+func refusal(event, vi, en, to string) procedure.MoveDef {
+	return decide(procedure.MoveDef{Event: event, Title: i18n.Text{VI: vi, EN: en}, Needs: needsReason, To: to}, procedure.Refusal, "refused")
+}
+
+// withOptional returns needs with those of the names that it lacks, as optional ones.
+func withOptional(needs []procedure.Need, names ...string) []procedure.Need {
+	needs = slices.Clone(needs)
+	for _, name := range names {
+		if !hasNeed(needs, name) {
+			needs = append(needs, procedure.Need{Name: name, Optional: true})
+		}
+	}
+	return needs
+}
+
+// askForSupplement returns the request of a step. Each such step has its own wait, so that the case returns to it.
+func (x *expansion) askForSupplement(step string) procedure.MoveDef {
+	wait := supplementState
+	if len(x.askers) > 0 {
+		wait += "_" + step
+	}
+	x.askers, x.waits = append(x.askers, step), append(x.waits, wait)
+	return procedure.MoveDef{
+		Event: "request_supplement", Title: i18n.Text{VI: "Yêu cầu bổ sung (một lần)", EN: "Ask for what is missing (once)"},
+		Needs: []procedure.Need{{Name: procedure.NeedReason}, {Name: procedure.NeedLacks}}, AtMost: 1,
+		Issues: []procedure.IssuedDocument{procedure.SupplementRequest}, To: wait,
+	}
+}
+
+// refuse returns the move with which step i proposes a refusal or, if the office has no other step that signs, refuses.
+func (x *expansion) refuse(i int) procedure.MoveDef {
+	if signer := x.ownSigner(); signer < 0 || signer == i {
+		return refusal("refuse", "Từ chối", "Refuse", collectRefusalState)
+	}
+	x.refuses = true
+	return procedure.MoveDef{
+		Event: "propose_refusal", Title: i18n.Text{VI: "Trình từ chối", EN: "Propose a refusal"},
+		Needs: withOptional(needsReason, procedure.Draft), To: signRefusalState,
+	}
+}
+
+// addRefusal adds the copies of the office's own signing and sealing that a proposed refusal goes through.
+func (x *expansion) addRefusal() {
+	if !x.refuses {
+		return
+	}
+	signer := x.ownSigner()
+	copyOf := func(i int, name string, duty i18n.Text, moves ...procedure.MoveDef) {
+		row := x.steps[i].state
+		x.def.States = append(x.def.States, procedure.StateDef{Name: name, NationalStatus: 4, Owner: row.Owner, Duty: duty, Within: row.Within, Moves: moves})
+		x.origins["states."+name] = "steps." + row.Name
+	}
+	sign := refusal(signRefusalState, "Ký văn bản từ chối", "Sign the refusal", collectRefusalState)
+	clerk := x.sealAfter(signer)
+	if clerk != signer {
+		sign = procedure.MoveDef{Event: sign.Event, Title: sign.Title, To: sealRefusalState}
+	}
+	if len(x.steps[signer].move.NotBy) > 0 {
+		sign.NotBy = []string{"propose_refusal"}
+	}
+	copyOf(signer, signRefusalState, i18n.Text{VI: "Ký văn bản từ chối hoặc trả lại", EN: "Sign the refusal or send it back"},
+		append([]procedure.MoveDef{sign}, x.sendBack(signer)...)...)
+	if clerk != signer {
+		copyOf(clerk, sealRefusalState, i18n.Text{VI: "Cấp số, đóng dấu văn bản từ chối", EN: "Number and seal the refusal"},
+			refusal(sealRefusalState, "Đã đóng dấu văn bản từ chối", "Refusal sealed", collectRefusalState))
+	}
+}
+
+// addHandOvers adds the hand-over of the result, which the file may describe in last, and that of a refusal.
+func (x *expansion) addHandOvers(last step) {
+	wait := func(name string, duty i18n.Text, m procedure.MoveDef) procedure.StateDef {
+		return procedure.StateDef{
+			Name: name, NationalStatus: 9, Owner: cmp.Or(last.state.Owner, deskRole), Duty: duty, WaitsFor: procedure.WaitsForApplicant,
+			Within: procedure.AllowanceDef{Reason: cmp.Or(last.state.Within.Reason,
+				i18n.Text{VI: "Người nộp đến nhận lúc nào cũng được", EN: "It may be collected at any time"})},
+			Moves: []procedure.MoveDef{m},
+		}
+	}
+	x.addStep(wait(collectState, cmp.Or(last.state.Duty, i18n.Text{VI: "Trả kết quả", EN: "Hand over the result"}), procedure.MoveDef{
+		Event: cmp.Or(last.move.Event, "give_result"), Title: cmp.Or(last.state.Title, i18n.Text{VI: "Trả kết quả", EN: "Hand over"}),
+		NotBy: last.move.NotBy, Needs: withOptional(last.move.Needs, procedure.CollectedBy, procedure.PostalCode, procedure.FeePaid), To: "done",
+	}))
+	if x.leadsTo(collectRefusalState) {
+		title := i18n.Text{VI: "Trả văn bản từ chối", EN: "Hand over the refusal"}
+		x.def.States = append(x.def.States, wait(collectRefusalState, title, procedure.MoveDef{
+			Event: "give_refusal", Title: title, Needs: withOptional(nil, procedure.CollectedBy, procedure.PostalCode), To: "refused",
+		}))
+	}
+}
+
+// addSupplements adds the wait of each step that may ask for a supplement.
+func (x *expansion) addSupplements() {
+	var documents []string
+	for _, p := range x.def.Documents {
+		if hasNeed(x.needs, p.Name) {
+			documents = append(documents, p.Name)
+		}
+	}
+	for i, name := range x.waits {
+		x.def.States = append(x.def.States, procedure.StateDef{
+			Name: name, NationalStatus: 5, Owner: deskRole, WaitsFor: procedure.WaitsForApplicant, Within: procedure.Within(30, calendar.Day),
+			Duty: i18n.Text{VI: "Theo dõi việc bổ sung hồ sơ", EN: "Follow up what is missing"},
+			Moves: []procedure.MoveDef{
+				{Event: "supplied", Title: i18n.Text{VI: "Đã bổ sung", EN: "Supplied"}, By: deskOrApplicant, Needs: withOptional(nil, documents...),
+					Issues: []procedure.IssuedDocument{procedure.Receipt}, To: x.askers[i]},
+				{Event: "lapse", Title: i18n.Text{VI: "Hết hạn bổ sung", EN: "Never supplied"}, After: &procedure.Trigger{Kind: procedure.TriggerExpiry},
+					Issues: []procedure.IssuedDocument{procedure.Notice}, To: "lapsed"},
+			},
+		})
+	}
+}
+
+func (x *expansion) addFinalStates() {
+	for _, final := range []procedure.StateDef{
+		{Name: "done", Title: i18n.Text{VI: "Đã trả kết quả", EN: "Done"}, Outcome: procedure.Done, NationalStatus: 10},
+		{Name: "refused", Title: i18n.Text{VI: "Từ chối", EN: "Refused"}, Outcome: procedure.Refused, NationalStatus: 8},
+		{Name: "withdrawn", Title: i18n.Text{VI: "Đã rút", EN: "Withdrawn"}, Outcome: procedure.Withdrawn, NationalStatus: 7},
+		{Name: "lapsed", Title: i18n.Text{VI: "Hết hạn bổ sung", EN: "Lapsed"}, Outcome: procedure.Lapsed, NationalStatus: 8},
+		{Name: "declined", Title: i18n.Text{VI: "Không tiếp nhận", EN: "Not received"}, Outcome: procedure.Refused, NationalStatus: 3},
+	} {
+		if final.Outcome == procedure.Withdrawn || x.leadsTo(final.Name) {
+			x.def.States = append(x.def.States, final)
+		}
+	}
+}
+
+// leadsTo reports whether a move of the states so far leads to a state.
+func (x *expansion) leadsTo(state string) bool {
+	return x.hasMove(func(m *procedure.MoveDef) bool {
+		return m.To == state || slices.ContainsFunc(m.Choose, func(b procedure.BranchDef) bool { return b.To == state })
+	})
+}
+
+// existing returns those of the names that are states.
+func (x *expansion) existing(names ...string) []string {
+	return slices.DeleteFunc(names, func(name string) bool { return x.def.State(name) == nil })
+}
+
+// addClock adds the legal clock. It starts at the first counted step, and again from zero when a supplement has come.
+func (x *expansion) addClock() {
+	k := procedure.ClockDef{
+		Name: legalClock, Title: i18n.Text{VI: "Thời hạn giải quyết", EN: "Time limit to resolve"}, Basis: x.def.Legal.Basis,
+		Within: x.within, Stops: slices.Concat(x.waits, x.existing(collectState, collectRefusalState)), WarnAt: x.warnAt,
+	}
+	for _, row := range x.steps {
+		switch name := row.state.Name; {
+		case row.pauses:
+			k.PausedIn = append(k.PausedIn, name)
+		case len(k.Starts) == 0 || slices.Contains(x.askers, name):
+			k.Starts = append(k.Starts, name)
+		}
+	}
+	if k.WarnAt == nil {
+		k.WarnAt = defaultWarning(x.within.Limits)
+	}
+	x.def.Clocks = []procedure.ClockDef{k}
+}
+
+// addEverywhere adds the withdrawal, until the result or the refusal is signed, and the apology, while the clock is on.
+func (x *expansion) addEverywhere() {
+	signed := x.existing(sealRefusalState, collectState, collectRefusalState)
+	for _, row := range x.steps[x.signs+1:] {
+		signed = append(signed, row.state.Name)
+	}
+	clockOff := slices.Concat(x.def.Clocks[0].Stops, x.existing(arrivedState))
+	for i := 0; x.steps[i].pauses; i++ {
+		clockOff = append(clockOff, x.steps[i].state.Name)
+	}
+	x.def.Everywhere = []procedure.MoveDef{
+		{Event: "withdraw", Title: i18n.Text{VI: "Rút hồ sơ", EN: "Withdraw"}, By: []string{procedure.ByApplicant, deskRole, procedure.ByParent},
+			Except: signed, To: "withdrawn"},
+		{Event: "apologise", Title: i18n.Text{VI: "Xin lỗi, hẹn lại ngày trả", EN: "Apologise, give a new date"},
+			Needs: []procedure.Need{{Name: procedure.NeedReason}, {Name: "promised"}}, AtMost: 1,
+			Issues: []procedure.IssuedDocument{procedure.Apology}, Except: clockOff},
+	}
+}
+
+// declareEnding declares the documents and fields of the ending that a move needs, unless the file does.
+func (x *expansion) declareEnding() {
+	d := x.def
+	isMissing := func(name string) bool {
+		return (hasNeed(d.Open.Needs, name) || x.hasMove(func(m *procedure.MoveDef) bool { return hasNeed(m.Needs, name) })) &&
+			!slices.ContainsFunc(d.Documents, func(p procedure.Document) bool { return p.Name == name }) &&
+			!slices.ContainsFunc(d.Data, func(f procedure.Field) bool { return f.Name == name })
+	}
+	for _, p := range endingDocuments {
+		if isMissing(p.Name) {
+			d.Documents = append(d.Documents, p)
+		}
+	}
+	for _, f := range endingFields {
+		if isMissing(f.Name) {
+			d.Data = append(d.Data, f)
+		}
+	}
+}
+
+// dropRepeatedTitles leaves each event of the template its first title, since a file may give only one.
+func (x *expansion) dropRepeatedTitles() {
+	isTitled := map[string]bool{}
+	for _, state := range x.def.States {
+		for i := range state.Moves {
+			m := &state.Moves[i]
+			if isTitled[m.Event] && x.isTemplateEvent(m.Event) {
+				m.Title = i18n.Text{}
+			}
+			isTitled[m.Event] = true
+		}
+	}
+}

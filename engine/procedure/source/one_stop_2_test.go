@@ -1,0 +1,98 @@
+package source
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// rows returns a file of the template with a step s1, s2, … for each text of keys.
+func rows(template, total string, keys ...string) []byte {
+	text := "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [X]}\nfollows: " + template + "\nwithin: " + total + "\nsteps:\n"
+	for i, k := range keys {
+		text += fmt.Sprintf("  s%d: {duty: D, %s}\n", i+1, k)
+	}
+	return []byte(text)
+}
+
+// Published tables have their ranks in any order. Each must give a sound procedure that issues its result once.
+func TestEveryOrderOfRanksExpands(t *testing.T) {
+	kinds := []string{
+		"owner: one_stop", "owner: officer@a, within: 1 ngày", "owner: head@a, within: 1 ngày", "owner: signer", "owner: clerk, within: 2 giờ",
+		"owner: signer@b, waits_for: agency, within: 1 ngày", "owner: officer@a, pauses: true",
+	}
+	var try func(table []string)
+	try = func(table []string) {
+		if slices.ContainsFunc(table, func(k string) bool { return !strings.Contains(k, "pauses") }) {
+			m, _, faults := Procedure("p", rows(oneStop2, "9 ngày", table...), nil)
+			if faults = slices.DeleteFunc(faults, func(f Fault) bool { return f.Code == "C50" }); len(faults) > 0 {
+				t.Fatalf("%q:\n%s", table, formatFaults(faults))
+			}
+			issuing := 0
+			for _, s := range m.States {
+				for _, mv := range s.Moves {
+					issuing += int(oneIf(slices.Contains(mv.Issues, procedure.Result)))
+				}
+			}
+			if issuing != 1 {
+				t.Fatalf("%q: %d moves issue the result", table, issuing)
+			}
+		}
+		for i := 0; len(table) < 3 && i < len(kinds); i++ {
+			try(append(slices.Clone(table), kinds[i]))
+		}
+	}
+	try(nil)
+}
+
+func TestSendingBackFollowsRank(t *testing.T) {
+	table := []string{"owner: economy, within: 3 ngày", "owner: head, within: 1 ngày", "owner: signer, within: 1 ngày"}
+	const ownRole = "roles: {economy: Chuyên viên Phòng Kinh tế}\n"
+	m, _, faults := Procedure("p", append(rows(oneStop2, "5 ngày", table...), ownRole...), nil)
+	if len(faults) > 0 {
+		t.Fatal(formatFaults(faults))
+	}
+	for _, state := range []string{"s2", "s3", signRefusalState} {
+		if back := m.State(state).Move("send_back"); back == nil || back.Branches[0].To != "s1" {
+			t.Errorf("%s does not send back to the examining step", state)
+		}
+	}
+	m, _, faults = Procedure("p", append(rows(oneStop, "5 ngày", table...), ownRole...), nil)
+	if m == nil || len(faults) != 1 || faults[0].Code != "C50" {
+		t.Errorf("the old template, where nobody can send back, must stay valid and warn:\n%s", formatFaults(faults))
+	}
+}
+
+func TestFaultsOfTheSecondTemplate(t *testing.T) {
+	for keys, want := range map[string]string{
+		"owner: officer, examines: true":                 "C01",
+		"owner: chief@a, written: Trưởng ban":            "C04",
+		"owner: officer@head":                            "C04",
+		"owner: oficer":                                  "C03",
+		"owner: officer, within: as s9":                  "C04",
+		"owner: officer, within: 6 ngày":                 "C35",
+		"owner: officer, within: Trong giờ hành chính":   "C07",
+		"owner: officer, within: 1 ngày, not_by: absent": "C03",
+	} {
+		if _, _, faults := Procedure("p", rows(oneStop2, "5 ngày", keys), nil); len(faults) == 0 || faults[0].Code != want {
+			t.Errorf("%s: want %s, got\n%s", keys, want, formatFaults(faults))
+		}
+	}
+}
+
+func TestAShareNeedsItsTotal(t *testing.T) {
+	_, d, _ := Procedure("p", rows(oneStop2, "5 ngày", "owner: officer, within: 1 ngày"), nil)
+	long := string(Format(d))
+	for old, wrong := range map[string]string{
+		"8 of 8 working hours": "9 of 8 working hours",
+		"8 of 8 working":       "8 of 8",
+		"clocks:\n":            "clocks:\n  other: {title: T, basis: [X], within: 9 days, stops: [supplement, collect, collect_refusal]}\n",
+	} {
+		if _, _, faults := Procedure("p", []byte(strings.Replace(long, old, wrong, 1)), nil); len(faults) != 1 || faults[0].Path != "states.s1.within" {
+			t.Errorf("%s:\n%s", wrong, formatFaults(faults))
+		}
+	}
+}
