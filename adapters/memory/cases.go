@@ -109,6 +109,21 @@ func (s *Store) Journals(ctx context.Context, name string, ids []uuid.UUID) ([][
 	})
 }
 
+// Dependents implements [store.Cases].
+func (s *Store) Dependents(ctx context.Context, name string, ids []uuid.UUID) ([]store.Dependents, error) {
+	return readDistrict(ctx, s, name, func(d *district) ([]store.Dependents, error) {
+		all := make([]store.Dependents, len(ids))
+		for i, id := range ids {
+			all[i] = store.Dependents{Private: d.private(id), Summary: d.summaries[id]}
+			if c := d.cases[id]; c != nil {
+				cases, n := d.numbers[c.row.Number.Series], c.row.Number.Count
+				all[i].NumberResolves = n > 0 && n <= int64(len(cases)) && cases[n-1] == id
+			}
+		}
+		return all, nil
+	})
+}
+
 // Log implements [store.Cases].
 func (s *Store) Log(ctx context.Context, name string, after int64) iter.Seq2[store.Record, error] {
 	return s.stream(ctx, name, after, func(d *district) []*store.Record { return d.log })

@@ -15,17 +15,20 @@ import (
 
 // Private implements [store.PrivateValues].
 func (s *Store) Private(ctx context.Context, name string, id uuid.UUID) ([]store.PrivateValue, error) {
-	return readDistrict(ctx, s, name, func(d *district) (values []store.PrivateValue, _ error) {
-		if c := d.cases[id]; c != nil {
-			for _, p := range c.private {
-				values = append(values, copyPrivate(p))
-			}
+	return readDistrict(ctx, s, name, func(d *district) ([]store.PrivateValue, error) { return d.private(id), nil })
+}
+
+// private returns sorted copies of the private values of a case.
+func (d *district) private(id uuid.UUID) (values []store.PrivateValue) {
+	if c := d.cases[id]; c != nil {
+		for _, p := range c.private {
+			values = append(values, copyPrivate(p))
 		}
-		slices.SortFunc(values, func(a, b store.PrivateValue) int {
-			return cmp.Or(cmp.Compare(a.Seq, b.Seq), cmp.Compare(a.Name, b.Name))
-		})
-		return values, nil
+	}
+	slices.SortFunc(values, func(a, b store.PrivateValue) int {
+		return cmp.Or(cmp.Compare(a.Seq, b.Seq), cmp.Compare(a.Name, b.Name))
 	})
+	return values
 }
 
 func copyPrivate(p store.PrivateValue) store.PrivateValue {

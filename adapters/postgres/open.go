@@ -190,7 +190,7 @@ func open(ctx context.Context, c Config) (_ *Store, err error) {
 	s.Reader = sqlstore.NewReader(sqlstore.Dialect{
 		Get: s.get, Select: s.all, Instant: sortableInstant, IDs: idArray, MoveSweeps: s.moveSweeps, Summaries: summariesStatement,
 		CasesByNumberEnd: sqlCasesByNumberEnd, SearchSummaries: sqlSearchSummaries, AwaitingAnswer: sqlAwaitingAnswer, Count: sqlCount,
-		SomeDistricts: sqlSomeDistricts, SomeCursors: sqlSomeCursors, CaseIDs: caseArray, Journals: sqlJournals,
+		SomeDistricts: sqlSomeDistricts, SomeCursors: sqlSomeCursors, CaseIDs: caseArray,
 	})
 	if err := s.start(ctx, c, conn); err != nil {
 		return nil, explainDenial(ctx, db, err)

@@ -87,8 +87,6 @@ const (
 
 	sqlRows = `select ` + sqlstore.CaseColumns + `
 		from motcua.cases where district_id = $1 and case_id = any ($2::uuid[])`
-	sqlJournals = `select ` + sqlstore.JournalColumns + `
-		from motcua.journal where district_id = $1 and case_id = any ($2::uuid[])`
 	sqlMixedRows = `select u.n, c.case_id, c.seq, c.at, c.outcome, c.unit, c.officer, c.follows, c.wake_at, c.doc, c.series, c.number
 		from unnest($1::bigint[], $2::uuid[]) with ordinality u (district_id, case_id, n) cross join lateral (
 			select k.case_id, k.seq, k.at, k.outcome, k.unit, k.officer, k.follows, k.wake_at, k.doc, k.series, k.number

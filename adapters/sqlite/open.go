@@ -135,7 +135,7 @@ func newStore(path string, wall func() time.Time) *Store {
 	s.Reader = sqlstore.NewReader(sqlstore.Dialect{
 		Get: s.get, Select: s.all, Instant: sortableInstant, IDs: idArray, MoveSweeps: s.moveSweeps, Summaries: summariesStatement,
 		CasesByNumberEnd: sqlCasesByNumberEnd, SearchSummaries: sqlSearchSummaries, AwaitingAnswer: sqlAwaitingAnswer, Count: sqlCount,
-		SomeDistricts: sqlSomeDistricts, SomeCursors: sqlSomeCursors, CaseIDs: caseArray, Journals: sqlJournals,
+		SomeDistricts: sqlSomeDistricts, SomeCursors: sqlSomeCursors, CaseIDs: caseArray,
 	})
 	return s
 }

@@ -27,8 +27,6 @@ const (
 	sqlSeq       = `select seq from cases where district_id = ?1 and case_id = ?2`
 	sqlCasesByID = `select ` + sqlstore.CaseColumns + `
 		from cases where district_id = ?1 and case_id in (select unhex(value) from json_each(?2))`
-	sqlJournals = `select ` + sqlstore.JournalColumns + `
-		from journal where district_id = ?1 and case_id in (select unhex(value) from json_each(?2))`
 	sqlCasesByNumberEnd = `select case_id from numbers indexed by numbers_end
 		where district_id = ?1 and number = ?2 and substr(series, length(series) - length(?3) + 1) = ?3 order by series desc limit ?4`
 	sqlUpdateCase = `update cases set seq = ?3, at = ?4, outcome = ?5, unit = ?6, officer = ?7, follows = ?8, wake_at = ?9,

@@ -208,7 +208,7 @@ type statementKey struct {
 }
 
 // fromPostgres translates the statements of package sqlstore.
-var fromPostgres = strings.NewReplacer("motcua.", "", "$", "?")
+var fromPostgres = strings.NewReplacer(sqlstore.AmongCases, "case_id in (select unhex(value) from json_each(?2))", "motcua.", "", "$", "?")
 
 // statement returns a prepared statement, preparing it on first use.
 func (s *Store) statement(ctx context.Context, on sqlx.PreparerContext, statement string) (*sqlx.Stmt, error) {

@@ -76,6 +76,9 @@ type Cases interface {
 	// Journals returns the whole journal of case ids[i] at i, in one read. The ids must be distinct.
 	// An unknown case has no entries.
 	Journals(ctx context.Context, district string, ids []uuid.UUID) ([][]Record, error)
+	// Dependents returns what else is stored of case ids[i] at i, in a few reads. The ids must be
+	// distinct. Only an audit needs it.
+	Dependents(ctx context.Context, district string, ids []uuid.UUID) ([]Dependents, error)
 	// Log is like Journal for the entries of a district whose position is greater than after. The
 	// log is the outbox: each reader keeps a cursor in it.
 	Log(ctx context.Context, district string, after int64) iter.Seq2[Record, error]

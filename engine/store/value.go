@@ -33,6 +33,16 @@ type Query struct {
 	Limit int
 }
 
+// Dependents is what a store keeps of a case beside its row and its journal.
+type Dependents struct {
+	// Private is the result of [PrivateValues.Private].
+	Private []PrivateValue
+	// Summary is zero if the case has none.
+	Summary Summary
+	// NumberResolves reports whether [Cases.CaseByNumber] finds the case by the number in its row.
+	NumberResolves bool
+}
+
 // Status selects cases by whether they have ended.
 type Status uint8
 

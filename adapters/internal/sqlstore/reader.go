@@ -43,8 +43,6 @@ type Dialect struct {
 	CasesByNumberEnd, SearchSummaries, AwaitingAnswer string
 	// So do these, which take a list of district ids.
 	Count, SomeDistricts, SomeCursors string
-	// And these, which take a district and a list of case ids.
-	Journals string
 }
 
 // Reader implements the reading methods of [store.Store].
@@ -220,7 +218,7 @@ func (r *Reader) Journal(ctx context.Context, district string, id uuid.UUID, aft
 // Journals implements [store.Cases].
 func (r *Reader) Journals(ctx context.Context, district string, ids []uuid.UUID) ([][]store.Record, error) {
 	var rows []JournalRow
-	if err := r.db.Select(ctx, &rows, r.db.Journals, DistrictID(district), r.db.CaseIDs(ids)); err != nil {
+	if err := r.db.Select(ctx, &rows, sqlJournals, DistrictID(district), r.db.CaseIDs(ids)); err != nil {
 		return nil, err
 	}
 	byCase := make(map[uuid.UUID][]store.Record, len(ids))
@@ -237,6 +235,48 @@ func (r *Reader) Journals(ctx context.Context, district string, ids []uuid.UUID)
 		slices.SortFunc(journals[i], func(a, b store.Record) int { return cmp.Compare(a.Seq, b.Seq) })
 	}
 	return journals, nil
+}
+
+// Dependents implements [store.Cases].
+func (r *Reader) Dependents(ctx context.Context, district string, ids []uuid.UUID) ([]store.Dependents, error) {
+	var values []struct {
+		CaseID ID `db:"case_id"`
+		store.PrivateValue
+	}
+	var summaries []summaryRow
+	cases := r.db.CaseIDs(ids)
+	numbered, err := r.caseIDs(ctx, district, sqlNumberedCases, cases)
+	if err == nil {
+		err = r.db.Select(ctx, &values, sqlPrivateOfMany, DistrictID(district), cases)
+	}
+	if err == nil {
+		err = r.db.Select(ctx, &summaries, sqlSummaryOfMany, DistrictID(district), cases)
+	}
+	if err != nil {
+		return nil, err
+	}
+	all, byCase := make([]store.Dependents, len(ids)), make(map[uuid.UUID]*store.Dependents, len(ids))
+	for i, id := range ids {
+		byCase[id] = &all[i]
+	}
+	for _, id := range numbered {
+		byCase[id].NumberResolves = true
+	}
+	for _, v := range values {
+		d := byCase[v.CaseID.UUID]
+		d.Private = append(d.Private, v.PrivateValue)
+	}
+	for i := range all {
+		slices.SortFunc(all[i].Private, func(a, b store.PrivateValue) int {
+			return cmp.Or(cmp.Compare(a.Seq, b.Seq), cmp.Compare(a.Name, b.Name))
+		})
+	}
+	for i := range summaries {
+		if byCase[summaries[i].CaseID.UUID].Summary, err = summaries[i].summary(district); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
 }
 
 // Log implements [store.Cases].

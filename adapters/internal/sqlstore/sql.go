@@ -8,8 +8,12 @@ const (
 		opened_at, changed_at, due_at, late_at, settled_at, late, found, asked`
 )
 
+// AmongCases is the condition that a row belongs to one of the cases in the second parameter.
+const AmongCases = `case_id = any ($2::uuid[])`
+
 // The statements that both stores send. They are written for PostgreSQL; the SQLite store drops
-// the schema name and writes ?1 for $1. The first parameter is the district wherever there is one.
+// the schema name, writes ?1 for $1, and has its own form of [AmongCases].
+// The first parameter is the district wherever there is one.
 // The tests of each store check that every statement uses an index.
 const (
 	SQLClock     = `select now from motcua.clock where one = 1`
@@ -35,6 +39,12 @@ const (
 		where district_id = $1 and case_id = $2 and seq > $3 order by seq limit $4`
 	sqlLog     = `select ` + JournalColumns + ` from motcua.journal where district_id = $1 and position > $2 order by position limit $3`
 	SQLCommand = `select ` + JournalColumns + ` from motcua.journal where district_id = $1 and command_id = $2`
+
+	sqlJournals      = `select ` + JournalColumns + ` from motcua.journal where district_id = $1 and ` + AmongCases
+	sqlPrivateOfMany = `select case_id, seq, name, salt, value from motcua.private where district_id = $1 and ` + AmongCases
+	sqlSummaryOfMany = `select ` + SummaryColumns + ` from motcua.summary where district_id = $1 and ` + AmongCases
+	sqlNumberedCases = `select case_id from motcua.cases c where district_id = $1 and ` + AmongCases + `
+		and case_id = (select n.case_id from motcua.numbers n where district_id = $1 and n.series = c.series and n.number = c.number)`
 
 	sqlPrivate = `select seq, name, salt, value from motcua.private where district_id = $1 and case_id = $2 order by seq, name`
 	sqlSearch  = `select case_id from motcua.private
@@ -81,4 +91,7 @@ const (
 )
 
 // Lookups are the frequent statements that read by a key, so that one plan suits all their parameters.
-var Lookups = []string{sqlSecret, sqlOneDistrict, sqlRegisterPage, sqlCaseByNumber, sqlJournal, sqlLog, SQLCommand, sqlPrivate, sqlNote, sqlCursor}
+var Lookups = []string{
+	sqlSecret, sqlOneDistrict, sqlRegisterPage, sqlCaseByNumber, sqlJournal, sqlJournals, sqlLog, SQLCommand, sqlPrivate, sqlNote, sqlCursor,
+	sqlPrivateOfMany, sqlSummaryOfMany, sqlNumberedCases,
+}

@@ -97,18 +97,26 @@ func (r *Reader) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.S
 		return nil, err
 	}
 	rows := make([]store.Summary, len(found))
-	for i, f := range found {
-		if f.DueAt.Invalid || f.LateAt.Invalid || f.SettledAt.Invalid { // it would read as none, but not sort as none
-			return nil, &store.CorruptError{District: q.District, Case: f.CaseID.UUID, Why: InvalidColumn("summary")}
-		}
-		rows[i] = store.Summary{
-			Case: f.CaseID.UUID, Seq: f.Seq, Edition: f.Edition, RefreshAt: f.AgainAt.orZero(),
-			Procedure: f.Procedure, State: f.State, Outcome: f.Outcome, Unit: f.Unit, Officer: f.Officer, Month: f.Month,
-			Opened: f.OpenedAt.Time, Changed: f.ChangedAt.Time, Due: f.DueAt.orZero(), Late: f.LateAt.Time,
-			Settled: f.SettledAt.Time, SettledLate: f.Late, Found: f.Found, AwaitsAnswerFrom: f.Asked,
+	for i := range found {
+		var err error
+		if rows[i], err = found[i].summary(q.District); err != nil {
+			return nil, err
 		}
 	}
 	return rows, nil
+}
+
+// summary converts the row. It returns a *store.CorruptError if a column is invalid.
+func (r *summaryRow) summary(district string) (store.Summary, error) {
+	if r.DueAt.Invalid || r.LateAt.Invalid || r.SettledAt.Invalid { // it would read as none, but not sort as none
+		return store.Summary{}, &store.CorruptError{District: district, Case: r.CaseID.UUID, Why: InvalidColumn("summary")}
+	}
+	return store.Summary{
+		Case: r.CaseID.UUID, Seq: r.Seq, Edition: r.Edition, RefreshAt: r.AgainAt.orZero(),
+		Procedure: r.Procedure, State: r.State, Outcome: r.Outcome, Unit: r.Unit, Officer: r.Officer, Month: r.Month,
+		Opened: r.OpenedAt.Time, Changed: r.ChangedAt.Time, Due: r.DueAt.orZero(), Late: r.LateAt.Time,
+		Settled: r.SettledAt.Time, SettledLate: r.Late, Found: r.Found, AwaitsAnswerFrom: r.Asked,
+	}, nil
 }
 
 // OnlyOpen reports whether only open cases can match q. Such a query should not read ended cases,

@@ -229,6 +229,10 @@ func (s proxy) Journals(ctx context.Context, district string, ids []uuid.UUID) (
 	return get(ctx, s.of(district), "Journals", func() ([][]store.Record, error) { return s.inner.Journals(ctx, district, ids) })
 }
 
+func (s proxy) Dependents(ctx context.Context, district string, ids []uuid.UUID) ([]store.Dependents, error) {
+	return get(ctx, s.of(district), "Dependents", func() ([]store.Dependents, error) { return s.inner.Dependents(ctx, district, ids) })
+}
+
 func (s proxy) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
 	return stream(ctx, s.of(district), "Log", s.inner.Log(ctx, district, after))
 }

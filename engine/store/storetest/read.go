@@ -80,6 +80,19 @@ var readChecks = []Check{
 		ok(t, err)
 		same(t, "journals", got, [][]store.Record{journal(t, s, "d1", id(3)), nil, journal(t, s, "d1", id(1))})
 	}},
+	{Name: "the dependents of many cases are those of each", Run: func(t testing.TB, s store.Store) {
+		enrol(t, s, "d1")
+		values := []store.PrivateValue{
+			{Seq: 1, Name: "b", Salt: []byte{1}, Value: []byte("Lan")}, {Seq: 2, Name: "a", Salt: []byte{2}, Value: []byte("Mai")},
+		}
+		numbered := change("d1", id(2), 0, 2, uuid.Nil)
+		numbered.Row.Number.Series, numbered.Private = "A-", values
+		win(t, s, change("d1", id(1), 0, 1, uuid.Nil), numbered)
+		ok(t, s.Summarise(ctx, "d1", "", 0, 0, []store.Summary{summary(1, 1)}))
+		got, err := s.Dependents(ctx, "d1", []uuid.UUID{id(2), id(3), id(1)})
+		ok(t, err)
+		same(t, "dependents", got, []store.Dependents{{Private: values, NumberResolves: true}, {}, {Summary: summary(1, 1)}})
+	}},
 	{Name: "a caller may write while a stream is open", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		win(t, s, change("d1", id(1), 0, 2, uuid.Nil))
