@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/sealfolder"
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/i18n"
@@ -66,8 +67,13 @@ disagrees, and 4 if a restore that you have not accepted has lost sealed entries
 				return err
 			}
 			defer st.Close()
-			v, err := audit.Sealed(c.Context(), st, attachments, seals, procedures.Calendar)
-			if err != nil {
+			ctx, stop := context.WithCancel(c.Context())
+			defer stop()
+			go server.PaceCollector(ctx)
+			bar := a.Progress(progressSteps, a.Say("Kiểm tra", "Auditing"))
+			ctx = audit.WithProgress(ctx, func(done, of int64) { bar.Set(int(progressSteps * float64(done) / float64(of))) })
+			v, err := audit.Sealed(ctx, st, attachments, seals, procedures.Calendar)
+			if bar.Done(); err != nil {
 				return err
 			}
 			v, unknown := v.Accept(accepted...)
@@ -100,6 +106,9 @@ disagrees, and 4 if a restore that you have not accepted has lost sealed entries
 	f.Add(&ref, "--case CASE", "chỉ hồ sơ này; để đối chiếu với niêm phong, dùng audit prove", "Replay only this case; audit prove holds it against a seal")
 	return c
 }
+
+// progressSteps is how often the bar of an audit is drawn at most.
+const progressSteps = 1000
 
 func replayCase(ctx context.Context, s *session, ref string) error {
 	v, err := audit.For(s.Client).Audit(ctx, ref)

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -37,7 +39,6 @@ type storeSource struct {
 	machines *node.Machines
 	// hidesConfidential is set if the caller is no auditor.
 	hidesConfidential bool
-	movedOn           bool // whether the journal that was read last continues past the end of the audit
 }
 
 // newSource returns a source for the given logs, up to where they end now.
@@ -85,34 +86,38 @@ func (s *storeSource) Log(district string) iter.Seq2[store.Record, error] {
 
 func (s *storeSource) Journal(row *store.Row) iter.Seq2[store.Record, error] {
 	end := s.end(row.District).Log
-	s.movedOn = false
-	return takeUntil(s.store.Journal(s.ctx, row.District, row.Case, 0), func(r store.Record) bool {
-		s.movedOn = r.Position > end
-		return s.movedOn
-	})
+	return takeUntil(s.store.Journal(s.ctx, row.District, row.Case, 0), func(r store.Record) bool { return r.Position > end })
 }
 
-func (s *storeSource) IsCurrent(*store.Row) bool { return !s.movedOn }
+// Read reads the journals last, so that they show every move that may have changed the rest.
+func (s *storeSource) Read(rows []store.Row) ([]replay.StoredCase, error) {
+	district, ids := rows[0].District, make([]uuid.UUID, len(rows))
+	for i := range rows {
+		ids[i] = rows[i].Case
+	}
+	dependents, err := s.store.Dependents(s.ctx, district, ids)
+	if err != nil {
+		return nil, err
+	}
+	journals, err := s.store.Journals(s.ctx, district, ids)
+	if err != nil {
+		return nil, err
+	}
+	end, all := s.end(district).Log, make([]replay.StoredCase, len(rows))
+	for i, journal := range journals {
+		all[i] = replay.StoredCase{Row: rows[i], Journal: journal, Dependents: dependents[i], IsObsolete: node.IsObsolete(&dependents[i].Summary)}
+		if n := slices.IndexFunc(journal, func(r store.Record) bool { return r.Position > end }); n >= 0 {
+			all[i].Journal, all[i].HasMovedOn = journal[:n], true
+		}
+	}
+	return all, nil
+}
 
 func (s *storeSource) Cases(district string) iter.Seq2[store.Row, error] {
 	return store.All(s.ctx, s.store, store.Query{District: district})
 }
 
 func (s *storeSource) Rows(keys []store.Key) ([]store.Row, error) { return s.store.Rows(s.ctx, keys) }
-
-func (s *storeSource) Summary(district string, key store.PageKey) (row store.Summary, isObsolete bool, err error) {
-	before := key
-	for i := range slices.Backward(before.Case[:]) { // subtracts 1; no case has the zero id
-		if before.Case[i]--; before.Case[i] != 0xff {
-			break
-		}
-	}
-	rows, err := s.store.Summaries(s.ctx, store.SummaryQuery{District: district, After: &before, Limit: 1})
-	if err != nil || len(rows) == 0 || rows[0].PageKey(store.ByOpening).Compare(key) != 0 {
-		return row, false, err
-	}
-	return rows[0], node.IsObsolete(&rows[0]), nil
-}
 
 func (s *storeSource) Summarised(district string) (c replay.Summarised, err error) {
 	c.Log, c.Register, err = node.SummaryCursors(s.ctx, s.store, district)
@@ -150,18 +155,6 @@ func (s *storeSource) Item(table kv.Table, district, name string) ([]byte, error
 func (s *storeSource) HidesConfidential() bool { return s.hidesConfidential }
 
 func (s *storeSource) IsLive() bool { return s.live != nil }
-
-func (s *storeSource) NumberResolves(row *store.Row) (bool, error) {
-	id, err := s.store.CaseByNumber(s.ctx, row.District, row.Number)
-	if errors.Is(err, store.ErrNotFound) {
-		return false, nil
-	}
-	return id == row.Case, err
-}
-
-func (s *storeSource) Private(row *store.Row) ([]store.PrivateValue, error) {
-	return s.store.Private(s.ctx, row.District, row.Case)
-}
 
 func (s *storeSource) Secret(district string) ([]byte, error) { return s.store.Secret(s.ctx, district) }
 

@@ -51,17 +51,18 @@ func DecodeEntry(b []byte) (prev [32]byte, e Entry, err error) {
 	return prev, e, c.r[0].Done()
 }
 
+// DecodeHead reads only the beginning of bytes that DecodeEntry accepts: the fields Seq, At, Kind, Event,
+// Actor, For, Command, Digest and Rules. For other bytes its result means nothing.
+func DecodeHead(b []byte) (e Entry) {
+	var c codec
+	var prev [32]byte
+	c.beginReading(b)
+	c.head(&prev, &e)
+	return e
+}
+
 func (c *codec) entry(prev *[32]byte, e *Entry) {
-	hash(c, 1, prev)
-	num(c, 2, &e.Seq)
-	c.instant(3, &e.At)
-	str(c, 4, &e.Kind)
-	str(c, 5, &e.Event)
-	str(c, 6, &e.Actor)
-	str(c, 7, &e.For)
-	str(c, 8, &e.Command)
-	hash(c, 9, &e.Digest)
-	num(c, 10, &e.Rules)
+	c.head(prev, e)
 	num(c, 11, &e.Register)
 	str(c, 12, &e.Calendar)
 	c.holder(13, &e.Holder)
@@ -152,6 +153,20 @@ func (c *codec) entry(prev *[32]byte, e *Entry) {
 		c.end()
 	}
 	c.documents(51, &e.IssuedFiles)
+}
+
+// head is the beginning of an entry.
+func (c *codec) head(prev *[32]byte, e *Entry) {
+	hash(c, 1, prev)
+	num(c, 2, &e.Seq)
+	c.instant(3, &e.At)
+	str(c, 4, &e.Kind)
+	str(c, 5, &e.Event)
+	str(c, 6, &e.Actor)
+	str(c, 7, &e.For)
+	str(c, 8, &e.Command)
+	hash(c, 9, &e.Digest)
+	num(c, 10, &e.Rules)
 }
 
 func (c *codec) migration(at **Migration) {

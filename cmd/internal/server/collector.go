@@ -12,7 +12,7 @@ import (
 // it is. A server keeps little and allocates much, so by default it collects many times a second.
 const minHeapGrowth = 48 << 20
 
-// PaceCollector adjusts the garbage collector of the process to a server until ctx ends. It does
+// PaceCollector adjusts the garbage collector of the process to a server, or to an audit, until ctx ends. It does
 // nothing if GOGC is set.
 func PaceCollector(ctx context.Context) {
 	if os.Getenv("GOGC") != "" {

@@ -115,16 +115,23 @@ func DecodeCase(row *store.Row) (c *casefile.Case, head [32]byte, err error) {
 
 // EncodeEntry returns the record of an entry that follows the entry with the hash prev.
 func EncodeEntry(prev [32]byte, e *casefile.Entry) (store.Record, error) {
-	r := store.Record{Seq: e.Seq}
-	if e.Command != "" {
-		var err error
-		if r.Command, err = uuid.Parse(e.Command); err != nil {
-			return r, fmt.Errorf("command id %q: %w", e.Command, err)
-		}
+	command, err := CommandID(e)
+	if err != nil {
+		return store.Record{}, err
 	}
-	r.Bytes = casefile.EncodeEntry(make([]byte, 0, 512), prev, e)
-	r.Hash = journal.Hash(r.Bytes)
-	return r, nil
+	b := casefile.EncodeEntry(make([]byte, 0, 512), prev, e)
+	return store.Record{Seq: e.Seq, Command: command, Bytes: b, Hash: journal.Hash(b)}, nil
+}
+
+// CommandID returns the id of the command that made an entry, or uuid.Nil.
+func CommandID(e *casefile.Entry) (id uuid.UUID, err error) {
+	if e.Command == "" {
+		return uuid.Nil, nil
+	}
+	if id, err = uuid.Parse(e.Command); err != nil {
+		return uuid.Nil, fmt.Errorf("command id %q: %w", e.Command, err)
+	}
+	return id, nil
 }
 
 // DecodeEntry returns the entry in a record. The error is a *store.CorruptError.

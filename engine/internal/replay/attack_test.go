@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -127,7 +129,7 @@ func (s *scene) passes(want ...string) view.Audit {
 // isCaught fails unless a check catches the district, with or without seals.
 func (s *scene) isCaught(seals seal.Archive, by view.Check, want ...string) {
 	s.Helper()
-	expect(s, auditOf(s, s.store, seals), by, want...)
+	expect(s, s.auditEveryWay(seals), by, want...)
 }
 
 // onlySealsCatch is isCaught for a rewrite that is good enough to pass without seals.
@@ -154,7 +156,41 @@ func (s *scene) auditCopy() (v view.Audit) {
 // onBoth is expect for the audits of the database and of an audit copy, against the seals. It returns both.
 func (s *scene) onBoth(failedAt view.Check, want ...string) []view.Audit {
 	s.Helper()
-	return []view.Audit{expect(s, auditOf(s, s.store, s.seals), failedAt, want...), expect(s, s.auditCopy(), failedAt, want...)}
+	return []view.Audit{expect(s, s.auditEveryWay(s.seals), failedAt, want...), expect(s, s.auditCopy(), failedAt, want...)}
+}
+
+// auditEveryWay audits the database with one worker. It fails unless eight workers, each with one case at a time, give the
+// same verdict, and unless what was caught is also caught while the database is in use.
+func (s *scene) auditEveryWay(seals seal.Archive) (v view.Audit) {
+	s.Helper()
+	replay.WithWorkers(1, 64, func() { v = auditOf(s, s.store, seals) })
+	replay.WithWorkers(8, 1, func() {
+		if parallel := auditOf(s, s.store, seals); !reflect.DeepEqual(parallel, v) {
+			s.Errorf("one worker gives %+v, and eight give %+v", v, parallel)
+		}
+		if v.OK {
+			return
+		}
+		if busy := auditOf(s, &busyStore{Store: s.store, Checker: s.store.(store.Checker)}, seals); busy.OK {
+			s.Errorf("in a database in use, this is not caught: %s", v.Verdict.EN)
+		}
+	})
+	return v
+}
+
+// busyStore is a store in which some reader's cursor keeps moving, so that an audit takes it to be in use.
+type busyStore struct {
+	store.Store
+	store.Checker
+	position int64
+}
+
+func (b *busyStore) Cursors(ctx context.Context, districts ...string) (map[string]map[string]int64, error) {
+	all, err := b.Store.Cursors(ctx, districts...)
+	if b.position++; err == nil {
+		all["elsewhere"] = map[string]int64{"reader": b.position}
+	}
+	return all, err
 }
 
 // expect fails unless an audit failed at a check, or passed for "", and its text has each of want.

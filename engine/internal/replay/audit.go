@@ -23,21 +23,20 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Source gives an audit read-only access to the rows of a store.
+// Source gives an audit read-only access to the rows of a store. Its methods must be safe for concurrent use.
 type Source interface {
 	Districts() ([]store.District, error)
 	Register(district string) iter.Seq2[store.RegisterRecord, error]
 	// Cases yields the case rows of a district, sorted by ID.
 	Cases(district string) iter.Seq2[store.Row, error]
+	// Read returns what is stored of some cases of one district, in their order.
+	Read(rows []store.Row) ([]StoredCase, error)
 	// Journal yields the entries of a case, sorted by seq.
 	Journal(row *store.Row) iter.Seq2[store.Record, error]
 	// Log yields the entries of a district, sorted by position.
 	Log(district string) iter.Seq2[store.Record, error]
 	// Rows is [store.Cases.Rows].
 	Rows(keys []store.Key) ([]store.Row, error)
-	// Summary returns the summary row with a key in the order of openings, or the zero value.
-	// isObsolete reports that no query believes the row.
-	Summary(district string, key store.PageKey) (row store.Summary, isObsolete bool, err error)
 	// Summarised returns the cursors of a district's summaries.
 	Summarised(district string) (Summarised, error)
 	// CountSummaries returns the stored count of a district's summaries.
@@ -56,13 +55,6 @@ type Source interface {
 	// HidesConfidential reports whether the verdict must tell nothing of confidential cases, except that one
 	// has a discrepancy. They are audited all the same.
 	HidesConfidential() bool
-	// IsCurrent reports whether row, whose Journal was read last, is no newer than the entries
-	// read. A case may move, or be opened, while the audit runs.
-	IsCurrent(row *store.Row) bool
-	// NumberResolves reports whether looking up the number of a row finds its case.
-	NumberResolves(row *store.Row) (bool, error)
-	// Private returns the private values of a case, which are stored outside the hash chain.
-	Private(row *store.Row) ([]store.PrivateValue, error)
 	// Secret returns the key of a district's applicant handles.
 	Secret(district string) ([]byte, error)
 	// Definitions returns the stored procedures in the order of their publication.
@@ -84,6 +76,26 @@ type Source interface {
 	CheckDistrict(district string) error
 	// Check returns a *store.CorruptError for damage that no other method would encounter.
 	Check() error
+	// Run runs tasks concurrently. It calls the functions that they return on the caller's goroutine and in the
+	// order of the tasks, until one fails, and returns that error.
+	Run(tasks iter.Seq[Task]) error
+	// Progress is told how much of the audit is done, on the caller's goroutine.
+	Progress(done, of int64)
+}
+
+// Task is a part of an audit. It changes nothing that is shared; the function that it returns does.
+type Task func() (finish func() error)
+
+// StoredCase is all that a store has of one case.
+type StoredCase struct {
+	Row     store.Row
+	Journal []store.Record
+	store.Dependents
+	// IsObsolete reports that no query believes the summary.
+	IsObsolete bool
+	// HasMovedOn reports that the case has moved, or was opened, since the audit began. The journal then ends
+	// where it did at that time, and the rest may be newer.
+	HasMovedOn bool
 }
 
 // Audit verifies a store by recomputing it from the bytes of its journals and registers. It
@@ -105,6 +117,7 @@ type Source interface {
 // also checks that each log and register begins with what each seal covers, and that no later
 // command or record is dated before the seal was received.
 //
+// Cases are audited in parallel, but the verdict is the same as if they were taken in the order of their ids.
 // Its memory grows with the registers, the seals, the erasures and the external cases, but not with the logs.
 //
 // The error means that the source could not be read. A discrepancy is reported in the verdict.
@@ -121,7 +134,7 @@ func Audit(s Source, seals seal.Archive) (view.Audit, error) {
 func AuditCase(s Source, d store.District, row *store.Row) (view.Audit, error) {
 	a := newAudit(s, d)
 	err := inOrder(a.readClock, a.auditDefinitions, a.auditSecret, a.auditRegister, a.readSummaryCursors,
-		func() error { return a.auditCase(row) }, a.auditMissingValues)
+		func() error { return a.auditPage([]store.Row{*row})() }, a.auditMissingValues)
 	a.reportCases()
 	return a.finish(err, a.head[:])
 }
@@ -152,7 +165,7 @@ type audit struct {
 	archive             seal.Archive // nil without seals
 	cover               view.SealCover
 	zone                calendar.Zone // for messages: that of the last register read
-	buf                 casefile.Decision
+	done, total         int64         // steps of the progress
 	pool                register.Pool
 	fingerprint         hash.Hash                    // of everything read so far
 	erased              map[casefile.Commitment]bool // values whose erasure an entry records
@@ -199,12 +212,16 @@ func (a *audit) run() error {
 		return a.attribute(err, "", 0)
 	}
 	for _, d := range districts {
+		a.total += d.Log * (caseSteps + logSteps)
+	}
+	for _, d := range districts {
 		a.districtScope = newDistrictScope(d)
 		err := inOrder(a.auditSecret, a.auditRegister, a.readSeals, a.readSummaryCursors, a.auditCases, a.auditLog, a.auditLastInstant,
 			a.auditSeals, a.auditTimes, a.auditKindOfClock, a.auditNames, a.auditOutline, a.auditLists, a.auditTotals)
 		if err != nil {
 			return err
 		}
+		a.advance(logSteps * (d.Log % pageEntries))
 		a.noteLosses()
 		a.reportMissing()
 		a.reportRegister()
@@ -219,6 +236,15 @@ func (a *audit) run() error {
 		return a.discrepancy("", 0, i18n.Text{VI: "không có hồ sơ nào nên chưa kiểm tra được gì", EN: "there are no cases, so nothing was audited"})
 	}
 	return nil
+}
+
+// The steps of progress that an entry makes when its case is audited, and when the log is. They are about in the
+// ratio of the time that each takes.
+const caseSteps, logSteps = 4, 1
+
+func (a *audit) advance(steps int64) {
+	a.done += steps
+	a.Progress(min(a.done, a.total), a.total)
 }
 
 // auditStore runs the store's own check, which finds rows that belong nowhere.

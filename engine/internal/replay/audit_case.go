@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"errors"
 	"slices"
-	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -17,9 +16,12 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// caseAudit holds the state of auditing one case.
+// caseAudit holds the state of auditing one case. Cases are audited in parallel, so only [caseAudit.note], and what
+// that calls, may change the audit.
 type caseAudit struct {
 	*audit
+	stored      *StoredCase
+	buf         *scratch
 	row         *store.Row
 	id          string
 	c           *casefile.Case       // the case after the entries read so far
@@ -28,81 +30,92 @@ type caseAudit struct {
 	chain       journal.Chain
 	entries     []casefile.Entry                         // read so far
 	position    int64                                    // in the log, of the last of them
-	redecided   []redecidedEntry                         // expected next in the journal
+	redecided   []casefile.Entry                         // expected next in the journal
 	commitments map[int64]map[string]casefile.Commitment // by seq and name
 	attachments map[casefile.Commitment]casefile.Files   // the commitments to documents
 	fieldValues []store.PrivateValue                     // the search values of searchable fields that the entries call for
 
 	summary    store.Summary // rebuilt, as of now
 	isReplaced bool
-	isListed   bool  // it has a stored summary
-	isReworded bool  // a wording that it names is not stored
-	lostFiles  int64 // documents whose file is gone
+	isListed   bool // it has a stored summary
+	isReworded bool // a wording that it names is not stored
+	isComplete bool // it has passed all checks
+
+	// For the verdict.
+	outOfPlace  error         // see districtScope.misplaced
+	absent      []absentValue // private values that are not stored
+	intactFiles int64         // documents whose files are as they were handed in
+	goneFiles   []absentValue // documents with a file that is not available
 }
 
-// redecidedEntry is an entry that deciding again produced.
-type redecidedEntry struct {
-	store.Record
-	kind casefile.Kind
-	at   time.Time
+// scratch is memory that the cases of a page use in turn.
+type scratch struct {
+	decision casefile.Decision
+	encoded  []byte
 }
 
-// auditCase checks the journal, row, summary and private values of one case.
-func (a *audit) auditCase(row *store.Row) error {
-	ca := &caseAudit{
-		audit: a, row: row, id: row.Case.String(),
-		c:           &casefile.Case{ID: row.Case.String(), District: row.District},
-		chain:       journal.Chain{Header: entryHeader},
+func (a *audit) newCaseAudit(stored *StoredCase, buf *scratch) *caseAudit {
+	id := stored.Row.Case.String()
+	return &caseAudit{
+		audit: a, stored: stored, buf: buf, row: &stored.Row, id: id,
+		c:           &casefile.Case{ID: id, District: stored.Row.District},
+		entries:     make([]casefile.Entry, 0, len(stored.Journal)),
 		commitments: map[int64]map[string]casefile.Commitment{},
 		attachments: map[casefile.Commitment]casefile.Files{},
 	}
-	defer func(before view.Audit) {
-		if ca.isHidden() {
-			a.verdict = before // its counts leave the case out
-		}
-	}(a.verdict)
-	for rec, err := range a.Journal(row) {
-		if err != nil {
-			return a.attribute(err, ca.id, ca.chain.Seq()+1)
-		}
+}
+
+// run checks the journal, row, summary and private values of the case.
+func (ca *caseAudit) run() error {
+	for _, rec := range ca.stored.Journal {
 		if err := ca.auditEntry(rec); err != nil {
 			return err
 		}
-		if rec.Position <= ca.position && a.misplaced == nil {
-			a.misplaced = ca.discrepancy(rec.Seq-1, wrongPosition)
+		if rec.Position <= ca.position && ca.outOfPlace == nil {
+			ca.outOfPlace = ca.discrepancy(rec.Seq-1, wrongPosition)
 		}
 		ca.position = rec.Position
-		a.verdict.Entries++
 	}
-	n := ca.chain.Seq()
+	n, isCurrent := ca.chain.Seq(), !ca.stored.HasMovedOn
 	switch {
-	case n == 0 && !ca.IsCurrent(row):
-		return nil // it was opened after the audit began
 	case n == 0:
-		// The row's ID may have been altered. In that case auditLog can name the real case.
-		if a.orphan == nil {
-			a.orphan = ca.discrepancy(1, journal.Missing)
-		}
 		return nil
-	case len(ca.redecided) > 0, ca.IsCurrent(row) && row.Seq > n:
+	case len(ca.redecided) > 0, isCurrent && ca.row.Seq > n:
 		return ca.discrepancy(n+1, journal.Missing)
 	}
-	a.head = ca.chain.Head()
+	err := inOrder(ca.auditNumber, ca.auditChildNumbers, ca.auditWordings, ca.rebuildSummary)
+	if err == nil && isCurrent { // otherwise the row and the private values are newer than the entries read
+		err = inOrder(ca.auditRow, ca.auditSummary, ca.auditPrivate)
+	}
+	ca.isComplete = err == nil
+	return err
+}
+
+// note adds the case to the audit, as far as it has been checked.
+func (ca *caseAudit) note() {
+	ca.advance(caseSteps * int64(len(ca.entries)))
+	if len(ca.stored.Journal) == 0 && !ca.stored.HasMovedOn && ca.orphan == nil {
+		// The row's ID may have been altered. In that case auditLog can name the real case.
+		ca.orphan = ca.discrepancy(1, journal.Missing)
+	}
 	if !ca.isHidden() {
-		ca.noteFindings()
+		ca.verdict.Entries += int64(len(ca.entries))
 	}
-	if err := inOrder(ca.auditNumber, ca.auditChildNumbers, ca.auditWordings, ca.rebuildSummary); err != nil {
-		return err
+	if !ca.isComplete {
+		return
 	}
-	a.verdict.Cases++
-	if ca.IsCurrent(row) { // otherwise the row and the private values are newer than the entries read
-		if err := inOrder(ca.auditRow, ca.auditSummary, ca.auditPrivate); err != nil {
-			return err
-		}
+	if len(ca.numbers) < maxNumbers {
+		ca.numbers[ca.row.Case] = ca.row.Number
 	}
+	ca.head, ca.misplaced = ca.chain.Head(), cmp.Or(ca.misplaced, ca.outOfPlace)
+	ca.noteInstant(ca.entries[len(ca.entries)-1].At)
 	ca.noteFigures()
-	ca.noteMissing()
-	return nil
+	ca.notePrivate()
+	if !ca.isHidden() {
+		ca.verdict.Cases++
+		ca.noteFindings()
+		ca.noteMissing()
+	}
 }
 
 // isHidden reports whether the verdict must neither count nor describe this case.
@@ -121,24 +134,16 @@ func (ca *caseAudit) discrepancy(seq int64, message i18n.Text) *view.Discrepancy
 	return d
 }
 
-// entryHeader returns the seq and the previous hash that an encoded entry contains.
-func entryHeader(b []byte) (int64, [32]byte, error) {
-	prev, e, err := casefile.DecodeEntry(b)
-	return e.Seq, prev, err
-}
-
 // auditEntry checks the next entry of the journal and folds it.
 func (ca *caseAudit) auditEntry(rec store.Record) error {
 	head, want := ca.chain.Head(), ca.chain.Seq()+1
-	var broken *journal.ChainError
-	if err := ca.chain.Add(journal.Link{Seq: rec.Seq, Bytes: rec.Bytes, Hash: rec.Hash}); errors.As(err, &broken) {
+	prev, e, err := casefile.DecodeEntry(rec.Bytes)
+	seq := e.Seq
+	ca.chain.Header = func([]byte) (int64, [32]byte, error) { return seq, prev, err }
+	if broken, ok := errors.AsType[*journal.ChainError](ca.chain.Add(journal.Link{Seq: rec.Seq, Bytes: rec.Bytes, Hash: rec.Hash})); ok {
 		return ca.discrepancy(broken.Seq, broken.Reason)
 	}
-	e, err := record.DecodeEntry(rec)
-	if err != nil {
-		return ca.discrepancy(want, journal.Unreadable(err))
-	}
-	if err := ca.auditColumns(&rec, &e, head); err != nil {
+	if err := ca.auditColumns(&rec, &e); err != nil {
 		return err
 	}
 	if e.Seq == 1 {
@@ -150,13 +155,13 @@ func (ca *caseAudit) auditEntry(rec store.Record) error {
 		return err
 	}
 	if len(ca.redecided) == 0 {
-		if err := ca.redecide(&e, head); err != nil {
+		if err := ca.redecide(&e); err != nil {
 			return err
 		}
 	}
-	if !bytes.Equal(ca.redecided[0].Bytes, rec.Bytes) {
+	if ca.buf.encoded = casefile.EncodeEntry(ca.buf.encoded[:0], head, &ca.redecided[0]); !bytes.Equal(ca.buf.encoded, rec.Bytes) {
 		return ca.discrepancy(want, i18n.Textf("quyết định lại thì khác: «%s» lúc %s, không phải «%s» lúc %s", "replaying the decision gives a different entry: «%s» at %s, not «%s» at %s",
-			ca.redecided[0].kind, ca.zone.Local(ca.redecided[0].at), e.Kind, ca.zone.Local(e.At)))
+			ca.redecided[0].Kind, ca.zone.Local(ca.redecided[0].At), e.Kind, ca.zone.Local(e.At)))
 	}
 	ca.redecided = ca.redecided[1:]
 	if err := casefile.Apply(ca.c, &e); err != nil {
@@ -166,13 +171,10 @@ func (ca *caseAudit) auditEntry(rec store.Record) error {
 		ca.former, ca.m = append(ca.former, ca.m), ca.machines[ca.c.Identity]
 	}
 	ca.fieldValues = append(ca.fieldValues, record.EntrySearchValues(ca.m, ca.c, &e)...)
-	ca.noteInstant(e.At)
 	ca.entries = append(ca.entries, e)
 	ca.commitments[e.Seq] = record.Commitments(&e)
 	for _, d := range e.Documents {
-		if e.Kind == casefile.Erased {
-			ca.erased[d.Commitment] = true
-		} else {
+		if e.Kind != casefile.Erased {
 			ca.attachments[d.Commitment] = d.Files
 		}
 	}
@@ -180,15 +182,15 @@ func (ca *caseAudit) auditEntry(rec store.Record) error {
 }
 
 // auditColumns compares the columns of an entry's row with its bytes.
-func (ca *caseAudit) auditColumns(rec *store.Record, e *casefile.Entry, head [32]byte) error {
-	want, err := record.EncodeEntry(head, e)
+func (ca *caseAudit) auditColumns(rec *store.Record, e *casefile.Entry) error {
+	command, err := record.CommandID(e)
 	switch {
 	case err != nil:
 		return ca.discrepancy(e.Seq, journal.Unreadable(err))
 	case rec.Case != ca.row.Case:
 		return ca.discrepancy(e.Seq, journal.Differs("case_id", rec.Case, ca.row.Case))
-	case rec.Command != want.Command:
-		return ca.discrepancy(e.Seq, journal.Differs("command_id", rec.Command, want.Command))
+	case rec.Command != command:
+		return ca.discrepancy(e.Seq, journal.Differs("command_id", rec.Command, command))
 	}
 	return nil
 }
@@ -250,7 +252,7 @@ func redecideFailed(err error) i18n.Text {
 
 // redecide decides the entry's command again, or sweeps the case if no command made the entry.
 // The resulting entries must come next in the journal.
-func (ca *caseAudit) redecide(e *casefile.Entry, head [32]byte) error {
+func (ca *caseAudit) redecide(e *casefile.Entry) error {
 	cmd := casefile.CommandOf(ca.m, ca.c, e)
 	if e.Kind == casefile.Migrated {
 		x := cmp.Or(e.Migration, &casefile.Migration{})
@@ -265,22 +267,15 @@ func (ca *caseAudit) redecide(e *casefile.Entry, head [32]byte) error {
 		}
 		cmd.Versions = casefile.ReceiptVersions{IfConfirmed: to, IfDeclined: to}
 	}
-	err := casefile.DecideUnder(e.Rules, ca.m, ca.state, ca.state.Timeline, ca.c, cmd, e.At, &ca.buf)
+	err := casefile.DecideUnder(e.Rules, ca.m, ca.state, ca.state.Timeline, ca.c, cmd, e.At, &ca.buf.decision)
 	var refusal *casefile.Refusal
-	if err != nil && (!errors.As(err, &refusal) || len(ca.buf.Entries) == 0) {
+	if err != nil && (!errors.As(err, &refusal) || len(ca.buf.decision.Entries) == 0) {
 		return ca.discrepancy(e.Seq, redecideFailed(err))
 	}
-	if len(ca.buf.Entries) == 0 {
+	if len(ca.buf.decision.Entries) == 0 {
 		return ca.discrepancy(e.Seq, i18n.Text{VI: "quyết định lại thì không có gì xảy ra", EN: "replaying the decision gives no entry"})
 	}
-	for i := range ca.buf.Entries {
-		rec, err := record.EncodeEntry(head, &ca.buf.Entries[i])
-		if err != nil {
-			return ca.discrepancy(e.Seq, journal.Unreadable(err))
-		}
-		head = rec.Hash
-		ca.redecided = append(ca.redecided, redecidedEntry{rec, ca.buf.Entries[i].Kind, ca.buf.Entries[i].At})
-	}
+	ca.redecided = ca.buf.decision.Entries
 	return nil
 }
 
@@ -394,11 +389,7 @@ func (ca *caseAudit) auditNumber() error {
 	if want := ca.state.Series(ca.c.Opened, isApart); n.Series != want || n.Count < 1 {
 		return ca.discrepancy(1, journal.Differs("number", n, store.Number{Series: want, Count: max(n.Count, 1)}))
 	}
-	found, err := ca.NumberResolves(ca.row)
-	if err != nil {
-		return ca.attribute(err, ca.id, 1)
-	}
-	if !found {
+	if !ca.stored.NumberResolves {
 		return ca.discrepancy(1, i18n.Textf("mã %s không dẫn đến hồ sơ này", "the number %s does not refer to this case", n))
 	}
 	return nil
@@ -411,10 +402,10 @@ func (ca *caseAudit) auditRow() error {
 	if err != nil {
 		return ca.discrepancy(n, journal.Unreadable(err))
 	}
-	if err := casefile.Decide(ca.m, ca.state.Calendar(ca.c.Calendar), ca.state.Timeline, ca.c, nil, ca.c.At, &ca.buf); err != nil {
+	if err := casefile.Decide(ca.m, ca.state.Calendar(ca.c.Calendar), ca.state.Timeline, ca.c, nil, ca.c.At, &ca.buf.decision); err != nil {
 		return ca.discrepancy(n, redecideFailed(err))
 	}
-	if len(ca.buf.Entries) > 0 {
+	if len(ca.buf.decision.Entries) > 0 {
 		return ca.discrepancy(n+1, journal.Missing)
 	}
 	row := ca.row
@@ -424,7 +415,7 @@ func (ca *caseAudit) auditRow() error {
 	}{
 		{"seq", row.Seq, want.Seq}, {"at", row.At.UTC(), want.At.UTC()}, {"outcome", row.Outcome, want.Outcome},
 		{"unit", row.Unit, want.Unit}, {"officer", row.Officer, want.Officer}, {"follows", row.Follows, want.Follows},
-		{"wake", row.Wake.UTC(), ca.buf.Wake.UTC()},
+		{"wake", row.Wake.UTC(), ca.buf.decision.Wake.UTC()},
 	} {
 		if column.got != column.want {
 			return ca.discrepancy(n, journal.Differs(column.name, column.got, column.want))

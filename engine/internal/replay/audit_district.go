@@ -28,9 +28,10 @@ type districtScope struct {
 	secret     []byte
 	records    []register.Record
 	state      *register.State
-	names      map[string]register.Name // by officer; nil unless all have been checked
-	last       time.Time                // latest instant seen so far
-	openings   map[string]int64         // seen in the log so far, by series
+	names      map[string]register.Name  // by officer; nil unless all have been checked
+	last       time.Time                 // latest instant seen so far
+	numbers    map[[16]byte]store.Number // of the cases audited so far, by id
+	openings   map[string]int64          // seen in the log so far, by series
 	summarised Summarised
 	listed     int64 // cases that have a summary
 	figures    view.AuditFigures
@@ -51,7 +52,8 @@ type districtScope struct {
 
 func newDistrictScope(d store.District) districtScope {
 	return districtScope{
-		district: d, figures: view.AuditFigures{District: d.Name}, openings: map[string]int64{}, services: map[string]*tally{}, lifted: map[int64]*tally{},
+		district: d, numbers: map[[16]byte]store.Number{},
+		figures: view.AuditFigures{District: d.Name}, openings: map[string]int64{}, services: map[string]*tally{}, lifted: map[int64]*tally{},
 		migrations: map[migration]*migrated{},
 	}
 }
@@ -125,17 +127,74 @@ func (a *audit) auditRegister() error {
 	return nil
 }
 
+// A page is the cases that are read and audited together. It ends with that many cases or entries, whichever comes
+// first. Only a test changes that.
+var pageCases, pageEntries = 64, int64(512)
+
 // auditCases checks every case of the district.
 func (a *audit) auditCases() error {
-	for row, err := range a.Cases(a.district.Name) {
-		if err != nil {
-			return a.attribute(err, "", 0)
+	return a.Run(func(yield func(Task) bool) {
+		var page []store.Row
+		var entries int64
+		flush := func() bool {
+			rows := page
+			page, entries = nil, 0
+			return len(rows) == 0 || yield(func() func() error { return a.auditPage(rows) })
 		}
-		if err := a.auditCase(&row); err != nil {
-			return err
+		for row, err := range a.Cases(a.district.Name) {
+			if err != nil {
+				_ = flush() && yield(func() func() error { return failWith(a.attribute(err, "", 0)) })
+				return
+			}
+			page, entries = append(page, row), entries+row.Seq
+			if (len(page) == pageCases || entries >= pageEntries) && !flush() {
+				return
+			}
 		}
+		flush()
+	})
+}
+
+func failWith(err error) func() error { return func() error { return err } }
+
+// auditPage is the [Task] of auditing some cases, up to the first discrepancy.
+func (a *audit) auditPage(rows []store.Row) (finish func() error) {
+	stored, err := a.Read(rows)
+	if errors.Is(err, store.ErrCorrupt) && len(rows) > 1 { // smaller pages show which case it is
+		first, second := a.auditPage(rows[:len(rows)/2]), a.auditPage(rows[len(rows)/2:])
+		return func() error { return inOrder(first, second) }
 	}
-	return nil
+	if err != nil {
+		return failWith(a.attribute(err, rows[0].Case.String(), rows[0].Seq))
+	}
+	var audited []*caseAudit
+	var buf scratch
+	for i := 0; err == nil && i < len(stored); i++ {
+		audited = append(audited, a.newCaseAudit(&stored[i], &buf))
+		err = audited[i].run()
+	}
+	return func() error {
+		for _, ca := range audited {
+			ca.note()
+		}
+		return err
+	}
+}
+
+// maxNumbers is how many case numbers are remembered for the log. Those of further cases are read again.
+const maxNumbers = 100_000
+
+// numberedRows is Rows with only Number and a Seq that is not 0.
+func (a *audit) numberedRows(keys []store.Key) ([]store.Row, error) {
+	rows := make([]store.Row, len(keys))
+	for i, k := range keys {
+		number, isKnown := a.numbers[k.Case]
+		if !isKnown {
+			return a.Rows(keys)
+		}
+		rows[i].Number, rows[i].Seq = number, 1
+	}
+	return rows, nil
 }
 
 // wrongPosition is the message for an entry that is out of the order of its case.
@@ -155,7 +214,7 @@ func (a *audit) auditLog() error {
 	a.times = a.newTimeline()
 	want := int64(1)
 	var first error
-	for l, err := range record.Leaves(a.district.Name, a.Log(a.district.Name), a.Rows) {
+	for l, err := range record.Leaves(a.district.Name, a.Log(a.district.Name), a.numberedRows) {
 		if err != nil {
 			return a.attribute(err, l.Case.String(), l.Seq)
 		}
@@ -176,6 +235,9 @@ func (a *audit) auditLog() error {
 		a.fingerprint.Write(l.Hash[:])
 		roots.add(&l)
 		want = l.Position + 1
+		if l.Position%pageEntries == 0 {
+			a.advance(logSteps * pageEntries)
+		}
 	}
 	if err := cmp.Or(first, a.misplaced, a.orphan); err != nil || want-1 == a.district.Log {
 		return err

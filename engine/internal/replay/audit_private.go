@@ -14,13 +14,9 @@ import (
 )
 
 // auditPrivate checks each private value against the commitment of the same name in the
-// journal. It collects the missing values for auditMissingValues, because their erasure may be
-// recorded in a related case.
+// journal. It collects the absent values, because their erasure may be recorded in a related case.
 func (ca *caseAudit) auditPrivate() error {
-	values, err := ca.Private(ca.row)
-	if err != nil {
-		return ca.attribute(err, ca.id, ca.chain.Seq())
-	}
+	values := ca.stored.Private
 	present := map[casefile.Commitment]bool{}
 	for _, p := range values {
 		if isForSearch(p) {
@@ -46,20 +42,44 @@ func (ca *caseAudit) auditPrivate() error {
 	for seq := int64(1); seq <= ca.chain.Seq(); seq++ {
 		for _, name := range slices.Sorted(maps.Keys(ca.commitments[seq])) {
 			ofParent := name == record.ApplicantName && ca.c.Parent.Case != "" // stored with the parent
-			switch commitment := ca.commitments[seq][name]; {
-			case present[commitment], ofParent:
-			case ca.erased[commitment]:
-				ca.verdict.Erased++
-			case ca.isAuditCopy:
-				ca.verdict.Withheld++
-			default:
-				ca.missing = append(ca.missing, missingValue{commitment, ca.discrepancy(seq,
-					i18n.Textf("thiếu dữ liệu %q kèm mục này mà không có mục nào ghi là đã xóa",
-						"the private value %q is missing, and no entry records its erasure", name)), ca.isHidden()})
+			if commitment := ca.commitments[seq][name]; !present[commitment] && !ofParent {
+				ca.absent = append(ca.absent, absentValue{seq, name, commitment})
 			}
 		}
 	}
 	return nil
+}
+
+// absentValue is a private value, or the file of a document, that an entry commits to but that is not stored.
+type absentValue struct {
+	seq        int64
+	name       string
+	commitment casefile.Commitment
+}
+
+// notePrivate notes the erasures that the case records, and counts the values that it lacks. It keeps for
+// auditMissingValues those that no case so far has erased.
+func (ca *caseAudit) notePrivate() {
+	for i := range ca.entries {
+		if e := &ca.entries[i]; e.Kind == casefile.Erased {
+			for _, d := range e.Documents {
+				ca.erased[d.Commitment] = true
+			}
+		}
+	}
+	for _, v := range ca.absent {
+		switch {
+		case !ca.erased[v.commitment] && !ca.isAuditCopy:
+			ca.missing = append(ca.missing, missingValue{v.commitment, ca.discrepancy(v.seq,
+				i18n.Textf("thiếu dữ liệu %q kèm mục này mà không có mục nào ghi là đã xóa",
+					"the private value %q is missing, and no entry records its erasure", v.name)), ca.isHidden()})
+		case ca.isHidden():
+		case ca.erased[v.commitment]:
+			ca.verdict.Erased++
+		default:
+			ca.verdict.Withheld++
+		}
+	}
 }
 
 // auditAttachment compares the files of a document, if available, with the digests that were handed
@@ -84,14 +104,9 @@ func (ca *caseAudit) auditAttachment(p store.PrivateValue, to casefile.Commitmen
 		return ca.discrepancy(p.Seq, i18n.Textf("tệp của giấy tờ %q không phải tệp đã nộp",
 			"the file of the document %q is not the one that was submitted", p.Name))
 	case isMissing:
-		if ca.HasAttachments() && !ca.erased[to] {
-			ca.lostFiles++
-		}
-		if ca.verdict.MissingAttachments++; ca.verdict.FirstMissingAttachment == nil {
-			ca.verdict.FirstMissingAttachment = ca.discrepancy(p.Seq, i18n.Verbatim(p.Name))
-		}
+		ca.goneFiles = append(ca.goneFiles, absentValue{p.Seq, p.Name, to})
 	case len(files) > 0:
-		ca.verdict.Attachments++
+		ca.intactFiles++
 	}
 	return nil
 }
@@ -143,12 +158,19 @@ func (ca *caseAudit) wrongSearchValue(p store.PrivateValue) error {
 		"the search key %q does not match the case's data", p.Name))
 }
 
-// noteMissing counts the case if it has lost a file or a wording.
+// noteMissing counts the files of the case, and the case if it has lost a file or a wording.
 func (ca *caseAudit) noteMissing() {
-	if ca.isHidden() {
-		return
+	ca.verdict.Attachments += ca.intactFiles
+	var lost int64
+	for _, v := range ca.goneFiles {
+		if ca.HasAttachments() && !ca.erased[v.commitment] {
+			lost++
+		}
+		if ca.verdict.MissingAttachments++; ca.verdict.FirstMissingAttachment == nil {
+			ca.verdict.FirstMissingAttachment = ca.discrepancy(v.seq, i18n.Verbatim(v.name))
+		}
 	}
-	ca.withoutFiles.add(ca, ca.lostFiles, maxCases)
+	ca.withoutFiles.add(ca, lost, maxCases)
 	if ca.isReworded {
 		ca.reworded.add(ca, 1, maxCases)
 	}

@@ -76,12 +76,10 @@ func (ca *caseAudit) summaryAt(seq int64, at time.Time, isReplaced bool) (row st
 
 // auditSummary compares the case's stored summary with the rebuilt one.
 func (ca *caseAudit) auditSummary() error {
-	got, isObsolete, err := ca.Summary(ca.row.District, store.PageKey{At: ca.c.Opened, Case: ca.row.Case})
-	ca.isListed = got.Case == ca.row.Case
+	got, isObsolete := ca.stored.Summary, ca.stored.IsObsolete
+	ca.isListed = got.Case == ca.row.Case && got.Opened.Equal(ca.c.Opened)
 	mayLag := ca.position > ca.summarised.Log
 	switch {
-	case err != nil:
-		return ca.attribute(err, ca.id, ca.c.Seq)
 	case !ca.isListed && mayLag, got.Seq > ca.c.Seq && ca.IsLive():
 		return nil
 	case !ca.isListed:

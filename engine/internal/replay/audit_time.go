@@ -72,10 +72,7 @@ const upgradeTolerance = 24 * time.Hour
 
 // noteTime checks the date of the next entry of the log, and the rules edition of that date.
 func (a *audit) noteTime(l *record.Leaf) error {
-	e, err := record.DecodeEntry(l.Record)
-	if err != nil {
-		return a.attribute(err, l.Case.String(), l.Seq)
-	}
+	e := casefile.DecodeHead(l.Bytes) // its case has been audited
 	t := &a.times
 	t.passFences(l.Position)
 	t.latest = calendar.Later(t.latest, e.At)

@@ -1,10 +1,22 @@
 package replay
 
-import "github.com/motcua/motcua/engine/view"
+import (
+	"runtime"
+
+	"github.com/motcua/motcua/engine/view"
+)
 
 // Without runs f while audits leave out a check. Nothing else may audit meanwhile.
 func Without(check view.Check, f func()) {
 	defer func() { omitted = "" }()
 	omitted = check
+	f()
+}
+
+// WithWorkers runs f while audits have that many cores, and pages of that many cases. Nothing else may audit meanwhile.
+func WithWorkers(cores, cases int, f func()) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(cores))
+	defer func(before int) { pageCases = before }(pageCases)
+	pageCases = cases
 	f()
 }

@@ -165,3 +165,9 @@ func (v *verifier) checkValues() error {
 	}
 	return nil
 }
+
+// entryHeader returns the seq and the previous hash that an encoded entry contains.
+func entryHeader(b []byte) (int64, [32]byte, error) {
+	prev, e, err := casefile.DecodeEntry(b)
+	return e.Seq, prev, err
+}

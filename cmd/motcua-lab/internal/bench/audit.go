@@ -143,7 +143,7 @@ func measureOneAudit(ctx context.Context, p database, rounds int, seals seal.Arc
 		}
 		floor := float64(row.Entries) / time.Since(from).Seconds()
 		from, used := time.Now(), ownCPU()
-		v, err := audit.Sealed(ctx, s, nil, seals, nil)
+		v, err := audit.Sealed(ctx, counting(s).Store, nil, seals, nil) // with the checks of the store itself
 		rate := float64(v.Entries) / time.Since(from).Seconds()
 		if err == nil && !v.OK {
 			err = v.FirstDiscrepancy

@@ -1,0 +1,72 @@
+package audit
+
+import (
+	"context"
+	"fmt"
+	"iter"
+	"runtime"
+	"runtime/debug"
+
+	"github.com/motcua/motcua/engine/internal/replay"
+)
+
+// maxTasks is how many tasks may be unfinished at a time, however many cores there are. It bounds the memory.
+const maxTasks = 32
+
+// Run keeps two tasks under way for each core, so that a core has work while the other task waits for the store.
+// It returns only when no task is running.
+func (s *storeSource) Run(tasks iter.Seq[replay.Task]) error {
+	var pending []chan func() error
+	defer func() {
+		for _, result := range pending {
+			<-result
+		}
+	}()
+	finishFirst := func() error {
+		finish := <-pending[0]
+		pending = pending[1:]
+		return finish()
+	}
+	limit := min(2*runtime.GOMAXPROCS(0), maxTasks)
+	for task := range tasks {
+		result := make(chan func() error, 1)
+		go func() { result <- runTask(task) }()
+		if pending = append(pending, result); len(pending) < limit {
+			continue
+		}
+		if err := finishFirst(); err != nil {
+			return err
+		}
+	}
+	for len(pending) > 0 {
+		if err := finishFirst(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// runTask runs a task. It leaves a panic to the goroutine of the audit, whose caller may be a server that recovers from it.
+func runTask(task replay.Task) (finish func() error) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			text := fmt.Sprintf("%v\n%s", cause, debug.Stack())
+			finish = func() error { panic(text) }
+		}
+	}()
+	return task()
+}
+
+type progressKey struct{}
+
+// WithProgress returns a context in which an audit of a store or district calls report with the steps that it has done,
+// out of how many. The calls are frequent and do not overlap. An audit of a store in use may begin again at 0.
+func WithProgress(ctx context.Context, report func(done, of int64)) context.Context {
+	return context.WithValue(ctx, progressKey{}, report)
+}
+
+func (s *storeSource) Progress(done, of int64) {
+	if report, ok := s.ctx.Value(progressKey{}).(func(done, of int64)); ok && of > 0 {
+		report(done, of)
+	}
+}
