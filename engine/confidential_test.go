@@ -183,7 +183,7 @@ func TestAnAuditorAdmitsAReaderIfNoneIsLeft(t *testing.T) {
 			if _, err := client.Do(ctx, id, admit); !errors.Is(err, engine.ErrRefused) {
 				t.Errorf("while An is a reader: %v", err)
 			}
-			staff("moi: [desk]", 2)
+			staff("moi: [desk], tan: [desk]", 2)
 			if _, err := moi.Do(ctx, id, engine.Command{Event: engine.Admit, Officer: "moi", Values: anyReason}); !errors.Is(err, engine.ErrNotFound) {
 				t.Errorf("the new officer admits herself: %v", err)
 			}
@@ -207,6 +207,12 @@ func TestAnAuditorAdmitsAReaderIfNoneIsLeft(t *testing.T) {
 			}
 			Must(t, ErrOf(moi.Do(ctx, id, engine.Command{Event: "pass"})))
 			c.CheckAudit()
+			Must(t, ErrOf(moi.Do(ctx, id, engine.Command{Event: engine.Admit, Officer: "tan", Values: anyReason}))) // a reader's own right
+			v, err := audit.Store(ctx, c.Store, nil)
+			listed := slices.DeleteFunc(v.Findings, func(f view.AuditFinding) bool { return f.Check != view.CheckAdmission })
+			if Must(t, err); len(listed) != 1 || listed[0].By != done.Entry.Actor || listed[0].Count != 1 {
+				t.Errorf("the audit lists %+v", listed)
+			}
 		})
 	}
 }

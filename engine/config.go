@@ -15,7 +15,6 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -39,7 +38,7 @@ const (
 type Config struct {
 	// Store holds all data. The engine does not close it.
 	Store store.Store
-	// Files are the program's own procedures, calendars, indicator frameworks and districts: every file
+	// Files are the program's own procedures, calendars, indicator framework and districts: every file
 	// that ends in .yaml or .yml, in any folder. Open publishes the procedures, and refuses one that was
 	// changed without a new version.
 	//
@@ -67,10 +66,10 @@ type Config struct {
 	// Calendars returns a base calendar by the name that district files use. If it is nil, a
 	// district file can be loaded only with its calendar beside it.
 	Calendars func(name string) (*calendar.Calendar, error)
-	// Indicators returns an indicator framework by the name that district files use, or by "" if they name none. The
-	// default is [indicators.Framework]. If it returns nil, the district keeps the framework that it has; without
-	// one, its cases have no findings.
-	Indicators func(name string) (*finding.Framework, error)
+	// Indicators returns the indicator framework of all districts. A district gets it whenever its file is loaded. By
+	// default it is the shipped "standard" or, outside Viet Nam, "general". If Indicators returns nil, a district
+	// keeps the framework that it has; without one, its cases have no findings.
+	Indicators func() (*finding.Framework, error)
 	// Language is the language of a client's responses, unless [Client.In] names another. The default is Vietnamese,
 	// and any other language gives English.
 	Language i18n.Lang
@@ -128,9 +127,6 @@ type Plugin interface {
 func (c Config) withDefaults() Config {
 	if c.Procedures == nil {
 		c.Procedures = func(string) ([]byte, error) { return nil, nil }
-	}
-	if c.Indicators == nil {
-		c.Indicators = indicators.Framework
 	}
 	c.Language = c.Language.Known()
 	if c.Now == nil {

@@ -61,7 +61,7 @@ func LookupIn(files iter.Seq[File]) Lookup {
 type ownFiles struct {
 	procedures, districts []File
 	calendars             map[string]File
-	frameworks            map[string]*finding.Framework
+	framework             *finding.Framework
 	declared              map[string]string // the names of files, by the kind and name that they declare
 	// log gets their warnings. It is never silent, so that a program without Config.Log learns why an edit has no effect.
 	log *slog.Logger
@@ -71,7 +71,7 @@ type ownFiles struct {
 // are loaded.
 func readOwnFiles(config *Config) (*ownFiles, error) {
 	own := &ownFiles{
-		calendars: map[string]File{}, frameworks: map[string]*finding.Framework{}, declared: map[string]string{}, log: cmp.Or(config.Log, slog.Default()),
+		calendars: map[string]File{}, declared: map[string]string{}, log: cmp.Or(config.Log, slog.Default()),
 	}
 	for i, d := range config.Definitions {
 		name := "Definitions[" + strconv.Itoa(i) + "]"
@@ -126,8 +126,8 @@ func (own *ownFiles) add(f File) error {
 		if err != nil {
 			return err
 		}
-		own.frameworks[framework.Data().Name] = framework
-		return own.declare(source.KindFramework, framework.Data().Name, f)
+		own.framework = framework
+		return own.declare(source.KindFramework, "framework", f) // all districts have the same
 	}
 	return nil
 }
@@ -142,10 +142,10 @@ func (own *ownFiles) declare(kind source.Kind, name string, f File) error {
 	return nil
 }
 
-// offer makes a configuration find the calendars and frameworks among the files before any other.
+// offer makes a configuration find the calendars and the framework among the files before any other.
 func (own *ownFiles) offer(config *Config) {
 	config.Files, config.Definitions = nil, nil // an engine that is derived from this one loads nothing
-	calendars, frameworkOf := config.Calendars, config.Indicators
+	calendars := config.Calendars
 	if len(own.calendars) > 0 {
 		config.Calendars = func(name string) (*calendar.Calendar, error) {
 			if f, ok := own.calendars[name]; ok {
@@ -157,16 +157,8 @@ func (own *ownFiles) offer(config *Config) {
 			return calendars(name)
 		}
 	}
-	if len(own.frameworks) > 0 {
-		config.Indicators = func(name string) (*finding.Framework, error) {
-			if framework, ok := own.frameworks[name]; ok {
-				return framework, nil
-			}
-			if frameworkOf == nil {
-				return indicators.Framework(name)
-			}
-			return frameworkOf(name)
-		}
+	if own.framework != nil {
+		config.Indicators = func() (*finding.Framework, error) { return own.framework, nil }
 	}
 }
 

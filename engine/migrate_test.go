@@ -584,6 +584,10 @@ func TestAWaivedStepIsAFinding(t *testing.T) {
 		if i >= 0 != strings.Contains(x.want, "waived") || i >= 0 && (shown.Findings[i].Parties[0].Officer != "gam" || !strings.Contains(shown.Findings[i].Message, "«Sign»")) {
 			t.Errorf("%s, after %q:\n%s", x.amendments, x.moves, render.Text(shown, "en"))
 		}
+		v, err := audit.Store(t.Context(), c.Store, nil)
+		if Must(t, err); i >= 0 != strings.Contains(render.Text(v, "en"), "by «gam»: migrated «permit» from version 1 to 2, and waived the step «sign»; cases: 1") {
+			t.Errorf("%s, after %q:\n%s", x.amendments, x.moves, render.Text(v, "en"))
+		}
 		checkEverythingReads(c)
 	}
 }

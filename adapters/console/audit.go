@@ -26,12 +26,12 @@ type auditPage struct {
 // auditResult is the outcome of an audit. Discrepancy describes the first mismatch, if
 // any. Otherwise Verdict is what was proved, and Limit what was not.
 type auditResult struct {
-	Entries, Cases  int64
-	Verdict, Limit  string
-	Findings, Notes []string
-	Fingerprint     string
-	Discrepancy     string
-	CaseURL         string // the case with the discrepancy
+	Entries, Cases int64
+	Verdict, Limit string
+	Findings       []string
+	Fingerprint    string
+	Discrepancy    string
+	CaseURL        string // the case with the discrepancy
 }
 
 // exportLink is a download for auditors.
@@ -118,9 +118,6 @@ func (req *request) newAuditResult(verdict *view.Audit) *auditResult {
 		if f.Check != view.CheckRestore { // the page lists epochs by themselves
 			result.Findings = append(result.Findings, view.Capitalise(f.Message.In(req.lang)))
 		}
-	}
-	for _, n := range verdict.Notes {
-		result.Notes = append(result.Notes, view.Capitalise(n.Message.In(req.lang)))
 	}
 	if b := verdict.FirstDiscrepancy; b != nil {
 		result.Discrepancy = b.Text().In(req.lang)

@@ -25,13 +25,9 @@ func auditText(v view.Audit, lang i18n.Lang) string {
 		p.Line(p.Say("Giấy tờ đầu tiên không có tệp: hồ sơ %s, mục %d: %s", "First document without a file: case %s, entry %d: %s"),
 			m.Number, m.Seq, m.Message.In(lang))
 	}
-	list := func(heading string, all []view.AuditFinding) {
-		for i, f := range all {
-			p.Line("%s  %s: %s", textIf(i == 0, heading+"\n"), f.District, f.Message.In(lang))
-		}
+	for i, f := range v.Findings {
+		p.Line("%s  %s: %s", textIf(i == 0, p.Say("Cần giải trình:\n", "To be explained:\n")), f.District, f.Message.In(lang))
 	}
-	list(p.Say("Cần giải trình:", "To be explained:"), v.Findings)
-	list(p.Say("Để biết:", "For information:"), v.Notes)
 	return p.String()
 }
 

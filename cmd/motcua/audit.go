@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/seal"
@@ -26,7 +27,7 @@ func auditCmd(a *app) *cobra.Command {
 }
 
 func auditReplayCmd(a *app) *cobra.Command {
-	var folder, until, ref string
+	var folder, until, ref, reference string
 	var accepted []string
 	c := &cobra.Command{
 		Use:   "replay",
@@ -58,6 +59,14 @@ disagrees, and 4 if a restore that you have not accepted has lost sealed entries
 			if err != nil {
 				return err
 			}
+			calendars := procedures.Calendar
+			if reference != "" {
+				cal, err := loadCalendar(reference)
+				if err != nil {
+					return err
+				}
+				calendars = func(string) (*calendar.Calendar, error) { return cal, nil }
+			}
 			attachments, err := a.Attachments(a.DB)
 			if err != nil {
 				return err
@@ -72,7 +81,7 @@ disagrees, and 4 if a restore that you have not accepted has lost sealed entries
 			go server.PaceCollector(ctx)
 			bar := a.Progress(progressSteps, a.Say("Kiểm tra", "Auditing"))
 			ctx = audit.WithProgress(ctx, func(done, of int64) { bar.Set(int(progressSteps * float64(done) / float64(of))) })
-			v, err := audit.Sealed(ctx, st, attachments, seals, procedures.Calendar)
+			v, err := audit.Sealed(ctx, st, attachments, seals, calendars)
 			if bar.Done(); err != nil {
 				return err
 			}
@@ -103,6 +112,7 @@ disagrees, and 4 if a restore that you have not accepted has lost sealed entries
 	f.Add(&folder, "--seals FOLDER", "đối chiếu với các niêm phong trong thư mục này", "Hold the database against the seals in this folder")
 	f.Add(&until, "--until TIME", "bỏ qua các niêm phong nhận sau lúc này, vì chúng mới hơn bản sao", "Leave out the seals received after this time, which are newer than the copy")
 	f.Add(&accepted, "--accept CODE", "chấp nhận lần khôi phục có mã này, dù nó làm mất mục có niêm phong", "Accept the restore with this code, although it has lost sealed entries")
+	f.Add(&reference, "--calendar NAME", "lịch chuẩn để so với lịch của các địa phương: tên hoặc tệp", "The calendar to compare the districts' calendars with: a name or a file")
 	f.Add(&ref, "--case CASE", "chỉ hồ sơ này; để đối chiếu với niêm phong, dùng audit prove", "Replay only this case; audit prove holds it against a seal")
 	return c
 }

@@ -182,7 +182,6 @@ func TestADistrictsOwnFileChangesNothing(t *testing.T) {
 	full := Replaced(Ward, "calendar: vietnam", `calendar: vietnam
 title: Phường | Ward
 code: H29.12
-indicators: lists
 sessions: [{days: mon-sat, hours: ["07:30-11:30"], season: "04-16..10-15"}, {days: mon-fri, hours: ["08:00-17:00"]}]
 announced: [2027]
 closures: [{date: "2027-01-01", title: Tết}, {date: "2026-03-06", hours: ["13:00-17:00"], title: "Bão: số 3", basis: ["7/TB, 2026"]}]

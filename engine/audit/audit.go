@@ -102,9 +102,9 @@ func Store(ctx context.Context, s store.Store, attachments store.Attachments) (v
 // the seal was received. If seals is nil, that comparison is skipped. If a restore has lost sealed history, the audit
 // fails until [view.Audit.Accept] is called for that restore.
 //
-// calendars returns a base calendar by name, like the field Calendars of [engine.Config], and may be nil. The audit
-// counts the days on which a district closed of its own accord. It counts them against the calendar that was adopted
-// for all districts, or else against the base calendar, or else against the district's first calendar.
+// calendars returns the auditor's own copy of a base calendar, like the field Calendars of [engine.Config]. It is asked
+// for the one that a district first named. The audit lists each calendar of the district without which a case would be
+// late under that copy. If calendars is nil or has none, the district's first calendar takes its place.
 //
 // It returns [engine.ErrInvalid] if the seals cannot be read. Its other errors are those of Store.
 func Sealed(

@@ -109,4 +109,5 @@ package casefile
 // case takes over its exclusions.
 // An earlier receipt may also migrate a case, and a case may be reopened whatever its relatives were told.
 // A case whose requested documents have come returns to the officer who asked for them.
+// An opening also records who ended the case that it follows.
 const RulesEdition = 2

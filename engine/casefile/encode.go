@@ -365,6 +365,8 @@ func (c *codec) predecessor(tag uint64, pred *Predecessor) {
 		c.instant(9, &pred.Due)
 		c.instant(10, &pred.Receipt)
 		str(c, 11, &pred.Excluded)
+		str(c, 12, &pred.Clock)
+		str(c, 13, &pred.EndedBy)
 		c.endOptional()
 	}
 }

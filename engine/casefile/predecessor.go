@@ -36,6 +36,9 @@ type Predecessor struct {
 	Receipt time.Time
 	// Excluded are the officers to whom it was closed, separated by spaces. They stay excluded.
 	Excluded string
+	// Clock names the clock of Due. EndedBy is who ended the earlier case, as in Entry.Actor, or who asked
+	// to void it. Rules edition 1 sets neither.
+	Clock, EndedBy string
 }
 
 // followWithin is how long after a case is voided another one takes over its time of receipt.
@@ -43,10 +46,32 @@ var followWithin = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
 
 // TakesOver reports whether a case that is opened at an instant counts from Receipt.
 func (p *Predecessor) TakesOver(cal *calendar.Calendar, opened time.Time) bool {
-	if p.Receipt.IsZero() {
-		return false
-	}
-	last, _, err := cal.Due(followWithin, p.Ended, nil)
+	return !p.Receipt.IsZero() && p.endedWithin(cal, followWithin, opened)
+}
+
+// atOnce is how soon a case must be filed again for its ending to look like a pretext.
+var atOnce = calendar.Limit{N: 1, Unit: calendar.WorkingDay}
+
+// IsRestarted reports whether an officer ended the earlier case before its due, as withdrawn or refused, and
+// another was opened by the end of the next working day. The clock then starts afresh on the same matter.
+func (p *Predecessor) IsRestarted(cal *calendar.Calendar, opened time.Time) bool {
+	return (p.Outcome == procedure.Withdrawn || p.Outcome == procedure.Refused) && p.isCutShort() && p.endedWithin(cal, atOnce, opened)
+}
+
+// IsRefiled reports whether a case that is opened at an instant takes the place of one that the office
+// dropped: it takes over, or is restarted, or follows within ten working days a withdrawal that an officer recorded in time.
+func (p *Predecessor) IsRefiled(cal *calendar.Calendar, opened time.Time) bool {
+	return p.TakesOver(cal, opened) || p.IsRestarted(cal, opened) ||
+		p.Outcome == procedure.Withdrawn && p.isCutShort() && p.endedWithin(cal, followWithin, opened)
+}
+
+// isCutShort reports whether an officer ended the earlier case while a clock was running and had time left.
+func (p *Predecessor) isCutShort() bool {
+	return isOfficer(p.EndedBy) && !p.Ended.After(p.Due)
+}
+
+func (p *Predecessor) endedWithin(cal *calendar.Calendar, l calendar.Limit, opened time.Time) bool {
+	last, _, err := cal.Due(l, p.Ended, nil)
 	return err != nil || !opened.After(last)
 }
 
@@ -78,6 +103,7 @@ type PredecessorBuilder struct {
 	last    Holder   // the last holder at a time when the case was not waiting
 	history []Holder // the value of last after each entry
 	isTwin  bool     // the case was voided as a duplicate
+	endedBy string
 }
 
 // Step adds the next entry. It returns the error of Apply.
@@ -89,6 +115,11 @@ func (p *PredecessorBuilder) Step(e *Entry) error {
 		p.last = p.history[e.TakesBack-2]
 	} else if h := p.c.Holder; !h.IsZero() && p.c.Wait == "" {
 		p.last = h
+	}
+	if e.Kind == Voided {
+		p.endedBy = e.Correction.By
+	} else if e.Outcome != "" {
+		p.endedBy = e.Actor
 	}
 	p.history = append(p.history, p.last)
 	p.isTwin = p.isTwin || e.Kind == Voided && e.Correction.Twin != ""
@@ -106,7 +137,7 @@ func (p *PredecessorBuilder) Predecessor(procedureName string) Predecessor {
 	if !c.Ended() {
 		return pred
 	}
-	pred.Ended = c.Visit.Stopped
+	pred.Ended, pred.EndedBy = c.Visit.Stopped, p.endedBy
 	if c.Voided && !p.isTwin {
 		pred.Receipt = cmp.Or(c.Predecessor.Receipt, c.Opened)
 		for i := range c.Clocks {
@@ -117,7 +148,7 @@ func (p *PredecessorBuilder) Predecessor(procedureName string) Predecessor {
 	}
 	for i := range c.Clocks {
 		if t := &c.Clocks[i]; t.Stopped.Equal(pred.Ended) && !t.Due.IsZero() && (pred.Due.IsZero() || t.Due.Before(pred.Due)) {
-			pred.Since, pred.Due = t.Started, t.Due
+			pred.Clock, pred.Since, pred.Due = t.Name, t.Started, t.Due
 		}
 	}
 	return pred

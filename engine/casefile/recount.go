@@ -9,45 +9,69 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// RecountedRun is one visit of a case, or one run of a clock, counted under the limits of another version.
+// Premises are what a recount assumes in place of what the journal records. A zero field assumes nothing.
+type Premises struct {
+	// Machine is the version whose limits apply. States and clocks are matched by name.
+	Machine *procedure.Machine
+	// Clocks are clocks of Machine that the case's own version lacks, or starts, pauses or stops in other states.
+	// They are run over the case's visits. A wait that Machine does not have pauses them.
+	Clocks []*procedure.Clock
+	// Calendar replaces every calendar of the case.
+	Calendar *calendar.Calendar
+	// Without holds the sequence numbers of corrections whose values and effects on timers are ignored.
+	Without []int64
+	// Predecessor is an earlier case whose due still holds for the first run of its clock or, if the
+	// case has no such clock, of the first one.
+	Predecessor *Predecessor
+}
+
+// RecountedRun is one visit of a case, or one run of a clock, counted under other premises.
 type RecountedRun struct {
 	// Timer is a clock's name or procedure.VisitClock. State is the state of a visit.
 	Timer, State string
-	// WasLate is what the journal records, and WouldBeLate what the other limits give.
+	// WasLate is what the journal records, and WouldBeLate what the premises give.
 	WasLate, WouldBeLate bool
 	// IsUnknown means that the other version has no such state or clock, or a limit that the
 	// journal cannot determine. WouldBeLate then equals WasLate.
 	IsUnknown bool
 }
 
-// Recount counts the runs of a journal again under the limits of m, in the order in which they
-// started. It keeps every recorded instant: starts, pauses, extensions and ends. States and clocks
-// are matched by name. A run that has not ended is counted until now.
+// Recount counts the runs of a journal again, in the order in which they started, and then those of
+// p.Clocks. It keeps every recorded instant: starts, pauses, extensions and ends. A run that has not
+// ended is counted until now.
 //
 // The errors are those of [Apply] and of the calendar.
-func Recount(m *procedure.Machine, calendars Calendars, entries []Entry, now time.Time) ([]RecountedRun, error) {
-	r := recounter{decider: decider{m: m, c: new(Case)}}
+func Recount(p Premises, calendars Calendars, entries []Entry, now time.Time) ([]RecountedRun, error) {
+	r := recounter{decider: decider{m: p.Machine, c: new(Case)}, Premises: p}
 	for i := range entries {
 		if err := r.step(&entries[i]); err != nil {
 			return nil, err
 		}
 	}
+	continued := r.continuedRun()
+	for i := range p.Clocks {
+		r.runOverVisits(i)
+	}
 	all := make([]RecountedRun, len(r.runs))
 	for i, run := range r.runs {
-		if r.cal = calendars.Calendar(run.calendar); r.cal == nil {
+		if r.cal = cmp.Or(p.Calendar, calendars.Calendar(run.calendar)); r.cal == nil {
 			return nil, ErrCalendar
 		}
-		if err := r.judge(run, cmp.Or(run.end, now)); err != nil {
+		end := cmp.Or(run.end, now)
+		due, err := r.judge(run, end)
+		if err != nil {
 			return nil, err
 		}
+		run.WouldBeLate = run.WouldBeLate || run == continued && r.missesEarlierDue(&run.timer, due, end)
 		all[i] = run.RecountedRun
 	}
 	return all, nil
 }
 
-// recounter folds a journal and keeps its runs. Its machine is the one whose limits are tried.
+// recounter folds a journal and keeps its runs. Its machine, if any, is the one whose limits are tried.
 type recounter struct {
 	decider
+	Premises
 	runs []*recordedRun
 }
 
@@ -59,6 +83,8 @@ type recordedRun struct {
 	calendar        string
 	end             time.Time // zero while it lasts
 	recorded, tried procedure.Limit
+	date            procedure.Value   // of a limit that lasts until a field's date
+	clockLimits     []procedure.Limit // of a visit: what each of Premises.Clocks would get if it started with it
 	isWait          bool
 	extensions      []extension
 	overdues        []int64 // the entries that record them
@@ -81,6 +107,10 @@ func (r *recounter) run(t *Timer) *recordedRun {
 }
 
 func (r *recounter) step(e *Entry) error {
+	if slices.Contains(r.Without, e.Seq) {
+		e = new(*e)
+		e.Data, e.TimerChanges = nil, nil
+	}
 	for i := range e.TimerChanges {
 		r.change(e, &e.TimerChanges[i])
 	}
@@ -101,7 +131,7 @@ func (r *recounter) step(e *Entry) error {
 			continue
 		}
 		if t.Pauses = slices.Clone(t.Pauses); t.Active {
-			run.calendar = r.c.Calendar
+			run.calendar, run.date = r.c.Calendar, r.c.Value(t.Limit.Until)
 		}
 		run.timer, run.end = t, t.Stopped
 	}
@@ -122,6 +152,11 @@ func (r *recounter) change(e *Entry, change *TimerChange) {
 		}
 		r.runs = append(r.runs, next)
 		r.choose(next, e, change.Limit)
+		for _, clock := range r.Clocks {
+			r.setFacts(e, e.To, e.EffectiveAt())
+			_, limit, _ := r.chooseLimit(&clock.Within) // a guard that fails gives no limit
+			next.clockLimits = append(next.clockLimits, limit)
+		}
 	case run == nil:
 	case change.Kind == TimerCorrect:
 		r.choose(run, e, change.Limit)
@@ -134,13 +169,16 @@ func (r *recounter) change(e *Entry, change *TimerChange) {
 
 // choose sets the limit that the tried version gives a run, by the facts of an entry.
 func (r *recounter) choose(run *recordedRun, e *Entry, recorded procedure.Limit) {
+	if run.recorded = recorded; r.m == nil {
+		return
+	}
 	var within *procedure.Allowance
 	if clock := r.m.Clock(run.Timer); clock != nil {
 		within = &clock.Within
 	} else if state := r.m.State(run.State); state != nil && !state.Final() {
 		within = &state.Within
 	}
-	if run.recorded, run.IsUnknown = recorded, within == nil; run.IsUnknown {
+	if run.IsUnknown = within == nil; run.IsUnknown {
 		return
 	}
 	r.setFacts(e, e.To, e.EffectiveAt())
@@ -172,26 +210,89 @@ func (r *recounter) forget(isUndone func(seq int64) bool) {
 	}
 }
 
-// judge finds out whether a run that lasted until end would have been late.
-func (r *recounter) judge(run *recordedRun, end time.Time) error {
+// runOverVisits adds the runs that one of r.Clocks would have had. It gets the extensions of any clock.
+func (r *recounter) runOverVisits(index int) {
+	clock, recorded := r.Clocks[index], r.runs
+	var run *recordedRun
+	for _, visit := range recorded {
+		if visit.Timer != procedure.VisitClock {
+			continue
+		}
+		if slices.Contains(clock.Stops, visit.State) {
+			run = nil
+			continue
+		}
+		if run == nil && (slices.Contains(clock.Starts, visit.State) || len(clock.Starts) == 0 && visit.seq == 1) {
+			run = &recordedRun{RecountedRun: RecountedRun{Timer: clock.Name}, timer: Timer{Started: visit.timer.Started}, tried: visit.clockLimits[index]}
+			for _, other := range recorded {
+				if other.Timer != procedure.VisitClock && other.seq >= visit.seq {
+					run.extensions = append(run.extensions, other.extensions...)
+				}
+			}
+			r.runs = append(r.runs, run)
+		}
+		if run == nil {
+			continue
+		}
+		pauses := visit.timer.Pauses
+		if slices.Contains(clock.PausedIn, visit.State) || visit.isWait && r.m.State(visit.State) == nil {
+			pauses = []calendar.Pause{{From: visit.timer.Started, To: visit.end}}
+		}
+		run.timer.Pauses = calendar.MergePauses(append(run.timer.Pauses, pauses...))
+		run.calendar, run.end = visit.calendar, visit.end
+	}
+}
+
+// continuedRun returns the run for which the predecessor's due holds, or nil. In a case without clocks it is the last visit.
+func (r *recounter) continuedRun() (found *recordedRun) {
+	if r.Predecessor == nil {
+		return nil
+	}
+	for _, run := range r.runs {
+		if run.Timer == r.Predecessor.Clock {
+			return run
+		}
+		if found == nil || found.Timer == procedure.VisitClock {
+			found = run
+		}
+	}
+	return found
+}
+
+// missesEarlierDue reports whether a run with a due needed the time that it gained over the predecessor.
+func (r *recounter) missesEarlierDue(t *Timer, due, end time.Time) bool {
+	earlier := r.Predecessor.Due
+	if t.Name == procedure.VisitClock || t.FirstDue.IsZero() {
+		return end.After(earlier)
+	}
+	return end.After(earlier) && t.FirstDue.After(earlier) && !due.IsZero() && r.cal.Between(end, due) <= r.cal.Between(earlier, t.FirstDue)
+}
+
+// judge finds out whether a run that lasted until end would have been late, and returns the due that it would have had.
+func (r *recounter) judge(run *recordedRun, end time.Time) (time.Time, error) {
 	run.WasLate = len(run.overdues) > 0
 	if run.tried.IsShare() && !run.IsUnknown {
 		if err := r.resolveShare(run); err != nil {
-			return err
+			return time.Time{}, err
 		}
 	}
-	state := r.m.State(run.State)
-	switch {
-	case run.IsUnknown:
-		run.WouldBeLate = run.WasLate
-		return nil
-	case state != nil && !state.Works():
-		return nil // nobody is late when a wait runs out
-	case run.tried == run.recorded && !run.isWait || run.tried.Until != "":
-		run.WouldBeLate = run.WasLate
-		return nil
+	t, limit, isWait := &run.timer, run.recorded, run.isWait
+	if r.m != nil {
+		state := r.m.State(run.State)
+		limit, isWait = run.tried, state != nil && !state.Works()
 	}
-	t, limit := &run.timer, run.tried
+	isSame := limit == run.recorded && !run.isWait && r.Calendar == nil && len(r.Without) == 0
+	switch {
+	case isWait && !run.IsUnknown:
+		return t.Due, nil // nobody is late when a wait runs out
+	case run.IsUnknown || isSame || limit.Until != "" && len(t.Pauses) > 0:
+		run.WouldBeLate = run.WasLate
+		return t.Due, nil
+	case limit.Until != "":
+		due, err := r.valueDue(run.date)
+		run.WouldBeLate = run.WasLate || !due.IsZero() && end.After(calendar.Later(due, t.Started))
+		return due, err
+	}
 	due, err := r.limitDue(limit, t.Started, t.Pauses)
 	for _, x := range run.extensions {
 		if err != nil || due.IsZero() || x.at.After(due) { // an extension after the due comes too late
@@ -205,5 +306,5 @@ func (r *recounter) judge(run *recordedRun, end time.Time) error {
 		}
 	}
 	run.WouldBeLate = !due.IsZero() && end.After(due)
-	return err
+	return due, err
 }

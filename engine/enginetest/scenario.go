@@ -28,8 +28,8 @@ type Config struct {
 	Procedures func(name string) ([]byte, error)
 	// Calendars finds base calendars.
 	Calendars func(name string) (*calendar.Calendar, error)
-	// Indicators finds indicator frameworks. The default is [indicators.Framework].
-	Indicators func(name string) (*finding.Framework, error)
+	// Indicators is as in [engine.Config].
+	Indicators func() (*finding.Framework, error)
 }
 
 // Run runs the scenario in a folder and returns its text with the results regenerated. An

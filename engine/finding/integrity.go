@@ -219,11 +219,11 @@ func (s *search) endOf(d calendar.Date) time.Time {
 	return s.Calendar.Midnight(d + 1).Add(-calendar.Tick)
 }
 
-// refiled finds a case that was withdrawn or refused when its time was nearly out and
-// soon filed again, which restarts the clock. The last holder of the earlier case is
-// answerable, and the finding covers the time since the first receipt. A dossier given
-// back early gains nobody a clock. It cannot know whether the papers are the same, nor
-// who wanted the withdrawal.
+// refiled finds a case that was withdrawn or refused and then filed again, which restarts the clock. That is
+// reported if the earlier case ended when its time was nearly out. However much was left, it is also reported
+// if an officer ended it, it came back at once, and the new case runs past the earlier due. The last holder of
+// the earlier case is answerable, and the finding covers the time since the first receipt. It cannot know
+// whether the papers are the same, nor who wanted the withdrawal.
 type refiled struct {
 	within calendar.Limit
 	left   int
@@ -234,9 +234,35 @@ func (d refiled) find(s *search) {
 	if b == nil || b.Outcome != procedure.Withdrawn && b.Outcome != procedure.Refused || b.Due.IsZero() {
 		return
 	}
-	if cal := s.Entries[0].DayCalendar; isSpent(cal.Between(b.Ended, b.Due), cal.Between(b.Since, b.Due), d.left) {
-		s.report(&s.Entries[0], Finding{From: b.FirstOpened, Parties: lastHolder(b)})
+	opening, f := &s.Entries[0], Finding{From: b.FirstOpened, Parties: lastHolder(b)}
+	cal := opening.DayCalendar
+	if isSpent(cal.Between(b.Ended, b.Due), cal.Between(b.Since, b.Due), d.left) {
+		s.report(opening, f)
+		return
 	}
+	x := s.firstRun(b.Clock)
+	k := x.state.Clock(b.Clock)
+	if k == nil || !k.FirstDue.After(b.Due) || !b.IsRestarted(cal, opening.At) {
+		return
+	}
+	left := calendar.Limit{N: int64(cal.Between(k.Started, b.Due)/time.Minute) + 1, Unit: calendar.WorkingMinute}
+	if at := s.expiry(left, k.Started, &x, k.Pauses); !at.IsZero() {
+		f.Cites, f.To, f.Lost = []int64{1}, opening.At, s.Calendar.Between(f.From, at)
+		s.add(calendar.Later(at, opening.At), f)
+	}
+}
+
+// firstRun returns the span from the opening until a clock is first stopped or extended.
+func (s *search) firstRun(clock string) span {
+	ends := func(u casefile.TimerChange) bool {
+		return u.Timer == clock && (u.Kind == casefile.TimerStop || u.Kind == casefile.TimerExtend)
+	}
+	for i := range s.Entries {
+		if e := &s.Entries[i]; slices.ContainsFunc(e.TimerChanges, ends) {
+			return span{from: &s.Entries[0], to: e, end: e.EffectiveAt(), state: e.Before}
+		}
+	}
+	return span{from: &s.Entries[0], end: s.Until, state: s.Case}
 }
 
 // mutualRefusal finds two offices that refused the same matter one after the other, each

@@ -223,8 +223,9 @@ func (d warningIgnored) find(s *search) {
 // due in one-stop systems; clock-stopping misuse in the literature). One early stop is
 // lawful, and so is one that ends at the procedure's own limit. Waits for the applicant
 // are left to the supplement detectors. A unit that received the case with the clock
-// already nearly out has no choice of timing and is not reported. It cannot know whether
-// the ground was good.
+// already nearly out has no choice of timing and is not reported. Sending the case to a
+// program counts as a suspension once it has come back unanswered. It cannot know whether
+// the ground was good, nor whether the officer knew that the program was down.
 type parkedClock struct {
 	left, times int
 	longest     calendar.Limit
@@ -232,8 +233,19 @@ type parkedClock struct {
 
 func (d parkedClock) find(s *search) {
 	var stops []int64
+	var sent *history.Entry // with which an officer gave the case to the program that has it
 	for i := range s.Entries {
 		e := &s.Entries[i]
+		if e.Kind.ChangesState() {
+			if sent != nil && e.Actor != casefile.Program && e.Outcome == "" {
+				if stops = append(stops, sent.Seq); len(stops) >= d.times {
+					s.report(e, Finding{Count: len(stops), Cites: slices.Clone(stops), From: sent.EffectiveAt(), Parties: []Party{holder(Held, sent)}})
+				}
+			}
+			if sent = nil; e.Kind == casefile.Moved && e.ByOfficer() && e.Wait == procedure.WaitsForProgram {
+				sent = e
+			}
+		}
 		suspends := e.Kind == casefile.Suspended
 		if !e.ByOfficer() || !suspends && (e.Wait == "" || e.Wait == procedure.WaitsForApplicant || e.Wait == procedure.WaitsForProgram) {
 			continue

@@ -1,9 +1,8 @@
 // Package indicators ships the indicator frameworks, and reads frameworks by other authors. A framework says which
 // findings motcua looks for, and sets their thresholds. Package finding applies it to cases.
 //
-// A district file names its framework under the key "indicators". The engine finds that name with
-// Config.Indicators, which is [Framework] by default. To supply a framework of your own, start from one of the YAML
-// files in this folder, parse it with [Read], and return it from Config.Indicators.
+// All districts have the same framework, so that none chooses what it is inspected by. To supply one of your own, start
+// from a YAML file in this folder, parse it with [Read], and return it from Config.Indicators.
 package indicators
 
 import (
@@ -31,8 +30,7 @@ var shippedFrameworks sync.Map
 //   - "lists" is for the daily lists of official systems;
 //   - "logs" is for the event logs of other systems.
 //
-// An empty name means "standard", although a district outside Viet Nam that names no framework gets "general". Any
-// other name gives an [errs.ErrNotFound]. The result is shared and immutable.
+// An empty name means "standard". Any other name gives an [errs.ErrNotFound]. The result is shared and immutable.
 func Framework(name string) (*finding.Framework, error) {
 	name = cmp.Or(name, "standard")
 	if f, ok := shippedFrameworks.Load(name); ok {

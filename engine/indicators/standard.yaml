@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../procedures/indicators.schema.json
-# What motcua looks for unless a district chooses otherwise.
+# What motcua looks for in every district.
 # Titles and messages are hashed into the framework's version and recorded in each
 # district's register, so rewording one makes a new version.
 language: 1
@@ -212,7 +212,7 @@ indicators:
     title: Tạm dừng kéo dài hoặc nhiều lần | Paused for long or repeatedly
     detector: parked-clock
     with: {left: 10%, times: 3, longest: 20 working days}
-    says: "{holder} tạm dừng hồ sơ lúc {from} khi sắp hết hạn, nhiều lần hoặc quá lâu: lần thứ {count}, đến nay {lost} làm việc | {holder} paused the case on {from}, close to the deadline, too often or for too long: pause number {count}, {lost} of working time so far"
+    says: "{holder} tạm dừng hồ sơ, hoặc chuyển cho chương trình không trả lời, lúc {from}, khi sắp hết hạn, nhiều lần hoặc quá lâu: lần thứ {count}, đến nay {lost} làm việc | {holder} paused the case, or sent it to a program that did not answer, on {from}, close to the deadline, too often or for too long: pause number {count}, {lost} of working time so far"
     severity: warning
     weight: 2
     measures: [W13]
@@ -323,7 +323,7 @@ indicators:
     title: "Rút hoặc trả rồi nộp lại | Withdrawn or refused, then filed again"
     detector: refiled
     with: {within: 10 working days, left: 10%}
-    says: "Hồ sơ nhận lần đầu từ {from} đã rút hoặc bị từ chối khi sắp hết hạn rồi nộp lại ngày {to}, nên thời hạn tính lại từ đầu; khi đó {holder} đang giữ; đã qua {lost} làm việc | The case was first received on {from}, withdrawn or refused close to the deadline while {holder} had it, and filed again on {to}, which restarted the clock; {lost} of working time has passed"
+    says: "Hồ sơ nhận lần đầu từ {from} đã rút hoặc bị từ chối rồi nộp lại ngày {to}, nên thời hạn tính lại từ đầu và hạn trả lùi lại; khi đó {holder} đang giữ; đã qua {lost} làm việc | The case was first received on {from}, withdrawn or refused while {holder} had it, and filed again on {to}, which restarted the clock and put off its deadline; {lost} of working time has passed"
     severity: serious
     weight: 3
     measures: [W12]

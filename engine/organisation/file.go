@@ -41,10 +41,8 @@ type File struct {
 	Closures  []calendar.Closure
 	Worked    []calendar.WorkedDay
 	Announced []int
-	// Indicators names an indicator framework, or is "" for the standard one.
-	Indicators string
-	Units      []Unit
-	Leave      []Leave
+	Units     []Unit
+	Leave     []Leave
 	// Roles apply to every procedure that has no binding of its own for them.
 	Roles      []Binding
 	Procedures []Procedure

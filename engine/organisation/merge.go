@@ -27,7 +27,7 @@ func mergeFiles(yields bool, b, e, c *File) (*File, error) {
 	ignoreSpelling(b, e)
 	f := &File{
 		District: c.District, Title: pick(yields, b.Title, e.Title, c.Title), Code: pick(yields, b.Code, e.Code, c.Code),
-		Calendar: pick(yields, b.Calendar, e.Calendar, c.Calendar), Indicators: pick(yields, b.Indicators, e.Indicators, c.Indicators),
+		Calendar:  pick(yields, b.Calendar, e.Calendar, c.Calendar),
 		Continues: mergeSet(b.Continues, e.Continues, c.Continues), Sessions: pick(yields, b.Sessions, e.Sessions, c.Sessions),
 		Closures:   mergeList(yields, b.Closures, e.Closures, c.Closures, func(x calendar.Closure) calendar.Date { return x.Date }, pick),
 		Worked:     mergeList(yields, b.Worked, e.Worked, c.Worked, func(x calendar.WorkedDay) calendar.Date { return x.Date }, pick),

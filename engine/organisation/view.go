@@ -428,7 +428,7 @@ func (v *View) leaveBoundaries(people []string, from, to time.Time) []time.Time 
 }
 
 // File returns the view as the file of a district, whose officers have the names of people. It says
-// nothing of the title, the calendar and the indicators. The caller may change it.
+// nothing of the title and the calendar. The caller may change it.
 func (v *View) File(district string, people map[string]Person) *File {
 	f := &File{District: district, Continues: v.Continues(), Code: v.code, Leave: v.Leave()}
 	for _, r := range v.units {

@@ -27,6 +27,9 @@ import (
 // may set the owner or a callback in of; survey fills in the other fields from the query.
 func (c *call) survey(ctx context.Context, d *describe.District, query *view.ReportQuery, of *finding.Survey) (_ *describe.Survey, err error) {
 	s := &describe.Survey{District: d, Query: *query, Others: map[string]*describe.District{}, Survey: of}
+	if s.Common, err = c.Indicators(d.Register, d.Calendar()); err != nil {
+		return nil, err
+	}
 	of.Machine = func(identity string) (*procedure.Machine, error) { return c.Node.Machines.Get(ctx, identity) }
 	of.Procedure, of.Unit, of.Designed = query.Procedure, query.Unit, query.Designed
 	if s.From, s.To, err = period(query, d.Calendar().Zone(), c.At); err != nil {
@@ -44,7 +47,7 @@ func (c *call) survey(ctx context.Context, d *describe.District, query *view.Rep
 		if err := c.ProjectDistrict(ctx, state.District); err != nil {
 			return nil, err
 		}
-		s.Survey.Register = surveyedRegister{State: state, indicators: query.Indicators}
+		s.Survey.Register = surveyedRegister{State: state, survey: s}
 		if err := c.surveyLog(ctx, s, state.District, progress); err != nil {
 			return nil, tenant.Wrap(err)
 		}
@@ -158,17 +161,12 @@ func (c *call) addSurveyedCases(ctx context.Context, s *describe.Survey) (err er
 	return err
 }
 
-// surveyedRegister is a district's register as a survey sees it. If indicators is not nil, it replaces the district's own
-// indicators.
+// surveyedRegister is a district's register with the indicators that a survey applies.
 type surveyedRegister struct {
 	*register.State
-	indicators *finding.Framework
+	survey *describe.Survey
 }
 
-// Framework returns the indicators to apply at a register position.
 func (r surveyedRegister) Framework(position int64) *finding.Framework {
-	if r.indicators != nil {
-		return r.indicators
-	}
-	return r.State.Framework(position)
+	return r.survey.FrameworkAt(r.State, position)
 }

@@ -21,9 +21,6 @@ type Audit struct {
 	Seals *SealCover `json:"seals"`
 	// Findings are what the rules allow, but somebody should explain. They leave OK true.
 	Findings []AuditFinding `json:"findings"`
-	// Notes need no explanation. Each counts the days that a ward has closed beyond the shared calendar. It is
-	// omitted if there are none.
-	Notes []AuditFinding `json:"notes,omitempty"`
 	// Losses are the restores that have lost sealed history. Each fails the audit until it is accepted. It is omitted
 	// if there are none.
 	Losses []Loss `json:"losses,omitempty"`
@@ -169,8 +166,13 @@ const (
 	CheckSummary      Check = "summary"       // lists and counts agree with the journals
 	CheckNames        Check = "names"         // officers' names are those that the register commits to
 	CheckLists        Check = "lists"         // lists of official systems have their digests, and replaced none
-	CheckClosure      Check = "closure"       // days were closed before they had passed
-	CheckMigration    Check = "migration"     // cases kept the version that they were opened under
+	CheckClosure      Check = "closure"       // no case is on time only because of the district's calendar
+	CheckAdoption     Check = "adoption"      // no case is on time only because of the version that it was opened under
+	CheckMigration    Check = "migration"     // no case is on time only because it was migrated, and none had a step waived
+	CheckCorrection   Check = "correction"    // no case is on time, or uncounted, only because of a correction
+	CheckRefiling     Check = "refiling"      // no case is on time only because it was entered a second time
+	CheckErasure      Check = "erasure"       // no personal value was erased
+	CheckAdmission    Check = "admission"     // no auditor admitted a reader to a confidential case
 	CheckCommandLine  Check = "command-line"  // commands came from somebody who had signed in
 	CheckService      Check = "service"       // no service acted under an officer's name
 	CheckRestore      Check = "restore"       // no history was lost, and none is dated into the lost hours
@@ -189,19 +191,17 @@ type AuditFinding struct {
 	Check Check `json:"check"`
 	// District is the id of the district.
 	District string `json:"district"`
-	// By is the author of the register record or the migration: an officer's id, or "command line". It is
-	// omitted for other findings. At and Record are set only for a record.
+	// By is the author of the act or the register record: an officer's id, "command line" or "engine". It is
+	// omitted for other findings, and so is At.
 	By string `json:"by,omitempty"`
-	// At is when the record was made.
+	// At is when it was done, or first done.
 	At *time.Time `json:"at,omitempty"`
-	// Record is its position in the register.
+	// Record is the position of a record in the register. It is omitted for other findings.
 	Record int64 `json:"record,omitempty"`
-	// Count counts the cases that a closure took off the overdue list, the sealed entries that a
-	// restore lost, the cases that were migrated, or the entries that came from the command line or out of order.
-	// In a note it counts days.
+	// Count counts the cases that an act concerns, the sealed entries that a restore lost, or the entries
+	// that came from the command line, from a service or out of order.
 	Count int64 `json:"count"`
-	// Cases are the numbers of the cases concerned, except confidential ones: all for a closure, all that
-	// a migration gave more time, and otherwise at most five.
+	// Cases are the numbers of the cases concerned, except confidential ones: all for an act, and otherwise at most five.
 	Cases []string `json:"cases"`
 	// Message says all this in a sentence.
 	Message i18n.Text `json:"message"`

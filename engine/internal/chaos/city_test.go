@@ -185,7 +185,7 @@ source: [Mẫu]
 // engineOn opens the engine that every node, and the harness itself, uses.
 func engineOn(c engine.Config) engine.Config {
 	c.Calendars = func(string) (*calendar.Calendar, error) { return source.Calendar("always.yaml", []byte(alwaysOpen)) }
-	c.Indicators = func(string) (*finding.Framework, error) {
+	c.Indicators = func() (*finding.Framework, error) {
 		return indicators.Read("hurried.yaml", []byte(quickIndicators))
 	}
 	c.Procedures = readProcedure

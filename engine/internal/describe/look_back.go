@@ -40,7 +40,7 @@ func NewLookBack(m *procedure.Machine, def *procedure.Definition, lang i18n.Lang
 
 // Add counts a case. It needs Entries, but no History.
 func (l *LookBack) Add(c *Case) error {
-	runs, err := casefile.Recount(l.draft, c.Register, c.Entries, c.Now)
+	runs, err := casefile.Recount(casefile.Premises{Machine: l.draft}, c.Register, c.Entries, c.Now)
 	if err != nil {
 		return err
 	}

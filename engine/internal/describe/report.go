@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/indicator"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -27,6 +28,8 @@ type Survey struct {
 	Journals map[string][]view.Entry
 	// Others are the districts that this district continues, by id.
 	Others map[string]*District
+	// Common is the framework that the reader's program gives to all districts, or nil.
+	Common *finding.Framework
 }
 
 // Report returns the district's part of a report, and its place in a ranking. It leaves to the
@@ -57,7 +60,7 @@ func (s *Survey) Report() (view.DistrictReport, view.DistrictRank) {
 	if s.Traffic != nil {
 		doc.Network = newNetwork(s.Traffic, s.Query.MinCases)
 	}
-	if framework := cmp.Or(s.Query.Indicators, s.District.Register.Framework(s.District.Register.Position)); framework != nil {
+	if framework := s.FrameworkAt(s.District.Register, s.District.Register.Position); framework != nil {
 		doc.Indicators = new(framework.Version())
 		doc.Readings = mapSlice(framework.Readings(&s.Sum), func(r finding.Reading) view.Reading { return newReading(&r, s.Lang) })
 		addManifestations(&doc, s.Lang, framework.Data())
@@ -70,9 +73,22 @@ func (s *Survey) Report() (view.DistrictReport, view.DistrictRank) {
 	return doc, place
 }
 
+// FrameworkAt returns the indicators to apply at a position of a register. A district's own edition applies only if it
+// is one of the common framework: in 0.1.0 a district could choose another.
+func (s *Survey) FrameworkAt(state *register.State, position int64) *finding.Framework {
+	own := state.Framework(position)
+	if own == nil || s.Common != nil && own.Data().Name != s.Common.Data().Name {
+		own = s.Common
+	}
+	return cmp.Or(s.Query.Indicators, own)
+}
+
 // indicator returns an indicator of the framework that found something.
 func (s *Survey) indicator(version, id string) *indicator.Indicator {
 	framework := cmp.Or(s.Query.Indicators, s.District.Register.FrameworkVersion(version))
+	if s.Common != nil && s.Common.Version() == version {
+		framework = s.Common
+	}
 	for i := 0; framework == nil && i < len(s.Continued); i++ {
 		framework = s.Continued[i].FrameworkVersion(version)
 	}

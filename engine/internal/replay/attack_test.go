@@ -354,23 +354,13 @@ var attacks = []attack{
 			s.Errorf("%v\n%s", err, text)
 		}
 	}},
-	{"a closure is entered afterwards", func(s *scene) {
-		s.play(load(thursday.Add(time.Hour), "an", closedOn("2026-03-06")))
-		s.hasNoFindings()
-		s.wantOverdue(1)
-
-		s.play(load(thursday.Add(2*time.Hour), "binh", closedOn("2026-03-03", "2026-03-04")), settle(thursday.Add(3*time.Hour)))
-		s.wantOverdue(0)
-		s.passes("05/03/2026 12:00, by «binh»", "a closure was entered after its date (03/03/2026, 04/03/2026)",
-			"cases that it took off the overdue list: 1 (ward-260302-0003)")
-	}},
 }
 
 func TestEachAttackIsCaughtAndItsHonestTwinPasses(t *testing.T) {
 	for name, newDatabase := range map[string]func(*testing.T) *database{"SQLite": newSQLite, "PostgreSQL": newPostgres} {
 		t.Run(name, func(t *testing.T) {
 			db, scratch := newDatabase(t), newDatabase(t)
-			for _, attack := range slices.Concat(attacks, frauds) {
+			for _, attack := range slices.Concat(attacks, frauds, acts) {
 				t.Run(attack.name, func(t *testing.T) {
 					s := &scene{newWard(t, db.open(t)), db, scratch}
 					db.empty(t)

@@ -117,8 +117,10 @@ type StoredCase struct {
 // also checks that each log and register begins with what each seal covers, and that no later
 // command or record is dated before the seal was received.
 //
+// The verdict also lists the acts without which a case would be late, and those that remove evidence.
+//
 // Cases are audited in parallel, but the verdict is the same as if they were taken in the order of their ids.
-// Its memory grows with the registers, the seals, the erasures and the external cases, but not with the logs.
+// Its memory grows with the registers, the seals, the erasures, the listed cases and the external cases, but not with the logs.
 //
 // The error means that the source could not be read. A discrepancy is reported in the verdict.
 func Audit(s Source, seals seal.Archive) (view.Audit, error) {
@@ -225,7 +227,6 @@ func (a *audit) run() error {
 		a.noteLosses()
 		a.reportMissing()
 		a.reportRegister()
-		a.reportOwnClosures()
 		a.reportCases()
 	}
 	a.districtScope = districtScope{}

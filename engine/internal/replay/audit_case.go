@@ -34,6 +34,8 @@ type caseAudit struct {
 	commitments map[int64]map[string]casefile.Commitment // by seq and name
 	attachments map[casefile.Commitment]casefile.Files   // the commitments to documents
 	fieldValues []store.PrivateValue                     // the search values of searchable fields that the entries call for
+	predecessor casefile.Predecessor                     // as its own journal describes it
+	acts        []act                                    // that the verdict must list
 
 	summary    store.Summary // rebuilt, as of now
 	isReplaced bool
@@ -83,7 +85,7 @@ func (ca *caseAudit) run() error {
 	case len(ca.redecided) > 0, isCurrent && ca.row.Seq > n:
 		return ca.discrepancy(n+1, journal.Missing)
 	}
-	err := inOrder(ca.auditNumber, ca.auditChildNumbers, ca.auditWordings, ca.rebuildSummary)
+	err := inOrder(ca.auditNumber, ca.auditChildNumbers, ca.auditWordings, ca.rebuildSummary, ca.findActs)
 	if err == nil && isCurrent { // otherwise the row and the private values are newer than the entries read
 		err = inOrder(ca.auditRow, ca.auditSummary, ca.auditPrivate)
 	}
@@ -212,7 +214,7 @@ func (ca *caseAudit) auditOpening(e *casefile.Entry) error {
 			"it was opened under version %d, which the district had never run", ca.m.Version))
 	}
 	ca.c.Key, ca.c.Applicant, ca.c.Parent, ca.c.Follows, ca.c.Predecessor = o.Key, o.Applicant, o.Parent, o.Follows, o.Predecessor
-	return ca.auditPredecessor(o)
+	return ca.auditPredecessor(o, e.Rules)
 }
 
 // auditEditions checks the register position, rules edition and calendar version of an entry.
@@ -313,7 +315,7 @@ func (ca *caseAudit) auditWordings() error {
 
 // auditPredecessor checks an opening's description of the case it follows against that case's
 // journal.
-func (ca *caseAudit) auditPredecessor(o *casefile.Opening) error {
+func (ca *caseAudit) auditPredecessor(o *casefile.Opening, rules int) error {
 	if p := o.Predecessor; p == (casefile.Predecessor{}) || o.Parent.Case != "" && p == (casefile.Predecessor{Excluded: p.Excluded}) {
 		return nil
 	}
@@ -324,6 +326,9 @@ func (ca *caseAudit) auditPredecessor(o *casefile.Opening) error {
 		}
 	}
 	want := past.Predecessor(o.Procedure)
+	if ca.predecessor = want; rules < 2 {
+		want.Clock, want.EndedBy = "", ""
+	}
 	if want.Inferred = o.Predecessor.Inferred; want != o.Predecessor {
 		return ca.discrepancy(1, i18n.Text{VI: "hồ sơ trước không ở trạng thái mà mục này nêu", EN: "the previous case was not in the state that this entry records"})
 	}

@@ -44,17 +44,16 @@ type districtScope struct {
 	seals []heldSeal // in the order of their receipt
 	times timeline
 
-	migrations  map[migration]*migrated
+	yardstick   yardstick
+	actLines    map[actKey]*actLine
 	commandLine tally             // entries that were made there
 	services    map[string]*tally // entries under officers' names, by the service that sent them
-	lifted      map[int64]*tally  // cases that a calendar took off the overdue list, by its instant in microseconds
 }
 
 func newDistrictScope(d store.District) districtScope {
 	return districtScope{
 		district: d, numbers: map[[16]byte]store.Number{},
-		figures: view.AuditFigures{District: d.Name}, openings: map[string]int64{}, services: map[string]*tally{}, lifted: map[int64]*tally{},
-		migrations: map[migration]*migrated{},
+		figures: view.AuditFigures{District: d.Name}, openings: map[string]int64{}, services: map[string]*tally{}, actLines: map[actKey]*actLine{},
 	}
 }
 
@@ -124,6 +123,7 @@ func (a *audit) auditRegister() error {
 		fmt.Fprintf(a.fingerprint, "definition %s\n", identity)
 	}
 	a.records, a.state, a.zone = records, state, state.Zone()
+	a.yardstick = a.newYardstick()
 	return nil
 }
 

@@ -211,8 +211,10 @@ var rewrites = []func(t *testing.T, r *rand.Rand, h *history) store.Store{
 	func(t *testing.T, _ *rand.Rand, h *history) store.Store { // the operator acts as an officer
 		return h.then(t, command(h.end, "last", "binh", engine.CommandLine, engine.Command{Event: "pass"})).store
 	},
-	func(t *testing.T, _ *rand.Rand, h *history) store.Store { // a past day is closed
-		return h.then(t, load(h.end.Add(day), "an", closedOn("2026-03-02"))).store
+	func(t *testing.T, _ *rand.Rand, h *history) store.Store { // past days are closed, so that a late case is on time
+		at := march(23, 9) // after every history
+		return h.then(t, open(at, "slow"), move(at, "slow", "pass", "an"),
+			load(at.Add(3*day), "an", closedOn("2026-03-24")), move(at.Add(3*day+time.Hour), "slow", "sign", "chi")).store
 	},
 }
 
@@ -223,7 +225,7 @@ func caughtBy(v view.Audit) view.Check {
 		return v.FirstDiscrepancy.Check
 	}
 	for _, f := range v.Findings {
-		if f.Check != view.CheckRestore {
+		if f.Check != view.CheckRestore && f.Check != view.CheckErasure {
 			return f.Check
 		}
 	}

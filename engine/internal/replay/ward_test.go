@@ -120,7 +120,7 @@ func (w *ward) start(s store.Store) {
 		Store: s, Now: func() time.Time { return w.now }, Skew: -1, Random: w.random, Language: i18n.EN,
 		Procedures: func(string) ([]byte, error) { return []byte(permit), nil },
 		Calendars:  func(string) (*calendar.Calendar, error) { return vietnam() },
-		Indicators: func(string) (*finding.Framework, error) { return nil, nil },
+		Indicators: func() (*finding.Framework, error) { return nil, nil },
 	}
 	if w.configure != nil {
 		w.configure(&config)

@@ -184,26 +184,31 @@ func (r *Registry) holdBackEarly(
 func (r *Registry) loadRules(
 	ctx context.Context, f *organisation.File, local source.Lookup, adopted *calendar.Data, keeps bool,
 ) (cal *calendar.Calendar, kept keptOverlay, framework *finding.Framework, err error) {
-	if state := r.Node.Districts.Cached(f.District); keeps && state != nil {
+	state := r.Node.Districts.Cached(f.District)
+	if keeps && state != nil {
 		kept, err = r.overlayOf(ctx, state)
 		return state.LatestCalendar(), kept, nil, err
 	}
 	if cal, kept, err = r.loadCalendar(ctx, f, local, adopted); err == nil {
-		framework, err = r.loadIndicators(f, cal)
+		framework, err = r.Indicators(state, cal)
 	}
 	return cal, kept, framework, err
 }
 
-// loadIndicators returns the framework that a district file names, or the default for its calendar.
-func (r *Registry) loadIndicators(f *organisation.File, cal *calendar.Calendar) (*finding.Framework, error) {
-	framework, err := r.config.Indicators(f.Indicators)
-	if standard, _ := indicators.Framework(""); f.Indicators == "" && framework == standard && !cal.Zone().IsVietnam() {
-		framework, err = indicators.Framework("general")
+// Indicators returns the framework that a district with a calendar is to have, or nil for any. state is nil for a new
+// district. A district that has the standard framework cannot shed a part of it by moving its calendar abroad.
+func (r *Registry) Indicators(state *register.State, cal *calendar.Calendar) (*finding.Framework, error) {
+	switch {
+	case r.config.Indicators != nil:
+		framework, err := r.config.Indicators()
+		if err != nil {
+			return nil, errs.Invalid(err)
+		}
+		return framework, nil
+	case cal.Zone().IsVietnam() || state != nil && state.LatestFramework() != nil && state.LatestFramework().Data().Name == "standard":
+		return indicators.Framework("standard")
 	}
-	if err != nil {
-		return nil, errs.Invalid(err)
-	}
-	return framework, nil
+	return indicators.Framework("general")
 }
 
 // checkIsCurrent returns ErrConflict if a register has changed since the position from which a file was made, or

@@ -47,11 +47,6 @@ func (r *Registry) fileOf(ctx context.Context, state *register.State, people map
 			f.Procedures[i].Version = 0
 		}
 	}
-	if inForce := state.LatestFramework(); inForce != nil {
-		if usual, err := r.config.Indicators(""); err != nil || usual != nil && usual.Data().Name != inForce.Data().Name {
-			f.Indicators = inForce.Data().Name
-		}
-	}
 	for _, continued := range f.Continues {
 		if org := orgs.find(continued); org != nil {
 			addSucceeded(f, continued, org)

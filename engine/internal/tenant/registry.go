@@ -25,11 +25,11 @@ import (
 
 // Config is what a registry needs besides its node. Calendars may be nil, and all other fields are required.
 type Config struct {
-	// Procedures, Calendars and Indicators find what a district file names and the store lacks. They are the
+	// Procedures, Calendars and Indicators find what a district needs and the store lacks. They are the
 	// functions of the same names in the engine's configuration.
 	Procedures source.Lookup
 	Calendars  func(name string) (*calendar.Calendar, error)
-	Indicators func(name string) (*finding.Framework, error)
+	Indicators func() (*finding.Framework, error)
 	// Random supplies the salts of the commitments to officers' names.
 	Random io.Reader
 	// Above answers what loading a district must ask package engine.

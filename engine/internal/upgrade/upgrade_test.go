@@ -149,8 +149,8 @@ func (in *installation) checkOfficialList(t *testing.T) {
 	mai := in.eng.As(engine.Identity{District: "list-ward", Officer: "mai"})
 	file, err := admin.For(mai).DistrictFile(t.Context())
 	must(t, err)
-	if !strings.Contains(file.File, "\nindicators: lists\n") {
-		t.Errorf("the ward has lost its indicators:\n%s", file.File)
+	if strings.Contains(file.File, "indicators") {
+		t.Errorf("the ward still chooses its indicators:\n%s", file.File)
 	}
 
 	stored, err := external.For(mai).ExternalList(t.Context(), in.want.ListDigest)

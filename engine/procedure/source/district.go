@@ -72,12 +72,19 @@ func districtKeys(f *organisation.File) mapping {
 		key("closures", with(&f.Closures, (*reader).closures)),
 		key("worked", items(&f.Worked, workedDayKeys)),
 		key("announced", items(&f.Announced, positiveInt[int])),
-		key("indicators", word(&f.Indicators)),
+		key("indicators", decodeFunc(ignoreIndicators)),
 		required("units", entries(&f.Units, unit)),
 		key("leave", items(&f.Leave, leaveKeys)),
 		required("roles", with(&f.Roles, (*reader).bindings)),
 		key("procedures", with(&f.Procedures, (*reader).districtProcedures)),
 	}
+}
+
+// ignoreIndicators warns of the key with which a district once chose its own indicators.
+func ignoreIndicators(r *reader, _ *node, path string) {
+	fault := r.fault("C04", path)
+	fault.Message, fault.Warning = i18n.T("«indicators» không còn tác dụng vì mọi địa phương dùng chung một bộ chỉ số; hãy bỏ dòng này",
+		"«indicators» is ignored, because all districts have the same indicators; remove it"), true
 }
 
 func unit(u *organisation.Unit, name string) decoder {

@@ -43,7 +43,6 @@ func FormatDistrict(f *organisation.File) []byte {
 		x.set("basis", listOf(w.Basis, inQuotes))
 		return x
 	}))
-	top.set("indicators", scalar(f.Indicators))
 	for i := range f.Units {
 		units.nestOrEmpty(f.Units[i].ID, formatUnit(&f.Units[i]))
 	}

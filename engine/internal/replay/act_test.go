@@ -1,0 +1,399 @@
+package replay_test
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/adapters/sqlite"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// licence gives five working days, or ten for a large matter.
+const licence = `
+language: 1
+procedure: licence
+version: 1
+title: Giấy phép | Licence
+legal: {basis: [Luật]}
+roles: {desk: Một cửa | Desk}
+documents: {plan: Bản vẽ | Plan}
+data: {large: {type: boolean, title: Lớn | Large}}
+clocks:
+  legal: {title: Thời hạn | Limit, basis: [Luật], within: [{when: data.large, within: 10 working days}, 5 working days], paused_in: [lacking]}
+open: {title: Nộp | Submit, by: [desk], needs: [large], to: check}
+everywhere:
+  withdraw: {title: Rút | Withdraw, by: [applicant, desk], to: withdrawn}
+states:
+  check:
+    owner: desk
+    duty: Xem xét | Examine
+    within: 5 working days
+    moves:
+      grant: {title: Cấp | Grant, issues: result, to: granted}
+      refuse: {title: Từ chối | Refuse, needs: [reason], issues: refusal, to: refused}
+      request: {title: Yêu cầu | Request, needs: [reason, lacks], at_most: 1, issues: supplement_request, to: lacking}
+      look_up: {title: Tra cứu | Look up, at_most: 9, to: lookup}
+  lacking:
+    owner: desk
+    duty: Chờ bổ sung | Await the papers
+    waits_for: applicant
+    within: 30 days
+    moves:
+      supplied: {title: Đã bổ sung | Supplied, by: [applicant, desk], needs: ["plan?"], to: check}
+  lookup:
+    owner: desk
+    duty: Tra cứu | Look the applicant up
+    task: registry
+    within: 2 hours
+    moves:
+      found: {title: Có | Found, by: program, to: check}
+      silent: {title: Không trả lời | No answer, after: expiry, to: check}
+  granted: {title: Đã cấp | Granted, outcome: done}
+  refused: {title: Từ chối | Refused, outcome: refused}
+  withdrawn: {title: Đã rút | Withdrawn, outcome: withdrawn}
+`
+
+// march returns a time in March 2026 in Viet Nam. A licence that is received on Monday the 9th is due on Monday the 16th.
+func march(day, hour int) time.Time { return time.Date(2026, 3, day, hour-7, 0, 0, 0, time.UTC) }
+
+// office is a scene whose engine has the shipped indicators, and whose district runs the licence from 6 March.
+type office struct {
+	*scene
+	numbers map[string]string // of the cases, by name
+}
+
+func newOffice(s *scene) *office {
+	o := &office{s, map[string]string{}}
+	s.engine, s.now = o.engineOn(s.store), march(6, 8)
+	s.play(move(s.now, "idle", "pass", "an"), move(s.now, "idle", "sign", "chi"))
+	o.adopt(march(6, 9), "licence", 1)
+	return o
+}
+
+func (o *office) engineOn(s store.Store) *engine.Engine {
+	e, err := engine.Open(o.Context(), engine.Config{
+		Store: s, Now: func() time.Time { return o.now }, Skew: -1, Language: i18n.EN,
+		Calendars: func(string) (*calendar.Calendar, error) { return vietnam() },
+	})
+	must(o, err)
+	return e
+}
+
+// adopt publishes the licence with some texts replaced, and puts it in force.
+func (o *office) adopt(at time.Time, name string, version int, replacements ...string) {
+	o.Helper()
+	o.now = at
+	replacements = append(replacements, "procedure: licence\nversion: 1", fmt.Sprintf("procedure: %s\nversion: %d", name, version))
+	operator := admin.For(o.engine.Operator())
+	_, err := operator.Publish(o.Context(), engine.File{Name: name + ".yaml", Text: []byte(strings.NewReplacer(replacements...).Replace(licence))})
+	must(o, err)
+	_, err = operator.Adopt(o.Context(), admin.Adoption{Procedure: name, Version: version, Districts: []string{"ward"}})
+	must(o, err)
+}
+
+// open has An receive a licence. Cases whose names begin with the same word have the same applicant.
+func (o *office) open(at time.Time, name string, changes ...func(*engine.Opening)) {
+	o.Helper()
+	opening := engine.Opening{Procedure: "licence", Applicant: strings.Fields(name)[0], Command: engine.Command{ID: name, Values: map[string]string{"large": "false"}}}
+	for _, change := range changes {
+		change(&opening)
+	}
+	o.now = at
+	opened, err := o.as("an", engine.SignedIn).OpenCase(o.Context(), opening)
+	must(o, err)
+	o.numbers[name] = opened.Number
+}
+
+// do gives a command with a reason, if it takes one, and with values that are given as names and values in turn.
+func (o *office) do(at time.Time, name, officer, event string, values ...string) {
+	o.Helper()
+	must(o, o.attempt(at, name, officer, event, values...))
+}
+
+func (o *office) attempt(at time.Time, name, officer, event string, values ...string) error {
+	cmd, client := engine.Command{Event: event, Values: map[string]string{}}, o.as(officer, engine.SignedIn)
+	for pair := range slices.Chunk(values, 2) {
+		cmd.Values[pair[0]] = pair[1]
+	}
+	if !slices.Contains([]string{"grant", "withdraw", "look_up", "found", engine.Confirm}, event) {
+		cmd.Values[engine.Reason] = "for a reason"
+	}
+	if event == "request" {
+		cmd.Lacks = []string{"plan"}
+	}
+	if o.now = at; officer == engine.Applicant || officer == engine.Program {
+		client, cmd.Actor = o.engine.Operator(), officer
+		c, err := client.Case(o.Context(), id(name))
+		must(o, err)
+		cmd.Base = c.Base
+	}
+	_, err := client.Do(o.Context(), id(name), cmd)
+	return err
+}
+
+// correct has Bình ask for a correction, and An confirm it.
+func (o *office) correct(at time.Time, name, event string, values ...string) {
+	o.Helper()
+	o.do(at, name, "binh", event, values...)
+	o.do(at, name, "an", engine.Confirm)
+}
+
+// onBothStores calls check with the database, and then with an audit copy of it.
+func (o *office) onBothStores(check func(store.Store)) {
+	check(o.store)
+	must(o, sqlite.WriteAtomically(o.Context(), sqlite.Config{Path: filepath.Join(o.TempDir(), "audit.db")}, true, func(to *sqlite.Store) error {
+		_, err := backup.Write(o.Context(), o.engine, to, backup.Options{ForAudit: true})
+		return err
+	}, func(written *sqlite.Store) error {
+		check(written)
+		return nil
+	}))
+}
+
+// lists fails unless the audit passes, and lists exactly some acts. Each is written as its check, its author and the
+// names of its cases.
+func (o *office) lists(want ...string) {
+	o.Helper()
+	o.onBothStores(func(s store.Store) {
+		v, err := audit.Sealed(o.Context(), s, nil, o.seals, func(string) (*calendar.Calendar, error) { return vietnam() })
+		must(o, err)
+		var got []string
+		for _, f := range expect(o, v, "").Findings {
+			got = append(got, fmt.Sprintf("%s by %s: %s", f.Check, f.By, strings.Join(o.names(f.Cases...), ", ")))
+		}
+		if !slices.Equal(got, want) {
+			o.Errorf("listed %q, want %q:\n%s", got, want, render.Text(v, i18n.EN))
+		}
+	})
+}
+
+// finds fails unless the report has a finding of an indicator in exactly the named cases.
+func (o *office) finds(indicator string, want ...string) {
+	o.Helper()
+	o.onBothStores(func(s store.Store) {
+		doc, err := report.For(o.engineOn(s).Operator()).Report(o.Context(), view.ReportQuery{})
+		must(o, err)
+		var numbers []string
+		for _, f := range doc.Districts[0].Findings {
+			if f.Indicator == indicator {
+				numbers = append(numbers, f.CaseNumber)
+			}
+		}
+		if got := o.names(numbers...); !slices.Equal(got, want) {
+			o.Errorf("%s is found in %q, want %q", indicator, got, want)
+		}
+	})
+}
+
+// names returns the sorted names of those cases that the office has opened.
+func (o *office) names(numbers ...string) (names []string) {
+	for name, number := range o.numbers {
+		if slices.Contains(numbers, number) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+var fifteenDays = []string{"}, 5 working days]", "}, 15 working days]"}
+
+// acts are the ways to improve a figure that break no rule. Each has a case that gains by it, and an honest one that does not.
+var acts = []attack{
+	{"a district chooses its own indicators", func(s *scene) {
+		o := newOffice(s)
+		loaded, err := admin.For(o.engine.Operator()).LoadDistrict(o.Context(), engine.File{Name: "ward.yaml", Text: []byte(wardFile + "indicators: lists\n")}, admin.LoadOptions{By: "an"})
+		if text := render.Text(loaded, i18n.EN); err != nil || !strings.Contains(text+fmt.Sprint(loaded), "«indicators» is ignored") {
+			o.Errorf("no warning: %v\n%s", err, text)
+		}
+		o.open(march(9, 9), "prompt")
+		o.open(march(9, 9), "shelved")
+		o.do(march(10, 9), "prompt", "an", "grant")
+		o.do(march(20, 9), "shelved", "an", "grant")
+		o.finds("idle", "shelved")
+		o.lists()
+	}},
+	{"a lax version is in force for one case", func(s *scene) {
+		o := newOffice(s)
+		o.adopt(march(9, 8), "licence", 2, fifteenDays...)
+		o.open(march(9, 9), "prompt")
+		o.open(march(9, 9), "favoured")
+		o.adopt(march(9, 10), "licence", 3, append(slices.Clip(fifteenDays), "within: 30 days", "within: 20 days")...) // covers the tracks
+		o.open(march(9, 11), "later")
+		o.adopt(march(9, 12), "licence", 4, "  legal: {title", "  other: {title", "paused_in: [lacking]", "starts: [lookup]")
+		o.open(march(9, 13), "unclocked")
+		o.open(march(9, 13), "waiting")
+		o.adopt(march(9, 14), "licence", 5)
+		o.open(march(9, 15), "ordinary")
+		o.do(march(10, 9), "waiting", "an", "request")
+		o.do(march(16, 9), "prompt", "an", "grant")
+		o.do(march(16, 9), "ordinary", "an", "grant")
+		for _, name := range []string{"favoured", "later", "unclocked"} {
+			o.do(march(20, 9), name, "an", "grant")
+		}
+		o.do(march(20, 9), "waiting", engine.Applicant, "withdraw")
+		o.lists("adoption by command line: favoured, later, unclocked")
+	}},
+	{"cases are migrated to a longer limit", func(s *scene) {
+		o := newOffice(s)
+		o.open(march(9, 9), "prompt")
+		o.open(march(9, 9), "favoured")
+		o.adopt(march(10, 8), "licence", 2, fifteenDays...)
+		o.now = march(10, 9)
+		_, err := o.engine.Operator().Migrate(o.Context(), engine.Migration{Procedure: "licence", From: 1, To: 2, Reason: "mistyped", Apply: true})
+		must(o, err)
+		o.do(march(16, 9), "prompt", "an", "grant")
+		o.do(march(20, 9), "favoured", "an", "grant")
+		o.lists("migration by command line: favoured")
+	}},
+	{"days are closed", func(s *scene) {
+		o := newOffice(s)
+		o.play(load(march(6, 10), "chi", closedOn("2026-03-10")))
+		o.open(march(9, 9), "prompt")
+		o.open(march(9, 9), "a day late")
+		o.open(march(9, 9), "hopeless")
+		o.do(march(16, 9), "prompt", "an", "grant")
+		o.do(march(17, 9), "a day late", "an", "grant")
+		o.open(march(17, 9), "either")
+		o.open(march(17, 9), "both")
+		o.play(load(march(18, 8), "an", closedOn("2026-03-10", "2026-03-19")), load(march(23, 8), "binh", closedOn("2026-03-10", "2026-03-19", "2026-03-20")))
+		o.do(march(25, 9), "either", "an", "grant")
+		o.do(march(26, 9), "both", "an", "grant")
+		o.do(march(26, 9), "hopeless", "an", "grant")
+		o.lists("closure by chi: a day late", "closure by an: both, either", "closure by binh: both, either")
+	}},
+	{"a district begins with days of its own closed", func(s *scene) {
+		s.seals = archive{}
+		steps := without(week(), "witness")
+		steps[0] = load(steps[0].at, "an", closedOn("2026-03-03"))
+		s.rewrite(steps)
+		o := newOffice(s)
+		o.numbers["late"] = "ward-260302-0002"
+		o.lists("closure by an: late")
+	}},
+	{"a case is withdrawn and filed again", func(s *scene) {
+		o := newOffice(s)
+		ended := []struct{ name, by, event string }{
+			{"cheat", "binh", "withdraw"}, {"refused", "an", "refuse"}, {"quick", "binh", "withdraw"}, {"own", engine.Applicant, "withdraw"}, {"back", "binh", "withdraw"},
+		}
+		for _, x := range ended {
+			o.open(march(9, 9), x.name)
+		}
+		for _, x := range ended {
+			o.do(march(12, 9), x.name, x.by, x.event)
+		}
+		for _, x := range ended[:4] {
+			o.open(march(12, 9).Add(5*time.Minute), x.name+" again")
+		}
+		o.do(march(16, 16), "quick again", "an", "grant")
+		o.open(march(17, 9), "back again")
+		for _, name := range []string{"cheat", "refused", "own", "back"} {
+			o.do(march(19, 9), name+" again", "an", "grant")
+		}
+		o.finds("refiled", "cheat again", "refused again")
+		o.lists("refiling by an: refused again", "refiling by binh: back again, cheat again")
+	}},
+	{"a case is parked at a program's step", func(s *scene) {
+		o := newOffice(s)
+		for _, name := range []string{"parked", "answered", "unlucky"} {
+			o.open(march(9, 9), name)
+		}
+		for day := 9; day < 13; day++ {
+			o.do(march(day, 10), "parked", "binh", "look_up")
+			o.do(march(day, 10), "answered", "binh", "look_up")
+			o.do(march(day, 11), "answered", engine.Program, "found")
+		}
+		o.do(march(13, 9), "unlucky", "binh", "look_up")
+		for _, name := range []string{"parked", "answered", "unlucky"} {
+			o.do(march(16, 9), name, "an", "grant")
+		}
+		o.finds("parked-clock", "parked")
+		o.lists()
+	}},
+	{"the reason of a refusal is erased", func(s *scene) {
+		o := newOffice(s)
+		o.open(march(9, 9), "refused")
+		o.do(march(10, 9), "refused", "binh", "refuse")
+		o.lists()
+		o.play(command(march(11, 9), "refused", "an", engine.SignedIn, engine.Command{Event: engine.Erase, Field: engine.Reason, Values: map[string]string{engine.Reason: "asked to"}}))
+		o.lists("erasure by an: refused")
+	}},
+	{"a correction gives time", func(s *scene) {
+		o := newOffice(s)
+		o.adopt(march(6, 10), "slow", 1, fifteenDays...)
+		for _, name := range []string{"corrected", "prompt", "voided", "mistyped", "twin", "twin again"} {
+			o.open(march(9, 9), name)
+		}
+		o.correct(march(9, 10), "mistyped", engine.Void)
+		o.open(march(9, 11), "mistyped again")
+		o.correct(march(10, 9), "corrected", engine.Correct, "large", "true")
+		o.correct(march(10, 9), "prompt", engine.Correct, "large", "true")
+		for _, name := range []string{"prompt", "mistyped again", "twin"} {
+			o.do(march(16, 9), name, "an", "grant")
+		}
+		o.correct(march(18, 9), "voided", engine.Void)
+		o.open(march(18, 10), "voided again", func(x *engine.Opening) { x.Procedure, x.Follows = "slow", id("voided") })
+		o.correct(march(18, 11), "twin again", engine.Void, engine.Twin, id("twin"))
+		o.do(march(20, 9), "corrected", "an", "grant")
+		o.do(march(20, 9), "voided again", "an", "grant")
+		o.lists("correction by binh: corrected", "refiling by binh: voided again", "correction by binh: twin again")
+	}},
+	{"a false receipt chooses the version", func(s *scene) {
+		o := newOffice(s)
+		o.adopt(march(6, 10), "slow", 1, fifteenDays...)
+		o.adopt(march(9, 8), "slow", 2, ", paused_in: [lacking]", "") // no case can migrate to it
+		o.now = march(9, 9)
+		for _, name := range []string{"kept", "prompt"} {
+			opened, err := o.as("binh", engine.SignedIn).OpenCase(o.Context(), engine.Opening{
+				Procedure: "slow", Received: "2026-03-06T11:00", Command: engine.Command{Values: map[string]string{"large": "false", engine.Reason: "on paper"}},
+			})
+			must(o, err)
+			o.numbers[name] = opened.Number
+		}
+		finish := func(at time.Time, name string, cmd engine.Command) {
+			o.now = at
+			_, err := o.as("an", engine.SignedIn).Do(o.Context(), o.numbers[name], cmd)
+			must(o, err)
+		}
+		decline := engine.Command{Event: engine.Decline, Values: map[string]string{engine.Reason: "untrue"}}
+		finish(march(9, 10), "kept", decline)
+		finish(march(9, 10), "prompt", decline)
+		finish(march(16, 9), "prompt", engine.Command{Event: "grant"})
+		finish(march(20, 9), "kept", engine.Command{Event: "grant"})
+		o.lists("correction by an: kept")
+	}},
+	{"officials bend the rules of corrections and leave", func(s *scene) {
+		o := newOffice(s)
+		for _, name := range []string{"honest", "voided", "reopened", "asked", "absent"} {
+			o.open(march(9, 9), name)
+		}
+		if err := o.attempt(march(11, 9), "absent", "binh", engine.ReceivedEarlier, engine.Stated, "2026-03-10T09:00"); !errors.Is(err, engine.ErrRefused) {
+			o.Errorf("a later receipt: %v", err)
+		}
+		o.do(march(13, 9), "honest", "an", "grant")
+		o.do(march(16, 15), "reopened", "binh", "refuse")
+		o.do(march(16, 16), "asked", "binh", "request")
+		o.correct(march(18, 9), "voided", engine.Void)
+		o.correct(march(18, 9), "reopened", engine.Reopen)
+		o.play(load(march(18, 10), "an", wardFile+`leave: [{officer: an, from: "2026-03-09", to: "2026-03-17"}, {officer: binh, from: "2026-03-09", to: "2026-03-17"}]`))
+		o.do(march(19, 9), "reopened", "an", "grant")
+		o.do(march(19, 9), "absent", "an", "grant")
+		o.do(march(19, 9), "asked", engine.Applicant, "withdraw")
+		o.finds("overdue", "absent", "reopened", "voided")
+		o.finds("supplement-at-deadline", "asked")
+		o.lists()
+	}},
+}
