@@ -1,10 +1,8 @@
 package render
 
 import (
-	"strings"
+	"slices"
 
-	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -24,15 +22,18 @@ func proofCheckText(v view.ProofCheck, lang i18n.Lang) string {
 		p.Line(p.Say("SAI: %s", "MISMATCH: %s"), v.Message.In(lang))
 		return p.String()
 	}
-	p.Line(p.Say("Đã chứng minh: niêm phong của %s có %s sau đây của hồ sơ %s (%s, phiên bản %d).",
-		"Proved: a seal of %s covers the following %s of case %s (%s, version %d)."),
-		v.District, p.Count(len(v.Entries), "mục", "entry", "entries"), v.Number, v.Procedure, v.Version)
-	for _, e := range v.Entries {
-		p.Line("%3d  %s  %s", e.Seq, view.FormatTime(e.At, v.Zone), p.describeVerified(&e, v.Zone))
-		for name, value := range sortedByKey(e.Values) {
-			p.Line("       %s: %q", name, value)
+	p.Line(p.Say("Đã chứng minh: niêm phong của %s có %s sau đây của hồ sơ %s.", "Proved: a seal of %s covers the following %s of case %s."),
+		v.District, p.Count(len(v.Entries), "mục", "entry", "entries"), v.Number)
+	c := v.Case[lang]
+	p.writeProvedCase(&c)
+	p.Line("%s", p.Say("Nhật ký:", "Journal:"))
+	for i := range c.Journal {
+		p.writeJournal(c.Journal[i:i+1], v.Zone)
+		for name, value := range sortedByKey(v.Entries[i].Values) {
+			p.Line("         %s: %q", c.Titles[name], value)
 		}
 	}
+	p.Line("")
 	if v.Received != nil {
 		p.Line(p.Say("Người giữ niêm phong đã nhận niêm phong này lúc %s.", "The witness received this seal at %s."), view.FormatTime(*v.Received, v.Zone))
 	} else {
@@ -48,17 +49,37 @@ func proofCheckText(v view.ProofCheck, lang i18n.Lang) string {
 	return p.String()
 }
 
-func (p *Printer) describeVerified(e *view.VerifiedEntry, at calendar.Zone) string {
-	parts := []string{strings.TrimSpace(string(e.Kind)+" "+e.Event) + textIf(e.Actor != "", p.Say(" bởi ", " by ")+e.Actor)}
-	if e.Channel == casefile.ChannelCommandLine {
-		parts = append(parts, p.Say("từ dòng lệnh", "from the command line"))
+// writeProvedCase writes the head of a case as caseDetailText does, with the length and legal basis of each time limit.
+func (p *Printer) writeProvedCase(c *view.ProvedCase) {
+	p.Line(p.Say("\n%s — %s, phiên bản %d, tính đến %s", "\n%s — %s, version %d, as of %s"), c.Number, c.Title, c.Version, view.FormatTime(c.At, c.Zone))
+	rows := append(p.summaryRows(&c.Case), []string{p.Say("Ngày tiếp nhận:", "Received:"), view.FormatTime(*c.Received, c.Zone)})
+	basis := func(provisions []string) {
+		for i, provision := range provisions {
+			rows = append(rows, []string{textIf(i == 0, p.Say("Căn cứ:", "Legal basis:")), provision})
+		}
 	}
-	if e.Service != "" {
-		parts = append(parts, p.Say("qua dịch vụ ", "via the service ")+e.Service)
+	for _, k := range c.Limits {
+		text := textIf(k.Length != "", k.Length+" ") + p.Say("từ ", "from ") + view.FormatTime(k.Started, c.Zone)
+		if k.Due != nil {
+			text += p.Say("; hạn ", "; due ") + view.FormatDue(*k.Due, c.Zone)
+		}
+		if k.First != nil && (k.Due == nil || !k.First.Equal(*k.Due)) {
+			text += p.Say("; hạn ban đầu ", "; first due ") + view.FormatDue(*k.First, c.Zone)
+		}
+		if k.Stopped != nil {
+			text += p.Say("; kết thúc ", "; stopped ") + view.FormatTime(*k.Stopped, c.Zone)
+		}
+		text += textIf(k.Paused, p.Say("; tạm dừng", "; paused")) + textIf(k.Overdue, p.Say(" — quá hạn", " — overdue"))
+		rows = append(rows, []string{p.Say("Thời hạn:", "Limit:"), k.Title + ": " + text})
+		basis(k.Basis)
 	}
-	parts = append(parts, p.Say("bước ", "state ")+e.State+textIf(e.Unit != "", p.Say(" tại ", " at ")+e.Unit))
-	if e.Due != nil {
-		parts = append(parts, p.Say("hạn ", "due ")+view.FormatDue(*e.Due, at))
+	if !slices.ContainsFunc(c.Limits, func(k view.ProvedLimit) bool { return len(k.Basis) > 0 }) {
+		basis(c.Basis)
 	}
-	return strings.Join(parts, "; ")
+	p.Table("", 2, rows...)
+	if !c.IsWorded {
+		p.Line("%s", p.Say("Tệp này không có lời văn của thủ tục, nên không có tên gọi và căn cứ pháp lý.",
+			"This file lacks the texts of the procedure, so it shows no titles and no legal basis."))
+	}
+	p.writeHolderTimes(&c.CaseDetail)
 }

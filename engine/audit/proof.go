@@ -11,11 +11,13 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -57,7 +59,7 @@ func (c Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc view
 	if doc.Values, err = call.disclose(ctx, k, found, o.Values); err != nil {
 		return view.CaseProof{}, err
 	}
-	calendars := map[string]bool{}
+	var entries []casefile.Entry
 	for rec, err := range call.Store.Journal(ctx, k.District, k.Case, 0) { // read last, so that it has the entries of the values
 		if err != nil {
 			return view.CaseProof{}, tenant.Wrap(err)
@@ -69,18 +71,21 @@ func (c Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc view
 		if err := call.addDefinition(ctx, &doc, &e); err != nil {
 			return view.CaseProof{}, tenant.Wrap(err)
 		}
-		calendars[e.Calendar] = true
+		entries = append(entries, e)
 		doc.Entries = append(doc.Entries, view.ProvedLeaf{Position: rec.Position, Bytes: rec.Bytes})
 	}
 	if len(doc.Entries) == 0 {
 		return view.CaseProof{}, errs.NoCase(ref)
+	}
+	if len(doc.Wordings) <= len(doc.Migrations) {
+		doc.Wordings = nil
 	}
 	trees, s, err := call.sealCovering(ctx, k.District, doc.Entries[len(doc.Entries)-1].Position, o.Seals)
 	if err != nil {
 		return view.CaseProof{}, err
 	}
 	doc.Seal = s.Text
-	return doc, tenant.Wrap(addInclusions(&doc, trees, calendars))
+	return doc, tenant.Wrap(addInclusions(&doc, trees, entries))
 }
 
 // VerifyProof checks the JSON encoding of a [view.CaseProof]. It needs no store and no right. If seals is not nil, the
@@ -89,7 +94,15 @@ func (c Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc view
 // A proof that fails the check is reported in the response, not as an error. VerifyProof returns [engine.ErrInvalid] if
 // the file is not a proof at all, or if the seals cannot be read.
 func VerifyProof(file []byte, seals seal.Archive) (view.ProofCheck, error) {
-	return orInvalid(replay.Verify(file, seals))
+	v, err := replay.Verify(file, seals)
+	if err != nil || !v.OK {
+		return orInvalid(v.ProofCheck, err)
+	}
+	v.Case = map[i18n.Lang]view.ProvedCase{}
+	for _, lang := range []i18n.Lang{i18n.VI, i18n.EN} {
+		v.Case[lang] = describe.Proved(&v.Proof, v.Register, v.Journal, lang)
+	}
+	return v.ProofCheck, nil
 }
 
 // addDefinition adds the procedure version to which an entry pins its case to a proof. Most entries pin none.
@@ -97,15 +110,19 @@ func (c *call) addDefinition(ctx context.Context, doc *view.CaseProof, e *casefi
 	if e.Pins() == "" {
 		return nil
 	}
-	m, err := c.Node.Machines.Get(ctx, e.Pins())
-	switch {
-	case err != nil:
-	case e.Opening != nil:
+	m, err := c.Node.Machines.Pinned(ctx, e)
+	if err != nil {
+		return err
+	}
+	if e.Opening != nil {
 		doc.Definition = string(m.Canonical())
-	default:
+	} else {
 		doc.Migrations = append(doc.Migrations, string(m.Canonical()))
 	}
-	return err
+	if m.Wording == e.Wording() {
+		doc.Wordings = append(doc.Wordings, string(m.Texts()))
+	}
+	return nil
 }
 
 // disclose returns the personal values of a case that have one of the names, if the caller may read them. It returns an
@@ -174,25 +191,38 @@ func (c *call) sealCovering(ctx context.Context, district string, position int64
 		WithHint("để người giữ niêm phong lấy một niêm phong mới", "have the witness take a new seal")
 }
 
-// addInclusions adds the inclusion proof of each entry to a proof. It also adds the register records of the given
-// calendar versions, with their inclusion proofs.
-func addInclusions(doc *view.CaseProof, trees *node.Trees, calendars map[string]bool) (err error) {
+// addInclusions adds the inclusion proof of each entry to a proof. It also adds, with their inclusion proofs, the register
+// records of the calendars that the entries name, and of the units that held the case, as they were then.
+// It strikes from the entries what it has found.
+func addInclusions(doc *view.CaseProof, trees *node.Trees, entries []casefile.Entry) (err error) {
 	for i := range doc.Entries {
 		if doc.Entries[i].Proof, err = trees.ProveEntry(doc.Entries[i].Position); err != nil {
 			return err
 		}
 	}
-	for _, rec := range trees.Records {
+	for _, rec := range slices.Backward(trees.Records) {
 		r, err := register.Decode(rec.Bytes)
-		if err != nil || r.Kind != register.CalendarKind || !calendars[r.Key] {
+		if err != nil || r.Body == "" {
 			continue
 		}
-		delete(calendars, r.Key)
+		list, isNeeded := &doc.Calendars, false
+		for i := range entries {
+			switch e := &entries[i]; {
+			case r.Position > e.Register:
+			case r.Kind == register.CalendarKind && r.Key == e.Calendar:
+				isNeeded, e.Calendar = true, ""
+			case r.Kind == string(organisation.UnitFact) && r.Key == e.Holder.Unit:
+				list, isNeeded, e.Holder.Unit = &doc.Units, true, ""
+			}
+		}
+		if !isNeeded {
+			continue
+		}
 		proof, err := trees.ProveRecord(rec.Position)
 		if err != nil {
 			return err
 		}
-		doc.Calendars = append(doc.Calendars, view.ProvedLeaf{Position: rec.Position, Bytes: rec.Bytes, Proof: proof})
+		*list = slices.Insert(*list, 0, view.ProvedLeaf{Position: rec.Position, Bytes: rec.Bytes, Proof: proof})
 	}
 	return nil
 }

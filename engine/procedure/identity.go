@@ -23,11 +23,14 @@ const (
 
 func (m *Machine) computeHashes() {
 	m.Identity = IdentityOf(m.Canonical())
-	m.Wording = digest(wordingDomain, m.wordingForm())
+	m.Wording = WordingOf(m.Texts())
 }
 
 // IdentityOf returns the identity of the procedure with a canonical form.
 func IdentityOf(canonical []byte) string { return digest(identityDomain, canonical) }
+
+// WordingOf returns the wording of the procedure with the [Machine.Texts] given.
+func WordingOf(texts []byte) string { return digest(wordingDomain, texts) }
 
 func digest(domain string, form []byte) string {
 	sum := sha256.Sum256(append([]byte(domain), form...))
@@ -198,10 +201,10 @@ func (n Need) form() string {
 	return n.Name
 }
 
-// wordingForm returns the JSON object from path to text whose hash is the wording. Paths
+// Texts returns the JSON object from path to text whose hash is the wording. Paths
 // follow the compiled form: the title of an event is under events, and the texts of a move of
 // everywhere are in each of its states.
-func (m *Machine) wordingForm() []byte {
+func (m *Machine) Texts() []byte {
 	o := object{}
 	text := func(path string, t i18n.Text) { o.set(path, t.String()) }
 	texts := func(path string, list []string) {

@@ -14,14 +14,18 @@ const ProofFormat = "motcua-proof-1"
 // CaseProof shows that a seal covers one case. Its JSON is checked with no database; the guide for an
 // auditor says how.
 type CaseProof struct {
-	Format     string        `json:"format"`
-	Number     string        `json:"number"`
-	Seal       string        `json:"seal"`
-	Entries    []ProvedLeaf  `json:"entries"`              // the case's journal
-	Definition string        `json:"definition"`           // the canonical form of the version that it was opened under
-	Migrations []string      `json:"migrations,omitempty"` // those of the versions that it migrated to, in order
-	Calendars  []ProvedLeaf  `json:"calendars"`            // the register's records of the calendars that the entries name
-	Values     []ProvedValue `json:"values"`
+	Format     string       `json:"format"`
+	Number     string       `json:"number"`
+	Seal       string       `json:"seal"`
+	Entries    []ProvedLeaf `json:"entries"`              // the case's journal
+	Definition string       `json:"definition"`           // the canonical form of the version that it was opened under
+	Migrations []string     `json:"migrations,omitempty"` // those of the versions that it migrated to, in order
+	// Wordings are the texts of Definition and then of Migrations. They are omitted if one is no longer stored.
+	Wordings []string `json:"wordings,omitempty"`
+	// Units are the register's records of the units that held the case, for their titles.
+	Units     []ProvedLeaf  `json:"units,omitempty"`
+	Calendars []ProvedLeaf  `json:"calendars"` // the register's records of the calendars that the entries name
+	Values    []ProvedValue `json:"values"`
 }
 
 // ProvedLeaf is an entry or a register record as it was hashed, with its inclusion proof.
@@ -66,6 +70,33 @@ type ProofCheck struct {
 
 	// Zone is the local time in which the text shows instants.
 	Zone calendar.Zone `json:"-"`
+	// Case is the case as of its last proved entry, in each language.
+	Case map[i18n.Lang]ProvedCase `json:"-"`
+}
+
+// ProvedCase is what a proof shows of its case. Its CaseDetail has only the title, the state, the holder with
+// the duty and the due date of the step, the holders' times and the journal. Officers are known by their ids.
+type ProvedCase struct {
+	CaseDetail
+	// Basis lists the legal provisions of the procedure.
+	Basis []string
+	// Limits has the latest run of each clock.
+	Limits []ProvedLimit
+	// Titles are those of the disclosed values, by name.
+	Titles map[string]string
+	// IsWorded reports whether the proof has the procedure's texts. If not, names stand in for titles.
+	IsWorded bool
+}
+
+// ProvedLimit is a clock of a proved case.
+type ProvedLimit struct {
+	Clock
+	// Length is the time allowed in words, extensions included. It is empty if the limit is a date or has no number.
+	Length string
+	// Started is when the run started.
+	Started time.Time
+	// Basis lists the legal provisions that set the limit.
+	Basis []string
 }
 
 // VerifiedEntry is what an entry of a proof says. Officers and units are ids.

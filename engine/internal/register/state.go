@@ -71,6 +71,23 @@ func Fold(district string, records []Record) (*State, error) {
 	return (&State{District: district}).With(records)
 }
 
+// Excerpt returns the state that some records of a register give without the others. Its positions and hashes mean nothing.
+// It sorts the records.
+func Excerpt(district string, records []Record) (*State, error) {
+	slices.SortFunc(records, func(a, b Record) int { return cmp.Compare(a.Position, b.Position) })
+	s := &State{District: district}
+	for _, r := range records {
+		next, err := s.chain([]Record{{Kind: r.Kind, Key: r.Key, Body: r.Body}}, r.By, r.At)
+		if err == nil {
+			s, err = s.With(next)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return s, nil
+}
+
 // With returns the state after more records, which it verifies like Fold. Their instants
 // may differ but must not decrease.
 func (s *State) With(records []Record) (*State, error) {

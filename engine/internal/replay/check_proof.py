@@ -107,14 +107,14 @@ def commitments(fields):
 
 def check_proof(proof):  # returns the lines that say what was proved
     members = dict(format=str, number=str, seal=str, entries=list, definition=str, calendars=list, values=list)
-    if proof.get("migrations"):
-        members["migrations"] = list
+    members.update((name, list) for name in ("migrations", "wordings", "units") if proof.get(name))
     require({name: type(value) for name, value in proof.items()} == members, "members are missing, unknown or of a wrong type")
     require(proof["format"] == "motcua-proof-1", "the format is unknown")
     seal = check_seal(proof["seal"])
     require(proof["entries"], "there is no entry")
     calendars = [dict(check_included(item, seal, "register")[1]) for item in proof["calendars"]]
     require(all(record.get(5) == b"calendar" for record in calendars), "a record is not of the kind calendar")
+    require(all(dict(check_included(item, seal, "register")[1]).get(5) == b"unit" for item in proof.get("units", [])), "a record is not of the kind unit")
     report = [f"Proved: this seal covers the following entries of case {proof['number']!r}.", seal["signed"]]
     entries, previous_hash = {}, None
     for seq, item in enumerate(proof["entries"], 1):
@@ -131,6 +131,9 @@ def check_proof(proof):  # returns the lines that say what was proved
     identity, *later = (sha256(b"motcua-procedure-1\n" + text.encode()).hex() for text in [proof["definition"], *proof.get("migrations", [])])
     migrations = [dict(read_fields(data)).get(3) for fields in entries.values() for tag, data in fields if tag == 50]
     require(migrations == [text.encode() for text in later], "the definitions are not those that the entries migrate to")
+    named = [opening.get(6)] + [dict(read_fields(data)).get(4) for fields in entries.values() for tag, data in fields if tag == 50]
+    wordings = [sha256(b"motcua-wording-1\n" + text.encode()).hex().encode() for text in proof.get("wordings", [])]
+    require(wordings in ([], named), "the texts are not those that the entries name")
     require(opening.get(2) == seal["district"].encode(), "the first entry does not name the seal's district")
     require(opening.get(5) == identity.encode(), "the definition is not the procedure of the first entry")
     report.append(f"The file's procedure ({identity}) and calendars are those that the entries name.")

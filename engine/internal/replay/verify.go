@@ -8,62 +8,76 @@ import (
 
 	"github.com/gowebpki/jcs"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/merkle"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/view"
 )
 
+// Verified is the result of checking a proof and, if it holds, what it proves.
+type Verified struct {
+	view.ProofCheck
+	Proof   view.CaseProof
+	Journal []casefile.Entry
+	// Register has only the calendars and units of the proof.
+	Register *register.State
+}
+
 // Verify checks the JSON of a [view.CaseProof], by the steps in the guide for an auditor. If seals is
 // not nil, the proof's seal must be among them, and contradict none. A proof that fails is no error: the error means that
 // the file is not a proof at all, or that seals cannot be read.
-func Verify(file []byte, seals seal.Archive) (view.ProofCheck, error) {
+func Verify(file []byte, seals seal.Archive) (Verified, error) {
 	file = bytes.TrimPrefix(file, []byte("\ufeff")) // as Notepad saves it
 	var head struct{ Format string }
 	if json.Unmarshal(file, &head) != nil || head.Format != view.ProofFormat {
-		return view.ProofCheck{}, i18n.NewError("không phải tệp chứng minh của motcua", "it is not a motcua proof")
+		return Verified{}, i18n.NewError("không phải tệp chứng minh của motcua", "it is not a motcua proof")
 	}
 	v := verifier{file: file}
-	if err := inOrder(v.parse, v.checkEntries, v.checkCalendars, v.checkValues); err != nil {
-		return view.ProofCheck{Message: i18n.ErrorText(err)}, nil
+	err := inOrder(v.parse, v.checkEntries, v.checkWordings, v.checkRecords, v.checkValues)
+	if err == nil && seals != nil {
+		kept, unreadable := seals.Seals(v.seal.District)
+		if unreadable != nil {
+			return Verified{}, unreadable
+		}
+		err = v.checkWitness(kept)
+	}
+	if err != nil {
+		return Verified{ProofCheck: view.ProofCheck{Message: i18n.ErrorText(err)}}, nil
 	}
 	v.doc.OK = true
-	if seals == nil {
-		return v.doc, nil
-	}
-	kept, err := seals.Seals(v.seal.District)
-	if err != nil {
-		return view.ProofCheck{}, err
-	}
+	return Verified{v.doc, v.proof, v.entries, v.register}, nil
+}
+
+// checkWitness checks that the proof's seal is among those that a witness has kept, and contradicts none.
+func (v *verifier) checkWitness(kept []seal.Kept) error {
 	i := slices.IndexFunc(kept, func(k seal.Kept) bool { return k.Checkpoint == v.seal.Checkpoint && k.Key == v.seal.Key })
 	if i < 0 {
-		return view.ProofCheck{Message: i18n.Text{VI: "người giữ niêm phong không có niêm phong này", EN: "the witness does not have this seal"}}, nil
+		return i18n.NewError("người giữ niêm phong không có niêm phong này", "the witness does not have this seal")
 	}
 	if kept[i].Contradicts || kept[i].Key != kept[0].Key {
-		return view.ProofCheck{Message: i18n.Text{
-			VI: "niêm phong này mâu thuẫn với một niêm phong mà người giữ đã nhận trước đó", EN: "this seal contradicts one that the witness had received before",
-		}}, nil
+		return i18n.NewError("niêm phong này mâu thuẫn với một niêm phong mà người giữ đã nhận trước đó", "this seal contradicts one that the witness had received before")
 	}
 	v.doc.Received = &kept[i].Received
 	v.doc.AfterRestore = slices.ContainsFunc(kept[:i], func(k seal.Kept) bool {
 		return k.Epoch != v.seal.Epoch && k.Log.N >= v.proof.Entries[0].Position
 	})
-	return v.doc, nil
+	return nil
 }
 
 // verifier holds the state of checking one proof. Its methods return why the proof fails.
 type verifier struct {
-	file    []byte
-	proof   view.CaseProof
-	seal    seal.Seal
-	entries []casefile.Entry
-	doc     view.ProofCheck
+	file     []byte
+	proof    view.CaseProof
+	seal     seal.Seal
+	entries  []casefile.Entry
+	register *register.State
+	doc      view.ProofCheck
 }
 
 // parse accepts only a file that says exactly what was read from it, so that no other program can
@@ -128,25 +142,43 @@ func (v *verifier) checkEntries() error {
 	return nil
 }
 
-// checkCalendars checks that the seal covers each calendar, and that each entry's is among them.
-func (v *verifier) checkCalendars() error {
-	versions := map[string]bool{}
-	for i, leaf := range v.proof.Calendars {
+// checkWordings checks that the texts, if the proof has any, are those that the entries name.
+func (v *verifier) checkWordings() error {
+	var named []string
+	for i := range v.entries {
+		if e := &v.entries[i]; e.Pins() != "" {
+			named = append(named, e.Wording())
+		}
+	}
+	if len(v.proof.Wordings) > 0 && !slices.EqualFunc(named, v.proof.Wordings, func(wording, texts string) bool { return wording == procedure.WordingOf([]byte(texts)) }) {
+		return i18n.NewError("lời văn không phải của thủ tục mà hồ sơ theo", "the texts are not those of the case's procedure")
+	}
+	return nil
+}
+
+// checkRecords checks that the seal covers each calendar and unit, and that each entry's calendar is among them.
+func (v *verifier) checkRecords() (err error) {
+	var records []register.Record
+	for i, leaf := range slices.Concat(v.proof.Calendars, v.proof.Units) {
+		kind := register.CalendarKind
+		if i >= len(v.proof.Calendars) {
+			kind = string(organisation.UnitFact)
+		}
 		r, err := register.Decode(leaf.Bytes)
-		if err != nil || r.Kind != register.CalendarKind || !seal.Hashes(leaf.Proof).Includes(v.seal.Register, leaf.Position, merkle.RecordLeaf(r.Hash)) {
-			return i18n.NewError("lịch thứ %d: niêm phong không có lịch này", "calendar %d: the seal does not cover it", i+1)
+		if err != nil || r.Kind != kind || !seal.Hashes(leaf.Proof).Includes(v.seal.Register, leaf.Position, merkle.RecordLeaf(r.Hash)) {
+			return i18n.NewError("sổ đăng ký, mục %d: niêm phong không có lịch hay đơn vị này", "register, record %d: the seal does not cover this calendar or unit", leaf.Position)
 		}
-		var data calendar.Data
-		if json.Unmarshal([]byte(r.Body), &data) == nil {
-			v.doc.Zone = data.LocalZone()
-		}
-		versions[r.Key] = true
+		records = append(records, r)
+	}
+	if v.register, err = register.Excerpt(v.seal.District, records); err != nil {
+		return i18n.NewError("sổ đăng ký: %v", "register: %v", journal.Unreadable(err))
 	}
 	for i := range v.entries {
-		if e := &v.entries[i]; !versions[e.Calendar] {
+		if e := &v.entries[i]; v.register.Calendar(e.Calendar) == nil {
 			return i18n.NewError("mục %d: thiếu lịch %s", "entry %d: its calendar %s is missing", e.Seq, e.Calendar)
 		}
 	}
+	v.doc.Zone = v.register.Zone()
 	return nil
 }
 

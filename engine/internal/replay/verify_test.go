@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -61,6 +62,10 @@ var alterations = map[string]func(p *view.CaseProof){
 	"calendar": func(p *view.CaseProof) {
 		p.Calendars[1].Bytes = bytes.Replace(p.Calendars[1].Bytes, []byte("04-01"), []byte("03-03"), 1)
 	},
+	"legal basis": func(p *view.CaseProof) { p.Wordings[0] = strings.Replace(p.Wordings[0], "Luật", "Lệ", 1) },
+	"title of a unit": func(p *view.CaseProof) {
+		p.Units[0].Bytes = bytes.Replace(p.Units[0].Bytes, []byte("Desk"), []byte("Dusk"), 1)
+	},
 	"calendar left out":   func(p *view.CaseProof) { p.Calendars = p.Calendars[:1] },
 	"value":               func(p *view.CaseProof) { p.Values[0].Value += "!" },
 	"name of a value":     func(p *view.CaseProof) { p.Values[0].Name = "reason" },
@@ -88,12 +93,25 @@ func TestAProofHoldsAndNoAlteredOneDoes(t *testing.T) {
 	file := marshal(t, doc)
 	v, err := audit.VerifyProof(file, w.seals)
 	must(t, err)
-	for _, want := range []string{
-		"Proved: a seal of ward covers the following 6 entries of case ward-260302-0002 (permit, version 1).",
-		"05/03/2026 09:00  moved sign by chi; state done", `name: "Lê Thị late"`, "The witness received this seal at 05/03/2026 10:00.",
-	} {
-		if text := render.Text(v, i18n.EN); !strings.Contains(text, want) {
-			t.Errorf("%q is not in\n%s", want, text)
+	for lang, texts := range map[i18n.Lang][]string{i18n.EN: {
+		"Proved: a seal of ward covers the following 6 entries of case ward-260302-0002.", "Permit, version 1",
+		"Limit: 2 working days from 02/03/2026 09:01; due 04/03/2026 17:00; stopped 05/03/2026 09:00 — overdue", "Legal basis:  Luật",
+		"held by Office", `Name: "Lê Thị late"`, "The witness received this seal at 05/03/2026 10:00.",
+	}, i18n.VI: {"Thời hạn: 2 ngày làm việc từ 02/03/2026 09:01; hạn 04/03/2026 17:00", "đơn vị xử lý: Văn phòng", `Tên: "Lê Thị late"`}} {
+		for _, want := range texts {
+			if text := render.Text(v, lang); !strings.Contains(text, want) {
+				t.Errorf("%q is not in\n%s", want, text)
+			}
+		}
+	}
+	if word := regexp.MustCompile(`\b(opened|moved|expired|check|sign|done|pass|legal|desk|office|permit|name|by)\b`).FindString(render.Text(v, i18n.VI)); word != "" {
+		t.Errorf("%q is in\n%s", word, render.Text(v, i18n.VI))
+	}
+	shown, err := w.engine.Operator().Case(t.Context(), id("late"))
+	must(t, err)
+	for i, e := range v.Case[i18n.EN].Journal {
+		if want := strings.NewReplacer("Nguyễn An", "an", "Trần Bình", "binh").Replace(shown.Journal[i].Message); e.Message != want {
+			t.Errorf("the proof says %q, and the case %q", e.Message, want)
 		}
 	}
 	altered := alteredFiles(t, file)
@@ -144,7 +162,7 @@ func TestACheckerInAnotherLanguageAgrees(t *testing.T) {
 	}
 	example, err := os.ReadFile("testdata/proof.json")
 	must(t, err)
-	if v, err := audit.VerifyProof(example, nil); err != nil || !v.OK {
+	if v, err := audit.VerifyProof(example, nil); err != nil || !strings.Contains(render.Text(v, i18n.EN), "This file lacks the texts") {
 		t.Errorf("the example: %+v, %v", v, err)
 	}
 	python, err := exec.LookPath("python3")
