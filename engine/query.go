@@ -192,7 +192,7 @@ func (l *lister) complete(ctx context.Context, item *listItem) (err error) {
 	if err := l.AddJournal(ctx, item.own); err != nil {
 		return err
 	}
-	doc.Latest, doc.Lacks = item.own.Latest(), item.own.Progress().Lacks
+	doc.Latest, doc.Lacks, doc.Ending = item.own.Latest(), item.own.Progress().Lacks, item.own.Ending()
 	if !item.own.History.Settled.IsZero() {
 		doc.Settled = &item.own.History.Settled
 	}

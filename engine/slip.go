@@ -117,6 +117,9 @@ func (c *Client) registerSlip(ctx context.Context, sq *SlipQuery) (s view.Slip, 
 	s = d.RegisterSlip(sq.From)
 	for _, item := range page {
 		if item.view.Parent == nil && !item.own.Machine.Confidential {
+			if err := q.AddJournal(ctx, item.own); err != nil {
+				return s, err
+			}
 			s.Cases = append(s.Cases, item.own.RegisterRow())
 		}
 	}

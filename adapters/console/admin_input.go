@@ -42,6 +42,8 @@ type input struct {
 	// Kind is "select", "ticks", "long" or the type of an HTML input.
 	Kind    string
 	Choices []view.Choice
+	// Folded are more choices of check boxes, which are rarely ticked.
+	Folded []view.Choice
 	// Notes are shown below choices, by their value.
 	Notes map[string]string
 	// Values are the answer, and Was is what holds without one.
@@ -114,6 +116,17 @@ func (in *input) refuse(vi, en string, args ...any) {
 	if in.form.posted != nil && in.Problem == "" {
 		in.Problem = say(in.form.language, vi, en, args...)
 	}
+}
+
+// fold moves the choices that are neither usual nor ticked to Folded.
+func (in *input) fold(isUsual func(value string) bool) {
+	in.Choices = slices.DeleteFunc(in.Choices, func(c view.Choice) bool {
+		isRare := !isUsual(c.Value) && !in.Has(c.Value)
+		if isRare {
+			in.Folded = append(in.Folded, c)
+		}
+		return isRare
+	})
 }
 
 func (in *input) hint(text string) *input {

@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -67,7 +68,12 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 	outside := view.Choice{Value: outsideUnit, Title: outsideTitle.In(c.lang)}
 	units, posts := c.units(outsideUnit), c.posts()
 	var ofOutside []neededRole
+	ofBody := map[string][]neededRole{}
 	for _, role := range c.neededRoles(list) {
+		if _, body := procedure.SplitRole(role.Name); body != "" && c.boundTo(role.Name) == nil {
+			ofBody[body] = append(ofBody[body], role)
+			continue
+		}
 		bound := c.boundTo(role.Name)
 		isStaffed := slices.ContainsFunc(bound, func(id string) bool {
 			return c.file.Unit(id) != nil && len(c.file.Unit(id).OfficersInRole(role.Name)) > 0
@@ -86,7 +92,68 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 			c.giveRole(role, answer)
 		}
 	}
+	for _, body := range slices.Sorted(maps.Keys(ofBody)) {
+		c.fillBody(body, ofBody[body], suggest)
+	}
 	c.fillOutside(ofOutside, suggest)
+}
+
+// fillBody asks which unit a body is, unless it is bound. It then gives the ranks of the body's roles that nobody there has:
+// the unit's head becomes a head, and its other people officers. It asks who has any rank that is still missing.
+func (c *change) fillBody(body string, roles []neededRole, suggest func(neededRole) string) {
+	if c.boundTo(body) == nil {
+		named := roles[max(0, slices.IndexFunc(roles, func(r neededRole) bool { return strings.HasPrefix(r.Name, procedure.RankOfficer) }))]
+		likely := suggest(neededRole{Named: procedure.Named{Name: body}})
+		in := c.choose("role."+body, c.say("«%s» thuộc đơn vị nào?", "Which unit has «%s»?", named.Title.In(c.lang)), likely, "", c.units(outsideUnit))
+		in.hint(c.say("Người đứng đầu sẽ là lãnh đạo phòng, những người khác là chuyên viên.", "Its head gets the rank of head, and the others that of officer."))
+		if in.required().Value() == "" {
+			return
+		}
+		c.file.Bind(body, in.Value())
+	}
+	units := c.boundTo(body)
+	for _, role := range roles {
+		u := c.file.Unit(organisation.UnitsOfBody(units, role.Name, c.file.Unit)[0])
+		if u == nil || !role.needsPerson || len(u.OfficersInRole(role.Name)) > 0 {
+			continue
+		}
+		rank, _ := procedure.SplitRole(role.Name)
+		defer c.restoreBinding(rank, slices.Clone(c.boundTo(rank)))
+		for _, o := range u.Officers {
+			if rank == procedure.RankOfficer && o.ID != u.Head || rank == procedure.RankHead && o.ID == u.Head {
+				c.addRole(u.ID, o.ID, rank)
+			}
+		}
+		if len(u.OfficersInRole(role.Name)) > 0 {
+			continue
+		}
+		in := c.choose("role."+role.Name, c.say("Ai là «%s»?", "Who is «%s»?", role.Title.In(c.lang)), "", "", c.posts()).hint(c.someOf(role.procedures))
+		if in.required().Value() != "" {
+			c.addRole(u.ID, officerOf(in.Value()), rank)
+		}
+	}
+}
+
+// restoreBinding binds a rank to the units that it had. Giving somebody a rank binds their unit to the plain role of
+// that name, but the signer of a body must not become a signer of the ward.
+func (c *change) restoreBinding(rank string, units []string) {
+	c.file.Roles = slices.DeleteFunc(c.file.Roles, func(b organisation.Binding) bool { return b.Role == rank })
+	if units != nil {
+		c.file.Roles = append(c.file.Roles, organisation.Binding{Role: rank, Units: units})
+	}
+}
+
+// addRole gives an officer one more role in a unit, and a post there if they have none.
+func (c *change) addRole(unit, officer, role string) {
+	var has []string
+	for _, o := range c.file.Unit(unit).Officers {
+		if o.ID == officer {
+			has = o.Roles
+		}
+	}
+	if !slices.Contains(has, role) {
+		c.file.SetPost(unit, officer, append(slices.Clone(has), role))
+	}
 }
 
 // wholeUnits returns the units that have several officers, as choices for a role.
@@ -130,8 +197,8 @@ func (c *change) giveRole(role neededRole, answer string) {
 	u := c.file.Unit(unit)
 	for _, o := range u.Officers {
 		isMeant := o.ID == officer || !isPerson && !(role.isSupervised && o.ID == u.Head)
-		if role.needsPerson && isMeant && !slices.Contains(o.Roles, role.Name) {
-			c.file.SetPost(unit, o.ID, append(slices.Clone(o.Roles), role.Name))
+		if role.needsPerson && isMeant {
+			c.addRole(unit, o.ID, role.Name)
 		}
 	}
 	c.file.Bind(role.Name, unit)

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -54,7 +55,7 @@ func (c *change) editOfficer() error {
 	units := slices.DeleteFunc(c.units(""), func(u view.Choice) bool { return u.Value != from && c.file.Unit(u.Value).ListsOfficer(id) })
 	to := c.choose("unit", c.say("Đơn vị", "Unit"), from, "", units).required().Value()
 	isHead := c.confirm("head", c.say("Đứng đầu đơn vị này", "Heads this unit"), from != "" && c.file.Unit(from).Head == id)
-	roles := c.askRoles(post.Roles)
+	roles := c.askRoles(post.Roles, from)
 	if c.askDate(); id == "" {
 		isTaken, err := c.usedIDs()
 		if err != nil {
@@ -68,6 +69,11 @@ func (c *change) editOfficer() error {
 	}
 	if isHead && to != "" {
 		c.file.Unit(to).Head = id
+	}
+	for _, role := range slices.Sorted(maps.Keys(c.district.Roles)) {
+		if rank, body := procedure.SplitRole(role); body != "" && slices.Contains(c.boundTo(body), to) && roles.Has(rank) && !slices.Contains(c.boundTo(rank), to) {
+			defer c.restoreBinding(rank, slices.Clone(c.boundTo(rank)))
+		}
 	}
 	if isHead || len(roles.Values) > 0 {
 		c.file.SetPost(to, id, roles.Values)
@@ -84,9 +90,19 @@ func (c *change) editOfficer() error {
 	return nil
 }
 
-// askRoles asks for an officer's roles. Where titles are alike, it names procedures that have the role.
-func (c *change) askRoles(current []string) *input {
+// maxRoleBoxes is the most roles that a form shows without folding any.
+const maxRoleBoxes = 8
+
+// askRoles asks for the ranks and roles of an officer in a unit, which is "" for a new post. Where titles are alike, it
+// names procedures that have the role. If there are many, it folds away those that the unit is unlikely to need.
+func (c *change) askRoles(current []string, unit string) *input {
 	titles, users := maps.Clone(c.district.Roles), map[string][]string{}
+	for role := range c.district.Roles {
+		if rank, body := procedure.SplitRole(role); body != "" {
+			delete(titles, role)
+			titles[rank] = procedure.Ranks[slices.IndexFunc(procedure.Ranks, func(r procedure.Named) bool { return r.Name == rank })].Title.In(c.lang)
+		}
+	}
 	for _, role := range current { // one may be left of a procedure that was dropped
 		titles[role] = cmp.Or(titles[role], role)
 	}
@@ -112,7 +128,11 @@ func (c *change) askRoles(current []string) *input {
 		}
 	}
 	in := c.tick("roles", c.say("Vai trò", "Roles"), current, sortedChoices(choices))
-	in.Notes = notes
+	if in.Notes = notes; len(choices) > maxRoleBoxes {
+		in.fold(func(role string) bool {
+			return procedure.IsRank(role) || role == "one_stop" || slices.Contains(c.boundTo(role), unit)
+		})
+	}
 	return in
 }
 
@@ -219,6 +239,8 @@ func (c *change) editUnit() error {
 	forApplicants := c.say("Người nộp hồ sơ xem được.", "Applicants see it.")
 	u.Phone = c.ask("phone", "tel", c.say("Điện thoại", "Telephone"), u.Phone).hint(forApplicants).Value()
 	u.Address = c.ask("address", "text", c.say("Địa chỉ", "Address"), u.Address).hint(forApplicants).Value()
+	bodies := c.askBodies(id)
+	defer func() { c.bindBodies(u.ID, bodies) }() // a new unit gets its id below
 	if c.askDate(); id != "" {
 		return nil
 	}
@@ -228,6 +250,35 @@ func (c *change) editUnit() error {
 	isTaken, err := c.usedIDs()
 	u.ID = organisation.NewID(strings.Join(strings.Fields(u.Title.VI), ""), isTaken)
 	return err
+}
+
+// askBodies asks for which of the procedures' bodies a unit works. It returns nil if they name no body.
+func (c *change) askBodies(unit string) *input {
+	var choices []view.Choice
+	var current []string
+	for _, role := range slices.Backward(slices.Sorted(maps.Keys(c.district.Roles))) { // an officer before a head
+		if _, body := procedure.SplitRole(role); body != "" && !slices.ContainsFunc(choices, func(x view.Choice) bool { return x.Value == body }) {
+			choices = append(choices, view.Choice{Value: body, Title: c.district.Roles[role]})
+			if slices.Contains(c.boundTo(body), unit) {
+				current = append(current, body)
+			}
+		}
+	}
+	if choices == nil {
+		return nil
+	}
+	return c.tick("bodies", c.say("Trong các thủ tục, đơn vị này có", "In procedures, this unit has"), current, sortedChoices(choices))
+}
+
+// bindBodies records the answer of askBodies.
+func (c *change) bindBodies(unit string, in *input) {
+	for _, body := range deref(in).Choices {
+		if in.Has(body.Value) {
+			c.file.Bind(body.Value, unit)
+		} else if i := slices.IndexFunc(c.file.Roles, func(b organisation.Binding) bool { return b.Role == body.Value }); i >= 0 {
+			c.file.Roles[i].Units = slices.DeleteFunc(c.file.Roles[i].Units, func(id string) bool { return id == unit })
+		}
+	}
 }
 
 func (c *change) mergeUnit() error {

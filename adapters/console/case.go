@@ -22,49 +22,52 @@ import (
 // and then its history.
 type casePage struct {
 	layout
-	Notice                   *banner
-	Name, Number             string
-	Applicant, Phone         string
-	Key, Received            string
-	Told                     string // whether the applicant was sent the latest news
-	Holder, Officer, Duty    string
-	WaitsFor                 string // applicant, office, date or suspended; "" if the holder has to act
-	Due, Left, Wait          string
-	Late                     bool
-	Inherited                string // where the case became late, if not with its holder
-	Doubt                    string
-	Result, Ended            string // the final state, and when it was reached
-	Ready, Margin            string // since when the result can be collected, and how early or late that was
-	Vacant, LacksReader      bool
-	Readers                  []view.Person // of a confidential case
-	Trial                    bool          // the case belongs to a trial run
-	Moves, MoreMoves         []moveButton  // those in the row of buttons, and those folded away
-	Form                     *moveForm
-	Extras                   *moveForm // the optional inputs of the first move, which stand beside its button
-	Signs                    []findingNote
-	Documents                []documentRow
-	WideThread, NarrowThread template.HTML
-	Rows                     []journalRow
-	Dues                     []dueDetail
-	Holders                  []holderTime
-	Relatives                []relatedCase
-	CanAudit                 bool // the user is offered the replay
-	ControlSheetURL          string
-	Values                   []valueRow
-	IsPartial                bool // personal values, reasons and files are hidden from the user
-	Pending                  *pendingNote
-	Prompts                  []promptNote
-	Reviews                  []reviewNote
-	Reminders                []reminderRow
-	AwaitsAnswer             bool   // a note has a form for the user's explanation
-	explained                string // what the user last told a leader, unless it was returned
-	ApologyURL               string // set for a watched dossier whose due runs
-	System, SystemURL        string // set for a watched dossier
-	Snapshots                []snapshotRow
+	Notice                     *banner
+	Name, Number               string
+	Applicant, Phone           string
+	Key, Received              string
+	Told                       string // whether the applicant was sent the latest news
+	Holder, Officer, Duty      string
+	WaitsFor                   string // applicant, office, date or suspended; "" if the holder has to act
+	Due, Left, Wait            string
+	Late                       bool
+	Inherited                  string // where the case became late, if not with its holder
+	Doubt                      string
+	Result, Ended              string // the final state, and when it was reached
+	Ready, Margin              string // since when the result can be collected, and how early or late that was
+	IsRefused                  bool   // that result is a refusal
+	LastReason                 string // why the case has come to this step
+	Vacant, LacksReader        bool
+	Readers                    []view.Person // of a confidential case
+	Trial                      bool          // the case belongs to a trial run
+	Moves, MoreMoves           []moveButton  // those in the row of buttons, and those folded away
+	Form                       *moveForm
+	Extras                     *moveForm // the optional inputs of the first move, which stand beside its button
+	Signs                      []findingNote
+	Documents, ResultDocuments []documentRow
+	WideThread, NarrowThread   template.HTML
+	Rows                       []journalRow
+	Dues                       []dueDetail
+	Holders                    []holderTime
+	Relatives                  []relatedCase
+	CanAudit                   bool // the user is offered the replay
+	ControlSheetURL            string
+	Values, ResultValues       []valueRow
+	IsPartial                  bool // personal values, reasons and files are hidden from the user
+	Pending                    *pendingNote
+	Prompts                    []promptNote
+	Reviews                    []reviewNote
+	Reminders                  []reminderRow
+	AwaitsAnswer               bool   // a note has a form for the user's explanation
+	explained                  string // what the user last told a leader, unless it was returned
+	ApologyURL                 string // set for a watched dossier whose due runs
+	System, SystemURL          string // set for a watched dossier
+	Snapshots                  []snapshotRow
 }
 
 // documentRow is a paper of the case, with links to its files or a note on why it has none.
 type documentRow struct {
+	name        string
 	Title, Note string
 	Files       []documentLink
 	CorrectURL  string // "" unless the user can replace it
@@ -117,6 +120,9 @@ func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, o
 	if len(p.Moves) > 0 && p.Moves[0].Primary && open == nil {
 		p.Extras = req.extrasOf(&p.Moves[0], findOption(c.Next, p.Moves[0].Event))
 	}
+	if undo := req.undoHandOver(c); undo != nil {
+		p.Moves = append(p.Moves, *undo)
+	}
 	return req.render(status, "case.html", p)
 }
 
@@ -155,7 +161,8 @@ func (req *request) newCasePage(c *view.CaseDetail) casePage {
 		p.Ready = view.LongTime(cal, *c.Settled).In(req.lang)
 	}
 	p.addJournal(c, req.lang)
-	p.Documents = req.documentRows(c)
+	p.Documents, p.LastReason = req.documentRows(c), lastReason(c)
+	req.addResult(&p, c)
 	p.Dues, p.Holders, p.Relatives = req.dueDetails(c), req.holderTimes(c.Holders), req.relatives(c)
 	return p
 }
@@ -190,7 +197,7 @@ func (req *request) holderTimes(all []view.HolderTime) (list []holderTime) {
 // documentRows returns the papers that the case has now, each with its files by name.
 func (req *request) documentRows(c *view.CaseDetail) (rows []documentRow) {
 	for _, d := range c.Documents {
-		row := documentRow{Title: d.Title, CorrectURL: correctURLIfAllowed(c, d.Name)}
+		row := documentRow{name: d.Name, Title: d.Title, CorrectURL: correctURLIfAllowed(c, d.Name)}
 		switch {
 		case d.Erased:
 			row.Note = req.say("Đã xóa", "Erased")
@@ -244,7 +251,7 @@ func (req *request) addMoves(p *casePage, c *view.Case, options []view.Option) {
 		case len(option.Ends) > 0 || option.Event == engine.Erase:
 			grave = append(grave, m)
 		case isUsual && len(p.Moves) < maxButtons:
-			m.Primary = len(p.Moves) == 0 && option.Onward && !p.hasDecision()
+			m.Primary = len(p.Moves) == 0 && isOnward(options, i) && !p.hasDecision()
 			p.Moves = append(p.Moves, m)
 		default:
 			p.MoreMoves = append(p.MoreMoves, m)

@@ -166,6 +166,9 @@ func (req *request) renderCorrect(status int, c *view.CaseDetail, notice *banner
 func (req *request) newCorrectionForm(c *view.CaseDetail, kind mistakeKind, option view.Option, given url.Values) (f correctionForm, err error) {
 	f.moveButton, f.IsOpen = newMoveButton(&c.Case, &option), given.Get("do") == kind.event
 	f.From, f.Title = "correct", kind.title.In(req.lang)
+	if undo := req.undoHandOver(c); undo != nil && kind.event == engine.Reopen {
+		f.Title = undo.Title
+	}
 	if kind.event == engine.ReceivedEarlier {
 		f.Current = formatReceived(&c.Case, c.Calendar)
 	}
@@ -220,6 +223,7 @@ func currentValue(c *view.CaseDetail, name string) string {
 
 // valueRow is a value of a case, with its last correction.
 type valueRow struct {
+	name         string
 	Title, Value string
 	Corrected    string
 	CorrectURL   string // "" unless the user can correct it
@@ -228,7 +232,7 @@ type valueRow struct {
 // valueRows returns the values of a case.
 func (req *request) valueRows(c *view.CaseDetail) (rows []valueRow) {
 	for _, v := range c.Fields {
-		rows = append(rows, valueRow{v.Title, v.Value, req.lastCorrection(c, v.Name), correctURLIfAllowed(c, v.Name)})
+		rows = append(rows, valueRow{v.Name, v.Title, v.Value, req.lastCorrection(c, v.Name), correctURLIfAllowed(c, v.Name)})
 	}
 	return rows
 }

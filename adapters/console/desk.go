@@ -64,11 +64,12 @@ type caseRow struct {
 	Left, Due              string
 	Inherited              string // where the case became late, if not with its holder
 	Doubt                  string
-	Remark                 string      // what happened last, or what else the user should know
-	IsNew                  bool        // somebody else has acted since the user last saw the desk
-	Phone, Dial            string      // as it was entered, and the digits to call
-	Move, Second           *moveButton // the usual move, and what else is often done
-	ExtrasURL              string      // opens the optional inputs of Move
+	Remark                 string         // what happened last, or what else the user should know
+	IsNew                  bool           // somebody else has acted since the user last saw the desk
+	Phone, Dial            string         // as it was entered, and the digits to call
+	Draft                  []documentLink // the files to read before signing
+	Move, Second           *moveButton    // the usual move, and what else is often done
+	ExtrasURL              string         // opens the optional inputs of Move
 	Form                   *moveForm
 	CheckboxValue          string // the case number and sequence, for a bulk action
 	System, SystemURL      string // set for a watched dossier
@@ -121,6 +122,8 @@ func (req *request) deskBanner() (*banner, error) {
 	if undo != nil && undo.Possible {
 		notice.Undo = new(newMoveButton(&c.Case, undo))
 		notice.Undo.From, notice.Undo.Title = "desk", req.say("Hoàn tác", "Undo")
+	} else if seq == c.Seq {
+		notice.Undo = req.undoHandOver(&c)
 	}
 	return notice, nil
 }
@@ -367,11 +370,18 @@ func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
 	case r.IsNew && c.Latest.Actor == casefile.Parent:
 		r.Remark = b.say("Từ hồ sơ liên thông", "From an interlinked case")
 	case c.Latest.Kind == casefile.Moved && c.Latest.ReasonText != "":
-		r.Remark = c.Latest.By + ": " + view.Uncapitalise(shortTitle(c.Latest.Brief.Action)) + ". “" + c.Latest.ReasonText + "”"
+		r.Remark = quoteReason(&c.Latest)
 	case r.IsNew:
 		r.Remark = c.Latest.By + ": " + view.Uncapitalise(shortTitle(c.Latest.Brief.Action))
 	case c.Asked:
 		r.Remark = b.say("Có dấu hiệu cần giải trình", "A sign to check awaits your answer")
+	}
+	for i, ref := range c.Ending.Draft {
+		title := b.say("Đọc dự thảo", "Read the draft")
+		if i > 0 {
+			title = b.say("tệp %d", "file %d", i+1)
+		}
+		r.Draft = append(r.Draft, documentLink{title, attachmentURL(c.Number, 0, view.EntryDocument{Document: ref})})
 	}
 	r.CheckboxValue = c.Number + " " + c.Base
 	b.addMove(&r, c)
@@ -393,6 +403,8 @@ func (b *deskBuilder) callRow(c *view.ListedCase) caseRow {
 	switch {
 	case len(c.Lacks) > 0:
 		r.Duty = b.say("Còn thiếu: %s", "Still to bring: %s", strings.Join(c.Lacks, "; "))
+	case c.Settled != nil && c.Ending.IsRefusal:
+		r.Duty = b.say("Văn bản từ chối có từ %s, chưa đến nhận", "The refusal has been ready since %s", day(*c.Settled))
 	case c.Settled != nil:
 		r.Duty = b.say("Kết quả có từ %s, chưa đến nhận", "The result has been ready since %s", day(*c.Settled))
 	}
@@ -463,10 +475,18 @@ func usualOption(c *view.ListedCase) *view.Option {
 
 // onwardMove returns the first move towards the result that the user can make as the holder of a case, or nil.
 func onwardMove(c *view.Case, options []view.Option) *view.Option {
-	if i := slices.IndexFunc(options, func(o view.Option) bool { return o.Possible && o.Onward && isHoldersMove(c, &o) }); i >= 0 {
-		return &options[i]
+	for i := range options {
+		if o := &options[i]; o.Possible && isOnward(options, i) && isHoldersMove(c, o) {
+			return o
+		}
 	}
 	return nil
+}
+
+// isOnward reports whether the option with index i may be the usual one. A later move that needs a reason, such as
+// proposing a refusal, is not usual even for somebody who may not make the first.
+func isOnward(options []view.Option, i int) bool {
+	return options[i].Onward && (i == 0 || !slices.Contains(options[i].Needs, engine.Reason))
 }
 
 // deskButton returns the button for an option. It opens a form only if the option needs input.

@@ -30,7 +30,7 @@ type moveButton struct {
 func newMoveButton(c *view.Case, option *view.Option) moveButton {
 	return moveButton{
 		Case: c.Number, Base: c.Base, Event: option.Event, Title: shortTitle(option.Title), For: deref(option.For),
-		Claims: isHoldersMove(c, option) && c.Holder.Officer == nil,
+		Reason: option.Reason, Claims: isHoldersMove(c, option) && c.Holder.Officer == nil,
 	}
 }
 
@@ -42,7 +42,9 @@ func isHoldersMove(c *view.Case, option *view.Option) bool {
 
 // needsInput reports whether a move cannot be made by its button alone.
 func needsInput(option *view.Option) bool {
-	return slices.ContainsFunc(option.Fields, func(f view.FormField) bool { return f.Need != casefile.Optional })
+	return slices.ContainsFunc(option.Fields, func(f view.FormField) bool {
+		return f.Need != casefile.Optional && (f.Kind != casefile.ReasonField || option.Reason == "")
+	})
 }
 
 // formURL returns the address of a case's page with the form of a move open.
@@ -74,7 +76,7 @@ type formField struct {
 	Given       []string
 	Choices     []view.Choice
 	Min, Max    string
-	OnPaper     string // for a file: the name of its check box "received on paper"
+	OnPaper     string // for a file: the name of its check box "received on paper", or ""
 	IsOnPaper   bool
 	KeptName    string        // for a file: the name of the check boxes of Kept
 	Kept        []view.Choice // for a file: the ids and names of those that were sent before
@@ -150,6 +152,9 @@ func (req *request) addFields(f *moveForm, option *view.Option, given url.Values
 	for i := range option.Fields {
 		field := req.newField(&option.Fields[i])
 		field.Given, field.IsOnPaper = given[field.Name], given.Has(field.OnPaper)
+		if field.Given == nil && option.Fields[i].Kind == casefile.ReasonField && f.Reason != "" {
+			field.Given = []string{f.Reason}
+		}
 		if name, ok := strings.CutPrefix(field.Name, documentPrefix); ok {
 			field.KeptName, field.Kept = keptPrefix+name, keptFiles(given[keptPrefix+name])
 		}
@@ -175,6 +180,9 @@ func (req *request) newField(f *view.FormField) formField {
 		field.Input = "long"
 	case casefile.DocumentField:
 		field.Name, field.Input, field.OnPaper = documentPrefix+f.Name, "file", onPaperPrefix+f.Name
+		if field.Optional && (f.Name == procedure.Draft || f.Name == procedure.Signed) { // the office writes these, and receives nothing
+			field.OnPaper = ""
+		}
 	case casefile.LacksField:
 		field.Name, field.Input = "lacks", "many"
 	case casefile.AmountField:

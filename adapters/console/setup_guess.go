@@ -63,7 +63,7 @@ func (s *setup) usuallyHolding(role string) (found []staffMember) {
 	if i := slices.IndexFunc(s.staff, func(m staffMember) bool { return m.Login == s.page.Chair.Value() }); i >= 0 && role == "decider" {
 		return s.staff[i : i+1]
 	}
-	for _, pattern := range usualHolders[role] {
+	for _, pattern := range append(slices.Clip(usualHolders[role]), strings.ReplaceAll(role, "_", "")) { // a body is named like its unit
 		matches := regexp.MustCompile(pattern).MatchString
 		for _, field := range []func(staffMember) string{func(m staffMember) string { return m.Unit }, func(m staffMember) string { return m.Post }} {
 			for _, m := range s.staff {

@@ -47,7 +47,7 @@ func TestAttachmentsArePrintedFromTheJournal(t *testing.T) {
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 3)))
 	p.move(number, "an", "submit")
 	say("refuse", "Không đủ điều kiện", nil)
-	p.expect(p.get("an", at+"refusal"), http.StatusOK, "Mẫu số 03", "Không đủ điều kiện", "<dd>Trần Thị Nở</dd>")
+	p.expect(p.get("an", at+"refusal"), http.StatusOK, "Thông báo từ chối giải quyết", "Không đủ điều kiện", "<dd>Trần Thị Nở</dd>")
 	p.expect(p.get("an", "/cases/"+number), http.StatusOK, `refusal?entry=`, `href="`+at+`control_sheet"`)
 
 	sheet := p.get("an", at+"control_sheet")

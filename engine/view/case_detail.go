@@ -78,6 +78,8 @@ type CaseDetail struct {
 	IsReadable bool `json:"readable"`
 	// Phone is how to reach the applicant. It is omitted unless the caller may read it.
 	Phone string `json:"phone,omitempty"`
+	// Ending has what pages need to know of the result.
+	Ending Ending `json:"-"`
 	// Fields are Values as people read them, in the order of the opening's form.
 	Fields []Value `json:"fields,omitempty"`
 	// Dues are those of [CaseDues].
@@ -185,6 +187,15 @@ type CaseDocument struct {
 	Type    *string    `json:"type"`     // the type of the first file, or null
 	Size    *int64     `json:"size"`     // the size of the first file, or null
 	Erased  bool       `json:"erased"`   // whether the files were erased
+}
+
+// Ending describes the result of a case, or its draft.
+type Ending struct {
+	// Draft has the Ref of each file of the draft. It is nil once the case is decided or was sent back, and if the
+	// caller may not read the files.
+	Draft []string
+	// IsRefusal reports that the case was decided by a refusal.
+	IsRefusal bool
 }
 
 // CaseFile is one file of a document.

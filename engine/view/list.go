@@ -30,9 +30,10 @@ type ListedCase struct {
 	// applicants, and the caller may read it.
 	Applicant string `json:"applicant,omitempty"`
 
-	// Next and Settled are those of [CaseDetail], if the query asks for details. A query for
+	// Next, Ending and Settled are those of [CaseDetail], if the query asks for details. A query for
 	// settled cases sets Settled too.
 	Next    []Option   `json:"-"`
+	Ending  Ending     `json:"-"`
 	Settled *time.Time `json:"-"`
 	// Delay says which limit an overdue case has missed, and since when, if the query asks for details.
 	// It is nil for a watched dossier.

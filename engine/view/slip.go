@@ -111,6 +111,8 @@ type SlipCase struct {
 	Contact           string // address and telephone
 	ResultBy          string
 	Received          string
-	Due, Ended        string
-	Note              string // the final state
+	Due               string
+	// Decided is when the result or the refusal was issued, and HandedOver when the Recipient got it.
+	Decided, HandedOver, Recipient string
+	Notes                          []string // the final state, the number of the result, the postal code and the fee
 }

@@ -85,7 +85,7 @@ func (c *Case) issued(name string) (issued *casefile.Document) {
 		return nil
 	}
 	isCurrent := false
-	for _, e := range c.sinceReopening() {
+	for _, e := range casefile.WithoutTakenBack(c.Entries) {
 		switch named, brought := find(e.IssuedFiles), find(e.Documents); {
 		case named != nil:
 			issued, isCurrent = named, true

@@ -253,7 +253,7 @@ func (c *Case) Detail() (doc view.CaseDetail, err error) {
 	doc.Item = view.ItemOf(doc.Findings)
 	doc.Holders, doc.Time = c.holderTimes()
 	doc.Settled, doc.Decided, doc.HandedOver = timeOrNull(c.History.Settled), timeOrNull(c.History.Decided()), timeOrNull(c.History.HandedOver())
-	doc.Timeline, doc.Stages, doc.Calendar = c.Timeline(), c.stages(), c.Calendar()
+	doc.Timeline, doc.Stages, doc.Calendar, doc.Ending = c.Timeline(), c.stages(), c.Calendar(), c.Ending()
 	c.annotate(&doc.Timeline, &doc)
 	doc.Dues, err = c.Dues("")
 	return doc, err

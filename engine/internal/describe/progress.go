@@ -62,7 +62,7 @@ func (c *Case) Progress() view.Progress {
 // refusal returns the entry whose reason says why the application is refused, or nil. That is the one that
 // issued the refusal, which may be handed over later, or else the one that ended the case.
 func (c *Case) refusal() (ending *casefile.Entry) {
-	for _, e := range slices.Backward(c.sinceReopening()) {
+	for _, e := range slices.Backward(casefile.WithoutTakenBack(c.Entries)) {
 		switch {
 		case slices.Contains(e.Issued, procedure.Refusal):
 			return &e
@@ -73,16 +73,6 @@ func (c *Case) refusal() (ending *casefile.Entry) {
 		}
 	}
 	return ending
-}
-
-// sinceReopening returns the journal from its last reopening, which undid the decision before it.
-func (c *Case) sinceReopening() []casefile.Entry {
-	for i := range slices.Backward(c.Entries) {
-		if c.Entries[i].Kind == casefile.Reopened {
-			return c.Entries[i:]
-		}
-	}
-	return c.Entries
 }
 
 // HasWordsForApplicant reports whether Progress quotes an officer, for which it needs Private.

@@ -83,6 +83,11 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 		for _, name := range e.Lacks {
 			s.Documents = append(s.Documents, c.DocumentTitle(name))
 		}
+	case view.SlipRefusal:
+		if signer := c.signerOf(at); signer != "" { // the prescribed form is for refusing to receive a case
+			s.Number, s.Title, s.HeadSigns = "", c.say("Thông báo từ chối giải quyết hồ sơ", s.Title), true
+			s.Office, s.Signer = "", c.Names.Officer(signer)
+		}
 	case view.SlipApology:
 		before, _ := promisedDue(e.Before.Clocks)
 		s.Before = c.slipTime(h.Calendar, before)
@@ -131,7 +136,7 @@ func (d *District) RegisterSlip(on calendar.Date) view.Slip {
 	return view.Slip{SlipForm: form, Ward: d.Title()}
 }
 
-// RegisterRow returns the row of the case in the register. It needs no History.
+// RegisterRow returns the row of the case in the register.
 func (c *Case) RegisterRow() view.SlipCase {
 	cal := c.Calendar()
 	row := view.SlipCase{
@@ -142,8 +147,20 @@ func (c *Case) RegisterRow() view.SlipCase {
 	if due, _ := promisedDue(c.File.Clocks); !due.IsZero() {
 		row.Due = cal.Zone().FormatDate(cal.DueDate(due)) + view.ProvisionalNote(view.IsProvisional(cal, due)).In(c.Lang)
 	}
+	day := func(t time.Time) string { return textIf(!t.IsZero(), view.FormatDate(cal.DateOf(t))) }
+	row.Decided, row.HandedOver = day(c.History.Decided()), day(c.History.HandedOver())
 	if c.File.Ended() {
-		row.Ended, row.Note = cal.Zone().FormatDate(cal.DateOf(c.File.Visit.Stopped)), casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang)
+		row.Notes = []string{casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang) + textIf(row.Decided == "", ", "+day(c.File.Visit.Stopped))}
+	} else if c.Ending().IsRefusal {
+		row.Notes = []string{c.say("Từ chối", "Refused")}
+	}
+	for _, v := range c.fields(c.Values()) {
+		switch v.Name {
+		case procedure.CollectedBy:
+			row.Recipient = v.Value
+		case procedure.ResultNumber, procedure.PostalCode, procedure.FeePaid:
+			row.Notes = append(row.Notes, v.Title+": "+v.Value)
+		}
 	}
 	return row
 }

@@ -1,0 +1,116 @@
+package console_test
+
+import (
+	"net/http"
+	"net/url"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/procedure/source"
+)
+
+// licence has the usual ending, and a body.
+const licence = `language: 1
+procedure: permit
+version: 1
+title: Cấp phép nuôi ong | Beekeeping licence
+legal: {decision: 15/QĐ-UBND}
+follows: one-stop-2
+within: 10 ngày
+steps:
+  examine: {owner: officer@kinh_te, written: Chuyên viên Phòng Kinh tế, within: 5 ngày, title: Trình ký, duty: Thẩm định}
+  sign: {owner: signer, within: 1 ngày, title: Ký, duty: Ký}
+  seal: {owner: clerk, within: 1 ngày, title: Đã đóng dấu, duty: Đóng dấu}
+`
+
+const licenceWard = `language: 1
+district: xa-a
+title: Xã A
+calendar: vietnam
+units:
+  ubnd: {title: UBND, head: chi, officers: {chi: {name: Phạm Chi, roles: [signer]}, lan: {name: Mai Thị Lan, roles: [clerk, administrator]}}}
+  mot-cua: {title: Một cửa, parent: ubnd, head: chi, officers: {an: {name: Nguyễn Văn An, roles: [one_stop]}}}
+  kinh-te: {title: Phòng Kinh tế, parent: ubnd, officers: {binh: {name: Lê Thị Bình, roles: [officer]}}}
+roles: {one_stop: [mot-cua], signer: [ubnd], clerk: [ubnd], kinh_te: [kinh-te]}
+procedures: {permit: {version: 1}}
+`
+
+func newLicence(t *testing.T) (act *fixture, number string) {
+	act = newFixtureOf(t, func(string) ([]byte, error) { return []byte(licence), nil })
+	act.load(licenceWard)
+	opened, err := act.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an"}})
+	act.check(err)
+	return act, opened.Number
+}
+
+func TestTheSignerReadsOnlyACurrentDraft(t *testing.T) {
+	act, number := newLicence(t)
+	file, err := act.Operator().Upload(t.Context(), strings.NewReader("Giấy phép"))
+	act.check(err)
+	_, err = act.in("xa-a").Do(t.Context(), number, engine.Command{Actor: "binh", Event: "examine", Documents: map[string]string{"draft": file.ID}})
+	act.check(err)
+	act.expect(act.get("chi", "/"), http.StatusOK, `/documents/draft">Đọc dự thảo</a>`)
+	act.expect(act.get("chi", "/cases/"+number), http.StatusOK, `<h2>Kết quả</h2><ul class="papers"><li><p><b>Dự thảo`)
+	act.move(number, "chi", "send_back")
+	act.press("binh", act.get("binh", "/cases/"+number+"?do=propose_refusal"), number, "propose_refusal", url.Values{"value.reason": {"Gần trường học"}})
+	desk := act.get("chi", "/")
+	act.expect(desk, http.StatusOK, "Lê Thị Bình: trình từ chối. “Gần trường học”")
+	act.expectNone(desk, "Đọc dự thảo")
+}
+
+func TestASignedRefusalIsHandedOver(t *testing.T) {
+	act, number := newLicence(t)
+	act.press("binh", act.get("binh", "/cases/"+number+"?do=propose_refusal"), number, "propose_refusal", url.Values{"value.reason": {"Gần trường học"}})
+	act.press("chi", act.get("chi", "/"), number, "sign_refusal", nil)
+	page := act.get("lan", "/cases/"+number)
+	act.expect(page, http.StatusOK, ">Gần trường học</textarea>", `form="onward">Đã đóng dấu văn bản từ chối`)
+	act.press("lan", page, number, "seal_refusal", url.Values{"value.reason": {"Gần trường học"}, "value.result_number": {"12/TB-UBND"}})
+	slip := act.get("an", "/cases/"+number+"/refusal")
+	act.expect(slip, http.StatusOK, "Thông báo từ chối giải quyết", "Gần trường học", "THỦ TRƯỞNG CƠ QUAN", "<b>Phạm Chi</b>")
+	act.expectNone(slip, "Mẫu số", "NGƯỜI TIẾP NHẬN")
+	act.expect(act.get("an", "/register?on=2026-11"), http.StatusOK, "<td>16/11/2026</td><td></td>", "<p>Từ chối</p><p>Số văn bản: 12/TB-UBND</p>")
+
+	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 1)))
+	act.press("an", act.get("an", "/cases/"+number), number, "give_refusal", url.Values{"value.collected_by": {"Trần Thị Nở"}})
+	act.expect(act.get("an", "/register?on=2026-11"), http.StatusOK, "<td>16/11/2026</td><td>17/11/2026</td><td></td><td>Trần Thị Nở</td>")
+	for _, cmd := range []engine.Command{{Actor: "an", Event: engine.Reopen, Values: map[string]string{"reason": "Bấm nhầm"}}, {Actor: "chi", Event: engine.Confirm}} {
+		_, err := act.in("xa-a").Do(t.Context(), number, cmd)
+		act.check(err)
+	}
+	act.expect(act.get("", "/lookup?number="+number+"&letters="+act.receiptCode(number)), http.StatusOK, "Hồ sơ bị từ chối", "Gần trường học")
+}
+
+func TestTheDeskDeclinesOnThePrescribedForm(t *testing.T) {
+	act := newFixtureWith(t, strings.Replace(permit, "needs: [floors]}", "needs: [reason], issues: refusal, to: refused}", 1)+"  refused: {title: Từ chối, outcome: refused}\n")
+	number := act.fileCase("Trần Thị Nở")
+	act.press("an", act.get("an", "/cases/"+number+"?do=measure"), number, "measure", url.Values{"value.reason": {"Sai nơi"}})
+	act.expect(act.get("an", "/cases/"+number+"/refusal"), http.StatusOK, "Mẫu số 03", "NGƯỜI TIẾP NHẬN HỒ SƠ", "<b>Nguyễn Văn An</b>")
+}
+
+// A rank in the unit of a body counts for that body only, and a body can move to another unit.
+func TestRanksAndBodiesAreAdministered(t *testing.T) {
+	act, _ := newLicence(t)
+	change := func(address string, answers url.Values) *source.DistrictFile {
+		page := act.post("lan", address, filledIn(act.get("lan", address), answers))
+		digest := regexp.MustCompile(`name="confirm" value="(\w+)"`).FindStringSubmatch(page.text)
+		if digest == nil {
+			t.Fatalf("there is no preview:\n%s", page.text)
+		}
+		act.post("lan", address, filledIn(page, url.Values{"confirm": {digest[1]}}))
+		exported, err := admin.For(act.in("xa-a")).DistrictFile(t.Context())
+		act.check(err)
+		return new(source.District("", []byte(exported.File)))
+	}
+	act.expectNone(act.get("lan", "/admin/officer"), "@kinh_te")
+	f := change("/admin/officer", url.Values{"name": {"Đỗ Thị My"}, "unit": {"kinh-te"}, "roles": {"officer"}})
+	if len(f.Unit("kinh-te").OfficersInRole("officer@kinh_te")) != 2 || len(f.Roles) != 4 {
+		t.Errorf("the newcomer is no officer, or the plain rank was bound: %v", f.Roles)
+	}
+	f = change("/admin/unit?unit=mot-cua", url.Values{"bodies": {"kinh_te"}})
+	if text := string(source.FormatDistrict(f.File)); !strings.Contains(text, "kinh_te: [kinh-te, mot-cua]") {
+		t.Errorf("the body is not bound to both units:\n%s", text)
+	}
+}
