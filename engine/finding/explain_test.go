@@ -2,7 +2,6 @@ package finding_test
 
 import (
 	"testing"
-	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
