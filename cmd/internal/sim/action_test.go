@@ -35,6 +35,8 @@ func init() { // a paired run plays actions, so they cannot initialise the varia
 		// mistake_actions_test.go
 		{"misstep", 3, drawMisstep, (*world).misstep},
 		{"misentry", 1, drawMisentry, (*world).misentry},
+		// program_actions_test.go
+		{"embed", 4, drawEmbedded, (*world).command},
 		// request_test.go
 		{"send", 6, drawHeld, (*world).sendHeld},
 		{"repeat", 2, drawRepeat, (*world).repeat},

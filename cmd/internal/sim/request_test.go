@@ -169,7 +169,12 @@ var warningsPattern = regexp.MustCompile(`"warnings":\[".*?"\]`)
 
 // deliver sends a write, and records what became of it.
 func (w *world) deliver(wr *write) {
-	got := w.send(wr.request)
+	var got response
+	if wr.step.get("via") == embedded {
+		got = w.sendEmbedded(wr)
+	} else {
+		got = w.send(wr.request)
+	}
 	wr.index, wr.response, wr.isAccepted, w.sent = w.index, got, got.ok(), append(w.sent, wr)
 	if warnings := warningsPattern.FindString(got.Body.String()); isVerbose && (!got.ok() || warnings != "") {
 		w.t.Logf("    %s gets %d %.600s", wr.step, got.Code, cmp.Or(warnings, got.Body.String()))

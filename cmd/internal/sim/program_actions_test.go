@@ -1,0 +1,98 @@
+package sim
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"encoding/json"
+	"errors"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+
+	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+// embedded is the value of the argument via for a command that an officer sends on the screens of a program which embeds
+// the engine. That program shares the server's database, and stores a row of its own with each command.
+const embedded = "embedded"
+
+// drawEmbedded draws any command. With off, the program has switched that built-in event off. With fail, its own
+// statement fails.
+func drawEmbedded(w *world, d dice, s step) (step, bool) {
+	s, ok := w.drawOption(d, s, pick(d, sortedKeys(w.cases)...), func(o *view.Option) bool { return o.Event != engine.Erase })
+	s = s.with("via", embedded).with("off", d.maybe(2, pick(d, s.get("event"), engine.TakeBack, engine.Void)))
+	return w.maybeHeld(d, 7, s.with("fail", d.maybe(6, "yes"))), ok
+}
+
+var errOwnStatement = errors.New("the program's own statement fails")
+
+// sendEmbedded carries out the command of a write in the program, and answers as the API would. By the time of a
+// repeat, the program has switched all built-in events off.
+func (w *world) sendEmbedded(wr *write) response {
+	builtins := slices.DeleteFunc(slices.Sorted(maps.Keys(casefile.BuiltinTitles)), func(event string) bool { return event == wr.step.get("off") || wr.first != nil })
+	attachments, err := newApp(w.database()).Attachments(w.database())
+	w.check(err)
+	eng, err := engine.Open(w.ctx, engine.Config{
+		Store: w.store, Attachments: attachments, Calendars: procedures.Calendar, Random: globalRandom{}, Language: "en", Builtins: builtins,
+	})
+	w.check(err)
+	who, sent := identityOf(wr.by), wr.body.(httpapi.Command)
+	who.Channel = engine.SignedIn
+	client, rowsBefore := eng.As(who), w.programRows()
+	w.reseed(wr.method + wr.path)
+	result, err := client.Do(w.ctx, wr.seen.ID, engine.Command{
+		ID: wr.header["Idempotency-Key"], Base: wr.seen.Base, Event: sent.Event, For: sent.For,
+		Values: sent.Values, Documents: sent.Documents, Lacks: sent.Lacks, Unit: sent.Unit, Officer: sent.Officer, Answer: sent.Answer,
+		InTx: func(ctx context.Context, tx *sql.Tx) error {
+			_, err := tx.ExecContext(ctx, `create table if not exists program_row (step integer); insert into program_row values (?)`, w.index)
+			if wr.step.has("fail") {
+				return cmp.Or(err, errOwnStatement)
+			}
+			return err
+		},
+	})
+
+	isOff := !slices.Contains(builtins, sent.Event) && !casefile.BuiltinTitles[sent.Event].IsZero() &&
+		!slices.Contains([]string{engine.Resume, engine.Confirm, engine.Decline}, sent.Event)
+	isNew, added := err == nil && !result.Replayed, w.programRows()-rowsBefore
+	switch {
+	case errors.Is(err, engine.ErrUnavailable), errors.Is(err, engine.ErrCorrupt):
+		w.fail("the program's engine fails: %v", err)
+	case isNew && added != 1, !isNew && added != 0:
+		w.fail("%q adds %d rows of the program, and its error is %v", wr.step, added, err)
+	case isNew && (isOff || wr.step.has("fail")):
+		w.fail("%q is accepted", wr.step)
+	case wr.first != nil && w.survives(wr.first.index) && errors.Is(err, engine.ErrRefused):
+		w.fail("the repeat of %q is refused: %v", wr.step, err)
+	}
+	if isOff || wr.step.has("fail") {
+		wr.offered = nil // the server's options know neither
+	}
+
+	got := response{httptest.NewRecorder()}
+	if err != nil {
+		http.Error(got, err.Error(), http.StatusConflict)
+		return got
+	}
+	answer, err := client.Describe(w.ctx, result)
+	w.check(err)
+	w.check(json.NewEncoder(got).Encode(answer))
+	return got
+}
+
+// programRows counts the rows of the program. A restored database lacks its table.
+func (w *world) programRows() (n int) {
+	db, err := sql.Open("sqlite", w.database())
+	w.check(err)
+	defer db.Close()
+	if w.check(db.QueryRow(`select count(*) from sqlite_schema where name = 'program_row'`).Scan(&n)); n > 0 {
+		w.check(db.QueryRow(`select count(*) from program_row`).Scan(&n))
+	}
+	return n
+}
