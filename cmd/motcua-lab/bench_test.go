@@ -20,7 +20,7 @@ func TestBenchPrintsRowsAsJSON(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &doc); err != nil {
 		t.Fatal(err)
 	}
-	if len(doc.Rows) != 3 {
+	if len(doc.Rows) != 4 {
 		t.Fatalf("%d rows:\n%s", len(doc.Rows), out)
 	}
 	for _, row := range doc.Rows {

@@ -181,7 +181,7 @@ var libraryUsers = map[string][]string{
 	"github.com/looplab/fsm":       {fsmCaller},
 	"github.com/goccy/go-yaml":     {"engine/procedure/source", "adapters/eventlog", "cmd/internal/cli"},
 	"cel.dev/cel-go":               {"engine/procedure"},
-	"database/sql":                 {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore", "engine/examples", "engine/command.go", "engine/store/join.go", "engine/internal/node/execute.go", "engine/internal/node/join.go", postgresCeiling, sqliteCeiling, sharedCeiling},
+	"database/sql":                 {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore", "engine/examples", "engine/command.go", "engine/store/join.go", "engine/internal/node/execute.go", "engine/internal/node/join.go", "cmd/motcua-lab/internal/bench"},
 	"github.com/jmoiron/sqlx":      {"adapters/sqlite", "adapters/postgres"},
 	"github.com/lib/pq":            {"adapters/postgres", "engine/examples", postgresCeiling},
 	"modernc.org/sqlite":           {"adapters/sqlite", sqliteCeiling},
@@ -219,5 +219,4 @@ var withoutExample = []string{
 const (
 	postgresCeiling = "cmd/motcua-lab/internal/bench/postgres.go"
 	sqliteCeiling   = "cmd/motcua-lab/internal/bench/sqlite.go"
-	sharedCeiling   = "cmd/motcua-lab/internal/bench/ceiling.go"
 )

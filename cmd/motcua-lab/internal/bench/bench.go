@@ -83,7 +83,8 @@ type Report struct {
 	Life        *LifeResult        `json:"life,omitempty"`
 }
 
-// Row is the result of one contender, "ceiling" or "engine", on one store.
+// Row is the result of one contender on one store: "ceiling", "engine", or "in-tx", which is the engine with a row of the
+// program in each move's transaction.
 type Row struct {
 	Store     string `json:"store"`
 	Contender string `json:"contender"`
@@ -217,6 +218,9 @@ func compare(ctx context.Context, o Options, p database, districts int, steps *p
 	for _, n := range o.Callers {
 		all = append(all, &contender{row: Row{Contender: "engine", Callers: n}, run: c.run})
 	}
+	if canJoin(ctx, p) {
+		all = append(all, &contender{row: Row{Contender: "in-tx", Callers: ceilingCallers}, run: c.runInTx})
+	}
 	if err := p.vacuum(ctx); err != nil {
 		return nil, err
 	}
@@ -307,7 +311,7 @@ func (s *progress) step() {
 }
 
 func (o Options) stepCount() int {
-	each := len(o.Districts)*(1+o.Rounds*(1+len(o.Callers))) + o.Wards
+	each := len(o.Districts)*(1+o.Rounds*(2+len(o.Callers))) + o.Wards
 	if o.Audit > 0 {
 		each += auditSteps
 	}

@@ -35,12 +35,12 @@ func TestRun(t *testing.T) {
 			if last != all || all == 0 {
 				t.Errorf("%d of %d steps told", last, all)
 			}
-			if len(r.Rows) != 3 || len(r.Machine.Stores) != 1 {
+			if len(r.Rows) != 4 || len(r.Machine.Stores) != 1 {
 				t.Fatalf("%+v", r)
 			}
 			for i, row := range r.Rows {
 				ceiling := i == 0
-				if row.Store != name || row.Districts != 20 || row.Callers != []int{16, 1, 4}[i] || (row.Contender == "ceiling") != ceiling {
+				if row.Store != name || row.Districts != 20 || row.Callers != []int{16, 1, 4, 16}[i] || (row.Contender == "ceiling") != ceiling {
 					t.Errorf("row %d: %+v", i, row)
 				}
 				if row.PerSecond <= 0 || row.Lowest > row.PerSecond || row.Highest < row.PerSecond || row.P50 > row.P99 || row.P50 <= 0 {
@@ -48,6 +48,9 @@ func TestRun(t *testing.T) {
 				}
 				if ceiling && (row.Ratio != 1 || *row.Rows < 1.9 || *row.Rows > 2.2 || *row.Commits < 0.9) {
 					t.Errorf("ceiling: %+v, %v rows", row, *row.Rows)
+				}
+				if (row.Contender == "in-tx") != (i == 3) || i == 3 && *row.Commits < 0.9 {
+					t.Errorf("only InTx needs a transaction for each move: %+v", row)
 				}
 				if !ceiling && *row.Rows < 2 { // the case and the entry; the district once a batch
 					t.Errorf("engine: %v rows", *row.Rows)

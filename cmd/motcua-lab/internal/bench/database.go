@@ -2,6 +2,7 @@ package bench
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
@@ -14,6 +15,8 @@ type database interface {
 	version(ctx context.Context) (string, error)
 	// open opens a store with new connections.
 	open(ctx context.Context) (store.Store, error)
+	// openWithProgram is open for a program that has tables of its own, and also returns its pool.
+	openWithProgram(ctx context.Context) (store.Store, *sql.DB, error)
 	// newCeiling copies the cases of the districts for a ceiling.
 	newCeiling(ctx context.Context, districts []string) (*ceiling, error)
 	// measure calls run and adds the costs in the database to its sample.

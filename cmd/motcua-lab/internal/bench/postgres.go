@@ -54,7 +54,7 @@ func (p *postgresDB) start(ctx context.Context) (err error) {
 }
 
 // connect returns a pool of the driver itself. Like the store, it needs no TLS on this machine.
-func (p *postgresDB) connect() (*sql.DB, error) {
+func (p *postgresDB) connect(parameters ...string) (*sql.DB, error) {
 	address := p.url + "?binary_parameters=yes"
 	if strings.Contains(p.url, "?") {
 		address = p.url + "&binary_parameters=yes"
@@ -62,7 +62,7 @@ func (p *postgresDB) connect() (*sql.DB, error) {
 	if !strings.Contains(address, "sslmode=") { // the store has connected, so a remote server has TLS
 		address += "&sslmode=prefer"
 	}
-	return sql.Open("postgres", address)
+	return sql.Open("postgres", address+strings.Join(parameters, ""))
 }
 
 func (p *postgresDB) close() {
@@ -88,6 +88,18 @@ func (p *postgresDB) open(ctx context.Context) (store.Store, error) {
 		return nil, err
 	}
 	return newCountingStore(s, &p.counter, func() {}), nil
+}
+
+func (p *postgresDB) openWithProgram(ctx context.Context) (store.Store, *sql.DB, error) {
+	pool, err := p.connect("&search_path=public")
+	if err != nil {
+		return nil, nil, err
+	}
+	s, err := postgres.Open(ctx, postgres.Config{DB: pool})
+	if err != nil {
+		return nil, nil, errors.Join(err, pool.Close())
+	}
+	return newCountingStore(s, &p.counter, func() {}), pool, nil
 }
 
 // vacuum makes no checkpoint, because the next writes would then pay for a full image of each page they touch.

@@ -50,6 +50,18 @@ func (p *sqliteDB) open(ctx context.Context) (store.Store, error) {
 	return newCountingStore(s, &p.counter, p.wal.poll), nil
 }
 
+func (p *sqliteDB) openWithProgram(ctx context.Context) (store.Store, *sql.DB, error) {
+	pool, err := p.openRaw("FULL")
+	if err != nil {
+		return nil, nil, err
+	}
+	s, err := p.open(ctx)
+	if err != nil {
+		return nil, nil, errors.Join(err, pool.Close())
+	}
+	return s, pool, nil
+}
+
 // openRaw opens a single connection that bypasses the store. Its settings are those of the store's
 // writer, apart from the given value of the pragma synchronous.
 func (p *sqliteDB) openRaw(synchronous string) (*sql.DB, error) {

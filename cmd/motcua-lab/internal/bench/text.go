@@ -33,7 +33,7 @@ func (r *Report) Text(lang i18n.Lang) string {
 				"\tcallers\tratio\t\tper second\tcommits\trows\tWAL bytes\tCPU µs\tHOT\tsummary: WAL\tCPU µs\tp50 ms\tp99 ms\t"))
 		}
 		name := map[string]string{
-			"ceiling": p.Say("mức trần", "ceiling"), "engine": p.Say("động cơ", "engine"),
+			"ceiling": p.Say("mức trần", "ceiling"), "engine": p.Say("động cơ", "engine"), "in-tx": p.Say("với InTx", "with InTx"),
 		}[row.Contender]
 		fmt.Fprintf(w, "%s\t%d\t%.2f\t(%.2f–%.2f)\t%.0f\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%.1f\t%.1f\t\n",
 			name, row.Callers, row.Ratio, row.RatioLowest, row.RatioHighest, row.PerSecond,
