@@ -3,6 +3,7 @@ package engine_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"slices"
 	"strings"
@@ -59,6 +60,28 @@ func TestACancelledCallSaysSo(t *testing.T) {
 	for _, err := range []error{ErrOf(c.Case(ctx, id)), ErrOf(c.Do(ctx, id, engine.Command{Event: "pass", Actor: "an"}))} {
 		if !errors.Is(err, context.Canceled) || !errors.Is(err, engine.ErrUnavailable) || !strings.HasPrefix(err.Error(), "the call was cancelled") {
 			t.Errorf("the error is %v", err)
+		}
+	}
+}
+
+func TestRefusalsHaveTheirArguments(t *testing.T) {
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	c.MustDo(id, "pass", "an", Monday)
+	late := Monday.Add(time.Hour)
+	for _, try := range []struct {
+		cmd  engine.Command
+		want string
+	}{
+		{engine.Command{Event: "sign", Actor: "an"}, "not_yours map[by:holder officer:]"},
+		{engine.Command{Event: "pass", Actor: "an"}, "no_such_move map[state:sign]"},
+		{engine.Command{Event: "back", Actor: "chi"}, "needs map[problem:missing]"},
+		{engine.Command{Event: "sign", Actor: "chi", Values: map[string]string{"size": "1"}}, "needs map[problem:not_accepted]"},
+		{engine.Command{Event: engine.TakeBack, Actor: "an", At: late}, "final map[until:" + Monday.Add(10*time.Minute).UTC().Format(time.RFC3339) + "]"},
+	} {
+		refused, ok := errors.AsType[*engine.RefusedError](ErrOf(c.Do(t.Context(), id, try.cmd)))
+		if !ok || fmt.Sprint(refused.Detail.Code, " ", refused.Detail.Args) != try.want {
+			t.Errorf("%s: %+v, want %s", try.cmd.Event, refused.Detail, try.want)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/pgx/v5/stdlib"
@@ -131,5 +132,31 @@ func TestStoreInAProgramsPoolWithCrashTests(t *testing.T) {
 				return s
 			}, storetest.Capabilities{})
 		})
+	}
+}
+
+func TestAProgramsFunctionHasOnlyTheProgramsRights(t *testing.T) {
+	owner := fresh(t, false)
+	enrol(t, owner, "d1")
+	address := login(t, address(owner), "in role motcua_app", `create table public.payment (tenant text); grant all on public.payment to $;
+		alter table public.payment enable row level security; create policy own on public.payment to $ using (tenant = 'd1')`)
+	s, err := Open(ctx, Config{DB: ownPool(t, "pgx", address, 8)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	for statement, want := range map[string]store.OutcomeKind{
+		"insert into payment values ('d1')": store.Won, "insert into payment values ('d2')": store.Failed, "delete from motcua.journal": store.Failed,
+	} {
+		out, err := s.CommitWith(ctx, move("d1", uuid.Must(uuid.NewV7()), 0), func(ctx context.Context, tx *sql.Tx) error {
+			_, err := tx.ExecContext(ctx, statement)
+			return err
+		})
+		if err != nil || out.Kind != want {
+			t.Errorf("%s: %v (%v), %v", statement, out.Kind, out.Err, err)
+		}
+	}
+	if byDistrict(s); !errors.Is(s.CheckJoin(), store.ErrInvalid) {
+		t.Error("a store that writes as on Citus would join")
 	}
 }
