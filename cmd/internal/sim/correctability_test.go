@@ -50,7 +50,10 @@ func checkVersion(w *world, label string) {
 		received = *c.Received // a replacement counts from the receipt of the voided case
 	}
 	then, err := w.engine.Operator().Within(c.District).At(received).District(w.ctx)
-	if w.check(err); versionIn(&then, c.Procedure) != c.Version {
+	w.check(err)
+	// Going back to an earlier version withdraws the later one, whose cases the earlier one then takes.
+	wentBack := c.Version < versionIn(&then, c.Procedure) && c.Version == versionIn(w.answersFor(c.District), c.Procedure)
+	if versionIn(&then, c.Procedure) != c.Version && !wentBack {
 		w.fail("case %s has version %d, but version %d was in force at its receipt", label, c.Version, versionIn(&then, c.Procedure))
 	}
 }
