@@ -11,7 +11,7 @@
 #   ./test.sh scripts  every script of the command line on PostgreSQL too, instead of fifteen
 #   ./test.sh citus    a coordinator and two workers where Citus is installed, or MOTCUA_TEST_CITUS_DSN
 #   ./test.sh bucket   papers in a bucket, on SeaweedFS: weed on the PATH, or installed with micromamba
-#   ./test.sh seals    10,000 rewrites of sealed history instead of 300 (MOTCUA_REWRITES)
+#   ./test.sh seals    10,000 rewrites of sealed history instead of 300 (MOTCUA_REWRITES), and 10,000 changed cells (MOTCUA_CELLS)
 #   ./test.sh alerts   the rules for Prometheus under promtool, also on a PostgreSQL that cannot write
 #   ./test.sh otel     the example for OpenTelemetry, which is a module of its own
 #   ./test.sh release  a release for this machine, with its archive, package and image
@@ -313,6 +313,12 @@ seals() {
   export MOTCUA_REWRITES=${MOTCUA_REWRITES:-10000}
   say "$MOTCUA_REWRITES rewrites of sealed history"
   go test -count=1 -timeout 60m -v -run Rewrites ./engine/internal/replay
+  usual_settings
+  postgres
+  memory
+  export MOTCUA_CELLS=${MOTCUA_CELLS:-10000}
+  say "$MOTCUA_CELLS changed cells, from every column of every table"
+  go test -count=1 -timeout 120m -v -run ChangedCells ./cmd/internal/sim
 }
 
 alerts() {

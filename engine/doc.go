@@ -107,7 +107,8 @@
 //   - Due dates are right and proven: a naive count by minute and by day that shares
 //     no code, and a lawyer's questions as scenarios of package enginetest.
 //   - An audit names altered history: rows, columns and bytes are altered one by one.
-//     Generated rewrites of sealed history are caught, and honest ones pass (./test.sh seals).
+//     Generated rewrites of sealed history are caught, and honest ones pass. After any one stored cell
+//     is changed, the audit fails or no figure, list or history changes (./test.sh seals).
 //   - The laws hold where features meet: a simulation mixes all operations with restarts, restores and
 //     failing peers, and checks its invariants from outside (./test.sh sim).
 //   - Deliberate misconduct is found, and similar honest work is not: simulated cities

@@ -43,6 +43,6 @@
 // # Limits
 //
 // Nothing runs concurrently, so the simulation finds no races; engine/internal/chaos does. It uses neither PostgreSQL, TLS
-// nor the system clock. It checks that honest runs pass the audit, but alters no stored data. It restores whole
+// nor the system clock. Only [TestChangedCells] copies a database to PostgreSQL. It restores whole
 // databases, and transfers no single district.
 package sim

@@ -28,7 +28,7 @@ func newInvariants() map[string]invariant {
 		"totals":           &totals{},
 		"non-interference": &nonInterference{insiders: map[string]bool{}},
 		"erasure":          &erasure{},
-		"audit":            &honestAudit{},
+		"audit":            &soundAudit{},
 		"agreement":        &agreement{},
 		"custody":          &custody{},
 		"lateness":         &lateness{},

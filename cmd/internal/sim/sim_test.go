@@ -42,9 +42,17 @@ func checkedInvariants() []string {
 
 // simulate draws a script from a seed while it plays it, and returns the script with the violations.
 func simulate(t *testing.T, seed uint64, c *coverage) (script, []violation) {
-	w, d := newWorld(t, checkedInvariants()), dice{rand.New(rand.NewPCG(seed, 0))}
+	return simulateWith(t, seed, checkedInvariants(), func(w *world) {
+		w.coverage, w.forgery = c, &forgery{cells: 1, changed: map[string]int{}}
+	})
+}
+
+// simulateWith is simulate for some invariants, in a world that prepare has set up.
+func simulateWith(t *testing.T, seed uint64, invariants []string, prepare func(*world)) (script, []violation) {
+	w, d := newWorld(t, invariants), dice{rand.New(rand.NewPCG(seed, 0))}
 	defer w.close()
-	w.swarm, w.coverage = drawSwarm(d), c
+	w.swarm = drawSwarm(d)
+	prepare(w)
 	w.run(func() step {
 		if len(w.steps) == stepsPerRun {
 			return ""

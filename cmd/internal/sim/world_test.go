@@ -93,6 +93,9 @@ type world struct {
 	isUnapproved bool
 	restored     int
 
+	// forgery, if set, is tried on the database at the end.
+	forgery *forgery
+
 	invariants map[string]invariant
 	violations []violation
 	coverage   *coverage // nil if it is not recorded
