@@ -36,9 +36,6 @@ func (ca *caseAudit) auditPrivate() error {
 			return err
 		}
 	}
-	if err := ca.auditSearchValues(values); err != nil {
-		return err
-	}
 	for seq := int64(1); seq <= ca.chain.Seq(); seq++ {
 		for _, name := range slices.Sorted(maps.Keys(ca.commitments[seq])) {
 			ofParent := name == record.ApplicantName && ca.c.Parent.Case != "" // stored with the parent
@@ -47,7 +44,17 @@ func (ca *caseAudit) auditPrivate() error {
 			}
 		}
 	}
-	return nil
+	if !ca.isAuditCopy && slices.ContainsFunc(ca.absent, func(v absentValue) bool { return !ca.recordsErasure(v.commitment) }) {
+		return nil // the missing value is the discrepancy, not the search values that it has left behind
+	}
+	return ca.auditSearchValues(values)
+}
+
+// recordsErasure reports whether the case's own journal records the erasure of a value.
+func (ca *caseAudit) recordsErasure(value casefile.Commitment) bool {
+	return slices.ContainsFunc(ca.entries, func(e casefile.Entry) bool {
+		return e.Kind == casefile.Erased && slices.ContainsFunc(e.Documents, func(d casefile.Document) bool { return d.Commitment == value })
+	})
 }
 
 // absentValue is a private value, or the file of a document, that an entry commits to but that is not stored.
