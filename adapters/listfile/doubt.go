@@ -32,6 +32,7 @@ type evidence struct {
 	pages    int   // the number of pages that the file states
 
 	hidden        map[string]bool // codes that are only in hidden rows
+	otherDossier  []string        // codes whose rows disagree on the procedure or the receipt
 	otherDue      []string        // codes whose rows disagree on the due date or on whether it runs
 	otherHolder   []string        // codes whose rows disagree on the holder
 	unreadableDue map[string]bool
@@ -85,15 +86,43 @@ func (e *evidence) addDue(raw string, due externallist.Moment) {
 	}
 }
 
-// addRepeated compares two rows of one code.
-func (e *evidence) addRepeated(a, b *externallist.Case) {
-	switch {
-	case a.Condition != externallist.InProgress && b.Condition != externallist.InProgress:
-	case a.Condition != b.Condition || a.Due != b.Due:
+// addRepeated compares two rows of one code, of which b comes later. Within one table they may be the steps of a
+// dossier. Otherwise one of them is an old copy, and nothing says which.
+func (e *evidence) addRepeated(a, b *externallist.Case, isOneTable bool) {
+	switch kind := a.Disagreement(b); {
+	case isAnother(a.Procedure, b.Procedure) || isAnother(a.Received.Date, b.Received.Date) || isAnother(a.Filed.Date, b.Filed.Date):
+		e.otherDossier = append(e.otherDossier, a.Code)
+	case isOneTable && isNextStep(a, b):
+	case kind == externallist.DoubtDue:
 		e.otherDue = append(e.otherDue, a.Code)
-	case a.Unit != b.Unit || a.Officer != b.Officer:
+	case kind == externallist.DoubtHolder:
 		e.otherHolder = append(e.otherHolder, a.Code)
 	}
+}
+
+// isAnother reports whether two cells are filled in, and differ.
+func isAnother[T comparable](a, b T) bool {
+	var empty T
+	return a != b && a != empty && b != empty
+}
+
+// Statuses that tell where a row stands among the steps of its dossier, in lower case.
+var (
+	firstStep    = regexp.MustCompile(`(?:mới|đã|chờ) tiếp nhận$|mới đăng ký$`)
+	finishedStep = regexp.MustCompile(`hoàn thành$|đã xử lý xong$`) // may be said of one step, and not of the dossier
+)
+
+// isNextStep reports whether row b can be a later step of the dossier than row a. A step may extend the due date, but
+// does not shorten or lose it, go back to the reception, or follow the dossier's end.
+func isNextStep(a, b *externallist.Case) bool {
+	before, after := strings.ToLower(a.Status), strings.ToLower(b.Status)
+	switch {
+	case a.Due.After(b.Due):
+		return false
+	case !a.Condition.IsOpen() && b.Condition.IsOpen():
+		return (before == "" || finishedStep.MatchString(before)) && (a.Unit != b.Unit || a.Officer != b.Officer)
+	}
+	return !firstStep.MatchString(after) || firstStep.MatchString(before) || a.Condition.IsWaiting()
 }
 
 // areDatesSwapped reports whether the due dates have been through a spreadsheet that puts the month first.
@@ -139,6 +168,9 @@ func (e *evidence) doubts(rows []externallist.Case) (all []externallist.Doubt) {
 	}
 	for _, d := range []externallist.Doubt{
 		externallist.SwappedDates(swapped),
+		{Kind: externallist.DoubtDue, Codes: e.otherDossier, Message: i18n.Text{
+			VI: "Một mã hồ sơ có nhiều dòng, khác nhau về thủ tục hoặc ngày tiếp nhận. Hãy xem trên hệ thống chính thức.",
+			EN: "Rows of one code disagree on the procedure or the receipt. Look it up in the official system."}},
 		{Kind: externallist.DoubtDue, Codes: e.otherDue, Message: i18n.Text{
 			VI: "Một mã hồ sơ có nhiều dòng, khác nhau về hạn hoặc trạng thái. Hãy xem trên hệ thống chính thức.",
 			EN: "Rows of one code disagree on the due or the status. Look it up in the official system."}},

@@ -14,6 +14,9 @@ import (
 func TestAFileThatContradictsItself(t *testing.T) {
 	const head = "Mã hồ sơ;Cán bộ xử lý;Trạng thái;Hẹn trả\n"
 	const one, two = "A-261201-0001;Lan;Đang xử lý;17/12/2026\n", "A-261201-0002;Lan;Đang xử lý;18/12/2026\n"
+	step := func(officer, status, due string) string {
+		return "A-261201-0001;" + officer + ";" + status + ";" + due + "/12/2026\n"
+	}
 	workbook := func(rows ...string) string {
 		return workbookOf(t, func(w io.Writer) { io.WriteString(w, listHead+strings.Join(rows, "")) })
 	}
@@ -35,7 +38,16 @@ func TestAFileThatContradictsItself(t *testing.T) {
 		"yesterday's title":         {"(Đến 08 giờ 00 ngày 16/12/2026)\n" + head + one, "list[]"},
 		"a row twice":               {head + one + one, ""},
 		"ended and open":            {head + strings.Replace(one, "Đang xử lý", "Đã trả kết quả", 1) + one, "due[A-261201-0001]"},
-		"two holders":               {head + strings.Replace(one, "Lan", "Nam", 1) + one, "holder[A-261201-0001]"},
+		"two steps":                 {head + step("Nam", "Đã tiếp nhận", "17") + one, ""},
+		"an extension":              {head + step("Nam", "Đang xử lý", "10") + one, ""},
+		"a wait between steps":      {head + one + step("Nam", "Chờ bổ sung", "17") + step("Nam", "Đã tiếp nhận", "21"), ""},
+		"a finished step":           {head + step("Nam", "Hoàn thành", "17") + one, ""},
+		"the last step":             {head + one + step("Nam", "Đã trả kết quả", "17"), ""},
+		"the last step first":       {head + step("Nam", "Đã trả kết quả", "17") + one, "due[A-261201-0001]"},
+		"the first step last":       {head + one + step("Nam", "Đã tiếp nhận", "17"), "holder[A-261201-0001]"},
+		"an extension undone":       {head + one + step("Nam", "Đang xử lý", "10"), "due[A-261201-0001]"},
+		"two procedures":            {"Mã hồ sơ;Tên thủ tục;Hẹn trả\nA-261201-0001;Khai sinh;17/12/2026\nA-261201-0001;Khai tử;17/12/2026\n", "due[A-261201-0001]"},
+		"two receipts":              {"Mã hồ sơ;Ngày tiếp nhận;Hẹn trả\nA-261201-0001;01/12/2026;17/12/2026\nA-261201-0001;02/12/2026;17/12/2026\n", "due[A-261201-0001]"},
 		"month first":               {head + "A-261201-0001;Lan;x;12/17/2026\nA-261201-0002;Lan;x;01/05/2027\n", "due[A-261201-0001 A-261201-0002]"},
 		"cells up to the 12th":      {workbook(open("1", "46508"), open("2", "17/12/2026")), "due[A-261201-0001]"},
 		"cells of any day":          {workbook(open("1", "46508"), open("2", "46373")), ""},
@@ -69,5 +81,18 @@ func TestAHiddenSheetIsLeftOut(t *testing.T) {
 	l, err := parse(b, nil)
 	if err != nil || l.Cases[0].Status != "Tạm dừng" || len(l.Warnings) != 1 || l.Warnings[0].Sheet != "Cũ" {
 		t.Errorf("%v %+v", err, l)
+	}
+}
+
+func TestASecondDownloadReplacesTheFirstInOneUpload(t *testing.T) {
+	status := map[string]string{"ds.csv": "Đang xử lý", "ds (1).csv": "Đã trả kết quả"}
+	for _, names := range [][]string{{"ds.csv", "ds (1).csv"}, {"ds (1).csv", "ds.csv"}} {
+		var f Folder
+		for _, name := range names {
+			f.Add(name, []byte("Mã hồ sơ;Trạng thái;Hẹn trả\nA-261201-0001;"+status[name]+";17/12/2026\n"), calendar.DateOf(2026, 12, 17), nil)
+		}
+		if len(f.Lists) != 1 || f.Lists[0].File != "ds.csv" || f.Lists[0].Cases[0].Status != "Đã trả kết quả" {
+			t.Errorf("%q give %+v", names, f.Lists)
+		}
 	}
 }

@@ -23,7 +23,8 @@ type List struct {
 	Columns  []Column  // of the headers that have cases, from the left
 	Warnings []Warning // in file order
 
-	made calendar.Date // the day that its title gives, or 0
+	made       calendar.Date // the day that its title gives, or 0
+	copyNumber int           // of an upload that a browser has numbered
 }
 
 // Warning is something in a list that could not be read. The rest of the list still
@@ -67,6 +68,7 @@ type parser struct {
 	layout      *layout // nil before the first header
 	list        *List
 	indexByCode map[string]int // into list.Cases
+	tables      []table        // where each of list.Cases was last seen
 	epoch       int
 	notCodes    bool   // the code column holds something else in some rows
 	codeHeading string // another heading under which codes were seen
@@ -74,6 +76,12 @@ type parser struct {
 	// Caches by raw text: the same few texts and dates recur in every row.
 	texts map[string]string
 	dates map[string]externallist.Moment
+}
+
+// table is a sheet with a header. It goes on below a repeated header, and on a sheet that has no header.
+type table struct {
+	sheet  *office.Sheet
+	layout *layout
 }
 
 // parse finds the cases in a file. The error is a *NoListError, or a hint if the
@@ -189,16 +197,16 @@ func (r *parser) addCase(code string, sheet *office.Sheet, row office.Row) {
 	isHidden := sheet.Hidden[row.Line]
 	if i, ok := r.indexByCode[code]; ok {
 		if isHidden == r.seen.hidden[code] {
-			r.seen.addRepeated(&r.list.Cases[i], &d)
+			r.seen.addRepeated(&r.list.Cases[i], &d, r.tables[i].sheet == sheet || r.tables[i].layout == r.layout)
 		} else if isHidden {
 			return
 		}
-		r.list.Cases[i], r.seen.hidden[d.Code] = d, isHidden
+		r.list.Cases[i], r.tables[i], r.seen.hidden[d.Code] = d, table{sheet, r.layout}, isHidden
 		return
 	}
 	r.seen.hidden[d.Code] = isHidden
 	r.indexByCode[d.Code] = len(r.list.Cases)
-	r.list.Cases = append(r.list.Cases, d)
+	r.list.Cases, r.tables = append(r.list.Cases, d), append(r.tables, table{sheet, r.layout})
 }
 
 // text cleans and interns a text, so that all lists share one copy and none retains the

@@ -4,24 +4,21 @@ import (
 	"cmp"
 	"errors"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/motcua/motcua/adapters/internal/office"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
 // MaxFile is the size of the largest file that is read, in bytes.
 const MaxFile = office.MaxFile
 
-// copyNumber matches what a browser adds to the name of a second download: "list (1).xlsx".
-var copyNumber = regexp.MustCompile(` ?\(\d{1,3}\)(\.\w+)$`)
-
 // Add reads a file that was uploaded, and adds it to Lists or to Skipped. Its day is the date in its
 // name, or else in its title, or else today. A second download gets the name of the first, so that it
-// replaces it.
+// replaces it, also if both are uploaded together.
 func (f *Folder) Add(name string, content []byte, today calendar.Date, corrections Corrections) {
 	name = office.Clean(path.Base(strings.ReplaceAll(name, `\`, "/")))
 	l, err := parseFile(content, corrections)
@@ -33,10 +30,15 @@ func (f *Folder) Add(name string, content []byte, today calendar.Date, correctio
 		f.Skipped = append(f.Skipped, FileError{File: name, Err: err})
 		return
 	}
-	l.File = copyNumber.ReplaceAllString(name, "$1")
+	l.File, l.copyNumber = externallist.CopyOf(name)
 	day, _ := dateInName(strings.TrimSuffix(l.File, path.Ext(l.File)))
 	l.setDay(cmp.Or(day, l.made, today))
-	f.Lists = append(f.Lists, *l)
+	switch i := slices.IndexFunc(f.Lists, func(old List) bool { return old.Day == l.Day && old.File == l.File && old.copyNumber != l.copyNumber }); {
+	case i < 0:
+		f.Lists = append(f.Lists, *l)
+	case f.Lists[i].copyNumber < l.copyNumber:
+		f.Lists[i] = *l
+	}
 	slices.SortStableFunc(f.Lists, func(a, b List) int { return cmp.Or(cmp.Compare(a.Day, b.Day), cmp.Compare(a.File, b.File)) })
 }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"iter"
-	"path"
 	"slices"
 	"time"
 
@@ -153,9 +152,12 @@ func (m *DailyReport) findSigns(d []Snapshot) (all []Sign) {
 // ErrNoList means that no list exists up to the requested time.
 var ErrNoList = errors.New("no list on or before that time")
 
+// listClock is the time of day at which a list is assumed to be made, in minutes.
+const listClock = 8 * 60
+
 // ListTime returns when a day's list is assumed to have been made: at 08:00.
 func ListTime(cal *calendar.Calendar, day calendar.Date) time.Time {
-	return cal.Midnight(day).Add(8 * time.Hour)
+	return Moment{day, listClock}.Time(cal)
 }
 
 // Read analyses lists as of the time asOf or, if that is zero, as of 08:00 on the day of the latest list. The lists may
@@ -165,9 +167,7 @@ func ListTime(cal *calendar.Calendar, day calendar.Date) time.Time {
 // result points into the cases of the given lists, so they must not be changed afterwards.
 func Read(lists []List, cal *calendar.Calendar, framework *finding.Framework, asOf time.Time) (*DailyReport, error) {
 	lists = slices.Clone(lists)
-	slices.SortStableFunc(lists, func(a, b List) int {
-		return cmp.Or(cmp.Compare(a.Day, b.Day), cmp.Compare(path.Base(a.File), path.Base(b.File)), cmp.Compare(a.File, b.File))
-	})
+	slices.SortStableFunc(lists, compareLists)
 	if !asOf.IsZero() {
 		today := cal.DateOf(asOf)
 		lists = slices.DeleteFunc(lists, func(l List) bool { return l.Day > today })
@@ -262,7 +262,7 @@ func (m *DailyReport) classify() {
 		} else if len(m.Days) > 1 && last.Day == m.Days[len(m.Days)-2] && last.Condition.IsOpen() && len(doubts) == 0 {
 			m.Closed = append(m.Closed, last.Code)
 		}
-		m.Index.add(d, m.latestDay(), late)
+		m.Index.add(d, m.latestDay(), late && len(doubts) == 0)
 	}
 }
 

@@ -147,7 +147,7 @@ func TestWords(t *testing.T) {
 	}
 }
 
-// A list of another file of the same day, of the same name, in any order.
+// The files of one day are one list, in any order. The last name counts, but a move that rests on it is doubted.
 func TestSeveralFilesOfOneDay(t *testing.T) {
 	cal := vietnam(t)
 	lists := december(t, "16: a kt x\n17: a kt x; b kt x\n17: a vp x; c kt x")
@@ -156,7 +156,7 @@ func TestSeveralFilesOfOneDay(t *testing.T) {
 	for range 6 {
 		rand.Shuffle(len(lists), func(i, j int) { lists[i], lists[j] = lists[j], lists[i] })
 		m, err := externallist.Read(lists, cal, listIndicators(t), time.Time{})
-		if got := summarise(m); err != nil || got != "new b,c; moved a(kt/>vp/)" {
+		if got := summarise(m); err != nil || got != "new b,c" || m.Latest("a").Unit != "vp" || len(m.DoubtsAbout("a")) != 1 {
 			t.Errorf("%v %s", err, got)
 		}
 	}
@@ -180,12 +180,12 @@ func TestAsOf(t *testing.T) {
 func TestIndex(t *testing.T) {
 	// a in time, b late, c ended late, d asked twice, e asked before it was due,
 	// f asked after, g left the list in time.
-	lists := december(t, "14: a kt x 20; b kt x 15; c kt x 14; d kt p 20; e kt p 14; f kt x 14; g kt x 14\n15: a kt x 20; b kt x 15; c kt x 14; d kt x 20; e kt p 14; f kt p 14\n16: a kt x 20; b kt x 15; c kt e 14; d kt p 20; e kt p 14; f kt p 14")
+	lists := december(t, "14: a kt x 20; b kt x 15; c kt x 14; d kt p 20; e kt p 14; f kt x 14; g kt x 14\n15: a kt x 20; b kt x 15; c kt x 14; d kt x 20; e kt p 14; f kt x 14\n16: a kt x 20; b kt x 15; c kt e 14; d kt p 20; e kt p 14; f kt p 14")
 	m, err := externallist.Read(lists, vietnam(t), listIndicators(t), time.Time{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := externallist.Index{Total: 7, LateOpen: []string{"b"}, LateEnded: []string{"c", "f"}, LateGone: []string{}, Second: []string{"d"}}
+	want := externallist.Index{Total: 7, LateOpen: []string{"b"}, LateEnded: []string{"c"}, LateGone: []string{"f"}, Second: []string{"d"}}
 	if diff := cmp.Diff(want, m.Index); diff != "" || m.Index.Tenths() != 86 || m.Index.Cost(1) != 29 { // 20*3/7, 20/7
 		t.Errorf("%d, %d (-want +got):\n%s", m.Index.Tenths(), m.Index.Cost(1), diff)
 	}

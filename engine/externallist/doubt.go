@@ -79,6 +79,11 @@ func (m *DailyReport) findDoubts(lists []List) {
 			m.Doubts = append(m.Doubts, d)
 		}
 	}
+	for i := range today {
+		for j := range i {
+			m.checkFiles(&today[j], &today[i])
+		}
+	}
 	if len(m.Days) > 1 {
 		m.checkRepeated()
 		m.checkLost()
@@ -86,6 +91,46 @@ func (m *DailyReport) findDoubts(lists []List) {
 	m.checkChanges()
 	rank := map[DoubtKind]int{DoubtList: -2, DoubtDue: -1}
 	slices.SortStableFunc(m.Doubts, func(a, b Doubt) int { return cmp.Compare(rank[a.Kind], rank[b.Kind]) })
+}
+
+// Disagreement returns what two rows of one code leave in doubt if it is not known which is the later: [DoubtDue] if
+// they differ on the due date or on whether it runs, [DoubtHolder] if only on who has the case, and otherwise "".
+func (d *Case) Disagreement(other *Case) DoubtKind {
+	switch {
+	case d.Condition != InProgress && other.Condition != InProgress:
+	case d.Condition != other.Condition || d.Due != other.Due:
+		return DoubtDue
+	case d.Unit != other.Unit || d.Officer != other.Officer:
+		return DoubtHolder
+	}
+	return ""
+}
+
+// checkFiles doubts the cases on which two files of one day disagree, because their names do not prove which is the
+// later export. A case that has ended according to the row that counts needs no such proof.
+func (m *DailyReport) checkFiles(first, second *List) {
+	rows, codes := map[string]*Case{}, map[DoubtKind][]string{}
+	for i := range first.Cases {
+		rows[first.Cases[i].Code] = &first.Cases[i]
+	}
+	for i := range second.Cases {
+		if d := &second.Cases[i]; rows[d.Code] != nil && m.Latest(d.Code) == d && d.Condition.IsOpen() {
+			kind := d.Disagreement(rows[d.Code])
+			codes[kind] = append(codes[kind], d.Code)
+		}
+	}
+	for _, kind := range []DoubtKind{DoubtDue, DoubtHolder} {
+		about := i18n.T("hạn hoặc trạng thái", "the due date or the status")
+		if kind == DoubtHolder {
+			about = i18n.T("người giữ hồ sơ", "who has a dossier")
+		}
+		if slices.Sort(codes[kind]); len(codes[kind]) > 0 {
+			m.Doubts = append(m.Doubts, Doubt{kind, codes[kind], i18n.Textf(
+				"Hai tệp cùng ngày, «%s» và «%s», ghi khác nhau về %s. Hãy thay tệp cũ bằng tệp mới, cùng một tên.",
+				"Two files of one day, «%s» and «%s», disagree on %s. Replace the older with the newer, under the same name.",
+				path.Base(first.File), path.Base(second.File), about)})
+		}
+	}
 }
 
 // written returns a date as lists write it: 17/12/2026.

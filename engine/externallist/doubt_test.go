@@ -32,6 +32,11 @@ func TestDoubts(t *testing.T) {
 		"a due leaps a year":    {"16: a kt/L x 15\n17: a kt/L x 380", "due", ""},
 		"5 January is 1 May":    {"16: a kt/L x 36\n17: a kt/L x 152", "due", ""},
 		"an extension":          {"16: a kt/L x 15\n17: a kt/L x 30", "", ""},
+		"files of a day agree":  {"17: a kt/L x 15; b kt/L x 30\n17: a kt/L x 15", "", "overdue a(2)"},
+		"ended by the second":   {"17: a kt/L x 15\n17: a kt/L e 15", "", ""},
+		"open in the second":    {"17: a kt/L e 15\n17: a kt/L x 15", "due", ""},
+		"waits in the second":   {"17: a kt/L x 15\n17: a kt/L p 15", "due", "waiting a"},
+		"moved in the second":   {"17: a kt/L x 30\n17: a vp/N x 30", "holder", ""},
 		"ended, then late":      {"16: a kt/L e 15\n17: a kt/L x 15", "due", ""},
 	} {
 		m, err := externallist.Read(december(t, c.lists), vietnam(t), listIndicators(t), time.Time{})
@@ -50,6 +55,18 @@ func TestDoubts(t *testing.T) {
 				t.Errorf("%s: %+v", name, o)
 			}
 		}
+	}
+}
+
+func TestASecondDownloadComesAfterTheFirst(t *testing.T) {
+	lists := december(t, "17: a kt/L x 15; b kt/L x 15\n17: a kt/L p 15; b kt/L x 15\n17: a kt/L e 15; b vp/N x 15")
+	lists[0].File, lists[1].File, lists[2].File = "ds.csv", "ds (2).csv", "ds (10).csv"
+	m, err := externallist.Read(lists, vietnam(t), listIndicators(t), time.Time{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if m.Latest("a").Condition.IsOpen() || len(m.Doubts) != 2 || !strings.Contains(m.Doubts[0].Message.EN, "«ds.csv» and «ds (10).csv»") || m.Overdue[0].Officer != "" {
+		t.Errorf("%s: %+v", summarise(m), m.Doubts)
 	}
 }
 

@@ -1,6 +1,8 @@
 package externallist
 
 import (
+	"slices"
+
 	"github.com/motcua/motcua/engine/calendar"
 )
 
@@ -9,10 +11,10 @@ import (
 // decision and on the cases that the lists name. Each slice holds sorted codes, and a code is in at most one slice.
 type Index struct {
 	Total     int      // cases that any list names
-	LateOpen  []string // in progress and late
-	LateEnded []string // ended, or passed to the applicant, after their due date
-	LateGone  []string // late on the last list that names them; whether they ended is unknown
-	Second    []string // documents were requested more than once, which counts as late
+	LateOpen  []string // in progress and late, and not doubted
+	LateEnded []string // ended late; see [Result]
+	LateGone  []string // late when last seen in progress; since then they have left the lists, or wait for the applicant
+	Second    []string // not late, but documents were requested more than once, which counts as late
 }
 
 // Tenths returns the estimated score in tenths of a point, 0 to 200.
@@ -31,19 +33,29 @@ func (x Index) Cost(n int) int {
 // add counts a case. late says whether the case is overdue on today's list.
 func (x *Index) add(d []Snapshot, today calendar.Date, late bool) {
 	last := d[len(d)-1]
-	end := endForIndex(d, today)
+	result, hasEnded := ResultOf(d)
 	x.Total++
 	switch {
-	case supplementRequests(d) > 1:
-		x.Second = append(x.Second, last.Code)
 	case late:
 		x.LateOpen = append(x.LateOpen, last.Code)
-	case end.IsZero() || last.Due.IsZero() || !end.After(last.Due) || last.Due.Date < last.earliestDue():
-	case last.Condition.IsOpen() && !last.Condition.IsWaiting():
-		x.LateGone = append(x.LateGone, last.Code)
-	default:
+	case result.IsLate:
 		x.LateEnded = append(x.LateEnded, last.Code)
+	case !hasEnded && (last.Day < today || last.Condition.IsWaiting()) && wasLate(d):
+		x.LateGone = append(x.LateGone, last.Code)
+	case supplementRequests(d) > 1:
+		x.Second = append(x.Second, last.Code)
 	}
+}
+
+// wasLate reports whether a case was past its latest due date on the last list that shows it in progress.
+func wasLate(d []Snapshot) bool {
+	last := d[len(d)-1]
+	for _, s := range slices.Backward(d) {
+		if s.Condition == InProgress {
+			return !last.Due.IsZero() && last.Due.Date >= last.earliestDue() && Moment{s.Day, listClock}.After(last.Due)
+		}
+	}
+	return false
 }
 
 // supplementRequests counts the requests for documents that the lists show.
@@ -58,28 +70,4 @@ func supplementRequests(d []Snapshot) int {
 		}
 	}
 	return n
-}
-
-// endForIndex returns when the index regards a case as ended: when it did end, or when the applicant was asked for
-// something. It returns zero if an office still has the case today. An event that the lists do not date gets the day of
-// the first list that shows it, or zero if no earlier list names the case.
-func endForIndex(d []Snapshot, today calendar.Date) Moment {
-	last := d[len(d)-1]
-	over := func(s Snapshot) bool { return !s.Condition.IsOpen() || s.Condition.IsWaiting() }
-	switch {
-	case last.Condition == Settled && !last.Ended.IsZero():
-		return last.Ended
-	case !over(last) && last.Day == today:
-		return Moment{}
-	case !over(last): // it has left the list
-		return Moment{Date: last.Day}
-	}
-	since := len(d) - 1
-	for since > 0 && over(d[since-1]) {
-		since--
-	}
-	if since == 0 {
-		return Moment{}
-	}
-	return Moment{Date: d[since].Day}
 }

@@ -1,9 +1,13 @@
 package externallist
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
+	"path"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -15,7 +19,7 @@ type List struct {
 	// Day is the date on which the list was exported.
 	Day calendar.Date `json:"day"`
 	// File is the name of the file, with slashes. Among several of one day, the last in sort order
-	// counts.
+	// counts, and a second download comes after the first; see [CopyOf].
 	File string `json:"file"`
 	// Place is the office named in the list's title, such as "UBND XÃ ĐỒNG GIÓ", if there is one.
 	Place string `json:"place,omitempty"`
@@ -24,6 +28,26 @@ type List struct {
 	// Doubts are the contradictions that were seen in the file, such as a total that is not the
 	// number of its rows.
 	Doubts []Doubt `json:"doubts,omitempty"`
+}
+
+// copyMark matches what a browser adds to the name of a file that is downloaded again.
+var copyMark = regexp.MustCompile(` ?\((\d{1,3})\)(\.\w+)$`)
+
+// CopyOf splits the name of a repeated download, "list (2).xlsx", into that of the first, "list.xlsx", and its number.
+// Any other name is returned as it is, with 0.
+func CopyOf(file string) (first string, number int) {
+	if mark := copyMark.FindStringSubmatch(file); mark != nil {
+		number, _ = strconv.Atoi(mark[1])
+		return strings.TrimSuffix(file, mark[0]) + mark[2], number
+	}
+	return file, 0
+}
+
+// compareLists orders lists from the one that counts least to the one that counts most.
+func compareLists(a, b List) int {
+	x, i := CopyOf(path.Base(a.File))
+	y, j := CopyOf(path.Base(b.File))
+	return cmp.Or(cmp.Compare(a.Day, b.Day), cmp.Compare(x, y), cmp.Compare(i, j), cmp.Compare(a.File, b.File))
 }
 
 // Source returns the office that issued most of the codes, "H99" for
@@ -199,6 +223,6 @@ func ConditionOf(status string, ended Moment) Condition {
 	if status == "" && !ended.IsZero() {
 		return Settled
 	}
-	word := strings.TrimPrefix(strings.ToLower(status), "hồ sơ ")
+	word := statusWord(status)
 	return Condition(max(0, slices.IndexFunc(statusWords[:], func(words []string) bool { return slices.Contains(words, word) })))
 }
