@@ -99,7 +99,7 @@ func (c *City) openCase(at site, actor string, f application, script func(*proce
 		maps.Copy(o.Values, f.values)
 		if c.Live {
 			for _, n := range at.Open.Contact {
-				o.Values[n.Name] = c.contact(n.Name)
+				o.Values[n.Name] = contact(n.Name, c.applicants)
 			}
 		}
 		result, refusal, err := c.sendWithRepairs(&o.Command, at, at.Open, func() (engine.Result, error) { return at.client.OpenCase(c.ctx, o) })

@@ -53,8 +53,9 @@ type Config struct {
 	ControlRate int
 	// Daily is the average number of arrivals per district and working day. The default is 3.
 	Daily int
-	// Live makes the city one for visitors. Applicants give their address and telephone number, and two units keep
-	// sending cases back and forth. Only the visitors change the districts, and no change of theirs stops the city.
+	// Live makes the city one for visitors. Applicants give their address and telephone number, two units keep
+	// sending cases back and forth, and an official system exports a list every morning. Only the visitors change the
+	// districts, and no change of theirs stops the city.
 	Live bool
 	// Progress, if set, is called with the number of days that have passed.
 	Progress func(day int)
@@ -178,6 +179,7 @@ func (c *City) Run(ctx context.Context) (Stats, error) {
 	}
 	if c.Live {
 		c.scheduleQuarrel()
+		c.scheduleLists()
 	}
 	for day := range 7 * c.Weeks {
 		c.scheduleSweeps(day)

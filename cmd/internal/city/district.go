@@ -32,6 +32,7 @@ type district struct {
 	client      *engine.Client // the operator, within the district
 	timeline    *organisation.Timeline
 	units       []organisation.Unit
+	people      map[string]organisation.Person
 	vacancies   map[string][]calendar.Pause // by unit
 }
 
@@ -42,7 +43,7 @@ func (d *district) refresh(ctx context.Context) error {
 		return err
 	}
 	d.client, d.timeline = d.city.Engine.Operator().Within(d.name), rosters[d.name].Timeline
-	d.units = d.timeline.Latest().Units()
+	d.units, d.people = d.timeline.Latest().Units(), rosters[d.name].People
 	d.cal, err = d.client.Calendar(ctx, "")
 	return err
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/report"
 )
 
-// A live city has a loop to show, and goes on after a visitor has stopped a ward's procedures.
+// A live city has a loop and official lists to show, and goes on after a visitor has stopped a ward's procedures.
 func TestALiveCityHasALoopAndOutlivesItsVisitors(t *testing.T) {
 	files, err := city.SampleDistricts(1)
 	if err != nil {
@@ -40,5 +40,7 @@ func TestALiveCityHasALoopAndOutlivesItsVisitors(t *testing.T) {
 	}
 	if doc, err := report.For(ward).Overview(t.Context(), report.OverviewQuery{}); err != nil || doc.Loop == nil || doc.Loop.Returned < 2 {
 		t.Errorf("loop %+v: %v", doc.Loop, err)
+	} else if len(doc.Systems) != 1 || doc.Systems[0].Open == 0 || len(doc.Systems[0].Doubts) > 0 {
+		t.Errorf("lists %+v", doc.Systems)
 	}
 }

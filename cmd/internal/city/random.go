@@ -55,9 +55,14 @@ func (r *lockedReader) Read(b []byte) (int, error) {
 
 // The people are invented. Their names let tests show that no name reaches a journal.
 var (
-	surnames    = []string{"Nguyễn", "Trần", "Lê", "Phạm", "Hoàng", "Phan", "Vũ", "Đặng", "Bùi", "Đỗ", "Hồ", "Ngô"}
-	middleNames = []string{"Văn", "Thị", "Minh", "Thu", "Đức", "Ngọc", "Quang", "Thanh"}
-	givenNames  = []string{"An", "Bình", "Chi", "Dung", "Giang", "Hà", "Khánh", "Lan", "Mai", "Nam", "Oanh", "Phúc", "Sơn", "Tâm", "Uyên", "Vinh"}
+	surnames = []string{"Nguyễn", "Trần", "Lê", "Phạm", "Hoàng", "Phan", "Vũ", "Đặng", "Bùi", "Đỗ", "Hồ", "Ngô"}
+	// middleNames and givenNames are men's and women's.
+	middleNames = [2][]string{{"Văn", "Minh", "Đức", "Quang"}, {"Thị", "Thu", "Ngọc", "Thanh"}}
+	givenNames  = [2][]string{
+		{"An", "Bình", "Cường", "Dũng", "Hải", "Hùng", "Khánh", "Long", "Nam", "Phúc", "Sơn", "Tâm", "Thắng", "Toàn", "Tuấn", "Vinh"},
+		{"Anh", "Chi", "Dung", "Giang", "Hà", "Hạnh", "Hoa", "Hương", "Lan", "Linh", "Mai", "Nga", "Oanh", "Thảo", "Trang", "Uyên"},
+	}
+	streets = []string{"Lê Lợi", "Trần Phú", "Quang Trung", "Hai Bà Trưng", "Nguyễn Du", "Phan Bội Châu", "Lý Thường Kiệt"}
 )
 
 // reasons are the texts for commands that need a reason.
@@ -77,7 +82,8 @@ var texts = map[string][]string{
 }
 
 func (c *City) randomName() string {
-	return pick(c, surnames) + " " + pick(c, middleNames) + " " + pick(c, givenNames)
+	surname, middle := pick(c, surnames), c.rng.IntN(2*len(middleNames[0]))
+	return surname + " " + middleNames[middle%2][middle/2] + " " + pick(c, givenNames[middle%2])
 }
 
 // newApplicant returns the name and identity number of a person who has not applied before.
@@ -86,12 +92,11 @@ func (c *City) newApplicant() string {
 	return fmt.Sprintf("%s, %012d", c.randomName(), c.applicants)
 }
 
-// contact returns a contact field of the latest applicant.
-func (c *City) contact(name string) string {
-	n := c.applicants
+// contact returns a contact field of the nth applicant.
+func contact(name string, n int) string {
 	switch name {
 	case procedure.Address:
-		return fmt.Sprintf("%d phố %s", 1+n*7%180, givenNames[n%len(givenNames)])
+		return fmt.Sprintf("%d đường %s", 1+n*11%180, streets[n%len(streets)])
 	case procedure.Phone:
 		return fmt.Sprintf("0900 %03d %03d", n/1000%1000, n%1000)
 	}
@@ -105,7 +110,11 @@ func (c *City) randomValue(f *procedure.Field, d *district) string {
 	case procedure.Integer:
 		return strconv.Itoa(c.between(1, 1+c.between(0, 8)))
 	case procedure.Money:
-		return strconv.Itoa(1_000_000 * c.between(1, 500))
+		n := c.between(1, 500)
+		if strings.HasPrefix(f.Name, "fee") {
+			return strconv.Itoa(5_000 * (1 + n%20))
+		}
+		return strconv.Itoa(1_000_000 * n)
 	case procedure.Decimal:
 		return fmt.Sprintf("%d.%d", c.between(30, 500), c.between(0, 9))
 	case procedure.Boolean:
@@ -123,14 +132,23 @@ func (c *City) randomValue(f *procedure.Field, d *district) string {
 	if list := texts[f.Name]; list != nil && !f.Personal {
 		return pick(c, list)
 	}
-	if !f.Personal {
-		return pick(c, d.units).Title.VI
+	var text string
+	if f.Personal {
+		text = c.randomName()
+	} else {
+		text = pick(c, d.units).Title.VI
 	}
-	name := c.randomName()
-	if f.Type == procedure.PersonalNumber { // twelve digits; no province has the code 000
-		return fmt.Sprintf("%012d", crc32.ChecksumIEEE([]byte(name))%1e9)
+	switch n := int(crc32.ChecksumIEEE([]byte(text)) % 1e9); {
+	case f.Type == procedure.PersonalNumber: // twelve digits; no province has the code 000
+		return fmt.Sprintf("%012d", n)
+	case f.Name == procedure.Address || f.Name == procedure.Phone:
+		return contact(f.Name, n)
+	case f.Name == "result_number":
+		return fmt.Sprintf("%d/%d/UBND", 1+(n+c.stats.Accepted)%900, c.now.Year())
+	case f.Name == "postal_code":
+		return fmt.Sprintf("EM%09dVN", n)
 	}
-	return name
+	return text
 }
 
 // newAttachment uploads a paper with the given content and returns its id.
