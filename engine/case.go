@@ -39,7 +39,9 @@ func (c *Client) Case(ctx context.Context, ref string) (doc view.CaseDetail, err
 	}
 	if found.externalCase != nil {
 		doc = found.externalCase.Detail(q.now)
-		doc.IsReadable, err = q.addExternalApplicant(ctx, &doc.Case, found.externalCase)
+		if doc.IsReadable, err = q.addExternalApplicant(ctx, &doc.Case, found.externalCase); err == nil {
+			doc.Next, err = q.externalOptions(ctx, found.externalCase)
+		}
 	} else {
 		doc, err = q.caseDetail(ctx, found.Key)
 	}

@@ -154,6 +154,7 @@ type call struct {
 
 	posts     map[string]post
 	described map[string]*describe.District
+	external  map[string][]describe.ExternalCase // by district; see externalCases
 	copyInfo  *store.Copy
 	scoped    []store.District // see Scope
 	missing   map[string]bool  // by district; false for one that is known to answer

@@ -34,7 +34,8 @@ const (
 	AnswerFinding = casefile.EventAnswer
 	// Remind reminds the holder, who sees it in their work list until they act. It is for a leader:
 	// the head of a unit that holds or held the case, or of any unit above. What a leader does
-	// moves no clock, is no work and removes no finding.
+	// moves no clock, is no work and removes no finding. The holder of an external case can be reminded
+	// too, without a Reason; they see it until a list shows the case with another unit, officer or status.
 	Remind = casefile.EventRemind
 	// AskExplanation is a leader's question, in the Reason, to Command.Officer; by default to the
 	// holder. The case is in that officer's work list until they Explain, even if it has ended.

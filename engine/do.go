@@ -55,8 +55,13 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*cal
 		r.key, err = find(q, ctx, ref)
 	}
 	if err != nil {
-		if refused, ok := errors.AsType[*RefusedError](err); ok && refused.Refusal.Code == casefile.CodeExternal && cmd.Event == Erase {
-			return q.eraseExternal(ctx, ref, r)
+		if refused, ok := errors.AsType[*RefusedError](err); ok && refused.Refusal.Code == casefile.CodeExternal {
+			switch cmd.Event {
+			case Erase:
+				return q.eraseExternal(ctx, ref, r)
+			case Remind:
+				return q.remindExternal(ctx, ref, r)
+			}
 		}
 		return Result{}, err
 	}
@@ -340,7 +345,7 @@ func (c *Client) Describe(ctx context.Context, r Result) (doc view.Answer, err e
 		return doc, err
 	}
 	if r.isExternal {
-		return q.describeExternalErasure(ctx, &r)
+		return q.describeExternal(ctx, &r)
 	}
 	q.ActAs(r.Entry.Actor)
 	after := node.StoredCase{Case: r.after, Machine: r.machine, Number: r.Number, Head: r.head}

@@ -18,7 +18,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // erase executes a command that erases a personal value.
@@ -88,20 +87,6 @@ func (c *call) eraseExternal(ctx context.Context, ref string, r *request) (Resul
 		err = c.registry.PruneApplicants(ctx, found.District)
 	}
 	return result, err
-}
-
-// describeExternalErasure is [Client.Describe] for the result of eraseExternal.
-func (c *call) describeExternalErasure(ctx context.Context, r *Result) (view.Answer, error) {
-	found, err := c.findCase(ctx, r.Case, OpCaseShow)
-	if err != nil {
-		return view.Answer{}, err
-	}
-	notice := i18n.T("Đã xóa họ tên và điện thoại khỏi mọi danh sách ở đây; hệ thống chính thức vẫn giữ bản của nó",
-		"The name and telephone number are erased from all lists here; the official system keeps its own").In(c.client.lang)
-	return view.Answer{
-		Case: found.externalCase.Summary(), Command: r.Command, Replayed: r.Replayed, Notice: &notice,
-		Entry: view.Entry{Kind: r.Entry.Kind, At: r.Entry.At},
-	}, nil
 }
 
 // selectErased sets r.erase to the values of the command's field. It returns everything that

@@ -9,15 +9,28 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/externallist"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // externalCases returns the external cases in one district's lists as of the call's time, sorted by code.
-func (c *call) externalCases(ctx context.Context, district string) ([]describe.ExternalCase, error) {
-	return c.ExternalCasesAt(ctx, district, time.Time{})
+func (c *call) externalCases(ctx context.Context, district string) (all []describe.ExternalCase, err error) {
+	all, isKnown := c.external[district]
+	if isKnown {
+		return all, nil
+	}
+	if c.external == nil {
+		c.external = map[string][]describe.ExternalCase{}
+	}
+	if all, err = c.ExternalCasesAt(ctx, district, time.Time{}); err == nil {
+		c.external[district] = all
+	}
+	return all, err
 }
 
 // ExternalCasesAt is externalCases as of the earlier time at, or as of the call's time if at is zero.
@@ -47,7 +60,7 @@ func (c *call) ExternalCasesAt(ctx context.Context, district string, at time.Tim
 		lists[l.System] = append(lists[l.System], l.List)
 	}
 	var all []describe.ExternalCase
-	staff := describe.NewStaff(d)
+	staff, reminders := describe.NewStaff(d), d.Register.Reminders()
 	for _, system := range slices.Sorted(maps.Keys(lists)) {
 		m, err := tenant.ReadLists(lists[system], d, at)
 		if err != nil { // the system has no list up to that time
@@ -55,7 +68,7 @@ func (c *call) ExternalCasesAt(ctx context.Context, district string, at time.Tim
 		}
 		signs := m.Signs
 		for seen := range m.All() {
-			row := describe.ExternalCase{District: d, System: system, DailyReport: m, Seen: seen, Staff: staff}
+			row := describe.ExternalCase{District: d, System: system, DailyReport: m, Seen: seen, Staff: staff, Reminder: reminders[seen[0].Code]}
 			for len(signs) > 0 && signs[0].Code == seen[0].Code {
 				row.Signs, signs = append(row.Signs, signs[0]), signs[1:]
 			}
@@ -78,6 +91,63 @@ func (c *call) addExternalApplicant(ctx context.Context, doc *view.Case, d *desc
 		c.logLook(ctx, d.Register.District, d.Code(), casefile.MemberAccess)
 	}
 	return may, err
+}
+
+// externalOptions returns what the caller can do to an external case.
+func (c *call) externalOptions(ctx context.Context, d *describe.ExternalCase) ([]view.Option, error) {
+	reach, err := c.Reach(ctx, OpCaseDo, d.Register.District)
+	if reach == ReachNothing { // their id means nobody here, or somebody else
+		return []view.Option{}, err
+	}
+	return d.Options(c.client.who.Officer), err
+}
+
+// remindExternal records a leader's reminder of an external case in the register, because the case has no journal.
+// While a reminder is open, another one on the same day changes nothing.
+func (c *call) remindExternal(ctx context.Context, ref string, r *request) (Result, error) {
+	found, err := c.findCase(ctx, ref, OpCaseDo)
+	if err != nil {
+		return Result{}, err
+	}
+	d := found.externalCase
+	if refusal := d.RefuseReminder(r.cmd.Actor); refusal != nil {
+		return Result{}, c.refused(found.District, d.Code(), refusal)
+	}
+	if r.cmd.Values[Reason] != "" {
+		return Result{}, errs.New(ErrInvalid, "đôn đốc hồ sơ theo dõi thì không kèm lời nhắn", "a reminder of an external case takes no text")
+	}
+	by, err := c.AuthorIn(ctx, found.District)
+	if err != nil {
+		return Result{}, err
+	}
+	result := Result{Command: r.cmd.ID, District: found.District, Case: d.Code(), Number: d.Code(), isExternal: true}
+	result.Entry = casefile.Entry{Kind: casefile.Reminded, At: r.now, Actor: r.cmd.Actor}
+	err = c.registry.AppendEvidence(ctx, d.Register.District, by, func(s *register.State) ([]register.Record, error) {
+		d.Reminder = s.Reminders()[d.Code()]
+		if result.Replayed = d.IsReminded() && d.Calendar().DateOf(d.Reminder.At) == d.Calendar().DateOf(r.now); result.Replayed {
+			return nil, nil
+		}
+		return []register.Record{register.Evidence(register.ListReminderKind, d.Code(), register.Reminder{Leader: r.cmd.Actor, Listed: d.Last().Day})}, nil
+	})
+	return result, err
+}
+
+// describeExternal is [Client.Describe] for the result of a command on an external case.
+func (c *call) describeExternal(ctx context.Context, r *Result) (view.Answer, error) {
+	found, err := c.findCase(ctx, r.Case, OpCaseShow)
+	if err != nil {
+		return view.Answer{}, err
+	}
+	notice := i18n.T("Đã đôn đốc; người giữ hồ sơ thấy điều này cho đến khi danh sách ghi hồ sơ đã chuyển",
+		"The reminder is recorded; the holder sees it until a list shows that the case has moved")
+	if r.Entry.Kind == casefile.Erased {
+		notice = i18n.T("Đã xóa họ tên và điện thoại khỏi mọi danh sách ở đây; hệ thống chính thức vẫn giữ bản của nó",
+			"The name and telephone number are erased from all lists here; the official system keeps its own")
+	}
+	return view.Answer{
+		Case: found.externalCase.Summary(), Command: r.Command, Replayed: r.Replayed, Notice: new(notice.In(c.client.lang)),
+		Entry: view.Entry{Kind: r.Entry.Kind, At: r.Entry.At},
+	}, nil
 }
 
 // externalSlip returns the apology for an external case. Its official system prints all other slips.

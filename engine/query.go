@@ -43,10 +43,10 @@ type Query struct {
 	Open, Ended bool
 	// Overdue selects the cases in which an office is late, and Suspended the suspended ones.
 	Overdue, Suspended bool
-	// Settled selects the applications that were settled under a time limit in a period, as the overview of package
-	// report counts them. A malformed period is an ErrInvalid. SettledBy narrows them to those that count for a unit,
-	// by its id; OnTime and Late to those that met or missed their due date. These three are an ErrInvalid without
-	// Settled.
+	// Settled selects the own and external applications that were settled under a time limit in a period, as the
+	// overview of package report counts them. A malformed period is an ErrInvalid. SettledBy narrows them to those
+	// that count for a unit, by its id; OnTime and Late to those that met or missed their due date. These three are an
+	// ErrInvalid without Settled.
 	Settled      view.Period
 	SettledBy    string
 	OnTime, Late bool
@@ -169,7 +169,9 @@ func (l *lister) complete(ctx context.Context, item *listItem) (err error) {
 	doc := item.view
 	if d := item.externalCase; d != nil {
 		doc.Calendar = d.Calendar()
-		_, err := l.addExternalApplicant(ctx, &doc.Case, d)
+		if _, err = l.addExternalApplicant(ctx, &doc.Case, d); err == nil && l.q.Details {
+			doc.Next, err = l.externalOptions(ctx, d)
+		}
 		return err
 	}
 	doc.Calendar = item.own.Calendar()
@@ -240,7 +242,9 @@ func (l *lister) matchesHistory(ctx context.Context, item *listItem) (bool, erro
 		return true, nil
 	}
 	if c == nil {
-		return false, nil
+		x := item.externalCase.Settlement()
+		item.view.Settled = &x.At
+		return !q.isCirculating() && l.matchesSettlement(x), nil
 	}
 	if err := l.AddJournal(ctx, c); err != nil {
 		return false, err

@@ -36,6 +36,9 @@ func (req *request) postCommand() error {
 	if form.Has("claim") {
 		cmd.Base = req.claimFor(ref, cmd)
 	}
+	if cmd.Event == engine.Remind && cmd.Base == "" {
+		return req.remindOfExternal(ref, cmd)
+	}
 	result, err := req.doOnce(ref, cmd)
 	if isRefusal(err) {
 		return req.renderRefusal(ref, err)

@@ -56,7 +56,10 @@ func (req *request) addSupervision(p *casePage, c *view.CaseDetail) {
 	}
 	explain := findOption(c.Next, engine.Explain)
 	for _, x := range c.Prompts {
-		note := promptNote{Title: view.Capitalise(x.Message), When: req.formatMoment(c, x.Seq), Words: c.Journal[x.Seq-1].ReasonText}
+		note := promptNote{Title: view.Capitalise(x.Message), When: c.Calendar.Local(x.At).Format("15:04")}
+		if c.External == nil {
+			note.When, note.Words = req.formatMoment(c, x.Seq), c.Journal[x.Seq-1].ReasonText
+		}
 		if x.Kind == casefile.Asked && explain != nil && explain.Possible && x.Officer == cmp.Or(deref(explain.For), req.user.Officer) {
 			note.Answer, explain, p.AwaitsAnswer = new(newMoveButton(&c.Case, explain)), nil, true // one explanation answers all who ask
 		}

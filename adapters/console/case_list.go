@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -53,11 +54,8 @@ func (req *request) showCaseList() error {
 	if officer := params.Get("officer"); officer != "" {
 		return req.showCasesOf(officer)
 	}
-	district, scope := params.Get("district"), params.Get("district")
-	if params.Has("own") { // only the overview of many wards leaves out watched dossiers
-		scope = ""
-	}
-	doc, err := req.overview(scope, params.Get("settled"))
+	district := params.Get("district")
+	doc, err := req.overview(district, report.OverviewQuery{Period: view.Period(params.Get("settled"))})
 	if err != nil {
 		return err
 	}
@@ -79,13 +77,17 @@ func (req *request) showCaseList() error {
 
 // figureOf returns the query, the name and the value of the figure that a URL's parameters select.
 func (req *request) figureOf(doc *view.City, params url.Values) (q engine.Query, name string, value int) {
-	n := doc.Total()
-	if params.Has("own") && params.Get("district") != "" {
-		n = doc.District(params.Get("district"))
+	total, source := doc.Total(), ""
+	n := view.SourceCount{Overdue: total.Overdue, Punctuality: total.Punctuality}
+	switch q.Own, q.External = params.Has("own"), params.Has("external"); {
+	case q.External:
+		n, source = total.External, req.say(", theo danh sách chính thức", ", on official lists")
+	case q.Own:
+		n, source = total.Own(), req.say(", tiếp nhận tại đây", ", received here")
 	}
 	switch {
 	case params.Has("circling"):
-		return engine.Query{Circulating: true, Own: true}, req.say("Hồ sơ luân chuyển lòng vòng", "Cases going round in circles"), n.Circulating
+		return engine.Query{Circulating: true, Own: true}, req.say("Hồ sơ luân chuyển lòng vòng", "Cases going round in circles"), total.Circulating
 	case params.Get("between") != "":
 		q = engine.Query{Between: [2]string{params.Get("between"), params.Get("and")}, Own: true}
 		if l := doc.Loop; l != nil && l.Units == q.Between {
@@ -93,10 +95,11 @@ func (req *request) figureOf(doc *view.City, params url.Values) (q engine.Query,
 		}
 		return q, req.say("Lòng vòng giữa hai đơn vị", "Going round between two units"), 0
 	case !params.Has("settled"):
-		return engine.Query{Open: true, Overdue: true, Own: params.Has("own"), Order: engine.ByDue}, req.say("Hồ sơ đang trễ", "Late cases"), n.Overdue
+		q.Open, q.Overdue, q.Order = true, true, engine.ByDue
+		return q, req.say("Hồ sơ đang trễ", "Late cases") + source, n.Overdue
 	}
-	q = engine.Query{Settled: doc.Period, SettledBy: params.Get("by"), Late: params.Has("late"), OnTime: params.Has("on-time"), Own: true, Order: engine.ByChange}
-	results, when := n.Punctuality, doc.Period.Title().In(req.lang)
+	q.Settled, q.SettledBy, q.Late, q.OnTime, q.Order = doc.Period, params.Get("by"), params.Has("late"), params.Has("on-time"), engine.ByChange
+	results, when := n.Punctuality, doc.Period.Title().In(req.lang)+source
 	if unit := doc.Unit(q.SettledBy); q.SettledBy != "" {
 		results, when = unit.Punctuality, when+", "+cmp.Or(unit.Title, q.SettledBy)
 	}
@@ -155,6 +158,9 @@ func (req *request) newListRow(c *view.ListedCase) caseRow {
 	row := req.newCaseRow(c)
 	if row.Duty = c.StateTitle; c.Holder != nil {
 		row.Duty += ", " + c.Holder.UnitTitle
+	}
+	if c.External != nil {
+		row.Duty = req.say("%s; theo danh sách của %s", "%s; according to the lists from %s", row.Duty, c.External.System)
 	}
 	if c.Settled != nil {
 		row.Left = c.Calendar.Zone().Format(*c.Settled, "{date}")

@@ -3,6 +3,7 @@ package console
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"net/http"
 	"net/url"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
@@ -19,7 +21,7 @@ import (
 )
 
 // cityPage is the overview of one ward or of several: the results of a period, whom to follow up
-// and whom to praise, the worst loop, and the trend.
+// and whom to praise, the worst loop, and the trend. Its figures count own and external cases together.
 type cityPage struct {
 	layout
 	Doc     *view.City
@@ -32,11 +34,18 @@ type cityPage struct {
 	// Circling are the cases in any loop, and InLoop those in the worst.
 	Circling, InLoop figure
 	WallURL          string
+	// Sources divide Total between own and external cases, if there are lists.
+	Sources     []figureRow
+	Definitions []string
+	Lists       listsPart
 
 	// For one ward.
-	Late  []lateRow
-	More  figure // the overdue cases that Late leaves out; its URL lists all
-	Units []figureRow
+	Late     []lateRow
+	More     figure // the overdue cases that Late leaves out; its URL lists all
+	Units    []figureRow
+	Unplaced int      // the results that count for no unit
+	Doubts   []string // about the lists
+	Message  string   // for the group chat; "" if nothing is urgent
 	// For several.
 	FollowUp, Others []figureRow
 	Share            string // says how much of the lateness is in FollowUp
@@ -69,8 +78,12 @@ const minForRate = 50
 // lateRow is an overdue case.
 type lateRow struct {
 	When, Title, URL, Where string
+	Reminder                string      // says who has sent one
 	Move                    *moveButton // nil unless the user leads its holder
 }
+
+// maxLateRows is the most overdue cases that the page shows.
+const maxLateRows = 10
 
 // trendBar is a month of the trend. The coordinates are those of the drawing in city.html.
 type trendBar struct {
@@ -81,22 +94,51 @@ type trendBar struct {
 }
 
 // overview returns the overview of a district, or of all that the user may see for "".
-func (req *request) overview(district, period string) (view.City, error) {
-	doc, err := report.For(req.client.Within(district)).Overview(req.ctx(), report.OverviewQuery{Period: view.Period(period)})
+func (req *request) overview(district string, q report.OverviewQuery) (view.City, error) {
+	doc, err := report.For(req.client.Within(district)).Overview(req.ctx(), q)
 	req.missing = doc.Missing
 	return doc, err
 }
 
 func (req *request) showCity() error {
+	_, err := req.r.Cookie(applicantsCookie)
+	return req.renderCity(http.StatusOK, req.r.URL.Query().Get("district"), listsPart{KeepsApplicants: err == nil})
+}
+
+// renderCity renders the overview of a district, or of all for "". A user who may only load lists gets just that form.
+func (req *request) renderCity(status int, district string, lists listsPart) error {
 	params := req.r.URL.Query()
-	doc, err := req.overview(params.Get("district"), params.Get("period"))
+	doc, err := req.overview(district, report.OverviewQuery{Period: view.Period(params.Get("period")), Urgent: !params.Has("wall")})
+	onlyLoads := errors.Is(err, engine.ErrDenied) && cmp.Or(district, req.user.District) == req.user.District && req.can(engine.OpCaseExternal, req.user.District)
+	if err != nil && !onlyLoads {
+		return err
+	}
+	page, name := cityPage{}, "list.html"
+	if !onlyLoads {
+		if page, err = req.newCityPage(&doc, district, params.Has("wall")); err != nil {
+			return err
+		}
+		name = "city.html"
+	}
+	if page.layout, page.Lists = req.newLayout(req.say("Điều hành", "Overview"), "/city"), lists; len(doc.Districts) == 1 {
+		err = req.completeLists(&page.Lists, doc.Districts[0].District)
+	} else if req.can(engine.OpCaseExternal, req.user.District) {
+		err = req.completeLists(&page.Lists, req.user.District)
+	}
 	if err != nil {
 		return err
 	}
-	b := cityBuilder{req, &doc, params.Get("district")}
+	if req.dropSelfLinks(&page.layout); page.Wall {
+		req.w.Header().Set("Refresh", "120")
+	}
+	return req.render(status, name, page)
+}
+
+func (req *request) newCityPage(doc *view.City, district string, isWall bool) (cityPage, error) {
+	b := cityBuilder{req, doc, district}
 	total := doc.Total()
 	page := cityPage{
-		layout: req.newLayout(req.say("Điều hành", "Overview"), "/city"), Doc: &doc, Chosen: b.district, Wall: params.Has("wall"),
+		Doc: doc, Chosen: b.district, Wall: isWall,
 		Period: doc.Period.Title().In(req.lang), Periods: b.periods(), Trend: b.trend(),
 		Total: b.wardRow(b.district, &total), Circling: b.figure(total.Circulating, b.district, "circling", ""),
 		WallURL: buildURL("/city", url.Values{"district": {b.district}, "wall": {""}}),
@@ -104,20 +146,25 @@ func (req *request) showCity() error {
 	if l := doc.Loop; l != nil {
 		page.InLoop = b.figure(l.Cases, l.District, "between", l.Units[0], "and", l.Units[1])
 	}
+	if len(doc.Systems) > 0 || total.External != (view.SourceCount{}) {
+		page.Sources = []figureRow{
+			b.sourceRow(req.say("Tiếp nhận tại đây", "Received here"), total.Own(), "own"), b.sourceRow(doc.ListsTitle().In(req.lang), total.External, "external"),
+		}
+	}
+	for _, text := range doc.Definitions() {
+		page.Definitions = append(page.Definitions, text.In(req.lang))
+	}
 	if len(doc.Districts) != 1 {
 		b.addWards(&page)
-	} else if err := b.addUnitsAndCases(&page); err != nil {
-		return err
+		return page, nil
 	}
-	if page.Wall {
-		req.w.Header().Set("Refresh", "120")
-	}
-	return req.render(http.StatusOK, "city.html", page)
+	err := b.addUnitsAndCases(&page)
+	return page, err
 }
 
 func (req *request) downloadCity() error {
 	params := req.r.URL.Query()
-	doc, err := req.overview(params.Get("district"), params.Get("period"))
+	doc, err := req.overview(params.Get("district"), report.OverviewQuery{Period: view.Period(params.Get("period")), Rows: true})
 	var file bytes.Buffer
 	if err == nil {
 		err = render.Workbook(&file, doc, req.lang)
@@ -142,6 +189,9 @@ type cityBuilder struct {
 // values of the parameters of showCaseList.
 func (b *cityBuilder) figure(n int, district string, filters ...string) figure {
 	q := url.Values{}
+	if b.doc.OmitsExternal {
+		q.Set("own", "")
+	}
 	if district != "" {
 		q.Set("district", district)
 	}
@@ -178,9 +228,14 @@ func (b *cityBuilder) wardRow(district string, n *view.DistrictCount) figureRow 
 	row := b.resultRow(n.Punctuality, district)
 	row.Title, row.Slowest = n.Title, n.Slowest
 	row.URL = buildURL("/city", url.Values{"district": {district}, "period": {string(b.doc.Period)}})
-	if row.Overdue = b.figure(n.Overdue, district); b.doc.OmitsExternal {
-		row.Overdue = b.figure(n.Overdue, district, "own", "")
-	}
+	row.Overdue = b.figure(n.Overdue, district)
+	return row
+}
+
+// sourceRow returns the figures of the source "own" or "external".
+func (b *cityBuilder) sourceRow(title string, n view.SourceCount, source string) figureRow {
+	row := b.resultRow(n.Punctuality, b.district, source, "")
+	row.Title, row.Overdue = title, b.figure(n.Overdue, b.district, source, "")
 	return row
 }
 
@@ -201,7 +256,7 @@ func (b *cityBuilder) addWards(page *cityPage) {
 		page.Praise = append(page.Praise, b.wardRow(id, new(b.doc.District(id))))
 	}
 	for i := range b.doc.Districts {
-		if ward := &b.doc.Districts[i]; ward.Cases+ward.Overdue > 0 && !slices.Contains(b.doc.FollowUp, ward.District) {
+		if ward := &b.doc.Districts[i]; ward.Cases+ward.Settled+ward.Overdue > 0 && !slices.Contains(b.doc.FollowUp, ward.District) {
 			page.Others = append(page.Others, b.wardRow(ward.District, ward))
 		}
 	}
@@ -217,22 +272,30 @@ func (b *cityBuilder) addWards(page *cityPage) {
 func (b *cityBuilder) addUnitsAndCases(page *cityPage) (err error) {
 	ward := &b.doc.Districts[0]
 	page.Scope, page.More = ward.Title, page.Total.Overdue
-	page.More.N -= len(b.doc.Overdue)
+	overdue := b.doc.Overdue[:min(len(b.doc.Overdue), maxLateRows)]
+	page.More.N -= len(overdue)
+	for _, s := range b.doc.Systems {
+		page.Doubts = append(page.Doubts, s.Doubts...)
+	}
+	if !page.Wall && len(overdue)+len(b.doc.DueToday)+len(b.doc.DueNext) > 0 {
+		page.Message = render.OverviewMessage(*b.doc, b.lang)
+	}
+	page.Unplaced = ward.Settled
 	for _, u := range b.doc.Units {
-		page.Units = append(page.Units, b.unitRow(u))
+		page.Units, page.Unplaced = append(page.Units, b.unitRow(u)), page.Unplaced-u.Settled
 	}
 	for _, id := range b.doc.Praised {
 		page.Praise = append(page.Praise, b.unitRow(b.doc.Unit(id)))
 	}
 	q, listed := engine.Query{Applicants: true, Details: true}, view.Cases{}
-	for i := range b.doc.Overdue {
-		q.IDs = append(q.IDs, b.doc.Overdue[i].ID)
+	for i := range overdue {
+		q.IDs = append(q.IDs, overdue[i].ID)
 	}
 	if q.IDs != nil && !page.Wall {
 		listed, err = b.client.Within(ward.District).Cases(b.ctx(), q)
 	}
-	for i := range b.doc.Overdue {
-		c, details := &b.doc.Overdue[i], view.ListedCase{}
+	for i := range overdue {
+		c, details := &overdue[i], view.ListedCase{}
 		if at := slices.IndexFunc(listed.Cases, func(l view.ListedCase) bool { return l.ID == c.ID }); at >= 0 {
 			details = listed.Cases[at]
 		}
@@ -250,14 +313,28 @@ func (b *cityBuilder) lateRow(c *view.OverdueCase, details *view.ListedCase) lat
 	}
 	switch {
 	case c.External != nil:
-		row.Where = b.say("%s, theo danh sách của %s", "%s, according to the lists from %s", cmp.Or(holder.UnitTitle, c.StateTitle), c.External.System)
+		who := cmp.Or(holder.Label(), c.StateTitle)
+		if c.External.Origin != "" {
+			who += " " + c.External.Origin
+		}
+		row.Where = b.say("%s; theo danh sách của %s", "%s; according to the lists from %s", who, c.External.System)
 	case c.Inherited != nil:
 		row.Where = cmp.Or(holder.OfficerName, holder.UnitTitle) + " " + c.Inherited.Message
 	}
-	if deref(findOption(details.Next, engine.AcceptAnswer)).Possible {
+	var isRemindedToday bool
+	for _, p := range c.Prompts {
+		if p.Kind == casefile.Reminded {
+			row.Reminder, isRemindedToday = view.Capitalise(p.Message), c.Calendar.DateOf(p.At) == c.Calendar.DateOf(b.doc.Until)
+		}
+	}
+	switch title := b.say("Đôn đốc", "Remind"); {
+	case deref(findOption(details.Next, engine.AcceptAnswer)).Possible:
 		row.Move = &moveButton{Title: b.say("Đọc giải trình", "Read the answer"), FormURL: row.URL}
-	} else if deref(findOption(details.Next, engine.Remind)).Possible {
-		row.Move = &moveButton{Title: b.say("Đôn đốc", "Remind"), FormURL: formURL(c.Number, engine.Remind)}
+	case isRemindedToday || !deref(findOption(details.Next, engine.Remind)).Possible:
+	case c.External != nil: // it takes no words, so it needs no form
+		row.Move = &moveButton{Title: title, Case: c.Number, Event: engine.Remind, From: "city"}
+	default:
+		row.Move = &moveButton{Title: title, FormURL: formURL(c.Number, engine.Remind)}
 	}
 	return row
 }

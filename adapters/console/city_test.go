@@ -112,7 +112,7 @@ func TestTheOverviewOpensInExcel(t *testing.T) {
 	p.check(err)
 	defer book.Close()
 	for name, want := range map[string][]string{
-		"Tổng hợp": {"Xã A", "Tháng 11/2026"}, "Theo đơn vị": {"=Lãnh <đạo> &", "1", "0", "1"}, "Theo tháng": {"Tháng 11/2026", "2", "1", "1"},
+		"Tổng hợp": {"Tổng cộng", "2", "1", "1", "1"}, "Theo đơn vị": {"=Lãnh <đạo> &", "1", "0", "1"}, "Theo tháng": {"Tháng 11/2026", "2", "1", "1"},
 	} {
 		rows, err := book.GetRows(name)
 		if err != nil || !slices.ContainsFunc(rows, func(row []string) bool { return slices.Equal(row, want) }) {
@@ -121,6 +121,52 @@ func TestTheOverviewOpensInExcel(t *testing.T) {
 	}
 	if formula, err := book.GetCellFormula("Theo đơn vị", "A2"); formula != "" || err != nil {
 		t.Errorf("a name became the formula %q: %v", formula, err)
+	}
+}
+
+// listBeside loads two lists into a busy ward. They have a timely and two late results of December, a withdrawal, a
+// dossier that has left them, and an overdue one.
+func (act *fixture) listBeside() {
+	day := func(n int) externallist.Moment {
+		return externallist.Moment{Date: calendar.DateOf(2026, time.December, n)}
+	}
+	row := func(n int, title, status string, received, due int, ended externallist.Moment) externallist.Case {
+		return externallist.Case{
+			Code: fmt.Sprintf("H9.1-261101-%04d", n), Procedure: title, Field: map[string]string{"Cấp giấy phép": "Xây dựng", "Khai sinh": "Hộ tịch"}[title],
+			Unit: "Một cửa", Status: status, Condition: externallist.ConditionOf(status, ended), Received: day(received), Due: day(due), Ended: ended,
+		}
+	}
+	var none externallist.Moment
+	const working, returned = "Đang xử lý", "Đã trả kết quả"
+	act.check(act.watch("xa-a", "iGate", []externallist.List{{Day: day(2).Date, File: "a", Cases: []externallist.Case{
+		row(1, "Cấp giấy phép", working, -5, 2, none), row(2, "Khai sinh", working, 1, 1, none), row(3, "Khai sinh", working, 1, 9, none), row(4, "Khai sinh", working, 1, 9, none),
+	}}, {Day: day(4).Date, File: "a", Cases: []externallist.Case{
+		row(1, "Cấp giấy phép", returned, -5, 2, day(3)), row(2, "Khai sinh", returned, 1, 1, none), row(3, "Khai sinh", "Rút hồ sơ", 1, 9, day(3)),
+		row(5, "Khai sinh", returned, 3, 3, day(3)), row(6, "Khai sinh", working, 3, 3, none),
+	}}}))
+}
+
+func TestTheOverviewCountsOwnAndListedCasesTogether(t *testing.T) {
+	p, overdue := newBusyWard(t)
+	p.listBeside()
+	p.expect(p.get("an", "/city"), 200, "<b>5 hồ sơ</b>", "<b>3 đúng hạn</b>", "2 hồ sơ đang trễ", "Danh sách chính thức (iGate, ngày 04/12)",
+		"2 đã xong nhưng trễ", "2 hồ sơ trễ", overdue+" (", "H9.1-261101-0006 (")
+	p.followFigures("an", "/city", 14)
+
+	book, err := excelize.OpenReader(p.get("an", "/city/excel").Body)
+	p.check(err)
+	defer book.Close()
+	for name, want := range map[string][]string{
+		"Tổng hợp":        {"Tiếp nhận tại đây|2|2|0|1", "Danh sách chính thức (iGate, ngày 04/12)|3|1|2|1", "Tổng cộng|5|3|2|2"},
+		"Báo cáo định kỳ": {"Tổng cộng||2|8|5|3|2|2|3|2", "Hộ tịch||0|5|2|1|1|2|1|1", "|Cấp giấy phép|2|3|3|2|1|0|2|1"},
+		"Hồ sơ":           {"H9.1-261101-0001|Danh sách iGate|Xây dựng|Cấp giấy phép|Một cửa|Đã trả kết quả|25/11/2026|02/12/2026|03/12/2026||1||1||1"},
+	} {
+		rows, err := book.GetRows(name)
+		for _, line := range want {
+			if err != nil || !slices.ContainsFunc(rows, func(row []string) bool { return strings.TrimRight(strings.Join(row, "|"), "|") == line }) {
+				t.Errorf("%s lacks %q: %q, %v", name, line, rows, err)
+			}
+		}
 	}
 }
 
@@ -203,6 +249,7 @@ func TestAFigureOpensAllItsCases(t *testing.T) {
 
 func TestTheOverviewInABrowser(t *testing.T) {
 	ward, _ := newBusyWard(t)
+	ward.listBeside()
 	town := newTown(t, map[string]int{"xa-b": 1, "xa-c": 2})
 	town.workIn("xa-d", "submit", "sign")
 	serve := func(p *fixture, officer string) string {
@@ -217,8 +264,10 @@ func TestTheOverviewInABrowser(t *testing.T) {
 	b.Open(serve(ward, "an") + "?period=2026-Q4")
 	b.Submit("Xem")
 	b.Inspect("overview")
-	b.Submit("3 đúng hạn")
-	b.Expect("Giải quyết đúng hạn trong quý IV/2026: 3 hồ sơ")
+	b.Submit("4 đúng hạn")
+	b.Expect("Giải quyết đúng hạn trong quý IV/2026: 4 hồ sơ")
+	b.Open(serve(ward, "an") + "?lang=en")
+	b.Inspect("overview-en")
 	b.Open(serve(town, "dung") + "?lang=en")
 	b.Inspect("overview-city")
 	b.Submit("Ward xa-c")

@@ -3,10 +3,8 @@ package console
 import (
 	"cmp"
 	"fmt"
-	"html/template"
 	"io"
 	"slices"
-	"strings"
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/calendar"
@@ -31,9 +29,10 @@ func RenderDailyReport(w io.Writer, m *externallist.DailyReport, l i18n.Lang) er
 	return execute(w, "daily_report.html", l, newDailyReportPage(view.NewDailyReport(m), l, false))
 }
 
-// newDailyReportPage builds the digest. If a server shows it, dossiers link to their pages.
+// newDailyReportPage builds the digest. If a server shows it, dossiers link to their pages, and the overview around it
+// has the urgent dossiers and the message.
 func newDailyReportPage(m view.DailyReport, l i18n.Lang, isServed bool) dailyReportPage {
-	b := &dailyReportBuilder{m: m, lang: l, axis: render.ListAxis(m.Calendar, m.Days, m.AsOf), isServed: isServed}
+	b := &dailyReportBuilder{m: m, lang: l, isServed: isServed}
 	return b.build()
 }
 
@@ -41,9 +40,7 @@ func newDailyReportPage(m view.DailyReport, l i18n.Lang, isServed bool) dailyRep
 type dailyReportBuilder struct {
 	m        view.DailyReport
 	lang     i18n.Lang
-	axis     *render.TimelineAxis
 	isServed bool
-	hasGaps  bool // some thread covers days without a list
 }
 
 // dailyReportPage is the model of daily_report.html.
@@ -57,15 +54,13 @@ type dailyReportPage struct {
 	IsListDoubted         bool // only the worklists and the message are shown
 	Headline              []string
 	Notes                 []string // problems found in the lists
-	AxisHeader            template.HTML
-	HasGaps               bool
 	Worklists             []worklist
 	Collapsed             worklistGroup                // the worklists that do not fit on the sheet
 	Overdue, DueSoon      int                          // dossiers that need a letter of apology, or soon may
 	AskedTwice, AskedOnce collapsible[externalCaseRow] // requests for further papers
 	Waiting               collapsible[externalCaseRow]
-	Documents, Unpaid     int // how many of Waiting wait for papers, and for payment
-	Since                 view.DailyReportChanges
+	Documents, Unpaid     int               // how many of Waiting wait for papers, and for payment
+	New, Ended, Gone      []externalCaseRow // since the previous list
 	Changes               []changeGroup
 	Message               string
 	Index                 progressIndex
@@ -111,7 +106,6 @@ type externalCaseRow struct {
 	Days                int    // days without a change
 	Evidence            string // for a finding
 	AwaitsPayment       bool
-	Thread              template.HTML
 }
 
 // changeGroup is one kind of change since the previous list.
@@ -133,7 +127,7 @@ type progressIndex struct {
 // indexCost is one reason for lost points, with the dossiers concerned.
 type indexCost struct {
 	Kind, Points string
-	Codes        []string
+	Cases        []externalCaseRow
 }
 
 func (b *dailyReportBuilder) build() dailyReportPage {
@@ -142,7 +136,7 @@ func (b *dailyReportBuilder) build() dailyReportPage {
 	page := dailyReportPage{
 		Place: m.PlaceName(), Day: view.LongDate(today).In(b.lang), Clock: m.AsOf.Format("15:04"),
 		Lists: len(m.Days), First: b.date(m.Days[0]),
-		Late: len(m.Overdue) > 0, AxisHeader: template.HTML(b.axis.Header(b.lang)),
+		Late:    len(m.Overdue) > 0,
 		Overdue: len(m.Overdue), DueSoon: len(m.FinishToday) + len(m.FinishNext),
 		Message: render.ChatMessage(m, b.lang), Index: b.index(),
 		Doubts: m.DoubtTexts(b.lang, sheetRows), IsListDoubted: m.DoubtsList(), IsServed: b.isServed,
@@ -174,7 +168,6 @@ func (b *dailyReportBuilder) build() dailyReportPage {
 		page.Previous = i18n.Weekday(last.Weekday()).In(b.lang) + " " + b.date(last)
 		b.addChanges(&page, max(minChangeRows, sheetRows-open))
 	}
-	page.HasGaps = b.hasGaps
 	return page
 }
 
@@ -206,7 +199,7 @@ func (b *dailyReportBuilder) worklist(w view.Worklist) worklist {
 	for i, r := range w.Rows {
 		d := b.externalCase(r.Code)
 		d.Class = [...]string{view.Overdue: "late", view.DueToday: "now", view.DueTomorrow: "next"}[r.Urgency]
-		d.When, d.Due, d.Thread = r.When(b.m).In(b.lang), b.date(r.Due.Date), b.drawThread(r.Code)
+		d.When, d.Due = r.When(b.m).In(b.lang), b.date(r.Due.Date)
 		if r.Urgency != view.Overdue && r.Due.Clock > 0 {
 			d.Due = fmt.Sprintf("%02d:%02d %s", r.Due.Clock/60, r.Due.Clock%60, d.Due)
 		}
@@ -269,7 +262,7 @@ func (b *dailyReportBuilder) index() progressIndex {
 		codes []string
 	}{{"open", x.LateOpen}, {"ended", x.LateEnded}, {"gone", x.LateGone}, {"second", x.Second}} {
 		if len(c.codes) > 0 {
-			index.Costs = append(index.Costs, indexCost{c.kind, render.FormatPoints(x.Cost(len(c.codes)), b.lang), c.codes})
+			index.Costs = append(index.Costs, indexCost{c.kind, render.FormatPoints(x.Cost(len(c.codes)), b.lang), b.externalCases(c.codes)})
 		}
 	}
 	return index
@@ -279,7 +272,17 @@ func (b *dailyReportBuilder) index() progressIndex {
 // and moved dossiers. The groups share room expanded rows.
 func (b *dailyReportBuilder) addChanges(page *dailyReportPage, room int) {
 	c := b.m.Changes()
-	page.Since = c
+	if b.isServed { // it has no worklists that show these
+		c.Stalled, c.StalledAbove = b.m.Stalled, 0
+	}
+	page.New = b.externalCases(b.m.New)
+	for _, code := range b.m.Closed {
+		if b.m.Latest(code) == nil {
+			page.Gone = append(page.Gone, b.externalCase(code))
+		} else {
+			page.Ended = append(page.Ended, b.externalCase(code))
+		}
+	}
 	var signs, returned, still, moved []externalCaseRow
 	for _, x := range c.Signs {
 		d := b.changedExternalCase(x.Code, externallist.Holder{}, 0)
@@ -314,31 +317,8 @@ func (b *dailyReportBuilder) addChanges(page *dailyReportPage, room int) {
 // unchanged for some days.
 func (b *dailyReportBuilder) changedExternalCase(code string, from externallist.Holder, days int) externalCaseRow {
 	d := b.externalCase(code)
-	d.From, d.Days, d.Thread = from, days, b.drawThread(code)
+	d.From, d.Days = from, days
 	return d
-}
-
-// morningRowHeight is the height of a thread in pixels.
-const morningRowHeight = 34
-
-// drawThread draws the thread of a dossier from the lists.
-func (b *dailyReportBuilder) drawThread(code string) template.HTML {
-	snapshots := b.m.Snapshots(code)
-	if len(snapshots) == 0 || len(b.m.DoubtsAbout(code)) > 0 { // a thread names its holders
-		return ""
-	}
-	t, hasGaps := view.ListTimeline(b.m.Calendar, snapshots, snapshots[len(snapshots)-1].Due.Deadline(b.m.Calendar), b.m.AsOf)
-	b.hasGaps = b.hasGaps || hasGaps
-	t.Label = say(b.lang, "Đường đi hồ sơ ", "Timeline of ") + externallist.Number(code) + ": " + laneTitles(t.Lanes)
-	return template.HTML(b.axis.Row(&t, morningRowHeight)) // package render escapes its text
-}
-
-func laneTitles(lanes []view.TimelineLane) string {
-	names := make([]string, len(lanes))
-	for i, l := range lanes {
-		names[i] = l.Title
-	}
-	return strings.Join(names, ", ")
 }
 
 // UnreadableFile is a file that could not be read as a list of dossiers.

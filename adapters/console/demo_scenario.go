@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -211,7 +212,7 @@ func cityLeader(_ context.Context, _ *engine.Client, d *view.District) (string, 
 
 // slowestWardURL returns the URL of the overview of the first ward to follow up, or "".
 func (req *request) slowestWardURL() (string, error) {
-	doc, err := req.overview("", "")
+	doc, err := req.overview("", report.OverviewQuery{})
 	if len(doc.FollowUp) == 0 {
 		return "", err
 	}

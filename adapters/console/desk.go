@@ -350,7 +350,9 @@ func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
 		r.Duty = b.say("Thay %s: %s", "For %s: %s", c.ForName, view.Uncapitalise(r.Duty))
 	}
 	if w := c.External; w != nil {
-		if w.Listed < b.cal.DateOf(b.now) {
+		if len(c.Prompts) > 0 {
+			r.Remark = view.Capitalise(c.Prompts[0].Message)
+		} else if w.Listed < b.cal.DateOf(b.now) {
 			r.Remark = b.say("Theo danh sách ngày %s", "From the list of %s", view.ShortDate(w.Listed).In(b.lang))
 		}
 		return r

@@ -54,12 +54,9 @@ var tabs = []struct {
 	{"/reception", i18n.T("Tiếp nhận", "Reception"), i18n.T(
 		"Chọn thủ tục, điền từ trên xuống; tiếp nhận xong thì giấy hẹn sẵn sàng để in.",
 		"Choose the procedure and fill in the form from top to bottom; the receipt is then ready to print.")},
-	{"/lists", i18n.T("Danh sách", "Lists"), i18n.T(
-		"Mỗi sáng nạp danh sách xuất từ hệ thống chính thức. Hồ sơ vẫn xử lý ở đó; ở đây cho biết ai cần làm gì trước.",
-		"Each morning, load the list from the official system. Dossiers are still processed there; this page says who must do what first.")},
 	{"/city", i18n.T("Điều hành", "Overview"), i18n.T(
-		"Kết quả trong kỳ, nơi cần đôn đốc và nơi làm tốt; bấm vào một con số để xem các hồ sơ của nó.",
-		"The results of a period, whom to follow up and whom to praise; click a figure to see its cases.")},
+		"Kết quả trong kỳ, nơi cần đôn đốc và nơi làm tốt, tính cả hồ sơ trong danh sách chính thức; bấm vào một con số để xem các hồ sơ của nó.",
+		"The results of a period, whom to follow up and whom to praise, official lists included; click a figure to see its cases.")},
 	{"/procedures", i18n.T("Thủ tục", "Procedures"), i18n.T(
 		"Mỗi thủ tục vẽ thành một con đường: vạch đậm đi thẳng đến kết quả, vòng bên trái là trả lại.",
 		"Each procedure is drawn as a route: the thick line leads to the result, and arcs on the left are returns.")},

@@ -45,11 +45,11 @@ func (req *request) showLegend() error {
 	}
 	p := legendPage{layout: req.newLayout(req.say("Cách đọc đường đi của hồ sơ", "How to read a case timeline"), "")}
 	for _, s := range lineStyles {
-		t := view.Timeline{Lanes: []view.TimelineLane{{}}, Segments: []view.TimelineSegment{{From: at(0, 8, 0), To: at(0, 17, 0), Kind: s.kind}}}
+		segment := view.TimelineSegment{From: at(0, 8, 0), To: at(0, 17, 0), Kind: s.kind}
 		if s.late {
-			t.Segments[0].Due = at(0, 11, 0)
+			segment.Due = at(0, 11, 0)
 		}
-		drawing := render.SpanAxis(cal, at(0, 8, 0), at(0, 17, 0), 120).Row(&t, 24)
+		drawing := render.TimelineLine(cal, segment)
 		p.Lines = append(p.Lines, legendLine{template.HTML(drawing), s.text.In(req.lang)})
 	}
 	due := at(3, 17, 0)

@@ -11,37 +11,40 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// listsPage takes the lists of official systems, and shows their morning digest.
-type listsPage struct {
-	layout
+// listsPart is the part of the overview that takes the lists of official systems, and shows what only they can tell.
+type listsPart struct {
 	Notice  *banner
 	MayLoad bool
 	// IsDoubted offers to load lists in spite of the warnings in Notice.
 	IsDoubted       bool
 	KeepsApplicants bool
 	// Latest is the date of the latest list, or "". IsStale is set if a working day has begun since.
-	Latest      string
-	IsStale     bool
-	DailyReport *dailyReportPage // nil without a list, or without the right to see it
+	Latest       string
+	IsStale      bool
+	DailyReport  *dailyReportPage // nil without a list, or without the right to see it
+	MayApologise bool
 	// Unmatched is set for those who load lists, and MayMatch for administrators.
 	Unmatched []view.UnmatchedName
 	MayMatch  bool
 }
 
+// IsFormDue reports whether the form is the first thing to do, because today's list is missing or was just refused.
+func (p listsPart) IsFormDue() bool {
+	return p.MayLoad && (p.IsStale || p.Notice != nil && p.Notice.IsError)
+}
+
 // applicantsCookie remembers that the names of applicants are kept.
 const applicantsCookie = "applicants"
 
-func (req *request) showLists() error {
-	_, err := req.r.Cookie(applicantsCookie)
-	return req.renderLists(http.StatusOK, listsPage{KeepsApplicants: err == nil})
-}
+// leaveLists leads from the address to which lists are posted to the page that has their form.
+func (req *request) leaveLists() error { return req.redirect("/city") }
 
 // postLists stores all the uploaded lists, or none. Lists with warnings must be sent again, and confirmed.
 func (req *request) postLists() error {
 	if err := req.client.Can(req.ctx(), engine.OpCaseExternal, ""); err != nil {
 		return err
 	}
-	var p listsPage
+	var p listsPart
 	status, err := http.StatusOK, req.loadLists(&p)
 	switch {
 	case errors.Is(err, engine.ErrInvalid):
@@ -50,10 +53,10 @@ func (req *request) postLists() error {
 	case err != nil:
 		return err
 	}
-	return req.renderLists(status, p)
+	return req.renderCity(status, req.user.District, p)
 }
 
-func (req *request) loadLists(p *listsPage) error {
+func (req *request) loadLists(p *listsPart) error {
 	up, err := req.readUpload(req.cal.DateOf(req.now))
 	if p.KeepsApplicants = req.r.PostFormValue("applicants") != ""; err != nil {
 		return err
@@ -82,13 +85,14 @@ func (req *request) loadLists(p *listsPage) error {
 	return nil
 }
 
-func (req *request) renderLists(status int, p listsPage) error {
-	p.layout = req.newLayout(req.say("Danh sách chính thức", "Official lists"), "/lists")
-	req.dropSelfLinks(&p.layout)
-	p.MayLoad, p.MayMatch = req.can(engine.OpCaseExternal, req.user.District), req.can(engine.OpDistrictLoad, req.user.District)
+// completeLists adds what the user may know of the lists of a district, and may do with them.
+func (req *request) completeLists(p *listsPart, district string) error {
+	client := external.For(req.client.Within(district))
+	isHome := district == req.user.District
+	p.MayLoad, p.MayMatch = isHome && req.can(engine.OpCaseExternal, district), req.can(engine.OpDistrictLoad, district)
 	var latest calendar.Date
 	if p.MayLoad {
-		doc, err := external.For(req.client).CheckLists(req.ctx(), "", nil)
+		doc, err := client.CheckLists(req.ctx(), "", nil)
 		if err != nil {
 			return err
 		}
@@ -97,14 +101,28 @@ func (req *request) renderLists(status int, p listsPage) error {
 		}
 		p.Unmatched = doc.Unmatched
 	}
-	switch m, err := external.For(req.client).DailyReport(req.ctx()); {
+	switch m, err := client.DailyReport(req.ctx()); {
 	case err == nil:
-		latest, p.DailyReport = m.Today(), new(newDailyReportPage(m, req.lang, true))
-	case !errors.Is(err, engine.ErrNotFound) && !(p.MayLoad && errors.Is(err, engine.ErrDenied)): // an administrator sees no dossiers
+		latest, p.DailyReport, p.MayApologise = m.Days[len(m.Days)-1], new(newDailyReportPage(m, req.lang, true)), isHome && len(m.Worklists()) > 0
+	case !errors.Is(err, engine.ErrNotFound) && !errors.Is(err, engine.ErrDenied): // an administrator sees no dossiers
 		return err
 	}
 	if latest != 0 {
 		p.Latest, p.IsStale = req.cal.Zone().FormatDate(latest), req.cal.Between(req.cal.Midnight(latest+1), req.now) > 0
 	}
-	return req.render(status, "list.html", p)
+	return nil
+}
+
+// remindOfExternal reminds the holder of an external case, which has no base and no entry to show.
+func (req *request) remindOfExternal(ref string, cmd engine.Command) error {
+	_, err := req.client.Do(req.ctx(), ref, cmd)
+	switch {
+	case isRefusal(err):
+		return req.renderRefusal(ref, err)
+	case err != nil:
+		return err
+	case req.r.PostFormValue("from") == "city":
+		return req.redirect("/city#late")
+	}
+	return req.redirect(caseURL(ref))
 }

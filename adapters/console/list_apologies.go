@@ -56,7 +56,7 @@ func (req *request) showApologies() error {
 		externalCases.Values = externalCases.Values[:maxApologies]
 		externalCases.refuse("Mỗi lần in được %d phiếu; hãy in số còn lại sau.", "%d are printed at a time; print the others afterwards.", maxApologies)
 	}
-	p := apologiesPage{layout: req.newLayout(slipTitles[view.SlipApology].In(req.lang), "/lists"), Latest: req.cal.Zone().FormatDate(m.Today()), Inputs: form.all}
+	p := apologiesPage{layout: req.newLayout(slipTitles[view.SlipApology].In(req.lang), "/city"), Latest: req.cal.Zone().FormatDate(m.Days[len(m.Days)-1]), Inputs: form.all}
 	p.Help, p.HelpURL = "", ""
 	for _, code := range slices.Compact(slices.Sorted(slices.Values(externalCases.Values))) {
 		slip, err := req.client.Slip(req.ctx(), engine.SlipQuery{Kind: view.SlipApology, Case: code})

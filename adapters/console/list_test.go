@@ -16,6 +16,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/console/browsertest"
 	"github.com/motcua/motcua/adapters/listfile"
+	"github.com/motcua/motcua/engine"
 )
 
 const listHeadings = "Mã hồ sơ;Tên thủ tục;Chủ hồ sơ;Phòng ban;Cán bộ xử lý;Trạng thái;Ngày hẹn trả\n"
@@ -70,9 +71,9 @@ func newListed(t *testing.T) *fixture {
 
 func TestADroppedListGivesTheDailyReportDesksAndApologies(t *testing.T) {
 	act := newListed(t)
-	dailyReport := act.get("chi", "/lists")
-	act.expect(dailyReport, http.StatusOK, "2 hồ sơ trễ", "đã trễ từ khi ở Đất đai", `href="/cases/H9.1-261102-0001"`)
-	act.expectNone(dailyReport, "Trần Thị Nở", `type="file"`)
+	dailyReport := act.get("chi", "/city")
+	act.expect(dailyReport, http.StatusOK, "2 hồ sơ đang trễ", "đã trễ từ khi ở Đất đai", `href="/cases/H9.1-261102-0001"`, "- Mai Đức Tâm: H9.1-261102-0002", "2 đang trễ: mất 10,0 điểm")
+	act.expectNone(dailyReport, "Võ Văn Tư", `type="file"`)
 	act.expect(act.get("binh", "/"), http.StatusOK, "Trần Thị Nở", "đã trễ từ khi ở Đất đai", "<b>2 hồ sơ</b> phải xử lý", "Chờ bổ sung: 1")
 
 	letters := act.get("binh", "/lists/apologies")
@@ -83,12 +84,39 @@ func TestADroppedListGivesTheDailyReportDesksAndApologies(t *testing.T) {
 	act.expect(act.get("binh", "/lists/apologies?due=2026-11-21"), http.StatusOK, "Hãy chọn một ngày làm việc")
 
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 1)))
-	act.expect(act.get("chi", "/lists"), http.StatusOK, "Chưa có danh sách hôm nay", "2 hồ sơ trễ")
+	act.expect(act.get("chi", "/city"), http.StatusOK, "Chưa có danh sách hôm nay", "3 hồ sơ đang trễ", "3 đang trễ: mất", "- Chưa xác nhận, cần kiểm tra trước: H9.1-261102-0003")
 	act.expect(act.get("binh", "/"), http.StatusOK, "Theo danh sách ngày 16/11")
 
 	act.expect(act.drop("khoa", "ds.csv", strings.Replace(mondaysList, "Một cửa;an.nv", "Lãnh đạo;", 1)), http.StatusOK)
 	act.expect(act.get("chi", "/"), http.StatusOK, "Chưa phân công tại Lãnh đạo", "261102-0003")
 	act.expectNone(act.get("an", "/"), "261102-0003")
+}
+
+func TestALateDossierOfAListIsRemindedOf(t *testing.T) {
+	const address, reminded = "/cases/H9.1-261102-0001", "đôn đốc ngày 16/11"
+	act, form := newListed(t), url.Values{"do": {engine.Remind}, "from": {"city"}}
+	act.expect(act.get("an", "/city"), http.StatusOK, `action="`+address+`"`)
+	act.expectNone(act.get("binh", "/city"), engine.Remind)
+	act.expect(act.post("binh", address, form), http.StatusForbidden, "Chỉ trưởng đơn vị")
+	for range 2 { // a double click
+		act.expect(act.post("an", address, form), http.StatusSeeOther)
+	}
+	if history := act.get("an", "/history").text; strings.Count(history, "hồ sơ theo dõi H9.1-261102-0001") != 1 {
+		t.Errorf("the register has:\n%s", history)
+	}
+	for _, page := range []string{"/", address, "/city"} {
+		act.expect(act.get("binh", page), http.StatusOK, reminded)
+	}
+	act.expect(act.post("an", "/cases/H9.1-261102-0004", form), http.StatusConflict, "không có hạn nào đang chạy")
+
+	for day, list := range []string{mondaysList, strings.Replace(mondaysList, "Một cửa;LÊ", "Lãnh đạo;LÊ", 1)} {
+		act.check(act.Advance(t.Context(), monday.AddDate(0, 0, day+1)))
+		act.expect(act.drop("khoa", "ds.csv", list), http.StatusOK, "Đã đọc 1 danh sách")
+		if isOpen := strings.Contains(act.get("binh", "/").text, reminded); isOpen != (day == 0) {
+			t.Errorf("after %d days, the reminder is open: %v", day+1, isOpen)
+		}
+	}
+	act.expect(act.get("an", "/audit?now"), http.StatusOK, "Nhất quán")
 }
 
 func TestADoubtfulListIsAnsweredAndChangesNothing(t *testing.T) {
@@ -122,7 +150,7 @@ func TestADoubtfulListIsAnsweredAndChangesNothing(t *testing.T) {
 func TestNamesInAListAreMatched(t *testing.T) {
 	act := newListed(t)
 	act.load(strings.Replace(act.districtFile(), "Mai Văn Khoa", "Lê Thị Bình", 1)) // the unit tells them apart
-	act.expect(act.get("khoa", "/lists"), http.StatusOK, "2 tên trong danh sách", "Mai Đức Tâm, an.nv")
+	act.expect(act.get("khoa", "/city"), http.StatusOK, "2 tên trong danh sách", "Mai Đức Tâm, an.nv")
 	done := act.change("/admin/names", url.Values{"name.an.nv": {"an"}, "name.Mai Đức Tâm": {"new officer"}}, "Tên của Nguyễn Văn An trong danh sách")
 	act.expect(done, http.StatusOK, "tammd")
 	act.expect(act.get("an", "/"), http.StatusOK, "261102-0003")
@@ -130,7 +158,7 @@ func TestNamesInAListAreMatched(t *testing.T) {
 
 	act.load(strings.Replace(act.districtFile(), "Nguyễn Văn An", "Lê Thị Bình", 1))
 	act.expectNone(act.get("binh", "/"), "261102-0001")
-	act.expect(act.get("khoa", "/lists"), http.StatusOK, "LÊ THỊ BÌNH (Một cửa) (2 người trùng tên)")
+	act.expect(act.get("khoa", "/city"), http.StatusOK, "LÊ THỊ BÌNH (Một cửa) (2 người trùng tên)")
 	act.change("/admin/names", url.Values{"name.LÊ THỊ BÌNH (Một cửa)": {"binh"}})
 	act.expect(act.get("binh", "/"), http.StatusOK, "261102-0001")
 	act.expectNone(act.get("an", "/"), "261102-0001")
@@ -145,7 +173,7 @@ func TestWhoLoadsAndSeesLists(t *testing.T) {
 	for who, want := range map[string][3]int{ // the page, a list, the apologies
 		"an": {200, 403, 200}, "oanh": {200, 403, 200}, "binh": {200, 200, 200}, "khoa": {200, 200, 403}, "nobody": {403, 403, 403}, "xa-b:an": {200, 403, 404},
 	} {
-		page := act.get(who, "/lists")
+		page := act.get(who, "/city")
 		if got := [3]int{page.Code, act.drop(who, "ds.csv", mondaysList).Code, act.get(who, "/lists/apologies").Code}; got != want {
 			t.Errorf("%s: %v, want %v", who, got, want)
 		}
@@ -169,14 +197,15 @@ func TestAListIsDroppedInTheBrowser(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "ds.csv")
 	act.check(os.WriteFile(file, []byte(mondaysList), 0o600))
 	b.Scripts(false)
-	b.Open(s.URL + "/lists")
+	b.Open(s.URL + "/city")
+	b.Click("Nạp danh sách chính thức")
 	b.Upload("Danh sách xuất từ hệ thống", file)
 	b.Submit("Đọc danh sách")
-	b.Expect("2 hồ sơ trễ")
+	b.Expect("2 hồ sơ đang trễ")
 	b.Inspect("lists")
 	b.Submit("In phiếu xin lỗi")
 	b.Inspect("lists-apologies")
-	b.Submit("Về danh sách")
+	b.Submit("Về trang Điều hành")
 	b.Submit("Ghép tên với cán bộ")
 	b.Type("Mai Đức Tâm", "Thêm làm cán bộ mới")
 	b.Submit("Xem trước")

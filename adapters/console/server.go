@@ -94,7 +94,7 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	mux.Handle("POST /cases/{case}/correct", s.handle((*request).postCorrect))       // case_correct.go
 	mux.Handle("GET /cases/{case}/{slip}", s.handle((*request).showSlip))            // slip.go
 	mux.Handle("GET /register", s.handle((*request).showRegister))                   // slip.go
-	mux.Handle("GET /lists", s.handle((*request).showLists))                         // list.go
+	mux.Handle("GET /lists", s.handle((*request).leaveLists))                        // list.go
 	mux.Handle("POST /lists", s.handle((*request).postLists))                        // list.go
 	mux.Handle("GET /lists/apologies", s.handle((*request).showApologies))           // list_apologies.go
 	mux.Handle("GET /notices", s.handle((*request).chooseNotifications))             // notifications.go

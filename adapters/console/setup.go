@@ -423,7 +423,7 @@ func (s *setup) create(administrator string) (string, error) {
 func (s *setup) leadToPassword(invitation string) error {
 	next := "/admin/invitation"
 	if s.isListOnly {
-		next = "/lists"
+		next = "/city"
 	}
 	return s.redirect(buildURL("/password", url.Values{"invitation": {invitation}, "next": {next}}))
 }

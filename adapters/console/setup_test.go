@@ -197,10 +197,10 @@ func TestAListAloneSetsAWardUp(t *testing.T) {
 	const list = "Mã hồ sơ;Trạng thái;Hẹn trả\nA-261101-0001;Đang xử lý;12/11/2026\n"
 	act.expect(drop("not a list", "Xã A"), http.StatusUnprocessableEntity, "2026-11-16.csv", `value="Xã A"`)
 	act.expect(drop(list, ""), http.StatusUnprocessableEntity, "không ghi tên xã, phường")
-	if done := drop(list, "Xã A"); !strings.HasSuffix(done.Header().Get("Location"), "next=%2Flists") {
+	if done := drop(list, "Xã A"); !strings.HasSuffix(done.Header().Get("Location"), "next=%2Fcity") {
 		t.Fatalf("status %d:\n%s", done.Code, done.text)
 	}
-	act.expect(act.get("xa-a:halt", "/lists"), http.StatusOK, "261101-0001")
+	act.expect(act.get("xa-a:halt", "/city"), http.StatusOK, "261101-0001")
 	act.expect(drop(list, "Xã B"), http.StatusUnauthorized)
 }
 

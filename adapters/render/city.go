@@ -3,9 +3,7 @@ package render
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -71,7 +69,14 @@ func (p *Printer) writeResults(v *view.City) {
 	if v.Behind > 0 {
 		p.Line(p.Say("Chưa tính %s mới nhất.", "Not counted yet: the latest %s."), p.Count(v.Behind, "mục nhật ký", "entry", "entries"))
 	}
-	for _, s := range []sheet{p.placeSheet(v), p.trendSheet(v)} {
+	if v.OmitsExternal {
+		p.Line("%s", omitsExternal.In(p.Lang))
+	}
+	sheets := []sheet{p.placeSheet(v), p.trendSheet(v)}
+	if len(v.Systems) > 0 || sum.External != (view.SourceCount{}) {
+		sheets = slices.Insert(sheets, 0, p.sourceSheet(v))
+	}
+	for _, s := range sheets {
 		if len(s.rows) > 1 {
 			p.Line("")
 			p.Table("  ", 1, mapSlice(s.rows, func(row []any) []string { return mapSlice(row, func(cell any) string { return fmt.Sprint(cell) }) })...)
@@ -89,25 +94,18 @@ func (p *Printer) writeResults(v *view.City) {
 	}
 }
 
-// Workbook writes an overview as an Excel file (.xlsx) with three sheets: the totals, the results by
-// district (by unit, for a single district), and the results by month. The first sheet names any districts
-// that could not be read. Workbook fails only if writing to out fails.
-func Workbook(out io.Writer, v view.City, lang i18n.Lang) error {
-	p, sum := NewPrinter(lang), v.Total()
-	scope := p.Count(len(v.Districts), "địa phương", "district", "districts")
-	if len(v.Districts) == 1 {
-		scope = v.Districts[0].Title
+var omitsExternal = i18n.T("Không tính hồ sơ của hệ thống chính thức; hãy xem từng địa phương.", "The dossiers of official systems are not counted; see each district.")
+
+// sourceSheet divides the figures between own and external cases.
+func (p *Printer) sourceSheet(v *view.City) sheet {
+	sum := v.Total()
+	row := func(title string, n view.SourceCount) []any {
+		return append(punctualityRow(n.Punctuality, title), n.Overdue)
 	}
-	totals := sheet{p.Say("Tổng hợp", "Totals"), [][]any{
-		{scope, view.Capitalise(v.Period.Title().In(lang))},
-		{p.Say("Giải quyết", "Settled"), sum.Settled}, {p.Say("Đúng hạn", "On time"), sum.OnTime}, {p.Say("Quá hạn", "Late"), sum.Late()},
-		{p.Say("Đang trễ", "Overdue now"), sum.Overdue}, {p.Say("Lòng vòng", "In circles"), sum.Circulating},
-		{p.Say("Số liệu lúc", "As of"), view.FormatTime(v.Until, v.Zone)},
+	return sheet{rows: [][]any{
+		append(resultHeading(p, p.Say("Nguồn", "Source")), p.Say("Đang trễ", "Overdue now")),
+		row(p.Say("Tiếp nhận tại đây", "Received here"), sum.Own()), row(v.ListsTitle().In(p.Lang), sum.External),
 	}}
-	if len(v.Missing) > 0 {
-		totals.rows = append(totals.rows, []any{strings.TrimSpace(missingText(v.Missing, lang))})
-	}
-	return writeWorkbook(out, totals, p.placeSheet(&v), p.trendSheet(&v))
 }
 
 func resultHeading(p *Printer, first string) []any {
@@ -122,21 +120,21 @@ func punctualityRow(n view.Punctuality, title string) []any {
 func (p *Printer) placeSheet(v *view.City) sheet {
 	if len(v.Districts) == 1 {
 		rows := mapSlice(v.Units, func(u view.UnitCount) []any { return punctualityRow(u.Punctuality, u.Title) })
-		return sheet{p.Say("Theo đơn vị", "By unit"), slices.Insert(rows, 0, resultHeading(p, p.Say("Đơn vị", "Unit")))}
+		return sheet{name: p.Say("Theo đơn vị", "By unit"), rows: slices.Insert(rows, 0, resultHeading(p, p.Say("Đơn vị", "Unit")))}
 	}
 	heading := append(resultHeading(p, p.Say("Địa phương", "District")),
 		p.Say("Đang trễ", "Overdue now"), p.Say("Lòng vòng", "In circles"), p.Say("Chậm nhất ở", "Slowest unit"))
 	rows := mapSlice(v.Districts, func(d view.DistrictCount) []any {
 		return append(punctualityRow(d.Punctuality, d.Title), d.Overdue, d.Circulating, d.Slowest)
 	})
-	return sheet{p.Say("Theo địa phương", "By district"), slices.Insert(rows, 0, heading)}
+	return sheet{name: p.Say("Theo địa phương", "By district"), rows: slices.Insert(rows, 0, heading)}
 }
 
 func (p *Printer) trendSheet(v *view.City) sheet {
 	rows := mapSlice(v.Trend, func(m view.MonthCount) []any {
 		return punctualityRow(m.Punctuality, view.Capitalise(m.Month.Title().In(p.Lang)))
 	})
-	return sheet{p.Say("Theo tháng", "By month"), slices.Insert(rows, 0, resultHeading(p, p.Say("Tháng", "Month")))}
+	return sheet{name: p.Say("Theo tháng", "By month"), rows: slices.Insert(rows, 0, resultHeading(p, p.Say("Tháng", "Month")))}
 }
 
 // writeStates counts open cases by state, with a column per district if there are few.

@@ -3,10 +3,8 @@ package render
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
@@ -32,7 +30,7 @@ type dailyReportPrinter struct {
 // by the counts, as in "3 late, 7 due today".
 func dailyReportText(m view.DailyReport, lang i18n.Lang) string {
 	p := &dailyReportPrinter{NewPrinter(lang), m}
-	p.writeDoubts(m, maxWorkRows)
+	p.writeDoubts(m.DoubtTexts(lang, maxWorkRows))
 	p.printf("%d trễ, %s", "%d late, %s", len(m.Overdue), m.CountToday().In(lang))
 	if n := len(m.FinishNext); n > 0 {
 		p.printf(", %d hạn %s", ", %d due %s", n, m.NextWorkingDayName().In(lang))
@@ -59,7 +57,7 @@ func dailyReportText(m view.DailyReport, lang i18n.Lang) string {
 	}{
 		{x.LateOpen, "; %d đang trễ mất %s", "; %d late now cost %s"},
 		{x.LateEnded, "; %d xong nhưng trễ mất %s", "; %d finished late cost %s"},
-		{x.LateGone, "; %d đang trễ thì rời danh sách mất %s", "; %d that were late when they left the list cost %s"},
+		{x.LateGone, "; %d đang trễ thì rời danh sách hoặc chờ người nộp mất %s", "; %d that were late when they left the list or began to wait cost %s"},
 		{x.Second, "; %d yêu cầu bổ sung lần thứ hai mất %s", "; %d with a second request for documents cost %s"},
 	} {
 		if n := len(cost.codes); n > 0 {
@@ -71,8 +69,8 @@ func dailyReportText(m view.DailyReport, lang i18n.Lang) string {
 }
 
 // writeDoubts writes what is doubted, if anything, and an empty line.
-func (p *Printer) writeDoubts(m view.DailyReport, limit int) {
-	if texts := m.DoubtTexts(p.Lang, limit); len(texts) > 0 {
+func (p *Printer) writeDoubts(texts []string) {
+	if len(texts) > 0 {
 		p.Line("%s\n- %s\n", p.Say("CHÚ Ý: danh sách có chỗ đáng ngờ.", "WARNING: the list is in doubt."), strings.Join(texts, "\n- "))
 	}
 }
@@ -178,64 +176,8 @@ func listedHolder(h externallist.Holder) string {
 	return strings.Trim(h.Unit+", "+h.Officer, ", ")
 }
 
-// maxMessageLength is the number of characters after which chat applications cut a message
-// off.
-const maxMessageLength = 2000
-
-// ChatMessage returns the daily report as plain text for a chat group: any doubts about the lists, the
-// place and date, the headline, and the dossiers of each holder. Codes are written in full, because people
-// search for them. If the message would exceed 2,000 characters, it names fewer dossiers and counts the
-// rest.
-func ChatMessage(m view.DailyReport, lang i18n.Lang) (text string) {
-	for _, limit := range []int{math.MaxInt, 10, 5, 3, 1, 0} {
-		if text = chatMessage(m, lang, limit); utf8.RuneCountInString(text) <= maxMessageLength {
-			break
-		}
-	}
-	return text
-}
-
-// chatMessage names at most limit dossiers per holder and urgency.
-func chatMessage(m view.DailyReport, lang i18n.Lang, limit int) string {
-	p := NewPrinter(lang)
-	p.writeDoubts(m, min(limit, maxReminderCodes))
-	p.Line("%s", view.Capitalise(dateline(m, lang)))
-	p.Line("%s.", i18n.Join(m.Headline(), ", ").In(lang))
-	lists := m.Worklists()
-	titles := []string{view.Overdue: p.Say("Trễ", "Late"), view.DueToday: p.Say("Hôm nay", "Today"), view.DueTomorrow: view.Capitalise(m.NextWorkingDayName().In(lang))}
-	for urgency, title := range titles {
-		var lines []string
-		for _, w := range lists {
-			if codes := worklistCodes(w, m, view.Urgency(urgency), lang, limit); codes != "" {
-				lines = append(lines, "- "+w.Name().In(lang)+": "+codes)
-			}
-		}
-		if len(lines) > 0 {
-			p.Line("\n%s:\n%s", title, strings.Join(lines, "\n"))
-		}
-	}
-	return p.String()
-}
-
 // dateline returns the place, if a list names one, and today's date.
 func dateline(m view.DailyReport, lang i18n.Lang) string {
 	place := m.PlaceName()
 	return textIf(place != "", place+", ") + view.LongDate(m.Today()).In(lang)
-}
-
-// worklistCodes lists at most limit dossiers of one urgency, each with its hour, its delay, or where the
-// delay arose.
-func worklistCodes(w view.Worklist, m view.DailyReport, u view.Urgency, lang i18n.Lang, limit int) string {
-	var codes []string
-	for _, r := range w.Rows {
-		switch {
-		case r.Urgency != u:
-		case u == view.Overdue:
-			codes = append(codes, r.Code+" ("+cmp.Or(r.Origin, r.When(m)).In(lang)+")")
-		default:
-			by := r.Deadline(m).In(lang)
-			codes = append(codes, r.Code+textIf(by != "", " ("+by+")"))
-		}
-	}
-	return view.JoinCodes(codes, limit, lang)
 }

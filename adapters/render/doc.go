@@ -4,7 +4,7 @@
 //
 //   - [Text] prints any response in Vietnamese or English, as the command line does. [TextOf] does
 //     the same for a value of unknown type, and [ChatMessage] shortens the daily report for a chat group.
-//   - [Timeline] draws the path of a case in SVG, and [TimelineAxis] draws it as one row of a list.
+//   - [Timeline] draws the path of a case in SVG.
 //   - [ReportCSV], [InspectionCSV], [CoverageCSV] and [Workbook] write files for a spreadsheet.
 //   - [QRCode] encodes a link in SVG.
 //   - [Printer] and [CSV] let a front end write its own tables in the same style.

@@ -8,12 +8,10 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// TimelineAxis maps times to horizontal positions. Hours in which the office is closed have no width. The
-// rows of a list share one axis, so that equal times line up. Create one with [ListAxis] or [SpanAxis].
-type TimelineAxis struct {
+// timeAxis maps times to horizontal positions. Hours in which the office is closed have no width.
+type timeAxis struct {
 	cal     *calendar.Calendar
 	columns []column
-	now     time.Time // zero for a case that has ended
 }
 
 // column is a part of an axis with its own scale: one day, a part of a day, or a fold.
@@ -26,66 +24,22 @@ type column struct {
 	magnified  int64 // the weight of the hours in which a one-day case was handled; 0 otherwise
 }
 
-// scale sets the number of days before and after today, and their widths.
-type scale struct {
-	back, ahead int
-	past        px // each day before today
-	elapsed     px // today until now
-	today       px
-	future      px // each day after today
+// TimelineLine draws one segment by itself, as an svg element for a legend.
+func TimelineLine(cal *calendar.Calendar, s view.TimelineSegment) string {
+	const width, height px = 1200, 240
+	var c canvas
+	a := &timeAxis{cal: cal, columns: []column{{from: s.From, to: s.To, x: 10, end: width - 10}}}
+	if c.segment(a, s, height/2, 80); isOverdue(s.Due, s.To) {
+		c.path("due late", "M%v 3v18", a.x(s.Due))
+	}
+	return c.svg("thread", width, height, "")
 }
 
-// ListAxis returns an axis for the rows of a daily report. It has fourteen past days, today and the next
-// working day. A past day is on the axis if it is a working day or is among days.
-func ListAxis(cal *calendar.Calendar, days []calendar.Date, now time.Time) *TimelineAxis {
-	return newAxis(cal, days, now, scale{back: 14, past: 160, elapsed: 160, today: 580, ahead: 1, future: 220})
-}
-
-// SpanAxis returns an axis that spans the period between from and to, without marks for days. width is in
-// pixels.
-func SpanAxis(cal *calendar.Calendar, from, to time.Time, width int) *TimelineAxis {
-	return &TimelineAxis{cal: cal, columns: []column{{from: from, to: to, x: 10, end: px(width)*10 - 30}}}
-}
-
-func newAxis(cal *calendar.Calendar, days []calendar.Date, now time.Time, s scale) *TimelineAxis {
-	today := cal.DateOf(now)
-	if dawn := cal.Midnight(today).Add(time.Minute); now.Before(dawn) {
-		now = dawn // today's list needs some width before now
-	}
-	a := &TimelineAxis{cal: cal, now: now}
-	shown := map[calendar.Date]bool{today: true}
-	for _, d := range days {
-		shown[d] = true
-	}
-	first := today
-	for n := s.back; n > 0; {
-		if first--; isWorkingDay(cal, first) || shown[first] {
-			n--
-		}
-	}
-	for d := first; d < today; d++ {
-		if isWorkingDay(cal, d) || shown[d] {
-			a.add(d, cal.Midnight(d), cal.Midnight(d+1), s.past)
-		}
-	}
-	a.add(today, cal.Midnight(today), now, s.elapsed)
-	a.add(today, now, cal.Midnight(today+1), s.today)
-	for d, n := today+1, s.ahead; n > 0; d++ {
-		if isWorkingDay(cal, d) {
-			a.add(d, cal.Midnight(d), cal.Midnight(d+1), s.future)
-			n--
-		}
-	}
-	return a
-}
-
-func (a *TimelineAxis) add(day calendar.Date, from, to time.Time, width px) {
-	x := a.end()
-	a.columns = append(a.columns, column{from: from, to: to, x: x, end: x + width, first: day, last: day})
-}
+// isOverdue reports whether due is set and lies before at.
+func isOverdue(due, at time.Time) bool { return !due.IsZero() && due.Before(at) }
 
 // end returns the x coordinate of the right edge.
-func (a *TimelineAxis) end() px {
+func (a *timeAxis) end() px {
 	if len(a.columns) == 0 {
 		return 0
 	}
@@ -93,7 +47,7 @@ func (a *TimelineAxis) end() px {
 }
 
 // x returns the coordinate of t, clamped to the axis.
-func (a *TimelineAxis) x(t time.Time) px {
+func (a *timeAxis) x(t time.Time) px {
 	for _, c := range a.columns {
 		if !t.After(c.from) {
 			return c.x
@@ -108,10 +62,6 @@ func (a *TimelineAxis) x(t time.Time) px {
 	}
 	return a.end()
 }
-
-func (a *TimelineAxis) isAfterEnd(t time.Time) bool { return t.After(a.columns[len(a.columns)-1].to) }
-
-func (a *TimelineAxis) isBeforeStart(t time.Time) bool { return t.Before(a.columns[0].from) }
 
 // isWorkingDay reports whether d is a working day. Outside the calendar's range it assumes
 // Monday to Friday.
@@ -131,9 +81,9 @@ const foldWidth px = 520
 
 // timelineAxis returns the axis of a whole timeline. Each day is as wide as its working time, and long
 // quiet periods are folded. If all entries are of one day, their hours are magnified.
-func timelineAxis(t *view.Timeline, cal *calendar.Calendar, from, to px) *TimelineAxis {
+func timelineAxis(t *view.Timeline, cal *calendar.Calendar, from, to px) *timeAxis {
 	busy := busyDates(t, cal)
-	a := &TimelineAxis{cal: cal, now: t.Now}
+	a := &timeAxis{cal: cal}
 	if len(busy) == 0 {
 		busy = []calendar.Date{0}
 	}
@@ -168,7 +118,7 @@ func timelineAxis(t *view.Timeline, cal *calendar.Calendar, from, to px) *Timeli
 
 // magnify gives two thirds of the axis to a period within one day, and drops the hours of that day before it.
 // It does nothing for any other period.
-func (a *TimelineAxis) magnify(from, to time.Time) {
+func (a *timeAxis) magnify(from, to time.Time) {
 	i := slices.IndexFunc(a.columns, func(c column) bool { return c.first == a.cal.DateOf(from) })
 	if i < 0 || !from.Before(to) || !to.Before(a.columns[i].to) {
 		return
@@ -185,7 +135,7 @@ func (a *TimelineAxis) magnify(from, to time.Time) {
 
 // distribute divides the range among the columns. Folds take at most half, and the days share
 // the rest by working time.
-func (a *TimelineAxis) distribute(from, to px) {
+func (a *timeAxis) distribute(from, to px) {
 	var folds, whole, done int64
 	for _, c := range a.columns {
 		if c.foldedDays > 0 {
@@ -211,7 +161,7 @@ func (a *TimelineAxis) distribute(from, to px) {
 
 // weight returns the working minutes of a column. A closed day with events, or a day outside
 // the calendar, counts as eight hours.
-func (a *TimelineAxis) weight(c column) int64 {
+func (a *timeAxis) weight(c column) int64 {
 	if c.magnified > 0 {
 		return c.magnified
 	}

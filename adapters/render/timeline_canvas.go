@@ -162,7 +162,7 @@ func truncateToWidth(text string, size, room px) string {
 }
 
 // segment draws a segment of the line, in red after its due instant.
-func (c *canvas) segment(a *TimelineAxis, s view.TimelineSegment, y, thick px) {
+func (c *canvas) segment(a *timeAxis, s view.TimelineSegment, y, thick px) {
 	from, to := a.x(s.From), a.x(s.To)
 	if to-from < 8 { // keep short segments visible
 		from = max(0, to-8)

@@ -56,7 +56,7 @@ type drawing struct {
 	TimelineSize
 	t         *view.Timeline
 	lang      i18n.Lang
-	axis      *TimelineAxis
+	axis      *timeAxis
 	lanes     []string // names from top to bottom
 	unitY     []px     // by index in Timeline.Lanes
 	officeY   []px     // by index in Timeline.Consultations

@@ -72,18 +72,6 @@ func TestAnyThreadIsADrawing(t *testing.T) {
 				t.Fatalf("%d bytes for %d parts", len(svg), parts)
 			}
 		}
-		now := th.Segments[len(th.Segments)/2].To
-		for _, a := range []*TimelineAxis{ListAxis(cal, nil, now), SpanAxis(cal, th.Segments[0].From, now, 200)} {
-			if fault := faults(a.Row(th, 34)); fault != "" {
-				t.Fatal(fault)
-			}
-			if a.now.IsZero() {
-				continue
-			}
-			if fault := faults(a.Header(i18n.VI)); fault != "" {
-				t.Fatal(fault)
-			}
-		}
 	})
 }
 

@@ -17,9 +17,13 @@ func overviewCmd(a *app) *cobra.Command {
 		Use:   "overview",
 		Short: a.Say("Điều hành: kết quả trong kỳ, nơi cần đôn đốc, nơi làm tốt", "Show the results of a period, whom to follow up and whom to praise"),
 		Long: a.Say(`In số liệu của trang Điều hành: một địa phương thì theo đơn vị, nhiều địa phương thì theo địa phương.
+Có tính hồ sơ trong các danh sách chính thức, trừ khi quá bốn địa phương. Tệp Excel của một địa phương có thêm
+báo cáo định kỳ theo lĩnh vực và thủ tục, và mỗi hồ sơ một dòng.
 Hồ sơ quá hạn tính cho đơn vị gây chậm; hồ sơ đúng hạn tính cho đơn vị xử lý lâu nhất.
 Xem hồ sơ của từng con số bằng case list với --settled, --overdue hoặc --circulating.`,
 			`Print the figures of the overview page: by unit for one district, and by district for several.
+They include external cases, unless there are more than four districts. The workbook of one district
+also has the periodic report by field and procedure, and a row for each case.
 A late result counts where the delay arose, and any other for the unit that worked on it longest.
 To see the cases behind a figure, use case list with --settled, --overdue or --circulating.`),
 		Example: "  motcua overview --db city.db\n  motcua overview --period 2026-Q4 --format xlsx > quy-4.xlsx",
@@ -28,6 +32,7 @@ To see the cases behind a figure, use case list with --settled, --overdue or --c
 			if err := s.within(ctx, &district); err != nil {
 				return err
 			}
+			q.Rows = format == "xlsx"
 			doc, err := report.For(s.Client).Overview(ctx, q)
 			switch {
 			case err != nil:

@@ -4,7 +4,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
@@ -17,8 +16,8 @@ import (
 )
 
 // DailyReport summarises the stored lists of the client's district: which external cases are overdue, due soon, new or
-// stalled. The report is as of 08:00 on the day of the latest list, because a list cannot show what became late after
-// that. A system that has no list for that day is left out, and the report says so. The report names no applicant.
+// stalled. Like every query it is as of the client's time, so a case whose due date has passed since the latest list is
+// overdue. A system that has no list for the day of the latest one is left out, and the report says so. The report names no applicant.
 //
 // The caller needs [engine.OpReport]. The error is [engine.ErrNotFound] if no list has been loaded.
 func (c Client) DailyReport(ctx context.Context) (doc view.DailyReport, err error) {
@@ -42,7 +41,11 @@ func (c Client) DailyReport(ctx context.Context) (doc view.DailyReport, err erro
 		stored = slices.DeleteFunc(slices.Clone(stored), func(list tenant.List) bool { return list.Day > d.Calendar().DateOf(call.At) })
 	}
 	lists, notes := currentLists(stored)
-	report, err := tenant.ReadLists(lists, d, time.Time{})
+	now, err := call.Now(ctx)
+	if err != nil {
+		return doc, err
+	}
+	report, err := tenant.ReadLists(lists, d, calendar.Later(now, externallist.ListTime(d.Calendar(), latestDay(lists))))
 	if err != nil {
 		return doc, errs.New(errs.ErrNotFound, "chưa nạp danh sách nào", "no list has been loaded")
 	}

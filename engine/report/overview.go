@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/tenant"
@@ -13,8 +15,11 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// maxOverdue is the maximum length of the list of overdue cases. The comment on [view.City] states the same number.
-const maxOverdue = 10
+// The maximum lengths of the list of overdue cases. The comments on [view.City] and [OverviewQuery] state the same numbers.
+const (
+	maxOverdue       = 10
+	maxUrgentOverdue = 100
+)
 
 // Limits on what an overview reads besides summaries.
 const (
@@ -31,11 +36,16 @@ const (
 type OverviewQuery struct {
 	// Period is the period whose results are counted. The default is the current month.
 	Period view.Period
+	// Urgent adds the cases that must be finished today or on the next working day, and lists up to 100 overdue cases
+	// instead of ten. Rows adds a row for each case of the period, which costs a read of its journal. Both apply only
+	// to the overview of a single district.
+	Urgent, Rows bool
 }
 
 // Overview returns the figures of the client's district or, if the client has none, of all districts on which the
 // caller may report. It also says whom to follow up with and whom to praise. [engine.Client.Cases] lists the cases
-// behind each figure.
+// behind each figure. External cases count like own ones, as Result of package externallist defines, unless there are more than
+// four districts.
 //
 // The figures come from stored summaries, so their cost does not grow with the journals. Short logs are counted
 // exactly, and so is the past, for which every journal is read. Otherwise the figures can lag:
@@ -52,14 +62,14 @@ func (c Client) Overview(ctx context.Context, query OverviewQuery) (view.City, e
 		return view.City{}, err
 	}
 	o := overview{
-		call: call, recounted: map[string][]store.Count{},
+		call: call, query: query, recounted: map[string][]store.Count{}, external: map[string][]describe.Result{},
 		described: map[string]*describe.District{}, settled: map[string]view.Punctuality{},
 	}
 	if o.districts, err = call.DistrictsToReport(ctx); err != nil {
 		return view.City{}, err
 	}
 	o.doc = view.City{Until: call.At, Period: query.Period, OmitsExternal: len(o.districts) > maxDistrictsWithExternal}
-	for _, step := range []func(context.Context) error{o.catchUp, o.addFigures, o.addResults, o.addLoop, o.addOverdue} {
+	for _, step := range []func(context.Context) error{o.catchUp, o.addFigures, o.addResults, o.addLoop, o.addOverdue, o.addDueSoon, o.addRows} {
 		if err := step(ctx); err != nil {
 			return view.City{}, err
 		}
@@ -71,11 +81,13 @@ func (c Client) Overview(ctx context.Context, query OverviewQuery) (view.City, e
 // overview holds the state of one call of [Client.Overview].
 type overview struct {
 	*call
+	query     OverviewQuery
 	doc       view.City
 	districts []string
 	recounted map[string][]store.Count      // fresh counts by log, which replace the stored summaries
 	described map[string]*describe.District // by district
-	settled   map[string]view.Punctuality   // the results of all time, by district
+	settled   map[string]view.Punctuality   // the own results of all time, by district
+	external  map[string][]describe.Result  // the results of external cases, by district
 }
 
 // catchUp recounts the short logs whose summaries are behind, and all logs if the overview is of the past. For the
@@ -178,15 +190,31 @@ func (o *overview) addFigures(ctx context.Context) error {
 		if o.doc.Cases += n.Cases; o.doc.OmitsExternal {
 			continue
 		}
-		err = o.Each(ctx, district, engine.Query{External: true, Overdue: true}, func(*describe.Case, *describe.ExternalCase) bool {
-			n.Overdue++
-			return true
-		})
-		if err != nil {
+		if err := o.addExternal(ctx, n); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// addExternal counts the overdue external cases of a district, and keeps the results of the others for addResults.
+func (o *overview) addExternal(ctx context.Context, n *view.DistrictCount) error {
+	var all []describe.ExternalCase
+	err := o.Each(ctx, n.District, engine.Query{External: true}, func(_ *describe.Case, d *describe.ExternalCase) bool {
+		if x := d.Settlement(); !x.At.IsZero() {
+			o.external[n.District] = append(o.external[n.District], describe.ResultOf(x))
+		}
+		all = append(all, *d)
+		return true
+	})
+	systems := describe.CountSystems(all, "")
+	for _, s := range systems {
+		n.Overdue, n.External.Overdue = n.Overdue+s.Overdue, n.External.Overdue+s.Overdue
+	}
+	if len(o.districts) == 1 && len(systems) > 0 {
+		o.doc.Systems = systems
+	}
+	return err
 }
 
 // addOverdue adds the cases that have been overdue longest, if the overview is of a single district.
@@ -196,6 +224,9 @@ func (o *overview) addOverdue(ctx context.Context) (err error) {
 		return nil
 	}
 	query := engine.Query{Overdue: true, Open: true, Order: engine.ByDue, Limit: maxOverdue}
+	if o.query.Urgent {
+		query.Limit = maxUrgentOverdue
+	}
 	listErr := o.Each(ctx, o.districts[0], query, func(own *describe.Case, externalCase *describe.ExternalCase) bool {
 		if externalCase != nil {
 			o.doc.Overdue = append(o.doc.Overdue, externalCase.Overdue(o.At))
@@ -206,6 +237,81 @@ func (o *overview) addOverdue(ctx context.Context) (err error) {
 	})
 	slices.SortStableFunc(o.doc.Overdue, func(a, b view.OverdueCase) int { return cmp.Compare(b.LateMinutes, a.LateMinutes) })
 	return cmp.Or(listErr, err)
+}
+
+// addDueSoon adds the cases whose last working day before their due date is today or the next.
+func (o *overview) addDueSoon(ctx context.Context) error {
+	if !o.query.Urgent || len(o.districts) != 1 {
+		return nil
+	}
+	cal := o.described[o.districts[0]].Calendar()
+	after := func(day calendar.Date) calendar.Date {
+		for day++; cal.Covers(day) && len(cal.Hours(day)) == 0; day++ {
+		}
+		return day
+	}
+	today := cal.DateOf(o.At)
+	o.doc.NextWorkingDay = after(today)
+	query := engine.Query{Open: true, Order: engine.ByDue, Due: engine.Span{From: o.At, Until: cal.Midnight(after(o.doc.NextWorkingDay) + 1)}}
+	return o.Each(ctx, o.districts[0], query, func(own *describe.Case, externalCase *describe.ExternalCase) bool {
+		var c view.Case
+		if own != nil {
+			c = own.Summary()
+		} else {
+			c = externalCase.Summary()
+		}
+		endsOn := func(day calendar.Date) bool {
+			end := cal.Midnight(day + 1)
+			return !c.Due.After(end) || cal.Covers(cal.DateOf(*c.Due)) && cal.Between(end, *c.Due) == 0
+		}
+		switch {
+		case c.Overdue || c.WaitsFor != nil:
+		case endsOn(today):
+			o.doc.DueToday = append(o.doc.DueToday, c)
+		case endsOn(o.doc.NextWorkingDay):
+			o.doc.DueNext = append(o.doc.DueNext, c)
+		}
+		return true
+	})
+}
+
+// addRows adds a row for each case that the periodic report counts.
+func (o *overview) addRows(ctx context.Context) (err error) {
+	if !o.query.Rows || len(o.districts) != 1 {
+		return nil
+	}
+	first, last, _ := o.doc.Period.Dates() // addResults has checked it
+	o.doc.Rows = []view.CaseRow{}
+	fields := map[string]string{} // by the folded title of a procedure
+	add := func(own *describe.Case, externalCase *describe.ExternalCase) bool {
+		var row view.CaseRow
+		if externalCase != nil {
+			row = externalCase.Row(first, last)
+		} else if err = o.AddJournal(ctx, own); err == nil {
+			row = own.Row(first, last)
+		}
+		if row.Field != "" {
+			fields[i18n.Fold(row.Procedure)] = row.Field
+		}
+		if row.IsCarriedOver || row.IsNew || row.IsOverdue {
+			o.doc.Rows = append(o.doc.Rows, row)
+		}
+		return err == nil
+	}
+	since := engine.Span{From: o.described[o.districts[0]].Calendar().Midnight(first)}
+	for _, query := range []engine.Query{{Open: true}, {Ended: true, Changed: since}} {
+		if listErr := o.Each(ctx, o.districts[0], query, add); listErr != nil || err != nil {
+			return cmp.Or(listErr, err)
+		}
+	}
+	for i := range o.doc.Rows { // so that a procedure has one line, whichever system has its cases
+		row := &o.doc.Rows[i]
+		row.Field = cmp.Or(fields[i18n.Fold(row.Procedure)], row.Field)
+	}
+	slices.SortFunc(o.doc.Rows, func(a, b view.CaseRow) int {
+		return cmp.Or(cmp.Compare(a.Received, b.Received), cmp.Compare(a.Number, b.Number))
+	})
+	return nil
 }
 
 // addLoop adds the worst loop of the district that has the most cases in loops.

@@ -86,7 +86,9 @@ func checkFigures(t *testing.T, when string, client *engine.Client) view.Distric
 	report, err := report.For(client).Report(t.Context(), view.ReportQuery{})
 	Must(t, err)
 	due := report.Districts[0].Cases.Due
-	want.Settled, want.OnTime = due.Early+due.InTime+due.Late, due.Early+due.InTime
+	want.External.Overdue, want.External.Settled = listed(engine.Query{External: true, Overdue: true}), listed(engine.Query{External: true, Settled: "2026"})
+	want.External.OnTime = listed(engine.Query{External: true, Settled: "2026", OnTime: true})
+	want.Punctuality = want.External.Plus(view.Punctuality{Settled: due.Early + due.InTime + due.Late, OnTime: due.Early + due.InTime})
 	if got != want || doc.Cases != want.Cases || doc.Behind != 0 || listed(engine.Query{Settled: "2026"}) != want.Settled {
 		t.Errorf("%s: %d cases, %d entries behind\n got %+v\nwant %+v", when, doc.Cases, doc.Behind, got, want)
 	}
@@ -141,8 +143,8 @@ func TestOverviewAgreesWithListsAndReports(t *testing.T) {
 	}
 	_, err := external.For(c.Client).Load(t.Context(), "", OfficialLists())
 	Must(t, err)
-	if got := checkFigures(t, "with external cases", an); got.Overdue < 2 {
-		t.Errorf("no external case is overdue: %+v", got)
+	if got := checkFigures(t, "with external cases", an); got.External.Overdue != 2 || got.External.Settled != 1 {
+		t.Errorf("the external cases are not counted: %+v", got)
 	}
 }
 

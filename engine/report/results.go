@@ -56,6 +56,8 @@ func (o *overview) addResults(ctx context.Context) error {
 	}
 	for i, district := range o.districts {
 		n := &o.doc.Districts[i]
+		_, n.External.Punctuality = o.described[district].Units(o.external[district], view.MonthOf(first), view.MonthOf(last))
+		results[district] = slices.Concat(results[district], o.external[district])
 		units, sum := o.described[district].Units(results[district], view.MonthOf(first), view.MonthOf(last))
 		if n.Punctuality = sum; len(units) > 0 && units[0].Late() > 0 {
 			n.Slowest = units[0].Title
@@ -73,7 +75,7 @@ func (o *overview) addResults(ctx context.Context) error {
 	return nil
 }
 
-// resultsOfEach returns the results of each district. If a district's results come from the cache, the results that
+// resultsOfEach returns the own results of each district. If a district's results come from the cache, the results that
 // were recorded since are added to the current month, without a unit.
 func (o *overview) resultsOfEach(ctx context.Context) (map[string][]describe.Result, error) {
 	all := map[string][]describe.Result{}

@@ -75,7 +75,7 @@ type Case struct {
 
 // Prompt is a leader's reminder, or their request for an explanation.
 type Prompt struct {
-	Seq     int64         `json:"seq"`               // the sequence number of its entry, which has the leader's words
+	Seq     int64         `json:"seq"`               // the sequence number of its entry, which has the leader's words; for an external case, its position in the register
 	At      time.Time     `json:"at"`                // when it was sent
 	Kind    casefile.Kind `json:"kind"`              // "reminded" or "asked"
 	Officer string        `json:"officer,omitempty"` // the id of whom it addresses; omitted for the holding unit as a whole

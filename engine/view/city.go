@@ -5,30 +5,32 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // City is the overview of one or more wards: their results in a period, and what needs attention
-// now. Its lists are short, and name no applicant.
+// now. Its figures count own and external cases together. Its lists are short, and name no applicant.
 type City struct {
 	Until  time.Time     `json:"until"`  // the instant of the answer
 	Period Period        `json:"period"` // the month, quarter or year whose results are counted
 	Zone   calendar.Zone `json:"zone"`   // the time zone of the first ward, such as "Europe/London", or its fixed offset
-	Cases  int           `json:"cases"`  // the number of all cases, of any period
+	Cases  int           `json:"cases"`  // the number of all own cases, of any period
 	// Children is how many of the cases are child cases. It is null without a census.
 	Children *int `json:"children"`
 	Behind   int  `json:"behind"` // the number of the latest entries that the figures do not include yet
-	// OmitsExternal reports that there are too many wards to include the overdue dossiers of
-	// official systems.
+	// OmitsExternal reports that there are too many wards to include external cases.
 	OmitsExternal bool            `json:"omits_watched"`
 	Districts     []DistrictCount `json:"districts"` // the figures of each ward, sorted by id
+	// Systems are the official systems whose lists are counted for a single ward. They are omitted if there are none.
+	Systems []SystemCount `json:"systems,omitempty"`
 	// Missing are the wards that could not be read. No figure or list includes them.
 	Missing Missing `json:"missing,omitempty"`
 	// Trend has the results of the six months up to the end of the period, or up to this month if
 	// that is earlier. The oldest comes first.
 	Trend []MonthCount `json:"trend"`
 	// Units divide the results of a single ward, those with the most late ones first. A late result
-	// counts where the delay arose, and any other for the unit that worked on it longest. They are
-	// empty for several wards.
+	// counts where the delay arose, and any other for the unit that worked on it longest. An external
+	// case that no list shows in progress counts for no unit. They are empty for several wards.
 	Units []UnitCount `json:"units"`
 	// FollowUp are the ids of the wards with the most late results and overdue cases, the worst
 	// first. They are at most five, and at most half of the wards that have cases.
@@ -48,10 +50,39 @@ type City struct {
 	// Travelled are the three cases with the most handovers, among the thousand with the longest
 	// journals. They are omitted without a census.
 	Travelled []TravelledCase `json:"travelled,omitempty"`
+
+	// DueToday and DueNext are the cases of a single ward that are not overdue, and that an office must finish today or
+	// on NextWorkingDay. They are set if the query asks for urgent cases.
+	DueToday, DueNext []Case        `json:"-"`
+	NextWorkingDay    calendar.Date `json:"-"`
+	// Rows are the cases of a single ward that were open at some time in the period, or are overdue now, in the order of
+	// their receipt. They are nil unless the query asks for them.
+	Rows []CaseRow `json:"-"`
+}
+
+// CaseRow is a case as the periodic report counts it. An application is either carried over or new, and is either
+// settled, dropped or remaining. A child case, or a case of another period, is none of these and has a row only if it is
+// overdue.
+type CaseRow struct {
+	Number, Procedure, Status string
+	// Field is the field of work to which the procedure belongs, or "" if that is not known.
+	Field string
+	// System is the official system of an external case, and "" for an own case.
+	System string
+	// Unit is the name of the unit for which the result counts, or else of the holding unit.
+	Unit string
+	// The dates are 0 if they have not come or are not known. Lists do not say when a result was handed over.
+	Received, Due, Decided, HandedOver calendar.Date
+
+	IsCarriedOver, IsNew bool // received before the period, or in it
+	IsSettled, IsLate    bool // a result of the period, as [Punctuality] counts it
+	IsDropped            bool // ended in the period without such a result: withdrawn, without a time limit, or gone from the lists
+	IsRemaining          bool // not decided by the end of the period
+	IsOverdue            bool // now
 }
 
 // DistrictCount counts the cases of a ward. Settled and OnTime are of the period, and the other
-// figures of all time. Only Overdue includes watched dossiers.
+// figures of all time. Overdue, Settled and OnTime include external cases; the others do not.
 type DistrictCount struct {
 	District    string `json:"district"`    // the id of the ward
 	Title       string `json:"title"`       // its name, in the reader's language
@@ -67,9 +98,22 @@ type DistrictCount struct {
 	Withdrawn   int    `json:"withdrawn"`   // cases that were withdrawn
 	Other       int    `json:"other"`       // cases that lapsed, were transferred or were cancelled
 	Punctuality
+	// External is the part of Overdue, Settled and OnTime that comes from the lists of official systems.
+	External SourceCount `json:"external"`
 	// Slowest is the name of the unit in which most of the period's delays arose. It is omitted if
 	// no result was late.
 	Slowest string `json:"slowest,omitempty"`
+}
+
+// SourceCount counts either the own or the external cases of a ward.
+type SourceCount struct {
+	Overdue int `json:"overdue"` // open cases in which an office is late
+	Punctuality
+}
+
+// Own returns the part of Overdue, Settled and OnTime that is not External.
+func (d DistrictCount) Own() SourceCount {
+	return SourceCount{d.Overdue - d.External.Overdue, Punctuality{d.Settled - d.External.Settled, d.OnTime - d.External.OnTime}}
 }
 
 // Punctuality counts results, as reports do.
@@ -164,8 +208,46 @@ func (v City) Total() (sum DistrictCount) {
 		sum.Withdrawn += d.Withdrawn
 		sum.Other += d.Other
 		sum.Punctuality = sum.Plus(d.Punctuality)
+		sum.External = SourceCount{sum.External.Overdue + d.External.Overdue, sum.External.Plus(d.External.Punctuality)}
 	}
 	return sum
+}
+
+// Definitions says what the figures count, in one paragraph for each.
+func (v City) Definitions() []i18n.Text {
+	all := []i18n.Text{
+		i18n.T("Giải quyết: hồ sơ có thời hạn đã có kết quả hoặc bị từ chối trong kỳ, dù đã trả hay chưa. Hồ sơ rút chỉ tính khi đã quá hạn.",
+			"Settled: cases with a time limit that got a result or a refusal in the period, whether or not it was handed over. A withdrawal counts only if it was late."),
+		i18n.T("Quá hạn: giải quyết sau hạn. Hồ sơ quá hạn tính cho đơn vị gây chậm; hồ sơ đúng hạn tính cho đơn vị xử lý lâu nhất.",
+			"Settled late: after the due date. A late result counts where the delay arose, and any other for the unit that worked on it longest."),
+		i18n.T("Đang trễ: hồ sơ chưa xong mà lúc này đã qua hạn, dù tiếp nhận kỳ nào. Hồ sơ đang chờ người nộp thì không trễ vì việc chờ ấy.",
+			"Late now: open cases that are past a due date now, of whatever period. Waiting for the applicant makes no case late."),
+	}
+	if len(v.Systems) == 0 {
+		return all
+	}
+	return append(all, i18n.T(
+		"Danh sách chính thức: hạn và ngày kết thúc lấy theo danh sách. Hồ sơ đáng ngờ không tính là trễ; hồ sơ chỉ rời danh sách không tính là đã giải quyết. "+
+			"Hồ sơ chưa danh sách nào ghi là đang xử lý thì không tính cho đơn vị nào.",
+		"Official lists: the due date and the end are those of the lists. A doubted dossier is not late, and one that has merely left the lists is not settled. "+
+			"A dossier that no list shows in progress counts for no unit."))
+}
+
+// ListsTitle names the lists that the figures count: "Danh sách chính thức (H99, ngày 25/12)".
+func (v City) ListsTitle() i18n.Text {
+	title := i18n.T("Danh sách chính thức", "Official lists")
+	if len(v.Systems) == 0 {
+		return title
+	}
+	latest := mapSlice(v.Systems, func(s SystemCount) i18n.Text {
+		return i18n.Textf("%s, ngày %s", "%s, of %s", s.System, ShortDate(s.Listed))
+	})
+	return i18n.Textf("%s (%s)", "%s (%s)", title, i18n.Join(latest, "; "))
+}
+
+// NextWorkingDayName names NextWorkingDay: "ngày mai", or "thứ hai" on a Friday.
+func (v City) NextWorkingDayName() i18n.Text {
+	return nearDay(v.Zone.DateOf(v.Until), v.NextWorkingDay)
 }
 
 // District returns the figures of a ward, which are zero if the overview lacks it.

@@ -8,14 +8,12 @@ import (
 )
 
 // ListTimeline builds the timeline of a dossier from daily lists, which show who held it
-// on each day but not what happened in between. hasGaps reports whether the dossier was
-// overdue on days without a list.
-func ListTimeline(cal *calendar.Calendar, snapshots []externallist.Snapshot, due, now time.Time) (t Timeline, hasGaps bool) {
+// on each day but not what happened in between.
+func ListTimeline(cal *calendar.Calendar, snapshots []externallist.Snapshot, due, now time.Time) (t Timeline) {
 	lanes := map[string]int{}
 	add := func(next TimelineSegment) {
 		if gap, ok := gapBefore(cal, t.Segments, next); ok {
 			t.Segments = append(t.Segments, gap)
-			hasGaps = true
 		}
 		t.Segments = append(t.Segments, next)
 	}
@@ -36,7 +34,7 @@ func ListTimeline(cal *calendar.Calendar, snapshots []externallist.Snapshot, due
 		last.From, last.To, last.Kind = now, now, max(last.Kind, SegmentUnknown)
 		add(last)
 	}
-	return t, hasGaps
+	return t
 }
 
 // gapBefore returns a segment for the overdue time before next that no list covers. The

@@ -16,8 +16,6 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -305,18 +303,4 @@ func (w *world) trial(step) {
 		_, _ = client.Do(w.ctx, opened.Case, engine.Command{Event: "waive", Actor: "dung"}) // she may have left
 	}
 	w.check(trial.Advance(w.ctx, w.now.Add(26*time.Hour)))
-}
-
-// externalCode is the code of the one case that the official system lists.
-const externalCode = "H47.2-261113-0002"
-
-// loadList loads today's list of an official system into ward B.
-func (w *world) loadList(s step) {
-	today, _ := calendar.ParseDate(w.day(0))
-	listed := externallist.Case{
-		Code: externalCode, Unit: "Ủy ban", Status: "Đang xử lý", Condition: externallist.ConditionOf("Đang xử lý", externallist.Moment{}),
-		Due: externallist.Moment{Date: calendar.DateOf(2026, time.November, 18)}, Received: externallist.Moment{Date: calendar.DateOf(2026, time.November, 13)},
-	}
-	lists := []externallist.List{{Day: today, File: "list.csv", Cases: []externallist.Case{listed}}}
-	w.change(s, http.MethodPost, "/districts/"+wardB+"/lists", map[string]any{"lists": lists})
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // totals: every figure equals a count of the cases, read one by one. No shared figure counts a confidential case.
-// External cases are not compared yet.
+// The overview's page and workbook count own and external cases together.
 type totals struct{}
 
 func (t *totals) afterStep(w *world) {
@@ -40,7 +40,6 @@ func (*totals) atEnd(w *world) {
 	hasOutcome := func(outcomes ...string) func(*view.CaseDetail) bool {
 		return func(c *view.CaseDetail) bool { return slices.Contains(outcomes, deref(c.Outcome)) }
 	}
-	hasLists := slices.ContainsFunc(w.steps, func(s step) bool { return s.action() == "list" })
 
 	overview := decode[view.City](w, w.call(cityAuditor, http.MethodGet, "/overview", nil))
 	expect("the overview's number of cases", overview.Cases, count("", all))
@@ -50,10 +49,9 @@ func (*totals) atEnd(w *world) {
 		expect("the overview's number of refusals", d.Refused, count(d.District, hasOutcome("refused")))
 		expect("the overview's number of withdrawals", d.Withdrawn, count(d.District, hasOutcome("withdrawn")))
 		expect("the overview's number of other endings", d.Other, count(d.District, hasOutcome("lapsed", "transferred", "cancelled")))
-		if !hasLists {
-			expect("the overview's number of overdue cases", d.Overdue, count(d.District, isOverdue))
-		}
+		expect("the overview's number of overdue own cases", d.Own().Overdue, count(d.District, isOverdue))
 	}
+	checkOverview(w, filter(cases, func(c view.CaseDetail) bool { return !isConfidential(&c) }))
 	w.checkBackground(w.engine.RunOnce(w.ctx)) // metrics read only the summaries, whereas the overview adds what these lack
 	sums, err := report.Totals(w.ctx, w.engine)
 	w.check(err)

@@ -158,7 +158,7 @@ var pure = []string{
 	"engine/casefile", "engine/internal/history", "engine/internal/register", "engine/finding", "engine/internal/replay", "engine/externallist",
 	"engine/internal/merkle", "engine/seal",
 	"engine/view/daily_report.go", "engine/view/time.go", "engine/view/timeline.go",
-	"adapters/render/daily_report.go", "adapters/render/timeline_axis.go", "adapters/render/timeline_canvas.go", "adapters/render/timeline_draw.go", "adapters/render/timeline_row.go",
+	"adapters/render/daily_report.go", "adapters/render/timeline_axis.go", "adapters/render/timeline_canvas.go", "adapters/render/timeline_draw.go", "adapters/render/message.go",
 	"adapters/eventlog/checker.go", "adapters/eventlog/checker_judge.go", "adapters/eventlog/checker_report.go",
 }
 

@@ -150,13 +150,13 @@ func (d *District) Inherited(h *history.History) *view.Inherited {
 	return doc
 }
 
-func (c *Case) prompt(p *casefile.Prompt) view.Prompt {
-	by, day := c.Names.Officer(p.By), c.Calendar().Zone().Format(p.At, "{day}")
+func (d *District) prompt(p *casefile.Prompt) view.Prompt {
+	by, day := d.Names.Officer(p.By), d.Calendar().Zone().Format(p.At, "{day}")
 	message := i18n.Textf("%s đôn đốc ngày %s", "reminded by %s on %s", by, day)
 	if p.Kind == casefile.Asked {
-		message = i18n.Textf("%s yêu cầu %s giải trình ngày %s", "%s asked %s for an explanation on %s", by, c.Names.Officer(p.Officer), day)
+		message = i18n.Textf("%s yêu cầu %s giải trình ngày %s", "%s asked %s for an explanation on %s", by, d.Names.Officer(p.Officer), day)
 	}
-	return view.Prompt{Seq: p.Seq, At: p.At, Kind: p.Kind, Officer: p.Officer, Message: message.In(c.Lang)}
+	return view.Prompt{Seq: p.Seq, At: p.At, Kind: p.Kind, Officer: p.Officer, Message: message.In(d.Lang)}
 }
 
 // currentHolder describes the holder of an open case.

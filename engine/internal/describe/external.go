@@ -6,7 +6,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/externallist"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -25,6 +29,8 @@ type ExternalCase struct {
 	Signs []externallist.Sign
 	// Staff finds the officers whom the lists name.
 	Staff *Staff
+	// Reminder is the latest reminder of the case, or nil.
+	Reminder *register.Reminder
 }
 
 // Last returns the case's line in the latest list that has it.
@@ -65,12 +71,11 @@ func (d *ExternalCase) Summary() view.Case {
 		return doc
 	}
 	if last.Unit != "" || last.Officer != "" {
-		doc.Holder = &view.Holder{Unit: last.Unit, UnitTitle: last.Unit, Officer: orNull(last.Officer)}
-		for _, u := range d.Organisation().Units() {
-			if HasTitle(&u, last.Unit) {
-				doc.Holder.Unit, doc.Holder.UnitTitle = u.ID, u.Title.In(d.Lang)
-			}
-		}
+		unit := d.unitID(last.Unit)
+		doc.Holder = &view.Holder{Unit: unit, UnitTitle: d.UnitTitle(unit), Officer: orNull(last.Officer)}
+	}
+	if d.IsReminded() {
+		doc.Prompts = []view.Prompt{d.prompt(&casefile.Prompt{Seq: d.Reminder.Position, At: d.Reminder.At, Kind: casefile.Reminded, By: d.Reminder.Leader})}
 	}
 	switch {
 	case last.Condition != externallist.InProgress:
@@ -92,6 +97,68 @@ func (d *ExternalCase) Summary() view.Case {
 	return doc
 }
 
+// unitID returns the id of the unit that a list names, or the name itself if the district has no such unit.
+func (d *ExternalCase) unitID(name string) string {
+	for _, u := range d.Organisation().Units() {
+		if HasTitle(&u, name) {
+			return u.ID
+		}
+	}
+	return name
+}
+
+// Settlement returns how the case was settled, as [finding.SettlementOf] does for an own case.
+func (d *ExternalCase) Settlement() finding.Settlement {
+	r, _ := externallist.ResultOf(d.Seen)
+	if !r.IsCounted {
+		return finding.Settlement{}
+	}
+	return finding.Settlement{At: r.At.Time(d.Calendar()), IsLate: r.IsLate, Month: string(view.MonthOf(r.At.Date)), Unit: d.unitID(r.Unit)}
+}
+
+// IsReminded reports whether a reminder is open. It stays so until a list shows another unit, officer or status.
+func (d *ExternalCase) IsReminded() bool {
+	last := d.Last()
+	return d.Reminder != nil && !slices.ContainsFunc(d.Seen, func(s externallist.Snapshot) bool {
+		return s.Day >= d.Reminder.Listed && (s.Unit != last.Unit || s.Officer != last.Officer || s.Status != last.Status)
+	})
+}
+
+// RefuseReminder returns why an officer cannot remind the holder, or nil. As with an own case, they must head the
+// holder's unit or one above it. If the list names no unit or officer that the district knows, any head may remind.
+func (d *ExternalCase) RefuseReminder(officer string) *casefile.Refusal {
+	org, isKnown, leads := d.Organisation(), false, false
+	for _, u := range org.Units() {
+		if HasTitle(&u, d.Last().Unit) || slices.ContainsFunc(org.People(), func(p string) bool { return u.HasMember(p) && d.IsListedFor(p) }) {
+			isKnown, leads = true, leads || org.Oversees(officer, u.ID)
+		}
+	}
+	r := &casefile.Refusal{Code: casefile.CodeNotYours, Event: casefile.EventRemind}
+	switch {
+	case !org.HeadsAnyUnit(officer) || isKnown && !leads:
+		r.Reason = i18n.T("chỉ trưởng đơn vị đang giữ hồ sơ, hoặc cấp trên của họ, mới đôn đốc được", "only the head of the holding unit, or of a unit above it, can send a reminder")
+	case d.IsListedFor(officer):
+		r.Reason = i18n.T("danh sách ghi chính bạn đang giữ hồ sơ này", "the list names you as the holder of this case")
+	case d.Summary().Due == nil:
+		r.Code, r.Reason = casefile.CodeNoSuchMove, i18n.T("theo danh sách, hồ sơ này không có hạn nào đang chạy", "according to the list, no time limit runs in this case")
+	default:
+		return nil
+	}
+	return r
+}
+
+// Options returns what an officer can do to the case here, which is at most to remind its holder.
+func (d *ExternalCase) Options(officer string) []view.Option {
+	if d.RefuseReminder(officer) != nil {
+		return []view.Option{}
+	}
+	o := casefile.Option{Event: casefile.EventRemind, Title: casefile.BuiltinTitles[casefile.EventRemind], By: []string{casefile.ByLeader}}
+	return []view.Option{{
+		Event: o.Event, Title: o.Title.In(d.Lang), By: o.By, ByTitles: []string{d.say("lãnh đạo đơn vị đang giữ hoặc cấp trên", "a head of or above the holding unit")},
+		Possible: true, Needs: []string{}, Fields: []view.FormField{},
+	}}
+}
+
 // HasTitle reports whether a name in a list is the title of a unit.
 func HasTitle(u *organisation.Unit, name string) bool {
 	return name != "" && (strings.EqualFold(u.Title.VI, name) || strings.EqualFold(u.Title.EN, name))
@@ -109,7 +176,7 @@ func (d *ExternalCase) Detail(now time.Time) view.CaseDetail {
 		doc.Findings = append(doc.Findings, f)
 	}
 	doc.Item = view.ItemOf(doc.Findings)
-	doc.Timeline, _ = view.ListTimeline(d.Calendar(), d.Seen, deref(doc.Due), now)
+	doc.Timeline = view.ListTimeline(d.Calendar(), d.Seen, deref(doc.Due), now)
 	doc.Timeline.Now, doc.Calendar = now, d.Calendar()
 	return doc
 }

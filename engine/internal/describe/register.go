@@ -139,6 +139,8 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 		})
 	case register.ListErasureKind:
 		return r.Say("xóa họ tên, điện thoại người nộp của hồ sơ theo dõi ", "applicant's name and telephone erased from the watched dossier ") + ch.Key, nil
+	case register.ListReminderKind:
+		return r.Say("đôn đốc hồ sơ theo dõi ", "reminder of the external case ") + ch.Key, nil
 	case register.TokenKind, register.InvitationKind:
 		return describeAs(ch, func(id string, _, c *register.Credential) string {
 			what := r.Say("cấp khóa truy cập ", "token ") + id

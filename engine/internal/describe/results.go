@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -28,6 +29,15 @@ func Results(counts []store.Count) (results []Result, sum view.Punctuality) {
 		}
 	}
 	return slices.Collect(maps.Values(byGroup)), sum
+}
+
+// ResultOf returns a settlement as a result of its own.
+func ResultOf(x finding.Settlement) Result {
+	r := Result{Month: view.Period(x.Month), Unit: x.Unit, Punctuality: view.Punctuality{Settled: 1}}
+	if !x.IsLate {
+		r.OnTime = 1
+	}
+	return r
 }
 
 func punctuality(n *store.Count) view.Punctuality {
@@ -77,7 +87,7 @@ func SingleOut(doc *view.City) {
 	}
 	if len(doc.Districts) > 1 {
 		all.Settled += total.Overdue // a district does not look better for leaving its late cases open
-		districts := slices.DeleteFunc(slices.Clone(doc.Districts), func(w view.DistrictCount) bool { return w.Cases+w.Overdue == 0 })
+		districts := slices.DeleteFunc(slices.Clone(doc.Districts), func(w view.DistrictCount) bool { return w.Cases+w.Settled+w.Overdue == 0 })
 		slices.SortStableFunc(districts, func(a, b view.DistrictCount) int { return cmp.Compare(b.Late()+b.Overdue, a.Late()+a.Overdue) })
 		for i := range districts {
 			if w := &districts[i]; w.Late()+w.Overdue > 0 && i < min(maxSingledOut, max(1, len(districts)/2)) {

@@ -19,18 +19,19 @@ import (
 // The kinds of records that are only evidence of who did what. They put nothing in force, so no
 // case has to look at them.
 const (
-	ListKind        = "list"         // a list of an official system was loaded; it replaces an earlier one with its key
-	ListErasureKind = "list-erasure" // the applicant of the dossier whose code is the key was erased
-	TokenKind       = "token"        // a token was issued; the key is its id
-	InvitationKind  = "invitation"   // a link to set a password was issued
-	WebhookKind     = "webhook"      // a webhook was added, changed or removed; the key is its id
-	ApprovalKind    = "approval"     // the epochs so far were approved; the key is the id of [State.LastSignOut]
-	OmissionKind    = "omission"     // a scheduled file was not recorded, or not all of it; the key is its id
+	ListKind         = "list"          // a list of an official system was loaded; it replaces an earlier one with its key
+	ListErasureKind  = "list-erasure"  // the applicant of the dossier whose code is the key was erased
+	ListReminderKind = "list-reminder" // a leader reminded the holder of the dossier whose code is the key
+	TokenKind        = "token"         // a token was issued; the key is its id
+	InvitationKind   = "invitation"    // a link to set a password was issued
+	WebhookKind      = "webhook"       // a webhook was added, changed or removed; the key is its id
+	ApprovalKind     = "approval"      // the epochs so far were approved; the key is the id of [State.LastSignOut]
+	OmissionKind     = "omission"      // a scheduled file was not recorded, or not all of it; the key is its id
 )
 
 func isEvidence(kind string) bool {
 	switch kind {
-	case ListKind, ListErasureKind, TokenKind, InvitationKind, WebhookKind, ApprovalKind, OmissionKind:
+	case ListKind, ListErasureKind, ListReminderKind, TokenKind, InvitationKind, WebhookKind, ApprovalKind, OmissionKind:
 		return true
 	}
 	return false
@@ -51,6 +52,16 @@ func (l List) Key() string { return l.System + "/" + l.Day.String() + "/" + l.Fi
 // Erasure is the body of a record of ListErasureKind.
 type Erasure struct {
 	Reason string `json:"reason,omitempty"`
+}
+
+// Reminder is the body of a record of ListReminderKind. It has no words, because a register cannot be erased.
+type Reminder struct {
+	Leader string        `json:"leader"`
+	Listed calendar.Date `json:"listed"` // the day of the list that the leader saw
+
+	// Position and At are those of the record.
+	Position int64     `json:"-"`
+	At       time.Time `json:"-"`
 }
 
 // Credential is a token or an invitation, without its secret.
@@ -76,7 +87,7 @@ type Omission struct {
 }
 
 // Evidence returns a record of one of these kinds for [State.RecordsForEvidence]. body must be its
-// List, Erasure, Credential, Webhook or Omission, or an empty struct for an approval.
+// List, Erasure, Reminder, Credential, Webhook or Omission, or an empty struct for an approval.
 func Evidence(kind, key string, body any) Record {
 	text, _ := json.Marshal(body) // these types cannot fail
 	return Record{Kind: kind, Key: key, Body: string(text)}
@@ -90,9 +101,10 @@ func (s *State) RecordsForEvidence(records []Record, by string, at time.Time) ([
 // evidence is what a register says of lists, as a chain from the latest record back. So adding to it
 // copies nothing.
 type evidence struct {
-	list    List
-	erased  string // the code of an external case, in place of a list
-	earlier *evidence
+	list     List
+	code     string    // of an external case that was erased or reminded of, in place of a list
+	reminder *Reminder // nil for an erasure
+	earlier  *evidence
 }
 
 // addEvidence takes in a record of evidence, or returns why it is invalid.
@@ -105,7 +117,10 @@ func (s *State) addEvidence(r *Record) (reason i18n.Text) {
 			return journal.Differs("key", r.Key, s.evidence.list.Key())
 		}
 	case ListErasureKind:
-		s.evidence = &evidence{erased: r.Key, earlier: s.evidence}
+		s.evidence = &evidence{code: r.Key, earlier: s.evidence}
+	case ListReminderKind:
+		s.evidence = &evidence{code: r.Key, reminder: &Reminder{Position: r.Position, At: r.At}, earlier: s.evidence}
+		err = json.Unmarshal([]byte(r.Body), s.evidence.reminder)
 	case WebhookKind:
 		var body Webhook
 		if err = json.Unmarshal([]byte(r.Body), &body); !body.IsRemoved { // a removal that then fails must not end a suspension
@@ -137,13 +152,26 @@ func (s *State) WebhookAuthor(id string) (by string, at time.Time) {
 func (s *State) Lists() (digests map[string]string, erased map[string]bool) {
 	digests, erased = map[string]string{}, map[string]bool{}
 	for e := s.evidence; e != nil; e = e.earlier {
-		if e.erased != "" {
-			erased[e.erased] = true
-		} else if key := e.list.Key(); digests[key] == "" {
+		switch key := e.list.Key(); {
+		case e.reminder != nil:
+		case e.code != "":
+			erased[e.code] = true
+		case digests[key] == "":
 			digests[key] = e.list.Digest
 		}
 	}
 	return digests, erased
+}
+
+// Reminders returns the latest reminder of each external case, by its code. They must not be changed.
+func (s *State) Reminders() map[string]*Reminder {
+	latest := map[string]*Reminder{}
+	for e := s.evidence; e != nil; e = e.earlier {
+		if e.reminder != nil && latest[e.code] == nil {
+			latest[e.code] = e.reminder
+		}
+	}
+	return latest
 }
 
 // StoredList is the item that holds a list: two lines of JSON, compressed together.

@@ -126,7 +126,7 @@ func (s *State) fold(records []Record) error {
 				reason = s.addEpoch(r)
 			case ApprovalKind:
 				reason = s.addApproval(r)
-			case ListKind, ListErasureKind, TokenKind, InvitationKind, WebhookKind, OmissionKind:
+			case ListKind, ListErasureKind, ListReminderKind, TokenKind, InvitationKind, WebhookKind, OmissionKind:
 				reason = s.addEvidence(r)
 			case RevisionKind:
 				if err := json.Unmarshal([]byte(r.Body), &s.Revision); err != nil {

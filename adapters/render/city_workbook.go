@@ -1,0 +1,135 @@
+package render
+
+import (
+	"cmp"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Workbook writes an overview as an Excel file (.xlsx). Its sheets are the totals with their sources and definitions,
+// the results by district (by unit, for a single district), and the results by month. If the overview has rows, the
+// totals are followed by the periodic report by field and procedure, and by a row for each case. The first sheet names
+// any districts that could not be read. Workbook fails only if writing to out fails.
+func Workbook(out io.Writer, v view.City, lang i18n.Lang) error {
+	p := NewPrinter(lang)
+	sheets := []sheet{p.totalSheet(&v)}
+	if v.Rows != nil {
+		sheets = append(sheets, p.periodicSheet(v.Rows), p.caseSheet(v.Rows))
+	}
+	return writeWorkbook(out, append(sheets, p.placeSheet(&v), p.trendSheet(&v))...)
+}
+
+func (p *Printer) totalSheet(v *view.City) sheet {
+	s, sum := p.sourceSheet(v), v.Total()
+	scope := p.Count(len(v.Districts), "địa phương", "district", "districts")
+	if len(v.Districts) == 1 {
+		scope = v.Districts[0].Title
+	}
+	s.name, s.rows[0][0] = p.Say("Tổng hợp", "Totals"), scope+", "+v.Period.Title().In(p.Lang)
+	if v.OmitsExternal {
+		s.rows[2] = []any{omitsExternal.In(p.Lang)}
+	}
+	s.bold = map[int]bool{len(s.rows): true}
+	s.rows = append(s.rows, append(punctualityRow(sum.Punctuality, p.Say("Tổng cộng", "Total")), sum.Overdue), nil,
+		[]any{p.Say("Lòng vòng (hồ sơ tiếp nhận tại đây)", "In circles (cases received here)"), sum.Circulating},
+		[]any{p.Say("Số liệu lúc ", "As of ") + view.FormatTime(v.Until, v.Zone)}, nil)
+	notes := mapSlice(v.Definitions(), func(t i18n.Text) string { return t.In(p.Lang) })
+	for _, system := range v.Systems {
+		notes = append(notes, system.Doubts...)
+	}
+	if len(v.Missing) > 0 {
+		notes = append(notes, strings.TrimSpace(missingText(v.Missing, p.Lang)))
+	}
+	for _, note := range notes {
+		s.rows = append(s.rows, []any{note})
+	}
+	return s
+}
+
+// periodicColumns are the figures of the periodic report. They follow form II.06a of Circular 01/2020/TT-VPCP, as far as
+// lists allow: what was carried over or received equals what was settled, ended otherwise or remains.
+var periodicColumns = []struct {
+	title  i18n.Text
+	counts func(*view.CaseRow) bool
+}{
+	{i18n.T("Kỳ trước chuyển sang", "Carried over"), func(r *view.CaseRow) bool { return r.IsCarriedOver }},
+	{i18n.T("Tiếp nhận trong kỳ", "Received"), func(r *view.CaseRow) bool { return r.IsNew }},
+	{i18n.T("Giải quyết", "Settled"), func(r *view.CaseRow) bool { return r.IsSettled }},
+	{i18n.T("Đúng hạn", "On time"), func(r *view.CaseRow) bool { return r.IsSettled && !r.IsLate }},
+	{i18n.T("Quá hạn", "Late"), func(r *view.CaseRow) bool { return r.IsLate }},
+	{i18n.T("Kết thúc khác", "Ended otherwise"), func(r *view.CaseRow) bool { return r.IsDropped }},
+	{i18n.T("Chuyển sang kỳ sau", "Remaining"), func(r *view.CaseRow) bool { return r.IsRemaining }},
+	{i18n.T("Đang trễ", "Overdue now"), func(r *view.CaseRow) bool { return r.IsOverdue }},
+}
+
+// periodicSheet counts the rows in all, by field, and by procedure.
+func (p *Printer) periodicSheet(rows []view.CaseRow) sheet {
+	s := sheet{name: p.Say("Báo cáo định kỳ", "Periodic report"), rows: [][]any{{p.Say("Lĩnh vực", "Field"), p.Say("Thủ tục", "Procedure")}}, bold: map[int]bool{}}
+	for _, column := range periodicColumns {
+		s.rows[0] = append(s.rows[0], column.title.In(p.Lang))
+	}
+	addLine := func(field, procedure string) []any {
+		line := []any{field, procedure}
+		for range periodicColumns {
+			line = append(line, 0)
+		}
+		s.bold[len(s.rows)], s.rows = procedure == "", append(s.rows, line)
+		return line
+	}
+	rows = slices.Clone(rows)
+	slices.SortStableFunc(rows, func(a, b view.CaseRow) int {
+		return cmp.Or(cmp.Compare(i18n.Fold(a.Field), i18n.Fold(b.Field)), cmp.Compare(i18n.Fold(a.Procedure), i18n.Fold(b.Procedure)))
+	})
+	var field, procedure []any
+	total := addLine(p.Say("Tổng cộng", "Total"), "")
+	for i := range rows {
+		r := &rows[i]
+		isNextField := i == 0 || i18n.Fold(r.Field) != i18n.Fold(rows[i-1].Field)
+		if isNextField {
+			field = addLine(cmp.Or(r.Field, p.Say("Không ghi lĩnh vực", "No field given")), "")
+		}
+		if isNextField || i18n.Fold(r.Procedure) != i18n.Fold(rows[i-1].Procedure) {
+			procedure = addLine("", cmp.Or(r.Procedure, p.Say("Không ghi tên thủ tục", "No procedure named")))
+		}
+		for j, column := range periodicColumns {
+			for _, line := range [][]any{total, field, procedure} {
+				if column.counts(r) {
+					line[2+j] = line[2+j].(int) + 1
+				}
+			}
+		}
+	}
+	return s
+}
+
+// caseSheet has a row for each case, with a 1 under each figure of the periodic report that counts it.
+func (p *Printer) caseSheet(rows []view.CaseRow) sheet {
+	heading := []any{
+		p.Say("Mã hồ sơ", "Number"), p.Say("Nguồn", "Source"), p.Say("Lĩnh vực", "Field"), p.Say("Thủ tục", "Procedure"), p.Say("Đơn vị", "Unit"), p.Say("Trạng thái", "Status"),
+		p.Say("Ngày tiếp nhận", "Received on"), p.Say("Ngày hẹn trả", "Due on"), p.Say("Ngày có kết quả", "Decided on"), p.Say("Ngày trả kết quả", "Handed over on"),
+	}
+	for _, column := range periodicColumns {
+		heading = append(heading, column.title.In(p.Lang))
+	}
+	s := sheet{name: p.Say("Hồ sơ", "Cases"), rows: [][]any{heading}}
+	for i := range rows {
+		r, source := &rows[i], p.Say("Tiếp nhận tại đây", "Received here")
+		if r.System != "" {
+			source = p.Say("Danh sách ", "Lists of ") + r.System
+		}
+		line := []any{r.Number, source, r.Field, r.Procedure, r.Unit, r.Status, r.Received, r.Due, r.Decided, r.HandedOver}
+		for _, column := range periodicColumns {
+			var mark any = ""
+			if column.counts(r) {
+				mark = 1
+			}
+			line = append(line, mark)
+		}
+		s.rows = append(s.rows, line)
+	}
+	return s
+}

@@ -1,0 +1,199 @@
+package sim
+
+import (
+	"errors"
+	"html"
+	"maps"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/xuri/excelize/v2"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// counted is what the figures of the overview must make of one case.
+type counted struct {
+	number                string
+	isExternal, isOverdue bool
+	// settled is the month of its result, or "".
+	settled view.Period
+	isLate  bool
+}
+
+// countedCases returns the cases of a ward's lineage. What became of an external case is known from listedDossiers. Whether
+// an own case has a result under a time limit is taken from the list of settled cases, which reads its journal; the
+// invariant lateness checks that verdict.
+func countedCases(w *world, ward string, own []view.CaseDetail) (all []counted) {
+	client := w.engine.Operator().Within(ward)
+	for _, c := range own {
+		if w.answersFor(c.District).District != ward {
+			continue
+		}
+		x := counted{number: c.Number, isOverdue: c.Overdue}
+		if c.Settled != nil {
+			month := view.MonthOf(c.Zone.DateOf(*c.Settled))
+			for _, isLate := range []bool{false, true} {
+				found, err := client.Cases(w.ctx, engine.Query{IDs: []string{c.ID}, Settled: month, Late: isLate, OnTime: !isLate})
+				if w.check(err); len(found.Cases) > 0 {
+					x.settled, x.isLate = month, isLate
+				}
+			}
+		}
+		all = append(all, x)
+	}
+	for _, district := range []string{wardA, wardB} {
+		if w.answersFor(district).District != ward || !slices.ContainsFunc(w.steps, func(s step) bool { return s.action() == "list" }) {
+			continue
+		}
+		for i, d := range listedDossiers {
+			c, err := client.Case(w.ctx, listedCode(district, i))
+			if errors.Is(err, engine.ErrNotFound) { // no list has it, or that list was lost
+				continue
+			}
+			w.check(err)
+			x := counted{number: c.Number, isExternal: true, isOverdue: c.Overdue}
+			if deref(c.Outcome) == view.OutcomeEnded && d.status != "Rút hồ sơ" {
+				x.settled, x.isLate = view.MonthOf(listedDay(d.end)), d.end > d.due
+			}
+			all = append(all, x)
+		}
+	}
+	return all
+}
+
+// selects reports whether a case is behind the figure whose link has a query.
+func (c *counted) selects(q url.Values) bool {
+	if q.Has("own") && c.isExternal || q.Has("external") && !c.isExternal {
+		return false
+	}
+	if !q.Has("settled") {
+		return c.isOverdue
+	}
+	return string(c.settled) == q.Get("settled") && (!q.Has("late") || c.isLate) && (!q.Has("on-time") || !c.isLate)
+}
+
+var (
+	figureLink = regexp.MustCompile(`<a href="/cases\?([^"]*)"[^>]*>(?:<[^>]*>)*(\d+)`)
+	caseLink   = regexp.MustCompile(`<p class="when">[^<]*</p><p><a href="/cases/([^"]+)"`)
+)
+
+// checkOverview compares the overview of each ward, in the API, on its page and in its workbook, with the cases.
+func checkOverview(w *world, own []view.CaseDetail) {
+	for _, ward := range []string{wardA, wardB} {
+		if w.answersFor(ward).District != ward {
+			continue
+		}
+		cases := countedCases(w, ward, own)
+		if len(cases) == 0 {
+			continue
+		}
+		behind := func(query string) (numbers []string) {
+			q, _ := url.ParseQuery(query)
+			for _, c := range cases {
+				if c.selects(q) {
+					numbers = append(numbers, c.number)
+				}
+			}
+			slices.Sort(numbers)
+			return numbers
+		}
+		doc := decode[view.City](w, w.call(cityAuditor, http.MethodGet, "/overview?district="+ward, nil))
+		sum, settled := doc.Total(), "settled="+string(doc.Period)
+		figures := map[string]string{"Settled": settled, "On time": settled + "&on-time", "Late": settled + "&late", "Overdue now": ""}
+		for source, n := range map[string]view.SourceCount{"": {Overdue: sum.Overdue, Punctuality: sum.Punctuality}, "&external": sum.External} {
+			for name, got := range map[string]int{"Settled": n.Settled, "On time": n.OnTime, "Late": n.Late(), "Overdue now": n.Overdue} {
+				if want := behind(figures[name] + source); got != len(want) {
+					w.fail("the overview's figure is not a count of its cases: %q%s is %d, for %q", name, source, got, want)
+				}
+			}
+		}
+		checkOverviewPage(w, ward, behind)
+		checkWorkbook(w, ward, figures, behind)
+	}
+}
+
+// checkOverviewPage opens each figure of a ward's page. The figures of units and loops are compared only with their lists.
+func checkOverviewPage(w *world, ward string, behind func(query string) []string) {
+	for _, link := range figureLink.FindAllStringSubmatch(w.get(cityAuditor, "/city?district="+ward).Body.String(), -1) {
+		query := html.UnescapeString(link[1])
+		var listed []string
+		for _, row := range caseLink.FindAllStringSubmatch(w.get(cityAuditor, "/cases?"+query).Body.String(), -1) {
+			number, _ := url.PathUnescape(row[1])
+			listed = append(listed, number)
+		}
+		listed = filter(listed, func(number string) bool { // auditors can list the confidential cases, which are in no figure
+			return len(w.labelsOf(func(c *view.CaseDetail) bool { return c.Number == number && isConfidential(c) })) == 0
+		})
+		slices.Sort(listed)
+		isCounted := !regexp.MustCompile(`\b(by|circling|between)=`).MatchString(query)
+		if link[2] != strconv.Itoa(len(listed)) || isCounted && !slices.Equal(listed, behind(query)) {
+			w.fail("a figure of the overview's page is not a count of its cases: %s is %s and opens %q, for %q", query, link[2], listed, behind(query))
+		}
+	}
+}
+
+// checkWorkbook compares the rows of a ward's workbook with the cases, and its other sheets with the rows.
+func checkWorkbook(w *world, ward string, figures map[string]string, behind func(query string) []string) {
+	book, err := excelize.OpenReader(w.get(cityAuditor, "/city/excel?district="+ward).Body)
+	w.check(err)
+	defer book.Close()
+	sheet := func(name string) (rows []map[string]string) {
+		cells, err := book.GetRows(name)
+		w.check(err)
+		for _, line := range cells[1:] {
+			row := map[string]string{}
+			for i, cell := range line {
+				row[cells[0][i]], row[""] = cell, line[0]
+			}
+			rows = append(rows, row)
+		}
+		return rows
+	}
+	cases := sheet("Cases")
+	marked := func(column string, keep func(row map[string]string) bool) (numbers []string) {
+		for _, row := range cases {
+			if row[column] == "1" && keep(row) {
+				numbers = append(numbers, row["Number"])
+			}
+		}
+		slices.Sort(numbers)
+		return numbers
+	}
+	for column, query := range figures {
+		if got := marked(column, func(map[string]string) bool { return true }); !slices.Equal(got, behind(query)) {
+			w.fail("the workbook marks other cases: under %q it has %q, for %q", column, got, behind(query))
+		}
+		for i, source := range []string{"&own", "&external", ""} {
+			if got := sheet("Totals")[i][column]; got != strconv.Itoa(len(behind(query+source))) {
+				w.fail("a total of the workbook is not a count of its cases: %q%s is %s, for %q", column, source, got, behind(query+source))
+			}
+		}
+	}
+	field := ""
+	for i, line := range sheet("Periodic report") {
+		if line["Field"] != "" {
+			field = strings.TrimPrefix(line["Field"], "No field given")
+		}
+		n := map[string]int{}
+		for _, column := range slices.Sorted(maps.Keys(line)) {
+			if column == "" || column == "Field" || column == "Procedure" {
+				continue
+			}
+			n[column] = len(marked(column, func(row map[string]string) bool {
+				return i == 0 || row["Field"] == field && (line["Procedure"] == "" || row["Procedure"] == line["Procedure"])
+			}))
+			if line[column] != strconv.Itoa(n[column]) {
+				w.fail("a figure of the periodic report is not a count of its rows: %q is %d in %v", column, n[column], line)
+			}
+		}
+		if n["Carried over"]+n["Received"] != n["Settled"]+n["Ended otherwise"]+n["Remaining"] {
+			w.fail("the periodic report does not balance: %v", line)
+		}
+	}
+}
