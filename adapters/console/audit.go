@@ -20,7 +20,9 @@ type auditPage struct {
 	Audited         string        // the selected district
 	Result          *auditResult
 	Findings, Units []view.Choice // of the selected district, to look for cases by
-	Exports         []exportLink
+	// IsAuditor adds the tools of auditors: seals, the replay of a case, samples and Exports.
+	IsAuditor bool
+	Exports   []exportLink
 }
 
 // auditResult is the outcome of an audit. Discrepancy describes the first mismatch, if
@@ -76,7 +78,7 @@ func (req *request) showAudit() error {
 			}
 		}
 	}
-	if req.Export != nil && req.can(engine.OpAuditExport, district) {
+	if p.IsAuditor = req.can(engine.OpAuditExport, district); p.IsAuditor && req.Export != nil {
 		p.Exports = req.exportLinks(district, len(p.Districts) > 1 && req.can(engine.OpAuditExport, ""))
 	}
 	return req.render(http.StatusOK, "audit.html", p)

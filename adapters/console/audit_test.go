@@ -18,7 +18,10 @@ func TestJournalIsAuditedFromThePage(t *testing.T) {
 	p.move(number, "an", "submit")
 	p.expect(p.get("an", "/audit"), 200, `href="/audit?now">Kiểm tra ngay</a>`, `<a href="/audit" aria-current="page">`)
 	p.expect(p.get("an", "/audit?now"), 200, "<b>Nhất quán: mọi mục nhật ký đều đúng quy tắc</b>", "<b>3 mục của 2 hồ sơ</b>",
-		"Không có niêm phong thì không loại trừ được việc nhật ký đã bị viết lại.", "Dấu đối chiếu")
+		"Không có niêm phong thì không loại trừ được việc nhật ký đã bị viết lại.")
+	p.expectNone(p.get("an", "/audit?now"), "Dấu đối chiếu", "Mã khởi tạo", "XES", "motcua audit") // a head is no auditor
+	audited, _ := newAdministered(t)
+	p.expect(audited.get("oanh", "/audit?now"), 200, "Dấu đối chiếu", "Mã khởi tạo", "motcua audit witness")
 	p.expect(p.get("an", "/cases/"+number+"?entry=1"), 200, "Đã kiểm tra lại <b>2 mục</b>", `aria-current="step"><b>1</b> `, `<li class="later"><a href="/cases/`+number+`?entry=2"`)
 	p.expect(p.get("binh", "/audit"), http.StatusForbidden)
 	if page := p.get("binh", "/"); strings.Contains(page.text, `href="/audit"`) {
