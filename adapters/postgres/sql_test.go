@@ -117,6 +117,16 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 	if _, err := s.Commit(ctx, batch); err != nil {
 		t.Fatal(err)
 	}
+	for i, district := range []string{"d1", "d2"} {
+		var rows []store.Summary
+		for ; i < len(batch); i += 2 {
+			r := &batch[i].Row
+			rows = append(rows, store.Summary{Case: r.Case, Seq: 1, Edition: 1, RefreshAt: r.Wake, Opened: r.Wake, Changed: r.Wake, Procedure: r.Unit})
+		}
+		if err := s.Summarise(ctx, district, "", 0, 0, rows); err != nil {
+			t.Fatal(err)
+		}
+	}
 	if err := pgtest.Exec(address(s), "analyze"); err != nil {
 		t.Fatal(err)
 	}

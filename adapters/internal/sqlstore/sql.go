@@ -91,7 +91,5 @@ const (
 )
 
 // Lookups are the frequent statements that read by a key, so that one plan suits all their parameters.
-var Lookups = []string{
-	sqlSecret, sqlOneDistrict, sqlRegisterPage, sqlCaseByNumber, sqlJournal, sqlJournals, sqlLog, SQLCommand, sqlPrivate, sqlNote, sqlCursor,
-	sqlPrivateOfMany, sqlSummaryOfMany, sqlNumberedCases,
-}
+// Those with [AmongCases] are not: a plan made for an average district may read all of a large one.
+var Lookups = []string{sqlSecret, sqlOneDistrict, sqlRegisterPage, sqlCaseByNumber, sqlJournal, sqlLog, SQLCommand, sqlPrivate, sqlNote, sqlCursor}

@@ -108,7 +108,7 @@ func (r *Reader) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.S
 
 // summary converts the row. It returns a *store.CorruptError if a column is invalid.
 func (r *summaryRow) summary(district string) (store.Summary, error) {
-	if r.DueAt.Invalid || r.LateAt.Invalid || r.SettledAt.Invalid { // it would read as none, but not sort as none
+	if r.DueAt.Invalid || r.DueAt.After(never) || r.LateAt.Invalid || r.SettledAt.Invalid { // it would read as none, but not sort as none
 		return store.Summary{}, &store.CorruptError{District: district, Case: r.CaseID.UUID, Why: InvalidColumn("summary")}
 	}
 	return store.Summary{
