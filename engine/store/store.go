@@ -335,7 +335,7 @@ type Checker interface {
 	// Check returns a *CorruptError for the first damaged row, or nil.
 	Check(ctx context.Context) error
 	// CheckDistrict is like Check for what the store derives by itself in one district: the sweep bounds, the
-	// counts of the summaries, and the time of the last epoch. Others may write meanwhile.
+	// counts of the summaries, and the time of the last epoch. It also finds a summary without a case. Others may write meanwhile.
 	CheckDistrict(ctx context.Context, district string) error
 }
 

@@ -76,6 +76,8 @@ const (
 	// The statements of [Reader.CheckDistrict] read all rows of a district.
 	sqlWrongSweep = `select case_id, seq from motcua.cases where district_id = $1
 		and (sweep_at < at or wake_at is not null and (sweep_at is null or sweep_at > wake_at and sweep_at > at)) limit 1`
+	sqlWrongSummary = `select case_id, seq from motcua.summary s where district_id = $1
+		and not exists (select 1 from motcua.cases c where c.district_id = $1 and c.case_id = s.case_id limit 1) limit 1`
 	sqlWrongEpoch = `select 0 as seq from motcua.district where district_id = $1
 		and epoch_at is distinct from (select max(at) from motcua.register where district_id = $1 and kind = 'epoch')`
 	// g is the index in store.StoredGroupings.

@@ -102,8 +102,8 @@ func (ca *caseAudit) auditSummary() error {
 // auditEarlierSummary checks a summary that is not the present one. It must have been right when it was last
 // renewed, and be marked for renewal since: by the cursor of the log, by its RefreshAt, or by a record of the register.
 func (ca *caseAudit) auditEarlierSummary(got store.Summary) error {
-	until, _, err := ca.Clock() // a node may have renewed it since the audit began
-	if err != nil {
+	until, isVirtual, err := ca.Clock()                   // a node may have renewed it since the audit began
+	if err != nil || isVirtual && until.Before(ca.c.At) { // auditClock reports a clock that was set back
 		return err
 	}
 	if !got.RefreshAt.IsZero() && !got.RefreshAt.After(until) {

@@ -86,6 +86,19 @@ var frauds = []attack{
 		s.recount()
 		s.onBoth(view.CheckSummary, "the list of findings is empty")
 	}},
+	{"a punctual case is invented for the totals", func(s *scene) {
+		s.onBoth("")
+		invented := "'019aaaaa00007000800000000000abcd'"
+		if s.db.schema == "" {
+			invented = "x" + invented
+		}
+		s.db.exec(s, `insert into @summary select district_id, `+invented+`, seq, edition, again_at, procedure, state, outcome, unit, officer, month,
+			opened_at, changed_at, due_at, late_at, settled_at, late, found, asked
+			from @summary where outcome <> '' and not late`)
+		s.recount()
+		s.wantOnTime(2)
+		s.onBoth(view.CheckSummary, "case lists have the case, but it has no journal")
+	}},
 	{"a summary is passed off as not yet renewed", func(s *scene) {
 		s.db.exec(s, "delete from @reader where reader = 'summary'") // the summaries lag behind
 		s.onBoth("", weekFigures)
