@@ -48,7 +48,7 @@ func newLed(t *testing.T) *led {
 	l := &led{}
 	l.City = OpenCity(t, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Procedures: ProcedureFile, Calendars: procedures.Calendar,
-		Log: slog.New(slog.NewTextHandler(&l.logged, nil)),
+		AccessLog: slog.New(slog.NewTextHandler(&l.logged, nil)),
 	})
 	Must(t, l.Advance(t.Context(), Monday.Add(-time.Hour)))
 	l.Load(Police)

@@ -29,7 +29,7 @@ func TestEveryLookAtPersonalValuesIsLogged(t *testing.T) {
 	var log bytes.Buffer
 	logger := slog.New(slog.NewTextHandler(&log, nil))
 	eng, err := engine.Open(ctx, engine.Config{
-		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Log: logger,
+		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Log: logger, AccessLog: logger,
 		Procedures: func(string) ([]byte, error) { return []byte(permit), nil },
 	})
 	check(err)
