@@ -21,7 +21,7 @@ units:
   desk: {title: Một cửa | Desk, level: commune, head: an, officers: {an: [one_stop, signer, clerk], binh: [one_stop]}}
 roles: {one_stop: [desk], signer: [desk], clerk: [desk]}
 procedures:
-  certified-copy: {version: 1}
+  certified-copy: {}
 `
 
 func TestOptionsNameWhatIsNotThere(t *testing.T) {

@@ -1,6 +1,7 @@
 package procedures
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -117,6 +118,8 @@ var (
 // staffing returns the replacements that bind the roles of some procedures to three units.
 func staffing(desk, leaders, office string, runs []*procedure.Definition) []string {
 	roles := map[string][]string{} // by unit
+	units := map[string][]string{} // by role or body
+	var names []string             // the keys of units, in order
 	var bound, listed strings.Builder
 	for _, d := range runs {
 		if slices.ContainsFunc(runs, func(o *procedure.Definition) bool { return o.Name == d.Name && o.Version > d.Version }) {
@@ -130,11 +133,21 @@ func staffing(desk, leaders, office string, runs []*procedure.Definition) []stri
 			} else if leaderRole.MatchString(r.Name) {
 				unit = leaders
 			}
-			if !slices.Contains(roles[unit], r.Name) {
-				roles[unit] = append(roles[unit], r.Name)
-				fmt.Fprintf(&bound, "  %s: [%s]\n", r.Name, unit)
+			held, body := procedure.SplitRole(r.Name)
+			if !slices.Contains(roles[unit], held) {
+				roles[unit] = append(roles[unit], held)
+			}
+			name := cmp.Or(body, r.Name)
+			if units[name] == nil {
+				names = append(names, name)
+			}
+			if !slices.Contains(units[name], unit) {
+				units[name] = append(units[name], unit)
 			}
 		}
+	}
+	for _, name := range names {
+		fmt.Fprintf(&bound, "  %s: [%s]\n", name, strings.Join(units[name], ", "))
 	}
 	return []string{
 		"ROLES", bound.String(), "PROCEDURES\n", listed.String(),

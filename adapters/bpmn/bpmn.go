@@ -172,7 +172,7 @@ func (g *drawing) xml() string {
 	}
 	line(`    <laneSet id="lanes">`)
 	for _, l := range g.lanes {
-		line(`      <lane id="lane_%s" name="%s">`, l.role, escape(cmp.Or(g.m.Role(l.role).Title.In(g.lang), l.role)))
+		line(`      <lane id="%s" name="%s">`, laneID(l.role), escape(cmp.Or(g.m.Role(l.role).Title.In(g.lang), l.role)))
 		for _, n := range g.nodes {
 			if n.lane == l {
 				line(`        <flowNodeRef>%s</flowNodeRef>`, n.id)
@@ -211,7 +211,7 @@ func (g *drawing) xml() string {
 	last := g.lanes[len(g.lanes)-1]
 	shape("pool", ` isHorizontal="true"`, box{0, 0, g.width, last.y + last.height}, box{})
 	for _, l := range g.lanes {
-		shape("lane_"+l.role, ` isHorizontal="true"`, box{header, l.y, g.width - header, l.height}, box{})
+		shape(laneID(l.role), ` isHorizontal="true"`, box{header, l.y, g.width - header, l.height}, box{})
 	}
 	for _, n := range g.nodes {
 		attrs := ""
@@ -241,3 +241,6 @@ func (b box) labelXML() string {
 	}
 	return "<bpmndi:BPMNLabel>" + b.xml() + "</bpmndi:BPMNLabel>"
 }
+
+// laneID returns the id of a role's lane. An id in XML cannot hold the @ of rank@body.
+func laneID(role string) string { return "lane_" + strings.ReplaceAll(role, "@", ".") }

@@ -32,7 +32,7 @@ units:
   lanh-dao: {title: Lãnh đạo | Leaders, head: anh, officers: {anh: [signer]}}
   van-thu: {title: Văn thư | Registry, head: kim, officers: {kim: [clerk]}}
 roles: {one_stop: [trung-tam], signer: [lanh-dao], clerk: [van-thu]}
-procedures: {certified-copy: {version: 1}, certified-signature: {version: 1}}
+procedures: {certified-copy: {}, certified-signature: {}}
 `
 
 // unchecked are the columns, by table, in which an audit cannot detect a change, because a store

@@ -24,7 +24,7 @@ units:
   lanh-dao: {title: Lãnh đạo Ủy ban nhân dân | Leaders of the Committee, head: anh, officers: {anh: [signer]}}
   van-thu: {title: Văn thư | Registry, head: kim, officers: {kim: [clerk]}}
 roles: {one_stop: [trung-tam], signer: [lanh-dao], clerk: [van-thu]}
-procedures: {certified-copy: {version: 1}, certified-signature: {version: 1}}
+procedures: {certified-copy: {}, certified-signature: {}}
 `
 
 func newDesk(t *testing.T) *desk {

@@ -98,7 +98,7 @@ func TestProcedureShow(t *testing.T) {
 		t.Fatalf("status %d, %s", status, errw)
 	}
 	for _, want := range []string{
-		"Certification of copies from the original\n", "certified-copy, version 1, code 2.000815", "UNVERIFIED: ",
+		"Certification of copies from the original\n", "certified-copy, version 2, code 2.000815", "UNVERIFIED: ",
 		"legal  Time limit for certification: same day, cut-off 15:00\n", "Holder: Certifying signatory", "Waits for: the applicant",
 		"- sign  Sign → stamp (by: the holder; not by the person who did: «Submit for signature»)", "- uncollected  Never collected → lapsed (automatically on expiry)",
 		"done  Done [final: done]",
@@ -131,7 +131,7 @@ func TestProcedureShow(t *testing.T) {
 		}
 	}
 	must(t, json.Unmarshal([]byte(named), &got))
-	if len(got.Identity) != 64 || len(got.Wording) != 64 || got.Procedure != "certified-copy" || got.Version != 1 || got.Clocks[0].Name != "legal" {
+	if len(got.Identity) != 64 || len(got.Wording) != 64 || got.Procedure != "certified-copy" || got.Version != 2 || got.Clocks[0].Name != "legal" {
 		t.Errorf("%+v", got)
 	}
 	for _, s := range got.States {

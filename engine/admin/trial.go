@@ -154,7 +154,8 @@ func (t trialHost) putInForce(ctx context.Context, district string, m *procedure
 	f := organisation.File{Procedures: []organisation.Procedure{{Name: m.Name, Version: m.Version}}}
 	for _, r := range m.Roles {
 		if !tenant.IsStaffed(org, m.Name, r.Name) {
-			u := organisation.Unit{ID: "trial-" + r.Name, Title: r.Title, Officers: players(r.Name, r.Title, []string{r.Name})}
+			id := strings.ReplaceAll(r.Name, "@", "-")
+			u := organisation.Unit{ID: "trial-" + id, Title: r.Title, Officers: players(id, r.Title, []string{r.Name})}
 			f.Units = append(f.Units, u)
 			f.Procedures[0].Roles = append(f.Procedures[0].Roles, organisation.Binding{Role: r.Name, Units: []string{u.ID}})
 		}

@@ -156,6 +156,8 @@ func (d *decider) passToChild(req *ChildRequest, ch *procedure.Child) {
 		}
 		if found := d.facts.document(p.From); found != nil {
 			req.Documents = append(req.Documents, Document{p.To, found.Commitment, found.Files})
+		} else if p.From == procedure.PassesTrue && d.m.Field(p.From) == nil {
+			req.Data = append(req.Data, Datum{Name: p.To, Value: procedure.Value{Type: procedure.Boolean, Int: 1}})
 		}
 	}
 }

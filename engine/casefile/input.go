@@ -344,7 +344,7 @@ func parseValue(f *procedure.Field, text string) (procedure.Value, bool) {
 	switch f.Type {
 	case procedure.Integer, procedure.Money:
 		n, err := strconv.ParseInt(text, 10, 64)
-		v.Int, ok = n, err == nil && strconv.FormatInt(n, 10) == text
+		v.Int, ok = n, err == nil && strconv.FormatInt(n, 10) == text && (n >= 0 || f.Name != procedure.FeePaid || f.Type != procedure.Money)
 	case procedure.Decimal:
 		v.Text, ok = procedure.ParseDecimal(text)
 	case procedure.PersonalNumber:

@@ -40,6 +40,6 @@
 // Times are local to the calendar of the district that was loaded last.
 //
 // Without district.yaml, every procedure is in force on the calendar vietnam. Each role is
-// bound to a unit of the same name (with "-" for "_"), which has a head of that name and
+// bound to a unit of the same name (with "-" for "_" and "@"), which has a head of that name and
 // a second officer, NAME-2.
 package enginetest

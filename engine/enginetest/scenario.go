@@ -371,4 +371,4 @@ func ownerRoles(defs []*procedure.Definition, name string) (roles []string) {
 }
 
 // unitOf returns the name of a role's own unit.
-func unitOf(role string) string { return strings.ReplaceAll(role, "_", "-") }
+func unitOf(role string) string { return strings.NewReplacer("_", "-", "@", "-").Replace(role) }

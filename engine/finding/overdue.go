@@ -228,6 +228,9 @@ func (lateReply) find(s *search) {
 	}
 	now := e.EffectiveAt()
 	_, _, cites, parties := s.worstDelay(e, late.Started, now)
+	if len(parties) == 0 && !e.Agency().IsZero() {
+		return // the desk only recorded the answer of an outside body
+	}
 	s.report(e, Finding{
 		Cites: cites, Parties: parties, Timer: late.Name,
 		From: late.Due, Lost: runningTime(s.Calendar, late.Due, now, late.Pauses),

@@ -205,7 +205,7 @@ func (r knownCheck) checkChild(path string, o Child, known nameSet) {
 		return // C34
 	}
 	for _, p := range o.With {
-		if slices.Contains(requiredNames(d.Open.Needs), p.To) {
+		if slices.Contains(requiredNames(d.Open.Needs), p.To) && p.From != PassesTrue {
 			r.require(path+".with."+p.To, known, p.From)
 		}
 	}

@@ -96,7 +96,7 @@ func (c *compiler) checkChildren() {
 			}
 			declared := true
 			for _, p := range o.With {
-				declared = c.checkNeed(path+".with."+p.To, p.From) && declared
+				declared = (p.From == PassesTrue || c.checkNeed(path+".with."+p.To, p.From)) && declared
 			}
 			for _, p := range o.Returns {
 				declared = c.resolveField(path+".returns."+p.To, p.To) != nil && declared
@@ -168,6 +168,9 @@ func (c *compiler) returnsMatch(o *ChildDef, d *Definition) bool {
 // agree in type, values and being personal.
 func compatible(d *Definition, name string, e *Definition, other string) bool {
 	f, g := d.field(name), e.field(other)
+	if f == nil && name == PassesTrue {
+		f = &Field{Type: Boolean}
+	}
 	if f == nil || g == nil {
 		return hasDocument(d.Documents, name) && hasDocument(e.Documents, other)
 	}

@@ -134,6 +134,9 @@ type ChildDef struct {
 	Returns   []Pair // from a field of the child to one of this procedure
 }
 
+// PassesTrue is the From of a [Pair] that sets a boolean field of a child to true, instead of copying a value.
+const PassesTrue = "true"
+
 // Pair copies the value named From to the name To.
 type Pair struct{ To, From string }
 

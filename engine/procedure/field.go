@@ -128,7 +128,7 @@ const (
 	ResultNumber = "result_number" // its number
 	CollectedBy  = "collected_by"  // who collected it at the desk
 	PostalCode   = "postal_code"   // the tracking code, if it went by post
-	FeePaid      = "fee_paid"      // the amount that was paid
+	FeePaid      = "fee_paid"      // the amount that was paid, which cannot be negative
 	IsPart       = "is_part"       // set by a parent case, so that its part ends when it is decided
 )
 

@@ -3,7 +3,7 @@
 # whoever asks later is shown as late (indicator late-supplement).
 language: 1
 procedure: alcohol-retail-licence
-version: 1
+version: 2
 code: "2.000620"
 title: Cấp giấy phép bán lẻ rượu | Licence to sell alcohol by retail
 legal:
@@ -19,8 +19,8 @@ legal:
     - "10 ngày làm việc; Cao Bằng rút còn 8"
 fee: "Doanh nghiệp 1.200.000 đồng, hộ kinh doanh 400.000 đồng mỗi điểm; ngoài đô thị một nửa | 1,200,000 VND a shop of a company, 400,000 of a household; half outside towns"
 roles:
-  economy: Chuyên viên Phòng Kinh tế | Officer of the economic division
-  economy_head: Lãnh đạo Phòng Kinh tế | Head of the economic division
+  officer@kinh_te: Chuyên viên Phòng Kinh tế | Officer of the economic division
+  head@kinh_te: Lãnh đạo Phòng Kinh tế | Head of the economic division
 documents:
   application: Đơn đề nghị cấp giấy phép | Application
   registration: {title: Giấy chứng nhận đăng ký kinh doanh | Business registration, result_of: household-business}
@@ -28,32 +28,30 @@ documents:
   supply_contract: Hợp đồng hoặc thư xác nhận của nhà cung cấp | Contract or letter of a supplier
 data:
   shop_name: {type: string, title: Tên cửa hàng | Name of the shop}
-follows: one-stop-1
+follows: one-stop-2
 online: true
 within: 10 ngày làm việc
 warn_at: [50%, 1 ngày làm việc trước]
 needs: [application, "registration?", premises, supply_contract, shop_name]
 steps:
   appraise:
-    owner: economy
+    owner: officer@kinh_te
     duty: "Thẩm định điều kiện, dự thảo giấy phép | Appraise the conditions, draft the licence"
     within: 7 ngày
     event: submit
-    action: Trình ký | Submit for signature
+    title: Trình ký | Submit for signature
   sign:
-    owner: economy_head
+    owner: head@kinh_te
     duty: Ký giấy phép hoặc trả lại | Sign the licence or send it back
     within: 2 ngày
-    action: Ký | Sign
+    title: Ký | Sign
     not_by: submit
-    back_to: appraise
-    back_at_most: 2
   issue:
     owner: clerk
     duty: "Cấp số, đóng dấu | Number and stamp it"
     within: 4 giờ
     event: issued
-    action: Đã cấp số | Numbered
+    title: Cấp số | Number it
   collect:
     owner: one_stop
     duty: "Thu phí, trả giấy phép | Take the fee, hand the licence over"

@@ -3,7 +3,7 @@
 # the others then run side by side, and what is done is returned even when one of them fails.
 language: 1
 procedure: birth-bundle
-version: 3
+version: 4
 title: "Liên thông khai sinh, thường trú, thẻ bảo hiểm y tế, thẻ căn cước cho trẻ em dưới 6 tuổi | Birth, residence, health insurance and identity card in one filing"
 legal:
   basis:
@@ -15,8 +15,6 @@ fee: Miễn phí | None
 roles:
   one_stop: Bộ phận Một cửa | One-stop desk
   civil_status: Người làm công tác hộ tịch | Person in charge of civil status
-  police: Công an cấp xã | Commune police
-  insurer: Bảo hiểm xã hội | Social insurance
 documents:
   declaration: Tờ khai điện tử liên thông | Electronic declaration for all of them
   birth_notice: Giấy chứng sinh | Birth notice of the hospital
@@ -26,25 +24,27 @@ data:
   child_name: {type: string, personal: true, title: Họ tên trẻ | Name of the child}
   personal_number: {type: personal_number, personal: true, title: Số định danh cá nhân | Personal identification number}
   online: {type: boolean, title: Nộp trực tuyến | Filed online}
-  wants_residence: {type: boolean, title: Đăng ký thường trú | Wants the residence}
-  wants_card: {type: boolean, title: Cấp thẻ bảo hiểm y tế | Wants the health-insurance card}
   wants_identity_card: {type: boolean, title: Cấp thẻ căn cước | Wants the identity card}
   must_verify: {type: boolean, title: Có nội dung phải xác minh | Something must be verified}
   promised: {type: date, title: Ngày hẹn lại | New date}
+  result_number: {type: string, title: Số văn bản | Number of the document}
+  collected_by: {type: string, personal: true, title: Người nhận | Collected by}
+  postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
+  fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
 clocks:
   group:
-    title: Thời hạn của cả nhóm | Time limit of the whole
+    title: Thời hạn liên thông | Time limit of the interlinked case
     basis: ["Nghị định 301/2026/NĐ-CP"]
     within:
-      - {when: data.must_verify, within: 5 working days cut-off 15:00}
+      - {when: has(data.must_verify) && data.must_verify, within: 5 working days cut-off 15:00}
       - 3 working days cut-off 15:00
     starts: [birth]
-    stops: [collect]
+    stops: [collect, collect_refusal]
     warn_at: [1 working day before]
-open: {title: Nộp hồ sơ liên thông | File, by: [applicant, one_stop], needs: [declaration, birth_notice, "householder_consent?", requester, child_name, online, wants_residence, wants_card, wants_identity_card, must_verify], to: arrived}
+open: {title: Nộp hồ sơ liên thông | File, by: [applicant, one_stop], needs: [declaration, birth_notice, "householder_consent?", requester, child_name, wants_identity_card, "online?", "must_verify?"], to: arrived}
 everywhere:
-  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [collect], to: withdrawn}
-  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, collect]}
+  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [collect, collect_refusal], to: withdrawn}
+  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, collect, collect_refusal]}
 states:
   arrived:
     national_status: 1
@@ -62,7 +62,7 @@ states:
     waits_for: child
     within: 6 working hours
     opens:
-      birth: {procedure: birth-registration, at: civil_status, with: {declaration: declaration, birth_notice: birth_notice, requester: requester, child_name: child_name, online: online, bundle_must_verify: must_verify}, returns: {personal_number: personal_number}}
+      birth: {procedure: birth-registration, at: civil_status, with: {declaration: declaration, birth_notice: birth_notice, requester: requester, child_name: child_name, online: online, is_part: true}, returns: {personal_number: personal_number, result_number: result_number}}
     moves:
       birth_ended:
         title: Xong phần khai sinh | The birth registration has ended
@@ -76,17 +76,18 @@ states:
     duty: "Theo dõi thường trú và các thẻ, trả từng kết quả khi có | Follow up residence and cards, return each result when it is there"
     waits_for: child
     within:
-      - {when: data.must_verify, within: 4 working days}
+      - {when: has(data.must_verify) && data.must_verify, within: 4 working days}
       - 2 working days
     opens:
-      residence: {procedure: residence-registration, at: police, when: data.wants_residence, with: {declaration: declaration, householder_consent: householder_consent, personal_number: personal_number, must_verify: must_verify}}
-      card: {procedure: health-insurance-card, at: insurer, when: data.wants_card, with: {declaration: declaration, personal_number: personal_number}}
-      identity: {procedure: identity-card, at: police, when: data.wants_identity_card, with: {declaration: declaration, personal_number: personal_number, bundled: wants_identity_card}}
+      residence: {procedure: record-answer, with: {residence: true, must_verify: must_verify}}
+      card: {procedure: record-answer, with: {insurance_card: true}}
+      identity: {procedure: record-answer, when: data.wants_identity_card, with: {identity_card: true}}
     moves:
-      give_early: {title: Trả sớm kết quả đã có | Return a result early, issues: result}
+      give_early: {title: Trả sớm kết quả đã có | Return a result early, needs: ["collected_by?", "postal_code?"], issues: result}
       all_ended:
         title: Xong cả nhóm | All have ended
         after: all children
+        issues: result
         choose:
           - {when: "outcomes.all(o, o == 'done')", to: collect}
           - {issues: notice, to: collect}
@@ -96,7 +97,7 @@ states:
     duty: Trả lời vì sao không đăng ký được khai sinh | Explain why the birth was not registered
     within: 4 working hours
     moves:
-      refuse: {title: Trả hồ sơ | Give the papers back, needs: [reason], issues: refusal, to: refused}
+      refuse: {title: Thông báo từ chối | Give notice of the refusal, needs: [reason], issues: refusal, to: collect_refusal}
   collect:
     national_status: 9
     owner: one_stop
@@ -106,10 +107,18 @@ states:
     moves:
       give_result:
         title: Trả kết quả | Hand over
-        issues: result
+        needs: ["collected_by?", "postal_code?", "fee_paid?"]
         choose:
           - {when: "outcomes.all(o, o == 'done')", to: done}
           - {needs: [reason], issues: notice, to: partly}
+  collect_refusal:
+    national_status: 9
+    owner: one_stop
+    duty: Trả văn bản từ chối | Hand over the refusal
+    waits_for: applicant
+    within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
+    moves:
+      give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   supplement:
     national_status: 5
     owner: one_stop

@@ -2,7 +2,7 @@
 # Birth registration. Same day; a draft filed online is shown to the parents first; a foundling is posted for seven days.
 language: 1
 procedure: birth-registration
-version: 3
+version: 4
 code: "1.001193"
 title: Đăng ký khai sinh | Birth registration
 legal:
@@ -31,32 +31,39 @@ documents:
   sworn_statement: Văn bản cam đoan hoặc của người làm chứng | Sworn statement or a witness's statement
   foundling_record: Biên bản về việc trẻ bị bỏ rơi | Record of the finding of an abandoned child
   inquiry: Văn bản đề nghị xác minh | Request for verification
+  draft: Dự thảo văn bản | Draft
+  signed: Văn bản đã ký | Signed document
 data:
   requester: {type: string, personal: true, title: Họ tên người đi đăng ký | Name of the person who registers}
   child_name: {type: string, personal: true, title: Họ tên trẻ | Name of the child}
   personal_number: {type: personal_number, personal: true, title: Số định danh cá nhân | Personal identification number}
   online: {type: boolean, title: Nộp trực tuyến | Filed online}
   foundling: {type: boolean, title: Trẻ bị bỏ rơi | Abandoned child}
-  bundle_must_verify: {type: boolean, from_parent: true, title: "Trong nhóm liên thông: có nội dung phải xác minh | In a birth bundle: something must be verified"}
   promised: {type: date, title: Ngày hẹn lại | New date}
+  result_number: {type: string, title: Số văn bản | Number of the document}
+  collected_by: {type: string, personal: true, title: Người nhận | Collected by}
+  postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
+  fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
+  bundle_must_verify: {type: boolean, from_parent: true, title: Có nội dung phải xác minh | Something must be verified} # given by earlier versions of the bundle
+  is_part: {type: boolean, from_parent: true, title: Thuộc hồ sơ liên thông | Part of an interlinked case}
 clocks:
   legal:
     title: Thời hạn đăng ký | Time limit for the registration
     basis: ["Luật Hộ tịch 2014, Điều 5 khoản 3 (trong ngày)", "Nghị định 123/2015/NĐ-CP (5 ngày làm việc khi phải xác minh)"]
     within: same day cut-off 15:00
     starts: [check]
-    stops: [supplement, collect]
+    stops: [supplement, collect, collect_refusal]
     paused_in: [confirm, posting]
     warn_at: [1 working day before]
 open:
   title: Nộp hồ sơ | File
   by: [applicant, one_stop, parent]
-  needs: [declaration, requester, child_name, "birth_notice?", "sworn_statement?", "online?", "foundling?", "bundle_must_verify?"]
+  needs: [declaration, requester, child_name, "birth_notice?", "sworn_statement?", "online?", "foundling?", "is_part?", "bundle_must_verify?"]
   choose:
-    - {when: has(data.bundle_must_verify), to: check} # the desk of the birth bundle has received it
+    - {when: has(data.is_part) || has(data.bundle_must_verify), to: check} # the desk of the birth bundle has received it
     - {to: arrived}
 everywhere:
-  withdraw: {title: Rút yêu cầu | Withdraw, by: [applicant, one_stop, parent], except: [stamp, collect], to: withdrawn}
+  withdraw: {title: Rút yêu cầu | Withdraw, by: [applicant, one_stop, parent], except: [stamp, collect, seal_refusal, collect_refusal], to: withdrawn}
 states:
   arrived:
     national_status: 1
@@ -77,7 +84,7 @@ states:
     moves:
       submit:
         title: Trình ký | Submit for signature
-        needs: ["sworn_statement?", personal_number]
+        needs: ["sworn_statement?", personal_number, "draft?"]
         choose:
           - {when: "has(data.foundling) && data.foundling && count.post == 0", refuse: Phải niêm yết đủ 7 ngày trước khi đăng ký | The notice must be posted for 7 days before the registration}
           - {when: "has(data.online) && data.online && count.submit == 0", to: confirm}
@@ -85,7 +92,7 @@ states:
       request_supplement: {needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       verify: {title: Đề nghị nơi khác xác minh | Ask another commune to verify, needs: [inquiry, reason, promised], at_most: 1, extends: {legal: 5 working days}, issues: apology, to: verifying}
       post: {title: Niêm yết trẻ bị bỏ rơi | Post the notice of the foundling, needs: [foundling_record], at_most: 1, to: posting}
-      refuse: {title: Từ chối đăng ký | Refuse, needs: [reason], issues: refusal, to: refused}
+      propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [reason, "draft?"], to: sign_refusal}
   verifying:
     national_status: 4
     owner: civil_status
@@ -131,7 +138,7 @@ states:
     duty: "Đóng dấu, chuyển Bộ phận Một cửa | Stamp, pass to the one-stop desk"
     within: 15 working minutes
     moves:
-      stamped: {title: Đã đóng dấu | Stamped, to: collect}
+      stamped: {title: Đã đóng dấu | Stamped, needs: ["signed?", "result_number?"], issues: result, choose: [{when: has(data.is_part), to: registered}, {to: collect}]}
   collect:
     national_status: 9
     owner: one_stop
@@ -139,7 +146,30 @@ states:
     waits_for: applicant
     within: Người đi đăng ký đến nhận lúc nào cũng được | It may be collected at any time
     moves:
-      give_result: {title: Trả kết quả | Hand over, issues: result, to: registered}
+      give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: registered}
+  sign_refusal:
+    national_status: 4
+    owner: signer
+    duty: Ký văn bản từ chối hoặc trả lại | Sign the refusal or send it back
+    within: 30 working minutes
+    moves:
+      sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, not_by: [propose_refusal], to: seal_refusal}
+      send_back: {needs: [reason], sends_back: true, to: check}
+  seal_refusal:
+    national_status: 4
+    owner: clerk
+    duty: "Cấp số, đóng dấu văn bản từ chối | Number and seal the refusal"
+    within: 15 working minutes
+    moves:
+      seal_refusal: {title: Đã đóng dấu văn bản từ chối | Refusal sealed, needs: [reason, "signed?", "result_number?"], issues: refusal, choose: [{when: has(data.is_part), to: refused}, {to: collect_refusal}]}
+  collect_refusal:
+    national_status: 9
+    owner: one_stop
+    duty: Trả văn bản từ chối | Hand over the refusal
+    waits_for: applicant
+    within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
+    moves:
+      give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   supplement:
     national_status: 5
     owner: one_stop

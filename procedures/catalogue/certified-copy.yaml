@@ -2,7 +2,7 @@
 # Certified copy: within the day, and never by the person who compared it.
 language: 1
 procedure: certified-copy
-version: 1
+version: 2
 code: "2.000815"
 title: Chứng thực bản sao từ bản chính | Certification of copies from the original
 legal:
@@ -19,19 +19,24 @@ documents:
   copy: Bản sao cần chứng thực | The copies to certify
   consent: Văn bản đồng ý hẹn lại của người yêu cầu | The requester's written consent to more time
   refusal_record: Biên bản về bản chính bị tẩy xóa hoặc giả mạo | Record of an erased or forged original
+  signed: Văn bản đã ký | Signed document
 data:
   requester: {type: string, personal: true, title: Họ tên người yêu cầu | Name of the requester}
   copies: {type: integer, title: Số bản sao | Number of copies}
+  result_number: {type: string, title: Số văn bản | Number of the document}
+  collected_by: {type: string, personal: true, title: Người nhận | Collected by}
+  postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
+  fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
 clocks:
   legal:
     title: Thời hạn chứng thực | Time limit for certification
     basis: ["Nghị định 23/2015/NĐ-CP, Điều 7"]
     within: same day cut-off 15:00
-    stops: [collect]
+    stops: [collect, collect_refusal]
 open: {title: Tiếp nhận | Receive, by: one_stop, needs: [original, copy, requester, copies], issues: receipt,
   choose: [{when: data.copies < 1, refuse: Số bản ít nhất là 1 | At least one copy must be asked for}, {to: compare}]}
 everywhere:
-  withdraw: {title: Rút yêu cầu | Withdraw, by: [applicant, one_stop], except: [stamp, collect], to: withdrawn}
+  withdraw: {title: Rút yêu cầu | Withdraw, by: [applicant, one_stop], except: [stamp, collect, seal_refusal, collect_refusal], to: withdrawn}
 states:
   compare:
     national_status: 4
@@ -40,7 +45,7 @@ states:
     within: 45 working minutes
     moves:
       submit: {title: Trình ký | Submit for signature, to: sign}
-      refuse: {title: Từ chối chứng thực | Refuse, needs: [reason, refusal_record], issues: refusal, to: refused}
+      propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [reason, refusal_record], to: sign_refusal}
       more_time: {title: Hẹn lại theo thỏa thuận | Agree on more time, needs: [reason, consent], at_most: 1, extends: {legal: 2 working days, visit: 16 working hours}, issues: notice}
   sign:
     national_status: 4
@@ -56,7 +61,7 @@ states:
     duty: "Vào sổ, đóng dấu | Enter in the book, stamp"
     within: 15 working minutes
     moves:
-      stamped: {title: Đã đóng dấu | Stamped, to: collect}
+      stamped: {title: Đã đóng dấu | Stamped, needs: ["signed?", "result_number?"], issues: result, to: collect}
   collect:
     national_status: 9
     owner: one_stop
@@ -64,8 +69,31 @@ states:
     waits_for: applicant
     within: 1 year
     moves:
-      give_result: {title: Trả kết quả | Hand over, issues: result, to: done}
+      give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: done}
       uncollected: {title: Quá hạn không nhận | Never collected, after: expiry, to: lapsed}
+  sign_refusal:
+    national_status: 4
+    owner: signer
+    duty: Ký văn bản từ chối hoặc trả lại | Sign the refusal or send it back
+    within: 45 working minutes
+    moves:
+      sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, not_by: [propose_refusal], to: seal_refusal}
+      send_back: {needs: [reason], sends_back: true, to: compare}
+  seal_refusal:
+    national_status: 4
+    owner: clerk
+    duty: "Cấp số, đóng dấu văn bản từ chối | Number and seal the refusal"
+    within: 15 working minutes
+    moves:
+      seal_refusal: {title: Đã đóng dấu văn bản từ chối | Refusal sealed, needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
+  collect_refusal:
+    national_status: 9
+    owner: one_stop
+    duty: Trả văn bản từ chối | Hand over the refusal
+    waits_for: applicant
+    within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
+    moves:
+      give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   done: {title: Đã trả kết quả | Done, outcome: done, national_status: 10}
   refused: {title: Từ chối chứng thực | Refused, outcome: refused, national_status: 8}
   withdrawn: {title: Đã rút | Withdrawn, outcome: withdrawn, national_status: 7}

@@ -2,7 +2,7 @@
 # Change, correction or addition of civil-status data: three cases of one procedure, with a limit each.
 language: 1
 procedure: civil-status-correction
-version: 1
+version: 2
 code: "1.004859"
 title: "Thay đổi, cải chính, bổ sung thông tin hộ tịch, xác định lại dân tộc | Change, correction or addition of civil-status data"
 legal:
@@ -26,10 +26,16 @@ documents:
   declaration: "Tờ khai thay đổi, cải chính, bổ sung hộ tịch | Declaration"
   grounds: Giấy tờ chứng minh căn cứ | Proof of the grounds
   child_consent: Ý kiến đồng ý của người từ đủ 9 tuổi | Consent of a child of nine or more
+  draft: Dự thảo văn bản | Draft
+  signed: Văn bản đã ký | Signed document
 data:
   requester: {type: string, personal: true, title: Họ tên người yêu cầu | Name of the requester}
   kind: {type: enum, values: {addition: Bổ sung thông tin | Addition, correction: Cải chính | Correction, ethnicity: Xác định lại dân tộc | Ethnicity}, title: "Bổ sung, cải chính hay xác định lại dân tộc | Addition, correction or ethnicity"}
   promised: {type: date, title: Ngày hẹn lại | New date}
+  result_number: {type: string, title: Số văn bản | Number of the document}
+  collected_by: {type: string, personal: true, title: Người nhận | Collected by}
+  postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
+  fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
 clocks:
   legal:
     title: Thời hạn giải quyết | Time limit
@@ -38,12 +44,12 @@ clocks:
       - {when: "data.kind == 'addition'", within: same day cut-off 15:00}
       - 3 working days
     starts: [check]
-    stops: [supplement, collect]
+    stops: [supplement, collect, collect_refusal]
     warn_at: [1 working day before]
 open: {title: Nộp hồ sơ | File, by: [applicant, one_stop], needs: [declaration, requester, kind, "grounds?", "child_consent?"], to: arrived}
 everywhere:
-  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [stamp, collect], to: withdrawn}
-  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, collect]}
+  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [stamp, collect, seal_refusal, collect_refusal], to: withdrawn}
+  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, collect, collect_refusal]}
 states:
   arrived:
     national_status: 1
@@ -64,8 +70,8 @@ states:
     moves:
       request_supplement: {needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       verify: {title: Kéo dài để xác minh | More time to verify, needs: [reason], at_most: 1, extends: {legal: 3 working days, visit: 24 working hours}, issues: notice}
-      submit: {title: Trình ký | Submit for signature, to: sign}
-      refuse: {title: Từ chối | Refuse, needs: [reason], issues: refusal, to: refused}
+      submit: {title: Trình ký | Submit for signature, needs: ["draft?"], to: sign}
+      propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [reason, "draft?"], to: sign_refusal}
   sign:
     national_status: 4
     owner: signer
@@ -82,7 +88,7 @@ states:
     duty: "Đóng dấu, chuyển Bộ phận Một cửa | Stamp, pass to the one-stop desk"
     within: 15 working minutes
     moves:
-      stamped: {title: Đã đóng dấu | Stamped, to: collect}
+      stamped: {title: Đã đóng dấu | Stamped, needs: ["signed?", "result_number?"], issues: result, to: collect}
   collect:
     national_status: 9
     owner: one_stop
@@ -90,7 +96,32 @@ states:
     waits_for: applicant
     within: Người yêu cầu đến nhận lúc nào cũng được | It may be collected at any time
     moves:
-      give_result: {title: Trả kết quả | Hand over, issues: result, to: done}
+      give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: done}
+  sign_refusal:
+    national_status: 4
+    owner: signer
+    duty: Ký văn bản từ chối hoặc trả lại | Sign the refusal or send it back
+    within:
+      - {when: "data.kind == 'addition'", within: 30 working minutes}
+      - 8 working hours
+    moves:
+      sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, not_by: [propose_refusal], to: seal_refusal}
+      send_back: {needs: [reason], sends_back: true, to: check}
+  seal_refusal:
+    national_status: 4
+    owner: clerk
+    duty: "Cấp số, đóng dấu văn bản từ chối | Number and seal the refusal"
+    within: 15 working minutes
+    moves:
+      seal_refusal: {title: Đã đóng dấu văn bản từ chối | Refusal sealed, needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
+  collect_refusal:
+    national_status: 9
+    owner: one_stop
+    duty: Trả văn bản từ chối | Hand over the refusal
+    waits_for: applicant
+    within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
+    moves:
+      give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   supplement:
     national_status: 5
     owner: one_stop

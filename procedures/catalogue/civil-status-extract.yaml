@@ -2,7 +2,7 @@
 # Copy of a civil-status extract: any office that holds the database may give it, wherever the event was registered.
 language: 1
 procedure: civil-status-extract
-version: 1
+version: 2
 code: "2.000635"
 title: Cấp bản sao trích lục hộ tịch | Copy of a civil-status extract
 legal:
@@ -25,21 +25,27 @@ roles:
   clerk: Văn thư | Registry clerk
 documents:
   declaration: Tờ khai cấp bản sao trích lục | Declaration
+  draft: Dự thảo văn bản | Draft
+  signed: Văn bản đã ký | Signed document
 data:
   requester: {type: string, personal: true, title: Họ tên người yêu cầu | Name of the requester}
   event: {type: enum, values: {birth: Khai sinh | Birth, marriage: Kết hôn | Marriage, death: Khai tử | Death, other: Việc khác | Another}, title: Việc hộ tịch | Civil-status event}
   copies: {type: integer, title: Số bản | Number of copies}
+  result_number: {type: string, title: Số văn bản | Number of the document}
+  collected_by: {type: string, personal: true, title: Người nhận | Collected by}
+  postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
+  fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
 clocks:
   legal:
     title: Thời hạn cấp bản sao | Time limit for the copy
     basis: ["Luật Hộ tịch 2014, Điều 5 khoản 3, Điều 64"]
     within: same day cut-off 15:00
     starts: [look_up]
-    stops: [collect]
+    stops: [collect, collect_refusal]
 open: {title: Nộp yêu cầu | File, by: [applicant, one_stop], needs: [declaration, requester, event, copies],
   choose: [{when: data.copies < 1, refuse: Số bản ít nhất là 1 | At least one copy must be asked for}, {to: arrived}]}
 everywhere:
-  withdraw: {title: Rút yêu cầu | Withdraw, by: [applicant, one_stop], except: [stamp, collect], to: withdrawn}
+  withdraw: {title: Rút yêu cầu | Withdraw, by: [applicant, one_stop], except: [stamp, collect, seal_refusal, collect_refusal], to: withdrawn}
 states:
   arrived:
     national_status: 1
@@ -55,14 +61,14 @@ states:
     duty: "Tra cơ sở dữ liệu, in trích lục, trình ký | Look it up in the database, print the extract, submit for signature"
     within: 1 working hour
     moves:
-      submit: {title: Trình ký | Submit for signature, to: sign}
+      submit: {title: Trình ký | Submit for signature, needs: ["draft?"], to: sign}
       paper_register:
         title: Phải tra sổ giấy | Only the paper register has it
         needs: [reason]
         at_most: 1
         extends: {legal: 3 working days, visit: 16 working hours}
         issues: notice
-      not_found: {title: Không có thông tin hộ tịch | Nothing is registered, needs: [reason], issues: refusal, to: refused}
+      not_found: {title: "Không có thông tin hộ tịch: trình từ chối | Nothing is registered: propose a refusal", needs: [reason, "draft?"], to: sign_refusal}
   sign:
     national_status: 4
     owner: signer
@@ -77,7 +83,7 @@ states:
     duty: "Đóng dấu, chuyển Bộ phận Một cửa | Stamp, pass to the one-stop desk"
     within: 15 working minutes
     moves:
-      stamped: {title: Đã đóng dấu | Stamped, to: collect}
+      stamped: {title: Đã đóng dấu | Stamped, needs: ["signed?", "result_number?"], issues: result, to: collect}
   collect:
     national_status: 9
     owner: one_stop
@@ -85,7 +91,30 @@ states:
     waits_for: applicant
     within: Người yêu cầu đến nhận lúc nào cũng được | It may be collected at any time
     moves:
-      give_result: {title: Trả kết quả | Hand over, issues: result, to: done}
+      give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: done}
+  sign_refusal:
+    national_status: 4
+    owner: signer
+    duty: Ký văn bản từ chối hoặc trả lại | Sign the refusal or send it back
+    within: 30 working minutes
+    moves:
+      sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, not_by: [not_found], to: seal_refusal}
+      send_back: {needs: [reason], sends_back: true, to: look_up}
+  seal_refusal:
+    national_status: 4
+    owner: clerk
+    duty: "Cấp số, đóng dấu văn bản từ chối | Number and seal the refusal"
+    within: 15 working minutes
+    moves:
+      seal_refusal: {title: Đã đóng dấu văn bản từ chối | Refusal sealed, needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
+  collect_refusal:
+    national_status: 9
+    owner: one_stop
+    duty: Trả văn bản từ chối | Hand over the refusal
+    waits_for: applicant
+    within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
+    moves:
+      give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   done: {title: Đã trả kết quả | Done, outcome: done, national_status: 10}
   declined: {title: Không tiếp nhận | Not received, outcome: refused, national_status: 3}
   refused: {title: Không có thông tin hộ tịch | Nothing registered, outcome: refused, national_status: 8}

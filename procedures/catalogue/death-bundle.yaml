@@ -3,7 +3,7 @@
 # Each result is returned when it is there, even when another is refused.
 language: 1
 procedure: death-bundle
-version: 2
+version: 3
 code: "2.002913"
 title: "Liên thông khai tử, xóa đăng ký thường trú, mai táng phí, tử tuất | Death, residence and funeral money in one filing"
 legal:
@@ -20,9 +20,7 @@ fee: Miễn phí | None
 roles:
   one_stop: Bộ phận Một cửa | One-stop desk
   civil_status: Người làm công tác hộ tịch | Person in charge of civil status
-  police: Công an cấp xã | Commune police
-  social: Công chức văn hóa - xã hội | Social affairs officer
-  insurer: Bảo hiểm xã hội | Social insurance
+  officer@van_hoa_xa_hoi: Chuyên viên Phòng Văn hóa - Xã hội | Officer of the division of social affairs
 documents:
   declaration: Tờ khai điện tử liên thông | Electronic declaration for all of them
   death_notice: Giấy báo tử hoặc giấy tờ thay thế | Death notice or what replaces it
@@ -34,20 +32,24 @@ data:
   wants_survivor_benefit: {type: boolean, title: Đề nghị chế độ tử tuất của bảo hiểm xã hội | Wants the survivor benefit of the social insurance}
   must_verify: {type: boolean, title: Phải xác minh việc chết | The death must be verified}
   promised: {type: date, title: Ngày hẹn lại | New date}
+  result_number: {type: string, title: Số văn bản | Number of the document}
+  collected_by: {type: string, personal: true, title: Người nhận | Collected by}
+  postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
+  fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
 clocks:
   group:
-    title: Thời hạn của cả nhóm | Time limit of the whole
+    title: Thời hạn liên thông | Time limit of the interlinked case
     basis: ["Nghị định 63/2024/NĐ-CP"]
     within:
       - {when: data.wants_survivor_benefit, within: 18 working days cut-off 15:00}
       - 6 working days cut-off 15:00
     starts: [death]
-    stops: [collect]
+    stops: [collect, collect_refusal]
     warn_at: [1 working day before]
-open: {title: Nộp hồ sơ liên thông | File, by: [applicant, one_stop], needs: [declaration, "death_notice?", requester, deceased_name, deceased_number, wants_funeral_support, wants_survivor_benefit, must_verify], to: arrived}
+open: {title: Nộp hồ sơ liên thông | File, by: [applicant, one_stop], needs: [declaration, "death_notice?", requester, deceased_name, deceased_number, wants_funeral_support, wants_survivor_benefit, "must_verify?"], to: arrived}
 everywhere:
-  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [collect], to: withdrawn}
-  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, collect]}
+  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [collect, collect_refusal], to: withdrawn}
+  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, collect, collect_refusal]}
 states:
   arrived:
     national_status: 1
@@ -64,10 +66,10 @@ states:
     duty: Theo dõi việc đăng ký khai tử | Follow up the death registration
     waits_for: child
     within:
-      - {when: data.must_verify, within: 3 working days}
+      - {when: has(data.must_verify) && data.must_verify, within: 3 working days}
       - 6 working hours
     opens:
-      death: {procedure: death-registration, at: civil_status, with: {declaration: declaration, death_notice: death_notice, requester: requester, deceased_name: deceased_name, bundle_must_verify: must_verify}}
+      death: {procedure: death-registration, at: civil_status, with: {declaration: declaration, death_notice: death_notice, requester: requester, deceased_name: deceased_name, is_part: true}, returns: {result_number: result_number}}
     moves:
       death_ended:
         title: Xong phần khai tử | The death registration has ended
@@ -85,14 +87,15 @@ states:
       - {when: data.wants_funeral_support, within: 3 working days}
       - 1 working day
     opens:
-      residence: {procedure: residence-removal, at: police, with: {declaration: declaration, deceased_number: deceased_number}}
-      support: {procedure: funeral-support, at: social, when: data.wants_funeral_support, with: {declaration: declaration, requester: requester, deceased_number: deceased_number, bundled: wants_funeral_support}}
-      benefit: {procedure: survivor-benefit, at: insurer, when: data.wants_survivor_benefit, with: {declaration: declaration, requester: requester, deceased_number: deceased_number, bundled: wants_survivor_benefit}}
+      residence: {procedure: record-answer, with: {removal: true}}
+      support: {procedure: funeral-support, at: officer@van_hoa_xa_hoi, when: data.wants_funeral_support, with: {declaration: declaration, requester: requester, deceased_number: deceased_number, is_part: true}}
+      benefit: {procedure: record-answer, when: data.wants_survivor_benefit, with: {survivor_benefit: true}}
     moves:
-      give_early: {title: Trả sớm kết quả đã có | Return a result early, issues: result}
+      give_early: {title: Trả sớm kết quả đã có | Return a result early, needs: ["collected_by?", "postal_code?"], issues: result}
       all_ended:
         title: Xong cả nhóm | All have ended
         after: all children
+        issues: result
         choose:
           - {when: "outcomes.all(o, o == 'done')", to: collect}
           - {issues: notice, to: collect}
@@ -102,7 +105,7 @@ states:
     duty: Trả lời vì sao không đăng ký được khai tử | Explain why the death was not registered
     within: 4 working hours
     moves:
-      refuse: {title: Trả hồ sơ | Give the papers back, needs: [reason], issues: refusal, to: refused}
+      refuse: {title: Thông báo từ chối | Give notice of the refusal, needs: [reason], issues: refusal, to: collect_refusal}
   collect:
     national_status: 9
     owner: one_stop
@@ -112,10 +115,18 @@ states:
     moves:
       give_result:
         title: Trả kết quả | Hand over
-        issues: result
+        needs: ["collected_by?", "postal_code?", "fee_paid?"]
         choose:
           - {when: "outcomes.all(o, o == 'done')", to: done}
           - {needs: [reason], issues: notice, to: partly}
+  collect_refusal:
+    national_status: 9
+    owner: one_stop
+    duty: Trả văn bản từ chối | Hand over the refusal
+    waits_for: applicant
+    within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
+    moves:
+      give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   supplement:
     national_status: 5
     owner: one_stop

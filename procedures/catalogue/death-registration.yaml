@@ -2,7 +2,7 @@
 # Death registration: the extract is given the same day; a death long ago may have to be verified.
 language: 1
 procedure: death-registration
-version: 3
+version: 4
 code: "1.000656"
 title: Đăng ký khai tử | Death registration
 legal:
@@ -27,28 +27,35 @@ documents:
   declaration: Tờ khai đăng ký khai tử | Declaration of death
   death_notice: Giấy báo tử hoặc giấy tờ thay thế | Death notice or what replaces it
   inquiry: Văn bản đề nghị xác minh | Request for verification
+  draft: Dự thảo văn bản | Draft
+  signed: Văn bản đã ký | Signed document
 data:
   requester: {type: string, personal: true, title: Họ tên người đi đăng ký | Name of the person who registers}
   deceased_name: {type: string, personal: true, title: Họ tên người chết | Name of the deceased}
-  bundle_must_verify: {type: boolean, from_parent: true, title: "Trong nhóm liên thông: có nội dung phải xác minh | In a death bundle: something must be verified"}
   promised: {type: date, title: Ngày hẹn lại | New date}
+  result_number: {type: string, title: Số văn bản | Number of the document}
+  collected_by: {type: string, personal: true, title: Người nhận | Collected by}
+  postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
+  fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
+  bundle_must_verify: {type: boolean, from_parent: true, title: Có nội dung phải xác minh | Something must be verified} # given by earlier versions of the bundle
+  is_part: {type: boolean, from_parent: true, title: Thuộc hồ sơ liên thông | Part of an interlinked case}
 clocks:
   legal:
     title: Thời hạn đăng ký | Time limit for the registration
     basis: ["Luật Hộ tịch 2014, Điều 5 khoản 3, Điều 34 khoản 2"]
     within: same day cut-off 15:00
     starts: [check]
-    stops: [collect]
+    stops: [collect, collect_refusal]
     warn_at: [1 working day before]
 open:
   title: Nộp hồ sơ | File
   by: [applicant, one_stop, parent]
-  needs: [declaration, requester, deceased_name, "death_notice?", "bundle_must_verify?"]
+  needs: [declaration, requester, deceased_name, "death_notice?", "is_part?", "bundle_must_verify?"]
   choose:
-    - {when: has(data.bundle_must_verify), to: check} # the desk of the death bundle has received it
+    - {when: has(data.is_part) || has(data.bundle_must_verify), to: check} # the desk of the death bundle has received it
     - {to: arrived}
 everywhere:
-  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop, parent], except: [stamp, collect], to: withdrawn}
+  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop, parent], except: [stamp, collect, seal_refusal, collect_refusal], to: withdrawn}
 states:
   arrived:
     national_status: 1
@@ -66,9 +73,9 @@ states:
       - {when: visits.verifying > 0, within: 3 working hours}
       - 45 working minutes
     moves:
-      submit: {title: Trình ký | Submit for signature, to: sign}
+      submit: {title: Trình ký | Submit for signature, needs: ["draft?"], to: sign}
       verify: {title: Đề nghị nơi khác xác minh | Ask another commune to verify, needs: [inquiry, reason, promised], at_most: 1, extends: {legal: 5 working days}, issues: apology, to: verifying}
-      refuse: {title: Từ chối đăng ký | Refuse, needs: [reason], issues: refusal, to: refused}
+      propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [reason, "draft?"], to: sign_refusal}
   verifying:
     national_status: 4
     owner: civil_status
@@ -93,7 +100,7 @@ states:
     duty: "Đóng dấu, chuyển Bộ phận Một cửa | Stamp, pass to the one-stop desk"
     within: 15 working minutes
     moves:
-      stamped: {title: Đã đóng dấu | Stamped, to: collect}
+      stamped: {title: Đã đóng dấu | Stamped, needs: ["signed?", "result_number?"], issues: result, choose: [{when: has(data.is_part), to: registered}, {to: collect}]}
   collect:
     national_status: 9
     owner: one_stop
@@ -101,7 +108,30 @@ states:
     waits_for: applicant
     within: Người đi đăng ký đến nhận lúc nào cũng được | It may be collected at any time
     moves:
-      give_result: {title: Trả kết quả | Hand over, issues: result, to: registered}
+      give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: registered}
+  sign_refusal:
+    national_status: 4
+    owner: signer
+    duty: Ký văn bản từ chối hoặc trả lại | Sign the refusal or send it back
+    within: 30 working minutes
+    moves:
+      sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, not_by: [propose_refusal], to: seal_refusal}
+      send_back: {needs: [reason], sends_back: true, to: check}
+  seal_refusal:
+    national_status: 4
+    owner: clerk
+    duty: "Cấp số, đóng dấu văn bản từ chối | Number and seal the refusal"
+    within: 15 working minutes
+    moves:
+      seal_refusal: {title: Đã đóng dấu văn bản từ chối | Refusal sealed, needs: [reason, "signed?", "result_number?"], issues: refusal, choose: [{when: has(data.is_part), to: refused}, {to: collect_refusal}]}
+  collect_refusal:
+    national_status: 9
+    owner: one_stop
+    duty: Trả văn bản từ chối | Hand over the refusal
+    waits_for: applicant
+    within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
+    moves:
+      give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   registered: {title: Đã đăng ký khai tử | Registered, outcome: done, national_status: 10}
   declined: {title: Không tiếp nhận | Not received, outcome: refused, national_status: 3}
   refused: {title: Từ chối đăng ký | Refused, outcome: refused, national_status: 8}

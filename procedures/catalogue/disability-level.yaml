@@ -3,7 +3,7 @@
 # the office's. Who disagrees with the conclusion is heard once more.
 language: 1
 procedure: disability-level
-version: 1
+version: 2
 code: "1.001699"
 title: "Xác định mức độ khuyết tật, cấp giấy xác nhận | Disability level and certificate"
 legal:
@@ -20,7 +20,7 @@ legal:
 fee: Miễn phí | None
 roles:
   one_stop: Bộ phận Một cửa | One-stop desk
-  social: Công chức văn hóa - xã hội | Social affairs officer
+  officer@van_hoa_xa_hoi: Chuyên viên Phòng Văn hóa - Xã hội | Officer of the division of social affairs
   council: Hội đồng xác định mức độ khuyết tật | Disability council
   signer: Chủ tịch Ủy ban nhân dân | Chairman of the People's Committee
 documents:
@@ -28,18 +28,24 @@ documents:
   medical_papers: "Bệnh án, giấy tờ khám chữa bệnh | Medical papers"
   minutes: Biên bản họp Hội đồng | Minutes of the council
   board_conclusion: Kết luận của Hội đồng giám định y khoa | Conclusion of the medical board
+  draft: Dự thảo văn bản | Draft
+  signed: Văn bản đã ký | Signed document
 data:
   applicant_name: {type: string, personal: true, title: Họ tên người khuyết tật | Name of the person}
   quorum: {type: boolean, title: Có mặt từ hai phần ba thành viên | Two thirds of the members are present}
   level: {type: enum, values: {none: Không khuyết tật | No disability, mild: Nhẹ | Mild, severe: Nặng | Severe, very_severe: Đặc biệt nặng | Very severe}, title: Mức độ khuyết tật | Level}
   promised: {type: date, title: Ngày hẹn lại | New date}
+  result_number: {type: string, title: Số văn bản | Number of the document}
+  collected_by: {type: string, personal: true, title: Người nhận | Collected by}
+  postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
+  fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
 clocks:
   legal:
     title: Thời hạn giải quyết | Time limit
     basis: ["Luật Người khuyết tật 2010, Điều 18"]
     within: 25 working days
     starts: [prepare]
-    stops: [supplement, collect]
+    stops: [supplement, collect, collect_refusal]
     paused_in: [medical_board]
     warn_at: [50%, 2 working days before]
   after_council:
@@ -47,12 +53,12 @@ clocks:
     basis: ["Thông tư 01/2019/TT-BLĐTBXH, Điều 6"]
     within: 5 working days
     starts: [post]
-    stops: [meeting, collect]
+    stops: [meeting, collect, collect_refusal]
     warn_at: [1 working day before]
 open: {title: Nộp hồ sơ | File, by: [applicant, one_stop], needs: [application, "medical_papers?", applicant_name], to: arrived}
 everywhere:
-  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [collect], to: withdrawn}
-  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, collect]}
+  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [collect, collect_refusal], to: withdrawn}
+  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, collect, collect_refusal]}
 states:
   arrived:
     national_status: 1
@@ -65,7 +71,7 @@ states:
       decline: {title: Không tiếp nhận | Decline, needs: [reason], issues: refusal, to: declined}
   prepare:
     national_status: 4
-    owner: social
+    owner: officer@van_hoa_xa_hoi
     duty: "Chuẩn bị hồ sơ, mời họp Hội đồng | Prepare the papers, call the council"
     within: 9 working days
     moves:
@@ -86,7 +92,7 @@ states:
       send_to_board: {title: Chuyển giám định y khoa | Send to the medical board, needs: [minutes, reason], at_most: 1, issues: notice, to: medical_board}
   medical_board:
     national_status: 4
-    owner: social
+    owner: officer@van_hoa_xa_hoi
     duty: Theo dõi kết luận giám định y khoa | Follow up the medical board
     waits_for: agency
     within: Theo lịch của Hội đồng giám định y khoa | As the medical board sits
@@ -94,24 +100,25 @@ states:
       board_concluded: {title: Có kết luận giám định | The board has concluded, needs: [board_conclusion, level], to: post}
   post:
     national_status: 4
-    owner: social
+    owner: officer@van_hoa_xa_hoi
     duty: "Niêm yết kết luận, dự thảo giấy xác nhận | Post the conclusion, draft the certificate"
     within: 3 working days
     moves:
-      object: {title: Có ý kiến không đồng ý | Somebody disagrees, by: [applicant, social], needs: [reason], at_most: 1, to: meeting}
-      submit: {title: Trình ký | Submit for signature, to: sign}
+      object: {title: Có ý kiến không đồng ý | Somebody disagrees, by: [applicant, officer@van_hoa_xa_hoi], needs: [reason], at_most: 1, to: meeting}
+      submit:
+        title: Trình ký | Submit for signature
+        needs: ["draft?"]
+        choose:
+          - {when: "data.level == 'none'", refuse: Không thuộc mức độ khuyết tật nào nên phải trình từ chối | No level was found so a refusal must be proposed}
+          - {to: sign}
+      propose_refusal: {title: Trình từ chối | Propose a refusal, when: "data.level == 'none'", needs: [reason, "draft?"], to: sign_refusal}
   sign:
     national_status: 4
     owner: signer
     duty: Ký giấy xác nhận khuyết tật | Sign the certificate
     within: 2 working days
     moves:
-      sign:
-        title: Ký | Sign
-        not_by: [submit]
-        choose:
-          - {when: "data.level != 'none'", to: collect}
-          - {needs: [reason], issues: refusal, to: refused}
+      sign: {title: Ký | Sign, not_by: [submit], needs: ["signed?", "result_number?"], issues: result, to: collect}
   collect:
     national_status: 9
     owner: one_stop
@@ -119,7 +126,23 @@ states:
     waits_for: applicant
     within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
     moves:
-      give_result: {title: Trả kết quả | Hand over, issues: result, to: certified}
+      give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: certified}
+  sign_refusal:
+    national_status: 4
+    owner: signer
+    duty: Ký văn bản từ chối hoặc trả lại | Sign the refusal or send it back
+    within: 2 working days
+    moves:
+      sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, not_by: [propose_refusal], needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
+      send_back: {title: Trả lại để sửa | Send back, needs: [reason], sends_back: true, to: post}
+  collect_refusal:
+    national_status: 9
+    owner: one_stop
+    duty: Trả văn bản từ chối | Hand over the refusal
+    waits_for: applicant
+    within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
+    moves:
+      give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   supplement:
     national_status: 5
     owner: one_stop

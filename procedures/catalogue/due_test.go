@@ -185,7 +185,7 @@ func (p *people) officer(role string) string {
 			}
 		}
 	}
-	return strings.ReplaceAll(role, "_", "-")
+	return strings.NewReplacer("_", "-", "@", "-").Replace(role)
 }
 
 func (p *people) bring(name string) string {

@@ -2,7 +2,7 @@
 # First land certificate. Not the office's time: fifteen days of public posting, the tax office, the owner's payment.
 language: 1
 procedure: first-land-certificate
-version: 1
+version: 2
 code: "1.013978"
 title: "Đăng ký, cấp Giấy chứng nhận đất lần đầu | First registration and certificate of land"
 legal:
@@ -19,8 +19,8 @@ legal:
 fee: "Theo nghị quyết của Hội đồng nhân dân cấp tỉnh; lệ phí trước bạ 0,5%; tiền sử dụng đất nếu có | As the provincial council sets; 0.5% registration fee; land-use fee if any"
 roles:
   one_stop: Bộ phận Một cửa | One-stop desk
-  land: Công chức địa chính | Land officer
-  land_head: Lãnh đạo phòng chuyên môn về đất đai | Head of the land division
+  officer@kinh_te: Chuyên viên Phòng Kinh tế | Officer of the economic division
+  head@kinh_te: Lãnh đạo Phòng Kinh tế | Head of the economic division
   signer: Chủ tịch Ủy ban nhân dân | Chairman of the People's Committee
   clerk: Văn thư | Registry clerk
 documents:
@@ -30,10 +30,16 @@ documents:
   posting_record: Biên bản kết thúc niêm yết | Record of the posting
   tax_notice: Thông báo nghĩa vụ tài chính | Tax notice
   payment_proof: Chứng từ nộp tiền | Proof of payment
+  draft: Dự thảo văn bản | Draft
+  signed: Văn bản đã ký | Signed document
 data:
   owner_name: {type: string, personal: true, title: Họ tên người sử dụng đất | Name of the land user}
   remote_area: {type: boolean, title: "Vùng sâu, vùng xa | Remote area"}
   promised: {type: date, title: Ngày hẹn lại | New date}
+  result_number: {type: string, title: Số văn bản | Number of the document}
+  collected_by: {type: string, personal: true, title: Người nhận | Collected by}
+  postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
+  fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
 clocks:
   legal:
     title: Thời hạn cấp Giấy chứng nhận | Time limit for the certificate
@@ -42,13 +48,13 @@ clocks:
       - {when: data.remote_area, within: 30 working days}
       - 20 working days
     starts: [check]
-    stops: [supplement, collect]
+    stops: [supplement, collect, collect_refusal]
     paused_in: [posting, tax, payment]
     warn_at: [50%, 2 working days before]
 open: {title: Nộp hồ sơ | File, by: [applicant, one_stop], needs: [application, "land_papers?", owner_name, remote_area], to: arrived}
 everywhere:
-  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [record, collect], to: withdrawn}
-  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, payment, collect]}
+  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [record, collect, seal_refusal, collect_refusal], to: withdrawn}
+  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, payment, collect, collect_refusal]}
 states:
   arrived:
     national_status: 1
@@ -61,7 +67,7 @@ states:
       decline: {title: Không tiếp nhận | Decline, needs: [reason], issues: refusal, to: declined}
   check:
     national_status: 4
-    owner: land
+    owner: officer@kinh_te
     duty: "Kiểm tra nguồn gốc, hiện trạng, bản đồ | Check the origin, the site and the map"
     within: 7 working days
     moves:
@@ -69,25 +75,25 @@ states:
       post: {title: Niêm yết kết quả kiểm tra | Post what was found, needs: [site_record], issues: notice, to: posting}
   posting:
     national_status: 4
-    owner: land
+    owner: officer@kinh_te
     duty: "Niêm yết 15 ngày, nhận ý kiến | Keep it posted for 15 days, take objections"
     waits_for: date
     within: 15 days
     moves:
-      object: {title: Có ý kiến phản đối | Somebody objects, by: [land, one_stop], needs: [reason]}
+      object: {title: Có ý kiến phản đối | Somebody objects, by: [officer@kinh_te, one_stop], needs: [reason]}
       posted: {title: Hết thời gian niêm yết | The posting is over, after: expiry, to: conclude}
   conclude:
     national_status: 4
-    owner: land_head
+    owner: head@kinh_te
     duty: "Xét ý kiến phản đối, kết luận đủ hay không đủ điều kiện | Weigh the objections, conclude"
     within: 3 working days
     moves:
       eligible: {title: "Đủ điều kiện, gửi cơ quan thuế | Eligible, send to the tax office", needs: [posting_record], issues: notice, to: tax}
-      refuse: {title: Không đủ điều kiện | Not eligible, needs: [posting_record, reason], issues: refusal, to: refused}
+      propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [posting_record, reason, "draft?"], to: sign_refusal}
       send_back: {title: Trả lại để kiểm tra thêm | Send back, needs: [reason], sends_back: true, at_most: 1, to: check}
   tax:
     national_status: 4
-    owner: land
+    owner: officer@kinh_te
     duty: Theo dõi thông báo của cơ quan thuế | Follow up the tax notice
     waits_for: agency
     within: 5 working days
@@ -105,11 +111,11 @@ states:
       unpaid: {title: Không nộp tiền | Never paid, after: expiry, issues: notice, to: lapsed}
   print:
     national_status: 4
-    owner: land
+    owner: officer@kinh_te
     duty: In Giấy chứng nhận | Print the certificate
     within: 4 working days
     moves:
-      submit: {title: Trình ký | Submit for signature, to: sign}
+      submit: {title: Trình ký | Submit for signature, needs: ["draft?"], to: sign}
   sign:
     national_status: 4
     owner: signer
@@ -124,7 +130,7 @@ states:
     duty: "Vào sổ, đóng dấu, chuyển Bộ phận Một cửa | Enter it in the book, stamp it, pass it to the one-stop desk"
     within: 1 working day
     moves:
-      recorded: {title: Đã vào sổ | Entered, to: collect}
+      recorded: {title: Đã vào sổ | Entered, needs: ["signed?", "result_number?"], issues: result, to: collect}
   collect:
     national_status: 9
     owner: one_stop
@@ -132,7 +138,30 @@ states:
     waits_for: applicant
     within: Người sử dụng đất đến nhận lúc nào cũng được | It may be collected at any time
     moves:
-      give_result: {title: Trả kết quả | Hand over, issues: result, to: certified}
+      give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: certified}
+  sign_refusal:
+    national_status: 4
+    owner: signer
+    duty: Ký văn bản từ chối hoặc trả lại | Sign the refusal or send it back
+    within: 3 working days
+    moves:
+      sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, not_by: [propose_refusal], to: seal_refusal}
+      send_back: {needs: [reason], sends_back: true, to: conclude}
+  seal_refusal:
+    national_status: 4
+    owner: clerk
+    duty: "Cấp số, đóng dấu văn bản từ chối | Number and seal the refusal"
+    within: 1 working day
+    moves:
+      seal_refusal: {title: Đã đóng dấu văn bản từ chối | Refusal sealed, needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
+  collect_refusal:
+    national_status: 9
+    owner: one_stop
+    duty: Trả văn bản từ chối | Hand over the refusal
+    waits_for: applicant
+    within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
+    moves:
+      give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   supplement:
     national_status: 5
     owner: one_stop

@@ -3,7 +3,7 @@
 # Their 12 days do not fit into the 7 working days, and no text stops the clock meanwhile: lint warns (C35), as it should.
 language: 1
 procedure: house-construction-permit
-version: 2
+version: 3
 code: "1.013225"
 title: Cấp giấy phép xây dựng nhà ở riêng lẻ | Construction permit for a single house
 legal:
@@ -22,8 +22,8 @@ legal:
 fee: Theo nghị quyết của Hội đồng nhân dân cấp tỉnh | Set by the provincial council
 roles:
   one_stop: Bộ phận Một cửa | One-stop desk
-  appraiser: Công chức quản lý xây dựng | Construction officer
-  appraiser_head: Lãnh đạo phòng chuyên môn | Head of the division
+  officer@kinh_te: Chuyên viên Phòng Kinh tế | Officer of the economic division
+  head@kinh_te: Lãnh đạo Phòng Kinh tế | Head of the economic division
   signer: Lãnh đạo Ủy ban nhân dân | Leader of the People's Committee
   clerk: Văn thư | Registry clerk
   fire_police: Cảnh sát phòng cháy và chữa cháy | Fire police
@@ -35,26 +35,30 @@ documents:
   neighbour_undertaking: Cam kết bảo đảm an toàn công trình liền kề | Undertaking for the neighbouring buildings
   site_record: Biên bản kiểm tra thực địa | Record of the site visit
   guidance: Văn bản hướng dẫn hoàn thiện hồ sơ | Written guidance
-  draft_result: Dự thảo giấy phép hoặc văn bản từ chối | Draft permit or refusal
+  draft: Dự thảo văn bản | Draft
+  signed: Văn bản đã ký | Signed document
 data:
   owner_name: {type: string, personal: true, title: Họ tên chủ đầu tư | Owner}
   floors: {type: integer, title: Số tầng | Floors}
   near_infrastructure: {type: boolean, title: Ảnh hưởng hạ tầng kỹ thuật | Touches public infrastructure}
-  proposal: {type: enum, values: {grant: Cấp giấy phép | Grant it, refuse: Từ chối | Refuse it}, title: Đề xuất | Proposal}
   promised: {type: date, title: Ngày hẹn lại | New date}
+  result_number: {type: string, title: Số văn bản | Number of the document}
+  collected_by: {type: string, personal: true, title: Người nhận | Collected by}
+  postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
+  fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
 clocks:
   legal:
     title: Thời hạn cấp giấy phép | Time limit for the permit
     basis: ["Nghị quyết 66.18/2026"]
     within: 7 working days
     starts: [check]
-    stops: [supplement, collect]
+    stops: [supplement, collect, collect_refusal]
     warn_at: [50%, 1 working day before]
 open: {title: Nộp hồ sơ | File, by: [applicant, one_stop], needs: [application, land_title, drawings, "neighbour_undertaking?", owner_name, floors],
   choose: [{when: data.floors < 1, refuse: Số tầng ít nhất là 1 | A house has at least one floor}, {to: arrived}]}
 everywhere:
-  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [stamp, collect], to: withdrawn}
-  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, collect]}
+  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [stamp, collect, seal_refusal, collect_refusal], to: withdrawn}
+  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, collect, collect_refusal]}
 states:
   arrived:
     national_status: 1
@@ -67,7 +71,7 @@ states:
       decline: {title: Không tiếp nhận | Decline, needs: [reason], issues: refusal, to: declined}
   check:
     national_status: 4
-    owner: appraiser
+    owner: officer@kinh_te
     duty: "Thẩm định hồ sơ, định ngày kiểm tra thực địa | Appraise the dossier, fix the site visit"
     within: 3 working days
     moves:
@@ -75,10 +79,10 @@ states:
       request_supplement: {needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       guide: {title: Hướng dẫn hoàn thiện bằng văn bản | Give written guidance, when: count.request_supplement > 0, needs: [guidance], at_most: 1, issues: notice}
       complete: {title: Nộp theo hướng dẫn | Complete after the guidance, by: [applicant, one_stop], when: count.guide > 0, needs: [drawings]}
-      refuse_early: {title: Đề xuất từ chối | Propose refusal, needs: [draft_result], to: review}
+      propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [reason, "draft?"], to: sign_refusal}
   inspect:
     national_status: 4
-    owner: appraiser
+    owner: officer@kinh_te
     duty: "Kiểm tra thực địa, lập biên bản | Visit the site, write the record"
     within: 1 working day
     opens:
@@ -89,7 +93,7 @@ states:
       inspected: {title: Xong kiểm tra thực địa | Site inspected, needs: [site_record], to: consult}
   consult:
     national_status: 4
-    owner: appraiser
+    owner: officer@kinh_te
     duty: Theo dõi ý kiến cơ quan được hỏi | Follow up the bodies that were asked
     waits_for: child
     within: 12 days
@@ -97,17 +101,17 @@ states:
       answered: {title: Đủ ý kiến hoặc hết hạn | All have answered or are out of time, after: all children, to: review}
   review:
     national_status: 4
-    owner: appraiser_head
+    owner: head@kinh_te
     duty: "Xem xét, trình ký cấp hoặc từ chối | Review, submit a permit or a refusal for signature"
     within: 1 working day
     moves:
       submit:
         title: Trình ký | Submit for signature
-        needs: ["draft_result?", proposal]
+        needs: ["draft?"]
         choose:
-          - {when: "data.proposal == 'grant' && visits.inspect == 0", refuse: Chưa kiểm tra thực địa nên không thể đề xuất cấp | The site was not visited so granting cannot be proposed}
-          - {when: "data.proposal == 'grant' && 'refused' in outcomes", refuse: Có cơ quan không đồng ý nên không thể đề xuất cấp | A body objected so granting cannot be proposed}
+          - {when: "'refused' in outcomes", refuse: Có cơ quan không đồng ý nên không thể đề xuất cấp | A body objected so granting cannot be proposed}
           - {to: sign}
+      propose_refusal: {needs: [reason, "draft?"], to: sign_refusal}
       send_back: {title: Trả lại | Send back, needs: [reason], sends_back: true, to: check}
   sign:
     national_status: 4
@@ -115,12 +119,7 @@ states:
     duty: "Ký kết quả hoặc trả lại | Sign the result or send it back"
     within: 1 working day
     moves:
-      sign:
-        title: Ký | Sign
-        not_by: [checked, inspected, submit]
-        choose:
-          - {when: "data.proposal == 'grant'", to: stamp}
-          - {needs: [reason], issues: refusal, to: refused}
+      sign: {title: Ký | Sign, not_by: [checked, inspected, submit], to: stamp}
       send_back: {needs: [reason], sends_back: true, to: review}
   stamp:
     national_status: 4
@@ -128,7 +127,7 @@ states:
     duty: "Đóng dấu bản vẽ, chuyển Bộ phận Một cửa | Stamp the drawings, pass to the one-stop desk"
     within: 4 working hours
     moves:
-      stamped: {title: Đã đóng dấu | Stamped, to: collect}
+      stamped: {title: Đã đóng dấu | Stamped, needs: ["signed?", "result_number?"], issues: result, to: collect}
   collect:
     national_status: 9
     owner: one_stop
@@ -136,7 +135,30 @@ states:
     waits_for: applicant
     within: Chủ đầu tư đến nhận lúc nào cũng được | The owner may collect it at any time
     moves:
-      give_result: {title: Trả kết quả | Hand over, issues: result, to: granted}
+      give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: granted}
+  sign_refusal:
+    national_status: 4
+    owner: signer
+    duty: Ký văn bản từ chối hoặc trả lại | Sign the refusal or send it back
+    within: 1 working day
+    moves:
+      sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, not_by: [propose_refusal], to: seal_refusal}
+      send_back: {needs: [reason], sends_back: true, to: check}
+  seal_refusal:
+    national_status: 4
+    owner: clerk
+    duty: "Cấp số, đóng dấu văn bản từ chối | Number and seal the refusal"
+    within: 4 working hours
+    moves:
+      seal_refusal: {title: Đã đóng dấu văn bản từ chối | Refusal sealed, needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
+  collect_refusal:
+    national_status: 9
+    owner: one_stop
+    duty: Trả văn bản từ chối | Hand over the refusal
+    waits_for: applicant
+    within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
+    moves:
+      give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   supplement:
     national_status: 5
     owner: one_stop

@@ -2,7 +2,7 @@
 # The end of a household business. Its taxes come first: the tax office is asked, not the owner.
 language: 1
 procedure: household-business-closing
-version: 1
+version: 2
 code: "1.001266"
 title: Chấm dứt hoạt động hộ kinh doanh | Closing of a household business
 legal:
@@ -19,29 +19,35 @@ legal:
 fee: Miễn phí | None
 roles:
   one_stop: Bộ phận Một cửa | One-stop desk
-  economy: Chuyên viên Phòng Kinh tế | Officer of the economic division
-  economy_head: Lãnh đạo Phòng Kinh tế | Head of the economic division
+  officer@kinh_te: Chuyên viên Phòng Kinh tế | Officer of the economic division
+  head@kinh_te: Lãnh đạo Phòng Kinh tế | Head of the economic division
 documents:
   notice: Thông báo chấm dứt hoạt động | Notice of closing
   certificate: {title: Giấy chứng nhận đăng ký hộ kinh doanh | Registration certificate, result_of: household-business}
   tax_reply: Trả lời của cơ quan thuế về nghĩa vụ thuế | The tax office's answer on the taxes
+  draft: Dự thảo văn bản | Draft
+  signed: Văn bản đã ký | Signed document
 data:
   owner_name: {type: string, personal: true, title: Họ tên chủ hộ | Name of the owner}
   taxes_settled: {type: boolean, title: Đã hoàn thành nghĩa vụ thuế | The taxes are settled}
   promised: {type: date, title: Ngày hẹn lại | New date}
+  result_number: {type: string, title: Số văn bản | Number of the document}
+  collected_by: {type: string, personal: true, title: Người nhận | Collected by}
+  postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
+  fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
 clocks:
   legal:
     title: Thời hạn giải quyết | Time limit
     basis: ["Nghị định 168/2025/NĐ-CP"]
     within: 3 working days
     starts: [examine]
-    stops: [collect]
+    stops: [collect, collect_refusal]
     paused_in: [taxes]
     warn_at: [1 working day before]
 open: {title: Nộp hồ sơ | File, by: [applicant, one_stop], needs: [notice, owner_name, "certificate?"], to: arrived}
 everywhere:
-  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [collect], to: withdrawn}
-  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, collect]}
+  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [collect, collect_refusal], to: withdrawn}
+  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, collect, collect_refusal]}
 states:
   arrived:
     national_status: 1
@@ -53,20 +59,21 @@ states:
       decline: {title: Không tiếp nhận | Decline, needs: [reason], issues: refusal, to: declined}
   examine:
     national_status: 4
-    owner: economy
+    owner: officer@kinh_te
     duty: "Hỏi cơ quan thuế, trình ký thông báo | Ask the tax office, submit the notice for signature"
     within: 12 working hours
     moves:
       ask_taxes: {title: Hỏi cơ quan thuế | Ask the tax office, at_most: 1, issues: notice, to: taxes}
       submit:
         title: Trình ký | Submit for signature
+        needs: ["draft?"]
         choose:
           - {when: "!has(data.taxes_settled) || !data.taxes_settled", refuse: Chưa có xác nhận hoàn thành nghĩa vụ thuế | The taxes are not confirmed as settled}
           - {to: sign}
-      refuse: {title: Từ chối | Refuse, needs: [reason], issues: refusal, to: refused}
+      propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [reason, "draft?"], to: sign_refusal}
   taxes:
     national_status: 4
-    owner: economy
+    owner: officer@kinh_te
     duty: Theo dõi trả lời của cơ quan thuế | Follow up the tax office
     waits_for: agency
     within: 5 working days
@@ -75,11 +82,11 @@ states:
       answered: {title: Cơ quan thuế đã trả lời | The tax office has answered, needs: [tax_reply, taxes_settled], to: examine}
   sign:
     national_status: 4
-    owner: economy_head
+    owner: head@kinh_te
     duty: Ký thông báo hoặc trả lại | Sign the notice or send it back
     within: 4 working hours
     moves:
-      sign: {title: Ký | Sign, not_by: [submit], to: collect}
+      sign: {title: Ký | Sign, not_by: [submit], needs: ["signed?", "result_number?"], issues: result, to: collect}
       send_back: {title: Trả lại để sửa | Send back, needs: [reason], sends_back: true, at_most: 2, to: examine}
   collect:
     national_status: 9
@@ -88,7 +95,23 @@ states:
     waits_for: applicant
     within: Chủ hộ đến nhận lúc nào cũng được | The owner may collect it at any time
     moves:
-      give_result: {title: Trả kết quả | Hand over, issues: result, to: closed}
+      give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: closed}
+  sign_refusal:
+    national_status: 4
+    owner: head@kinh_te
+    duty: Ký văn bản từ chối hoặc trả lại | Sign the refusal or send it back
+    within: 4 working hours
+    moves:
+      sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, not_by: [propose_refusal], needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
+      send_back: {needs: [reason], sends_back: true, to: examine}
+  collect_refusal:
+    national_status: 9
+    owner: one_stop
+    duty: Trả văn bản từ chối | Hand over the refusal
+    waits_for: applicant
+    within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
+    moves:
+      give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   closed: {title: Đã chấm dứt hoạt động | Closed, outcome: done, national_status: 10}
   declined: {title: Không tiếp nhận | Not received, outcome: refused, national_status: 3}
   refused: {title: Từ chối | Refused, outcome: refused, national_status: 8}

@@ -2,7 +2,7 @@
 # Household business: a corrected dossier is counted again from the beginning, as a new run of the same clock.
 language: 1
 procedure: household-business
-version: 2
+version: 3
 code: "1.001612"
 title: Đăng ký thành lập hộ kinh doanh | Registration of a household business
 legal:
@@ -15,32 +15,38 @@ legal:
 fee: "Khoảng 100.000 đồng, theo nghị quyết của Hội đồng nhân dân cấp tỉnh | About 100,000 VND, as the provincial council sets"
 roles:
   one_stop: Bộ phận Một cửa | One-stop desk
-  economy: Chuyên viên Phòng Kinh tế | Officer of the economic division
-  economy_head: Lãnh đạo Phòng Kinh tế | Head of the economic division
+  officer@kinh_te: Chuyên viên Phòng Kinh tế | Officer of the economic division
+  head@kinh_te: Lãnh đạo Phòng Kinh tế | Head of the economic division
   clerk: Văn thư | Registry clerk
 documents:
   application: Giấy đề nghị đăng ký hộ kinh doanh | Application
   family_minutes: Biên bản họp thành viên hộ gia đình | Minutes of the family members
   authorisation: Văn bản ủy quyền của các thành viên | Authorisation by the members
   tax_reply: Kết quả đối chiếu với cơ quan thuế | Result of the comparison with the tax office
+  draft: Dự thảo văn bản | Draft
+  signed: Văn bản đã ký | Signed document
 data:
   owner_name: {type: string, personal: true, title: Họ tên chủ hộ | Name of the owner}
   business_name: {type: string, title: Tên hộ kinh doanh | Name of the business}
   capital: {type: money, title: Vốn kinh doanh | Capital}
   promised: {type: date, title: Ngày hẹn lại | New date}
+  result_number: {type: string, title: Số văn bản | Number of the document}
+  collected_by: {type: string, personal: true, title: Người nhận | Collected by}
+  postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
+  fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
 clocks:
   legal:
     title: Thời hạn đăng ký | Time limit for the registration
     basis: ["Nghị định 168/2025/NĐ-CP"]
     within: 3 working days
     starts: [examine]
-    stops: [supplement, collect]
+    stops: [supplement, collect, collect_refusal]
     warn_at: [1 working day before]
 open: {title: Nộp hồ sơ | File, by: [applicant, one_stop], needs: [application, owner_name, business_name, capital, "family_minutes?", "authorisation?"],
   choose: [{when: data.capital < 1, refuse: Vốn kinh doanh phải lớn hơn 0 | The capital must be more than 0}, {to: arrived}]}
 everywhere:
-  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [issue, collect], to: withdrawn}
-  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, collect]}
+  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [issue, collect, seal_refusal, collect_refusal], to: withdrawn}
+  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, collect, collect_refusal]}
 states:
   arrived:
     national_status: 1
@@ -53,16 +59,16 @@ states:
       decline: {title: Không tiếp nhận | Decline, needs: [reason], issues: refusal, to: declined}
   examine:
     national_status: 4
-    owner: economy
+    owner: officer@kinh_te
     duty: "Kiểm tra tên, ngành nghề, đối chiếu với thuế | Check name and trade, compare with the tax office"
     within: 12 working hours
     moves:
       request_supplement: {needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
-      refuse: {title: Từ chối đăng ký | Refuse, needs: [reason], issues: refusal, to: refused}
-      submit: {title: Trình ký | Submit for signature, needs: [tax_reply], to: sign}
+      propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [reason, "draft?"], to: sign_refusal}
+      submit: {title: Trình ký | Submit for signature, needs: [tax_reply, "draft?"], to: sign}
   sign:
     national_status: 4
-    owner: economy_head
+    owner: head@kinh_te
     duty: Ký giấy chứng nhận hoặc trả lại | Sign the certificate or send it back
     within: 4 working hours
     moves:
@@ -74,7 +80,7 @@ states:
     duty: "Cấp số, đóng dấu, gửi thuế | Number, stamp, send to the tax office"
     within: 4 working hours
     moves:
-      issued: {title: Đã cấp số | Numbered, to: collect}
+      issued: {title: Đã cấp số | Numbered, needs: ["signed?", "result_number?"], issues: result, to: collect}
   collect:
     national_status: 9
     owner: one_stop
@@ -82,7 +88,30 @@ states:
     waits_for: applicant
     within: Chủ hộ đến nhận lúc nào cũng được | The owner may collect it at any time
     moves:
-      give_result: {title: Trả kết quả | Hand over, issues: result, to: registered}
+      give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: registered}
+  sign_refusal:
+    national_status: 4
+    owner: head@kinh_te
+    duty: Ký văn bản từ chối hoặc trả lại | Sign the refusal or send it back
+    within: 4 working hours
+    moves:
+      sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, not_by: [propose_refusal], to: seal_refusal}
+      send_back: {needs: [reason], sends_back: true, to: examine}
+  seal_refusal:
+    national_status: 4
+    owner: clerk
+    duty: "Cấp số, đóng dấu văn bản từ chối | Number and seal the refusal"
+    within: 4 working hours
+    moves:
+      seal_refusal: {title: Đã đóng dấu văn bản từ chối | Refusal sealed, needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
+  collect_refusal:
+    national_status: 9
+    owner: one_stop
+    duty: Trả văn bản từ chối | Hand over the refusal
+    waits_for: applicant
+    within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
+    moves:
+      give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   supplement:
     national_status: 5
     owner: one_stop

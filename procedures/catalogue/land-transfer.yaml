@@ -3,7 +3,7 @@
 # Between the tax form and the receipt of payment the office's clock stands still.
 language: 1
 procedure: land-transfer
-version: 1
+version: 2
 title: Đăng ký biến động đất đai do chuyển nhượng | Registration of a transfer of land
 legal:
   basis:
@@ -19,18 +19,24 @@ legal:
 fee: "Lệ phí trước bạ 0,5%, thuế thu nhập 2%, lệ phí cấp giấy theo tỉnh | 0.5% registration fee, 2% income tax, the province's issue fee"
 roles:
   one_stop: Bộ phận Một cửa | One-stop desk
-  land_registry: Chi nhánh Văn phòng đăng ký đất đai | Branch of the land registration office
-  land_registry_head: Lãnh đạo chi nhánh | Head of the branch
+  officer@van_phong_dang_ky: Viên chức Văn phòng đăng ký đất đai | Officer of the land registration office
+  head@van_phong_dang_ky: Lãnh đạo Văn phòng đăng ký đất đai | Head of the land registration office
 documents:
   application: Đơn đăng ký biến động (mẫu 18) | Application (form 18)
   contract: Hợp đồng chuyển nhượng đã công chứng hoặc chứng thực | Notarised or certified contract
   certificate: {title: Giấy chứng nhận đã cấp | The certificate, result_of: [first-land-certificate, land-transfer]}
   tax_notice: Thông báo nghĩa vụ tài chính | Tax notice
   payment_proof: Chứng từ nộp tiền | Proof of payment
+  draft: Dự thảo văn bản | Draft
+  signed: Văn bản đã ký | Signed document
 data:
   buyer: {type: string, personal: true, title: Họ tên bên nhận | Name of the buyer}
   remote_area: {type: boolean, title: "Vùng sâu, vùng xa | Remote area"}
   promised: {type: date, title: Ngày hẹn lại | New date}
+  result_number: {type: string, title: Số văn bản | Number of the document}
+  collected_by: {type: string, personal: true, title: Người nhận | Collected by}
+  postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
+  fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
 clocks:
   legal:
     title: Thời hạn đăng ký | Time limit for the registration
@@ -39,13 +45,13 @@ clocks:
       - {when: data.remote_area, within: 18 working days}
       - 8 working days
     starts: [appraise]
-    stops: [supplement, collect]
+    stops: [supplement, collect, collect_refusal]
     paused_in: [tax, payment]
     warn_at: [50%, 1 working day before]
 open: {title: Nộp hồ sơ | File, by: [applicant, one_stop], needs: [application, contract, certificate, buyer, remote_area], to: arrived}
 everywhere:
-  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [collect], to: withdrawn}
-  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, payment, collect]}
+  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [collect, collect_refusal], to: withdrawn}
+  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, payment, collect, collect_refusal]}
 states:
   arrived:
     national_status: 1
@@ -58,16 +64,16 @@ states:
       decline: {title: Không tiếp nhận | Decline, needs: [reason], issues: refusal, to: declined}
   appraise:
     national_status: 4
-    owner: land_registry
+    owner: officer@van_phong_dang_ky
     duty: "Thẩm định, lập phiếu chuyển cơ quan thuế | Appraise it, write the form for the tax office"
     within: 4 working days
     moves:
       request_supplement: {needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       to_tax: {title: Gửi cơ quan thuế | Send to the tax office, issues: notice, to: tax}
-      refuse: {title: Từ chối | Refuse, needs: [reason], issues: refusal, to: refused}
+      propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [reason, "draft?"], to: sign_refusal}
   tax:
     national_status: 4
-    owner: land_registry
+    owner: officer@van_phong_dang_ky
     duty: Theo dõi thông báo của cơ quan thuế | Follow up the tax notice
     waits_for: agency
     within: 5 working days
@@ -85,18 +91,18 @@ states:
       unpaid: {title: Không nộp tiền | Never paid, after: expiry, issues: notice, to: lapsed}
   draft:
     national_status: 4
-    owner: land_registry
+    owner: officer@van_phong_dang_ky
     duty: "Ghi biến động, dự thảo Giấy chứng nhận | Record the change, draft the certificate"
     within: 3 working days
     moves:
-      submit: {title: Trình ký | Submit for signature, to: sign}
+      submit: {title: Trình ký | Submit for signature, needs: ["draft?"], to: sign}
   sign:
     national_status: 4
-    owner: land_registry_head
+    owner: head@van_phong_dang_ky
     duty: Ký Giấy chứng nhận hoặc trả lại | Sign the certificate or send it back
     within: 1 working day
     moves:
-      sign: {title: Ký | Sign, not_by: [submit], to: collect}
+      sign: {title: Ký | Sign, not_by: [submit], needs: ["signed?", "result_number?"], issues: result, to: collect}
       send_back: {title: Trả lại để sửa | Send back, needs: [reason], sends_back: true, at_most: 2, to: draft}
   collect:
     national_status: 9
@@ -105,7 +111,23 @@ states:
     waits_for: applicant
     within: Bên nhận đến nhận lúc nào cũng được | It may be collected at any time
     moves:
-      give_result: {title: Trả kết quả | Hand over, issues: result, to: registered}
+      give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: registered}
+  sign_refusal:
+    national_status: 4
+    owner: head@van_phong_dang_ky
+    duty: Ký văn bản từ chối hoặc trả lại | Sign the refusal or send it back
+    within: 1 working day
+    moves:
+      sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, not_by: [propose_refusal], needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
+      send_back: {needs: [reason], sends_back: true, to: appraise}
+  collect_refusal:
+    national_status: 9
+    owner: one_stop
+    duty: Trả văn bản từ chối | Hand over the refusal
+    waits_for: applicant
+    within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
+    moves:
+      give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   supplement:
     national_status: 5
     owner: one_stop

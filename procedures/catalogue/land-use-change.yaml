@@ -2,7 +2,7 @@
 # Change of land-use purpose: decided first, paid for next, and two results in the end, the decision and the certificate.
 language: 1
 procedure: land-use-change
-version: 1
+version: 2
 title: Chuyển mục đích sử dụng đất của cá nhân | Change of the purpose of land use
 legal:
   basis:
@@ -19,8 +19,8 @@ legal:
 fee: Phần chênh lệch tiền sử dụng đất | The difference in the land-use fee
 roles:
   one_stop: Bộ phận Một cửa | One-stop desk
-  land: Công chức địa chính | Land officer
-  land_head: Lãnh đạo phòng chuyên môn về đất đai | Head of the land division
+  officer@kinh_te: Chuyên viên Phòng Kinh tế | Officer of the economic division
+  head@kinh_te: Lãnh đạo Phòng Kinh tế | Head of the economic division
   signer: Chủ tịch Ủy ban nhân dân | Chairman of the People's Committee
 documents:
   application: Đơn xin chuyển mục đích sử dụng đất | Application
@@ -28,11 +28,17 @@ documents:
   site_record: Biên bản kiểm tra thực địa | Record of the site visit
   tax_notice: Thông báo tiền sử dụng đất | Notice of the land-use fee
   payment_proof: Chứng từ nộp tiền | Proof of payment
+  draft: Dự thảo văn bản | Draft
+  signed: Văn bản đã ký | Signed document
 data:
   owner_name: {type: string, personal: true, title: Họ tên người sử dụng đất | Name of the land user}
   remote_area: {type: boolean, title: "Vùng sâu, vùng xa | Remote area"}
   fits_plan: {type: boolean, title: Phù hợp quy hoạch | Fits the land-use plan}
   promised: {type: date, title: Ngày hẹn lại | New date}
+  result_number: {type: string, title: Số văn bản | Number of the document}
+  collected_by: {type: string, personal: true, title: Người nhận | Collected by}
+  postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
+  fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
 clocks:
   legal:
     title: Thời hạn giải quyết | Time limit
@@ -41,13 +47,13 @@ clocks:
       - {when: data.remote_area, within: 25 working days}
       - 15 working days
     starts: [check]
-    stops: [supplement, collect]
+    stops: [supplement, collect, collect_refusal]
     paused_in: [pricing, payment]
     warn_at: [50%, 1 working day before]
 open: {title: Nộp hồ sơ | File, by: [applicant, one_stop], needs: [application, certificate, owner_name, remote_area], to: arrived}
 everywhere:
-  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [update, collect], to: withdrawn}
-  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, payment, collect]}
+  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [update, collect, collect_refusal], to: withdrawn}
+  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, payment, collect, collect_refusal]}
 states:
   arrived:
     national_status: 1
@@ -60,15 +66,15 @@ states:
       decline: {title: Không tiếp nhận | Decline, needs: [reason], issues: refusal, to: declined}
   check:
     national_status: 4
-    owner: land
+    owner: officer@kinh_te
     duty: "Đối chiếu quy hoạch, kiểm tra thực địa, trình | Compare with the plan, visit the site, submit"
     within: 6 working days
     moves:
       request_supplement: {needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
-      submit: {title: Trình lãnh đạo phòng | Submit to the head of the division, needs: [site_record, fits_plan], to: review}
+      submit: {title: Trình lãnh đạo phòng | Submit to the head of the division, needs: [site_record, fits_plan, "draft?"], to: review}
   review:
     national_status: 4
-    owner: land_head
+    owner: head@kinh_te
     duty: "Xem xét, trình Chủ tịch | Review, submit to the chairman"
     within: 2 working days
     moves:
@@ -86,10 +92,10 @@ states:
         choose:
           - {when: "!data.fits_plan", refuse: Không phù hợp quy hoạch nên không thể cho phép | It does not fit the plan so it cannot be allowed}
           - {issues: notice, to: pricing}
-      refuse: {title: Từ chối | Refuse, needs: [reason], issues: refusal, to: refused}
+      sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
   pricing:
     national_status: 4
-    owner: land
+    owner: officer@kinh_te
     duty: "Theo dõi việc định giá đất, tính tiền | Follow up the land price and the fee"
     waits_for: agency
     within: 10 working days
@@ -106,11 +112,11 @@ states:
       paid: {title: Đã nộp tiền | Paid, by: [applicant, one_stop], needs: [payment_proof], to: update}
   update:
     national_status: 4
-    owner: land
+    owner: officer@kinh_te
     duty: "Cập nhật hồ sơ địa chính, Giấy chứng nhận | Update the land records and the certificate"
     within: 5 working days
     moves:
-      updated: {title: Đã cập nhật | Updated, to: collect}
+      updated: {title: Đã cập nhật | Updated, needs: ["signed?", "result_number?"], issues: result, to: collect}
   collect:
     national_status: 9
     owner: one_stop
@@ -118,7 +124,15 @@ states:
     waits_for: applicant
     within: Người sử dụng đất đến nhận lúc nào cũng được | They may be collected at any time
     moves:
-      give_result: {title: Trả kết quả | Hand over, issues: result, to: changed}
+      give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: changed}
+  collect_refusal:
+    national_status: 9
+    owner: one_stop
+    duty: Trả văn bản từ chối | Hand over the refusal
+    waits_for: applicant
+    within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
+    moves:
+      give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   supplement:
     national_status: 5
     owner: one_stop

@@ -82,7 +82,7 @@ func TestNumbersHaveALeastValue(t *testing.T) {
 		for _, mv := range moves {
 			for _, n := range mv.Needs {
 				f := m.Field(n.Name)
-				if f == nil || f.Type != procedure.Integer && f.Type != procedure.Money {
+				if f == nil || f.Type != procedure.Integer && f.Type != procedure.Money || f.Name == procedure.FeePaid { // the engine refuses a negative fee
 					continue
 				}
 				if !slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool {
@@ -188,6 +188,57 @@ func TestEveryProcedureHasAScenario(t *testing.T) {
 		parents := slices.Equal(m.Open.By, []string{procedure.ByParent})
 		if !parents && (err != nil || !strings.Contains(string(b), "\n# What goes wrong: ")) {
 			t.Errorf("%s has none: %v", m.Name, err)
+		}
+	}
+}
+
+// Every procedure that a desk receives ends as the template does, whether it follows the template or is written out.
+func TestEveryProcedureEndsTheSameWay(t *testing.T) {
+	takes := func(mv *procedure.Move, names ...string) bool {
+		return !slices.ContainsFunc(names, func(name string) bool { return !slices.Contains(mv.Needs, procedure.Need{Name: name, Optional: true}) })
+	}
+	for _, m := range machines(t) {
+		if !slices.Contains(m.Open.By, "one_stop") {
+			continue
+		}
+		decides, isBundle := false, strings.HasSuffix(m.Name, "-bundle") // whose parts are signed
+		for _, s := range m.States {
+			for _, mv := range s.Moves {
+				last := m.State(mv.Branches[len(mv.Branches)-1].To)
+				isResult, isRefusal := slices.Contains(mv.Issues, procedure.Result), slices.Contains(mv.Issues, procedure.Refusal) && s.Name != "arrived"
+				decides = decides || isResult
+				switch at := m.Name + ", " + s.Name + "." + mv.Event; {
+				case (isResult || isRefusal) && !isBundle && !takes(mv, procedure.Signed, procedure.ResultNumber):
+					t.Errorf("%s takes no signed file or no number", at)
+				case isRefusal && last.Name != "collect_refusal":
+					t.Errorf("%s: the refusal is not handed over", at)
+				case isRefusal && !isBundle && s.Agency.IsZero() && s.Owner != "clerk" && s.Owner != "signer" && !strings.HasPrefix(s.Owner, "head@"):
+					t.Errorf("%s: nobody signs the refusal", at)
+				case (isResult || isRefusal) && m.Field(procedure.IsPart) != nil && !m.State(mv.Branches[0].To).Final():
+					t.Errorf("%s: a part does not end when it is decided", at)
+				case mv.Event == "give_result" && (isResult || !takes(mv, procedure.CollectedBy, procedure.PostalCode, procedure.FeePaid)),
+					mv.Event == "give_refusal" && !takes(mv, procedure.CollectedBy, procedure.PostalCode):
+					t.Errorf("%s is not the hand-over of the template", at)
+				case last != nil && last.Outcome == procedure.Refused && s.Name != "arrived" && s.Name != "collect_refusal":
+					t.Errorf("%s refuses without a hand-over", at)
+				}
+			}
+		}
+		// What is certified is itself the text to sign.
+		if hasDraft := m.Document(procedure.Draft) != nil; !decides || !hasDraft && !isBundle && !strings.HasPrefix(m.Name, "certified-") {
+			t.Errorf("%s issues no result, or has no draft", m.Name)
+		}
+	}
+}
+
+// Divisions are named as imported tables name them, so that a ward binds each of them once.
+func TestDivisionsAreRanksOfBodies(t *testing.T) {
+	bodies := []string{"", "kinh_te", "van_hoa_xa_hoi", "van_phong_dang_ky"}
+	for _, m := range machines(t) {
+		for _, r := range m.Roles {
+			if _, body := procedure.SplitRole(r.Name); strings.HasSuffix(r.Name, "_head") || !slices.Contains(bodies, body) {
+				t.Errorf("%s has the role %s", m.Name, r.Name)
+			}
 		}
 	}
 }

@@ -2,7 +2,7 @@
 # Marital-status certificate: former communes are asked side by side; when one is silent the citizen may sign an undertaking.
 language: 1
 procedure: marital-status-certificate
-version: 2
+version: 3
 code: "1.004873"
 title: Cấp giấy xác nhận tình trạng hôn nhân | Certificate of marital status
 legal:
@@ -28,24 +28,30 @@ documents:
   old_certificate: {title: Giấy xác nhận đã cấp | The earlier certificate, result_of: marital-status-certificate}
   inquiry: Văn bản đề nghị xác minh | Request for verification
   undertaking: Văn bản cam đoan về tình trạng hôn nhân | Undertaking on the marital status
+  draft: Dự thảo văn bản | Draft
+  signed: Văn bản đã ký | Signed document
 data:
   requester: {type: string, personal: true, title: Họ tên người yêu cầu | Name of the requester}
   purpose: {type: enum, values: {marriage: Kết hôn | Marriage, property: Giao dịch tài sản | Property, other: Việc khác | Something else}, title: Mục đích sử dụng | Purpose}
   places: {type: integer, title: "Số nơi phải hỏi (1 đến 3) | Communes to ask (1 to 3)"}
   promised: {type: date, title: Ngày hẹn lại | New date}
+  result_number: {type: string, title: Số văn bản | Number of the document}
+  collected_by: {type: string, personal: true, title: Người nhận | Collected by}
+  postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
+  fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
 clocks:
   legal:
     title: Thời hạn cấp giấy | Time limit for the certificate
     basis: ["Nghị định 123/2015/NĐ-CP, Điều 22"]
     within: 3 working days
     starts: [check]
-    stops: [supplement, collect]
+    stops: [supplement, collect, collect_refusal]
     paused_in: [verifying, undertake]
     warn_at: [1 working day before]
 open: {title: Nộp hồ sơ | File, by: [applicant, one_stop], needs: [declaration, requester, purpose, "old_certificate?"], to: arrived}
 everywhere:
-  withdraw: {title: Rút yêu cầu | Withdraw, by: [applicant, one_stop], except: [stamp, collect], to: withdrawn}
-  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, verifying, undertake, supplement, collect]}
+  withdraw: {title: Rút yêu cầu | Withdraw, by: [applicant, one_stop], except: [stamp, collect, seal_refusal, collect_refusal], to: withdrawn}
+  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, verifying, undertake, supplement, collect, collect_refusal]}
 states:
   arrived:
     national_status: 1
@@ -62,7 +68,7 @@ states:
     duty: "Tra cứu, xác minh, trình ký | Look up, verify, submit for signature"
     within: 12 working hours
     moves:
-      submit: {title: Trình ký | Submit for signature, to: sign}
+      submit: {title: Trình ký | Submit for signature, needs: ["draft?"], to: sign}
       request_supplement: {needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       inquire:
         title: Hỏi nơi từng cư trú | Ask the communes of former residence
@@ -72,7 +78,7 @@ states:
         choose:
           - {when: "data.places < 1 || data.places > 3", refuse: Hỏi từ một đến ba nơi | One to three communes can be asked}
           - {to: verifying}
-      refuse: {title: Từ chối | Refuse, needs: [reason], issues: refusal, to: refused}
+      propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [reason, "draft?"], to: sign_refusal}
   verifying:
     national_status: 4
     owner: civil_status
@@ -98,7 +104,7 @@ states:
     within: Người yêu cầu tự quyết định khi nào cam đoan | The citizen decides when to sign
     moves:
       undertaken: {title: Đã cam đoan | Undertaken, by: [applicant, one_stop], needs: [undertaking], to: check}
-      unwilling: {title: Không cam đoan | No undertaking, by: [applicant, one_stop], needs: [reason], issues: refusal, to: refused}
+      unwilling: {title: Không cam đoan | No undertaking, by: [applicant, one_stop], needs: [reason], to: sign_refusal}
   sign:
     national_status: 4
     owner: signer
@@ -113,7 +119,7 @@ states:
     duty: "Đóng dấu, chuyển Bộ phận Một cửa | Stamp, pass to the one-stop desk"
     within: 2 working hours
     moves:
-      stamped: {title: Đã đóng dấu | Stamped, to: collect}
+      stamped: {title: Đã đóng dấu | Stamped, needs: ["signed?", "result_number?"], issues: result, to: collect}
   collect:
     national_status: 9
     owner: one_stop
@@ -121,8 +127,31 @@ states:
     waits_for: applicant
     within: 6 months
     moves:
-      give_result: {title: Trả kết quả | Hand over, issues: result, to: issued}
+      give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: issued}
       uncollected: {title: Hết giá trị mà chưa nhận | Never collected while valid, after: expiry, to: lapsed}
+  sign_refusal:
+    national_status: 4
+    owner: signer
+    duty: Ký văn bản từ chối hoặc trả lại | Sign the refusal or send it back
+    within: 8 working hours
+    moves:
+      sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, not_by: [propose_refusal], to: seal_refusal}
+      send_back: {needs: [reason], sends_back: true, to: check}
+  seal_refusal:
+    national_status: 4
+    owner: clerk
+    duty: "Cấp số, đóng dấu văn bản từ chối | Number and seal the refusal"
+    within: 2 working hours
+    moves:
+      seal_refusal: {title: Đã đóng dấu văn bản từ chối | Refusal sealed, needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
+  collect_refusal:
+    national_status: 9
+    owner: one_stop
+    duty: Trả văn bản từ chối | Hand over the refusal
+    waits_for: applicant
+    within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
+    moves:
+      give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   supplement:
     national_status: 5
     owner: one_stop

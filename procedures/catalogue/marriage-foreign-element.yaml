@@ -3,7 +3,7 @@
 # both must come and sign within 60 days, or the certificate is void.
 language: 1
 procedure: marriage-foreign-element
-version: 1
+version: 2
 code: "2.000806"
 title: Đăng ký kết hôn có yếu tố nước ngoài | Marriage with a foreign element
 legal:
@@ -33,23 +33,29 @@ documents:
   single_status: {title: Giấy xác nhận tình trạng hôn nhân | Certificate of marital status, result_of: marital-status-certificate}
   interview: Biên bản làm việc với hai bên | Record of the interview
   inquiry: Văn bản đề nghị xác minh | Request for verification
+  draft: Dự thảo văn bản | Draft
+  signed: Văn bản đã ký | Signed document
 data:
   first_name: {type: string, personal: true, title: Họ tên bên nam | Name of the man}
   second_name: {type: string, personal: true, title: Họ tên bên nữ | Name of the woman}
   promised: {type: date, title: Ngày hẹn lại | New date}
+  result_number: {type: string, title: Số văn bản | Number of the document}
+  collected_by: {type: string, personal: true, title: Người nhận | Collected by}
+  postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
+  fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
 clocks:
   legal:
     title: Thời hạn đăng ký | Time limit for the registration
     basis: ["Nghị định 123/2015/NĐ-CP, Điều 31"]
     within: 10 working days
     starts: [check]
-    stops: [supplement, signing]
+    stops: [supplement, signing, collect_refusal]
     paused_in: [verifying]
     warn_at: [50%, 1 working day before]
 open: {title: Nộp hồ sơ | File, by: [applicant, one_stop], needs: [declaration, foreign_status, health_certificate, passport, first_name, second_name, "single_status?"], to: arrived}
 everywhere:
-  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], to: withdrawn}
-  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, signing]}
+  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [collect_refusal], to: withdrawn}
+  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, signing, collect_refusal]}
 states:
   arrived:
     national_status: 1
@@ -66,10 +72,10 @@ states:
     duty: "Thẩm tra hồ sơ, làm việc với hai bên khi cần, trình ký | Examine the dossier, interview both where needed, submit for signature"
     within: 7 working days
     moves:
-      submit: {title: Trình ký | Submit for signature, needs: ["interview?"], to: sign}
+      submit: {title: Trình ký | Submit for signature, needs: ["interview?", "draft?"], to: sign}
       request_supplement: {needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       verify: {title: Đề nghị nơi khác xác minh | Ask another commune to verify, needs: [inquiry, reason], at_most: 1, issues: notice, to: verifying}
-      refuse: {title: Từ chối đăng ký | Refuse, needs: [reason], issues: refusal, to: refused}
+      propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [reason, "draft?"], to: sign_refusal}
   verifying:
     national_status: 4
     owner: civil_status
@@ -95,8 +101,24 @@ states:
     waits_for: applicant
     within: 60 days
     moves:
-      both_signed: {title: Hai bên đã ký sổ | Both have signed, issues: result, to: registered}
+      both_signed: {title: Hai bên đã ký sổ | Both have signed, needs: ["signed?", "result_number?", "fee_paid?"], issues: result, to: registered}
       never_came: {title: Không đến ký | They never came, after: expiry, issues: notice, to: void}
+  sign_refusal:
+    national_status: 4
+    owner: signer
+    duty: Ký văn bản từ chối hoặc trả lại | Sign the refusal or send it back
+    within: 2 working days
+    moves:
+      sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, not_by: [propose_refusal], needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
+      send_back: {needs: [reason], sends_back: true, to: check}
+  collect_refusal:
+    national_status: 9
+    owner: one_stop
+    duty: Trả văn bản từ chối | Hand over the refusal
+    waits_for: applicant
+    within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
+    moves:
+      give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   supplement:
     national_status: 5
     owner: one_stop

@@ -2,7 +2,7 @@
 # Marriage. Both must come and sign the register at the end: the office's clock stops when it is ready for them.
 language: 1
 procedure: marriage-registration
-version: 1
+version: 2
 code: "1.000894"
 title: Đăng ký kết hôn | Marriage registration
 legal:
@@ -27,21 +27,27 @@ documents:
   declaration: Tờ khai đăng ký kết hôn có chữ ký hai bên | Declaration signed by both
   single_status: {title: Giấy xác nhận tình trạng hôn nhân | Certificate of marital status, result_of: marital-status-certificate}
   inquiry: Văn bản đề nghị xác minh | Request for verification
+  draft: Dự thảo văn bản | Draft
+  signed: Văn bản đã ký | Signed document
 data:
   first_name: {type: string, personal: true, title: Họ tên bên nam | Name of the man}
   second_name: {type: string, personal: true, title: Họ tên bên nữ | Name of the woman}
   promised: {type: date, title: Ngày hẹn lại | New date}
+  result_number: {type: string, title: Số văn bản | Number of the document}
+  collected_by: {type: string, personal: true, title: Người nhận | Collected by}
+  postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
+  fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
 clocks:
   legal:
     title: Thời hạn đăng ký | Time limit for the registration
     basis: ["Luật Hộ tịch 2014, Điều 5 khoản 3, Điều 18 khoản 2"]
     within: same day cut-off 15:00
     starts: [check]
-    stops: [signing]
+    stops: [signing, collect_refusal]
     warn_at: [1 working day before]
 open: {title: Nộp hồ sơ | File, by: [applicant, one_stop], needs: [declaration, first_name, second_name, "single_status?"], to: arrived}
 everywhere:
-  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], to: withdrawn}
+  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [collect_refusal], to: withdrawn}
 states:
   arrived:
     national_status: 1
@@ -59,9 +65,9 @@ states:
       - {when: visits.verifying > 0, within: 3 working hours}
       - 1 working hour
     moves:
-      submit: {title: Trình ký | Submit for signature, to: sign}
+      submit: {title: Trình ký | Submit for signature, needs: ["draft?"], to: sign}
       verify: {title: Đề nghị nơi khác xác minh | Ask another commune to verify, needs: [inquiry, reason, promised], at_most: 1, extends: {legal: 5 working days}, issues: apology, to: verifying}
-      refuse: {title: Từ chối đăng ký | Refuse, needs: [reason], issues: refusal, to: refused}
+      propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [reason, "draft?"], to: sign_refusal}
   verifying:
     national_status: 4
     owner: civil_status
@@ -87,8 +93,24 @@ states:
     waits_for: applicant
     within: 60 days
     moves:
-      both_signed: {title: Hai bên đã ký sổ | Both have signed, issues: result, to: registered}
+      both_signed: {title: Hai bên đã ký sổ | Both have signed, needs: ["signed?", "result_number?", "fee_paid?"], issues: result, to: registered}
       never_came: {title: Không đến ký | They never came, after: expiry, issues: notice, to: lapsed}
+  sign_refusal:
+    national_status: 4
+    owner: signer
+    duty: Ký văn bản từ chối hoặc trả lại | Sign the refusal or send it back
+    within: 30 working minutes
+    moves:
+      sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, not_by: [propose_refusal], needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
+      send_back: {needs: [reason], sends_back: true, to: check}
+  collect_refusal:
+    national_status: 9
+    owner: one_stop
+    duty: Trả văn bản từ chối | Hand over the refusal
+    waits_for: applicant
+    within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
+    moves:
+      give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   registered: {title: Đã đăng ký kết hôn | Registered, outcome: done, national_status: 10}
   declined: {title: Không tiếp nhận | Not received, outcome: refused, national_status: 3}
   refused: {title: Từ chối đăng ký | Refused, outcome: refused, national_status: 8}

@@ -3,7 +3,7 @@
 # their sum never replaces the same-day limit.
 language: 1
 procedure: register-copy
-version: 1
+version: 2
 code: "2.000908"
 title: Cấp bản sao từ sổ gốc | Copy from the original register
 legal:
@@ -21,20 +21,26 @@ roles:
 documents:
   request: Văn bản yêu cầu cấp bản sao | Request for a copy
   authorisation: Giấy ủy quyền hoặc giấy tờ chứng minh quan hệ | Authorisation or proof of kinship
+  draft: Dự thảo văn bản | Draft
+  signed: Văn bản đã ký | Signed document
 data:
   requester: {type: string, personal: true, title: Họ tên người yêu cầu | Name of the requester}
   copies: {type: integer, title: Số bản | Number of copies}
+  result_number: {type: string, title: Số văn bản | Number of the document}
+  collected_by: {type: string, personal: true, title: Người nhận | Collected by}
+  postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
+  fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
 clocks:
   legal:
     title: Thời hạn cấp bản sao | Time limit for the copy
     basis: ["Nghị định 23/2015/NĐ-CP, Điều 7"]
     within: same day cut-off 15:00
     starts: [look_up]
-    stops: [collect]
+    stops: [collect, collect_refusal]
 open: {title: Nộp yêu cầu | File, by: [applicant, one_stop], needs: [request, requester, copies, "authorisation?"],
   choose: [{when: data.copies < 1, refuse: Số bản ít nhất là 1 | At least one copy must be asked for}, {to: arrived}]}
 everywhere:
-  withdraw: {title: Rút yêu cầu | Withdraw, by: [applicant, one_stop], except: [stamp, collect], to: withdrawn}
+  withdraw: {title: Rút yêu cầu | Withdraw, by: [applicant, one_stop], except: [stamp, collect, seal_refusal, collect_refusal], to: withdrawn}
 states:
   arrived:
     national_status: 1
@@ -50,8 +56,8 @@ states:
     duty: "Tra sổ gốc, lập bản sao, trình ký | Look it up in the register, draw up the copy, submit for signature"
     within: 5 working hours
     moves:
-      submit: {title: Trình ký | Submit for signature, to: sign}
-      not_found: {title: Không có trong sổ gốc | Not in the register, needs: [reason], issues: refusal, to: refused}
+      submit: {title: Trình ký | Submit for signature, needs: ["draft?"], to: sign}
+      not_found: {title: "Không có trong sổ gốc: trình từ chối | Not in the register: propose a refusal", needs: [reason, "draft?"], to: sign_refusal}
   sign:
     national_status: 4
     owner: signer
@@ -66,7 +72,7 @@ states:
     duty: "Đóng dấu, chuyển Bộ phận Một cửa | Stamp, pass to the one-stop desk"
     within: 1 working hour
     moves:
-      stamped: {title: Đã đóng dấu | Stamped, to: collect}
+      stamped: {title: Đã đóng dấu | Stamped, needs: ["signed?", "result_number?"], issues: result, to: collect}
   collect:
     national_status: 9
     owner: one_stop
@@ -74,7 +80,30 @@ states:
     waits_for: applicant
     within: Người yêu cầu đến nhận lúc nào cũng được | They may be collected at any time
     moves:
-      give_result: {title: Trả kết quả | Hand over, issues: result, to: done}
+      give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: done}
+  sign_refusal:
+    national_status: 4
+    owner: signer
+    duty: Ký văn bản từ chối hoặc trả lại | Sign the refusal or send it back
+    within: 2 working hours
+    moves:
+      sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, not_by: [not_found], to: seal_refusal}
+      send_back: {needs: [reason], sends_back: true, to: look_up}
+  seal_refusal:
+    national_status: 4
+    owner: clerk
+    duty: "Cấp số, đóng dấu văn bản từ chối | Number and seal the refusal"
+    within: 1 working hour
+    moves:
+      seal_refusal: {title: Đã đóng dấu văn bản từ chối | Refusal sealed, needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
+  collect_refusal:
+    national_status: 9
+    owner: one_stop
+    duty: Trả văn bản từ chối | Hand over the refusal
+    waits_for: applicant
+    within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
+    moves:
+      give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   done: {title: Đã trả kết quả | Done, outcome: done, national_status: 10}
   declined: {title: Không tiếp nhận | Not received, outcome: refused, national_status: 3}
   refused: {title: Không có trong sổ gốc | Not in the register, outcome: refused, national_status: 8}

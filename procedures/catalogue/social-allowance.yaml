@@ -2,7 +2,7 @@
 # Monthly social allowance: the proposal is posted for two working days, and an objection gives seven more to look into it.
 language: 1
 procedure: social-allowance
-version: 1
+version: 2
 code: "1.001776"
 title: Trợ cấp xã hội hằng tháng | Monthly social allowance
 legal:
@@ -19,29 +19,35 @@ legal:
 fee: Miễn phí | None
 roles:
   one_stop: Bộ phận Một cửa | One-stop desk
-  social: Công chức văn hóa - xã hội | Social affairs officer
-  social_head: Lãnh đạo Phòng Văn hóa - Xã hội | Head of the division of social affairs
+  officer@van_hoa_xa_hoi: Chuyên viên Phòng Văn hóa - Xã hội | Officer of the division of social affairs
+  head@van_hoa_xa_hoi: Lãnh đạo Phòng Văn hóa - Xã hội | Head of the division of social affairs
   signer: Lãnh đạo Ủy ban nhân dân | Leader of the People's Committee
 documents:
   declaration: Tờ khai đề nghị trợ giúp xã hội | Declaration
   grounds: {title: Giấy xác nhận khuyết tật hoặc căn cứ khác | Disability certificate or other ground, result_of: disability-level}
   posting_record: Biên bản kết thúc niêm yết | Record of the posting
   findings: Kết luận về khiếu nại | Conclusion on the objection
+  draft: Dự thảo văn bản | Draft
+  signed: Văn bản đã ký | Signed document
 data:
   beneficiary: {type: string, personal: true, title: Họ tên người hưởng | Name of the beneficiary}
   promised: {type: date, title: Ngày hẹn lại | New date}
+  result_number: {type: string, title: Số văn bản | Number of the document}
+  collected_by: {type: string, personal: true, title: Người nhận | Collected by}
+  postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
+  fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
 clocks:
   legal:
     title: Thời hạn quyết định | Time limit to decide
     basis: ["Nghị định 20/2021/NĐ-CP, Điều 8"]
     within: 10 working days
     starts: [review]
-    stops: [supplement, collect]
+    stops: [supplement, collect, collect_refusal]
     warn_at: [50%, 1 working day before]
 open: {title: Nộp hồ sơ | File, by: [applicant, one_stop], needs: [declaration, "grounds?", beneficiary], to: arrived}
 everywhere:
-  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [collect], to: withdrawn}
-  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, collect]}
+  withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [collect, collect_refusal], to: withdrawn}
+  apologise: {title: "Xin lỗi, hẹn lại ngày trả | Apologise, give a new date", needs: [reason, promised], at_most: 1, issues: apology, except: [arrived, supplement, collect, collect_refusal]}
 states:
   arrived:
     national_status: 1
@@ -54,32 +60,32 @@ states:
       decline: {title: Không tiếp nhận | Decline, needs: [reason], issues: refusal, to: declined}
   review:
     national_status: 4
-    owner: social
+    owner: officer@van_hoa_xa_hoi
     duty: "Xét hồ sơ, đến nhà khi cần, lập danh sách niêm yết | Review it, visit the home where needed, prepare the posting"
     within: 4 working days
     moves:
       request_supplement: {needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       post: {title: Niêm yết tại trụ sở | Post it at the office, issues: notice, to: posting}
-      refuse: {title: Từ chối | Refuse, needs: [reason], issues: refusal, to: refused}
+      propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [reason, "draft?"], to: sign_refusal}
   posting:
     national_status: 4
-    owner: social
+    owner: officer@van_hoa_xa_hoi
     duty: "Niêm yết, nhận ý kiến | Keep it posted, take objections"
     waits_for: date
     within: 2 working days
     moves:
-      object: {title: Có khiếu nại | Somebody objects, by: [social, one_stop], needs: [reason]}
+      object: {title: Có khiếu nại | Somebody objects, by: [officer@van_hoa_xa_hoi, one_stop], needs: [reason]}
       posted: {title: Hết thời gian niêm yết | The posting is over, after: expiry, to: conclude}
   conclude:
     national_status: 4
-    owner: social_head
+    owner: head@van_hoa_xa_hoi
     duty: "Xem kết quả niêm yết, trình quyết định | See what the posting brought, submit the decision"
     within: 1 working day
     moves:
       look_into: {title: Kéo dài để xác minh khiếu nại | More time to look into the objection, when: count.object > 0, needs: [reason], at_most: 1, extends: {legal: 7 working days, visit: 7 working days}, issues: notice}
       submit:
         title: Trình ký | Submit for signature
-        needs: [posting_record]
+        needs: [posting_record, "draft?"]
         choose:
           - {when: count.object > 0, needs: [findings], to: sign}
           - {to: sign}
@@ -90,8 +96,8 @@ states:
     duty: Ký quyết định hoặc từ chối | Sign the decision or refuse
     within: 2 working days
     moves:
-      sign: {title: Ký | Sign, not_by: [submit], to: collect}
-      refuse: {needs: [reason], issues: refusal, to: refused}
+      sign: {title: Ký | Sign, not_by: [submit], needs: ["signed?", "result_number?"], issues: result, to: collect}
+      sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
   collect:
     national_status: 9
     owner: one_stop
@@ -99,7 +105,23 @@ states:
     waits_for: applicant
     within: Người hưởng đến nhận lúc nào cũng được | It may be collected at any time
     moves:
-      give_result: {title: Trả kết quả | Hand over, issues: result, to: granted}
+      give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: granted}
+  sign_refusal:
+    national_status: 4
+    owner: signer
+    duty: Ký văn bản từ chối hoặc trả lại | Sign the refusal or send it back
+    within: 2 working days
+    moves:
+      sign_refusal: {not_by: [propose_refusal], needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
+      send_back: {needs: [reason], sends_back: true, to: review}
+  collect_refusal:
+    national_status: 9
+    owner: one_stop
+    duty: Trả văn bản từ chối | Hand over the refusal
+    waits_for: applicant
+    within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
+    moves:
+      give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   supplement:
     national_status: 5
     owner: one_stop

@@ -6,7 +6,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -67,22 +69,26 @@ func samples(t *testing.T) (map[string]*organisation.File, map[string]*procedure
 	return files, machines
 }
 
-// bound returns the units of a role in a district.
-func bound(f *organisation.File, role string) []string {
-	for _, b := range f.Roles {
-		if b.Role == role {
-			return b.Units
+// bound returns the units of a procedure's role in a district.
+func bound(f *organisation.File, procedure, role string) []string {
+	if views[f] == nil {
+		timeline, err := new(organisation.Timeline).With(1, time.Time{}, calendar.Zone{}, f.Facts())
+		if err != nil {
+			panic(err)
 		}
+		views[f] = timeline.Latest()
 	}
-	return nil
+	return views[f].BoundUnits(procedure, role)
 }
+
+var views = map[*organisation.File]*organisation.View{}
 
 // holders returns the officers of a unit who hold a role.
 func holders(f *organisation.File, unit, role string) []string {
 	var list []string
 	for _, u := range f.Units {
 		for _, o := range u.Officers {
-			if u.ID == unit && slices.Contains(o.Roles, role) {
+			if u.ID == unit && o.HasRole(role) {
 				list = append(list, o.ID)
 			}
 		}
@@ -105,7 +111,7 @@ func TestEveryDistrictRunsEverything(t *testing.T) {
 				if s.Owner == "" {
 					continue
 				}
-				units := bound(f, s.Owner)
+				units := bound(f, m.Name, s.Owner)
 				if len(units) == 0 {
 					t.Errorf("%s: %s needs the role %s", name, m.Name, s.Owner)
 				}
@@ -124,7 +130,7 @@ func TestWardsDelegateOnlyToTheCity(t *testing.T) {
 	files, _ := samples(t)
 	for name, f := range files {
 		for _, role := range []string{organisation.Auditor, organisation.Administrator} {
-			foreign := slices.DeleteFunc(slices.Clone(bound(f, role)), func(unit string) bool { return !strings.Contains(unit, ":") })
+			foreign := slices.DeleteFunc(slices.Clone(bound(f, "", role)), func(unit string) bool { return !strings.Contains(unit, ":") })
 			if len(foreign) == 0 || slices.ContainsFunc(foreign, func(unit string) bool { return !strings.HasPrefix(unit, procedures.CityOffices+":") }) {
 				t.Errorf("%s delegates the role %s to %v", name, role, foreign)
 			}
@@ -146,7 +152,7 @@ func TestDutiesCanBeSeparated(t *testing.T) {
 					for _, o := range m.States {
 						for _, other := range o.Moves {
 							if slices.Contains(mv.NotBy, other.Event) {
-								for _, unit := range bound(f, o.Owner) {
+								for _, unit := range bound(f, m.Name, o.Owner) {
 									for _, officer := range holders(f, unit, o.Owner) {
 										makers[officer] = true
 									}
@@ -154,7 +160,7 @@ func TestDutiesCanBeSeparated(t *testing.T) {
 							}
 						}
 					}
-					for _, unit := range bound(f, s.Owner) {
+					for _, unit := range bound(f, m.Name, s.Owner) {
 						own := holders(f, unit, s.Owner)
 						if len(own) == 1 && makers[own[0]] {
 							t.Errorf("%s: %s.%s.%s can only be made by %s, who may have made %v", name, m.Name, s.Name, mv.Event, own[0], mv.NotBy)
@@ -176,12 +182,12 @@ func TestChildrenFindTheirDesk(t *testing.T) {
 				for _, ch := range s.Opens {
 					child := all[ch.Procedure]
 					first := child.State(child.Open.Branches[0].To).Owner
-					for _, unit := range bound(f, ch.At) {
+					for _, unit := range bound(f, m.Name, ch.At) {
 						at := f
 						if district, own, other := strings.Cut(unit, ":"); other {
 							at, unit = files[district], own
 						}
-						if at == nil || !slices.Contains(bound(at, first), unit) {
+						if at == nil || !slices.Contains(bound(at, child.Name, first), unit) {
 							t.Errorf("%s: %s opens %s at %q, which is not bound to its role %s", name, m.Name, ch.Procedure, unit, first)
 						}
 					}

@@ -61,26 +61,26 @@ units:
     level: commune
     head: phong
     officers:
-      phong: {name: Nguyễn Hải Phong, login: phong, roles: [economy_head, lead, supporter]}
-      quynh: {name: Lê Thị Quỳnh, login: quynh, roles: [economy, lead, supporter]}
-      ron: {name: Trịnh Văn Rôn, login: ron, roles: [economy, lead, supporter]}
+      phong: {name: Nguyễn Hải Phong, login: phong, roles: [head, lead, supporter]}
+      quynh: {name: Lê Thị Quỳnh, login: quynh, roles: [officer, lead, supporter]}
+      ron: {name: Trịnh Văn Rôn, login: ron, roles: [officer, lead, supporter]}
   do-thi:
     title: Tổ Hạ tầng và Đô thị | Infrastructure and town team
     parent: kinh-te-ha-tang
     level: commune
     head: sang
     officers:
-      sang: {name: Trần Văn Sang, login: sang, roles: [appraiser_head, land_head, lead, supporter, consulted]}
-      thuy: {name: Nguyễn Thu Thủy, login: thuy, roles: [appraiser, land, lead, supporter, consulted]}
-      uy: {name: Hồ Quốc Uy, login: uy, roles: [appraiser, land, lead, supporter]}
+      sang: {name: Trần Văn Sang, login: sang, roles: [head, lead, supporter, consulted]}
+      thuy: {name: Nguyễn Thu Thủy, login: thuy, roles: [officer, lead, supporter, consulted]}
+      uy: {name: Hồ Quốc Uy, login: uy, roles: [officer, lead, supporter]}
   van-hoa:
     title: Phòng Văn hóa - Xã hội | Division of culture and social affairs
     parent: ubnd
     level: commune
     head: vy
     officers:
-      vy: {name: Lý Thảo Vy, login: vy, roles: [social_head, social, council, lead, supporter]}
-      xuan: {name: Nguyễn Thị Xuân, login: xuan, roles: [social, council, lead, supporter]}
+      vy: {name: Lý Thảo Vy, login: vy, roles: [head, officer, council, lead, supporter]}
+      xuan: {name: Nguyễn Thị Xuân, login: xuan, roles: [officer, council, lead, supporter]}
   thanh-tra:
     title: Tổ xác minh | Verification team
     parent: van-phong
@@ -97,15 +97,6 @@ units:
     officers:
       hoa: {name: Trần Thị Hoa, login: hoa, roles: [reception]}
       kien: {name: Lê Trung Kiên, login: kien, roles: [reception]}
-  cong-an:
-    title: Công an phường | Ward police
-    level: commune
-    division: cong-an
-    head: long
-    officers:
-      long: {name: Nguyễn Hoàng Long, login: long, roles: [police_head]}
-      my: {name: Đỗ Thị My, login: my, roles: [police]}
-      nhan: {name: Hoàng Trọng Nhân, login: nhan, roles: [police]}
   canh-sat-pccc:
     title: Đội Cảnh sát phòng cháy chữa cháy | Fire police
     level: province
@@ -114,23 +105,15 @@ units:
     officers:
       phuoc: {name: Bùi Hữu Phước, login: phuoc, roles: [consulted]}
       que: {name: Phan Thị Quế, login: que, roles: [consulted]}
-  bao-hiem:
-    title: Bảo hiểm xã hội cơ sở | Social insurance office
-    level: province
-    division: bao-hiem
-    head: sinh
-    officers:
-      sinh: {name: Đặng Văn Sinh, login: sinh, roles: [insurer]}
-      tuyet: {name: Ngô Ánh Tuyết, login: tuyet, roles: [insurer]}
   dat-dai:
     title: Chi nhánh Văn phòng đăng ký đất đai | Branch of the land registration office
     level: province
     division: dat-dai
     head: thinh
     officers:
-      thinh: {name: Trần Quốc Thịnh, login: thinh, roles: [land_registry_head]}
-      uyen-chi: {name: Nguyễn Uyên Chi, login: uyen-chi, roles: [land_registry]}
-      van: {name: Lê Thị Vân, login: van, roles: [land_registry]}
+      thinh: {name: Trần Quốc Thịnh, login: thinh, roles: [head]}
+      uyen-chi: {name: Nguyễn Uyên Chi, login: uyen-chi, roles: [officer]}
+      van: {name: Lê Thị Vân, login: van, roles: [officer]}
 leave:
   - {officer: bach, from: "2026-11-30", to: "2026-12-11", substitute: cuong}
 roles:
@@ -146,24 +129,14 @@ roles:
   assigner: [lanh-dao]
   clerk: [van-thu]
   office: [van-phong]
-  economy: [kinh-te]
-  economy_head: [kinh-te]
-  appraiser: [do-thi]
-  appraiser_head: [do-thi]
+  kinh_te: [kinh-te]
   inspector: [thanh-tra]
   reception: [tiep-dan]
   lead: [kinh-te, do-thi, van-hoa, van-phong]
   supporter: [van-hoa, do-thi, kinh-te, van-phong]
-  social: [van-hoa]
-  social_head: [van-hoa]
+  van_hoa_xa_hoi: [van-hoa]
   council: [van-hoa]
-  land: [do-thi]
-  land_head: [do-thi]
-  land_registry: [dat-dai]
-  land_registry_head: [dat-dai]
-  police: [cong-an]
-  police_head: [cong-an]
-  insurer: [bao-hiem]
+  van_phong_dang_ky: [dat-dai]
   fire_police: [canh-sat-pccc]
   infrastructure: [do-thi]
   consulted: [canh-sat-pccc, do-thi]
@@ -182,24 +155,20 @@ procedures:
   denunciation: {}
   disability-level: {}
   first-complaint: {}
-  first-land-certificate: {}
+  first-land-certificate: {roles: {kinh_te: [do-thi]}}
   funeral-support: {}
-  health-insurance-card: {}
-  house-construction-permit: {}
+  house-construction-permit: {roles: {kinh_te: [do-thi]}}
   household-business:
     within: {legal: 2 working days, arrived: 4 working hours, examine: 8 working hours, sign: 3 working hours, issue: 3 working hours}
   household-business-closing: {}
-  identity-card: {}
   land-transfer: {}
-  land-use-change: {}
+  land-use-change: {roles: {kinh_te: [do-thi]}}
   marital-status-certificate: {}
   marriage-foreign-element: {}
   marriage-registration: {}
   martyr-worship-allowance: {}
+  record-answer: {}
   register-copy: {}
-  residence-registration: {}
-  residence-removal: {}
   social-allowance: {}
-  survivor-benefit: {}
   task-opinion: {}
   verification-request: {}

@@ -47,17 +47,17 @@ units:
     level: commune
     head: giang
     officers:
-      giang: {name: Hoàng Thị Giang, login: giang, roles: [economy_head, appraiser_head, land_head, lead, supporter]}
-      hai: {name: Vũ Minh Hải, login: hai, roles: [economy, appraiser, land, lead, supporter]}
-      khanh: {name: Đỗ Gia Khánh, login: khanh, roles: [economy, appraiser, land, lead, supporter]}
+      giang: {name: Hoàng Thị Giang, login: giang, roles: [head, lead, supporter]}
+      hai: {name: Vũ Minh Hải, login: hai, roles: [officer, lead, supporter]}
+      khanh: {name: Đỗ Gia Khánh, login: khanh, roles: [officer, lead, supporter]}
   van-hoa:
     title: Phòng Văn hóa - Xã hội | Division of culture and social affairs
     parent: ubnd
     level: commune
     head: mai
     officers:
-      mai: {name: Bùi Thị Mai, login: mai, roles: [social_head, social, council, lead, supporter, inspector]}
-      nam: {name: Đặng Hoài Nam, login: nam, roles: [social, council, lead, supporter, inspector]}
+      mai: {name: Bùi Thị Mai, login: mai, roles: [head, officer, council, lead, supporter, inspector]}
+      nam: {name: Đặng Hoài Nam, login: nam, roles: [officer, council, lead, supporter, inspector]}
   tiep-dan:
     title: Bộ phận tiếp công dân | Citizen reception
     parent: van-phong
@@ -78,26 +78,17 @@ units:
     division: cong-an
     head: quan
     officers:
-      quan: {name: Nguyễn Anh Quân, login: quan, roles: [police_head, consulted]}
-      son: {name: Trần Ngọc Sơn, login: son, roles: [police, consulted]}
-      tam: {name: Lê Minh Tâm, login: tam, roles: [police]}
-  bao-hiem:
-    title: Bảo hiểm xã hội cơ sở | Social insurance office
-    level: province
-    division: bao-hiem
-    head: uyen
-    officers:
-      uyen: {name: Phạm Thị Uyên, login: uyen, roles: [insurer]}
-      vinh: {name: Hoàng Quang Vinh, login: vinh, roles: [insurer]}
+      quan: {name: Nguyễn Anh Quân, login: quan, roles: [consulted]}
+      son: {name: Trần Ngọc Sơn, login: son, roles: [consulted]}
   dat-dai:
     title: Chi nhánh Văn phòng đăng ký đất đai | Branch of the land registration office
     level: province
     division: dat-dai
     head: xuyen
     officers:
-      xuyen: {name: Vũ Thị Xuyến, login: xuyen, roles: [land_registry_head]}
-      yen-vy: {name: Đỗ Yến Vy, login: yen-vy, roles: [land_registry]}
-      anh-thu: {name: Bùi Anh Thư, login: anh-thu, roles: [land_registry]}
+      xuyen: {name: Vũ Thị Xuyến, login: xuyen, roles: [head]}
+      yen-vy: {name: Đỗ Yến Vy, login: yen-vy, roles: [officer]}
+      anh-thu: {name: Bùi Anh Thư, login: anh-thu, roles: [officer]}
 leave:
   - {officer: binh, from: "2026-12-01", to: "2026-12-05", substitute: an}
 roles:
@@ -113,24 +104,14 @@ roles:
   assigner: [lanh-dao]
   clerk: [van-phong]
   office: [van-phong]
-  economy: [kinh-te]
-  economy_head: [kinh-te]
-  appraiser: [kinh-te]
-  appraiser_head: [kinh-te]
+  kinh_te: [kinh-te]
   inspector: [van-hoa]
   reception: [tiep-dan]
   lead: [kinh-te, van-hoa, van-phong]
   supporter: [van-hoa, kinh-te, tu-phap, van-phong]
-  social: [van-hoa]
-  social_head: [van-hoa]
+  van_hoa_xa_hoi: [van-hoa]
   council: [van-hoa]
-  land: [kinh-te]
-  land_head: [kinh-te]
-  land_registry: [dat-dai]
-  land_registry_head: [dat-dai]
-  police: [cong-an]
-  police_head: [cong-an]
-  insurer: [bao-hiem]
+  van_phong_dang_ky: [dat-dai]
   fire_police: [cong-an]
   infrastructure: [ha-tang]
   consulted: [cong-an, ha-tang]
@@ -152,22 +133,18 @@ procedures:
   first-complaint: {}
   first-land-certificate: {}
   funeral-support: {}
-  health-insurance-card: {}
   house-construction-permit:
     within: {legal: 6 working days, check: 2 working days}
   household-business: {}
   household-business-closing: {}
-  identity-card: {}
   land-transfer: {}
   land-use-change: {}
   marital-status-certificate: {}
   marriage-foreign-element: {}
   marriage-registration: {}
   martyr-worship-allowance: {}
+  record-answer: {}
   register-copy: {}
-  residence-registration: {}
-  residence-removal: {}
   social-allowance: {}
-  survivor-benefit: {}
   task-opinion: {}
   verification-request: {}

@@ -49,43 +49,34 @@ units:
     level: commune
     head: quy
     officers:
-      quy: {name: Đặng Văn Quý, login: quy, roles: [economy_head, appraiser_head, land_head, lead, supporter, consulted]}
-      sy: {name: Phan Văn Sỹ, login: sy, roles: [economy, appraiser, land, lead, supporter, consulted]}
-      thu: {name: Ngô Thị Thu, login: thu, roles: [economy, appraiser, land, lead, supporter]}
+      quy: {name: Đặng Văn Quý, login: quy, roles: [head, lead, supporter, consulted]}
+      sy: {name: Phan Văn Sỹ, login: sy, roles: [officer, lead, supporter, consulted]}
+      thu: {name: Ngô Thị Thu, login: thu, roles: [officer, lead, supporter]}
   xa-hoi:
     title: Phòng Văn hóa - Xã hội | Division of culture and social affairs
     parent: ubnd
     level: commune
     head: vui
     officers:
-      vui: {name: Nguyễn Thị Vui, login: vui, roles: [social_head, social, council, lead, supporter]}
-      xuyen: {name: Trần Văn Xuyên, login: xuyen, roles: [social, council, lead, supporter]}
+      vui: {name: Nguyễn Thị Vui, login: vui, roles: [head, officer, council, lead, supporter]}
+      xuyen: {name: Trần Văn Xuyên, login: xuyen, roles: [officer, council, lead, supporter]}
   cong-an:
     title: Công an xã | Commune police
     level: commune
     division: cong-an
     head: y-lan
     officers:
-      y-lan: {name: Lê Thị Ỷ Lan, login: y-lan, roles: [police_head, consulted]}
-      dong: {name: Phạm Văn Đông, login: dong, roles: [police, consulted]}
-      bien: {name: Hoàng Văn Biên, login: bien, roles: [police]}
-  bao-hiem:
-    title: Bảo hiểm xã hội cơ sở | Social insurance office
-    level: province
-    division: bao-hiem
-    head: gia
-    officers:
-      gia: {name: Vũ Thị Gia, login: gia, roles: [insurer]}
-      ha: {name: Đỗ Thị Hà, login: ha, roles: [insurer]}
+      y-lan: {name: Lê Thị Ỷ Lan, login: y-lan, roles: [consulted]}
+      dong: {name: Phạm Văn Đông, login: dong, roles: [consulted]}
   dat-dai:
     title: Chi nhánh Văn phòng đăng ký đất đai | Branch of the land registration office
     level: province
     division: dat-dai
     head: son-ca
     officers:
-      son-ca: {name: Bùi Sơn Ca, login: son-ca, roles: [land_registry_head]}
-      tram: {name: Đặng Thị Trâm, login: tram, roles: [land_registry]}
-      ut: {name: Phan Văn Út, login: ut, roles: [land_registry]}
+      son-ca: {name: Bùi Sơn Ca, login: son-ca, roles: [head]}
+      tram: {name: Đặng Thị Trâm, login: tram, roles: [officer]}
+      ut: {name: Phan Văn Út, login: ut, roles: [officer]}
 leave:
   - {officer: phat, from: "2026-12-07", to: "2026-12-09", substitute: nhung}
 roles:
@@ -101,24 +92,14 @@ roles:
   assigner: [lanh-dao]
   clerk: [van-phong]
   office: [van-phong]
-  economy: [chuyen-mon]
-  economy_head: [chuyen-mon]
-  appraiser: [chuyen-mon]
-  appraiser_head: [chuyen-mon]
+  kinh_te: [chuyen-mon]
   inspector: [tu-phap]
   reception: [van-phong]
   lead: [chuyen-mon, xa-hoi, van-phong]
   supporter: [xa-hoi, chuyen-mon, van-phong]
-  social: [xa-hoi]
-  social_head: [xa-hoi]
+  van_hoa_xa_hoi: [xa-hoi]
   council: [xa-hoi]
-  land: [chuyen-mon]
-  land_head: [chuyen-mon]
-  land_registry: [dat-dai]
-  land_registry_head: [dat-dai]
-  police: [cong-an]
-  police_head: [cong-an]
-  insurer: [bao-hiem]
+  van_phong_dang_ky: [dat-dai]
   fire_police: [cong-an]
   infrastructure: [chuyen-mon]
   consulted: [cong-an, chuyen-mon]
@@ -139,21 +120,17 @@ procedures:
   first-complaint: {}
   first-land-certificate: {}
   funeral-support: {}
-  health-insurance-card: {}
   house-construction-permit: {}
   household-business: {}
   household-business-closing: {}
-  identity-card: {}
   land-transfer: {}
   land-use-change: {}
   marital-status-certificate: {}
   marriage-foreign-element: {}
   marriage-registration: {}
   martyr-worship-allowance: {}
+  record-answer: {}
   register-copy: {}
-  residence-registration: {}
-  residence-removal: {}
   social-allowance: {}
-  survivor-benefit: {}
   task-opinion: {}
   verification-request: {}

@@ -15,6 +15,8 @@ import (
 type model struct {
 	*procedure.Machine
 	order map[string]int // the index of each state in the file; authors write the main path first
+	// isFailing marks the states from which a case cannot be granted unless it is sent back.
+	isFailing map[string]bool
 }
 
 // publish publishes a procedure and builds its model, once.
@@ -33,9 +35,11 @@ func (c *City) publish(ctx context.Context, name string) error {
 	if m == nil {
 		return faults.Err()
 	}
-	b := &model{m, map[string]int{}}
+	b := &model{m, map[string]int{}, map[string]bool{}}
 	for i, s := range def.States {
 		b.order[s.Name] = i
+		ahead := m.Ahead(s.Name, func(*procedure.State, *procedure.Move) bool { return true })
+		b.isFailing[s.Name] = !slices.ContainsFunc(ahead, func(s *procedure.State) bool { return s.Outcome == procedure.Done })
 	}
 	c.models[name] = b
 	return nil
@@ -72,8 +76,8 @@ func limitFrequency(l procedure.Limit) int {
 	return 1
 }
 
-// target returns the state that a move most likely leads to: the first of its branches with the best direction. It
-// returns "" if the case stays.
+// target returns the state that a move most likely leads to: the first of its branches with the best direction, open
+// rather than final. It returns "" if the case stays.
 func (m *model) target(mv *procedure.Move, from string) string {
 	best := ""
 	for i := range mv.Branches {
@@ -81,7 +85,7 @@ func (m *model) target(mv *procedure.Move, from string) string {
 		if to == "" {
 			continue
 		}
-		if best == "" || m.direction(best, from) < m.direction(to, from) {
+		if best == "" || m.direction(best, from) < m.direction(to, from) || m.State(best).Final() && m.direction(best, from) == m.direction(to, from) && !m.State(to).Final() {
 			best = to
 		}
 	}
@@ -90,14 +94,14 @@ func (m *model) target(mv *procedure.Move, from string) string {
 
 // The directions of a move, from the worst to the best.
 const (
-	toFailure = iota // to a final state other than done
+	toFailure = iota // to a final state other than done, or on to the road of a refusal
 	backward         // to the same state or an earlier one
-	onward           // to a later state that is open or done
+	onward           // to a later state: towards the result or, once a refusal is proposed, towards its hand-over
 )
 
 func (m *model) direction(to, from string) int {
 	switch s := m.State(to); {
-	case s.Final() && s.Outcome != procedure.Done:
+	case m.isFailing[to] && (!m.isFailing[from] || s.Final() && s.Outcome != procedure.Refused):
 		return toFailure
 	case m.order[to] <= m.order[from]:
 		return backward

@@ -173,7 +173,7 @@ func TestWhereACaseHasItsResult(t *testing.T) {
 			if s.WaitsFor != procedure.WaitsForApplicant {
 				continue
 			}
-			collect := s.Name == "collect" || s.Name == "signing" // as the catalogue calls it
+			collect := s.Name == "collect" || s.Name == "collect_refusal" || s.Name == "signing" // as the catalogue calls it
 			if history.Settles(m, s.Name) != collect {
 				t.Errorf("%s %s: %v", name, s.Name, !collect)
 			}

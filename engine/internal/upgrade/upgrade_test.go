@@ -3,6 +3,7 @@ package upgrade
 import (
 	"errors"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -50,6 +51,7 @@ func TestUpgrade(t *testing.T) {
 		t.Run("moves", in.moveOpenCases)
 		t.Run("digests", in.checkDigests)
 		t.Run("scheduled file", in.checkScheduledFile)
+		t.Run("file of the release", in.checkWardFile)
 		t.Run("deliveries", in.checkDeliveries)
 		t.Run("rebuilt totals", in.checkTotals)
 
@@ -143,6 +145,22 @@ func (in *installation) checkVersions(t *testing.T) {
 	c, err := in.operator().Case(t.Context(), opened.Number)
 	must(t, err)
 	equal(t, "the version of a new case", c.Identity, p.Identity)
+}
+
+// checkWardFile loads the ward's file as the release's guide wrote it, without versions. It names procedures that no
+// longer ship, and others that ship in a later version, which loading must not adopt.
+func (in *installation) checkWardFile(t *testing.T) {
+	file, err := admin.For(in.operator()).DistrictFile(t.Context())
+	must(t, err)
+	text := regexp.MustCompile(`\{version: \d+\}`).ReplaceAllString(file.File, "{}")
+	equal(t, "the file names a procedure that has left the catalogue", strings.Contains(text, "residence-registration: {}"), true)
+	_, err = admin.For(in.operator()).LoadDistrict(t.Context(), engine.File{Name: "ward.yaml", Text: []byte(text)}, admin.LoadOptions{})
+	must(t, err)
+	ward, err := in.operator().District(t.Context())
+	must(t, err)
+	for name, version := range map[string]int{"birth-bundle": 3, "birth-registration": 3, "residence-registration": 2} {
+		equal(t, "the version of "+name, ward.Runs(name).Version, version)
+	}
 }
 
 func (in *installation) checkOfficialList(t *testing.T) {

@@ -322,11 +322,13 @@ func childKeys(c *procedure.ChildDef, name string) mapping {
 	}
 }
 
-// pairs reads a map from name to name.
+// pairs reads a map from name to name, or to true.
 func (r *reader) pairs(n *node, path string) []procedure.Pair {
 	var list []procedure.Pair
 	r.entries(n, path, func(name string, v *node, at string) {
-		if from := r.name(v, at); from != "" {
+		if v.kind == boolNode && v.text == procedure.PassesTrue {
+			list = append(list, procedure.Pair{To: name, From: v.text})
+		} else if from := r.name(v, at); from != "" {
 			list = append(list, procedure.Pair{To: name, From: from})
 		}
 	})

@@ -54,7 +54,7 @@ func TestTableEdits(t *testing.T) {
 		has, lacks string // parts of the file, separated by semicolons
 	}{
 		"a removed step":              {0, func(x *source.Table) { x.Steps[6] = source.TableStep{} }, "not_by: submit", "review;back_"},
-		"the step that must not sign": {1, func(x *source.Table) { x.Steps = x.Steps[1:] }, "economy_head:", "not_by;economy:"},
+		"the step that must not sign": {1, func(x *source.Table) { x.Steps = x.Steps[1:] }, "head@kinh_te:", "not_by;officer@kinh_te:"},
 		"a shared limit follows its step": {0, func(x *source.Table) {
 			x.Steps[1], x.Steps[2] = x.Steps[2], x.Steps[1]
 			x.Steps[3].Within = "Như bước 3"

@@ -6,8 +6,6 @@ units:
   justice: {title: Tổ Hộ tịch | Civil status, level: commune, head: chi, officers: {chi: [civil_status, verifier], dung: [civil_status, verifier]}}
   leaders: {title: Lãnh đạo | Leaders, level: commune, head: huong, officers: {huong: [signer]}}
   registry: {title: Văn thư | Registry, level: commune, head: khoa, officers: {khoa: [clerk]}}
-  police: {title: Công an xã | Commune police, level: commune, division: police, head: quan, officers: {quan: [police_head], son: [police]}}
-  insurance: {title: Bảo hiểm xã hội | Social insurance, level: province, division: insurance, head: uyen, officers: {uyen: [insurer], vinh: [insurer]}}
 roles:
   one_stop: [desk]
   civil_status: [justice]
@@ -15,13 +13,8 @@ roles:
   verifier: [justice]
   signer: [leaders]
   clerk: [registry]
-  police: [police]
-  police_head: [police]
-  insurer: [insurance]
 procedures:
-  birth-bundle: {version: 3}
-  birth-registration: {version: 3}
-  verification-request: {version: 1}
-  residence-registration: {version: 2}
-  health-insurance-card: {version: 2}
-  identity-card: {version: 2}
+  birth-bundle: {}
+  birth-registration: {}
+  verification-request: {}
+  record-answer: {}

@@ -15,6 +15,6 @@ roles:
   clerk: [mot-cua]
 procedures:
   certified-copy:
-    version: 1
+    version: 2
     roles: {signer: [ubnd]}
     within: {legal: same day cut-off 16:00, compare: 30 working minutes}

@@ -16,6 +16,6 @@ roles:
   clerk: [mot-cua]
 procedures:
   certified-copy:
-    version: 1
+    version: 2
     roles: {signer: [ubnd]}
     within: {legal: same day cut-off 14:00, compare: 1 day}

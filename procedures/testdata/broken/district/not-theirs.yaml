@@ -16,6 +16,6 @@ roles:
   clerk: [mot-cua]
 procedures:
   certified-copy:
-    version: 1
+    version: 2
     roles: {signer: [ubnd]}
     within: {legal: same day cut-off 16:00, collect: 6 months, sign: until ngay, stamp: Khi nào xong | Whenever}

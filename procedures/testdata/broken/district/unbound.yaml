@@ -16,5 +16,5 @@ roles:
   clerk: [mot-cua]
 procedures:
   certified-copy:
-    version: 1
+    version: 2
     within: {legal: same day cut-off 16:00, compare: 30 working minutes}
