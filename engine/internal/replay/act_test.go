@@ -15,7 +15,9 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -220,7 +222,12 @@ var acts = []attack{
 			o.Errorf("no warning: %v\n%s", err, text)
 		}
 		o.open(march(9, 9), "prompt")
-		o.open(march(9, 9), "shelved")
+		o.configure = func(c *engine.Config) { // as 0.1.0 would have obeyed, or as an operator's own program does
+			c.Indicators = func() (*finding.Framework, error) { return indicators.Framework("lists") }
+		}
+		o.start(o.store)
+		o.play(load(march(9, 10), "an", wardFile))
+		o.open(march(9, 11), "shelved")
 		o.do(march(10, 9), "prompt", "an", "grant")
 		o.do(march(20, 9), "shelved", "an", "grant")
 		o.finds("idle", "shelved")
@@ -236,7 +243,11 @@ var acts = []attack{
 		o.adopt(march(9, 12), "licence", 4, "  legal: {title", "  other: {title", "paused_in: [lacking]", "starts: [lookup]")
 		o.open(march(9, 13), "unclocked")
 		o.open(march(9, 13), "waiting")
-		o.adopt(march(9, 14), "licence", 5)
+		for _, version := range []int{4, 3, 2} {
+			o.now = o.now.Add(time.Minute)
+			_, err := admin.For(o.engine.Operator()).Adopt(o.Context(), admin.Adoption{Procedure: "licence", Version: version, Withdraw: true, Districts: []string{"ward"}})
+			must(o, err)
+		}
 		o.open(march(9, 15), "ordinary")
 		o.do(march(10, 9), "waiting", "an", "request")
 		o.do(march(16, 9), "prompt", "an", "grant")

@@ -49,7 +49,11 @@ func (a *audit) newYardstick() yardstick {
 				before = a.referenceCalendar(after)
 			}
 			if dates := changedDates(before, after); len(dates) > 0 {
-				y.calendars = append(y.calendars, calendarChange{r, before, after, dates, describeDates(dates, after.DateOf(r.At), a.zone, isFirst)})
+				text := i18n.T("đặt giờ làm việc khác", "set other working hours")
+				if hasSameSessions(before, after) {
+					text = describeDates(dates, after.DateOf(r.At), a.zone, isFirst)
+				}
+				y.calendars = append(y.calendars, calendarChange{r, before, after, dates, text})
 			}
 			before = after
 		}
@@ -81,6 +85,12 @@ func changedDates(before, after *calendar.Calendar) (dates []calendar.Date) {
 	return dates
 }
 
+func hasSameSessions(a, b *calendar.Calendar) bool {
+	return slices.EqualFunc(a.Data().Sessions, b.Data().Sessions, func(x, y calendar.Sessions) bool {
+		return x.Days == y.Days && x.Season == y.Season && slices.Equal(x.Hours, y.Hours)
+	})
+}
+
 // touches reports whether the change concerns a date from one instant to another.
 func (c *calendarChange) touches(from, to time.Time) bool {
 	i, _ := slices.BinarySearch(c.dates, c.before.DateOf(from))
@@ -92,16 +102,13 @@ func calendarWithout(changes []*calendarChange) *calendar.Calendar {
 	cal := changes[0].before
 	for _, c := range changes[1:] {
 		var o calendar.Overlay
-		was, is := c.before.Data(), c.after.Data()
-		for _, closure := range is.Closures {
+		for _, closure := range c.after.Data().Closures {
 			if _, isNew := slices.BinarySearch(c.dates, closure.Date); isNew {
 				o.Closures = append(o.Closures, closure)
 			}
 		}
-		if !slices.EqualFunc(was.Sessions, is.Sessions, func(x, y calendar.Sessions) bool {
-			return x.Days == y.Days && x.Season == y.Season && slices.Equal(x.Hours, y.Hours)
-		}) {
-			o.Sessions = is.Sessions
+		if !hasSameSessions(c.before, c.after) {
+			o.Sessions = c.after.Data().Sessions
 		}
 		if next, err := cal.Overlay(o); err == nil { // otherwise the later change depends on the first
 			cal = next
@@ -122,7 +129,7 @@ func describeDates(dates []calendar.Date, today calendar.Date, zone calendar.Zon
 	if len(shown) > maxCases {
 		shown = []string{shown[0], "…", shown[len(shown)-1]}
 	}
-	text := i18n.Textf("ghi nghỉ hoặc đổi giờ làm ngày %s", "closed or changed the hours of %s", strings.Join(shown, ", "))
+	text := i18n.Textf("ghi nghỉ cả ngày hoặc vài giờ vào ngày %s", "closed the office, wholly or in part, on %s", strings.Join(shown, ", "))
 	if !isFirst && dates[0] < today {
 		return i18n.Textf("%v, khi ngày đã qua", "%v, after the date", text)
 	}
