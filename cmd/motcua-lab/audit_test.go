@@ -1,0 +1,185 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/cmd/internal/city"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+// An honest city has holidays, storm days, mergers, corrections, and a mistyped version that is adopted and withdrawn. Its audit
+// passes, and lists exactly the cases that a naive count finds to be on time only because of such an act.
+func TestSimulatedHonestCityPassesItsAudit(t *testing.T) {
+	if os.Getenv("MOTCUA_SIMULATE_SEEDS") == "" {
+		t.Skip("SKIPPED: ./test.sh cities audits honest cities")
+	}
+	national, err := procedures.Calendar("vietnam")
+	check(t, err)
+	for seed := range uint64(seeds()) {
+		st := memory.New(memory.Config{Virtual: true})
+		town, adopted := runHonestCity(t, st, seed+1)
+		verdict, err := audit.Sealed(t.Context(), st, nil, nil, procedures.Calendar)
+		if check(t, err); !verdict.OK {
+			t.Fatalf("seed %d: %s", seed+1, verdict.Verdict.EN)
+		}
+		listed := map[string][]view.Check{}
+		for _, f := range verdict.Findings {
+			t.Logf("seed %d, %s: %.200s", seed+1, f.District, f.Message.EN)
+			for _, number := range f.Cases {
+				listed[f.District+" "+number] = append(listed[f.District+" "+number], f.Check)
+			}
+		}
+		now, _, err := st.Now(t.Context())
+		check(t, err)
+		districts, err := st.Districts(t.Context())
+		check(t, err)
+		for _, d := range districts {
+			for row, err := range store.All(t.Context(), st, store.Query{District: d.Name}) {
+				check(t, err)
+				c := naiveCase{now: now}
+				c.read(t, town.Engine, row.Case.String())
+				checks, gains := listed[d.Name+" "+row.Number.String()], c.gains(national, adopted)
+				for _, kind := range checks {
+					if !gains[kind] && !c.mayGain(kind, national) {
+						t.Errorf("seed %d: %s of %s is listed under %s, which changed nothing", seed+1, row.Number, d.Name, kind)
+					}
+				}
+				if len(gains) > 0 && len(checks) == 0 {
+					t.Errorf("seed %d: %s of %s is not listed, but gains by %v", seed+1, row.Number, d.Name, gains)
+				}
+			}
+		}
+		t.Logf("seed %d: %d lines about %d of %d cases", seed+1, len(verdict.Findings), len(listed), verdict.Cases)
+	}
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// mistypedLimit is what the mistyped version of the letter gives in place of five working days.
+var mistypedLimit = calendar.Limit{N: 1, Unit: calendar.WorkingDay}
+
+// runHonestCity returns a city that has run, and when its mistyped version was adopted. A day later that version was
+// withdrawn, and its cases were migrated.
+func runHonestCity(t *testing.T, st store.Store, seed uint64) (town *city.City, adopted time.Time) {
+	files, err := city.SampleDistricts(len(procedures.Wards()))
+	check(t, err)
+	letter, err := city.World("loose-letter")
+	check(t, err)
+	mistyped := strings.NewReplacer("version: 1", "version: 2", "      - 5 working days", "      - "+mistypedLimit.String()).Replace(string(letter))
+	isWithdrawn := false
+	pace := func(ctx context.Context, at time.Time) (err error) {
+		operator := town.Engine.Operator()
+		switch {
+		case adopted.IsZero() && at.After(city.Start.AddDate(0, 0, 43)):
+			if _, err = admin.For(operator).Publish(ctx, engine.File{Name: "loose-letter.yaml", Text: []byte(mistyped)}); err == nil {
+				_, err = admin.For(operator).Adopt(ctx, admin.Adoption{Procedure: "loose-letter", Version: 2})
+			}
+			adopted = at
+		case !isWithdrawn && at.After(city.Start.AddDate(0, 0, 44)):
+			if _, err = admin.For(operator).Adopt(ctx, admin.Adoption{Procedure: "loose-letter", Version: 2, Withdraw: true}); err == nil {
+				_, err = operator.Migrate(ctx, engine.Migration{Procedure: "loose-letter", From: 2, To: 1, Reason: "mistyped", Apply: true})
+			}
+			isWithdrawn = true
+		}
+		return err
+	}
+	town, err = city.New(t.Context(), city.Config{Store: st, Procedures: city.World, Seed: seed, Weeks: 8, ControlRate: minControlRate, Daily: 3, Pace: pace},
+		slices.Concat(files, []city.File{city.ScenarioDistrict()}, city.DisruptedDistricts()))
+	check(t, err)
+	_, err = town.Run(t.Context())
+	check(t, err)
+	return town, adopted
+}
+
+// naiveCase counts a case with the calendar alone, and shares no code with the audit.
+type naiveCase struct {
+	casefile.Case
+	now       time.Time
+	calendar  *calendar.Calendar
+	runs      map[[2]any]casefile.Timer // the last state of each run of a clock, by name and number
+	steps     []casefile.Timer          // the visits in which an office worked, as they were last
+	corrected time.Time                 // the due that a correction has postponed, or zero
+}
+
+func (c *naiveCase) read(t *testing.T, eng *engine.Engine, id string) {
+	c.runs = map[[2]any]casefile.Timer{}
+	for e, err := range eng.Operator().Journal(t.Context(), id, 0) {
+		check(t, err)
+		if visit := c.Visit; e.Kind.ChangesState() && c.Started() && c.Wait == "" {
+			visit.Pauses, visit.Stopped = slices.Clone(visit.Pauses), e.EffectiveAt()
+			c.steps = append(c.steps, visit)
+		}
+		check(t, casefile.Apply(&c.Case, &e))
+		for _, k := range c.Clocks {
+			k.Pauses = slices.Clone(k.Pauses)
+			c.runs[[2]any{k.Name, k.Run}] = k
+		}
+		for _, change := range e.TimerChanges {
+			if e.Kind == casefile.Corrected && change.Later {
+				c.corrected = change.OldDue
+			}
+		}
+	}
+	var err error
+	c.calendar, err = eng.Operator().Within(c.District).Calendar(t.Context(), "")
+	check(t, err)
+}
+
+// isLate reports whether a timer would have run out with a limit under a calendar.
+func (c *naiveCase) isLate(k casefile.Timer, limit calendar.Limit, cal *calendar.Calendar) bool {
+	due, _, err := cal.Due(limit, k.Started, k.Pauses)
+	return err == nil && !due.IsZero() && cmp.Or(k.Stopped, c.now).After(due)
+}
+
+// gains returns the kinds of acts without which a clock of a punctual case would have run out.
+func (c *naiveCase) gains(national *calendar.Calendar, adopted time.Time) map[view.Check]bool {
+	gains := map[view.Check]bool{}
+	for _, k := range c.runs {
+		if k.Expired {
+			return nil
+		}
+		if c.isLate(k, k.Limit.Limit, national) {
+			gains[view.CheckClosure] = true
+		}
+		if c.Procedure == "loose-letter" && k.Limit.N == 5 && c.Opened.After(adopted) && c.isLate(k, mistypedLimit, c.calendar) {
+			gains[map[bool]view.Check{false: view.CheckAdoption, true: view.CheckMigration}[len(c.Former) > 0]] = true
+		}
+	}
+	return gains
+}
+
+// mayGain reports whether a kind of act has an effect that gains does not count: on a step, or with an earlier due.
+func (c *naiveCase) mayGain(kind view.Check, national *calendar.Calendar) bool {
+	endsAfter := func(due time.Time) bool {
+		return !due.IsZero() && slices.ContainsFunc(c.Clocks, func(k casefile.Timer) bool { return !k.Expired && cmp.Or(k.Stopped, c.now).After(due) })
+	}
+	isLate := func(k casefile.Timer) bool { return !k.Expired && c.isLate(k, k.Limit.Limit, national) }
+	switch kind {
+	case view.CheckClosure:
+		return !c.Ended() && isLate(c.Visit) || len(c.Clocks) == 0 && slices.ContainsFunc(c.steps, isLate)
+	case view.CheckCorrection:
+		return endsAfter(c.corrected)
+	case view.CheckRefiling:
+		return endsAfter(c.Predecessor.Due)
+	}
+	return false
+}
