@@ -32,6 +32,7 @@ func newInvariants() map[string]invariant {
 		"agreement":        &agreement{},
 		"custody":          &custody{},
 		"lateness":         &lateness{},
+		"acts":             &namedActs{},
 		"hindsight":        &hindsight{},
 		"summaries":        &summaries{},
 	}

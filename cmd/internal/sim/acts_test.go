@@ -1,0 +1,82 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+// namedActs: an act that improves a figure is named. If a case is on time, but late in a paired run in which the same work is
+// done without closures, adoptions and migrations, the audit lists it. So it does every case with an erasure.
+type namedActs struct{}
+
+func (*namedActs) afterStep(*world) {}
+
+func (*namedActs) atEnd(w *world) {
+	steps := slices.Clone(w.steps)
+	for i, s := range steps {
+		if s.action() == "adopt" || s.action() == "migrate" || s.action() == "edit" && (s.get("what") == "close" || s.get("what") == "version") {
+			steps[i] = skip
+		}
+	}
+	const fewestDays = 3 // that a clock of the town allows
+	punctual := w.labelsOf(func(c *view.CaseDetail) bool {
+		return !isConfidential(c) && !isVoided(c) && !hasOverdueClock(c) && c.AgeDays >= fewestDays
+	})
+	erased := w.labelsOf(func(c *view.CaseDetail) bool {
+		return !isConfidential(c) && slices.ContainsFunc(c.Journal, func(e view.Entry) bool { return e.Kind == casefile.Erased })
+	})
+	if slices.Equal(steps, w.steps) {
+		punctual = nil
+	}
+	if len(punctual)+len(erased) == 0 {
+		return
+	}
+	verdict, err := audit.Sealed(w.ctx, w.store, nil, nil, procedures.Calendar)
+	if w.check(err); !verdict.OK {
+		return // the invariant audit reports that
+	}
+	isListed := func(label string, checks ...view.Check) bool {
+		return slices.ContainsFunc(verdict.Findings, func(f view.AuditFinding) bool {
+			return f.By != "" && slices.Contains(checks, f.Check) && slices.Contains(f.Cases, w.cases[label].Number)
+		})
+	}
+	for _, label := range erased {
+		if !isListed(label, view.CheckErasure) {
+			w.fail("the audit does not list the erasure in case %s", label)
+		}
+	}
+	punctual = slices.DeleteFunc(punctual, func(label string) bool {
+		return isListed(label, view.CheckClosure, view.CheckAdoption, view.CheckMigration, view.CheckCorrection)
+	})
+	if len(punctual) == 0 {
+		return
+	}
+	w.pair(steps, -1, func(pair *world) {
+		for _, label := range punctual {
+			c, without := w.cases[label], pair.cases[label]
+			if without != nil && hasOverdueClock(without) && workOn(c) == workOn(without) && (c.Ended != nil || w.now.Equal(pair.now)) {
+				w.fail("case %s is on time only because of a closure, an adoption or a migration, which the audit does not list", label)
+			}
+		}
+	})
+}
+
+func hasOverdueClock(c *view.CaseDetail) bool {
+	return slices.ContainsFunc(c.Clocks, func(k view.Clock) bool { return k.Overdue })
+}
+
+// workOn describes what was done with a case, and when.
+func workOn(c *view.CaseDetail) (text string) {
+	for _, e := range c.Journal {
+		if e.Kind.ChangesState() || e.Kind.IsCorrection() || slices.Contains([]casefile.Kind{casefile.Stayed, casefile.Suspended, casefile.Resumed, casefile.Supplied}, e.Kind) {
+			text += fmt.Sprintln(e.Kind, e.Event, e.At.Truncate(time.Second))
+		}
+	}
+	return text
+}
