@@ -11,7 +11,7 @@ import (
 )
 
 // maxTasks is how many tasks may be unfinished at a time, however many cores there are. It bounds the memory.
-const maxTasks = 32
+const maxTasks = 16
 
 // Run keeps two tasks under way for each core, so that a core has work while the other task waits for the store.
 // It returns only when no task is running.
