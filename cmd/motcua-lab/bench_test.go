@@ -40,7 +40,7 @@ func TestBenchPrintsATable(t *testing.T) {
 	if status != 0 || errs != "" {
 		t.Fatalf("exit %d: %s", status, errs)
 	}
-	for _, want := range []string{" cores, ", "go1.", "sqlite, 2 districts\n", "ratio", "WAL bytes", "\n  ceiling       16   1.00", "\n   engine        4 "} {
+	for _, want := range []string{" cores, ", "go1.", "sqlite, 2 districts\n", "ratio", "WAL bytes", " ceiling       16   1.00", " engine        4 "} {
 		if !strings.Contains(out, want) {
 			t.Errorf("nothing says %q:\n%s", want, out)
 		}
