@@ -113,7 +113,7 @@ func (c *compiler) build() {
 	d := c.def
 	m := &Machine{
 		Language: d.Language, Name: d.Name, Version: d.Version, Code: d.Code, Level: d.Level,
-		Title: d.Title, Legal: d.Legal, Fee: d.Fee, Confidential: d.Confidential,
+		Title: d.Title, Legal: d.Legal, Fee: d.Fee, Sector: d.Sector, Confidential: d.Confidential,
 		Roles:      sortedByName(d.Roles, func(n Named) string { return n.Name }),
 		Documents:  sortedByName(d.Documents, func(n Document) string { return n.Name }),
 		Fields:     sortedByName(d.Data, func(f Field) string { return f.Name }),

@@ -26,6 +26,7 @@ type Definition struct {
 	Title        i18n.Text   // key title
 	Legal        Legal       // key legal
 	Fee          i18n.Text   // key fee
+	Sector       i18n.Text   // key sector
 	Confidential bool        // key confidential
 	Roles        []Named     // key roles
 	Documents    []Document  // key documents

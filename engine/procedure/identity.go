@@ -230,6 +230,7 @@ func (m *Machine) Texts() []byte {
 		text("legal.differs."+d.Name, d.Title)
 	}
 	text("fee", m.Fee)
+	text("sector", m.Sector)
 	for _, r := range m.Roles {
 		text("roles."+r.Name, r.Title)
 	}

@@ -18,6 +18,7 @@ type Machine struct {
 	Title      i18n.Text
 	Legal      Legal
 	Fee        i18n.Text
+	Sector     i18n.Text // the field of work under which reports count its cases; zero if the file does not say
 	Roles      []Named
 	Documents  []Document
 	Fields     []Field

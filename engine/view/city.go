@@ -65,7 +65,7 @@ type City struct {
 // overdue.
 type CaseRow struct {
 	Number, Procedure, Status string
-	// Field is the field of work to which the procedure belongs, or "" if that is not known.
+	// Field is the sector of the procedure, or its field of work according to the lists, or "".
 	Field string
 	// System is the official system of an external case, and "" for an own case.
 	System string

@@ -19,6 +19,7 @@ type Procedure struct {
 	Code       string              `json:"code,omitempty"`        // its code in the national catalogue; omitted if it has none
 	Title      i18n.Text           `json:"title"`                 // its official name
 	Legal      Legal               `json:"legal"`                 // the law on which it rests
+	Sector     *i18n.Text          `json:"sector,omitempty"`      // the field of work under which reports count its cases; omitted if the file does not say
 	Fee        *i18n.Text          `json:"fee,omitempty"`         // what it costs, in words; omitted if the file does not say
 	Level      string              `json:"level,omitempty"`       // "commune", "province" or "ministry"; omitted if the file does not say
 	Roles      []Named             `json:"roles"`                 // the roles to which a district binds its units
@@ -194,7 +195,7 @@ func shownFee(m *procedure.Machine, d *procedure.Definition) i18n.Text {
 func NewProcedure(m *procedure.Machine, d *procedure.Definition) Procedure {
 	p := Procedure{
 		VersionRef: VersionRef{m.Name, m.Version, m.Identity, m.Wording}, Code: m.Code, Level: m.Level,
-		Title: m.Title, Legal: newLegal(m.Legal), Fee: orNull(shownFee(m, d)), Confidential: m.Confidential,
+		Title: m.Title, Sector: orNull(m.Sector), Legal: newLegal(m.Legal), Fee: orNull(shownFee(m, d)), Confidential: m.Confidential,
 		Roles: mapSlice(d.Roles, newNamed), Documents: []ProcedureDocument{},
 		Data: []ProcedureField{}, Clocks: []ProcedureClock{}, States: []State{},
 		Open: newMove(m, m.Open), Machine: m, Definition: d,

@@ -136,6 +136,7 @@ func outline(p, titled Procedure, lang i18n.Lang) section {
 	all := section{properties: []property{
 		{"title", w.say("tên", "title"), p.Title.In(lang)},
 		{"code", w.say("mã thủ tục", "code"), p.Code},
+		{"sector", w.say("lĩnh vực", "sector"), w.text(p.Sector)},
 		{"fee", w.say("phí", "fee"), w.text(p.Fee)},
 		{"confidential", w.say("bảo mật", "confidential"), textIf(p.Confidential, w.say("có", "yes"))},
 		{"legal.basis", w.say("căn cứ", "basis"), strings.Join(p.Legal.Basis, "; ")},

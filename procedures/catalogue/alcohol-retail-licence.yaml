@@ -6,6 +6,7 @@ procedure: alcohol-retail-licence
 version: 2
 code: "2.000620"
 title: Cấp giấy phép bán lẻ rượu | Licence to sell alcohol by retail
+sector: Lưu thông hàng hóa trong nước | Domestic trade
 legal:
   basis:
     - "Nghị định 105/2017/NĐ-CP, hiệu lực 01/11/2017: Điều 13 (điều kiện), Điều 23, Điều 25 (hồ sơ, thủ tục)"

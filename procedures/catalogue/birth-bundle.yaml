@@ -5,6 +5,7 @@ language: 1
 procedure: birth-bundle
 version: 4
 title: "Liên thông khai sinh, thường trú, thẻ bảo hiểm y tế, thẻ căn cước cho trẻ em dưới 6 tuổi | Birth, residence, health insurance and identity card in one filing"
+sector: Liên thông | Interlinked procedures
 legal:
   basis:
     - "Nghị định 301/2026/NĐ-CP, hiệu lực 01/9/2026: thêm thẻ căn cước; 3 ngày làm việc, 5 ngày khi phải xác minh; bổ sung trong 7 ngày làm việc; sự cố hệ thống không tính vào thời hạn"

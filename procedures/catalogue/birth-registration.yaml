@@ -5,6 +5,7 @@ procedure: birth-registration
 version: 4
 code: "1.001193"
 title: Đăng ký khai sinh | Birth registration
+sector: Hộ tịch | Civil status
 legal:
   basis:
     - "Luật Hộ tịch 2014, hiệu lực 01/01/2016: Điều 5 (làm trong ngày, sau 15 giờ), Điều 16 (thủ tục đăng ký khai sinh)"

@@ -5,6 +5,7 @@ procedure: certified-copy
 version: 2
 code: "2.000815"
 title: Chứng thực bản sao từ bản chính | Certification of copies from the original
+sector: Chứng thực | Certification
 legal:
   basis: ["Nghị định 23/2015/NĐ-CP, hiệu lực 10/4/2015: Điều 7 (thời hạn), Điều 20 (thủ tục), Điều 21 (kéo dài)", "Nghị định 120/2025/NĐ-CP, hiệu lực 01/7/2025"]
   source: "Cổng Dịch vụ công quốc gia, thủ tục 2.000815"

@@ -5,6 +5,7 @@ procedure: certified-signature
 version: 2
 code: "2.000884"
 title: "Chứng thực chữ ký trong giấy tờ, văn bản | Certification of a signature"
+sector: Chứng thực | Certification
 legal:
   basis:
     - "Nghị định 23/2015/NĐ-CP, hiệu lực 10/4/2015: Điều 7 (thời hạn), Điều 23 đến Điều 26 (chứng thực chữ ký)"

@@ -5,6 +5,7 @@ procedure: civil-status-correction
 version: 2
 code: "1.004859"
 title: "Thay đổi, cải chính, bổ sung thông tin hộ tịch, xác định lại dân tộc | Change, correction or addition of civil-status data"
+sector: Hộ tịch | Civil status
 legal:
   basis:
     - "Luật Hộ tịch 2014, hiệu lực 01/01/2016: Điều 26 đến Điều 29 (phạm vi, thủ tục, thời hạn)"

@@ -5,6 +5,7 @@ procedure: civil-status-extract
 version: 2
 code: "2.000635"
 title: Cấp bản sao trích lục hộ tịch | Copy of a civil-status extract
+sector: Hộ tịch | Civil status
 legal:
   basis:
     - "Luật Hộ tịch 2014, hiệu lực 01/01/2016: Điều 63, Điều 64 (cấp bản sao trích lục)"

@@ -4,6 +4,7 @@ language: 1
 procedure: consultation
 version: 1
 title: Lấy ý kiến cơ quan liên quan | Opinion of another body
+sector: Nội bộ và phối hợp | Internal work
 legal:
   basis: ["Luật Xây dựng 2014, Điều 102: 12 ngày, không trả lời là đồng ý và phải chịu trách nhiệm"]
   source: Cổng Dịch vụ công quốc gia, thủ tục 1.013225, bản lưu ngày 18/7/2026

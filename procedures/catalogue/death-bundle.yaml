@@ -6,6 +6,7 @@ procedure: death-bundle
 version: 3
 code: "2.002913"
 title: "Liên thông khai tử, xóa đăng ký thường trú, mai táng phí, tử tuất | Death, residence and funeral money in one filing"
+sector: Liên thông | Interlinked procedures
 legal:
   basis:
     - "Nghị định 63/2024/NĐ-CP, hiệu lực 01/7/2024: liên thông điện tử nhóm thủ tục khai tử"

@@ -5,6 +5,7 @@ procedure: death-registration
 version: 4
 code: "1.000656"
 title: Đăng ký khai tử | Death registration
+sector: Hộ tịch | Civil status
 legal:
   basis:
     - "Luật Hộ tịch 2014, hiệu lực 01/01/2016: Điều 32 đến Điều 34 (đăng ký khai tử)"

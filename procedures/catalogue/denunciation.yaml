@@ -6,6 +6,7 @@ language: 1
 procedure: denunciation
 version: 1
 title: Giải quyết tố cáo | Settlement of a denunciation
+sector: "Khiếu nại, tố cáo | Complaints and denunciations"
 legal:
   basis:
     - "Luật Tố cáo 2018, hiệu lực 01/01/2019: Điều 24 (xử lý ban đầu), Điều 30 (thời hạn), Điều 33 (rút tố cáo)"

@@ -6,6 +6,7 @@ procedure: disability-level
 version: 2
 code: "1.001699"
 title: "Xác định mức độ khuyết tật, cấp giấy xác nhận | Disability level and certificate"
+sector: Bảo trợ xã hội | Social assistance
 legal:
   basis:
     - "Luật Người khuyết tật 2010, hiệu lực 01/01/2011: Điều 15 đến Điều 19"

@@ -5,6 +5,7 @@ language: 1
 procedure: first-complaint
 version: 2
 title: Giải quyết khiếu nại lần đầu | Settlement of a first complaint
+sector: "Khiếu nại, tố cáo | Complaints and denunciations"
 legal:
   basis:
     - "Luật Khiếu nại 2011, hiệu lực 01/7/2012: Điều 10, 11, 27, 28, 29, 30, 31"

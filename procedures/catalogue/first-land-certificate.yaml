@@ -5,6 +5,7 @@ procedure: first-land-certificate
 version: 2
 code: "1.013978"
 title: "Đăng ký, cấp Giấy chứng nhận đất lần đầu | First registration and certificate of land"
+sector: Đất đai | Land
 legal:
   basis:
     - "Luật Đất đai 2024, hiệu lực 01/8/2024: Điều 136 đến Điều 140"

@@ -5,6 +5,7 @@ procedure: funeral-support
 version: 3
 code: "1.116910"
 title: Hỗ trợ chi phí mai táng cho đối tượng bảo trợ xã hội | Funeral costs of a person on social support
+sector: Bảo trợ xã hội | Social assistance
 legal:
   basis:
     - "Nghị định 335/2026/NĐ-CP, hiệu lực 05/10/2026: chính sách trợ giúp xã hội, thay Nghị định 20/2021/NĐ-CP"

@@ -6,6 +6,7 @@ procedure: house-construction-permit
 version: 3
 code: "1.013225"
 title: Cấp giấy phép xây dựng nhà ở riêng lẻ | Construction permit for a single house
+sector: Hoạt động xây dựng | Construction
 legal:
   basis:
     - "Luật Xây dựng 2014, hiệu lực 01/01/2015, sửa đổi 2020: Điều 95, Điều 102"

@@ -5,6 +5,7 @@ procedure: household-business-closing
 version: 2
 code: "1.001266"
 title: Chấm dứt hoạt động hộ kinh doanh | Closing of a household business
+sector: Hộ kinh doanh | Household businesses
 legal:
   basis:
     - "Nghị định 168/2025/NĐ-CP, hiệu lực 01/7/2025: đăng ký hộ kinh doanh"

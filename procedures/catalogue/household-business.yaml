@@ -5,6 +5,7 @@ procedure: household-business
 version: 3
 code: "1.001612"
 title: Đăng ký thành lập hộ kinh doanh | Registration of a household business
+sector: Hộ kinh doanh | Household businesses
 legal:
   basis:
     - "Nghị định 168/2025/NĐ-CP, hiệu lực 01/7/2025: đăng ký hộ kinh doanh"

@@ -5,6 +5,7 @@ language: 1
 procedure: land-transfer
 version: 2
 title: Đăng ký biến động đất đai do chuyển nhượng | Registration of a transfer of land
+sector: Đất đai | Land
 legal:
   basis:
     - "Luật Đất đai 2024, hiệu lực 01/8/2024: Điều 133 (đăng ký biến động)"

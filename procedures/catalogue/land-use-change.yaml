@@ -4,6 +4,7 @@ language: 1
 procedure: land-use-change
 version: 2
 title: Chuyển mục đích sử dụng đất của cá nhân | Change of the purpose of land use
+sector: Đất đai | Land
 legal:
   basis:
     - "Luật Đất đai 2024, hiệu lực 01/8/2024: Điều 121, Điều 123 (chuyển mục đích, thẩm quyền), Điều 227 (trình tự)"

@@ -5,6 +5,7 @@ procedure: marital-status-certificate
 version: 3
 code: "1.004873"
 title: Cấp giấy xác nhận tình trạng hôn nhân | Certificate of marital status
+sector: Hộ tịch | Civil status
 legal:
   basis:
     - "Nghị định 123/2015/NĐ-CP, hiệu lực 01/01/2016: Điều 21, Điều 22"

@@ -6,6 +6,7 @@ procedure: marriage-foreign-element
 version: 2
 code: "2.000806"
 title: Đăng ký kết hôn có yếu tố nước ngoài | Marriage with a foreign element
+sector: Hộ tịch | Civil status
 legal:
   basis:
     - "Luật Hộ tịch 2014, hiệu lực 01/01/2016: Điều 37, Điều 38"

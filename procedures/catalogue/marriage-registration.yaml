@@ -5,6 +5,7 @@ procedure: marriage-registration
 version: 2
 code: "1.000894"
 title: Đăng ký kết hôn | Marriage registration
+sector: Hộ tịch | Civil status
 legal:
   basis:
     - "Luật Hộ tịch 2014, hiệu lực 01/01/2016: Điều 17, Điều 18 (đăng ký kết hôn)"

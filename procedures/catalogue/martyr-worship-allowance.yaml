@@ -5,6 +5,7 @@ procedure: martyr-worship-allowance
 version: 2
 code: "1.010803"
 title: Trợ cấp thờ cúng liệt sĩ | Worship allowance for a martyr
+sector: Người có công | People with meritorious service
 legal:
   basis:
     - "Pháp lệnh Ưu đãi người có công 02/2020/UBTVQH14, hiệu lực 01/7/2021"

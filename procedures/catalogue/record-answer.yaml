@@ -5,6 +5,7 @@ language: 1
 procedure: record-answer
 version: 1
 title: Ghi nhận trả lời của cơ quan khác | Record another agency's answer
+sector: Nội bộ và phối hợp | Internal work
 legal:
   basis: ["Nghị định 63/2024/NĐ-CP, hiệu lực 01/7/2024", "Nghị định 301/2026/NĐ-CP, hiệu lực 01/9/2026"]
   unverified: [thời hạn từng phần của hồ sơ liên thông]

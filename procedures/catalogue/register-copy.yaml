@@ -6,6 +6,7 @@ procedure: register-copy
 version: 2
 code: "2.000908"
 title: Cấp bản sao từ sổ gốc | Copy from the original register
+sector: Chứng thực | Certification
 legal:
   basis:
     - "Nghị định 23/2015/NĐ-CP, hiệu lực 10/4/2015: Điều 7 (thời hạn), Điều 16, Điều 17 (cấp bản sao từ sổ gốc)"

@@ -5,6 +5,7 @@ procedure: social-allowance
 version: 2
 code: "1.001776"
 title: Trợ cấp xã hội hằng tháng | Monthly social allowance
+sector: Bảo trợ xã hội | Social assistance
 legal:
   basis:
     - "Nghị định 20/2021/NĐ-CP, hiệu lực 01/7/2021: Điều 5 đến Điều 8 (đối tượng, mức, thủ tục)"

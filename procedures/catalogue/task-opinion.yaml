@@ -4,6 +4,7 @@ language: 1
 procedure: task-opinion
 version: 1
 title: Ý kiến phối hợp | Opinion of a supporting unit
+sector: Nội bộ và phối hợp | Internal work
 legal:
   basis: [Quy chế làm việc của Ủy ban nhân dân]
   unverified: [3 ngày làm việc, im lặng là đồng ý và cùng chịu trách nhiệm]

@@ -4,6 +4,7 @@ language: 1
 procedure: verification-request
 version: 1
 title: Xác minh theo đề nghị của UBND cấp xã khác | Verification asked for by another commune
+sector: Nội bộ và phối hợp | Internal work
 legal:
   basis: ["Nghị định 123/2015/NĐ-CP: Điều 22 (trả lời trong 3 ngày làm việc)"]
   source: Cổng Dịch vụ công quốc gia, thủ tục 1.001193, bản lưu ngày 18/7/2026

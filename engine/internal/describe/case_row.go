@@ -21,7 +21,7 @@ func (c *Case) Row(first, last calendar.Date) view.CaseRow {
 	}
 	row := view.CaseRow{
 		Number: doc.Number, Procedure: doc.Title, Status: doc.StateTitle, Unit: deref(doc.Holder).UnitTitle, IsOverdue: doc.Overdue,
-		Received: date(c.File.Arrived), Decided: date(c.History.Decided()), HandedOver: date(c.History.HandedOver()),
+		Field: c.Machine.Sector.In(c.Lang), Received: date(c.File.Arrived), Decided: date(c.History.Decided()), HandedOver: date(c.History.HandedOver()),
 	}
 	if due, _ := promisedDue(c.File.Clocks); !due.IsZero() {
 		row.Due = cal.DueDate(due)

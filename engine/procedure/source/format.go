@@ -22,6 +22,7 @@ func Format(d *procedure.Definition) []byte {
 	top.set("code", scalar(d.Code))
 	top.set("level", scalar(d.Level))
 	top.set("title", phrase(d.Title))
+	top.set("sector", phrase(d.Sector))
 	top.nest("legal", formatLegal(d.Legal))
 	top.set("fee", formatFee(d))
 	top.set("confidential", truth(d.Confidential))

@@ -151,6 +151,7 @@ func headerKeys(d *procedure.Definition) mapping {
 		key("code", with(&d.Code, (*reader).codes)),
 		key("level", word(&d.Level)),
 		key("title", text(&d.Title)),
+		key("sector", text(&d.Sector)),
 		key("legal", with(&d.Legal, (*reader).legal)),
 		key("fee", with(&d.Fee, (*reader).fee)),
 		key("confidential", boolean(&d.Confidential)),

@@ -350,7 +350,7 @@ func NextVersion(draft, published []byte) []byte {
 	if root == nil || old == nil || !fitsTable(root) {
 		return draft
 	}
-	notes, keys := commentsOf(root, r.lines), []string{"fee", "confidential"}
+	notes, keys := commentsOf(root, r.lines), []string{"sector", "fee", "confidential"}
 	version, _ := strconv.Atoi(old.get("version").String()) // a published file has one
 	root.put("procedure", old.get("procedure"))
 	putAmount(root, "version", strconv.Itoa(version+1))
