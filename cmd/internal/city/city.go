@@ -6,7 +6,9 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
+	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -133,6 +135,9 @@ func New(ctx context.Context, config Config, files []File) (*City, error) {
 		}
 	}
 	for i, f := range files {
+		if c.Live && parsed[i].Code == "" { // visitors expect numbers of the official form
+			f.Text = fmt.Appendf(slices.Clip(f.Text), "code: H99.12.%02d\n", i+1)
+		}
 		if _, err := admin.For(c.Engine.Operator()).LoadDistrict(ctx, engine.File{Name: f.Name, Text: f.Text}, admin.LoadOptions{}); err != nil {
 			return nil, err
 		}

@@ -25,6 +25,9 @@ var listedProcedures = []struct {
 	{"Môi trường", "Đăng ký môi trường", "Kinh tế", 4},
 }
 
+// firstListed is where the daily numbers of the official system begin. People shorten numbers, so these differ from the ward's own.
+const firstListed = 500
+
 // officialSystem has the dossiers that one ward processes elsewhere. motcua sees only its daily lists.
 type officialSystem struct {
 	*district
@@ -47,7 +50,7 @@ func (c *City) scheduleLists() {
 			continue
 		}
 		c.rng = newRand(c.Seed, uint64(len(c.districts)+i+1)) // a stream of its own, so that the lists change no case
-		s := &officialSystem{district: d, prefix: fmt.Sprintf("H99.%02d", i+1)}
+		s := &officialSystem{district: d, prefix: fmt.Sprintf("H99.20.%02d", i+1)}
 		for day := range 7 * c.Weeks {
 			c.schedule(Start.AddDate(0, 0, day).Add(8*time.Hour), s.export)
 		}
@@ -103,7 +106,7 @@ func (s *officialSystem) receive(today calendar.Date, n int) {
 		takes = p.days + c.between(1, 4)
 	}
 	d := listedDossier{signing: after(takes - 1), end: after(takes), Case: externallist.Case{
-		Code: fmt.Sprintf("%s-%s-%04d", s.prefix, s.cal.Local(c.now).Format("060102"), n), Procedure: p.title, Field: p.field, Applicant: c.randomName(), Status: "Đang xử lý",
+		Code: fmt.Sprintf("%s-%s-%04d", s.prefix, s.cal.Local(c.now).Format("060102"), firstListed+n), Procedure: p.title, Field: p.field, Applicant: c.randomName(""), Status: "Đang xử lý",
 		Received: externallist.Moment{Date: today, Clock: c.between(8*60, 11*60)}, Due: externallist.Moment{Date: after(p.days), Clock: 17 * 60},
 	}}
 	if d.Unit, d.Officer = s.holder(p.unit, n); c.chance(20) {

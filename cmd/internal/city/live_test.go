@@ -2,6 +2,8 @@ package city_test
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -9,6 +11,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // A live city has a loop and official lists to show, and goes on after a visitor has stopped a ward's procedures.
@@ -38,9 +41,11 @@ func TestALiveCityHasALoopAndOutlivesItsVisitors(t *testing.T) {
 	if _, err := town.Run(t.Context()); err != nil || stopped < 10 {
 		t.Fatalf("after %d procedures were stopped: %v", stopped, err)
 	}
-	if doc, err := report.For(ward).Overview(t.Context(), report.OverviewQuery{}); err != nil || doc.Loop == nil || doc.Loop.Returned < 2 {
+	if doc, err := report.For(ward).Overview(t.Context(), report.OverviewQuery{Rows: true}); err != nil || doc.Loop == nil || doc.Loop.Returned < 2 {
 		t.Errorf("loop %+v: %v", doc.Loop, err)
 	} else if len(doc.Systems) != 1 || doc.Systems[0].Open == 0 || len(doc.Systems[0].Doubts) > 0 {
 		t.Errorf("lists %+v", doc.Systems)
+	} else if i := slices.IndexFunc(doc.Rows, func(r view.CaseRow) bool { return r.Field == "" || !strings.HasPrefix(r.Number, "H99.") }); i >= 0 {
+		t.Errorf("a case has no sector, or no number of the official form: %+v", doc.Rows[i])
 	}
 }

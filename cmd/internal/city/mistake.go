@@ -46,7 +46,7 @@ func correctName(p *process) {
 func (p *process) replaceName() {
 	for _, d := range p.file.Data {
 		if f := p.Field(d.Name); f.Personal && f.Type == procedure.String {
-			p.mustCorrect(engine.Correct, map[string]string{d.Name: p.city.randomName(), engine.Reason: "Gõ nhầm tên"})
+			p.mustCorrect(engine.Correct, map[string]string{d.Name: p.city.randomName(""), engine.Reason: "Gõ nhầm tên"})
 			return
 		}
 	}

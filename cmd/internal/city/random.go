@@ -7,6 +7,7 @@ import (
 	"hash/crc32"
 	"io"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -81,15 +82,23 @@ var texts = map[string][]string{
 	"shop_name":     {"Tạp hóa Minh Tâm", "Cửa hàng Hương Quê"},
 }
 
-func (c *City) randomName() string {
+// spouses are the fields of a marriage that name the man and the woman.
+var spouses = []string{"first_name", "second_name"}
+
+// randomName draws the name for a field, which may be "".
+func (c *City) randomName(field string) string {
 	surname, middle := pick(c, surnames), c.rng.IntN(2*len(middleNames[0]))
-	return surname + " " + middleNames[middle%2][middle/2] + " " + pick(c, givenNames[middle%2])
+	sex := slices.Index(spouses, field)
+	if sex < 0 {
+		sex = middle % 2
+	}
+	return surname + " " + middleNames[sex][middle/2] + " " + pick(c, givenNames[sex])
 }
 
 // newApplicant returns the name and identity number of a person who has not applied before.
 func (c *City) newApplicant() string {
 	c.applicants++
-	return fmt.Sprintf("%s, %012d", c.randomName(), c.applicants)
+	return fmt.Sprintf("%s, %012d", c.randomName(""), c.applicants)
 }
 
 // contact returns a contact field of the nth applicant.
@@ -111,7 +120,7 @@ func (c *City) randomValue(f *procedure.Field, d *district) string {
 		return strconv.Itoa(c.between(1, 1+c.between(0, 8)))
 	case procedure.Money:
 		n := c.between(1, 500)
-		if strings.HasPrefix(f.Name, "fee") {
+		if f.Name == procedure.FeePaid {
 			return strconv.Itoa(5_000 * (1 + n%20))
 		}
 		return strconv.Itoa(1_000_000 * n)
@@ -134,7 +143,7 @@ func (c *City) randomValue(f *procedure.Field, d *district) string {
 	}
 	var text string
 	if f.Personal {
-		text = c.randomName()
+		text = c.randomName(f.Name)
 	} else {
 		text = pick(c, d.units).Title.VI
 	}
@@ -143,9 +152,9 @@ func (c *City) randomValue(f *procedure.Field, d *district) string {
 		return fmt.Sprintf("%012d", n)
 	case f.Name == procedure.Address || f.Name == procedure.Phone:
 		return contact(f.Name, n)
-	case f.Name == "result_number":
+	case f.Name == procedure.ResultNumber:
 		return fmt.Sprintf("%d/%d/UBND", 1+(n+c.stats.Accepted)%900, c.now.Year())
-	case f.Name == "postal_code":
+	case f.Name == procedure.PostalCode:
 		return fmt.Sprintf("EM%09dVN", n)
 	}
 	return text
