@@ -98,7 +98,7 @@ func (req *request) exportLinks(district string, isAll bool) []exportLink {
 	}}
 	if isAll {
 		links = append(links, exportLink{
-			"/audit/export/db", req.say("Bản sao để kiểm tra của mọi địa phương", "An audit copy of all districts"), req.say("cũng như vậy, trong một tệp", "is the same in one file"),
+			"/audit/export/db", req.say("Bản sao để kiểm tra của mọi địa phương", "An audit copy of all districts"), req.say("cũng như vậy, trong một tệp", "the same, in one file"),
 		})
 	}
 	return links

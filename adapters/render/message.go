@@ -40,9 +40,11 @@ func (m *message) add(urgency view.Urgency, holder, number, note string) {
 	m.lines[i].cases = append(m.lines[i].cases, number+textIf(note != "", " ("+note+")"))
 }
 
-// text names as many cases of each line as fit into maxMessageLength, and counts the rest.
+// text names as many cases of each line as fit into maxMessageLength, and counts the rest. Overdue cases are the
+// last to lose their numbers.
 func (m *message) text(lang i18n.Lang) (text string) {
-	for _, limit := range []int{math.MaxInt, 10, 5, 3, 1, 0} {
+	for _, limits := range [][2]int{{math.MaxInt, math.MaxInt}, {10, 10}, {5, 5}, {3, 3}, {3, 1}, {3, 0}, {1, 0}, {0, 0}} {
+		limit := limits[0]
 		p := NewPrinter(lang)
 		p.writeDoubts(m.doubts(min(limit, maxReminderCodes)))
 		p.Line("%s", strings.Join(m.heading, "\n"))
@@ -57,6 +59,7 @@ func (m *message) text(lang i18n.Lang) (text string) {
 			if len(lines) > 0 {
 				p.Line("\n%s:\n%s", title, strings.Join(lines, "\n"))
 			}
+			limit = limits[1]
 		}
 		if text = p.String(); utf8.RuneCountInString(text) <= maxMessageLength {
 			break
