@@ -147,6 +147,9 @@ func (c *naiveCase) read(t *testing.T, eng *engine.Engine, id string) {
 // isLate reports whether a timer would have run out with a limit under a calendar.
 func (c *naiveCase) isLate(k casefile.Timer, limit calendar.Limit, cal *calendar.Calendar) bool {
 	due, _, err := cal.Due(limit, k.Started, k.Pauses)
+	if date, ok := calendar.ParseDate(c.Value(k.Limit.Until).Text); ok {
+		due, err = cal.CloseOf(date.Civil())
+	}
 	return err == nil && !due.IsZero() && cmp.Or(k.Stopped, c.now).After(due)
 }
 

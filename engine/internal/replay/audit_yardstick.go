@@ -49,7 +49,7 @@ func (a *audit) newYardstick() yardstick {
 				before = a.referenceCalendar(after)
 			}
 			if dates := changedDates(before, after); len(dates) > 0 {
-				text := i18n.T("đặt giờ làm việc khác", "set other working hours")
+				text := i18n.T("đặt lịch có giờ làm việc và ngày nghỉ riêng", "set a calendar with its own working hours and closed days")
 				if hasSameSessions(before, after) {
 					text = describeDates(dates, after.DateOf(r.At), a.zone, isFirst)
 				}
