@@ -40,7 +40,7 @@ steps:
     duty: "Thẩm định điều kiện, dự thảo giấy phép | Appraise the conditions, draft the licence"
     within: 7 ngày
     event: submit
-    title: Trình ký | Submit for signature
+    title: Thẩm tra và trình ký | Examine and submit
   sign:
     owner: head@kinh_te
     duty: Ký giấy phép hoặc trả lại | Sign the licence or send it back

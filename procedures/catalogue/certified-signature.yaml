@@ -25,7 +25,7 @@ steps:
   # It is refused if the person is not clear-minded or has no valid identity paper, or if the paper is a contract or breaks the law (Điều 25).
   witness:
     owner: one_stop
-    title: Trình ký | Submit for signature
+    title: Chứng kiến và trình ký | Witness and submit
     duty: "Kiểm tra giấy tờ tùy thân, chứng kiến người yêu cầu ký | Check the identity, see the person sign"
     within: 45 phút
     event: submit

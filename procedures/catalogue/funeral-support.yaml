@@ -34,7 +34,7 @@ needs: [declaration, requester, deceased_number, "death_extract?", "bundled?"]
 steps:
   review:
     owner: officer@van_hoa_xa_hoi
-    title: Trình ký | Submit for signature
+    title: Thẩm tra và trình ký | Examine and submit
     duty: "Đối chiếu danh sách đang hưởng trợ cấp, trình quyết định | Compare with the list of those on support, submit the decision"
     within: 2 ngày
     event: submit

@@ -65,8 +65,8 @@ states:
     within: 12 working hours
     moves:
       request_supplement: {needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
-      propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [reason, "draft?"], to: sign_refusal}
       submit: {title: Trình ký | Submit for signature, needs: [tax_reply, "draft?"], to: sign}
+      propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [reason, "draft?"], to: sign_refusal}
   sign:
     national_status: 4
     owner: head@kinh_te

@@ -35,7 +35,7 @@ needs: [application, family_authorisation, "martyr_certificate?", worshipper]
 steps:
   check:
     owner: officer@van_hoa_xa_hoi
-    title: Trình ký | Submit for signature
+    title: Thẩm tra và trình ký | Examine and submit
     duty: "Kiểm tra, lập danh sách, trình ký | Check it, draw up the list, submit for signature"
     within: 3 ngày
     event: submit

@@ -15,7 +15,7 @@ legal:
 
 # The template adds the receipt, one request for a supplement, refusal, withdrawal, apology and the hand-over.
 # «motcua procedure show NAME.yaml --expanded» prints it all, as a file that you can change in any way.
-follows: one-stop-1
+follows: one-stop-2
 within: 5 ngày làm việc      # the total; it counts again from zero when a supplement has come
 
 documents:                   # papers; the receipt needs those that no step needs
@@ -28,15 +28,15 @@ data:                        # fields of the case; personal: the journal does no
 
 steps:                       # in order: who holds the case, what they must do, and by when
   check:
-    owner: officer           # one_stop, officer, head, signer, clerk, agency, or one of your own under roles
+    owner: officer           # one_stop, officer, head, signer or clerk; with its body, as in officer@kinh_te
     duty: "Thẩm tra hồ sơ, dự thảo kết quả | Examine the dossier, draft the result"
     within: 2 ngày           # or "0,5 ngày", 1/4 ngày, 04 giờ, Không tính thời gian
     event: submit            # the move that ends the step; by default it has the name of the step
-    action: Trình ký | Submit for signature
+    title: Thẩm tra và trình ký | Examine and submit
     needs: [draft]
   sign:
     owner: signer
     duty: Ký hoặc trả lại | Sign or send back
     within: 1 ngày
-    action: Ký | Sign
+    title: Ký | Sign
     not_by: submit           # not the person who submitted it

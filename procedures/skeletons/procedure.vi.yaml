@@ -14,7 +14,7 @@ legal:
 
 # Mẫu thêm việc tiếp nhận, một lần yêu cầu bổ sung, từ chối, rút hồ sơ, xin lỗi và trả kết quả.
 # «motcua procedure show NAME.yaml --expanded» in ra tất cả, thành một tệp sửa được mọi chỗ.
-follows: one-stop-1
+follows: one-stop-2
 within: 5 ngày làm việc      # tổng thời hạn; nhận đủ bổ sung thì tính lại từ đầu
 
 documents:                   # giấy tờ; giấy nào không bước nào cần thì phải có khi tiếp nhận
@@ -27,15 +27,15 @@ data:                        # dữ liệu của hồ sơ; personal: nhật ký 
 
 steps:                       # theo thứ tự: ai giữ hồ sơ, phải làm gì, trong bao lâu
   check:
-    owner: officer           # one_stop, officer, head, signer, clerk, agency, hoặc vai trò tự đặt ở roles
+    owner: officer           # one_stop, officer, head, signer hoặc clerk; kèm cơ quan thì ghi như officer@kinh_te
     duty: "Thẩm tra hồ sơ, dự thảo kết quả | Examine the dossier, draft the result"
     within: 2 ngày           # hoặc "0,5 ngày", 1/4 ngày, 04 giờ, Không tính thời gian
     event: submit            # sự kiện kết thúc bước; không ghi thì lấy tên bước
-    action: Trình ký | Submit for signature
+    title: Thẩm tra và trình ký | Examine and submit
     needs: [draft]
   sign:
     owner: signer
     duty: Ký hoặc trả lại | Sign or send back
     within: 1 ngày
-    action: Ký | Sign
+    title: Ký | Sign
     not_by: submit           # không phải người đã trình

@@ -71,7 +71,7 @@ func (d *district) unit(id string) *organisation.Unit {
 func (d *district) officers(unit, role string) (officers []string) {
 	if u := d.unit(unit); u != nil {
 		for _, o := range u.Officers {
-			if slices.Contains(o.Roles, role) {
+			if o.HasRole(role) {
 				officers = append(officers, o.ID)
 			}
 		}
