@@ -26,14 +26,9 @@ type neededRole struct {
 	procedure.Named
 	procedures  []string // their titles
 	needsPerson bool
-	// isSupervised is set if a head approves its work, who must therefore not have it.
-	isSupervised bool
 	// needsTwo is set if it holds a case at a step that whoever made an earlier one may not make.
 	needsTwo bool
 }
-
-// headSuffix makes the name of the role that approves the work of another, as in "police_head".
-const headSuffix = "_head"
 
 func (c *change) neededRoles(list []*procedure.Definition) (roles []neededRole) {
 	for _, d := range list {
@@ -50,7 +45,6 @@ func (c *change) neededRoles(list []*procedure.Definition) (roles []neededRole) 
 			roles[i].needsTwo = roles[i].needsTwo || slices.ContainsFunc(d.States, func(s procedure.StateDef) bool {
 				return s.Owner == role.Name && slices.ContainsFunc(s.Moves, func(m procedure.MoveDef) bool { return len(m.NotBy) > 0 })
 			})
-			roles[i].isSupervised = roles[i].isSupervised || slices.ContainsFunc(d.Roles, func(r procedure.Named) bool { return r.Name == role.Name+headSuffix })
 		}
 	}
 	return roles
@@ -59,6 +53,9 @@ func (c *change) neededRoles(list []*procedure.Definition) (roles []neededRole) 
 // outsideUnit stands for the bodies that do not work in this database, such as other communes or the police. It is
 // part of no other unit, so their time is charged to none of the ward's offices. An officer enters their answers.
 const outsideUnit = "outside"
+
+// outsideSecond names the question for a second officer who enters their answers.
+const outsideSecond = "outside_second"
 
 var outsideTitle = i18n.T("Cơ quan bên ngoài", "Outside bodies")
 
@@ -83,7 +80,7 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 		}
 		label, choices := c.say("Đơn vị nào là «%s»?", "Which unit is «%s»?", role.Title.In(c.lang)), units
 		if role.needsPerson {
-			label, choices = c.say("Ai là «%s»?", "Who is «%s»?", role.Title.In(c.lang)), slices.Concat(c.wholeUnits(role), posts)
+			label, choices = c.say("Ai là «%s»?", "Who is «%s»?", role.Title.In(c.lang)), slices.Concat(c.wholeUnits(), posts)
 		}
 		in := c.choose("role."+role.Name, label, suggest(role), "", append(slices.Clip(choices), outside)).hint(c.someOf(role.procedures))
 		if answer := in.required().Value(); answer == outsideUnit {
@@ -93,24 +90,30 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 		}
 	}
 	for _, body := range slices.Sorted(maps.Keys(ofBody)) {
-		c.fillBody(body, ofBody[body], suggest)
+		if roles := ofBody[body]; c.boundTo(body) == nil && c.askBody(body, roles, suggest, append(slices.Clip(units), outside)) == outsideUnit {
+			ofOutside = append(ofOutside, roles...)
+		} else if c.boundTo(body) != nil {
+			c.fillRanks(body, roles)
+		}
 	}
 	c.fillOutside(ofOutside, suggest)
 }
 
-// fillBody asks which unit a body is, unless it is bound. It then gives the ranks of the body's roles that nobody there has:
-// the unit's head becomes a head, and its other people officers. It asks who has any rank that is still missing.
-func (c *change) fillBody(body string, roles []neededRole, suggest func(neededRole) string) {
-	if c.boundTo(body) == nil {
-		named := roles[max(0, slices.IndexFunc(roles, func(r neededRole) bool { return strings.HasPrefix(r.Name, procedure.RankOfficer) }))]
-		likely := suggest(neededRole{Named: procedure.Named{Name: body}})
-		in := c.choose("role."+body, c.say("«%s» thuộc đơn vị nào?", "Which unit has «%s»?", named.Title.In(c.lang)), likely, "", c.units(outsideUnit))
-		in.hint(c.say("Người đứng đầu sẽ là lãnh đạo phòng, những người khác là chuyên viên.", "Its head gets the rank of head, and the others that of officer."))
-		if in.required().Value() == "" {
-			return
-		}
-		c.file.Bind(body, in.Value())
+// askBody asks which unit a body is, and returns the answer. It binds the body to that unit, unless it is outsideUnit.
+func (c *change) askBody(body string, roles []neededRole, suggest func(neededRole) string, choices []view.Choice) (unit string) {
+	named := roles[max(0, slices.IndexFunc(roles, func(r neededRole) bool { return strings.HasPrefix(r.Name, procedure.RankOfficer) }))]
+	label := c.say("«%s» thuộc đơn vị nào?", "Which unit has «%s»?", named.Title.In(c.lang))
+	in := c.choose("role."+body, label, suggest(neededRole{Named: procedure.Named{Name: body}}), "", choices).required()
+	in.hint(c.say("Người đứng đầu là lãnh đạo phòng, còn lại là chuyên viên", "Its head gets the rank of head, the others that of officer"))
+	if unit = in.Value(); unit != "" && unit != outsideUnit {
+		c.file.Bind(body, unit)
 	}
+	return unit
+}
+
+// fillRanks gives the ranks of a body's roles that nobody in its units has: the unit's head becomes a head, and its other
+// people officers. It asks who has any rank that is still missing.
+func (c *change) fillRanks(body string, roles []neededRole) {
 	units := c.boundTo(body)
 	for _, role := range roles {
 		u := c.file.Unit(organisation.UnitsOfBody(units, role.Name, c.file.Unit)[0])
@@ -157,14 +160,10 @@ func (c *change) addRole(unit, officer, role string) {
 }
 
 // wholeUnits returns the units that have several officers, as choices for a role.
-func (c *change) wholeUnits(role neededRole) (choices []view.Choice) {
+func (c *change) wholeUnits() (choices []view.Choice) {
 	for _, choice := range c.units(outsideUnit) {
-		switch u := c.file.Unit(choice.Value); {
-		case len(u.Officers) < 2:
-		case role.isSupervised && u.ListsOfficer(u.Head):
-			choices = append(choices, view.Choice{Value: u.ID, Title: c.say("%s, trừ người đứng đầu", "%s, without its head", choice.Title)})
-		default:
-			choices = append(choices, view.Choice{Value: u.ID, Title: c.say("%s: cả %d người", "%s: all %d", choice.Title, len(u.Officers))})
+		if n := len(c.file.Unit(choice.Value).Officers); n > 1 {
+			choices = append(choices, view.Choice{Value: choice.Value, Title: c.say("%s: cả %d người", "%s: all %d", choice.Title, n)})
 		}
 	}
 	return choices
@@ -196,8 +195,7 @@ func (c *change) giveRole(role neededRole, answer string) {
 	unit, officer, isPerson := strings.Cut(answer, " ")
 	u := c.file.Unit(unit)
 	for _, o := range u.Officers {
-		isMeant := o.ID == officer || !isPerson && !(role.isSupervised && o.ID == u.Head)
-		if role.needsPerson && isMeant {
+		if role.needsPerson && (o.ID == officer || !isPerson) {
 			c.addRole(unit, o.ID, role.Name)
 		}
 	}
@@ -226,7 +224,7 @@ func (c *change) fillOutside(roles []neededRole, suggest func(neededRole) string
 			c.say("Họ trả lời bằng văn bản. Thời gian chờ họ không tính cho phòng ban nào của bạn.", "They answer by letter. The wait is charged to none of your offices."))
 	}
 	if has < 2 && slices.ContainsFunc(roles, func(r neededRole) bool { return r.needsPerson && r.needsTwo }) {
-		ask(outsideUnit+headSuffix, c.say("Người làm thay", "Second person"),
+		ask(outsideSecond, c.say("Người làm thay", "Second person"),
 			c.say("Có bước phải do người thứ hai ghi.", "Some steps must be entered by a second person."))
 	}
 	for _, role := range roles {

@@ -104,7 +104,7 @@ func (c *change) askRoles(current []string, unit string) *input {
 		}
 	}
 	for _, role := range current { // one may be left of a procedure that was dropped
-		titles[role] = cmp.Or(titles[role], role)
+		titles[role] = cmp.Or(titles[role], c.district.Roles[role], role)
 	}
 	for _, p := range c.district.Procedures {
 		for role := range p.Roles {

@@ -4,9 +4,12 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/motcua/motcua/adapters/console/browsertest"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -113,4 +116,101 @@ func TestRanksAndBodiesAreAdministered(t *testing.T) {
 	if text := string(source.FormatDistrict(f.File)); !strings.Contains(text, "kinh_te: [kinh-te, mot-cua]") {
 		t.Errorf("the body is not bound to both units:\n%s", text)
 	}
+}
+
+// counter is a day at the sample ward, in a browser without scripts.
+type counter struct {
+	*browsertest.Browser
+	act        *fixture
+	site, user string
+}
+
+// desk opens the desk of an officer a few minutes later.
+func (c *counter) desk(officer string) {
+	now, err := c.act.Now(c.act.t.Context())
+	c.act.check(err)
+	c.act.check(c.act.Advance(c.act.t.Context(), now.Add(4*time.Minute)))
+	c.user = officer
+	c.Open(c.site)
+}
+
+// receive fills in the reception with pairs of labels and values, and ticks that each paper was received.
+func (c *counter) receive(procedure string, answers ...string) {
+	c.user = "em"
+	c.Open(c.site + "/reception?procedure=" + procedure)
+	for answer := range slices.Chunk(answers, 2) {
+		c.Type(answer[0], answer[1])
+	}
+	c.Eval(`document.querySelectorAll("[name^='paper.']").forEach((onPaper) => onPaper.click())`)
+	c.Submit("Tiếp nhận, in")
+}
+
+// Nobody in these stories presses a button to claim a case.
+func TestCasesEndAtTheCounter(t *testing.T) {
+	c := &counter{act: newEmptyWard(t)}
+	c.Browser, c.site = c.act.browse(&c.user)
+	c.Scripts(false)
+	for _, story := range []func(){c.certifyACopy, c.refuseAPermit, c.registerABirth} {
+		story()
+	}
+}
+
+// After three clicks at the reception, each of the four steps takes one. The hand-over is then undone.
+func (c *counter) certifyACopy() {
+	c.receive("certified-copy", "Họ tên người yêu cầu", "Nguyễn Thị Hường", "Số bản sao", "2")
+	c.Submit("Trình ký")
+	for _, step := range [][2]string{{"anh", "Ký chứng thực"}, {"kim", "Đã đóng dấu"}, {"em", "Trả kết quả"}} {
+		c.desk(step[0])
+		c.Submit(step[1])
+	}
+	c.Submit("Hoàn tác trả kết quả")
+	c.Type("Lý do", "Bấm nhầm dòng")
+	c.Submit("Gửi để xác nhận")
+	c.desk("diep")
+	c.Submit("Xem đề nghị")
+	c.Submit("Xác nhận")
+	c.desk("em")
+	c.Submit("Nguyễn Thị Hường")
+	c.Inspect("hand-over")
+	c.Type("Người nhận", "Nguyễn Văn Tẫn")
+	c.Type("Phí, lệ phí đã thu", "4.000")
+	c.Submit("Trả kết quả")
+	c.Expect("Trả kết quả lúc", "Nguyễn Văn Tẫn", "4.000")
+}
+
+func (c *counter) refuseAPermit() {
+	c.receive("house-construction-permit", "Họ tên", "Đỗ Thị Tuyết", "Số tầng", "3")
+	c.desk("thuy")
+	c.Submit("Đỗ Thị Tuyết")
+	c.Submit("Trình từ chối")
+	c.Type("Lý do", "Đất thuộc quy hoạch đường")
+	c.Submit("Xác nhận")
+	c.desk("anh")
+	c.Expect("Đất thuộc quy hoạch đường")
+	c.Submit("Ký văn bản từ chối")
+	c.desk("kim")
+	c.Submit("Đã đóng dấu văn bản từ chối")
+	c.desk("em")
+	c.Expect("gọi điện, trả kết quả", "Văn bản từ chối có từ", "Trả văn bản từ chối")
+}
+
+func (c *counter) registerABirth() {
+	c.receive("birth-bundle", "Họ tên người yêu cầu", "Trần Thị Nở", "Họ tên trẻ", "Trần Bảo An", "Số điện thoại", "0912 345 678")
+	c.desk("nga")
+	c.Submit("Trình ký")
+	c.Type("Số định danh", "001226000123")
+	c.Submit("Xác nhận")
+	c.desk("anh")
+	c.Submit("Ký")
+	c.desk("kim")
+	c.Submit("Ghi thêm")
+	c.Type("Số văn bản", "45/2026")
+	c.Submit("Xác nhận")
+	c.desk("em")
+	c.Expect("Chờ cơ quan khác trả lời", "Trần Thị Nở", "đăng ký thường trú")
+	c.Inspect("desk")
+	c.Submit("Ghi nhận kết quả")
+	c.Submit("Ghi nhận kết quả")
+	c.desk("em")
+	c.Expect("0912 345 678 Trần Thị Nở")
 }

@@ -155,7 +155,8 @@ func (req *request) renderDesk(status int, notice *banner, open *moveForm) error
 		b.pageOf("pool", req.say("Chưa phân công tại %s", "Not claimed at %s", page.PoolUnits), w.pool),
 		b.pageOf("unstaffed", req.say("Cần phân công", "To assign"), w.unstaffed),
 		b.pageOf("asked", req.say("Cần giải trình", "To explain"), w.asked),
-		b.pageOf("calls", req.say("Cần gọi điện", "To call"), w.calls),
+		b.pageOf("calls", req.say("Chờ người nộp: gọi điện, trả kết quả", "To call or hand over"), w.calls),
+		b.pageOf("answers", req.say("Chờ cơ quan khác trả lời", "Awaiting another agency's answer"), w.answers),
 	}, func(l deskList) bool { return len(l.cases) == 0 })
 	var shown, shownWaiting []*view.ListedCase
 	for _, l := range page.Lists {
@@ -187,6 +188,7 @@ type deskWork struct {
 	unstaffed  []*view.ListedCase // nobody can work on them until the user assigns somebody
 	asked      []*view.ListedCase // they need only the user's answer to a finding
 	calls      []*view.ListedCase // they wait for the applicant
+	answers    []*view.ListedCase // they wait for another agency, whose answer the user records
 	waiting    []*view.ListedCase // they wait for anything else
 }
 
@@ -205,12 +207,14 @@ func (req *request) sortWork(work []view.ListedCase) (w deskWork) {
 			list = &w.asked
 		case why == view.WhyWaiting && !c.Suspended && deref(c.WaitsFor) == string(procedure.WaitsForApplicant):
 			list = &w.calls
+		case why == view.WhyWaiting && !c.Suspended && deref(c.WaitsFor) == string(procedure.WaitsForAgency):
+			list = &w.answers
 		case why == view.WhyWaiting, why == view.WhyListed && (c.Suspended || c.WaitsFor != nil):
 			list = &w.waiting
 		}
 		*list = append(*list, c)
 	}
-	for _, cases := range [][]*view.ListedCase{w.confirms, w.held, w.pool, w.unstaffed, w.asked, w.calls} {
+	for _, cases := range [][]*view.ListedCase{w.confirms, w.held, w.pool, w.unstaffed, w.asked, w.calls, w.answers} {
 		slices.SortFunc(cases, func(a, b *view.ListedCase) int {
 			x, y := a.DueAt(req.now), b.DueAt(req.now)
 			return cmp.Or(cmp.Compare(btoi(x.IsZero()), btoi(y.IsZero())), x.Compare(y), cmp.Compare(a.Number, b.Number))

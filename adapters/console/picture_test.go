@@ -65,9 +65,8 @@ func (act *fixture) pictures(who string, pages ...string) {
 	}
 }
 
-// newSampleWard is a one-stop desk of a sample ward on a Friday morning, with the shipped
-// procedures.
-func newSampleWard(t testing.TB) *fixture {
+// newEmptyWard is a sample ward with the shipped procedures and no cases, on Tuesday 1 December 2026 at 8:00.
+func newEmptyWard(t testing.TB) *fixture {
 	t.Helper()
 	eng, err := engine.Open(t.Context(), engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Random: rand.NewChaCha8([32]byte{}), Procedures: procedures.Load,
@@ -76,11 +75,25 @@ func newSampleWard(t testing.TB) *fixture {
 	p.check(err)
 	file, err := procedures.District("phuong-hoan-kiem")
 	p.check(err)
+	p.check(p.Advance(t.Context(), time.Date(2026, 12, 1, 1, 0, 0, 0, time.UTC)))
+	p.load(string(file))
+	people, err := access.New(eng, access.Config{})
+	p.check(err)
+	p.Handler, err = console.New(eng, console.Config{Access: people, Systems: map[string]string{"Cổng Dịch vụ công": "https://dichvucong.example"}, Caller: func(ctx context.Context) (engine.Identity, bool) {
+		officer, _ := ctx.Value(userKey{}).(string)
+		return engine.Identity{District: "phuong-hoan-kiem", Officer: cmp.Or(officer, "em")}, true
+	}})
+	p.check(err)
+	return p
+}
+
+// newSampleWard is the one-stop desk of that ward on Friday morning.
+func newSampleWard(t testing.TB) *fixture {
+	t.Helper()
+	p := newEmptyWard(t)
 	at := func(day, hour, minute int) {
 		p.check(p.Advance(t.Context(), time.Date(2026, 12, day, hour-7, minute, 0, 0, time.UTC)))
 	}
-	at(1, 8, 0)
-	p.load(string(file))
 	for _, c := range []struct {
 		day, hour, minute int
 		procedure, who    string
@@ -116,13 +129,6 @@ func newSampleWard(t testing.TB) *fixture {
 	}
 	at(4, 9, 0)
 	p.check(p.watch("phuong-hoan-kiem", "Cổng Dịch vụ công", lists))
-	people, err := access.New(eng, access.Config{})
-	p.check(err)
-	p.Handler, err = console.New(eng, console.Config{Access: people, Systems: map[string]string{"Cổng Dịch vụ công": "https://dichvucong.example"}, Caller: func(ctx context.Context) (engine.Identity, bool) {
-		officer, _ := ctx.Value(userKey{}).(string)
-		return engine.Identity{District: "phuong-hoan-kiem", Officer: cmp.Or(officer, "em")}, true
-	}})
-	p.check(err)
 	return p
 }
 

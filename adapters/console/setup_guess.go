@@ -8,54 +8,48 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// usualHolders says who usually has the roles of the shipped procedures. Each pattern is tried on the folded
-// units of the staff, then on their posts. A role that ends in _head goes to the head of the unit of its stem.
+// usualHolders says who usually has the roles and bodies of the shipped procedures. Each pattern is tried on the
+// folded units of the staff, then on their posts.
 var usualHolders = map[string][]string{
-	"one_stop":      {"motcua|hanhchinhcong|pvhcc|tiepnhan|desk|onestop"},
-	"reception":     {"tiepcongdan", "vanphong|office"},
-	"clerk":         {"vanthu|registry", "vanphong|office", "motcua|hanhchinhcong|desk"},
-	outsideUnit:     {"vanthu|registry", "vanphong|office", "motcua|hanhchinhcong|desk"}, // who enters their answers
-	"office":        {"vanphong|office"},
-	"civil_status":  {"hotich|tuphap|civil|justice", "vanphong|office"},
-	"economy":       {"kinhte|econom"},
-	"appraiser":     {"xaydung|dothi|construction", "kinhte|econom"},
-	"land":          {"diachinh|datdai|land", "kinhte|econom"},
-	"social":        {"vanhoa|xahoi|vhxh|social"},
-	"council":       {"vanhoa|xahoi|vhxh|social"},
-	"inspector":     {"thanhtra|inspect", "vanphong|office"},
-	"signer":        {leaders},
-	"assigner":      {leaders},
-	"dialogue_host": {leaders},
-	"police":        {"congan|police"},
+	"one_stop":       {"motcua|hanhchinhcong|pvhcc|tiepnhan|desk|onestop"},
+	"reception":      {"tiepcongdan", "vanphong|office"},
+	"clerk":          {"vanthu|registry", "vanphong|office", "motcua|hanhchinhcong|desk"},
+	outsideUnit:      {"vanthu|registry", "vanphong|office", "motcua|hanhchinhcong|desk"}, // who enters their answers
+	outsideSecond:    {"vanphong|office", leaders},
+	"office":         {"vanphong|office"},
+	"civil_status":   {"hotich|tuphap|civil|justice", "vanphong|office"},
+	"kinh_te":        {"kinhte|^p?ktht|econom"},
+	"van_hoa_xa_hoi": {"vanhoa|xahoi|vhxh|social"},
+	"council":        {"vanhoa|xahoi|vhxh|social"},
+	"inspector":      {"thanhtra|inspect", "vanphong|office"},
+	"signer":         {leaders},
+	"assigner":       {leaders},
+	"dialogue_host":  {leaders},
 }
 
 const leaders = "chutich|chair|^p?ct(ubnd|$)|^lanhdao|^leader"
 
 // outsideRoles are usually those of other bodies.
-var outsideRoles = []string{"elsewhere", "verifier", "consulted", "fire_police", "infrastructure", "police", "insurer", "land_registry"}
+var outsideRoles = []string{"elsewhere", "verifier", "consulted", "fire_police", "infrastructure", "van_phong_dang_ky"}
 
 // suggest returns the likely answer for a role, in the form of [change.fillRoles], or "".
 func (s *setup) suggest(role neededRole) string {
-	stem, isHead := strings.CutSuffix(role.Name, headSuffix)
-	found := s.usuallyHolding(stem)
-	switch {
-	case found == nil && slices.Contains(outsideRoles, stem):
+	switch found := s.usuallyHolding(role.Name); {
+	case found == nil && slices.Contains(outsideRoles, role.Name):
 		return outsideUnit
 	case found == nil:
 		return ""
-	}
-	unit := s.file.Unit(found[0].unit)
-	switch {
-	case isHead && unit.ListsOfficer(unit.Head):
-		return unit.ID + " " + unit.Head
-	case isHead:
-		return ""
-	case stem == outsideUnit: // the last is rarely the head
+	case role.Name == outsideUnit: // the last is rarely the head
 		return found[len(found)-1].post()
-	case !role.needsPerson || len(found) > 1 && found[1].unit == unit.ID:
-		return unit.ID
+	case role.Name == outsideSecond && s.file.Unit(outsideUnit).ListsOfficer(found[0].Login):
+		return ""
+	case role.Name == outsideSecond:
+		return found[0].post()
+	case !role.needsPerson || len(found) > 1 && found[1].unit == found[0].unit:
+		return found[0].unit
+	default:
+		return found[0].post()
 	}
-	return found[0].post()
 }
 
 // usuallyHolding returns the staff that match the first of a role's patterns that anybody matches.
