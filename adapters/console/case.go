@@ -251,7 +251,7 @@ func (req *request) addMoves(p *casePage, c *view.Case, options []view.Option) {
 		case len(option.Ends) > 0 || option.Event == engine.Erase:
 			grave = append(grave, m)
 		case isUsual && len(p.Moves) < maxButtons:
-			m.Primary = len(p.Moves) == 0 && isOnward(options, i) && !p.hasDecision()
+			m.Primary = len(p.Moves) == 0 && option.Onward && !p.hasDecision()
 			p.Moves = append(p.Moves, m)
 		default:
 			p.MoreMoves = append(p.MoreMoves, m)

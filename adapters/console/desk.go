@@ -481,18 +481,10 @@ func usualOption(c *view.ListedCase) *view.Option {
 
 // onwardMove returns the first move towards the result that the user can make as the holder of a case, or nil.
 func onwardMove(c *view.Case, options []view.Option) *view.Option {
-	for i := range options {
-		if o := &options[i]; o.Possible && isOnward(options, i) && isHoldersMove(c, o) {
-			return o
-		}
+	if i := slices.IndexFunc(options, func(o view.Option) bool { return o.Possible && o.Onward && isHoldersMove(c, &o) }); i >= 0 {
+		return &options[i]
 	}
 	return nil
-}
-
-// isOnward reports whether the option with index i may be the usual one. A later move that needs a reason, such as
-// proposing a refusal, is not usual even for somebody who may not make the first.
-func isOnward(options []view.Option, i int) bool {
-	return options[i].Onward && (i == 0 || !slices.Contains(options[i].Needs, engine.Reason))
 }
 
 // deskButton returns the button for an option. It opens a form only if the option needs input.

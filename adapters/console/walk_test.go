@@ -207,7 +207,7 @@ func (w *walker) send(officer string, form *html.Node) response {
 			w.check(err)
 			w.attachments++
 			fmt.Fprintf(file, "%%PDF-1.4\n%d\n", w.attachments)
-		case kind == "checkbox" || kind == "radio" && value == "none":
+		case kind == "checkbox" && value != "true" || kind == "radio" && value == "none":
 		case kind == "hidden" || kind == "radio" || value != "":
 			values[name] = value
 		case kind == "date":

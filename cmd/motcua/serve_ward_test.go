@@ -70,7 +70,6 @@ func (w *wardStory) chooseProcedures() {
 	b.Submit("Chọn người làm")
 	b.Expect("Ai ghi lại trả lời của cơ quan bên ngoài?")
 	b.Type("Bạn là ai?", "Phạm Quốc Huy")
-	b.Inspect("setup")
 	b.Submit("Hoàn tất")
 }
 

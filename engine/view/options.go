@@ -36,15 +36,15 @@ type Option struct {
 	// for the confirmation of one that is pending, and for declining an earlier receipt.
 	Preview *Preview `json:"preview,omitempty"`
 
-	// Onward reports that it leads towards the result: it does not send the case back, ask for
-	// missing papers, or end the case without a result. The first such option is the usual one.
-	// Handing over a refusal counts too.
+	// Onward reports that it leads towards the result: it does not send the case back, ask for missing papers, or set out
+	// to end the case without a result. Once a refusal is proposed, it leads towards that. The first such option is the usual one.
 	Onward bool `json:"onward"`
 	// Ends are the titles of the final states without a result to which it leads. It is omitted
 	// if the case may stay open or get a result.
 	Ends []string `json:"ends,omitempty"`
-	// Reason is the reason with which a refusal was proposed, if this move issues that refusal. Otherwise it is "".
-	Reason string `json:"-"`
+	// Reason is the reason with which a refusal was proposed, if this move issues that refusal. It is omitted
+	// otherwise, and unless the response has the case's reasons.
+	Reason string `json:"proposed_reason,omitempty"`
 	// AskedBefore is the entry that first asked for missing papers, if this move would ask
 	// again, and otherwise omitted. The national portal counts a second request as late.
 	AskedBefore int64 `json:"asked_before,omitempty"`
