@@ -7,6 +7,7 @@
 #   ./test.sh crash    200 kill -9 rounds on each store instead of 20 (MOTCUA_CRASH_ROUNDS)
 #   ./test.sh sim      an hour of the simulation of all features together, with new seeds (MOTCUA_SIM_TIME)
 #   ./test.sh cities   ten simulated cities of each kind instead of one, and the audit of ten honest ones (MOTCUA_SIMULATE_SEEDS)
+#   ./test.sh province a decision of 50 procedures in 120 wards, in a browser, instead of 4 in 3
 #   ./test.sh nodes    an hour of many nodes on one database while everything fails (MOTCUA_NODES_TIME), and planted bugs
 #   ./test.sh scripts  every script of the command line on PostgreSQL too, instead of fifteen
 #   ./test.sh citus    a coordinator and two workers where Citus is installed, or MOTCUA_TEST_CITUS_DSN
@@ -257,6 +258,12 @@ cities() {
   go test -count=1 -timeout 60m -v -run Simulated ./cmd/motcua-lab
 }
 
+province() {
+  server
+  say "a decision of 50 procedures in 120 wards"
+  MOTCUA_PROVINCE=1 go test -count=1 -v -run TestADecisionIsOneAct ./adapters/console
+}
+
 nodes() {
   local packages
   postgres
@@ -384,7 +391,7 @@ bench() {
 case "${1:-}" in
   "") everything ;;
   install) go_install ;;
-  quick | race | scripts | bucket | otel | alerts | release | crash | sim | cities | seals | nodes | citus | fuzz | bench) "$1" ;;
+  quick | race | scripts | bucket | otel | alerts | release | crash | sim | cities | province | seals | nodes | citus | fuzz | bench) "$1" ;;
   *) sed -n '2,/^set /{/^#/p}' "$0"; exit 2 ;;
 esac
 say "done$skipped"

@@ -44,7 +44,7 @@ func (c *call) Catalogue(ctx context.Context) (doc view.Catalogue, err error) {
 	for i := range published {
 		p, v := &published[i], &doc.Procedures[i]
 		v.VersionRef = view.VersionRef{Procedure: p.Name, Version: p.Version, Identity: p.Identity, Wording: p.Wording}
-		v.Title, v.Code, v.Districts = p.Title.In(c.client.lang), p.Code, []string{}
+		v.Title, v.Code, v.Level, v.Decision, v.Districts = p.Title.In(c.client.lang), p.Code, p.Level, p.Decision, []string{}
 		for j, w := range districts {
 			run := w.Run(p.Name)
 			if run.Version != p.Version {

@@ -67,8 +67,8 @@ func (c *Client) Migrate(ctx context.Context, m Migration) (view.Migration, erro
 	}
 	if c.isOperator && len(districts) > 1 && m.By != "" && !strings.Contains(m.By, ":") { // each district may have an officer of that name
 		return view.Migration{}, &Error{
-			Kind: ErrInvalid, Noun: NounDistrict, Message: i18n.Textf("chưa rõ «%s» ở địa phương nào", "it is not clear which district «%s» is of", m.By),
-			Hint: i18n.T("nêu địa phương, hoặc viết địa-phương:mã cho người quản trị nhiều nơi", "name the district, or write district:id for somebody who administers several"),
+			Kind: ErrInvalid, Message: i18n.Textf("chưa rõ «%s» ở địa phương nào", "it is not clear which district «%s» is of", m.By),
+			Hint: i18n.Textf("ghi địa phương của người đó trước tên, như tinh:%s", "put their own district before the name, as in tinh:%s", m.By),
 		}
 	}
 	authors := make([]string, len(districts))

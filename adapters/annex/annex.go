@@ -1,16 +1,21 @@
 // Package annex reads the annex of a decision that publishes procedures as tables of steps (quy
 // trình nội bộ), and writes each table as a procedure in the short form.
 //
-//	report, err := annex.Read("1582.docx", content, i18n.VI)
+//	report, err := annex.Read(content, annex.Options{Lang: i18n.VI, Decision: "1582/QĐ-UBND ngày 30/11/2025"})
 //	err = report.Save("procedures")
 //
 // Columns are found by the meaning of their headings, in any order. Published numbers are never
 // changed. Whatever had to be interpreted, or could not be used, is named among the problems of
 // its procedure, and a table that cannot become a procedure is named with the reason.
+//
+// Who acts becomes a role of the form rank@body. Each wording that no published procedure has is
+// listed with its proposed role, for somebody to confirm. A table that has the code and level of a
+// published procedure becomes its next version.
 package annex
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -20,13 +25,37 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/adapters/internal/office"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Report says what became of each table of an annex. Its texts are in the language given to [Read].
+// Options holds what an annex may not say itself. All fields are optional.
+type Options struct {
+	// Lang is the language of the report.
+	Lang i18n.Lang
+	// Decision is the number and date of the decision, such as "15/QĐ-UBND ngày 05/01/2027". The default is what the annex
+	// names above its first table. From is the date on which the procedures take effect.
+	Decision string
+	From     calendar.Date
+	// Level, "commune" or "province", is the level of the tables that do not show theirs.
+	Level string
+	// Body is the body of the tables that name none, as a table would write it: "Sở Y tế" or "Phòng Kinh tế". Bodies
+	// holds the exceptions, by Procedure.Index.
+	Body   string
+	Bodies map[int]string
+	// Answers replaces the proposed roles of new wordings, by Wording.Key.
+	Answers   map[string]Answer
+	Catalogue Catalogue
+}
+
+// Report says what became of each table of an annex.
 type Report struct {
+	// Decision is that of the options or of the annex, or "" if neither names one.
+	Decision   string      `json:"decision"`
 	Procedures []Procedure `json:"procedures"`
 	LeftOut    []LeftOut   `json:"left_out"`
+	// Wordings lists, once each, the wordings that are new to the catalogue or that have had several roles in it.
+	Wordings []Wording `json:"wordings"`
 }
 
 // Procedure is a table that became a procedure which compiles.
@@ -34,25 +63,39 @@ type Procedure struct {
 	// Line is that of the table's title, from 1, or of its headings if it has none. In a workbook
 	// it is the row of the sheet. In a Word file each paragraph and each row of a table is a line.
 	Line int `json:"line"`
+	// Index counts the tables of the annex from 0, including those that are left out.
+	Index int `json:"-"`
 	// Title is as written.
 	Title string `json:"title"`
-	// File is the path that [Report.Save] wrote.
+	// Name is the name of the procedure, and Level is "commune", "province", or "" if nothing tells.
+	Name  string `json:"name"`
+	Level string `json:"level"`
+	// Amends is the published version on which it builds, or 0 for a new procedure. IsUnchanged reports that the table
+	// changes nothing in that version, and Lost names what it removes beyond rows.
+	Amends      int      `json:"amends,omitempty"`
+	IsUnchanged bool     `json:"unchanged,omitempty"`
+	Lost        []string `json:"lost,omitempty"`
+	// Text is the procedure's file. For an unchanged procedure it is the published file if that belongs to the same
+	// decision, and otherwise nil.
+	Text []byte `json:"-"`
+	// File is the path to which [Report.Save] wrote Text.
 	File  string `json:"file"`
 	Steps []Step `json:"steps"`
 	// Total is the published total as a limit, such as "10 ngày làm việc", or nil if there is none.
 	Total *string `json:"total"`
 	// Problems lists what a person should check.
 	Problems []string `json:"problems"`
-
-	name, title string // as in the file
-	codes       []string
-	body        string // the file after its name
+	// NeedsBody reports that some rows name no body, so that Options.Body would change their roles.
+	NeedsBody bool `json:"needs_body,omitempty"`
+	// UnusedColumns are the headings of the columns that were not taken over.
+	UnusedColumns []string `json:"unused_columns,omitempty"`
 }
 
-// Step is a row of a table, as written. Time is empty if the row shares the cell above.
+// Step is a row of a table, as written, with the role that it gets. Time is empty if the row shares the cell above.
 type Step struct {
 	Role string `json:"role"`
 	Time string `json:"time"`
+	Answer
 }
 
 // LeftOut is a table, or another part of the file, that did not become a procedure.
@@ -68,34 +111,29 @@ const MaxFile = office.MaxFile
 const maxTables = 5000
 
 // Read reads an annex from a Word document (.docx), a workbook, or text whose cells are separated
-// by commas, semicolons, tabs or bars. The content decides the format. The name of the file is
-// cited as the legal basis if the annex does not name its decision. An error is an [i18n.Error],
+// by commas, semicolons, tabs or bars. The content decides the format. An error is an [i18n.Error],
 // and means that the file could not be read at all.
-func Read(file string, content []byte, lang i18n.Lang) (*Report, error) {
+func Read(content []byte, o Options) (*Report, error) {
 	sheets, skipped, err := readSheets(content)
 	if err != nil {
 		return nil, err
 	}
 	var tables []*table
 	for _, rows := range sheets {
-		tables = append(tables, findTables(rows)...)
+		found := findTables(rows)
+		readLevels(rows, found)
+		tables = append(tables, found...)
 	}
 	if len(tables) > maxTables {
 		return nil, i18n.NewError("tệp có hơn %d bảng; hãy chia thành nhiều tệp", "the file has more than %d tables; split it into several", maxTables)
 	}
-	r := &Report{Procedures: []Procedure{}, LeftOut: []LeftOut{}}
-	leaveOut := func(line int, why i18n.Text) { r.LeftOut = append(r.LeftOut, LeftOut{line, why.In(lang)}) }
+	o.Decision = cmp.Or(decisionLead().ReplaceAllString(office.Clean(o.Decision), ""), findDecision(sheets))
+	r := &Report{Decision: o.Decision, Procedures: []Procedure{}, LeftOut: []LeftOut{}, Wordings: []Wording{}}
+	leaveOut := func(line int, why i18n.Text) { r.LeftOut = append(r.LeftOut, LeftOut{line, why.In(o.Lang)}) }
 	for _, s := range skipped {
 		leaveOut(s.line, s.why)
 	}
-	from := origin{file: filepath.Base(file), decision: findDecision(sheets), lang: lang}
-	for _, t := range tables {
-		if p, err := t.procedure(from); err != nil {
-			leaveOut(t.line, i18n.Textf("«%s»: %v", "«%s»: %v", shorten(t.title, 80), err))
-		} else {
-			r.Procedures = append(r.Procedures, p)
-		}
-	}
+	r.addTables(tables, &o)
 	if len(tables) == 0 {
 		leaveOut(1, i18n.Text{
 			VI: "không thấy bảng nào; cần một dòng tiêu đề có cột người thực hiện và cột thời gian, các ô cách nhau bằng tab, dấu phẩy, ; hoặc |",
@@ -104,39 +142,76 @@ func Read(file string, content []byte, lang i18n.Lang) (*Report, error) {
 	return r, nil
 }
 
-// Source returns the file of the procedure under the given name.
-func (p *Procedure) Source(name string) []byte {
-	return []byte("language: 1\nprocedure: " + name + "\n" + p.body)
+// decisionLead matches the words that people type before the number of a decision.
+var decisionLead = pattern(`(?i)^(?:quyết định )?(?:số:? )?`)
+
+// addTables adds each table to the procedures or to what is left out.
+func (r *Report) addTables(tables []*table, o *Options) {
+	isLeftOut := func(t *table, err error) bool {
+		if err != nil {
+			r.LeftOut = append(r.LeftOut, LeftOut{t.line, i18n.Textf("«%s»: %v", "«%s»: %v", shorten(t.title, 80), err).In(o.Lang)})
+		}
+		return err != nil
+	}
+	for i, t := range tables {
+		t.index = i
+	}
+	tables = slices.DeleteFunc(slices.Clone(tables), func(t *table) bool { return isLeftOut(t, t.read()) })
+	known, taken, listed := o.Catalogue.confirmed(tables), map[string]bool{}, map[string]int{}
+	for _, t := range tables {
+		t.setLevel(o.Level)
+	}
+	o.Catalogue.match(tables)
+	for _, p := range o.Catalogue.procedures {
+		taken[p.Name] = true
+	}
+	for _, t := range tables {
+		for _, w := range t.setOwners(o, known) {
+			if _, isListed := listed[w.Key]; !isListed {
+				listed[w.Key], r.Wordings = len(r.Wordings), append(r.Wordings, w)
+			}
+			first := &r.Wordings[listed[w.Key]]
+			first.Tables = append(first.Tables, t.index)
+		}
+		stem := t.name()
+		name := stem
+		for n := 2; taken[name]; n++ {
+			name = fmt.Sprint(stem, "-", n)
+		}
+		if p, err := t.procedure(name, o); !isLeftOut(t, err) {
+			taken[p.Name], r.Procedures = true, append(r.Procedures, p)
+		}
+	}
 }
 
-// Save writes each procedure into the folder, which it creates if necessary, and sets its File.
-// A name comes from the title. No file is ever overwritten: if another text has the name, the
-// new one gets a number after it. Saving the same annex again changes nothing.
-func (r *Report) Save(folder string) error {
-	if len(r.Procedures) == 0 {
-		return nil
-	}
-	if err := os.MkdirAll(folder, 0o755); err != nil {
-		return err
-	}
-	tried := map[string]int{}
+// Save writes the text of each procedure into the folder, which it creates if necessary, and sets its File. No file is
+// ever overwritten: if another text has the name, the new file gets a number after it, and so does a new procedure in
+// that file. Saving the same annex again changes nothing.
+func (r *Report) Save(folder string) (err error) {
 	used := map[string]bool{}
 	for i := range r.Procedures {
 		p := &r.Procedures[i]
-		for saved := false; !saved; {
-			name := p.name
-			if tried[p.name]++; tried[p.name] > 1 {
-				name = fmt.Sprint(name, "-", tried[p.name])
+		if p.Text == nil {
+			continue
+		}
+		if err := os.MkdirAll(folder, 0o755); err != nil {
+			return err
+		}
+		stem, text := p.Name, p.Text
+		for n, saved := 1, false; !saved; n++ {
+			name := stem
+			if n > 1 {
+				name = fmt.Sprint(stem, "-", n)
 			}
-			if used[name] {
-				continue
+			if p.Amends == 0 {
+				p.Name, p.Text = name, bytes.Replace(text, []byte("procedure: "+stem), []byte("procedure: "+name), 1)
 			}
-			var err error
-			p.File = filepath.Join(folder, name+".yaml")
-			if saved, err = writeNew(p.File, p.Source(name)); err != nil {
-				return err
+			if p.File = filepath.Join(folder, name+".yaml"); !used[name] {
+				if saved, err = writeNew(p.File, p.Text); err != nil {
+					return err
+				}
 			}
-			used[name] = true
+			used[name] = used[name] || saved
 		}
 	}
 	return nil
@@ -156,16 +231,41 @@ func writeNew(file string, text []byte) (bool, error) {
 	return true, errors.Join(err, f.Close())
 }
 
+// UnusedColumns lists the headings of the columns that any table has and that were not taken over, or returns "".
+func (r *Report) UnusedColumns() string {
+	var all []string
+	for _, p := range r.Procedures {
+		all = append(all, p.UnusedColumns...)
+	}
+	slices.Sort(all)
+	return strings.Join(slices.Compact(all), "; ")
+}
+
 // Text returns the report for a terminal.
 func (r *Report) Text(lang i18n.Lang) string {
 	var lines []string
+	written := 0
 	say := func(vi, en string, args ...any) { lines = append(lines, i18n.Textf(vi, en, args...).In(lang)) }
 	for _, p := range r.Procedures {
 		total := i18n.Text{VI: "không ghi", EN: "not given"}
 		if p.Total != nil {
 			total = i18n.Verbatim(*p.Total)
 		}
+		if p.IsUnchanged {
+			say("dòng %d: %s không thay đổi", "line %d: %s is unchanged", p.Line, p.Name)
+			continue
+		}
+		written++
 		say("dòng %d: %s (số bước: %d, tổng: %s)", "line %d: %s (steps: %d, total: %s)", p.Line, p.File, len(p.Steps), total)
+		if p.Amends > 0 {
+			say("  sửa đổi %s, phiên bản %d", "  amends %s, version %d", p.Name, p.Amends)
+		}
+		if p.Level == province {
+			say("  thủ tục cấp tỉnh", "  a procedure of the province")
+		}
+		for _, lost := range p.Lost {
+			say("  ! không còn: %s", "  ! lost: %s", lost)
+		}
 		for _, problem := range p.Problems {
 			lines = append(lines, "  ! "+problem)
 		}
@@ -173,11 +273,24 @@ func (r *Report) Text(lang i18n.Lang) string {
 	for _, l := range r.LeftOut {
 		say("dòng %d: bỏ qua: %s", "line %d: left out: %s", l.Line, l.Why)
 	}
-	doubtful := slices.DeleteFunc(slices.Clone(r.Procedures), func(p Procedure) bool { return len(p.Problems) == 0 })
-	say("Đã viết: %d, trong đó cần xem lại: %d. Bỏ qua: %d.", "Written: %d, of which with problems: %d. Left out: %d.", len(r.Procedures), len(doubtful), len(r.LeftOut))
-	if len(r.Procedures) > 0 {
-		say("Vai trò được xếp theo từ ngữ; hãy đối chiếu với lời trong bảng, ghi ở trên mỗi bước.",
-			"Roles were sorted by their words; compare each with the table's own text, which stands above the step.")
+	if columns := r.UnusedColumns(); columns != "" {
+		say("Không lấy các cột: %s.", "Columns that were not taken over: %s.", columns)
 	}
+	if len(r.Wordings) > 0 {
+		say("Cách ghi mới về người thực hiện. Công bố tức là xác nhận; nếu sai, hãy sửa «owner» trong tệp.",
+			"New wordings for who acts. Publishing confirms them; to correct one, change «owner» in the files.")
+	}
+	for _, w := range r.Wordings {
+		switch written := shorten(w.Written, 100); {
+		case w.IsOutside:
+			say("  %s: %s, cơ quan bên ngoài", "  %s: %s, an outside body", written, w.Owner)
+		case w.NamesBody:
+			say("  %s: %s", "  %s: %s", written, w.Owner)
+		default:
+			say("  %s: %s, thuộc cơ quan của từng bảng", "  %s: %s, of each table's own body", written, w.Owner)
+		}
+	}
+	doubtful := slices.DeleteFunc(slices.Clone(r.Procedures), func(p Procedure) bool { return len(p.Problems)+len(p.Lost) == 0 })
+	say("Đã viết: %d, trong đó cần xem lại: %d. Bỏ qua: %d.", "Written: %d, of which with problems: %d. Left out: %d.", written, len(doubtful), len(r.LeftOut))
 	return strings.Join(lines, "\n") + "\n"
 }

@@ -15,29 +15,29 @@ import (
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // describe imports a file, runs a case of each procedure, and returns a line for each procedure,
 // each problem and each thing left out.
 func describe(t *testing.T, content string) string {
 	t.Helper()
-	r, err := Read("annex", []byte(content), i18n.EN)
+	r, err := Read([]byte(content), Options{Lang: i18n.EN})
 	must(t, err)
 	must(t, r.Save(t.TempDir()))
 	var b strings.Builder
 	for _, p := range r.Procedures {
 		m := runToEnd(t, p)
 		fmt.Fprintf(&b, "%d %s [%s] %s:", p.Line, m.Title.VI, m.Code, m.Clock("legal").Within.Text().EN)
-		for i := range p.Steps {
-			if s := m.State(fmt.Sprint("step_", i+1)); s == nil {
+		for _, s := range source.ReadTable(p.Text, i18n.VI).Steps {
+			_, rest, _ := strings.Cut(string(p.Text), "\n  "+s.Name+":\n    owner: ")
+			owner, _, _ := strings.Cut(rest, "\n")
+			switch {
+			case s.Name == collect:
 				b.WriteString(" collect")
-			} else if text := string(p.Source("")); strings.Contains(text, s.Name+":\n    owner: "+s.Owner+"\n    within: ") {
-				_, rest, _ := strings.Cut(text, s.Name+":\n    owner: "+s.Owner+"\n    within: \"")
-				limit, _, _ := strings.Cut(rest, `"`)
-				fmt.Fprintf(&b, " %s(%s)", s.Owner, strings.ReplaceAll(limit, working, " lv"))
-			} else {
-				b.WriteString(" " + s.Owner)
+			case s.Within != "":
+				fmt.Fprintf(&b, " %s(%s)", owner, strings.ReplaceAll(s.Within, working, " lv"))
+			default:
+				b.WriteString(" " + owner)
 			}
 		}
 		b.WriteString("\n")
@@ -88,7 +88,7 @@ func TestDialects(t *testing.T) {
 		"hours of 8 to the day": {title + "TT;Trình tự;Trách nhiệm;Thời gian (tính mỗi ngày 08 giờ)\nB1;Nhận;Một cửa;04 giờ\nB2;Xét;Công chức;108 giờ\nTổng;;;14 ngày x 08 giờ = 112 giờ\n",
 			"1 Cấp phép [1.000001] 112 working hours: one_stop(04 giờ lv) officer(108 giờ lv)"},
 		"working days under a total in days": {title + "TT;Trình tự;Trách nhiệm;Thời gian (ngày làm việc)\nB1;Xét;Công chức;3\nTổng;;;3 ngày\n",
-			"1 Cấp phép [1.000001] 3 days: officer(3 ngày lv)", "! the heading says working days", "! C35"},
+			"1 Cấp phép [1.000001] 3 days: officer(3 ngày lv)", "! the heading says working days"},
 		"the total above":          {title + "Thời hạn giải quyết: 03 (ba) ngày làm việc, kể từ ngày 01 tháng 7\n" + head + one + two, plainly},
 		"the total under":          {title + head + one + two + "Tổng thời gian giải quyết: 3 ngày làm việc\n", plainly},
 		"two totals":               {title + "Thời hạn: 5 ngày\n" + head + one + two + total, plainly, "! the text above the table says 5 ngày"},
@@ -103,23 +103,30 @@ func TestDialects(t *testing.T) {
 		"two people in a step":     {title + head + one + "B2;Xét;Chuyên viên và Trưởng phòng;2,5 ngày\n" + total, begin, "! line 4: «Chuyên viên và Trưởng phòng» names several people"},
 		"a sum that differs":       {title + head + one + total, begin + "one_stop(0,5 ngày)", "! the steps add up to 0,5 ngày but"},
 		"several codes":            {"1. Thủ tục cấp phép (1.000001, 2.000002.H05)\n" + head + one + two + total, "1 Cấp phép [1.000001, 2.000002] 3"},
-		"a merged time":            {title + head + one + two + "B3;Ký;Giám đốc;\n" + total, plainly + " signer(as step_2)", "! line 5 has no time of its own"},
-		"a range":                  {title + head + one + two + "B3;Ký;Giám đốc;3-5 ngày\n" + total, plainly + " signer", "! line 5: «3-5 ngày» is not one limit"},
-		"a time of day":            {title + head + one + two + "B3;Ký;Giám đốc;Ngay sau khi nhận, trước 15 giờ\n" + total, plainly + " signer", "! line 5: «Ngay sau"},
-		"rows without an amount":   {title + head + one + two + "B3;Niêm yết;Hội đồng;Không tính thời gian\nB4;Ký;Giám đốc;Không quy định\nB5;Trả kết quả;Một cửa;Giờ hành chính\n" + total, plainly + " hoi_dong(Không tính thời gian) signer collect", "! line 5 is not counted"},
-		"sub-steps under a sum":    {title + head + one + "B2;Giải quyết;Sở;2,5 ngày\n;Xét;Chuyên viên;2 ngày\n;Ký;Giám đốc;1/2 ngày\n" + total, begin + "one_stop(0,5 ngày) officer(2 ngày) signer(1/2 ngày)", "! line 4 is the total of a part"},
+		"a merged time":            {title + head + one + two + "B3;Ký;Chủ tịch;\n" + total, plainly + " signer(như bước 2)", "! line 5 has no time of its own"},
+		"a range":                  {title + head + one + two + "B3;Ký;Chủ tịch;3-5 ngày\n" + total, plainly + " signer", "! line 5: «3-5 ngày» is not one limit"},
+		"a time of day":            {title + head + one + two + "B3;Ký;Chủ tịch;Ngay sau khi nhận, trước 15 giờ\n" + total, plainly + " signer", "! line 5: «Ngay sau"},
+		"rows without an amount":   {title + head + one + two + "B3;Niêm yết;Hội đồng;Không tính thời gian\nB4;Ký;Chủ tịch;Không quy định\nB5;Trả kết quả;Một cửa;Giờ hành chính\n" + total, plainly + " officer@hoi_dong(Không tính thời gian) signer collect", "! line 5 is not counted"},
+		"sub-steps under a sum":    {title + head + one + "B2;Giải quyết;Sở;2,5 ngày\n;Xét;Chuyên viên;2 ngày\n;Ký;Chủ tịch;1/2 ngày\n" + total, begin + "one_stop(0,5 ngày) officer(2 ngày) signer(1/2 ngày)", "! line 4 is the total of a part"},
 		"only subtotals":           {title + head + one + "Cộng;;;0,5 ngày\n" + two + "Cộng;;;2,5 ngày\n", "1 Cấp phép [1.000001] 3 days:", "! line 4 is the total of a part", "! line 6 is the total of a part", "! the table states no total"},
-		"two offices":              {title + head + "I;Tại xã;;\nB1;Xét;Công chức xã;1 ngày\nII;Tại Sở;;2 ngày\nB1;Xét;Chuyên viên Sở;2 ngày\n" + total, begin + "officer(1 ngày) chuyen_vien_so(2 ngày)", "! line 3 is not a step", "! line 5 is not a step"},
+		"two offices":              {title + head + "I;Tại xã;;\nB1;Xét;Công chức xã;1 ngày\nII;Tại Sở;;2 ngày\nB1;Xét;Chuyên viên Sở;2 ngày\n" + total, begin + "officer(1 ngày) officer@so(2 ngày)", "! line 3 is not a step", "! line 5 is not a step"},
 		"headings on a new page":   {title + head + one + "\n12\n" + head + two + total, plainly, "! line 5 is not a step"},
 		"two procedures, one head": {plain + "2. Thủ tục cấp lại (1.000002);;;\n" + one + two + total, plainly, "6 Cấp lại [1.000002] 3"},
 		"a table for each case": {title + "a) Trường hợp mới\n" + head + one + two + total + "b) Trường hợp cũ\n" + head + one + two + total,
 			"2 Cấp phép. Trường hợp mới [1.000001]", "! it was read as a case", "7 Cấp phép. Trường hợp cũ [1.000001]", "! it was read as a case"},
-		"a note":             {plain + "Ghi chú: thêm 2 ngày ở xã đảo\n", plainly, "! line 6, after the table, was not used"},
-		"no limits":          {title + head + "B1;Nhận;Một cửa;Không quy định\n", "1 left out: «1. Thủ tục cấp phép (Mã TTHC: 1.000001)»: no step has a limit"},
-		"no column of times": {title + "TT;Nội dung;Trách nhiệm\nB1;Nhận;Một cửa\n", "1 left out: «1. Thủ tục cấp phép (Mã TTHC: 1.000001)»: the table has no column for the time"},
-		"no headings":        {title + one + two, "1 left out: «1. Thủ tục cấp phép (Mã TTHC: 1.000001)»: the steps have no headings"},
-		"unknown headings":   {plain + "\n2. Cấp lại\nA;Việc;Ai;Bao lâu\n" + one + two + total, plainly, "7 left out: «2. Cấp lại»: the steps have no headings"},
-		"no table":           {"Kính gửi, các phòng\n", "1 left out: no table was found"},
+		"a note":                 {plain + "Ghi chú: thêm 2 ngày ở xã đảo\n", plainly, "! line 6, after the table, was not used"},
+		"no limits":              {title + head + "B1;Nhận;Một cửa;Không quy định\n", "1 left out: «1. Thủ tục cấp phép (Mã TTHC: 1.000001)»: no step has a limit"},
+		"no column of times":     {title + "TT;Nội dung;Trách nhiệm\nB1;Nhận;Một cửa\n", "1 left out: «1. Thủ tục cấp phép (Mã TTHC: 1.000001)»: the table has no column for the time"},
+		"no headings":            {title + one + two, "1 left out: «1. Thủ tục cấp phép (Mã TTHC: 1.000001)»: the steps have no headings"},
+		"unknown headings":       {plain + "\n2. Cấp lại\nA;Việc;Ai;Bao lâu\n" + one + two + total, plainly, "7 left out: «2. Cấp lại»: the steps have no headings"},
+		"a total in plain hours": {title + head + "B1;Xét;Công chức;40 giờ\nTổng;;;40 giờ\n", "1 Cấp phép [1.000001] 40 working hours:", "! the total of 40 giờ is counted in office hours"},
+		"the same day": {title + head + "B1;Xét;Công chức;Ngay trong ngày làm việc, nếu nhận hồ sơ sau 15 giờ thì trả trong ngày làm việc tiếp theo\nTổng;;;Trong ngày, nếu nhận sau 15 giờ thì hôm sau\n",
+			"1 Cấp phép [1.000001] same day, cut-off 15:00: officer(trong ngày, giờ chốt 15:00)", "! line 4: «Trong ngày, nếu", "! line 3: «Ngay trong ngày"},
+		"headings in the title": {"B. THỦ TỤC HÀNH CHÍNH CẤP XÃ I. LĨNH VỰC ĐẤT ĐAI " + plain, plainly},
+		"a list in the title":   {"1. Cấp phép (1.000001) 2. Cấp lại\n" + head + one + two + total, "1 Cấp phép 2. Cấp lại", "! the title is long or has a number inside"},
+		"another column": {title + "TT;Nội dung công việc;Trách nhiệm;Thời gian;Cơ quan phối hợp;Ghi chú\nB1;Nhận;Một cửa;0,5 ngày;Không;Mẫu 01\nB2;Xét;Công chức;2,5 ngày;Công an;Thêm 2 ngày ở đảo\n" + total,
+			plainly, "! line 4, in the column «Cơ quan phối hợp»", "! line 4, in the column «Ghi chú»"},
+		"no table": {"Kính gửi, các phòng\n", "1 left out: no table was found"},
 	} {
 		t.Run(name, func(t *testing.T) { check(t, c[0], c[1:]...) })
 	}
@@ -187,13 +194,13 @@ func TestWordFile(t *testing.T) {
 	b, err := os.ReadFile("testdata/annex.docx")
 	must(t, err)
 	check(t, string(b),
-		"3 Cấp phép chặt hạ cây xanh [1.000001] 6 working days: one_stop(0,5 ngày lv) officer(3 ngày lv) officer(1 ngày lv) head(1,5 ngày lv) signer(as step_4)",
+		"3 Cấp phép chặt hạ cây xanh [1.000001] 6 working days: one_stop(0,5 ngày lv) officer(3 ngày lv) officer(1 ngày lv) head(1,5 ngày lv) signer(như bước 4)",
 		"! line 10 has no time of its own",
 		"12 Cấp lại giấy phép [] 3 working days: one_stop(1 ngày lv) signer(2 ngày lv) collect",
 		"! line 14 is not a step", "! line 16 is not a step")
-	r, err := Read("annex.docx", b, i18n.VI)
+	r, err := Read(b, Options{Lang: i18n.VI})
 	must(t, err)
-	if text := r.Procedures[1].Source("a"); !bytes.Contains(text, []byte(`basis: ["Quyết định 12/QĐ-UBND"]`)) {
+	if text := r.Procedures[1].Text; !bytes.Contains(text, []byte(`decision: "12/QĐ-UBND`)) {
 		t.Errorf("the decision is not cited:\n%s", text)
 	}
 }
@@ -201,7 +208,7 @@ func TestWordFile(t *testing.T) {
 func TestSaveNeverOverwrites(t *testing.T) {
 	folder := t.TempDir()
 	save := func(content string) (files string) {
-		r, err := Read("annex", []byte(content), i18n.EN)
+		r, err := Read([]byte(content), Options{Lang: i18n.EN})
 		must(t, err)
 		must(t, r.Save(folder))
 		for _, p := range r.Procedures {
@@ -235,7 +242,7 @@ func TestHostileFiles(t *testing.T) {
 		"lines without end":     {strings.Repeat(",\n", 1<<20), "too large"},
 		"thousands of headings": {strings.Repeat(head+one, maxTables+1), "more than 5000 tables"},
 	} {
-		_, err := Read("annex", []byte(c.content), i18n.EN)
+		_, err := Read([]byte(c.content), Options{Lang: i18n.EN})
 		if _, ok := errors.AsType[i18n.Error](err); !ok || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -245,14 +252,14 @@ func TestHostileFiles(t *testing.T) {
 // FuzzRead checks that any text, also as the body of a Word file, gets an error in words or a
 // report that says something, and that whatever is written compiles.
 func FuzzRead(f *testing.F) {
-	f.Add(plain+"b) Trường hợp \"x\": |\n"+head+"I;Xã;;\n"+one+";Ký;Giám đốc;\n"+total, false)
+	f.Add(plain+"b) Trường hợp \"x\": |\n"+head+"I;Xã;;\n"+one+";Ký;Chủ tịch;\n"+total, false)
 	f.Add(strings.ReplaceAll(plain, ";", "\t"), false)
 	f.Add("<w:tbl>"+wordRows(plain)+`<w:tr><w:tc><w:gridSpan w:val="2"/><w:vMerge/></w:tc></w:tr></w:tbl>`, true)
 	f.Fuzz(func(t *testing.T, content string, inWord bool) {
 		if inWord {
 			content = wordFile(t, content)
 		}
-		r, err := Read("annex", []byte(content), i18n.VI)
+		r, err := Read([]byte(content), Options{Lang: i18n.VI})
 		if err != nil {
 			if _, ok := errors.AsType[i18n.Error](err); !ok {
 				t.Fatal(err)
@@ -263,39 +270,11 @@ func FuzzRead(f *testing.F) {
 			t.Error("the report is empty")
 		}
 		for _, p := range r.Procedures {
-			if m, _, faults := source.Procedure("", p.Source(p.name), nil); m == nil {
-				t.Errorf("%v\n%s", faults, p.Source(p.name))
+			if m, _, faults := source.Procedure("", p.Text, nil); m == nil {
+				t.Errorf("%v\n%s", faults, p.Text)
 			}
 		}
 	})
-}
-
-func TestDraftsRecogniseWhatIsPublished(t *testing.T) {
-	version := func(name, title, code string) view.CatalogueVersion {
-		return view.CatalogueVersion{VersionRef: view.VersionRef{Procedure: name}, Title: title, Code: code}
-	}
-	other := strings.Replace(plain, "cấp phép", "cấp phép lại", 1)
-	for name, c := range map[string]struct {
-		annex     string
-		published []view.CatalogueVersion
-		want      string
-	}{
-		"by title":                {plain, []view.CatalogueVersion{version("a", "Cấp Phép", ""), version("a", "Cấp phép", "")}, "cap-phep-1-000001>a "},
-		"by code":                 {plain, []view.CatalogueVersion{version("a", "Khác", "2.000002, 1.000001")}, "cap-phep-1-000001>a "},
-		"one title, another code": {plain, []view.CatalogueVersion{version("cap-phep-1-000001", "Cấp phép", "2.000002")}, "cap-phep-1-000001-2> "},
-		"two of theirs":           {plain, []view.CatalogueVersion{version("a", "A", "1.000001"), version("b", "B", "1.000001")}, "cap-phep-1-000001> "},
-		"two of ours":             {plain + other, []view.CatalogueVersion{version("a", "A", "1.000001")}, "cap-phep-1-000001> cap-phep-lai-1-000001> "},
-	} {
-		r, err := Read("annex", []byte(c.annex), i18n.EN)
-		must(t, err)
-		got := ""
-		for _, d := range r.Drafts(c.published) {
-			got += source.Read(d.Text).Definition.Name + ">" + d.Replaces + " "
-		}
-		if got != c.want {
-			t.Errorf("%s: %s", name, got)
-		}
-	}
 }
 
 func TestDialectsOfOtherProvinces(t *testing.T) {

@@ -11,10 +11,10 @@ import (
 
 const working = " làm việc"
 
-// amount is a length of time in the words of the procedure language.
+// amount is a length of time in the words of the procedure language. "trong ngày" is a unit without a number.
 type amount struct{ number, unit string }
 
-func (a amount) String() string { return a.number + " " + a.unit }
+func (a amount) String() string { return strings.TrimSpace(a.number + " " + a.unit) }
 
 func (a amount) isZero() bool { return a == amount{} }
 
@@ -83,7 +83,7 @@ func inDigits(text string) string {
 func oneAmount(text, unit string) amount {
 	list, ok := mainAmounts(text, unit)
 	switch {
-	case !ok || len(list) == 0 || len(list) > 2 || begins(words(text), "khong tinh"):
+	case !ok || len(list) == 0 || len(list) > 2 || sameDayLimit(text) != "" || begins(words(text), "khong tinh"):
 	case len(list) == 1, list[0].unit != list[1].unit && list[0].minutes() == list[1].minutes() && !compound().MatchString(inDigits(text)):
 		return list[0]
 	case compound().MatchString(inDigits(text)):
@@ -201,6 +201,10 @@ func (t *table) readTotal(closing *row) amount {
 	var total amount
 	if closing != nil {
 		text := closing.own(t.columns.time)
+		if limit := sameDayLimit(text); limit != "" {
+			t.note("dòng %d: «%s» được hiểu là %s", "line %d: «%s» was read as %s", closing.line, shorten(text, 200), limit)
+			return amount{unit: limit}
+		}
 		if list, _ := mainAmounts(text, "ngày"); len(list) == 0 {
 			texts := closing.filled()
 			if text = closing.text(); bareNumber().MatchString(texts[len(texts)-1]) {
@@ -230,7 +234,8 @@ func (t *table) readTotal(closing *row) amount {
 	case total.unit == "giờ" && (strings.HasSuffix(t.columns.unit, working) || t.countsEightHours(closing)):
 		total = total.inWorkingTime()
 	case total.unit == "giờ":
-		t.note("tổng %s được tính cả ngày lẫn đêm; nếu là giờ làm việc, hãy ghi rõ", "the total of %s is counted round the clock; if office hours are meant, write «giờ làm việc»", total)
+		t.note("tổng %s được tính theo giờ làm việc; nếu tính cả ngày lẫn đêm, hãy ghi «%s hours»", "the total of %s is counted in office hours; to count round the clock, write «%s hours»", total, total.number)
+		total = total.inWorkingTime()
 	case total.unit == "ngày" && t.columns.unit == "ngày"+working:
 		t.note("tiêu đề cột ghi ngày làm việc nhưng tổng ghi %s; tổng được tính cả ngày nghỉ", "the heading says working days but the total says %s; the total counts days off too", total)
 	}

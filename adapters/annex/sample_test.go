@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -55,7 +56,7 @@ func TestPublishedAnnexes(t *testing.T) {
 		must(t, json.Unmarshal(b, &facts))
 		b, err = os.ReadFile(file)
 		must(t, err)
-		r, err := Read(file, b, i18n.EN)
+		r, err := Read(b, Options{Lang: i18n.EN})
 		must(t, err)
 		must(t, r.Save(t.TempDir()))
 		if len(r.Procedures)+len(r.LeftOut) != len(facts.Procedures) {
@@ -74,10 +75,11 @@ func TestPublishedAnnexes(t *testing.T) {
 					t.Fatalf("not imported: %v", r.LeftOut)
 				}
 				p := r.Procedures[i]
-				if diff := cmp.Diff(want.Steps, p.Steps); diff != "" || p.Title != want.Title {
+				if diff := cmp.Diff(want.Steps, p.Steps, cmpopts.IgnoreTypes(Answer{})); diff != "" || p.Title != want.Title {
 					t.Errorf("%s\n%s", p.Title, diff)
 				}
 				m := runToEnd(t, p)
+				checkDivisions(t, p)
 				if want.Total != nil {
 					total, err := calendar.ParseLimit(fmt.Sprintf("%v %ss", want.Total.N, want.Total.Unit))
 					must(t, err)
@@ -96,7 +98,58 @@ func TestPublishedAnnexes(t *testing.T) {
 	}
 }
 
-// runToEnd compiles the saved file, and takes a case through every step to its result.
+// checkDivisions compares the role of each row that names a division or a department with the body that a reader
+// would name. In a commune's table, every other officer and head must be in a division too.
+func checkDivisions(t *testing.T, p Procedure) {
+	for _, s := range p.Steps {
+		rank, body := procedure.SplitRole(s.Owner)
+		for _, c := range [][2]string{
+			{"Văn h", "van_hoa_xa_hoi"}, {"BTXH", "bao_tro_xa_hoi_tre_em_so_y_te"}, {"Sở Y tế", "so_y_te"}, {"Khoa giáo", "khoa_giao_van_xa_van_phong_ubnd_tinh"},
+			{"Đấu thầu", "dttdgsdt_so_tai_chinh"}, {"TCHC", "tchc_so"}, {"QLBCXB", "qlbcxb_co_quan"}, {"Lãnh đạo UBND", ""},
+		} {
+			if rank != desk && strings.Contains(s.Role, c[0]) && len(s.Role) < 80 && !strings.Contains(s.Role, "Công an") {
+				if body != c[1] {
+					t.Errorf("%q is %s, want the body %q", s.Role, s.Owner, c[1])
+				}
+				break
+			}
+		}
+	}
+}
+
+// districtFor returns a ward with three divisions or, for a table of the province, a district with a unit for each
+// body. Its people have only ranks, and are called unit.rank. If a commune's table names no division, the ward has
+// bound the plain ranks to its first.
+func districtFor(p Procedure) (file organisation.File) {
+	add := func(unit string, ranks ...string) {
+		u := organisation.Unit{ID: unit}
+		for _, rank := range ranks {
+			u.Officers = append(u.Officers, organisation.Officer{ID: unit + "." + rank, Roles: []string{rank}})
+		}
+		file.Units = append(file.Units, u)
+		file.Bind(unit, unit)
+	}
+	add(desk, desk)
+	add("ubnd", "signer", "clerk")
+	file.Bind("signer", "ubnd")
+	file.Bind("clerk", "ubnd")
+	for _, division := range []string{"van_phong", "kinh_te", "van_hoa_xa_hoi"} {
+		add(division, "officer", "head")
+	}
+	if p.NeedsBody {
+		file.Bind("officer", "van_phong")
+		file.Bind("head", "van_phong")
+	}
+	for _, s := range p.Steps {
+		if _, body := procedure.SplitRole(s.Owner); p.Level == province && body != "" && !s.IsOutside && file.Unit(body) == nil {
+			add(body, "officer", "head", "signer", "clerk")
+		}
+	}
+	return file
+}
+
+// runToEnd compiles the saved file, and takes a case through every step to its result. Nobody chooses a unit, and each
+// step must arrive at the unit of its body.
 func runToEnd(t *testing.T, p Procedure) *procedure.Machine {
 	t.Helper()
 	b, err := os.ReadFile(p.File)
@@ -111,11 +164,7 @@ func runToEnd(t *testing.T, p Procedure) *procedure.Machine {
 		Sessions: []calendar.Sessions{{Days: days, Hours: []calendar.Span{{From: 480, To: 720}, {From: 780, To: 1020}}}},
 	})
 	must(t, err)
-	var file organisation.File
-	for _, r := range m.Roles {
-		file.Units = append(file.Units, organisation.Unit{ID: r.Name, Officers: []organisation.Officer{{ID: r.Name, Roles: []string{r.Name}}}})
-		file.Roles = append(file.Roles, organisation.Binding{Role: r.Name, Units: []string{r.Name}})
-	}
+	file := districtFor(p)
 	now := time.Date(2026, 3, 2, 2, 0, 0, 0, time.UTC)
 	office, err := (*organisation.Timeline)(nil).With(1, now.AddDate(0, -1, 0), calendar.Vietnam.Zone(), file.Facts())
 	must(t, err)
@@ -128,17 +177,31 @@ func runToEnd(t *testing.T, p Procedure) *procedure.Machine {
 			must(t, casefile.Apply(c, &d.Entries[i]))
 		}
 	}
-	do("open", "one_stop")
-	done := 0
-	for ; strings.HasPrefix(c.State, "step_"); done++ {
-		do(c.State, m.State(c.State).Owner)
+	do("open", "one_stop.one_stop")
+	for i, row := range source.Read(b).Rows() {
+		rank, unit := procedure.SplitRole(row.Owner)
+		switch {
+		case row.IsOutside && i > 0 && p.Steps[i-1].IsOutside && c.State != row.Name: // it is joined with the row before
+			continue
+		case row.IsOutside:
+			rank, unit = desk, desk
+		case unit == "":
+			unit = map[string]string{desk: desk, "signer": "ubnd", "clerk": "ubnd", "officer": "van_phong", "head": "van_phong"}[rank]
+		}
+		if c.State != row.Name || c.Holder.Unit != unit {
+			t.Fatalf("row %d is %s in %s, but the case is at %s in %s", i+1, row.Name, unit, c.State, c.Holder.Unit)
+		}
+		if row.Name == collect {
+			do("give_result", unit+"."+rank)
+		} else {
+			do(row.Name, unit+"."+rank)
+		}
 	}
-	do("give_result", m.State("collect").Owner)
-	if strings.Contains(string(b), "\n  collect:") {
-		done++
+	if c.State == collect {
+		do("give_result", "one_stop.one_stop")
 	}
-	if m.State(c.State).Outcome != procedure.Done || done != len(p.Steps) {
-		t.Errorf("the case is in %s after %d of %d steps", c.State, done, len(p.Steps))
+	if m.State(c.State).Outcome != procedure.Done {
+		t.Errorf("the case is in %s after the last row", c.State)
 	}
 	return m
 }

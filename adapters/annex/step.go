@@ -17,7 +17,12 @@ type step struct {
 	amount      amount
 	isSub       bool // it has no number of its own, or one such as 3.1
 
-	name, owner, within, backTo string
+	name, within string
+
+	written string // Role, with the office
+	mention
+	home      body // the agency in which it is done
+	isSettled bool // its role comes from an answer or from the catalogue
 }
 
 var (
@@ -84,7 +89,7 @@ func (t *table) noteSubtotal(line int, text string) {
 // sum returns the minutes of the steps.
 func sum(steps []step) (minutes int64) {
 	for _, s := range steps {
-		if minutes += s.amount.minutes(); s.within == sameDay {
+		if minutes += s.amount.minutes(); hasPrefix(s.within, sameDay) {
 			minutes += 8 * 60 // a day, as the checks of a procedure count it
 		}
 	}
@@ -92,6 +97,39 @@ func sum(steps []step) (minutes int64) {
 }
 
 const sameDay = "trong ngày"
+
+// cutOff matches the words of a time of day after which a case counts as the next day's.
+var cutOff = pattern(`\bsau (1\d) ?(?:gio|h)(?: ?([0-5]\d))?\b`)
+
+// sameDayLimit returns the limit of a text such as "Ngay trong ngày làm việc; nếu nhận sau 15 giờ thì…", or "".
+func sameDayLimit(text string) string {
+	w := words(text)
+	if !begins(w, "trong ngay", "ngay trong ngay") {
+		return ""
+	}
+	if m := cutOff().FindStringSubmatch(w); m != nil {
+		return sameDay + ", giờ chốt " + m[1] + ":" + cmp.Or(m[2], "00")
+	}
+	return sameDay
+}
+
+// collect is the name of the hand-over.
+const collect = "collect"
+
+// stepName names a step after the first words of its duty. The name has at least two parts, so that it is no
+// reserved word.
+func stepName(duty string, earlier []step) string {
+	parts := strings.Split(cmp.Or(NameOf(numbering().ReplaceAllString(duty, "")), "buoc"), "-")
+	stem := strings.Join(parts[:min(len(parts), 4)], "_")
+	if len(parts) == 1 {
+		stem = "buoc_" + stem
+	}
+	name := stem
+	for n := 2; slices.ContainsFunc(earlier, func(s step) bool { return s.name == name }); n++ {
+		name = fmt.Sprint(stem, "_", n)
+	}
+	return name
+}
 
 // dropGroups removes the rows that only head their sub-steps: those without a role and a time, and
 // those whose time is that of their sub-steps and would be counted twice.
@@ -125,7 +163,7 @@ func (t *table) setLimits(steps []step) {
 	shared := "" // the step whose limit an empty cell shares
 	for i := range steps {
 		s := &steps[i]
-		s.name = fmt.Sprint("step_", i+1)
+		s.name = stepName(cmp.Or(s.duty, s.Role), steps[:i])
 		w := words(s.Time)
 		isFree := begins(w, "gio hanh chinh", "trong gio hanh chinh", "khong quy dinh")
 		isUncounted := has(w, "khong tinh")
@@ -139,8 +177,8 @@ func (t *table) setLimits(steps []step) {
 				t.noteReading(s.line, s.Time, s.amount)
 			}
 			continue
-		case i == len(steps)-1 && (has(words(s.duty), "tra ket qua", "tra cho") || RoleOf(s.Role) == "one_stop"):
-			s.name = "collect"
+		case i == len(steps)-1 && (has(words(s.duty), "tra ket qua", "tra cho") || rankOf(s.Role) == desk):
+			s.name = collect
 			if !isFree && !isUncounted {
 				t.note("dòng %d: «%s» được hiểu là lúc trả kết quả, không tính thời gian", "line %d: «%s» was read as the hand-over, whose time is not counted", s.line, shorten(cmp.Or(s.Time, s.duty), 200))
 			}
@@ -151,8 +189,10 @@ func (t *table) setLimits(steps []step) {
 		case isUncounted:
 			s.within = notCounted
 			t.note("dòng %d không tính thời gian: hồ sơ chờ ở đó và thời hạn chung tạm dừng", "line %d is not counted: a case waits there, and the total is paused", s.line)
-		case begins(w, "trong ngay") && strings.Count(w, " ") < 4:
-			s.within = sameDay
+		case sameDayLimit(s.Time) != "":
+			if s.within = sameDayLimit(s.Time); strings.Count(w, " ") > 4 {
+				t.note("dòng %d: «%s» được hiểu là %s", "line %d: «%s» was read as %s", s.line, shorten(s.Time, 200), s.within)
+			}
 		case s.Time == "":
 			t.note("dòng %d không ghi thời gian; bước này chỉ chịu thời hạn chung", "line %d gives no time; only the total binds this step", s.line)
 		case !isFree:
@@ -160,95 +200,4 @@ func (t *table) setLimits(steps []step) {
 		}
 		shared = ""
 	}
-}
-
-// role is a role that the template lacks.
-type role struct{ name, title string }
-
-// applicant matches the words for whoever files the dossier.
-var applicant = pattern(`^(?:(?:to chuc|ca nhan|cong dan|doanh nghiep|nguoi nop(?: ho so)?|nguoi dan|nha dau tu|hoac|va)(?: |$))+$`)
-
-// roleName names a role after its title. A ward binds a name for all its procedures, so a mere number
-// would give one office the work of another.
-func roleName(title string, taken []role) string {
-	stem := cmp.Or(strings.ReplaceAll(NameOf(title), "-", "_"), "role")
-	name := stem
-	for n := 1; !strings.Contains(name, "_") || slices.ContainsFunc(taken, func(r role) bool { return r.name == name }); n++ {
-		name = fmt.Sprint(stem, "_", n)
-	}
-	return name
-}
-
-// roleSeparator matches what stands between two people in one cell.
-var roleSeparator = pattern(`[;,/]| và | hoặc `)
-
-// checkOwners notes the steps that name several roles, since a step has one owner.
-func (t *table) checkOwners(steps []step) {
-	for _, s := range steps {
-		kinds := map[string]bool{}
-		for _, part := range roleSeparator().Split(s.Role, -1) {
-			kinds[RoleOf(part)] = true
-		}
-		if delete(kinds, ""); len(kinds) > 1 || RoleOf(s.Role) != "" && has(words(s.Role), "phoi hop") {
-			t.note("dòng %d: «%s» nêu nhiều người; bước này chỉ giao cho %s", "line %d: «%s» names several people; the step goes only to %s", s.line, shorten(s.Role, 200), s.owner)
-		}
-	}
-}
-
-// setOwners gives each step a role, and returns the roles that the file must declare. Once a
-// dossier has left an office, through its clerk or into another part of the table, a new text
-// for a role that is taken means a person of another office.
-func (t *table) setOwners(steps []step) (own []role) {
-	byText, count := map[string]string{}, map[string]int{}
-	here := map[string]string{} // the roles of the office that has the dossier
-	officerStep := step{}
-	for i := range steps {
-		s := &steps[i]
-		if s.section != "" {
-			clear(here)
-		}
-		kind, text := RoleOf(s.Role+" "+s.office), words(s.Role)
-		switch {
-		case kind == "one_stop" || s.Role == "" && s.name == "collect":
-			s.owner = "one_stop"
-			continue
-		case applicant().MatchString(text):
-			s.owner = "one_stop"
-			t.note("dòng %d là việc của người nộp; Bộ phận Một cửa giữ hồ sơ ở bước này", "line %d is the applicant's; the one-stop desk holds the case there", s.line)
-			continue
-		case s.Role == "" && i > 0 && s.section == "":
-			s.owner = steps[i-1].owner
-			t.note("dòng %d không ghi ai thực hiện; đã lấy theo dòng trên", "line %d does not say who acts; the row above was taken", s.line)
-			continue
-		}
-		if s.owner = cmp.Or(byText[text], here[kind]); s.owner == "" {
-			count[kind]++
-			if s.owner = kind; kind == "" || count[kind] > 1 {
-				s.owner = roleName(s.Role, own)
-				own = append(own, role{s.owner, cmp.Or(s.Role, "Chưa ghi người thực hiện")})
-			}
-		}
-		byText[text] = s.owner
-		if s.Role == "" {
-			t.note("dòng %d không ghi ai thực hiện; hãy thay vai trò %s", "line %d does not say who acts; replace the role %s", s.line, s.owner)
-		}
-		switch kind {
-		case "":
-			continue
-		case "clerk":
-			clear(here)
-			continue
-		case "officer":
-			if s.within != notCounted {
-				officerStep = *s
-			}
-		case "head", "signer":
-			// The template sends back by itself only among its own roles.
-			if s.name != "collect" && (s.owner != kind && officerStep.owner == here["officer"] || s.owner == kind && officerStep.owner != "officer") {
-				s.backTo = officerStep.name
-			}
-		}
-		here[kind] = s.owner
-	}
-	return own
 }

@@ -99,6 +99,12 @@ type table struct {
 	// isHeadless is set for steps that stand under no headings that are known.
 	isHeadless bool
 	problems   []i18n.Text
+
+	index  int // among the tables of the annex
+	steps  []step
+	total  amount // as published
+	level  string
+	amends *published // nil for a new procedure
 }
 
 // number returns the number of the step in a row, or "".

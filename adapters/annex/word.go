@@ -1,6 +1,8 @@
 package annex
 
 import (
+	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -81,48 +83,7 @@ func isTotal(r row) bool {
 		len(texts) <= 2 && begins(first, "thoi gian giai quyet", "thoi han giai quyet", "thoi gian thuc hien")
 }
 
-// roleWords sorts the text of a role into the roles of the template. The phrase that comes first
-// in the text decides, because the rest says where the person works. Among phrases that begin at
-// the same word, the first in this list decides.
-var roleWords = []struct {
-	role    string
-	phrases []string
-}{
-	{"clerk", []string{"van thu"}},
-	{"one_stop", deskWords},
-	{"head", []string{"lanh dao phong", "lanh dao cac phong", "truong phong", "pho phong", "lanh dao bo phan", "truong bo phan"}},
-	{"signer", []string{"lanh dao", "chu tich", "giam doc", "thu truong", "nguoi dung dau", "hieu truong", "truong ban", "chi cuc truong", "chanh van phong"}},
-	{"officer", []string{"chuyen vien", "cong chuc", "vien chuc", "can bo", "nhan vien", "phong chuyen mon", "bo phan chuyen mon"}},
-	{"agency", []string{"cac so", "co quan phoi hop", "cac co quan", "don vi phoi hop"}},
-}
-
-var deskWords = []string{
-	"mot cua", "hanh chinh cong", "tn tkq", "tntkq", "tn va tkq", "pvhcc", "ttpvhcc", "tthcc", "hcc", "bo phan tiep nhan",
-	"bo phan tra ket qua", "tiep nhan va tra ket qua", "tiep nhan ho so",
-}
-
-// RoleOf returns the role of the template one-stop-1, such as "officer", that the words of a table
-// mean, or "" if they name none.
-func RoleOf(text string) string {
-	w := " " + words(text) + " "
-	role, first := "", len(w)
-	for _, r := range roleWords {
-		for _, p := range r.phrases {
-			if i := strings.Index(w, " "+p+" "); i >= 0 && i < first {
-				role, first = r.role, i
-			}
-		}
-	}
-	switch {
-	case role == "officer" && has(w, deskWords...): // an officer who sits at the desk
-		return "one_stop"
-	case role == "officer" && has(w, "van thu"):
-		return "clerk"
-	}
-	return role
-}
-
-// findDecision returns the number of the decision that an annex says it belongs to, or "".
+// findDecision returns the number and date of the decision that an annex says it belongs to, or "".
 func findDecision(sheets [][]row) string {
 	for _, rows := range sheets {
 		for _, r := range rows {
@@ -130,14 +91,48 @@ func findDecision(sheets [][]row) string {
 				break
 			}
 			if m := decisionNumber().FindStringSubmatch(r.text()); m != nil {
-				return "Quyết định " + strings.ReplaceAll(m[1], " ", "")
+				number := strings.ReplaceAll(m[1], " ", "")
+				if m[2] != "" {
+					number += fmt.Sprintf(" ngày %02s/%02s/%s", m[2], m[3], m[4])
+				}
+				return number
 			}
 		}
 	}
 	return ""
 }
 
-var decisionNumber = pattern(`(?i)kèm theo quyết định(?: số)?:? ?(\d+ ?(?:/\d{4})?/ ?QĐ-[\p{L}-]+)`)
+var decisionNumber = pattern(`(?i)kèm theo quyết định(?: số)?:? ?(\d+ ?(?:/\d{4})?/ ?QĐ-[\p{L}-]+)(?:,? ngày (\d\d?)(?:/| tháng )(\d\d?)(?:/| năm )(\d{4}))?`)
+
+// levelHeading matches a heading under which the procedures of one level stand, and levelNote a title that gives its own.
+var (
+	levelHeading = pattern(`^\P{Ll}*CẤP (?:XÃ|TỈNH)\P{Ll}*|^(?:Phần )?[A-EIVX]{1,4}[.:] (?i:(?:thủ tục hành chính|tthc|quy trình)[^.:]{0,80} cấp (?:xã|tỉnh).{0,20}$)`)
+	levelNote    = pattern(`(?i)\(cấp (?:xã|tỉnh)\)`)
+)
+
+// levelIn returns the level that a text names, or "" if it names none or both.
+func levelIn(text string) string {
+	switch w := words(text); {
+	case has(w, "cap xa") == has(w, "cap tinh"):
+		return ""
+	case has(w, "cap xa"):
+		return commune
+	}
+	return province
+}
+
+// readLevels gives each table of a sheet the level in its title, or else that of the last heading above it.
+func readLevels(rows []row, tables []*table) {
+	level := ""
+	for _, t := range tables {
+		for ; len(rows) > 0 && rows[0].line <= t.line; rows = rows[1:] {
+			if heading := levelHeading().FindString(rows[0].text()); heading != "" {
+				level = levelIn(heading)
+			}
+		}
+		t.level = cmp.Or(levelIn(levelNote().FindString(t.title)), level)
+	}
+}
 
 // pattern compiles a regular expression on its first use, because most commands read no annex.
 func pattern(expr string) func() *regexp.Regexp {

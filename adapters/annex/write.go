@@ -1,6 +1,7 @@
 package annex
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"slices"
@@ -8,67 +9,82 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
-
-// origin is what all procedures of a file have in common.
-type origin struct {
-	file, decision string
-	lang           i18n.Lang
-}
 
 // maxSteps is the most steps of the short form.
 const maxSteps = 56
 
-// procedure turns the table into a procedure. The error says why it cannot be one.
-func (t *table) procedure(from origin) (Procedure, error) {
+// read reads the steps and the total of the table. The error says why it cannot become a procedure.
+func (t *table) read() error {
 	switch c := t.columns; {
 	case t.isHeadless:
-		return Procedure{}, i18n.NewError("các bước không có dòng tiêu đề cho biết cột người thực hiện và cột thời gian", "the steps have no headings that say which column is who acts and which the time")
+		return i18n.NewError("các bước không có dòng tiêu đề cho biết cột người thực hiện và cột thời gian", "the steps have no headings that say which column is who acts and which the time")
 	case c.time < 0:
-		return Procedure{}, i18n.NewError("bảng không có cột thời gian", "the table has no column for the time")
+		return i18n.NewError("bảng không có cột thời gian", "the table has no column for the time")
 	case c.role < 0:
-		return Procedure{}, i18n.NewError("bảng không có cột người thực hiện", "the table has no column for who acts")
+		return i18n.NewError("bảng không có cột người thực hiện", "the table has no column for who acts")
 	case c.name >= 0 && c.duty < 0:
-		return Procedure{}, i18n.NewError("đây là danh mục thủ tục, không phải bảng các bước", "this is a list of procedures, not a table of steps")
+		return i18n.NewError("đây là danh mục thủ tục, không phải bảng các bước", "this is a list of procedures, not a table of steps")
 	}
 	steps, closing := t.readSteps()
 	total := t.readTotal(closing)
 	steps = t.dropGroups(steps, total)
 	switch {
 	case len(steps) == 0:
-		return Procedure{}, i18n.NewError("bảng không có bước nào", "the table has no steps")
+		return i18n.NewError("bảng không có bước nào", "the table has no steps")
 	case len(steps) > maxSteps:
-		return Procedure{}, i18n.NewError("bảng có %d bước, nhiều hơn %d", "the table has %d steps, which is more than %d", len(steps), maxSteps)
-	case sum(steps) == 0:
-		return Procedure{}, i18n.NewError("không bước nào có thời hạn riêng (dòng %d ghi «%s»); hãy viết thủ tục này bằng tay",
+		return i18n.NewError("bảng có %d bước, nhiều hơn %d", "the table has %d steps, which is more than %d", len(steps), maxSteps)
+	case sum(steps) == 0 && !slices.ContainsFunc(steps, func(s step) bool { return sameDayLimit(s.Time) != "" }):
+		return i18n.NewError("không bước nào có thời hạn riêng (dòng %d ghi «%s»); hãy viết thủ tục này bằng tay",
 			"no step has a limit of its own (line %d says «%s»); write this procedure by hand", steps[0].line, shorten(steps[0].Time, 80))
 	}
 	t.setLimits(steps)
-	roles := t.setOwners(steps)
-	t.checkOwners(steps)
+	t.steps, t.total = steps, total
+	t.readWordings()
 	t.checkColumns()
 	t.checkTitle()
-
-	p := Procedure{Line: t.line, Title: t.title, Problems: []string{}}
-	if !total.isZero() {
-		p.Total = new(total.String())
-	}
-	total = t.checkSum(steps, total)
-	for _, s := range steps {
-		p.Steps = append(p.Steps, s.Step)
-	}
 	if t.title == "" {
 		if t.title = t.rows[0].cell(t.columns.name); t.title == "" {
 			t.note("bảng không có tên; hãy đặt tên thủ tục", "the table has no title; give the procedure one")
 		}
-		p.Title = t.title
 	}
 	if t.parent != "" {
 		t.note("được hiểu là một trường hợp của «%s»", "it was read as a case of «%s»", shorten(plainTitle(t.parent), 120))
 	}
-	p.name, p.title, p.codes, p.body = t.name(), t.fullTitle(), t.codes(), t.format(from, steps, roles, total)
-	machine, _, faults := source.Procedure("", p.Source(p.name), nil)
+	return nil
+}
+
+// procedure turns a table whose steps have owners into a procedure, which has the given name unless it amends another.
+// The error says why it does not compile.
+func (t *table) procedure(name string, o *Options) (Procedure, error) {
+	p := Procedure{Line: t.line, Index: t.index, Title: t.title, Level: t.level, Name: name, NeedsBody: t.checkOwners(), Problems: []string{}}
+	if !t.total.isZero() {
+		p.Total = new(t.total.String())
+	}
+	for _, s := range t.steps {
+		p.Steps = append(p.Steps, s.Step)
+	}
+	for _, i := range t.unusedColumns() {
+		p.UnusedColumns = append(p.UnusedColumns, shorten(t.columns.headings.cells[i], 120))
+	}
+	p.Text = t.format(name, t.checkSum(t.steps, t.total), o)
+	if old := t.amends; old != nil {
+		a := source.Amend(old.file, p.Text, old.next)
+		p.Name, p.Amends, p.Text = old.Name, old.Version, a.File
+		for _, lost := range a.Lost {
+			p.Lost = append(p.Lost, lost.In(o.Lang))
+		}
+		isSameDecision := i18n.Fold(old.Decision) == i18n.Fold(o.Decision)
+		if p.IsUnchanged = !a.IsChanged && (old.isAdopted || isSameDecision && old.From == o.From); p.IsUnchanged {
+			if p.Text, p.NeedsBody = nil, false; isSameDecision {
+				p.Text = old.file
+			}
+			return p, nil
+		}
+	}
+	machine, _, faults := source.Procedure("", p.Text, nil)
 	for _, f := range faults {
 		if machine == nil && !f.Warning {
 			return Procedure{}, i18n.NewError("%s %s", "%s %s", f.Code, f.Text())
@@ -76,22 +92,37 @@ func (t *table) procedure(from origin) (Procedure, error) {
 		t.note("%s %s", "%s %s", f.Code, f.Text())
 	}
 	for _, problem := range t.problems {
-		p.Problems = append(p.Problems, problem.In(from.lang))
+		p.Problems = append(p.Problems, problem.In(o.Lang))
 	}
 	return p, nil
 }
 
-// checkColumns notes a second column of times or of who acts. Other columns, such as forms and
-// products, do not bear on the steps; the file names them.
-func (t *table) checkColumns() {
+// unusedColumns returns the indexes of the columns that say nothing about the steps, such as forms and products.
+func (t *table) unusedColumns() (unused []int) {
 	c := t.columns
 	for i, h := range c.headings.cells {
-		if i == c.agency || i != c.time && begins(words(h), "thoi gian", "thoi han") {
-			used := c.time
-			if i == c.agency {
-				used = c.role
+		if h != "" && !slices.Contains([]int{c.label, c.duty, c.role, c.agency, c.time, c.name}, i) {
+			unused = append(unused, i)
+		}
+	}
+	return unused
+}
+
+// checkColumns notes the unused columns that speak of times or of who acts.
+func (t *table) checkColumns() {
+	c := t.columns
+	for _, i := range t.unusedColumns() {
+		heading := c.headings.cells[i]
+		if begins(words(heading), "thoi gian", "thoi han") {
+			t.note("đã lấy theo cột «%s», không theo cột «%s»", "the column «%s» was taken, not «%s»", c.headings.cell(c.time), shorten(heading, 120))
+			continue
+		}
+		namesActor := has(words(heading), "phoi hop", "tham quyen", "co quan", "don vi", "nguoi")
+		for _, r := range t.rows {
+			cell := r.own(i)
+			if amounts, _ := amountsIn(cell, ""); !isTotal(r) && (len(amounts) > 0 || namesActor && len(words(cell)) > 2 && !begins(words(cell), "khong")) {
+				t.note("dòng %d, cột «%s», không được dùng: «%s»", "line %d, in the column «%s», was not used: «%s»", r.line, shorten(heading, 60), shorten(cell, 200))
 			}
-			t.note("đã lấy theo cột «%s», không theo cột «%s»", "the column «%s» was taken, not «%s»", c.headings.cell(used), shorten(h, 120))
 		}
 	}
 }
@@ -99,7 +130,7 @@ func (t *table) checkColumns() {
 // checkSum compares the steps with the total, and returns the total that binds.
 func (t *table) checkSum(steps []step, total amount) amount {
 	inDays := func(s step) bool {
-		return s.within == sameDay || !s.amount.isZero() && !hasPrefix(s.amount.unit, "giờ", "phút")
+		return hasPrefix(s.within, sameDay) || !s.amount.isZero() && !hasPrefix(s.amount.unit, "giờ", "phút")
 	}
 	isWorking := slices.ContainsFunc(steps, func(s step) bool { return s.amount.isWorking() })
 	all := amountOfMinutes(sum(steps), !slices.ContainsFunc(steps, inDays), isWorking)
@@ -115,7 +146,9 @@ func (t *table) checkSum(steps []step, total amount) amount {
 
 var (
 	// titleLead matches the words that every title of an annex begins with.
-	titleLead = pattern(`(?i)^(?-i:\P{Ll}*LĨNH VỰC \P{Ll}*? \d+\. )?(?:quy trình[^:“"]{0,70}: ?|tên (?:thủ tục|tthc)[^:]{0,20}: ?)?[“"]?(?:thủ tục:? )?`)
+	titleLead = pattern(`(?i)^(?:quy trình[^:“"]{0,70}: ?|tên (?:thủ tục|tthc)[^:]{0,20}: ?)?[“"]?(?:thủ tục:? )?`)
+	// titleHeadings matches the headings of parts and fields that stand before a numbered title, in the same paragraph.
+	titleHeadings = pattern(`^(?:\P{Ll}{12,}|(?:Phần )?[A-EIVX]{1,4}[.:] (?i:lĩnh vực|thủ tục hành chính|tthc|quy trình|danh mục)\D*) \d{1,3}(?:\.\d+)* ?[.)] `)
 	// titleCode matches the codes in a title, and titleTime the total at its end.
 	titleCode = pattern(`(?i)[ –-]*\(?(?:mã [\p{L} ]{0,30}:? ?)?(?:\d\.\d{6}[.\dH]*[,; ]*)+\)?`)
 	titleTime = pattern(`(?i)[ .(–-]+(?:tổng )?thời (?:gian|hạn) (?:giải quyết|thực hiện)(?:[^:]{0,20}:| \d).*$`)
@@ -124,19 +157,29 @@ var (
 // titleLabel matches what a title says before its colon, and usualLabel the words of one that says nothing.
 var (
 	titleLabel = pattern(`(?i)^quy trình([^:“"]{0,70}):`)
-	usualLabel = pattern(`^(?:(?:noi bo|dien tu|giai quyet|thuc hien|doi voi|thu tuc|hanh chinh|tthc|so|qt|\w*\d\w*|[ivx]+)(?: |$))*$`)
+	usualLabel = pattern(`^(?:(?:noi bo|lien thong|trong|dien tu|giai quyet|thuc hien|doi voi|thu tuc|hanh chinh|tthc|so|qt|\w*\d\w*|[ivx]+)(?: |$))*$`)
 )
 
-// checkTitle notes words of the title that plainTitle takes for a mere label.
+// longTitle is more letters than the title of one procedure usually has.
+const longTitle = 250
+
+// laterTitle matches the number of another procedure or heading within a title.
+var laterTitle = pattern(` (?:\d{1,2}|[IVX]{1,4})[.)] \p{Lu}`)
+
+// checkTitle notes words of the title that plainTitle takes for a mere label, and a title that may hold more than one.
 func (t *table) checkTitle() {
 	title := titleTime().ReplaceAllString(titleCode().ReplaceAllString(t.title, " "), "")
 	if m := titleLabel().FindStringSubmatch(numbering().ReplaceAllString(title, "")); m != nil && !usualLabel().MatchString(words(m[1])) {
 		t.note("tên «%s» được rút gọn thành «%s»", "the title «%s» was shortened to «%s»", shorten(t.title, 200), shorten(plainTitle(t.title), 200))
 	}
+	if plain := plainTitle(t.title); len([]rune(plain)) > longTitle || laterTitle().MatchString(plain) {
+		t.note("tên dài hoặc có đánh số ở giữa, có thể gồm nhiều thủ tục: «%s»", "the title is long or has a number inside, and may name several procedures: «%s»", shorten(plain, 120))
+	}
 }
 
-// plainTitle returns a title without its number, codes and total.
+// plainTitle returns a title without the headings before it, and without its number, codes and total.
 func plainTitle(title string) string {
+	title = titleHeadings().ReplaceAllString(title, "")
 	title = titleTime().ReplaceAllString(titleCode().ReplaceAllString(title, " "), "")
 	title = titleLead().ReplaceAllString(numbering().ReplaceAllString(title, ""), "")
 	letters := []rune(strings.Trim(strings.Join(strings.Fields(strings.NewReplacer("“", "", "”", "").Replace(title)), " "), ` .:"`))
@@ -191,44 +234,63 @@ func (t *table) name() string {
 // quote returns a text as a YAML string. A bar would divide it into two languages.
 func quote(s string) string { return strconv.Quote(strings.ReplaceAll(s, "|", "/")) }
 
-// format returns the file of the procedure, from the line after its name.
-func (t *table) format(from origin, steps []step, roles []role, total amount) string {
-	var b strings.Builder
+// ownerText returns a role as YAML. What somebody has typed in place of a role must remain one value.
+func ownerText(role string) string {
+	if strings.Trim(role, "abcdefghijklmnopqrstuvwxyz0123456789_@") != "" {
+		return quote(role)
+	}
+	return role
+}
+
+// format returns the file of the table as the first version of a procedure.
+func (t *table) format(name string, total amount, o *Options) []byte {
+	var b bytes.Buffer
 	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
-	say := func(vi, en string, args ...any) string { return i18n.Textf(vi, en, args...).In(from.lang) }
-	line("version: 1")
+	line("language: 1\nprocedure: %s\nversion: 1", name)
 	if codes := t.codes(); len(codes) > 0 {
 		line(`code: ["%s"]`, strings.Join(codes, `", "`))
 	}
-	line("title: %s", quote(t.fullTitle()))
-	line("legal:\n  basis: [%s]\n  unverified:", quote(cmp.Or(from.decision, from.file)))
-	line("    - %s", quote(say("Nhập từ %s, dòng %d; chưa ai đối chiếu vai trò và thời hạn", "Imported from %s, line %d; nobody has checked the roles and limits", from.file, t.line)))
-	if from.decision == "" {
-		line("    - %s", quote(say("Phụ lục không nêu số quyết định; hãy ghi vào căn cứ", "The annex does not name its decision; add it to the legal basis")))
+	if t.level != "" {
+		line("level: %s", t.level)
+	}
+	line("title: %s\nlegal:", quote(t.fullTitle()))
+	if o.Decision != "" {
+		line("  decision: %s", quote(o.Decision))
+	} else {
+		line("  basis: [%s]", quote(source.UnnamedDecision))
+	}
+	if o.From != 0 {
+		line("  from: %q", o.From)
+	}
+	if len(t.problems) > 0 {
+		line("  unverified:")
 	}
 	for _, problem := range t.problems {
-		line("    - %s", quote(problem.In(from.lang)))
+		line("    - %s", quote(problem.In(o.Lang)))
 	}
-	line("follows: one-stop-1\nwithin: %s", quote(total.String()))
-	if len(roles) > 0 {
-		line("roles:")
-	}
-	for _, r := range roles {
-		line("  %s: %s", r.name, quote(shorten(r.title, 120)))
-	}
-	c := t.columns
-	for i, h := range c.headings.cells {
-		if h != "" && !slices.Contains([]int{c.label, c.duty, c.role, c.time, c.name}, i) {
-			line("# %s", say("Không lấy cột «%s».", "The column «%s» was not taken over.", shorten(h, 120)))
+	line("follows: one-stop-2\nwithin: %s", quote(total.String()))
+	titled := map[string]bool{} // the outside bodies, which pages and reports name
+	for _, s := range t.steps {
+		_, name := procedure.SplitRole(s.Owner)
+		if title := bodyTitle(s.written); s.IsOutside && s.namesBody() && name != "" && title != "" && !titled[name] && !s.home.is(consulted) {
+			if titled[name] = true; len(titled) == 1 {
+				line("roles:")
+			}
+			line("  %s: %s", ownerText(name), quote(title))
 		}
 	}
 	line("steps:")
-	for _, s := range steps {
+	for _, s := range t.steps {
 		if s.section != "" {
 			line("  # %s", s.section)
 		}
-		line("  # %s", strings.Join(slices.DeleteFunc([]string{s.label, s.Role, s.Time}, func(s string) bool { return s == "" }), " · "))
-		line("  %s:\n    owner: %s", s.name, s.owner)
+		line("  %s:\n    owner: %s", s.name, ownerText(s.Owner))
+		if s.written != "" {
+			line("    written: %s", quote(s.written))
+		}
+		if s.IsOutside {
+			line("    waits_for: agency")
+		}
 		if s.within != "" {
 			line("    within: %s", quote(s.within))
 		}
@@ -237,9 +299,6 @@ func (t *table) format(from origin, steps []step, roles []role, total amount) st
 			line("    title: %s", quote(title))
 		}
 		line("    duty: %s", quote(duty))
-		if s.backTo != "" {
-			line("    back_to: %s", s.backTo)
-		}
 	}
-	return b.String()
+	return b.Bytes()
 }

@@ -3,6 +3,8 @@ package console
 import (
 	"cmp"
 	"errors"
+	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -13,6 +15,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -42,7 +45,8 @@ type coverageRow struct {
 	IsOverdue        bool
 	AdoptURL         string // "" unless the user may adopt Version
 	Version          int
-	Cancel           url.Values // the fields of the form that cancels it, or nil
+	Links            []view.Choice // further actions, with their addresses as values
+	Cancel           url.Values    // the fields of the form that cancels it, or nil
 }
 
 // wardGroup names the first wards that have something in common, and folds the rest.
@@ -78,6 +82,7 @@ func (req *request) renderCoverage(status int, notice *banner) error {
 	}
 	for _, s := range []coverageSection{
 		{ID: "differing", Title: req.say("Còn khác nhau", "Still different"), Rows: append(c.calendarRows(), differing...)},
+		{ID: "decisions", Title: req.say("Các quyết định", "Decisions"), Rows: c.decisionRows()},
 		{ID: "scheduled", Title: req.say("Đã lên lịch", "Scheduled"), Rows: c.scheduledRows()},
 		{ID: "waiting", Title: req.say("Đã công bố, chưa nơi nào áp dụng", "Published, and in force nowhere"), Rows: waiting},
 		{ID: "common", Title: req.say("Áp dụng chung ở mọi nơi", "The same everywhere"), Rows: common},
@@ -118,12 +123,12 @@ type coverage struct {
 }
 
 // procedureRows returns the procedures in which wards differ, the versions that wait to be adopted, and
-// the procedures that all wards run alike, each sorted by title.
+// the procedures that all wards run alike, each sorted by title after those with cases to migrate.
 func (c *coverage) procedureRows() (differing, waiting, common []coverageRow) {
 	for i := range c.doc.Procedures {
 		p := &c.doc.Procedures[i]
 		used := slices.DeleteFunc(slices.Clone(p.Versions), func(v view.VersionCoverage) bool { return v.Districts == 0 })
-		if last := p.Versions[len(p.Versions)-1]; last.Districts == 0 && !last.IsWithdrawn && !c.isScheduled(p.Procedure, last.Version) {
+		if last := p.Versions[len(p.Versions)-1]; last.Districts == 0 && last.Decision == "" && !last.IsWithdrawn && !c.isScheduled(p.Procedure, last.Version) {
 			waiting = append(waiting, c.offer(c.newRow(p, last.Version), p.Procedure, ""))
 		}
 		if len(used) == 0 {
@@ -131,7 +136,7 @@ func (c *coverage) procedureRows() (differing, waiting, common []coverageRow) {
 		}
 		highest := used[len(used)-1]
 		row := c.newRow(p, highest.Version)
-		row.Remarks = c.openCases(p, highest.Version)
+		row.Remarks, row.Links = c.openCases(p, highest.Version), c.migrations(p, highest.Version)
 		if highest.Districts == len(c.doc.Districts) {
 			common = append(common, row)
 			continue
@@ -146,7 +151,7 @@ func (c *coverage) procedureRows() (differing, waiting, common []coverageRow) {
 		differing = append(differing, c.offer(row, p.Procedure, "&rest"))
 	}
 	for _, rows := range [][]coverageRow{differing, waiting, common} {
-		slices.SortFunc(rows, func(a, b coverageRow) int { return compareTitles(a.Title, b.Title) })
+		slices.SortFunc(rows, func(a, b coverageRow) int { return cmp.Or(len(b.Links)-len(a.Links), compareTitles(a.Title, b.Title)) })
 	}
 	return differing, waiting, common
 }
@@ -186,6 +191,70 @@ func (c *coverage) openCases(p *view.ProcedureCoverage, except int) (remarks []s
 	return remarks
 }
 
+// migrations returns a link for each withdrawn version that has open cases, to migrate them to the version in force.
+func (c *coverage) migrations(p *view.ProcedureCoverage, inForce int) (links []view.Choice) {
+	for _, v := range p.Versions {
+		if c.mayAdopt && v.IsWithdrawn && v.OpenCases > 0 {
+			links = append(links, view.Choice{
+				Value: fmt.Sprintf("/procedures/%s/migrate?from=%d&to=%d", p.Procedure, v.Version, inForce),
+				Title: c.say("Chuyển hồ sơ của bản %d sang bản %d", "Migrate the cases of version %d to version %d", v.Version, inForce),
+			})
+		}
+	}
+	return links
+}
+
+// decisionRows returns a row for each decision that is in force, is scheduled or waits to be adopted. It stands for the
+// versions of the decision in the lists of what is scheduled and of what waits. Decisions that are not yet in force come first.
+func (c *coverage) decisionRows() (rows []coverageRow) {
+	type state struct {
+		procedures, inForce int
+		on                  calendar.Date
+	}
+	scheduled, states := map[string]calendar.Date{}, map[string]state{}
+	for _, s := range c.doc.Scheduled {
+		if s.Withdraws == 0 {
+			scheduled[fmt.Sprint(s.Procedure, "@", s.Version)] = s.On
+		}
+	}
+	for _, p := range c.doc.Procedures {
+		for i, v := range p.Versions {
+			on := scheduled[fmt.Sprint(p.Procedure, "@", v.Version)]
+			if v.Decision != "" && (v.Districts > 0 || on != 0 || i == len(p.Versions)-1 && !v.IsWithdrawn) {
+				s := states[v.Decision]
+				states[v.Decision] = state{s.procedures + 1, s.inForce + min(v.Districts, 1), max(s.on, on)}
+			}
+		}
+	}
+	decisions := slices.SortedFunc(maps.Keys(states), func(a, b string) int {
+		return cmp.Or(min(states[a].inForce, 1)-min(states[b].inForce, 1), compareTitles(a, b))
+	})
+	for _, decision := range decisions {
+		s, address := states[decision], decisionURL(decision)
+		row := coverageRow{Title: decision, Most: c.say("%d thủ tục", "%d procedure(s)", s.procedures)}
+		link := view.Choice{Value: address + "&undo=withdraw", Title: c.say("Thu hồi quyết định", "Withdraw the decision")}
+		switch {
+		case s.on != 0:
+			row.Remarks = []string{c.say("Có hiệu lực từ %s", "In force from %s", c.cal.Zone().FormatDate(s.on))}
+			link = view.Choice{Value: address + "&undo=cancel", Title: c.say("Hủy lịch của quyết định", "Cancel the decision")}
+		case s.inForce == 0:
+			row.Remarks = []string{c.say("Đã công bố, chưa nơi nào áp dụng", "Published, and in force nowhere")}
+			link = view.Choice{Value: address, Title: c.say("Áp dụng quyết định", "Put the decision in force")}
+		}
+		if c.mayAdopt {
+			row.URL, row.Links = address, []view.Choice{link}
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+// isOfDecision reports whether a published version names a decision.
+func (c *coverage) isOfDecision(procedure string, version int) bool {
+	at := slices.IndexFunc(c.doc.Procedures, func(p view.ProcedureCoverage) bool { return p.Procedure == procedure })
+	return at >= 0 && slices.ContainsFunc(c.doc.Procedures[at].Versions, func(v view.VersionCoverage) bool { return v.Version == version && v.Decision != "" })
+}
+
 // calendarRows returns one row if the wards' calendars differ.
 func (c *coverage) calendarRows() []coverageRow {
 	if len(c.doc.Calendars) < 2 {
@@ -205,6 +274,9 @@ func (c *coverage) calendarRows() []coverageRow {
 
 func (c *coverage) scheduledRows() (rows []coverageRow) {
 	for _, s := range c.doc.Scheduled {
+		if !s.IsOverdue && s.Withdraws == 0 && c.isOfDecision(s.Procedure, s.Version) {
+			continue
+		}
 		row := coverageRow{Date: c.cal.Zone().FormatDate(s.On), Title: s.Title, Most: s.What(c.lang), IsOverdue: s.IsOverdue}
 		if row.Groups = []wardGroup{c.group("", s.Districts)}; len(s.Districts) == len(c.doc.Districts) {
 			row.Groups = []wardGroup{{First: c.places(len(s.Districts))}}

@@ -308,7 +308,7 @@ func placeholderFaults(f engine.File) (faults []source.Fault) {
 	d, positions, _ := source.Parse(f.Name, f.Text)
 	skeleton, plain := placeholders(), source.Read(procedures.PlainSkeleton(plainPlaceholderName)).Definition
 	isBasis := func(basis []string) bool {
-		return slices.Equal(basis, skeleton.Legal.Basis) || slices.Equal(basis, plain.Legal.Basis)
+		return slices.Contains(basis, source.UnnamedDecision) || slices.Equal(basis, skeleton.Legal.Basis) || slices.Equal(basis, plain.Legal.Basis)
 	}
 	add := func(path string, same bool) {
 		if same {

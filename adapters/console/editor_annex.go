@@ -2,40 +2,53 @@ package console
 
 import (
 	"cmp"
+	"encoding/base64"
 	"errors"
 	"io"
 	"net/http"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/motcua/motcua/adapters/annex"
-	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/view"
 )
 
-// annexPage takes the annex of a decision, and then says what became of each of its tables.
+// annexPage takes the annex of a decision, and previews what the decision does. One confirmation publishes its
+// procedures and puts them in force. The server keeps no state: the annex travels in the form.
 type annexPage struct {
 	layout
-	Notice  *banner
-	Pasted  string
-	Tables  int
-	Drafts  []annexDraft
-	LeftOut []annex.LeftOut
-	// CanPublish offers to publish many drafts at once. Published is how many were.
-	CanPublish bool
-	Published  int
-	LacksBasis bool // some draft names no legal basis
+	rolloutPart
+	Notice *banner
+	Pasted string
+	// Content is the annex in base64, once it has been read.
+	Content                     string
+	Decision, From, Level, Body *input
+	Report                      *annex.Report
+	Wordings                    []annexWording
+	Drafts                      []annexDraft // the tables that are new or amend a procedure
+	Take                        *input       // the drafts that are published
+	New, Amended, Unchanged     int
+	Unticked                    int
+	CanPublish                  bool
+	HasFiles                    bool // something is to be published
 }
 
-// annexDraft is a table that can be opened in the editor.
+// annexDraft is a table with the questions about it.
 type annexDraft struct {
-	annex.Draft
-	File     string
-	Previous int // the published version that it follows, or 0
+	annex.Procedure
+	ID, Body string
+	Changes  []view.Difference
+}
+
+// annexWording is a new wording with its confirmation, which is required if a ticked table has it.
+type annexWording struct {
+	annex.Wording
+	IsConfirmed, IsRequired bool
 }
 
 func (req *request) showAnnex() error {
@@ -45,131 +58,165 @@ func (req *request) showAnnex() error {
 	p := annexPage{layout: req.newLayout(req.say("Nhập phụ lục", "Import an annex"), "/procedures"), CanPublish: req.can(engine.OpProcedurePublish, "")}
 	p.Help, p.HelpURL = "", ""
 	req.dropSelfLinks(&p.layout)
-	status := http.StatusOK
+	form := inputs{language: req.lang}
+	var err error
 	if req.r.Method == http.MethodPost {
-		submit := req.readAnnex
-		if req.r.URL.Query().Has("publish") {
-			submit = req.publishDrafts
-		}
-		if err := submit(&p); errors.Is(err, engine.ErrInvalid) {
-			_, status = web.Classify(err)
-			p.Notice = cmp.Or(p.Notice, &banner{IsError: true, Text: req.explain(err)})
-		} else if err != nil {
-			return err
-		}
+		err = req.parseUpload()
+		form.posted = req.r.PostForm
 	}
-	if p.Tables == 1 && len(p.Drafts) == 1 {
-		if to := packedURL("/editor", url.Values{"text": {p.Drafts[0].File}}); len(to) <= maxURLLength {
+	p.Decision = form.ask("decision", "text", req.say("Quyết định", "Decision"), "").hint(req.say("số và ngày, như 15/QĐ-UBND ngày 05/01/2027", "number and date, like 15/QĐ-UBND ngày 05/01/2027"))
+	p.From = form.ask("from", "date", req.say("Có hiệu lực từ", "In force from"), "").hint(req.say("bỏ trống: ngay", "empty: at once"))
+	p.Level = form.choose("level", req.say("Cấp", "Level"), "", req.say("Theo từng bảng", "As each table shows"),
+		[]view.Choice{{Value: "commune", Title: req.say("Cấp xã", "Commune")}, {Value: "province", Title: req.say("Cấp tỉnh", "Province")}})
+	p.Body = form.ask("body", "text", req.say("Cơ quan của các bảng không nêu cơ quan", "Body of the tables that name none"), "").hint(req.say("như Phòng Kinh tế", "like Phòng Kinh tế"))
+	if err == nil && form.posted != nil {
+		err = req.readAnnex(&p, &form)
+	}
+	if err == nil && p.CanPublish && p.Report != nil {
+		err = req.adoptAnnex(&p, &form)
+	}
+	status := http.StatusOK
+	switch {
+	case isRolloutRefusal(err):
+		status, p.Notice = req.rejection(err)
+	case err != nil:
+		return err
+	case p.IsDone && p.Wards == 0:
+		return req.redirect(decisionURL(p.Report.Decision))
+	case !p.CanPublish && len(p.Drafts) == 1 && len(p.Report.Procedures)+len(p.Report.LeftOut) == 1:
+		if to := packedURL("/editor", url.Values{"text": {string(p.Drafts[0].Text)}}); len(to) <= maxURLLength {
 			return req.redirect(to)
 		}
 	}
+	p.Notice = cmp.Or(p.Notice, p.Stale)
 	return req.render(status, "editor_annex.html", p)
 }
 
-// readAnnex adds the tables of the submitted annex to the page.
-func (req *request) readAnnex(p *annexPage) error {
-	name, content, err := req.submittedAnnex(p)
+// readAnnex adds the tables and the new wordings of the submitted annex to the page.
+func (req *request) readAnnex(p *annexPage, form *inputs) error {
+	content, err := req.submittedAnnex(p)
 	if err != nil {
 		return err
 	}
-	report, err := annex.Read(name, content, req.lang)
+	o := annex.Options{
+		Lang: req.lang, Decision: p.Decision.Value(), From: p.From.date(), Level: p.Level.Value(), Body: p.Body.Value(),
+		Bodies: map[int]string{}, Answers: map[string]annex.Answer{},
+	}
+	for name := range form.posted {
+		value := strings.TrimSpace(i18n.Normalise(form.posted.Get(name)))
+		if key, isAnswer := strings.CutPrefix(name, "owner."); isAnswer {
+			o.Answers[key] = annex.Answer{Owner: value, IsOutside: form.posted.Has("outside." + key)}
+		} else if id, err := strconv.Atoi(strings.TrimPrefix(name, "body.")); err == nil {
+			o.Bodies[id] = value
+		}
+	}
+	coverage, err := admin.For(req.client).Coverage(req.ctx())
 	if err != nil {
+		return err
+	}
+	if o.Catalogue, err = annex.LoadCatalogue(req.ctx(), coverage, req.client.Procedure); err != nil {
+		return err
+	}
+	if p.Report, err = annex.Read(content, o); err != nil {
 		return &engine.Error{Kind: engine.ErrInvalid, Message: i18n.ErrorText(err)}
 	}
-	catalogue, err := req.client.In(i18n.VI).Procedures(req.ctx())
-	if err != nil {
-		return err
-	}
-	usual := catalogue.Usual()
-	for _, d := range report.Drafts(catalogue.Procedures) {
-		row := annexDraft{Draft: d}
-		if d.Replaces != "" {
-			last, err := req.client.Procedure(req.ctx(), d.Replaces, usual[d.Replaces].Version)
-			if err == nil {
-				d.Text, err = req.renumbered(d.Replaces, source.NextVersion(d.Text, last.File))
-			}
-			if err != nil {
+	p.Content, p.Decision.Values = base64.RawURLEncoding.EncodeToString(content), []string{p.Report.Decision}
+	var choices []view.Choice
+	var sound []string // the tables in which nothing was guessed
+	for _, table := range p.Report.Procedures {
+		d := annexDraft{Procedure: table, ID: strconv.Itoa(table.Index), Body: o.Bodies[table.Index]}
+		switch {
+		case d.IsUnchanged:
+			p.Unchanged++
+			continue
+		case d.Amends == 0:
+			p.New++
+		default:
+			p.Amended++
+			if d.Changes, err = req.changesOf(&table); err != nil {
 				return err
 			}
-			row.Previous = last.Version
 		}
-		// The name of a file is no legal basis. The placeholder cannot be published.
-		row.File = string(req.replaceBasis(d.Text, []string{name}, placeholders().Legal.Basis))
-		p.LacksBasis = p.LacksBasis || row.File != string(d.Text)
-		p.Drafts = append(p.Drafts, row)
+		if p.Drafts, choices = append(p.Drafts, d), append(choices, view.Choice{Value: d.ID}); len(d.Problems)+len(d.Lost) == 0 {
+			sound = append(sound, d.ID)
+		}
 	}
-	p.Tables, p.LeftOut = len(report.Procedures)+len(report.LeftOut), report.LeftOut
-	if len(p.LeftOut) == 0 {
-		p.Pasted = "" // there is nothing to mend in it
+	p.Take = form.tick("take", "", sound, choices)
+	p.Unticked = len(p.Drafts) - len(p.Take.Values)
+	for _, w := range p.Report.Wordings {
+		isTaken := func(index int) bool { return p.Take.Has(strconv.Itoa(index)) }
+		p.Wordings = append(p.Wordings, annexWording{w, form.posted.Has("right." + w.Key), p.CanPublish && slices.ContainsFunc(w.Tables, isTaken)})
+	}
+	if len(p.Report.LeftOut) == 0 {
+		p.Pasted = "" // there is nothing to correct in it
 	}
 	return nil
 }
 
-// publishDrafts publishes the ticked drafts, all or none. Those that name no legal basis get the one that was typed.
-func (req *request) publishDrafts(p *annexPage) error {
-	if err := req.client.Can(req.ctx(), engine.OpProcedurePublish, ""); err != nil {
-		return err
+// changesOf compares an amending table with the version on which it builds. It leaves out the new legal basis and date.
+func (req *request) changesOf(table *annex.Procedure) ([]view.Difference, error) {
+	old, err := req.client.Procedure(req.ctx(), table.Name, table.Amends)
+	if err != nil {
+		return nil, err
 	}
-	if err := req.parseUpload(); err != nil {
-		return err
+	doc, err := admin.For(req.client).Lint(req.ctx(), engine.File{Name: table.Name + ".yaml", Text: table.Text})
+	if err != nil || doc.Files[0].Compiled == nil {
+		return nil, err
 	}
-	var files []engine.File
-	var faults source.Faults
-	for _, text := range req.r.PostForm["draft"] {
-		f := newProcedureFile([]byte(text))
-		if basis := strings.TrimSpace(req.r.PostFormValue("basis")); basis != "" {
-			f.Text = req.replaceBasis(f.Text, placeholders().Legal.Basis, []string{basis})
-		}
-		files, faults = append(files, f), append(faults, placeholderFaults(f)...)
+	isOfDecision := func(d view.Difference) bool {
+		return strings.HasPrefix(d.Path, "legal.") || strings.HasSuffix(d.Path, ".basis")
 	}
-	if len(files) == 0 {
-		return badRequest(nil, "chưa đánh dấu thủ tục nào; hãy quay lại trang trước", "no procedure is ticked; go back to the list")
-	}
-	if len(faults) == 0 {
-		_, err := admin.For(req.client).Publish(req.ctx(), files...)
-		faulty, ok := errors.AsType[*source.Error](err)
-		if !ok {
-			if err == nil {
-				p.Published = len(files)
-			}
-			return err
-		}
-		faults = faulty.Faults
-	}
-	p.Notice = &banner{IsError: true, Text: req.say("Chưa công bố gì. Hãy quay lại trang trước, rồi sửa hoặc bỏ đánh dấu:", "Nothing is published. Go back to the list, and mend or untick these:")}
-	for _, x := range faults {
-		if i := slices.IndexFunc(files, func(f engine.File) bool { return f.Name == x.File }); i >= 0 && !x.Warning {
-			p.Notice.Lines = append(p.Notice.Lines, source.ReadHeading(files[i].Text).Title.In(req.lang)+": "+x.Text().In(req.lang))
-		}
-	}
-	return engine.ErrInvalid
+	return slices.DeleteFunc(view.NewProcedureDiff(old, *doc.Files[0].Compiled, req.lang).Differences, isOfDecision), nil
 }
 
-// replaceBasis returns a draft with another legal basis, if it has the old one.
-func (req *request) replaceBasis(draft []byte, old, basis []string) []byte {
-	t := source.ReadTable(draft, req.lang)
-	if t == nil || !slices.Equal(t.Basis, old) {
-		return draft
+// adoptAnnex previews the adoption of the ticked tables. If the form confirms that preview, it publishes and adopts them.
+// The form may also ask only to publish them, for a decision that goes to chosen districts or has to wait for some.
+func (req *request) adoptAnnex(p *annexPage, form *inputs) error {
+	var a admin.Adoption
+	for _, table := range p.Report.Procedures {
+		// An unchanged table has a text if this decision has published it, and its adoption may have been broken off.
+		if table.IsUnchanged && table.Text != nil || p.Take.Has(strconv.Itoa(table.Index)) {
+			a.Files = append(a.Files, engine.File{Name: table.Name + ".yaml", Text: table.Text})
+		}
 	}
-	t.Basis = basis
-	return t.File(annex.RoleOf)
+	if p.HasFiles = a.Files != nil; !p.HasFiles {
+		return nil
+	}
+	var incomplete error
+	if p.Decision.IsRequired = true; form.posted.Has("sure") || form.posted.Has("publish") {
+		p.Decision.required()
+		if incomplete = form.check(); slices.ContainsFunc(p.Wordings, func(w annexWording) bool { return w.IsRequired && !w.IsConfirmed }) {
+			incomplete = badRequest(nil, "chưa ghi gì: hãy xác nhận từng cách ghi mới", "nothing is recorded yet: confirm each new wording")
+		}
+	}
+	if incomplete != nil || req.withheld != nil {
+		form.posted.Del("sure")
+	} else if form.posted.Get("publish") != "" {
+		_, err := admin.For(req.client).Publish(req.ctx(), a.Files...)
+		p.IsDone = err == nil
+		return err
+	}
+	return cmp.Or(incomplete, req.rollOut(&p.rolloutPart, form, a))
 }
 
-// submittedAnnex returns the uploaded file or the pasted text, which it also puts on the page. It stores nothing.
-func (req *request) submittedAnnex(p *annexPage) (name string, content []byte, err error) {
-	if err := req.parseUpload(); err != nil {
-		return "", nil, err
+// submittedAnnex returns the uploaded file, the pasted text, or the annex of an earlier preview. It stores nothing.
+func (req *request) submittedAnnex(p *annexPage) (content []byte, err error) {
+	if carried := req.r.PostFormValue("content"); carried != "" {
+		if content, err = base64.RawURLEncoding.DecodeString(carried); err != nil {
+			err = unreadableForm(err)
+		}
+		return content, err
 	}
 	p.Pasted = req.r.PostFormValue("pasted")
-	file, header, err := req.r.FormFile("annex")
+	file, _, err := req.r.FormFile("annex")
 	switch isPasted := strings.TrimSpace(p.Pasted) != ""; {
 	case err != nil && isPasted:
-		return req.say("bảng dán vào", "pasted text"), []byte(p.Pasted), nil
+		return []byte(p.Pasted), nil
 	case err != nil:
-		return "", nil, badRequest(nil, "hãy dán bảng hoặc chọn một tệp", "paste a table or choose a file")
+		return nil, badRequest(nil, "hãy dán bảng hoặc chọn một tệp", "paste a table or choose a file")
 	case isPasted:
-		return "", nil, badRequest(nil, "có cả bảng dán vào lẫn tệp; hãy gửi từng thứ một", "there is both pasted text and a file; send one at a time")
+		return nil, badRequest(nil, "có cả bảng dán vào lẫn tệp; hãy gửi từng thứ một", "there is both pasted text and a file; send one at a time")
 	}
 	content, err = io.ReadAll(file)
-	return header.Filename, content, errors.Join(err, file.Close())
+	return content, errors.Join(err, file.Close())
 }

@@ -64,7 +64,7 @@ func TestProcedureIsMendedAsATable(t *testing.T) {
 		page = p.submit("an", "/editor", form)
 		p.expect(page, 200, words...)
 	}
-	p.expect(page, 200, `cộng lại <b class="late">4 ngày làm việc</b>, ít hơn tổng thời hạn <b>05 ngày làm việc</b>`, "B3 · Hội đồng tư vấn · 1 ngày", "Nghị định …")
+	p.expect(page, 200, `cộng lại <b class="late">4 ngày làm việc</b>, ít hơn tổng thời hạn <b>05 ngày làm việc</b>`, "<small>Hội đồng tư vấn</small>", "chưa ghi số quyết định")
 	before := sent(page, "text").Get("text")
 	if press("", "", nil); sent(page, "text").Get("text") != before {
 		t.Errorf("an untouched table has changed the file:\n%s", page.text)
@@ -78,13 +78,13 @@ func TestProcedureIsMendedAsATable(t *testing.T) {
 		f["cell.data.type"][0], f["cell.data.personal"], f["cell.documents.optional"] = "integer", nil, []string{"0"}
 		f.Set("cell.fee", "50000")
 	}, "<b>6 bước</b> cộng lại <b>5 ngày làm việc</b>, khớp")
-	if got := fmt.Sprint(sent(page, "text")["cell.steps"]); got != "[step_1 step_2 step_3 step_6 step_4 collect]" {
+	if got := fmt.Sprint(sent(page, "text")["cell.steps"]); got != "[tiep_nhan_kiem_tra tham_dinh_ho_so cho_y_kien_ve xem_xet ky_duyet collect]" {
 		t.Errorf("the steps are %s", got)
 	}
-	press("show", "file", nil, `<li id="L1">`, "head: Trưởng phòng Kinh tế", "fee: 50000", `needs: ["anh_chup_cay?", so_cay]`, "so_cay: {title: Số cây, type: integer}")
+	press("show", "file", nil, `<li id="L1">`, "owner: head@kinh_te", "fee: 50000", `needs: ["anh_chup_cay?", so_cay]`, "so_cay: {title: Số cây, type: integer}")
 	press("show", "table", func(f url.Values) { f.Set("text", f.Get("text")+"warn_at: never\n") }, "Tệp YAML, dòng ")
 	press("cell.remove", "2", nil, "warn_at: never")
-	if strings.Contains(page.text, "Hội đồng tư vấn:") || strings.Contains(page.text, "step_3") {
+	if strings.Contains(page.text, "hoi_dong") || strings.Contains(page.text, "cho_y_kien") {
 		t.Errorf("the step is still there:\n%s", page.text)
 	}
 	p.expect(p.post("an", "/editor", url.Values{"text": {permit}, "cell.title": {"x"}}), http.StatusUnprocessableEntity)
@@ -95,10 +95,10 @@ func TestAnnexAccountsForEveryTable(t *testing.T) {
 	p := newFixture(t)
 	post := func(annex string) response { return p.post("an", "/editor/annex", url.Values{"pasted": {annex}}) }
 	page := post(strings.Repeat(treeAnnex, 12) + untimedTable + strings.Replace(treeAnnex, "cấp phép chặt hạ cây xanh (Mã TTHC: 1.002693)", "cấp giấy phép", 1))
-	p.expect(page, 200, "<b>13 thủ tục</b>", "bỏ qua 1 phần", "Dòng 98", "không bước nào có thời hạn", "các bước cộng lại là 4 ngày",
+	p.expect(page, 200, "<b>12 thủ tục mới</b>, <b>1 sửa đổi</b>", "bỏ qua 1 phần", "Dòng 98", "không bước nào có thời hạn", "các bước cộng lại là 4 ngày",
 		"procedure: cap-phep-chat-ha-cay-xanh-1-002693-12\n", "procedure: permit\nversion: 2\n", "bản 1 đã công bố")
 	p.expect(post("%PDF-1.7 Quyết định"), http.StatusUnprocessableEntity, "hãy lưu thành .docx", "%PDF-1.7 Quyết định</textarea>")
 	p.expect(post(" "), http.StatusUnprocessableEntity, "Hãy dán bảng")
-	p.expect(post("Kính gửi"), 200, "<b>0 thủ tục</b>", "không thấy bảng nào", "Kính gửi</textarea>")
+	p.expect(post("Kính gửi"), 200, "<b>0 thủ tục mới</b>", "không thấy bảng nào", "Kính gửi</textarea>")
 	p.expect(p.get("an", p.sendSignedOut(p.upload("/editor/annex", url.Values{"pasted": {untimedTable}}, scan()), p.cookiesOf("an")...)), 200, "xét tuyển")
 }

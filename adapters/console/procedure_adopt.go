@@ -1,12 +1,11 @@
 package console
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"maps"
 	"net/http"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,26 +13,34 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// adoptPage puts a published version in force, or takes it back. It shows what that does before it
+// adoptPage puts a published version or a whole decision in force, or takes it back. It shows what that does before it
 // is confirmed.
 type adoptPage struct {
 	layout
+	rolloutPart
+	URL         string // of the page, without Undo
+	Decision    string // "" for one version, which Name and Version identify
 	Name, Title string
 	Version     int
 	Undo        string // "", "cancel" or "withdraw"
 	Notice      *banner
-	On, Where   *input   // nil if they are not asked
-	Roles       []*input // for those that some ward must still fill
-	Wards       int
-	Refusals    []wardRefusal
-	Refusing    int
-	Outcome     []string
+	On, Where   *input // nil if they are not asked
+}
+
+// rolloutPart is the preview or the result of an adoption.
+type rolloutPart struct {
+	Versions []view.RolloutVersion
+	Wards    int
+	Refusals []wardRefusal
+	Refusing int
+	Variant  *input // asked if two procedures have one code
+	Outcome  []string
 	// Previewed stands for the answers and the versions that Outcome is about. It is "" if they cannot be confirmed.
 	Previewed string
+	Stale     *banner // set if another preview was confirmed
 	IsDone    bool
 }
 
@@ -48,39 +55,51 @@ func (req *request) adopt() error {
 		return err
 	}
 	query := req.r.URL.Query()
-	version, _ := strconv.Atoi(query.Get("version")) // 0 means the latest
-	doc, err := req.client.Procedure(req.ctx(), req.r.PathValue("name"), version)
-	if err != nil {
-		return err
+	p := adoptPage{layout: req.newLayout(req.say("Áp dụng", "Put in force"), "/procedures"), Undo: query.Get("undo")}
+	if name := req.r.PathValue("name"); name == "" {
+		p.Decision, p.URL = query.Get("number"), decisionURL(query.Get("number"))
+		p.Title = p.Decision
+	} else {
+		version, _ := strconv.Atoi(query.Get("version")) // 0 means the latest
+		doc, err := req.client.Procedure(req.ctx(), name, version)
+		if err != nil {
+			return err
+		}
+		p.Name, p.Title, p.Version = doc.Procedure, doc.Title.In(req.lang), doc.Version
+		p.URL = "/procedures/" + p.Name + "/adopt?version=" + strconv.Itoa(p.Version)
 	}
 	form, err := req.newInputs()
 	if err != nil {
 		return err
 	}
-	p := adoptPage{
-		layout: req.newLayout(req.say("Áp dụng", "Put in force"), "/procedures"), Name: doc.Procedure, Title: doc.Title.In(req.lang), Version: doc.Version,
-		Undo: query.Get("undo"),
-	}
 	p.Help, p.HelpURL = "", ""
 	req.dropSelfLinks(&p.layout)
+	a, err := req.askAdoption(&p, &form)
+	if err == nil {
+		err = req.rollOut(&p.rolloutPart, &form, a)
+	}
 	status := http.StatusOK
-	if err := req.rollOut(&p, &form); isRefusal(err) || errors.Is(err, engine.ErrDenied) || errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrUnavailable) {
+	if p.Notice = p.Stale; isRolloutRefusal(err) {
 		status, p.Notice = req.rejection(err)
-		p.Previewed = ""
 	} else if err != nil {
 		return err
 	}
 	return req.render(status, "procedure_adopt.html", p)
 }
 
-// rollOut asks the questions and previews the answers. It adopts if those are the answers that were confirmed.
-func (req *request) rollOut(p *adoptPage, form *inputs) error {
+func decisionURL(decision string) string {
+	return buildURL("/decision", url.Values{"number": {decision}})
+}
+
+// isRolloutRefusal reports whether an error of an adoption is shown on its page.
+func isRolloutRefusal(err error) bool {
+	return isRefusal(err) || errors.Is(err, engine.ErrDenied) || errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrUnavailable)
+}
+
+// askAdoption asks when and where.
+func (req *request) askAdoption(p *adoptPage, form *inputs) (admin.Adoption, error) {
+	a := admin.Adoption{Procedure: p.Name, Version: p.Version, Decision: p.Decision, Cancel: p.Undo == "cancel", Withdraw: p.Undo == "withdraw"}
 	wards, err := req.administeredWards()
-	if err != nil {
-		return err
-	}
-	client := req.client.Within("")
-	a := admin.Adoption{Procedure: p.Name, Version: p.Version, Cancel: p.Undo == "cancel", Withdraw: p.Undo == "withdraw", DryRun: true}
 	if !a.Cancel {
 		p.On = form.ask("on", "date", req.say("Từ ngày", "From"), "").hint(req.say("bỏ trống: sớm nhất có thể", "empty: as soon as possible"))
 		a.On = p.On.date()
@@ -89,43 +108,58 @@ func (req *request) rollOut(p *adoptPage, form *inputs) error {
 		p.Where = req.askWards(p, form, wards)
 		a.Districts = p.Where.Values
 	}
-	if len(a.Districts) == 0 && !req.can(engine.OpProcedurePublish, "") {
+	if len(a.Districts) == 0 && (!req.can(engine.OpProcedurePublish, "") || len(wards) == 1 && p.Undo == "") {
 		for _, w := range wards {
 			a.Districts = append(a.Districts, w.District)
 		}
 	}
-	doc, err := admin.For(client).Adopt(req.ctx(), a)
-	if a.Roles = req.askRoles(p, form, &doc, wards); len(a.Roles) > 0 {
-		doc, err = admin.For(client).Adopt(req.ctx(), a)
+	return a, err
+}
+
+// rollOut previews an adoption, and makes it if the form confirms that preview.
+func (req *request) rollOut(p *rolloutPart, form *inputs, a admin.Adoption) error {
+	client := admin.For(req.client.Within(""))
+	variant := form.tick("variant", "", nil, []view.Choice{{Value: "yes", Title: req.say(
+		"Các thủ tục cùng mã là những trường hợp riêng, cùng có hiệu lực", "The procedures with one code are variants, and run side by side")}})
+	a.IsVariant, a.DryRun = variant.Has("yes"), true
+	doc, err := client.Adopt(req.ctx(), a)
+	if a.IsVariant || slices.ContainsFunc(doc.Districts, func(d view.RolloutDistrict) bool { return d.IsDuplicate }) {
+		p.Variant = variant
 	}
-	if req.addRefusals(p, &doc); p.Refusing > 0 || form.check() != nil {
+	if req.addRefusals(p, &doc); p.Refusing > 0 {
 		return nil // the page says why
 	}
 	if err != nil {
 		return err
 	}
-	if p.Previewed = previewDigest(&a, &doc); form.posted.Get("sure") == p.Previewed {
+	if digest := previewDigest(&a, &doc); form.posted.Get("sure") == digest && form.check() == nil {
 		a.DryRun = false
-		if doc, err = admin.For(client).Adopt(req.ctx(), a); err != nil {
+		if doc, err = client.Adopt(req.ctx(), a); err != nil {
 			return err
 		}
 		p.IsDone = true
-	} else if form.posted.Has("sure") {
-		p.Notice = &banner{Text: req.say("Lựa chọn hoặc phiên bản đang áp dụng đã khác lúc xem trước, nên chưa ghi gì. Hãy xem lại rồi xác nhận.",
+	} else if p.Previewed = digest; form.posted.Has("sure") {
+		p.Stale = &banner{Text: req.say("Lựa chọn hoặc phiên bản đang áp dụng đã khác lúc xem trước, nên chưa ghi gì. Hãy xem lại rồi xác nhận.",
 			"The answers or the versions in force are not those of the preview, so nothing was recorded. Check them and confirm.")}
 	}
 	for line := range strings.Lines(render.Text(doc, req.lang)) {
 		p.Outcome = append(p.Outcome, view.Capitalise(strings.TrimSpace(line)))
 	}
-	p.Outcome = p.Outcome[1:] // the first line names the version
+	p.Outcome = p.Outcome[1:] // the first line names what is adopted
 	return nil
 }
 
-// previewDigest identifies the answers and the change of version in each ward, so that a confirmation does not undo an
-// adoption that somebody made after the preview.
+// previewDigest identifies the answers, the files and the change of version in each ward, so that a confirmation does not
+// undo an adoption that somebody made after the preview.
 func previewDigest(a *admin.Adoption, preview *view.Rollout) string {
 	h := sha256.New()
-	fmt.Fprintln(h, a.On, a.Districts, a.Roles)
+	fmt.Fprintln(h, a.On, a.Districts, a.IsVariant)
+	for _, f := range a.Files {
+		fmt.Fprintf(h, "%q\n", f.Text)
+	}
+	for _, v := range preview.Versions {
+		fmt.Fprintln(h, v.Procedure, v.Version, v.Districts, v.Replaces)
+	}
 	for _, d := range preview.Districts {
 		fmt.Fprintln(h, d.District, d.From, d.To)
 	}
@@ -157,60 +191,27 @@ func (req *request) administeredWards() ([]view.District, error) {
 	return wards, err
 }
 
-// askRoles asks once, for each role that some ward lacks, whose work it becomes, and returns the answers.
-func (req *request) askRoles(p *adoptPage, form *inputs, doc *view.Rollout, wards []view.District) map[string]string {
-	var unfilled []view.UnfilledRole
-	for _, d := range doc.Districts {
-		for _, role := range d.Unfilled {
-			if !slices.Contains(unfilled, role) {
-				unfilled = append(unfilled, role)
-			}
-		}
-	}
-	answers, staffed := map[string]string{}, staffedRoles(wards)
-	for _, role := range unfilled {
-		others := slices.DeleteFunc(slices.Clone(staffed), func(c view.Choice) bool { return c.Value == role.Role })
-		in := form.choose("role."+role.Role, role.Title, "", req.say("Chưa giao", "Nobody yet"), others)
-		if p.Roles = append(p.Roles, in); in.Value() != "" {
-			answers[role.Role] = in.Value()
-		}
-	}
-	return answers
-}
-
-// staffedRoles returns the roles of procedures that somebody has in some of the wards, by title.
-func staffedRoles(wards []view.District) (list []view.Choice) {
-	titles := map[string]string{}
-	for _, w := range wards {
-		for _, u := range w.Units {
-			for _, role := range slices.Concat(slices.Collect(maps.Values(u.Officers))...) {
-				titles[role] = cmp.Or(titles[role], w.Roles[role])
-			}
-		}
-	}
-	for role, title := range titles {
-		if role != organisation.Administrator && role != organisation.Auditor && role != organisation.ListKeeper {
-			list = append(list, view.Choice{Value: role, Title: cmp.Or(title, role)})
-		}
-	}
-	return sortedChoices(list)
-}
-
 // addRefusals adds the wards that are not ready. Those with the same reason share a line.
-func (req *request) addRefusals(p *adoptPage, doc *view.Rollout) {
-	p.Wards = len(doc.Districts)
+func (req *request) addRefusals(p *rolloutPart, doc *view.Rollout) {
+	p.Wards, p.Versions = len(doc.Districts), doc.Versions
 	for _, d := range doc.Districts {
 		if d.Status != view.RolloutRefused {
 			continue
 		}
-		var reasons []string
+		var reasons, likely []string
 		for _, role := range d.Unfilled {
 			reasons = append(reasons, req.say("chưa ai làm “%s”", "nobody is “%s”", role.Title))
+			if role.Unit != "" && !slices.Contains(likely, role.Unit) {
+				likely = append(likely, role.Unit)
+			}
 		}
 		why := sentence(strings.Join(append(reasons, d.Problems...), "; "))
 		i := slices.IndexFunc(p.Refusals, func(r wardRefusal) bool { return r.Why == why })
 		if i < 0 {
 			i, p.Refusals = len(p.Refusals), append(p.Refusals, wardRefusal{Why: why})
+		}
+		if likely != nil {
+			d.Title += req.say(" (có lẽ là %s)", " (probably %s)", strings.Join(likely, "; "))
 		}
 		p.Refusals[i].Wards = append(p.Refusals[i].Wards, d.Title)
 		p.Refusing++

@@ -3,15 +3,14 @@ package console_test
 import (
 	"context"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"os"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
-
-	"golang.org/x/net/html"
 
 	"github.com/motcua/motcua/adapters/console/browsertest"
 	"github.com/motcua/motcua/engine"
@@ -36,73 +35,127 @@ func newProvince(t *testing.T, wards int) *fixture {
 	return p
 }
 
-// A jurist needs no YAML, no shell and no scripts.
-func TestFromAnAnnexToACaseInForceIn120Wards(t *testing.T) {
-	const name = "cap-phep-chat-ha-cay-xanh-1-002693"
-	b, p := browsertest.Start(t), newProvince(t, 120)
+// newProvinceWithBodies has wards that have named their divisions. In each, kt is the officer of the economy.
+func newProvinceWithBodies(t *testing.T, wards int) *fixture {
+	p := newProvince(t, 1)
+	for i := 1; i <= wards; i++ {
+		id := fmt.Sprint("xa-", i)
+		if i == 1 {
+			id = "xa-a" // the fixture has it already
+		}
+		p.load(fmt.Sprintf(`language: 1
+district: %s
+title: Xã %d
+calendar: vietnam
+units:
+  mot-cua: {title: Trung tâm, officers: {an: [one_stop]}}
+  lanh-dao: {title: Ủy ban, officers: {chi: [signer], em: [clerk]}}
+  kt: {title: Phòng Kinh tế, officers: {kt: [officer], tp: [head]}}
+  vh: {title: Phòng Văn hóa - Xã hội, officers: {vh: [officer], tv: [head]}}
+roles: {one_stop: mot-cua, signer: lanh-dao, clerk: lanh-dao, kinh_te: kt, van_hoa_xa_hoi: vh, administrator: ["tinh:so"], auditor: ["tinh:so"]}
+`, id, i))
+	}
+	return p
+}
+
+// decisionAnnex has n tables of two divisions. Together they have seven wordings.
+func decisionAnnex(n int) (annex string) {
+	for i := 1; i <= n; i++ {
+		annex += fmt.Sprintf("%[1]d. Cấp phép loại %[1]d (Mã TTHC: 1.9000%02[1]d)\nTT;Nội dung công việc;Trách nhiệm;Thời gian\n"+
+			"B1;Tiếp nhận;Bộ phận Một cửa;0,5 ngày\nB2;Phân công;Trưởng phòng;0,5 ngày\nB3;Thẩm định;Chuyên viên Phòng %[2]s;2 ngày\n"+
+			"B4;Xác minh;Công an xã;1 ngày\nB5;Ký duyệt;Chủ tịch UBND xã;0,5 ngày\nB6;Đóng dấu;Văn thư;0,5 ngày\nTổng thời gian;;;05 ngày làm việc\n\n",
+			i, []string{"Văn hóa - Xã hội", "Kinh tế"}[i%2])
+	}
+	return annex
+}
+
+// A decision takes five actions and one for each new wording, without YAML, shell or scripts.
+func TestADecisionIsOneAct(t *testing.T) {
+	tables, wards := 4, 3
+	if os.Getenv("MOTCUA_PROVINCE") != "" {
+		tables, wards = 50, 120
+	}
+	b, p := browsertest.Start(t), newProvinceWithBodies(t, wards)
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		who := jurist
 		if strings.HasPrefix(r.URL.Path, "/reception") || strings.HasPrefix(r.URL.Path, "/cases") {
-			who = "xa-120:an"
+			who = "xa-2:an"
 		}
 		p.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), userKey{}, who)))
 	}))
 	defer s.Close()
+	const first, recorded = "cap-phep-loai-1-1-900001", "Đã ghi cho %d địa phương"
+	expectInForce := func(want map[int]int) { // pairs of a procedure and a ward, by version
+		t.Helper()
+		all, err := p.Operator().Procedures(t.Context())
+		p.check(err)
+		got := map[int]int{}
+		for _, v := range all.Procedures {
+			if v.Decision != "" && len(v.Districts) > 0 {
+				got[v.Version] += len(v.Districts)
+			}
+		}
+		if !maps.Equal(got, want) {
+			t.Fatalf("in force: %v, want %v", got, want)
+		}
+	}
 	b.Scripts(false)
 	b.Open(s.URL + "/editor/annex")
-	b.Upload("Hoặc chọn tệp", writePage(t, "phu-luc.txt", "(Kèm theo Quyết định số 12/QĐ-UBND)\n"+treeAnnex+untimedTable))
+	b.Upload("Hoặc chọn tệp", writePage(t, "phu-luc.txt", decisionAnnex(tables)+strings.ReplaceAll(untimedTable, "\t", ";")))
+	b.Type("Quyết định", "15/QĐ-UBND ngày 10/11/2026")
+	b.Type("Có hiệu lực từ", "2026-11-18")
 	b.Submit("Đọc bảng")
-	b.Expect("Đọc được 1 thủ tục; bỏ qua 1 phần")
+	b.Expect(fmt.Sprintf("%d thủ tục mới; bỏ qua 1 phần", tables), "Có hiệu lực từ 18/11/2026")
 	b.Inspect("annex")
-
-	b.Submit("1. Thủ tục cấp phép")
-	b.Expect("5 bước cộng lại 4 ngày làm việc, ít hơn")
-	b.Type("Thời gian, bước 2", "3 ngày")
-	b.Submit("Mở thử một hồ sơ")
-	b.Submit("Xác nhận")
-	b.Expect("Bộ phận Một cửa", "Không có gì được lưu")
-	b.Submit("Sửa thủ tục")
-	b.Expect("5 bước cộng lại 5 ngày làm việc, khớp", "Đường đi của hồ sơ")
-	b.Inspect("table")
-	b.Submit("Công bố")
-	b.Submit("Công bố cho mọi địa phương")
-
-	b.Expect("120 trên 120 địa phương chưa sẵn sàng")
-	b.Type("Bộ phận Một cửa", "Một cửa")
-	b.Type("Công chức chuyên môn", "Một cửa")
-	b.Type("Hội đồng tư vấn", "Người ký")
-	b.Type("Từ ngày", "2026-11-18")
-	b.Submit("Xem trước")
-	b.Expect("Có hiệu lực từ 18/11/2026: 120 địa phương")
-	b.Inspect("adopt")
-	b.Submit("Xác nhận")
-	b.Expect("Đã ghi cho 120 địa phương")
-
-	runs := func() (n int) {
-		all, err := p.Operator().Districts(t.Context())
-		p.check(err)
-		for _, d := range all.Districts {
-			n += d.Runs(name).Version
-		}
-		return n
+	for _, wording := range []string{
+		"Bộ phận Một cửa", "Trưởng phòng", "Chuyên viên Phòng Kinh tế", "Chuyên viên Phòng Văn hóa - Xã hội", "Công an xã", "Chủ tịch UBND xã", "Văn thư",
+	} {
+		b.Click("Đúng: " + wording)
 	}
-	before := runs()
+	b.Submit("Công bố và áp dụng")
+	b.Expect(fmt.Sprintf(recorded, wards))
+	expectInForce(map[int]int{})
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 2)))
-	if after := runs(); before != 0 || after != 120 {
-		t.Fatalf("it is in force in %d wards before its date, and in %d after", before, after)
-	}
-	b.Open(s.URL + "/reception?procedure=" + name)
+	expectInForce(map[int]int{1: tables * wards})
+
+	// The amendment repeats all tables, and moves half a day of the first from one row to another.
+	b.Open(s.URL + "/editor/annex?lang=en")
+	amended := strings.Replace(strings.Replace(decisionAnnex(tables), "Kinh tế;2 ngày", "Kinh tế;1,5 ngày", 1), "xã;0,5 ngày", "xã;1 ngày", 1)
+	b.Upload("Or choose a file", writePage(t, "sua-doi.txt", amended))
+	b.Type("Decision", "16/QĐ-UBND")
+	b.Submit("Read the tables")
+	b.Expect(fmt.Sprintf("0 new procedures, 1 amended, %d unchanged", tables-1))
+	b.Inspect("amendment")
+	b.Submit("Publish and put in force")
+	expectInForce(map[int]int{1: (tables - 1) * wards, 2: wards})
+	b.Open(s.URL + "/reception?lang=vi&procedure=" + first)
 	b.Type("Họ tên người nộp", "Trần Thị Nở")
 	b.Submit("Tiếp nhận, in")
-	b.Expect("Trần Thị Nở", "Cấp phép chặt hạ cây xanh", "26/11/2026") // the 24th is a holiday
+	b.Expect("Trần Thị Nở", "Cấp phép loại 1")
+	p.check(p.RunOnce(t.Context()))
+
+	// It is withdrawn as one, and its open case goes back to the version before.
+	b.Open(s.URL + "/coverage")
+	b.Submit("16/QĐ-UBND")
+	b.Inspect("adopt")
+	b.Submit("Thu hồi quyết định này")
+	b.Submit("Xác nhận")
+	expectInForce(map[int]int{1: tables * wards})
+	b.Open(s.URL + "/coverage")
+	b.Inspect("decisions")
+	b.Submit("Chuyển hồ sơ của bản 2 sang bản 1")
+	b.Type("Lý do", "Quyết định đã thu hồi")
+	b.Inspect("migrate")
+	b.Submit("Chuyển hồ sơ")
+	b.Expect("Đã chuyển 1 hồ sơ")
 
 	// With scripts, the table of the next version is checked while it is typed.
 	b.Scripts(true)
-	b.Open(s.URL + "/editor?lang=en&from=" + name)
-	b.Expect("draft of version 2", "Nothing has changed yet")
-	b.Type("Time, step 2", "4 days")
+	b.Open(s.URL + "/editor?lang=en&from=" + first)
+	b.Expect("draft of version 3", "Nothing has changed yet")
+	b.Type("Time, step 3", "4 days")
 	b.Eval(`new Promise((done) => { const look = () => document.querySelector("h1 .late") ? done() : setTimeout(look, 20); look() })`)
-	b.Expect("5 steps with a sum of 6 ngày làm việc, more than", "Compared with version 1")
+	b.Expect("6 steps with a sum of 7 ngày làm việc, more than", "Compared with version 1")
 	b.Submit("How many recent cases")
 	b.Expect("0 of 1 case would have been late")
 	b.Inspect("next-version")
@@ -168,27 +221,28 @@ func TestEditorLooksBack(t *testing.T) {
 	p.expect(p.submit("khoa", "/editor", draft), 200, "cần quyền xem báo cáo", "within: 1 working day")
 }
 
-// The tables of an annex are published together, or none is.
-func TestAnAnnexIsPublishedAtOnce(t *testing.T) {
-	p, sound := newProvince(t, 1), strings.Replace(treeAnnex, "\t2 ngày", "\t3 ngày", 1)
-	page := p.post(jurist, "/editor/annex", url.Values{"pasted": {strings.Repeat(sound, 3) + treeAnnex}})
-	form := url.Values{}
-	for e := range parsePage(page).Descendants() {
-		if attribute(e, "name") == "draft" && slices.ContainsFunc(e.Attr, func(a html.Attribute) bool { return a.Key == "checked" }) {
-			form.Add("draft", strings.ReplaceAll(attribute(e, "value"), "\n", "\r\n"))
+// Nothing is published before each wording is confirmed, and a table in which something was guessed needs a tick.
+func TestAnAnnexNeedsItsConfirmations(t *testing.T) {
+	p := newProvince(t, 1)
+	page := p.post(jurist, "/editor/annex", url.Values{"pasted": {decisionAnnex(2) + strings.ReplaceAll(treeAnnex, "\t", ";")}})
+	p.expect(page, 200, "1 trên 1 địa phương chưa sẵn sàng", "1 bảng chưa đánh dấu", `value="officer@kinh_te"`)
+	form := sent(page, "content")
+	form.Set("publish", "1")
+	p.expect(p.post(jurist, "/editor/annex", form), http.StatusUnprocessableEntity, "xác nhận từng cách ghi mới")
+	for name := range form {
+		if key, isWording := strings.CutPrefix(name, "owner."); isWording {
+			form.Set("right."+key, "on")
+			form.Set(name, strings.Replace(form.Get(name), "kinh_te", "dia_chinh", 1))
 		}
 	}
-	const address = "/editor/annex?publish"
-	p.expect(p.post(jurist, address, form), http.StatusUnprocessableEntity, "Chưa công bố gì", "chặt hạ cây xanh", "còn như trong mẫu")
-	form.Set("basis", "Quyết định 12/QĐ-UBND")
-	p.expect(p.post("khoa", address, form), http.StatusForbidden)
-	faulty := url.Values{"basis": form["basis"], "draft": {form.Get("draft"), strings.Replace(form["draft"][1], "follows: one-stop-1", "follows: none", 1)}}
-	p.expect(p.post(jurist, address, faulty), http.StatusUnprocessableEntity, "Chưa công bố gì", "chặt hạ cây xanh")
-	if page := p.get(jurist, "/coverage"); strings.Contains(page.text, "cây xanh") {
-		t.Error("some were published")
+	p.expect(p.post(jurist, "/editor/annex", form), http.StatusUnprocessableEntity, "Hãy điền vào đây")
+	form.Set("decision", "12/QĐ-UBND")
+	p.expect(p.post("an", "/editor/annex", form), 200)
+	if page := p.get(jurist, "/coverage"); strings.Contains(page.text, "12/QĐ-UBND") {
+		t.Error("it was published too early")
 	}
-	p.expect(p.post(jurist, address, form), 200, "Đã công bố <b>3 thủ tục")
-	p.expect(p.get(jurist, "/procedures/cap-phep-chat-ha-cay-xanh-1-002693-3"), 200, "Quyết định 12/QĐ-UBND")
+	p.expect(p.submit(jurist, "/editor/annex", form), 200, "Quyết định 12/QĐ-UBND", "2 thủ tục", "chưa sẵn sàng")
+	p.expect(p.get(jurist, "/editor?from=cap-phep-loai-1-1-900001"), 200, "owner: head@dia_chinh")
 }
 
 // Drafts and links start from the version in force, not from a later one that is only published.

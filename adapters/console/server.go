@@ -113,6 +113,8 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	mux.Handle("POST /coverage/cancel", s.handle((*request).cancelAdoption))         // coverage.go
 	mux.Handle("GET /procedures/{name}", s.handle((*request).showProcedure))         // procedure.go
 	mux.Handle("/procedures/{name}/adopt", s.handle((*request).adopt))               // procedure_adopt.go
+	mux.Handle("/decision", s.handle((*request).adopt))                              // procedure_adopt.go
+	mux.Handle("/procedures/{name}/migrate", s.handle((*request).migrate))           // procedure_migrate.go
 	mux.Handle("/editor", s.handle((*request).showEditor))                           // editor.go
 	mux.Handle("POST /editor/check", s.handle((*request).checkFile))                 // editor.go
 	mux.Handle("POST /editor/publish", s.handle((*request).publishFile))             // editor.go

@@ -48,20 +48,21 @@ func (c *call) publishProcedure(in *struct {
 
 func (c *call) adopt(in *struct {
 	Body struct {
-		Procedure string            `json:"procedure,omitempty" maxLength:"64" doc:"The name of a published procedure" example:"extract"`
-		Version   int               `json:"version,omitempty" minimum:"1" doc:"Its version; defaults to the latest, and to all when cancelling or withdrawing" example:"1"`
-		Calendar  string            `json:"calendar,omitempty" maxLength:"262144" doc:"In place of a procedure: the text of a calendar file"`
-		Districts []string          `json:"districts,omitempty" maxItems:"10000" doc:"The ids of the districts; defaults to all that run the procedure, or to all if none does"`
-		On        string            `json:"on,omitempty" maxLength:"10" doc:"The date from which it is in force; defaults to the date in the procedure, or now" example:"2027-01-01"`
-		Roles     map[string]string `json:"roles,omitempty" doc:"For a role that a district has nobody for, another role whose officers there get it too"`
-		Cancel    bool              `json:"cancel,omitempty" doc:"Drop what is scheduled"`
-		Withdraw  bool              `json:"withdraw,omitempty" doc:"Go back to the version before; without a version, stop running the procedure"`
-		DryRun    bool              `json:"dry_run,omitempty" doc:"Only check. Districts that are not ready are then part of the answer, and no error"`
+		Procedure string   `json:"procedure,omitempty" maxLength:"64" doc:"The name of a published procedure" example:"extract"`
+		Version   int      `json:"version,omitempty" minimum:"1" doc:"Its version; defaults to the latest, and to all when cancelling or withdrawing" example:"1"`
+		Decision  string   `json:"decision,omitempty" maxLength:"200" doc:"In place of a procedure: the number of a decision, for all versions that name it"`
+		Calendar  string   `json:"calendar,omitempty" maxLength:"262144" doc:"In place of a procedure: the text of a calendar file"`
+		Districts []string `json:"districts,omitempty" maxItems:"10000" doc:"The ids of the districts; defaults to all that run the procedure, or to all if none does"`
+		On        string   `json:"on,omitempty" maxLength:"10" doc:"The date from which it is in force; defaults to the date in the procedure, or now" example:"2027-01-01"`
+		Variant   bool     `json:"variant,omitempty" doc:"Allow a procedure beside another with the same national code and level"`
+		Cancel    bool     `json:"cancel,omitempty" doc:"Drop what is scheduled"`
+		Withdraw  bool     `json:"withdraw,omitempty" doc:"Go back to the version before; without a version, stop running the procedure"`
+		DryRun    bool     `json:"dry_run,omitempty" doc:"Only check. Districts that are not ready are then part of the answer, and no error"`
 	}
 }) (doc view.Rollout, err error) {
 	b := &in.Body
 	a := admin.Adoption{
-		Procedure: b.Procedure, Version: b.Version, Districts: b.Districts, Roles: b.Roles,
+		Procedure: b.Procedure, Version: b.Version, Decision: b.Decision, Districts: b.Districts, IsVariant: b.Variant,
 		Cancel: b.Cancel, Withdraw: b.Withdraw, DryRun: b.DryRun,
 	}
 	if b.On != "" {

@@ -15,6 +15,14 @@ func rolloutText(r view.Rollout, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	_, edition, _ := strings.Cut(r.Calendar, "@")
 	p.Line("%s%s%s", r.Title, textIf(r.Version != 0, ", "+p.Version(r.Version)), textIf(edition != "", p.Say(", bản ", ", edition ")+edition))
+	for _, v := range r.Versions {
+		switch {
+		case v.IsAmended:
+			p.Line(p.Say("  giữ nguyên ở nơi đã có phiên bản sau: %s", "  left alone where a later version has replaced it: %s"), v.Title)
+		case v.Districts == 0:
+			p.Line(p.Say("  không liên quan đến địa phương nào: %s", "  concerns no district: %s"), v.Title)
+		}
+	}
 	var outcomes []string
 	titles, open, movedDues := map[string][]string{}, map[int]int{}, 0
 	for _, d := range r.Districts {
@@ -32,6 +40,10 @@ func rolloutText(r view.Rollout, lang i18n.Lang) string {
 	}
 	p.writeRemarks(r)
 	for _, version := range slices.Sorted(maps.Keys(open)) {
+		if r.Versions != nil {
+			p.Line(p.Say("Hồ sơ đang giải quyết vẫn theo phiên bản cũ: %s", "Open cases that stay under their old version: %s"), FormatCount(open[version]))
+			continue
+		}
 		p.Line(p.Say("Hồ sơ đang giải quyết vẫn theo phiên bản %d: %s", "Open cases that stay under version %d: %s"), version, FormatCount(open[version]))
 	}
 	if movedDues > 0 {
@@ -43,12 +55,12 @@ func rolloutText(r view.Rollout, lang i18n.Lang) string {
 	return p.String()
 }
 
-// writeRemarks writes who gets or keeps the roles, and the warnings. Districts with the same line share it.
+// writeRemarks writes the warnings. Districts with the same line share it.
 func (p *Printer) writeRemarks(r view.Rollout) {
 	var lines []string
 	titles := map[string][]string{}
 	for _, d := range r.Districts {
-		for _, line := range slices.Concat(d.Roles, d.Warnings) {
+		for _, line := range d.Warnings {
 			if titles[line] = append(titles[line], d.Title); len(titles[line]) == 1 {
 				lines = append(lines, line)
 			}
@@ -80,6 +92,8 @@ func (p *Printer) rolloutOutcome(r view.Rollout, d *view.RolloutDistrict) string
 	switch {
 	case !r.IsWithdrawal:
 		return p.Say("có hiệu lực ", "in force ") + when
+	case r.Versions != nil:
+		return p.Say("thu hồi ", "withdrawn ") + when
 	case d.To == 0:
 		return p.Say("thu hồi, thôi nhận hồ sơ mới ", "withdrawn, with no new cases ") + when
 	}

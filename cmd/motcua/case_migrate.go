@@ -51,7 +51,8 @@ command again, also after it was interrupted.`),
 	f.Add(&m.States, "--state OLD=NEW", "tên mới của một trạng thái; để trống NEW là miễn bước mà hồ sơ chưa đến", "Map a state to its new name; an empty NEW waives a step that a case has yet to reach")
 	f.Add(&m.Apply, "--apply", "ghi thật; không có thì chỉ liệt kê", "Record the migration; without it nothing changes")
 	f.Add(&district, "--district DISTRICT", "chỉ địa phương này; bỏ trống là tất cả", "Migrate only in this district (default: all)")
-	f.Add(&m.By, "--as OFFICER", "quản trị viên nào chuyển; bỏ trống thì ghi: người vận hành", "Record this administrator as the author (default: the operator)")
+	f.Add(&m.By, "--as OFFICER", "quản trị viên nào chuyển; người quản trị nhiều nơi thì viết như tinh:lan; bỏ trống: người vận hành",
+		"Record this administrator as the author, like tinh:lan for one of several districts (default: the operator)")
 	f.Add(&at, "--at TIME", "thời điểm, cùng với --apply (chỉ với đồng hồ ảo)", "With --apply, migrate at this time (virtual clock only)")
 	return c
 }

@@ -27,30 +27,32 @@ type catalogueAdopt struct {
 func catalogueAdoptCmd(a *app) *cobra.Command {
 	o := &catalogueAdopt{}
 	c := &cobra.Command{
-		Use:   "adopt NAME@VERSION|FILE",
-		Short: a.Say("Áp dụng một phiên bản của thủ tục, hoặc một lịch, ở mọi địa phương", "Put a version of a procedure, or a calendar, in force in every district"),
+		Use:   "adopt [NAME@VERSION|FILE...|FOLDER]",
+		Short: a.Say("Áp dụng một quyết định, một thủ tục hoặc một lịch ở mọi địa phương", "Put a decision, a procedure or a calendar in force in every district"),
 		Long: a.Say(`Hồ sơ mới sẽ theo phiên bản này ở mọi địa phương đang có thủ tục; thủ tục chưa nơi nào có thì
 đến mọi địa phương. Hồ sơ đang giải quyết giữ phiên bản của mình. Có một nơi chưa sẵn sàng thì
 không ghi gì. Nếu bị ngắt giữa chừng, hãy chạy lại.
 
-TỆP là một thủ tục (sẽ được công bố trước) hoặc một lịch làm việc.`,
+TỆP là một thủ tục (sẽ được công bố trước) hoặc một lịch làm việc. Các thủ tục của một thư
+mục hay một quyết định được áp dụng cùng lúc. Thủ tục cấp tỉnh mới chỉ đến nơi nêu bằng --district.`,
 			`New cases get the version in every district that runs the procedure; a procedure that none runs
 yet goes to all. Open cases keep their version. If one district is not ready, nothing is recorded.
 If it is broken off, run it again.
 
-A FILE is a procedure, which is published first, or a calendar.`),
+A FILE is a procedure, which is published first, or a calendar. The procedures of a folder or of a
+decision are adopted together. A new procedure of the province goes only where --district says.`),
 		Example: `  motcua catalogue adopt birth-registration@3 --on 2027-01-01
-  motcua catalogue adopt birth-registration@3 --withdraw
+  motcua catalogue adopt imported/
+  motcua catalogue adopt --decision 15/QĐ-UBND --withdraw
   motcua catalogue adopt vietnam-2027.yaml`,
-		Args: cobra.ExactArgs(1),
 		RunE: cli.Interruptible(a.update(o.run)),
 	}
 	f := a.Flags(c)
 	f.Add(dateFlag(&o.On), "--on DATE", "ngày có hiệu lực; bỏ trống: ngày ghi trong thủ tục, hoặc ngay bây giờ",
 		"Schedule it for this date (default: the date in the procedure, or now)")
 	f.Add(&o.Districts, "--district DISTRICT", "chỉ ở địa phương này; ghi được nhiều lần", "Only in this district; may be repeated")
-	f.Add(&o.Roles, "--role ROLE=OTHER", "nơi nào chưa có ai làm ROLE thì giao thêm cho người đang làm OTHER; ghi được nhiều lần",
-		"Where nobody has ROLE, give it to those who have OTHER; may be repeated")
+	f.Add(&o.Decision, "--decision NUMBER", "mọi thủ tục đã công bố theo quyết định này", "Take all published procedures of this decision")
+	f.Add(&o.IsVariant, "--variant", "cho phép thủ tục thứ hai cùng mã và cùng cấp", "Allow a second procedure with the same code and level")
 	f.Add(&o.Cancel, "--cancel", "hủy lịch áp dụng chưa đến ngày", "Cancel what is scheduled")
 	f.Add(&o.Withdraw, "--withdraw", "thu hồi: trở lại phiên bản trước; không nêu phiên bản thì thôi hẳn thủ tục",
 		"Withdraw it and go back to the version before; without a version, stop the procedure")
@@ -66,10 +68,12 @@ func (o *catalogueAdopt) run(ctx context.Context, s *session, args []string) (er
 	if err == nil {
 		err = s.advanceTo(ctx, o.at)
 	}
-	if err == nil && isPath(args[0]) {
-		err = o.readFile(ctx, s, args[0])
-	} else if err == nil {
+	switch {
+	case err != nil, len(args) == 0: // Adopt asks for a subject
+	case len(args) == 1 && !isPath(args[0]) && len(yamlFiles(args[0])) == 0:
 		err = o.readName(ctx, s, args[0])
+	default:
+		err = o.readFiles(args)
 	}
 	if err != nil {
 		return err
@@ -78,6 +82,7 @@ func (o *catalogueAdopt) run(ctx context.Context, s *session, args []string) (er
 	o.Progress = bar.Update
 	doc, err := admin.For(s.Client).Adopt(ctx, o.Adoption)
 	bar.Done()
+	s.warn(doc.Warnings)
 	if err == nil || s.app.JSON && doc.Districts != nil { // a script also gets the details of a failure
 		if err := s.app.Print(doc); err != nil {
 			return err
@@ -90,29 +95,24 @@ func (o *catalogueAdopt) run(ctx context.Context, s *session, args []string) (er
 	return err
 }
 
-// readFile reads a calendar, or publishes a procedure.
-func (o *catalogueAdopt) readFile(ctx context.Context, s *session, path string) error {
-	b, err := cli.ReadFile(path)
+// readFiles reads a calendar, or the procedures in some files and folders.
+func (o *catalogueAdopt) readFiles(args []string) error {
+	paths, err := procedurePaths(args)
 	if err != nil {
 		return err
 	}
-	if source.KindOf(b) == source.KindCalendar {
-		o.Calendar, err = source.Calendar(path, b)
-		return err
+	for _, path := range paths {
+		b, err := cli.ReadFile(path)
+		if err != nil {
+			return err
+		}
+		if len(paths) == 1 && source.KindOf(b) == source.KindCalendar {
+			o.Calendar, err = source.Calendar(path, b)
+			return err
+		}
+		o.Files = append(o.Files, engine.File{Name: path, Text: b, Beside: lookupInFolder(filepath.Dir(path))})
 	}
-	r, err := readProcedure(path)
-	if err != nil {
-		return err
-	}
-	if o.Procedure, o.Version = r.machine.Name, r.machine.Version; o.Cancel || o.Withdraw {
-		return nil
-	}
-	if o.Draft = (engine.File{Name: path, Text: b, Beside: lookupInFolder(filepath.Dir(path))}); o.DryRun {
-		return nil
-	}
-	doc, err := admin.For(s.Client).Publish(ctx, o.Draft)
-	s.warn(doc.Warnings)
-	return err
+	return nil
 }
 
 // readName reads NAME@VERSION of a procedure, or NAME@EDITION of a shipped calendar.
@@ -145,8 +145,11 @@ func (o *catalogueAdopt) readName(ctx context.Context, s *session, arg string) (
 // advise names the verbs for what is left to do.
 func (o *catalogueAdopt) advise(s *session, doc *view.Rollout) {
 	if slices.ContainsFunc(doc.Districts, func(d view.RolloutDistrict) bool { return d.Status == view.RolloutRefused }) {
-		s.advise("Sửa tệp của các nơi đó và nạp bằng motcua district load, giao vai trò còn thiếu bằng --role, hoặc nêu những nơi đã sẵn sàng bằng --district.",
-			"Mend their files and load them with motcua district load, fill missing roles with --role, or name those that are ready with --district.")
+		s.advise("Sửa tệp của các nơi đó và nạp bằng motcua district load, hoặc nêu những nơi đã sẵn sàng bằng --district.",
+			"Mend their files and load them with motcua district load, or name those that are ready with --district.")
+	}
+	if slices.ContainsFunc(doc.Districts, func(d view.RolloutDistrict) bool { return d.IsDuplicate }) {
+		s.advise("Nếu đó là các trường hợp riêng của một thủ tục, thêm --variant.", "If they are variants of one procedure, add --variant.")
 	}
 	if i := slices.IndexFunc(doc.Districts, func(d view.RolloutDistrict) bool { return d.OpenCases > 0 && 0 < d.To && d.To < d.From }); i >= 0 {
 		command := fmt.Sprintf("motcua case migrate %s --from %d --to %d", doc.Procedure, doc.Districts[i].From, doc.Districts[i].To)

@@ -1,23 +1,34 @@
 package main
 
 import (
+	"context"
+	"fmt"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/adapters/annex"
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/admin"
 )
 
-// procedureImportCmd writes a short file for each table of an annex. It exits with 2 if it wrote nothing.
+// procedureImportCmd writes a short file for each table of an annex. It exits with 2 if no table became a procedure.
 func procedureImportCmd(a *app) *cobra.Command {
-	folder := ""
+	folder, o := "", annex.Options{}
 	c := &cobra.Command{
-		Use:     "import FILE",
-		Short:   a.Say("Tạo tệp thủ tục từ phụ lục của quyết định (.docx, .xlsx, .csv, văn bản)", "Write procedure files from a decision's annex (.docx, .xlsx, .csv or text)"),
-		Example: "  motcua procedure import phu-luc.docx --out procedures",
+		Use:   "import FILE",
+		Short: a.Say("Tạo tệp thủ tục từ phụ lục của quyết định (.docx, .xlsx, .csv, văn bản)", "Write procedure files from a decision's annex (.docx, .xlsx, .csv or text)"),
+		Long: a.Say(`Mỗi bảng thành một tệp. Nếu có cơ sở dữ liệu, bảng cùng mã và cùng cấp với một thủ tục đã công bố thành
+phiên bản kế tiếp của thủ tục đó, và các cách ghi đã xác nhận giữ nguyên vai trò.`,
+			`Each table becomes a file. If there is a database, a table with the code and level of a published
+procedure becomes its next version, and wordings that were confirmed before keep their roles.`),
+		Example: `  motcua procedure import phu-luc.docx --out imported --decision "15/QĐ-UBND ngày 05/01/2027" --from 2027-02-01`,
 		Args:    cobra.ExactArgs(1),
-		RunE: func(_ *cobra.Command, args []string) error {
+		RunE: func(c *cobra.Command, args []string) error {
+			if o.Level != "" && o.Level != "commune" && o.Level != "province" {
+				return cli.BadInput("cấp %q không hợp lệ; ghi commune hoặc province", "invalid level %q; write commune or province", o.Level)
+			}
 			in, _, err := a.OpenInput(args[0])
 			if err != nil {
 				return err
@@ -27,19 +38,54 @@ func procedureImportCmd(a *app) *cobra.Command {
 			if err != nil {
 				return cli.ReadError(args[0], err)
 			}
-			report, err := annex.Read(args[0], content, a.Lang)
+			if o.Catalogue, err = a.annexCatalogue(c.Context()); err != nil {
+				return err
+			}
+			o.Lang = a.Lang
+			report, err := annex.Read(content, o)
 			if err != nil {
 				return cli.ReadError(args[0], err)
 			}
 			if err := report.Save(folder); err != nil {
 				return cli.WriteError(folder, err)
 			}
-			if err := a.Print(report); err != nil || len(report.Procedures) > 0 {
+			if err := a.Print(report); err != nil {
 				return err
 			}
-			return cli.ErrBadInput
+			if len(report.Procedures) == 0 {
+				return cli.ErrBadInput
+			}
+			if report.Decision == "" && !a.JSON {
+				fmt.Fprintln(a.Err, a.Say("Phụ lục không nêu số quyết định; hãy ghi bằng --decision.", "The annex does not name its decision; give it with --decision."))
+			}
+			if slices.ContainsFunc(report.Procedures, func(p annex.Procedure) bool { return p.NeedsBody }) && !a.JSON {
+				fmt.Fprintln(a.Err, a.Say("Có bảng không nêu phòng hay sở nào thực hiện; hãy ghi bằng --body.", "Some tables do not say which division or department acts; give it with --body."))
+			}
+			return nil
 		},
 	}
-	a.Flags(c).Require(&folder, "--out FOLDER", "thư mục để ghi các tệp; không ghi đè tệp nào", "Write the files into this folder; none is overwritten")
+	f := a.Flags(c)
+	f.Add(&o.Decision, "--decision NUMBER", "số và ngày của quyết định; bỏ trống: theo phụ lục", "The number and date of the decision (default: what the annex says)")
+	f.Add(dateFlag(&o.From), "--from DATE", "ngày quyết định có hiệu lực", "The date on which the decision takes effect")
+	f.Add(&o.Level, "--level LEVEL", "commune hoặc province, cho các bảng không cho biết cấp", "commune or province, for tables that do not show their level")
+	f.Add(&o.Body, "--body NAME", "cơ quan của các bảng không nêu cơ quan, như «Sở Y tế»", "The body of tables that name none, such as «Sở Y tế»")
+	f.Require(&folder, "--out FOLDER", "thư mục để ghi các tệp; không ghi đè tệp nào", "Write the files into this folder; none is overwritten")
 	return c
+}
+
+// annexCatalogue reads the catalogue of --db. Without a database, the catalogue is empty.
+func (a *app) annexCatalogue(ctx context.Context) (annex.Catalogue, error) {
+	if a.IsStoreMissing(ctx) {
+		return annex.Catalogue{}, nil
+	}
+	s, err := a.open(ctx, a.DB, cli.ReadOnly)
+	if err != nil {
+		return annex.Catalogue{}, err
+	}
+	defer s.close()
+	coverage, err := admin.For(s.Client).Coverage(ctx)
+	if err != nil {
+		return annex.Catalogue{}, err
+	}
+	return annex.LoadCatalogue(ctx, coverage, s.Procedure)
 }

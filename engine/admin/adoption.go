@@ -3,6 +3,7 @@ package admin
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
@@ -11,28 +12,34 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Adoption tells [Client.Adopt] what to put in force, where and when. Exactly one of Procedure and Calendar must be
-// set.
+// Adoption tells [Client.Adopt] what to put in force, where and when. Exactly one of Procedure, Decision, Files and
+// Calendar must be set.
 type Adoption struct {
 	// Procedure is the name of a procedure.
 	Procedure string
 	// Version is a version that is published, or that Config.Procedures supplies. 0 means the highest version that the
 	// caller may adopt and that is not withdrawn. With Cancel or Withdraw, 0 means every version.
 	Version int
+	// Decision stands for the published versions that name it under legal.decision. Its number is enough, such as
+	// "15/QĐ-UBND", unless several decisions have that number.
+	Decision string
+	// Files stands for the versions in these procedure files. Adopt first publishes them as [Client.Publish] does,
+	// except for a dry run, a cancellation or a withdrawal. They stay published if a district is not ready.
+	Files []engine.File
 	// Calendar is adopted instead of a procedure. Each district keeps its own hours and closures on top of the
 	// calendar, and the due dates of open cases are recomputed.
 	Calendar *calendar.Calendar
 	// Districts are the ids of the districts. The default is the client's district. If the client has none, the default
 	// is every district that runs the procedure, has it scheduled, or uses a calendar of the same name. A procedure
-	// that is new to all districts goes to all of them.
+	// that is new to all districts goes to all of them, unless its level is the province. If the procedures of one call
+	// have both levels, the new ones of the province go only to the named districts whose units have that level, and
+	// the others only to the rest.
 	Districts []string
 	// On is the date from which new cases get the version. 0 means the date from which the version legally applies, or
 	// now if that has passed. On must not be before that date, nor before today.
 	On calendar.Date
-	// Roles fills the roles of the version for which a district has no officer. It maps each such role to an existing
-	// role. The officers who have the existing role get the new one immediately, and their units are bound to it. A
-	// district that has already filled the role is left as it is. The response reports both.
-	Roles map[string]string
+	// IsVariant lets a district take up a procedure beside another with the same national code and level.
+	IsVariant bool
 	// Cancel removes scheduled adoptions, and leaves what is in force. It excludes On and Withdraw.
 	Cancel bool
 	// Withdraw takes a version of a procedure out of force and off the schedule. Each district returns to the version
@@ -42,14 +49,15 @@ type Adoption struct {
 	Withdraw bool
 	// DryRun runs the checks and returns the response, but writes nothing.
 	DryRun bool
-	// Draft is the file of the version, for a dry run before the version is published.
-	Draft engine.File
 	// Progress, if set, is called after each district is written. The calls are never concurrent.
 	Progress func(done, total int)
 }
 
-// Adopt puts a version of a procedure, or a calendar, in force in one or more districts. Open cases keep their version.
-// From then on, no district file changes the adopted version or calendar in those districts.
+// Adopt puts versions of procedures, or a calendar, in force in one or more districts. Open cases keep their version.
+// From then on, no district file changes the adopted versions or calendar in those districts.
+//
+// Each district gets all versions of a call in one transaction, also on a later date. A call for a decision or for
+// several files leaves a procedure alone wherever a higher version has replaced it, and the response names it.
 //
 // An adoption for a later date is stored as a plan in each district, and is recorded on that date as [LoadOptions.On]
 // describes. The plan is skipped if the district has meanwhile taken a higher version or dropped the procedure. No
@@ -62,7 +70,7 @@ type Adoption struct {
 //
 // Adopt checks every district before it records anything. It returns
 //
-//   - [engine.ErrNotFound] if the version or a district is unknown, or if there is nothing to cancel or withdraw;
+//   - [engine.ErrNotFound] if the version, the decision or a district is unknown, or if there is nothing to cancel or withdraw;
 //   - [engine.ErrInvalid] if the fields of a contradict each other, if the date is too early, or if a district is not
 //     ready, for example because a role is vacant there or it has shortened a time limit by more than the version
 //     allows;
@@ -79,26 +87,26 @@ func (c Client) Adopt(ctx context.Context, a Adoption) (view.Rollout, error) {
 	if err != nil {
 		return view.Rollout{}, err
 	}
-	r := &rollout{call: call, Adoption: a, isCentral: call.isCentral(checkCtx)}
-	for _, step := range []func(context.Context) error{r.findSubject, r.checkRoles, r.findTargets, r.checkTargets} {
-		if err := step(ctx); err != nil {
-			return view.Rollout{}, err
-		}
+	x := &act{call: call, Adoption: a, isCentral: call.isCentral(checkCtx), lineages: map[string]*lineage{}}
+	if err := x.findSubjects(ctx, c); err != nil {
+		return view.Rollout{}, err
 	}
-	if err = r.refusal(ctx); err == nil && !a.DryRun {
-		if err = r.recordWithdrawal(ctx); err == nil {
-			err = r.write(ctx)
-		}
+	if err := x.check(ctx); err != nil {
+		return view.Rollout{}, err
 	}
-	doc, readErr := r.describe(ctx, err == nil)
+	if err = x.refusal(ctx); err == nil && !a.DryRun {
+		err = x.write(ctx)
+	}
+	doc, readErr := x.describe(ctx, err == nil)
 	return doc, cmp.Or(err, readErr)
 }
 
 // check returns ErrInvalid if the fields contradict each other.
 func (a *Adoption) check() error {
+	subjects := slices.DeleteFunc([]bool{a.Procedure != "", a.Decision != "", len(a.Files) > 0, a.Calendar != nil}, func(isSet bool) bool { return !isSet })
 	switch {
-	case (a.Procedure == "") == (a.Calendar == nil) || a.Version < 0:
-		return errs.New(errs.ErrInvalid, "nêu một phiên bản của thủ tục, hoặc một lịch", "name either a version of a procedure or a calendar")
+	case len(subjects) != 1 || a.Version < 0 || a.Version > 0 && a.Procedure == "":
+		return errs.New(errs.ErrInvalid, "nêu một phiên bản của thủ tục, một quyết định, hoặc một lịch", "name either a version of a procedure, a decision or a calendar")
 	case a.Cancel && (a.Withdraw || a.On != 0):
 		return errs.New(errs.ErrInvalid, "hủy lịch áp dụng thì không kèm ngày hay việc thu hồi", "cancelling takes neither a date nor a withdrawal")
 	case a.Withdraw && a.Calendar != nil:

@@ -203,6 +203,81 @@ func TestAdoptThatIsBrokenOffIsFinishedByRepeating(t *testing.T) {
 	}
 }
 
+// decided returns a version of a procedure like the letter, which a decision has issued.
+func decided(name string, version int, decision string, more ...string) engine.File {
+	text := edited(string(letterFile(version, "boss").Text), append(more, "letter", name, "Thư | Letter", name, "[Luật]", "[Luật], decision: "+decision)...)
+	return engine.File{Name: name + ".yaml", Text: []byte(text)}
+}
+
+// runs returns what a district runs besides the letter, such as "x1 y2".
+func (p testProvince) runs(district string) string {
+	d, err := p.Within(district).District(p.T.Context())
+	Must(p.T, err)
+	var list []string
+	for _, run := range d.Procedures {
+		if run.Procedure != "letter" {
+			list = append(list, fmt.Sprint(run.Procedure, run.Version))
+		}
+	}
+	return strings.Join(list, " ")
+}
+
+func TestADecisionIsAdoptedAndTakenBackAsOne(t *testing.T) {
+	faulty := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
+	p := newProvince(t, faulty)
+	adopt := func(a admin.Adoption, want string) (view.Rollout, error) {
+		t.Helper()
+		doc, err := admin.For(p.Client).Adopt(t.Context(), a)
+		if got := p.runs("a") + "," + p.runs("b"); got != want {
+			t.Fatalf("%+v: in force: %s, want %s: %v", a, got, want, err)
+		}
+		return doc, err
+	}
+	const first = "1/QĐ ngày 02/03/2026"
+	files := []engine.File{decided("x", 1, first), decided("yy", 1, first), decided("z", 1, first, "legal:", "level: province\nlegal:")}
+	_, err := adopt(admin.Adoption{Files: append(files, decided("w", 1, "9/QĐ", "boss", "chair"))}, ",")
+	wantText(t, fmt.Sprint(err), "nothing was recorded", "«chair»")
+
+	Must(t, ErrOf(adopt(admin.Adoption{Decision: "1/qd", On: dayAfter(2)}, ",")))
+	Must(t, ErrOf(adopt(admin.Adoption{Decision: "1/QĐ", Cancel: true}, ",")))
+	p.skipTo(3)
+	faulty.Inject(storetest.Fault{Op: "Append", Call: 2})
+	_, err = adopt(admin.Adoption{Decision: first}, "x1 yy1,")
+	wantText(t, fmt.Sprint(err), "done in 2 of 3 districts; left: b;")
+	doc, _ := adopt(admin.Adoption{Decision: first}, "x1 yy1,x1 yy1")
+	wantText(t, render.Text(doc, i18n.EN), "concerns no district: z")
+
+	// A later decision amends x, in two versions. Its date has not come when the first is withdrawn.
+	p.publish(decided("x", 2, "2/QĐ"), decided("x", 3, "2/QĐ"), decided("v", 1, "2/QĐ"))
+	Must(t, ErrOf(adopt(admin.Adoption{Decision: "2/QĐ", On: dayAfter(5)}, "x1 yy1,x1 yy1")))
+	doc, _ = adopt(admin.Adoption{Decision: first, Withdraw: true}, "x1,x1")
+	wantText(t, render.Text(doc, i18n.EN), "left alone where a later version has replaced it: x")
+	p.skipTo(6)
+	Must(t, ErrOf(adopt(admin.Adoption{Decision: first}, "v1 x3 yy1,v1 x3 yy1")))
+	Must(t, ErrOf(adopt(admin.Adoption{Decision: "2/QĐ", Withdraw: true}, "x1 yy1,x1 yy1")))
+	Must(t, ErrOf(adopt(admin.Adoption{Procedure: "z", Districts: []string{"b"}}, "x1 yy1,x1 yy1 z1")))
+
+	p.publish(decided("u", 1, "1/QĐ ngày 01/03/2027"))
+	_, err = adopt(admin.Adoption{Decision: "1/QĐ", Withdraw: true}, "x1 yy1,x1 yy1 z1")
+	wantText(t, fmt.Sprint(err), "several decisions have this number")
+	p.CheckAudit()
+}
+
+func TestAdoptRefusesASecondProcedureUnderOneCode(t *testing.T) {
+	p := virtualProvince(t)
+	coded := func(name, level string) engine.File {
+		return decided(name, 1, "1/QĐ", "legal:", "code: \"1.000001\"\nlevel: "+level+"\nlegal:")
+	}
+	adopt := func(isVariant bool, files ...engine.File) error {
+		return ErrOf(admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: files, IsVariant: isVariant, Districts: []string{"a"}}))
+	}
+	wantText(t, fmt.Sprint(adopt(false, coded("x", "commune"), coded("yy", "commune"))), "«yy» has the code 1.000001, like «x»")
+	Must(t, adopt(false, coded("x", "commune")))
+	wantText(t, fmt.Sprint(adopt(false, coded("yy", "commune"))), "«yy» has the code 1.000001, like «x»")
+	Must(t, adopt(false, coded("z", "province")))
+	Must(t, adopt(true, coded("yy", "commune")))
+}
+
 func TestAdoptOnADate(t *testing.T) {
 	p := virtualProvince(t)
 	p.adopt(admin.Adoption{Version: 2, On: dayAfter(9)})
@@ -400,34 +475,6 @@ func TestAdoptIsUndoneByNoFile(t *testing.T) {
 		}
 		p.CheckAudit()
 	}
-}
-
-func TestAdoptFillsRolesWhereNobodyHasThem(t *testing.T) {
-	p := virtualProvince(t)
-	p.publish(letterFile(4, "chair"))
-	p.Load(strings.NewReplacer("an: [desk]", "an: [desk, chair]", "boss: desk", "boss: desk, chair: desk").Replace(commune("b")))
-	for _, roles := range []map[string]string{{"chair": "nobody"}, {"chair": "boss", "administrator": "boss"}} {
-		if _, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Procedure: "letter", Version: 4, Roles: roles}); !errors.Is(err, engine.ErrInvalid) {
-			t.Errorf("%v: %v", roles, err)
-		}
-	}
-	expectChair := func(ward, want string) {
-		t.Helper()
-		d, err := p.Within(ward).District(t.Context())
-		Must(t, err)
-		if got := fmt.Sprint(d.Units[0].Officers["an"], d.Units[0].Officers["chi"]); got != want {
-			t.Errorf("in %s the roles are %s, want %s", ward, got, want)
-		}
-	}
-	a := admin.Adoption{Version: 4, Roles: map[string]string{"chair": "boss"}, DryRun: true}
-	wantText(t, render.Text(p.adopt(a), i18n.EN), "a, c: «Signatory» goes at once to chi", "b: «Signatory» is filled already, and stays with an")
-	expectChair("a", "[desk] [boss]")
-	a.DryRun = false
-	p.adopt(a)
-	p.adopt(a)
-	p.expect("a4 b4 c4")
-	expectChair("a", "[desk] [boss chair]")
-	expectChair("b", "[desk chair] [boss]")
 }
 
 // No case runs under a version before its date: not by an earlier receipt, and not as a child.
@@ -710,7 +757,7 @@ func TestAdoptReachesWardsThatAreScheduledToStart(t *testing.T) {
 
 func TestAdoptTriesADraftWithoutPublishingIt(t *testing.T) {
 	p := virtualProvince(t)
-	_, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Procedure: "letter", Version: 4, Draft: letterFile(4, "chair"), DryRun: true})
+	_, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []engine.File{letterFile(4, "chair")}, DryRun: true})
 	wantText(t, fmt.Sprint(err), "«chair»")
 	if _, err := p.Procedure(t.Context(), "letter", 4); !errors.Is(err, engine.ErrNotFound) {
 		t.Error(err)

@@ -166,7 +166,9 @@ func (c *call) coverageOf(ctx context.Context, versions []node.Listed, districts
 	}
 	for _, v := range versions {
 		isWithdrawn := uses[v.Version] == 0 && (withdrawn[v.Version] || withdrawals.Has(name, v.Version))
-		doc.Versions = append(doc.Versions, view.VersionCoverage{Version: v.Version, Districts: uses[v.Version], OpenCases: open[v.Version], IsWithdrawn: isWithdrawn})
+		doc.Versions = append(doc.Versions, view.VersionCoverage{
+			Version: v.Version, Districts: uses[v.Version], OpenCases: open[v.Version], IsWithdrawn: isWithdrawn, Decision: v.Decision,
+		})
 	}
 	return doc, nil
 }

@@ -17,29 +17,41 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// target is the part of a rollout that concerns one district.
-type target struct {
-	tenant.Adoption
+// lineage is a district as an [act] has read it, once for all its procedures.
+type lineage struct {
 	district, by string
+	isAllowed    bool // the caller's right has been checked
 	state        *register.State
-	last         organisation.Adoption // its latest recorded adoption, or zero
-	scheduled    []tenant.Plan         // its planned adoptions of the procedure, the earliest first
-	files        []tenant.Plan         // its scheduled district files, the earliest first
-	notBefore    calendar.Date         // when it was scheduled to start the procedure, or 0
-	replaced     []tenant.Plan         // the plans that the call cancels or replaces
-	on           calendar.Date         // 0 for now
-	status       view.RolloutStatus
-	machine      node.Published // the version To
-	obstacles    source.Obstacles
-	warnings     []i18n.Text
-	toFill       []string          // its vacant roles that Adoption.Roles fills
+	adoptions    []tenant.Plan     // its planned adoptions
+	files        []tenant.Plan     // its scheduled district files, the earliest first
+	parts        []*target         // what the act does here
 	adjusted     []node.Adjustment // the open cases whose due dates a calendar moved
 	err          error             // why it was not written
 }
 
-// readTarget reads what a district runs and what it has scheduled.
-func (r *rollout) readTarget(ctx context.Context, district string) (*target, error) {
-	state, err := r.Node.Districts.Refresh(ctx, district)
+// target is the part of a rollout that concerns one district.
+type target struct {
+	*lineage
+	tenant.Adoption
+	last      organisation.Adoption // its latest recorded adoption, or zero
+	scheduled []tenant.Plan         // its planned adoptions of the procedure, the earliest first
+	notBefore calendar.Date         // when it was scheduled to start the procedure, or 0
+	replaced  []tenant.Plan         // the plans that the call cancels or replaces
+	on        calendar.Date         // 0 for now
+	status    view.RolloutStatus
+	machine   node.Published // the version To
+	obstacles source.Obstacles
+	// isDuplicate reports that one of the obstacles is another procedure with the same code.
+	isDuplicate bool
+	warnings    []i18n.Text
+}
+
+// readLineage reads the register and the plans of a district.
+func (x *act) readLineage(ctx context.Context, district string) (*lineage, error) {
+	if l := x.lineages[district]; l != nil {
+		return l, nil
+	}
+	state, err := x.Node.Districts.Refresh(ctx, district)
 	if err != nil {
 		return nil, tenant.NotFound(err, errs.NoDistrict(district))
 	}
@@ -50,20 +62,38 @@ func (r *rollout) readTarget(ctx context.Context, district string) (*target, err
 			Hint: i18n.T("nêu địa phương đó", "name that district"),
 		}
 	}
-	t := &target{district: district, state: state}
-	if last := state.Timeline.Adoption(r.Procedure); last != nil {
-		t.last = *last
-	}
-	t.Adoption = tenant.Adoption{Procedure: r.Procedure, From: org.Version(r.Procedure), To: r.Version}
+	l := &lineage{district: district, state: state}
 	for _, log := range append([]string{district}, org.Continues()...) {
-		plans, err := r.Plans(ctx, log)
+		plans, err := x.Plans(ctx, log)
 		if err != nil {
 			return nil, tenant.Wrap(err)
 		}
-		if log == district {
-			t.files = slices.DeleteFunc(slices.Clone(plans), func(p tenant.Plan) bool { return p.Adoption != nil })
+		for _, p := range plans {
+			if p.Adoption != nil {
+				l.adoptions = append(l.adoptions, p)
+			} else if log == district {
+				l.files = append(l.files, p)
+			}
 		}
-		t.scheduled = append(t.scheduled, slices.DeleteFunc(plans, func(p tenant.Plan) bool { return p.Adoption == nil || p.Adoption.Procedure != r.Procedure })...)
+	}
+	x.lineages[district] = l
+	return l, nil
+}
+
+// readTarget reads what a district runs of the procedure, and what it has scheduled.
+func (r *rollout) readTarget(ctx context.Context, district string) (*target, error) {
+	l, err := r.readLineage(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+	t := &target{lineage: l, Adoption: tenant.Adoption{Procedure: r.Procedure, From: l.state.Timeline.Latest().Version(r.Procedure), To: r.Version}}
+	if last := l.state.Timeline.Adoption(r.Procedure); last != nil {
+		t.last = *last
+	}
+	for _, p := range l.adoptions {
+		if p.Adoption.Procedure == r.Procedure {
+			t.scheduled = append(t.scheduled, p)
+		}
 	}
 	t.replaced = slices.DeleteFunc(slices.Clone(t.scheduled), func(p tenant.Plan) bool { return !r.replaces(p.Adoption) })
 	return t, nil
@@ -74,15 +104,18 @@ func (r *rollout) replaces(a *tenant.Adoption) bool {
 	if r.Calendar != nil {
 		return tenant.CalendarEdition(*a.Calendar) == tenant.CalendarEdition(r.Calendar.Data())
 	}
-	return r.Version == 0 || r.Version == cmp.Or(a.Withdraws, a.To)
+	return r.covers(cmp.Or(a.Withdraws, a.To))
 }
 
 // checkTargets decides what will happen in each district, and finds the obstacles.
 func (r *rollout) checkTargets(ctx context.Context) (err error) {
 	for _, t := range r.targets {
-		if t.by, err = r.AuthorIn(ctx, t.district); err != nil {
-			return err
+		if t.parts == nil {
+			if t.by, err = r.AuthorIn(ctx, t.district); err != nil {
+				return err
+			}
 		}
+		t.parts = append(t.parts, t)
 		if r.Cancel || r.Withdraw && !r.isInForce(t) {
 			if t.status, t.To = view.RolloutCancelled, t.From; len(t.replaced) == 0 {
 				t.status = view.RolloutBarred
@@ -144,7 +177,8 @@ func (r *rollout) checkTarget(ctx context.Context, t *target) (err error) {
 	if r.Calendar != nil {
 		isSame, err = r.checkCalendar(ctx, t)
 	} else if t.To != 0 && !isSame {
-		err = r.findObstacles(t)
+		t.obstacles = source.CheckAdoption(t.state.Timeline.Latest(), t.machine.Machine, t.machine.Definition)
+		r.checkCode(t)
 		r.warnOfScheduledFiles(t)
 	}
 	switch {
@@ -160,6 +194,24 @@ func (r *rollout) checkTarget(ctx context.Context, t *target) (err error) {
 	return err
 }
 
+// checkCode refuses a procedure that is new to a district if the district runs or awaits another with the same national
+// code and level, or gets one in this call.
+func (r *rollout) checkCode(t *target) {
+	if r.IsVariant || r.Withdraw || t.From != 0 || len(t.scheduled) > 0 {
+		return
+	}
+	for _, other := range r.sameCode {
+		isPlanned := slices.ContainsFunc(t.adoptions, func(p tenant.Plan) bool { return p.Adoption.Procedure == other.Name && p.Adoption.To == other.Version })
+		isInCall := slices.ContainsFunc(t.parts, func(o *target) bool { return o.Procedure == other.Name && o.To == other.Version })
+		if isPlanned || isInCall || t.state.Timeline.Latest().Version(other.Name) == other.Version {
+			t.isDuplicate, t.obstacles.Others = true, append(t.obstacles.Others, i18n.Textf(
+				"«%v» trùng mã %s với «%v»; hãy soạn thành phiên bản mới của thủ tục đó, hoặc xác nhận đây là một trường hợp riêng",
+				"«%v» has the code %s, like «%v»; make it a new version of that procedure, or confirm that it is a variant", t.machine.Title, t.machine.Code, other.Title))
+			return
+		}
+	}
+}
+
 func hasAny(o source.Obstacles) bool { return len(o.Unbound)+len(o.Vacant)+len(o.Others) > 0 }
 
 // warnOfScheduledFiles warns if a district is ready for its new version now, but not after one of its scheduled files.
@@ -168,7 +220,7 @@ func (r *rollout) warnOfScheduledFiles(t *target) {
 		return
 	}
 	timeline := t.state.Timeline
-	file := r.filled(timeline.Latest(), t)
+	file := timeline.Latest().File(t.district, nil)
 	for _, p := range t.files {
 		next, _, err := p.AppliedTo(file)
 		var after *organisation.View
@@ -194,7 +246,7 @@ func (r *rollout) versionBefore(ctx context.Context, t *target) (int, error) {
 	published, err := r.Node.Machines.Versions(ctx, r.Procedure)
 	withdrawn := t.state.Timeline.Withdrawn(r.Procedure)
 	for _, v := range slices.Backward(r.withdrawn.Without(r.Procedure, append(published, t.state.Timeline.Versions(r.Procedure)...))) {
-		if v != 0 && v < r.Version && !slices.Contains(withdrawn, v) {
+		if v != 0 && v < cmp.Or(r.lowest, r.Version) && !slices.Contains(withdrawn, v) {
 			return v, tenant.Wrap(err)
 		}
 	}
@@ -258,23 +310,25 @@ func (r *rollout) checkCalendar(ctx context.Context, t *target) (isSame bool, er
 	return false, nil
 }
 
-// writeTarget records or schedules the adoption in one district, and drops the plans that it replaces.
-func (r *rollout) writeTarget(ctx context.Context, t *target) (err error) {
-	if err := r.fillRoles(ctx, t); err != nil {
-		return err
-	}
-	var kept string // the name of the new plan
-	switch t.status {
-	case view.RolloutScheduled:
-		kept = t.PlanID(t.on)
-		err = r.PutPlan(ctx, t.district, kept, &tenant.Plan{At: t.state.LatestCalendar().Midnight(t.on), By: t.by, Adoption: &t.Adoption})
-	case view.RolloutAdopted, view.RolloutUnchanged:
-		t.adjusted, err = r.RecordAdoption(ctx, t.district, &t.Adoption, t.by)
-	}
-	for i := 0; err == nil && i < len(t.replaced); i++ {
-		if p := &t.replaced[i]; p.District != t.district || p.ID != kept {
-			err = r.DropPlan(ctx, p)
+// writeLineage records in one transaction what a district gets now, and then changes its plans in another.
+func (x *act) writeLineage(ctx context.Context, l *lineage) (err error) {
+	var now []*tenant.Adoption
+	var planned, replaced []tenant.Plan
+	for _, t := range l.parts {
+		replaced = append(replaced, t.replaced...)
+		switch t.status {
+		case view.RolloutScheduled:
+			planned = append(planned, tenant.Plan{
+				District: l.district, ID: t.PlanID(t.on), At: l.state.LatestCalendar().Midnight(t.on), By: l.by, Adoption: &t.Adoption,
+			})
+		case view.RolloutAdopted, view.RolloutUnchanged:
+			now = append(now, &t.Adoption)
 		}
 	}
-	return err
+	if len(now) > 0 {
+		if l.adjusted, err = x.RecordAdoptions(ctx, l.district, now, l.by); err != nil {
+			return err
+		}
+	}
+	return x.ReplacePlans(ctx, replaced, planned)
 }

@@ -21,9 +21,11 @@ type Catalogue struct {
 // CatalogueVersion is one version, with the districts that use it for new cases.
 type CatalogueVersion struct {
 	VersionRef
-	Title     string   `json:"title"`     // the title of the procedure in this version
-	Code      string   `json:"code"`      // its code in the national catalogue; empty if it has none
-	Districts []string `json:"districts"` // the ids of the districts that open new cases under this version
+	Title     string   `json:"title"`              // the title of the procedure in this version
+	Code      string   `json:"code"`               // its code in the national catalogue; empty if it has none
+	Level     string   `json:"level,omitempty"`    // commune or province; omitted if its file does not say
+	Decision  string   `json:"decision,omitempty"` // the decision that issued it; omitted if its file names none
+	Districts []string `json:"districts"`          // the ids of the districts that open new cases under this version
 	// Adoptions say more of each of Districts.
 	Adoptions []Adoption `json:"-"`
 }

@@ -33,10 +33,11 @@ type ProcedureCoverage struct {
 
 // VersionCoverage is one version across all districts.
 type VersionCoverage struct {
-	Version     int  `json:"version"`    // the number of the version
-	Districts   int  `json:"districts"`  // the number of districts that open new cases under it
-	OpenCases   int  `json:"open_cases"` // the number of open cases under it, in the districts whose figures the caller may see
-	IsWithdrawn bool `json:"withdrawn"`  // it was withdrawn or districts have gone back from it, and none runs it
+	Version     int    `json:"version"`            // the number of the version
+	Districts   int    `json:"districts"`          // the number of districts that open new cases under it
+	OpenCases   int    `json:"open_cases"`         // the number of open cases under it, in the districts whose figures the caller may see
+	IsWithdrawn bool   `json:"withdrawn"`          // it was withdrawn or districts have gone back from it, and none runs it
+	Decision    string `json:"decision,omitempty"` // the decision that issued it; omitted if its file names none
 }
 
 // ScheduledAdoption is a version or a calendar that comes into force on a date.

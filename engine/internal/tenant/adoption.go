@@ -37,7 +37,7 @@ type Adoption struct {
 	Withdraws int `json:"withdraws,omitempty"`
 }
 
-// PlanID returns the id under which [Registry.PutPlan] stores the adoption for a date.
+// PlanID returns the id under which the adoption is stored for a date.
 func (a *Adoption) PlanID(on calendar.Date) string {
 	if a.Calendar != nil {
 		return on.String() + " adopt"
@@ -72,11 +72,12 @@ func (a *Adoption) IsBehind(edition string, running int) bool {
 	return running != a.From && (running == 0 || a.To != 0 && running > a.To)
 }
 
-// RecordAdoption appends an adoption to the registers of a lineage, and returns the open cases whose due dates have
-// moved. It writes the register of district last, because that register shows whether the work is complete. It
-// returns ErrInvalid if the district can no longer run the version, and ErrConflict if the district's calendar
+// RecordAdoptions appends the adoptions of different procedures, or that of a calendar, to each register of a lineage in
+// one transaction, and returns the open cases whose due dates have moved.
+// It writes the register of district last, because that register shows whether the work is complete. It
+// returns ErrInvalid if the district can no longer run a version, and ErrConflict if the district's calendar
 // changes during the adoption of a calendar.
-func (r *Registry) RecordAdoption(ctx context.Context, district string, a *Adoption, by string) (_ []node.Adjustment, err error) {
+func (r *Registry) RecordAdoptions(ctx context.Context, district string, list []*Adoption, by string) (_ []node.Adjustment, err error) {
 	state, err := r.Node.Districts.Refresh(ctx, district)
 	if err != nil {
 		return nil, Wrap(err)
@@ -86,7 +87,7 @@ func (r *Registry) RecordAdoption(ctx context.Context, district string, a *Adopt
 		cal  *calendar.Calendar
 		kept keptOverlay
 	)
-	if a.Calendar != nil {
+	if a := list[0]; a.Calendar != nil {
 		if cal, kept, err = r.RebasedCalendar(ctx, state, a.Calendar); err != nil {
 			return nil, err
 		}
@@ -97,12 +98,16 @@ func (r *Registry) RecordAdoption(ctx context.Context, district string, a *Adopt
 				if log == district && s.LatestCalendar().Version() != state.LatestCalendar().Version() {
 					return nil, errs.New(errs.ErrConflict, "lịch của địa phương vừa được sửa", "the district's calendar has just been changed")
 				}
-				return s.RecordsForCalendar(cal, a.facts(s), by, now)
+				return s.RecordsForCalendar(cal, list[0].facts(s), by, now)
 			}
-			if err := r.checkStillFits(ctx, s, a); err != nil {
-				return nil, err
+			var facts []organisation.Fact
+			for _, a := range list {
+				if err := r.checkStillFits(ctx, s, a); err != nil {
+					return nil, err
+				}
+				facts = append(facts, a.facts(s)...)
 			}
-			return s.RecordsForFacts(a.facts(s), by, now)
+			return s.RecordsForFacts(facts, by, now)
 		})
 		if err != nil {
 			return nil, err
@@ -198,17 +203,49 @@ func (r *Registry) checkStillFits(ctx context.Context, s *register.State, a *Ado
 		a.To, p.Title, ObstaclesText(o, p))}
 }
 
-// applyAdoption records a scheduled adoption in the lineage to which its district belongs by now, and removes the
-// plan.
-func (r *Registry) applyAdoption(ctx context.Context, p *Plan) error {
-	state, err := r.lineageRegister(ctx, p.District)
-	if err == nil && !p.Adoption.IsOvertaken(state) {
-		_, err = r.RecordAdoption(ctx, state.District, p.Adoption, p.By)
-	}
+// applyAdoptions records scheduled adoptions that [leadingBatch] has grouped, in the lineage to which their district
+// belongs by now, and removes their plans. An adoption that is held up stays scheduled, and does not hold up the others.
+func (r *Registry) applyAdoptions(ctx context.Context, plans []Plan) (applied bool, err error) {
+	state, err := r.lineageRegister(ctx, plans[0].District)
 	if err != nil {
-		return err
+		return false, err
 	}
-	return r.DropPlan(ctx, p)
+	var (
+		list   []*Adoption
+		done   []Plan
+		heldUp error
+	)
+	for _, p := range plans {
+		if !p.Adoption.IsOvertaken(state) {
+			if err := r.checkStillFits(ctx, state, p.Adoption); err != nil {
+				heldUp = cmp.Or(heldUp, err)
+				continue
+			}
+			list = append(list, p.Adoption)
+		}
+		done = append(done, p)
+	}
+	if len(list) > 0 {
+		_, err = r.RecordAdoptions(ctx, state.District, list, plans[0].By)
+	}
+	if err == nil {
+		err = r.ReplacePlans(ctx, done, nil)
+	}
+	return err == nil && len(done) > 0, cmp.Or(err, heldUp)
+}
+
+// leadingBatch returns the plans at the start of a list that are recorded together: one file, one calendar, or the
+// adoptions of different procedures that one author has scheduled for one district and time.
+func leadingBatch(plans []Plan) []Plan {
+	first, seen := &plans[0], map[string]bool{}
+	for i, p := range plans {
+		a := p.Adoption
+		if a == nil || a.Calendar != nil || seen[a.Procedure] || p.District != first.District || p.By != first.By || !p.At.Equal(first.At) {
+			return plans[:max(i, 1)]
+		}
+		seen[a.Procedure] = true
+	}
+	return plans
 }
 
 // checkKeepsSchedule returns ErrInvalid if a file would hold up a scheduled adoption. An adoption that is already

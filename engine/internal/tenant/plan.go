@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/store"
 )
 
 // Plan is a district file or an adoption that is scheduled for a date. It is stored as JSON in [kv.Plan].
@@ -55,9 +56,42 @@ func (r *Registry) PutPlan(ctx context.Context, district, id string, p *Plan) er
 		item = kv.Plan.JSON(id, p)
 	}
 	err := kv.Write(ctx, r.Store, district, item)
-	r.plans.known.Store(nil)
-	r.plans.next.Store(math.MinInt64) // check at the next opportunity
+	r.plans.recheck()
 	return Wrap(err)
+}
+
+// ReplacePlans removes some plans and stores others, under their District and ID. It writes each district in one
+// transaction, and those that get plans first.
+func (r *Registry) ReplacePlans(ctx context.Context, old, plans []Plan) (err error) {
+	var districts []string
+	items := map[string][]store.Item{}
+	add := func(p Plan, item store.Item) {
+		if items[p.District] == nil {
+			districts = append(districts, p.District)
+		}
+		if !slices.ContainsFunc(items[p.District], func(o store.Item) bool { return o.Name == p.ID }) {
+			items[p.District] = append(items[p.District], item)
+		}
+	}
+	for _, p := range plans {
+		add(p, kv.Plan.JSON(p.ID, &p))
+	}
+	for _, p := range old {
+		add(p, kv.Plan.Deletion(p.ID))
+	}
+	for i := 0; err == nil && i < len(districts); i++ {
+		err = kv.Write(ctx, r.Store, districts[i], items[districts[i]]...)
+	}
+	if len(plans) > 0 {
+		r.plans.recheck()
+	}
+	return Wrap(err)
+}
+
+// recheck makes the engine read the plans at the next opportunity.
+func (s *planSchedule) recheck() {
+	s.known.Store(nil)
+	s.next.Store(math.MinInt64)
 }
 
 // Date returns the date on which a stored plan takes effect.

@@ -52,17 +52,18 @@ func (r *Registry) ApplyPlans(ctx context.Context, now time.Time) (applied bool,
 		next = math.MaxInt64 // only this engine stores plans
 	}
 	errs := []error{Wrap(readErr)}
-	for i := range plans {
-		p := &plans[i]
+	for rest := plans; len(rest) > 0; {
+		batch := leadingBatch(rest)
+		p := &batch[0]
 		if p.At.After(now) {
 			next = min(next, p.At.UnixMicro())
 			break
 		}
-		if err := r.applyPlan(ctx, p); err != nil {
+		isApplied, err := r.applyBatch(ctx, batch)
+		if err != nil {
 			errs = append(errs, fmt.Errorf("%s, %s: %w", p.District, p.ID, err))
-			continue
 		}
-		applied = true
+		applied, rest = applied || isApplied, rest[len(batch):]
 	}
 	r.plans.next.Store(next)
 	return applied, errors.Join(errs...)
@@ -99,16 +100,22 @@ func (r *Registry) ApplyPlansOf(ctx context.Context, district string, now time.T
 	return r.TryApplyPlans(ctx, now)
 }
 
-// applyPlan records a plan whose date has come, and then removes the plan.
-func (r *Registry) applyPlan(ctx context.Context, p *Plan) error {
+// applyBatch records plans that [leadingBatch] has grouped and whose date has come, and then removes them.
+func (r *Registry) applyBatch(ctx context.Context, batch []Plan) (applied bool, err error) {
 	if r.IsVirtual {
-		if err := r.Store.Advance(ctx, p.At); err != nil {
-			return Wrap(err)
+		if err := r.Store.Advance(ctx, batch[0].At); err != nil {
+			return false, Wrap(err)
 		}
 	}
-	if p.Adoption != nil {
-		return r.applyAdoption(ctx, p)
+	if batch[0].Adoption != nil {
+		return r.applyAdoptions(ctx, batch)
 	}
+	err = r.applyFile(ctx, &batch[0])
+	return err == nil, err
+}
+
+// applyFile records a scheduled district file, and removes its plan.
+func (r *Registry) applyFile(ctx context.Context, p *Plan) error {
 	if lapsed, err := r.dropIfLapsed(ctx, p); err != nil || lapsed {
 		return cmp.Or[error](err, &errs.Error{Kind: errs.ErrDenied, Message: p.lapsedText()})
 	}

@@ -236,17 +236,20 @@ func (r *Registry) reviewPlans(ctx context.Context, l *Loaded, now time.Time) er
 	if err != nil {
 		return err
 	}
-	for i := range plans {
-		switch lapsed, err := r.dropIfLapsed(ctx, &plans[i]); {
+	for len(plans) > 0 {
+		batch := leadingBatch(plans)
+		p := &batch[0]
+		switch lapsed, err := r.dropIfLapsed(ctx, p); {
 		case err != nil:
 			return err
 		case lapsed:
-			l.warnOfPlan(&plans[i], plans[i].lapsedText())
-		case plans[i].Adoption != nil && !plans[i].At.After(now): // the file may have made the district ready
-			if err := r.applyAdoption(ctx, &plans[i]); err != nil && !errors.Is(err, errs.ErrInvalid) {
+			l.warnOfPlan(p, p.lapsedText())
+		case p.Adoption != nil && !p.At.After(now): // the file may have made the district ready
+			if _, err := r.applyAdoptions(ctx, batch); err != nil && !errors.Is(err, errs.ErrInvalid) {
 				return err
 			}
 		}
+		plans = plans[len(batch):]
 	}
 	return nil
 }

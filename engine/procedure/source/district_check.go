@@ -44,6 +44,7 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 	if c.current, _ = inForce(f.District); c.current == nil {
 		c.current = new(organisation.View)
 	}
+	c.roles[deskRole] = true
 	for _, rank := range procedure.Ranks {
 		c.roles[rank.Name] = true
 	}

@@ -35,7 +35,7 @@ type TableStep struct {
 	// Who is the title of a role. Within is a limit, or "như bước 2" or "as step 2" to share that
 	// of the second step of the file as it was read.
 	Who, Within, Duty string
-	Note              string // the comment above it, such as the words of an annex; File ignores it
+	Note              string // the annex's words for who acts, and the comment above it; File ignores it
 }
 
 // TableItem is a paper or a field of a [Table]. One without a title is left out of the file.
@@ -73,6 +73,7 @@ func ReadTable(b []byte, lang i18n.Lang) *Table {
 		if i := slices.IndexFunc(steps, func(o pair) bool { return s.Within == "as "+o.key.text }); i >= 0 {
 			s.Within = asStep(i).In(lang)
 		}
+		s.Note = p.value.get("written").String()
 		for _, comment := range notes[p.key] {
 			s.Note = strings.TrimSpace(s.Note + " " + strings.TrimLeft(comment, "# "))
 		}
@@ -110,10 +111,17 @@ func wording(n *node) i18n.Text {
 
 func (t *Table) cell(n *node) string { return wording(n).In(t.lang) }
 
-// rolesOf returns the roles that a file declares, and then the others of the template.
+// rolesOf returns the roles that a file declares, those with a body under their own names, and then the others of the
+// template.
 func rolesOf(root *node) (roles []procedure.Named) {
 	for _, p := range root.get("roles").entries() {
 		roles = append(roles, procedure.Named{Name: p.key.text, Title: wording(p.value)})
+	}
+	for _, p := range root.get("steps").entries() {
+		owner := p.value.get("owner").String()
+		if strings.Contains(owner, "@") && !slices.ContainsFunc(roles, func(r procedure.Named) bool { return r.Name == owner }) {
+			roles = append(roles, procedure.Named{Name: owner, Title: i18n.Verbatim(owner)})
+		}
 	}
 	for _, role := range standardRoles {
 		if root.get("roles").get(role.Name) == nil {

@@ -62,9 +62,9 @@ func TestTableEdits(t *testing.T) {
 			"within: as ask;within: as appraise", "bước 3"},
 		"a free role takes the title": {2, func(x *source.Table) {
 			x.Steps = append(x.Steps, source.TableStep{Who: "Trưởng phòng", Duty: "Xem"}, source.TableStep{Who: "Chủ tịch", Duty: "Duyệt"})
-		}, "head: Trưởng phòng;chu_tich: Chủ tịch;step_4:;owner: signer", "signer: Chủ tịch"},
-		"a hand-over with a limit":   {1, func(x *source.Table) { x.Steps[3].Within = "2 giờ" }, "step_5:", "collect:"},
-		"a step after the hand-over": {1, func(x *source.Table) { x.Steps = append(x.Steps, source.TableStep{Who: "Văn thư", Duty: "Lưu"}) }, "step_5:;step_6:", "collect:"},
+		}, "head: Trưởng phòng;chu_tich: Chủ tịch;duyet_1:;owner: signer", "signer: Chủ tịch"},
+		"a hand-over with a limit":   {1, func(x *source.Table) { x.Steps[3].Within = "2 giờ" }, "thu_phi_tra_giay_phep:", "collect:"},
+		"a step after the hand-over": {1, func(x *source.Table) { x.Steps = append(x.Steps, source.TableStep{Who: "Văn thư", Duty: "Lưu"}) }, "thu_phi_tra_giay_phep:;luu_1:", "collect:"},
 		"a known role":               {2, func(x *source.Table) { x.Steps[1].Who = " văn\u200b thư" }, "owner: clerk", "\nroles:"},
 		"papers and fields": {2, func(x *source.Table) {
 			x.Documents = append(x.Documents[:1], source.TableItem{Title: "Ảnh", IsOptional: true})
@@ -134,13 +134,13 @@ func FuzzTable(f *testing.F) {
 	})
 }
 
-func TestNextVersionKeepsWhatAnAnnexDoesNotSay(t *testing.T) {
-	const draft = "language: 1\nprocedure: new\nversion: 1\ntitle: Mới\nlegal: {basis: [Luật]}\nfollows: one-stop-1\nwithin: 3 ngày\nsteps: {a: {owner: officer, duty: Xét}}\n"
+func TestAmendKeepsWhatAnAnnexDoesNotSay(t *testing.T) {
+	const draft = "language: 1\nprocedure: new\nversion: 1\ntitle: Mới\nlegal: {basis: [Luật]}\nfollows: one-stop-2\nwithin: 3 ngày\nsteps: {a: {owner: officer, duty: Xét}}\n"
 	for want, published := range map[string][]byte{
-		"every-key 2 [application proposal] 1.200.000 đồng false": shortFiles(t)[0],
-		"long 5 [application]  true":                              []byte("procedure: long\nversion: 4\nconfidential: true\ndocuments: {a: A}\nopen: {to: a}\n"),
+		"every-key 7 [application proposal signed] 1.200.000 đồng false": shortFiles(t)[0],
+		"long 7 [a signed]  true": []byte("language: 1\nprocedure: long\nversion: 4\nconfidential: true\ndocuments: {a: A, b: B}\nopen: {to: a, needs: [a]}\n"),
 	} {
-		_, d, faults := source.Procedure("", source.NextVersion([]byte(draft), published), nil)
+		_, d, faults := source.Procedure("", source.Amend(published, []byte(draft), 7).File, nil)
 		var attachments []string
 		for _, p := range d.Documents {
 			attachments = append(attachments, p.Name)

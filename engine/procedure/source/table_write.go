@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"unicode"
 
@@ -20,8 +19,8 @@ import (
 //
 // A changed text replaces both languages; "Việt | English" gives two. Whatever is removed also
 // leaves the keys that name it: back_to, not_by, needs and roles. A Who that is no role's title
-// becomes one. sort returns the template's role that its words mean, or ""; if that role is still
-// free it takes the title, and otherwise a role is added.
+// becomes one. sort returns the role that its words mean, or "". A role with a body, or one that is
+// still free, takes the title, and otherwise a role is added.
 func (t *Table) File(sort func(who string) (role string)) []byte {
 	r, root := parseYAML("", t.text)
 	notes := commentsOf(root, r.lines)
@@ -129,7 +128,7 @@ func (t *Table) putSteps(root *node, sort func(string) string) {
 		}
 		// A new step never gets the name of a removed one, because versions are compared by name.
 		if rows[i].key.text == "" {
-			rows[i].key.text = freeName("step", len(taken)+1, (&node{pairs: taken}).hasKey)
+			rows[i].key.text = nameFor(s.Duty, "buoc", (&node{pairs: taken}).hasKey)
 			taken = append(taken, rows[i])
 		}
 		steps.pairs = append(steps.pairs, rows[i])
@@ -151,21 +150,29 @@ func (t *Table) putSteps(root *node, sort func(string) string) {
 		}
 	}
 	t.putOwners(root, rows, sort)
-	for _, role := range ownersBefore {
+	dropUnusedRoles(root, ownersBefore, steps)
+	dropReferences(steps, old.pairs)
+	root.putMap("steps", steps)
+}
+
+// dropUnusedRoles removes the declarations of those former owners that own no step any more.
+func dropUnusedRoles(root *node, former []string, steps *node) {
+	for _, role := range former {
 		if roles := root.get("roles"); roles != nil && !slices.Contains(ownersOf(steps), role) {
 			roles.put(role, nil)
 			root.putMap("roles", roles)
 		}
 	}
-	dropReferences(steps, old.pairs)
-	root.putMap("steps", steps)
 }
 
 func (s TableStep) isEmpty() bool { return tidy(s.Who+s.Within+s.Duty) == "" }
 
+// ownersOf returns the roles of the steps, and the bodies of those roles.
 func ownersOf(steps *node) (roles []string) {
 	for _, p := range steps.pairs {
-		roles = append(roles, p.value.get("owner").String())
+		role := p.value.get("owner").String()
+		_, body := procedure.SplitRole(role)
+		roles = append(roles, role, body)
 	}
 	return roles
 }
@@ -181,12 +188,18 @@ func (t *Table) putOwners(root *node, rows []pair, sort func(string) string) {
 			}
 			who := tidy(s.Who)
 			role := findRole(rolesOf(root), who, rows[i].value.get("owner").String())
-			if role == "" && who != "" {
+			if role == "" && strings.Contains(who, "@") {
+				role = who
+			} else if role == "" && who != "" {
 				if !mayAdd {
 					continue
 				}
 				roles := cmp.Or(root.get("roles"), &node{kind: mapNode})
-				if role = sort(who); role == "" || used[role] && role != deskRole {
+				role = sort(who)
+				if root.get("follows").String() == oneStop { // it knows no bodies
+					role, _ = procedure.SplitRole(role)
+				}
+				if role == "" || used[role] && role != deskRole && !strings.Contains(role, "@") {
 					role = nameFor(who, "role", roles.hasKey)
 				}
 				roles.put(role, textOf(who))
@@ -338,44 +351,4 @@ func freeName(stem string, n int, isTaken func(...string) bool) string {
 		n++
 	}
 	return fmt.Sprint(stem, "_", n)
-}
-
-// NextVersion makes a draft in the short form the next version of a published file. The draft gets
-// its name and the next number, and what an annex does not say: its fee, its secrecy and, if that file is
-// short too, its filing online and the papers and fields of its opening. If either file cannot be
-// read, the draft is returned as it is.
-func NextVersion(draft, published []byte) []byte {
-	r, root := parseYAML("", draft)
-	_, old := parseYAML("", published)
-	if root == nil || old == nil || !fitsTable(root) {
-		return draft
-	}
-	notes, keys := commentsOf(root, r.lines), []string{"sector", "fee", "confidential"}
-	version, _ := strconv.Atoi(old.get("version").String()) // a published file has one
-	root.put("procedure", old.get("procedure"))
-	putAmount(root, "version", strconv.Itoa(version+1))
-	if fitsTable(old) {
-		keys = append(keys, "online", "documents", "data", "needs")
-		dropNeedsOfSteps(old)
-	}
-	for _, key := range keys {
-		root.put(key, cmp.Or(root.get(key), old.get(key)))
-	}
-	return []byte(notes.file(root))
-}
-
-// dropNeedsOfSteps removes the papers and fields that only steps need.
-func dropNeedsOfSteps(root *node) {
-	atOpening := root.get("needs").texts()
-	for _, step := range root.get("steps").entries() {
-		for _, need := range step.value.get("needs").texts() {
-			name := strings.TrimSuffix(need, "?")
-			for _, section := range []string{"documents", "data"} {
-				if m := root.get(section); m != nil && !slices.Contains(atOpening, name) && !slices.Contains(atOpening, name+"?") {
-					m.put(name, nil)
-					root.putMap(section, m)
-				}
-			}
-		}
-	}
 }

@@ -1,0 +1,140 @@
+package annex
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Catalogue holds the published procedures that an annex may amend. Their wordings are those that the province has
+// confirmed. The zero Catalogue is empty.
+type Catalogue struct{ procedures []*published }
+
+// published is the version of a procedure on which its amendment builds.
+type published struct {
+	source.Heading
+	file      []byte
+	next      int      // the first free version number
+	isAdopted bool     // some district runs it or has scheduled it
+	table     *table   // its rows as they were written
+	answers   []Answer // the role of each row
+}
+
+// LoadCatalogue reads the procedures of a coverage with find, which is the method Procedure of an engine's client. Of each
+// procedure it takes the highest version that is in force, is scheduled, or names a decision and is not withdrawn. If there
+// is none, it takes the highest.
+func LoadCatalogue(
+	ctx context.Context, coverage view.Coverage, find func(ctx context.Context, name string, version int) (view.Procedure, error),
+) (c Catalogue, err error) {
+	for _, p := range coverage.Procedures {
+		isAdopted := func(v view.VersionCoverage) bool {
+			return v.Districts > 0 || slices.ContainsFunc(coverage.Scheduled, func(s view.ScheduledAdoption) bool { return s.Procedure == p.Procedure && s.Version == v.Version })
+		}
+		last := p.Versions[len(p.Versions)-1]
+		base := last
+		for _, v := range p.Versions {
+			if isAdopted(v) || v.Decision != "" && !v.IsWithdrawn {
+				base = v
+			}
+		}
+		doc, err := find(ctx, p.Procedure, base.Version)
+		if err != nil {
+			return c, err
+		}
+		c.add(doc.File, last.Version+1, isAdopted(base))
+	}
+	return c, nil
+}
+
+func (c *Catalogue) add(file []byte, next int, isAdopted bool) {
+	p := &published{Heading: source.ReadHeading(file), file: file, next: next, isAdopted: isAdopted}
+	p.table = &table{level: p.Level}
+	for _, row := range source.Read(file).Rows() {
+		p.table.steps = append(p.table.steps, step{written: row.Written, mention: readWording(row.Written)})
+		p.answers = append(p.answers, Answer{row.Owner, row.IsOutside})
+	}
+	c.procedures = append(c.procedures, p)
+}
+
+// confirmed returns the roles that each wording has in the catalogue, by its key. It first spells out the abbreviations
+// of the catalogue and of the tables of an annex.
+func (c Catalogue) confirmed(annex []*table) map[string][]Answer {
+	var tables []*table
+	for _, p := range c.procedures {
+		tables = append(tables, &table{level: p.Level, steps: slices.Clone(p.table.steps)})
+	}
+	spellOut(slices.Concat(tables, annex))
+	known := map[string][]Answer{}
+	for i, t := range tables {
+		t.propose(mention{})
+		for j, answer := range c.procedures[i].answers {
+			w := t.steps[j].wording()
+			if !w.NamesBody {
+				rank, _ := procedure.SplitRole(answer.Owner)
+				answer = Answer{Owner: rank}
+			}
+			keys := []string{w.Key}
+			if w.NamesBody { // its table may have been told its body
+				t.steps[j].Answer = answer
+				keys = append(keys, t.steps[j].wording().Key)
+			}
+			for _, key := range keys {
+				if w.Written != "" && !slices.Contains(known[key], answer) {
+					known[key] = append(known[key], answer)
+				}
+			}
+		}
+	}
+	return known
+}
+
+// match finds the procedure that each table amends: the one with its code and level. Among several, and for a table or
+// procedure without a code, the title decides.
+func (c Catalogue) match(tables []*table) {
+	claims := map[*published][]*table{}
+	for _, t := range tables {
+		own := source.Heading{Code: strings.Join(t.codes(), ", "), Level: t.level}
+		var sameCode, sameTitle []*published
+		for _, p := range c.procedures {
+			atItsLevel := source.Heading{Code: own.Code, Level: p.Level}
+			switch {
+			case own.HasCodeOf(p.Heading):
+				sameCode = append(sameCode, p)
+			case atItsLevel.HasCodeOf(p.Heading):
+				t.note("«%s» có cùng mã nhưng là thủ tục %v, nên bảng này thành một thủ tục riêng", "«%s» has the same code but belongs to %v, so this table is a procedure of its own",
+					shorten(p.Title.VI, 80), levelText(p.Level))
+				continue
+			case own.Code != "" && p.Code != "" || levelText(p.Level) != levelText(t.level):
+				continue
+			}
+			if i18n.Fold(p.Title.VI) == i18n.Fold(t.fullTitle()) {
+				sameTitle = append(sameTitle, p)
+			}
+		}
+		switch {
+		case len(sameCode) == 1:
+			t.amends = sameCode[0]
+		case len(sameTitle) == 1:
+			t.amends = sameTitle[0]
+			t.note("chỉ theo tên mà coi là bản sửa đổi của «%s»", "only by its title was it taken to amend «%s»", t.amends.Name)
+		case len(sameCode)+len(sameTitle) > 0:
+			t.note("có nhiều thủ tục cùng mã hoặc cùng tên, nên bảng này thành một thủ tục mới", "several procedures have its code or its title, so this table is a new procedure")
+		}
+		claims[t.amends] = append(claims[t.amends], t)
+	}
+	delete(claims, nil)
+	for p, rivals := range claims {
+		heir := slices.IndexFunc(rivals, func(t *table) bool { return len(rivals) == 1 || i18n.Fold(p.Title.VI) == i18n.Fold(t.fullTitle()) })
+		for i, t := range rivals {
+			if i != heir {
+				t.amends = nil
+				t.note("nhiều bảng cùng ứng với «%s», nên bảng này thành một thủ tục mới", "several tables match «%s», so this one is a new procedure", p.Name)
+			}
+		}
+	}
+}

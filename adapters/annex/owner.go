@@ -1,0 +1,387 @@
+package annex
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// The levels of a procedure. One without a level is treated as a commune's.
+const (
+	commune  = "commune"
+	province = "province"
+)
+
+// applicant matches the words for whoever files the case.
+var applicant = pattern(`^(?:(?:to chuc|ca nhan|cong dan|doanh nghiep|nguoi nop(?: ho so)?|nguoi dan|nguoi yeu cau|nha dau tu|chu dau tu|hoac|va)(?: |$))+$`)
+
+// readWordings reads who acts in each step.
+func (t *table) readWordings() {
+	for i := range t.steps {
+		s := &t.steps[i]
+		if s.written = s.Role; s.office != s.Role && s.office != "" {
+			s.written += ", " + s.office
+		}
+		switch s.mention = readWording(s.written); {
+		case applicant().MatchString(words(s.Role)):
+			s.mention = mention{rank: desk}
+			t.note("dòng %d là việc của người nộp; Bộ phận Một cửa giữ hồ sơ ở bước này", "line %d is the applicant's; the one-stop desk holds the case there", s.line)
+		case s.Role != "":
+		case s.name == collect:
+			s.rank = desk
+		case i > 0 && s.section == "":
+			s.mention, s.written = t.steps[i-1].mention, t.steps[i-1].written
+			t.note("dòng %d không ghi ai thực hiện; đã lấy theo dòng trên", "line %d does not say who acts; the row above was taken", s.line)
+		default:
+			t.note("dòng %d không ghi ai thực hiện; đã giao cho chuyên viên", "line %d does not say who acts; it was given to the officer", s.line)
+		}
+	}
+}
+
+// spellOut replaces each abbreviated body by the one body among all tables that has its initials.
+func spellOut(tables []*table) {
+	var all []*body
+	for _, t := range tables {
+		for i := range t.steps {
+			all = append(all, &t.steps[i].division, &t.steps[i].agency)
+		}
+	}
+	long := map[[2]string][]body{}
+	for _, b := range all {
+		if key := [2]string{b.kind, b.initials}; !b.isShort && !slices.ContainsFunc(long[key], b.is) {
+			long[key] = append(long[key], *b)
+		}
+	}
+	for _, b := range all {
+		if found := long[[2]string{b.kind, b.initials}]; b.isShort && len(found) == 1 {
+			*b = found[0]
+		} else if b.isShort && len(found) == 0 {
+			b.name = b.initials // "VH-XH" is "VHXH"
+		}
+	}
+}
+
+// levelOfRows returns the level of the body that first works on a case, or "" if the rows do not tell. isSure is false
+// if no row names that body.
+func (t *table) levelOfRows() (level string, isSure bool) {
+	for _, s := range t.steps {
+		_, isInCommune := s.division.inCommune()
+		switch kind := s.agency.kind; {
+		case s.rank == desk:
+		case s.agency.is(communeCommittee) && (level != province || s.isLeaderOrClerk()): // a department may only consult it
+			return commune, true
+		case s.agency.name == "tinh" && kind != "cong_an", slices.Contains([]string{"so", "chi_cuc", "van_phong_dang_ky", "chi_nhanh"}, kind):
+			return province, true
+		case isInCommune:
+			level = cmp.Or(level, commune)
+		case !s.division.isZero(), slices.Contains([]string{"co_so", "truong", "ban"}, kind), s.agency.is(anyAgency):
+			level = cmp.Or(level, province)
+		}
+	}
+	switch first := t.steps[0]; {
+	case level != "" || first.rank != desk:
+	case first.isOfCommune && !first.isOfProvince:
+		level = commune
+	case first.agency.kind == "so", first.isOfProvince && !first.isOfCommune:
+		level = province
+	}
+	return level, false
+}
+
+// setLevel takes the level from the rows, or else from the headings, or else from what was said of the whole annex.
+func (t *table) setLevel(ofAnnex string) {
+	level, isSure := t.levelOfRows()
+	if t.level = cmp.Or(t.level, ofAnnex, level); isSure && t.level != level {
+		t.note("các dòng của bảng là của %v, khác với cấp đã nêu; đã lấy theo các dòng", "the rows are those of %v, against the level that was given; the rows decide", levelText(level))
+	}
+	if isSure {
+		t.level = level
+	}
+}
+
+func levelText(level string) i18n.Text {
+	if cmp.Or(level, commune) == commune {
+		return i18n.T("cấp xã", "a commune")
+	}
+	return i18n.T("cấp tỉnh", "the province")
+}
+
+func (t *table) isOfCommune() bool { return cmp.Or(t.level, commune) == commune }
+
+// isLeaderOrClerk reports whether a row belongs to an agency as a whole, and not to one of its divisions.
+func (m *mention) isLeaderOrClerk() bool {
+	return m.rank == procedure.RankSigner || m.rank == procedure.RankClerk
+}
+
+// namesBody reports whether a wording means the same body in every table. Otherwise it means the table's own.
+func (m *mention) namesBody() bool {
+	return m.rank == desk || !m.division.isZero() || !m.agency.needsName() && (m.isLeaderOrClerk() || !m.agency.is(communeCommittee))
+}
+
+// complete gives an agency that is named only by its kind, such as "Sở", the name that it has elsewhere in the table, or
+// in own.
+func (t *table) complete(b body, own mention) body {
+	switch {
+	case !b.needsName():
+		return b
+	case t.isOfCommune() && (b.isZero() || b.is(anyAgency) || b.kind == "ubnd" || b.kind == provinceOffice.kind):
+		return communeCommittee
+	case b.kind == "ubnd" || b.kind == provinceOffice.kind:
+		return body{kind: b.kind, name: "tinh"}
+	}
+	// A wording without a kind means the first agency that has a leader or a desk here.
+	isAny := b.isZero() || b.is(anyAgency)
+	for _, s := range t.steps {
+		a := s.agency
+		isOwn := (s.isLeaderOrClerk() || s.rank == desk || !s.division.isZero()) && a.kind != "ubnd" && a.kind != provinceOffice.kind
+		if !a.needsName() && (a.kind == b.kind || b.kind == "truong" && a.kind == "co_so" || isAny && isOwn) {
+			return a
+		}
+		if isAny && isOwn && !a.isZero() && !a.is(anyAgency) {
+			return t.complete(a, own)
+		}
+	}
+	if !own.agency.needsName() && (isAny || own.agency.kind == b.kind) {
+		return own.agency
+	}
+	return b
+}
+
+// agencyOf returns the agency in which step i is done. A case goes up to a leader and leaves through a clerk. So a row
+// that names no agency is in that of the next leader or clerk, or else in that of the row before.
+func (t *table) agencyOf(i int, own mention) body {
+	s := &t.steps[i]
+	_, isInCommune := s.division.inCommune()
+	isInCommune = isInCommune && t.isOfCommune()
+	if !s.agency.isZero() || isInCommune && !t.isSigned(i) {
+		return t.complete(s.agency, own)
+	}
+	for j := i + 1; j < len(t.steps) && !t.beginsPart(j) && !s.isLeaderOrClerk(); j++ {
+		if next := &t.steps[j]; next.isLeaderOrClerk() && !next.agency.isZero() {
+			// The table's own officers submit to the province's committee, but are not its staff.
+			if a := t.complete(next.agency, own); !t.isInFirstPart(i) || a.name != "tinh" {
+				return a
+			}
+		}
+	}
+	for j := i; j > 0 && !t.beginsPart(j) && !isInCommune; j-- {
+		before := &t.steps[j-1]
+		if before.rank != desk && !before.agency.isZero() && (before.isLeaderOrClerk() || !before.division.isZero() || before.agency.kind == "so") {
+			return t.complete(before.agency, own)
+		}
+	}
+	return t.complete(body{}, own)
+}
+
+// beginsPart reports whether the case may have left an agency before step i.
+func (t *table) beginsPart(i int) bool {
+	isSentOn := t.steps[i-1].rank == procedure.RankClerk && t.isSigned(i-1)
+	return isSentOn || t.steps[i].section != "" && slices.ContainsFunc(t.steps[:i], func(s step) bool { return s.rank != desk })
+}
+
+// isSigned reports whether a leader acts before step i.
+func (t *table) isSigned(i int) bool {
+	return slices.ContainsFunc(t.steps[:i], func(s step) bool { return s.rank == procedure.RankSigner })
+}
+
+func (t *table) isInFirstPart(i int) bool {
+	return i == 0 || !t.beginsPart(i) && t.isInFirstPart(i-1)
+}
+
+// propose gives a role to each step whose role is not settled. own is the body that the table is said to belong to.
+func (t *table) propose(own mention) {
+	for i := range t.steps {
+		if s := &t.steps[i]; s.rank != desk {
+			s.home = t.agencyOf(i, own)
+		}
+	}
+	for _, hasDivision := range []bool{true, false} { // the others take their division from these
+		for i := range t.steps {
+			if s := &t.steps[i]; !s.isSettled && s.division.isZero() != hasDivision {
+				t.proposeFor(i, own)
+			}
+		}
+	}
+}
+
+func (t *table) proposeFor(i int, own mention) {
+	s := &t.steps[i]
+	if s.rank == desk {
+		// Between the rows of the province, its desk is one of them.
+		s.Owner, s.IsOutside = desk, t.isOfCommune() && s.isOfProvince && !s.isOfCommune && slices.ContainsFunc(t.steps[:i], func(o step) bool { return o.rank != desk }) &&
+			slices.ContainsFunc(t.steps[i:], func(o step) bool { return o.rank != desk && !o.home.is(communeCommittee) })
+		if s.IsOutside {
+			s.Owner = procedure.RankOfficer + "@" + serviceCentre.id() + "_tinh"
+		}
+		return
+	}
+	isInCommune, division := s.home.is(communeCommittee), s.division
+	s.IsOutside = s.home.is(consulted) || isInCommune != t.isOfCommune() && !s.home.is(serviceCentre)
+	if like := t.colleague(i); like != nil {
+		_, name := procedure.SplitRole(like.Owner)
+		s.Owner, s.IsOutside = strings.TrimSuffix(s.rank+"@"+name, "@"), like.IsOutside
+		return
+	}
+	if division.isZero() && !s.isLeaderOrClerk() && s.home.is(t.complete(own.agency, own)) {
+		division = own.division
+	}
+	var names []string
+	switch {
+	case division.isZero():
+	case isInCommune:
+		division, _ = division.inCommune()
+		names = []string{division.id()}
+	default: // the divisions of different agencies may have one name
+		names = []string{division.id(), cmp.Or(s.home, anyAgency).id()}
+	}
+	switch {
+	case names != nil, isInCommune && t.isOfCommune():
+	case !s.home.needsName(), s.IsOutside, !s.agency.isZero(): // a bare "Chuyên viên" keeps its plain rank
+		names = []string{s.home.id()}
+	case s.rank == procedure.RankSigner:
+		names = []string{cmp.Or(s.home, anyAgency).id()}
+	}
+	name := strings.TrimLeft(strings.Join(names, "_"), "0123456789_")
+	s.Owner = strings.TrimSuffix(s.rank+"@"+strings.TrimRight(name[:min(len(name), maxBody)], "_"), "@")
+}
+
+// maxBody is the most letters of a body in a role.
+const maxBody = 55
+
+// colleague returns the nearest row of the same agency from which step i takes its body, or nil. An officer or a head
+// looks for one whose division is known, and anybody for a leader or clerk whose role is settled.
+func (t *table) colleague(i int) *step {
+	s := &t.steps[i]
+	inDivision := func(o *step) bool {
+		return !s.isLeaderOrClerk() && !o.isLeaderOrClerk() && (!o.division.isZero() || o.isSettled && strings.Contains(o.Owner, "@"))
+	}
+	inAgency := func(o *step) bool {
+		return o.isSettled && o.isLeaderOrClerk() && strings.Contains(o.Owner, "@") && s.agency.needsName() && s.isLeaderOrClerk()
+	}
+	for distance := 1; distance < len(t.steps) && s.division.isZero(); distance++ {
+		for _, j := range []int{i - distance, i + distance} {
+			if j < 0 || j >= len(t.steps) {
+				continue
+			}
+			if o := &t.steps[j]; o.rank != desk && o.home.is(s.home) && (inDivision(o) || inAgency(o)) {
+				return o
+			}
+		}
+	}
+	return nil
+}
+
+// roleSeparator matches what stands between two people in one cell.
+var roleSeparator = pattern(`[;,/]| và | hoặc | - `)
+
+// checkOwners notes what the roles leave out, and reports whether the table has to be told its own body.
+func (t *table) checkOwners() (needsBody bool) {
+	isUnnamed := false
+	for i, s := range t.steps {
+		ranks := map[string]bool{}
+		for _, part := range roleSeparator().Split(s.Role, -1) {
+			ranks[rankOf(part)] = true
+		}
+		if ranks[desk] && !has(words(s.Role), "phong") { // as in "Công chức, viên chức tại Trung tâm"
+			delete(ranks, procedure.RankOfficer)
+		}
+		if delete(ranks, ""); len(ranks) > 1 || len(ranks) == 1 && has(words(s.Role), "phoi hop") {
+			t.note("dòng %d: «%s» nêu nhiều người; bước này chỉ giao cho %s", "line %d: «%s» names several people; the step goes only to %s", s.line, shorten(s.Role, 200), s.Owner)
+		}
+		isDeputy := func(s step) bool { return begins(words(s.Role), "pho") }
+		if j := slices.IndexFunc(t.steps[:i], func(o step) bool { return o.Owner == s.Owner && isDeputy(o) != isDeputy(s) }); j >= 0 {
+			t.note("dòng %d: «%s» và «%s» cùng một vai trò, nên một người làm được cả hai bước", "line %d: «%s» and «%s» have one role, so one person can do both steps",
+				s.line, shorten(t.steps[j].Role, 80), shorten(s.Role, 80))
+		}
+		if rank, _ := procedure.SplitRole(s.Owner); rank == procedure.RankOfficer && rankOf(s.Role) == "" && !s.IsOutside && begins(unnumbered(s.duty), "ky", "phe duyet") {
+			t.note("dòng %d: «%s» không nêu ai ký; bước này giao cho chuyên viên", "line %d: «%s» does not say who signs; the step goes to an officer", s.line, shorten(s.Role, 80))
+		}
+		if s.rank == desk || s.isSettled && s.division.isZero() {
+			continue
+		}
+		isVague := s.home.needsName() && !s.IsOutside && strings.HasSuffix(strings.Replace(s.Owner, "@", "_", 1), "_"+cmp.Or(s.home, anyAgency).id())
+		if isVague && !isUnnamed {
+			t.note("dòng %d: «%s» không cho biết là cơ quan nào, nên tạm ghi %s; hãy nêu cơ quan của bảng", "line %d: «%s» does not say of which body, so it is %s for now; name the table's own body",
+				s.line, shorten(s.written, 80), s.Owner)
+		}
+		isUnnamed = isUnnamed || isVague
+		needsBody = needsBody || isVague || s.Owner == procedure.RankOfficer || s.Owner == procedure.RankHead
+	}
+	return needsBody
+}
+
+// Wording is a text for who acts that the province has not yet confirmed, with the role that it gets.
+type Wording struct {
+	// Key identifies it in [Options.Answers].
+	Key string `json:"-"`
+	// Written is the text, and Line is where it first stands.
+	Written string `json:"written"`
+	Line    int    `json:"line"`
+	// Tables has the Procedure.Index of each row with this wording.
+	Tables []int `json:"-"`
+	Answer
+	// NamesBody is false for a wording such as "Lãnh đạo Sở". Its Owner is then only a rank, to which each table adds
+	// its own body.
+	NamesBody bool `json:"names_body"`
+}
+
+// Answer is what a wording means.
+type Answer struct {
+	// Owner is a role: "one_stop", a rank, or rank@body.
+	Owner string `json:"owner"`
+	// IsOutside marks a body that no district binds. The desk asks it, and records its answer.
+	IsOutside bool `json:"outside"`
+}
+
+// wording returns the wording of a step with the role that was proposed. One text is several wordings if tables give
+// it different bodies, as two departments may each have a "Phòng Tổ chức".
+func (s *step) wording() Wording {
+	w := Wording{Key: i18n.Fold(s.written), Written: s.written, Line: s.line, Answer: Answer{Owner: s.rank}, NamesBody: s.namesBody()}
+	if w.NamesBody {
+		if w.Answer, w.Key = s.Answer, w.Key+" "+s.Owner; s.IsOutside {
+			w.Key += " outside"
+		}
+	}
+	return w
+}
+
+// setOwners gives each step its role, and returns the wordings that are new to the catalogue.
+func (t *table) setOwners(o *Options, known map[string][]Answer) (unconfirmed []Wording) {
+	own := readWording(cmp.Or(o.Bodies[t.index], o.Body))
+	if own.agency.kind == unknownKind { // a division without its "Phòng"
+		own = readWording("Phòng " + cmp.Or(o.Bodies[t.index], o.Body))
+	}
+	t.propose(own)
+	for i := range t.steps {
+		s := &t.steps[i]
+		w := s.wording()
+		if t.amends != nil {
+			if j := slices.IndexFunc(t.amends.table.steps, func(old step) bool { return i18n.Fold(old.written) == i18n.Fold(s.written) }); j >= 0 && s.written != "" {
+				s.Answer, s.isSettled = t.amends.answers[j], true
+				continue
+			}
+		}
+		if len(known[w.Key]) == 1 {
+			w.Answer = known[w.Key][0]
+		} else if s.written != "" {
+			if answer, isAnswered := o.Answers[w.Key]; isAnswered && answer.Owner != "" {
+				w.Answer = answer
+			}
+			unconfirmed = append(unconfirmed, w)
+		}
+		if s.isSettled = w.NamesBody || w.IsOutside || w.Owner == desk || strings.Contains(w.Owner, "@"); s.isSettled {
+			s.Answer = w.Answer
+		} else {
+			s.rank = w.Owner
+		}
+	}
+	t.propose(own)
+	if last := &t.steps[len(t.steps)-1]; last.name == collect && last.IsOutside {
+		t.note("dòng %d: «%s» là cơ quan bên ngoài, nên Bộ phận Một cửa trả kết quả", "line %d: «%s» is an outside body, so the desk hands over the result", last.line, shorten(last.Role, 80))
+		last.Answer, last.written = Answer{Owner: desk}, ""
+	}
+	return unconfirmed
+}

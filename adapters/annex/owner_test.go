@@ -1,0 +1,184 @@
+package annex
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure/source"
+)
+
+// tableOf returns a table with a row of one day for each wording. A wording may begin with its duty and a semicolon.
+func tableOf(title string, wordings ...string) string {
+	text := title + "\n" + head
+	for i, w := range wordings {
+		if !strings.Contains(w, ";") {
+			w = fmt.Sprint("Việc ", i+1, ";", w)
+		}
+		text += fmt.Sprintf("B%d;%s;1 ngày\n", i+1, w)
+	}
+	return text + fmt.Sprintf("Tổng;;;%d ngày làm việc\n\n", len(wordings))
+}
+
+func read(t *testing.T, annex string, o Options) *Report {
+	t.Helper()
+	o.Lang = i18n.EN
+	r, err := Read([]byte(annex), o)
+	must(t, err)
+	if len(r.LeftOut) > 0 {
+		t.Fatal(r.LeftOut)
+	}
+	return r
+}
+
+// owners returns the level and the roles in the file of a procedure. An outside role ends in "!".
+func owners(p Procedure) string {
+	text := p.Level + ":"
+	for _, row := range source.Read(p.Text).Rows() {
+		if text += " " + row.Owner; row.IsOutside {
+			text += "!"
+		}
+	}
+	return text
+}
+
+func TestWhoActs(t *testing.T) {
+	for _, c := range [][2]string{
+		{"Trung tâm Phục vụ hành chính công cấp xã > Công chức xã > Chủ tịch UBND xã > Chuyên viên Sở Nông nghiệp > Giám đốc Sở Nông nghiệp",
+			"commune: one_stop officer signer officer@so_nong_nghiep! signer@so_nong_nghiep!"},
+		{"Một cửa > Trưởng phòng > Chuyên viên Phòng Kinh tế, Hạ tầng và Đô thị > Lãnh đạo UBND > Văn thư",
+			"commune: one_stop head@kinh_te officer@kinh_te signer clerk"},
+		{"Lãnh đạo Phòng VH-XH > Công chức xã > Công an xã > Phó Chủ tịch Uỷ ban nhân dân phường > Văn thư Văn phòng HĐND và UBND",
+			"commune: head@van_hoa_xa_hoi officer@van_hoa_xa_hoi officer@cong_an_xa! signer clerk"},
+		{"Công chức Tư pháp - Hộ tịch > Chánh Văn phòng HĐND&UBND xã > Chủ tịch", "commune: officer@van_phong head@van_phong signer"},
+		{"Phòng Kinh tế > Chủ tịch UBND xã > Trung tâm PVHCC tỉnh > Phòng Kinh tế > Lãnh đạo Sở Tài chính > Một cửa",
+			"commune: officer@kinh_te signer officer@trung_tam_pvhcc_tinh! officer@kinh_te_so_tai_chinh! signer@so_tai_chinh! one_stop"},
+		{"Chuyên viên Phòng Kinh tế > Lãnh đạo Phòng > Lãnh đạo Sở Công Thương > Văn thư", "province: officer@kinh_te_so_cong_thuong head@kinh_te_so_cong_thuong signer@so_cong_thuong clerk@so_cong_thuong"},
+		{"Bộ phận Một cửa của Sở Xây dựng tại Trung tâm > Chuyên viên > Các sở, ngành liên quan > Lãnh đạo Sở > Chủ tịch UBND tỉnh > Văn thư",
+			"province: one_stop officer@so_xay_dung officer@co_quan_phoi_hop! signer@so_xay_dung signer@ubnd_tinh clerk@ubnd_tinh"},
+		{"Chuyên viên > Lãnh đạo Sở > Văn thư", "province: officer signer@so clerk"},
+		{"Chuyên viên Phòng Nghiệp vụ > Chi cục trưởng Chi cục Kiểm lâm > Lãnh đạo Chi cục > Lãnh đạo Sở NN&MT > Văn thư Sở Nông nghiệp và Môi trường",
+			"province: officer@nghiep_vu_chi_cuc_kiem_lam signer@chi_cuc_kiem_lam signer@chi_cuc_kiem_lam signer@so_nong_nghiep_moi_truong clerk@so_nong_nghiep_moi_truong"},
+		{"Lãnh đạo Phòng Đăng ký kinh doanh (ĐKKD) xem xét > Chuyên viên Phòng ĐKKD > Giám đốc Sở Tài chính > Văn thư Sở > Chuyên viên > Lãnh đạo Văn phòng UBND tỉnh",
+			"province: head@dang_ky_kinh_doanh_so_tai_chinh officer@dang_ky_kinh_doanh_so_tai_chinh signer@so_tai_chinh clerk@so_tai_chinh officer@van_phong_ubnd_tinh signer@van_phong_ubnd_tinh"},
+		{"Viên chức Chi nhánh Văn phòng đăng ký đất đai > Cơ quan thuế > UBND cấp xã > Giám đốc Văn phòng Đăng ký đất đai",
+			"province: officer@chi_nhanh_dang_ky_dat_dai officer@thue officer@ubnd_xa! signer@van_phong_dang_ky"},
+		{"Chuyên viên > Người hướng dẫn > Trưởng phòng", ": officer officer@nguoi_huong_dan! head"},
+	} {
+		r := read(t, tableOf("1. Cấp phép", strings.Split(c[0], " > ")...), Options{})
+		must(t, r.Save(t.TempDir()))
+		if got := owners(r.Procedures[0]); got != c[1] {
+			t.Errorf("%s\n got %s\nwant %s", c[0], got, c[1])
+		}
+		runToEnd(t, r.Procedures[0])
+	}
+}
+
+func TestATableIsToldItsBody(t *testing.T) {
+	annex := tableOf("1. Một", "Chuyên viên", "Lãnh đạo Sở") + tableOf("2. Hai", "Chuyên viên", "Lãnh đạo Sở") + tableOf("3. Ba", "Chuyên viên", "Chủ tịch UBND xã")
+	if p := read(t, annex, Options{}).Procedures; !p[0].NeedsBody || len(p[0].Problems) != 1 || !p[2].NeedsBody {
+		t.Errorf("%+v", p)
+	}
+	var got []string
+	for _, p := range read(t, annex, Options{Body: "Sở Y tế", Bodies: map[int]string{1: "Phòng Hộ tịch, Sở Tư pháp", 2: "Kinh tế"}}).Procedures {
+		if got = append(got, owners(p)); p.NeedsBody || len(p.Problems) > 0 {
+			t.Errorf("%+v", p)
+		}
+	}
+	if want := []string{"province: officer@so_y_te signer@so_y_te", "province: officer@ho_tich_so_tu_phap signer@so_tu_phap", "commune: officer@kinh_te signer"}; !slices.Equal(got, want) {
+		t.Error(got)
+	}
+}
+
+// publish returns a catalogue in which the procedures of a report are in force, after each pair of old and new is replaced.
+func publish(r *Report, corrections ...string) (c Catalogue) {
+	for _, p := range r.Procedures {
+		c.add([]byte(strings.NewReplacer(corrections...).Replace(string(p.Text))), 2, true)
+	}
+	return c
+}
+
+func TestEachWordingIsConfirmedOnce(t *testing.T) {
+	first := tableOf("1. Một", "Trưởng phòng", "Chuyên viên Phòng Địa chính", "Công an xã", "Chủ tịch UBND xã")
+	r := read(t, first+first, Options{})
+	if len(r.Wordings) != 4 {
+		t.Fatal(r.Wordings)
+	}
+	answers := map[string]Answer{r.Wordings[1].Key: {Owner: "officer@kinh_te"}, r.Wordings[2].Key: {Owner: "officer@cong_an_xa"}}
+	c := publish(read(t, first, Options{Answers: answers}))
+	next := tableOf("1. Hai", "TRƯỞNG PHÒNG.", "Chuyên viên phòng địa chính", "Công an xã", "Chủ tịch UBND xã", "Văn thư")
+	r = read(t, next, Options{Catalogue: c})
+	if got := owners(r.Procedures[0]); got != "commune: head@kinh_te officer@kinh_te officer@cong_an_xa signer clerk" || len(r.Wordings) != 1 {
+		t.Error(got, r.Wordings)
+	}
+	// A wording that has had two roles is asked again.
+	c.procedures = append(c.procedures, publish(read(t, strings.Replace(first, "Một", "Ba", 1), Options{})).procedures...)
+	if r = read(t, next, Options{Catalogue: c}); len(r.Wordings) != 3 {
+		t.Error(r.Wordings)
+	}
+	// One division's name in another department is another wording.
+	in := func(department string) string {
+		return tableOf("1. Việc của "+department, "Chuyên viên Phòng Tổ chức", "Giám đốc "+department)
+	}
+	r = read(t, in("Sở Nội vụ"), Options{Catalogue: publish(read(t, in("Sở Y tế"), Options{}))})
+	if len(r.Wordings) != 2 || r.Wordings[0].Owner != "officer@to_chuc_so_noi_vu" {
+		t.Error(r.Wordings)
+	}
+}
+
+func TestAnAmendmentIsRecognised(t *testing.T) {
+	ofCommune := func(title string) string { return tableOf(title, "Công chức xã") }
+	for name, c := range map[string]struct{ published, annex, want string }{
+		"by code":                 {ofCommune("1. Cấp phép (1.000001, 2.000002)"), ofCommune("1. Cấp giấy phép (2.000002)"), "cap-phep-1-000001@1 0"},
+		"by title":                {ofCommune("1. Cấp Phép"), tableOf("1. Cấp phép (1.000001)", "Công chức xã"), "cap-phep@1 1"},
+		"one title, another code": {ofCommune("1. Cấp phép (2.000002)"), ofCommune("1. Cấp phép (1.000001)"), "cap-phep-1-000001@0 0"},
+		"another level":           {ofCommune("1. Cấp phép (1.000001)"), tableOf("1. Cấp phép (1.000001)", "Sở Y tế"), "cap-phep-1-000001-2@0 1"},
+		"two of theirs":           {ofCommune("1. Cấp A (1.000001)") + ofCommune("2. Cấp B (1.000001)"), ofCommune("1. Cấp C (1.000001)"), "cap-c-1-000001@0 1"},
+		"two of ours":             {ofCommune("1. Cấp A (1.000001)"), ofCommune("1. Cấp B (1.000001)") + ofCommune("2. Cấp A (1.000001)"), "cap-b-1-000001@0 1, cap-a-1-000001@1 0"},
+	} {
+		var got []string
+		for _, p := range read(t, c.annex, Options{Catalogue: publish(read(t, c.published, Options{}))}).Procedures {
+			got = append(got, fmt.Sprintf("%s@%d %d", p.Name, p.Amends, len(p.Problems)))
+		}
+		if strings.Join(got, ", ") != c.want {
+			t.Errorf("%s: %s", name, got)
+		}
+	}
+}
+
+func TestAnAmendmentKeepsNamesAndCorrections(t *testing.T) {
+	rows := []string{"Nhận đơn;Một cửa", "Xem xét;Trưởng phòng", "Thẩm định;Chuyên viên", "Xem xét;Trưởng phòng", "Ký duyệt;Chủ tịch UBND xã", "Đóng dấu;Văn thư"}
+	names := []string{"nhan_don", "xem_xet", "tham_dinh", "xem_xet_2", "ky_duyet", "dong_dau"}
+	c := publish(read(t, tableOf(title, rows...), Options{Decision: "1/QĐ"}),
+		"owner: officer\n", "owner: officer@kinh_te\n    needs: [anh]\n", "owner: signer\n", "owner: signer\n    not_by: tham_dinh\n",
+		"steps:\n", "fee: 5000\ndocuments: {don: Đơn, anh: Ảnh}\nsteps:\n")
+	amend := func(rows, want []string) Procedure {
+		t.Helper()
+		r := read(t, tableOf(title, rows...), Options{Decision: "2/QĐ", Catalogue: c})
+		var got []string
+		for _, row := range source.Read(r.Procedures[0].Text).Rows() {
+			got = append(got, row.Name)
+		}
+		if !slices.Equal(got, want) || len(r.Wordings) > 0 {
+			t.Errorf("the steps are %v, want %v; new wordings: %v", got, want, r.Wordings)
+		}
+		return r.Procedures[0]
+	}
+	if p := amend(rows, nil); !p.IsUnchanged {
+		t.Errorf("the same annex changes the procedure:\n%s", p.Text)
+	}
+	for i := range rows {
+		p := amend(slices.Delete(slices.Clone(rows), i, i+1), slices.Delete(slices.Clone(names), i, i+1))
+		for _, kept := range []string{"officer@kinh_te", "anh: Ảnh"} {
+			if bytes.Contains(p.Text, []byte(kept)) != (i != 2) || (len(p.Lost) > 0) != (i == 2 || i == 4) || !bytes.Contains(p.Text, []byte("fee: 5000")) {
+				t.Errorf("without row %d, lost: %v\n%s", i+1, p.Lost, p.Text)
+			}
+		}
+		amend(slices.Insert(slices.Clone(rows), i, "Kiểm tra;Chuyên viên"), slices.Insert(slices.Clone(names), i, "kiem_tra"))
+	}
+	amend(slices.Concat(rows[:1], []string{"Thẩm tra hồ sơ;Chuyên viên"}, rows[3:]), slices.Concat(names[:1], names[2:]))
+	amend(slices.Concat(rows[1:], rows[:1]), append(slices.Clone(names[1:]), "nhan_don_2"))
+}

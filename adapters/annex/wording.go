@@ -1,0 +1,326 @@
+package annex
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// This file reads one wording, that is, one cell of the column of who acts. owner.go completes it from its table.
+
+const desk = "one_stop"
+
+// rankWords gives the rank of a wording. The phrase that comes first in the text decides, because the rest says where
+// the person works. Among phrases that begin at the same word, the first in this list decides.
+var rankWords = []struct {
+	rank    string
+	phrases []string
+}{
+	{procedure.RankClerk, []string{"van thu"}},
+	{desk, deskWords},
+	{procedure.RankHead, []string{
+		"lanh dao phong", "lanh dao cac phong", "truong phong", "truong cac phong", "pho phong", "lanh dao bo phan", "truong bo phan", "doi truong", "to truong",
+	}},
+	{procedure.RankSigner, []string{
+		"lanh dao", "chu tich", "giam doc", "thu truong", "nguoi dung dau", "hieu truong", "giam hieu", "truong ban", "cuc truong", "hat truong", "bo truong",
+		"chanh van phong", "chanh thanh tra", "truong cong an", "chi huy truong", "nguoi co tham quyen", "nguoi ky",
+	}},
+	{procedure.RankOfficer, []string{
+		"chuyen vien", "cong chuc", "vien chuc", "can bo", "nhan vien", "ccvc", "cbcc", "phong chuyen mon", "bo phan chuyen mon",
+		"nguoi duoc", "nguoi thu ly", "nguoi xu ly",
+	}},
+}
+
+var deskWords = []string{
+	"mot cua", "1 cua", "hanh chinh cong", "tn tkq", "tntkq", "tn va tkq", "bptn", "bpmc", "pvhcc", "ttpvhcc", "tthcc", "hcc", "bo phan tiep nhan",
+	"bo phan tra ket qua", "tiep nhan va tra ket qua", "tiep nhan ho so",
+}
+
+// rankOf returns the rank that a wording names, or the desk, or "".
+func rankOf(text string) string {
+	w := " " + words(text) + " "
+	rank, first := "", len(w)
+	for _, r := range rankWords {
+		for _, p := range r.phrases {
+			if i := strings.Index(w, " "+p+" "); i >= 0 && i < first {
+				rank, first = r.rank, i
+			}
+		}
+	}
+	switch {
+	case rank == procedure.RankOfficer && has(w, deskWords...): // an officer who sits at the desk
+		return desk
+	case rank == procedure.RankOfficer && has(w, "van thu"):
+		return procedure.RankClerk
+	}
+	return rank
+}
+
+// body is an agency or one of its divisions, as a wording names it.
+type body struct {
+	kind string // the words that say what it is, such as "so" or "phong"
+	name string // the words after them, such as "y_te"; "" in "Lãnh đạo Sở"
+	// initials are those of the name. They join an abbreviation, for which isShort is set, to what it stands for.
+	initials string
+	isShort  bool
+}
+
+// The bodies that a wording can mean in many ways.
+var (
+	communeCommittee  = body{kind: "ubnd", name: "xa"}
+	provinceCommittee = body{kind: "ubnd", name: "tinh"}
+	provinceOffice    = body{kind: "van_phong_ubnd", name: "tinh"}
+	serviceCentre     = body{kind: "trung_tam", name: "pvhcc"}
+	consulted         = body{kind: "co_quan", name: "phoi_hop"}
+	anyAgency         = body{kind: "co_quan"}
+)
+
+func (b body) isZero() bool { return b.kind == "" }
+
+// is reports whether two wordings name the same body.
+func (b body) is(o body) bool { return b.kind == o.kind && b.name == o.name }
+
+// needsName reports whether the words could mean any body of their kind.
+func (b body) needsName() bool {
+	return b.name == "" && slices.Contains([]string{"", "so", "chi_cuc", "cuc", "ban", "trung_tam", "co_so", "truong", "co_quan", "bo", "ubnd", "van_phong_ubnd"}, b.kind)
+}
+
+// maxName is the most letters of a body's own name in a role. A longer one is written in initials.
+const maxName = 22
+
+// id returns the name of the body in a role.
+func (b body) id() string {
+	name := b.name
+	if len(name) > maxName {
+		name = b.initials[:min(len(b.initials), maxName)]
+	}
+	if b.kind == "phong" || b.kind == unknownKind {
+		return name
+	}
+	return strings.TrimSuffix(b.kind+"_"+name, "_")
+}
+
+// unknownKind is the kind of a wording in which no rank and no body is recognised. Its words are taken for a body, so
+// that it shares a role with nobody else.
+const unknownKind = "?"
+
+// The words that begin the name of a body, with its kind. They keep their accents, because "sở" is not "số" or "sơ".
+var (
+	divisionKinds = map[string]string{
+		"phòng": "phong", "bộ phận": "phong", "đội": "doi", "tổ": "to", "văn phòng": "van_phong", "thanh tra": "thanh_tra",
+	}
+	agencyKinds = map[string]string{
+		"sở": "so", "chi cục": "chi_cuc", "cục": "cuc", "ban": "ban", "trung tâm": "trung_tam", "bộ": "bo", "ubnd": "ubnd", "ủy ban": "uy_ban",
+		"văn phòng ubnd": "van_phong_ubnd", "vp ubnd": "van_phong_ubnd", "văn phòng đăng ký": "van_phong_dang_ky", "chi nhánh văn phòng": "chi_nhanh",
+		"vpđkđđ": "van_phong_dang_ky", "vpđk": "van_phong_dang_ky",
+		"chi nhánh": "chi_nhanh", "thanh tra tỉnh": "thanh_tra_tinh", "cơ quan": "co_quan", "đơn vị": "co_quan", "cơ sở": "co_so", "nhà trường": "truong",
+		"trường": "truong", "công an": "cong_an", "hội đồng": "hoi_dong", "hội": "hoi", "thuế": "thue", "hạt": "hat", "trạm": "tram", "bệnh viện": "benh_vien",
+		"quỹ": "quy", "bảo hiểm xã hội": "bhxh", "bhxh": "bhxh", "kho bạc": "kho_bac", "ngân hàng": "ngan_hang", "công ty": "cong_ty", "bưu điện": "buu_dien",
+	}
+	// compounds are single words of two or three syllables, of which one alone would begin or end a name.
+	compounds = []string{
+		"cán bộ", "nội bộ", "đường bộ", "trường hợp", "môi trường", "thị trường", "tổ chức", "xã hội", "văn xã", "hợp tác xã", "trụ sở", "sở hữu", "ban hành",
+		"đăng ký", "cung cấp", "công trình", "phòng chống", "quốc phòng", "dự phòng",
+	}
+	// nameEnds end the name of a body, and actions do so unless they are capitalised like a name.
+	nameEnds = []string{
+		"sở", "ubnd", "chi cục", "cục", "văn phòng", "phòng", "trung tâm", "ban", "cơ quan", "công an", "tỉnh", "thành phố", "xã", "phường", "chuyên môn",
+		"lãnh đạo", "giám đốc", "giám hiệu", "trưởng", "phó", "chuyên viên", "công chức", "viên chức", "văn thư", "một cửa",
+	}
+	actions = []string{
+		"được", "phụ trách", "xem xét", "phân công", "thụ lý", "xử lý", "tại", "của", "thuộc", "hoặc", "có", "nơi", "trình", "ký", "cấp", "các", "giải quyết",
+		"thực hiện", "chủ trì", "phối hợp", "liên quan", "nghiệp vụ", "chức năng", "thẩm định", "tiếp nhận", "kiểm tra", "duyệt", "phê duyệt", "chuyển", "trả",
+	}
+)
+
+var (
+	// spellings makes one form of the names that have several.
+	spellings = pattern(`(?i)(?:(?:hđnd|hội đồng nhân dân)[ ,&–-]*(?:và )?)?(?:(?:ủy|uỷ) ban nhân dân|ubnd)`)
+	// syllable matches a syllable or an abbreviation, or a mark that ends a name.
+	syllable    = pattern(`[\p{L}\p{N}]+|[;/:]`)
+	ofCommune   = pattern(`(?:^| )(?:xa|phuong|dac khu)(?: |$)`)
+	notCommunes = strings.NewReplacer("xa hoi", "", "van xa", "", "hop tac xa", "", "dia phuong", "", "phuong tien", "", "phuong an", "")
+)
+
+// phrase is a wording in syllables.
+type phrase []string
+
+// starts returns the number of syllables of the first of some lower-case phrases that p begins with, or 0.
+func (p phrase) starts(phrases ...string) int {
+	for n := min(len(p), 4); n > 0; n-- {
+		if slices.Contains(phrases, p.text(n)) {
+			return n
+		}
+	}
+	return 0
+}
+
+func (p phrase) text(n int) string { return strings.ToLower(strings.Join(p[:n], " ")) }
+
+// kind returns the kind of the body whose name begins p, and the number of its syllables.
+func (p phrase) kind() (kind string, isDivision bool, n int) {
+	for n = min(len(p), 4); n > 0; n-- {
+		if kind := agencyKinds[p.text(n)]; kind != "" {
+			return kind, false, n
+		} else if kind := divisionKinds[p.text(n)]; kind != "" {
+			return kind, true, n
+		}
+	}
+	return "", false, 0
+}
+
+// name returns the body of a kind whose name begins p, and the rest of p.
+func (p phrase) name(kind string) (body, phrase) {
+	b, hasLowerCase := body{kind: kind}, strings.ContainsFunc(strings.Join(p, ""), unicode.IsLower)
+	var parts []string
+	for len(p) > 0 && len(parts) < 16 {
+		n := p.starts(compounds...)
+		if other, _, _ := p.kind(); n == 0 && (i18n.Fold(p[0]) == "" || p.starts(nameEnds...) > 0 || p[0] == strings.ToLower(p[0]) && p.starts(actions...) > 0 ||
+			kind == anyAgency.kind && other != "") {
+			break
+		}
+		for _, s := range p[:max(n, 1)] {
+			switch word := i18n.Fold(s); {
+			case word == "va" || word == "" || strings.Trim(word, "abcdefghijklmnopqrstuvwxyz0123456789") != "":
+			case len(word) > 1 && s == strings.ToUpper(s) && (hasLowerCase || !strings.ContainsAny(word, "aeiouy")):
+				parts, b.initials, b.isShort = append(parts, word), b.initials+word, true
+			default:
+				parts, b.initials = append(parts, word), b.initials+word[:1]
+			}
+		}
+		p = p[max(n, 1):]
+	}
+	b.name = strings.Join(parts, "_")
+	return b, p
+}
+
+// bodyTitle returns a wording from where it names a body, or "" if it names none.
+func bodyTitle(text string) string {
+	for p := phrase(strings.Fields(text)); len(p) > 0; p = p[max(p.starts(compounds...), 1):] {
+		if kind, _, _ := p.kind(); kind != "" && p.starts(compounds...)+p.starts("bộ phận", "phòng chuyên môn") == 0 {
+			return view.Capitalise(shorten(strings.TrimRight(strings.Join(p, " "), "."), 80))
+		}
+	}
+	return ""
+}
+
+// mention is what a wording says by itself.
+type mention struct {
+	rank             string
+	division, agency body
+	// isOfCommune and isOfProvince report whether it names that level.
+	isOfCommune, isOfProvince bool
+}
+
+// readWording returns the rank and the bodies that a wording names. Of several people, it reads the first.
+func readWording(text string) mention {
+	w := words(text)
+	m := mention{rank: rankOf(text), isOfCommune: ofCommune().MatchString(notCommunes.Replace(w)), isOfProvince: has(w, "tinh", "thanh pho", "tp")}
+	all := phrase(syllable().FindAllString(spellings().ReplaceAllString(brackets().ReplaceAllString(shorten(text, 300), " "), "UBND"), -1))
+	for p := all; len(p) > 0; {
+		kind, isDivision, n := p.kind()
+		if skip := p.starts(compounds...); skip > 0 || n == 0 {
+			p = p[max(skip, 1):]
+			continue
+		}
+		b, rest := p[n:].name(kind)
+		if p = rest; isDivision && m.division.isZero() && (b.name != "" || kind != "phong") {
+			m.division = b
+		} else if !isDivision && m.agency.needsName() && m.agency.kind != "ubnd" && m.agency.kind != provinceOffice.kind && (!b.needsName() || m.agency.isZero() || m.agency.is(anyAgency)) {
+			m.agency = b
+		}
+	}
+	m.place(w)
+	switch {
+	case m.rank == desk:
+		if m.division = (body{}); m.agency.kind != "so" {
+			m.agency = body{}
+		}
+	case m.rank == procedure.RankClerk:
+		m.division = body{} // an agency has one registry
+	case m.rank == procedure.RankSigner && (!m.division.isZero() || m.agency.is(serviceCentre)):
+		m.rank = procedure.RankHead
+	case m.rank == "" && m.division.isZero() && m.agency.isZero() && !has(w, "phong") && w != "":
+		m.agency, _ = phrase(strings.Fields(shorten(w, maxName+1))).name(unknownKind)
+		if m.agency.name == "" || m.agency.name[0] <= '9' {
+			m.agency = consulted
+		}
+	}
+	if m.rank == "" {
+		m.rank = procedure.RankOfficer
+	}
+	return m
+}
+
+// place completes the bodies of a wording from its other words, which come from [words].
+func (m *mention) place(w string) {
+	isCommittee := m.agency.kind == "ubnd" || m.agency.kind == provinceOffice.kind
+	switch {
+	case m.rank == desk:
+	case has(w, deskWords...) && m.rank == procedure.RankSigner:
+		m.agency = serviceCentre
+	case m.rank == "" && begins(w, "cac so", "cac co quan", "cac don vi", "cac ban", "so ban nganh", "so nganh"),
+		m.rank == "" && m.agency.needsName() && m.division.isZero() && has(w, "phoi hop", "lien quan", "y kien"):
+		m.division, m.agency = body{}, consulted
+	case m.agency.kind == provinceOffice.kind && (m.isOfCommune || has(w, "hdnd", "hoi dong nhan dan") && !m.isOfProvince):
+		m.division, m.agency = body{kind: "van_phong"}, communeCommittee
+	case m.isOfCommune && (m.agency.isZero() || isCommittee):
+		m.agency = communeCommittee
+	case isCommittee && has(w, "huyen"):
+		m.agency = body{kind: m.agency.kind, name: "huyen"}
+	case isCommittee && m.isOfProvince:
+		m.agency = body{kind: m.agency.kind, name: "tinh"}
+	case isCommittee:
+		m.agency = body{kind: m.agency.kind}
+	case m.agency.kind == "van_phong_dang_ky": // a province has one, whichever way it is written
+		m.agency = body{kind: m.agency.kind}
+	case m.agency.kind == "cong_an" && m.agency.name == "" && m.isOfCommune != m.isOfProvince:
+		if m.agency.name = "tinh"; m.isOfCommune {
+			m.agency.name = "xa"
+		}
+	case m.agency.isZero() && has(w, "giam doc", "thu truong"): // a commune has neither
+		m.agency = anyAgency
+	case m.agency.isZero() && has(w, "hieu truong"):
+		m.agency = body{kind: "truong"}
+	}
+	if m.division.isZero() && m.rank == procedure.RankOfficer && (m.agency.isZero() || m.agency.is(communeCommittee)) {
+		for _, d := range communeDivisions { // as in "Công chức Văn hóa - Xã hội"
+			if has(w, d.fields...) {
+				m.division = d.body
+			}
+		}
+	}
+}
+
+// communeDivisions are the three divisions of a commune's committee, with the fields that their officers are called
+// after (Decree 150/2025/NĐ-CP, articles 15 and 16). In a ward, Kinh tế is called Kinh tế, Hạ tầng và Đô thị.
+var communeDivisions = []struct {
+	body          body
+	names, fields []string
+}{
+	{body{kind: "van_phong"}, nil, []string{"tu phap", "ho tich"}},
+	{body{kind: "phong", name: "kinh_te"}, []string{"kinh_te", "kt"}, []string{"kinh te", "dia chinh"}},
+	{body{kind: "phong", name: "van_hoa_xa_hoi"}, []string{"van_hoa", "vh"}, []string{"van hoa", "vhxh", "vh xh"}},
+}
+
+// inCommune returns the division of a commune that b is another name of, and whether there is one.
+func (b body) inCommune() (body, bool) {
+	for _, d := range communeDivisions {
+		if b.kind == d.body.kind && (d.names == nil || hasPrefix(b.name, d.names...)) {
+			return d.body, true
+		}
+	}
+	return b, false
+}
+
+// RoleOf returns the role that a wording means by itself, such as "head@kinh_te".
+func RoleOf(text string) string {
+	t := &table{steps: []step{{mention: readWording(text)}}}
+	t.level, _ = t.levelOfRows()
+	t.propose(mention{})
+	return t.steps[0].Owner
+}

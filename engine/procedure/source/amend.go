@@ -1,0 +1,253 @@
+package source
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// HasCodeOf reports whether two procedures share a national code at one level. A procedure without a level counts as a
+// commune's. A province's suffix to a code, as in "1.000001.H05", is ignored.
+func (h Heading) HasCodeOf(other Heading) bool {
+	if h.Code == "" || other.Code == "" || cmp.Or(h.Level, "commune") != cmp.Or(other.Level, "commune") {
+		return false
+	}
+	for a := range strings.SplitSeq(h.Code, ", ") {
+		for b := range strings.SplitSeq(other.Code, ", ") {
+			if strings.HasPrefix(a+".", b+".") || strings.HasPrefix(b+".", a+".") {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// Amendment is the result of [Amend].
+type Amendment struct {
+	File []byte
+	// IsChanged reports whether it differs from the published file in more than its version and legal sources.
+	IsChanged bool
+	// Lost names what the published file said beyond a table, and what the amendment cannot keep.
+	Lost []i18n.Text
+}
+
+// Amend makes a draft, which a table has become, into the given version of a published file. Only what a table states
+// is changed: title, code, level, total, decision, and the rows with their duties and times. Everything else stays, and so
+// does the owner of a row whose key written is unchanged. A row keeps the name of the step that it continues, and a new
+// row never gets the name of a dropped one.
+//
+// Of a published file in the long form, only the fee, the secrecy, and the documents and fields of the opening are kept.
+// If either file cannot be read, the draft is returned as it is.
+func Amend(published, draft []byte, version int) Amendment {
+	r, root := parseYAML("", published)
+	draftReader, table := parseYAML("", draft)
+	if root == nil || table == nil || !fitsTable(table) {
+		return Amendment{File: draft, IsChanged: true}
+	}
+	var a Amendment
+	notes, before := commentsOf(root, r.lines), root.inline()
+	if !fitsTable(root) {
+		root, notes = keepOpening(root), commentsOf(table, draftReader.lines)
+		a.Lost = append(a.Lost, i18n.T("các bước và quy tắc riêng của bản viết tay; phí, giấy tờ và thông tin khi nộp vẫn giữ",
+			"the steps and rules of the version that was written by hand; its fee and the documents and fields of its opening stay"))
+	}
+	for _, key := range []string{"code", "level", "title", "follows", "within"} {
+		isKept := key == "code" && root.get(key) != nil && !slices.ContainsFunc(table.get(key).texts(), func(code string) bool { return !strings.Contains(root.get(key).String(), code) })
+		if value := table.get(key); value != nil && !isKept && !says(value.String(), wording(root.get(key))) {
+			root.put(key, value)
+		}
+	}
+	a.amendSteps(root, table.get("steps"))
+	a.IsChanged = root.inline() != before
+	roles := cmp.Or(root.get("roles"), &node{kind: mapNode})
+	for _, p := range table.get("roles").entries() {
+		if !roles.hasKey(p.key.text) && slices.Contains(ownersOf(root.get("steps")), p.key.text) {
+			roles.put(p.key.text, p.value)
+		}
+	}
+	root.putMap("roles", roles)
+
+	putAmount(root, "version", strconv.Itoa(version))
+	legal, old := table.get("legal"), root.get("legal")
+	for _, p := range old.entries() {
+		if key := p.key.text; key != "decision" && key != "from" && key != "unverified" && (key != "basis" || !slices.Equal(p.value.texts(), []string{UnnamedDecision})) {
+			legal.put(key, p.value)
+		}
+	}
+	root.put("legal", legal)
+	a.File = []byte(notes.file(root))
+	return a
+}
+
+// UnnamedDecision stands in the legal basis of an imported table until its decision is named.
+const UnnamedDecision = "Quy trình nội bộ, chưa ghi số quyết định"
+
+// keepOpening returns the keys of a long file that a short one can take over.
+func keepOpening(long *node) *node {
+	short := &node{kind: mapNode}
+	for _, key := range []string{"language", "procedure", "version", "code", "level", "title", "sector", "legal", "fee", "confidential"} {
+		short.put(key, long.get(key))
+	}
+	var needs []string
+	for _, section := range []string{"documents", "data"} {
+		kept := &node{kind: mapNode}
+		for _, need := range long.get("open").get("needs").texts() {
+			name := strings.TrimSuffix(need, "?")
+			if value := long.get(section).get(name); value != nil && value.get("from_parent") == nil {
+				kept.put(name, value)
+				needs = append(needs, need)
+			}
+		}
+		short.putMap(section, kept)
+	}
+	short.putList("needs", needs, true)
+	return short
+}
+
+// amendSteps replaces the steps of a file by the rows of a table.
+func (a *Amendment) amendSteps(root, table *node) {
+	old := cmp.Or(root.get("steps"), &node{kind: mapNode})
+	steps, continued, owners := &node{kind: mapNode}, alignRows(old.pairs, table.pairs), ownersOf(old)
+	names := map[string]string{} // of the table's rows in the file
+	for i, row := range table.pairs {
+		step, name := row, row.key.text
+		if j := continued[i]; j >= 0 {
+			step = old.pairs[j]
+			amendStep(step.value, row.value)
+		} else if name != collectState && (old.hasKey(name) || steps.hasKey(name)) {
+			step.key = &node{text: freeName(name, 2, func(n ...string) bool { return old.hasKey(n[0]) || table.hasKey(n[0]) || steps.hasKey(n[0]) })}
+		}
+		names[name] = step.key.text
+		within := row.value.get("within")
+		if shared, isShared := strings.CutPrefix(within.String(), "as "); isShared {
+			within = textOf("as " + names[shared])
+		}
+		if !isSameLimit(within.String(), step.value.get("within").String()) {
+			step.value.put("within", within)
+		}
+		steps.pairs = append(steps.pairs, step)
+	}
+	var dropped []pair
+	for _, p := range old.pairs {
+		var keys []string
+		isDropped := !steps.hasKey(p.key.text)
+		for _, key := range []string{"examines", "action", "back_at_most", "needs", "not_by", "back_to"} {
+			isObsolete := key == "examines" || key == "action" || key == "back_at_most" // the present template has no such key
+			if value := p.value.get(key); value != nil && (isDropped || isObsolete) {
+				keys = append(keys, key+": "+value.String())
+			}
+			if isObsolete {
+				p.value.put(key, nil)
+			}
+		}
+		for _, other := range steps.pairs {
+			if isDropped && slices.Contains(other.value.get("not_by").texts(), cmp.Or(p.value.get("event").String(), p.key.text)) {
+				keys = append(keys, other.key.text+".not_by")
+			}
+		}
+		if keys != nil {
+			a.Lost = append(a.Lost, i18n.Textf("ở bước «%v»: %s", "at the step «%v»: %s", wording(p.value.get("duty")), strings.Join(keys, "; ")))
+		}
+		if isDropped {
+			dropped = append(dropped, p)
+			dropNeeds(root, steps, p.value.get("needs").texts())
+		}
+	}
+	dropReferences(steps, dropped)
+	dropUnusedRoles(root, owners, steps)
+	root.put("steps", steps)
+}
+
+// amendStep gives a step the duty and, if it is written differently now, the owner of its row.
+func amendStep(step, row *node) {
+	if !isSameText(step, row, "duty") {
+		step.put("title", row.get("title"))
+		step.put("duty", row.get("duty"))
+	}
+	if !isSameText(step, row, "written") {
+		for _, key := range []string{"owner", "written", "waits_for"} {
+			step.put(key, row.get(key))
+		}
+	}
+}
+
+// isSameText compares a key of two rows, ignoring case, accents and punctuation.
+func isSameText(a, b *node, key string) bool {
+	return i18n.Fold(wording(a.get(key)).VI) == i18n.Fold(wording(b.get(key)).VI)
+}
+
+// isSameLimit reports whether two texts are one limit, such as "02 ngày" and "2 ngày".
+func isSameLimit(a, b string) bool {
+	x, isLimit := parseLimit(a)
+	y, _ := parseLimit(b)
+	return a == b || isLimit && x == y
+}
+
+// dropNeeds removes the documents and fields that only a dropped step needed, because the opening would inherit them.
+func dropNeeds(root, steps *node, needs []string) {
+	for _, need := range needs {
+		name := strings.TrimSuffix(need, "?")
+		isNeeded := func(p pair) bool {
+			return slices.Contains(p.value.get("needs").texts(), name) || slices.Contains(p.value.get("needs").texts(), name+"?")
+		}
+		for _, section := range []string{"documents", "data"} {
+			if m := root.get(section); m != nil && !isNeeded(pair{value: root}) && !slices.ContainsFunc(steps.pairs, isNeeded) {
+				m.put(name, nil)
+				root.putMap(section, m)
+			}
+		}
+	}
+}
+
+// alignRows returns, for each new row, the index of the old row that it continues, or -1. It keeps the order of the
+// rows, and finds the alignment with the most rows that are unchanged, then with the most that keep their duty or their
+// role.
+func alignRows(old, rows []pair) []int {
+	likeness := func(a, b pair) int {
+		duty := isSameText(a.value, b.value, "duty")
+		role := isSameText(a.value, b.value, "owner") || a.value.get("written") != nil && isSameText(a.value, b.value, "written")
+		switch {
+		case (a.key.text == collectState) != (b.key.text == collectState):
+			return 0
+		case duty && role, a.key.text == collectState:
+			return 10000 + int(oneIf(a.value.get("within").String() == b.value.get("within").String()))
+		case duty:
+			return 1000
+		case role:
+			return 100 + sharedWords(a.value.get("duty").String(), b.value.get("duty").String())
+		}
+		return 0
+	}
+	best := make([][]int, len(old)+1) // the score of old[j:] and rows[i:]
+	best[len(old)] = make([]int, len(rows)+1)
+	for j := range slices.Backward(old) {
+		best[j] = make([]int, len(rows)+1)
+		for i := range slices.Backward(rows) {
+			best[j][i] = max(best[j+1][i], best[j][i+1], best[j+1][i+1]+likeness(old[j], rows[i]))
+		}
+	}
+	continued := slices.Repeat([]int{-1}, len(rows))
+	for i, j := 0, 0; i < len(rows) && j < len(old); {
+		switch n := likeness(old[j], rows[i]); {
+		case n > 0 && best[j][i] == best[j+1][i+1]+n:
+			continued[i], i, j = j, i+1, j+1
+		case best[j][i] == best[j+1][i]:
+			j++
+		default:
+			i++
+		}
+	}
+	return continued
+}
+
+// sharedWords counts the words of a that b has too, up to 50.
+func sharedWords(a, b string) (n int) {
+	others := strings.Fields(strings.ToLower(b))
+	for word := range strings.FieldsSeq(strings.ToLower(a)) {
+		n += int(oneIf(slices.Contains(others, word)))
+	}
+	return min(n, 50)
+}
