@@ -82,7 +82,7 @@ postgres() {
 # server installs what the tests of the server use: curl, jq, a browser and a certificate authority.
 server() {
   if ! need curl curl || ! need jq jq; then
-    skip "the README's tour over HTTP: curl or jq is not installed, and may not be installed by this user"
+    skip "the commands in the documentation: curl or jq is not installed, and may not be installed by this user"
   fi
   has chromium-browser || has google-chrome || need chromium chromium || skip "the pages in a browser: Chromium is not installed, and may not be installed by this user"
   need certutil libnss3-tools || skip "a ward's set-up in a browser: certutil is not installed, and may not be installed by this user"

@@ -91,8 +91,8 @@ func (e *Engine) Operator() *Client {
 func (e *Engine) Language() i18n.Lang { return e.config.Language }
 
 // In returns a copy of the client whose responses are in the language l. Any language other than Vietnamese gives
-// English, also for reading typed numbers. A program in such a language words codes and their arguments itself; the
-// README of package view lists them.
+// English, also for reading typed numbers. A program in such a language words codes and their arguments itself;
+// cmd/motcua/docs/reference/codes.md lists them.
 func (c *Client) In(l i18n.Lang) *Client {
 	next := *c
 	next.lang = l.Known()

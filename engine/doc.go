@@ -12,8 +12,8 @@
 //
 // An [Engine] does the background work. A [Client] acts for one caller: each method checks that caller's
 // rights, and returns a response of package view without the data that they may not read. The command line,
-// the HTTP API and the web pages only parse input, call a client and render its response. README.md in this
-// folder is the guide.
+// the HTTP API and the web pages only parse input, call a client and render its response. The guide is
+// cmd/motcua/docs/go.md.
 //
 // The package contains no SQL and no rules of procedures: package casefile decides each command, and package
 // calendar computes due dates. It trusts the [Identity] that it is given; package access signs people in.

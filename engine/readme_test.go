@@ -47,7 +47,7 @@ func TestGuidesShowTheExamples(t *testing.T) {
 	if !strings.Contains(readText(t, "../README.md"), "```go\n"+readText(t, "examples/first/main.go")+"```") {
 		t.Error("the README does not show the first program whole")
 	}
-	guide := readText(t, "README.md")
+	guide := readText(t, "../cmd/motcua/docs/go.md")
 	for _, block := range untestedBlocks(t, guide) {
 		t.Errorf("no example has this block of the guide:\n%s", block)
 	}

@@ -20,7 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-//go:embed catalogue/*.yaml examples/*.yaml districts/*.yaml calendars/*.yaml skeletons/*.yaml README.md procedure.schema.json
+//go:embed catalogue/*.yaml examples/*.yaml districts/*.yaml calendars/*.yaml skeletons/*.yaml LANGUAGE.md procedure.schema.json
 var files embed.FS
 
 // collection is one kind of shipped file.
@@ -134,11 +134,10 @@ func Schema() []byte {
 	return b
 }
 
-// Reference returns the reference of the procedure language, in English, for a terminal: that
-// chapter of the guide, without the marks around its examples.
+// Reference returns the reference of the procedure language, in English, for a terminal: the text of
+// LANGUAGE.md, without its title and the marks around its examples.
 func Reference() string {
-	b, _ := files.ReadFile("README.md") // embedded: cannot fail
-	_, chapter, _ := strings.Cut(string(b), "\n## The language\n\n")
-	chapter, _, _ = strings.Cut(chapter, "\n## ")
-	return strings.NewReplacer("```yaml\n", "", "```\n", "").Replace(chapter)
+	b, _ := files.ReadFile("LANGUAGE.md") // embedded: cannot fail
+	_, text, _ := strings.Cut(string(b), "\n\n")
+	return strings.NewReplacer("```yaml\n", "", "```\n", "").Replace(text)
 }

@@ -1,7 +1,7 @@
 // Package httpapi serves the engine as an HTTP API under /api/v1, and provides the
 // sign-in pages. It holds no rules: each operation parses its request, asks an
-// engine.Client as the caller, and sends the document or the error that it gets. README.md
-// in this folder is a guide for those who write a client.
+// engine.Client as the caller, and sends the document or the error that it gets.
+// cmd/motcua/docs/http.md is a guide for those who write a client.
 //
 //	h, err := httpapi.New(eng, httpapi.Config{Access: people})
 //	http.ListenAndServe("127.0.0.1:8080", h)

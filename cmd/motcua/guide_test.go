@@ -19,13 +19,13 @@ import (
 // repository is the top folder, as seen from this package.
 const repository = "../.."
 
-// guides returns every README.md of the repository, and the pages in .github.
+// guides returns every Markdown file of the repository.
 func guides(t *testing.T) (files []string) {
 	must(t, filepath.WalkDir(repository, func(name string, d fs.DirEntry, err error) error {
 		if err == nil && d.Name() == ".git" && d.IsDir() {
 			return fs.SkipDir
 		}
-		if err == nil && (d.Name() == "README.md" || filepath.Base(filepath.Dir(name)) == ".github" && filepath.Ext(name) == ".md") {
+		if err == nil && filepath.Ext(name) == ".md" {
 			files = append(files, name)
 		}
 		return err

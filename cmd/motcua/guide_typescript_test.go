@@ -37,7 +37,7 @@ func TestGuideForTypeScript(t *testing.T) {
 		modules = filepath.Dir(filepath.Dir(browsertest.FromNPM(t, name, "package.json")))
 	}
 	t.Parallel()
-	readme, err := os.ReadFile(filepath.Join(repository, "engine/README.md"))
+	readme, err := os.ReadFile("docs/go.md")
 	must(t, err)
 	procedure, err := os.ReadFile(filepath.Join(repository, "engine/examples/planning/planning.yaml"))
 	must(t, err)

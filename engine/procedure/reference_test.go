@@ -9,11 +9,11 @@ import (
 
 // Package source checks the keys of the reference, and runs its examples.
 func TestTheReferenceNamesEveryCheckAndWord(t *testing.T) {
-	b, err := os.ReadFile("../../procedures/README.md")
+	b, err := os.ReadFile("../../procedures/LANGUAGE.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, reference, _ := strings.Cut(string(b), "\n## The language\n")
+	reference := string(b)
 	var want []string
 	for code := range messages {
 		want = append(want, "\n- "+code[:3])

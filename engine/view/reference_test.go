@@ -18,7 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-const addIt = "list it in engine/view/README.md, and give it a sentence in engine/examples/planning/german.txt"
+const addIt = "list it in cmd/motcua/docs/reference/codes.md, and give it a sentence in engine/examples/planning/german.txt"
 
 // matches returns the first group of each match.
 func matches(pattern, text string) (all []string) {
@@ -40,9 +40,9 @@ func readAll(t *testing.T, pattern string) string {
 	return all.String()
 }
 
-// reference returns a section of the README, and the sorted arguments in the last column of each of its rows.
+// reference returns a section of the reference, and the sorted arguments in the last column of each of its rows.
 func reference(t *testing.T, heading string) (section string, rows map[string][]string) {
-	_, section, _ = strings.Cut(readAll(t, "README.md"), "\n## "+heading+"\n")
+	_, section, _ = strings.Cut(readAll(t, "../../cmd/motcua/docs/reference/codes.md"), "\n## "+heading+"\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	rows = map[string][]string{}
 	for _, m := range regexp.MustCompile("(?m)^\\| `([^`]+)` .*\\|([^|]*)\\|$").FindAllStringSubmatch(section, -1) {

@@ -19,7 +19,7 @@ contents:
   - {src: cmd/motcua/release/motcua.yaml, dst: /etc/motcua/motcua.yaml, type: config}
   - {src: cmd/motcua/release/environment, dst: /etc/motcua/environment, type: config, file_info: {mode: 0600}}
   - {src: cmd/internal/server/alerts.yaml, dst: /usr/share/motcua/alerts.yaml}
-  - {src: adapters/postgres/README.md, dst: /usr/share/doc/motcua/README.md}
+  - {src: cmd/motcua/docs/operations.md, dst: /usr/share/doc/motcua/README.md}
   - {src: LICENSE, dst: /usr/share/doc/motcua/copyright}
   - {src: "${STAGE}/NOTICES.txt", dst: /usr/share/doc/motcua/NOTICES.txt, expand: true}
 scripts:

@@ -109,7 +109,7 @@ Diese Funktion ist abgeschaltet.`
 
 // Each code of the reference is worded from the arguments that the reference promises for it.
 func TestEveryCodeInGerman(t *testing.T) {
-	text, err := os.ReadFile("../../view/README.md")
+	text, err := os.ReadFile("../../../cmd/motcua/docs/reference/codes.md")
 	check(t, err)
 	sections, now, g := strings.Split(string(text), "\n## "), time.Now(), german{}
 	for i, word := range []func(code, row string) string{

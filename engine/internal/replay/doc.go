@@ -3,5 +3,5 @@
 //
 // [Audit] decides every entry of a store again, from its journals and registers alone, holds the
 // store against a witness's seals, and reports the first difference. [Verify] checks the proof of
-// one case. The README of this folder is the guide for an auditor.
+// one case. cmd/motcua/docs/audit.md is the guide for an auditor.
 package replay

@@ -76,11 +76,11 @@ func TestEverythingStoredHasAClass(t *testing.T) {
 }
 
 func TestTheGuidePrintsWhatIsNotProved(t *testing.T) {
-	guide, err := os.ReadFile("README.md")
+	guide, err := os.ReadFile("../../../cmd/motcua/docs/audit.md")
 	must(t, err)
 	_, unproved := readStored(t)
 	list := "- " + strings.Join(unproved, " - ") + " #" // the next heading follows
 	if !strings.Contains(strings.Join(strings.Fields(string(guide)), " "), list) {
-		t.Errorf("a section of README.md must end with this list:\n- %s", strings.Join(unproved, "\n- "))
+		t.Errorf("a section of audit.md must end with this list:\n- %s", strings.Join(unproved, "\n- "))
 	}
 }

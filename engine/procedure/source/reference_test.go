@@ -12,7 +12,7 @@ import (
 // reference returns the part of the guide under a heading, up to the next heading of any level.
 func reference(t *testing.T, heading string) string {
 	t.Helper()
-	_, rest, found := strings.Cut(string(readFile(t, "../../../procedures/README.md")), "# "+heading+"\n")
+	_, rest, found := strings.Cut(string(readFile(t, "../../../procedures/LANGUAGE.md")), "# "+heading+"\n")
 	if !found {
 		t.Fatalf("the guide has no heading %q", heading)
 	}

@@ -1,4 +1,4 @@
-// Command tour repeats the README's example with a client generated from the OpenAPI
+// Command tour repeats the HTTP guide's example with a client generated from the OpenAPI
 // description: it uploads a scan, opens a case with it, moves the case, asks why it is due,
 // and reads all of that from the feed. Package client exists only while the test runs.
 package main
