@@ -152,3 +152,31 @@ func TestARefusalIsSignedSealedAndHandedOver(t *testing.T) {
 	}
 	c.CheckAudit()
 }
+
+// The amended table halves the first row and keeps the total: 20 of 60 hours, which the total holds in full.
+func TestAnAmendedRowIsCountedForOpenCases(t *testing.T) {
+	c := openBees(t, beesFile)
+	opened := c.now
+	amended := engine.File{Name: "bees.yaml", Text: []byte(strings.NewReplacer("version: 1", "version: 2", "within: 5 ngày", "within: 20 giờ").Replace(beesFile))}
+	_, err := admin.For(c.Operator()).Publish(t.Context(), amended)
+	testcity.Must(t, err)
+	_, err = c.TryLoad(testcity.Replaced(beesWard, "[bees]", "{bees: {version: 2}}"), admin.LoadOptions{})
+	testcity.Must(t, err)
+	c.now = opened.Add(time.Hour)
+	c.read()
+	_, err = c.Migrate(t.Context(), engine.Migration{Procedure: "bees", From: 1, To: 2, Reason: "amended", Apply: true})
+	testcity.Must(t, err)
+	if v := c.read(); v.Version != 2 || v.Calendar.Between(opened, *v.StepDue) != 20*time.Hour {
+		t.Fatalf("version %d, due %v", v.Version, v.StepDue)
+	}
+
+	// After 30 hours the step is late, but would not have been with the 36 that the first table allows.
+	c.now = opened.AddDate(0, 0, 3).Add(7 * time.Hour)
+	c.do("chi", "examine", engine.Command{})
+	back, err := admin.For(c.Client).LookBack(t.Context(), engine.File{Name: "bees.yaml", Text: []byte(testcity.Replaced(beesFile, "version: 1", "version: 3"))}, admin.LookBackOptions{})
+	testcity.Must(t, err)
+	if step := back.Steps[0]; step.WereLate != 1 || step.WouldBeLate != 0 {
+		t.Errorf("%+v", step)
+	}
+	c.CheckAudit()
+}
