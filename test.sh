@@ -13,6 +13,7 @@
 #   ./test.sh citus    a coordinator and two workers where Citus is installed, or MOTCUA_TEST_CITUS_DSN
 #   ./test.sh bucket   papers in a bucket, on SeaweedFS: weed on the PATH, or installed with micromamba
 #   ./test.sh seals    10,000 rewrites of sealed history instead of 300 (MOTCUA_REWRITES), and 10,000 changed cells (MOTCUA_CELLS)
+#   ./test.sh rows     the row times of every sample table from every office hour of a year, instead of one in 97
 #   ./test.sh alerts   the rules for Prometheus under promtool, also on a PostgreSQL that cannot write
 #   ./test.sh otel     the example for OpenTelemetry, which is a module of its own
 #   ./test.sh release  a release for this machine, with its archive, package and image
@@ -316,6 +317,11 @@ bucket() {
   MOTCUA_TEST_S3=1 go test -count=1 -timeout 18m -v -run Bucket ./adapters/attachmentbucket ./cmd/motcua
 }
 
+rows() {
+  say "every sample table from every office hour of a year"
+  MOTCUA_EVERY_HOUR=1 go test -count=1 -timeout 30m -v -run KeepsTheTotal ./adapters/annex
+}
+
 seals() {
   export MOTCUA_REWRITES=${MOTCUA_REWRITES:-10000}
   say "$MOTCUA_REWRITES rewrites of sealed history"
@@ -391,7 +397,7 @@ bench() {
 case "${1:-}" in
   "") everything ;;
   install) go_install ;;
-  quick | race | scripts | bucket | otel | alerts | release | crash | sim | cities | province | seals | nodes | citus | fuzz | bench) "$1" ;;
+  quick | race | scripts | bucket | otel | alerts | release | crash | sim | cities | province | seals | rows | nodes | citus | fuzz | bench) "$1" ;;
   *) sed -n '2,/^set /{/^#/p}' "$0"; exit 2 ;;
 esac
 say "done$skipped"
