@@ -229,7 +229,8 @@ func shrink(file string) error {
 		}
 	}
 	colours := slices.SortedFunc(maps.Keys(count), func(a, b color.Color) int { return count[b] - count[a] })
-	small := image.NewPaletted(full.Bounds(), colours[:min(len(colours), 64)])
+	painted := image.Rect(0, 0, full.Bounds().Dx(), full.Bounds().Dy()-112) // Chromium counts its tool bars into the window
+	small := image.NewPaletted(painted, colours[:min(len(colours), 64)])
 	draw.Draw(small, small.Bounds(), full, image.Point{}, draw.Src)
 	var out bytes.Buffer
 	if err := (&png.Encoder{CompressionLevel: png.BestCompression}).Encode(&out, small); err != nil {
