@@ -13,11 +13,14 @@ var _ store.Atomic = (*Store)(nil)
 // nobody else can write to the file meanwhile.
 func (s *Store) Atomically(ctx context.Context, do func(store.Store) error) error {
 	var failure error // not translated, because it need not be the store's
-	err := s.write(ctx, func(*tx) error {
+	err := s.write(ctx, func(t *tx) error {
 		view := newStore(s.path, s.wall)
 		view.conn, view.virtual, view.isView = s.conn, s.virtual, true
 		failure = do(view)
-		return errors.Join(failure, view.closeStatements())
+		if err := errors.Join(failure, view.closeStatements()); err != nil {
+			return err
+		}
+		return t.clearGaps(true) // the view may have erased something
 	})
 	switch {
 	case failure != nil:
@@ -25,5 +28,5 @@ func (s *Store) Atomically(ctx context.Context, do func(store.Store) error) erro
 	case err != nil:
 		return err
 	}
-	return s.removeRemnants(ctx) // the view may have erased something
+	return s.emptyWAL(ctx)
 }

@@ -426,6 +426,30 @@ func TestAnErasedRowLeavesNoCopyOnItsFormerPage(t *testing.T) {
 	}
 }
 
+// Sessions and the clock replace an item all the time, and must not pay for a search of the file.
+func TestOnlyAnErasureSearchesForCopiesOfAnItem(t *testing.T) {
+	s := create(t, false)
+	defer s.Close()
+	item := store.Item{Kind: "name", Name: "an", Value: []byte("An")}
+	var number int64
+	var page []byte
+	err := errors.Join(s.PutItems(ctx, "d1", []store.Item{item}), s.conn.QueryRowContext(ctx, sqlErasablePages, false).Scan(&number, &page))
+	if err != nil {
+		t.Fatal(err)
+	}
+	copy(page[len(page)/2:], "remnant")
+	if _, err := s.conn.ExecContext(ctx, sqlSetPage, number, page); err != nil {
+		t.Fatal(err)
+	}
+	for _, item.IsErasure = range []bool{false, true} {
+		err := s.PutItems(ctx, "d1", []store.Item{item})
+		file, readErr := os.ReadFile(s.path)
+		if err := errors.Join(err, readErr); err != nil || bytes.Contains(file, []byte("remnant")) == item.IsErasure {
+			t.Errorf("with IsErasure %v, the copy is wrongly kept or removed: %v", item.IsErasure, err)
+		}
+	}
+}
+
 func TestTheFileIsSetAsPromised(t *testing.T) {
 	s := create(t, false)
 	defer s.Close()

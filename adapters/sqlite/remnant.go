@@ -9,17 +9,13 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// removeRemnants removes the copies of erased rows that secure_delete does not reach: those in unused parts of pages,
-// and those in the WAL. It fails if a reader holds an old snapshot for longer than the busy timeout; the copies in the
-// WAL then stay until the next checkpoint.
-func (s *Store) removeRemnants(ctx context.Context) error {
+// emptyWAL checkpoints and truncates the WAL, which holds older copies of erased rows. It fails if a reader holds an
+// old snapshot for longer than the busy timeout; those copies then stay until the next checkpoint.
+func (s *Store) emptyWAL(ctx context.Context) error {
 	if s.isView { // Atomically does it in the end
 		return nil
 	}
 	ctx = context.WithoutCancel(ctx) // the rows are gone, so nobody would try again
-	if err := s.write(ctx, func(t *tx) error { return s.clearGaps(ctx, t) }); err != nil {
-		return err
-	}
 	release, err := s.lockWriter(ctx)
 	if err != nil {
 		return err
@@ -35,14 +31,16 @@ func (s *Store) removeRemnants(ctx context.Context) error {
 	return nil
 }
 
-// sqlErasablePages selects the b-tree pages of the tables that hold personal data, and of their indexes.
-const sqlErasablePages = `select p.pgno, p.data from sqlite_schema s cross join dbstat d cross join sqlite_dbpage p
-	where s.tbl_name in ('private', 'note') and d.name = s.name and d.pagetype <> 'overflow' and p.pgno = d.pageno`
-
-// clearGaps overwrites the unallocated space of those pages with zeros. When SQLite moves a row to another page, it may
-// leave a copy there. VACUUM would remove that too, but rewrites the whole file while nobody else can write.
-func (s *Store) clearGaps(ctx context.Context, t *tx) error {
-	rows, err := s.conn.QueryContext(ctx, sqlErasablePages)
+// clearGaps overwrites with zeros the unallocated space in the pages of the items and, with isPrivateToo, in those of
+// the private values. When SQLite moves a row to another page, it may leave a copy there that secure_delete does not
+// reach. VACUUM would remove that too, but rewrites the whole file.
+//
+// It reads all those pages while nobody else can write, so it is only for erasures of personal data.
+func (t *tx) clearGaps(isPrivateToo bool) error {
+	if t.s.isView { // Atomically does it in the end
+		return nil
+	}
+	rows, err := t.s.conn.QueryContext(t.ctx, sqlErasablePages, isPrivateToo)
 	if err != nil {
 		return err
 	}
@@ -63,7 +61,7 @@ func (s *Store) clearGaps(ctx context.Context, t *tx) error {
 		return err
 	}
 	for number, page := range cleared {
-		if _, err := t.exec("update sqlite_dbpage set data = ? where pgno = ?", page, number); err != nil {
+		if _, err := t.exec(sqlSetPage, number, page); err != nil {
 			return err
 		}
 	}

@@ -15,7 +15,7 @@ import (
 )
 
 // reference are the tables that belong to no district.
-var reference = []string{"compatibility", "definition", "clock", "copy", "goose_db_version", "sqlite_schema", "sqlite_sequence"}
+var reference = []string{"compatibility", "definition", "clock", "copy", "goose_db_version", "sqlite_dbpage", "sqlite_schema", "sqlite_sequence"}
 
 // statements returns the statements of this store, including the shared ones, as SQLite gets them.
 func statements(t *testing.T) map[string]string {
@@ -93,8 +93,8 @@ func TestEveryStatementIsUsedAndStandsInSqlGo(t *testing.T) {
 // isStray reports whether a statement looks for rows of no district.
 func isStray(name string) bool { return strings.HasPrefix(name, "sqlStray") }
 
-// scans are the statements that may scan or sort: they read few rows, or count a whole district.
-var scans = map[string]bool{"sqlCount": true, "SQLDistricts": true, "sqlDirectory": true, "sqlCursors": true, "sqlAllNotes": true, "sqlOtherDefinition": true, "sqlVersion": true, "sqlTables": true, "sqlWrongTally": true}
+// scans are the statements that may scan or sort: they read few rows, count a whole district, or use virtual tables.
+var scans = map[string]bool{"sqlCount": true, "SQLDistricts": true, "sqlDirectory": true, "sqlCursors": true, "sqlAllNotes": true, "sqlOtherDefinition": true, "sqlVersion": true, "sqlTables": true, "sqlWrongTally": true, "sqlErasablePages": true, "sqlSetPage": true}
 
 // explain returns the query plan of a statement.
 func explain(t *testing.T, s *Store, statement string) (steps []string) {

@@ -81,13 +81,14 @@ func (t *tx) moveCursor(d districtRow, reader string, from, to int64) (err error
 	return err
 }
 
-// PutItems implements [store.Items]. Old values are overwritten as in Erase.
+// PutItems implements [store.Items]. Old values are overwritten, and personal ones leave no copy, as in Erase.
 func (s *Store) PutItems(ctx context.Context, district string, items []store.Item) error {
 	if err := store.CheckItems(district, items); err != nil || len(items) == 0 {
 		return err
 	}
 	id, erased := sqlstore.DistrictID(district), int64(0)
 	err := s.write(ctx, func(t *tx) error {
+		isErasure := false
 		for _, n := range items {
 			removed, err := t.exec(sqlEraseNote, id, n.Kind, n.Name)
 			if err == nil && len(n.Value) > 0 {
@@ -97,13 +98,17 @@ func (s *Store) PutItems(ctx context.Context, district string, items []store.Ite
 				return err
 			}
 			erased += removed
+			isErasure = isErasure || removed > 0 && n.IsErasure
+		}
+		if isErasure {
+			return t.clearGaps(false)
 		}
 		return nil
 	})
 	if err != nil || erased == 0 {
 		return err
 	}
-	return s.removeRemnants(ctx)
+	return s.emptyWAL(ctx)
 }
 
 // PutDefinitions implements [store.Definitions].
@@ -128,7 +133,8 @@ func (s *Store) PutDefinitions(ctx context.Context, ds []store.Definition) error
 	})
 }
 
-// Erase implements [store.PrivateValues]. It leaves no copy of the values in the file or its WAL.
+// Erase implements [store.PrivateValues]. It leaves no copy of the values in the file or its WAL, nor of an item that
+// was deleted before.
 func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...string) (int, error) {
 	erased := 0
 	err := s.write(ctx, func(t *tx) error {
@@ -138,8 +144,10 @@ func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...s
 				return err
 			}
 			n, err := t.exec(sqlErase, d, id[:])
+			if err != nil {
+				return err
+			}
 			erased = int(n)
-			return err
 		}
 		for _, field := range names {
 			if _, err := t.exec(sqlEraseSearchValues, d, id[:], field); err != nil {
@@ -151,12 +159,15 @@ func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...s
 			}
 			erased += int(n)
 		}
-		return nil
+		if erased == 0 {
+			return nil
+		}
+		return t.clearGaps(true)
 	})
 	if err != nil || erased == 0 {
 		return 0, err
 	}
-	return erased, s.removeRemnants(ctx)
+	return erased, s.emptyWAL(ctx)
 }
 
 // SetSecret implements [store.PrivateValues].

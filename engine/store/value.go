@@ -93,6 +93,9 @@ type Item struct {
 	Kind     string
 	Name     string
 	Value    []byte
+	// IsErasure tells PutItems that the value which this item replaces may hold personal data, so that it is worth
+	// a slow search for copies of it. It is not stored.
+	IsErasure bool
 }
 
 // Copy describes a store that is a copy of another.

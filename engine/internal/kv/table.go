@@ -111,10 +111,14 @@ func (t Table) Items(ctx context.Context, s store.Items, district string) ([]sto
 // Write atomically stores and deletes items of one district. The items may belong to different tables.
 // If one belongs to no table, Write stores nothing and returns store.ErrInvalid.
 func Write(ctx context.Context, s store.Items, district string, items ...store.Item) error {
-	for _, item := range items {
-		if _, ok := tableOf(item.Kind); !ok {
+	items = slices.Clone(items)
+	for i, item := range items {
+		t, ok := tableOf(item.Kind)
+		if !ok {
 			return fmt.Errorf("%w: no table is declared for items of kind %q", store.ErrInvalid, item.Kind)
 		}
+		// Items about a case are replaced all day. Their copies go when the values of the case are erased.
+		items[i].IsErasure = t.holds != Nobody && t.holds != CaseByPrefix
 	}
 	return s.PutItems(ctx, district, items)
 }
