@@ -482,3 +482,21 @@ func TestAnExclusionReachesAChildThatIsAlreadyOpen(t *testing.T) {
 	Must(t, ErrOf(c.AsOfficer("ward", "lam").Do(ctx, parent.Number+".1", engine.Command{Event: "agree"})))
 	c.CheckAudit()
 }
+
+func TestAnExclusionReachesAChildThatCouldNotBeOpenedYet(t *testing.T) {
+	ctx, c := t.Context(), CityRunning(t, ProcedureTexts["permit"]+"confidential: true\n")
+	ward := strings.NewReplacer(`police: ["police:hq"]`, "police: [lab]\n  expert: [lab]",
+		"units:", "units:\n  lab: {title: Giám định | Lab, officers: {kim: [police, expert], lam: [police, expert]}}").Replace(StaffedWard)
+	c.Load(ward)
+	parent := c.Open("")
+	c.MustDo(parent.Case, "consult", "an", Monday.Add(time.Hour))
+	Must(t, ErrOf(c.Do(ctx, parent.Case, engine.Command{Event: engine.Exclude, Actor: "an", Officer: "kim", Values: anyReason})))
+	Must(t, c.RunOnce(ctx))
+	c.Load(Replaced(ward, "procedures: {", "procedures: {opinion: {version: 1}, "))
+	Must(t, c.RunOnce(ctx))
+	Must(t, ErrOf(c.AsOfficer("ward", "lam").Case(ctx, parent.Number+".1")))
+	if _, err := c.AsOfficer("ward", "kim").Case(ctx, parent.Number+".1"); !errors.Is(err, engine.ErrNotFound) {
+		t.Errorf("the excluded officer reads the child: %v", err)
+	}
+	c.CheckAudit()
+}

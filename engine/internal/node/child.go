@@ -403,22 +403,35 @@ func (n *Node) openDeferredChild(ctx context.Context, item store.Item) error {
 		return err
 	}
 	m := message{from: store.Key{District: d.District, Case: d.Case}}
+	var exclusions []casefile.Entry // that the request does not have yet
 	for rec, err := range n.Store.Journal(ctx, d.District, d.Case, d.Seq-1) {
+		var e casefile.Entry
 		if err == nil {
-			m.entry, err = record.DecodeEntry(rec)
+			e, err = record.DecodeEntry(rec)
 		}
-		if err != nil {
+		switch {
+		case err != nil:
 			return err
+		case e.Seq == d.Seq:
+			m.entry = e
+		case e.Kind == casefile.Excluded:
+			exclusions = append(exclusions, e)
 		}
-		break
 	}
 	if i := slices.IndexFunc(m.entry.ChildRequests, func(req casefile.ChildRequest) bool { return req.ID == item.Name }); i >= 0 {
 		req := &m.entry.ChildRequests[i]
-		if at, err := n.acceptedFrom(ctx, req, m.entry.At); err != nil || at.IsZero() {
+		at, err := n.acceptedFrom(ctx, req, m.entry.At)
+		if err != nil || at.IsZero() {
 			return err
 		}
 		if err := n.openChild(ctx, &m, req); err != nil {
 			return err
+		}
+		for _, e := range exclusions {
+			e.At = calendar.Later(e.At, at)
+			if _, err := n.passExclusion(ctx, &message{from: m.from, entry: e}); err != nil {
+				return err
+			}
 		}
 	}
 	return kv.Child.Delete(ctx, n.Store, item.District, item.Name)
