@@ -49,6 +49,7 @@ var amendments = map[string][]string{
 	"new names":    {"  check:", "  examine:", "to: check}", "to: examine}", "  sign:\n", "  check:\n", "to: sign}", "to: check}"},
 	"one person":   {"not_by: [pass], ", ""},
 	"one, renamed": {"sign: {title: Ký | Sign, not_by: [pass], ", "seal: {title: Ký | Sign, "},
+	"sign renamed": {"  sign:\n", "  approve:\n", "to: sign}", "to: approve}"},
 	"desk signs":   {"owner: boss", "owner: desk", "boss: Lãnh đạo | Boss, ", ""},
 	"silence":      {"      back: {", "      tacit: {title: Im lặng | Tacit, after: 2 working hours, to: collect}\n      back: {"},
 	"a recall": {"      back: {", "      recall: {title: Thu về | Recall, after: 2 working hours, to: recalled}\n      back: {",
@@ -547,13 +548,27 @@ func TestARenamedStepKeepsItsHolderAndItsLateness(t *testing.T) {
 	}
 	after := c.CaseOf("ward", signing)
 	if after.State != "check" || after.StateTitle != "Sign" || !after.Overdue || !after.Due.Equal(*before.Due) || after.Holder.Unit != before.Holder.Unit ||
-		len(after.Findings) != len(before.Findings) || after.Journal[0].Message != before.Journal[0].Message || c.CaseOf("ward", checking).State != "examine" {
+		len(after.Findings) != len(before.Findings) || after.Journal[0].Message != before.Journal[0].Message ||
+		after.Journal[0].ToTitle != before.Journal[0].ToTitle || c.CaseOf("ward", checking).State != "examine" {
 		t.Errorf("the case was\n%s\nand is\n%s", render.Text(before, "en"), render.Text(after, "en"))
 	}
 	checkEverythingReads(c)
 	c.Act(signing, "sign", "chi")
 	c.Act(checking, "pass", "an")
 	checkEverythingReads(c)
+}
+
+func TestTheAuditNamesAMigrationThatGivesARenamedStepMoreTime(t *testing.T) {
+	c := CityRunning(t, ProcedureTexts["permit"])
+	id := c.Open("").Case
+	amend(c, 2, "sign renamed", "longer steps")
+	Must(t, ErrOf(migrateMapped(c, map[string]string{"sign": "approve"})))
+	c.Act(id, "pass", "an")
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 2)))
+	verdict, err := audit.Store(t.Context(), c.Store, nil)
+	if Must(t, err); !strings.Contains(render.Text(verdict, "en"), "migrated «permit» from version 1 to 2") {
+		t.Error(render.Text(verdict, "en"))
+	}
 }
 
 func TestAWaivedStepIsAFinding(t *testing.T) {
@@ -566,6 +581,8 @@ func TestAWaivedStepIsAFinding(t *testing.T) {
 		{"no signing", "pass", "has no step «Sign»"},
 		{"silence", "pass", "must still pass «Sign»"},
 		{"desk signs+one person", "", "no longer requires another person"},
+		{"sign renamed", "", "«Sign» is waived for 1 case"},
+		{"sign renamed+one person", "", "no longer requires another person"},
 		{"no signing", "pass sign", "1 case migrated"},
 		{"longer", "", "1 case migrated"},
 	} {

@@ -104,7 +104,7 @@ func canAvoid(m *procedure.Machine, from string, step *procedure.State) bool {
 // whom they barred. A move may gain a condition, and may bar more people.
 func (d *decider) moveObstacle(to *procedure.Machine) i18n.Text {
 	for _, was := range d.m.Ahead(d.c.State, func(*procedure.State, *procedure.Move) bool { return true }) {
-		for _, mv := range movesOf(to, was.Name) {
+		for _, mv := range slices.Concat(movesOf(to, was.Name), d.relocatedMoves(to, was)) {
 			former := d.formerMoves(to, was, mv)
 			isKept := func(old *procedure.Move) bool {
 				return d.keepsConditions(old, mv) && !slices.ContainsFunc(old.NotBy, func(event string) bool { return !d.stillBars(to, mv, event) })
@@ -116,6 +116,22 @@ func (d *decider) moveObstacle(to *procedure.Machine) i18n.Text {
 		}
 	}
 	return i18n.Text{}
+}
+
+// relocatedMoves returns the moves with a not_by that the new version takes from a waived step, and has in another one.
+func (d *decider) relocatedMoves(to *procedure.Machine, was *procedure.State) (moves []*procedure.Move) {
+	if d.stateMap().waived(was.Name) == "" {
+		return nil
+	}
+	for _, s := range to.States {
+		for _, mv := range s.Moves {
+			isNew := !slices.ContainsFunc(movesOf(d.m, s.Name), func(o *procedure.Move) bool { return o.Event == mv.Event })
+			if old := was.Move(mv.Event); old != nil && len(old.NotBy) > 0 && isNew {
+				moves = append(moves, mv)
+			}
+		}
+	}
+	return moves
 }
 
 // movesOf returns the moves of a state, or nil if the version lacks it.

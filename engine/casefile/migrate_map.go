@@ -38,6 +38,17 @@ func (m StateMap) rename(name string) string {
 	return name
 }
 
+// former is the inverse of rename. A new state that has taken the name of an old one gets a name that no procedure can have.
+func (m StateMap) former(name string) string {
+	if i := slices.IndexFunc(m, func(x StateMapping) bool { return x.To == name }); i >= 0 {
+		return m[i].From
+	}
+	if m.rename(name) != name {
+		return "~" + name
+	}
+	return name
+}
+
 // waived returns the old name of the step with a new name if the map waives that step, and otherwise "".
 func (m StateMap) waived(name string) string {
 	for _, x := range m {

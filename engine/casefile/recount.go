@@ -11,7 +11,7 @@ import (
 
 // Premises are what a recount assumes in place of what the journal records. A zero field assumes nothing.
 type Premises struct {
-	// Machine is the version whose limits apply. States and clocks are matched by name.
+	// Machine is the version whose limits apply. States and clocks are matched by name, after the maps of the case's migrations.
 	Machine *procedure.Machine
 	// Clocks are clocks of Machine that the case's own version lacks, or starts, pauses or stops in other states.
 	// They are run over the case's visits. A wait that Machine does not have pauses them.
@@ -44,6 +44,11 @@ type RecountedRun struct {
 func Recount(p Premises, calendars Calendars, entries []Entry, now time.Time) ([]RecountedRun, error) {
 	r := recounter{decider: decider{m: p.Machine, c: new(Case)}, Premises: p}
 	for i := range entries {
+		if e := &entries[i]; e.Migration != nil {
+			r.migrations = append(r.migrations, e)
+		}
+	}
+	for i := range entries {
 		if err := r.step(&entries[i]); err != nil {
 			return nil, err
 		}
@@ -72,7 +77,35 @@ func Recount(p Premises, calendars Calendars, entries []Entry, now time.Time) ([
 type recounter struct {
 	decider
 	Premises
-	runs []*recordedRun
+	runs       []*recordedRun
+	migrations []*Entry
+}
+
+// stateEntered returns the name that the tried version has for the state which an entry enters. A version that the case
+// never left is taken to have the latest names, unless it is older than the first version of the case.
+func (r *recounter) stateEntered(e *Entry) string {
+	if r.m == nil || len(r.migrations) == 0 {
+		return e.To
+	}
+	passed := slices.IndexFunc(r.migrations, func(x *Entry) bool { return x.Migration.From == r.m.Version })
+	if passed < 0 {
+		passed = len(r.migrations)
+		if r.m.Version < r.migrations[0].Migration.From && r.m.Version != r.migrations[passed-1].Migration.Version {
+			passed = 0
+		}
+	}
+	name := e.To
+	for _, x := range r.migrations[:passed] {
+		if x.Seq > e.Seq {
+			name = x.Migration.States.rename(name)
+		}
+	}
+	for _, x := range slices.Backward(r.migrations[passed:]) {
+		if x.Seq < e.Seq {
+			name = x.Migration.States.former(name)
+		}
+	}
+	return name
 }
 
 // recordedRun is what a journal records about one run of a timer.
@@ -145,7 +178,7 @@ func (r *recounter) change(e *Entry, change *TimerChange) {
 	case change.Kind == TimerStart:
 		next := &recordedRun{seq: e.Seq, timer: Timer{Run: change.Run}, calendar: e.Calendar}
 		if next.Timer = change.Timer; next.Timer == procedure.VisitClock {
-			next.State, next.isWait = e.To, e.Wait != ""
+			next.State, next.isWait = r.stateEntered(e), e.Wait != ""
 		}
 		if run != nil && run.end.IsZero() {
 			run.end = e.EffectiveAt()
