@@ -145,3 +145,30 @@ func TestAnAdministratorOfAnotherWardLoadsItsFile(t *testing.T) {
 		t.Errorf("the register does not say who it was: %s", told.Body)
 	}
 }
+
+// The next version renames a step, and makes a field searchable.
+func TestCasesMigrateWithAMapOfStatesAndAreFoundByAValue(t *testing.T) {
+	w := newFixture(t)
+	opened, administrator := w.open(t), w.sessionHeader(t, "xa-a", "chi")
+	next := strings.NewReplacer("version: 1", "version: 2", "examine", "check", "type: integer", "type: integer, search: true")
+	w.send(t, "", http.MethodPost, "/api/v1/procedures", next.Replace(extract), administrator).expect(http.StatusOK)
+	w.load(t, next.Replace(ward("xa-a", "Nguyễn An")))
+	migrate := func(states string) response {
+		return w.send(t, "", http.MethodPost, "/api/v1/cases/migrate",
+			`{"procedure": "extract", "from": 1, "to": 2, "reason": "renamed", "apply": true, "states": `+states+`}`, administrator)
+	}
+	migrate(`{"examine": "nowhere"}`).expect(http.StatusUnprocessableEntity)
+	var migration view.Migration
+	if migrate(`{"examine": "check"}`).expect(http.StatusOK, &migration); migration.Migrated != 1 {
+		t.Errorf("the migration is %+v", migration)
+	}
+
+	for query, isFound := range map[string]bool{"value=copies=2&state=check": true, "value=copies=20": false, "value=copies=2&value=requester=x": false} {
+		var list view.Cases
+		w.send(t, "xa-a/an", http.MethodGet, "/api/v1/cases?"+query, "").expect(http.StatusOK, &list)
+		if len(list.Cases) > 0 != isFound || isFound && list.Cases[0].ID != opened.Case.ID {
+			t.Errorf("%s finds %+v", query, list.Cases)
+		}
+	}
+	w.send(t, "xa-a/an", http.MethodGet, "/api/v1/cases?value=copies", "").expect(http.StatusUnprocessableEntity)
+}
