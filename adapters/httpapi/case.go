@@ -105,9 +105,10 @@ func (c *call) queryCases(in *ListParams, q engine.Query) (doc view.Cases, err e
 	q.Values = map[string]string{}
 	for _, pair := range in.Values {
 		name, value, ok := strings.Cut(pair, "=")
-		if q.Values[name] = value; !ok {
-			return doc, c.invalid("query.value", "phải có dạng tên=giá trị", "must have the form name=value")
+		if _, isRepeated := q.Values[name]; !ok || isRepeated {
+			return doc, c.invalid("query.value", "phải có dạng tên=giá trị, mỗi tên một lần", "must have the form name=value, with each name once")
 		}
+		q.Values[name] = value
 	}
 	dates := engine.DateFilters{
 		DueFrom: in.DueFrom, DueUntil: in.DueUntil,

@@ -5,6 +5,7 @@ import (
 	"context"
 	"net/http"
 	"reflect"
+	"slices"
 	"strconv"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -46,8 +47,8 @@ func (c *call) within(district string) *engine.Client {
 // callKey is the context key of the call.
 type callKey struct{}
 
-// beginCall is the huma middleware that creates the call. It rejects repeated query
-// parameters and, unless the operation is public, anonymous callers. It reads the body unless it is a streamed upload.
+// beginCall is the huma middleware that creates the call. It rejects a repeated query parameter that is not
+// a list and, unless the operation is public, anonymous callers. It reads the body unless it is a streamed upload.
 func (s *server) beginCall(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
 	c := &call{server: s, operation: ctx.Operation(), r: r, w: w, lang: Language(r)}
@@ -57,7 +58,10 @@ func (s *server) beginCall(ctx huma.Context, next func(huma.Context)) {
 	}
 	c.client = s.engine.As(c.caller).In(c.lang)
 	for name, values := range r.URL.Query() {
-		if len(values) > 1 { // a proxy might act on a different one than we do
+		isList := func(p *huma.Param) bool {
+			return p.Name == name && p.Schema != nil && p.Schema.Type == huma.TypeArray && p.Explode != nil && *p.Explode
+		}
+		if len(values) > 1 && !slices.ContainsFunc(c.operation.Parameters, isList) { // a proxy might act on a different one than we do
 			s.writeError(w, r, c.invalid(c.safePlace("query."+name), "có hai lần", "the parameter appears twice"))
 			return
 		}

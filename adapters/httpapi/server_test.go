@@ -170,5 +170,7 @@ func TestCasesMigrateWithAMapOfStatesAndAreFoundByAValue(t *testing.T) {
 			t.Errorf("%s finds %+v", query, list.Cases)
 		}
 	}
-	w.send(t, "xa-a/an", http.MethodGet, "/api/v1/cases?value=copies", "").expect(http.StatusUnprocessableEntity)
+	for _, query := range []string{"value=copies", "value=copies=1&value=copies=2", "state=check&state=sign"} {
+		w.send(t, "xa-a/an", http.MethodGet, "/api/v1/cases?"+query, "").expect(http.StatusUnprocessableEntity)
+	}
 }
