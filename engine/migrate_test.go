@@ -417,8 +417,9 @@ func TestOnlyAnAdministratorMigrates(t *testing.T) {
 	if e := c.CaseOf("ward", id).Journal[1]; e.Migration.By != "gam" || e.ReasonText != "the law says nine days" {
 		t.Errorf("%+v", e)
 	}
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 8))) // past the first due
 	audit, err := audit.For(c.Client).Audit(t.Context(), "")
-	if Must(t, err); !strings.Contains(render.Text(audit, "en"), "by «gam»; cases: 1, of which got more time: 1 (ward-260302-0001)") {
+	if Must(t, err); !strings.Contains(render.Text(audit, "en"), "by «gam»: migrated «permit» from version 1 to 2") {
 		t.Error(render.Text(audit, "en"))
 	}
 }
