@@ -182,3 +182,15 @@ func TestAnAmendmentKeepsNamesAndCorrections(t *testing.T) {
 	amend(slices.Concat(rows[:1], []string{"Thẩm tra hồ sơ;Chuyên viên"}, rows[3:]), slices.Concat(names[:1], names[2:]))
 	amend(slices.Concat(rows[1:], rows[:1]), append(slices.Clone(names[1:]), "nhan_don_2"))
 }
+
+func TestAnAmendmentKeepsAnAddedTimeAndNamesAnAddedStep(t *testing.T) {
+	annex := title + head + one + two + "B3;Ký;Chủ tịch;Không quy định\n" + total
+	c := publish(read(t, annex, Options{}), "owner: signer\n", "owner: signer\n    within: 1 giờ\n")
+	if p := read(t, annex, Options{Catalogue: c}).Procedures[0]; !p.IsUnchanged {
+		t.Errorf("the time is lost:\n%s", p.Text)
+	}
+	c = publish(read(t, annex, Options{}), "steps:\n", "steps:\n  so_hoa: {owner: clerk, duty: Số hóa}\n")
+	if p := read(t, annex, Options{Catalogue: c}).Procedures[0]; fmt.Sprint(p.Lost) != "[the step «Số hóa», which was added by hand]" {
+		t.Error(p.Lost)
+	}
+}

@@ -36,7 +36,8 @@ type Amendment struct {
 
 // Amend makes a draft, which a table has become, into the given version of a published file. Only what a table states
 // is changed: title, code, level, total, decision, and the rows with their duties and times. Everything else stays, and so
-// does the owner of a row whose key written is unchanged. A row keeps the name of the step that it continues, and a new
+// do the time of a row that states none, and the owner of a row whose key written is unchanged.
+// A row keeps the name of the step that it continues, and a new
 // row never gets the name of a dropped one.
 //
 // Of a published file in the long form, only the fee, the secrecy, and the documents and fields of the opening are kept.
@@ -125,7 +126,7 @@ func (a *Amendment) amendSteps(root, table *node) {
 		if shared, isShared := strings.CutPrefix(within.String(), "as "); isShared {
 			within = textOf("as " + names[shared])
 		}
-		if !isSameLimit(within.String(), step.value.get("within").String()) {
+		if within != nil && !isSameLimit(within.String(), step.value.get("within").String()) {
 			step.value.put("within", within)
 		}
 		steps.pairs = append(steps.pairs, step)
@@ -147,6 +148,9 @@ func (a *Amendment) amendSteps(root, table *node) {
 			if isDropped && slices.Contains(other.value.get("not_by").texts(), cmp.Or(p.value.get("event").String(), p.key.text)) {
 				keys = append(keys, other.key.text+".not_by")
 			}
+		}
+		if isImported := slices.ContainsFunc(old.pairs, func(o pair) bool { return o.value.hasKey("written") }); isDropped && isImported && !p.value.hasKey("written") {
+			a.Lost = append(a.Lost, i18n.Textf("bước «%v», được thêm bằng tay", "the step «%v», which was added by hand", wording(p.value.get("duty"))))
 		}
 		if keys != nil {
 			a.Lost = append(a.Lost, i18n.Textf("ở bước «%v»: %s", "at the step «%v»: %s", wording(p.value.get("duty")), strings.Join(keys, "; ")))

@@ -135,10 +135,10 @@ func FuzzTable(f *testing.F) {
 }
 
 func TestAmendKeepsWhatAnAnnexDoesNotSay(t *testing.T) {
-	const draft = "language: 1\nprocedure: new\nversion: 1\ntitle: Mới\nlegal: {basis: [Luật]}\nfollows: one-stop-2\nwithin: 3 ngày\nsteps: {a: {owner: officer, duty: Xét}}\n"
+	const draft = "language: 1\nprocedure: new\nversion: 1\ntitle: Mới\nlegal: {basis: [Luật]}\nfollows: one-stop-2\nwithin: 3 ngày\nsteps: {a: {owner: officer, duty: Xét}, b: {owner: signer, duty: Ký}}\n"
 	for want, published := range map[string][]byte{
-		"every-key 7 [application proposal signed] 1.200.000 đồng false": shortFiles(t)[0],
-		"long 7 [a signed]  true": []byte("language: 1\nprocedure: long\nversion: 4\nconfidential: true\ndocuments: {a: A, b: B}\nopen: {to: a, needs: [a]}\n"),
+		"every-key 7 [application proposal draft signed] 1.200.000 đồng false": shortFiles(t)[0],
+		"long 7 [a draft signed]  true":                                        []byte("language: 1\nprocedure: long\nversion: 4\nconfidential: true\ndocuments: {a: A, b: B}\nopen: {to: a, needs: [a]}\n"),
 	} {
 		_, d, faults := source.Procedure("", source.Amend(published, []byte(draft), 7).File, nil)
 		var attachments []string
