@@ -84,7 +84,7 @@ func TestDemoSpeaksEnglishAndSaysWhatToTypeNext(t *testing.T) {
 func TestDemoCity(t *testing.T) {
 	db := filepath.Join(t.TempDir(), "city.db")
 	var doc view.Demo
-	must(t, json.Unmarshal([]byte(runDemo(t, "--json", "--seed", "2", "--weeks", "3", "--db", db)), &doc))
+	must(t, json.Unmarshal([]byte(runDemo(t, "--json", "--seed", "1", "--weeks", "3", "--db", db)), &doc))
 	t.Run("database is sound", func(t *testing.T) { testDatabaseIsSound(t, db, &doc) })
 	t.Run("report", func(t *testing.T) { testReport(t, db) })
 	t.Run("export round trip", func(t *testing.T) { testExportRoundTrip(t, db) })
