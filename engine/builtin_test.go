@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
@@ -26,8 +27,13 @@ func TestBuiltinsCanBeSwitchedOff(t *testing.T) {
 	Must(t, ErrOf(alice.Do(ctx, "L-1", engine.Command{Event: "refer"})))
 	takeBack := engine.Command{ID: "undo", Event: engine.TakeBack}
 	Must(t, ErrOf(alice.Do(ctx, "L-1", takeBack)))
+	byPost := engine.Opening{Procedure: "licence", Received: Monday.Add(-time.Hour).Format(time.RFC3339), Command: engine.Command{ID: "post", Values: map[string]string{engine.Reason: "By post"}}}
+	Must(t, ErrOf(alice.OpenCase(ctx, byPost)))
 
 	c, alice = aliceWith([]string{engine.Note})
+	if r, err := alice.OpenCase(ctx, byPost); err != nil || !r.Replayed {
+		t.Errorf("the retry of an opening with an earlier receipt: %+v, %v", r, err)
+	}
 	if r, err := alice.Do(ctx, "L-1", takeBack); err != nil || !r.Replayed {
 		t.Errorf("the retry of an accepted command: %+v, %v", r, err)
 	}

@@ -46,7 +46,8 @@ type Config struct {
 	// is higher than any that the district has had. So an older replica undoes nothing. To have an edit of the file
 	// or its calendar take effect, raise the revision; until then Open warns through Log, or through slog's default
 	// logger. A procedure for which the file names no version follows Files: new cases get its highest version
-	// there that has taken effect, unless one was adopted with package admin. Open warns of a newer version that is unused.
+	// there that has taken effect by the time of Open, unless one was adopted with package admin. Open warns of a
+	// newer version that is unused.
 	//
 	// A file that lists no officer leaves the staff to SetStaff of package admin: officers, heads and leave
 	// stay as they are, and so do the units that it does not name.

@@ -56,10 +56,12 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*cal
 	}
 	if err != nil {
 		if refused, ok := errors.AsType[*RefusedError](err); ok && refused.Refusal.Code == casefile.CodeExternal {
-			switch cmd.Event {
-			case Erase:
+			switch {
+			case cmd.InTx != nil && (cmd.Event == Erase || cmd.Event == Remind):
+				return Result{}, errs.New(ErrInvalid, "hồ sơ của hệ thống khác không nhận Command.InTx", "an external case takes no Command.InTx")
+			case cmd.Event == Erase:
 				return q.eraseExternal(ctx, ref, r)
-			case Remind:
+			case cmd.Event == Remind && !slices.Contains(r.disabled, Remind):
 				return q.remindExternal(ctx, ref, r)
 			}
 		}

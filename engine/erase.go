@@ -64,9 +64,6 @@ func (c *call) eraseExternal(ctx context.Context, ref string, r *request) (Resul
 		return Result{}, errs.New(ErrInvalid, "hồ sơ theo dõi chỉ có dữ liệu cá nhân «applicant» và «phone»",
 			"a watched dossier has only the personal values «applicant» and «phone»")
 	}
-	if r.cmd.InTx != nil {
-		return Result{}, errs.New(ErrInvalid, "hồ sơ của hệ thống khác không nhận Command.InTx", "an external case takes no Command.InTx")
-	}
 	if reason := r.cmd.Values[Reason]; strings.TrimSpace(reason) == "" || utf8.RuneCountInString(reason) > 300 {
 		return Result{}, errs.New(ErrInvalid, "cần nêu lý do xóa, trong 300 ký tự", "an erasure needs a reason of up to 300 characters")
 	}

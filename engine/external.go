@@ -96,7 +96,7 @@ func (c *call) addExternalApplicant(ctx context.Context, doc *view.Case, d *desc
 // externalOptions returns what the caller can do to an external case.
 func (c *call) externalOptions(ctx context.Context, d *describe.ExternalCase) ([]view.Option, error) {
 	reach, err := c.Reach(ctx, OpCaseDo, d.Register.District)
-	if reach == ReachNothing { // their id means nobody here, or somebody else
+	if reach == ReachNothing || slices.Contains(c.config.disabledBuiltins(), Remind) { // without reach, their id means nobody here, or somebody else
 		return []view.Option{}, err
 	}
 	return d.Options(c.client.who.Officer), err

@@ -133,8 +133,8 @@ func (c *call) tryReceipt(ctx context.Context, r *request) (t triedReceipt, err 
 		_, err = decide(trial, d.File)
 		errors.As(err, &refusal)
 	}
-	if refusal != nil {
-		return t, c.refusalError(ctx, r, m, refusal)
+	if refusal != nil { // it may have been accepted before it was switched off
+		return t, c.unlessRetry(ctx, t.request, c.refusalError(ctx, r, m, refusal))
 	}
 	t.preview = d.Options(options)[0].Preview
 	return t, nil

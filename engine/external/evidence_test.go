@@ -2,12 +2,15 @@ package external_test
 
 import (
 	"bytes"
+	"context"
+	"database/sql"
 	"errors"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
@@ -173,4 +176,30 @@ func TestEvidenceConcernsNoCase(t *testing.T) {
 	c.MustDo(opened.Case, "consult", "an", before.Add(time.Minute))
 	Must(t, c.RunOnce(t.Context()))
 	c.CheckAudit()
+}
+
+func TestAProgramsReminderOfAnExternalCase(t *testing.T) {
+	ctx := t.Context()
+	s, err := sqlite.Open(ctx, sqlite.Config{Path: t.TempDir() + "/ward.db", Mode: sqlite.Create, Virtual: true})
+	Must(t, err)
+	defer s.Close()
+	c := AnotherNode(t, s, nil)
+	Must(t, c.Advance(ctx, Monday))
+	c.Load(Inspectorate)
+	c.Load(StaffedWard)
+	Must(t, c.Advance(ctx, Monday.Add(10*time.Hour)))
+	Must(t, ErrOf(external.For(c.Within("ward")).Load(ctx, "", listDue(time.February, 27))))
+	an, remind := c.AsOfficer("ward", "an"), engine.Command{Event: engine.Remind}
+	if seen, err := an.Case(ctx, caseCode); err != nil || len(seen.Next) != 1 || !seen.Next[0].Builtin {
+		t.Errorf("the options are %+v, %v", seen.Next, err)
+	}
+	withRow := remind
+	withRow.InTx = func(context.Context, *sql.Tx) error { return nil }
+	if _, err := an.Do(ctx, caseCode, withRow); !errors.Is(err, engine.ErrInvalid) {
+		t.Errorf("with a row that cannot be written: %v", err)
+	}
+	an = OpenCity(t, engine.Config{Store: s, Builtins: []string{}}).AsOfficer("ward", "an")
+	if seen, err := an.Case(ctx, caseCode); err != nil || len(seen.Next) > 0 || !errors.Is(ErrOf(an.Do(ctx, caseCode, remind)), engine.ErrRefused) {
+		t.Errorf("although it is switched off, it is offered or accepted: %+v, %v", seen.Next, err)
+	}
 }

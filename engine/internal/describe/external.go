@@ -155,7 +155,7 @@ func (d *ExternalCase) Options(officer string) []view.Option {
 	o := casefile.Option{Event: casefile.EventRemind, Title: casefile.BuiltinTitles[casefile.EventRemind], By: []string{casefile.ByLeader}}
 	return []view.Option{{
 		Event: o.Event, Title: o.Title.In(d.Lang), By: o.By, ByTitles: []string{d.say("lãnh đạo đơn vị đang giữ hoặc cấp trên", "a head of or above the holding unit")},
-		Possible: true, Needs: []string{}, Fields: []view.FormField{},
+		Builtin: true, Possible: true, Needs: []string{}, Fields: []view.FormField{},
 	}}
 }
 
