@@ -311,8 +311,11 @@ func TestADistrictThatNamesNoVersionRunsTheOneInFiles(t *testing.T) {
 func TestSetStaffKeepsOtherUnitsAndNamesTheOfficer(t *testing.T) {
 	c, _ := start(t, memory.New(memory.Config{Virtual: true}), release(1, ownBorough))
 	Must(t, ErrOf(admin.For(c.Client).SetStaff(t.Context(), admin.Staff{Units: []organisation.Unit{{ID: "archive", Parent: "desk"}}})))
-	if f, _ := exportedFile(c); len(f.Units) != 2 || f.Unit("desk").Head != "alice" {
+	if f, _ := exportedFile(c); len(f.Units) != 2 || f.Unit("desk").Title.EN != "Desk" {
 		t.Errorf("the units are %+v", f.Units)
+	}
+	if _, err := c.AsOfficer("borough", "alice").OpenCase(t.Context(), engine.Opening{Procedure: "licence"}); err == nil {
+		t.Error("an officer who was left out with her unit still has her rights")
 	}
 	staff := desk("bob")
 	staff.Units[0].Officers[0].Email = "no address"

@@ -18,22 +18,23 @@ import (
 // Staff is the organisation of a district, as a program keeps it in its own tables.
 type Staff struct {
 	// Units are units with all their officers. A unit without a title keeps its current one, and a title in one
-	// language is enough. A unit that is left out stays as it is, with its officers, unless it is in the Succeeds of
-	// another unit, which then takes over its cases. To empty a unit, give it without officers.
+	// language is enough. A unit that is left out stays, but has no officers and no head any more. To dissolve it, name
+	// it in the Succeeds of another unit, which then takes over its cases.
 	Units []organisation.Unit
 	// Roles say which units have each role of the procedures. If Roles is empty, the current bindings stay.
 	Roles []organisation.Binding
 	// Leave is all leave, past and future. Leave that is left out is removed.
 	Leave []organisation.Leave
 	// Base is the Base of the [Client.DistrictFile] from which the other fields were made. Only their differences from
-	// that file are then applied. If Base is empty, they replace the current staff, whoever has changed it.
+	// that file are then applied, so no unit may be left out. If Base is empty, they replace the current staff, whoever
+	// has changed it.
 	Base string
 }
 
 // SetStaff sets the units, roles and leave of the client's district, and keeps its calendar and procedures. It
 // records only the differences, so a program may call it at every start and after every change to its own tables.
 //
-// An officer who is left out of their unit loses its rights immediately, and their cases return to it. A vacant role gives
+// An officer who is left out loses their rights immediately, and their cases return to their unit. A vacant role gives
 // only a warning, and its cases wait until an officer gets the role.
 //
 // The caller needs [engine.OpDistrictLoad]. The errors are those of [Client.LoadDistrict], and name the place of a
@@ -48,7 +49,11 @@ func (c Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, err
 			return err
 		}
 		f := source.District("", []byte(current.File)).File
-		f.Units, f.Leave, f.Base = withOthers(withTitles(s.Units, f), f), s.Leave, cmp.Or(s.Base, f.Base)
+		units := withTitles(s.Units, f)
+		if s.Base == "" {
+			units = withOthers(units, f)
+		}
+		f.Units, f.Leave, f.Base = units, s.Leave, cmp.Or(s.Base, f.Base)
 		for _, fault := range (&organisation.File{Units: f.Units, Leave: f.Leave}).Check() { // errors that a file could not even express
 			if !fault.Warning {
 				return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Textf("%s: %v", "%s: %v", fault.Path, fault.Text)}
@@ -100,10 +105,12 @@ func (c Client) ForgetOfficer(ctx context.Context, officer string) error {
 	return call.ForgetOfficer(ctx, district, officer, by)
 }
 
-// withOthers returns units, and those of the current file that they neither replace nor succeed.
+// withOthers returns units, and those of the current file that they neither replace nor succeed. Those lose their
+// staff, because a program that groups its users by team leaves a team out when its last member has gone.
 func withOthers(units []organisation.Unit, current *organisation.File) []organisation.Unit {
 	for i, other := range current.Units {
 		if !slices.ContainsFunc(units, func(u organisation.Unit) bool { return u.ID == other.ID || slices.Contains(u.Succeeds, other.ID) }) {
+			other.Officers, other.Head = nil, ""
 			units = slices.Insert(units, min(i, len(units)), other)
 		}
 	}
