@@ -136,16 +136,9 @@ func setCookie(w http.ResponseWriter, name, value, path string, maxAge int) {
 // Accept-Language.
 func requestLanguage(r *http.Request) i18n.Lang {
 	if c, err := r.Cookie("lang"); err == nil {
-		return parseLang(c.Value)
+		return i18n.Lang(c.Value).Known()
 	}
 	return httpapi.Language(r)
-}
-
-func parseLang(lang string) i18n.Lang {
-	if lang == string(i18n.EN) {
-		return i18n.EN
-	}
-	return i18n.VI
 }
 
 // switchLanguage handles ?lang= by storing the choice in a cookie and redirecting to the
@@ -155,7 +148,7 @@ func switchLanguage(w http.ResponseWriter, r *http.Request) bool {
 	if !q.Has("lang") {
 		return false
 	}
-	setCookie(w, "lang", string(parseLang(q.Get("lang"))), "/", aboutAYear)
+	setCookie(w, "lang", string(i18n.Lang(q.Get("lang")).Known()), "/", aboutAYear)
 	q.Del("lang")
 	http.Redirect(w, r, withQuery(r, q), http.StatusSeeOther)
 	return true

@@ -687,7 +687,7 @@ func TestPagesSpeakTheChosenLanguage(t *testing.T) {
 	if to := got.Header().Get("Location"); to != "/?held=0" || !strings.HasPrefix(got.Header().Get("Set-Cookie"), "lang=en;") {
 		t.Errorf("%s, %s", to, got.Header().Get("Set-Cookie"))
 	}
-	for header, want := range map[string]string{"": "Việc của tôi", "en-GB, vi;q=0.5": "My work", "fr": "Việc của tôi"} {
+	for header, want := range map[string]string{"": "Việc của tôi", "en-GB, vi;q=0.5": "My work", "fr": "My work", "*": "Việc của tôi"} {
 		r := httptest.NewRequestWithContext(context.WithValue(t.Context(), userKey{}, "an"), http.MethodGet, "/", nil)
 		r.Header.Set("Accept-Language", header)
 		w := httptest.NewRecorder()

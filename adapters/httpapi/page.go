@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"html/template"
 	"net/http"
+	"slices"
 
 	"golang.org/x/text/language"
 
@@ -13,8 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Language returns the language that the Accept-Language header prefers. The default is
-// Config.Language, or Vietnamese for a request that did not pass through the handler of [New].
+// Language returns the language that the Accept-Language header prefers, or English if it names only unknown ones.
+// The default is Config.Language, or Vietnamese for a request that did not pass through the handler of [New].
 func Language(r *http.Request) i18n.Lang {
 	wanted, _, _ := language.ParseAcceptLanguage(r.Header.Get("Accept-Language")) // the best first; none if it is malformed
 	for _, tag := range wanted {
@@ -23,8 +24,14 @@ func Language(r *http.Request) i18n.Lang {
 			return lang
 		}
 	}
+	if len(wanted) > 0 && !slices.Contains(wanted, anyLanguage) {
+		return i18n.EN
+	}
 	return cmp.Or(web.RequestOf(r.Context()).Language, i18n.VI)
 }
+
+// anyLanguage is the tag for "*" in Accept-Language.
+var anyLanguage = language.Make("mul")
 
 // HashSource returns the Content-Security-Policy source that allows exactly this inline
 // style sheet or script.
