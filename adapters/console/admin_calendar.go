@@ -110,7 +110,7 @@ func (c *change) editYear() error {
 	if err != nil {
 		return errNoPage
 	}
-	f := c.file
+	f, local := c.file, c.cal.Zone()
 	isOfYear := func(x calendar.Closure) bool { return x.Date.Year() == year && len(x.Hours) == 0 }
 	closed, worked := slices.Clone(f.Closures), slices.Clone(f.Worked)
 	c.title = c.say("Lịch nghỉ năm %d", "Days off of %d", year)
@@ -125,14 +125,15 @@ func (c *change) editYear() error {
 	var swaps []string
 	for _, w := range worked {
 		if w.Date.Year() == year {
-			swaps = append(swaps, c.say("%s làm bù cho %s", "%s instead of %s", c.cal.Zone().FormatDate(w.Date), c.cal.Zone().FormatDate(w.For)))
+			swaps = append(swaps, c.say("%s làm bù cho %s", "%s instead of %s", local.FormatDate(w.Date), local.FormatDate(w.For)))
 		}
 	}
-	off := c.ask("closed", "long", c.say("Ngày nghỉ", "Days off"), formatClosures(closed, c.lang)).
-		hint(c.say("Mỗi dòng một đợt, như: 04/02 - 08/02 Tết Nguyên đán", "One period on each line, like: 04/02 - 08/02 Lunar New Year"))
+	february := func(day int) string { return local.FormatDate(calendar.DateOf(year, time.February, day)) }
+	off := c.ask("closed", "long", c.say("Ngày nghỉ", "Days off"), formatClosures(closed, c.lang, local)).
+		hint(c.say("Mỗi dòng một đợt, như: %s - %s Tết Nguyên đán", "One period on each line, like: %s - %s Lunar New Year", february(14), february(18)))
 	swapped := c.ask("worked", "long", c.say("Ngày làm bù", "Days worked by swap"), strings.Join(swaps, "\n")).
-		hint(c.say("Mỗi dòng một ngày, như: 20/02 làm bù cho 11/02", "One day on each line, like: 20/02 instead of 11/02"))
-	f.Closures = append(slices.DeleteFunc(f.Closures, isOfYear), readClosures(off, year, closed)...)
+		hint(c.say("Mỗi dòng một ngày, như: %s làm bù cho %s", "One day on each line, like: %s instead of %s", february(20), february(19)))
+	f.Closures = append(slices.DeleteFunc(f.Closures, isOfYear), readClosures(off, year, closed, local)...)
 	f.Worked = slices.DeleteFunc(f.Worked, func(w calendar.WorkedDay) bool { return w.Date.Year() == year })
 	c.readSwaps(swapped, year, worked)
 	if inForce.Provisional {
@@ -142,7 +143,7 @@ func (c *change) editYear() error {
 }
 
 // formatClosures writes one line for each run of days with the same title.
-func formatClosures(list []calendar.Closure, lang i18n.Lang) string {
+func formatClosures(list []calendar.Closure, lang i18n.Lang, local calendar.Zone) string {
 	slices.SortFunc(list, func(x, y calendar.Closure) int { return cmp.Compare(x.Date, y.Date) })
 	var lines []string
 	for len(list) > 0 {
@@ -150,8 +151,8 @@ func formatClosures(list []calendar.Closure, lang i18n.Lang) string {
 		for n < min(len(list), maxClosedDays) && list[n].Date == list[n-1].Date+1 && list[n].Title == list[0].Title {
 			n++
 		}
-		days, title := dateRange(calendar.Zone{}, list[0].Date, list[n-1].Date), list[0].Title.In(lang)
-		if _, _, words := readDays(days+" "+title, list[0].Date.Year()); words != title { // it begins like a date, for example
+		days, title := dateRange(local, list[0].Date, list[n-1].Date), list[0].Title.In(lang)
+		if _, _, words := readDays(days+" "+title, list[0].Date.Year(), local); words != title { // it begins like a date, for example
 			title = "«" + title + "»"
 		}
 		lines, list = append(lines, days+" "+title), list[n:]
@@ -160,12 +161,12 @@ func formatClosures(list []calendar.Closure, lang i18n.Lang) string {
 }
 
 // readClosures reads what formatClosures writes. A title of known keeps its other language and its basis.
-func readClosures(in *input, year int, known []calendar.Closure) (list []calendar.Closure) {
+func readClosures(in *input, year int, known []calendar.Closure, local calendar.Zone) (list []calendar.Closure) {
 	for line := range strings.Lines(in.Value()) {
 		if line = strings.TrimSpace(line); line == "" {
 			continue
 		}
-		from, to, words := readDays(line, year)
+		from, to, words := readDays(line, year, local)
 		title, ok := i18n.Parse(words)
 		if to = cmp.Or(to, from); !ok || from.Year() != year || to.Year() != year || to < from || to-from >= maxClosedDays {
 			in.refuse("Không đọc được «%s». Viết một hoặc hai ngày của năm %d, rồi đến tên ngày nghỉ.", "Cannot read «%s». Write one or two dates of %d, and then the name of the holiday.", line, year)
@@ -177,7 +178,7 @@ func readClosures(in *input, year int, known []calendar.Closure) (list []calenda
 		}
 		for closure.Date = from; closure.Date <= to; closure.Date++ {
 			if slices.ContainsFunc(list, func(x calendar.Closure) bool { return x.Date == closure.Date }) {
-				in.refuse("Ngày %s có hai lần.", "%s is there twice.", view.FormatDate(closure.Date))
+				in.refuse("Ngày %s có hai lần.", "%s is there twice.", local.FormatDate(closure.Date))
 				return nil
 			}
 			list = append(list, closure)
@@ -192,7 +193,7 @@ func (c *change) readSwaps(in *input, year int, known []calendar.WorkedDay) {
 		if line = strings.TrimSpace(line); line == "" {
 			continue
 		}
-		day, dayOff, _ := readDays(line, year)
+		day, dayOff, _ := readDays(line, year, c.cal.Zone())
 		w := calendar.WorkedDay{Date: day, For: dayOff, Title: i18n.T("Làm bù", "Worked by swap")}
 		if i := slices.IndexFunc(known, func(x calendar.WorkedDay) bool { return x.Date == day && x.For == dayOff }); i >= 0 {
 			w = known[i]
@@ -209,20 +210,29 @@ func (c *change) readSwaps(in *input, year int, known []calendar.WorkedDay) {
 	}
 }
 
+// typedDay matches a date, and separately a year that follows it.
+const typedDay = `(\d{4}-\d{2}-\d{2}|\d{1,2}[/.]\d{1,2})([/.]\d{2,4})?`
+
 // typedDays matches a line that begins with a date, perhaps followed by a few words and another.
-var typedDays = regexp.MustCompile(`^(\d{1,2}[/.]\d{1,2})([/.]\d{2,4})?(?:(?:\s*[-–—]\s*|\s+(?i:đến|đến hết|to|làm bù cho|bù cho|cho|instead of|for)\s+)(\d{1,2}[/.]\d{1,2})([/.]\d{2,4})?)?(?:[\s:,]+(\D.*))?$`)
+var typedDays = regexp.MustCompile(`^` + typedDay + `(?:(?:\s*[-–—]\s*|\s+(?i:đến|đến hết|to|làm bù cho|bù cho|cho|instead of|for)\s+)` + typedDay + `)?(?:[\s:,]+(\D.*))?$`)
 
 // readDays reads the one or two dates with which a line begins, and the words after them. A date
 // without a year is of the given one. A date that is missing is 0, and both are if either is wrong. Words between
 // « and » are taken as they are.
-func readDays(line string, year int) (first, second calendar.Date, words string) {
+func readDays(line string, year int, local calendar.Zone) (first, second calendar.Date, words string) {
 	parts := typedDays.FindStringSubmatch(line)
 	if parts == nil {
 		return 0, 0, ""
 	}
-	first, ok := calendar.ParseTypedDate(parts[1] + cmp.Or(parts[2], "/"+strconv.Itoa(year)))
+	parse := func(day, itsYear string) (calendar.Date, bool) {
+		if d, ok := local.ParseDate(day + itsYear); ok {
+			return d, true
+		}
+		return local.ParseDate(day + itsYear + "/" + strconv.Itoa(year))
+	}
+	first, ok := parse(parts[1], parts[2])
 	if ok && parts[3] != "" {
-		second, ok = calendar.ParseTypedDate(parts[3] + cmp.Or(parts[4], "/"+strconv.Itoa(year)))
+		second, ok = parse(parts[3], parts[4])
 	}
 	if words = strings.TrimSpace(parts[5]); !ok || strayDate.MatchString(words) {
 		return 0, 0, ""
@@ -235,4 +245,4 @@ func readDays(line string, year int) (first, second calendar.Date, words string)
 
 // strayDate matches words that begin like another date of the period: "và 05/02 Tết". In "Quốc khánh 2/9"
 // the date is part of the name.
-var strayDate = regexp.MustCompile(`^(?i:và|and|&|\+|[-–—]|tới|until)?\s*\d{1,2}[/.]\d`)
+var strayDate = regexp.MustCompile(`^(?i:và|and|&|\+|[-–—]|tới|until)?\s*(\d{1,2}[/.]|\d{4}-\d{2}-)\d`)

@@ -18,15 +18,29 @@ func FuzzReadClosures(f *testing.F) {
 	f.Fuzz(func(t *testing.T, typed string) {
 		form := &inputs{language: i18n.VI, posted: url.Values{"days": {typed}}}
 		in := form.ask("days", "long", "", "")
-		list := readClosures(in, 2027, nil)
+		list := readClosures(in, 2027, nil, calendar.Zone{})
 		if in.Problem != "" {
 			return
 		}
-		written := form.ask("none", "long", "", formatClosures(list, i18n.VI))
-		if back := readClosures(written, 2027, list); !slices.EqualFunc(back, list, func(a, b calendar.Closure) bool {
+		written := form.ask("none", "long", "", formatClosures(list, i18n.VI, calendar.Zone{}))
+		if back := readClosures(written, 2027, list, calendar.Zone{}); !slices.EqualFunc(back, list, func(a, b calendar.Closure) bool {
 			return a.Date == b.Date && a.Title.VI == b.Title.VI
 		}) {
 			t.Errorf("%q is written as %q: %s", typed, written.Value(), written.Problem)
 		}
 	})
+}
+
+func TestDaysOffAreTypedInTheCalendarsOrder(t *testing.T) {
+	closed := []calendar.Closure{{Date: calendar.DateOf(2027, 7, 4), Title: i18n.Verbatim("Fair")}, {Date: calendar.DateOf(2027, 7, 5), Title: i18n.Verbatim("Fair")}}
+	for order, typed := range map[calendar.DateOrder]string{
+		calendar.DayFirst: "4/7 - 5/7 Fair", calendar.MonthFirst: "7/4 - 7/5 Fair", calendar.YearFirst: "2027-07-04 - 2027-07-05 Fair",
+	} {
+		local := (&calendar.Data{Dates: order}).LocalZone()
+		for _, line := range []string{typed, formatClosures(closed, i18n.EN, local)} {
+			if from, to, words := readDays(line, 2027, local); from != closed[0].Date || to != closed[1].Date || words != "Fair" {
+				t.Errorf("%q is read as %s to %s, %q", line, from, to, words)
+			}
+		}
+	}
 }

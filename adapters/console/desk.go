@@ -574,8 +574,7 @@ func (req *request) teamWorkload() (team []colleague, err error) {
 		for _, id := range slices.Sorted(maps.Keys(u.Officers)) {
 			member := colleague{ID: id, Name: req.home.OfficerName(id), Unit: u.Title}
 			if l := req.home.LeaveOn(id, today); l != nil {
-				_, month, day := l.To.Civil()
-				member.Away = req.say("nghỉ đến %02d/%02d", "away until %d/%d", day, int(month))
+				member.Away = req.say("nghỉ đến %s", "away until %s", view.ShortDate(l.To).In(req.lang))
 			}
 			held, err := req.client.Cases(req.ctx(), engine.Query{Unit: u.ID, Officer: id, Open: true})
 			if err != nil {

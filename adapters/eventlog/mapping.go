@@ -54,7 +54,7 @@ type Mapping struct {
 func (m *Mapping) LoadCalendar(name string, load func(name string) (*calendar.Calendar, error)) (*calendar.Calendar, error) {
 	m = cmp.Or(m, &Mapping{})
 	cal, err := load(cmp.Or(name, m.Calendar, "weekdays"))
-	if err != nil || m.Offset == nil || m.Offset.Zone() == cal.Zone() {
+	if err != nil || m.Offset == nil || m.Offset.Zone().Equal(cal.Zone()) {
 		return cal, err
 	}
 	d := cal.Data()

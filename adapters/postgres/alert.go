@@ -130,7 +130,7 @@ func (s *Store) Alerts(ctx context.Context) (all []view.Alert, err error) {
 	for _, end := range passwordEnds {
 		all = append(all, view.Alert{
 			What: "password", Left: end.Sub(now) - passwordNotice,
-			Cause:  i18n.Textf("Mật khẩu của máy chủ ở PostgreSQL chỉ dùng được đến %s.", "The server's password for PostgreSQL is valid only until %s.", end.Local().Format("02/01/2006")),
+			Cause:  i18n.Textf("Mật khẩu của máy chủ ở PostgreSQL chỉ dùng được đến %s.", "The server's password for PostgreSQL is valid only until %s.", end.Local().Format(time.DateOnly)),
 			Remedy: i18n.T("Người vận hành gia hạn bằng alter role … valid until.", "The operator extends it with alter role … valid until."),
 		})
 	}

@@ -97,7 +97,7 @@ func loadResultText(l view.LoadResult, lang i18n.Lang) string {
 				d.Title, p.Count(len(d.Changes), "thay đổi", "change", "changes"), d.Position)
 		case d.On != nil:
 			p.Line(p.Say("%s: tệp chờ đến ngày %s; khi đó mới ghi vào sổ đăng ký", "%s: the file is scheduled for %s and will be recorded then"),
-				d.Title, view.FormatDate(*d.On))
+				d.Title, d.Zone.FormatDate(*d.On))
 		default:
 			p.Line(p.Say("%s: %s, sổ đăng ký đến mục %d, lịch %s", "%s: %s, register up to record %d, calendar %s"),
 				d.Title, p.Count(d.Records, "thay đổi", "change", "changes"), d.Position, d.Calendar)

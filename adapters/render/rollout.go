@@ -87,7 +87,7 @@ func (p *Printer) rolloutOutcome(r view.Rollout, d *view.RolloutDistrict) string
 	}
 	when := p.Say("từ bây giờ", "from now")
 	if d.On != nil {
-		when = p.Say("từ ", "from ") + view.FormatDate(*d.On)
+		when = p.Say("từ ", "from ") + d.Zone.FormatDate(*d.On)
 	}
 	switch {
 	case !r.IsWithdrawal:

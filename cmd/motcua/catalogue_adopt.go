@@ -21,7 +21,7 @@ import (
 // catalogueAdopt is `motcua catalogue adopt`.
 type catalogueAdopt struct {
 	admin.Adoption
-	at string
+	at, on string
 }
 
 func catalogueAdoptCmd(a *app) *cobra.Command {
@@ -48,7 +48,7 @@ decision are adopted together. A new procedure of the province goes only where -
 		RunE: cli.Interruptible(a.update(o.run)),
 	}
 	f := a.Flags(c)
-	f.Add(dateFlag(&o.On), "--on DATE", "ngày có hiệu lực; bỏ trống: ngày ghi trong thủ tục, hoặc ngay bây giờ",
+	f.Add(&o.on, "--on DATE", "ngày có hiệu lực; bỏ trống: ngày ghi trong thủ tục, hoặc ngay bây giờ",
 		"Schedule it for this date (default: the date in the procedure, or now)")
 	f.Add(&o.Districts, "--district DISTRICT", "chỉ ở địa phương này; ghi được nhiều lần", "Only in this district; may be repeated")
 	f.Add(&o.Decision, "--decision NUMBER", "mọi thủ tục đã công bố theo quyết định này", "Take all published procedures of this decision")
@@ -64,6 +64,10 @@ decision are adopted together. A new procedure of the province goes only where -
 func (o *catalogueAdopt) run(ctx context.Context, s *session, args []string) (err error) {
 	for i := 0; err == nil && i < len(o.Districts); i++ {
 		o.Districts[i], err = s.Resolve(ctx, engine.NounDistrict, engine.Scope{}, o.Districts[i])
+	}
+	if err == nil {
+		local, _ := s.engine.Zone(ctx, append(o.Districts, s.home)[0]) // the adoption reports a failure
+		o.On, err = parseOptionalDate(o.on, local)
 	}
 	if err == nil {
 		err = s.advanceTo(ctx, o.at)

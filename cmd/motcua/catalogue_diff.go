@@ -51,8 +51,9 @@ would have been late, and at which step.`),
 			}
 			doc := view.NewProcedureDiff(from, to, a.Lang)
 			var o admin.LookBackOptions
-			if o.From, err = parseOptionalDate(first); err == nil {
-				o.To, err = parseOptionalDate(last)
+			local := s.zoneOf(ctx, nil)
+			if o.From, err = parseOptionalDate(first, local); err == nil {
+				o.To, err = parseOptionalDate(last, local)
 			}
 			if err == nil && district != "" {
 				err = s.within(ctx, &district)
@@ -70,9 +71,9 @@ would have been late, and at which step.`),
 	return c
 }
 
-// parseOptionalDate returns 0 for "".
-func parseOptionalDate(typed string) (calendar.Date, error) {
-	date, ok := calendar.ParseDate(typed)
+// parseOptionalDate parses a date in the order of a zone. It returns 0 for "".
+func parseOptionalDate(typed string, local calendar.Zone) (calendar.Date, error) {
+	date, ok := local.ParseDate(typed)
 	if !ok && typed != "" {
 		return 0, cli.BadInput("không đọc được ngày %q; viết như 2026-12-01", "invalid date %q; write it like 2026-12-01", typed)
 	}

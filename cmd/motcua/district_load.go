@@ -20,7 +20,7 @@ import (
 // districtLoad is `motcua district load`.
 type districtLoad struct {
 	admin.LoadOptions
-	at                    string
+	at, on                string
 	districts, procedures []engine.File
 }
 
@@ -45,22 +45,11 @@ func districtLoadCmd(a *app) *cobra.Command {
 	f := a.Flags(c)
 	f.Add(&l.By, "--as OFFICER", "ai thay đổi: mã công chức; bỏ trống thì sổ ghi: dòng lệnh",
 		"Record this officer as the author (default: the command line)")
-	f.Add(dateFlag(&l.On), "--on DATE", "ngày tệp có hiệu lực, như 2026-07-01; đến ngày đó mới ghi",
+	f.Add(&l.on, "--on DATE", "ngày tệp có hiệu lực, như 2026-07-01; đến ngày đó mới ghi",
 		"Schedule the file to take effect on this date, such as 2026-07-01")
 	f.Add(&l.DryRun, "--dry-run", "chỉ cho biết tệp thay đổi gì và chạm đến hồ sơ nào", "Only show what the file changes, and which open cases it touches")
 	f.Add(&l.at, "--at TIME", "thời điểm ghi (chỉ với đồng hồ ảo)", "Record the change at this time (virtual clock only)")
 	return c
-}
-
-// dateFlag returns the parser of a flag whose value is a date.
-func dateFlag(date *calendar.Date) func(string) error {
-	return func(typed string) error {
-		var ok bool
-		if *date, ok = calendar.ParseTypedDate(typed); !ok && typed != "" {
-			return cli.BadInput("ngày %q không đọc được; viết như 2026-07-01", "invalid date %q; expected one like 2026-07-01", typed)
-		}
-		return nil
-	}
 }
 
 // withFoldersExpanded replaces each folder among the arguments with its district files, if it has any.
@@ -125,7 +114,10 @@ func (s *session) zoneOf(ctx context.Context, districts []engine.File) calendar.
 	return zone
 }
 
-func (l *districtLoad) run(ctx context.Context, s *session) error {
+func (l *districtLoad) run(ctx context.Context, s *session) (err error) {
+	if l.On, err = parseOptionalDate(l.on, s.zoneOf(ctx, l.districts)); err != nil {
+		return err
+	}
 	if err := s.advanceTo(ctx, l.at, l.districts...); err != nil {
 		return err
 	}

@@ -11,11 +11,12 @@ import (
 	"github.com/motcua/motcua/adapters/annex"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/calendar"
 )
 
 // procedureImportCmd writes a short file for each table of an annex. It exits with 2 if no table became a procedure.
 func procedureImportCmd(a *app) *cobra.Command {
-	folder, o := "", annex.Options{}
+	folder, from, o := "", "", annex.Options{}
 	c := &cobra.Command{
 		Use:   "import FILE",
 		Short: a.Say("Tạo tệp thủ tục từ phụ lục của quyết định (.docx, .xlsx, .csv, văn bản)", "Write procedure files from a decision's annex (.docx, .xlsx, .csv or text)"),
@@ -25,7 +26,10 @@ phiên bản kế tiếp của thủ tục đó, và các cách ghi đã xác nh
 procedure becomes its next version, and wordings that were confirmed before keep their roles.`),
 		Example: `  motcua procedure import phu-luc.docx --out imported --decision "15/QĐ-UBND ngày 05/01/2027" --from 2027-02-01`,
 		Args:    cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
+		RunE: func(c *cobra.Command, args []string) (err error) {
+			if o.From, err = parseOptionalDate(from, calendar.Vietnam.Zone()); err != nil { // as the decision writes it
+				return err
+			}
 			if o.Level != "" && o.Level != "commune" && o.Level != "province" {
 				return cli.BadInput("cấp %q không hợp lệ; ghi commune hoặc province", "invalid level %q; write commune or province", o.Level)
 			}
@@ -66,7 +70,7 @@ procedure becomes its next version, and wordings that were confirmed before keep
 	}
 	f := a.Flags(c)
 	f.Add(&o.Decision, "--decision NUMBER", "số và ngày của quyết định; bỏ trống: theo phụ lục", "The number and date of the decision (default: what the annex says)")
-	f.Add(dateFlag(&o.From), "--from DATE", "ngày quyết định có hiệu lực", "The date on which the decision takes effect")
+	f.Add(&from, "--from DATE", "ngày quyết định có hiệu lực", "The date on which the decision takes effect")
 	f.Add(&o.Level, "--level LEVEL", "commune hoặc province, cho các bảng không cho biết cấp", "commune or province, for tables that do not show their level")
 	f.Add(&o.Body, "--body NAME", "cơ quan của các bảng không nêu cơ quan, như «Sở Y tế»", "The body of tables that name none, such as «Sở Y tế»")
 	f.Require(&folder, "--out FOLDER", "thư mục để ghi các tệp; không ghi đè tệp nào", "Write the files into this folder; none is overwritten")

@@ -150,9 +150,6 @@ func (a *app) openForUpdate(ctx context.Context, mode cli.OpenMode) (*session, e
 // openAsOf opens --db for a query as of an instant or a date, or as of now if asOf is "". It changes no byte: work
 // that is due but not yet recorded is projected in memory.
 func (a *app) openAsOf(ctx context.Context, asOf string) (*session, error) {
-	if _, err := view.ParseAsOf(asOf, calendar.Zone{}); err != nil {
-		return nil, err
-	}
 	s, err := a.open(ctx, a.DB, cli.ReadOnly)
 	if err != nil {
 		return nil, err

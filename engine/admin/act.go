@@ -331,7 +331,7 @@ func (x *act) describeLineage(ctx context.Context, l *lineage, succeeded bool) (
 			d.Status = t.status
 		}
 		if t.on != 0 && (d.On == nil || t.on > *d.On) {
-			d.On = &t.on
+			d.On, d.Zone = &t.on, t.state.Zone()
 		}
 		if !x.isList() {
 			d.From, d.To = t.From, t.To

@@ -205,6 +205,7 @@ func (c *call) describeLoad(ctx context.Context, l *tenant.Loaded, on calendar.D
 	}
 	if on != 0 {
 		doc.On = &on
+		doc.Zone, _ = c.Node.Zone(ctx, l.District) // a district that does not exist yet has none
 	}
 	for _, change := range l.Changes {
 		doc.Changes = append(doc.Changes, change.In(lang))

@@ -232,7 +232,7 @@ func (r *rollout) warnOfScheduledFiles(t *target) {
 		}
 		if file = next; hasAny(source.CheckAdoption(after, t.machine.Machine, t.machine.Definition)) {
 			t.warnings = append(t.warnings, i18n.Textf("sau tệp chờ ngày %s, địa phương không còn đáp ứng phiên bản này, ví dụ vì khuyết một vai trò; hãy xem lại tệp đó",
-				"after the file scheduled for %s, the district no longer fits this version, for example because a role is vacant; review that file", view.FormatDate(p.Date())))
+				"after the file scheduled for %s, the district no longer fits this version, for example because a role is vacant; review that file", t.state.Zone().FormatDate(p.Date())))
 			return
 		}
 	}
@@ -263,13 +263,13 @@ func (r *rollout) dateIn(t *target) (calendar.Date, error) {
 	switch {
 	case r.On != 0 && r.On < today:
 		return 0, &errs.Error{
-			Kind: errs.ErrInvalid, Message: i18n.Textf("ngày %s đã qua", "%s is past", view.FormatDate(r.On)),
+			Kind: errs.ErrInvalid, Message: i18n.Textf("ngày %s đã qua", "%s is past", t.state.Zone().FormatDate(r.On)),
 			Hint: i18n.T("không áp dụng lùi ngày được; bỏ ngày để áp dụng ngay", "nothing can be backdated; leave the date out to adopt it now"),
 		}
 	case on < legal:
 		return 0, &errs.Error{
 			Kind: errs.ErrInvalid, Hint: i18n.T("chọn ngày đó hoặc ngày sau", "choose that date or a later one"),
-			Message: i18n.Textf("phiên bản %d của «%v» chỉ áp dụng từ %s", "version %d of «%v» applies only from %s", t.To, t.machine.Title, view.FormatDate(legal)),
+			Message: i18n.Textf("phiên bản %d của «%v» chỉ áp dụng từ %s", "version %d of «%v» applies only from %s", t.To, t.machine.Title, t.state.Zone().FormatDate(legal)),
 		}
 	case t.notBefore > today:
 		return t.notBefore, nil
@@ -284,7 +284,7 @@ func (r *rollout) dateIn(t *target) (calendar.Date, error) {
 func (r *rollout) checkCalendar(ctx context.Context, t *target) (isSame bool, err error) {
 	old := t.state.LatestCalendar()
 	if on := max(t.on, old.DateOf(r.now)); !r.now.IsZero() && !r.Calendar.Covers(on) {
-		return false, &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Textf("%v không có ngày %s", "%v does not cover %s", r.subjectText(), view.FormatDate(on))}
+		return false, &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Textf("%v không có ngày %s", "%v does not cover %s", r.subjectText(), t.state.Zone().FormatDate(on))}
 	}
 	if day := max(old.Data().From, r.Calendar.Data().From); !old.Midnight(day).Equal(r.Calendar.Midnight(day)) {
 		t.obstacles.Others = append(t.obstacles.Others, i18n.T("lịch này theo múi giờ khác", "the calendar is for another time zone"))
@@ -305,7 +305,7 @@ func (r *rollout) checkCalendar(ctx context.Context, t *target) (isSame bool, er
 	if is.From > was.From || is.To < was.To {
 		t.warnings = append(t.warnings, i18n.Textf("lịch này chỉ có từ %s đến %s, còn lịch trước có từ %s đến %s; ngoài khoảng đó không tính được thời hạn",
 			"the calendar covers only %s to %s, and the one before covered %s to %s; no limit can be counted outside it",
-			view.FormatDate(is.From), view.FormatDate(is.To), view.FormatDate(was.From), view.FormatDate(was.To)))
+			t.state.Zone().FormatDate(is.From), t.state.Zone().FormatDate(is.To), t.state.Zone().FormatDate(was.From), t.state.Zone().FormatDate(was.To)))
 	}
 	return false, nil
 }

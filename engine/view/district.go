@@ -191,6 +191,8 @@ type LoadedDistrict struct {
 	Cautions []string `json:"-"`
 	// IsEarly reports that the file names a procedure which takes effect only later.
 	IsEarly bool `json:"-"`
+	// Zone is the local time, in whose order the text shows On.
+	Zone calendar.Zone `json:"-"`
 }
 
 // ContinuedDistrict is a continued district whose register the same file changed.

@@ -55,6 +55,8 @@ type RolloutDistrict struct {
 	Unfilled    []UnfilledRole `json:"unfilled,omitempty"`  // the roles that it must still fill
 	Problems    []string       `json:"problems,omitempty"`  // what else it must mend first, in the reader's language
 	Warnings    []string       `json:"warnings,omitempty"`  // what it loses, such as years that its calendar covered, in the reader's language
+	// Zone is the local time, in whose order the text shows On.
+	Zone calendar.Zone `json:"-"`
 }
 
 // UnfilledRole is a role that is bound to no unit, or that nobody has in a unit that needs it.

@@ -30,7 +30,7 @@ var certificateFailure = view.Alert{
 func certificateAlert(expires, due time.Time, remedy i18n.Text) []view.Alert {
 	return []view.Alert{{
 		What: "certificate", Left: time.Until(due), Remedy: remedy,
-		Cause: i18n.Textf("Chứng thư HTTPS của máy chủ chỉ dùng được đến %s.", "The server's HTTPS certificate is valid only until %s.", expires.Local().Format("02/01/2006")),
+		Cause: i18n.Textf("Chứng thư HTTPS của máy chủ chỉ dùng được đến %s.", "The server's HTTPS certificate is valid only until %s.", expires.Local().Format(time.DateOnly)),
 	}}
 }
 

@@ -147,7 +147,7 @@ func (c *Case) RegisterRow() view.SlipCase {
 	if due, _ := promisedDue(c.File.Clocks); !due.IsZero() {
 		row.Due = cal.Zone().FormatDate(cal.DueDate(due)) + view.ProvisionalNote(view.IsProvisional(cal, due)).In(c.Lang)
 	}
-	day := func(t time.Time) string { return textIf(!t.IsZero(), view.FormatDate(cal.DateOf(t))) }
+	day := func(t time.Time) string { return textIf(!t.IsZero(), cal.Zone().Format(t, "{date}")) }
 	row.Decided, row.HandedOver = day(c.History.Decided()), day(c.History.HandedOver())
 	if c.File.Ended() {
 		row.Notes = []string{casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang) + textIf(row.Decided == "", ", "+day(c.File.Visit.Stopped))}

@@ -17,7 +17,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // Adoption is the decision that one district uses a version of a procedure, or a base calendar. It is recorded at
@@ -287,7 +286,7 @@ func (r *Registry) checkKeepsPlan(ctx context.Context, f *checkedFile, p *Plan) 
 	}
 	return &errs.Error{
 		Kind: errs.ErrInvalid, Message: i18n.Textf("thay đổi này cản trở việc áp dụng đã lên lịch cho ngày %s: %v",
-			"this change would hold up what is scheduled for %s: %v", view.FormatDate(p.Date()), why),
+			"this change would hold up what is scheduled for %s: %v", before.Zone().FormatDate(p.Date()), why),
 		Hint: i18n.T("sửa từ tệp hiện hành của địa phương; vai trò có thể tạm khuyết người, nhưng phải còn gắn với đơn vị",
 			"begin with the district's current file; a role may be vacant, but must stay bound to a unit"),
 	}
