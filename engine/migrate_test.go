@@ -584,6 +584,7 @@ func TestAWaivedStepIsAFinding(t *testing.T) {
 		{"desk signs+one person", "", "no longer requires another person"},
 		{"sign renamed", "", "«Sign» is waived for 1 case"},
 		{"sign renamed+one person", "", "no longer requires another person"},
+		{"sign renamed+one, renamed", "", "no longer requires another person"},
 		{"no signing", "pass sign", "1 case migrated"},
 		{"longer", "", "1 case migrated"},
 	} {

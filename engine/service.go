@@ -223,12 +223,20 @@ func (c *call) isServed(ctx context.Context, m *procedure.Machine, f *casefile.C
 		return true, nil
 	}
 	// It must still learn that its move has landed, or has come too late.
+	var visited []string // under the names of the case's present version
 	for e, err := range c.journal(ctx, node.CaseKey(f.District, f.ID), 0) {
-		if s := m.State(e.To); err != nil || s != nil && c.client.who.Service.does(s.Task) {
-			return err == nil, err
+		if err != nil {
+			return false, err
 		}
+		for i := 0; e.Migration != nil && i < len(visited); i++ {
+			visited[i] = e.Migration.States.Rename(visited[i])
+		}
+		visited = append(visited, e.To)
 	}
-	return false, nil
+	return slices.ContainsFunc(visited, func(name string) bool {
+		s := m.State(name)
+		return s != nil && c.client.who.Service.does(s.Task)
+	}), nil
 }
 
 // outsidersAccess is access for a service that acts for no officer.

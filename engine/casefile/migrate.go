@@ -81,7 +81,7 @@ func (d *decider) migrate(now time.Time) error {
 		return d.refuse(CodeNotMigrated, why)
 	}
 	renamed := d.fork() // every check and count runs under the new names
-	renamed.m = d.m.WithStatesRenamed(r.States.rename)
+	renamed.m = d.m.WithStatesRenamed(r.States.Rename)
 	renamed.c.renameStates(r.States)
 	if why := renamed.obstacle(r.To); !why.IsZero() {
 		return d.refuse(CodeNotMigrated, why)

@@ -126,7 +126,11 @@ func (d *decider) relocatedMoves(to *procedure.Machine, was *procedure.State) (m
 	for _, s := range to.States {
 		for _, mv := range s.Moves {
 			isNew := !slices.ContainsFunc(movesOf(d.m, s.Name), func(o *procedure.Move) bool { return o.Event == mv.Event })
-			if old := was.Move(mv.Event); old != nil && len(old.NotBy) > 0 && isNew {
+			old := was.Move(mv.Event)
+			if i := slices.IndexFunc(was.Moves, func(o *procedure.Move) bool { return o.Branches[0].To == mv.Branches[0].To }); old == nil && i >= 0 && d.m.State(s.Name) == nil {
+				old = was.Moves[i] // both the step and the move have new names
+			}
+			if old != nil && len(old.NotBy) > 0 && isNew {
 				moves = append(moves, mv)
 			}
 		}
@@ -153,7 +157,7 @@ func (d *decider) formerMoves(to *procedure.Machine, was *procedure.State, mv *p
 	}
 	former := slices.DeleteFunc(slices.Clone(was.Moves), func(old *procedure.Move) bool { return !slices.ContainsFunc(old.Branches, sharesTarget) })
 	for _, old := range was.Moves {
-		if to.State(was.Name).Move(old.Event) == nil && len(former) == 0 && slices.ContainsFunc(old.Branches, d.leadsToWaived) {
+		if is := to.State(was.Name); is != nil && is.Move(old.Event) == nil && len(former) == 0 && slices.ContainsFunc(old.Branches, d.leadsToWaived) {
 			former = append(former, old)
 		}
 	}

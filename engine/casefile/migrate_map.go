@@ -25,9 +25,9 @@ func NewStateMap(states map[string]string) (m StateMap) {
 	return m
 }
 
-// rename returns the name of an old state after the migration. A waived step whose name passes to another gets a name
+// Rename returns the name of an old state after the migration. A waived step whose name passes to another gets a name
 // that no procedure can have.
-func (m StateMap) rename(name string) string {
+func (m StateMap) Rename(name string) string {
 	i := slices.IndexFunc(m, func(x StateMapping) bool { return x.From == name })
 	switch {
 	case i >= 0 && m[i].To != "":
@@ -38,12 +38,12 @@ func (m StateMap) rename(name string) string {
 	return name
 }
 
-// former is the inverse of rename. A new state that has taken the name of an old one gets a name that no procedure can have.
+// former is the inverse of Rename. A new state that has taken the name of an old one gets a name that no procedure can have.
 func (m StateMap) former(name string) string {
 	if i := slices.IndexFunc(m, func(x StateMapping) bool { return x.To == name }); i >= 0 {
 		return m[i].From
 	}
-	if m.rename(name) != name {
+	if m.Rename(name) != name {
 		return "~" + name
 	}
 	return name
@@ -52,7 +52,7 @@ func (m StateMap) former(name string) string {
 // waived returns the old name of the step with a new name if the map waives that step, and otherwise "".
 func (m StateMap) waived(name string) string {
 	for _, x := range m {
-		if x.To == "" && m.rename(x.From) == name {
+		if x.To == "" && m.Rename(x.From) == name {
 			return x.From
 		}
 	}
@@ -73,7 +73,7 @@ func CheckStateMap(from, to *procedure.Machine, m StateMap) i18n.Text {
 				"«%s» can only map to a state of its kind: a step to a step, and a final state to one with the same outcome", x.From)
 		}
 		for _, other := range from.States {
-			if x.To != "" && other.Name != x.From && m.rename(other.Name) == x.To {
+			if x.To != "" && other.Name != x.From && m.Rename(other.Name) == x.To {
 				return i18n.Textf("cả «%s» và «%s» đều thành «%s»; mỗi trạng thái mới chỉ ứng với một trạng thái cũ",
 					"both «%s» and «%s» would become «%s»; a new state can stand for only one old state", x.From, other.Name, x.To)
 			}
@@ -95,19 +95,19 @@ func (c *Case) renameStates(m StateMap) {
 	if len(m) == 0 {
 		return
 	}
-	c.State = m.rename(c.State)
+	c.State = m.Rename(c.State)
 	var counts []Tally
 	for _, t := range c.StateCounts {
-		name := m.rename(t.Name)
+		name := m.Rename(t.Name)
 		counts = upsert(counts, name, Tally{name, t.N + countOf(counts, name)}, func(t *Tally) string { return t.Name })
 	}
 	c.StateCounts = counts
 	for i := range c.Children {
-		c.Children[i].State = m.rename(c.Children[i].State)
+		c.Children[i].State = m.Rename(c.Children[i].State)
 	}
 	for i := range c.Tightened {
 		if t := &c.Tightened[i]; c.Clock(t.Name) == nil {
-			t.Name = m.rename(t.Name)
+			t.Name = m.Rename(t.Name)
 		}
 	}
 }

@@ -97,7 +97,7 @@ func (r *recounter) stateEntered(e *Entry) string {
 	name := e.To
 	for _, x := range r.migrations[:passed] {
 		if x.Seq > e.Seq {
-			name = x.Migration.States.rename(name)
+			name = x.Migration.States.Rename(name)
 		}
 	}
 	for _, x := range slices.Backward(r.migrations[passed:]) {
