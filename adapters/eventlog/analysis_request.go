@@ -14,7 +14,7 @@ import (
 // defaultUnitKey is the attribute that names the unit if neither the user nor the mapping file names one.
 const defaultUnitKey = "org:group"
 
-// AnalysisRequest is an analysis as the user of `motcua log analyse` asks for it: a mapping file, and flags that override it.
+// AnalysisRequest is an analysis as the user of `motcua eventlog analyse` asks for it: a mapping file, and flags that override it.
 // Unlike an [Analysis], it checks that the log has the attributes that the user named.
 type AnalysisRequest struct {
 	// AnalysisOptions needs a Calendar. The attributes and rules in it are replaced by those of the fields below.

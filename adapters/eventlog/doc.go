@@ -34,7 +34,7 @@
 //
 // # Figures
 //
-// An [Analysis] computes the statistics of `motcua log analyse`: how cases move between
+// An [Analysis] computes the statistics of `motcua eventlog analyse`: how cases move between
 // units, and how long they take.
 //
 //	a := eventlog.NewAnalysis(eventlog.AnalysisOptions{Units: []eventlog.UnitRule{eventlog.AttributeRule("org:group")}})

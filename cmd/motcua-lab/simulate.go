@@ -46,7 +46,7 @@ finds in the journals. The same seed gives the same result.
 The city runs in memory. To keep it, give an empty database with --db.`),
 		Example: "  motcua-lab simulate --score\n" +
 			"  motcua-lab simulate --score --runs 5 --only ping-pong\n" +
-			"  motcua-lab simulate --seed 7 --db city.db && motcua report --db city.db",
+			"  motcua-lab simulate --seed 7 --db city.db && motcua report findings --db city.db",
 		Args: cobra.NoArgs,
 	}
 	f := a.Flags(c)

@@ -26,7 +26,7 @@ type officerFlags struct{ as, district string }
 
 func (f *officerFlags) add(a *app, c *cobra.Command) {
 	a.Flags(c).Require(&f.as, "--as OFFICER", "mã hoặc họ tên công chức", "Select the officer by id or name")
-	a.Flags(c).Add(&f.district, "--district DISTRICT", "địa phương; có thể bỏ qua nếu chỉ có một", "Select the district; optional if there is only one")
+	addDistrictFlag(a.Flags(c), &f.district)
 }
 
 func (f *officerFlags) resolve(ctx context.Context, s *session) (err error) {

@@ -76,7 +76,7 @@ func TestAServerStartsWithoutItsAttachments(t *testing.T) {
 	defer denying.Close()
 	for name, database := range map[string]func(testing.TB) string{"SQLite": func(testing.TB) string { return "ward.db" }, "PostgreSQL": pgtest.Start} {
 		t.Run(name, func(t *testing.T) {
-			started := startServer(t, "--db", database(t), "--papers", "s3://papers?region=r&endpoint="+denying.URL)
+			started := startServer(t, "--db", database(t), "--attachments", "s3://papers?region=r&endpoint="+denying.URL)
 			pid, err := strconv.Atoi(started["pid"])
 			must(t, errors.Join(err, syscall.Kill(pid, syscall.SIGHUP)))
 			_, metrics, err := download(started["url"]+"/metrics", nil, "")
@@ -93,7 +93,7 @@ func TestAServerStartsWithoutItsAttachments(t *testing.T) {
 // serversShareAttachments hands a paper in through two servers, and then audits, backs up, restores and erases it.
 func serversShareAttachments(t *testing.T, place string) {
 	t.Setenv("MOTCUA_DB", pgtest.Start(t))
-	t.Setenv("MOTCUA_PAPERS", place)
+	t.Setenv("MOTCUA_ATTACHMENTS", place)
 	t.Chdir(t.TempDir())
 	wantOutput(t, 0, "", "district", "load", "phuong-hoan-kiem")
 	token, err := exec.Command("motcua", "token", "new", "--as", "diep").Output()
@@ -128,30 +128,30 @@ func serversShareAttachments(t *testing.T, place string) {
 	wantOutput(t, 0, `"documents": 2`, "audit", "replay", "--json")
 	must(t, os.Mkdir("safe", 0o700))
 	wantOutput(t, 0, `"documents": 2`, "backup", "safe/today.db", "--json")
-	wantOutput(t, 0, "a copy", "case", "paper", "0001", "copy", "--db", "safe/today.db", "--papers", "")
-	wantOutput(t, 0, `"documents": 2`, "restore", "safe/today.db", "--db", "restored.db", "--papers", place+"/restored", "--json")
-	wantOutput(t, 0, "a copy", "case", "paper", "0001", "copy", "--db", "restored.db", "--papers", place+"/restored")
+	wantOutput(t, 0, "a copy", "case", "document", "0001", "copy", "--db", "safe/today.db", "--attachments", "")
+	wantOutput(t, 0, `"documents": 2`, "restore", "safe/today.db", "--db", "restored.db", "--attachments", place+"/restored", "--json")
+	wantOutput(t, 0, "a copy", "case", "document", "0001", "copy", "--db", "restored.db", "--attachments", place+"/restored")
 
 	const elsewhere = "the papers of this database are not in"
-	wantOutput(t, cli.StatusBadInput, elsewhere, "serve", "--listen", "127.0.0.1:0", "--papers", "own")
-	wantOutput(t, cli.StatusFailed, elsewhere, "case", "open", "certified-copy", "--as", "diep", "--papers", "own", "--doc", "copy=safe/today.db")
-	wantOutput(t, cli.StatusFailed, elsewhere, "backup", "safe/ward.db", "--papers", "own")
-	wantOutput(t, cli.StatusFailed, elsewhere, "backup", "safe/ward.db", "--papers", "own", "--district", "phuong-hoan-kiem", "--leave")
+	wantOutput(t, cli.StatusBadInput, elsewhere, "serve", "--listen", "127.0.0.1:0", "--attachments", "own")
+	wantOutput(t, cli.StatusFailed, elsewhere, "case", "open", "certified-copy", "--as", "diep", "--attachments", "own", "--doc", "copy=safe/today.db")
+	wantOutput(t, cli.StatusFailed, elsewhere, "backup", "safe/ward.db", "--attachments", "own")
+	wantOutput(t, cli.StatusFailed, elsewhere, "backup", "safe/ward.db", "--attachments", "own", "--district", "phuong-hoan-kiem", "--leave")
 	if left, _ := filepath.Glob("safe/*ward.db*"); len(left) > 0 {
 		t.Errorf("a refused backup wrote %v", left)
 	}
-	wantOutput(t, 0, "", "backup", "safe/audit.db", "--papers", "own", "--for-audit")
+	wantOutput(t, 0, "", "backup", "safe/audit.db", "--attachments", "own", "--for-audit")
 	wantOutput(t, 0, "", "district", "new", "joining")
-	wantOutput(t, 0, "", "district", "load", "joining.yaml", "--db", "joining.db", "--papers", "")
-	wantOutput(t, 0, "", "case", "open", "certified-copy", "--db", "joining.db", "--papers", "", "--as", "diep",
+	wantOutput(t, 0, "", "district", "load", "joining.yaml", "--db", "joining.db", "--attachments", "")
+	wantOutput(t, 0, "", "case", "open", "certified-copy", "--db", "joining.db", "--attachments", "", "--as", "diep",
 		"--set", "requester=A", "--set", "copies=1", "--doc", "original=joining.yaml", "--doc", "copy=joining.yaml")
-	wantOutput(t, cli.StatusFailed, elsewhere, "restore", "joining.db", "--district", "joining", "--papers", "own")
+	wantOutput(t, cli.StatusFailed, elsewhere, "restore", "joining.db", "--district", "joining", "--attachments", "own")
 
 	wantOutput(t, 0, "", "case", "erase", "0001", "original", "--as", "diep", "--reason", "another person's")
 	ask(second, http.MethodGet, "/cases/0001/documents/original", "", http.StatusNotFound)
 	wantOutput(t, 0, `"documents": 1`, "audit", "replay", "--json")
 
-	logged, err := os.ReadFile(startServer(t, "--papers", t.TempDir(), "--adopt-papers")["log"])
+	logged, err := os.ReadFile(startServer(t, "--attachments", t.TempDir(), "--adopt-attachments")["log"])
 	if must(t, err); !strings.Contains(string(logged), "may lack earlier ones") {
 		t.Errorf("the server that adopts a place does not warn: %s", logged)
 	}
@@ -162,7 +162,7 @@ func serversShareAttachments(t *testing.T, place string) {
 func TestAFaultyBucketAddressIsNotPrinted(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, verb := range [][]string{{"serve"}, {"case", "list"}} {
-		status, _, errs := runEnglish("", append(verb, "--papers", "s3://key:hunter2@papers")...)
+		status, _, errs := runEnglish("", append(verb, "--attachments", "s3://key:hunter2@papers")...)
 		if status != cli.StatusBadInput || !strings.Contains(errs, "AWS_SECRET_ACCESS_KEY") || strings.Contains(errs, "hunter2") {
 			t.Errorf("%v: exit %d: %s", verb, status, errs)
 		}

@@ -12,7 +12,6 @@ import (
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/external"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/view"
@@ -23,7 +22,7 @@ import (
 func auditCmd(a *app) *cobra.Command {
 	return cli.Group("audit", a.Say("Kiểm tra lại toàn bộ từ nhật ký, hoặc giao nhật ký cho người khác xem",
 		"Verify, seal or export the journals"),
-		auditReplayCmd(a), auditCasesCmd(a), auditListCmd(a), auditSealCmd(a), auditWitnessCmd(a), auditProveCmd(a), auditVerifyCmd(a), auditExportCmd(a))
+		auditReplayCmd(a), auditSealCmd(a), auditWitnessCmd(a), auditProveCmd(a), auditVerifyCmd(a), auditExportCmd(a))
 }
 
 func auditReplayCmd(a *app) *cobra.Command {
@@ -154,23 +153,4 @@ func (a *app) receivedUntil(ctx context.Context, seals seal.Archive, until strin
 	}
 	at, err := view.ParseAsOf(until, a.storeZone(ctx))
 	return seal.Until(seals, at), err
-}
-
-func auditListCmd(a *app) *cobra.Command {
-	var district string
-	c := &cobra.Command{
-		Use: "list DIGEST",
-		Short: a.Say("Một danh sách của hệ thống chính thức như lúc nạp, kể cả đã bị thay",
-			"Show a list of an official system as it was loaded, even if it was replaced"),
-		Example: "  motcua district history phuong-hoan-kiem\n  motcua audit list 3f1a9c0be27d",
-		Args:    cobra.ExactArgs(1),
-		RunE: a.query(new(""), func(ctx context.Context, s *session, args []string) error {
-			if err := s.within(ctx, &district); err != nil {
-				return err
-			}
-			return a.PrintResult(external.For(s.Client).ExternalList(ctx, args[0]))
-		}),
-	}
-	a.Flags(c).Add(&district, "--district DISTRICT", "địa phương; bỏ trống nếu chỉ có một", "Select the district; optional if there is only one")
-	return c
 }

@@ -95,10 +95,10 @@ func readJournals(t *testing.T, db string) (c circulation, secrets [][]byte) {
 	return c, secrets
 }
 
-// analyseLog reads a log back with `log analyse`. The figures leave out the file's name.
+// analyseLog reads a log back with `eventlog analyse`. The figures leave out the file's name.
 func analyseLog(t *testing.T, file string) (figures map[string]any, c circulation) {
 	t.Helper()
-	status, out, errs := run("", "log", "analyse", "--json", "--unit", "org:group", file)
+	status, out, errs := run("", "eventlog", "analyse", "--json", "--unit", "org:group", file)
 	var doc struct {
 		Cases, Events int
 		Units         map[string]struct {

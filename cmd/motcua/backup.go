@@ -23,7 +23,7 @@ func backupCmd(a *app) *cobra.Command {
 		Short: a.Say("Sao lưu cơ sở dữ liệu, hoặc một địa phương, vào một tệp", "Back up the database, or one ward, to a file"),
 		Long: a.Say(`Sao lưu toàn bộ cơ sở dữ liệu (SQLite hay PostgreSQL) vào một tệp SQLite, trong khi mọi người vẫn làm việc. Tệp được đọc lại để kiểm tra,
 rồi mới mang tên TỆP: có thì nguyên vẹn, không thì không có. Bản sao cũ cùng tên được thay, trừ khi bản cũ đầy đủ còn bản mới chỉ để kiểm tra.
-Giấy tờ nằm trong thư mục motcua-papers cạnh TỆP, chung cho mọi bản sao ở đó: mỗi giấy tờ chỉ chép một lần.
+Giấy tờ nằm trong thư mục motcua-attachments cạnh TỆP, chung cho mọi bản sao ở đó: mỗi giấy tờ chỉ chép một lần.
 Bản sao cũng là một cơ sở dữ liệu: mọi câu hỏi trả lời như vào lúc sao lưu, ví dụ motcua case list --db TỆP.
 Khôi phục bằng motcua restore TỆP.
 --district chỉ chép một địa phương. Để chuyển nó sang cơ sở dữ liệu khác, thêm --leave: từ đó ở đây chỉ xem được, nên không có hai nơi cùng ghi.
@@ -33,7 +33,7 @@ Khôi phục bằng motcua restore TỆP.
 verified before it is renamed to FILE, so FILE is never incomplete. An earlier backup of that name is
 replaced, except that an audit copy never replaces a full backup.
 
-Papers are copied to the folder motcua-papers next to FILE. All backups in that folder share it, so
+Papers are copied to the folder motcua-attachments next to FILE. All backups in that folder share it, so
 each paper is copied once.
 
 A backup is itself a database, which answers as of the time it was made: motcua case list --db FILE.
@@ -56,11 +56,11 @@ motcua audit replay --db FILE.`),
 				return err
 			}
 			if !doc.ForAudit && a.SharesAttachments(args[0]) {
-				fmt.Fprintln(a.Err, a.Say("Bản sao dùng chung thư mục motcua-papers với bản gốc: giấy tờ mất hay bị xóa ở một bên thì bên kia cũng mất. Nên sao lưu sang thư mục khác.",
-					"Warning: the backup shares the folder motcua-papers with the original, so a paper that is lost or erased in one is gone from both. Back up to another folder."))
+				fmt.Fprintln(a.Err, a.Say("Bản sao dùng chung thư mục motcua-attachments với bản gốc: giấy tờ mất hay bị xóa ở một bên thì bên kia cũng mất. Nên sao lưu sang thư mục khác.",
+					"Warning: the backup shares the folder motcua-attachments with the original, so a paper that is lost or erased in one is gone from both. Back up to another folder."))
 			}
 			if doc.Missing > 0 {
-				defer s.advise("Nếu giấy tờ ở thư mục khác, nêu nó bằng --papers.", "If the papers are in another folder, name it with --papers.")
+				defer s.advise("Nếu giấy tờ ở thư mục khác, nêu nó bằng --attachments.", "If the papers are in another folder, name it with --attachments.")
 			}
 			switch {
 			case options.Leave:

@@ -17,11 +17,9 @@ import (
 
 func caseCmd(a *app) *cobra.Command {
 	return cli.Group("case", a.Say("Tiếp nhận, xử lý, xem hồ sơ", "Open, move and inspect cases"),
-		caseOpenCmd(a), caseDoCmd(a), caseClaimCmd(a), caseReleaseCmd(a), caseForwardCmd(a), caseExtendCmd(a), caseReassignCmd(a),
-		caseMigrateCmd(a),
-		caseShowCmd(a), caseOptionsCmd(a), caseListCmd(a), caseMineCmd(a), caseFindCmd(a), caseDueCmd(a),
-		caseCorrectCmd(a), caseVoidCmd(a), caseConfirmCmd(a),
-		caseAttachmentCmd(a), caseSlipCmd(a), caseAnswerCmd(a), caseEraseCmd(a), caseReopenCmd(a), caseReceivedCmd(a), caseExternalCmd(a))
+		caseOpenCmd(a), caseDoCmd(a), caseOptionsCmd(a), caseShowCmd(a), caseDueCmd(a), caseListCmd(a), caseDocumentCmd(a), caseSlipCmd(a),
+		caseExtendCmd(a), caseCorrectCmd(a), caseVoidCmd(a), caseReopenCmd(a), caseConfirmCmd(a), caseAnswerCmd(a), caseEraseCmd(a),
+		caseReassignCmd(a), caseMigrateCmd(a))
 }
 
 func caseOpenCmd(a *app) *cobra.Command {
@@ -49,6 +47,9 @@ func caseOpenCmd(a *app) *cobra.Command {
 		}),
 	}
 	f.add(a, c)
+	f.addReason(a, c)
+	f.addValues(a, c)
+	f.addUnit(a, c)
 	addReceivedFlag(a, c, &received)
 	a.Flags(c).Add(&key, "--key KEY", "mã tham chiếu của hệ thống khác, dùng thay được mã hồ sơ; mỗi mã chỉ có một hồ sơ",
 		"Give the case your own key, which works like its number; one key opens one case")

@@ -13,7 +13,6 @@ import (
 // These verbs change what is known about a case, and never move it.
 
 func caseEraseCmd(a *app) *cobra.Command {
-	var why string
 	f := newCommandFlags(engine.Erase)
 	c := &cobra.Command{
 		Use: "erase CASE FIELD --reason TEXT",
@@ -22,14 +21,12 @@ func caseEraseCmd(a *app) *cobra.Command {
 		Example: `  motcua case erase 0001 requester --as minh --reason ` + a.Say(`"Theo yêu cầu của người nộp"`, `"At the applicant's request"`),
 		Args:    cobra.ExactArgs(2),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
-			if f.Field = args[1]; why != "" {
-				f.Values[engine.Reason] = why
-			}
+			f.Field = args[1]
 			return f.do(ctx, s, args)
 		}),
 	}
-	f.add(a, c)
-	a.Flags(c).Add(&why, "--reason TEXT", "vì sao xóa; lời này giữ lại mãi, nên đừng nêu tên ai", "State why it is erased; this is kept permanently, so do not name anyone")
+	f.addForCase(a, c)
+	a.Flags(c).Add(f.setter(engine.Reason), "--reason TEXT", "vì sao xóa; lời này giữ lại mãi, nên đừng nêu tên ai", "State why it is erased; this is kept permanently, so do not name anyone")
 	return c
 }
 
@@ -60,7 +57,7 @@ indicator, or the number of an entry that it cites. motcua case show lists them.
 			return f.do(ctx, s, args)
 		}),
 	}
-	f.add(a, c)
+	f.addForCase(a, c)
 	a.Flags(c).Add(&text, "--text TEXT", "việc gì đã xảy ra (lưu ngoài nhật ký, xóa được)", "Explain what happened (stored outside the journal, so it can be erased)")
 	return c
 }

@@ -12,12 +12,20 @@ import (
 // These verbs put a mistake right with a new entry.
 
 func caseCorrectCmd(a *app) *cobra.Command {
-	return newCorrectionFlags(engine.Correct).verb(a, &cobra.Command{
+	f := newCorrectionFlags(engine.Correct)
+	c := f.verb(a, &cobra.Command{
 		Use:   "correct CASE --reason TEXT",
-		Short: a.Say("Sửa nội dung (--set) hoặc giấy tờ (--doc) nhập sai", "Correct a value (--set) or a paper (--doc) that was entered wrongly"),
+		Short: a.Say("Sửa nội dung, giấy tờ hoặc thời điểm nhận hồ sơ nhập sai", "Correct a field, a document or the time of receipt"),
 		Example: `  motcua case correct 0001 --as diep --set requester=` + a.Say(`"Mai Thị Hoa"`, `"Mary Hall"`) + ` --reason ` + a.Say(`"Gõ nhầm tên"`, `"The name was mistyped"`) + `
-  motcua case correct 0001 --as diep --doc declaration=scan.pdf --reason ` + a.Say(`"Đính nhầm tệp"`, `"The wrong file"`),
+  motcua case correct 0001 --as diep --doc declaration=scan.pdf --reason ` + a.Say(`"Đính nhầm tệp"`, `"The wrong file"`) + `
+  motcua case correct 0001 --as diep --received 2026-03-02T09:00 --reason ` + a.Say(`"Mất điện, nhận bản giấy"`, `"Taken on paper in a power cut"`),
 	})
+	f.addValues(a, c)
+	a.Flags(c).Add(f.parseReceived, "--received TIME", "hồ sơ đã nhận bản giấy từ lúc này; thời hạn tính từ lúc đó",
+		"Record that the case was received on paper at this earlier time, and count its time limits from then")
+	c.MarkFlagsMutuallyExclusive("received", "doc")
+	c.MarkFlagsMutuallyExclusive("received", "on-paper")
+	return c
 }
 
 func caseVoidCmd(a *app) *cobra.Command {
@@ -57,14 +65,16 @@ func newCorrectionFlags(event string) *correctionFlags {
 // verb completes c, which takes one case, and returns it.
 func (f *correctionFlags) verb(a *app, c *cobra.Command) *cobra.Command {
 	c.Args, c.RunE = cobra.ExactArgs(1), a.update(f.correct)
-	f.add(a, c)
+	f.addForCase(a, c)
+	f.addReason(a, c)
+	a.Flags(c).Add(&f.isDraft, "--dry-run", "chỉ cho biết việc sửa sẽ thay đổi gì", "Only say what the correction would do")
 	return c
 }
 
-// add adds the flags of every command, and those of every correction.
-func (f *correctionFlags) add(a *app, c *cobra.Command) {
-	f.commandFlags.add(a, c)
-	a.Flags(c).Add(&f.isDraft, "--dry-run", "chỉ cho biết việc sửa sẽ thay đổi gì", "Only say what the correction would do")
+// parseReceived turns a correction of values into the statement of an earlier receipt.
+func (f *correctionFlags) parseReceived(typed string) error {
+	f.Event = engine.ReceivedEarlier
+	return f.setter(engine.Stated)(typed)
 }
 
 // correct says what the command would do to the case in args[0], and then sends it.

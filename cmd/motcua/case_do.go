@@ -13,16 +13,20 @@ func caseDoCmd(a *app) *cobra.Command {
 	f := newCommandFlags("")
 	c := &cobra.Command{
 		Use:   "do CASE EVENT",
-		Short: a.Say("Thực hiện một bước (kể cả assign, note, resume, take_back)", "Make a move, or send a built-in event such as assign, note, resume or take_back"),
+		Short: a.Say("Thực hiện một bước (kể cả claim, release, forward, assign, note)", "Make a move, or send a built-in event such as claim, release, forward, assign or note"),
 		Example: `  motcua case do 0001 accept --as diep
+  motcua case do 0001 claim --as nga
+  motcua case do 0001 forward --as nga --unit do-thi --reason ` + a.Say(`"Thuộc lĩnh vực đô thị"`, `"A matter of planning"`) + `
   motcua case do 0001 assign --as minh --officer nga
   motcua case do 0001 send_reminder --as minh
-  motcua case do 0001 ask_explanation --as minh --set reason=` + a.Say(`"Vì sao chậm?"`, `"Why is it late?"`) + `
+  motcua case do 0001 ask_explanation --as minh --reason ` + a.Say(`"Vì sao chậm?"`, `"Why is it late?"`) + `
   motcua case do 0001 accept_answer --as minh --answer 7`,
 		Args: cobra.ExactArgs(2),
 		RunE: a.update(f.do),
 	}
-	f.add(a, c)
+	f.addForCase(a, c)
+	f.addReason(a, c)
+	f.addForAnyEvent(a, c)
 	return c
 }
 
@@ -38,57 +42,13 @@ func (f *commandFlags) do(ctx context.Context, s *session, args []string) error 
 	return s.printAnswer(ctx, result, err)
 }
 
-func caseClaimCmd(a *app) *cobra.Command {
-	f := newCommandFlags(engine.Claim)
-	c := &cobra.Command{
-		Use:     "claim CASE",
-		Short:   a.Say("Nhận xử lý hồ sơ của đơn vị mình", "Claim a case that your unit holds"),
-		Example: "  motcua case claim 0001 --as nga",
-		Args:    cobra.ExactArgs(1),
-		RunE:    a.update(f.do),
-	}
-	f.add(a, c)
-	return c
-}
-
-func caseReleaseCmd(a *app) *cobra.Command {
-	f := newCommandFlags(engine.Release)
-	c := &cobra.Command{
-		Use:     "release CASE",
-		Short:   a.Say("Trả hồ sơ đã nhận về đơn vị", "Release a claimed case back to its unit"),
-		Example: "  motcua case release 0001 --as nga",
-		Args:    cobra.ExactArgs(1),
-		RunE:    a.update(f.do),
-	}
-	f.add(a, c)
-	return c
-}
-
-func caseForwardCmd(a *app) *cobra.Command {
-	f := newCommandFlags(engine.Forward)
-	c := &cobra.Command{
-		Use:     "forward CASE --unit UNIT",
-		Short:   a.Say("Chuyển cho đơn vị khác trong cùng bước (--set reason=…)", "Forward a case to another unit within the same step"),
-		Example: `  motcua case forward 0002 --as phong --unit do-thi --set reason=` + a.Say(`"Thuộc lĩnh vực đô thị"`, `"A matter of planning"`),
-		Args:    cobra.ExactArgs(1),
-		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
-			if f.Unit == "" {
-				return cli.MissingFlag("--unit")
-			}
-			return f.do(ctx, s, args)
-		}),
-	}
-	f.add(a, c)
-	return c
-}
-
 func caseExtendCmd(a *app) *cobra.Command {
 	var add, to string
 	f := newCommandFlags(engine.Extend)
 	c := &cobra.Command{
 		Use:     "extend CASE CLOCK",
 		Short:   a.Say("Gia hạn một thời hạn (visit: hạn của bước)", `Extend a time limit; the clock "visit" is that of the current step`),
-		Example: `  motcua case extend 0003 legal --as minh --add "2 working days" --set reason=` + a.Say(`"Cần xác minh"`, `"It must be verified"`),
+		Example: `  motcua case extend 0003 legal --as minh --add "2 working days" --reason ` + a.Say(`"Cần xác minh"`, `"It must be verified"`),
 		Args:    cobra.ExactArgs(2),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
 			if add != "" && to != "" {
@@ -100,7 +60,9 @@ func caseExtendCmd(a *app) *cobra.Command {
 			return f.do(ctx, s, args)
 		}),
 	}
-	f.add(a, c)
+	f.addForCase(a, c)
+	f.addReason(a, c)
+	f.addValues(a, c) // the move that extends a clock may need them
 	a.Flags(c).Add(&add, "--add DURATION", `thêm bao nhiêu ("5 working days"); bỏ trống: mức cho phép`, `Extend by this much, such as "5 working days" (default: the most allowed)`)
 	a.Flags(c).Add(&to, "--to DATE", "gia hạn đến hết ngày này", "Extend to this date, which becomes the last day")
 	return c

@@ -14,6 +14,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
 )
 
 // commandFlags are the flags of every verb that sends a command.
@@ -33,33 +34,79 @@ func newCommandFlags(event string) *commandFlags {
 	}}
 }
 
-func (f *commandFlags) add(a *app, c *cobra.Command) {
-	f.addContent(a, c)
+// addActor adds the flags that say who acts.
+func (f *commandFlags) addActor(a *app, c *cobra.Command) {
 	p := a.Flags(c)
-	if f.Event != engine.Erase && f.Event != engine.AnswerFinding { // these explain their own flags for it
-		p.Add(f.setter(engine.Reason), "--reason TEXT", "vì sao; như --set reason=…", "State why; the same as --set reason=…")
-	}
-	p.Add(&f.ID, "--id ID", "mã lệnh; gửi lại cùng mã thì được cùng câu trả lời", "Set the command's id; a retry with the same id returns the first answer")
-	p.Add(&f.Base, "--expect BASE", "giá trị «base» mà --json đã in; bị từ chối nếu hồ sơ đã đổi", "Refuse the command if the case has changed since --json showed this base")
-	p.Add(&f.at, "--at TIME", "thời điểm (chỉ với đồng hồ ảo)", "Run the command at this time (virtual clock only)")
-}
-
-// addContent adds the flags that describe a command, without those that control how it is sent.
-func (f *commandFlags) addContent(a *app, c *cobra.Command) {
-	p := a.Flags(c)
-	p.Add(&f.district, "--district DISTRICT", "địa phương; bỏ trống nếu chỉ có một", "Select the district; optional if there is only one")
 	p.Require(&f.Actor, "--as OFFICER", "ai làm: mã công chức, hoặc applicant", `Act as this officer, or as "applicant"`)
 	p.Add(&f.For, "--for OFFICER", "làm thay ai: công chức vắng mặt, hoặc applicant", `Act on behalf of an officer on leave, or of "applicant"`)
-	p.Add(f.parseUnit, "--unit UNIT", "đơn vị giữ tiếp theo; THÀNH-PHẦN=ĐƠN-VỊ cho hồ sơ thành phần",
-		"Send the case to this unit; use CHILD=UNIT for a child case (repeatable)")
-	p.Add(f.parseValue, "--set FIELD=VALUE", "điền một trường; reason=…, lacks=a,b", "Set a field, a reason (reason=…) or the missing documents (lacks=a,b) (repeatable)")
+	addDistrictFlag(p, &f.district)
+}
+
+// add adds the flags of every command that is sent.
+func (f *commandFlags) add(a *app, c *cobra.Command) {
+	f.addActor(a, c)
+	a.Flags(c).Add(&f.ID, "--id ID", "mã lệnh; gửi lại cùng mã thì được cùng câu trả lời", "Set an idempotency key; a retry with the same key returns the first result")
+	addVirtualTimeFlag(a.Flags(c), &f.at)
+}
+
+// addForCase adds the flags of every command that is sent to an existing case.
+func (f *commandFlags) addForCase(a *app, c *cobra.Command) {
+	f.add(a, c)
+	a.Flags(c).Add(&f.Base, "--expect BASE", "giá trị «base» mà --json đã in; bị từ chối nếu hồ sơ đã đổi", `Fail if the case has changed since --json printed this "base"`)
+}
+
+func (f *commandFlags) addReason(a *app, c *cobra.Command) {
+	a.Flags(c).Add(f.setter(engine.Reason), "--reason TEXT", "vì sao", "Give the reason")
+}
+
+// addValues adds the flags for fields and documents.
+func (f *commandFlags) addValues(a *app, c *cobra.Command) {
+	p := a.Flags(c)
+	p.Add(f.parseValue, "--set FIELD=VALUE", "điền một trường; lặp lại được", "Set a field (repeatable)")
 	p.Add(f.parseDocument, "--doc DOCUMENT=FILE", "nộp tệp làm giấy tờ của hồ sơ; lặp lại để nộp nhiều tệp, theo thứ tự",
-		"Attach FILE to a document of the case; repeat it for several files, in order")
+		"Attach FILE to a document of the case (repeatable; the files keep their order)")
 	p.Add(f.parseOnPaper, "--on-paper DOCUMENT", "đã nhận bản giấy, không có tệp; lặp lại được", "Mark a document as received on paper (repeatable)")
-	p.Add(f.parseItem, "--item TEXT", "yêu cầu bổ sung một giấy tờ mà thủ tục không nêu; lặp lại được",
-		"Ask for a paper that the procedure does not list (repeatable)")
-	p.Add(&f.Officer, "--officer OFFICER", "giao cho ai (assign), yêu cầu ai (ask_explanation), cho ai tiếp cận (admit_reader)", "Name who receives the case (assign), is asked (ask_explanation) or is admitted (admit_reader)")
-	p.Add(&f.Answer, "--answer N", "số mục của câu trả lời (accept_answer, return_answer)", "Review the answer in entry N (accept_answer, return_answer)")
+}
+
+func (f *commandFlags) addUnit(a *app, c *cobra.Command) {
+	a.Flags(c).Add(f.parseUnit, "--unit UNIT", "đơn vị giữ tiếp theo; THÀNH-PHẦN=ĐƠN-VỊ cho hồ sơ thành phần",
+		"Send the case to this unit; use CHILD=UNIT for a child case (repeatable)")
+}
+
+// addForAnyEvent adds the flags of a command whose event is an argument. checkEvent refuses those that do not apply.
+func (f *commandFlags) addForAnyEvent(a *app, c *cobra.Command) {
+	f.addValues(a, c)
+	f.addUnit(a, c)
+	p := a.Flags(c)
+	p.Add(&f.Items, "--item TEXT", "yêu cầu bổ sung một giấy tờ mà thủ tục không nêu; lặp lại được",
+		"Ask the applicant for a document that the procedure does not list (repeatable)")
+	p.Add(&f.Officer, "--officer OFFICER", "công chức mà việc này nói đến: "+strings.Join(officerEvents, ", "), "Name the officer for "+strings.Join(officerEvents, ", "))
+	p.Add(&f.Answer, "--answer N", "số mục của câu trả lời: "+strings.Join(answerEvents, ", "), "Name the journal entry of the answer for "+strings.Join(answerEvents, ", "))
+}
+
+// The events that read --officer, and those that read --answer.
+var (
+	officerEvents = []string{engine.Assign, engine.AskExplanation, engine.Admit, engine.Exclude}
+	answerEvents  = []string{engine.AcceptAnswer, engine.ReturnAnswer}
+)
+
+// checkEvent refuses a flag that the event would ignore. The engine itself refuses needless fields and documents.
+func (f *commandFlags) checkEvent() error {
+	_, isBuiltin := casefile.BuiltinTitles[f.Event]
+	var flag string
+	switch {
+	case f.Event == "": // an opening, or the options of all events
+		return nil
+	case f.Officer != "" && !slices.Contains(officerEvents, f.Event):
+		flag = "--officer"
+	case f.Answer != 0 && !slices.Contains(answerEvents, f.Event):
+		flag = "--answer"
+	case isBuiltin && (f.Unit != "" && f.Event != engine.Forward || len(f.ChildUnits) > 0):
+		flag = "--unit"
+	default:
+		return nil
+	}
+	return cli.BadInput("«%s» không dùng %s; hãy bỏ tùy chọn này", "«%s» does not use %s; leave the flag out", f.Event, flag)
 }
 
 // setter returns the parser of a flag that stands for --set name=….
@@ -95,11 +142,6 @@ func (f *commandFlags) parseDocument(typed string) error {
 		return cli.BadInput("--doc %q: viết GIẤY-TỜ=TỆP", "invalid --doc %q; expected DOCUMENT=FILE", typed)
 	}
 	f.files[name] = append(f.files[name], file)
-	return nil
-}
-
-func (f *commandFlags) parseItem(words string) error {
-	f.Items = append(f.Items, words)
 	return nil
 }
 
@@ -143,7 +185,7 @@ func (f *commandFlags) complete(ctx context.Context, s *session, typedCase strin
 	if f.At, err = s.commandTime(ctx, f.at); err != nil { // again, now that the district and its zone are known
 		return err
 	}
-	return f.resolveNames(ctx, s)
+	return cmp.Or(f.resolveNames(ctx, s), f.checkEvent())
 }
 
 // resolveNames replaces the names in the command with ids. An unknown officer, move or finding stays as it is, because

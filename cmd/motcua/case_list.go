@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -23,10 +22,18 @@ func caseListCmd(a *app) *cobra.Command {
 		Use:   "list",
 		Short: a.Say("Danh sách hồ sơ: ai đang xử lý, thời hạn", "List cases with their holders and deadlines"),
 		Example: `  motcua case list --overdue
+  motcua case list --mine --as nga
+  motcua case list --search "nguyen van a"
   motcua case list --open --unit ho-tich --order due --limit 20
   motcua case list --sample 20 --seed ` + a.Say(`"xổ số 03/12: 48213"`, `"lottery 03/12: 48213"`) + ` --seal seal.txt`,
 		Args: cobra.NoArgs,
 		PreRunE: func(c *cobra.Command, _ []string) (err error) {
+			if f.isMine && f.viewer == "" {
+				return cli.MissingFlag("--as")
+			}
+			if f.Text != "" && !c.Flags().Changed("limit") {
+				f.Limit = searchLimit
+			}
 			f.Sample, err = sample.parse(c)
 			return err
 		},
@@ -37,49 +44,19 @@ func caseListCmd(a *app) *cobra.Command {
 	return c
 }
 
-func caseMineCmd(a *app) *cobra.Command {
-	var f listFlags
-	c := &cobra.Command{
-		Use: "mine",
-		Short: a.Say("Việc của tôi: đang xử lý, chưa phân công, làm thay, đang chờ; hạn gần nhất trước",
-			"List an officer's work: held, unclaimed, covered for others and waiting"),
-		Example: "  motcua case mine --as nga",
-		Args:    cobra.NoArgs,
-		RunE:    a.query(&f.at, f.list),
-	}
-	a.Flags(c).Require(&f.Mine, "--as OFFICER", "công chức nào", "List the work of this officer")
-	f.add(a, c)
-	return c
-}
+// searchLimit is how many cases a search shows without --limit.
+const searchLimit = 20
 
-func caseFindCmd(a *app) *cobra.Command {
-	f := listFlags{Query: engine.Query{Limit: 20}}
-	c := &cobra.Command{
-		Use: "find QUERY",
-		Short: a.Say("Tìm theo mã hồ sơ (phần cuối là đủ), tên người nộp không dấu, số định danh, điện thoại",
-			"Find cases by number, or by the applicant's name, identity number or telephone"),
-		Example: `  motcua case find 0001
-  motcua case find nguyen van a`,
-		Args: cobra.MinimumNArgs(1),
-		RunE: a.query(&f.at, f.list),
-	}
-	a.Flags(c).Add(&f.viewer, "--as OFFICER", "chỉ hiện hồ sơ và tên người nộp mà người này được xem (bỏ trống: tất cả)",
-		"Show only the cases and names that this officer may see (default: all)")
-	f.add(a, c)
-	return c
-}
-
-// listFlags are the flags of every verb that lists cases.
+// listFlags are the flags of case list.
 type listFlags struct {
 	engine.Query
 	district, at string
-	viewer       string // the officer who searches; "" is the database's operator, who sees everything
+	viewer       string // the officer who asks; "" is the database's operator, who sees everything
+	isMine       bool
 	dates        engine.DateFilters
 }
 
-// list is the action of all three verbs. Its arguments, if any, are the text to search for.
-func (f *listFlags) list(ctx context.Context, s *session, args []string) error {
-	f.Text = strings.Join(args, " ")
+func (f *listFlags) list(ctx context.Context, s *session, _ []string) error {
 	err := s.within(ctx, &f.district)
 	if err == nil && f.dates != (engine.DateFilters{}) {
 		var zone calendar.Zone
@@ -87,7 +64,9 @@ func (f *listFlags) list(ctx context.Context, s *session, args []string) error {
 			err = f.dates.Apply(&f.Query, zone)
 		}
 	}
-	if err == nil && f.viewer != "" {
+	if f.isMine {
+		f.Mine = f.viewer // the engine then shows what this officer may see
+	} else if err == nil && f.viewer != "" {
 		err = s.viewAs(ctx, f.district, f.viewer)
 	}
 	if err != nil {
@@ -111,6 +90,12 @@ func (f *listFlags) list(ctx context.Context, s *session, args []string) error {
 
 func (f *listFlags) add(a *app, c *cobra.Command) {
 	p := a.Flags(c)
+	p.Add(&f.viewer, "--as OFFICER", "chỉ hiện hồ sơ và tên người nộp mà người này được xem (bỏ trống: tất cả)",
+		"Show only the cases and names that this officer may see (default: all)")
+	p.Add(&f.isMine, "--mine", "với --as: việc của người ấy (đang xử lý, chưa phân công, làm thay, đang chờ), hạn gần nhất trước",
+		"With --as, show the officer's worklist: cases held, unclaimed, covered for others and waiting")
+	p.Add(&f.Text, "--search TEXT", "tìm theo mã hồ sơ (phần cuối là đủ), tên người nộp không dấu, số định danh, điện thoại",
+		"Search by case number or key, or by the applicant's name, identity number or telephone")
 	p.Add(&f.district, "--district DISTRICT", "chỉ của địa phương này", "Filter by district")
 	p.Add(&f.Procedure, "--procedure PROCEDURE", "chỉ của thủ tục này", "Filter by procedure")
 	p.Add(&f.State, "--state STATE", "chỉ ở trạng thái này", "Filter by state")
@@ -130,10 +115,10 @@ func (f *listFlags) add(a *app, c *cobra.Command) {
 	p.Add(&f.SettledBy, "--settled-by UNIT", "với --settled: chỉ kết quả tính cho đơn vị có mã này", "With --settled, show only the results that count for the unit with this id")
 	p.Add(&f.OnTime, "--on-time", "với --settled: chỉ hồ sơ giải quyết đúng hạn", "With --settled, show only cases settled on time")
 	p.Add(&f.Late, "--late", "với --settled: chỉ hồ sơ giải quyết quá hạn", "With --settled, show only cases settled late")
-	p.Add(&f.External, "--watched", "chỉ hồ sơ của hệ thống chính thức, theo dõi qua danh sách",
-		"Show only dossiers watched in official systems")
+	p.Formerly("watched", p.Add(&f.External, "--external", "chỉ hồ sơ của hệ thống chính thức, theo dõi qua danh sách",
+		"Show only external cases"))
 	for _, of := range []struct {
-		from, until  *string
+		from, to     *string
 		name, vi, en string
 	}{
 		{&f.dates.DueFrom, &f.dates.DueUntil, "due", "hạn", "due"},
@@ -141,15 +126,16 @@ func (f *listFlags) add(a *app, c *cobra.Command) {
 		{&f.dates.ChangedFrom, &f.dates.ChangedUntil, "changed", "có thay đổi gần nhất", "last changed"},
 	} {
 		p.Add(of.from, "--"+of.name+"-from TIME", of.vi+" từ ngày hoặc thời điểm này", "Show only cases "+of.en+" at or after this date or time")
-		p.Add(of.until, "--"+of.name+"-until TIME", of.vi+" đến hết ngày hoặc thời điểm này", "Show only cases "+of.en+" at or before this date or time")
+		p.Formerly(of.name+"-until", p.Add(of.to, "--"+of.name+"-to TIME", of.vi+" đến hết ngày hoặc thời điểm này", "Show only cases "+of.en+" at or before this date or time"))
 	}
 	p.Add((*string)(&f.Order), "--order ORDER", "thứ tự: opened (tiếp nhận), due (hạn), changed (thay đổi); thêm - để đảo ngược",
 		"Sort by opened, due or changed; prefix with - for the latest first")
-	p.Add(&f.Limit, "--limit N", "nhiều nhất bao nhiêu hồ sơ; 0: tất cả", "Show at most N cases; 0 shows all")
+	p.Add(&f.Limit, "--limit N", "nhiều nhất bao nhiêu hồ sơ; 0: tất cả (mặc định: tất cả, hoặc 20 với --search)", "Show at most N cases; 0 shows all (default: all, or 20 with --search)")
 	p.Add(&f.After, "--after CURSOR", "tiếp theo trang trước (next)", `Continue after the previous page, given its "next" value`)
 	cli.Complete(c, "order", engine.Orders...)
 	cli.Complete(c, "waits-for", "applicant", "agency", "child", "date", "program")
 	c.MarkFlagsMutuallyExclusive("open", "ended")
+	c.MarkFlagsMutuallyExclusive("mine", "search")
 	addAsOfFlag(p, &f.at)
 }
 

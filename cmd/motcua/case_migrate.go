@@ -19,7 +19,7 @@ func caseMigrateCmd(a *app) *cobra.Command {
 		return a.open(ctx, a.DB, cli.ReadOnly)
 	}
 	c := &cobra.Command{
-		Use:   "migrate NAME --from VERSION --to VERSION --reason TEXT",
+		Use:   "migrate PROCEDURE --from VERSION --to VERSION --reason TEXT",
 		Short: a.Say("Chuyển hồ sơ đang giải quyết khỏi một phiên bản bị sai", "Move open cases off a faulty version of a procedure"),
 		Long: a.Say(`Chuyển hồ sơ đang giải quyết sang phiên bản mà địa phương đang áp dụng. Không có --apply thì chỉ liệt kê, chưa ghi gì.
 Bước và người xử lý không đổi. Thời hạn đang chạy được tính lại từ lúc bắt đầu; hồ sơ đã quá hạn vẫn quá hạn.

@@ -39,7 +39,8 @@ func caseOptionsCmd(a *app) *cobra.Command {
 			return s.printAsOf(doc, doc.AsOf)
 		}),
 	}
-	f.addContent(a, c)
+	f.addActor(a, c)
+	f.addForAnyEvent(a, c)
 	a.Flags(c).Add(&procedure, "--open PROCEDURE", "để tiếp nhận hồ sơ mới của thủ tục này", "Show what is needed to open a case of this procedure")
 	addReceivedFlag(a, c, &received)
 	addAsOfFlag(a.Flags(c), &at)

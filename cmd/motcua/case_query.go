@@ -76,13 +76,13 @@ func caseDueCmd(a *app) *cobra.Command {
 	return c
 }
 
-func caseAttachmentCmd(a *app) *cobra.Command {
+func caseDocumentCmd(a *app) *cobra.Command {
 	var q caseQuery
 	var out string
 	c := &cobra.Command{
-		Use:     "paper CASE DOCUMENT [--out FILE]",
+		Use:     "document CASE DOCUMENT [--out FILE]",
 		Short:   a.Say("Lấy một giấy tờ của hồ sơ ra tệp", "Save the uploaded file of a document"),
-		Example: "  motcua case paper 0001 declaration --out declaration.pdf\n  motcua case paper 0001 card.2 --out back.jpg",
+		Example: "  motcua case document 0001 declaration --out declaration.pdf\n  motcua case document 0001 card.2 --out back.jpg",
 		Args:    cobra.ExactArgs(2),
 		RunE: a.query(&q.at, func(ctx context.Context, s *session, args []string) error {
 			ref, err := q.resolve(ctx, s, args[0])

@@ -42,8 +42,8 @@ to run the command again.`),
 	f.Require(&r.From, "--from OFFICER", "ai đang giữ hồ sơ", "Take the cases of this officer")
 	f.Require(&r.To, "--to OFFICER", "ai nhận", "Give them to this officer")
 	f.Add(&r.DryRun, "--dry-run", "chỉ cho biết hồ sơ nào sẽ được giao", "Only say which cases would move")
-	f.Add(&district, "--district DISTRICT", "địa phương; bỏ trống nếu chỉ có một", "Select the district; optional if there is only one")
-	f.Add(&at, "--at TIME", "thời điểm (chỉ với đồng hồ ảo)", "Run the command at this time (virtual clock only)")
+	addDistrictFlag(f, &district)
+	addVirtualTimeFlag(f, &at)
 	c.MarkFlagsMutuallyExclusive("at", "dry-run")
 	return c
 }

@@ -17,22 +17,9 @@ func caseReopenCmd(a *app) *cobra.Command {
 		Example: `  motcua case reopen 0001 --as diep --reason ` + a.Say(`"Rút nhầm hồ sơ"`, `"Withdrawn by mistake"`) + `
   motcua case reopen 0002 --as diep --supplied 2026-03-10T09:00 --doc drawings=scan.pdf --reason ` + a.Say(`"Đã nộp bổ sung, chưa vào sổ"`, `"Supplied, but not entered"`),
 	})
+	f.addValues(a, c)
 	a.Flags(c).Add(f.setter(engine.Stated), "--supplied TIME", "hồ sơ hết hạn chờ nhưng người nộp đã bổ sung vào lúc này",
 		"State when the applicant brought the papers, if the case lapsed all the same")
-	return c
-}
-
-func caseReceivedCmd(a *app) *cobra.Command {
-	f := newCorrectionFlags(engine.ReceivedEarlier)
-	c := f.verb(a, &cobra.Command{
-		Use:     "received CASE TIME --reason TEXT",
-		Short:   a.Say("Ghi nhận hồ sơ đã nhận bản giấy từ trước; thời hạn tính từ lúc đó", "State that an open case was received earlier; its time limits count from then"),
-		Example: `  motcua case received 0001 2026-03-02T09:00 --as diep --reason ` + a.Say(`"Mất điện, nhận bản giấy"`, `"Taken on paper in a power cut"`),
-	})
-	c.Args, c.RunE = cobra.ExactArgs(2), a.update(func(ctx context.Context, s *session, args []string) error {
-		f.Values[engine.Stated] = args[1]
-		return f.correct(ctx, s, args)
-	})
 	return c
 }
 

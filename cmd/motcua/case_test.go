@@ -76,7 +76,7 @@ func (d *desk) copy(more ...string) string {
 func TestCaseFromOpeningToEnd(t *testing.T) {
 	d := newDesk(t)
 	id := d.copy()
-	v := d.get("case", "claim", id, "--as", "em", "--at", "2026-11-16T09:10", "--expect", d.get("case", "show", id)["base"].(string))
+	v := d.get("case", "do", id, "claim", "--as", "em", "--at", "2026-11-16T09:10", "--expect", d.get("case", "show", id)["base"].(string))
 	if h := v["holder"].(map[string]any); h["officer"] != "em" || h["unit"] != "trung-tam" || v["seq"] != 2.0 {
 		t.Fatalf("claimed: %v", v)
 	}
@@ -139,7 +139,7 @@ func TestCaseExitStatus(t *testing.T) {
 	}{
 		{"case do " + id + " sign --as diep", 1, "no_such_move"},
 		{"case do " + id + " submit --as nobody", 1, "not_yours"},
-		{"case claim " + id + " --as em --expect 1-0123456789abcdef", 1, "stale"},
+		{"case do " + id + " claim --as em --expect 1-0123456789abcdef", 1, "stale"},
 		{"case do " + id + " submit", 2, ""},
 		{"case do 01900000-0000-7000-8000-000000000000 submit --as em", 2, ""},
 		{"case do nonsense submit --as em", 2, ""},
@@ -149,7 +149,8 @@ func TestCaseExitStatus(t *testing.T) {
 		{"case do " + id + " submit --as em --at yesterday", 2, ""},
 		{"case open no-such-procedure --as em", 2, ""},
 		{"case open no/such/file.yaml --as em", 2, ""},
-		{"case forward " + id + " --as em", 2, ""},
+		{"case do " + id + " release --as em --officer em", 2, ""},
+		{"case do " + id + " release --as em --answer 7", 2, ""},
 		{"case extend " + id + " legal --as em --add 3", 2, ""},
 		{"case list --open --ended", 2, ""},
 		{"district load no-such-district", 2, ""},
@@ -211,7 +212,7 @@ func TestOwnFiles(t *testing.T) {
 	if v["due"] != "2026-03-03T10:00:00Z" || v["procedure"] != "tiny" {
 		t.Fatalf("opened: %v", v)
 	}
-	v = d.get("case", "forward", id, "--as", "an", "--unit", "back", "--set", "reason=x", "--at", "2026-03-02T10:00")
+	v = d.get("case", "do", id, "forward", "--as", "an", "--unit", "back", "--set", "reason=x", "--at", "2026-03-02T10:00")
 	if h := v["holder"].(map[string]any); h["unit"] != "back" || v["due"] != "2026-03-03T10:00:00Z" {
 		t.Fatalf("forwarded: %v", v)
 	}
@@ -223,7 +224,7 @@ func TestOwnFiles(t *testing.T) {
 	if h := v["holder"].(map[string]any); h["officer"] != "chi" {
 		t.Fatalf("assigned: %v", v)
 	}
-	d.ok("case", "release", id, "--as", "chi", "--at", "2026-03-02T11:40")
+	d.ok("case", "do", id, "release", "--as", "chi", "--at", "2026-03-02T11:40")
 	d.ok("case", "do", id, "finish", "--as", "chi", "--at", "2026-03-02T11:50")
 	changed := write("other.yaml", strings.Replace(ownProcedure, "within: 1 working day", "within: 2 working days", 1))
 	if status, _, errs := d.run("case", "open", changed, "--as", "an"); status != 2 || !strings.Contains(errs, "C40") {

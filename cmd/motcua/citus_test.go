@@ -122,7 +122,7 @@ func newCountry(t *testing.T) *country {
 	succeed(t, "migrate", "--db", c.Address("motcua"))
 	node := c.Address("motcua_node")
 	t.Setenv("MOTCUA_DB", node)
-	t.Setenv("MOTCUA_PAPERS", t.TempDir())
+	t.Setenv("MOTCUA_ATTACHMENTS", t.TempDir())
 	must(t, os.WriteFile("permit.yaml", []byte(hurried), 0o600))
 	must(t, os.WriteFile("always.yaml", []byte(alwaysOpen), 0o600))
 	for i := range 6 {

@@ -21,28 +21,28 @@
 //
 // # Queries
 //
-// case mine, case find, case show, case due and report never change the database. With
+// case list, case show, case due and report never change the database. With
 // --at 2026-12-01 they answer as of the end of that day. All lists of cases take the same
 // filters, --order, and --limit with --after for the next page:
 //
-//	motcua case list --open --order due --due-until 2026-12-04
+//	motcua case list --open --order due --due-to 2026-12-04
 //
 // The command line holds the database, so it checks no right and shows everything. With --as,
-// case show and case find answer exactly as the pages and the API answer that officer.
+// case show and case list answer exactly as the pages and the API answer that officer.
 //
 // A finding is a question, not a verdict. case answer records what happened, and the answer is
 // shown wherever the finding is.
 //
 // # Official systems
 //
-// today reads the lists that official systems export, without a database. case watch keeps the
+// today reads the lists that official systems export, without a database. external load keeps the
 // same dossiers alongside a district's own cases, where no command can move them.
 // serve --systems NAME=ADDRESS links them to the system that holds them.
 //
 // # Papers and backups
 //
-// Uploaded papers are kept in the folder motcua-papers next to the database, or in the folder or
-// S3 bucket of --papers.
+// Uploaded papers are kept in the folder motcua-attachments next to the database, or in the folder or
+// S3 bucket of --attachments.
 // backup FILE copies everything while people work. A backup answers as of the instant it was
 // made, and restore FILE makes a database of it again. With --district they move one ward.
 // Databases, backups, papers and exported files can be read

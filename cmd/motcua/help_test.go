@@ -10,23 +10,23 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
-// newRoot returns the program's verbs, with the one global flag that examples use.
+// newRoot returns the program's commands, with their help in English.
 func newRoot() *cobra.Command {
-	root := &cobra.Command{}
-	root.PersistentFlags().String("db", "", "")
-	program.Setup(&cli.App{}, root)
-	return root
+	return program.Command(&cli.App{Lang: i18n.EN, Getenv: func(string) string { return "" }})
 }
 
-// allVerbs returns the arguments that name each verb and group of the program.
+// allVerbs returns the arguments that name each command and group of the program, except those that cobra adds.
 func allVerbs() (all [][]string) {
 	var walk func(c *cobra.Command, path []string)
 	walk = func(c *cobra.Command, path []string) {
 		all = append(all, path)
 		for _, sub := range c.Commands() {
-			walk(sub, slices.Concat(path, []string{sub.Name()}))
+			if sub.Name() != "help" && sub.Name() != "completion" {
+				walk(sub, slices.Concat(path, []string{sub.Name()}))
+			}
 		}
 	}
 	walk(newRoot(), nil)
@@ -73,5 +73,17 @@ func TestExamplesAreWellFormed(t *testing.T) {
 	}
 	if count < 50 {
 		t.Errorf("only %d examples were read", count)
+	}
+}
+
+// Each former command fails, and the command that its error names exists.
+func TestFormerCommandsNameTheirSuccessors(t *testing.T) {
+	for former, now := range program.Renamed {
+		if status, _, errs := runEnglish("", append(strings.Fields(former), "--as", "an")...); status != cli.StatusBadInput || !strings.Contains(errs, "«motcua "+now+"»") {
+			t.Errorf("%s: exit %d: %s", former, status, errs)
+		}
+		if status, _, errs := runEnglish("", append(strings.Fields(now), "--help")...); status != 0 {
+			t.Errorf("%s: exit %d: %s", now, status, errs)
+		}
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// listReader reads the lists of official systems for `today`, `case watch` and dropped files.
+// listReader reads the lists of official systems for `today`, `external load` and dropped files.
 type listReader struct {
 	*app
 	explain          bool

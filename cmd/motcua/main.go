@@ -22,13 +22,45 @@ var program = cli.Program{
 	Setup: func(base *cli.App, root *cobra.Command) {
 		a := &app{base}
 		a.IsAbroad = func() bool { return !a.storeZone(root.Context()).IsVietnam() }
-		root.Args, root.RunE = existingPaths, a.runWithoutVerb
+		var showsVersion bool
+		root.Args, root.RunE = existingPaths, func(c *cobra.Command, names []string) error {
+			if showsVersion {
+				return a.printVersion(c, nil)
+			}
+			return a.runWithoutVerb(c, names)
+		}
 		root.Example = "  motcua serve\n  motcua serve --demo\n  motcua today\n  motcua case list --overdue"
-		root.AddCommand(
-			auditCmd(a), backupCmd(a), restoreCmd(a), calendarCmd(a), caseCmd(a), catalogueCmd(a), clockCmd(a), epochCmd(a), demoCmd(a), districtCmd(a), logCmd(a),
-			migrateCmd(a), notificationsCmd(a), overviewCmd(a), passwordCmd(a), procedureCmd(a), workLogCmd(a), reportCmd(a), serveCmd(a), todayCmd(a), tokenCmd(a), versionCmd(a), webhookCmd(a),
-			languageTopic(a),
-		)
+		a.Flags(root).Add(&showsVersion, "--version", "in phiên bản chương trình", "Print the version of motcua")
+		cli.AddSection(root, a.Say("Bắt đầu", "Start"), serveCmd(a), demoCmd(a), todayCmd(a))
+		cli.AddSection(root, a.Say("Làm việc", "Work"), caseCmd(a), externalCmd(a))
+		cli.AddSection(root, a.Say("Thiết lập", "Define"), procedureCmd(a), catalogueCmd(a), districtCmd(a), calendarCmd(a))
+		cli.AddSection(root, a.Say("Kiểm tra", "Review"), reportCmd(a), auditCmd(a), eventLogCmd(a))
+		cli.AddSection(root, a.Say("Vận hành", "Operate"),
+			migrateCmd(a), backupCmd(a), restoreCmd(a), recoverCmd(a), officerCmd(a), tokenCmd(a), webhookCmd(a), versionCmd(a))
+		root.AddCommand(languageTopic(a))
+		a.addCompletions(root)
+	},
+	Renamed: map[string]string{
+		"audit cases":   "report cases",
+		"audit list":    "external show",
+		"case claim":    "case do CASE claim",
+		"case find":     "case list --search TEXT",
+		"case forward":  "case do CASE forward",
+		"case mine":     "case list --mine",
+		"case paper":    "case document",
+		"case received": "case correct CASE --received TIME",
+		"case release":  "case do CASE release",
+		"case watch":    "external load",
+		"clock":         "recover clock",
+		"epoch":         "recover",
+		"epoch approve": "recover approve",
+		"epoch begin":   "recover snapshot",
+		"log":           "eventlog",
+		"notices":       "officer notifications",
+		"overview":      "report overview",
+		"password":      "officer invite",
+		"products":      "report officer",
+		"report":        "report findings",
 	},
 }
 

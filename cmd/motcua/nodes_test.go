@@ -102,7 +102,7 @@ func (n *nodes) forward(c net.Conn) {
 // no gaps.
 func TestNodesBehindAProxy(t *testing.T) {
 	t.Setenv("MOTCUA_DB", pgtest.Start(t))
-	t.Setenv("MOTCUA_PAPERS", t.TempDir())
+	t.Setenv("MOTCUA_ATTACHMENTS", t.TempDir())
 	motcua := func(args ...string) string {
 		out, err := exec.Command("motcua", args...).Output()
 		must(t, err)

@@ -60,7 +60,7 @@ func (a *app) findProcedure(ctx context.Context, arg string) (view.Procedure, er
 func procedureShowCmd(a *app) *cobra.Command {
 	expanded := false
 	c := &cobra.Command{
-		Use:     "show FILE|NAME",
+		Use:     "show FILE|PROCEDURE",
 		Short:   a.Say("Xem một thủ tục", "Show a procedure"),
 		Example: "  motcua procedure show birth-registration",
 		Args:    cobra.ExactArgs(1),
@@ -83,7 +83,7 @@ func procedureShowCmd(a *app) *cobra.Command {
 func procedureGraphCmd(a *app) *cobra.Command {
 	format := "mermaid"
 	c := &cobra.Command{
-		Use:     "graph FILE|NAME",
+		Use:     "graph FILE|PROCEDURE",
 		Short:   a.Say("Vẽ sơ đồ thủ tục", "Draw a procedure as a diagram"),
 		Example: "  motcua procedure graph birth-registration --format dot | dot -Tsvg > birth.svg",
 		Args:    cobra.ExactArgs(1),

@@ -15,16 +15,21 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// reportCommand is `motcua report`.
-type reportCommand struct {
+func reportCmd(a *app) *cobra.Command {
+	return cli.Group("report", a.Say("Báo cáo kết quả, dấu hiệu cần kiểm tra và việc của từng người", "Report on results, findings and each officer's work"),
+		reportOverviewCmd(a), reportFindingsCmd(a), reportCasesCmd(a), reportOfficerCmd(a))
+}
+
+// reportFindings is `motcua report findings`.
+type reportFindings struct {
 	view.ReportQuery
 	district, at, format, indicators, failOn string
 }
 
-func reportCmd(a *app) *cobra.Command {
-	r := &reportCommand{ReportQuery: view.ReportQuery{MinCases: 20, Top: 3}, format: "text"}
+func reportFindingsCmd(a *app) *cobra.Command {
+	r := &reportFindings{ReportQuery: view.ReportQuery{MinCases: 20, Top: 3}, format: "text"}
 	c := &cobra.Command{
-		Use: "report",
+		Use: "findings",
 		Short: a.Say("Báo cáo tiến độ: quá hạn, chậm luân chuyển, đơn vị làm tốt, tỷ lệ đúng hạn",
 			"Report overdue, idle and circulating cases, good work and on-time rates"),
 		Long: a.Say(`Đọc nhật ký của từng địa phương một lần và cho biết: dấu hiệu cần kiểm tra (đơn vị nào, từ bao giờ, bao nhiêu giờ làm việc, mục nào
@@ -37,9 +42,9 @@ what journals cannot measure. A finding is a sign to check, not a verdict.
 
 Dates in --from and --to are inclusive. --indicators applies another framework to the same journals.
 --not-mine splits the time of each case between one unit or officer and everyone else.`),
-		Example: "  motcua report --db city.db\n" +
-			"  motcua report --from 2026-12-01 --to 2026-12-31 --format csv > thang-12.csv\n" +
-			"  motcua report --not-mine kinh-te",
+		Example: "  motcua report findings --db city.db\n" +
+			"  motcua report findings --from 2026-12-01 --to 2026-12-31 --format csv > thang-12.csv\n" +
+			"  motcua report findings --not-mine kinh-te",
 		Args: cobra.NoArgs,
 		PreRunE: func(c *cobra.Command, _ []string) (err error) {
 			if a.JSON && c.Flags().Changed("format") && r.format != "json" {
@@ -75,7 +80,7 @@ Dates in --from and --to are inclusive. --indicators applies another framework t
 	return c
 }
 
-func (r *reportCommand) run(ctx context.Context, s *session, _ []string) error {
+func (r *reportFindings) run(ctx context.Context, s *session, _ []string) error {
 	a := s.app
 	if err := s.within(ctx, &r.district); err != nil {
 		return err
@@ -111,7 +116,7 @@ func (r *reportCommand) run(ctx context.Context, s *session, _ []string) error {
 }
 
 // resolveOwner resolves --not-mine as a unit, or else as an officer, who confines the session to their district.
-func (r *reportCommand) resolveOwner(ctx context.Context, s *session) error {
+func (r *reportFindings) resolveOwner(ctx context.Context, s *session) error {
 	if s.resolve(ctx, engine.NounUnit, engine.Scope{}, &r.Owner) == nil {
 		return nil
 	}

@@ -10,10 +10,10 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// runReport runs `motcua report` on a database.
+// runReport runs `motcua report findings` on a database.
 func runReport(t *testing.T, db string, more ...string) string {
 	t.Helper()
-	status, out, errs := run("", append([]string{"report", "--db", db}, more...)...)
+	status, out, errs := run("", append([]string{"report", "findings", "--db", db}, more...)...)
 	if status != 0 || errs != "" {
 		t.Fatalf("%v: exit %d: %s", more, status, errs)
 	}

@@ -22,11 +22,11 @@ func restoreCmd(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "restore FILE",
 		Short: a.Say("Khôi phục từ bản sao lưu, hoặc nhận một địa phương từ nơi khác", "Restore a backup, or take in a ward from another database"),
-		Long: a.Say(`Chép bản sao lưu TỆP, cùng giấy tờ trong thư mục motcua-papers cạnh nó, vào cơ sở dữ liệu mới hoặc trống của --db.
+		Long: a.Say(`Chép bản sao lưu TỆP, cùng giấy tờ trong thư mục motcua-attachments cạnh nó, vào cơ sở dữ liệu mới hoặc trống của --db.
 Hoặc xong trọn vẹn, hoặc không ghi gì; bị ngắt giữa chừng thì chạy lại. Không ghi đè dữ liệu nào.
 Với --district chỉ chép một địa phương, vào cơ sở dữ liệu có thể đang có các địa phương khác làm việc; xem motcua backup --help.
-Sau đó: số hồ sơ còn lại của hôm nay mang thêm một dấu riêng, mọi người đăng nhập lại, và dữ liệu chờ duyệt (epoch approve).`,
-			`Copy the backup FILE, with the papers in the folder motcua-papers next to it, into the new or empty
+Sau đó: số hồ sơ còn lại của hôm nay mang thêm một dấu riêng, mọi người đăng nhập lại, và dữ liệu chờ duyệt (recover approve).`,
+			`Copy the backup FILE, with the papers in the folder motcua-attachments next to it, into the new or empty
 database of --db. The restore is complete or does not happen, so if it is interrupted, run it again.
 It never overwrites data.
 
@@ -34,7 +34,7 @@ With --district it copies one ward, and other wards may be working in the databa
 motcua backup --help for how to move a ward.
 
 Afterwards today's remaining case numbers get a mark, so that none is issued twice. Everybody must
-sign in again, and the database sends nothing and accepts no token until epoch approve.`),
+sign in again, and the database sends nothing and accepts no token until recover approve.`),
 		Example: "  motcua restore backups/motcua-2026-12-24.db\n  motcua restore move/ward.db --district phuong-hoan-kiem",
 		Args:    cobra.ExactArgs(1),
 		RunE: cli.Interruptible(func(c *cobra.Command, args []string) error {
@@ -122,13 +122,13 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	doc.Epochs = epochs
 	defer to.adviseOfApproval(ctx)
 	if mayShare && district == "" && len(epochs) > 0 {
-		defer to.advise("Chú ý: có thể một cơ sở dữ liệu khác cũng dùng thư mục giấy tờ này. Khi đó giấy tờ bị xóa ở một bên thì bên kia cũng mất. Bản sao để thử cần thư mục riêng (--papers).",
-			"Warning: another database may use the same folder of papers. If so, a paper that is erased in one is gone from both. A copy for testing needs a folder of its own (--papers).")
+		defer to.advise("Chú ý: có thể một cơ sở dữ liệu khác cũng dùng thư mục giấy tờ này. Khi đó giấy tờ bị xóa ở một bên thì bên kia cũng mất. Bản sao để thử cần thư mục riêng (--attachments).",
+			"Warning: another database may use the same folder of papers. If so, a paper that is erased in one is gone from both. A copy for testing needs a folder of its own (--attachments).")
 	}
 	switch {
 	case result.Missing > 0:
-		defer to.advise("Đặt thư mục motcua-papers của bản sao cạnh tệp, rồi chạy lại lệnh này trước khi có ai làm việc: giấy tờ còn thiếu sẽ được chép.",
-			"Put the backup's folder motcua-papers next to the file, and run this again before work goes on: it copies the missing papers.")
+		defer to.advise("Đặt thư mục motcua-attachments của bản sao cạnh tệp, rồi chạy lại lệnh này trước khi có ai làm việc: giấy tờ còn thiếu sẽ được chép.",
+			"Put the backup's folder motcua-attachments next to the file, and run this again before work goes on: it copies the missing papers.")
 	case result.Attachments > 0 && len(epochs) == 0:
 		defer to.advise("Đã chép các giấy tờ còn thiếu.", "The papers that were missing have been copied.")
 	}

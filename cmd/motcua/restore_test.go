@@ -105,7 +105,7 @@ units: {desk: {title: Một cửa | Desk, head: an, officers: {an: [administrato
 		t.Errorf("another ward was disturbed: %+v", other.Epochs)
 	}
 	wantOutput(t, 0, "(suspended)", "token", "list", "--db", province)
-	wantOutput(t, 0, "Approved.", "epoch", "approve", "--db", province)
+	wantOutput(t, 0, "Approved.", "recover", "approve", "--db", province)
 	if tokens := printed[view.Tokens](t, "token", "list", "--db", province).Tokens; tokens[0].ID != token.ID || tokens[0].IsSuspended {
 		t.Errorf("after the approval, the tokens are %+v", tokens)
 	}
@@ -128,12 +128,12 @@ units: {desk: {title: Một cửa | Desk, head: an, officers: {an: [administrato
 		t.Errorf("%d values are erased", v.Erased)
 	}
 	wantOutput(t, 0, "There are no tokens", "token", "list", "--db", own)
-	wantOutput(t, 0, "a scan", "case", "paper", number, "copy", "--db", own)
+	wantOutput(t, 0, "a scan", "case", "document", number, "copy", "--db", own)
 	if again := receive(t, own); again == number {
 		t.Errorf("number %s is issued twice", again)
 	}
 
-	wantOutput(t, 0, "Approved.", "epoch", "approve", "--db", own)
+	wantOutput(t, 0, "Approved.", "recover", "approve", "--db", own)
 	wantOutput(t, 0, "", "backup", "out/ward.db", "--district", movingWard, "--leave", "--db", own)
 	wantOutput(t, 0, "3 cases", "restore", "out/ward.db", "--district", movingWard, "--db", province)
 	receive(t, province)
@@ -145,7 +145,7 @@ func TestAMoveIsCalledOff(t *testing.T) {
 	const own = "ward/motcua.db"
 	newWard(t)
 	for i, callOff := range [][]string{
-		{"epoch", "begin", "--district", movingWard},
+		{"recover", "snapshot", "--district", movingWard},
 		{"restore", "out/1.db", "--district", movingWard},
 		{"restore", "out/2.db"},
 	} {
@@ -168,7 +168,7 @@ func TestDivergedCopiesAreRefused(t *testing.T) {
 	newWard(t)
 	wantOutput(t, 0, "", "backup", "out/ward.db", "--district", movingWard, "--leave", "--db", own)
 	wantOutput(t, 0, "", "restore", "out/ward.db", "--district", movingWard, "--db", province)
-	wantOutput(t, 0, "", "epoch", "begin", "--district", movingWard, "--db", own)
+	wantOutput(t, 0, "", "recover", "snapshot", "--district", movingWard, "--db", own)
 	receive(t, province)
 	wantOutput(t, 0, "", "backup", "back/ward.db", "--district", movingWard, "--leave", "--db", province)
 	wantOutput(t, cli.StatusBadInput, "enter its work again", "restore", "back/ward.db", "--district", movingWard, "--db", own)
@@ -188,7 +188,7 @@ func TestARepeatedRestoreCopiesTheMissingAttachments(t *testing.T) {
 	wantOutput(t, 0, "", "backup", "out/early.db", "--db", own)
 	wantOutput(t, 0, "", "case", "erase", number, "copy", "--as", "diep", "--reason", "asked to", "--db", own)
 	wantOutput(t, 0, "", "backup", "back/ward.db", "--db", own)
-	must(t, os.RemoveAll("back/motcua-papers"))
+	must(t, os.RemoveAll("back/motcua-attachments"))
 	restores := [][]string{
 		{"restore", "back/ward.db", "--db", "whole.db"},
 		{"restore", "back/ward.db", "--district", movingWard, "--db", "home/province.db"},
@@ -197,7 +197,7 @@ func TestARepeatedRestoreCopiesTheMissingAttachments(t *testing.T) {
 		wantOutput(t, 0, "run this again", restore...)
 		wantOutput(t, 0, "missing 3 documents", restore...)
 	}
-	must(t, os.Rename("out/motcua-papers", "back/motcua-papers"))
+	must(t, os.Rename("out/motcua-attachments", "back/motcua-attachments"))
 	for _, restore := range restores {
 		if got := printed[view.Backup](t, restore...); got.Documents != 3 || got.Missing != 0 || got.IsRepeat || len(got.Epochs) > 0 {
 			t.Errorf("%v: want three papers and nothing else, got %+v", restore, got)

@@ -79,12 +79,12 @@ name, use --acme. You can also use --certificate and --key, or a reverse proxy. 
 	cli.MarkSecret(f.Add(&s.SMTP, "--smtp URL", "gửi thông báo bằng e-mail qua máy chủ này, như smtp://tên:mật-khẩu@mail.phuong.example:587; nên đặt trong MOTCUA_SMTP",
 		"Send notices by e-mail through this server, such as smtp://user:password@mail.ward.example:587; prefer setting MOTCUA_SMTP"))
 	f.Add(&s.From, "--mail-from ADDRESS", "địa chỉ người gửi của các e-mail ấy", "Send those e-mails from this address")
-	cli.MarkSecret(f.Add(&s.Gateway, "--notice-gateway URL", "chuyển thông báo cho chương trình gửi Zalo, SMS ở địa chỉ này",
-		"Post notices to this program, which sends them by chat or SMS"))
-	cli.MarkSecret(f.Add(&s.Secret, "--notice-secret SECRET", "khóa ký các thông báo ấy, whsec_…; nên đặt trong MOTCUA_NOTICE_SECRET",
-		"Sign those posts with this key, whsec_…; prefer setting MOTCUA_NOTICE_SECRET"))
-	f.Add(&s.adoptAttachments, "--adopt-papers", "từ nay --papers là nơi giữ giấy tờ của cơ sở dữ liệu, dù trước đây là nơi khác",
-		"Make --papers the place of the database's papers, although they were elsewhere before")
+	cli.MarkSecret(f.Formerly("notice-gateway", f.Add(&s.Gateway, "--notification-gateway URL", "chuyển thông báo cho chương trình gửi Zalo, SMS ở địa chỉ này",
+		"Post notices to this program, which sends them by chat or SMS")))
+	cli.MarkSecret(f.Formerly("notice-secret", f.Add(&s.Secret, "--notification-secret SECRET", "khóa ký các thông báo ấy, whsec_…; nên đặt trong MOTCUA_NOTIFICATION_SECRET",
+		"Sign those posts with this key, whsec_…; prefer setting MOTCUA_NOTIFICATION_SECRET")))
+	f.Formerly("adopt-papers", f.Add(&s.adoptAttachments, "--adopt-attachments", "từ nay --attachments là nơi giữ giấy tờ của cơ sở dữ liệu, dù trước đây là nơi khác",
+		"Make --attachments the place of the database's papers, although they were elsewhere before"))
 	f.Add(&s.Backups, "--backups FOLDER", "thư mục giữ bản sao mỗi đêm; với tệp SQLite: thư mục backups cạnh tệp",
 		"Write a nightly backup to this folder (default for SQLite: backups next to the database)")
 	f.Add(&s.OpenID.Issuer, "--openid-issuer URL", "nơi xác thực tài khoản (OpenID Connect), như https://id.tinh.example; người dùng trở về /sign-in/openid/back",
@@ -101,8 +101,8 @@ name, use --acme. You can also use --certificate and --key, or a reverse proxy. 
 		"Use this token endpoint; requires --openid-auth-url")
 	f.Add(&s.OpenID.KeysURL, "--openid-keys-url URL", "địa chỉ khóa công khai, đi cùng --openid-auth-url",
 		"Use this endpoint for signing keys; requires --openid-auth-url")
-	f.Add(&s.Systems, "--systems NAME=URL,...", "TÊN=ĐỊA-CHỈ,… của các hệ thống chính thức (case watch --system), để xem hồ sơ ở đó",
-		"Link watched dossiers to their official systems, named as in case watch --system")
+	f.Add(&s.Systems, "--systems NAME=URL,...", "TÊN=ĐỊA-CHỈ,… của các hệ thống chính thức (external load --system), để xem hồ sơ ở đó",
+		"Link watched dossiers to their official systems, named as in external load --system")
 	f.Add(&s.config, "--config FILE", "tệp YAML có các thiết lập này", "Read settings from this YAML file")
 	f.Add(&s.Demo, "--demo", "một thành phố mẫu đang sống, vào vai ai cũng được; chỉ trên máy này",
 		"Serve a live sample city in which you can sign in as anyone (this machine only)")

@@ -69,6 +69,14 @@ func addAsOfFlag(f cli.Flags, at *string) {
 	f.Add(at, "--at TIME", "như vào thời điểm hoặc cuối ngày này (2026-12-01)", "Answer as of this time, or the end of this date, such as 2026-12-01")
 }
 
+func addVirtualTimeFlag(f cli.Flags, at *string) {
+	f.Add(at, "--at TIME", "thời điểm (chỉ với đồng hồ ảo)", "Run the command at this time (virtual clock only)")
+}
+
+func addDistrictFlag(f cli.Flags, district *string) {
+	f.Add(district, "--district DISTRICT", "địa phương; bỏ trống nếu chỉ có một", "Select the district; optional if there is only one")
+}
+
 // openEngine opens an engine that knows the shipped procedures and calendars.
 func openEngine(ctx context.Context, config engine.Config) (*engine.Engine, error) {
 	config.Procedures, config.Calendars = procedures.Load, procedures.Calendar

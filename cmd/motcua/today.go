@@ -36,8 +36,8 @@ Without arguments, a sample is shown. No data leaves this machine.`),
 		RunE: t.run,
 	}
 	f := a.Flags(c)
-	f.Add(&t.now, "--now TIME", "THỜI ĐIỂM xem (mặc định: 08:00 ngày của danh sách mới nhất)",
-		"Show the lists as of this time (default: 08:00 on the day of the latest list)")
+	f.Formerly("now", f.Add(&t.now, "--at TIME", "THỜI ĐIỂM xem (mặc định: 08:00 ngày của danh sách mới nhất)",
+		"Show the lists as of this time (default: 08:00 on the day of the latest list)"))
 	f.Choice(&t.format, "--format text|html|message", "text, html hoặc message (tin nhắn cho nhóm)", "Write text, a web page, or a message to paste into a group chat")
 	t.addFlags(f)
 	return c

@@ -16,7 +16,7 @@ import (
 )
 
 // Fifteen mornings of two wards match their expected results. The lists are given in three ways: all by name in random
-// order, only the latest (which finds the others in its folder), and as the folder with --now.
+// order, only the latest (which finds the others in its folder), and as the folder with --at.
 func TestDailyReportsTellTheTruth(t *testing.T) {
 	const shared = "../../../shared/lists"
 	truths, _ := filepath.Glob(shared + "/*/truth/*.json")
@@ -33,7 +33,7 @@ func TestDailyReportsTellTheTruth(t *testing.T) {
 		})
 		latest := files[len(files)-1]
 		rand.Shuffle(len(files), func(i, j int) { files[i], files[j] = files[j], files[i] })
-		for _, names := range [][]string{files, {latest}, {folder, "--now", day + "T08:00"}} {
+		for _, names := range [][]string{files, {latest}, {folder, "--at", day + "T08:00"}} {
 			status, out, errw := run("", append([]string{"today", "--json"}, names...)...)
 			if status != 0 || errw != "" {
 				t.Errorf("%v: exit %d, %s", names, status, errw)

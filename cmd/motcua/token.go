@@ -72,7 +72,7 @@ service is believed: with heads it can sign as a head, and be both people of a m
 	}
 	f := a.Flags(c)
 	f.Add(&officer.as, "--as OFFICER", "mã hoặc họ tên công chức", "Select the officer by id or name")
-	f.Add(&officer.district, "--district DISTRICT", "địa phương; có thể bỏ qua nếu chỉ có một", "Select the district; optional if there is only one")
+	addDistrictFlag(f, &officer.district)
 	f.Add(&service.name, "--service NAME", "cấp cho dịch vụ mang tên này, không cho công chức", "Issue the token to a service of this name, not to an officer")
 	f.Add(&service.procedures, "--procedure NAME,...", "các thủ tục mà dịch vụ được xử lý", "Let the service deal with the cases of these procedures")
 	f.Add(&service.actsFor, "--acts-for applicants,officers,heads", "dịch vụ làm thay ai: applicants (người nộp), officers (công chức), heads (cả người đứng đầu)",

@@ -16,11 +16,13 @@ func versionCmd(a *app) *cobra.Command {
 		Use:   "version",
 		Short: a.Say("Phiên bản chương trình", "Print the version of motcua"),
 		Args:  cobra.NoArgs,
-		RunE: func(*cobra.Command, []string) error {
-			b := thisBuild()
-			return a.PrintEither(b, b.line(a.Say))
-		},
+		RunE:  a.printVersion,
 	}
+}
+
+func (a *app) printVersion(*cobra.Command, []string) error {
+	b := thisBuild()
+	return a.PrintEither(b, b.line(a.Say))
 }
 
 // release is the version that release/build.sh gives the program. It overrides the one that Go recorded.

@@ -50,7 +50,7 @@ the ids of officers. A running server needs no restart. An internal address need
 		}),
 	}
 	f := a.Flags(c)
-	f.Add(&district, "--district DISTRICT", "địa phương; có thể bỏ qua nếu chỉ có một", "Select the district; optional if there is only one")
+	addDistrictFlag(f, &district)
 	f.Add(&procedures, "--procedure NAME,...", "chỉ gửi hồ sơ của các thủ tục này", "Post only the cases of these procedures")
 	return c
 }

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../procedures/indicators.schema.json
 # Indicators for the event logs of other systems, which show who did what and when,
-# but not why. `motcua log analyse --findings` uses them.
+# but not why. `motcua eventlog analyse --findings` uses them.
 language: 1
 framework: logs
 edition: "2026-12"

@@ -1,4 +1,4 @@
-# How the public WABO receipt-phase log says what the procedure says. `motcua log check` reads this file when it stands
+# How the public WABO receipt-phase log says what the procedure says. `motcua eventlog check` reads this file when it stands
 # beside the procedure; the format is described in cmd/motcua/docs/reference/mapping.md.
 mapping: 1
 procedure: environmental-permit-receipt

@@ -28,6 +28,8 @@ type Program struct {
 	Short i18n.Text
 	// Setup adds the verbs to the root command, which prints the help unless Setup changes that.
 	Setup func(a *App, root *cobra.Command)
+	// Renamed maps the words of a command that no longer exists, such as "overview", to what replaces it.
+	Renamed map[string]string
 }
 
 // App holds the streams, environment and global flags of a run. Verbs use nothing else for input and output, so a test
@@ -40,42 +42,48 @@ type App struct {
 	Lang          i18n.Lang
 	JSON          bool   // --json: Out is one JSON document, or JSON lines for some verbs
 	DB            string // --db: a SQLite file, or the address of a PostgreSQL database
-	AttachmentsAt string // --papers: a folder, or the address of a bucket; "" means next to DB
+	AttachmentsAt string // --attachments: a folder, or the address of a bucket; "" means next to DB
 	Unsafe        bool   // --unsafe: accept a PostgreSQL server with unsafe settings
 
 	Getenv   func(string) string // the environment
 	IsAbroad func() bool         // if set, reports whether the verb is about a place outside Viet Nam
+
+	warnedOf []string // the former names of settings that were reported in this run
 }
 
 // Run parses args, runs one verb and returns the exit status. With --json, a verb that refuses a faulty file prints
 // its faults as `procedure lint` does.
 func (p Program) Run(args []string, in io.Reader, out, errw io.Writer, getenv func(string) string) int {
 	a := &App{Name: p.Name, In: in, Out: out, Err: errw, Lang: language(args, getenv), Getenv: getenv}
-	root := p.root(a)
+	root := p.Command(a)
 	root.SetArgs(args)
 	root.SetIn(in)
 	root.SetOut(out)
 	root.SetErr(errw)
-	err := root.Execute()
+	err := p.checkCommand(root, args)
+	if err == nil {
+		err = root.Execute()
+	}
 	if refused, ok := errors.AsType[*source.Error](err); ok && a.JSON {
 		_ = a.PrintJSON(view.NewLint(refused)) // the faults go to standard error, too
 	}
 	return a.PrintError(err)
 }
 
-// root builds the command tree. The language must be known by now, because it selects the help texts.
-func (p Program) root(a *App) *cobra.Command {
+// Command builds the command tree. It needs a.Getenv, and a.Lang, which selects the help texts.
+func (p Program) Command(a *App) *cobra.Command {
 	root := Group(p.Name, p.Short.In(a.Lang))
 	root.SilenceErrors, root.SilenceUsage = true, true
 	a.DB = cmp.Or(a.Getenv("MOTCUA_DB"), "motcua.db") // the environment keeps passwords off the command line
-	a.AttachmentsAt = a.Getenv("MOTCUA_PAPERS")
+	root.SetFlagErrorFunc(suggestFlag)
 	f := Flags{a, root, root.PersistentFlags()}
 	f.Choice(new(""), "--lang vi|en", "ngôn ngữ: vi hoặc en", "Set the language of help, messages and output") // read before the flags are parsed
 	f.Add(&a.JSON, "--json", "in ra JSON", "Print results as JSON")
 	db := f.Add(&a.DB, "--db FILE|URL", "tệp SQLite, hoặc postgres://…; mặc định lấy từ MOTCUA_DB", "Use this SQLite file or PostgreSQL URL; also read from MOTCUA_DB")
 	db.DefValue = Redact(a.DB) // the help prints the default
-	f.Add(&a.AttachmentsAt, "--papers FOLDER|URL", "nơi giữ giấy tờ: thư mục, hoặc s3://bucket/prefix; mặc định là motcua-papers cạnh cơ sở dữ liệu",
-		"Keep uploaded papers in this folder, or at s3://bucket/prefix (default: motcua-papers next to the database)")
+	attachments := f.Formerly("papers", f.Add(&a.AttachmentsAt, "--attachments FOLDER|URL", "nơi giữ giấy tờ: thư mục, hoặc s3://bucket/prefix; mặc định là motcua-attachments cạnh cơ sở dữ liệu",
+		"Keep uploaded papers in this folder, or at s3://bucket/prefix (default: motcua-attachments next to the database)"))
+	a.AttachmentsAt, _ = a.fromEnvironment(attachments)
 	f.Add(&a.Unsafe, "--unsafe", "chấp nhận máy chủ PostgreSQL có cấu hình không an toàn", "Connect to a PostgreSQL server even if its settings are unsafe")
 	p.Setup(a, root)
 	a.localiseHelp(root)
@@ -177,4 +185,17 @@ func Group(name, short string, verbs ...*cobra.Command) *cobra.Command {
 	c := &cobra.Command{Use: name, Short: short, Args: cobra.NoArgs, RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(verbs...)
 	return c
+}
+
+// AddSection adds commands to root, which the help lists under a heading.
+func AddSection(root *cobra.Command, heading string, commands ...*cobra.Command) {
+	root.AddGroup(&cobra.Group{ID: heading, Title: heading})
+	for _, c := range commands {
+		c.GroupID = heading
+		root.AddCommand(c)
+	}
+}
+
+func init() {
+	cobra.EnableCommandSorting = false // the help lists commands in the order in which people need them
 }

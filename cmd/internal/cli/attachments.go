@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Attachments returns the papers of a database: the folder or bucket of --papers if db is --db, otherwise a folder next to
+// Attachments returns the papers of a database: the folder or bucket of --attachments if db is --db, otherwise a folder next to
 // the file. For PostgreSQL that folder is in the working directory. It fails only for a faulty address.
 func (a *App) Attachments(db string) (store.Attachments, error) {
 	place := a.AttachmentPlace(db)
@@ -20,22 +20,31 @@ func (a *App) Attachments(db string) (store.Attachments, error) {
 	}
 	bucket, err := attachmentbucket.New(place, a.Getenv)
 	if err != nil {
-		return nil, BadInput("--papers: %v", "--papers: %v", i18n.ErrorText(err))
+		return nil, BadInput("--attachments: %v", "--attachments: %v", i18n.ErrorText(err))
 	}
 	return bucket, nil
 }
 
 // AttachmentPlace returns the folder or the address that [App.Attachments] opens. Once that has succeeded, it holds no secret.
 func (a *App) AttachmentPlace(db string) string {
-	const folder = "motcua-papers"
-	switch {
-	case db == a.DB && a.AttachmentsAt != "":
+	if db == a.DB && a.AttachmentsAt != "" {
 		return a.AttachmentsAt
-	case IsPostgres(db):
-		return folder
 	}
-	return filepath.Join(filepath.Dir(db), folder)
+	parent := filepath.Dir(db)
+	if IsPostgres(db) {
+		parent = "."
+	}
+	folder, former := filepath.Join(parent, "motcua-attachments"), filepath.Join(parent, formerAttachments)
+	if _, err := os.Lstat(folder); err != nil {
+		if _, err := os.Lstat(former); err == nil { // also a link to a disk that is not mounted
+			return former
+		}
+	}
+	return folder
 }
+
+// formerAttachments is the default folder of motcua 0.1.0, which stays in use where it exists.
+const formerAttachments = "motcua-papers"
 
 // IsBucket reports whether a place for papers is an address. A mistyped one must not become a folder.
 func IsBucket(place string) bool {

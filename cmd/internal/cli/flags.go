@@ -62,6 +62,9 @@ func (f Flags) Add(value any, flag, vi, en string) *pflag.Flag {
 	return f.set.Lookup(name)
 }
 
+// Placeholder returns the name of a flag's value, such as "FILE", or "" if the flag takes none.
+func Placeholder(f *pflag.Flag) string { return strings.Join(f.Annotations[placeholderAnnotation], "") }
+
 // Require declares a flag that must be given.
 func (f Flags) Require(value *string, flag, vi, en string) {
 	must(f.verb.MarkFlagRequired(f.Add(value, flag, vi, en).Name))

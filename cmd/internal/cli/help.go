@@ -61,14 +61,18 @@ func (a *App) usage(c *cobra.Command) string {
 		p.Line("\n%s\n%s", p.Say("Ví dụ:", "Examples:"), c.Example)
 	}
 	if c.HasAvailableSubCommands() {
-		var rows [][]string
-		for _, sub := range c.Commands() {
-			if sub.IsAvailableCommand() || sub.Name() == "help" {
-				rows = append(rows, []string{sub.Name(), sub.Short})
+		rest := &cobra.Group{Title: p.Say("Các lệnh", "Commands")}
+		if len(c.Groups()) > 0 {
+			rest.Title = p.Say("Các lệnh khác", "Other commands")
+		}
+		for _, section := range append(c.Groups(), rest) {
+			p.Line("\n%s:", section.Title)
+			for _, sub := range c.Commands() {
+				if sub.GroupID == section.ID && (sub.IsAvailableCommand() || sub.Name() == "help") {
+					p.Line("  %-*s  %s", sub.NamePadding(), sub.Name(), sub.Short)
+				}
 			}
 		}
-		p.Line("\n%s", p.Say("Các lệnh:", "Available Commands:"))
-		p.Table("  ", 2, rows...)
 	}
 	for _, sub := range c.Commands() {
 		if sub.IsAdditionalHelpTopicCommand() {
@@ -80,7 +84,7 @@ func (a *App) usage(c *cobra.Command) string {
 		printFlags(p, c.LocalFlags())
 	}
 	if c.HasAvailableInheritedFlags() {
-		p.Line("\n%s", p.Say("Tùy chọn chung:", "Global Flags:"))
+		p.Line("\n%s", p.Say("Tùy chọn chung:", "Global flags:"))
 		printFlags(p, c.InheritedFlags())
 	}
 	if c.HasAvailableSubCommands() {
@@ -99,13 +103,11 @@ func printFlags(p *render.Printer, set *pflag.FlagSet) {
 		if f.Shorthand != "" {
 			name = "-" + f.Shorthand + ", --" + f.Name
 		}
-		for _, placeholder := range f.Annotations[placeholderAnnotation] {
-			name += " " + translatePlaceholders(placeholder, p.Lang)
-		}
+		name += " " + translatePlaceholders(Placeholder(f), p.Lang)
 		if !slices.Contains([]string{"", "0", "false", "[]", "0s"}, f.DefValue) {
 			about += p.Say(" (mặc định: ", " (default: ") + f.DefValue + ")"
 		}
-		rows = append(rows, []string{name, about})
+		rows = append(rows, []string{strings.TrimRight(name, " "), about})
 	})
 	p.Table("  ", 2, rows...)
 }
@@ -136,7 +138,6 @@ var cobraErrors = []struct {
 	vi string
 }{
 	{regexp.MustCompile(`^unknown command (".*?") for "(.*?)"`), "«$2» không có lệnh $1"},
-	{regexp.MustCompile(`Did you mean this\?`), "Có phải là:"},
 	{regexp.MustCompile(`^unknown flag: (.*)`), "không có tùy chọn $1"},
 	{regexp.MustCompile(`^unknown shorthand flag: '(.*)' in .*`), "không có tùy chọn -$1"},
 	{regexp.MustCompile(`^flag needs an argument: (?:'.*' in )?(.*)`), "tùy chọn $1 thiếu giá trị"},

@@ -31,7 +31,7 @@ func TestUsageErrorsAreTranslated(t *testing.T) {
 		"verb x --one --two", "verb x --two", "verb x",
 	} {
 		a := &App{Lang: i18n.VI, Out: io.Discard, Err: io.Discard, Getenv: func(string) string { return "" }}
-		root := Program{Name: "program", Setup: func(a *App, root *cobra.Command) { root.AddCommand(verb(a)) }}.root(a)
+		root := Program{Name: "program", Setup: func(a *App, root *cobra.Command) { root.AddCommand(verb(a)) }}.Command(a)
 		root.SetArgs(strings.Fields(line))
 		err := root.Execute()
 		if err == nil {

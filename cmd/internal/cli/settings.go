@@ -27,8 +27,19 @@ const secretAnnotation = "secret"
 func MarkSecret(f *pflag.Flag) { f.Annotations[secretAnnotation] = []string{"true"} }
 
 // envName returns the environment variable of a flag, such as MOTCUA_PUBLIC_URL for --public-url.
-func (a *App) envName(flag string) string {
-	return strings.ToUpper(a.Name + "_" + strings.ReplaceAll(flag, "-", "_"))
+func envName(flag string) string {
+	return "MOTCUA_" + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
+}
+
+// fromEnvironment returns the value that the environment gives a flag, and the variable that has it.
+func (a *App) fromEnvironment(f *pflag.Flag) (value, variable string) {
+	for _, name := range names(f) {
+		if v := a.Getenv(envName(name)); v != "" {
+			value, variable = v, envName(name)
+			a.warnOfFormerName(variable, envName(f.Name))
+		}
+	}
+	return value, variable
 }
 
 // LoadSettings sets the flags that are not on the command line from the environment, or else from a YAML file with the
@@ -42,14 +53,19 @@ func (a *App) LoadSettings(c *cobra.Command, file string, check func() []i18n.Te
 	var all []Setting
 	var faults []i18n.Text
 	c.Flags().VisitAll(func(f *pflag.Flag) {
-		if f.Name == "help" || f.Name == "config" {
+		if f.Name == "help" || f.Name == "config" || f.Hidden {
 			return
 		}
-		variable := a.envName(f.Name)
 		value, source := "", i18n.Text{VI: "mặc định", EN: "default"}
-		fromFile, found := inFile[f.Name]
-		delete(inFile, f.Name)
-		switch fromEnv := a.Getenv(variable); {
+		fromFile, found := "", false
+		for _, key := range names(f) {
+			if v, ok := inFile[key]; ok {
+				fromFile, found = v, true
+				a.warnOfFormerName(key, f.Name)
+				delete(inFile, key)
+			}
+		}
+		switch fromEnv, variable := a.fromEnvironment(f); {
 		case f.Changed:
 			source = i18n.Text{VI: "dòng lệnh", EN: "command line"}
 		case fromEnv != "" && f.Name != "lang": // that variable has been read, and may name a locale

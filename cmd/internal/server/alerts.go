@@ -66,8 +66,8 @@ var (
 	attachmentsFailure = view.Alert{
 		What:  "attachments",
 		Cause: i18n.T("Không nộp và không mở được tệp đính kèm. Các việc khác vẫn làm được.", "Attachments cannot be uploaded or opened. All other work goes on."),
-		Remedy: i18n.T("Người vận hành máy chủ kiểm tra thư mục hoặc bucket của --papers.",
-			"The server's operator checks the folder or the bucket of --papers."),
+		Remedy: i18n.T("Người vận hành máy chủ kiểm tra thư mục hoặc bucket của --attachments.",
+			"The server's operator checks the folder or the bucket of --attachments."),
 	}
 	diskFailure = view.Alert{
 		What:   "disk",

@@ -81,7 +81,7 @@ func TestAServerThatHoldsSaysWhatToDo(t *testing.T) {
 	}
 	const doubt = "the last time that could be trusted"
 	ahead.Store(int64(48 * time.Hour))
-	expect("an", "/readyz", "", http.StatusServiceUnavailable, "motcua clock confirm")
+	expect("an", "/readyz", "", http.StatusServiceUnavailable, "motcua recover clock")
 	expect("an", "/api/v1/cases", "", http.StatusOK, `"clock_hold"`)
 	expect("an", "/api/v1/cases", `{"procedure": "permit"}`, http.StatusServiceUnavailable, doubt)
 	if strings.Contains(expect("an", "/", "", http.StatusOK, doubt), `href="/clock"`) {

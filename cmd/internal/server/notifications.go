@@ -51,15 +51,15 @@ func (s *Settings) Notifications(site string) (n notification.Config, faults []i
 	switch gateway, err := s.WebhookSender().Gateway(s.Gateway, s.Secret); {
 	case s.Gateway+s.Secret == "":
 	case gateway == nil:
-		fault("--notice-gateway cần --notice-secret: whsec_ và một khóa viết bằng base64", "--notice-gateway needs --notice-secret: whsec_ and a key in base64")
+		fault("--notification-gateway cần --notification-secret: whsec_ và một khóa viết bằng base64", "--notification-gateway needs --notification-secret: whsec_ and a key in base64")
 	case err != nil:
-		fault("--notice-gateway phải là địa chỉ https:// công khai, hoặc địa chỉ có trong --allow-webhook",
-			"--notice-gateway must be a public https:// URL, or one whose IP address is in --allow-webhook")
+		fault("--notification-gateway phải là địa chỉ https:// công khai, hoặc địa chỉ có trong --allow-webhook",
+			"--notification-gateway must be a public https:// URL, or one whose IP address is in --allow-webhook")
 	default:
 		n.Gateway = gateway
 	}
 	if s.Demo && (n.Mail != nil || n.Gateway != nil) {
-		fault("--demo không gửi thông báo: bỏ --smtp và --notice-gateway", "--demo sends no notices; omit --smtp and --notice-gateway")
+		fault("--demo không gửi thông báo: bỏ --smtp và --notification-gateway", "--demo sends no notices; omit --smtp and --notification-gateway")
 	}
 	return n, faults
 }

@@ -177,7 +177,7 @@ func (w *world) copyFile(from, to string) {
 
 func drawRollback(w *world, _ dice, s step) (step, bool) { return s, w.snapshot != nil }
 
-// rollBack puts the snapshot back, declares that as `motcua epoch begin` does, and starts the server.
+// rollBack puts the snapshot back, declares that as `motcua recover snapshot` does, and starts the server.
 func (w *world) rollBack(step) {
 	if w.snapshot == nil {
 		return

@@ -76,7 +76,7 @@ type serverProcess struct{ *exec.Cmd }
 
 // start starts `motcua serve` on a database and reads its URL.
 func (w *client) start(ctx context.Context, program, db, attachments string) (*serverProcess, error) {
-	r := &serverProcess{exec.CommandContext(ctx, program, "serve", "--json", "--db", db, "--papers", attachments, "--listen", "127.0.0.1:0")}
+	r := &serverProcess{exec.CommandContext(ctx, program, "serve", "--json", "--db", db, "--attachments", attachments, "--listen", "127.0.0.1:0")}
 	r.Cancel = func() error { return r.Process.Signal(syscall.SIGTERM) }
 	r.WaitDelay = time.Minute
 	out, err := r.StdoutPipe()

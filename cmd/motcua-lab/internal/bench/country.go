@@ -51,7 +51,7 @@ func measureCountry(ctx context.Context, o Options, p database, steps *progress)
 	if err := p.vacuum(ctx); err != nil {
 		return r, err
 	}
-	attachments, err := os.MkdirTemp("", "motcua-papers-")
+	attachments, err := os.MkdirTemp("", "motcua-attachments-")
 	if err != nil {
 		return r, err
 	}

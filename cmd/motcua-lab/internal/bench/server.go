@@ -89,7 +89,7 @@ func measureServer(ctx context.Context, o Options, p database, steps *progress) 
 		return s, err
 	}
 	steps.step()
-	attachments, err := os.MkdirTemp("", "motcua-papers-")
+	attachments, err := os.MkdirTemp("", "motcua-attachments-")
 	if err != nil {
 		return s, err
 	}

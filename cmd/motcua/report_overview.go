@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/report"
 )
 
-func overviewCmd(a *app) *cobra.Command {
+func reportOverviewCmd(a *app) *cobra.Command {
 	var q report.OverviewQuery
 	var district, at string
 	format := "text"
@@ -26,7 +26,7 @@ They include external cases, unless there are more than four districts. The work
 also has the periodic report by field and procedure, and a row for each case.
 A late result counts where the delay arose, and any other for the unit that worked on it longest.
 To see the cases behind a figure, use case list with --settled, --overdue or --circulating.`),
-		Example: "  motcua overview --db city.db\n  motcua overview --period 2026-Q4 --format xlsx > quy-4.xlsx",
+		Example: "  motcua report overview --db city.db\n  motcua report overview --period 2026-Q4 --format xlsx > quy-4.xlsx",
 		Args:    cobra.NoArgs,
 		RunE: a.query(&at, func(ctx context.Context, s *session, _ []string) error {
 			if err := s.within(ctx, &district); err != nil {

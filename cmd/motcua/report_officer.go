@@ -8,17 +8,17 @@ import (
 	"github.com/motcua/motcua/engine/report"
 )
 
-func workLogCmd(a *app) *cobra.Command {
+func reportOfficerCmd(a *app) *cobra.Command {
 	var district, officer, month, at string
 	c := &cobra.Command{
-		Use:   "products",
+		Use:   "officer",
 		Short: a.Say("Sản phẩm công việc của một công chức trong tháng, để tự đánh giá", "List an officer's completed work in a month, for self-assessment"),
 		Long: a.Say(`Liệt kê hồ sơ đã tiếp nhận và các bước đã hoàn thành: số lượng, ngày nhận, hạn, ngày xong. Bước đã quá hạn trước khi đến tay thì nói rõ.
 Ghi chú, nhận xử lý và chuyển tiếp không phải là sản phẩm.`,
 			`List the dossiers that an officer received and the steps that they completed, with counts and the dates
 on which each arrived, was due and was done. A step that was already overdue on arrival is marked.
 Notes, claims and forwards do not count as work products.`),
-		Example: "  motcua products --as dung --month 2026-12",
+		Example: "  motcua report officer --as dung --period 2026-12",
 		Args:    cobra.NoArgs,
 		RunE: a.query(&at, func(ctx context.Context, s *session, _ []string) error {
 			if err := s.within(ctx, &district); err != nil {
@@ -33,7 +33,7 @@ Notes, claims and forwards do not count as work products.`),
 	}
 	f := a.Flags(c)
 	f.Require(&officer, "--as OFFICER", "mã công chức", "List the work of this officer")
-	f.Add(&month, "--month MONTH", "tháng, như 2026-12 (mặc định: tháng này)", "Select the month, such as 2026-12 (default: the current month)")
+	f.Add(&month, "--period MONTH", "tháng, như 2026-12 (mặc định: tháng này)", "Select the month, such as 2026-12 (default: the current month)")
 	f.Add(&district, "--district DISTRICT", "chỉ địa phương này", "Filter by district")
 	addAsOfFlag(f, &at)
 	return c

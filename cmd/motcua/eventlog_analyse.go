@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 )
 
-// logAnalyse is `motcua log analyse`. Flags that need no parsing are bound to the request directly.
+// logAnalyse is `motcua eventlog analyse`. Flags that need no parsing are bound to the request directly.
 type logAnalyse struct {
 	*app
 	eventlog.AnalysisRequest
@@ -40,8 +40,8 @@ and ping-pong is A-B-A. These are measurements, not accusations: the procedure m
 Without --unit, units are read from org:group if the log has it. --top shortens only the text; JSON is
 always complete. --findings applies the detectors that motcua uses on its own journals (ping-pong,
 cycle, hot-potato, idle), and writes each finding with the events that prove it.`),
-		Example: "  motcua log analyse receipt.xes.gz --unit org:group --unit org:resource --missing own\n" +
-			"  motcua log analyse cases.csv --case-column id --activity step --time-column at --unit office --cases out.csv",
+		Example: "  motcua eventlog analyse receipt.xes.gz --unit org:group --unit org:resource --missing own\n" +
+			"  motcua eventlog analyse cases.csv --case-column id --activity step --time-column at --unit office --cases out.csv",
 		Args:    cobra.ExactArgs(1),
 		PreRunE: l.completeRequest,
 		RunE:    l.run,

@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func auditCasesCmd(a *app) *cobra.Command {
+func reportCasesCmd(a *app) *cobra.Command {
 	var q view.InspectionQuery
 	var district, between, at string
 	format := "text"
@@ -19,8 +19,8 @@ func auditCasesCmd(a *app) *cobra.Command {
 		Use: "cases",
 		Short: a.Say("Các hồ sơ có một dấu hiệu, hoặc đi lại giữa hai đơn vị, trong một kỳ",
 			"List the cases with a finding, or that went round between two units, in a period"),
-		Example: `  motcua audit cases --finding ping-pong --from 2026-12-01 --to 2026-12-31
-  motcua audit cases --between trung-tam,ho-tich --format csv > di-lai.csv`,
+		Example: `  motcua report cases --finding ping-pong --from 2026-12-01 --to 2026-12-31
+  motcua report cases --between trung-tam,ho-tich --format csv > di-lai.csv`,
 		Args: cobra.NoArgs,
 		RunE: a.query(&at, func(ctx context.Context, s *session, _ []string) error {
 			a.JSON = a.JSON || format == "json"
@@ -39,7 +39,7 @@ func auditCasesCmd(a *app) *cobra.Command {
 		}),
 	}
 	f := a.Flags(c)
-	f.Add(&district, "--district DISTRICT", "địa phương; bỏ trống nếu chỉ có một", "Select the district; optional if there is only one")
+	addDistrictFlag(f, &district)
 	f.Add(&q.Finding, "--finding INDICATOR", "hồ sơ có dấu hiệu này, như ping-pong", "List the cases with this finding, such as ping-pong")
 	f.Add(&between, "--between UNIT,UNIT", "hồ sơ mà một đơn vị chuyển cho đơn vị kia rồi nhận lại", "List the cases that one of these units got back from the other")
 	f.Add(&q.From, "--from TIME", "từ ngày hoặc thời điểm này (mặc định: từ đầu)", "Start at this date or time (default: the beginning)")

@@ -45,7 +45,7 @@ func TestLogCheckJSON(t *testing.T) {
 	)
 	file := filepath.Join(t.TempDir(), "log.xes")
 	must(t, os.WriteFile(file, []byte(log), 0o600))
-	status, out, errs := runEnglish("", "log", "check", file, "--procedure", "environmental-permit-receipt", "--json")
+	status, out, errs := runEnglish("", "eventlog", "check", file, "--procedure", "environmental-permit-receipt", "--json")
 	if status != 0 || errs != "" {
 		t.Fatalf("exit %d: %s", status, errs)
 	}
@@ -97,7 +97,7 @@ func TestLogCheckText(t *testing.T) {
 		{"en", "conforming: 1 case (50.0%)"},
 		{"vi", "khớp: 1 hồ sơ (50,0%)"},
 	} {
-		status, out, errs := runEnglish(log, "log", "check", "-", "--procedure", "environmental-permit-receipt", "--lang", c.lang)
+		status, out, errs := runEnglish(log, "eventlog", "check", "-", "--procedure", "environmental-permit-receipt", "--lang", c.lang)
 		if status != 0 || errs != "" || !strings.Contains(out, c.want) || !strings.Contains(out, "case-2") {
 			t.Errorf("exit %d %s\n%s", status, errs, out)
 		}
@@ -147,7 +147,7 @@ func TestLogCheckExit(t *testing.T) {
 		{"a file cut off", append([]string{cut}, receipt...), 2, "truncated"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			status, out, errs := runEnglish("", append([]string{"log", "check"}, c.args...)...)
+			status, out, errs := runEnglish("", append([]string{"eventlog", "check"}, c.args...)...)
 			if status != c.status || !strings.Contains(errs, c.errs) || c.errs == "" && errs != "" {
 				t.Errorf("exit %d, want %d: %s", status, c.status, errs)
 			}
@@ -168,7 +168,7 @@ func TestLogCheckReceiptLog(t *testing.T) {
 	if _, err := os.Stat(file); err != nil {
 		t.Skipf("SKIPPED: the public log is not here (%v); set MOTCUA_SHARED to the folder above logs/", err)
 	}
-	status, out, errs := runEnglish("", "log", "check", file, "--procedure", "environmental-permit-receipt")
+	status, out, errs := runEnglish("", "eventlog", "check", file, "--procedure", "environmental-permit-receipt")
 	if status != 0 || errs != "" {
 		t.Fatalf("exit %d: %s", status, errs)
 	}

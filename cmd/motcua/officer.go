@@ -10,11 +10,16 @@ import (
 	"github.com/motcua/motcua/engine/access"
 )
 
-func passwordCmd(a *app) *cobra.Command {
+func officerCmd(a *app) *cobra.Command {
+	return cli.Group("officer", a.Say("Mời công chức đặt mật khẩu, chọn thông báo họ nhận", "Invite officers and choose their notifications"),
+		officerInviteCmd(a), officerNotificationsCmd(a))
+}
+
+func officerInviteCmd(a *app) *cobra.Command {
 	var officer officerFlags
 	server := "http://127.0.0.1:8080"
 	c := &cobra.Command{
-		Use:   "password",
+		Use:   "invite",
 		Short: a.Say("Liên kết để một công chức tự đặt mật khẩu", "Create a link for an officer to set their password"),
 		Long: a.Say(`In ra địa chỉ để công chức tự đặt mật khẩu, dùng một lần, trong ba ngày. Không ai khác biết mật khẩu ấy. Người quên mật khẩu hay mất điện thoại cũng dùng cách này.
 Người đứng đầu đơn vị, người kiểm tra và quản trị viên còn cần ứng dụng xác thực trên điện thoại.`,
@@ -22,7 +27,7 @@ Người đứng đầu đơn vị, người kiểm tra và quản trị viên c
 once and expires after three days. Create a new one if they forget the password or lose their phone.
 
 Heads of units, auditors and administrators also need an authenticator app on their phone.`),
-		Example: "  motcua password --as an --server https://motcua.phuong.example",
+		Example: "  motcua officer invite --as an --server https://motcua.phuong.example",
 		Args:    cobra.NoArgs,
 		RunE: a.withAccess(cli.Existing, func(ctx context.Context, s *session, auth *access.Client, _ []string) error {
 			if address, err := url.Parse(server); err != nil || address.Host == "" {

@@ -13,12 +13,12 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func epochCmd(a *app) *cobra.Command {
-	return cli.Group("epoch", a.Say("Duyệt dữ liệu đã khôi phục, hoặc báo rằng dữ liệu đã bị lùi", "Approve a restored database, or record that it was rolled back"),
-		epochApproveCmd(a), epochBeginCmd(a))
+func recoverCmd(a *app) *cobra.Command {
+	return cli.Group("recover", a.Say("Làm việc lại sau khi khôi phục dữ liệu, lùi dữ liệu hoặc đồng hồ nhảy", "Resume work after a restore, a rollback or a jump of the system clock"),
+		recoverApproveCmd(a), recoverSnapshotCmd(a), recoverClockCmd(a))
 }
 
-func epochApproveCmd(a *app) *cobra.Command {
+func recoverApproveCmd(a *app) *cobra.Command {
 	var district string
 	var dryRun bool
 	c := &cobra.Command{
@@ -35,7 +35,7 @@ The approval revives the tokens that were revoked in the lost time, so revoke th
 (token list, token revoke). Also repeat webhook add, webhook change and webhook remove, and the lost
 moves and reopenings of cases. Each applicant with an open case is then told its status once, and the
 notices that were waiting are sent.`),
-		Example: "  motcua epoch approve --dry-run\n  motcua epoch approve",
+		Example: "  motcua recover approve --dry-run\n  motcua recover approve",
 		Args:    cobra.NoArgs,
 		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, _ []string) error {
 			if err := s.within(ctx, &district); err != nil {
@@ -53,19 +53,19 @@ notices that were waiting are sent.`),
 	return c
 }
 
-func epochBeginCmd(a *app) *cobra.Command {
+func recoverSnapshotCmd(a *app) *cobra.Command {
 	var district string
 	c := &cobra.Command{
-		Use:   "begin",
+		Use:   "snapshot",
 		Short: a.Say("Ghi nhận rằng việc làm gần đây có thể đã mất", "Record that the latest work may be lost"),
 		Long: a.Say(`motcua tự biết khi được khôi phục từ bản sao lưu, hay khi máy dự phòng thay máy chính. Nó không biết khi cả ổ đĩa hay máy ảo
 được đưa về một ảnh chụp cũ: khi ấy chạy lệnh này trước khi bật máy chủ.
-Số hồ sơ còn lại của hôm nay mang thêm một dấu riêng, mọi người phải đăng nhập lại, và dữ liệu chờ duyệt (epoch approve).`,
+Số hồ sơ còn lại của hôm nay mang thêm một dấu riêng, mọi người phải đăng nhập lại, và dữ liệu chờ duyệt (recover approve).`,
 			`motcua notices a restored backup and a failover by itself. It cannot notice that a whole disk or
 virtual machine was rolled back to a snapshot. In that case run this before you start the server.
 
 Today's remaining case numbers get a mark, so that none is issued twice. Everybody must sign in again,
-and the database sends nothing and accepts no token until epoch approve.`),
+and the database sends nothing and accepts no token until recover approve.`),
 		Args: cobra.NoArgs,
 		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, _ []string) error {
 			if err := s.within(ctx, &district); err != nil {
@@ -95,10 +95,10 @@ func (s *session) adviseOfReopening() {
 // adviseOfApproval says what an approval would do, and how to give it, if the database awaits one.
 func (s *session) adviseOfApproval(ctx context.Context) {
 	doc, err := admin.For(s.Client).Approval(ctx)
-	if err != nil || len(doc.Epochs) == 0 { // epoch approve reports the error
+	if err != nil || len(doc.Epochs) == 0 { // recover approve reports the error
 		return
 	}
-	text := i18n.Textf("Dữ liệu đang chờ duyệt bằng motcua epoch approve, hoặc trên trang Quản trị.\n%v\n%v",
-		"The database awaits approval with motcua epoch approve, or on the Administration page.\n%v\n%v", doc.Precautions(), doc.Effects())
+	text := i18n.Textf("Dữ liệu đang chờ duyệt bằng motcua recover approve, hoặc trên trang Quản trị.\n%v\n%v",
+		"The database awaits approval with motcua recover approve, or on the Administration page.\n%v\n%v", doc.Precautions(), doc.Effects())
 	s.advise(text.VI, text.EN)
 }

@@ -14,14 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/backup"
 )
 
-func clockCmd(a *app) *cobra.Command {
-	return cli.Group("clock", a.Say("Xác nhận đồng hồ của máy sau thời gian dài ngừng chạy", "Confirm the machine's clock after long downtime"),
-		clockConfirmCmd(a))
-}
-
-func clockConfirmCmd(a *app) *cobra.Command {
+func recoverClockCmd(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use:   "confirm DATE TIME",
+		Use:   "clock DATE TIME",
 		Short: a.Say("Xác nhận đồng hồ của máy là đúng, để hệ thống làm việc tiếp", "Confirm that the machine's clock is right, so that work goes on"),
 		Long: a.Say(`Khi đồng hồ của máy nhảy, hoặc máy ngừng hơn mười ngày làm việc, motcua không ghi gì và không để hạn nào trôi qua.
 Nếu đồng hồ sai, chỉ cần chỉnh lại nó. Nếu đồng hồ đúng, xem ngày giờ trên một đồng hồ khác rồi gõ vào đây.
@@ -31,7 +26,7 @@ and fires no timer. If the clock is wrong, just put it right. If it is right, re
 from another clock and type them here.
 
 An entry with a wrong date cannot be undone, so a SQLite database is first backed up to a file beside it.`),
-		Example: "  motcua clock confirm 2027-03-01 08:30",
+		Example: "  motcua recover clock 2027-03-01 08:30",
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, args []string) error {
 			stated, err := s.parseInstant(ctx, strings.Join(args, " "))

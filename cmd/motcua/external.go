@@ -5,16 +5,22 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/external"
 )
 
-func caseExternalCmd(a *app) *cobra.Command {
+func externalCmd(a *app) *cobra.Command {
+	return cli.Group("external", a.Say("Theo dõi hồ sơ của các hệ thống chính thức", "Track cases that other systems manage"),
+		externalLoadCmd(a), externalShowCmd(a))
+}
+
+func externalLoadCmd(a *app) *cobra.Command {
 	lists := &listReader{app: a}
 	var district, system, as string
 	var dryRun bool
 	c := &cobra.Command{
-		Use:   "watch FILE|FOLDER...",
+		Use:   "load FILE|FOLDER...",
 		Short: a.Say("Theo dõi hồ sơ của hệ thống chính thức theo danh sách đã xuất", "Track dossiers of official systems from the lists they export"),
 		Long: a.Say(`Đọc danh sách như motcua today và ghi lại, để hồ sơ của các hệ thống chính thức đứng cạnh hồ sơ của mình trong case list,
 case show và report. Không lệnh nào chuyển được các hồ sơ ấy. Đọc lại cùng danh sách không đổi gì; danh sách đến muộn cũng được.
@@ -27,8 +33,8 @@ the author and the digest of each, and a list that is replaced is kept.
 
 Citizens' names, telephone numbers and addresses are not stored unless you map their columns:
 --column "Chủ hồ sơ=applicant", --column "Số điện thoại=phone".`),
-		Example: `  motcua case watch "Danh sách" --district ward
-  motcua case watch dat-dai.xlsx --district ward --system "Đất đai"`,
+		Example: `  motcua external load "Danh sách" --district ward
+  motcua external load dat-dai.xlsx --district ward --system "Đất đai"`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: a.update(func(ctx context.Context, s *session, names []string) error {
 			district, err := s.Resolve(ctx, engine.NounDistrict, engine.Scope{}, district)
@@ -51,12 +57,31 @@ Citizens' names, telephone numbers and addresses are not stored unless you map t
 		}),
 	}
 	p := a.Flags(c)
-	p.Add(&district, "--district DISTRICT", "địa phương; bỏ trống nếu chỉ có một", "Select the district; optional if there is only one")
+	addDistrictFlag(p, &district)
 	p.Add(&system, "--system NAME", "tên hệ thống đã xuất danh sách, lần nào cũng ghi như nhau (mặc định: theo mã hồ sơ)",
 		"Name the system that exported the lists, the same each time (default: from the dossier codes)")
 	p.Add(&as, "--as OFFICER", "người nạp: quản trị viên hoặc người có vai trò list_keeper (mặc định: dòng lệnh)",
 		"Record this administrator or list_keeper as the author (default: the command line)")
 	p.Add(&dryRun, "--dry-run", "chỉ kiểm tra danh sách, không ghi gì", "Only check the lists; store nothing")
 	lists.addFlags(p)
+	return c
+}
+
+func externalShowCmd(a *app) *cobra.Command {
+	var district string
+	c := &cobra.Command{
+		Use: "show DIGEST",
+		Short: a.Say("Một danh sách của hệ thống chính thức như lúc nạp, kể cả đã bị thay",
+			"Show a list of an official system as it was loaded, even if it was replaced"),
+		Example: "  motcua district history phuong-hoan-kiem\n  motcua external show 3f1a9c0be27d",
+		Args:    cobra.ExactArgs(1),
+		RunE: a.query(new(""), func(ctx context.Context, s *session, args []string) error {
+			if err := s.within(ctx, &district); err != nil {
+				return err
+			}
+			return a.PrintResult(external.For(s.Client).ExternalList(ctx, args[0]))
+		}),
+	}
+	addDistrictFlag(a.Flags(c), &district)
 	return c
 }

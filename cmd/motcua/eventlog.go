@@ -10,9 +10,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// logCmd groups the verbs for event logs of other systems.
-func logCmd(a *app) *cobra.Command {
-	return cli.Group("log", a.Say("Nhật ký của hệ thống khác: đo việc chuyển qua chuyển lại, đối chiếu với thủ tục",
+// eventLogCmd groups the verbs for event logs of other systems.
+func eventLogCmd(a *app) *cobra.Command {
+	return cli.Group("eventlog", a.Say("Nhật ký của hệ thống khác: đo việc chuyển qua chuyển lại, đối chiếu với thủ tục",
 		"Analyse and check event logs of other systems"),
 		logAnalyseCmd(a), logCheckCmd(a))
 }

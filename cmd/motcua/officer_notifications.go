@@ -12,17 +12,17 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func notificationsCmd(a *app) *cobra.Command {
+func officerNotificationsCmd(a *app) *cobra.Command {
 	var officer officerFlags
 	var topics, language, phone *string
 	c := &cobra.Command{
-		Use:   "notices",
+		Use:   "notifications",
 		Short: a.Say("Xem, chọn các thông báo mà một công chức nhận", "Show or choose what an officer is told"),
-		Long: a.Say(`Máy chủ gửi thông báo khi chạy với --smtp hoặc --notice-gateway. E-mail của công chức ghi trong tệp địa phương.
+		Long: a.Say(`Máy chủ gửi thông báo khi chạy với --smtp hoặc --notification-gateway. E-mail của công chức ghi trong tệp địa phương.
 Mỗi người cũng tự chọn được ở trang /notices.`,
-			`A server sends notices if it runs with --smtp or --notice-gateway. An officer's e-mail address is in
+			`A server sends notices if it runs with --smtp or --notification-gateway. An officer's e-mail address is in
 the district file. Each officer can also choose on the page /notices.`),
-		Example: "  motcua notices --as an\n  motcua notices --as an --topics digest,reminder --write-in en",
+		Example: "  motcua officer notifications --as an\n  motcua officer notifications --as an --topics digest,reminder --write-in en",
 		Args:    cobra.NoArgs,
 		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, _ []string) error {
 			if err := s.within(ctx, &officer.district); err != nil {

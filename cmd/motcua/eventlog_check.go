@@ -16,7 +16,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// logCheck is `motcua log check`.
+// logCheck is `motcua eventlog check`.
 type logCheck struct {
 	*app
 	procedure, mapping, calendar, offset string
@@ -26,7 +26,7 @@ type logCheck struct {
 func logCheckCmd(a *app) *cobra.Command {
 	l := &logCheck{app: a, failOn: -1}
 	cmd := &cobra.Command{
-		Use: "check FILE --procedure NAME|FILE",
+		Use: "check FILE --procedure FILE|PROCEDURE",
 		Short: a.Say("Cho từng hồ sơ trong nhật ký XES chạy qua thủ tục, nêu chỗ lệch",
 			"Check the cases of an XES log against a procedure and report deviations"),
 		Long: a.Say(`Cho từng hồ sơ trong nhật ký (XES hoặc XES.gz, - là đầu vào chuẩn) chạy qua thủ tục vào đúng thời điểm đã ghi.
@@ -41,12 +41,12 @@ moves are reported as missed, and are not taken. Each event counts as at most on
 then continues from the state that the log shows.
 
 The exit status is 0, or 1 if there are more deviations than --fail-on allows.`),
-		Example: "  motcua log check receipt.xes.gz --procedure environmental-permit-receipt",
+		Example: "  motcua eventlog check receipt.xes.gz --procedure environmental-permit-receipt",
 		Args:    cobra.ExactArgs(1),
 		RunE:    l.run,
 	}
 	fl := a.Flags(cmd)
-	fl.Add(&l.procedure, "--procedure NAME|FILE", "thủ tục kèm theo, hoặc một TỆP", "Check against this built-in procedure or file")
+	fl.Add(&l.procedure, "--procedure FILE|PROCEDURE", "thủ tục kèm theo, hoặc một TỆP", "Check against this built-in procedure or file")
 	fl.Add(&l.mapping, "--mapping FILE", "TỆP ánh xạ; mặc định là TÊN.mapping.yaml cạnh thủ tục",
 		"Use this mapping file (default: NAME.mapping.yaml next to the procedure)")
 	fl.Add(&l.calendar, "--calendar NAME|FILE", "lịch thay cho lịch của bảng ánh xạ", "Use this calendar instead of the mapping's")

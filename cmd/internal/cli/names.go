@@ -1,0 +1,128 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// This file deals with commands and flags that were mistyped or renamed.
+
+// checkCommand refuses a command or help topic that does not exist, and names the one that was probably meant. Cobra
+// would first complain about the flags that follow it, or print the help of its parent and succeed.
+func (p Program) checkCommand(root *cobra.Command, args []string) error {
+	words := commandWords(root, args)
+	if len(words) > 0 && strings.HasPrefix(words[0], cobra.ShellCompRequestCmd) {
+		return nil
+	}
+	wantsHelp := slices.Contains(args, "--help") || slices.Contains(args, "-h")
+	if len(words) > 0 && words[0] == "help" {
+		words, wantsHelp = words[1:], true
+	}
+	c, rest, err := root.Find(words)
+	switch {
+	case err != nil, !c.HasSubCommands():
+		return nil
+	case len(rest) == 0 && wantsHelp, len(rest) > 0 && !wantsHelp && c.ValidateArgs(rest) == nil:
+		return nil
+	}
+	depth := len(words) - len(rest)
+	for n := len(words); n >= depth+min(1, len(rest)); n-- {
+		if now, ok := p.Renamed[strings.Join(words[:n], " ")]; ok {
+			former := p.Name + " " + strings.Join(words[:n], " ")
+			return BadInput("lệnh «%s» nay là «%s %v»; xem %s --help", "«%s» is now «%s %v»; see %s --help",
+				former, p.Name, i18n.Text{VI: translatePlaceholders(now, i18n.VI), EN: now}, c.CommandPath())
+		}
+	}
+	if len(rest) == 0 {
+		return nil
+	}
+	var known []string
+	for _, sub := range c.Commands() {
+		known = append(known, sub.Name())
+	}
+	return withSuggestion(i18n.Textf("«%[2]s» không có lệnh %[1]q", "unknown command %q for %q", rest[0], c.CommandPath()), "", rest[0], known)
+}
+
+// commandWords returns the arguments that may name a command: those before the first flag that is not global.
+func commandWords(root *cobra.Command, args []string) (words []string) {
+	for i := 0; i < len(args); i++ {
+		name, _, hasValue := strings.Cut(strings.TrimPrefix(args[i], "--"), "=")
+		switch global := root.PersistentFlags().Lookup(name); {
+		case !strings.HasPrefix(args[i], "-"):
+			words = append(words, args[i])
+		case global == nil:
+			return words
+		case !hasValue && global.NoOptDefVal == "":
+			i++
+		}
+	}
+	return words
+}
+
+// suggestFlag adds the flag that was probably meant to the error for an unknown one.
+func suggestFlag(c *cobra.Command, err error) error {
+	unknown, ok := errors.AsType[*pflag.NotExistError](err)
+	if !ok || unknown.GetSpecifiedShortnames() != "" {
+		return err
+	}
+	var known []string
+	c.Flags().VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden {
+			known = append(known, f.Name)
+		}
+	})
+	typed := unknown.GetSpecifiedName()
+	return withSuggestion(i18n.Textf("không có tùy chọn --%s", "unknown flag: --%s", typed), "--", typed, known)
+}
+
+// withSuggestion returns a usage error that offers the known names which are close to the typed one, or begin with it.
+func withSuggestion(message i18n.Text, prefix, typed string, known []string) error {
+	letters := slices.Sorted(slices.Values([]rune(typed)))
+	var near []i18n.Text
+	for _, name := range known {
+		isShuffled := slices.Equal(letters, slices.Sorted(slices.Values([]rune(name))))
+		if isShuffled || i18n.IsNear(typed, name) || len(typed) > 2 && strings.HasPrefix(name, typed) {
+			near = append(near, i18n.Verbatim(prefix+name))
+		}
+	}
+	if len(near) == 0 {
+		return BadInput("%v; xem --help", "%v; see --help", message)
+	}
+	return BadInput("%v; có phải là %v?", "%v; did you mean %v?", message, i18n.Join(near, ", "))
+}
+
+// formerAnnotation holds the name that a flag had in an earlier version.
+const formerAnnotation = "former"
+
+// Formerly lets a flag still be set under an earlier name, with a warning: on the command line, in the environment and
+// in a file of settings. It returns the flag.
+func (f Flags) Formerly(name string, flag *pflag.Flag) *pflag.Flag {
+	flag.Annotations[formerAnnotation] = []string{name}
+	f.set.Func(name, "", func(value string) error {
+		f.app.warnOfFormerName("--"+name, "--"+flag.Name)
+		return f.set.Set(flag.Name, value)
+	})
+	former := f.set.Lookup(name)
+	former.Hidden, former.NoOptDefVal = true, flag.NoOptDefVal
+	return flag
+}
+
+// names returns the names of a flag. The current one comes last, so that it overrides a former one.
+func names(f *pflag.Flag) []string {
+	return slices.Concat(f.Annotations[formerAnnotation], []string{f.Name})
+}
+
+// warnOfFormerName says once that a setting was given under a former name.
+func (a *App) warnOfFormerName(used, current string) {
+	if used != current && !slices.Contains(a.warnedOf, used) {
+		a.warnedOf = append(a.warnedOf, used)
+		fmt.Fprintf(a.Err, a.Say("%s: chú ý: %s đã đổi tên thành %s\n", "%s: warning: %s has been renamed to %s\n"), a.Name, used, current)
+	}
+}

@@ -1,0 +1,90 @@
+package main
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+// completions has a function for each placeholder that the shell can complete. It collects the ids that a district has,
+// with their titles.
+var completions = map[string]func(d *view.District, titles map[string]string){
+	"DISTRICT": func(d *view.District, titles map[string]string) { titles[d.District] = d.Title },
+	"PROCEDURE": func(d *view.District, titles map[string]string) {
+		for _, p := range d.Procedures {
+			titles[p.Procedure] = p.Title
+		}
+	},
+	"UNIT": func(d *view.District, titles map[string]string) {
+		for _, u := range d.Units {
+			titles[u.ID] = u.Title
+		}
+	},
+	"OFFICER": func(d *view.District, titles map[string]string) {
+		for _, u := range d.Units {
+			for id := range u.Officers {
+				titles[id] = d.OfficerName(id)
+			}
+		}
+	},
+}
+
+// anyProcedure is the placeholder for a file or the name of a shipped procedure.
+const anyProcedure = "FILE|PROCEDURE"
+
+// addCompletions lets the shell complete the flags and arguments of c and of the commands below it.
+func (a *app) addCompletions(c *cobra.Command) {
+	for _, sub := range c.Commands() {
+		a.addCompletions(sub)
+	}
+	c.Flags().VisitAll(func(f *pflag.Flag) {
+		if placeholder := cli.Placeholder(f); completions[placeholder] != nil || placeholder == anyProcedure {
+			_ = c.RegisterFlagCompletionFunc(f.Name, func(c *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
+				return a.complete(c, placeholder)
+			}) // fails only if the flag has its own completion
+		}
+	})
+	if placeholders := strings.Fields(c.Use)[1:]; len(placeholders) > 0 && c.ValidArgsFunction == nil {
+		c.ValidArgsFunction = func(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+			if len(args) >= len(placeholders) {
+				return nil, cobra.ShellCompDirectiveDefault
+			}
+			return a.complete(c, strings.Trim(placeholders[len(args)], "[]"))
+		}
+	}
+}
+
+// complete returns the values of a placeholder, in the district of --district if the command has that flag. Where there
+// are none, for example without a database, the shell completes file names.
+func (a *app) complete(c *cobra.Command, placeholder string) (values []string, _ cobra.ShellCompDirective) {
+	if placeholder == anyProcedure {
+		return procedures.Names(), cobra.ShellCompDirectiveDefault
+	}
+	collect := completions[placeholder]
+	if collect == nil {
+		return nil, cobra.ShellCompDirectiveDefault
+	}
+	s, err := a.open(c.Context(), a.DB, cli.ReadOnly)
+	if err != nil {
+		return nil, cobra.ShellCompDirectiveDefault
+	}
+	defer s.close()
+	district, _ := c.Flags().GetString("district")
+	_ = s.within(c.Context(), &district) // an unknown district narrows nothing
+	doc, _ := s.Districts(c.Context())
+	titles := map[string]string{}
+	for i := range doc.Districts {
+		collect(&doc.Districts[i], titles)
+	}
+	for _, id := range slices.Sorted(maps.Keys(titles)) {
+		values = append(values, cobra.CompletionWithDesc(id, view.Sanitise(titles[id])))
+	}
+	return values, cobra.ShellCompDirectiveNoFileComp
+}
