@@ -87,7 +87,10 @@ func (req *request) renderRefusal(ref string, cause error) error {
 		refusal = &refused.Detail
 	}
 	form := &moveForm{moveButton: moveButton{Case: c.Number, Base: c.Base, Event: posted.Get("do"), For: posted.Get("for"), From: posted.Get("from")}}
-	form.Claims = posted.Has("claim") && deref(c.Holder).Officer == nil
+	if option := findOption(c.Next, form.Event); option != nil {
+		m := newMoveButton(&c.Case, option)
+		form.Reason, form.IsSigned, form.Claims = m.Reason, m.IsSigned, m.Claims
+	}
 	if err := req.loadForm(form, ref, "", posted); err != nil && !errors.Is(err, engine.ErrRefused) {
 		return err
 	}

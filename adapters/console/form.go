@@ -23,6 +23,7 @@ type moveButton struct {
 	Reason       string // is sent with a move that has no form, or begins the text of an explanation
 	From         string // the page that it is on: "desk", "correct", or "" for the case page
 	FormURL      string // opens the move's form; "" if the move needs no input or confirmation
+	IsSigned     bool   // Reason is that of a signed refusal, which the clerk cannot change
 	Claims       bool   // nobody has the case, so the user claims it by making the move
 	Primary      bool   // the first move that leads towards the result
 }
@@ -30,7 +31,8 @@ type moveButton struct {
 func newMoveButton(c *view.Case, option *view.Option) moveButton {
 	return moveButton{
 		Case: c.Number, Base: c.Base, Event: option.Event, Title: shortTitle(option.Title), For: deref(option.For),
-		Reason: option.Reason, Claims: isHoldersMove(c, option) && c.Holder.Officer == nil,
+		Reason: option.Reason, IsSigned: option.Reason != "" && deref(c.Holder).Role == procedure.RankClerk,
+		Claims: isHoldersMove(c, option) && c.Holder.Officer == nil,
 	}
 }
 
@@ -72,6 +74,7 @@ type formField struct {
 	Input       string // text, long, number, date, instant, file, one, many
 	Unit        string // of a number, or ""
 	Optional    bool
+	IsReadOnly  bool // of a long text
 	IsYesOrNo   bool // the reception shows it as one check box
 	Given       []string
 	Choices     []view.Choice
@@ -152,8 +155,8 @@ func (req *request) addFields(f *moveForm, option *view.Option, given url.Values
 	for i := range option.Fields {
 		field := req.newField(&option.Fields[i])
 		field.Given, field.IsOnPaper = given[field.Name], given.Has(field.OnPaper)
-		if field.Given == nil && option.Fields[i].Kind == casefile.ReasonField && f.Reason != "" {
-			field.Given = []string{f.Reason}
+		if option.Fields[i].Kind == casefile.ReasonField && f.Reason != "" && (field.Given == nil || f.IsSigned) {
+			field.Given, field.IsReadOnly = []string{f.Reason}, f.IsSigned
 		}
 		if name, ok := strings.CutPrefix(field.Name, documentPrefix); ok {
 			field.KeptName, field.Kept = keptPrefix+name, keptFiles(given[keptPrefix+name])

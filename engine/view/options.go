@@ -43,7 +43,8 @@ type Option struct {
 	// if the case may stay open or get a result.
 	Ends []string `json:"ends,omitempty"`
 	// Reason is the reason with which a refusal was proposed, if this move issues that refusal. It is omitted
-	// otherwise, and unless the response has the case's reasons.
+	// otherwise, and unless the response has the case's reasons. Once it is signed, the slip and the applicant get this
+	// reason, whichever one the clerk enters.
 	Reason string `json:"proposed_reason,omitempty"`
 	// AskedBefore is the entry that first asked for missing papers, if this move would ask
 	// again, and otherwise omitted. The national portal counts a second request as late.

@@ -1,9 +1,11 @@
 package describe
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -43,4 +45,29 @@ func (c *Case) signerOf(at int) (officer string) {
 		}
 	}
 	return ""
+}
+
+// proposedReason returns the reason of the officer's move that has led to the step in which some entries end, directly or
+// through a signature. It returns "" if there is none, or if the reason is not in Private.
+func (c *Case) proposedReason(entries []casefile.Entry) string {
+	moves := slices.DeleteFunc(casefile.WithoutTakenBack(entries), func(e casefile.Entry) bool { return e.Kind != casefile.Moved })
+	for _, e := range slices.Backward(moves[max(0, len(moves)-2):]) {
+		if !e.ByOfficer() || len(e.Lacks) > 0 {
+			break
+		}
+		if !e.Reason.IsZero() {
+			return c.reasons()[e.Seq]
+		}
+	}
+	return ""
+}
+
+// reasonForApplicant returns the reason that the applicant is given for an entry. If a clerk has sealed a signed refusal,
+// that is the reason which was signed, whatever the clerk has entered.
+func (c *Case) reasonForApplicant(e *casefile.Entry) string {
+	at := slices.IndexFunc(c.History.Entries, func(x history.Entry) bool { return x.Seq == e.Seq })
+	if at < 0 || !slices.Contains(e.Issued, procedure.Refusal) || c.History.Entries[at].Before.Holder.Role != procedure.RankClerk || c.signerOf(at) == "" {
+		return c.reasons()[e.Seq]
+	}
+	return cmp.Or(c.proposedReason(c.Entries[:e.Seq-1]), c.reasons()[e.Seq])
 }

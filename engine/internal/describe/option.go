@@ -33,7 +33,7 @@ func (c *Case) Options(options []casefile.Option) []view.Option {
 		}
 		doc := c.option(&o, needs)
 		if o.Move != nil && moveIndex(o.Event) == 0 && issuesRefusal(o.Move) {
-			doc.Reason = c.proposedReason()
+			doc.Reason = c.proposedReason(c.Entries)
 		}
 		return doc
 	})
@@ -161,21 +161,6 @@ func (c *Case) leadsToResult(s *procedure.State, seen map[string]bool) bool {
 func issuesRefusal(mv *procedure.Move) bool {
 	return slices.Contains(mv.Issues, procedure.Refusal) ||
 		slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return slices.Contains(b.Issues, procedure.Refusal) })
-}
-
-// proposedReason returns the reason of the officer's move that has led to the current step, directly or through a
-// signature. It returns "" if there is none, or if the reason is not in Private.
-func (c *Case) proposedReason() string {
-	moves := slices.DeleteFunc(casefile.WithoutTakenBack(c.Entries), func(e casefile.Entry) bool { return e.Kind != casefile.Moved })
-	for _, e := range slices.Backward(moves[max(0, len(moves)-2):]) {
-		if !e.ByOfficer() || len(e.Lacks) > 0 {
-			break
-		}
-		if !e.Reason.IsZero() {
-			return c.reasons()[e.Seq]
-		}
-	}
-	return ""
 }
 
 // actorTitle returns the title for an element of Option.By. A role may have the name of one of

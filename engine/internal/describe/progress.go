@@ -19,7 +19,7 @@ func (c *Case) Progress() view.Progress {
 		doc.Subject = ""
 	}
 	if e := c.refusal(); e != nil && !doc.IsConfidential {
-		doc.Why = c.withoutNames(c.reasons()[e.Seq])
+		doc.Why = c.withoutNames(c.reasonForApplicant(e))
 	}
 	if c.File.Ended() {
 		doc.IsVoided = slices.ContainsFunc(c.Entries, func(e casefile.Entry) bool { return e.Kind == casefile.Voided })

@@ -92,7 +92,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 		before, _ := promisedDue(e.Before.Clocks)
 		s.Before = c.slipTime(h.Calendar, before)
 	}
-	s.Due, s.Applicant, s.Reason = c.slipDue(h.Calendar, due), c.Applicant(), c.reasons()[e.Seq]
+	s.Due, s.Applicant, s.Reason = c.slipDue(h.Calendar, due), c.Applicant(), c.reasonForApplicant(e.Entry)
 	s.Address, s.Phone, s.ResultBy = c.contact()
 	s.Values, s.Desk = c.entered(), c.desk()
 	return s, true
