@@ -214,3 +214,11 @@ func (c *counter) registerABirth() {
 	c.desk("em")
 	c.Expect("0912 345 678 Trần Thị Nở")
 }
+
+func TestTheReceptionFoldsOptionalQuestions(t *testing.T) {
+	act := newEmptyWard(t)
+	usual, folded, _ := strings.Cut(act.get("em", "/reception?procedure=birth-bundle").text, `<details class="more"><summary>Trường hợp đặc biệt`)
+	if !strings.Contains(usual, `name="value.wants_identity_card" value="false"`) || strings.Contains(usual, "value.online") || !strings.Contains(folded, "value.must_verify") {
+		t.Errorf("the form shows:\n%s\nand folds:\n%s", usual, folded)
+	}
+}

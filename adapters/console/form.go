@@ -75,7 +75,7 @@ type formField struct {
 	Unit        string // of a number, or ""
 	Optional    bool
 	IsReadOnly  bool // of a long text
-	IsYesOrNo   bool // the reception shows it as one check box
+	IsYesOrNo   bool // the reception shows it as one check box, and folds it away if it is optional
 	Given       []string
 	Choices     []view.Choice
 	Min, Max    string
