@@ -66,7 +66,7 @@ func (c *call) checkSample(q *Query) error {
 		q.Open || q.Ended || q.Overdue || q.Suspended || q.Settled != "" || q.isCirculating()
 	switch {
 	case q.Sample.Size < 1 || q.Sample.Seed == "":
-		return errs.New(ErrInvalid, "chọn mẫu thì cần số hồ sơ và chuỗi gieo", "a sample needs a size and a seed")
+		return errs.New(ErrInvalid, "chọn mẫu thì cần số hồ sơ và mã khởi tạo", "a sample needs a size and a seed")
 	case q.Text+q.Mine+string(q.Order)+q.After != "" || q.IDs != nil || q.External:
 		return errs.New(ErrInvalid, "mẫu có thứ tự riêng, không chia trang, và không chọn từ kết quả tìm kiếm hay hồ sơ theo dõi",
 			"a sample has its own order and no pages, and is not drawn from a search or from watched dossiers")

@@ -168,7 +168,7 @@ func (c *change) finish() error {
 
 // askDate asks when the change takes effect.
 func (c *change) askDate() {
-	in := c.ask("on", "date", c.say("Có hiệu lực từ ngày", "Takes effect on"), "").hint(c.say("Để trống nếu có hiệu lực ngay.", "Leave it empty for now."))
+	in := c.ask("on", "date", c.say("Có hiệu lực từ ngày", "Takes effect on"), "").hint(c.say("Để trống nếu có hiệu lực ngay.", "Leave it empty to take effect at once."))
 	if c.on = in.date(); c.on != 0 && c.on < c.today {
 		in.refuse("Ngày này đã qua. Thay đổi không ghi lùi được.", "That date has passed. A change cannot be backdated.")
 	}

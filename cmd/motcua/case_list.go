@@ -147,9 +147,9 @@ type sampleFlags struct {
 
 func (f *sampleFlags) add(a *app, c *cobra.Command) {
 	p := a.Flags(c)
-	p.Add(&f.Size, "--sample N", "chọn N hồ sơ có SHA-256 của chuỗi gieo, dấu xuống dòng và mã hồ sơ nhỏ nhất",
+	p.Add(&f.Size, "--sample N", "chọn N hồ sơ có SHA-256 của mã khởi tạo, dấu xuống dòng và mã hồ sơ nhỏ nhất",
 		"Draw the N cases with the lowest SHA-256 of the seed, a newline and the case number")
-	p.Add(&f.Seed, "--seed TEXT", "chuỗi gieo của mẫu; chọn sau khi đã nhận niêm phong", "Draw the sample with this text, chosen after the seal was taken")
+	p.Add(&f.Seed, "--seed TEXT", "mã khởi tạo của mẫu; chọn sau khi đã nhận niêm phong", "Draw the sample with this text, chosen after the seal was taken")
 	p.Add(&f.sealFile, "--seal FILE", "chỉ chọn trong các hồ sơ mà niêm phong này bao gồm", "Draw only from the cases that the seals in this file cover")
 	p.Add(&f.upTo, "--up-to DISTRICT:N,...", "chỉ chọn trong các hồ sơ đã mở trong N mục đầu của nhật ký", "Draw only from the cases opened in the first N entries of these logs")
 	c.MarkFlagsMutuallyExclusive("seal", "up-to")

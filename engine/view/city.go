@@ -240,7 +240,7 @@ func (v City) ListsTitle() i18n.Text {
 		return title
 	}
 	latest := mapSlice(v.Systems, func(s SystemCount) i18n.Text {
-		return i18n.Textf("%s, ngày %s", "%s, of %s", s.System, ShortDate(s.Listed))
+		return i18n.Textf("%s, ngày %s", "%s, %s", s.System, ShortDate(s.Listed))
 	})
 	return i18n.Textf("%s (%s)", "%s (%s)", title, i18n.Join(latest, "; "))
 }

@@ -18,7 +18,7 @@ type Sample struct {
 
 // Message describes the draw in a sentence.
 func (s *Sample) Message() i18n.Text {
-	return i18n.Textf("Chọn trong %s bằng chuỗi gieo %q, tính đến mục %s", "Drawn from %s with the seed %q, up to entry %s",
+	return i18n.Textf("Chọn trong %s bằng mã khởi tạo %q, tính đến mục %s", "Drawn from %s with the seed %q, up to entry %s",
 		counted(s.Among, "hồ sơ", "case"), s.Seed, FormatPositions(s.UpTo))
 }
 
