@@ -117,6 +117,9 @@ func (c *City) addInput(cmd *engine.Command, at site, name string) {
 	case name == procedure.NeedLacks:
 		if len(at.Documents) > 0 {
 			cmd.Lacks = []string{pick(c, at.Documents).Name}
+			if c.Live && !slices.ContainsFunc(at.Open.Needs, func(n procedure.Need) bool { return n.Name == cmd.Lacks[0] }) {
+				cmd.Lacks[0] = at.Documents[0].Name // visitors would see an applicant asked for the office's own draft
+			}
 		}
 	case name == procedure.NeedReason:
 		cmd.Values[name] = pick(c, reasons)
