@@ -86,6 +86,20 @@ func TestASignedRefusalIsHandedOver(t *testing.T) {
 	act.expect(act.get("", "/lookup?number="+number+"&letters="+act.receiptCode(number)), http.StatusOK, "Hồ sơ bị từ chối", "Gần trường học")
 }
 
+// A case that had no receipt, such as an internal task, has nobody to collect its result.
+func TestOnlyAnApplicationIsHandedOverAtItsEnd(t *testing.T) {
+	for issues, isHandedOver := range map[string]bool{"issues: receipt, to: sign": true, "to: sign": false} {
+		act := newFixtureWith(t, strings.NewReplacer("issues: receipt, to: sign", issues, "to: done}", "issues: result, to: done}").Replace(permit))
+		number := act.fileCase("Trần Thị Nở")
+		act.move(number, "an", "submit")
+		act.move(number, "chi", "sign")
+		page := act.get("an", "/cases/"+number)
+		if act.expect(page, http.StatusOK, "Có kết quả lúc"); strings.Contains(page.text, "Trả kết quả lúc") != isHandedOver {
+			t.Errorf("with %q, handed over is not %v", issues, isHandedOver)
+		}
+	}
+}
+
 func TestTheDeskDeclinesOnThePrescribedForm(t *testing.T) {
 	act := newFixtureWith(t, strings.Replace(permit, "needs: [floors]}", "needs: [reason], issues: refusal, to: refused}", 1)+"  refused: {title: Từ chối, outcome: refused}\n")
 	number := act.fileCase("Trần Thị Nở")

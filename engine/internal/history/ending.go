@@ -33,12 +33,14 @@ func (h *History) Decided() (at time.Time) {
 
 // HandedOver returns when the applicant got the result or the refusal, or zero. That is the ending of a case that
 // awaited collection, or an ending that issues the result at the counter. A part hands nothing over: its parent does.
+// Nor does a case without a receipt, such as an internal task, by issuing its result.
 func (h *History) HandedOver() time.Time {
 	e := h.FinalEntry()
 	if e == nil || h.Case.Voided || e.Outcome != procedure.Done && e.Outcome != procedure.Refused {
 		return time.Time{}
 	}
-	if !e.Settles && isHandedOverBy(e.Actor) || h.Case.Parent.Case == "" && slices.Contains(e.Issued, procedure.Result) {
+	hasReceipt := slices.ContainsFunc(h.Entries, func(x Entry) bool { return slices.Contains(x.Issued, procedure.Receipt) })
+	if !e.Settles && isHandedOverBy(e.Actor) || h.Case.Parent.Case == "" && hasReceipt && slices.Contains(e.Issued, procedure.Result) {
 		return e.EffectiveAt()
 	}
 	return time.Time{}
