@@ -46,7 +46,11 @@ func correctName(p *process) {
 func (p *process) replaceName() {
 	for _, d := range p.file.Data {
 		if f := p.Field(d.Name); f.Personal && f.Type == procedure.String {
-			p.mustCorrect(engine.Correct, map[string]string{d.Name: p.city.randomName(""), engine.Reason: "Gõ nhầm tên"})
+			value, reason := p.city.randomName(""), "Gõ nhầm tên"
+			if d.Name == procedure.Address || d.Name == procedure.Phone {
+				value, reason = contact(d.Name, p.city.applicants+1), "Gõ nhầm"
+			}
+			p.mustCorrect(engine.Correct, map[string]string{d.Name: value, engine.Reason: reason})
 			return
 		}
 	}
