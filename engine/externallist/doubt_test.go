@@ -70,6 +70,14 @@ func TestASecondDownloadComesAfterTheFirst(t *testing.T) {
 	}
 }
 
+// The request may have been made on the due date, after that morning's list.
+func TestIndexCountsNoRequestThatMayHaveBeenInTime(t *testing.T) {
+	m, err := externallist.Read(december(t, "14: a kt x 14\n15: a kt p 14\n16: a kt p 14"), vietnam(t), listIndicators(t), time.Time{})
+	if err != nil || m.Index.Tenths() != 200 {
+		t.Errorf("%v %+v", err, m.Index)
+	}
+}
+
 // A case is not called finished late unless a list shows that it finished, and when.
 func TestIndexClaimsNoEnd(t *testing.T) {
 	m, err := externallist.Read(december(t, "16: a kt x 14\n17: b kt e 14"), vietnam(t), listIndicators(t), time.Time{})
