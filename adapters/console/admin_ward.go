@@ -25,7 +25,7 @@ func (c *change) editWard() error {
 // askCode asks for the code with which the numbers of new cases begin.
 func (c *change) askCode() *input {
 	in := c.ask("code", "text", c.say("Mã cơ quan", "The office's code"), c.file.Code)
-	in.hint(c.say("Phần đầu của mã hồ sơ, như H99.12.07. Có thể để trống.", "The first part of case numbers, such as H99.12.07. It may be left empty."))
+	in.hint(c.say("Nếu có; mã hồ sơ sẽ bắt đầu bằng mã này, như H99.12.07", "If any; case numbers begin with it, as in H99.12.07"))
 	c.file.Code = strings.ToUpper(in.Value())
 	if slices.ContainsFunc(c.file.Check(), func(f organisation.Fault) bool { return f.Path == "code" }) {
 		in.refuse("Mã chỉ gồm chữ cái không dấu, chữ số và dấu chấm ở giữa.", "A code has only letters, digits, and dots between them.")
