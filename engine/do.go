@@ -370,11 +370,11 @@ func (c *Client) Describe(ctx context.Context, r Result) (doc view.Answer, err e
 		doc.Case = describe.WithoutOfficers(doc.Case)
 		return doc, nil
 	}
-	doc = view.Answer{Case: d.Summary(), Command: r.Command, Replayed: r.Replayed, Entry: d.Entry(&r.Entry), Notice: d.Notice(&r.Entry)}
+	doc = view.Answer{Case: d.Summary(), Command: r.Command, Replayed: r.Replayed, Entry: d.Entry(&r.Entry), Warning: d.Notice(&r.Entry)}
 	if r.opening != nil {
-		doc.Notice = q.duplicateNotice(ctx, d, r.opening, doc.Notice)
+		doc.Warning = q.duplicateNotice(ctx, d, r.opening, doc.Warning)
 	}
-	doc.Notice = d.WithCalendarNotice(doc.Notice)
+	doc.Warning = d.WithCalendarNotice(doc.Warning)
 	q.addNewsSince(ctx, d, &doc)
 	if doc.Overdue {
 		doc.Inherited, _ = q.inherited(ctx, d) // optional, like the names
@@ -397,7 +397,7 @@ func (c *call) addNewsSince(ctx context.Context, then *describe.Case, doc *view.
 	d.File, d.Machine, d.Now = current.Case, current.Machine, current.At
 	if doc.Doubt = d.Doubt(); current.Voided && !then.File.Voided {
 		isFollowed, _ := c.isFollowed(ctx, k)
-		doc.Notice = d.WithVoidedNotice(doc.Notice, isFollowed)
+		doc.Warning = d.WithVoidedNotice(doc.Warning, isFollowed)
 	}
 }
 

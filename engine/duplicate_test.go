@@ -31,8 +31,8 @@ func TestADuplicateSharesANameAnApplicantOrAScan(t *testing.T) {
 
 	second, err := c.OpenCase(t.Context(), with("Lê Na", "", "her scan"))
 	Must(t, err)
-	if answer, err := c.Describe(t.Context(), second); err != nil || !strings.Contains(Deref(answer.Notice), first.Number) {
-		t.Errorf("the notice is %q: %v", Deref(answer.Notice), err)
+	if answer, err := c.Describe(t.Context(), second); err != nil || !strings.Contains(Deref(answer.Warning), first.Number) {
+		t.Errorf("the notice is %q: %v", Deref(answer.Warning), err)
 	}
 	_, err = c.Do(t.Context(), first.Case, Erasure("form"))
 	Must(t, err)

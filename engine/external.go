@@ -145,7 +145,7 @@ func (c *call) describeExternal(ctx context.Context, r *Result) (view.Answer, er
 			"The name and telephone number are erased from all lists here; the official system keeps its own")
 	}
 	return view.Answer{
-		Case: found.externalCase.Summary(), Command: r.Command, Replayed: r.Replayed, Notice: new(notice.In(c.client.lang)),
+		Case: found.externalCase.Summary(), Command: r.Command, Replayed: r.Replayed, Warning: new(notice.In(c.client.lang)),
 		Entry: view.Entry{Kind: r.Entry.Kind, At: r.Entry.At},
 	}, nil
 }

@@ -192,7 +192,7 @@ func TestAReplacementTakesTheKeyOfAVoidedCase(t *testing.T) {
 		again, err := c.OpenCase(t.Context(), opening("HS-77", "", 3))
 		Must(t, err)
 		answer, err := c.Describe(t.Context(), again)
-		if Must(t, err); answer.Seq != 1 || answer.Notice == nil || !strings.Contains(*answer.Notice, want) {
+		if Must(t, err); answer.Seq != 1 || answer.Warning == nil || !strings.Contains(*answer.Warning, want) {
 			t.Errorf("the first answer does not say %q: %+v", want, answer)
 		}
 	}

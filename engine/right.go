@@ -43,13 +43,13 @@ const (
 	OpCaseOpen           Operation = "case.open"
 	OpCaseDo             Operation = "case.do"
 	OpCaseMigrate        Operation = "case.migrate"
-	OpCaseExternal       Operation = "case.watch"
+	OpCaseExternal       Operation = "external.load"
 	OpFeed               Operation = "feed"
 	OpReport             Operation = "report"
 	OpAudit              Operation = "audit"
 	OpAuditExport        Operation = "audit.export"
 	OpWorkList           Operation = "work.list"
-	OpWorkLog            Operation = "work.products"
+	OpWorkLog            Operation = "work.log"
 	OpTokenNew           Operation = "token.new"
 	OpTokenService       Operation = "token.service"
 	OpTokenList          Operation = "token.list"
@@ -58,7 +58,7 @@ const (
 	OpPasswordReset      Operation = "password.reset"
 	OpWebhookList        Operation = "webhook.list"
 	OpWebhookChange      Operation = "webhook.change"
-	OpNotificationChoose Operation = "notice.choose"
+	OpNotificationChoose Operation = "notification.choose"
 )
 
 // Reach is the extent of a right. Reaches are ordered from the narrowest to the widest.

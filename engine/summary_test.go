@@ -95,7 +95,7 @@ func checkLists(c *City, when string) {
 		"changed":           {engine.Query{Changed: later}, func(v view.Case) bool { return later.Contains(v.At) }},
 		"opened":            {engine.Query{Opened: later}, func(v view.Case) bool { return later.Contains(v.Opened) }},
 		"for somebody":      {engine.Query{WaitsFor: "applicant"}, func(v view.Case) bool { return Deref(v.WaitsFor) == "applicant" }},
-		"watched":           {engine.Query{External: true}, func(v view.Case) bool { return v.External != nil }},
+		"external":          {engine.Query{External: true}, func(v view.Case) bool { return v.External != nil }},
 	} {
 		kept := slices.DeleteFunc(slices.Clone(all), func(v view.Case) bool { return !x.keep(v) })
 		for i, o := range engine.Orders {

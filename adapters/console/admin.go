@@ -247,7 +247,7 @@ func (a *administration) wardSection() adminSection {
 	if chair := deref(a.topUnit()).Head; chair != "" {
 		row.Detail += a.say("; Chủ tịch: %s", "; chair: %s", a.district.OfficerName(chair))
 	}
-	row.Actions = []link{a.link("Sửa", "Edit", "/admin/ward")}
+	row.Actions = []link{a.link("Sửa", "Edit", "/admin/district")}
 	return adminSection{Title: a.say("Xã, phường", "The ward"), Rows: []adminRow{row}}
 }
 

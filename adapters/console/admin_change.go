@@ -21,7 +21,7 @@ import (
 // changes are the forms that change a district, by the last part of their address. Each asks for its
 // inputs and edits the district's file with the answers. Previewing and loading it is the same for all.
 var changes = map[string]func(*change) error{
-	"ward":       (*change).editWard,         // admin_ward.go
+	"district":   (*change).editWard,         // admin_ward.go
 	"officer":    (*change).editOfficer,      // admin_staff.go
 	"departure":  (*change).removeOfficer,    // admin_staff.go
 	"absence":    (*change).editAbsence,      // admin_staff.go

@@ -28,11 +28,11 @@ func (req *request) chooseNotifications() error {
 	if err != nil {
 		return err
 	}
-	p := notificationsPage{layout: req.newLayout(req.say("Thông báo", "Notices"), "/notices"), Settings: s}
+	p := notificationsPage{layout: req.newLayout(req.say("Thông báo", "Notices"), "/notifications"), Settings: s}
 	chosen, status := req.askNotifications(&form, s), http.StatusOK
 	if form.posted != nil {
 		if _, err = notification.For(req.client).SetSettings(req.ctx(), chosen); err == nil {
-			return req.redirect("/notices?saved=1")
+			return req.redirect("/notifications?saved=1")
 		}
 		if !errors.Is(err, engine.ErrInvalid) {
 			return err

@@ -57,9 +57,9 @@ func TestAnUploadCannotBeGuessedIntoAnotherCase(t *testing.T) {
 
 func TestOnlyAnOfficerChoosesTheirNotifications(t *testing.T) {
 	p := newFixture(t)
-	p.expect(p.post("", "/notices", url.Values{}), http.StatusSeeOther)
-	p.expect(p.get("nobody", "/notices"), http.StatusForbidden)
-	p.expect(p.post("an", "/notices", url.Values{"language": {"fr"}}), http.StatusUnprocessableEntity, "Không có ngôn ngữ")
+	p.expect(p.post("", "/notifications", url.Values{}), http.StatusSeeOther)
+	p.expect(p.get("nobody", "/notifications"), http.StatusForbidden)
+	p.expect(p.post("an", "/notifications", url.Values{"language": {"fr"}}), http.StatusUnprocessableEntity, "Không có ngôn ngữ")
 }
 
 // A citizen sends a paper and a clerk chooses notices, without scripts. With them, the desk follows by itself.

@@ -97,8 +97,8 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	mux.Handle("GET /lists", s.handle((*request).leaveLists))                        // list.go
 	mux.Handle("POST /lists", s.handle((*request).postLists))                        // list.go
 	mux.Handle("GET /lists/apologies", s.handle((*request).showApologies))           // list_apologies.go
-	mux.Handle("GET /notices", s.handle((*request).chooseNotifications))             // notifications.go
-	mux.Handle("POST /notices", s.handle((*request).chooseNotifications))            // notifications.go
+	mux.Handle("GET /notifications", s.handle((*request).chooseNotifications))       // notifications.go
+	mux.Handle("POST /notifications", s.handle((*request).chooseNotifications))      // notifications.go
 	mux.Handle("GET /reading", s.handle((*request).showLegend))                      // legend.go
 	mux.Handle("GET /city", s.handle((*request).showCity))                           // city.go
 	mux.Handle("GET /city/excel", s.handle((*request).downloadCity))                 // city.go

@@ -160,9 +160,9 @@ func TestTheChairIsAskedFor(t *testing.T) {
 	page = act.post("", address, filledIn(page, url.Values{"administrator": {"halt"}, "finish": {"1"}}))
 	act.expect(page, http.StatusUnprocessableEntity, `mọi đơn vị.</small> <span class="refusal">Hãy chọn.`)
 	act.expect(act.post("", address, filledIn(page, url.Values{"chair": {"no chair"}, "finish": {"1"}})), http.StatusSeeOther)
-	page = act.post("xa-a:halt", "/admin/ward", filledIn(act.get("xa-a:halt", "/admin/ward"), url.Values{"chair": {"mydt"}, "code": {"H99.1"}}))
+	page = act.post("xa-a:halt", "/admin/district", filledIn(act.get("xa-a:halt", "/admin/district"), url.Values{"chair": {"mydt"}, "code": {"H99.1"}}))
 	digest := regexp.MustCompile(`name="confirm" value="(\w+)"`).FindStringSubmatch(page.text)[1]
-	act.expect(act.post("xa-a:halt", "/admin/ward", filledIn(page, url.Values{"confirm": {digest}})), http.StatusSeeOther)
+	act.expect(act.post("xa-a:halt", "/admin/district", filledIn(page, url.Values{"confirm": {digest}})), http.StatusSeeOther)
 	act.expect(act.get("xa-a:halt", "/admin"), http.StatusOK, "Mã cơ quan: H99.1; Chủ tịch: Đỗ Thị My")
 	exported, err := admin.For(act.in("xa-a")).DistrictFile(t.Context())
 	if act.check(err); source.District("", []byte(exported.File)).File.Unit("mot-cua").Parent != "committee" {

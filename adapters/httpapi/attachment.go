@@ -54,7 +54,7 @@ func (c *call) uploadAttachment(in *struct {
 		in.Name = name
 	}
 	p = p.Named(in.Name)
-	return view.UploadedAttachment{Document: p.ID, Type: p.Type, Size: p.Size}, nil
+	return view.UploadedAttachment{ID: p.ID, Type: p.Type, Size: p.Size}, nil
 }
 
 // mountDownload mounts the download of a paper, byte for byte as it was uploaded. A

@@ -12,7 +12,7 @@ import (
 // upload can execute in a browser.
 func TestAttachmentsComeBackAndCannotRun(t *testing.T) {
 	w := newFixture(t)
-	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/documents", "--x\r\n\r\n%PDF-1.7\r\n--x--", "Content-Type: multipart/form-data; boundary=x").expect(http.StatusUnsupportedMediaType)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/attachments", "--x\r\n\r\n%PDF-1.7\r\n--x--", "Content-Type: multipart/form-data; boundary=x").expect(http.StatusUnsupportedMediaType)
 	for text, kind := range map[string]string{
 		"%PDF-1.7 a scan":                     "application/pdf inline",
 		"<html><script>alert(1)</script>":     "application/octet-stream attachment",
@@ -22,9 +22,9 @@ func TestAttachmentsComeBackAndCannotRun(t *testing.T) {
 	} {
 		var sent view.UploadedAttachment
 		var c view.Answer
-		w.send(t, "xa-a/an", http.MethodPost, "/api/v1/documents", text).expect(http.StatusCreated, &sent)
+		w.send(t, "xa-a/an", http.MethodPost, "/api/v1/attachments", text).expect(http.StatusCreated, &sent)
 		w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases",
-			`{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}, "documents": {"declaration": "`+sent.Document+`"}}`).expect(http.StatusCreated, &c)
+			`{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}, "documents": {"declaration": "`+sent.ID+`"}}`).expect(http.StatusCreated, &c)
 		at := "/api/v1/cases/" + c.Number + "/documents/"
 		got := w.send(t, "xa-a/an", http.MethodGet, at+"declaration", "").expect(http.StatusOK)
 		h := got.Header()
@@ -45,10 +45,10 @@ func TestAnAttachmentHasNamedFilesInOrder(t *testing.T) {
 	w := newFixture(t)
 	var first, second view.UploadedAttachment
 	var c view.Answer
-	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/documents", "%PDF-1.7").expect(http.StatusCreated, &first)
-	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/documents", "PK", "File-Name: t%E1%BB%9D%20khai.docx").expect(http.StatusCreated, &second)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/attachments", "%PDF-1.7").expect(http.StatusCreated, &first)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/attachments", "PK", "File-Name: t%E1%BB%9D%20khai.docx").expect(http.StatusCreated, &second)
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"},
-		"documents": {"declaration": "`+first.Document+","+second.Document+`"}}`).expect(http.StatusCreated, &c)
+		"documents": {"declaration": "`+first.ID+","+second.ID+`"}}`).expect(http.StatusCreated, &c)
 	var doc view.CaseDetail
 	w.send(t, "xa-a/an", http.MethodGet, "/api/v1/cases/"+c.Number, "").expect(http.StatusOK, &doc)
 	file := doc.Documents[0].Files[1]

@@ -82,7 +82,7 @@ type ListParams struct {
 	SettledBy    string   `query:"settled_by" maxLength:"64" doc:"With settled: only the results that count for this unit"`
 	OnTime       bool     `query:"on_time" doc:"With settled: only cases settled on time"`
 	Late         bool     `query:"late" doc:"With settled: only cases settled late"`
-	External     bool     `query:"watched" doc:"Only dossiers tracked from the lists of official systems"`
+	External     bool     `query:"external" doc:"Only dossiers tracked from the lists of official systems"`
 	DueFrom      string   `query:"due_from" maxLength:"40" doc:"Due on or after this date or time" example:"2026-11-16"`
 	DueUntil     string   `query:"due_until" maxLength:"40" doc:"Due on or before this date or time" example:"2026-12-31"`
 	OpenedFrom   string   `query:"opened_from" maxLength:"40" doc:"Opened on or after this date or time"`

@@ -28,7 +28,7 @@ func TestClientOfAnIndependentGenerator(t *testing.T) {
 	check(t, os.WriteFile(file("openapi.json"), w.send(t, "", http.MethodGet, "/api/v1/openapi.json", "").Body.Bytes(), 0o600))
 	check(t, os.WriteFile(file("config.yaml"), []byte(`package: client
 generate: {client: true, models: true}
-output-options: {include-operation-ids: [document-send, case-open, case-do, case-due, feed]}
+output-options: {include-operation-ids: [attachment-upload, case-open, case-do, case-due, feed]}
 `), 0o600))
 	if out, err := exec.CommandContext(t.Context(), generator, "-config", file("config.yaml"), "-o", file("client.go"), file("openapi.json")).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)

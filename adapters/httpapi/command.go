@@ -12,7 +12,7 @@ import (
 type Form struct {
 	For        string            `json:"for,omitempty" maxLength:"128" doc:"Who the caller acts for: an officer on leave, or applicant"`
 	Values     map[string]string `json:"values,omitempty" doc:"Inputs of kind value and reason, by name, as strings without thousands separators: 2, 1250.5, true, 2026-12-01" example:"{\"copies\": \"2\"}"`
-	Documents  map[string]string `json:"documents,omitempty" doc:"Uploaded files by document name: the id that POST /documents returned, several ids in order with commas between them, or on_paper for a document that was received on paper" example:"{\"original\": \"…\"}"`
+	Documents  map[string]string `json:"documents,omitempty" doc:"Uploaded files by document name: the id that POST /attachments returned, several ids in order with commas between them, or on_paper for a document that was received on paper" example:"{\"original\": \"…\"}"`
 	Lacks      []string          `json:"lacks,omitempty" maxItems:"100" doc:"The documents requested from the applicant; for erase, the value to erase"`
 	Items      []string          `json:"items,omitempty" maxItems:"20" doc:"Further papers requested from the applicant, each in free words; the case calls them item-1, item-2 and so on"`
 	Amounts    map[string]string `json:"amounts,omitempty" doc:"How much to extend each time limit, by name; or its new last day, such as 2026-04-30. A limit that is left out gets the most that the move allows" example:"{\"visit\": \"2 working days\"}"`

@@ -92,17 +92,7 @@ func schemaName(t reflect.Type, hint string) string {
 	if pkg := path.Base(t.PkgPath()); t.Name() != "" && pkg != "view" && pkg != "httpapi" && pkg != "." {
 		name = strings.ToUpper(pkg[:1]) + pkg[1:] + name
 	}
-	return cmp.Or(releasedSchemaNames[name], name)
-}
-
-// releasedSchemaNames keeps the names that version 0.1.0 gave to schemas whose Go types have been renamed
-// since. Generated clients use these names, so they change only together with the routes and the JSON.
-var releasedSchemaNames = map[string]string{
-	"ApplicantNotification": "ApplicantNotice", "NotificationSettings": "NoticeSettings",
-	"CaseDocument": "CasePaper", "UploadedAttachment": "ReceivedPaper",
-	"CompletedWork": "Product", "WorkCount": "ProductCount", "WorkLog": "Products",
-	"ExternalCase": "Watched", "ExternalLists": "WatchedDistrict",
-	"ExternallistCase": "WatchDossier", "ExternallistDoubt": "WatchDoubt", "ExternallistList": "WatchList",
+	return strings.NewReplacer("ExternallistList", "ExternalList", "Externallist", "ExternalList").Replace(name)
 }
 
 // describe returns the huma form of an operation. huma adds its parameters and schemas.

@@ -44,23 +44,23 @@ var operationDescriptions = map[string]string{
 	"case-receipt": "Whoever has the number and the code can follow the case without signing in, so give them only to the applicant.",
 	"lookup": "Needs no sign-in, and names no person. An unknown number and a wrong code both get status 401. " +
 		"Failed attempts are limited for each number and each address.",
-	"case-watch": "The dossiers then appear in lists, searches and reports. No command can move them: only their own system does.",
-	"list-show":  "The list has no applicants. The district's history says who loaded it, and which list it replaced.",
+	"external-load": "The dossiers then appear in lists, searches and reports. No command can move them: only their own system does.",
+	"external-show": "The list has no applicants. The district's history says who loaded it, and which list it replaced.",
 
-	"document-send": "The body is the file itself, not a form. Put the id from the response into `documents` of the command that hands it in.",
-	"document-get":  "Returns the latest file of the document, byte for byte as it was uploaded, to those who may read the case's personal values.",
+	"attachment-upload": "The body is the file itself, not a form. Put the id from the response into `documents` of the command that hands it in.",
+	"document-get":      "Returns the latest file of the document, byte for byte as it was uploaded, to those who may read the case's personal values.",
 
 	"mine": "Takes the same filters and pages as the list of cases. `why` says of each case why it is the officer's.",
 	"find": "Takes the same filters and pages as the list of cases. The applicant is named where the caller may read the name.",
 	"overview": "It reads summaries, so it is quick for a whole city. The list of cases has the cases behind each figure: " +
 		"see its filters `settled`, `overdue` and `circulating`. For Excel, the same figures are at `/city/excel` among the pages.",
 	"report-cases": "It reads the journals, as a report does. For Excel, the same table is at `/audit/cases?format=csv` among the pages.",
-	"products":     "A piece of work is a case received or a step completed. Each is judged against the due of its step.",
+	"work-log":     "A piece of work is a case received or a step completed. Each is judged against the due of its step.",
 	"feed": "The stream does not end, and has no personal values. Positions count from 1 without gaps, " +
 		"so a client that comes back with the id of the last event it has handled misses nothing.",
 
-	"notices-show": "The e-mail address is that of the district file. Notices are sent only if the server's operator has set a mail server or a gateway.",
-	"notices-set":  "It replaces the caller's whole choice. With no topics they get no notices.",
+	"notifications-show": "The e-mail address is that of the district file. Notices are sent only if the server's operator has set a mail server or a gateway.",
+	"notifications-set":  "It replaces the caller's whole choice. With no topics they get no notices.",
 	"webhook-add": "From now on each entry of the ward's cases is posted as `{type, timestamp, data}`, where `data` is an event as in the feed. " +
 		"It is signed as Standard Webhooks describes, and comes at least once, in order within its case. Confidential cases are left out. " +
 		"After a restore, a post of the type `district.epoch` names the last position that has survived; its `data` has the schema `NewEpoch`.",

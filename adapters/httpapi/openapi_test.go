@@ -38,7 +38,7 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"procedure-lint", "an", http.MethodPost, "/procedures/lint", extract},
 	{"procedure-publish", "chi", http.MethodPost, "/procedures", extract},
 	{"procedure-adopt", "chi", http.MethodPost, "/adoptions", `{"procedure": "extract", "version": 1, "districts": ["xa-a"], "dry_run": true}`},
-	{"document-send", "an", http.MethodPost, "/documents", "%PDF-1.7 a scan"},
+	{"attachment-upload", "an", http.MethodPost, "/attachments", "%PDF-1.7 a scan"},
 	{"case-form", "an", http.MethodPost, "/cases/options", `{"procedure": "extract"}`},
 	{"case-open", "an", http.MethodPost, "/cases", `{"procedure": "extract", "applicant": "Đỗ Minh 001090012345", "values": {"requester": "Đỗ Minh", "copies": "2"}}`},
 	{"mine", "an", http.MethodGet, "/mine", ""},
@@ -53,11 +53,11 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"case-receipt", "an", http.MethodGet, "/cases/xa-a-261116-0001/receipt", ""},
 	{"lookup", "an", http.MethodPost, "/lookup", "{receipt}"},
 	{"case-list", "an", http.MethodGet, "/cases?open=true", ""},
-	{"case-watch", "chi", http.MethodPost, "/districts/xa-a/lists", `{"system": "Đất đai", "lists": [{"day": "2026-11-16", "file": "dat-dai.xlsx", "dossiers": [
+	{"external-load", "chi", http.MethodPost, "/districts/xa-a/lists", `{"system": "Đất đai", "lists": [{"day": "2026-11-16", "file": "dat-dai.xlsx", "cases": [
 		{"code": "H99.31-261112-0012", "unit": "Phòng Kinh tế", "status": "Đang xử lý", "due": "2026-11-13", "procedure": "Đăng ký biến động"}]}]}`},
-	{"list-show", "chi", http.MethodGet, "/districts/xa-a/lists/{digest}", ""},
+	{"external-show", "chi", http.MethodGet, "/districts/xa-a/lists/{digest}", ""},
 	{"procedure-look-back", "an", http.MethodPost, "/procedures/look-back", extract},
-	{"products", "an", http.MethodGet, "/products", ""},
+	{"work-log", "an", http.MethodGet, "/work-log", ""},
 	{"report", "an", http.MethodGet, "/reports/xa-a", ""},
 	{"report-cases", "an", http.MethodGet, "/reports/xa-a/cases?between=mot-cua,lanh-dao", ""},
 	{"district-audit", "chi", http.MethodGet, "/districts/xa-a/audit", ""},
@@ -69,8 +69,8 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"district-load", "chi", http.MethodPut, "/districts/xa-a", ward("xa-a", "Nguyễn An")},
 	{"district-export", "chi", http.MethodGet, "/districts/xa-a/file", ""},
 	{"district-cancel", "chi", http.MethodDelete, "/districts/xa-a/plans/{plan}", ""},
-	{"notices-set", "an", http.MethodPut, "/notices", `{"topics": ["reminder", "digest"], "language": "en"}`},
-	{"notices-show", "an", http.MethodGet, "/notices", ""},
+	{"notifications-set", "an", http.MethodPut, "/notifications", `{"topics": ["reminder", "digest"], "language": "en"}`},
+	{"notifications-show", "an", http.MethodGet, "/notifications", ""},
 	{"webhook-add", "chi", http.MethodPost, "/webhooks", `{"url": "https://portal.example/motcua", "procedures": ["extract"]}`},
 	{"webhook-list", "chi", http.MethodGet, "/webhooks", ""},
 	{"webhook-change", "chi", http.MethodPost, "/webhooks/{webhook}/change", `{"url": "https://new.portal.example/motcua", "new_secret": true}`},
@@ -257,7 +257,7 @@ func TestRarerAnswersMatchTheirSchemas(t *testing.T) {
 		t.Helper()
 		return w.send(t, "", http.MethodGet, "/api/v1"+path, "", w.sessionHeader(t, "xa-a", "dung")).expect(http.StatusOK)
 	}
-	lists := []string{"/cases", "/mine", "/products?as=dung", "/coverage", "/reports/xa-a?network=true&not_mine=mot-cua&min_cases=1"}
+	lists := []string{"/cases", "/mine", "/work-log?as=dung", "/coverage", "/reports/xa-a?network=true&not_mine=mot-cua&min_cases=1"}
 	for _, path := range lists {
 		get(path)
 	}
@@ -272,8 +272,8 @@ func TestRarerAnswersMatchTheirSchemas(t *testing.T) {
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases/"+late+"/commands", `{"event": "submit"}`).expect(http.StatusOK)
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases/"+refused+"/commands", `{"event": "refuse", "values": {"reason": "sai"}}`).expect(http.StatusOK)
 	w.send(t, "xa-a/chi", http.MethodPost, "/api/v1/districts/xa-a/lists", `{"lists": [
-		{"day": "2026-11-13", "file": "a.xlsx", "dossiers": [{"code": "H99.31-261112-0012"}, {"code": "H99.31-261112-0013"}]},
-		{"day": "2026-11-16", "file": "a.xlsx", "dossiers": [{"code": "H99.31-261112-0012"}]}]}`).expect(http.StatusOK)
+		{"day": "2026-11-13", "file": "a.xlsx", "cases": [{"code": "H99.31-261112-0012"}, {"code": "H99.31-261112-0013"}]},
+		{"day": "2026-11-16", "file": "a.xlsx", "cases": [{"code": "H99.31-261112-0012"}]}]}`).expect(http.StatusOK)
 	check(t, w.Advance(t.Context(), monday.AddDate(0, 0, 14)))
 	for _, path := range append(lists, "/procedures", "/cases/H99.31-261112-0012", "/cases/"+refused, "/cases/"+refused+"/due", "/cases/"+late+"/due") {
 		get(path)

@@ -86,15 +86,15 @@ var operations = []operation{
 		i18n.T("Tra cứu hồ sơ bằng mã trên giấy hẹn", "Look up a case by the number and the code on its receipt")},
 
 	// district.go
-	{"case-watch", http.MethodPost, "/districts/{district}/lists", engine.OpCaseExternal, handle((*call).loadLists),
+	{"external-load", http.MethodPost, "/districts/{district}/lists", engine.OpCaseExternal, handle((*call).loadLists),
 		i18n.T(
 			"Ghi danh sách hồ sơ của một hệ thống chính thức, để theo dõi cạnh hồ sơ của mình",
 			"Record the lists of an official system, to track its dossiers beside the district's cases")},
-	{"list-show", http.MethodGet, "/districts/{district}/lists/{digest}", engine.OpAudit, handle((*call).showList),
+	{"external-show", http.MethodGet, "/districts/{district}/lists/{digest}", engine.OpAudit, handle((*call).showList),
 		i18n.T("Một danh sách như lúc nạp, kể cả đã bị thay", "Show a list as it was loaded, even if it was replaced")},
 
 	// attachment.go
-	{"document-send", http.MethodPost, "/documents", engine.OpCaseOpen, mountUpload,
+	{"attachment-upload", http.MethodPost, "/attachments", engine.OpCaseOpen, mountUpload,
 		i18n.T("Gửi tệp giấy tờ lên, trước khi nộp vào hồ sơ", "Upload a document's file, before a command submits it")},
 	{"document-get", http.MethodGet, "/cases/{case}/documents/{name}", engine.OpCasePersonal, mountDownload,
 		i18n.T("Một giấy tờ trong hồ sơ", "Download a document of a case")},
@@ -106,7 +106,7 @@ var operations = []operation{
 		i18n.T("Tìm theo mã hồ sơ, tên người nộp, số định danh, điện thoại", "Search by case number, applicant's name, ID number or phone number")},
 
 	// report.go
-	{"products", http.MethodGet, "/products", engine.OpWorkLog, handle((*call).showWorkLog),
+	{"work-log", http.MethodGet, "/work-log", engine.OpWorkLog, handle((*call).showWorkLog),
 		i18n.T("Việc một người đã làm trong tháng", "List an officer's completed work for a month")},
 
 	// feed.go
@@ -114,9 +114,9 @@ var operations = []operation{
 		i18n.T("Theo dõi nhật ký của địa phương, từng mục khi được ghi", "Follow a district's log as entries are written")},
 
 	// notification.go
-	{"notices-show", http.MethodGet, "/notices", engine.OpNotificationChoose, handle((*call).showNotificationSettings),
+	{"notifications-show", http.MethodGet, "/notifications", engine.OpNotificationChoose, handle((*call).showNotificationSettings),
 		i18n.T("Các thông báo mà người gọi nhận", "Show which notices the caller gets")},
-	{"notices-set", http.MethodPut, "/notices", engine.OpNotificationChoose, handle((*call).setNotificationSettings),
+	{"notifications-set", http.MethodPut, "/notifications", engine.OpNotificationChoose, handle((*call).setNotificationSettings),
 		i18n.T("Chọn các thông báo muốn nhận", "Choose which notices the caller gets")},
 
 	// webhook.go

@@ -72,10 +72,10 @@ func TestACaseFromTheDeskToItsEnd(t *testing.T) {
 // applicant.
 func TestAnExternalCaseIsShown(t *testing.T) {
 	w := newFixture(t)
-	w.send(t, "xa-a/chi", http.MethodPost, "/api/v1/districts/xa-a/lists", `{"lists": [{"day": "2026-11-16", "file": "a", "dossiers": [
+	w.send(t, "xa-a/chi", http.MethodPost, "/api/v1/districts/xa-a/lists", `{"lists": [{"day": "2026-11-16", "file": "a", "cases": [
 		{"code": "H99.31-261112-0012", "unit": "một cửa", "applicant": "Đỗ Minh"}]}]}`).expect(http.StatusOK)
 	// A forged list for the previous day gives its sender no access.
-	w.send(t, "xa-a/chi", http.MethodPost, "/api/v1/districts/xa-a/lists", `{"lists": [{"day": "2026-11-13", "file": "a", "dossiers": [
+	w.send(t, "xa-a/chi", http.MethodPost, "/api/v1/districts/xa-a/lists", `{"lists": [{"day": "2026-11-13", "file": "a", "cases": [
 		{"code": "H99.31-261112-0012", "unit": "lãnh đạo"}]}]}`).expect(http.StatusOK)
 	for who, applicant := range map[string]string{"xa-a/binh": "Đỗ Minh", "xa-a/dung": "Đỗ Minh", "xa-a/chi": ""} {
 		var c view.CaseDetail
@@ -91,7 +91,7 @@ func TestAnExternalCaseIsShown(t *testing.T) {
 // than a megabyte of text.
 func TestWhatIsWrongIsToldByItsPlace(t *testing.T) {
 	w := newFixture(t)
-	const list = `{"lists": [{"day": "2026-11-16", "file": "a", "dossiers": [{"code": "H99-1", "due": "2026-11-13"}]}]}`
+	const list = `{"lists": [{"day": "2026-11-16", "file": "a", "cases": [{"code": "H99-1", "due": "2026-11-13"}]}]}`
 	many := strings.Builder{}
 	for i := range 50_000 {
 		fmt.Fprintf(&many, `"v%d": 1, `, i)
@@ -100,7 +100,7 @@ func TestWhatIsWrongIsToldByItsPlace(t *testing.T) {
 		{http.MethodGet, "/cases?limit=1&limit=2", "", "query.limit"},
 		{http.MethodPost, "/districts/xa-a/lists", strings.Replace(list, "2026-11-16", "16/11/2026", 1), "body.lists[0].day"},
 		{http.MethodPost, "/districts/xa-a/lists", strings.Replace(list, "2026-11-16", "2062-11-16", 1), "body.lists[0].day"},
-		{http.MethodPost, "/districts/xa-a/lists", strings.Replace(list, "2026-11-13", "13/11/2026", 1), "body.lists[0].dossiers[0].due"},
+		{http.MethodPost, "/districts/xa-a/lists", strings.Replace(list, "2026-11-13", "13/11/2026", 1), "body.lists[0].cases[0].due"},
 		{http.MethodPost, "/cases", `{"values": {` + many.String() + `"v": 1}, "procedure": "extract"}`, "body.values"},
 	} {
 		var p httpapi.Problem

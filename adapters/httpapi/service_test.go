@@ -72,7 +72,7 @@ func TestEveryRouteKeepsAServiceInItsPlace(t *testing.T) {
 	own := open(engine.Identity{District: "xa-c", Service: &portal, Applicant: "pat"}, "online", "mot-cua")
 	foreign, elsewhere := open(engine.Identity{District: "xa-c", Officer: "mai"}, "extract", "mot-cua"), open(engine.Identity{District: "xa-b", Officer: "an"}, "extract", "")
 
-	forTasks := []string{"procedure-show", "case-show", "case-options", "case-do", "case-values", "document-send", "document-get"} // and case-list with its task
+	forTasks := []string{"procedure-show", "case-show", "case-options", "case-do", "case-values", "attachment-upload", "document-get"} // and case-list with its task
 	forApplicants := append([]string{"case-list", "case-open", "case-form", "case-receipt"}, forTasks...)
 	forOfficers := append([]string{
 		"district-list", "district-show", "district-calendar", "procedure-list", "coverage", "case-reassign", "case-due", "mine", "find",

@@ -13,17 +13,17 @@ func answerText(a view.Answer, lang i18n.Lang) string {
 		head = p.Say("Đã ghi từ trước", "Already recorded")
 	}
 	if a.External != nil { // it has no journal
-		p.Line("%s: %s %s. %s.", head, p.Say("hồ sơ", "dossier"), a.Number, deref(a.Notice))
+		p.Line("%s: %s %s. %s.", head, p.Say("hồ sơ", "dossier"), a.Number, deref(a.Warning))
 		return p.String()
 	}
 	p.Line("%s: %s %s, %s %d", head, p.Say("hồ sơ", "case"), a.Number, p.Say("mục", "entry"), a.Entry.Seq)
 	p.Table("", 2, p.summaryRows(&a.Case)...)
 	p.writeDoubt("", a.Doubt)
-	if a.Notice != nil {
-		p.Line("%s.", *a.Notice)
+	if a.Warning != nil {
+		p.Line("%s.", *a.Warning)
 	}
 	return p.String()
 }
 
 // receivedAttachmentText returns only the id.
-func receivedAttachmentText(r view.UploadedAttachment, _ i18n.Lang) string { return r.Document + "\n" }
+func receivedAttachmentText(r view.UploadedAttachment, _ i18n.Lang) string { return r.ID + "\n" }

@@ -116,8 +116,8 @@ func serversShareAttachments(t *testing.T, place string) {
 	}
 	upload := func(content string) string {
 		var attachment struct{ Document string }
-		must(t, json.Unmarshal([]byte(ask(first, http.MethodPost, "/documents", content, http.StatusCreated)), &attachment))
-		return attachment.Document
+		must(t, json.Unmarshal([]byte(ask(first, http.MethodPost, "/attachments", content, http.StatusCreated)), &attachment))
+		return attachment.ID
 	}
 	scan := strings.Repeat("a scan ", 1<<19)
 	ask(second, http.MethodPost, "/cases", `{"procedure": "certified-copy", "values": {"requester": "A", "copies": "2"},
@@ -155,7 +155,7 @@ func serversShareAttachments(t *testing.T, place string) {
 	if must(t, err); !strings.Contains(string(logged), "may lack earlier ones") {
 		t.Errorf("the server that adopts a place does not warn: %s", logged)
 	}
-	ask(first, http.MethodPost, "/documents", "for the old place", http.StatusServiceUnavailable)
+	ask(first, http.MethodPost, "/attachments", "for the old place", http.StatusServiceUnavailable)
 	wantOutput(t, cli.StatusBadInput, elsewhere, "serve", "--listen", "127.0.0.1:0")
 }
 

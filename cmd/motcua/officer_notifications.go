@@ -19,9 +19,9 @@ func officerNotificationsCmd(a *app) *cobra.Command {
 		Use:   "notifications",
 		Short: a.Say("Xem, chọn các thông báo mà một công chức nhận", "Show or choose what an officer is told"),
 		Long: a.Say(`Máy chủ gửi thông báo khi chạy với --smtp hoặc --notification-gateway. E-mail của công chức ghi trong tệp địa phương.
-Mỗi người cũng tự chọn được ở trang /notices.`,
+Mỗi người cũng tự chọn được ở trang /notifications.`,
 			`A server sends notices if it runs with --smtp or --notification-gateway. An officer's e-mail address is in
-the district file. Each officer can also choose on the page /notices.`),
+the district file. Each officer can also choose on the page /notifications.`),
 		Example: "  motcua officer notifications --as an\n  motcua officer notifications --as an --topics digest,reminder --write-in en",
 		Args:    cobra.NoArgs,
 		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, _ []string) error {

@@ -95,7 +95,7 @@ func (s *serve) folders() map[string]string {
 		all["database"] = filepath.Dir(s.DB)
 	}
 	if place := s.AttachmentPlace(s.DB); !cli.IsBucket(place) {
-		all["papers"] = place
+		all["attachments"] = place
 	}
 	if s.Backups != "" {
 		all["backups"] = s.Backups

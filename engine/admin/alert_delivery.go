@@ -33,7 +33,7 @@ var (
 			"Find the error on the page of webhooks or in the server log. A program written for motcua 0.1.0 may reject the type district.epoch, and must be changed to accept it."),
 	}
 	waitingNotices = view.Alert{
-		What: "notices", Left: 24 * time.Hour, Remedy: readTheLog,
+		What: "notifications", Left: 24 * time.Hour, Remedy: readTheLog,
 		Cause: i18n.T("Có thông báo cho người nộp hồ sơ gửi mãi chưa được.", "A notice to an applicant keeps failing."),
 	}
 	rejectedEvents = view.Alert{
@@ -43,7 +43,7 @@ var (
 			"Find the error on the page of webhooks or in the server log. Once that program is fixed, have the changes sent again."),
 	}
 	rejectedNotices = view.Alert{
-		What: "notice_rejected", Left: 24 * time.Hour,
+		What: "notification_rejected", Left: 24 * time.Hour,
 		Cause: i18n.T("Thông báo bị từ chối, thường vì địa chỉ sai: %s.", "Notices were rejected, most likely for a wrong address: %s."),
 		Remedy: i18n.T("Báo cho những người này bằng cách khác, rồi sửa hoặc bỏ địa chỉ ấy.",
 			"Tell these people in another way, and then correct or remove the address."),
@@ -104,7 +104,7 @@ func deliveryAlerts(ctx context.Context, host *core.Host, now time.Time) (all []
 			if subs[l.Subscription] != nil {
 				add(rejectedEvents, l.District, l.Subscription, l.Since, l.Reason)
 			}
-		} else if i := add(rejectedNotices, l.District, "notices", l.Since, l.Reason); len(named[i]) < maxNamed {
+		} else if i := add(rejectedNotices, l.District, "notifications", l.Since, l.Reason); len(named[i]) < maxNamed {
 			named[i] = append(named[i], cmp.Or(l.Officer, l.Number))
 		}
 	}

@@ -37,7 +37,7 @@ const (
 	CodeNoFinding   Code = "no_finding"           // the finding to answer does not exist or was refuted
 	CodePending     Code = "pending"              // another correction waits for a head
 	CodeNotMigrated Code = "not_migrated"         // the case does not fit the other version of its procedure
-	CodeExternal    Code = "watched"              // the dossier is only watched: an official system moves it
+	CodeExternal    Code = "external"             // the dossier is only watched: an official system moves it
 )
 
 // RefusalArgs lists the keys of [Refusal.Args] for each code that has any. The reference in the folder of package view

@@ -3,7 +3,6 @@ package external
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"maps"
 	"slices"
@@ -86,11 +85,11 @@ func (c Client) ExternalList(ctx context.Context, digest string) (doc view.Store
 			continue
 		}
 		stored, err := register.UnpackList(items[i].Value)
-		var list tenant.List
 		if err == nil && stored.Digest() != items[i].Name {
 			err = errors.New("the list does not have its digest")
 		}
-		if err = cmp.Or(err, json.Unmarshal(stored.Public, &list)); err != nil {
+		list, decodeErr := tenant.DecodePublic(stored)
+		if err = cmp.Or(err, decodeErr); err != nil {
 			return doc, tenant.Wrap(items[i].Unreadable(err))
 		}
 		list.Cases = append([]externallist.Case{}, list.Cases...) // never nil

@@ -51,10 +51,10 @@ func TestExternalCasesStandBesideOurCases(t *testing.T) {
 		}
 	}
 	cmd := engine.Command{Event: "pass", Actor: "an", At: Monday.Add(2 * time.Hour)}
-	if _, err := c.Do(t.Context(), last, cmd); RefusalCode(err) != "watched" {
+	if _, err := c.Do(t.Context(), last, cmd); RefusalCode(err) != "external" {
 		t.Errorf("do: %v", err)
 	}
-	if _, err := c.Do(t.Context(), last, Extension("visit", "1 hour")); RefusalCode(err) != "watched" {
+	if _, err := c.Do(t.Context(), last, Extension("visit", "1 hour")); RefusalCode(err) != "external" {
 		t.Errorf("extend: %v", err)
 	}
 

@@ -24,7 +24,7 @@ type List struct {
 	// Place is the office named in the list's title, such as "UBND XÃ ĐỒNG GIÓ", if there is one.
 	Place string `json:"place,omitempty"`
 	// Cases are the rows of the list: each code once, in any order.
-	Cases []Case `json:"dossiers"`
+	Cases []Case `json:"cases"`
 	// Doubts are the contradictions that were seen in the file, such as a total that is not the
 	// number of its rows.
 	Doubts []Doubt `json:"doubts,omitempty"`

@@ -128,13 +128,13 @@ func TestARejectedAddressGetsNothingUntilItIsCorrected(t *testing.T) {
 	c.correct(id, engine.Correct, "an", "phone", "Nobody, nobody@home.example")
 	c.expect(25*time.Hour, "")
 	c.wantOnCase(id, "is not informed of the request for papers", "their address was refused at")
-	if a := c.alert("notice_rejected"); c.Rejected != 1 || !a.IsDue() || !strings.Contains(a.Cause.EN, "ward-260302-0001") {
+	if a := c.alert("notification_rejected"); c.Rejected != 1 || !a.IsDue() || !strings.Contains(a.Cause.EN, "ward-260302-0001") {
 		t.Errorf("%d attempts, and the alert %+v", c.Rejected, a)
 	}
 
 	c.correct(id, engine.Correct, "an", "phone", "mai@home.example")
-	if told := c.expect(10*time.Minute, "applicant:supplement")[0]; told.To.Email != "mai@home.example" || c.alert("notice_rejected").What != "" {
-		t.Errorf("it went to %s, and the alert is %+v", told.To.Email, c.alert("notice_rejected"))
+	if told := c.expect(10*time.Minute, "applicant:supplement")[0]; told.To.Email != "mai@home.example" || c.alert("notification_rejected").What != "" {
+		t.Errorf("it went to %s, and the alert is %+v", told.To.Email, c.alert("notification_rejected"))
 	}
 
 	// An address that was accepted may be a stranger's.
@@ -155,7 +155,7 @@ func TestAnOfficersRejectedAddressIsNotTriedEachDay(t *testing.T) {
 	c.Act(c.OpenWithContact(""), engine.Claim, "binh")
 	c.expect(23*time.Hour, "")
 	c.expect(25*time.Hour, "an:late")
-	if a := c.alert("notice_rejected"); c.Rejected != 1 || !strings.Contains(a.Cause.EN, "binh") {
+	if a := c.alert("notification_rejected"); c.Rejected != 1 || !strings.Contains(a.Cause.EN, "binh") {
 		t.Errorf("%d attempts, and the alert %+v", c.Rejected, a)
 	}
 	Must(t, admin.For(c.Client).ForgetOfficer(t.Context(), "binh"))
@@ -175,12 +175,12 @@ func TestAnUnreachableMailServerIsPausedForAll(t *testing.T) {
 		t.Errorf("%d attempts:\n%s", n, c.log)
 	}
 	c.expect(61*time.Minute, "")
-	if a := c.alert("notices"); !a.IsDue() {
+	if a := c.alert("notifications"); !a.IsDue() {
 		t.Errorf("the alert is %+v", a)
 	}
 	c.IsDown = false
 	c.expect(10*time.Minute, strings.TrimSpace(strings.Repeat("applicant:supplement ", 5)))
-	if a := c.alert("notices"); a.What != "" || len(c.Parked()) > 0 {
+	if a := c.alert("notifications"); a.What != "" || len(c.Parked()) > 0 {
 		t.Errorf("the alert is %+v, and parked are %+v", a, c.Parked())
 	}
 }
@@ -307,8 +307,8 @@ func TestARejectedMessageDoesNotBlockTheNext(t *testing.T) {
 	c.expect(10*time.Minute, "")
 	c.wantOnCase(id, "is not informed of the new date", "was refused at")
 	c.Act(id, "sign", "chi")
-	if c.expect(10*time.Minute, "applicant:result"); c.Rejected != 1 || c.alert("notice_rejected").What != "" {
-		t.Errorf("%d attempts, and the alert %+v", c.Rejected, c.alert("notice_rejected"))
+	if c.expect(10*time.Minute, "applicant:result"); c.Rejected != 1 || c.alert("notification_rejected").What != "" {
+		t.Errorf("%d attempts, and the alert %+v", c.Rejected, c.alert("notification_rejected"))
 	}
 }
 
@@ -344,7 +344,7 @@ func TestAnOfficersNotificationsMustFailForADayToRaiseAnAlert(t *testing.T) {
 		}
 		all, err := admin.Alerts(ctx, c.Engine)
 		Must(t, err)
-		return slices.ContainsFunc(all, func(a view.Alert) bool { return a.What == "notices" && a.District == "ward" && a.IsDue() })
+		return slices.ContainsFunc(all, func(a view.Alert) bool { return a.What == "notifications" && a.District == "ward" && a.IsDue() })
 	}
 	first, unwanted := isDueAfter(time.Hour, view.OfficerTopics...), isDueAfter(47*time.Hour)
 	again, lasting := isDueAfter(time.Hour, view.OfficerTopics...), isDueAfter(25*time.Hour, view.OfficerTopics...)
@@ -384,12 +384,12 @@ func TestADeferredNoticeIsShownFromItsFirstFailure(t *testing.T) {
 	id := c.OpenWithContact("later@home.example")
 	c.Act(id, "request", "an")
 	c.expect(11*time.Minute, "")
-	if a := c.alert("notices"); a.Left < 23*time.Hour || a.Left >= 24*time.Hour {
+	if a := c.alert("notifications"); a.Left < 23*time.Hour || a.Left >= 24*time.Hour {
 		t.Errorf("the alert is %+v", a)
 	}
 	withoutSender(t, c.Store).wantOnCase(id, "is not informed of the request for papers")
-	if c.expect(24*time.Hour, ""); !c.alert("notices").IsDue() {
-		t.Errorf("after a day the alert is %+v", c.alert("notices"))
+	if c.expect(24*time.Hour, ""); !c.alert("notifications").IsDue() {
+		t.Errorf("after a day the alert is %+v", c.alert("notifications"))
 	}
 }
 

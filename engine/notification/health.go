@@ -33,7 +33,7 @@ func (nf *notifier) outages(ctx context.Context, now time.Time) (all []view.Aler
 		}[p.Name]
 		if !cause.IsZero() && p.Value.IsCurrent(now) {
 			all = append(all, view.Alert{
-				What: "notices", Left: outageGrace - min(now.Sub(p.Value.Since), p.Value.Until.Sub(p.Value.Since)), Cause: cause, Err: errors.New(cmp.Or(p.Value.Error, p.Name)),
+				What: "notifications", Left: outageGrace - min(now.Sub(p.Value.Since), p.Value.Until.Sub(p.Value.Since)), Cause: cause, Err: errors.New(cmp.Or(p.Value.Error, p.Name)),
 				Remedy: readTheLog,
 			})
 		}
@@ -41,7 +41,7 @@ func (nf *notifier) outages(ctx context.Context, now time.Time) (all []view.Aler
 	for key, stored := range nf.failedAt.Range {
 		if who, f := key.([2]string), stored.(failures); now.Sub(f.last) < noticeGrace {
 			all = append(all, view.Alert{
-				What: "notices", District: who[0], Left: noticeGrace - f.last.Sub(f.first), Remedy: readTheLog,
+				What: "notifications", District: who[0], Left: noticeGrace - f.last.Sub(f.first), Remedy: readTheLog,
 				Cause: i18n.Textf("Thông báo cho %s gửi mãi chưa được.", "The notices to %s keep failing.", who[1]),
 			})
 		}

@@ -10,13 +10,13 @@ import (
 )
 
 // Answer is the result of a command: its entry, and the case right after it. If the command is replayed,
-// its doubt is the current one, and its notice also says whether the case has been voided since.
+// its doubt is the current one, and its warning also says whether the case has been voided since.
 type Answer struct {
 	Case
 	Command  string  `json:"command"`  // the id of the command, as its entry records it
 	Replayed bool    `json:"replayed"` // whether the command had been accepted before, so that nothing was done now
 	Entry    Entry   `json:"entry"`    // the entry that the command wrote into the journal
-	Notice   *string `json:"notice"`   // a warning for the sender of the command, or null
+	Warning  *string `json:"warning"`  // a warning for the sender of the command, or null
 }
 
 // ExpiryWarning returns the warning for a case that is opened on a date after the last one of
@@ -52,9 +52,9 @@ type RefusalDetail struct {
 
 // UploadedAttachment is an uploaded file that no command has handed in yet.
 type UploadedAttachment struct {
-	Document string `json:"document"` // the id to put in a command; anyone who has it can hand the paper in
-	Type     string `json:"type"`     // the media type, judged by the content
-	Size     int64  `json:"size"`     // the length of the file in bytes
+	ID   string `json:"id"`   // the id to put in a command; anyone who has the id can submit the file
+	Type string `json:"type"` // the media type, judged by the content
+	Size int64  `json:"size"` // the length of the file in bytes
 }
 
 // WithAlternatives appends a line to the message of a refusal that lists what the user can type instead:

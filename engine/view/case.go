@@ -46,7 +46,7 @@ type Case struct {
 	Zone          calendar.Zone   `json:"zone"`              // the district's time zone, such as "Europe/London", or its fixed offset
 	Follows       *string         `json:"follows"`           // the id of the case that this one corrects, repeats or appeals against, or null
 	Parent        *string         `json:"parent"`            // the id of the case that opened this one, or null
-	External      *ExternalCase   `json:"watched"`           // where the case is kept, if it is a dossier of an official system; otherwise null
+	External      *ExternalCase   `json:"external"`          // where the case is kept, if it is a dossier of an official system; otherwise null
 	// DueIsProvisional reports that Due is in a year whose days off are not announced yet, so that
 	// it may move.
 	DueIsProvisional bool `json:"due_is_provisional"`

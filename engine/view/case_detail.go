@@ -45,7 +45,7 @@ type CaseDetail struct {
 	Progress *Progress `json:"progress,omitempty"`
 	// ApplicantNotification says whether the applicant has been told what is true of the case now. It is omitted if
 	// there is nothing to tell, or if no notice was ever tried and the server sends none.
-	ApplicantNotification *ApplicantNotification `json:"applicant_notice,omitempty"`
+	ApplicantNotification *ApplicantNotification `json:"applicant_notification,omitempty"`
 	// EventRejected is when a webhook or a subscriber rejected an event of the case for good. It is omitted if none has,
 	// once the event is tried again, and after a week.
 	EventRejected *time.Time `json:"event_rejected,omitempty"`

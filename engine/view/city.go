@@ -19,7 +19,7 @@ type City struct {
 	Children *int `json:"children"`
 	Behind   int  `json:"behind"` // the number of the latest entries that the figures do not include yet
 	// OmitsExternal reports that there are too many wards to include external cases.
-	OmitsExternal bool            `json:"omits_watched"`
+	OmitsExternal bool            `json:"omits_external"`
 	Districts     []DistrictCount `json:"districts"` // the figures of each ward, sorted by id
 	// Systems are the official systems whose lists are counted for a single ward. They are omitted if there are none.
 	Systems []SystemCount `json:"systems,omitempty"`

@@ -27,9 +27,9 @@ type Person struct {
 
 // ValueChange is a value or a paper that a correction replaces.
 type ValueChange struct {
-	Name       string `json:"name"`               // the name of the field or document
-	Title      string `json:"title"`              // its label, in the reader's language
-	IsDocument bool   `json:"is_paper,omitempty"` // whether it is a document
+	Name       string `json:"name"`                  // the name of the field or document
+	Title      string `json:"title"`                 // its label, in the reader's language
+	IsDocument bool   `json:"is_document,omitempty"` // whether it is a document
 	// Old is the value before, as people read it. It is omitted for a paper, and for a personal
 	// value that was erased or that the caller may not read.
 	Old string `json:"old,omitempty"`

@@ -79,11 +79,11 @@ const (
 
 // CheckedList is a list that was compared with the stored ones.
 type CheckedList struct {
-	File          string        `json:"file"`     // the name of its file
-	Day           calendar.Date `json:"day"`      // the date on which it was exported
-	System        string        `json:"system"`   // the system that exported it
-	ExternalCases int           `json:"dossiers"` // the number of its rows
-	Effect        ListEffect    `json:"effect"`   // what storing it does
+	File          string        `json:"file"`           // the name of its file
+	Day           calendar.Date `json:"day"`            // the date on which it was exported
+	System        string        `json:"system"`         // the system that exported it
+	ExternalCases int           `json:"external_cases"` // the number of its rows
+	Effect        ListEffect    `json:"effect"`         // what storing it does
 
 	// Warnings say why storing it may be a mistake, and what to do.
 	Warnings []string `json:"warnings,omitempty"`

@@ -62,7 +62,7 @@ func (n *WorkNotification) Notification(lang i18n.Lang) Notification {
 	}
 	if n.Site != "" {
 		p.Line(p.Say("\nViệc của tôi: %s/", "\nMy work: %s/"), n.Site)
-		p.Line(p.Say("Chọn thông báo muốn nhận: %s/notices", "Choose what you are told: %s/notices"), n.Site)
+		p.Line(p.Say("Chọn thông báo muốn nhận: %s/notifications", "Choose what you are told: %s/notifications"), n.Site)
 	}
 	if doc.Subject = Capitalise(strings.Join(summary, "; ")); len(listed) == 1 {
 		doc.Subject += " (" + n.Items[0].Case.Number + ")"

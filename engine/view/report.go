@@ -83,7 +83,7 @@ type DistrictReport struct {
 	Children   CaseFlow         `json:"child_cases"` // what became of the cases that other cases opened
 	Procedures []ProcedureCount `json:"procedures"`  // the same counts for each procedure
 	Readings   []Reading        `json:"readings"`    // the figures that the set of indicators asks for
-	External   []SystemCount    `json:"watched"`     // the dossiers of official systems, which are counted only here
+	External   []SystemCount    `json:"external"`    // the dossiers of official systems, which are counted only here
 
 	// Agencies are the outside bodies that cases waited for, sorted by title. They are omitted if there are none.
 	Agencies []AgencyWait `json:"agencies,omitempty"`

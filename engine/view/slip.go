@@ -35,25 +35,25 @@ type SlipForm struct {
 // Slip is a form, filled in. Unknown values are "".
 type Slip struct {
 	SlipForm
-	Case      string         `json:"case"`                // the case number
-	Ward      string         `json:"ward"`                // the name of the ward that issues it
-	Office    string         `json:"office"`              // the name of the unit that issues it
-	Day       string         `json:"day"`                 // the date of issue
-	Applicant string         `json:"applicant"`           // the applicant's name
-	Address   string         `json:"address"`             // their address
-	Phone     string         `json:"phone"`               // their telephone number or e-mail address
-	ResultBy  string         `json:"result_by"`           // how they want to get the result
-	Procedure string         `json:"procedure"`           // the title of the procedure
-	Documents []string       `json:"papers,omitempty"`    // handed in so far, or asked for by a supplement request
-	Values    []Value        `json:"values,omitempty"`    // what else was entered when the case was opened
-	Desk      Desk           `json:"desk"`                // whom the applicant may call
-	Reason    string         `json:"reason"`              // the reason that was given for the move
-	Limit     string         `json:"limit"`               // the time that the procedure allows
-	Received  string         `json:"received"`            // when the dossier was received
-	Due       string         `json:"due"`                 // when the result is promised, or the papers are due
-	Before    string         `json:"before"`              // the date promised before an apology
-	Signer    string         `json:"signer"`              // the name of who signs
-	Handovers []SlipHandover `json:"handovers,omitempty"` // the rows of the control sheet
+	Case          string         `json:"case"`                // the case number
+	DistrictTitle string         `json:"district_title"`      // the name of the ward that issues it
+	Office        string         `json:"office"`              // the name of the unit that issues it
+	Day           string         `json:"day"`                 // the date of issue
+	Applicant     string         `json:"applicant"`           // the applicant's name
+	Address       string         `json:"address"`             // their address
+	Phone         string         `json:"phone"`               // their telephone number or e-mail address
+	ResultBy      string         `json:"result_by"`           // how they want to get the result
+	Procedure     string         `json:"procedure"`           // the title of the procedure
+	Documents     []string       `json:"documents,omitempty"` // handed in so far, or asked for by a supplement request
+	Values        []Value        `json:"values,omitempty"`    // what else was entered when the case was opened
+	Desk          Desk           `json:"desk"`                // whom the applicant may call
+	Reason        string         `json:"reason"`              // the reason that was given for the move
+	Limit         string         `json:"limit"`               // the time that the procedure allows
+	Received      string         `json:"received"`            // when the dossier was received
+	Due           string         `json:"due"`                 // when the result is promised, or the papers are due
+	Before        string         `json:"before"`              // the date promised before an apology
+	Signer        string         `json:"signer"`              // the name of who signs
+	Handovers     []SlipHandover `json:"handovers,omitempty"` // the rows of the control sheet
 	// Corrected is the day of the last correction since the slip was issued, or "". The slip has
 	// the corrected values.
 	Corrected string `json:"corrected"`
@@ -75,7 +75,7 @@ func (s Slip) Rows(lang i18n.Lang) (rows [][]string) {
 	}
 	row("Mã hồ sơ", "Case", s.Case)
 	row("Đã đính chính ngày", "Corrected on", s.Corrected)
-	row("Nơi cấp", "Issued by", strings.TrimPrefix(s.Office+", "+s.Ward, ", "))
+	row("Nơi cấp", "Issued by", strings.TrimPrefix(s.Office+", "+s.DistrictTitle, ", "))
 	row("Thủ tục", "Procedure", s.Procedure)
 	row("Người nộp", "Applicant", s.Applicant)
 	row("Địa chỉ", "Address", s.Address)

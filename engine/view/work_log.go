@@ -13,9 +13,9 @@ type WorkLog struct {
 	OfficerName string `json:"officer_name,omitempty"` // the officer's name; omitted if unknown
 	Month       string `json:"month"`                  // the month in local time, such as "2026-12"
 	WorkTotals
-	Kinds []WorkCount     `json:"kinds"`    // the counts for each move of each procedure
-	Items []CompletedWork `json:"products"` // every piece of work, in the order in which it was done
-	AsOf  AsOf            `json:"as_of"`    // the instant and the log positions that the document reflects
+	Kinds []WorkCount     `json:"kinds"` // the counts for each move of each procedure
+	Items []CompletedWork `json:"items"` // every piece of work, in the order in which it was done
+	AsOf  AsOf            `json:"as_of"` // the instant and the log positions that the document reflects
 }
 
 // WorkCount counts one kind of work: one move of one procedure.

@@ -344,7 +344,7 @@ func (w *town) checkListsHide(reader string) {
 	}
 	for _, route := range []string{
 		"/", "/city", "/cases?district=xa-a", "/register?on=2026-11",
-		"/api/v1/mine", "/api/v1/cases?district=xa-a", "/api/v1/reports/xa-a", "/api/v1/products",
+		"/api/v1/mine", "/api/v1/cases?district=xa-a", "/api/v1/reports/xa-a", "/api/v1/work-log",
 	} {
 		for _, secret := range matches(secretPattern, w.send(reader, route, nil)) {
 			if !slices.Contains(readable, secret) {

@@ -237,9 +237,9 @@ func (s *Server) diskAlerts(context.Context) (all []view.Alert, _ error) {
 
 // folderTitles name what the keys of Backend.Folders stand for.
 var folderTitles = map[string]i18n.Text{
-	"database": i18n.T("cơ sở dữ liệu", "the database"),
-	"papers":   i18n.T("tệp đính kèm", "the attachments"),
-	"backups":  i18n.T("bản sao lưu", "the backups"),
+	"database":    i18n.T("cơ sở dữ liệu", "the database"),
+	"attachments": i18n.T("tệp đính kèm", "the attachments"),
+	"backups":     i18n.T("bản sao lưu", "the backups"),
 }
 
 // alertKey identifies the alerts of one kind in one district.

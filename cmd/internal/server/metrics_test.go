@@ -29,7 +29,7 @@ import (
 
 // monitored runs a server with a listener for management, and returns the URLs of both listeners.
 func monitored(t *testing.T, b server.Backend) (public, manage string) {
-	b.Version, b.Folders = "v1.2.3", map[string]string{"papers": filepath.Join(t.TempDir(), "not", "yet")}
+	b.Version, b.Folders = "v1.2.3", map[string]string{"attachments": filepath.Join(t.TempDir(), "not", "yet")}
 	b.Backup = func(_ context.Context, file string, _ backup.Options) error {
 		return os.WriteFile(file, nil, 0o600)
 	}

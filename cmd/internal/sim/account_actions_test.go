@@ -48,5 +48,5 @@ func (w *world) invite(s step) {
 
 // chooseNotifications makes an officer choose some topics.
 func (w *world) chooseNotifications(s step) {
-	w.change(s.with("by", s.get("officer")), http.MethodPut, "/notices", map[string]any{"topics": []string{"reminder", "returned", "late"}, "language": "en"})
+	w.change(s.with("by", s.get("officer")), http.MethodPut, "/notifications", map[string]any{"topics": []string{"reminder", "returned", "late"}, "language": "en"})
 }

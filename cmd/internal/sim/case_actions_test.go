@@ -181,13 +181,13 @@ func (w *world) document(wr *write, name string) string {
 		return engine.OnPaper
 	}
 	got := w.send(request{
-		by: wr.by, method: http.MethodPost, path: "/api/v1/documents", body: []byte("%PDF-1.7 " + w.mark(wr, name)),
+		by: wr.by, method: http.MethodPost, path: "/api/v1/attachments", body: []byte("%PDF-1.7 " + w.mark(wr, name)),
 		header: map[string]string{"Content-Type": "application/pdf", "File-Name": wr.markers[name] + ".pdf"},
 	})
 	if !got.ok() {
 		return engine.OnPaper
 	}
-	return decode[view.UploadedAttachment](w, got).Document
+	return decode[view.UploadedAttachment](w, got).ID
 }
 
 // pageForm returns a form as a page posts it.

@@ -73,7 +73,7 @@ func (p *progress) checkAlerts(w *world) {
 		return
 	}
 	for _, label := range w.labelsOf(func(c *view.CaseDetail) bool { return c.At.Add(casefile.TakeBackWithin).Before(since) }) {
-		if isOwedNews(w, label) && !isAlerted(w, "notices") {
+		if isOwedNews(w, label) && !isAlerted(w, "notifications") {
 			w.fail("the applicant of case %s has waited for the mail server for %v, and no alert is due", label, w.now.Sub(since))
 		}
 	}
@@ -93,7 +93,7 @@ func (*progress) atEnd(w *world) {
 		}
 	}
 	for _, a := range w.alerts(w.ctx) {
-		if a.IsDue() && slices.Contains([]string{"delivery", "dead_letter", "notices", "approval", "timers", "background", "write", "district"}, a.What) {
+		if a.IsDue() && slices.Contains([]string{"delivery", "dead_letter", "notifications", "approval", "timers", "background", "write", "district"}, a.What) {
 			w.fail("all peers are up, but the alert "+a.What+" is due: %s", a.Cause.EN)
 		}
 	}

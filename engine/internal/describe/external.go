@@ -190,7 +190,7 @@ func (d *ExternalCase) Apology(now time.Time) (s view.Slip, ok bool) {
 	}
 	form, _ := d.formOf(view.SlipApology, cal.DateOf(doc.Opened))
 	s = view.Slip{
-		SlipForm: form, Case: doc.Number, Ward: d.Title(), Procedure: doc.Title, Day: d.slipDay(cal.DateOf(now)), Before: d.slipTime(cal, *doc.Due),
+		SlipForm: form, Case: doc.Number, DistrictTitle: d.Title(), Procedure: doc.Title, Day: d.slipDay(cal.DateOf(now)), Before: d.slipTime(cal, *doc.Due),
 	}
 	if t := cmp.Or(d.Last().Received, d.Last().Filed); !t.IsZero() {
 		s.Received = d.slipTime(cal, t.Deadline(cal))

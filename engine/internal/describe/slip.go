@@ -34,7 +34,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 	}
 	due, limit := promisedDue(after.Clocks)
 	s = view.Slip{
-		SlipForm: form, Case: c.Number, Ward: c.Title(), Procedure: c.Machine.Title.In(c.Lang), Limit: limit.In(c.Lang),
+		SlipForm: form, Case: c.Number, DistrictTitle: c.Title(), Procedure: c.Machine.Title.In(c.Lang), Limit: limit.In(c.Lang),
 		Received: c.slipTime(h.Calendar, c.File.Arrived), Day: c.slipDay(h.Calendar.DateOf(e.At)),
 	}
 	if kind == view.SlipControl {
@@ -133,7 +133,7 @@ func (c *Case) contact() (address, phone, resultBy string) {
 // RegisterSlip returns the register of cases without its rows, on the form in force on a date.
 func (d *District) RegisterSlip(on calendar.Date) view.Slip {
 	form, _ := d.formOf(view.SlipRegister, on)
-	return view.Slip{SlipForm: form, Ward: d.Title()}
+	return view.Slip{SlipForm: form, DistrictTitle: d.Title()}
 }
 
 // RegisterRow returns the row of the case in the register.

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/internal/cache"
@@ -26,11 +27,20 @@ import (
 // is written first, so every list that the register names exists. A list that the register does not name is
 // ignored.
 
-// List is one list of external cases, with the official system that it came from. Its JSON, without the applicants,
-// is the public part of a stored list.
+// List is one list of external cases, with the official system that it came from.
 type List struct {
-	System string `json:"system"`
+	System string
 	externallist.List
+}
+
+// publicList is the public part of a stored list. Its JSON is hashed, so its keys and their order never change.
+type publicList struct {
+	System string               `json:"system"`
+	Day    calendar.Date        `json:"day"`
+	File   string               `json:"file"`
+	Place  string               `json:"place,omitempty"`
+	Cases  []externallist.Case  `json:"dossiers"`
+	Doubts []externallist.Doubt `json:"doubts,omitempty"`
 }
 
 // Encode returns the stored form of a list. It omits the applicants of the external cases whose codes are in
@@ -45,11 +55,19 @@ func (l List) Encode(erased map[string]bool) (stored register.StoredList, err er
 		}
 		c.Applicant, c.Phone = "", ""
 	}
-	if stored.Public, err = json.Marshal(l); err == nil && len(applicants) > 0 {
+	public := publicList{l.System, l.Day, l.File, l.Place, l.Cases, l.Doubts}
+	if stored.Public, err = json.Marshal(public); err == nil && len(applicants) > 0 {
 		stored.Personal, err = json.Marshal(applicants)
 	}
 	stored.Public = append(stored.Public, '\n')
 	return stored, err
+}
+
+// DecodePublic decodes a stored list without its applicants.
+func DecodePublic(stored register.StoredList) (List, error) {
+	var l publicList
+	err := json.Unmarshal(stored.Public, &l)
+	return List{l.System, externallist.List{Day: l.Day, File: l.File, Place: l.Place, Cases: l.Cases, Doubts: l.Doubts}}, err
 }
 
 // ID returns what identifies the list in the register: its system, day and file name.
@@ -159,7 +177,7 @@ type listedApplicants map[int][2]string
 func decodeList(item *store.Item, erased map[string]bool) (l List, stored register.StoredList, err error) {
 	var applicants listedApplicants
 	if stored, err = register.UnpackList(item.Value); err == nil {
-		err = json.Unmarshal(stored.Public, &l)
+		l, err = DecodePublic(stored)
 	}
 	if err == nil && len(stored.Personal) > 0 {
 		err = json.Unmarshal(stored.Personal, &applicants)

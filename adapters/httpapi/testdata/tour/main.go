@@ -22,12 +22,12 @@ func main() {
 		return nil
 	}))
 	check(err)
-	scan, err := c.DocumentSendWithBodyWithResponse(ctx, &client.DocumentSendParams{FileName: new("scan.pdf")}, "application/octet-stream", strings.NewReader("%PDF-1.7 a scan"))
+	scan, err := c.AttachmentUploadWithBodyWithResponse(ctx, &client.AttachmentUploadParams{FileName: new("scan.pdf")}, "application/octet-stream", strings.NewReader("%PDF-1.7 a scan"))
 	check(err)
 	opened, err := c.CaseOpenWithResponse(ctx, &client.CaseOpenParams{}, client.Opening{
 		Procedure: "extract",
 		Values:    &map[string]string{"requester": "Đỗ Minh", "copies": "2"},
-		Documents: &map[string]string{"declaration": scan.JSON201.Document},
+		Documents: &map[string]string{"declaration": scan.JSON201.Id},
 	})
 	check(err)
 	seen := opened.HTTPResponse.Header.Get("ETag")
