@@ -39,7 +39,7 @@ type Problem struct {
 	After    string `json:"after,omitempty" doc:"With code gone: that position as a feed id, after which to go on"`
 }
 
-// InvalidInput is one fault in the input.
+// InvalidInput is one error in the input.
 type InvalidInput struct {
 	Place  string `json:"place" doc:"The location in the input"`
 	Code   string `json:"code" doc:"The kind of fault; for a file, the code of the rule it breaks"`

@@ -11,12 +11,12 @@ import (
 
 // Tokens is a list of API tokens.
 type Tokens struct {
-	Tokens []Token `json:"tokens"` // those that are still valid or suspended and that the caller may see, the oldest first
+	Tokens []Token `json:"tokens"` // the tokens that are valid or suspended and that the caller may see, the oldest first
 }
 
 // Token lets a program act as an officer, or as a service.
 type Token struct {
-	ID            string    `json:"id"`               // names the token in order to revoke it; it is no secret
+	ID            string    `json:"id"`               // identifies the token, for revoking it; it is not secret
 	District      string    `json:"district"`         // the id of the district that issued it
 	DistrictTitle string    `json:"district_title"`   // the name of that district
 	Officer       string    `json:"officer"`          // the id of the officer as whom the program acts; empty for a service
@@ -30,7 +30,7 @@ type Token struct {
 	// Service is what the program may do, if it is a service.
 	Service *Service `json:"service,omitempty"`
 
-	// Zone is the local time in which the text shows instants.
+	// Zone is the local time in which the text shows times.
 	Zone calendar.Zone `json:"-"`
 }
 

@@ -9,12 +9,12 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Answer is the result of a command: its entry, and the case right after it. If the command is replayed,
-// its doubt is the current one, and its warning also says whether the case has been voided since.
+// Answer is the result of a command: its entry, and the case right after it. If the command is a retry, the doubt is
+// the current one, and the warning also says whether the case has been voided since.
 type Answer struct {
 	Case
 	Command  string  `json:"command"`  // the id of the command, as its entry records it
-	Replayed bool    `json:"replayed"` // whether the command had been accepted before, so that nothing was done now
+	Replayed bool    `json:"replayed"` // whether this was a retry of an accepted command, so that nothing was changed
 	Entry    Entry   `json:"entry"`    // the entry that the command wrote into the journal
 	Warning  *string `json:"warning"`  // a warning for the sender of the command, or null
 }
@@ -40,17 +40,17 @@ type RefusalDetail struct {
 	Code   casefile.Code `json:"code"`            // the kind of refusal, for programs
 	Reason string        `json:"reason"`          // why, and what to do instead, in the reader's language
 	Names  []string      `json:"names,omitempty"` // the fields, documents, clocks, units or events that it is about
-	// Args are the facts from which a program can word the refusal itself. Each code has fixed keys, and a value that
-	// does not apply is empty. It is omitted if the code has none.
+	// Args are the details from which a program can write its own message. Each code has fixed keys, and a value that does
+	// not apply is empty. It is omitted if the code has none.
 	Args    map[string]string `json:"args,omitempty"`
 	Allowed []string          `json:"allowed,omitempty"` // the events that the caller may try now
-	Since   []Entry           `json:"since,omitempty"`   // the entries that overtook the command, if any
+	Since   []Entry           `json:"since,omitempty"`   // the entries that were recorded after the caller read the case, if any
 	// Machine is the procedure that refused, or nil if none was asked. It is shared, and must not
 	// be changed.
 	Machine *procedure.Machine `json:"-"`
 }
 
-// UploadedAttachment is an uploaded file that no command has handed in yet.
+// UploadedAttachment is an uploaded file that no command has submitted yet.
 type UploadedAttachment struct {
 	ID   string `json:"id"`   // the id to put in a command; anyone who has the id can submit the file
 	Type string `json:"type"` // the media type, judged by the content

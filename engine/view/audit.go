@@ -17,18 +17,17 @@ type Audit struct {
 	OK bool `json:"ok"`
 	// Verdict says in a sentence or two what was proved and what was not, or what disagrees.
 	Verdict i18n.Text `json:"verdict"`
-	// Seals says what the seals prove. It is null unless the audit was given seals and they hold.
+	// Seals says what the seals prove. It is null unless the audit was given seals and they match the history.
 	Seals *SealCover `json:"seals"`
-	// Findings are what the rules allow, but somebody should explain. They leave OK true.
+	// Findings are the acts that the rules allow, but that somebody should explain. They leave OK true.
 	Findings []AuditFinding `json:"findings"`
 	// Losses are the restores that have lost sealed history. Each fails the audit until it is accepted. It is omitted
 	// if there are none.
 	Losses []Loss `json:"losses,omitempty"`
-	// Figures are those of each district, recomputed from its journals. There are none for the audit of one case.
+	// Figures are the figures of each district, recomputed from its journals. There are none for the audit of one case.
 	Figures []AuditFigures `json:"figures"`
-	// InUse reports that others wrote during the audit of a whole store. It then went as far as the logs reached
-	// at one instant, and did not check that no row is an orphan. It is
-	// omitted if false.
+	// InUse reports that the store was written to during the audit. The audit then covered the logs as of one point in
+	// time, and did not check for orphaned rows. It is omitted if false.
 	InUse bool `json:"in_use,omitempty"`
 	// Cases is the number of cases that were verified.
 	Cases int64 `json:"cases"`
@@ -40,7 +39,7 @@ type Audit struct {
 	Erased int64 `json:"erased"`
 	// Withheld counts the personal values that were left out of a copy made for an audit.
 	Withheld int64 `json:"withheld"`
-	// Attachments counts the documents whose file is the one that was handed in.
+	// Attachments counts the documents whose file is the one that was submitted.
 	Attachments int64 `json:"documents"`
 	// MissingAttachments counts the documents whose file is not available, and so was not checked.
 	MissingAttachments int64 `json:"documents_elsewhere"`
@@ -62,7 +61,7 @@ type AuditFigures struct {
 	District string `json:"district"`
 	// Cases counts all cases.
 	Cases int64 `json:"cases"`
-	// Open counts those that have not ended.
+	// Open counts the cases that have not ended.
 	Open int64 `json:"open"`
 	// Overdue counts the open cases in which an office is late.
 	Overdue int64 `json:"overdue"`
@@ -130,7 +129,7 @@ func (l *Loss) Text() i18n.Text {
 
 // SealCover says how well seals cover the history that was audited.
 type SealCover struct {
-	// Count is the number of seals that hold.
+	// Count is the number of seals that match the history.
 	Count int64 `json:"count"`
 	// Since is when the first seal was received. Of several districts, it is the latest such time.
 	// Nothing is proved about changes before it.
@@ -146,12 +145,12 @@ type SealCover struct {
 	Unchecked int64 `json:"entries_unchecked"`
 	// Absent are the ids of the districts that have seals, but that this audit copy lacks.
 	Absent []string `json:"absent"`
-	// Unsealed are the ids of the districts that have no seal that holds.
+	// Unsealed are the ids of the districts that have no valid seal.
 	Unsealed []string `json:"unsealed"`
-	// Undated reports that a district has a virtual clock, whose dates no seal can vouch for.
+	// Undated reports that a district has a virtual clock, whose dates a seal cannot confirm.
 	Undated bool `json:"virtual_clock"`
 
-	// Zone is the local time in which the text shows instants.
+	// Zone is the local time in which the text shows times.
 	Zone calendar.Zone `json:"-"`
 }
 
@@ -203,7 +202,7 @@ type AuditFinding struct {
 	Count int64 `json:"count"`
 	// Cases are the numbers of the cases concerned, except confidential ones: all for an act, and otherwise at most five.
 	Cases []string `json:"cases"`
-	// Message says all this in a sentence.
+	// Message describes the finding in a sentence.
 	Message i18n.Text `json:"message"`
 }
 
@@ -324,7 +323,7 @@ type CaseAudit struct {
 	// Hashes are the hexadecimal hashes of the entries, in order. Each covers all earlier entries.
 	Hashes []string `json:"hashes"`
 
-	// Case is the id of the case, or "" if a whole ward was audited.
+	// Case is the id of the case, or "" if a whole district was audited.
 	Case string `json:"-"`
 }
 
@@ -356,14 +355,14 @@ type Backup struct {
 	Districts int64     `json:"districts"`
 	Cases     int64     `json:"cases"`
 	Entries   int64     `json:"entries"`
-	Missing   int64     `json:"documents_missing"` // papers that cases refer to but that were not found
-	Documents int64     `json:"documents"`         // papers copied, not counting those already there
+	Missing   int64     `json:"documents_missing"` // documents that cases refer to but that were not found
+	Documents int64     `json:"documents"`         // documents copied, not counting those already there
 	// IsRepeat reports that a restore changed nothing, because it had been done before.
 	IsRepeat bool `json:"repeated,omitempty"`
 	// Epochs are those that a restore has begun.
 	Epochs []Epoch `json:"epochs,omitempty"`
 
-	// Zone is the local time in which the text shows instants.
+	// Zone is the local time in which the text shows times.
 	Zone calendar.Zone `json:"-"`
 }
 

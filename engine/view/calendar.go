@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// WorkingTime is the working time between two instants: the open minutes in [From, To), and
-// the open days after the date of From up to and including the date of To.
+// WorkingTime is the working time between two times: the open minutes in [From, To), and the open days after the date
+// of From up to and including the date of To.
 type WorkingTime struct {
 	From        time.Time `json:"from"`
 	To          time.Time `json:"to"`
@@ -48,10 +48,10 @@ func NewWorkingTime(c *calendar.Calendar, from, to string) (b WorkingTime, err e
 	return b, nil
 }
 
-// Due is a due instant with its proof.
+// Due is a due date with its proof.
 type Due struct {
-	Due     *time.Time      `json:"due"`     // the last instant that is in time; null while an open pause stops the count
-	Expires *time.Time      `json:"expires"` // the first instant that is late, a microsecond after Due; null if that is null
+	Due     *time.Time      `json:"due"`     // the last moment that is on time; null while an open pause stops the count
+	Expires *time.Time      `json:"expires"` // the first moment that is late, a microsecond after Due; null if that is null
 	Proof   *calendar.Proof `json:"proof"`   // how the date was counted, day by day
 }
 

@@ -11,34 +11,34 @@ import (
 
 // Case is the summary of a case, as lists show it.
 type Case struct {
-	Number        string          `json:"number"`            // the public case number; for a watched dossier, its code
-	ID            string          `json:"id"`                // a UUID that never changes; for a watched dossier, its code
-	Procedure     string          `json:"procedure"`         // the name of the procedure; empty for a watched dossier
-	Version       int             `json:"version"`           // the version of the procedure, which the case keeps; 0 for a watched dossier
+	Number        string          `json:"number"`            // the public case number; for an external case, its code
+	ID            string          `json:"id"`                // a UUID that never changes; for an external case, its code
+	Procedure     string          `json:"procedure"`         // the name of the procedure; empty for an external case
+	Version       int             `json:"version"`           // the version of the procedure, which the case keeps; 0 for an external case
 	Title         string          `json:"title"`             // the title of the procedure
 	District      string          `json:"district"`          // the id of the district in which the case was opened
-	DistrictTitle string          `json:"district_title"`    // the name of the district that answers for it
-	State         string          `json:"state"`             // the name of the current state; empty for a watched dossier
-	StateTitle    string          `json:"state_title"`       // the title of that state; for a watched dossier, its listed status
+	DistrictTitle string          `json:"district_title"`    // the name of the district that is responsible for the case
+	State         string          `json:"state"`             // the name of the current state; empty for an external case
+	StateTitle    string          `json:"state_title"`       // the title of that state; for an external case, its listed status
 	Outcome       *string         `json:"outcome"`           // how the case ended; null while it is open
 	Ended         *time.Time      `json:"ended"`             // when the case ended; null while it is open
-	Holder        *Holder         `json:"holder"`            // who has the case; null once it has ended, or if a list names nobody
+	Holder        *Holder         `json:"holder"`            // who holds the case; null once the case has ended, or if a list names nobody
 	Duty          *string         `json:"duty"`              // what the holder must do, in words; null if nothing is owed
-	Due           *time.Time      `json:"due"`               // the date to work to: the first of any running limit; null if none runs
+	Due           *time.Time      `json:"due"`               // the earliest due date of the running time limits; null if none is running
 	DueOf         *string         `json:"due_of"`            // the limit that sets Due: "visit" for the step, or the name of a clock
-	DueIsTarget   bool            `json:"due_is_target"`     // whether Due is the district's own target, which makes nobody overdue
-	StepDue       *time.Time      `json:"step_due"`          // the due of this step alone; null if it has none, or the case is suspended
+	DueIsTarget   bool            `json:"due_is_target"`     // whether Due is the district's own target, which does not make the case overdue if it is missed
+	StepDue       *time.Time      `json:"step_due"`          // the due date of this step alone; null if it has none, or the case is suspended
 	StepTarget    *time.Time      `json:"step_target"`       // the district's own tighter date for this step, or null
 	Wait          *string         `json:"wait"`              // why an open case has no StepDue, in words; otherwise null
 	WaitsFor      *string         `json:"waits_for"`         // what the case waits for; null unless it is in a state of waiting
-	Task          string          `json:"task,omitempty"`    // the task that a program owes the case now; omitted if there is none
+	Task          string          `json:"task,omitempty"`    // the task that a program must now do for the case; omitted if there is none
 	TaskID        string          `json:"task_id,omitempty"` // identifies this run of the task by its step and its input; it is the same after a failure
-	Overdue       bool            `json:"overdue"`           // whether the case is open and an office has missed the due of its step or of a clock
+	Overdue       bool            `json:"overdue"`           // whether the case is open and an office has missed the due date of its step or of a clock
 	Inherited     *Inherited      `json:"inherited"`         // where an overdue case became late, if not with its present holder; otherwise null
 	Suspended     bool            `json:"suspended"`         // whether the case is suspended, which pauses all its limits
-	Seq           int64           `json:"seq"`               // the sequence number of the latest entry; 0 for a watched dossier
-	Base          string          `json:"base,omitempty"`    // names this state of the case, for a command that is prepared from it; omitted for a watched dossier
-	At            time.Time       `json:"at"`                // the time of the latest entry, or of the latest list that names the dossier
+	Seq           int64           `json:"seq"`               // the sequence number of the latest entry; 0 for an external case
+	Base          string          `json:"base,omitempty"`    // identifies this revision of the case, for optimistic locking; omitted for an external case
+	At            time.Time       `json:"at"`                // the time of the latest entry, or of the latest list that includes an external case
 	Opened        time.Time       `json:"opened"`            // when this case was opened
 	Received      *time.Time      `json:"received"`          // when the first case in its Follows chain was received; null if no list says
 	AgeDays       int             `json:"age_days"`          // calendar days from Received until now, or until the case ended
@@ -46,14 +46,14 @@ type Case struct {
 	Zone          calendar.Zone   `json:"zone"`              // the district's time zone, such as "Europe/London", or its fixed offset
 	Follows       *string         `json:"follows"`           // the id of the case that this one corrects, repeats or appeals against, or null
 	Parent        *string         `json:"parent"`            // the id of the case that opened this one, or null
-	External      *ExternalCase   `json:"external"`          // where the case is kept, if it is a dossier of an official system; otherwise null
+	External      *ExternalCase   `json:"external"`          // the official system's details, if this is an external case; otherwise null
 	// DueIsProvisional reports that Due is in a year whose days off are not announced yet, so that
 	// it may move.
 	DueIsProvisional bool `json:"due_is_provisional"`
-	// BeyondCalendar names the clocks, and "visit" for the step, whose limits end after the calendar
-	// does, so that they have no due yet. It is omitted if there are none.
+	// BeyondCalendar names the clocks, and "visit" for the step, whose time limits end after the calendar does and so have
+	// no due date yet. It is omitted if there are none.
 	BeyondCalendar []string `json:"beyond_calendar,omitempty"`
-	// Key is the name under which the caller's own system opened the case. It is omitted if there is none.
+	// Key is the key under which the caller's own system opened the case. It is omitted if there is none.
 	Key string `json:"key,omitempty"`
 	// Subject is what the case is about: its field named subject, unless that is personal. It is
 	// omitted if there is none.
@@ -61,12 +61,12 @@ type Case struct {
 	// Prompts are the reminder and the requests for explanations to which nobody has responded yet,
 	// the oldest first. They are omitted if there are none.
 	Prompts []Prompt `json:"prompts,omitempty"`
-	// Doubt warns, in the reader's language, that the case rests on something in doubt: a version that only an
-	// unconfirmed or declined receipt gave it, or the ending of a child case that was undone since. It stops no
-	// move. It is omitted if there is nothing of the kind, and for an applicant.
+	// Doubt warns, in the reader's language, that the case depends on something uncertain: a version that it has only
+	// because of an unconfirmed or declined earlier receipt, or a child case's ending that was later undone. The doubt
+	// does not block any move. It is omitted if there is no doubt, and for an applicant.
 	Doubt string `json:"doubt,omitempty"`
 
-	// BindingDue is the first date that the procedure sets. It differs from Due only if DueIsTarget, and is null if
+	// BindingDue is the earliest due date that the procedure sets. It differs from Due only if DueIsTarget, and is null if
 	// no such limit runs.
 	BindingDue *time.Time `json:"binding_due"`
 	// DueText is Due as the text shows it, with the title of its limit, or "".
@@ -78,21 +78,21 @@ type Prompt struct {
 	Seq     int64         `json:"seq"`               // the sequence number of its entry, which has the leader's words; for an external case, its position in the register
 	At      time.Time     `json:"at"`                // when it was sent
 	Kind    casefile.Kind `json:"kind"`              // "reminded" or "asked"
-	Officer string        `json:"officer,omitempty"` // the id of whom it addresses; omitted for the holding unit as a whole
-	Message string        `json:"message"`           // who wants what of whom, in the reader's language
+	Officer string        `json:"officer,omitempty"` // the id of the officer to whom it is addressed; omitted for the holding unit as a whole
+	Message string        `json:"message"`           // who asks whom for what, in the reader's language
 }
 
-// Inherited is lateness that arose before a case came to its present holder, who answers only for
-// their own time.
+// Inherited is lateness that arose before a case came to its present holder, who is responsible only for their own
+// time.
 type Inherited struct {
 	Unit        string    `json:"unit"`                   // the id of the unit in which it arose
 	UnitTitle   string    `json:"unit_title"`             // the name that the unit had then
-	Officer     *string   `json:"officer"`                // the id of the officer who overran their step; null if it is no one officer's
+	Officer     *string   `json:"officer"`                // the id of the officer who overran their step; null if no single officer did
 	OfficerName string    `json:"officer_name,omitempty"` // the officer's name; omitted if unknown
-	Due         time.Time `json:"due"`                    // the due that was missed
+	Due         time.Time `json:"due"`                    // the due date that was missed
 	Received    time.Time `json:"received"`               // when the present holder got the case; it may be shortly before Due
 	HolderLate  bool      `json:"holder_late"`            // whether the present holder has overrun the limit of their own step too
-	Message     string    `json:"message"`                // all this in a phrase: "received 09/12/2026 10:05, already late at Land office"
+	Message     string    `json:"message"`                // a summary for display: "received 09/12/2026 10:05, already late at Land office"
 }
 
 // IsHolderLate reports whether the case is overdue, and not just because it came late to its
@@ -101,8 +101,7 @@ func (c *Case) IsHolderLate() bool {
 	return c.Overdue && (c.Inherited == nil || c.Inherited.HolderLate)
 }
 
-// Holder is the unit, role and officer that hold a case. For a watched dossier they are as its
-// list names them.
+// Holder is the unit, role and officer that hold a case. For an external case they are as its list names them.
 type Holder struct {
 	Unit        string  `json:"unit"`                   // the id of the unit
 	UnitTitle   string  `json:"unit_title,omitempty"`   // the name of the unit; omitted if unknown
@@ -110,11 +109,11 @@ type Holder struct {
 	RoleTitle   string  `json:"role_title,omitempty"`   // the title of that role; omitted if unknown
 	Officer     *string `json:"officer"`                // the id of the officer; null until the case is claimed or assigned, and for an applicant
 	OfficerName string  `json:"officer_name,omitempty"` // the officer's name; omitted if unknown
-	// Vacant reports whether nobody in the unit has the role or, in a confidential case, no reader is there to take it.
-	// It is set only for a case's current holder.
+	// Vacant reports whether nobody in the unit has the role or, in a confidential case, no reader there can claim it. It
+	// is set only for a case's current holder.
 	Vacant bool `json:"vacant"`
-	// LacksReader reports that it is vacant although officers have the role, because they are no readers, or on leave
-	// without a substitute who is one.
+	// LacksReader reports that it is vacant although officers have the role, because they are not readers of the case, or
+	// are on leave without a substitute who is a reader.
 	LacksReader bool `json:"lacks_reader,omitempty"`
 	// Back is when the officer returns from leave. It is null unless they hold the case now and are
 	// on leave.
@@ -176,11 +175,11 @@ type Progress struct {
 	IsReady bool `json:"ready"`
 	// Awaits is what the applicant must do, or "".
 	Awaits string `json:"awaits"`
-	// Lacks are the titles of the papers to bring.
+	// Lacks are the titles of the documents to bring.
 	Lacks []string `json:"lacks"`
 	// Why is the reason that the office gave for Lacks or for its refusal, or "".
 	Why string `json:"why"`
-	// AwaitedBy is the last instant for Awaits, or null.
+	// AwaitedBy is the last time for Awaits, or null.
 	AwaitedBy *time.Time `json:"awaited_by"`
 	// Desk is where to come and whom to call.
 	Desk Desk `json:"desk"`
@@ -195,10 +194,10 @@ type Progress struct {
 
 	// Uploads are the names and titles of Lacks if the applicant can send them with the code on their slip.
 	Uploads []Choice `json:"uploads,omitempty"`
-	// IsLate reports that the promised date has passed or, if there is none, that an office is
-	// overdue. A delay within the promised time is no concern of the applicant's.
+	// IsLate reports that the promised date has passed or, if there is none, that an office is overdue. Internal delays
+	// within the promised time are not reported.
 	IsLate bool `json:"late"`
-	// Calendar is the district's, and Now the instant of the answer.
+	// Calendar is the district's, and Now the time that the overview describes.
 	Now      time.Time          `json:"-"`
 	Calendar *calendar.Calendar `json:"-"`
 }
@@ -213,7 +212,7 @@ type ReceiptCode struct {
 type Desk struct {
 	Title   string `json:"title"`   // the name of the unit
 	Phone   string `json:"phone"`   // its telephone number; empty if the district gives none
-	Address string `json:"address"` // its address, likewise
+	Address string `json:"address"` // the unit's address; empty if the district gives none
 }
 
 // Stage is one visit of a case to a state.

@@ -9,11 +9,10 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 )
 
-// CaseDetail is a case with its clocks, papers, family, findings and journal.
+// CaseDetail is a case with its clocks, documents, related cases, findings and journal.
 type CaseDetail struct {
 	Case
-	// Identity is the SHA-256, in hexadecimal, of the rules under which the case runs. It is empty
-	// for a watched dossier.
+	// Identity is the SHA-256, in hexadecimal, of the rules under which the case runs. It is empty for an external case.
 	Identity string `json:"identity"`
 	// Applicant is the applicant's name, which a child case may have from its parent. It is omitted unless the caller may read it.
 	Applicant string `json:"applicant,omitempty"`
@@ -22,15 +21,15 @@ type CaseDetail struct {
 	Recognised bool `json:"recognised"`
 	// Decided is when the result or the refusal was issued, and null until then.
 	Decided *time.Time `json:"decided"`
-	// HandedOver is when the applicant got it. It is null until then, after the hand-over was undone, and for a part
-	// whose parent hands it over.
+	// HandedOver is when the applicant received the result or the refusal. It is null until then, after the hand-over was
+	// undone, and for a part whose parent hands it over.
 	HandedOver *time.Time `json:"handed_over"`
-	// Values are the current values by field, written as a command gives them. Personal ones
-	// are there only if the caller may read them, and until they are erased.
+	// Values are the current values by field, in the format that a command uses. Personal values are included only if the
+	// caller may read them, and until they are erased.
 	Values map[string]string `json:"values"`
 	// Clocks are the time limits of the whole case that are running or have run.
 	Clocks []Clock `json:"clocks"`
-	// Documents are the papers that were handed in, the latest one of each document.
+	// Documents are the documents that were submitted, each with its latest attachments.
 	Documents []CaseDocument `json:"documents"`
 	// Children are the cases that this one opened, in that order.
 	Children []Child `json:"children"`
@@ -43,11 +42,11 @@ type CaseDetail struct {
 	// Progress is what the holder of the receipt would see. It is given only to the applicant, for whom
 	// most other fields are empty.
 	Progress *Progress `json:"progress,omitempty"`
-	// ApplicantNotification says whether the applicant has been told what is true of the case now. It is omitted if
-	// there is nothing to tell, or if no notice was ever tried and the server sends none.
+	// ApplicantNotification says whether the applicant has been notified of the current status of the case. It is omitted
+	// if there is nothing to report, or if the server sends no notifications and has never tried to.
 	ApplicantNotification *ApplicantNotification `json:"applicant_notification,omitempty"`
-	// EventRejected is when a webhook or a subscriber rejected an event of the case for good. It is omitted if none has,
-	// once the event is tried again, and after a week.
+	// EventRejected is when a webhook or a subscriber permanently rejected an event of the case. It is omitted if none
+	// has, once the event is retried, and after a week.
 	EventRejected *time.Time `json:"event_rejected,omitempty"`
 	// Pending is the correction that waits for a head, or null. The option that confirms it has its
 	// preview.
@@ -55,37 +54,36 @@ type CaseDetail struct {
 	// Readers are the officers who may read a confidential case, sorted by id. They are omitted for any other case,
 	// for an applicant, and if none is left.
 	Readers []Person `json:"readers,omitempty"`
-	// Findings are what should be checked in the case, in the order in which they came true.
+	// Findings are the case's findings, in the order in which they arose.
 	Findings []Finding `json:"findings"`
-	// Item is Findings as people are asked about them, or null if there is nothing but praise.
+	// Item is the case's findings, grouped into one item for review, or null if none needs review.
 	Item *Item `json:"item"`
 	// Cycles are the requested documents that the applicant cannot obtain.
 	Cycles []DependencyCycle `json:"cycles"`
-	// Journal holds all entries of the case, the oldest first. It is empty for a watched dossier.
+	// Journal holds all entries of the case, the oldest first. It is empty for an external case.
 	Journal []Entry `json:"journal"`
-	// Lists holds a watched dossier's row in each daily list, the earliest first. It is empty for
-	// other cases.
+	// Lists holds an external case's row in each daily list, the earliest first. It is empty for other cases.
 	Lists []ListRow `json:"lists"`
-	// AsOf is the instant and the log positions that the document reflects.
+	// AsOf is the time and the log positions that the response reflects.
 	AsOf AsOf `json:"as_of"`
-	// Holders are those who have held the case, in the order in which they first did. Their times
+	// Holders are the units and officers that have held the case, in the order in which they first held it. Their times
 	// add up to Time.
 	Holders []HolderTime `json:"holders"`
 	// Time is the working time that the case has taken so far, in microseconds.
 	Time int64 `json:"working_microseconds"`
 
-	// IsReadable reports that the caller may read personal values, reasons and papers.
+	// IsReadable reports that the caller may read personal values, reasons and attachments.
 	IsReadable bool `json:"readable"`
 	// Phone is how to reach the applicant. It is omitted unless the caller may read it.
 	Phone string `json:"phone,omitempty"`
 	// Ending has what pages need to know of the result.
 	Ending Ending `json:"-"`
-	// Fields are Values as people read them, in the order of the opening's form.
+	// Fields are Values formatted for display, in the order of the opening's form.
 	Fields []Value `json:"fields,omitempty"`
 	// Dues are those of [CaseDues].
 	Dues []CaseDue `json:"-"`
-	// Settled is since when no office owes work, because the result is ready or the case has ended.
-	// It is null before that, and for an applicant.
+	// Settled is when the offices' work ended, because the result was ready or the case ended. It is null before that, and
+	// for an applicant.
 	Settled *time.Time `json:"settled"`
 	// IsParentVisible reports that the caller may see the parent case.
 	IsParentVisible bool `json:"parent_visible,omitempty"`
@@ -97,7 +95,7 @@ type CaseDetail struct {
 	Calendar *calendar.Calendar `json:"-"`
 }
 
-// Value is the current value of a field, as people read it.
+// Value is the current value of a field, formatted for display.
 type Value struct {
 	Name       string `json:"name"`     // the name of the field in the procedure
 	Title      string `json:"title"`    // the field's label, in the reader's language
@@ -150,8 +148,8 @@ type Clock struct {
 	Paused   bool       `json:"paused"`   // whether it is running, but time does not count now
 	Overdue  bool       `json:"overdue"`  // whether Due passed while it ran
 	Run      int        `json:"run"`      // the number of its latest run, from 1; a clock may start again
-	First    *time.Time `json:"first"`    // the due of its first run, without pauses and extensions; null if there was none
-	Due      *time.Time `json:"due"`      // the due in force; null if a pause holds it off, or no date can be counted
+	First    *time.Time `json:"first"`    // the due date of its first run, without pauses and extensions; null if there was none
+	Due      *time.Time `json:"due"`      // the due date in force; null during a pause, or if no date can be calculated
 	Target   *time.Time `json:"target"`   // the district's own tighter date, or null
 	Promised *time.Time `json:"promised"` // the new date that an apology gave, or null
 	// Provisional reports that Due is in a year whose days off are not announced yet, so that it may move.
@@ -178,7 +176,7 @@ type Child struct {
 	StateTitle string `json:"state_title,omitempty"`
 }
 
-// CaseDocument is a document that was handed in: one or more files, or a paper original.
+// CaseDocument is a document that was submitted: one or more attachments, or an original on paper.
 type CaseDocument struct {
 	Name    string     `json:"name"`     // the name of the document in the procedure
 	Title   string     `json:"title"`    // what the document is called, in the reader's language
@@ -198,9 +196,9 @@ type Ending struct {
 	IsRefusal bool
 }
 
-// CaseFile is one file of a document.
+// CaseFile is one attachment of a document.
 type CaseFile struct {
-	Ref  string  `json:"ref"`  // what to download it by: the document's name for the first file, then NAME.2, NAME.3 and so on
+	Ref  string  `json:"ref"`  // the name by which to download the file: the document's name for the first file, then NAME.2, NAME.3 and so on
 	Name *string `json:"name"` // the name under which it was uploaded; null if it had none or the caller may not read it
 	Type *string `json:"type"` // the media type; null if the file is not here or the caller may not read it
 	Size *int64  `json:"size"` // the length in bytes; null if the file is not here

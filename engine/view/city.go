@@ -8,42 +8,42 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// City is the overview of one or more wards: their results in a period, and what needs attention
-// now. Its figures count own and external cases together. Its lists are short, and name no applicant.
+// City is the overview of one or more districts: their results in a period, and what needs attention now. Its figures
+// count own and external cases together. Its lists are short, and name no applicant.
 type City struct {
-	Until  time.Time     `json:"until"`  // the instant of the answer
+	Until  time.Time     `json:"until"`  // the time that the overview describes
 	Period Period        `json:"period"` // the month, quarter or year whose results are counted
-	Zone   calendar.Zone `json:"zone"`   // the time zone of the first ward, such as "Europe/London", or its fixed offset
+	Zone   calendar.Zone `json:"zone"`   // the time zone of the first district, such as "Europe/London", or its fixed offset
 	Cases  int           `json:"cases"`  // the number of all own cases, of any period
 	// Children is how many of the cases are child cases. It is null without a census.
 	Children *int `json:"children"`
 	Behind   int  `json:"behind"` // the number of the latest entries that the figures do not include yet
-	// OmitsExternal reports that there are too many wards to include external cases.
+	// OmitsExternal reports that there are too many districts to include external cases.
 	OmitsExternal bool            `json:"omits_external"`
-	Districts     []DistrictCount `json:"districts"` // the figures of each ward, sorted by id
-	// Systems are the official systems whose lists are counted for a single ward. They are omitted if there are none.
+	Districts     []DistrictCount `json:"districts"` // the figures of each district, sorted by id
+	// Systems are the official systems whose lists are counted for a single district. They are omitted if there are none.
 	Systems []SystemCount `json:"systems,omitempty"`
-	// Missing are the wards that could not be read. No figure or list includes them.
+	// Missing are the districts that could not be read. No figure or list includes them.
 	Missing Missing `json:"missing,omitempty"`
 	// Trend has the results of the six months up to the end of the period, or up to this month if
 	// that is earlier. The oldest comes first.
 	Trend []MonthCount `json:"trend"`
-	// Units divide the results of a single ward, those with the most late ones first. A late result
-	// counts where the delay arose, and any other for the unit that worked on it longest. An external
-	// case that no list shows in progress counts for no unit. They are empty for several wards.
+	// Units divide the results of a single district, those with the most late ones first. A late result counts where the
+	// delay arose, and any other for the unit that worked on it longest. An external case that no list shows in progress
+	// counts for no unit. They are empty for several districts.
 	Units []UnitCount `json:"units"`
-	// FollowUp are the ids of the wards with the most late results and overdue cases, the worst
-	// first. They are at most five, and at most half of the wards that have cases.
+	// FollowUp are the ids of the districts with the most late results and overdue cases, the worst first. They are at
+	// most five, and at most half of the districts that have cases.
 	FollowUp []string `json:"follow_up"`
-	// Praised are the ids of at most five other wards or, for a single ward, of its units. Each
-	// had no late result, or a smaller share of them than all together; a ward's overdue cases count
-	// as late results here. The best comes first.
+	// Praised are the ids of at most five other districts or, for a single district, of its units. Each had no late
+	// result, or a smaller share of them than all together; a district's overdue cases count as late results here. The
+	// best comes first.
 	Praised []string `json:"praised"`
-	// Loop is the worst loop of the ward with the most circulating cases. It is null if none of
-	// these goes back and forth between two units.
+	// Loop is the worst loop of the district with the most cases in a loop. It is null if none of those cases goes back
+	// and forth between two units.
 	Loop *Loop `json:"loop"`
-	// Overdue are the ten cases of a single ward that are due first among its overdue ones or, with
-	// a census, all of every ward. The longest overdue comes first.
+	// Overdue are the ten cases of a single district that are due first among its overdue ones or, with a census, all of
+	// every district. The longest overdue comes first.
 	Overdue []OverdueCase `json:"overdue"`
 	// States are sorted by district, procedure and state. They are omitted without a census.
 	States []StateCount `json:"states,omitempty"`
@@ -51,12 +51,12 @@ type City struct {
 	// journals. They are omitted without a census.
 	Travelled []TravelledCase `json:"travelled,omitempty"`
 
-	// DueToday and DueNext are the cases of a single ward that are not overdue, and that an office must finish today or
-	// on NextWorkingDay. They are set if the query asks for urgent cases.
+	// DueToday and DueNext are the cases of a single district that are not overdue, and that an office must finish today
+	// or on NextWorkingDay. They are set if the query asks for urgent cases.
 	DueToday, DueNext []Case        `json:"-"`
 	NextWorkingDay    calendar.Date `json:"-"`
-	// Rows are the cases of a single ward that were open at some time in the period, or are overdue now, in the order of
-	// their receipt. They are nil unless the query asks for them.
+	// Rows are the cases of a single district that were open at some time in the period, or are overdue now, in the order
+	// of their receipt. They are nil unless the query asks for them.
 	Rows []CaseRow `json:"-"`
 }
 
@@ -81,10 +81,10 @@ type CaseRow struct {
 	IsOverdue            bool // now
 }
 
-// DistrictCount counts the cases of a ward. Settled and OnTime are of the period, and the other
-// figures of all time. Overdue, Settled and OnTime include external cases; the others do not.
+// DistrictCount counts the cases of a district. Settled and OnTime are of the period, and the other figures of all
+// time. Overdue, Settled and OnTime include external cases; the others do not.
 type DistrictCount struct {
-	District    string `json:"district"`    // the id of the ward
+	District    string `json:"district"`    // the id of the district
 	Title       string `json:"title"`       // its name, in the reader's language
 	Cases       int    `json:"cases"`       // the number of its cases
 	Open        int    `json:"open"`        // how many of them are open
@@ -92,7 +92,7 @@ type DistrictCount struct {
 	Waiting     *int   `json:"waiting"`     // open cases that wait; null without a census
 	Suspended   *int   `json:"suspended"`   // suspended cases; null without a census
 	Overdue     int    `json:"overdue"`     // open cases in which an office is late
-	Circulating int    `json:"circulating"` // open cases in which work came back
+	Circulating int    `json:"circulating"` // open cases that are in a loop
 	Done        int    `json:"done"`        // cases that ended with a result
 	Refused     int    `json:"refused"`     // cases that were refused
 	Withdrawn   int    `json:"withdrawn"`   // cases that were withdrawn
@@ -105,7 +105,7 @@ type DistrictCount struct {
 	Slowest string `json:"slowest,omitempty"`
 }
 
-// SourceCount counts either the own or the external cases of a ward.
+// SourceCount counts either the own or the external cases of a district.
 type SourceCount struct {
 	Overdue int `json:"overdue"` // open cases in which an office is late
 	Punctuality
@@ -119,7 +119,7 @@ func (d DistrictCount) Own() SourceCount {
 // Punctuality counts results, as reports do.
 type Punctuality struct {
 	Settled int `json:"settled"` // the number of applications that were settled under a time limit
-	OnTime  int `json:"on_time"` // how many of them were settled by the due in force
+	OnTime  int `json:"on_time"` // how many of them were settled by the due date in force
 }
 
 // Late returns the number of late results.
@@ -143,9 +143,9 @@ type UnitCount struct {
 	Punctuality
 }
 
-// Loop is two units of a ward between which open cases go back and forth.
+// Loop is two units of a district between which open cases go back and forth.
 type Loop struct {
-	District      string    `json:"district"`       // the id of the ward
+	District      string    `json:"district"`       // the id of the district
 	DistrictTitle string    `json:"district_title"` // its name, in the reader's language
 	Units         [2]string `json:"units"`          // the ids of the unit that sends the cases, and of the one that returns them
 	Titles        [2]string `json:"titles"`         // their names
@@ -156,7 +156,7 @@ type Loop struct {
 
 // StateCount counts the cases of a district in one state of a procedure.
 type StateCount struct {
-	District       string  `json:"district"`        // the id of the ward
+	District       string  `json:"district"`        // the id of the district
 	Procedure      string  `json:"procedure"`       // the name of the procedure
 	ProcedureTitle string  `json:"procedure_title"` // its title
 	State          string  `json:"state"`           // the name of the state
@@ -169,8 +169,7 @@ type StateCount struct {
 // OverdueCase is an overdue case.
 type OverdueCase struct {
 	Case
-	// Limit is the clock, or "visit", that expired first among those still overdue. It is empty for
-	// a watched dossier.
+	// Limit is the clock, or "visit", that expired first among those still overdue. It is empty for an external case.
 	Limit       string    `json:"limit"`
 	LimitTitle  string    `json:"limit_title"`  // the title of that limit
 	PassedAt    time.Time `json:"passed_at"`    // when it expired

@@ -9,14 +9,14 @@ import (
 // Correction describes a correction, in each of its entries and while it waits for a head.
 type Correction struct {
 	Event   string `json:"event"`             // the event that asked for it, such as "correction.void"
-	Title   string `json:"title"`             // what that is called, in the reader's language
+	Title   string `json:"title"`             // the title of that event, in the reader's language
 	Request int64  `json:"request,omitempty"` // the sequence number of the request; omitted if none was needed
 	AskedBy Person `json:"asked_by"`          // who asked for it
-	Alone   bool   `json:"alone,omitempty"`   // whether the top head made it with nobody to confirm
-	// Stated is the instant in the past that they vouch for; omitted if there is none.
+	Alone   bool   `json:"alone,omitempty"`   // whether the most senior head made the correction, with nobody above to confirm it
+	// Stated is the past time that the requester states; omitted if there is none.
 	Stated  *time.Time    `json:"stated,omitempty"`
 	Twin    string        `json:"twin,omitempty"`    // the number of the earlier case that a voided case duplicates
-	Changes []ValueChange `json:"changes,omitempty"` // the values and papers that it replaces
+	Changes []ValueChange `json:"changes,omitempty"` // the values and documents that it replaces
 }
 
 // Person is an officer.
@@ -25,15 +25,15 @@ type Person struct {
 	Name string `json:"name"` // their name, or the id if it is unknown
 }
 
-// ValueChange is a value or a paper that a correction replaces.
+// ValueChange is a value or a document that a correction replaces.
 type ValueChange struct {
 	Name       string `json:"name"`                  // the name of the field or document
 	Title      string `json:"title"`                 // its label, in the reader's language
 	IsDocument bool   `json:"is_document,omitempty"` // whether it is a document
-	// Old is the value before, as people read it. It is omitted for a paper, and for a personal
-	// value that was erased or that the caller may not read.
+	// Old is the value before, formatted for display. It is omitted for a document, and for a personal value that was
+	// erased or that the caller may not read.
 	Old string `json:"old,omitempty"`
-	New string `json:"new,omitempty"` // the value after, likewise
+	New string `json:"new,omitempty"` // the value after the correction, in the same form
 }
 
 // String returns the title with the old and the new value, as far as they are known.
@@ -49,35 +49,35 @@ type PendingCorrection struct {
 	Correction
 	At         time.Time `json:"at"`               // when it was asked for
 	Reason     string    `json:"reason,omitempty"` // why, if the caller may read it
-	Confirmers []Person  `json:"confirmers"`       // the heads of whom one may confirm it now, the nearest first
+	Confirmers []Person  `json:"confirmers"`       // the heads who may confirm the correction now, the nearest first
 	Message    string    `json:"message"`          // the request in a sentence, in the reader's language
 }
 
 // Preview says what a correction would do if it took effect now.
 type Preview struct {
-	// Dues are the time limits whose due it would move. It is empty if all stay, or the case ends.
+	// Dues are the time limits whose due date it would move. It is empty if all stay, or the case ends.
 	Dues []MovedDue `json:"dues"`
 	Ends bool       `json:"ends"` // whether it would end the case
 	// Reprint reports whether the receipt that the applicant holds would no longer be right.
 	Reprint bool `json:"reprint"`
-	// Confirmers are the heads of whom one must confirm it first. It is empty if nobody must.
+	// Confirmers are the heads who may confirm the correction. It is empty if no confirmation is needed.
 	Confirmers []Person `json:"confirmers"`
-	Alone      bool     `json:"alone"` // whether the caller, as the top head, would act alone and be marked so
-	// Effects says all of this in the reader's language, one line for each matter.
+	Alone      bool     `json:"alone"` // whether the caller, as the most senior head, would act without confirmation and be recorded as doing so
+	// Effects describes the effects in the reader's language, one line for each subject.
 	Effects []Effect `json:"effects"`
 }
 
-// MovedDue is a due that a correction would move.
+// MovedDue is a due date that a correction would move.
 type MovedDue struct {
 	Clock string     `json:"clock"` // the name of the clock, or "visit" for the limit of the step
-	Old   *time.Time `json:"old"`   // the due in force; null if there is none
-	New   *time.Time `json:"new"`   // the due after the correction; null if there would be none
+	Old   *time.Time `json:"old"`   // the due date in force; null if there is none
+	New   *time.Time `json:"new"`   // the due date after the correction; null if there would be none
 }
 
 // Effect is one line of the preview of a correction.
 type Effect struct {
-	Title string `json:"title"` // what it is about, such as a time limit
-	Text  string `json:"text"`  // what happens to that
+	Title string `json:"title"` // the subject of the line, such as a time limit
+	Text  string `json:"text"`  // how the correction affects that subject
 }
 
 // String returns the effects, one in each line.

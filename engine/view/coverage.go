@@ -14,7 +14,7 @@ type Coverage struct {
 	Titles     map[string]string   `json:"district_titles"`   // their names, by id
 	Procedures []ProcedureCoverage `json:"procedures"`        // one element for each published procedure
 	Common     []string            `json:"common"`            // the procedures that all districts run in the same version
-	Scheduled  []ScheduledAdoption `json:"scheduled"`         // what waits for its date, the earliest first
+	Scheduled  []ScheduledAdoption `json:"scheduled"`         // the scheduled adoptions, the earliest first
 	Calendars  []CalendarCoverage  `json:"calendars"`         // the calendars in use, the most used first
 	Missing    Missing             `json:"missing,omitempty"` // the districts that could not be read, and so are not compared
 }
@@ -103,7 +103,7 @@ type DistrictCoverage struct {
 	District string     `json:"district"` // the id of the district
 	Version  int        `json:"version"`  // the version under which it opens new cases
 	Identity string     `json:"identity"` // the SHA-256, in hexadecimal, of that version's rules
-	Since    *time.Time `json:"since"`    // when it took that version up; null if from the beginning
+	Since    *time.Time `json:"since"`    // when the district adopted that version; null if from the beginning
 	Allowances
 	CaseCounts
 	OnTime *float64 `json:"on_time"` // the share of Settled that was in time, from 0 to 1; null if there are none
@@ -113,8 +113,8 @@ type DistrictCoverage struct {
 type CaseCounts struct {
 	Cases       int64 `json:"cases"`        // the number of cases, open and ended
 	Late        int64 `json:"late"`         // the number of open cases in which an office is late
-	Settled     int64 `json:"settled"`      // the number of cases that people filed and that were settled under a time limit
-	SettledLate int64 `json:"settled_late"` // how many of Settled were settled after the due in force
+	Settled     int64 `json:"settled"`      // the number of cases that applicants filed and that were settled under a time limit
+	SettledLate int64 `json:"settled_late"` // how many of Settled were settled after the due date in force
 }
 
 // Plus returns the sum of two counts.

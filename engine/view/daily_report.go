@@ -13,17 +13,16 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// DailyReport is the daily digest of the dossier lists that official systems export. It puts
-// the results of package externallist into reading order: doubts first, then the headline, then each holder's
-// dossiers, the longest overdue at the top. The page, the terminal and the chat message
-// agree because all three are built from it. It names offices, officers and dossier codes,
-// never a citizen.
+// DailyReport is the daily digest of the external case lists that official systems export. It puts the results of
+// package externallist into reading order: doubts first, then the headline, then each holder's external cases, the
+// longest overdue at the top. The page, the terminal and the chat message agree because all three are built from it.
+// It names offices, officers and external case codes, never a citizen.
 type DailyReport struct{ *externallist.DailyReport }
 
 // NewDailyReport returns the digest of m.
 func NewDailyReport(m *externallist.DailyReport) DailyReport { return DailyReport{m} }
 
-// Urgency classifies a dossier by the last day on which it can be finished in time.
+// Urgency classifies an external case by the last day on which it can be finished in time.
 type Urgency uint8
 
 // The urgencies, the most urgent first.
@@ -33,20 +32,20 @@ const (
 	DueTomorrow // to be finished on the next working day
 )
 
-// Worklist holds the dossiers that one officer must finish. Officer is "" if the list names
-// only a unit. Dossiers that are doubted are in a worklist that names nobody.
+// Worklist holds the external cases that one officer must finish. Officer is "" if the list names only a unit.
+// Dossiers that are doubted are in a worklist that names nobody.
 type Worklist struct {
 	Officer, Unit string
 	IsDoubted     bool
 	Rows          []WorkItem // the most urgent first; never empty
 }
 
-// WorkItem is a dossier in a worklist.
+// WorkItem is an external case in a worklist.
 type WorkItem struct {
 	externallist.Owed
 	Urgency Urgency
-	// Origin says where an overdue dossier became late, if that was not with its holder: "received
-	// yesterday, already late at the land office". Otherwise it is zero.
+	// Origin says where an overdue external case became late, if that was not with its holder: "received yesterday,
+	// already late at the land office". Otherwise it is zero.
 	Origin i18n.Text
 }
 
@@ -210,10 +209,10 @@ type DailyReportChanges struct {
 	Ended int // still listed, with a final status
 	Gone  int // no longer listed: finished, or the list was filtered differently
 	Signs []externallist.Sign
-	// Returned holds moves back to a unit that had the dossier before. Moved holds all other
-	// moves: urgent dossiers first, then those that passed through many units.
+	// Returned holds moves back to a unit that had the external case before. Moved holds all other moves: urgent external
+	// cases first, then those that passed through many units.
 	Returned, Moved []externallist.Move
-	// Stalled holds dossiers that have not changed for days, the longest first.
+	// Stalled holds external cases that have not changed for days, the longest first.
 	Stalled []externallist.Stalled
 	// Dossiers that the digest already shows are only counted: returned ones that are in
 	// Signs, and stalled ones that are in Signs or in a worklist.

@@ -11,8 +11,8 @@ import (
 
 // Districts is a list of districts.
 type Districts struct {
-	Districts []District `json:"districts"` // those asked for, or all that the caller may see
-	AsOf      AsOf       `json:"as_of"`     // the instant and the log positions that the document reflects
+	Districts []District `json:"districts"` // the requested districts, or all that the caller may see
+	AsOf      AsOf       `json:"as_of"`     // the time and the log positions that the response reflects
 }
 
 // District is the organisation of a district, with its calendar and the procedures it runs.
@@ -43,7 +43,7 @@ type District struct {
 	// Elsewhere holds the names of the other districts, and of their units, that this one refers to.
 	// Its keys are "district" and "district:unit".
 	Elsewhere map[string]string `json:"elsewhere"`
-	// Procedures are those for which the district opens new cases.
+	// Procedures are the procedures for which the district opens new cases.
 	Procedures []DistrictProcedure `json:"procedures"`
 
 	// Zone is the local time, in whose order the text shows dates.
@@ -120,7 +120,7 @@ type DistrictProcedure struct {
 	Title     string              `json:"title"`     // the title of the procedure
 	Roles     map[string][]string `json:"roles"`     // the units bound to each role; "district:unit" is one of another district
 	Allowances
-	Unverified []string `json:"unverified"` // the points of its legal basis that no jurist has confirmed
+	Unverified []string `json:"unverified"` // the points of its legal basis that no lawyer has confirmed
 	// MayOpen reports that the caller has a role that opens cases of it.
 	MayOpen bool `json:"-"`
 }
@@ -180,12 +180,12 @@ type LoadedDistrict struct {
 	Planned []calendar.Date `json:"planned"`
 	// Reorganised lists the open cases whose holder changed as a result.
 	Reorganised []ReorganisedCase `json:"reorganised"`
-	// MovedDues lists the dues of open cases that moved as a result.
+	// MovedDues lists the due dates of open cases that moved as a result.
 	MovedDues []RecomputedDue `json:"moved_dues"`
 	// Unattended lists the open cases whose officer will be away, or whose unit will have nobody for
 	// them. Only a dry run has it.
 	Unattended []UnattendedCase `json:"unattended,omitempty"`
-	// Warnings are the faults of the file that did not prevent loading it, in words.
+	// Warnings are the warnings about the file, which did not prevent loading it, in words.
 	Warnings []string `json:"warnings"`
 	// Cautions are the Warnings without their places in the file.
 	Cautions []string `json:"-"`
@@ -211,21 +211,21 @@ type ReorganisedCase struct {
 	To     Holder `json:"to"`     // who holds it now
 }
 
-// UnattendedCase is an open case that stays where it is, though whoever should work on it does not.
+// UnattendedCase is an open case that keeps its holder, although nobody there is available to work on it.
 type UnattendedCase struct {
 	Case    string     `json:"case"`    // the id of the case
 	Number  string     `json:"number"`  // its public case number
 	Holder  Holder     `json:"holder"`  // who holds it
-	Due     *time.Time `json:"due"`     // its next due, or null
+	Due     *time.Time `json:"due"`     // its next due date, or null
 	Message string     `json:"message"` // who is missing and who stands in, in the reader's language
 }
 
-// RecomputedDue is a due of an open case that a change of the calendar moved.
+// RecomputedDue is a due date of an open case that a change of the calendar moved.
 type RecomputedDue struct {
 	Case    string     `json:"case"`    // the id of the case
 	Number  string     `json:"number"`  // its public case number
 	Clock   string     `json:"clock"`   // the name of the clock, or "visit" for the limit of the step
-	From    *time.Time `json:"from"`    // the due before the file took effect; null if none could be counted
-	To      *time.Time `json:"to"`      // the due now; null if none can be counted
+	From    *time.Time `json:"from"`    // the due date before the file took effect; null if none could be counted
+	To      *time.Time `json:"to"`      // the due date now; null if none can be counted
 	Message string     `json:"message"` // the limit and both dates, in the reader's language
 }

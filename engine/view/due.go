@@ -15,14 +15,13 @@ import (
 type CaseDues struct {
 	Case
 	Dues []CaseDue `json:"dues"`  // the running limits or, for an ended case, the last run of each clock
-	AsOf AsOf      `json:"as_of"` // the instant and the log positions that the document reflects
+	AsOf AsOf      `json:"as_of"` // the time and the log positions that the response reflects
 }
 
 // CaseDue is one time limit of a case, with the proof of its date.
 type CaseDue struct {
 	Clock
-	// Expires is the first instant that is late, a microsecond after Due. It is null if that is
-	// null.
+	// Expires is the first moment that is late, a microsecond after Due. It is null if that is null.
 	Expires *time.Time `json:"expires"`
 	// Basis lists the legal provisions that set the limit. It is empty for the limit of a step.
 	Basis []string `json:"basis"`
@@ -32,7 +31,7 @@ type CaseDue struct {
 	// Explanation says why no date can be counted: the procedure gives the limit only in words, or
 	// the calendar ends too soon. Otherwise it is null.
 	Explanation *string `json:"words"`
-	// Published sets the time that the procedure publishes for the step beside the time that this case allows, in the
+	// Published compares the time that the procedure publishes for the step with the time that this case allows, in the
 	// reader's language. It is omitted unless the limit is a share of the total.
 	Published *string `json:"published,omitempty"`
 	// Until is the name of the field that holds the date, or null if the date is not taken from a
@@ -40,7 +39,7 @@ type CaseDue struct {
 	Until *string `json:"until"`
 	// District is the district's own tighter date with its proof, or null.
 	District *Due `json:"district_due"`
-	// Changes are the entries that moved the due in this run, the oldest first.
+	// Changes are the entries that moved the due date in this run, the oldest first.
 	Changes []DueChange `json:"changes"`
 }
 
@@ -50,8 +49,8 @@ type DueChange struct {
 	At    time.Time                `json:"at"`    // when the entry was made
 	Kind  casefile.TimerChangeKind `json:"kind"`  // what moved the date: "extend", "move", "recompute" or "backdate"
 	Added *string                  `json:"added"` // the amount of an extension, in words; otherwise null
-	From  *time.Time               `json:"from"`  // the due before the entry; null if there was none
-	To    *time.Time               `json:"to"`    // the due after the entry; null if there was none
+	From  *time.Time               `json:"from"`  // the due date before the entry; null if there was none
+	To    *time.Time               `json:"to"`    // the due date after the entry; null if there was none
 }
 
 // DueQuestion is a request to compute a due date, as a user typed it. Omitted fields are nil.
@@ -59,7 +58,7 @@ type DueQuestion struct {
 	Rule  *string // one of [calendar.Rules]
 	N     *int64  // not needed for same_day
 	Start *string
-	// Pauses holds pairs of instants. The second is nil for a pause that has not ended.
+	// Pauses holds pairs of times. The second is nil for a pause that has not ended.
 	Pauses       [][]*string
 	Cutoff       *string // as in 15:00
 	OnSupplement *string // resume, the default, or restart

@@ -36,14 +36,14 @@ type Entry struct {
 	Data       map[string]any             `json:"data,omitempty"`
 	HasReason  bool                       `json:"has_reason,omitempty"`  // whether a reason or note was given
 	ReasonText string                     `json:"reason_text,omitempty"` // that reason or note, if the caller may read it
-	Erased     bool                       `json:"erased,omitempty"`      // whether it was erased; told only to those who could read it
-	Documents  []string                   `json:"documents,omitempty"`   // the names of the documents handed in, or of what was erased
+	Erased     bool                       `json:"erased,omitempty"`      // whether the reason was erased; set only for callers who could read it
+	Documents  []string                   `json:"documents,omitempty"`   // the names of the documents submitted, or of what was erased
 	Lacks      []string                   `json:"lacks,omitempty"`       // the names of the documents asked of the applicant
 	Slips      []procedure.IssuedDocument `json:"slips,omitempty"`       // the documents that the move issued
 	Issued     []string                   `json:"issued,omitempty"`      // the declared documents whose files it issued
 	Clocks     []TimerChange              `json:"clocks,omitempty"`      // what it did to the time limits
 	Handover   *Handover                  `json:"handover,omitempty"`    // the change of the holding unit, if there was one
-	Deadline   *DeadlineEvent             `json:"deadline,omitempty"`    // the due, target or warning that passed or was lifted
+	Deadline   *DeadlineEvent             `json:"deadline,omitempty"`    // the due date, target or warning that passed or was lifted
 	Children   []Child                    `json:"children,omitempty"`    // the child cases that it opened
 	Child      *ChildUpdate               `json:"child,omitempty"`       // what a parent and its child case told each other
 	// Cites lists the sequence numbers of earlier entries: the returns that the loop policy counted,
@@ -72,15 +72,15 @@ type Review struct {
 	By       string `json:"by"`       // the name of the leader
 }
 
-// EntryBrief is an entry in a few words, for a table: the action, where it sent the case, and
-// the papers that it concerns.
+// EntryBrief is an entry in a few words, for a table: the action, where it sent the case, and the documents that it
+// concerns.
 type EntryBrief struct {
 	Action, Destination string
 	Documents           []EntryDocument
 }
 
-// EntryDocument is a paper that an entry handed in, issued or asked for. If the caller may see
-// it, Document is the name of its file or Slip is the kind of its form.
+// EntryDocument is a document that an entry submitted, issued or asked for. If the caller may see it, Document is the
+// name of its file or Slip is the kind of its form.
 type EntryDocument struct {
 	Title    string
 	Document string
@@ -94,8 +94,8 @@ type TimerChange struct {
 	Run      int        `json:"run,omitempty"`      // the number of the run that starts, from 1
 	Limit    string     `json:"limit,omitempty"`    // the whole allowance after a start or an extension: "2 working days"
 	Added    string     `json:"added,omitempty"`    // the amount of an extension, written like Limit
-	Old      *time.Time `json:"old,omitempty"`      // the due before it was extended, moved or recomputed
-	Due      *time.Time `json:"due,omitempty"`      // the due after the change; omitted if there is none
+	Old      *time.Time `json:"old,omitempty"`      // the due date before it was extended, moved or recomputed
+	Due      *time.Time `json:"due,omitempty"`      // the due date after the change; omitted if there is none
 	Target   *time.Time `json:"target,omitempty"`   // the district's own tighter date after the change, if any
 	Promised *time.Time `json:"promised,omitempty"` // the new date that an apology gives
 }
@@ -112,13 +112,13 @@ type Handover struct {
 type DeadlineEvent struct {
 	Clock  string     `json:"clock,omitempty"`  // the name of the clock, or "visit" for the limit of the step
 	Run    int        `json:"run,omitempty"`    // the run of that limit, from 1
-	Due    *time.Time `json:"due,omitempty"`    // the instant that passed; for a warning, the due that it warns of
+	Due    *time.Time `json:"due,omitempty"`    // the due date that passed; for a warning, the due date that it warns of
 	Class  string     `json:"class,omitempty"`  // what an expiry or a warning means
 	Reason string     `json:"reason,omitempty"` // why an automatic move was not taken
 	Lifts  int64      `json:"lifts,omitempty"`  // the sequence number of the entry that is withdrawn
 }
 
-// ChildUpdate is what a parent learnt about a child, or told it.
+// ChildUpdate is a message between a parent case and its child case.
 type ChildUpdate struct {
 	ID      string     `json:"id"`                 // the id of the child; in the child's own journal, that of the parent
 	State   string     `json:"state,omitempty"`    // the state in which the other case ended
@@ -140,7 +140,7 @@ type Event struct {
 	Procedure string `json:"procedure"` // the name of the case's procedure
 	Title     string `json:"title"`     // the title of that procedure
 	Entry     Entry  `json:"entry"`     // the entry, as the case's journal has it
-	// Key is the name under which the caller's own system opened the case. It is omitted if there is none.
+	// Key is the key under which the caller's own system opened the case. It is omitted if there is none.
 	Key string `json:"key,omitempty"`
 	// Parent is the id of the case that opened this one. It is omitted if there is none.
 	Parent string `json:"parent,omitempty"`
@@ -153,15 +153,15 @@ type Event struct {
 	// A feed has no such event.
 	NewEpoch *NewEpoch `json:"-"`
 
-	// Findings are those that the entry proves, such as a loop that it closes. A feed omits them.
+	// Findings are the findings that the entry proves, such as a loop that it closes. A feed omits them.
 	Findings []Finding `json:"findings,omitempty"`
-	// BeyondCalendar is that of [Case] after the entry: the limits that have no due, because they end after the
+	// BeyondCalendar is that of [Case] after the entry: the limits that have no due date, because they end after the
 	// calendar. A feed omits it.
 	BeyondCalendar []string `json:"beyond_calendar,omitempty"`
 
 	// IsConfidential reports that the event must not be passed on to another caller.
 	IsConfidential bool `json:"-"`
 
-	// Zone is the local time in which the text shows instants.
+	// Zone is the local time in which the text shows times.
 	Zone calendar.Zone `json:"-"`
 }

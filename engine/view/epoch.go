@@ -12,11 +12,11 @@ import (
 
 // Epoch is a break in the history of a district, such as a restore from a backup.
 type Epoch struct {
-	ID       string    `json:"id"`       // random; feed ids begin with it
+	ID       string    `json:"id"`       // a random id, which is the prefix of feed ids
 	District string    `json:"district"` // the id of the district
 	Cause    string    `json:"cause"`    // why it began; a district that has left or joined has lost nothing
-	Since    time.Time `json:"since"`    // what was done after this instant may be lost
-	At       time.Time `json:"at"`       // when the epoch began, which is the end of the lost hours
+	Since    time.Time `json:"since"`    // what was done after this time may be lost
+	At       time.Time `json:"at"`       // when the epoch began, which is the end of the period of lost work
 	Position int64     `json:"position"` // the last position in the district's log that survived
 	// LastNumber is the last case number that survived. It is empty if the district had issued none lately.
 	LastNumber string `json:"last_number,omitempty"`
@@ -26,13 +26,13 @@ type Epoch struct {
 	Zone calendar.Zone `json:"-"`
 }
 
-// NewEpoch is the event that tells a subscriber or a webhook that a district's history has gone back.
+// NewEpoch is the event that tells a subscriber or a webhook that a district's history was rolled back.
 type NewEpoch struct {
 	ID       string `json:"id"`       // identifies the event; it is the same at every delivery
-	District string `json:"district"` // the id of the district whose log has gone back
+	District string `json:"district"` // the id of the district whose log was rolled back
 	Epoch    string `json:"epoch"`    // the id of the epoch, as later events name it
-	// PreviousEpoch is the epoch that this one continues; omitted if there is none. If the receiver's latest epoch
-	// is another, then the two histories may have parted before Position.
+	// PreviousEpoch is the epoch that this one continues; omitted if there is none. If the receiver's latest epoch is
+	// another, then the two histories may have diverged before Position.
 	PreviousEpoch string    `json:"previous_epoch,omitempty"`
 	Cause         string    `json:"cause"`    // why it began, such as restore
 	Position      int64     `json:"position"` // the last position in the district's log that has survived
@@ -86,9 +86,9 @@ func (e Epoch) Message() i18n.Text {
 
 // Approval describes the approval of a database that was restored or moved, or has lost work.
 type Approval struct {
-	Epochs   []Epoch `json:"epochs"`   // those that await the approval, or that it has approved; empty if nothing waits
-	Messages int     `json:"messages"` // how many applicants are sent a message after the approval: the status of an open case, or a notice that was waiting
-	Base     string  `json:"base"`     // identifies the epochs; send it with the approval, so that no later one is approved unseen
+	Epochs   []Epoch `json:"epochs"`   // the epochs that await approval, or that were just approved; empty if there are none
+	Messages int     `json:"messages"` // how many applicants are sent a message after the approval: the status of an open case, or a notification that was waiting
+	Base     string  `json:"base"`     // identifies the epochs; send it with the approval, so that a later epoch is not approved by accident
 	IsDone   bool    `json:"done"`     // whether this request has recorded the approval
 }
 

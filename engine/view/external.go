@@ -6,16 +6,15 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// ExternalCase marks a case as a dossier of an official system, which alone can move it.
+// ExternalCase describes an external case: a case that only its own official system can move.
 type ExternalCase struct {
-	System string        `json:"system"` // the name of the system of record
-	Code   string        `json:"code"`   // the dossier's code in that system
+	System string        `json:"system"` // the name of the official system
+	Code   string        `json:"code"`   // the external case's code in that system
 	Listed calendar.Date `json:"listed"` // the date of the latest list that includes it
 
-	// Doubts are the reasons not to believe what the latest list says of it. A dossier that is
-	// doubted is never overdue.
+	// Doubts are the doubts about its row in the latest list. An external case with a doubt is never overdue.
 	Doubts []string `json:"doubts,omitempty"`
-	// Origin says where an overdue dossier became late, if that was not with its holder.
+	// Origin says where an overdue external case became late, if that was not with its holder.
 	Origin string `json:"origin,omitempty"`
 
 	// Applicant is the applicant's name. It is omitted unless it was stored and the caller may read
@@ -26,35 +25,35 @@ type ExternalCase struct {
 	Phone string `json:"phone,omitempty"`
 }
 
-// The outcomes of watched dossiers. Lists show no more than that.
+// The outcomes of external cases. Lists show no more than that.
 const (
 	OutcomeEnded    = "ended"    // its status says that it has ended
 	OutcomeUnlisted = "unlisted" // it was open, and the latest list does not name it
 )
 
-// ListRow is a watched dossier as one day's list shows it.
+// ListRow is an external case as one day's list shows it.
 type ListRow struct {
 	Day     calendar.Date       `json:"day"`     // the date of the list
 	Unit    string              `json:"unit"`    // the holding unit, in the list's words; may be empty
 	Officer string              `json:"officer"` // the officer, in the list's words; may be empty
 	Status  string              `json:"status"`  // the status, in the list's words; may be empty
-	Due     externallist.Moment `json:"due"`     // the due that the list gives; empty if it gives none
+	Due     externallist.Moment `json:"due"`     // the due date that the list gives; empty if it gives none
 }
 
-// SystemCount counts the watched dossiers of a system of record.
+// SystemCount counts the external cases of an official system.
 type SystemCount struct {
-	System  string        `json:"system"`  // the name of the system of record
+	System  string        `json:"system"`  // the name of the official system
 	Listed  calendar.Date `json:"listed"`  // the date of its latest list
-	Cases   int           `json:"cases"`   // the number of dossiers that its lists have named
+	Cases   int           `json:"cases"`   // the number of external cases that its lists have named
 	Open    int           `json:"open"`    // how many of them are in the latest list and have not ended
-	Overdue int           `json:"overdue"` // how many of Open are past their due
+	Overdue int           `json:"overdue"` // how many of Open are past their due date
 	Waiting int           `json:"waiting"` // how many of Open wait for the applicant
 
-	// Doubts are the reasons not to believe its latest list, and what follows from them.
+	// Doubts are the doubts about its latest list, and their consequences.
 	Doubts []string `json:"doubts,omitempty"`
 }
 
-// ExternalLists counts the watched dossiers of a district.
+// ExternalLists counts the external cases of a district.
 type ExternalLists struct {
 	District string        `json:"district"` // the id of the district
 	Title    string        `json:"title"`    // its name, in the reader's language
@@ -62,7 +61,7 @@ type ExternalLists struct {
 
 	// Lists are the lists that were given, sorted by system, day and file.
 	Lists []CheckedList `json:"lists,omitempty"`
-	// Unmatched are the holders of open dossiers who get no desk, sorted by name.
+	// Unmatched are the holders of open external cases who match no single officer, sorted by name.
 	Unmatched []UnmatchedName `json:"unmatched,omitempty"`
 }
 
@@ -83,7 +82,7 @@ type CheckedList struct {
 	Day           calendar.Date `json:"day"`            // the date on which it was exported
 	System        string        `json:"system"`         // the system that exported it
 	ExternalCases int           `json:"external_cases"` // the number of its rows
-	Effect        ListEffect    `json:"effect"`         // what storing it does
+	Effect        ListEffect    `json:"effect"`         // the effect of storing the list
 
 	// Warnings say why storing it may be a mistake, and what to do.
 	Warnings []string `json:"warnings,omitempty"`
@@ -100,11 +99,11 @@ func (l CheckedList) Message() i18n.Text {
 		l.File, FormatDate(l.Day), counted(l.ExternalCases, "hồ sơ", "dossier"), effect)
 }
 
-// UnmatchedName is a name in the latest list that fits no officer, or several.
+// UnmatchedName is a name in the latest list that matches no officer, or several.
 type UnmatchedName struct {
 	Name     string   `json:"name"`               // in the list's words
 	Unit     string   `json:"unit"`               // a unit that the list gives with it; may be empty
-	Open     int      `json:"open"`               // the number of open dossiers that it holds
-	ListedAs string   `json:"listed_as"`          // the value of an officer's listed_as that gives them these dossiers
-	Officers []string `json:"officers,omitempty"` // the ids of those whom it fits, if there are several
+	Open     int      `json:"open"`               // the number of open external cases that it holds
+	ListedAs string   `json:"listed_as"`          // the value of an officer's listed_as that gives them these external cases
+	Officers []string `json:"officers,omitempty"` // the ids of the officers whom it matches, if there are several
 }

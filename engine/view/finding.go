@@ -18,7 +18,7 @@ type Finding struct {
 	Title          string            `json:"title"`           // the name of the indicator, in the reader's language
 	Severity       finding.Severity  `json:"severity"`        // how serious it is, or that it is praise
 	Message        string            `json:"message"`         // what was found, in a sentence
-	At             time.Time         `json:"at"`              // when it came true
+	At             time.Time         `json:"at"`              // when the finding arose
 	Since          time.Time         `json:"since"`           // when an ongoing finding first applied; for others, the same as At
 	From           time.Time         `json:"from"`            // the start of the period concerned
 	To             time.Time         `json:"to"`              // the end of the period concerned
@@ -26,29 +26,28 @@ type Finding struct {
 	Count          int               `json:"count"`           // how often it happened; 0 if the indicator does not count
 	Designed       bool              `json:"designed"`        // whether the procedure prescribes this path
 	Clock          *string           `json:"clock"`           // the clock concerned, "visit" for the limit of a step, or null
-	Entries        []int64           `json:"entries"`         // the sequence numbers of the entries (or a dossier's lists) that prove it
-	Parties        []finding.Party   `json:"parties"`         // who is involved; if anybody is answerable, it is the first
+	Entries        []int64           `json:"entries"`         // the sequence numbers of the entries (or an external case's lists) that prove it
+	Parties        []finding.Party   `json:"parties"`         // who is involved; the responsible party, if there is one, comes first
 	Parameters     map[string]string `json:"parameters"`      // the thresholds of the indicator, by name
 	Asked          []string          `json:"asked"`           // the names of the parties that should explain it; empty for praise
-	Answers        []Entry           `json:"answers"`         // the entries that hold their explanations, less those that a leader returned
+	Answers        []Entry           `json:"answers"`         // the entries that hold the parties' explanations, except those that a leader returned
 }
 
 // IsPraise reports whether the finding is of something done well, which asks for no answer.
 func (f *Finding) IsPraise() bool { return f.Severity == finding.Praise }
 
-// Item puts all findings of a case, praise aside, as one question under the gravest of them. One
-// answer covers every finding that names the person who gives it, and a new finding opens the
-// item again.
+// Item groups all findings of a case, except praise, into one item for review under the most serious finding. One
+// answer covers every finding that names the person who gives it, and a new finding opens the item again.
 type Item struct {
-	Findings []string         `json:"findings"` // the ids of its findings, the gravest first
-	Title    string           `json:"title"`    // the title of the gravest finding
-	Severity finding.Severity `json:"severity"` // the severity of the gravest finding
-	Message  string           `json:"message"`  // the gravest finding, in a sentence
-	Entries  []int64          `json:"entries"`  // the sequence numbers of the entries that prove the gravest finding
-	// Also are the other titles of the findings that ask nothing more than the gravest does.
+	Findings []string         `json:"findings"` // the ids of its findings, the most serious first
+	Title    string           `json:"title"`    // the title of the most serious finding
+	Severity finding.Severity `json:"severity"` // the severity of the most serious finding
+	Message  string           `json:"message"`  // the most serious finding, in a sentence
+	Entries  []int64          `json:"entries"`  // the sequence numbers of the entries that prove the most serious finding
+	// Also are the titles of the other findings that need no separate answer.
 	Also []string `json:"also"`
-	// Further are the sentences of the findings that do ask more: they name another unit, or await
-	// an answer although the gravest has one.
+	// Further are the messages of the findings that need a separate answer: they name another unit, or await an answer
+	// although the most serious has one.
 	Further []string `json:"further"`
 	Asked   []string `json:"asked"`   // the names of the parties that have yet to answer; empty once all have
 	Answers []Entry  `json:"answers"` // the entries that hold the explanations, the oldest first

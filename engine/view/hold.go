@@ -7,12 +7,12 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// ClockHold says that the engine does not believe the machine's clock, and so changes nothing.
+// ClockHold says that the system clock has jumped, so the engine rejects commands and fires no timers.
 type ClockHold struct {
-	Seen    time.Time `json:"seen"`    // what the clock shows
-	Trusted time.Time `json:"trusted"` // the latest instant that is known to have come; answers are as of it
+	Seen    time.Time `json:"seen"`    // the time that the system clock shows
+	Trusted time.Time `json:"trusted"` // the last trusted time; responses are as of this time
 
-	// Zone is the local time in which the text shows instants.
+	// Zone is the local time in which the text shows times.
 	Zone calendar.Zone `json:"-"`
 }
 
@@ -26,9 +26,9 @@ func (h ClockHold) Doubt() i18n.Text {
 
 // ClockConfirmed is a gap in time that somebody has confirmed to be real.
 type ClockConfirmed struct {
-	From time.Time `json:"from"` // the last trusted instant before it
+	From time.Time `json:"from"` // the last trusted time before it
 	To   time.Time `json:"to"`   // what the clock showed when it was confirmed
 
-	// Zone is the local time in which the text shows instants.
+	// Zone is the local time in which the text shows times.
 	Zone calendar.Zone `json:"-"`
 }

@@ -27,7 +27,7 @@ type Inspection struct {
 	Cases    []InspectedCase `json:"cases"`    // by number; a case with several such findings comes once for each
 	Offset   calendar.Offset `json:"offset"`   // the offset of local time from UTC at the end of the period, such as "+07:00"
 	Zone     calendar.Zone   `json:"zone"`     // the district's time zone, such as "Europe/London", or its fixed offset
-	AsOf     AsOf            `json:"as_of"`    // the instant and the log positions that the document reflects
+	AsOf     AsOf            `json:"as_of"`    // the time and the log positions that the response reflects
 }
 
 // InspectedCase is a case with what was found in it.

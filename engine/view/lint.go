@@ -6,7 +6,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// Lint holds the faults found in files.
+// Lint holds the errors and warnings found in files.
 type Lint struct {
 	OK       bool       `json:"ok"`       // whether no file has an error; warnings are allowed
 	Errors   int        `json:"errors"`   // the number of errors in all files

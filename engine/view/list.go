@@ -10,7 +10,7 @@ import (
 type Cases struct {
 	Cases []ListedCase `json:"cases"` // the cases of this page, in the order asked for
 	Next  *string      `json:"next"`  // the cursor of the next page; null on the last
-	AsOf  AsOf         `json:"as_of"` // the instant and the log positions that the document reflects
+	AsOf  AsOf         `json:"as_of"` // the time and the log positions that the response reflects
 	// Sample says how the cases were drawn. It is omitted unless they are a sample.
 	Sample *Sample `json:"sample,omitempty"`
 
@@ -35,11 +35,11 @@ type ListedCase struct {
 	Next    []Option   `json:"-"`
 	Ending  Ending     `json:"-"`
 	Settled *time.Time `json:"-"`
-	// Delay says which limit an overdue case has missed, and since when, if the query asks for details.
-	// It is nil for a watched dossier.
+	// Delay says which limit an overdue case has missed, and since when, if the query asks for details. It is nil for an
+	// external case.
 	Delay *OverdueCase `json:"-"`
-	// Latest and Lacks are details too: the last entry that a person made, and the titles of the
-	// papers that the applicant must bring.
+	// Latest and Lacks are details too: the last entry that a person made, and the titles of the documents that the
+	// applicant must bring.
 	Latest Entry    `json:"-"`
 	Lacks  []string `json:"-"`
 	// Phone is how to reach the applicant. It is set like Applicant.

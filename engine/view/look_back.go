@@ -10,28 +10,28 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// LookBack counts the limits of a draft again over recorded cases. Every recorded instant stays as it
-// is. It has only the cases that the caller may see, and names none of them.
+// LookBack applies the time limits of a draft to recorded cases. Recorded times do not change. It has only the cases
+// that the caller may see, and names none of them.
 type LookBack struct {
 	Procedure string        `json:"procedure"` // the name of the procedure
 	Title     string        `json:"title"`     // its title in the draft
 	From      calendar.Date `json:"from"`      // the first day on which a counted case may have been opened
 	To        calendar.Date `json:"to"`        // the last such day
-	Districts int           `json:"districts"` // how many wards were read
+	Districts int           `json:"districts"` // how many districts were read
 	// LookBackCount counts a case as late if a limit of the whole case ran out. If it has none, those of its steps count.
 	LookBackCount
 	Clocks       []LookBackLimit `json:"clocks"`            // the draft's limits of the whole case
 	Steps        []LookBackLimit `json:"steps"`             // the draft's steps in which an office works, in the order of the file
 	RemovedMoves []RemovedMove   `json:"removed_moves"`     // the moves that cases made and the draft lacks, the most used first
-	Unknown      []string        `json:"unknown"`           // what the count cannot know, in sentences
-	Missing      Missing         `json:"missing,omitempty"` // the wards that could not be read
+	Unknown      []string        `json:"unknown"`           // the limits of this estimate, in sentences
+	Missing      Missing         `json:"missing,omitempty"` // the districts that could not be read
 }
 
 // LookBackCount counts cases, each of them once.
 type LookBackCount struct {
 	Cases       int `json:"cases"`         // the cases counted
-	WereLate    int `json:"were_late"`     // those that the journal records as late
-	WouldBeLate int `json:"would_be_late"` // those that would have been late under the draft
+	WereLate    int `json:"were_late"`     // the cases that the journal records as late
+	WouldBeLate int `json:"would_be_late"` // the cases that would have been late under the draft
 }
 
 // LookBackLimit counts the cases that have had one step or clock.

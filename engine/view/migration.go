@@ -11,16 +11,16 @@ type Migration struct {
 	To        int    `json:"to"`        // the version that they go to
 	DryRun    bool   `json:"dry_run"`   // whether nothing was recorded, so that it says what would happen
 	Migrated  int    `json:"migrated"`  // how many cases go to the new version
-	Later     int    `json:"later"`     // how many of these get more time
+	Later     int    `json:"later"`     // how many migrated cases get more time
 	Stayed    int    `json:"stayed"`    // how many stay on the old version
-	// IsUncounted reports that the procedure is confidential, and that the totals leave out the cases
-	// that the caller may not see. Those migrate all the same.
+	// IsUncounted reports that the procedure is confidential, and that the totals leave out the cases that the caller may
+	// not see. Those cases still migrate.
 	IsUncounted bool              `json:"uncounted"`
 	Waived      []WaivedStep      `json:"waived"`            // the steps that migrating cases no longer pass as the old version required
 	Reasons     []MigrationReason `json:"reasons"`           // why cases stay, the most frequent reason first
 	Advice      string            `json:"advice,omitempty"`  // what can be done with the cases that stay; omitted if none does
-	Cases       []MigrationCase   `json:"cases"`             // by ward and number
-	Missing     Missing           `json:"missing,omitempty"` // the wards that could not be read, and were left as they are
+	Cases       []MigrationCase   `json:"cases"`             // by district and number
+	Missing     Missing           `json:"missing,omitempty"` // the districts that could not be read, and were left as they are
 }
 
 // WaivedStep counts the cases that lose one step by a migration.
@@ -46,10 +46,10 @@ type MigrationCase struct {
 	Holder     *Holder    `json:"holder"`      // who holds it, which does not change
 	Overdue    bool       `json:"overdue"`     // whether an office is late, which does not change
 	Migrated   bool       `json:"migrated"`    // whether it goes to the new version
-	DueBefore  *time.Time `json:"due_before"`  // its earliest running due under the old version; null if it has none
-	DueAfter   *time.Time `json:"due_after"`   // the same afterwards
+	DueBefore  *time.Time `json:"due_before"`  // its earliest running due date under the old version; null if it has none
+	DueAfter   *time.Time `json:"due_after"`   // its earliest running due date under the new version
 	Reason     *string    `json:"reason"`      // why it stays; null if it migrates
-	// Dues says in words how each running limit moves or, if none does, what the due stays.
+	// Dues says in words how each running limit moves or, if none moves, what the due date remains.
 	Dues []string `json:"dues"`
 }
 

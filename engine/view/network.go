@@ -1,6 +1,6 @@
 package view
 
-// Network describes how cases circulate at each level of an organisation.
+// Network describes how cases move at each level of an organisation.
 type Network struct {
 	Units     NetworkLevel `json:"units"`     // the handovers between units
 	Divisions NetworkLevel `json:"divisions"` // the handovers between groups of units
@@ -15,8 +15,7 @@ type NetworkLevel struct {
 	// Pairs are the members that handed cases to each other. Those that most often did so without
 	// advancing the case come first; officers are sorted by id.
 	Pairs []NetworkPair `json:"pairs"`
-	// Cycles holds the ids of groups of members in which a case can go round, along pairs that
-	// passed cases on at least twice.
+	// Cycles holds the ids of groups of members in which a case can loop, along pairs that passed cases on at least twice.
 	Cycles [][]string `json:"cycles"`
 }
 

@@ -11,8 +11,8 @@ import (
 type Notification struct {
 	// ID is the same at every attempt to send this message, and has no dot.
 	ID       string    `json:"id"`
-	District string    `json:"district"` // the id of the ward that sends it
-	Sender   string    `json:"sender"`   // the name of that ward
+	District string    `json:"district"` // the id of the district that sends it
+	Sender   string    `json:"sender"`   // the name of that district
 	To       Recipient `json:"to"`       // whom it is for
 	Topics   []Topic   `json:"topics"`   // what it is about
 	Language i18n.Lang `json:"language"` // of Subject and Text
@@ -39,7 +39,7 @@ const (
 	TopicLate     Topic = "late"     // what stays late under a head, each morning
 	TopicAccount  Topic = "account"  // a change with which somebody could sign in as them or use their powers; it cannot be turned off
 
-	TopicSupplement Topic = "supplement" // a request for papers
+	TopicSupplement Topic = "supplement" // a request for documents
 	TopicNewDate    Topic = "new_date"   // another date for the result
 	TopicResult     Topic = "result"     // the result is ready, or the case has ended
 	TopicStatus     Topic = "status"     // the case goes on, or was voided, although the applicant may have been told otherwise
@@ -59,15 +59,16 @@ func (t Topic) Title() i18n.Text {
 	}[t]
 }
 
-// ApplicantNotification says whether an applicant has been told what is true of their case.
+// ApplicantNotification says whether an applicant has been notified of the current status of their case.
 type ApplicantNotification struct {
-	Topic Topic      `json:"topic"` // what they were told or must be told: supplement, new_date, result or status
-	Sent  *time.Time `json:"sent"`  // when the mail server or the gateway accepted the notice; null if they are not informed
-	// Rejected is when a notice to their address was refused for good. It is omitted otherwise.
+	Topic Topic      `json:"topic"` // the topic of the notification that was sent or must be sent: supplement, new_date, result or status
+	Sent  *time.Time `json:"sent"`  // when the mail server or the gateway accepted the notification; null if it has not been sent
+	// Rejected is when a notification to their address was permanently rejected. It is omitted otherwise.
 	Rejected *time.Time `json:"rejected,omitempty"`
-	// EarlierTopic is what they were last told, if they are not informed. It is omitted if they were told nothing.
+	// EarlierTopic is the topic of the last notification, if the applicant is not up to date. It is omitted if none was
+	// sent.
 	EarlierTopic Topic      `json:"earlier_topic,omitempty"`
-	EarlierSent  *time.Time `json:"earlier_sent,omitempty"` // when they were told that
+	EarlierSent  *time.Time `json:"earlier_sent,omitempty"` // when the earlier notification was sent
 }
 
 // Text says that in one or more sentences, without a final stop.
@@ -109,15 +110,15 @@ func (c *CaseDetail) DeliveryText() (text i18n.Text) {
 	return i18n.Textf("%v. %v", "%v. %v", text, rejected)
 }
 
-// NotificationSettings are what an officer has chosen to be told, and where.
+// NotificationSettings are which notifications an officer has chosen, and where they are sent.
 type NotificationSettings struct {
 	Officer  string    `json:"officer"`  // the id of the officer
-	Topics   []Topic   `json:"topics"`   // what they are told: reminder, returned, due, digest, late
-	Language i18n.Lang `json:"language"` // of their notices
+	Topics   []Topic   `json:"topics"`   // the chosen topics: reminder, returned, due, digest, late
+	Language i18n.Lang `json:"language"` // the language of the officer's notifications
 	Email    string    `json:"email"`    // their address in the district's file; empty if it has none
 	Phone    string    `json:"phone"`    // their number for chat or SMS; empty if they gave none
 
-	// HasMail and HasGateway report by which means this engine sends notices.
+	// HasMail and HasGateway report by which means this engine sends notifications.
 	HasMail    bool `json:"-"`
 	HasGateway bool `json:"-"`
 }

@@ -17,8 +17,8 @@ type AccountNotification struct {
 	// Substitute is the name of whoever may now act for them, on the dates From to To.
 	Substitute string
 	From, To   calendar.Date
-	// Units are the titles of those in which By has given themselves more power. Without any of the three,
-	// the notice is of an invitation that can replace their password.
+	// Units are the titles of those in which By has given themselves more power. Without any of the three, the
+	// notification is of an invitation that can replace their password.
 	Units []string
 	By    string // the name of whoever did it
 	At    time.Time

@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// noticeRows is how many cases a notice lists under one heading.
+// noticeRows is how many cases a notification lists under one heading.
 const noticeRows = 10
 
 // WorkNotification is what an officer is told at one time.

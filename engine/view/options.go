@@ -36,8 +36,9 @@ type Option struct {
 	// for the confirmation of one that is pending, and for declining an earlier receipt.
 	Preview *Preview `json:"preview,omitempty"`
 
-	// Onward reports that it leads towards the result: it does not send the case back, ask for missing papers, or set out
-	// to end the case without a result. Once a refusal is proposed, it leads towards that. The first such option is the usual one.
+	// Onward reports that it leads towards the result: it does not send the case back, ask for missing documents, or set
+	// out to end the case without a result. Once a refusal is proposed, it leads towards that. The first such option is
+	// the usual one.
 	Onward bool `json:"onward"`
 	// Ends are the titles of the final states without a result to which it leads. It is omitted
 	// if the case may stay open or get a result.
@@ -46,8 +47,8 @@ type Option struct {
 	// otherwise, and unless the response has the case's reasons. Once it is signed, the slip and the applicant get this
 	// reason, whichever one the clerk enters.
 	Reason string `json:"proposed_reason,omitempty"`
-	// AskedBefore is the entry that first asked for missing papers, if this move would ask
-	// again, and otherwise omitted. The national portal counts a second request as late.
+	// AskedBefore is the entry that first asked for missing documents, if this move would ask again, and otherwise
+	// omitted. The national portal counts a second request as late.
 	AskedBefore int64 `json:"asked_before,omitempty"`
 	// IsSpent reports that nobody can make the move any more. It is listed to say why.
 	IsSpent bool `json:"spent,omitempty"`
@@ -63,8 +64,8 @@ type FormField struct {
 	Given bool               `json:"given"` // whether the draft of the command already fills it in
 	// Choices are the only values that are accepted. They are null if any value of the type is.
 	Choices  []Choice `json:"choices" nullable:"true"`
-	Min      *string  `json:"min"`                 // the least date, instant or amount allowed, written like the value, or null
-	Max      *string  `json:"max"`                 // the greatest date, instant or amount allowed, likewise, or null
+	Min      *string  `json:"min"`                 // the least date, time or amount allowed, written like the value, or null
+	Max      *string  `json:"max"`                 // the greatest date, time or amount allowed, written like the value, or null
 	MaxBytes int      `json:"max_bytes,omitempty"` // the longest text allowed, in bytes of UTF-8; omitted if unbounded
 }
 
@@ -78,8 +79,8 @@ type Choice struct {
 type Options struct {
 	Options []Option `json:"options"`         // the moves that lead onward first, built-in commands last
 	Base    string   `json:"base,omitempty"`  // names the state of the case that has these options; omitted for an opening
-	Doubt   string   `json:"doubt,omitempty"` // what the case rests on that is in doubt, as the case itself says it; omitted if nothing is
-	AsOf    AsOf     `json:"as_of"`           // the instant and the log positions that the document reflects
+	Doubt   string   `json:"doubt,omitempty"` // the case's doubt, as in the case itself; omitted if there is none
+	AsOf    AsOf     `json:"as_of"`           // the time and the log positions that the response reflects
 
 	// Case is the id of the case, or "" for an opening.
 	Case string `json:"-"`
@@ -87,6 +88,6 @@ type Options struct {
 	Version int `json:"-"`
 	// IsEnded reports that the case has ended, so that only corrections and answers are left.
 	IsEnded bool `json:"-"`
-	// Zone is the district's local time, in which the text shows instants.
+	// Zone is the district's local time, in which the text shows times.
 	Zone calendar.Zone `json:"-"`
 }

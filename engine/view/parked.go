@@ -2,8 +2,8 @@ package view
 
 import "time"
 
-// Parked is a case whose entry a subscription, a worker or a webhook has failed to handle. Its later
-// entries wait behind that one, unless the entry was rejected for good and is a dead letter.
+// Parked is a case whose entry a subscription, a worker or a webhook has failed to handle. The case's later entries
+// wait for that entry, unless it was permanently rejected and is a dead letter.
 type Parked struct {
 	Subscription string    `json:"subscription"`      // the name of the subscription; "task:NAME" for a worker, "webhook:ID" for a webhook
 	District     string    `json:"district"`          // the id of the district whose log has the case
@@ -11,6 +11,6 @@ type Parked struct {
 	Seq          int64     `json:"seq"`               // the sequence number of the entry
 	Attempts     int       `json:"attempts"`          // how often it has failed
 	Since        time.Time `json:"since"`             // when it first failed
-	NextTry      time.Time `json:"next_try,omitzero"` // when it is tried again; in the past if that is due, and omitted for a dead letter
+	NextTry      time.Time `json:"next_try,omitzero"` // when the entry is retried; in the past if the retry is due, and omitted for a dead letter
 	Error        string    `json:"error"`             // the last failure, cut to 300 bytes
 }

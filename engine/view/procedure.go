@@ -23,7 +23,7 @@ type Procedure struct {
 	Fee        *i18n.Text          `json:"fee,omitempty"`         // what it costs, in words; omitted if the file does not say
 	Level      string              `json:"level,omitempty"`       // "commune", "province" or "ministry"; omitted if the file does not say
 	Roles      []Named             `json:"roles"`                 // the roles to which a district binds its units
-	Documents  []ProcedureDocument `json:"documents"`             // the documents that can be handed in
+	Documents  []ProcedureDocument `json:"documents"`             // the documents that can be submitted
 	Data       []ProcedureField    `json:"data"`                  // the fields that a case can have values for
 	Clocks     []ProcedureClock    `json:"clocks"`                // the time limits of the whole case
 	Open       Move                `json:"open"`                  // the move that opens a case
@@ -44,7 +44,7 @@ type Legal struct {
 	Basis      []string       `json:"basis"`                // the provisions relied on
 	Decision   string         `json:"decision,omitempty"`   // the number and date of the decision that published the version
 	Source     string         `json:"source,omitempty"`     // where their text was read
-	Unverified []string       `json:"unverified,omitempty"` // the points that no jurist has confirmed
+	Unverified []string       `json:"unverified,omitempty"` // the points that no lawyer has confirmed
 	From       *calendar.Date `json:"from,omitempty"`       // the first date on which the rules apply to new cases, if there is one
 	To         *calendar.Date `json:"to,omitempty"`         // the last date on which the rules apply to new cases, if there is one
 	// Differs lists the general rules from which the procedure departs. Each has the name of the
@@ -54,11 +54,11 @@ type Legal struct {
 
 // Named is a name with its title.
 type Named struct {
-	Name  string    `json:"name"`  // the identifier that files, commands and other documents use
-	Title i18n.Text `json:"title"` // what people read in its place
+	Name  string    `json:"name"`  // the identifier that files, commands and responses use
+	Title i18n.Text `json:"title"` // the title to display for the name
 }
 
-// ProcedureDocument is a document that can be handed in.
+// ProcedureDocument is a document that can be submitted.
 type ProcedureDocument struct {
 	Named
 	ResultOf []string `json:"result_of,omitempty"` // the names of the procedures, any of which produces it
@@ -106,7 +106,7 @@ type Limit struct {
 // LoopPolicy limits the returns between two units.
 type LoopPolicy struct {
 	AtMost int       `json:"at_most"` // how often a case may be sent back between the same two units
-	Refuse i18n.Text `json:"refuse"`  // what is said to whoever tries once more
+	Refuse i18n.Text `json:"refuse"`  // the message with which a further return is refused
 }
 
 // State is a state of a procedure, with its owner, duty, allowance and moves. A final state has an
@@ -124,7 +124,7 @@ type State struct {
 	Agency    *i18n.Text        `json:"agency,omitempty"`     // the outside body that it waits for, if the file names one
 	Task      string            `json:"task,omitempty"`       // the task that a program does here, if any
 	Allowance *i18n.Text        `json:"allowance,omitempty"`  // the time allowed for the step, in words
-	Within    []Limit           `json:"within,omitempty"`     // the same; the first limit whose condition holds applies
+	Within    []Limit           `json:"within,omitempty"`     // the time limits of the step; the first one whose condition holds applies
 	WarnAt    []string          `json:"warn_at,omitempty"`    // when to warn: "80%", "1 working day before" or "2 days after"
 	ForwardTo []string          `json:"forward_to,omitempty"` // the roles to whose units the holder may forward a case
 	Opens     []ChildDefinition `json:"opens,omitempty"`      // the child cases that are opened on entering it

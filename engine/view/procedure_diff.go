@@ -11,8 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// ProcedureDiff describes the differences between two versions of a procedure in a jurist's
-// terms.
+// ProcedureDiff describes the differences between two versions of a procedure in a lawyer's terms.
 type ProcedureDiff struct {
 	Title string      `json:"title"` // of To
 	From  *VersionRef `json:"from"`  // null if To is the first version; then there are no differences

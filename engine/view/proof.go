@@ -68,7 +68,7 @@ type ProofCheck struct {
 	// a restore. The entries may then differ from those that it covered.
 	AfterRestore bool `json:"after_restore"`
 
-	// Zone is the local time in which the text shows instants.
+	// Zone is the local time in which the text shows times.
 	Zone calendar.Zone `json:"-"`
 	// Case is the case as of its last proved entry, in each language.
 	Case map[i18n.Lang]ProvedCase `json:"-"`

@@ -15,13 +15,13 @@ type RegisterHistory struct {
 	District string           `json:"district"` // the id of the district
 	Title    string           `json:"title"`    // its name, in the reader's language
 	Changes  []RegisterChange `json:"changes"`  // every record of its register, the oldest first
-	// Plans are the changes that wait for their dates, the earliest first. It is omitted if there are none.
+	// Plans are the scheduled changes, the earliest first. It is omitted if there are none.
 	Plans []Plan `json:"plans,omitempty"`
 
 	Zone calendar.Zone `json:"-"`
 }
 
-// Plan is a change of a district that waits for its date.
+// Plan is a scheduled change of a district.
 type Plan struct {
 	ID      string        `json:"id,omitempty"`      // names it, so that it can be cancelled; omitted for an adoption
 	On      calendar.Date `json:"on"`                // the date on which it is recorded

@@ -13,7 +13,7 @@ import (
 type Report struct {
 	Districts []DistrictReport `json:"districts"` // the report of each district
 	Ranking   []DistrictRank   `json:"ranking"`   // the districts by the weight of their findings per case, the highest first
-	AsOf      AsOf             `json:"as_of"`     // the instant and the log positions that the document reflects
+	AsOf      AsOf             `json:"as_of"`     // the time and the log positions that the response reflects
 
 	// Query says how much the text shows.
 	Query ReportQuery `json:"-"`
@@ -24,8 +24,8 @@ type ReportQuery struct {
 	// Unit and Procedure restrict the report. Each is an id or a title; empty means all. Confidential
 	// cases count only if an auditor names their procedure.
 	Unit, Procedure string
-	// From and To bound the period. Each is an instant or a whole date, local to the district.
-	// Empty means from the beginning and until now.
+	// From and To bound the period. Each is a time or a whole date, local to the district. Empty means from the beginning
+	// and until now.
 	From, To string
 	// Owner is a unit or an officer for whom to report time accounts.
 	Owner string
@@ -47,7 +47,7 @@ type ReportQuery struct {
 // Score sums up the findings of a unit or district.
 type Score struct {
 	Cases    int     `json:"cases"`                // the number of cases that it had in the period
-	Findings int     `json:"findings"`             // the number of findings for which it answers, without praise
+	Findings int     `json:"findings"`             // the number of findings for which the district is responsible, excluding praise
 	Weight   int     `json:"weight"`               // the sum of the weights of those findings' indicators
 	Praise   int     `json:"praise"`               // the number of findings that praise it
 	Per100   float64 `json:"weight_per_100_cases"` // Weight per hundred cases, to one decimal
@@ -58,7 +58,7 @@ type Score struct {
 type DistrictRank struct {
 	District string           `json:"district"`     // the id of the district
 	Title    string           `json:"title"`        // its name, in the reader's language
-	First    finding.Outcomes `json:"by_first_due"` // the cases that people filed, judged by their first due
+	First    finding.Outcomes `json:"by_first_due"` // the cases that applicants filed, by their status against the original due date
 	Late     int              `json:"late"`         // the number of open cases that are late, summed over its backlogs
 	Score
 }
@@ -79,15 +79,15 @@ type DistrictReport struct {
 	Cycles   []DependencyCycle `json:"cycles"`   // documents that nobody can obtain: defects of the catalogue, not of the district
 	Units    []UnitReport      `json:"units"`    // the units by the weight of their findings per case, the highest first
 
-	Cases      CaseFlow         `json:"cases"`       // what became of the cases that people filed
-	Children   CaseFlow         `json:"child_cases"` // what became of the cases that other cases opened
+	Cases      CaseFlow         `json:"cases"`       // the outcomes of the cases that applicants filed
+	Children   CaseFlow         `json:"child_cases"` // the outcomes of child cases
 	Procedures []ProcedureCount `json:"procedures"`  // the same counts for each procedure
 	Readings   []Reading        `json:"readings"`    // the figures that the set of indicators asks for
-	External   []SystemCount    `json:"external"`    // the dossiers of official systems, which are counted only here
+	External   []SystemCount    `json:"external"`    // external cases, which are counted only here
 
 	// Agencies are the outside bodies that cases waited for, sorted by title. They are omitted if there are none.
 	Agencies []AgencyWait `json:"agencies,omitempty"`
-	// Corrections counts, for each unit that has any, the mistakes that were put right in the period.
+	// Corrections counts, for each unit that has any, the corrections made in the period.
 	Corrections []UnitCorrections `json:"corrections"`
 	// Manifestations are the kinds of conduct that the set of indicators names, each with its number
 	// of findings.
@@ -97,7 +97,7 @@ type DistrictReport struct {
 	Owner string `json:"owner,omitempty"`
 	// Accounts splits the time of each case that Owner held into theirs and that of others.
 	Accounts []TimeAccount `json:"accounts,omitempty"`
-	// Network shows how cases circulate. It is omitted unless it was asked for.
+	// Network shows how cases move between units. It is omitted unless it was asked for.
 	Network *Network `json:"network,omitempty"`
 
 	Offset calendar.Offset `json:"offset"` // the offset of local time from UTC at the end of the period, such as "+07:00"
@@ -107,9 +107,9 @@ type DistrictReport struct {
 // AgencyWait is the time for which cases waited for one outside body.
 type AgencyWait struct {
 	Title  string  `json:"title"`           // the name of the body, in the reader's language
-	Asked  int     `json:"asked"`           // the number of waits for its answer that reached into the period
-	Late   int     `json:"late"`            // the number of those that outlasted their time limit
-	Waited float64 `json:"waiting_seconds"` // their working time within the period, in seconds
+	Asked  int     `json:"asked"`           // the number of waits for the body's answer that overlap the period
+	Late   int     `json:"late"`            // the number of those waits that exceeded their time limit
+	Waited float64 `json:"waiting_seconds"` // the working time of those waits within the period, in seconds
 }
 
 // UnitCorrections counts the corrections of one unit.
@@ -145,7 +145,7 @@ type Backlog struct {
 	StateTitle     string    `json:"state_title"`     // the title of that state
 	Cases          int       `json:"cases"`           // the number of such cases
 	Late           int       `json:"late"`            // how many of them are late, in this step or as a whole
-	Since          time.Time `json:"since"`           // when the oldest of them arrived
+	Since          time.Time `json:"since"`           // when the oldest of the cases arrived
 	// Inherited is how many of Late became late before they came to their present holder.
 	Inherited int `json:"inherited"`
 	// InheritedFrom are the names of the units in which those became late.
@@ -173,7 +173,7 @@ type OfficeFinding struct {
 	From       time.Time          `json:"from"`              // the start of the period concerned
 	To         time.Time          `json:"to"`                // the end of the period concerned
 	Count      int                `json:"count"`             // the number of cases concerned
-	Entries    []finding.Citation `json:"entries"`           // the entries that prove it: examples to look at, not to blame
+	Entries    []finding.Citation `json:"entries"`           // example entries that show the pattern; they do not assign blame
 	Parameters map[string]string  `json:"parameters"`        // the thresholds of the indicator, by name
 }
 
@@ -184,20 +184,20 @@ type UnitReport struct {
 	Unit     string `json:"unit"`  // the id of the unit
 	Title    string `json:"title"` // its name, in the reader's language
 	Score
-	Early  int     `json:"early"`           // the number of steps that it ended ahead of their due
+	Early  int     `json:"early"`           // the number of steps that it ended ahead of their due date
 	InTime int     `json:"in_time"`         // the number of steps that it ended in time, but not early
 	Late   int     `json:"late"`            // the number of steps whose limit ran out while it held the case
 	Open   int     `json:"open"`            // the number of steps that it still holds
 	Worked float64 `json:"working_seconds"` // the working time in which it owed work, in seconds, summed over its cases
-	Items  int     `json:"free_text_items"` // the number of papers that it requested in free words, which the procedure does not list
+	Items  int     `json:"free_text_items"` // the number of documents that it requested as free text, which the procedure does not list
 }
 
 // ProcedureCount counts the cases of a procedure.
 type ProcedureCount struct {
 	Procedure string   `json:"procedure"`   // the name of the procedure
 	Title     string   `json:"title"`       // the title of that procedure
-	Cases     CaseFlow `json:"cases"`       // what became of its cases that people filed
-	Children  CaseFlow `json:"child_cases"` // what became of its cases that other cases opened
+	Cases     CaseFlow `json:"cases"`       // the outcomes of the cases that applicants filed
+	Children  CaseFlow `json:"child_cases"` // the outcomes of child cases
 }
 
 // CaseFlow counts the cases of a period, and their outcomes against each kind of due date.
@@ -205,9 +205,9 @@ type CaseFlow struct {
 	Received int              `json:"received"`         // the number of cases that there were to settle: Carried plus New
 	Carried  int              `json:"carried"`          // how many were open when the period began
 	New      int              `json:"new"`              // how many were opened in the period
-	First    finding.Outcomes `json:"by_first_due"`     // those cases judged by their first due
-	Due      finding.Outcomes `json:"by_due"`           // the same cases judged by the due in force
-	Promised finding.Outcomes `json:"by_promised_date"` // the same, but judged by the date promised in an apology if there is one
+	First    finding.Outcomes `json:"by_first_due"`     // the cases by their status against the original due date
+	Due      finding.Outcomes `json:"by_due"`           // the cases by their status against the current due date
+	Promised finding.Outcomes `json:"by_promised_date"` // the cases by their status against the date promised in an apology, if there is one
 }
 
 // Reading is a measuring indicator with its values.

@@ -50,10 +50,10 @@ type RolloutDistrict struct {
 	To          int            `json:"to"`                  // the version that it runs afterwards; 0 for none, and for a calendar or a list
 	On          *calendar.Date `json:"on"`                  // the date of the change; null for at once
 	OpenCases   int            `json:"open_cases"`          // the number of open cases that stay under a replaced version, except confidential ones
-	MovedDues   int            `json:"moved_dues"`          // the number of dues of open cases that a calendar moved
+	MovedDues   int            `json:"moved_dues"`          // the number of due dates of open cases that a calendar moved
 	IsDuplicate bool           `json:"duplicate,omitempty"` // it would have two procedures with one code and level
 	Unfilled    []UnfilledRole `json:"unfilled,omitempty"`  // the roles that it must still fill
-	Problems    []string       `json:"problems,omitempty"`  // what else it must mend first, in the reader's language
+	Problems    []string       `json:"problems,omitempty"`  // what else the district must fix first, in the reader's language
 	Warnings    []string       `json:"warnings,omitempty"`  // what it loses, such as years that its calendar covered, in the reader's language
 	// Zone is the local time, in whose order the text shows On.
 	Zone calendar.Zone `json:"-"`

@@ -11,7 +11,7 @@ import (
 
 // Sample says how a sample of cases was drawn, so that it can be drawn again.
 type Sample struct {
-	Seed  string           `json:"seed"`  // the text that decided the draw
+	Seed  string           `json:"seed"`  // the seed that determined the sample
 	Among int              `json:"among"` // the number of cases that it was drawn from
 	UpTo  map[string]int64 `json:"up_to"` // the last position of each district's log whose cases took part
 }

@@ -36,7 +36,7 @@ type SlipForm struct {
 type Slip struct {
 	SlipForm
 	Case          string         `json:"case"`                // the case number
-	DistrictTitle string         `json:"district_title"`      // the name of the ward that issues it
+	DistrictTitle string         `json:"district_title"`      // the name of the district that issues it
 	Office        string         `json:"office"`              // the name of the unit that issues it
 	Day           string         `json:"day"`                 // the date of issue
 	Applicant     string         `json:"applicant"`           // the applicant's name
@@ -44,13 +44,13 @@ type Slip struct {
 	Phone         string         `json:"phone"`               // their telephone number or e-mail address
 	ResultBy      string         `json:"result_by"`           // how they want to get the result
 	Procedure     string         `json:"procedure"`           // the title of the procedure
-	Documents     []string       `json:"documents,omitempty"` // handed in so far, or asked for by a supplement request
+	Documents     []string       `json:"documents,omitempty"` // submitted so far, or asked for by a supplement request
 	Values        []Value        `json:"values,omitempty"`    // what else was entered when the case was opened
 	Desk          Desk           `json:"desk"`                // whom the applicant may call
 	Reason        string         `json:"reason"`              // the reason that was given for the move
 	Limit         string         `json:"limit"`               // the time that the procedure allows
-	Received      string         `json:"received"`            // when the dossier was received
-	Due           string         `json:"due"`                 // when the result is promised, or the papers are due
+	Received      string         `json:"received"`            // when the case was received
+	Due           string         `json:"due"`                 // when the result is promised, or the documents are due
 	Before        string         `json:"before"`              // the date promised before an apology
 	Signer        string         `json:"signer"`              // the name of who signs
 	Handovers     []SlipHandover `json:"handovers,omitempty"` // the rows of the control sheet

@@ -16,7 +16,7 @@ type Timeline struct {
 	Consultations []TimelineConsultation
 	// Entries are the points on the line, the earliest first.
 	Entries []TimelineEntry
-	// Limits are the due instants to mark.
+	// Limits are the due times to mark.
 	Limits []TimelineLimit
 	// Findings are marked at the entries that prove them.
 	Findings []TimelineFinding
@@ -24,10 +24,9 @@ type Timeline struct {
 	// first limit and labels it with ResultText, such as "sớm 10 giờ".
 	Result     time.Time
 	ResultText string
-	// Now is the instant of the drawing, or zero if the case has ended.
+	// Now is the time of the drawing, or zero if the case has ended.
 	Now time.Time
-	// ViewedAt, if set, is an earlier instant that the user is looking at. Everything after it
-	// is faded.
+	// ViewedAt, if set, is an earlier time that the user is looking at. Everything after it is faded.
 	ViewedAt time.Time
 	// Label describes the drawing in a sentence, for screen readers.
 	Label string
@@ -54,7 +53,7 @@ type TimelineSegment struct {
 	Lane     int
 	From, To time.Time
 	Kind     SegmentKind
-	// Due is the instant after which the segment is late, or zero.
+	// Due is the time after which the segment is late, or zero.
 	Due time.Time
 	// Returned reports that the case was sent back to this lane for rework.
 	Returned bool
@@ -78,7 +77,7 @@ type TimelineEntry struct {
 	Toward  int
 }
 
-// TimelineLimit is a due instant with its caption: "hạn bước này hết thứ ba 15/12".
+// TimelineLimit is a due time with its caption: "hạn bước này hết thứ ba 15/12".
 type TimelineLimit struct {
 	At   time.Time
 	Text string

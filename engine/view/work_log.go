@@ -15,7 +15,7 @@ type WorkLog struct {
 	WorkTotals
 	Kinds []WorkCount     `json:"kinds"` // the counts for each move of each procedure
 	Items []CompletedWork `json:"items"` // every piece of work, in the order in which it was done
-	AsOf  AsOf            `json:"as_of"` // the instant and the log positions that the document reflects
+	AsOf  AsOf            `json:"as_of"` // the time and the log positions that the response reflects
 }
 
 // WorkCount counts one kind of work: one move of one procedure.
@@ -29,14 +29,14 @@ type WorkCount struct {
 // WorkTotals counts work by timeliness.
 type WorkTotals struct {
 	Count      int `json:"count"`       // the number of pieces of work: the sum of InTime, Late, LateBefore and NoDue
-	InTime     int `json:"in_time"`     // how many were done by their due
+	InTime     int `json:"in_time"`     // how many were done by their due date
 	Late       int `json:"late"`        // how many reached the officer in time and were done late
 	LateBefore int `json:"late_before"` // how many were already late when they came, which is not the officer's lateness
-	NoDue      int `json:"no_due"`      // how many had no due
+	NoDue      int `json:"no_due"`      // how many had no due date
 }
 
-// CompletedWork is one piece of work: a case received or a step completed. Officers list products in
-// their monthly self-assessment, by number, quality and progress (Decree 335/2025/NĐ-CP art. 14).
+// CompletedWork is one piece of work: a case received or a step completed. Officers list such work in their monthly
+// self-assessment, by number, quality and progress (Decree 335/2025/NĐ-CP art. 14).
 type CompletedWork struct {
 	Case       string                     `json:"case"`               // the id of the case
 	Number     string                     `json:"number"`             // its public case number
@@ -50,7 +50,7 @@ type CompletedWork struct {
 	ForName    string                     `json:"for_name,omitempty"` // the name of that person; omitted if unknown
 	Issued     []procedure.IssuedDocument `json:"issued"`             // the documents that the move issued
 	Received   time.Time                  `json:"received"`           // when the step came to the officer
-	Due        *time.Time                 `json:"due"`                // the due of the step; null if it had none or the office was waiting
+	Due        *time.Time                 `json:"due"`                // the due date of the step; null if it had none or the office was waiting
 	Done       time.Time                  `json:"done"`               // when the move was made
 	Late       bool                       `json:"late"`               // whether Done is after Due
 	LateBefore bool                       `json:"late_before"`        // whether it was already late when it reached the officer
