@@ -13,11 +13,11 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Doubt is a reason not to believe a list, or some of its rows.
+// Doubt is a reason to doubt a list, or some of its rows.
 type Doubt struct {
 	// Kind says what is doubted, and so what is left unsaid.
 	Kind DoubtKind `json:"kind"`
-	// Codes are the dossiers concerned, sorted. It is empty if the doubt is about the whole list.
+	// Codes are the external cases concerned, sorted. It is empty if the doubt is about the whole list.
 	Codes []string `json:"codes,omitempty"`
 	// Message says what was seen and what to do, without the codes.
 	Message i18n.Text `json:"message"`
@@ -28,12 +28,12 @@ type DoubtKind string
 
 // The kinds of doubt. None of them lets a unit or an officer be named as late.
 const (
-	// DoubtList is about the whole list: it is incomplete, or of another day. A dossier that it
-	// lacks is not closed.
+	// DoubtList is about the whole list: it is incomplete, or of another day. An external case that it lacks is not
+	// closed.
 	DoubtList DoubtKind = "list"
-	// DoubtDue is about the due of some dossiers, or whether it runs. They are neither late nor due.
+	// DoubtDue is about the due date of some external cases, or whether it runs. They are neither late nor due.
 	DoubtDue DoubtKind = "due"
-	// DoubtHolder is about who has some dossiers.
+	// DoubtHolder is about who has some external cases.
 	DoubtHolder DoubtKind = "holder"
 )
 

@@ -18,8 +18,8 @@ import (
 type List struct {
 	// Day is the date on which the list was exported.
 	Day calendar.Date `json:"day"`
-	// File is the name of the file, with slashes. Among several of one day, the last in sort order
-	// counts, and a second download comes after the first; see [CopyOf].
+	// File is the name of the file, with slashes. Among several of one day, the last in sort order counts, and a second
+	// download comes after the first.
 	File string `json:"file"`
 	// Place is the office named in the list's title, such as "UBND XÃ ĐỒNG GIÓ", if there is one.
 	Place string `json:"place,omitempty"`
@@ -89,7 +89,7 @@ func issuingOffice(code string) string {
 // Case is one row of a list, in the list's own words. Fields that the list has no column for
 // are empty.
 type Case struct {
-	Code      string    `json:"code"`                // the dossier's code in its system, such as "H99.31-261217-0012"
+	Code      string    `json:"code"`                // the external case's code in its system, such as "H99.31-261217-0012"
 	Unit      string    `json:"unit,omitempty"`      // the name of the unit that holds it
 	Officer   string    `json:"officer,omitempty"`   // the name of the officer who holds it
 	Status    string    `json:"status,omitempty"`    // its status, from which is read whether it is open, waits or has ended
