@@ -134,10 +134,8 @@ func Schema() []byte {
 	return b
 }
 
-// Reference returns the reference of the procedure language, in English, for a terminal: the text of
-// LANGUAGE.md, without its title and the marks around its examples.
+// Reference returns the reference of the procedure language, which is the file LANGUAGE.md, in English Markdown.
 func Reference() string {
 	b, _ := files.ReadFile("LANGUAGE.md") // embedded: cannot fail
-	_, text, _ := strings.Cut(string(b), "\n\n")
-	return strings.NewReplacer("```yaml\n", "", "```\n", "").Replace(text)
+	return string(b)
 }

@@ -7,7 +7,7 @@
 // [New] returns the pages for signed-in officers: their desk, a case with its history
 // and printable slips, the reception, the overview of districts, the audit, and
 // procedures with an editor and trial runs. It also serves the public look-up of a
-// receipt, the set-up of the first ward, and the ward's guide. [RenderDailyReport] writes the
+// receipt, the set-up of the first ward, the ward's guide and the documentation. [RenderDailyReport] writes the
 // morning digest as one self-contained file that names no citizen.
 //
 // Pages work without JavaScript and load nothing from other hosts, which their

@@ -43,5 +43,5 @@ func TestTheGuideNamesWhatThePagesHave(t *testing.T) {
 			t.Errorf("the two languages differ in their number of %q", part)
 		}
 	}
-	act.expect(act.get("", "/guide"), http.StatusOK, "<h1>Hướng dẫn cho xã, phường</h1>")
+	act.expect(act.get("", "/guide"), http.StatusOK, ">Hướng dẫn cho xã, phường</h1>")
 }

@@ -22,6 +22,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"github.com/motcua/motcua/adapters/console"
@@ -188,26 +189,84 @@ func TestNobodyActsInAnotherWard(t *testing.T) {
 	}
 }
 
-// The picture at the top of the README is this page.
-func TestPictureOfTheReadme(t *testing.T) {
+func TestTheDeskOfASampleWard(t *testing.T) {
 	p := newSampleWard(t)
 	p.expect(p.get("em", "/"), 200, "Có <b>11 hồ sơ</b> phải xử lý", "Phạm Quang Lan", "Mở trong Cổng Dịch vụ công", "Chưa phân công")
 	p.pictures("em", "/", "/reception", "/city")
+}
+
+// heredoc matches a YAML file that the tutorial creates.
+var heredoc = regexp.MustCompile(`(?s)cat > (\w+\.yaml) <<'END'\n(.*?)END\n`)
+
+// The picture at the top of the README is the page of the tutorial's case CAFE-2.
+func TestPictureOfTheReadme(t *testing.T) {
+	const docs = "../../cmd/motcua/docs/"
+	p := &fixture{t: t}
+	tutorial, err := os.ReadFile(docs + "tutorial.md")
+	p.check(err)
+	files := fstest.MapFS{}
+	for _, file := range heredoc.FindAllSubmatch(tutorial, -1) {
+		files[string(file[1])] = &fstest.MapFile{Data: file[2]}
+	}
+	p.Engine, err = engine.Open(t.Context(), engine.Config{Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Files: files, Language: "en"})
+	p.check(err)
+	as := func(officer string, day, hour, minute int) *engine.Client {
+		p.check(p.Advance(t.Context(), time.Date(2026, time.April, day, hour-1, minute, 0, 0, time.UTC))) // British Summer Time
+		return p.As(engine.Identity{District: "riverside", Officer: officer})
+	}
+	opened, err := as("alice", 13, 9, 30).OpenCase(t.Context(), engine.Opening{Procedure: "permit", Key: "CAFE-2", Command: engine.Command{Values: map[string]string{"site": "9 Mill Lane"}}})
+	p.check(err)
+	validate := engine.Command{Event: "validate"}
+	sendBack := func(reason string) engine.Command {
+		return engine.Command{Event: "send_back", Values: map[string]string{"reason": reason}}
+	}
+	for _, move := range []struct {
+		officer   string
+		day, hour int
+		command   engine.Command
+	}{
+		{"alice", 16, 11, validate}, {"bob", 17, 15, sendBack("Not our street")},
+		{"alice", 21, 10, validate}, {"bob", 23, 14, sendBack("Still not ours")},
+		{"alice", 24, 11, validate},
+	} {
+		_, err := as(move.officer, move.day, move.hour, 0).Do(t.Context(), opened.Case, move.command)
+		p.check(err)
+	}
+	as("bob", 27, 15, 0)
+
+	people, err := access.New(p.Engine, access.Config{})
+	p.check(err)
+	pages, err := console.New(p.Engine, console.Config{Access: people, Caller: func(context.Context) (engine.Identity, bool) {
+		return engine.Identity{District: "riverside", Officer: "bob"}, true
+	}})
+	p.check(err)
+	p.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		r.AddCookie(&http.Cookie{Name: "helped", Value: "0123"})
+		r.Header.Set("Accept-Language", "en")
+		pages.ServeHTTP(w, r)
+	})
+	p.expect(p.get("bob", "/cases/"+opened.Number), http.StatusOK, "Street café permit", "back and forth")
 	if !*update {
 		return
 	}
+	// The picture leaves out what stands between the finding and the timeline, and all that follows.
+	const excerpt = `#signs form, .limited, h2:has(+ .limited), .how, .how ~ *, .foot { display: none !important; }`
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		r.AddCookie(&http.Cookie{Name: "helped", Value: "0123"})
-		r.Header.Set("Accept-Language", "vi")
-		p.ServeHTTP(w, r)
+		if filepath.Ext(r.URL.Path) != ".css" {
+			p.ServeHTTP(w, r)
+			return
+		}
+		style := httptest.NewRecorder()
+		p.ServeHTTP(style, r)
+		w.Header().Set("Content-Type", "text/css")
+		fmt.Fprint(w, style.Body, excerpt)
 	}))
 	defer s.Close()
-	file, err := filepath.Abs(filepath.Join("testdata", "desk.png"))
+	file, err := filepath.Abs(docs + "pictures/case.png")
 	p.check(err)
-	p.check(os.MkdirAll("testdata", 0o755))
-	browse(t, s.URL, "--hide-scrollbars", "--window-size=1366,1110", "--screenshot="+file)
+	browse(t, s.URL+"/cases/"+opened.Number, "--hide-scrollbars", "--window-size=1200,850", "--screenshot="+file)
 	p.check(shrink(file))
-	if info, err := os.Stat(file); err != nil || info.Size() > 150_000 {
+	if info, err := os.Stat(file); err != nil || info.Size() > 100_000 {
 		t.Errorf("the picture is not there, or too large: %v, %v", info, err)
 	}
 }

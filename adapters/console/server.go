@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"io/fs"
 	"log/slog"
 	"net/http"
 	"net/url"
@@ -43,6 +44,8 @@ type Config struct {
 	// Alerts, if set, returns the alerts of all districts, the most urgent first. /admin shows those that are due, and
 	// concern the whole server or a district that the user administers.
 	Alerts func(context.Context) []view.Alert
+	// Docs, if set, is the folder cmd/motcua/docs of motcua's source. Anybody can then read that documentation at /docs.
+	Docs fs.FS
 	// Demo enables the guided [Scenarios].
 	Demo bool
 	// DemoClock, if set, puts a bar on every page, which says that the clock runs fast and pauses it.
@@ -124,6 +127,10 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	if c.Demo {                                                                      // demo_scenario.go
 		mux.Handle("GET /stories", s.handle((*request).leaveScenario))
 		mux.Handle("GET /stories/{story}/{step}", s.handle((*request).goToStep))
+	}
+	if c.Docs != nil { // guide.go
+		mux.Handle("GET /docs", s.handlePublic((*request).showDocs))
+		mux.Handle("GET /docs/{name...}", s.handlePublic((*request).showDocs))
 	}
 	if c.DemoClock != nil {
 		mux.Handle("POST /demo/clock", s.handle((*request).pauseDemo)) // demo_clock.go

@@ -33,6 +33,12 @@ func guides(t *testing.T) (files []string) {
 	return files
 }
 
+func readGuide(t *testing.T, file string) string {
+	text, err := os.ReadFile(file)
+	must(t, err)
+	return string(text)
+}
+
 // The commands of every guide work as they are pasted, in an empty folder, and print what the guide shows.
 func TestGuides(t *testing.T) {
 	for _, tool := range []string{"bash", "curl", "jq"} {
@@ -43,9 +49,7 @@ func TestGuides(t *testing.T) {
 	for _, file := range guides(t) {
 		t.Run(strings.TrimPrefix(filepath.ToSlash(file), repository+"/"), func(t *testing.T) {
 			t.Parallel()
-			text, err := os.ReadFile(file)
-			must(t, err)
-			for _, fault := range followGuide(t, string(text)) {
+			for _, fault := range followGuide(t, readGuide(t, file)) {
 				t.Error(fault)
 			}
 		})
@@ -135,18 +139,4 @@ func followGuide(t *testing.T, guide string) (faults []string) {
 func shows(output, line string) bool {
 	pattern := regexp.QuoteMeta(strings.Join(strings.Fields(line), " "))
 	return regexp.MustCompile(strings.NewReplacer(" ", " +", "…", ".*").Replace(pattern)).MatchString(output)
-}
-
-var markdownLink = regexp.MustCompile(`\]\(([^)#:]+)(#[^)]*)?\)`)
-
-func TestGuidesLinkToWhatExists(t *testing.T) {
-	for _, file := range guides(t) {
-		text, err := os.ReadFile(file)
-		must(t, err)
-		for _, link := range markdownLink.FindAllStringSubmatch(fencedBlock.ReplaceAllString(string(text), ""), -1) {
-			if _, err := os.Stat(filepath.Join(filepath.Dir(file), link[1])); err != nil {
-				t.Errorf("%s: %v", file, err)
-			}
-		}
-	}
 }

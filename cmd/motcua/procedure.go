@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -25,7 +26,7 @@ func languageTopic(a *app) *cobra.Command {
 		Use:   "language",
 		Short: a.Say("Cách viết tệp thủ tục: mọi khóa, điều kiện và phép kiểm tra", "The language of procedure files: every key, condition and check"),
 		Long: a.Say("Tài liệu này viết bằng tiếng Anh. «motcua procedure schema» giải thích từng khóa bằng tiếng Việt.\n\n", "") +
-			procedures.Reference(),
+			strings.NewReplacer("```yaml\n", "", "```\n", "").Replace(procedures.Reference()),
 	}
 }
 

@@ -140,7 +140,7 @@ func (s *serve) checkAttachments(ctx context.Context, eng *engine.Engine, log *s
 // newBackend gives the server the same copies and exports as `backup` and `audit export` write.
 func (a *app) newBackend(eng *engine.Engine, st store.Store) server.Backend {
 	return server.Backend{
-		Engine: eng, Database: a.DB,
+		Engine: eng, Database: a.DB, Docs: documentation(),
 		Backup: func(ctx context.Context, file string, options backup.Options) error {
 			_, err := a.Backup(ctx, eng, file, options)
 			return err

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 
@@ -25,6 +26,8 @@ type Backend struct {
 	Backup func(ctx context.Context, file string, options backup.Options) error
 	// NewExport returns an export of the journals of a district.
 	NewExport func(ctx context.Context, lang i18n.Lang, district string) (*eventlog.Export, error)
+	// Docs is the documentation, or nil.
+	Docs fs.FS
 	// DemoClock is the pace of a sample city, or nil.
 	DemoClock *DemoClock
 

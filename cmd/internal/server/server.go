@@ -99,7 +99,7 @@ func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*
 	}
 	pages, err := console.New(b.Engine, console.Config{
 		Access: auth, Caller: httpapi.Caller, PublicURL: settings.PublicURL, Root: root, IsInternal: settings.isInternal(), Systems: settings.Systems,
-		Export: b.Export, BackUp: s.backups.beforeConfirm, Demo: settings.Demo, DemoClock: clock, Alerts: s.Alerts, Log: log,
+		Export: b.Export, BackUp: s.backups.beforeConfirm, Demo: settings.Demo, DemoClock: clock, Alerts: s.Alerts, Docs: b.Docs, Log: log,
 	})
 	if err != nil {
 		return nil, err

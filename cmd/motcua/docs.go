@@ -1,0 +1,15 @@
+package main
+
+import (
+	"embed"
+	"io/fs"
+)
+
+//go:embed docs
+var docsFolder embed.FS
+
+// documentation returns the pages that the server shows at /docs.
+func documentation() fs.FS {
+	pages, _ := fs.Sub(docsFolder, "docs") // the name is valid, so this cannot fail
+	return pages
+}
