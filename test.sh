@@ -355,6 +355,7 @@ release() {
   MOTCUA_PLATFORMS=linux/$(go env GOARCH) cmd/motcua/release/build.sh v0.0.0-test "$out"
   tar -xf "$out"/*.tar.gz -C "$out" --strip-components 1
   dpkg-deb --extract "$out"/*.deb "$out/deb"
+  zgrep '^motcua-case-do ' "$out/deb/usr/share/man/man1/motcua-case-do.1.gz"
   tar -xf "$out"/*.oci.tar --one-top-level="$out/layout"
   go -C cmd/motcua/release tool umoci unpack --rootless --image "$out/layout:v0.0.0-test" "$out/image"
   for program in motcua deb/usr/bin/motcua image/rootfs/usr/bin/motcua; do

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/access"
 )
 
-// withAccess returns the RunE of a verb that works on the access control of --db.
+// withAccess returns the RunE of a command that works on the access control of --db.
 func (a *app) withAccess(mode cli.OpenMode, run func(context.Context, *session, *access.Client, []string) error) cli.RunFunc {
 	return a.withStore(mode, func(ctx context.Context, s *session, args []string) error {
 		auth, err := access.New(s.engine, access.Config{})

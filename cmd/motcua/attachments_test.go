@@ -115,7 +115,7 @@ func serversShareAttachments(t *testing.T, place string) {
 		return string(got)
 	}
 	upload := func(content string) string {
-		var attachment struct{ Document string }
+		var attachment struct{ ID string }
 		must(t, json.Unmarshal([]byte(ask(first, http.MethodPost, "/attachments", content, http.StatusCreated)), &attachment))
 		return attachment.ID
 	}
@@ -132,7 +132,7 @@ func serversShareAttachments(t *testing.T, place string) {
 	wantOutput(t, 0, `"documents": 2`, "restore", "safe/today.db", "--db", "restored.db", "--attachments", place+"/restored", "--json")
 	wantOutput(t, 0, "a copy", "case", "document", "0001", "copy", "--db", "restored.db", "--attachments", place+"/restored")
 
-	const elsewhere = "the papers of this database are not in"
+	const elsewhere = "of this database are not in"
 	wantOutput(t, cli.StatusBadInput, elsewhere, "serve", "--listen", "127.0.0.1:0", "--attachments", "own")
 	wantOutput(t, cli.StatusFailed, elsewhere, "case", "open", "certified-copy", "--as", "diep", "--attachments", "own", "--doc", "copy=safe/today.db")
 	wantOutput(t, cli.StatusFailed, elsewhere, "backup", "safe/ward.db", "--attachments", "own")
@@ -152,7 +152,7 @@ func serversShareAttachments(t *testing.T, place string) {
 	wantOutput(t, 0, `"documents": 1`, "audit", "replay", "--json")
 
 	logged, err := os.ReadFile(startServer(t, "--attachments", t.TempDir(), "--adopt-attachments")["log"])
-	if must(t, err); !strings.Contains(string(logged), "may lack earlier ones") {
+	if must(t, err); !strings.Contains(string(logged), "may lack earlier files") {
 		t.Errorf("the server that adopts a place does not warn: %s", logged)
 	}
 	ask(first, http.MethodPost, "/attachments", "for the old place", http.StatusServiceUnavailable)

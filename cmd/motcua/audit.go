@@ -21,7 +21,7 @@ import (
 // auditCmd groups the checks that do not rely on trusting the operator of the server.
 func auditCmd(a *app) *cobra.Command {
 	return cli.Group("audit", a.Say("Kiểm tra lại toàn bộ từ nhật ký, hoặc giao nhật ký cho người khác xem",
-		"Verify, seal or export the journals"),
+		"Replay, seal, prove and export the journals"),
 		auditReplayCmd(a), auditSealCmd(a), auditWitnessCmd(a), auditProveCmd(a), auditVerifyCmd(a), auditExportCmd(a))
 }
 
@@ -35,10 +35,14 @@ func auditReplayCmd(a *app) *cobra.Command {
 Với --seals, lệnh còn đối chiếu với các niêm phong mà motcua audit witness đã giữ, nên phát hiện được nhật ký bị viết lại,
 cắt bớt hay ghi lùi ngày. Mã thoát là 1 nếu có chỗ không khớp, và là 4 nếu một lần khôi phục chưa được chấp nhận
 đã làm mất những mục có niêm phong.`,
-			`Decide every entry again, and compare the result with what is stored. That shows only whether the
-database agrees with itself. With --seals it is also held against the seals that motcua audit witness has
-kept, which shows a history that was rewritten, cut or back-dated. The exit status is 1 if anything
-disagrees, and 4 if a restore that you have not accepted has lost sealed entries.`),
+			`Replay every journal and compare the result with the stored data. This shows that the database is
+consistent, but not that its history is the original one.
+
+To detect history that was rewritten, truncated or backdated, add --seals. The command then also
+compares the database with the seals (signed checkpoints) that motcua audit witness has saved.
+
+The exit status is 1 if anything does not match. It is 4 if a restore lost sealed entries and you have
+not accepted that restore with --accept.`),
 		Example: `  motcua audit replay
   motcua audit replay --case 0001
   motcua audit replay --db audit.db --seals seals`,
@@ -46,7 +50,7 @@ disagrees, and 4 if a restore that you have not accepted has lost sealed entries
 		RunE: func(c *cobra.Command, args []string) error {
 			if ref != "" && folder+until != "" {
 				return cli.BadInput("--case không đi với niêm phong; để đối chiếu một hồ sơ, dùng motcua audit prove HỒ-SƠ --seals THƯ-MỤC",
-					"--case takes no seals; to hold one case against them, use motcua audit prove CASE --seals FOLDER")
+					"--case cannot be used with seals; to compare one case with them, use motcua audit prove CASE --seals FOLDER")
 			}
 			if ref != "" {
 				return a.query(new(""), func(ctx context.Context, s *session, _ []string) error { return replayCase(ctx, s, ref) })(c, args)
@@ -108,11 +112,11 @@ disagrees, and 4 if a restore that you have not accepted has lost sealed entries
 		},
 	}
 	f := a.Flags(c)
-	f.Add(&folder, "--seals FOLDER", "đối chiếu với các niêm phong trong thư mục này", "Hold the database against the seals in this folder")
-	f.Add(&until, "--until TIME", "bỏ qua các niêm phong nhận sau lúc này, vì chúng mới hơn bản sao", "Leave out the seals received after this time, which are newer than the copy")
+	f.Add(&folder, "--seals FOLDER", "đối chiếu với các niêm phong trong thư mục này", "Compare the database with the seals in this folder")
+	f.Add(&until, "--until TIME", "bỏ qua các niêm phong nhận sau lúc này, vì chúng mới hơn bản sao", "Ignore seals received after this time, such as those that are newer than the copy")
 	f.Add(&accepted, "--accept CODE", "chấp nhận lần khôi phục có mã này, dù nó làm mất mục có niêm phong", "Accept the restore with this code, although it has lost sealed entries")
-	f.Add(&reference, "--calendar NAME", "lịch chuẩn để so với lịch của các địa phương: tên hoặc tệp", "The calendar to compare the districts' calendars with: a name or a file")
-	f.Add(&ref, "--case CASE", "chỉ hồ sơ này; để đối chiếu với niêm phong, dùng audit prove", "Replay only this case; audit prove holds it against a seal")
+	f.Add(&reference, "--calendar NAME", "lịch chuẩn để so với lịch của các địa phương: tên hoặc tệp", "Compare the districts' calendars with this built-in calendar or file")
+	f.Add(&ref, "--case CASE", "chỉ hồ sơ này; để đối chiếu với niêm phong, dùng audit prove", "Replay only this case; to compare one case with a seal, use audit prove")
 	return c
 }
 

@@ -33,14 +33,15 @@ func auditExportCmd(a *app) *cobra.Command {
 Người làm không phải người giữ: org:resource là công chức đã làm; org:group và org:role là đơn vị và vai trò giữ hồ sơ sau mục ấy,
 motcua:holder là công chức giữ. Hồ sơ đã kết thúc thuộc đơn vị giữ cuối cùng. Dữ liệu, giấy tờ và người nộp hồ sơ không có trong tệp.
 Đơn vị và công chức mang tên địa phương đứng trước. Tên việc theo --lang; motcua:event là tên trong thủ tục.`,
-			`Export every entry of every case, as of the start of the export, as XES (IEEE 1849) or OCEL 2.0 (JSON).
-A file name that ends in .gz is compressed. Field values, papers and applicants are not exported.
+			`Export the journals of all cases as an event log for process mining, in XES (IEEE 1849) or OCEL 2.0
+(JSON). The export reflects the moment at which it starts. It omits field values, attachments and
+applicants. If the file name ends in .gz, the file is compressed.
 
-The actor and the holder are separate attributes: org:resource is the officer who acted; org:group,
-org:role and motcua:holder are the unit, role and officer that hold the case after the entry. An ended
-case stays with its last holder. Ids of units and officers are prefixed with their district.
+The actor and the holder are separate attributes. org:resource is the officer who acted. org:group,
+org:role and motcua:holder are the unit, role and officer that hold the case after the entry; an ended
+case keeps its last holder. The ids of units and officers are prefixed with their district.
 
-Activities are named in the language of --lang; motcua:event is the name in the procedure file.`),
+Activities are named in the language of --lang. motcua:event is the name in the procedure file.`),
 		Example: "  motcua audit export --out city.xes.gz\n  motcua audit export --format ocel --district phuong-hoan-kiem --out ward.json",
 		Args:    cobra.NoArgs,
 		PreRunE: x.check,
@@ -96,7 +97,7 @@ func (x *auditExport) selectCases(ctx context.Context, s *session) (*eventlog.Ex
 	}
 	export.Districts = []string{district}
 	if export.Case, err = uuid.Parse(id); err != nil {
-		return nil, cli.BadInput("«%s» là hồ sơ theo dõi, không có nhật ký", "«%s» is a watched dossier, which has no journal", id)
+		return nil, cli.BadInput("«%s» là hồ sơ theo dõi, không có nhật ký", "«%s» is an external case, which has no journal", id)
 	}
 	return export, nil
 }

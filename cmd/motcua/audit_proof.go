@@ -18,12 +18,14 @@ func auditProveCmd(a *app) *cobra.Command {
 	var o audit.ProofOptions
 	c := &cobra.Command{
 		Use:   "prove CASE",
-		Short: a.Say("Ghi một hồ sơ cùng niêm phong vào một tệp, để tòa án tự kiểm tra", "Write one case and its seal to a file that a court can check"),
+		Short: a.Say("Ghi một hồ sơ cùng niêm phong vào một tệp, để tòa án tự kiểm tra", "Write a proof of one case that a court can check"),
 		Long: a.Say(`Tệp có các mục nhật ký của hồ sơ, niêm phong gồm các mục ấy, thủ tục và lịch làm việc. Tệp không có gì của hồ sơ khác,
 và chỉ có những dữ liệu cá nhân nêu bằng --value. Với --seals, tệp dùng niêm phong sớm nhất gồm cả hồ sơ.`,
-			`The file has the case's entries, a seal that covers them, the procedure and the calendar. It has nothing
-of any other case, and only the personal values that --value names. With --seals it uses the earliest seal
-that covers the whole case.`),
+			`Write a proof of one case, which a court can check with motcua audit verify. The proof contains the
+case's journal, a seal that covers the journal, the procedure and the calendar. It contains nothing
+about other cases, and only the personal values that you name with --value.
+
+With --seals, the proof uses the earliest saved seal that covers the whole case.`),
 		Example: "  motcua audit prove 0001 --seals seals\n  motcua audit prove 0001 --value applicant --value reason --out proof.json",
 		Args:    cobra.ExactArgs(1),
 		RunE: a.withStore(cli.ReadOnly, func(ctx context.Context, s *session, args []string) (err error) {
@@ -62,7 +64,7 @@ func auditVerifyCmd(a *app) *cobra.Command {
 	var folder string
 	c := &cobra.Command{
 		Use:     "verify FILE",
-		Short:   a.Say("Kiểm tra tệp chứng minh của một hồ sơ, không cần cơ sở dữ liệu hay mạng", "Check the proof of a case, with no database and no network"),
+		Short:   a.Say("Kiểm tra tệp chứng minh của một hồ sơ, không cần cơ sở dữ liệu hay mạng", "Check the proof of a case offline, without a database"),
 		Example: "  motcua audit verify proof.json\n  motcua audit verify proof.json --seals seals",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {

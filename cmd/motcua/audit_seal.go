@@ -16,11 +16,14 @@ func auditSealCmd(a *app) *cobra.Command {
 	var district string
 	c := &cobra.Command{
 		Use:   "seal",
-		Short: a.Say("In niêm phong của nhật ký lúc này, để người khác giữ", "Print a seal of the journals as they are now, for somebody else to keep"),
+		Short: a.Say("In niêm phong của nhật ký lúc này, để người khác giữ", "Print a seal (signed checkpoint) for a witness to keep"),
 		Long: a.Say(`Niêm phong là vài dòng chữ có chữ ký, chốt toàn bộ nhật ký và sổ đăng ký của một địa phương. Nó không có dữ liệu cá nhân.
 Gửi ngay cho người giữ niêm phong, trước khi làm tiếp: việc làm sau khi niêm phong mà trước khi họ nhận sẽ trông như ghi lùi ngày.`,
-			`A seal is a few signed lines that fix the whole log and register of a district. It has no personal data.
-Hand it to the witness before work goes on: what is done between the seal and its receipt looks back-dated.`),
+			`Print a seal: a signed checkpoint of a district's whole log and configuration history. A seal is a few
+lines long and contains no personal data.
+
+Send the seal to the witness before work continues. Entries that are recorded after the seal is made,
+but before the witness receives it, will look backdated.`),
 		Example: "  motcua audit seal\n  motcua audit seal --district phuong-hoan-kiem > today.txt",
 		Args:    cobra.NoArgs,
 		RunE: a.withStore(cli.ReadOnly, func(ctx context.Context, s *session, _ []string) error {

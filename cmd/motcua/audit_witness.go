@@ -41,19 +41,22 @@ func auditWitnessCmd(a *app) *cobra.Command {
 	w := &witness{app: a, every: time.Hour}
 	c := &cobra.Command{
 		Use:   "witness [FILE...]",
-		Short: a.Say("Lấy niêm phong mỗi giờ, đối chiếu với niêm phong trước và giữ lại", "Take seals every hour, hold each against the last, and keep them"),
+		Short: a.Say("Lấy niêm phong mỗi giờ, đối chiếu với niêm phong trước và giữ lại", "Collect seals every hour, and check each against the previous seal"),
 		Long: a.Say(`Chạy trên máy của cơ quan khác, ví dụ thanh tra. Niêm phong được lấy từ máy chủ (--from), từ các TỆP do motcua audit seal in ra
 (- là đầu vào chuẩn), hoặc nếu không thì từ --db. Mỗi niêm phong được giữ thành một tệp, mang giờ nhận theo đồng hồ của máy này.
 Mỗi cơ sở dữ liệu dùng một thư mục riêng.
 
 Niêm phong mâu thuẫn với niêm phong trước được báo ngay và vẫn được giữ. Khi kết thúc, mã thoát là 1 nếu đã có mâu thuẫn,
 và 3 nếu có niêm phong không lấy được.`,
-			`Run this on a machine of another office, such as the inspectorate. It takes seals from a server (--from),
-from FILEs that motcua audit seal printed (- is standard input), or else from --db. It keeps each as a file,
-named by the time of receipt on this machine's clock. Use one folder for each database.
+			`Collect seals (signed checkpoints), so that a later audit can detect rewritten history. Run this command
+on a machine of an independent office, such as the inspectorate.
 
-A seal that contradicts an earlier one is reported at once, and kept too. When the witness ends, its exit
-status is 1 if any did, and 3 if a seal could not be taken.`),
+The witness fetches seals from a server (--from), reads FILEs that motcua audit seal printed (- is
+standard input), or otherwise reads --db. It saves each seal in a file named after the time of receipt
+on this machine's clock. Use a separate folder for each database.
+
+If a seal contradicts an earlier seal, the witness reports it at once and saves it too. The exit status
+is then 1. It is 3 if a seal could not be fetched.`),
 		Example: `  motcua audit witness --seals seals --from https://motcua.example.vn
   motcua audit witness --seals seals --once --db motcua.db
   motcua audit witness --seals seals today.txt`,
@@ -61,8 +64,8 @@ status is 1 if any did, and 3 if a seal could not be taken.`),
 	}
 	f := a.Flags(c)
 	f.Require(&w.folder, "--seals FOLDER", "thư mục giữ niêm phong", "Keep the seals in this folder")
-	f.Add(&w.from, "--from URL", "địa chỉ của máy chủ; không cần đăng nhập", "Take them from the server at this address; no sign-in is needed")
-	f.Add(&w.once, "--once", "lấy một lần rồi thôi", "Take them once, and exit")
+	f.Add(&w.from, "--from URL", "địa chỉ của máy chủ; không cần đăng nhập", "Fetch seals from the server at this URL; no sign-in is needed")
+	f.Add(&w.once, "--once", "lấy một lần rồi thôi", "Fetch seals once, then exit")
 	f.Add(&w.every, "--every DURATION", "thời gian giữa hai lần lấy", "Wait this long between rounds")
 	return c
 }

@@ -23,7 +23,7 @@ func calendarCmd(a *app) *cobra.Command {
 func calendarFlag(a *app, cmd *cobra.Command) func(context.Context) (*calendar.Calendar, error) {
 	var name *string
 	a.Flags(cmd).Add(&name, "--calendar NAME|FILE", "lịch: vietnam, weekdays, lịch khác kèm theo, một TỆP, hoặc phiên bản mà nhật ký trong --db nêu; mặc định là vietnam, trừ khi --db ở nước khác",
-		"Use this calendar: a built-in one such as england, a file, or a version named in a journal; defaults to vietnam, unless --db is in another country")
+		"Use this calendar: a built-in one such as england, a file, or a version named in a journal (default: vietnam, unless the district of --db is in another country)")
 	return func(ctx context.Context) (cal *calendar.Calendar, err error) {
 		a.IsAbroad = func() bool { return cal != nil && !cal.Zone().IsVietnam() }
 		if name == nil {
@@ -48,7 +48,7 @@ func (a *app) findCalendar(ctx context.Context, name string) (*calendar.Calendar
 }
 
 // defaultCalendar returns that of Viet Nam, unless --db has a district in another country. Then it is that of its only
-// district. These verbs need no database, so one that cannot be read counts as none.
+// district. These commands need no database, so one that cannot be read counts as none.
 func (a *app) defaultCalendar(ctx context.Context) (*calendar.Calendar, error) {
 	if a.storeZone(ctx).IsVietnam() {
 		return loadCalendar("vietnam")

@@ -27,7 +27,7 @@ func caseOpenCmd(a *app) *cobra.Command {
 	var key, follows, applicant, received string
 	c := &cobra.Command{
 		Use:     "open PROCEDURE",
-		Short:   a.Say("Tiếp nhận hồ sơ của một thủ tục (tên trong danh mục, hoặc tệp)", "Open a case of a procedure, given by name or as a file"),
+		Short:   a.Say("Tiếp nhận hồ sơ của một thủ tục (tên trong danh mục, hoặc tệp)", "Open a case; PROCEDURE is a name or a file"),
 		Example: `  motcua case open birth-registration --as diep --set requester=` + a.Say(`"Lê An"`, `"Ann Lee"`) + ` --set child_name=` + a.Say(`"Lê Na"`, `"Nina Lee"`) + ` --doc declaration=scan.pdf`,
 		Args:    cobra.ExactArgs(1),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
@@ -52,8 +52,8 @@ func caseOpenCmd(a *app) *cobra.Command {
 	f.addUnit(a, c)
 	addReceivedFlag(a, c, &received)
 	a.Flags(c).Add(&key, "--key KEY", "mã tham chiếu của hệ thống khác, dùng thay được mã hồ sơ; mỗi mã chỉ có một hồ sơ",
-		"Give the case your own key, which works like its number; one key opens one case")
-	a.Flags(c).Add(&follows, "--follows CASE", "hồ sơ mà hồ sơ này tiếp nối", "Link the new case to an earlier one that it follows")
+		"Give the case a unique business key, which you can use in place of its number")
+	a.Flags(c).Add(&follows, "--follows CASE", "hồ sơ mà hồ sơ này tiếp nối", "Link the new case to an earlier case that it follows")
 	a.Flags(c).Add(&applicant, "--applicant TEXT", "người nộp hồ sơ, nên kèm số định danh (dữ liệu cá nhân)",
 		"Identify the applicant, ideally with an identity number (stored as personal data)")
 	return c
@@ -95,7 +95,7 @@ func (s *session) printRefusal(err error) error {
 	return err
 }
 
-// printAnswer prints the result of a command, after settling the timers and child cases that the command set off.
+// printAnswer prints the result of a command, after running the timers and child cases that it set off.
 func (s *session) printAnswer(ctx context.Context, result engine.Result, err error) error {
 	if err != nil {
 		return s.printRefusal(err)

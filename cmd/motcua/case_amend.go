@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
-// These verbs change what is known about a case, and never move it.
+// These commands change what is known about a case, and never move it.
 
 func caseEraseCmd(a *app) *cobra.Command {
 	f := newCommandFlags(engine.Erase)
@@ -26,7 +26,7 @@ func caseEraseCmd(a *app) *cobra.Command {
 		}),
 	}
 	f.addForCase(a, c)
-	a.Flags(c).Add(f.setter(engine.Reason), "--reason TEXT", "vì sao xóa; lời này giữ lại mãi, nên đừng nêu tên ai", "State why it is erased; this is kept permanently, so do not name anyone")
+	a.Flags(c).Add(f.setter(engine.Reason), "--reason TEXT", "vì sao xóa; lời này giữ lại mãi, nên đừng nêu tên ai", "Give the reason; it is stored permanently, so do not name anyone")
 	return c
 }
 
@@ -39,12 +39,12 @@ func caseAnswerCmd(a *app) *cobra.Command {
 		Long: a.Say(`Một dấu hiệu là một câu hỏi, không phải kết luận. Công chức liên quan, hoặc người đứng đầu đơn vị liên quan, cho biết việc gì đã xảy ra;
 một câu trả lời tính cho mọi dấu hiệu của hồ sơ đang hỏi người ấy, và đi cùng chúng ở mọi nơi. Chỉ cần nêu DẤU-HIỆU khi muốn nói thêm
 về một dấu hiệu đã trả lời: tên, chỉ số, hoặc số của một mục nhật ký chứng minh nó; xem case show.`,
-			`Explain what happened in a case that has a finding. A finding is a question, not a verdict. It can be
-answered by an officer it concerns, or by the head of a unit it concerns. One answer covers all
-the findings of the case that ask this person, and is shown wherever they are.
+			`Record an explanation for a case's findings. An officer whom a finding concerns can answer it, and so
+can the head of a unit that it concerns. One answer covers all findings of the case that concern that
+person, and appears wherever those findings are shown.
 
-FINDING is needed only to say more about one that has an answer. It is the finding's title, its
-indicator, or the number of an entry that it cites. motcua case show lists them.`),
+Give FINDING only to add to an earlier answer. It is the finding's title, its indicator, or the number
+of a journal entry that it cites. motcua case show lists the findings.`),
 		Example: `  motcua case answer 0001 --as minh --text ` + a.Say(`"Cơ sở dữ liệu hộ tịch tạm ngừng"`, `"The civil register was down"`),
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
-// These verbs put a mistake right with a new entry.
+// These commands put a mistake right with a new entry.
 
 func caseCorrectCmd(a *app) *cobra.Command {
 	f := newCorrectionFlags(engine.Correct)
@@ -35,7 +35,7 @@ func caseVoidCmd(a *app) *cobra.Command {
 		Short:   a.Say("Đề nghị hủy hồ sơ tiếp nhận nhầm hoặc trùng", "Ask to void a case that was entered by mistake or twice"),
 		Example: `  motcua case void 0002 --as diep --twin 0001 --reason ` + a.Say(`"Nhập hai lần"`, `"Entered twice"`),
 	})
-	a.Flags(c).Add(f.setter(engine.Twin), "--twin CASE", "hồ sơ nhập trước mà hồ sơ này trùng", "Name the earlier case that this one duplicates")
+	a.Flags(c).Add(f.setter(engine.Twin), "--twin CASE", "hồ sơ nhập trước mà hồ sơ này trùng", "Name the earlier case that CASE duplicates")
 	return c
 }
 
@@ -43,16 +43,16 @@ func caseConfirmCmd(a *app) *cobra.Command {
 	f := newCorrectionFlags(engine.Confirm)
 	c := f.verb(a, &cobra.Command{
 		Use:   "confirm CASE [--decline]",
-		Short: a.Say("Xác nhận, hoặc không chấp nhận, đề nghị sửa sai sót đang chờ", "Confirm or decline the correction that waits for a head"),
+		Short: a.Say("Xác nhận, hoặc không chấp nhận, đề nghị sửa sai sót đang chờ", "Confirm or decline a pending correction, as a head"),
 		Example: `  motcua case confirm 0002 --as minh
   motcua case confirm 0002 --as minh --decline --reason ` + a.Say(`"Hai hồ sơ khác nhau"`, `"These are two cases"`),
 	})
 	a.Flags(c).Add(&f.declines, "--decline", "không chấp nhận, kèm lý do; người đề nghị dùng để rút đề nghị",
-		"Decline it, with a reason; whoever asked for it withdraws it this way")
+		"Decline the correction, or withdraw your own request (needs a reason)")
 	return c
 }
 
-// correctionFlags are the flags of a verb that asks for a correction or answers such a request.
+// correctionFlags are the flags of a command that asks for a correction or answers such a request.
 type correctionFlags struct {
 	*commandFlags
 	declines bool
@@ -67,7 +67,7 @@ func (f *correctionFlags) verb(a *app, c *cobra.Command) *cobra.Command {
 	c.Args, c.RunE = cobra.ExactArgs(1), a.update(f.correct)
 	f.addForCase(a, c)
 	f.addReason(a, c)
-	a.Flags(c).Add(&f.isDraft, "--dry-run", "chỉ cho biết việc sửa sẽ thay đổi gì", "Only say what the correction would do")
+	a.Flags(c).Add(&f.isDraft, "--dry-run", "chỉ cho biết việc sửa sẽ thay đổi gì", "Show what the correction would change, without recording it")
 	return c
 }
 

@@ -14,6 +14,13 @@ func caseDoCmd(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "do CASE EVENT",
 		Short: a.Say("Thực hiện một bước (kể cả claim, release, forward, assign, note)", "Make a move, or send a built-in event such as claim, release, forward, assign or note"),
+		Long: a.Say(`Thực hiện một bước của thủ tục, hoặc một việc có sẵn như claim, release, forward, assign, note, resume, take_back.
+motcua case options cho biết làm được gì và cần điền gì. Khi yêu cầu bổ sung, nêu giấy tờ còn thiếu bằng --set lacks=a,b.`,
+			`Make a move that the procedure defines, or send a built-in event such as claim, release, forward, assign,
+note, resume or take_back. motcua case options lists the possible events and what each event needs.
+
+CASE is a case number, the end of a case number, a key or an id. In a request for a supplement, name the
+missing documents with --set lacks=a,b.`),
 		Example: `  motcua case do 0001 accept --as diep
   motcua case do 0001 claim --as nga
   motcua case do 0001 forward --as nga --unit do-thi --reason ` + a.Say(`"Thuộc lĩnh vực đô thị"`, `"A matter of planning"`) + `
@@ -30,13 +37,13 @@ func caseDoCmd(a *app) *cobra.Command {
 	return c
 }
 
-// do sends the command to the case in args[0]. If the verb fixes no event, args[1] names it.
+// do sends the command to the case in args[0]. If it has no event yet, args[1] names it.
 func (f *commandFlags) do(ctx context.Context, s *session, args []string) error {
 	if f.Event == "" {
 		f.move = args[1]
 	}
 	if err := f.complete(ctx, s, args[0]); err != nil {
-		return s.printRefusal(err) // a watched dossier may be refused already here
+		return s.printRefusal(err) // an external case may be refused already here
 	}
 	result, err := s.Do(ctx, f.ref, f.Command)
 	return s.printAnswer(ctx, result, err)
@@ -47,7 +54,7 @@ func caseExtendCmd(a *app) *cobra.Command {
 	f := newCommandFlags(engine.Extend)
 	c := &cobra.Command{
 		Use:     "extend CASE CLOCK",
-		Short:   a.Say("Gia hạn một thời hạn (visit: hạn của bước)", `Extend a time limit; the clock "visit" is that of the current step`),
+		Short:   a.Say("Gia hạn một thời hạn (visit: hạn của bước)", `Extend a time limit; the CLOCK "visit" is the limit of the current step`),
 		Example: `  motcua case extend 0003 legal --as minh --add "2 working days" --reason ` + a.Say(`"Cần xác minh"`, `"It must be verified"`),
 		Args:    cobra.ExactArgs(2),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {

@@ -17,11 +17,11 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 )
 
-// commandFlags are the flags of every verb that sends a command.
+// commandFlags are the flags from which an [engine.Command] is built.
 type commandFlags struct {
 	engine.Command
 	district, at string
-	move         string              // as the user typed it, if the verb fixes no event
+	move         string              // as the user typed it, if the event is an argument
 	files        map[string][]string // of --doc, by document
 	isDraft      bool                // the command will not be sent
 	ref          string              // the id of the case, once the command is complete

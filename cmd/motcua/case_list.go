@@ -104,12 +104,12 @@ func (f *listFlags) add(a *app, c *cobra.Command) {
 	p.Add(&f.Officer, "--officer OFFICER", "chỉ người này đang xử lý", "Filter by the officer who holds the case")
 	p.Add((*string)(&f.WaitsFor), "--waits-for KIND", "chỉ hồ sơ đang chờ: applicant, agency, child, date, program",
 		"Filter by what the case waits for: applicant, agency, child, date or program")
-	p.Add(&f.Task, "--task TASK", "chỉ hồ sơ đang chờ chương trình làm tác vụ này", "Filter by the task that a program owes the case")
+	p.Add(&f.Task, "--task TASK", "chỉ hồ sơ đang chờ chương trình làm tác vụ này", "Filter by the task of a program that the case waits for")
 	p.Add(&f.Open, "--open", "chỉ hồ sơ đang giải quyết", "Show only open cases")
 	p.Add(&f.Ended, "--ended", "chỉ hồ sơ đã kết thúc", "Show only ended cases")
 	p.Add(&f.Overdue, "--overdue", "chỉ hồ sơ quá hạn", "Show only overdue cases")
 	p.Add(&f.Suspended, "--suspended", "chỉ hồ sơ tạm đình chỉ", "Show only suspended cases")
-	p.Add(&f.Circulating, "--circulating", "chỉ hồ sơ đang luân chuyển lòng vòng", "Show only open cases in which work came back")
+	p.Add(&f.Circulating, "--circulating", "chỉ hồ sơ đang luân chuyển lòng vòng", "Show only open cases that are in a loop")
 	p.Add((*string)(&f.Settled), "--settled PERIOD", "chỉ hồ sơ giải quyết trong kỳ này, như 2026-11, 2026-Q4 hoặc 2026",
 		"Show only cases settled in this period, such as 2026-11, 2026-Q4 or 2026")
 	p.Add(&f.SettledBy, "--settled-by UNIT", "với --settled: chỉ kết quả tính cho đơn vị có mã này", "With --settled, show only the results that count for the unit with this id")
@@ -148,10 +148,10 @@ type sampleFlags struct {
 func (f *sampleFlags) add(a *app, c *cobra.Command) {
 	p := a.Flags(c)
 	p.Add(&f.Size, "--sample N", "chọn N hồ sơ có SHA-256 của mã khởi tạo, dấu xuống dòng và mã hồ sơ nhỏ nhất",
-		"Draw the N cases with the lowest SHA-256 of the seed, a newline and the case number")
-	p.Add(&f.Seed, "--seed TEXT", "mã khởi tạo của mẫu; chọn sau khi đã nhận niêm phong", "Draw the sample with this text, chosen after the seal was taken")
+		"Draw a reproducible sample: the N cases with the lowest SHA-256 of the seed, a newline and the case number")
+	p.Add(&f.Seed, "--seed TEXT", "mã khởi tạo của mẫu; chọn sau khi đã nhận niêm phong", "Seed the sample with this text; choose it after the seal was taken")
 	p.Add(&f.sealFile, "--seal FILE", "chỉ chọn trong các hồ sơ mà niêm phong này bao gồm", "Draw only from the cases that the seals in this file cover")
-	p.Add(&f.upTo, "--up-to DISTRICT:N,...", "chỉ chọn trong các hồ sơ đã mở trong N mục đầu của nhật ký", "Draw only from the cases opened in the first N entries of these logs")
+	p.Add(&f.upTo, "--up-to DISTRICT:N,...", "chỉ chọn trong các hồ sơ đã mở trong N mục đầu của nhật ký", "Draw only from the cases opened in the first N entries of each district's log")
 	c.MarkFlagsMutuallyExclusive("seal", "up-to")
 	c.MarkFlagsMutuallyExclusive("sample", "limit")
 }

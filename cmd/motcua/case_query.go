@@ -72,7 +72,7 @@ func caseDueCmd(a *app) *cobra.Command {
 		}),
 	}
 	q.add(a, c)
-	a.Flags(c).Add(&clock, "--clock CLOCK", "chỉ thời hạn này (visit: hạn của bước)", `Explain only this clock; "visit" is that of the current step`)
+	a.Flags(c).Add(&clock, "--clock CLOCK", "chỉ thời hạn này (visit: hạn của bước)", `Explain only this case clock; "visit" is the limit of the current step`)
 	return c
 }
 
@@ -81,7 +81,7 @@ func caseDocumentCmd(a *app) *cobra.Command {
 	var out string
 	c := &cobra.Command{
 		Use:     "document CASE DOCUMENT [--out FILE]",
-		Short:   a.Say("Lấy một giấy tờ của hồ sơ ra tệp", "Save the uploaded file of a document"),
+		Short:   a.Say("Lấy một giấy tờ của hồ sơ ra tệp", "Download the attachment of a document"),
 		Example: "  motcua case document 0001 declaration --out declaration.pdf\n  motcua case document 0001 card.2 --out back.jpg",
 		Args:    cobra.ExactArgs(2),
 		RunE: a.query(&q.at, func(ctx context.Context, s *session, args []string) error {

@@ -17,12 +17,14 @@ func caseSlipCmd(a *app) *cobra.Command {
 	var out, server string
 	c := &cobra.Command{
 		Use:   "slip CASE [KIND]",
-		Short: a.Say("In lại giấy hẹn hoặc một phiếu khác của hồ sơ", "Print a case's receipt or another slip again"),
+		Short: a.Say("In lại giấy hẹn hoặc một phiếu khác của hồ sơ", "Print a case's receipt or another slip"),
 		Long: a.Say(`LOẠI là receipt (giấy hẹn, mặc định), supplement_request, refusal, apology, stop_notice hoặc control_sheet. Lệnh in nội dung của phiếu
 mới nhất thuộc loại ấy; với --out thì ghi ra một trang theo đúng mẫu, để mở bằng trình duyệt và in.`,
-			`Print what is filled in on the latest slip of a kind: receipt (the default), supplement_request, refusal,
-apology, stop_notice or control_sheet. With --out, write the prescribed form as a page to print from a
-browser. In Viet Nam the forms are always Vietnamese.`),
+			`Print the contents of a case's latest slip. KIND is receipt (the default), supplement_request, refusal,
+apology, stop_notice or control_sheet.
+
+With --out, the command writes the official form as a web page that you can print from a browser. In
+Viet Nam the forms are always in Vietnamese.`),
 		Example: "  motcua case slip 0001\n  motcua case slip 0001 receipt --out receipt.html --server https://motcua.phuong.example",
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: a.query(&q.at, func(ctx context.Context, s *session, args []string) error {
@@ -47,6 +49,6 @@ browser. In Viet Nam the forms are always Vietnamese.`),
 	}
 	q.add(a, c)
 	a.Flags(c).Add(&out, "--out FILE", "ghi phiếu theo mẫu ra tệp HTML này", "Write the form to FILE, in HTML")
-	a.Flags(c).Add(&server, "--server URL", "địa chỉ máy chủ, để in mã QR tra cứu trên giấy hẹn", "Put a QR code for the look-up at this address on a receipt")
+	a.Flags(c).Add(&server, "--server URL", "địa chỉ máy chủ, để in mã QR tra cứu trên giấy hẹn", "Add a QR code to the receipt that links to the status page on this server")
 	return c
 }

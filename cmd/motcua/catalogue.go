@@ -49,7 +49,7 @@ func (a *app) openCatalogue(ctx context.Context) (*session, error) {
 func catalogueCoverageCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "coverage",
-		Short: a.Say("Địa phương nào có thủ tục nào, phiên bản nào, làm ra sao; lịch áp dụng", "Show which district runs which version, how punctually, and what is scheduled"),
+		Short: a.Say("Địa phương nào có thủ tục nào, phiên bản nào, làm ra sao; lịch áp dụng", "Show each district's versions, on-time rates and scheduled changes"),
 		Args:  cobra.NoArgs,
 		RunE: a.query(new(""), func(ctx context.Context, s *session, _ []string) error {
 			doc, err := admin.For(s.Client).Coverage(ctx)

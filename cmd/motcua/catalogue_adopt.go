@@ -28,19 +28,20 @@ func catalogueAdoptCmd(a *app) *cobra.Command {
 	o := &catalogueAdopt{}
 	c := &cobra.Command{
 		Use:   "adopt [NAME@VERSION|FILE...|FOLDER]",
-		Short: a.Say("Áp dụng một quyết định, một thủ tục hoặc một lịch ở mọi địa phương", "Put a decision, a procedure or a calendar in force in every district"),
+		Short: a.Say("Áp dụng một quyết định, một thủ tục hoặc một lịch ở mọi địa phương", "Put a decision, a procedure or a calendar in force"),
 		Long: a.Say(`Hồ sơ mới sẽ theo phiên bản này ở mọi địa phương đang có thủ tục; thủ tục chưa nơi nào có thì
 đến mọi địa phương. Hồ sơ đang giải quyết giữ phiên bản của mình. Có một nơi chưa sẵn sàng thì
 không ghi gì. Nếu bị ngắt giữa chừng, hãy chạy lại.
 
 TỆP là một thủ tục (sẽ được công bố trước) hoặc một lịch làm việc. Các thủ tục của một thư
 mục hay một quyết định được áp dụng cùng lúc. Thủ tục cấp tỉnh mới chỉ đến nơi nêu bằng --district.`,
-			`New cases get the version in every district that runs the procedure; a procedure that none runs
-yet goes to all. Open cases keep their version. If one district is not ready, nothing is recorded.
-If it is broken off, run it again.
+			`Put a version of a procedure in force for new cases. Open cases keep their version. The change applies
+to every district that runs the procedure, or to all districts if none runs it yet. If any district is
+not ready, nothing is recorded. If the command is interrupted, run it again.
 
-A FILE is a procedure, which is published first, or a calendar. The procedures of a folder or of a
-decision are adopted together. A new procedure of the province goes only where --district says.`),
+A FILE is a calendar, or a procedure that the command publishes first. The procedures of a folder or
+of a decision are adopted together. A new provincial procedure is adopted only by the districts that
+--district names.`),
 		Example: `  motcua catalogue adopt birth-registration@3 --on 2027-01-01
   motcua catalogue adopt imported/
   motcua catalogue adopt --decision 15/QĐ-UBND --withdraw
@@ -49,14 +50,14 @@ decision are adopted together. A new procedure of the province goes only where -
 	}
 	f := a.Flags(c)
 	f.Add(&o.on, "--on DATE", "ngày có hiệu lực; bỏ trống: ngày ghi trong thủ tục, hoặc ngay bây giờ",
-		"Schedule it for this date (default: the date in the procedure, or now)")
-	f.Add(&o.Districts, "--district DISTRICT", "chỉ ở địa phương này; ghi được nhiều lần", "Only in this district; may be repeated")
-	f.Add(&o.Decision, "--decision NUMBER", "mọi thủ tục đã công bố theo quyết định này", "Take all published procedures of this decision")
+		"Schedule the change for this date (default: the date in the procedure, or now)")
+	f.Add(&o.Districts, "--district DISTRICT", "chỉ ở địa phương này; ghi được nhiều lần", "Change only this district (repeatable)")
+	f.Add(&o.Decision, "--decision NUMBER", "mọi thủ tục đã công bố theo quyết định này", "Adopt all published procedures of this decision")
 	f.Add(&o.IsVariant, "--variant", "cho phép thủ tục thứ hai cùng mã và cùng cấp", "Allow a second procedure with the same code and level")
-	f.Add(&o.Cancel, "--cancel", "hủy lịch áp dụng chưa đến ngày", "Cancel what is scheduled")
+	f.Add(&o.Cancel, "--cancel", "hủy lịch áp dụng chưa đến ngày", "Cancel the scheduled change")
 	f.Add(&o.Withdraw, "--withdraw", "thu hồi: trở lại phiên bản trước; không nêu phiên bản thì thôi hẳn thủ tục",
-		"Withdraw it and go back to the version before; without a version, stop the procedure")
-	f.Add(&o.DryRun, "--dry-run", "chỉ kiểm tra, không ghi gì", "Only check; record nothing")
+		"Withdraw the version and return to the previous one; without a version, withdraw the whole procedure")
+	f.Add(&o.DryRun, "--dry-run", "chỉ kiểm tra, không ghi gì", "Check the change without recording it")
 	f.Add(&o.at, "--at TIME", "thời điểm ghi (chỉ với đồng hồ ảo)", "Record the change at this time (virtual clock only)")
 	return c
 }
@@ -146,11 +147,11 @@ func (o *catalogueAdopt) readName(ctx context.Context, s *session, arg string) (
 	return err
 }
 
-// advise names the verbs for what is left to do.
+// advise names the commands for what is left to do.
 func (o *catalogueAdopt) advise(s *session, doc *view.Rollout) {
 	if slices.ContainsFunc(doc.Districts, func(d view.RolloutDistrict) bool { return d.Status == view.RolloutRefused }) {
 		s.advise("Sửa tệp của các nơi đó và nạp bằng motcua district load, hoặc nêu những nơi đã sẵn sàng bằng --district.",
-			"Mend their files and load them with motcua district load, or name those that are ready with --district.")
+			"Fix the files of these districts and load them with motcua district load, or name the districts that are ready with --district.")
 	}
 	if slices.ContainsFunc(doc.Districts, func(d view.RolloutDistrict) bool { return d.IsDuplicate }) {
 		s.advise("Nếu đó là các trường hợp riêng của một thủ tục, thêm --variant.", "If they are variants of one procedure, add --variant.")

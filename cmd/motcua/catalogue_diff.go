@@ -26,13 +26,12 @@ func catalogueDiffCmd(a *app) *cobra.Command {
 Chỉ có một TỆP: công bố tệp ấy sẽ thay đổi gì. Chỉ có một TÊN: lần công bố gần nhất đã thay đổi gì.
 
 Nếu quy tắc khác nhau, lệnh tính lại thời hạn của phiên bản thứ hai trên các hồ sơ đã ghi: bao nhiêu hồ sơ sẽ quá hạn, ở bước nào.`,
-			`Compare the first version with the second. A NAME without a version is the latest published one.
+			`Compare two versions of a procedure. A NAME without a version means the latest published version.
+With a single FILE, the command shows what publishing the file would change. With a single NAME, it
+shows what the latest version changed.
 
-With only a FILE, show what publishing it would change. With only a NAME, show what its latest
-version changed.
-
-If the rules differ, count the limits of the second version again over the recorded cases: how many
-would have been late, and at which step.`),
+If the rules differ, the command also applies the time limits of the second version to the recorded
+cases. It reports how many cases would have been late, and at which step.`),
 		Example: "  motcua catalogue diff birth-registration\n  motcua catalogue diff birth-registration@1 new.yaml",
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: withSession(a.openCatalogue, func(ctx context.Context, s *session, args []string) error {
@@ -66,8 +65,8 @@ would have been late, and at which step.`),
 	}
 	f := a.Flags(c)
 	f.Add(&district, "--district DISTRICT", "chỉ tính lại hồ sơ của địa phương này", "Count only the cases of this district")
-	f.Add(&first, "--from DATE", "tính lại hồ sơ tiếp nhận từ ngày này; mặc định 90 ngày", "Count the cases opened from this date; the default is 90 days")
-	f.Add(&last, "--to DATE", "đến hết ngày này; mặc định hôm nay", "Count those opened up to this date; the default is today")
+	f.Add(&first, "--from DATE", "tính lại hồ sơ tiếp nhận từ ngày này; mặc định 90 ngày", "Count the cases opened on or after this date (default: the last 90 days)")
+	f.Add(&last, "--to DATE", "đến hết ngày này; mặc định hôm nay", "Count the cases opened on or before this date (default: today)")
 	return c
 }
 

@@ -15,7 +15,7 @@ import (
 func cataloguePublishCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "publish FOLDER",
-		Short: a.Say("Công bố mọi thủ tục trong thư mục: tất cả, hoặc không gì cả", "Publish all procedures in a folder, or none if one has errors"),
+		Short: a.Say("Công bố mọi thủ tục trong thư mục: tất cả, hoặc không gì cả", "Publish the procedures in a folder; if any has errors, none is published"),
 		Args:  cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			files, err := catalogueFiles(args[0])

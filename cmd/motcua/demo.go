@@ -34,14 +34,15 @@ func demoCmd(a *app) *cobra.Command {
 rồi in: hồ sơ theo địa phương và trạng thái, hồ sơ quá hạn và ai đang xử lý, ba hồ sơ luân chuyển nhiều nhất.
 Cùng một mã khởi tạo thì cùng một kết quả. Quá ba địa phương thì nhân bản các địa phương mẫu; ít hơn thì nơi còn lại chỉ trả lời.
 Có --db (tệp, hoặc địa chỉ PostgreSQL, còn trống) thì giữ lại ở đó; MOTCUA_DB không được dùng. Tên người đều là bịa.`,
-			`Build a small city in memory and run real procedures for a few weeks on a virtual
-clock. Then print the cases by district and state, the overdue ones with their holders, and the three
-that travelled most. The same seed gives the same output. All names of people are invented.
+			`Simulate a few weeks of work in a small city, using the built-in procedures and a virtual clock. The
+summary shows the cases by district and state, the overdue cases with their holders, and the three
+cases that changed hands most often. The same seed gives the same output. All names are invented.
 
-Districts beyond the third are copies of the samples. With fewer than three, the remaining samples
-only answer requests from the others.
+The city runs in memory. To keep it, name a new file or an empty PostgreSQL database with --db; this
+command ignores MOTCUA_DB.
 
-To keep the city, give a new file or an empty PostgreSQL database with --db. MOTCUA_DB is ignored.`),
+There are three sample districts. Further districts are copies of them. If you ask for fewer, the
+remaining samples only answer requests from the others.`),
 		Example: "  motcua demo\n  motcua demo --seed 7 --db city.db\n  motcua demo --seed 7 --db postgres://motcua@localhost/city",
 		Args:    cobra.NoArgs,
 		RunE:    cli.Interruptible(d.run),

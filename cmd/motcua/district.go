@@ -43,7 +43,7 @@ func districtHistoryCmd(a *app) *cobra.Command {
 	var at string
 	c := &cobra.Command{
 		Use:   "history DISTRICT",
-		Short: a.Say("Ai đã thay đổi những gì, lúc nào, trước đó ra sao", "Show who changed a district, when, and what it was before"),
+		Short: a.Say("Ai đã thay đổi những gì, lúc nào, trước đó ra sao", "Show a district's configuration history: who changed what, and when"),
 		Args:  cobra.ExactArgs(1),
 		RunE: a.query(&at, func(ctx context.Context, s *session, names []string) error {
 			if err := s.within(ctx, &names[0]); err != nil {
@@ -59,7 +59,7 @@ func districtHistoryCmd(a *app) *cobra.Command {
 func districtExportCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:     "export DISTRICT",
-		Short:   a.Say("In tệp của địa phương như hiện nay, để sửa rồi nạp lại", "Print a district's current file, to edit it and load it again"),
+		Short:   a.Say("In tệp của địa phương như hiện nay, để sửa rồi nạp lại", "Print a district's current file, which you can edit and load again"),
 		Example: "  motcua district export phuong-hoan-kiem > ward.yaml",
 		Args:    cobra.ExactArgs(1),
 		RunE: a.query(new(string), func(ctx context.Context, s *session, args []string) error {

@@ -47,7 +47,7 @@ func districtLoadCmd(a *app) *cobra.Command {
 		"Record this officer as the author (default: the command line)")
 	f.Add(&l.on, "--on DATE", "ngày tệp có hiệu lực, như 2026-07-01; đến ngày đó mới ghi",
 		"Schedule the file to take effect on this date, such as 2026-07-01")
-	f.Add(&l.DryRun, "--dry-run", "chỉ cho biết tệp thay đổi gì và chạm đến hồ sơ nào", "Only show what the file changes, and which open cases it touches")
+	f.Add(&l.DryRun, "--dry-run", "chỉ cho biết tệp thay đổi gì và chạm đến hồ sơ nào", "Show what the file would change and which open cases it affects, without recording it")
 	f.Add(&l.at, "--at TIME", "thời điểm ghi (chỉ với đồng hồ ảo)", "Record the change at this time (virtual clock only)")
 	return c
 }

@@ -25,8 +25,8 @@ func init() {
 	cobra.MousetrapHelpText = "" // otherwise cobra stops a program that was started by a double click
 }
 
-// runWithoutVerb handles a start without a verb. Lists and folders that were dropped on the program's icon open as a
-// page in the browser. A double click serves the ward, and in a terminal the program prints its help.
+// runWithoutVerb handles a start without a command. Lists and folders that were dropped on the program's icon open as a
+// page in the browser. A double click starts the server, and in a terminal the program prints its help.
 func (a *app) runWithoutVerb(c *cobra.Command, names []string) error {
 	// Finder starts a program by its absolute path, which people rarely type.
 	clicked := mousetrap.StartedByExplorer() || runtime.GOOS == "darwin" && filepath.IsAbs(os.Args[0])
@@ -96,7 +96,7 @@ func unquotePath(line string) string {
 	return regexp.MustCompile(`\\(.)`).ReplaceAllString(name, "$1")
 }
 
-// existingPaths refuses arguments that are neither a verb nor a file or folder.
+// existingPaths refuses arguments that are neither a command nor a file or folder.
 func existingPaths(c *cobra.Command, names []string) error {
 	for _, name := range names {
 		if _, err := os.Stat(name); err != nil {
@@ -106,7 +106,7 @@ func existingPaths(c *cobra.Command, names []string) error {
 	return nil
 }
 
-// showInBrowser opens the morning page for the lists, or a page that explains why they cannot be read.
+// showInBrowser opens the daily report for the lists, or a page that explains why they cannot be read.
 func (a *app) showInBrowser(names []string) error {
 	var page bytes.Buffer
 	var err error

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// eventLogCmd groups the verbs for event logs of other systems.
+// eventLogCmd groups the commands for event logs of other systems.
 func eventLogCmd(a *app) *cobra.Command {
 	return cli.Group("eventlog", a.Say("Nhật ký của hệ thống khác: đo việc chuyển qua chuyển lại, đối chiếu với thủ tục",
 		"Analyse and check event logs of other systems"),

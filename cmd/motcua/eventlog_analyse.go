@@ -25,21 +25,22 @@ func logAnalyseCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "analyse FILE",
 		Short: a.Say("Đo hồ sơ chuyền qua chuyền lại và nằm chờ trong nhật ký của hệ thống khác",
-			"Measure how cases in an event log circulate between units and wait"),
+			"Measure loops and waiting times in an event log"),
 		Long: a.Say(`Đọc nhật ký XES, CSV hoặc OCEL 2.0 (JSON), nén gzip hay không; - là đầu vào chuẩn.
 Sự kiện xếp theo thời điểm, bằng nhau thì theo tệp. Các sự kiện liền nhau của một đơn vị là một lượt; bàn giao là sang đơn vị khác;
 quay lại là lượt của đơn vị đã từng giữ; chuyền qua chuyền lại là A-B-A. Đó là số đo, không phải lời buộc tội: thủ tục có thể đòi như vậy.
 Không nêu --unit thì dùng org:group nếu nhật ký có. --top chỉ rút gọn bản chữ; JSON luôn đủ. --findings kể từng chỗ với sự kiện
 chứng minh, mỗi dòng một đối tượng JSON, như trong nhật ký của chính motcua: ping-pong, cycle, hot-potato, idle.`,
-			`Analyse a log in XES, CSV or OCEL 2.0 (JSON), optionally compressed with gzip; - is standard input.
+			`Measure how the cases in another system's event log move between units, and how long they wait. FILE is
+XES, CSV or OCEL 2.0 (JSON), optionally compressed with gzip; - is standard input.
 
-Events are sorted by time, and ties keep their order in the file. Consecutive events of one unit are a
-visit. A handover is a step to another unit, a return is a visit by a unit that held the case before,
-and ping-pong is A-B-A. These are measurements, not accusations: the procedure may require them.
+Events are sorted by time, and ties keep their order in the file. Consecutive events of one unit form a
+visit. A handover is a move to another unit, a return is a visit to a unit that held the case before,
+and ping-pong is the pattern A-B-A. These patterns do not prove misconduct, because the procedure may
+require them.
 
-Without --unit, units are read from org:group if the log has it. --top shortens only the text; JSON is
-always complete. --findings applies the detectors that motcua uses on its own journals (ping-pong,
-cycle, hot-potato, idle), and writes each finding with the events that prove it.`),
+Without --unit, units are read from org:group if the log has that attribute. --findings runs motcua's own
+detectors (ping-pong, cycle, hot-potato and idle), and writes each finding with the events that prove it.`),
 		Example: "  motcua eventlog analyse receipt.xes.gz --unit org:group --unit org:resource --missing own\n" +
 			"  motcua eventlog analyse cases.csv --case-column id --activity step --time-column at --unit office --cases out.csv",
 		Args:    cobra.ExactArgs(1),

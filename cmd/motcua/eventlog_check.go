@@ -33,14 +33,14 @@ func logCheckCmd(a *app) *cobra.Command {
 by, not_by, needs chỉ tính khi bảng ánh xạ nêu thuộc tính; bước tự động theo thời gian chỉ được báo là bị bỏ lỡ.
 Mỗi sự kiện lệch nhiều nhất một lần; sau đó hồ sơ được đặt vào chỗ nhật ký ghi và đối chiếu tiếp.
 Thời gian tính đến sự kiện cuối của mỗi hồ sơ. Mã thoát 0, hoặc 1 khi số chỗ lệch vượt --fail-on.`,
-			`Replay each case of a log (XES or XES.gz; - is standard input) through a procedure at the recorded
-times. Time is counted up to the last event of each case.
+			`Check whether the cases in another system's event log conform to a procedure. FILE is XES or XES.gz; - is
+standard input. Each case is replayed at its recorded times, up to its last event.
 
-The rules by, not_by and needs are checked only if the mapping names an attribute for them. Timed
-moves are reported as missed, and are not taken. Each event counts as at most one deviation; checking
-then continues from the state that the log shows.
+An event counts as at most one deviation, and the check then continues from the state that the log
+shows. Timed moves are reported as missed, but are not made. The rules by, not_by and needs are checked
+only if the mapping file names an attribute for them.
 
-The exit status is 0, or 1 if there are more deviations than --fail-on allows.`),
+The exit status is 1 if there are more deviations than --fail-on allows.`),
 		Example: "  motcua eventlog check receipt.xes.gz --procedure environmental-permit-receipt",
 		Args:    cobra.ExactArgs(1),
 		RunE:    l.run,

@@ -21,18 +21,20 @@ func externalLoadCmd(a *app) *cobra.Command {
 	var dryRun bool
 	c := &cobra.Command{
 		Use:   "load FILE|FOLDER...",
-		Short: a.Say("Theo dõi hồ sơ của hệ thống chính thức theo danh sách đã xuất", "Track dossiers of official systems from the lists they export"),
+		Short: a.Say("Theo dõi hồ sơ của hệ thống chính thức theo danh sách đã xuất", "Import external cases from the lists that other systems export"),
 		Long: a.Say(`Đọc danh sách như motcua today và ghi lại, để hồ sơ của các hệ thống chính thức đứng cạnh hồ sơ của mình trong case list,
 case show và report. Không lệnh nào chuyển được các hồ sơ ấy. Đọc lại cùng danh sách không đổi gì; danh sách đến muộn cũng được.
 Sổ đăng ký ghi người nạp và mã băm của mỗi danh sách; danh sách bị thay vẫn được giữ.
 Tên, điện thoại, địa chỉ của người dân không được lưu. Chỉ ai cần mới lưu: --column "Chủ hồ sơ=applicant", --column "Số điện thoại=phone".`,
-			`Read lists as motcua today does and store them, so that the dossiers of official systems appear with
-your own cases in case list, case show and report. They are read-only: no command moves them.
-Reading a list again changes nothing, and lists may be read in any order. The register records
-the author and the digest of each, and a list that is replaced is kept.
+			`Import the lists of cases that other systems export, in the formats that motcua today reads. These
+external cases then appear next to your own in case list, case show and report. They are read-only.
 
-Citizens' names, telephone numbers and addresses are not stored unless you map their columns:
---column "Chủ hồ sơ=applicant", --column "Số điện thoại=phone".`),
+Loading is idempotent, and the order of the lists does not matter. The district's configuration history
+records the author and the digest of each list. A list that is replaced remains available to
+motcua external show.
+
+Applicants' names, telephone numbers and addresses are stored only if you map their columns, for
+example with --column "Chủ hồ sơ=applicant" or --column "Số điện thoại=phone".`),
 		Example: `  motcua external load "Danh sách" --district ward
   motcua external load dat-dai.xlsx --district ward --system "Đất đai"`,
 		Args: cobra.MinimumNArgs(1),
@@ -59,10 +61,10 @@ Citizens' names, telephone numbers and addresses are not stored unless you map t
 	p := a.Flags(c)
 	addDistrictFlag(p, &district)
 	p.Add(&system, "--system NAME", "tên hệ thống đã xuất danh sách, lần nào cũng ghi như nhau (mặc định: theo mã hồ sơ)",
-		"Name the system that exported the lists, the same each time (default: from the dossier codes)")
+		"Name the system that exported the lists; use the same name each time (default: derived from the case codes)")
 	p.Add(&as, "--as OFFICER", "người nạp: quản trị viên hoặc người có vai trò list_keeper (mặc định: dòng lệnh)",
 		"Record this administrator or list_keeper as the author (default: the command line)")
-	p.Add(&dryRun, "--dry-run", "chỉ kiểm tra danh sách, không ghi gì", "Only check the lists; store nothing")
+	p.Add(&dryRun, "--dry-run", "chỉ kiểm tra danh sách, không ghi gì", "Check the lists without storing them")
 	lists.addFlags(p)
 	return c
 }
@@ -72,7 +74,7 @@ func externalShowCmd(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use: "show DIGEST",
 		Short: a.Say("Một danh sách của hệ thống chính thức như lúc nạp, kể cả đã bị thay",
-			"Show a list of an official system as it was loaded, even if it was replaced"),
+			"Show an imported list as it was loaded, even if it has been replaced"),
 		Example: "  motcua district history phuong-hoan-kiem\n  motcua external show 3f1a9c0be27d",
 		Args:    cobra.ExactArgs(1),
 		RunE: a.query(new(""), func(ctx context.Context, s *session, args []string) error {

@@ -17,7 +17,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// Verbs accept a procedure, a calendar or a framework as a file or by its shipped name.
+// Commands accept a procedure, a calendar or a framework as a file or by its shipped name.
 
 func isFile(path string) bool {
 	info, err := os.Stat(path)

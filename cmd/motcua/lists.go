@@ -21,7 +21,7 @@ type listReader struct {
 }
 
 func (r *listReader) addFlags(f cli.Flags) {
-	f.Add(&r.explain, "--explain", "cho biết mỗi cột được hiểu là gì", "Show how each column was interpreted")
+	f.Add(&r.explain, "--explain", "cho biết mỗi cột được hiểu là gì", "Show how each column is interpreted")
 	f.Add(&r.columns, "--column HEADING=MEANING", `"TIÊU ĐỀ=nghĩa" của một cột, ghi nhớ cạnh danh sách`, "Set the meaning of a column, and save it next to the lists (repeatable)")
 }
 

@@ -19,17 +19,17 @@ func migrateCmd(a *app) *cobra.Command {
 và chương trình sau đó làm việc với vai motcua_app, chỉ đọc bảng và gọi hàm. Địa chỉ có mật khẩu nên đặt trong MOTCUA_DB thay vì --db: ai trên máy cũng xem được dòng lệnh.
 Nếu chủ sở hữu không được tạo vai, quản trị viên làm trước: create role motcua_app nologin; grant motcua_app to chủ sở hữu.
 Nếu cơ sở dữ liệu có phần mở rộng Citus, các bảng được chia cho các máy thợ theo địa phương, kể cả khi đã có dữ liệu; hãy dừng các máy chủ trước lần đầu.`,
-			`Create a database, or upgrade an existing one.
+			`Create a database, or upgrade its schema to this version of motcua.
 
-For PostgreSQL, give the owner's URL. The tables are created in the schema motcua. The program then
-works as the role motcua_app, which can only read tables and call functions. If the owner cannot
-create roles, an administrator must first run create role motcua_app nologin, and grant motcua_app
-to the owner.
+On PostgreSQL, use the URL of the database's owner. The tables are created in the schema motcua. Other
+commands then work as the role motcua_app, which can only read tables and call functions. If the owner
+cannot create roles, an administrator must first run "create role motcua_app nologin" and grant that
+role to the owner.
 
-If the database has the extension Citus, the tables are distributed over its workers by district,
-even if they hold data. Stop the servers before doing that for the first time.
+If the database has the Citus extension, the tables and their data are distributed over the workers by
+district. Stop the servers before you do this for the first time.
 
-Put a URL with a password in MOTCUA_DB, not in --db: every user of the machine can see a command line.`),
+If the URL contains a password, put it in MOTCUA_DB. Other users of the machine can see a command line.`),
 		Example: "  motcua migrate --db motcua.db\n  motcua migrate --db postgres://motcua@localhost/motcua",
 		Args:    cobra.NoArgs,
 		RunE:    func(c *cobra.Command, _ []string) error { return a.migrate(c.Context(), virtual) },

@@ -35,7 +35,7 @@ func procedureNewCmd(a *app) *cobra.Command {
 // calendarNewCmd writes a calendar of two years with the holidays of Viet Nam, or of ten without any for another zone.
 func calendarNewCmd(a *app) *cobra.Command {
 	first, zone := time.Now().Year(), ""
-	c := a.newVerb(a.Say("Tạo tệp TÊN.yaml để bắt đầu một lịch làm việc", "Create NAME.yaml with a starter working calendar"),
+	c := a.newFileCommand(a.Say("Tạo tệp TÊN.yaml để bắt đầu một lịch làm việc", "Create NAME.yaml with a starter working calendar"),
 		func(name string) ([]byte, string, error) {
 			text, err := procedures.CalendarSkeleton(name, a.Lang, first)
 			if err != nil {
@@ -49,12 +49,12 @@ func calendarNewCmd(a *app) *cobra.Command {
 			}
 			return text, fmt.Sprintf("calendar show %d --calendar ", first), err
 		})
-	a.Flags(c).Add(&first, "--from YEAR", "năm đầu của lịch: hai năm, hoặc mười năm nếu có --zone", "Begin with this year, and cover two, or ten with --zone")
+	a.Flags(c).Add(&first, "--from YEAR", "năm đầu của lịch: hai năm, hoặc mười năm nếu có --zone", "Start with this year; the calendar covers two years, or ten with --zone")
 	a.Flags(c).Add(&zone, "--zone ZONE", "múi giờ ngoài Việt Nam, như Europe/London; tự điền ngày lễ", "Use this time zone, such as Europe/London, and leave out the holidays of Viet Nam")
 	return c
 }
 
-// districtNewCmd writes a small ward that uses the procedures and the calendar in the current folder. Without them it
+// districtNewCmd writes a small district that uses the procedures and the calendar in the current folder. Without them it
 // uses certified copies and the national calendar.
 func districtNewCmd(a *app) *cobra.Command {
 	return a.newStarterVerb(a.Say("Tạo tệp TÊN.yaml để bắt đầu một địa phương, với thủ tục và lịch có trong thư mục này",
@@ -72,17 +72,17 @@ func districtNewCmd(a *app) *cobra.Command {
 				return procedures.DistrictSkeleton(name, a.Lang, calendar, runs...), "district load ", nil
 			case len(runs) == 0:
 				return nil, "", cli.BadInput("thư mục này chưa có thủ tục nào; tạo một thủ tục bằng motcua procedure new",
-					"this folder has no procedure, and those that ship are Vietnamese; begin one with motcua procedure new")
+					"this folder has no procedure, and the built-in procedures are Vietnamese; create one with motcua procedure new")
 			}
 			return procedures.PlainDistrictSkeleton(name, calendar, runs...), "district load ", nil
 		})
 }
 
-// newStarterVerb is newVerb for a file that depends on the country. That is told by a calendar, whose name skeleton
+// newStarterVerb is newFileCommand for a file that depends on the country. That is told by a calendar, whose name skeleton
 // gets. isPlain asks for a starter in English that has nothing of Viet Nam.
 func (a *app) newStarterVerb(short string, skeleton func(name, calendar string, isPlain bool) ([]byte, string, error)) *cobra.Command {
 	var chosen string
-	c := a.newVerb(short, func(name string) ([]byte, string, error) {
+	c := a.newFileCommand(short, func(name string) ([]byte, string, error) {
 		cal, err := loadCalendar(cmp.Or(chosen, calendarInFolder(), "vietnam"))
 		if err != nil {
 			return nil, "", err
@@ -90,7 +90,7 @@ func (a *app) newStarterVerb(short string, skeleton func(name, calendar string, 
 		return skeleton(name, cal.Name(), a.Lang == i18n.EN && !cal.Zone().IsVietnam())
 	})
 	a.Flags(c).Add(&chosen, "--calendar NAME|FILE", "lịch của nơi áp dụng; mặc định là lịch trong thư mục này, hoặc vietnam",
-		"Write it for the country of this calendar, such as england; defaults to the calendar in this folder, or else vietnam")
+		"Write the file for the country of this calendar, such as england (default: the calendar in this folder, or vietnam)")
 	return c
 }
 
@@ -105,9 +105,9 @@ func calendarInFolder() (found string) {
 	return found
 }
 
-// newVerb builds the verb `new` of a noun. The function skeleton returns the file's text and the command to suggest
+// newFileCommand builds the command `new` of a noun. The function skeleton returns the file's text and the command to suggest
 // next.
-func (a *app) newVerb(short string, skeleton func(name string) (text []byte, next string, err error)) *cobra.Command {
+func (a *app) newFileCommand(short string, skeleton func(name string) (text []byte, next string, err error)) *cobra.Command {
 	return &cobra.Command{
 		Use:   "new NAME",
 		Short: short,

@@ -23,8 +23,8 @@ func officerInviteCmd(a *app) *cobra.Command {
 		Short: a.Say("Liên kết để một công chức tự đặt mật khẩu", "Create a link for an officer to set their password"),
 		Long: a.Say(`In ra địa chỉ để công chức tự đặt mật khẩu, dùng một lần, trong ba ngày. Không ai khác biết mật khẩu ấy. Người quên mật khẩu hay mất điện thoại cũng dùng cách này.
 Người đứng đầu đơn vị, người kiểm tra và quản trị viên còn cần ứng dụng xác thực trên điện thoại.`,
-			`Print a link at which an officer sets their own password, which nobody else ever sees. The link works
-once and expires after three days. Create a new one if they forget the password or lose their phone.
+			`Print a link with which an officer sets their own password. The link works once and expires after three
+days. Create a new link if the officer forgets the password or loses their phone.
 
 Heads of units, auditors and administrators also need an authenticator app on their phone.`),
 		Example: "  motcua officer invite --as an --server https://motcua.phuong.example",

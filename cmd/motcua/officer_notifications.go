@@ -17,11 +17,14 @@ func officerNotificationsCmd(a *app) *cobra.Command {
 	var topics, language, phone *string
 	c := &cobra.Command{
 		Use:   "notifications",
-		Short: a.Say("Xem, chọn các thông báo mà một công chức nhận", "Show or choose what an officer is told"),
+		Short: a.Say("Xem, chọn các thông báo mà một công chức nhận", "Show or change the notifications that an officer receives"),
 		Long: a.Say(`Máy chủ gửi thông báo khi chạy với --smtp hoặc --notification-gateway. E-mail của công chức ghi trong tệp địa phương.
 Mỗi người cũng tự chọn được ở trang /notifications.`,
-			`A server sends notices if it runs with --smtp or --notification-gateway. An officer's e-mail address is in
-the district file. Each officer can also choose on the page /notifications.`),
+			`Show or change which notifications an officer receives. Officers can also change these settings in the
+web pages.
+
+The server sends notifications only if it runs with --smtp or --notification-gateway. An officer's
+e-mail address is set in the district file.`),
 		Example: "  motcua officer notifications --as an\n  motcua officer notifications --as an --topics digest,reminder --write-in en",
 		Args:    cobra.NoArgs,
 		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, _ []string) error {
@@ -53,8 +56,8 @@ the district file. Each officer can also choose on the page /notifications.`),
 	officer.add(a, c)
 	f := a.Flags(c)
 	f.Add(&topics, "--topics KIND,...", `chỉ nhận các loại này: reminder, returned, due, digest, late; "" là không nhận gì`,
-		`Send only these: reminder, returned, due, digest, late; "" for none`)
-	f.Add(&language, "--write-in vi|en", "ngôn ngữ của thông báo", "Write the notices in this language")
+		`Send only these topics: reminder, returned, due, digest, late; "" for none`)
+	f.Add(&language, "--write-in vi|en", "ngôn ngữ của thông báo", "Write notifications in this language")
 	f.Add(&phone, "--phone VALUE", `nhận qua tin nhắn ở số này, thay cho e-mail; "" để xóa`, `Send to this number by chat or SMS instead of e-mail; "" removes it`)
 	return c
 }

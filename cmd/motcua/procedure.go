@@ -24,7 +24,7 @@ func procedureCmd(a *app) *cobra.Command {
 func languageTopic(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "language",
-		Short: a.Say("Cách viết tệp thủ tục: mọi khóa, điều kiện và phép kiểm tra", "The language of procedure files: every key, condition and check"),
+		Short: a.Say("Cách viết tệp thủ tục: mọi khóa, điều kiện và phép kiểm tra", "Reference for procedure files: every key, condition and check"),
 		Long: a.Say("Tài liệu này viết bằng tiếng Anh. «motcua procedure schema» giải thích từng khóa bằng tiếng Việt.\n\n", "") +
 			strings.NewReplacer("```yaml\n", "", "```\n", "").Replace(procedures.Reference()),
 	}
@@ -43,7 +43,7 @@ func procedureSchemaCmd(a *app) *cobra.Command {
 	}
 }
 
-// findProcedure is [session.findVersion] for a verb that needs no database, so one that cannot be read counts as none.
+// findProcedure is [session.findVersion] for a command that needs no database, so one that cannot be read counts as none.
 func (a *app) findProcedure(ctx context.Context, arg string) (view.Procedure, error) {
 	if !isPath(arg) {
 		if s, err := a.open(ctx, a.DB, cli.ReadOnly); err == nil {
@@ -77,7 +77,7 @@ func procedureShowCmd(a *app) *cobra.Command {
 			return a.Print(p)
 		},
 	}
-	a.Flags(c).Add(&expanded, "--expanded", "in tệp ở dạng đầy đủ, với mọi điều mà mẫu thêm vào", "Print the file in the long form, with all that its template adds")
+	a.Flags(c).Add(&expanded, "--expanded", "in tệp ở dạng đầy đủ, với mọi điều mà mẫu thêm vào", "Print the full definition, including everything that its template adds")
 	return c
 }
 

@@ -19,11 +19,13 @@ func procedureImportCmd(a *app) *cobra.Command {
 	folder, from, o := "", "", annex.Options{}
 	c := &cobra.Command{
 		Use:   "import FILE",
-		Short: a.Say("Tạo tệp thủ tục từ phụ lục của quyết định (.docx, .xlsx, .csv, văn bản)", "Write procedure files from a decision's annex (.docx, .xlsx, .csv or text)"),
+		Short: a.Say("Tạo tệp thủ tục từ phụ lục của quyết định (.docx, .xlsx, .csv, văn bản)", "Convert the annex of a decision into procedure files"),
 		Long: a.Say(`Mỗi bảng thành một tệp. Nếu có cơ sở dữ liệu, bảng cùng mã và cùng cấp với một thủ tục đã công bố thành
 phiên bản kế tiếp của thủ tục đó, và các cách ghi đã xác nhận giữ nguyên vai trò.`,
-			`Each table becomes a file. If there is a database, a table with the code and level of a published
-procedure becomes its next version, and wordings that were confirmed before keep their roles.`),
+			`Convert the annex of a decision (.docx, .xlsx, .csv or text) into procedure files, one for each table.
+
+If there is a database, a table with the same code and level as a published procedure becomes that
+procedure's next version. Wordings that were confirmed earlier keep their roles.`),
 		Example: `  motcua procedure import phu-luc.docx --out imported --decision "15/QĐ-UBND ngày 05/01/2027" --from 2027-02-01`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) (err error) {
@@ -69,11 +71,11 @@ procedure becomes its next version, and wordings that were confirmed before keep
 		},
 	}
 	f := a.Flags(c)
-	f.Add(&o.Decision, "--decision NUMBER", "số và ngày của quyết định; bỏ trống: theo phụ lục", "The number and date of the decision (default: what the annex says)")
-	f.Add(&from, "--from DATE", "ngày quyết định có hiệu lực", "The date on which the decision takes effect")
-	f.Add(&o.Level, "--level LEVEL", "commune hoặc province, cho các bảng không cho biết cấp", "commune or province, for tables that do not show their level")
-	f.Add(&o.Body, "--body NAME", "cơ quan của các bảng không nêu cơ quan, như «Sở Y tế»", "The body of tables that name none, such as «Sở Y tế»")
-	f.Require(&folder, "--out FOLDER", "thư mục để ghi các tệp; không ghi đè tệp nào", "Write the files into this folder; none is overwritten")
+	f.Add(&o.Decision, "--decision NUMBER", "số và ngày của quyết định; bỏ trống: theo phụ lục", "Give the number and date of the decision (default: read from the annex)")
+	f.Add(&from, "--from DATE", "ngày quyết định có hiệu lực", "Give the date on which the decision takes effect")
+	f.Add(&o.Level, "--level LEVEL", "commune hoặc province, cho các bảng không cho biết cấp", "Use this level, commune or province, for tables that state none")
+	f.Add(&o.Body, "--body NAME", "cơ quan của các bảng không nêu cơ quan, như «Sở Y tế»", "Use this responsible body for tables that name none, such as «Sở Y tế»")
+	f.Require(&folder, "--out FOLDER", "thư mục để ghi các tệp; không ghi đè tệp nào", "Write the files to this folder; existing files are not overwritten")
 	return c
 }
 

@@ -28,13 +28,15 @@ func recoverApproveCmd(a *app) *cobra.Command {
 khóa truy cập nào cho đến khi được duyệt. Trong lúc ấy cán bộ vẫn đăng nhập và làm việc được. Đừng duyệt bản sao để thử.
 Việc duyệt làm sống lại các khóa đã thu hồi trong thời gian bị mất, nên hãy thu hồi lại trước (token list, token revoke).
 Cũng làm lại trước các lệnh webhook add, webhook change, webhook remove, các bước xử lý và những lần mở lại hồ sơ đã mất.`,
-			`A database that was restored or moved, or has lost work, sends nothing, deletes no backup and accepts
-no token until it is approved. Officers can sign in and work meanwhile. Never approve a copy for testing.
+			`Approve a database that was restored, moved or rolled back. Until then, it sends no messages, deletes no
+backups and accepts no API tokens. Officers can sign in and work meanwhile. Never approve a test copy.
 
-The approval revives the tokens that were revoked in the lost time, so revoke them again first
-(token list, token revoke). Also repeat webhook add, webhook change and webhook remove, and the lost
-moves and reopenings of cases. Each applicant with an open case is then told its status once, and the
-notices that were waiting are sent.`),
+First repeat the changes that were lost. Revoke tokens again (token list, token revoke), because the
+approval would make them valid. Also repeat webhook add, webhook change and webhook remove, and the
+lost moves and reopenings of cases.
+
+After the approval, each applicant with an open case gets one message with its status, and the waiting
+notifications are sent.`),
 		Example: "  motcua recover approve --dry-run\n  motcua recover approve",
 		Args:    cobra.NoArgs,
 		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, _ []string) error {
@@ -48,8 +50,8 @@ notices that were waiting are sent.`),
 		}),
 	}
 	f := a.Flags(c)
-	f.Add(&district, "--district DISTRICT", "chỉ địa phương này", "Approve this district only")
-	f.Add(&dryRun, "--dry-run", "chỉ cho biết việc gì có thể đã mất và sẽ gửi bao nhiêu tin", "Only say what may be lost, and how many messages will be sent")
+	f.Add(&district, "--district DISTRICT", "chỉ địa phương này", "Approve only this district")
+	f.Add(&dryRun, "--dry-run", "chỉ cho biết việc gì có thể đã mất và sẽ gửi bao nhiêu tin", "Show what may have been lost and how many messages would be sent, without approving")
 	return c
 }
 
@@ -57,15 +59,17 @@ func recoverSnapshotCmd(a *app) *cobra.Command {
 	var district string
 	c := &cobra.Command{
 		Use:   "snapshot",
-		Short: a.Say("Ghi nhận rằng việc làm gần đây có thể đã mất", "Record that the latest work may be lost"),
+		Short: a.Say("Ghi nhận rằng việc làm gần đây có thể đã mất", "Record that the database was rolled back to a snapshot"),
 		Long: a.Say(`motcua tự biết khi được khôi phục từ bản sao lưu, hay khi máy dự phòng thay máy chính. Nó không biết khi cả ổ đĩa hay máy ảo
 được đưa về một ảnh chụp cũ: khi ấy chạy lệnh này trước khi bật máy chủ.
 Số hồ sơ còn lại của hôm nay mang thêm một dấu riêng, mọi người phải đăng nhập lại, và dữ liệu chờ duyệt (recover approve).`,
-			`motcua notices a restored backup and a failover by itself. It cannot notice that a whole disk or
-virtual machine was rolled back to a snapshot. In that case run this before you start the server.
+			`Record that the database was rolled back, and may have lost recent work. motcua detects a restored backup
+and a failover, but it cannot detect that a whole disk or virtual machine was rolled back to a snapshot.
+In that case, run this command before you start the server.
 
-Today's remaining case numbers get a mark, so that none is issued twice. Everybody must sign in again,
-and the database sends nothing and accepts no token until recover approve.`),
+Case numbers then get a mark for the rest of the day, so that no number is issued twice. All users must
+sign in again. The database sends no messages and accepts no API tokens until you run
+motcua recover approve.`),
 		Args: cobra.NoArgs,
 		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, _ []string) error {
 			if err := s.within(ctx, &district); err != nil {
@@ -82,14 +86,14 @@ and the database sends nothing and accepts no token until recover approve.`),
 		}),
 	}
 	a.Flags(c).Add(&district, "--district DISTRICT", "chỉ địa phương này; cũng mở lại địa phương đã chuyển đi",
-		"Do so in this district only; this also reopens one that has left")
+		"Record the rollback only for this district; this also reopens a district after backup --leave")
 	return c
 }
 
 // adviseOfReopening says what is left to do after a move was called off.
 func (s *session) adviseOfReopening() {
 	s.advise("Nếu địa phương đã làm việc ở nơi khác, đóng nơi ấy bằng motcua backup --leave. Hồ sơ và số đã cấp ở đó không có ở đây; trước khi duyệt, thu hồi lại các khóa truy cập đã thu hồi ở đó.",
-		"If the ward has worked elsewhere, close it there with motcua backup --leave. The cases and numbers issued there are not here; before you approve, revoke the tokens that were revoked there.")
+		"If the district has been active in another database, close it there with motcua backup --leave. The cases and numbers issued there are not here; before you approve, revoke the tokens that were revoked there.")
 }
 
 // adviseOfApproval says what an approval would do, and how to give it, if the database awaits one.

@@ -17,15 +17,18 @@ import (
 func recoverClockCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "clock DATE TIME",
-		Short: a.Say("Xác nhận đồng hồ của máy là đúng, để hệ thống làm việc tiếp", "Confirm that the machine's clock is right, so that work goes on"),
+		Short: a.Say("Xác nhận đồng hồ của máy là đúng, để hệ thống làm việc tiếp", "Confirm the system clock after a jump or a long downtime"),
 		Long: a.Say(`Khi đồng hồ của máy nhảy, hoặc máy ngừng hơn mười ngày làm việc, motcua không ghi gì và không để hạn nào trôi qua.
 Nếu đồng hồ sai, chỉ cần chỉnh lại nó. Nếu đồng hồ đúng, xem ngày giờ trên một đồng hồ khác rồi gõ vào đây.
 Không sửa được mục nhật ký đã ghi sai giờ, nên tệp SQLite được sao lưu trước, vào một tệp bên cạnh.`,
-			`When the machine's clock leaps, or after more than ten working days of downtime, motcua records nothing
-and fires no timer. If the clock is wrong, just put it right. If it is right, read the date and time
-from another clock and type them here.
+			`Confirm that the system clock is correct. If the system clock jumps, or after more than ten working days
+of downtime, motcua rejects commands and fires no timers until you correct or confirm the time.
 
-An entry with a wrong date cannot be undone, so a SQLite database is first backed up to a file beside it.`),
+If the clock is wrong, correct it; you do not need this command. If the clock is right, read the date
+and time from another clock and give them as arguments.
+
+A journal entry with a wrong date cannot be undone, so the command first backs up a SQLite database to a
+file in the same folder.`),
 		Example: "  motcua recover clock 2027-03-01 08:30",
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, args []string) error {

@@ -31,17 +31,17 @@ func reportFindingsCmd(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use: "findings",
 		Short: a.Say("Báo cáo tiến độ: quá hạn, chậm luân chuyển, đơn vị làm tốt, tỷ lệ đúng hạn",
-			"Report overdue, idle and circulating cases, good work and on-time rates"),
+			"Report loops, stalled and overdue cases, good work and on-time rates"),
 		Long: a.Say(`Đọc nhật ký của từng địa phương một lần và cho biết: dấu hiệu cần kiểm tra (đơn vị nào, từ bao giờ, bao nhiêu giờ làm việc, mục nào
 trong nhật ký), việc đáng biểu dương, tình hình giải quyết hồ sơ, tỷ lệ đúng hạn kèm mẫu số, và những gì nhật ký không đo được.
 Một dấu hiệu không phải là kết luận. Ngày trong --from và --to được tính cả ngày.
 --indicators TỆP tìm bằng bộ chỉ số khác trên cùng nhật ký. --not-mine kể từng hồ sơ: giờ họ xử lý và giờ người khác xử lý.`,
-			`Report on each district: the findings to check (unit, start, working time lost and journal entries),
-the work that deserves praise, the outcomes of cases, the on-time rates with their denominators, and
-what journals cannot measure. A finding is a sign to check, not a verdict.
+			`Report the findings of each district, such as cases that loop between units or stall. Each finding shows
+the unit, the start, the working time lost and the journal entries that prove it. A finding calls for
+an explanation; it does not prove misconduct.
 
-Dates in --from and --to are inclusive. --indicators applies another framework to the same journals.
---not-mine splits the time of each case between one unit or officer and everyone else.`),
+The report also shows good work, the outcomes of cases, on-time rates with their denominators, and what
+the journals cannot measure. The dates of --from and --to are inclusive.`),
 		Example: "  motcua report findings --db city.db\n" +
 			"  motcua report findings --from 2026-12-01 --to 2026-12-31 --format csv > thang-12.csv\n" +
 			"  motcua report findings --not-mine kinh-te",
@@ -74,7 +74,7 @@ Dates in --from and --to are inclusive. --indicators applies another framework t
 	f.Add(&r.Owner, "--not-mine UNIT|OFFICER", "ĐƠN VỊ hoặc NGƯỜI: từng hồ sơ, giờ họ xử lý và giờ người khác xử lý",
 		"Show for each case how long this unit or officer held it, and how long others did")
 	f.Add(&r.Network, "--network", "hồ sơ luân chuyển giữa các đơn vị thế nào", "Show how cases move between units")
-	f.Add(&r.Designed, "--include-designed", "kể cả vòng đi lại mà thủ tục đã thiết kế sẵn", "Include loops that the procedure provides for")
+	f.Add(&r.Designed, "--include-designed", "kể cả vòng đi lại mà thủ tục đã thiết kế sẵn", "Include loops that are part of the procedure's design")
 	addAsOfFlag(f, &r.at)
 	c.MarkFlagsMutuallyExclusive("not-mine", "network")
 	return c

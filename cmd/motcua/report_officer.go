@@ -12,12 +12,13 @@ func reportOfficerCmd(a *app) *cobra.Command {
 	var district, officer, month, at string
 	c := &cobra.Command{
 		Use:   "officer",
-		Short: a.Say("Sản phẩm công việc của một công chức trong tháng, để tự đánh giá", "List an officer's completed work in a month, for self-assessment"),
+		Short: a.Say("Sản phẩm công việc của một công chức trong tháng, để tự đánh giá", "Show an officer's work log for a month"),
 		Long: a.Say(`Liệt kê hồ sơ đã tiếp nhận và các bước đã hoàn thành: số lượng, ngày nhận, hạn, ngày xong. Bước đã quá hạn trước khi đến tay thì nói rõ.
 Ghi chú, nhận xử lý và chuyển tiếp không phải là sản phẩm.`,
-			`List the dossiers that an officer received and the steps that they completed, with counts and the dates
-on which each arrived, was due and was done. A step that was already overdue on arrival is marked.
-Notes, claims and forwards do not count as work products.`),
+			`Show an officer's work log for one month, for self-assessment. It lists the cases that the officer
+received and the steps that they completed, with the dates on which each arrived, was due and was done.
+
+Steps that were already overdue on arrival are marked. Notes, claims and forwards do not count as work.`),
 		Example: "  motcua report officer --as dung --period 2026-12",
 		Args:    cobra.NoArgs,
 		RunE: a.query(&at, func(ctx context.Context, s *session, _ []string) error {

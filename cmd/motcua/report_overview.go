@@ -15,17 +15,20 @@ func reportOverviewCmd(a *app) *cobra.Command {
 	format := "text"
 	c := &cobra.Command{
 		Use:   "overview",
-		Short: a.Say("Điều hành: kết quả trong kỳ, nơi cần đôn đốc, nơi làm tốt", "Show the results of a period, whom to follow up and whom to praise"),
+		Short: a.Say("Điều hành: kết quả trong kỳ, nơi cần đôn đốc, nơi làm tốt", "Show the results of a period by unit or district"),
 		Long: a.Say(`In số liệu của trang Điều hành: một địa phương thì theo đơn vị, nhiều địa phương thì theo địa phương.
 Có tính hồ sơ trong các danh sách chính thức, trừ khi quá bốn địa phương. Tệp Excel của một địa phương có thêm
 báo cáo định kỳ theo lĩnh vực và thủ tục, và mỗi hồ sơ một dòng.
 Hồ sơ quá hạn tính cho đơn vị gây chậm; hồ sơ đúng hạn tính cho đơn vị xử lý lâu nhất.
 Xem hồ sơ của từng con số bằng case list với --settled, --overdue hoặc --circulating.`,
-			`Print the figures of the overview page: by unit for one district, and by district for several.
-They include external cases, unless there are more than four districts. The workbook of one district
-also has the periodic report by field and procedure, and a row for each case.
-A late result counts where the delay arose, and any other for the unit that worked on it longest.
-To see the cases behind a figure, use case list with --settled, --overdue or --circulating.`),
+			`Show the results of a month, quarter or year, as on the overview page: by unit for one district, and by
+district for several. A late result counts against the unit where the delay arose. Any other result
+counts for the unit that worked on the case longest. The figures include external cases, unless there
+are more than four districts.
+
+The Excel workbook of one district also contains the periodic report by sector and procedure, and a
+row for each case. To see the cases behind a figure, run motcua case list with --settled, --overdue
+or --circulating.`),
 		Example: "  motcua report overview --db city.db\n  motcua report overview --period 2026-Q4 --format xlsx > quy-4.xlsx",
 		Args:    cobra.NoArgs,
 		RunE: a.query(&at, func(ctx context.Context, s *session, _ []string) error {

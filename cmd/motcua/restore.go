@@ -21,27 +21,27 @@ func restoreCmd(a *app) *cobra.Command {
 	var district string
 	c := &cobra.Command{
 		Use:   "restore FILE",
-		Short: a.Say("Khôi phục từ bản sao lưu, hoặc nhận một địa phương từ nơi khác", "Restore a backup, or take in a ward from another database"),
+		Short: a.Say("Khôi phục từ bản sao lưu, hoặc nhận một địa phương từ nơi khác", "Restore a backup, or move a district in from another database"),
 		Long: a.Say(`Chép bản sao lưu TỆP, cùng giấy tờ trong thư mục motcua-attachments cạnh nó, vào cơ sở dữ liệu mới hoặc trống của --db.
 Hoặc xong trọn vẹn, hoặc không ghi gì; bị ngắt giữa chừng thì chạy lại. Không ghi đè dữ liệu nào.
 Với --district chỉ chép một địa phương, vào cơ sở dữ liệu có thể đang có các địa phương khác làm việc; xem motcua backup --help.
 Sau đó: số hồ sơ còn lại của hôm nay mang thêm một dấu riêng, mọi người đăng nhập lại, và dữ liệu chờ duyệt (recover approve).`,
-			`Copy the backup FILE, with the papers in the folder motcua-attachments next to it, into the new or empty
-database of --db. The restore is complete or does not happen, so if it is interrupted, run it again.
-It never overwrites data.
+			`Restore the backup FILE, and the attachments in the folder next to it, into the new or empty database that
+--db names. A restore is atomic and never overwrites data. If it is interrupted, run it again.
 
-With --district it copies one ward, and other wards may be working in the database meanwhile. See
-motcua backup --help for how to move a ward.
+With --district, the command restores one district into a database that other districts may be using.
+See motcua backup --help for how to move a district.
 
-Afterwards today's remaining case numbers get a mark, so that none is issued twice. Everybody must
-sign in again, and the database sends nothing and accepts no token until recover approve.`),
+After a restore, case numbers get a mark for the rest of the day, so that no number is issued twice.
+All users must sign in again. The database sends no messages and accepts no API tokens until you run
+motcua recover approve.`),
 		Example: "  motcua restore backups/motcua-2026-12-24.db\n  motcua restore move/ward.db --district phuong-hoan-kiem",
 		Args:    cobra.ExactArgs(1),
 		RunE: cli.Interruptible(func(c *cobra.Command, args []string) error {
 			return a.restore(c.Context(), args[0], district)
 		}),
 	}
-	a.Flags(c).Add(&district, "--district DISTRICT", "chỉ địa phương này", "Restore this ward only")
+	a.Flags(c).Add(&district, "--district DISTRICT", "chỉ địa phương này", "Restore only this district")
 	return c
 }
 
@@ -49,7 +49,7 @@ sign in again, and the database sends nothing and accepts no token until recover
 // zeros.
 const backupPage = 4096
 
-// mayShareAttachments reports whether the folder of papers of --db has files, or is also the default of a database next to
+// mayShareAttachments reports whether the folder of attachments of --db has files, or is also the default of a database next to
 // it other than the backup. It is false for a bucket.
 func (a *app) mayShareAttachments(backup string) bool {
 	if papers, _ := os.ReadDir(a.AttachmentPlace(a.DB)); len(papers) > 0 || a.AttachmentsAt != "" {
@@ -123,21 +123,21 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	defer to.adviseOfApproval(ctx)
 	if mayShare && district == "" && len(epochs) > 0 {
 		defer to.advise("Chú ý: có thể một cơ sở dữ liệu khác cũng dùng thư mục giấy tờ này. Khi đó giấy tờ bị xóa ở một bên thì bên kia cũng mất. Bản sao để thử cần thư mục riêng (--attachments).",
-			"Warning: another database may use the same folder of papers. If so, a paper that is erased in one is gone from both. A copy for testing needs a folder of its own (--attachments).")
+			"Warning: another database may use the same folder of attachments. If so, an erased attachment disappears from both. A test copy needs its own folder (--attachments).")
 	}
 	switch {
 	case result.Missing > 0:
-		defer to.advise("Đặt thư mục motcua-attachments của bản sao cạnh tệp, rồi chạy lại lệnh này trước khi có ai làm việc: giấy tờ còn thiếu sẽ được chép.",
-			"Put the backup's folder motcua-attachments next to the file, and run this again before work goes on: it copies the missing papers.")
+		defer to.advise("Đặt thư mục motcua-attachments (hoặc motcua-papers) của bản sao cạnh tệp, rồi chạy lại lệnh này trước khi có ai làm việc: giấy tờ còn thiếu sẽ được chép.",
+			"To copy the missing attachments, put the backup's folder motcua-attachments (or motcua-papers) next to the file, and run this command again before work continues.")
 	case result.Attachments > 0 && len(epochs) == 0:
-		defer to.advise("Đã chép các giấy tờ còn thiếu.", "The papers that were missing have been copied.")
+		defer to.advise("Đã chép các giấy tờ còn thiếu.", "The missing attachments have been copied.")
 	}
 	switch {
 	case slices.ContainsFunc(epochs, view.Epoch.IsReopened):
 		defer to.adviseOfReopening()
 	case district != "" && len(epochs) > 0 && epochs[0].IsLoss():
 		defer to.advise("Nếu địa phương này còn làm việc ở cơ sở dữ liệu cũ thì hai nơi sẽ cấp trùng số hồ sơ; đóng nơi cũ bằng motcua backup --leave.",
-			"If this ward still works in its old database, both will issue the same case numbers; close it there with motcua backup --leave.")
+			"If this district is still active in its old database, both databases will issue the same case numbers; close it there with motcua backup --leave.")
 	}
 	return a.Print(doc)
 }

@@ -92,12 +92,12 @@ units: {desk: {title: Một cửa | Desk, head: an, officers: {an: [administrato
 	before := fingerprint(t, own)
 
 	wantOutput(t, cli.StatusBadInput, "only a ward that is named", "backup", "out/ward.db", "--leave", "--db", own)
-	wantOutput(t, 0, "can only be read here", "backup", "out/ward.db", "--district", movingWard, "--leave", "--db", own)
+	wantOutput(t, 0, "is now read-only here", "backup", "out/ward.db", "--district", movingWard, "--leave", "--db", own)
 	wantOutput(t, cli.StatusRejected, closed, receiving(t, own)...)
 	wantOutput(t, cli.StatusBadInput, "name the ward to add", "restore", "out/ward.db", "--db", province)
 	wantOutput(t, 0, "arrived from another database", "restore", "out/ward.db", "--district", movingWard, "--db", province)
 	wantOutput(t, 0, "restored already", "restore", "out/ward.db", "--district", movingWard, "--db", province)
-	wantOutput(t, 0, "goes on working here", "backup", "home/ward.db", "--district", movingWard, "--db", province)
+	wantOutput(t, 0, "is still active here", "backup", "home/ward.db", "--district", movingWard, "--db", province)
 	if after := fingerprint(t, "home/ward.db"); after != before {
 		t.Errorf("the ward joined with fingerprint %s, and has %s", before, after)
 	}
@@ -194,7 +194,7 @@ func TestARepeatedRestoreCopiesTheMissingAttachments(t *testing.T) {
 		{"restore", "back/ward.db", "--district", movingWard, "--db", "home/province.db"},
 	}
 	for _, restore := range restores {
-		wantOutput(t, 0, "run this again", restore...)
+		wantOutput(t, 0, "run this command again", restore...)
 		wantOutput(t, 0, "missing 3 documents", restore...)
 	}
 	must(t, os.Rename("out/motcua-attachments", "back/motcua-attachments"))

@@ -20,7 +20,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 )
 
-var updateScripts = flag.Bool("update", false, "rewrite the expected output in testdata/script")
+var update = flag.Bool("update", false, "rewrite the expected output in testdata/script, and the command reference")
 
 // The scripts document the command line as users type it. Each line starts a new process, as a shell would.
 func TestScripts(t *testing.T) { runScripts(t, "") }
@@ -50,7 +50,7 @@ func runScripts(t *testing.T, empty string) {
 	}
 	testscript.Run(t, testscript.Params{
 		Files:               files,
-		UpdateScripts:       *updateScripts && empty == "",
+		UpdateScripts:       *update && empty == "",
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
 		Setup: func(env *testscript.Env) error {

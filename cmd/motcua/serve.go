@@ -32,24 +32,24 @@ func (s *serve) command() *cobra.Command {
 	s.Listen = "127.0.0.1:8080"
 	c := &cobra.Command{
 		Use:   "serve",
-		Short: a.Say("Chạy máy chủ: hồ sơ, thời hạn và API trong một chương trình", "Run the server: web pages, HTTP API and deadlines"),
+		Short: a.Say("Chạy máy chủ: hồ sơ, thời hạn và API trong một chương trình", "Run the server: web pages, HTTP API and timers"),
 		Long: a.Say(`Chạy máy chủ trên cơ sở dữ liệu của --db: tính thời hạn, nhận lệnh qua API ở /api/v1. Dừng bằng Ctrl-C: việc đang làm được trả lời xong.
 Mỗi cờ cũng đọc được từ biến môi trường (MOTCUA_LISTEN cho --listen) hoặc từ tệp --config với cùng tên (listen: 0.0.0.0:8443).
 Cơ sở dữ liệu còn trống thì in ra một đường dẫn thiết lập, dùng một lần.
 Máy khác vào bằng HTTPS. Không có --listen và --public-url thì máy trong mạng cơ quan vào được ở cổng 8443, với chứng thư tự cấp; --https off để tắt.
 Có tên miền thì dùng --acme; có chứng thư sẵn thì --certificate và --key; hoặc đặt một máy chủ đứng trước. Khi đó --public-url là địa chỉ người ta gõ.`,
-			`Serve the database of --db: the web pages, the API at /api/v1, and the timers that fire deadlines.
-Press Ctrl-C to stop; requests in progress are completed first.
+			`Run the server on the database that --db names. It serves the web pages and the HTTP API at /api/v1,
+and fires timers. Press Ctrl-C to stop; requests in progress finish first. If the database is empty,
+the server prints a one-time link to the set-up page.
 
-Each flag can also be set in the environment (MOTCUA_LISTEN for --listen), or under its own name in
-the --config file (listen: 0.0.0.0:8443).
+You can also set each flag with an environment variable, such as MOTCUA_LISTEN for --listen, or with
+a key in the --config file, such as "listen: 0.0.0.0:8443". A flag overrides a variable, and a
+variable overrides the file.
 
-On an empty database it prints a link to the set-up, which works once.
-
-Other machines use HTTPS. Without --listen and --public-url, those of a private network are served on
-port 8443, with a certificate that motcua makes; --https off prevents that. If the server has a public
-name, use --acme. You can also use --certificate and --key, or a reverse proxy. In these cases, set
---public-url to the URL that users open.`),
+Other machines connect over HTTPS. Without --listen and --public-url, motcua serves its private network
+on port 8443 with a certificate that it creates; --https off disables this. For a public host name, use
+--acme, your own --certificate and --key, or a reverse proxy, and set --public-url to the URL that
+users open.`),
 		Example: "  motcua serve\n  motcua serve --demo\n  motcua serve --public-url https://motcua.ward.example --acme letsencrypt\n  motcua serve --config /etc/motcua.yaml",
 		Args:    cobra.NoArgs,
 		RunE:    s.run,
@@ -61,30 +61,30 @@ name, use --acme. You can also use --certificate and --key, or a reverse proxy. 
 	f.Add(&s.PublicURL, "--public-url URL", "địa chỉ mà người dùng gõ, như https://motcua.phuong.example hoặc https://tinh.example/motcua",
 		"Set the URL that users open, such as https://motcua.ward.example or https://province.example/motcua")
 	f.Add(&s.HTTPS, "--https HOST:PORT", "phục vụ thêm máy khác ở địa chỉ này, như :8443, với chứng thư tự cấp hoặc của --acme; off để tắt",
-		"Also serve other machines on this address, such as :8443, with a certificate that motcua makes or gets by --acme; or off")
+		"Also serve HTTPS on this address, such as :8443, with a certificate that motcua creates or obtains through --acme; off disables it")
 	f.Add(&s.ACME, "--acme letsencrypt|URL", "xin chứng thư cho --public-url ở nơi cấp này, và đồng ý điều khoản của họ; họ phải gọi được cổng 443",
-		"Get the certificate of --public-url from this ACME authority, and accept its terms; it must reach port 443")
+		"Get the certificate of --public-url from this ACME authority and accept its terms; the authority must be able to reach port 443")
 	f.Add(&s.Certificates, "--certificates FOLDER", "thư mục giữ chứng thư của --https; mặc định là motcua-certificates cạnh cơ sở dữ liệu",
 		"Keep the certificates of --https in this folder (default: motcua-certificates next to the database)")
 	f.Add(&s.Certificate, "--certificate FILE", "tệp chứng thư PEM cho HTTPS", "Serve HTTPS with this PEM certificate")
 	f.Add(&s.Key, "--key FILE", "tệp khóa PEM của chứng thư", "Read the certificate's private key from this PEM file")
 	f.Add(&s.TrustedProxies, "--trusted-proxy ADDRESS,...", "địa chỉ hoặc dải (10.0.0.0/24) của máy chủ đứng trước, được tin X-Forwarded-For; mặc định là máy này",
-		"Believe X-Forwarded-For from these addresses or ranges, such as 10.0.0.0/24 (default: this machine)")
+		"Trust X-Forwarded-For from these addresses or ranges, such as 10.0.0.0/24 (default: this machine)")
 	f.Add(&s.Hosts, "--allow-host NAME,...", "các tên máy khác mà chương trình dùng để gọi máy chủ, như tên trong mạng nội bộ",
-		"Also answer to these host names, such as the one that programs use inside your network")
+		"Also accept requests for these host names, such as the server's internal name")
 	f.Add(&s.Origins, "--allow-origin URL,...", "các trang web được gọi API từ trình duyệt bằng khóa truy cập (CORS), như https://cong.tinh.example",
 		"Let pages of these origins call the API with a token (CORS), such as https://portal.example")
 	f.Add(&s.WebhookRanges, "--allow-webhook ADDRESS,...", "địa chỉ hoặc dải nội bộ (10.0.5.0/24) mà webhook được gửi đến, kể cả bằng http://",
 		"Let webhooks reach these internal addresses or ranges, such as 10.0.5.0/24, also over http://")
 	cli.MarkSecret(f.Add(&s.SMTP, "--smtp URL", "gửi thông báo bằng e-mail qua máy chủ này, như smtp://tên:mật-khẩu@mail.phuong.example:587; nên đặt trong MOTCUA_SMTP",
-		"Send notices by e-mail through this server, such as smtp://user:password@mail.ward.example:587; prefer setting MOTCUA_SMTP"))
-	f.Add(&s.From, "--mail-from ADDRESS", "địa chỉ người gửi của các e-mail ấy", "Send those e-mails from this address")
+		"Send notifications by e-mail through this server, such as smtp://user:password@mail.ward.example:587; prefer setting MOTCUA_SMTP"))
+	f.Add(&s.From, "--mail-from ADDRESS", "địa chỉ người gửi của các e-mail ấy", "Use this sender address for e-mail")
 	cli.MarkSecret(f.Formerly("notice-gateway", f.Add(&s.Gateway, "--notification-gateway URL", "chuyển thông báo cho chương trình gửi Zalo, SMS ở địa chỉ này",
-		"Post notices to this program, which sends them by chat or SMS")))
+		"Post notifications to this gateway, which sends them by chat or SMS")))
 	cli.MarkSecret(f.Formerly("notice-secret", f.Add(&s.Secret, "--notification-secret SECRET", "khóa ký các thông báo ấy, whsec_…; nên đặt trong MOTCUA_NOTIFICATION_SECRET",
-		"Sign those posts with this key, whsec_…; prefer setting MOTCUA_NOTIFICATION_SECRET")))
+		"Sign requests to the gateway with this key, whsec_…; prefer setting MOTCUA_NOTIFICATION_SECRET")))
 	f.Formerly("adopt-papers", f.Add(&s.adoptAttachments, "--adopt-attachments", "từ nay --attachments là nơi giữ giấy tờ của cơ sở dữ liệu, dù trước đây là nơi khác",
-		"Make --attachments the place of the database's papers, although they were elsewhere before"))
+		"Accept --attachments as the new location of the database's attachments"))
 	f.Add(&s.Backups, "--backups FOLDER", "thư mục giữ bản sao mỗi đêm; với tệp SQLite: thư mục backups cạnh tệp",
 		"Write a nightly backup to this folder (default for SQLite: backups next to the database)")
 	f.Add(&s.OpenID.Issuer, "--openid-issuer URL", "nơi xác thực tài khoản (OpenID Connect), như https://id.tinh.example; người dùng trở về /sign-in/openid/back",
@@ -102,7 +102,7 @@ name, use --acme. You can also use --certificate and --key, or a reverse proxy. 
 	f.Add(&s.OpenID.KeysURL, "--openid-keys-url URL", "địa chỉ khóa công khai, đi cùng --openid-auth-url",
 		"Use this endpoint for signing keys; requires --openid-auth-url")
 	f.Add(&s.Systems, "--systems NAME=URL,...", "TÊN=ĐỊA-CHỈ,… của các hệ thống chính thức (external load --system), để xem hồ sơ ở đó",
-		"Link watched dossiers to their official systems, named as in external load --system")
+		"Link external cases to the systems that manage them, named as in external load --system")
 	f.Add(&s.config, "--config FILE", "tệp YAML có các thiết lập này", "Read settings from this YAML file")
 	f.Add(&s.Demo, "--demo", "một thành phố mẫu đang sống, vào vai ai cũng được; chỉ trên máy này",
 		"Serve a live sample city in which you can sign in as anyone (this machine only)")

@@ -125,13 +125,13 @@ func (s *serve) checkAttachments(ctx context.Context, eng *engine.Engine, log *s
 	}
 	switch {
 	case err == nil && isNewPlace:
-		log.Warn("adopted a new place for papers, which may lack earlier ones; copy them there, check with motcua audit replay, "+
-			"and restart the other servers with this --attachments, because they now refuse papers", "papers", s.AttachmentPlace(s.DB))
+		log.Warn("adopted a new location for attachments, which may lack earlier files; copy them there, check with motcua audit replay, "+
+			"and restart the other servers with this --attachments, because they now refuse uploads", "attachments", s.AttachmentPlace(s.DB))
 	case errors.Is(err, engine.ErrUnavailable) && !s.adoptAttachments:
 		return nil
 	case errors.Is(err, engine.ErrInvalid):
 		return cli.BadInput("giấy tờ của cơ sở dữ liệu này không nằm ở %q; mọi máy chủ phải dùng chung một thư mục hoặc bucket, nêu bằng --attachments. Nếu từ nay đây là nơi đúng, chạy một lần với --adopt-attachments",
-			"the papers of this database are not in %q; all servers must share one folder or bucket, named with --attachments. If this is the right place from now on, start once with --adopt-attachments",
+			"the attachments of this database are not in %q; all servers must share one folder or bucket, named with --attachments. If the attachments have moved there, start once with --adopt-attachments",
 			s.AttachmentPlace(s.DB))
 	}
 	return err

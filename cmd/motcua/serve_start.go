@@ -50,13 +50,13 @@ func (s *serve) announce(started map[string]string, setupLink string) {
 		lines = append(lines, s.Say("Máy khác mở ", "Other machines open ")+others)
 	}
 	if others != "" && s.ACME == "" {
-		lines = append(lines, s.Say("Lần đầu, mỗi máy cài chứng thư ở ", "Each first installs the certificate from ")+"http"+strings.TrimPrefix(others, "https")+"/trust")
+		lines = append(lines, s.Say("Lần đầu, mỗi máy cài chứng thư ở ", "On each machine, first install the certificate from ")+"http"+strings.TrimPrefix(others, "https")+"/trust")
 	}
 	if path := "/setup?link=" + setupLink; setupLink != "" {
 		page += path
 		started["setup_url"] = page
 		lines = append(lines, "", s.Say("Chưa có xã, phường nào. Hãy thiết lập ở đây; đường dẫn chỉ dùng một lần, trong ba ngày:",
-			"There is no ward yet. Set it up here; the link works once, within three days:"), "  "+page)
+			"There is no district yet. Set one up with this link, which works once and expires in three days:"), "  "+page)
 		if others != "" && others+path != page && !s.HasDesktop() {
 			lines = append(lines, s.Say("hoặc từ máy khác:", "or from another machine:"), "  "+others+path)
 		}

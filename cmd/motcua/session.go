@@ -22,7 +22,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// session is the database that one verb has opened, with the client through which the verb asks. That is the
+// session is the database that one command has opened, with the client that it uses. That is the
 // operator's, until a flag such as --district or --at replaces it with a copy.
 type session struct {
 	*engine.Client
@@ -35,7 +35,7 @@ type session struct {
 	isPast bool      // the query is about an instant, an entry or a backup
 }
 
-// action is the body of a verb that works on the database.
+// action is the body of a command that works on the database.
 type action func(ctx context.Context, s *session, args []string) error
 
 // withSession returns a RunE that opens a session, runs an action in it, and closes it.
@@ -50,17 +50,17 @@ func withSession(open func(context.Context) (*session, error), run action) cli.R
 	}
 }
 
-// withStore returns the RunE of a verb that takes --db as it is.
+// withStore returns the RunE of a command that takes --db as it is.
 func (a *app) withStore(mode cli.OpenMode, run action) cli.RunFunc {
 	return withSession(func(ctx context.Context) (*session, error) { return a.open(ctx, a.DB, mode) }, run)
 }
 
-// update returns the RunE of a verb that changes an existing database.
+// update returns the RunE of a command that changes an existing database.
 func (a *app) update(run action) cli.RunFunc {
 	return withSession(func(ctx context.Context) (*session, error) { return a.openForUpdate(ctx, cli.Existing) }, run)
 }
 
-// query returns the RunE of a verb that reads the database as of the flag --at.
+// query returns the RunE of a command that reads the database as of the flag --at.
 func (a *app) query(at *string, run action) cli.RunFunc {
 	return withSession(func(ctx context.Context) (*session, error) { return a.openAsOf(ctx, *at) }, run)
 }
@@ -221,7 +221,7 @@ func (s *session) printAsOf(doc any, at view.AsOf) error {
 	return s.app.Print(doc)
 }
 
-// warnUnsettled prints a failure of background work. The verb goes on, because its own case may be unaffected.
+// warnUnsettled prints a failure of background work. The command goes on, because its own case may be unaffected.
 func (s *session) warnUnsettled(err error) {
 	if err != nil {
 		fmt.Fprintf(s.app.Err, "motcua: %s: %v\n", s.app.Say("có việc đến hạn chưa làm được", "some work that is due could not be done"), err)
@@ -235,7 +235,7 @@ func (s *session) warn(faults []string) {
 	}
 }
 
-// advise names the verb or flag for something that a document's text suggests. The text itself cannot, because the
+// advise names the command or flag for something that a document's text suggests. The text itself cannot, because the
 // API sends it too.
 func (s *session) advise(vi, en string) {
 	if !s.app.JSON {

@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// today is `motcua today`, which shows the lists that a ward exports from official systems as one page.
+// today is `motcua today`, which shows the lists that a district exports from official systems as one page.
 type today struct {
 	listReader
 	now, format string
@@ -21,15 +21,15 @@ func todayCmd(a *app) *cobra.Command {
 	t := &today{listReader: listReader{app: a}, format: "text"}
 	c := &cobra.Command{
 		Use:   "today [FILE|FOLDER...]",
-		Short: a.Say("Danh sách hồ sơ sáng nay: gì trễ, gì đến hạn, ai giữ", "Show what is late, what is due and who holds it, from exported dossier lists"),
+		Short: a.Say("Danh sách hồ sơ sáng nay: gì trễ, gì đến hạn, ai giữ", "Show the daily report for case lists exported from other systems"),
 		Long: a.Say(`Đọc danh sách hồ sơ đã xuất từ các hệ thống chính thức (.xlsx, .xls, .csv) và cho biết gì trễ, gì đến hạn, ai giữ.
 Để danh sách các ngày trong cùng một thư mục thì biết thêm gì mới, gì đã chuyển, gì chưa thay đổi.
 Không có tệp nào: xem thử trên danh sách mẫu. Không dữ liệu nào rời máy này.`,
-			`Read the dossier lists that official systems export (.xlsx, .xls, .csv), and show what is late, what is
-due and who holds it. Keep each day's list in the same folder to also see what is new, what has moved
-and what has not changed.
+			`Show which cases are overdue, which are due and who holds them, using the lists that other systems
+export (.xlsx, .xls or .csv). The command needs no database, and no data leaves this machine.
 
-Without arguments, a sample is shown. No data leaves this machine.`),
+Keep each day's list in the same folder to also see which cases are new, have moved or have stalled.
+Without arguments, the command shows a sample.`),
 		Example: `  motcua today danh-sach-2026-12-17.xlsx
   motcua today "Danh sách" --format html > today.html
   motcua today "Danh sách" --column "Hạn xử lý=due"`,
@@ -38,7 +38,7 @@ Without arguments, a sample is shown. No data leaves this machine.`),
 	f := a.Flags(c)
 	f.Formerly("now", f.Add(&t.now, "--at TIME", "THỜI ĐIỂM xem (mặc định: 08:00 ngày của danh sách mới nhất)",
 		"Show the lists as of this time (default: 08:00 on the day of the latest list)"))
-	f.Choice(&t.format, "--format text|html|message", "text, html hoặc message (tin nhắn cho nhóm)", "Write text, a web page, or a message to paste into a group chat")
+	f.Choice(&t.format, "--format text|html|message", "text, html hoặc message (tin nhắn cho nhóm)", "Write text, a web page, or a message for a group chat")
 	t.addFlags(f)
 	return c
 }

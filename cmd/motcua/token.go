@@ -34,13 +34,14 @@ khi bị thu hồi (token revoke), hoặc khi người ấy thôi giữ vị tr�
 Với --service, khóa là của một dịch vụ có người dùng riêng, như cổng dịch vụ công. Mỗi yêu cầu nêu người được làm thay:
 Acting-For: CÔNG-CHỨC hoặc Acting-For: applicant:MÃ. Nhật ký ghi cả hai. Dịch vụ được tin lời: với heads, nó ký thay được
 người đứng đầu và làm được cả hai phần của việc cần hai người.`,
-			`Create a token that lets a program use the API with the rights of an officer. Send it in the header
-Authorization: Bearer TOKEN. It stops working when it expires, when it is revoked with token revoke,
+			`Create a token with which a program uses the API with an officer's permissions. The program sends it in
+the header "Authorization: Bearer TOKEN". The token stops working when it expires, when you revoke it,
 or when the officer no longer holds a post.
 
-With --service, the token is for a program with users of its own, such as a portal. Each request says
-whom it acts for, as Acting-For: OFFICER or Acting-For: applicant:ID, and the journal names both. The
-service is believed: with heads it can sign as a head, and be both people of a move that needs two.`),
+With --service, the token is for a program that has its own users, such as a portal. Each request names
+the user in the header "Acting-For: OFFICER" or "Acting-For: applicant:ID", and the journal records both
+the service and the user. motcua trusts that header. A service with --acts-for heads can therefore sign
+as a head, and act as both people in a move that needs two.`),
 		Example: "  motcua token new --as an --for 90d\n  motcua token new --service portal --procedure certified-copy --acts-for applicants",
 		Args:    cobra.NoArgs,
 		RunE: a.withAccess(cli.Existing, func(ctx context.Context, s *session, auth *access.Client, _ []string) error {
@@ -74,7 +75,7 @@ service is believed: with heads it can sign as a head, and be both people of a m
 	f.Add(&officer.as, "--as OFFICER", "mã hoặc họ tên công chức", "Select the officer by id or name")
 	addDistrictFlag(f, &officer.district)
 	f.Add(&service.name, "--service NAME", "cấp cho dịch vụ mang tên này, không cho công chức", "Issue the token to a service of this name, not to an officer")
-	f.Add(&service.procedures, "--procedure NAME,...", "các thủ tục mà dịch vụ được xử lý", "Let the service deal with the cases of these procedures")
+	f.Add(&service.procedures, "--procedure NAME,...", "các thủ tục mà dịch vụ được xử lý", "Let the service access the cases of these procedures")
 	f.Add(&service.actsFor, "--acts-for applicants,officers,heads", "dịch vụ làm thay ai: applicants (người nộp), officers (công chức), heads (cả người đứng đầu)",
 		"Let the service act for applicants, officers, or heads (officers and their heads)")
 	f.Add(&service.tasks, "--task NAME,...", "các tác vụ mà dịch vụ tự làm", "Let the service do these tasks")
@@ -157,7 +158,7 @@ func tokenRevokeCmd(a *app) *cobra.Command {
 func tokenRightsCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "rights",
-		Short: a.Say("Bảng quyền: ai được xem và làm gì qua máy chủ", "Show who may see and do what through the server"),
+		Short: a.Say("Bảng quyền: ai được xem và làm gì qua máy chủ", "Show the permissions of each kind of user"),
 		Args:  cobra.NoArgs,
 		RunE:  func(*cobra.Command, []string) error { return a.Print(engine.DescribeRights(a.Lang)) },
 	}

@@ -15,7 +15,7 @@ import (
 )
 
 func webhookCmd(a *app) *cobra.Command {
-	return cli.Group("webhook", a.Say("Báo cho chương trình khác mỗi khi hồ sơ thay đổi", "Tell other programs whenever a case changes"),
+	return cli.Group("webhook", a.Say("Báo cho chương trình khác mỗi khi hồ sơ thay đổi", "Manage webhooks, which notify other programs when a case changes"),
 		webhookAddCmd(a), webhookChangeCmd(a), webhookListCmd(a), webhookRemoveCmd(a), webhookRetryCmd(a))
 }
 
@@ -28,9 +28,11 @@ func webhookAddCmd(a *app) *cobra.Command {
 		Long: a.Say(`Từ nay máy chủ (serve) gửi từng mục nhật ký của địa phương đến địa chỉ này, có chữ ký theo Standard Webhooks. Không gửi dữ liệu
 cá nhân, không gửi hồ sơ bảo mật, nhưng có gửi mã của công chức.
 Máy chủ đang chạy không cần khởi động lại. Địa chỉ nội bộ cần serve --allow-webhook.`,
-			`From now on the server (serve) posts each entry of the district's cases to this address, signed as
-Standard Webhooks describes. It posts no personal values and no confidential cases, but it does post
-the ids of officers. A running server needs no restart. An internal address needs serve --allow-webhook.`),
+			`Add a webhook. The server then posts each new journal entry of the district to URL, signed according to
+Standard Webhooks. You do not need to restart the server.
+
+Events contain the ids of officers, but no personal values and no confidential cases. To post to an
+internal address, start the server with --allow-webhook.`),
 		Example: "  motcua webhook add https://portal.example/motcua\n  motcua webhook add https://portal.example/motcua --procedure certified-copy",
 		Args:    cobra.ExactArgs(1),
 		RunE: a.withStore(cli.Existing, func(ctx context.Context, s *session, args []string) error {
@@ -87,11 +89,13 @@ func webhookChangeCmd(a *app) *cobra.Command {
 	var change webhook.Change
 	c := oneWebhookCmd(a, &cobra.Command{
 		Use:   "change ID",
-		Short: a.Say("Đổi địa chỉ hoặc khóa ký của webhook, không mất sự kiện nào", "Change a webhook's address or secret, and lose no event"),
+		Short: a.Say("Đổi địa chỉ hoặc khóa ký của webhook, không mất sự kiện nào", "Change a webhook's URL or secret without losing events"),
 		Long: a.Say(`Webhook giữ nguyên vị trí, và những gì bên nhận chưa nhận được gửi lại ngay. Khóa ký mới chỉ hiện một lần.
 Người sửa trở thành người đứng tên webhook, kể cả khi không đổi gì; nhờ đó webhook đang tạm ngừng chạy lại.`,
-			`The webhook keeps its position, and what its receiver has not accepted is posted at once. A new secret is
-printed once. Whoever changes a webhook becomes its author, even without flags, and that ends a suspension.`),
+			`Change a webhook's URL or secret. The webhook keeps its position, and undelivered events are posted at once.
+A new secret is printed only once.
+
+Changing a webhook, even without flags, makes you its author and ends any suspension.`),
 		Example: "  motcua webhook change 0123456789ab --url https://new.portal.example/motcua\n  motcua webhook change 0123456789ab --new-secret",
 	}, func(ctx context.Context, s *session, id string) error {
 		doc, err := webhook.For(s.Client).Change(ctx, id, change)
@@ -119,7 +123,7 @@ printed once. Whoever changes a webhook becomes its author, even without flags, 
 func webhookRemoveCmd(a *app) *cobra.Command {
 	return oneWebhookCmd(a, &cobra.Command{
 		Use:   "remove ID",
-		Short: a.Say("Xóa ngay một webhook, bỏ cả những gì chưa gửi được", "Remove a webhook at once, and drop what it has not accepted"),
+		Short: a.Say("Xóa ngay một webhook, bỏ cả những gì chưa gửi được", "Remove a webhook and discard its undelivered events"),
 	}, func(ctx context.Context, s *session, id string) error {
 		dropped, err := webhook.For(s.Client).Remove(ctx, id)
 		if err != nil {
@@ -136,11 +140,13 @@ func webhookRemoveCmd(a *app) *cobra.Command {
 func webhookRetryCmd(a *app) *cobra.Command {
 	return oneWebhookCmd(a, &cobra.Command{
 		Use:   "retry ID",
-		Short: a.Say("Gửi lại ngay những gì bên nhận chưa nhận", "Post again now what a receiver has not accepted"),
+		Short: a.Say("Gửi lại ngay những gì bên nhận chưa nhận", "Retry a webhook's undelivered events now"),
 		Long: a.Say(`Khi bên nhận gặp lỗi, máy chủ tự gửi lại, thưa dần, và không bao giờ bỏ. Lệnh này bảo máy chủ đừng chờ nữa.
 Nó cũng gửi lại những sự kiện mà bên nhận đã từ chối hẳn.`,
-			`If a receiver fails, the server tries again by itself, less and less often, and never gives up. This tells
-it not to wait. It also posts the events that the receiver has rejected for good.`),
+			`Retry a webhook's undelivered events now, including those that the receiver rejected permanently.
+
+The server retries other failed deliveries by itself, with increasing delays and no limit on attempts.
+Use this command to skip the delay after you have fixed the receiver.`),
 	}, func(ctx context.Context, s *session, id string) error {
 		if err := webhook.For(s.Client).Retry(ctx, id); err != nil {
 			return err
@@ -163,6 +169,6 @@ func oneWebhookCmd(a *app, c *cobra.Command, run func(ctx context.Context, s *se
 		}
 		return run(ctx, s, ids[0])
 	})
-	a.Flags(c).Add(&district, "--district DISTRICT", "chỉ tìm trong địa phương này", "Look for it in this district only")
+	a.Flags(c).Add(&district, "--district DISTRICT", "chỉ tìm trong địa phương này", "Look for the webhook only in this district")
 	return c
 }

@@ -1,5 +1,5 @@
 // Package cli holds what motcua and motcua-lab share: global flags, the two languages, exit statuses, and opening
-// databases and files. It defines no verbs and knows nothing about cases.
+// databases and files. It defines no commands and knows nothing about cases.
 //
 //	program := cli.Program{Name: "motcua", Short: short, Setup: addVerbs}
 //	os.Exit(program.Run(os.Args[1:], os.Stdin, os.Stdout, os.Stderr, os.Getenv))
@@ -26,13 +26,13 @@ import (
 type Program struct {
 	Name  string
 	Short i18n.Text
-	// Setup adds the verbs to the root command, which prints the help unless Setup changes that.
+	// Setup adds the commands to the root command, which prints the help unless Setup changes that.
 	Setup func(a *App, root *cobra.Command)
 	// Renamed maps the words of a command that no longer exists, such as "overview", to what replaces it.
 	Renamed map[string]string
 }
 
-// App holds the streams, environment and global flags of a run. Verbs use nothing else for input and output, so a test
+// App holds the streams, environment and global flags of a run. Commands use nothing else for input and output, so a test
 // can run the whole program in memory.
 type App struct {
 	Name          string
@@ -40,18 +40,18 @@ type App struct {
 	Out           io.Writer
 	Err           io.Writer
 	Lang          i18n.Lang
-	JSON          bool   // --json: Out is one JSON document, or JSON lines for some verbs
+	JSON          bool   // --json: Out is one JSON document, or JSON lines for some commands
 	DB            string // --db: a SQLite file, or the address of a PostgreSQL database
 	AttachmentsAt string // --attachments: a folder, or the address of a bucket; "" means next to DB
 	Unsafe        bool   // --unsafe: accept a PostgreSQL server with unsafe settings
 
 	Getenv   func(string) string // the environment
-	IsAbroad func() bool         // if set, reports whether the verb is about a place outside Viet Nam
+	IsAbroad func() bool         // if set, reports whether the command is about a place outside Viet Nam
 
 	warnedOf []string // the former names of settings that were reported in this run
 }
 
-// Run parses args, runs one verb and returns the exit status. With --json, a verb that refuses a faulty file prints
+// Run parses args, runs one command and returns the exit status. With --json, a command that refuses a faulty file prints
 // its faults as `procedure lint` does.
 func (p Program) Run(args []string, in io.Reader, out, errw io.Writer, getenv func(string) string) int {
 	a := &App{Name: p.Name, In: in, Out: out, Err: errw, Lang: language(args, getenv), Getenv: getenv}
@@ -82,7 +82,7 @@ func (p Program) Command(a *App) *cobra.Command {
 	db := f.Add(&a.DB, "--db FILE|URL", "tệp SQLite, hoặc postgres://…; mặc định lấy từ MOTCUA_DB", "Use this SQLite file or PostgreSQL URL; also read from MOTCUA_DB")
 	db.DefValue = Redact(a.DB) // the help prints the default
 	attachments := f.Formerly("papers", f.Add(&a.AttachmentsAt, "--attachments FOLDER|URL", "nơi giữ giấy tờ: thư mục, hoặc s3://bucket/prefix; mặc định là motcua-attachments cạnh cơ sở dữ liệu",
-		"Keep uploaded papers in this folder, or at s3://bucket/prefix (default: motcua-attachments next to the database)"))
+		"Store attachments in this folder, or at s3://bucket/prefix (default: motcua-attachments next to the database)"))
 	a.AttachmentsAt, _ = a.fromEnvironment(attachments)
 	f.Add(&a.Unsafe, "--unsafe", "chấp nhận máy chủ PostgreSQL có cấu hình không an toàn", "Connect to a PostgreSQL server even if its settings are unsafe")
 	p.Setup(a, root)
@@ -177,10 +177,10 @@ func (a *App) PrintResult(d any, err error) error {
 	return a.Print(d)
 }
 
-// RunFunc is the body of a verb, for the field RunE.
+// RunFunc is the body of a command, for the field RunE.
 type RunFunc func(c *cobra.Command, args []string) error
 
-// Group returns a command that only holds verbs, and prints its help if none is given.
+// Group returns a command that only holds commands, and prints its help if none is given.
 func Group(name, short string, verbs ...*cobra.Command) *cobra.Command {
 	c := &cobra.Command{Use: name, Short: short, Args: cobra.NoArgs, RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(verbs...)

@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Attachments returns the papers of a database: the folder or bucket of --attachments if db is --db, otherwise a folder next to
+// Attachments returns the attachments of a database: the folder or bucket of --attachments if db is --db, otherwise a folder next to
 // the file. For PostgreSQL that folder is in the working directory. It fails only for a faulty address.
 func (a *App) Attachments(db string) (store.Attachments, error) {
 	place := a.AttachmentPlace(db)
@@ -46,12 +46,12 @@ func (a *App) AttachmentPlace(db string) string {
 // formerAttachments is the default folder of motcua 0.1.0, which stays in use where it exists.
 const formerAttachments = "motcua-papers"
 
-// IsBucket reports whether a place for papers is an address. A mistyped one must not become a folder.
+// IsBucket reports whether a place for attachments is an address. A mistyped one must not become a folder.
 func IsBucket(place string) bool {
 	return strings.Contains(place, "://") || strings.HasPrefix(strings.ToLower(place), "s3:")
 }
 
-// SharesAttachments reports whether another database uses the same folder of papers as --db.
+// SharesAttachments reports whether another database uses the same folder of attachments as --db.
 func (a *App) SharesAttachments(other string) bool {
 	ours, _ := os.Stat(a.AttachmentPlace(a.DB))
 	theirs, _ := os.Stat(a.AttachmentPlace(other))

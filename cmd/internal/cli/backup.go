@@ -15,7 +15,7 @@ import (
 )
 
 // Backup copies the engine's database to a SQLite file, which appears only after it is complete and verified. It sets
-// the papers and the progress of the options.
+// the attachments and the progress of the options.
 func (a *App) Backup(ctx context.Context, from *engine.Engine, to string, options backup.Options) (view.Backup, error) {
 	result, err := a.backup(ctx, from, to, options)
 	return DescribeBackup(ctx, from, to, result), err

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// Flags declares the flags of a verb. Each method takes a flag as the help shows it, such as "--out FILE", and its
+// Flags declares the flags of a command. Each method takes a flag as the help shows it, such as "--out FILE", and its
 // description in both languages. The variable's current value is the default. A mistake in a declaration panics.
 type Flags struct {
 	app  *App

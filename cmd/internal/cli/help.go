@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// localiseHelp replaces cobra's English help, for root and all its verbs, with help in the user's language.
+// localiseHelp replaces cobra's English help, for root and all its commands, with help in the user's language.
 func (a *App) localiseHelp(root *cobra.Command) {
 	root.PersistentFlags().BoolP("help", "h", false, a.Say("cách dùng", "Show help for the command"))
 	root.SetUsageFunc(func(c *cobra.Command) error {
@@ -99,27 +99,36 @@ func printFlags(p *render.Printer, set *pflag.FlagSet) {
 		if f.Hidden {
 			return
 		}
-		name, about := "    --"+f.Name, f.Usage
+		name := "    --" + f.Name
 		if f.Shorthand != "" {
 			name = "-" + f.Shorthand + ", --" + f.Name
 		}
 		name += " " + translatePlaceholders(Placeholder(f), p.Lang)
-		if !slices.Contains([]string{"", "0", "false", "[]", "0s"}, f.DefValue) {
-			about += p.Say(" (mặc định: ", " (default: ") + f.DefValue + ")"
-		}
-		rows = append(rows, []string{strings.TrimRight(name, " "), about})
+		rows = append(rows, []string{strings.TrimRight(name, " "), DescribeFlag(f, p.Lang)})
 	})
 	p.Table("  ", 2, rows...)
 }
 
+// DescribeFlag returns the description of a flag for the help, with its default and whether it is required.
+func DescribeFlag(f *pflag.Flag, lang i18n.Lang) string {
+	switch {
+	case f.Annotations[cobra.BashCompOneRequiredFlag] != nil:
+		return i18n.Textf("%s (bắt buộc)", "%s (required)", f.Usage).In(lang)
+	case slices.Contains([]string{"", "0", "false", "[]", "0s"}, f.DefValue):
+		return f.Usage
+	}
+	return i18n.Textf("%s (mặc định: %s)", "%s (default: %s)", f.Usage, f.DefValue).In(lang)
+}
+
 // placeholders translates the names of arguments and of the values of flags into Vietnamese.
 var placeholders = map[string]string{
-	"ADDRESS": "ĐỊA-CHỈ", "BASE": "MỐC", "CASE": "HỒ-SƠ", "CLOCK": "THỜI-HẠN", "COLUMN": "CỘT", "COMMAND": "LỆNH", "CURSOR": "VỊ-TRÍ",
+	"ADDRESS": "ĐỊA-CHỈ", "BASE": "MỐC", "CASE": "HỒ-SƠ", "CLOCK": "THỜI-HẠN", "CODE": "MÃ", "COLUMN": "CỘT", "COMMAND": "LỆNH", "CURSOR": "VỊ-TRÍ",
 	"DATABASE": "CƠ-SỞ-DỮ-LIỆU", "DATE": "NGÀY", "DIGEST": "MÃ-BĂM", "DISTRICT": "ĐỊA-PHƯƠNG", "DOCUMENT": "GIẤY-TỜ",
 	"DURATION": "THỜI-GIAN", "EVENT": "SỰ-KIỆN", "FIELD": "TRƯỜNG", "FILE": "TỆP", "FINDING": "DẤU-HIỆU", "FOLDER": "THƯ-MỤC",
 	"FORMAT": "DẠNG", "FROM": "TỪ", "HEADING": "TIÊU-ĐỀ", "HOST": "MÁY", "ID": "MÃ", "INDICATOR": "CHỈ-SỐ", "KEY": "KHOÁ", "KIND": "LOẠI",
-	"MEANING": "NGHĨA", "MONTH": "THÁNG", "NAME": "TÊN", "OFFICER": "CÔNG-CHỨC", "OFFSET": "MÚI-GIỜ", "ORDER": "THỨ-TỰ",
-	"OTHER": "KHÁC", "OUTCOME": "KẾT-QUẢ", "PORT": "CỔNG", "PERIOD": "KỲ", "PROCEDURE": "THỦ-TỤC", "QUERY": "TỪ-KHÓA", "ROLE": "VAI-TRÒ", "RULE": "CÁCH-TÍNH",
+	"LEVEL": "CẤP", "MEANING": "NGHĨA", "MONTH": "THÁNG", "NAME": "TÊN", "NEW": "MỚI", "NUMBER": "SỐ",
+	"OFFICER": "CÔNG-CHỨC", "OFFSET": "MÚI-GIỜ", "OLD": "CŨ", "ORDER": "THỨ-TỰ",
+	"OTHER": "KHÁC", "OUTCOME": "KẾT-QUẢ", "PORT": "CỔNG", "PERIOD": "KỲ", "PROCEDURE": "THỦ-TỤC", "ROLE": "VAI-TRÒ", "RULE": "CÁCH-TÍNH",
 	"SECRET": "KHÓA-BÍ-MẬT", "STATE": "TRẠNG-THÁI", "TASK": "TÁC-VỤ", "TEXT": "NỘI-DUNG", "TIME": "THỜI-ĐIỂM", "TO": "ĐẾN", "UNIT": "ĐƠN-VỊ",
 	"URL": "ĐỊA-CHỈ", "VALUE": "GIÁ-TRỊ", "VERSION": "PHIÊN-BẢN", "YEAR": "NĂM", "ZONE": "VÙNG-GIỜ",
 }

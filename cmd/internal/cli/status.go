@@ -42,7 +42,7 @@ func (f *ExitError) Unwrap() error { return f.Cause }
 // Text returns the message in both languages.
 func (f *ExitError) Text() i18n.Text { return f.Message }
 
-// These errors set the exit status and print nothing. A verb returns one when its output already shows the problem.
+// These errors set the exit status and print nothing. A command returns one when its output already shows the problem.
 var (
 	ErrRejected error = &ExitError{Status: StatusRejected}
 	ErrBadInput error = &ExitError{Status: StatusBadInput}
@@ -58,7 +58,7 @@ func Failed(cause error, vi, en string, args ...any) error {
 	return &ExitError{Status: StatusFailed, Message: withCause(i18n.Textf(vi, en, args...), cause), Cause: cause}
 }
 
-// Interruptible lets Ctrl-C cancel the context of a verb, and reports an interrupted run as a failure.
+// Interruptible lets Ctrl-C cancel the context of a command, and reports an interrupted run as a failure.
 func Interruptible(run RunFunc) RunFunc {
 	return func(c *cobra.Command, args []string) error {
 		ctx, stop := signal.NotifyContext(c.Context(), os.Interrupt)
@@ -120,7 +120,7 @@ func withHint(message i18n.Text, separator string, hint i18n.Text) i18n.Text {
 	return i18n.Join([]i18n.Text{message, hint}, separator)
 }
 
-// hintFor says what to do about an error of the engine. The engine knows no verbs or flags, so this table adds them:
+// hintFor says what to do about an error of the engine. The engine knows no commands or flags, so this table adds them:
 // after its suggestions for an unknown name, and in place of any other hint.
 func hintFor(err error) i18n.Text {
 	e, refused := &engine.Error{}, &engine.RefusedError{Refusal: &casefile.Refusal{}}
@@ -139,10 +139,10 @@ func hintFor(err error) i18n.Text {
 		{isName, "xem motcua district show", "see motcua district show"},
 		{e.Noun == engine.NounClock || e.Noun == engine.NounEntry, "xem motcua case show", "see motcua case show"},
 		{e.Noun == engine.NounTime, "chỉnh lại đồng hồ của máy; nếu đồng hồ đúng, chạy motcua recover clock NGÀY GIỜ",
-			"put the machine's clock right or, if it is right, run motcua recover clock DATE TIME"},
+			"correct the system clock or, if it is right, run motcua recover clock DATE TIME"},
 		{e.Noun == engine.NounCalendar, "xem motcua case show --json", "see motcua case show --json"},
 		{e.Noun == engine.NounDocument && e.Kind == engine.ErrUnavailable, "kiểm tra --attachments, và ổ đĩa hoặc bucket", "check --attachments, and the disk or the bucket"},
-		{e.Noun == engine.NounDocument, "nộp bằng --doc GIẤY-TỜ=TỆP", "hand it in with --doc DOCUMENT=FILE"},
+		{e.Noun == engine.NounDocument, "nộp bằng --doc GIẤY-TỜ=TỆP", "attach it with --doc DOCUMENT=FILE"},
 		{e.Noun == access.NounToken, "xem motcua token list", "see motcua token list"},
 		{errors.Is(err, store.ErrCorrupt), "chạy motcua audit replay", "run motcua audit replay"},
 		{errors.Is(err, store.ErrNotVirtual), "bỏ thời điểm, hoặc tạo cơ sở dữ liệu với migrate --virtual-clock",

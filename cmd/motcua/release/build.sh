@@ -5,7 +5,7 @@
 #
 # For each of MOTCUA_PLATFORMS it writes an archive with third-party notices, for Linux also a Debian
 # package and a container image, and at the end SHA256SUMS. It needs Go, git, GNU tar, and Debian's
-# ca-certificates and tzdata for the image. The tools nfpm and umoci are pinned in go.mod, here.
+# ca-certificates and tzdata for the image. The tools nfpm, umoci and go-md2man are pinned in go.mod, here.
 set -euo pipefail
 umask 022
 
@@ -52,6 +52,30 @@ notices() {
     done
 }
 
+# manuals FOLDER writes a man page for each command, from its section of the command reference.
+manuals() {
+  mkdir -p "$1"
+  awk -v folder="$1" -v release="\"${created%T*}\" \"motcua ${version#v}\"" '
+    /^## / { page = "" }
+    /^##+ motcua/ {
+      close(page)
+      name = $2
+      for (i = 3; i <= NF; i++) name = name "-" $i
+      page = folder "/" name ".1"
+      getline; getline # the summary
+      printf "%% \"%s\" 1 %s \"motcua manual\"\n\n# NAME\n\n%s - %s\n\n# SYNOPSIS\n", toupper(name), release, name, $0 >page
+      next
+    }
+    /^\*\*[A-Za-z ]+\*\*$/ { gsub(/\*/, ""); $0 = "# " toupper($0) }
+    /^- \[motcua/ { sub(/\[/, "**"); sub(/\]\([^)]*\)/, "**") }
+    page { print >page }
+  ' cmd/motcua/docs/reference/commands.md
+  for page in "$1"/*.1; do
+    "$work/go-md2man" <"$page" | gzip -9n >"$page.gz"
+    rm "$page"
+  done
+}
+
 # image ARCH FILE writes an OCI archive: the program on an empty base, with Mozilla's certificate
 # authorities, and Vietnam's time for the nightly backup.
 image() {
@@ -90,6 +114,7 @@ for platform in $platforms; do
     --add-file=cmd/internal/server/alerts.yaml HEAD LICENSE README.md CHANGELOG.md cmd/motcua/docs procedures/LANGUAGE.md
   written+=("$archive")
   if [ "$os" = linux ]; then
+    manuals "$stage/man"
     deb=motcua_${version#v}_$arch.deb
     VERSION=$version ARCH=$arch STAGE=$stage "$work/nfpm" package --config "$here/nfpm.yaml" --target "$out/$deb" >/dev/null
     image "$arch" "$out/$name.oci.tar"

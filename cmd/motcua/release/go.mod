@@ -4,6 +4,7 @@ module github.com/motcua/motcua/cmd/motcua/release
 go 1.26.4
 
 tool (
+	github.com/cpuguy83/go-md2man/v2
 	github.com/goreleaser/nfpm/v2/cmd/nfpm
 	github.com/opencontainers/umoci/cmd/umoci
 )
