@@ -23,8 +23,7 @@ func readText(t *testing.T, file string) string {
 	return string(text)
 }
 
-// untestedBlocks returns the blocks of Go and YAML in a guide that no example has, line for line. The
-// part for TypeScript has a test of its own.
+// untestedBlocks returns the blocks of Go and YAML in a guide that no example has, line for line.
 func untestedBlocks(t *testing.T, guide string) (untested []string) {
 	files, err := filepath.Glob("examples/*/*.*")
 	Must(t, err)
@@ -32,7 +31,6 @@ func untestedBlocks(t *testing.T, guide string) (untested []string) {
 	for _, file := range append(files, "example_test.go", "../adapters/postgres/example_test.go") {
 		examples = append(examples, indentation.ReplaceAllString("\n"+readText(t, file), ""))
 	}
-	guide, _, _ = strings.Cut(guide, "\n## Over HTTP")
 	for _, block := range codeBlock.FindAllStringSubmatch(guide, -1) {
 		code := indentation.ReplaceAllString("\n"+block[1], "")
 		if !slices.ContainsFunc(examples, func(example string) bool { return strings.Contains(example, code) }) {
@@ -47,7 +45,7 @@ func TestGuidesShowTheExamples(t *testing.T) {
 	if !strings.Contains(readText(t, "../README.md"), "```go\n"+readText(t, "examples/first/main.go")+"```") {
 		t.Error("the README does not show the first program whole")
 	}
-	guide := readText(t, "../cmd/motcua/docs/go.md")
+	guide := readText(t, "../cmd/motcua/docs/go.md") + readText(t, "../cmd/motcua/docs/reference/library.md")
 	for _, block := range untestedBlocks(t, guide) {
 		t.Errorf("no example has this block of the guide:\n%s", block)
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Mapping describes how to read a foreign log as cases of a procedure. docs/reference/mapping.md
+// Mapping describes how to read a foreign log as cases of a procedure. docs/reference/event-logs.md
 // documents its file. Whatever it does not name is not checked.
 type Mapping struct {
 	Procedure string
@@ -162,7 +162,7 @@ func (f *faults) err(file string) error {
 
 func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
 
-// UnitRule describes how to read the holding unit from an event. docs/reference/mapping.md documents
+// UnitRule describes how to read the holding unit from an event. docs/reference/event-logs.md documents
 // it. A rule with only one From attribute reads that attribute as it is.
 type UnitRule struct {
 	Name   string

@@ -77,15 +77,15 @@ func TestUnitRulesThatCannotBe(t *testing.T) {
 	}
 }
 
-// The examples of mapping.md parse.
+// The examples of event-logs.md parse.
 func TestMappingOfTheDescription(t *testing.T) {
-	b, err := os.ReadFile("../../cmd/motcua/docs/reference/mapping.md")
+	b, err := os.ReadFile("../../cmd/motcua/docs/reference/event-logs.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	blocks := strings.Split(string(b), "```yaml\n")
 	doc, _, _ := strings.Cut(blocks[len(blocks)-1], "```")
-	m, err := ParseAnalysisMapping("mapping.md", []byte(doc))
+	m, err := ParseAnalysisMapping("event-logs.md", []byte(doc))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -28,7 +28,7 @@ export function planted(c: components["schemas"]["CaseDetail"]) {
 }
 `
 
-// The part of the developer's guide for TypeScript is followed as it stands: a client is generated from the
+// The TypeScript section of the HTTP guide is followed as it stands: a client is generated from the
 // server's description, its code is type-checked, and a page of another origin moves a case in a browser.
 func TestGuideForTypeScript(t *testing.T) {
 	browsertest.Chromium(t)
@@ -37,11 +37,11 @@ func TestGuideForTypeScript(t *testing.T) {
 		modules = filepath.Dir(filepath.Dir(browsertest.FromNPM(t, name, "package.json")))
 	}
 	t.Parallel()
-	readme, err := os.ReadFile("docs/go.md")
+	readme, err := os.ReadFile("docs/http.md")
 	must(t, err)
 	procedure, err := os.ReadFile(filepath.Join(repository, "engine/examples/planning/planning.yaml"))
 	must(t, err)
-	_, guide, _ := strings.Cut(string(readme), "\n## Over HTTP, from TypeScript\n")
+	_, guide, _ := strings.Cut(string(readme), "\n## Use it from TypeScript\n")
 	guide, _, _ = strings.Cut(guide, "\n## ")
 
 	// The guide's last command waits, with the server still running, until the browser is done.

@@ -1,5 +1,5 @@
 # How the public WABO receipt-phase log says what the procedure says. `motcua eventlog check` reads this file when it stands
-# beside the procedure; the format is described in cmd/motcua/docs/reference/mapping.md.
+# beside the procedure; the format is described in cmd/motcua/docs/reference/event-logs.md.
 mapping: 1
 procedure: environmental-permit-receipt
 calendar: weekdays

@@ -1,5 +1,5 @@
 # Alerts for Prometheus, which must scrape every server's --manage-listen under the job name motcua, every 15 seconds.
-# The guide for an operator lists the values of the label "what".
+# The documentation (reference/alerts.md) lists the values of the label "what".
 groups:
   - name: motcua
     interval: 10s

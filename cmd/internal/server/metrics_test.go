@@ -168,7 +168,7 @@ func TestAlertsMatchTheMetricsAndTheGuide(t *testing.T) {
 		must(t, err)
 		return string(b)
 	}
-	rules, tests, guide := read("alerts.yaml"), read("alerts_test.yaml"), read("../../motcua/docs/operations.md")
+	rules, tests, guide := read("alerts.yaml"), read("alerts_test.yaml"), read("../../motcua/docs/reference/alerts.md")
 	for _, metric := range regexp.MustCompile(`\bmotcua_\w+`).FindAllString(rules, -1) {
 		if !strings.Contains(served, "\n"+metric+" ") && !strings.Contains(served, "\n"+metric+"{") {
 			t.Errorf("%s is not served", metric)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Check a proof of one case, by rules 1 to 6 of "The formats" in the auditor's guide.
+"""Check a proof of one case, by rules 1 to 6 of cmd/motcua/docs/reference/proofs.md.
 Usage: check_proof.py FILE. Exits with 0 if the proof holds, and with 1 if it does not."""
 import base64
 import hashlib
