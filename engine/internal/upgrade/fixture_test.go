@@ -95,19 +95,34 @@ type expected struct {
 	}
 }
 
+// shipped is what came with a release: the template of imported procedures, and the versions of the procedures that the ward runs.
+type shipped struct {
+	template string
+	versions map[string]int
+}
+
+var shippedBy = map[string]shipped{
+	"0.1.0": {"one-stop-1", map[string]int{"birth-bundle": 3, "birth-registration": 3, "residence-registration": 2}},
+	"0.2.0": {"one-stop-2", map[string]int{"birth-bundle": 4, "birth-registration": 4, "record-answer": 1}},
+}
+
 // fixture is a private copy of what one release wrote to one store.
 type fixture struct {
 	backend
 	address, attachments string
 	seals                sealfolder.Folder
 	want                 expected
+	shipped              shipped
 }
 
-// releases returns the folders of all releases.
-func releases(t *testing.T) []string {
-	dirs, err := filepath.Glob("testdata/*.*.*")
-	if err != nil || len(dirs) == 0 {
+// releases returns the folders of all releases. A folder that has only its generator is not a release yet.
+func releases(t *testing.T) (dirs []string) {
+	sums, err := filepath.Glob("testdata/*/migrations.sum")
+	if err != nil || len(sums) == 0 {
 		t.Fatalf("found no release in testdata: %v", err)
+	}
+	for _, file := range sums {
+		dirs = append(dirs, filepath.Dir(file))
 	}
 	return dirs
 }
@@ -129,6 +144,7 @@ func forEachFixture(t *testing.T, test func(*testing.T, fixture)) {
 func loadFixture(t *testing.T, release string, b backend) fixture {
 	dir := filepath.Join(release, b.name)
 	f := fixture{backend: b, address: b.load(t, dir), attachments: t.TempDir(), seals: sealfolder.Folder(filepath.Join(dir, "seals"))}
+	f.shipped = shippedBy[filepath.Base(release)]
 	must(t, os.CopyFS(f.attachments, os.DirFS(filepath.Join(dir, "attachments"))))
 	text, err := os.ReadFile(filepath.Join(dir, "expected.json"))
 	must(t, err)

@@ -110,7 +110,7 @@ func (in *installation) checkConfidentialCase(t *testing.T) {
 	}
 }
 
-// checkTotals checks that the overview leaves out the confidential case, which the release counted.
+// checkTotals checks that the overview leaves out the confidential case, which release 0.1.0 counted.
 func (in *installation) checkTotals(t *testing.T) {
 	all, err := in.operator().Cases(t.Context(), engine.Query{Own: true})
 	must(t, err)
@@ -132,8 +132,8 @@ func (in *installation) checkVersions(t *testing.T) {
 	p, err := in.operator().Procedure(t.Context(), "licence", 1)
 	must(t, err)
 	equal(t, "the reworded title", p.Title.VI, "Cấp lại giấy phép bị mất")
-	if !strings.Contains(string(p.File), "follows: one-stop-1") {
-		t.Errorf("the imported file does not follow one-stop-1:\n%s", p.File)
+	if !strings.Contains(string(p.File), "follows: "+in.shipped.template+"\n") {
+		t.Errorf("the imported file does not follow %q:\n%s", in.shipped.template, p.File)
 	}
 
 	// Without a version, Adopt takes the highest one that is not withdrawn.
@@ -147,18 +147,18 @@ func (in *installation) checkVersions(t *testing.T) {
 	equal(t, "the version of a new case", c.Identity, p.Identity)
 }
 
-// checkWardFile loads the ward's file as the release's guide wrote it, without versions. It names procedures that no
+// checkWardFile loads the ward's file as the release's guide wrote it, without versions. It may name procedures that no
 // longer ship, and others that ship in a later version, which loading must not adopt.
 func (in *installation) checkWardFile(t *testing.T) {
 	file, err := admin.For(in.operator()).DistrictFile(t.Context())
 	must(t, err)
 	text := regexp.MustCompile(`\{version: \d+\}`).ReplaceAllString(file.File, "{}")
-	equal(t, "the file names a procedure that has left the catalogue", strings.Contains(text, "residence-registration: {}"), true)
 	_, err = admin.For(in.operator()).LoadDistrict(t.Context(), engine.File{Name: "ward.yaml", Text: []byte(text)}, admin.LoadOptions{})
 	must(t, err)
 	ward, err := in.operator().District(t.Context())
 	must(t, err)
-	for name, version := range map[string]int{"birth-bundle": 3, "birth-registration": 3, "residence-registration": 2} {
+	for name, version := range in.shipped.versions {
+		equal(t, "the file names "+name+" without a version", strings.Contains(text, name+": {}"), true)
 		equal(t, "the version of "+name, ward.Runs(name).Version, version)
 	}
 }
