@@ -19,7 +19,8 @@ contents:
   - {src: cmd/motcua/release/motcua.yaml, dst: /etc/motcua/motcua.yaml, type: config}
   - {src: cmd/motcua/release/environment, dst: /etc/motcua/environment, type: config, file_info: {mode: 0600}}
   - {src: cmd/internal/server/alerts.yaml, dst: /usr/share/motcua/alerts.yaml}
-  - {src: cmd/motcua/docs/operations.md, dst: /usr/share/doc/motcua/README.md}
+  - {src: cmd/motcua/docs, dst: /usr/share/doc/motcua/docs, type: tree}
+  - {src: CHANGELOG.md, dst: /usr/share/doc/motcua/CHANGELOG.md}
   - {src: "${STAGE}/man/*.1.gz", dst: /usr/share/man/man1/, expand: true}
   - {src: LICENSE, dst: /usr/share/doc/motcua/copyright}
   - {src: "${STAGE}/NOTICES.txt", dst: /usr/share/doc/motcua/NOTICES.txt, expand: true}
