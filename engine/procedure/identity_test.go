@@ -129,7 +129,7 @@ func TestWhatChangesIdentity(t *testing.T) {
 				t.Errorf("identity changed: %v\n%s\n%s", got, a.Canonical(), b.Canonical())
 			}
 			if got := a.Wording != b.Wording; got != r.wording {
-				t.Errorf("wording changed: %v\n%s\n%s", got, a.wordingForm(), b.wordingForm())
+				t.Errorf("wording changed: %v\n%s\n%s", got, a.Texts(), b.Texts())
 			}
 		})
 	}
@@ -285,7 +285,7 @@ func TestGoldenIdentities(t *testing.T) {
 		if m == nil {
 			t.Fatal(faults)
 		}
-		got := "identity " + m.Identity + "\nwording " + m.Wording + "\n" + string(m.Canonical()) + "\n" + string(m.wordingForm()) + "\n"
+		got := "identity " + m.Identity + "\nwording " + m.Wording + "\n" + string(m.Canonical()) + "\n" + string(m.Texts()) + "\n"
 		path := filepath.Join("testdata", "identity", d.Name+".golden")
 		if *update {
 			if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
