@@ -127,6 +127,12 @@ func TestTheReferenceListsEveryIndicator(t *testing.T) {
 	}
 	_, rows := reference(t, "Findings")
 	compare(t, rows, want)
+	explained := readAll(t, "../../cmd/motcua/docs/reference/findings.md")
+	for id := range want {
+		if !strings.Contains(explained, "`"+id+"`") {
+			t.Errorf("reference/findings.md does not explain %s", id)
+		}
+	}
 }
 
 // notInJSON says, for each field of a case that its JSON omits, where a program gets the same facts.
