@@ -105,7 +105,7 @@ func (s *storeSource) Read(rows []store.Row) ([]replay.StoredCase, error) {
 	}
 	end, all := s.end(district).Log, make([]replay.StoredCase, len(rows))
 	for i, journal := range journals {
-		all[i] = replay.StoredCase{Row: rows[i], Journal: journal, Dependents: dependents[i], IsObsolete: node.IsObsolete(&dependents[i].Summary)}
+		all[i] = replay.StoredCase{Row: rows[i], Journal: journal, Dependents: dependents[i]}
 		if n := slices.IndexFunc(journal, func(r store.Record) bool { return r.Position > end }); n >= 0 {
 			all[i].Journal, all[i].HasMovedOn = journal[:n], true
 		}

@@ -22,9 +22,6 @@ import (
 )
 
 const (
-	// summaryEdition is the version of record.FullSummary and of the detectors that it calls. A
-	// program with a newer edition rebuilds all summaries, while work goes on.
-	summaryEdition = 5
 	// summaryPause is how long a running node lets entries accumulate, so that several
 	// changes of a case are summarised once.
 	summaryPause = 20 * time.Second
@@ -36,13 +33,9 @@ const (
 	summaryLife = 24 * time.Hour
 )
 
-// editionOf returns the edition of a district's summaries. A corrected calendar raises it,
-// because it may refute findings.
-func editionOf(state *register.State) int64 { return summaryEdition<<40 | state.CalendarPosition() }
-
 // editionUpTo returns the highest edition that is possible with a register of that length,
 // without reading the register.
-func editionUpTo(register int64) int64 { return summaryEdition<<40 | register }
+func editionUpTo(register int64) int64 { return record.LowestSummaryEdition | register }
 
 // summarise runs the summary reader of a district, and then renews outdated summaries.
 func (n *Node) summarise(ctx context.Context, w *districtWorker, now time.Time) error {
@@ -84,7 +77,7 @@ func (n *Node) summarise(ctx context.Context, w *districtWorker, now time.Time) 
 // renewSummaries rebuilds the summaries that are of an older edition or due for renewal.
 func (n *Node) renewSummaries(ctx context.Context, state *register.State, now time.Time, errs *errorList) error {
 	for ctx.Err() == nil {
-		ids, err := n.Store.Outdated(ctx, state.District, editionOf(state), now, readerPage)
+		ids, err := n.Store.Outdated(ctx, state.District, record.SummaryEdition(state), now, readerPage)
 		if err != nil {
 			return err
 		}
@@ -167,7 +160,7 @@ func (n *Node) Unsummarised(ctx context.Context, district string) ([]uuid.UUID, 
 		cases[rec.Case] = true
 	}
 	// Summaries of an older program count as missing until a writer has renewed them.
-	outdated, err := n.Store.Outdated(ctx, district, summaryEdition<<40, time.Time{}, math.MaxInt32)
+	outdated, err := n.Store.Outdated(ctx, district, editionUpTo(0), time.Time{}, math.MaxInt32)
 	for _, id := range outdated {
 		cases[id] = true
 	}
@@ -195,9 +188,6 @@ func (n *Node) HasObsoleteSummaries(ctx context.Context, log Log) (bool, error) 
 	ids, err := n.Store.Outdated(ctx, log.District, editionUpTo(0), time.Time{}, 1)
 	return len(ids) > 0, err
 }
-
-// IsObsolete reports whether an older program wrote a summary, so that no query believes it.
-func IsObsolete(s *store.Summary) bool { return s.Edition < summaryEdition<<40 }
 
 // Count is [store.Summaries.Count] without the confidential cases. Every shared total comes from here.
 //
@@ -281,7 +271,7 @@ func (n *Node) provisionalSummary(ctx context.Context, state *register.State, id
 		return store.Summary{}, err
 	}
 	row, err := record.Summary(c.Machine, c.Case)
-	row.Edition, row.RefreshAt = editionOf(state), now.Add(renewalInterval)
+	row.Edition, row.RefreshAt = record.SummaryEdition(state), now.Add(renewalInterval)
 	return row, err
 }
 
@@ -320,7 +310,7 @@ func (n *Node) summaryOf(ctx context.Context, state *register.State, id uuid.UUI
 		found = finding.Replaced(found)
 	}
 	row, err := record.FullSummary(state, m, c, h, found)
-	if row.Edition, row.RefreshAt = editionOf(state), next; !c.Ended() {
+	if row.Edition, row.RefreshAt = record.SummaryEdition(state), next; !c.Ended() {
 		row.RefreshAt = calendar.Sooner(now.Add(summaryLife), next)
 	}
 	if slices.ContainsFunc(found, func(f finding.Finding) bool { return f.UntilReplaced }) && c.MayBeReplaced(state.LatestCalendar(), now) {

@@ -12,6 +12,17 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
+// LowestSummaryEdition is the lowest edition that this program writes; no query believes a summary below it. Its high
+// bits are the version of [FullSummary] and of the detectors. A program with a newer one rebuilds all summaries, while
+// work goes on.
+const LowestSummaryEdition = 5 << 40
+
+// SummaryEdition returns the edition of a district's summaries. A corrected calendar raises it,
+// because it may refute findings.
+func SummaryEdition(state *register.State) int64 {
+	return LowestSummaryEdition | state.CalendarPosition()
+}
+
 // AwaitsHead begins Summary.AwaitsAnswerFrom while a correction is pending. It names nobody,
 // because who may confirm changes with leave, without a change of the case.
 const AwaitsHead = "?"

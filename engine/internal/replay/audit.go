@@ -91,8 +91,6 @@ type StoredCase struct {
 	Row     store.Row
 	Journal []store.Record
 	store.Dependents
-	// IsObsolete reports that no query believes the summary.
-	IsObsolete bool
 	// HasMovedOn reports that the case has moved, or was opened, since the audit began. The journal then ends
 	// where it did at that time, and the rest may be newer.
 	HasMovedOn bool

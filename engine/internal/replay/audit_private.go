@@ -17,6 +17,10 @@ import (
 // journal. It collects the absent values, because their erasure may be recorded in a related case.
 func (ca *caseAudit) auditPrivate() error {
 	values := ca.stored.Private
+	if ca.isAuditCopy && len(values) > 0 { // otherwise the mark of an audit copy would excuse any missing value
+		return ca.discrepancy(values[0].Seq, i18n.T("bản sao để kiểm tra không có dữ liệu cá nhân, nhưng bản này lại có",
+			"an audit copy has no personal values, but this one has some"))
+	}
 	present := map[casefile.Commitment]bool{}
 	for _, p := range values {
 		if isForSearch(p) {

@@ -76,11 +76,15 @@ func (ca *caseAudit) summaryAt(seq int64, at time.Time, isReplaced bool) (row st
 
 // auditSummary compares the case's stored summary with the rebuilt one.
 func (ca *caseAudit) auditSummary() error {
-	got, isObsolete := ca.stored.Summary, ca.stored.IsObsolete
+	got := ca.stored.Summary
+	isObsolete := got.Edition < record.LowestSummaryEdition
 	ca.isListed = got.Case == ca.row.Case && got.Opened.Equal(ca.c.Opened)
-	mayLag := ca.position > ca.summarised.Log
+	passed := ca.c.Seq // the entries that the cursor has passed, which the summary must reflect
+	for passed > 0 && ca.stored.Journal[passed-1].Position > ca.summarised.Log {
+		passed--
+	}
 	switch {
-	case !ca.isListed && mayLag, got.Seq > ca.c.Seq && ca.IsLive():
+	case got.Case != ca.row.Case && passed == 0:
 		return nil
 	case !ca.isListed:
 		return ca.wrongSummary(i18n.Text{VI: "thiếu hồ sơ này, hoặc sai ngày tiếp nhận", EN: "the case is missing, or has another date of receipt"})
@@ -91,7 +95,7 @@ func (ca *caseAudit) auditSummary() error {
 			VI: "hồ sơ được ghi là do phiên bản cũ của chương trình tính, dù tất cả đã được tính lại",
 			EN: "the case is marked as computed by an older release, although all cases have been computed again",
 		})
-	case got.Seq < 1, got.Seq > ca.c.Seq, got.Seq < ca.c.Seq && !mayLag:
+	case got.Seq < max(1, passed), got.Seq > ca.c.Seq: // the journal was read after the summary
 		return ca.wrongSummary(journal.Differs("seq", got.Seq, ca.c.Seq))
 	case difference(got, ca.summary).IsZero():
 		return nil
@@ -105,6 +109,9 @@ func (ca *caseAudit) auditEarlierSummary(got store.Summary) error {
 	until, isVirtual, err := ca.Clock()                   // a node may have renewed it since the audit began
 	if err != nil || isVirtual && until.Before(ca.c.At) { // auditClock reports a clock that was set back
 		return err
+	}
+	if got.Edition > record.SummaryEdition(ca.state) {
+		got.RefreshAt = time.Time{} // no node renews such a summary
 	}
 	if !got.RefreshAt.IsZero() && !got.RefreshAt.After(until) {
 		until = got.RefreshAt.Add(-calendar.Tick)

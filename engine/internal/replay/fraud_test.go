@@ -106,6 +106,48 @@ var frauds = []attack{
 		s.recount()
 		s.onBoth(view.CheckSummary, "in case lists")
 	}},
+	{"summaries are removed that the cursor has passed", func(s *scene) {
+		s.play(open(thursday, "new"), settle(thursday), move(thursday, "new", "pass", "an"))
+		s.db.exec(s, "update @reader set position = (select max(position) - 1 from @journal) where reader = 'summary'")
+		s.onBoth("")
+		s.db.exec(s, "delete from @summary where opened_at = (select max(opened_at) from @summary)")
+		s.recount()
+		s.onBoth(view.CheckSummary, "the case is missing")
+	}},
+	{"a summary is passed off as newer than the audit", func(s *scene) {
+		s.db.exec(s, "update @summary set seq = seq + 1, late = false")
+		s.recount()
+		s.onBoth(view.CheckSummary, "in case lists")
+	}},
+	{"a summary that lags is moved to another date of receipt", func(s *scene) {
+		s.db.exec(s, "delete from @reader where reader = 'summary'")
+		s.db.exec(s, "update @summary set opened_at = changed_at, late = false where late")
+		s.recount()
+		s.onBoth(view.CheckSummary, "another date of receipt")
+	}},
+	{"a summary is kept from being renewed", func(s *scene) {
+		s.configure = func(c *engine.Config) { c.Indicators = nil } // the standard ones
+		s.start(s.store)
+		s.play(load(thursday, "an", wardFile), open(thursday.Add(time.Minute), "new"), settle(thursday.Add(7*day)))
+		const ofNew = " where opened_at = (select max(opened_at) from @summary)"
+		s.db.exec(s, "create table @early as select found, asked, again_at from @summary"+ofNew)
+		s.play(settle(thursday.Add(60 * day)))
+		s.db.exec(s, "update @summary set (found, asked, again_at) = (select * from @early)"+ofNew)
+		s.db.exec(s, "drop table @early")
+		s.recount()
+		s.onBoth("") // a server renews it in its next round
+		s.db.exec(s, "update @summary set edition = edition + 1000"+ofNew)
+		s.onBoth(view.CheckSummary, "the list of findings is")
+	}},
+	{"a database is passed off as an audit copy, to excuse a missing value", func(s *scene) {
+		if s.db.schema != "" {
+			return // a copy is always a file
+		}
+		s.db.exec(s, "insert into copy select 1, max(last_at), 1 from district")
+		defer s.db.exec(s, "delete from copy")
+		s.db.exec(s, "delete from private where case_id = (select min(case_id) from cases)")
+		s.isCaught(nil, view.CheckRules, "an audit copy has no personal values")
+	}},
 	{"a summary is passed off as that of an older release", func(s *scene) {
 		s.db.exec(s, "update @summary set edition = 0, late = false")
 		s.recount()
