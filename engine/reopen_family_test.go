@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
@@ -148,6 +149,28 @@ func (f family) want(state, kinds string) {
 	f.T.Helper()
 	if got := EntryKinds(f.Entries("ward", f.id)); f.parent().State != state || !strings.HasSuffix(got, kinds) {
 		f.T.Fatalf("in %s after «%s», want %s after «%s»", f.parent().State, got, state, kinds)
+	}
+}
+
+// A parent that returns to a wait from before its clock started is no longer late.
+func TestTheAuditListsAReopeningThatUndoesLateness(t *testing.T) {
+	for days, want := range map[int][]string{1: nil, 4: {"correction by chi"}} {
+		f := newFamily(t, "within: 8 working days", "within: 2 working days, starts: [sign]")
+		f.inChild(0, "agree", Monday.Add(time.Hour))
+		f.inChild(1, "agree", Monday.Add(time.Hour))
+		f.inChild(0, engine.Reopen, Monday.AddDate(0, 0, days))
+		f.do("", confirm("chi", Monday.AddDate(0, 0, days)))
+		v, err := audit.Store(t.Context(), f.Store, nil)
+		Must(t, err)
+		var got []string
+		for _, x := range v.Findings {
+			if x.By != "" {
+				got = append(got, fmt.Sprintf("%s by %s", x.Check, x.By))
+			}
+		}
+		if !v.OK || !slices.Equal(got, want) {
+			t.Errorf("after %d days the audit lists %q, want %q: %s", days, got, want, v.Verdict.EN)
+		}
 	}
 }
 

@@ -258,6 +258,16 @@ var acts = []attack{
 		o.do(march(20, 9), "waiting", engine.Applicant, "withdraw")
 		o.lists("adoption by command line: favoured, later, unclocked")
 	}},
+	{"a confidential version takes cases out of the figures", func(s *scene) {
+		o := newOffice(s)
+		o.adopt(march(9, 8), "licence", 2, "legal: {basis", "confidential: true\nlegal: {basis")
+		o.open(march(9, 9), "prompt")
+		o.do(march(16, 9), "prompt", "an", "grant")
+		o.lists()
+		o.open(march(16, 9), "hidden")
+		o.do(march(27, 9), "hidden", "an", "grant")
+		o.lists("adoption by command line: ") // it is counted, but not named
+	}},
 	{"cases are migrated to a longer limit", func(s *scene) {
 		o := newOffice(s)
 		o.open(march(9, 9), "prompt")

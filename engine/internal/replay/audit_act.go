@@ -170,7 +170,10 @@ func (ca *caseAudit) versionActs() (acts []act) {
 	}
 	if inForce.Version != pinned.Version && ca.hasOtherLimits(inForce, pinned) {
 		what := textVersionOfReceipt
-		if chosen.Kind == casefile.CorrectionDeclined {
+		switch chosen.Kind {
+		case casefile.Opened:
+			what = textVersionNotInForce
+		case casefile.CorrectionDeclined:
 			what = textVersionKept
 		}
 		acts = append(acts, entryAct(view.CheckCorrection, chosen, chosen.Actor, what, func(p *casefile.Premises) {
@@ -196,7 +199,7 @@ func (ca *caseAudit) versionActs() (acts []act) {
 
 // hasOtherLimits reports whether the choice between two versions can change the result of the case.
 func (ca *caseAudit) hasOtherLimits(before, after *procedure.Machine) bool {
-	return len(before.Clocks) == 0 || !ca.c.Ended() || slices.ContainsFunc(before.Clocks, func(was *procedure.Clock) bool {
+	return len(before.Clocks) == 0 || !ca.c.Ended() || before.Confidential != after.Confidential || slices.ContainsFunc(before.Clocks, func(was *procedure.Clock) bool {
 		is := after.Clock(was.Name)
 		return is == nil || !was.RunsLike(is) || !was.Within.Equal(is.Within)
 	})
@@ -301,6 +304,9 @@ func (r *recount) isWorseWithout(acts ...act) bool {
 			isStep, wouldStep = resultIf(run.WasLate, stepOverdue), resultIf(run.WouldBeLate, stepOverdue)
 		}
 	}
+	if r.m.Confidential && p.Machine != nil && !p.Machine.Confidential { // no figure counts it as it is
+		is, isStep = onTime, onTime
+	}
 	return max(would, wouldStep) > max(is, isStep)
 }
 
@@ -353,6 +359,7 @@ var (
 	textVersionOfReceipt = i18n.T("ghi thời điểm nhận sớm hơn, nên hồ sơ theo phiên bản cũ", "stated an earlier receipt, which gave a case an earlier version")
 	textVersionKept      = i18n.T("bác thời điểm nhận sớm hơn, nhưng hồ sơ vẫn theo phiên bản của thời điểm ấy",
 		"declined an earlier receipt, but the case kept the version of that time")
+	textVersionNotInForce = i18n.T("tiếp nhận hồ sơ theo phiên bản cũ hơn phiên bản đang áp dụng", "opened a case under an earlier version than the one in force")
 	textVoidedAsDuplicate = i18n.T("hủy hồ sơ đã quá hạn vì trùng", "voided an overdue case as a duplicate")
 	textEnteredAgain      = i18n.T("hủy hồ sơ, sau đó hồ sơ được tiếp nhận lại với thời hạn dài hơn", "voided a case, which was entered again with a longer time limit")
 	textRefiled           = i18n.T("ghi rút hoặc từ chối hồ sơ, sau đó hồ sơ được nộp lại", "ended a case as withdrawn or refused, which was then filed again")
