@@ -223,29 +223,18 @@ func (d warningIgnored) find(s *search) {
 // due in one-stop systems; clock-stopping misuse in the literature). One early stop is
 // lawful, and so is one that ends at the procedure's own limit. Waits for the applicant
 // are left to the supplement detectors. A unit that received the case with the clock
-// already nearly out has no choice of timing and is not reported. Sending the case to a
-// program counts as a suspension once it has come back unanswered. It cannot know whether
-// the ground was good, nor whether the officer knew that the program was down.
+// already nearly out has no choice of timing and is not reported. It cannot know whether
+// the ground was good.
 type parkedClock struct {
 	left, times int
 	longest     calendar.Limit
 }
 
 func (d parkedClock) find(s *search) {
+	d.findUnanswered(s)
 	var stops []int64
-	var sent *history.Entry // with which an officer gave the case to the program that has it
 	for i := range s.Entries {
 		e := &s.Entries[i]
-		if e.Kind.ChangesState() {
-			if sent != nil && e.Actor != casefile.Program && e.Outcome == "" {
-				if stops = append(stops, sent.Seq); len(stops) >= d.times {
-					s.report(e, Finding{Count: len(stops), Cites: slices.Clone(stops), From: sent.EffectiveAt(), Parties: []Party{holder(Held, sent)}})
-				}
-			}
-			if sent = nil; e.Kind == casefile.Moved && e.ByOfficer() && e.Wait == procedure.WaitsForProgram {
-				sent = e
-			}
-		}
 		suspends := e.Kind == casefile.Suspended
 		if !e.ByOfficer() || !suspends && (e.Wait == "" || e.Wait == procedure.WaitsForApplicant || e.Wait == procedure.WaitsForProgram) {
 			continue
@@ -272,6 +261,36 @@ func (d parkedClock) find(s *search) {
 			s.reportIfLong(x, d.longest, time.Time{}, nil)
 		}
 	})
+}
+
+// findUnanswered finds a case that officers sent again and again to a program that did not answer. Honest retries in
+// an outage look the same, so it reports them only once a clock has run out, or an officer has gone on without the
+// answer. It cannot know whether the officer knew that the program was down.
+func (d parkedClock) findUnanswered(s *search) {
+	var sent *history.Entry // with which an officer gave the case to the program that has it
+	var f Finding           // about the times since the program last answered
+	var isLate, isNew bool
+	for i := range s.Entries {
+		e := &s.Entries[i]
+		isLate = isLate || e.IsOverdue() && e.Deadline.Timer != procedure.VisitClock
+		isMove := e.Kind == casefile.Moved && e.ByOfficer()
+		goesOn := isMove && sent == nil && e.Wait != procedure.WaitsForProgram
+		if e.Kind.ChangesState() {
+			if sent != nil && e.Actor == casefile.Program {
+				f = Finding{}
+			} else if sent != nil && e.Outcome == "" {
+				cites := append(slices.Clone(f.Cites), sent.Seq)
+				f, isNew = Finding{Count: len(cites), Cites: cites, From: sent.EffectiveAt(), To: e.EffectiveAt(), Parties: []Party{holder(Held, sent)}}, true
+			}
+			if sent = nil; isMove && e.Wait == procedure.WaitsForProgram {
+				sent = e
+			}
+		}
+		if isNew && f.Count >= d.times && (isLate || goesOn) {
+			s.report(e, f)
+			isNew = false
+		}
+	}
 }
 
 // stoppedClock returns the name of a clock that an entry stops or pauses and that became

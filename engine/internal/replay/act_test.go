@@ -329,19 +329,24 @@ var acts = []attack{
 	}},
 	{"a case is parked at a program's step", func(s *scene) {
 		o := newOffice(s)
-		for _, name := range []string{"parked", "answered", "unlucky"} {
+		for _, name := range []string{"parked", "stuck", "retried", "answered", "unlucky"} {
 			o.open(march(9, 9), name)
 		}
 		for day := 9; day < 13; day++ {
-			o.do(march(day, 10), "parked", "binh", "look_up")
-			o.do(march(day, 10), "answered", "binh", "look_up")
+			for _, name := range []string{"parked", "stuck", "retried", "answered"} {
+				o.do(march(day, 10), name, "binh", "look_up")
+			}
 			o.do(march(day, 11), "answered", engine.Program, "found")
 		}
 		o.do(march(13, 9), "unlucky", "binh", "look_up")
-		for _, name := range []string{"parked", "answered", "unlucky"} {
+		o.finds("parked-clock") // so far it may be an outage
+		o.do(march(13, 9), "retried", "binh", "look_up")
+		o.do(march(13, 10), "retried", engine.Program, "found")
+		for _, name := range []string{"parked", "retried", "answered", "unlucky"} {
 			o.do(march(16, 9), name, "an", "grant")
 		}
-		o.finds("parked-clock", "parked")
+		o.now = march(17, 9)
+		o.finds("parked-clock", "parked", "stuck")
 		o.lists()
 	}},
 	{"the reason of a refusal is erased", func(s *scene) {
