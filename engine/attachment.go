@@ -268,10 +268,7 @@ func (r *request) document(name string) (document casefile.Document, err error) 
 	}
 	salt := files[0].Salt // it is secret already, and is erased with the list
 	document.Commitment = record.Commitment(salt, value)
-	r.private = append(append(r.private, store.PrivateValue{Name: name, Salt: salt, Value: value}), record.FileSearchValues(document)...)
-	if r.opening != nil { // for Client.Duplicates
-		r.private = append(r.private, record.ScanSearchValues(name, files)...)
-	}
+	r.private = append(r.private, store.PrivateValue{Name: name, Salt: salt, Value: value})
 	return document, nil
 }
 

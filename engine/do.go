@@ -249,7 +249,6 @@ func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
 		if r.newCase.Applicant, err = r.conceal(record.ApplicantName, []byte(o.Applicant)); err != nil {
 			return Result{}, err
 		}
-		r.private = append(r.private, record.SearchValues(record.ApplicantName, o.Applicant)...)
 	}
 	if err := q.recognise(ctx, r); err != nil {
 		return Result{}, tenant.Wrap(err)

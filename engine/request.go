@@ -309,9 +309,6 @@ func (r *request) input(m *procedure.Machine, cal *calendar.Calendar, name strin
 			storedAs = record.ErasureName
 		}
 		in.Commitment, err = r.conceal(storedAs, []byte(in.Text))
-		if name != Reason && (f.Type == procedure.String || f.Type == procedure.PersonalNumber) {
-			r.private = append(r.private, record.SearchValues(name, in.Text)...)
-		}
 	}
 	return in, err
 }

@@ -74,6 +74,7 @@ func Of(r Register, m *procedure.Machine, entries []casefile.Entry, until time.T
 // Continue appends the next entries of the journal and settles, as [Of] does. An earlier
 // [History.Settle] must have added nothing. After an error the history is unusable.
 func (h *History) Continue(entries []casefile.Entry, until time.Time) error {
+	h.Entries = slices.Grow(h.Entries, len(entries))
 	for i := range entries {
 		if entries[i].At.After(until) {
 			break

@@ -296,13 +296,13 @@ func (tx *Txn) encode(private []store.PrivateValue) (change store.Change, err er
 		}
 	}
 	if own := tx.Result.Entry; own != nil {
-		change.Private = private
 		for i := range private {
 			private[i].Seq = own.Seq
 		}
+		change.Private = append(record.SearchValuesOf(c.Machine, own, private), private...)
 	}
 	found, err := tx.searchValues()
-	change.Private = append(slices.Clip(change.Private), found...)
+	change.Private = append(change.Private, found...)
 	return change, err
 }
 

@@ -157,11 +157,15 @@ func ItemWords(item string) string { return "@" + item }
 
 // Commitments returns the commitments of an entry, keyed by the names of their private values.
 func Commitments(e *casefile.Entry) map[string]casefile.Commitment {
-	all := map[string]casefile.Commitment{}
+	var all map[string]casefile.Commitment // most entries have none
 	commit := func(name string, to casefile.Commitment) {
-		if !to.IsZero() {
-			all[name] = to
+		if to.IsZero() {
+			return
 		}
+		if all == nil {
+			all = map[string]casefile.Commitment{}
+		}
+		all[name] = to
 	}
 	for i := range e.Data {
 		commit(e.Data[i].Name, e.Data[i].Commitment)
@@ -222,9 +226,9 @@ func SearchWords(text string) []string {
 	return words
 }
 
-// FileSearchValues returns the search values that find the case which has the files of a
+// fileSearchValues returns the search values that find the case which has the files of a
 // document, at most MaxFiles.
-func FileSearchValues(attachment casefile.Document) (found []store.PrivateValue) {
+func fileSearchValues(attachment casefile.Document) (found []store.PrivateValue) {
 	files := attachment.Files.List()
 	for i, file := range files[:min(len(files), MaxFiles)] {
 		found = append(found, store.PrivateValue{Name: store.SearchPrefix + fileMarks[i:i+1] + attachment.Name, Value: []byte(FileSearchText(file))})
@@ -309,10 +313,9 @@ func SearchValues(name, value string) []store.PrivateValue {
 	return found
 }
 
-// SearchValuesOf returns the search values and the handle that are stored with an entry. m is the version under which
-// the entry was decided, values are its private values, and secret is that of its district. The values that a case
-// gets from a relative have none.
-func SearchValuesOf(m *procedure.Machine, e *casefile.Entry, values []store.PrivateValue, secret []byte) (found []store.PrivateValue) {
+// SearchValuesOf returns the search values that are stored with an entry. m is the version under which the entry was
+// decided, and values are its private values. The values that a case gets from a relative have none.
+func SearchValuesOf(m *procedure.Machine, e *casefile.Entry, values []store.PrivateValue) (found []store.PrivateValue) {
 	if e.Actor == casefile.Engine || e.Actor == casefile.Parent || e.Opening != nil && e.Opening.Parent.Case != "" {
 		return nil
 	}
@@ -321,11 +324,11 @@ func SearchValuesOf(m *procedure.Machine, e *casefile.Entry, values []store.Priv
 		switch f := m.Field(p.Name); {
 		case len(p.Value) == 0:
 		case p.Name == ApplicantName:
-			found = append(found, store.PrivateValue{Name: store.HandleName, Value: Handle(secret, m.Name, string(p.Value))})
 			found = append(found, SearchValues(p.Name, string(p.Value))...)
 		case document >= 0:
-			found = append(found, FileSearchValues(e.Documents[document])...)
-			if files, _, _ := DecodeFiles(p.Value); e.Opening != nil {
+			found = append(found, fileSearchValues(e.Documents[document])...)
+			if e.Opening != nil { // for the search for duplicates
+				files, _, _ := DecodeFiles(p.Value)
 				found = append(found, ScanSearchValues(p.Name, files)...)
 			}
 		case f != nil && (f.Type == procedure.String || f.Type == procedure.PersonalNumber):

@@ -174,7 +174,9 @@ func (ca *caseAudit) auditEntry(rec store.Record) error {
 	}
 	ca.fieldValues = append(ca.fieldValues, record.EntrySearchValues(ca.m, ca.c, &e)...)
 	ca.entries = append(ca.entries, e)
-	ca.commitments[e.Seq] = record.Commitments(&e)
+	if named := record.Commitments(&e); named != nil {
+		ca.commitments[e.Seq] = named
+	}
 	for _, d := range e.Documents {
 		if e.Kind != casefile.Erased {
 			ca.attachments[d.Commitment] = d.Files

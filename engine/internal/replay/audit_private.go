@@ -40,7 +40,7 @@ func (ca *caseAudit) auditPrivate() error {
 			return err
 		}
 	}
-	for seq := int64(1); seq <= ca.chain.Seq(); seq++ {
+	for _, seq := range slices.Sorted(maps.Keys(ca.commitments)) {
 		for _, name := range slices.Sorted(maps.Keys(ca.commitments[seq])) {
 			ofParent := name == record.ApplicantName && ca.c.Parent.Case != "" // stored with the parent
 			if commitment := ca.commitments[seq][name]; !present[commitment] && !ofParent {
@@ -135,14 +135,22 @@ func (ca *caseAudit) auditSearchValues(values []store.PrivateValue) error {
 	if !ca.isAuditCopy {
 		want = ca.fieldValues
 	}
-	m := ca.m
+	m, rest := ca.m, slices.DeleteFunc(slices.Clone(values), isForSearch) // sorted by seq, and each has its entry
 	for i := range ca.entries {
 		e := &ca.entries[i]
 		if e.Pins() != "" {
 			m = ca.machines[e.Pins()]
 		}
-		own := slices.DeleteFunc(slices.Clone(values), func(p store.PrivateValue) bool { return p.Seq != e.Seq || isForSearch(p) })
-		want = append(want, record.SearchValuesOf(m, e, own, ca.secret)...)
+		n := 0
+		for n < len(rest) && rest[n].Seq == e.Seq {
+			n++
+		}
+		want, rest = append(want, record.SearchValuesOf(m, e, rest[:n])...), rest[n:]
+	}
+	for _, p := range values {
+		if p.Name == record.ApplicantName && len(p.Value) > 0 && ca.c.Parent.Case == "" {
+			want = append(want, store.PrivateValue{Seq: p.Seq, Name: store.HandleName, Value: record.Handle(ca.secret, m.Name, string(p.Value))})
+		}
 	}
 	for _, p := range values {
 		if !isForSearch(p) || len(p.Value) == 0 {
