@@ -33,13 +33,14 @@ func demoCmd(a *app) *cobra.Command {
 		Long: a.Say(`Dựng một thành phố nhỏ trong bộ nhớ, chạy các thủ tục thật qua vài tuần làm việc trên đồng hồ ảo,
 rồi in: hồ sơ theo địa phương và trạng thái, hồ sơ quá hạn và ai đang xử lý, ba hồ sơ luân chuyển nhiều nhất.
 Cùng một mã khởi tạo thì cùng một kết quả. Quá ba địa phương thì nhân bản các địa phương mẫu; ít hơn thì nơi còn lại chỉ trả lời.
-Có --db (tệp, hoặc địa chỉ PostgreSQL, còn trống) thì giữ lại ở đó; MOTCUA_DB không được dùng. Tên người đều là bịa.`,
+Có --db (tệp, hoặc địa chỉ PostgreSQL, còn trống) thì giữ lại ở đó, còn tệp giấy tờ thì ở nơi giữ giấy tờ của
+cơ sở dữ liệu ấy; MOTCUA_DB không được dùng. Tên người đều là bịa.`,
 			`Simulate a few weeks of work in a small city, using the built-in procedures and a virtual clock. The
 summary shows the cases by district and state, the overdue cases with their holders, and the three
 cases that changed hands most often. The same seed gives the same output. All names are invented.
 
 The city runs in memory. To keep it, name a new file or an empty PostgreSQL database with --db; this
-command ignores MOTCUA_DB.
+command ignores MOTCUA_DB. The city's files then go to the attachments of that database.
 
 There are three sample districts. Further districts are copies of them. If you ask for fewer, the
 remaining samples only answer requests from the others.`),
@@ -57,7 +58,11 @@ remaining samples only answer requests from the others.`),
 func (d *demo) run(c *cobra.Command, _ []string) (err error) {
 	ctx := c.Context()
 	var st store.Store = memory.New(memory.Config{Virtual: true})
+	var attachments store.Attachments
 	if d.keep = c.Flags().Changed("db"); d.keep {
+		if attachments, err = d.Attachments(d.DB); err != nil {
+			return err
+		}
 		if st, err = d.OpenEmptyStore(ctx, d.DB); err != nil {
 			return err
 		}
@@ -69,7 +74,7 @@ func (d *demo) run(c *cobra.Command, _ []string) (err error) {
 	}
 	bar := d.Progress(int64(7*d.weeks), d.Say("Mô phỏng", "Simulating"))
 	defer bar.Done()
-	town, err := city.New(ctx, city.Config{Store: st, Seed: d.seed, Weeks: d.weeks, Rate: city.DemoRate, Progress: bar.Set}, files)
+	town, err := city.New(ctx, city.Config{Store: st, Attachments: attachments, Seed: d.seed, Weeks: d.weeks, Rate: city.DemoRate, Progress: bar.Set}, files)
 	if err != nil {
 		return err
 	}

@@ -40,6 +40,7 @@ func TestDemoRepeatsItself(t *testing.T) {
 	})
 	t.Run("postgres", func(t *testing.T) {
 		url := pgtest.Start(t)
+		t.Chdir(t.TempDir()) // for the folder of attachments
 		if again := runDemo(t, "--seed", "7", "--db", url); again != first {
 			t.Errorf("on SQLite\n%s\non PostgreSQL\n%s", first, again)
 		}
@@ -123,12 +124,18 @@ func testDatabaseIsSound(t *testing.T, db string, doc *view.Demo) {
 	var verdict struct {
 		OK             bool
 		Cases, Entries int
+		Findings       []view.AuditFinding
 	}
 	if err := json.Unmarshal([]byte(out), &verdict); err != nil {
 		t.Fatal(err, errs)
 	}
 	if status != 0 || !verdict.OK || verdict.Cases != doc.Cases || verdict.Entries != doc.Entries {
 		t.Errorf("audit: exit %d, %+v, told %d and %d", status, verdict, doc.Cases, doc.Entries)
+	}
+	for _, f := range verdict.Findings {
+		if f.Check == view.CheckAttachments {
+			t.Error(f.Message.EN)
+		}
 	}
 	_, out, _ = run("", "case", "list", "--overdue", "--json", "--db", db)
 	var listed struct{ Cases []view.Case }
