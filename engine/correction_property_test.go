@@ -243,7 +243,8 @@ func (w *erring) checkDues(id string, report *view.DistrictReport, seen map[stri
 		if !e.Kind.IsAnnotation() {
 			w.carriedOut++
 		}
-		if e.Kind == casefile.Reopened && !isReported("reopened", e.Seq) {
+		undoesHandOver := e.To == "collect" && e.TakesBack > 0 && w.Entries("ward", id)[e.TakesBack-1].ByOfficer()
+		if e.Kind == casefile.Reopened && !undoesHandOver && !isReported("reopened", e.Seq) {
 			w.r.Fatalf("%s: the reopening %d is not reported", id, e.Seq)
 		}
 		isConfirmed := x.Request > 0 && e.Actor != x.By && slices.Contains([]string{"an", "chi", "tam"}, e.Actor) || x.Alone && e.Actor == "tam"
