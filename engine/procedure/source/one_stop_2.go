@@ -51,7 +51,7 @@ type expansion struct {
 	issues  int      // the step whose move issues the result: the clerk's after that, or else the same
 	waits   []string // the states that wait for the applicant while the total is off
 	askers  []string // the steps that may ask for a supplement
-	refuses bool     // some step proposes a refusal
+	refuses []int    // the steps that may propose a refusal
 }
 
 // expand2 completes s.def from the steps and this template.
@@ -105,16 +105,15 @@ func (s *shortForm) lastOf(rank string, end int) int {
 	return -1
 }
 
-// ownSigner returns the step at which the office itself signs: the last signer's, else that of the last head after
-// an officer, else -1.
+// ownSigner returns the step at which the office itself signs: that of the last signer after an officer, else that of
+// the last head after an officer, else the last signer's, else -1. A signer before all officers may only assign the work.
 func (s *shortForm) ownSigner() int {
-	if i := s.lastOf(procedure.RankSigner, len(s.steps)); i >= 0 {
-		return i
+	for _, rank := range []string{procedure.RankSigner, procedure.RankHead} {
+		if i := s.lastOf(rank, len(s.steps)); i >= 0 && s.lastOf(procedure.RankOfficer, i) >= 0 {
+			return i
+		}
 	}
-	if i := s.lastOf(procedure.RankHead, len(s.steps)); i >= 0 && s.lastOf(procedure.RankOfficer, i) >= 0 {
-		return i
-	}
-	return -1
+	return s.lastOf(procedure.RankSigner, len(s.steps))
 }
 
 // signingStep returns the step that decides a case. That is the office's own signature, unless an outside body
@@ -159,7 +158,25 @@ func (x *expansion) sendBack(i int) []procedure.MoveDef {
 	if to == "" {
 		return nil
 	}
-	return []procedure.MoveDef{{Event: "send_back", Title: i18n.Text{VI: "Trả lại để sửa", EN: "Send back"}, Needs: needsReason, SendsBack: true, To: to}}
+	return []procedure.MoveDef{sendBackTo(to)}
+}
+
+func sendBackTo(state string) procedure.MoveDef {
+	return procedure.MoveDef{Event: "send_back", Title: i18n.Text{VI: "Trả lại để sửa", EN: "Send back"}, Needs: needsReason, SendsBack: true, To: state}
+}
+
+// sendRefusalBack returns the move with which the signer rejects a proposed refusal. It leads to the last of the
+// proposing steps that the case has reached, so that no row is skipped.
+func (x *expansion) sendRefusalBack() procedure.MoveDef {
+	m := sendBackTo(x.steps[x.refuses[0]].state.Name)
+	for _, i := range slices.Backward(x.refuses[1:]) {
+		name := x.steps[i].state.Name
+		m.Choose = append(m.Choose, procedure.BranchDef{When: "visits." + name + " > 0", To: name})
+	}
+	if m.Choose != nil {
+		m.To, m.Choose = "", append(m.Choose, procedure.BranchDef{To: m.To})
+	}
+	return m
 }
 
 // addOpening lets a parent case open a part too, which the desk of the parent has received already.
@@ -243,7 +260,7 @@ func (x *expansion) refuse(i int) procedure.MoveDef {
 	if signer := x.ownSigner(); signer < 0 || signer == i {
 		return refusal("refuse", "Từ chối", "Refuse", collectRefusalState)
 	}
-	x.refuses = true
+	x.refuses = append(x.refuses, i)
 	return procedure.MoveDef{
 		Event: "propose_refusal", Title: i18n.Text{VI: "Trình từ chối", EN: "Propose a refusal"},
 		Needs: withOptional(needsReason, procedure.Draft), To: signRefusalState,
@@ -252,7 +269,7 @@ func (x *expansion) refuse(i int) procedure.MoveDef {
 
 // addRefusal adds the copies of the office's own signing and sealing that a proposed refusal goes through.
 func (x *expansion) addRefusal() {
-	if !x.refuses {
+	if x.refuses == nil {
 		return
 	}
 	signer := x.ownSigner()
@@ -269,8 +286,7 @@ func (x *expansion) addRefusal() {
 	if len(x.steps[signer].move.NotBy) > 0 {
 		sign.NotBy = []string{"propose_refusal"}
 	}
-	copyOf(signer, signRefusalState, i18n.Text{VI: "Ký văn bản từ chối hoặc trả lại", EN: "Sign the refusal or send it back"},
-		append([]procedure.MoveDef{sign}, x.sendBack(signer)...)...)
+	copyOf(signer, signRefusalState, i18n.Text{VI: "Ký văn bản từ chối hoặc trả lại", EN: "Sign the refusal or send it back"}, sign, x.sendRefusalBack())
 	if clerk != signer {
 		copyOf(clerk, sealRefusalState, i18n.Text{VI: "Cấp số, đóng dấu văn bản từ chối", EN: "Number and seal the refusal"},
 			refusal(sealRefusalState, "Đã đóng dấu văn bản từ chối", "Refusal sealed", collectRefusalState))

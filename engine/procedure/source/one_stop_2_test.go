@@ -66,6 +66,39 @@ func TestSendingBackFollowsRank(t *testing.T) {
 	}
 }
 
+// A leader who only assigns the work does not decide the case.
+func TestTheResultIsIssuedAfterTheExamination(t *testing.T) {
+	m, _, faults := Procedure("p", rows(oneStop2, "5 ngày", "owner: signer", "owner: officer", "owner: head"), nil)
+	if len(faults) > 0 {
+		t.Fatal(formatFaults(faults))
+	}
+	if !slices.Contains(m.State("s3").Move("s3").Issues, procedure.Result) || m.State("s2").Move("request_supplement") == nil {
+		t.Error("the head does not sign what the officer has examined")
+	}
+}
+
+func TestARefusalThatIsSentBackSkipsNoRow(t *testing.T) {
+	for want, table := range map[string][]string{
+		"s3 if visits.s3 > 0, s1": {"owner: officer", "owner: officer@thue, waits_for: agency", "owner: officer", "owner: signer"},
+		"s1":                      {"owner: one_stop", "owner: signer"},
+	} {
+		m, d, faults := Procedure("p", rows(oneStop2, "5 ngày", table...), nil)
+		if len(faults) > 0 || m.State(signRefusalState).Move("send_back") == nil {
+			t.Fatalf("%q: the signer must sign\n%s", table, formatFaults(faults))
+		}
+		back := d.State(signRefusalState).Moves[1]
+		got := back.To
+		for _, b := range back.Choose {
+			if got += b.To; b.When != "" {
+				got += " if " + b.When + ", "
+			}
+		}
+		if got != want {
+			t.Errorf("%q: it goes to %s, want %s", table, got, want)
+		}
+	}
+}
+
 func TestFaultsOfTheSecondTemplate(t *testing.T) {
 	for keys, want := range map[string]string{
 		"owner: officer, examines: true":                 "C01",

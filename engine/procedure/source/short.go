@@ -103,12 +103,15 @@ func (r *reader) readShort(root *node, d *procedure.Definition) *shortForm {
 
 // checkSendsBack warns if one role hands its work to another, and yet nobody can send a case back (C50).
 func (s *shortForm) checkSendsBack(r *reader) {
+	sendsBack := func(x step) bool {
+		return slices.ContainsFunc(s.def.State(x.state.Name).Moves, func(m procedure.MoveDef) bool { return m.SendsBack })
+	}
 	var last string
 	for _, x := range s.steps {
 		switch rank := x.rank(); {
 		case rank == "" || rank == procedure.RankClerk || x.state.Owner == "agency":
 		case last != "" && last != x.state.Owner:
-			if !s.hasMove(func(m *procedure.MoveDef) bool { return m.SendsBack }) {
+			if !slices.ContainsFunc(s.steps, sendsBack) {
 				r.fault("C50", "steps").Warning = true
 			}
 			return
