@@ -67,17 +67,26 @@ func spellOut(tables []*table) {
 // levelOfRows returns the level of the body that first works on a case, or "" if the rows do not tell. isSure is false
 // if no row names that body.
 func (t *table) levelOfRows() (level string, isSure bool) {
+	var decides body // the agency of the last signer
+	for _, s := range t.steps {
+		if s.rank == procedure.RankSigner {
+			decides = s.agency
+		}
+	}
 	for _, s := range t.steps {
 		_, isInCommune := s.division.inCommune()
 		switch kind := s.agency.kind; {
 		case s.rank == desk:
 		case s.agency.is(communeCommittee) && (level != province || s.isLeaderOrClerk()): // a department may only consult it
 			return commune, true
+		case decides.is(communeCommittee), level == commune && decides.is(body{kind: "ubnd"}): // the land registry is only asked
+			level = commune
 		case s.agency.name == "tinh" && kind != "cong_an", slices.Contains([]string{"so", "chi_cuc", "van_phong_dang_ky", "chi_nhanh"}, kind):
 			return province, true
 		case isInCommune:
 			level = cmp.Or(level, commune)
-		case !s.division.isZero(), slices.Contains([]string{"co_so", "truong", "ban"}, kind), s.agency.is(anyAgency):
+		case !s.division.isZero(), slices.Contains([]string{"co_so", "truong", "ban"}, kind), s.agency.is(anyAgency),
+			s.rank == procedure.RankSigner && slices.Contains([]string{"hat", "tram", "trung_tam", "cuc", "benh_vien"}, kind):
 			level = cmp.Or(level, province)
 		}
 	}
@@ -291,12 +300,15 @@ func (t *table) checkOwners() (needsBody bool) {
 		if delete(ranks, ""); len(ranks) > 1 || len(ranks) == 1 && has(words(s.Role), "phoi hop") {
 			t.note("dòng %d: «%s» nêu nhiều người; bước này chỉ giao cho %s", "line %d: «%s» names several people; the step goes only to %s", s.line, shorten(s.Role, 200), s.Owner)
 		}
-		isDeputy := func(s step) bool { return begins(words(s.Role), "pho") }
-		if j := slices.IndexFunc(t.steps[:i], func(o step) bool { return o.Owner == s.Owner && isDeputy(o) != isDeputy(s) }); j >= 0 {
+		post := func(s step) [2]bool { // a deputy, or the leader of some unit, may not be the leader of the next row
+			w := words(inFull(s.Role))
+			return [2]bool{begins(w, "pho"), begins(w, "lanh dao don vi", "thu truong don vi")}
+		}
+		if j := slices.IndexFunc(t.steps[:i], func(o step) bool { return o.Owner == s.Owner && post(o) != post(s) }); j >= 0 {
 			t.note("dòng %d: «%s» và «%s» cùng một vai trò, nên một người làm được cả hai bước", "line %d: «%s» and «%s» have one role, so one person can do both steps",
 				s.line, shorten(t.steps[j].Role, 80), shorten(s.Role, 80))
 		}
-		if rank, _ := procedure.SplitRole(s.Owner); rank == procedure.RankOfficer && rankOf(s.Role) == "" && !s.IsOutside && begins(unnumbered(s.duty), "ky", "phe duyet") {
+		if rank, _ := procedure.SplitRole(s.Owner); rank == procedure.RankOfficer && rankOf(s.Role) == "" && !s.IsOutside && begins(unnumbered(s.duty), "ky", "phe duyet", "xem xet ky", "xem xet phe duyet", "quyet dinh") {
 			t.note("dòng %d: «%s» không nêu ai ký; bước này giao cho chuyên viên", "line %d: «%s» does not say who signs; the step goes to an officer", s.line, shorten(s.Role, 80))
 		}
 		if s.rank == desk || s.isSettled && s.division.isZero() {

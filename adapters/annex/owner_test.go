@@ -66,6 +66,15 @@ func TestWhoActs(t *testing.T) {
 			"province: head@dang_ky_kinh_doanh_so_tai_chinh officer@dang_ky_kinh_doanh_so_tai_chinh signer@so_tai_chinh clerk@so_tai_chinh officer@van_phong_ubnd_tinh signer@van_phong_ubnd_tinh"},
 		{"Viên chức Chi nhánh Văn phòng đăng ký đất đai > Cơ quan thuế > UBND cấp xã > Giám đốc Văn phòng Đăng ký đất đai",
 			"province: officer@chi_nhanh_dang_ky_dat_dai officer@thue officer@ubnd_xa! signer@van_phong_dang_ky"},
+		{"Cán bộ tiếp nhận > LĐ Phòng VH-XH > CV Phòng VH-XH > PCT UBND xã > VT > Công chức trả kết quả",
+			"commune: one_stop head@van_hoa_xa_hoi officer@van_hoa_xa_hoi signer clerk one_stop"},
+		{"Điểm tiếp nhận > TP. Kinh tế > Chuyên viên phòng Kinh tế tiếp nhận hồ sơ > Lãnh đạo Ủy ban > Văn thư Trung tâm Phục vụ hành chính công",
+			"commune: one_stop head@kinh_te officer@kinh_te signer clerk"},
+		{"Công chức Nông nghiệp và Môi trường > Chi nhánh VPĐKĐĐ > Lãnh đạo cơ quan chuyên môn > Thường trực UBND xã > Chi nhánh Văn phòng Đăng ký đất đai",
+			"commune: officer@kinh_te officer@chi_nhanh_dang_ky_dat_dai! head@kinh_te signer officer@chi_nhanh_dang_ky_dat_dai!"},
+		{"Quầy Sở Nội vụ > CV Phòng Người có công > LĐP > Ban Giám đốc Sở > Bộ phận phát hành",
+			"province: one_stop officer@nguoi_co_cong_so_noi_vu head@nguoi_co_cong_so_noi_vu signer@so_noi_vu clerk@so_noi_vu"},
+		{"Kiểm lâm viên > Hạt trưởng Hạt Kiểm lâm > Văn thư", "province: officer@hat_kiem_lam signer@hat_kiem_lam clerk@hat_kiem_lam"},
 		{"Chuyên viên > Người hướng dẫn > Trưởng phòng", ": officer officer@nguoi_huong_dan! head"},
 	} {
 		r := read(t, tableOf("1. Cấp phép", strings.Split(c[0], " > ")...), Options{})
@@ -192,5 +201,20 @@ func TestAnAmendmentKeepsAnAddedTimeAndNamesAnAddedStep(t *testing.T) {
 	c = publish(read(t, annex, Options{}), "steps:\n", "steps:\n  so_hoa: {owner: clerk, duty: Số hóa}\n")
 	if p := read(t, annex, Options{Catalogue: c}).Procedures[0]; fmt.Sprint(p.Lost) != "[the step «Số hóa», which was added by hand]" {
 		t.Error(p.Lost)
+	}
+}
+
+func TestAnAmendmentKeepsACorrectedTotal(t *testing.T) {
+	annex := tableOf(title, "Chuyên viên", "Chủ tịch UBND xã")
+	c := publish(read(t, annex, Options{Decision: "1/QĐ"}), `within: "2 ngày làm việc"`, `within: "3 ngày làm việc"`)
+	if p := read(t, annex, Options{Decision: "1/QĐ", Catalogue: c}).Procedures[0]; !p.IsUnchanged {
+		t.Errorf("the same annex changes the procedure:\n%s", p.Text)
+	}
+	if p := read(t, annex, Options{Decision: "2/QĐ", Catalogue: c}).Procedures[0]; !bytes.Contains(p.Text, []byte("within: 3 ngày")) || len(p.Problems) != 1 {
+		t.Errorf("the correction is not kept and named: %v\n%s", p.Problems, p.Text)
+	}
+	p := read(t, tableOf(title, "Chuyên viên"), Options{Decision: "2/QĐ", Catalogue: c}).Procedures[0]
+	if !bytes.Contains(p.Text, []byte(source.TotalComment+"1 ngày làm việc\nwithin: 1 ngày làm việc")) {
+		t.Errorf("the amended total is not taken:\n%s", p.Text)
 	}
 }

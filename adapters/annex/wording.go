@@ -20,29 +20,62 @@ var rankWords = []struct {
 	rank    string
 	phrases []string
 }{
-	{procedure.RankClerk, []string{"van thu"}},
+	{procedure.RankClerk, []string{"van thu", "bo phan phat hanh"}},
 	{desk, deskWords},
+	{desk, []string{"cong chuc tiep nhan", "can bo tiep nhan", "vien chuc tiep nhan", "cong chuc tra ket qua", "can bo tra ket qua", "diem tiep nhan"}},
 	{procedure.RankHead, []string{
 		"lanh dao phong", "lanh dao cac phong", "truong phong", "truong cac phong", "pho phong", "lanh dao bo phan", "truong bo phan", "doi truong", "to truong",
+		"lanh dao co quan chuyen mon", "lanh dao don vi chuyen mon", "thu truong co quan chuyen mon",
 	}},
 	{procedure.RankSigner, []string{
 		"lanh dao", "chu tich", "giam doc", "thu truong", "nguoi dung dau", "hieu truong", "giam hieu", "truong ban", "cuc truong", "hat truong", "bo truong",
 		"chanh van phong", "chanh thanh tra", "truong cong an", "chi huy truong", "nguoi co tham quyen", "nguoi ky",
+		"tram truong", "thuong truc ubnd", "thuong truc uy ban", "thu tuong",
 	}},
 	{procedure.RankOfficer, []string{
 		"chuyen vien", "cong chuc", "vien chuc", "can bo", "nhan vien", "ccvc", "cbcc", "phong chuyen mon", "bo phan chuyen mon",
-		"nguoi duoc", "nguoi thu ly", "nguoi xu ly",
+		"nguoi duoc", "nguoi thu ly", "nguoi xu ly", "nguoi thuc hien", "nguoi lam", "nguoi phu trach",
 	}},
 }
 
 var deskWords = []string{
 	"mot cua", "1 cua", "hanh chinh cong", "tn tkq", "tntkq", "tn va tkq", "bptn", "bpmc", "pvhcc", "ttpvhcc", "tthcc", "hcc", "bo phan tiep nhan",
-	"bo phan tra ket qua", "tiep nhan va tra ket qua", "tiep nhan ho so",
+	"bo phan tra ket qua", "tiep nhan va tra ket qua", "tiep nhan ho so", "quay",
+}
+
+// abbreviations are those that tables write for posts and bodies. They count only in capitals.
+var abbreviations = map[string]string{
+	"LĐ": "Lãnh đạo", "LĐP": "Lãnh đạo Phòng", "PTP": "Phó Trưởng phòng", "CV": "Chuyên viên", "CC": "Công chức", "CB": "Cán bộ", "VT": "Văn thư",
+	"CT": "Chủ tịch", "PCT": "Phó Chủ tịch", "GĐ": "Giám đốc", "PGĐ": "Phó Giám đốc", "BGĐ": "Giám đốc", "CVP": "Chánh Văn phòng",
+	"VP": "Văn phòng", "CN": "Chi nhánh", "CNVPĐKĐĐ": "Chi nhánh", "BQL": "Ban Quản lý", "TP": "Trưởng phòng",
+}
+
+var (
+	// profession matches a post such as "Kiểm lâm viên" or "Thanh tra viên".
+	profession = pattern(`(?i)^\p{L}+ \p{L}+ viên\b`)
+	// board matches the leaders of an agency, who are no body of their own.
+	board = pattern(`(?i)\bban (giám (?:đốc|hiệu)|lãnh đạo)`)
+)
+
+// inFull returns a wording with the usual words for its post. An abbreviation counts only before the name of a body
+// begins, because "Sở CT" has no chair and "UBND TP" no head of a division.
+func inFull(text string) string {
+	text = board().ReplaceAllString(profession().ReplaceAllString(text, "Chuyên viên"), "$1")
+	list := strings.Fields(text)
+	for i, word := range list {
+		if kind, _, _ := phrase(list[i:]).kind(); kind != "" {
+			break
+		}
+		if full := abbreviations[strings.TrimRight(word, ".,")]; full != "" && (i == 0 || !strings.HasPrefix(word, "TP")) {
+			list[i] = full
+		}
+	}
+	return strings.Join(list, " ")
 }
 
 // rankOf returns the rank that a wording names, or the desk, or "".
 func rankOf(text string) string {
-	w := " " + words(text) + " "
+	w := " " + words(inFull(text)) + " "
 	rank, first := "", len(w)
 	for _, r := range rankWords {
 		for _, p := range r.phrases {
@@ -52,6 +85,8 @@ func rankOf(text string) string {
 		}
 	}
 	switch {
+	case rank == procedure.RankOfficer && has(w, "phong") && !has(strings.Replace(w, " tiep nhan ho so ", " ", 1), deskWords...):
+		return rank // a division too receives dossiers, from the desk
 	case rank == procedure.RankOfficer && has(w, deskWords...): // an officer who sits at the desk
 		return desk
 	case rank == procedure.RankOfficer && has(w, "van thu"):
@@ -86,7 +121,7 @@ func (b body) is(o body) bool { return b.kind == o.kind && b.name == o.name }
 
 // needsName reports whether the words could mean any body of their kind.
 func (b body) needsName() bool {
-	return b.name == "" && slices.Contains([]string{"", "so", "chi_cuc", "cuc", "ban", "trung_tam", "co_so", "truong", "co_quan", "bo", "ubnd", "van_phong_ubnd"}, b.kind)
+	return b.name == "" && slices.Contains([]string{"", "so", "chi_cuc", "cuc", "ban", "trung_tam", "co_so", "truong", "co_quan", "bo", "ubnd", "van_phong_ubnd", "hat", "tram"}, b.kind)
 }
 
 // maxName is the most letters of a body's own name in a role. A longer one is written in initials.
@@ -124,7 +159,7 @@ var (
 	// compounds are single words of two or three syllables, of which one alone would begin or end a name.
 	compounds = []string{
 		"cán bộ", "nội bộ", "đường bộ", "trường hợp", "môi trường", "thị trường", "tổ chức", "xã hội", "văn xã", "hợp tác xã", "trụ sở", "sở hữu", "ban hành",
-		"đăng ký", "cung cấp", "công trình", "phòng chống", "quốc phòng", "dự phòng",
+		"đăng ký", "cung cấp", "công trình", "phòng chống", "quốc phòng", "dự phòng", "có công",
 	}
 	// nameEnds end the name of a body, and actions do so unless they are capitalised like a name.
 	nameEnds = []string{
@@ -218,6 +253,7 @@ type mention struct {
 
 // readWording returns the rank and the bodies that a wording names. Of several people, it reads the first.
 func readWording(text string) mention {
+	text = inFull(text)
 	w := words(text)
 	m := mention{rank: rankOf(text), isOfCommune: ofCommune().MatchString(notCommunes.Replace(w)), isOfProvince: has(w, "tinh", "thanh pho", "tp")}
 	all := phrase(syllable().FindAllString(spellings().ReplaceAllString(brackets().ReplaceAllString(shorten(text, 300), " "), "UBND"), -1))
@@ -258,11 +294,16 @@ func readWording(text string) mention {
 
 // place completes the bodies of a wording from its other words, which come from [words].
 func (m *mention) place(w string) {
+	if m.agency.is(body{kind: "uy_ban"}) {
+		m.agency.kind = "ubnd"
+	}
 	isCommittee := m.agency.kind == "ubnd" || m.agency.kind == provinceOffice.kind
 	switch {
 	case m.rank == desk:
 	case has(w, deskWords...) && m.rank == procedure.RankSigner:
 		m.agency = serviceCentre
+	case has(w, deskWords...) && m.rank == procedure.RankClerk && m.agency.kind == serviceCentre.kind:
+		m.agency = body{}
 	case m.rank == "" && begins(w, "cac so", "cac co quan", "cac don vi", "cac ban", "so ban nganh", "so nganh"),
 		m.rank == "" && m.agency.needsName() && m.division.isZero() && has(w, "phoi hop", "lien quan", "y kien"):
 		m.division, m.agency = body{}, consulted
@@ -278,6 +319,8 @@ func (m *mention) place(w string) {
 		m.agency = body{kind: m.agency.kind}
 	case m.agency.kind == "van_phong_dang_ky": // a province has one, whichever way it is written
 		m.agency = body{kind: m.agency.kind}
+	case m.agency.kind == "chi_nhanh" && (m.agency.name == "" || hasPrefix(m.agency.name, "vpdk", "dang_ky", "dk")):
+		m.agency = body{kind: m.agency.kind, name: "dang_ky_dat_dai"}
 	case m.agency.kind == "cong_an" && m.agency.name == "" && m.isOfCommune != m.isOfProvince:
 		if m.agency.name = "tinh"; m.isOfCommune {
 			m.agency.name = "xa"
@@ -303,8 +346,12 @@ var communeDivisions = []struct {
 	names, fields []string
 }{
 	{body{kind: "van_phong"}, nil, []string{"tu phap", "ho tich"}},
-	{body{kind: "phong", name: "kinh_te"}, []string{"kinh_te", "kt"}, []string{"kinh te", "dia chinh"}},
-	{body{kind: "phong", name: "van_hoa_xa_hoi"}, []string{"van_hoa", "vh"}, []string{"van hoa", "vhxh", "vh xh"}},
+	{body{kind: "phong", name: "kinh_te"}, []string{"kinh_te", "kt"}, []string{
+		"kinh te", "dia chinh", "cong chuc nong nghiep", "cong chuc xay dung", "cong chuc moi truong", "cong chuc tai chinh",
+	}},
+	{body{kind: "phong", name: "van_hoa_xa_hoi"}, []string{"van_hoa", "vh"}, []string{
+		"van hoa", "vhxh", "vh xh", "cong chuc lao dong", "cong chuc noi vu", "cong chuc giao duc",
+	}},
 }
 
 // inCommune returns the division of a commune that b is another name of, and whether there is one.

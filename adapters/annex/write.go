@@ -77,6 +77,10 @@ func (t *table) procedure(name string, o *Options) (Procedure, error) {
 			p.Lost = append(p.Lost, lost.In(o.Lang))
 		}
 		isSameDecision := i18n.Fold(old.Decision) == i18n.Fold(o.Decision)
+		if a.KeptTotal != "" && !isSameDecision { // she may have amended it by hand, and this decision goes back
+			a.IsChanged = true
+			t.note("tổng thời gian vẫn là %s như đã sửa bằng tay, vì bảng không đổi tổng", "the total stays %s as it was corrected by hand, because the table's own is unchanged", a.KeptTotal)
+		}
 		if p.IsUnchanged = !a.IsChanged && (old.isAdopted || isSameDecision && old.From == o.From); p.IsUnchanged {
 			if p.Text, p.NeedsBody = nil, false; isSameDecision {
 				p.Text = old.file
@@ -268,7 +272,7 @@ func (t *table) format(name string, total amount, o *Options) []byte {
 	for _, problem := range t.problems {
 		line("    - %s", quote(problem.In(o.Lang)))
 	}
-	line("follows: one-stop-2\nwithin: %s", quote(total.String()))
+	line("follows: one-stop-2\n%s%s\nwithin: %s", source.TotalComment, total, quote(total.String()))
 	titled := map[string]bool{} // the outside bodies, which pages and reports name
 	for _, s := range t.steps {
 		_, name := procedure.SplitRole(s.Owner)

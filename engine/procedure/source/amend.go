@@ -32,20 +32,22 @@ type Amendment struct {
 	IsChanged bool
 	// Lost names what the published file said beyond a table, and what the amendment cannot keep.
 	Lost []i18n.Text
+	// KeptTotal is the total of the published file if that was corrected by hand and stays. Otherwise it is "".
+	KeptTotal string
 }
 
 // Amend makes a draft, which a table has become, into the given version of a published file. Only what a table states
 // is changed: title, code, level, total, decision, and the rows with their duties and times. Everything else stays, and so
-// do the time of a row that states none, and the owner of a row whose key written is unchanged.
-// A row keeps the name of the step that it continues, and a new
-// row never gets the name of a dropped one.
+// do the time of a row that states none, the owner of a row whose key written is unchanged, and a total whose
+// [TotalComment] is unchanged. A row keeps the name of the step that it continues, and a new row never gets the name
+// of a dropped one.
 //
 // Of a published file in the long form, only the fee, the secrecy, and the documents and fields of the opening are kept.
 // If either file cannot be read, the draft is returned as it is.
 func Amend(published, draft []byte, version int) Amendment {
 	r, root := parseYAML("", published)
 	draftReader, table := parseYAML("", draft)
-	if root == nil || table == nil || !fitsTable(table) {
+	if root == nil || table == nil || !fitsTable(table) || table.get("within") == nil {
 		return Amendment{File: draft, IsChanged: true}
 	}
 	var a Amendment
@@ -55,14 +57,15 @@ func Amend(published, draft []byte, version int) Amendment {
 		a.Lost = append(a.Lost, i18n.T("các bước và quy tắc riêng của bản viết tay; phí, giấy tờ và thông tin khi nộp vẫn giữ",
 			"the steps and rules of the version that was written by hand; its fee and the documents and fields of its opening stay"))
 	}
-	for _, key := range []string{"code", "level", "title", "follows", "within"} {
+	isRestated := a.amendTotal(root, table.get("within"), notes)
+	for _, key := range []string{"code", "level", "title", "follows"} {
 		isKept := key == "code" && root.get(key) != nil && !slices.ContainsFunc(table.get(key).texts(), func(code string) bool { return !strings.Contains(root.get(key).String(), code) })
 		if value := table.get(key); value != nil && !isKept && !says(value.String(), wording(root.get(key))) {
 			root.put(key, value)
 		}
 	}
 	a.amendSteps(root, table.get("steps"))
-	a.IsChanged = root.inline() != before
+	a.IsChanged = isRestated || root.inline() != before
 	roles := cmp.Or(root.get("roles"), &node{kind: mapNode})
 	for _, p := range table.get("roles").entries() {
 		if !roles.hasKey(p.key.text) && slices.Contains(ownersOf(root.get("steps")), p.key.text) {
@@ -74,13 +77,43 @@ func Amend(published, draft []byte, version int) Amendment {
 	putAmount(root, "version", strconv.Itoa(version))
 	legal, old := table.get("legal"), root.get("legal")
 	for _, p := range old.entries() {
-		if key := p.key.text; key != "decision" && key != "from" && key != "unverified" && (key != "basis" || !slices.Equal(p.value.texts(), []string{UnnamedDecision})) {
+		if key := p.key.text; key != "decision" && key != "from" && key != "to" && key != "unverified" && (key != "basis" || !slices.Equal(p.value.texts(), []string{UnnamedDecision})) {
 			legal.put(key, p.value)
 		}
 	}
 	root.put("legal", legal)
 	a.File = []byte(notes.file(root))
 	return a
+}
+
+// TotalComment begins the line above the total of an imported table, which repeats what the table says. So a later
+// import can tell a total that was corrected by hand from one that was amended.
+const TotalComment = "# Tổng thời gian theo phụ lục: "
+
+// amendTotal gives a file the total of a table, unless the table said the same before. It reports whether the table has
+// changed its total since the file was imported.
+func (a *Amendment) amendTotal(root, total *node, notes comments) (isRestated bool) {
+	old := root.get("within")
+	if old == nil {
+		root.put("within", total)
+	}
+	key := root.pairs[slices.IndexFunc(root.pairs, func(p pair) bool { return p.key.text == "within" })].key
+	var stated string
+	notes.above[key] = append(slices.DeleteFunc(notes.above[key], func(line string) bool {
+		text, isOfTotal := strings.CutPrefix(line, TotalComment)
+		if isOfTotal {
+			stated = text
+		}
+		return isOfTotal
+	}), TotalComment+total.String())
+	switch {
+	case isSameLimit(old.String(), total.String()):
+	case isSameLimit(stated, total.String()):
+		a.KeptTotal = old.String()
+	default:
+		root.put("within", total)
+	}
+	return stated != "" && !isSameLimit(stated, total.String())
 }
 
 // UnnamedDecision stands in the legal basis of an imported table until its decision is named.
