@@ -160,7 +160,7 @@ func (x *act) check(ctx context.Context) error {
 	if len(x.concerned) == 0 {
 		return x.errNoTarget()
 	}
-	return nil
+	return x.checkParts(ctx)
 }
 
 // errNoTarget returns the error for a call that concerns no district.

@@ -72,8 +72,8 @@ type Adoption struct {
 //
 //   - [engine.ErrNotFound] if the version, the decision or a district is unknown, or if there is nothing to cancel or withdraw;
 //   - [engine.ErrInvalid] if the fields of a contradict each other, if the date is too early, or if a district is not
-//     ready, for example because a role is vacant there or it has shortened a time limit by more than the version
-//     allows;
+//     ready, for example because a role is vacant there, it has shortened a time limit by more than the version
+//     allows, or a procedure could no longer open its child cases there;
 //   - [engine.ErrUnavailable] if some districts cannot be written. The others are written, and repeating the call
 //     finishes the rest.
 //

@@ -278,6 +278,46 @@ func TestAdoptRefusesASecondProcedureUnderOneCode(t *testing.T) {
 	Must(t, adopt(true, coded("yy", "commune")))
 }
 
+func TestAdoptKeepsAProcedureAbleToOpenItsParts(t *testing.T) {
+	p := virtualProvince(t)
+	part := func(version int, field string) engine.File {
+		return decided("part", version, "1/QĐ", "open: {title: Nộp | File, by: desk,",
+			"data: {"+field+": {type: boolean, title: F}}\nopen: {title: Nộp | File, by: parent, needs: [\""+field+"?\"],")
+	}
+	whole := func(version int, field string) engine.File {
+		return decided("whole", version, "2/QĐ", "duty: Ký | Sign,", "duty: Ký | Sign, waits_for: child, opens: {part: {procedure: part, with: {"+field+": true}}},",
+			"title: Ký | Sign, to:", "title: Ký | Sign, after: all children, to:")
+	}
+	adopt := func(files ...engine.File) error {
+		return ErrOf(admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: files}))
+	}
+	Must(t, adopt(decided("whole", 1, "2/QĐ")))
+	p.publish(part(1, "old"))
+	wantText(t, fmt.Sprint(adopt(whole(2, "old"))), "version 2 of «whole» opens «part»; adopt that procedure first")
+	Must(t, adopt(part(1, "old")))
+	Must(t, adopt(whole(2, "old")))
+	wantText(t, fmt.Sprint(adopt(part(2, "new"))), "version 2 of «whole» cannot open version 2 of «part»")
+	wantText(t, fmt.Sprint(adopt(whole(3, "new"))), "version 3 of «whole» cannot open version 1 of «part»")
+	Must(t, adopt(whole(3, "new"), part(2, "new")))
+}
+
+// A ward that has moved to another database lacks the scheduled versions until they are published there.
+func TestAScheduledDecisionWaitsAsOne(t *testing.T) {
+	p := virtualProvince(t)
+	x, y := decided("x", 1, "1/QĐ"), decided("yy", 1, "1/QĐ")
+	Must(t, ErrOf(admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []engine.File{x, y}, On: dayAfter(3)})))
+	moved := testProvince{p.MustBackUp(backup.Options{District: "a"})}
+	moved.Client = moved.Within("")
+	moved.publish(x)
+	if err := moved.Advance(t.Context(), Monday.AddDate(0, 0, 4)); !errors.Is(err, engine.ErrInvalid) || moved.runs("a") != "" {
+		t.Fatalf("in force: %q, %v", moved.runs("a"), err)
+	}
+	moved.publish(y)
+	if moved.Load(commune("a")); moved.runs("a") != "x1 yy1" {
+		t.Errorf("in force: %q", moved.runs("a"))
+	}
+}
+
 func TestAdoptOnADate(t *testing.T) {
 	p := virtualProvince(t)
 	p.adopt(admin.Adoption{Version: 2, On: dayAfter(9)})

@@ -156,6 +156,9 @@ func (r *rollout) checkAuthority(ctx context.Context, t *target) error {
 // checkTarget sets the version, date and status of an adoption or withdrawal in one district.
 func (r *rollout) checkTarget(ctx context.Context, t *target) (err error) {
 	t.IsCommon, t.IsEverywhere = r.isCentral, r.isEverywhere
+	if r.isList() {
+		t.Act = cmp.Or(r.Decision, r.rollouts[0].Procedure)
+	}
 	if r.Calendar != nil {
 		t.Calendar, t.FromEdition = new(r.Calendar.Data()), t.state.LatestCalendar().Data().Edition
 	}

@@ -34,6 +34,8 @@ type Adoption struct {
 	FromEdition string `json:"from_edition,omitempty"`
 	// Withdraws is the version that is withdrawn, if one was named.
 	Withdraws int `json:"withdraws,omitempty"`
+	// Act is the same text for all adoptions of one decision or list, which wait for one another. Otherwise it is empty.
+	Act string `json:"act,omitempty"`
 }
 
 // PlanID returns the id under which the adoption is stored for a date.
@@ -203,7 +205,7 @@ func (r *Registry) checkStillFits(ctx context.Context, s *register.State, a *Ado
 }
 
 // applyAdoptions records scheduled adoptions that [leadingBatch] has grouped, in the lineage to which their district
-// belongs by now, and removes their plans. An adoption that is held up stays scheduled, and does not hold up the others.
+// belongs by now, and removes their plans. An adoption that is held up stays scheduled, with the others of its act.
 func (r *Registry) applyAdoptions(ctx context.Context, plans []Plan) (applied bool, err error) {
 	state, err := r.lineageRegister(ctx, plans[0].District)
 	if err != nil {
@@ -213,16 +215,22 @@ func (r *Registry) applyAdoptions(ctx context.Context, plans []Plan) (applied bo
 		list   []*Adoption
 		done   []Plan
 		heldUp error
+		waits  = map[string]bool{} // by act, or by plan for an adoption that stands alone
 	)
 	for _, p := range plans {
 		if !p.Adoption.IsOvertaken(state) {
 			if err := r.checkStillFits(ctx, state, p.Adoption); err != nil {
-				heldUp = cmp.Or(heldUp, err)
-				continue
+				heldUp, waits[cmp.Or(p.Adoption.Act, p.ID)] = cmp.Or(heldUp, err), true
 			}
+		}
+	}
+	for _, p := range plans {
+		if waits[cmp.Or(p.Adoption.Act, p.ID)] {
+			continue
+		}
+		if done = append(done, p); !p.Adoption.IsOvertaken(state) {
 			list = append(list, p.Adoption)
 		}
-		done = append(done, p)
 	}
 	if len(list) > 0 {
 		_, err = r.RecordAdoptions(ctx, state.District, list, plans[0].By)
