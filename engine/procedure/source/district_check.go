@@ -119,16 +119,26 @@ type districtCheck struct {
 	unbound         []string // the roles that were reported as not bound
 }
 
+// What motcua 0.1.0 shipped and this release does not. A database that was upgraded still has it.
+var (
+	retiredProcedures = []string{"health-insurance-card", "identity-card", "residence-registration", "residence-removal", "survivor-benefit"}
+	// retiredRoles are the roles that each body has replaced. Each had another that ended in _head.
+	retiredRoles = map[string][]string{"kinh_te": {"economy", "appraiser", "land"}, "van_hoa_xa_hoi": {"social"}, "van_phong_dang_ky": {"land_registry"}}
+)
+
 // reportUnknown reports a procedure that was not found, as an undeclared name.
 func (c *districtCheck) reportUnknown(p *organisation.Procedure) {
 	switch path := pathOf(p); {
 	case c.hasFault(path, path):
+	case slices.Contains(retiredProcedures, p.Name):
+		c.report(path, "«%s» không còn kèm theo chương trình; thay bằng record-answer, và bỏ các vai trò police, police_head, insurer",
+			"«%s» is no longer shipped; list record-answer instead, and remove the roles police, police_head and insurer", p.Name).Code = "C03"
 	case p.Version == 0:
 		c.report(path, "không có thủ tục «%s»; sửa tên, hoặc để tệp của thủ tục bên cạnh tệp này",
 			"there is no procedure «%s»; correct the name, or put the procedure's file in the same folder", excerpt(p.Name)).Code = "C03"
 	default:
-		c.report(path, "không có phiên bản %d của thủ tục «%s»; sửa tên hoặc phiên bản, hoặc để tệp của thủ tục bên cạnh tệp này",
-			"there is no version %d of procedure «%s»; correct the name or the version, or put the procedure's file in the same folder",
+		c.report(path, "không có phiên bản %d của thủ tục «%s»; sửa tên, sửa hoặc bỏ phiên bản, hoặc để tệp của thủ tục bên cạnh tệp này",
+			"there is no version %d of procedure «%s»; correct the name, correct or remove the version, or put the procedure's file in the same folder",
 			p.Version, excerpt(p.Name)).Code = "C03"
 	}
 }
@@ -152,8 +162,12 @@ func (c *districtCheck) checkBindings(p *organisation.Procedure, m *procedure.Ma
 		}
 		if units == nil && !isFaulty && (at == path || !c.hasFault(at, at)) && !slices.Contains(c.unbound, name) {
 			c.unbound = append(c.unbound, name)
-			c.report(path, "%s «%s» của thủ tục chưa gắn với đơn vị nào; ghi trong roles",
+			f := c.report(path, "%s «%s» của thủ tục chưa gắn với đơn vị nào; ghi trong roles",
 				"%s «%s» of the procedure is not bound to a unit; bind it under roles", kind, name)
+			if old := retiredRoles[name]; slices.ContainsFunc(c.file.Roles, func(b organisation.Binding) bool { return slices.Contains(old, b.Role) }) {
+				f.Message = i18n.Textf("%v thay cho %s; đổi vai trò đó của từng người thành officer, hoặc thành head nếu có đuôi _head",
+					"%v in place of %s; change that role of each person to officer, or to head if it ends in _head", f.Message, strings.Join(old, ", "))
+			}
 		}
 		c.checkLocal(at, m, role.Name, units)
 	}
