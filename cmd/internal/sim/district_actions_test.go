@@ -240,6 +240,9 @@ func drawAdoption(w *world, d dice, s step) (step, bool) {
 	if s.get("procedure") == "consent" && d.oneIn(3) { // its children then wait for their procedure
 		return pick[step](d, "adopt procedure=opinion withdraw=yes", "adopt procedure=opinion version=2"), true
 	}
+	if p := s.get("procedure"); (p == "permit" || p == "survey") && d.oneIn(3) {
+		s = s.with("decision", "yes")
+	}
 	if d.oneIn(4) {
 		return s.with(pick(d, "withdraw", "withdraw", "cancel"), "yes"), true
 	}
@@ -247,13 +250,16 @@ func drawAdoption(w *world, d dice, s step) (step, bool) {
 }
 
 // adopt puts a version in force in the wards that run the procedure, withdraws it, or cancels its scheduled adoption.
-// For opinions it concerns only the city.
+// For opinions it concerns only the city. A decision is that version of both the permit and the survey.
 func (w *world) adopt(s step) {
 	body := map[string]any{"procedure": s.get("procedure"), "withdraw": s.has("withdraw"), "cancel": s.has("cancel")}
 	if s.get("procedure") == "opinion" {
 		body["districts"] = []string{city}
 	}
-	if s.has("version") {
+	if s.has("decision") {
+		delete(body, "procedure")
+		body["decision"] = s.get("version") + "/QĐ"
+	} else if s.has("version") {
 		body["version"] = s.number("version")
 	}
 	if s.has("on") {

@@ -4,7 +4,7 @@ language: 1
 procedure: permit
 version: $VERSION
 title: Cấp giấy phép | Permit
-legal: {basis: [Luật Xây dựng 2014]}
+legal: {basis: [Luật Xây dựng 2014], decision: $VERSION/QĐ}
 roles: {desk: Một cửa | Desk, examiner: Thẩm định | Examiner, signer: Người ký | Signatory}
 documents: {form: Đơn | Form, plan: Bản vẽ | Plan}
 data:

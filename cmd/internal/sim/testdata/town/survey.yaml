@@ -3,7 +3,7 @@ language: 1
 procedure: survey
 version: $VERSION
 title: Trích lục thửa đất | Land survey
-legal: {basis: [Luật Đất đai 2024]}
+legal: {basis: [Luật Đất đai 2024], decision: $VERSION/QĐ}
 roles: {desk: Một cửa | Desk, examiner: Thẩm định | Examiner}
 data:
   owner: {type: string, personal: true, title: Chủ hộ | Owner}
