@@ -113,6 +113,26 @@ func TestWhoeverKeepsTheirRowKeepsTheTotal(t *testing.T) {
 	}
 }
 
+func TestTheDelayOfAnOutsideBodyCountsForNoUnit(t *testing.T) {
+	for _, days := range []int{9, 11} { // the total runs out after its answer, or before
+		c := openBees(t, beesFile)
+		opened := c.now
+		c.do("chi", "examine", engine.Command{})
+		c.now = opened.AddDate(0, 0, days)
+		v := c.do("dao", "consult", engine.Command{})
+		for _, step := range [][2]string{{"binh", "review"}, {"an", "sign"}, {"em", "seal"}} {
+			c.now = *v.StepDue
+			v = c.do(step[0], step[1], engine.Command{})
+		}
+		testcity.Must(t, c.RunOnce(t.Context()))
+		doc, err := report.For(c.At(c.now)).Overview(t.Context(), report.OverviewQuery{})
+		testcity.Must(t, err)
+		if doc.Total().Late() != 1 || len(doc.Units) > 0 {
+			t.Errorf("an answer after %d days: %d late, counted for %+v", days, doc.Total().Late(), doc.Units)
+		}
+	}
+}
+
 func TestAFaultyTableAccusesNobodyWhoKeptThePublishedTime(t *testing.T) {
 	for total, isExcused := range map[string]bool{"10 ngày": false, "9 ngày": true} {
 		c := openBees(t, testcity.Replaced(beesFile, "10 ngày", total))

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -16,7 +17,7 @@ type Settlement struct {
 	IsLate bool
 	Month  string
 	// Unit is the one unit for which the result counts. A late result counts where the delay arose,
-	// and any other for the unit that worked on the case longest.
+	// and any other for the unit that worked on the case longest. It is "" if the delay arose with an outside body.
 	Unit string
 }
 
@@ -28,27 +29,32 @@ func SettlementOf(h *history.History) (x Settlement) {
 	s := search{History: h}
 	if x.Month = h.Calendar.Local(x.At).Format("2006-01"); x.IsLate {
 		x.Unit = s.delayingUnit()
-	}
-	if x.Unit == "" {
+	} else {
 		x.Unit = s.workingUnit()
 	}
 	return x
 }
 
 // delayingUnit returns the unit that overran its step by most before a clock first ran out. If none
-// did, it is the unit in which the time ran out. It is "" if no expiry is recorded.
+// did, it is the unit in which the time ran out, or "" if an outside body held the case then or had overrun its step.
+// If no expiry is recorded, it is the [search.workingUnit].
 func (s *search) delayingUnit() string {
+	isAgencyLate := false
 	for i := range s.Entries {
 		e := &s.Entries[i]
+		isAgencyLate = isAgencyLate || e.Kind == casefile.Expired && !e.Refuted && !e.Agency().IsZero()
 		if !e.IsOverdue() || e.Deadline.Timer == procedure.VisitClock {
 			continue
 		}
-		if _, _, _, parties := s.worstDelay(e, e.Before.Clock(e.Deadline.Timer).Started, e.Deadline.Due); len(parties) > 0 {
+		switch _, lost, _, parties := s.worstDelay(e, e.Before.Clock(e.Deadline.Timer).Started, e.Deadline.Due); {
+		case isAgencyLate && lost == 0:
+			return ""
+		case len(parties) > 0:
 			return parties[0].Unit
 		}
 		return e.Before.Holder.Unit
 	}
-	return ""
+	return s.workingUnit()
 }
 
 // workingUnit returns the unit that owed work for the longest working time before the case was
