@@ -24,22 +24,24 @@ type Limit struct {
 	IsRest bool
 }
 
+// officeDay is the minutes that published tables count for a day.
+const officeDay = 8 * 60
+
 // IsShare reports whether the limit depends on the total.
 func (l Limit) IsShare() bool { return l.Of != 0 || l.IsRest }
 
 // OfficeMinutes returns the limit as published tables add it up: any day has eight office hours, and a month has
 // 30 days. It is 0 for an until and for the rest of the total. The templates use it, so it must never change.
 func (l Limit) OfficeMinutes() int64 {
-	const day = 8 * 60
 	switch n := min(l.N, 1<<30); l.Unit {
 	case calendar.WorkingMinute:
 		return n
 	case calendar.Minute:
 		return n / 3
 	case calendar.SameDay, calendar.WorkingDay, calendar.Day:
-		return max(n, 1) * day
+		return max(n, 1) * officeDay
 	case calendar.Month:
-		return n * 30 * day
+		return n * 30 * officeDay
 	}
 	return 0
 }
@@ -67,13 +69,16 @@ func (l Limit) String() string {
 	return l.Limit.String()
 }
 
-// Text formats the limit for people. A share is shown with its published time.
+// Text formats the limit for people. A share is shown with its published time, and 36 working hours as the 4.5 working
+// days that tables write.
 func (l Limit) Text() i18n.Text {
 	switch {
 	case l.Until != "":
 		return i18n.Text{VI: "đến " + l.Until, EN: "until " + l.Until}
 	case l.IsRest:
 		return i18n.Text{VI: "phần còn lại của tổng thời hạn", EN: "rest of the total"}
+	case l.Of == 0 && l.Unit == calendar.WorkingMinute && l.N > officeDay && l.N%officeDay == officeDay/2:
+		return i18n.Textf("%d,5 ngày làm việc", "%d.5 working days", l.N/officeDay)
 	}
 	return l.Limit.Text()
 }
