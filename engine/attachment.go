@@ -258,7 +258,7 @@ func (r *request) document(name string) (document casefile.Document, err error) 
 	case len(files) == 0 && r.cmd.Actor == Applicant:
 		return document, errs.New(ErrInvalid,
 			"chỉ công chức mới ghi được là đã nhận bản giấy của «"+name+"»", "only an officer can mark «"+name+"» as received on paper").
-			WithHint("gửi tệp, hoặc mang bản giấy đến nơi tiếp nhận", "upload a file, or bring the paper to the desk")
+			WithHint("gửi tệp, hoặc mang bản giấy đến nơi tiếp nhận", "upload a file, or bring the document to the desk")
 	}
 	value, public := record.EncodeFiles(files)
 	document = casefile.Document{Name: name, Files: public}
@@ -280,8 +280,8 @@ func (r *request) addItems(cmd *casefile.Command, before int) error {
 			continue // it counts as absent, like a blank value
 		}
 		if len(cmd.Items) == 20 || utf8.RuneCountInString(words) > 300 || !utf8.ValidString(words) {
-			return errs.New(ErrInvalid, "chỉ ghi được 20 giấy tờ khác, mỗi giấy tờ đến 300 ký tự", "a request can name 20 other papers, each in up to 300 characters").
-				WithHint("ghi tên giấy tờ thôi; phần giải thích ghi vào lý do", "only name each paper, and explain in the reason")
+			return errs.New(ErrInvalid, "chỉ ghi được 20 giấy tờ khác, mỗi giấy tờ đến 300 ký tự", "a request can name 20 other documents, each in up to 300 characters").
+				WithHint("ghi tên giấy tờ thôi; phần giải thích ghi vào lý do", "only name each document, and explain in the reason")
 		}
 		name := casefile.ItemName(before + len(cmd.Items) + 1)
 		commitment, err := r.conceal(record.ItemWords(name), []byte(words))
@@ -302,7 +302,7 @@ func (c *call) checkAttachments(ctx context.Context, r *request) error {
 	}
 	for name, file := range r.files() {
 		if !c.mayHandIn(file) {
-			return errs.New(ErrInvalid, "giấy tờ «"+name+"» không phải do người nộp nó gửi lên", "the document «"+name+"» was not uploaded by the one who hands it in").
+			return errs.New(ErrInvalid, "giấy tờ «"+name+"» không phải do người nộp nó gửi lên", "the document «"+name+"» was uploaded by someone other than the person who submits it").
 				WithHint("gửi tệp lên dưới tên chính người ấy", "upload the file as the same person")
 		}
 		message := i18n.T("giấy tờ «"+name+"» chưa gửi lên, hoặc gửi đã quá một ngày",

@@ -187,7 +187,7 @@ func (c *Client) beginChange(ctx context.Context) (context.Context, *call, error
 // beginUnheld is beginChange for a call that may write during a clock hold.
 func (c *Client) beginUnheld(ctx context.Context) (context.Context, *call, error) {
 	if c.isRewound() {
-		return ctx, nil, errs.New(ErrInvalid, "khi xem ở một thời điểm khác thì chỉ đọc được, không thay đổi được", "a view of another instant can only read")
+		return ctx, nil, errs.New(ErrInvalid, "khi xem ở một thời điểm khác thì chỉ đọc được, không thay đổi được", "a view of another time is read-only")
 	}
 	return c.begin(ctx)
 }

@@ -135,7 +135,7 @@ func (c *call) checkKeyless(ctx context.Context, r *request, m *procedure.Machin
 	if r.opening.Key == "" || !m.Confidential {
 		return nil
 	}
-	return c.unlessRetry(ctx, r, errs.New(ErrInvalid, "hồ sơ bảo mật không mang mã tham chiếu", "a confidential case takes no key").
+	return c.unlessRetry(ctx, r, errs.New(ErrInvalid, "hồ sơ bảo mật không mang mã tham chiếu", "a confidential case cannot have a key").
 		WithHint("bỏ mã tham chiếu; muốn gửi lại an toàn thì dùng mã lệnh", "leave out the key; a command id makes a retry safe"))
 }
 

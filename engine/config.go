@@ -186,7 +186,7 @@ func (c Config) validate(filesErr error) error {
 	check(c.Poll < 0, negativeVI, negativeEN, "Poll")
 	check(c.Lease < 0, negativeVI, negativeEN, "Lease")
 	for _, event := range c.Builtins {
-		check(casefile.BuiltinTitles[event].IsZero(), "«%s» trong Config.Builtins không phải lệnh có sẵn", "«%s» in Config.Builtins is no built-in event", event)
+		check(casefile.BuiltinTitles[event].IsZero(), "«%s» trong Config.Builtins không phải lệnh có sẵn", "«%s» in Config.Builtins is not a built-in event", event)
 	}
 	for i, d := range c.Definitions {
 		check(d == nil, "Definitions[%d] là nil", "Definitions[%d] is nil", i)

@@ -46,10 +46,10 @@ func (c *call) findTwin(ctx context.Context, r *request) error {
 	case twin.Procedure != own.Procedure || twin.Machine.Confidential != own.Machine.Confidential ||
 		twin.Voided || twin.Ended() && twin.Visit.Stopped.Before(own.Opened):
 		why = i18n.Textf("hồ sơ %s thuộc thủ tục khác, đã bị hủy, hoặc kết thúc trước khi có hồ sơ này nên không phải hồ sơ trùng",
-			"case %s is no duplicate: it has another procedure, was voided, or ended before this one was opened", number)
+			"case %s is not a duplicate: it has another procedure, was voided, or ended before this one was opened", number)
 	case !later.is(earlier) && !(later.isUnknown() && earlier.isUnknown()):
 		why = i18n.Textf("hồ sơ %s ghi người nộp khác với tên đã nhập lúc tiếp nhận hồ sơ này nên không coi là trùng; nếu hồ sơ này nhập nhầm, hãy hủy mà không nêu hồ sơ trùng",
-			"case %s is no duplicate, because it names another applicant than this one did when it was opened; if this one is a mistake, void it without naming a duplicate", number)
+			"case %s is not a duplicate, because this case was opened for a different applicant; if this case is a mistake, void it without naming a duplicate", number)
 	default:
 		r.twin = number
 		return nil

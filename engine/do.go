@@ -58,7 +58,7 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*cal
 		if refused, ok := errors.AsType[*RefusedError](err); ok && refused.Refusal.Code == casefile.CodeExternal {
 			switch {
 			case cmd.InTx != nil && (cmd.Event == Erase || cmd.Event == Remind):
-				return Result{}, errs.New(ErrInvalid, "hồ sơ của hệ thống khác không nhận Command.InTx", "an external case takes no Command.InTx")
+				return Result{}, errs.New(ErrInvalid, "hồ sơ của hệ thống khác không nhận Command.InTx", "Command.InTx cannot be used with an external case")
 			case cmd.Event == Erase:
 				return q.eraseExternal(ctx, ref, r)
 			case cmd.Event == Remind && !slices.Contains(r.disabled, Remind):
@@ -173,7 +173,7 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 		c.node.KeepAttachments(ctx, res.Entry)
 		beyond := res.After.BeyondCalendar()
 		if len(beyond) > 0 { // a worker sees no result
-			c.config.Log.WarnContext(ctx, "a time limit has no due, because it ends after the calendar; load a longer calendar",
+			c.config.Log.WarnContext(ctx, "a time limit has no due date, because it ends after the calendar; load a longer calendar",
 				"district", r.key.District, "case", r.key.Case.String(), "limits", beyond)
 		}
 		m := tx.Loaded.Machine
@@ -331,7 +331,7 @@ func (c *call) follow(ctx context.Context, r *request, earlier node.StoredCase) 
 		}
 		if ours := c.applicantOfOpening(ctx, r); !ours.isUnknown() && !theirs.isUnknown() && !ours.is(theirs) {
 			return errs.New(ErrInvalid, "hồ sơ đã hủy "+earlier.Number+" ghi người nộp khác", "the voided case "+earlier.Number+" names another applicant").
-				WithHint("tiếp nhận như hồ sơ mới; nếu đúng là người ấy, ghi thời điểm đã nhận hồ sơ", "open a new case; if it is the same person, state when the dossier was received")
+				WithHint("tiếp nhận như hồ sơ mới; nếu đúng là người ấy, ghi thời điểm đã nhận hồ sơ", "open a new case; if it is the same person, state when the case was received")
 		}
 	}
 	return nil

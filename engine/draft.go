@@ -60,7 +60,7 @@ func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[stri
 	item := kv.Draft.JSON(name, draft{q.now, c.who.Officer, form})
 	if len(item.Value) > maxDraftBytes {
 		return errs.New(ErrInvalid, "bản nháp dài quá 64 KB", "the draft is longer than 64 KB").
-			WithHint("rút ngắn, hoặc nộp phần dài bằng tệp", "shorten it, or hand in the long text as a file")
+			WithHint("rút ngắn, hoặc nộp phần dài bằng tệp", "shorten it, or upload the long text as a file")
 	}
 	expired, err := q.makeRoomForDraft(ctx, k.District, name)
 	if err != nil {

@@ -62,7 +62,7 @@ func (c *call) eraseExternal(ctx context.Context, ref string, r *request) (Resul
 	erasable.Add(procedure.Phone, false, i18n.T("Điện thoại", "Telephone"))
 	if _, err := erasable.Find("", r.cmd.Field); err != nil {
 		return Result{}, errs.New(ErrInvalid, "hồ sơ theo dõi chỉ có dữ liệu cá nhân «applicant» và «phone»",
-			"a watched dossier has only the personal values «applicant» and «phone»")
+			"an external case has only the personal values «applicant» and «phone»")
 	}
 	if reason := r.cmd.Values[Reason]; strings.TrimSpace(reason) == "" || utf8.RuneCountInString(reason) > 300 {
 		return Result{}, errs.New(ErrInvalid, "cần nêu lý do xóa, trong 300 ký tự", "an erasure needs a reason of up to 300 characters")

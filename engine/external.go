@@ -114,7 +114,7 @@ func (c *call) remindExternal(ctx context.Context, ref string, r *request) (Resu
 		return Result{}, c.refused(found.District, d.Code(), refusal)
 	}
 	if r.cmd.Values[Reason] != "" {
-		return Result{}, errs.New(ErrInvalid, "đôn đốc hồ sơ theo dõi thì không kèm lời nhắn", "a reminder of an external case takes no text")
+		return Result{}, errs.New(ErrInvalid, "đôn đốc hồ sơ theo dõi thì không kèm lời nhắn", "a reminder about an external case cannot have a text")
 	}
 	by, err := c.AuthorIn(ctx, found.District)
 	if err != nil {

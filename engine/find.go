@@ -92,7 +92,7 @@ func (c *call) FindOwnCase(ctx context.Context, ref string, op Operation) (store
 	return store.Key{}, c.refused(found.District, found.externalCase.Code(), &casefile.Refusal{
 		Code: casefile.CodeExternal, Names: []string{system},
 		Reason: i18n.T("hồ sơ này thuộc hệ thống chính thức "+system+", ở đây chỉ theo dõi; hãy xử lý trên hệ thống đó",
-			"this dossier belongs to the official system "+system+" and is only watched here; process it in that system"),
+			"this case belongs to the official system "+system+" and is only tracked here; process it in that system"),
 	})
 }
 

@@ -202,7 +202,7 @@ func (l *lister) parseQuery() error {
 	if o := l.q.Outcome; o != view.OutcomeEnded && o != view.OutcomeUnlisted && !procedure.Outcome(o).Valid() {
 		return errs.New(ErrInvalid, "không có kết quả «"+o+"»", "no outcome «"+o+"»").
 			WithHint("chọn done, refused, withdrawn, lapsed, transferred hoặc cancelled; của hồ sơ theo dõi: ended, unlisted",
-				"choose done, refused, withdrawn, lapsed, transferred or cancelled; for watched dossiers, ended or unlisted")
+				"choose done, refused, withdrawn, lapsed, transferred or cancelled; for external cases, ended or unlisted")
 	}
 	if l.q.Limit < 0 {
 		return errs.New(ErrInvalid, "số hồ sơ nhiều nhất không được âm", "the maximum number of cases cannot be negative").

@@ -67,7 +67,7 @@ func (c *Client) Migrate(ctx context.Context, m Migration) (view.Migration, erro
 	}
 	if c.isOperator && len(districts) > 1 && m.By != "" && !strings.Contains(m.By, ":") { // each district may have an officer of that name
 		return view.Migration{}, &Error{
-			Kind: ErrInvalid, Message: i18n.Textf("chưa rõ «%s» ở địa phương nào", "it is not clear which district «%s» is of", m.By),
+			Kind: ErrInvalid, Message: i18n.Textf("chưa rõ «%s» ở địa phương nào", "it is not clear which district «%s» belongs to", m.By),
 			Hint: i18n.Textf("ghi địa phương của người đó trước tên, như tinh:%s", "put their own district before the name, as in tinh:%s", m.By),
 		}
 	}

@@ -216,7 +216,7 @@ func (c *call) requirePrivate(ctx context.Context, d *describe.Case) error {
 	}
 	if may, err := c.MayRead(ctx, d.Machine, d.File); err != nil || !may {
 		return cmp.Or[error](err, errs.New(ErrDenied, "chỉ đơn vị đã xử lý hồ sơ và lãnh đạo cấp trên mới xem được dữ liệu cá nhân và giấy tờ",
-			"only units that have worked on the case, and their leaders, can see its personal values and papers"))
+			"only units that have worked on the case, and their leaders, can see its personal values and documents"))
 	}
 	return errs.New(ErrNotFound,
 		"bản sao này để kiểm tra, không kèm dữ liệu cá nhân, giấy tờ", "this is an audit copy, which contains no personal values or documents")

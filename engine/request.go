@@ -156,7 +156,7 @@ func (c *Command) separateAmounts(m *procedure.Machine) error {
 		case m.Field(name) != nil:
 		case m.Document(name) != nil:
 			return errs.New(ErrInvalid, "«"+name+"» là giấy tờ, không phải một trường", "«"+name+"» is a document, not a field").
-				WithHint("nộp tệp của giấy tờ ấy", "hand in its file").About(NounDocument)
+				WithHint("nộp tệp của giấy tờ ấy", "attach its file").About(NounDocument)
 		case name == procedure.VisitClock || m.Clock(name) != nil:
 			amounts := map[string]string{name: c.Values[name]} // the caller's maps stay as they are
 			maps.Copy(amounts, c.Amounts)

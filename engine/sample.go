@@ -69,10 +69,10 @@ func (c *call) checkSample(q *Query) error {
 		return errs.New(ErrInvalid, "chọn mẫu thì cần số hồ sơ và mã khởi tạo", "a sample needs a size and a seed")
 	case q.Text+q.Mine+string(q.Order)+q.After != "" || q.IDs != nil || q.External:
 		return errs.New(ErrInvalid, "mẫu có thứ tự riêng, không chia trang, và không chọn từ kết quả tìm kiếm hay hồ sơ theo dõi",
-			"a sample has its own order and no pages, and is not drawn from a search or from watched dossiers")
+			"a sample has its own order and no pages, and cannot be drawn from a search or from external cases")
 	case isSteerable && len(q.Sample.UpTo) > 0 && c.present == nil:
 		return errs.New(ErrInvalid, "điều kiện lọc này còn thay đổi được sau khi niêm phong", "this filter can still change after the seal").
-			WithHint("hỏi tại một thời điểm trước niêm phong", "ask as of an instant before the seal")
+			WithHint("hỏi tại một thời điểm trước niêm phong", "query as of a time before the seal")
 	}
 	return nil
 }
@@ -160,7 +160,7 @@ func (c *call) sampleBounds(ctx context.Context, district string, upTo map[strin
 		}
 	}
 	if err == nil && len(bounds) == 0 && len(upTo) > 0 {
-		return nil, errs.New(ErrInvalid, "niêm phong không thuộc địa phương nào được hỏi", "the seal is of none of the districts asked about")
+		return nil, errs.New(ErrInvalid, "niêm phong không thuộc địa phương nào được hỏi", "the seal does not belong to any of the requested districts")
 	}
 	return bounds, tenant.Wrap(err)
 }

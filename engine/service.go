@@ -132,7 +132,7 @@ func (c *call) checkService(ctx context.Context) error {
 		return errs.New(ErrDenied, "dịch vụ này không được làm thay người nộp", "this service may not act for applicants")
 	case who.Applicant == "" && len(s.Tasks) == 0:
 		return errs.New(ErrDenied, "dịch vụ này không có tác vụ nào của riêng mình", "this service has no task of its own").
-			WithHint("nêu người mà dịch vụ làm thay", "say whom it acts for")
+			WithHint("nêu người mà dịch vụ làm thay", "specify whom it acts for")
 	case !c.client.admitsOutsiders || c.client.isRewound():
 		return errs.New(ErrDenied, "dịch vụ chỉ làm được việc này khi làm thay một công chức", "a service may do this only for an officer")
 	}
@@ -202,7 +202,7 @@ func (c *call) nameApplicant(o *Opening) error {
 	}
 	if !c.client.who.isApplicant() {
 		return errs.New(ErrDenied, "dịch vụ chỉ tiếp nhận hồ sơ khi làm thay một người", "a service opens a case only for a person").
-			WithHint("nêu người mà dịch vụ làm thay", "say whom it acts for")
+			WithHint("nêu người mà dịch vụ làm thay", "specify whom it acts for")
 	}
 	own := norm.NFC.String(c.client.who.Applicant)
 	if o.Applicant != "" && o.Applicant != own {
@@ -291,7 +291,7 @@ func (c *call) confineQuery(ctx context.Context, q *Query) (err error) {
 		q.IDs, err = c.applicantsCases(ctx)
 	} else if !who.Service.does(q.Task) {
 		err = errs.New(ErrDenied, "dịch vụ chỉ xem được danh sách của từng tác vụ của mình", "a service lists only the cases of one of its own tasks").
-			WithHint("nêu tác vụ, hoặc người mà dịch vụ làm thay", "name the task, or say whom it acts for")
+			WithHint("nêu tác vụ, hoặc người mà dịch vụ làm thay", "name the task, or specify whom the service acts for")
 	}
 	return err
 }

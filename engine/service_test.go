@@ -194,7 +194,7 @@ func TestOnlyTheUploaderHandsAFileIn(t *testing.T) {
 		o := PermitOpening("")
 		o.Actor, o.At, o.Applicant, o.Documents["form"] = "", time.Time{}, "", attachment.Named("passport.pdf").ID
 		for i, thief := range []*engine.Client{through(p.City, portal, "applicant:sam"), through(p.City, rival, "applicant:pat"), p.AsOfficer("ward", "an"), p.AsOfficer("police", "binh")} {
-			if _, err := thief.OpenCase(t.Context(), o); err == nil || i < 3 && !strings.Contains(err.Error(), "not uploaded by") {
+			if _, err := thief.OpenCase(t.Context(), o); err == nil || i < 3 && !strings.Contains(err.Error(), "uploaded by someone other") {
 				t.Errorf("thief %d: %v", i, err)
 			}
 		}

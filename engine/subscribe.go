@@ -219,7 +219,7 @@ func (e *Engine) reportDelivery(ctx context.Context, name string, d node.Deliver
 	}
 	log := e.config.Log.With("subscription", name, "district", d.District, "case", d.Case.String(), "seq", d.Seq, "attempt", d.Attempt, "error", err)
 	if errors.Is(err, node.ErrRejected) {
-		log.WarnContext(ctx, "a message was rejected, and is not tried again")
+		log.WarnContext(ctx, "a message was rejected and will not be retried")
 	} else {
 		log.WarnContext(ctx, "a message was not delivered, and is kept for another attempt")
 	}

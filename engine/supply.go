@@ -48,7 +48,7 @@ func (e *Engine) Supply(ctx context.Context, number, code, base string, files it
 	}
 	wanted, mv := d.Progress().Uploads, casefile.SupplyMove(d.Machine, d.File)
 	if mv == nil {
-		return doc, errs.New(ErrInvalid, "hồ sơ này hiện không chờ giấy tờ nào gửi qua mạng", "this case is not waiting for any paper that can be sent online")
+		return doc, errs.New(ErrInvalid, "hồ sơ này hiện không chờ giấy tờ nào gửi qua mạng", "this case is not waiting for any document that can be sent online")
 	}
 	sender, documents, count := d.File.District+" "+d.File.ID, map[string]string{}, 0
 	for file, err := range files {
@@ -59,7 +59,7 @@ func (e *Engine) Supply(ctx context.Context, number, code, base string, files it
 			return doc, &Error{Kind: ErrInvalid, Message: i18n.Textf("mỗi lần chỉ gửi được %d tệp", "at most %d files can be sent", MaxSupplyFiles)}
 		}
 		if !slices.ContainsFunc(wanted, func(c view.Choice) bool { return c.Value == file.Document }) {
-			return doc, errs.New(ErrInvalid, "hồ sơ không thiếu giấy tờ ấy", "the case does not lack that paper")
+			return doc, errs.New(ErrInvalid, "hồ sơ không thiếu giấy tờ ấy", "the case does not lack that document")
 		}
 		attachment, err := e.receiveScan(ctx, sender, file)
 		if err != nil {
@@ -70,7 +70,7 @@ func (e *Engine) Supply(ctx context.Context, number, code, base string, files it
 	for _, attachment := range wanted {
 		if documents[attachment.Value] == "" {
 			return doc, errs.New(ErrInvalid, "chưa có tệp nào cho «"+attachment.Title+"»; các giấy tờ phải gửi cùng một lần",
-				"there is no file for «"+attachment.Title+"»; all papers must be sent together")
+				"there is no file for «"+attachment.Title+"»; all documents must be sent together")
 		}
 	}
 	applicant := e.Operator().Within(d.File.District).In(lang)

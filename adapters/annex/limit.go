@@ -190,7 +190,7 @@ func (t *table) readTotal(closing *row) amount {
 			}
 		}
 		if list, _ := amountsIn(r.text(), ""); at != nil || len(list) > 0 && r.line != t.line {
-			t.note("dòng %d, trên bảng, nói về thời gian mà không được dùng: «%s»", "line %d, above the table, speaks of a time that was not used: «%s»", r.line, shorten(r.text(), 200))
+			t.note("dòng %d, trên bảng, nói về thời gian mà không được dùng: «%s»", "line %d, above the table, mentions a time limit that was not used: «%s»", r.line, shorten(r.text(), 200))
 		}
 	}
 	if heading := t.columns.headings.cell(t.columns.time); above.isZero() && !has(words(heading), "moi", "tinh", "bang") && !strings.Contains(heading, "=") {
@@ -234,7 +234,7 @@ func (t *table) readTotal(closing *row) amount {
 	case total.unit == "giờ" && (strings.HasSuffix(t.columns.unit, working) || t.countsEightHours(closing)):
 		total = total.inWorkingTime()
 	case total.unit == "giờ":
-		t.note("tổng %s được tính theo giờ làm việc; nếu tính cả ngày lẫn đêm, hãy ghi «%s hours»", "the total of %s is counted in office hours; to count round the clock, write «%s hours»", total, total.number)
+		t.note("tổng %s được tính theo giờ làm việc; nếu tính cả ngày lẫn đêm, hãy ghi «%s hours»", "the total of %s is counted in office hours; to count around the clock, write «%s hours»", total, total.number)
 		total = total.inWorkingTime()
 	case total.unit == "ngày" && t.columns.unit == "ngày"+working:
 		t.note("tiêu đề cột ghi ngày làm việc nhưng tổng ghi %s; tổng được tính cả ngày nghỉ", "the heading says working days but the total says %s; the total counts days off too", total)

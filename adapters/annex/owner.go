@@ -104,7 +104,7 @@ func (t *table) levelOfRows() (level string, isSure bool) {
 func (t *table) setLevel(ofAnnex string) {
 	level, isSure := t.levelOfRows()
 	if t.level = cmp.Or(t.level, ofAnnex, level); isSure && t.level != level {
-		t.note("các dòng của bảng là của %v, khác với cấp đã nêu; đã lấy theo các dòng", "the rows are those of %v, against the level that was given; the rows decide", levelText(level))
+		t.note("các dòng của bảng là của %v, khác với cấp đã nêu; đã lấy theo các dòng", "the rows belong to %v, which differs from the given level; the rows take precedence", levelText(level))
 	}
 	if isSure {
 		t.level = level
@@ -316,7 +316,7 @@ func (t *table) checkOwners() (needsBody bool) {
 		}
 		isVague := s.home.needsName() && !s.IsOutside && strings.HasSuffix(strings.Replace(s.Owner, "@", "_", 1), "_"+cmp.Or(s.home, anyAgency).id())
 		if isVague && !isUnnamed {
-			t.note("dòng %d: «%s» không cho biết là cơ quan nào, nên tạm ghi %s; hãy nêu cơ quan của bảng", "line %d: «%s» does not say of which body, so it is %s for now; name the table's own body",
+			t.note("dòng %d: «%s» không cho biết là cơ quan nào, nên tạm ghi %s; hãy nêu cơ quan của bảng", "line %d: «%s» does not name a body, so it is %s for now; name the table's own body",
 				s.line, shorten(s.written, 80), s.Owner)
 		}
 		isUnnamed = isUnnamed || isVague

@@ -20,7 +20,7 @@ const maxSteps = 56
 func (t *table) read() error {
 	switch c := t.columns; {
 	case t.isHeadless:
-		return i18n.NewError("các bước không có dòng tiêu đề cho biết cột người thực hiện và cột thời gian", "the steps have no headings that say which column is who acts and which the time")
+		return i18n.NewError("các bước không có dòng tiêu đề cho biết cột người thực hiện và cột thời gian", "the table has no headings that identify the columns for who acts and for the time limit")
 	case c.time < 0:
 		return i18n.NewError("bảng không có cột thời gian", "the table has no column for the time")
 	case c.role < 0:

@@ -254,7 +254,7 @@ func (b *Bucket) stat(ctx context.Context, key string) (minio.ObjectInfo, error)
 		}
 		b.exists.Store(true)
 	}
-	return info, fmt.Errorf("paper %.8s: %w", path.Base(key), store.ErrNotFound)
+	return info, fmt.Errorf("attachment %.8s: %w", path.Base(key), store.ErrNotFound)
 }
 
 // unavailable wraps an error in ErrUnavailable, unless it is nil.

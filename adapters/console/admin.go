@@ -216,12 +216,12 @@ func (a *administration) serverSection() adminSection {
 		a.link("Nạp tệp địa phương", "Upload a district file", "/admin/file"),
 	}}
 	if n, err := notification.For(a.request.client).Settings(a.ctx(), ""); err == nil && !n.HasMail && !n.HasGateway { // the page does without
-		s.Rows = append(s.Rows, adminRow{Title: a.say("Chưa gửi thông báo", "No notices are sent"), Detail: a.say(
+		s.Rows = append(s.Rows, adminRow{Title: a.say("Chưa gửi thông báo", "No notifications are sent"), Detail: a.say(
 			"Cán bộ và người nộp không được báo gì. Người cài đặt máy chủ bật bằng --smtp và --mail-from.",
-			"Officers and applicants are told nothing. Whoever runs the server turns them on with --smtp and --mail-from.")})
+			"Officers and applicants get no notifications. The server's operator can turn them on with --smtp and --mail-from.")})
 	}
 	if a.IsInternal {
-		s.Rows = append(s.Rows, adminRow{Title: a.say("Người dân chưa tra cứu được từ nhà", "Applicants cannot look up a dossier from home"), Detail: a.say(
+		s.Rows = append(s.Rows, adminRow{Title: a.say("Người dân chưa tra cứu được từ nhà", "Applicants cannot look up a case from home"), Detail: a.say(
 			"Giấy hẹn ghi nơi để hỏi, không in địa chỉ tra cứu. Máy chủ cần tên miền công khai (--public-url) và chứng thư được trình duyệt tin (--acme).",
 			"Receipts say whom to ask, and print no address. The server needs a public name (--public-url) and a certificate that browsers trust (--acme).")})
 	}
@@ -248,7 +248,7 @@ func (a *administration) wardSection() adminSection {
 		row.Detail += a.say("; Chủ tịch: %s", "; chair: %s", a.district.OfficerName(chair))
 	}
 	row.Actions = []link{a.link("Sửa", "Edit", "/admin/district")}
-	return adminSection{Title: a.say("Xã, phường", "The ward"), Rows: []adminRow{row}}
+	return adminSection{Title: a.say("Xã, phường", "The district"), Rows: []adminRow{row}}
 }
 
 func (a *administration) staffSection() adminSection {
@@ -296,7 +296,7 @@ func (a *administration) calendarSection() adminSection {
 		row, first := adminRow{Title: a.say("Năm %d", "Year %d", year)}, calendar.DateOf(year, time.January, 1)
 		edit := link{a.say("Sửa lịch nghỉ %d", "Edit the days off of %d", year), a.url("/admin/year", "year", strconv.Itoa(year))}
 		if a.cal.Provisional(first) {
-			row.Detail, edit.Title = a.say("Thời hạn đang tính theo lịch tạm", "Deadlines are counted by a provisional calendar"), a.say("Nhập lịch nghỉ %d", "Enter the days off of %d", year)
+			row.Detail, edit.Title = a.say("Thời hạn đang tính theo lịch tạm", "Due dates are calculated with a provisional calendar"), a.say("Nhập lịch nghỉ %d", "Enter the days off of %d", year)
 		} else if y, err := a.cal.Year(year); err == nil {
 			row.Detail = a.say("%d ngày nghỉ lễ, %d ngày làm bù", "%d day(s) off, %d worked by swap", len(y.Closures), len(y.Worked))
 		} else {

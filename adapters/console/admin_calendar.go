@@ -22,7 +22,7 @@ const maxClosedDays = 60
 
 func (c *change) closeDays() error {
 	c.title = c.say("Thêm ngày nghỉ", "Close a day")
-	c.lead = c.say("Hạn của các hồ sơ đang giải quyết được tính lại.", "The deadlines of open cases are counted again.")
+	c.lead = c.say("Hạn của các hồ sơ đang giải quyết được tính lại.", "The due dates of open cases are recalculated.")
 	first := c.ask("date", "date", c.say("Ngày", "Date"), "").required()
 	last := c.ask("to", "date", c.say("Đến hết ngày", "Last day"), "").hint(c.say("Nếu nghỉ nhiều ngày.", "If there are several."))
 	from, to := first.date(), cmp.Or(last.date(), first.date())
@@ -70,7 +70,7 @@ func (c *change) findListed(from, to calendar.Date) error {
 		if d := m.Latest(snapshots[0].Code); d != nil && d.Condition == externallist.InProgress && from <= d.Due.Date && d.Due.Date <= to {
 			c.listed = append(c.listed, touchedCase{Number: d.Code, Effects: []string{c.say(
 				"hạn trong danh sách chính thức vẫn là %s: hãy giải quyết trước khi nghỉ, hoặc đổi hạn ở hệ thống đó",
-				"still due %s on the official list: finish it before the closure, or move the due in that system", c.cal.Zone().FormatDate(d.Due.Date))}})
+				"still due %s on the official list: finish it before the closure, or move the due date in that system", c.cal.Zone().FormatDate(d.Due.Date))}})
 		}
 	}
 	return nil
@@ -85,7 +85,7 @@ func (c *change) warnOfLists() error {
 	if len(listed.Systems) > 0 {
 		c.warnings = append(c.warnings, c.say(
 			"Hạn trong danh sách chính thức không đổi: hồ sơ đến hạn vào ngày nghỉ phải xong trước đó. Các hồ sơ ấy không được tính ở đây.",
-			"Dues on official lists do not move: a dossier that is due on a closed day must be finished before it. Those dossiers are not counted here."))
+			"Due dates on official lists do not move: a case that is due on a closed day must be finished before it. Those cases are not counted here."))
 	}
 	return err
 }
@@ -97,7 +97,7 @@ func (c *change) reopenDay() error {
 		return errGone
 	}
 	c.title = c.say("Bỏ ngày nghỉ %s", "Open %s again", c.cal.Zone().FormatDate(day))
-	c.lead = c.say("Hạn của các hồ sơ đang giải quyết có thể sớm lên.", "The deadlines of open cases may come earlier.")
+	c.lead = c.say("Hạn của các hồ sơ đang giải quyết có thể sớm lên.", "The due dates of open cases may move earlier.")
 	c.file.Closures = slices.Delete(c.file.Closures, i, i+1)
 	return nil
 }
@@ -114,12 +114,12 @@ func (c *change) editYear() error {
 	isOfYear := func(x calendar.Closure) bool { return x.Date.Year() == year && len(x.Hours) == 0 }
 	closed, worked := slices.Clone(f.Closures), slices.Clone(f.Worked)
 	c.title = c.say("Lịch nghỉ năm %d", "Days off of %d", year)
-	c.lead = c.say("Lịch chung đã có các ngày lễ của năm này. Ở đây chỉ ghi những ngày thêm vào.", "The common calendar has this year's holidays. List only the days that come on top.")
+	c.lead = c.say("Lịch chung đã có các ngày lễ của năm này. Ở đây chỉ ghi những ngày thêm vào.", "The common calendar has this year's holidays. List only additional days off.")
 	if inForce.Provisional {
 		closed, worked, f.Announced = inForce.Closures, inForce.Worked, append(f.Announced, year)
 	}
 	if slices.Contains(f.Announced, year) {
-		c.lead = c.say("Sửa cho đúng với thông báo chính thức. Giờ làm việc không đổi.", "Make this agree with the official notice. Office hours stay as they are.")
+		c.lead = c.say("Sửa cho đúng với thông báo chính thức. Giờ làm việc không đổi.", "Make this match the official announcement. Office hours do not change.")
 	}
 	closed = slices.DeleteFunc(closed, func(x calendar.Closure) bool { return !isOfYear(x) })
 	var swaps []string
@@ -178,7 +178,7 @@ func readClosures(in *input, year int, known []calendar.Closure, local calendar.
 		}
 		for closure.Date = from; closure.Date <= to; closure.Date++ {
 			if slices.ContainsFunc(list, func(x calendar.Closure) bool { return x.Date == closure.Date }) {
-				in.refuse("Ngày %s có hai lần.", "%s is there twice.", local.FormatDate(closure.Date))
+				in.refuse("Ngày %s có hai lần.", "%s appears twice.", local.FormatDate(closure.Date))
 				return nil
 			}
 			list = append(list, closure)

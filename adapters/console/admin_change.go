@@ -184,7 +184,7 @@ func (c *change) newPreview(d *view.LoadedDistrict, digest string) *preview {
 	p := &preview{Digest: digest, Confirm: c.say("Xác nhận", "Confirm"), Warnings: c.warnings}
 	if c.on != 0 {
 		p.Caveat = c.say("Đây là các hồ sơ đang giải quyết hôm nay. Thay đổi được ghi vào ngày %s, và không xóa thay đổi nào trước ngày đó.",
-			"These are today's open cases. The change is recorded on %s, and undoes nothing that is done before.", c.cal.Zone().FormatDate(c.on))
+			"These are today's open cases. The change is recorded on %s, and does not undo earlier work.", c.cal.Zone().FormatDate(c.on))
 	} else if len(c.newcomers) > 0 {
 		p.Confirm = c.say("Thêm và in phiếu mời", "Add, and print the invitation")
 	}

@@ -31,7 +31,7 @@ func (req *request) newInputs() (inputs, error) {
 // check returns an ErrInvalid if any answer has a problem.
 func (f *inputs) check() error {
 	if slices.ContainsFunc(f.all, func(in *input) bool { return in.Problem != "" }) {
-		return badRequest(nil, "chưa ghi gì: hãy điền những chỗ được đánh dấu", "nothing is recorded yet: complete what is marked")
+		return badRequest(nil, "chưa ghi gì: hãy điền những chỗ được đánh dấu", "nothing is recorded yet: complete the marked fields")
 	}
 	return nil
 }
@@ -78,7 +78,7 @@ func (f *inputs) choose(name, label, current, none string, choices []view.Choice
 	in := f.ask(name, "select", label, current)
 	if in.Choices = append([]view.Choice{{Title: none}}, choices...); !in.offers(in.Value()) {
 		in.Values = nil
-		in.refuse("Lựa chọn này không còn; hãy chọn lại.", "That choice is gone; choose again.")
+		in.refuse("Lựa chọn này không còn; hãy chọn lại.", "That choice is no longer available; choose again.")
 	}
 	return in
 }

@@ -27,7 +27,7 @@ var shipped = sync.OnceValue(func() map[string]*procedure.Definition {
 // chooseProcedures lets the user tick procedures by title, and asks once for each role that is missing.
 func (c *change) chooseProcedures() error {
 	c.title = c.say("Thủ tục đang áp dụng", "Procedures in force")
-	c.lead = c.say("Bỏ một thủ tục thì không tiếp nhận hồ sơ mới nữa; hồ sơ đang giải quyết vẫn đi tiếp.", "A procedure without a tick takes no new cases. Its open cases go on.")
+	c.lead = c.say("Bỏ một thủ tục thì không tiếp nhận hồ sơ mới nữa; hồ sơ đang giải quyết vẫn đi tiếp.", "An unticked procedure accepts no new cases. Its open cases continue.")
 	ticked, added, err := c.tickProcedures()
 	if err != nil {
 		return err

@@ -89,7 +89,7 @@ func (a *administration) tokens() error {
 
 // askService asks what a program may do, and for how long.
 func (a *administration) askService(form *inputs) (s engine.Service, life time.Duration) {
-	s.Name = form.ask("name", "text", a.say("Tên chương trình", "Name of the program"), "").hint(a.say("Chữ thường không dấu, như: cong-dvc", "In lower case, like: portal")).Value()
+	s.Name = form.ask("name", "text", a.say("Tên chương trình", "Name of the program"), "").hint(a.say("Chữ thường không dấu, như: cong-dvc", "In lower case, such as: portal")).Value()
 	days, _ := strconv.ParseInt(form.ask("days", "number", a.say("Số ngày hiệu lực", "Days of validity"), "90").Value(), 10, 16) // 0 is refused
 	whom := form.tick("for", a.say("Được làm thay", "It may act for"), nil, []view.Choice{
 		{Value: "applicants", Title: a.say("Người nộp hồ sơ", "Applicants")},
@@ -139,17 +139,17 @@ func (a *administration) webhooks() error {
 	}
 	if query.Has("dropped") && form.posted == nil {
 		dropped, _ := strconv.Atoi(query.Get("dropped"))
-		p.Lead = a.say("Đã gỡ webhook, và bỏ %d sự kiện chưa gửi được.", "The webhook is removed, and %d undelivered event(s) are dropped.", dropped)
+		p.Lead = a.say("Đã gỡ webhook, và bỏ %d sự kiện chưa gửi được.", "The webhook is removed, and %d undelivered event(s) are discarded.", dropped)
 	}
 	query.Del("dropped")
 	address := form.ask("url", "url", a.say("Địa chỉ", "Address"), "")
 	var submit func() (view.Webhook, error)
 	if changed == "" {
-		asked := webhook.Endpoint{URL: address.required().Value(), Procedures: a.askProcedures(&form).hint(a.say("Không chọn thì báo tất cả.", "Tick none for all.")).Values}
+		asked := webhook.Endpoint{URL: address.required().Value(), Procedures: a.askProcedures(&form).hint(a.say("Không chọn thì báo tất cả.", "Leave all unticked to include every procedure.")).Values}
 		submit = func() (view.Webhook, error) { return hooks.Add(a.ctx(), asked) }
 	} else {
 		p.Submit = a.say("Xác nhận", "Confirm")
-		address.hint(a.say("Để trống nếu giữ địa chỉ cũ. Những gì chưa gửi được sẽ được gửi ngay.", "Leave it empty to keep the address. What has not been delivered is then posted at once."))
+		address.hint(a.say("Để trống nếu giữ địa chỉ cũ. Những gì chưa gửi được sẽ được gửi ngay.", "Leave it empty to keep the address. Undelivered events are then posted at once."))
 		secret := form.tick("secret", a.say("Khóa ký", "Secret"), nil, []view.Choice{{Value: "new", Title: a.say("Cấp khóa ký mới", "Make a new secret")}})
 		submit = func() (view.Webhook, error) {
 			return hooks.Change(a.ctx(), changed, webhook.Change{URL: address.Value(), NewSecret: secret.Has("new")})
@@ -193,7 +193,7 @@ func (a *administration) webhookRow(w view.Webhook) programRow {
 	if w.IsSuspended {
 		row.Warning = a.say("Tạm ngừng", "Suspended")
 		row.Detail += a.say(". Người thêm hoặc sửa webhook này không còn là quản trị viên. Để tiếp quản, hãy bấm Sửa và cấp khóa ký mới.",
-			". Whoever added or changed this webhook is no longer an administrator. To take it over, press Change and make a new secret.")
+			". The person who added or changed this webhook is no longer an administrator. To take it over, press Change and make a new secret.")
 	} else if f := cmp.Or(w.Failure, w.Rejection); f != nil {
 		row.Warning, row.Detail = a.say("%d hồ sơ chưa gửi được", "%d case(s) not delivered", w.Parked+w.Rejected), row.Detail+"; "+f.Error
 		row.Buttons = []view.Choice{{Value: "retry", Title: a.say("Gửi lại", "Try again")}}

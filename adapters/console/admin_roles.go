@@ -221,7 +221,7 @@ func (c *change) fillOutside(roles []neededRole, suggest func(neededRole) string
 	}
 	if has < 1 && slices.ContainsFunc(roles, func(r neededRole) bool { return r.needsPerson }) {
 		ask(outsideUnit, c.say("Ai ghi lại trả lời của cơ quan bên ngoài?", "Who enters the answers of outside bodies?"),
-			c.say("Họ trả lời bằng văn bản. Thời gian chờ họ không tính cho phòng ban nào của bạn.", "They answer by letter. The wait is charged to none of your offices."))
+			c.say("Họ trả lời bằng văn bản. Thời gian chờ họ không tính cho phòng ban nào của bạn.", "They answer by letter. The waiting time does not count against your offices."))
 	}
 	if has < 2 && slices.ContainsFunc(roles, func(r neededRole) bool { return r.needsPerson && r.needsTwo }) {
 		ask(outsideSecond, c.say("Người làm thay", "Second person"),

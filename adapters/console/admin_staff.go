@@ -42,14 +42,14 @@ func (c *change) editOfficer() error {
 	if c.title = c.say("Kiêm nhiệm: %s", "Another post for %s", c.district.OfficerName(id)); id == "" || from != "" {
 		c.title = cmp.Or(c.district.OfficerName(id), c.say("Thêm cán bộ", "Add an officer"))
 		person.Name = c.ask("name", "text", c.say("Họ tên", "Full name"), person.Name).required().Value()
-		person.Email = c.ask("email", "email", c.say("Thư điện tử", "E-mail"), person.Email).hint(c.say("Để nhận thông báo, nếu có.", "For notices, if any.")).Value()
+		person.Email = c.ask("email", "email", c.say("Thư điện tử", "E-mail"), person.Email).hint(c.say("Để nhận thông báo, nếu có.", "For notifications, if any.")).Value()
 		if person.ListedAs != "" {
 			person.ListedAs = c.ask("listed_as", "text", c.say("Tên trong danh sách chính thức", "Name in official lists"), person.ListedAs).
 				hint(c.say("Nhiều tên thì ngăn bằng dấu chấm phẩy.", "Separate several with semicolons.")).Value()
 		}
 		login := c.ask("login", "text", c.say("Tên đăng nhập", "Login"), person.Login)
 		if person.Login = login.Value(); id == "" {
-			login.hint(c.say("Để trống thì máy tự đặt.", "Leave it empty to have one made."))
+			login.hint(c.say("Để trống thì máy tự đặt.", "Leave it empty to generate one."))
 		}
 	}
 	units := slices.DeleteFunc(c.units(""), func(u view.Choice) bool { return u.Value != from && c.file.Unit(u.Value).ListsOfficer(id) })
@@ -169,7 +169,7 @@ func (c *change) removeOfficer() error {
 	id, err := c.namedOfficer()
 	c.title = c.say("Thôi công tác: %s", "%s leaves", c.district.OfficerName(id))
 	c.lead = c.say("Người này không đăng nhập được nữa. Hồ sơ họ đang giữ trở về đơn vị, thời hạn không đổi.",
-		"They can no longer sign in. The cases that they hold return to their unit, with the same deadlines.")
+		"They can no longer sign in. The cases that they hold return to their unit, with the same due dates.")
 	for i := range c.file.Units {
 		if u := &c.file.Units[i]; u.Head == id && err == nil {
 			label := c.say("Ai đứng đầu %s?", "Who will head %s?", u.Title.In(c.lang))
@@ -198,7 +198,7 @@ func (c *change) editAbsence() error {
 		return err
 	}
 	c.title = c.say("Báo vắng: %s", "Absence of %s", c.district.OfficerName(id))
-	c.lead = c.say("Người làm thay xử lý được hồ sơ của người vắng. Thời hạn không đổi.", "A substitute can work on the cases of whoever is away. Deadlines stay as they are.")
+	c.lead = c.say("Người làm thay xử lý được hồ sơ của người vắng. Thời hạn không đổi.", "A substitute can work on the absent officer's cases. Due dates do not change.")
 	l := organisation.Leave{Officer: id, From: c.today}
 	begins, isEdited := calendar.ParseDate(c.r.URL.Query().Get("from"))
 	if i := slices.IndexFunc(c.file.Leave, func(l organisation.Leave) bool { return l.Officer == id && l.From == begins }); i >= 0 {

@@ -94,7 +94,7 @@ func (req *request) exportLinks(district string, isAll bool) []exportLink {
 		"/audit/export/db" + query, req.say("Bản sao để kiểm tra của địa phương", "The district's audit copy"),
 		req.say(
 			"kiểm tra lại được ở máy khác; không có dữ liệu của người nộp, lý do, giấy tờ; có mã công chức, và họ tên công chức trong các danh sách chính thức",
-			"can be audited on another machine; has no applicants' data, reasons or papers; has officers' ids, and their names in official lists"),
+			"can be audited on another machine; omits applicants' data, reasons and attachments; includes officers' ids, and their names in official lists"),
 	}}
 	if isAll {
 		links = append(links, exportLink{

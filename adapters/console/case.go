@@ -309,7 +309,7 @@ func (req *request) relatives(c *view.CaseDetail) (list []relatedCase) {
 		child := &c.Children[i]
 		state := req.say("đang giải quyết", "open")
 		if child.Vacant {
-			state = req.say("chưa có người nhận được", "nobody there can take it")
+			state = req.say("chưa có người nhận được", "nobody there can claim it")
 		}
 		if child.Outcome != nil {
 			state = req.say("đã trả lời: %s", "answered: %s", child.StateTitle)

@@ -87,13 +87,13 @@ func (req *request) figureOf(doc *view.City, params url.Values) (q engine.Query,
 	}
 	switch {
 	case params.Has("circling"):
-		return engine.Query{Circulating: true, Own: true}, req.say("Hồ sơ luân chuyển lòng vòng", "Cases going round in circles"), total.Circulating
+		return engine.Query{Circulating: true, Own: true}, req.say("Hồ sơ luân chuyển lòng vòng", "Cases in a loop"), total.Circulating
 	case params.Get("between") != "":
 		q = engine.Query{Between: [2]string{params.Get("between"), params.Get("and")}, Own: true}
 		if l := doc.Loop; l != nil && l.Units == q.Between {
-			return q, req.say("Lòng vòng giữa %s và %s", "Going round between %s and %s", l.Titles[0], l.Titles[1]), l.Cases
+			return q, req.say("Lòng vòng giữa %s và %s", "In a loop between %s and %s", l.Titles[0], l.Titles[1]), l.Cases
 		}
-		return q, req.say("Lòng vòng giữa hai đơn vị", "Going round between two units"), 0
+		return q, req.say("Lòng vòng giữa hai đơn vị", "In a loop between two units"), 0
 	case !params.Has("settled"):
 		q.Open, q.Overdue, q.Order = true, true, engine.ByDue
 		return q, req.say("Hồ sơ đang trễ", "Late cases") + source, n.Overdue

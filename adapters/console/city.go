@@ -261,7 +261,7 @@ func (b *cityBuilder) addWards(page *cityPage) {
 		}
 	}
 	slices.SortStableFunc(page.Others, func(x, y figureRow) int { return compareTitles(x.Title, y.Title) })
-	page.Scope = b.say("%d xã, phường", "%d ward(s)", len(page.FollowUp)+len(page.Others))
+	page.Scope = b.say("%d xã, phường", "%d district(s)", len(page.FollowUp)+len(page.Others))
 	if all := page.Total.Late; late > 0 && len(page.Others) > 0 {
 		page.Share = b.say("Chiếm %s trên %s hồ sơ quá hạn của cả kỳ.", "That is %s of the period's %s late results.", groupDigits(late, b.lang), all.Text)
 	}

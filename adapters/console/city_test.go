@@ -208,7 +208,7 @@ func TestCityOfManyDistricts(t *testing.T) {
 	page := p.get("dung", "/city")
 	p.expect(page, 200, "10 hồ sơ đang trễ", notCounted, "6 xã, phường", "3 xã, phường khác")
 	if worst := regexp.MustCompile(`Xã xa-.`).FindAllString(page.text, 3); !slices.Equal(worst, []string{"Xã xa-e", "Xã xa-c", "Xã xa-f"}) {
-		t.Errorf("the wards to follow up are %q", worst)
+		t.Errorf("the districts to follow up are %q", worst)
 	}
 	if strings.Contains(p.get("an", "/city").text, notCounted) {
 		t.Error("the overview of one district claims to leave out watched dossiers")

@@ -56,12 +56,12 @@ var scenarios = []scenario{
 				"Bước nào làm được, hạn bao lâu là do thủ tục quy định. Mở một thủ tục để xem cả con đường.",
 				"The procedure sets the possible moves and their time limits. Open a procedure to see all its steps.")},
 		}},
-	{"leader", i18n.T("Năm phút của chủ tịch phường", "A ward chair's five minutes"),
+	{"leader", i18n.T("Năm phút của chủ tịch phường", "A district chair's five minutes"),
 		i18n.T("cần đôn đốc việc gì, biểu dương ai", "what to follow up, and who to praise"), officerWithRole("signer"),
 		[]scenarioStep{
 			{"/city", nil, i18n.T(
 				"Câu lớn là kết quả của tháng và việc của hôm nay. Dưới “Cần đôn đốc hôm nay”, bấm vào hồ sơ đầu tiên để biết nó nằm ở đâu.",
-				"The headline has the month's results and today's worries. Under “To follow up today”, click the first case to see where it is.")},
+				"The headline has the month's results and today's problems. Under “To follow up today”, click the first case to see where it is.")},
 			{"/cases/*", (*request).mostOverdueCaseURL, i18n.T(
 				"Câu lớn nói đơn vị nào phải làm gì. “Giờ làm việc, theo người giữ” cho thấy thời gian đã đi đâu.",
 				"The headline says which unit must do what. “Working time, by holder” shows where the time went.")},
@@ -72,31 +72,31 @@ var scenarios = []scenario{
 				"Đây là việc của chính lãnh đạo. “Hồ sơ theo cán bộ” giúp phân công cho đều.",
 				"This is the leader's own work. “Workload” helps to share work evenly.")},
 		}},
-	{"city", i18n.T("Lãnh đạo thành phố nhìn các phường", "A city leader looks at the wards"),
-		i18n.T("nơi nào chậm, chậm ở đâu, nơi nào làm tốt", "which ward is slow, where, and which does well"), cityLeader,
+	{"city", i18n.T("Lãnh đạo thành phố nhìn các phường", "A city leader looks at the districts"),
+		i18n.T("nơi nào chậm, chậm ở đâu, nơi nào làm tốt", "which district is slow, where, and which does well"), cityLeader,
 		[]scenarioStep{
 			{"/city", nil, i18n.T(
 				"Đây là cả thành phố. Con số nào cũng mở ra các hồ sơ của nó. Dưới “Cần đôn đốc”, bấm vào tên một nơi.",
-				"This is the whole city. Every figure opens its cases. Under “To follow up”, click the name of a ward.")},
+				"This is the whole city. Every figure opens its cases. Under “To follow up”, click the name of a district.")},
 			{"/city?district", (*request).slowestWardURL, i18n.T(
 				"Đây là trang mà chủ tịch nơi ấy thấy. “Tải Excel” cho các số liệu của kỳ đã chọn.",
 				"This is the page that its chair sees. “Download for Excel” has the figures of the chosen period.")},
 			{"/coverage", nil, i18n.T(
 				"Mọi nơi nên có cùng các thủ tục, cùng một bản. Nơi nào còn thiếu hoặc còn dùng bản cũ thì trang này nêu tên.",
-				"All wards should run the same procedures in the same versions. This page names any that lacks one or lags behind.")},
+				"All districts should run the same procedures in the same versions. This page names any that lacks one or lags behind.")},
 		}},
 	{"administrator", i18n.T("Một ngày của quản trị viên", "An administrator's day"),
 		i18n.T("người đến, người đi, ngày nghỉ đột xuất", "people who join or leave, and a sudden day off"), officerWithRole(organisation.Administrator),
 		[]scenarioStep{
 			{"/admin", nil, i18n.T(
 				"Cán bộ, ngày nghỉ và thủ tục của phường đều sửa ở đây, không cần viết tệp. Bước tiếp: đóng cửa một ngày vì bão.",
-				"The ward's staff, days off and procedures are all changed here, without a file. Next: close for a day because of a storm.")},
+				"The district's staff, days off and procedures are all changed here, without a file. Next: close for a day because of a storm.")},
 			{"/admin/closure", nil, i18n.T(
 				"Điền ngày và lý do, rồi bấm “Xem trước”: trang kể những hồ sơ sẽ đổi hạn. Chưa xác nhận thì chưa ghi gì.",
 				"Fill in a day and a reason, then click “Preview”: the page lists the cases whose dates would move. Nothing is recorded until you confirm.")},
 			{"/history", nil, i18n.T(
 				"Mọi thay đổi đều được ghi lại: ai, lúc nào, đổi gì. Ai trong phường cũng xem được trang này.",
-				"Every change is recorded: who, when and what. Everybody in the ward can read this page.")},
+				"Every change is recorded: who, when and what. Everybody in the district can read this page.")},
 		}},
 	{"auditor", i18n.T("Mối nghi của người kiểm tra", "An auditor's suspicion"),
 		i18n.T("nhật ký có đúng quy tắc không, hồ sơ này đã qua tay ai", "whether the journal follows the rules, and who handled a case"),
@@ -110,13 +110,13 @@ var scenarios = []scenario{
 				"The headline is the result. The “Audit copy” can be audited again on another machine. The next step shows a case worth a look.")},
 			{"/cases/*", (*request).flaggedCaseURL, i18n.T(
 				"Dấu hiệu cần kiểm tra mang cùng số với vòng đỏ trên đường đi hồ sơ. Đó là câu hỏi, chưa phải kết luận. Bấm “Xem lại từng mục”.",
-				"A sign to check has the number of its red ring on the timeline. It is a question, not a verdict. Click “Replay entry by entry”.")},
+				"Each finding has the number of its red ring on the timeline. A finding needs review; it is not a verdict. Click “Replay entry by entry”.")},
 			{"/cases/*?entry", (*request).flaggedEntryURL, i18n.T(
 				"Hồ sơ như lúc đó: ai giữ, phải làm gì, hạn nào. Các nút đi dọc nhật ký, từng mục một.",
 				"This is the case as it was then: who held it, what they had to do, and by when. The buttons step through the journal one entry at a time.")},
 		}},
 	{"clerk", i18n.T("Một công chức soạn thủ tục đầu tiên", "A clerk's first procedure"),
-		i18n.T("sửa một thời hạn, chạy thử, chưa ràng buộc ai", "change a time limit and try it before it binds anyone"),
+		i18n.T("sửa một thời hạn, chạy thử, chưa ràng buộc ai", "change a time limit and try it before it takes effect"),
 		cityAdministrator,
 		[]scenarioStep{
 			{"/procedures/*", (*request).procedureURL, i18n.T(
@@ -124,7 +124,7 @@ var scenarios = []scenario{
 				"The thick line leads to the result, with each step's time limit beside it. Click “Edit a copy”.")},
 			{"/editor", (*request).editorURL, i18n.T(
 				"Đổi một thời hạn, rồi bấm “Mở thử một hồ sơ”. Viết sai thì trang nói ngay ở dòng nào.",
-				"Change a time limit, then click “Try a case”. If there is a mistake, the page shows its line.")},
+				"Change a time limit, then click “Try a case”. If there is an error, the page shows its line.")},
 			{"/editor/walk", (*request).trialURL, i18n.T(
 				"Bấm “Xác nhận” để tiếp nhận hồ sơ thử, rồi đi từng bước đến kết quả; không có gì được lưu. Xong thì bấm “Sửa thủ tục”.",
 				"Click “Confirm” to open a trial case, then step through to its result; nothing is saved. Then click “Edit the procedure”.")},

@@ -366,7 +366,7 @@ func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
 	case c.Confirms:
 		r.Remark = c.Latest.By + ": " + view.Uncapitalise(c.Latest.Brief.Action)
 	case *c.Why == view.WhyVacant && c.Holder.LacksReader:
-		r.Remark = b.say("Không ai có mặt tại %s được tiếp cận hồ sơ", "No reader at %s can take it", c.Holder.UnitTitle)
+		r.Remark = b.say("Không ai có mặt tại %s được tiếp cận hồ sơ", "No reader at %s can claim it", c.Holder.UnitTitle)
 	case *c.Why == view.WhyVacant:
 		r.Remark = b.say("Khuyết người tại %s", "Nobody at %s has this role", c.Holder.UnitTitle)
 	case *c.Why == view.WhyAbsent:
@@ -380,7 +380,7 @@ func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
 	case r.IsNew:
 		r.Remark = c.Latest.By + ": " + view.Uncapitalise(shortTitle(c.Latest.Brief.Action))
 	case c.Asked:
-		r.Remark = b.say("Có dấu hiệu cần giải trình", "A sign to check awaits your answer")
+		r.Remark = b.say("Có dấu hiệu cần giải trình", "A finding awaits your answer")
 	}
 	for i, ref := range c.Ending.Draft {
 		title := b.say("Đọc dự thảo", "Read the draft")

@@ -254,7 +254,7 @@ func (req *request) compareWithLast(f engine.File, draft *view.Procedure) (*sinc
 	doc, err := admin.For(req.client.Within("")).LookBack(req.ctx(), f, admin.LookBackOptions{})
 	switch {
 	case errors.Is(err, engine.ErrDenied):
-		since.Headline = req.say("Con số này cho biết tình hình trễ hạn, nên cần quyền xem báo cáo.", "This count tells how late cases were, so it needs the right to see reports.")
+		since.Headline = req.say("Con số này cho biết tình hình trễ hạn, nên cần quyền xem báo cáo.", "This preview shows how late cases were, so it requires the right to see reports.")
 		since.Notes = []string{req.say("Gửi địa chỉ trang này cho một lãnh đạo hoặc kiểm toán viên: địa chỉ chứa cả dự thảo.",
 			"Send the address of this page to a leader or an auditor: it holds the draft.")}
 	case isRefusal(err):
@@ -267,7 +267,7 @@ func (req *request) compareWithLast(f engine.File, draft *view.Procedure) (*sinc
 			since.Notes = append(since.Notes, req.say("%d hồ sơ đã dùng “%s” ở bước “%s”; việc này không còn.", "%d case(s) used “%s” at “%s”, which is removed.", m.Cases, m.Title, m.StateTitle))
 		}
 		if len(doc.Unknown) > 0 {
-			since.Notes = append(since.Notes, req.say("Không thể biết: ", "What this cannot know: ")+strings.Join(doc.Unknown, " "))
+			since.Notes = append(since.Notes, req.say("Không thể biết: ", "Limits of this estimate: ")+strings.Join(doc.Unknown, " "))
 		}
 		since.Notes = append(since.Notes, render.Text(doc.Missing, req.lang))
 		since.IsWorse = doc.WouldBeLate > doc.WereLate

@@ -39,7 +39,7 @@ const cellPrefix = "cell."
 var cellNames = map[string]i18n.Text{
 	"title": i18n.T("Tên thủ tục", "Title"), "code": i18n.T("Mã thủ tục", "National codes"), "within": i18n.T("Tổng thời hạn", "Total time"),
 	"legal": i18n.T("Căn cứ", "Legal basis"), "fee": i18n.T("Phí, lệ phí", "Fee"), "procedure": i18n.T("Tên trong danh mục", "Name in the catalogue"),
-	"version": i18n.T("Bản", "Version"), "steps": i18n.T("Các bước", "Steps"), "documents": i18n.T("Giấy tờ", "Papers"), "data": i18n.T("Thông tin", "Fields"),
+	"version": i18n.T("Bản", "Version"), "steps": i18n.T("Các bước", "Steps"), "documents": i18n.T("Giấy tờ", "Documents"), "data": i18n.T("Thông tin", "Fields"),
 }
 
 var stepCellNames = map[string]i18n.Text{"owner": i18n.T("Người làm", "Who"), "within": i18n.T("Thời gian", "Time"), "duty": i18n.T("Việc", "Duty")}

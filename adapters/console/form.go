@@ -169,7 +169,7 @@ func (req *request) addFields(f *moveForm, option *view.Option, given url.Values
 			f.Fields = append(f.Fields, field)
 		}
 		f.Fields = append(f.Fields, formField{
-			Name: itemsField, Title: req.say("Giấy tờ khác, mỗi dòng một giấy tờ", "Other papers, one on each line"),
+			Name: itemsField, Title: req.say("Giấy tờ khác, mỗi dòng một giấy tờ", "Other documents, one on each line"),
 			Input: "long", Optional: len(field.Choices) > 0, Given: given[itemsField],
 		})
 	}

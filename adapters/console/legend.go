@@ -35,7 +35,7 @@ var lineStyles = []struct {
 		"Dashed: waiting for the applicant, or for a date.")},
 	{view.SegmentWaitsForOffice, false, i18n.T("Chấm: chờ nơi khác trả lời.", "Dotted: waiting for another office.")},
 	{view.SegmentSuspended, false, i18n.T("Chấm thưa: tạm đình chỉ, không tính cho ai.", "Sparse dots: suspended; the time counts against nobody.")},
-	{view.SegmentClaimed, true, i18n.T("Đỏ từ vạch hạn: bước này trễ.", "Red after the due mark: this step is late.")},
+	{view.SegmentClaimed, true, i18n.T("Đỏ từ vạch hạn: bước này trễ.", "Red after the due date mark: this step is late.")},
 }
 
 func (req *request) showLegend() error {

@@ -39,7 +39,7 @@ func (req *request) showApologies() error {
 		date.refuse("Hãy chọn một ngày làm việc chưa qua.", "Choose a working day that has not passed.")
 		due = 0
 	}
-	externalCases := form.add(&input{Name: "case", Kind: "ticks", Label: req.say("Hồ sơ", "Dossiers"), Values: q["case"], Notes: map[string]string{}})
+	externalCases := form.add(&input{Name: "case", Kind: "ticks", Label: req.say("Hồ sơ", "Cases"), Values: q["case"], Notes: map[string]string{}})
 	for _, w := range m.Worklists() {
 		for _, row := range w.Rows {
 			if row.Doubted {
@@ -61,7 +61,7 @@ func (req *request) showApologies() error {
 	for _, code := range slices.Compact(slices.Sorted(slices.Values(externalCases.Values))) {
 		slip, err := req.client.Slip(req.ctx(), engine.SlipQuery{Kind: view.SlipApology, Case: code})
 		if errors.Is(err, engine.ErrNotFound) || err == nil && slip.Due != "" { // the latter is an own case, whose slip is on record
-			externalCases.refuse("Hồ sơ %s không cần phiếu.", "Dossier %s needs no apology.", code)
+			externalCases.refuse("Hồ sơ %s không cần phiếu.", "Case %s needs no apology.", code)
 			continue
 		} else if err != nil {
 			return err

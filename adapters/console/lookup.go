@@ -132,7 +132,7 @@ func (req *request) way(c *view.Progress) []stage {
 		waiting.Note = req.say("Từ %s", "Since %s", day(c.Stages[len(c.Stages)-1].Since))
 		work.Ahead = true
 		if c.Promised == nil {
-			result.Note = req.say("Hẹn ngày khi hồ sơ đã đủ", "You will get a date once the dossier is complete")
+			result.Note = req.say("Hẹn ngày khi hồ sơ đã đủ", "You will get a date once the case is complete")
 		}
 		return []stage{received, waiting, work, result}
 	case c.Suspended:

@@ -33,9 +33,9 @@ func (req *request) supply() error {
 	case errors.Is(err, engine.ErrInvalid):
 		p.Error = req.explain(err)
 	case errors.Is(err, engine.ErrQuota):
-		p.Error = req.say("Hôm nay hồ sơ này không nhận thêm tệp được nữa; xin mang giấy tờ đến.", "This dossier can take no more files today; please bring the papers.")
+		p.Error = req.say("Hôm nay hồ sơ này không nhận thêm tệp được nữa; xin mang giấy tờ đến.", "This case can take no more files today; please bring the documents.")
 	case isRefusal(err):
-		p.Error = req.say("Hãy xem lại giấy tờ hiện còn thiếu rồi gửi lại, hoặc mang đến.", "Please check which papers are needed now and send them again, or bring them.")
+		p.Error = req.say("Hãy xem lại giấy tờ hiện còn thiếu rồi gửi lại, hoặc mang đến.", "Please check which documents are needed now and send them again, or bring them.")
 	default:
 		req.Log.ErrorContext(req.ctx(), "a page failed", "route", req.r.Pattern, "error", err)
 		p.Error = req.say("Máy chủ gặp lỗi. Hãy thử lại sau.", "The server failed. Please try again later.")

@@ -28,7 +28,7 @@ func (req *request) chooseNotifications() error {
 	if err != nil {
 		return err
 	}
-	p := notificationsPage{layout: req.newLayout(req.say("Thông báo", "Notices"), "/notifications"), Settings: s}
+	p := notificationsPage{layout: req.newLayout(req.say("Thông báo", "Notifications"), "/notifications"), Settings: s}
 	chosen, status := req.askNotifications(&form, s), http.StatusOK
 	if form.posted != nil {
 		if _, err = notification.For(req.client).SetSettings(req.ctx(), chosen); err == nil {
@@ -59,7 +59,7 @@ func (req *request) askNotifications(form *inputs, s view.NotificationSettings) 
 	for _, topic := range form.tick("topics", req.say("Thông báo muốn nhận", "Tell me"), current, choices).Values {
 		s.Topics = append(s.Topics, view.Topic(topic))
 	}
-	language := form.ask("language", "select", req.say("Ngôn ngữ của thông báo", "Language of the notices"), string(s.Language))
+	language := form.ask("language", "select", req.say("Ngôn ngữ của thông báo", "Language of the notifications"), string(s.Language))
 	language.Choices = []view.Choice{{Value: string(i18n.VI), Title: "Tiếng Việt"}, {Value: string(i18n.EN), Title: "English"}}
 	if s.Language = i18n.Lang(language.Value()); s.HasGateway || s.Phone != "" {
 		phone := form.ask("phone", "tel", req.say("Số điện thoại", "Telephone"), s.Phone)

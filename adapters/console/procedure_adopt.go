@@ -140,7 +140,7 @@ func (req *request) rollOut(p *rolloutPart, form *inputs, a admin.Adoption) erro
 		p.IsDone = true
 	} else if p.Previewed = digest; form.posted.Has("sure") {
 		p.Stale = &banner{Text: req.say("Lựa chọn hoặc phiên bản đang áp dụng đã khác lúc xem trước, nên chưa ghi gì. Hãy xem lại rồi xác nhận.",
-			"The answers or the versions in force are not those of the preview, so nothing was recorded. Check them and confirm.")}
+			"The answers or the versions in force have changed since the preview, so nothing was recorded. Check them and confirm.")}
 	}
 	for line := range strings.Lines(render.Text(doc, req.lang)) {
 		p.Outcome = append(p.Outcome, view.Capitalise(strings.TrimSpace(line)))

@@ -105,9 +105,9 @@ func (req *request) explainContact(form *moveForm) {
 	switch s, _ := notification.For(req.client).Settings(req.ctx(), ""); { // the form does without
 	case i < 0:
 	case s.HasGateway:
-		form.Fields[i].Hint = req.say("để báo khi cần bổ sung, đổi ngày hẹn và có kết quả", "to be told of missing papers, a new date and the result")
+		form.Fields[i].Hint = req.say("để báo khi cần bổ sung, đổi ngày hẹn và có kết quả", "to be told of missing documents, a new date and the result")
 	case s.HasMail:
-		form.Fields[i].Hint = req.say("có e-mail thì được báo khi cần bổ sung, đổi ngày hẹn và có kết quả", "with an e-mail address they are told of missing papers, a new date and the result")
+		form.Fields[i].Hint = req.say("có e-mail thì được báo khi cần bổ sung, đổi ngày hẹn và có kết quả", "with an e-mail address they are told of missing documents, a new date and the result")
 	}
 }
 

@@ -157,7 +157,7 @@ func (req *request) resumeForm() error {
 	f := req.held.take(req.r.PathValue("token"), req.user)
 	if f == nil {
 		return badRequest(nil, "biểu mẫu gửi khi phiên đã hết không còn được giữ; nếu chưa gửi lại, hãy quay lại trang trước hoặc điền lại",
-			"the form that was sent after the session had ended is no longer kept; unless it was sent again, go back to it or fill it in again")
+			"the form that you sent after your session ended is no longer stored; if you have not sent it again, go back to it or fill it in again")
 	}
 	req.r = req.r.Clone(req.ctx())
 	req.r.Method, req.r.URL, req.r.Body = http.MethodPost, &url.URL{Path: f.path, RawQuery: f.query}, io.NopCloser(bytes.NewReader(f.body))

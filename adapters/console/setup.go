@@ -155,7 +155,7 @@ func (s *setup) askStaff() {
 	rows := s.keptRows()
 	in := s.ask("pasted", "long", s.say("Dán từ bảng tính", "Paste from a spreadsheet"), "")
 	in.hint(s.say("Các cột: họ tên, đơn vị, chức vụ, và e-mail để nhận thông báo (nếu có). Nếu chép cả dòng tiêu đề thì cột xếp thế nào cũng được.",
-		"Columns: name, unit, post and, for notices, e-mail. If you copy the headings too, the columns can be in any order."))
+		"Columns: name, unit, post and, for notifications, e-mail. If you copy the headings too, the columns can be in any order."))
 	pasted, skipped := parseStaff(s.posted.Get("pasted"))
 	for i, row := range pasted {
 		if slices.Contains(pasted[:i], row) {
@@ -220,7 +220,7 @@ func (s *setup) checkCells() {
 			m.NameProblem = s.say("Hãy ghi họ tên, chỉ bằng chữ.", "Enter a name, in letters only.")
 		}
 		if slices.ContainsFunc(faults, func(f source.Fault) bool { return strings.HasSuffix(f.Path, "."+m.Login+".email") }) {
-			m.EmailProblem = s.say("Hãy viết như ten@phuong.gov.vn, hoặc để trống.", "Write it like name@ward.example, or leave it empty.")
+			m.EmailProblem = s.say("Hãy viết như ten@phuong.gov.vn, hoặc để trống.", "Write it like name@office.example, or leave it empty.")
 		}
 	}
 }
@@ -355,11 +355,11 @@ func (s *setup) completeStaff() {
 		m, remarks := &s.staff[i], []string(nil)
 		s.district.Names[m.Login] = m.Name
 		if slices.ContainsFunc(s.staff, func(o staffMember) bool { return o.Name == m.Name && o.Login != m.Login }) {
-			remarks = append(remarks, s.say("trùng tên: nếu là một người, hãy bỏ một dòng", "namesake: if it is one person, remove a row"))
+			remarks = append(remarks, s.say("trùng tên: nếu là một người, hãy bỏ một dòng", "duplicate name: if it is one person, remove a row"))
 		}
 		if !slices.ContainsFunc(s.file.Units, func(u organisation.Unit) bool { return u.HasMember(m.Login) }) {
 			if s.file.SetPost(m.unit, m.Login, []string{organisation.ListReader}); len(s.page.Roles) > 0 {
-				remarks = append(remarks, s.say("chưa có việc trong thủ tục nào; chỉ xem", "has no part in any procedure; only reads"))
+				remarks = append(remarks, s.say("chưa có việc trong thủ tục nào; chỉ xem", "has no role in any procedure; can only read"))
 			}
 		}
 		m.Remark = strings.Join(remarks, "; ")
@@ -399,7 +399,7 @@ func (s *setup) finish(administrator string) error {
 	}
 	if slices.ContainsFunc(s.page.Warnings, func(w string) bool { return !slices.Contains(s.posted["warned"], w) }) {
 		return badRequest(nil, "chưa ghi gì: hãy sửa những điều này, hoặc bấm Hoàn tất lần nữa để giữ nguyên",
-			"nothing is recorded yet: mend this, or press Finish again to leave it as it is")
+			"nothing is recorded yet: fix this, or press Finish again to leave it as it is")
 	}
 	invitation, err := s.create(administrator)
 	if err != nil {

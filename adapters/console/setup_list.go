@@ -31,7 +31,7 @@ func (s *setup) externalOnly() error {
 	title := strings.ReplaceAll(cmp.Or(s.page.ListWard, up.Lists[0].Place), "|", "/")
 	switch {
 	case slug(title) == "":
-		return badRequest(nil, "danh sách không ghi tên xã, phường; hãy điền tên và chọn lại tệp", "the list does not name the ward; enter its name, and choose the file again")
+		return badRequest(nil, "danh sách không ghi tên xã, phường; hãy điền tên và chọn lại tệp", "the list does not name the district; enter its name, and choose the file again")
 	case s.page.ListUser == "":
 		return badRequest(nil, "hãy điền họ tên của bạn và chọn lại tệp", "enter your full name, and choose the file again")
 	}
@@ -46,7 +46,7 @@ func (s *setup) externalOnly() error {
 	}
 	client := s.engine.As(engine.Identity{District: s.file.District, Officer: user.Login})
 	if _, err := external.For(client).Load(context.WithoutCancel(s.ctx()), "", up.Lists); err != nil { // the next page asks for the list again, and explains
-		s.Log.WarnContext(s.ctx(), "the list of a set-up was not stored", "error", err)
+		s.Log.WarnContext(s.ctx(), "the list given during set-up was not stored", "error", err)
 	}
 	return s.leadToPassword(invitation)
 }

@@ -85,8 +85,8 @@ func (t *figuresPrinter) log() {
 	t.summary(t.Say("Từ đầu đến cuối, ngày", "First to last event, days"), f.Duration, 1)
 	t.summary(t.Say("Lúc nằm chờ lâu nhất, ngày", "Longest wait in a case, days"), f.Idle, 1)
 	if d := f.Due; d != nil {
-		t.Line("%s (%s): %s %s %d (%s)", t.Say("Quá hạn", "Past the deadline"),
-			d.Attribute, t.Printer.Cases(d.Cases), t.Say("có hạn, trễ", "with a deadline, late:"), d.Late, t.Percent(int64(d.Late), int64(d.Cases)))
+		t.Line("%s (%s): %s %s %d (%s)", t.Say("Quá hạn", "Past the due date"),
+			d.Attribute, t.Printer.Cases(d.Cases), t.Say("có hạn, trễ", "with a due date, late:"), d.Late, t.Percent(int64(d.Late), int64(d.Cases)))
 	}
 }
 
@@ -188,10 +188,10 @@ func (t *figuresPrinter) perspective(what string, u *Perspective) {
 // components prints the groups of units in which work can circulate.
 func (t *figuresPrinter) components(u *Perspective) {
 	if len(u.SCC.Components) == 0 {
-		t.Line("  %s", t.Say("Không có nhóm đơn vị nào mà việc có thể luân chuyển lòng vòng.", "There is no group of units in which work can go in circles."))
+		t.Line("  %s", t.Say("Không có nhóm đơn vị nào mà việc có thể luân chuyển lòng vòng.", "There is no group of units in which work can loop."))
 		return
 	}
-	t.Line("  %s (%s ≥ %d):", t.Say("Nhóm mà việc có thể luân chuyển lòng vòng", "Groups in which work can go in circles"),
+	t.Line("  %s (%s ≥ %d):", t.Say("Nhóm mà việc có thể luân chuyển lòng vòng", "Groups in which work can loop"),
 		t.Say("bàn giao", "handovers"), u.SCC.MinCount)
 	printTop(t, u.SCC.Components, func(g []string) {
 		names := make([]string, 0, t.Top)

@@ -52,7 +52,7 @@ func (c *call) showApproval(in *struct {
 func (c *call) approve(in *struct {
 	District string `query:"district" maxLength:"64" doc:"The district; defaults to all that the caller administers"`
 	Body     struct {
-		Base string `json:"base" minLength:"1" maxLength:"64" doc:"The base of the approval that was shown"`
+		Base string `json:"base" minLength:"1" maxLength:"64" doc:"The base from the response of GET /approval"`
 	}
 }) (view.Approval, error) {
 	return admin.For(c.client.Within(in.District)).Approve(c.ctx(), in.Body.Base)

@@ -70,19 +70,19 @@ type ListParams struct {
 	Outcome      string   `query:"outcome" enum:"done,refused,withdrawn,lapsed,transferred,cancelled,ended,unlisted" doc:"Only cases with this outcome"`
 	Unit         string   `query:"unit" maxLength:"64" doc:"Only cases held by this unit"`
 	Officer      string   `query:"officer" maxLength:"128" doc:"Only cases claimed by this officer"`
-	WaitsFor     string   `query:"waits_for" enum:"applicant,agency,child,date,program" doc:"Only cases waiting for this"`
+	WaitsFor     string   `query:"waits_for" enum:"applicant,agency,child,date,program" doc:"Only cases waiting for this party or event"`
 	Task         string   `query:"task" maxLength:"64" doc:"Only cases that wait for a program to do this task"`
 	Values       []string `query:"value,explode" maxItems:"8" doc:"Only cases in which a searchable field has exactly this value, as name=value; may be repeated"`
 	Open         bool     `query:"open" doc:"Only open cases"`
 	Ended        bool     `query:"ended" doc:"Only ended cases"`
 	Overdue      bool     `query:"overdue" doc:"Only cases in which an office is late"`
 	Suspended    bool     `query:"suspended" doc:"Only suspended cases"`
-	Circulating  bool     `query:"circulating" doc:"Only open cases in which work came back"`
-	Settled      string   `query:"settled" maxLength:"7" doc:"Only applications settled in this month, quarter or year, such as 2026-11, 2026-Q4 or 2026"`
+	Circulating  bool     `query:"circulating" doc:"Only open cases that are in a loop"`
+	Settled      string   `query:"settled" maxLength:"7" doc:"Only cases settled in this month, quarter or year, such as 2026-11, 2026-Q4 or 2026"`
 	SettledBy    string   `query:"settled_by" maxLength:"64" doc:"With settled: only the results that count for this unit"`
 	OnTime       bool     `query:"on_time" doc:"With settled: only cases settled on time"`
 	Late         bool     `query:"late" doc:"With settled: only cases settled late"`
-	External     bool     `query:"external" doc:"Only dossiers tracked from the lists of official systems"`
+	External     bool     `query:"external" doc:"Only external cases, which are tracked from the lists of official systems"`
 	DueFrom      string   `query:"due_from" maxLength:"40" doc:"Due on or after this date or time" example:"2026-11-16"`
 	DueUntil     string   `query:"due_until" maxLength:"40" doc:"Due on or before this date or time" example:"2026-12-31"`
 	OpenedFrom   string   `query:"opened_from" maxLength:"40" doc:"Opened on or after this date or time"`
@@ -125,9 +125,9 @@ func (c *call) queryCases(in *ListParams, q engine.Query) (doc view.Cases, err e
 
 func (c *call) listCases(in *struct {
 	ListParams
-	Sample int    `query:"sample" minimum:"1" maximum:"500" doc:"Draw this many of the cases: those with the lowest SHA-256 of the seed, a newline and the case number"`
-	Seed   string `query:"seed" maxLength:"256" doc:"The text that decides the sample"`
-	UpTo   string `query:"up_to" maxLength:"4096" doc:"Draw only from the cases opened in the first so many entries of these logs, as a seal gives them: xa-a:120,xa-b:95"`
+	Sample int    `query:"sample" minimum:"1" maximum:"500" doc:"Draw a sample of this size: the cases with the lowest SHA-256 of the seed, a newline and the case number"`
+	Seed   string `query:"seed" maxLength:"256" doc:"The seed that determines the sample"`
+	UpTo   string `query:"up_to" maxLength:"4096" doc:"Sample only cases opened up to these log positions, as given by a seal, such as xa-a:120,xa-b:95"`
 }) (doc view.Cases, err error) {
 	var q engine.Query
 	if in.Sample != 0 || in.Seed+in.UpTo != "" {

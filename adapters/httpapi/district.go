@@ -52,7 +52,7 @@ func (c *call) showCalendar(in *struct {
 func (c *call) loadDistrict(in *struct {
 	DistrictParam
 	On      string `query:"on" maxLength:"10" doc:"The date on which the file takes effect and is recorded" example:"2027-01-01"`
-	DryRun  bool   `query:"dry_run" doc:"Only tell what the file changes, and which open cases it touches"`
+	DryRun  bool   `query:"dry_run" doc:"Only report what the file changes, and which open cases it affects"`
 	RawBody []byte `contentType:"application/yaml"`
 }) (doc view.LoadResult, err error) {
 	o := admin.LoadOptions{DryRun: in.DryRun}
@@ -91,9 +91,9 @@ func (c *call) eraseOfficer(in *struct {
 
 func (c *call) loadLists(in *struct {
 	DistrictParam
-	DryRun bool `query:"dry_run" doc:"Only tell what each list would do, and why it may be a mistake"`
+	DryRun bool `query:"dry_run" doc:"Only report what each list would change, with any warnings"`
 	Body   struct {
-		System string              `json:"system,omitempty" maxLength:"200" doc:"The system that produced the lists; use the same name each time. Defaults to the office in the dossier codes" example:"Đất đai"`
+		System string              `json:"system,omitempty" maxLength:"200" doc:"The system that produced the lists; use the same name each time. Defaults to the office in the case codes" example:"Đất đai"`
 		Lists  []externallist.List `json:"lists" minItems:"1" maxItems:"100" doc:"The contents of each list. A list replaces an earlier one with the same day and file. Send a long list in parts, each under its own file name"`
 	}
 }) (doc view.ExternalLists, err error) {

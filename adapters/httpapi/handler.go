@@ -144,7 +144,7 @@ type DistrictParam struct {
 
 // CaseParam is embedded in the input of operations with {case} in their path.
 type CaseParam struct {
-	Case string `path:"case" maxLength:"128" doc:"The number of a case, its id, its key (a slash as %2F), or its code in an official system. For an officer the end of a number will do, until a case of the ward has a key" example:"000.00.16.H29-261116-0001"`
+	Case string `path:"case" maxLength:"128" doc:"The case's number, id, key (with a slash as %2F), or code in an official system. An officer may give only the end of the number, unless a case in the district has a key" example:"000.00.16.H29-261116-0001"`
 }
 
 // rewind makes the client read a case as it was after a journal entry. Entry 0 changes nothing.

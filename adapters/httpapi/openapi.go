@@ -52,7 +52,7 @@ func (s *server) humaConfig() huma.Config {
 			Info: &huma.Info{
 				Title:       "motcua",
 				Version:     "1",
-				Description: "Administrative procedures: who holds a case, what they must do, by when, and how it got there. Responses are the same JSON documents that the command line prints with --json.",
+				Description: "The HTTP API of motcua, a workflow engine for public administration. Use it to open and move cases, track their due dates, and read their audit trail. Responses are the same JSON that the command line prints with --json.",
 			},
 			Servers:  []*huma.Server{{URL: s.base + apiPrefix}},
 			Security: []map[string][]string{{"token": {}}, {"session": {}}},

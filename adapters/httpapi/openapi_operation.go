@@ -2,90 +2,90 @@ package httpapi
 
 // operationDescriptions says of each operation, by its id, what its summary leaves out.
 var operationDescriptions = map[string]string{
-	"district-list": "Each district comes in full, with its units, officers and procedures.",
-	"district-show": "The response is a list that has this one district. With `at`, it shows the organisation as it was then.",
-	"district-history": "Lists every record of the district's register, the oldest first, with the value before and after. " +
+	"district-list": "Returns each district with its units, officers and procedures.",
+	"district-show": "Returns a list that contains only this district. With `at`, it shows the organisation as it was at that time.",
+	"district-history": "Lists every record of the district's register (its configuration history), oldest first, with the value before and after. " +
 		"Records are never changed or removed.",
-	"district-calendar": "This is the calendar by which time limits are counted. To check an old due date, ask for the version that its entry names.",
-	"district-load": "The body is the whole district file, in YAML. Only what differs from the register is recorded, so loading a file again changes nothing. " +
-		"Open cases whose unit or officer is gone get a new holder. With `on`, only what the file changes today is changed on that date.",
-	"district-export": "The file names its `base`. Send the edited file back with that line, so that it overwrites no change made in between. " +
-		"With `dry_run` you first see what it changes, and which open cases it touches.",
-	"district-cancel": "The district's history lists the plans with their ids. The response is that history.",
+	"district-calendar": "Returns the calendar that is used to count time limits. To check an old due date, request the version that its journal entry names.",
+	"district-load": "The body is the whole district file, in YAML. Only differences from the register are recorded, so the request is idempotent. " +
+		"Open cases whose unit or officer was removed get a new holder. With `on`, the changes that the file would make today are scheduled for that date.",
+	"district-export": "The file contains a `base` line. Keep that line when you load the edited file, so that concurrent changes are not overwritten. " +
+		"Load the file with `dry_run` first to see what it changes and which open cases it affects.",
+	"district-cancel": "The district's history lists scheduled changes with their ids. The response is the updated history.",
 	"district-erase":  "The officer's id stays in the register and in the journals, which then show it in place of the name.",
 
 	"procedure-list": "Lists every published version, including those that no district uses any more.",
 	"procedure-show": "Shows the rules of one version, with its texts in both languages.",
 	"procedure-lint": "The body is a procedure file, in YAML. Nothing is stored. A file with errors also gets status 200: read `ok`.",
 	"procedure-look-back": "The body is a procedure file, in YAML. Nothing is stored. Steps and time limits are matched by name, " +
-		"and every recorded instant stays as it is. Confidential cases are not counted.",
+		"and recorded times do not change. Confidential cases are not counted.",
 	"procedure-publish": "The body is a procedure file, in YAML. The rules of a published version never change. " +
 		"No district uses the version before it is adopted.",
-	"procedure-adopt": "Checks every district first, and records nothing if one is not ready. If some cannot be written, the error names them: " +
-		"send the same request again. Open cases keep their version. The caller must administer each district. " +
-		"What someone who administers all districts has adopted, only such a person can cancel or undo.",
+	"procedure-adopt": "Checks every district first, and records nothing unless all are ready. If some districts cannot be written, the error names them: " +
+		"retry the same request. Open cases keep their version. The caller must administer each district. " +
+		"An adoption made by an administrator of all districts can be cancelled or withdrawn only by such an administrator.",
 
-	"case-list": "Returns one page of the district's cases that match all the filters, watched dossiers included. " +
+	"case-list": "Returns one page of the district's cases that match all the filters, including external cases. " +
 		"While `next` is not null, pass it as `after` to get the following page.",
-	"case-open": "The case is stored durably before the response is sent. With an `Idempotency-Key`, a request that is sent again opens no second case.",
-	"case-form": "Takes a draft of the opening and changes nothing. The form can depend on the values that the draft already has.",
+	"case-open": "The case is stored durably before the response is sent. Send an `Idempotency-Key` so that a retry cannot open a second case.",
+	"case-form": "Returns the form for opening a case, and changes nothing. The body is a draft of the request, because the form can depend on the values entered so far.",
 	"case-show": "Personal values and reasons are included only if the caller may read them. " +
-		"The `ETag` header of the present case is for `If-Match` in a command.",
-	"case-options": "Takes a draft of a command and changes nothing. A move that is called possible will be accepted once its form is filled in, " +
+		"Use the `ETag` header of the current case as `If-Match` in a command.",
+	"case-options": "The body is a draft of a command; nothing is changed. A move that is listed as possible will be accepted once its form is filled in, " +
 		"unless the case changes first.",
-	"case-do": "The entry is stored durably before the response is sent. Use `If-Match` so as not to act on a case that has changed, " +
-		"and `Idempotency-Key` so that the request can be sent again. A refusal is a problem that lists the events that are allowed.",
-	"case-reassign": "The caller must head the unit that holds each case, or a unit above it. Each case is decided by itself, and a refusal also gets status 200: " +
-		"read `refused`. The request can be sent again. Cases that are confidential to the caller are neither moved nor listed.",
-	"case-migrate": "Without `apply` it only says what would happen. Each case is decided by itself, and those that stay are counted under `reasons`. " +
-		"The request can be sent again. `cases` names only those that the caller may see; for a mere administrator it is empty.",
-	"case-due":     "Proves each time limit day by day: what was counted, what was not and why, and the law that says so.",
-	"case-values":  "Only auditors and the units that hold the case or once held it may read them. Erased values are left out.",
-	"case-receipt": "Whoever has the number and the code can follow the case without signing in, so give them only to the applicant.",
-	"lookup": "Needs no sign-in, and names no person. An unknown number and a wrong code both get status 401. " +
-		"Failed attempts are limited for each number and each address.",
-	"external-load": "The dossiers then appear in lists, searches and reports. No command can move them: only their own system does.",
-	"external-show": "The list has no applicants. The district's history says who loaded it, and which list it replaced.",
+	"case-do": "The entry is stored durably before the response is sent. Use `If-Match` to avoid acting on a case that has changed, " +
+		"and `Idempotency-Key` to make retries safe. If the command is refused, the error lists the events that are allowed.",
+	"case-reassign": "The caller must head the unit that holds each case, or a unit above it. Each case is reassigned separately, and the status is 200 even if some are refused: " +
+		"check `refused`. The request is safe to retry. Confidential cases that the caller may not see are neither reassigned nor listed.",
+	"case-migrate": "Without `apply`, this is a dry run. Each case is migrated separately, and cases that cannot migrate are counted under `reasons`. " +
+		"The request is safe to retry. `cases` lists only the cases that the caller may see, so it is empty for an administrator who has no other role.",
+	"case-due":     "Explains each time limit day by day: which time was counted, which was not and why, and the legal basis.",
+	"case-values":  "Only auditors and the units that hold or have held the case may read its personal values. Erased values are omitted.",
+	"case-receipt": "Anyone who has the case number and the code can follow the case without signing in, so give them only to the applicant.",
+	"lookup": "Requires no sign-in, and returns no names. An unknown number and a wrong code both get status 401. " +
+		"Failed attempts are rate-limited by case number and by client address.",
+	"external-load": "The external cases then appear in lists, searches and reports. Commands cannot move them, because they are processed in their own system.",
+	"external-show": "The response omits applicants. The district's history shows who loaded the list, and which list it replaced.",
 
-	"attachment-upload": "The body is the file itself, not a form. Put the id from the response into `documents` of the command that hands it in.",
-	"document-get":      "Returns the latest file of the document, byte for byte as it was uploaded, to those who may read the case's personal values.",
+	"attachment-upload": "The body is the file itself, not a form. To submit the file, put the `id` from the response into `documents` of a command.",
+	"document-get":      "Returns the document's latest attachment exactly as it was uploaded. The caller must be allowed to read the case's personal values.",
 
-	"mine": "Takes the same filters and pages as the list of cases. `why` says of each case why it is the officer's.",
-	"find": "Takes the same filters and pages as the list of cases. The applicant is named where the caller may read the name.",
-	"overview": "It reads summaries, so it is quick for a whole city. The list of cases has the cases behind each figure: " +
-		"see its filters `settled`, `overdue` and `circulating`. For Excel, the same figures are at `/city/excel` among the pages.",
-	"report-cases": "It reads the journals, as a report does. For Excel, the same table is at `/audit/cases?format=csv` among the pages.",
-	"work-log":     "A piece of work is a case received or a step completed. Each is judged against the due of its step.",
-	"feed": "The stream does not end, and has no personal values. Positions count from 1 without gaps, " +
-		"so a client that comes back with the id of the last event it has handled misses nothing.",
+	"mine": "Takes the same filters and paging parameters as the list of cases. `why` explains why each case is in the officer's work list.",
+	"find": "Takes the same filters and paging parameters as the list of cases. Applicants' names are included if the caller may read them.",
+	"overview": "Reads precomputed summaries, so it is fast even for many districts. To get the cases behind a figure, list cases " +
+		"with the filters `settled`, `overdue` or `circulating`. The page `/city/excel` has the same figures as a workbook.",
+	"report-cases": "Reads the journals, as a report does. The page `/audit/cases?format=csv` has the same table as CSV.",
+	"work-log":     "Each item is a case received or a step completed, and is compared with the due date of its step.",
+	"feed": "The stream stays open, and contains no personal values. Positions count from 1 without gaps, " +
+		"so a client that reconnects with the id of the last event that it handled gets every later event.",
 
-	"notifications-show": "The e-mail address is that of the district file. Notices are sent only if the server's operator has set a mail server or a gateway.",
-	"notifications-set":  "It replaces the caller's whole choice. With no topics they get no notices.",
-	"webhook-add": "From now on each entry of the ward's cases is posted as `{type, timestamp, data}`, where `data` is an event as in the feed. " +
-		"It is signed as Standard Webhooks describes, and comes at least once, in order within its case. Confidential cases are left out. " +
-		"After a restore, a post of the type `district.epoch` names the last position that has survived; its `data` has the schema `NewEpoch`.",
-	"webhook-list": "While a receiver fails, the cases that have events for it are parked, and are posted when it answers again. " +
-		"An event that it answers with 400, 409, 413 or 422 is rejected, and is posted again only on request. " +
-		"But `district.epoch` cannot be rejected: the webhook is paused until it is accepted.",
-	"webhook-change": "The webhook keeps its position, and what it has not accepted is posted at once. The caller becomes its author, which ends a suspension.",
-	"webhook-remove": "The response lists the webhooks that remain, and says how many events were dropped. To keep those, change the webhook instead.",
-	"webhook-retry":  "The parked and rejected events are posted within a second or so. The response lists the webhooks as they are before that.",
+	"notifications-show": "The e-mail address comes from the district file. Notifications are sent only if the server's operator has configured a mail server or a gateway.",
+	"notifications-set":  "Replaces all of the caller's settings. With no topics, the caller gets no notifications.",
+	"webhook-add": "From now on, each journal entry of the district's cases is posted as `{type, timestamp, data}`, where `data` is an event as in the feed. " +
+		"Requests are signed according to Standard Webhooks. Delivery is at least once, and in order within each case. Confidential cases are omitted. " +
+		"After a restore, an event of type `district.epoch` gives the last position that was recovered; its `data` has the schema `NewEpoch`.",
+	"webhook-list": "While a receiver is failing, the cases that have events for it are parked, and their events are retried until it recovers. " +
+		"If the receiver responds with 400, 409, 413 or 422, the event is rejected and is retried only on request. " +
+		"The exception is `district.epoch`, which cannot be rejected: the webhook is paused until the receiver accepts it.",
+	"webhook-change": "The webhook keeps its position, and undelivered events are posted at once. The caller becomes the webhook's author, which ends any suspension.",
+	"webhook-remove": "The response lists the remaining webhooks, and says how many undelivered events were discarded. To keep those events, change the webhook instead.",
+	"webhook-retry":  "Parked and rejected events are retried within about a second. The response lists the webhooks as they were before the retry.",
 
-	"token-list": "Lists the tokens that are still valid or suspended, without their secrets. An officer sees their own, an administrator everyone's and those of services.",
+	"token-list": "Lists valid and suspended tokens, without their secrets. An officer sees their own tokens. An administrator also sees those of other officers and of services.",
 	"token-new": "A program that sends the secret as a bearer token acts as the caller, with the caller's rights. " +
-		"A service says in the header `Acting-For` for whom it acts. The caller must be signed in, because no token makes another.",
+		"A service uses the `Acting-For` header to say whom it acts for. The caller must be signed in, because a token cannot create another token.",
 	"token-revoke":    "The response lists the tokens that remain.",
-	"approval-show":   "After a restore, a district sends nothing and answers every token with `awaiting_approval`. So the caller must be signed in.",
-	"approval-give":   "The register records who approved. Tokens that were revoked in the lost hours work again, so revoke them first.",
+	"approval-show":   "After a restore, a district sends no messages and rejects every token with `awaiting_approval`, so the caller must be signed in.",
+	"approval-give":   "The register records who approved. Tokens that were revoked after the backup was taken become valid again, so revoke them first.",
 	"password-change": "Needs the current password, and the second factor if the account has one. Tokens are not revoked.",
 	"invitation-new":  "The link works once, until it expires. It replaces any earlier link for the same officer.",
 
-	"report": "Analyses the district's journals over a period. A finding is something to check, not an accusation, and officers are never ranked.",
-	"district-audit": "Decides every entry again from the register and the procedure, and compares the result and its hash with what is stored. " +
-		"A discrepancy also gets status 200: read `ok`. A server has no witness's seals, so this cannot rule out a rewritten history.",
-	"seal-list": "Needs no sign-in. A witness asks for the seal of each. A district that another has taken over still has its own.",
-	"district-seal": "Needs no sign-in, so that the operator cannot shut a witness out by withdrawing its account. A seal reveals only how many " +
-		"entries and register records there are. Keep `seal` together with your own time of receipt.",
-	"case-audit": "Checks one case as the audit of a district does, and adds the hash of each entry.",
+	"report": "Analyses the district's journals over a period. A finding needs review and is not an accusation. Officers are never ranked.",
+	"district-audit": "Replays every entry from the register and the procedure, and compares the result and its hash with the stored entry. " +
+		"The status is 200 even if there is a discrepancy: check `ok`. The server does not have the witnesses' seals, so this audit cannot rule out a rewritten history.",
+	"seal-list": "Requires no sign-in. A witness requests the seal of each listed district. A district that was merged into another still has its own seal.",
+	"district-seal": "Requires no sign-in, so the operator cannot lock a witness out by disabling its account. A seal (a signed checkpoint) reveals only how many " +
+		"entries and register records there are. Store `seal` together with the time at which you received it.",
+	"case-audit": "Replays one case as a district audit does, and also returns the hash of each entry.",
 	"coverage":   "Compares all districts. A district's figures are given only if the caller may see its report.",
 }

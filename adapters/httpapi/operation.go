@@ -29,17 +29,17 @@ var operations = []operation{
 	{"district-list", http.MethodGet, "/districts", engine.OpDistrictList, handle((*call).listDistricts),
 		i18n.T("Các địa phương được xem", "List the districts that the caller may see")},
 	{"district-show", http.MethodGet, "/districts/{district}", engine.OpDistrictShow, handle((*call).showDistrict),
-		i18n.T("Đơn vị, công chức, vai trò, lịch làm việc, thủ tục", "Units, officers, roles, working time, procedures")},
+		i18n.T("Đơn vị, công chức, vai trò, lịch làm việc, thủ tục", "Show a district: units, officers, roles, working time and procedures")},
 	{"district-history", http.MethodGet, "/districts/{district}/history", engine.OpDistrictHistory, handle((*call).showDistrictHistory),
-		i18n.T("Ai đã thay đổi những gì về tổ chức, lúc nào", "Who changed what in the organisation, and when")},
+		i18n.T("Ai đã thay đổi những gì về tổ chức, lúc nào", "List the changes to a district's organisation")},
 	{"district-calendar", http.MethodGet, "/districts/{district}/calendar", engine.OpDistrictShow, handle((*call).showCalendar),
-		i18n.T("Một năm làm việc: giờ mở cửa, ngày nghỉ và căn cứ", "A year's calendar: opening hours, closures and their sources")},
+		i18n.T("Một năm làm việc: giờ mở cửa, ngày nghỉ và căn cứ", "Show a year's calendar: opening hours, closures and their sources")},
 	{"district-load", http.MethodPut, "/districts/{district}", engine.OpDistrictLoad, handle((*call).loadDistrict),
 		i18n.T("Nạp tệp của địa phương", "Load a district file")},
 	{"district-export", http.MethodGet, "/districts/{district}/file", engine.OpDistrictLoad, handle((*call).showDistrictFile),
 		i18n.T("Tệp của địa phương như hiện nay, để sửa rồi nạp lại", "Get the district's current file, to edit it and load it again")},
 	{"district-cancel", http.MethodDelete, "/districts/{district}/plans/{plan}", engine.OpDistrictLoad, handle((*call).cancelPlan),
-		i18n.T("Hủy một thay đổi đang chờ đến ngày", "Cancel a change that waits for its date")},
+		i18n.T("Hủy một thay đổi đang chờ đến ngày", "Cancel a scheduled change")},
 	{"district-erase", http.MethodDelete, "/districts/{district}/names/{officer}", engine.OpDistrictErase, handle((*call).eraseOfficer),
 		i18n.T("Xóa họ tên và tên đăng nhập của một người", "Erase a person's name and login")},
 
@@ -49,9 +49,9 @@ var operations = []operation{
 	{"procedure-show", http.MethodGet, "/procedures/{procedure}", engine.OpProcedureShow, handle((*call).showProcedure),
 		i18n.T("Một thủ tục: giấy tờ, thời hạn, các bước", "Show a procedure: documents, time limits, steps")},
 	{"procedure-lint", http.MethodPost, "/procedures/lint", engine.OpProcedureLint, handle((*call).lintProcedure),
-		i18n.T("Kiểm tra tệp thủ tục, nói mọi lỗi một lần", "Check a procedure file and report all faults at once")},
+		i18n.T("Kiểm tra tệp thủ tục, nói mọi lỗi một lần", "Check a procedure file and report all errors at once")},
 	{"procedure-look-back", http.MethodPost, "/procedures/look-back", engine.OpReport, handle((*call).lookBack),
-		i18n.T("Tính lại thời hạn của một dự thảo trên các hồ sơ đã ghi", "Count the limits of a draft again over recorded cases")},
+		i18n.T("Tính lại thời hạn của một dự thảo trên các hồ sơ đã ghi", "Apply the time limits of a draft to recorded cases")},
 	{"procedure-publish", http.MethodPost, "/procedures", engine.OpProcedurePublish, handle((*call).publishProcedure),
 		i18n.T(
 			"Công bố một thủ tục cho mọi địa phương; thủ tục mà nó gọi đến phải có trước",
@@ -73,9 +73,9 @@ var operations = []operation{
 	{"case-do", http.MethodPost, "/cases/{case}/commands", engine.OpCaseDo, handle((*call).doCommand),
 		i18n.T("Thực hiện một bước", "Make a move")},
 	{"case-reassign", http.MethodPost, "/cases/reassign", engine.OpCaseDo, handle((*call).reassign),
-		i18n.T("Giao lại mọi hồ sơ của một công chức cho người khác", "Give all of an officer's open cases to another")},
+		i18n.T("Giao lại mọi hồ sơ của một công chức cho người khác", "Reassign all of an officer's open cases")},
 	{"case-migrate", http.MethodPost, "/cases/migrate", engine.OpCaseMigrate, handle((*call).migrate),
-		i18n.T("Chuyển hồ sơ đang giải quyết khỏi một phiên bản bị sai", "Move open cases off a faulty version of a procedure")},
+		i18n.T("Chuyển hồ sơ đang giải quyết khỏi một phiên bản bị sai", "Migrate open cases to another version of their procedure")},
 	{"case-due", http.MethodGet, "/cases/{case}/due", engine.OpCaseShow, handle((*call).showDues),
 		i18n.T("Vì sao đến hạn ngày này", "Explain how the due dates were calculated")},
 	{"case-values", http.MethodGet, "/cases/{case}/values", engine.OpCasePersonal, handle((*call).showValues),
@@ -89,15 +89,15 @@ var operations = []operation{
 	{"external-load", http.MethodPost, "/districts/{district}/lists", engine.OpCaseExternal, handle((*call).loadLists),
 		i18n.T(
 			"Ghi danh sách hồ sơ của một hệ thống chính thức, để theo dõi cạnh hồ sơ của mình",
-			"Record the lists of an official system, to track its dossiers beside the district's cases")},
+			"Load the lists of an official system, to track its cases as external cases")},
 	{"external-show", http.MethodGet, "/districts/{district}/lists/{digest}", engine.OpAudit, handle((*call).showList),
 		i18n.T("Một danh sách như lúc nạp, kể cả đã bị thay", "Show a list as it was loaded, even if it was replaced")},
 
 	// attachment.go
 	{"attachment-upload", http.MethodPost, "/attachments", engine.OpCaseOpen, mountUpload,
-		i18n.T("Gửi tệp giấy tờ lên, trước khi nộp vào hồ sơ", "Upload a document's file, before a command submits it")},
+		i18n.T("Gửi tệp giấy tờ lên, trước khi nộp vào hồ sơ", "Upload an attachment, for a command to submit as a document")},
 	{"document-get", http.MethodGet, "/cases/{case}/documents/{name}", engine.OpCasePersonal, mountDownload,
-		i18n.T("Một giấy tờ trong hồ sơ", "Download a document of a case")},
+		i18n.T("Một giấy tờ trong hồ sơ", "Download the attachment of a document")},
 
 	// case.go
 	{"mine", http.MethodGet, "/mine", engine.OpWorkList, handle((*call).listWork),
@@ -107,7 +107,7 @@ var operations = []operation{
 
 	// report.go
 	{"work-log", http.MethodGet, "/work-log", engine.OpWorkLog, handle((*call).showWorkLog),
-		i18n.T("Việc một người đã làm trong tháng", "List an officer's completed work for a month")},
+		i18n.T("Việc một người đã làm trong tháng", "Show an officer's work log for a month")},
 
 	// feed.go
 	{"feed", http.MethodGet, "/feed", engine.OpFeed, mountFeed,
@@ -115,21 +115,21 @@ var operations = []operation{
 
 	// notification.go
 	{"notifications-show", http.MethodGet, "/notifications", engine.OpNotificationChoose, handle((*call).showNotificationSettings),
-		i18n.T("Các thông báo mà người gọi nhận", "Show which notices the caller gets")},
+		i18n.T("Các thông báo mà người gọi nhận", "Show which notifications the caller gets")},
 	{"notifications-set", http.MethodPut, "/notifications", engine.OpNotificationChoose, handle((*call).setNotificationSettings),
-		i18n.T("Chọn các thông báo muốn nhận", "Choose which notices the caller gets")},
+		i18n.T("Chọn các thông báo muốn nhận", "Choose which notifications the caller gets")},
 
 	// webhook.go
 	{"webhook-list", http.MethodGet, "/webhooks", engine.OpWebhookList, handle((*call).listWebhooks),
 		i18n.T("Các webhook, và hồ sơ chưa gửi được", "List webhooks and their failures")},
 	{"webhook-add", http.MethodPost, "/webhooks", engine.OpWebhookChange, handle((*call).addWebhook),
-		i18n.T("Gửi từng mục nhật ký đến một địa chỉ; khóa ký chỉ hiện một lần", "Have each entry posted to an address; the secret is shown only once")},
+		i18n.T("Gửi từng mục nhật ký đến một địa chỉ; khóa ký chỉ hiện một lần", "Add a webhook; its secret is shown only once")},
 	{"webhook-change", http.MethodPost, "/webhooks/{webhook}/change", engine.OpWebhookChange, handle((*call).changeWebhook),
 		i18n.T("Đổi địa chỉ hoặc khóa ký của một webhook, hoặc tiếp quản nó", "Change a webhook's address or secret, or take it over")},
 	{"webhook-remove", http.MethodDelete, "/webhooks/{webhook}", engine.OpWebhookChange, handle((*call).removeWebhook),
 		i18n.T("Xóa ngay một webhook", "Remove a webhook immediately")},
 	{"webhook-retry", http.MethodPost, "/webhooks/{webhook}/retry", engine.OpWebhookChange, handle((*call).retryWebhook),
-		i18n.T("Gửi lại ngay những gì bên nhận chưa nhận", "Post again now what a receiver has not accepted")},
+		i18n.T("Gửi lại ngay những gì bên nhận chưa nhận", "Retry a webhook's undelivered events now")},
 
 	// account.go
 	{"token-list", http.MethodGet, "/tokens", engine.OpTokenList, handle((*call).listTokens),
@@ -151,15 +151,15 @@ var operations = []operation{
 
 	// report.go
 	{"overview", http.MethodGet, "/overview", engine.OpReport, handle((*call).showOverview),
-		i18n.T("Kết quả trong kỳ, nơi cần đôn đốc, nơi làm tốt", "Show the results of a period, whom to follow up and whom to praise")},
+		i18n.T("Kết quả trong kỳ, nơi cần đôn đốc, nơi làm tốt", "Show the results of a period, and which units need follow-up or did well")},
 	{"report", http.MethodGet, "/reports/{district}", engine.OpReport, handle((*call).showReport),
 		i18n.T(
 			"Hồ sơ quá hạn, chậm luân chuyển; tỷ lệ đúng hạn; việc làm tốt",
-			"Report late and passed-around cases, on-time rates and good work")},
+			"Report findings, late cases, loops and on-time rates")},
 	{"report-cases", http.MethodGet, "/reports/{district}/cases", engine.OpReport, handle((*call).inspect),
-		i18n.T("Các hồ sơ có một dấu hiệu, hoặc đi lại giữa hai đơn vị", "List the cases with a finding, or that went round between two units")},
+		i18n.T("Các hồ sơ có một dấu hiệu, hoặc đi lại giữa hai đơn vị", "List the cases with a finding, or in a loop between two units")},
 	{"district-audit", http.MethodGet, "/districts/{district}/audit", engine.OpAudit, handle((*call).auditDistrict),
-		i18n.T("Kiểm tra lại nhật ký của địa phương: quyết định lại từng mục", "Audit a district: recompute every entry of its journals")},
+		i18n.T("Kiểm tra lại nhật ký của địa phương: quyết định lại từng mục", "Audit a district: replay every entry of its journals")},
 	{"case-audit", http.MethodGet, "/cases/{case}/audit", engine.OpAudit, handle((*call).auditCase),
 		i18n.T("Kiểm tra lại một hồ sơ", "Audit a case")},
 	{"seal-list", http.MethodGet, "/seals", anybody, handle((*call).listSealedLogs),

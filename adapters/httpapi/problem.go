@@ -30,19 +30,19 @@ type Problem struct {
 	RequestID string `json:"request_id" doc:"The id of the request in the server's log; every response has it in the header X-Request-Id"`
 
 	Names   []string          `json:"names,omitempty" doc:"The names that the detail refers to: fields, documents, clocks, units"`
-	Args    map[string]string `json:"args,omitempty" doc:"The facts of a refusal, under keys that are fixed for its code, from which a program can word it itself"`
+	Args    map[string]string `json:"args,omitempty" doc:"The details of a refusal, under keys that are fixed for each code, so that a program can write its own message"`
 	Allowed []string          `json:"allowed,omitempty" doc:"The events that are possible now"`
 	Since   []view.Entry      `json:"since,omitempty" doc:"The entries that the caller has not seen, if someone else changed the case first"`
 	Faults  []InvalidInput    `json:"errors,omitempty" doc:"Every error in the input, if there is more than one"`
 
-	Position *int64 `json:"position,omitempty" doc:"With code gone: the last position that the follower's log is known to share with this one"`
-	After    string `json:"after,omitempty" doc:"With code gone: that position as a feed id, after which to go on"`
+	Position *int64 `json:"position,omitempty" doc:"With code gone: the last position at which the client's copy of the log is known to match the server's"`
+	After    string `json:"after,omitempty" doc:"With code gone: that position as a feed id, to resume after"`
 }
 
 // InvalidInput is one error in the input.
 type InvalidInput struct {
 	Place  string `json:"place" doc:"The location in the input"`
-	Code   string `json:"code" doc:"The kind of fault; for a file, the code of the rule it breaks"`
+	Code   string `json:"code" doc:"The kind of error; for a file, the code of the rule it breaks"`
 	Detail string `json:"detail" doc:"What is wrong, in the requested language"`
 }
 

@@ -30,8 +30,8 @@ func (c *call) lintProcedure(in *struct {
 
 func (c *call) lookBack(in *struct {
 	District string `query:"district" maxLength:"64" doc:"Only this district; defaults to all whose reports the caller may see"`
-	From     string `query:"from" format:"date" doc:"The first day on which a case was opened; by default the period has 90 days" example:"2026-10-01"`
-	To       string `query:"to" format:"date" doc:"The last such day; defaults to today" example:"2026-12-31"`
+	From     string `query:"from" format:"date" doc:"The first day of the period in which cases were opened; by default the period has 90 days" example:"2026-10-01"`
+	To       string `query:"to" format:"date" doc:"The last day of that period; defaults to today" example:"2026-12-31"`
 	RawBody  []byte `contentType:"application/yaml"`
 }) (doc view.LookBack, err error) {
 	var o admin.LookBackOptions
@@ -55,9 +55,9 @@ func (c *call) adopt(in *struct {
 		Districts []string `json:"districts,omitempty" maxItems:"10000" doc:"The ids of the districts; defaults to all that run the procedure, or to all if none does"`
 		On        string   `json:"on,omitempty" maxLength:"10" doc:"The date from which it is in force; defaults to the date in the procedure, or now" example:"2027-01-01"`
 		Variant   bool     `json:"variant,omitempty" doc:"Allow a procedure beside another with the same national code and level"`
-		Cancel    bool     `json:"cancel,omitempty" doc:"Drop what is scheduled"`
-		Withdraw  bool     `json:"withdraw,omitempty" doc:"Go back to the version before; without a version, stop running the procedure"`
-		DryRun    bool     `json:"dry_run,omitempty" doc:"Only check. Districts that are not ready are then part of the answer, and no error"`
+		Cancel    bool     `json:"cancel,omitempty" doc:"Cancel the scheduled adoption"`
+		Withdraw  bool     `json:"withdraw,omitempty" doc:"Return to the previous version; without a version, stop running the procedure"`
+		DryRun    bool     `json:"dry_run,omitempty" doc:"Only check. Districts that are not ready are then listed in the response instead of causing an error"`
 	}
 }) (doc view.Rollout, err error) {
 	b := &in.Body

@@ -48,7 +48,7 @@ func (c *call) inspect(in *struct {
 	DistrictParam
 	AsOfParam
 	Finding  string `query:"finding" maxLength:"64" doc:"List the cases with a finding of this indicator" example:"ping-pong"`
-	Between  string `query:"between" maxLength:"129" doc:"Instead, list the cases that one of two units got back from the other; a comma separates them"`
+	Between  string `query:"between" maxLength:"129" doc:"Instead, list the cases in a loop between these two units, separated by a comma"`
 	From     string `query:"from" maxLength:"40" doc:"The start of the period, as a date or time; defaults to the beginning"`
 	To       string `query:"to" maxLength:"40" doc:"The end of the period, as a date or time; defaults to now"`
 	Designed bool   `query:"include_designed" doc:"Include loops that are part of the procedure's design"`
@@ -78,7 +78,7 @@ func (c *call) listSealedLogs(*struct{}) (view.SealedLogs, error) {
 func (c *call) showSeal(in *struct {
 	DistrictParam
 	Since         int64 `query:"since" minimum:"0" doc:"The size of an earlier seal: also prove that the log still begins with those entries"`
-	RegisterSince int64 `query:"register_since" minimum:"0" doc:"The same for the register"`
+	RegisterSince int64 `query:"register_since" minimum:"0" doc:"The register's size in that seal: also prove that the register still begins with those records"`
 }) (view.Seal, error) {
 	return c.sealer.Seal(c.ctx(), in.District, view.SealSizes{Entries: in.Since, Records: in.RegisterSince})
 }

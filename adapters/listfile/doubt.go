@@ -148,7 +148,7 @@ func (e *evidence) doubts(rows []externallist.Case) (all []externallist.Doubt) {
 	if e.isTotalWrong(len(rows)) {
 		all = append(all, externallist.Doubt{Kind: externallist.DoubtList, Message: i18n.Textf(
 			"Danh sách ghi tổng số %d hồ sơ nhưng có %d dòng. Hãy xuất lại đủ các trang.",
-			"The list gives a total of %d dossiers but has %d rows. Export it again with all pages.", slices.Max(e.totals), e.rows)})
+			"The list gives a total of %d cases but has %d rows. Export it again with all pages.", slices.Max(e.totals), e.rows)})
 	} else if e.lastPage < e.pages && len(e.totals) == 0 {
 		all = append(all, externallist.Doubt{Kind: externallist.DoubtList, Message: i18n.Textf(
 			"Danh sách dừng ở trang %d trong %d trang. Hãy xuất lại đủ các trang.",
@@ -173,7 +173,7 @@ func (e *evidence) doubts(rows []externallist.Case) (all []externallist.Doubt) {
 			EN: "Rows of one code disagree on the procedure or the receipt. Look it up in the official system."}},
 		{Kind: externallist.DoubtDue, Codes: e.otherDue, Message: i18n.Text{
 			VI: "Một mã hồ sơ có nhiều dòng, khác nhau về hạn hoặc trạng thái. Hãy xem trên hệ thống chính thức.",
-			EN: "Rows of one code disagree on the due or the status. Look it up in the official system."}},
+			EN: "Rows of one code disagree on the due date or the status. Look it up in the official system."}},
 		{Kind: externallist.DoubtHolder, Codes: e.otherHolder, Message: i18n.Text{
 			VI: "Một mã hồ sơ có nhiều dòng, khác nhau về người giữ. Hãy xem trên hệ thống chính thức.",
 			EN: "Rows of one code disagree on who has it. Look it up in the official system."}},

@@ -123,7 +123,7 @@ func TestHostileFiles(t *testing.T) {
 		"a picture":                  {"\x89PNG\r\n\x1a\n\x00\x00\x00\rIHDR\x00\x00", "the file is not a list; export it again as .xlsx or .csv"},
 		"a line without end":         {strings.Repeat(";", 20<<20), large},
 		"tables in tables":           {strings.Repeat("<table><tr><td>", 1e5), damaged},
-		"cells over all rows":        {"<table>" + strings.Repeat("<td rowspan=9999999 colspan=9999999>x", 1000) + strings.Repeat("<tr><td>", 2e5) + "</table>", "not a list of dossiers: it needs a code column and at least two other known columns. Its columns: x"},
+		"cells over all rows":        {"<table>" + strings.Repeat("<td rowspan=9999999 colspan=9999999>x", 1000) + strings.Repeat("<tr><td>", 2e5) + "</table>", "not a list of cases: it needs a code column and at least two other known columns. Its columns: x"},
 	} {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)

@@ -48,7 +48,7 @@ func (e *NoListError) Text() i18n.Text {
 		return i18n.Text{VI: "tệp không có bảng nào", EN: "the file has no table"}
 	}
 	return i18n.Textf("không phải danh sách hồ sơ: cần cột mã hồ sơ và ít nhất hai cột quen thuộc khác. Các cột có: %s",
-		"not a list of dossiers: it needs a code column and at least two other known columns. Its columns: %s", strings.Join(e.Columns, ", "))
+		"not a list of cases: it needs a code column and at least two other known columns. Its columns: %s", strings.Join(e.Columns, ", "))
 }
 
 // misplacedCodes means that the codes stand under another heading than that for codes.
@@ -178,7 +178,7 @@ func (r *parser) addCase(code string, sheet *office.Sheet, row office.Row) {
 		m, ok := r.date(r.layout.raw(row.Cells, w))
 		if !ok && (w == Due || w == Ended) { // no result depends on the other dates
 			s := strconv.Quote(r.layout.value(row.Cells, w))
-			r.warn(sheet.Name, row.Line, "không đọc được ngày "+s+" của hồ sơ "+code, "cannot read the date "+s+" of dossier "+code)
+			r.warn(sheet.Name, row.Line, "không đọc được ngày "+s+" của hồ sơ "+code, "cannot read the date "+s+" of case "+code)
 		}
 		return m
 	}

@@ -98,7 +98,7 @@ func (s *Sender) SendNotification(ctx context.Context, n view.Notification) erro
 	m := mail.NewMsg(mail.WithNoDefaultUserAgent())
 	m.FromMailAddress(&netmail.Address{Name: cmp.Or(s.from.Name, n.Sender), Address: s.from.Address})
 	if strings.Contains(n.To.Email, `"`) || m.To(n.To.Email) != nil { // quotes could hide parameters of the SMTP command
-		return &errs.RejectedError{Err: errors.New("the recipient's address is faulty"), IsAddress: true}
+		return &errs.RejectedError{Err: errors.New("the recipient's address is invalid"), IsAddress: true}
 	}
 	m.Subject(n.Subject)
 	m.SetMessageIDWithValue(n.ID + "@" + s.domain())
@@ -123,7 +123,7 @@ func (s *Sender) SendNotification(ctx context.Context, n view.Notification) erro
 	if failure, ok := errors.AsType[*mail.SendError](err); ok {
 		return classify(failure, n.To.Email)
 	}
-	return &errs.UnreachableError{Err: errors.New("the SMTP server did not take the message")}
+	return &errs.UnreachableError{Err: errors.New("the SMTP server did not accept the message")}
 }
 
 var (

@@ -73,7 +73,7 @@ func (p *Attachments) with(name string, do func(*attachment)) error {
 	defer p.mu.Unlock()
 	x := p.all[name]
 	if x == nil {
-		return fmt.Errorf("paper %.8s: %w", name, store.ErrNotFound)
+		return fmt.Errorf("attachment %.8s: %w", name, store.ErrNotFound)
 	}
 	do(x)
 	return nil

@@ -13,7 +13,7 @@ func answerText(a view.Answer, lang i18n.Lang) string {
 		head = p.Say("Đã ghi từ trước", "Already recorded")
 	}
 	if a.External != nil { // it has no journal
-		p.Line("%s: %s %s. %s.", head, p.Say("hồ sơ", "dossier"), a.Number, deref(a.Warning))
+		p.Line("%s: %s %s. %s.", head, p.Say("hồ sơ", "case"), a.Number, deref(a.Warning))
 		return p.String()
 	}
 	p.Line("%s: %s %s, %s %d", head, p.Say("hồ sơ", "case"), a.Number, p.Say("mục", "entry"), a.Entry.Seq)

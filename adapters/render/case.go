@@ -24,7 +24,7 @@ func (p *Printer) absenceNote(c *view.Case) string {
 	switch {
 	case c.Holder == nil:
 	case c.Holder.LacksReader:
-		return p.Say(" — KHUYẾT: không ai có mặt ở đó được tiếp cận hồ sơ", " — VACANT: no reader is there to take it")
+		return p.Say(" — KHUYẾT: không ai có mặt ở đó được tiếp cận hồ sơ", " — VACANT: no reader there can claim it")
 	case c.Holder.Vacant:
 		return p.Say(" — KHUYẾT: chưa ai có vai trò này", " — VACANT: nobody has this role")
 	case c.Holder.Back != nil:

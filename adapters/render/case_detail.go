@@ -102,7 +102,7 @@ func (p *Printer) writeNext(v *view.CaseDetail) {
 // writeFindings writes the item and the praise, if there are any.
 func (p *Printer) writeFindings(v *view.CaseDetail) {
 	if item := v.Item; item != nil {
-		p.Line("%s", p.Say("Dấu hiệu cần kiểm tra:", "Signs to check (not a verdict):"))
+		p.Line("%s", p.Say("Dấu hiệu cần kiểm tra:", "Findings (not a verdict):"))
 		p.Line("  %s: %s (%s)", item.Title, item.Message, p.citations(item.Entries))
 		p.writeItem(item, "    ", v.Zone)
 	}
@@ -184,7 +184,7 @@ func (p *Printer) familyRows(v *view.CaseDetail) (rows [][]string) {
 			end = p.keyword(*ch.Outcome)
 		}
 		if ch.Vacant {
-			end = p.Say("chưa có người nhận được; cần địa phương ấy phân công", "nobody there can take it; that district must assign someone")
+			end = p.Say("chưa có người nhận được; cần địa phương ấy phân công", "nobody there can claim it; that district must assign someone")
 		}
 		rows = append(rows, []string{
 			p.Say("Hồ sơ thành phần:", "Child case:"), cmp.Or(ch.Title, ch.Name) + " " + ch.Number + " (" + ch.DistrictTitle + "): " + end,

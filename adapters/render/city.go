@@ -65,7 +65,7 @@ func districtCells(n *view.DistrictCount) []string {
 func (p *Printer) writeResults(v *view.City) {
 	sum := v.Total()
 	p.Line(p.Say("%s: giải quyết %s, %d đúng hạn.", "%s: %s settled, %d on time."), view.Capitalise(v.Period.Title().In(p.Lang)), p.Cases(sum.Settled), sum.OnTime)
-	p.Line(p.Say("Lúc này: %s đang trễ, %d luân chuyển lòng vòng.", "Now: %s overdue, %d going in circles."), p.Cases(sum.Overdue), sum.Circulating)
+	p.Line(p.Say("Lúc này: %s đang trễ, %d luân chuyển lòng vòng.", "Now: %s overdue, %d in a loop."), p.Cases(sum.Overdue), sum.Circulating)
 	if v.Behind > 0 {
 		p.Line(p.Say("Chưa tính %s mới nhất.", "Not counted yet: the latest %s."), p.Count(v.Behind, "mục nhật ký", "entry", "entries"))
 	}
@@ -94,7 +94,7 @@ func (p *Printer) writeResults(v *view.City) {
 	}
 }
 
-var omitsExternal = i18n.T("Không tính hồ sơ của hệ thống chính thức; hãy xem từng địa phương.", "The dossiers of official systems are not counted; see each district.")
+var omitsExternal = i18n.T("Không tính hồ sơ của hệ thống chính thức; hãy xem từng địa phương.", "External cases are not counted; see each district.")
 
 // sourceSheet divides the figures between own and external cases.
 func (p *Printer) sourceSheet(v *view.City) sheet {
@@ -123,7 +123,7 @@ func (p *Printer) placeSheet(v *view.City) sheet {
 		return sheet{name: p.Say("Theo đơn vị", "By unit"), rows: slices.Insert(rows, 0, resultHeading(p, p.Say("Đơn vị", "Unit")))}
 	}
 	heading := append(resultHeading(p, p.Say("Địa phương", "District")),
-		p.Say("Đang trễ", "Overdue now"), p.Say("Lòng vòng", "In circles"), p.Say("Chậm nhất ở", "Slowest unit"))
+		p.Say("Đang trễ", "Overdue now"), p.Say("Lòng vòng", "In a loop"), p.Say("Chậm nhất ở", "Slowest unit"))
 	rows := mapSlice(v.Districts, func(d view.DistrictCount) []any {
 		return append(punctualityRow(d.Punctuality, d.Title), d.Overdue, d.Circulating, d.Slowest)
 	})

@@ -35,7 +35,7 @@ func (p *Printer) totalSheet(v *view.City) sheet {
 	}
 	s.bold = map[int]bool{len(s.rows): true}
 	s.rows = append(s.rows, append(punctualityRow(sum.Punctuality, p.Say("Tổng cộng", "Total")), sum.Overdue), nil,
-		[]any{p.Say("Lòng vòng (hồ sơ tiếp nhận tại đây)", "In circles (cases received here)"), sum.Circulating},
+		[]any{p.Say("Lòng vòng (hồ sơ tiếp nhận tại đây)", "In a loop (cases received here)"), sum.Circulating},
 		[]any{p.Say("Số liệu lúc ", "As of ") + view.FormatTime(v.Until, v.Zone)}, nil)
 	notes := mapSlice(v.Definitions(), func(t i18n.Text) string { return t.In(p.Lang) })
 	for _, system := range v.Systems {

@@ -50,7 +50,7 @@ func dailyReportText(m view.DailyReport, lang i18n.Lang) string {
 	}
 	x := m.Index
 	p.printf("\nChỉ số tiến độ (766): khoảng %s trên 20 điểm, ước tính từ %d hồ sơ",
-		"\nProgress index (766): about %s of 20 points, estimated from %d dossiers", FormatPoints(x.Tenths(), lang), x.Total)
+		"\nProgress index (766): about %s of 20 points, estimated from %d cases", FormatPoints(x.Tenths(), lang), x.Total)
 	for _, cost := range []struct {
 		codes  []string
 		vi, en string

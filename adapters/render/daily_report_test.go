@@ -68,7 +68,7 @@ Thứ hai:
 - Tổ Thẩm định: H99.31-261201-0004
 `,
 		i18n.EN: `Xã Đồng Gió, Friday 18 Dec 2026
-2 dossiers late, 1 due today, 1 due Monday.
+2 cases late, 1 due today, 1 due Monday.
 
 Late:
 - Lê An: H99.31-261201-0002 (5 days late)

@@ -42,7 +42,7 @@ func backupText(c view.Backup, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line(p.Say("%s: %s, %s, như lúc %s%s; đã đọc lại.", "%s: %s, %s, as of %s%s; verified by reading back."), c.To, p.Cases(int(c.Cases)),
 		p.Count(int(c.Entries), "mục nhật ký", "entry", "entries"), formatAsOf(c.At, c.Zone),
-		textIf(c.ForAudit, p.Say("; không kèm dữ liệu cá nhân của người nộp, giấy tờ, khóa bí mật", "; without personal values, papers or secrets")))
+		textIf(c.ForAudit, p.Say("; không kèm dữ liệu cá nhân của người nộp, giấy tờ, khóa bí mật", "; without personal values, attachments or secrets")))
 	if c.IsRepeat {
 		p.Line("%s", p.Say("Bản sao này đã được khôi phục từ trước; không ghi gì thêm.", "This backup had been restored already; nothing was changed."))
 	}
@@ -51,7 +51,7 @@ func backupText(c view.Backup, lang i18n.Lang) string {
 	}
 	if c.Missing > 0 {
 		p.Line(p.Say("Bản sao thiếu %s: không có tệp trong thư mục giấy tờ.",
-			"The copy is missing %s: no file in the papers folder."), p.Count(int(c.Missing), "giấy tờ", "document", "documents"))
+			"The copy is missing %s: no file in the attachments folder."), p.Count(int(c.Missing), "giấy tờ", "document", "documents"))
 	}
 	return p.String()
 }

@@ -84,7 +84,7 @@ func joinTitles(titles map[string]string, names []string) string {
 // districtFileText returns the file, under a comment that explains its base.
 func districtFileText(f view.DistrictFile, lang i18n.Lang) string {
 	return i18n.T("# Giữ dòng «base»: nhờ nó, nạp tệp không xóa thay đổi của người khác.\n",
-		"# Keep the line «base». With it, loading this file undoes nobody else's changes.\n").In(lang) + f.File
+		"# Keep the line «base», so that loading this file does not undo other people's changes.\n").In(lang) + f.File
 }
 
 // loadResultText summarises the changes of each district.

@@ -48,7 +48,7 @@ func (p *Printer) writeDue(d *view.CaseDue, at calendar.Zone) {
 		what := map[casefile.TimerChangeKind]string{
 			casefile.TimerExtend:    p.Say("gia hạn thêm ", "extended by ") + deref(k.Added),
 			casefile.TimerMove:      p.Say("đổi ngày", "date changed"),
-			casefile.TimerBackdate:  p.Say("hồ sơ được nhận từ trước", "the dossier was received earlier"),
+			casefile.TimerBackdate:  p.Say("hồ sơ được nhận từ trước", "the case was received earlier"),
 			casefile.TimerMigrate:   p.Say("chuyển sang phiên bản khác của thủ tục", "the case migrated to another version"),
 			casefile.TimerRecompute: p.Say("lịch làm việc được sửa", "the calendar was corrected"),
 		}[k.Kind]

@@ -23,9 +23,9 @@ func (p *Printer) writeExternal(v *view.CaseDetail) {
 	}
 	p.Table("", 2, rows...)
 	p.Line("%s", p.Say("Ở đây chỉ theo dõi: không lệnh nào chuyển được hồ sơ này, hãy xử lý trên hệ thống chính thức.",
-		"This dossier is only tracked here: no command can move it. Process it in the official system."))
+		"This is an external case, so no command can move it. Process it in the official system."))
 	if len(v.Findings) > 0 {
-		p.Line("%s", p.Say("Dấu hiệu cần kiểm tra, suy ra từ danh sách:", "Signs to check, inferred from lists (not a verdict):"))
+		p.Line("%s", p.Say("Dấu hiệu cần kiểm tra, suy ra từ danh sách:", "Findings, inferred from lists (not a verdict):"))
 	}
 	for _, f := range v.Findings {
 		p.Line("  %s: %s", f.Title, f.Message)
@@ -46,7 +46,7 @@ func (p *Printer) writeExternal(v *view.CaseDetail) {
 // externalListsText returns one row per system.
 func externalListsText(w view.ExternalLists, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.Line("%s: %s", w.Title, p.Say("theo dõi hồ sơ của hệ thống chính thức", "dossiers tracked from official systems"))
+	p.Line("%s: %s", w.Title, p.Say("theo dõi hồ sơ của hệ thống chính thức", "external cases"))
 	for i, l := range w.Lists {
 		if l.Effect != view.ListAdded || len(l.Warnings) > 0 || i == len(w.Lists)-1 {
 			p.Line("  %s", strings.Join(append([]string{l.Message().In(lang)}, l.Warnings...), " "))
@@ -54,7 +54,7 @@ func externalListsText(w view.ExternalLists, lang i18n.Lang) string {
 	}
 	p.writeSystems(w.Systems)
 	if len(w.Unmatched) > 0 {
-		p.Line(p.Say("Tên chưa khớp với đúng một cán bộ: %s", "Names that do not fit exactly one officer: %s"),
+		p.Line(p.Say("Tên chưa khớp với đúng một cán bộ: %s", "Names that do not match exactly one officer: %s"),
 			joinMapped(w.Unmatched, "; ", func(n view.UnmatchedName) string { return n.ListedAs }))
 	}
 	return p.String()
@@ -67,7 +67,7 @@ func (p *Printer) writeSystems(systems []view.SystemCount) {
 		}
 	}
 	rows := Table{{
-		"", p.Say("danh sách ngày", "list date"), p.Say("hồ sơ", "dossiers"), p.Say("đang giải quyết", "open"),
+		"", p.Say("danh sách ngày", "list date"), p.Say("hồ sơ", "cases"), p.Say("đang giải quyết", "open"),
 		p.Say("quá hạn", "overdue"), p.Say("chờ người nộp", "with applicant"),
 	}}
 	for _, s := range systems {

@@ -15,7 +15,7 @@ func clockHoldText(h view.ClockHold, lang i18n.Lang) string {
 // clockConfirmedText returns one line.
 func clockConfirmedText(c view.ClockConfirmed, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.Line(p.Say("Đã xác nhận đồng hồ: từ %s đến %s. Thời hạn trong khoảng ấy vẫn tính đủ.", "The clock is confirmed: from %s to %s. Time limits have run meanwhile."),
+	p.Line(p.Say("Đã xác nhận đồng hồ: từ %s đến %s. Thời hạn trong khoảng ấy vẫn tính đủ.", "The clock is confirmed: from %s to %s. Time limits kept running in between."),
 		view.FormatTime(c.From, c.Zone), view.FormatTime(c.To, c.Zone))
 	return p.String()
 }

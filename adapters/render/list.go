@@ -100,9 +100,9 @@ func (p *Printer) whyListed(c *view.ListedCase) string {
 		return p.Say("chờ nơi khác", "waiting on others")
 	case view.WhyVacant:
 		if c.Holder.LacksReader {
-			return p.Say("khuyết: cần cho một người ở đó tiếp cận hồ sơ", "vacant: admit a reader who can take it")
+			return p.Say("khuyết: cần cho một người ở đó tiếp cận hồ sơ", "vacant: admit a reader who can claim it")
 		}
-		return p.Say("khuyết: chưa có người xử lý, cần phân công", "vacant: nobody can take it; assign someone")
+		return p.Say("khuyết: chưa có người xử lý, cần phân công", "vacant: nobody can claim it; assign someone")
 	case view.WhyAbsent:
 		return c.Holder.OfficerLabel() + p.absenceNote(&c.Case)
 	case view.WhyListed:

@@ -28,7 +28,7 @@ func lookBackText(d view.LookBack, lang i18n.Lang) string {
 	for _, m := range d.RemovedMoves {
 		p.Line(p.Say("  %s đã dùng «%s» khi đang «%s»; việc này không còn.", "  %s used «%s» while «%s», which is removed."), p.Cases(m.Cases), m.Title, m.StateTitle)
 	}
-	p.Line("%s", p.Say("Không thể biết:", "What this cannot know:"))
+	p.Line("%s", p.Say("Không thể biết:", "Limits of this estimate:"))
 	for _, s := range d.Unknown {
 		p.Line("  %s", s)
 	}

@@ -26,7 +26,7 @@ func migrationText(d view.Migration, lang i18n.Lang) string {
 	}
 	p.writeMigratedCases(&d, "")
 	if d.Later > 0 {
-		p.Line(p.Say("Được thêm thời gian: %s. Hạn ban đầu vẫn giữ trong báo cáo.", "More time is given to %s. Reports keep the first due."), p.Cases(d.Later))
+		p.Line(p.Say("Được thêm thời gian: %s. Hạn ban đầu vẫn giữ trong báo cáo.", "More time is given to %s. Reports keep the original due date."), p.Cases(d.Later))
 	}
 	for _, w := range d.Waived {
 		p.Line(p.Say("Miễn bước «%s»: %s. Mỗi hồ sơ ấy có một dấu hiệu nêu tên người chuyển.",

@@ -38,7 +38,7 @@ func (p *reportPrinter) network(d *view.DistrictReport) {
 	p.Table("  ", 2, rows...)
 	p.more(len(units.Pairs) - len(shown))
 	for _, group := range units.Cycles {
-		p.Line("  %s: %s", p.Say("Hồ sơ có thể luân chuyển lòng vòng giữa", "Cases can go round in circles between"),
+		p.Line("  %s: %s", p.Say("Hồ sơ có thể luân chuyển lòng vòng giữa", "Cases can loop between"),
 			joinMapped(group, ", ", func(unit string) string { return unitTitle(*d, unit) }))
 	}
 }

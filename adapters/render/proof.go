@@ -38,7 +38,7 @@ func proofCheckText(v view.ProofCheck, lang i18n.Lang) string {
 		p.Line(p.Say("Người giữ niêm phong đã nhận niêm phong này lúc %s.", "The witness received this seal at %s."), view.FormatTime(*v.Received, v.Zone))
 	} else {
 		p.Line(p.Say("Ai cũng tạo được một niêm phong. Niêm phong này chỉ có giá trị nếu người giữ niêm phong cũng có nó, hoặc biết khóa của nó:",
-			"Anybody can make a seal. This one counts only if a witness has it too, or knows its key:"))
+			"Anyone can make a seal. Trust this seal only if a witness also has it, or knows its key:"))
 		p.Line("  %d %s\n  %s", v.Size, v.Root, v.Key)
 	}
 	if v.AfterRestore {

@@ -77,7 +77,7 @@ func (p *reportPrinter) district(d *view.DistrictReport) {
 	p.cases(d)
 	if len(d.External) > 0 {
 		p.heading("HỒ SƠ CỦA HỆ THỐNG CHÍNH THỨC (chỉ theo dõi qua danh sách, không tính ở trên)",
-			"DOSSIERS IN OFFICIAL SYSTEMS (tracked from their lists, not counted above)")
+			"EXTERNAL CASES (tracked from the lists of official systems, not counted above)")
 		p.writeSystems(d.External)
 	}
 	if others := selectReadings(*d, false); len(others) > 0 {
@@ -232,7 +232,7 @@ func (p *reportPrinter) units(d *view.DistrictReport) {
 		return
 	}
 	p.heading(fmt.Sprintf("ĐƠN VỊ (nhiều dấu hiệu cần kiểm tra nhất trên 100 hồ sơ đứng đầu; dưới %d hồ sơ thì không xếp hạng)", p.MinCases),
-		fmt.Sprintf("UNITS (most signs to check per 100 cases first; unranked below %d cases)", p.MinCases))
+		fmt.Sprintf("UNITS (most findings per 100 cases first; unranked below %d cases)", p.MinCases))
 	rows := Table{{"", "", p.Say("hồ sơ", "cases"), p.Say("cần kiểm tra", "to check"),
 		p.Say("điểm/100", "points/100"), p.Say("biểu dương", "praise"),
 		p.Say("bước sớm", "early steps"), p.Say("đúng hạn", "on time"), p.Say("quá hạn", "late"),
@@ -257,14 +257,14 @@ func (p *reportPrinter) agencies(d *view.DistrictReport) {
 }
 
 func (p *reportPrinter) items(d *view.DistrictReport) {
-	rows := Table{{p.Say("ĐƠN VỊ", "UNIT"), p.Say("SỐ GIẤY TỜ", "PAPERS")}}
+	rows := Table{{p.Say("ĐƠN VỊ", "UNIT"), p.Say("SỐ GIẤY TỜ", "DOCUMENTS")}}
 	for _, u := range d.Units {
 		if u.Items > 0 {
 			rows.Row(u.Title, FormatCount(u.Items))
 		}
 	}
 	if len(rows) > 1 {
-		p.heading("YÊU CẦU BỔ SUNG GIẤY TỜ NGOÀI DANH MỤC CỦA THỦ TỤC", "PAPERS REQUESTED THAT THE PROCEDURE DOES NOT LIST")
+		p.heading("YÊU CẦU BỔ SUNG GIẤY TỜ NGOÀI DANH MỤC CỦA THỦ TỤC", "DOCUMENTS REQUESTED THAT THE PROCEDURE DOES NOT LIST")
 		p.Table("  ", 1, rows...)
 	}
 }

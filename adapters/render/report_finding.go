@@ -91,9 +91,9 @@ func (p *reportPrinter) findings(d *view.DistrictReport) {
 		p.heading("Địa phương này chưa có bộ chỉ số; nạp lại tệp địa phương.",
 			"This district has no indicators; load its file again.")
 	case len(all)+hidden == 0:
-		p.heading("Không có dấu hiệu nào cần kiểm tra.", "There are no signs to check.")
+		p.heading("Không có dấu hiệu nào cần kiểm tra.", "There are no findings.")
 	default:
-		p.heading("DẤU HIỆU CẦN KIỂM TRA", "SIGNS TO CHECK")
+		p.heading("DẤU HIỆU CẦN KIỂM TRA", "FINDINGS")
 	}
 	p.groups(all, d.Zone)
 	if hidden > 0 {

@@ -47,7 +47,7 @@ func rolloutText(r view.Rollout, lang i18n.Lang) string {
 		p.Line(p.Say("Hồ sơ đang giải quyết vẫn theo phiên bản %d: %s", "Open cases that stay under version %d: %s"), version, FormatCount(open[version]))
 	}
 	if movedDues > 0 {
-		p.Line(p.Say("Thời hạn của hồ sơ đang giải quyết được tính lại: %s", "Dues of open cases that have moved: %s"), FormatCount(movedDues))
+		p.Line(p.Say("Thời hạn của hồ sơ đang giải quyết được tính lại: %s", "Due dates of open cases that have moved: %s"), FormatCount(movedDues))
 	}
 	if r.IsDryRun {
 		p.Line("%s", p.Say("Mới chỉ kiểm tra; chưa ghi gì.", "This was only a check; nothing was recorded."))

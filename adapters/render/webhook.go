@@ -36,14 +36,14 @@ func webhooksText(v view.Webhooks, lang i18n.Lang) string {
 		}
 		if w.IsSuspended {
 			p.Line(p.Say("%s tạm ngừng vì người thêm hoặc sửa nó không còn là quản trị viên; sửa webhook để tiếp quản, và cấp khóa ký mới",
-				"%s is suspended, because whoever added or changed it is no longer an administrator; change it to take it over, and make a new secret"), w.ID)
+				"%s is suspended, because the person who added or changed it is no longer an administrator; change it to take it over, and make a new secret"), w.ID)
 		} else if f := w.Failure; f != nil {
 			p.Line(p.Say("%s có hồ sơ chờ gửi lại từ %s, sẽ thử lại lúc %s; lần trước %s", "%s has a case parked since %s, to be tried again at %s; last time: %s"),
 				w.ID, view.FormatTime(f.Since, w.Zone), view.FormatTime(f.NextTry, w.Zone), f.Error)
 		}
 		if w.IsPartial {
 			p.Line(p.Say("%s có từ trước khi sáp nhập nên chỉ nhận một phần hồ sơ; thêm webhook mới cho cả địa phương",
-				"%s is from before a merger and gets only some of the cases; add a new one for the whole ward"), w.ID)
+				"%s is from before a merger and gets only some of the cases; add a new one for the whole district"), w.ID)
 		}
 	}
 	return p.String()

@@ -91,10 +91,10 @@ units: {desk: {title: Một cửa | Desk, head: an, officers: {an: [administrato
 	token := printed[view.Token](t, "token", "new", "--as", "diep", "--db", own)
 	before := fingerprint(t, own)
 
-	wantOutput(t, cli.StatusBadInput, "only a ward that is named", "backup", "out/ward.db", "--leave", "--db", own)
+	wantOutput(t, cli.StatusBadInput, "to move a district out", "backup", "out/ward.db", "--leave", "--db", own)
 	wantOutput(t, 0, "is now read-only here", "backup", "out/ward.db", "--district", movingWard, "--leave", "--db", own)
 	wantOutput(t, cli.StatusRejected, closed, receiving(t, own)...)
-	wantOutput(t, cli.StatusBadInput, "name the ward to add", "restore", "out/ward.db", "--db", province)
+	wantOutput(t, cli.StatusBadInput, "name the district to add", "restore", "out/ward.db", "--db", province)
 	wantOutput(t, 0, "arrived from another database", "restore", "out/ward.db", "--district", movingWard, "--db", province)
 	wantOutput(t, 0, "restored already", "restore", "out/ward.db", "--district", movingWard, "--db", province)
 	wantOutput(t, 0, "is still active here", "backup", "home/ward.db", "--district", movingWard, "--db", province)
@@ -172,9 +172,9 @@ func TestDivergedCopiesAreRefused(t *testing.T) {
 	receive(t, province)
 	wantOutput(t, 0, "", "backup", "back/ward.db", "--district", movingWard, "--leave", "--db", province)
 	wantOutput(t, cli.StatusBadInput, "enter its work again", "restore", "back/ward.db", "--district", movingWard, "--db", own)
-	wantOutput(t, cli.StatusBadInput, "where the ward works now", "restore", "out/ward.db", "--district", movingWard, "--db", province)
+	wantOutput(t, cli.StatusBadInput, "where the district works now", "restore", "out/ward.db", "--district", movingWard, "--db", province)
 	wantOutput(t, 0, "", "backup", "out/again.db", "--district", movingWard, "--leave", "--db", own)
-	for _, says := range []string{"have diverged", "to open the ward here again"} {
+	for _, says := range []string{"have diverged", "to open the district here again"} {
 		wantOutput(t, cli.StatusBadInput, says, "restore", "out/again.db", "--district", movingWard, "--db", province)
 	}
 	wantOutput(t, 0, "open here again", "restore", "back/ward.db", "--district", movingWard, "--db", province)

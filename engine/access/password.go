@@ -224,7 +224,7 @@ func errBadCredentials() error {
 		Kind:    engine.ErrUnauthenticated,
 		Message: i18n.T("tên đăng nhập, mật khẩu hoặc mã xác thực không đúng", "the login, password or code is wrong"),
 		Hint: i18n.T("sau vài lần sai mã, phải chờ lâu dần mới thử lại được",
-			"after a few wrong codes, you must wait longer and longer before the next try"),
+			"after a few wrong codes, the wait before the next attempt grows longer each time"),
 	}
 }
 

@@ -43,7 +43,7 @@ func (c *Client) NewServiceToken(ctx context.Context, district string, s engine.
 		return view.Token{}, &engine.Error{
 			Kind:    engine.ErrDenied,
 			Message: i18n.T("quản trị viên không cho dịch vụ làm thay người đứng đầu được", "an administrator cannot let a service act for heads"),
-			Hint:    i18n.T("đề nghị người vận hành máy chủ", "ask whoever operates the server"),
+			Hint:    i18n.T("đề nghị người vận hành máy chủ", "ask the server's operator"),
 		}
 	}
 	if err := c.checkName(ctx, district, s.Name); err != nil {
@@ -64,7 +64,7 @@ func checkService(ctx context.Context, client *engine.Client, s *engine.Service)
 	case len(s.Procedures) == 0:
 		return invalid("hãy nêu các thủ tục mà dịch vụ được xử lý", "name the procedures that the service deals with")
 	case !s.ForOfficers && !s.ForApplicants && len(s.Tasks) == 0:
-		return invalid("hãy nêu dịch vụ làm thay ai, hoặc làm tác vụ nào", "say whom the service acts for, or which tasks it does")
+		return invalid("hãy nêu dịch vụ làm thay ai, hoặc làm tác vụ nào", "specify whom the service acts for, or which tasks it does")
 	}
 	if _, err := client.Calendar(ctx, ""); err != nil { // the district must exist
 		return err
@@ -115,7 +115,7 @@ func (c *Client) checkName(ctx context.Context, district, name string) error {
 			var token struct{ Service view.Service }
 			return ch.Kind == register.TokenKind && ch.By == register.CommandLine && json.Unmarshal(ch.After, &token) == nil && token.Service.Name == name
 		}) {
-			taken.Message = i18n.T("tên ấy là của một dịch vụ do người vận hành máy chủ cấp khóa", "that name belongs to a service that the server's operator has let in")
+			taken.Message = i18n.T("tên ấy là của một dịch vụ do người vận hành máy chủ cấp khóa", "that name belongs to a service that the server's operator has authorised")
 			return taken
 		}
 	}
@@ -136,7 +136,7 @@ func (a *Access) checkIssuer(ctx context.Context, g *grant) error {
 		return &engine.Error{
 			Kind: engine.ErrUnauthenticated,
 			Message: i18n.T("người cấp khóa truy cập này không còn là quản trị viên của địa phương",
-				"whoever issued this token no longer administers the district"),
+				"the person who issued this token no longer administers the district"),
 			Hint: i18n.T("đề nghị cấp khóa mới", "ask for a new token"),
 		}
 	}

@@ -280,7 +280,7 @@ func (x *act) write(ctx context.Context) error {
 		}
 	}
 	return &errs.Error{
-		Kind: errs.ErrUnavailable, Err: cause, Hint: i18n.T("làm lại đúng như vậy để hoàn tất", "do the same again to finish"),
+		Kind: errs.ErrUnavailable, Err: cause, Hint: i18n.T("làm lại đúng như vậy để hoàn tất", "repeat the request to finish"),
 		Message: i18n.Textf("%v: đã xong ở %d trên %d địa phương; còn lại: %s", "%v: done in %d of %d districts; left: %s",
 			x.subjectText(), len(x.concerned)-len(left), len(x.concerned), strings.Join(left, ", ")),
 	}

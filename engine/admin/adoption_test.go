@@ -455,7 +455,7 @@ func TestAdoptACalendar(t *testing.T) {
 	england, _ := procedures.Calendar("england")
 	wantText(t, fmt.Sprint(ErrOf(admin.For(p.Within("a")).Adopt(t.Context(), admin.Adoption{Calendar: england}))), "another time zone")
 	p.adopt(admin.Adoption{Calendar: next, Districts: []string{"b"}, On: dayAfter(1)})
-	wantText(t, render.Text(p.adopt(admin.Adoption{Calendar: next, Districts: []string{"a"}}), i18n.EN), "Dues of open cases that have moved: 1")
+	wantText(t, render.Text(p.adopt(admin.Adoption{Calendar: next, Districts: []string{"a"}}), i18n.EN), "Due dates of open cases that have moved: 1")
 	wantText(t, render.Text(p.coverage(), i18n.EN), "Calendars differ: weekdays@1 (b, c), weekdays@2 (a)", "edition 2: b")
 	if l := p.Load(own); l.Records != 0 || len(l.Warnings) != 0 {
 		t.Errorf("the file undoes it: %+v", l)
@@ -538,7 +538,7 @@ func TestNoCaseRunsBeforeItsVersionApplies(t *testing.T) {
 	reason[engine.Stated] = o.Received
 	_, later := ward.Do(t.Context(), opened.Case, engine.Command{Event: engine.ReceivedEarlier, Actor: "an", Values: reason})
 	for _, err := range []error{early, later} {
-		if !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "cannot take a dossier that was received on") {
+		if !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "cannot take a case that was received on") {
 			t.Errorf("an earlier receipt gives %v", err)
 		}
 	}

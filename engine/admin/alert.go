@@ -45,7 +45,7 @@ func Alerts(ctx context.Context, e *engine.Engine) (all []view.Alert, err error)
 			all = append(all, view.Alert{
 				What: "timers", District: district, Left: timerGrace - now.Sub(due),
 				Cause: i18n.T("Việc hẹn giờ đã đến hạn mà chưa chạy. Thời hạn vẫn đúng, nhưng cảnh báo và bước tự động đến muộn.",
-					"Timers are due and have not fired. Due dates stay right, but warnings and automatic moves come late."),
+					"Timers are due but have not fired. Due dates are still correct, but warnings and automatic moves are delayed."),
 				Remedy: readTheLog,
 			})
 		}
@@ -61,7 +61,7 @@ func Alerts(ctx context.Context, e *engine.Engine) (all []view.Alert, err error)
 	return all, err
 }
 
-var readTheLog = i18n.T("Người vận hành máy chủ tìm lỗi trong nhật ký máy chủ.", "The server's operator finds the error in the server log.")
+var readTheLog = i18n.T("Người vận hành máy chủ tìm lỗi trong nhật ký máy chủ.", "Ask the server's operator to find the error in the server log.")
 
 // stallAlerts describe each kind of stalled work. Left is how long it may fail, which for writes is longer than a
 // failover takes.
@@ -74,13 +74,13 @@ var stallAlerts = map[node.Work]view.Alert{
 		What: "write_disk", Left: view.AtOnce,
 		Cause: i18n.T("Ổ đĩa của cơ sở dữ liệu đã đầy, nên không ghi được.", "The database's disk is full, so nothing can be saved."),
 		Remedy: i18n.T("Giải phóng chỗ hoặc tăng dung lượng ổ đĩa, nhưng không xóa tệp nào của cơ sở dữ liệu. Sau đó công việc tự tiếp tục.",
-			"Free some space or enlarge the disk, but delete no file of the database. Work then resumes by itself."),
+			"Free some space or enlarge the disk, but do not delete any database file. Work then resumes automatically."),
 	},
 	node.Reading: {
 		What: "district", Left: 30 * time.Second,
 		Cause: i18n.T("Không đọc được dữ liệu của địa phương.", "The district's data cannot be read."),
 		Remedy: i18n.T("Người vận hành máy chủ kiểm tra máy cơ sở dữ liệu giữ địa phương này.",
-			"The server's operator checks the database machine that holds this district."),
+			"Ask the server's operator to check the database machine that holds this district."),
 	},
 	node.Background: {
 		What: "background", Left: 15 * time.Minute, Remedy: readTheLog,
@@ -89,9 +89,9 @@ var stallAlerts = map[node.Work]view.Alert{
 	node.Lagging: {
 		What: "lag", Left: 30 * time.Minute,
 		Cause: i18n.T("Việc chạy nền bị treo hoặc không theo kịp, nên hồ sơ thành phần, danh sách hoặc thông báo có thể bị chậm.",
-			"Background work hangs or cannot keep up, so child cases, lists or notices may be late."),
+			"Background work hangs or cannot keep up, so child cases, lists or notifications may be late."),
 		Remedy: i18n.T("Sau khi khôi phục hoặc nhập nhiều dữ liệu, hãy chờ. Nếu không, người vận hành máy chủ xem nhật ký máy chủ rồi khởi động lại máy chủ.",
-			"After a restore or a large import, wait. Otherwise the server's operator reads the server log and restarts the server."),
+			"After a restore or a large import, wait. Otherwise, ask the server's operator to read the server log and restart the server."),
 	},
 }
 
@@ -121,7 +121,7 @@ func storedAlerts(ctx context.Context, host *core.Host, now time.Time) (all []vi
 				Cause: i18n.T("Dữ liệu đã khôi phục hoặc chuyển đến chưa được duyệt, nên không gửi gì và không nhận khóa truy cập nào.",
 					"The database was restored or moved and is not approved, so it sends nothing and accepts no token."),
 				Remedy: i18n.T("Nếu đây là nơi đang làm việc, quản trị viên duyệt dữ liệu trên trang Quản trị.",
-					"If this is the database in use, an administrator approves it on the Administration page."),
+					"If this is the database in use, ask an administrator to approve it on the Administration page."),
 			})
 		}
 		if o.HasLeft || o.ContinuedBy != "" {
@@ -142,7 +142,7 @@ func storedAlerts(ctx context.Context, host *core.Host, now time.Time) (all []vi
 				Cause: i18n.T("Dữ liệu đã được khôi phục, hoặc máy dự phòng đã thay máy chính, nên việc đã xác nhận có thể bị mất.",
 					"The database was restored, or a standby has taken over, so acknowledged work may be lost."),
 				Remedy: i18n.T("Làm lại việc của những giờ bị mất, trước hết là thu hồi khóa truy cập, đặt lại mật khẩu và xóa dữ liệu cá nhân.",
-					"Repeat the work of the lost hours, beginning with revoked tokens, password resets and erasures."),
+					"Repeat the lost work, beginning with token revocations, password resets and erasures."),
 			})
 		}
 	}

@@ -21,30 +21,30 @@ import (
 var (
 	waitingEvents = view.Alert{
 		What: "delivery", Left: time.Hour,
-		Cause: i18n.T("Một chương trình khác chưa nhận được thay đổi của hồ sơ.", "Another program is not taking the changes of cases."),
+		Cause: i18n.T("Một chương trình khác chưa nhận được thay đổi của hồ sơ.", "Another program is not accepting case events."),
 		Remedy: i18n.T("Xem lỗi ở trang Webhook hoặc trong nhật ký máy chủ. Các thay đổi vẫn được giữ và tự được gửi lại.",
-			"Find the error on the page of webhooks or in the server log. The changes are kept, and are sent again by themselves."),
+			"Find the error on the webhooks page or in the server log. The events are kept and retried automatically."),
 	}
 	waitingEpoch = view.Alert{
 		What: "delivery", Left: time.Hour,
 		Cause: i18n.T("Một chương trình khác chưa nhận tin báo dữ liệu đã được khôi phục, nên mọi thay đổi của hồ sơ đang phải chờ.",
-			"Another program has not accepted the news of a restore or a failover, so all changes of cases wait for it."),
+			"Another program has not accepted the event that reports a restore or failover, so all case events are waiting."),
 		Remedy: i18n.T("Xem lỗi ở trang Webhook hoặc trong nhật ký máy chủ. Chương trình viết cho motcua 0.1.0 có thể từ chối loại sự kiện district.epoch; cần sửa để nó chấp nhận.",
-			"Find the error on the page of webhooks or in the server log. A program written for motcua 0.1.0 may reject the type district.epoch, and must be changed to accept it."),
+			"Find the error on the webhooks page or in the server log. A program written for motcua 0.1.0 may reject the type district.epoch, and must be changed to accept it."),
 	}
 	waitingNotices = view.Alert{
 		What: "notifications", Left: 24 * time.Hour, Remedy: readTheLog,
-		Cause: i18n.T("Có thông báo cho người nộp hồ sơ gửi mãi chưa được.", "A notice to an applicant keeps failing."),
+		Cause: i18n.T("Có thông báo cho người nộp hồ sơ gửi mãi chưa được.", "A notification to an applicant keeps failing."),
 	}
 	rejectedEvents = view.Alert{
 		What: "dead_letter", Left: time.Hour,
-		Cause: i18n.T("Một chương trình khác đã từ chối thay đổi của hồ sơ.", "Another program has rejected changes of cases."),
+		Cause: i18n.T("Một chương trình khác đã từ chối thay đổi của hồ sơ.", "Another program has rejected case events."),
 		Remedy: i18n.T("Xem lỗi ở trang Webhook hoặc trong nhật ký máy chủ. Khi chương trình ấy đã được sửa, hãy gửi lại.",
-			"Find the error on the page of webhooks or in the server log. Once that program is fixed, have the changes sent again."),
+			"Find the error on the webhooks page or in the server log. Once that program is fixed, retry the events."),
 	}
 	rejectedNotices = view.Alert{
 		What: "notification_rejected", Left: 24 * time.Hour,
-		Cause: i18n.T("Thông báo bị từ chối, thường vì địa chỉ sai: %s.", "Notices were rejected, most likely for a wrong address: %s."),
+		Cause: i18n.T("Thông báo bị từ chối, thường vì địa chỉ sai: %s.", "Notifications were rejected, most likely for a wrong address: %s."),
 		Remedy: i18n.T("Báo cho những người này bằng cách khác, rồi sửa hoặc bỏ địa chỉ ấy.",
 			"Tell these people in another way, and then correct or remove the address."),
 	}

@@ -155,5 +155,5 @@ func (c *call) recordApproval(ctx context.Context, seen *register.State, by stri
 
 func errApprovalIsStale() error {
 	return errs.New(errs.ErrConflict, "những gì chờ duyệt đã thay đổi", "what awaits approval has changed").
-		WithHint("xem lại rồi mới duyệt", "look at it again before you approve")
+		WithHint("xem lại rồi mới duyệt", "review it again before you approve")
 }

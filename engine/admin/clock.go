@@ -63,12 +63,12 @@ func (c Client) ConfirmClock(ctx context.Context, stated time.Time, backUp func(
 // later.
 func (c *call) checkStated(ctx context.Context, hold *view.ClockHold, stated time.Time) error {
 	if hold == nil {
-		return errs.New(errs.ErrInvalid, "đồng hồ không bị nghi ngờ nên không cần xác nhận", "the clock is not in doubt, so there is nothing to confirm")
+		return errs.New(errs.ErrInvalid, "đồng hồ không bị nghi ngờ nên không cần xác nhận", "the system clock has not jumped, so there is nothing to confirm")
 	}
 	format := func(t time.Time) string { return view.FormatTime(t, hold.Zone) }
 	if stated.Sub(hold.Seen).Abs() >= node.MaxLeap {
 		return errs.New(errs.ErrInvalid, "đồng hồ của máy chỉ "+format(hold.Seen)+", không phải "+format(stated)+"; nếu đồng hồ sai thì chỉnh lại nó",
-			"the machine's clock shows "+format(hold.Seen)+", not "+format(stated)+"; if the clock is wrong, put it right")
+			"the system clock shows "+format(hold.Seen)+", not "+format(stated)+"; if the clock is wrong, correct it")
 	}
 	districts, err := c.Store.Districts(ctx)
 	for _, d := range districts {

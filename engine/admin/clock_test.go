@@ -103,7 +103,7 @@ func TestALeapEndsNoCaseAndMakesNobodyLate(t *testing.T) {
 			time.Sleep(2 * time.Minute)
 			Must(t, claim(c, id))
 			stop()
-			if log := m.log.String(); strings.Count(log, "not believed") != 1 || strings.Count(log, "\n") != 2 || holds(m.start()) {
+			if log := m.log.String(); strings.Count(log, "clock has jumped") != 1 || strings.Count(log, "\n") != 2 || holds(m.start()) {
 				t.Errorf("%v: it still holds, or the log is:\n%s", by, log)
 			}
 		})

@@ -305,7 +305,7 @@ func TestNobodyGivesUpTheirOwnAdministration(t *testing.T) {
 	c := newDelegation(t)
 	for _, on := range []calendar.Date{0, April} {
 		_, err := admin.For(c.AsOfficer("host", "ich")).LoadDistrict(t.Context(), DistrictFile(Replaced(host, "ich: [administrator], ", "")), admin.LoadOptions{On: on})
-		if !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "their own") {
+		if !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "your own administrator role") {
 			t.Errorf("on %v: %v", on, err)
 		}
 	}

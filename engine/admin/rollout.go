@@ -188,7 +188,7 @@ func (r *rollout) checkRights(ctx context.Context) error {
 		if errors.Is(err, errs.ErrDenied) {
 			return &errs.Error{
 				Kind: errs.ErrDenied, Message: i18n.Textf("không phải là quản trị viên của %v", "you do not administer %v", r.DistrictTitle(ctx, t.district)),
-				Hint: i18n.T("nêu những địa phương mình quản trị", "name the districts that you do"),
+				Hint: i18n.T("nêu những địa phương mình quản trị", "name only districts that you administer"),
 			}
 		}
 		if err != nil {

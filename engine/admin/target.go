@@ -139,7 +139,7 @@ func (r *rollout) checkAuthority(ctx context.Context, t *target) error {
 	isCommon := func(p tenant.Plan) bool { return p.Adoption.IsCommon }
 	if slices.ContainsFunc(t.replaced, isCommon) || t.status != view.RolloutCancelled && t.UndoesCommon(t.state) {
 		denied.Message = i18n.Textf("ở %v, việc này làm trái quyết định của cấp quản lý mọi địa phương",
-			"in %v this would undo a decision of those who administer all districts", r.DistrictTitle(ctx, t.district))
+			"in %v this would undo a decision of an administrator of all districts", r.DistrictTitle(ctx, t.district))
 		return denied
 	}
 	if t.To == 0 {
@@ -149,7 +149,7 @@ func (r *rollout) checkAuthority(ctx context.Context, t *target) error {
 		return err
 	}
 	denied.Message = i18n.Textf("một địa phương chỉ tự chuyển lên được phiên bản mà đa số đang áp dụng; phiên bản %d của «%v» phải do cấp quản lý mọi địa phương áp dụng",
-		"a district can only catch up with the version that most run; version %d of «%v» must be adopted by those who administer all districts", t.To, t.machine.Title)
+		"a district can only catch up with the version that most districts run; version %d of «%v» must be adopted by an administrator of all districts", t.To, t.machine.Title)
 	return denied
 }
 

@@ -187,7 +187,7 @@ func (c *call) sealCovering(ctx context.Context, district string, position int64
 		}
 	}
 	return nil, seal.Seal{}, errs.New(errs.ErrInvalid, "chưa có niêm phong nào vừa gồm mục cuối của hồ sơ vừa không mới hơn cơ sở dữ liệu này",
-		"no seal covers the case's last entry without being newer than this database").
+		"every seal is either older than the case's last entry or newer than this database").
 		WithHint("để người giữ niêm phong lấy một niêm phong mới", "have the witness take a new seal")
 }
 

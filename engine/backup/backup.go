@@ -51,7 +51,7 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 	}
 	if opts.ForAudit = opts.ForAudit || source.ForAudit; opts.Leave && (opts.ForAudit || opts.District == "") {
 		return Result{}, errs.New(errs.ErrInvalid, "chuyển đi thì cần nêu một địa phương, và bản sao phải đầy đủ",
-			"only a ward that is named can leave, and only with a full copy")
+			"to move a district out, name the district and make a full copy")
 	}
 	logs, err := logsToCopy(ctx, host, opts.District)
 	if err != nil {
@@ -135,13 +135,13 @@ func copyError(err error) error {
 		refusal := errs.New(errs.ErrInvalid, "cơ sở dữ liệu đã có địa phương «"+occupied.District+"» nên không ghi gì",
 			"the database already contains data of «"+occupied.District+"», and was not changed")
 		if occupied.IsOther {
-			return refusal.WithHint("dùng cơ sở dữ liệu trống, hoặc nêu địa phương cần thêm", "use an empty database, or name the ward to add")
+			return refusal.WithHint("dùng cơ sở dữ liệu trống, hoặc nêu địa phương cần thêm", "use an empty database, or name the district to add")
 		}
 		return refusal.WithHint("dùng cơ sở dữ liệu trống", "use an empty database")
 	}
 	if tied, ok := errors.AsType[*node.TiedError](err); ok {
 		return errs.New(errs.ErrConflict, "hồ sơ "+tied.Number+" còn đang làm cùng «"+tied.Other+"» nên địa phương chưa chuyển đi được",
-			"case "+tied.Number+" is still being worked on with «"+tied.Other+"», so the ward cannot leave yet").
+			"case "+tied.Number+" is still being worked on with «"+tied.Other+"», so the district cannot leave yet").
 			WithHint("kết thúc phần việc chung ấy trước", "finish that shared work first")
 	}
 	if locked, ok := errors.AsType[*node.LockedError](err); ok {

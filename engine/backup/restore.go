@@ -149,19 +149,19 @@ func explainOccupied(ctx context.Context, host *core.Host, backup store.Store, o
 		refusal = errs.New(errs.ErrInvalid, vi+"tệp đã cũ hơn dữ liệu ở đây", en+"the file is older than what is here")
 	}
 	reopenVI, reopenEN := "khôi phục tệp mà cơ sở dữ liệu này đã ghi khi địa phương chuyển đi; việc đã làm ở nơi kia phải nhập lại",
-		"restore the file that this database wrote when the ward left; what was done in the other database must be entered again"
+		"restore the file that this database wrote when the district left; what was done in the other database must be entered again"
 	switch {
 	case isStale && state.HasLeft():
 		return refusal.WithHint("dùng tệp được ghi khi địa phương rời nơi nó đang làm việc; nếu không có thì "+reopenVI,
-			"use the file that is written on leaving the database where the ward works now; failing that, "+reopenEN)
+			"use the file that is written on leaving the database where the district works now; failing that, "+reopenEN)
 	case state.HasLeft():
-		return refusal.WithHint("để mở lại địa phương ở đây, "+reopenVI, "to open the ward here again, "+reopenEN)
+		return refusal.WithHint("để mở lại địa phương ở đây, "+reopenVI, "to open the district here again, "+reopenEN)
 	case isStale:
 		return refusal.WithHint("cứ làm việc tiếp ở đây; muốn quay về như trong tệp thì dùng cơ sở dữ liệu trống",
 			"go on working here; to go back to the state of the file, use an empty database")
 	}
 	return refusal.WithHint("làm việc tiếp ở đây, cho địa phương rời nơi kia, rồi nhập lại việc đã làm ở đó; muốn giữ bản trong tệp thì dùng cơ sở dữ liệu trống",
-		"go on working here, have the ward leave the other database, and enter its work again; to keep the file's copy instead, use an empty database")
+		"go on working here, have the district leave the other database, and enter its work again; to keep the file's copy instead, use an empty database")
 }
 
 // continues reports whether the store later continues the history of a district in the store earlier: whether it has

@@ -14,7 +14,7 @@ import (
 // BuiltinTitles holds the title of each built-in event.
 var BuiltinTitles = map[string]i18n.Text{
 	EventClaim:    i18n.T("Nhận xử lý", "Claim"),
-	EventHandBack: i18n.T("Trả lại giấy tờ chưa đúng", "Hand back a paper"),
+	EventHandBack: i18n.T("Trả lại giấy tờ chưa đúng", "Hand back a document"),
 	EventRelease:  i18n.T("Trả lại đơn vị", "Release"),
 	EventAssign:   i18n.T("Phân công", "Assign"),
 	EventForward:  i18n.T("Chuyển xử lý", "Forward"),
@@ -24,7 +24,7 @@ var BuiltinTitles = map[string]i18n.Text{
 	EventResume:   i18n.T("Tiếp tục giải quyết", "Resume"),
 	EventTakeBack: i18n.T("Lấy lại bước vừa làm", "Take back the last move"),
 
-	EventCorrect:         i18n.T("Sửa nội dung hoặc giấy tờ nhập sai", "Correct a value or a paper"),
+	EventCorrect:         i18n.T("Sửa nội dung hoặc giấy tờ nhập sai", "Correct a value or a document"),
 	EventVoid:            i18n.T("Hủy hồ sơ tiếp nhận nhầm hoặc trùng", "Void a case entered by mistake or twice"),
 	EventReopen:          i18n.T("Mở lại hồ sơ kết thúc nhầm", "Reopen a case ended by mistake"),
 	EventReceivedEarlier: i18n.T("Ghi nhận đã nhận hồ sơ sớm hơn", "Record an earlier receipt"),

@@ -293,7 +293,7 @@ func checkMigrationEntry(c *Case, e *Entry) string {
 			return "migrates a timer without its case, or changes one otherwise in a migration"
 		}
 		if isMigration && t != nil && (change.DueAhead || (t.Expired || !t.Active) && (change.Limit != t.Limit || !change.Due.Equal(t.Due))) {
-			return "moves a due that has passed or was met"
+			return "moves a due date that has passed or was met"
 		}
 	}
 	switch h := e.Holder; {
@@ -302,7 +302,7 @@ func checkMigrationEntry(c *Case, e *Entry) string {
 		return "migrates from a version that the case is not on"
 	case e.To != "" || e.Outcome != "" || len(e.Data)+len(e.Documents)+len(e.Issued)+len(e.IssuedFiles) > 0 || e.Correction != nil ||
 		h.Unit != c.Holder.Unit || h.Role != c.Holder.Role || h.Officer != c.Holder.Officer:
-		return "a migration changes the state, the holder, a value or a paper"
+		return "a migration changes the state, the holder, a value or a document"
 	}
 	return ""
 }

@@ -257,16 +257,16 @@ func (d *decider) timerTitle(name string) i18n.Text {
 var (
 	textNotOpen         = i18n.T("hồ sơ không đang giải quyết", "the case is not open")
 	textOtherVersion    = i18n.T("hồ sơ đang theo phiên bản khác", "the case is on another version")
-	textNoAdministrator = i18n.T("chỉ quản trị viên của địa phương được chuyển phiên bản", "only an administrator of the ward may migrate a case")
+	textNoAdministrator = i18n.T("chỉ quản trị viên của địa phương được chuyển phiên bản", "only an administrator of the district may migrate a case")
 	textOtherReaders    = i18n.T("phiên bản mới sẽ thay đổi ai được xem hồ sơ", "the new version would change who may read the case")
 	textIsSuspended     = i18n.T("hồ sơ đang tạm đình chỉ", "the case is suspended")
 	textOpenChild       = i18n.T("còn hồ sơ thành phần chưa kết thúc", "a child case is still open")
 	textAwaitsHead      = i18n.T("có việc sửa sai sót đang chờ xác nhận", "a correction waits for confirmation")
-	textWaitIsOver      = i18n.T("đã đủ giấy tờ bổ sung; hồ sơ phải sang bước tiếp theo trước", "the requested papers have come; the case must move on first")
+	textWaitIsOver      = i18n.T("đã đủ giấy tờ bổ sung; hồ sơ phải sang bước tiếp theo trước", "the requested documents have arrived; the case must move on first")
 )
 
 func textNotInForce(version int) i18n.Text {
-	return i18n.Textf("địa phương không đang áp dụng phiên bản %d", "version %d is not in force in the ward", version)
+	return i18n.Textf("địa phương không đang áp dụng phiên bản %d", "version %d is not in force in the district", version)
 }
 
 func textOtherKindOfLimit(title i18n.Text) i18n.Text {

@@ -233,7 +233,7 @@ func postOf(m *procedure.Machine, org *organisation.View, officer string, roles 
 }
 
 var (
-	labelReceivedAt = i18n.T("Đã nhận hồ sơ lúc", "When the dossier was received")
+	labelReceivedAt = i18n.T("Đã nhận hồ sơ lúc", "When the case was received")
 
 	textReceiptTooLate = i18n.T("hồ sơ đã kết thúc nên không đổi được thời điểm nhận", "the case has ended, so its time of receipt cannot be changed")
 	textReceiptOfChild = i18n.T("hồ sơ thành phần tính từ lúc được yêu cầu; nếu cần, hãy ghi thời điểm nhận ở hồ sơ mẹ",

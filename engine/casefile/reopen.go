@@ -312,7 +312,7 @@ var (
 	textFollowed = i18n.T("đã có hồ sơ khác tiếp nối hồ sơ này; hãy ghi thời điểm nhận sớm hơn cho hồ sơ đó",
 		"another case follows this one; state the earlier receipt in that case")
 	textWaitRanOut = i18n.T("thời gian chờ đã hết; hãy ghi thời điểm người nộp đã đến trong thời gian chờ, kèm các giấy tờ được yêu cầu",
-		"the wait has run out; state when the applicant came within it, and hand in the requested papers")
+		"the wait has run out; state when the applicant came within it, and submit the requested documents")
 	openAnew = i18n.T("; hãy tiếp nhận hồ sơ mới và ghi thời điểm nhận sớm hơn", "; open a new case and state its earlier receipt")
 )
 

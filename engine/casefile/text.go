@@ -13,7 +13,7 @@ import (
 // Titles of the form fields that no procedure declares.
 var (
 	labelReason  = i18n.T("Lý do", "Reason")
-	labelLacks   = i18n.T("Giấy tờ còn thiếu", "Missing papers")
+	labelLacks   = i18n.T("Giấy tờ còn thiếu", "Missing documents")
 	labelOfficer = i18n.T("Giao cho công chức", "Assign to officer")
 	labelUnit    = i18n.T("Đơn vị xử lý tiếp theo", "Next unit")
 	labelTwin    = i18n.T("Trùng với mã hồ sơ", "Duplicate of case number")
@@ -25,7 +25,7 @@ var (
 	textNotOpened = i18n.T("hồ sơ chưa được tiếp nhận; tiếp nhận hồ sơ trước", "the case was never opened; open it first")
 	textSuspended = i18n.T("hồ sơ đang tạm đình chỉ; chỉ có thể ghi chú hoặc tiếp tục giải quyết",
 		"the case is suspended; you can only add a note or resume it")
-	textSupplied  = i18n.T("đã đủ giấy tờ được yêu cầu", "all requested papers have been supplied")
+	textSupplied  = i18n.T("đã đủ giấy tờ được yêu cầu", "all requested documents have been supplied")
 	textUnclaimed = i18n.T("hồ sơ chưa có người nhận nên không có gì để trả lại",
 		"nobody has claimed the case, so there is nothing to release")
 	textNoReceiver = i18n.T("không có đơn vị nào khác để chuyển hồ sơ đến",
@@ -33,7 +33,7 @@ var (
 	textNoLastMove = i18n.T("không có bước nào vừa làm, hoặc sau đó hồ sơ đã có việc khác",
 		"there is no recent move to take back, or the case has changed since")
 	textBinding = i18n.T("bước vừa làm đã phát hành giấy tờ hoặc giao việc cho nơi khác nên không lấy lại được",
-		"the last move issued a paper or sent a request to another office, so it cannot be taken back")
+		"the last move issued a document or sent a request to another office, so it cannot be taken back")
 	textReorganised = i18n.T("đơn vị hoặc người làm bước đó đã có thay đổi nên không lấy lại được",
 		"the unit or post that made the move has changed, so the move cannot be taken back")
 	textTooLate  = i18n.T("chỉ lấy lại được trong 10 phút sau khi làm", "a move can only be taken back within ten minutes")
@@ -64,8 +64,8 @@ var (
 		"the case that this one duplicates has been voided too; decline the request, so that the applicant keeps one")
 	textStatedAhead    = i18n.T("thời điểm nêu ra phải ở trước lúc này", "the stated time must be in the past")
 	textVoided         = i18n.T("hồ sơ đã bị hủy; tiếp nhận hồ sơ mới tiếp theo hồ sơ này nếu cần", "the case was voided; open a follow-up case if needed")
-	textNothingEntered = i18n.T("hồ sơ chưa có nội dung hay giấy tờ nào để sửa", "the case has no value or paper to correct")
-	textNameWhat       = i18n.T("nêu nội dung hoặc giấy tờ đúng", "give the right value or paper")
+	textNothingEntered = i18n.T("hồ sơ chưa có nội dung hay giấy tờ nào để sửa", "the case has no value or document to correct")
+	textNameWhat       = i18n.T("nêu nội dung hoặc giấy tờ đúng", "give the correct value or document")
 	textUnwitnessed    = i18n.T("việc này cần người thứ hai, và người ấy phải tự đăng nhập; dịch vụ này không được làm thay",
 		"this move needs a second person, who must sign in themselves; this service may not make it for them")
 	textOtherTask   = i18n.T("tác vụ của bước này không giao cho dịch vụ này", "the task of this step is not one of this service's")

@@ -85,21 +85,21 @@ func compareList(list *tenant.List, stored []externallist.List) (effect view.Lis
 			return view.ListUnchanged, nil
 		case old.File != list.File && changed > 0:
 			warn("Tệp «%s» cùng ngày ghi khác về %d hồ sơ. Để thay tệp ấy, hãy đặt cùng tên với nó.",
-				"The file «%s» of the same day says otherwise of %d dossier(s). To replace that file, use its name.", old.File, changed)
+				"The file «%s» of the same day has different data for %d case(s). To replace that file, use its name.", old.File, changed)
 		case old.File != list.File:
 		case list.Day < latest:
 			effect = view.ListReplaces
-			warn("Tệp thay danh sách của một ngày đã qua, nên lịch sử hồ sơ sẽ đổi.", "It replaces the list of a past day, so the dossiers' history changes.")
+			warn("Tệp thay danh sách của một ngày đã qua, nên lịch sử hồ sơ sẽ đổi.", "It replaces the list of a past day, so the cases' history changes.")
 		default:
 			if effect = view.ListReplaces; 2*lost > len(old.Cases) {
 				warn("Tệp thiếu %d trong %d hồ sơ của tệp cùng tên mà nó thay. Nếu đây là một phần khác, hãy đặt tên khác.",
-					"It lacks %d of the %d dossiers in the file of that name, which it replaces. If it is another part, give it another name.", lost, len(old.Cases))
+					"It lacks %d of the %d cases in the file of that name, which it replaces. If it is another part, give it another name.", lost, len(old.Cases))
 			}
 		}
 	}
 	switch {
 	case len(list.Cases) == 0:
-		warn("Danh sách không có hồ sơ nào.", "The list has no dossiers.")
+		warn("Danh sách không có hồ sơ nào.", "The list has no cases.")
 	case !slices.ContainsFunc(list.Cases, func(row externallist.Case) bool { return !row.Due.IsZero() }):
 		warn("Danh sách không ghi hạn, nên không biết được hồ sơ nào trễ. Hãy xuất kèm cột «Ngày hẹn trả».",
 			"The list gives no due dates, so it cannot show what is late. Export it with the column «Ngày hẹn trả».")

@@ -66,7 +66,7 @@ func currentLists(stored []tenant.List) (lists []externallist.List, notes []i18n
 			continue
 		}
 		notes = append(notes, i18n.Textf("Không tính hồ sơ của %s, vì danh sách mới nhất của hệ thống ấy là ngày %s.",
-			"The dossiers of %s are left out, because its latest list is of %s.", system, view.FormatDate(latest[system])))
+			"The cases of %s are left out, because its latest list is dated %s.", system, view.FormatDate(latest[system])))
 	}
 	for i := range lists {
 		rows := slices.Clone(lists[i].Cases)

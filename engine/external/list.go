@@ -147,7 +147,7 @@ func mergeLists(system string, lists []externallist.List) ([]tenant.List, error)
 	merged := map[register.List]tenant.List{}
 	for _, l := range lists {
 		if slices.ContainsFunc(l.Cases, func(row externallist.Case) bool { return row.Code == "" }) {
-			return nil, errs.New(errs.ErrInvalid, "danh sách có hồ sơ không có mã", "a list has a dossier without a code")
+			return nil, errs.New(errs.ErrInvalid, "danh sách có hồ sơ không có mã", "a list has a case without a code")
 		}
 		list := tenant.List{System: cmp.Or(system, l.Source()), List: l}
 		list.Cases = slices.Concat(merged[list.ID()].Cases, l.Cases)

@@ -122,7 +122,7 @@ func (m *DailyReport) checkFiles(first, second *List) {
 	for _, kind := range []DoubtKind{DoubtDue, DoubtHolder} {
 		about := i18n.T("hạn hoặc trạng thái", "the due date or the status")
 		if kind == DoubtHolder {
-			about = i18n.T("người giữ hồ sơ", "who has a dossier")
+			about = i18n.T("người giữ hồ sơ", "who has a case")
 		}
 		if slices.Sort(codes[kind]); len(codes[kind]) > 0 {
 			m.Doubts = append(m.Doubts, Doubt{kind, codes[kind], i18n.Textf(
@@ -169,7 +169,7 @@ func (l *List) checkDay() []Doubt {
 	case filed > l.Day:
 		return []Doubt{{Kind: DoubtList, Message: i18n.Textf(
 			"Danh sách mang ngày %s nhưng có hồ sơ nộp ngày %s. Hãy sửa ngày trong tên tệp.",
-			"The list is dated %s but has a dossier filed on %s. Correct the date in the file's name.", written(l.Day), written(filed))}}
+			"The list is dated %s but has a case filed on %s. Correct the date in the file's name.", written(l.Day), written(filed))}}
 	case active != 0 && l.Day-active > maxSilence && len(l.Cases) > 2:
 		return []Doubt{{Kind: DoubtList, Message: i18n.Textf(
 			"Danh sách mang ngày %s nhưng không có gì mới sau ngày %s. Hãy kiểm tra ngày trong tên tệp.",
@@ -210,7 +210,7 @@ func (l *List) checkDues() []Doubt {
 	case len(early) > 0:
 		return []Doubt{{DoubtDue, early, i18n.Text{
 			VI: "Ngày hẹn trả trước cả ngày tiếp nhận. Hãy xem hạn trên hệ thống chính thức.",
-			EN: "The due date lies before the receipt. Look the due up in the official system."}}}
+			EN: "The due date is before the date of receipt. Look the due date up in the official system."}}}
 	}
 	return nil
 }
@@ -265,7 +265,7 @@ func (m *DailyReport) checkLost() {
 	if lost >= minLost && 2*lost > open && m.workingDays(previous, m.latestDay()) <= maxLostDays {
 		m.Doubts = append(m.Doubts, Doubt{Kind: DoubtList, Message: i18n.Textf(
 			"Danh sách thiếu %d trong %d hồ sơ còn đang giải quyết ngày %s. Hãy xuất lại đủ các trang, không lọc.",
-			"The list lacks %d of the %d dossiers that were open on %s. Export it again with all pages and no filter.", lost, open, written(previous))})
+			"The list lacks %d of the %d cases that were open on %s. Export it again with all pages and no filter.", lost, open, written(previous))})
 	}
 }
 
@@ -292,7 +292,7 @@ func (m *DailyReport) checkChanges() {
 	if len(jumped) > 0 {
 		m.Doubts = append(m.Doubts, Doubt{DoubtDue, jumped, i18n.Text{
 			VI: "Ngày hẹn trả khác hẳn danh sách trước. Hãy xem hạn trên hệ thống chính thức.",
-			EN: "The due date has jumped since the list before. Look the due up in the official system."}})
+			EN: "The due date has jumped since the previous list. Look the due date up in the official system."}})
 	}
 }
 

@@ -235,7 +235,7 @@ func (oneStopReading) Values(s *Sum) []Value {
 			Part: classPoints(x.Early, x.InTime), Whole: int64(x.Settled()), Among: cases},
 		{Name: "2", Title: i18n.T("thời gian của từng đơn vị tham gia", "time taken by each unit involved"), Part: classPoints(steps.Early, steps.InTime),
 			Whole: int64(steps.Early + steps.InTime + steps.Late), Among: visits},
-		{Name: "3", Title: i18n.T("số lần phải liên hệ để hoàn thiện hồ sơ", "times the applicant had to come back to complete the dossier"),
+		{Name: "3", Title: i18n.T("số lần phải liên hệ để hoàn thiện hồ sơ", "times the applicant had to come back to complete the case"),
 			Part: classPoints(r[0], r[1]), Whole: int64(r[0] + r[1] + r[2]), Among: i18n.T("hồ sơ có kết quả", "cases with a result")},
 		{Name: "4", Title: i18n.T("số cơ quan phải liên hệ để hoàn thiện hồ sơ", "agencies the applicant had to contact"), Unmeasurable: true},
 		{Name: "5", Title: i18n.T("tổ chức tiếp nhận, trả kết quả tại bộ phận một cửa", "how the one-stop desk is run"), Unmeasurable: true},

@@ -133,7 +133,7 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 		}
 		if err != nil || !isDone && by != register.CommandLine {
 			return cmp.Or[error](err, errs.New(errs.ErrUnavailable, "người này còn công tác nên phải được báo trước, mà lúc này chưa gửi được thông báo",
-				"this officer still has a post and must be warned first, but no notice can be sent at present").
+				"this officer still has a post and must be warned first, but no notification can be sent at present").
 				WithHint("thử lại sau, hoặc nhờ người vận hành máy chủ", "try again later, or ask the server's operator"))
 		}
 	}

@@ -167,7 +167,7 @@ func (nf *notifier) inform(ctx context.Context, delivery node.Delivery) error {
 		if !isAddressRejected(err) {
 			a.told.RejectedID = n.ID
 		}
-		nf.Config.Log.WarnContext(ctx, "a notice was rejected, and is not tried again", "district", district, "for", d.File.ID, "error", err)
+		nf.Config.Log.WarnContext(ctx, "a notification was rejected and will not be retried", "district", district, "for", d.File.ID, "error", err)
 		return r.saveItems(ctx, delivery.District, kv.Sent.JSON(d.File.ID, a.told), kv.DeadLetter.JSON(letter.Name(), letter))
 	case err != nil:
 		return err

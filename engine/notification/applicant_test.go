@@ -78,7 +78,7 @@ func TestAWithdrawnResultIsCorrected(t *testing.T) {
 	c.correct(id, engine.Reopen, "chi")
 	c.wantOnCase(id, "is not informed of the state of the case", "was about the result")
 	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], "rút lại thông báo trước về kết quả", "đang được giải quyết (đính chính)", "Ngày hẹn trả kết quả là")
-	c.wantOnCase(id, "was sent a notice of the state of the case")
+	c.wantOnCase(id, "was sent a notification of the state of the case")
 	c.Act(id, "grant", "chi")
 	if again := c.expect(10*time.Minute, "applicant:result")[0]; again.ID == first.ID {
 		t.Error("the second result has the id of the first, so a mailbox may drop it")
@@ -127,7 +127,7 @@ func TestARejectedAddressGetsNothingUntilItIsCorrected(t *testing.T) {
 	c.expect(10*time.Minute, "applicant:supplement")
 	c.correct(id, engine.Correct, "an", "phone", "Nobody, nobody@home.example")
 	c.expect(25*time.Hour, "")
-	c.wantOnCase(id, "is not informed of the request for papers", "their address was refused at")
+	c.wantOnCase(id, "is not informed of the request for documents", "their address was refused at")
 	if a := c.alert("notification_rejected"); c.Rejected != 1 || !a.IsDue() || !strings.Contains(a.Cause.EN, "ward-260302-0001") {
 		t.Errorf("%d attempts, and the alert %+v", c.Rejected, a)
 	}
@@ -141,7 +141,7 @@ func TestARejectedAddressGetsNothingUntilItIsCorrected(t *testing.T) {
 	c.correct(id, engine.Correct, "an", "phone", "Mai <mai@home.example>")
 	c.expect(10*time.Minute, "")
 	c.correct(id, engine.Correct, "an", "phone", "mai2@home.example")
-	c.wantOnCase(id, "is not informed of the request for papers")
+	c.wantOnCase(id, "is not informed of the request for documents")
 	c.expect(10*time.Minute, "applicant:supplement")
 	if items, err := c.Store.Items(t.Context(), "", ""); err != nil || strings.Contains(fmt.Sprintf("%s %s", items, c.log), "home.example") {
 		t.Errorf("an address was copied: %v", err)
@@ -223,7 +223,7 @@ func TestTheRecordsOfTheFirstReleaseAreUnderstood(t *testing.T) {
 		{Kind: "sent", Name: untold},
 		{Kind: "news", Name: untold + "_3_result", Value: fmt.Appendf(nil, `{"Case":%q,"Seq":3,"At":%q,"Topic":"result","Position":6}`, untold, at)},
 	}))
-	c.wantOnCase(told, "was sent a notice of the result")
+	c.wantOnCase(told, "was sent a notification of the result")
 	c.expect(6*time.Minute, "")
 	c.expect(time.Second, "applicant:result")
 	c.correct(told, engine.Reopen, "chi")
@@ -387,7 +387,7 @@ func TestADeferredNoticeIsShownFromItsFirstFailure(t *testing.T) {
 	if a := c.alert("notifications"); a.Left < 23*time.Hour || a.Left >= 24*time.Hour {
 		t.Errorf("the alert is %+v", a)
 	}
-	withoutSender(t, c.Store).wantOnCase(id, "is not informed of the request for papers")
+	withoutSender(t, c.Store).wantOnCase(id, "is not informed of the request for documents")
 	if c.expect(24*time.Hour, ""); !c.alert("notifications").IsDue() {
 		t.Errorf("after a day the alert is %+v", c.alert("notifications"))
 	}

@@ -337,10 +337,10 @@ func TestAClerkSeesWhetherTheApplicantWasTold(t *testing.T) {
 	c.Act(unreachable, "request", "an")
 	c.IsDown = true
 	c.expect(11*time.Minute, "")
-	want(id, "is not informed of the request for papers")
+	want(id, "is not informed of the request for documents")
 	c.IsDown = false
 	c.expect(time.Minute, "applicant:supplement")
-	want(id, "was sent a notice of the request for papers at ")
+	want(id, "was sent a notification of the request for documents at ")
 	want(unreachable, "is not informed")
 	c.Act(id, "withdraw", "an")
 	c.Act(unreachable, "withdraw", "an")

@@ -155,7 +155,7 @@ func (r *round) attempt(ctx context.Context, n view.Notification, now time.Time)
 		r.comeBack(postponed.Until)
 	}
 	if errors.Is(err, node.ErrRejected) {
-		r.Config.Log.WarnContext(ctx, "a notice was rejected, and is not tried again", "district", r.districtID, "for", n.To.Officer, "error", err)
+		r.Config.Log.WarnContext(ctx, "a notification was rejected and will not be retried", "district", r.districtID, "for", n.To.Officer, "error", err)
 		letter := node.DeadLetter{Officer: n.To.Officer, Since: now, Reason: node.ReasonOf(err)}
 		if isAddressRejected(err) {
 			letter.Address = addressOf(n.To)
@@ -163,7 +163,7 @@ func (r *round) attempt(ctx context.Context, n view.Notification, now time.Time)
 		err = r.saveItems(ctx, r.districtID, kv.DeadLetter.JSON(letter.Name(), letter))
 	}
 	if err != nil && node.WasTried(err) {
-		r.Config.Log.WarnContext(ctx, "a notice was not sent, and will be tried again", "district", r.districtID, "for", n.To.Officer, "error", err)
+		r.Config.Log.WarnContext(ctx, "a notification was not sent and will be retried", "district", r.districtID, "for", n.To.Officer, "error", err)
 	}
 	return err == nil
 }

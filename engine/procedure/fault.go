@@ -76,7 +76,7 @@ var messages = map[string]i18n.Text{
 		VI: "không có vai trò «{0}»; khai báo hoặc sửa tên",
 	},
 	"C03 owner": {
-		EN: "«{0}» is no role; let a role of the office own the state, and write waits_for: {0}",
+		EN: "«{0}» is not a role; let a role of the office own the state, and write waits_for: {0}",
 		VI: "«{0}» không phải vai trò; giao bước này cho một vai trò của cơ quan, rồi ghi waits_for: {0}",
 	},
 	"C03 event": {
@@ -120,15 +120,15 @@ var messages = map[string]i18n.Text{
 		VI: "việc của chương trình phải có thời hạn; ghi chương trình được làm trong bao lâu",
 	},
 	"C07": {
-		EN: "no limit though the owner works here; give a limit, or waits_for",
+		EN: "the owner works in this state, but it has no time limit; add a limit, or waits_for",
 		VI: "trạng thái có cơ quan xử lý mà không có thời hạn; ghi thời hạn hoặc waits_for",
 	},
 	"C08": {
-		EN: "state cannot be reached from open; connect or remove it",
+		EN: "this state cannot be reached from open; connect or remove it",
 		VI: "không có đường từ open đến trạng thái này; nối lại hoặc bỏ",
 	},
 	"C09": {
-		EN: "no sure way from here to an end; add a move without when or at_most",
+		EN: "a case may never reach a final state from here; add a move without when or at_most",
 		VI: "từ đây không có đường chắc chắn đến kết thúc; thêm bước chuyển không có when, at_most",
 	},
 	"C10 reserved": {
@@ -140,11 +140,11 @@ var messages = map[string]i18n.Text{
 		VI: "tên này bị lặp lại; đặt tên khác",
 	},
 	"C11": {
-		EN: "move leads to its own state; omit to for staying",
+		EN: "this move leads to its own state; omit to if the case should stay",
 		VI: "bước chuyển về chính nó; bỏ to nếu ở lại",
 	},
 	"C12": {
-		EN: "event stands here and in everywhere; add the state to except",
+		EN: "this event is declared both here and in everywhere; add the state to except",
 		VI: "sự kiện vừa ở đây vừa ở everywhere; thêm trạng thái vào except",
 	},
 	"C13 refuse": {
@@ -172,7 +172,7 @@ var messages = map[string]i18n.Text{
 		VI: "bước tự động (after) không do ai thực hiện nên không có by, not_by, needs, at_most, refuse, sends_back hay extends; bỏ đi",
 	},
 	"C15": {
-		EN: "last item of a list of limits must have no guard, the others one; reorder",
+		EN: "the last item in a list of limits is the default and must have no guard, and every other item needs one; reorder",
 		VI: "mục cuối của danh sách thời hạn không có điều kiện, các mục khác phải có; xếp lại",
 	},
 	"C16 children": {
@@ -188,7 +188,7 @@ var messages = map[string]i18n.Text{
 		VI: "bước này chờ hết thời hạn, nhưng trạng thái không có thời hạn; thêm within",
 	},
 	"C17": {
-		EN: "circle of automatic moves «{0}»; let a person move once",
+		EN: "automatic moves form the loop «{0}»; let a person make one of them",
 		VI: "vòng chỉ gồm bước tự động «{0}»; cần ít nhất một bước do người làm",
 	},
 	"C18": {
@@ -208,11 +208,11 @@ var messages = map[string]i18n.Text{
 		VI: "«{0}» là dữ liệu cá nhân, không dùng cho điều kiện hay thời hạn; dùng trường khác",
 	},
 	"C21 limit": {
-		EN: "this limit is chosen when it starts, and «{0}» may be unknown then, on path «{1}»; need it earlier or, if it is learnt later, add the time with extends in the move that learns it",
+		EN: "this limit is chosen when it starts, and «{0}» may be unknown then, on path «{1}»; add it to the needs of an earlier move or, if it is known only later, add the time with extends in the move that supplies it",
 		VI: "thời hạn được chọn ngay lúc bắt đầu tính, khi «{0}» có thể chưa có giá trị, trên đường «{1}»; yêu cầu sớm hơn, hoặc nếu về sau mới biết thì gia hạn bằng extends ở bước biết được điều đó",
 	},
 	"C21": {
-		EN: "«{0}» may be unknown here on path «{1}»; need it earlier or ask has()",
+		EN: "«{0}» may be unknown here on path «{1}»; add it to the needs of an earlier move, or test it with has()",
 		VI: "«{0}» có thể chưa có giá trị trên đường «{1}»; yêu cầu sớm hơn hoặc dùng has()",
 	},
 	"C22": {
@@ -232,7 +232,7 @@ var messages = map[string]i18n.Text{
 		VI: "thời hạn này bắt đầu ở trạng thái mà nó kết thúc hoặc tạm dừng; sửa starts, stops hoặc paused_in",
 	},
 	"C25": {
-		EN: "clock pauses in «{0}», where an office works; pause only in waiting states",
+		EN: "this clock pauses in «{0}», where an office works; pause only in waiting states",
 		VI: "thời hạn tạm dừng ở «{0}» là nơi cơ quan đang xử lý; chỉ tạm dừng ở trạng thái chờ",
 	},
 	"C26 until": {
@@ -244,11 +244,11 @@ var messages = map[string]i18n.Text{
 		VI: "gia hạn phải cùng loại với thời hạn gốc (ngày làm việc, ngày, giờ …); dùng đúng loại",
 	},
 	"C27": {
-		EN: "suspends with to or after; a suspension stays where it is",
+		EN: "a move that suspends stays in its state, so it cannot have to or after; remove the key",
 		VI: "suspends không đi cùng to hay after; tạm đình chỉ thì ở nguyên chỗ",
 	},
 	"C28": {
-		EN: "circle «{0}»: nothing in it is sends_back, at_most or a wait; mark the return, or bound it by at_most",
+		EN: "the loop «{0}» has no sends_back, at_most or wait; mark the return with sends_back, or limit it with at_most",
 		VI: "vòng «{0}» không có bước nào là sends_back, at_most hay chờ; đánh dấu bước trả lại, hoặc giới hạn bằng at_most",
 	},
 	"C29 only": {
@@ -272,7 +272,7 @@ var messages = map[string]i18n.Text{
 		VI: "loop_policy phải ghi tối đa bao nhiêu lần (at_most) và lời từ chối (refuse); bổ sung",
 	},
 	"C31": {
-		EN: "children opened, but no later move is after children; add one",
+		EN: "child cases are opened here, but no later move waits for them; add a move with after: all children",
 		VI: "có mở hồ sơ con nhưng sau đó không có bước after children; thêm bước",
 	},
 	"C32": {
@@ -280,7 +280,7 @@ var messages = map[string]i18n.Text{
 		VI: "mỗi trạng thái có nhiều nhất một bước by parent, đến trạng thái kết thúc, không needs, when, at_most, not_by; sửa lại",
 	},
 	"C33 lacks": {
-		EN: "a supplement request must say which papers are missing; add lacks to needs",
+		EN: "a supplement request must say which documents are missing; add lacks to needs",
 		VI: "yêu cầu bổ sung phải nêu giấy tờ còn thiếu; thêm lacks vào needs",
 	},
 	"C33 date": {
@@ -288,7 +288,7 @@ var messages = map[string]i18n.Text{
 		VI: "phiếu xin lỗi phải hẹn lại đúng một ngày; thêm một trường ngày vào needs",
 	},
 	"C33": {
-		EN: "a refusal, supplement request or apology must give grounds; need reason or a document",
+		EN: "a refusal, supplement request or apology must give grounds; add reason or a document to needs",
 		VI: "từ chối, yêu cầu bổ sung hay xin lỗi đều phải nêu lý do; thêm reason hoặc một giấy tờ vào needs",
 	},
 	"C34 missing": {
@@ -316,7 +316,7 @@ var messages = map[string]i18n.Text{
 		VI: "chưa giao đủ những gì «{0}» cần khi mở, hoặc khác kiểu; sửa with",
 	},
 	"C35": {
-		EN: "designed path «{0}» takes «{1}», more than clock «{2}» allows «{3}»; the clock binds, so shorten a step if you may",
+		EN: "the designed path «{0}» takes «{1}», but clock «{2}» allows only «{3}»; the clock applies, so shorten a step if you can",
 		VI: "đường thiết kế «{0}» dài «{1}», quá «{3}» của thời hạn «{2}»; hồ sơ vẫn phải xong trong thời hạn ấy, nên rút ngắn một bước nếu được",
 	},
 	"C36": {
@@ -361,7 +361,7 @@ var messages = map[string]i18n.Text{
 	},
 	"C42": {
 		EN: "a defect of the catalogue, not of an office: each procedure requires the other's result first, «{0}», " +
-			"so an applicant with none of these papers can never get one; drop the paper from one procedure, or name another procedure that issues it",
+			"so an applicant with none of these documents can never get one; drop the document from one procedure, or name another procedure that issues it",
 		VI: "lỗi của danh mục, không phải của cơ quan nào: mỗi thủ tục đòi kết quả của thủ tục kia trước, «{0}», nên ai chưa có giấy nào thì không bao giờ có được; bỏ giấy này ở một thủ tục, hoặc nêu thủ tục khác cấp nó",
 	},
 	"C43": {
@@ -374,7 +374,7 @@ var messages = map[string]i18n.Text{
 		VI: "các trạng thái khác có mã trạng thái quốc gia, «{0}» thì chưa; ghi cho mọi trạng thái, hoặc không ghi ở đâu cả",
 	},
 	"C45": {
-		EN: "«{0}» waits for papers, so exactly one move must lead to an open state once they are supplied; " +
+		EN: "«{0}» waits for documents, so exactly one move must lead to an open state once they are supplied; " +
 			"add that move, or keep only one; after: supplied is allowed only in such a state",
 		VI: "«{0}» là bước chờ bổ sung giấy tờ nên phải có đúng một bước chuyển đi tiếp đến một trạng thái đang mở khi đã đủ giấy tờ; thêm, hoặc chỉ giữ một; after: supplied chỉ dùng ở trạng thái như vậy",
 	},
@@ -383,7 +383,7 @@ var messages = map[string]i18n.Text{
 		VI: "thời hạn được chọn ngay lúc bắt đầu tính, nên «{0}» do «{1}» ghi về sau không làm đổi hạn; gia hạn bằng extends ở bước đó",
 	},
 	"C47": {
-		EN: "only an automatic move carries a case on from «{0}», yet its owner answers for the time and may be overdue in every case; add waits_for",
+		EN: "only an automatic move leaves «{0}», yet its owner is responsible for the time and may be overdue in every case; add waits_for",
 		VI: "hồ sơ chỉ đi tiếp từ «{0}» bằng bước tự động, mà thời gian ở đó vẫn tính cho người giữ, nên hồ sơ nào cũng có thể bị quá hạn; thêm waits_for",
 	},
 	"C48": {
@@ -395,7 +395,7 @@ var messages = map[string]i18n.Text{
 		VI: "không có chương trình nào làm việc ở «{0}»; ghi task cho trạng thái ấy, hoặc giao bước chuyển cho người khác",
 	},
 	"C48 move": {
-		EN: "a program's move must leave the state and is no return; give it a to, and remove sends_back",
+		EN: "a program's move must leave the state and cannot be a return; give it a to, and remove sends_back",
 		VI: "bước chuyển của chương trình phải rời trạng thái và không phải là trả lại; ghi to, và bỏ sends_back",
 	},
 	"C48 waits": {
@@ -403,7 +403,7 @@ var messages = map[string]i18n.Text{
 		VI: "trạng thái có task chỉ chờ chương trình ấy; bỏ waits_for và opens",
 	},
 	"C49": {
-		EN: "if the program never answers, a case stays in «{0}» for good; add a move with after: expiry, or one that an officer can make",
+		EN: "if the program never answers, a case stays in «{0}» forever; add a move with after: expiry, or one that an officer can make",
 		VI: "nếu chương trình không trả lời, hồ sơ nằm mãi ở «{0}»; thêm một bước có after: expiry, hoặc một bước do công chức làm",
 	},
 	"C50": {
@@ -411,7 +411,7 @@ var messages = map[string]i18n.Text{
 		VI: "không ai trả lại hồ sơ được; giao bước thẩm định cho officer và một bước sau đó cho head hoặc signer, hoặc thêm back_to",
 	},
 	"L01": {
-		EN: "papers can be requested more than once, but all defects must be listed in one notice (Decree 309/2026/NĐ-CP, art. 9); " +
+		EN: "documents can be requested more than once, but all defects must be listed in one notice (Decree 309/2026/NĐ-CP, art. 9); " +
 			"use one event with at_most: 1, or give the reason under legal.differs.one_supplement",
 		VI: "có thể yêu cầu bổ sung hơn một lần, trong khi mọi thiếu sót phải nêu trong một thông báo (Nghị định 309/2026/NĐ-CP, Điều 9); chỉ dùng một sự kiện có at_most: 1, hoặc nêu lý do ở legal.differs.one_supplement",
 	},
@@ -429,7 +429,7 @@ var messages = map[string]i18n.Text{
 
 // tooManyPaths is the message of C35 when the search gave up. Its only argument is the clock.
 var tooManyPaths = i18n.Text{
-	EN: "the designed paths under clock «{0}» have more than 100000 steps, so their length was not computed; simplify the circles",
+	EN: "the designed paths under clock «{0}» have more than 100000 steps, so their length was not computed; simplify the loops",
 	VI: "các đường thiết kế của thời hạn «{0}» quá 100000 bước nên chưa tính được độ dài; đơn giản hóa các vòng",
 }
 

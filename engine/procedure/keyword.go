@@ -57,7 +57,7 @@ var nationalStatuses = []i18n.Text{
 	{VI: "được tiếp nhận", EN: "received"},
 	{VI: "không được tiếp nhận", EN: "not received"},
 	{VI: "đang xử lý", EN: "being handled"},
-	{VI: "yêu cầu bổ sung giấy tờ", EN: "papers to be supplied"},
+	{VI: "yêu cầu bổ sung giấy tờ", EN: "documents to be supplied"},
 	{VI: "yêu cầu thực hiện nghĩa vụ tài chính", EN: "payment due"},
 	{VI: "công dân yêu cầu rút hồ sơ", EN: "withdrawn by the applicant"},
 	{VI: "dừng xử lý", EN: "handling stopped"},

@@ -188,7 +188,7 @@ func (t *Trigger) Text() i18n.Text {
 	case TriggerAnyChild:
 		return i18n.Text{VI: "khi một hồ sơ thành phần đã xong", EN: "when any child case has ended"}
 	case TriggerSupplied:
-		return i18n.Text{VI: "khi đã đủ giấy tờ được yêu cầu", EN: "when all requested papers have been supplied"}
+		return i18n.Text{VI: "khi đã đủ giấy tờ được yêu cầu", EN: "when all requested documents have been supplied"}
 	}
 	if f := t.Limit.Until; f != "" {
 		return i18n.Text{VI: "khi đã qua " + f, EN: "when " + f + " has passed"}

@@ -81,7 +81,7 @@ func CheckRegister(district string, expect int64, records []RegisterRecord) erro
 	for i := range records {
 		r := &records[i]
 		if r.Position != expect+int64(i)+1 || r.Kind == "" || len(r.Bytes) == 0 || r.At.IsZero() {
-			return invalid("record %d needs the next position, an instant, a kind and bytes", i)
+			return invalid("record %d needs the next position, a time, a kind and bytes", i)
 		}
 		if err := checkText(r.Kind); err != nil {
 			return err
@@ -140,7 +140,7 @@ func CheckSecret(secret []byte) error {
 // CheckAttachmentName returns an ErrInvalid unless name is 64 lower-case hex digits.
 func CheckAttachmentName(name string) error {
 	if !isDigest(name) {
-		return invalid("a paper's name must be 64 lower-case hex digits")
+		return invalid("an attachment's name must be 64 lower-case hex digits")
 	}
 	return nil
 }
@@ -179,7 +179,7 @@ func CheckSummaries(district, reader string, from, to int64, rows []Summary) err
 	for i := range rows {
 		r := &rows[i]
 		if r.Case == uuid.Nil || r.Opened.IsZero() || r.Changed.IsZero() || i > 0 && bytes.Compare(rows[i-1].Case[:], r.Case[:]) >= 0 {
-			return invalid("summaries need a case and its instants, and must be sorted by case without duplicates")
+			return invalid("summaries need a case and its times, and must be sorted by case without duplicates")
 		}
 		if r.Outcome != "" && (r.Unit != "" || r.Officer != "" || !r.Due.IsZero() || !r.Late.IsZero()) {
 			return invalid("the summary of an ended case still has a holder or a due date")
@@ -210,7 +210,7 @@ func checkTime(instants ...time.Time) error {
 			continue
 		}
 		if y := t.Year(); t.Location() != time.UTC || !t.Equal(t.Truncate(time.Microsecond)) || y < 1 || y > 9999 {
-			return invalid("instant %v must be in UTC, truncated to microseconds, and in the years 1 to 9999", t)
+			return invalid("time %v must be in UTC, truncated to microseconds, and in the years 1 to 9999", t)
 		}
 	}
 	return nil

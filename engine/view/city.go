@@ -220,7 +220,7 @@ func (v City) Definitions() []i18n.Text {
 		i18n.T("Quá hạn: giải quyết sau hạn. Hồ sơ quá hạn tính cho đơn vị gây chậm; hồ sơ đúng hạn tính cho đơn vị xử lý lâu nhất.",
 			"Settled late: after the due date. A late result counts where the delay arose, and any other for the unit that worked on it longest."),
 		i18n.T("Đang trễ: hồ sơ chưa xong mà lúc này đã qua hạn, dù tiếp nhận kỳ nào. Hồ sơ đang chờ người nộp thì không trễ vì việc chờ ấy.",
-			"Late now: open cases that are past a due date now, of whatever period. Waiting for the applicant makes no case late."),
+			"Late now: open cases that are past a due date now, whatever the period. Time spent waiting for the applicant does not make a case late."),
 	}
 	if len(v.Systems) == 0 {
 		return all
@@ -228,8 +228,8 @@ func (v City) Definitions() []i18n.Text {
 	return append(all, i18n.T(
 		"Danh sách chính thức: hạn và ngày kết thúc lấy theo danh sách. Hồ sơ đáng ngờ không tính là trễ; hồ sơ chỉ rời danh sách không tính là đã giải quyết. "+
 			"Hồ sơ chưa danh sách nào ghi là đang xử lý thì không tính cho đơn vị nào.",
-		"Official lists: the due date and the end are those of the lists. A doubted dossier is not late, and one that has merely left the lists is not settled. "+
-			"A dossier that no list shows in progress counts for no unit."))
+		"External cases: the due date and the end come from the official lists. A case with doubtful data is not counted as late, and a case that has only left the lists is not counted as settled. "+
+			"An external case that no list shows in progress does not count for any unit."))
 }
 
 // ListsTitle names the lists that the figures count: "Danh sách chính thức (H99, ngày 25/12)".

@@ -105,7 +105,7 @@ func (m DailyReport) Origin(o externallist.Owed) i18n.Text {
 	}
 	switch {
 	case x.From.Condition != externallist.InProgress:
-		return i18n.Textf("%s, hết hạn khi đang «%s»", "%s, the due passed while it was «%s»", received, x.From.Status)
+		return i18n.Textf("%s, hết hạn khi đang «%s»", "%s, the due date passed while it was «%s»", received, x.From.Status)
 	case place == "" && x.WasLate:
 		return i18n.Textf("%s, khi đã trễ", "%s, already late", received)
 	case place == "":
@@ -113,7 +113,7 @@ func (m DailyReport) Origin(o externallist.Owed) i18n.Text {
 	case x.WasLate:
 		return i18n.Textf("%s, đã trễ từ khi ở %s", "%s, already late at %s", received, place)
 	}
-	return i18n.Textf("%s, sát hạn còn ở %s", "%s, still at %s just before the due", received, place)
+	return i18n.Textf("%s, sát hạn còn ở %s", "%s, still at %s just before the due date", received, place)
 }
 
 // DoubtTexts returns one paragraph for each doubt, naming at most limit dossiers in each. A last one
@@ -127,7 +127,7 @@ func (m DailyReport) DoubtTexts(lang i18n.Lang, limit int) []string {
 		return append(texts, i18n.Text{VI: "Vì vậy các con số dưới đây chưa chắc đúng, và không nêu tên ai.",
 			EN: "The figures below are therefore uncertain, and nobody is named."}.In(lang))
 	case len(texts) > 0:
-		return append(texts, i18n.Text{VI: "Không ai bị nêu là trễ vì các hồ sơ này.", EN: "Nobody is named as late for these dossiers."}.In(lang))
+		return append(texts, i18n.Text{VI: "Không ai bị nêu là trễ vì các hồ sơ này.", EN: "Nobody is named as late for these cases."}.In(lang))
 	}
 	return nil
 }
@@ -299,7 +299,7 @@ func JoinCodes(codes []string, limit int, lang i18n.Lang) string {
 	case more <= 0:
 		return strings.Join(codes, ", ")
 	case limit == 0:
-		return counted(more, "hồ sơ", "dossier").In(lang)
+		return counted(more, "hồ sơ", "case").In(lang)
 	}
 	return strings.Join(codes[:limit], ", ") + i18n.Textf(" và %d khác", " and %d more", more).In(lang)
 }
@@ -309,7 +309,7 @@ func JoinCodes(codes []string, limit int, lang i18n.Lang) string {
 func (m DailyReport) Headline() []i18n.Text {
 	parts := []i18n.Text{{VI: "Không hồ sơ nào trễ", EN: "Nothing is late"}}
 	if n := len(m.Overdue); n > 0 {
-		parts[0] = i18n.Textf("%s trễ", "%s late", counted(n, "hồ sơ", "dossier"))
+		parts[0] = i18n.Textf("%s trễ", "%s late", counted(n, "hồ sơ", "case"))
 	}
 	if len(m.Overdue) == 0 && len(m.Doubts) > 0 {
 		parts[0] = i18n.Text{VI: "Chưa xác định được hồ sơ nào trễ", EN: "Nothing is known to be late"}

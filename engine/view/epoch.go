@@ -58,7 +58,7 @@ var epochCauses = map[register.Cause]i18n.Text{
 	register.Restored:   {VI: "dữ liệu được khôi phục từ bản sao lưu", EN: "the database was restored from a backup"},
 	register.Promoted:   {VI: "máy dự phòng đã thay máy chính", EN: "a standby has replaced the database server"},
 	register.FailedOver: {VI: "máy dự phòng đã thay máy chính khi chưa chép đủ dữ liệu", EN: "a standby that lagged has replaced the database server"},
-	register.Shrunk:     {VI: "dữ liệu đã quay về một thời điểm trước", EN: "the database has gone back in time"},
+	register.Shrunk:     {VI: "dữ liệu đã quay về một thời điểm trước", EN: "the database was rolled back"},
 	register.Declared:   {VI: "người vận hành báo dữ liệu có thể bị mất", EN: "the operator has declared a possible loss of data"},
 }
 

@@ -96,7 +96,7 @@ func (l CheckedList) Message() i18n.Text {
 		ListUnchanged: {VI: "; đã nạp từ trước, không có gì mới", EN: "; it was loaded before, and has nothing new"},
 	}[l.Effect]
 	return i18n.Textf("%s: danh sách ngày %s, %s%s.", "%s: the list of %s, %s%s.",
-		l.File, FormatDate(l.Day), counted(l.ExternalCases, "hồ sơ", "dossier"), effect)
+		l.File, FormatDate(l.Day), counted(l.ExternalCases, "hồ sơ", "case"), effect)
 }
 
 // UnmatchedName is a name in the latest list that matches no officer, or several.

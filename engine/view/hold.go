@@ -20,7 +20,7 @@ type ClockHold struct {
 func (h ClockHold) Doubt() i18n.Text {
 	return i18n.Textf(
 		"đồng hồ của máy chỉ %s, trong khi giờ tin được gần nhất là %s, nên hệ thống tạm không ghi gì",
-		"the machine's clock shows %s, but the last time that could be trusted is %s, so nothing is recorded for now",
+		"the system clock shows %s, but the last trusted time is %s, so nothing is recorded for now",
 		FormatTime(h.Seen, h.Zone), FormatTime(h.Trusted, h.Zone))
 }
 

@@ -74,21 +74,21 @@ type ApplicantNotification struct {
 // Text says that in one or more sentences, without a final stop.
 func (n *ApplicantNotification) Text(zone calendar.Zone) i18n.Text {
 	news := map[Topic]i18n.Text{
-		TopicSupplement: {VI: "yêu cầu bổ sung", EN: "the request for papers"},
+		TopicSupplement: {VI: "yêu cầu bổ sung", EN: "the request for documents"},
 		TopicNewDate:    {VI: "ngày hẹn mới", EN: "the new date"},
 		TopicResult:     {VI: "kết quả", EN: "the result"},
 		TopicStatus:     {VI: "tình trạng của hồ sơ", EN: "the state of the case"},
 	}
 	if n.Sent != nil {
-		return i18n.Textf("Đã gửi cho người nộp thông báo về %v lúc %s", "The applicant was sent a notice of %v at %s", news[n.Topic], FormatTime(*n.Sent, zone))
+		return i18n.Textf("Đã gửi cho người nộp thông báo về %v lúc %s", "The applicant was sent a notification of %v at %s", news[n.Topic], FormatTime(*n.Sent, zone))
 	}
 	text := i18n.Textf("Người nộp chưa được báo về %v", "The applicant is not informed of %v", news[n.Topic])
 	if n.EarlierSent != nil {
-		text = i18n.Textf("%v. Thông báo gần nhất, lúc %s, là về %v", "%v. The last notice, at %s, was about %v", text, FormatTime(*n.EarlierSent, zone), news[n.EarlierTopic])
+		text = i18n.Textf("%v. Thông báo gần nhất, lúc %s, là về %v", "%v. The last notification, at %s, was about %v", text, FormatTime(*n.EarlierSent, zone), news[n.EarlierTopic])
 	}
 	if n.Rejected != nil {
 		text = i18n.Textf("%v. Thông báo gửi đến địa chỉ của họ bị từ chối lúc %s: hãy gọi điện và kiểm tra địa chỉ",
-			"%v. A notice to their address was refused at %s: telephone them, and check the address", text, FormatTime(*n.Rejected, zone))
+			"%v. A notification to their address was refused at %s: telephone them, and check the address", text, FormatTime(*n.Rejected, zone))
 	}
 	return text
 }

@@ -62,7 +62,7 @@ func (n *WorkNotification) Notification(lang i18n.Lang) Notification {
 	}
 	if n.Site != "" {
 		p.Line(p.Say("\nViệc của tôi: %s/", "\nMy work: %s/"), n.Site)
-		p.Line(p.Say("Chọn thông báo muốn nhận: %s/notifications", "Choose what you are told: %s/notifications"), n.Site)
+		p.Line(p.Say("Chọn thông báo muốn nhận: %s/notifications", "Choose your notifications: %s/notifications"), n.Site)
 	}
 	if doc.Subject = Capitalise(strings.Join(summary, "; ")); len(listed) == 1 {
 		doc.Subject += " (" + n.Items[0].Case.Number + ")"
@@ -157,29 +157,29 @@ func (n *WorkNotification) writeItem(p *Printer, item NotificationItem) {
 func (c *Progress) Notification(topic, replaces Topic, site string, lang i18n.Lang) Notification {
 	p, news := &Printer{Lang: lang}, ""
 	due := func(at *time.Time) string { return LongDue(c.Calendar, *at, c.Now).In(lang) }
-	p.Line(p.Say("Kính gửi ông, bà,\n\nVề hồ sơ %s (%s):\n", "Dear applicant,\n\nAbout your dossier %s (%s):\n"), c.Number, c.Title)
+	p.Line(p.Say("Kính gửi ông, bà,\n\nVề hồ sơ %s (%s):\n", "Dear applicant,\n\nAbout your case %s (%s):\n"), c.Number, c.Title)
 	switch replaces {
 	case TopicResult:
 		p.Line("%s", p.Say("Chúng tôi xin rút lại thông báo trước về kết quả, và xin lỗi ông, bà.", "Our earlier message about the result is withdrawn. We apologise."))
 	case TopicStatus:
-		p.Line("%s", p.Say("Thông báo này thay cho các thông báo trước về hồ sơ.", "This message replaces any earlier one about the dossier."))
+		p.Line("%s", p.Say("Thông báo này thay cho các thông báo trước về hồ sơ.", "This message replaces any earlier one about the case."))
 	}
 	switch {
 	case c.IsVoided:
 		news = p.Say("đã hủy vì nhập nhầm", "was entered in error, and is cancelled")
 		p.Line("%s", p.Say("Hồ sơ này bị nhập nhầm hoặc nhập trùng nên đã hủy. Đây không phải là từ chối đề nghị của ông, bà.",
-			"This dossier was entered in error or twice, and is cancelled. That is not a refusal of your application."))
+			"This case was entered in error or twice, and is cancelled. That is not a refusal of your application."))
 	case topic == TopicStatus:
 		news = p.Say("đang được giải quyết", "is being processed")
-		p.Line("%s", p.Say("Hồ sơ đang được giải quyết.", "The dossier is being processed."))
+		p.Line("%s", p.Say("Hồ sơ đang được giải quyết.", "The case is being processed."))
 		if c.Awaits != "" {
 			p.Line(p.Say("Hồ sơ đang chờ ông, bà: %s.", "It is waiting for you: %s."), c.Awaits)
 		} else if c.Promised != nil && !c.IsLate {
 			p.Line(p.Say("Ngày hẹn trả kết quả là %s.", "The result is due by %s."), due(c.Promised))
 		}
 	case topic == TopicSupplement:
-		news = p.Say("cần bổ sung", "needs more papers")
-		p.Line("%s", p.Say("Hồ sơ cần bổ sung thì mới giải quyết tiếp được.", "We need more from you before we can go on."))
+		news = p.Say("cần bổ sung", "needs more documents")
+		p.Line("%s", p.Say("Hồ sơ cần bổ sung thì mới giải quyết tiếp được.", "We need more from you before we can continue."))
 		for _, title := range c.Lacks {
 			p.Line("- %s", title)
 		}
@@ -189,7 +189,7 @@ func (c *Progress) Notification(topic, replaces Topic, site string, lang i18n.La
 		}
 		if len(c.Uploads) > 0 && site != "" {
 			p.Line("%s", p.Say("Ông, bà có thể gửi ảnh chụp ở trang tra cứu dưới đây, hoặc mang đến nơi tiếp nhận.",
-				"You can send photos on the page below, or bring the papers to the desk."))
+				"You can send photos on the page below, or bring the documents to the desk."))
 		}
 	case topic == TopicNewDate && c.PromisedBefore == nil: // it may be the first date that the applicant is given
 		news = p.Say("có ngày hẹn trả: ", "has a date for its result: ") + due(c.Promised)
@@ -200,7 +200,7 @@ func (c *Progress) Notification(topic, replaces Topic, site string, lang i18n.La
 		p.Line(p.Say("Ngày này thay cho ngày ghi trên giấy hẹn (%s).", "This replaces the date on your receipt (%s)."), due(c.PromisedBefore))
 	case c.Outcome != nil:
 		news = p.Say("đã kết thúc: ", "is closed: ") + c.StateTitle
-		p.Line(p.Say("Hồ sơ đã kết thúc: %s.", "The dossier is closed: %s."), c.StateTitle)
+		p.Line(p.Say("Hồ sơ đã kết thúc: %s.", "The case is closed: %s."), c.StateTitle)
 	default:
 		news = p.Say("đã có kết quả, mời đến nhận", "has a result for you to collect")
 		p.Line(p.Say("Đã có kết quả. Mời ông, bà mang giấy hẹn đến %s để nhận.", "The result is ready. Please bring your receipt to collect it from: %s."), c.Holder.UnitTitle)
@@ -220,5 +220,5 @@ func (c *Progress) Notification(topic, replaces Topic, site string, lang i18n.La
 			p.Line("%s", line)
 		}
 	}
-	return Notification{Topics: []Topic{topic}, Language: lang, Subject: oneLine(p.Say("Hồ sơ ", "Dossier ") + c.Number + " " + news), Text: p.String()}
+	return Notification{Topics: []Topic{topic}, Language: lang, Subject: oneLine(p.Say("Hồ sơ ", "Case ") + c.Number + " " + news), Text: p.String()}
 }

@@ -38,6 +38,6 @@ func (r *Reassignment) Headline(lang i18n.Lang) string {
 func (r *Reassignment) Caveat(lang i18n.Lang) string {
 	return i18n.Text{
 		VI: "Thời hạn không đổi, và người nhận không chịu phần chậm trễ từ trước. Hồ sơ bảo mật mà người giao không được xem, nếu có, thì không được giao lại.",
-		EN: "No deadline moves, and the new holder is not charged with earlier delay. Any confidential case that the leader may not see stays where it is.",
+		EN: "Due dates do not change, and earlier delays do not count against the new holder. Confidential cases that the leader may not see are not reassigned.",
 	}.In(lang)
 }

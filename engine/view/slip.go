@@ -83,7 +83,7 @@ func (s Slip) Rows(lang i18n.Lang) (rows [][]string) {
 	for _, v := range s.Values {
 		rows = append(rows, []string{v.Title + ":", v.Value})
 	}
-	row("Giấy tờ", "Papers", strings.Join(s.Documents, "; "))
+	row("Giấy tờ", "Documents", strings.Join(s.Documents, "; "))
 	row("Lý do", "Reason", s.Reason)
 	row("Nhận hồ sơ lúc", "Received", s.Received)
 	row("Đã hẹn trước đó", "Promised before", s.Before)

@@ -35,7 +35,7 @@ type Server struct {
 func Start(t testing.TB) *Server {
 	t.Helper()
 	if os.Getenv(EnvEnable) == "" {
-		t.Skip("SKIPPED: papers in a bucket are not tested; ./test.sh bucket tests them")
+		t.Skip("SKIPPED: attachments in a bucket are not tested; ./test.sh bucket tests them")
 	}
 	dir, key, secret := t.TempDir(), rand.Text(), rand.Text()
 	users := filepath.Join(dir, "users.json")

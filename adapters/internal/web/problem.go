@@ -49,7 +49,7 @@ var kinds = map[string]struct {
 	CodeDenied:          {http.StatusForbidden, i18n.T("Không được phép", "Not permitted")},
 	CodeFailed:          {http.StatusInternalServerError, i18n.T("Máy chủ gặp lỗi; báo người quản trị", "The server failed; contact the administrator")},
 	CodeTooManyAttempts: {http.StatusTooManyRequests, i18n.T("Đã nhập sai quá nhiều lần", "Too many failed attempts")},
-	CodeGone:            {http.StatusGone, i18n.T("Vị trí này của nhật ký không còn", "This position in the log is lost")},
+	CodeGone:            {http.StatusGone, i18n.T("Vị trí này của nhật ký không còn", "This position in the log was lost in a restore")},
 	CodeHost:            {http.StatusMisdirectedRequest, i18n.T("Máy chủ này không có tên ấy", "Unknown host name")},
 	CodeInvalid:         {http.StatusUnprocessableEntity, i18n.T("Nội dung gửi lên có chỗ sai", "The input is invalid")},
 	CodeTooLarge:        {http.StatusRequestEntityTooLarge, i18n.T("Nội dung gửi lên quá lớn", "The request body is too large")},
@@ -57,7 +57,7 @@ var kinds = map[string]struct {
 	CodeNotFound:        {http.StatusNotFound, i18n.T("Không tìm thấy", "Not found")},
 	CodeNoRoute:         {http.StatusNotFound, i18n.T("Không có địa chỉ này; xem /api/v1/docs", "There is no such address; see /api/v1/docs")},
 	CodeOrigin:          {http.StatusForbidden, i18n.T("Trang của nơi khác không được gửi yêu cầu này", "Cross-site requests are not allowed")},
-	CodeQuota:           {http.StatusTooManyRequests, i18n.T("Đã dùng hết hạn mức của một người", "One person's quota is used up")},
+	CodeQuota:           {http.StatusTooManyRequests, i18n.T("Đã dùng hết hạn mức của một người", "The quota for one person is used up")},
 	CodeSlow:            {http.StatusRequestTimeout, i18n.T("Gửi quá chậm", "The request was sent too slowly")},
 	CodeContentType:     {http.StatusUnsupportedMediaType, i18n.T("Kiểu nội dung này không nhận được", "Unsupported content type")},
 	CodeSignedOut:       {http.StatusUnauthorized, i18n.T("Chưa đăng nhập", "Not signed in")},
@@ -67,7 +67,7 @@ var kinds = map[string]struct {
 	string(casefile.CodeNoBase):      {http.StatusPreconditionRequired, i18n.T("Câu trả lời của chương trình cần If-Match", "A program's answer needs If-Match")},
 	string(casefile.CodeClosed):      {http.StatusConflict, i18n.T("Hồ sơ đã kết thúc", "The case has ended")},
 	string(casefile.CodeContinued):   {http.StatusConflict, i18n.T("Địa phương đã nhập vào nơi khác", "The district has merged into another")},
-	string(casefile.CodeDisabled):    {http.StatusForbidden, i18n.T("Lệnh có sẵn này đã bị tắt", "This built-in command is switched off")},
+	string(casefile.CodeDisabled):    {http.StatusForbidden, i18n.T("Lệnh có sẵn này đã bị tắt", "This built-in command is disabled")},
 	string(casefile.CodeSuspended):   {http.StatusConflict, i18n.T("Hồ sơ đang tạm đình chỉ", "The case is suspended")},
 	string(casefile.CodeStale):       {http.StatusPreconditionFailed, i18n.T("Hồ sơ đã thay đổi", "The case has changed")},
 	string(casefile.CodeNoSuchMove):  {http.StatusConflict, i18n.T("Không có bước này", "There is no such move")},
@@ -87,7 +87,7 @@ var kinds = map[string]struct {
 	string(casefile.CodeLoopPolicy):  {http.StatusConflict, i18n.T("Đã trả lại quá số lần", "Sent back too often")},
 	string(casefile.CodeNoFinding):   {http.StatusConflict, i18n.T("Không có dấu hiệu này", "There is no such finding")},
 	string(casefile.CodePending):     {http.StatusConflict, i18n.T("Một đề nghị sửa khác đang chờ", "Another correction is pending")},
-	string(casefile.CodeExternal):    {http.StatusConflict, i18n.T("Hồ sơ thuộc hệ thống chính thức", "The case belongs to an official system")},
+	string(casefile.CodeExternal):    {http.StatusConflict, i18n.T("Hồ sơ thuộc hệ thống chính thức", "This is an external case, which belongs to an official system")},
 }
 
 // errorCodes maps the kinds of errors to codes. The first match wins.

@@ -59,20 +59,20 @@ func (s *Server) watch(failure view.Alert, read func(context.Context) ([]view.Al
 var (
 	databaseFailure = view.Alert{
 		What:  "database",
-		Cause: i18n.T("Máy chủ không dùng được cơ sở dữ liệu, hoặc một phần của nó.", "The server cannot use the database, or a part of it."),
+		Cause: i18n.T("Máy chủ không dùng được cơ sở dữ liệu, hoặc một phần của nó.", "The server cannot use the database, or part of it."),
 		Remedy: i18n.T("Người vận hành máy chủ kiểm tra cơ sở dữ liệu, mạng và đồng hồ. Không cần khởi động lại máy chủ.",
-			"The server's operator checks the database, the network and the clocks. The server needs no restart."),
+			"Ask the server's operator to check the database, the network and the clocks. The server does not need a restart."),
 	}
 	attachmentsFailure = view.Alert{
 		What:  "attachments",
-		Cause: i18n.T("Không nộp và không mở được tệp đính kèm. Các việc khác vẫn làm được.", "Attachments cannot be uploaded or opened. All other work goes on."),
+		Cause: i18n.T("Không nộp và không mở được tệp đính kèm. Các việc khác vẫn làm được.", "Attachments cannot be uploaded or opened. All other work continues."),
 		Remedy: i18n.T("Người vận hành máy chủ kiểm tra thư mục hoặc bucket của --attachments.",
 			"The server's operator checks the folder or the bucket of --attachments."),
 	}
 	diskFailure = view.Alert{
 		What:   "disk",
-		Cause:  i18n.T("Một ổ đĩa của máy chủ không trả lời.", "One of the server's disks does not answer."),
-		Remedy: i18n.T("Người vận hành máy chủ kiểm tra các ổ đĩa và thư mục mạng.", "The server's operator checks the disks and network folders."),
+		Cause:  i18n.T("Một ổ đĩa của máy chủ không trả lời.", "One of the server's disks is not responding."),
+		Remedy: i18n.T("Người vận hành máy chủ kiểm tra các ổ đĩa và thư mục mạng.", "Ask the server's operator to check the disks and network folders."),
 	}
 )
 
@@ -99,10 +99,10 @@ func (s *Server) rescueFile(ctx context.Context) ([]view.Alert, error) {
 		return nil, nil
 	}
 	remedy := i18n.T("Không cứu được dữ liệu; nhật ký máy chủ ghi lý do. Người vận hành máy chủ khắc phục lý do ấy nếu được, vì máy chủ vẫn thử lại. Nếu không, dừng máy chủ, chuyển những gì còn lại của cơ sở dữ liệu đi nơi khác, rồi chạy motcua restore với bản sao lưu mới nhất.",
-		"The data could not be saved, and the server log says why. The server's operator removes that cause if possible, because the server keeps trying. Otherwise: stop the server, move away what is left of the database, and run motcua restore with the newest backup.")
+		"The data could not be saved, and the server log says why. The server keeps retrying, so ask its operator to fix the cause if possible. Otherwise: stop the server, move away what is left of the database, and run motcua restore with the newest backup.")
 	if file != "" {
 		remedy = i18n.Textf("Mọi việc đã xác nhận được cứu vào tệp %s trong thư mục của cơ sở dữ liệu. Người vận hành dừng máy chủ, chuyển những gì còn lại của cơ sở dữ liệu (cả -wal và -shm) đi nơi khác, đổi tên tệp ấy thành tên cơ sở dữ liệu, rồi chạy lại máy chủ.",
-			"All acknowledged work is saved as %s in the database's folder. The operator stops the server, moves away what is left of the database (also -wal and -shm), gives that file the database's name, and starts the server.", filepath.Base(file))
+			"All acknowledged work is saved as %s in the database's folder. Ask the operator to stop the server, move away what is left of the database (also -wal and -shm), give the saved file the database's name, and start the server.", filepath.Base(file))
 	}
 	return []view.Alert{{
 		What: "write_file", Left: view.AtOnce, Remedy: remedy, Err: err,
@@ -143,7 +143,7 @@ func (a *alertSource) failing() (_ view.Alert, isFailing bool) {
 	defer a.mu.Unlock()
 	failure := a.failure
 	if failure.Err = a.err; a.err == nil && a.survey.runningFor() > sourceTimeout {
-		failure.Err = errors.New("the check does not return")
+		failure.Err = errors.New("the check timed out")
 	}
 	if failure.Left = view.AtOnce; !a.passedAt.IsZero() {
 		failure.Left = sourceGrace - time.Since(a.passedAt)

@@ -228,7 +228,7 @@ func (b *Backups) ownFiles(ctx context.Context) (own []string) {
 			others = append(others, file)
 		}
 		if b.Log != nil && ctx.Err() == nil {
-			b.Log.Warn("a file among the backups is not known to be of this database, and is never deleted", "file", file, "error", err)
+			b.Log.Warn("the backup folder has a file that may belong to another database, so the file is never deleted", "file", file, "error", err)
 		}
 	}
 	return own
@@ -274,13 +274,13 @@ func (b *Backups) alerts(now time.Time) (all []view.Alert) {
 			What: "backup_foreign", Left: view.AtOnce,
 			Cause: i18n.T("Thư mục sao lưu có bản sao của một cơ sở dữ liệu khác.", "The backup folder has backups of another database."),
 			Remedy: i18n.T("Nếu thiếu hồ sơ, người vận hành máy chủ khôi phục từ các tệp mà nhật ký máy chủ nêu tên. Nếu không, chuyển các tệp ấy đi nơi khác.",
-				"If cases are missing, the server's operator restores from the files that the server log names. Otherwise, move those files away."),
+				"If cases are missing, ask the server's operator to restore from the files that the server log names. Otherwise, move those files away."),
 		})
 	}
 	return append(all, view.Alert{
 		What: "backup", Left: calendar.Later(b.lastTime().Add(backupAge), b.since.Load().Add(backupGrace)).Sub(now),
 		Cause: i18n.T("Bản sao lưu hằng đêm chưa được tạo.", "The nightly backup has not been made."),
 		Remedy: i18n.T("Người vận hành máy chủ tìm lý do trong nhật ký máy chủ. Cứ mười phút máy chủ thử lại.",
-			"The server's operator finds the reason in the server log. The server tries again every ten minutes."),
+			"Ask the server's operator to find the reason in the server log. The server retries every ten minutes."),
 	})
 }

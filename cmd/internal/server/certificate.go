@@ -22,8 +22,8 @@ func replaceBy(c *x509.Certificate) time.Time {
 
 var certificateFailure = view.Alert{
 	What:   "certificate",
-	Cause:  i18n.T("Không đọc được chứng thư HTTPS, nên máy chủ vẫn dùng chứng thư cũ.", "The HTTPS certificate cannot be read, so the server goes on with the old one."),
-	Remedy: i18n.T("Người vận hành máy chủ kiểm tra các tệp chứng thư và khóa.", "The server's operator checks the files of the certificate and its key."),
+	Cause:  i18n.T("Không đọc được chứng thư HTTPS, nên máy chủ vẫn dùng chứng thư cũ.", "The HTTPS certificate cannot be read, so the server keeps using the old one."),
+	Remedy: i18n.T("Người vận hành máy chủ kiểm tra các tệp chứng thư và khóa.", "Ask the server's operator to check the certificate and key files."),
 }
 
 // certificateAlert returns the alert about a certificate that must be replaced by some time before it expires.
@@ -80,7 +80,7 @@ func (f *certificateFiles) alerts(context.Context) ([]view.Alert, error) {
 	}
 	return certificateAlert(first.NotAfter, replaceBy(first), i18n.T(
 		"Người vận hành thay các tệp của --certificate và --key. Máy chủ nạp lại chúng trong vòng một phút, không cần khởi động lại.",
-		"The operator replaces the files of --certificate and --key. The server loads them within a minute, without a restart.")), err
+		"Ask the operator to replace the files of --certificate and --key. The server loads them within a minute, without a restart.")), err
 }
 
 // acmeAlerts returns the source of the alert about a host's certificate from an ACME authority. There is none before
@@ -99,7 +99,7 @@ func acmeAlerts(cache autocert.Cache, host string) func(context.Context) ([]view
 		}
 		return certificateAlert(pair.Leaf.NotAfter, replaceBy(pair.Leaf), i18n.T(
 			"Chứng thư chưa tự gia hạn được. Người vận hành kiểm tra xem nơi cấp có gọi được cổng 443 của máy chủ không, rồi mở một trang.",
-			"It has not been renewed automatically. The operator checks that the authority can reach port 443 of the server, and then opens a page.")), nil
+			"It has not been renewed automatically. Ask the operator to check that the certificate authority can reach port 443 of the server, and then to open a page.")), nil
 	}
 }
 
@@ -108,5 +108,5 @@ func acmeAlerts(cache autocert.Cache, host string) func(context.Context) ([]view
 func (a *authority) alerts(context.Context) ([]view.Alert, error) {
 	return certificateAlert(a.root.NotAfter, a.root.NotAfter.Add(-leafLife).AddDate(0, -1, 0), i18n.T(
 		"Chọn một ngày vắng việc. Người vận hành xóa thư mục của --certificates và khởi động lại máy chủ; rồi mỗi máy cài chứng thư mới ở trang /trust.",
-		"Choose a quiet day. The operator deletes the folder of --certificates and restarts the server; each desk then installs the new certificate from /trust.")), nil
+		"On a quiet day, ask the operator to delete the folder of --certificates and restart the server. Each desk must then install the new certificate from /trust.")), nil
 }

@@ -79,7 +79,7 @@ func TestAServerThatHoldsSaysWhatToDo(t *testing.T) {
 		}
 		return string(got)
 	}
-	const doubt = "the last time that could be trusted"
+	const doubt = "the last trusted time"
 	ahead.Store(int64(48 * time.Hour))
 	expect("an", "/readyz", "", http.StatusServiceUnavailable, "motcua recover clock")
 	expect("an", "/api/v1/cases", "", http.StatusOK, `"clock_hold"`)
@@ -90,7 +90,7 @@ func TestAServerThatHoldsSaysWhatToDo(t *testing.T) {
 	typed := "now=" + calendar.Vietnam.Local(now()).Format("2006-01-02T15:04")
 	expect("an", "/clock", typed, http.StatusForbidden, "")
 	expect("ich", "/procedures", "", http.StatusOK, `href="/clock"`)
-	expect("ich", "/clock", "now=2020-01-01T08:00", http.StatusUnprocessableEntity, "if the clock is wrong, put it right")
+	expect("ich", "/clock", "now=2020-01-01T08:00", http.StatusUnprocessableEntity, "if the clock is wrong, correct it")
 	expect("ich", "/clock", typed, http.StatusSeeOther, "")
 	expect("an", "/readyz", "", http.StatusOK, "")
 	expect("ich", "/api/v1/districts/xa-a/history", "", http.StatusOK, "clock confirmed")

@@ -45,7 +45,7 @@ func (s *Server) serveMetrics(w http.ResponseWriter, r *http.Request) {
 		e.counter("motcua_pool_wait_seconds_total", "The time spent waiting for a connection.", pool.WaitDuration.Seconds())
 	}
 	if t := totals(brief); t != nil {
-		e.gauge("motcua_districts", "The districts that answered.", float64(t.Districts))
+		e.gauge("motcua_districts", "The districts that responded.", float64(t.Districts))
 		e.gauge("motcua_cases_open", "The open cases of those districts.", float64(t.Open))
 		e.gauge("motcua_cases_overdue", "The open cases in which an office is late.", float64(t.Overdue))
 	}
@@ -56,7 +56,7 @@ func (s *Server) serveMetrics(w http.ResponseWriter, r *http.Request) {
 
 // writeAlerts writes the time that is left for the most urgent alert of each kind. alerts are sorted by that time.
 func writeAlerts(e exposition, alerts []view.Alert) {
-	e.family("motcua_seconds_left", "gauge", "The time until somebody must act. Below zero, the log says why and what to do.")
+	e.family("motcua_seconds_left", "gauge", "The time left until somebody must act. If it is negative, the server log says why and what to do.")
 	written := map[string]bool{}
 	for _, a := range alerts {
 		if !written[a.What] {

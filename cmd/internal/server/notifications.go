@@ -41,7 +41,7 @@ func (s *Settings) Notifications(site string) (n notification.Config, faults []i
 	switch sender, err := mail.NewSender(s.SMTP, s.From); {
 	case s.SMTP+s.From == "":
 	case errors.Is(err, mail.ErrFrom):
-		fault("--smtp cần --mail-from, như motcua@phuong.example", "--smtp needs --mail-from, like motcua@ward.example")
+		fault("--smtp cần --mail-from, như motcua@phuong.example", "--smtp needs --mail-from, like motcua@office.example")
 	case err != nil:
 		fault("--smtp phải như smtp://tên:mật-khẩu@mail.phuong.example:587, hoặc smtps://…; các dấu /, # và ? trong mật khẩu phải mã hóa như trong URL",
 			"--smtp must be like smtp://user:password@mail.ward.example:587, or smtps://…; percent-encode any /, # or ? in the password")
@@ -59,7 +59,7 @@ func (s *Settings) Notifications(site string) (n notification.Config, faults []i
 		n.Gateway = gateway
 	}
 	if s.Demo && (n.Mail != nil || n.Gateway != nil) {
-		fault("--demo không gửi thông báo: bỏ --smtp và --notification-gateway", "--demo sends no notices; omit --smtp and --notification-gateway")
+		fault("--demo không gửi thông báo: bỏ --smtp và --notification-gateway", "--demo sends no notifications; omit --smtp and --notification-gateway")
 	}
 	return n, faults
 }

@@ -71,7 +71,7 @@ func (s *Settings) Check() (faults []i18n.Text) {
 	for _, name := range slices.Sorted(maps.Keys(s.Systems)) {
 		if parseWebURL(s.Systems[name]) == nil {
 			fault("--systems: địa chỉ của "+name+" phải như https://motcua.tinh.example",
-				"--systems: the address of "+name+" must be a URL like https://dossiers.province.example")
+				"--systems: the address of "+name+" must be a URL like https://cases.province.example")
 		}
 	}
 	if _, _, err := net.SplitHostPort(s.ManageListen); s.ManageListen != "" && err != nil {

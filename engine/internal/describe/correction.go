@@ -214,7 +214,7 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 			"Voided and counted in no rate; a case that follows it keeps the time of receipt"))
 	case len(doc.Dues) == 0:
 		say(c.say("Thời hạn", "Time limits"), c.say("Không đổi", "Unchanged")+
-			textIf(isOverdue, c.say("; hạn đã qua thì không lùi được", "; a due that has passed is never moved later")))
+			textIf(isOverdue, c.say("; hạn đã qua thì không lùi được", "; a due date that has passed is never moved later")))
 	}
 	onReceipt := func(d casefile.Datum) bool {
 		return d.Name == c.ApplicantField() || slices.Contains(c.Machine.Open.Contact, procedure.Need{Name: d.Name, Optional: true})
@@ -271,13 +271,13 @@ func (c *Case) previewReach(after *casefile.Case, say func(title, text string)) 
 	changed.Documents = slices.DeleteFunc(slices.Clone(after.Documents), func(d casefile.Document) bool { return slices.Contains(c.File.Documents, d) })
 	if c.File.Visits > 1 && slices.ContainsFunc(changed.Data, func(d casefile.Datum) bool { return c.Machine.Reads(d.Name) }) {
 		say(c.say("Các bước đã qua", "Past steps"), c.say("Giữ nguyên; không bước hay hồ sơ thành phần nào được làm lại hoặc mở thêm",
-			"They stand; no step is repeated, and no child case is opened or closed"))
+			"They remain valid; no step is repeated, and no child case is opened or closed"))
 	}
 	if c.File.Parent.Case != "" && slices.ContainsFunc(c.Machine.Open.Needs, func(n procedure.Need) bool {
 		return slices.ContainsFunc(changed.Data, func(d casefile.Datum) bool { return d.Name == n.Name })
 	}) {
 		say(c.say("Hồ sơ mẹ", "Parent case"), c.say("Vẫn giữ nội dung cũ; nên báo nơi tiếp nhận sửa ở đó, để mọi hồ sơ thành phần được sửa theo",
-			"It keeps the old value; better ask its desk to correct it there, which reaches all its children"))
+			"It keeps the old value; ask its desk to correct the value there, which also corrects all its child cases"))
 	}
 	for _, p := range casefile.PassOn(c.Machine, after, &changed) {
 		i := slices.IndexFunc(c.File.Children, func(ch casefile.Child) bool { return ch.ID == p.To.Case })

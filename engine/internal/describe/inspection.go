@@ -83,7 +83,7 @@ func (s *Survey) Inspection(q *view.InspectionQuery, rounds []Round, numbers map
 	}
 	one, other := s.UnitTitle(q.Between[0]), s.UnitTitle(q.Between[1])
 	if q.Finding == "" {
-		doc.Title = i18n.Textf("Đi lại giữa %s và %s", "Went round between %s and %s", one, other).In(s.Lang)
+		doc.Title = i18n.Textf("Đi lại giữa %s và %s", "In a loop between %s and %s", one, other).In(s.Lang)
 	}
 	for _, r := range rounds {
 		doc.Cases = append(doc.Cases, view.InspectedCase{

@@ -159,7 +159,7 @@ func (l *LookBack) compareSteps(was *procedure.Machine) {
 	for _, s := range was.States {
 		if !s.Final() && l.draft.State(s.Name) == nil {
 			l.cannotKnow("Không có bước «%s» của phiên bản %d thì nhanh hơn bao nhiêu; ở đây vẫn tính thời gian của bước ấy.",
-				"How much time is won without the step «%s» of version %d; here its time still counts.", s.Title, was.Version)
+				"How much time would be saved without the step «%s» of version %d; here its time still counts.", s.Title, was.Version)
 		}
 	}
 	for _, f := range l.draft.Fields {
@@ -183,7 +183,7 @@ func (l *LookBack) Document() view.LookBack {
 	particular := mapSlice(slices.Collect(maps.Keys(l.unknown)), func(t i18n.Text) string { return t.In(l.lang) })
 	slices.Sort(particular)
 	doc.Unknown = append([]string{i18n.T("Mọi người sẽ làm khác đi thế nào: ở đây chỉ tính lại thời hạn trên các thời điểm đã ghi.",
-		"How people would have acted: only the limits are counted again, over the recorded times.").In(l.lang)}, particular...)
+		"How people would have acted: only the time limits are recalculated, using the recorded times.").In(l.lang)}, particular...)
 	if l.open > 0 {
 		doc.Unknown = append(doc.Unknown, i18n.Textf("Hồ sơ đang giải quyết (%d) sẽ kết thúc ra sao; ở đây tính đến hiện tại.",
 			"How the open cases (%d) will end; they are counted until now.", l.open).In(l.lang))

@@ -66,7 +66,7 @@ func (c *Case) AddMigration(doc *view.Migration, to *procedure.Machine, r Migrat
 var adviceOnStaying = i18n.T(
 	"Hồ sơ ở lại vẫn chạy tiếp theo phiên bản cũ, kể cả khi phiên bản đó đã bị thu hồi; hãy báo ngay cho người đang giữ.\n"+
 		"Nếu một bước đã đổi tên, hãy nêu tên mới của nó. Nếu chấp nhận bỏ một bước mà hồ sơ chưa đến, hãy để trống tên mới.",
-	"A case that stays goes on under the old version, even if that is withdrawn; tell its holder now.\n"+
+	"A case that does not migrate continues under the old version, even if that version is withdrawn; tell its holder now.\n"+
 		"If a step was renamed, map its state to the new name. To waive a step that the case has yet to reach, map it to an empty name.")
 
 // movedDues describes the dues that a migration moves. A paused timer has none, so it shows its limit.

@@ -133,14 +133,14 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 		return r.Say("duyệt dữ liệu: thông báo lại được gửi, khóa truy cập lại dùng được", "database approved: messages are sent and tokens are accepted again"), nil
 	case register.ListKind:
 		return describeAs(ch, func(_ string, old, l *register.List) string {
-			text := fmt.Sprintf(r.Say("danh sách %s ngày %s, %q, số hồ sơ: %d; mã băm %.12s", "list of %s of %s, %q, dossiers: %d; digest %.12s"),
+			text := fmt.Sprintf(r.Say("danh sách %s ngày %s, %q, số hồ sơ: %d; mã băm %.12s", "list of %s of %s, %q, cases: %d; digest %.12s"),
 				l.System, r.zone.FormatDate(l.Day), l.File, l.Cases, l.Digest)
 			return text + textIf(old != nil, fmt.Sprintf(r.Say("; thay cho %.12s", "; replaces %.12s"), deref(old).Digest))
 		})
 	case register.ListErasureKind:
-		return r.Say("xóa họ tên, điện thoại người nộp của hồ sơ theo dõi ", "applicant's name and telephone erased from the watched dossier ") + ch.Key, nil
+		return r.Say("xóa họ tên, điện thoại người nộp của hồ sơ theo dõi ", "applicant's name and telephone erased from the external case ") + ch.Key, nil
 	case register.ListReminderKind:
-		return r.Say("đôn đốc hồ sơ theo dõi ", "reminder of the external case ") + ch.Key, nil
+		return r.Say("đôn đốc hồ sơ theo dõi ", "reminder about the external case ") + ch.Key, nil
 	case register.TokenKind, register.InvitationKind:
 		return describeAs(ch, func(id string, _, c *register.Credential) string {
 			what := r.Say("cấp khóa truy cập ", "token ") + id
@@ -284,7 +284,7 @@ func (r *changeDescriber) adoption(key string, _, a *organisation.Adoption) stri
 		what = a.Calendar.Title.In(r.Lang) + r.Say(", bản ", ", edition ") + a.Calendar.Edition
 	}
 	return what + r.Say(": theo danh mục, không còn theo tệp của địa phương", ": follows the catalogue, and no longer the district's file") +
-		textIf(a.IsCommon, r.Say("; do cấp quản lý mọi địa phương quyết định", "; decided by those who administer all districts"))
+		textIf(a.IsCommon, r.Say("; do cấp quản lý mọi địa phương quyết định", "; decided by an administrator of all districts"))
 }
 
 func (r *changeDescriber) tightening(key string, old, now *[]organisation.TightenedLimit) string {

@@ -58,7 +58,7 @@ var columnTitles = map[string]i18n.Text{
 	"district":      {VI: "địa phương", EN: "the district"},
 	"state":         {VI: "bước đang ở", EN: "the state"},
 	"doc":           {VI: "dấu đối chiếu của tình trạng hồ sơ", EN: "the fingerprint of the case's status"},
-	"due_at":        {VI: "hạn xử lý", EN: "the due"},
+	"due_at":        {VI: "hạn xử lý", EN: "the due date"},
 	"late_at":       {VI: "thời điểm bắt đầu quá hạn", EN: "the time from which it is overdue"},
 	"late":          {VI: "dấu «trễ hạn»", EN: "the mark «settled late»"},
 	"month":         {VI: "tháng giải quyết", EN: "the month of settlement"},

@@ -120,12 +120,12 @@ func (r *Reader) Instant(tag uint64) time.Time {
 	}
 	v, n := uvarint(p)
 	if n == 0 || n != len(p) {
-		r.fail("field %d is not a minimally encoded instant", tag)
+		r.fail("field %d is not a minimally encoded time", tag)
 		return time.Time{}
 	}
 	t := time.UnixMicro(unzigzag(v)).UTC()
 	if t.IsZero() || t.UnixMicro() != unzigzag(v) {
-		r.fail("field %d is not a valid instant", tag)
+		r.fail("field %d is not a valid time", tag)
 		return time.Time{}
 	}
 	return t

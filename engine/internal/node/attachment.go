@@ -33,7 +33,7 @@ func (n *Node) KeepAttachments(ctx context.Context, e *casefile.Entry) {
 	ctx = context.WithoutCancel(ctx) // the entry is durable even if the caller has given up
 	for _, file := range record.FilesOf(e.Documents) {
 		if err := n.Attachments.Attach(ctx, AttachmentName(file)); err != nil {
-			n.logError(ctx, "cannot store a submitted paper", "", err)
+			n.logError(ctx, "cannot store a submitted attachment", "", err)
 		}
 	}
 }
@@ -82,7 +82,7 @@ func (n *Node) sweepAttachments(ctx context.Context) (again bool, err error) {
 	n.attachmentsSweptAt.Store(&now)
 	ctx, done := n.untilForgotten(ctx)
 	defer done()
-	n.reportFailure(ctx, new(failureLog), "", n.removeUnattached(ctx, now), "cannot delete papers that were never submitted")
+	n.reportFailure(ctx, new(failureLog), "", n.removeUnattached(ctx, now), "cannot delete attachments that were never submitted")
 	return false, nil
 }
 

@@ -499,7 +499,7 @@ func (n *Node) shrunk(ctx context.Context, s store.Store, known *register.State)
 }
 
 // errForgotten is the cause with which a context of untilForgotten ends.
-var errForgotten = fmt.Errorf("%w: the store may have gone back in time", store.ErrUnavailable)
+var errForgotten = fmt.Errorf("%w: the store may have been rolled back", store.ErrUnavailable)
 
 // untilForgotten returns a context for background work. It ends when the node forgets its caches,
 // because work that was read from a lost history must not be written into the new one.

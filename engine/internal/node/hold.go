@@ -45,7 +45,7 @@ type HoldError struct {
 }
 
 func (e *HoldError) Error() string {
-	return fmt.Sprintf("the clock shows %s, but the last trusted instant is %s", e.Seen.Format(time.RFC3339), e.Trusted.Format(time.RFC3339))
+	return fmt.Sprintf("the clock shows %s, but the last trusted time is %s", e.Seen.Format(time.RFC3339), e.Trusted.Format(time.RFC3339))
 }
 
 // Is matches store.ErrUnavailable, because the clock can be corrected or confirmed.
@@ -183,7 +183,7 @@ func (n *Node) readTrust(ctx context.Context) (item trustItem, last store.Distri
 	}
 	if r.value != nil {
 		if err := json.Unmarshal(r.value, &item); err != nil {
-			return item, last, fmt.Errorf("%w: the last trusted instant: %w", store.ErrCorrupt, err)
+			return item, last, fmt.Errorf("%w: the last trusted time: %w", store.ErrCorrupt, err)
 		}
 	}
 	if last = slices.MaxFunc(districts, func(a, b store.District) int { return a.Last.Compare(b.Last) }); last.Last.After(item.At) {
@@ -236,7 +236,7 @@ func (n *Node) WatchClock(ctx context.Context, poll time.Duration) {
 		hold, isHeld := errors.AsType[*HoldError](err)
 		switch {
 		case isHeld && time.Since(loggedAt) >= logRepeatInterval:
-			n.Log.ErrorContext(ctx, "the clock is not believed, so no timer fires and no command is accepted; put it right, or confirm it if it is right",
+			n.Log.ErrorContext(ctx, "the system clock has jumped, so timers are paused and commands are rejected; correct the clock, or confirm it if it is right",
 				"clock", hold.Seen, "trusted", hold.Trusted)
 			if loggedAt.IsZero() {
 				n.recordLeap(ctx, hold)
@@ -244,7 +244,7 @@ func (n *Node) WatchClock(ctx context.Context, poll time.Duration) {
 			loggedAt, recordedAt = time.Now(), time.Time{}
 		case err == nil && time.Since(recordedAt) >= trustInterval:
 			if !loggedAt.IsZero() {
-				n.Log.InfoContext(ctx, "the clock is believed again", "clock", now)
+				n.Log.InfoContext(ctx, "the system clock is trusted again", "clock", now)
 			}
 			loggedAt, recordedAt = time.Time{}, time.Now()
 			n.renewTrust(ctx, now)
@@ -260,7 +260,7 @@ func (n *Node) renewTrust(ctx context.Context, now time.Time) {
 	n.trust.anchor = newAnchor(now)
 	n.trust.mu.Unlock()
 	if err := n.writeTrust(ctx, trustItem{At: now}); err != nil {
-		n.logError(ctx, "cannot record the last trusted instant", "", err)
+		n.logError(ctx, "cannot record the last trusted time", "", err)
 	}
 }
 
@@ -273,7 +273,7 @@ func (n *Node) recordLeap(ctx context.Context, hold *HoldError) {
 		return
 	}
 	if err := n.writeTrust(ctx, trustItem{At: hold.Trusted, LeaptTo: hold.Seen}); err != nil {
-		n.logError(ctx, "cannot record that the clock has leapt", "", err)
+		n.logError(ctx, "cannot record that the system clock has jumped", "", err)
 	}
 }
 

@@ -114,7 +114,7 @@ func (a *audit) reportCases() {
 		t := a.services[name]
 		a.report(view.AuditFinding{Check: view.CheckService, Count: t.count, Cases: t.cases, Message: i18n.Textf(
 			"số mục mà dịch vụ «%s» ghi dưới tên công chức, chỉ theo lời của dịch vụ ấy, là %d%s",
-			"entries that the service «%s» made under officers' names, on its word alone: %d%s",
+			"entries that the service «%s» made under officers' names, without their signing in: %d%s",
 			name, t.count, t.list(maxCases))})
 	}
 	if n := a.times.outOfOrder; n > 0 {

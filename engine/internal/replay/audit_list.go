@@ -50,7 +50,7 @@ func (a *audit) auditLists() error {
 		}
 		if taken.count > 0 {
 			a.reportRecord(view.CheckLists, r, &taken, i18n.Textf("nạp %q (%.12s) dưới tên hệ thống %q; số hồ sơ trong đó vốn thuộc hệ thống khác là %d",
-				"loaded %q (%.12s) as a list of the system %q; its dossiers that another system had listed: %d", l.File, l.Digest, l.System, taken.count))
+				"loaded %q (%.12s) as a list of the system %q; its cases that another system had listed: %d", l.File, l.Digest, l.System, taken.count))
 		}
 		a.verdict.Lists++
 	}

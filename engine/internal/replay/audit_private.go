@@ -206,7 +206,7 @@ func (a *audit) reportMissing() {
 	if t := &a.reworded; t.count > 0 {
 		a.report(view.AuditFinding{Check: view.CheckWording, Count: t.count, Cases: t.cases, Message: i18n.Textf(
 			"số hồ sơ đang hiện bằng lời văn khác lúc tiếp nhận, vì lời văn ấy không được chuyển sang cơ sở dữ liệu này, là %d%s",
-			"cases that are shown with other texts than they were opened with, because their wording did not come to this database: %d%s",
+			"cases that are shown with different texts than they were opened with, because their wording is missing from this database: %d%s",
 			t.count, t.list(maxCases))})
 	}
 }

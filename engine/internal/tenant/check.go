@@ -261,7 +261,7 @@ func (o *organisations) checkKeepsRight(file *organisation.File, by string) erro
 		return nil
 	}
 	return errs.New(errs.ErrInvalid, "không ai tự bỏ được quyền quản trị của mình: hãy giao quyền cho người khác, rồi để người đó thực hiện thay đổi này",
-		"nobody can give up their own administration: make somebody else an administrator, and let them make this change")
+		"you cannot remove your own administrator role: make somebody else an administrator, and let them make this change")
 }
 
 // strandedCaseWarnings warns of open cases that nobody can continue once a file is recorded, because their

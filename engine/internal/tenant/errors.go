@@ -140,7 +140,7 @@ func errHeld(hold *node.HoldError) *errs.Error {
 	return &errs.Error{
 		Kind: errs.ErrUnavailable, Noun: errs.NounTime, Message: view.ClockHold{Seen: hold.Seen, Trusted: hold.Trusted, Zone: hold.Zone}.Doubt(),
 		Hint: i18n.T("chỉnh lại đồng hồ của máy; nếu đồng hồ đúng thì quản trị viên xác nhận ngày giờ",
-			"put the machine's clock right or, if it is right, have an administrator confirm the date and time"),
+			"correct the system clock or, if it is right, ask an administrator to confirm the date and time"),
 		Err: errors.New("a program confirms them with ConfirmClock of package admin"),
 	}
 }

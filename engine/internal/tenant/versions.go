@@ -113,7 +113,7 @@ func (o *organisations) chooseVersions(file source.DistrictFile, local source.Lo
 		}
 		if !isAdopted && named != 0 && isAlone && !o.mayTakeAlone(p.Name, running[p.Name], named) {
 			warn(p.Name, "phiên bản %d của «%s» không được dùng, vì chỉ cấp quản lý mọi địa phương mới chọn được phiên bản; bỏ «version: %d» khỏi tệp",
-				"version %d of «%s» is not used, because only those who administer all districts choose versions; remove «version: %d» from the file", named, p.Name, named)
+				"version %d of «%s» is not used, because only an administrator of all districts can choose versions; remove «version: %d» from the file", named, p.Name, named)
 			named = 0
 		}
 		if isAdopted || named == 0 {

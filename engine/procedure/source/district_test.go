@@ -125,7 +125,7 @@ procedures: {sample: {version: 1, within: {legal: %s}}}
 	for limit, want := range map[string]string{
 		"5 working days": "",
 		"3 working days": "",
-		"2 working days": "x.yaml:6:44 procedures.sample.within.legal: C35 designed path «check → sign» takes «3 working days», more than clock «legal» allows «2 working days»; the clock binds, so shorten a step if you may",
+		"2 working days": "x.yaml:6:44 procedures.sample.within.legal: C35 the designed path «check → sign» takes «3 working days», but clock «legal» allows only «2 working days»; the clock applies, so shorten a step if you can",
 	} {
 		faults := District("x.yaml", []byte(strings.Replace(text, "%s", limit, 1))).Check(running, nil)
 		got := ""

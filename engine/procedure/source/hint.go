@@ -33,8 +33,8 @@ var (
 	hintTab         = i18n.T("thụt dòng bằng dấu cách, không dùng tab", "indent with spaces, not tabs")
 	hintUnquote     = i18n.T("viết số không có ngoặc kép", "write the number without quotes")
 	hintBool        = i18n.T("viết true hoặc false, không có ngoặc kép", "write true or false, without quotes")
-	hintSupplier    = i18n.T("tệp của thủ tục ấy có lỗi; chạy lint trên tệp đó", "its own file has faults; lint that file")
-	hintChild       = i18n.T("tệp của thủ tục con có lỗi; chạy lint trên tệp đó", "the child's own file has faults; lint that file")
+	hintSupplier    = i18n.T("tệp của thủ tục ấy có lỗi; chạy lint trên tệp đó", "its own file has errors; lint that file")
+	hintChild       = i18n.T("tệp của thủ tục con có lỗi; chạy lint trên tệp đó", "the child's own file has errors; lint that file")
 )
 
 func hintDidYouMean(name string) i18n.Text {
@@ -259,7 +259,7 @@ var syntaxTranslations = map[string]string{
 	"map key definition includes an implicit line break":                 "khóa bị ngắt dòng",
 	"found a tab character where an indentation space is expected":       "có dấu tab ở chỗ thụt dòng",
 	"found character '\t' that cannot start any token":                   "có dấu tab ở chỗ thụt dòng",
-	"the parser gave up":                                                 "tệp rối quá",
+	"the YAML cannot be parsed":                                          "tệp rối quá",
 }
 
 // translateSyntaxError returns the parser's message as "Vietnamese | English", the argument of

@@ -180,7 +180,7 @@ func (r *reader) buildDocument(f *ast.File) *node {
 
 // reportSyntax reports an error of the parser (C00).
 func (r *reader) reportSyntax(err error) {
-	pos, message := Position{1, 1}, "the parser gave up"
+	pos, message := Position{1, 1}, "the YAML cannot be parsed"
 	var e interface {
 		GetToken() *token.Token
 		GetMessage() string
