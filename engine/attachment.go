@@ -37,22 +37,22 @@ const OnPaper = "on_paper"
 
 // Attachment is an uploaded file.
 type Attachment struct {
-	// ID is the value for Command.Documents. Only the uploader can hand it in, unless the uploader is the operator.
+	// ID is the value for Command.Documents. Only the uploader can use the ID, unless the uploader is the operator.
 	// Anyone who has the ID can prove the attachment's content, so the ID must not appear in URLs or logs.
 	ID string
 	// Name is the file name given to [Attachment.Named], or "". It is personal data.
 	Name string
-	// Type is the media type that its first bytes show, if it is a picture or PDF, which browsers
-	// display without running anything, or that of an office document if its name says so.
-	// Otherwise it is "application/octet-stream".
+	// Type is the media type. Pictures and PDFs, which browsers display safely, are detected by
+	// their first bytes, and office documents also by name. Any other file is
+	// "application/octet-stream".
 	Type string
 	Size int64 // in bytes
-	// Inline is set if a browser may display it. Otherwise it must be offered as a download.
+	// Inline is set if a browser may display the file. Otherwise it must be offered as a download.
 	Inline bool
 }
 
-// Named returns the attachment with the name of its file, which the new ID carries into the command. Folders and
-// control characters are dropped, and only the last 200 characters are kept.
+// Named returns the attachment with a file name, which the new ID includes. Folders and control
+// characters are dropped, and only the last 200 characters are kept.
 func (a Attachment) Named(name string) Attachment {
 	a.ID, _, _ = strings.Cut(a.ID, ".")
 	if a.Name = cleanFileName(name); a.Name != "" {
@@ -96,16 +96,16 @@ type AttachmentFile struct {
 	io.ReadSeekCloser
 	// Case is the id of its case.
 	Case string
-	// SaveAs is the name under which to save it, such as "H29-261201-0001-form.docx", or
+	// SaveAs is the file name for a download, such as "H29-261201-0001-form.docx", or
 	// "…-card-2.jpg" for the second of several files. It names no person.
 	SaveAs string
 }
 
-// Upload stores an attachment, whose ID a command can then hand in. It reads r to its end, so the caller must enforce
-// any size limit; an error of r is returned unchanged, and nothing is stored. The file's name in the store reveals
-// nothing of its content. A retried command needs no new upload. An attachment that no command hands in within a day
-// is removed. A client for another time ([Client.At]) stores nothing, and the ID that it returns is valid only for
-// [Client.Options]. An officer who exceeds Config.UploadQuota gets ErrQuota.
+// Upload stores an attachment, whose ID a command can then refer to. It reads r to its end, so the caller must
+// enforce any size limit; an error of r is returned unchanged, and nothing is stored. The file's name in the
+// store reveals nothing of its content. A retried command needs no new upload. An attachment that no command
+// uses within a day is removed. A client for another time ([Client.At]) stores nothing, and the ID that it
+// returns is valid only for [Client.Options]. An officer who exceeds Config.UploadQuota gets ErrQuota.
 func (c *Client) Upload(ctx context.Context, r io.Reader) (Attachment, error) {
 	ctx, q, err := c.admitOutsiders().begin(ctx)
 	if err == nil {
@@ -331,9 +331,9 @@ func (c *call) checkAttachments(ctx context.Context, r *request) error {
 	return nil
 }
 
-// Attachment opens a file of a case. name is that of its document, such as "card", for the first file,
-// and "card.2" for the second. It needs the right to read personal values. It returns ErrNotFound
-// if there is no such file, if it was erased, or if it is not here, as in any audit copy.
+// Attachment opens a file of a case. name is the document's name, such as "card", for the first file,
+// and "card.2" for the second. It needs the right to read personal values. It returns ErrNotFound if
+// there is no such file, if it was erased, or if it is not stored here, as in an audit copy.
 func (c *Client) Attachment(ctx context.Context, ref, name string) (*AttachmentFile, error) {
 	ctx, q, err := c.admitOutsiders().beginCaseQuery(ctx)
 	if err != nil {

@@ -21,9 +21,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Case returns everything about a case: who holds it, what they owe, by when, what the caller can do next, its
-// values, documents, related cases, findings and journal. It reads the case's row once and its journal once. An
-// external case has the lines of its lists instead of a journal.
+// Case returns everything about a case: its holder, duty and due date, what the caller can do next,
+// its values, documents, related cases, findings and journal. It reads the case's row once and its
+// journal once. An external case has the lines of its lists instead of a journal.
 //
 // For an applicant it returns the summary without officers, the Progress, their own moves, and only the values,
 // documents and entries that came from them. They also get the documents of a move that issued the result or a
@@ -226,7 +226,7 @@ func (c *Client) Deadlines(ctx context.Context, ref, clock string) (doc view.Cas
 	return doc, err
 }
 
-// Journal yields the entries of a case after a sequence (0 for all), in order, as they were
+// Journal yields the entries of a case after a sequence number (0 for all), in order, as they were
 // hashed. They hold commitments in place of personal values. It stops at the first error.
 func (c *Client) Journal(ctx context.Context, ref string, after int64) iter.Seq2[casefile.Entry, error] {
 	return func(yield func(casefile.Entry, error) bool) {

@@ -26,10 +26,10 @@ type Identity struct {
 	Officer string
 	// Channel is recorded with each command. A program that embeds the engine leaves it empty.
 	Channel Channel `json:"Door"` // the key under which invitations and accounts store it
-	// Service is the program that asks, or nil. It must not be changed afterwards.
+	// Service is the calling program, or nil. It must not be changed afterwards.
 	Service *Service `json:",omitempty"`
-	// Applicant, in place of Officer, is the applicant for whom the Service acts: any id that it has for
-	// that person and for nobody else. It is personal, and is kept as Opening.Applicant is.
+	// Applicant, in place of Officer, is the applicant for whom the Service acts: any id that is
+	// unique to that person in the service. It is personal, and is kept as Opening.Applicant is.
 	Applicant string `json:"-"`
 }
 
@@ -74,15 +74,15 @@ type entryRef struct {
 	seq int64
 }
 
-// As returns a client for an officer or a service. It asks about their own district, now, in
-// Config.Language.
+// As returns a client for an officer or a service. By default it queries their own district
+// at the current time, in Config.Language.
 func (e *Engine) As(who Identity) *Client {
 	return &Client{engine: e, who: who, lang: e.config.Language, district: who.District}
 }
 
-// Operator returns a client that checks no right and may read everything, for whoever holds
-// the database anyway: a command line, a simulation, a test. It asks about all districts.
-// Only it may name the Actor of a command.
+// Operator returns a client with full access to all districts, for callers that can read
+// the database anyway: a command line, a simulation, a test. Only this client may set
+// Command.Actor.
 func (e *Engine) Operator() *Client {
 	return &Client{engine: e, who: Identity{Channel: e.config.OperatorChannel}, isOperator: true, lang: e.config.Language}
 }
@@ -90,18 +90,18 @@ func (e *Engine) Operator() *Client {
 // Language returns Config.Language, or its default.
 func (e *Engine) Language() i18n.Lang { return e.config.Language }
 
-// In returns a copy of the client whose responses are in the language l. Any language other than Vietnamese gives
-// English, also for reading typed numbers. A program in such a language words codes and their arguments itself;
-// cmd/motcua/docs/reference/codes.md lists them.
+// In returns a copy of the client whose responses are in the language l. Any language other than
+// Vietnamese gives English, also for reading typed numbers. A program in such a language translates
+// codes and their arguments itself; cmd/motcua/docs/reference/codes.md lists them.
 func (c *Client) In(l i18n.Lang) *Client {
 	next := *c
 	next.lang = l.Known()
 	return &next
 }
 
-// Within returns a copy of the client that asks about the district with that id, and those
-// that it continues. For "" it asks about all districts that the caller may see; a method
-// that needs one district then takes the caller's own, or the only one there is.
+// Within returns a copy of the client that is scoped to the lineage of a district. For ""
+// the scope is all districts that the caller may see; a method that needs a single
+// district then uses the caller's own, or the only one.
 //
 // Without Within, an officer's ref is looked up in their own district first, and then in
 // the others that they may see.
@@ -131,8 +131,8 @@ func (c *Client) AtEntry(ref string, seq int64) *Client {
 // WithRegisterCache returns a context for a request that calls clients many times. These
 // calls read each district's register at most once a second, instead of once each.
 //
-// If the caller was signed in under that context, by [Engine.Officers], and an epoch has begun since,
-// a command is an ErrUnavailable.
+// If the caller was signed in under that context, by [Engine.Officers], and an epoch has begun
+// since, commands fail with ErrUnavailable.
 func WithRegisterCache(ctx context.Context) context.Context { return node.WithRegisterCache(ctx) }
 
 func (c *Client) isRewound() bool { return !c.at.IsZero() || c.atEntry != nil }

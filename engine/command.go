@@ -32,10 +32,10 @@ const (
 	// AnswerFinding explains, in its Reason, all unanswered findings that name the officer or a
 	// unit that they head. It is possible even after the case has ended.
 	AnswerFinding = casefile.EventAnswer
-	// Remind reminds the holder, who sees it in their work list until they act. It is for a leader:
-	// the head of a unit that holds or held the case, or of any unit above. What a leader does
-	// moves no clock, is no work and removes no finding. The holder of an external case can be reminded
-	// too, without a Reason; they see it until a list shows the case with another unit, officer or status.
+	// Remind puts a reminder in the holder's work list until they act. It is for a leader: the head of
+	// a unit that holds or held the case, or of any unit above. A leader's actions change no clock, do
+	// not count as work and remove no finding. On an external case a reminder takes no Reason, and
+	// lasts until a list shows another unit, officer or status.
 	Remind = casefile.EventRemind
 	// AskExplanation is a leader's question, in the Reason, to Command.Officer; by default to the
 	// holder. The case is in that officer's work list until they Explain, even if it has ended.
@@ -51,18 +51,18 @@ const (
 	// leave. The auditor must have been appointed before the case was opened, or belong to another district. On the
 	// [CommandLine], any auditor may.
 	Admit = casefile.EventAdmit
-	// Exclude closes a case of a confidential procedure to Command.Officer for good. Whoever
-	// received or holds the case may do so, with a Reason.
+	// Exclude permanently bars Command.Officer from a confidential case. Whoever received or
+	// holds the case may do so, with a Reason.
 	Exclude = casefile.EventExclude
-	// Erase removes the personal value Command.Field from a case, and from the relatives that
-	// were given it. The head of the unit that holds or last held the case may erase, even after
-	// the case has ended. The journal records that the value existed and who erased it. The
-	// command's own Reason is never erased, so it must not name anyone. Earlier backups still
-	// have the value.
+	// Erase removes the personal value Command.Field from a case, and from the related cases
+	// that received a copy. The head of the unit that holds or last held the case may erase,
+	// even after the case has ended. The journal records that the value existed and who erased
+	// it. The command's own Reason is never erased, so it must not name anyone. Earlier backups
+	// still have the value.
 	Erase = casefile.EventErase
 	// Correct replaces the Values and Documents that the command gives, with a Reason. Like every
-	// correction it may become a request that waits for a head; [Client.Options] says so
-	// beforehand, and what it does to the deadlines.
+	// correction, it may need a head's confirmation. [Client.Options] shows this in advance, with
+	// the effect on the deadlines.
 	Correct = casefile.EventCorrect
 	// Void ends a case that was opened by mistake, with a Reason. If it was entered twice, the
 	// value [Twin] names the earlier case.
@@ -72,15 +72,15 @@ const (
 	// the documents that were requested. The children that its ending closed are reopened too. Its parent waits for
 	// it again; if the parent has moved on, that case gets a request, and returns only if its own head confirms.
 	Reopen = casefile.EventReopen
-	// ReceivedEarlier counts the clocks that reception started from the value [Stated], with a Reason. It is for an
-	// application that was received on paper; see also Opening.Received. If another version was in force then, the case
-	// migrates to it. If it cannot, the command is refused; void the case and enter it again.
+	// ReceivedEarlier backdates the clocks that started at reception to the value [Stated], with a Reason. It is
+	// for an application that was received on paper; see also Opening.Received. If another version was in force
+	// then, the case migrates to it. If it cannot, the command is refused; void the case and enter it again.
 	ReceivedEarlier = casefile.EventReceivedEarlier
-	// Confirm carries out the correction that waits for the actor, who is a head.
+	// Confirm carries out a pending correction. The actor is the head for whom it waits.
 	Confirm = casefile.EventConfirm
-	// Decline drops that correction, with a Reason. Whoever asked for it may do so too.
+	// Decline drops a pending correction, with a Reason. Whoever asked for it may do so too.
 	Decline = casefile.EventDecline
-	// Extend stands for the move of the current state that extends the clock Command.Field,
+	// Extend is an alias for the move of the current state that extends the clock Command.Field,
 	// whatever the procedure calls it. Without a Field it is the procedure's own move of that name.
 	Extend = "extend"
 )
@@ -102,19 +102,18 @@ const Reason = "reason"
 // Keys in Command.Values that only corrections take.
 const (
 	Twin   = casefile.TwinName   // for Void: the ref of the earlier case that this one duplicates
-	Stated = casefile.StatedName // a time in the past that the actor vouches for
+	Stated = casefile.StatedName // a past time that the actor attests
 )
 
 // Command is a request to change a case.
 //
 // Its id makes it idempotent. Sent again with the same content it returns the first
-// answer; with other content it fails with ErrConflict. Only accepted commands are
+// result; with other content it fails with ErrConflict. Only accepted commands are
 // remembered, so a refused id may succeed later.
 type Command struct {
-	// ID should be a UUID v7 ([Engine.NewID]) that is created before the first attempt and
-	// reused for retries. Any other text maps to a UUID. If it is empty, the engine creates one.
-	// Each officer, and each applicant of a [Service], has ids of their own, so two who both send "1" do not
-	// collide.
+	// ID should be a UUID v7 ([Engine.NewID]) that is created before the first attempt and reused for
+	// retries. Any other text maps to a UUID. If it is empty, the engine creates one. Each officer,
+	// and each applicant of a [Service], has a separate namespace of ids.
 	ID string
 	// Event is a move of the current state, or a built-in event such as Claim.
 	Event string
@@ -123,9 +122,9 @@ type Command struct {
 	Actor string
 	// For is the person whom the actor stands in for: an officer on leave, or Applicant.
 	For string
-	// Base is the Base of the case or the options from which the command was prepared. The command fails with
-	// ErrConflict if someone has acted on the case since, or if a restore has lost that state. An empty Base means
-	// the current state, whatever it is. It is refused for [Program], whose answer holds only for the input that it read.
+	// Base is for optimistic locking: the Base of the case or the options from which the command was
+	// prepared. The command fails with ErrConflict if someone has acted on the case since, or if a
+	// restore has lost that state. An empty Base skips the check, and is refused for [Program].
 	Base string
 	// Unit is the next holder if several units are bound to the role, or the receiver of Forward.
 	Unit string
@@ -141,12 +140,12 @@ type Command struct {
 	// district's local time if they have no offset). A blank value counts as absent. A value
 	// that is named like a clock is taken as one of Amounts.
 	Values map[string]string
-	// Typed says that a person typed Values. Numbers are then read as the client's language
-	// writes them, "1.250,5" or "1,250.5", and dates may be in the order of the district's calendar, "9/3/26". What
-	// cannot be read for certain is refused.
+	// Typed says that a person typed Values. Numbers are then read as the client's language writes
+	// them, "1.250,5" or "1,250.5", and dates may be in the order of the district's calendar,
+	// "9/3/26". Ambiguous input is refused.
 	Typed bool
-	// Documents maps the name of a document to the ID of a file that [Client.Upload] returned within the last day, to
-	// up to 60 such IDs in order with commas between them, or to [OnPaper]. A file can be handed in only once.
+	// Documents maps the name of a document to the ID of a file that [Client.Upload] returned within the last day,
+	// to an ordered, comma-separated list of up to 60 such IDs, or to [OnPaper]. A file can be used only once.
 	Documents map[string]string
 	// Lacks are the declared documents that a supplement request asks for.
 	Lacks []string
@@ -154,7 +153,7 @@ type Command struct {
 	// to 300 characters. The text is personal data. The case calls them "item-1", "item-2" and so on, and they are
 	// supplied under those names in Documents.
 	Items []string
-	// Finding is optional: the Finding.ID of one that AnswerFinding must cover, even if it has an
+	// Finding is optional: the ID of a finding that AnswerFinding must cover, even if it has an
 	// answer already.
 	Finding string
 	// Field is what Erase erases: the name or title of a field or document; Reason for all
@@ -163,7 +162,7 @@ type Command struct {
 	Field string
 	// Amounts says how much an extension adds, such as "5 working days", by clock ("visit"
 	// for the visit). The default is the most that the procedure allows. A date, such as
-	// "2026-04-30", stands for the amount that makes it the last day; if there is none, the
+	// "2026-04-30", selects the amount that ends on that date; if no amount does, the
 	// refusal names the nearest date that is possible.
 	Amounts map[string]string
 	// At is the time of the decision; zero means now. Only a store with a virtual clock
@@ -185,17 +184,18 @@ type Command struct {
 // Opening is a command that opens a case of a procedure. Its Event must be empty.
 type Opening struct {
 	Command
-	// Procedure is the procedure's name. The case gets the version that was in force in the district at the receipt
-	// that it counts from: now, Received, or that of the voided case which it replaces. A version that was withdrawn as
-	// faulty takes no case, and the one that replaced it is used. A superseded or abolished version still does.
+	// Procedure is the procedure's name. The case gets the version that was in force in the district at its
+	// time of receipt: now, Received, or that of the voided case which it replaces. If that version was
+	// withdrawn as faulty, its replacement is used. A superseded or abolished version can still be used.
 	Procedure string
-	// Key is the caller's own name for the case, such as "26/00123/FUL", or "". It is accepted
+	// Key is the caller's business key for the case, such as "26/00123/FUL", or "". It is accepted
 	// wherever a number is, and compared exactly. It has up to 128 bytes of printable text, and must
-	// not be one of the district's own case numbers. It can be neither changed nor erased, so it
-	// must not be personal.
+	// not be one of the district's own case numbers. It can be neither changed nor erased, so it must
+	// not be personal.
 	//
-	// A lineage has one case for each key. The same opening by the same actor returns the first result, until one of
-	// its values is erased. Any other is an ErrConflict. So the key replaces ID, which must be empty.
+	// A lineage has one case for each key. The same opening by the same actor returns the first
+	// result, until one of its values is erased. Any other opening fails with ErrConflict. The key is
+	// thus the idempotency key, and ID must be empty.
 	//
 	// A case that names a voided one in Follows takes over its key, unless it has a key of its own.
 	// A confidential case takes no key.
@@ -221,9 +221,9 @@ type Result struct {
 	Case     string
 	// Number is the case number that people use, such as "000.00.16.H29-261201-0001".
 	Number string
-	// Entry is the journal entry that the command made. Entry.To is the new state ("" if it is unchanged) and
-	// Entry.Holder the new holder. The engine may have added entries at once; [Client.Describe] includes them. An
-	// applicant is not told the holder's Officer.
+	// Entry is the journal entry that the command made. Entry.To is the new state ("" if it is
+	// unchanged) and Entry.Holder the new holder. The engine may have appended further entries;
+	// [Client.Describe] includes them. An applicant is not told the holder's Officer.
 	Entry casefile.Entry
 	// Replayed is set if the command had been accepted before.
 	Replayed bool

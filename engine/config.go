@@ -42,23 +42,23 @@ type Config struct {
 	// that ends in .yaml or .yml, in any folder. Open publishes the procedures, and refuses one that was
 	// changed without a new version.
 	//
-	// It loads a district's file only if the store lacks the district, or if the file's key revision (by default 1)
-	// is higher than any that the district has had. So an older replica undoes nothing. To have an edit of the file
-	// or its calendar take effect, raise the revision; until then Open warns through Log, or through slog's default
-	// logger. A procedure for which the file names no version follows Files: new cases get its highest version
-	// there that has taken effect by the time of Open, unless one was adopted with package admin. Open warns of a
-	// newer version that is unused.
+	// It loads a district's file only if the store lacks the district, or if the file's key revision
+	// (by default 1) is higher than any that the district has had. An older replica therefore cannot
+	// undo a change. To apply an edit of the file or its calendar, raise the revision; until then Open
+	// warns through Log, or through slog's default logger. A procedure for which the file names no
+	// version follows Files: new cases get its highest version there that has taken effect by the time
+	// of Open, unless one was adopted with package admin. Open warns of a newer version that is unused.
 	//
-	// A file that lists no officer leaves the staff to SetStaff of package admin: officers, heads and leave
-	// stay as they are, and so do the units that it does not name.
+	// If a district file lists no officer, SetStaff of package admin manages the staff: officers,
+	// heads and leave stay as they are, and so do the units that it does not name.
 	Files fs.FS
 	// Definitions are procedures as Go values, which are published like those of Files.
 	Definitions []*procedure.Definition
 	// Attachments stores the uploaded files. If it is nil, only the commitments to them are kept, which suits
 	// simulations.
 	Attachments store.Attachments
-	// UploadQuota is how many bytes of one officer's uploads may wait to be handed in; the default is
-	// DefaultUploadQuota. A file counts as at least a 512th of it. Each engine counts what it has received.
+	// UploadQuota limits the bytes that one officer has uploaded but not yet used in a command; the default
+	// is DefaultUploadQuota. Each file counts as at least 1/512 of the quota. Each engine counts separately.
 	UploadQuota int64
 	// Procedures returns the file of a procedure that the store does not hold yet. If there
 	// is none, it returns nil bytes or an error that matches fs.ErrNotExist. If Procedures
@@ -91,8 +91,8 @@ type Config struct {
 	// it is negative, Now decides and is always trusted: the store's clock is ignored, and a jump of the clock never
 	// causes a hold.
 	Skew time.Duration
-	// Log receives the failures that no caller sees, such as those of Run. The engine gives it no personal
-	// data, but a handler's error is logged as it is. If it is nil, they are discarded.
+	// Log receives the failures that no caller sees, such as those of Run. The engine gives it no
+	// personal data, but a handler's error is logged as it is. If Log is nil, failures are discarded.
 	Log *slog.Logger
 	// AccessLog, if set, receives a record of each read of personal values: who, through which channel, of which case.
 	AccessLog *slog.Logger
@@ -106,7 +106,8 @@ type Config struct {
 	// webhook. At most one of each kind may be given.
 	Plugins []Plugin
 	// HandlerTimeout is how long a handler of [Engine.On] or [Engine.Work] may take; the default is
-	// DefaultHandlerTimeout. Its context then ends. If it still does not return, it is left behind.
+	// DefaultHandlerTimeout. The handler's context then ends. A handler that still does not return
+	// is abandoned.
 	HandlerTimeout time.Duration
 	// Random supplies ids and salts; the default is crypto/rand. Any other source makes
 	// salts guessable, and is only for simulations that must be repeatable.

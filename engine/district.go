@@ -53,8 +53,8 @@ func (c *Client) District(ctx context.Context) (view.District, error) {
 }
 
 // Calendar returns the calendar in force in the client's district or, if version is not empty,
-// the one that journals name by it, if a district of the client has recorded it. It is shared,
-// and safe for concurrent use.
+// the calendar with that version, if one of the client's districts has recorded it. The
+// calendar is shared, and safe for concurrent use.
 func (c *Client) Calendar(ctx context.Context, version string) (*calendar.Calendar, error) {
 	ctx, q, err := c.beginRegisterQuery(ctx)
 	if err != nil {
@@ -89,16 +89,15 @@ func (c *Client) Calendar(ctx context.Context, version string) (*calendar.Calend
 	return nil, errs.New(ErrNotFound, "không địa phương nào từng dùng lịch «"+version+"»", "no district has ever used calendar «"+version+"»").About(NounCalendar)
 }
 
-// DistrictTitles returns the titles of all districts that answer, by id, for a sign-in page. It omits districts that
-// another continues. It reads no register, so it is fast however many districts there are. A district that another
-// engine has loaded appears within ten seconds. The result is shared and must not be changed.
+// DistrictTitles returns the titles of all reachable districts, by id, for a sign-in page. It omits districts
+// that another continues. It reads no register, so it is fast however many districts there are. A district
+// that another engine has loaded appears within ten seconds. The result is shared and must not be changed.
 func (e *Engine) DistrictTitles(ctx context.Context) (map[string]i18n.Text, error) {
 	return e.registry.Titles(ctx)
 }
 
-// Zone returns the local time of a district, in which people read and type times. For "" it
-// returns that of the first district by id, which serves for what concerns them all, or UTC if
-// the store has none. An unknown district is an ErrNotFound.
+// Zone returns the time zone of a district. For "" it returns the zone of the first district
+// by id, or UTC if the store has none. An unknown district is an ErrNotFound.
 func (e *Engine) Zone(ctx context.Context, district string) (calendar.Zone, error) {
 	zone, err := e.node.Zone(ctx, district)
 	if err != nil {

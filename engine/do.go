@@ -25,9 +25,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Do executes a command on a case. Whatever fell due before the command is settled first,
-// and stays committed even if the command is refused. When Do returns without an error,
-// the command's entry is durable. If the procedure refuses, the error is a [*RefusedError].
+// Do executes a command on a case. Timers that are due fire first, and their entries stay
+// committed even if the command is refused. When Do returns without an error, the command's
+// entry is durable. If the procedure refuses, the error is a [*RefusedError].
 func (c *Client) Do(ctx context.Context, ref string, cmd Command) (Result, error) {
 	return c.engine.observeCommand(ctx, cmd.Event, func() (Result, error) {
 		result, err := c.do(ctx, ref, cmd, (*call).findCaseToChange)
@@ -338,8 +338,8 @@ func (c *call) follow(ctx context.Context, r *request, earlier node.StoredCase) 
 }
 
 // Describe returns the response for a result: its entry, and the case as it was after that entry and those that the
-// engine added at once. It is separate from [Client.Do], so that a program which displays nothing avoids its cost. It
-// reads no case unless the result is a replay, is overdue, or is an opening, whose Notice names likely duplicates.
+// engine appended with it. It is separate from [Client.Do], so that a program which displays nothing avoids its cost.
+// It reads no case unless the result is a replay, is overdue, or is an opening, whose Notice names likely duplicates.
 func (c *Client) Describe(ctx context.Context, r Result) (doc view.Answer, err error) {
 	ctx, q, err := c.admitOutsiders().begin(ctx)
 	if err != nil {

@@ -85,22 +85,21 @@
 //     due time or one stated wait.
 //  4. Owner is not actor. Assignment and handover are entries of their own. Only a
 //     supplement returns a case to an officer: the one who asked for it.
-//  5. A statement is a function of the journal. Findings, due dates, counts and lists depend
-//     only on the journal, the register and a time, so every caller gets the same
-//     answer at any time. A finding that was refuted is no longer reported. When or
-//     whether a sweep ran makes no difference, and a query writes nothing.
+//  5. A statement is a function of the journal. Findings, due dates, counts and lists depend only
+//     on the journal, the register and a time, so every caller gets the same answer at any time. A
+//     refuted finding is no longer reported. When or whether timers were processed makes no
+//     difference, and a query writes nothing.
 //  6. Identical everywhere. A case is pinned to the identity of its procedure version.
 //     The same version with other content is refused. Only an entry of its own pins it to another.
-//  7. Acknowledged means durable, once. The same command id with the same content returns
-//     the first answer; with other content it is refused. Only accepted commands are
-//     remembered.
+//  7. Acknowledged means durable, once. The same command id with the same content returns the first
+//     result; with other content it is refused. Only accepted commands are remembered.
 //  8. Nothing is rewritten. Journals are append-only hash chains. They hold commitments to
 //     personal values; the values themselves are stored outside the chain. Each district's
 //     log and register are sealed by checkpoints that somebody else keeps.
 //
 // # How the laws are tested
 //
-//   - The same arguments give the same journal, byte for byte, whenever sweeps run:
+//   - The same arguments give the same journal, byte for byte, whenever timers are processed:
 //     property tests over the patterns of the language and every shipped procedure.
 //   - An acknowledged command is durable and takes effect once: kill -9, connections cut
 //     during COMMIT, and each call of the store failed or hung in turn (./test.sh crash).
@@ -116,9 +115,9 @@
 //
 // # Limits
 //
-// Findings read one case's journal, or a district's log for the habits of offices. What no
-// journal shows is listed as not measurable. Someone who rewrites a history with new hashes
-// is detected only by seals that a witness took before. The time limits and provisions
-// in the catalogue come from public sources; each file lists under unverified what no
-// lawyer has confirmed.
+// Findings read one case's journal, or a district's log for the habits of offices. What no journal
+// shows is listed as not measurable. Someone who rewrites a history with new hashes is detected
+// only by a seal, a signed checkpoint, that a witness saved earlier. The time limits and provisions
+// in the catalogue come from public sources; each file lists under unverified what no lawyer has
+// confirmed.
 package engine

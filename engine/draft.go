@@ -30,8 +30,8 @@ type draft struct {
 }
 
 // SaveDraft keeps a form that the caller has filled in for an event of a case, but not sent. A nil
-// form deletes the draft. Nobody else can read a draft. It is gone after a week, or when anything
-// in the case is erased.
+// form deletes the draft. Nobody else can read a draft. It is deleted after a week, or when
+// anything in the case is erased.
 //
 // The error is ErrInvalid for an event that is not among the case's next ones or a form of more
 // than 64 KiB, and ErrQuota if the caller has 50 other drafts.

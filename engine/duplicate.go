@@ -19,11 +19,11 @@ import (
 // maxNamesakes is how many cases with one name or scan are examined for a duplicate.
 const maxNamesakes = 200
 
-// Duplicates returns the sorted numbers of the cases that an opening would likely repeat: open cases of the same
-// procedure that have the same applicant's name or o.Applicant, whatever their case and diacritics, or that were
-// opened with a document whose first file is the same. It leaves out those whose applicant the caller may not read,
-// and the case that o.ID or o.Key has opened already. It changes nothing, and only people can tell whether it is the
-// same matter. Errors are as for [Client.Options].
+// Duplicates returns the sorted numbers of the cases that an opening would likely repeat: open
+// cases of the same procedure that have the same applicant's name or o.Applicant, ignoring letter
+// case and diacritics, or that were opened with a document whose first file is the same. It leaves
+// out those whose applicant the caller may not read, and the case that o.ID or o.Key has opened
+// already. It writes nothing, and its result is only a hint. Errors are as for [Client.Options].
 func (c *Client) Duplicates(ctx context.Context, o Opening) ([]string, error) {
 	ctx, q, err := c.beginCaseQuery(ctx)
 	if err != nil {

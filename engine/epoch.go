@@ -22,8 +22,8 @@ func (e *Engine) guard() node.Guard {
 
 // LostError is the cause of an ErrGone: a follower of a log has read entries that no longer exist.
 type LostError struct {
-	// Shared is the last position that the follower's history is known to share with this one. The
-	// follower must drop what it has read after that, and go on from there.
+	// Shared is the last position at which the lost log and the current log are known to agree.
+	// The follower must discard later entries and resume from there.
 	Shared view.FeedID
 }
 

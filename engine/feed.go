@@ -17,11 +17,10 @@ import (
 )
 
 // Feed returns at most limit entries of the log of the client's district, after a position (zero
-// for the beginning), in order. Positions count from 1 in commit order, so a
-// caller that continues from the last one misses nothing. Events have no personal values. A limit
-// below 1 is an ErrInvalid. The entries of confidential cases that are closed to the caller are left out,
-// so they see gaps in the positions.
-// A position that a restore or a failover has lost is an ErrGone.
+// for the beginning), in order. Positions count from 1 in commit order, so a caller that continues
+// from the last one misses nothing. Events have no personal values. A limit below 1 is an
+// ErrInvalid. The entries of confidential cases that the caller may not read are omitted, so
+// positions may have gaps. A position that a restore or a failover has lost is an ErrGone.
 //
 // A position belongs to one log: after a merger, follow each district of the lineage.
 func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events []view.Event, err error) {
@@ -81,9 +80,9 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 	return events, nil
 }
 
-// FeedStart returns where a follower goes on who has read the log of the client's district up to a
-// position: the same position in the current epoch. For nil it returns the end of the log. A
-// position that the log has lost, or has never had, is an ErrGone.
+// FeedStart returns the position from which to resume reading the log of the client's district:
+// the given position, in the current epoch. For nil it returns the end of the log. A position that
+// the log has lost, or has never had, is an ErrGone.
 func (c *Client) FeedStart(ctx context.Context, after *view.FeedID) (view.FeedID, error) {
 	ctx, q, err := c.begin(ctx)
 	if err != nil {

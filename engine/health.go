@@ -24,23 +24,24 @@ type Health struct {
 	Missing []string
 	// Failures counts the failures of the background work of [Engine.Run], including its jobs.
 	Failures int64
-	// Commits counts this engine's calls to commit a batch of changes, and CommitTime is what they
-	// have taken in all.
+	// Commits counts this engine's calls to commit a batch of changes, and CommitTime is their
+	// total duration.
 	Commits    int64
 	CommitTime time.Duration
 	// Planned are the dates of the district files that are not recorded yet, of all districts. They
 	// are read only on a virtual clock, where they tell when Advance is needed.
 	Planned []calendar.Date
-	// Backup describes the store if it is a backup that nobody has written to since.
+	// Backup describes the store if it is a backup that has not been written to since.
 	Backup store.Copy
 	// Parked are the cases that this engine's subscriptions have failed to handle, on any engine.
 	Parked []view.Parked
-	// DeadLetters are the cases with a message that the destination of such a subscription has rejected for good.
+	// DeadLetters are the cases with a message that the destination of such a subscription has
+	// rejected permanently.
 	DeadLetters []view.Parked
 }
 
-// Health returns the state of the store. It needs no district to answer, so it fails only if the
-// store does as a whole.
+// Health returns the state of the store. It fails only if the whole store is unavailable, not if
+// some districts are.
 func (e *Engine) Health(ctx context.Context) (h Health, err error) {
 	status := e.node.Status()
 	h = Health{IsVirtual: e.registry.IsVirtual, Missing: status.Missing, Failures: status.Failures}

@@ -32,7 +32,7 @@ type Migration struct {
 	// By is the administrator whom the entries name, by id or name, or "district:id" for one of another district or
 	// if there are several. Only [Engine.Operator] may set it. Any other client names its own officer.
 	By string
-	// Apply records the migration. Without it, Migrate only tells what would happen.
+	// Apply records the migration. Without it, Migrate is a dry run.
 	Apply bool
 	// Progress, if set, is called with the number of cases done so far.
 	Progress func(cases int)
@@ -42,10 +42,10 @@ type Migration struct {
 // caller administers. Each case gets one entry in a transaction of its own, so after an error or a crash a repeat
 // migrates the rest.
 //
-// Step, holder, values and counts stay. A running limit is counted again from its start; one that has run out does
-// not change. A case that does not fit the new version stays, with the reason; package casefile has the rules. The
-// response names the cases that the caller may see. It counts all cases, except confidential ones that are closed to
-// the caller or to m.By.
+// Step, holder, values and counts are unchanged. A running limit is counted again from its start; one
+// that has run out does not change. A case that does not fit the new version keeps its version, and
+// the response says why; package casefile has the rules. The response names the cases that the caller
+// may see. It counts all cases, except confidential ones that the caller or m.By may not read.
 //
 // An unknown version is ErrNotFound. Equal versions, a blank reason and States that do not fit the versions are ErrInvalid.
 func (c *Client) Migrate(ctx context.Context, m Migration) (view.Migration, error) {

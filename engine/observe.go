@@ -11,8 +11,8 @@ type Observation struct {
 	// Context is that of the command or of the handler, so it has the caller's trace. It may have ended.
 	Context context.Context
 	Kind    ObservationKind
-	// Name is the event of a command, or the name of a subscription as in [view.Parked]. A command
-	// that fails may have any text as its event, so that is no label for a metric.
+	// Name is the event of a command, or the name of a subscription as in [view.Parked]. A failed
+	// command may have any text as its event, so do not use that as a metric label.
 	Name string
 	// District and Case are ids. They are empty if a command failed before its case was found.
 	District, Case string
@@ -20,7 +20,7 @@ type Observation struct {
 	Seq int64
 	// Attempt counts the deliveries of an entry since it first failed, from 1. It is 0 for a command.
 	Attempt int
-	// Start is by this machine's clock, even if the store has a virtual one.
+	// Start comes from the system clock, even if the store has a virtual one.
 	Start    time.Time
 	Duration time.Duration
 	// Err is what the command or the handler returned. Its text may quote what the caller sent.

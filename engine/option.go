@@ -16,14 +16,13 @@ import (
 )
 
 // Options returns what the caller can do to a case now or, if ref is empty, how they can open a
-// case of o.Procedure. Each option has the form of its event, given what o has filled in so far.
-// One that is possible will be accepted once its form is complete; any other says why it would be
-// refused. A command must leave out whatever the form does not ask for.
+// case of o.Procedure. Each option has the form of its event, given what o has filled in so far. An
+// available option will be accepted once its form is complete; an unavailable one says why it would
+// be refused. A command must leave out whatever the form does not ask for.
 //
-// If o names an event, only that option is returned; one that the procedure does not know is a
-// [*RefusedError], and so is an officer's for an applicant. For the operator without an Actor, persons
-// are not checked. Options writes nothing, and ignores o.ID and o.At;
-// use [Client.At] for another time.
+// If o names an event, only that option is returned. An unknown event is a [*RefusedError], as is
+// an officer's event if an applicant asks. For the operator without an Actor, who may act is not
+// checked. Options writes nothing, and ignores o.ID and o.At; use [Client.At] for another time.
 func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.Options, err error) {
 	ctx, q, err := c.admitOutsiders().beginCaseQuery(ctx)
 	if err != nil {

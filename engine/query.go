@@ -50,12 +50,12 @@ type Query struct {
 	Settled      view.Period
 	SettledBy    string
 	OnTime, Late bool
-	// Circulating selects the open cases in which work came back, and Between those of them that are
-	// behind a [view.Loop], by the ids of its units. Each of these and Settled costs one more read
-	// for each case of the page.
+	// Circulating selects the open cases that are in a loop. Between narrows them to those of one
+	// [view.Loop], by the ids of its units. These filters and Settled each cost one more read for
+	// each case of the page.
 	Circulating bool
 	Between     [2]string
-	// External selects the external cases, which official systems keep, and Own selects our own cases.
+	// External selects the external cases, and Own selects the cases that motcua runs.
 	External, Own bool
 	// Due bounds Case.Due, Opened the opening, and Changed the last entry.
 	Due, Opened, Changed Span

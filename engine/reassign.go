@@ -16,13 +16,13 @@ type Reassignment struct {
 	// Actor is the leader who acts. [Engine.Operator] must set it, and no other client may name
 	// anybody but its own officer.
 	Actor string
-	// DryRun only tells what would move.
+	// DryRun only reports which cases would be reassigned.
 	DryRun bool
 }
 
-// Reassign sends [Assign] to each open case of r.From, the most urgent first. Each is decided and committed by
-// itself, so a refusal is listed and undoes nothing. No due date changes, and the time so far stays charged to
-// r.From. Cases that are confidential to the actor are neither moved nor mentioned.
+// Reassign sends [Assign] to each open case of r.From, the most urgent first. Each is decided and committed
+// separately, so a refusal is listed and affects no other case. No due date changes, and the time so far
+// stays charged to r.From. Cases that are hidden from the actor as confidential are skipped silently.
 //
 // It is safe to repeat, because a case that has moved is no longer r.From's. After an error some cases
 // may have moved, and a repeat moves the rest. An unknown officer is ErrNotFound.

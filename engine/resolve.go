@@ -24,8 +24,8 @@ type Scope struct {
 	Case string
 	// Officer is someone whose district is asked for.
 	Officer string
-	// Actor is the officer for whom [Engine.Operator] asks, by id or name, or "district:id". A confidential case that is
-	// closed to them does not exist. Any other client ignores it.
+	// Actor is the officer for whom [Engine.Operator] acts, by id or name, or "district:id".
+	// Confidential cases that this officer may not read are not found. Other clients ignore Actor.
 	Actor string
 }
 

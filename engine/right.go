@@ -61,7 +61,7 @@ const (
 	OpNotificationChoose Operation = "notification.choose"
 )
 
-// Reach is the extent of a right. Reaches are ordered from the narrowest to the widest.
+// Reach is the scope of a right. Reaches are ordered from the narrowest to the widest.
 type Reach uint8
 
 // The reaches.
@@ -93,10 +93,10 @@ type Right struct {
 	Administrator Reach
 }
 
-// Rights is the complete table of permissions. In a district where they have no post, an
-// officer may perform only the operations with ReachEverywhere. One right also goes with a role of
-// its own: OpCaseExternal with [organisation.ListKeeper]. A [Service] has only a part of these rights.
-// Every check reads this table, so it must not be changed.
+// Rights is the complete table of permissions. In a district where they have no post, an officer
+// may perform only the operations with ReachEverywhere. The role [organisation.ListKeeper] also
+// grants OpCaseExternal. A [Service] has only a part of these rights. Every check reads this table,
+// so it must not be changed.
 var Rights = []Right{
 	{OpProcedureShow, i18n.T("Xem thủ tục, phiên bản, nơi áp dụng", "See procedures, their versions, and where they run"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
 	{OpProcedureLint, i18n.T("Kiểm tra tệp thủ tục", "Check a procedure file"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
@@ -154,8 +154,8 @@ func findRight(op Operation) *Right {
 }
 
 // Can returns nil if the caller may perform op in the client's district, and otherwise an
-// ErrDenied with the reason. If the client has no one district, the right is needed in all.
-// officer is whose work, token or name it concerns, or "" for the caller's own.
+// ErrDenied with the reason. If the client covers several districts, the right is needed in
+// each. officer is whose work, token or name it concerns, or "" for the caller's own.
 //
 // Every method checks its own right, so Can is for showing or hiding a link, and for packages
 // that keep data of their own. Whether a move is allowed is the procedure's decision; see

@@ -11,11 +11,11 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// Officers says who serves in districts, by the district's id. It is for code that signs people
+// Officers holds the roster of each district, by district id. It is for code that signs people
 // in, which has no [Identity] yet.
 type Officers map[string]Roster
 
-// Roster is who serves in one district. Its values are shared and must not be changed.
+// Roster is the staff of one district. Its values are shared and must not be changed.
 type Roster struct {
 	// Title is the district's title, or its id if it has none.
 	Title i18n.Text
@@ -25,21 +25,21 @@ type Roster struct {
 	People map[string]organisation.Person
 	// Timeline has the units and posts at any time.
 	Timeline *organisation.Timeline
-	// Epoch is the id of the district's latest epoch that has signed everybody out, or "". A credential from another
-	// epoch may have been revoked in the hours that were lost; see package backup.
+	// Epoch is the id of the district's latest epoch that has signed everybody out, or "". A credential
+	// from another epoch may have been revoked in the history that was lost; see package backup.
 	Epoch string
 	// Zone is the district's local time.
 	Zone calendar.Zone
 }
 
-// HasServedSince reports whether an officer has had a post without a break from the time since until now. Nobody
-// serves in the zero Roster.
+// HasServedSince reports whether an officer has had a post without a break from the time since
+// until now. It is false for the zero Roster.
 func (r Roster) HasServedSince(officer string, since time.Time) bool {
 	return r.Timeline != nil && r.Timeline.HasServedSince(officer, since)
 }
 
-// Officers returns the roster of a district, or of all districts that answer for "". An unknown district has none.
-// For "" it reads every register; [Engine.DistrictTitles] is cheaper.
+// Officers returns the roster of a district, or of all reachable districts for "". An unknown
+// district has none. For "" it reads every register; [Engine.DistrictTitles] is cheaper.
 func (e *Engine) Officers(ctx context.Context, district string) (all Officers, err error) {
 	districts := []string{district}
 	if district == "" {

@@ -54,10 +54,10 @@ func (e *Engine) runOnce(ctx context.Context, summaryLag time.Duration) error {
 // Advance moves a virtual clock forward to a time, records the district files that are planned up to then, and does
 // all the work that is due by then. Handlers get what was committed before the clock moves.
 //
-// If the engine has handlers or webhooks, it stops on the way at each timer, and whenever a parked case
-// is to be tried again. So they run at the times at which they would on a real clock. After 100 retries,
-// each wait for the next is at least twice as long as the last, so that a handler that always fails does
-// not make a long jump slow.
+// If the engine has handlers or webhooks, Advance stops at each timer and each retry of a parked
+// case, so that handlers run at the same times as on a real clock. After 100 retries, each wait for
+// the next is at least twice as long as the last, so that a handler that always fails does not make
+// a long jump slow.
 //
 // It leaves summaries to [Engine.RunOnce] or [Engine.Run]; until then, queries compute what the summaries lack. It
 // returns ErrInvalid for a store without a virtual clock.

@@ -19,18 +19,18 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Sample draws cases by a rule that anybody can repeat: of those that match a query, the Size whose SHA-256 of the
-// seed, a newline and the case number is lowest, in that order. External cases are left out. A seal covers the
-// numbers, so a sample with a later seed cannot be steered.
+// Sample draws a reproducible random sample of the cases that match a query. It ranks them by the
+// SHA-256 of the seed, a newline and the case number, and takes the lowest Size, in that order. External
+// cases are omitted. A seal covers the numbers, so a sample with a later seed cannot be manipulated.
 type Sample struct {
 	Size int
 	Seed string
-	// UpTo, unless empty, draws only from these districts, and from the cases that the first so many
-	// entries of their logs opened, as a seal gives them. Then a query may filter by what changes, such as
-	// the state, only if the client asks about the past.
+	// UpTo, unless empty, maps districts to log lengths, as in a seal. Only cases opened within those
+	// entries are drawn. A query may then filter by changing data, such as the state, only if the
+	// client asks about the past.
 	UpTo map[string]int64
-	// Seals, if any, set UpTo for their districts. The draw is ErrConflict unless the logs begin with
-	// what they cover.
+	// Seals, if any, set UpTo for their districts. The draw fails with ErrConflict if a log does not
+	// match its seal.
 	Seals []seal.Checkpoint
 }
 

@@ -25,17 +25,17 @@ import (
 //   - For Identity.Officer it opens, moves, lists and reads cases as that officer may.
 //   - For Identity.Applicant it opens cases, and makes the moves that are the applicant's. It sees
 //     only the cases that a service of its name opened for that applicant; see [Client.Case].
-//   - For nobody it does its Tasks, as the [Program]: it lists them with Query.Task, and makes their moves.
-//     It sees only the cases that have come to one of them, and reads their personal values only while
-//     they wait there.
+//   - With neither, it is a worker for its Tasks, as the [Program]: it lists them with Query.Task,
+//     and makes their moves. It sees only the cases that have come to one of them, and reads their
+//     personal values only while they wait there.
 //
-// No other case exists for it: none of another procedure, no confidential case and no external case. It never audits
-// or administers, whoever its officer is, and gets no report and no feed. It has no rights once another district
-// continues its own, because nobody authorised it to act for that district's officers.
+// A service cannot see confidential cases, external cases or those of other procedures. It never audits
+// or administers, whoever its officer is, and gets no report and no feed. It has no rights once another
+// district continues its own, because nobody authorised it to act for that district's officers.
 type Service struct {
 	// Name is journalled with its commands, so it must not be personal. It must not be empty.
 	Name string
-	// Procedures are the names of those whose cases it deals with. Empty means none.
+	// Procedures names the procedures whose cases the service may access. Empty means none.
 	Procedures []string
 	// Tasks are the names of the tasks that it does.
 	Tasks []string

@@ -24,7 +24,7 @@ import (
 type SlipQuery struct {
 	Kind view.SlipKind
 	// Case is a ref. Entry is the entry that issued the slip, or 0 for the latest one. The
-	// control sheet needs no Entry, and the register neither.
+	// control sheet needs no Entry, and the register needs neither Case nor Entry.
 	Case  string
 	Entry int64
 	// From and Until select the cases of the register: those that the client's district received
@@ -148,9 +148,9 @@ func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptC
 	return view.ReceiptCode{Number: d.Number, Code: code}, err
 }
 
-// Receipt returns, in a language, what anybody may know of a case who has the number and the code on its receipt. An
-// unknown number and a wrong code both give ErrUnauthenticated. A front end that is open to the public must limit the
-// attempts for each [ReceiptKey], as package access does.
+// Receipt returns, in a language, the public status of a case, given the number and the code on its
+// receipt. An unknown number and a wrong code both give ErrUnauthenticated. A front end that is
+// open to the public must limit the attempts for each [ReceiptKey], as package access does.
 //
 // The number may be written as the receipt prints it ("Số: H29-261201-0001/TNHS"), in any case, with
 // any spaces and dashes, and without the office's code if only one office has such a number. The
@@ -210,7 +210,7 @@ func splitReceiptNumber(typed string) (office, end string) {
 }
 
 // ReceiptKey returns at most ten bytes that are the same for every way to write a number that
-// [Engine.Receipt] accepts, so that another spelling wins a guesser no further attempts.
+// [Engine.Receipt] accepts, so that another spelling cannot bypass the limit on attempts.
 func ReceiptKey(number string) string {
 	_, end := splitReceiptNumber(number)
 	return end

@@ -39,11 +39,11 @@ var subscriptionName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$`)
 // has no personal values or reasons. It is in Config.Language, and names the findings that its entry
 // proves. It may be of a confidential case; see Event.IsConfidential.
 //
-// The name, of up to 64 letters, digits, dots, hyphens and underscores, is the subscription's place in
-// the store. A new name starts with the next commit. A known name goes on where it stopped, so nothing
-// is missed while the program is down. Handlers are called by [Engine.Run], [Engine.RunOnce] and
-// [Engine.Advance], and must call none of them. Engines that share a store divide the districts of a
-// name among those that have subscribed to it.
+// The name identifies a durable subscription, and has up to 64 letters, digits, dots, hyphens and
+// underscores. A new subscription starts with the next commit. An existing one resumes where it
+// stopped, so no event is missed while the program is down. Handlers are called by [Engine.Run],
+// [Engine.RunOnce] and [Engine.Advance], and must call none of them. Engines that share a store
+// divide the districts of a name among those that have subscribed to it.
 //
 // Each event is delivered at least once, and those of a case in order. After a crash a case may begin
 // again at an earlier event; a repeat has the same Event.ID. Handlers that take more than a few
@@ -60,14 +60,14 @@ var subscriptionName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$`)
 //   - An [errs.RejectedError] makes the event a dead letter, which the case shows. The case's later events follow.
 //   - Any other error, a panic, or outlasting Config.HandlerTimeout parks only this case.
 //
-// The event of a parked case is tried again after 5 seconds, then twice as long each time up to an hour, and is never
-// dropped. Its later events wait. [Engine.Health] lists parked cases and dead letters, and [Engine.Retry] tries them at
+// The event of a parked case is retried with exponential backoff from 5 seconds to an hour, and is never dropped.
+// Its later events wait. [Engine.Health] lists parked cases and dead letters, and [Engine.Retry] tries them at
 // once. The error's text is stored, and goes as it is to Config.Log and Health, so it must hold no personal data.
 //
 // No handler is called for a district that awaits approval after a restore; see package backup. Its
 // events wait, and are delivered after the approval.
 //
-// A malformed name is an ErrInvalid, and one that this engine has already an ErrConflict.
+// A malformed name is an ErrInvalid, and a name already subscribed on this engine an ErrConflict.
 func (e *Engine) On(ctx context.Context, name string, h func(context.Context, view.Event) error) error {
 	if err := checkSubscription(name, h == nil); err != nil {
 		return err
@@ -225,10 +225,10 @@ func (e *Engine) reportDelivery(ctx context.Context, name string, d node.Deliver
 	}
 }
 
-// Retry ends the pause of a subscription, and makes its parked cases and dead letters due, whichever engine has it.
-// A case with a dead letter begins again at the rejected event. name is that of [Engine.On], or the task of
-// [Engine.Work]. Running engines try them within Config.Poll. If this engine does not run, it tries those of its own
-// before it returns. A name without parked cases or dead letters is no error.
+// Retry resumes a paused subscription on any engine, and schedules its parked cases and dead letters for an
+// immediate retry. A case with a dead letter restarts at the rejected event. name is the name given to
+// [Engine.On], or the task of [Engine.Work]. Running engines retry within Config.Poll. If this engine is not
+// running, it retries its own subscription before it returns. It is not an error if there is nothing to retry.
 func (e *Engine) Retry(ctx context.Context, name string) error {
 	parked, parkedErr := e.registry.Parked(ctx, "")
 	letters, lettersErr := e.registry.DeadLetters(ctx, "")

@@ -18,10 +18,10 @@ import (
 
 // Limits of [Engine.Supply].
 const (
-	// MaxSupplyFileSize is the most bytes of one file, and MaxSupplyFiles the most files of one call.
+	// MaxSupplyFileSize limits the bytes of one file, and MaxSupplyFiles the files of one call.
 	MaxSupplyFileSize = 20 << 20
 	MaxSupplyFiles    = 20
-	// MaxSupplySize is the most bytes of one case that may wait to be handed in, those of failed calls included.
+	// MaxSupplySize limits the bytes uploaded for one case but not yet used, including failed calls.
 	MaxSupplySize = 200 << 20
 )
 
@@ -32,9 +32,9 @@ type Upload struct {
 	Content        io.Reader
 }
 
-// Supply hands in the documents that a case lacks, for whoever has its number and its code; see [Engine.Receipt],
-// also for the limit on attempts. It makes the applicant's own move of the procedure, and returns the progress after
-// it. files is not read unless the code is right and the case has [view.Progress.Uploads].
+// Supply submits the documents that a case lacks, for whoever has its number and its code; see [Engine.Receipt],
+// also for the limit on attempts. It makes the applicant's own move of the procedure, and returns the progress
+// after it. files is not read unless the code is right and the case has [view.Progress.Uploads].
 //
 // base is the Base of the progress that the applicant saw, or "" for the current one. If somebody has acted on the
 // case since, the error is ErrConflict, because the files may answer an earlier request.

@@ -17,7 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// DefaultUploadQuota is how many bytes of one officer's uploads may wait to be handed in.
+// DefaultUploadQuota is the default of Config.UploadQuota, in bytes.
 const DefaultUploadQuota = 512 << 20
 
 // minUploadShare is the part of the quota that even the smallest file takes, so that the number of

@@ -23,21 +23,20 @@ const (
 	maxTaskRuns = 3
 )
 
-// Work has a handler do a task: the step of every case that is in a state with that task, those that
-// wait already included. The handler gets the case with its personal values, and returns one of the
-// state's moves "by: program", with its values. The engine sets the command's ID, Base and Actor,
-// which is [Program].
+// Work registers a worker for a service task. The handler is called for every case in a state with
+// that task, including cases that are already waiting. The handler gets the case with its personal
+// values, and returns one of the state's moves "by: program", with its values. The engine sets the
+// command's ID, Base and Actor, which is [Program].
 //
-// The move lands once, but the handler may run again: after a crash, after a failure, or if somebody
-// changed the case while it ran. Give Case.TaskID to other systems as the key that makes a repeat
-// harmless. If the case has left the state meanwhile, the result is dropped.
+// The move is committed once, but the handler may run again: after a crash, after a failure, or if
+// somebody changed the case while it ran. Give Case.TaskID to other systems as an idempotency key.
+// If the case has left the state meanwhile, the result is dropped.
 //
 // A failure, or a move that the procedure refuses, parks the case as in [Engine.On], under the name
 // "task:" and the task. A dead letter is deleted when a later run succeeds. The error's text is
-// stored and logged, so it must quote no personal value.
-// The limit is the state's own: when its move "after: expiry" is taken, the attempts end. The time
-// in the state is charged to no officer. A task that no published version of a procedure has is an
-// ErrNotFound. All else, and the other errors, are as for On.
+// stored and logged, so it must quote no personal value. Retries end when the state's time limit
+// fires its move "after: expiry". The time in the state is charged to no officer. A task that no
+// published version of a procedure has is an ErrNotFound. Everything else is as for On.
 func (e *Engine) Work(ctx context.Context, task string, h func(context.Context, view.CaseDetail) (Command, error)) error {
 	if err := checkSubscription(task, h == nil); err != nil {
 		return err

@@ -85,8 +85,8 @@ func Load(name string) ([]byte, error) {
 	return catalogue.load(name)
 }
 
-// Mapping returns the file that maps the log of a foreign system to cases of the named
-// procedure. The error is an *UnknownError.
+// Mapping returns the file that maps the log of another system to cases of the named procedure. The
+// error is an *UnknownError.
 func Mapping(name string) ([]byte, error) { return mappings.load(name) }
 
 // Districts returns the names of the sample districts, sorted.
@@ -108,8 +108,8 @@ func District(name string) ([]byte, error) { return districts.load(name) }
 // Calendars returns the names of the shipped calendars, sorted.
 func Calendars() []string { return calendars.names() }
 
-// Calendar returns a shipped calendar: a version of Viet Nam's national calendar, "england"
-// for England and Wales, or plain weekdays for foreign logs. The error is an *UnknownError.
+// Calendar returns a shipped calendar: a version of Viet Nam's national calendar, "england" for
+// England and Wales, or plain weekdays for imported event logs. The error is an *UnknownError.
 func Calendar(name string) (*calendar.Calendar, error) {
 	if c, ok := parsed.Load(name); ok {
 		return c.(*calendar.Calendar), nil

@@ -23,8 +23,8 @@ func skeleton(kind, name string, l i18n.Lang, replacements ...string) []byte {
 	return []byte(strings.NewReplacer(append(replacements, "NAME", name)...).Replace(string(b)))
 }
 
-// Skeleton returns a commented procedure file in the short form to start from, which has no faults. Its comments
-// are in one language and its texts in both.
+// Skeleton returns a commented procedure file in the short form to start from, which has no errors or warnings.
+// Its comments are in one language and its texts in both.
 func Skeleton(name string, l i18n.Lang) []byte { return skeleton("procedure", name, l) }
 
 // PlainSkeleton is [Skeleton] for another country: in English, and without the template of Vietnamese law.
@@ -93,9 +93,9 @@ func ZonedCalendarSkeleton(name string, l i18n.Lang, first int, zone string) ([]
 	return b, err
 }
 
-// DistrictSkeleton returns the commented file of a small ward that uses the named calendar and
-// runs the given procedures, or certified copies if none are given. Each role is bound to the
-// unit that its name suggests, so the file loads without changes.
+// DistrictSkeleton returns the commented file of a small district that uses the named calendar and
+// runs the given procedures, or certified copies if none are given. Each role is bound to the unit
+// that its name suggests, so the file loads without changes.
 func DistrictSkeleton(name string, l i18n.Lang, calendar string, runs ...*procedure.Definition) []byte {
 	if len(runs) == 0 {
 		b, _ := Load("certified-copy") // embedded: cannot fail

@@ -5,12 +5,12 @@
 //	err = report.Save("procedures")
 //
 // Columns are found by the meaning of their headings, in any order. Published numbers are never
-// changed. Whatever had to be interpreted, or could not be used, is named among the problems of
-// its procedure, and a table that cannot become a procedure is named with the reason.
+// changed. The report lists each interpretation, each unusable value, and each table that was left
+// out, with the reason.
 //
-// Who acts becomes a role of the form rank@body. Each wording that no published procedure has is
-// listed with its proposed role, for somebody to confirm. A table that has the code and level of a
-// published procedure becomes its next version.
+// The text that names a step's actor, its wording, becomes a role of the form rank@body. Each
+// wording that no published procedure uses is listed with its proposed role, for somebody to
+// confirm. A table that has the code and level of a published procedure becomes its next version.
 package annex
 
 import (
@@ -29,7 +29,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Options holds what an annex may not say itself. All fields are optional.
+// Options supplies what an annex may leave out. All fields are optional.
 type Options struct {
 	// Lang is the language of the report.
 	Lang i18n.Lang
@@ -67,7 +67,7 @@ type Procedure struct {
 	Index int `json:"-"`
 	// Title is as written.
 	Title string `json:"title"`
-	// Name is the name of the procedure, and Level is "commune", "province", or "" if nothing tells.
+	// Name is the name of the procedure, and Level is "commune", "province", or "" if unknown.
 	Name  string `json:"name"`
 	Level string `json:"level"`
 	// Amends is the published version on which it builds, or 0 for a new procedure. IsUnchanged reports that the table
@@ -87,7 +87,7 @@ type Procedure struct {
 	Problems []string `json:"problems"`
 	// NeedsBody reports that some rows name no body, so that Options.Body would change their roles.
 	NeedsBody bool `json:"needs_body,omitempty"`
-	// UnusedColumns are the headings of the columns that were not taken over.
+	// UnusedColumns are the headings of the columns that were not imported.
 	UnusedColumns []string `json:"unused_columns,omitempty"`
 }
 
@@ -104,7 +104,7 @@ type LeftOut struct {
 	Why  string `json:"why"`
 }
 
-// MaxFile is the most bytes that [Read] accepts.
+// MaxFile is the largest file that [Read] accepts, in bytes.
 const MaxFile = office.MaxFile
 
 // maxTables is above the number of procedures in a whole province.
@@ -231,7 +231,7 @@ func writeNew(file string, text []byte) (bool, error) {
 	return true, errors.Join(err, f.Close())
 }
 
-// UnusedColumns lists the headings of the columns that any table has and that were not taken over, or returns "".
+// UnusedColumns lists the headings of the columns that any table has and that were not imported, or returns "".
 func (r *Report) UnusedColumns() string {
 	var all []string
 	for _, p := range r.Procedures {

@@ -329,7 +329,7 @@ func (t *table) checkOwners() (needsBody bool) {
 type Wording struct {
 	// Key identifies it in [Options.Answers].
 	Key string `json:"-"`
-	// Written is the text, and Line is where it first stands.
+	// Written is the text, and Line is where it first occurs.
 	Written string `json:"written"`
 	Line    int    `json:"line"`
 	// Tables has the Procedure.Index of each row with this wording.

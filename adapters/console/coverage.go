@@ -55,7 +55,7 @@ type wardGroup struct {
 	More               int
 }
 
-// The rows of a section, and the wards of a group, that are shown at first.
+// The rows of a section, and the districts of a group, that are shown at first.
 const (
 	coverageRows  = 10
 	coverageWards = 3

@@ -13,8 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Limits on the expanded rows, so that an ordinary ward fits on one A4 sheet. Further
-// rows are collapsed: they can be expanded on screen, and are only counted in print.
+// Limits on the expanded rows, so that an ordinary district fits on one A4 sheet. Further rows are
+// collapsed: they can be expanded on screen, and are only counted in print.
 const (
 	worklistRows    = 5  // in one officer's worklist
 	allWorklistRows = 10 // in all worklists together
@@ -23,8 +23,8 @@ const (
 	columnRows      = 3  // in a narrow column
 )
 
-// RenderDailyReport writes the morning digest as one self-contained HTML file. Any language
-// other than English means Vietnamese.
+// RenderDailyReport writes the daily report as one self-contained HTML file. Any language other
+// than English means Vietnamese.
 func RenderDailyReport(w io.Writer, m *externallist.DailyReport, l i18n.Lang) error {
 	return execute(w, "daily_report.html", l, newDailyReportPage(view.NewDailyReport(m), l, false))
 }
@@ -321,15 +321,15 @@ func (b *dailyReportBuilder) changedExternalCase(code string, from externallist.
 	return d
 }
 
-// UnreadableFile is a file that could not be read as a list of dossiers.
+// UnreadableFile is a file that could not be read as a list of cases.
 type UnreadableFile struct {
 	File    string
 	Columns []string  // the headings that were found; empty if there is no table
 	Reason  i18n.Text // shown if Columns is empty
 }
 
-// RenderUnreadable writes the page that replaces the morning digest when a file cannot
-// be read. It shows the columns found and needed, and how to map an unknown one.
+// RenderUnreadable writes the page that replaces the daily report when a file cannot be read. It
+// shows the columns found and needed, and how to map an unknown one.
 func RenderUnreadable(w io.Writer, u UnreadableFile, l i18n.Lang) error {
 	return execute(w, "daily_report_unreadable.html", l, struct {
 		File, Why string

@@ -6,7 +6,7 @@ import (
 	"path"
 )
 
-// DemoSpeed is how many times as fast as real time the working time of a demo passes.
+// DemoSpeed is the speed of a demo's working time, as a multiple of real time.
 const DemoSpeed = 20
 
 // DemoClock is the fast clock of a demo, which visitors can pause. It must be safe for concurrent use.

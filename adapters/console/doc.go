@@ -1,14 +1,13 @@
-// Package console renders motcua's pages for browsers. It holds no rules and assigns no
-// blame: what a page says comes from the engine and from package view.
+// Package console renders motcua's pages for browsers. Their content comes from the engine and from
+// package view.
 //
 //	h, err := console.New(eng, console.Config{Access: people, Caller: httpapi.Caller})
 //	err = console.RenderDailyReport(file, m, i18n.VI)
 //
-// [New] returns the pages for signed-in officers: their desk, a case with its history
-// and printable slips, the reception, the overview of districts, the audit, and
-// procedures with an editor and trial runs. It also serves the public look-up of a
-// receipt, the set-up of the first ward, the ward's guide and the documentation. [RenderDailyReport] writes the
-// morning digest as one self-contained file that names no citizen.
+// [New] returns the pages for signed-in officers: their desk, a case with its history and printable slips, the
+// reception, the overview of districts, the audit, and procedures with an editor and trial runs. It also serves
+// the public look-up of a receipt, the set-up of the first district, the ward's guide and the documentation.
+// [RenderDailyReport] writes the morning digest as one self-contained file that names no citizen.
 //
 // Pages work without JavaScript and load nothing from other hosts, which their
 // Content-Security-Policy enforces.

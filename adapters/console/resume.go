@@ -17,7 +17,7 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
-// Limits on the forms that wait for a sign-in. No one officer can use up the room of all.
+// Limits on the forms that wait for a sign-in. No one officer can use up the shared capacity.
 const (
 	heldFormLife     = time.Hour
 	maxHeldBytes     = 4 * maxOwnHeldBytes

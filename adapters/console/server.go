@@ -32,8 +32,7 @@ type Config struct {
 	// IsInternal says that only officers can open the pages. Slips then tell applicants whom to ask in
 	// place of an address, and /admin says so.
 	IsInternal bool
-	// Systems maps the names of official systems to their URLs, for links from watched
-	// dossiers.
+	// Systems maps the names of official systems to their URLs, for links from external cases.
 	Systems map[string]string
 	// Export, if set, writes a download for auditors, without applicants' data. The format is
 	// "xes" for the journals of a district, or "db" for an audit copy of it, or of all districts for "".

@@ -195,7 +195,7 @@ type AnalysisOptions struct {
 	// Calendar, if set, adds working time to the figures.
 	Calendar *calendar.Calendar
 	Local    calendar.Zone // for times without an offset
-	Deadline string        // the attribute with the due; "case:" selects one of the case
+	Deadline string        // the attribute with the due date; "case:" selects one of the case
 	Only     *string       // if set, the only case to analyse, in detail
 	// Row, if set, is called for each case and each rule; r is the rule's index in Units.
 	Row func(r int, row CaseRow) error

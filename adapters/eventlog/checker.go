@@ -17,7 +17,7 @@ import (
 // field means that the log has no such information, and the checker skips that check.
 type observedEvent struct {
 	Activity string    // the log's own name for the event, for the report
-	At       time.Time // zero if the log has no instant
+	At       time.Time // zero if the log has no time
 	// Events are the moves that it may stand for; the first one that the current state has is
 	// used. State is the state afterwards. If both are empty, the activity is unmapped.
 	Events []string

@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// DeviationKind is the way in which an event of a foreign log deviates from the procedure.
+// DeviationKind is the way in which an event of an imported log deviates from the procedure.
 type DeviationKind string
 
 // The kinds of deviation. An event has at most one.
@@ -62,8 +62,8 @@ type checkReport struct {
 	Unchecked       int // cases of which no event could be checked
 	Deviations      []Deviation
 	Unmapped        []UnmappedActivity
-	OutsideCalendar EventCount // events at instants outside the calendar
-	Undated         EventCount // events without an instant
+	OutsideCalendar EventCount // events at times outside the calendar
+	Undated         EventCount // events without a time
 	States          []stateTotal
 	Holders         []heldTotal
 	Units           []unitTotal

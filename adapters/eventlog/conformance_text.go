@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Conformance reports how well the cases of a foreign log fit a procedure. OutsideCalendar,
+// Conformance reports how well the cases of an imported log fit a procedure. OutsideCalendar,
 // WithoutInstant and WithoutCase count events that could not be checked.
 type Conformance struct {
 	File             string             `json:"file"`

@@ -18,19 +18,17 @@
 // In CSV and OCEL the events of a case may be scattered, so the wanted attributes of the
 // whole file are buffered, up to a limit.
 //
-// The readers guess nothing: globals are not used as defaults, a missing attribute stays
-// missing, and case ids are kept byte for byte. A [Mapping] expresses a
-// trace in the terms of a procedure.
+// Globals are not used as defaults, a missing attribute stays missing, and case ids are kept byte
+// for byte. A [Mapping] expresses a trace in the terms of a procedure.
 //
-// [XESWriter] and [OCELWriter] write traces that read back unchanged, and [Export]
-// writes our own journals with them. [ValidateXES] and [ValidateOCEL] check a file against
-// its standard; they share no code with the readers and writers. [GenerateXES] makes logs of
-// any size for benchmarks.
+// [XESWriter] and [OCELWriter] write traces that read back unchanged, and [Export] writes motcua's
+// journals with them. [ValidateXES] and [ValidateOCEL] check a file against its standard; they
+// share no code with the readers and writers. [GenerateXES] makes logs of any size for benchmarks.
 //
 // # Conformance
 //
-// [CheckConformance] runs each case of a log through the same Decide and Apply as live
-// cases, at the instants that the log records, and counts the deviations.
+// [CheckConformance] runs each case of a log through the same Decide and Apply as live cases, at
+// the times that the log records, and counts the deviations.
 //
 // # Figures
 //
@@ -45,8 +43,7 @@
 // distinct units, pairs and repeated activities, and by one number for each case and
 // visit, from which quantiles are taken.
 //
-// Visits, returns and ping-pong are defined by [finding.Walk]; the comments in [Figures]
-// define the rest. An analysis does not judge: a return that the procedure requires counts
-// like any other. It can also run the detectors of package finding on every trace, and
-// report each [Finding].
+// Visits, returns and ping-pong are defined by [finding.Walk]; the comments in [Figures] define the
+// rest. A return that the procedure requires counts like any other. It can also run the detectors
+// of package finding on every trace, and report each [Finding].
 package eventlog

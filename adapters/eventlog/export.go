@@ -22,9 +22,9 @@ import (
 // reads each district's log as it was when the export began, so that a case never refers
 // to one that was opened too late to be included.
 //
-// The actor is not the holder: org:resource is the officer who acted, while org:group
-// and org:role are the unit and role that hold the case after the entry. Values, papers
-// and the applicant are not exported.
+// The actor is not the holder: org:resource is the officer who acted, while org:group and org:role
+// are the unit and role that hold the case after the entry. Values, documents and the applicant are
+// not exported.
 type Export struct {
 	Store store.Store
 	// Districts and Case, if set, restrict the export. With Case, Districts must name only

@@ -19,7 +19,7 @@ type Figures struct {
 	Events            int             `json:"events"`
 	EmptyCases        int             `json:"empty_cases"`
 	Untimed           int             `json:"events_untimed"`
-	Ties              int             `json:"timestamp_ties"` // n consecutive timed events at one instant count n-1
+	Ties              int             `json:"timestamp_ties"` // n consecutive events with the same time count n-1
 	CasesWithTies     int             `json:"cases_with_ties"`
 	OutOfOrder        int             `json:"cases_file_order_not_time_order"`
 	Duration          SampleSummary   `json:"duration_days"`     // last minus first timed event of each case
@@ -72,7 +72,7 @@ type ActivityCases struct {
 	Cases    int    `json:"cases"`
 }
 
-// Deadline compares the last event of each case with the attribute that holds its due.
+// Deadline compares the last event of each case with the attribute that holds its due date.
 type Deadline struct {
 	Attribute string        `json:"attribute"`
 	Cases     int           `json:"cases"` // with a deadline and a timed event
@@ -122,8 +122,8 @@ type HandoverPair struct {
 	Count int    `json:"count"`
 }
 
-// SCC lists the strongly connected components of the handover network, the groups of
-// units in which work can circulate, over edges with at least MinCount handovers.
+// SCC lists the strongly connected components of the handover network, the groups of units in which
+// work can loop, over edges with at least MinCount handovers.
 type SCC struct {
 	MinCount   int        `json:"min_count"`
 	Components [][]string `json:"components"`

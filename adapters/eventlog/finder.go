@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 )
 
-// Finding is a part of a case in which work circulated or stood still, found by the same
-// detectors that read our own journals. It blames nobody: the procedure may require it.
+// Finding is a part of a case in which work looped or stalled, found by the same detectors that
+// read motcua's journals. It assigns no blame: the procedure may require it.
 type Finding struct {
 	Case        string `json:"case"`
 	Indicator   string `json:"indicator"` // its id in the framework

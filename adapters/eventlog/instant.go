@@ -34,10 +34,10 @@ func parseTime(s string, local *calendar.Zone) (time.Time, error) {
 // HasOffset reports whether a text that [ParseInstant] accepts has an offset.
 func HasOffset(s string) bool { return strings.ContainsAny(s[len("2026-03-02T08:30:00"):], "Z+-") }
 
-// ParseInstant parses an instant strictly and returns microseconds since 1970 UTC. It
-// accepts RFC 3339 with T or a space before the time, a fraction of up to nine digits,
-// and an offset written Z, +01:00 or +0100. Without an offset the time is local.
-// Anything finer than a microsecond is truncated.
+// ParseInstant parses a time strictly and returns microseconds since 1970 UTC. It accepts RFC 3339
+// with T or a space before the time, a fraction of up to nine digits, and an offset written Z,
+// +01:00 or +0100. Without an offset the time is local. Anything finer than a microsecond is
+// truncated.
 func ParseInstant(s string, local calendar.Zone) (micros int64, ok bool) {
 	const whole = len("2026-03-02T08:30:00")
 	if len(s) < whole || s[10] == 't' || s[16] != ':' || s[len(s)-1] == 'z' {

@@ -105,10 +105,9 @@ func checkMagic(head []byte) *Error {
 	return nil
 }
 
-// Options configure a reader. The zero value reads any XES file whose instants have an
-// offset.
+// Options configure a reader. The zero value reads any XES file whose times have an offset.
 type Options struct {
-	Zone   *calendar.Zone // for instants without an offset; if nil, they are an error
+	Zone   *calendar.Zone // for times without an offset; if nil, they are an error
 	Limits Limits         // zero fields take the default
 	// Only names the event attributes to keep; nil keeps all. The others are skipped, which
 	// is faster, but Keys still lists them.

@@ -14,8 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Mapping describes how to read a foreign log as cases of a procedure. docs/reference/event-logs.md
-// documents its file. Whatever it does not name is not checked.
+// Mapping describes how to read an imported log as cases of a procedure.
+// cmd/motcua/docs/reference/event-logs.md documents its file. Whatever it does not name is not
+// checked.
 type Mapping struct {
 	Procedure string
 	Calendar  string           // name of the calendar; "" leaves it to the caller
@@ -41,7 +42,7 @@ type Mapping struct {
 	Case string
 	// Units are named rules for who holds a case, for analysis.
 	Units []UnitRule
-	// Deadline is the attribute with a case's due, or "".
+	// Deadline is the attribute with a case's due date, or "".
 	Deadline string
 
 	zone      *calendar.Zone // of the calendar that checks the log
@@ -117,7 +118,7 @@ func (m *Mapping) Check(p *procedure.Machine) error {
 // NeedNames returns the sorted names of the needs that the log can show.
 func (m *Mapping) NeedNames() []string { return sortedKeys(m.Needs) }
 
-// MappingError lists all faults of a mapping, one per line.
+// MappingError lists all errors of a mapping, one per line.
 type MappingError struct{ text i18n.Text }
 
 func (e *MappingError) Error() string { return e.text.EN }

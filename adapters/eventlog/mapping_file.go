@@ -21,8 +21,8 @@ const (
 	maxMappingDepth = 32
 )
 
-// ParseMapping parses a mapping file. file is used only in messages. The error is a
-// *MappingError with all faults.
+// ParseMapping parses a mapping file. file is used only in messages. The error is a *MappingError
+// with all errors.
 func ParseMapping(file string, b []byte) (*Mapping, error) { return parseMapping(file, b, true) }
 
 // ParseAnalysisMapping is like ParseMapping, but the procedure and the activities are

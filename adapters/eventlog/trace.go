@@ -27,8 +27,8 @@ func (t *Trace) Clone() *Trace {
 	return c
 }
 
-// Sort orders the events by instant. Ties keep file order, which is the only evidence,
-// and an event without an instant stays after the event that precedes it in the file.
+// Sort orders the events by time. Ties keep file order, which is the only evidence, and an event
+// without a time stays after the event that precedes it in the file.
 func (t *Trace) Sort() {
 	type keyed struct {
 		at    time.Time
@@ -133,8 +133,8 @@ func (a Attribute) Bool() (value, ok bool) {
 	return false, false
 }
 
-// Time parses the value as an instant in UTC. A value without an offset is local time,
-// or invalid if local is nil.
+// Time parses the value as a time in UTC. A value without an offset is local time, or invalid if
+// local is nil.
 func (a Attribute) Time(local *calendar.Zone) (time.Time, bool) {
 	t, err := parseTime(strings.TrimSpace(a.Text), local)
 	return t, err == nil

@@ -187,10 +187,9 @@ const generatedHead = `<?xml version="1.0" encoding="UTF-8" ?>
 	</global>
 `
 
-// GenerateXES writes a deterministic XES log with the given number of cases and of
-// events per case. Cases take a random walk, so that returns, ping-pong and ties occur.
-// Each event has an instant, an activity, one of 400 persons, one of 40 offices or
-// EMPTY, a transition and an instance.
+// GenerateXES writes a deterministic XES log with the given number of cases and of events per case.
+// Cases take a random walk, so that returns, ping-pong and ties occur. Each event has a time, an
+// activity, one of 400 persons, one of 40 offices or EMPTY, a transition and an instance.
 func GenerateXES(w io.Writer, cases, events int) error {
 	b := bufio.NewWriterSize(w, 1<<16)
 	dice := rand.New(rand.NewPCG(7, 11))

@@ -18,8 +18,8 @@ var standardExtensions = []Extension{
 	{"Time", "time", "http://www.xes-standard.org/time.xesext"},
 }
 
-// XESWriter streams a log in XES (IEEE 1849), case by case. Its globals declare that
-// every case has a name, and every event a name and an instant.
+// XESWriter streams a log in XES (IEEE 1849), case by case. Its globals declare that every case has
+// a name, and every event a name and a time.
 type XESWriter struct {
 	b       *bufio.Writer
 	scratch []byte

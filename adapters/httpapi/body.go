@@ -22,7 +22,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Limits on request bodies, other than uploaded papers.
+// Limits on request bodies, other than attachments.
 const (
 	maxBodyBytes = 1 << 20
 	maxJSONDepth = 16

@@ -1,17 +1,15 @@
-// Package httpapi serves the engine as an HTTP API under /api/v1, and provides the
-// sign-in pages. It holds no rules: each operation parses its request, asks an
-// engine.Client as the caller, and sends the document or the error that it gets.
-// cmd/motcua/docs/http.md is a guide for those who write a client.
+// Package httpapi serves the engine as an HTTP API under /api/v1, and provides the sign-in pages.
+// It holds no rules: each operation parses its request, calls an engine.Client as the caller, and
+// sends the response or the error. cmd/motcua/docs/http.md is a guide for those who write a client.
 //
 //	h, err := httpapi.New(eng, httpapi.Config{Access: people})
 //	http.ListenAndServe("127.0.0.1:8080", h)
 //
-// Responses are the documents of package view, the same that the command line prints
-// with --json. Errors are RFC 9457 problems (see [Problem]), which never echo the
-// caller's input. One table, in operation.go, defines the routes, the OpenAPI
-// description (/api/v1/openapi.json) and the reference page (/api/v1/docs). What they say of
-// a document is taken from the comments of its fields, and their enums from the constants.
-// After a change to either, write descriptions.json anew:
+// Responses are the types of package view, the same that the command line prints with --json.
+// Errors are RFC 9457 problems (see [Problem]), which never echo the caller's input. One table, in
+// operation.go, defines the routes, the OpenAPI description (/api/v1/openapi.json) and the
+// reference page (/api/v1/docs). Their descriptions come from the comments of types and fields, and
+// their enums from the constants. After a change to either, regenerate descriptions.json:
 //
 //	go test ./adapters/httpapi -run FollowTheSource -update
 //

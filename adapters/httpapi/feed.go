@@ -66,7 +66,7 @@ type tails struct {
 	open map[string]int
 }
 
-// DefaultFeeds is how many feeds one officer may have open on one server. Each page of theirs has one.
+// DefaultFeeds is how many feeds one officer may have open on one server. Each open page uses one.
 const DefaultFeeds = 32
 
 // admitFeed counts a feed of the caller until the request ends, or returns ErrQuota.

@@ -123,7 +123,7 @@ func (c *call) prepare(in any) error {
 	return err
 }
 
-// AsOfParam is embedded in the input of operations that can read as of another instant.
+// AsOfParam is embedded in the input of operations that can read as of another time.
 type AsOfParam struct {
 	At string `query:"at" doc:"As of this time, or the end of this date; defaults to now" example:"2026-12-01"`
 }

@@ -39,10 +39,11 @@ type Config struct {
 	// Origins are the sites whose pages may call the API from a browser (CORS), such as
 	// "https://portal.example". They must send a token; session cookies are ignored.
 	Origins []string
-	// TrustedProxies are the machines whose X-Forwarded-For and X-Request-Id are believed. If
-	// there are none, that is this machine. Failed sign-ins are counted by the client's address.
+	// TrustedProxies are the machines whose X-Forwarded-For and X-Request-Id are trusted. The
+	// default is this machine. Failed sign-ins are counted by the client's address.
 	TrustedProxies []netip.Prefix
-	// Language is that of answers and pages, unless a request asks for the other. The default is the engine's.
+	// Language is the language of responses and pages, unless a request asks for another. The default is the
+	// engine's.
 	Language i18n.Lang
 	// Feeds is how many feeds one officer may have open. Zero means DefaultFeeds.
 	Feeds int

@@ -53,9 +53,9 @@ type Sender struct {
 // NewSender returns a sender that reaches public addresses over HTTPS, and the allowed ranges over HTTP or HTTPS. The
 // sender checks the IP address of each connection as it is made, so a host name cannot lead it to an internal address.
 //
-// HTTPS goes through the proxy that the variables HTTPS_PROXY and NO_PROXY name, except to the allowed ranges. The sender
-// then looks up the host name itself, and refuses it unless all its addresses are public. The proxy may get another
-// answer, but an internal server has no certificate for a name that an outsider controls, so it gets no post.
+// HTTPS goes through the proxy that the variables HTTPS_PROXY and NO_PROXY name, except to the allowed ranges. The
+// sender then looks up the host name itself, and refuses it unless all its addresses are public. The proxy may resolve
+// the name differently, but an internal server has no certificate for an outsider's name, so the TLS handshake fails.
 func NewSender(allowed []netip.Prefix) *Sender {
 	s := &Sender{policy: newPolicy(allowed), transports: map[string]*http.Transport{}, proxyFor: http.ProxyFromEnvironment}
 	for _, scheme := range []string{"http", "https"} {

@@ -106,7 +106,7 @@ func isAnother[T comparable](a, b T) bool {
 	return a != b && a != empty && b != empty
 }
 
-// Statuses that tell where a row stands among the steps of its dossier, in lower case.
+// Statuses that tell where a row stands among the steps of its case, in lower case.
 var (
 	firstStep    = regexp.MustCompile(`(?:mới|đã|chờ) tiếp nhận$|mới đăng ký$`)
 	finishedStep = regexp.MustCompile(`hoàn thành$|đã xử lý xong$`) // may be said of one step, and not of the dossier

@@ -47,7 +47,7 @@ func (r *FileError) Text() i18n.Text { return i18n.Textf("%s: %s", "%s: %s", r.F
 // Reason returns the reason without the file name.
 func (r *FileError) Reason() i18n.Text { return i18n.ErrorText(r.Err) }
 
-// Columns returns the headings of a table that is no list, and nil for any other reason.
+// Columns returns the headings of a table that is not a list of cases, and nil for any other reason.
 func (r *FileError) Columns() []string {
 	if table, ok := errors.AsType[*NoListError](r.Err); ok {
 		return table.Columns
@@ -102,9 +102,9 @@ type file struct {
 // today if that is not 0, or else the day of its last change. Lists after today are not
 // read. The corrections apply to all files and override those stored in a folder.
 //
-// The error is a *FileError if there is nothing to read, or if no file of the latest day
-// is a list: an older list must not pass for today's. An unrelated table without
-// a date in its name does not count as a day.
+// The error is a *FileError if there is nothing to read, or if no file of the latest day is a list:
+// an older list must not be mistaken for today's. An unrelated table without a date in its name
+// does not count as a day.
 func Open(names []string, today calendar.Date, corrections Corrections) (*Folder, error) {
 	asked, err := listFiles(names, today)
 	if err != nil {

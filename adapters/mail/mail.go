@@ -1,4 +1,4 @@
-// Package mail sends notices as e-mail, through an SMTP server.
+// Package mail sends notifications as e-mail, through an SMTP server.
 //
 //	sender, err := mail.NewSender("smtp://motcua:password@mail.ward.example:587", "motcua@ward.example")
 //	plugin := notification.New(notification.Config{Mail: sender}) // for engine.Config.Plugins
@@ -49,8 +49,8 @@ type Sender struct {
 // with the scheme smtp+plain, by default at 25, gets the messages in the clear; no password goes to another
 // machine that way.
 //
-// from is an address, perhaps with a name: "Ward <motcua@ward.example>". The default name is the ward's.
-// The sender greets the server with the domain of that address, because many servers refuse a machine's short name.
+// from is an address, perhaps with a name: "Ward <motcua@ward.example>". The default name is the district's. The
+// sender greets the server with the domain of that address, because many servers refuse a machine's short name.
 func NewSender(server, from string) (*Sender, error) {
 	u, err := url.Parse(server)
 	if err != nil || u.Hostname() == "" || strings.Trim(u.Path, "/") != "" || u.RawQuery+u.Fragment != "" {
@@ -89,11 +89,11 @@ func NewSender(server, from string) (*Sender, error) {
 // domain returns the domain of the sender's address.
 func (s *Sender) domain() string { return s.from.Address[strings.LastIndex(s.from.Address, "@")+1:] }
 
-// SendNotification sends a notice to its e-mail address, once. Its Message-ID is the same at every attempt. An
-// error names no recipient: of the server's answer to a message it has only the code.
+// SendNotification makes one attempt to send a notification by e-mail. Its Message-ID is the same at every
+// attempt. An error names no recipient, and quotes only the code of the server's reply to a message.
 //
-// The error is an *errs.RejectedError if the server has refused the recipient or the message for good, and a plain error
-// if it has deferred only this one. Any other failure is an *errs.UnreachableError.
+// The error is an *errs.RejectedError if the server has refused the recipient or the message permanently, and a plain
+// error if it has deferred only this one. Any other failure is an *errs.UnreachableError.
 func (s *Sender) SendNotification(ctx context.Context, n view.Notification) error {
 	m := mail.NewMsg(mail.WithNoDefaultUserAgent())
 	m.FromMailAddress(&netmail.Address{Name: cmp.Or(s.from.Name, n.Sender), Address: s.from.Address})

@@ -1,4 +1,4 @@
-// Package memory keeps cases in memory, for tests, trials and examples. It keeps every promise of
+// Package memory keeps cases in memory, for tests, trials and examples. It meets every guarantee of
 // a store except durability.
 //
 // It is not a cache, and says nothing about cost: a sweep looks at every case.

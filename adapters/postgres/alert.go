@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// How long each trouble may last before somebody must act.
+// How long each problem may last before somebody must act.
 const (
 	stallGrace   = 20 * time.Second // a commit that waits for a standby, a locked district, a worker at fault
 	standbyGrace = 5 * time.Minute  // no standby is synchronous
@@ -42,14 +42,14 @@ type watch struct {
 	isStandbySilent atomic.Bool // as last seen; it needs no lock
 }
 
-// Alerts lists the troubles of the server that stop writes, endanger them or slow them down: a synchronous standby that
-// does not answer or is missing, a district that another session keeps locked, a password that expires, whatever blocks
-// vacuum, and on Citus the workers that do not answer or have unsafe settings. With an error it returns those that it
-// has found so far.
+// Alerts lists the problems of the server that stop writes, endanger them or slow them down: a synchronous standby
+// that does not answer or is missing, a district that another session keeps locked, a password that expires, whatever
+// blocks vacuum, and on Citus the workers that do not answer or have unsafe settings. With an error it returns those
+// that it has found so far.
 //
-// Call it every few seconds, because most troubles are timed from the first call that saw them. If commits wait for a
-// standby, it commits an empty message every ten seconds, about 100 bytes of WAL, so that an idle server finds out too.
-// While that standby is silent, the store then refuses writes at once.
+// Call it every few seconds, because most problems are timed from the first call that saw them. If commits wait for a
+// standby, it commits an empty message every ten seconds, about 100 bytes of WAL, so that an idle server detects a
+// failure too. While that standby is unresponsive, the store then refuses writes at once.
 //
 // Alerts writes nothing else. On Citus it finds no locked district; the engine does, at the first write.
 func (s *Store) Alerts(ctx context.Context) (all []view.Alert, err error) {

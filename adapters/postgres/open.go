@@ -42,8 +42,8 @@ type Config struct {
 	// takes up to Conns of them, and gives each back with the settings that it had. It does not close the pool. Only
 	// with DB can a command write the program's rows in its transaction; see [Store.CommitWith].
 	//
-	// A URL is faster. Only with a URL does the store notice a network that has gone silent, or a commit whose wait
-	// for the synchronous standby somebody has cancelled.
+	// A URL is faster. Only with a URL does the store notice an unresponsive network, or a commit whose wait for
+	// the synchronous standby somebody has cancelled.
 	DB   *sql.DB
 	Mode Mode
 	// Virtual gives the database a virtual clock. Open fails with ErrNotVirtual if the database

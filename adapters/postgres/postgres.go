@@ -21,8 +21,8 @@
 //
 // # Setting up a server
 //
-// The guide for an operator, cmd/motcua/docs/operations.md, creates the database and three roles: the
-// owner motcua, the application role motcua_app, and motcua_node for machines that never migrate.
+// The guide cmd/motcua/docs/operations.md creates the database and three roles: the owner motcua, the
+// application role motcua_app, and motcua_node for machines that never migrate.
 //
 // With the owner's URL the store migrates and then switches to motcua_app. With the URL of
 // motcua_node it does neither. Only that URL may go through a pooler in transaction mode, because

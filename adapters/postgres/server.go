@@ -148,7 +148,7 @@ func (s *Store) CheckServer(ctx context.Context) error {
 }
 
 // Item implements [store.Items]. Tokens and sessions are items, so it returns none from tables that
-// were restored under a node, until that has begun its epochs.
+// were restored under a node, until the node has begun its epochs.
 func (s *Store) Item(ctx context.Context, kind, district, name string) ([]byte, error) {
 	known := s.gate.tables.Load()
 	item, err := s.readItem(ctx, kind, district, name)

@@ -68,9 +68,9 @@ func (m *message) text(lang i18n.Lang) (text string) {
 	return text
 }
 
-// ChatMessage returns the daily report as plain text for a chat group: any doubts about the lists, the
-// place and date, the headline, and the dossiers of each holder. If the message would exceed 2,000 characters,
-// it names fewer dossiers and counts the rest.
+// ChatMessage returns the daily report as plain text for a chat group: any doubts about the lists, the place
+// and date, the headline, and the cases of each holder. If the message would exceed 2,000 characters, it names
+// fewer cases and counts the rest.
 func ChatMessage(report view.DailyReport, lang i18n.Lang) string {
 	m := message{
 		doubts:  func(limit int) []string { return report.DoubtTexts(lang, limit) },

@@ -80,11 +80,11 @@ func (f Folder) last(district string, names []string) (seal.Kept, error) {
 	return seal.Kept{}, nil
 }
 
-// Keep holds a seal against [Folder.Last] and stores it, whatever the outcome. proof is nil if the
-// seal came without one.
+// Keep verifies a seal against [Folder.Last] and stores it, whatever the outcome. proof is nil if
+// the seal came without one.
 //
-// After a contradiction, later seals are still held against the earlier one, so the alarm does not
-// stop. It stops only if the district has recorded a restore, which an audit then reports.
+// After a contradiction, later seals are still verified against the earlier one, so the alarm
+// persists. It stops only if the district has recorded a restore, which an audit then reports.
 func (f Folder) Keep(s seal.Kept, proof *seal.Consistency) (view.WitnessedSeal, error) {
 	doc := view.WitnessedSeal{District: s.District, Status: view.SealFirst, Entries: s.Log.N, Received: s.Received.UTC().Truncate(time.Microsecond)}
 	names, err := f.files(s.District)

@@ -18,7 +18,7 @@ import (
 
 var _ store.CopyMarker = (*Store)(nil)
 
-// ErrForAudit means that a copy for auditors was opened for writing. It lacks data that work needs.
+// ErrForAudit means that a copy for auditors was opened for writing. It lacks data that an engine needs.
 var ErrForAudit = errors.New("an audit copy is read-only")
 
 // MarkAsCopy implements [store.CopyMarker].

@@ -35,10 +35,10 @@ func (g *grant) isReplacedBy(other grant) bool {
 	return other.notice() > 0 && other.Expires.After(g.Expires) && g.Expires.Sub(other.Created) <= 2*g.notice()
 }
 
-// Alerts returns an alert for each token that has not been replaced, in all districts that answer. It is due 14 days
-// before the expiry, or in the last third of a life shorter than six weeks. It stays due for as long again afterwards,
-// unless the token is revoked or the district issues another. The alert for a token that lives less than a week counts
-// down to the expiry, and is never due. Alerts checks no right and writes nothing.
+// Alerts returns an alert for each token that has not been replaced, in all reachable districts. It is due 14 days
+// before the expiry, or in the last third of a life shorter than six weeks. It stays due for as long again
+// afterwards, unless the token is revoked or the district issues another. The alert for a token that lives less than
+// a week counts down to the expiry, and is never due. Alerts checks no right and writes nothing.
 func (a *Access) Alerts(ctx context.Context) (all []view.Alert, err error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {

@@ -29,7 +29,7 @@ func (a *Access) As(who engine.Identity, lang i18n.Lang) *Client {
 	return &Client{access: a, engine: a.engine.As(who), who: who, lang: lang}
 }
 
-// Operator returns a client that checks no right, for whoever holds the database.
+// Operator returns a client that checks no right, for callers with direct access to the database.
 func (a *Access) Operator(lang i18n.Lang) *Client {
 	return &Client{access: a, engine: a.engine.Operator(), lang: lang}
 }
@@ -40,10 +40,10 @@ const MaxTokenLife = 366 * 24 * time.Hour
 // idLength is the number of hex digits of the hash that form a token's id.
 const idLength = 12
 
-// NewToken creates a token with which a program acts as an officer, the caller for "". Its secret is in the response,
-// and cannot be retrieved later. The token is valid for life, unless it is revoked or the officer loses their post.
-// If they made it themselves, it is also refused once they gain a post that requires a second factor. life is at most
-// MaxTokenLife.
+// NewToken creates a token with which a program acts as an officer, or as the caller if officer is "". Its secret is
+// in the response, and cannot be retrieved later. The token is valid for life, unless it is revoked or the officer
+// loses their post. If they made it themselves, it is also refused once they gain a post that requires a second
+// factor. life is at most MaxTokenLife.
 func (c *Client) NewToken(ctx context.Context, district, officer string, life time.Duration) (view.Token, error) {
 	district, officer = cmp.Or(district, c.who.District), cmp.Or(officer, c.who.Officer)
 	if err := c.engine.Within(district).Can(ctx, engine.OpTokenNew, officer); err != nil {

@@ -31,16 +31,17 @@
 //   - A set-up link creates one district, and only in a store that has none: see [Access.SetUp].
 //   - An invitation does not reveal the second factor. Each browser that opens the link is
 //     offered a random secret of its own.
-//   - Accounts cannot be discovered by guessing. Unknown logins, wrong passwords and wrong
-//     codes get the same answer after the same time, and are rate-limited alike. Each
-//     failure is logged with its address and officer.
-//   - Nobody's failures keep an officer from signing in with a browser in which they have done so
-//     before. After three wrong codes with the right password, each further one doubles a delay,
-//     from 30 seconds up to a day. Common passwords are refused.
+//   - Accounts cannot be discovered by guessing. Unknown logins, wrong passwords and wrong codes
+//     get the same response after the same time, and are rate-limited alike. Each failure is logged
+//     with its address and officer.
+//   - Other people's failures cannot lock an officer out of a browser in which that officer has
+//     signed in before. After three wrong codes with the right password, each further one doubles a
+//     delay, from 30 seconds up to a day. Common passwords are refused.
 //   - An administrator cannot give out a login that is in use in a district that they do not administer.
-//   - No file takes the administration of a district from its own author, so one who can sign in remains.
-//   - An officer's id means nothing in another district, so nobody moves a case there. Only
-//     an administrator of both districts can make one continue the other.
+//   - A district file cannot remove its own author as administrator, so one administrator can always sign
+//     in.
+//   - An officer's id means nothing in another district, so the officer cannot move a case there.
+//     Only an administrator of both districts can make one continue the other.
 //   - An administrator gains no right in another district through their own file. A district delegates by binding the
 //     role of auditor or administrator to a unit of another district. Only its administrators can change who has the
 //     role there, by members, successors or a merger; change or erase their logins; or invite them to set a password.
@@ -73,7 +74,7 @@
 //   - Passwords do not follow a merger, because an old district's administrator could have set one for any id.
 //     Officers need an invitation to the district that continues theirs. Their sessions and tokens stay valid until
 //     they use it.
-//   - Each node counts failed attempts separately, and forgets them when it stops.
+//   - Each node counts failed attempts separately, in memory.
 //   - Someone who keeps guessing can keep an officer out of a new browser. An invitation lets them in.
 //   - A stolen session is valid until it ends, in any browser.
 //   - A token has all the rights of its officer, also most that they gain later. A file that keeps a serving

@@ -114,8 +114,8 @@ func (l *limiter) available(s source, now time.Time) float64 {
 	return min(s.rate.burst, b.tokens+float64(now.Sub(b.updated))/float64(s.rate.interval))
 }
 
-// Whoever knows a password may get freeCodes codes wrong. From then on the next code is looked at
-// only after a delay, which begins at factorStep and doubles up to maxCodeDelay.
+// With the right password, freeCodes wrong codes are allowed. Each further code is checked only
+// after a delay, which begins at factorStep and doubles up to maxCodeDelay.
 const (
 	freeCodes    = 3
 	maxCodeDelay = 24 * time.Hour

@@ -22,9 +22,9 @@ import (
 // each. To replace a token, issue another under the same name.
 //
 // An administrator must be signed in to issue one, and it ends when they no longer administer the district. Only the
-// operator may grant ForHeads; for anybody else it is ErrDenied. The operator and the administrators share no name;
-// that is ErrConflict. The error is ErrInvalid for a malformed name, a procedure that is unknown or confidential, an
-// unknown task, or a service that could do nothing.
+// operator may grant ForHeads; for anybody else it is ErrDenied. A name cannot be used by both the operator and an
+// administrator; that is ErrConflict. The error is ErrInvalid for a malformed name, a procedure that is unknown or
+// confidential, an unknown task, or a service that could do nothing.
 func (c *Client) NewServiceToken(ctx context.Context, district string, s engine.Service, life time.Duration) (view.Token, error) {
 	district = cmp.Or(district, c.who.District)
 	client := c.engine.Within(district)

@@ -25,8 +25,8 @@ const (
 )
 
 // NewSetupLink returns the secret with which somebody can create the first district, on any node and
-// within three days. It ends all earlier links, which may stand in a log. It returns "" if the store has
-// a district.
+// within three days. It ends all earlier links, which may have been logged. It returns "" if the store
+// has a district.
 func (a *Access) NewSetupLink(ctx context.Context) (secret string, err error) {
 	if isEmpty, err := a.host.IsEmpty(ctx); !isEmpty {
 		return "", err
@@ -67,8 +67,8 @@ func (a *Access) AuthenticateSetup(ctx context.Context, link string) (*engine.Cl
 type Setup struct {
 	// Link is from [Access.NewSetupLink].
 	Link string
-	// Attempt is a random value of the caller's, at least 16 bytes long. Whoever repeats a set-up with the
-	// same one, as a double click does, gets the same invitation for as long as that is unused.
+	// Attempt is a random idempotency key of at least 16 bytes. A repeated set-up with the same key, as
+	// after a double click, returns the same invitation while that is unused.
 	Attempt string
 	// File describes the district of Administrator, who is recorded as its author.
 	File          engine.File

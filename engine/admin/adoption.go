@@ -20,10 +20,10 @@ type Adoption struct {
 	// Version is a version that is published, or that Config.Procedures supplies. 0 means the highest version that the
 	// caller may adopt and that is not withdrawn. With Cancel or Withdraw, 0 means every version.
 	Version int
-	// Decision stands for the published versions that name it under legal.decision. Its number is enough, such as
+	// Decision selects the published versions that name it under legal.decision. Its number is enough, such as
 	// "15/QĐ-UBND", unless several decisions have that number.
 	Decision string
-	// Files stands for the versions in these procedure files. Adopt first publishes them as [Client.Publish] does,
+	// Files selects the versions in these procedure files. Adopt first publishes them as [Client.Publish] does,
 	// except for a dry run, a cancellation or a withdrawal. They stay published if a district is not ready.
 	Files []engine.File
 	// Calendar is adopted instead of a procedure. Each district keeps its own hours and closures on top of the

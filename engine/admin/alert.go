@@ -16,7 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// When somebody must act.
+// Thresholds of the alerts.
 const (
 	timerGrace     = 5 * time.Minute     // after a timer fell due
 	calendarNotice = 30 * 24 * time.Hour // before the decided days off end

@@ -36,8 +36,8 @@ func (c Client) Approval(ctx context.Context) (view.Approval, error) {
 
 // Approve confirms that a database which was restored or moved, or has lost work, is the one in use. Until then its
 // districts send nothing, call no handler or worker, and accept no token; see package backup. Each register records
-// who approved. Approve revives the tokens and webhooks of the backup, and tells applicants what the database now says.
-// So first repeat what was done in the lost time; see [view.Approval.Precautions].
+// who approved. Approve revives the tokens and webhooks of the backup, and notifies applicants of the restored
+// status. So first repeat the work that was lost; see [view.Approval.Precautions].
 //
 // It covers the same districts as [Client.Approval], and does nothing if none awaits approval. base is the Base of
 // that response, or "" to approve whatever waits now. The error is [engine.ErrConflict] if something else waits by

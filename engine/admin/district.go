@@ -25,16 +25,16 @@ type LoadOptions struct {
 	// Engine.Run records the plan in the first minute of that date; without Run, the next command does.
 	//
 	// The plan applies only the changes that the file would make today. A value that somebody changes in the meantime
-	// stays, but what the file removes is removed. The plan does prevail in the things that a plan for an earlier date
-	// already changes. It is discarded if its author loses the right to load it before the date. The history
-	// records where it has yielded, or that it was discarded.
+	// stays, but what the file removes is removed. The plan does override the changes of a plan for an earlier date.
+	// It is discarded if its author loses the right to load it before the date. The history records which of its
+	// changes were skipped, or that it was discarded.
 	On calendar.Date
 	// DryRun checks the file, and reports its changes and the open cases that they affect. Nothing is written.
 	DryRun bool
 	// By is the author that the register records: the id of an officer who serves in the district before the change, or
 	// "district:officer" for an officer of another district. The first file of a district may name any of its own
 	// officers. Only the operator may name an author, and is otherwise recorded as the command line. Any other caller
-	// is always the author. The result omits the confidential cases that are closed to the author.
+	// is always the author. The result omits the confidential cases that the author may not read.
 	By string
 	// Alongside are the ids of districts that need not exist yet. A binding to one of them gives no warning.
 	Alongside []string

@@ -37,8 +37,8 @@ type Staff struct {
 // An officer who is left out loses their rights immediately, and their cases return to their unit. A vacant role gives
 // only a warning, and its cases wait until an officer gets the role.
 //
-// The caller needs [engine.OpDistrictLoad]. The errors are those of [Client.LoadDistrict], and name the place of a
-// mistake by its path in a district file, such as units.desk.officers.alice.
+// The caller needs [engine.OpDistrictLoad]. The errors are those of [Client.LoadDistrict], and name an invalid
+// value by its path in a district file, such as units.desk.officers.alice.
 func (c Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, err error) {
 	if _, _, err := c.begin(ctx, core.Change); err != nil {
 		return doc, err

@@ -15,15 +15,15 @@ func IsEmpty(ctx context.Context, e *engine.Engine) (bool, error) {
 	return core.HostOf(e).IsEmpty(ctx)
 }
 
-// Lag says how far a reader has come in a district's log. Readers do the work that follows a commit: the reader
-// "deliver" opens and joins child cases, and the reader "summary" writes summaries.
+// Lag says how far a reader has processed a district's log. Readers do the work that follows a commit: the
+// reader "deliver" opens and joins child cases, and the reader "summary" writes summaries.
 type Lag struct {
 	District, Reader string
 	// Position is the last entry that the reader has processed. Behind is the number of entries after it.
 	Position, Behind int64
 }
 
-// LogProgress says where the logs of districts end, and how far their readers have come.
+// LogProgress says where the logs of districts end, and how far their readers have got.
 type LogProgress struct {
 	// Positions are the positions of the last entries, by district.
 	Positions map[string]int64

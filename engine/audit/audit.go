@@ -23,8 +23,8 @@ import (
 // A discrepancy is part of the response, not an error.
 //
 // If ref is empty, Audit checks the client's district and its predecessors as [Store] does. Others can go on working
-// meanwhile, because the audit stops where the logs ended when it began. It takes as long as deciding every entry
-// again. It checks confidential cases for every caller, but counts them only for an auditor.
+// meanwhile, because the audit stops where the logs ended when it began. It takes as long as replaying every entry.
+// It checks confidential cases for every caller, but counts them only for an auditor.
 //
 // It needs the right [engine.OpAudit]. It returns [engine.ErrNotFound] if ref names no case that the caller may see,
 // and an [*engine.RefusedError] if it names an external case.
@@ -85,9 +85,9 @@ func (c *call) auditCase(ctx context.Context, ref string) (doc view.CaseAudit, e
 	return doc, nil
 }
 
-// Store audits a whole store. It decides every entry again, recomputes everything else from the bytes of the journals
-// and registers, and names the first discrepancy. If attachments is not nil, Store also compares the files in it with
-// those that were handed in. If others write to the store meanwhile, it may have to check less; see InUse in
+// Store audits a whole store. It replays every entry, recomputes everything else from the bytes of the journals and
+// registers, and names the first discrepancy. If attachments is not nil, Store also compares the files in it with
+// those that were submitted. If others write to the store meanwhile, it may have to check less; see InUse in
 // [view.Audit].
 //
 // Store proves that the store agrees with itself. Only [Sealed] can tell that the history was not rewritten.

@@ -2,8 +2,9 @@
 //
 // # Audits
 //
-// An audit replays journals: it decides every entry again by the rules of its procedure, recomputes the hash chains and
-// the stored state of each case, and names the first discrepancy. A discrepancy is part of the response, not an error.
+// An audit replays journals: it re-executes every entry under the rules of its procedure, recomputes the hash chains
+// and the stored state of each case, and names the first discrepancy. A discrepancy is part of the response, not an
+// error.
 //
 //   - [Client.Audit] audits one case or one district for a caller, while the engine is in use. [For] returns the
 //     [Client].

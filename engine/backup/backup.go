@@ -71,8 +71,8 @@ func Verify(ctx context.Context, s store.Store, written Result) error {
 	return copyError(node.Verify(ctx, s, written))
 }
 
-// IsOwn reports whether s is a full backup of the engine's database, or of some of its districts. Ask it before you
-// delete or replace a backup, because the name of a file does not say which database it came from.
+// IsOwn reports whether s is a full backup of the engine's database, or of some of its districts. Call it before
+// you delete or replace a backup, because the name of a file does not say which database it came from.
 //
 // A database is identified by the random secret that each district gets when it is created, and that every full backup
 // has. A restored database therefore owns the backups of its original. The original does not own those of a restored

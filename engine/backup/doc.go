@@ -22,9 +22,10 @@
 //   - [engine.Client.Feed] rejects a position that was lost;
 //   - the district's description and history, the audit and Config.Log name the lost time;
 //   - earlier sessions and invitations have ended;
-//   - the district is silent until Approve of package admin is called. It sends no notification or webhook, calls no
-//     handler of [engine.Engine.On] or [engine.Engine.Work], and accepts no token. So a copy that is opened for a test
-//     reaches nobody. Commands and timers work as usual, and the held entries are delivered after the approval.
+//   - the district is quarantined until Approve of package admin is called. It sends no notification or webhook,
+//     calls no handler of [engine.Engine.On] or [engine.Engine.Work], and accepts no token. A copy that is opened
+//     for a test therefore contacts nobody. Commands and timers work as usual, and the held entries are delivered
+//     after the approval.
 //
 // The engine begins an epoch by itself before it first writes to a backup or to a copy of a PostgreSQL database, after
 // every promotion of a standby, and when a log or register is shorter than the engine has seen it. The last two points

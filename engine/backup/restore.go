@@ -22,9 +22,9 @@ import (
 // Restore fails, nothing has changed, except that some attachments may have been added.
 //
 // Restore overwrites nothing. Without opts.District, the store must be empty. With opts.District, other districts may
-// be at work in the store, but the named district must be absent, or exactly as it was when it left. So open the engine
-// without district files in Config.Files, which would create the districts. The store must have the same kind of clock
-// as the backup, real or virtual.
+// be in use in the store, but the named district must be absent, or exactly as it was when it was transferred out. So
+// open the engine without district files in Config.Files, which would create the districts. The store must have the
+// same kind of clock as the backup, real or virtual.
 //
 // Restore may be repeated as long as no entry has been written since. It then copies only the attachments that are
 // still missing and not erased, and sets result.IsRepeat if there are none.

@@ -11,10 +11,10 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Tick is the smallest step of time. A clock expires one Tick after its due.
+// Tick is the smallest step of time. A clock expires one Tick after its due time.
 const Tick = time.Microsecond
 
-// Later returns the later of two instants, or a if they are equal.
+// Later returns the later of two times, or a if they are equal.
 func Later(a, b time.Time) time.Time {
 	if a.Before(b) {
 		return b
@@ -22,7 +22,7 @@ func Later(a, b time.Time) time.Time {
 	return a
 }
 
-// Sooner returns the earlier of two instants, of which zero means never.
+// Sooner returns the earlier of two times; the zero time means never.
 func Sooner(a, b time.Time) time.Time {
 	if a.IsZero() || !b.IsZero() && b.Before(a) {
 		return b
@@ -33,8 +33,7 @@ func Sooner(a, b time.Time) time.Time {
 // Truncate returns t in the form used throughout motcua: UTC, in whole microseconds.
 func Truncate(t time.Time) time.Time { return t.UTC().Truncate(Tick) }
 
-// Calendar answers questions about working time. It is immutable and safe for concurrent
-// use. Create one with New.
+// Calendar counts working time. It is immutable and safe for concurrent use. Create one with New.
 type Calendar struct {
 	data    Data // normalised: closures and worked days are sorted by date
 	version string
@@ -95,10 +94,10 @@ func normalise(d Data) Data {
 	return d
 }
 
-// Overlay returns a district's calendar: c with the district's closures added and, if
-// the district has sessions, with those instead of its own. If both close a date, the
-// closed hours are combined under the district's title. A closure also closes a day
-// worked by swap. A year that the district has announced is no longer provisional.
+// Overlay returns a district's calendar: c with the district's closures added and, if the district
+// has sessions, with those instead of its own. If both close a date, the closed hours are combined
+// under the district's title. A closure also closes a swapped working day. A year that the district
+// has announced is no longer provisional.
 func (c *Calendar) Overlay(o Overlay) (*Calendar, error) {
 	d := c.data
 	d.Name += "+" + o.District
@@ -154,13 +153,13 @@ func (c *Calendar) Zone() Zone { return c.zone }
 // Local returns t in the calendar's local time.
 func (c *Calendar) Local(t time.Time) time.Time { return c.zone.Local(t) }
 
-// DateOf returns the local date of an instant.
+// DateOf returns the local date of a time.
 func (c *Calendar) DateOf(t time.Time) Date { return Date(dayOf(c.local(t))) }
 
-// DueDate returns the local date of a due instant. Midnight belongs to the date that it ends.
+// DueDate returns the local date of a due time. Midnight belongs to the date that it ends.
 func (c *Calendar) DueDate(due time.Time) Date { return c.DateOf(due.Add(-Tick)) }
 
-// Midnight returns the instant at which a date begins.
+// Midnight returns the time at which a date begins.
 func (c *Calendar) Midnight(d Date) time.Time { return c.instant(int64(d) * day) }
 
 // Covers reports whether the date is within the calendar's validity.
@@ -173,9 +172,9 @@ func (c *Calendar) Hours(d Date) []Span { return c.hoursOf(int64(d)) }
 // Provisional reports whether the date is in a year whose days off are not decided yet.
 func (c *Calendar) Provisional(d Date) bool { return c.anyProvisional(int64(d), int64(d)) }
 
-// CloseOf returns the close of a date. For a closed date it returns that of the next open day
-// or, if dues do not roll forward, the date's 24:00. That is when a limit "until DATE" is due.
-// The error is a *RangeError.
+// CloseOf returns the closing time of a date. For a closed date it returns that of the next open
+// day or, if due dates do not roll forward, the date's 24:00. That is when a limit "until DATE" is
+// due. The error is a *RangeError.
 func (c *Calendar) CloseOf(year int, month time.Month, day int) (time.Time, error) {
 	d := int64(DateOf(year, month, day))
 	if !c.covers(d) {
@@ -370,8 +369,8 @@ func (e *InputError) Error() string { return e.text.EN }
 // Text returns the message in both languages.
 func (e *InputError) Text() i18n.Text { return e.text }
 
-// RangeError means that a count needs a date outside the calendar's validity (time rule
-// 2), or runs past the year 9999.
+// RangeError means that a count needs a date outside the calendar's validity, or runs past the year
+// 9999.
 type RangeError struct {
 	Calendar string // its name
 	From, To Date   // its validity, both dates included

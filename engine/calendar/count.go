@@ -7,14 +7,12 @@ import (
 	"time"
 )
 
-// Due returns the earliest instant at which the limit, counted from start, is used up
-// (time rules 2 and 4). Pauses must be sorted and disjoint. If one begins at or before
-// start, the clock starts paused.
+// Due returns the earliest time at which the limit, counted from start, is used up. Pauses must be
+// sorted and disjoint. If one begins at or before start, the clock starts paused.
 //
-// A zero due without an error means that an open pause holds the due off. provisional
-// reports that the count read a year that is not decided yet. The error is an
-// *InputError, or a *RangeError if the count needs a date outside the calendar's
-// validity.
+// A zero due without an error means that an open pause defers the due time. provisional reports
+// that the count used a year whose days off are not decided yet. The error is an *InputError, or a
+// *RangeError if the count needs a date outside the calendar's validity.
 func (c *Calendar) Due(l Limit, start time.Time, pauses []Pause) (due time.Time, provisional bool, err error) {
 	if err := l.Check(); err != nil {
 		return time.Time{}, false, err
@@ -23,10 +21,9 @@ func (c *Calendar) Due(l Limit, start time.Time, pauses []Pause) (due time.Time,
 	return c.toInstant(r, err)
 }
 
-// AtCount returns the instant at which the count of l reaches n units, which is where a
-// warning stated as "before due" falls. The result is not moved off closed days. It is
-// zero if n is below 1 or an open pause keeps the count from reaching n. Pauses and
-// errors are as for Due.
+// AtCount returns the time at which the count of l reaches n units, which is where a warning stated
+// as "before due" falls. The result is not moved off closed days. It is zero if n is below 1 or an
+// open pause keeps the count from reaching n. Pauses and errors are as for Due.
 func (c *Calendar) AtCount(l Limit, n int64, start time.Time, pauses []Pause) (time.Time, error) {
 	if err := l.Check(); err != nil || n < 1 {
 		return time.Time{}, err
@@ -36,9 +33,8 @@ func (c *Calendar) AtCount(l Limit, n int64, start time.Time, pauses []Pause) (t
 	return at, err
 }
 
-// AfterDue returns the instant l after a due, for reminders while late. The due's own
-// date is not counted again, even if the due is that date's 24:00. The result is not
-// moved off closed days.
+// AfterDue returns the time l after a due time, for overdue reminders. The due date is not counted
+// again, even if it ends at 24:00. The result is not moved off closed days.
 func (c *Calendar) AfterDue(l Limit, due time.Time, pauses []Pause) (time.Time, error) {
 	if l.CutOff != 0 || l.Unit == SameDay {
 		return time.Time{}, inputError("nhắc sau hạn không dùng giờ chốt hay «trong ngày»", "a reminder after the due date cannot use a cut-off or «same day»")
@@ -280,11 +276,11 @@ func countElapsed(need, start int64, pauses []Pause) result {
 	return result{at: due, isUTC: true}
 }
 
-// AtPercent returns the instant of a warning at a percentage of the limit (time rule 3).
-// For a limit of n counted days that is the close (24:00 for days and weeks) of day
-// floor(percent*n/100). For open or elapsed minutes it is exact to the microsecond. The
-// result is zero if that day is 0 or an open pause keeps the count from reaching it. A
-// percentage of months or of same day is an *InputError. Pauses are as for Due.
+// AtPercent returns the time of a warning at a percentage of the limit. For a limit of n counted
+// days that is the close (24:00 for days and weeks) of day floor(percent*n/100). For open or
+// elapsed minutes it is exact to the microsecond. The result is zero if that day is 0 or an open
+// pause keeps the count from reaching it. A percentage of months or of same day is an *InputError.
+// Pauses are as for Due.
 func (c *Calendar) AtPercent(l Limit, percent int, start time.Time, pauses []Pause) (time.Time, error) {
 	if err := l.Check(); err != nil {
 		return time.Time{}, err
@@ -314,10 +310,9 @@ func (c *Calendar) AtPercent(l Limit, percent int, start time.Time, pauses []Pau
 	return at, err
 }
 
-// BeforeDue returns the instant of a warning l before a due. For n
-// counted dates that is the close (24:00 for days and months) of the nth date before the
-// due's own. For minutes it is the latest instant that leaves that much time until the
-// due.
+// BeforeDue returns the time of a warning l before a due time. For n counted dates that is the
+// close (24:00 for days and months) of the nth date before the due date. For minutes it is the
+// latest time at which that much time remains.
 func (c *Calendar) BeforeDue(l Limit, due time.Time) (time.Time, error) {
 	if err := l.Check(); err != nil {
 		return time.Time{}, err
@@ -371,7 +366,7 @@ type Pause struct{ From, To time.Time }
 // Open reports whether the pause has no end yet.
 func (p Pause) Open() bool { return p.To.IsZero() }
 
-// checkPauses validates the pauses of a question (time rule 4) and returns them merged
+// checkPauses validates the pauses of a question and returns them merged
 // and truncated to microseconds. It does not modify the question.
 func checkPauses(q *Question) ([]Pause, error) {
 	pauses := make([]Pause, 0, len(q.Pauses))

@@ -22,11 +22,11 @@ type Data struct {
 	Worked      []WorkedDay `json:"worked,omitempty"`
 	Provisional []int       `json:"provisional,omitempty"` // years not yet decided
 	Source      []string    `json:"source,omitempty"`
-	// Zone is the IANA name of the time zone, or "" for a fixed offset. Changes are its changes
-	// of offset during the validity, ascending. Only they count: the name is never looked up.
+	// Zone is the IANA name of the time zone, or "" for a fixed offset. Changes are its changes of
+	// offset during the validity, ascending. Only Changes are used; the name is never looked up.
 	Zone    string        `json:"zone,omitempty"`
 	Changes []ClockChange `json:"changes,omitempty"`
-	// NoRollForward leaves a due on a closed date. Otherwise it moves to the next open day.
+	// NoRollForward leaves a deadline on a closed date. Otherwise it moves to the next open day.
 	NoRollForward bool `json:"no_roll_forward,omitempty"`
 	// Dates says how people write dates. No count depends on it.
 	Dates DateOrder `json:"dates,omitempty"`

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// Date is a day of the proleptic Gregorian calendar, counted from 1970-01-01 as 0. It
-// has no offset: a Calendar determines which instants belong to it.
+// Date is a day of the proleptic Gregorian calendar, counted from 1970-01-01 as 0. It has no
+// offset: a Calendar determines when it begins and ends.
 type Date int32
 
 // DateOf returns the date of a year, month and day. Like time.Date, it normalises values
@@ -142,9 +142,9 @@ func ParseInstant(s string, z Zone) (time.Time, bool) {
 	return t, !t.IsZero()
 }
 
-// ParseMicros is like ParseInstant, but returns microseconds since 1970 and checks no
-// bounds. Logs use the year 1 for "unknown", which as a time.Time would look like the
-// zero time. A skipped local time stands for the end of the gap.
+// ParseMicros is like ParseInstant, but returns microseconds since 1970 and checks no bounds. Logs
+// use the year 1 for "unknown", which as a time.Time would look like the zero time. A skipped local
+// time maps to the end of the gap.
 func ParseMicros(s string, z Zone) (micros int64, ok bool) {
 	local, z, ok := parseLocal(s, z)
 	if !ok {

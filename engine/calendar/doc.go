@@ -1,13 +1,13 @@
-// Package calendar counts working time. A versioned [Calendar] holds sessions, closures
-// and days worked by swap, and answers when a limit is due, why, and how much working time
-// lies between two instants.
+// Package calendar counts working time. A versioned [Calendar] holds office hours (sessions),
+// closures and swapped working days. It computes and explains due dates, and measures the working
+// time between two times.
 //
-// A Calendar is immutable and indexed over its validity, so counting takes O(log years)
-// and does not allocate. A calendar holds the changes of its [Zone], so counting needs no zone
-// database. The package never reads a clock or a file: package source parses calendar files, and
-// procedures/calendars holds the data. Instants are time.Time values in UTC, truncated to
-// microseconds, and the zero time means none. All arithmetic is on integers, except in
-// package procedures, which only proposes data.
+// A Calendar is immutable and indexed over its validity, so counting takes O(log years) and does
+// not allocate. A calendar holds the changes of its [Zone], so counting needs no zone database. The
+// package never reads a clock or a file: package source parses calendar files, and
+// procedures/calendars holds the data. Times are time.Time values in UTC, truncated to
+// microseconds, and the zero time means none. All arithmetic is on integers, except in package
+// procedures, which only proposes data.
 //
 //	due, provisional, err := c.Due(calendar.Limit{N: 3, Unit: calendar.WorkingDay}, start, nil)
 //
@@ -26,10 +26,10 @@
 //     and years end on the corresponding day, or the month's last: 148(3), (4).
 //   - A last day that is closed moves the end to the next open day: 148(5).
 //     Data.NoRollForward turns this off.
-//   - Hours and minutes run from the very instant: 147(1). They elapse, whatever
-//     the clocks do.
+//   - Hours and minutes run from the exact start: 147(1). They are elapsed time, unaffected by
+//     daylight saving.
 //   - Same day, cut-off 15:00: Civil Status Law 2014 art. 5(3), Decree
 //     23/2015/NĐ-CP art. 7; forwarding likewise, Decree 61/2018 art. 18.
-//   - After a supplement the limit runs again from zero: Decree 61/2018 art.
-//     19(4); after a suspension it continues: Decree 155/2026/NĐ-CP art. 12.
+//   - After a supplement the limit restarts from zero: Decree 61/2018 art. 19(4); after a
+//     suspension it continues: Decree 155/2026/NĐ-CP art. 12.
 package calendar

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// Durations in microseconds, the unit of all instants inside this package. A local
-// instant counts microseconds since 1970-01-01T00:00 local time; see Zone.local.
+// Durations in microseconds, the unit of all times inside this package. A local time counts
+// microseconds since 1970-01-01T00:00 local time; see Zone.local.
 const (
 	minute = int64(60_000_000)
 	day    = minutesPerDay * minute

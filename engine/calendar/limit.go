@@ -45,9 +45,9 @@ var unitSpellings = []struct {
 // ParseLimit parses a limit in English or Vietnamese, such as "3 working days", "same day
 // cut-off 15:00", "04 giờ làm việc", "0,5 ngày" or "1/4 ngày". The error is an *InputError.
 //
-// A fraction of a day is counted in minutes, rounded up. A working day has 8 office hours. So
-// has any day when the amount is less than one, because nobody can use the night for it. Above
-// that, a plain day has 24 hours: "1,5 ngày" is 36 hours. Months have no fractions.
+// A fraction of a day is counted in minutes, rounded up. A working day has 8 office hours. So does
+// a plain day if the amount is less than one, because offices do not work at night. Above that, a
+// plain day has 24 hours: "1,5 ngày" is 36 hours. Months have no fractions.
 func ParseLimit(s string) (Limit, error) {
 	body, cut, hasCut := strings.Cut(strings.NewReplacer(", giờ chốt ", " cut-off ", " giờ chốt ", " cut-off ").Replace(s), " cut-off ")
 	l := Limit{N: 1, Unit: SameDay}
@@ -209,8 +209,7 @@ func (l Limit) Text() i18n.Text {
 
 func (l Limit) cutOffText() string { return clockText(max(l.CutOff, 0)) }
 
-// Rule is a way of counting as the command line and JSON name it. One of it equals Times
-// Units.
+// Rule is a way of counting as the command line and JSON name it. A count of 1 equals Times Units.
 type Rule struct {
 	Name  string
 	Unit  Unit
@@ -267,8 +266,8 @@ const (
 // "day", "month" or "minute". It returns "" for an invalid unit.
 func (u Unit) String() string { return u.info().name }
 
-// Kind is a family of units whose amounts can be added and compared. Kinds are never
-// converted into each other (time rule 1).
+// Kind is a family of units whose amounts can be added and compared. Kinds are never converted into
+// each other.
 type Kind uint8
 
 const (

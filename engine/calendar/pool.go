@@ -8,9 +8,9 @@ import (
 // maxPooled is the number of different calendars at which a Pool forgets all.
 const maxPooled = 256
 
-// Pool reads calendars so that those which differ only in their names share their memory, of about
-// 100 KB. Most districts of a province have such calendars. The zero value is ready. It is not
-// safe for concurrent use.
+// Pool lets calendars that differ only in their names share their memory, about 100 KB each. Most
+// districts of a province have such calendars. The zero value is ready. It is not safe for
+// concurrent use.
 type Pool struct {
 	byRest map[string]*Calendar
 }

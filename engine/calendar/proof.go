@@ -19,16 +19,16 @@ type Question struct {
 	Running bool
 }
 
-// Answer is the result of a Question. Expires is one Tick after Due, and both are zero
-// while an open pause holds the due off.
+// Answer is the result of a Question. Expires is one Tick after Due, and both are zero while an
+// open pause defers the due time.
 type Answer struct {
 	Due         time.Time
 	Expires     time.Time
 	Provisional bool
 }
 
-// Answer answers a question, with its instants truncated to microseconds. The error is
-// an *InputError or a *RangeError.
+// Answer answers a question, with its times truncated to microseconds. The error is an *InputError
+// or a *RangeError.
 //
 // With Restart, each run is counted from the end of the pause that ended the previous
 // run, cut-off included (Decree 61/2018 art. 19(4)). A pause ends a run if it begins
@@ -105,8 +105,8 @@ func (c *Calendar) runs(q *Question) ([]run, error) {
 	return append(runs, r), err
 }
 
-// Proof explains a due (time rule 7): what was counted, what was not and why, the rule, its source
-// and the calendar. It is meant for clerks and auditors, and its JSON is stable. Instants are UTC.
+// Proof explains a due date: what was counted, what was not and why, the rule, its source and the
+// calendar. It is meant for clerks and auditors, and its JSON is stable. Times are UTC.
 type Proof struct {
 	Calendar    string       `json:"calendar"`              // the version of the calendar that counted
 	Offset      Offset       `json:"offset"`                // the offset of local time from UTC at Start, such as "+07:00"
@@ -116,9 +116,9 @@ type Proof struct {
 	Source      i18n.Text    `json:"source,omitzero"`       // the legal provisions on which that rule rests; omitted outside Viet Nam
 	OnPause     string       `json:"on_supplement"`         // what the count does after a pause
 	PauseSource i18n.Text    `json:"pause_source,omitzero"` // the legal provisions for that; omitted without pauses, and outside Viet Nam
-	Start       time.Time    `json:"start"`                 // the instant from which the limit counts
-	Due         *time.Time   `json:"due"`                   // the last instant that is in time; null while an open pause holds it off
-	Expires     *time.Time   `json:"expires"`               // the first instant that is late, a microsecond after Due, or null
+	Start       time.Time    `json:"start"`                 // the time from which the limit counts
+	Due         *time.Time   `json:"due"`                   // the last time that is not late; null while an open pause defers it
+	Expires     *time.Time   `json:"expires"`               // the first time that is late, a microsecond after Due, or null
 	Provisional bool         `json:"provisional"`           // whether the count read a year whose days off are not decided yet
 	Pauses      []PauseProof `json:"pauses,omitempty"`      // the pauses in order, merged where they overlap; omitted if none
 	Runs        []RunProof   `json:"runs"`                  // the count; there are several only if pauses restart it
@@ -146,7 +146,7 @@ type PauseProof struct {
 
 // RunProof is one count. A proof has several only if pauses restart the count.
 type RunProof struct {
-	Start time.Time  `json:"start"`              // the instant from which this run counts
+	Start time.Time  `json:"start"`              // the time from which this run counts
 	Full  *time.Time `json:"full"`               // when the count reached its limit; null if it never did
 	Ended *time.Time `json:"ended_by,omitempty"` // the start of the pause that ended the run, if one did
 	// NotCounted is the date after which counting begins: the start's own, or the one to which a
@@ -154,14 +154,14 @@ type RunProof struct {
 	NotCounted *Date `json:"not_counted,omitempty"`
 	// Moved reports whether the start was after the cut-off, and so counts from a later date.
 	Moved bool `json:"moved_by_cut_off,omitempty"`
-	// LastCounted is the closed date on which the count reached its limit, if the due was
+	// LastCounted is the closed date on which the count reached its limit, if the due date was
 	// moved off it.
 	LastCounted *Date `json:"moved_off,omitempty"`
 	// Steps are the dates of the run in order, grouped by how they were treated.
 	Steps []Step `json:"steps"`
 }
 
-// Gross is the time between the first start and the due.
+// Gross is the time between the first start and the due date.
 type Gross struct {
 	OpenDays         int   `json:"open_days"`         // the number of days on which offices open, after the start's date
 	OpenMicroseconds int64 `json:"open_microseconds"` // the time within opening hours, in microseconds
@@ -174,7 +174,7 @@ const (
 	StepRest    = "rest"    // days of weekly rest
 	StepClosed  = "closed"  // closures, by name
 	StepPaused  = "paused"  // the clock did not run
-	StepOnward  = "onward"  // dates skipped to move the due off a closed date
+	StepOnward  = "onward"  // dates skipped to move the due date off a closed date
 )
 
 // Step is a span of dates that are treated alike.

@@ -15,8 +15,8 @@ func (p Proof) Text(lang i18n.Lang) string {
 	return p.write(&proofWriter{lang: lang, zone: p.Zone})
 }
 
-// Summary is [Proof.Text] for a clerk. It gives times to the minute, and leaves out the first
-// overdue instant and the version of the calendar.
+// Summary is [Proof.Text] for a clerk. It gives times to the minute, and leaves out the expiry time
+// and the version of the calendar.
 func (p Proof) Summary(lang i18n.Lang) string {
 	return withSeconds.ReplaceAllString(p.write(&proofWriter{lang: lang, zone: p.Zone, isSummary: true}), "$1")
 }

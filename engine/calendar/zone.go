@@ -9,8 +9,8 @@ import (
 // Zone is a local time: an offset from UTC and, where clocks change, its changes. It reads no
 // zone database. Get one from [Calendar.Zone] or [Offset.Zone]. The zero Zone is UTC.
 //
-// A local time that the clocks skip means the instant of the change. One that they repeat
-// means its first occurrence. Before the first change and after the last, the offset stays.
+// A skipped local time means the time of the change. A repeated one means its first occurrence.
+// Before the first change and after the last, the offset stays.
 //
 // The zone of a calendar also formats and parses dates in that calendar's [DateOrder].
 type Zone struct {
@@ -37,7 +37,7 @@ type shift struct{ at, before, after int64 }
 
 // ClockChange is a change of a zone's offset, such as the start of summer time.
 type ClockChange struct {
-	At     time.Time `json:"at"`     // the first instant with the new offset
+	At     time.Time `json:"at"`     // when the new offset begins
 	Offset Offset    `json:"offset"` // the offset from UTC from then on, such as "+01:00"
 }
 
@@ -70,8 +70,8 @@ func (z Zone) String() string {
 // MarshalText formats the zone like String.
 func (z Zone) MarshalText() ([]byte, error) { return []byte(z.String()), nil }
 
-// UnmarshalText reads what String wrote. A name does not bring its changes with it, so such a
-// zone has that name and the time of UTC. The calendar has the changes.
+// UnmarshalText reads what String wrote. The text has no offset changes, so a named zone keeps its
+// name but behaves as UTC. The calendar has the changes.
 func (z *Zone) UnmarshalText(b []byte) error {
 	*z = Zone{named: &namedZone{name: string(b)}}
 	if o, ok := ParseOffset(string(b)); ok {
@@ -89,18 +89,18 @@ func (z Zone) IsVietnam() bool {
 	return z.named.name == "Asia/Ho_Chi_Minh" || z.named.name == "Asia/Saigon"
 }
 
-// OffsetAt returns the offset from UTC at an instant.
+// OffsetAt returns the offset from UTC at a time.
 func (z Zone) OffsetAt(t time.Time) Offset { return Offset(z.lastShift(t.UnixMicro()).after / minute) }
 
 // Local returns t as the zone's clocks show it. Its location has a fixed offset: for another
 // time of day or date, use [Zone.At].
 func (z Zone) Local(t time.Time) time.Time { return z.OffsetAt(t).Local(t) }
 
-// DateOf returns the local date of an instant.
+// DateOf returns the local date of a time.
 func (z Zone) DateOf(t time.Time) Date { return Date(dayOf(z.local(t.UnixMicro()))) }
 
-// At returns the instant, in UTC, at which the clocks show so many minutes after the
-// midnight that begins a date.
+// At returns the time, in UTC, at which the local clock shows the given minutes after midnight on a
+// date.
 func (z Zone) At(d Date, minutes int) time.Time {
 	return time.UnixMicro(z.utc(int64(d)*day + int64(minutes)*minute)).UTC()
 }

@@ -12,7 +12,7 @@ import (
 
 // Actors that are not officers. No officer can act under one of these ids.
 const (
-	// Engine acts when something falls due by itself.
+	// Engine is the actor of timers and automatic moves.
 	Engine = ""
 	// Applicant is the applicant of the case or their representative.
 	Applicant = "applicant"
@@ -260,7 +260,7 @@ func (d *decider) isMember(person string) bool {
 	})
 }
 
-// ReceivingUnit returns the unit at whose desk a case was taken in, or "" if the applicant or a
+// ReceivingUnit returns the unit whose front desk received a case, or "" if the applicant or a
 // parent opened it.
 func ReceivingUnit(m *procedure.Machine, org *organisation.Timeline, c *Case) string {
 	if posts := receivingPosts(m, org, c); len(posts) > 0 {

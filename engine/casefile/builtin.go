@@ -192,7 +192,7 @@ func forwardTargets(m *procedure.Machine, org *organisation.View, state *procedu
 	return units
 }
 
-// Question is a finding put to the people it concerns. Cites holds the sequence numbers
+// Question asks the people whom a finding concerns to explain it. Cites holds the sequence numbers
 // of the entries that prove it.
 type Question struct {
 	Indicator string

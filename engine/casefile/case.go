@@ -13,7 +13,7 @@ import (
 // District, Key, Applicant, Parent, Follows and Predecessor are set.
 type Case struct {
 	ID, District string
-	Key          string // the caller's own name for the case, or ""
+	Key          string // the caller's business key, or ""
 	Procedure    string
 	Version      int
 	Identity     string
@@ -29,8 +29,8 @@ type Case struct {
 	Seq      int64     // of the last entry; 0 before the opening
 	At       time.Time // of the last entry
 	Opened   time.Time
-	Arrived  time.Time // when the dossier was received: Opened, unless an earlier receipt was confirmed
-	Calendar string    // calendar version under which the dues were counted
+	Arrived  time.Time // when the application was received: Opened, unless an earlier receipt was confirmed
+	Calendar string    // calendar version of the due dates
 
 	State      string
 	Outcome    procedure.Outcome // "" while open
@@ -45,8 +45,8 @@ type Case struct {
 	Data        []Datum    // the latest value of each field
 	Documents   []Document // the latest version of each document
 	Lacks       []string   // requested documents that the current visit still waits for
-	Items       int        // how many papers were requested in free words
-	Supplied    bool       // all requested documents have arrived, and the holder owes the next move
+	Items       int        // how many documents were requested in free text
+	Supplied    bool       // all requested documents have arrived, and the holder must act next
 	StateCounts []Tally    // how often each state was entered
 	EventCounts []Tally    // how often each move was made
 	Children    []Child    // in the order in which they were requested

@@ -53,8 +53,8 @@ type Child struct {
 // Open reports whether the child's end has not been recorded.
 func (c *Child) Open() bool { return c.EndedSeq == 0 }
 
-// ChildRequest asks for a child case to be opened. The child's opening has the instant
-// of the requesting entry, Parent as its actor, and Data and Documents as its input.
+// ChildRequest asks for a child case to be opened. The child's opening has the time of the
+// requesting entry, Parent as its actor, and Data and Documents as its input.
 type ChildRequest struct {
 	ID              string // derived, so that the same request always names the same case
 	Name            string
@@ -64,7 +64,7 @@ type ChildRequest struct {
 	Unit            string // "" leaves the choice to the child's own binding
 	Data            []Datum
 	Documents       []Document
-	Excluded        string // as in Predecessor; "" in another district, where the ids are other people's
+	Excluded        string // as in Predecessor; "" in another district, where the ids differ
 }
 
 // ChildNotice names a child that must be notified that its parent has ended or no longer needs it.

@@ -19,7 +19,7 @@ const (
 	EventForward = procedure.ForwardEvent
 	EventNote    = procedure.NoteEvent
 	EventResume  = procedure.ResumeEvent
-	// EventHandBack rejects a paper that is not the one requested.
+	// EventHandBack rejects a document that is not the one requested.
 	EventHandBack = procedure.HandBackEvent
 	// EventTakeBack undoes the last move shortly after it was made.
 	EventTakeBack = procedure.TakeBackEvent
@@ -32,7 +32,7 @@ const (
 	EventChildEnded = procedure.ChildEndedEvent
 	// EventParentEnded notifies a child that its parent has ended.
 	EventParentEnded = procedure.ParentEndedEvent
-	// EventChildNotified reports to an ended parent how a child reacted to its notice.
+	// EventChildNotified reports to an ended parent how a child reacted to its notification.
 	EventChildNotified = procedure.ChildNotifiedEvent
 	// EventRecompute is the event of a Recomputed entry. It is not a command.
 	EventRecompute = procedure.RecomputeEvent
@@ -47,13 +47,13 @@ type Command struct {
 	// Channel and Service are recorded in the entry, but no rule reads them.
 	Channel Channel
 	Service string
-	// IsUnwitnessed says that the sender could have named any actor, and is not trusted to name a
-	// second person. Moves with not_by are then refused.
+	// IsUnwitnessed means that the sender can name any actor, so separation of duties cannot be
+	// enforced. Moves with not_by are then refused.
 	IsUnwitnessed bool
-	// Tasks, unless it is nil, are the only ones in which the sender may move as the Program.
+	// Tasks, unless it is nil, are the only tasks in which the sender may move as the Program.
 	Tasks []string
-	// Disabled are the built-in events that the sender may not use. Like Tasks it is a permission, which no entry
-	// records and no replay knows.
+	// Disabled are the built-in events that the sender may not use. Like Tasks it is a permission, which entries
+	// do not record and replay ignores.
 	Disabled []string
 
 	Event string
@@ -61,7 +61,7 @@ type Command struct {
 	Actor string
 	// For is whom an officer acts for: an officer on leave, or Applicant.
 	For string
-	// Expect is the sequence number that the caller last saw. Zero skips the check.
+	// Expect is the last sequence number that the caller saw, for optimistic locking. Zero skips the check.
 	Expect int64
 
 	// Unit is the next holder if several units are bound to the role, or the receiver of a
@@ -80,8 +80,8 @@ type Command struct {
 	Documents []Document
 	// Lacks names the declared documents and the items that are requested from the applicant.
 	Lacks []string
-	// Items are the papers of Lacks that the command names in free words. Each has the next
-	// [ItemName] of the case and the commitment to its words.
+	// Items are the documents of Lacks that the command describes in free text. Each has the next
+	// [ItemName] of the case and the commitment to its text.
 	Items []Document
 	// Amounts extend clocks. A clock that is left out is extended by the declared amount.
 	Amounts []Amount
@@ -92,9 +92,9 @@ type Command struct {
 	// Stated and Twin are as in [Correction].
 	Stated time.Time
 	Twin   string
-	// IsFollowed tells that another case follows this one, which then cannot be reopened.
+	// IsFollowed means that another case follows this one, which then cannot be reopened.
 	IsFollowed bool
-	// IsTwinVoided tells that the twin which the pending request names has been voided since.
+	// IsTwinVoided means that the original case that the pending request names has been voided since.
 	IsTwinVoided bool
 	// Versions are set if an earlier receipt is stated or pending.
 	Versions ReceiptVersions
@@ -104,7 +104,7 @@ type Command struct {
 	End    *ChildEnd
 	Reply  *NoticeReply
 	Passed *PassedCorrection
-	// Sender is set for the news that a relative has ended or was reopened.
+	// Sender is set for a delivery which says that a parent or child has ended or was reopened.
 	Sender Sender
 
 	// Migration makes the command a migration.
@@ -124,15 +124,15 @@ const (
 	ChannelCommandLine Channel = "command line" // anybody who can open the database
 )
 
-// Input is one value of a command, as text: digits for a whole number, "true" or
-// "false", "2026-03-01", or an RFC 3339 instant. A personal value and the reason also
-// carry the commitment that goes into the journal. Their text is only checked against
-// the type, and may be empty when an auditor repeats the decision.
+// Input is one value of a command, as text: digits for a whole number, "true" or "false",
+// "2026-03-01", or an RFC 3339 time. A personal value and the reason also carry the commitment that
+// goes into the journal. Their text is only checked against the type, and may be empty when an
+// auditor repeats the decision.
 type Input struct {
 	Name       string
 	Text       string
 	Commitment Commitment
-	// IsUnreadable says that a person wrote Text in a way that is in doubt. The command is refused.
+	// IsUnreadable means that a person typed an ambiguous Text. The command is refused.
 	IsUnreadable bool
 	// Fault, unless it is zero, says why Text cannot be used although it may have the right type. The command is refused.
 	Fault i18n.Text
@@ -142,7 +142,7 @@ type Input struct {
 type Amount struct {
 	Clock string // or procedure.VisitClock
 	Limit calendar.Limit
-	// Until, if set, replaces Limit: the amount is the most with which the clock is due on that date.
+	// Until, if set, replaces Limit: the amount is the largest that makes the clock due on that date.
 	// The entry records the amount.
 	Until calendar.Date
 }
@@ -150,8 +150,8 @@ type Amount struct {
 // ChildUnit names the unit that first holds a child case.
 type ChildUnit struct{ Child, Unit string }
 
-// ChildEnd tells a parent how its child ended. State, Outcome and At come from the
-// child's last entry, and At is that entry's effective instant.
+// ChildEnd tells a parent how its child ended. State, Outcome and At come from the child's last
+// entry, and At is that entry's effective time.
 type ChildEnd struct {
 	Case    string
 	State   string
@@ -161,8 +161,8 @@ type ChildEnd struct {
 	Event   string  // the child's last move if its parent's end called for it, else ""
 }
 
-// Sender names the entry of a relative that a delivery reports. News may arrive twice and out of order, so
-// a case ignores what is older than the last that it has recorded.
+// Sender names the entry of a parent or child that a delivery reports. Deliveries may be repeated or out
+// of order, so a case ignores any that is older than the last one it recorded.
 type Sender struct {
 	Case string
 	Seq  int64 // 0 if it is not known
@@ -177,10 +177,9 @@ type NoticeReply struct {
 	Event string
 }
 
-// CommandOf rebuilds the command that an entry records, so that an auditor can decide it
-// again at the entry's instant and compare. It returns nil for an entry that the engine
-// settled by itself, which a sweep at that instant reproduces. The text of personal
-// values and Expect are not in the journal and stay empty.
+// CommandOf rebuilds the command that an entry records, so that an auditor can replay it at the
+// entry's time and compare. It returns nil for the entry of a timer, which Decide reproduces
+// without a command. The text of personal values and Expect are not in the journal and stay empty.
 //
 // c is the case before the entry. For an opening, fill it in from Entry.Opening. For a migration,
 // set Command.Migration.To to the version that Entry.Migration names. If Entry.Correction names a

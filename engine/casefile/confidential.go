@@ -9,9 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// EventExclude closes a confidential case to Command.Officer for good, and releases it if they hold
-// it. Whoever received or holds the case may do so. The exclusion passes on to the case's children in the
-// same district, with Parent as its actor. Like [EventRemind], the name is not reserved.
+// EventExclude permanently bars Command.Officer from a confidential case, and releases the case if they
+// hold it. Whoever received or holds the case may do so. The exclusion passes on to the case's children
+// in the same district, with Parent as its actor. Like [EventRemind], the name is not reserved.
 const EventExclude = "exclude_officer"
 
 // isExcluded reports whether an entry closed the case to an officer.

@@ -8,9 +8,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// PassedCorrection delivers corrected values to a relative that was given the wrong ones. The
-// relative keeps its time limits. One that has ended takes nothing, because only its own head
-// can correct what it issued. It gets the values if it is reopened.
+// PassedCorrection delivers corrected values to a parent or child that was given the wrong ones.
+// That case keeps its time limits. An ended case is not updated, because only its own head can
+// correct what it issued. It gets the values if it is reopened.
 type PassedCorrection struct {
 	To   CaseRef
 	From string // the id of the corrected case
@@ -21,7 +21,7 @@ type PassedCorrection struct {
 }
 
 // PassOn returns the deliveries that a Corrected entry of c calls for: to each earlier child that
-// was opened with one of its values or papers, and to the parent once c has ended.
+// was opened with one of its values or documents, and to the parent once c has ended.
 func PassOn(m *procedure.Machine, c *Case, e *Entry) (list []PassedCorrection) {
 	for i := range c.Children {
 		ch := &c.Children[i]

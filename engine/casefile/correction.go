@@ -10,16 +10,16 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// The events that put a mistake right, and the two answers to a request for one. No move can
-// have a dot in its name, so procedures remain free to call their own moves "void" or "confirm".
+// The events that request, confirm or decline a correction. No move can have a dot in its name, so
+// procedures remain free to call their own moves "void" or "confirm".
 const (
-	// EventCorrect replaces values or papers that the case has.
+	// EventCorrect replaces values or documents that the case has.
 	EventCorrect = "correction.replace"
 	// EventVoid ends a case that should never have been opened.
 	EventVoid = "correction.void"
 	// EventReopen restores a case that was ended by mistake.
 	EventReopen = "correction.reopen"
-	// EventReceivedEarlier records that the dossier was received at Command.Stated.
+	// EventReceivedEarlier records that the application was received at Command.Stated.
 	EventReceivedEarlier = "correction.received_earlier"
 	// EventConfirm carries out the correction in Case.Pending.
 	EventConfirm = "correction.confirm"
@@ -33,19 +33,19 @@ const (
 	TwinName   = "twin"
 )
 
-// Correction is what the entries of one correction share: the request, and the entry that
-// carries it out or declines it. The new values and papers are in Entry.Data and Entry.Documents.
+// Correction is what the entries of one correction share: the request, and the entry that carries
+// it out or declines it. The new values and documents are in Entry.Data and Entry.Documents.
 type Correction struct {
 	// Event is EventCorrect, EventVoid, EventReopen or EventReceivedEarlier.
 	Event string
 	// Request is the sequence number of the request, or 0 if none was needed.
 	Request int64
-	// By and For are who asked, as in Entry.Actor and Entry.For. For a correction that a relative
-	// passed on or caused, Entry.Child names that case.
+	// By and For identify the requester, as in Entry.Actor and Entry.For. For a correction that a
+	// relative passed on or caused, Entry.Child names that case.
 	By, For string
-	// Alone means that a head had to confirm, but the one who asked has no head above them.
+	// Alone means that a head had to confirm, but the requester has no head above them.
 	Alone bool
-	// Stated is an instant in the past that the person who asks vouches for, or zero.
+	// Stated is a past time that the requester attests, or zero.
 	Stated time.Time
 	// Twin is the number of the earlier case that a voided case duplicates, or "".
 	Twin string
@@ -282,8 +282,8 @@ func (d *decider) confirmers(asked *Correction, now time.Time) (heads []string, 
 	return heads, isTop
 }
 
-// Confirmers returns the heads who may confirm c.Pending at an instant, the nearest first. Their
-// substitutes may too. It returns nil if nothing is pending.
+// Confirmers returns the heads who may confirm c.Pending at the given time, the nearest first.
+// Their substitutes may too. It returns nil if nothing is pending.
 func Confirmers(m *procedure.Machine, org *organisation.Timeline, c *Case, now time.Time) []string {
 	if c.Pending == nil {
 		return nil

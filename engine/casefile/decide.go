@@ -19,13 +19,13 @@ var ErrCalendar = errors.New("casefile: the case uses a different calendar versi
 // the next Decide into it. The zero value is ready for use. It is not safe for
 // concurrent use.
 //
-// The entries MUST be durable before their ChildRequests and Notices are acted on.
+// The entries must be durable before their ChildRequests and Notices are acted on.
 type Decision struct {
-	// Entries holds the settled entries, then the command's one entry, then the entries that
-	// the command made due at the same instant. It is empty if nothing happened.
+	// Entries holds the entries of due timers, then the command's one entry, then the entries that
+	// the command triggered at the same time. It is empty if nothing happened.
 	Entries []Entry
-	// Wake is the next instant at which something falls due by itself, or zero. It is
-	// derived and not part of any entry.
+	// Wake is the time at which the next timer fires, or zero. It is derived and not part of any
+	// entry.
 	Wake time.Time
 
 	after   Case // the case after Entries
@@ -36,44 +36,42 @@ type Decision struct {
 // keep it.
 func (buf *Decision) After() *Case { return &buf.after }
 
-// Decide settles everything that fell due at or before now, each at its own instant,
-// then decides cmd and puts the resulting entries into buf. A nil cmd is a sweep. Decide
-// modifies neither c nor cmd.
+// Decide fires every timer that is due at or before now, each at its own time, then decides cmd and
+// puts the resulting entries into buf. A nil cmd only fires timers. Decide modifies neither c nor
+// cmd.
 //
-// m is the procedure the case is pinned to, and cal is the calendar version the case is
-// counted under. org is read as of each entry's own instant. now is truncated to
-// microseconds and raised to the case's last instant if it is earlier.
+// m is the procedure the case is pinned to, and cal is the calendar version the case is counted
+// under. org is read as of each entry's own time. now is truncated to microseconds and raised to
+// the time of the last entry if it is earlier.
 //
-// Decide suits a case that has one calendar all its life, such as a case of a foreign
-// log. Use [DecideIn] in a district whose register changes.
+// Decide suits a case that has one calendar all its life, such as a case of an imported event log.
+// Use [DecideIn] in a district whose register changes.
 //
-// If the error is a *Refusal, buf holds the settled entries and, after the first
-// CodeLoopPolicy for a pair of units in a visit, a RefusedByPolicy entry. After any
-// other error (ErrCalendar, ErrNotRelated, ErrNeedsJournal, inconsistent arguments or a
-// bug) buf must not be used.
+// If the error is a *Refusal, buf holds the timers' entries and, after the first CodeLoopPolicy for
+// a pair of units in a visit, a RefusedByPolicy entry. After any other error (ErrCalendar,
+// ErrNotRelated, ErrNeedsJournal, inconsistent arguments or a bug) buf must not be used.
 func Decide(m *procedure.Machine, cal *calendar.Calendar, org *organisation.Timeline, c *Case, cmd *Command, now time.Time, buf *Decision) error {
 	return decide(RulesEdition, m, cal, nil, org, c, cmd, now, 0, buf)
 }
 
 // Calendars gives access to the calendars in a district's register.
 type Calendars interface {
-	// CalendarAt returns the last calendar recorded strictly before an instant, or nil.
+	// CalendarAt returns the last calendar recorded strictly before a time, or nil.
 	CalendarAt(time.Time) *calendar.Calendar
 	// Calendar returns the recorded calendar with the given version, or nil.
 	Calendar(version string) *calendar.Calendar
 }
 
-// DecideIn is Decide for a district whose register changes. It first takes the case
-// through each record made since its last entry: it settles up to the record, writes one
-// entry if the record affects the case, and continues under the new calendar and
-// organisation. The journal is therefore the same no matter who brings the case up to
-// date, or when.
+// DecideIn is Decide for a district whose register changes. It first takes the case through each
+// record made since its last entry: it fires timers up to the record, writes one entry if the
+// record affects the case, and continues under the new calendar and organisation. The journal is
+// therefore the same no matter who brings the case up to date, or when.
 func DecideIn(m *procedure.Machine, calendars Calendars, org *organisation.Timeline, c *Case, cmd *Command, now time.Time, buf *Decision) error {
 	return DecideUnder(RulesEdition, m, calendars, org, c, cmd, now, buf)
 }
 
 // DecideUnder is DecideIn under a given edition of the rules, from 1 to [RulesEdition]. An audit
-// uses it to decide an entry again under the edition that the entry records.
+// uses it to replay an entry under the edition that the entry records.
 func DecideUnder(edition int, m *procedure.Machine, calendars Calendars, org *organisation.Timeline, c *Case, cmd *Command, now time.Time, buf *Decision) error {
 	if edition < 1 || edition > RulesEdition {
 		return fmt.Errorf("casefile: there is no rules edition %d", edition)
@@ -247,7 +245,7 @@ func (d *decider) emit(e *Entry) error {
 	return Apply(d.c, e)
 }
 
-// Waiver is a set of checks to skip because a foreign log lacks the data for them.
+// Waiver is a set of checks to skip because an imported event log lacks the data for them.
 type Waiver uint8
 
 const (
@@ -262,17 +260,16 @@ const (
 	WaiveTimed
 )
 
-// DecideObserved is Decide with some checks waived, for replaying a foreign log. No
-// store accepts its entries.
+// DecideObserved is Decide with some checks waived, for replaying an imported event log. No store
+// accepts its entries.
 func DecideObserved(m *procedure.Machine, cal *calendar.Calendar, org *organisation.Timeline, c *Case, cmd *Command, now time.Time, waive Waiver, buf *Decision) error {
 	return decide(RulesEdition, m, cal, nil, org, c, cmd, now, waive, buf)
 }
 
-// ForceState settles and then puts the case into the state to, where a foreign log
-// reports it, whether or not the procedure allows that. It writes one Observed entry
-// with the command's actor and event. Clocks, visit and holder change as they would for
-// a move. The case must already be opened, if need be by DecideObserved with everything
-// waived.
+// ForceState fires due timers and then puts the case into the state to, where an imported event log
+// reports it, whether or not the procedure allows that. It writes one Observed entry with the
+// command's actor and event. Clocks, visit and holder change as they would for a move. The case
+// must already be opened, if need be by DecideObserved with everything waived.
 func ForceState(m *procedure.Machine, cal *calendar.Calendar, org *organisation.Timeline, c *Case, cmd *Command, to string, now time.Time, buf *Decision) error {
 	if err := decide(RulesEdition, m, cal, nil, org, c, nil, now, WaiveTimed, buf); err != nil {
 		return err

@@ -1,35 +1,34 @@
 // Package casefile defines a case and the two pure functions that change it.
 //
-// [Decide] takes a case, a command and an instant. It first settles everything that fell
-// due by itself, then checks the command. It returns new entries, and a [Refusal] if the
-// command is not allowed. It reads only its arguments and modifies none of them, so under
-// one [RulesEdition] the same arguments give the same [Decision] on every machine, in
-// every year. [DecideIn] is the form the engine uses: it also applies the changes of the
-// district's register to the case.
+// [Decide] takes a case, a command and a time. It first fires the timers that are due, then checks
+// the command. It returns new entries, and a [Refusal] if the command is not allowed. It reads only
+// its arguments and modifies none of them, so under one [RulesEdition] the same arguments give the
+// same [Decision] on every machine, in every year. [DecideIn] is the form the engine uses: it also
+// applies the changes of the district's register to the case.
 //
 // [Apply] folds one entry into a case and is the only way a case changes. It evaluates no
 // guard, counts no day and looks up no officer, because the entry carries every result.
 // A journal can therefore be replayed without calendar, procedure or organisation.
 //
-// The package does not store, send, wait or read a clock. A Decision is plain data, and
-// its entries must be durable before their child requests and notices are acted on.
+// The package does no I/O and reads no clock. A Decision is plain data, and its entries must be
+// durable before their child requests and notifications are acted on.
 //
 //	c := casefile.Case{ID: id, District: district} // not opened yet
 //	var d casefile.Decision
 //	err := casefile.Decide(machine, calendar, organisation, &c, &command, now, &d)
-//	for i := range d.Entries { // also after a refusal: settled entries are kept
+//	for i := range d.Entries { // also after a refusal: timers may have fired
 //		casefile.Apply(&c, &d.Entries[i])
 //	}
 //
-// # Settling
+// # Timers
 //
-// A case has one [Timer] for the visit to its current state and one for each declared
-// clock. A timer records when it started, paused and resumed, its limit and its due.
-// Everything that happens by itself (expiries, warnings, automatic moves) is computed from
-// the case as an alarm. Settling takes the earliest alarm at or before now, turns it into
-// one entry, applies that entry to a working copy of the case, and repeats. A command adds
-// one entry, and then settling runs again, because the command may have made something
-// due at the same instant. Each entry is applied once: [Decision.After] is the result.
+// A case has one [Timer] for the visit to its current state and one for each declared clock. A
+// timer records when it started, paused and resumed, its limit and its due date. Expiries, warnings
+// and automatic moves are computed from the case as alarms. Decide takes the earliest alarm at or
+// before now, turns it into one entry, applies that entry to a working copy of the case, and
+// repeats. The code calls this settling. A command adds one entry, and then alarms fire again,
+// because the command may have made one due at once. Each entry is applied once: [Decision.After]
+// is the result.
 //
 // # What can be done next
 //
@@ -44,8 +43,8 @@
 // and needs no legal basis.
 //
 //   - The journal keeps both the move and its taking back (law 8). State, holder, values,
-//     papers, counts and limits return to what they were. Time is charged and dues are
-//     counted as if the move had not been made, so it does not count as circulation.
+//     documents, counts and limits return to what they were. Time is charged and due dates are
+//     computed as if the move had not been made, so it does not count towards a loop.
 //   - A move is final at once if others rely on it: it issued a document, requested a child
 //     case or ended the case. The opening is final too, because it gave out a number.
 //   - A move becomes final when a time limit that it met runs out. Work handed over in time
@@ -55,13 +54,13 @@
 //
 // # Corrections
 //
-// Any later mistake is put right by a correction: an entry of its own, with a reason, at its true
-// instant. Most need a second person. The request is an entry that changes nothing and stops no
-// clock, and the case keeps it as [Case.Pending]. A head ([Confirmers]) confirms or declines it,
-// and the correction is checked again then. No correction lifts an overdue or sets off an
-// automatic move, and none can be taken back.
+// A later mistake needs a correction: a new entry with a reason, which is never backdated. Most
+// need a second person. The request is an entry that changes nothing and stops no clock, and the
+// case keeps it as [Case.Pending]. A head ([Confirmers]) confirms or declines it, and the
+// correction is checked again then. No correction clears a recorded expiry or triggers an automatic
+// move, and none can be taken back.
 //
-// A reopening reaches the relatives of a case, each in a decision of its own.
+// Reopening a case also affects its parent and children, each in a separate decision.
 //
 //   - The parent of a reopened child records that, takes back the values that the child returned, and
 //     waits for it again.
@@ -71,28 +70,29 @@
 //     Once confirmed, the case returns to the visit in which the child had ended, and its clocks
 //     count as if it had never left. Later moves and what they issued are cancelled, and the children that they
 //     requested are recalled. The time that each holder had the case, and a step that was late, stay on record.
-//   - Reopening a parent reopens the children that its ending closed, with the dues that they had. A time
+//   - Reopening a parent reopens the children that its ending closed, with their former due dates. A time
 //     limit that ran out in between does not end such a child, unless it only waited for a date.
 //
 // # Migration
 //
-// A case keeps the version that it was opened under, unless an administrator moves it off a faulty
-// one with [Command.Migration]. The case is settled under the old version, and gets one entry.
+// A case keeps the version that it was opened under, unless an administrator moves it off a faulty one
+// with [Command.Migration]. Due timers fire under the old version, and the migration adds one entry.
 //
 //   - The new version must be in force in the district. The entry changes no step, holder, value or
 //     count, and makes the last move final.
 //   - No step is skipped. The case's state must exist in the new version with the same owner, and be
 //     reachable there through steps that the case has been in. A [StateMap] gives states new names, and
 //     may waive steps that are still ahead. The entry records the map and the steps that were waived.
-//   - No lateness is hidden or made. Every clock must start, pause and stop as before. A running limit
-//     is counted again from its start, and the first due stays. A limit that has run out does not
-//     change. If a new due has passed, or a move would follow by itself, the case stays.
-//   - A case also stays while it is suspended, has an open child or awaits a correction, and if its
-//     values do not fit the new version.
+//   - Lateness is neither hidden nor created. Every clock must start, pause and stop as before. A
+//     running limit is counted again from its start, and the first due date is kept. A limit that has
+//     run out does not change. If a new due date has passed, or an automatic move would follow, the
+//     case is not migrated.
+//   - Nor is a case migrated while it is suspended, has an open child or awaits a correction, or if
+//     its values do not fit the new version.
 //
 // The time of receipt chooses the version. So the decision that carries out or declines an earlier
 // receipt also migrates the case, if [Command.Versions] says so. That version need not be in force any
-// more, the first dues are counted again, and the case may become overdue.
+// more, the first due dates are recomputed, and the case may become overdue.
 //
 // # Encoding
 //
@@ -104,10 +104,9 @@ package casefile
 // that would decide any command differently needs a new edition, and the old one must stay.
 // New entries are always decided under the latest edition, also in a case that began under an earlier one.
 //
-// Edition 1 is that of motcua 0.1.0.
-// In edition 2 the journal of a confidential case names its readers, a substitute must be one of them, and a child
-// case takes over its exclusions.
-// An earlier receipt may also migrate a case, and a case may be reopened whatever its relatives were told.
-// A case whose requested documents have come returns to the officer who asked for them.
-// An opening also records who ended the case that it follows.
+// Edition 1 is that of motcua 0.1.0. In edition 2 the journal of a confidential case names its readers, a
+// substitute must be one of them, and a child case takes over its exclusions. An earlier receipt may also migrate
+// a case, and a case may be reopened even if its parent or children were notified of its end. A case whose
+// requested documents have arrived returns to the officer who asked for them. An opening also records who ended
+// the case that it follows.
 const RulesEdition = 2

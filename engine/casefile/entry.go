@@ -8,9 +8,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Entry is one line of a case's journal. It carries every result that Apply needs, and
-// its Kind determines which fields are set. The slices of an entry in a Decision are
-// reused by the next Decide into that Decision.
+// Entry is one event in a case's journal. It carries every result that Apply needs, and its Kind
+// determines which fields are set. The slices of an entry in a Decision are reused by the next
+// Decide into that Decision.
 type Entry struct {
 	Seq  int64 // from 1, without a gap
 	At   time.Time
@@ -20,8 +20,8 @@ type Entry struct {
 
 	// Actor and For are an officer's id, Applicant, Parent, Program or Engine.
 	Actor, For string
-	// Command and Digest identify the command behind the entry. They are empty for a settled
-	// entry.
+	// Command and Digest identify the command behind the entry. They are empty for the entry of a
+	// timer.
 	Command string
 	Digest  [32]byte
 	// Channel tells how the command arrived. With ChannelService, Service is the name of the
@@ -40,7 +40,7 @@ type Entry struct {
 	Reason    Commitment
 	Documents []Document
 	Lacks     []string
-	Items     []Document // those of Lacks that are new and in free words, as in Command
+	Items     []Document // those of Lacks that are new and in free text, as in Command
 	Issued    []procedure.IssuedDocument
 	// IssuedFiles are the declared documents that the move issued, as the case held them then.
 	IssuedFiles []Document
@@ -62,7 +62,7 @@ type Entry struct {
 	Opening    *Opening      // for Opened only
 	Suspension Suspension    // for Suspended and Recomputed; for Resumed, the suspension that ended
 	Deadline   DeadlineEvent // for Expired, Warned, TargetMissed, Lifted and automatic moves
-	Child      FamilyEvent   // for news of a relative, and a correction that it causes; only the ID for a move that a child triggers
+	Child      FamilyEvent   // for an event of a parent or child, and a correction that it causes; only the ID for a move that a child triggers
 	// Cites holds the sequence numbers of the returns that a RefusedByPolicy counts.
 	Cites []int64
 	// TakesBack is the sequence number of the move that a TakenBack or a Reopened undoes. A Reopened
@@ -86,8 +86,7 @@ type Entry struct {
 	Answer int64
 }
 
-// EffectiveAt returns the instant from which the entry takes effect: Effective if set,
-// else At.
+// EffectiveAt returns the time from which the entry takes effect: Effective if set, else At.
 func (e *Entry) EffectiveAt() time.Time {
 	if e.Effective.IsZero() {
 		return e.At
@@ -135,7 +134,7 @@ type Handover struct {
 	Reverses     int64
 }
 
-// Gap is a time in which the clocks of a case count although the journal showed no holder: from a
+// Gap is a period in which the clocks of a case count although the journal showed no holder: from a
 // false ending to the reopening, or from a receipt on paper to the opening.
 type Gap struct {
 	From, To time.Time
@@ -157,7 +156,7 @@ type Opening struct {
 	Follows     string  // the case that this one corrects, repeats or appeals
 	Tightened   []TightenedLimit
 	Predecessor Predecessor
-	Key         string // the caller's own name for the case, or ""
+	Key         string // the caller's business key, or ""
 }
 
 // CaseRef refers to a case in a district. The zero value refers to none.
@@ -184,13 +183,13 @@ type Suspension struct {
 	By    []string
 }
 
-// DeadlineEvent describes a due, target or warning that passed or was lifted.
+// DeadlineEvent describes a due date, target or warning that passed or was lifted.
 type DeadlineEvent struct {
 	// Timer is a clock's name or procedure.VisitClock. For an automatic move it is the timer
 	// whose expiry triggered the move, or "".
 	Timer string
 	Run   int
-	// Due is the instant that passed. For Warned it is the due that the warning is about.
+	// Due is the deadline that passed. For Warned it is the due date that the warning is about.
 	Due time.Time
 	// WarningIndex is the warning's index in the procedure's list.
 	WarningIndex int
@@ -205,11 +204,11 @@ type DeadlineEvent struct {
 type DeadlineClass string
 
 const (
-	// Overdue means that an office is late. The entry names the holder at that instant.
+	// Overdue means that an office is late. The entry names the holder at that time.
 	Overdue DeadlineClass = "overdue"
 	// WaitOver means that a wait ran out. Nobody is late.
 	WaitOver DeadlineClass = "wait_over"
-	// AdvanceWarning is a warning before the due.
+	// AdvanceWarning is a warning before the due date.
 	AdvanceWarning DeadlineClass = "ahead"
 	// Reminder is a warning while the case is late, given once for each due in force.
 	Reminder DeadlineClass = "reminder"
@@ -228,11 +227,11 @@ const (
 	// Vacant means that a timeout would have ended a child case that no officer could
 	// answer.
 	Vacant NotTakenReason = "vacant"
-	// Unobserved means that a foreign log did not make the move when it fell due.
+	// Unobserved means that an imported log did not make the move when it fell due.
 	Unobserved NotTakenReason = "unobserved"
 )
 
-// FamilyEvent is what a parent learns about a child, or a child about its parent.
+// FamilyEvent is an event of a child as its parent records it, or the reverse.
 type FamilyEvent struct {
 	ID      string // the child; in a child's own Notified or Corrected entry, the parent
 	State   string
@@ -275,13 +274,13 @@ const (
 	Suspended Kind = "suspended"
 	// Resumed ends a suspension, by command or 1 microsecond after its limit.
 	Resumed Kind = "resumed"
-	// Supplied records that the last requested paper has arrived. The wait is over, and the
-	// holder owes the move named in Event.
+	// Supplied records that the last requested document has arrived. The wait is over, and the
+	// holder must make the move named in Event.
 	Supplied Kind = "supplied"
-	// HandedBack records that a paper was not the one requested. The wait continues, and
-	// this does not count as a second request.
+	// HandedBack records that a document was not the one requested. The wait continues, and this
+	// does not count as a second request.
 	HandedBack Kind = "handed_back"
-	// ChildEnded records how a child case ended, at the instant the news was delivered.
+	// ChildEnded records how a child case ended, at the time of the delivery.
 	ChildEnded Kind = "child_ended"
 	// ChildReopened records that the ending of a child case was undone. The parent waits for it again.
 	ChildReopened Kind = "child_reopened"
@@ -291,9 +290,9 @@ const (
 	// NotTaken uses up an automatic move that fell due but could not be taken. See
 	// NotTakenReason.
 	NotTaken Kind = "not_taken"
-	// Warned records a warning before the due, or a reminder while late.
+	// Warned records a warning before the due date, or a reminder while late.
 	Warned Kind = "warned"
-	// Expired records that a timer ran out, 1 microsecond after its due.
+	// Expired records that a timer ran out, 1 microsecond after its due time.
 	Expired Kind = "expired"
 	// TargetMissed records that the district's tighter allowance ran out.
 	TargetMissed Kind = "target_missed"
@@ -303,7 +302,7 @@ const (
 	// RefusedByPolicy records that the loop policy refused a return. It is the
 	// only refusal that is journalled, once per pair of units and visit.
 	RefusedByPolicy Kind = "refused_by_policy"
-	// Recomputed records new dues under a corrected calendar.
+	// Recomputed records new due dates under a corrected calendar.
 	Recomputed Kind = "recomputed"
 	// Reorganised records that a change of the register gave the case another
 	// holder: an officer left or lost the role, or a unit was succeeded.
@@ -321,7 +320,7 @@ const (
 	Asked Kind = "asked"
 	// Explained records the explanation that an officer was asked for.
 	Explained Kind = "explained"
-	// AnswerAccepted records that a leader accepted an Answered or an Explained. A finding stays.
+	// AnswerAccepted records that a leader accepted an Answered or an Explained. The finding stays.
 	AnswerAccepted Kind = "answer_accepted"
 	// AnswerReturned records that a leader wants a better one.
 	AnswerReturned Kind = "answer_returned"
@@ -336,19 +335,19 @@ const (
 	CorrectionRequested Kind = "correction_requested"
 	// CorrectionDeclined records that the head declined that request, or its author withdrew it.
 	CorrectionDeclined Kind = "correction_declined"
-	// Corrected replaces values or papers. It may follow the end of the case.
+	// Corrected replaces values or documents. It may follow the end of the case.
 	Corrected Kind = "corrected"
 	// Voided ends, as cancelled, a case that should never have been opened. It enters no state.
 	Voided Kind = "voided"
 	// Reopened restores a case to what it was before its ending, or before it acted on a child's false ending.
 	Reopened Kind = "reopened"
-	// ReceivedEarlier counts the clocks that reception started from the stated instant.
+	// ReceivedEarlier backdates the clocks that started at reception to the stated time.
 	ReceivedEarlier Kind = "received_earlier"
 	// Migrated pins an open case to another version of its procedure. It enters no state, and is
 	// neither progress nor a handover.
 	Migrated Kind = "migrated"
-	// Observed puts a case into the state that a foreign log reports, although the procedure
-	// does not allow it. No store accepts it.
+	// Observed puts a case into the state that an imported log reports, although the procedure does
+	// not allow it. No store accepts it.
 	Observed Kind = "observed"
 )
 

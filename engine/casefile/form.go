@@ -27,8 +27,8 @@ type Field struct {
 	Filled bool
 	// Choices are the only possible values. They are nil if any value will do.
 	Choices []Choice
-	// Min and Max are inclusive bounds of a date, an instant or an amount, written like the
-	// value itself. Whole numbers are bounded only by 64 bits.
+	// Min and Max are inclusive bounds of a date, an instant or an amount, written like the value
+	// itself. Whole numbers are bounded only by 64 bits.
 	Min, Max string
 	// MaxBytes bounds the UTF-8 length of a text. Zero means no bound.
 	MaxBytes int
@@ -48,7 +48,7 @@ const (
 	ValueField     FieldKind = "value"      // the value of a data field; in Command.Given
 	ReasonField    FieldKind = "reason"     // a reason or note, as any text; in Command.Given
 	DocumentField  FieldKind = "document"   // a document to hand in; in Command.Documents
-	LacksField     FieldKind = "lacks"      // the documents to ask for, among the choices or in free words; in Command.Lacks and Items
+	LacksField     FieldKind = "lacks"      // the documents to ask for, among the choices or in free text; in Command.Lacks and Items
 	AmountField    FieldKind = "amount"     // how much to extend a limit, by default the most allowed; in Command.Amounts
 	UnitField      FieldKind = "unit"       // the unit that gets the case; in Command.Unit
 	ChildUnitField FieldKind = "child_unit" // the unit that gets a child case; in Command.Units
@@ -71,12 +71,11 @@ const (
 // IsMissing reports whether the field is required and not filled in.
 func (f *Field) IsMissing() bool { return f.Need == Required && !f.Filled }
 
-// Forms returns the options of cmd's actor, each with its form filled in from cmd. If
-// cmd names an event, only that option is returned. An option without a Refusal will be
-// accepted once none of its fields IsMissing, if a correction then changes something and
-// sets off no automatic move. Input that a form does not ask for is
-// ignored here and must be left out of the real command. The actor Engine means anybody,
-// and skips the checks of persons.
+// Forms returns the options of cmd's actor, each with its form filled in from cmd. If cmd names an
+// event, only that option is returned. An option without a Refusal will be accepted once none of
+// its fields IsMissing, if a correction then changes something and triggers no automatic move.
+// Input that a form does not ask for is ignored here and must be left out of the real command. The
+// actor Engine means anybody, and skips the checks of who may act.
 //
 // The other arguments and the error are as for DecideIn.
 func Forms(m *procedure.Machine, calendars Calendars, org *organisation.Timeline, c *Case, cmd *Command, now time.Time) ([]Option, error) {

@@ -8,9 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Holder is who holds a case: a unit in a role and, once the case is claimed, one of its
-// officers. Division and Level are the unit's at the instant of the entry. An ended case
-// has the zero Holder.
+// Holder is who holds a case: a unit in a role and, once the case is claimed, one of its officers.
+// Division and Level are the unit's at the time of the entry. An ended case has the zero Holder.
 type Holder struct {
 	Unit     string
 	Division string

@@ -40,16 +40,16 @@ func (d *Datum) Input() Input {
 	return in
 }
 
-// Document is a paper of a case. Commitment is to the private list of its files, with their
-// names. A paper without Files was received on paper.
+// Document is a document that a case has received. Commitment commits to the private list of its
+// files and their names. A document without Files was received on paper.
 type Document struct {
 	Name       string
 	Commitment Commitment
 	Files      Files
 }
 
-// Files holds the commitments to the bytes of a paper's files, in order. It is a string so
-// that a Document can be copied and compared.
+// Files holds the commitments to the bytes of a document's files, in order. It is a string so that
+// a Document can be copied and compared.
 type Files string
 
 // With returns the files with one more at the end.

@@ -17,8 +17,8 @@ const itemPrefix = "item-"
 // ItemName returns the name of the nth item of a case, from 1.
 func ItemName(n int) string { return itemPrefix + strconv.Itoa(n) }
 
-// ItemTitle returns what an item is called by those who may not read its words. ok is false if
-// name is not that of an item.
+// ItemTitle returns the title of an item for callers who may not read its text. ok is false if name
+// is not that of an item.
 func ItemTitle(name string) (title i18n.Text, ok bool) {
 	n := itemNumber(name)
 	return i18n.Textf("Giấy tờ khác, số %d", "Other document no. %d", n), n > 0
@@ -93,8 +93,8 @@ func isOfficesOwn(m *procedure.Machine, name string) (isOwn bool) {
 	return isOwn
 }
 
-// SupplyMove returns the move with which the applicant can hand in all that a case lacks, with nothing else,
-// or nil. It prefers one that stays, after which an officer still checks the papers.
+// SupplyMove returns the move with which the applicant can submit all missing documents without other input,
+// or nil. It prefers a move that keeps the state, so that an officer still checks the documents.
 func SupplyMove(m *procedure.Machine, c *Case) (found *procedure.Move) {
 	if len(c.Lacks) == 0 || c.Ended() || c.Suspended() {
 		return nil

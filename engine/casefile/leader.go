@@ -17,7 +17,7 @@ import (
 // The events by which a case is supervised. Their names are not reserved: in a state that has a
 // move of the same name, that move is meant.
 const (
-	// EventRemind reminds the holder of the work that they owe.
+	// EventRemind reminds the holder of their duty.
 	EventRemind = "send_reminder"
 	// EventAsk asks Command.Officer for an explanation, by default the holder.
 	EventAsk = "ask_explanation"

@@ -11,8 +11,8 @@ import (
 // WaitSuspended is the value of Status.Wait and Share.Wait while a case is suspended.
 const WaitSuspended = "suspended"
 
-// Ledger charges the time of one case to the holder of each moment (time rule 7). Call
-// Step with every entry of the journal, in order. The zero value is ready for use.
+// Ledger charges the time of one case to the holder of each moment. Call Step with every entry of
+// the journal, in order. The zero value is ready for use.
 type Ledger struct {
 	spans []span
 	wait  string // of the current state
@@ -36,8 +36,8 @@ type Share struct {
 	Elapsed time.Duration
 }
 
-// Step adds the next entry. A move that took effect before its entry changes the holder
-// at its effective instant.
+// Step adds the next entry. A move that took effect before its entry changes the holder at its
+// effective time.
 func (l *Ledger) Step(e *Entry) {
 	wait := l.wait
 	switch e.Kind {
@@ -101,14 +101,14 @@ func (l *Ledger) takeBack(e *Entry) {
 	l.wait = string(e.Wait)
 }
 
-// Shares returns the time charged until an instant, sorted by unit, role, officer and
-// wait. The Work of all shares adds up to exactly Total.
+// Shares returns the time charged until the given time, sorted by unit, role, officer and wait. The
+// Work of all shares adds up to exactly Total.
 func (l *Ledger) Shares(cal *calendar.Calendar, until time.Time) []Share {
 	return l.Between(cal, time.Time{}, until)
 }
 
-// Between is Shares for the interval [from, to). With a due as from, it tells who held
-// the case while it was late, and for how long.
+// Between is Shares for the interval [from, to). With a due date as from, it tells who held the
+// case while it was late, and for how long.
 func (l *Ledger) Between(cal *calendar.Calendar, from, to time.Time) []Share {
 	var shares []Share
 	for _, s := range l.spans {
@@ -128,9 +128,8 @@ func (l *Ledger) Between(cal *calendar.Calendar, from, to time.Time) []Share {
 	return shares
 }
 
-// Total returns the working time of the case until an instant or its end, whichever is
-// earlier. It leaves out the time between an end and a later event, which a foreign
-// log may have.
+// Total returns the working time of the case until the given time or its end, whichever is earlier.
+// It leaves out the time between an end and a later event, which an imported event log may have.
 func (l *Ledger) Total(cal *calendar.Calendar, until time.Time) time.Duration {
 	var total time.Duration
 	for i := 0; i < len(l.spans); {
@@ -162,8 +161,8 @@ func compareShares(a, b Share) int {
 // Account splits the working time of a case from the point of view of one unit or
 // officer.
 type Account struct {
-	Worked  time.Duration // they held it and owed work
-	Watched time.Duration // they held it while it was waiting or suspended
+	Worked  time.Duration // they held the case and had a duty
+	Watched time.Duration // they held the case while it was waiting or suspended
 	Others  time.Duration // somebody else held it
 }
 

@@ -36,8 +36,8 @@ type Migration struct {
 	By string
 	// NewWarnings names the timers whose warnings differ in the new version, and so are given afresh.
 	NewWarnings []string
-	// ForReceipt means that the entry before has settled when the case was received, and that this
-	// is the version of that time. By is then the actor of that entry.
+	// ForReceipt means that the previous entry determined the time of receipt, and that this
+	// version was in force then. By is then the actor of that entry.
 	ForReceipt bool
 	// States is the map of the request. Waived names, as the old version does, the steps that were ahead of the case,
 	// and that the new version removes, bypasses or gives to somebody else.

@@ -22,7 +22,7 @@ type Option struct {
 	Needs []procedure.Need
 	// Move is the declared move, or nil for a built-in event.
 	Move *procedure.Move
-	// IsSpent reports that nobody can do it any more. Forms lists it only to say why.
+	// IsSpent reports that the option is used up. Forms lists it only to say why.
 	IsSpent bool
 	// For is whom the person would act for, or "" if they act in their own right.
 	For string
@@ -50,8 +50,8 @@ const (
 	ByRespondent = "respondent"
 )
 
-// Options lists what anybody can do to a case: the moves of its state, then the built-in
-// events. It leaves out corrections, which are no way forward; [Forms] offers them.
+// Options lists what anybody can do to a case: the moves of its state, then the built-in events.
+// Only [Forms] offers corrections.
 func Options(m *procedure.Machine, org *organisation.View, c *Case, now time.Time) (list []Option) {
 	builtin := func(event string, by ...string) {
 		list = append(list, Option{Event: event, Title: BuiltinTitles[event], By: by, Needs: builtinNeeds(event)})

@@ -27,14 +27,15 @@ type Predecessor struct {
 	// Outcome and Ended tell how and when it ended. They are zero if it is still open.
 	Outcome procedure.Outcome
 	Ended   time.Time
-	// Due is the earliest due among the clocks that its end stopped, and Since is when that
+	// Due is the earliest due date among the clocks that its end stopped, and Since is when that
 	// clock's run started. Both are zero if no clock was running.
 	Since time.Time
 	Due   time.Time
 	// Receipt is set if the earlier case was voided, and not as a duplicate. It is when that case
-	// was received. The new case counts from then, so that the mistake wins the office no time.
+	// was received. The new case counts from then, so that voiding does not extend the deadline.
 	Receipt time.Time
-	// Excluded are the officers to whom it was closed, separated by spaces. They stay excluded.
+	// Excluded are the officers who were barred from the earlier case, separated by spaces. They
+	// stay excluded.
 	Excluded string
 	// Clock names the clock of Due. EndedBy is who ended the earlier case, as in Entry.Actor, or who asked
 	// to void it. Rules edition 1 sets neither.
@@ -44,7 +45,7 @@ type Predecessor struct {
 // followWithin is how long after a case is voided another one takes over its time of receipt.
 var followWithin = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
 
-// TakesOver reports whether a case that is opened at an instant counts from Receipt.
+// TakesOver reports whether a case that is opened at the given time counts from Receipt.
 func (p *Predecessor) TakesOver(cal *calendar.Calendar, opened time.Time) bool {
 	return !p.Receipt.IsZero() && p.endedWithin(cal, followWithin, opened)
 }
@@ -52,14 +53,15 @@ func (p *Predecessor) TakesOver(cal *calendar.Calendar, opened time.Time) bool {
 // atOnce is how soon a case must be filed again for its ending to look like a pretext.
 var atOnce = calendar.Limit{N: 1, Unit: calendar.WorkingDay}
 
-// IsRestarted reports whether an officer ended the earlier case before its due, as withdrawn or refused, and
-// another was opened by the end of the next working day. The clock then starts afresh on the same matter.
+// IsRestarted reports whether an officer ended the earlier case before its due date, as withdrawn or
+// refused, and another was opened by the end of the next working day. The clock then starts again for the
+// same application.
 func (p *Predecessor) IsRestarted(cal *calendar.Calendar, opened time.Time) bool {
 	return (p.Outcome == procedure.Withdrawn || p.Outcome == procedure.Refused) && p.isCutShort() && p.endedWithin(cal, atOnce, opened)
 }
 
-// IsRefiled reports whether a case that is opened at an instant takes the place of one that the office
-// dropped: it takes over, or is restarted, or follows within ten working days a withdrawal that an officer recorded in time.
+// IsRefiled reports whether a case that is opened at the given time takes the place of one that the office dropped:
+// it takes over, or is restarted, or follows within ten working days a withdrawal that an officer recorded in time.
 func (p *Predecessor) IsRefiled(cal *calendar.Calendar, opened time.Time) bool {
 	return p.TakesOver(cal, opened) || p.IsRestarted(cal, opened) ||
 		p.Outcome == procedure.Withdrawn && p.isCutShort() && p.endedWithin(cal, followWithin, opened)
@@ -75,8 +77,8 @@ func (p *Predecessor) endedWithin(cal *calendar.Calendar, l calendar.Limit, open
 	return err != nil || !opened.After(last)
 }
 
-// MayBeReplaced reports whether the case was voided so recently that one which is opened at an
-// instant may still count from its receipt.
+// MayBeReplaced reports whether the case was voided so recently that one which is opened at the
+// given time may still count from its receipt.
 func (c *Case) MayBeReplaced(cal *calendar.Calendar, at time.Time) bool {
 	p := Predecessor{Receipt: c.Arrived, Ended: c.Visit.Stopped}
 	return c.Voided && p.TakesOver(cal, at)

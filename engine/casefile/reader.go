@@ -38,8 +38,8 @@ type grant struct {
 	since time.Time
 }
 
-// Readers returns the ids of the officers who may read a confidential case at an instant, sorted. It returns
-// nil if the case is not confidential or not opened.
+// Readers returns the ids of the officers who may read a confidential case at the given time, sorted. It
+// returns nil if the case is not confidential or not opened.
 func Readers(m *procedure.Machine, org *organisation.Timeline, c *Case, now time.Time) []string {
 	if !m.Confidential || !c.Started() {
 		return nil
@@ -49,7 +49,7 @@ func Readers(m *procedure.Machine, org *organisation.Timeline, c *Case, now time
 	return d.readers()
 }
 
-// MayAdmit reports whether a person may give [EventAdmit] at an instant.
+// MayAdmit reports whether a person may give [EventAdmit] at the given time.
 func MayAdmit(m *procedure.Machine, org *organisation.Timeline, c *Case, person string, now time.Time) bool {
 	d := decider{m: m, org: org, c: c, cmd: &Command{Actor: person}}
 	d.setView(calendar.Later(now, c.At))

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Premises are what a recount assumes in place of what the journal records. A zero field assumes nothing.
+// Premises are the assumptions of a what-if [Recount]. A zero field keeps what the journal records.
 type Premises struct {
 	// Machine is the version whose limits apply. States and clocks are matched by name, after the maps of the case's migrations.
 	Machine *procedure.Machine
@@ -20,8 +20,8 @@ type Premises struct {
 	Calendar *calendar.Calendar
 	// Without holds the sequence numbers of corrections whose values and effects on timers are ignored.
 	Without []int64
-	// Predecessor is an earlier case whose due still holds for the first run of its clock or, if the
-	// case has no such clock, of the first one.
+	// Predecessor is an earlier case whose due date still applies for the first run of its clock or,
+	// if the case has no such clock, of the first one.
 	Predecessor *Predecessor
 }
 
@@ -36,8 +36,8 @@ type RecountedRun struct {
 	IsUnknown bool
 }
 
-// Recount counts the runs of a journal again, in the order in which they started, and then those of
-// p.Clocks. It keeps every recorded instant: starts, pauses, extensions and ends. A run that has not
+// Recount recomputes the timer runs of a journal, in the order in which they started, and then those
+// of p.Clocks. It keeps every recorded time: starts, pauses, extensions and ends. A run that has not
 // ended is counted until now.
 //
 // The errors are those of [Apply] and of the calendar.

@@ -37,7 +37,7 @@ const (
 	CodeNoFinding   Code = "no_finding"           // the finding to answer does not exist or was refuted
 	CodePending     Code = "pending"              // another correction waits for a head
 	CodeNotMigrated Code = "not_migrated"         // the case does not fit the other version of its procedure
-	CodeExternal    Code = "external"             // the dossier is only watched: an official system moves it
+	CodeExternal    Code = "external"             // the case is external: only its own system can move it
 )
 
 // RefusalArgs lists the keys of [Refusal.Args] for each code that has any. The reference in the folder of package view
@@ -58,7 +58,8 @@ type Refusal struct {
 	Reason i18n.Text
 	// Names lists the needs, clocks, units or events that the reason is about, sorted.
 	Names []string
-	// Args holds the other facts of the reason, without a language. A key of [RefusalArgs] that does not apply is absent.
+	// Args holds the other facts of the reason, in a language-neutral form. A key of [RefusalArgs] that does not apply
+	// is absent.
 	Args map[string]string
 	// Allowed lists the events that the actor may make now, built-in commands included,
 	// sorted. Their guards and needs may still refuse.

@@ -23,7 +23,7 @@ type ending struct {
 // was voided or ended at its opening.
 func (c *Case) EndingSeq() int64 { return c.fold.ending.seq }
 
-// ReopenUntil returns the last instant at which an ended case may be reopened. cal is the calendar
+// ReopenUntil returns the last time at which an ended case may be reopened. cal is the calendar
 // that the case is counted under. It returns zero if the case can never be reopened.
 func (c *Case) ReopenUntil(cal *calendar.Calendar) time.Time {
 	if c.fold.ending.seq == 0 {

@@ -121,11 +121,11 @@ func (c *Case) correctWaits(e *Entry) {
 }
 
 // IsInDoubt reports whether the parent has acted on an ending of the child that was undone, and no head has
-// decided yet whether it returns.
+// decided yet whether to roll the parent back.
 func (ch Child) IsInDoubt() bool { return ch.doubted > 0 }
 
-// IsInDoubt reports whether the case rests on such an ending, or on a version that only an unconfirmed or
-// declined receipt gave it. That stops no move. A voided case is never in doubt.
+// IsInDoubt reports whether the case rests on a child's ending that was undone, or on a version that only
+// an unconfirmed or declined receipt gave it. This blocks no move. A voided case is never in doubt.
 func (c *Case) IsInDoubt(org *organisation.Timeline) bool {
 	return !c.Voided && (slices.ContainsFunc(c.Children, Child.IsInDoubt) || c.HasVersionOfStatedReceipt(org))
 }

@@ -182,7 +182,7 @@ func (d *decider) describeTrigger(e *Entry, a *alarm) {
 	}
 }
 
-// rank orders the alarms of one instant (time rule 5). Ties are broken by name.
+// rank orders the alarms of one instant. Ties are broken by name.
 type rank uint8
 
 const (
@@ -297,7 +297,7 @@ func (d *decider) offerTimerAlarms(first *alarm, t *Timer, warnings []procedure.
 }
 
 // warningAt returns when a warning is to be given, or zero if it is not pending. Each
-// warning is given once for each due in force (time rule 3): an advance warning only
+// warning is given once for each due in force: an advance warning only
 // before expiry, a reminder only while late. Warnings are moved into office hours: an
 // advance warning back to the last close, a reminder on to the next opening. A warning
 // whose instant had already passed when the due was set is given then, unless this run

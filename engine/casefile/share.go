@@ -44,8 +44,8 @@ func (d *decider) allowedOf(l procedure.Limit, total *Timer, start time.Time) pr
 // PublishedTime returns the time that the procedure publishes for the current step of a case, if that is a share of
 // the total. Otherwise it is zero. The step's own limit is the time that the case allows, which may be less.
 //
-// isExcused reports that nobody answers for the difference: the rows add up to more than the total, which is the
-// fault of the table, or the row has no time of its own.
+// isExcused reports that no officer is responsible for the difference: the published rows add up to more than
+// the total, or the row has no time of its own.
 func PublishedTime(m *procedure.Machine, c *Case) (published calendar.Limit, isExcused bool) {
 	state := m.State(c.State)
 	if state == nil || len(state.Within.Limits) == 0 || !state.Within.Limits[0].Limit.IsShare() {

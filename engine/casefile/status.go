@@ -7,13 +7,13 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Status summarises a case for display: who holds it, what they owe and by when, or what
-// it waits for. An ended case has only a Title, and an unopened case has nothing.
+// Status summarises a case for display: its holder, duty and due date, or what it waits for. An
+// ended case has only a Title, and an unopened case has nothing.
 type Status struct {
 	Title  i18n.Text // of the state
 	Duty   i18n.Text
 	Holder Holder
-	// Due is the date to work to: the earliest due or target among the running timers. If it
+	// Due is the date to work to: the earliest due date or target among the running timers. If it
 	// is zero, Wait and NoDueReason explain why.
 	Due time.Time
 	// DueTimer names the timer that Due comes from. IsTarget means that Due is the
@@ -27,7 +27,7 @@ type Status struct {
 	// Wait is whom the case waits for, or WaitSuspended. It is "" while the holder has to
 	// work.
 	Wait string
-	// NoDueReason explains a missing due, if the procedure gives an explanation.
+	// NoDueReason explains a missing due date, if the procedure gives an explanation.
 	NoDueReason i18n.Text
 }
 
@@ -65,7 +65,7 @@ func StatusOf(m *procedure.Machine, c *Case) Status {
 }
 
 // addTimer lowers Due and Limit to the timer's dates if they are earlier. A pause that
-// began after the due changes nothing (time rule 4).
+// began after the due changes nothing.
 func (s *Status) addTimer(t *Timer) {
 	if !t.Active || t.Paused() && (!t.Expired || t.Name == procedure.VisitClock) {
 		return
@@ -80,7 +80,7 @@ func (s *Status) addTimer(t *Timer) {
 	}
 }
 
-// Task returns the task that a program owes the case now, or "". m is the case's procedure.
+// Task returns the task for which the case is waiting on a program, or "". m is the case's procedure.
 func (c *Case) Task(m *procedure.Machine) string {
 	if c.Ended() || c.Suspended() || c.Wait != procedure.WaitsForProgram {
 		return ""

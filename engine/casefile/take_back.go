@@ -9,8 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// TakeBackWithin is how long after a move its author may take it back, the last instant
-// included.
+// TakeBackWithin is how long after a move its author may take it back, inclusive.
 const TakeBackWithin = 10 * time.Minute
 
 // ErrNeedsJournal means that a case decoded from bytes lacks the snapshot from before

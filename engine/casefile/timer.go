@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Timer is one time limit of a case: that of the current visit, or a declared clock. Its dues
+// Timer is one time limit of a case: that of the current visit, or a declared clock. Its due dates
 // were computed by Decide from its start, pauses and limit, and are copied from entries.
 type Timer struct {
 	Name   string // the clock's name, or procedure.VisitClock
@@ -28,9 +28,9 @@ type Timer struct {
 	// Pauses belong to the latest run. They are sorted and disjoint, and the last may be open.
 	Pauses []calendar.Pause
 
-	// FirstDue is the due of run 1 without pauses, Due the one in force, Target the district's
-	// tighter one, and Promised the date given in an apology. Each is zero if it does not apply,
-	// if an open pause holds it off, or if it falls beyond the end of the calendar.
+	// FirstDue is the due date of run 1 without pauses, Due the one in force, Target the district's
+	// tighter one, and Promised the date given in an apology. Each is zero if it does not apply, if
+	// an open pause defers it, or if it falls beyond the end of the calendar.
 	FirstDue, Due, Target, Promised time.Time
 
 	// Expired and TargetMissed are set once an entry records that Due or Target has passed.
@@ -43,7 +43,7 @@ func (t *Timer) Paused() bool {
 	return t.Active && n > 0 && t.Pauses[n-1].To.IsZero()
 }
 
-// BeyondCalendar returns the names of the limits that run but have no due, because they end
+// BeyondCalendar returns the names of the limits that run but have no due date, because they end
 // after the calendar does. They get one when the district has a longer calendar.
 func (c *Case) BeyondCalendar() (timers []string) {
 	add := func(t *Timer) {
@@ -74,18 +74,18 @@ type TimerChange struct {
 	FirstDue   time.Time
 	// Added is the amount of an extension.
 	Added calendar.Limit
-	// OldDue and OldTarget are the instants before an extension, a moved date or a recomputation.
+	// OldDue and OldTarget are the times before an extension, a moved date or a recomputation.
 	OldDue, OldTarget time.Time
-	// Due and Target are the instants in force after the change.
+	// Due and Target are the times in force after the change.
 	Due, Target time.Time
-	// DueAhead means that the new due is in the future, so the timer can expire again.
+	// DueAhead means that the new due date is in the future, so the timer can expire again.
 	DueAhead bool
 	// Promised is the date given in an apology. Timely means it was given before the due date.
 	Promised time.Time
 	Timely   bool
-	// Later means that a correction or a migration allows more time, even if a pause holds both dues off.
+	// Later means that a correction or a migration allows more time, even if a pause defers both due dates.
 	Later bool
-	// KeptStart is set for a start that counts from an earlier instant; see Predecessor.Receipt.
+	// KeptStart is set for a start that counts from an earlier time; see Predecessor.Receipt.
 	KeptStart time.Time
 	// BaseLimit and FirstLimit are set for a migration, like Limit and LimitIndex; see Timer.
 	BaseLimit, FirstLimit procedure.Limit
@@ -110,9 +110,9 @@ const (
 	// TimerCorrect sets the limit that corrected values choose, and counts it
 	// from the same start.
 	TimerCorrect TimerChangeKind = "correct"
-	// TimerPromise sets the promised date and leaves the due alone.
+	// TimerPromise sets the promised date and leaves the due date unchanged.
 	TimerPromise TimerChangeKind = "promise"
-	// TimerRecompute recounts the dues under a corrected calendar.
+	// TimerRecompute recomputes the due dates under a corrected calendar.
 	TimerRecompute TimerChangeKind = "recompute"
 	// TimerBackdate counts run 1 from an earlier receipt, even if that run is over.
 	TimerBackdate TimerChangeKind = "backdate"

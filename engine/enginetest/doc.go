@@ -1,7 +1,7 @@
-// Package enginetest runs scenarios: short texts in which people act on cases at stated
-// instants, followed by the entries that result. A jurist can read them, and a test
-// compares every line. They run as [engine.Engine.Operator], over a store in memory with a
-// virtual clock. The package is for tests and benchmarks only.
+// Package enginetest runs scenarios: short texts in which people act on cases at stated times,
+// followed by the entries that result. A lawyer can read them, and a test compares every line. They
+// run as [engine.Engine.Operator], over a store in memory with a virtual clock. The package is for
+// tests and benchmarks only.
 //
 // A scenario is a folder with scenario.txt, the procedures that it opens (NAME.yaml; the
 // shipped one is used if there is none), and optionally a district.yaml:
@@ -17,9 +17,9 @@
 // them. All other lines are commands:
 //
 //	DATE TIME ACTOR EVENT [@CASE] [WORD]...   a command (open takes a procedure)
-//	DATE TIME sweep                           advances the clock
+//	DATE TIME sweep                           advances the clock and fires timers
 //	DATE TIME load FILE                       loads a district file; new cases open in its district
-//	show [@CASE]                              who holds the case, what they owe, by when
+//	show [@CASE]                              the holder, duty and due date
 //	charge [@CASE]                            working time by holder
 //	findings [@CASE]                          what the case's journal proves
 //	asleep, awake                             stops and resumes the automatic sweeps

@@ -8,7 +8,7 @@ import (
 )
 
 // CloneCase copies a case under a new id, with new hashes, so that a benchmark can fill a store
-// quickly. m holds the row and the whole journal. A damaged one gives a *store.CorruptError.
+// quickly. m holds the row and the whole journal. A damaged case gives a *store.CorruptError.
 func CloneCase(m *store.Change) (store.Change, error) {
 	var out store.Change
 	id, err := uuid.NewV7()

@@ -6,7 +6,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// UnreachableError is what a handler or a sender returns if its destination can take no message at present. The engine
+// UnreachableError is what a handler or a sender returns if its destination is temporarily unavailable. The engine
 // then pauses the whole destination, on every engine of the store, and afterwards tries one message before the others.
 //
 // The pause is 5 seconds, and doubles with each further failure up to 10 minutes.
@@ -27,8 +27,8 @@ func (e *UnreachableError) Text() i18n.Text { return i18n.ErrorText(e.Err) }
 func (e *UnreachableError) Unwrap() error { return e.Err }
 
 // RejectedError is what a handler or a sender returns if its destination will never accept this message. The engine
-// keeps the message as a dead letter, shows that on its case, and continues with the next message. It does not try a
-// dead letter again until somebody asks for that, or changes the address.
+// keeps the message as a dead letter, shows that on its case, and continues with the next message. A dead letter is
+// retried only on request, or when the address changes.
 type RejectedError struct {
 	// Err is the cause, and must not be nil. Its text is stored, so it must hold no personal data.
 	Err error

@@ -13,7 +13,7 @@ import (
 )
 
 // The kinds of error. Every error of the engine matches one of them with errors.Is, except a failure
-// of engine.Config.Random and the own error of engine.Command.InTx.
+// of engine.Config.Random and an error returned by engine.Command.InTx.
 var (
 	// ErrNotFound means that there is no such district, case or procedure.
 	ErrNotFound = errors.New("not found")

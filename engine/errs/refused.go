@@ -7,7 +7,7 @@ import (
 )
 
 // RefusedError reports that the procedure refused a command. The command changed nothing, although a refusal by the
-// loop policy is recorded in the journal. Whatever fell due before the command was still committed.
+// loop policy is recorded in the journal. Timers that were due before the command have still fired.
 type RefusedError struct {
 	// District and Case identify the case.
 	District string

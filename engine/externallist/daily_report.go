@@ -112,7 +112,7 @@ type Snapshot struct {
 }
 
 // Sign is a finding about an external case. It comes from the same detectors that read motcua's own journals, but is
-// only inferred from lists, and accuses nobody.
+// only inferred from lists, not proven.
 type Sign struct {
 	Code string
 	ID   string // unique within the case
@@ -324,12 +324,12 @@ func (m *DailyReport) NextWorkingDay() calendar.Date {
 	return day
 }
 
-// Inherited says that an overdue case did not become late with the holder who has it now.
+// Inherited says that an overdue case did not become late with its current holder.
 type Inherited struct {
 	// From is the holder on the last list before the due date or, if no list is that old, on the first.
 	From Snapshot
-	// WasLate is set if a list shows the case overdue with From. If not, it changed hands around
-	// its due date, and the lists cannot tell on which side.
+	// WasLate is set if a list shows the case overdue with From. Otherwise it changed hands around
+	// its due date, and the lists do not show whether before or after.
 	WasLate bool
 	// After is the day of the last list before the present holder got it.
 	After calendar.Date

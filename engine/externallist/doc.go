@@ -7,9 +7,9 @@
 //	report, err := externallist.Read(lists, cal, framework, time.Time{}) // as of 08:00 on the day of the latest list
 //	fmt.Println(len(report.Overdue))
 //
-// A list holds states, not events, and the package reports only what lists can show. If a list looks incomplete or
-// contradicts itself, the report carries a [Doubt], and names nobody as late for the cases concerned. An applicant's
-// name and telephone number are kept only on request, and are never in the JSON of a DailyReport.
+// A list holds states, not events. If a list looks incomplete or contradicts itself, the report carries a [Doubt],
+// and blames no holder for the cases concerned. An applicant's name and telephone number are kept only on request,
+// and are never in the JSON of a DailyReport.
 //
 // The results depend only on the lists, a calendar, the indicators and a time. The package reads no files and stores
 // nothing: package adapters/listfile reads lists from files, and package external loads them into an engine.

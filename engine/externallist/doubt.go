@@ -37,7 +37,7 @@ const (
 	DoubtHolder DoubtKind = "holder"
 )
 
-// Thresholds beyond which an honest list is unlikely.
+// Thresholds beyond which a correct list is unlikely.
 const (
 	minRepeated = 10  // open cases of which none changes in a working day
 	minLost     = 5   // open cases that leave the list at once, being more than half
@@ -94,7 +94,8 @@ func (m *DailyReport) findDoubts(lists []List) {
 }
 
 // Disagreement returns what two rows of one code leave in doubt if it is not known which is the later: [DoubtDue] if
-// they differ on the due date or on whether it runs, [DoubtHolder] if only on who has the case, and otherwise "".
+// they differ on the due date or on whether the clock runs, [DoubtHolder] if only on who has the case, and otherwise
+// "".
 func (d *Case) Disagreement(other *Case) DoubtKind {
 	switch {
 	case d.Condition != InProgress && other.Condition != InProgress:

@@ -194,7 +194,7 @@ const (
 	InProgress        Condition = iota
 	AwaitingDocuments           // from the applicant
 	AwaitingPayment             // from the applicant
-	Suspended                   // nobody's time runs
+	Suspended                   // no clock runs
 	Settled                     // done, refused or withdrawn, whether collected or not
 )
 

@@ -13,8 +13,8 @@ type Result struct {
 	At Moment
 	// Due is the latest due date that the lists give, or zero if there is none that can be right.
 	Due Moment
-	// IsCounted is set for a case that was settled under a time limit. It needs both dates. As with an own case, a
-	// withdrawal counts only if it was late.
+	// IsCounted is set for a case that was settled under a time limit. It needs both dates. As with the engine's
+	// own cases, a withdrawal counts only if it was late.
 	IsCounted bool
 	// IsLate is set if the case ended after Due. Without a date for the end, a list must have shown it overdue.
 	IsLate bool

@@ -5,13 +5,13 @@ import (
 	"github.com/motcua/motcua/engine/internal/indicator"
 )
 
-// The types of lower packages that this one takes and returns, under names that any program can write.
+// Aliases that let other programs name the types of lower packages that this package uses.
 type (
-	// FrameworkData is a framework as its file has it.
+	// FrameworkData is a framework as written in its file.
 	FrameworkData = indicator.Data
 	// Indicator is one indicator of a framework.
 	Indicator = indicator.Indicator
-	// Fault is a mistake in FrameworkData, with its place.
+	// Fault is an error in FrameworkData, with its path.
 	Fault = indicator.Fault
 	// History is a journal as the engine has prepared it for the detectors. Other programs give entries to [Of].
 	History = history.History

@@ -61,7 +61,7 @@ func indexByCites(found []Finding, indicator string, cites []int64) int {
 	return best
 }
 
-// AnswerEntries returns the answers to findings that were given in a case, less those that a
+// AnswerEntries returns the answers to findings that were given in a case, except those that a
 // leader returned.
 func AnswerEntries(h *History) (answers []*casefile.Entry) {
 	for i := range h.Entries {

@@ -10,8 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// IsLoop reports whether an indicator of the standard framework, named by its id, finds work that
-// came back. A case that was only handed on, however quickly or often, is in no loop.
+// IsLoop reports whether an indicator of the standard framework, named by its id, detects a loop,
+// in which a case returns to a unit. Forwarding alone, however frequent, is not a loop.
 func IsLoop(indicator string) bool {
 	return slices.Contains([]string{
 		"ping-pong", "ping-pong-officers", "ping-pong-divisions", "cycle", "return-to-sender", "repeated-return", "loop-refused",

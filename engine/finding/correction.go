@@ -16,7 +16,7 @@ import (
 type Corrections struct {
 	District        string `json:"district"`         // the unit's district at the time
 	Unit            string `json:"unit"`             // the id of the unit
-	Corrected       int    `json:"corrected"`        // how often values or papers were replaced
+	Corrected       int    `json:"corrected"`        // how often values or documents were replaced
 	Voided          int    `json:"voided"`           // how many cases were voided
 	Reopened        int    `json:"reopened"`         // how often a case was reopened
 	ReceivedEarlier int    `json:"received_earlier"` // how often an earlier receipt was recorded

@@ -21,8 +21,8 @@ type Finding struct {
 	// Indicator is the indicator's id, Framework the version that defines it.
 	Indicator string `json:"indicator"`
 	Framework string `json:"framework"`
-	// Seq is the last of Cites. At is when the finding became true: the instant of that
-	// entry, or a later one if only time had to pass.
+	// Seq is the last of Cites. At is when the finding became true: the time of that entry, or a
+	// later one if only time had to pass.
 	Seq   int64     `json:"seq"`
 	At    time.Time `json:"at"`
 	Cites []int64   `json:"cites"` // the entries that prove it, ascending
@@ -34,9 +34,9 @@ type Finding struct {
 	Lost time.Duration `json:"lost"`
 	// Count is how often it happened, or 0 if the indicator does not count.
 	Count int `json:"count,omitempty"`
-	// Designed marks a round that the procedure designs in. See [Find].
+	// Designed marks a round that is part of the procedure's design. See [Find].
 	Designed bool `json:"designed,omitempty"`
-	// UntilReplaced marks a finding about a voided case that falls away once another case counts
+	// UntilReplaced marks a finding about a voided case that is dropped once another case counts
 	// from its receipt. Its own journal cannot show that. See [Replaced].
 	UntilReplaced bool `json:"until_replaced,omitempty"`
 	// Timer is the clock concerned, procedure.VisitClock for a visit's limit.
@@ -70,7 +70,7 @@ const (
 	Sent Part = "sent"
 	// Returned means that the party gave the case back to its sender.
 	Returned Part = "returned"
-	// Received means that the party has had the case since. This is no reproach.
+	// Received means that the party has had the case since. This implies no blame.
 	Received Part = "received"
 	// Routed means that the party is the hub through which the procedure sends the case.
 	Routed Part = "routed"
@@ -86,9 +86,9 @@ type Register interface {
 	Framework(position int64) *Framework
 }
 
-// Of returns the findings that a case's journal proves until an instant, in the order in
-// which they became true. It uses the indicators in force at the last entry until then.
-// former are the versions in casefile.Case.Former. Errors come from history.Of.
+// Of returns the findings that a case's journal proves up to a given time, in the order in which
+// they became true. It uses the indicators in force at the last entry until then. former are the
+// versions in casefile.Case.Former. Errors come from history.Of.
 func Of(r Register, m *procedure.Machine, entries []casefile.Entry, until time.Time, former ...*procedure.Machine) ([]Finding, error) {
 	h, err := history.Of(r, m, entries, until, former...)
 	if err != nil {
@@ -97,16 +97,16 @@ func Of(r Register, m *procedure.Machine, entries []casefile.Entry, until time.T
 	return Find(r, h, false), nil
 }
 
-// Find is like [Of] for a history that is already settled. If designed is set, rounds
-// that the procedure designs in count too. The additional findings are marked Designed,
+// Find is like [Of] for a history whose due timers have already fired. If designed is set, rounds
+// that are part of the procedure's design count too. The additional findings are marked Designed,
 // and the others stay the same.
 func Find(r Register, h *History, designed bool) []Finding {
 	return (&search{History: h, designed: designed}).run(r, false)
 }
 
-// FindWithNext is [Find] without designed rounds. It also returns the next instant at which time alone may
-// change the findings or the settlement, or zero for never. Until just before then, only a new entry or a new
-// record of the register changes them. The instant may be too early, but is never too late.
+// FindWithNext is [Find] without designed rounds. It also returns the next time at which the passing of time
+// alone may change the findings or the settlement, or zero for never. Until just before then, only a new
+// entry or a new record of the register changes them. That time may be too early, but is never too late.
 func FindWithNext(r Register, h *History) (found []Finding, next time.Time) {
 	s := search{History: h, wantsNext: true}
 	found = s.run(r, false)

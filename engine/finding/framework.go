@@ -31,8 +31,8 @@ type configured[D any] struct {
 	detector  D
 }
 
-// NewFramework checks the data and builds its detectors. If there are faults, it returns
-// no framework; those of indicators come first, by id.
+// NewFramework checks the data and builds its detectors. If there are errors, it returns no
+// framework; the errors of indicators come first, by id.
 func NewFramework(d FrameworkData) (*Framework, []Fault) {
 	d.Indicators = slices.Clone(d.Indicators)
 	slices.SortFunc(d.Indicators, func(a, b indicator.Indicator) int { return strings.Compare(a.ID, b.ID) })

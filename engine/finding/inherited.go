@@ -15,8 +15,8 @@ type Inherited struct {
 	// From is where it arose: the party that the overdue detector holds answerable or, if every
 	// step was within its limit, the unit in which the time ran out.
 	From Party
-	// Due is the due that was missed. Received is when the present holder got the case, which may
-	// be shortly before Due.
+	// Due is the due date that was missed. Received is when the present holder got the case, which
+	// may be shortly before Due.
 	Due, Received time.Time
 	// IsHolderLate reports that the present holder has overrun the limit of their step too.
 	IsHolderLate bool

@@ -10,9 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/indicator"
 )
 
-// OfficeFinding is a statement about a habit of an officer, a unit or a whole
-// district. It never blames anybody for a single case: the cited cases are
-// examples to look at.
+// OfficeFinding is a statement about a habit of an officer, a unit or a whole district. It assigns
+// no blame for any single case: the cited cases are only examples.
 type OfficeFinding struct {
 	// Indicator is the indicator's id, Framework the version that defines it.
 	Indicator string `json:"indicator"`

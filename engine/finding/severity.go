@@ -13,7 +13,7 @@ const (
 	Praise  = indicator.Praise
 )
 
-// Measured says how far histories can show a kind of conduct that an authority has named.
+// Measured says how well journals can reveal a kind of conduct that an authority has named.
 type Measured = indicator.Measured
 
 // The values of Measured.

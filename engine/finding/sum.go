@@ -17,9 +17,9 @@ import (
 // every case.
 type Sum struct {
 	From, To time.Time
-	// Filed counts the cases that people brought, Children those that other cases opened:
-	// opinions, verifications, parts of a group. They are kept apart because many quick
-	// answers would make any rate look good.
+	// Filed counts the cases that applicants filed, Children those that other cases opened:
+	// opinions, verifications, parts of a group. They are kept apart because many quick answers
+	// would make any rate look good.
 	Filed, Children Tally
 	// Procedures has the same tallies for each procedure, sorted by name.
 	Procedures []ProcedureTally
@@ -141,20 +141,21 @@ type UnitWork struct {
 	District string `json:"district"`
 	Unit     string `json:"unit"`
 	Cases    int    `json:"cases"` // held in the period, however briefly
-	// Early and InTime count the steps that the unit ended so. Late counts those whose limit
-	// ran out while it held the case, whoever ended them.
+	// Early and InTime count the steps that the unit ended early or on time. Late counts those
+	// whose limit ran out while it held the case, whoever ended them.
 	Early  int `json:"early"`
 	InTime int `json:"in_time"`
 	Late   int `json:"late"`
 	Open   int `json:"open"` // steps that it holds now
-	// Items counts the papers that it requested in free words, which the procedure does not list.
+	// Items counts the documents that the unit requested in free text, which the procedure does not
+	// list.
 	Items int `json:"items"`
 	// Worked is the working time in which it owed work, summed over its cases.
 	Worked time.Duration `json:"worked"`
 }
 
-// DistrictAt returns the district whose units handled a case at an instant: the district
-// whose log has the case, or the one that continues it.
+// DistrictAt returns the district whose units handled a case at a given time: the district whose
+// log has the case, or the one that continues it.
 func DistrictAt(h *History, at time.Time) string {
 	return cmp.Or(h.Register.Organisation().At(at).ContinuedBy(), h.Case.District)
 }

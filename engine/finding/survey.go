@@ -43,8 +43,8 @@ type Survey struct {
 	// Each, if set, is given the history of every case up to To, and From.
 	Each func(h *history.History, from time.Time)
 
-	// Cases are the unrefuted findings, each in its last version of the period, sorted by
-	// instant, then case.
+	// Cases are the unrefuted findings, each in its last version of the period, sorted by time,
+	// then case.
 	Cases []CaseFinding
 	// Offices are the findings about offices, in the order in which they were proven.
 	Offices []OfficeFinding

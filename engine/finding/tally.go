@@ -14,8 +14,8 @@ import (
 type Tally struct {
 	Carried int `json:"carried"` // open when the period began
 	New     int `json:"new"`
-	// First, Due and Promised judge the cases by the first due, by the due in force, and by
-	// the date promised in an apology if there is one.
+	// First, Due and Promised judge the cases by the first due date, by the due date in force, and
+	// by the date promised in an apology if there is one.
 	First    Outcomes `json:"first"`
 	Due      Outcomes `json:"due"`
 	Promised Outcomes `json:"promised"`
@@ -32,15 +32,15 @@ type Tally struct {
 	Ages []int `json:"-"`
 }
 
-// Outcomes counts cases by their status against one of the dues.
+// Outcomes counts cases by their status against one of the due dates.
 type Outcomes struct {
-	// Early counts the cases that were settled ahead of the due: on an earlier date or, for a limit
-	// in hours, with any time left.
+	// Early counts the cases that were settled ahead of the due date: on an earlier date or, for a
+	// limit in hours, with any time left.
 	Early int `json:"early"`
 	// InTime counts the cases that were settled in time, but not early.
 	InTime int `json:"in_time"`
-	// Late counts the cases that were settled after the due. A case that is withdrawn when already
-	// late stays late.
+	// Late counts the cases that were settled after the due date. A case that is withdrawn when
+	// already late stays late.
 	Late int `json:"late"`
 	// Unlimited counts cases settled without any clock, such as those turned down at the
 	// desk.
@@ -48,9 +48,9 @@ type Outcomes struct {
 	// Stopped counts cases that ended in time but without an answer: withdrawn, lapsed,
 	// cancelled or passed to another authority.
 	Stopped int `json:"stopped"`
-	// Within counts the open cases that are not past the due.
+	// Within counts the open cases that are not past the due date.
 	Within int `json:"within"`
-	// Overdue counts the open cases that are past the due.
+	// Overdue counts the open cases that are past the due date.
 	Overdue int `json:"overdue"`
 }
 
@@ -134,9 +134,8 @@ const (
 	endedLate
 )
 
-// SettledAt returns when a filed case was settled under a time limit, or zero if it was
-// not, and whether that was after the due in force. It agrees with Settled and Late of
-// Sum.Filed.Due.
+// SettledAt returns when a filed case was settled under a time limit, or zero if it was not, and
+// whether that was after the due date in force. It agrees with Settled and Late of Sum.Filed.Due.
 func SettledAt(h *History) (at time.Time, overdue bool) {
 	if h.Case.Parent.Case != "" {
 		return time.Time{}, false

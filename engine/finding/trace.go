@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/history"
 )
 
-// Trace is a case of a foreign system, as the events of its log show it.
+// Trace is a case of another system, as the events of its log show it.
 type Trace struct {
 	system  ForeignSystem
 	history *history.History
@@ -21,8 +21,8 @@ func NewTrace(system ForeignSystem) *Trace {
 }
 
 // Observe adds an event, after which the case is in a state and held by a unit. Either may be
-// empty. An event that is earlier than its predecessor gets the predecessor's instant. Errors
-// come from casefile.Apply, and leave the trace unusable.
+// empty. An event that is earlier than its predecessor gets the predecessor's time. Errors come
+// from casefile.Apply, and leave the trace unusable.
 func (t *Trace) Observe(at time.Time, state, unit string) error {
 	at = calendar.Later(at, t.history.Case.At)
 	return t.history.Observe(history.Observation{At: at, State: state, Holder: casefile.Holder{Unit: unit}})

@@ -31,10 +31,9 @@ type WalkStats struct {
 // events of one unit. Its memory is bounded by the number of units, however long the
 // log.
 //
-// The terms are those of the literature on ticket routing and handover of work. Strict
-// ping-pong is A-B-A with overlapping windows, so A-B-A-B has two. A return is any
-// revisit, and its distance is counted in visits: 2 for A-B-A, 3 for a triangle. A Walk
-// knows nothing of time or procedures and blames nobody.
+// The terms are those of the literature on ticket routing and handover of work. Strict ping-pong is
+// A-B-A with overlapping windows, so A-B-A-B has two. A return is any revisit, and its distance is
+// counted in visits: 2 for A-B-A, 3 for a triangle. A Walk ignores time and procedures.
 //
 // The zero value is ready to use. It is not safe for concurrent use.
 type Walk struct {

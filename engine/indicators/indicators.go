@@ -77,8 +77,8 @@ var general = sync.OnceValues(func() (*finding.Framework, error) {
 	return f, nil
 })
 
-// Read parses and checks the YAML text of an indicator framework. file is used only to label faults. The error is a
-// *source.Error with all faults.
+// Read parses and checks the YAML text of an indicator framework. file is used only in error messages. The error is
+// a *source.Error with all problems.
 func Read(file string, b []byte) (f *finding.Framework, err error) {
 	_, err = source.Framework(file, b, func(d indicator.Data) (faults []indicator.Fault) {
 		f, faults = finding.NewFramework(d)

@@ -20,13 +20,13 @@
 //   - each morning, for the head of a unit, the cases that remain overdue;
 //   - at once, a leader's reminder, work that was sent back, and a time limit that is about to pass.
 //
-// Applicants are notified during working hours too, if the case's value [procedure.Phone] contains an e-mail address or
-// a telephone number. The engine stores what each was last told, and at which address. Whenever that differs from what is
-// true, it sends the difference, ten minutes after the case's last entry, and until then the case shows that the applicant
-// is not informed. So applicants hear of a supplement request, a new date and the result, and also when any of these no
-// longer holds. A corrected address gets the current status. A withdrawal, a void or the collection of the result is told
-// only to an applicant who had been told something else. Once a restored database is approved, each applicant with an
-// open case gets its status once.
+// Applicants are notified during working hours too, if the case's value [procedure.Phone] contains an e-mail address
+// or a telephone number. The engine stores what each was last told, and at which address. Whenever that differs from
+// what is true, it sends the difference, ten minutes after the case's last entry, and until then the case shows that
+// the applicant is not informed. So applicants are notified of a supplement request, a new date and the result, and
+// also when any of these no longer holds. A corrected address gets the current status. A withdrawal, a void or the
+// collection of the result is told only to an applicant who had been told something else. Once a restored database is
+// approved, each applicant with an open case gets its status once.
 //
 // Security alerts go to an officer at any hour, whatever the officer has chosen. An alert is sent when this engine
 //
@@ -37,9 +37,10 @@
 //
 // # Delivery
 //
-// A notification is true at the time when it is sent, and is tried for as long as it stays true. An alert, and the news of a
-// case that has ended, are given up after 30 days. [Sender] says how its errors pause all sending or make a dead letter.
-// A rejected address gets nothing more until it changes; the case shows that, and package admin lists it among the alerts.
+// A notification is true at the time when it is sent, and is retried for as long as it stays true. An alert, and a
+// notification that a case has ended, are dropped after 30 days. [Sender] says how its errors pause all sending or
+// make a dead letter. A rejected address gets nothing more until it changes; the case shows that, and package admin
+// lists it among the alerts.
 //
 // After a crash a notification may be sent twice, with the same ID. Several engines may share a store, and only one of
 // them at a time sends for a district.

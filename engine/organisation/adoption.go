@@ -8,9 +8,9 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// Adoption records that a procedure, or the base calendar, was settled for a district apart from
-// its file. From then on no file changes the procedure's version, drops it or brings it back, nor
-// replaces the calendar.
+// Adoption records that a district's procedure or base calendar was set independently of its file.
+// A file can then no longer change the procedure's version, remove or restore the procedure, or
+// replace the calendar.
 type Adoption struct {
 	// IsCommon is set if it was decided by someone who administers all districts. The district
 	// cannot undo it alone.
@@ -46,8 +46,8 @@ func (t *Timeline) Adoptions() iter.Seq2[string, Adoption] {
 	}
 }
 
-// DiffFile returns the changes that recording a file makes. They undo no adoption, whatever the
-// file says; but a district that is continued follows its ward. The file must have passed Check.
+// DiffFile returns the changes that recording a file makes. They undo no adoption, whatever the file
+// says; but a continued district takes its successor's versions. The file must have passed Check.
 func (t *Timeline) DiffFile(f *File) []Fact {
 	return slices.DeleteFunc(Diff(t.Facts(), f.Facts()), func(change Fact) bool {
 		return (change.Kind == ProcedureFact && f.ContinuedBy == "" || change.Kind == AdoptionFact) && t.Adoption(change.Key) != nil
@@ -63,7 +63,7 @@ func (t *Timeline) Versions(procedure string) []int {
 	return t.versionsIn(procedure, len(t.moments))
 }
 
-// VersionsBefore is Versions as of an instant. Its last element is the version in force then.
+// VersionsBefore is Versions as of a given time. Its last element is the version in force then.
 func (t *Timeline) VersionsBefore(procedure string, instant time.Time) []int {
 	return t.versionsIn(procedure, t.countBefore(instant))
 }

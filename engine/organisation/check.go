@@ -13,17 +13,17 @@ import (
 // "units.mot-cua.officers", and list items are numbered from 0.
 type Fault struct {
 	Path string
-	// Unknown is the undeclared name, if that is the fault.
+	// Unknown is the undeclared name, if that is the error.
 	Unknown string
 	// Warning means that the file may still be loaded.
 	Warning bool
 	Text    i18n.Text
 }
 
-// Check returns the faults that show in the file alone, in file order: undeclared or
-// duplicate names, cycles in the tree, leave that ends before it begins. It does not
-// check what depends on the procedures, such as unbound roles or tightened limits. If it
-// returns only warnings, the file's Facts have unique keys.
+// Check returns the errors and warnings that are detectable in the file alone, in file order:
+// undeclared or duplicate names, cycles in the tree, leave that ends before it begins. It does not
+// check what depends on the procedures, such as unbound roles or tightened limits. If it returns
+// only warnings, the file's Facts have unique keys.
 func (f *File) Check() []Fault {
 	c := checker{units: map[string]*Unit{}, officers: map[string]bool{}}
 	for i := range f.Units {

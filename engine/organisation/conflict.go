@@ -19,8 +19,8 @@ func Conflicts(base, edited, current *File) []i18n.Text {
 	})
 }
 
-// Differences names the things in which a file differs from current, in the words of [Conflicts]. It ignores sets,
-// such as the units of a role, and a version that the file leaves out. The result is sorted.
+// Differences names the things in which a file differs from current, in the same terms as [Conflicts]. It ignores
+// sets, such as the units of a role, and a version that the file leaves out. The result is sorted.
 func Differences(file, current *File) []i18n.Text {
 	return differing(file.parts(current), current.parts(nil), func(part, any, any) bool { return true })
 }

@@ -1,11 +1,10 @@
-// Package organisation describes one district as of any instant: its tree of units, their
-// officers and roles, leave and substitutes, and the units that each role of a procedure is
-// bound to.
+// Package organisation describes one district as of any time: its tree of units, their officers and
+// roles, leave and substitutes, and the units that each role of a procedure is bound to.
 //
-// A [File] is what a district writes down. [File.Facts] splits it into facts that change
-// independently. Package register stores their changes, and a [Timeline] folds them into
-// successive values of [View]. A decision reads the view of its own instant, so it is
-// possible to check years later who could have acted then.
+// A [File] is a district's configuration. [File.Facts] splits it into facts that change
+// independently. Package register stores their changes, and a [Timeline] folds them into successive
+// values of [View]. A decision reads the view of its own time, so it is possible to check years
+// later who could have acted then.
 //
 // The package does not count working time (see calendar), record who acted (casefile) or
 // parse files (source).

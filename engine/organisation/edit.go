@@ -72,7 +72,8 @@ func (f *File) unbindVacant(role string) {
 	}
 }
 
-// RemovePost takes an officer off the list of a unit, as [File.SetPost] takes their roles. They stay its head.
+// RemovePost takes an officer off the list of a unit, and removes their roles as [File.SetPost] does. A head
+// remains the head.
 func (f *File) RemovePost(unit, officer string) {
 	if u := f.Unit(unit); u != nil && u.ListsOfficer(officer) {
 		f.SetPost(unit, officer, nil)

@@ -31,9 +31,9 @@ type File struct {
 	// Title is the district's display name. Like the names of officers it is not a fact, and
 	// is stored outside the register.
 	Title i18n.Text
-	// Code is the office's code on official papers, such as "000.00.16.H29" (Circular
-	// 01/2018/TT-VPCP, art. 19). Case numbers begin with it or, if it is empty, with the
-	// district's name.
+	// Code is the office's code on official documents, such as "000.00.16.H29" (Circular
+	// 01/2018/TT-VPCP, art. 19). Case numbers begin with it or, if it is empty, with the district's
+	// name.
 	Code string
 	// Calendar names the base calendar, which the next four overlay; see [calendar.Overlay].
 	Calendar  string
@@ -161,8 +161,8 @@ const (
 // procedure declares it either, but it counts only in the officer's own district.
 const ListKeeper = "list_keeper"
 
-// ListReader is the role of those who work only in official systems. It gives the rights of any
-// officer, and so a desk with the dossiers that lists name them for. No procedure needs to declare it.
+// ListReader is the role of those who work only in official systems. It gives the rights of any officer,
+// including a work list of the external cases that they hold. No procedure needs to declare it.
 const ListReader = "list_reader"
 
 // IsBuiltInRole reports whether a role is one that no procedure declares.
@@ -187,11 +187,11 @@ func (o *Officer) HasRole(role string) bool {
 	return slices.Contains(o.Roles, role) || hasBody && slices.Contains(o.Roles, rank)
 }
 
-// MaxOfficerID is the most bytes of an officer's id.
+// MaxOfficerID is the maximum length of an officer's id, in bytes.
 const MaxOfficerID = 128
 
 // IsOfficerID reports whether a text has the form of an officer's id: printable text in Unicode's
-// composed form, with a letter or digit and without a space or colon. So an e-mail address will do.
+// composed form, with a letter or digit and without a space or colon. An e-mail address is valid.
 // Ids are compared exactly.
 func IsOfficerID(id string) bool {
 	return len(id) <= MaxOfficerID && utf8.ValidString(id) && norm.NFC.IsNormalString(id) &&

@@ -9,10 +9,10 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Merge makes in current the changes that lead from base to edited, and keeps those that lead from
-// base to current. Where both changed one value, edited wins. An officer whom either removed is
-// removed everywhere. The result shares memory with the arguments, which must not be used again.
-// It may fail Check. The error is an i18n.Error if both gave one new id to different people.
+// Merge is a three-way merge: it applies the changes from base to edited to current. Where both
+// changed one value, edited wins. An officer whom either removed is removed everywhere. The result
+// shares memory with the arguments, which must not be used again. It may fail Check. The error is
+// an i18n.Error if both gave one new id to different people.
 func Merge(base, edited, current *File) (*File, error) {
 	return mergeFiles(false, base, edited, current)
 }

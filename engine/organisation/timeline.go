@@ -30,8 +30,8 @@ type moment struct {
 // emptyView is the view before the first record.
 var emptyView = new(View)
 
-// At returns the view as of the last record strictly before an instant, so a change
-// recorded at that very instant does not count yet. It never returns nil.
+// At returns the view as of the last record strictly before a given time, so a change recorded at
+// exactly that time does not count yet. It never returns nil.
 func (t *Timeline) At(instant time.Time) *View {
 	if n := t.countBefore(instant); n > 0 {
 		return t.moments[n-1].view
@@ -39,8 +39,8 @@ func (t *Timeline) At(instant time.Time) *View {
 	return emptyView
 }
 
-// NextChange returns the instant of the first [Timeline.With] at or after from, or zero if there
-// is none.
+// NextChange returns the time of the first [Timeline.With] at or after from, or zero if there is
+// none.
 func (t *Timeline) NextChange(from time.Time) time.Time {
 	for n := t.countBefore(from); t != nil && n < len(t.moments); n++ {
 		if !t.moments[n].isIdle {
@@ -80,8 +80,8 @@ func (t *Timeline) InForceSince(procedure string) (since time.Time) {
 	return since
 }
 
-// HasServedSince reports whether an officer serves now, and no record after an instant left
-// them without a post.
+// HasServedSince reports whether an officer serves now, and no record after a given time left them
+// without a post.
 func (t *Timeline) HasServedSince(officer string, since time.Time) bool {
 	if !t.Latest().IsServing(officer) {
 		return false
@@ -90,7 +90,7 @@ func (t *Timeline) HasServedSince(officer string, since time.Time) bool {
 	return !slices.ContainsFunc(later, func(m moment) bool { return !m.view.IsServing(officer) })
 }
 
-// Latest returns the view after the last record, whatever its instant.
+// Latest returns the view after the last record, whatever its time.
 func (t *Timeline) Latest() *View {
 	if t == nil || len(t.moments) == 0 {
 		return emptyView
@@ -150,11 +150,10 @@ func (t *Timeline) Preview(f *File) (*View, error) {
 	return v.with(v.position, v.zone, t.DiffFile(f))
 }
 
-// With returns a new timeline with changes recorded at an instant. position is the
-// register position of the last change, and zone that of the calendar in force. It
-// returns ErrOrder if the instant is before the last record's or the position does not
-// grow, and a *ChangeError for the first change that is malformed or removes a fact that
-// does not exist.
+// With returns a new timeline with changes recorded at a given time. position is the register
+// position of the last change, and zone that of the calendar in force. It returns ErrOrder if the
+// time is before the last record's or the position does not grow, and a *ChangeError for the first
+// change that is malformed or removes a fact that does not exist.
 func (t *Timeline) With(position int64, at time.Time, zone calendar.Zone, changes []Fact) (*Timeline, error) {
 	var moments []moment
 	if t != nil {
@@ -171,8 +170,8 @@ func (t *Timeline) With(position int64, at time.Time, zone calendar.Zone, change
 	return &Timeline{moments: append(slices.Clip(moments), moment{at: at, view: view}), facts: Apply(t.Facts(), changes)}, nil
 }
 
-// WithPosition is [Timeline.With] for records that concern nobody: only the position moves, and
-// [Timeline.NextChange] passes over them. They must come after the last record.
+// WithPosition is [Timeline.With] for records that do not change the organisation: only the
+// position moves, and [Timeline.NextChange] skips them. They must come after the last record.
 func (t *Timeline) WithPosition(position int64, at time.Time) *Timeline {
 	var moments []moment
 	if t != nil {

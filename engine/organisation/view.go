@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// View is an organisation as of one instant. It is immutable and safe for concurrent
-// use. Callers must not modify what its methods return.
+// View is an organisation as of one point in time. It is immutable and safe for concurrent use.
+// Callers must not modify what its methods return.
 type View struct {
 	position    int64
 	code        string
@@ -46,7 +46,7 @@ func (v *View) ContinuedBy() string {
 	return v.continuedBy[0].name
 }
 
-// Code returns the office's code on official papers, or "".
+// Code returns the office's code on official documents, or "".
 func (v *View) Code() string { return v.code }
 
 // Unit returns the unit with the given id, or nil.
@@ -214,10 +214,9 @@ func (v *View) Oversees(officer, unit string) bool {
 	return heads(unit) || slices.ContainsFunc(v.Successors(unit), heads)
 }
 
-// IsInCharge reports whether it falls to an officer to assign a unit's cases at an instant. It
-// falls to the unit's head. If there is no head, or the head is on leave without a present
-// substitute, it also falls to the next head above, so that one person's absence does not hold up
-// the cases.
+// IsInCharge reports whether an officer is responsible for assigning a unit's cases at a given
+// time. The unit's head is. If there is no head, or the head is on leave without a present
+// substitute, so is the next head above, so that one person's absence does not hold up the cases.
 func (v *View) IsInCharge(officer, unit string, now time.Time) bool {
 	for u := v.Unit(unit); u != nil; u = v.Unit(u.Parent) {
 		if officer != "" && u.Head == officer {
@@ -236,8 +235,7 @@ func (v *View) Leads(officer, unit string) bool {
 	return v.IsHead(officer, unit) || slices.ContainsFunc(v.Successors(unit), func(successor string) bool { return v.IsHead(officer, successor) })
 }
 
-// StandsInFor returns the officers for whom an officer substitutes at an instant,
-// sorted.
+// StandsInFor returns the officers for whom an officer substitutes at a given time, sorted.
 func (v *View) StandsInFor(officer string, now time.Time) []string {
 	var list []string
 	for i := range v.leave {
@@ -249,7 +247,7 @@ func (v *View) StandsInFor(officer string, now time.Time) []string {
 	return slices.Compact(list)
 }
 
-// IsSubstitute reports whether an officer substitutes for another at an instant.
+// IsSubstitute reports whether an officer substitutes for another at a given time.
 func (v *View) IsSubstitute(officer, other string, now time.Time) bool {
 	for i := range v.leave {
 		if l := &v.leave[i].value; l.Substitute == officer && l.Officer == other && v.isDuring(l, now) {
@@ -384,8 +382,7 @@ func (t *Timeline) uncovered(from, to time.Time, people func(*View) []string) (a
 	return calendar.MergePauses(all)
 }
 
-// IsCovered reports whether an officer, or a substitute for them, is present at an
-// instant.
+// IsCovered reports whether an officer, or a substitute for them, is present at a given time.
 func (v *View) IsCovered(officer string, at time.Time) bool {
 	return v.AwayUntil(officer, at).IsZero() || slices.ContainsFunc(v.leave, func(r row[Leave]) bool {
 		l := &r.value

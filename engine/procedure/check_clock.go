@@ -123,7 +123,7 @@ var unitLengths = map[calendar.Unit]int64{
 }
 
 // Length returns a number by which limits of any kind can be roughly ordered. It is 0 for an
-// until. It caps the count at 2³⁰, so that sums fit in 64 bits.
+// "until" limit. It caps the count at 2³⁰, so that sums fit in 64 bits.
 func (l Limit) Length() int64 { return min(l.N, 1<<30) * unitLengths[l.Unit] }
 
 // checkDesignedPaths warns if the longest designed path under a clock exceeds the clock's limit

@@ -27,16 +27,16 @@ type compiler struct {
 	m          *Machine
 }
 
-// Compile checks a definition and compiles it. It returns all faults at once, sorted by path
-// and code. The machine is nil if any fault is an error rather than a warning.
+// Compile checks a definition and compiles it. It returns all errors and warnings at once, sorted
+// by path and code. The machine is nil if there is an error.
 //
 // lookup finds another procedure that this one opens or whose result it needs. It returns nil
 // for one that is not in the catalogue. A nil lookup knows no procedures.
 //
-// readFaults are the faults that the reader of the file has found already. Compile does not
-// return them, and it suppresses their consequences: it reports nothing at their paths or
-// below an unreadable value, and skips the graph checks if one of them is a C03, C04 or C06.
-// If one of them is an error, the machine is nil.
+// readFaults are the errors and warnings that the parser has already found. Compile does not return
+// them, and it suppresses their consequences: it reports nothing at their paths or below an
+// unreadable value, and skips the graph checks if one of them is a C03, C04 or C06. If one of them
+// is an error, the machine is nil.
 func Compile(d *Definition, lookup func(name string) *Definition, readFaults ...Fault) (*Machine, []Fault) {
 	if lookup == nil {
 		lookup = func(string) *Definition { return nil }

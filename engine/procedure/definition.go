@@ -8,15 +8,14 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Definition is a procedure as its file has it, before any check. Lists keep the order of the
-// file, a zero value means that the key is absent, and a one-word set is a list of one. Guards
-// are source text.
+// Definition is a procedure as written in its file, before any check. Lists keep the order of the
+// file, a zero value means that the key is absent, and a one-word set is a list of one. Guards are
+// source text.
 //
-// The reader of files (package source) reports what a Definition cannot hold: invalid YAML
-// (C00), unknown and repeated keys (C01, C02), values of the wrong type or syntax (C04), texts
-// that are not "vi | en" (C05), and values that YAML readers interpret differently (C38).
-// [Compile] reports everything else, including missing required keys. It never panics on a
-// Definition built in Go.
+// The parser (package source) reports what a Definition cannot hold: invalid YAML (C00), unknown
+// and repeated keys (C01, C02), values of the wrong type or syntax (C04), texts that are not "vi |
+// en" (C05), and values that YAML readers interpret differently (C38). [Compile] reports everything
+// else, including missing required keys. It never panics on a Definition built in Go.
 type Definition struct {
 	Language     int         // key language
 	Name         string      // key procedure
@@ -58,7 +57,7 @@ type Legal struct {
 	Basis      []string // the provisions relied on
 	Decision   string   // the number and date of the decision that published this version, or ""
 	Source     string   // where their text was read
-	Unverified []string // points that no jurist has confirmed
+	Unverified []string // points that no lawyer has confirmed
 	// From and To are the first and last dates on which these rules apply to new cases;
 	// 0 means no bound. A case keeps the rules that it was opened under.
 	From, To calendar.Date
@@ -73,7 +72,7 @@ type LoopPolicy struct {
 	Refuse i18n.Text
 }
 
-// ClockDef is a [Clock] as the file has it.
+// ClockDef is a [Clock] as written in the file.
 type ClockDef struct {
 	Name     string
 	Title    i18n.Text
@@ -106,7 +105,7 @@ type LimitDef struct {
 	Limit Limit
 }
 
-// StateDef is a [State] as the file has it.
+// StateDef is a [State] as written in the file.
 type StateDef struct {
 	Name      string
 	Title     i18n.Text
@@ -125,7 +124,7 @@ type StateDef struct {
 	NationalStatus NationalStatus
 }
 
-// ChildDef is a [Child] as the file has it.
+// ChildDef is a [Child] as written in the file.
 type ChildDef struct {
 	Name      string
 	Procedure string
@@ -141,7 +140,7 @@ const PassesTrue = "true"
 // Pair copies the value named From to the name To.
 type Pair struct{ To, From string }
 
-// MoveDef is a [Move] as the file has it.
+// MoveDef is a [Move] as written in the file.
 type MoveDef struct {
 	Event     string
 	Title     i18n.Text

@@ -7,9 +7,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// DependencyCycle is a document that a procedure needs from other procedures, all of which
-// directly or indirectly need this one's result first. An applicant who has none of their
-// results can never get one, whatever any office does.
+// DependencyCycle is a document that a procedure needs from other procedures, all of which directly
+// or indirectly need this one's result first. An applicant who has none of their results can never
+// get one: the procedures are deadlocked.
 type DependencyCycle struct {
 	Document string
 	Title    i18n.Text // of the document

@@ -1,13 +1,12 @@
-// Package procedure compiles the [Definition] of an administrative procedure into the
-// [Machine] that its cases run. It proves what can be proved before any case exists:
-// every state can be reached and left, has an owner and a time limit, every return is
-// marked, and guards read only facts that are known by then.
+// Package procedure compiles the [Definition] of an administrative procedure into the [Machine]
+// that its cases run. It checks statically that every state can be reached and left, has an owner
+// and a time limit, every return is marked, and guards read only facts that are known by then.
 //
 // It does not read files (see package source), run cases (see package casefile), store
 // versions or know about districts. It holds no state, and a Machine is read-only.
 //
 //	m, faults := procedure.Compile(definition, lookup)
-//	if m == nil { … report the faults; each has a path and a message in both languages … }
+//	if m == nil { … report the errors; each has a path and a message in both languages … }
 //	m.Next("sign", "send_back", 0) // "compare", true
 //
 // # Compiling

@@ -13,17 +13,17 @@ type Fault struct {
 	Code string // such as "C28"
 	// Cause selects among the messages of a code, such as "untitled". It is often empty.
 	Cause string
-	// Path locates the fault, as in "states.sign.moves.send_back.to". List items count from 1,
-	// as in "clocks.legal.within.2.when"; the only item of a set may have no number. A move of
-	// everywhere has its path there, not in each state. The file need not contain the path,
-	// so look for its longest prefix to find a position.
+	// Path locates the error, as in "states.sign.moves.send_back.to". List items count from 1, as
+	// in "clocks.legal.within.2.when"; the only item of a set may have no number. A move of
+	// everywhere has its path there, not in each state. The file need not contain the path, so look
+	// for its longest prefix to find a position.
 	Path    string
 	Args    []string // fill {0}, {1}, … in the message; some are "Vietnamese | English"
 	Warning bool
-	Hint    i18n.Text // optional advice, added by the reader of the file
+	Hint    i18n.Text // optional advice, added by the parser
 }
 
-// String formats the fault in English, with its path and code.
+// String formats the error or warning in English, with its path and code.
 func (f Fault) String() string { return f.Path + ": " + f.Code + " " + f.Text().EN }
 
 // hasErrors reports whether some fault is not a warning.

@@ -6,7 +6,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Field declares a fact of the case.
+// Field declares a data field of the case.
 type Field struct {
 	Name     string
 	Title    i18n.Text
@@ -14,7 +14,7 @@ type Field struct {
 	Values   []string             // members of an Enum, in the order of the file
 	Titles   map[string]i18n.Text // by value; empty if the file lists only names
 	Personal bool                 // the journal gets a commitment, never the value
-	// FromParent marks a fact that only a parent case gives. No form asks for it.
+	// FromParent marks a field that only a parent case sets. No form asks for it.
 	FromParent bool
 	// Search lets cases be found by the value of a field that is not personal.
 	Search bool
@@ -121,7 +121,8 @@ type Value struct {
 // the title of the procedure, unless it is personal.
 const Subject = "subject"
 
-// The names of the documents and fields with which a procedure ends. Pages and books recognise the ending by them.
+// The names of the documents and fields with which a procedure ends. Web pages and printed registers recognise the
+// ending by them.
 const (
 	Draft        = "draft"         // the document that the signer reads
 	Signed       = "signed"        // the signed result or refusal

@@ -48,8 +48,8 @@ type Facts interface {
 	// Outcomes returns the outcomes of the children that have ended, sorted by child name.
 	// Only the latest child of each name counts.
 	Outcomes() []Outcome
-	// Overdue reports whether the journal has an overdue for some run of the clock that
-	// was not lifted.
+	// Overdue reports whether the journal records that a run of the clock was overdue, and that
+	// entry was not lifted.
 	Overdue(clock string) bool
 }
 
@@ -61,8 +61,8 @@ const (
 	DivisionByZero GuardReason = "division_by_zero"
 	// Overflow is a result that does not fit in 64 bits.
 	Overflow GuardReason = "overflow"
-	// UnknownFact is a read of a field that has no value. Compile rules this out on the
-	// procedure's own paths, but a foreign log can put a case in any state.
+	// UnknownFact is a read of a field that has no value. Compile rules this out on the procedure's
+	// own paths, but an imported event log can put a case in any state.
 	UnknownFact GuardReason = "unknown_fact"
 )
 

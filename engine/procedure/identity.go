@@ -26,7 +26,7 @@ func (m *Machine) computeHashes() {
 	m.Wording = WordingOf(m.Texts())
 }
 
-// IdentityOf returns the identity of the procedure with a canonical form.
+// IdentityOf returns the identity of the procedure with the given canonical form.
 func IdentityOf(canonical []byte) string { return digest(identityDomain, canonical) }
 
 // WordingOf returns the wording of the procedure with the [Machine.Texts] given.

@@ -12,7 +12,7 @@ type WaitsFor string
 // The things that a state can wait for. Waiting time is charged to the pair of the holder and
 // one of these.
 const (
-	WaitsForApplicant WaitsFor = "applicant" // the applicant, who must bring papers, pay or collect
+	WaitsForApplicant WaitsFor = "applicant" // the applicant, who must bring documents, pay or collect
 	WaitsForAgency    WaitsFor = "agency"    // another agency
 	WaitsForChild     WaitsFor = "child"     // a child case
 	WaitsForDate      WaitsFor = "date"      // a date to arrive
@@ -46,8 +46,8 @@ var outcomes = []Outcome{Cancelled, Done, Lapsed, Refused, Transferred, Withdraw
 // Valid reports whether o is empty or one of the constants.
 func (o Outcome) Valid() bool { return o == "" || slices.Contains(outcomes, o) }
 
-// NationalStatus is a dossier's status on the national public service portal, from 1 to 10; 0
-// means none. Provincial systems send these codes as TrangThaiHoSo.
+// NationalStatus is a case's status on the national public service portal, from 1 to 10; 0 means
+// none. Provincial systems send these codes as TrangThaiHoSo.
 type NationalStatus int
 
 // nationalStatuses holds the meaning of each code.
@@ -73,7 +73,7 @@ func (s NationalStatus) Text() i18n.Text {
 	return nationalStatuses[s]
 }
 
-// NeedsApplicant reports whether the applicant has to act: to supply papers or to pay.
+// NeedsApplicant reports whether the applicant has to act: to supply documents or to pay.
 func (s NationalStatus) NeedsApplicant() bool { return s == 5 || s == 6 }
 
 // IssuedDocument is a kind of document that a move produces.
@@ -82,7 +82,7 @@ type IssuedDocument string
 // The documents a move can issue, with their Vietnamese names.
 const (
 	Receipt           IssuedDocument = "receipt"            // the receipt, with the date for the result (giấy tiếp nhận hồ sơ và hẹn trả kết quả)
-	SupplementRequest IssuedDocument = "supplement_request" // a request for missing papers (phiếu yêu cầu bổ sung, hoàn thiện hồ sơ)
+	SupplementRequest IssuedDocument = "supplement_request" // a request for missing documents (phiếu yêu cầu bổ sung, hoàn thiện hồ sơ)
 	Refusal           IssuedDocument = "refusal"            // a written refusal (phiếu hoặc văn bản từ chối)
 	Apology           IssuedDocument = "apology"            // an apology, with a new date (phiếu xin lỗi và hẹn lại ngày trả kết quả)
 	Notice            IssuedDocument = "notice"             // a notice (thông báo)

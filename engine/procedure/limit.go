@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Limit is a time limit. It is a count in the calendar or, if Until is set, lasts until the
-// value of that date or instant field.
+// Limit is a time limit. It is a count in the calendar or, if Until is set, lasts until the value
+// of that date or instant field.
 //
 // The limit of a state may instead be a share of the total, which is the procedure's only clock. A case turns it into
 // working minutes when it enters the state, so no journal holds a share.
@@ -31,7 +31,8 @@ const officeDay = 8 * 60
 func (l Limit) IsShare() bool { return l.Of != 0 || l.IsRest }
 
 // OfficeMinutes returns the limit as published tables add it up: any day has eight office hours, and a month has
-// 30 days. It is 0 for an until and for the rest of the total. The templates use it, so it must never change.
+// 30 days. It is 0 for an "until" limit and for the rest of the total. The templates use it, so it must never
+// change.
 func (l Limit) OfficeMinutes() int64 {
 	switch n := min(l.N, 1<<30); l.Unit {
 	case calendar.WorkingMinute:
@@ -131,8 +132,8 @@ func (a Allowance) Text() i18n.Text {
 	return t
 }
 
-// Warning is given at Percent of an allowance, or Limit before its due instant, or Limit after
-// it if After is set.
+// Warning is given at Percent of an allowance, or Limit before its due time, or Limit after it if
+// After is set.
 type Warning struct {
 	Percent int // 1 to 100, or 0 if Limit applies
 	Limit   calendar.Limit
@@ -166,7 +167,7 @@ const (
 	TriggerExpiryOf                       // the expiry of a clock's current run
 	TriggerAllChildren                    // the end of the last open child
 	TriggerAnyChild                       // the end of any child
-	TriggerSupplied                       // the arrival of the last requested paper
+	TriggerSupplied                       // the arrival of the last requested document
 )
 
 // Trigger is the value of after: the event that an automatic move waits for.

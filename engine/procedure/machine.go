@@ -28,7 +28,7 @@ type Machine struct {
 	LoopPolicy *LoopPolicy
 	States     []*State
 
-	// Confidential closes a case to everybody who does not work on it, whatever their rank.
+	// Confidential hides a case from everybody who does not work on it, whatever their rank.
 	Confidential bool
 
 	// Identity is the SHA-256, in hexadecimal, of what Decide reads.
@@ -168,9 +168,9 @@ func (m *Machine) Role(name string) *Named { return findNamed(m.Roles, name) }
 // Event returns the event with this name, or nil. The opening is not among the events.
 func (m *Machine) Event(name string) *Named { return findNamed(m.Events, name) }
 
-// SupplementMove returns the move that continues a case once the papers that s waits for have
-// arrived. It is the only move of s, made by a person or after: supplied, that leads to
-// another open state. The result is nil if there is no such move or more than one.
+// SupplementMove returns the move that continues a case once the documents that s waits for have
+// arrived. It is the only move of s, made by a person or after: supplied, that leads to another
+// open state. The result is nil if there is no such move or more than one.
 func (m *Machine) SupplementMove(s *State) *Move {
 	var found *Move
 	for _, mv := range s.Moves {

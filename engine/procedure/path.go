@@ -11,8 +11,8 @@ func (m *Machine) LeadsTo(state string, mayMake func(from *State, move *Move) bo
 	return i >= 0 && reached[i]
 }
 
-// Ahead returns the states that a case can reach from one, that included, by making only the moves
-// that mayMake accepts and without being sent back. Guards are ignored.
+// Ahead returns the states that a case can reach from the given state, including that state, by
+// making only the moves that mayMake accepts and without being sent back. Guards are ignored.
 func (m *Machine) Ahead(state string, mayMake func(from *State, move *Move) bool) (ahead []*State) {
 	i := slices.Index(m.States, m.State(state))
 	if i < 0 {

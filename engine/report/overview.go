@@ -44,8 +44,8 @@ type OverviewQuery struct {
 
 // Overview returns the figures of the client's district or, if the client has none, of all districts on which the
 // caller may report. It also says whom to follow up with and whom to praise. [engine.Client.Cases] lists the cases
-// behind each figure. External cases count like own ones, as Result of package externallist defines, unless there are more than
-// four districts.
+// behind each figure. External cases count like the engine's own, as Result of package externallist defines, unless
+// there are more than four districts.
 //
 // The figures come from stored summaries, so their cost does not grow with the journals. Short logs are counted
 // exactly, and so is the past, for which every journal is read. Otherwise the figures can lag:

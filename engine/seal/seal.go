@@ -1,9 +1,9 @@
-// Package seal writes and reads seals, and holds each against the one before. A seal is a signed
-// checkpoint of one district's log and register. Once somebody else keeps it, the operator of the
-// database can no longer rewrite what it covers without an audit noticing.
+// Package seal writes and reads seals, and verifies each against the previous one. A seal is a
+// signed checkpoint of one district's log and register. Once an independent witness keeps it, the
+// operator of the database can no longer rewrite what it covers without an audit noticing.
 //
-// The signature stops no cheat, because the operator has the key. It stops a district from denying
-// its seal, and a witness from inventing one. The guide for an auditor gives the format.
+// The operator holds the signing key, so a signature alone cannot prevent tampering. It prevents a district
+// from denying its seal, and a witness from forging one. For the format, see cmd/motcua/docs/reference/proofs.md.
 //
 //	next, err := seal.Parse(text)
 //	err = next.Extends(last, &proof) // nil if nothing that last covers has changed
@@ -66,8 +66,8 @@ type Archive interface {
 	Seals(district string) ([]Kept, error)
 }
 
-// Until returns the part of an archive that was received at or before an instant. A copy of a database
-// is held against the seals up to when it was asked for, because later ones cover more than it has.
+// Until returns the part of an archive that was received at or before a time. Compare a database copy
+// only with the seals received before the copy was requested, because later seals cover newer entries.
 func Until(a Archive, at time.Time) Archive { return earlyPart{a, at} }
 
 type earlyPart struct {
@@ -195,7 +195,7 @@ func ParseAll(text string) (all []Seal, err error) {
 	return all, nil
 }
 
-// Hashes is a proof as it travels: hashes in base64.
+// Hashes is a proof in its wire format: hashes in base64.
 type Hashes []string
 
 // Encode returns the Hashes of a proof. The result is never nil.

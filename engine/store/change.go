@@ -60,7 +60,7 @@ type Row struct {
 	// Number is the case number. An opening gives either a series, in which the store assigns the
 	// count, or the full number of a child case. Later changes cannot alter it.
 	Number Number
-	// Wake is the next time at which something falls due, or zero.
+	// Wake is the next time at which a timer fires, or zero.
 	Wake time.Time
 	// Doc is the encoded case.
 	Doc []byte

@@ -1,6 +1,6 @@
 // Package store defines the ports through which the engine keeps cases: the interfaces that a store
-// implements and the values that cross them. A store keeps, compares and sorts bytes. It knows no
-// procedure, counts no days and decides nothing.
+// implements and the values that cross them. A store keeps, compares and sorts bytes, and contains
+// no business logic.
 //
 // The write port is [Committer]. It commits a batch of changes in one durable transaction and
 // reports an outcome for each: the change won, was a replay of an accepted command, conflicted, or
@@ -13,7 +13,7 @@
 //   - position: the index of an entry in its district's log, assigned inside the commit, in commit
 //     order and without gaps;
 //   - register position: the index of a record in its district's register;
-//   - fence: increases whenever a district's lease changes hands.
+//   - fence: a fencing token, which increases whenever a district's lease changes hands.
 //
 // Times are UTC, truncated to microseconds; the zero time means none. Strings are valid UTF-8
 // without NUL. A store does not retain byte slices passed to it, and the slices it returns belong

@@ -33,7 +33,7 @@ var (
 	// ErrUnavailable means that the store or its machine failed, or that the context ended. The
 	// outcome of a write is unknown.
 	ErrUnavailable = errors.New("store unavailable")
-	// ErrNoSpace is the ErrUnavailable of a write for which the database's disk has no room.
+	// ErrNoSpace is the ErrUnavailable of a write for which the database's disk is full.
 	ErrNoSpace = fmt.Errorf("%w: the disk is full", ErrUnavailable)
 	// ErrLocked is the ErrUnavailable of a call that gave up waiting for a lock of another session or process.
 	ErrLocked = fmt.Errorf("%w: locked", ErrUnavailable)

@@ -28,8 +28,8 @@ type Store interface {
 	Leases
 	Clock
 
-	// Directory lists all districts, sorted by name. It answers even while some of their hosts do
-	// not. It may list a district whose first record was never stored.
+	// Directory lists all districts, sorted by name. It works even while some of their hosts are
+	// unreachable. It may list a district whose first record was never stored.
 	Directory(ctx context.Context) ([]Listing, error)
 	// Districts returns those of the named districts that exist, sorted by name, and asks only
 	// their hosts. Without names it returns all.
@@ -73,11 +73,11 @@ type Cases interface {
 	// case yields nothing. The sequence ends at the first error, and holds no lock while the caller
 	// works.
 	Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[Record, error]
-	// Journals returns the whole journal of case ids[i] at i, in one read. The ids must be distinct.
-	// An unknown case has no entries.
+	// Journals returns the whole journal of case ids[i] at index i, in one read. The ids must be
+	// distinct. An unknown case has no entries.
 	Journals(ctx context.Context, district string, ids []uuid.UUID) ([][]Record, error)
-	// Dependents returns what else is stored of case ids[i] at i, in a few reads. The ids must be
-	// distinct. Only an audit needs it.
+	// Dependents returns the other stored data of case ids[i] at index i, in a few reads. The ids
+	// must be distinct. Only an audit needs it.
 	Dependents(ctx context.Context, district string, ids []uuid.UUID) ([]Dependents, error)
 	// Log is like Journal for the entries of a district whose position is greater than after. The
 	// log is the outbox: each reader keeps a cursor in it.
@@ -87,7 +87,7 @@ type Cases interface {
 	Command(ctx context.Context, district string, command uuid.UUID) (Record, error)
 }
 
-// Timers finds the cases in which something falls due.
+// Timers finds the cases with a timer that is due.
 //
 // A store indexes a sweep bound instead of the exact wake time. The bound is at or before Row.Wake,
 // but a commit never sets it before the time of its own last entry. It moves when an earlier
@@ -102,8 +102,8 @@ type Timers interface {
 	// error. Due holds no lock on a case.
 	Due(ctx context.Context, district string, after PageKey, now time.Time, limit int) (due []Row, next PageKey, more bool, err error)
 	// NextSweeps returns, for each sweep, the earliest sweep bound after its key, or the zero time
-	// if no case is waiting. Nothing falls due before that bound. Perhaps nothing falls due at it
-	// either; calling Due at that time then moves the bound.
+	// if no case is waiting. No timer is due before that bound. If none is due at the bound either,
+	// calling Due at that time then moves the bound.
 	NextSweeps(ctx context.Context, sweeps []Sweep) ([]time.Time, error)
 }
 
@@ -237,7 +237,7 @@ type WallClock interface {
 	// WallTime returns the server's time at some point during the call.
 	WallTime(ctx context.Context) (time.Time, error)
 	// IsElsewhere reports whether the server is known to run on another machine, so that its clock
-	// is a second witness of the time.
+	// is an independent source of time.
 	IsElsewhere(ctx context.Context) (bool, error)
 }
 
@@ -245,11 +245,11 @@ type WallClock interface {
 // nodes use it.
 type Server interface {
 	// OnReconnect has f called whenever the store finds that its server has been restarted or
-	// replaced, and now if the database has gone back in time. Until f has returned nil, other calls
-	// that need a new connection fail with ErrUnavailable. A read-only store never calls f.
+	// replaced, and immediately if the database was rolled back. Until f has returned nil, other
+	// calls that need a new connection fail with ErrUnavailable. A read-only store never calls f.
 	OnReconnect(ctx context.Context, f Reconnect) error
-	// CheckServer looks at the server as a new connection does, because a pooler hides that it was
-	// replaced. Call it every few seconds.
+	// CheckServer repeats the checks of a new connection, because a connection pooler can hide that
+	// the server was replaced. Call it every few seconds.
 	CheckServer(ctx context.Context) error
 }
 
@@ -257,10 +257,10 @@ type Server interface {
 // the same database and is valid until it returns. If it fails, it is called again.
 type Reconnect func(ctx context.Context, s Store, r Rewind) error
 
-// Rewind says that a database may have gone back in time. It is zero if nothing shows that, or if
-// another node has dealt with it.
+// Rewind says that a database may have been rolled back. It is zero if there is no sign of that, or
+// if another node has handled it.
 type Rewind struct {
-	// Occasion is the same for all nodes that detect it.
+	// Occasion identifies the rollback, and is the same for all nodes that detect it.
 	Occasion string
 	// IsCopy is true for another database with the same data, and false after the promotion of a standby.
 	IsCopy bool

@@ -18,8 +18,8 @@ type Summary struct {
 	Seq int64
 	// Edition is the edition of the code that computed the row. A later edition recomputes it.
 	Edition int64
-	// RefreshAt is the first instant at which time alone may change the row, so that it must be
-	// recomputed then. It is zero for never.
+	// RefreshAt is the first time at which the passing of time alone may change the row, so that it
+	// must be recomputed then. It is zero for never.
 	RefreshAt time.Time
 	Procedure string
 	State     string
@@ -34,7 +34,7 @@ type Summary struct {
 	// Due is the earliest running due date. Late is the time after which an office is late. Each is
 	// zero if there is none.
 	Due, Late time.Time
-	// Settled is when a case brought by an applicant was settled under a time limit, or zero. SettledLate reports
+	// Settled is when a case filed by an applicant was settled under a time limit, or zero. SettledLate reports
 	// whether that was after the due date in force.
 	Settled     time.Time
 	SettledLate bool

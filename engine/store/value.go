@@ -33,7 +33,7 @@ type Query struct {
 	Limit int
 }
 
-// Dependents is what a store keeps of a case beside its row and its journal.
+// Dependents is what a store keeps of a case besides its row and its journal.
 type Dependents struct {
 	// Private is the result of [PrivateValues.Private].
 	Private []PrivateValue
@@ -93,8 +93,8 @@ type Item struct {
 	Kind     string
 	Name     string
 	Value    []byte
-	// IsErasure tells PutItems that the value which this item replaces may hold personal data, so that it is worth
-	// a slow search for copies of it. It is not stored.
+	// IsErasure tells PutItems that the value which this item replaces may hold personal data, so the store should
+	// search for copies of it, however slowly. The flag is not stored.
 	IsErasure bool
 }
 

@@ -257,7 +257,7 @@ func (d *Discrepancy) Text() i18n.Text {
 	return i18n.Textf("hồ sơ %s, mục %d: %v", "case %s, entry %d: %v", cmp.Or(d.Number, d.Case), d.Seq, d.Message)
 }
 
-// Claim returns the verdict that the other fields bear out.
+// Claim returns the verdict that the other fields support.
 func (v Audit) Claim() i18n.Text {
 	switch {
 	case v.IsLost():

@@ -20,7 +20,7 @@ type WorkingTime struct {
 	Provisional bool      `json:"provisional"`
 }
 
-// NewWorkingTime counts the working time between two instants typed by a user.
+// NewWorkingTime counts the working time between two times typed by a user.
 func NewWorkingTime(c *calendar.Calendar, from, to string) (b WorkingTime, err error) {
 	if b.From, err = ParseInstant(from, c.Zone()); err != nil {
 		return b, err
@@ -55,7 +55,7 @@ type Due struct {
 	Proof   *calendar.Proof `json:"proof"`   // how the date was counted, day by day
 }
 
-// NewDue returns the document of a proof.
+// NewDue returns the response for a proof.
 func NewDue(p calendar.Proof) Due { return Due{Due: p.Due, Expires: p.Expires, Proof: &p} }
 
 // Year is one year of a calendar.
@@ -82,7 +82,7 @@ type Month struct {
 	OpenMinutes int `json:"open_minutes"` // the opening hours of those days, added up, in minutes
 }
 
-// NewYear returns the document of year y of calendar c.
+// NewYear returns the response for year y of calendar c.
 func NewYear(c *calendar.Calendar, y calendar.Year) Year {
 	d := c.Data()
 	sessions := mapSlice(d.Sessions, func(s calendar.Sessions) calendar.Sessions { s.Hours = nonNil(s.Hours); return s })

@@ -95,8 +95,8 @@ type Inherited struct {
 	Message     string    `json:"message"`                // a summary for display: "received 09/12/2026 10:05, already late at Land office"
 }
 
-// IsHolderLate reports whether the case is overdue, and not just because it came late to its
-// present holder.
+// IsHolderLate reports whether the case is overdue, and not just because it was already late when
+// its current holder got it.
 func (c *Case) IsHolderLate() bool {
 	return c.Overdue && (c.Inherited == nil || c.Inherited.HolderLate)
 }
@@ -125,7 +125,7 @@ type Holder struct {
 // Heading returns the title of the procedure, followed by the subject if there is one.
 func (c *Case) Heading() string { return c.Title + textIf(c.Subject != "", ": "+c.Subject) }
 
-// LongDue formats a due of the case with [LongDue]. The due of a watched dossier is never
+// LongDue formats a due date of the case with [LongDue]. The due date of an external case is never
 // provisional, because its own system has set it.
 func (c *Case) LongDue(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	if c.External != nil {
@@ -134,7 +134,7 @@ func (c *Case) LongDue(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	return LongDue(cal, due, now)
 }
 
-// DueAt returns the date to work to at an instant, or the zero time. The district's own target
+// DueAt returns the date to work to at a given time, or the zero time. The district's own target
 // counts only until it passes, because missing it makes nobody late.
 func (c *Case) DueAt(now time.Time) time.Time {
 	if c.DueIsTarget && c.Due.Before(now) {
@@ -143,7 +143,7 @@ func (c *Case) DueAt(now time.Time) time.Time {
 	return deref(c.Due)
 }
 
-// IsLateAt reports whether the date to work to has passed at an instant.
+// IsLateAt reports whether the date to work to has passed at a given time.
 func (c *Case) IsLateAt(now time.Time) bool {
 	due := c.DueAt(now)
 	return !due.IsZero() && due.Before(now)

@@ -117,9 +117,9 @@ func (v *CaseDetail) PersonalValues() PersonalValues {
 	return PersonalValues{Number: v.Number, ID: v.ID, Values: nonNil(values)}
 }
 
-// ForApplicant returns the case without the office's own affairs: notes, findings, reminders,
-// requests for corrections, and who had it for how long. The journal keeps what the
-// applicant did and the entries that issued them a slip. next are the applicant's options.
+// ForApplicant returns the case without the office's internal data: notes, findings, reminders,
+// requests for corrections, and who had it for how long. The journal keeps what the applicant did
+// and the entries that issued them a slip. next are the applicant's options.
 func (v *CaseDetail) ForApplicant(next []Option) CaseDetail {
 	doc := *v
 	doc.Next, doc.Prompts, doc.Inherited, doc.Pending, doc.Item, doc.Doubt = next, nil, nil, nil, nil, ""

@@ -249,7 +249,7 @@ func (v City) NextWorkingDayName() i18n.Text {
 	return nearDay(v.Zone.DateOf(v.Until), v.NextWorkingDay)
 }
 
-// District returns the figures of a ward, which are zero if the overview lacks it.
+// District returns the figures of a district, which are zero if the overview lacks it.
 func (v City) District(id string) DistrictCount {
 	if i := slices.IndexFunc(v.Districts, func(d DistrictCount) bool { return d.District == id }); i >= 0 {
 		return v.Districts[i]

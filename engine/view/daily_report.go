@@ -19,7 +19,7 @@ import (
 // It names offices, officers and external case codes, never a citizen.
 type DailyReport struct{ *externallist.DailyReport }
 
-// NewDailyReport returns the digest of m.
+// NewDailyReport returns the daily report of m.
 func NewDailyReport(m *externallist.DailyReport) DailyReport { return DailyReport{m} }
 
 // Urgency classifies an external case by the last day on which it can be finished in time.
@@ -49,9 +49,9 @@ type WorkItem struct {
 	Origin i18n.Text
 }
 
-// Worklists groups by holder the dossiers that are overdue, or must be finished today or on the
-// next working day. The holder of the longest overdue dossier comes first, but dossiers that became
-// late elsewhere come after those that did not.
+// Worklists groups by holder the cases that are overdue, or must be finished today or on the next
+// working day. The holder of the longest overdue case comes first, but cases that became late
+// elsewhere come after those that did not.
 func (m DailyReport) Worklists() []Worklist {
 	var items []WorkItem
 	for urgency, externalCases := range [][]externallist.Owed{Overdue: m.Overdue, DueToday: m.FinishToday, DueTomorrow: m.FinishNext} {
@@ -89,7 +89,7 @@ func (m DailyReport) Worklists() []Worklist {
 	return lists
 }
 
-// Origin says where an overdue dossier became late, or is zero if that was with its holder.
+// Origin says where an overdue case became late, or is zero if that was with its holder.
 func (m DailyReport) Origin(o externallist.Owed) i18n.Text {
 	x, ok := m.Inherited(o)
 	if !ok {
@@ -116,8 +116,8 @@ func (m DailyReport) Origin(o externallist.Owed) i18n.Text {
 	return i18n.Textf("%s, sát hạn còn ở %s", "%s, still at %s just before the due date", received, place)
 }
 
-// DoubtTexts returns one paragraph for each doubt, naming at most limit dossiers in each. A last one
-// says what follows from them. It is empty if the list is believed.
+// DoubtTexts returns one paragraph for each doubt, naming at most limit cases in each. A last
+// paragraph gives the consequences. The result is empty if the list is trusted.
 func (m DailyReport) DoubtTexts(lang i18n.Lang, limit int) []string {
 	texts := mapSlice(m.Doubts, func(d externallist.Doubt) string {
 		return d.Message.In(lang) + textIf(len(d.Codes) > 0, " ("+JoinCodes(d.Codes, limit, lang)+")")
@@ -148,8 +148,8 @@ func (m DailyReport) PlaceName() string {
 	return joinMapped(strings.Fields(strings.ToLower(place)), " ", Capitalise)
 }
 
-// When describes how late the dossier is or when it is due: "trễ 8 ngày", "trễ 2 giờ", "hôm
-// nay", "ngày mai", "thứ hai".
+// When describes how late the case is or when it is due: "trễ 8 ngày", "trễ 2 giờ", "hôm nay",
+// "ngày mai", "thứ hai".
 func (r WorkItem) When(m DailyReport) i18n.Text {
 	switch {
 	case r.Urgency == DueToday:
@@ -165,7 +165,7 @@ func (r WorkItem) When(m DailyReport) i18n.Text {
 	return i18n.Text{VI: "trễ", EN: "late"}
 }
 
-// Deadline returns when a dossier that is not yet overdue is due, if When does not say it all: "trước
+// Deadline returns when a case that is not yet overdue is due, if When does not say it all: "trước
 // 15:00", "trước 07:30 ngày mai", "hạn thứ bảy". Otherwise it is zero.
 func (r WorkItem) Deadline(m DailyReport) i18n.Text {
 	listed := m.Today()
@@ -269,7 +269,7 @@ func (m DailyReport) Changes() DailyReportChanges {
 	return c
 }
 
-// Evidence describes a sign in a dossier's path, with the dates of the last five lists that
+// Evidence describes a finding about an external case, with the dates of the last five lists that
 // show it.
 func Evidence(s externallist.Sign) i18n.Text {
 	const maxDates = 5
@@ -304,8 +304,8 @@ func JoinCodes(codes []string, limit int, lang i18n.Lang) string {
 	return strings.Join(codes[:limit], ", ") + i18n.Textf(" và %d khác", " and %d more", more).In(lang)
 }
 
-// Headline summarises the morning in two or three phrases: "5 hồ sơ trễ", "1 phải xong hôm
-// nay", "2 hạn ngày mai". The first covers late dossiers, and the others those due next.
+// Headline summarises the report in two or three phrases: "5 hồ sơ trễ", "1 phải xong hôm nay", "2
+// hạn ngày mai". The first covers late cases, and the others those due next.
 func (m DailyReport) Headline() []i18n.Text {
 	parts := []i18n.Text{{VI: "Không hồ sơ nào trễ", EN: "Nothing is late"}}
 	if n := len(m.Overdue); n > 0 {
@@ -326,7 +326,7 @@ func (m DailyReport) Headline() []i18n.Text {
 	return parts
 }
 
-// CountToday says how many dossiers must be finished today. In English it reads "3 due today" if all of
+// CountToday says how many cases must be finished today. In English it reads "3 due today" if all of
 // them are due today, and "3 to finish today" if some are due later but must be finished today.
 func (m DailyReport) CountToday() i18n.Text {
 	if len(m.FinishToday) > len(m.DueToday) {

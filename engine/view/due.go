@@ -108,8 +108,8 @@ func typeError(field string) error {
 	return i18n.NewError("%s phải là chuỗi", "%s must be a string", field)
 }
 
-// Answer computes the due date with cal. Instants without an offset are local to cal. Errors
-// describe the mistake in both languages.
+// Answer computes the due date with cal. Times without an offset are local to cal. Errors describe
+// the mistake in both languages.
 func (q *DueQuestion) Answer(cal *calendar.Calendar) (due Due, err error) {
 	var question calendar.Question
 	if question.Limit, err = q.limit(); err != nil {

@@ -47,7 +47,8 @@ func (e Epoch) IsDeclared() bool {
 	return register.Cause(e.Cause) == register.Declared || e.IsReopened()
 }
 
-// IsReopened reports whether a move was called off, so that the district is open again where it had left.
+// IsReopened reports whether a transfer was cancelled, so that the district is open again in its original
+// database.
 func (e Epoch) IsReopened() bool { return register.Cause(e.Cause) == register.Reopened }
 
 // HasLeft reports whether the district was closed here, because it moved to another database.

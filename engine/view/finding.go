@@ -53,7 +53,7 @@ type Item struct {
 	Answers []Entry  `json:"answers"` // the entries that hold the explanations, the oldest first
 }
 
-// ItemOf groups the findings of one case. It returns nil if there is nothing but praise.
+// ItemOf groups the findings of one case. It returns nil if none needs review.
 func ItemOf(findings []Finding) *Item {
 	findings = slices.DeleteFunc(slices.Clone(findings), func(f Finding) bool { return f.IsPraise() })
 	if len(findings) == 0 {

@@ -16,7 +16,7 @@ type ClockHold struct {
 	Zone calendar.Zone `json:"-"`
 }
 
-// Doubt names both times and the consequence, as a clause.
+// Doubt gives both times and the consequence, as a clause.
 func (h ClockHold) Doubt() i18n.Text {
 	return i18n.Textf(
 		"đồng hồ của máy chỉ %s, trong khi giờ tin được gần nhất là %s, nên hệ thống tạm không ghi gì",

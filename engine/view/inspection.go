@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// InspectionQuery asks for the cases with one kind of finding, or for those that went round between two units.
+// InspectionQuery asks for the cases with one kind of finding, or for those that looped between two units.
 type InspectionQuery struct {
 	// Finding is the id or title of an indicator that looks at single cases, such as "ping-pong".
 	Finding string

@@ -39,12 +39,12 @@ type Fault struct {
 	Text    i18n.Text `json:"text"`    // the problem and its remedy
 }
 
-// In formats the fault in one language, as "file:line:col path: code problem; remedy".
+// In formats the error or warning in one language, as "file:line:col path: code problem; remedy".
 func (f Fault) In(lang i18n.Lang) string {
 	return source.Fault{File: f.File, Line: f.Line, Col: f.Col, Fault: procedure.Fault{Code: f.Code, Path: f.Path}, Message: f.Text}.In(lang)
 }
 
-// NewLint returns the document of the faults for which files were refused, whatever their kind.
+// NewLint returns the response for the errors for which files were refused, whatever their kind.
 func NewLint(refused *source.Error) (l Lint) {
 	byFile := map[string]source.Faults{}
 	for _, f := range refused.Faults {

@@ -1,6 +1,6 @@
 package view
 
-// Missing are the districts that a document lacks because they could not be read, sorted by id.
+// Missing are the districts that a response lacks because they could not be read, sorted by id.
 type Missing []MissingDistrict
 
 // MissingDistrict is a district whose database did not answer in time.

@@ -191,7 +191,7 @@ func shownFee(m *procedure.Machine, d *procedure.Definition) i18n.Text {
 	return i18n.Text{VI: strings.TrimSuffix(m.Fee.VI, " đồng"), EN: match[1]}
 }
 
-// NewProcedure returns the document of a compiled procedure. d supplies the order of the file.
+// NewProcedure returns the response for a compiled procedure. d supplies the order of the file.
 func NewProcedure(m *procedure.Machine, d *procedure.Definition) Procedure {
 	p := Procedure{
 		VersionRef: VersionRef{m.Name, m.Version, m.Identity, m.Wording}, Code: m.Code, Level: m.Level,

@@ -11,8 +11,8 @@ import (
 // ProofFormat is the Format of every CaseProof.
 const ProofFormat = "motcua-proof-1"
 
-// CaseProof shows that a seal covers one case. Its JSON is checked with no database; the guide for an
-// auditor says how.
+// CaseProof shows that a seal covers one case. Its JSON is checked with no database; see
+// cmd/motcua/docs/reference/proofs.md.
 type CaseProof struct {
 	Format     string       `json:"format"`
 	Number     string       `json:"number"`

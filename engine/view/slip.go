@@ -65,7 +65,7 @@ type Slip struct {
 	Next  string     `json:"-"`
 }
 
-// Rows returns a label and a value for each thing that is filled in, but for the handovers.
+// Rows returns a label and a value for each thing that is filled in, except the handovers.
 func (s Slip) Rows(lang i18n.Lang) (rows [][]string) {
 	p := Printer{Lang: lang}
 	row := func(vi, en, text string) {

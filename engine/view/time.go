@@ -95,13 +95,13 @@ func counted(n int, vi, en string) i18n.Text {
 	return i18n.Text{VI: fmt.Sprintf("%d %s", n, vi), EN: fmt.Sprintf("%d %s", n, en)}
 }
 
-// IsProvisional reports whether a due falls in a year whose days off are not announced yet, so
+// IsProvisional reports whether a due date falls in a year whose days off are not announced yet, so
 // that it may still move. The zero time does not.
 func IsProvisional(cal *calendar.Calendar, due time.Time) bool {
 	return !due.IsZero() && cal.Provisional(cal.DueDate(due))
 }
 
-// ProvisionalNote returns what follows a due wherever it is shown: " (tạm tính)", or nothing.
+// ProvisionalNote returns what follows a due date wherever it is shown: " (tạm tính)", or nothing.
 func ProvisionalNote(isProvisional bool) i18n.Text {
 	if !isProvisional {
 		return i18n.Text{}
@@ -109,8 +109,8 @@ func ProvisionalNote(isProvisional bool) i18n.Text {
 	return i18n.Text{VI: " (tạm tính)", EN: " (provisional)"}
 }
 
-// LongDue is [LongTime] for a due instant. It adds the year if the due is more than three months after now, and says if
-// the due is provisional.
+// LongDue is [LongTime] for a due time. It adds the year if that is more than three months after now, and says if
+// it is provisional.
 func LongDue(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	text := LongTime(cal, due)
 	if due.After(now.AddDate(0, 3, 0)) {
@@ -119,7 +119,7 @@ func LongDue(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	return i18n.Textf("%s%s", "%s%s", text, ProvisionalNote(IsProvisional(cal, due)))
 }
 
-// LongTime formats an instant with its weekday: "17:00 thứ sáu 25/12", "hết thứ ba 15/12".
+// LongTime formats a time with its weekday: "17:00 thứ sáu 25/12", "hết thứ ba 15/12".
 func LongTime(cal *calendar.Calendar, at time.Time) i18n.Text {
 	d := cal.DueDate(at)
 	weekday := i18n.Weekday(d.Weekday())
@@ -150,7 +150,7 @@ func FormatSpans(hours []calendar.Span) string {
 	return joinMapped(hours, "", func(h calendar.Span) string { return " " + h.String() })
 }
 
-// FormatDue is FormatTime for due instants: midnight reads as 24:00 of the day before.
+// FormatDue is FormatTime for due times: midnight reads as 24:00 of the day before.
 func FormatDue(t time.Time, at calendar.Zone) string {
 	if before := at.Local(t.Add(-time.Nanosecond)); before.Day() != at.Local(t).Day() {
 		return at.Format(before, "{date}") + " 24:00"
@@ -161,7 +161,7 @@ func FormatDue(t time.Time, at calendar.Zone) string {
 // FormatDate formats a date that belongs to no district, with the day first. For any other use [calendar.Zone.FormatDate].
 func FormatDate(d calendar.Date) string { return calendar.Zone{}.FormatDate(d) }
 
-// ParseInstant parses an instant typed by a user. Without an offset it is local to at.
+// ParseInstant parses a time typed by a user. Without an offset it is local to at.
 func ParseInstant(s string, at calendar.Zone) (time.Time, error) {
 	if err := calendar.CheckSkipped(s, at); err != nil {
 		return time.Time{}, i18n.NewError("%q: %v", "%q: %v", s, err)
@@ -174,14 +174,14 @@ func ParseInstant(s string, at calendar.Zone) (time.Time, error) {
 	return t, nil
 }
 
-// ParseAsOf parses an instant, or a date as the last instant of that day. An empty string
-// gives the zero time.
+// ParseAsOf parses a time, or a date as the last microsecond of that day. An empty string gives the
+// zero time.
 func ParseAsOf(s string, at calendar.Zone) (time.Time, error) {
 	return ParseBound(s, at, 1, -calendar.Tick)
 }
 
-// ParseBound parses an instant, or a date as the midnight so many days after its own, plus nudge.
-// An empty string gives the zero time.
+// ParseBound parses a time, or a date as its midnight plus the given days and nudge. An empty
+// string gives the zero time.
 func ParseBound(s string, at calendar.Zone, days calendar.Date, nudge time.Duration) (time.Time, error) {
 	if s == "" {
 		return time.Time{}, nil

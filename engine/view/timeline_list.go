@@ -7,8 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/externallist"
 )
 
-// ListTimeline builds the timeline of a dossier from daily lists, which show who held it
-// on each day but not what happened in between.
+// ListTimeline builds the timeline of an external case from daily lists, which show who held it on
+// each day but not what happened in between.
 func ListTimeline(cal *calendar.Calendar, snapshots []externallist.Snapshot, due, now time.Time) (t Timeline) {
 	lanes := map[string]int{}
 	add := func(next TimelineSegment) {

@@ -181,7 +181,7 @@ func (b *Browser) find(kind, name string) chromedp.JSPath {
 	return chromedp.JSPath(path)
 }
 
-// Click clicks something that stays on the page, such as a checkbox or the summary of a fold.
+// Click clicks something that stays on the page, such as a checkbox or a summary element.
 func (b *Browser) Click(name string) {
 	b.t.Helper()
 	run(b, chromedp.Click(b.find(clickable, name)))

@@ -27,9 +27,9 @@ import (
 	"github.com/emersion/go-smtp"
 )
 
-// Password is the one that a [Server] wants. It refuses every recipient whose address begins with "nobody", defers
-// those that begin with "later", and refuses all if the client has greeted it with a name that has no dot. An address such as
-// "rcpt-550-5.1.0@…" or "data-554-5.7.1@…" gets that answer at that step.
+// Password is the password that a [Server] accepts. The server refuses every recipient whose address begins with
+// "nobody", defers those that begin with "later", and refuses all if the client has greeted it with a name that has
+// no dot. An address such as "rcpt-550-5.1.0@…" or "data-554-5.7.1@…" gets that answer at that step.
 const Password = "smtp-s3cret"
 
 // Server is an SMTP server that keeps what it is sent.

@@ -29,7 +29,7 @@ type Verified struct {
 	Register *register.State
 }
 
-// Verify checks the JSON of a [view.CaseProof], by the steps in the guide for an auditor. If seals is
+// Verify checks the JSON of a [view.CaseProof], by the steps in docs/reference/proofs.md. If seals is
 // not nil, the proof's seal must be among them, and contradict none. A proof that fails is no error: the error means that
 // the file is not a proof at all, or that seals cannot be read.
 func Verify(file []byte, seals seal.Archive) (Verified, error) {

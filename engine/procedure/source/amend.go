@@ -30,7 +30,7 @@ type Amendment struct {
 	File []byte
 	// IsChanged reports whether it differs from the published file in more than its version and legal sources.
 	IsChanged bool
-	// Lost names what the published file said beyond a table, and what the amendment cannot keep.
+	// Lost names the parts of the published file that a table cannot express and the amendment cannot keep.
 	Lost []i18n.Text
 	// KeptTotal is the total of the published file if that was corrected by hand and stays. Otherwise it is "".
 	KeptTotal string
@@ -42,8 +42,8 @@ type Amendment struct {
 // [TotalComment] is unchanged. A row keeps the name of the step that it continues, and a new row never gets the name
 // of a dropped one.
 //
-// Of a published file in the long form, only the fee, the secrecy, and the documents and fields of the opening are kept.
-// If either file cannot be read, the draft is returned as it is.
+// Of a published file in the long form, only the fee, the confidentiality, and the documents and fields of the
+// opening are kept. If either file cannot be read, the draft is returned as it is.
 func Amend(published, draft []byte, version int) Amendment {
 	r, root := parseYAML("", published)
 	draftReader, table := parseYAML("", draft)

@@ -9,15 +9,15 @@ const wantOffset = "độ lệch với UTC trong ngoặc kép, như \"+07:00\" |
 
 const wantZone = "tên múi giờ IANA, như Asia/Ho_Chi_Minh | the IANA name of a time zone, such as Europe/London"
 
-// Calendar reads a calendar file. file is used only to label faults. The error is an *Error
-// with all faults. The keys are:
+// Calendar reads a calendar file. file is used only in error messages. The error is an *Error with
+// all problems. The keys are:
 //
 //	language: 1
 //	calendar: vietnam                 # name
 //	edition: "2026-09"                # of the data
 //	title: Vietnamese | English
 //	zone: Europe/London               # an IANA time zone; or else a fixed offset: "+07:00"
-//	roll_forward: true                # a due on a closed date moves to the next open day
+//	roll_forward: true                # a deadline on a closed date moves to the next open day
 //	dates: dmy                        # how people write dates: dmy, mdy or ymd
 //	from: "2020-01-01"                # validity, both dates included
 //	to: "2030-12-31"

@@ -49,7 +49,7 @@ func District(file string, b []byte) DistrictFile {
 	return d
 }
 
-// Faults returns the faults that [District] found.
+// Faults returns the errors and warnings that [District] found.
 func (d DistrictFile) Faults() Faults { return slices.Clone(d.reader.faults).sorted() }
 
 // Warning returns a warning at a path of the file, such as "procedures.permit".

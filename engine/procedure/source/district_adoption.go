@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Obstacles are what keeps a district from running a version of a procedure.
+// Obstacles are the problems that keep a district from running a version of a procedure.
 type Obstacles struct {
 	// Unbound are the roles that are bound to no unit, and Vacant those that nobody has in a unit
 	// that needs them. Both are in the order of the procedure.

@@ -11,13 +11,13 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// ProcedureLookup returns a version of a procedure, compiled and as its file has it, or two
-// nils if there is none. Version 0 asks for the latest: the file names none, or only other
-// districts run the procedure and this one may need its result.
+// ProcedureLookup returns a version of a procedure, compiled and as written, or two nils if there
+// is none. Version 0 asks for the latest: the file names none, or only other districts run the
+// procedure and this one may need its result.
 type ProcedureLookup func(name string, version int) (*procedure.Machine, *procedure.Definition)
 
-// Check checks the file against its procedures and against the districts in force. It returns
-// all faults, including those of [District]. It checks that:
+// Check checks the file against its procedures and against the districts in force. It returns all
+// errors and warnings, including those of [District]. It checks that:
 //
 //   - every role is bound, and roles that hold or move cases are bound within this district;
 //   - every name is declared;
@@ -85,8 +85,8 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 	return r.faults.sorted()
 }
 
-// CheckValidOn warns about procedures of the file whose rules do not apply to cases opened on
-// a date. It returns no other faults.
+// CheckValidOn warns about procedures of the file whose rules do not apply to cases opened on a
+// date. It returns nothing else.
 func (d DistrictFile) CheckValidOn(procedures ProcedureLookup, on calendar.Date) Faults {
 	c := &districtCheck{reader: &reader{file: d.reader.file, positions: d.reader.positions}}
 	for _, p := range d.Procedures {
@@ -203,7 +203,7 @@ func (c *districtCheck) checkLocal(at string, m *procedure.Machine, role string,
 	}
 }
 
-// MissingDistrict returns the district that f warns is not loaded, or "" for any other fault.
+// MissingDistrict returns the district that f warns is not loaded, or "" for any other problem.
 func (f Fault) MissingDistrict() string {
 	if f.Cause != causeMissingDistrict {
 		return ""

@@ -10,8 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// FormatDistrict writes a district as a file that [District] reads back. Any text may be in it:
-// what a file may not say becomes a fault when it is read, never another key.
+// FormatDistrict writes a district as a file that [District] reads back. All text is escaped: an
+// invalid value causes an error when the file is read, and cannot inject a key.
 func FormatDistrict(f *organisation.File) []byte {
 	var top, units, procedures form
 	top.set("language", "1")

@@ -30,12 +30,12 @@ func (f Fault) Text() i18n.Text {
 	return f.Message
 }
 
-// Generated is the name of a file that was made from Go values, and that nobody can open. Its faults are formatted
+// Generated is the name of a file that was made from Go values, and that nobody can open. Its errors are formatted
 // without a line, as "path: problem; remedy".
 const Generated = "(generated)"
 
-// In formats the fault in one language, as "file:line:col path: Cnn problem; remedy". A warning about a whole file has
-// no code, and is formatted as "file: text".
+// In formats the error or warning in one language, as "file:line:col path: Cnn problem; remedy". A warning about a
+// whole file has no code, and is formatted as "file: text".
 func (f Fault) In(l i18n.Lang) string {
 	if f.File == Generated {
 		return sanitise(strings.TrimPrefix(f.Path+": ", ": ") + f.Text().In(l))
@@ -60,13 +60,13 @@ func sanitise(s string) string {
 	}, s)
 }
 
-// String formats the fault in English.
+// String formats the error or warning in English.
 func (f Fault) String() string { return f.In(i18n.EN) }
 
-// Faults are the faults of a file, sorted by position, code and path.
+// Faults are the errors and warnings of a file, sorted by position, code and path.
 type Faults []Fault
 
-// ErrorCount returns the number of faults that are not warnings.
+// ErrorCount returns the number of errors, without the warnings.
 func (fs Faults) ErrorCount() int {
 	n := 0
 	for _, f := range fs {
@@ -77,7 +77,7 @@ func (fs Faults) ErrorCount() int {
 	return n
 }
 
-// Err returns the faults as an *[Error], or nil if there are only warnings.
+// Err returns the list as an *[Error], or nil if there are only warnings.
 func (fs Faults) Err() error {
 	if fs.ErrorCount() == 0 {
 		return nil
@@ -88,10 +88,10 @@ func (fs Faults) Err() error {
 // Error is the error of a file that cannot be used.
 type Error struct{ Faults Faults }
 
-// Error lists the faults in English, one per line.
+// Error lists the errors and warnings in English, one per line.
 func (e *Error) Error() string { return e.Faults.lines(i18n.EN) }
 
-// Text lists the faults in both languages, one per line.
+// Text lists the errors and warnings in both languages, one per line.
 func (e *Error) Text() i18n.Text {
 	return i18n.Text{VI: e.Faults.lines(i18n.VI), EN: e.Faults.lines(i18n.EN)}
 }

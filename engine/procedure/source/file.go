@@ -2,15 +2,15 @@ package source
 
 // File is a procedure file or a district file.
 type File struct {
-	// Name identifies the file in faults, such as "ward.yaml".
+	// Name identifies the file in error messages, such as "ward.yaml".
 	Name string
 	Text []byte
 	// Beside finds the files that this one refers to: procedures, and a district's own calendar.
 	// It may be nil.
 	Beside Lookup
-	// IsNational asks of a procedure what the catalogue of all districts does: every state has
-	// the status code that the national portal shows (C44). Only the operator may publish without,
-	// unless the procedure has no Vietnamese texts.
+	// IsNational applies the rule of the shared catalogue: every state has the status code that the
+	// national portal shows (C44). Only the operator may skip this rule, unless the procedure has
+	// no Vietnamese texts.
 	IsNational bool
 }
 

@@ -5,9 +5,9 @@ import (
 	"github.com/motcua/motcua/engine/internal/indicator"
 )
 
-// Framework reads an indicator framework. file is used only to label faults. check finds the
-// faults that need knowledge of the detectors; its types are finding.FrameworkData and finding.Fault.
-// Most programs want indicators.Read instead. The error is an *Error with all faults. The keys are:
+// Framework reads an indicator framework. file is used only in error messages. check finds the errors
+// that need knowledge of the detectors; its types are finding.FrameworkData and finding.Fault. Most
+// programs want indicators.Read instead. The error is an *Error with all problems. The keys are:
 //
 //	language: 1
 //	framework: standard               # name

@@ -25,8 +25,8 @@ type Heading struct {
 var headingKeys = []string{"procedure", "version", "code", "level", "title", "legal", "confidential"}
 
 // ReadHeading returns the heading of a procedure file that has no errors. It parses only the lines
-// of these keys if it can, which is many times faster than [Read]. For a faulty file the
-// result may be incomplete.
+// of these keys if it can, which is many times faster than [Read]. For an invalid file the result
+// may be incomplete.
 func ReadHeading(b []byte) Heading {
 	d := &procedure.Definition{}
 	r, _ := decodeFile("", headingLines(b), headerKeys(d))

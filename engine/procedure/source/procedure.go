@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Procedure reads and compiles a procedure. file is used only to label faults. The machine is
-// nil if any fault is an error. The definition holds what could be read and is never nil.
+// Procedure reads and compiles a procedure. file is used only in error messages. The machine is nil
+// if the file has an error. The definition holds what could be read and is never nil.
 //
 // lookup returns the file of another procedure that this one opens or whose result it needs.
 // Any error means that there is no such procedure. It is called at most once for each name,
@@ -39,8 +39,8 @@ type Parsed struct {
 	short       *shortForm // nil for the long form
 }
 
-// Read parses a procedure file, and expands it if it is in the short form.
-// [Parsed.Compile] returns its faults.
+// Read parses a procedure file, and expands it if it is in the short form. [Parsed.Compile] returns
+// its errors.
 func Read(b []byte) *Parsed {
 	r, root := parseYAML("", b)
 	p := &Parsed{Definition: &procedure.Definition{}, reader: r}

@@ -301,7 +301,7 @@ const (
 	KindMapping   Kind = "mapping"
 )
 
-// KindOf returns the kind of a file without parsing it, so it also works for a faulty file. A
+// KindOf returns the kind of a file without parsing it, so it also works for an invalid file. A
 // file that declares no other kind is a procedure.
 func KindOf(b []byte) Kind {
 	b = bytes.TrimPrefix(b, []byte("\ufeff"))
@@ -314,7 +314,7 @@ func KindOf(b []byte) Kind {
 }
 
 // DeclaresProcedure reports whether a file names a procedure and has states or steps. Unlike [KindOf]
-// it does not take a file of another kind that lacks its first key for a procedure.
+// it does not mistake another kind of file that lacks its first key for a procedure.
 func DeclaresProcedure(b []byte) bool {
 	if KindOf(b) != KindProcedure {
 		return false

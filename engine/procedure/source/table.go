@@ -11,9 +11,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Table is a file in the short form as the cells of a table, for those who write no YAML. A cell
-// holds any text, so a table keeps a mistake until it is mended. Change the cells, and
-// [Table.File] returns the file with those changes and everything else as it was.
+// Table is a file in the short form as the cells of a table, for editors that hide the YAML. A cell
+// holds any text, so a table keeps a mistake until it is fixed. Change the cells, and [Table.File]
+// returns the file with those changes and everything else as it was.
 type Table struct {
 	Name, Version, Title string
 	Total, Fee           string
@@ -38,7 +38,7 @@ type TableStep struct {
 	Note              string // the annex's words for who acts, and the comment above it; File ignores it
 }
 
-// TableItem is a paper or a field of a [Table]. One without a title is left out of the file.
+// TableItem is a document or a field of a [Table]. One without a title is left out of the file.
 type TableItem struct {
 	Name       string // its name in the file, or "" for a new one
 	Title      string
@@ -48,7 +48,7 @@ type TableItem struct {
 }
 
 // ReadTable returns a file as a table, with its texts in one language. It returns nil if the file
-// is in the long form, or if its YAML is too faulty to be written again without loss.
+// is in the long form, or if its YAML is too broken to be rewritten without loss.
 func ReadTable(b []byte, lang i18n.Lang) *Table {
 	r, root := parseYAML("", b)
 	if root == nil || len(r.faults) > 0 || !fitsTable(root) {
@@ -152,9 +152,9 @@ func needers(root *node) []*node {
 	return list
 }
 
-// Sum adds up the limits of the steps as a decision does, where any day is 8 hours, and says the sum in
-// the unit of the total. order is negative, zero or positive if the sum is less than, equal to or more
-// than the total. ok is false unless the total and every limit are days, hours or minutes.
+// Sum adds up the limits of the steps as a decision does, where any day is 8 hours, and formats the sum
+// in the unit of the total. order is negative, zero or positive if the sum is less than, equal to or
+// more than the total. ok is false unless the total and every limit are days, hours or minutes.
 func (t *Table) Sum() (sum i18n.Text, order int, ok bool) {
 	total, ok := officeMinutes(t.Total)
 	var all int64

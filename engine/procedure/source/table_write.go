@@ -17,10 +17,10 @@ import (
 // file that was read, byte for byte. Otherwise its other keys and its comments are kept, but not
 // its spacing.
 //
-// A changed text replaces both languages; "Việt | English" gives two. Whatever is removed also
-// leaves the keys that name it: back_to, not_by, needs and roles. A Who that is no role's title
-// becomes one. sort returns the role that its words mean, or "". A role with a body, or one that is
-// still free, takes the title, and otherwise a role is added.
+// A changed text replaces both languages; "Việt | English" gives two. A removed item is also
+// removed from the keys that refer to it: back_to, not_by, needs and roles. A Who that matches no
+// role becomes a role's title; sort classifies its words as a role, or returns "". A role with a
+// body, or one that is still free, takes the title, and otherwise a role is added.
 func (t *Table) File(sort func(who string) (role string)) []byte {
 	r, root := parseYAML("", t.text)
 	notes := commentsOf(root, r.lines)

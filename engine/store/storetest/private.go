@@ -233,7 +233,7 @@ var definitionChecks = []Check{
 	}},
 }
 
-// RunAttachments checks the promises of [store.Attachments]. p must be empty.
+// RunAttachments checks the contract of [store.Attachments]. p must be empty.
 func RunAttachments(t *testing.T, p store.Attachments) {
 	a, b, c := strings.Repeat("a1", 32), strings.Repeat("b2", 32), strings.Repeat("c3", 32)
 	put := func(name, text string) {

@@ -42,7 +42,7 @@ type Capabilities struct {
 	Corrupt func(t testing.TB, s store.Store, district string, position int64)
 }
 
-// Check tests one promise of the ports.
+// Check tests one guarantee of the ports.
 type Check struct {
 	// Name reads as a sentence.
 	Name string
@@ -50,7 +50,7 @@ type Check struct {
 	Virtual bool
 	// Random marks a property test, which may write failing cases to testdata.
 	Random bool
-	// Run fails t unless s keeps the promise.
+	// Run fails t unless s meets the guarantee.
 	Run func(t testing.TB, s store.Store)
 }
 
