@@ -129,7 +129,7 @@ type Proof struct {
 
 // The values of Proof.OnPause.
 const (
-	onPauseResume  = "resume"  // the count goes on where it stopped
+	onPauseResume  = "resume"  // the count resumes where it stopped
 	onPauseRestart = "restart" // the count begins again
 )
 

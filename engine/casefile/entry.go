@@ -210,7 +210,7 @@ const (
 	WaitOver DeadlineClass = "wait_over"
 	// AdvanceWarning is a warning before the due date.
 	AdvanceWarning DeadlineClass = "ahead"
-	// Reminder is a warning while the case is late, given once for each due in force.
+	// Reminder is a warning while the case is late, given once for each due date in force.
 	Reminder DeadlineClass = "reminder"
 )
 

@@ -17,7 +17,7 @@ const (
 	CodeNoBase      Code = "no_base"              // a program did not say which state of the case it answers; checked before Decide
 	CodeClosed      Code = "closed"               // the case has ended, or was never opened
 	CodeContinued   Code = "continued"            // another district has taken over from this one
-	CodeDisabled    Code = "disabled"             // the program has switched this built-in command off
+	CodeDisabled    Code = "disabled"             // the program has disabled this built-in command
 	CodeSuspended   Code = "suspended"            // the case must be resumed first
 	CodeStale       Code = "stale"                // the case changed after the caller read it
 	CodeNoSuchMove  Code = "no_such_move"         // this state has no such event
@@ -33,7 +33,7 @@ const (
 	CodeGuard       Code = "guard"                // a guard is false, or a branch refuses
 	CodeGuardError  Code = "guard_error"          // a guard cannot be evaluated
 	CodeNameTheUnit Code = "name_the_unit"        // a unit must be named, or the named one is not allowed
-	CodeLoopPolicy  Code = "loop_policy"          // one return too many
+	CodeLoopPolicy  Code = "loop_policy"          // the loop policy allows no more returns
 	CodeNoFinding   Code = "no_finding"           // the finding to answer does not exist or was refuted
 	CodePending     Code = "pending"              // another correction waits for a head
 	CodeNotMigrated Code = "not_migrated"         // the case does not fit the other version of its procedure

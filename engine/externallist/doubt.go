@@ -15,7 +15,7 @@ import (
 
 // Doubt is a reason to doubt a list, or some of its rows.
 type Doubt struct {
-	// Kind says what is doubted, and so what is left unsaid.
+	// Kind says what is in doubt, and so which conclusions are withheld.
 	Kind DoubtKind `json:"kind"`
 	// Codes are the external cases concerned, sorted. It is empty if the doubt is about the whole list.
 	Codes []string `json:"codes,omitempty"`

@@ -92,7 +92,7 @@ type Case struct {
 	Code      string    `json:"code"`                // the external case's code in its system, such as "H99.31-261217-0012"
 	Unit      string    `json:"unit,omitempty"`      // the name of the unit that holds it
 	Officer   string    `json:"officer,omitempty"`   // the name of the officer who holds it
-	Status    string    `json:"status,omitempty"`    // its status, from which is read whether it is open, waits or has ended
+	Status    string    `json:"status,omitempty"`    // its status, which determines whether it is open, waiting or ended
 	Condition Condition `json:"-"`                   // see ConditionOf
 	Due       Moment    `json:"due,omitzero"`        // when its result is due
 	Received  Moment    `json:"received,omitzero"`   // when the office accepted it
@@ -101,9 +101,9 @@ type Case struct {
 	Procedure string    `json:"procedure,omitempty"` // the title of its procedure
 	Field     string    `json:"field,omitempty"`     // the field of work that the procedure belongs to
 
-	// Applicant is the name of the citizen. It is empty unless the user asked to keep it.
+	// Applicant is the name of the applicant. It is empty unless the user asked to keep it.
 	Applicant string `json:"applicant,omitempty"`
-	// Phone is the citizen's phone number. It is empty unless the user asked to keep it.
+	// Phone is the applicant's phone number. It is empty unless the user asked to keep it.
 	Phone string `json:"phone,omitempty"`
 }
 

@@ -20,7 +20,7 @@ type Corrections struct {
 	Voided          int    `json:"voided"`           // how many cases were voided
 	Reopened        int    `json:"reopened"`         // how often a case was reopened
 	ReceivedEarlier int    `json:"received_earlier"` // how often an earlier receipt was recorded
-	Alone           int    `json:"alone"`            // how many of all these a top head made with nobody to confirm
+	Alone           int    `json:"alone"`            // how many of all these the most senior head made without confirmation
 }
 
 // countCorrections adds the corrections of a case that fall in the period.

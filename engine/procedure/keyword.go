@@ -32,8 +32,8 @@ type Outcome string
 
 // The outcomes of cases.
 const (
-	Done        Outcome = "done"        // the applicant got what was asked for
-	Refused     Outcome = "refused"     // the office said no
+	Done        Outcome = "done"        // the application was granted
+	Refused     Outcome = "refused"     // the application was refused
 	Withdrawn   Outcome = "withdrawn"   // the applicant took the request back
 	Lapsed      Outcome = "lapsed"      // a wait ran out
 	Transferred Outcome = "transferred" // it was passed to another authority
@@ -85,7 +85,7 @@ const (
 	SupplementRequest IssuedDocument = "supplement_request" // a request for missing documents (phiếu yêu cầu bổ sung, hoàn thiện hồ sơ)
 	Refusal           IssuedDocument = "refusal"            // a written refusal (phiếu hoặc văn bản từ chối)
 	Apology           IssuedDocument = "apology"            // an apology, with a new date (phiếu xin lỗi và hẹn lại ngày trả kết quả)
-	Notice            IssuedDocument = "notice"             // a notice (thông báo)
+	Notice            IssuedDocument = "notice"             // a legal notice (thông báo)
 	Result            IssuedDocument = "result"             // the result itself (kết quả)
 )
 

@@ -20,8 +20,8 @@ import (
 // case has to look at them.
 const (
 	ListKind         = "list"          // a list of an official system was loaded; it replaces an earlier one with its key
-	ListErasureKind  = "list-erasure"  // the applicant of the dossier whose code is the key was erased
-	ListReminderKind = "list-reminder" // a leader reminded the holder of the dossier whose code is the key
+	ListErasureKind  = "list-erasure"  // the applicant of the external case whose code is the key was erased
+	ListReminderKind = "list-reminder" // a leader reminded the holder of the external case whose code is the key
 	TokenKind        = "token"         // a token was issued; the key is its id
 	InvitationKind   = "invitation"    // a link to set a password was issued
 	WebhookKind      = "webhook"       // a webhook was added, changed or removed; the key is its id
