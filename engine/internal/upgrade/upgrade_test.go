@@ -162,7 +162,8 @@ func (in *installation) checkWardFile(t *testing.T) {
 		equal(t, "the version of "+name, ward.Runs(name).Version, version)
 	}
 	_, err = admin.For(in.operator()).Adopt(t.Context(), admin.Adoption{Procedure: "birth-bundle", Version: 4, DryRun: true})
-	equal(t, "the new bundle is refused beside its old parts", err != nil && strings.Contains(err.Error(), "cannot open the parts"), true)
+	hasOldParts := in.shipped.versions["birth-registration"] < 4
+	equal(t, "the new bundle is refused beside its old parts", err != nil && strings.Contains(err.Error(), "cannot open the parts"), hasOldParts)
 }
 
 func (in *installation) checkOfficialList(t *testing.T) {
