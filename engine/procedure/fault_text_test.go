@@ -8,7 +8,7 @@ import (
 
 func TestMessages(t *testing.T) {
 	f := Fault{Code: "C28", Path: "states.sign.moves.send_back", Args: []string{"draft → sign → draft"}}
-	if got, want := f.Text().EN, "circle «draft → sign → draft» has no sends_back, at_most or wait; mark the return with sends_back, or limit it with at_most"; got != want {
+	if got, want := f.Text().EN, "the loop «draft → sign → draft» has no sends_back, at_most or wait; mark the return with sends_back, or limit it with at_most"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 	if got, want := f.Text().VI, "vòng «draft → sign → draft» không có bước nào là sends_back, at_most hay chờ; đánh dấu bước trả lại, hoặc giới hạn bằng at_most"; got != want {
