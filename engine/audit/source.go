@@ -79,9 +79,9 @@ func (s *storeSource) Register(district string) iter.Seq2[store.RegisterRecord, 
 	return takeUntil(s.store.Register(s.ctx, district, 0), func(r store.RegisterRecord) bool { return r.Position > end })
 }
 
-func (s *storeSource) Log(district string) iter.Seq2[store.Record, error] {
+func (s *storeSource) Log(district string, after int64) iter.Seq2[store.Record, error] {
 	end := s.end(district).Log
-	return takeUntil(s.store.Log(s.ctx, district, 0), func(r store.Record) bool { return r.Position > end })
+	return takeUntil(s.store.Log(s.ctx, district, after), func(r store.Record) bool { return r.Position > end })
 }
 
 func (s *storeSource) Journal(row *store.Row) iter.Seq2[store.Record, error] {

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"hash"
+	"hash/maphash"
 	"iter"
 	"strconv"
 	"time"
@@ -33,8 +34,8 @@ type Source interface {
 	Read(rows []store.Row) ([]StoredCase, error)
 	// Journal yields the entries of a case, sorted by seq.
 	Journal(row *store.Row) iter.Seq2[store.Record, error]
-	// Log yields the entries of a district, sorted by position.
-	Log(district string) iter.Seq2[store.Record, error]
+	// Log yields the entries of a district after a position, sorted by position.
+	Log(district string, after int64) iter.Seq2[store.Record, error]
 	// Rows is [store.Cases.Rows].
 	Rows(keys []store.Key) ([]store.Row, error)
 	// Summarised returns the cursors of a district's summaries.
@@ -109,7 +110,8 @@ type StoredCase struct {
 //   - the private values and attachments against their commitments;
 //   - that nothing is dated in the future, that commands are in the order of time, and that the
 //     clock is real or virtual as the first record of each register says;
-//   - the case numbers, that each district's log has no gaps, and that no row is an orphan.
+//   - the case numbers, that no row is an orphan, and that each district's log has no gaps and
+//     consists of the entries of its cases.
 //
 // That cannot detect a history that was rewritten with fresh hashes. If seals is not nil, Audit
 // also checks that each log and register begins with what each seal covers, and that no later
@@ -167,6 +169,7 @@ type audit struct {
 	zone                calendar.Zone // for messages: that of the last register read
 	done, total         int64         // steps of the progress
 	pool                register.Pool
+	seed                maphash.Seed                 // of every entrySet; no verdict depends on it
 	fingerprint         hash.Hash                    // of everything read so far
 	erased              map[casefile.Commitment]bool // values whose erasure an entry records
 	missing             []missingValue
@@ -182,6 +185,7 @@ func newAudit(s Source, d store.District) *audit {
 		versions:      map[version]string{},
 		verdict:       view.Audit{Findings: []view.AuditFinding{}, Figures: []view.AuditFigures{}},
 		cover:         view.SealCover{Unsealed: []string{}, Absent: []string{}},
+		seed:          maphash.MakeSeed(),
 		fingerprint:   sha256.New(),
 		erased:        map[casefile.Commitment]bool{},
 	}

@@ -30,6 +30,7 @@ type caseAudit struct {
 	chain       journal.Chain
 	entries     []casefile.Entry                         // read so far
 	position    int64                                    // in the log, of the last of them
+	read        entrySet                                 // the same entries, as they are stored
 	redecided   []casefile.Entry                         // expected next in the journal
 	commitments map[int64]map[string]casefile.Commitment // by seq and name
 	attachments map[casefile.Commitment]casefile.Files   // the commitments to documents
@@ -77,6 +78,7 @@ func (ca *caseAudit) run() error {
 			ca.outOfPlace = ca.discrepancy(rec.Seq-1, wrongPosition)
 		}
 		ca.position = rec.Position
+		ca.read.add(ca.seed, &rec)
 	}
 	n, isCurrent := ca.chain.Seq(), !ca.stored.HasMovedOn
 	switch {
@@ -110,6 +112,7 @@ func (ca *caseAudit) note() {
 		ca.numbers[ca.row.Case] = ca.row.Number
 	}
 	ca.head, ca.misplaced = ca.chain.Head(), cmp.Or(ca.misplaced, ca.outOfPlace)
+	ca.inCases.count, ca.inCases.sum = ca.inCases.count+ca.read.count, ca.inCases.sum+ca.read.sum
 	ca.noteInstant(ca.entries[len(ca.entries)-1].At)
 	ca.noteFigures()
 	ca.notePrivate()

@@ -7,6 +7,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/maphash"
+	"iter"
 	"maps"
 	"slices"
 	"time"
@@ -32,6 +34,7 @@ type districtScope struct {
 	last       time.Time                 // latest instant seen so far
 	numbers    map[[16]byte]store.Number // of the cases audited so far, by id
 	openings   map[string]int64          // seen in the log so far, by series
+	inCases    entrySet                  // the entries of the cases audited so far
 	summarised Summarised
 	listed     int64 // cases that have a summary
 	figures    view.AuditFigures
@@ -200,9 +203,82 @@ func (a *audit) numberedRows(keys []store.Key) ([]store.Row, error) {
 // wrongPosition is the message for an entry that is out of the order of its case.
 var wrongPosition = i18n.Text{VI: "không đúng chỗ trong nhật ký của địa phương", EN: "it is at the wrong position in the district's log"}
 
-// auditLog checks that the positions in the district's log are consecutive and that every
-// entry belongs to a case. It also adds the district to the fingerprint, and records what auditSeals
-// and auditTimes need.
+// entrySet stands for some stored entries, in any order. Its sum is keyed, so a forger cannot make two sets agree.
+type entrySet struct {
+	count int64
+	sum   uint64
+}
+
+func (s *entrySet) add(seed maphash.Seed, rec *store.Record) {
+	type columns struct {
+		id            [16]byte
+		seq, position int64
+		hash          [32]byte
+		bytes         uint64
+	}
+	s.count++
+	s.sum += maphash.Comparable(seed, columns{rec.Case, rec.Seq, rec.Position, rec.Hash, maphash.Bytes(seed, rec.Bytes)})
+}
+
+// readLog calls visit for each entry of the district's log in turn, until it fails. Pages are read in parallel as far as
+// the cases have shown the log to reach. Whatever follows may be of any length, so it is not kept in memory.
+func (a *audit) readLog(visit func(*record.Leaf) error) error {
+	read := func(log iter.Seq2[store.Record, error], visit func(*record.Leaf) error) error {
+		var l record.Leaf
+		var err error
+		for l, err = range record.Leaves(a.district.Name, log, a.numberedRows) {
+			if err != nil {
+				return a.attribute(err, l.Case.String(), l.Seq)
+			}
+			if err := visit(&l); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	readPage := func(after int64) func() error {
+		page := make([]record.Leaf, 0, pageEntries)
+		err := read(upTo(after+pageEntries, a.Log(a.district.Name, after)), func(l *record.Leaf) error {
+			page = append(page, *l)
+			return nil
+		})
+		return func() error {
+			for i := range page {
+				if err := visit(&page[i]); err != nil {
+					return err
+				}
+			}
+			return err
+		}
+	}
+	pages := a.inCases.count / pageEntries
+	err := a.Run(func(yield func(Task) bool) {
+		for i := range pages {
+			if !yield(func() func() error { return readPage(i * pageEntries) }) {
+				return
+			}
+		}
+	})
+	if err != nil {
+		return err
+	}
+	return read(a.Log(a.district.Name, pages*pageEntries), visit)
+}
+
+// upTo ends a log at a position. It does not ask for the next entry, which would read another page from the store.
+func upTo(end int64, log iter.Seq2[store.Record, error]) iter.Seq2[store.Record, error] {
+	return func(yield func(store.Record, error) bool) {
+		for rec, err := range log {
+			if err == nil && rec.Position > end || !yield(rec, err) || rec.Position == end {
+				return
+			}
+		}
+	}
+}
+
+// auditLog checks that the positions in the district's log are consecutive, and that its entries are those that were
+// audited with the cases. Seals cover the former and people read the latter, and a forged database can tell the
+// two reads apart. It also adds the district to the fingerprint, and records what auditSeals and auditTimes need.
 //
 // An entry beyond the end of the log was moved there, so it is reported instead of the gap it
 // left.
@@ -214,36 +290,42 @@ func (a *audit) auditLog() error {
 	a.times = a.newTimeline()
 	want := int64(1)
 	var first error
-	for l, err := range record.Leaves(a.district.Name, a.Log(a.district.Name), a.numberedRows) {
-		if err != nil {
-			return a.attribute(err, l.Case.String(), l.Seq)
-		}
+	var inLog entrySet
+	err := a.readLog(func(l *record.Leaf) error {
 		switch {
 		case l.Position > a.district.Log:
-			return a.entryDiscrepancy(&l, journal.Differs("position", l.Position, a.district.Log))
+			return a.entryDiscrepancy(l, journal.Differs("position", l.Position, a.district.Log))
 		case first != nil:
 		case !l.HasRow:
-			first = a.entryDiscrepancy(&l, i18n.Text{VI: "thiếu dòng của hồ sơ", EN: "its case row is missing"})
+			first = a.entryDiscrepancy(l, i18n.Text{VI: "thiếu dòng của hồ sơ", EN: "its case row is missing"})
 		case l.Seq < 1: // no journal has it
-			first = a.entryDiscrepancy(&l, wrongPosition)
+			first = a.entryDiscrepancy(l, wrongPosition)
 		case l.Position != want:
-			first = a.entryDiscrepancy(&l, i18n.Textf("số mục bị mất ngay trước mục này trong nhật ký của địa phương: %d",
+			first = a.entryDiscrepancy(l, i18n.Textf("số mục bị mất ngay trước mục này trong nhật ký của địa phương: %d",
 				"entries missing immediately before it in the district's log: %d", l.Position-want))
 		default:
-			first = cmp.Or(a.auditCount(&l), a.noteTime(&l))
+			first = cmp.Or(a.auditCount(l), a.noteTime(l))
 		}
 		a.fingerprint.Write(l.Hash[:])
-		roots.add(&l)
+		roots.add(l)
+		inLog.add(a.seed, &l.Record)
 		want = l.Position + 1
 		if l.Position%pageEntries == 0 {
 			a.advance(logSteps * pageEntries)
 		}
-	}
-	if err := cmp.Or(first, a.misplaced, a.orphan); err != nil || want-1 == a.district.Log {
+		return nil
+	})
+	switch err = cmp.Or(err, first, a.misplaced, a.orphan); {
+	case err != nil:
 		return err
+	case want-1 != a.district.Log:
+		return a.discrepancy("", 0, i18n.Textf("số mục bị mất ở cuối nhật ký của địa phương: %d",
+			"entries missing at the end of the district's log: %d", a.district.Log-want+1))
+	case inLog != a.inCases:
+		return a.discrepancy("", 0, i18n.T("các mục mà hồ sơ hiện ra không phải các mục trong nhật ký của địa phương",
+			"the entries that the cases show are not those of the district's log"))
 	}
-	return a.discrepancy("", 0, i18n.Textf("số mục bị mất ở cuối nhật ký của địa phương: %d",
-		"entries missing at the end of the district's log: %d", a.district.Log-want+1))
+	return nil
 }
 
 // auditCount checks that an opening has the next number of its series. It is called for each

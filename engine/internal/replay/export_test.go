@@ -16,7 +16,7 @@ func Without(check view.Check, f func()) {
 // WithWorkers runs f while audits have that many cores, and pages of that many cases. Nothing else may audit meanwhile.
 func WithWorkers(cores, cases int, f func()) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(cores))
-	defer func(before int) { pageCases = before }(pageCases)
-	pageCases = cases
+	defer func(cases int, entries int64) { pageCases, pageEntries = cases, entries }(pageCases, pageEntries)
+	pageCases, pageEntries = cases, 4*int64(cases)
 	f()
 }

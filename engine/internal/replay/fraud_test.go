@@ -99,6 +99,23 @@ var frauds = []attack{
 		s.wantOnTime(2)
 		s.onBoth(view.CheckSummary, "case lists have the case, but it has no journal")
 	}},
+	{"an entry stays in the sealed log, but is hidden from its case", func(s *scene) {
+		if s.db.schema != "" {
+			return // its ids have only one form
+		}
+		tables := []string{"cases", "summary"}
+		for _, table := range tables {
+			s.db.exec(s, "create table earlier_"+table+" as select * from "+table)
+		}
+		s.play(move(thursday.Add(time.Hour), "idle", "pass", "binh"), open(thursday.Add(2*time.Hour), "new"), witness(thursday.Add(3*time.Hour)))
+		s.passes()
+		for _, table := range tables {
+			s.db.exec(s, "insert or replace into "+table+" select * from earlier_"+table)
+			s.db.exec(s, "drop table earlier_"+table)
+		}
+		s.db.exec(s, "update journal set case_id = cast($1 as blob) where case_id = unhex($1, '-') and seq > 3", id("idle"))
+		s.isCaught(s.seals, view.CheckRules, "the entries that the cases show are not those of the district's log")
+	}},
 	{"a summary is passed off as not yet renewed", func(s *scene) {
 		s.db.exec(s, "delete from @reader where reader = 'summary'") // the summaries lag behind
 		s.onBoth("", weekFigures)
