@@ -20,7 +20,9 @@ import (
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -118,6 +120,27 @@ func TestAListCannotBeReplacedSilently(t *testing.T) {
 	v, err = audit.Store(ctx, c.Store, nil)
 	if Must(t, err); !slices.ContainsFunc(v.Findings, func(f view.AuditFinding) bool { return strings.Contains(f.Message.EN, `the system "A"`) }) {
 		t.Errorf("under another system's name, the audit says %+v", v.Findings)
+	}
+}
+
+// A second list of a day would not be listed if its record named another day.
+func TestTheAuditCatchesAListUnderAnotherDay(t *testing.T) {
+	c := keptCity(t)
+	list := tenant.List{List: listDue(time.March, 20)[0]}
+	stored, err := list.Encode(nil)
+	Must(t, err)
+	id := list.ID()
+	id.Day, id.Digest = id.Day-1, stored.Digest()
+	Must(t, kv.Write(t.Context(), c.Store, "ward", kv.List.Item(id.Digest, stored.Pack())))
+	districts := node.New(node.Config{Store: c.Store}).Districts
+	state, err := districts.Refresh(t.Context(), "ward")
+	Must(t, err)
+	records, err := state.RecordsForEvidence([]register.Record{register.Evidence(register.ListKind, id.Key(), id)}, "binh", Monday.Add(10*time.Hour))
+	Must(t, err)
+	_, err = districts.Append(t.Context(), state, records)
+	Must(t, err)
+	if v, err := audit.Store(t.Context(), c.Store, nil); err != nil || v.OK || v.FirstDiscrepancy.Check != view.CheckLists {
+		t.Errorf("%+v, %v", v, err)
 	}
 }
 

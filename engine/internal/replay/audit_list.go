@@ -9,9 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// auditLists checks that every list which the register records is stored and has its digest. It reports
-// each that is not the first of its system and day, because only one of those counts, and each that
-// gives an external case to another system.
+// auditLists checks that every list which the register records is stored, has its digest, and is of the
+// system and day that the record states. It reports each that is not the first of its system and day, because only
+// one of those counts, and each that gives an external case to another system.
 func (a *audit) auditLists() error {
 	earlier, systems := map[string]register.List{}, map[string]string{} // by system and day; by external case
 	for i := range a.records {
@@ -25,9 +25,10 @@ func (a *audit) auditLists() error {
 		}
 		stored, err := register.UnpackList(value)
 		var list struct {
+			register.List
 			Cases []struct{ Code string } `json:"dossiers"`
 		}
-		if err != nil || stored.Digest() != l.Digest || json.Unmarshal(stored.Public, &list) != nil {
+		if err != nil || stored.Digest() != l.Digest || json.Unmarshal(stored.Public, &list) != nil || list.Key() != l.Key() {
 			return failed(view.CheckLists, a.discrepancy("", 0, i18n.Textf(
 				"danh sách %q ngày %s (bản ghi %d của sổ đăng ký) đã mất hoặc bị sửa",
 				"the list %q of %s (record %d of the register) is missing or was altered", l.File, a.zone.FormatDate(l.Day), r.Position)))
