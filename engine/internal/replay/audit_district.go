@@ -40,6 +40,9 @@ type districtScope struct {
 	figures    view.AuditFigures
 	// The cases with a document whose file is gone, and those whose wording stayed in another database.
 	withoutFiles, reworded tally
+	uncounted              tally // cases whose lateness has long been missing from the summaries
+	// The earliest entry of those cases that the summaries lack, and the latest entry of any case that they have.
+	uncountedSince, countedUntil time.Time
 	// A case row without a journal, and an entry that is after the next one of its case in the log.
 	// They are reported unless the log explains them.
 	orphan, misplaced error

@@ -104,6 +104,11 @@ func (a *audit) reportRecord(check view.Check, r *register.Record, t *tally, wha
 // reportCases adds what was found in the district's cases.
 func (a *audit) reportCases() {
 	a.reportActs()
+	if t := &a.uncounted; t.count > 0 && a.countedUntil.After(a.uncountedSince) { // otherwise no node has run since
+		a.report(view.AuditFinding{Check: view.CheckSummary, Count: t.count, Cases: t.cases, Message: i18n.Textf(
+			"số hồ sơ trễ hạn mà đã hơn một ngày số liệu tổng hợp đang lưu vẫn chưa tính là %d%s",
+			"late cases that the stored totals have not counted for more than a day: %d%s", t.count, t.list(maxCases))})
+	}
 	if t := &a.commandLine; t.count > 0 {
 		a.report(view.AuditFinding{Check: view.CheckCommandLine, Count: t.count, Cases: t.cases, Message: i18n.Textf(
 			"số mục được ghi từ dòng lệnh, nơi ai cũng lấy được tên của bất kỳ công chức nào, là %d%s",

@@ -188,6 +188,29 @@ func (ca *caseAudit) noteFigures() {
 	count(&f.InLoop, s.Outcome == "" && slices.ContainsFunc(strings.Fields(s.Found), finding.IsLoop))
 	count(&f.Settled, !s.Settled.IsZero())
 	count(&f.OnTime, !s.Settled.IsZero() && !s.SettledLate)
+	got := &ca.stored.Summary
+	if ca.countedUntil = calendar.Later(ca.countedUntil, got.Changed); ca.isLatenessUncounted() {
+		ca.uncountedSince = calendar.Sooner(ca.uncountedSince, ca.entries[got.Seq].At)
+		ca.uncounted.add(ca, 1, maxCases)
+	}
+}
+
+// maxSummaryLag is how long a district may go on working while its summaries lack the lateness of a case. A node
+// takes seconds.
+const maxSummaryLag = 24 * time.Hour
+
+// isLatenessUncounted reports whether the case is late, but its summary has lagged for too long to say so. Otherwise a
+// cursor that was set back would excuse the removal of any summary.
+func (ca *caseAudit) isLatenessUncounted() bool {
+	got, want := &ca.stored.Summary, &ca.summary
+	if ca.stored.HasMovedOn || got.Seq >= ca.c.Seq || ca.isListed && got.Edition < record.LowestSummaryEdition {
+		return false
+	}
+	limit := ca.district.Last.Add(-maxSummaryLag)
+	wasLate := func(s *store.Summary) bool {
+		return s.SettledLate && s.Settled.Before(limit) || !s.Late.IsZero() && s.Late.Before(limit)
+	}
+	return ca.entries[got.Seq].At.Before(limit) && wasLate(want) && !wasLate(got)
 }
 
 // auditTotals has the store check what it derives itself, such as the totals of the summaries. Unless the store is

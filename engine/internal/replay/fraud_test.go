@@ -131,6 +131,14 @@ var frauds = []attack{
 		s.recount()
 		s.onBoth(view.CheckSummary, "the case is missing")
 	}},
+	{"the cursor is set back, to excuse the removal of late cases", func(s *scene) {
+		s.play(open(thursday.Add(2*day), "new"))
+		s.db.exec(s, "delete from @reader where reader = 'summary'")
+		s.hasNoFindings()
+		s.db.exec(s, "delete from @summary where late")
+		s.recount()
+		s.passes("late cases that the stored totals have not counted for more than a day: 1 (ward-260302-0002)")
+	}},
 	{"a summary is passed off as newer than the audit", func(s *scene) {
 		s.db.exec(s, "update @summary set seq = seq + 1, late = false")
 		s.recount()
