@@ -14,6 +14,8 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -163,6 +165,11 @@ func (s *storeSource) SharedCalendar(name string) (cal *calendar.Calendar) {
 		cal, _ = s.calendars(name) // a district may have brought its own calendar
 	}
 	return cal
+}
+
+func (s *storeSource) ShippedFramework(name string) *finding.Framework {
+	f, _ := indicators.Framework(name) // embedded: cannot fail
+	return f
 }
 
 func (s *storeSource) Definitions() ([]store.Definition, error) {

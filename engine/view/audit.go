@@ -172,6 +172,7 @@ const (
 	CheckRefiling     Check = "refiling"      // no case is on time only because it was entered a second time
 	CheckErasure      Check = "erasure"       // no personal value was erased
 	CheckAdmission    Check = "admission"     // no auditor admitted a reader to a confidential case
+	CheckIndicators   Check = "indicators"    // the indicators in force are those that motcua ships
 	CheckCommandLine  Check = "command-line"  // commands came from somebody who had signed in
 	CheckService      Check = "service"       // no service acted under an officer's name
 	CheckRestore      Check = "restore"       // no history was lost, and none is dated into the lost hours

@@ -30,6 +30,8 @@ type Survey struct {
 	Others map[string]*District
 	// Common is the framework that the reader's program gives to all districts, or nil.
 	Common *finding.Framework
+
+	recorded, applied *finding.Framework // the last that FrameworkAt found in a register, and what it chose for that
 }
 
 // Report returns the district's part of a report, and its place in a ranking. It leaves to the
@@ -74,13 +76,15 @@ func (s *Survey) Report() (view.DistrictReport, view.DistrictRank) {
 }
 
 // FrameworkAt returns the indicators to apply at a position of a register. A district's own edition applies only if it
-// is one of the common framework: in 0.1.0 a district could choose another.
+// is one of the common framework: in 0.1.0 a district could choose another, and an operator can record any.
 func (s *Survey) FrameworkAt(state *register.State, position int64) *finding.Framework {
 	own := state.Framework(position)
-	if own == nil || s.Common != nil && own.Data().Name != s.Common.Data().Name {
-		own = s.Common
+	if own != s.recorded || s.applied == nil { // this is called for every entry
+		if s.recorded, s.applied = own, own; own == nil || s.Common != nil && !register.IsEditionOf(own, s.Common) {
+			s.applied = s.Common
+		}
 	}
-	return cmp.Or(s.Query.Indicators, own)
+	return cmp.Or(s.Query.Indicators, s.applied)
 }
 
 // indicator returns an indicator of the framework that found something.

@@ -1,7 +1,10 @@
 package register
 
 import (
+	"crypto/sha256"
 	"encoding/json"
+	"fmt"
+	"slices"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
@@ -14,6 +17,23 @@ import (
 type Parser interface {
 	Calendar(body string) (*calendar.Calendar, i18n.Text)
 	Framework(body string) (*finding.Framework, i18n.Text)
+}
+
+// releasedFrameworks has the SHA-256 of the JSON that each earlier release shipped, by the name of the framework. The first
+// change of a framework after a release must add to it.
+var releasedFrameworks = map[string][]string{
+	"standard": {"8ecdb1621d98bcc355f9d5d36115bee657ddafba3470cfee082e097c04c3f5d7"}, // 0.1.0
+	"general":  {"33beadba6c84cafe4237eefacae295b6b048aae600128e0ecea0b59e49e182ea"}, // 0.1.0
+}
+
+// IsEditionOf reports whether a recorded framework is common, or an earlier edition of it. Anybody can record
+// indicators under any name, so the name is enough only for a program's own framework, whose editions are unknown.
+func IsEditionOf(recorded, common *finding.Framework) bool {
+	released, isShipped := releasedFrameworks[common.Data().Name]
+	if !isShipped {
+		return recorded.Data().Name == common.Data().Name
+	}
+	return recorded.JSON() == common.JSON() || slices.Contains(released, fmt.Sprintf("%x", sha256.Sum256([]byte(recorded.JSON()))))
 }
 
 // maxPooledFrameworks is the number of different frameworks at which a Pool forgets them.

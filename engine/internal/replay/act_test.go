@@ -231,7 +231,25 @@ var acts = []attack{
 		o.do(march(10, 9), "prompt", "an", "grant")
 		o.do(march(20, 9), "shelved", "an", "grant")
 		o.finds("idle", "shelved")
-		o.lists()
+		o.lists("indicators by an: ")
+	}},
+	{"lax indicators are recorded under the standard name", func(s *scene) {
+		o := newOffice(s)
+		o.configure = func(c *engine.Config) {
+			c.Indicators = func() (*finding.Framework, error) {
+				lists, err := indicators.Framework("lists")
+				data := lists.Data()
+				data.Name = "standard"
+				lax, _ := finding.NewFramework(data)
+				return lax, err
+			}
+		}
+		o.start(o.store)
+		o.play(load(march(9, 10), "an", wardFile))
+		o.open(march(9, 11), "shelved")
+		o.do(march(20, 9), "shelved", "an", "grant")
+		o.finds("idle", "shelved")
+		o.lists("indicators by an: ")
 	}},
 	{"a lax version is in force for one case", func(s *scene) {
 		o := newOffice(s)

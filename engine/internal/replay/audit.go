@@ -13,6 +13,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -64,6 +65,8 @@ type Source interface {
 	Compile(all []store.Definition, i int) (*procedure.Machine, error)
 	// SharedCalendar returns the base calendar that the auditor's program has under a name, or nil.
 	SharedCalendar(name string) *calendar.Calendar
+	// ShippedFramework returns the indicators that the auditor's program ships under a name.
+	ShippedFramework(name string) *finding.Framework
 	// Clock returns the store's time and whether its clock is virtual, as that of a copy is.
 	Clock() (now time.Time, virtual bool, err error)
 	// Copy describes the store if it is a copy. Otherwise it returns the zero value.

@@ -129,14 +129,25 @@ func (a *audit) reportCases() {
 	}
 }
 
-// reportRegister adds the records that can move blame or remove evidence: erasures, changed names and restores.
+// reportRegister adds the records that can move blame or remove evidence: erasures, changed names, restores, and
+// indicators that motcua has not shipped for such a district.
 func (a *audit) reportRegister() {
 	names, epochs := register.NameChanges(a.records), a.state.Epochs()
+	needsStandard := a.zone.IsVietnam()
 	for i := range a.records {
 		switch r := &a.records[i]; r.Kind {
 		case register.ListErasureKind:
 			a.reportRecord(view.CheckErasure, r, &tally{count: 1}, i18n.Textf("xóa thông tin người nộp của hồ sơ %s trong các danh sách",
 				"erased the applicant of the external case %s", r.Key))
+		case register.FrameworkKind:
+			f := a.state.Framework(r.Position)
+			if register.IsEditionOf(f, a.ShippedFramework("standard")) {
+				needsStandard = true // a district cannot shed a part of it by moving its calendar abroad
+			} else if needsStandard || !register.IsEditionOf(f, a.ShippedFramework("general")) {
+				a.reportRecord(view.CheckIndicators, r, &tally{}, i18n.Textf(
+					"áp dụng bộ chỉ số «%s» khác với bộ chuẩn của motcua, nên danh sách và trang tổng quan có thể thiếu phát hiện",
+					"put in force indicators named «%s» that differ from motcua's standard ones, so lists and the overview may lack findings", f.Data().Name))
+			}
 		case register.NamesKind:
 			if ch := names[r.Position]; len(ch.Replaced)+len(ch.Erased) > 0 {
 				ch.Added = nil
