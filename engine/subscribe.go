@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -32,7 +33,9 @@ const (
 	handlerGrace = time.Second
 )
 
-var subscriptionName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$`)
+var subscriptionName = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$`)
+})
 
 // On subscribes a handler to the entries of all cases in all districts: moves, warnings, overdue
 // limits, and also take-backs and corrections, whose Entry.TakesBack names what they undo. An event
@@ -88,7 +91,7 @@ func (e *Engine) On(ctx context.Context, name string, h func(context.Context, vi
 
 func checkSubscription(name string, lacksHandler bool) error {
 	switch {
-	case !subscriptionName.MatchString(name):
+	case !subscriptionName().MatchString(name):
 		return errs.New(ErrInvalid, "không dùng được tên «"+name+"»", "«"+name+"» is not a valid name").
 			WithHint("dùng từ 1 đến 64 chữ cái không dấu, chữ số, dấu chấm hoặc dấu gạch", "use 1 to 64 letters, digits, dots, hyphens or underscores")
 	case lacksHandler:

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/motcua/motcua/engine"
@@ -214,13 +215,15 @@ func (c *change) readSwaps(in *input, year int, known []calendar.WorkedDay) {
 const typedDay = `(\d{4}-\d{2}-\d{2}|\d{1,2}[/.]\d{1,2})([/.]\d{2,4})?`
 
 // typedDays matches a line that begins with a date, perhaps followed by a few words and another.
-var typedDays = regexp.MustCompile(`^` + typedDay + `(?:(?:\s*[-–—]\s*|\s+(?i:đến|đến hết|to|làm bù cho|bù cho|cho|instead of|for)\s+)` + typedDay + `)?(?:[\s:,]+(\D.*))?$`)
+var typedDays = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^` + typedDay + `(?:(?:\s*[-–—]\s*|\s+(?i:đến|đến hết|to|làm bù cho|bù cho|cho|instead of|for)\s+)` + typedDay + `)?(?:[\s:,]+(\D.*))?$`)
+})
 
 // readDays reads the one or two dates with which a line begins, and the words after them. A date
 // without a year is of the given one. A date that is missing is 0, and both are if either is wrong. Words between
 // « and » are taken as they are.
 func readDays(line string, year int, local calendar.Zone) (first, second calendar.Date, words string) {
-	parts := typedDays.FindStringSubmatch(line)
+	parts := typedDays().FindStringSubmatch(line)
 	if parts == nil {
 		return 0, 0, ""
 	}

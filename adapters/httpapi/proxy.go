@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/motcua/motcua/adapters/internal/web"
 )
@@ -31,7 +32,7 @@ func ParsePublicURL(address string) (*url.URL, bool) {
 func (s *server) arrive(r *http.Request) *http.Request {
 	peer, err := netip.ParseAddrPort(r.RemoteAddr)
 	id := r.Header.Get(requestIDHeader)
-	if !s.isProxy(peer.Addr()) || !plainID.MatchString(id) {
+	if !s.isProxy(peer.Addr()) || !plainID().MatchString(id) {
 		id = fmt.Sprintf("%016x", rand.Uint64())
 	}
 	r = r.WithContext(web.WithRequest(r.Context(), web.Request{ID: id, Base: s.base, Language: s.Language}))
@@ -49,7 +50,9 @@ func (s *server) arrive(r *http.Request) *http.Request {
 const requestIDHeader = "X-Request-Id"
 
 // plainID matches the ids of a proxy that are safe to repeat in the log and in a response.
-var plainID = regexp.MustCompile(`^[A-Za-z0-9._-]{1,64}$`)
+var plainID = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^[A-Za-z0-9._-]{1,64}$`)
+})
 
 // isProxy reports whether the server believes what a machine says about a request.
 func (s *server) isProxy(a netip.Addr) bool {

@@ -49,7 +49,7 @@ var unitSpellings = []struct {
 // a plain day if the amount is less than one, because offices do not work at night. Above that, a
 // plain day has 24 hours: "1,5 ngày" is 36 hours. Months have no fractions.
 func ParseLimit(s string) (Limit, error) {
-	body, cut, hasCut := strings.Cut(strings.NewReplacer(", giờ chốt ", " cut-off ", " giờ chốt ", " cut-off ").Replace(s), " cut-off ")
+	body, cut, hasCut := strings.Cut(cutOffWords.Replace(s), " cut-off ")
 	l := Limit{N: 1, Unit: SameDay}
 	if body != "same day" && !strings.EqualFold(body, "trong ngày") {
 		digits, word, _ := strings.Cut(body, " ")
@@ -67,6 +67,8 @@ func ParseLimit(s string) (Limit, error) {
 	}
 	return l, l.Check()
 }
+
+var cutOffWords = strings.NewReplacer(", giờ chốt ", " cut-off ", " giờ chốt ", " cut-off ")
 
 func parseAmount(digits, word string) (Limit, bool) {
 	n, ok := parseNumber(digits)

@@ -5,6 +5,7 @@ import (
 	"cel.dev/cel-go/common/env"
 	"cel.dev/cel-go/common/types"
 	"cel.dev/cel-go/common/types/ref"
+	"sync"
 
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -39,13 +40,21 @@ type operation struct {
 
 // guardEnv compiles the guards of one definition.
 type guardEnv struct {
-	env      *cel.Env
+	env      func() *cel.Env // built for the first guard, because many procedures have none
 	def      *Definition
 	compiled map[string]*Guard    // by source, so that equal guards are compiled once
 	titles   map[string]i18n.Text // see guardTitles
 }
 
 func newGuardEnv(d *Definition, children func(string) *Definition) *guardEnv {
+	return &guardEnv{
+		env: sync.OnceValue(func() *cel.Env { return newCELEnv(d) }),
+		def: d, compiled: map[string]*Guard{}, titles: guardTitles(d, children),
+	}
+}
+
+// newCELEnv declares the allowed operations and the names of a definition to CEL.
+func newCELEnv(d *Definition) *cel.Env {
 	subset := env.NewLibrarySubset().AddIncludedMacros("has", "all", "exists", "exists_one")
 	for _, o := range operations {
 		f := env.NewFunction(o.name)
@@ -64,7 +73,7 @@ func newGuardEnv(d *Definition, children func(string) *Definition) *guardEnv {
 	if err != nil {
 		panic("procedure: cannot build the guard environment: " + err.Error())
 	}
-	return &guardEnv{env: e, def: d, compiled: map[string]*Guard{}, titles: guardTitles(d, children)}
+	return e
 }
 
 // activation resolves the variables of a guard. The five roots all resolve to the Facts, from
