@@ -162,7 +162,7 @@ func TestAnAlteredProcedureRunsOtherwise(t *testing.T) {
 	shipped := compile("", "")
 	org, cal := timeline(t, everyRole(shipped)), weekdays(t)
 	for was, is := range map[string]string{
-		"by: [applicant, one_stop], except: [stamp, collect], to: withdrawn": "by: one_stop, except: [stamp, collect], to: withdrawn", "not_by: [submit], ": "", "sends_back: true, at_most: 2": "sends_back: true, at_most: 1",
+		"by: [applicant, one_stop], except:": "by: one_stop, except:", "not_by: [submit], ": "", "sends_back: true, at_most: 2": "sends_back: true, at_most: 1",
 	} {
 		altered := abroad(t, compile(was, is))
 		walk := rapid.Custom(func(r *rapid.T) string {
