@@ -70,8 +70,8 @@ func (l Limit) String() string {
 	return l.Limit.String()
 }
 
-// Text formats the limit for people. A share is shown with its published time, and 36 working hours as the 4.5 working
-// days that tables write.
+// Text formats the limit for people. A share is shown with its published time, and 36 working hours also as the 4.5
+// working days that tables write.
 func (l Limit) Text() i18n.Text {
 	switch {
 	case l.Until != "":
@@ -79,7 +79,7 @@ func (l Limit) Text() i18n.Text {
 	case l.IsRest:
 		return i18n.Text{VI: "phần còn lại của tổng thời hạn", EN: "rest of the total"}
 	case l.Of == 0 && l.Unit == calendar.WorkingMinute && l.N > officeDay && l.N%officeDay == officeDay/2:
-		return i18n.Textf("%d,5 ngày làm việc", "%d.5 working days", l.N/officeDay)
+		return i18n.Textf("%d,5 ngày làm việc (%d giờ)", "%d.5 working days (%d hours)", l.N/officeDay, l.N/60)
 	}
 	return l.Limit.Text()
 }

@@ -132,7 +132,7 @@ func TestAShareNeedsItsTotal(t *testing.T) {
 
 func TestATotalWithHalfADayIsShownAsPublished(t *testing.T) {
 	m, _, _ := Procedure("p", rows(oneStop2, "4,5 ngày làm việc", "owner: officer"), nil)
-	if text := m.Clocks[0].Within.Text(); text.VI != "4,5 ngày làm việc" || text.EN != "4.5 working days" {
+	if text := m.Clocks[0].Within.Text(); text.VI != "4,5 ngày làm việc (36 giờ)" || text.EN != "4.5 working days (36 hours)" {
 		t.Error(text)
 	}
 }

@@ -59,7 +59,7 @@ func table(total string, limits ...string) string {
 func TestStepsCountAsTheirTotalDoes(t *testing.T) {
 	for _, x := range []struct{ total, step, want string }{
 		{"10 ngày làm việc", "07 ngày", "7 working days"},
-		{"10 ngày làm việc", "1,5 ngày", "1.5 working days"},
+		{"10 ngày làm việc", "1,5 ngày", "1.5 working days (12 hours)"},
 		{"10 ngày làm việc", "7 days", "7 days"},
 		{"24 giờ làm việc", "1 ngày", "1 working day"},
 		{"10 ngày", "07 ngày", "7 days"},
