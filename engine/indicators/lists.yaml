@@ -20,7 +20,7 @@ indicators:
     says: "{returner} với {sender} chuyển qua lại | {returner} and {sender} pass it back and forth"
     severity: note
   cycle:
-    title: Luân chuyển lòng vòng | Going round in circles
+    title: Luân chuyển lòng vòng | Loop through several units
     detector: cycle
     with: {turns: 2}
     says: "Luân chuyển lòng vòng qua {sender} | Goes round between {sender}"

@@ -13,7 +13,7 @@ indicators:
     says: "{returner} trả lại {sender} {count} lần | {returner} returned it to {sender} {count} times"
     severity: note
   cycle:
-    title: Luân chuyển lòng vòng | Going round in circles
+    title: Luân chuyển lòng vòng | Loop through several units
     detector: cycle
     with: {turns: 1}
     says: "Luân chuyển lòng vòng qua {sender} | Goes round between {sender}"

@@ -21,7 +21,7 @@ manifestations:
   W6: {title: Không giữ giờ làm việc | Does not keep working hours, measured: partly}
   W7: {title: "Chậm, không làm việc được giao | Does assigned tasks late or not at all", measured: fully}
   W8: {title: "Làm sai quy trình, giải quyết ngoài bộ phận một cửa | Departs from the procedure or bypasses the one-stop desk", measured: partly}
-  W9: {title: "Đòi giấy tờ ngoài quy định, bắt bổ sung nhiều lần | Asks for papers the law does not require, or asks repeatedly", measured: fully}
+  W9: {title: "Đòi giấy tờ ngoài quy định, bắt bổ sung nhiều lần | Asks for documents that the law does not require, or asks repeatedly", measured: fully}
   W10: {title: "Sách nhiễu, thái độ không đúng mực | Harassment or improper conduct", measured: never}
   W11: {title: "Trễ hẹn mà không báo, không xin lỗi | Misses deadlines without notice or apology", measured: fully}
   W12: {title: "Báo cáo sai, báo cáo chậm | False or late reporting", measured: partly}
@@ -65,7 +65,7 @@ indicators:
     weight: 3
     measures: [W16, W17]
   cycle:
-    title: Luân chuyển lòng vòng | Going round in circles
+    title: Luân chuyển lòng vòng | Loop through several units
     detector: cycle
     with: {turns: 1}
     says: "Hồ sơ luân chuyển lòng vòng giữa {sender}[, qua {hub},] rồi về chỗ cũ, chưa nơi nào giải quyết, từ {from} đến {to}, mất {lost} làm việc | The case went round between {sender}[, through {hub},] and came back unresolved, from {from} to {to}, taking {lost} of working time"
@@ -113,10 +113,10 @@ indicators:
     weight: 1
     measures: [W13]
   repeated-supplement:
-    title: Yêu cầu bổ sung nhiều lần | Papers requested repeatedly
+    title: Yêu cầu bổ sung nhiều lần | Documents requested repeatedly
     detector: repeated-supplement
     with: {allowed: 1}
-    says: "{holder} yêu cầu người dân bổ sung giấy tờ lần thứ {count}, lần đầu từ {from} | {holder} has asked the applicant for more papers {count} times, first on {from}"
+    says: "{holder} yêu cầu người dân bổ sung giấy tờ lần thứ {count}, lần đầu từ {from} | {holder} has asked the applicant for more documents {count} times, first on {from}"
     severity: warning
     weight: 2
     measures: [W9]
@@ -161,10 +161,10 @@ indicators:
     weight: 2
     measures: [W13]
   answered-untouched:
-    title: "Đã đủ giấy tờ bổ sung, chưa có thao tác xử lý | Papers complete, no action recorded"
+    title: "Đã đủ giấy tờ bổ sung, chưa có thao tác xử lý | Documents complete, no action recorded"
     detector: answered-untouched
     with: {after: 2 working days}
-    says: "Người dân đã bổ sung đủ từ {from}; sau {lost} làm việc {holder} chưa có thao tác xử lý | The applicant had supplied all requested papers by {from}; {lost} of working time later, no action by {holder} was recorded"
+    says: "Người dân đã bổ sung đủ từ {from}; sau {lost} làm việc {holder} chưa có thao tác xử lý | The applicant had supplied all requested documents by {from}; {lost} of working time later, no action by {holder} was recorded"
     severity: warning
     weight: 2
     measures: [W13]
@@ -247,27 +247,27 @@ indicators:
     measures: [W14]
   # Clock integrity: clocks that were stopped, restarted or moved to make the figures look good.
   late-supplement:
-    title: Yêu cầu bổ sung muộn | Papers requested too late
+    title: Yêu cầu bổ sung muộn | Documents requested too late
     detector: late-supplement
     with: {within: 3 working days}
-    says: "Hồ sơ nhận từ {from} mà đến {to} {holder} mới yêu cầu bổ sung; luật cho 3 ngày làm việc | The case was received on {from}, and {holder} asked for missing papers only on {to}; the law allows 3 working days"
+    says: "Hồ sơ nhận từ {from} mà đến {to} {holder} mới yêu cầu bổ sung; luật cho 3 ngày làm việc | The case was received on {from}, and {holder} asked for missing documents only on {to}; the law allows 3 working days"
     severity: warning
     weight: 2
     measures: [W9]
     source: ["Nghị định 61/2018/NĐ-CP: Điều 19 khoản 4"]
   supplement-at-deadline:
-    title: Yêu cầu bổ sung khi sắp hết hạn | Papers requested close to the deadline
+    title: Yêu cầu bổ sung khi sắp hết hạn | Documents requested close to the deadline
     detector: supplement-at-deadline
     with: {left: 10%}
-    says: "{holder} yêu cầu bổ sung khi «{timer}» sắp hết nên thời hạn tính lại; hồ sơ đã nhận từ {from}, qua {lost} làm việc | {holder} asked for papers when «{timer}» had nearly run out, which stops the clock; the case was received on {from}, {lost} of working time earlier"
+    says: "{holder} yêu cầu bổ sung khi «{timer}» sắp hết nên thời hạn tính lại; hồ sơ đã nhận từ {from}, qua {lost} làm việc | {holder} asked for documents when «{timer}» had nearly run out, which stops the clock; the case was received on {from}, {lost} of working time earlier"
     severity: serious
     weight: 3
     measures: [W9, W12]
     source: ["Nghị định 61/2018/NĐ-CP: Điều 19 khoản 4"]
   piecemeal-supplement:
-    title: Yêu cầu bổ sung không đầy đủ trong một lần | Papers not all requested at once
+    title: Yêu cầu bổ sung không đầy đủ trong một lần | Documents not all requested at once
     detector: piecemeal-supplement
-    says: "Lần yêu cầu bổ sung ngày {from}, {holder} chưa nêu {count} giấy tờ nên người dân phải bổ sung lần nữa | When {holder} asked for papers on {from}, the request left out {count} of the missing papers, so the applicant had to be asked again"
+    says: "Lần yêu cầu bổ sung ngày {from}, {holder} chưa nêu {count} giấy tờ nên người dân phải bổ sung lần nữa | When {holder} asked for documents on {from}, the request left out {count} of the missing documents, so the applicant had to be asked again"
     severity: warning
     weight: 2
     measures: [W9]
@@ -355,7 +355,7 @@ indicators:
     title: Nhận trước, vào sổ sau | Entered after its receipt
     detector: backdated-receipt
     with: {apart: 1 working day}
-    says: "{holder} nhận hồ sơ lúc {from} nhưng đến {to} mới vào sổ, chậm {lost} làm việc; thời hạn tính từ lúc nhận | {holder} received the dossier on {from} but entered it only on {to}, {lost} of working time later; its time limits run from the receipt"
+    says: "{holder} nhận hồ sơ lúc {from} nhưng đến {to} mới vào sổ, chậm {lost} làm việc; thời hạn tính từ lúc nhận | {holder} received the application on {from} but entered it only on {to}, {lost} of working time later; its time limits run from the receipt"
     severity: warning
     weight: 2
     measures: [W12]
@@ -456,7 +456,7 @@ indicators:
     title: "Tiến độ, Bộ chỉ số 766 (ước tính) | Progress, Decision 766 (an estimate)"
     reading: progress
     with: {points: 20}
-    says: "20 điểm nhân với tỷ lệ hồ sơ xong đúng hạn hoặc còn trong hạn, trên tất cả hồ sơ phải giải quyết; yêu cầu bổ sung lần hai tính là quá hạn | 20 points times the share of all cases to settle that ended on time or are still within the limit; a second request for papers counts as late"
+    says: "20 điểm nhân với tỷ lệ hồ sơ xong đúng hạn hoặc còn trong hạn, trên tất cả hồ sơ phải giải quyết; yêu cầu bổ sung lần hai tính là quá hạn | 20 points times the share of all cases to settle that ended on time or are still within the limit; a second request for documents counts as late"
     source: ["Quyết định 766/QĐ-TTg ngày 23/6/2022"]
   one-door-9:
     title: "Chín chỉ số một cửa, điểm bình quân 0 đến 2 | The nine one-stop indices, mean of 0 to 2 points"
