@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -89,8 +90,11 @@ func (s *session) resolveProcedure(ctx context.Context, arg string) (string, err
 
 // printRefusal returns an error. With --json, it first prints the document of a refusal.
 func (s *session) printRefusal(err error) error {
-	if refused, ok := errors.AsType[*engine.RefusedError](err); ok && s.app.JSON {
+	switch refused, ok := errors.AsType[*engine.RefusedError](err); {
+	case ok && s.app.JSON:
 		return errors.Join(s.app.PrintJSON(view.Refusal{Error: refused.Detail}), err)
+	case ok && s.isActorUnknown && refused.Refusal.Code == casefile.CodeNotYours:
+		return cli.ErrRejected
 	}
 	return err
 }
@@ -99,6 +103,9 @@ func (s *session) printRefusal(err error) error {
 func (s *session) printAnswer(ctx context.Context, result engine.Result, err error) error {
 	if err != nil {
 		return s.printRefusal(err)
+	}
+	if zone, err := s.engine.Zone(ctx, result.District); err == nil && !result.Replayed {
+		s.warnIfPast(s.commandAt, result.Entry.At, zone)
 	}
 	s.warnUnsettled(s.engine.RunOnce(ctx))
 	return s.app.PrintResult(s.Describe(ctx, result))

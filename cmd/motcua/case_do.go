@@ -1,12 +1,19 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
 )
 
 func caseDoCmd(a *app) *cobra.Command {
@@ -46,7 +53,24 @@ func (f *commandFlags) do(ctx context.Context, s *session, args []string) error 
 		return s.printRefusal(err) // an external case may be refused already here
 	}
 	result, err := s.Do(ctx, f.ref, f.Command)
+	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
+		s.nameHolder(ctx, f.ref, refused.Refusal)
+	}
 	return s.printAnswer(ctx, result, err)
+}
+
+// nameHolder adds the holder's name to a refusal that says that the move is for the holder.
+func (s *session) nameHolder(ctx context.Context, id string, r *casefile.Refusal) {
+	if r.Code != casefile.CodeNotYours || !slices.Contains(strings.Split(r.Args["by"], ","), procedure.ByHolder) {
+		return
+	}
+	if c, err := s.Case(ctx, id); err == nil && c.Holder != nil {
+		who := c.Holder.UnitTitle
+		if c.Holder.Officer != nil {
+			who = cmp.Or(c.Holder.OfficerName, *c.Holder.Officer) + ", " + who
+		}
+		r.Reason = i18n.Textf("%s; hồ sơ đang ở: %s", "%s; the case is with %s", r.Reason, who)
+	}
 }
 
 func caseExtendCmd(a *app) *cobra.Command {

@@ -189,7 +189,7 @@ func (f *commandFlags) complete(ctx context.Context, s *session, typedCase strin
 }
 
 // resolveNames replaces the names in the command with ids. An unknown officer, move or finding stays as it is, because
-// the refusal of the command explains more; the nearest names are printed before it.
+// the command may still be a retry, and its refusal may explain more; the nearest names are printed before it.
 func (f *commandFlags) resolveNames(ctx context.Context, s *session) (err error) {
 	resolve := func(noun engine.Noun, typed string) string {
 		if err != nil || noun == engine.NounOfficer && (typed == engine.Applicant || strings.Contains(typed, ":")) { // or an auditor of another district
@@ -200,6 +200,9 @@ func (f *commandFlags) resolveNames(ctx context.Context, s *session) (err error)
 		case !ok || unknown.Kind != engine.ErrNotFound || noun == engine.NounUnit:
 			err = failure
 		case noun != engine.NounMove:
+			if noun == engine.NounOfficer && (typed == f.Actor || typed == f.For) && typed != casefile.Parent && typed != casefile.Program {
+				s.isActorUnknown = true
+			}
 			fmt.Fprintln(s.app.Err, unknown.Text().In(s.app.Lang))
 		case !unknown.Hint.IsZero(): // the refusal names the move
 			fmt.Fprintln(s.app.Err, unknown.Hint.In(s.app.Lang))

@@ -152,9 +152,14 @@ func (s *session) advanceTo(ctx context.Context, typed string, districts ...engi
 	if typed == "" {
 		return nil
 	}
-	at, err := view.ParseInstant(typed, s.zoneOf(ctx, districts))
+	zone := s.zoneOf(ctx, districts)
+	at, err := view.ParseInstant(typed, zone)
 	if err != nil {
 		return err
+	}
+	if health, err := s.engine.Health(ctx); err == nil && health.IsVirtual {
+		now, _ := s.engine.Now(ctx) // Advance reports a failure
+		s.warnIfPast(at, now, zone)
 	}
 	return s.engine.Advance(ctx, at)
 }

@@ -29,10 +29,12 @@ var program = cli.Program{
 			}
 			return a.runWithoutVerb(c, names)
 		}
-		root.Long = a.Say(`Theo dõi hồ sơ một cửa: ai đang xử lý, việc phải làm, thời hạn.
+		root.Long = a.Say(`English: --lang en
+
+Theo dõi hồ sơ một cửa: ai đang xử lý, việc phải làm, thời hạn.
 
 Dòng lệnh làm việc thẳng trên cơ sở dữ liệu nên xem được tất cả; --as cho biết làm hoặc xem với tư cách ai.
-Mã thoát: 0 là thành công; 1 là bị từ chối hoặc kiểm tra không đạt; 2 là gọi sai hoặc dữ liệu vào sai; 3 là cơ sở dữ liệu hoặc máy bị lỗi.`,
+Mã thoát: 0 là thành công; 1 là bị từ chối, hoặc đối chiếu thấy sai lệch; 2 là gọi sai hoặc dữ liệu vào sai, kể cả tệp thủ tục có lỗi; 3 là cơ sở dữ liệu hoặc máy bị lỗi.`,
 			`motcua is a workflow engine for public administration, with SLA deadlines in working time and a
 tamper-evident audit trail.
 
@@ -40,8 +42,8 @@ Commands work directly on the database, so they show all data. Use --as to act a
 only what that officer may see. The language comes from --lang, MOTCUA_LANG or the locale; the default
 is Vietnamese.
 
-The exit status is 0 on success, 1 if a command is refused or a check fails, 2 for invalid usage or
-input, and 3 if the database or the machine fails.`)
+The exit status is 0 on success, 1 if a command is refused or an audit or comparison fails, 2 for invalid
+usage or input (including errors that procedure lint finds), and 3 if the database or the machine fails.`)
 		root.Example = "  motcua serve\n  motcua serve --demo\n  motcua today\n  motcua case list --overdue"
 		a.Flags(root).Add(&showsVersion, "--version", "in phiên bản chương trình", "Print the version of motcua")
 		cli.AddSection(root, a.Say("Bắt đầu", "Start"), serveCmd(a), demoCmd(a), todayCmd(a))

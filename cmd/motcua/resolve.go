@@ -104,6 +104,7 @@ func (s *session) commandTime(ctx context.Context, typed string) (time.Time, err
 	if err != nil {
 		return at, err
 	}
+	s.commandAt = at
 	health, err := s.engine.Health(ctx)
 	day := calendar.DateOf(at.Date())
 	if err == nil && health.IsVirtual && slices.ContainsFunc(health.Planned, func(on calendar.Date) bool { return on <= day }) {

@@ -33,6 +33,9 @@ type session struct {
 	asOf   string    // at, as it was typed
 	at     time.Time // of a query; zero means now
 	isPast bool      // the query is about an instant, an entry or a backup
+
+	commandAt      time.Time // the --at of a command; zero if there is none
+	isActorUnknown bool      // the user has been told that --as or --for names no officer
 }
 
 // action is the body of a command that works on the database.
@@ -225,6 +228,14 @@ func (s *session) printAsOf(doc any, at view.AsOf) error {
 func (s *session) warnUnsettled(err error) {
 	if err != nil {
 		fmt.Fprintf(s.app.Err, "motcua: %s: %v\n", s.app.Say("có việc đến hạn chưa làm được", "some work that is due could not be done"), err)
+	}
+}
+
+// warnIfPast tells the user that a command took effect later than its --at, because a virtual clock does not go back.
+func (s *session) warnIfPast(typed, actual time.Time, zone calendar.Zone) {
+	if !typed.IsZero() && actual.Sub(typed) >= time.Minute {
+		fmt.Fprintf(s.app.Err, s.app.Say("motcua: đồng hồ ảo đã qua --at và không lùi được; thời điểm được ghi là %s\n",
+			"motcua: the virtual clock is past --at and cannot go back; the recorded time is %s\n"), view.FormatTime(actual, zone))
 	}
 }
 

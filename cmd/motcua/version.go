@@ -39,7 +39,7 @@ func thisBuild() buildInfo {
 
 // buildInfo describes the binary, for bug reports.
 type buildInfo struct {
-	Version  string `json:"version"`            // of the module; "unknown" if Go recorded none
+	Version  string `json:"version"`            // of the module; developmentVersion if Go recorded none
 	Revision string `json:"revision,omitempty"` // the commit
 	Modified bool   `json:"modified,omitempty"` // the checkout differs from that commit
 	// Checkout is set if the binary records no commit. Revision and Modified then describe
@@ -48,12 +48,13 @@ type buildInfo struct {
 	Go       string `json:"go"`
 }
 
-const unknownVersion = "unknown"
+// developmentVersion is the version of a build that records none.
+const developmentVersion = "0.2.0 (development)"
 
 // describeBuild reports what Go recorded in info, which may be nil. `go run` and
 // -buildvcs=false record neither version nor commit, so git is then asked about source.
 func describeBuild(info *debug.BuildInfo, source string) buildInfo {
-	b := buildInfo{Version: unknownVersion, Go: runtime.Version()}
+	b := buildInfo{Version: developmentVersion, Go: runtime.Version()}
 	if info != nil {
 		if v := info.Main.Version; v != "" && v != "(devel)" {
 			b.Version = v
@@ -67,7 +68,7 @@ func describeBuild(info *debug.BuildInfo, source string) buildInfo {
 			}
 		}
 	}
-	if b.Version == unknownVersion && b.Revision == "" {
+	if b.Version == developmentVersion && b.Revision == "" {
 		if revision, modified, ok := readCheckout(source); ok {
 			b.Revision, b.Modified, b.Checkout = revision, modified, source
 		}
@@ -101,18 +102,12 @@ func (b buildInfo) line(say func(vi, en string) string) string {
 	if b.Modified {
 		commit += say(", có sửa đổi", ", modified")
 	}
-	var what string
+	what := b.Version
 	switch {
 	case b.Checkout != "":
-		what = say("dựng từ ", "built from ") + b.Checkout + say(" (hiện ở ", " (now at ") + commit + ")"
-	case b.Version == unknownVersion && b.Revision == "":
-		what = say("(không rõ phiên bản)", "(unknown version)")
-	case b.Version == unknownVersion:
-		what = "(" + commit + ")"
-	case b.Revision == "":
-		what = b.Version
-	default:
-		what = b.Version + " (" + commit + ")"
+		what += say(", dựng từ ", ", built from ") + b.Checkout + say(" (hiện ở ", " (now at ") + commit + ")"
+	case b.Revision != "":
+		what += " (" + commit + ")"
 	}
 	return "motcua " + what + " " + b.Go + "\n"
 }

@@ -203,7 +203,11 @@ func textNoField(m *procedure.Machine, name string) i18n.Text {
 	for _, f := range m.Fields {
 		known = append(known, f.Name)
 	}
-	return withNearest(i18n.Textf("thủ tục không có trường «%s»", "the procedure has no field «%s»", name), name, known)
+	reason := i18n.Textf("thủ tục không có trường «%s»", "the procedure has no field «%s»", name)
+	if hinted := withNearest(reason, name, slices.Clone(known)); hinted != reason || len(m.Fields) == 0 {
+		return hinted
+	}
+	return i18n.Textf("%s; các trường của thủ tục: %s", "%s; its fields are: %s", reason, strings.Join(known[1:], ", "))
 }
 
 // withNearest adds to a reason the known name of which name is most likely a typo, if there is one.

@@ -65,6 +65,8 @@ func WithAlternatives(message i18n.Text, r *casefile.Refusal) i18n.Text {
 	switch {
 	case r.Code == casefile.CodeNameTheUnit && len(names) > 0:
 		heading = i18n.Text{VI: "đơn vị", EN: "units"}
+	case r.Code == casefile.CodeNeeds && r.Args["problem"] == "not_accepted":
+		return message // its names must be left out
 	case r.Code == casefile.CodeNeeds && len(names) > 0:
 		heading = i18n.Text{VI: "điền vào", EN: "fill in"}
 	case len(r.Allowed) > 0:

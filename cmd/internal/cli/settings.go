@@ -21,6 +21,8 @@ type Setting struct {
 	Source      i18n.Text
 }
 
+var sourceDefault = i18n.Text{VI: "mặc định", EN: "default"}
+
 const secretAnnotation = "secret"
 
 // MarkSecret marks a flag whose value must never be printed.
@@ -56,7 +58,7 @@ func (a *App) LoadSettings(c *cobra.Command, file string, check func() []i18n.Te
 		if f.Name == "help" || f.Name == "config" || f.Hidden {
 			return
 		}
-		value, source := "", i18n.Text{VI: "mặc định", EN: "default"}
+		value, source := "", sourceDefault
 		fromFile, found := "", false
 		for _, key := range names(f) {
 			if v, ok := inFile[key]; ok {
@@ -135,9 +137,12 @@ func printableValue(f *pflag.Flag) string {
 	}
 }
 
-// PrintSettings prints one line for each setting that has a value.
+// PrintSettings prints a heading and one line for each setting that was given, or nothing if all have their defaults.
 func (a *App) PrintSettings(w io.Writer, all []Setting) {
-	all = slices.DeleteFunc(slices.Clone(all), func(s Setting) bool { return s.Value == "" })
+	all = slices.DeleteFunc(slices.Clone(all), func(s Setting) bool { return s.Value == "" || s.Source == sourceDefault })
+	if len(all) > 0 {
+		fmt.Fprintln(w, a.Say("Thiết lập đã nêu, và nơi nêu:", "Settings that were given, and their sources:"))
+	}
 	nameWidth, valueWidth := 0, 0
 	for _, s := range all {
 		nameWidth, valueWidth = max(nameWidth, len(s.Name)), max(valueWidth, len(s.Value))

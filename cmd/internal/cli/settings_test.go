@@ -53,6 +53,9 @@ func TestSettingsSayWhereTheyComeFrom(t *testing.T) {
 	if strings.Contains(told, "hunter2") {
 		t.Errorf("a password is printed:\n%s", told)
 	}
+	if told, err := configured(t, "{}\n", nil); told != "" || err != nil {
+		t.Errorf("defaults are printed: %v\n%s", err, told)
+	}
 }
 
 // All faults in the settings are reported at once.
