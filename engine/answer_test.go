@@ -135,7 +135,7 @@ func TestOneDelayIsOneItem(t *testing.T) {
 	report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{All: true, Top: 9})
 	Must(t, err)
 	for _, text := range []string{render.Text(doc, i18n.EN), render.Text(report, i18n.EN)} {
-		if strings.Count(text, "awaiting an answer") != 1 {
+		if strings.Count(text, "not yet explained by") != 1 {
 			t.Errorf("not asked once:\n%s", text)
 		}
 	}

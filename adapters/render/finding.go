@@ -12,7 +12,7 @@ import (
 // and whose answer is awaited.
 func (p *Printer) writeItem(item *view.Item, indent string, at calendar.Zone) {
 	if len(item.Also) > 0 {
-		p.Line("%s%s %s", indent, p.Say("cùng việc này:", "with it:"), strings.Join(item.Also, "; "))
+		p.Line("%s%s %s", indent, p.Say("cùng việc này:", "related findings:"), strings.Join(item.Also, "; "))
 	}
 	for _, message := range item.Further {
 		p.Line("%s%s %s", indent, p.Say("ngoài ra:", "besides:"), message)
@@ -26,7 +26,7 @@ func (p *Printer) writeItem(item *view.Item, indent string, at calendar.Zone) {
 		}
 	}
 	if len(item.Asked) > 0 {
-		p.Line("%s%s %s", indent, p.Say("chờ trả lời của", "awaiting an answer from"), strings.Join(item.Asked, "; "))
+		p.Line("%s%s %s", indent, p.Say("chờ trả lời của", "not yet explained by:"), strings.Join(item.Asked, "; "))
 	}
 }
 

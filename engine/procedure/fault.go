@@ -128,8 +128,8 @@ var messages = map[string]i18n.Text{
 		VI: "không có đường từ open đến trạng thái này; nối lại hoặc bỏ",
 	},
 	"C09": {
-		EN: "a case may never reach a final state from here; add a move without when or at_most",
-		VI: "từ đây không có đường chắc chắn đến kết thúc; thêm bước chuyển không có when, at_most",
+		EN: "a case can get stuck here; add a move that leads towards a final state and is always possible",
+		VI: "từ đây không có đường chắc chắn đến kết thúc; thêm bước chuyển dẫn đến kết thúc và lúc nào cũng làm được",
 	},
 	"C10 reserved": {
 		EN: "this name is reserved; choose another",
@@ -352,8 +352,8 @@ var messages = map[string]i18n.Text{
 		VI: "mỗi tệp chỉ một tài liệu",
 	},
 	"C40": {
-		EN: "procedure and version are already locked with another identity; raise version",
-		VI: "thủ tục và phiên bản này đã khóa với mã khác; tăng version",
+		EN: "{0} version {1} is already published with different content; set version: {2}",
+		VI: "{0} bản {1} đã được công bố với nội dung khác; hãy ghi version: {2}",
 	},
 	"C41": {
 		EN: "clock «{0}» ends in «{1}», where an office works and no other clock runs; end it later",

@@ -130,7 +130,7 @@ func TestLatenessIsPutWhereItArose(t *testing.T) {
 	city, err := report.For(c.Client).Overview(t.Context(), report.OverviewQuery{})
 	Must(t, err)
 	detail := c.CaseOf("ward", id)
-	want := "received " + view.FormatTime(late, detail.Zone) + ", already late at Desk (binh)"
+	want := "handed over " + view.FormatTime(late, detail.Zone) + ", after it became overdue at Desk (binh)"
 	for _, doc := range []any{answer, list, mine, city, detail} {
 		if text, _ := render.TextOf(doc, i18n.EN); !strings.Contains(text, want) {
 			t.Errorf("%T does not say %q:\n%s", doc, want, text)
@@ -165,8 +165,8 @@ func TestWhoInheritsLateness(t *testing.T) {
 		day   int    // on which the case is looked at
 		want  string // the end of the message; "" if the lateness is the holder's own
 	}{
-		"assigned in a late step":      {[]step{{0, engine.Claim, "binh", ""}, {3, engine.Assign, "an", "an"}}, 3, "already late at Desk (binh)"},
-		"assigned from the pool, late": {[]step{{3, engine.Assign, "an", "binh"}}, 3, "already late at Desk"},
+		"assigned in a late step":      {[]step{{0, engine.Claim, "binh", ""}, {3, engine.Assign, "an", "an"}}, 3, "after it became overdue at Desk (binh)"},
+		"assigned from the pool, late": {[]step{{3, engine.Assign, "an", "binh"}}, 3, "after it became overdue at Desk"},
 		"assigned at once":             {[]step{{0, engine.Assign, "an", "binh"}}, 3, ""},
 		"claimed late":                 {[]step{{3, engine.Claim, "binh", ""}}, 3, ""},
 		"passed on just in time":       {[]step{{7, "pass", "an", ""}}, 8, "after a delay at Desk"},

@@ -280,7 +280,7 @@ func (v Audit) Claim() i18n.Text {
 
 func (c *SealCover) claim(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	fmt.Fprintf(&p, p.Say("Không thay đổi từ %s, theo %s", "Unchanged since %s, by %s"),
+	fmt.Fprintf(&p, p.Say("Không thay đổi từ %s, theo %s", "Unchanged since %s, according to %s"),
 		c.Zone.Local(c.Since).Format(p.Say("15:04 ngày 02/01/2006", "15:04 on 2 January 2006")),
 		p.Count(int(c.Count), "niêm phong", "seal", "seals"))
 	if c.Gone > 0 {

@@ -92,7 +92,7 @@ type Inherited struct {
 	Due         time.Time `json:"due"`                    // the due date that was missed
 	Received    time.Time `json:"received"`               // when the present holder got the case; it may be shortly before Due
 	HolderLate  bool      `json:"holder_late"`            // whether the present holder has overrun the limit of their own step too
-	Message     string    `json:"message"`                // a summary for display: "received 09/12/2026 10:05, already late at Land office"
+	Message     string    `json:"message"`                // a summary for display: "handed over 09/12/2026 10:05, after it became overdue at Land office"
 }
 
 // IsHolderLate reports whether the case is overdue, and not just because it was already late when

@@ -139,11 +139,11 @@ func (d *District) Inherited(h *history.History) *view.Inherited {
 	if doc.Officer != nil {
 		where += " (" + d.Names.Officer(*doc.Officer) + ")"
 	}
-	how := d.say(", khi đã trễ tại ", ", already late at ")
+	how := d.say(", khi đã trễ tại ", ", after it became overdue at ")
 	if x.Received.Before(x.Due) {
 		how = d.say(", sau khi đã chậm tại ", ", after a delay at ")
 	}
-	doc.Message = d.say("nhận ", "received ") + view.FormatTime(x.Received, d.Calendar().Zone()) + how + where
+	doc.Message = d.say("nhận ", "handed over ") + view.FormatTime(x.Received, d.Calendar().Zone()) + how + where
 	if x.IsHolderLate {
 		doc.Message += d.say("; bước này cũng đã quá hạn", "; this step is overdue too")
 	}

@@ -25,8 +25,8 @@ func (e *LockedError) Error() string { return e.Text().EN }
 
 // Text returns the message in both languages.
 func (e *LockedError) Text() i18n.Text {
-	f := procedure.Fault{Code: "C40", Path: "version", Args: []string{e.Procedure, strconv.Itoa(e.Version)}}
-	return i18n.Textf("%s, phiên bản %d: C40 %s", "%s, version %d: C40 %s", e.Procedure, e.Version, f.Text())
+	f := procedure.Fault{Code: "C40", Path: "version", Args: []string{e.Procedure, strconv.Itoa(e.Version), strconv.Itoa(e.Version + 1)}}
+	return i18n.Textf("C40 %s", "C40 %s", f.Text())
 }
 
 // Prepare compiles files of procedures and of their children. Calling put then stores

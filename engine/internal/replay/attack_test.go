@@ -234,7 +234,7 @@ type attack struct {
 // attacks are those that alter the history or its meaning.
 var attacks = []attack{
 	{"a late case is made punctual", func(s *scene) {
-		s.passes("Unchanged since 12:00 on 2 March 2026, by 3 seals. Longest gap 48 hours; 0 entries are newer.")
+		s.passes("Unchanged since 12:00 on 2 March 2026, according to 3 seals. Longest gap 48 hours; 0 entries are newer.")
 		s.play(open(thursday.Add(time.Hour), "new"), move(thursday.Add(2*time.Hour), "new", "pass", "an"))
 		s.passes("2 entries are newer") // growth
 		s.hasNoFindings()
@@ -251,7 +251,7 @@ var attacks = []attack{
 		s.rewrite(cut)
 		s.play(recordRestore(thursday.Add(time.Hour), "chi"), open(thursday.Add(2*time.Hour), "new"), witness(thursday.Add(3*time.Hour)))
 		s.isCaught(s.seals, view.CheckLost, "05/03/2026 11:00, by «chi»", "sealed entries gone: 5")
-		expect(s, acceptingAll(auditOf(s, s.store, s.seals)), "", "by 3 seals, except for 5 sealed entries lost in a restore")
+		expect(s, acceptingAll(auditOf(s, s.store, s.seals)), "", "according to 3 seals, except for 5 sealed entries lost in a restore")
 
 		s.seals["ward"] = s.seals["ward"][:3]
 		s.rewrite(append(slices.Clip(cut), open(thursday.Add(30*time.Minute), "fake"))) // and is then said to have survived
@@ -304,7 +304,7 @@ var attacks = []attack{
 		s.passes("by «chi»", "name, login or e-mail changed for binh")
 		s.play(load(thursday.Add(2*time.Hour), "chi", strings.Replace(married, "district: ward", "district: merged\ncontinues: [ward]", 1)),
 			move(thursday.Add(3*time.Hour), "idle", "pass", "an"), witness(thursday.Add(4*time.Hour)))
-		s.passes("by 5 seals") // a merger
+		s.passes("according to 5 seals") // a merger
 
 		s.db.exec(s, "update @note set name = 'was ' || name where name in ('an', 'binh')")
 		s.db.exec(s, "update @note set name = case name when 'was an' then 'binh' else 'an' end where name like 'was %'")

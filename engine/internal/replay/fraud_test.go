@@ -224,13 +224,13 @@ var frauds = []attack{
 	}},
 	{"two witnesses get different histories", func(s *scene) {
 		s.play(witness(thursday.Add(time.Hour))) // a second witness of the same history
-		s.onBoth("", "by 4 seals")
+		s.onBoth("", "according to 4 seals")
 
 		first := s.seals["ward"]
 		s.seals = archive{}
 		s.rewrite(without(week(), "idle"))
 		s.play(witness(thursday.Add(2 * time.Hour)))
-		s.onBoth("", "by 1 seal") // the second witness alone sees nothing
+		s.onBoth("", "according to 1 seal") // the second witness alone sees nothing
 		s.seals["ward"] = append(first, s.seals["ward"]...)
 		s.onBoth(view.CheckSealLog)
 	}},
