@@ -231,11 +231,11 @@ func (s *session) warnUnsettled(err error) {
 	}
 }
 
-// warnIfPast tells the user that a command took effect later than its --at, because a virtual clock does not go back.
+// warnIfPast tells the user that a command took effect later than its --at, because records stay in order.
 func (s *session) warnIfPast(typed, actual time.Time, zone calendar.Zone) {
 	if !typed.IsZero() && actual.Sub(typed) >= time.Minute {
-		fmt.Fprintf(s.app.Err, s.app.Say("motcua: đồng hồ ảo đã qua --at và không lùi được; thời điểm được ghi là %s\n",
-			"motcua: the virtual clock is past --at and cannot go back; the recorded time is %s\n"), view.FormatTime(actual, zone))
+		fmt.Fprintf(s.app.Err, s.app.Say("motcua: --at sớm hơn việc đã ghi trước đó, nên thời điểm được ghi là %s\n",
+			"motcua: --at is earlier than the latest record, so the recorded time is %s\n"), view.FormatTime(actual, zone))
 	}
 }
 
