@@ -50,8 +50,8 @@ type mistakeKind struct {
 }
 
 var mistakeKinds = []mistakeKind{
-	{engine.Correct, casefile.ValueField, i18n.T("Nhập sai một nội dung", "A value is wrong")},
-	{engine.Correct, casefile.DocumentField, i18n.T("Đính nhầm tệp", "The wrong file is attached")},
+	{engine.Correct, casefile.ValueField, i18n.T("Nhập sai hoặc thiếu một nội dung", "A value is wrong or missing")},
+	{engine.Correct, casefile.DocumentField, i18n.T("Đính nhầm hoặc thiếu tệp", "A file is wrong or missing")},
 	{engine.ReceivedEarlier, "", i18n.T("Đã nhận hồ sơ sớm hơn", "The case was received earlier")},
 	{engine.Void, "", i18n.T("Tiếp nhận nhầm hoặc trùng", "It was entered by mistake, or twice")},
 	{engine.Reopen, "", i18n.T("Kết thúc nhầm, cần mở lại", "It was ended by mistake")},

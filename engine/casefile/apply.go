@@ -55,6 +55,10 @@ func Apply(c *Case, e *Entry) error {
 		return nil
 	}
 	c.rememberReplaced(e)
+	if e.Kind == Corrected {
+		c.correctBeforeEnding(e)
+		c.correctWaits(e)
+	}
 	if e.Kind != RefusedByPolicy {
 		c.applyData(e)
 	}
@@ -96,8 +100,6 @@ func Apply(c *Case, e *Entry) error {
 	case Reorganised:
 		c.applyHolder(e)
 	case Corrected:
-		c.correctBeforeEnding(e)
-		c.correctWaits(e)
 		c.recordPassedOn(e)
 	case ReceivedEarlier:
 		c.applyReceipt(e)

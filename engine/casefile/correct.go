@@ -9,30 +9,52 @@ import (
 )
 
 func checkCorrect(c *Case) i18n.Text {
-	switch {
-	case c.Voided:
+	if c.Voided {
 		return textVoided
-	case len(c.Data)+len(c.Documents) == 0:
-		return textNothingEntered
 	}
 	return i18n.Text{}
 }
 
-// correctNeeds lists the values and papers that the case has, except those that a child returned.
+// correctNeeds lists the values and papers that the case has, and then the omitted ones, except the values that a child returns.
 func correctNeeds(m *procedure.Machine, c *Case) (needs []procedure.Need) {
 	for i := range c.Data {
-		name := c.Data[i].Name
-		isReturned := slices.ContainsFunc(c.Children, func(ch Child) bool {
-			return ch.EndState != "" && slices.ContainsFunc(returnedFields(m, &ch), func(p procedure.Pair) bool { return p.To == name })
-		})
-		if !isReturned {
-			needs = append(needs, procedure.Need{Name: name, Optional: true})
-		}
+		needs = append(needs, procedure.Need{Name: c.Data[i].Name, Optional: true})
 	}
 	for i := range c.Documents {
 		needs = append(needs, procedure.Need{Name: c.Documents[i].Name, Optional: true})
 	}
-	return needs
+	return slices.DeleteFunc(append(needs, omittedNeeds(m, c)...), func(n procedure.Need) bool {
+		return slices.ContainsFunc(c.Children, func(ch Child) bool {
+			return ch.EndState != "" && slices.ContainsFunc(returnedFields(m, &ch), func(p procedure.Pair) bool { return p.To == n.Name })
+		})
+	})
+}
+
+// omittedNeeds lists the optional values and papers of the opening and of the moves made so far that the case does not
+// have. It leaves out the papers for which the case waits, and the values that only a parent may give.
+func omittedNeeds(m *procedure.Machine, c *Case) (omitted []procedure.Need) {
+	add := func(needs []procedure.Need) {
+		for _, n := range needs {
+			f := m.Field(n.Name)
+			lacksValue := f != nil && !f.FromParent && findDatum(c.Data, n.Name) == nil
+			lacksPaper := m.Document(n.Name) != nil && findDocument(c.Documents, n.Name) == nil && !slices.Contains(c.Lacks, n.Name)
+			if n.Optional && (lacksValue || lacksPaper) && !hasNeed(omitted, n.Name) {
+				omitted = append(omitted, n)
+			}
+		}
+	}
+	for _, s := range m.States {
+		for _, mv := range s.Moves {
+			if countOf(c.EventCounts, mv.Event) > 0 && countOf(c.StateCounts, s.Name) > 0 {
+				add(mv.Needs)
+			}
+		}
+	}
+	if c.Parent.Case == "" { // a child gets these from its parent
+		add(m.Open.Needs)
+		add(m.Open.Contact)
+	}
+	return omitted
 }
 
 // decidesNothing reports whether the case is open, not confidential and has no result, and no guard
@@ -41,7 +63,7 @@ func (d *decider) decidesNothing(e *Entry) bool {
 	return !d.c.Ended() && !d.m.Confidential && !d.c.fold.hasResult && !slices.ContainsFunc(e.Data, func(x Datum) bool { return d.m.Reads(x.Name) })
 }
 
-// correct completes and emits the draft that replaces values and papers.
+// correct completes and emits the draft that replaces or adds values and papers.
 func (d *decider) correct(e *Entry) error {
 	if len(e.Data)+len(e.Documents) == 0 {
 		return withArg(d.refuse(CodeNeeds, textNameWhat), "problem", "missing")

@@ -51,8 +51,13 @@ func (d *decider) takePassed(now time.Time) error {
 	} else if p.From == "" || p.From != d.c.Parent.Case {
 		return fmt.Errorf("%w: %s", ErrNotRelated, EventCorrect)
 	}
-	data = slices.DeleteFunc(data, func(is Datum) bool { return findDatum(d.c.Data, is.Name) == nil })
-	attachments = slices.DeleteFunc(attachments, func(is Document) bool { return findDocument(d.c.Documents, is.Name) == nil })
+	adds := d.edition() >= 2 && (actor == Parent || d.c.Child(p.From).EndState != "") // what the relative had omitted
+	data = slices.DeleteFunc(data, func(is Datum) bool {
+		return findDatum(d.c.Data, is.Name) == nil && (!adds || d.m.Field(is.Name) == nil)
+	})
+	attachments = slices.DeleteFunc(attachments, func(is Document) bool {
+		return findDocument(d.c.Documents, is.Name) == nil && (!adds || d.m.Document(is.Name) == nil)
+	})
 	if d.c.Ended() || p.Seq <= last || len(data)+len(attachments) == 0 {
 		return nil
 	}

@@ -13,7 +13,7 @@ import (
 // The events that request, confirm or decline a correction. No move can have a dot in its name, so
 // procedures remain free to call their own moves "void" or "confirm".
 const (
-	// EventCorrect replaces values or documents that the case has.
+	// EventCorrect replaces values or documents that the case has, or adds optional ones that a move has omitted.
 	EventCorrect = "correction.replace"
 	// EventVoid ends a case that should never have been opened.
 	EventVoid = "correction.void"
@@ -345,7 +345,7 @@ func (d *decider) draftCorrection(e *Entry) error {
 	}
 	needs, names := rule.allNeeds(d.m, d.c), d.inputNames(e)
 	for _, name := range names {
-		if !hasNeed(needs, name) {
+		if !hasNeed(needs, name) || d.edition() < 2 && d.cmd.Event == EventCorrect && hasNeed(omittedNeeds(d.m, d.c), name) {
 			return d.refuseUnwanted(textNotCorrectable(d.titleOf(name)), name)
 		}
 	}

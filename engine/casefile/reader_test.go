@@ -99,6 +99,19 @@ func newComplaint(t *testing.T, edition int) *world {
 	return w
 }
 
+func TestOnlyTheSecondEditionAddsWhatWasOmitted(t *testing.T) {
+	w := newWorld(t, strings.NewReplacer("confidential: true", "data: {place: {type: string, title: Nơi | Place}}", "by: desk, to", `by: desk, needs: ["place?"], to`).Replace(complaint))
+	w.org = nil
+	w.staff(t, "2026-03-01 08:00", theDesk, theLeaders)
+	w.under(t, 1, "2026-03-02 09:00", "duc open")
+	add := &Command{Actor: "duc", Event: EventCorrect, Inputs: []Input{{Name: "place", Text: "Chợ"}, {Name: "reason", Commitment: Commitment{1}}}}
+	for edition, isAccepted := range map[int]bool{1: false, 2: true} {
+		if err := DecideUnder(edition, w.m, correction{w.cal, w.cal}, w.org, w.c, add, at("2026-03-02 10:00"), &w.buf); (err == nil) != isAccepted {
+			t.Errorf("edition %d: %v", edition, err)
+		}
+	}
+}
+
 func TestNoChangeOfTheOrganisationAddsAReader(t *testing.T) {
 	for name, c := range map[string]struct {
 		changes [][]string

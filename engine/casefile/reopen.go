@@ -253,20 +253,22 @@ func (d *decider) settleWithoutMove(now time.Time, hasNews bool) error {
 // itself brought is dropped with it.
 func (c *Case) correctBeforeEnding(e *Entry) {
 	if before := c.beforeEnding(); before != nil {
-		before.replaceKnown(e)
+		c.correctSnapshot(before, e)
 	}
 }
 
-// replaceKnown takes from an entry the values and documents that the case has.
-func (c *Case) replaceKnown(e *Entry) {
+// correctSnapshot gives an earlier snapshot of the case what a correction, which is not applied yet, replaces in it or adds
+// to the case. It adds nothing that belongs to the hand-over or that a child returns, because those end with a reopening.
+func (c *Case) correctSnapshot(snapshot *Case, e *Entry) {
 	for _, is := range e.Data {
-		if was := findDatum(c.Data, is.Name); was != nil {
-			*was = is
+		isOfHandOver := is.Name == procedure.CollectedBy || is.Name == procedure.PostalCode || is.Name == procedure.FeePaid
+		if findDatum(snapshot.Data, is.Name) != nil || findDatum(c.Data, is.Name) == nil && !isOfHandOver && e.Actor != Engine {
+			snapshot.Data = upsert(snapshot.Data, is.Name, is, nameOfDatum)
 		}
 	}
 	for _, is := range e.Documents {
-		if was := findDocument(c.Documents, is.Name); was != nil {
-			*was = is
+		if findDocument(snapshot.Documents, is.Name) != nil || findDocument(c.Documents, is.Name) == nil {
+			snapshot.Documents = upsert(snapshot.Documents, is.Name, is, nameOfDocument)
 		}
 	}
 }

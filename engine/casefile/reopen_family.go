@@ -115,7 +115,7 @@ func (c *Case) correctWaits(e *Entry) {
 			ch.wait = new(Case)
 		default:
 			ch.wait = ch.wait.Clone()
-			ch.wait.replaceKnown(e)
+			c.correctSnapshot(ch.wait, e)
 		}
 	}
 }

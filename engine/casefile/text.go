@@ -62,11 +62,10 @@ var (
 		"a head must confirm this correction, but neither the holding unit nor any above it has one; name one in the district file")
 	textTwinVoided = i18n.T("hồ sơ được nêu là trùng nay cũng đã bị hủy; hãy từ chối đề nghị này để người nộp còn một hồ sơ",
 		"the case that this one duplicates has been voided too; decline the request, so that the applicant keeps one")
-	textStatedAhead    = i18n.T("thời điểm nêu ra phải ở trước lúc này", "the stated time must be in the past")
-	textVoided         = i18n.T("hồ sơ đã bị hủy; tiếp nhận hồ sơ mới tiếp theo hồ sơ này nếu cần", "the case was voided; open a follow-up case if needed")
-	textNothingEntered = i18n.T("hồ sơ chưa có nội dung hay giấy tờ nào để sửa", "the case has no value or document to correct")
-	textNameWhat       = i18n.T("nêu nội dung hoặc giấy tờ đúng", "give the correct value or document")
-	textUnwitnessed    = i18n.T("việc này cần người thứ hai, và người ấy phải tự đăng nhập; dịch vụ này không được làm thay",
+	textStatedAhead = i18n.T("thời điểm nêu ra phải ở trước lúc này", "the stated time must be in the past")
+	textVoided      = i18n.T("hồ sơ đã bị hủy; tiếp nhận hồ sơ mới tiếp theo hồ sơ này nếu cần", "the case was voided; open a follow-up case if needed")
+	textNameWhat    = i18n.T("nêu nội dung hoặc giấy tờ đúng", "give the correct value or document")
+	textUnwitnessed = i18n.T("việc này cần người thứ hai, và người ấy phải tự đăng nhập; dịch vụ này không được làm thay",
 		"this move needs a second person, who must sign in themselves; this service may not make it for them")
 	textOtherTask   = i18n.T("tác vụ của bước này không giao cho dịch vụ này", "the task of this step is not one of this service's")
 	textWaitShrinks = i18n.T("không được rút ngắn thời gian đã dành cho người nộp", "the time given to the applicant cannot be shortened")
