@@ -410,7 +410,7 @@ func (c *call) mayReadExternalCase(ctx context.Context, d *describe.ExternalCase
 	p, err := c.post(ctx, district)
 	return err == nil && (d.IsListedFor(officer) || slices.ContainsFunc(p.Organisation.Units(), func(u organisation.Unit) bool {
 		return u.HasMember(officer) && slices.ContainsFunc(d.Seen, func(s externallist.Snapshot) bool {
-			return describe.HasTitle(&u, s.Unit) && s.Applicant == last.Applicant && s.Phone == last.Phone
+			return slices.Contains(d.Staff.Units(s.Unit), u.ID) && s.Applicant == last.Applicant && s.Phone == last.Phone
 		})
 	})), err
 }

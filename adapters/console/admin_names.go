@@ -54,7 +54,7 @@ func (c *change) matchNames() error {
 func (c *change) officersWithUnits(only []string) []view.Choice {
 	list := slices.DeleteFunc(c.officers(), func(o view.Choice) bool { return only != nil && !slices.Contains(only, o.Value) })
 	for i, o := range list {
-		if at := slices.IndexFunc(c.file.Units, func(u organisation.Unit) bool { return u.HasMember(o.Value) }); at >= 0 {
+		if at := slices.IndexFunc(c.file.Units, func(u organisation.Unit) bool { return u.ID != outsideUnit && u.HasMember(o.Value) }); at >= 0 {
 			list[i].Title += ", " + c.file.Units[at].Title.In(c.lang)
 		}
 		if only != nil {
@@ -67,7 +67,10 @@ func (c *change) officersWithUnits(only []string) []view.Choice {
 // addListed makes an officer of a name, in the unit that the list gives. It adds the unit if need be.
 func (c *change) addListed(n view.UnmatchedName, isTaken func(id string) bool) {
 	title := cmp.Or(n.Unit, c.district.Title)
-	at := slices.IndexFunc(c.file.Units, func(u organisation.Unit) bool { return i18n.Fold(u.Title.VI) == i18n.Fold(title) })
+	titled := organisation.UnitsTitled(c.file.Units, title)
+	at := slices.IndexFunc(c.file.Units, func(u organisation.Unit) bool {
+		return slices.Contains(titled, u.ID) || i18n.Fold(u.Title.VI) == i18n.Fold(title)
+	})
 	if at < 0 {
 		at, c.file.Units = len(c.file.Units), append(c.file.Units, organisation.Unit{ID: organisation.NewID(title, isTaken), Title: i18n.Verbatim(title)})
 	}

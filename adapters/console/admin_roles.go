@@ -221,7 +221,8 @@ func (c *change) fillOutside(roles []neededRole, suggest func(neededRole) string
 	}
 	if has < 1 && slices.ContainsFunc(roles, func(r neededRole) bool { return r.needsPerson }) {
 		ask(outsideUnit, c.say("Ai ghi lại trả lời của cơ quan bên ngoài?", "Who enters the answers of outside bodies?"),
-			c.say("Họ trả lời bằng văn bản. Thời gian chờ họ không tính cho phòng ban nào của bạn.", "They answer by letter. The waiting time does not count against your offices."))
+			c.say("Chỉ các vai trò đã chọn «Cơ quan bên ngoài»; trả lời trong hồ sơ liên thông do Một cửa ghi. Thời gian chờ không tính cho phòng ban nào của bạn.",
+				"Only for the roles that you gave to «Outside bodies»; the desk enters the answers in interlinked cases. The waiting time does not count against your offices."))
 	}
 	if has < 2 && slices.ContainsFunc(roles, func(r neededRole) bool { return r.needsPerson && r.needsTwo }) {
 		ask(outsideSecond, c.say("Người làm thay", "Second person"),

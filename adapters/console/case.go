@@ -295,15 +295,15 @@ func (req *request) drawThread(p *casePage, t *view.Timeline, cal *calendar.Cale
 }
 
 func (req *request) relatives(c *view.CaseDetail) (list []relatedCase) {
-	add := func(vi, en, number, state string, isVisible bool) {
-		r := relatedCase{Relation: req.say(vi, en), Number: externallist.Number(number), State: state}
+	add := func(relation, number, state string, isVisible bool) {
+		r := relatedCase{Relation: relation, Number: externallist.Number(number), State: state}
 		if isVisible { // else the user sees its number but gets no link
 			r.Case = number
 		}
 		list = append(list, r)
 	}
 	if at := strings.LastIndexByte(c.Number, '.'); c.Parent != nil && at > 0 {
-		add("Hồ sơ phối hợp của", "Parent case", c.Number[:at], "", c.IsParentVisible)
+		add(req.say("Hồ sơ phối hợp của", "Parent case"), c.Number[:at], "", c.IsParentVisible)
 	}
 	for i := range c.Children {
 		child := &c.Children[i]
@@ -314,13 +314,13 @@ func (req *request) relatives(c *view.CaseDetail) (list []relatedCase) {
 		if child.Outcome != nil {
 			state = req.say("đã trả lời: %s", "answered: %s", child.StateTitle)
 		}
-		add("Hồ sơ thành phần", "Child case", child.Number, state, child.IsVisible)
+		add(cmp.Or(child.Title, req.say("Hồ sơ thành phần", "Child case")), child.Number, state, child.IsVisible)
 	}
 	if c.Follows != nil { // predecessors and followers are in the same ward
-		add("Tiếp nối", "Follows", c.Numbers[*c.Follows], "", true)
+		add(req.say("Tiếp nối", "Follows"), c.Numbers[*c.Follows], "", true)
 	}
 	for _, id := range c.Followers {
-		add("Có tiếp", "Followed by", c.Numbers[id], "", true)
+		add(req.say("Có tiếp", "Followed by"), c.Numbers[id], "", true)
 	}
 	return list
 }
@@ -345,6 +345,9 @@ type snapshotRow struct{ Day, Unit, Officer, Status string }
 func (req *request) addExternal(p *casePage, c *view.CaseDetail) {
 	p.System, p.SystemURL = c.External.System, req.Systems[c.External.System]
 	p.Duty, p.Applicant, p.Phone = view.Uncapitalise(c.StateTitle), c.External.Applicant, c.External.Phone
+	if p.Holder+p.Officer == "" { // the status is the whole headline
+		p.Duty = cmp.Or(view.Capitalise(c.StateTitle), req.say("Danh sách không ghi tình trạng", "The list gives no status"))
+	}
 	if c.Due != nil {
 		p.ApologyURL = buildURL("/lists/apologies", url.Values{"case": {c.Number}})
 	}

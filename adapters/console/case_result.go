@@ -21,7 +21,11 @@ func (req *request) addResult(p *casePage, c *view.CaseDetail) {
 		return belongs
 	})
 	if c.Decided != nil {
-		p.ResultValues = append(p.ResultValues, valueRow{Title: req.say("Có kết quả lúc", "Decided"), Value: view.FormatTime(*c.Decided, c.Zone)})
+		title := req.say("Có kết quả lúc", "Decided")
+		if c.Ending.IsRefusal {
+			title = req.say("Từ chối lúc", "Refused")
+		}
+		p.ResultValues = append(p.ResultValues, valueRow{Title: title, Value: view.FormatTime(*c.Decided, c.Zone)})
 	}
 	for _, name := range resultFields {
 		if name == procedure.CollectedBy && c.HandedOver != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // licence has the usual ending, and a body.
@@ -72,18 +73,96 @@ func TestASignedRefusalIsHandedOver(t *testing.T) {
 	act.expect(page, http.StatusOK, "readonly>Gần trường học</textarea>", `form="onward">Đã đóng dấu văn bản từ chối`)
 	act.press("lan", page, number, "seal_refusal", url.Values{"value.reason": {"Lý do chưa ai ký"}, "value.result_number": {"12/TB-UBND"}})
 	slip := act.get("an", "/cases/"+number+"/refusal")
-	act.expect(slip, http.StatusOK, "Thông báo từ chối giải quyết", "Gần trường học", "THỦ TRƯỞNG CƠ QUAN", "<b>Phạm Chi</b>")
+	act.expect(slip, http.StatusOK, "Thông báo từ chối giải quyết", "Gần trường học", "Số: 12/TB-UBND", "<p>CHỦ TỊCH<i>", "<b>Phạm Chi</b>")
 	act.expectNone(slip, "Mẫu số", "NGƯỜI TIẾP NHẬN", "chưa ai ký")
 	act.expect(act.get("an", "/register?on=2026-11"), http.StatusOK, "<td>16/11/2026</td><td></td>", "<p>Từ chối</p><p>Số văn bản: 12/TB-UBND</p>")
 
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 1)))
 	act.press("an", act.get("an", "/cases/"+number), number, "give_refusal", url.Values{"value.collected_by": {"Trần Thị Nở"}})
 	act.expect(act.get("an", "/register?on=2026-11"), http.StatusOK, "<td>16/11/2026</td><td>17/11/2026</td><td></td><td>Trần Thị Nở</td>")
+	act.expectNone(act.get("an", "/cases/"+number), "có kết quả", "Có kết quả")
 	for _, cmd := range []engine.Command{{Actor: "an", Event: engine.Reopen, Values: map[string]string{"reason": "Bấm nhầm"}}, {Actor: "chi", Event: engine.Confirm}} {
 		_, err := act.in("xa-a").Do(t.Context(), number, cmd)
 		act.check(err)
 	}
 	act.expect(act.get("", "/lookup?number="+number+"&letters="+act.receiptCode(number)), http.StatusOK, "Hồ sơ bị từ chối", "Gần trường học")
+}
+
+func TestAViceChairSignsInTheChairsStead(t *testing.T) {
+	act, number := newLicence(t)
+	act.load(strings.Replace(licenceWard, "{title: UBND, head: chi, officers: {", "{title: UBND, head: hung, officers: {hung: [signer], ", 1))
+	act.press("binh", act.get("binh", "/cases/"+number+"?do=propose_refusal"), number, "propose_refusal", url.Values{"value.reason": {"Gần trường học"}})
+	act.move(number, "chi", "sign_refusal")
+	act.press("lan", act.get("lan", "/cases/"+number), number, "seal_refusal", url.Values{"value.reason": {"Gần trường học"}})
+	act.expect(act.get("an", "/cases/"+number+"/refusal"), http.StatusOK, "<p>KT. CHỦ TỊCH<i>", "<b>Phạm Chi</b>")
+}
+
+func TestARowWithAnOpenFormHasNoOtherButton(t *testing.T) {
+	act, number := newLicence(t)
+	act.expect(act.get("binh", "/"), http.StatusOK, "Ghi thêm")
+	if page := act.get("binh", "/?do=examine&case="+number); strings.Count(page.text, `action="/cases/`+number) != 1 || !strings.Contains(page.text, "document.draft") {
+		t.Errorf("the row must have only the open form:\n%s", page.text)
+	}
+}
+
+func TestWhatAMoveOmittedIsAddedLater(t *testing.T) {
+	act, number := newLicence(t)
+	correct := func(cmd engine.Command) view.CaseDetail {
+		t.Helper()
+		cmd.Actor, cmd.Values["reason"] = "an", "Quên ghi"
+		for _, cmd := range []engine.Command{cmd, {Actor: "chi", Event: engine.Confirm}} {
+			_, err := act.in("xa-a").Do(t.Context(), number, cmd)
+			act.check(err)
+		}
+		c, err := act.in("xa-a").Case(t.Context(), number)
+		act.check(err)
+		return c
+	}
+	act.move(number, "binh", "examine")
+	act.move(number, "chi", "sign")
+	act.expectNone(act.get("an", "/cases/"+number+"/correct"), "field=result_number")
+	act.move(number, "lan", "seal")
+	act.move(number, "an", "give_result")
+	act.expect(act.get("an", "/cases/"+number+"/correct"), http.StatusOK, "field=result_number", "field=signed", "field=collected_by", "field=phone")
+	c := correct(engine.Command{
+		Event: engine.Correct, Values: map[string]string{"result_number": "12/GP", "collected_by": "Trần Thị Nở"}, Documents: map[string]string{"signed": engine.OnPaper},
+	})
+	if c.Values["result_number"] != "12/GP" || c.Values["collected_by"] == "" || len(c.Documents) != 1 {
+		t.Errorf("the case has %v and %v", c.Values, c.Documents)
+	}
+	c = correct(engine.Command{Event: engine.Reopen, Values: map[string]string{}})
+	if c.Values["result_number"] != "12/GP" || c.Values["collected_by"] != "" || len(c.Documents) != 1 {
+		t.Errorf("after the hand-over is undone, the case has %v and %v", c.Values, c.Documents)
+	}
+	act.expectNone(act.get("an", "/cases/"+number+"/correct"), "field=collected_by")
+}
+
+func TestThePartsOfAnInterlinkedCaseAreNamedAndCompleted(t *testing.T) {
+	act := newEmptyWard(t)
+	ward := act.in("phuong-hoan-kiem")
+	do := func(number, actor, event string, values map[string]string) {
+		t.Helper()
+		_, err := ward.Do(t.Context(), number, engine.Command{Actor: actor, Event: event, Values: values})
+		act.check(err)
+		act.check(act.RunOnce(t.Context()))
+	}
+	opened, err := ward.OpenCase(t.Context(), engine.Opening{Procedure: "birth-bundle", Command: engine.Command{
+		Actor: "em", Values: map[string]string{"requester": "Trần Thị Nở", "child_name": "Trần Bảo An", "wants_identity_card": "false"},
+		Documents: map[string]string{"declaration": engine.OnPaper, "birth_notice": engine.OnPaper},
+	}})
+	act.check(err)
+	birth := opened.Number + ".1"
+	do(opened.Number, "em", "accept", nil)
+	do(birth, "nga", "submit", map[string]string{"personal_number": "001226000123"})
+	do(birth, "anh", "sign", nil)
+	do(birth, "kim", "stamped", nil)
+	do(birth, "kim", engine.Correct, map[string]string{"result_number": "126/2026/KS", "reason": "Quên ghi"})
+	part, err := ward.Case(t.Context(), birth)
+	act.check(err)
+	do(birth, part.Pending.Confirmers[0].ID, engine.Confirm, nil)
+	page := act.get("em", "/cases/"+opened.Number)
+	act.expect(page, http.StatusOK, "126/2026/KS", "<li>Đăng ký thường trú <a", "<li>Cấp thẻ bảo hiểm y tế <a")
+	act.expectNone(page, "record-answer")
 }
 
 // A case that had no receipt, such as an internal task, has nobody to collect its result.

@@ -87,7 +87,9 @@ func TestAWardsOverviewAnswers(t *testing.T) {
 	p, overdue := newBusyWard(t)
 	p.expect(p.get("an", "/city"), 200, "Trong tháng 12/2026", "<b>2 hồ sơ</b>", "<b>2 đúng hạn</b>", "1 hồ sơ đang trễ", "1 hồ sơ luân chuyển lòng vòng",
 		"Cấp giấy phép, Trần Thị Nở", "/cases/"+overdue+"?do="+engine.Remind, "<b>Một cửa</b><b>Lãnh đạo</b>", "chuyển sang 4 lượt", "trả lại 4 lượt",
-		"1 hồ sơ quá hạn, tháng 11/2026", "Biểu dương")
+		"1 hồ sơ quá hạn, tháng 11/2026")
+	p.expectNone(p.get("an", "/city"), "Biểu dương") // the desk holds the overdue case
+	p.move(overdue, "an", "submit")
 	p.expect(p.get("an", "/city?period=2026-Q4"), 200, "Trong quý IV/2026", "<b>4 hồ sơ</b>", "<b>3 đúng hạn</b>", "<li><b>Một cửa</b>")
 	for _, address := range []string{"/city", "/city?period=2026-11", "/city?period=2026"} {
 		p.followFigures("an", address, 9)

@@ -14,6 +14,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/xuri/excelize/v2"
+
 	"github.com/motcua/motcua/adapters/console/browsertest"
 	"github.com/motcua/motcua/adapters/listfile"
 	"github.com/motcua/motcua/engine"
@@ -124,19 +126,21 @@ func TestADoubtfulListIsAnsweredAndChangesNothing(t *testing.T) {
 	history := func() string { return act.get("khoa", "/history").text }
 	before, changed := history(), strings.Replace(mondaysList, "13/11", "20/11", 1)
 	for want, parts := range map[string][]string{
-		"Hãy chọn tệp":                  {},
-		"Các cột có: Lĩnh vực, Tổng":    {"ds.csv", changed, "tong.csv", "Lĩnh vực;Tổng\nĐất đai;3\n"},
-		"lớn hơn 32 MB":                 {"ds.csv", strings.Repeat("x", listfile.MaxFile+2<<20)},
-		"chưa đến":                      {"ds-2026-11-17.csv", changed},
-		"đã nạp từ trước":               {"ds (1).csv", mondaysList},
-		"«UBND XÃ AN BÌNH», còn đây là": {"ds.csv", "UBND XÃ AN BÌNH\n" + changed},
-		"bắt đầu bằng H9.2":             {"khac.csv", strings.ReplaceAll(mondaysList, "H9.1", "H9.2")},
-		"lịch sử hồ sơ sẽ đổi":          {"ds-2026-11-13.csv", changed},
-		"Tệp thiếu 3 trong 4 hồ sơ":     {"ds.csv", fridaysList},
-		"cùng ngày ghi khác về 1 hồ sơ": {"a.csv", changed},
-		"ghi tổng số 9 hồ sơ":           {"ds.csv", changed + "Tổng số: 9 hồ sơ\n"},
-		"Danh sách không có hồ sơ nào":  {"ds.csv", listHeadings},
-		"không biết được hồ sơ nào trễ": {"ds.csv", strings.Replace(mondaysList, "Ngày hẹn trả", "Ngày", 1)},
+		"Hãy chọn tệp":                             {},
+		"Các cột có: Lĩnh vực, Tổng":               {"ds.csv", changed, "tong.csv", "Lĩnh vực;Tổng\nĐất đai;3\n"},
+		"lớn hơn 32 MB":                            {"ds.csv", strings.Repeat("x", listfile.MaxFile+2<<20)},
+		"«ds-2026-11-17.csv», «ds-2026-11-18.csv»": {"ds.csv", changed, "ds-2026-11-17.csv", changed, "ds-2026-11-18.csv", changed},
+		"«UBND xã Sông Mây», còn đây là":           {"ds.csv", strings.Replace(strings.ReplaceAll(changed, "\n", ";UBND xã Sông Mây\n"), "UBND xã Sông Mây", "Cơ quan/đơn vị", 1)},
+		"đơn vị khác với «Một cửa»":                {"ds.csv", strings.Replace(mondaysList, "Tư pháp", "Một cửa liên thông", 1)},
+		"đã nạp từ trước":                          {"ds (1).csv", mondaysList},
+		"«UBND XÃ AN BÌNH», còn đây là":            {"ds.csv", "UBND XÃ AN BÌNH\n" + changed},
+		"bắt đầu bằng H9.2":                        {"khac.csv", strings.ReplaceAll(mondaysList, "H9.1", "H9.2")},
+		"lịch sử hồ sơ sẽ đổi":                     {"ds-2026-11-13.csv", changed},
+		"Tệp thiếu 3 trong 4 hồ sơ":                {"ds.csv", fridaysList},
+		"cùng ngày ghi khác về 1 hồ sơ":            {"a.csv", changed},
+		"ghi tổng số 9 hồ sơ":                      {"ds.csv", changed + "Tổng số: 9 hồ sơ\n"},
+		"Danh sách không có hồ sơ nào":             {"ds.csv", listHeadings},
+		"không biết được hồ sơ nào trễ":            {"ds.csv", strings.Replace(mondaysList, "Ngày hẹn trả", "Ngày", 1)},
 	} {
 		if got := act.drop("khoa", parts...); !strings.Contains(got.text, want) || history() != before {
 			t.Fatalf("no %q, or something is stored:\n%s", want, got.text)
@@ -145,6 +149,38 @@ func TestADoubtfulListIsAnsweredAndChangesNothing(t *testing.T) {
 	act.expect(act.drop("khoa", "ds-2026-11-12.csv", "UBND XÃ A\n"+fridaysList), http.StatusOK, "chỉ thêm vào lịch sử")
 	act.expect(act.drop("khoa", "ds (2).csv", changed), http.StatusOK, "thay cho tệp cùng tên")
 	act.expect(act.drop("khoa", "ds.csv", "UBND XÃ AN BÌNH\n"+mondaysList, "anyway", "on"), http.StatusOK, "Đã đọc 1 danh sách")
+}
+
+func TestAnAbbreviatedUnitIsTheListedOne(t *testing.T) {
+	act, _ := newAdministered(t)
+	act.load(strings.Replace(act.districtFile(), "title: Một cửa", "title: TT PVHCC", 1))
+	list := listHeadings + "H9.1-261102-0001;Cấp đổi sổ;Trần Thị Nở;Trung tâm Phục vụ hành chính công;;Đang xử lý;11/11/2026\n"
+	act.expect(act.drop("khoa", "ds.csv", list), http.StatusOK, "Đã đọc 1 danh sách")
+	act.expect(act.get("binh", "/"), http.StatusOK, "Chưa phân công tại TT PVHCC", "261102-0001")
+}
+
+func TestAListedCaseSaysWhyItIsNotCounted(t *testing.T) {
+	act, _ := newAdministered(t)
+	list := "Mã hồ sơ;Phòng ban;Trạng thái;Ngày hẹn trả;Ngày kết thúc\nH9.1-261110-0001;Công an;Đã trả kết quả;09/11/2026;10/11/2026\n"
+	act.expect(act.drop("khoa", "ds.csv", list), http.StatusOK, "Đã đọc 1 danh sách")
+	act.expect(act.get("chi", "/cases/H9.1-261110-0001"), http.StatusOK, `"answer"><b>Đã trả kết quả</b>.`, "vì ngày hẹn trả trước cả ngày tiếp nhận")
+}
+
+func TestTheUnitsOfTheWorkbookAddUp(t *testing.T) {
+	act, _ := newAdministered(t)
+	act.drop("khoa", "ds.csv", "Mã hồ sơ;Trạng thái;Ngày hẹn trả;Ngày kết thúc\nH9.1-261110-0001;Đã trả kết quả;12/11/2026;11/11/2026\n")
+	book, err := excelize.OpenReader(act.get("chi", "/city/excel").Body)
+	act.check(err)
+	defer book.Close()
+	if rows, err := book.GetRows("Theo đơn vị"); err != nil || len(rows) != 2 || !strings.HasPrefix(rows[1][0], "Không tính cho đơn vị nào") || rows[1][1] != "1" {
+		t.Errorf("the sheet has %q: %v", rows, err)
+	}
+}
+
+func TestWhoEntersOutsideAnswersIsOfferedWithTheirOwnUnit(t *testing.T) {
+	act := newListed(t)
+	act.load(strings.Replace(act.districtFile(), "units:\n", "units:\n  outside: {title: Cơ quan bên ngoài, officers: {hoa: [list_keeper]}}\n  zone: {title: Văn thư, officers: {hoa: {name: Lê Hoa, roles: [list_keeper]}}}\n", 1))
+	act.expect(act.get("khoa", "/admin/names"), http.StatusOK, "Lê Hoa, Văn thư")
 }
 
 func TestNamesInAListAreMatched(t *testing.T) {

@@ -285,7 +285,7 @@ func (s *setup) askUnits() {
 		for _, other := range s.file.Units {
 			switch choice := (view.Choice{Value: u.ID + " " + other.Title.VI, Title: other.Title.VI}); {
 			case other.ID == u.ID:
-			case len(choice.Title) >= len(row.Title) && abbreviates(row.Title, choice.Title):
+			case len(choice.Title) >= len(row.Title) && organisation.Abbreviates(row.Title, choice.Title):
 				row.Likely = append(row.Likely, choice)
 			default:
 				row.Others = append(row.Others, choice)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/organisation"
 )
 
 // usualHolders says who usually has the roles and bodies of the shipped procedures. Each pattern is tried on the
@@ -54,12 +55,12 @@ func (s *setup) suggest(role neededRole) string {
 
 // usuallyHolding returns the staff that match the first of a role's patterns that anybody matches.
 func (s *setup) usuallyHolding(role string) (found []staffMember) {
-	if i := slices.IndexFunc(s.staff, func(m staffMember) bool { return m.Login == s.page.Chair.Value() }); i >= 0 && role == "decider" {
+	if i := slices.IndexFunc(s.staff, func(m staffMember) bool { return role == "decider" && m.Login == s.page.Chair.Value() }); i >= 0 {
 		return s.staff[i : i+1]
 	}
 	for _, pattern := range append(slices.Clip(usualHolders[role]), strings.ReplaceAll(role, "_", "")) { // a body is named like its unit
 		matches := regexp.MustCompile(pattern).MatchString
-		for _, field := range []func(staffMember) string{func(m staffMember) string { return m.Unit }, func(m staffMember) string { return m.Post }} {
+		for _, field := range []func(staffMember) string{func(m staffMember) string { return spelledOut(m.Unit) }, func(m staffMember) string { return m.Post }} {
 			for _, m := range s.staff {
 				if matches(i18n.Fold(field(m))) {
 					found = append(found, m)
@@ -71,4 +72,14 @@ func (s *setup) usuallyHolding(role string) (found []staffMember) {
 		}
 	}
 	return nil
+}
+
+// spelledOut returns the full title of a unit that every ward has, if title is short for it, or else title.
+func spelledOut(title string) string {
+	for _, usual := range []string{"Trung tâm Phục vụ hành chính công", "Văn phòng HĐND và UBND", "Phòng Kinh tế, Hạ tầng và Đô thị", "Phòng Văn hóa - Xã hội"} {
+		if organisation.Abbreviates(title, usual) {
+			return usual
+		}
+	}
+	return title
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"unicode"
 	"unicode/utf8"
 
 	"golang.org/x/text/cases"
@@ -162,33 +161,4 @@ func readRow(cells []string, columns map[string]int) (row staffRow) {
 // hasPost reports whether one of the row's posts matches. "Phó Bí thư, Chủ tịch UBND" names two posts.
 func (r staffRow) hasPost(pattern *regexp.Regexp) bool {
 	return slices.ContainsFunc(postSeparator.Split(r.Post, -1), func(post string) bool { return pattern.MatchString(i18n.Fold(post)) })
-}
-
-// abbreviates reports whether one title of a unit may be short for another: its words, or their initials, occur in
-// the other in the same order. Both must begin alike, apart from the word "Phòng".
-func abbreviates(short, long string) bool {
-	isAlike := func(a, b string) bool { return a == b || (len(a) == 1 || len(b) == 1) && a[0] == b[0] }
-	some, all := wordsOfTitle(short), wordsOfTitle(long)
-	if len(some) < 2 || len(all) < 2 || !isAlike(some[0], all[0]) && (all[0] != "phong" || !isAlike(some[0], all[1])) {
-		return false
-	}
-	for _, word := range all {
-		if len(some) > 0 && isAlike(some[0], word) {
-			some = some[1:]
-		}
-	}
-	return len(some) == 0
-}
-
-// wordsOfTitle returns the folded words of a title, without "và". Each letter of an abbreviation such as "HĐND" is a word.
-func wordsOfTitle(title string) (words []string) {
-	for word := range strings.FieldsFuncSeq(title, func(r rune) bool { return !unicode.In(r, unicode.L, unicode.M, unicode.N) }) {
-		switch folded := i18n.Fold(word); {
-		case strings.Trim(word, "ABCDĐEFGHIJKLMNOPQRSTUVWXYZ") == "":
-			words = append(words, strings.Split(folded, "")...)
-		case folded != "va" && folded != "":
-			words = append(words, folded)
-		}
-	}
-	return words
 }

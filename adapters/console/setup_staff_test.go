@@ -58,19 +58,11 @@ func TestTheChairAndHeadsAreProposedByTheirPosts(t *testing.T) {
 	}
 }
 
-func TestAbbreviatedUnitsAreRecognised(t *testing.T) {
-	for titles, want := range map[[2]string]bool{
-		{"P. KT,HT&ĐT", "Phòng Kinh tế, Hạ tầng và Đô thị"}:   true,
-		{"Phòng Kinh tế", "Phòng Kinh tế, Hạ tầng và Đô thị"}: true,
-		{"TT HCC", "Trung tâm Phục vụ hành chính công"}:       true,
-		{"VH-XH", "Phòng Văn hóa - Xã hội"}:                   true,
-		{"VP HĐND&UBND", "Văn phòng HĐND và UBND"}:            true,
-		{"UBND", "Văn phòng HĐND và UBND"}:                    false,
-		{"Phòng Kế toán", "Phòng Kinh tế"}:                    false,
-		{"Văn phòng", "Phòng Văn hóa - Xã hội"}:               false,
-	} {
-		if abbreviates(titles[0], titles[1]) != want {
-			t.Errorf("%q: want %v", titles, want)
+func TestTheRolesOfAbbreviatedUnitsAreGuessed(t *testing.T) {
+	s := setup{staff: []staffMember{{staffRow: staffRow{Unit: "TT HCC"}}, {staffRow: staffRow{Unit: "Phòng KT, HT&ĐT"}}, {staffRow: staffRow{Unit: "VP HĐND&UBND"}}}}
+	for i, role := range []string{"one_stop", "kinh_te", "office"} {
+		if found := s.usuallyHolding(role); len(found) != 1 || found[0].Unit != s.staff[i].Unit {
+			t.Errorf("%s is guessed to be %v", role, found)
 		}
 	}
 }

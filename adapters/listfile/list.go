@@ -1,6 +1,7 @@
 package listfile
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
@@ -73,6 +74,7 @@ type parser struct {
 	notCodes    bool   // the code column holds something else in some rows
 	codeHeading string // another heading under which codes were seen
 	seen        evidence
+	rowsByUnit  map[string]int // over all columns for units
 	// Caches by raw text: the same few texts and dates recur in every row.
 	texts map[string]string
 	dates map[string]externallist.Moment
@@ -88,13 +90,13 @@ type table struct {
 // codes are under another heading.
 func parse(b *office.Book, corrections Corrections) (*List, error) {
 	r := &parser{
-		corrections: corrections, list: &List{}, indexByCode: map[string]int{}, epoch: b.Epoch,
+		corrections: corrections, list: &List{}, indexByCode: map[string]int{}, rowsByUnit: map[string]int{}, epoch: b.Epoch,
 		texts: map[string]string{}, dates: map[string]externallist.Moment{}, seen: evidence{hidden: map[string]bool{}, unreadableDue: map[string]bool{}},
 	}
 	for i := range b.Sheets {
 		r.parseSheet(&b.Sheets[i])
 	}
-	r.list.Doubts = r.seen.doubts(r.list.Cases)
+	r.list.Doubts, r.list.Place = r.seen.doubts(r.list.Cases), cmp.Or(r.list.Place, r.placeOfRows())
 	empty := len(r.list.Cases) == 0
 	if empty && r.codeHeading != "" {
 		return nil, &misplacedCodes{found: r.codeHeading, expected: r.layout.columns[r.layout.at[Code]].Heading}
@@ -204,6 +206,11 @@ func (r *parser) addCase(code string, sheet *office.Sheet, row office.Row) {
 		r.list.Cases[i], r.tables[i], r.seen.hidden[d.Code] = d, table{sheet, r.layout}, isHidden
 		return
 	}
+	for i, column := range r.layout.columns {
+		if column.Meaning == Unit && i < len(row.Cells) {
+			r.rowsByUnit[r.text(row.Cells[i])]++
+		}
+	}
 	r.seen.hidden[d.Code] = isHidden
 	r.indexByCode[d.Code] = len(r.list.Cases)
 	r.list.Cases, r.tables = append(r.list.Cases, d), append(r.tables, table{sheet, r.layout})
@@ -237,12 +244,25 @@ var committee = []string{"ubnd", "ủybannhândân", "uỷbannhândân"}
 // below its superior, so the last one counts.
 func (r *parser) findPlace(cells []string) {
 	for i := range cells {
-		title := cell(cells, i)
-		name := fold(title)
-		if len(title) < 200 && slices.ContainsFunc(committee, func(prefix string) bool { return strings.HasPrefix(name, prefix) }) {
+		if title := cell(cells, i); isCommittee(title) {
 			r.list.Place = title
 		}
 	}
+}
+
+func isCommittee(title string) bool {
+	name := fold(title)
+	return len(title) < 200 && slices.ContainsFunc(committee, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+}
+
+// placeOfRows returns the committee that more than half of the rows name in a column for units, or "".
+func (r *parser) placeOfRows() (place string) {
+	for title, rows := range r.rowsByUnit {
+		if 2*rows > len(r.list.Cases) && isCommittee(title) {
+			place = max(place, title)
+		}
+	}
+	return place
 }
 
 // likelyHeadings returns the texts of the row that looks most like a header: the one

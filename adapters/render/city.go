@@ -120,6 +120,14 @@ func punctualityRow(n view.Punctuality, title string) []any {
 func (p *Printer) placeSheet(v *view.City) sheet {
 	if len(v.Districts) == 1 {
 		rows := mapSlice(v.Units, func(u view.UnitCount) []any { return punctualityRow(u.Punctuality, u.Title) })
+		rest := v.Districts[0].Punctuality
+		for _, u := range v.Units {
+			rest.Settled, rest.OnTime = rest.Settled-u.Settled, rest.OnTime-u.OnTime
+		}
+		if rest.Settled > 0 {
+			rows = append(rows, punctualityRow(rest, p.Say("Không tính cho đơn vị nào: danh sách không cho biết, hoặc chậm ở cơ quan khác",
+				"No unit: the lists do not show one, or another agency caused the delay")))
+		}
 		return sheet{name: p.Say("Theo đơn vị", "By unit"), rows: slices.Insert(rows, 0, resultHeading(p, p.Say("Đơn vị", "Unit")))}
 	}
 	heading := append(resultHeading(p, p.Say("Địa phương", "District")),

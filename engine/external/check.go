@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -28,7 +29,8 @@ func (c *call) checkLists(ctx context.Context, d *describe.District, incoming []
 	for i, list := range incoming {
 		effect, warnings := compareList(&list, listsOf(stored, list.System))
 		if effect != view.ListUnchanged {
-			warnings = append(warnings, checkListDistrict(&list, d.Names.District, slices.Concat(stored, incoming[:i]))...)
+			earlier := slices.Concat(stored, incoming[:i])
+			warnings = slices.Concat(warnings, checkListDistrict(&list, d.Names.District, earlier), checkListUnits(&list, d.Organisation().Units(), earlier))
 		}
 		if all := listsOf(after, list.System); effect != view.ListUnchanged && latestDay(all) == list.Day {
 			report, err := tenant.ReadLists(all, d, time.Time{})
@@ -127,13 +129,13 @@ func overlap(list *tenant.List, other *externallist.List) (same, changed int) {
 	return same, changed
 }
 
-// checkListDistrict warns of a list that seems to belong to another district, judging by its title or by the office in
-// its codes. A title or office that occurs in an earlier list is accepted as the district's own.
+// checkListDistrict warns of a list that seems to belong to another district, judging by its place or by the office in
+// its codes. A place or office that occurs in an earlier list is accepted as the district's own.
 func checkListDistrict(list *tenant.List, district i18n.Text, earlier []tenant.List) []i18n.Text {
 	place, isCommune := communeIn(list.Place)
 	own, _ := communeIn(cmp.Or(district.VI, district.EN))
 	if isCommune && place != own && !slices.ContainsFunc(earlier, func(old tenant.List) bool { return old.Place == list.Place }) {
-		return []i18n.Text{i18n.Textf("Tiêu đề danh sách ghi «%s», còn đây là %s.", "The list's title says «%s», but this is %s.", list.Place, district)}
+		return []i18n.Text{i18n.Textf("Danh sách ghi «%s», còn đây là %s.", "The list says «%s», but this is %s.", list.Place, district)}
 	}
 	office, usual := list.Office(), ""
 	for _, old := range slices.Backward(earlier) {
@@ -148,6 +150,32 @@ func checkListDistrict(list *tenant.List, district i18n.Text, earlier []tenant.L
 	}
 	return []i18n.Text{i18n.Textf("Mã hồ sơ bắt đầu bằng %s, còn ở các danh sách trước là %s. Đây có thể là danh sách của nơi khác.",
 		"Its codes begin with %s, but those of earlier lists with %s. It may be the list of another office.", office, usual)}
+}
+
+// checkListUnits warns of each title that matches no unit of the district, but resembles one. It does so only for the
+// first list that has the title.
+func checkListUnits(list *tenant.List, units []organisation.Unit, earlier []tenant.List) (warnings []i18n.Text) {
+	seen := map[string]bool{}
+	for _, old := range earlier {
+		for i := range old.Cases {
+			seen[old.Cases[i].Unit] = true
+		}
+	}
+	for i := range list.Cases {
+		title := list.Cases[i].Unit
+		if seen[title] {
+			continue
+		}
+		seen[title] = true
+		at := slices.IndexFunc(units, func(u organisation.Unit) bool {
+			return organisation.Abbreviates(u.Title.VI, title) || organisation.Abbreviates(title, u.Title.VI)
+		})
+		if at >= 0 && organisation.UnitsTitled(units, title) == nil {
+			warnings = append(warnings, i18n.Textf("«%s» được tính là một đơn vị khác với «%s». Nếu là một, hãy đổi tên đơn vị cho giống danh sách.",
+				"«%s» is counted as a different unit from «%s». If they are the same, give the unit the title that the list uses.", title, units[at].Title))
+		}
+	}
+	return warnings
 }
 
 // communeIn returns the folded place name in a title, without a prefix such as "UBND xã" and without the province after

@@ -113,10 +113,15 @@ func (c *call) load(ctx context.Context, system string, lists []externallist.Lis
 	if err != nil {
 		return doc, err
 	}
+	var future []string
 	for _, l := range lists {
 		if !c.IsOperator && l.Day > d.Calendar().DateOf(now) {
-			return doc, errs.New(errs.ErrInvalid, "ngày «"+l.Day.String()+"» của danh sách chưa đến", "the list's date «"+l.Day.String()+"» is in the future")
+			future = append(future, "«"+cmp.Or(l.File, l.Day.String())+"»")
 		}
+	}
+	if files := strings.Join(future, ", "); files != "" {
+		return doc, errs.New(errs.ErrInvalid, "ngày của danh sách chưa đến: "+files, "the list's date is in the future: "+files).
+			WithHint("bỏ các tệp ấy ra, hoặc sửa ngày trong tên tệp", "leave those files out, or correct the dates in their names")
 	}
 	incoming, err := mergeLists(norm.NFC.String(system), lists)
 	if err != nil {

@@ -21,7 +21,7 @@ type List struct {
 	// File is the name of the file, with slashes. Among several of one day, the last in sort order counts, and a second
 	// download comes after the first.
 	File string `json:"file"`
-	// Place is the office named in the list's title, such as "UBND XÃ ĐỒNG GIÓ", if there is one.
+	// Place is the office named in the list's title or else in most of its rows, such as "UBND XÃ ĐỒNG GIÓ", if there is one.
 	Place string `json:"place,omitempty"`
 	// Cases are the rows of the list: each code once, in any order.
 	Cases []Case `json:"cases"`

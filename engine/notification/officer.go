@@ -20,7 +20,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
-	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -350,9 +349,6 @@ func (r *round) staysLateUnder(officer string, c *view.Case, now time.Time) bool
 		return false
 	}
 	unit := c.Holder.Unit
-	if i := slices.IndexFunc(org.Units(), func(u organisation.Unit) bool { return describe.HasTitle(&u, unit) }); c.External != nil && i >= 0 {
-		unit = org.Units()[i].ID // an official list names a unit by its title
-	}
 	days, _ := cal.OpenDays(c.DueAt(now).Add(-calendar.Tick), now) // beyond the calendar nothing is late
 	return slices.ContainsFunc(append(org.StandsInFor(officer, now), officer), func(head string) bool {
 		return days >= 1 && org.IsInCharge(head, unit, now) || days >= escalationDays && org.Oversees(head, unit)

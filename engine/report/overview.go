@@ -63,7 +63,7 @@ func (c Client) Overview(ctx context.Context, query OverviewQuery) (view.City, e
 	}
 	o := overview{
 		call: call, query: query, recounted: map[string][]store.Count{}, external: map[string][]describe.Result{},
-		described: map[string]*describe.District{}, settled: map[string]view.Punctuality{},
+		described: map[string]*describe.District{}, settled: map[string]view.Punctuality{}, holdsOverdue: map[string]bool{},
 	}
 	if o.districts, err = call.DistrictsToReport(ctx); err != nil {
 		return view.City{}, err
@@ -88,6 +88,8 @@ type overview struct {
 	described map[string]*describe.District // by district
 	settled   map[string]view.Punctuality   // the own results of all time, by district
 	external  map[string][]describe.Result  // the results of external cases, by district
+
+	holdsOverdue map[string]bool // the units that hold an overdue case
 }
 
 // catchUp recounts the short logs whose summaries are behind, and all logs if the overview is of the past. For the
@@ -203,6 +205,9 @@ func (o *overview) addExternal(ctx context.Context, n *view.DistrictCount) error
 	err := o.Each(ctx, n.District, engine.Query{External: true}, func(_ *describe.Case, d *describe.ExternalCase) bool {
 		if x := d.Settlement(); !x.At.IsZero() {
 			o.external[n.District] = append(o.external[n.District], describe.ResultOf(x))
+		}
+		if c := d.Summary(); c.Overdue && c.Holder != nil {
+			o.holdsOverdue[c.Holder.Unit] = true
 		}
 		all = append(all, *d)
 		return true

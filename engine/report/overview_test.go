@@ -300,3 +300,16 @@ func TestOverviewOfALongLog(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+func TestAUnitThatHoldsAnOverdueCaseIsNotPraised(t *testing.T) {
+	c := overviewCity(t)
+	quick, idle, an := c.Open("").Case, c.Open("").Case, c.AsOfficer("ward", "an")
+	c.MustDo(idle, "pass", "an", Monday.Add(time.Minute))
+	c.MustDo(quick, "pass", "an", Monday.Add(time.Minute))
+	c.MustDo(quick, "sign", "chi", Monday.Add(time.Hour))
+	before := overviewOf(t, an).Praised
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 14)))
+	if after := overviewOf(t, an).Praised; fmt.Sprint(before, after) != "[office] []" {
+		t.Errorf("praised are %v, and then %v", before, after)
+	}
+}

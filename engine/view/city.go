@@ -36,8 +36,8 @@ type City struct {
 	// most five, and at most half of the districts that have cases.
 	FollowUp []string `json:"follow_up"`
 	// Praised are the ids of at most five other districts or, for a single district, of its units. Each had no late
-	// result, or a smaller share of them than all together; a district's overdue cases count as late results here. The
-	// best comes first.
+	// result, or a smaller share of them than all together; a district's overdue cases count as late results here, and a
+	// unit that holds one is not praised. The best comes first.
 	Praised []string `json:"praised"`
 	// Loop is the worst loop of the district with the most cases in a loop. It is null if none of those cases goes back
 	// and forth between two units.

@@ -54,6 +54,10 @@ type Slip struct {
 	Before        string         `json:"before"`              // the date promised before an apology
 	Signer        string         `json:"signer"`              // the name of who signs
 	Handovers     []SlipHandover `json:"handovers,omitempty"` // the rows of the control sheet
+	// ResultNumber is the number of a signed refusal, and SignerTitle the capacity in which it was signed, such as
+	// "KT. CHỦ TỊCH". Each is omitted if it is not known.
+	ResultNumber string `json:"result_number,omitempty"`
+	SignerTitle  string `json:"signer_title,omitempty"`
 	// Corrected is the day of the last correction since the slip was issued, or "". The slip has
 	// the corrected values.
 	Corrected string `json:"corrected"`
@@ -74,6 +78,7 @@ func (s Slip) Rows(lang i18n.Lang) (rows [][]string) {
 		}
 	}
 	row("Mã hồ sơ", "Case", s.Case)
+	row("Số văn bản", "Number", s.ResultNumber)
 	row("Đã đính chính ngày", "Corrected on", s.Corrected)
 	row("Nơi cấp", "Issued by", strings.TrimPrefix(s.Office+", "+s.DistrictTitle, ", "))
 	row("Thủ tục", "Procedure", s.Procedure)

@@ -102,7 +102,7 @@ states:
   collect:
     national_status: 9
     owner: one_stop
-    duty: "Trả các kết quả, giải thích phần không được giải quyết | Hand the results over, explain what was not granted"
+    duty: Trả các kết quả | Hand the results over
     waits_for: applicant
     within: Cha mẹ đến nhận lúc nào cũng được | The parents may collect them at any time
     moves:

@@ -110,7 +110,7 @@ states:
   collect:
     national_status: 9
     owner: one_stop
-    duty: "Trả các kết quả, giải thích phần không được giải quyết | Hand the results over, explain what was not granted"
+    duty: Trả các kết quả | Hand the results over
     waits_for: applicant
     within: Gia đình đến nhận lúc nào cũng được | The family may collect them at any time
     moves:

@@ -279,9 +279,24 @@ func (c *Case) Child(i int) view.Child {
 	ch := &c.File.Children[i]
 	return view.Child{
 		Number: c.Number + "." + strconv.Itoa(i+1), ID: ch.ID, Name: ch.Name, Procedure: ch.Procedure,
-		Title: c.childLabels(ch.Procedure).Title.In(c.Lang), District: ch.District,
+		Title: c.childTitle(ch.Name, ch.Procedure), District: ch.District,
 		State: orNull(ch.EndState), Outcome: orNull(string(ch.Outcome)), StateTitle: c.title(c.childLabels(ch.Procedure).States, ch.EndState),
 	}
+}
+
+// childTitle says what a child is for. That is the title of its procedure or, if one procedure serves for several
+// parts, of the field that the parent sets to choose the part. It is "" if that procedure is not published.
+func (c *Case) childTitle(name, of string) string {
+	labels := c.childLabels(of)
+	for _, s := range c.Machine.States {
+		for _, child := range s.Opens {
+			i := slices.IndexFunc(child.With, func(p procedure.Pair) bool { return p.From == procedure.PassesTrue && p.To != procedure.IsPart })
+			if child.Name == name && child.Procedure == of && i >= 0 {
+				return cmp.Or(labels.Data[child.With[i].To], labels.Title).In(c.Lang)
+			}
+		}
+	}
+	return labels.Title.In(c.Lang)
 }
 
 // childLabels returns the labels of a child's procedure. They are empty if it is not published.

@@ -45,6 +45,9 @@ func (d *ExternalCase) Row(first, last calendar.Date) view.CaseRow {
 	switch {
 	case hasEnded:
 		ended = cmp.Or(row.Decided, d.Seen[0].Day)
+		if why := d.whyUncounted(); why != "" {
+			row.Status += "; " + why
+		}
 	case doc.Outcome != nil:
 		ended, row.Status = listed.Day, d.say("Không còn trong danh sách", "No longer on the list")
 	}

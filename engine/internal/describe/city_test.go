@@ -27,7 +27,7 @@ func TestWhoIsFollowedUpAndWhoIsPraised(t *testing.T) {
 		ward("offices", 0, 0, 0), ward("good", 100, 1, 0), ward("hides", 100, 0, 9), ward("perfect", 50, 0, 0),
 		ward("slow", 100, 10, 0), ward("slower", 100, 10, 1), ward("slowest", 100, 12, 0),
 	}}
-	if SingleOut(&doc); fmt.Sprint(doc.FollowUp, doc.Praised) != "[slowest slower slow] [perfect good]" {
+	if SingleOut(&doc, nil); fmt.Sprint(doc.FollowUp, doc.Praised) != "[slowest slower slow] [perfect good]" {
 		t.Error(doc.FollowUp, doc.Praised)
 	}
 }

@@ -32,19 +32,32 @@ func (c *Case) Ending() (doc view.Ending) {
 	return doc
 }
 
-// signerOf returns who signed the refusal that the entry with index at issues. It returns "" if the refusal was not
-// signed, as when the desk declines to receive a case.
-func (c *Case) signerOf(at int) (officer string) {
+// signatureOf returns the entry that signed the refusal which the entry with index at issues. It returns nil if the refusal
+// was not signed, as when the desk declines to receive a case.
+func (c *Case) signatureOf(at int) *history.Entry {
 	for _, e := range slices.Backward(c.History.Entries[:at+1]) {
 		switch rank, _ := procedure.SplitRole(e.Before.Holder.Role); {
 		case e.Kind != casefile.Moved:
 		case rank == procedure.RankSigner, rank == procedure.RankHead:
-			return e.Actor
+			return &e
 		case rank != procedure.RankClerk:
-			return ""
+			return nil
 		}
 	}
-	return ""
+	return nil
+}
+
+// signerTitle returns in what capacity a leader of the committee has signed: as its chair, who heads the topmost unit, or in
+// the chair's stead (Nghị định 30/2020/NĐ-CP, art. 13). It returns "" for any other signature.
+func (c *Case) signerTitle(e *history.Entry) string {
+	if e.Before.Holder.Role != procedure.RankSigner || !c.Calendar().Zone().IsVietnam() {
+		return ""
+	}
+	org, chair := c.Register.Timeline.At(e.At), ""
+	for u := org.Unit(e.Before.Holder.Unit); u != nil; u = org.Unit(u.Parent) {
+		chair = u.Head
+	}
+	return textIf(e.Actor != chair, "KT. ") + "CHỦ TỊCH"
 }
 
 // proposedReason returns the reason of the officer's move that has led to the step in which some entries end, directly or
@@ -66,7 +79,7 @@ func (c *Case) proposedReason(entries []casefile.Entry) string {
 // that is the reason which was signed, whatever the clerk has entered.
 func (c *Case) reasonForApplicant(e *casefile.Entry) string {
 	at := slices.IndexFunc(c.History.Entries, func(x history.Entry) bool { return x.Seq == e.Seq })
-	if at < 0 || !slices.Contains(e.Issued, procedure.Refusal) || c.History.Entries[at].Before.Holder.Role != procedure.RankClerk || c.signerOf(at) == "" {
+	if at < 0 || !slices.Contains(e.Issued, procedure.Refusal) || c.History.Entries[at].Before.Holder.Role != procedure.RankClerk || c.signatureOf(at) == nil {
 		return c.reasons()[e.Seq]
 	}
 	return cmp.Or(c.proposedReason(c.Entries[:e.Seq-1]), c.reasons()[e.Seq])

@@ -55,7 +55,7 @@ func (c *Case) message(e *casefile.Entry) string {
 		parts = append(parts, c.say("trả: ", "issues: ")+c.DocumentTitle(d.Name))
 	}
 	for _, r := range e.ChildRequests {
-		title := cmp.Or(c.childLabels(r.Procedure).Title.In(c.Lang), r.Name)
+		title := cmp.Or(c.childTitle(r.Name, r.Procedure), r.Name)
 		parts = append(parts, c.say("lập hồ sơ thành phần: ", "opens child case: ")+title)
 	}
 	return strings.Join(parts, "; ")

@@ -3,7 +3,6 @@ package describe
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
@@ -11,7 +10,6 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -62,6 +60,9 @@ func (d *ExternalCase) Summary() view.Case {
 		if !last.Ended.IsZero() {
 			until = last.Ended.Date
 		}
+		if why := d.whyUncounted(); why != "" {
+			doc.External.Doubts = append(doc.External.Doubts, view.Capitalise(why)+".")
+		}
 	case last.Day != m.Days[len(m.Days)-1]:
 		doc.Outcome, until = new(view.OutcomeUnlisted), last.Day
 	}
@@ -99,10 +100,8 @@ func (d *ExternalCase) Summary() view.Case {
 
 // unitID returns the id of the unit that a list names, or the name itself if the district has no such unit.
 func (d *ExternalCase) unitID(name string) string {
-	for _, u := range d.Organisation().Units() {
-		if HasTitle(&u, name) {
-			return u.ID
-		}
+	if ids := d.Staff.Units(name); ids != nil {
+		return ids[0]
 	}
 	return name
 }
@@ -114,6 +113,18 @@ func (d *ExternalCase) Settlement() finding.Settlement {
 		return finding.Settlement{}
 	}
 	return finding.Settlement{At: r.At.Time(d.Calendar()), IsLate: r.IsLate, Month: string(view.MonthOf(r.At.Date)), Unit: d.unitID(r.Unit)}
+}
+
+// whyUncounted says which impossible date keeps an ended case out of the results, or returns "".
+func (d *ExternalCase) whyUncounted() string {
+	switch r, hasEnded := externallist.ResultOf(d.Seen); {
+	case hasEnded && r.Due.IsZero() && !d.Last().Due.IsZero():
+		return d.say("không tính là đã giải quyết, vì ngày hẹn trả trước cả ngày tiếp nhận", "not counted as settled, because the due date is before the date of receipt")
+	case hasEnded && r.At.IsZero() && !d.Last().Ended.IsZero():
+		return d.say("không tính là đã giải quyết, vì ngày kết thúc trước ngày tiếp nhận hoặc sau ngày của danh sách",
+			"not counted as settled, because the end is before the receipt or after the list's date")
+	}
+	return ""
 }
 
 // IsReminded reports whether a reminder is open. It stays so until a list shows another unit, officer or status.
@@ -129,7 +140,7 @@ func (d *ExternalCase) IsReminded() bool {
 func (d *ExternalCase) RefuseReminder(officer string) *casefile.Refusal {
 	org, isKnown, leads := d.Organisation(), false, false
 	for _, u := range org.Units() {
-		if HasTitle(&u, d.Last().Unit) || slices.ContainsFunc(org.People(), func(p string) bool { return u.HasMember(p) && d.IsListedFor(p) }) {
+		if slices.Contains(d.Staff.Units(d.Last().Unit), u.ID) || slices.ContainsFunc(org.People(), func(p string) bool { return u.HasMember(p) && d.IsListedFor(p) }) {
 			isKnown, leads = true, leads || org.Oversees(officer, u.ID)
 		}
 	}
@@ -157,11 +168,6 @@ func (d *ExternalCase) Options(officer string) []view.Option {
 		Event: o.Event, Title: o.Title.In(d.Lang), By: o.By, ByTitles: []string{d.say("lãnh đạo đơn vị đang giữ hoặc cấp trên", "a head of or above the holding unit")},
 		Builtin: true, Possible: true, Needs: []string{}, Fields: []view.FormField{},
 	}}
-}
-
-// HasTitle reports whether a name in a list is the title of a unit.
-func HasTitle(u *organisation.Unit, name string) bool {
-	return name != "" && (strings.EqualFold(u.Title.VI, name) || strings.EqualFold(u.Title.EN, name))
 }
 
 // Detail is Summary with the case's lines, warning signs and timeline up to now.

@@ -14,14 +14,27 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Staff finds the officers whom lists name. It is not safe for concurrent use.
+// Staff finds the officers and units that lists name. It is not safe for concurrent use.
 type Staff struct {
 	district *District
 	known    map[externallist.Holder][]string
+	units    map[string][]string // by the title in a list
 }
 
 // NewStaff returns the serving officers of a district.
-func NewStaff(d *District) *Staff { return &Staff{d, map[externallist.Holder][]string{}} }
+func NewStaff(d *District) *Staff {
+	return &Staff{d, map[externallist.Holder][]string{}, map[string][]string{}}
+}
+
+// Units returns the ids of the units that a title in a list means. There is rarely more than one.
+func (s *Staff) Units(title string) []string {
+	ids, ok := s.units[title]
+	if !ok {
+		ids = organisation.UnitsTitled(s.district.Organisation().Units(), title)
+		s.units[title] = ids
+	}
+	return ids
+}
 
 // candidates returns the officers whom a name in a list may mean. What the administrator has said
 // comes first, then full names, then ids and logins. Among several, the list's unit decides.
@@ -53,7 +66,7 @@ func (s *Staff) candidates(h externallist.Holder) []string {
 
 // isInUnit reports whether an officer belongs to the unit that a list names.
 func (s *Staff) isInUnit(officer, title string) bool {
-	return slices.ContainsFunc(s.district.Organisation().Units(), func(u organisation.Unit) bool { return HasTitle(&u, title) && u.HasMember(officer) })
+	return slices.ContainsFunc(s.Units(title), func(id string) bool { return s.district.Organisation().Unit(id).HasMember(officer) })
 }
 
 func filter(ids []string, keep func(string) bool) []string {

@@ -77,13 +77,16 @@ func (d *District) lineageUnitTitle(id string) string {
 // maxSingledOut is the most districts to follow up, and the most districts or units to praise.
 const maxSingledOut = 5
 
-// SingleOut sets whom an overview follows up and whom it praises, from its figures.
-func SingleOut(doc *view.City) {
+// SingleOut sets whom an overview follows up and whom it praises, from its figures. holdsOverdue has the units that
+// hold an overdue case, which are not praised.
+func SingleOut(doc *view.City, holdsOverdue map[string]bool) {
 	doc.FollowUp = []string{}
 	candidates, total := map[string]view.Punctuality{}, doc.Total()
 	all := total.Punctuality
 	for _, u := range doc.Units {
-		candidates[u.Unit] = u.Punctuality
+		if !holdsOverdue[u.Unit] {
+			candidates[u.Unit] = u.Punctuality
+		}
 	}
 	if len(doc.Districts) > 1 {
 		all.Settled += total.Overdue // a district does not look better for leaving its late cases open

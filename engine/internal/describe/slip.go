@@ -84,9 +84,10 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 			s.Documents = append(s.Documents, c.DocumentTitle(name))
 		}
 	case view.SlipRefusal:
-		if signer := c.signerOf(at); signer != "" { // the prescribed form is for refusing to receive a case
+		if signed := c.signatureOf(at); signed != nil { // the prescribed form is for refusing to receive a case
 			s.Number, s.Title, s.HeadSigns = "", c.say("Thông báo từ chối giải quyết hồ sơ", s.Title), true
-			s.Office, s.Signer = "", c.Names.Officer(signer)
+			s.Office, s.Signer, s.SignerTitle = "", c.Names.Officer(signed.Actor), c.signerTitle(signed)
+			s.ResultNumber = c.Values()[procedure.ResultNumber]
 		}
 	case view.SlipApology:
 		before, _ := promisedDue(e.Before.Clocks)

@@ -1,6 +1,7 @@
 package describe
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -14,7 +15,7 @@ import (
 
 // Timeline returns the way of the case through the units, with its entries and consultations.
 func (c *Case) Timeline() view.Timeline {
-	h, b := c.History, timelineBuilder{district: c.District, lanes: map[string]int{}}
+	h, b := c.History, timelineBuilder{district: c.District, childTitle: c.childTitle, lanes: map[string]int{}}
 	for i := range h.Entries {
 		after, end := h.Case, h.Until
 		if i+1 < len(h.Entries) {
@@ -34,10 +35,11 @@ func (c *Case) Timeline() view.Timeline {
 // timelineBuilder accumulates a timeline, entry by entry.
 type timelineBuilder struct {
 	view.Timeline
-	district *District
-	lanes    map[string]int
-	lane     int      // the current lane
-	childIDs []string // in the order of Consultations
+	district   *District
+	childTitle func(name, procedure string) string
+	lanes      map[string]int
+	lane       int      // the current lane
+	childIDs   []string // in the order of Consultations
 }
 
 // laneOf returns the lane of a unit, adding one on the first visit.
@@ -76,7 +78,7 @@ func (b *timelineBuilder) addEntry(e *history.Entry) {
 	}
 	b.Entries = append(b.Entries, x)
 	for i := range e.ChildRequests {
-		title := e.ChildRequests[i].Procedure
+		title := cmp.Or(b.childTitle(e.ChildRequests[i].Name, e.ChildRequests[i].Procedure), e.ChildRequests[i].Name)
 		if u := b.district.Unit(e.ChildRequests[i].Unit); u != nil && !e.ChildRequests[i].InOtherDistrict {
 			title = u.Title.In(b.district.Lang)
 		}
