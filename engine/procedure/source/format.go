@@ -339,7 +339,7 @@ func formatLimit(l procedure.Limit) string {
 	if l.Until != "" || l.CutOff != 0 || l.IsShare() {
 		return scalar(l.String())
 	}
-	return l.Text().EN
+	return l.Limit.Text().EN
 }
 
 func formatWarning(w procedure.Warning) string {
