@@ -68,9 +68,9 @@ func (r *rollout) publishShipped(ctx context.Context, missing error) error {
 	compiled, publish, err := r.Node.Machines.Prepare(ctx, []engine.File{file}, nil, r.Config.Procedures)
 	if faulty, ok := errors.AsType[*source.Error](err); ok && slices.ContainsFunc(faulty.Faults, func(f source.Fault) bool { return f.Code == "C34" }) {
 		return &errs.Error{
-			Kind: errs.ErrInvalid, Err: err, Message: i18n.Textf("phiên bản %d của «%s» không mở được các hồ sơ con đã công bố ở đây",
+			Kind: errs.ErrInvalid, Err: err, Message: i18n.Textf("phiên bản %d của «%s» không mở được các hồ sơ thành phần đã công bố ở đây",
 				"version %d of «%s» cannot open the parts that are published here", version, r.Procedure),
-			Hint: i18n.T("hãy áp dụng phiên bản mới của các hồ sơ con trước", "adopt the new versions of its parts first"),
+			Hint: i18n.T("hãy áp dụng phiên bản mới của các hồ sơ thành phần trước", "adopt the new versions of its parts first"),
 		}
 	}
 	if err == nil && !r.DryRun {
