@@ -40,7 +40,7 @@ type Options struct {
 	// Level, "commune" or "province", is the level of the tables that do not show theirs.
 	Level string
 	// Body is the body of the tables that name none, as a table would write it: "Sở Y tế" or "Phòng Kinh tế". Bodies
-	// holds the exceptions, by Procedure.Index.
+	// holds the exceptions, by Procedure.Index, which also prevail over a division that another row names.
 	Body   string
 	Bodies map[int]string
 	// Answers replaces the proposed roles of new wordings, by Wording.Key.
@@ -162,6 +162,7 @@ func (r *Report) addTables(tables []*table, o *Options) {
 		t.setLevel(o.Level)
 	}
 	o.Catalogue.match(tables)
+	o.Catalogue.checkTitles(tables)
 	for _, p := range o.Catalogue.procedures {
 		taken[p.Name] = true
 	}
@@ -253,6 +254,9 @@ func (r *Report) Text(lang i18n.Lang) string {
 		}
 		if p.IsUnchanged {
 			say("dòng %d: %s không thay đổi", "line %d: %s is unchanged", p.Line, p.Name)
+			for _, problem := range p.Problems {
+				lines = append(lines, "  ! "+problem)
+			}
 			continue
 		}
 		written++
@@ -290,7 +294,7 @@ func (r *Report) Text(lang i18n.Lang) string {
 			say("  %s: %s, thuộc cơ quan của từng bảng", "  %s: %s, of each table's own body", written, w.Owner)
 		}
 	}
-	doubtful := slices.DeleteFunc(slices.Clone(r.Procedures), func(p Procedure) bool { return len(p.Problems)+len(p.Lost) == 0 })
+	doubtful := slices.DeleteFunc(slices.Clone(r.Procedures), func(p Procedure) bool { return p.IsUnchanged || len(p.Problems)+len(p.Lost) == 0 })
 	say("Đã viết: %d, trong đó cần xem lại: %d. Bỏ qua: %d.", "Written: %d, of which with problems: %d. Left out: %d.", written, len(doubtful), len(r.LeftOut))
 	return strings.Join(lines, "\n") + "\n"
 }

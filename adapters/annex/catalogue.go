@@ -1,6 +1,7 @@
 package annex
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -55,7 +56,7 @@ func (c *Catalogue) add(file []byte, next int, isAdopted bool) {
 	p := &published{Heading: source.ReadHeading(file), file: file, next: next, isAdopted: isAdopted}
 	p.table = &table{level: p.Level}
 	for _, row := range source.Read(file).Rows() {
-		p.table.steps = append(p.table.steps, step{written: row.Written, mention: readWording(row.Written)})
+		p.table.steps = append(p.table.steps, step{name: row.Name, written: row.Written, mention: readWording(row.Written)})
 		p.answers = append(p.answers, Answer{row.Owner, row.IsOutside})
 	}
 	c.procedures = append(c.procedures, p)
@@ -94,7 +95,7 @@ func (c Catalogue) confirmed(annex []*table) map[string][]Answer {
 }
 
 // match finds the procedure that each table amends: the one with its code and level. Among several, and for a table or
-// procedure without a code, the title decides.
+// procedure without a code, the title decides. A copy that no district has adopted yields to the procedure in force.
 func (c Catalogue) match(tables []*table) {
 	claims := map[*published][]*table{}
 	for _, t := range tables {
@@ -115,6 +116,10 @@ func (c Catalogue) match(tables []*table) {
 			if i18n.Fold(p.Title.VI) == i18n.Fold(t.fullTitle()) {
 				sameTitle = append(sameTitle, p)
 			}
+		}
+		live := slices.DeleteFunc(slices.Clone(sameCode), func(p *published) bool { return !p.isAdopted })
+		if len(live) == 1 && (len(sameTitle) != 1 || sameTitle[0] == live[0]) {
+			sameCode = live
 		}
 		switch {
 		case len(sameCode) == 1:
@@ -137,4 +142,68 @@ func (c Catalogue) match(tables []*table) {
 			}
 		}
 	}
+}
+
+// checkTitles notes a table whose code and title point to different procedures. A table without a code is taken to amend
+// the one procedure with nearly its title, unless another table does.
+func (c Catalogue) checkTitles(tables []*table) {
+	isAmended, titles := map[*published]bool{}, map[*published]map[string]bool{}
+	for _, t := range tables {
+		isAmended[t.amends] = true
+	}
+	for _, p := range c.procedures {
+		titles[p] = titleWords(p.Title.VI)
+	}
+	for _, t := range tables {
+		own, hasCode := titleWords(t.fullTitle()), len(t.codes()) > 0
+		if t.amends != nil {
+			if likeness(own, titles[t.amends]) < 1 {
+				t.note("mã này là của «%s», nên bảng sẽ thay thủ tục ấy và đổi tên nó; hãy kiểm tra mã", "the code is that of «%s», so the table replaces and renames that procedure; check the code",
+					shorten(t.amends.Title.VI, 120))
+			}
+			continue
+		}
+		var near []*published
+		for _, p := range c.procedures {
+			// Procedures of one field have similar titles, so a near title is no evidence against two codes.
+			n := likeness(own, titles[p])
+			if !isAmended[p] && levelText(p.Level) == levelText(t.level) && (n == 1 || n >= nearTitle && (!hasCode || p.Code == "")) {
+				near = append(near, p)
+			}
+		}
+		switch {
+		case len(near) == 1 && !hasCode:
+			t.amends, isAmended[near[0]] = near[0], true
+			t.note("chỉ vì tên gần giống mà coi là bản sửa đổi của «%s»; nếu là thủ tục khác, hãy ghi mã của nó", "only by a similar title was it taken to amend «%s»; if it is another procedure, give it its code",
+				shorten(near[0].Title.VI, 120))
+		case len(near) > 0 && !(source.Heading{Code: strings.Join(t.codes(), ", "), Level: t.level}).HasCodeOf(near[0].Heading):
+			t.note("đã có «%s» (mã: %s); nếu bảng này sửa đổi thủ tục ấy, hãy ghi đúng mã và tên đó", "«%s» (code: %s) exists already; if the table amends it, give the table that code and title",
+				shorten(near[0].Title.VI, 120), cmp.Or(near[0].Code, "–"))
+		}
+	}
+}
+
+// nearTitle is the least likeness of two titles that may name one procedure.
+const nearTitle = 0.8
+
+// titleWords returns the words of a title, without those that tell no procedure from another.
+func titleWords(title string) map[string]bool {
+	set := map[string]bool{}
+	for word := range strings.FieldsSeq(words(title)) {
+		if !has(word, "giay", "viec", "va", "ve") {
+			set[word] = true
+		}
+	}
+	return set
+}
+
+// likeness returns the share of their words that two titles have in common, from 0 to 1.
+func likeness(a, b map[string]bool) float64 {
+	shared := 0
+	for word := range a {
+		if b[word] {
+			shared += 2
+		}
+	}
+	return float64(shared) / float64(max(len(a)+len(b), 1))
 }

@@ -229,12 +229,15 @@ func (t *table) proposeFor(i int, own mention) {
 	}
 	isInCommune, division := s.home.is(communeCommittee), s.division
 	s.IsOutside = s.home.is(consulted) || isInCommune != t.isOfCommune() && !s.home.is(serviceCentre)
-	if like := t.colleague(i); like != nil {
+	isOwn := division.isZero() && !s.isLeaderOrClerk() && s.home.is(t.complete(own.agency, own))
+	isInDoubt := isOwn && t.isDivisionInDoubt(s.home)
+	s.isGuessed = isInDoubt && own.division.isZero()
+	if like := t.colleague(i); like != nil && (!isOwn || own.division.isZero() || !isInDoubt && !t.hasOwnBody) {
 		_, name := procedure.SplitRole(like.Owner)
 		s.Owner, s.IsOutside = strings.TrimSuffix(s.rank+"@"+name, "@"), like.IsOutside
 		return
 	}
-	if division.isZero() && !s.isLeaderOrClerk() && s.home.is(t.complete(own.agency, own)) {
+	if isOwn {
 		division = own.division
 	}
 	var names []string
@@ -260,12 +263,40 @@ func (t *table) proposeFor(i int, own mention) {
 // maxBody is the most letters of a body in a role.
 const maxBody = 55
 
+// isConsulted reports whether the duty of a row is about an opinion, so that its division may not be the table's own.
+func (s *step) isConsulted() bool {
+	return begins(unnumbered(s.duty), "lay y kien", "xin y kien", "cho y kien", "tham gia y kien", "gop y", "phoi hop")
+}
+
+// isDivisionInDoubt reports whether the rows of an agency name a division, and yet do not settle that of the rows which
+// name none. That is so if the division is only consulted, if its officer comes in after an officer without a division,
+// or if several divisions act before such a row.
+func (t *table) isDivisionInDoubt(agency body) bool {
+	named, hasConsulted, hasBareOfficer := map[string]bool{}, false, false
+	for _, s := range t.steps {
+		switch division, _ := s.division.inCommune(); {
+		case s.rank == desk || s.isLeaderOrClerk() || !s.home.is(agency):
+		case division.isZero() && len(named) > 1:
+			return true
+		case division.isZero():
+			hasBareOfficer = hasBareOfficer || s.rank == procedure.RankOfficer
+		case s.isConsulted():
+			hasConsulted = true
+		case hasBareOfficer && len(named) == 0 && s.rank == procedure.RankOfficer:
+			return true
+		default:
+			named[division.id()] = true
+		}
+	}
+	return hasConsulted && len(named) == 0
+}
+
 // colleague returns the nearest row of the same agency from which step i takes its body, or nil. An officer or a head
 // looks for one whose division is known, and anybody for a leader or clerk whose role is settled.
 func (t *table) colleague(i int) *step {
 	s := &t.steps[i]
 	inDivision := func(o *step) bool {
-		return !s.isLeaderOrClerk() && !o.isLeaderOrClerk() && (!o.division.isZero() || o.isSettled && strings.Contains(o.Owner, "@"))
+		return !s.isLeaderOrClerk() && !o.isLeaderOrClerk() && !o.isConsulted() && (!o.division.isZero() || o.isSettled && strings.Contains(o.Owner, "@"))
 	}
 	inAgency := func(o *step) bool {
 		return o.isSettled && o.isLeaderOrClerk() && strings.Contains(o.Owner, "@") && s.agency.needsName() && s.isLeaderOrClerk()
@@ -308,21 +339,50 @@ func (t *table) checkOwners() (needsBody bool) {
 			t.note("dòng %d: «%s» và «%s» cùng một vai trò, nên một người làm được cả hai bước", "line %d: «%s» and «%s» have one role, so one person can do both steps",
 				s.line, shorten(t.steps[j].Role, 80), shorten(s.Role, 80))
 		}
-		if rank, _ := procedure.SplitRole(s.Owner); rank == procedure.RankOfficer && rankOf(s.Role) == "" && !s.IsOutside && begins(unnumbered(s.duty), "ky", "phe duyet", "xem xet ky", "xem xet phe duyet", "quyet dinh") {
-			t.note("dòng %d: «%s» không nêu ai ký; bước này giao cho chuyên viên", "line %d: «%s» does not say who signs; the step goes to an officer", s.line, shorten(s.Role, 80))
+		t.checkSigning(i)
+		if s.IsOutside && s.rank == procedure.RankClerk && s.agency.isZero() && !s.isSettled && t.isOfCommune() {
+			t.note("dòng %d: «%s» được hiểu là của cơ quan bên ngoài, %s", "line %d: «%s» was taken to belong to an outside body, as %s", s.line, shorten(s.written, 80), s.Owner)
+		}
+		if s.isGuessed && !s.isSettled {
+			needsBody = true
+			t.note("dòng %d: không rõ «%s» thuộc phòng nào, nên tạm ghi %s; hãy nêu phòng của bảng", "line %d: the division of «%s» is not clear, so it is %s for now; name the table's own division",
+				s.line, shorten(s.written, 80), s.Owner)
 		}
 		if s.rank == desk || s.isSettled && s.division.isZero() {
 			continue
 		}
 		isVague := s.home.needsName() && !s.IsOutside && strings.HasSuffix(strings.Replace(s.Owner, "@", "_", 1), "_"+cmp.Or(s.home, anyAgency).id())
 		if isVague && !isUnnamed {
-			t.note("dòng %d: «%s» không cho biết là cơ quan nào, nên tạm ghi %s; hãy nêu cơ quan của bảng", "line %d: «%s» does not name a body, so it is %s for now; name the table's own body",
+			t.note("dòng %d: «%s» không cho biết thuộc cơ quan nào, nên tạm ghi %s; hãy nêu cơ quan của bảng", "line %d: «%s» does not say which agency it belongs to, so it is %s for now; name the table's own body",
 				s.line, shorten(s.written, 80), s.Owner)
 		}
 		isUnnamed = isUnnamed || isVague
 		needsBody = needsBody || isVague || s.Owner == procedure.RankOfficer || s.Owner == procedure.RankHead
 	}
 	return needsBody
+}
+
+// checkSigning notes a signature that step i gives to somebody who is no leader, or asks of a leader who has no step.
+func (t *table) checkSigning(i int) {
+	s, duty := &t.steps[i], unnumbered(t.steps[i].duty)
+	rank, _ := procedure.SplitRole(s.Owner)
+	if rank == procedure.RankSigner || s.IsOutside {
+		return
+	}
+	signs := begins(duty, "ky duyet", "phe duyet", "xem xet ky", "xem xet phe duyet") ||
+		rank == procedure.RankOfficer && begins(duty, "ky", "quyet dinh") && !begins(duty, "ky nhay", "ky tat", "ky nhan", "ky thuat")
+	if signs && rank != procedure.RankHead {
+		t.note("dòng %d: «%s» không nêu ai ký trong số lãnh đạo; bước này giao cho %s", "line %d: «%s» does not say who signs among the leaders; the step goes to %s", s.line, shorten(s.Role, 80), s.Owner)
+	}
+	needsSigner := has(duty, "trinh chu tich", "trinh pho chu tich", "trinh giam doc", "trinh ubnd", "trinh uy ban", "trinh lanh dao ubnd", "trinh lanh dao uy ban", "trinh lanh dao so")
+	receives := func(o step) bool {
+		later, _ := procedure.SplitRole(o.Owner)
+		return later == procedure.RankSigner || later == procedure.RankHead && !needsSigner
+	}
+	isSentUp := t.isSigned(i) && has(duty, "tinh") // the province's committee signs by rules of its own
+	if !isSentUp && (needsSigner || has(duty, "trinh ky", "trinh lanh dao")) && !slices.ContainsFunc(t.steps[i+1:], receives) {
+		t.note("dòng %d trình lãnh đạo, nhưng sau đó không có bước nào của lãnh đạo ấy", "line %d submits the case to a leader who has no step after it", s.line)
+	}
 }
 
 // Wording is a text for who acts that the province has not yet confirmed, with the role that it gets.
@@ -360,21 +420,35 @@ func (s *step) wording() Wording {
 	return w
 }
 
+// keepOwner gives a step the role that its wording has in the amended procedure, and reports whether it did. A row that
+// is only reworded keeps a role that differs from the proposed one, because somebody has corrected it.
+func (t *table) keepOwner(s *step) bool {
+	old := t.amends.table.steps
+	isWritten := func(o step) bool { return i18n.Fold(o.written) == i18n.Fold(s.written) }
+	j := slices.IndexFunc(old, func(o step) bool { return o.name == s.name && o.written != "" && o.means(&s.mention) })
+	if j >= 0 && !isWritten(old[j]) && t.amends.answers[j] != s.Answer {
+		t.note("dòng %d nay ghi «%s»; vai trò vẫn là %s như bản đã công bố", "line %d now says «%s»; its role stays %s as in the published version",
+			s.line, shorten(s.written, 80), t.amends.answers[j].Owner)
+	} else if j = slices.IndexFunc(old, isWritten); j < 0 {
+		return false
+	}
+	s.Answer, s.isSettled = t.amends.answers[j], true
+	return true
+}
+
 // setOwners gives each step its role, and returns the wordings that are new to the catalogue.
 func (t *table) setOwners(o *Options, known map[string][]Answer) (unconfirmed []Wording) {
 	own := readWording(cmp.Or(o.Bodies[t.index], o.Body))
 	if own.agency.kind == unknownKind { // a division without its "Phòng"
 		own = readWording("Phòng " + cmp.Or(o.Bodies[t.index], o.Body))
 	}
+	t.hasOwnBody = o.Bodies[t.index] != ""
 	t.propose(own)
 	for i := range t.steps {
 		s := &t.steps[i]
 		w := s.wording()
-		if t.amends != nil {
-			if j := slices.IndexFunc(t.amends.table.steps, func(old step) bool { return i18n.Fold(old.written) == i18n.Fold(s.written) }); j >= 0 && s.written != "" {
-				s.Answer, s.isSettled = t.amends.answers[j], true
-				continue
-			}
+		if t.amends != nil && s.written != "" && t.keepOwner(s) {
+			continue
 		}
 		if len(known[w.Key]) == 1 {
 			w.Answer = known[w.Key][0]

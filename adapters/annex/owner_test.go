@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
@@ -75,6 +76,7 @@ func TestWhoActs(t *testing.T) {
 		{"Quầy Sở Nội vụ > CV Phòng Người có công > LĐP > Ban Giám đốc Sở > Bộ phận phát hành",
 			"province: one_stop officer@nguoi_co_cong_so_noi_vu head@nguoi_co_cong_so_noi_vu signer@so_noi_vu clerk@so_noi_vu"},
 		{"Kiểm lâm viên > Hạt trưởng Hạt Kiểm lâm > Văn thư", "province: officer@hat_kiem_lam signer@hat_kiem_lam clerk@hat_kiem_lam"},
+		{"Công chức xã > Chủ tịch HĐND xã > Chủ tịch Mặt trận xã > Chủ tịch xã", "commune: officer signer@hdnd! signer@mat_tran! signer"},
 		{"Chuyên viên > Người hướng dẫn > Trưởng phòng", ": officer officer@nguoi_huong_dan! head"},
 	} {
 		r := read(t, tableOf("1. Cấp phép", strings.Split(c[0], " > ")...), Options{})
@@ -143,7 +145,10 @@ func TestAnAmendmentIsRecognised(t *testing.T) {
 	for name, c := range map[string]struct{ published, annex, want string }{
 		"by code":                 {ofCommune("1. Cấp phép (1.000001, 2.000002)"), ofCommune("1. Cấp giấy phép (2.000002)"), "cap-phep-1-000001@1 0"},
 		"by title":                {ofCommune("1. Cấp Phép"), tableOf("1. Cấp phép (1.000001)", "Công chức xã"), "cap-phep@1 1"},
-		"one title, another code": {ofCommune("1. Cấp phép (2.000002)"), ofCommune("1. Cấp phép (1.000001)"), "cap-phep-1-000001@0 0"},
+		"one title, another code": {ofCommune("1. Cấp phép (2.000002)"), ofCommune("1. Cấp phép (1.000001)"), "cap-phep-1-000001@0 1"},
+		"one code, another title": {ofCommune("1. Khai sinh (1.000001)"), ofCommune("1. Khai tử (1.000001)"), "khai-sinh-1-000001@1 1"},
+		"a near title":            {ofCommune("1. Lập hội thể thao"), ofCommune("1. Lập hội thể dục thể thao"), "lap-hoi-the-thao@1 1"},
+		"a sibling":               {ofCommune("1. Cấp phép bán rượu (1.000001)"), ofCommune("1. Cấp lại phép bán rượu (1.000002)"), "cap-lai-phep-ban-ruou-1-000002@0 0"},
 		"another level":           {ofCommune("1. Cấp phép (1.000001)"), tableOf("1. Cấp phép (1.000001)", "Sở Y tế"), "cap-phep-1-000001-2@0 1"},
 		"two of theirs":           {ofCommune("1. Cấp A (1.000001)") + ofCommune("2. Cấp B (1.000001)"), ofCommune("1. Cấp C (1.000001)"), "cap-c-1-000001@0 1"},
 		"two of ours":             {ofCommune("1. Cấp A (1.000001)"), ofCommune("1. Cấp B (1.000001)") + ofCommune("2. Cấp A (1.000001)"), "cap-b-1-000001@0 1, cap-a-1-000001@1 0"},
@@ -216,5 +221,83 @@ func TestAnAmendmentKeepsACorrectedTotal(t *testing.T) {
 	p := read(t, tableOf(title, "Chuyên viên"), Options{Decision: "2/QĐ", Catalogue: c}).Procedures[0]
 	if !bytes.Contains(p.Text, []byte(source.TotalComment+"1 ngày làm việc\nwithin: 1 ngày làm việc")) {
 		t.Errorf("the amended total is not taken:\n%s", p.Text)
+	}
+}
+
+func TestADoubtfulDivisionIsAsked(t *testing.T) {
+	for _, duty := range []string{"Lấy ý kiến phối hợp", "Xác minh"} {
+		annex := tableOf(title, "Chuyên viên", duty+";Chuyên viên Phòng Văn hóa", "Lãnh đạo phòng", "Chủ tịch UBND xã")
+		if p := read(t, annex, Options{}).Procedures[0]; !p.NeedsBody || len(p.Problems) == 0 {
+			t.Errorf("%s: the division is guessed in silence: %s", duty, owners(p))
+		}
+		p := read(t, annex, Options{Body: "Phòng Kinh tế"}).Procedures[0]
+		if got := owners(p); got != "commune: officer@kinh_te officer@van_hoa_xa_hoi head@kinh_te signer" || len(p.Problems) > 0 {
+			t.Error(duty, got, p.Problems)
+		}
+	}
+	clear := tableOf(title, "Chuyên viên Phòng Văn hóa", "Lãnh đạo phòng")
+	for want, o := range map[string]Options{"head@van_hoa_xa_hoi": {Body: "Phòng Kinh tế"}, "head@kinh_te": {Bodies: map[int]string{0: "Phòng Kinh tế"}}} {
+		if got := read(t, clear, o).Procedures[0].Steps[1].Owner; got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
+func TestADoubtfulSignatureIsNoted(t *testing.T) {
+	for rows, want := range map[string]int{
+		"Trình Chủ tịch UBND xã ký duyệt;Lãnh đạo Phòng Kinh tế > Văn thư":         1,
+		"Công chức xã > Trình Chủ tịch UBND xã ký;Trưởng phòng > Chủ tịch UBND xã": 0,
+		"Công chức xã > Ký duyệt;Chủ tịch HĐND xã > Văn thư":                       1,
+		"Trình ký;Công chức xã > Ký duyệt;Trưởng phòng":                            0,
+		"Ký duyệt;Chuyên viên Phòng Kinh tế":                                       1,
+		"Ký nháy;Chuyên viên Phòng Kinh tế":                                        0,
+	} {
+		if p := read(t, tableOf(title, strings.Split(rows, " > ")...), Options{}).Procedures[0]; len(p.Problems) != want {
+			t.Error(rows, p.Problems)
+		}
+	}
+}
+
+func TestAnAmendmentKeepsCorrectedRows(t *testing.T) {
+	annex := tableOf(title, "Thẩm định;Chuyên viên Phòng Kinh tế", "Ký;Chủ tịch UBND xã")
+	first := read(t, annex, Options{Decision: "1/QĐ"})
+	for _, c := range []struct{ old, corrected, row, amended string }{
+		{"owner: officer@kinh_te", "owner: officer@van_phong", "Công chức Phòng Kinh tế", "Công chức Phòng Văn hóa"},
+		{`duty: "Thẩm định"`, "duty: Thẩm tra", "Chuyên viên Phòng Kinh tế", ""},
+		{`within: "1 ngày"`, "within: 4 giờ", "Chuyên viên Phòng Kinh tế", ""},
+	} {
+		o := Options{Decision: "2/QĐ", Catalogue: publish(first, c.old, c.corrected)}
+		p := read(t, strings.Replace(annex, "Chuyên viên Phòng Kinh tế", c.row, 1), o).Procedures[0]
+		if !bytes.Contains(p.Text, []byte(c.corrected)) || !strings.Contains(fmt.Sprint(p.Problems), "stays") {
+			t.Errorf("%q is not kept and named: %v\n%s", c.corrected, p.Problems, p.Text)
+		}
+		changes := strings.NewReplacer("Thẩm định", "Thẩm định đơn", ";1 ngày", ";2 ngày")
+		if c.amended != "" {
+			changes = strings.NewReplacer("Chuyên viên Phòng Kinh tế", c.amended)
+		}
+		if p = read(t, changes.Replace(annex), o).Procedures[0]; p.IsUnchanged || bytes.Contains(p.Text, []byte(c.corrected)) {
+			t.Errorf("%q outlasts its amendment:\n%s", c.corrected, p.Text)
+		}
+	}
+}
+
+func TestACopyYieldsToTheProcedureInForce(t *testing.T) {
+	annex := tableOf(title, "Công chức xã")
+	r := read(t, annex, Options{})
+	c := publish(r)
+	c.add(bytes.Replace(r.Procedures[0].Text, []byte("procedure: "), []byte("procedure: copy-"), 1), 2, false)
+	if p := read(t, annex, Options{Catalogue: c}).Procedures[0]; p.Name != r.Procedures[0].Name || p.Amends != 1 {
+		t.Error(p.Name, p.Problems)
+	}
+}
+
+func TestAnUnusedDateIsNamed(t *testing.T) {
+	annex, o := tableOf(title, "Công chức xã"), Options{Decision: "1/QĐ", From: calendar.DateOf(2027, 2, 1)}
+	o.Catalogue = publish(read(t, annex, o))
+	for day, want := range map[calendar.Date]bool{o.From: false, o.From - 1: true} {
+		o.From = day
+		if text := read(t, annex, o).Text(i18n.EN); strings.Contains(text, "keeps the date") != want {
+			t.Error(day, text)
+		}
 	}
 }

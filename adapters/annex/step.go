@@ -23,6 +23,7 @@ type step struct {
 	mention
 	home      body // the agency in which it is done
 	isSettled bool // its role comes from an answer or from the catalogue
+	isGuessed bool // the other rows leave its division in doubt, and the table was not told it
 }
 
 var (

@@ -105,6 +105,8 @@ type table struct {
 	total  amount // as published
 	level  string
 	amends *published // nil for a new procedure
+
+	hasOwnBody bool // a body was given for this table, and not for the whole annex
 }
 
 // number returns the number of the step in a row, or "".

@@ -155,6 +155,7 @@ var (
 		"chi nhánh": "chi_nhanh", "thanh tra tỉnh": "thanh_tra_tinh", "cơ quan": "co_quan", "đơn vị": "co_quan", "cơ sở": "co_so", "nhà trường": "truong",
 		"trường": "truong", "công an": "cong_an", "hội đồng": "hoi_dong", "hội": "hoi", "thuế": "thue", "hạt": "hat", "trạm": "tram", "bệnh viện": "benh_vien",
 		"quỹ": "quy", "bảo hiểm xã hội": "bhxh", "bhxh": "bhxh", "kho bạc": "kho_bac", "ngân hàng": "ngan_hang", "công ty": "cong_ty", "bưu điện": "buu_dien",
+		"hđnd": "hdnd", "hội đồng nhân dân": "hdnd",
 	}
 	// compounds are single words of two or three syllables, of which one alone would begin or end a name.
 	compounds = []string{
@@ -233,6 +234,19 @@ func (p phrase) name(kind string) (body, phrase) {
 	return b, p
 }
 
+// ledBody returns the body of an unknown kind whose name follows a leader's post, as in "Chủ tịch Mặt trận xã", or the
+// zero body. Its leader is not one of the committee's.
+func (p phrase) ledBody() body {
+	for ; len(p) > 0; p = p[1:] {
+		if rest := p[p.starts("chủ tịch", "lãnh đạo", "chỉ huy trưởng"):]; len(rest) < len(p) && len(rest) > 0 && rest[0] != strings.ToLower(rest[0]) {
+			if b, _ := rest.name(unknownKind); b.name != "" && !hasPrefix(b.name, "ub", "pct", "dac_khu", "thi_tran", "cap") {
+				return b
+			}
+		}
+	}
+	return body{}
+}
+
 // bodyTitle returns a wording from where it names a body, or "" if it names none.
 func bodyTitle(text string) string {
 	for p := phrase(strings.Fields(text)); len(p) > 0; p = p[max(p.starts(compounds...), 1):] {
@@ -249,6 +263,13 @@ type mention struct {
 	division, agency body
 	// isOfCommune and isOfProvince report whether it names that level.
 	isOfCommune, isOfProvince bool
+}
+
+// means reports whether two wordings name the same rank in the same body.
+func (m *mention) means(o *mention) bool {
+	a, _ := m.division.inCommune()
+	b, _ := o.division.inCommune()
+	return m.rank == o.rank && a.is(b) && (m.agency.is(o.agency) || m.agency.isZero() || o.agency.isZero())
 }
 
 // readWording returns the rank and the bodies that a wording names. Of several people, it reads the first.
@@ -269,6 +290,9 @@ func readWording(text string) mention {
 		} else if !isDivision && m.agency.needsName() && m.agency.kind != "ubnd" && m.agency.kind != provinceOffice.kind && (!b.needsName() || m.agency.isZero() || m.agency.is(anyAgency)) {
 			m.agency = b
 		}
+	}
+	if m.rank == procedure.RankSigner && m.agency.isZero() && m.division.isZero() {
+		m.agency = all.ledBody()
 	}
 	m.place(w)
 	switch {

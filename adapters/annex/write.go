@@ -77,13 +77,21 @@ func (t *table) procedure(name string, o *Options) (Procedure, error) {
 			p.Lost = append(p.Lost, lost.In(o.Lang))
 		}
 		isSameDecision := i18n.Fold(old.Decision) == i18n.Fold(o.Decision)
-		if a.KeptTotal != "" && !isSameDecision { // she may have amended it by hand, and this decision goes back
-			a.IsChanged = true
-			t.note("tổng thời gian vẫn là %s như đã sửa bằng tay, vì bảng không đổi tổng", "the total stays %s as it was corrected by hand, because the table's own is unchanged", a.KeptTotal)
+		for _, kept := range a.Kept {
+			if !isSameDecision { // it may have been amended by hand, and this decision goes back
+				a.IsChanged = true
+				t.note("%v vẫn giữ như đã sửa bằng tay, vì bảng không đổi chỗ này", "%v stays as it was corrected by hand, because the table is unchanged there", kept)
+			}
 		}
 		if p.IsUnchanged = !a.IsChanged && (old.isAdopted || isSameDecision && old.From == o.From); p.IsUnchanged {
 			if p.Text, p.NeedsBody = nil, false; isSameDecision {
 				p.Text = old.file
+			}
+			if o.From != 0 && (o.From < old.From || isSameDecision && o.From != old.From) {
+				p.Problems = append(p.Problems, i18n.Text{
+					VI: "Thủ tục không đổi vẫn giữ ngày hiệu lực đã công bố. Muốn đổi ngày, hãy hủy lịch hoặc thu hồi quyết định rồi nhập lại.",
+					EN: "An unchanged procedure keeps the date with which it was published. To change the date, cancel or withdraw its decision and import it again.",
+				}.In(o.Lang))
 			}
 			return p, nil
 		}
@@ -288,6 +296,8 @@ func (t *table) format(name string, total amount, o *Options) []byte {
 		if s.section != "" {
 			line("  # %s", s.section)
 		}
+		duty := cmp.Or(s.duty, s.label, s.Role, s.name)
+		line("  %s%s", source.RowComment, strings.Join(strings.Fields(s.within+" | "+duty), " "))
 		line("  %s:\n    owner: %s", s.name, ownerText(s.Owner))
 		if s.written != "" {
 			line("    written: %s", quote(s.written))
@@ -298,7 +308,6 @@ func (t *table) format(name string, total amount, o *Options) []byte {
 		if s.within != "" {
 			line("    within: %s", quote(s.within))
 		}
-		duty := cmp.Or(s.duty, s.label, s.Role, s.name)
 		if title := shorten(cmp.Or(numbering().ReplaceAllString(duty, ""), duty), 60); title != duty {
 			line("    title: %s", quote(title))
 		}

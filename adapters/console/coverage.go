@@ -191,10 +191,10 @@ func (c *coverage) openCases(p *view.ProcedureCoverage, except int) (remarks []s
 	return remarks
 }
 
-// migrations returns a link for each withdrawn version that has open cases, to migrate them to the version in force.
+// migrations returns a link for each amended or withdrawn version that has open cases, to migrate them to the version in force.
 func (c *coverage) migrations(p *view.ProcedureCoverage, inForce int) (links []view.Choice) {
 	for _, v := range p.Versions {
-		if c.mayAdopt && v.IsWithdrawn && v.OpenCases > 0 {
+		if c.mayAdopt && v.Districts == 0 && v.OpenCases > 0 {
 			links = append(links, view.Choice{
 				Value: fmt.Sprintf("/procedures/%s/migrate?from=%d&to=%d", p.Procedure, v.Version, inForce),
 				Title: c.say("Chuyển hồ sơ của bản %d sang bản %d", "Migrate the cases of version %d to version %d", v.Version, inForce),

@@ -34,6 +34,7 @@ type annexPage struct {
 	Take                        *input       // the drafts that are published
 	New, Amended, Unchanged     int
 	Unticked                    int
+	Remarks                     []string // on the unchanged tables
 	CanPublish                  bool
 	HasFiles                    bool // something is to be published
 }
@@ -128,6 +129,7 @@ func (req *request) readAnnex(p *annexPage, form *inputs) error {
 		switch {
 		case d.IsUnchanged:
 			p.Unchanged++
+			p.Remarks = slices.Compact(append(p.Remarks, d.Problems...))
 			continue
 		case d.Amends == 0:
 			p.New++

@@ -34,6 +34,7 @@ type adoptPage struct {
 type rolloutPart struct {
 	Versions []view.RolloutVersion
 	Wards    int
+	Unplaced int // the Versions that concern no ward
 	Refusals []wardRefusal
 	Refusing int
 	Variant  *input // asked if two procedures have one code
@@ -194,6 +195,11 @@ func (req *request) administeredWards() ([]view.District, error) {
 // addRefusals adds the wards that are not ready. Those with the same reason share a line.
 func (req *request) addRefusals(p *rolloutPart, doc *view.Rollout) {
 	p.Wards, p.Versions = len(doc.Districts), doc.Versions
+	for _, v := range doc.Versions {
+		if v.Districts == 0 && !v.IsAmended {
+			p.Unplaced++
+		}
+	}
 	for _, d := range doc.Districts {
 		if d.Status != view.RolloutRefused {
 			continue

@@ -245,6 +245,33 @@ func TestAnAnnexNeedsItsConfirmations(t *testing.T) {
 	p.expect(p.get(jurist, "/editor?from=cap-phep-loai-1-1-900001"), 200, "owner: head@dia_chinh")
 }
 
+func TestAnAnnexSaysWhatItLeavesAsItIs(t *testing.T) {
+	p := newProvinceWithBodies(t, 1)
+	ofProvince := strings.NewReplacer("loại 1", "của sở", "1.900001", "1.900009", "Chủ tịch UBND xã", "Giám đốc Sở Y tế").Replace(decisionAnnex(1))
+	annex := url.Values{"pasted": {decisionAnnex(1) + ofProvince}, "decision": {"12/QĐ-UBND"}, "from": {"2027-02-01"}}
+	page := p.post(jurist, "/editor/annex", annex)
+	form := sent(page, "content")
+	for name := range form {
+		if key, isWording := strings.CutPrefix(name, "owner."); isWording {
+			form.Set("right."+key, "on")
+		}
+	}
+	form.Set("sure", confirmation.FindStringSubmatch(page.text)[1])
+	p.expect(p.post(jurist, "/editor/annex", form), 200, "Đã ghi cho", "Không ghi gì cho 1 trên 2 thủ tục")
+	annex.Set("from", "2027-01-04")
+	p.expect(p.post(jurist, "/editor/annex", annex), 200, "vẫn giữ ngày hiệu lực đã công bố")
+}
+
+func TestAmendedCasesCanBeMigrated(t *testing.T) {
+	p := newProvince(t, 1)
+	p.fileCase("Lê Văn Tám")
+	next := engine.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", "version: 2", 1))}
+	_, err := admin.For(p.Operator()).Adopt(t.Context(), admin.Adoption{Files: []engine.File{next}})
+	p.check(err)
+	p.check(p.RunOnce(t.Context()))
+	p.expect(p.get(jurist, "/coverage"), 200, "Chuyển hồ sơ của bản 1 sang bản 2")
+}
+
 // Drafts and links start from the version in force, not from a later one that is only published.
 func TestPagesBuildOnTheVersionInForce(t *testing.T) {
 	p := newProvince(t, 1)

@@ -166,6 +166,10 @@ func outline(p, titled Procedure, lang i18n.Lang) section {
 	}
 	for _, r := range p.Roles {
 		named("roles.", r, "vai trò", "the role")
+		if strings.Contains(r.Name, "@") { // an owner that was corrected by hand keeps the title that its table wrote
+			role := &all.children[len(all.children)-1]
+			role.title, role.phrase = role.title+" ("+r.Name+")", role.phrase+" ("+r.Name+")"
+		}
 	}
 	for _, f := range p.Documents {
 		named("documents.", f.Named, "giấy tờ", "the document",
@@ -201,6 +205,7 @@ func (w *ProcedurePhrases) outlineState(s State) section {
 		{".owner", w.say("người xử lý", "holder"), w.Role(s.Owner)},
 		{".duty", w.say("việc phải làm", "duty"), w.text(s.Duty)},
 		{".title", w.say("tên", "title"), s.Title.In(w.lang)},
+		{".owner", w.say("người xử lý", "holder"), s.Owner},
 		{".waits_for", w.say("chờ", "waits for"), w.keyword(s.WaitsFor)},
 		{".task", w.say("tác vụ", "task"), s.Task},
 		{".outcome", w.say("kết cục", "outcome"), w.keyword(s.Outcome)},

@@ -1,6 +1,7 @@
 package view_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -66,5 +67,16 @@ func TestADifferenceIsToldIfAndOnlyIfThereIsOne(t *testing.T) {
 	})
 	if reported == 0 {
 		t.Error("nothing was ever changed")
+	}
+}
+
+func TestACorrectedOwnerIsToldFromItsWording(t *testing.T) {
+	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-2\nwithin: 3 ngày\n" +
+		"steps: {xem_xet: {owner: officer@kinh_te, written: Chuyên viên Phòng Kinh tế, duty: Xét}}\n"
+	before, _ := compile("p", []byte(file))
+	after, _ := compile("p", []byte(strings.Replace(file, "kinh_te", "van_phong", 1)))
+	differences := view.NewProcedureDiff(before, after, i18n.EN).Differences
+	if !slices.ContainsFunc(differences, func(d view.Difference) bool { return d.Was == "officer@kinh_te" && d.Is == "officer@van_phong" }) {
+		t.Error(differences)
 	}
 }

@@ -32,15 +32,15 @@ type Amendment struct {
 	IsChanged bool
 	// Lost names the parts of the published file that a table cannot express and the amendment cannot keep.
 	Lost []i18n.Text
-	// KeptTotal is the total of the published file if that was corrected by hand and stays. Otherwise it is "".
-	KeptTotal string
+	// Kept names the total, times and duties that were corrected by hand and stay, although the table says otherwise.
+	Kept []i18n.Text
 }
 
 // Amend makes a draft, which a table has become, into the given version of a published file. Only what a table states
 // is changed: title, code, level, total, decision, and the rows with their duties and times. Everything else stays, and so
-// do the time of a row that states none, the owner of a row whose key written is unchanged, and a total whose
-// [TotalComment] is unchanged. A row keeps the name of the step that it continues, and a new row never gets the name
-// of a dropped one.
+// do the time of a row that states none, the owner of a row whose key written is unchanged, and a total, time or duty
+// of which the table still says what its [TotalComment] or [RowComment] says. A row keeps the name of the step that it
+// continues, and a new row never gets the name of a dropped one.
 //
 // Of a published file in the long form, only the fee, the confidentiality, and the documents and fields of the
 // opening are kept. If either file cannot be read, the draft is returned as it is.
@@ -64,7 +64,7 @@ func Amend(published, draft []byte, version int) Amendment {
 			root.put(key, value)
 		}
 	}
-	a.amendSteps(root, table.get("steps"))
+	a.amendSteps(root, table.get("steps"), notes)
 	a.IsChanged = isRestated || root.inline() != before
 	roles := cmp.Or(root.get("roles"), &node{kind: mapNode})
 	for _, p := range table.get("roles").entries() {
@@ -90,6 +90,22 @@ func Amend(published, draft []byte, version int) Amendment {
 // import can tell a total that was corrected by hand from one that was amended.
 const TotalComment = "# Tổng thời gian theo phụ lục: "
 
+// RowComment begins the line above an imported step. Like [TotalComment], it repeats what the table says: the row's
+// time, a bar, and its duty.
+const RowComment = "# Theo phụ lục: "
+
+// restate replaces the text of the comment above a key that has a prefix, and returns its former text or "".
+func (c comments) restate(key *node, prefix, text string) (stated string) {
+	c.above[key] = append(slices.DeleteFunc(c.above[key], func(line string) bool {
+		rest, isFound := strings.CutPrefix(line, prefix)
+		if isFound {
+			stated = rest
+		}
+		return isFound
+	}), prefix+text)
+	return stated
+}
+
 // amendTotal gives a file the total of a table, unless the table said the same before. It reports whether the table has
 // changed its total since the file was imported.
 func (a *Amendment) amendTotal(root, total *node, notes comments) (isRestated bool) {
@@ -98,18 +114,11 @@ func (a *Amendment) amendTotal(root, total *node, notes comments) (isRestated bo
 		root.put("within", total)
 	}
 	key := root.pairs[slices.IndexFunc(root.pairs, func(p pair) bool { return p.key.text == "within" })].key
-	var stated string
-	notes.above[key] = append(slices.DeleteFunc(notes.above[key], func(line string) bool {
-		text, isOfTotal := strings.CutPrefix(line, TotalComment)
-		if isOfTotal {
-			stated = text
-		}
-		return isOfTotal
-	}), TotalComment+total.String())
+	stated := notes.restate(key, TotalComment, total.String())
 	switch {
 	case isSameLimit(old.String(), total.String()):
 	case isSameLimit(stated, total.String()):
-		a.KeptTotal = old.String()
+		a.Kept = append(a.Kept, i18n.Textf("tổng thời gian (%s)", "the total (%s)", old.String()))
 	default:
 		root.put("within", total)
 	}
@@ -142,7 +151,7 @@ func keepOpening(long *node) *node {
 }
 
 // amendSteps replaces the steps of a file by the rows of a table.
-func (a *Amendment) amendSteps(root, table *node) {
+func (a *Amendment) amendSteps(root, table *node, notes comments) {
 	old := cmp.Or(root.get("steps"), &node{kind: mapNode})
 	steps, continued, owners := &node{kind: mapNode}, alignRows(old.pairs, table.pairs), ownersOf(old)
 	names := map[string]string{} // of the table's rows in the file
@@ -150,17 +159,35 @@ func (a *Amendment) amendSteps(root, table *node) {
 		step, name := row, row.key.text
 		if j := continued[i]; j >= 0 {
 			step = old.pairs[j]
-			amendStep(step.value, row.value)
 		} else if name != collectState && (old.hasKey(name) || steps.hasKey(name)) {
 			step.key = &node{text: freeName(name, 2, func(n ...string) bool { return old.hasKey(n[0]) || table.hasKey(n[0]) || steps.hasKey(n[0]) })}
 		}
 		names[name] = step.key.text
-		within := row.value.get("within")
+		within, duty := row.value.get("within"), wording(row.value.get("duty")).VI
+		statedTime, statedDuty, isStated := strings.Cut(notes.restate(step.key, RowComment, tidy(within.String()+" | "+duty)), "|")
+		keepsTime := isStated && isSameLimit(strings.TrimSpace(statedTime), within.String())
 		if shared, isShared := strings.CutPrefix(within.String(), "as "); isShared {
 			within = textOf("as " + names[shared])
 		}
-		if within != nil && !isSameLimit(within.String(), step.value.get("within").String()) {
+		switch present := step.value.get("within").String(); {
+		case within == nil || isSameLimit(within.String(), present):
+		case keepsTime:
+			a.Kept = append(a.Kept, i18n.Textf("thời gian của bước «%s» (%s)", "the time of the step «%s» (%s)", duty, cmp.Or(present, "–")))
+		default:
 			step.value.put("within", within)
+		}
+		switch {
+		case isSameText(step.value, row.value, "duty"):
+		case isStated && i18n.Fold(statedDuty) == i18n.Fold(duty):
+			a.Kept = append(a.Kept, i18n.Textf("nội dung công việc «%v»", "the duty «%v»", wording(step.value.get("duty"))))
+		default:
+			step.value.put("title", row.value.get("title"))
+			step.value.put("duty", row.value.get("duty"))
+		}
+		if !isSameText(step.value, row.value, "written") {
+			for _, key := range []string{"owner", "written", "waits_for"} {
+				step.value.put(key, row.value.get(key))
+			}
 		}
 		steps.pairs = append(steps.pairs, step)
 	}
@@ -196,19 +223,6 @@ func (a *Amendment) amendSteps(root, table *node) {
 	dropReferences(steps, dropped)
 	dropUnusedRoles(root, owners, steps)
 	root.put("steps", steps)
-}
-
-// amendStep gives a step the duty and, if it is written differently now, the owner of its row.
-func amendStep(step, row *node) {
-	if !isSameText(step, row, "duty") {
-		step.put("title", row.get("title"))
-		step.put("duty", row.get("duty"))
-	}
-	if !isSameText(step, row, "written") {
-		for _, key := range []string{"owner", "written", "waits_for"} {
-			step.put(key, row.get(key))
-		}
-	}
 }
 
 // isSameText compares a key of two rows, ignoring case, accents and punctuation.
