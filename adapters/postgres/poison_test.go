@@ -53,7 +53,7 @@ func TestAChangeTheServerRefusesHarmsNoNeighbour(t *testing.T) { checkPoison(t, 
 func checkPoison(t *testing.T, s *Store) {
 	enrol(t, s, "d1", "d2")
 	for name, spoil := range map[string]func(*store.Change){
-		"a key too long":          func(c *store.Change) { c.Row.Unit = noise(9000) },
+		"a key too long":          func(c *store.Change) { c.Row.Number = store.Number{Series: noise(9000) + "-"} },
 		"a private name too long": func(c *store.Change) { c.Private = []store.PrivateValue{{Seq: 1, Name: noise(9000)}} },
 	} {
 		t.Run(name, func(t *testing.T) {
