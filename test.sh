@@ -4,21 +4,21 @@
 #   ./test.sh          gofmt, vet, staticcheck, and all tests but those that only a word below runs
 #   ./test.sh quick    gofmt, vet and go test -short: installs nothing, and says what it skipped
 #   ./test.sh race     the most concurrent tests under -race; with MOTCUA_RACE=all, all packages with goroutines
-#   ./test.sh crash    200 kill -9 rounds on each store instead of 20 (MOTCUA_CRASH_ROUNDS)
-#   ./test.sh sim      an hour of the simulation of all features together, with new seeds (MOTCUA_SIM_TIME)
+#   ./test.sh crash    200 kill -9 rounds on each store instead of 5 (MOTCUA_CRASH_ROUNDS)
+#   ./test.sh sim      an hour of the simulation of all features together, with new seeds instead of six fixed ones (MOTCUA_SIM_TIME)
 #   ./test.sh cities   ten simulated cities of each kind instead of one, and the audit of ten honest ones (MOTCUA_SIMULATE_SEEDS)
 #   ./test.sh province a decision of 50 procedures in 120 wards, in a browser, instead of 4 in 3
-#   ./test.sh nodes    an hour of many nodes on one database while everything fails (MOTCUA_NODES_TIME), and planted bugs
-#   ./test.sh scripts  every script of the command line on PostgreSQL too, instead of fifteen
+#   ./test.sh nodes    an hour of many nodes on one database while everything fails, instead of one round of faults (MOTCUA_NODES_TIME), and planted bugs
+#   ./test.sh scripts  every script of the command line on PostgreSQL too, instead of seven
 #   ./test.sh citus    a coordinator and two workers where Citus is installed, or MOTCUA_TEST_CITUS_DSN
 #   ./test.sh bucket   papers in a bucket, on SeaweedFS: weed on the PATH, or installed with micromamba
-#   ./test.sh seals    10,000 rewrites of sealed history instead of 300 (MOTCUA_REWRITES), and 10,000 changed cells (MOTCUA_CELLS)
+#   ./test.sh seals    10,000 rewrites of sealed history instead of 100 (MOTCUA_REWRITES), each attack on PostgreSQL too, and 10,000 changed cells (MOTCUA_CELLS)
 #   ./test.sh rows     the row times of every sample table from every office hour of a year, instead of one in 97
 #   ./test.sh alerts   the rules for Prometheus under promtool, also on a PostgreSQL that cannot write
 #   ./test.sh otel     the example for OpenTelemetry, which is a module of its own
 #   ./test.sh release  a release for this machine, with its archive, package and image
 #   ./test.sh install  go install of the checkout as a release, from a module proxy in a folder
-#   ./test.sh fuzz     every fuzz target for 30 s (FUZZTIME=5m for longer)
+#   ./test.sh fuzz     100 new random cases of each property instead of 40 fixed ones (RAPID_CHECKS), and every fuzz target for 30 s (FUZZTIME=5m for longer)
 #   ./test.sh bench    every benchmark, with its ceiling beside it
 #
 # Tests start and stop PostgreSQL servers of their own, on free loopback ports and never
@@ -27,7 +27,7 @@ set -euo pipefail
 cd "$(dirname "$0")"
 export GOGC=${GOGC:-400} # most tests end before collecting garbage pays off
 
-staticcheck=honnef.co/go/tools/cmd/staticcheck@v0.8.2
+staticcheck=v0.8.2
 skipped=
 apt_updated=
 
@@ -85,7 +85,8 @@ server() {
   if ! need curl curl || ! need jq jq; then
     skip "the commands in the documentation: curl or jq is not installed, and may not be installed by this user"
   fi
-  has chromium-browser || has google-chrome || need chromium chromium || skip "the pages in a browser: Chromium is not installed, and may not be installed by this user"
+  need chromium-headless-shell chromium-headless-shell || has chromium-browser || has google-chrome || need chromium chromium ||
+    skip "the pages in a browser: Chromium is not installed, and may not be installed by this user"
   need certutil libnss3-tools || skip "a ward's set-up in a browser: certutil is not installed, and may not be installed by this user"
   need pebble pebble || skip "certificates by ACME: Pebble is not installed, and may not be installed by this user"
   node_modules axe-core@4.14.1 || skip "whether pages are accessible: axe-core cannot be installed with npm"
@@ -99,7 +100,6 @@ diagrams() {
 
 # linter installs the tools that lint the OpenAPI description and generate clients from it.
 linter() {
-  PATH=$PATH:$(go env GOPATH)/bin
   has oapi-codegen || go install -ldflags=-w github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen@v2.9.0 || skip "the client made of the API's description: oapi-codegen cannot be installed"
   node_modules @redocly/cli@2.77.0 || skip "the linter of the API's description: @redocly/cli cannot be installed with npm"
   node_modules typescript@5.9.3 openapi-typescript@7.13.0 openapi-fetch@0.17.0 esbuild@0.28.2 @types/node@20 ||
@@ -174,7 +174,8 @@ lint() {
     shellcheck test.sh .ci/run cmd/motcua/release/{build.sh,postinst,prerm}
   fi
   say "staticcheck"
-  go run "$staticcheck" ./...
+  staticcheck -version 2>/dev/null | grep -qF "${staticcheck#v})" || go install -ldflags=-w "honnef.co/go/tools/cmd/staticcheck@$staticcheck"
+  staticcheck ./...
 }
 
 quick() {
@@ -183,7 +184,7 @@ quick() {
   vet
   skip "the tests with PostgreSQL, a browser, killed processes or hostile files, and those whose tools are not installed"
   skip "large simulated cities, benchmarks, rewrites of sealed history, and the checker of proofs in Python"
-  skip "staticcheck, and four of five random cases; ./test.sh runs all of these"
+  skip "staticcheck, and half of the random cases; ./test.sh runs all of these"
   say "go test -short"
   test_all -short
 }
@@ -191,6 +192,9 @@ quick() {
 everything() {
   local packages log building linting status=0
   usual_settings
+  export RAPID_CHECKS=${RAPID_CHECKS:-40}
+  export GOBIN=${GOBIN:-$(go env GOPATH)/bin} # the tools that are installed with go
+  PATH=$GOBIN:$PATH
   go list -export -test ./... >/dev/null 2>&1 & # compiles the packages and their tests while the tools are installed
   building=$!
   postgres
@@ -325,9 +329,9 @@ rows() {
 seals() {
   export MOTCUA_REWRITES=${MOTCUA_REWRITES:-10000}
   say "$MOTCUA_REWRITES rewrites of sealed history"
-  go test -count=1 -timeout 60m -v -run Rewrites ./engine/internal/replay
-  usual_settings
   postgres
+  go test -count=1 -timeout 60m -v -run 'Rewrites|EachAttack' ./engine/internal/replay
+  usual_settings
   memory
   export MOTCUA_CELLS=${MOTCUA_CELLS:-10000}
   say "$MOTCUA_CELLS changed cells, from every column of every table"
@@ -376,7 +380,11 @@ go_install() {
 
 # fuzz goes on after a target fails, and lists the failures at the end.
 fuzz() {
-  local file dir target failed=
+  local file dir target packages failed=
+  postgres
+  say "new random cases"
+  mapfile -t packages < <(git grep -lE '(rapid\.Check|storetest\.Run)\(' -- '*_test.go' | xargs -n 1 dirname | sort -u | sed 's|^|./|')
+  go test -count=1 -timeout 60m -skip "$alone" "${packages[@]}" || failed=$'\n!! FAILED: the random cases'
   while IFS=: read -r -u 3 file _ target; do
     target=${target#func }
     dir=./$(dirname "$file")

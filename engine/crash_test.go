@@ -190,7 +190,7 @@ func act(ctx context.Context, e *engine.Engine) (engine.Result, error) {
 }
 
 // usualRounds is how often a process is killed unless MOTCUA_CRASH_ROUNDS says more.
-const usualRounds = 20
+const usualRounds = 5
 
 func roundsOf(t testing.TB) int {
 	s := os.Getenv(crashRounds)

@@ -106,12 +106,14 @@ func TestOneOfTwoNodesSweeps(t *testing.T) {
 		s := memory.New(memory.Config{})
 		c := NewCity(t, s, nil)
 		id := c.OpenNow()
+		due := c.Row("ward", id).Visit.Due
+		time.Sleep(time.Until(due) - 10*time.Minute) // polling through the hours before would only cost time
 		var nodes [2]*countingStore
 		for i := range nodes {
 			nodes[i] = &countingStore{Store: s}
 			defer StartRun(t, node(t, nodes[i]))()
 		}
-		time.Sleep(time.Until(c.Row("ward", id).Visit.Due) - time.Second)
+		time.Sleep(time.Until(due) - time.Second)
 		nodes[0].sweeps.Store(0) // each has looked at every district once
 		nodes[1].sweeps.Store(0)
 		time.Sleep(time.Second + time.Millisecond)

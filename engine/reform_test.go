@@ -24,9 +24,9 @@ import (
 type province struct{ wards, into, cases int }
 
 // provinceOf is a province of the size that MOTCUA_REFORM gives, as "500 120 200000", or
-// of the usual one, which grows with MOTCUA_CRASH_ROUNDS.
+// of the usual one, times one for every 20 of MOTCUA_CRASH_ROUNDS.
 func provinceOf(t testing.TB, p province) province {
-	more := max(1, roundsOf(t)/usualRounds)
+	more := max(1, roundsOf(t)/20)
 	p = province{p.wards * more, p.into * more, p.cases * more}
 	if s := os.Getenv("MOTCUA_REFORM"); s != "" {
 		if _, err := fmt.Sscan(s, &p.wards, &p.into, &p.cases); err != nil {

@@ -24,7 +24,7 @@ func browse(t testing.TB, page string, flags ...string) string {
 	t.Helper()
 	args := append([]string{
 		"--headless", "--no-sandbox", "--disable-gpu", "--allow-file-access-from-files", "--enable-logging=stderr",
-		"--virtual-time-budget=5000", "--user-data-dir=" + t.TempDir(),
+		"--accept-lang=en", "--virtual-time-budget=5000", "--user-data-dir=" + t.TempDir(),
 	}, flags...)
 	out, err := exec.CommandContext(t.Context(), browsertest.Chromium(t), append(args, page)...).CombinedOutput()
 	if err != nil {

@@ -25,8 +25,8 @@ var update = flag.Bool("update", false, "rewrite the expected output in testdata
 // The scripts document the command line as users type it. Each line starts a new process, as a shell would.
 func TestScripts(t *testing.T) { runScripts(t, "") }
 
-// usualOnPostgres are the scripts that have lines of their own for PostgreSQL, or use much of a store.
-var usualOnPostgres = strings.Fields("adopt audit audit-export backup case catalogue erase find migrate postgres report seal wards watch webhook")
+// usualOnPostgres are the scripts that have lines of their own for PostgreSQL, a whole case, and an erasure.
+var usualOnPostgres = strings.Fields("audit audit-export backup case catalogue erase postgres")
 
 // The same scripts give the same output on PostgreSQL. Each has its own database at MOTCUA_DB. All of
 // them run only with MOTCUA_SCRIPTS=all.

@@ -34,12 +34,13 @@ type Browser struct {
 }
 
 // Chromium returns the path of the browser. It skips the test under -short, or if there is no browser.
+// It prefers the headless shell, which starts in a fraction of the time.
 func Chromium(t testing.TB) string {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("SKIPPED: -short starts no browser")
 	}
-	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
+	for _, name := range []string{"chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"} {
 		if path, err := exec.LookPath(name); err == nil {
 			return path
 		}

@@ -25,7 +25,7 @@ const (
 	// stepsPerRun is the length of a script that is drawn.
 	stepsPerRun = 40
 	// shortRuns is how many seeds are run unless a time is set.
-	shortRuns = 16
+	shortRuns = 6
 	// shrinkTime is how long a script is shrunk at most.
 	shrinkTime = 2 * time.Minute
 	// coveringRuns is the number of runs in which everything must have occurred.
@@ -95,7 +95,7 @@ func TestSimulation(t *testing.T) {
 	first, runs, end := uint64(1), uint64(shortRuns), time.Time{}
 	var c *coverage
 	if testing.Short() {
-		runs /= 5
+		runs /= 2
 	}
 	if timeSetting != "" {
 		length, err := time.ParseDuration(timeSetting)

@@ -17,16 +17,16 @@ var deck = []string{
 	"rob", "rob", "rob",
 }
 
-// injectFaults injects faults until the time is up or a promise is broken.
+// injectFaults injects faults until the time is up and the whole deck was played, or a promise is broken.
 func (s *storm) injectFaults(ctx context.Context) error {
 	var cards []string
 	end := time.Now().Add(s.lasts)
 	said := time.Now()
-	for time.Now().Before(end) && ctx.Err() == nil && len(s.ledger.broken()) == 0 {
+	for played := 0; (played < len(s.deck) || time.Now().Before(end)) && ctx.Err() == nil && len(s.ledger.broken()) == 0; played++ {
 		if time.Since(said) > 15*time.Second {
 			said = time.Now()
 			s.logf("seed %d: %d acknowledged, %d refused, %d written under leases; %v to go", s.seed,
-				s.ledger.count(reportDone), s.ledger.count(reportRefused), s.ledger.count(reportFence), time.Until(end).Round(time.Second))
+				s.ledger.count(reportDone), s.ledger.count(reportRefused), s.ledger.count(reportFence), max(0, time.Until(end)).Round(time.Second))
 		}
 		if len(cards) == 0 {
 			cards = append(cards, s.deck...)

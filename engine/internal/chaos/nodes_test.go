@@ -16,9 +16,16 @@ const (
 	nodesSeed = "MOTCUA_NODES_SEED" // a number
 )
 
-// short is the storm that is run every time.
+// short is a storm of less than half a minute.
 func short(t *testing.T, c *pgtest.Cluster, seed uint64) *storm {
 	return &storm{cluster: c, seed: seed, lasts: 25 * time.Second, lease: 2 * time.Second, longest: 5 * time.Second, cases: 150, deck: deck, victims: nodes, logf: t.Logf}
+}
+
+// once is the storm that is run every time. It plays the deck once.
+func once(t *testing.T, c *pgtest.Cluster, seed uint64) *storm {
+	s := short(t, c, seed)
+	s.lasts = 0
+	return s
 }
 
 // long is a storm for the one-hour run: default leases, and nodes paused for up to half
@@ -48,7 +55,7 @@ func seedOr(t *testing.T, other uint64) uint64 {
 func TestNodesKeepTheirPromises(t *testing.T) {
 	c := pgtest.OwnCluster(t)
 	seed := seedOr(t, rand.Uint64N(1_000_000))
-	make, end, again := short, time.Now(), ""
+	make, end, again := once, time.Now(), ""
 	if text := os.Getenv(nodesTime); text != "" {
 		d, err := time.ParseDuration(text)
 		if err != nil {

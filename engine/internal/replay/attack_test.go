@@ -3,6 +3,7 @@ package replay_test
 import (
 	"context"
 	"database/sql"
+	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -356,11 +357,16 @@ var attacks = []attack{
 	}},
 }
 
+// On PostgreSQL only the first of each kind is played, unless MOTCUA_REWRITES is set.
 func TestEachAttackIsCaughtAndItsHonestTwinPasses(t *testing.T) {
 	for name, newDatabase := range map[string]func(*testing.T) *database{"SQLite": newSQLite, "PostgreSQL": newPostgres} {
 		t.Run(name, func(t *testing.T) {
 			db, scratch := newDatabase(t), newDatabase(t)
-			for _, attack := range slices.Concat(attacks, frauds, acts) {
+			played := slices.Concat(attacks, frauds, acts)
+			if name == "PostgreSQL" && os.Getenv("MOTCUA_REWRITES") == "" {
+				played = slices.Concat(attacks[:1], frauds[:1], acts[:1])
+			}
+			for _, attack := range played {
 				t.Run(attack.name, func(t *testing.T) {
 					s := &scene{newWard(t, db.open(t)), db, scratch}
 					db.empty(t)

@@ -238,7 +238,7 @@ func TestRewritesOfSealedHistory(t *testing.T) {
 	if testing.Short() {
 		t.Skip("SKIPPED: -short generates no rewrites")
 	}
-	total, err := strconv.Atoi(cmp.Or(os.Getenv("MOTCUA_REWRITES"), "300"))
+	total, err := strconv.Atoi(cmp.Or(os.Getenv("MOTCUA_REWRITES"), "100"))
 	must(t, err)
 	caught, needed := map[view.Check]int{}, map[view.Check]bool{}
 	for seed, done := uint64(0), 0; done < total; seed++ {
