@@ -150,7 +150,10 @@ func (c *compiler) compileGuard(path string, g *Guard) {
 		c.fault("C19", path)
 		return
 	}
-	parsed, issues := c.guards.env().Parse(g.Source)
+	if c.guards.env == nil {
+		c.guards.env = newCELEnv(c.guards.def)
+	}
+	parsed, issues := c.guards.env.Parse(g.Source)
 	if issues.Err() != nil {
 		// Report only the first syntax error; the others follow from it.
 		c.fault("C18", path, describeCELError(issues.Errors()[0]))
@@ -161,7 +164,7 @@ func (c *compiler) compileGuard(path string, g *Guard) {
 	if w.faulty {
 		return
 	}
-	checked, issues := c.guards.env().Check(parsed)
+	checked, issues := c.guards.env.Check(parsed)
 	if issues.Err() != nil {
 		for _, e := range issues.Errors() {
 			c.fault("C18", path, describeCELError(e))
@@ -173,7 +176,7 @@ func (c *compiler) compileGuard(path string, g *Guard) {
 		c.fault("C18", path, "kết quả kiểu "+t+", không phải bool | the result is "+t+", not bool")
 		return
 	}
-	program, err := c.guards.env().Program(checked)
+	program, err := c.guards.env.Program(checked)
 	if err != nil {
 		c.fault("C18", path, err.Error())
 		return

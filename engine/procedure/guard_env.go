@@ -5,7 +5,6 @@ import (
 	"cel.dev/cel-go/common/env"
 	"cel.dev/cel-go/common/types"
 	"cel.dev/cel-go/common/types/ref"
-	"sync"
 
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -40,17 +39,14 @@ type operation struct {
 
 // guardEnv compiles the guards of one definition.
 type guardEnv struct {
-	env      func() *cel.Env // built for the first guard, because many procedures have none
+	env      *cel.Env // nil until the first guard, because many procedures have none
 	def      *Definition
 	compiled map[string]*Guard    // by source, so that equal guards are compiled once
 	titles   map[string]i18n.Text // see guardTitles
 }
 
 func newGuardEnv(d *Definition, children func(string) *Definition) *guardEnv {
-	return &guardEnv{
-		env: sync.OnceValue(func() *cel.Env { return newCELEnv(d) }),
-		def: d, compiled: map[string]*Guard{}, titles: guardTitles(d, children),
-	}
+	return &guardEnv{def: d, compiled: map[string]*Guard{}, titles: guardTitles(d, children)}
 }
 
 // newCELEnv declares the allowed operations and the names of a definition to CEL.

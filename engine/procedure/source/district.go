@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -127,13 +126,11 @@ func officerKeys(o *organisation.Officer) mapping {
 }
 
 // validEmail matches one bare address, which is safe in the header of a message.
-var validEmail = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^[A-Za-z0-9._%+'-]{1,64}@[A-Za-z0-9][A-Za-z0-9.-]{0,188}$`)
-})
+var validEmail = regexp.MustCompile(`^[A-Za-z0-9._%+'-]{1,64}@[A-Za-z0-9][A-Za-z0-9.-]{0,188}$`)
 
 func (r *reader) email(n *node, path string) string {
 	s := r.str(n, path, wantString)
-	if !validEmail().MatchString(s) && !r.hasFault(path, path) {
+	if !validEmail.MatchString(s) && !r.hasFault(path, path) {
 		r.fault("C04", path, excerpt(s), "địa chỉ thư điện tử, như my@phuong.gov.vn | an e-mail address, such as my@ward.example")
 	}
 	return s

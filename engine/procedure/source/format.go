@@ -4,7 +4,6 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
-	"sync"
 	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -90,12 +89,10 @@ func (f form) flow() string {
 }
 
 // needsNoQuotes matches texts that YAML reads as they stand, even inside brackets.
-var needsNoQuotes = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^[\pL\pN]([\pL\pN _|()./%@-]*[\pL\pN).%])?$`)
-})
+var needsNoQuotes = regexp.MustCompile(`^[\pL\pN]([\pL\pN _|()./%@-]*[\pL\pN).%])?$`)
 
 func scalar(s string) string {
-	if s == "" || needsNoQuotes().MatchString(s) && !isAmbiguous(s) && !isDecimal(s) {
+	if s == "" || needsNoQuotes.MatchString(s) && !isAmbiguous(s) && !isDecimal(s) {
 		return s
 	}
 	return inQuotes(s)

@@ -4,7 +4,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
@@ -119,7 +118,7 @@ func (r *related) find(name string) *procedure.Definition {
 		return d
 	}
 	r.definitions[name] = nil
-	if !validProcedureName().MatchString(name) {
+	if !validProcedureName.MatchString(name) {
 		return nil
 	}
 	switch p := r.lookup(name); {
@@ -134,9 +133,7 @@ func (r *related) find(name string) *procedure.Definition {
 
 // validProcedureName matches the names that may be looked up as procedures, and so may become
 // part of a file name.
-var validProcedureName = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^[a-z][a-z0-9-]{0,63}$`)
-})
+var validProcedureName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,63}$`)
 
 // One state and one move more than the language allows are read, so that Compile can report
 // that there are too many.
