@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/backup"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -103,6 +104,7 @@ func TestCasesAreFoundByTheCurrentValueOfASearchableField(t *testing.T) {
 	check(plot("Oak Road"), lane)
 	Must(t, c.RunOnce(ctx))
 	c.CheckAudit()
+	c.MustBackUp(backup.Options{}).CheckAudit()
 
 	Must(t, ErrOf(c.Store.Erase(ctx, "ward", uuid.MustParse(sign))))
 	if verdict, err := audit.Store(ctx, c.Store, nil); err == nil && verdict.OK {
@@ -123,4 +125,5 @@ func TestAMigrationMakesAFieldSearchableButAConfidentialCaseStaysHidden(t *testi
 		}
 	}
 	c.CheckAudit()
+	c.MustBackUp(backup.Options{}).CheckAudit()
 }

@@ -87,18 +87,22 @@ func (f *forgery) run(w *world, accepted []string) {
 	seed := fnv.New64a()
 	fmt.Fprint(seed, w.steps)
 	d := dice{rand.New(rand.NewPCG(seed.Sum64(), 0))}
-	passes := func() bool {
+	auditCopy := func() error {
 		st, err := newApp(address).OpenStore(w.ctx, address, cli.ReadOnly, false)
 		if err != nil {
-			return false
+			return err
 		}
 		defer st.Close()
 		verdict, err := audit.Sealed(w.ctx, st, nil, w.witness, procedures.Calendar)
-		verdict, _ = verdict.Accept(accepted...)
-		return err == nil && verdict.OK
+		if verdict, _ = verdict.Accept(accepted...); err != nil || verdict.OK {
+			return err
+		}
+		return fmt.Errorf("first discrepancy %+v, losses %+v", verdict.FirstDiscrepancy, verdict.Losses)
 	}
-	if f.cells > 1 && !passes() { // otherwise every change would seem to be caught
-		w.fail("the audit fails on an unchanged copy")
+	if f.cells > 1 { // otherwise every change would seem to be caught
+		if err := auditCopy(); err != nil {
+			w.fail("the audit fails on an unchanged copy: %v", err)
+		}
 	}
 	var honest map[string]string
 	columns := db.columns(w)
@@ -112,7 +116,7 @@ func (f *forgery) run(w *world, accepted []string) {
 		}
 		done, f.changed[column] = done+1, f.changed[column]+1
 		var shown map[string]string
-		if !c.isUnproved && passes() {
+		if !c.isUnproved && auditCopy() == nil {
 			shown = w.everythingShown(address)
 		}
 		if c.undo(); shown != nil && honest == nil {

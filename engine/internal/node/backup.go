@@ -327,7 +327,7 @@ type copiedChange struct {
 	entries    []store.Record
 	at         time.Time
 	hasCommand bool
-	hasPrivate bool // an entry commits to a private value
+	hasPrivate bool // an entry may have private values, including search values
 }
 
 // add appends the next entry of the log if it belongs to this change, and reports whether it did.
@@ -337,7 +337,7 @@ func (s *copiedChange) add(rec store.Record, e *casefile.Entry) bool {
 		return false
 	}
 	s.hasCommand = s.hasCommand || hasCommand
-	s.hasPrivate = s.hasPrivate || len(record.Commitments(e)) > 0
+	s.hasPrivate = s.hasPrivate || len(record.Commitments(e)) > 0 || record.MayHaveFieldSearchValues(e)
 	s.at = e.At
 	rec.Case, rec.Position = uuid.Nil, 0
 	s.entries = append(s.entries, rec)

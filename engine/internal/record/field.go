@@ -49,6 +49,9 @@ func EntrySearchValues(m *procedure.Machine, c *casefile.Case, e *casefile.Entry
 	return found
 }
 
+// MayHaveFieldSearchValues reports whether [EntrySearchValues] can return any for an entry, under some version.
+func MayHaveFieldSearchValues(e *casefile.Entry) bool { return len(e.Data) > 0 || e.Migration != nil }
+
 // IsFieldSearchValue reports whether p is one of the [FieldSearchValues].
 func IsFieldSearchValue(p store.PrivateValue) bool {
 	return slices.ContainsFunc([]string{fieldWordsMark, fieldExactMark}, func(mark string) bool { return strings.HasPrefix(p.Name, store.SearchPrefix+mark) })
