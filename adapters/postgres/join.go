@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
+	"database/sql/driver"
 	"errors"
 	"fmt"
 
@@ -25,8 +26,9 @@ func (s *Store) CheckJoin() error {
 }
 
 // CommitWith implements [store.Joiner]. first has the role and the time zone of the program's own connections, and
-// must change settings only with SET LOCAL. It runs before the district is locked, so it holds up no other case. Such
-// transactions take at most half of the store's connections.
+// should change settings only with SET LOCAL: the store restores just the role, the search path, the time zone and its own
+// settings. It runs before the district is locked, so it holds up no other case. Such transactions take at most half of
+// the store's connections.
 func (s *Store) CommitWith(ctx context.Context, c store.Change, first func(context.Context, *sql.Tx) error) (out store.Outcome, err error) {
 	if s.readOnly {
 		return out, store.ErrReadOnly
@@ -63,9 +65,11 @@ func (s *Store) transactWith(ctx context.Context, batch []pending, first func(co
 		return nil, err
 	}
 	defer conn.Close()
-	var asProgram string
+	var asProgram, afterProgram string
 	if err := conn.Raw(func(raw any) error {
-		asProgram = raw.(*borrowedConn).setAsLent("local", "role", "TimeZone")
+		c := raw.(*borrowedConn)
+		asProgram = c.setAsLent(true, "role", "TimeZone")
+		afterProgram = fmt.Sprintf(sqlAfterProgram, c.setAsLent(false, "role", "search_path"), s.connector.setup)
 		return nil
 	}); err != nil {
 		return nil, err
@@ -79,7 +83,11 @@ func (s *Store) transactWith(ctx context.Context, batch []pending, first func(co
 	if _, err := t.ExecContext(ctx, asProgram); err != nil {
 		return nil, err
 	}
-	if err := sqlstore.RunProgram(ctx, t, first, sqlAfterProgram, isLost, abort); err != nil {
+	if err := sqlstore.RunProgram(ctx, t, first, afterProgram, isLost, abort); err != nil {
+		if failure, ok := err.(*store.ProgramError); ok && errors.Is(failure.Err, store.ErrTxUnusable) {
+			abort()
+			_ = conn.Raw(func(any) error { return driver.ErrBadConn }) // it may have committed a setting, which giving the connection back restores
+		}
 		return nil, err
 	}
 	if err := t.QueryRowContext(ctx, s.ifSameTables(sqlCommit), commitArgs(batch)...).Scan(&result); err != nil || len(result) == 0 || result[0] != kindWon {

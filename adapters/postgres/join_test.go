@@ -285,6 +285,13 @@ var joinCases = []struct {
 			return err
 		})
 	}},
+	{name: "it changes its session", onlyPostgres: true, calls: 3, rows: 1, state: "paid", do: func(a, _ shop, ref string) error {
+		const change = `set search_path = nowhere; set role pg_monitor; set timezone = 'Asia/Tokyo'`
+		if err := a.pay(a.open(), run(change+"; commit")); !errors.Is(err, engine.ErrInvalid) {
+			return fmt.Errorf("its own commit gave %v", err)
+		}
+		return cmp.Or(a.pay(a.open(), run(change)), a.pay(ref, nil))
+	}},
 	{name: "accepted after all that", calls: 1, rows: 1, state: "paid", do: func(a, _ shop, ref string) error { return a.pay(ref, nil) }},
 }
 

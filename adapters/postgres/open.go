@@ -51,7 +51,8 @@ type Config struct {
 	// false.
 	Virtual bool
 	// Conns is the size of the store's pool; 0 means 16, but at most half of what DB allows. The limit of a pgxpool
-	// does not show in the DB that wraps it, so for a DB of pgx without a limit 0 means 2.
+	// does not show in the DB that wraps it, so for a DB of pgx without a limit 0 means 2. DB must allow two more
+	// connections than Conns. A call that gets none from it within five seconds fails with ErrUnavailable.
 	Conns int
 	// Unsafe accepts a server with unsafe settings, which [Store.Refused] then lists.
 	Unsafe bool

@@ -25,6 +25,10 @@ import (
 // to follow a new life of the server.
 const spareConns = 2
 
+// borrowTimeout bounds the wait for a connection of a program's pool. If that pool is smaller than Config.Conns, the store
+// may itself hold all its connections, and would wait until they expire.
+const borrowTimeout = 5 * time.Second
+
 // checkPool returns an ErrInvalid if the store cannot work with Config.DB.
 func (c Config) checkPool() error {
 	switch most := c.DB.Stats().MaxOpenConnections; {
@@ -70,8 +74,13 @@ func (l lender) Driver() driver.Driver { return l.pool.Driver() }
 // Connect implements [driver.Connector]. Package sql lends a driver's connection only for the time of
 // a call, so that call lasts until the connection is closed.
 func (l lender) Connect(ctx context.Context) (driver.Conn, error) {
-	conn, err := l.pool.Conn(ctx)
-	if err != nil {
+	limited, cancel := context.WithTimeout(ctx, borrowTimeout)
+	defer cancel()
+	conn, err := l.pool.Conn(limited)
+	if err != nil && limited.Err() != nil && ctx.Err() == nil { // it counts as lost, so the store gives its idle connections back
+		return nil, fmt.Errorf("%w: Config.DB gave no connection within %s; if the server is up, let that pool have at least Config.Conns + %d connections, or lower Config.Conns",
+			store.ErrUnavailable, borrowTimeout, spareConns)
+	} else if err != nil {
 		return nil, err
 	}
 	lent, returned, ended := make(chan *borrowedConn), make(chan struct{}), make(chan error, 1)
@@ -90,7 +99,7 @@ func (l lender) Connect(ctx context.Context) (driver.Conn, error) {
 			// The pool closes it, but the driver may keep the session in a pool of its own, as pgxpool does.
 			ctx, cancel := context.WithTimeout(context.Background(), lockTimeout)
 			defer cancel()
-			_, _ = c.ExecContext(ctx, c.setAsLent("session", slices.Collect(maps.Keys(c.lentWith))...), nil) // fails only if the session is lost
+			_, _ = c.ExecContext(ctx, c.setAsLent(false, slices.Collect(maps.Keys(c.lentWith))...), nil) // fails only if the session is lost
 			return driver.ErrBadConn
 		})
 		_ = conn.Close()
@@ -127,7 +136,7 @@ func isValid(c usableConn) bool {
 // borrowedConn is a connection of a program's own pool.
 type borrowedConn struct {
 	usableConn
-	lentWith facts // the settings that the store changes, as the program had them
+	lentWith facts // the settings that the store changes or restores, as the program had them
 	isAtomic bool  // it has begun the transaction of [Store.Atomically]
 	returned chan<- struct{}
 	ended    <-chan error
@@ -154,11 +163,11 @@ func (c *borrowedConn) ResetSession(ctx context.Context) error {
 	return c.usableConn.ResetSession(ctx)
 }
 
-// setAsLent returns the statements that give settings the values that the program had. scope is "session" or "local".
-func (c *borrowedConn) setAsLent(scope string, names ...string) string {
+// setAsLent returns the statements that give settings the values that the program had. If isLocal, they last for the transaction.
+func (c *borrowedConn) setAsLent(isLocal bool, names ...string) string {
 	var statements strings.Builder
 	for _, name := range names {
-		fmt.Fprintf(&statements, "set %s %s = %s;", scope, name, pq.QuoteLiteral(c.lentWith[name]))
+		fmt.Fprintf(&statements, "select pg_catalog.set_config('%s', %s, %t);", name, pq.QuoteLiteral(c.lentWith[name]), isLocal) // SET would quote a list as one name
 	}
 	return statements.String()
 }

@@ -100,6 +100,33 @@ func TestAProgramGetsItsPgxpoolBackAsItWas(t *testing.T) {
 	}
 }
 
+func TestAPgxpoolThatIsTooSmallHoldsNoCommitForLong(t *testing.T) {
+	t.Parallel()
+	pool, err := pgxpool.New(ctx, pgtest.Start(t)+"&pool_max_conns=4")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer pool.Close()
+	s, err := Open(ctx, Config{DB: stdlib.OpenDBFromPool(pool), Mode: Create, Conns: 8})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	for range 4 {
+		conn, err := s.db.Conn(ctx)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close()
+	}
+	limited, cancel := context.WithTimeout(ctx, 4*borrowTimeout)
+	defer cancel()
+	_, err = s.CommitWith(limited, move("d1", uuid.Must(uuid.NewV7()), 0), func(context.Context, *sql.Tx) error { return nil })
+	if !errors.Is(err, store.ErrUnavailable) || !strings.Contains(err.Error(), "Config.Conns") {
+		t.Errorf("the error is %v", err)
+	}
+}
+
 func TestAProgramIsWarnedIfItsTablesWouldLandInOurSchema(t *testing.T) {
 	address := address(fresh(t, false))
 	var log strings.Builder

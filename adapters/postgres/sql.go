@@ -47,11 +47,12 @@ const (
 	sqlActAsOwner = `select set_config('role', pg_get_userbyid(nspowner), true) from pg_namespace where nspname = 'motcua'`
 
 	// The settings that the store changes on a connection of a program's pool.
-	sqlLentSettings = `select name, current_setting(name) from unnest(array['role', 'TimeZone', 'lock_timeout', 'statement_timeout',
+	sqlLentSettings = `select name, current_setting(name) from unnest(array['role', 'search_path', 'TimeZone', 'lock_timeout', 'statement_timeout',
 		'idle_in_transaction_session_timeout', 'jit']) name`
 	sqlCreatesInSchema = `select coalesce(current_schema() = 'motcua', false)`
 	// A program's deferred constraints are checked before the district is locked, because they may wait for other locks.
-	sqlAfterProgram = `set constraints all immediate; set local role motcua_app; set local timezone = 'UTC'`
+	// The parameters restore the settings of the session, in case the program has changed them without LOCAL.
+	sqlAfterProgram = `set constraints all immediate; %s %s; set timezone = 'UTC'; set local role motcua_app`
 
 	sqlSchema = `select pg_has_role(nspowner, 'usage') as owner, to_regclass('motcua.goose_db_version') is not null as begun,
 			exists (select from pg_class c where c.relnamespace = n.oid) as used
