@@ -2,6 +2,8 @@ package engine
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -22,7 +24,8 @@ type Query struct {
 	Text string
 	Mine string
 	// Values selects the cases in which each named field has exactly that value now, written as [Command.Values] takes it
-	// in its plainest form: "2026-03-02", "1500", "true". Only a field that is declared with search: true matches.
+	// in its plainest form: "2026-03-02", "1500", "true". Only a field that is declared with search: true matches. A name
+	// that no version of Procedure, or of any procedure, declares so is an ErrInvalid.
 	Values map[string]string
 	// IDs, unless nil, selects cases by id and external cases by code. It overrides Text.
 	IDs []string
@@ -144,7 +147,13 @@ func (c *call) resolveQuery(ctx context.Context, q *Query) (district string, err
 	if err != nil {
 		return "", err
 	}
-	return district, c.ResolveFilters(ctx, district, &q.Procedure, &q.State, &q.Unit, &q.Officer)
+	err = c.ResolveFilters(ctx, district, &q.Procedure, &q.State, &q.Unit, &q.Officer)
+	for _, field := range slices.Sorted(maps.Keys(q.Values)) {
+		if err == nil {
+			err = c.checkSearchable(ctx, q.Procedure, field)
+		}
+	}
+	return district, err
 }
 
 // page returns the cases of one page, and the cursor of the next or "".

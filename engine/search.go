@@ -134,6 +134,27 @@ func (l *lister) matchesText(ctx context.Context, item *listItem) (bool, error) 
 	return slices.ContainsFunc(slices.DeleteFunc(private, record.IsFieldSearchValue), l.search.Matches), tenant.Wrap(err)
 }
 
+// checkSearchable returns an ErrInvalid unless a version of a procedure, or for "" of any, makes a field searchable.
+func (c *call) checkSearchable(ctx context.Context, procedure, field string) error {
+	candidates, err := c.node.Machines.Mentioning(ctx, "search", field, procedure) // compiling a whole catalogue takes seconds
+	if err != nil {
+		return tenant.Wrap(err)
+	}
+	for _, identity := range slices.Backward(candidates) {
+		m, err := c.node.Machines.Get(ctx, identity)
+		if err != nil {
+			return tenant.Wrap(err)
+		}
+		if f := m.Field(field); f != nil && f.Search && (procedure == "" || m.Name == procedure) {
+			return nil
+		}
+	}
+	return &Error{
+		Kind: ErrInvalid, Message: i18n.Textf("không tìm được hồ sơ theo trường «%s»", "cases cannot be found by the field «%s»", field),
+		Hint: i18n.T("nêu tên một trường mà thủ tục khai báo với search: true", "name a field that the procedure declares with search: true"),
+	}
+}
+
 // matchesValues reports whether a case has all of Query.Values now.
 func (l *lister) matchesValues(item *listItem) bool {
 	for name, value := range l.q.Values {

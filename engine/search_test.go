@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -95,7 +96,11 @@ func TestCasesAreFoundByTheCurrentValueOfASearchableField(t *testing.T) {
 	check(plot("Elm Lane"), lane)
 	check(plot("elm lane"))
 	check(plot("§"), sign)
-	check(engine.Query{Values: map[string]string{"plot": "§", "size": PermitOpening("").Values["size"]}}) // size is not searchable
+	for _, field := range []string{"size", "plott", "plo", ""} {
+		if _, err := c.Cases(ctx, engine.Query{Values: map[string]string{"plot": "§", field: "1"}}); !errors.Is(err, engine.ErrInvalid) {
+			t.Errorf("a search by the field %q: %v", field, err)
+		}
+	}
 
 	Must(t, ErrOf(c.Do(ctx, lane, engine.Command{Event: engine.Correct, Actor: "an", Values: map[string]string{"plot": "Oak Road", engine.Reason: "misread"}})))
 	check(engine.Query{Text: "elm la"}, laneEnd)

@@ -163,14 +163,14 @@ func TestCasesMigrateWithAMapOfStatesAndAreFoundByAValue(t *testing.T) {
 		t.Errorf("the migration is %+v", migration)
 	}
 
-	for query, isFound := range map[string]bool{"value=copies=2&state=check": true, "value=copies=20": false, "value=copies=2&value=requester=x": false} {
+	for query, isFound := range map[string]bool{"value=copies=2&state=check": true, "value=copies=20": false} {
 		var list view.Cases
 		w.send(t, "xa-a/an", http.MethodGet, "/api/v1/cases?"+query, "").expect(http.StatusOK, &list)
 		if len(list.Cases) > 0 != isFound || isFound && list.Cases[0].ID != opened.Case.ID {
 			t.Errorf("%s finds %+v", query, list.Cases)
 		}
 	}
-	for _, query := range []string{"value=copies", "value=copies=1&value=copies=2", "state=check&state=sign"} {
+	for _, query := range []string{"value=copies", "value=copies=1&value=copies=2", "value=copies=2&value=requester=x", "state=check&state=sign"} {
 		w.send(t, "xa-a/an", http.MethodGet, "/api/v1/cases?"+query, "").expect(http.StatusUnprocessableEntity)
 	}
 }

@@ -90,11 +90,11 @@ func (m *Machines) Source(ctx context.Context, identity string) ([]byte, error) 
 	return nil, err
 }
 
-// Mentioning returns the identities whose files contain a word. It compiles none.
-func (m *Machines) Mentioning(ctx context.Context, word string) (identities []string, err error) {
+// Mentioning returns the identities whose files contain all the words. It compiles none.
+func (m *Machines) Mentioning(ctx context.Context, words ...string) (identities []string, err error) {
 	all, err := m.definitions(ctx)
 	for _, d := range all {
-		if bytes.Contains(d.Source, []byte(word)) {
+		if !slices.ContainsFunc(words, func(word string) bool { return !bytes.Contains(d.Source, []byte(word)) }) {
 			identities = append(identities, d.Identity)
 		}
 	}
