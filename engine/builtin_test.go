@@ -3,6 +3,7 @@ package engine_test
 import (
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -56,7 +57,7 @@ func TestBuiltinsCanBeSwitchedOff(t *testing.T) {
 		t.Errorf("an earlier receipt is a correction too: %v", err)
 	}
 	c.CheckAudit()
-	if _, err := engine.Open(ctx, engine.Config{Store: s, Builtins: []string{"undo"}}); !errors.Is(err, engine.ErrInvalid) {
+	if _, err := engine.Open(ctx, engine.Config{Store: s, Builtins: []string{"undo"}}); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), engine.TakeBack) {
 		t.Errorf("an unknown name: %v", err)
 	}
 }

@@ -7,8 +7,10 @@ import (
 	"io"
 	"io/fs"
 	"log/slog"
+	"maps"
 	"reflect"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -187,7 +189,8 @@ func (c Config) validate(filesErr error) error {
 	check(c.Poll < 0, negativeVI, negativeEN, "Poll")
 	check(c.Lease < 0, negativeVI, negativeEN, "Lease")
 	for _, event := range c.Builtins {
-		check(casefile.BuiltinTitles[event].IsZero(), "«%s» trong Config.Builtins không phải lệnh có sẵn", "«%s» in Config.Builtins is not a built-in event", event)
+		check(casefile.BuiltinTitles[event].IsZero(), "«%s» trong Config.Builtins không phải lệnh có sẵn; các lệnh có sẵn: %s", "«%s» in Config.Builtins is not a built-in event; those are: %s",
+			event, strings.Join(slices.Sorted(maps.Keys(casefile.BuiltinTitles)), ", "))
 	}
 	for i, d := range c.Definitions {
 		check(d == nil, "Definitions[%d] là nil", "Definitions[%d] is nil", i)

@@ -84,4 +84,14 @@ func TestRefusalsHaveTheirArguments(t *testing.T) {
 			t.Errorf("%s: %+v, want %s", try.cmd.Event, refused.Detail, try.want)
 		}
 	}
+	c.MustDo(id, engine.Claim, "chi", late)
+	for _, try := range [][3]string{
+		{"sign", "an", "holder"}, {engine.Claim, "an", "holder"}, {engine.Assign, "an", "head"},
+		{engine.ReceivedEarlier, "chi", "receiver"},
+	} {
+		refused, ok := errors.AsType[*engine.RefusedError](ErrOf(c.Do(t.Context(), id, engine.Command{Event: try[0], Actor: try[1], At: late})))
+		if !ok || refused.Detail.Args["by"] != try[2] || refused.Detail.Args["officer"] != "chi" {
+			t.Errorf("%s on a claimed case: %+v", try[0], refused)
+		}
+	}
 }

@@ -229,6 +229,11 @@ func migrateAndCheck(c *City, from, to int) view.Migration {
 			t.Errorf("before its migration, case %s had version %d", f.ID, then.Version)
 		}
 	}
+	for _, r := range doc.Reasons {
+		if r.Code == "" || r.Code == "not_migrated" || !slices.ContainsFunc(doc.Cases, func(x view.MigrationCase) bool { return x.Code == r.Code }) {
+			t.Errorf("the reason %q has the code %q", r.Reason, r.Code)
+		}
+	}
 	if again := migrate(c, from, to, true); again.Migrated > 0 || again.Stayed != doc.Stayed {
 		t.Errorf("a repeat:\n%s", render.Text(again, "en"))
 	}

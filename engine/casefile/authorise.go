@@ -66,7 +66,7 @@ func (d *decider) findPrincipal(now time.Time, passes func(person string) bool) 
 // refuseActor returns the refusal for an actor whom the by list does not include.
 func (d *decider) refuseActor(by []string) error {
 	if actor := d.cmd.Actor; d.cmd.For == "" && isOfficer(actor) && !d.view.IsServing(actor) {
-		return d.refuseWithNames(CodeNotYours, textNotServing(actor))
+		return withArg(d.refuseWithNames(CodeNotYours, textNotServing(actor)), "by", strings.Join(by, ","))
 	}
 	return withArg(d.refuse(CodeNotYours, textNotYours(d.m, by)), "by", strings.Join(by, ","))
 }
@@ -115,7 +115,7 @@ func (d *decider) checkRestrictions(mv *procedure.Move, whom string) error {
 		return d.refuse(CodeSeparation, textUnwitnessed)
 	}
 	if d.cmd.Tasks != nil && d.cmd.Actor == Program && !slices.Contains(d.cmd.Tasks, d.c.Task(d.m)) {
-		return d.refuse(CodeNotYours, textOtherTask)
+		return withArg(d.refuse(CodeNotYours, textOtherTask), "by", strings.Join(mv.By, ","))
 	}
 	for _, a := range d.c.fold.actions {
 		mine := a.person == d.cmd.Actor || whom != "" && a.person == whom
@@ -149,7 +149,7 @@ func (d *decider) authoriseBuiltin(now time.Time) (string, error) {
 	switch d.cmd.Event {
 	case EventClaim:
 		if h.Officer != "" {
-			return "", withArg(d.refuseWithNames(CodeNotYours, textClaimed(h.Officer)), "officer", h.Officer)
+			return "", d.refuseWithNames(CodeNotYours, textClaimed(h.Officer))
 		}
 		return d.authorise(byHolder, now)
 	case EventRelease:

@@ -138,16 +138,12 @@ func correctionOptions(m *procedure.Machine, c *Case) (list []Option) {
 	if !c.Started() {
 		return nil
 	}
-	add := func(event string, by []string, needs []procedure.Need) {
-		list = append(list, Option{Event: event, Title: BuiltinTitles[event], By: by, Needs: needs})
-	}
 	if c.Pending != nil {
-		add(EventConfirm, []string{ByHead}, builtinNeeds(EventConfirm))
-		add(EventDecline, []string{ByHead}, builtinNeeds(EventDecline))
+		list = append(list, builtinOption(EventConfirm), builtinOption(EventDecline))
 	}
 	for _, event := range correctionEvents {
 		if rule := ruleOf(event); rule.check(c).IsZero() && (event != EventCorrect || hasOwnValues(m, c)) {
-			add(event, rule.by, rule.allNeeds(m, c))
+			list = append(list, Option{Event: event, Title: BuiltinTitles[event], By: rule.by, Needs: rule.allNeeds(m, c)})
 		}
 	}
 	return list

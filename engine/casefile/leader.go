@@ -278,16 +278,7 @@ func supervisionOptions(m *procedure.Machine, org *organisation.Timeline, c *Cas
 		if _, err := d.authoriseSupervision(now); err != nil {
 			continue
 		}
-		by := []string{ByLeader}
-		switch event {
-		case EventExplain:
-			by = []string{ByRespondent}
-		case EventAdmit:
-			by = []string{ByReader}
-		case EventExclude:
-			by = []string{ByReceiver, procedure.ByHolder}
-		}
-		list = append(list, Option{Event: event, Title: BuiltinTitles[event], By: by, Needs: builtinNeeds(event)})
+		list = append(list, builtinOption(event))
 	}
 	return list
 }

@@ -75,16 +75,16 @@ func (d *decider) migrate(now time.Time) error {
 		return d.refuseMissing(procedure.NeedReason)
 	}
 	if d.view.Version(r.To.Name) != r.To.Version {
-		return d.refuse(CodeNotMigrated, textNotInForce(r.To.Version))
+		return d.refuseMigration("not_in_force", textNotInForce(r.To.Version))
 	}
 	if why := CheckStateMap(d.m, r.To, r.States); !why.IsZero() {
-		return d.refuse(CodeNotMigrated, why)
+		return d.refuseMigration("state_map", why)
 	}
 	renamed := d.fork() // every check and count runs under the new names
 	renamed.m = d.m.WithStatesRenamed(r.States.Rename)
 	renamed.c.renameStates(r.States)
-	if why := renamed.obstacle(r.To); !why.IsZero() {
-		return d.refuse(CodeNotMigrated, why)
+	if obstacle, why := renamed.obstacle(r.To); obstacle != "" {
+		return d.refuseMigration(obstacle, why)
 	}
 	e := d.draft(now, Migrated)
 	e.Command, e.Digest, e.Channel, e.Reason = d.cmd.ID, d.cmd.Digest, d.cmd.Channel, reason
@@ -172,7 +172,7 @@ func (d *decider) migrateLimit(t *Timer, was *decider) (TimerChange, error) {
 	case next == old:
 		return change, nil
 	case next.Unit == 0 || old.Until != "" || isExtended && next.Unit != old.Unit:
-		return kept, d.refuse(CodeNotMigrated, textOtherKindOfLimit(d.timerTitle(t.Name)))
+		return kept, d.refuseMigration("clock", textOtherKindOfLimit(d.timerTitle(t.Name)))
 	}
 	change.Limit = next
 	change.Limit.N += t.Limit.N - old.N
@@ -239,11 +239,11 @@ func (d *decider) checkNothingFollows(e *Entry, to *procedure.Machine) error {
 	case err != nil || next.rank == rankNone || next.at.After(e.At):
 		return err
 	case next.timer != nil:
-		return d.refuse(CodeNotMigrated, textNewDuePassed(trial.timerTitle(next.name)))
+		return d.refuseMigration("due_passed", textNewDuePassed(trial.timerTitle(next.name)))
 	case next.move != nil:
-		return d.refuse(CodeNotMigrated, textMovesAtOnce(next.move.Title))
+		return d.refuseMigration("moves_at_once", textMovesAtOnce(next.move.Title))
 	}
-	return d.refuse(CodeNotMigrated, textWaitIsOver)
+	return d.refuseMigration("moves_at_once", textWaitIsOver)
 }
 
 // baseLimit returns the limit of a timer without its extensions, or zero if it has none.

@@ -1,29 +1,44 @@
 package casefile
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// obstacle returns why the case must stay on its version, whatever its timers, or the zero text.
-func (d *decider) obstacle(to *procedure.Machine) i18n.Text {
+// obstacle returns the code and the text of why the case must stay on its version, whatever its timers, or "".
+func (d *decider) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
 	c := d.c
 	switch {
 	case to.Confidential != d.m.Confidential || to.Confidential && !slices.Equal(to.Open.By, d.m.Open.By):
-		return textOtherReaders
+		return "other_readers", textOtherReaders
 	case c.Suspended():
-		return textIsSuspended
+		return "suspended", textIsSuspended
 	case slices.ContainsFunc(c.Children, func(ch Child) bool { return ch.Open() && !ch.IsDropped }):
-		return textOpenChild
+		return "open_child", textOpenChild
 	case c.Pending != nil:
-		return textAwaitsHead
+		return "pending", textAwaitsHead
 	case c.Supplied:
-		return textWaitIsOver
+		return "moves_at_once", textWaitIsOver
 	}
-	return cmp.Or(d.stepObstacle(to), d.pastObstacle(to), d.futureObstacle(to), d.clockObstacle(to), d.dataObstacle(to), d.moveObstacle(to))
+	for _, check := range []struct {
+		code string
+		find func(*procedure.Machine) i18n.Text
+	}{
+		{"current_step", d.stepObstacle}, {"earlier_step", d.pastObstacle}, {"later_step", d.futureObstacle},
+		{"clock", d.clockObstacle}, {"data", d.dataObstacle}, {"move", d.moveObstacle},
+	} {
+		if why := check.find(to); !why.IsZero() {
+			return check.code, why
+		}
+	}
+	return "", why
+}
+
+// refuseMigration refuses to migrate the case because of an obstacle.
+func (d *decider) refuseMigration(obstacle string, why i18n.Text) error {
+	return withArg(d.refuse(CodeNotMigrated, why), "obstacle", obstacle)
 }
 
 // stepObstacle requires the case's state to be the same step in both versions. That step cannot be waived,

@@ -50,12 +50,39 @@ const (
 	ByRespondent = "respondent"
 )
 
+// builtinBy returns Option.By of a built-in event. It is nil for a resumption, whose actors the procedure names.
+func builtinBy(event string) []string {
+	switch event {
+	case EventClaim, EventRelease, EventHandBack, EventForward:
+		return []string{procedure.ByHolder}
+	case EventAssign, EventErase, EventConfirm, EventDecline:
+		return []string{ByHead}
+	case EventTakeBack:
+		return []string{ByMaker}
+	case EventNote:
+		return []string{ByOfficer, procedure.ByApplicant}
+	case EventRemind, EventAsk, EventAcceptAnswer, EventReturnAnswer:
+		return []string{ByLeader}
+	case EventAnswer, EventExplain:
+		return []string{ByRespondent}
+	case EventAdmit:
+		return []string{ByReader}
+	case EventExclude:
+		return []string{ByReceiver, procedure.ByHolder}
+	case EventCorrect, EventVoid, EventReopen, EventReceivedEarlier:
+		return ruleOf(event).by
+	}
+	return nil
+}
+
+func builtinOption(event string) Option {
+	return Option{Event: event, Title: BuiltinTitles[event], By: builtinBy(event), Needs: builtinNeeds(event)}
+}
+
 // Options lists what anybody can do to a case: the moves of its state, then the built-in events.
 // Only [Forms] offers corrections.
 func Options(m *procedure.Machine, org *organisation.View, c *Case, now time.Time) (list []Option) {
-	builtin := func(event string, by ...string) {
-		list = append(list, Option{Event: event, Title: BuiltinTitles[event], By: by, Needs: builtinNeeds(event)})
-	}
+	builtin := func(event string) { list = append(list, builtinOption(event)) }
 	switch {
 	case !c.Started():
 		return []Option{optionOf(m.Open)}
@@ -63,11 +90,12 @@ func Options(m *procedure.Machine, org *organisation.View, c *Case, now time.Tim
 		return nil
 	case c.Suspended():
 		if c.mayTakeBack(now) {
-			builtin(EventTakeBack, ByMaker)
+			builtin(EventTakeBack)
 		}
-		builtin(EventNote, ByOfficer, procedure.ByApplicant)
-		builtin(EventResume, m.State(c.State).Move(c.Suspension.Event).By...)
-		return list
+		builtin(EventNote)
+		resume := builtinOption(EventResume)
+		resume.By = m.State(c.State).Move(c.Suspension.Event).By
+		return append(list, resume)
 	}
 	state := m.State(c.State)
 	for _, mv := range state.Moves {
@@ -76,21 +104,21 @@ func Options(m *procedure.Machine, org *organisation.View, c *Case, now time.Tim
 		}
 	}
 	if c.mayTakeBack(now) {
-		builtin(EventTakeBack, ByMaker)
+		builtin(EventTakeBack)
 	}
 	if c.Holder.Officer == "" {
-		builtin(EventClaim, procedure.ByHolder)
+		builtin(EventClaim)
 	} else {
-		builtin(EventRelease, procedure.ByHolder)
+		builtin(EventRelease)
 	}
-	builtin(EventAssign, ByHead)
+	builtin(EventAssign)
 	if c.Supplied {
-		builtin(EventHandBack, procedure.ByHolder)
+		builtin(EventHandBack)
 	}
 	if len(forwardTargets(m, org, state, c)) > 0 {
-		builtin(EventForward, procedure.ByHolder)
+		builtin(EventForward)
 	}
-	builtin(EventNote, ByOfficer, procedure.ByApplicant)
+	builtin(EventNote)
 	return list
 }
 

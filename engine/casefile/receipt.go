@@ -123,7 +123,7 @@ func (d *decider) emitAndMigrate(e *Entry) error {
 	}
 	err := d.migrateForReceipt(to, by, now)
 	if r, isRefused := errors.AsType[*Refusal](err); isRefused {
-		return d.refuse(CodeNotMigrated, textOtherVersionThen(to.Version, r.Reason))
+		return d.refuseMigration(r.Args["obstacle"], textOtherVersionThen(to.Version, r.Reason))
 	}
 	return err
 }
@@ -132,10 +132,10 @@ func (d *decider) emitAndMigrate(e *Entry) error {
 // dues change too, and the case may turn out to be overdue.
 func (d *decider) migrateForReceipt(to *procedure.Machine, by string, now time.Time) error {
 	if d.setView(now); to.Version == d.m.Version || !slices.Contains(d.org.VersionsBefore(d.m.Name, now), to.Version) || to.Name != d.m.Name {
-		return d.refuse(CodeNotMigrated, textNeverRan)
+		return d.refuseMigration("not_in_force", textNeverRan)
 	}
-	if why := d.obstacle(to); !why.IsZero() {
-		return d.refuse(CodeNotMigrated, why)
+	if obstacle, why := d.obstacle(to); obstacle != "" {
+		return d.refuseMigration(obstacle, why)
 	}
 	from := d.m
 	d.m = to

@@ -3,6 +3,7 @@ package casefile
 import (
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -45,7 +46,7 @@ const (
 var RefusalArgs = map[Code][]string{
 	CodeClosed: {"outcome"}, CodeStale: {"seq"}, CodeNoSuchMove: {"state"}, CodeFinal: {"until"}, CodeNotYours: {"by", "officer"},
 	CodeAway: {"until"}, CodeSeparation: {"officer"}, CodeAtMost: {"limit"}, CodeNeeds: {"problem"}, CodeClock: {"limit", "nearest"},
-	CodeGuard: {"condition", "text"}, CodeNameTheUnit: {"role"}, CodeLoopPolicy: {"limit", "text"},
+	CodeGuard: {"condition", "text"}, CodeNameTheUnit: {"role"}, CodeLoopPolicy: {"limit", "text"}, CodeNotMigrated: {"obstacle"},
 }
 
 // Refusal tells why a command was not accepted and what the actor can do instead. It is
@@ -102,6 +103,11 @@ func (d *decider) refuse(code Code, reason i18n.Text, names ...string) error {
 		r.Args = map[string]string{"seq": strconv.FormatInt(d.c.Seq, 10)}
 	case CodeNoSuchMove:
 		r.Args = map[string]string{"state": d.c.State}
+	case CodeNotYours:
+		r.Args = map[string]string{"by": strings.Join(builtinBy(r.Event), ",")}
+		if d.cmd != nil && isOfficer(d.cmd.Actor) && d.isOpenTo(d.cmd.Actor) {
+			r.Args["officer"] = d.c.Holder.Officer
+		}
 	}
 	for _, name := range names {
 		title := d.titleOf(name)

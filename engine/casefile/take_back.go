@@ -131,7 +131,7 @@ func (d *decider) authoriseTakeBack() (string, error) {
 		return "", withArg(d.refuseWithNames(CodeNotYours, textNotMaker(last.actor)), "officer", last.actor)
 	}
 	if last.actor != Applicant && !d.view.IsServing(last.actor) {
-		return "", d.refuseWithNames(CodeNotYours, textNotServing(last.actor))
+		return "", withArg(d.refuseWithNames(CodeNotYours, textNotServing(last.actor)), "officer", last.actor)
 	}
 	if then := d.org.At(last.at); lostARole(then, d.view, last.actor) || lostARole(then, d.view, last.principal) {
 		return "", d.refuse(CodeFinal, textReorganised)

@@ -32,6 +32,7 @@ type WaivedStep struct {
 
 // MigrationReason counts the cases that stay on their version for one reason.
 type MigrationReason struct {
+	Code   string `json:"code"`   // the obstacle of the refusal not_migrated, such as "open_child", or else the code of the refusal
 	Reason string `json:"reason"` // in a sentence
 	Cases  int    `json:"cases"`  // how many
 }
@@ -49,6 +50,8 @@ type MigrationCase struct {
 	DueBefore  *time.Time `json:"due_before"`  // its earliest running due date under the old version; null if it has none
 	DueAfter   *time.Time `json:"due_after"`   // its earliest running due date under the new version
 	Reason     *string    `json:"reason"`      // why it stays; null if it migrates
+	// Code is the code of Reason, as in the migration's reasons. It is omitted if the case migrates.
+	Code string `json:"code,omitempty"`
 	// Dues says in words how each running limit moves or, if none moves, what the due date remains.
 	Dues []string `json:"dues"`
 }

@@ -80,6 +80,22 @@ func TestTheReferenceListsEveryRefusal(t *testing.T) {
 	}
 }
 
+func TestTheReferenceListsEveryBuiltinAndObstacle(t *testing.T) {
+	source := readAll(t, "../casefile/*.go")
+	for heading, names := range map[string][]string{
+		"Built-in commands": slices.Collect(maps.Keys(casefile.BuiltinTitles)),
+		"Obstacles to a migration": slices.Concat(matches(`refuseMigration\("(\w+)"`, source),
+			matches(`"(\w+)", (?:text|d\.\w+Obstacle)`, readAll(t, "../casefile/migrate_check.go"))),
+	} {
+		want := map[string][]string{}
+		for _, name := range names {
+			want[name] = nil
+		}
+		_, rows := reference(t, heading)
+		compare(t, rows, want)
+	}
+}
+
 func TestTheReferenceListsEveryEntry(t *testing.T) {
 	section, rows := reference(t, "Entries")
 	want := map[string][]string{}

@@ -40,6 +40,11 @@ func say(key string, args map[string]string) string {
 
 func (g german) time(t time.Time) string { return g.zone.Format(t, "02.01.2006 15:04") }
 
+// due writes a limit that ends at midnight as 24:00 of its last day. The calendar sets the order of day and month.
+func (g german) due(t time.Time) string {
+	return strings.ReplaceAll(view.FormatDue(t, g.zone), "/", ".")
+}
+
 func (g german) refusal(r view.RefusalDetail) string {
 	args := map[string]string{"names": strings.Join(r.Names, ", ")}
 	for name, value := range r.Args {
@@ -59,7 +64,7 @@ func (g german) entry(e view.Entry) string {
 		args["holder"] = e.Holder.Label()
 	}
 	if e.Deadline != nil && e.Deadline.Due != nil {
-		args["due"] = g.time(*e.Deadline.Due)
+		args["due"] = g.due(*e.Deadline.Due)
 	}
 	return say("entry "+string(e.Kind), args)
 }
@@ -101,6 +106,9 @@ Hier nicht vorgesehen: name
 Diese Funktion ist abgeschaltet.`
 	if got := strings.Join(said, "\n"); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+	if got := g.due(at("2026-03-03T00:00:00Z")); got != "02.03.2026 24:00" {
+		t.Errorf("a limit that ends with 2 March is due %s", got)
 	}
 	if !strings.HasPrefix(seen.Journal[0].Message, "applicant: ") {
 		t.Errorf("an unknown language gives %q", seen.Journal[0].Message)

@@ -144,7 +144,7 @@ func (d *ExternalCase) RefuseReminder(officer string) *casefile.Refusal {
 			isKnown, leads = true, leads || org.Oversees(officer, u.ID)
 		}
 	}
-	r := &casefile.Refusal{Code: casefile.CodeNotYours, Event: casefile.EventRemind}
+	r := &casefile.Refusal{Code: casefile.CodeNotYours, Event: casefile.EventRemind, Args: map[string]string{"by": casefile.ByLeader}}
 	switch {
 	case !org.HeadsAnyUnit(officer) || isKnown && !leads:
 		r.Reason = i18n.T("chỉ trưởng đơn vị đang giữ hồ sơ, hoặc cấp trên của họ, mới đôn đốc được", "only the head of the holding unit, or of a unit above it, can send a reminder")

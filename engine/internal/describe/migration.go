@@ -46,10 +46,10 @@ func (c *Case) AddMigration(doc *view.Migration, to *procedure.Machine, r Migrat
 			doc.Waived[i].Cases++
 		}
 	} else {
-		x.Reason = new(r.Refusal.Reason.In(c.Lang))
+		x.Code, x.Reason = cmp.Or(r.Refusal.Args["obstacle"], string(r.Refusal.Code)), new(r.Refusal.Reason.In(c.Lang))
 		i := indexOrLen(doc.Reasons, func(o view.MigrationReason) bool { return o.Reason == *x.Reason })
 		if i == len(doc.Reasons) {
-			doc.Reasons = append(doc.Reasons, view.MigrationReason{Reason: *x.Reason})
+			doc.Reasons = append(doc.Reasons, view.MigrationReason{Code: x.Code, Reason: *x.Reason})
 		}
 		doc.Advice = adviceOnStaying.In(c.Lang)
 		doc.Stayed++
