@@ -116,10 +116,9 @@ func New(ctx context.Context, config Config, files []File) (*City, error) {
 	if err != nil {
 		return nil, err
 	}
-	if c.Live { // a district's history shows when it was set up
-		if err := c.Engine.Advance(ctx, Start.AddDate(0, 0, -3).Add(9*time.Hour)); err != nil {
-			return nil, err
-		}
+	// A virtual clock starts in 1970, and histories and audits show when a district was set up.
+	if err := c.Engine.Advance(ctx, Start.AddDate(0, 0, -3).Add(9*time.Hour)); err != nil {
+		return nil, err
 	}
 	parsed := make([]*organisation.File, len(files))
 	for i, f := range files {

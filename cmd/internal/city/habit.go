@@ -27,14 +27,18 @@ var habits = []habit{
 	{"void-rate", 4, "van-phong", (*workload).voidOld, (*workload).correctMistakes},
 }
 
-// HabitDistricts returns a district for each habit that the framework looks for. If only is not empty, it selects one
-// indicator.
+// HabitDistricts returns a district for each habit that the framework looks for, and one whose cases are migrated.
+// If only is not empty, it selects one indicator.
 func HabitDistricts(framework *finding.Framework, only string) (files []File) {
-	for i, h := range habits {
-		if framework.Indicator(h.indicator) != nil && (only == "" || only == h.indicator) {
-			files = append(files, worldCopy("phuong-thu", i+1, h.indicator, h.schedule))
+	add := func(n int, indicator string, schedule func(*workload)) {
+		if framework.Indicator(indicator) != nil && (only == "" || only == indicator) {
+			files = append(files, worldCopy("phuong-thu", n, indicator, schedule))
 		}
 	}
+	for i, h := range habits {
+		add(i+1, h.indicator, h.schedule)
+	}
+	add(len(habits)+1, "waived-step", (*workload).scheduleMigrations)
 	return files
 }
 

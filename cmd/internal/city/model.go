@@ -28,12 +28,18 @@ func (c *City) publish(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
+	c.models[name], err = c.publishText(ctx, name, text)
+	return err
+}
+
+// publishText publishes a version of a procedure, and returns its model.
+func (c *City) publishText(ctx context.Context, name string, text []byte) (*model, error) {
 	if _, err := admin.For(c.Engine.Operator()).Publish(ctx, engine.File{Name: name + ".yaml", Text: text, Beside: c.Procedures}); err != nil {
-		return err
+		return nil, err
 	}
 	m, def, faults := source.Procedure(name+".yaml", text, c.Procedures)
 	if m == nil {
-		return faults.Err()
+		return nil, faults.Err()
 	}
 	b := &model{m, map[string]int{}, map[string]bool{}}
 	for i, s := range def.States {
@@ -41,8 +47,7 @@ func (c *City) publish(ctx context.Context, name string) error {
 		ahead := m.Ahead(s.Name, func(*procedure.State, *procedure.Move) bool { return true })
 		b.isFailing[s.Name] = !slices.ContainsFunc(ahead, func(s *procedure.State) bool { return s.Outcome == procedure.Done })
 	}
-	c.models[name] = b
-	return nil
+	return b, nil
 }
 
 // isPlayed reports whether the city's people open cases of the procedure. Those that only a parent case opens come by

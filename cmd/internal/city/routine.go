@@ -67,9 +67,21 @@ func (p *process) waitForApplicant() {
 			return
 		}
 	}
-	if p.online && p.applicantCanAct() || p.wait(c.between(10, 200)) {
+	if p.online && p.applicantCanAct() || p.waitWithinStep(c.between(10, 200)) {
 		p.work()
 	}
+}
+
+// waitWithinStep is like wait, but ends early if a timer moves the case when the limit of the step runs out. The next
+// holder may have little time.
+func (p *process) waitWithinStep(minutes int) bool {
+	if swept := p.sweptAt(); swept.After(p.city.now) && p.minutesUntil(swept) < minutes {
+		minutes -= p.minutesUntil(swept)
+		if !p.waitUntil(swept) {
+			return false
+		}
+	}
+	return p.wait(minutes)
 }
 
 // applicantCanAct reports whether the applicant has a move that does not end the case in failure.

@@ -1,0 +1,79 @@
+package city
+
+import (
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+)
+
+// amendment is another version of the letter, to which open letters are migrated.
+type amendment struct {
+	edits  []string          // pairs of old and new text
+	states map[string]string // see engine.Migration
+}
+
+var (
+	// waiveSigning lets writers sign their own letters.
+	waiveSigning = amendment{
+		[]string{"version: 1", "version: 2", "  signer: Người ký | Signer\n", "", "owner: signer", "owner: writer"},
+		map[string]string{"sign": ""},
+	}
+	// renameSigning is the control: the step has another name, and is required as before.
+	renameSigning = amendment{
+		[]string{"version: 1", "version: 3", "to: sign}", "to: approve}", "\n  sign:\n", "\n  approve:\n"},
+		map[string]string{"sign": "approve"},
+	}
+)
+
+// scheduleMigrations has the operator migrate each Monday's letters while they are being drafted. In every other week
+// that waives their signing.
+func (w *workload) scheduleMigrations() {
+	for week := range w.Weeks {
+		a, isControl := waiveSigning, week%2 == 0 || w.Rate == 0
+		if isControl {
+			a = renameSigning
+		}
+		at := w.from.AddDate(0, 0, 7*week).Add(10 * time.Hour)
+		var amended *model
+		w.schedule(at, func() { amended, w.err = w.migrate(a) })
+		for range w.between(2, 4) {
+			w.scheduleLetter(7*week, false, func(p *process) {
+				p.require(p.waitUntil(at.Add(time.Minute)))
+				p.model = amended
+				p.label(Label{Indicator: "waived-step", From: at, Control: isControl})
+			})
+		}
+		w.schedule(at.AddDate(0, 0, 1), func() { w.err = w.adopt(w.model) }) // for the next week's letters
+	}
+}
+
+// migrate publishes and adopts an amendment, and migrates the open cases to it.
+func (w *workload) migrate(a amendment) (*model, error) {
+	text, err := w.Procedures(w.Name)
+	if err != nil {
+		return nil, err
+	}
+	amended, err := w.publishText(w.ctx, w.Name, []byte(strings.NewReplacer(a.edits...).Replace(string(text))))
+	if err == nil {
+		err = w.adopt(amended)
+	}
+	if err == nil {
+		_, err = w.client.Migrate(w.ctx, engine.Migration{
+			Procedure: w.Name, From: w.Version, To: amended.Version, States: a.states, Reason: pick(w.City, reasons), Apply: true,
+		})
+	}
+	return amended, err
+}
+
+// adopt puts a version in force in the district.
+func (w *workload) adopt(m *model) error {
+	if err := w.sweep(); err != nil {
+		return err
+	}
+	if _, err := admin.For(w.client).Adopt(w.ctx, admin.Adoption{Procedure: m.Name, Version: m.Version}); err != nil {
+		return err
+	}
+	return w.refresh(w.ctx)
+}
