@@ -231,7 +231,7 @@ func (db tables) query(w *world, statement string) (columns []*sql.ColumnType, a
 	return columns, all
 }
 
-// columns returns TABLE.COLUMN for every column of every table.
+// columns returns TABLE.COLUMN for every column of every table of motcua. The embedding program's own table is left out.
 func (db tables) columns(w *world) (names []string) {
 	statement := `select t.name || '.' || c.name from sqlite_schema t, pragma_table_info(t.name) c where t.type = 'table' and t.name not like 'sqlite%' order by 1`
 	if db.schema != "" {
@@ -239,7 +239,9 @@ func (db tables) columns(w *world) (names []string) {
 	}
 	_, rows := db.query(w, statement)
 	for _, row := range rows {
-		names = append(names, fmt.Sprintf("%s", row[0]))
+		if name := fmt.Sprintf("%s", row[0]); !strings.HasPrefix(name, "program_row.") {
+			names = append(names, name)
+		}
 	}
 	return names
 }
