@@ -75,7 +75,9 @@ func ReadTable(b []byte, lang i18n.Lang) *Table {
 		}
 		s.Note = p.value.get("written").String()
 		for _, comment := range notes[p.key] {
-			s.Note = strings.TrimSpace(s.Note + " " + strings.TrimLeft(comment, "# "))
+			if !strings.HasPrefix(comment, RowComment) { // that one repeats the row's other cells
+				s.Note = strings.TrimSpace(s.Note + " " + strings.TrimLeft(comment, "# "))
+			}
 		}
 		t.Steps = append(t.Steps, s)
 	}
