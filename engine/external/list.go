@@ -116,7 +116,7 @@ func (c *call) load(ctx context.Context, system string, lists []externallist.Lis
 	var future []string
 	for _, l := range lists {
 		if !c.IsOperator && l.Day > d.Calendar().DateOf(now) {
-			future = append(future, "«"+cmp.Or(l.File, l.Day.String())+"»")
+			future = append(future, strings.TrimSuffix("«"+l.Day.String()+"» («"+l.File+"»)", " («»)"))
 		}
 	}
 	if files := strings.Join(future, ", "); files != "" {
