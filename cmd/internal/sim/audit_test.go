@@ -277,6 +277,12 @@ func (db tables) change(w *world, d dice, name string) (c cellChange, ok bool) {
 		}
 		return err
 	}
+	kindOf := func(item []any) string { // as stored.txt names it
+		if kind := fmt.Sprintf("%s", item[index("kind")]); kind != "name" || item[index("name")] != "" {
+			return kind
+		}
+		return "title"
+	}
 	for try := 0; try < 20 && len(rows) > 0; try++ {
 		row := pick(d, rows...)
 		value := otherValue(d, row[at], pick(d, rows...)[at], columns[at].DatabaseTypeName())
@@ -284,16 +290,13 @@ func (db tables) change(w *world, d dice, name string) (c cellChange, ok bool) {
 			continue
 		}
 		c.text, c.isUnproved = fmt.Sprintf("%.60q to %.60q", fmt.Sprint(row[at]), fmt.Sprint(value)), slices.Contains(unproved(), name)
-		if table == "note" {
-			kind := fmt.Sprintf("%s", row[index("kind")])
-			if kind == "name" && row[index("name")] == "" {
-				kind = "title"
-			}
-			becomesUnproved := column == "kind" && slices.Contains(unproved(), fmt.Sprint("item:", value))
-			c.text, c.isUnproved = "an item of the kind "+kind+", "+c.text, becomesUnproved || slices.Contains(unproved(), "item:"+kind)
-		}
 		changed := slices.Clone(row)
 		changed[at] = value
+		if table == "note" {
+			before, after := kindOf(row), kindOf(changed)
+			c.text = "an item of the kind " + before + ", " + c.text
+			c.isUnproved = slices.Contains(unproved(), "item:"+before) || slices.Contains(unproved(), "item:"+after)
+		}
 		c.undo = func() { w.check(set(changed, row[at])) }
 		return c, true
 	}
