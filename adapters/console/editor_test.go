@@ -130,7 +130,7 @@ func TestProcedureIsPublishedFromTheEditor(t *testing.T) {
 	}
 	p.expect(p.get("an", "/procedures/permit?version=2"), 200, "Bản 2", `<b>Xã A</b> <a href="?version=1">bản 1</a> từ 16/11/2026`)
 	form.Set("text", strings.Replace(form.Get("text"), "within: 30 days", "within: 60 days", 1))
-	p.expect(p.post("chi", "/editor/publish", form), http.StatusUnprocessableEntity, `class="notice fault"`, "tăng version")
+	p.expect(p.post("chi", "/editor/publish", form), http.StatusUnprocessableEntity, `class="notice fault"`, "hãy ghi version: 3")
 }
 
 // A form packed into a URL can have a field without values, which no browser would send.

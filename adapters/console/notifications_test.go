@@ -71,7 +71,7 @@ func TestPeopleAreToldInTheBrowser(t *testing.T) {
 	defer s.Close()
 	number, scan := p.fileCase("Hồ Quang Khánh"), filepath.Join(t.TempDir(), "ban-ve.pdf")
 	p.check(os.WriteFile(scan, []byte("%PDF-1.4"), 0o600))
-	p.move(number, "an", "ask")
+	p.move(number, "binh", "ask") // the case returns to her desk
 	b.Scripts(false)
 	b.Open(s.URL + "/lookup?number=" + number) // the link in a notice
 	b.Type("Mã tra cứu", p.receiptCode(number))

@@ -34,7 +34,7 @@ func TestANoticeArrivesAsItWasWritten(t *testing.T) {
 	}
 	for what, err := range map[string]error{
 		"550":        send(server.URL, "nobody@home.example"),
-		"faulty":     send(server.URL, "lan@home.example\r\nBcc: x@home.example"),
+		"invalid":    send(server.URL, "lan@home.example\r\nBcc: x@home.example"),
 		"cannot use": send(strings.Replace(server.URL, "@", "x@", 1), "lan@home.example"),
 		"tls":        send(strings.Replace(server.URL, "smtp:", "smtps:", 1), "lan@home.example"),
 	} {

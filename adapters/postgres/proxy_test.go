@@ -103,7 +103,7 @@ func TestACutDuringCommitIsFoundOut(t *testing.T) {
 	defer s.Close()
 	for i, how := range []pgtest.Cut{pgtest.CutEOF, pgtest.CutReset, pgtest.CutBeforeSend, pgtest.CutReset, pgtest.CutEOF} {
 		poison := move("d1", uuid.Must(uuid.NewV7()), 0)
-		poison.Row.Unit = noise(9000)
+		poison.Private = []store.PrivateValue{{Seq: 1, Name: noise(9000)}}
 		good := move("d1", uuid.Must(uuid.NewV7()), 0)
 		p.CutOn("COMMIT", how, 30*time.Millisecond)
 		if _, err := s.Commit(ctx, []store.Change{good, poison}); !errors.Is(err, store.ErrUnavailable) {

@@ -143,7 +143,7 @@ func TestARejectedAddressGetsNothingUntilItIsCorrected(t *testing.T) {
 	c.correct(id, engine.Correct, "an", "phone", "mai2@home.example")
 	c.wantOnCase(id, "is not informed of the request for documents")
 	c.expect(10*time.Minute, "applicant:supplement")
-	if items, err := c.Store.Items(t.Context(), "", ""); err != nil || strings.Contains(fmt.Sprintf("%s %s", items, c.log), "home.example") {
+	if items, err := c.Store.Items(t.Context(), "", ""); err != nil || strings.Contains(fmt.Sprintf("%s %s", ItemsText(items), c.log), "home.example") {
 		t.Errorf("an address was copied: %v", err)
 	}
 }
@@ -159,7 +159,7 @@ func TestAnOfficersRejectedAddressIsNotTriedEachDay(t *testing.T) {
 		t.Errorf("%d attempts, and the alert %+v", c.Rejected, a)
 	}
 	Must(t, admin.For(c.Client).ForgetOfficer(t.Context(), "binh"))
-	if items, err := c.Store.Items(t.Context(), "", ""); err != nil || strings.Contains(fmt.Sprintf("%s", items), "nobody@") {
+	if items, err := c.Store.Items(t.Context(), "", ""); err != nil || strings.Contains(ItemsText(items), "nobody@") {
 		t.Errorf("the address is left: %v", err)
 	}
 }
@@ -244,7 +244,7 @@ func TestAServingOfficerIsWarnedBeforeBeingForgotten(t *testing.T) {
 	c.expect(time.Minute, "binh:account")
 	Must(t, administrator.ForgetOfficer(ctx, "binh"))
 	items, err := c.Store.Items(ctx, "", "")
-	if text := fmt.Sprintf("%s", items); err != nil || strings.Contains(text, "binh@") || strings.Contains(text, "chi@") {
+	if text := ItemsText(items); err != nil || strings.Contains(text, "binh@") || strings.Contains(text, "chi@") {
 		t.Errorf("an address is left in %s, %v", text, err)
 	}
 	if told := c.expect(time.Minute, "binh:account")[0]; told.To.Email != "binh@town.example" {

@@ -148,7 +148,7 @@ func TestANotificationIsTrueWhenItIsSent(t *testing.T) {
 		t.Errorf("the log:\n%s", log)
 	}
 	if left, err := c.Store.Items(t.Context(), "news", "ward"); err != nil || len(left) > 0 {
-		t.Errorf("left: %s, %v", left, err)
+		t.Errorf("left: %s, %v", ItemsText(left), err)
 	}
 }
 
@@ -217,7 +217,7 @@ func TestAnApplicantIsTold(t *testing.T) {
 		t.Errorf("the gateway got %+v", news)
 	}
 	items, err := c.Store.Items(t.Context(), "", "")
-	if Must(t, err); strings.Contains(fmt.Sprintf("%s %+v %s", items, c.Entries("ward", id), c.log), citizen) {
+	if Must(t, err); strings.Contains(fmt.Sprintf("%s %+v %s", ItemsText(items), c.Entries("ward", id), c.log), citizen) {
 		t.Error("the applicant's address was copied")
 	}
 	c.CheckAudit()

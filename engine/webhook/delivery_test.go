@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -179,8 +178,8 @@ func TestAChangedWebhookKeepsItsEventsAndARemovedOneCountsThem(t *testing.T) {
 	if dropped, err := webhook.For(c.Client).Remove(ctx, hook.ID); err != nil || dropped != 3 {
 		t.Errorf("%d events are dropped: %v", dropped, err)
 	}
-	if items, err := c.Store.Items(ctx, "", ""); err != nil || strings.Contains(fmt.Sprintf("%s", items), "webhook:") {
-		t.Errorf("left: %s, %v", items, err)
+	if items, err := c.Store.Items(ctx, "", ""); err != nil || strings.Contains(ItemsText(items), "webhook:") {
+		t.Errorf("left: %s, %v", ItemsText(items), err)
 	}
 	c.CheckAudit()
 }

@@ -110,7 +110,7 @@ func TestAWebhookTakesEffectInARunningServer(t *testing.T) {
 		}
 		items, err := cli.Store.Items(ctx, "", "")
 		Must(t, err)
-		if all := fmt.Sprintf("%+v %+v %s %s", list, history, log, items); strings.Contains(all, hook.Secret) || strings.Contains(all, "QUERYKEY") || strings.Contains(all, "parked webhook") {
+		if all := fmt.Sprintf("%+v %+v %s %s", list, history, log, ItemsText(items)); strings.Contains(all, hook.Secret) || strings.Contains(all, "QUERYKEY") || strings.Contains(all, "parked webhook") {
 			t.Errorf("a secret or a parked case is left in %s", all)
 		}
 		cli.CheckAudit()
@@ -127,7 +127,7 @@ func TestAPostThatFailsAfterItsWebhookIsRemovedParksNothing(t *testing.T) {
 	c.Open("")
 	Must(t, c.RunOnce(ctx))
 	if items, err := c.Store.Items(ctx, "parked", ""); err != nil || len(items) > 0 {
-		t.Errorf("%s, %v", items, err)
+		t.Errorf("%s, %v", ItemsText(items), err)
 	}
 }
 
@@ -140,8 +140,8 @@ func TestAWebhookGetsOnlyWhatIsItsOwn(t *testing.T) {
 	old := c.Open("").Case
 	for _, o := range []backup.Options{{ForAudit: true}, {}} {
 		items, err := c.MustBackUp(o).Store.Items(ctx, "", "")
-		if Must(t, err); strings.Contains(fmt.Sprintf("%s", items), hook.Secret) == o.ForAudit {
-			t.Errorf("a copy with %+v has the items %s", o, items)
+		if Must(t, err); strings.Contains(ItemsText(items), hook.Secret) == o.ForAudit {
+			t.Errorf("a copy with %+v has the items %s", o, ItemsText(items))
 		}
 	}
 	for url, kind := range map[string]error{"https://internal": engine.ErrInvalid, "https://a:b@portal.example": engine.ErrInvalid, "portal.example": engine.ErrInvalid} {

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/store"
 )
 
 // Must fails the test at once if err is not nil.
@@ -43,4 +44,13 @@ func Replaced(file, old, new string) string {
 		panic(old + " is not in the file")
 	}
 	return strings.Replace(file, old, new, 1)
+}
+
+// ItemsText returns the names and values of stored items as one text, in which a test can search for what must not be stored.
+func ItemsText(items []store.Item) string {
+	var text strings.Builder
+	for _, item := range items {
+		fmt.Fprintf(&text, "%s %s %s %s\n", item.District, item.Kind, item.Name, item.Value)
+	}
+	return text.String()
 }
