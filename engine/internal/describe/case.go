@@ -140,7 +140,10 @@ func (d *District) Inherited(h *history.History) *view.Inherited {
 		where += " (" + d.Names.Officer(*doc.Officer) + ")"
 	}
 	how := d.say(", khi đã trễ tại ", ", after it became overdue at ")
-	if x.Received.Before(x.Due) {
+	ranOutElsewhere := slices.ContainsFunc(h.Entries, func(e history.Entry) bool {
+		return e.IsOverdue() && e.Deadline.Due.Equal(x.Due) && e.Before.Holder.Unit != x.From.Unit
+	})
+	if x.Received.Before(x.Due) || ranOutElsewhere {
 		how = d.say(", sau khi đã chậm tại ", ", after a delay at ")
 	}
 	doc.Message = d.say("nhận ", "handed over ") + view.FormatTime(x.Received, d.Calendar().Zone()) + how + where
