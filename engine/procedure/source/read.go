@@ -35,7 +35,7 @@ const (
 	wantLimit     = "thời hạn như «5 ngày làm việc», «0,5 ngày», «3 giờ làm việc», «trong ngày giờ chốt 15:00», «until TRƯỜNG» | a limit such as «5 working days», «3 working hours», «same day cut-off 15:00», «until FIELD»"
 	wantTrigger   = "thời hạn, expiry, expiry of THỜI_HẠN, all children, any child hoặc supplied | a limit, expiry, expiry of CLOCK, all children, any child or supplied"
 	wantWarning   = "«50%», «3 ngày trước» hoặc «1 ngày sau» | «50%», «3 days before» or «1 day after»"
-	wantReason    = "thời hạn, hoặc lời hai thứ tiếng | a limit, or a text in both languages"
+	wantReason    = "thời hạn như «5 ngày làm việc», hoặc lý do không có thời hạn bằng hai thứ tiếng | a limit such as «5 working days», or a reason for having none, in both languages"
 	wantDate      = "ngày trong ngoặc kép, như \"2026-12-24\" | a date in quotes, such as \"2026-12-24\""
 	wantDays      = "các ngày trong tuần, như mon-fri hoặc sat | days of the week, such as mon-fri or sat"
 	wantHours     = "buổi làm việc trong ngoặc kép, như \"07:30-11:30\" | a session in quotes, such as \"07:30-11:30\""
