@@ -94,7 +94,7 @@ func caseDocumentCmd(a *app) *cobra.Command {
 				return err
 			}
 			defer attachment.Close()
-			if out == "" {
+			if out == "" || out == "-" {
 				_, err := io.Copy(a.Out, attachment)
 				return err
 			}

@@ -165,11 +165,18 @@ var cobraErrors = []struct {
 // goDetail matches the detail that strconv and time append to an error, which means nothing to a user.
 var goDetail = regexp.MustCompile(`(?s): (strconv|time)[.:].*`)
 
+// argumentCount matches the most arguments that a command accepts, and how many it got.
+var argumentCount = regexp.MustCompile(`^accepts .*(\d) arg\(s\), received (\d)$`)
+
 // translateUsageError returns an error of cobra or pflag in both languages.
 func translateUsageError(err error) i18n.Text {
 	vi := err.Error()
 	for _, c := range cobraErrors {
 		vi = c.en.ReplaceAllString(vi, c.vi)
 	}
-	return i18n.Text{VI: vi + "; xem --help", EN: goDetail.ReplaceAllString(err.Error(), "") + "; see --help"}
+	hint := i18n.T("xem --help", "see --help")
+	if m := argumentCount.FindStringSubmatch(err.Error()); m != nil && m[2] > m[1] {
+		hint = i18n.T("đặt giá trị có dấu cách trong ngoặc kép, hoặc xem --help", "put a value with spaces in quotes, or see --help")
+	}
+	return i18n.Text{VI: vi + "; " + hint.VI, EN: goDetail.ReplaceAllString(err.Error(), "") + "; " + hint.EN}
 }

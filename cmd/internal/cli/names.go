@@ -43,11 +43,15 @@ func (p Program) checkCommand(root *cobra.Command, args []string) error {
 	if len(rest) == 0 {
 		return nil
 	}
-	var known []string
+	var known, withNoun []string
 	for _, sub := range c.Commands() {
 		known = append(known, sub.Name())
+		if slices.ContainsFunc(sub.Commands(), func(verb *cobra.Command) bool { return verb.Name() == rest[0] }) {
+			withNoun = append(withNoun, sub.Name()+" "+rest[0])
+		}
 	}
-	return withSuggestion(i18n.Textf("«%[2]s» không có lệnh %[1]q", "unknown command %q for %q", rest[0], c.CommandPath()), "", rest[0], known)
+	message := i18n.Textf("«%[2]s» không có lệnh %[1]q", "unknown command %q for %q", rest[0], c.CommandPath())
+	return withSuggestion(message, append(withNoun, nearNames("", rest[0], known)...))
 }
 
 // commandWords returns the arguments that may name a command: those before the first flag that is not global.
@@ -79,23 +83,27 @@ func suggestFlag(c *cobra.Command, err error) error {
 		}
 	})
 	typed := unknown.GetSpecifiedName()
-	return withSuggestion(i18n.Textf("không có tùy chọn --%s", "unknown flag: --%s", typed), "--", typed, known)
+	return withSuggestion(i18n.Textf("không có tùy chọn --%s", "unknown flag: --%s", typed), nearNames("--", typed, known))
 }
 
-// withSuggestion returns a usage error that offers the known names which are close to the typed one, or begin with it.
-func withSuggestion(message i18n.Text, prefix, typed string, known []string) error {
+// nearNames returns the known names that are close to the typed one or begin with it, each after the prefix.
+func nearNames(prefix, typed string, known []string) (near []string) {
 	letters := slices.Sorted(slices.Values([]rune(typed)))
-	var near []i18n.Text
 	for _, name := range known {
 		isShuffled := slices.Equal(letters, slices.Sorted(slices.Values([]rune(name))))
 		if isShuffled || i18n.IsNear(typed, name) || len(typed) > 2 && strings.HasPrefix(name, typed) {
-			near = append(near, i18n.Verbatim(prefix+name))
+			near = append(near, prefix+name)
 		}
 	}
-	if len(near) == 0 {
+	return near
+}
+
+// withSuggestion returns a usage error that offers the names which may have been meant.
+func withSuggestion(message i18n.Text, meant []string) error {
+	if len(meant) == 0 {
 		return BadInput("%v; xem --help", "%v; see --help", message)
 	}
-	return BadInput("%v; có phải là %v?", "%v; did you mean %v?", message, i18n.Join(near, ", "))
+	return BadInput("%v; có phải là %v?", "%v; did you mean %v?", message, strings.Join(meant, ", "))
 }
 
 // formerAnnotation holds the name that a flag had in an earlier version.
