@@ -34,7 +34,7 @@ type adoptPage struct {
 type rolloutPart struct {
 	Versions []view.RolloutVersion
 	Wards    int
-	Unplaced int // the Versions that concern no ward
+	Unplaced int // the Versions that an adoption brings to no ward
 	Refusals []wardRefusal
 	Refusing int
 	Variant  *input // asked if two procedures have one code
@@ -127,6 +127,11 @@ func (req *request) rollOut(p *rolloutPart, form *inputs, a admin.Adoption) erro
 	if a.IsVariant || slices.ContainsFunc(doc.Districts, func(d view.RolloutDistrict) bool { return d.IsDuplicate }) {
 		p.Variant = variant
 	}
+	for _, v := range doc.Versions {
+		if v.Districts == 0 && !v.IsAmended && !a.Cancel && !a.Withdraw {
+			p.Unplaced++
+		}
+	}
 	if req.addRefusals(p, &doc); p.Refusing > 0 {
 		return nil // the page says why
 	}
@@ -195,11 +200,6 @@ func (req *request) administeredWards() ([]view.District, error) {
 // addRefusals adds the wards that are not ready. Those with the same reason share a line.
 func (req *request) addRefusals(p *rolloutPart, doc *view.Rollout) {
 	p.Wards, p.Versions = len(doc.Districts), doc.Versions
-	for _, v := range doc.Versions {
-		if v.Districts == 0 && !v.IsAmended {
-			p.Unplaced++
-		}
-	}
 	for _, d := range doc.Districts {
 		if d.Status != view.RolloutRefused {
 			continue

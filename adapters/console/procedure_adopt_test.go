@@ -257,7 +257,7 @@ func TestAnAnnexSaysWhatItLeavesAsItIs(t *testing.T) {
 		}
 	}
 	form.Set("sure", confirmation.FindStringSubmatch(page.text)[1])
-	p.expect(p.post(jurist, "/editor/annex", form), 200, "Đã ghi cho", "Không ghi gì cho 1 trên 2 thủ tục")
+	p.expect(p.post(jurist, "/editor/annex", form), 200, "Đã ghi cho", "1 trên 2 thủ tục đã công bố nhưng chưa đưa đến địa phương nào")
 	annex.Set("from", "2027-01-04")
 	p.expect(p.post(jurist, "/editor/annex", annex), 200, "vẫn giữ ngày hiệu lực đã công bố")
 }

@@ -38,6 +38,9 @@ func rolloutText(r view.Rollout, lang i18n.Lang) string {
 	for _, outcome := range outcomes {
 		p.Line("  %s: %s", outcome, p.places(titles[outcome]))
 	}
+	if r.IsWithdrawal && len(r.Districts) == 0 {
+		p.Line("%s", p.Say("  thu hồi; không địa phương nào đang áp dụng, và không nơi nào trở lại với nó", "  withdrawn; no district runs it, and no district returns to it"))
+	}
 	p.writeRemarks(r)
 	for _, version := range slices.Sorted(maps.Keys(open)) {
 		if r.Versions != nil {

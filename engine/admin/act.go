@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -31,7 +32,8 @@ type act struct {
 	hasBothLevels bool // there are procedures of the province, and others
 	withdrawn     tenant.Withdrawals
 	now           time.Time
-	warnings      []string // of publishing Files
+	warnings      []string                    // of publishing Files
+	publish       func(context.Context) error // stores Files; nil if they are not to be published
 	rollouts      []*rollout
 	lineages      map[string]*lineage // those read so far, by district
 	concerned     []*lineage          // those in which the act does something, sorted by district
@@ -40,7 +42,7 @@ type act struct {
 func (x *act) isList() bool { return x.Decision != "" || len(x.Files) > 1 }
 
 // findSubjects records the plans whose date has come, and then makes a rollout of each procedure or of the calendar.
-func (x *act) findSubjects(ctx context.Context, c Client) (err error) {
+func (x *act) findSubjects(ctx context.Context) (err error) {
 	if x.now, err = x.Now(ctx); err != nil {
 		return err
 	}
@@ -54,7 +56,7 @@ func (x *act) findSubjects(ctx context.Context, c Client) (err error) {
 	case x.Decision != "":
 		return x.findDecision(ctx)
 	case len(x.Files) > 0:
-		return x.compileFiles(ctx, c)
+		return x.compileFiles(ctx)
 	}
 	x.rollouts = []*rollout{{act: x, Procedure: x.Procedure, Version: x.Version}}
 	if x.Calendar != nil {
@@ -98,20 +100,23 @@ func (x *act) findDecision(ctx context.Context) error {
 	return nil
 }
 
-// compileFiles adds the versions of x.Files, and publishes them if they are to be put in force.
-func (x *act) compileFiles(ctx context.Context, c Client) error {
-	if !x.DryRun && !x.Cancel && !x.Withdraw {
-		doc, err := c.Publish(ctx, x.Files...)
-		if x.warnings = doc.Warnings; err != nil {
+// compileFiles adds the versions of x.Files, and prepares their publication if they are to be put in force.
+func (x *act) compileFiles(ctx context.Context) (err error) {
+	var faults source.Faults
+	publishes := !x.DryRun && !x.Cancel && !x.Withdraw
+	if publishes {
+		if faults, err = x.checkPublishing(ctx, x.Files); err != nil {
 			return err
 		}
 	}
-	compiled, _, err := x.Node.Machines.Prepare(ctx, x.Files, tenant.Beside(x.Files...), x.Config.Procedures)
+	compiled, publish, err := x.Node.Machines.Prepare(ctx, x.Files, tenant.Beside(x.Files...), x.Config.Procedures, faults...)
 	if err != nil {
 		return tenant.WrapFileError(err)
 	}
 	for _, p := range compiled {
-		x.add(p)
+		if x.add(p); publishes {
+			x.publish, x.warnings = publish, append(x.warnings, faultTexts(p.Warnings, x.Lang)...)
+		}
 	}
 	return nil
 }
@@ -138,12 +143,15 @@ func (x *act) check(ctx context.Context) error {
 	for _, r := range x.rollouts {
 		if x.Calendar == nil {
 			own := node.Listed{Heading: source.Heading{Name: r.Procedure, Version: r.Version, Title: r.subject.Title, Code: r.subject.Code, Level: r.subject.Level}}
+			r.decisions = map[int]string{}
 			for _, other := range published {
-				if other.Name != own.Name && own.HasCodeOf(other.Heading) {
+				if other.Name == own.Name {
+					r.decisions[other.Version] = other.Decision
+				} else if own.HasCodeOf(other.Heading) {
 					r.sameCode = append(r.sameCode, other)
 				}
 			}
-			published = append(slices.Clip(published), own) // in a dry run it may be missing
+			published = append(slices.Clip(published), own) // it may not be published yet
 		}
 		if err := r.findTargets(ctx); err != nil {
 			return err
@@ -157,7 +165,7 @@ func (x *act) check(ctx context.Context) error {
 			x.concerned = append(x.concerned, l)
 		}
 	}
-	if len(x.concerned) == 0 {
+	if len(x.concerned) == 0 && !slices.ContainsFunc(x.rollouts, (*rollout).addsBar) {
 		return x.errNoTarget()
 	}
 	return x.checkParts(ctx)
@@ -186,6 +194,7 @@ func (x *act) errNoTarget() error {
 // reason share a line.
 func (x *act) refusal(ctx context.Context) error {
 	var reasons []i18n.Text
+	var hint i18n.Text
 	districts := map[i18n.Text][]i18n.Text{}
 	for _, l := range x.concerned {
 		var own []i18n.Text
@@ -194,6 +203,9 @@ func (x *act) refusal(ctx context.Context) error {
 				own = appendNew(own, tenant.ObstaclesText(t.obstacles, t.machine))
 			}
 			for _, role := range t.obstacles.Unbound {
+				if x.publish != nil && !strings.Contains(role, "@") && !procedure.IsRank(role) {
+					hint = i18n.T("nếu đó là vai trò mới, hãy công bố các tệp trước để địa phương gắn được", "if a role is new, publish the files first, so that districts can bind it")
+				}
 				if body, unit := l.likelyUnit(role); unit != nil {
 					own = appendNew(own, i18n.Textf("«%s» có lẽ là đơn vị «%v»", "«%s» seems to be the unit «%v»", body, unit.Title))
 				}
@@ -212,7 +224,7 @@ func (x *act) refusal(ctx context.Context) error {
 	for _, why := range reasons {
 		lines = append(lines, i18n.Textf("  %v: %v", "  %v: %v", i18n.Join(districts[why], ", "), why))
 	}
-	return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Join(lines, "\n")}
+	return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Join(lines, "\n"), Hint: hint}
 }
 
 // likelyUnit returns the body of a role, and the unit with the shortest title that has all the words of the body's name.
@@ -241,8 +253,17 @@ func appendNew[T comparable](list []T, value T) []T {
 // old register.
 const parallelDistricts = 8
 
-// write records or schedules the act in all districts. Its error names the districts in which that failed.
+// write publishes the files, and records or schedules the act in all districts. Its error names the districts in which
+// that failed.
 func (x *act) write(ctx context.Context) error {
+	if x.publish != nil {
+		if err := x.publish(ctx); err != nil {
+			for _, l := range x.concerned {
+				l.err = err
+			}
+			return tenant.WrapFileError(err)
+		}
+	}
 	for _, r := range x.rollouts {
 		if err := r.recordWithdrawal(ctx); err != nil {
 			return err
@@ -289,7 +310,7 @@ func (x *act) write(ctx context.Context) error {
 // describe returns the response. If the act succeeded, the response counts the open cases that remain on the replaced
 // versions.
 func (x *act) describe(ctx context.Context, succeeded bool) (view.Rollout, error) {
-	doc := view.Rollout{IsWithdrawal: x.Withdraw, IsDryRun: x.DryRun, Warnings: x.warnings}
+	doc := view.Rollout{IsWithdrawal: x.Withdraw, IsDryRun: x.DryRun, Districts: []view.RolloutDistrict{}, Warnings: x.warnings}
 	switch first := x.rollouts[0]; {
 	case x.Calendar != nil:
 		doc.Calendar, doc.Title = tenant.CalendarEdition(x.Calendar.Data()), x.Calendar.Data().Title.In(x.Lang)

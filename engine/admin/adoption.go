@@ -23,8 +23,8 @@ type Adoption struct {
 	// Decision selects the published versions that name it under legal.decision. Its number is enough, such as
 	// "15/QĐ-UBND", unless several decisions have that number.
 	Decision string
-	// Files selects the versions in these procedure files. Adopt first publishes them as [Client.Publish] does,
-	// except for a dry run, a cancellation or a withdrawal. They stay published if a district is not ready.
+	// Files selects the versions in these procedure files. Once all districts are found ready, Adopt publishes them as
+	// [Client.Publish] does, except for a dry run, a cancellation or a withdrawal.
 	Files []engine.File
 	// Calendar is adopted instead of a procedure. Each district keeps its own hours and closures on top of the
 	// calendar, and the due dates of open cases are recomputed.
@@ -45,7 +45,8 @@ type Adoption struct {
 	// Withdraw takes a version of a procedure out of force and off the schedule. Each district returns to the version
 	// that it ran before, or else to the next lower one. If there is none, or if Version is 0, the district stops
 	// running the procedure. A version that a central administrator withdraws without naming districts is barred
-	// everywhere, even where it never ran, until it is adopted for all districts again.
+	// everywhere, even where it never ran or has been replaced, until it is adopted for all districts again. A higher
+	// version that is scheduled keeps its date.
 	Withdraw bool
 	// DryRun runs the checks and returns the response, but writes nothing.
 	DryRun bool
@@ -88,7 +89,7 @@ func (c Client) Adopt(ctx context.Context, a Adoption) (view.Rollout, error) {
 		return view.Rollout{}, err
 	}
 	x := &act{call: call, Adoption: a, isCentral: call.isCentral(checkCtx), lineages: map[string]*lineage{}}
-	if err := x.findSubjects(ctx, c); err != nil {
+	if err := x.findSubjects(ctx); err != nil {
 		return view.Rollout{}, err
 	}
 	if err := x.check(ctx); err != nil {

@@ -238,6 +238,7 @@ func TestADecisionIsAdoptedAndTakenBackAsOne(t *testing.T) {
 	_, err := adopt(admin.Adoption{Files: append(files, decided("w", 1, "9/QĐ", "boss", "chair"))}, ",")
 	wantText(t, fmt.Sprint(err), "nothing was recorded", "«chair»")
 
+	p.publish(files...)
 	Must(t, ErrOf(adopt(admin.Adoption{Decision: "1/qd", On: dayAfter(2)}, ",")))
 	Must(t, ErrOf(adopt(admin.Adoption{Decision: "1/QĐ", Cancel: true}, ",")))
 	p.skipTo(3)
@@ -247,12 +248,12 @@ func TestADecisionIsAdoptedAndTakenBackAsOne(t *testing.T) {
 	doc, _ := adopt(admin.Adoption{Decision: first}, "x1 yy1,x1 yy1")
 	wantText(t, render.Text(doc, i18n.EN), "concerns no district: z")
 
-	// A later decision amends x, in two versions. Its date has not come when the first is withdrawn.
+	// A later decision amends x, in two versions. Adopting the first again leaves x alone.
 	p.publish(decided("x", 2, "2/QĐ"), decided("x", 3, "2/QĐ"), decided("v", 1, "2/QĐ"))
 	Must(t, ErrOf(adopt(admin.Adoption{Decision: "2/QĐ", On: dayAfter(5)}, "x1 yy1,x1 yy1")))
-	doc, _ = adopt(admin.Adoption{Decision: first, Withdraw: true}, "x1,x1")
-	wantText(t, render.Text(doc, i18n.EN), "left alone where a later version has replaced it: x")
 	p.skipTo(6)
+	doc, _ = adopt(admin.Adoption{Decision: first, Withdraw: true}, "v1 x3,v1 x3")
+	wantText(t, render.Text(doc, i18n.EN), "left alone where a later version has replaced it: x")
 	Must(t, ErrOf(adopt(admin.Adoption{Decision: first}, "v1 x3 yy1,v1 x3 yy1")))
 	Must(t, ErrOf(adopt(admin.Adoption{Decision: "2/QĐ", Withdraw: true}, "x1 yy1,x1 yy1")))
 	Must(t, ErrOf(adopt(admin.Adoption{Procedure: "z", Districts: []string{"b"}}, "x1 yy1,x1 yy1 z1")))
@@ -261,6 +262,84 @@ func TestADecisionIsAdoptedAndTakenBackAsOne(t *testing.T) {
 	_, err = adopt(admin.Adoption{Decision: "1/QĐ", Withdraw: true}, "x1 yy1,x1 yy1 z1")
 	wantText(t, fmt.Sprint(err), "several decisions have this number")
 	p.CheckAudit()
+}
+
+// Decision N issues version N of x. The first also has a procedure of the province, which no district runs.
+func TestDecisionsOnOneProcedure(t *testing.T) {
+	type step struct {
+		do         string // adopt, cancel or withdraw a decision, or wait
+		n, day     int
+		runs, says string
+	}
+	for name, steps := range map[string][]step{
+		"a schedule is displaced, and returns": {
+			{"adopt", 2, 5, "x1", ""},
+			{"adopt", 3, 0, "x3", "version 2 of «x» (decision 2/QĐ), scheduled for 07/03/2026, will be skipped"},
+			{"withdraw", 3, 0, "x1", "version 2 of «x» (decision 2/QĐ) is scheduled again, for 07/03/2026"},
+			{"wait", 0, 6, "x2", ""},
+		},
+		"a displaced schedule is cancelled": {
+			{"adopt", 2, 5, "x1", ""}, {"adopt", 3, 0, "x3", ""}, {"cancel", 2, 0, "x3", "no longer scheduled"},
+			{"withdraw", 3, 0, "x1", "a, b, c: «x» returns to version 1 (decision 1/QĐ)"}, {"wait", 0, 6, "x1", ""},
+		},
+		"the earlier of two schedules is cancelled": {
+			{"adopt", 2, 3, "x1", ""}, {"adopt", 3, 5, "x1", "(decision 2/QĐ) stays scheduled"}, {"cancel", 2, 0, "x1", ""},
+			{"wait", 0, 4, "x1", ""}, {"wait", 0, 6, "x3", ""},
+		},
+		"a scheduled amendment outlasts a withdrawal": {
+			{"adopt", 2, 5, "x1", ""}, {"withdraw", 1, 0, "", "(decision 2/QĐ) stays scheduled"}, {"wait", 0, 6, "x2", ""},
+		},
+		"an amendment outlasts a scheduled withdrawal": {
+			{"adopt", 2, 3, "x1", ""}, {"withdraw", 1, 5, "x1", ""}, {"wait", 0, 6, "x2", ""},
+		},
+		"no return to a version that only waits": {
+			{"adopt", 2, 5, "x1", ""}, {"withdraw", 1, 0, "", ""}, {"adopt in a", 3, 0, "x3", ""}, {"withdraw", 3, 0, "", ""}, {"wait", 0, 6, "x2", ""},
+		},
+		"a scheduled start is taken over": {
+			{"adopt", 2, 5, "x1", ""}, {"withdraw", 1, 0, "", ""}, {"adopt", 3, 0, "", "(decision 2/QĐ), scheduled for 07/03/2026, will be skipped"}, {"wait", 0, 6, "x3", ""},
+		},
+		"no return to a withdrawn decision": {
+			{"adopt", 2, 0, "x2", ""}, {"withdraw", 1, 0, "x2", "no district returns to it"}, {"withdraw", 2, 0, "", "take no new cases"},
+		},
+		"no scheduled return to it either": {
+			{"adopt", 2, 0, "x2", ""}, {"withdraw", 2, 5, "x2", ""}, {"withdraw", 1, 0, "x2", ""}, {"wait", 0, 6, "", ""},
+		},
+		"only the wards that ran it are counted": {{"withdraw", 1, 0, "", "withdrawn from now: a, b, c\n  a, b, c: "}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := virtualProvince(t)
+			p.publish(decided("x", 1, "1/QĐ"), decided("z", 1, "1/QĐ", "legal:", "level: province\nlegal:"), decided("x", 2, "2/QĐ"), decided("x", 3, "3/QĐ"))
+			for _, s := range append([]step{{"adopt", 1, 0, "x1", ""}}, steps...) {
+				a := admin.Adoption{Decision: fmt.Sprint(s.n, "/QĐ"), Cancel: s.do == "cancel", Withdraw: s.do == "withdraw"}
+				if s.day > 0 {
+					a.On = dayAfter(s.day)
+				}
+				if s.do == "adopt in a" {
+					a.Districts = []string{"a"}
+				}
+				if s.do == "wait" {
+					p.skipTo(s.day)
+				} else {
+					for _, a.DryRun = range []bool{true, false} {
+						doc, err := admin.For(p.Client).Adopt(t.Context(), a)
+						Must(t, err)
+						wantText(t, render.Text(doc, i18n.EN), s.says)
+					}
+				}
+				if got := p.runs("a"); got != s.runs {
+					t.Fatalf("%+v: in force: %q", s, got)
+				}
+			}
+		})
+	}
+}
+
+func TestARefusedAdoptionPublishesNothing(t *testing.T) {
+	p := virtualProvince(t)
+	_, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []engine.File{letterFile(4, "chair")}})
+	wantText(t, fmt.Sprint(err), "nothing was recorded", "publish the files first")
+	Must(t, ErrOf(admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []engine.File{letterFile(4, "boss")}})))
+	p.expect("a4 b4 c4")
 }
 
 func TestAdoptRefusesASecondProcedureUnderOneCode(t *testing.T) {
@@ -297,6 +376,7 @@ func TestAdoptKeepsAProcedureAbleToOpenItsParts(t *testing.T) {
 	Must(t, adopt(part(1, "old")))
 	Must(t, adopt(whole(2, "old")))
 	wantText(t, fmt.Sprint(adopt(part(2, "new"))), "version 2 of «whole» cannot open version 2 of «part»")
+	p.publish(part(2, "new"))
 	wantText(t, fmt.Sprint(adopt(whole(3, "new"))), "version 3 of «whole» cannot open version 1 of «part»")
 	Must(t, adopt(whole(3, "new"), part(2, "new")))
 }

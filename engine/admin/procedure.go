@@ -26,14 +26,14 @@ import (
 // the store has the version with another identity (C40).
 func (c Client) Publish(ctx context.Context, files ...engine.File) (view.Catalogue, error) {
 	ctx, call, err := c.begin(ctx, core.Change)
-	if err == nil {
-		err = call.Check(ctx, engine.OpProcedurePublish, "", "")
-	}
 	if err != nil {
 		return view.Catalogue{}, err
 	}
-	national := slices.DeleteFunc(slices.Clone(files), func(f engine.File) bool { return call.IsOperator && !f.IsNational })
-	published, err := call.Publish(ctx, files, missingStatuses(national)...)
+	faults, err := call.checkPublishing(ctx, files)
+	if err != nil {
+		return view.Catalogue{}, err
+	}
+	published, err := call.Publish(ctx, files, faults...)
 	if err != nil {
 		return view.Catalogue{}, err
 	}
@@ -45,6 +45,14 @@ func (c Client) Publish(ctx context.Context, files ...engine.File) (view.Catalog
 		doc.Warnings = append(doc.Warnings, faultTexts(p.Warnings, call.Lang)...)
 	}
 	return doc, err
+}
+
+// checkPublishing checks the caller's right to publish, and returns the faults that only keep files out of the catalogue.
+func (c *call) checkPublishing(ctx context.Context, files []engine.File) (source.Faults, error) {
+	if err := c.Check(ctx, engine.OpProcedurePublish, "", ""); err != nil {
+		return nil, err
+	}
+	return missingStatuses(slices.DeleteFunc(slices.Clone(files), func(f engine.File) bool { return c.IsOperator && !f.IsNational })), nil
 }
 
 // Lint checks the file of a procedure as [Client.Publish] does, but stores nothing. It looks for children in the store

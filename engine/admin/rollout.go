@@ -30,6 +30,7 @@ type rollout struct {
 	isAmended       bool           // some district was left alone, because it has a higher version
 	subject         node.Published // the version; zero for a calendar
 	sameCode        []node.Listed  // the versions of other procedures that have its code and level
+	decisions       map[int]string // the decision of each published version
 	targets         []*target
 }
 
@@ -120,7 +121,7 @@ func (r *rollout) findTargets(ctx context.Context) error {
 	}
 	if r.isList() {
 		r.isAmended = slices.ContainsFunc(r.targets, r.hasAmended)
-		r.targets = slices.DeleteFunc(r.targets, func(t *target) bool { return r.hasAmended(t) || r.isOfOtherLevel(t) })
+		r.targets = slices.DeleteFunc(r.targets, func(t *target) bool { return r.hasAmended(t) && !r.Cancel && !r.Withdraw || r.isOfOtherLevel(t) })
 	}
 	if r.Cancel || r.Withdraw && !r.barsUnused() {
 		r.targets = slices.DeleteFunc(r.targets, func(t *target) bool { return !r.takesBack(t) })
@@ -128,11 +129,8 @@ func (r *rollout) findTargets(ctx context.Context) error {
 	return r.checkRights(ctx)
 }
 
-// hasAmended reports whether a district runs a higher version or, if the call takes a version back, awaits one.
-func (r *rollout) hasAmended(t *target) bool {
-	isHigher := func(p tenant.Plan) bool { return p.Adoption.To > r.Version }
-	return t.From > r.Version || (r.Cancel || r.Withdraw) && slices.ContainsFunc(t.scheduled, isHigher)
-}
+// hasAmended reports whether a district runs a higher version.
+func (r *rollout) hasAmended(t *target) bool { return t.From > r.Version }
 
 // isOfOtherLevel reports whether a call with procedures of both levels would bring this one to a district of the other.
 func (r *rollout) isOfOtherLevel(t *target) bool {
@@ -243,14 +241,24 @@ func (r *rollout) joinsStart(t *target) (joins bool) {
 	return joins
 }
 
-// barsUnused reports whether the call withdraws from all districts a version that none runs or has scheduled.
+// addsBar reports whether the call withdraws from all districts a version that is not barred yet.
+func (r *rollout) addsBar() bool {
+	return r.Withdraw && r.isForAll && r.Version != 0 && !r.withdrawn.Has(r.Procedure, r.Version)
+}
+
+// barsUnused reports whether the call only bars one version, which no district runs or has scheduled.
 func (r *rollout) barsUnused() bool {
-	return r.isForAll && !r.isAmended && r.Version != 0 && !r.withdrawn.Has(r.Procedure, r.Version) && !slices.ContainsFunc(r.targets, r.takesBack)
+	return r.addsBar() && !r.isList() && !slices.ContainsFunc(r.targets, r.takesBack)
 }
 
 // takesBack reports whether a district has something to cancel or withdraw.
 func (r *rollout) takesBack(t *target) bool {
-	return len(t.replaced) > 0 || r.Withdraw && r.isInForce(t)
+	return len(t.replaced) > 0 || r.Withdraw && (r.isInForce(t) || slices.ContainsFunc(t.scheduled, r.bringsBack))
+}
+
+// bringsBack reports whether a plan withdraws a higher version, and returns to one that the call names.
+func (r *rollout) bringsBack(p tenant.Plan) bool {
+	return !r.replaces(p.Adoption) && r.covers(p.Adoption.To)
 }
 
 // isInForce reports whether a district runs the version that the call names.
@@ -261,7 +269,7 @@ func (r *rollout) isInForce(t *target) bool {
 // recordWithdrawal bars a version that is withdrawn from all districts. Adopting the version for all districts, or
 // cancelling its withdrawal, lifts the bar.
 func (r *rollout) recordWithdrawal(ctx context.Context) error {
-	if !r.isForAll || r.Version == 0 || len(r.targets) == 0 {
+	if !r.isForAll || r.Version == 0 || len(r.targets) == 0 && !r.isAmended && !r.Withdraw {
 		return nil
 	}
 	for version := cmp.Or(r.lowest, r.Version); version <= r.Version; version++ {
@@ -279,7 +287,7 @@ func (r *rollout) recordWithdrawal(ctx context.Context) error {
 	return nil
 }
 
-// version returns a published version of the procedure. In a dry run, the subject counts as published.
+// version returns a published version of the procedure. The subject counts as published.
 func (r *rollout) version(ctx context.Context, number int) (node.Published, error) {
 	p, err := r.Node.Machines.Find(ctx, r.Procedure, number)
 	if errors.Is(err, store.ErrNotFound) && number == r.Version {

@@ -37,6 +37,7 @@ type target struct {
 	scheduled []tenant.Plan         // its planned adoptions of the procedure, the earliest first
 	notBefore calendar.Date         // when it was scheduled to start the procedure, or 0
 	replaced  []tenant.Plan         // the plans that the call cancels or replaces
+	rewritten []tenant.Plan         // the plans that a withdrawal changes
 	on        calendar.Date         // 0 for now
 	status    view.RolloutStatus
 	machine   node.Published // the version To
@@ -117,10 +118,13 @@ func (r *rollout) checkTargets(ctx context.Context) (err error) {
 		}
 		t.parts = append(t.parts, t)
 		if r.Cancel || r.Withdraw && !r.isInForce(t) {
-			if t.status, t.To = view.RolloutCancelled, t.From; len(t.replaced) == 0 {
+			if t.status, t.To = view.RolloutCancelled, t.From; !r.takesBack(t) {
 				t.status = view.RolloutBarred
 			}
 		} else if err := r.checkTarget(ctx, t); err != nil {
+			return err
+		}
+		if err := r.checkSchedule(ctx, t); err != nil {
 			return err
 		}
 		if err := r.checkAuthority(ctx, t); err != nil {
@@ -130,6 +134,68 @@ func (r *rollout) checkTargets(ctx context.Context) (err error) {
 	return nil
 }
 
+// checkSchedule says what becomes of the district's other plans for the procedure. A withdrawal rewrites those that would
+// bring the version back, and those that would take the gap that it leaves for the end of the procedure.
+func (r *rollout) checkSchedule(ctx context.Context, t *target) (err error) {
+	if r.Calendar != nil || r.Cancel {
+		return nil
+	}
+	for _, p := range t.scheduled {
+		if r.replaces(p.Adoption) {
+			continue
+		}
+		a, wasSkipped := *p.Adoption, p.Adoption.IsBehind("", t.From)
+		switch {
+		case r.Withdraw && r.bringsBack(p):
+			if a.To, err = r.versionBefore(ctx, t); err != nil {
+				return err
+			}
+			r.warnOfReturn(t, a.To)
+		case r.Withdraw && r.isInForce(t) && t.To == 0 && a.Withdraws == 0 && a.To != 0:
+			a.From = 0
+		}
+		if a != *p.Adoption {
+			p.Adoption = &a
+			t.rewritten = append(t.rewritten, p)
+		}
+		what := i18n.Textf("phiên bản %d của «%v»%v", "version %d of «%v»%v", a.To, r.subject.Title, r.decisionOf(a.To))
+		if a.To == 0 || a.Withdraws != 0 {
+			what = i18n.Textf("việc thu hồi «%v»%v", "the withdrawal of «%v»%v", r.subject.Title, r.decisionOf(a.Withdraws))
+		}
+		isSkipped := wasSkipped
+		if p.Date() >= t.on {
+			isSkipped = a.IsBehind("", t.To) || slices.ContainsFunc(t.replaced, func(o tenant.Plan) bool { return o.ID == p.ID })
+		}
+		switch date := t.state.Zone().FormatDate(p.Date()); {
+		case isSkipped && !wasSkipped:
+			t.warnings = append(t.warnings, i18n.Textf("%v, đã lên lịch cho ngày %s, sẽ bị bỏ qua vì thay đổi này thay thế nó",
+				"%v, scheduled for %s, will be skipped, because this change replaces it", what, date))
+		case wasSkipped && !isSkipped:
+			t.warnings = append(t.warnings, i18n.Textf("%v trở lại lịch, vào ngày %s", "%v is scheduled again, for %s", what, date))
+		case !isSkipped:
+			t.warnings = append(t.warnings, i18n.Textf("%v vẫn giữ lịch vào ngày %s", "%v stays scheduled for %s", what, date))
+		}
+	}
+	return nil
+}
+
+// warnOfReturn names the version to which a withdrawal takes a district. All procedures that end share one sentence.
+func (r *rollout) warnOfReturn(t *target, version int) {
+	text := i18n.T("thủ tục không còn phiên bản trước để trở lại thì thôi nhận hồ sơ mới", "procedures with no earlier version to return to take no new cases")
+	if version != 0 {
+		text = i18n.Textf("«%v» trở lại phiên bản %d%v", "«%v» returns to version %d%v", r.subject.Title, version, r.decisionOf(version))
+	}
+	t.warnings = append(t.warnings, text)
+}
+
+// decisionOf returns the decision of a version in brackets, after a space, or the zero text if the version names none.
+func (r *rollout) decisionOf(version int) i18n.Text {
+	if r.decisions[version] == "" {
+		return i18n.Text{}
+	}
+	return i18n.Textf(" (quyết định %s)", " (decision %s)", r.decisions[version])
+}
+
 // checkAuthority returns ErrDenied if the change in a district needs a central administrator and the caller is not one.
 func (r *rollout) checkAuthority(ctx context.Context, t *target) error {
 	if r.isCentral {
@@ -137,7 +203,7 @@ func (r *rollout) checkAuthority(ctx context.Context, t *target) error {
 	}
 	denied := &errs.Error{Kind: errs.ErrDenied, Hint: i18n.T("đề nghị cấp đó thay đổi", "ask them to change it")}
 	isCommon := func(p tenant.Plan) bool { return p.Adoption.IsCommon }
-	if slices.ContainsFunc(t.replaced, isCommon) || t.status != view.RolloutCancelled && t.UndoesCommon(t.state) {
+	if slices.ContainsFunc(slices.Concat(t.replaced, t.rewritten), isCommon) || t.status != view.RolloutCancelled && t.UndoesCommon(t.state) {
 		denied.Message = i18n.Textf("ở %v, việc này làm trái quyết định của cấp quản lý mọi địa phương",
 			"in %v this would undo a decision of an administrator of all districts", r.DistrictTitle(ctx, t.district))
 		return denied
@@ -166,7 +232,9 @@ func (r *rollout) checkTarget(ctx context.Context, t *target) (err error) {
 		if t.To, err = r.versionBefore(ctx, t); err != nil {
 			return err
 		}
-		t.Withdraws = r.Version
+		if t.Withdraws = r.Version; r.isList() { // the response has the versions of a single procedure
+			r.warnOfReturn(t, t.To)
+		}
 	}
 	if t.To != 0 {
 		if t.machine, err = r.version(ctx, t.To); err != nil {
@@ -241,12 +309,16 @@ func (r *rollout) warnOfScheduledFiles(t *target) {
 	}
 }
 
-// versionBefore returns the version to which a district returns after a withdrawal, or 0 if there is none.
+// versionBefore returns the version to which a district returns after a withdrawal, or 0 if there is none. A version
+// that is scheduled there waits for its date.
 func (r *rollout) versionBefore(ctx context.Context, t *target) (int, error) {
 	if r.Version == 0 {
 		return 0, nil
 	}
 	published, err := r.Node.Machines.Versions(ctx, r.Procedure)
+	published = slices.DeleteFunc(published, func(v int) bool {
+		return slices.ContainsFunc(t.scheduled, func(p tenant.Plan) bool { return p.Adoption.To == v && p.Adoption.Withdraws == 0 })
+	})
 	withdrawn := t.state.Timeline.Withdrawn(r.Procedure)
 	for _, v := range slices.Backward(r.withdrawn.Without(r.Procedure, append(published, t.state.Timeline.Versions(r.Procedure)...))) {
 		if v != 0 && v < cmp.Or(r.lowest, r.Version) && !slices.Contains(withdrawn, v) {
@@ -313,12 +385,13 @@ func (r *rollout) checkCalendar(ctx context.Context, t *target) (isSame bool, er
 	return false, nil
 }
 
-// writeLineage records in one transaction what a district gets now, and then changes its plans in another.
+// writeLineage records in one transaction what a district gets now, and then changes its plans in another. Plans that
+// a withdrawal rewrites come first, because a repeated call would no longer find a reason to rewrite them.
 func (x *act) writeLineage(ctx context.Context, l *lineage) (err error) {
 	var now []*tenant.Adoption
-	var planned, replaced []tenant.Plan
+	var planned, replaced, rewritten []tenant.Plan
 	for _, t := range l.parts {
-		replaced = append(replaced, t.replaced...)
+		replaced, rewritten = append(replaced, t.replaced...), append(rewritten, t.rewritten...)
 		switch t.status {
 		case view.RolloutScheduled:
 			planned = append(planned, tenant.Plan{
@@ -326,6 +399,11 @@ func (x *act) writeLineage(ctx context.Context, l *lineage) (err error) {
 			})
 		case view.RolloutAdopted, view.RolloutUnchanged:
 			now = append(now, &t.Adoption)
+		}
+	}
+	if len(rewritten) > 0 {
+		if err := x.ReplacePlans(ctx, nil, rewritten); err != nil {
+			return err
 		}
 	}
 	if len(now) > 0 {

@@ -70,7 +70,7 @@ func (a *Adoption) IsBehind(edition string, running int) bool {
 	if a.Calendar != nil {
 		return edition != a.FromEdition && edition > a.Calendar.Edition
 	}
-	return running != a.From && (running == 0 || a.To != 0 && running > a.To)
+	return running != a.From && (running == 0 || a.To != 0 && running > a.To || a.Withdraws != 0 && running > a.Withdraws)
 }
 
 // RecordAdoptions appends the adoptions of different procedures, or that of a calendar, to each register of a lineage in
