@@ -174,6 +174,14 @@ func (r *Report) addTables(tables []*table, o *Options) {
 			first := &r.Wordings[listed[w.Key]]
 			first.Tables = append(first.Tables, t.index)
 		}
+		for _, s := range t.steps {
+			if i, isListed := listed[s.wording().Key]; isListed && s.IsOutside && !s.namesBody() {
+				where := i18n.Textf("trong bảng ở dòng %d: %s", "in the table at line %d: %s", t.line, s.Owner)
+				if w := &r.Wordings[i]; !w.IsOutside && !slices.Contains(w.outside, where) {
+					w.outside = append(w.outside, where)
+				}
+			}
+		}
 		stem := t.name()
 		name := stem
 		for n := 2; taken[name]; n++ {
@@ -292,6 +300,9 @@ func (r *Report) Text(lang i18n.Lang) string {
 			say("  %s: %s", "  %s: %s", written, w.Owner)
 		default:
 			say("  %s: %s, thuộc cơ quan của từng bảng", "  %s: %s, of each table's own body", written, w.Owner)
+			for _, where := range w.outside {
+				say("    %v, cơ quan bên ngoài", "    %v, an outside body", where)
+			}
 		}
 	}
 	doubtful := slices.DeleteFunc(slices.Clone(r.Procedures), func(p Procedure) bool { return p.IsUnchanged || len(p.Problems)+len(p.Lost) == 0 })

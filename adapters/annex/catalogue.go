@@ -19,11 +19,12 @@ type Catalogue struct{ procedures []*published }
 // published is the version of a procedure on which its amendment builds.
 type published struct {
 	source.Heading
-	file      []byte
-	next      int      // the first free version number
-	isAdopted bool     // some district runs it or has scheduled it
-	table     *table   // its rows as they were written
-	answers   []Answer // the role of each row
+	file        []byte
+	next        int  // the first free version number
+	isAdopted   bool // some district runs it or has scheduled it
+	isWithdrawn bool
+	table       *table   // its rows as they were written
+	answers     []Answer // the role of each row
 }
 
 // LoadCatalogue reads the procedures of a coverage with find, which is the method Procedure of an engine's client. Of each
@@ -47,12 +48,12 @@ func LoadCatalogue(
 		if err != nil {
 			return c, err
 		}
-		c.add(doc.File, last.Version+1, isAdopted(base))
+		c.add(doc.File, last.Version+1, isAdopted(base)).isWithdrawn = base.IsWithdrawn
 	}
 	return c, nil
 }
 
-func (c *Catalogue) add(file []byte, next int, isAdopted bool) {
+func (c *Catalogue) add(file []byte, next int, isAdopted bool) *published {
 	p := &published{Heading: source.ReadHeading(file), file: file, next: next, isAdopted: isAdopted}
 	p.table = &table{level: p.Level}
 	for _, row := range source.Read(file).Rows() {
@@ -60,6 +61,7 @@ func (c *Catalogue) add(file []byte, next int, isAdopted bool) {
 		p.answers = append(p.answers, Answer{row.Owner, row.IsOutside})
 	}
 	c.procedures = append(c.procedures, p)
+	return p
 }
 
 // confirmed returns the roles that each wording has in the catalogue, by its key. It first spells out the abbreviations
@@ -167,6 +169,10 @@ func (c Catalogue) checkTitles(tables []*table) {
 		for _, p := range c.procedures {
 			// Procedures of one field have similar titles, so a near title is no evidence against two codes.
 			n := likeness(own, titles[p])
+			if t.isLevelGuessed && !isAmended[p] && levelText(p.Level) != levelText(t.level) && n == 1 {
+				t.note("đã có «%s» là thủ tục %v; nếu bảng này sửa đổi thủ tục ấy, hãy nhập lại với cấp «%s»", "«%s» exists already for %v; if the table amends it, import it with the level «%s»",
+					shorten(p.Title.VI, 120), levelText(p.Level), cmp.Or(p.Level, commune))
+			}
 			if !isAmended[p] && levelText(p.Level) == levelText(t.level) && (n == 1 || n >= nearTitle && (!hasCode || p.Code == "")) {
 				near = append(near, p)
 			}

@@ -103,6 +103,10 @@ func (t *table) levelOfRows() (level string, isSure bool) {
 // setLevel takes the level from the rows, or else from the headings, or else from what was said of the whole annex.
 func (t *table) setLevel(ofAnnex string) {
 	level, isSure := t.levelOfRows()
+	if t.isLevelGuessed = !isSure && t.level == "" && ofAnnex == ""; t.isLevelGuessed && level == province {
+		t.note("bảng không nêu cấp; đã đoán là cấp tỉnh, nên không xã nào nhận thủ tục này; nếu sai, hãy nêu cấp",
+			"the table does not state its level; it was taken for the province's, so no commune gets it; if that is wrong, give the level")
+	}
 	if t.level = cmp.Or(t.level, ofAnnex, level); isSure && t.level != level {
 		t.note("các dòng của bảng là của %v, khác với cấp đã nêu; đã lấy theo các dòng", "the rows belong to %v, which differs from the given level; the rows take precedence", levelText(level))
 	}
@@ -398,6 +402,8 @@ type Wording struct {
 	// NamesBody is false for a wording such as "Lãnh đạo Sở". Its Owner is then only a rank, to which each table adds
 	// its own body.
 	NamesBody bool `json:"names_body"`
+
+	outside []i18n.Text // the tables in which such a wording became an outside body, with its role there
 }
 
 // Answer is what a wording means.

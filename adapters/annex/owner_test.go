@@ -2,6 +2,7 @@ package annex
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // tableOf returns a table with a row of one day for each wording. A wording may begin with its duty and a semicolon.
@@ -298,6 +300,50 @@ func TestAnUnusedDateIsNamed(t *testing.T) {
 		o.From = day
 		if text := read(t, annex, o).Text(i18n.EN); strings.Contains(text, "keeps the date") != want {
 			t.Error(day, text)
+		}
+	}
+}
+
+// A procedure of the province usually runs in no district. A commune's that runs nowhere needs a version to put in force.
+func TestATableThatNoDistrictRunsIsUnchanged(t *testing.T) {
+	for _, c := range []struct {
+		wording           string
+		isWithdrawn, want bool
+	}{{"Giám đốc Sở Y tế", false, true}, {"Giám đốc Sở Y tế", true, false}, {"Chủ tịch UBND xã", false, false}} {
+		annex := tableOf(title, c.wording)
+		first := read(t, annex, Options{Decision: "1/QĐ"}).Procedures[0]
+		versions := []view.VersionCoverage{{Version: 1, Decision: "1/QĐ", IsWithdrawn: c.isWithdrawn}}
+		catalogue, err := LoadCatalogue(t.Context(), view.Coverage{Procedures: []view.ProcedureCoverage{{Procedure: first.Name, Versions: versions}}},
+			func(context.Context, string, int) (view.Procedure, error) {
+				return view.Procedure{File: first.Text}, nil
+			})
+		must(t, err)
+		if p := read(t, annex, Options{Decision: "2/QĐ", Catalogue: catalogue}).Procedures[0]; p.IsUnchanged != c.want {
+			t.Errorf("%+v: unchanged: %v", c, p.IsUnchanged)
+		}
+	}
+}
+
+func TestAGuessedLevelIsNoted(t *testing.T) {
+	annex := tableOf("1. Hỗ trợ học phí", "Viên chức", "Lãnh đạo nhà trường")
+	c := publish(read(t, annex, Options{Level: commune}))
+	problems := fmt.Sprint(read(t, annex, Options{Catalogue: c}).Procedures[0].Problems)
+	if !strings.Contains(problems, "does not state its level") || !strings.Contains(problems, "import it with the level «commune»") {
+		t.Error(problems)
+	}
+	for _, level := range []string{commune, province} {
+		if p := read(t, annex, Options{Catalogue: c, Level: level}).Procedures[0]; strings.Contains(fmt.Sprint(p.Problems), "level") {
+			t.Error(level, p.Problems)
+		}
+	}
+}
+
+func TestATablesOwnBodyIsMarkedIfItIsOutside(t *testing.T) {
+	annex := tableOf("1. Hỗ trợ học phí", "Viên chức", "Lãnh đạo nhà trường")
+	for level, want := range map[string]bool{commune: true, province: false} {
+		text := read(t, annex, Options{Level: level}).Text(i18n.EN)
+		if strings.Contains(text, "Lãnh đạo nhà trường: signer, of each table's own body\n    in the table at line 1: signer@truong, an outside body\n") != want {
+			t.Error(text)
 		}
 	}
 }

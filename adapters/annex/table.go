@@ -106,7 +106,8 @@ type table struct {
 	level  string
 	amends *published // nil for a new procedure
 
-	hasOwnBody bool // a body was given for this table, and not for the whole annex
+	isLevelGuessed bool // neither a heading, the options nor the name of a body gives the level
+	hasOwnBody     bool // a body was given for this table, and not for the whole annex
 }
 
 // number returns the number of the step in a row, or "".

@@ -83,7 +83,9 @@ func (t *table) procedure(name string, o *Options) (Procedure, error) {
 				t.note("%v vẫn giữ như đã sửa bằng tay, vì bảng không đổi chỗ này", "%v stays as it was corrected by hand, because the table is unchanged there", kept)
 			}
 		}
-		if p.IsUnchanged = !a.IsChanged && (old.isAdopted || isSameDecision && old.From == o.From); p.IsUnchanged {
+		// A procedure of the province needs no district in order to stand. Any other that runs nowhere gets a version to adopt.
+		stands := old.isAdopted || old.Level == province && !old.isWithdrawn && !isSameDecision
+		if p.IsUnchanged = !a.IsChanged && (stands || isSameDecision && old.From == o.From); p.IsUnchanged {
 			if p.Text, p.NeedsBody = nil, false; isSameDecision {
 				p.Text = old.file
 			}
