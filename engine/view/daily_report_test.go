@@ -41,6 +41,19 @@ func TestWhenOnTheSameDay(t *testing.T) {
 	}
 }
 
+func TestTheDailyReportAndTheOverviewAgreeOnLateness(t *testing.T) {
+	friday := calendar.DateOf(2026, time.December, 25)
+	for due := friday - 8; due < friday; due++ {
+		for _, clock := range []externallist.Moment{{Date: due}, {Date: due, Clock: 17 * 60}, {Date: due - 1, Clock: 15 * 60}} {
+			m := read(t, friday, 10, "", externallist.Case{Code: "H99.31-261201-0001", Due: clock})
+			listed, shown := m.Worklists()[0].Rows[0].When(m).VI, view.TimeLeft(m.Calendar, clock.Deadline(m.Calendar), m.AsOf).VI
+			if !strings.HasPrefix(shown, listed) {
+				t.Errorf("due %v: %q in the daily report, but %q in the overview", clock, listed, shown)
+			}
+		}
+	}
+}
+
 func TestDailyReportPlaceName(t *testing.T) {
 	for title, want := range map[string]string{
 		"UBND XÃ ĐỒNG GIÓ": "Xã Đồng Gió", "Ủy ban nhân dân phường Sông Mây": "Phường Sông Mây", "Phường 5": "Phường 5", "": "",

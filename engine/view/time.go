@@ -20,7 +20,7 @@ func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 		return i18n.Textf("trễ từ %s", "late since %s", since)
 	}
 	if due.Before(now) {
-		return lateBy(describeSpan(cal, due, now))
+		return describeDelay(cal, due, now)
 	}
 	open := cal.Between(now, due)
 	left := describeHours(open)
@@ -38,12 +38,29 @@ func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 // "trễ 3 giờ". Both directions are measured the same way.
 func TimeSaved(cal *calendar.Calendar, result, due time.Time) i18n.Text {
 	if due.Before(result) {
-		return lateBy(describeSpan(cal, due, result))
+		return describeDelay(cal, due, result)
 	}
 	return i18n.Textf("sớm %s", "%s early", describeSpan(cal, result, due))
 }
 
 func lateBy(span i18n.Text) i18n.Text { return i18n.Textf("trễ %s", "%s late", span) }
+
+// describeDelay describes by how much a due time was missed.
+func describeDelay(cal *calendar.Calendar, due, at time.Time) i18n.Text {
+	if n := daysLate(cal, due, at); n > 0 {
+		return lateBy(describeDays(n))
+	}
+	return lateBy(describeHours(cal.Between(due, at)))
+}
+
+// daysLate counts the working days after the due date, up to and including the day of at. It returns 0 for a delay
+// that is described in hours: less than a workday after a due time that was before the office closed.
+func daysLate(cal *calendar.Calendar, due, at time.Time) int {
+	if endsDay := cal.Between(due, cal.Midnight(cal.DueDate(due)+1)) == 0; !endsDay && cal.Between(due, at) < workday {
+		return 0
+	}
+	return openDays(cal, due.Add(-calendar.Tick), at.Add(-calendar.Tick))
+}
 
 // workday is the shortest working time that is described in days.
 const workday = 8 * time.Hour

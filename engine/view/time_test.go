@@ -30,6 +30,9 @@ func TestTimeIsSaidAsPeopleSayIt(t *testing.T) {
 		{at(4, 8, 0), "trễ 1 giờ", "1 hour late"},
 		{at(3, 16, 30), "trễ 1 giờ rưỡi", "1½ hours late"},
 		{at(2, 16, 0), "trễ 2 ngày làm việc", "2 working days late"},
+		{at(2, 0, 0), "trễ 3 ngày làm việc", "3 working days late"}, // the end of Tuesday
+		{at(3, 17, 0), "trễ 1 ngày làm việc", "1 working day late"},
+		{at(4, 0, 0), "trễ 1 ngày làm việc", "1 working day late"},
 	} {
 		if got, want := view.TimeLeft(cal, c.due, friday), (i18n.Text{VI: c.vi, EN: c.en}); got != want {
 			t.Errorf("due %v: %v, want %v", cal.Local(c.due), got, want)
