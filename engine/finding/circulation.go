@@ -262,7 +262,7 @@ func (d pushAcross) find(s *search) {
 }
 
 // passThrough finds a unit that moves a case forward a moment after receiving it and
-// leaves no trace of work: no paper, fact or issued document. It looks only at steps
+// leaves no trace of work: no paper, fact, reason or issued document. It looks only at steps
 // where the procedure expects work, those that allow at least the limit "of". That
 // exempts a registry, whose step has minutes or hours. It also exempts a reviewer, who
 // may sign at once, and a case that came back, which may have lacked only a comma.
@@ -275,7 +275,7 @@ func (d passThrough) find(s *search) {
 	for end := s.firstHandover(h); end < len(h); end++ {
 		e, last, c := s.entryOf(&h[end]), &h[end-1], s.entryOf(&h[end]).Before
 		if e.Kind != casefile.Moved || e.Route != history.Designed || !e.ByOfficer() || !isWorkOwed(c) ||
-			last.Worked || last.Seq == 1 || last.Route != history.Designed || len(e.Documents)+len(e.Data)+len(e.Issued) > 0 {
+			last.Worked || last.Seq == 1 || last.Route != history.Designed || len(e.Documents)+len(e.Data)+len(e.Issued) > 0 || !e.Reason.IsZero() {
 			continue
 		}
 		if isWithin(e.DayCalendar, d.within, last.At, e.EffectiveAt()) &&

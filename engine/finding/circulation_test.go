@@ -255,6 +255,8 @@ func TestCirculation(t *testing.T) {
 		"clicked on": {begun + `
 			02/03/2026 08:07 a submit`,
 			"pass-through 2,3 0 2m0s: held=a received=head"},
+		"a refusal proposed at once, with its reason": {begun + `
+			02/03/2026 08:07 a propose_refusal reason`, ""},
 		"read, then passed on": {begun + `
 			02/03/2026 11:07 a submit`, ""},
 		"signed at once": {begun + `

@@ -91,8 +91,8 @@ func (liftedOverdue) find(s *search) {
 // emptyStep finds a unit that completed a step within minutes, without the papers or
 // facts that the procedure lets it add, so that the step looks done in time, and that
 // later overran a limit with the work still before it or sent back to it. Quick work
-// that adds something does not count, nor does a step with nothing to add, nor lateness
-// elsewhere. It cannot know whether an optional paper was needed.
+// that adds something or gives a reason does not count, nor does a step with nothing to add,
+// nor lateness elsewhere. It cannot know whether an optional paper was needed.
 type emptyStep struct{ under calendar.Limit }
 
 func (d emptyStep) find(s *search) {
@@ -106,7 +106,7 @@ func (d emptyStep) find(s *search) {
 		brought = brought || len(e.Documents)+len(e.Data) > 0
 		switch {
 		case e.Kind == casefile.Moved:
-			if !brought && !e.Route.IsDetour() && e.ByOfficer() && e.Before.Wait == "" && canCarryInput(e.Move) {
+			if !brought && e.Reason.IsZero() && !e.Route.IsDetour() && e.ByOfficer() && e.Before.Wait == "" && canCarryInput(e.Move) {
 				empty = e
 			}
 			brought = false

@@ -200,6 +200,13 @@ func TestStepsAndResults(t *testing.T) {
 			05/03/2026 08:00 signer return reason
 			24/03/2026 08:00`,
 	}, {
+		name: "passed on with a reason", indicator: "empty-step",
+		story: `
+			04/03/2026 08:00 desk open title
+			04/03/2026 08:10 appraiser submit reason
+			05/03/2026 08:00 signer return reason
+			24/03/2026 08:00`,
+	}, {
 		name: "clicked on, late at others", indicator: "empty-step",
 		story: `
 			04/03/2026 08:00 desk open title

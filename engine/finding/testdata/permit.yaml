@@ -28,7 +28,7 @@ states:
       apologise: {title: Xin lỗi | Apologise, needs: [reason, promised], issues: apology}
       extend: {title: Gia hạn | Extend, needs: ["reason?"], extends: {legal: 5 working days}}
       refuse: {title: Từ chối | Refuse, needs: [reason], issues: refusal, to: refused}
-      submit: {title: Trình ký | Submit, needs: ["report?"], to: sign}
+      submit: {title: Trình ký | Submit, needs: ["report?", "reason?"], to: sign}
   supplement:
     owner: desk
     duty: Theo dõi bổ sung | Follow up

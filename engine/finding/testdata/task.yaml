@@ -38,6 +38,7 @@ states:
       more_time: {title: Gia hạn | Take more time, needs: [reason], extends: {legal: 5 working days}}
       show: {title: Trình lãnh đạo đơn vị xem | Show the head of the unit, to: shown}
       submit: {title: Trình ký | Submit, needs: ["draft?"], to: sign}
+      propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [reason, "draft?"], to: sign}
   asked:
     owner: department
     duty: Trả lời cấp dưới | Answer
