@@ -10,7 +10,8 @@ import (
 
 // UnitsTitled returns the ids of the units that have a title, in either language and in any case. If there are none, it
 // returns the only unit whose title is the same word for word, in full or by initials, with or without a leading "Phòng".
-// Nobody confirms this match, so unlike [Abbreviates] it lets no word be left out: "Văn phòng" is not "Văn phòng đăng ký đất đai".
+// Failing that, one of the titles may end where the other goes on with a comma or a dash, like "Phòng Kinh tế, Hạ tầng và Đô thị".
+// Nobody confirms this match, so unlike [Abbreviates] it lets no other word be left out: "Văn phòng" is not "Văn phòng đăng ký đất đai".
 func UnitsTitled(units []Unit, title string) (ids []string) {
 	for _, u := range units {
 		if title != "" && (strings.EqualFold(u.Title.VI, title) || strings.EqualFold(u.Title.EN, title)) {
@@ -21,18 +22,35 @@ func UnitsTitled(units []Unit, title string) (ids []string) {
 		return ids
 	}
 	isSame := func(a, b []string) bool {
-		return len(a) > 1 && (slices.EqualFunc(a, b, isAlike) || a[0] == "phong" && len(b) > 1 && slices.EqualFunc(a[1:], b, isAlike))
-	}
-	words := wordsOfTitle(title)
-	for _, u := range units {
-		if own := wordsOfTitle(u.Title.VI); isSame(own, words) || isSame(words, own) {
-			ids = append(ids, u.ID)
+		if len(a) < len(b) {
+			a, b = b, a
 		}
+		return len(b) > 1 && (slices.EqualFunc(a, b, isAlike) || a[0] == "phong" && slices.EqualFunc(a[1:], b, isAlike))
+	}
+	var partly []string
+	words, first := wordsOfTitle(title), wordsOfTitle(firstField(title))
+	for _, u := range units {
+		if own := wordsOfTitle(u.Title.VI); isSame(own, words) {
+			ids = append(ids, u.ID)
+		} else if isSame(own, first) || isSame(wordsOfTitle(firstField(u.Title.VI)), words) {
+			partly = append(partly, u.ID)
+		}
+	}
+	if ids == nil {
+		ids = partly
 	}
 	if len(ids) > 1 {
 		return nil
 	}
 	return ids
+}
+
+// firstField returns a title up to its first comma or dash.
+func firstField(title string) string {
+	if i := strings.IndexAny(title, ",-–"); i >= 0 {
+		return title[:i]
+	}
+	return title
 }
 
 // Abbreviates reports whether one title of a unit may be short for another: its words, or their initials, occur in
