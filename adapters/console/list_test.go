@@ -126,21 +126,21 @@ func TestADoubtfulListIsAnsweredAndChangesNothing(t *testing.T) {
 	history := func() string { return act.get("khoa", "/history").text }
 	before, changed := history(), strings.Replace(mondaysList, "13/11", "20/11", 1)
 	for want, parts := range map[string][]string{
-		"Hãy chọn tệp":                             {},
-		"Các cột có: Lĩnh vực, Tổng":               {"ds.csv", changed, "tong.csv", "Lĩnh vực;Tổng\nĐất đai;3\n"},
-		"lớn hơn 32 MB":                            {"ds.csv", strings.Repeat("x", listfile.MaxFile+2<<20)},
-		"«ds-2026-11-17.csv», «ds-2026-11-18.csv»": {"ds.csv", changed, "ds-2026-11-17.csv", changed, "ds-2026-11-18.csv", changed},
-		"«UBND xã Sông Mây», còn đây là":           {"ds.csv", strings.Replace(strings.ReplaceAll(changed, "\n", ";UBND xã Sông Mây\n"), "UBND xã Sông Mây", "Cơ quan/đơn vị", 1)},
-		"đơn vị khác với «Một cửa»":                {"ds.csv", strings.Replace(mondaysList, "Tư pháp", "Một cửa liên thông", 1)},
-		"đã nạp từ trước":                          {"ds (1).csv", mondaysList},
-		"«UBND XÃ AN BÌNH», còn đây là":            {"ds.csv", "UBND XÃ AN BÌNH\n" + changed},
-		"bắt đầu bằng H9.2":                        {"khac.csv", strings.ReplaceAll(mondaysList, "H9.1", "H9.2")},
-		"lịch sử hồ sơ sẽ đổi":                     {"ds-2026-11-13.csv", changed},
-		"Tệp thiếu 3 trong 4 hồ sơ":                {"ds.csv", fridaysList},
-		"cùng ngày ghi khác về 1 hồ sơ":            {"a.csv", changed},
-		"ghi tổng số 9 hồ sơ":                      {"ds.csv", changed + "Tổng số: 9 hồ sơ\n"},
-		"Danh sách không có hồ sơ nào":             {"ds.csv", listHeadings},
-		"không biết được hồ sơ nào trễ":            {"ds.csv", strings.Replace(mondaysList, "Ngày hẹn trả", "Ngày", 1)},
+		"Hãy chọn tệp":                       {},
+		"Các cột có: Lĩnh vực, Tổng":         {"ds.csv", changed, "tong.csv", "Lĩnh vực;Tổng\nĐất đai;3\n"},
+		"lớn hơn 32 MB":                      {"ds.csv", strings.Repeat("x", listfile.MaxFile+2<<20)},
+		"«2026-11-18» («ds-2026-11-18.csv»)": {"ds.csv", changed, "ds-2026-11-17.csv", changed, "ds-2026-11-18.csv", changed},
+		"«UBND xã Sông Mây», còn đây là":     {"ds.csv", strings.Replace(strings.ReplaceAll(changed, "\n", ";UBND xã Sông Mây\n"), "UBND xã Sông Mây", "Cơ quan/đơn vị", 1)},
+		"đơn vị khác với «Một cửa»":          {"ds.csv", strings.Replace(mondaysList, "Tư pháp", "Một cửa liên thông", 1)},
+		"đã nạp từ trước":                    {"ds (1).csv", mondaysList},
+		"«UBND XÃ AN BÌNH», còn đây là":      {"ds.csv", "UBND XÃ AN BÌNH\n" + changed},
+		"bắt đầu bằng H9.2":                  {"khac.csv", strings.ReplaceAll(mondaysList, "H9.1", "H9.2")},
+		"lịch sử hồ sơ sẽ đổi":               {"ds-2026-11-13.csv", changed},
+		"Tệp thiếu 3 trong 4 hồ sơ":          {"ds.csv", fridaysList},
+		"cùng ngày ghi khác về 1 hồ sơ":      {"a.csv", changed},
+		"ghi tổng số 9 hồ sơ":                {"ds.csv", changed + "Tổng số: 9 hồ sơ\n"},
+		"Danh sách không có hồ sơ nào":       {"ds.csv", listHeadings},
+		"không biết được hồ sơ nào trễ":      {"ds.csv", strings.Replace(mondaysList, "Ngày hẹn trả", "Ngày", 1)},
 	} {
 		if got := act.drop("khoa", parts...); !strings.Contains(got.text, want) || history() != before {
 			t.Fatalf("no %q, or something is stored:\n%s", want, got.text)
