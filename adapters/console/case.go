@@ -36,6 +36,7 @@ type casePage struct {
 	Result, Ended              string // the final state, and when it was reached
 	Ready, Margin              string // since when the result can be collected, and how early or late that was
 	IsRefused                  bool   // that result is a refusal
+	WasCollected               bool   // the case ended with the hand-over of a result that was ready earlier
 	LastReason                 string // why the case has come to this step
 	Vacant, LacksReader        bool
 	Readers                    []view.Person // of a confidential case
@@ -158,7 +159,7 @@ func (req *request) newCasePage(c *view.CaseDetail) casePage {
 		p.Result, p.Ended = c.StateTitle, view.LongTime(cal, *c.Ended).In(req.lang)
 	}
 	if c.Settled != nil && !c.Settled.Equal(deref(c.Ended)) {
-		p.Ready = view.LongTime(cal, *c.Settled).In(req.lang)
+		p.Ready, p.WasCollected = view.LongTime(cal, *c.Settled).In(req.lang), c.HandedOver != nil
 	}
 	p.addJournal(c, req.lang)
 	p.Documents, p.LastReason = req.documentRows(c), lastReason(c)

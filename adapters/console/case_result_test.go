@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -70,7 +71,11 @@ func TestASignedRefusalIsHandedOver(t *testing.T) {
 	act.press("binh", act.get("binh", "/cases/"+number+"?do=propose_refusal"), number, "propose_refusal", url.Values{"value.reason": {"Gần trường học"}})
 	act.press("chi", act.get("chi", "/"), number, "sign_refusal", nil)
 	page := act.get("lan", "/cases/"+number)
-	act.expect(page, http.StatusOK, "readonly>Gần trường học</textarea>", `form="onward">Đã đóng dấu văn bản từ chối`)
+	act.expect(page, http.StatusOK, `form="onward">Đã đóng dấu văn bản từ chối`)
+	for _, form := range []response{page, act.get("lan", "/?do=seal_refusal&case="+number)} {
+		act.expect(form, http.StatusOK, `<input type="hidden" name="value.reason" value="Gần trường học">`, "<q>Gần trường học</q>")
+		act.expectNone(form, "Gần trường học</textarea>")
+	}
 	act.press("lan", page, number, "seal_refusal", url.Values{"value.reason": {"Lý do chưa ai ký"}, "value.result_number": {"12/TB-UBND"}})
 	slip := act.get("an", "/cases/"+number+"/refusal")
 	act.expect(slip, http.StatusOK, "Thông báo từ chối giải quyết", "Gần trường học", "Số: 12/TB-UBND", "<p>CHỦ TỊCH<i>", "<b>Phạm Chi</b>")
@@ -86,6 +91,47 @@ func TestASignedRefusalIsHandedOver(t *testing.T) {
 		act.check(err)
 	}
 	act.expect(act.get("", "/lookup?number="+number+"&letters="+act.receiptCode(number)), http.StatusOK, "Hồ sơ bị từ chối", "Gần trường học")
+}
+
+func TestWorkOnADayOffCountsForTheUnitThatDidIt(t *testing.T) {
+	act, _ := newLicence(t)
+	sunday := monday.AddDate(0, 0, 6)
+	act.check(act.Advance(t.Context(), sunday))
+	opened, err := act.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an"}})
+	act.check(err)
+	act.move(opened.Number, "binh", "examine")
+	act.check(act.Advance(t.Context(), sunday.Add(time.Hour)))
+	act.move(opened.Number, "chi", "sign")
+	act.move(opened.Number, "lan", "seal")
+	if row := rowOf(act, opened.Number); row.Unit != "UBND" {
+		t.Errorf("the result counts for %q", row.Unit)
+	}
+}
+
+// rowOf returns the row of a case in the periodic report.
+func rowOf(act *fixture, number string) view.CaseRow {
+	act.check(act.RunOnce(act.t.Context()))
+	doc, err := report.For(act.in("xa-a")).Overview(act.t.Context(), report.OverviewQuery{Rows: true})
+	act.check(err)
+	return doc.Rows[slices.IndexFunc(doc.Rows, func(r view.CaseRow) bool { return r.Number == number })]
+}
+
+func TestTheHandOverIsToldApartFromTheDecision(t *testing.T) {
+	act, number := newLicence(t)
+	act.move(number, "binh", "examine")
+	act.move(number, "chi", "sign")
+	act.move(number, "lan", "seal")
+	if row := rowOf(act, number); row.Status != "Chờ trả kết quả" {
+		t.Errorf("before the hand-over, the report says %q", row.Status)
+	}
+	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 1)))
+	act.press("an", act.get("an", "/cases/"+number), number, "give_result", url.Values{"value.collected_by": {"Trần Thị Nở"}, "number.fee_paid": {"4000"}})
+	act.expect(act.get("an", "/cases/"+number), http.StatusOK, "<b>Đã trả kết quả</b>; có kết quả từ 09:00 thứ hai 16/11", "; trả cho người nộp lúc 09:00 thứ ba 17/11.")
+	for _, cmd := range []engine.Command{{Actor: "an", Event: engine.Reopen, Values: map[string]string{"reason": "Bấm nhầm"}}, {Actor: "chi", Event: engine.Confirm}} {
+		_, err := act.in("xa-a").Do(t.Context(), number, cmd)
+		act.check(err)
+	}
+	act.expect(act.get("an", "/cases/"+number), http.StatusOK, "Người nhận: Trần Thị Nở", "đã thu: 4.000 đồng")
 }
 
 func TestAViceChairSignsInTheChairsStead(t *testing.T) {

@@ -36,7 +36,7 @@ type deskPage struct {
 	// Total counts the cases that need the user, claimed or not. The others count parts of it.
 	Total, Late, Today, Unclaimed int
 	PoolUnits                     string // where the unclaimed cases are
-	Calls                         int    // applicants to call
+	Calls                         int    // cases that wait for the applicant
 
 	Since      string // what happened after this instant is new
 	Lists      []deskList

@@ -71,10 +71,9 @@ type moveForm struct {
 type formField struct {
 	Name, Title string
 	Hint        string
-	Input       string // text, long, number, date, instant, file, one, many
+	Input       string // text, long, number, date, instant, file, one, many, or signed for a reason that is only shown
 	Unit        string // of a number, or ""
 	Optional    bool
-	IsReadOnly  bool // of a long text
 	IsYesOrNo   bool // the reception shows it as one check box, and folds it away if it is optional
 	Given       []string
 	Choices     []view.Choice
@@ -156,7 +155,9 @@ func (req *request) addFields(f *moveForm, option *view.Option, given url.Values
 		field := req.newField(&option.Fields[i])
 		field.Given, field.IsOnPaper = given[field.Name], given.Has(field.OnPaper)
 		if option.Fields[i].Kind == casefile.ReasonField && f.Reason != "" && (field.Given == nil || f.IsSigned) {
-			field.Given, field.IsReadOnly = []string{f.Reason}, f.IsSigned
+			if field.Given = []string{f.Reason}; f.IsSigned {
+				field.Input = "signed"
+			}
 		}
 		if name, ok := strings.CutPrefix(field.Name, documentPrefix); ok {
 			field.KeptName, field.Kept = keptPrefix+name, keptFiles(given[keptPrefix+name])

@@ -134,7 +134,7 @@ func TestAResultWaitsForItsOwner(t *testing.T) {
 	p.expect(p.get("an", "/cases/"+number), http.StatusOK,
 		"<b>Đã có kết quả</b> từ 09:00 thứ hai 16/11, <b>sớm 5 ngày làm việc</b> so với hạn. <b>Một cửa</b> chờ người nộp: trả giấy phép; đến nhận lúc nào cũng được.")
 	p.move(number, "an", "give")
-	p.expect(p.get("an", "/cases/"+number), http.StatusOK, "<b>Đã cấp</b> lúc 11:00 thứ tư 18/11; có kết quả từ 09:00 thứ hai 16/11, <b>sớm 5 ngày làm việc</b> so với hạn.")
+	p.expect(p.get("an", "/cases/"+number), http.StatusOK, "<b>Đã cấp</b>; có kết quả từ 09:00 thứ hai 16/11, <b>sớm 5 ngày làm việc</b> so với hạn; trả cho người nộp lúc 11:00 thứ tư 18/11.")
 }
 
 // The number is taken as the slip prints it and as people type it, and no spelling wins further guesses.

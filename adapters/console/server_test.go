@@ -287,7 +287,7 @@ func TestWorkIsDoneFromTheDesk(t *testing.T) {
 	again := p.press("an", bare, number, "ask", url.Values{"value.reason": {"Thiếu <bản vẽ>"}})
 	p.expect(again, http.StatusUnprocessableEntity, `required>Thiếu <bản vẽ></textarea>`)
 	asked := p.press("an", again, number, "ask", url.Values{"value.reason": {"Thiếu bản vẽ"}, "lacks": {"drawing"}})
-	p.expect(asked, 200, "Có <b>1 người nộp</b> cần gọi điện.")
+	p.expect(asked, 200, "Có <b>1 hồ sơ</b> đang chờ người nộp.")
 	p.expect(p.get("an", "/cases/"+number), 200, ">Lấy lại bước vừa làm</button>")
 	p.expect(p.press("an", asked, number, "take_back", nil), 200, "<h2>Tôi đang xử lý</h2>", "Đã ghi “Lấy lại bước vừa làm”")
 

@@ -58,14 +58,19 @@ func (s *search) delayingUnit() string {
 }
 
 // workingUnit returns the unit that owed work for the longest working time before the case was
-// settled. Among equals it is the first to have had the case.
+// settled. Among equals, as when all work was done on a day off, it is the one that owed work for the longest
+// elapsed time, and then the first to have had the case.
 func (s *search) workingUnit() string {
-	units, worked := []string{s.Entries[0].Holder.Unit}, map[string]time.Duration{}
+	units, worked, elapsed := []string{s.Entries[0].Holder.Unit}, map[string]time.Duration{}, map[string]time.Duration{}
 	for i := 1; i < len(s.Entries) && !s.Entries[i].EffectiveAt().After(s.Settled); i++ {
 		if e := &s.Entries[i]; isWorkOwed(e.Before) {
 			units = append(units, e.Before.Holder.Unit)
-			worked[e.Before.Holder.Unit] += s.Calendar.Between(s.Entries[i-1].EffectiveAt(), e.EffectiveAt())
+			from, to := s.Entries[i-1].EffectiveAt(), e.EffectiveAt()
+			worked[e.Before.Holder.Unit] += s.Calendar.Between(from, to)
+			elapsed[e.Before.Holder.Unit] += to.Sub(from)
 		}
 	}
-	return slices.MaxFunc(units, func(a, b string) int { return cmp.Compare(worked[a], worked[b]) })
+	return slices.MaxFunc(units, func(a, b string) int {
+		return cmp.Or(cmp.Compare(worked[a], worked[b]), cmp.Compare(elapsed[a], elapsed[b]))
+	})
 }

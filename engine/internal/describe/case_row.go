@@ -7,6 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -22,6 +23,11 @@ func (c *Case) Row(first, last calendar.Date) view.CaseRow {
 	row := view.CaseRow{
 		Number: doc.Number, Procedure: doc.Title, Status: doc.StateTitle, Unit: deref(doc.Holder).UnitTitle, IsOverdue: doc.Overdue,
 		Field: c.Machine.Sector.In(c.Lang), Received: date(c.File.Arrived), Decided: date(c.History.Decided()), HandedOver: date(c.History.HandedOver()),
+	}
+	if !c.History.Settled.IsZero() && row.Decided != 0 && deref(doc.WaitsFor) == string(procedure.WaitsForApplicant) { // the step's title would read as done
+		if row.Status = c.say("Chờ trả kết quả", "Result awaiting collection"); c.Ending().IsRefusal {
+			row.Status = c.say("Chờ trả văn bản từ chối", "Refusal awaiting collection")
+		}
 	}
 	if due, _ := promisedDue(c.File.Clocks); !due.IsZero() {
 		row.Due = cal.DueDate(due)

@@ -137,7 +137,7 @@ func (d *District) EpochEvent(e register.Epoch) view.Event {
 // holderTitle returns the title that the holding unit had at the time of e.
 func (c *Case) holderTitle(e *casefile.Entry) string { return c.unitTitleAt(e.Holder.Unit, e.At) }
 
-// brief describes an entry in a few words, with the documents that it concerns.
+// brief describes an entry in a few words, with the documents that it concerns and, if it was undone, its values.
 func (c *Case) brief(e *casefile.Entry, doc *view.Entry) (b view.EntryBrief) {
 	b.Action, b.Destination = c.briefAction(e, doc)
 	if e.Kind == casefile.Erased { // its documents are what it erased, so there is no file to open
@@ -152,6 +152,13 @@ func (c *Case) brief(e *casefile.Entry, doc *view.Entry) (b view.EntryBrief) {
 		for i := range files {
 			place := textIf(files > 1, fmt.Sprintf(" (%d/%d)", i+1, files))
 			b.Documents = append(b.Documents, view.EntryDocument{Title: title + place, Document: textIf(c.IsReadable, FileRef(attachment.Name, i))})
+		}
+	}
+	if c.IsReadable && slices.ContainsFunc(c.Entries, func(x casefile.Entry) bool { return x.TakesBack == e.Seq }) {
+		for i := range e.Data { // the case no longer shows these values
+			if value := c.readable(&e.Data[i]); value != "" {
+				b.Documents = append(b.Documents, view.EntryDocument{Title: c.title(c.Labels.Data, e.Data[i].Name) + ": " + value})
+			}
 		}
 	}
 	var slips []view.SlipKind
