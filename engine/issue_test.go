@@ -72,6 +72,60 @@ func TestAMoveIssuesTheFileThatTheCaseHolds(t *testing.T) {
 	c.CheckAudit()
 }
 
+func TestReplacingAnothersDecisionNeedsAHead(t *testing.T) {
+	replace := func(c *beesCase, actor, name string) (isPending bool) {
+		c.T.Helper()
+		c.do(actor, engine.Correct, engine.Command{Documents: map[string]string{name: ScanID}, Values: map[string]string{engine.Reason: "wrong file"}})
+		entries := c.Entries("ward", c.read().ID)
+		return entries[len(entries)-1].Kind == casefile.CorrectionRequested
+	}
+	filing := func(name string) engine.Command { return engine.Command{Documents: map[string]string{name: ScanID}} }
+
+	c := openBees(t, beesFile)
+	c.do("chi", "examine", filing("draft"))
+	if !replace(c, "dao", "draft") {
+		t.Error("the desk replaces the examiner's draft alone")
+	}
+
+	c = openBees(t, beesFile)
+	c.do("chi", "examine", engine.Command{})
+	c.do("dao", "consult", engine.Command{})
+	c.do("binh", "review", engine.Command{})
+	if !replace(c, "dao", "draft") {
+		t.Error("the desk adds a draft alone")
+	}
+
+	c = openBees(t, beesFile)
+	c.do("chi", "propose_refusal", engine.Command{Values: map[string]string{engine.Reason: "no"}})
+	c.do("an", "sign_refusal", engine.Command{})
+	sealing := filing("signed")
+	sealing.Values = map[string]string{engine.Reason: "no"}
+	c.do("em", "seal_refusal", sealing)
+	if !replace(c, "dao", "signed") {
+		t.Error("the desk replaces the signed refusal alone")
+	}
+
+	for _, x := range []struct {
+		issues, actor, document string
+		isPending               bool
+	}{
+		{"redacted", "an", "redacted", false}, // An has filed it
+		{"redacted", "chi", "redacted", true},
+		{"redacted", "chi", "form", false},
+		{"form", "an", "form", false},
+		{"form", "chi", "form", true},
+	} {
+		c = &beesCase{City: CityRunning(t, strings.Replace(releasing, "[notice, redacted]", "[notice, "+x.issues+"]", 1)), now: Monday}
+		c.id = c.Open("").Case
+		c.do("an", "file", filing("redacted"))
+		c.do("an", "pass", engine.Command{})
+		if got := replace(c, x.actor, x.document); got != x.isPending {
+			t.Errorf("%+v: pending is %v", x, got)
+		}
+		c.CheckAudit()
+	}
+}
+
 func TestALimitInMonthsWarnsInAnyUnit(t *testing.T) {
 	// The case is opened on Monday 2 March and due on Thursday 2 April, or 42 days later after the pause.
 	for _, x := range []struct{ warning, plain, paused string }{

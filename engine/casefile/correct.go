@@ -57,10 +57,39 @@ func omittedNeeds(m *procedure.Machine, c *Case) (omitted []procedure.Need) {
 	return omitted
 }
 
-// decidesNothing reports whether the case is open, not confidential and has no result, and no guard
-// or limit reads the values of the draft.
+// decidesNothing reports whether the case is open, not confidential and has no result, no guard
+// or limit reads the values of the draft, and none of its documents is protected.
 func (d *decider) decidesNothing(e *Entry) bool {
-	return !d.c.Ended() && !d.m.Confidential && !d.c.fold.hasResult && !slices.ContainsFunc(e.Data, func(x Datum) bool { return d.m.Reads(x.Name) })
+	return !d.c.Ended() && !d.m.Confidential && !d.c.fold.hasResult &&
+		!slices.ContainsFunc(e.Data, func(x Datum) bool { return d.m.Reads(x.Name) }) &&
+		!slices.ContainsFunc(e.Documents, func(x Document) bool { return d.edition() >= 2 && d.isProtected(x.Name, e.Correction) })
+}
+
+// isProtected reports whether a head must confirm the correction of a document. That is so if a move issues it or only
+// the office files it, unless the requester filed it and it did not go out with a refusal. A case does not record who
+// filed a document, so the requester must be the only one who has made a move that takes it.
+func (d *decider) isProtected(name string, asked *Correction) bool {
+	moves := []*procedure.Move{d.m.Open}
+	for _, s := range d.m.States {
+		moves = append(moves, s.Moves...)
+	}
+	isIssued := slices.ContainsFunc(moves, func(mv *procedure.Move) bool { return mayIssue(mv, procedure.IssuedDocument(name)) })
+	if !isIssued && !isOfficesOwn(d.m, name) {
+		return false
+	}
+	isOwn := false
+	for _, mv := range moves {
+		for _, a := range d.c.fold.actions {
+			if a.event != mv.Event || !acceptsInput(mv, name) {
+				continue
+			}
+			if !asked.isBy(a.person) || mayIssue(mv, procedure.Refusal) {
+				return true
+			}
+			isOwn = true
+		}
+	}
+	return !isOwn
 }
 
 // correct completes and emits the draft that replaces or adds values and papers.

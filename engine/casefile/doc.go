@@ -108,5 +108,6 @@ package casefile
 // substitute must be one of them, and a child case takes over its exclusions. An earlier receipt may also migrate
 // a case, and a case may be reopened even if its parent or children were notified of its end. A case whose
 // requested documents have arrived returns to the officer who asked for them. An opening also records who ended
-// the case that it follows.
+// the case that it follows. A head confirms the correction of a document that a move issues, or that only the
+// office files, unless the requester filed it.
 const RulesEdition = 2

@@ -248,12 +248,14 @@ func (d *decider) checkBranchNeeds() error {
 }
 
 // needsFutureDates reports whether the dates given with the move must be in the future.
-func needsFutureDates(mv *procedure.Move) bool { return mv.Suspends != nil || issuesApology(mv) }
+func needsFutureDates(mv *procedure.Move) bool {
+	return mv.Suspends != nil || mayIssue(mv, procedure.Apology)
+}
 
-// issuesApology reports whether the move or one of its branches issues an apology.
-func issuesApology(mv *procedure.Move) bool {
-	return slices.Contains(mv.Issues, procedure.Apology) ||
-		slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return slices.Contains(b.Issues, procedure.Apology) })
+// mayIssue reports whether the move or one of its branches issues the document.
+func mayIssue(mv *procedure.Move, document procedure.IssuedDocument) bool {
+	return slices.Contains(mv.Issues, document) ||
+		slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return slices.Contains(b.Issues, document) })
 }
 
 // checkFutureDates checks that the draft's dates and instants are not in the past. A
