@@ -256,11 +256,7 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 		return nil, err
 	}
 	for _, clock := range slices.Sorted(maps.Keys(r.cmd.Amounts)) {
-		a, err := r.amount(clock, cal)
-		if err != nil {
-			return nil, err
-		}
-		cmd.Amounts = append(cmd.Amounts, a)
+		cmd.Amounts = append(cmd.Amounts, r.amount(clock, cal))
 	}
 	if r.erase != nil {
 		cmd.Documents, cmd.Lacks = r.erase, nil
@@ -270,20 +266,20 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 }
 
 // amount converts one of Command.Amounts, which is a date or a limit.
-func (r *request) amount(clock string, cal *calendar.Calendar) (casefile.Amount, error) {
+func (r *request) amount(clock string, cal *calendar.Calendar) casefile.Amount {
 	text := r.cmd.Amounts[clock]
 	if date, ok := r.readTyped(procedure.Date, text, cal.Zone()); ok && r.cmd.Typed {
 		text = date
 	}
 	if until, ok := calendar.ParseDate(text); ok {
-		return casefile.Amount{Clock: clock, Until: until}, nil
+		return casefile.Amount{Clock: clock, Until: until}
 	}
 	l, err := calendar.ParseLimit(text)
 	if err != nil {
-		message := i18n.Textf("%v; hoặc ghi ngày đến hạn mới, như 2026-04-30", "%v; or give the new due date, like 2026-04-30", err)
-		return casefile.Amount{}, &Error{Kind: ErrInvalid, Message: message}
+		fault := i18n.Textf("%v; hoặc ghi ngày đến hạn mới, như 2026-04-30", "%v; or give the new due date, like 2026-04-30", err)
+		return casefile.Amount{Clock: clock, Fault: fault}
 	}
-	return casefile.Amount{Clock: clock, Limit: l}, nil
+	return casefile.Amount{Clock: clock, Limit: l}
 }
 
 // input converts one of Command.Values, and commits to it if it is personal.
