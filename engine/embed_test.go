@@ -85,13 +85,23 @@ func TestRefusalsHaveTheirArguments(t *testing.T) {
 		}
 	}
 	c.MustDo(id, engine.Claim, "chi", late)
-	for _, try := range [][3]string{
-		{"sign", "an", "holder"}, {engine.Claim, "an", "holder"}, {engine.Assign, "an", "head"},
-		{engine.ReceivedEarlier, "chi", "receiver"},
+	for _, try := range [][4]string{
+		{"sign", "an", "holder", "chi"}, {engine.Claim, "an", "holder", "chi"}, {engine.Assign, "an", "head", ""},
+		{engine.ReceivedEarlier, "chi", "receiver", ""},
 	} {
 		refused, ok := errors.AsType[*engine.RefusedError](ErrOf(c.Do(t.Context(), id, engine.Command{Event: try[0], Actor: try[1], At: late})))
-		if !ok || refused.Detail.Args["by"] != try[2] || refused.Detail.Args["officer"] != "chi" {
+		if !ok || refused.Detail.Args["by"] != try[2] || refused.Detail.Args["officer"] != try[3] {
 			t.Errorf("%s on a claimed case: %+v", try[0], refused)
 		}
+	}
+}
+
+func TestAMoveThatIsNotTheHoldersNamesNoOfficer(t *testing.T) {
+	c := CityRunning(t, strings.Replace(ProcedureTexts["permit"], "everywhere:\n", "everywhere:\n  ask: {title: Hỏi | Ask, by: applicant}\n", 1))
+	id := c.Open("").Case
+	c.MustDo(id, engine.Claim, "an", Monday)
+	refused, ok := errors.AsType[*engine.RefusedError](ErrOf(c.Do(t.Context(), id, engine.Command{Event: "ask", Actor: "an"})))
+	if !ok || fmt.Sprint(refused.Detail.Args) != "map[by:applicant officer:]" {
+		t.Errorf("%+v", refused)
 	}
 }

@@ -65,10 +65,12 @@ func (d *decider) findPrincipal(now time.Time, passes func(person string) bool) 
 
 // refuseActor returns the refusal for an actor whom the by list does not include.
 func (d *decider) refuseActor(by []string) error {
+	refusal := d.refuse(CodeNotYours, textNotYours(d.m, by))
 	if actor := d.cmd.Actor; d.cmd.For == "" && isOfficer(actor) && !d.view.IsServing(actor) {
-		return withArg(d.refuseWithNames(CodeNotYours, textNotServing(actor)), "by", strings.Join(by, ","))
+		refusal = d.refuseWithNames(CodeNotYours, textNotServing(actor))
 	}
-	return withArg(d.refuse(CodeNotYours, textNotYours(d.m, by)), "by", strings.Join(by, ","))
+	refusal.(*Refusal).Args = d.notYoursArgs(by)
+	return refusal
 }
 
 // allows reports whether the by list includes a person in their own right.

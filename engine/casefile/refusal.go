@@ -104,10 +104,7 @@ func (d *decider) refuse(code Code, reason i18n.Text, names ...string) error {
 	case CodeNoSuchMove:
 		r.Args = map[string]string{"state": d.c.State}
 	case CodeNotYours:
-		r.Args = map[string]string{"by": strings.Join(builtinBy(r.Event), ",")}
-		if d.cmd != nil && isOfficer(d.cmd.Actor) && d.isOpenTo(d.cmd.Actor) {
-			r.Args["officer"] = d.c.Holder.Officer
-		}
+		r.Args = d.notYoursArgs(builtinBy(r.Event))
 	}
 	for _, name := range names {
 		title := d.titleOf(name)
@@ -119,6 +116,15 @@ func (d *decider) refuse(code Code, reason i18n.Text, names ...string) error {
 		}
 	}
 	return r
+}
+
+// notYoursArgs returns the arguments of CodeNotYours. They name the holder only if the move is the holder's.
+func (d *decider) notYoursArgs(by []string) map[string]string {
+	args := map[string]string{"by": strings.Join(by, ",")}
+	if slices.Contains(by, procedure.ByHolder) && d.cmd != nil && isOfficer(d.cmd.Actor) && d.isOpenTo(d.cmd.Actor) {
+		args["officer"] = d.c.Holder.Officer
+	}
+	return args
 }
 
 // withArg adds an argument to a refusal that refuse has returned.
