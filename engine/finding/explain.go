@@ -62,9 +62,12 @@ func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 	case "lost":
 		return FormatWorkingTime(f.Lost)
 	case "from":
-		return i18n.Verbatim(names.Zone().Format(f.From, instantLayout))
+		if f.Seq == 0 { // the start of a period that an office is judged on, which is never a due
+			return i18n.Verbatim(names.Zone().Format(f.From, instantLayout))
+		}
+		return dueText(f.From, names.Zone())
 	case "to":
-		return i18n.Verbatim(names.Zone().Format(f.To, instantLayout))
+		return dueText(f.To, names.Zone())
 	case "steps":
 		return f.Steps
 	case "timer":
@@ -94,4 +97,12 @@ func FormatWorkingTime(d time.Duration) i18n.Text {
 		return i18n.Textf("%d phút", "%d min", m)
 	}
 	return i18n.Textf("%d giờ %d phút", "%d h %d min", h, m)
+}
+
+// dueText formats a time that may be a due, as view.FormatDue does: midnight is 24:00 of the day before.
+func dueText(t time.Time, zone calendar.Zone) i18n.Text {
+	if before := t.Add(-time.Nanosecond); zone.Local(before).Day() != zone.Local(t).Day() {
+		return i18n.Verbatim(zone.Format(before, "{date}") + " 24:00")
+	}
+	return i18n.Verbatim(zone.Format(t, instantLayout))
 }

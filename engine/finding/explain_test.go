@@ -2,6 +2,7 @@ package finding_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
@@ -29,5 +30,16 @@ func TestOptionalParts(t *testing.T) {
 	f.Parties = append(f.Parties, finding.Party{Part: finding.Routed, Unit: "o"})
 	if got := explain(); got.VI != "a, b qua o" || got.EN != "a, b through o" {
 		t.Errorf("%q", got)
+	}
+}
+
+func TestADueAtMidnightBelongsToTheDayThatItEnds(t *testing.T) {
+	x := indicator.Indicator{Message: i18n.Verbatim("{from} to {to}")}
+	midnight := time.Date(2027, 3, 1, 0, 0, 0, 0, time.UTC)
+	for seq, want := range []string{"01/03/2027 00:00 to 01/03/2027 24:00", "28/02/2027 24:00 to 01/03/2027 24:00"} {
+		f := finding.Finding{Seq: int64(seq), From: midnight, To: midnight.AddDate(0, 0, 1)}
+		if got := f.Explain(&x, plain{}, i18n.EN); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
 	}
 }
