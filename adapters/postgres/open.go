@@ -327,7 +327,12 @@ func migrate(ctx context.Context, c Config) error {
 	if err := newSchema(ctx, db); err != nil {
 		return err
 	}
-	return c.migrations.Apply(ctx, goose.DialectPostgres, db, goose.WithTableName(versionTable), goose.WithSessionLocker(locker))
+	err = c.migrations.Apply(ctx, goose.DialectPostgres, db, goose.WithTableName(versionTable), goose.WithSessionLocker(locker))
+	if hasState(err, "42501") {
+		return fmt.Errorf("%w; if your role may not create roles, ask an administrator to run: "+
+			"create role motcua_app nologin; grant motcua_app to your_role", err)
+	}
+	return err
 }
 
 // newSchema creates the empty schema. If several nodes do so at once, some hit a unique index of

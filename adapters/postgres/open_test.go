@@ -156,6 +156,15 @@ func TestAnOwnerMigratesAndWorksAsTheApplication(t *testing.T) {
 	}
 }
 
+func TestAnOwnerWhoMayNotCreateRolesIsToldWhatToAskFor(t *testing.T) {
+	bare := pgtest.Start(t)
+	u, _ := url.Parse(bare)
+	owner := login(t, bare, "", "alter database "+strings.TrimPrefix(u.Path, "/")+" owner to $")
+	if err := try(Config{URL: owner, Mode: Create}); !denied(err) || !strings.Contains(err.Error(), "grant motcua_app to") {
+		t.Errorf("the error is %v", err)
+	}
+}
+
 func TestTheApplicationNeedsNoOwner(t *testing.T) {
 	owned := address(fresh(t, false))
 	member := login(t, owned, "in role motcua_app")
