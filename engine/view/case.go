@@ -173,7 +173,8 @@ type Progress struct {
 	PromisedBefore *time.Time `json:"promised_before"`
 	// IsReady reports that the result waits to be collected.
 	IsReady bool `json:"ready"`
-	// Awaits is what the applicant must do, or "".
+	// Awaits is "" unless the case waits for the applicant. It is then the state's title, which by default is the
+	// officer's duty, with a small first letter. The national statuses 5 and 6 have their own words instead.
 	Awaits string `json:"awaits"`
 	// Lacks are the titles of the documents to bring.
 	Lacks []string `json:"lacks"`
