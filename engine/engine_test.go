@@ -3,7 +3,6 @@ package engine_test
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -197,11 +196,8 @@ func TestExtendToADate(t *testing.T) {
 			t.Errorf("to %s: %v", date, err)
 		}
 	}
-	for _, amount := range []string{"11/3/2026", "1 mois"} { // only a person may write the day first
-		refused, ok := errors.AsType[*engine.RefusedError](ErrOf(c.Do(t.Context(), id, Extension("legal", amount))))
-		if !ok || fmt.Sprint(refused.Detail.Code, refused.Detail.Names, refused.Detail.Args) != "needs[legal] map[problem:invalid]" {
-			t.Errorf("an extension by %q: %+v", amount, refused)
-		}
+	if _, err := c.Do(t.Context(), id, Extension("legal", "11/3/2026")); !errors.Is(err, engine.ErrInvalid) {
+		t.Errorf("a program writes the day first: %v", err)
 	}
 	typed := Extension("legal", "11/3/2026")
 	typed.Typed = true

@@ -256,7 +256,11 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 		return nil, err
 	}
 	for _, clock := range slices.Sorted(maps.Keys(r.cmd.Amounts)) {
-		cmd.Amounts = append(cmd.Amounts, r.amount(clock, cal))
+		a, err := r.amount(clock, cal)
+		if err != nil {
+			return nil, err
+		}
+		cmd.Amounts = append(cmd.Amounts, a)
 	}
 	if r.erase != nil {
 		cmd.Documents, cmd.Lacks = r.erase, nil
@@ -266,20 +270,20 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 }
 
 // amount converts one of Command.Amounts, which is a date or a limit.
-func (r *request) amount(clock string, cal *calendar.Calendar) casefile.Amount {
+func (r *request) amount(clock string, cal *calendar.Calendar) (casefile.Amount, error) {
 	text := r.cmd.Amounts[clock]
 	if date, ok := r.readTyped(procedure.Date, text, cal.Zone()); ok && r.cmd.Typed {
 		text = date
 	}
 	if until, ok := calendar.ParseDate(text); ok {
-		return casefile.Amount{Clock: clock, Until: until}
+		return casefile.Amount{Clock: clock, Until: until}, nil
 	}
 	l, err := calendar.ParseLimit(text)
 	if err != nil {
-		fault := i18n.Textf("%v; hoặc ghi ngày đến hạn mới, như 2026-04-30", "%v; or give the new due date, like 2026-04-30", err)
-		return casefile.Amount{Clock: clock, Fault: fault}
+		message := i18n.Textf("%v; hoặc ghi ngày đến hạn mới, như 2026-04-30", "%v; or give the new due date, like 2026-04-30", err)
+		return casefile.Amount{}, &Error{Kind: ErrInvalid, Message: message}
 	}
-	return casefile.Amount{Clock: clock, Limit: l}
+	return casefile.Amount{Clock: clock, Limit: l}, nil
 }
 
 // input converts one of Command.Values, and commits to it if it is personal.

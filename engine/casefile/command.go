@@ -145,8 +145,6 @@ type Amount struct {
 	// Until, if set, replaces Limit: the amount is the largest that makes the clock due on that date.
 	// The entry records the amount.
 	Until calendar.Date
-	// Fault, unless it is zero, says why the amount could not be read. The command is refused.
-	Fault i18n.Text
 }
 
 // ChildUnit names the unit that first holds a child case.

@@ -132,7 +132,7 @@ func (d *decider) copyInput(e *Entry) error {
 		}
 		datum, ok := parseInput(f, in)
 		if !in.Fault.IsZero() {
-			return d.refuse(CodeNeeds, textFault(f.Title, in.Fault), in.Name)
+			return d.refuse(CodeNeeds, textFault(f, in.Fault), in.Name)
 		}
 		if in.IsUnreadable {
 			return d.refuse(CodeNeeds, textUnreadable(f), in.Name)
@@ -284,9 +284,6 @@ func (d *decider) checkFutureDates(e *Entry) error {
 func (d *decider) checkAmounts(mv *procedure.Move) error {
 	for _, a := range d.cmd.Amounts {
 		x := findExtension(mv, a.Clock)
-		if x != nil && !a.Fault.IsZero() {
-			return d.refuse(CodeNeeds, textFault(d.titleOf(a.Clock), a.Fault), a.Clock)
-		}
 		if x != nil && a.Until != 0 {
 			continue // see amountUntil
 		}

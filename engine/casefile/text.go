@@ -235,8 +235,8 @@ func textUnreadable(f *procedure.Field) i18n.Text {
 	return i18n.Textf("«%s» phải là %s", "«%s» must be %s", f.Title, f.Type.TypedText())
 }
 
-func textFault(title, fault i18n.Text) i18n.Text {
-	return i18n.Textf("«%s»: %v", "«%s»: %v", title, fault)
+func textFault(f *procedure.Field, fault i18n.Text) i18n.Text {
+	return i18n.Textf("«%s»: %v", "«%s»: %v", f.Title, fault)
 }
 
 func textNoDocument(m *procedure.Machine, name string) i18n.Text {
