@@ -329,8 +329,8 @@ func migrate(ctx context.Context, c Config) error {
 	}
 	err = c.migrations.Apply(ctx, goose.DialectPostgres, db, goose.WithTableName(versionTable), goose.WithSessionLocker(locker))
 	if hasState(err, "42501") {
-		return fmt.Errorf("%w; if your role may not create roles, ask an administrator to run: "+
-			"create role motcua_app nologin; grant motcua_app to your_role", err)
+		return fmt.Errorf("%w; if your role may not create roles, "+
+			"ask an administrator to run: create role motcua_app nologin; grant motcua_app to your_role", err)
 	}
 	return err
 }

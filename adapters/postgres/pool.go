@@ -167,7 +167,7 @@ func (c *borrowedConn) ResetSession(ctx context.Context) error {
 func (c *borrowedConn) setAsLent(isLocal bool, names ...string) string {
 	var statements strings.Builder
 	for _, name := range names {
-		fmt.Fprintf(&statements, "select pg_catalog.set_config('%s', %s, %t);", name, pq.QuoteLiteral(c.lentWith[name]), isLocal) // SET would quote a list as one name
+		fmt.Fprintf(&statements, sqlSetAsLent, name, pq.QuoteLiteral(c.lentWith[name]), isLocal)
 	}
 	return statements.String()
 }

@@ -49,6 +49,8 @@ const (
 	// The settings that the store changes on a connection of a program's pool.
 	sqlLentSettings = `select name, current_setting(name) from unnest(array['role', 'search_path', 'TimeZone', 'lock_timeout', 'statement_timeout',
 		'idle_in_transaction_session_timeout', 'jit']) name`
+	// SET would quote a list, such as the search path, as one name.
+	sqlSetAsLent       = `select pg_catalog.set_config('%s', %s, %t);`
 	sqlCreatesInSchema = `select coalesce(current_schema() = 'motcua', false)`
 	// A program's deferred constraints are checked before the district is locked, because they may wait for other locks.
 	// The parameters restore the settings of the session, in case the program has changed them without LOCAL.
