@@ -106,12 +106,11 @@ type body struct {
 
 // The bodies that a wording can mean in many ways.
 var (
-	communeCommittee  = body{kind: "ubnd", name: "xa"}
-	provinceCommittee = body{kind: "ubnd", name: "tinh"}
-	provinceOffice    = body{kind: "van_phong_ubnd", name: "tinh"}
-	serviceCentre     = body{kind: "trung_tam", name: "pvhcc"}
-	consulted         = body{kind: "co_quan", name: "phoi_hop"}
-	anyAgency         = body{kind: "co_quan"}
+	communeCommittee = body{kind: "ubnd", name: "xa"}
+	provinceOffice   = body{kind: "van_phong_ubnd", name: "tinh"}
+	serviceCentre    = body{kind: "trung_tam", name: "pvhcc"}
+	consulted        = body{kind: "co_quan", name: "phoi_hop"}
+	anyAgency        = body{kind: "co_quan"}
 )
 
 func (b body) isZero() bool { return b.kind == "" }

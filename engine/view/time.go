@@ -35,7 +35,7 @@ func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 }
 
 // TimeSaved describes how much working time a result came before or after due: "sớm 2 giờ",
-// "trễ 3 giờ". Both directions are measured the same way.
+// "trễ 3 giờ".
 func TimeSaved(cal *calendar.Calendar, result, due time.Time) i18n.Text {
 	if due.Before(result) {
 		return describeDelay(cal, due, result)
