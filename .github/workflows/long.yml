@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        word: [sim, fuzz, crash, nodes, race, cities, seals, scripts, bucket, otel]
+        word: [sim, fuzz, crash, nodes, race, cities, seals, scripts, rows, province, bucket, otel]
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
