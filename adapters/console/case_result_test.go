@@ -361,3 +361,20 @@ func TestTheReceptionFoldsOptionalQuestions(t *testing.T) {
 		t.Errorf("the form shows:\n%s\nand folds:\n%s", usual, folded)
 	}
 }
+
+func TestARefusalNamesTheBodyThatSignedIt(t *testing.T) {
+	act := newFixtureOf(t, func(string) ([]byte, error) {
+		return []byte(strings.Replace(licence, "owner: signer,", "owner: signer@dat_dai,", 1)), nil
+	})
+	act.load(strings.Replace(licenceWard, "\nroles: {", "\n  dat-dai: {title: Văn phòng đăng ký đất đai, parent: ubnd, officers: {hung: [signer]}}\nroles: {dat_dai: [dat-dai], ", 1))
+	opened, err := act.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an"}})
+	act.check(err)
+	reason := map[string]string{"reason": "Gần trường học"}
+	for _, cmd := range []engine.Command{
+		{Actor: "binh", Event: "propose_refusal", Values: reason}, {Actor: "hung", Event: "sign_refusal"}, {Actor: "lan", Event: "seal_refusal", Values: reason},
+	} {
+		_, err := act.in("xa-a").Do(t.Context(), opened.Number, cmd)
+		act.check(err)
+	}
+	act.expect(act.get("an", "/cases/"+opened.Number+"/refusal"), http.StatusOK, "Qua xem xét hồ sơ, Văn phòng đăng ký đất đai từ chối giải quyết")
+}

@@ -87,6 +87,9 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 		if signed := c.signatureOf(at); signed != nil { // the prescribed form is for refusing to receive a case
 			s.Number, s.Title, s.HeadSigns = "", c.say("Thông báo từ chối giải quyết hồ sơ", s.Title), true
 			s.Office, s.Signer, s.SignerTitle = "", c.Names.Officer(signed.Actor), c.signerTitle(signed)
+			if by := signed.Before.Holder; by.Role != procedure.RankSigner { // a body that decides in its own name
+				s.Office = c.unitTitleAt(by.Unit, signed.At)
+			}
 			s.ResultNumber = c.Values()[procedure.ResultNumber]
 		}
 	case view.SlipApology:
