@@ -143,7 +143,7 @@ states:
     duty: Ký văn bản từ chối hoặc trả lại | Sign the refusal or send it back
     within: 1 working day
     moves:
-      sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, not_by: [propose_refusal], to: seal_refusal}
+      sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, not_by: [checked, inspected, propose_refusal], to: seal_refusal}
       send_back: {needs: [reason], sends_back: true, to: check}
   seal_refusal:
     national_status: 4

@@ -29,7 +29,7 @@ data:                        # fields of the case; personal: the journal does no
 steps:                       # in order: who holds the case, what they must do, and by when
   check:
     owner: officer           # one_stop, officer, head, signer or clerk; with its body, as in officer@kinh_te
-    duty: "Thẩm tra hồ sơ, dự thảo kết quả | Examine the dossier, draft the result"
+    duty: "Thẩm tra hồ sơ, dự thảo kết quả | Examine the application, draft the result"
     within: 2 ngày           # or "0,5 ngày", 1/4 ngày, 04 giờ, Không tính thời gian
     event: submit            # the move that ends the step; by default it has the name of the step
     title: Thẩm tra và trình ký | Examine and submit

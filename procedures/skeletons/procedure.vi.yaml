@@ -28,7 +28,7 @@ data:                        # dữ liệu của hồ sơ; personal: nhật ký 
 steps:                       # theo thứ tự: ai giữ hồ sơ, phải làm gì, trong bao lâu
   check:
     owner: officer           # one_stop, officer, head, signer hoặc clerk; kèm cơ quan thì ghi như officer@kinh_te
-    duty: "Thẩm tra hồ sơ, dự thảo kết quả | Examine the dossier, draft the result"
+    duty: "Thẩm tra hồ sơ, dự thảo kết quả | Examine the application, draft the result"
     within: 2 ngày           # hoặc "0,5 ngày", 1/4 ngày, 04 giờ, Không tính thời gian
     event: submit            # sự kiện kết thúc bước; không ghi thì lấy tên bước
     title: Thẩm tra và trình ký | Examine and submit
