@@ -76,6 +76,7 @@ usage or input (including errors that procedure lint finds), and 3 if the databa
 		"password":      "officer invite",
 		"products":      "report officer",
 		"report":        "report findings",
+		"token approve": "recover approve",
 	},
 }
 
