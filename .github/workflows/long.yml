@@ -1,5 +1,5 @@
 # The runs of test.sh that take too long for every change. Each has a job of its own, so that one failure hides no other.
-# citus is missing because the runners have no Citus, and bench because their speed varies.
+# citus is missing because the runners have no Citus, rows because they lack its sample tables, and bench because their speed varies.
 name: long
 
 on:
@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        word: [sim, fuzz, crash, nodes, race, cities, seals, scripts, rows, province, bucket, otel]
+        word: [sim, fuzz, crash, nodes, race, cities, seals, scripts, province, bucket, otel]
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:

@@ -21,7 +21,9 @@ import (
 func TestWhoeverKeepsTheirRowKeepsTheTotal(t *testing.T) {
 	const shared = "../../../shared/definitions/tables"
 	files, _ := filepath.Glob(shared + "/*.csv")
-	if len(files) == 0 {
+	if len(files) == 0 && os.Getenv("MOTCUA_EVERY_HOUR") != "" {
+		t.Fatalf("no annexes at %s", shared)
+	} else if len(files) == 0 {
 		t.Skipf("NOT CHECKED: no annexes at %s", shared)
 	}
 	cal, err := procedures.Calendar("vietnam")

@@ -99,10 +99,8 @@ func (f *forgery) run(w *world, accepted []string) {
 		}
 		return fmt.Errorf("first discrepancy %+v, losses %+v", verdict.FirstDiscrepancy, verdict.Losses)
 	}
-	if f.cells > 1 { // otherwise every change would seem to be caught
-		if err := auditCopy(); err != nil {
-			w.fail("the audit fails on an unchanged copy: %v", err)
-		}
+	if err := auditCopy(); err != nil { // otherwise every change would seem to be caught
+		w.fail("the audit fails on an unchanged copy: %v", err)
 	}
 	var honest map[string]string
 	columns := db.columns(w)

@@ -164,6 +164,9 @@ func (in *installation) checkWardFile(t *testing.T) {
 	_, err = admin.For(in.operator()).Adopt(t.Context(), admin.Adoption{Procedure: "birth-bundle", Version: 4, DryRun: true})
 	hasOldParts := in.shipped.versions["birth-registration"] < 4
 	equal(t, "the new bundle is refused beside its old parts", err != nil && strings.Contains(err.Error(), "cannot open the parts"), hasOldParts)
+	if !hasOldParts {
+		must(t, err)
+	}
 }
 
 func (in *installation) checkOfficialList(t *testing.T) {
