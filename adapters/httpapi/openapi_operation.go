@@ -40,7 +40,7 @@ var operationDescriptions = map[string]string{
 	"case-migrate": "Without `apply`, this is a dry run. Each case is migrated separately, and cases that cannot migrate are counted under `reasons`. " +
 		"The request is safe to retry. `cases` lists only the cases that the caller may see, so it is empty for an administrator who has no other role.",
 	"case-due":     "Explains each time limit day by day: which time was counted, which was not and why, and the legal basis.",
-	"case-values":  "Only auditors and the units that hold or have held the case may read its personal values. Erased values are omitted.",
+	"case-values":  "Only auditors, the units that hold or have held the case, and the heads above those units may read its personal values. Erased values are omitted.",
 	"case-receipt": "Anyone who has the case number and the code can follow the case without signing in, so give them only to the applicant.",
 	"lookup": "Requires no sign-in, and returns no names. An unknown number and a wrong code both get status 401. " +
 		"Failed attempts are rate-limited by case number and by client address.",

@@ -70,6 +70,6 @@ func describeCommand(page *strings.Builder, heading string, c *cobra.Command) {
 }
 
 // codeWord matches the words of a help text that Markdown would change or link: flags, URLs and names with underscores.
-var codeWord = regexp.MustCompile(`--[a-z]+(-[a-z]+)*|\w+://([^\s,;]*[^\s,;.])?|\b\w+_\w*`)
+var codeWord = regexp.MustCompile(`--[a-z]+(-[a-z]+)*|\w+://([^\s,;]*[^\s,;.)])?|\b\w+_\w*`)
 
 func markCode(text string) string { return codeWord.ReplaceAllString(text, "`$0`") }
