@@ -254,11 +254,12 @@ func (w *erring) checkDues(id string, report *view.DistrictReport, seen map[stri
 		if c.Ended() {
 			continue
 		}
+		isBackdated := c.Arrived.Before(open.Arrived) // by this entry or, if it reopens the case, by one after the end
 		for _, name := range []string{"legal", procedure.VisitClock} {
 			was, is := open.Timer(name), c.Timer(name)
 			isLater := !was.Due.IsZero() && (is.Due.IsZero() || is.Due.After(was.Due)) || is.Limit.N > was.Limit.N
 			switch {
-			case is.FirstDue.After(was.FirstDue) || e.Kind != casefile.ReceivedEarlier && !is.FirstDue.Equal(was.FirstDue):
+			case is.FirstDue.After(was.FirstDue) || !isBackdated && !is.FirstDue.Equal(was.FirstDue):
 				w.r.Fatalf("%s: entry %d moves the first due of %s from %v to %v", id, e.Seq, name, was.FirstDue, is.FirstDue)
 			case was.Expired && (isLater || !is.Expired):
 				w.r.Fatalf("%s: entry %d gives the expired %s more time", id, e.Seq, name)

@@ -63,14 +63,16 @@ func checkCorrection(w *world, c *view.CaseDetail, e *casefile.Entry, before, af
 		return slices.ContainsFunc(c.Findings, func(f view.Finding) bool { return f.Indicator == indicator && slices.Contains(f.Entries, e.Seq) })
 	}
 	isConfirmed := x.Request > 0 && e.Actor != x.By || x.Alone
+	undoesHandOver := e.To == "collect" && e.TakesBack > 0 && c.Journal[e.TakesBack-1].Actor != casefile.Engine
 	switch {
-	case e.Kind == casefile.Reopened && !isReported("reopened"):
+	case e.Kind == casefile.Reopened && !undoesHandOver && !isReported("reopened"):
 		w.fail("the reopening in entry %d of case %s is not reported", e.Seq, label)
 	case !isConfirmed && e.Kind != casefile.Corrected:
 		w.fail("no head confirmed entry %d of case %s", e.Seq, label)
 	case after.Ended():
 		return
 	}
+	isBackdated := after.Arrived.Before(before.Arrived) // by this entry or, if it reopens the case, by one after the end
 	for _, name := range []string{"legal", procedure.VisitClock} {
 		was, is := before.Timer(name), after.Timer(name)
 		if was == nil || is == nil {
@@ -78,7 +80,7 @@ func checkCorrection(w *world, c *view.CaseDetail, e *casefile.Entry, before, af
 		}
 		isLater := !was.Due.IsZero() && (is.Due.IsZero() || is.Due.After(was.Due)) || is.Limit.N > was.Limit.N
 		switch {
-		case is.FirstDue.After(was.FirstDue) || e.Kind != casefile.ReceivedEarlier && !is.FirstDue.Equal(was.FirstDue):
+		case is.FirstDue.After(was.FirstDue) || !isBackdated && !is.FirstDue.Equal(was.FirstDue):
 			w.fail("entry %d of case %s moves the first due date of %s from %v to %v", e.Seq, label, name, was.FirstDue, is.FirstDue)
 		case was.Expired && (isLater || !is.Expired):
 			w.fail("entry %d of case %s gives the expired limit %s more time", e.Seq, label, name)
