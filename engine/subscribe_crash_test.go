@@ -24,14 +24,14 @@ import (
 // crashReceipts names the file to which the subscribers of all processes append what they accept.
 const crashReceipts = "MOTCUA_CRASH_RECEIPTS"
 
-// subscribeCrashing opens an engine with a subscriber and a worker, which call mischief first.
-func subscribeCrashing(ctx context.Context, kind, db, receipts string, mischief func(id string, seq int64) error) (*engine.Engine, error) {
+// subscribeCrashing opens an engine with a subscriber and a worker, which call mischief first. Its claims last for lease.
+func subscribeCrashing(ctx context.Context, kind, db, receipts string, lease time.Duration, mischief func(id string, seq int64) error) (*engine.Engine, error) {
 	s, err := crashStores[kind].open(ctx, db, false)
 	if err != nil {
 		return nil, err
 	}
 	context.AfterFunc(ctx, func() { s.Close() })
-	e, err := engine.Open(ctx, engine.Config{Store: s, Poll: 20 * time.Millisecond, Lease: 200 * time.Millisecond, HandlerTimeout: 300 * time.Millisecond})
+	e, err := engine.Open(ctx, engine.Config{Store: s, Poll: 20 * time.Millisecond, Lease: lease, HandlerTimeout: lease * 3 / 2})
 	if err != nil {
 		return nil, err
 	}
@@ -58,7 +58,7 @@ func isPoison(id string, seq int64) bool { return seq == 2 && id[len(id)-1] < '2
 // opened a case.
 func subscriberNode(db string) error {
 	ctx := context.Background()
-	e, err := subscribeCrashing(ctx, os.Getenv(crashStore), db, os.Getenv(crashReceipts), func(id string, seq int64) error {
+	e, err := subscribeCrashing(ctx, os.Getenv(crashStore), db, os.Getenv(crashReceipts), 200*time.Millisecond, func(id string, seq int64) error {
 		switch n := rand.IntN(40); {
 		case n == 0:
 			select {}
@@ -124,7 +124,7 @@ func TestSubscribersSurviveKill9(t *testing.T) {
 			before, err := os.ReadFile(receipts)
 			Must(t, err)
 
-			e, err := subscribeCrashing(ctx, kind, db, receipts, func(string, int64) error { return nil })
+			e, err := subscribeCrashing(ctx, kind, db, receipts, time.Second, func(string, int64) error { return nil }) // nobody takes over from this one
 			Must(t, err)
 			c := CityOf(t, e, s)
 			for try := 0; try == 0 || try < 5 && (err != nil || len(c.Parked()) > 0); try++ { // on a busy machine a handler or a claim may run out of time
