@@ -233,7 +233,7 @@ func (d *decider) buildForm(o *Option, now time.Time) error {
 			f.Choices = append(f.Choices, Choice{Value: officer})
 		}
 		o.Fields = append(o.Fields, f)
-		if err == nil && f.Filled {
+		if err == nil && (f.Filled || len(f.Choices) == 0) {
 			err = d.checkReceiver(now)
 		}
 	case EventForward:

@@ -83,6 +83,20 @@ func TestWhatIsNotOfferedIsRefused(t *testing.T) {
 	}
 }
 
+func TestNoAdmissionIsPossibleOnceEverybodyIsAReader(t *testing.T) {
+	w := newComplaint(t, 2)
+	isPossible := func(when, actor, event string) bool {
+		return w.forms(t, &Command{Actor: actor, Event: event}, at(when))[0].Refusal == nil
+	}
+	if !isPossible("2026-03-02 09:01", "duc", EventAdmit) {
+		t.Error("the signer cannot be admitted")
+	}
+	w.do(t, "2026-03-02 09:02", "duc "+EventAdmit+" officer=le reason=so")
+	if isPossible("2026-03-02 09:03", "duc", EventAdmit) {
+		t.Error("an admission is possible although everybody is a reader")
+	}
+}
+
 // drawForm chooses what somebody can do and fills in its form, in as many rounds as it
 // takes. A refusal for a field is a failure.
 func (h *history) drawForm(r *rapid.T, tb testing.TB, now time.Time) (*Command, *Refusal) {

@@ -159,10 +159,12 @@ func (d *decider) authoriseSupervision(now time.Time) (string, error) {
 		return "", d.refuse(CodeNoSuchMove, textNotConfidential)
 	case event == EventExclude:
 		test, otherwise = d.mayExclude, textMayNotExclude
-	case d.cmd.For == "" && d.mayAdmit(d.cmd.Actor, now):
-		return "", nil
-	default:
+	case d.cmd.For != "" || !d.mayAdmit(d.cmd.Actor, now):
 		return "", d.refuse(CodeNotYours, textMayNotAdmit)
+	case len(d.admissible()) == 0:
+		return "", d.refuse(CodeNoSuchMove, textNobodyToAdmit)
+	default:
+		return "", nil
 	}
 	whom, ok := d.findPrincipal(now, test)
 	if !ok {
