@@ -667,7 +667,8 @@ func TestAWithdrawnVersionIsBarredToAllWards(t *testing.T) {
 		}
 		p.expect("a2 b1 c1 d1")
 
-		p.adopt(admin.Adoption{Version: 3}) // it was sound after all
+		again := p.adopt(admin.Adoption{Version: 3}) // it was sound after all
+		wantText(t, render.Text(again, i18n.EN), "version 3 was withdrawn earlier")
 		p.Load(edited(commune("e"), "[letter]", "{letter: {version: 3}}"))
 		p.expect("a3 b3 c3 d3 e3")
 	}

@@ -251,6 +251,7 @@ func (r *rollout) checkTarget(ctx context.Context, t *target) (err error) {
 		t.obstacles = source.CheckAdoption(t.state.Timeline.Latest(), t.machine.Machine, t.machine.Definition)
 		r.checkCode(t)
 		r.warnOfScheduledFiles(t)
+		r.warnIfWithdrawn(t)
 	}
 	switch {
 	case hasAny(t.obstacles):
@@ -307,6 +308,19 @@ func (r *rollout) warnOfScheduledFiles(t *target) {
 			return
 		}
 	}
+}
+
+// warnIfWithdrawn warns if a district gets a version that was withdrawn. The procedures of a list share one sentence.
+func (r *rollout) warnIfWithdrawn(t *target) {
+	if !r.withdrawn.Has(r.Procedure, t.To) && !slices.Contains(t.state.Timeline.Withdrawn(r.Procedure), t.To) {
+		return
+	}
+	text := i18n.Textf("phiên bản %d đã bị thu hồi trước đây; hãy kiểm tra xem nó có lỗi không", "version %d was withdrawn earlier; check that it is not faulty", t.To)
+	if r.isList() {
+		text = i18n.T("trong số này có phiên bản đã bị thu hồi trước đây; hãy kiểm tra xem nó có lỗi không",
+			"one or more of these versions were withdrawn earlier; check that they are not faulty")
+	}
+	t.warnings = append(t.warnings, text)
 }
 
 // versionBefore returns the version to which a district returns after a withdrawal, or 0 if there is none. A version
