@@ -82,7 +82,7 @@ func (p *Printer) rolloutOutcome(r view.Rollout, d *view.RolloutDistrict) string
 	case view.RolloutCancelled:
 		return p.Say("đã hủy lịch áp dụng", "no longer scheduled")
 	case view.RolloutBarred:
-		return p.Say("thu hồi khi chưa có hiệu lực", "withdrawn before it was in force")
+		return p.Say("thu hồi khi đang không có hiệu lực", "withdrawn while not in force")
 	case view.RolloutRefused:
 		return p.Say("chưa sẵn sàng", "not ready")
 	case view.RolloutLeft:

@@ -654,7 +654,9 @@ func TestAWithdrawnVersionIsBarredToAllWards(t *testing.T) {
 		if before != nil {
 			p.adopt(*before)
 		}
-		p.adopt(admin.Adoption{Version: 3, Withdraw: true})
+		if doc := p.adopt(admin.Adoption{Version: 3, Withdraw: true}); before == nil {
+			wantText(t, render.Text(doc, i18n.EN), "withdrawn while not in force")
+		}
 		wantText(t, render.Text(p.coverage(), i18n.EN), "Withdrawn: Letter, version 3")
 		quan := p.As(engine.Identity{District: "a", Officer: "quan"})
 		if _, err := admin.For(quan).Adopt(t.Context(), admin.Adoption{Procedure: "letter", Version: 3}); !errors.Is(err, engine.ErrDenied) {

@@ -36,7 +36,7 @@ const (
 	RolloutUnchanged RolloutStatus = "unchanged" // it was in force already
 	RolloutScheduled RolloutStatus = "scheduled" // it waits for its date
 	RolloutCancelled RolloutStatus = "cancelled" // it is no longer scheduled
-	RolloutBarred    RolloutStatus = "barred"    // it was withdrawn before any district took it
+	RolloutBarred    RolloutStatus = "barred"    // it was withdrawn while no district ran it
 	RolloutRefused   RolloutStatus = "refused"   // the district is not ready
 	RolloutLeft      RolloutStatus = "left"      // it could not be written
 )
