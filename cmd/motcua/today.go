@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
@@ -49,6 +50,10 @@ func (t *today) run(c *cobra.Command, names []string) error {
 	}
 	t.isOutputReserved = t.format != "text"
 	m, err := t.readDailyReport(names, t.now)
+	if err == nil && len(names) == 0 && !t.JSON {
+		defer fmt.Fprintln(t.Err, t.Say("Đây là dữ liệu mẫu của một phường hư cấu. Để xem danh sách của mình, chạy motcua today THƯ-MỤC.",
+			"This is sample data of an invented ward. To see your own lists, run motcua today FOLDER."))
+	}
 	switch {
 	case err != nil:
 		return err
