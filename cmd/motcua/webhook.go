@@ -58,8 +58,8 @@ internal address, start the server with --allow-webhook.`),
 }
 
 func adviseAllowing(s *session) {
-	s.advise("Máy chủ chỉ gửi đến địa chỉ nội bộ hoặc địa chỉ http:// khi chạy với --allow-webhook và địa chỉ IP ấy.",
-		"A server posts to an internal or http:// address only if it runs with --allow-webhook and that IP address.")
+	s.advise("Địa chỉ nội bộ hoặc địa chỉ http:// cần được cho phép. Nếu máy chủ chưa chạy với --allow-webhook và địa chỉ IP ấy, hãy thêm vào rồi khởi động lại.",
+		"An internal or http:// address must be allowed. If the server does not run with --allow-webhook and that IP address yet, add them and restart it.")
 }
 
 func webhookListCmd(a *app) *cobra.Command {
