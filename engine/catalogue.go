@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -40,14 +41,27 @@ func (c *call) Catalogue(ctx context.Context) (doc view.Catalogue, err error) {
 	if err != nil {
 		return doc, tenant.Wrap(err)
 	}
+	var withdrawals tenant.Withdrawals
+	if !c.client.isConfined {
+		withdrawals, err = c.registry.Withdrawals(ctx)
+		if _, err := node.Missing(err); err != nil { // tolerate a timeout: the registers show most withdrawals too
+			return doc, tenant.Wrap(err)
+		}
+	}
+	highest := map[string]int{}
+	for i := range published {
+		highest[published[i].Name] = published[i].Version
+	}
 	doc = view.Catalogue{Procedures: make([]view.CatalogueVersion, len(published)), Missing: c.MissingDistricts()}
 	for i := range published {
 		p, v := &published[i], &doc.Procedures[i]
 		v.VersionRef = view.VersionRef{Procedure: p.Name, Version: p.Version, Identity: p.Identity, Wording: p.Wording}
 		v.Title, v.Code, v.Level, v.Decision, v.Districts = p.Title.In(c.client.lang), p.Code, p.Level, p.Decision, []string{}
+		isWithdrawn := withdrawals.Has(p.Name, p.Version)
 		for j, w := range districts {
 			run := w.Run(p.Name)
 			if run.Version != p.Version {
+				isWithdrawn = isWithdrawn || slices.Contains(run.ReportedWithdrawn(highest[p.Name]), p.Version)
 				continue
 			}
 			a := view.Adoption{DistrictTitle: w.Title, Since: w.Adopted(run)}
@@ -60,6 +74,7 @@ func (c *call) Catalogue(ctx context.Context) (doc view.Catalogue, err error) {
 			}
 			v.Districts, v.Adoptions = append(v.Districts, w.District), append(slices.Grow(v.Adoptions, len(districts)-j), a)
 		}
+		v.IsWithdrawn = isWithdrawn && len(v.Districts) == 0
 	}
 	return doc, nil
 }

@@ -19,7 +19,11 @@ func catalogueText(c view.Catalogue, lang i18n.Lang) string {
 		p.Say("phiên bản", "version"), p.Say("địa phương", "districts"),
 	}}
 	for _, v := range c.Procedures {
-		rows.Row(v.Procedure, v.Code, truncate(v.Title, 60), fmt.Sprint(v.Version), FormatCount(len(v.Districts)))
+		districts := FormatCount(len(v.Districts))
+		if v.IsWithdrawn {
+			districts = p.Say("đã thu hồi", "withdrawn")
+		}
+		rows.Row(v.Procedure, v.Code, truncate(v.Title, 60), fmt.Sprint(v.Version), districts)
 	}
 	p.Table("", 3, rows...)
 	return p.String()

@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -44,18 +46,42 @@ func procedureSchemaCmd(a *app) *cobra.Command {
 }
 
 // findProcedure is [session.findVersion] for a command that needs no database, so one that cannot be read counts as none.
-func (a *app) findProcedure(ctx context.Context, arg string) (view.Procedure, error) {
+// The note is that of [session.versionNote].
+func (a *app) findProcedure(ctx context.Context, arg string) (p view.Procedure, note string, err error) {
 	if !isPath(arg) {
 		if s, err := a.open(ctx, a.DB, cli.ReadOnly); err == nil {
 			defer s.close()
-			return s.findVersion(ctx, arg)
+			if p, err = s.findVersion(ctx, arg); err != nil {
+				return p, "", err
+			}
+			return p, s.versionNote(ctx, p), nil
 		}
 	}
 	r, err := readProcedure(arg)
 	if err != nil {
-		return view.Procedure{}, err
+		return p, "", err
 	}
-	return view.NewProcedure(r.machine, r.definition), nil
+	return view.NewProcedure(r.machine, r.definition), "", nil
+}
+
+// versionNote returns lines for standard error if a published version is withdrawn, or if only other versions are in force.
+func (s *session) versionNote(ctx context.Context, p view.Procedure) (note string) {
+	if s.app.JSON {
+		return ""
+	}
+	all, _ := s.Procedures(ctx) // the procedure is shown even without its note
+	i := slices.IndexFunc(all.Procedures, func(v view.CatalogueVersion) bool { return v.Procedure == p.Procedure && v.Version == p.Version })
+	if i < 0 || len(all.Procedures[i].Districts) > 0 {
+		return ""
+	}
+	if all.Procedures[i].IsWithdrawn {
+		note = fmt.Sprintf(s.app.Say("Phiên bản %d đã bị thu hồi.\n", "Version %d is withdrawn.\n"), p.Version)
+	}
+	if usual := all.Usual()[p.Procedure]; len(usual.Districts) > 0 {
+		note += fmt.Sprintf(s.app.Say("Đây là phiên bản %d; bản đang có hiệu lực là %s@%d.\n", "This is version %d; the version in force is %s@%d.\n"),
+			p.Version, p.Procedure, usual.Version)
+	}
+	return note
 }
 
 func procedureShowCmd(a *app) *cobra.Command {
@@ -66,10 +92,11 @@ func procedureShowCmd(a *app) *cobra.Command {
 		Example: "  motcua procedure show birth-registration",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			p, err := a.findProcedure(c.Context(), args[0])
+			p, note, err := a.findProcedure(c.Context(), args[0])
 			if err != nil {
 				return err
 			}
+			defer fmt.Fprint(a.Err, note)
 			if expanded {
 				text := string(source.Format(p.Definition))
 				return a.PrintEither(map[string]string{"procedure": p.Machine.Name, "expanded": text}, text)
@@ -89,10 +116,11 @@ func procedureGraphCmd(a *app) *cobra.Command {
 		Example: "  motcua procedure graph birth-registration --format dot | dot -Tsvg > birth.svg",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			p, err := a.findProcedure(c.Context(), args[0])
+			p, note, err := a.findProcedure(c.Context(), args[0])
 			if err != nil {
 				return err
 			}
+			defer fmt.Fprint(a.Err, note)
 			var picture string
 			switch format {
 			case "dot":

@@ -138,10 +138,8 @@ func (c *call) coverageOf(ctx context.Context, versions []node.Listed, districts
 		if err := c.addOpenCases(ctx, open, d, versions); err != nil {
 			return doc, err
 		}
-		if run.IsAdopted || running != 0 && running < latest.Version {
-			for _, v := range run.Withdrawn {
-				withdrawn[v] = true
-			}
+		for _, v := range run.ReportedWithdrawn(latest.Version) {
+			withdrawn[v] = true
 		}
 		at := slices.IndexFunc(versions, func(v node.Listed) bool { return v.Version == running })
 		if at < 0 {

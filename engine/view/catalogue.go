@@ -28,6 +28,9 @@ type CatalogueVersion struct {
 	Districts []string `json:"districts"`          // the ids of the districts that open new cases under this version
 	// Adoptions say more of each of Districts.
 	Adoptions []Adoption `json:"-"`
+	// IsWithdrawn reports that the version was withdrawn, and that no district runs it. A client that is confined to a
+	// district sees only the withdrawals in that district's register.
+	IsWithdrawn bool `json:"-"`
 }
 
 // Adoption is the use of a version by one district.

@@ -196,3 +196,12 @@ func loginMark(login string, isID bool) [2]byte {
 	}
 	return [2]byte{byte(sum >> 8), byte(sum)}
 }
+
+// ReportedWithdrawn returns the versions that reports call withdrawn, given the highest published version. There are
+// none if only district files have set the version, and the district now runs the highest version or none.
+func (r Run) ReportedWithdrawn(highest int) []int {
+	if r.IsAdopted || r.Version != 0 && r.Version < highest {
+		return r.Withdrawn
+	}
+	return nil
+}
