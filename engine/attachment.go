@@ -332,7 +332,9 @@ func (c *call) checkAttachments(ctx context.Context, r *request) error {
 }
 
 // Attachment opens a file of a case. name is the document's name, such as "card", for the first file,
-// and "card.2" for the second. It needs the right to read personal values. It returns ErrNotFound if
+// and "card.2" for the second. "card@4" and "card.2@4" are the files that entry 4 submitted, even if they
+// have been replaced or await confirmation; an applicant, or a service that acts for no officer, cannot open these.
+// It needs the right to read personal values. It returns ErrNotFound if
 // there is no such file, if it was erased, or if it is not stored here, as in an audit copy.
 func (c *Client) Attachment(ctx context.Context, ref, name string) (*AttachmentFile, error) {
 	ctx, q, err := c.admitOutsiders().beginCaseQuery(ctx)
@@ -351,7 +353,8 @@ func (c *Client) Attachment(ctx context.Context, ref, name string) (*AttachmentF
 	if err == nil {
 		err = q.requirePrivate(ctx, d)
 	}
-	if err == nil && c.who.isApplicant() {
+	name, entry, isOfEntry := strings.Cut(name, "@")
+	if err == nil && (isOfEntry || c.who.isApplicant()) {
 		err = q.AddJournal(ctx, d)
 	}
 	if err != nil {
@@ -359,6 +362,12 @@ func (c *Client) Attachment(ctx context.Context, ref, name string) (*AttachmentF
 	}
 	name, place, isLater := strings.Cut(name, ".")
 	documents := q.readableDocuments(d)
+	if isOfEntry {
+		documents = nil
+		if seq, _ := strconv.Atoi(entry); seq >= 1 && seq <= len(d.Entries) && !c.who.isOutsider() {
+			documents = d.Entries[seq-1].Documents
+		}
+	}
 	i := slices.IndexFunc(documents, func(doc casefile.Document) bool { return doc.Name == name })
 	if i < 0 {
 		return nil, errs.New(ErrNotFound, "hồ sơ không có giấy tờ «"+name+"»", "the case has no document «"+name+"»")

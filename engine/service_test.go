@@ -2,6 +2,7 @@ package engine_test
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -256,6 +257,11 @@ func TestAnApplicantGetsTheDecisionAndNoMore(t *testing.T) {
 		Must(t, letter.Close())
 		if _, err := pat.Attachment(ctx, opened.Case, "report"); !errors.Is(err, engine.ErrNotFound) {
 			t.Errorf("%s: the office's report: %v", decision, err)
+		}
+		for seq := range doc.Seq {
+			if _, err := pat.Attachment(ctx, opened.Case, fmt.Sprint("report@", seq+1)); !errors.Is(err, engine.ErrNotFound) {
+				t.Errorf("%s: the office's report by entry %d: %v", decision, seq+1, err)
+			}
 		}
 		if _, err := binh.Do(ctx, opened.Case, engine.Command{Event: engine.TakeBack}); err == nil || !strings.Contains(err.Error(), "reopen") {
 			t.Errorf("%s is taken back: %v", decision, err)

@@ -269,6 +269,7 @@ func (req *request) lastCorrection(c *view.CaseDetail, name string) string {
 // pendingNote is a correction that waits for a head.
 type pendingNote struct {
 	Heads, Message, Reason string
+	Current, Proposed      []documentLink // the files that it would replace, and their replacements
 	Preview                *view.Preview
 	Refusal                string // why it cannot be confirmed as the case is now
 	Moves                  []moveButton
@@ -284,6 +285,18 @@ func (req *request) newPendingNote(c *view.CaseDetail) *pendingNote {
 		heads = append(heads, head.Name)
 	}
 	note := &pendingNote{Heads: strings.Join(heads, req.say(" hoặc ", " or ")), Message: c.Pending.Message, Reason: c.Pending.Reason}
+	note.Proposed = entryLinks(c.Number, &c.Journal[c.Pending.Request-1])
+	for _, row := range req.documentRows(c) {
+		if !slices.ContainsFunc(c.Pending.Changes, func(x view.ValueChange) bool { return x.IsDocument && x.Name == row.name }) {
+			continue
+		}
+		if len(row.Files) == 0 && row.Note != "" {
+			note.Current = append(note.Current, documentLink{Title: row.Title + " (" + view.Uncapitalise(row.Note) + ")"})
+		}
+		for _, file := range row.Files {
+			note.Current = append(note.Current, documentLink{row.Title + " (" + file.Title + ")", file.URL})
+		}
+	}
 	if confirm := findOption(c.Next, engine.Confirm); confirm != nil {
 		if note.Preview = confirm.Preview; confirm.Possible {
 			m := newMoveButton(&c.Case, confirm)

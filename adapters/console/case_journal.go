@@ -50,12 +50,18 @@ func (p *casePage) addJournal(doc *view.CaseDetail, lang i18n.Lang) {
 		if e.Service != "" {
 			row.Actor += say(lang, " (qua dịch vụ ", " (via the service ") + e.Service + ")"
 		}
-		for _, attachment := range e.Brief.Documents {
-			row.Documents = append(row.Documents, documentLink{attachment.Title, attachmentURL(doc.Number, e.Seq, attachment)})
-		}
+		row.Documents = entryLinks(doc.Number, e)
 		p.Rows[i] = row
 	}
 	slices.Reverse(p.Rows)
+}
+
+// entryLinks returns the documents that an entry concerns.
+func entryLinks(number string, e *view.Entry) (links []documentLink) {
+	for _, attachment := range e.Brief.Documents {
+		links = append(links, documentLink{attachment.Title, attachmentURL(number, e.Seq, attachment)})
+	}
+	return links
 }
 
 // attachmentURL returns the URL of a paper that an entry concerns, or "" if the user may not see it.

@@ -1,6 +1,8 @@
 package console_test
 
 import (
+	"errors"
+	"io"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -58,12 +60,55 @@ func TestTheSignerReadsOnlyACurrentDraft(t *testing.T) {
 	_, err = act.in("xa-a").Do(t.Context(), number, engine.Command{Actor: "binh", Event: "examine", Documents: map[string]string{"draft": file.ID}})
 	act.check(err)
 	act.expect(act.get("chi", "/"), http.StatusOK, `/documents/draft">Đọc dự thảo</a>`)
-	act.expect(act.get("chi", "/cases/"+number), http.StatusOK, `<h2>Kết quả</h2><ul class="papers"><li><p><b>Dự thảo`)
+	act.expect(act.get("chi", "/cases/"+number), http.StatusOK, `<h2>Kết quả</h2><ul class="papers"><li class="scanned"><p><b>Dự thảo`)
 	act.move(number, "chi", "send_back")
 	act.press("binh", act.get("binh", "/cases/"+number+"?do=propose_refusal"), number, "propose_refusal", url.Values{"value.reason": {"Gần trường học"}})
 	desk := act.get("chi", "/")
 	act.expect(desk, http.StatusOK, "Lê Thị Bình: trình từ chối. “Gần trường học”")
 	act.expectNone(desk, "Đọc dự thảo")
+}
+
+// The head reads both drafts before confirming, and each entry keeps its own file until the document is erased.
+func TestAReplacedDraftStaysWithItsEntry(t *testing.T) {
+	act, number := newLicence(t)
+	do := func(cmd engine.Command, draft string) {
+		if draft != "" {
+			file, err := act.Operator().Upload(t.Context(), strings.NewReader(draft))
+			act.check(err)
+			cmd.Documents = map[string]string{"draft": file.ID}
+		}
+		_, err := act.in("xa-a").Do(t.Context(), number, cmd)
+		act.check(err)
+	}
+	expectFiles := func(want map[string]string) {
+		t.Helper()
+		for ref, text := range want {
+			var got []byte
+			if file, err := act.As(engine.Identity{District: "xa-a", Officer: "chi"}).Attachment(t.Context(), number, ref); !errors.Is(err, engine.ErrNotFound) {
+				act.check(err)
+				got, err = io.ReadAll(file)
+				act.check(errors.Join(err, file.Close()))
+			}
+			if string(got) != text {
+				t.Errorf("%s is %q, want %q", ref, got, text)
+			}
+		}
+	}
+	address, link, reason := "/cases/"+number, `<a href="/api/v1/cases/`+number+"/documents/draft", map[string]string{"reason": "Đính nhầm"}
+	do(engine.Command{Actor: "binh", Event: "examine"}, "old")
+	do(engine.Command{Actor: "an", Event: engine.Correct, Values: reason}, "new")
+	act.expect(act.get("chi", address), http.StatusOK, "Bản hiện có: "+link+`">`, "Bản đề nghị: "+link+`@3">`)
+	act.pictures("chi", address)
+	expectFiles(map[string]string{"draft": "old", "draft@2": "old", "draft@3": "new", "draft.1@3": "new", "draft@1": "", "draft@0": "", "draft@4": ""})
+
+	do(engine.Command{Actor: "chi", Event: engine.Confirm}, "")
+	act.expect(act.get("chi", address), http.StatusOK, link+`@2">`, link+`@4">`)
+	act.expect(act.get("chi", address+"?entry=2"), http.StatusOK, link+`@2">`)
+	expectFiles(map[string]string{"draft": "new", "draft@2": "old", "draft@4": "new"})
+
+	do(engine.Command{Actor: "chi", Event: engine.Erase, Field: "draft", Values: reason}, "")
+	act.expectNone(act.get("chi", address), link)
+	expectFiles(map[string]string{"draft": "", "draft@2": "", "draft@3": "", "draft@4": ""})
 }
 
 func TestASignedRefusalIsHandedOver(t *testing.T) {

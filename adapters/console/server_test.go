@@ -110,7 +110,7 @@ func newFixtureOf(t testing.TB, find func(string) ([]byte, error)) *fixture {
 	st := &countingStore{Store: memory.New(memory.Config{Virtual: true})}
 	eng, err := engine.Open(t.Context(), engine.Config{
 		Store: st, Calendars: procedures.Calendar, Random: rand.NewChaCha8([32]byte{}),
-		Procedures: find,
+		Procedures: find, Attachments: &memory.Attachments{},
 	})
 	p := &fixture{Engine: eng, store: st, t: t}
 	p.check(err)

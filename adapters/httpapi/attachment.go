@@ -66,7 +66,7 @@ func mountDownload(s *server, op huma.Operation) {
 	}
 	huma.Register(s.api, op, func(ctx context.Context, in *struct {
 		CaseParam
-		Name string `path:"name" maxLength:"67" doc:"The ref of the file: the name of its document, followed by .2 for the second file, and so on" example:"original"`
+		Name string `path:"name" maxLength:"80" doc:"The ref of the file: the name of its document, followed by .2 for the second file, and so on. Append @4 for the file that entry 4 submitted" example:"original"`
 	}) (*huma.StreamResponse, error) {
 		c := ctx.Value(callKey{}).(*call)
 		attachment, err := c.client.Attachment(ctx, in.Case, in.Name)

@@ -80,7 +80,7 @@ type EntryBrief struct {
 }
 
 // EntryDocument is a document that an entry submitted, issued or asked for. If the caller may see it, Document is the
-// name of its file or Slip is the kind of its form.
+// ref of that entry's file, such as "card@4", or Slip is the kind of its form.
 type EntryDocument struct {
 	Title    string
 	Document string

@@ -149,9 +149,11 @@ func (c *Case) brief(e *casefile.Entry, doc *view.Entry) (b view.EntryBrief) {
 		if files == 0 {
 			b.Documents = append(b.Documents, view.EntryDocument{Title: title + c.say(" (bản giấy)", " (on paper)")})
 		}
+		canOpen := c.IsReadable && record.Find(c.Private, attachment.Commitment) != nil
 		for i := range files {
+			ref := fmt.Sprintf("%s@%d", FileRef(attachment.Name, i), e.Seq) // the case may have another file under that name
 			place := textIf(files > 1, fmt.Sprintf(" (%d/%d)", i+1, files))
-			b.Documents = append(b.Documents, view.EntryDocument{Title: title + place, Document: textIf(c.IsReadable, FileRef(attachment.Name, i))})
+			b.Documents = append(b.Documents, view.EntryDocument{Title: title + place, Document: textIf(canOpen, ref)})
 		}
 	}
 	if c.IsReadable && slices.ContainsFunc(c.Entries, func(x casefile.Entry) bool { return x.TakesBack == e.Seq }) {
