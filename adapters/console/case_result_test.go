@@ -111,6 +111,20 @@ func TestAReplacedDraftStaysWithItsEntry(t *testing.T) {
 	expectFiles(map[string]string{"draft": "", "draft@2": "", "draft@3": "", "draft@4": ""})
 }
 
+func TestOnlyAnAdministratorFillsAVacantUnit(t *testing.T) {
+	act, number := newLicence(t)
+	act.load(strings.Replace(licenceWard, "officers: {binh:", "head: ha, officers: {ha: {name: Phạm Hà, roles: [head]}, binh:", 1))
+	_, err := act.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an"}})
+	act.check(err)
+	bulk := act.get("ha", "/?many=1")
+	act.expect(bulk, http.StatusOK, `<option value="binh"`)
+	act.expectNone(bulk, `<option value="ha"`)
+	act.load(strings.Replace(licenceWard, "officers: {binh: {name: Lê Thị Bình, roles: [officer]}", "head: ha, officers: {ha: {name: Phạm Hà, roles: [head]}", 1))
+	act.expectNone(act.get("ha", "/?many=1"), `name="officer"`)
+	act.expect(act.get("ha", "/cases/"+number), http.StatusOK, "quản trị viên phải thêm cán bộ")
+	act.pictures("ha", "/?many=1")
+}
+
 func TestASignedRefusalIsHandedOver(t *testing.T) {
 	act, number := newLicence(t)
 	act.press("binh", act.get("binh", "/cases/"+number+"?do=propose_refusal"), number, "propose_refusal", url.Values{"value.reason": {"Gần trường học"}})

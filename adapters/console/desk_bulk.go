@@ -27,13 +27,13 @@ func (f *bulkForm) IsPicked(number string) bool {
 	return slices.ContainsFunc(f.picked, func(picked string) bool { return strings.HasPrefix(picked, number+" ") })
 }
 
-// newBulkForm offers the team members who are not on leave, and every unit to which at
-// least one of the cases can be forwarded.
+// newBulkForm offers the team members to whom at least one of the cases can be assigned, and
+// every unit to which at least one can be forwarded.
 func (req *request) newBulkForm(team []colleague, cases []*view.ListedCase) *bulkForm {
 	given := req.r.PostForm
 	form := &bulkForm{Officer: given.Get("officer"), Unit: given.Get("unit"), Reason: given.Get(valuePrefix + engine.Reason), picked: given["case"]}
 	for _, x := range team {
-		if x.Away == "" {
+		if slices.ContainsFunc(cases, func(c *view.ListedCase) bool { return canAssign(c, x.ID) }) {
 			form.Officers = append(form.Officers, view.Choice{Value: x.ID, Title: req.say("%s, đang giữ %d", "%s, holds %d", x.Name, x.Cases)})
 		}
 	}
@@ -51,6 +51,14 @@ func (req *request) newBulkForm(team []colleague, cases []*view.ListedCase) *bul
 		}
 	}
 	return form
+}
+
+// canAssign reports whether the user can assign a case to an officer.
+func canAssign(c *view.ListedCase, officer string) bool {
+	assign := deref(findOption(c.Next, engine.Assign))
+	return assign.Possible && slices.ContainsFunc(assign.Fields, func(f view.FormField) bool {
+		return f.Kind == casefile.OfficerField && slices.ContainsFunc(f.Choices, func(x view.Choice) bool { return x.Value == officer })
+	})
 }
 
 // postBulk applies one action to several cases. Each case is decided separately:

@@ -501,6 +501,7 @@ func TestHeadHandsOutManyCases(t *testing.T) {
 		t.Error("a hand-over is offered to units that cannot get the cases")
 	}
 	both := []string{p.selected(a), p.selected(b)}
+	p.fileCase("Lý Thu") // it stays, so that the form still has a case to assign
 	p.move(b, "an", "submit")
 	got := p.post("an", "/many", url.Values{"do": {"assign"}, "officer": {"binh"}, "case": both})
 	p.expect(got, http.StatusPreconditionFailed, "Đã ghi 1 hồ sơ; 1 hồ sơ chưa ghi được:", "-0002: ", `value="binh" selected`)

@@ -102,7 +102,7 @@ func (p *Printer) whyListed(c *view.ListedCase) string {
 		if c.Holder.LacksReader {
 			return p.Say("khuyết: cần cho một người ở đó tiếp cận hồ sơ", "vacant: admit a reader who can claim it")
 		}
-		return p.Say("khuyết: chưa có người xử lý, cần phân công", "vacant: nobody can claim it; assign someone")
+		return p.Say("khuyết: quản trị viên cần thêm cán bộ", "vacant: an administrator must add an officer")
 	case view.WhyAbsent:
 		return c.Holder.OfficerLabel() + p.absenceNote(&c.Case)
 	case view.WhyListed:

@@ -89,8 +89,8 @@ func (p *reportPrinter) district(d *view.DistrictReport) {
 
 // vacancy describes a vacancy and its remedy.
 func (p *reportPrinter) vacancy(x view.Vacancy) string {
-	return fmt.Sprintf(p.Say("%s chưa có ai giữ vai trò «%s»; %s đang chờ, cần phân công người",
-		"nobody in %s has the role «%s»; %s waiting; assign someone"),
+	return fmt.Sprintf(p.Say("%s chưa có ai giữ vai trò «%s»; %s đang chờ, quản trị viên cần thêm cán bộ",
+		"nobody in %s has the role «%s»; %s waiting; an administrator must add an officer"),
 		x.UnitTitle, x.RoleTitle, p.Cases(x.Cases))
 }
 
