@@ -111,6 +111,20 @@ func TestAReplacedDraftStaysWithItsEntry(t *testing.T) {
 	expectFiles(map[string]string{"draft": "", "draft@2": "", "draft@3": "", "draft@4": ""})
 }
 
+func TestAnIdleCaseIsMarkedWhereItLies(t *testing.T) {
+	act, number := newLicence(t)
+	act.move(number, "binh", "examine")
+	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 10)))
+	c, err := act.Operator().Case(t.Context(), number)
+	act.check(err)
+	if !slices.ContainsFunc(c.Timeline.Findings, func(f view.TimelineFinding) bool {
+		return c.Findings[f.Number-1].Indicator == "idle" && c.Timeline.Lanes[f.Lane].Title == "UBND"
+	}) {
+		t.Errorf("%+v in %+v", c.Timeline.Findings, c.Timeline.Lanes)
+	}
+	act.pictures("an", "/cases/"+number)
+}
+
 func TestOnlyAnAdministratorFillsAVacantUnit(t *testing.T) {
 	act, number := newLicence(t)
 	act.load(strings.Replace(licenceWard, "officers: {binh:", "head: ha, officers: {ha: {name: Phạm Hà, roles: [head]}, binh:", 1))

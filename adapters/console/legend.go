@@ -67,7 +67,7 @@ func (req *request) showLegend() error {
 		},
 		Limits: []view.TimelineLimit{{At: due, Text: req.say("thời hạn ", "time limit ") + view.LongDue(cal, due, due).In(req.lang)}},
 		Result: at(2, 16, 0), ResultText: view.TimeSaved(cal, at(2, 16, 0), due).In(req.lang),
-		Findings: []view.TimelineFinding{{Number: 1, Entry: 5, Cites: []int{4}}},
+		Findings: []view.TimelineFinding{{Number: 1, Entry: 5, Cites: []int{4}, Lane: 2}},
 		Label: req.say(
 			"Ví dụ: hồ sơ qua ba đơn vị, bị trả lại một lần, có kết quả trước hạn",
 			"Example: three units, one return, and an early result"),

@@ -418,8 +418,7 @@ func (d *drawing) drawFindings() {
 			e := d.t.Entries[c]
 			d.circle("cited", d.axis.x(e.At), d.unitY[e.Lane], 65)
 		}
-		e := d.t.Entries[f.Entry]
-		x, y := d.axis.x(e.At), d.unitY[e.Lane]
+		x, y := d.axis.x(d.t.Entries[f.Entry].At), d.unitY[f.Lane]
 		for _, to := range [][2]px{{170, -170}, {390, -170}, {-170, -170}, {-390, -170}, {170, 170}, {390, 170}, {-170, 170}, {-390, 170}} {
 			cx, cy := x+to[0], y+to[1]
 			b := box{cx - radius - 15, cy - radius - 15, cx + radius + 15, cy + radius + 15}

@@ -45,7 +45,7 @@ func anyThread(t *rapid.T) *view.Timeline {
 		th.Limits = append(th.Limits, view.TimelineLimit{At: later(), Text: title.Draw(t, "words"), Late: rapid.Bool().Draw(t, "late")})
 	}
 	for n := range rapid.IntRange(0, 12).Draw(t, "findings") {
-		th.Findings = append(th.Findings, view.TimelineFinding{Number: n + 1, Entry: entry.Draw(t, "entry"), Cites: []int{entry.Draw(t, "cited")}})
+		th.Findings = append(th.Findings, view.TimelineFinding{Number: n + 1, Entry: entry.Draw(t, "entry"), Cites: []int{entry.Draw(t, "cited")}, Lane: lane.Draw(t, "marked")})
 	}
 	if rapid.Bool().Draw(t, "open") {
 		th.Now = now

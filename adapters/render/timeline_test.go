@@ -64,7 +64,7 @@ func complaint() *view.Timeline {
 	}
 	t.Entries[8].At = at(10, 15, 30)
 	t.Entries[8].Refused, t.Entries[8].Toward = true, 2
-	t.Findings = []view.TimelineFinding{{Number: 1, Entry: 0}, {Number: 2, Entry: 8, Cites: []int{4, 6}}}
+	t.Findings = []view.TimelineFinding{{Number: 1, Entry: 0}, {Number: 2, Entry: 8, Cites: []int{4, 6}, Lane: t.Entries[8].Lane}}
 	return t
 }
 

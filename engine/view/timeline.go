@@ -90,4 +90,6 @@ type TimelineFinding struct {
 	Number int
 	Entry  int
 	Cites  []int
+	// Lane has the mark. It is the lane of Entry, unless Entry only sent the case to the unit that the finding concerns.
+	Lane int
 }

@@ -144,9 +144,23 @@ func (c *Case) annotate(t *view.Timeline, doc *view.CaseDetail) {
 			continue
 		}
 		f := view.TimelineFinding{Number: i + 1, Entry: int(cited[n]) - 1}
+		f.Lane = c.findingLane(t, &found[i], f.Entry)
 		for _, seq := range cited[:n] {
 			f.Cites = append(f.Cites, int(seq)-1)
 		}
 		t.Findings = append(t.Findings, f)
 	}
+}
+
+// findingLane returns the lane for a finding whose last proof is the i-th entry. An entry that hands the case over is
+// on the sender's lane, but a finding about the receiver belongs on the receiver's.
+func (c *Case) findingLane(t *view.Timeline, f *view.Finding, i int) int {
+	switch {
+	case len(f.Parties) == 0 || f.Parties[0].Unit == "" || f.Parties[0].Unit != c.History.Entries[i].Holder.Unit:
+	case i+1 < len(t.Entries):
+		return t.Entries[i+1].Lane
+	case len(t.Segments) > 0 && t.Segments[len(t.Segments)-1].From.Equal(t.Entries[i].At):
+		return t.Segments[len(t.Segments)-1].Lane
+	}
+	return t.Entries[i].Lane
 }
