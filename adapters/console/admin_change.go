@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -260,7 +261,11 @@ func (c *change) inWords(message string) string {
 		if id == c.district.District {
 			return c.district.Title
 		}
-		return "«" + cmp.Or(unit, c.district.Roles[id], c.district.Runs(id).Title, c.district.OfficerName(id)) + "»"
+		rank := ""
+		if i := slices.IndexFunc(procedure.Ranks, func(r procedure.Named) bool { return r.Name == id }); i >= 0 {
+			rank = procedure.Ranks[i].Title.In(c.lang)
+		}
+		return "«" + cmp.Or(unit, c.district.Roles[id], rank, c.district.Runs(id).Title, c.district.OfficerName(id)) + "»"
 	}))
 }
 

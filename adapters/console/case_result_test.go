@@ -139,6 +139,11 @@ func TestOnlyAnAdministratorFillsAVacantUnit(t *testing.T) {
 	act.pictures("ha", "/?many=1")
 }
 
+func TestADepartureNamesTheRankByItsTitle(t *testing.T) {
+	act, _ := newLicence(t)
+	act.expect(act.post("lan", "/admin/departure?officer=binh", url.Values{}), http.StatusOK, "không ai có vai trò «Công chức chuyên môn»")
+}
+
 func TestASignedRefusalIsHandedOver(t *testing.T) {
 	act, number := newLicence(t)
 	act.press("binh", act.get("binh", "/cases/"+number+"?do=propose_refusal"), number, "propose_refusal", url.Values{"value.reason": {"Gần trường học"}})
