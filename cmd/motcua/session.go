@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -122,8 +123,8 @@ func (a *app) open(ctx context.Context, db string, mode cli.OpenMode) (*session,
 	if err == nil {
 		s, err = a.newSession(ctx, st, attachments)
 	}
-	if db == a.DB {
-		err = server.AdviseOfDamage(ctx, a.defaultBackups(), db, err)
+	if err != nil && db == a.DB {
+		err = cmp.Or(a.checkNotLost(ctx, a.defaultBackups()), server.AdviseOfDamage(ctx, a.defaultBackups(), db, err))
 	}
 	return s, err
 }

@@ -40,7 +40,7 @@ func (a *App) OpenStore(ctx context.Context, db string, mode OpenMode, virtual b
 			return nil, err
 		}
 	}
-	if mode != ReadOnly && hasForeignWAL(db) {
+	if mode != ReadOnly && HasForeignWAL(db) {
 		return nil, &ExitError{Status: StatusFailed, Cause: store.ErrCorrupt, Message: i18n.Textf(
 			"%q đã bị chép đè, còn tệp -wal bên cạnh là của cơ sở dữ liệu trước đó", "%q was replaced, and the -wal file next to it belongs to the earlier database", db)}
 	}
@@ -52,9 +52,9 @@ func (a *App) OpenStore(ctx context.Context, db string, mode OpenMode, virtual b
 	return st, nil
 }
 
-// hasForeignWAL reports whether a backup was copied over a database whose -wal is still there. SQLite would mix the two.
+// HasForeignWAL reports whether a backup was copied over a database whose -wal is still there. SQLite would mix the two.
 // The process must not have the database open, because closing any descriptor of a file drops its locks.
-func hasForeignWAL(db string) bool {
+func HasForeignWAL(db string) bool {
 	if wal, err := os.Stat(db + "-wal"); err != nil || wal.Size() == 0 {
 		return false
 	}

@@ -101,8 +101,8 @@ func (s *Server) rescueFile(ctx context.Context) ([]view.Alert, error) {
 	remedy := i18n.T("Không cứu được dữ liệu; nhật ký máy chủ ghi lý do. Người vận hành máy chủ khắc phục lý do ấy nếu được, vì máy chủ vẫn thử lại. Nếu không, dừng máy chủ, chuyển những gì còn lại của cơ sở dữ liệu đi nơi khác, rồi chạy motcua restore với bản sao lưu mới nhất.",
 		"The data could not be saved, and the server log says why. The server keeps retrying, so ask its operator to fix the cause if possible. Otherwise: stop the server, move away what is left of the database, and run motcua restore with the newest backup.")
 	if file != "" {
-		remedy = i18n.Textf("Mọi việc đã xác nhận được cứu vào tệp %s trong thư mục của cơ sở dữ liệu. Người vận hành dừng máy chủ, chuyển những gì còn lại của cơ sở dữ liệu (cả -wal và -shm) đi nơi khác, đổi tên tệp ấy thành tên cơ sở dữ liệu, rồi chạy lại máy chủ.",
-			"All acknowledged work is saved as %s in the database's folder. Ask the operator to stop the server, move away what is left of the database (also -wal and -shm), give the saved file the database's name, and start the server.", filepath.Base(file))
+		remedy = i18n.Textf("Mọi việc đã xác nhận được cứu vào tệp %s trong thư mục của cơ sở dữ liệu. Người vận hành dừng máy chủ, chuyển những gì còn lại của cơ sở dữ liệu (cả -wal và -shm) đi nơi khác, chép tệp ấy thành tên cơ sở dữ liệu, rồi chạy lại máy chủ.",
+			"All acknowledged work is saved as %s in the database's folder. Ask the operator to stop the server, move away what is left of the database (also -wal and -shm), copy the saved file to the database's name, and start the server.", filepath.Base(file))
 	}
 	return []view.Alert{{
 		What: "write_file", Left: view.AtOnce, Remedy: remedy, Err: err,

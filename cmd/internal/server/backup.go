@@ -56,9 +56,8 @@ var backupName = regexp.MustCompile(`^motcua-\d{4}-\d\d-\d\d(\.\d+)?\.db$`)
 // CheckNoBackups is for a database db that is missing or empty. It fails if a folder has a nightly backup with data, or one
 // that cannot be read, or if a rescued file lies beside db. The database was then lost, and must not be set up anew.
 func CheckNoBackups(ctx context.Context, folder, db string) error {
-	if file := rescuedFile(folder, db); file != "" {
-		return cli.BadInput("cơ sở dữ liệu không còn hoặc trống, nhưng máy chủ đã kịp lưu nó thành %s, mới hơn mọi bản sao lưu. Đổi tên tệp ấy thành %s, rồi chạy lại.",
-			"the database is missing or empty, but the server saved it as %s, which is newer than any backup. Rename that file to %s, and start again.", file, db)
+	if file := RescuedFile(folder, db); file != "" {
+		return cli.BadInput("cơ sở dữ liệu không còn hoặc trống; hãy kiểm tra --db. %v", "the database is missing or empty; check --db. %v", AdviceOfRescue(file, db))
 	}
 	command := restoreCommand(ctx, folder, db, func(f cli.BackupFile, err error) bool { return f.HasData || err != nil })
 	if command == "" {
@@ -69,9 +68,18 @@ func CheckNoBackups(ctx context.Context, folder, db string) error {
 		folder, command)
 }
 
-// rescuedFile returns the newest file that [sqlite.Store.Rescue] has saved beside db, or "" if there is none that is
-// newer than the nightly backups.
-func rescuedFile(folder, db string) (newest string) {
+// AdviceOfRescue says, in full sentences, how to put the result of [RescuedFile] in the place of db. The file is copied
+// and not renamed, because SQLite destroys a database that it opens beside the -wal of another.
+func AdviceOfRescue(file, db string) i18n.Text {
+	return i18n.Textf(
+		"Máy chủ đã kịp lưu dữ liệu thành %[1]q, mới hơn mọi bản sao lưu. Để dùng nó, chuyển những gì còn lại của %[2]q (cả tệp -wal và -shm) sang thư mục khác, rồi chép %[1]q thành %[2]q.",
+		"The server saved the data as %[1]q, which is newer than any backup. To use it, move what is left of %[2]q (also its -wal and -shm files) to another folder, and then copy %[1]q to %[2]q.",
+		file, db)
+}
+
+// RescuedFile returns the newest file that [sqlite.Store.Rescue] has saved beside db, or "" if there is none that is
+// newer than the nightly backups in folder.
+func RescuedFile(folder, db string) (newest string) {
 	if cli.IsPostgres(db) {
 		return ""
 	}
@@ -118,11 +126,23 @@ func AdviseOfDamage(ctx context.Context, folder, db string, err error) error {
 	if !ok || !errors.Is(err, store.ErrCorrupt) || cli.IsPostgres(db) {
 		return err
 	}
+	return &cli.ExitError{Status: cli.StatusFailed, Cause: err, Message: i18n.Join([]i18n.Text{damage.Text(), remedyOfDamage(ctx, folder, db)}, "\n")}
+}
+
+// remedyOfDamage returns the way out that loses least.
+func remedyOfDamage(ctx context.Context, folder, db string) i18n.Text {
+	if cli.HasForeignWAL(db) {
+		return i18n.T("Bản thân tệp ấy có thể vẫn nguyên vẹn. Chuyển riêng các tệp -wal và -shm sang thư mục khác, rồi chạy lại. Trước đó đừng mở nó bằng chương trình khác.",
+			"The file itself may be intact. Move only its -wal and -shm files to another folder, and try again. Until then, do not open it with another program.")
+	}
+	if file := RescuedFile(folder, db); file != "" {
+		return AdviceOfRescue(file, db)
+	}
 	command := restoreCommand(ctx, folder, db, func(f cli.BackupFile, err error) bool { return f.HasData && err == nil })
-	return &cli.ExitError{Status: cli.StatusFailed, Cause: err, Message: i18n.Textf(
-		"%v\nNếu --db đúng, chuyển tệp ấy cùng các tệp -wal và -shm của nó sang thư mục khác và giữ lại, rồi khôi phục bản sao lưu mới nhất:\n  %s",
-		"%v\nIf --db is right, move that file with its -wal and -shm files to another folder and keep them. Then restore the newest backup:\n  %s",
-		damage.Text(), cmp.Or(command, `motcua restore FILE --db "`+db+`"`))}
+	return i18n.Textf(
+		"Nếu --db đúng, chuyển tệp ấy cùng các tệp -wal và -shm của nó sang thư mục khác và giữ lại, rồi khôi phục bản sao lưu mới nhất:\n  %s",
+		"If --db is right, move that file with its -wal and -shm files to another folder and keep them. Then restore the newest backup:\n  %s",
+		cmp.Or(command, `motcua restore FILE --db "`+db+`"`))
 }
 
 // restoreCommand returns the command that restores into db the nightly backup with the latest content among those that
