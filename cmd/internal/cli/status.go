@@ -105,7 +105,8 @@ func classify(err error) (status int, message i18n.Text) {
 	switch {
 	case !ok:
 		return status, message
-	case e.Noun == engine.NounTime && status == StatusFailed: // its cause is advice for a program
+	case e.Noun == engine.NounTime && status == StatusFailed, // its cause is advice for a program
+		errors.Is(err, store.ErrNoSpace): // its cause only repeats the message
 		return status, withHint(e.Message, "\n  ", hintFor(err))
 	case status == StatusFailed:
 		return status, withHint(withCause(e.Message, e.Err), "\n  ", hintFor(err))
