@@ -30,6 +30,7 @@ export GOGC=${GOGC:-400} # most tests end before collecting garbage pays off
 staticcheck=v0.8.2
 skipped=
 apt_updated=
+npm_root=
 
 say() { printf '\n== %s\n' "$*"; }
 
@@ -55,10 +56,10 @@ need() {
 
 # node_modules PACKAGE@VERSION... installs those of npm that are missing.
 node_modules() {
-  local root package missing=()
-  has npm && root=$(npm root --global) || return 1
+  local package missing=()
+  has npm && npm_root=${npm_root:-$(npm root --global)} || return 1
   for package; do
-    [ -d "$root/${package%@*}" ] || missing+=("$package")
+    [ -d "$npm_root/${package%@*}" ] || missing+=("$package")
   done
   [ "${#missing[@]}" = 0 ] || npm install --silent --global "${missing[@]}"
 } >/dev/null 2>&1
@@ -275,7 +276,7 @@ nodes() {
   export MOTCUA_NODES_TIME=${MOTCUA_NODES_TIME:-1h}
   say "many nodes on one database, $MOTCUA_NODES_TIME"
   mapfile -t packages < <(holding 'Nodes')
-  go test -count=1 -timeout 100m -v -run Nodes "${packages[@]}"
+  go test -count=1 -timeout 100m -p 1 -v -run Nodes "${packages[@]}" # one package at a time, because they depend on timing
 }
 
 scripts() {
