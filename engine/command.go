@@ -125,6 +125,8 @@ type Command struct {
 	// Base is for optimistic locking: the Base of the case or the options from which the command was
 	// prepared. The command fails with ErrConflict if someone has acted on the case since, or if a
 	// restore has lost that state. An empty Base skips the check, and is refused for [Program].
+	// Reminders, questions, answers, erasures, admissions and exclusions undo nobody's work, so they
+	// fail only after such a loss.
 	Base string
 	// Unit is the next holder if several units are bound to the role, or the receiver of Forward.
 	Unit string

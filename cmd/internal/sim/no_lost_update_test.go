@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/view"
@@ -46,7 +47,8 @@ func checkBase(w *world, wr *write) {
 			w.fail("case %s accepts %q, which was prepared on a history that is lost", wr.label, wr.step)
 		}
 	}
-	if slices.Contains(leadingEvents, wr.step.get("event")) { // questions and answers change nothing that others have done
+	// Questions, answers and changes of the readers undo nothing that others have done.
+	if event := wr.step.get("event"); slices.Contains(leadingEvents, event) || event == engine.Exclude || event == engine.Admit {
 		return
 	}
 	for _, e := range c.Journal[:wr.seq-1] {
