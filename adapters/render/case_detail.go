@@ -184,7 +184,7 @@ func (p *Printer) familyRows(v *view.CaseDetail) (rows [][]string) {
 			end = p.keyword(*ch.Outcome)
 		}
 		if ch.Vacant {
-			end = p.Say("chưa có người nhận được; địa phương ấy cần thêm cán bộ", "nobody there can claim it; that district must add an officer")
+			end = p.Say("chưa có người nhận được; hãy báo quản trị viên của địa phương ấy", "nobody there can claim it; tell that district's administrator")
 		}
 		rows = append(rows, []string{
 			p.Say("Hồ sơ thành phần:", "Child case:"), cmp.Or(ch.Title, ch.Name) + " " + ch.Number + " (" + ch.DistrictTitle + "): " + end,

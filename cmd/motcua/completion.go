@@ -71,7 +71,7 @@ func (a *app) complete(c *cobra.Command, placeholder string) (values []string, _
 	if collect == nil {
 		return nil, cobra.ShellCompDirectiveDefault
 	}
-	s, err := a.open(c.Context(), a.DB, cli.ReadOnly)
+	s, err := a.tryOpen(c.Context(), a.DB, cli.ReadOnly)
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveDefault
 	}

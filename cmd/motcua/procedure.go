@@ -49,7 +49,7 @@ func procedureSchemaCmd(a *app) *cobra.Command {
 // The note is that of [session.versionNote].
 func (a *app) findProcedure(ctx context.Context, arg string) (p view.Procedure, note string, err error) {
 	if !isPath(arg) {
-		if s, err := a.open(ctx, a.DB, cli.ReadOnly); err == nil {
+		if s, err := a.tryOpen(ctx, a.DB, cli.ReadOnly); err == nil {
 			defer s.close()
 			if p, err = s.findVersion(ctx, arg); err != nil {
 				return p, "", err

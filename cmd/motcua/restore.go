@@ -126,8 +126,8 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 		defer to.advise("Chú ý: có thể một cơ sở dữ liệu khác cũng dùng thư mục giấy tờ này. Khi đó giấy tờ bị xóa ở một bên thì bên kia cũng mất. Bản sao để thử cần thư mục riêng (--attachments).",
 			"Warning: another database may use the same folder of attachments. If so, an erased attachment disappears from both. A test copy needs its own folder (--attachments).")
 	}
-	if rescued := server.RescuedFile(a.defaultBackups(), a.DB); rescued != "" && filepath.Base(rescued) != filepath.Base(file) && district == "" {
-		warning := i18n.Textf("Chú ý: bản vừa khôi phục có thể thiếu những việc gần đây. %v", "Warning: the restored backup may lack recent work. %v", server.AdviceOfRescue(rescued, a.DB))
+	if rescued, ok := server.FindRescued(a.defaultBackups(), a.DB); ok && district == "" && !health.Backup.At.IsZero() && rescued.At.After(health.Backup.At) {
+		warning := i18n.Textf("Chú ý: bản vừa khôi phục có thể thiếu những việc gần đây. %v", "Warning: the restored backup may lack recent work. %v", rescued.Advice(a.DB))
 		defer to.advise(warning.VI, warning.EN)
 	}
 	switch {

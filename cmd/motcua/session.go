@@ -113,26 +113,32 @@ func (a *app) warnOfEpoch(e view.Epoch) {
 	}
 }
 
+// open opens a database. If that of --db is lost or damaged, the error names the way out.
 func (a *app) open(ctx context.Context, db string, mode cli.OpenMode) (*session, error) {
-	attachments, err := a.Attachments(db)
-	if err != nil {
-		return nil, err
-	}
-	var s *session
-	st, err := a.OpenStore(ctx, db, mode, false)
-	if err == nil {
-		s, err = a.newSession(ctx, st, attachments)
-	}
+	s, err := a.tryOpen(ctx, db, mode)
 	if err != nil && db == a.DB {
 		err = cmp.Or(a.checkNotLost(ctx, a.defaultBackups()), server.AdviseOfDamage(ctx, a.defaultBackups(), db, err))
 	}
 	return s, err
 }
 
+// tryOpen is open for a caller that can do without the database. It does not search the backups for advice.
+func (a *app) tryOpen(ctx context.Context, db string, mode cli.OpenMode) (*session, error) {
+	attachments, err := a.Attachments(db)
+	if err != nil {
+		return nil, err
+	}
+	st, err := a.OpenStore(ctx, db, mode, false)
+	if err != nil {
+		return nil, err
+	}
+	return a.newSession(ctx, st, attachments)
+}
+
 // storeZone returns the local time of the first district of --db. It is that of Viet Nam if there is none, or if the
 // database cannot be read.
 func (a *app) storeZone(ctx context.Context) calendar.Zone {
-	if s, err := a.open(ctx, a.DB, cli.ReadOnly); err == nil {
+	if s, err := a.tryOpen(ctx, a.DB, cli.ReadOnly); err == nil {
 		defer s.close()
 		isEmpty, _ := admin.IsEmpty(ctx, s.engine) // if it fails, so does Zone
 		if zone, err := s.engine.Zone(ctx, ""); err == nil && !isEmpty {

@@ -105,7 +105,7 @@ func (a Approval) Effects() i18n.Text {
 func (Approval) Precautions() i18n.Text {
 	return i18n.T(
 		"Chỉ duyệt nếu đây là nơi duy nhất đang làm việc; đừng duyệt bản sao để thử. Trước khi duyệt, làm lại những lần thu hồi khóa truy cập, đổi mật khẩu và cho thôi công tác trong thời gian bị mất. "+
-			"Loại trừ lại những công chức đã bị loại trừ khỏi hồ sơ mật trong thời gian ấy ngay bây giờ, vì họ lại đọc được hồ sơ. "+
+			"Hãy loại trừ lại ngay những công chức đã bị loại trừ khỏi hồ sơ mật trong thời gian ấy, vì họ lại đọc được hồ sơ. "+
 			"Thêm, sửa và gỡ lại webhook, vì địa chỉ và khóa ký cũ đã quay lại; bên nhận của webhook thêm lại phải đọc lại các hồ sơ. "+
 			"Làm lại cả các bước xử lý và những lần mở lại hồ sơ, nếu không người nộp có thể được báo lại một kết quả đã rút.",
 		"Approve only the one database that is in use, never a copy for testing. Before you approve, repeat the revocations made in the lost time: tokens, passwords and posts. "+

@@ -56,8 +56,8 @@ var backupName = regexp.MustCompile(`^motcua-\d{4}-\d\d-\d\d(\.\d+)?\.db$`)
 // CheckNoBackups is for a database db that is missing or empty. It fails if a folder has a nightly backup with data, or one
 // that cannot be read, or if a rescued file lies beside db. The database was then lost, and must not be set up anew.
 func CheckNoBackups(ctx context.Context, folder, db string) error {
-	if file := RescuedFile(folder, db); file != "" {
-		return cli.BadInput("cơ sở dữ liệu không còn hoặc trống; hãy kiểm tra --db. %v", "the database is missing or empty; check --db. %v", AdviceOfRescue(file, db))
+	if rescued, ok := FindRescued(folder, db); ok {
+		return cli.BadInput("cơ sở dữ liệu không còn hoặc trống; hãy kiểm tra --db. %v", "the database is missing or empty; check --db. %v", rescued.Advice(db))
 	}
 	command := restoreCommand(ctx, folder, db, func(f cli.BackupFile, err error) bool { return f.HasData || err != nil })
 	if command == "" {
@@ -68,35 +68,37 @@ func CheckNoBackups(ctx context.Context, folder, db string) error {
 		folder, command)
 }
 
-// AdviceOfRescue says, in full sentences, how to put the result of [RescuedFile] in the place of db. The file is copied
-// and not renamed, because SQLite destroys a database that it opens beside the -wal of another.
-func AdviceOfRescue(file, db string) i18n.Text {
-	return i18n.Textf(
-		"Máy chủ đã kịp lưu dữ liệu thành %[1]q, mới hơn mọi bản sao lưu. Để dùng nó, chuyển những gì còn lại của %[2]q (cả tệp -wal và -shm) sang thư mục khác, rồi chép %[1]q thành %[2]q.",
-		"The server saved the data as %[1]q, which is newer than any backup. To use it, move what is left of %[2]q (also its -wal and -shm files) to another folder, and then copy %[1]q to %[2]q.",
-		file, db)
+// Rescued is a file that [sqlite.Store.Rescue] has saved beside a database.
+type Rescued struct {
+	File string
+	At   time.Time // when it was saved
 }
 
-// RescuedFile returns the newest file that [sqlite.Store.Rescue] has saved beside db, or "" if there is none that is
-// newer than the nightly backups in folder.
-func RescuedFile(folder, db string) (newest string) {
+// FindRescued returns the newest rescued file beside db. It reports false if there is none that is newer than the nightly
+// backups in folder.
+func FindRescued(folder, db string) (newest Rescued, isFound bool) {
 	if cli.IsPostgres(db) {
-		return ""
+		return newest, false
 	}
 	rescued, _ := fs.Glob(os.DirFS(filepath.Dir(db)), "rescued-*.db") // the pattern is valid
 	for i := range rescued {
 		rescued[i] = filepath.Join(filepath.Dir(db), rescued[i])
 	}
-	var at time.Time
 	for _, file := range slices.Concat(backupFiles(folder), rescued) {
-		if info, err := os.Stat(file); err == nil && !info.ModTime().Before(at) {
-			newest, at = file, info.ModTime()
+		if info, err := os.Stat(file); err == nil && !info.ModTime().Before(newest.At) {
+			newest = Rescued{File: file, At: info.ModTime()}
 		}
 	}
-	if !slices.Contains(rescued, newest) {
-		return ""
-	}
-	return newest
+	return newest, slices.Contains(rescued, newest.File)
+}
+
+// Advice says, in full sentences, how to put the file in the place of db. The file is copied and not renamed, because
+// SQLite destroys a database that it opens beside the -wal of another.
+func (r Rescued) Advice(db string) i18n.Text {
+	return i18n.Textf(
+		"Lúc %[3]s, máy chủ đã kịp lưu dữ liệu thành %[1]q. Nếu không có bản sao lưu nào mới hơn, hãy chuyển những gì còn lại của %[2]q (cả tệp -wal và -shm) sang thư mục khác, rồi chép %[1]q thành %[2]q. Xóa tệp được cứu sau lần sao lưu kế tiếp.",
+		"The server saved the data as %[1]q at %[3]s. Unless you have a later backup, move what is left of %[2]q (also its -wal and -shm files) to another folder, and then copy %[1]q to %[2]q. Delete the rescued file after the next backup.",
+		r.File, db, r.At.Format("15:04 02/01/2006"))
 }
 
 // CheckNotSetUpAnew fails if a folder has nightly backups of districts of the database db, which is open as st, and all of
@@ -131,12 +133,12 @@ func AdviseOfDamage(ctx context.Context, folder, db string, err error) error {
 
 // remedyOfDamage returns the way out that loses least.
 func remedyOfDamage(ctx context.Context, folder, db string) i18n.Text {
+	if rescued, ok := FindRescued(folder, db); ok {
+		return rescued.Advice(db)
+	}
 	if cli.HasForeignWAL(db) {
 		return i18n.T("Bản thân tệp ấy có thể vẫn nguyên vẹn. Chuyển riêng các tệp -wal và -shm sang thư mục khác, rồi chạy lại. Trước đó đừng mở nó bằng chương trình khác.",
 			"The file itself may be intact. Move only its -wal and -shm files to another folder, and try again. Until then, do not open it with another program.")
-	}
-	if file := RescuedFile(folder, db); file != "" {
-		return AdviceOfRescue(file, db)
 	}
 	command := restoreCommand(ctx, folder, db, func(f cli.BackupFile, err error) bool { return f.HasData && err == nil })
 	return i18n.Textf(
