@@ -61,6 +61,7 @@ func (n *nonInterference) admitUnit(ward *view.District, holder *view.Holder) {
 // incidental matches what a paired run may change: ids, hashes, ports, and positions in the log.
 var incidental = regexp.MustCompile(strings.Join([]string{
 	`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`, `[0-9a-f]{12,}`, `127\.0\.0\.1:\d+`, `"up_to":\{.*?\}`, `"as_of":\{.*?\}\}`, `"(position|entries|behind)":\d+`,
+	`(vị trí|position) \d+`,
 }, "|"))
 
 // revealsLogSize reports whether an address shows how long the log is. The guide says that gaps remain visible.
