@@ -403,7 +403,7 @@ func (n *Node) openDeferredChild(ctx context.Context, item store.Item) error {
 		return err
 	}
 	m := message{from: store.Key{District: d.District, Case: d.Case}}
-	var exclusions []casefile.Entry // that the request does not have yet
+	var later []casefile.Entry
 	for rec, err := range n.Store.Journal(ctx, d.District, d.Case, d.Seq-1) {
 		var e casefile.Entry
 		if err == nil {
@@ -414,8 +414,8 @@ func (n *Node) openDeferredChild(ctx context.Context, item store.Item) error {
 			return err
 		case e.Seq == d.Seq:
 			m.entry = e
-		case e.Kind == casefile.Excluded:
-			exclusions = append(exclusions, e)
+		default:
+			later = append(later, e)
 		}
 	}
 	if i := slices.IndexFunc(m.entry.ChildRequests, func(req casefile.ChildRequest) bool { return req.ID == item.Name }); i >= 0 {
@@ -427,12 +427,26 @@ func (n *Node) openDeferredChild(ctx context.Context, item store.Item) error {
 		if err := n.openChild(ctx, &m, req); err != nil {
 			return err
 		}
-		for _, e := range exclusions {
+		for _, e := range later {
 			e.At = calendar.Later(e.At, at)
-			if _, err := n.passExclusion(ctx, &message{from: m.from, entry: e}); err != nil {
+			if err := n.redeliver(ctx, &message{from: m.from, entry: e}, req.ID); err != nil {
 				return err
 			}
 		}
 	}
 	return kv.Child.Delete(ctx, n.Store, item.District, item.Name)
+}
+
+// redeliver gives a child that was deferred what m told the parent's children before it existed. The others ignore the
+// repetition.
+func (n *Node) redeliver(ctx context.Context, m *message, child string) (err error) {
+	switch i := slices.IndexFunc(m.entry.Notices, func(notice casefile.ChildNotice) bool { return notice.ID == child }); {
+	case m.entry.Kind == casefile.Excluded:
+		_, err = n.passExclusion(ctx, m)
+	case m.entry.Kind == casefile.Corrected:
+		_, err = n.passOn(ctx, m)
+	case i >= 0:
+		err = n.notifyChild(ctx, m, &m.entry.Notices[i])
+	}
+	return err
 }
