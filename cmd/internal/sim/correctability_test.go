@@ -52,7 +52,11 @@ func checkVersion(w *world, label string) {
 	then, err := w.engine.Operator().Within(c.District).At(received).District(w.ctx)
 	w.check(err)
 	// Going back to an earlier version withdraws the later one, whose cases the earlier one then takes.
-	wentBack := c.Version < versionIn(&then, c.Procedure) && c.Version == versionIn(w.answersFor(c.District), c.Procedure)
+	wasAdopted := slices.ContainsFunc(w.sent, func(wr *write) bool {
+		return wr.isAccepted && wr.step.action() == "adopt" && wr.step.get("procedure") == c.Procedure && wr.step.number("version") == c.Version &&
+			!w.times[wr.index].Before(received)
+	})
+	wentBack := c.Version < versionIn(&then, c.Procedure) && (wasAdopted || c.Version == versionIn(w.answersFor(c.District), c.Procedure))
 	if versionIn(&then, c.Procedure) != c.Version && !wentBack {
 		w.fail("case %s has version %d, but version %d was in force at its receipt", label, c.Version, versionIn(&then, c.Procedure))
 	}
