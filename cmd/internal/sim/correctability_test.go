@@ -54,7 +54,7 @@ func checkVersion(w *world, label string) {
 	// Going back to an earlier version withdraws the later one, whose cases the earlier one then takes.
 	wasAdopted := slices.ContainsFunc(w.sent, func(wr *write) bool {
 		return wr.isAccepted && wr.step.action() == "adopt" && wr.step.get("procedure") == c.Procedure && wr.step.number("version") == c.Version &&
-			!w.times[wr.index].Before(received)
+			w.survives(wr.index) && !w.times[wr.index].Before(received)
 	})
 	wentBack := c.Version < versionIn(&then, c.Procedure) && (wasAdopted || c.Version == versionIn(w.answersFor(c.District), c.Procedure))
 	if versionIn(&then, c.Procedure) != c.Version && !wentBack {

@@ -403,20 +403,14 @@ func (n *Node) openDeferredChild(ctx context.Context, item store.Item) error {
 		return err
 	}
 	m := message{from: store.Key{District: d.District, Case: d.Case}}
-	var later []casefile.Entry
 	for rec, err := range n.Store.Journal(ctx, d.District, d.Case, d.Seq-1) {
-		var e casefile.Entry
 		if err == nil {
-			e, err = record.DecodeEntry(rec)
+			m.entry, err = record.DecodeEntry(rec)
 		}
-		switch {
-		case err != nil:
+		if err != nil {
 			return err
-		case e.Seq == d.Seq:
-			m.entry = e
-		default:
-			later = append(later, e)
 		}
+		break
 	}
 	if i := slices.IndexFunc(m.entry.ChildRequests, func(req casefile.ChildRequest) bool { return req.ID == item.Name }); i >= 0 {
 		req := &m.entry.ChildRequests[i]
@@ -427,26 +421,50 @@ func (n *Node) openDeferredChild(ctx context.Context, item store.Item) error {
 		if err := n.openChild(ctx, &m, req); err != nil {
 			return err
 		}
-		for _, e := range later {
-			e.At = calendar.Later(e.At, at)
-			if err := n.redeliver(ctx, &message{from: m.from, entry: e}, req.ID); err != nil {
-				return err
-			}
+		if err := n.redeliver(ctx, &m, req.ID, at); err != nil {
+			return err
 		}
 	}
 	return kv.Child.Delete(ctx, n.Store, item.District, item.Name)
 }
 
-// redeliver gives a child that was deferred what m told the parent's children before it existed. The others ignore the
-// repetition.
-func (n *Node) redeliver(ctx context.Context, m *message, child string) (err error) {
-	switch i := slices.IndexFunc(m.entry.Notices, func(notice casefile.ChildNotice) bool { return notice.ID == child }); {
-	case m.entry.Kind == casefile.Excluded:
-		_, err = n.passExclusion(ctx, m)
-	case m.entry.Kind == casefile.Corrected:
-		_, err = n.passOn(ctx, m)
-	case i >= 0:
-		err = n.notifyChild(ctx, m, &m.entry.Notices[i])
+// redeliver gives a deferred child, which was opened at an instant, what its parent has told its children since the
+// request m. The child must exist already, so that later messages reach it by themselves. Corrections come first,
+// because a child that has ended takes none.
+func (n *Node) redeliver(ctx context.Context, m *message, child string, at time.Time) error {
+	parent, err := n.readCase(ctx, m.from)
+	if err != nil {
+		return err
 	}
-	return err
+	journal, _, _, err := n.ReadJournal(ctx, m.from)
+	if err != nil {
+		return err
+	}
+	later := slices.DeleteFunc(slices.Clone(journal), func(e casefile.Entry) bool { return e.Seq <= m.entry.Seq })
+	for _, e := range later {
+		if e.Kind != casefile.Corrected {
+			continue
+		}
+		for _, p := range casefile.PassOn(parent.Machine, parent.Case, &e) {
+			if p.To.Case != child {
+				continue
+			}
+			if err := n.sendCorrection(ctx, m.from, &p, calendar.Later(e.At, at)); err != nil {
+				return err
+			}
+		}
+	}
+	for _, e := range later {
+		e.At = calendar.Later(e.At, at)
+		told := &message{from: m.from, entry: e}
+		if e.Kind == casefile.Excluded {
+			_, err = n.passExclusion(ctx, told)
+		} else if i := slices.IndexFunc(e.Notices, func(notice casefile.ChildNotice) bool { return notice.ID == child }); i >= 0 {
+			err = n.notifyChild(ctx, told, &e.Notices[i])
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
