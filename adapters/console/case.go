@@ -235,10 +235,9 @@ func (req *request) addMoves(p *casePage, c *view.Case, options []view.Option) {
 			continue
 		}
 		m := newMoveButton(c, option)
-		if option.Event == engine.AnswerFinding && len(p.Signs) > 0 {
-			if !p.AwaitsAnswer { // else the user answers the leader first, and then has the same words offered here
-				m.Reason, p.Signs[0].Answer, p.AwaitsAnswer = p.explained, &m, true
-			}
+		// A leader's question comes first. Until it is answered, the answer to a finding is folded away.
+		if option.Event == engine.AnswerFinding && len(p.Signs) > 0 && !p.AwaitsAnswer {
+			m.Reason, p.Signs[0].Answer, p.AwaitsAnswer = p.explained, &m, true
 			continue
 		}
 		if option.Event == engine.Assign && p.Officer != "" {

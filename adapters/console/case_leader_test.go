@@ -79,6 +79,7 @@ func TestAnExplanationIsTypedOnce(t *testing.T) {
 	if _, signs, _ := strings.Cut(page.text, `id="signs"`); strings.Count(signs, "<textarea") != 1 {
 		t.Errorf("the link does not lead to one form:\n%s", signs)
 	}
+	p.expect(page, http.StatusOK, "?do="+engine.AnswerFinding) // the API calls it possible, so it is among the other moves
 	page = p.press("binh", page, number, engine.Explain, url.Values{"value.reason": {"Tôi đi tập huấn"}})
 	p.expect(page, http.StatusOK, `value="`+engine.AnswerFinding+`"`, "required>Tôi đi tập huấn</textarea>")
 }
