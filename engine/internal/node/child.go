@@ -429,8 +429,8 @@ func (n *Node) openDeferredChild(ctx context.Context, item store.Item) error {
 }
 
 // redeliver gives a deferred child, which was opened at an instant, what its parent has told its children since the
-// request m. The child must exist already, so that later messages reach it by themselves. Corrections come first,
-// because a child that has ended takes none.
+// request m. The child must exist already, so that later messages reach it by themselves. Exclusions come first,
+// because the officer can read the child until then. Corrections precede notices, because a child that has ended takes none.
 func (n *Node) redeliver(ctx context.Context, m *message, child string, at time.Time) error {
 	parent, err := n.readCase(ctx, m.from)
 	if err != nil {
@@ -441,6 +441,14 @@ func (n *Node) redeliver(ctx context.Context, m *message, child string, at time.
 		return err
 	}
 	later := slices.DeleteFunc(slices.Clone(journal), func(e casefile.Entry) bool { return e.Seq <= m.entry.Seq })
+	for i := range later {
+		e := &later[i]
+		if e.At = calendar.Later(e.At, at); e.Kind == casefile.Excluded {
+			if _, err := n.passExclusion(ctx, &message{from: m.from, entry: *e}); err != nil {
+				return err
+			}
+		}
+	}
 	for _, e := range later {
 		if e.Kind != casefile.Corrected {
 			continue
@@ -449,21 +457,16 @@ func (n *Node) redeliver(ctx context.Context, m *message, child string, at time.
 			if p.To.Case != child {
 				continue
 			}
-			if err := n.sendCorrection(ctx, m.from, &p, calendar.Later(e.At, at)); err != nil {
+			if err := n.sendCorrection(ctx, m.from, &p, e.At); err != nil {
 				return err
 			}
 		}
 	}
 	for _, e := range later {
-		e.At = calendar.Later(e.At, at)
-		told := &message{from: m.from, entry: e}
-		if e.Kind == casefile.Excluded {
-			_, err = n.passExclusion(ctx, told)
-		} else if i := slices.IndexFunc(e.Notices, func(notice casefile.ChildNotice) bool { return notice.ID == child }); i >= 0 {
-			err = n.notifyChild(ctx, told, &e.Notices[i])
-		}
-		if err != nil {
-			return err
+		if i := slices.IndexFunc(e.Notices, func(notice casefile.ChildNotice) bool { return notice.ID == child }); i >= 0 {
+			if err := n.notifyChild(ctx, &message{from: m.from, entry: e}, &e.Notices[i]); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
