@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -196,4 +197,39 @@ func TestAFailedMessageSurvivesAFailedRetry(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.Row("police", c.Row("ward", parent).Children[0].ID)
+}
+
+// A child that has ended takes no corrections. So the notice of its parent's end must not overtake a
+// correction, even if the first attempt to deliver that has failed.
+func TestACorrectionIsNotOvertaken(t *testing.T) {
+	for _, isDeferred := range []bool{false, true} {
+		for call, fired := 1, true; fired; call++ {
+			s := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
+			c := NewCity(t, s, nil)
+			if isDeferred {
+				c.Load(Replaced(Police, "procedures:\n  opinion: {version: 1}", "procedures: {}"))
+			}
+			parent := c.Open("").Case
+			c.MustDo(parent, "consult", "an", march(2, 10))
+			Must(t, c.RunOnce(t.Context()))
+			expect(c, "", parent, because(engine.Correct, "an", march(2, 11), "name", "Trần Thị C"))
+			c.MustDo(parent, "withdraw", "applicant", march(2, 12))
+
+			s.Inject(storetest.Fault{Op: "Private", Call: call})
+			if isDeferred {
+				_, _ = c.TryLoad(Police, admin.LoadOptions{}) // it may fail, and is repeated below
+			}
+			_ = c.RunOnce(t.Context())
+			fired = s.Fired()
+			s.Inject(storetest.Fault{})
+			c.Load(Police)
+			Must(t, AnotherNode(t, s, nil).RunOnce(t.Context()))
+
+			child := c.CaseOf("police", c.Row("ward", parent).Children[0].ID)
+			if got := child.Values["about"]; got != "Trần Thị C" {
+				t.Fatalf("deferred %v, call %d fails: the child has %q", isDeferred, call, got)
+			}
+			c.CheckAudit()
+		}
+	}
 }

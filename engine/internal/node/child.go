@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -95,6 +96,9 @@ func (n *Node) notifyChild(ctx context.Context, m *message, notice *casefile.Chi
 		cmd.Event = casefile.EventParentReopened
 	}
 	child, err := relativeKey(m.from, notice.District, notice.ID)
+	if err == nil && !notice.Reopens { // a child that has ended takes no corrections
+		_, err = n.sendCorrections(ctx, m.from, child, m.entry.Seq, m.entry.At)
+	}
 	if err == nil {
 		err = n.send(ctx, child, cmd, m.entry.At, nil)
 	}
@@ -146,7 +150,11 @@ func (n *Node) passOn(ctx context.Context, m *message) (acted bool, err error) {
 		return false, err
 	}
 	for _, p := range casefile.PassOn(loaded.Machine, loaded.Case, &m.entry) {
-		if err := n.sendCorrection(ctx, m.from, &p, m.entry.At); err != nil {
+		to, err := relativeKey(m.from, p.To.District, p.To.Case)
+		if err == nil {
+			_, err = n.sendCorrections(ctx, m.from, to, m.entry.Seq, m.entry.At)
+		}
+		if err != nil {
 			return acted, err
 		}
 		acted = true
@@ -173,31 +181,10 @@ func (n *Node) passExclusion(ctx context.Context, m *message) (acted bool, err e
 	return acted, nil
 }
 
-// sendCorrection delivers the corrected values of a case to one relative, not before the instant sentAt.
-func (n *Node) sendCorrection(ctx context.Context, from store.Key, p *casefile.PassedCorrection, sentAt time.Time) error {
-	to, err := relativeKey(from, p.To.District, p.To.Case)
-	if err != nil {
-		return err
-	}
-	private, err := n.Store.Private(ctx, from.District, from.Case)
-	if err != nil {
-		return err
-	}
-	err = n.send(ctx, to, &casefile.Command{Event: casefile.EventCorrect, Actor: casefile.Engine, Passed: p}, sentAt, private)
-	if errors.Is(err, store.ErrNotFound) {
-		return nil
-	}
-	return err
-}
-
 // catchUp gives the case that m reopens the corrections of its relatives, which it did not take while it had ended.
 // It reports whether there are any.
 func (n *Node) catchUp(ctx context.Context, m *message) (acted bool, err error) {
 	own, err := n.readCase(ctx, m.from)
-	if err != nil {
-		return false, err
-	}
-	journal, _, _, err := n.ReadJournal(ctx, m.from)
 	if err != nil {
 		return false, err
 	}
@@ -206,14 +193,11 @@ func (n *Node) catchUp(ctx context.Context, m *message) (acted bool, err error) 
 		if err != nil {
 			return acted, err
 		}
-		var passed []casefile.PassedCorrection
-		err = n.to(ctx, m, from.District, func(ctx context.Context) (err error) {
-			passed, err = n.correctionsFor(ctx, from, own.Case.ID, journal)
+		err = n.to(ctx, m, from.District, func(ctx context.Context) error {
+			sent, err := n.sendCorrections(ctx, from, m.from, math.MaxInt64, m.entry.At)
+			acted = acted || sent
 			return err
 		})
-		for i := 0; err == nil && i < len(passed); i++ {
-			acted, err = true, n.sendCorrection(ctx, from, &passed[i], m.entry.At)
-		}
 		if err != nil {
 			return acted, err
 		}
@@ -221,39 +205,70 @@ func (n *Node) catchUp(ctx context.Context, m *message) (acted bool, err error) 
 	return acted, nil
 }
 
-// correctionsFor returns, in order, all corrections that a case passes on to one relative, whose journal is given. They
-// leave out what the relative has itself corrected later. A child that was never opened has none.
-func (n *Node) correctionsFor(ctx context.Context, from store.Key, relative string, journal []casefile.Entry) (all []casefile.PassedCorrection, err error) {
-	loaded, err := n.readCase(ctx, from)
-	if errors.Is(err, store.ErrNotFound) {
-		return nil, nil
-	} else if err != nil {
-		return nil, err
+// sendCorrections gives a relative the corrections of a case up to the entry last, none of them before the instant
+// notBefore, and reports whether there are any. It does nothing if one of the two is a child that was never opened.
+//
+// It always starts with the first. A case ignores a correction that is older than one which it has taken, so a
+// correction that was overtaken would be lost.
+func (n *Node) sendCorrections(ctx context.Context, from, to store.Key, last int64, notBefore time.Time) (sent bool, err error) {
+	sender, err := n.readCase(ctx, from)
+	if err == nil {
+		_, err = n.CaseRow(ctx, to)
 	}
-	entries, _, _, err := n.ReadJournal(ctx, from)
-	for i := range entries {
-		if entries[i].Kind != casefile.Corrected {
-			continue
-		}
-		isSuperseded := func(name string) bool {
-			return slices.ContainsFunc(journal, func(own casefile.Entry) bool {
-				return own.Kind == casefile.Corrected && own.Child.ID == "" && own.At.After(entries[i].At) &&
-					(slices.ContainsFunc(own.Data, func(d casefile.Datum) bool { return d.Name == name }) ||
-						slices.ContainsFunc(own.Documents, func(d casefile.Document) bool { return d.Name == name }))
-			})
-		}
-		for _, p := range casefile.PassOn(loaded.Machine, loaded.Case, &entries[i]) {
-			if p.To.Case != relative {
+	if errors.Is(err, store.ErrNotFound) {
+		return false, nil
+	} else if err != nil {
+		return false, err
+	}
+	corrections, err := n.corrections(ctx, from, last)
+	if err != nil || len(corrections) == 0 {
+		return false, err
+	}
+	own, err := n.corrections(ctx, to, math.MaxInt64)
+	if err != nil {
+		return false, err
+	}
+	private, err := n.Store.Private(ctx, from.District, from.Case)
+	if err != nil {
+		return false, err
+	}
+	for _, e := range corrections {
+		for _, p := range casefile.PassOn(sender.Machine, sender.Case, &e) {
+			if p.To.Case != to.Case.String() {
 				continue
 			}
-			if p.To != loaded.Case.Parent { // a parent cannot correct what a child has returned
-				p.Data = slices.DeleteFunc(p.Data, func(d casefile.Datum) bool { return isSuperseded(d.Name) })
-				p.Documents = slices.DeleteFunc(p.Documents, func(d casefile.Document) bool { return isSuperseded(d.Name) })
+			if p.To != sender.Case.Parent { // a parent cannot correct what a child has returned
+				p.Data = slices.DeleteFunc(p.Data, func(d casefile.Datum) bool { return isCorrectedAfter(own, d.Name, e.At) })
+				p.Documents = slices.DeleteFunc(p.Documents, func(d casefile.Document) bool { return isCorrectedAfter(own, d.Name, e.At) })
 			}
-			all = append(all, p)
+			cmd := &casefile.Command{Event: casefile.EventCorrect, Actor: casefile.Engine, Passed: &p}
+			if err := n.send(ctx, to, cmd, calendar.Later(e.At, notBefore), private); err != nil {
+				return sent, err
+			}
+			sent = true
 		}
 	}
-	return all, err
+	return sent, nil
+}
+
+// corrections returns the Corrected entries of a case, up to the entry last.
+func (n *Node) corrections(ctx context.Context, k store.Key, last int64) (found []casefile.Entry, err error) {
+	_, err = walkJournal(ctx, n.Store, k, last, func(e *casefile.Entry) error {
+		if e.Kind == casefile.Corrected {
+			found = append(found, *e)
+		}
+		return nil
+	})
+	return found, err
+}
+
+// isCorrectedAfter reports whether a case has itself corrected a value or a document after an instant.
+func isCorrectedAfter(corrections []casefile.Entry, name string, at time.Time) bool {
+	return slices.ContainsFunc(corrections, func(e casefile.Entry) bool {
+		return e.Child.ID == "" && e.At.After(at) &&
+			(slices.ContainsFunc(e.Data, func(d casefile.Datum) bool { return d.Name == name }) ||
+				slices.ContainsFunc(e.Documents, func(d casefile.Document) bool { return d.Name == name }))
+	})
 }
 
 // committedTo returns the values to which an entry commits, under the names that they
@@ -421,7 +436,7 @@ func (n *Node) openDeferredChild(ctx context.Context, item store.Item) error {
 		if err := n.openChild(ctx, &m, req); err != nil {
 			return err
 		}
-		if err := n.redeliver(ctx, &m, req.ID, at); err != nil {
+		if err := n.redeliver(ctx, &m, req, at); err != nil {
 			return err
 		}
 	}
@@ -430,9 +445,9 @@ func (n *Node) openDeferredChild(ctx context.Context, item store.Item) error {
 
 // redeliver gives a deferred child, which was opened at an instant, what its parent has told its children since the
 // request m. The child must exist already, so that later messages reach it by themselves. Exclusions come first,
-// because the officer can read the child until then. Corrections precede notices, because a child that has ended takes none.
-func (n *Node) redeliver(ctx context.Context, m *message, child string, at time.Time) error {
-	parent, err := n.readCase(ctx, m.from)
+// because the officer can read the child until then.
+func (n *Node) redeliver(ctx context.Context, m *message, req *casefile.ChildRequest, at time.Time) error {
+	child, err := relativeKey(m.from, req.District, req.ID)
 	if err != nil {
 		return err
 	}
@@ -440,7 +455,7 @@ func (n *Node) redeliver(ctx context.Context, m *message, child string, at time.
 	if err != nil {
 		return err
 	}
-	later := slices.DeleteFunc(slices.Clone(journal), func(e casefile.Entry) bool { return e.Seq <= m.entry.Seq })
+	later := slices.DeleteFunc(journal, func(e casefile.Entry) bool { return e.Seq <= m.entry.Seq })
 	for i := range later {
 		e := &later[i]
 		if e.At = calendar.Later(e.At, at); e.Kind == casefile.Excluded {
@@ -450,24 +465,12 @@ func (n *Node) redeliver(ctx context.Context, m *message, child string, at time.
 		}
 	}
 	for _, e := range later {
-		if e.Kind != casefile.Corrected {
-			continue
-		}
-		for _, p := range casefile.PassOn(parent.Machine, parent.Case, &e) {
-			if p.To.Case != child {
-				continue
-			}
-			if err := n.sendCorrection(ctx, m.from, &p, e.At); err != nil {
-				return err
-			}
-		}
-	}
-	for _, e := range later {
-		if i := slices.IndexFunc(e.Notices, func(notice casefile.ChildNotice) bool { return notice.ID == child }); i >= 0 {
+		if i := slices.IndexFunc(e.Notices, func(notice casefile.ChildNotice) bool { return notice.ID == req.ID }); i >= 0 {
 			if err := n.notifyChild(ctx, &message{from: m.from, entry: e}, &e.Notices[i]); err != nil {
 				return err
 			}
 		}
 	}
-	return nil
+	_, err = n.sendCorrections(ctx, m.from, child, math.MaxInt64, at)
+	return err
 }
