@@ -44,3 +44,25 @@ func TestANodeRemembersWhatItWrote(t *testing.T) {
 		do(c, engine.Release, "an", "Commit")
 	})
 }
+
+// The node that opened a case still remembers it at the desk, where Chi is not one of its readers.
+func TestAStaleRowHidesNoCaseFromItsReader(t *testing.T) {
+	c := CityRunning(t, ProcedureTexts["permit"]+"confidential: true\n")
+	id := c.Open("").Case
+	AnotherNode(t, c.Store, nil).MustDo(id, "pass", "an", march(2, 10))
+	Must(t, ErrOf(c.AsOfficer("ward", "chi").Do(t.Context(), id, engine.Command{Event: "sign"})))
+}
+
+// Another node has migrated the case to a version with a new personal field.
+func TestACommandIsPreparedForTheStoredCase(t *testing.T) {
+	c := StaffedCity(t)
+	id := c.Open("").Case
+	other := AnotherNode(t, c.Store, nil)
+	amend(other, 2, "a new secret")
+	migrate(other, 1, 2, true)
+	Must(t, ErrOf(c.Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", Values: map[string]string{"spouse": "Lê Văn C"}})))
+	if got := c.CaseOf("ward", id).Values["spouse"]; got != "Lê Văn C" {
+		t.Errorf("the case has %q", got)
+	}
+	c.CheckAudit()
+}

@@ -129,31 +129,26 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 		return Result{}, c.requestError(ctx, r, err)
 	}
 	defer tx.Close()
-	if isHidden, err := c.isHidden(ctx, tx.Loaded.Machine, tx.Loaded.Case); r.newCase == nil && r.migration == nil && (err != nil || isHidden) {
-		return Result{}, cmp.Or[error](err, errs.NoCase(r.key.Case.String()))
-	}
 
-	if m := tx.Loaded.Machine; r.newCase != nil && !c.node.IsTrial {
-		if err := cmp.Or(c.checkOpening(m), c.checkKeyless(ctx, r, m), checkInForce(m, tx.Loaded.Calendar, r.now)); err != nil {
-			return Result{}, err
-		}
-	}
-
-	if r.cmd.Actor == Program && r.cmd.Base == "" && r.newCase == nil {
-		return Result{}, c.refused(r.key.District, r.key.Case.String(), &casefile.Refusal{Code: casefile.CodeNoBase, Event: r.cmd.Event, Reason: baseIsRequired})
-	}
-
-	// Prepare the command: parse its values and replace personal ones with commitments.
-	cmd, err := r.prepare(tx.Loaded.Case, tx.Loaded.Machine, tx.Loaded.Calendar)
-	if err != nil {
-		return Result{}, tenant.Wrap(err)
-	}
-	if err := checkReceipt(cmd, tx.Loaded.Machine, tx.Loaded.Calendar); err != nil {
-		return Result{}, err
-	}
-
-	// Decide and commit. If another writer was faster, Commit reloads the case.
+	// Prepare, decide and commit. If another writer was faster, the case is reloaded, and all three are repeated.
+	var (
+		cmd         *casefile.Command
+		preparedFor *node.LoadedCase
+	)
+	given, private := r.cmd, slices.Clip(r.private)
 	for done := false; !done; {
+		if l := tx.Loaded; preparedFor == nil || l.Case.Seq != preparedFor.Case.Seq || l.Machine != preparedFor.Machine {
+			r.cmd, r.private = given, private
+			if cmd, err = c.prepareFor(ctx, r, l); err != nil && !tx.IsFromCache() {
+				return Result{}, err
+			} else if err != nil { // the stored case may allow what the cached one does not
+				if err := tx.Reload(limited); err != nil {
+					return Result{}, c.requestError(ctx, r, err)
+				}
+				continue
+			}
+			preparedFor = l
+		}
 		if cmd.Expect, err = r.lastSeen(ctx, tx); err != nil {
 			return Result{}, c.requestError(ctx, r, err)
 		}
@@ -185,6 +180,27 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 			Entry: c.entryToShow(*res.Entry), BeyondCalendar: beyond, after: res.After, head: res.Head, machine: m,
 		}, nil
 	}
+}
+
+// prepareFor checks that the caller may send a request to a loaded case. It then parses the request's values, and
+// replaces personal ones with commitments.
+func (c *call) prepareFor(ctx context.Context, r *request, l *node.LoadedCase) (*casefile.Command, error) {
+	if isHidden, err := c.isHidden(ctx, l.Machine, l.Case); r.newCase == nil && r.migration == nil && (err != nil || isHidden) {
+		return nil, cmp.Or[error](err, errs.NoCase(r.key.Case.String()))
+	}
+	if r.newCase != nil && !c.node.IsTrial {
+		if err := cmp.Or(c.checkOpening(l.Machine), c.checkKeyless(ctx, r, l.Machine), checkInForce(l.Machine, l.Calendar, r.now)); err != nil {
+			return nil, err
+		}
+	}
+	if r.cmd.Actor == Program && r.cmd.Base == "" && r.newCase == nil {
+		return nil, c.refused(r.key.District, r.key.Case.String(), &casefile.Refusal{Code: casefile.CodeNoBase, Event: r.cmd.Event, Reason: baseIsRequired})
+	}
+	cmd, err := r.prepare(l.Case, l.Machine, l.Calendar)
+	if err != nil {
+		return nil, tenant.Wrap(err)
+	}
+	return cmd, checkReceipt(cmd, l.Machine, l.Calendar)
 }
 
 var baseIsRequired = i18n.T("câu trả lời của chương trình phải nêu «base» của hồ sơ mà nó đã đọc",

@@ -54,9 +54,10 @@ var amendments = map[string][]string{
 	"silence":      {"      back: {", "      tacit: {title: Im lặng | Tacit, after: 2 working hours, to: collect}\n      back: {"},
 	"a recall": {"      back: {", "      recall: {title: Thu về | Recall, after: 2 working hours, to: recalled}\n      back: {",
 		"  collect:\n", "  recalled: {title: Đã thu về | Recalled, outcome: withdrawn}\n  collect:\n"},
-	"a shortcut":  {"      pass: {", "      skip: {title: Bỏ qua | Skip, to: collect}\n      pass: {"},
-	"a new fact":  {"data:\n", "data:\n  urgent: {type: boolean, title: Gấp | Urgent}\n", "name, size]", "name, size, urgent]", "at_most: 2,", "at_most: 2, when: data.urgent,"},
-	"a text size": {"size: {type: integer", "size: {type: string"},
+	"a shortcut":   {"      pass: {", "      skip: {title: Bỏ qua | Skip, to: collect}\n      pass: {"},
+	"a new fact":   {"data:\n", "data:\n  urgent: {type: boolean, title: Gấp | Urgent}\n", "name, size]", "name, size, urgent]", "at_most: 2,", "at_most: 2, when: data.urgent,"},
+	"a new secret": {"data:\n", "data:\n  spouse: {type: string, personal: true, title: Người thân | Spouse}\n", "pass: {title: Trình | Pass,", `pass: {title: Trình | Pass, needs: ["spouse?"],`},
+	"a text size":  {"size: {type: integer", "size: {type: string"},
 }
 
 const signingStep = `  sign:

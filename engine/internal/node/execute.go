@@ -157,7 +157,7 @@ func (tx *Txn) Holds(ctx context.Context, base record.Base) (bool, error) {
 func (tx *Txn) Commit(ctx context.Context, private []store.PrivateValue) (done bool, err error) {
 	stale, err := tx.tryCommit(ctx, private)
 	if stale && err == nil {
-		return false, tx.reload(ctx)
+		return false, tx.Reload(ctx)
 	}
 	tx.Close()
 	return err == nil, err
@@ -324,8 +324,12 @@ func (tx *Txn) searchValues() (found []store.PrivateValue, err error) {
 	return found, nil
 }
 
-// reload reads the case from the store for another decision.
-func (tx *Txn) reload(ctx context.Context) (err error) {
+// IsFromCache reports whether the loaded case is the one that this node wrote last. Another node may have changed it
+// since, so whoever rejects a command before Decide must first Reload and look again.
+func (tx *Txn) IsFromCache() bool { return tx.Loaded.fromCache }
+
+// Reload reads the case from the store for another decision.
+func (tx *Txn) Reload(ctx context.Context) (err error) {
 	if err := ctx.Err(); err != nil {
 		return fmt.Errorf("%w: %w", store.ErrUnavailable, err)
 	}
