@@ -1,6 +1,8 @@
 package engine_test
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -352,4 +355,44 @@ func TestAReturnKeepsErasuresAndTheCalendar(t *testing.T) {
 		t.Errorf("due %v: %s", due, got)
 	}
 	f.CheckAudit()
+}
+
+// Several messages of one case wait to be delivered. The family ends the same, whichever of them fails once.
+func TestAMessageWaitsForAFailedOneOfItsCase(t *testing.T) {
+	var now time.Time // a command without a time delivers nothing
+	stories := map[string]func(f *family){
+		"opened and withdrawn": func(f *family) {
+			f.id = mustOpen(f.City, engine.Opening{Procedure: "works", Command: engine.Command{Actor: "binh"}})
+			expect(f.City, "", f.id, engine.Command{Event: "withdraw", Actor: "binh"})
+		},
+		"withdrawn and reopened": func(f *family) {
+			expect(f.City, "", f.id, engine.Command{Event: "withdraw", Actor: "binh"})
+			expect(f.City, "", f.id, because(engine.Reopen, "binh", now))
+			expect(f.City, "", f.id, confirm("chi", now))
+		},
+		"a child ends twice": func(f *family) {
+			f.inChild(0, "agree", now)
+			Must(f.T, errors.Join(f.tryInChild(0, engine.Reopen, now), f.tryInChild(0, "object", now)))
+		},
+	}
+	for name, tell := range stories {
+		var want string
+		for call, fired := 0, true; fired; call++ {
+			f := newFamily(t)
+			tell(&f)
+			s := storetest.NewFaulty(f.Store)
+			node := AnotherNode(t, s, nil)
+			s.Inject(storetest.Fault{Op: "Rows", Call: call})
+			_ = node.RunOnce(t.Context())
+			fired = call == 0 || s.Fired()
+			s.Inject(storetest.Fault{})
+			Must(t, node.RunOnce(t.Context()))
+
+			p := f.parent()
+			got := fmt.Sprintln(p.State, p.Children[0].Outcome, p.Children[1].Outcome, f.child(0).State, f.child(1).State)
+			if want = cmp.Or(want, got); got != want {
+				t.Errorf("%s, read %d fails: got %swant %s", name, call, got, want)
+			}
+		}
+	}
 }

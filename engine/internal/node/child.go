@@ -152,7 +152,10 @@ func (n *Node) passOn(ctx context.Context, m *message) (acted bool, err error) {
 	for _, p := range casefile.PassOn(loaded.Machine, loaded.Case, &m.entry) {
 		to, err := relativeKey(m.from, p.To.District, p.To.Case)
 		if err == nil {
-			_, err = n.sendCorrections(ctx, m.from, to, m.entry.Seq, m.entry.At)
+			err = n.to(ctx, m, to.District, func(ctx context.Context) error {
+				_, err := n.sendCorrections(ctx, m.from, to, m.entry.Seq, m.entry.At)
+				return err
+			})
 		}
 		if err != nil {
 			return acted, err

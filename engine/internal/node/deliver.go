@@ -42,6 +42,11 @@ func (m *message) sender() casefile.Sender {
 	return casefile.Sender{Case: m.from.Case.String(), Seq: m.entry.Seq}
 }
 
+// isUrgent reports whether personal data stays readable for as long as the message has not arrived.
+func (m *message) isUrgent() bool {
+	return m.entry.Kind == casefile.Erased || m.entry.Kind == casefile.Excluded
+}
+
 // isMessage reports whether an entry of a case affects other cases.
 func isMessage(e *casefile.Entry, hasParent bool) bool {
 	return len(e.ChildRequests) > 0 || len(e.Notices) > 0 || e.Kind == casefile.Erased || e.Kind == casefile.Corrected ||
@@ -85,6 +90,9 @@ func (n *Node) deliver(ctx context.Context, w *districtWorker, end int64) (arriv
 
 // deliverPage delivers the messages of one case in order, and those of different cases in
 // parallel. It reports whether a message arrived.
+//
+// A message that follows a failed one of its case waits for it, because it may mean nothing to a
+// relative that lacks the first. One that is urgent is tried at once, and again in its turn.
 func (n *Node) deliverPage(ctx context.Context, r *reader, page []store.Record, errs *errorList) bool {
 	var cases []uuid.UUID
 	byCase := map[uuid.UUID][]int{} // indexes into page
@@ -95,13 +103,18 @@ func (n *Node) deliverPage(ctx context.Context, r *reader, page []store.Record, 
 		byCase[rec.Case] = append(byCase[rec.Case], i)
 	}
 	var arrived atomic.Bool
-	failures := make([]error, len(page))
+	failures, waits, firstFailures := make([]error, len(page)), make([]bool, len(page)), r.firstFailures()
 	n.parallel(len(cases), maxParallelCases, func(c int) {
+		failedAt, hasFailed := firstFailures[cases[c]]
 		for _, i := range byCase[cases[c]] {
 			m := message{from: store.Key{District: r.district, Case: cases[c]}}
 			acted := false
-			if m.entry, failures[i] = record.DecodeEntry(page[i]); failures[i] == nil {
+			waits[i] = hasFailed && failedAt < page[i].Position
+			if m.entry, failures[i] = record.DecodeEntry(page[i]); failures[i] == nil && (!waits[i] || m.isUrgent()) {
 				acted, failures[i] = n.deliverMessage(ctx, &m)
+			}
+			if failures[i] != nil && !waits[i] {
+				failedAt, hasFailed = page[i].Position, true
 			}
 			if acted && failures[i] == nil {
 				arrived.Store(true)
@@ -109,10 +122,13 @@ func (n *Node) deliverPage(ctx context.Context, r *reader, page []store.Record, 
 		}
 	})
 	for i, err := range failures {
+		if err != nil || waits[i] {
+			r.fail(page[i].Position, page[i].Case)
+		}
+		if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
+			r.retryAt = time.Now().Add(abroadPause)
+		}
 		if err != nil {
-			if r.fail(page[i].Position); errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-				r.retryAt = time.Now().Add(abroadPause)
-			}
 			errs.add(fmt.Errorf("position %d: %w", page[i].Position, err))
 		}
 	}

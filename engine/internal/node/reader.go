@@ -11,6 +11,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -91,9 +93,9 @@ type reader struct {
 	cursor
 	// wants selects the records of the log to handle.
 	wants    func(store.Record) bool
-	read     int64     // the last position that was passed
-	failed   []int64   // positions up to read that must be handled again
-	retryAt  time.Time // when they may be
+	read     int64               // the last position that was passed
+	failed   map[int64]uuid.UUID // positions up to read that must be handled again, each with its case
+	retryAt  time.Time           // when they may be
 	progress progress
 }
 
@@ -143,13 +145,12 @@ func (r *reader) takeFailed(ctx context.Context) (records []store.Record, err er
 		return nil, nil
 	}
 	var errs errorList
-	positions := r.failed
+	failed := r.failed
 	r.failed = nil
-	slices.Sort(positions)
-	for _, position := range positions {
+	for _, position := range slices.Sorted(maps.Keys(failed)) {
 		for rec, err := range r.store.Log(ctx, r.district, position-1) {
 			if err != nil {
-				r.fail(position)
+				r.fail(position, failed[position])
 				errs.add(fmt.Errorf("position %d: %w", position, err))
 			} else {
 				records = append(records, rec)
@@ -193,13 +194,29 @@ func (r *reader) unread(ctx context.Context, end int64) iter.Seq2[store.Record, 
 	}
 }
 
-// fail marks a position to be handled again by the next catchUp.
-func (r *reader) fail(position int64) { r.failed = append(r.failed, position) }
+// fail marks the position of an entry of a case to be handled again by the next catchUp.
+func (r *reader) fail(position int64, id uuid.UUID) {
+	if r.failed == nil {
+		r.failed = map[int64]uuid.UUID{}
+	}
+	r.failed[position] = id
+}
+
+// firstFailures returns the first failed position of each case that has one.
+func (r *reader) firstFailures() map[uuid.UUID]int64 {
+	first := map[uuid.UUID]int64{}
+	for position, id := range r.failed {
+		if earlier, ok := first[id]; !ok || position < earlier {
+			first[id] = position
+		}
+	}
+	return first
+}
 
 // reached returns the position up to which everything is handled.
 func (r *reader) reached() int64 {
 	if len(r.failed) > 0 {
-		return slices.Min(r.failed) - 1
+		return slices.Min(slices.Collect(maps.Keys(r.failed))) - 1
 	}
 	return r.read
 }

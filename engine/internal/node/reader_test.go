@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"iter"
+	"maps"
 	"slices"
 	"testing"
 
@@ -73,7 +74,7 @@ func TestAReaderMissesNothing(t *testing.T) {
 					}
 					for _, rec := range page {
 						if rapid.IntRange(0, 4).Draw(t, "failure") == 4 {
-							r.fail(rec.Position)
+							r.fail(rec.Position, rec.Case)
 						} else {
 							handled = append(handled, rec.Position)
 						}
@@ -91,10 +92,11 @@ func TestAReaderMissesNothing(t *testing.T) {
 						want = append(want, rec.Position)
 					}
 				}
-				if got := slices.Sorted(slices.Values(slices.Concat(handled, r.failed))); !slices.Equal(got, want) {
+				failed := slices.Collect(maps.Keys(r.failed))
+				if got := slices.Sorted(slices.Values(slices.Concat(handled, failed))); !slices.Equal(got, want) {
 					t.Fatalf("done up to %d, read up to %d: handled %v and failed %v, of %v", r.progress.done, r.read, handled, r.failed, want)
 				}
-				if len(r.failed) > 0 && slices.Min(r.failed) <= max(r.progress.done, r.reached()) {
+				if len(failed) > 0 && slices.Min(failed) <= max(r.progress.done, r.reached()) {
 					t.Fatalf("done up to %d, although %v failed", r.progress.done, r.failed)
 				}
 			},

@@ -52,7 +52,7 @@ func (n *Node) summarise(ctx context.Context, w *districtWorker, now time.Time) 
 		}
 		rows, failed := n.buildSummaries(ctx, state, slices.SortedFunc(maps.Keys(positions), compareIDs), now, &errs)
 		for _, id := range failed {
-			r.fail(positions[id])
+			r.fail(positions[id], id)
 		}
 		to := max(r.value, r.reached())
 		return r.moved(to, n.Store.Summarise(ctx, w.district, r.name, r.value, to, rows))
