@@ -38,10 +38,22 @@ func valuesIn(text string) []string {
 	return filter(matches(markerPattern, text), func(marker string) bool { return !isName(marker) })
 }
 
+// valuesOfCase returns the personal values that the API shows somebody in a case. The page also has those of a move
+// that was undone, which the API shows in the case as of that move.
+func valuesOfCase(w *world, by string, c *view.CaseDetail) []string {
+	text := w.call(by, http.MethodGet, "/cases/"+c.ID, nil).Body.String()
+	for _, e := range c.Journal {
+		if e.TakesBack > 0 {
+			text += w.call(by, http.MethodGet, fmt.Sprintf("/cases/%s?entry=%d", c.ID, e.TakesBack), nil).Body.String()
+		}
+	}
+	return valuesIn(text)
+}
+
 func checkNothingMoreIsShown(w *world, by string) {
 	var readable []string
 	for _, c := range w.cases {
-		readable = append(readable, valuesIn(w.call(by, http.MethodGet, "/cases/"+c.ID, nil).Body.String())...)
+		readable = append(readable, valuesOfCase(w, by, c)...)
 	}
 	for _, wr := range w.sent {
 		if wr.step.action() == "draft" && wr.by == by {
@@ -60,7 +72,7 @@ func checkNothingMoreIsShown(w *world, by string) {
 func compareFrontEnds(w *world, by string, c *view.CaseDetail) {
 	address := "/cases/" + c.ID
 	page, api := w.get(by, address), w.get(by, "/api/v1"+address)
-	onPage, inAPI := valuesIn(page.Body.String()), valuesIn(api.Body.String())
+	onPage, inAPI := valuesIn(page.Body.String()), valuesOfCase(w, by, c)
 	if page.Code != api.Code || slices.ContainsFunc(onPage, func(marker string) bool { return !slices.Contains(inAPI, marker) }) {
 		w.fail("%s gets %d with %v on the page, but %d with %v from the API", by, page.Code, onPage, api.Code, inAPI)
 	}
