@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -19,8 +20,8 @@ var offerPattern = regexp.MustCompile(`(?:name="do" value="|[?;]do=)([\w.]+)`)
 
 func (*agreement) afterStep(w *world) {
 	for _, wr := range w.sent {
-		if wr.index == w.index && wr.offered != nil && wr.first == nil && !wr.step.has("hold") && wr.isAccepted != wr.offered.Possible {
-			w.fail("%q is called possible: %t, but is accepted: %t", wr.step, wr.offered.Possible, wr.isAccepted)
+		if wr.index == w.index && wr.offered != nil && wr.first == nil && !wr.step.has("hold") && wr.isAccepted != isReady(wr.offered) {
+			w.fail("%q is called possible: %t, but is accepted: %t", wr.step, isReady(wr.offered), wr.isAccepted)
 		}
 	}
 	if s := w.step(); s.action() == "look" {
@@ -32,6 +33,11 @@ func (*agreement) afterStep(w *world) {
 }
 
 func (*agreement) atEnd(*world) {}
+
+// isReady reports whether an option is possible as its form stands. An optional field that is filled in can make others required.
+func isReady(o *view.Option) bool {
+	return o.Possible && !slices.ContainsFunc(o.Fields, func(f view.FormField) bool { return f.Need == casefile.Required && !f.Given })
+}
 
 // valuesIn returns the personal values of cases in a text.
 func valuesIn(text string) []string {

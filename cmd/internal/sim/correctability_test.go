@@ -82,6 +82,9 @@ func (*correctability) atEnd(w *world) {
 					return // the time alone moved a case, so the correction was not prompt
 				}
 			}
+			if c := pair.cases[m.label]; c != nil && w.steps[m.index].get("remedy") == "void" && c.Version > versionIn(pair.answersFor(c.District), c.Procedure) {
+				return // the ward has gone back meanwhile, and a withdrawn version takes no new case
+			}
 			for _, label := range family {
 				if got, want := standing(cmp.Or(m.after[label], new(view.CaseDetail))), standing(pair.cases[label]); got != want {
 					w.fail("after a corrected mistake, case %s has\n%s; without the mistake it has\n%s", label, got, want)
