@@ -185,6 +185,7 @@ quick() {
   vet
   skip "the tests with PostgreSQL, a browser, killed processes or hostile files, and those whose tools are not installed"
   skip "large simulated cities, benchmarks, rewrites of sealed history, and the checker of proofs in Python"
+  skip "every second script of the command line, the simulation's old failures, and the audit of each altered row"
   skip "staticcheck, and half of the random cases; ./test.sh runs all of these"
   say "go test -short"
   test_all -short

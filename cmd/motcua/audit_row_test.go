@@ -74,6 +74,9 @@ func (d *desk) alterRow(table, column string, offset int) string {
 }
 
 func TestAuditFindsAnyAlteredRow(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short alters each column, but not each row")
+	}
 	d, _ := newBusyDesk(t)
 	d.query("delete from tally where cases = 0 returning cases") // nothing reads them
 	checked := 0

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -46,6 +47,12 @@ func runScripts(t *testing.T, empty string) {
 		files = nil
 		for _, name := range usualOnPostgres {
 			files = append(files, "testdata/script/"+name+".txtar")
+		}
+	}
+	if testing.Short() {
+		t.Log("SKIPPED: -short runs only every second script")
+		for i := 1; i < len(files); i++ {
+			files = slices.Delete(files, i, i+1)
 		}
 	}
 	testscript.Run(t, testscript.Params{

@@ -139,7 +139,12 @@ func TestSimulation(t *testing.T) {
 }
 
 // TestRegressions plays the scripts that once failed.
-func TestRegressions(t *testing.T) { playFolder(t, "regression", nil) }
+func TestRegressions(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short plays none of the scripts that once failed")
+	}
+	playFolder(t, "regression", nil)
+}
 
 // playFolder plays each script in a folder of testdata.
 func playFolder(t *testing.T, folder string, c *coverage) {
