@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"context"
 	"errors"
 	"path/filepath"
 	"strings"
@@ -231,5 +232,21 @@ func TestACorrectionIsNotOvertaken(t *testing.T) {
 			}
 			c.CheckAudit()
 		}
+	}
+}
+
+// An erasure behind a stuck message is carried out in every pass. That must not count as progress.
+func TestAnErasureBehindAStuckMessageLetsTheWorkEnd(t *testing.T) {
+	c := VirtualCity(t)
+	parent, child := c.Consult(Monday.Add(time.Hour))
+	expect(c, "", parent, because(engine.Correct, "an", time.Time{}, "name", "Trần Thị C"))
+	expect(c, "", parent, engine.Command{Event: "withdraw", Actor: "an"})
+	expect(c, "", parent, Erasure(engine.Reason))
+	e, err := engine.Open(t.Context(), engine.Config{Store: &corruptCaseStore{Store: c.Store, id: child}})
+	Must(t, err)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	if err := e.RunOnce(ctx); !errors.Is(err, engine.ErrCorrupt) || ctx.Err() != nil {
+		t.Fatalf("RunOnce: %v, and its context: %v", err, ctx.Err())
 	}
 }

@@ -116,7 +116,7 @@ func (n *Node) deliverPage(ctx context.Context, r *reader, page []store.Record, 
 			if failures[i] != nil && !waits[i] {
 				failedAt, hasFailed = page[i].Position, true
 			}
-			if acted && failures[i] == nil {
+			if acted && failures[i] == nil && !waits[i] { // or every pass would call for another
 				arrived.Store(true)
 			}
 		}
