@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -20,8 +19,8 @@ var offerPattern = regexp.MustCompile(`(?:name="do" value="|[?;]do=)([\w.]+)`)
 
 func (*agreement) afterStep(w *world) {
 	for _, wr := range w.sent {
-		if wr.index == w.index && wr.offered != nil && wr.first == nil && !wr.step.has("hold") && wr.isAccepted != isReady(wr.offered) {
-			w.fail("%q is called possible: %t, but is accepted: %t", wr.step, isReady(wr.offered), wr.isAccepted)
+		if wr.index == w.index && wr.offered != nil && wr.first == nil && !wr.step.has("hold") && wr.isAccepted != wr.offered.Possible {
+			w.fail("%q is called possible: %t, but is accepted: %t", wr.step, wr.offered.Possible, wr.isAccepted)
 		}
 	}
 	if s := w.step(); s.action() == "look" {
@@ -34,20 +33,15 @@ func (*agreement) afterStep(w *world) {
 
 func (*agreement) atEnd(*world) {}
 
-// isReady reports whether an option is possible as its form stands. An optional field that is filled in can make others required.
-func isReady(o *view.Option) bool {
-	return o.Possible && !slices.ContainsFunc(o.Fields, func(f view.FormField) bool { return f.Need == casefile.Required && !f.Given })
-}
-
 // valuesIn returns the personal values of cases in a text.
 func valuesIn(text string) []string {
 	return filter(matches(markerPattern, text), func(marker string) bool { return !isName(marker) })
 }
 
-// valuesOfCase returns the personal values that the API shows somebody in a case. The page also has those of a move
-// that was undone, which the API shows in the case as of that move.
-func valuesOfCase(w *world, by string, c *view.CaseDetail) []string {
-	text := w.call(by, http.MethodGet, "/cases/"+c.ID, nil).Body.String()
+// undoneValues returns the personal values that the API shows somebody in a case as of each move that was undone. The
+// page of the case lists them in its journal.
+func undoneValues(w *world, by string, c *view.CaseDetail) []string {
+	var text string
 	for _, e := range c.Journal {
 		if e.TakesBack > 0 {
 			text += w.call(by, http.MethodGet, fmt.Sprintf("/cases/%s?entry=%d", c.ID, e.TakesBack), nil).Body.String()
@@ -59,7 +53,7 @@ func valuesOfCase(w *world, by string, c *view.CaseDetail) []string {
 func checkNothingMoreIsShown(w *world, by string) {
 	var readable []string
 	for _, c := range w.cases {
-		readable = append(readable, valuesOfCase(w, by, c)...)
+		readable = append(readable, valuesIn(w.call(by, http.MethodGet, "/cases/"+c.ID, nil).Body.String())...)
 	}
 	for _, wr := range w.sent {
 		if wr.step.action() == "draft" && wr.by == by {
@@ -68,7 +62,8 @@ func checkNothingMoreIsShown(w *world, by string) {
 	}
 	for _, got := range w.looks[w.index] {
 		for _, marker := range valuesIn(got.body) {
-			if !slices.Contains(readable, marker) {
+			c := w.cases[w.step().get("case")]
+			if !slices.Contains(readable, marker) && (c == nil || got.address != "/cases/"+c.ID || !slices.Contains(undoneValues(w, by, c), marker)) {
 				w.fail("%s is shown %s at %s, but by no case", by, marker, got.address)
 			}
 		}
@@ -78,7 +73,7 @@ func checkNothingMoreIsShown(w *world, by string) {
 func compareFrontEnds(w *world, by string, c *view.CaseDetail) {
 	address := "/cases/" + c.ID
 	page, api := w.get(by, address), w.get(by, "/api/v1"+address)
-	onPage, inAPI := valuesIn(page.Body.String()), valuesOfCase(w, by, c)
+	onPage, inAPI := valuesIn(page.Body.String()), append(valuesIn(api.Body.String()), undoneValues(w, by, c)...)
 	if page.Code != api.Code || slices.ContainsFunc(onPage, func(marker string) bool { return !slices.Contains(inAPI, marker) }) {
 		w.fail("%s gets %d with %v on the page, but %d with %v from the API", by, page.Code, onPage, api.Code, inAPI)
 	}

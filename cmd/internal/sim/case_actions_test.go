@@ -311,6 +311,11 @@ func (w *world) prepareCommand(s step) *write {
 	command := httpapi.Command{Event: s.get("event"), Form: w.fill(wr, &c.Next[i])}
 	if got := w.call(wr.by, http.MethodPost, address+"/options", command); got.ok() {
 		wr.offered = &decode[view.Options](w, got).Options[0]
+		// An optional field that is filled in can make others required. The option is possible only once those are given too.
+		wr.offered.Possible = wr.offered.Possible && !slices.ContainsFunc(wr.offered.Fields, func(f view.FormField) bool {
+			wasRequired := slices.ContainsFunc(c.Next[i].Fields, func(first view.FormField) bool { return first.Name == f.Name && first.Need == casefile.Required })
+			return f.Need == casefile.Required && !f.Given && !wasRequired
+		})
 	}
 	wr.path, wr.body = "/api/v1"+address+"/commands", command
 	wr.header = map[string]string{"Idempotency-Key": w.commandID(), "If-Match": got.Header().Get("ETag")}

@@ -82,8 +82,11 @@ func (*correctability) atEnd(w *world) {
 					return // the time alone moved a case, so the correction was not prompt
 				}
 			}
-			if c := pair.cases[m.label]; c != nil && w.steps[m.index].get("remedy") == "void" && c.Version > versionIn(pair.answersFor(c.District), c.Procedure) {
-				return // the ward has gone back meanwhile, and a withdrawn version takes no new case
+			if c := pair.cases[m.label]; c != nil && w.steps[m.index].get("remedy") == "void" {
+				// If the ward has gone back meanwhile, the withdrawn version takes no new case. The other has other limits.
+				if current := versionIn(pair.answersFor(c.District), c.Procedure); current > 0 && current < c.Version {
+					c.Version, c.Clocks = current, deref(m.after[m.label]).Clocks
+				}
 			}
 			for _, label := range family {
 				if got, want := standing(cmp.Or(m.after[label], new(view.CaseDetail))), standing(pair.cases[label]); got != want {
