@@ -81,7 +81,7 @@ func (n *noLostUpdate) checkFile(w *world) {
 		}
 	}
 	for _, key := range before.file.differences(after) {
-		if !isIntended(key, intended) && !isLeaveOfDeparted(key, w.districts[wardA]) {
+		if !isIntended(key, intended) && !isLeaveOfDeparted(key, w.districts[wardA]) && !isOfRemovedUnit(key, intended, after) {
 			w.fail("%s changes from %q to %q, which no author meant", key, before.file[key], after[key])
 		}
 	}
@@ -102,6 +102,17 @@ var leaveFact = regexp.MustCompile(`^leave/.*\bofficer:([^ \]]+)`)
 func isLeaveOfDeparted(key string, d *view.District) bool {
 	m := leaveFact.FindStringSubmatch(key)
 	return m != nil && !slices.Contains(staffOf(d, ""), m[1])
+}
+
+// isOfRemovedUnit reports whether a statement is about a unit that an author has removed. A scheduled file removes it
+// with what was added meanwhile, and whoever added that was warned.
+func isOfRemovedUnit(key string, intended []string, after facts) bool {
+	parts := strings.Split(key, "/")
+	if len(parts) < 3 || parts[0] != "units" {
+		return false
+	}
+	title := "units/" + parts[1] + "/title"
+	return after[title] == "" && slices.Contains(intended, title)
 }
 
 // isIntended reports whether a statement is among those that authors have changed, or follows from them.
