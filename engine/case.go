@@ -122,10 +122,9 @@ func (c *call) nameAndContact(ctx context.Context, d *describe.Case) (name, cont
 }
 
 // addChildren adds the child cases, and says which relatives the caller may see.
-func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *describe.Case) error {
+func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *describe.Case) (err error) {
 	if parent := d.File.Parent; parent.Case != "" && c.answers(ctx, parent.District) {
-		reach, err := c.Reach(ctx, OpCaseShow, parent.District)
-		if doc.IsParentVisible = reach > ReachNothing; err != nil {
+		if doc.IsParentVisible, err = c.isVisible(ctx, d, node.CaseKey(parent.District, parent.Case)); err != nil {
 			return err
 		}
 	}
@@ -137,9 +136,9 @@ func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *describ
 			continue
 		}
 		child.DistrictTitle = c.registry.DistrictTitle(ctx, child.District).In(d.Lang)
-		reach, err := c.Reach(ctx, OpCaseShow, child.District)
-		if child.IsVisible = reach > ReachNothing; err == nil && child.Outcome == nil {
-			child.Vacant, err = c.isVacant(ctx, node.CaseKey(child.District, child.ID))
+		k := node.CaseKey(child.District, child.ID)
+		if child.IsVisible, err = c.isVisible(ctx, d, k); err == nil && child.Outcome == nil {
+			child.Vacant, err = c.isVacant(ctx, k)
 		}
 		if err != nil {
 			return err
@@ -147,6 +146,16 @@ func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *describ
 		doc.Children = append(doc.Children, child)
 	}
 	return nil
+}
+
+// isVisible reports whether the caller may see the relative k of a case. Either both are confidential, or neither is.
+func (c *call) isVisible(ctx context.Context, d *describe.Case, k store.Key) (bool, error) {
+	reach, err := c.Reach(ctx, OpCaseShow, k.District)
+	if err != nil || reach == ReachNothing || !d.Machine.Confidential {
+		return reach > ReachNothing, err
+	}
+	isHidden, err := c.Hides(ctx, k)
+	return !isHidden, err
 }
 
 // isVacant reports whether nobody can take a child case: it could not be opened, or nobody in

@@ -475,9 +475,18 @@ func TestAnExclusionReachesAChildThatIsAlreadyOpen(t *testing.T) {
 	Must(t, c.RunOnce(ctx))
 	Must(t, ErrOf(c.AsOfficer("ward", "kim").Do(ctx, parent.Number+".1", engine.Command{Event: engine.Claim})))
 	Must(t, ErrOf(c.Do(ctx, parent.Case, engine.Command{Event: engine.Exclude, Actor: "an", Officer: "kim", Values: anyReason})))
+	if _, err := c.AsOfficer("ward", "kim").Do(ctx, parent.Number+".1", engine.Command{Event: "agree"}); !errors.Is(err, engine.ErrNotFound) {
+		t.Errorf("the excluded officer decides the child before any background work: %v", err)
+	}
 	Must(t, c.RunOnce(ctx))
 	if _, err := c.AsOfficer("ward", "kim").Case(ctx, parent.Number+".1"); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("the excluded officer reads the child: %v", err)
+	}
+	if shown, err := c.AsOfficer("ward", "binh").Case(ctx, parent.Case); err != nil || shown.Children[0].IsVisible {
+		t.Errorf("the child is called visible to somebody who is none of its readers: %v", err)
+	}
+	if shown, err := c.AsOfficer("ward", "lam").Case(ctx, parent.Number+".1"); err != nil || shown.IsParentVisible {
+		t.Errorf("the parent is called visible to somebody who is none of its readers: %v", err)
 	}
 	Must(t, ErrOf(c.AsOfficer("ward", "lam").Do(ctx, parent.Number+".1", engine.Command{Event: "agree"})))
 	c.CheckAudit()

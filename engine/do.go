@@ -99,6 +99,9 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*cal
 	if err == nil && result.Entry.Kind == casefile.Voided { // if this is interrupted, a retry completes it
 		err = q.rememberVoided(ctx, r.key, result.Entry.At)
 	}
+	if err == nil && result.Entry.Kind == casefile.Excluded { // or the officer could act in a child until it is delivered
+		_, _ = q.node.PassExclusion(ctx, r.key, &result.Entry) // delivery repeats it, and reports a failure
+	}
 	return result, err
 }
 

@@ -165,17 +165,21 @@ func (n *Node) passOn(ctx context.Context, m *message) (acted bool, err error) {
 	return acted, nil
 }
 
-// passExclusion closes the children of a case to the officer whom m excludes. In another district the same id
-// is somebody else's. A child that is requested later takes the exclusion from its request.
-func (n *Node) passExclusion(ctx context.Context, m *message) (acted bool, err error) {
-	own, err := n.readCase(ctx, m.from)
+// PassExclusion closes the descendants of a case to the officer whom its entry e excludes, and reports whether it has
+// children. In another district the same id is somebody else's. A child that is requested later takes the exclusion
+// from its request. Repeating it changes nothing.
+func (n *Node) PassExclusion(ctx context.Context, from store.Key, e *casefile.Entry) (acted bool, err error) {
+	own, err := n.readCase(ctx, from)
 	if err != nil {
 		return false, err
 	}
 	for _, ch := range own.Case.Children {
-		to, err := relativeKey(m.from, ch.District, ch.ID)
-		if err == nil && to.District == m.from.District {
-			acted, err = true, n.send(ctx, to, &casefile.Command{Event: casefile.EventExclude, Actor: casefile.Parent, Officer: m.entry.Officer}, m.entry.At, nil)
+		to, err := relativeKey(from, ch.District, ch.ID)
+		if err == nil && to.District == from.District {
+			acted, err = true, n.send(ctx, to, &casefile.Command{Event: casefile.EventExclude, Actor: casefile.Parent, Officer: e.Officer}, e.At, nil)
+			if err == nil {
+				_, err = n.PassExclusion(ctx, to, e)
+			}
 		}
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
 			return acted, err
@@ -462,7 +466,7 @@ func (n *Node) redeliver(ctx context.Context, m *message, req *casefile.ChildReq
 	for i := range later {
 		e := &later[i]
 		if e.At = calendar.Later(e.At, at); e.Kind == casefile.Excluded {
-			if _, err := n.passExclusion(ctx, &message{from: m.from, entry: *e}); err != nil {
+			if _, err := n.PassExclusion(ctx, m.from, e); err != nil {
 				return err
 			}
 		}

@@ -145,7 +145,7 @@ func (n *Node) deliverMessage(ctx context.Context, m *message) (acted bool, err 
 		return n.passOn(ctx, m)
 	}
 	if e.Kind == casefile.Excluded {
-		return n.passExclusion(ctx, m)
+		return n.PassExclusion(ctx, m.from, e)
 	}
 	for i := range e.ChildRequests {
 		req := &e.ChildRequests[i]
