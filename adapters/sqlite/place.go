@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/motcua/motcua/engine/store"
 )
@@ -63,6 +64,9 @@ func (p *place) check() error {
 	return p.err
 }
 
+// unfinished ends the name of a rescued file until it is whole, so that nobody takes the remains of a crash for the data.
+const unfinished = ".part"
+
 // Rescue returns "" and nil while the database is in its place. Otherwise it returns [ErrDisplaced], and saves all that
 // was committed as a new database next to the path, once. file names that database, and is "" if it could not be saved.
 // Call Rescue before Close, which discards a deleted file.
@@ -80,7 +84,7 @@ func (s *Store) Rescue(ctx context.Context) (file string, err error) {
 	if err := os.MkdirAll(folder, 0o700); err != nil {
 		return "", errors.Join(p.err, err)
 	}
-	f, err := os.CreateTemp(folder, "rescued-*.db")
+	f, err := os.CreateTemp(folder, "rescued-*.db"+unfinished)
 	if err != nil {
 		return "", errors.Join(p.err, err)
 	}
@@ -90,9 +94,14 @@ func (s *Store) Rescue(ctx context.Context) (file string, err error) {
 	if err == nil {
 		err = syncFile(f.Name(), os.O_RDWR)
 	}
+	file = strings.TrimSuffix(f.Name(), unfinished)
+	if err == nil {
+		err = os.Rename(f.Name(), file)
+	}
 	if err != nil {
 		return "", errors.Join(p.err, err, os.Remove(f.Name()))
 	}
-	p.rescued = f.Name()
+	_ = syncFile(folder, os.O_RDONLY) // not every system can, and the file is whole under either name
+	p.rescued = file
 	return p.rescued, p.err
 }
