@@ -304,7 +304,8 @@ func (c *Case) reopening(preview *casefile.Preview) string {
 		text += c.say(", hạn ", ", due ") + c.formatDue(status.Limit) + textIf(status.Limit.Before(after.At), c.say(", đã quá hạn", ", already overdue"))
 	}
 	if p := c.File.Pending; p != nil && p.Child != "" {
-		return text + c.say("; các bước và giấy tờ đã cấp từ khi rời bước chờ bị hủy", "; the moves and slips since it left the wait are cancelled")
+		return text + c.say("; các bước và giấy tờ đã cấp từ khi rời bước chờ bị hủy", "; the moves and slips since it left the wait are cancelled") +
+			textIf(c.File.Ended(), c.say(", kể cả việc kết thúc «", ", and so is its ending «")+casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang)+"»")
 	}
 	return text + c.say("; thời gian từ lúc kết thúc vẫn được tính", "; the time since its ending counts")
 }
