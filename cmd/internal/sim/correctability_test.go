@@ -18,7 +18,10 @@ type correctability struct{}
 
 func (*correctability) afterStep(w *world) {
 	for _, label := range sortedKeys(w.cases) {
-		if slices.ContainsFunc(w.newEntries(label), func(e view.Entry) bool { return e.Kind == casefile.Opened || e.Kind == casefile.ReceivedEarlier }) {
+		choosesVersion := func(e view.Entry) bool { // a case that has ended has no holder, and does not migrate
+			return e.Kind == casefile.Opened || e.Kind == casefile.ReceivedEarlier && e.Holder != nil
+		}
+		if slices.ContainsFunc(w.newEntries(label), choosesVersion) {
 			checkVersion(w, label)
 		}
 	}
