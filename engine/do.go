@@ -99,10 +99,20 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*cal
 	if err == nil && result.Entry.Kind == casefile.Voided { // if this is interrupted, a retry completes it
 		err = q.rememberVoided(ctx, r.key, result.Entry.At)
 	}
-	if err == nil && result.Entry.Kind == casefile.Excluded { // or the officer could act in a child until it is delivered
-		_, _ = q.node.PassExclusion(ctx, r.key, &result.Entry) // delivery repeats it, and reports a failure
+	if err == nil && result.Entry.Kind == casefile.Excluded {
+		q.closeChildren(ctx, r.key, &result.Entry)
 	}
 	return result, err
+}
+
+// closeChildren passes an exclusion on at once, because the officer could act in a child case until it is delivered.
+// The exclusion is durable already, and its delivery makes up for a failure.
+func (c *call) closeChildren(ctx context.Context, k store.Key, e *casefile.Entry) {
+	limited, cancel := c.node.LimitCommand(context.WithoutCancel(ctx))
+	defer cancel()
+	if _, err := c.node.PassExclusion(limited, k, e); err != nil {
+		c.config.Log.WarnContext(ctx, "an exclusion has not reached every child case yet", "district", k.District, "case", k.Case.String(), "error", err)
+	}
 }
 
 // findCaseToChange is FindOwnCase for a command. An id in the client's own lineage is not looked up, because the

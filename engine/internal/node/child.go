@@ -167,12 +167,13 @@ func (n *Node) passOn(ctx context.Context, m *message) (acted bool, err error) {
 
 // PassExclusion closes the descendants of a case to the officer whom its entry e excludes, and reports whether it has
 // children. In another district the same id is somebody else's. A child that is requested later takes the exclusion
-// from its request. Repeating it changes nothing.
+// from its request. A child that fails holds up no other. Repeating it changes nothing.
 func (n *Node) PassExclusion(ctx context.Context, from store.Key, e *casefile.Entry) (acted bool, err error) {
 	own, err := n.readCase(ctx, from)
 	if err != nil {
 		return false, err
 	}
+	var errs []error
 	for _, ch := range own.Case.Children {
 		to, err := relativeKey(from, ch.District, ch.ID)
 		if err == nil && to.District == from.District {
@@ -181,11 +182,11 @@ func (n *Node) PassExclusion(ctx context.Context, from store.Key, e *casefile.En
 				_, err = n.PassExclusion(ctx, to, e)
 			}
 		}
-		if err != nil && !errors.Is(err, store.ErrNotFound) {
-			return acted, err
+		if !errors.Is(err, store.ErrNotFound) {
+			errs = append(errs, err)
 		}
 	}
-	return acted, nil
+	return acted, errors.Join(errs...)
 }
 
 // catchUp gives the case that m reopens the corrections of its relatives, which it did not take while it had ended.
