@@ -385,9 +385,10 @@ func (w *world) supply(s step) {
 	wr, body := &write{step: s}, new(bytes.Buffer)
 	form := multipart.NewWriter(body)
 	for _, wanted := range progress.Uploads {
-		file, err := form.CreateFormFile("document."+wanted.Value, "scan.pdf")
+		marker := w.mark(wr, wanted.Value)
+		file, err := form.CreateFormFile("document."+wanted.Value, marker+".pdf")
 		w.check(err)
-		fmt.Fprint(file, "%PDF-1.7 ", w.mark(wr, wanted.Value))
+		fmt.Fprint(file, "%PDF-1.7 ", marker)
 	}
 	w.check(form.Close())
 	wr.request = request{
