@@ -185,7 +185,8 @@ quick() {
   vet
   skip "the tests with PostgreSQL, a browser, killed processes or hostile files, and those whose tools are not installed"
   skip "large simulated cities, benchmarks, rewrites of sealed history, and the checker of proofs in Python"
-  skip "every second script of the command line, the simulation's old failures, and the audit of each altered row"
+  skip "all but seven scripts of the command line, the simulation's old failures, and wards that move between databases"
+  skip "the audit of each altered row, and the store that fails each call in turn"
   skip "staticcheck, and half of the random cases; ./test.sh runs all of these"
   say "go test -short"
   test_all -short

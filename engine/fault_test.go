@@ -115,6 +115,9 @@ func faultsOf(call string) []storetest.Fault {
 // Whichever store call fails or hangs, before or after its effect, nothing is left half
 // done, and a retry gives the same answer.
 func TestEveryStoreCallFailsInTurn(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short fails no store call in turn")
+	}
 	t.Parallel()
 	for _, op := range operations() {
 		t.Run(op.name, func(t *testing.T) {

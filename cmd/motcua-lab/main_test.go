@@ -16,6 +16,9 @@ func TestMain(m *testing.M) {
 
 // The scripts document the command line as its users type it.
 func TestScripts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short runs no script of the laboratory")
+	}
 	testscript.Run(t, testscript.Params{
 		Dir:                 "testdata/script",
 		RequireExplicitExec: true,

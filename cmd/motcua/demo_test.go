@@ -83,6 +83,9 @@ func TestDemoSpeaksEnglishAndSaysWhatToTypeNext(t *testing.T) {
 
 // Simulating a city takes seconds, so the tests that only read one share it.
 func TestDemoCity(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short builds no large city")
+	}
 	db := filepath.Join(t.TempDir(), "city.db")
 	var doc view.Demo
 	must(t, json.Unmarshal([]byte(runDemo(t, "--json", "--seed", "1", "--weeks", "3", "--db", db)), &doc))

@@ -67,6 +67,9 @@ func fingerprint(t *testing.T, db string) string {
 
 // A ward joins a province that is at work, works there, and returns to the file that it came from.
 func TestAWardJoinsAndLeaves(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short moves no ward between databases")
+	}
 	t.Run("SQLite", func(t *testing.T) { wardJoinsAndLeaves(t, "province.db") })
 	t.Run("PostgreSQL", func(t *testing.T) { wardJoinsAndLeaves(t, pgtest.Start(t)) })
 }
@@ -142,6 +145,9 @@ units: {desk: {title: Một cửa | Desk, head: an, officers: {an: [administrato
 
 // A move is called off in either way. Until then the ward is closed both in its database and in the file.
 func TestAMoveIsCalledOff(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short moves no ward between databases")
+	}
 	const own = "ward/motcua.db"
 	newWard(t)
 	for i, callOff := range [][]string{

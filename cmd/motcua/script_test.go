@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -26,8 +25,9 @@ var update = flag.Bool("update", false, "rewrite the expected output in testdata
 // The scripts document the command line as users type it. Each line starts a new process, as a shell would.
 func TestScripts(t *testing.T) { runScripts(t, "") }
 
-// usualOnPostgres are the scripts that have lines of their own for PostgreSQL, a whole case, and an erasure.
-var usualOnPostgres = strings.Fields("audit audit-export backup case catalogue erase postgres")
+// coreScripts are the scripts that have lines of their own for PostgreSQL, a whole case, and an erasure. With -short
+// no others run.
+var coreScripts = strings.Fields("audit audit-export backup case catalogue erase postgres")
 
 // The same scripts give the same output on PostgreSQL. Each has its own database at MOTCUA_DB. All of
 // them run only with MOTCUA_SCRIPTS=all.
@@ -43,16 +43,10 @@ func TestScriptsOnPostgres(t *testing.T) {
 func runScripts(t *testing.T, empty string) {
 	files, err := filepath.Glob("testdata/script/*.txtar")
 	must(t, err)
-	if empty != "" && os.Getenv("MOTCUA_SCRIPTS") != "all" {
+	if testing.Short() || empty != "" && os.Getenv("MOTCUA_SCRIPTS") != "all" {
 		files = nil
-		for _, name := range usualOnPostgres {
+		for _, name := range coreScripts {
 			files = append(files, "testdata/script/"+name+".txtar")
-		}
-	}
-	if testing.Short() {
-		t.Log("SKIPPED: -short runs only every second script")
-		for i := 1; i < len(files); i++ {
-			files = slices.Delete(files, i, i+1)
 		}
 	}
 	testscript.Run(t, testscript.Params{

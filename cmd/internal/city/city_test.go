@@ -76,6 +76,9 @@ func TestTheSameSeedGivesTheSameJournals(t *testing.T) {
 
 // Cities pass an audit and produce every kind of entry. One seed may lack a kind, so several are tried.
 func TestCitiesAreSoundAndComplete(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short builds no large city")
+	}
 	missing := map[casefile.Kind]bool{
 		casefile.Claimed: true, casefile.Assigned: true, casefile.Forwarded: true, casefile.Moved: true, casefile.Stayed: true,
 		casefile.Expired: true, casefile.Warned: true, casefile.ChildEnded: true, casefile.RefusedByPolicy: true,
