@@ -318,8 +318,9 @@ func (e *Engine) secret(ctx context.Context, district string) ([]byte, error) {
 		return s, nil
 	}
 	s, err := e.store.Secret(ctx, district)
-	if err == nil {
-		e.secrets.Put(district, s)
+	if err != nil {
+		return s, err
 	}
-	return s, err
+	e.secrets.Put(district, s)
+	return s, nil
 }

@@ -108,10 +108,10 @@ type AttachmentFile struct {
 // returns is valid only for [Client.Options]. An officer who exceeds Config.UploadQuota gets ErrQuota.
 func (c *Client) Upload(ctx context.Context, r io.Reader) (Attachment, error) {
 	ctx, q, err := c.admitOutsiders().begin(ctx)
-	if err == nil {
-		err = q.Check(ctx, OpCaseDo, c.who.District, "")
-	}
 	if err != nil {
+		return Attachment{}, err
+	}
+	if err := q.Check(ctx, OpCaseDo, c.who.District, ""); err != nil {
 		return Attachment{}, err
 	}
 	attachments := c.engine.config.Attachments
@@ -354,11 +354,13 @@ func (c *Client) Attachment(ctx context.Context, ref, name string) (*AttachmentF
 		err = q.requirePrivate(ctx, d)
 	}
 	name, entry, isOfEntry := strings.Cut(name, "@")
-	if err == nil && (isOfEntry || c.who.isApplicant()) {
-		err = q.AddJournal(ctx, d)
-	}
 	if err != nil {
 		return nil, err
+	}
+	if isOfEntry || c.who.isApplicant() {
+		if err := q.AddJournal(ctx, d); err != nil {
+			return nil, err
+		}
 	}
 	name, place, isLater := strings.Cut(name, ".")
 	documents := q.readableDocuments(d)
@@ -417,7 +419,10 @@ func (c *call) readableDocuments(d *describe.Case) []casefile.Document {
 func (c *call) documents(ctx context.Context, d *describe.Case) ([]view.CaseDocument, error) {
 	info, err := c.backupInfo(ctx)
 	private := d.Private
-	if err == nil && !d.IsReadable && !info.ForAudit && len(d.File.Documents) > 0 {
+	if err != nil {
+		return nil, tenant.Wrap(err)
+	}
+	if !d.IsReadable && !info.ForAudit && len(d.File.Documents) > 0 {
 		k := node.CaseKey(d.File.District, d.File.ID)
 		private, err = c.store.Private(ctx, k.District, k.Case)
 	}
@@ -430,7 +435,9 @@ func (c *call) documents(ctx context.Context, d *describe.Case) ([]view.CaseDocu
 		p := &attachments[i]
 		p.Name, p.Title = doc.Name, d.DocumentTitle(doc.Name)
 		files, _, isKept := record.DecodeFiles(record.Find(private, doc.Commitment))
-		p.OnPaper, p.Erased, p.Files = doc.Files == "", !info.ForAudit && !isKept, []view.CaseFile{}
+		p.OnPaper = doc.Files == ""
+		p.Erased = !info.ForAudit && !isKept
+		p.Files = []view.CaseFile{}
 		for j, f := range files {
 			shown := view.CaseFile{Ref: describe.FileRef(doc.Name, j)}
 			file, err := c.openAttachmentFile(ctx, f.Commitment(), f.Name)

@@ -45,9 +45,10 @@ func (c *Client) Case(ctx context.Context, ref string) (doc view.CaseDetail, err
 	} else {
 		doc, err = q.caseDetail(ctx, found.Key)
 	}
-	if err == nil {
-		doc.AsOf, err = q.AsOf(ctx, found.District)
+	if err != nil {
+		return view.CaseDetail{}, err
 	}
+	doc.AsOf, err = q.AsOf(ctx, found.District)
 	if err != nil {
 		return view.CaseDetail{}, err
 	}
@@ -56,10 +57,10 @@ func (c *Client) Case(ctx context.Context, ref string) (doc view.CaseDetail, err
 
 func (c *call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail, err error) {
 	d, err := c.ReadCase(ctx, k)
-	if err == nil {
-		err = c.AddPrivate(ctx, d)
-	}
 	if err != nil {
+		return doc, err
+	}
+	if err := c.AddPrivate(ctx, d); err != nil {
 		return doc, err
 	}
 	isApplicant := c.client.who.isApplicant()
@@ -105,10 +106,10 @@ func (c *call) nameAndContact(ctx context.Context, d *describe.Case) (name, cont
 	name, contact = d.Applicant(), d.Values()[procedure.Phone]
 	if parent := d.File.Parent; d.IsReadable && parent.District == d.File.District && (name == "" || contact == "") {
 		p, err := c.ReadCase(ctx, node.CaseKey(parent.District, parent.Case))
-		if err == nil {
-			err = c.AddPrivate(ctx, p)
-		}
 		if err != nil {
+			return "", "", err
+		}
+		if err := c.AddPrivate(ctx, p); err != nil {
 			return "", "", err
 		}
 		if d.ApplicantField() == "" {
@@ -182,9 +183,10 @@ func (c *call) addFollowers(ctx context.Context, doc *view.CaseDetail, k store.K
 	var keys []store.Key
 	for _, log := range logs {
 		ids, err := c.store.Followers(ctx, log, k.Case)
-		if err == nil {
-			ids, err = withoutHidden(ctx, c, ids, func(id *uuid.UUID) store.Key { return store.Key{District: log, Case: *id} })
+		if err != nil {
+			return tenant.Wrap(err)
 		}
+		ids, err = withoutHidden(ctx, c, ids, func(id *uuid.UUID) store.Key { return store.Key{District: log, Case: *id} })
 		if err != nil {
 			return tenant.Wrap(err)
 		}

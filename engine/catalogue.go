@@ -15,10 +15,10 @@ import (
 // [Client.Within] reads only its own district.
 func (c *Client) Procedures(ctx context.Context) (view.Catalogue, error) {
 	ctx, q, err := c.beginRegisterQuery(ctx)
-	if err == nil {
-		err = q.Check(ctx, OpProcedureShow, "", "")
-	}
 	if err != nil {
+		return view.Catalogue{}, err
+	}
+	if err := q.Check(ctx, OpProcedureShow, "", ""); err != nil {
 		return view.Catalogue{}, err
 	}
 	return q.Catalogue(ctx)
@@ -56,7 +56,11 @@ func (c *call) Catalogue(ctx context.Context) (doc view.Catalogue, err error) {
 	for i := range published {
 		p, v := &published[i], &doc.Procedures[i]
 		v.VersionRef = view.VersionRef{Procedure: p.Name, Version: p.Version, Identity: p.Identity, Wording: p.Wording}
-		v.Title, v.Code, v.Level, v.Decision, v.Districts = p.Title.In(c.client.lang), p.Code, p.Level, p.Decision, []string{}
+		v.Title = p.Title.In(c.client.lang)
+		v.Code = p.Code
+		v.Level = p.Level
+		v.Decision = p.Decision
+		v.Districts = []string{}
 		isWithdrawn := withdrawals.Has(p.Name, p.Version)
 		for j, w := range districts {
 			run := w.Run(p.Name)
@@ -89,7 +93,8 @@ func (c *call) TitledDistricts(ctx context.Context) ([]tenant.TitledDistrict, er
 	if err != nil {
 		return nil, err
 	}
-	districts, title := make([]tenant.TitledDistrict, len(all)), c.client.engine.registry.TitleLookup(ctx, len(all))
+	districts := make([]tenant.TitledDistrict, len(all))
+	title := c.client.engine.registry.TitleLookup(ctx, len(all))
 	for i, o := range all {
 		districts[i] = tenant.TitledDistrict{Outline: o, Title: title(o.District).In(c.client.lang)}
 	}
@@ -100,10 +105,10 @@ func (c *call) TitledDistricts(ctx context.Context) ([]tenant.TitledDistrict, er
 // ErrNotFound. Version 0 means the highest.
 func (c *Client) Procedure(ctx context.Context, name string, version int) (doc view.Procedure, err error) {
 	ctx, q, err := c.admitOutsiders().begin(ctx)
-	if err == nil {
-		err = q.Check(ctx, OpProcedureShow, "", "")
-	}
 	if err != nil {
+		return doc, err
+	}
+	if err := q.Check(ctx, OpProcedureShow, "", ""); err != nil {
 		return doc, err
 	}
 	p, err := q.registry.Procedure(ctx, name, version)

@@ -178,9 +178,10 @@ func (c *Client) begin(ctx context.Context) (context.Context, *call, error) {
 // beginChange starts a call that writes.
 func (c *Client) beginChange(ctx context.Context) (context.Context, *call, error) {
 	ctx, q, err := c.beginUnheld(ctx)
-	if err == nil {
-		err = q.registry.CheckClock(ctx)
+	if err != nil {
+		return ctx, q, err
 	}
+	err = q.registry.CheckClock(ctx)
 	return ctx, q, err
 }
 

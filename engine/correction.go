@@ -69,7 +69,8 @@ func (c *call) lookAround(ctx context.Context, r *request, f *casefile.Case) (er
 		return c.findReceiptVersions(ctx, r, f)
 	}
 	anybody := *c // the request names the duplicate to every reader already
-	anybody.client, anybody.actor = c.client.engine.Operator().Within(r.key.District), ""
+	anybody.client = c.client.engine.Operator().Within(r.key.District)
+	anybody.actor = ""
 	k, err := anybody.FindOwnCase(ctx, f.Pending.Twin, OpCaseShow)
 	if err != nil {
 		return err

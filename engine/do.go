@@ -96,10 +96,17 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*cal
 		return Result{}, err
 	}
 	result, err := q.execute(ctx, r)
-	if err == nil && result.Entry.Kind == casefile.Voided { // if this is interrupted, a retry completes it
+	if err != nil {
+		return result, err
+	}
+	if result.Entry.Kind == casefile.Voided {
+		// if this is interrupted, a retry completes it
 		err = q.rememberVoided(ctx, r.key, result.Entry.At)
 	}
-	if err == nil && result.Entry.Kind == casefile.Excluded {
+	if err != nil {
+		return result, err
+	}
+	if result.Entry.Kind == casefile.Excluded {
 		q.closeChildren(ctx, r.key, &result.Entry)
 	}
 	return result, err
@@ -252,10 +259,10 @@ func (c *Client) OpenCase(ctx context.Context, o Opening) (Result, error) {
 
 func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
 	ctx, q, err := c.admitOutsiders().beginChange(ctx)
-	if err == nil {
-		err = q.nameApplicant(&o)
-	}
 	if err != nil {
+		return Result{}, err
+	}
+	if err := q.nameApplicant(&o); err != nil {
 		return Result{}, err
 	}
 	if o.Event != "" {
@@ -290,10 +297,12 @@ func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
 		execute = q.openReceivedEarlier
 	}
 	result, err := execute(ctx, r)
-	if err == nil {
-		result.opening = r
+	if err != nil {
+		return result, err
 	}
-	if err == nil && r.newCase.Key != "" { // if this is interrupted, a retry completes it
+	result.opening = r
+	if r.newCase.Key != "" {
+		// if this is interrupted, a retry completes it
 		err = q.rememberKeys(ctx, district)
 	}
 	return result, err
@@ -616,7 +625,8 @@ func (e *Engine) requestError(ctx context.Context, r *request, err error) error 
 	case errors.Is(err, node.ErrNoDistrict):
 		return errs.NoDistrict(r.key.District)
 	case errors.Is(err, store.ErrNotFound):
-		district, name := e.registry.DistrictTitle(ctx, r.key.District), r.opening.Procedure
+		district := e.registry.DistrictTitle(ctx, r.key.District)
+		name := r.opening.Procedure
 		return errs.New(ErrNotFound,
 			district.VI+" không thực hiện thủ tục «"+name+"»", district.EN+" does not run procedure «"+name+"»").
 			WithHint("ghi thủ tục vào tệp địa phương rồi nạp lại", "add the procedure to the district file and load the file again")

@@ -41,9 +41,10 @@ func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[stri
 		return err
 	}
 	k, err := q.FindOwnCase(ctx, ref, OpCaseDo)
-	if err == nil {
-		q.now, err = q.Now(ctx)
+	if err != nil {
+		return err
 	}
+	q.now, err = q.Now(ctx)
 	if err != nil {
 		return err
 	}
@@ -116,9 +117,10 @@ func (c *Client) Draft(ctx context.Context, ref, event string) (map[string][]str
 		return nil, err
 	}
 	k, err := q.findCaseToChange(ctx, ref) // most forms have no draft, and then their case is not read
-	if err == nil {
-		q.now, err = q.Now(ctx)
+	if err != nil {
+		return nil, err
 	}
+	q.now, err = q.Now(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -80,9 +80,10 @@ func (c *call) eraseExternal(ctx context.Context, ref string, r *request) (Resul
 		}
 		return []register.Record{register.Evidence(register.ListErasureKind, d.Code(), register.Erasure{Reason: r.cmd.Values[Reason]})}, nil
 	})
-	if err == nil {
-		err = c.registry.PruneApplicants(ctx, found.District)
+	if err != nil {
+		return result, err
 	}
+	err = c.registry.PruneApplicants(ctx, found.District)
 	return result, err
 }
 

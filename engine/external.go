@@ -60,7 +60,8 @@ func (c *call) ExternalCasesAt(ctx context.Context, district string, at time.Tim
 		lists[l.System] = append(lists[l.System], l.List)
 	}
 	var all []describe.ExternalCase
-	staff, reminders := describe.NewStaff(d), d.Register.Reminders()
+	staff := describe.NewStaff(d)
+	reminders := d.Register.Reminders()
 	for _, system := range slices.Sorted(maps.Keys(lists)) {
 		m, err := tenant.ReadLists(lists[system], d, at)
 		if err != nil { // the system has no list up to that time
@@ -87,7 +88,8 @@ func (c *call) ExternalCasesAt(ctx context.Context, district string, at time.Tim
 func (c *call) addExternalApplicant(ctx context.Context, doc *view.Case, d *describe.ExternalCase) (bool, error) {
 	may, err := c.mayReadExternalCase(ctx, d)
 	if last := d.Last(); may && last.Applicant+last.Phone != "" {
-		doc.External.Applicant, doc.External.Phone = last.Applicant, last.Phone
+		doc.External.Applicant = last.Applicant
+		doc.External.Phone = last.Phone
 		c.logLook(ctx, d.Register.District, d.Code(), casefile.MemberAccess)
 	}
 	return may, err

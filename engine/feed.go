@@ -36,18 +36,19 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 		return nil, errs.New(ErrInvalid, "số bút lục cần đọc phải từ 1 trở lên", "the limit must be at least 1")
 	}
 	state, err := q.registry.Register(ctx, district) // before the log, so that no lost entry gets a later epoch
-	if err == nil {
-		err = checkFeedID(state, math.MaxInt64, after)
-	}
 	if err != nil {
+		return nil, err
+	}
+	if err := checkFeedID(state, math.MaxInt64, after); err != nil {
 		return nil, err
 	}
 	cases := map[uuid.UUID]*describe.Case{} // nil for a hidden case
 	for rec, err := range q.store.Log(ctx, district, after.Position) {
 		var entry casefile.Entry
-		if err == nil {
-			entry, err = record.DecodeEntry(rec)
+		if err != nil {
+			return events, tenant.Wrap(err)
 		}
+		entry, err = record.DecodeEntry(rec)
 		if err != nil {
 			return events, tenant.Wrap(err)
 		}

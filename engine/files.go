@@ -267,10 +267,12 @@ func (e *Engine) followOwnVersions(ctx context.Context, d ownDistrict, log *slog
 // loadOwnDistrict loads a district file if the store lacks the district or has a lower revision, or if
 // an earlier attempt was interrupted.
 func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside []string, log *slog.Logger) error {
-	district, revision := d.parsed.District, max(d.parsed.Revision, 1)
+	district := d.parsed.District
+	revision := max(d.parsed.Revision, 1)
 	base, _ := d.Beside(d.parsed.Calendar)
 	sum := sha256.Sum256(bytes.ReplaceAll(slices.Concat(d.Text, base), []byte("\r\n"), []byte("\n")))
-	digest, name := hex.EncodeToString(sum[:]), strconv.Itoa(revision)
+	digest := hex.EncodeToString(sum[:])
+	name := strconv.Itoa(revision)
 	state, err := e.node.Districts.Refresh(ctx, district)
 	isNew := errors.Is(err, node.ErrNoDistrict)
 	if err != nil && !isNew {
@@ -318,7 +320,8 @@ func (e *Engine) loadOwnDistrict(ctx context.Context, d ownDistrict, alongside [
 // ownOptions returns how a district file of Config.Files is loaded. A file that lists no officer leaves the staff to
 // SetStaff of package admin.
 func (e *Engine) ownOptions(ctx context.Context, d ownDistrict, isNew bool) (o tenant.LoadOptions, err error) {
-	hasStaff, current := len(d.parsed.People()) > 0, new(organisation.File)
+	hasStaff := len(d.parsed.People()) > 0
+	current := new(organisation.File)
 	var follow map[string]int
 	if !isNew {
 		if current, o.Position, err = e.registry.CurrentFile(ctx, d.parsed.District); err != nil {

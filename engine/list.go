@@ -44,7 +44,8 @@ func (c *call) CountLogs(ctx context.Context, logs [][]string, by store.Grouping
 	parts, err := node.Gather(ctx, c.node.Directory, slices.Concat(logs...), func(ctx context.Context, logs []string) (map[string][]store.Count, error) {
 		return c.node.Count(ctx, logs, c.now, by)
 	})
-	byLog, all := map[string][]store.Count{}, make([][]store.Count, len(logs))
+	byLog := map[string][]store.Count{}
+	all := make([][]store.Count, len(logs))
 	for _, part := range append(parts, recounted) {
 		maps.Copy(byLog, part)
 	}
@@ -135,9 +136,10 @@ func (l *lister) list(ctx context.Context, district string, yield func(listItem)
 	}
 	q := l.q
 	logs, err := l.logsInScope(ctx, l.Engine, district)
-	if err == nil {
-		logs, err = l.allowed(ctx, OpCaseList, logs)
+	if err != nil {
+		return err
 	}
+	logs, err = l.allowed(ctx, OpCaseList, logs)
 	if err != nil {
 		return err
 	}
@@ -190,7 +192,8 @@ func (l *lister) parseQuery() error {
 			WithHint("chọn opened, due hoặc changed; thêm - để đảo ngược",
 				"choose opened, due or changed; put - before it for the latest first")
 	}
-	l.order, l.descending = [...]store.Order{store.ByOpening, store.ByDue, store.ByChange}[at], descending
+	l.order = [...]store.Order{store.ByOpening, store.ByDue, store.ByChange}[at]
+	l.descending = descending
 	if l.q.Open && l.q.Ended {
 		return errs.New(ErrInvalid,
 			"hồ sơ đang giải quyết thì chưa kết thúc: chọn một trong hai", "a case cannot be both open and ended; choose one")
@@ -313,7 +316,8 @@ func (l *lister) collectFromSummaries(ctx context.Context, district string) erro
 			return err
 		}
 		found := setOf(ids)
-		changed, needsCheck = slices.DeleteFunc(changed, func(id uuid.UUID) bool { return !found[id] }), false
+		changed = slices.DeleteFunc(changed, func(id uuid.UUID) bool { return !found[id] })
+		needsCheck = false
 	}
 	before := len(l.loaded)
 	err = l.collectByID(ctx, district, store.Distinct(append(changed, keyed...), len(changed)+len(keyed)))
@@ -496,7 +500,9 @@ func (l *lister) next(ctx context.Context) (first listItem, ok bool, err error) 
 			return first, false, err
 		}
 		if len(s.positions) > 0 && (!ok || l.follows(s.positions[0], first.listPosition)) {
-			first, ok, from = listItem{listPosition: s.positions[0], workload: s.workload}, true, s
+			first = listItem{listPosition: s.positions[0], workload: s.workload}
+			ok = true
+			from = s
 		}
 	}
 	switch {

@@ -144,10 +144,10 @@ func (x *migrator) author(ctx context.Context, district string) (_ string, err e
 		return "", err
 	}
 	_, named, err := client.engine.As(who).begin(ctx)
-	if err == nil {
-		err = named.Check(ctx, OpCaseMigrate, district, "")
-	}
 	if err != nil {
+		return "", err
+	}
+	if err := named.Check(ctx, OpCaseMigrate, district, ""); err != nil {
 		return "", err
 	}
 	return named.AuthorIn(ctx, district)
@@ -169,11 +169,13 @@ func (x *migrator) migrateDistrict(ctx context.Context, district, by string) err
 				return tenant.Wrap(err)
 			}
 			l, err := x.decodeRow(ctx, &row)
-			if err == nil && l.Procedure == x.Procedure && l.Version == x.From {
-				err = x.migrateCase(ctx, l, by, reach > ReachNothing)
-			}
 			if err != nil {
 				return err
+			}
+			if l.Procedure == x.Procedure && l.Version == x.From {
+				if err := x.migrateCase(ctx, l, by, reach > ReachNothing); err != nil {
+					return err
+				}
 			}
 		}
 	}
@@ -187,11 +189,15 @@ func (x *migrator) migrateCase(ctx context.Context, l node.StoredCase, by string
 		return err
 	}
 	before, result, err := x.try(ctx, l, *r)
-	if err == nil && result.Refusal == nil && x.Apply {
+	if err != nil {
+		return err
+	}
+	if result.Refusal == nil && x.Apply {
 		var done Result
 		done, err = x.execute(ctx, r)
 		if refused, ok := errors.AsType[*RefusedError](err); ok { // somebody has just changed the case
-			result, err = describe.MigrationResult{Refusal: refused.Refusal}, nil
+			result = describe.MigrationResult{Refusal: refused.Refusal}
+			err = nil
 		} else if err == nil && !done.Replayed {
 			result = describe.MigrationResult{Entry: &done.Entry, After: done.after}
 		}
@@ -219,13 +225,16 @@ func (x *migrator) migrateCase(ctx context.Context, l node.StoredCase, by string
 // newRequest returns the request that migrates a case now.
 func (x *migrator) newRequest(ctx context.Context, by string, k store.Key) (*request, error) {
 	r, err := x.draftRequest(Command{Values: map[string]string{Reason: x.Reason}})
-	if err == nil {
-		x.now, err = x.commandTime(ctx, r.cmd.At)
-	}
 	if err != nil {
 		return nil, err
 	}
-	r.cmd.Actor, r.key, r.now = casefile.Engine, k, x.now
+	x.now, err = x.commandTime(ctx, r.cmd.At)
+	if err != nil {
+		return nil, err
+	}
+	r.cmd.Actor = casefile.Engine
+	r.key = k
+	r.now = x.now
 	r.migration = &casefile.MigrationRequest{From: x.From, To: x.to, By: by, States: casefile.NewStateMap(x.States)}
 	r.id, err = node.NewID(r.now, r.random)
 	return r, err
@@ -234,7 +243,11 @@ func (x *migrator) newRequest(ctx context.Context, by string, k store.Key) (*req
 // try decides a request without storing anything. before is the case with what has fallen due.
 func (x *migrator) try(ctx context.Context, l node.StoredCase, r request) (before *casefile.Case, result describe.MigrationResult, err error) {
 	state, err := x.registry.Register(ctx, l.District)
-	if err == nil && state.Calendar(l.Calendar) == nil { // another node has seen more of the register
+	if err != nil {
+		return nil, result, tenant.Wrap(err)
+	}
+	if state.Calendar(l.Calendar) == nil {
+		// another node has seen more of the register
 		state, err = x.node.Districts.Refresh(ctx, l.District)
 	}
 	if err != nil {
@@ -253,8 +266,9 @@ func (x *migrator) try(ctx context.Context, l node.StoredCase, r request) (befor
 	if errors.As(err, &result.Refusal) {
 		return before, result, nil
 	}
-	if err == nil {
-		result.Entry, result.After = &migrated.Entries[0], migrated.After()
+	if err != nil {
+		return before, result, tenant.Wrap(err)
 	}
+	result.Entry, result.After = &migrated.Entries[0], migrated.After()
 	return before, result, tenant.Wrap(err)
 }

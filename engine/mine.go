@@ -116,7 +116,8 @@ func (w *workload) confirms(c *describe.Case) bool {
 // includes reports whether a case is part of the work, and sets its Why, For and Asked.
 func (w *workload) includes(c *view.ListedCase) bool {
 	c.Asked = w.asked[uuid.MustParse(c.ID)]
-	holder, officer := deref(c.Holder), deref(deref(c.Holder).Officer)
+	holder := deref(c.Holder)
+	officer := deref(deref(c.Holder).Officer)
 	owner := -1
 	if c.Outcome == nil && slices.Contains(w.units, holder.Unit) {
 		owner = slices.IndexFunc(w.people, func(p string) bool {

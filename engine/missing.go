@@ -35,7 +35,10 @@ func (c *call) Scope(ctx context.Context) (_ []store.District, err error) {
 		return c.scoped, tenant.Wrap(err)
 	}
 	all, err := c.answeringLogs(ctx)
-	if err == nil && !c.client.isOperator {
+	if err != nil {
+		return nil, err
+	}
+	if !c.client.isOperator {
 		all, err = c.logsWithPost(ctx, all)
 	}
 	if err != nil {
@@ -77,7 +80,8 @@ func (c *call) logsWithPost(ctx context.Context, logs []store.District) ([]store
 		return last != nil && !hasPost(last)
 	})
 	all, err := e.registry.Outlines(ctx, logs)
-	districts, lineageOf := map[string]bool{}, map[string]string{}
+	districts := map[string]bool{}
+	lineageOf := map[string]string{}
 	for _, o := range all {
 		districts[o.District], lineageOf[o.District] = hasPost(o), cmp.Or(o.ContinuedBy, o.District)
 	}

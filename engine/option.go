@@ -29,9 +29,10 @@ func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.O
 		return doc, err
 	}
 	r, err := q.draftRequest(o.Command)
-	if err == nil {
-		r.now, err = q.commandTime(ctx, time.Time{})
+	if err != nil {
+		return doc, err
 	}
+	r.now, err = q.commandTime(ctx, time.Time{})
 	if err != nil {
 		return doc, err
 	}
@@ -131,7 +132,10 @@ func (c *call) options(ctx context.Context, r *request, d *describe.Case) (_ []v
 	}
 	event := r.cmd.Event
 	options, err := r.forms(d)
-	if err == nil && isInside && (event == "" || event == AnswerFinding) && !slices.Contains(r.disabled, AnswerFinding) {
+	if err != nil {
+		return nil, tenant.Wrap(err)
+	}
+	if isInside && (event == "" || event == AnswerFinding) && !slices.Contains(r.disabled, AnswerFinding) {
 		options, err = r.addAnswerOption(d, options)
 	}
 	if err != nil {

@@ -100,10 +100,10 @@ var Orders = []Order{ByOpening, ByDue, ByChange, "-" + ByOpening, "-" + ByDue, "
 // filter only by procedure, state, task, outcome and time.
 func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
 	ctx, q, err := c.admitOutsiders().beginQuery(ctx)
-	if err == nil {
-		err = q.confineQuery(ctx, &query)
-	}
 	if err != nil {
+		return view.Cases{}, err
+	}
+	if err := q.confineQuery(ctx, &query); err != nil {
 		return view.Cases{}, err
 	}
 	district, err := q.resolveQuery(ctx, &query)

@@ -127,7 +127,11 @@ func (e *Engine) labelsOf(m *procedure.Machine) *describe.Labels {
 func (c *call) AddEntries(ctx context.Context, d *describe.Case) (err error) {
 	migrations := len(d.File.Former)
 	d.Entries, d.File, d.Head, err = c.node.ReadJournal(ctx, node.CaseKey(d.File.District, d.File.ID))
-	if err == nil && len(d.File.Former) != migrations { // it has migrated since its row was read
+	if err != nil {
+		return tenant.Wrap(err)
+	}
+	if len(d.File.Former) != migrations {
+		// it has migrated since its row was read
 		d.Definition = nil
 		d.Machine, err = c.node.Machines.Of(ctx, d.File)
 	}

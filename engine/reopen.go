@@ -53,7 +53,9 @@ func (c *call) openReceivedEarlier(ctx context.Context, r *request) (Result, err
 		return Result{}, err
 	}
 	if stated.after != nil {
-		opened.after, opened.head, opened.machine = stated.after, stated.head, stated.machine
+		opened.after = stated.after
+		opened.head = stated.head
+		opened.machine = stated.machine
 	}
 	return opened, nil
 }

@@ -216,7 +216,9 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 		Migration: r.migration, Versions: r.versions, Disabled: r.disabled,
 	}
 	if s := r.service; s != nil {
-		cmd.Service, cmd.IsUnwitnessed, cmd.Tasks = s.Name, !s.ForHeads, s.Tasks
+		cmd.Service = s.Name
+		cmd.IsUnwitnessed = !s.ForHeads
+		cmd.Tasks = s.Tasks
 	}
 	for _, child := range slices.Sorted(maps.Keys(r.cmd.ChildUnits)) {
 		cmd.Units = append(cmd.Units, casefile.ChildUnit{Child: child, Unit: r.cmd.ChildUnits[child]})

@@ -70,10 +70,10 @@ func (c *Client) Resolve(ctx context.Context, noun Noun, in Scope, typed string)
 	if in.Case != "" {
 		district, err = q.impliedDistrict(ctx, in)
 	}
-	if err == nil {
-		err = q.Check(ctx, OpDistrictShow, district, "")
-	}
 	if err != nil {
+		return "", err
+	}
+	if err := q.Check(ctx, OpDistrictShow, district, ""); err != nil {
 		return "", err
 	}
 	return q.resolve(ctx, noun, district, in.Procedure, typed)
@@ -149,9 +149,10 @@ func (c *call) resolve(ctx context.Context, noun Noun, district, procedure, type
 		return typed, err
 	}
 	logs, err := c.logsInScope(ctx, c.Engine, district)
-	if err == nil {
-		logs, err = c.allowed(ctx, OpDistrictShow, logs)
+	if err != nil {
+		return "", err
 	}
+	logs, err = c.allowed(ctx, OpDistrictShow, logs)
 	if err != nil {
 		return "", err
 	}

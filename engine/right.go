@@ -269,13 +269,19 @@ func (c *call) DistrictsFor(ctx context.Context, op Operation) ([]string, error)
 		return []string{district}, c.Check(ctx, op, district, "")
 	}
 	all, err := c.districtsInScope(ctx)
-	if err == nil {
-		all, err = c.allowed(ctx, op, all)
+	if err != nil {
+		return all, err
 	}
-	if err == nil && len(all) == 0 {
-		err = c.unlessMissing()
+	all, err = c.allowed(ctx, op, all)
+	if err != nil {
+		return all, err
 	}
-	if err == nil && len(all) == 0 {
+	if len(all) == 0 {
+		if err := c.unlessMissing(); err != nil {
+			return all, err
+		}
+	}
+	if len(all) == 0 {
 		err = c.Check(ctx, op, c.client.who.District, "") // for the reason
 	}
 	return all, err
@@ -436,10 +442,11 @@ func (c *call) post(ctx context.Context, district string) (post, error) {
 	if errors.Is(err, ErrNotFound) { // nobody has a post in, or from, an unknown district
 		p, err = post{}, nil
 	}
-	if err == nil {
-		c.posts[district] = p
+	if err != nil {
+		return p, err
 	}
-	return p, err
+	c.posts[district] = p
+	return p, nil
 }
 
 // reach returns the widest reach that r gives to this post.

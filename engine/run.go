@@ -63,7 +63,10 @@ func (e *Engine) runOnce(ctx context.Context, summaryLag time.Duration) error {
 // returns ErrInvalid for a store without a virtual clock.
 func (e *Engine) Advance(ctx context.Context, to time.Time) error {
 	err := e.runSubscriptions(ctx)
-	if err == nil && e.registry.IsVirtual {
+	if err != nil {
+		return errors.Join(err, e.jump(ctx, to))
+	}
+	if e.registry.IsVirtual {
 		_, err = e.registry.ApplyDuePlans(ctx) // each is tried only once, and nextHandledTimer would discard the error
 		err = errors.Join(err, e.advanceThroughStops(ctx, to))
 	}

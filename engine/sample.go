@@ -98,10 +98,10 @@ func (c *call) draw(ctx context.Context, district string, q *Query) (page []list
 		lots = append(lots, lot{node.CaseKey(item.log, item.id), sha256.Sum256([]byte(q.Sample.Seed + "\n" + item.view.Number))})
 		return true
 	})
-	if err == nil {
-		err = c.unlessMissing()
-	}
 	if err != nil {
+		return nil, nil, err
+	}
+	if err := c.unlessMissing(); err != nil {
 		return nil, nil, err
 	}
 	doc = &view.Sample{Seed: q.Sample.Seed}
@@ -125,7 +125,8 @@ func (c *call) draw(ctx context.Context, district string, q *Query) (page []list
 		items, err := l.loadItems(ctx, chunk)
 		for i := 0; err == nil && i < len(items); i++ {
 			if items[i].view != nil {
-				err, page = l.complete(ctx, &items[i]), append(page, items[i])
+				err = l.complete(ctx, &items[i])
+				page = append(page, items[i])
 			}
 		}
 		if err != nil {
@@ -139,9 +140,10 @@ func (c *call) draw(ctx context.Context, district string, q *Query) (page []list
 // for "".
 func (c *call) sampleBounds(ctx context.Context, district string, upTo map[string]int64) (map[string]int64, error) {
 	logs, err := c.logsInScope(ctx, c.Engine, district)
-	if err == nil {
-		logs, err = c.allowed(ctx, OpCaseList, logs)
+	if err != nil {
+		return nil, err
 	}
+	logs, err = c.allowed(ctx, OpCaseList, logs)
 	if err != nil {
 		return nil, err
 	}

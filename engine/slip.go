@@ -53,10 +53,10 @@ func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error
 	}
 	noSlip := errs.New(ErrNotFound, "hồ sơ này không có giấy tờ ấy", "this case has no such slip")
 	found, err := q.findCase(ctx, sq.Case, OpCaseShow)
-	if err == nil {
-		err = q.useLanguageOfForms(ctx, found.District)
-	}
 	if err != nil {
+		return s, err
+	}
+	if err := q.useLanguageOfForms(ctx, found.District); err != nil {
 		return s, err
 	}
 	if found.externalCase != nil {
@@ -70,11 +70,13 @@ func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error
 		return s, err
 	}
 	d, err := q.ReadCase(ctx, found.Key)
-	if err == nil && sq.Kind != view.SlipControl {
-		err = q.requirePrivate(ctx, d)
-	}
 	if err != nil {
 		return s, err
+	}
+	if sq.Kind != view.SlipControl {
+		if err := q.requirePrivate(ctx, d); err != nil {
+			return s, err
+		}
 	}
 	s, ok := d.Slip(sq.Kind, sq.Entry)
 	if !ok {
@@ -102,10 +104,10 @@ func (c *Client) registerSlip(ctx context.Context, sq *SlipQuery) (s view.Slip, 
 		return s, err
 	}
 	name, err := q.DistrictFor(ctx, OpCaseList)
-	if err == nil {
-		err = q.useLanguageOfForms(ctx, name)
-	}
 	if err != nil {
+		return s, err
+	}
+	if err := q.useLanguageOfForms(ctx, name); err != nil {
 		return s, err
 	}
 	d, err := q.District(ctx, name)
@@ -138,10 +140,10 @@ func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptC
 		return doc, err
 	}
 	d, err := q.findAndRead(ctx, ref, OpCasePersonal)
-	if err == nil {
-		err = q.requirePrivate(ctx, d)
-	}
 	if err != nil {
+		return doc, err
+	}
+	if err := q.requirePrivate(ctx, d); err != nil {
 		return doc, err
 	}
 	code, err := q.receiptCode(ctx, node.CaseKey(d.File.District, d.File.ID))
@@ -183,7 +185,10 @@ func (e *Engine) readReceipt(ctx context.Context, number, code string, lang i18n
 			continue
 		}
 		d, err := q.ReadCase(ctx, f.Key)
-		if err == nil && d.HasWordsForApplicant() {
+		if err != nil {
+			return d, err
+		}
+		if d.HasWordsForApplicant() {
 			err = q.AddPrivate(ctx, d)
 		}
 		return d, err

@@ -50,7 +50,9 @@ func (e *Engine) Supply(ctx context.Context, number, code, base string, files it
 	if mv == nil {
 		return doc, errs.New(ErrInvalid, "hồ sơ này hiện không chờ giấy tờ nào gửi qua mạng", "this case is not waiting for any document that can be sent online")
 	}
-	sender, documents, count := d.File.District+" "+d.File.ID, map[string]string{}, 0
+	sender := d.File.District + " " + d.File.ID
+	documents := map[string]string{}
+	count := 0
 	for file, err := range files {
 		if err != nil {
 			return doc, err
@@ -84,7 +86,8 @@ func (e *Engine) Supply(ctx context.Context, number, code, base string, files it
 
 // receiveScan stores a file of [Engine.Supply]. Its kind is told from its first bytes, before any is stored.
 func (e *Engine) receiveScan(ctx context.Context, sender string, file Upload) (p Attachment, err error) {
-	name, content := cleanFileName(file.Name), &io.LimitedReader{R: file.Content, N: MaxSupplyFileSize + 1}
+	name := cleanFileName(file.Name)
+	content := &io.LimitedReader{R: file.Content, N: MaxSupplyFileSize + 1}
 	var head fileHead
 	r := bufio.NewReader(content)
 	first, err := r.Peek(len(head.b))

@@ -164,6 +164,7 @@ func (c *chargingReader) Read(b []byte) (int, error) {
 			Hint: i18n.T("nộp các tệp ấy vào hồ sơ, hoặc chờ một ngày để chúng tự xóa", "submit them, or wait a day until they are removed"),
 		}
 	}
-	c.to.used, c.upload.charged = c.to.used+more, c.upload.charged+more
+	c.to.used = c.to.used + more
+	c.upload.charged = c.upload.charged + more
 	return n, err
 }

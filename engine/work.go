@@ -111,7 +111,9 @@ func (e *Engine) runTask(ctx context.Context, d node.Delivery, task string, h fu
 		if err != nil {
 			return err
 		}
-		cmd.ID, cmd.Base, cmd.Actor = fmt.Sprint("task ", c.ID, " ", c.Seq), c.Base, Program
+		cmd.ID = fmt.Sprint("task ", c.ID, " ", c.Seq)
+		cmd.Base = c.Base
+		cmd.Actor = Program
 		_, refusal = client.Do(ctx, c.ID, cmd)
 		if !errors.Is(refusal, ErrRefused) && !errors.Is(refusal, ErrConflict) {
 			return refusal

@@ -119,10 +119,11 @@ func Calendar(name string) (*calendar.Calendar, error) {
 		return nil, err
 	}
 	c, err := source.Calendar(name+calendars.suffix, b)
-	if err == nil {
-		parsed.Store(name, c)
+	if err != nil {
+		return c, err
 	}
-	return c, err
+	parsed.Store(name, c)
+	return c, nil
 }
 
 // parsed caches calendars by name. They are immutable.

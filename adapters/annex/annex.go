@@ -157,7 +157,9 @@ func (r *Report) addTables(tables []*table, o *Options) {
 		t.index = i
 	}
 	tables = slices.DeleteFunc(slices.Clone(tables), func(t *table) bool { return isLeftOut(t, t.read()) })
-	known, taken, listed := o.Catalogue.confirmed(tables), map[string]bool{}, map[string]int{}
+	known := o.Catalogue.confirmed(tables)
+	taken := map[string]bool{}
+	listed := map[string]int{}
 	for _, t := range tables {
 		t.setLevel(o.Level)
 	}

@@ -149,7 +149,8 @@ func (c Catalogue) match(tables []*table) {
 // checkTitles notes a table whose code and title point to different procedures. A table without a code is taken to amend
 // the one procedure with nearly its title, unless another table does.
 func (c Catalogue) checkTitles(tables []*table) {
-	isAmended, titles := map[*published]bool{}, map[*published]map[string]bool{}
+	isAmended := map[*published]bool{}
+	titles := map[*published]map[string]bool{}
 	for _, t := range tables {
 		isAmended[t.amends] = true
 	}
@@ -157,7 +158,8 @@ func (c Catalogue) checkTitles(tables []*table) {
 		titles[p] = titleWords(p.Title.VI)
 	}
 	for _, t := range tables {
-		own, hasCode := titleWords(t.fullTitle()), len(t.codes()) > 0
+		own := titleWords(t.fullTitle())
+		hasCode := len(t.codes()) > 0
 		if t.amends != nil {
 			if likeness(own, titles[t.amends]) < 1 {
 				t.note("mã này là của «%s», nên bảng sẽ thay thủ tục ấy và đổi tên nó; hãy kiểm tra mã", "the code is that of «%s», so the table replaces and renames that procedure; check the code",

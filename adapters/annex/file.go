@@ -177,7 +177,9 @@ func split(text string, separator rune) []row {
 	// Spreadsheets quote a cell and end it with the closing quote. In text from elsewhere a quote
 	// is only a letter, and would swallow the rows after it.
 	reader := csv.NewReader(strings.NewReader(text))
-	reader.Comma, reader.FieldsPerRecord, reader.ReuseRecord = separator, -1, true
+	reader.Comma = separator
+	reader.FieldsPerRecord = -1
+	reader.ReuseRecord = true
 	reader.LazyQuotes = separator == ',' || separator == ';'
 	for separator != '|' {
 		cells, err := reader.Read()

@@ -231,14 +231,16 @@ func (t *table) proposeFor(i int, own mention) {
 		}
 		return
 	}
-	isInCommune, division := s.home.is(communeCommittee), s.division
+	isInCommune := s.home.is(communeCommittee)
+	division := s.division
 	s.IsOutside = s.home.is(consulted) || isInCommune != t.isOfCommune() && !s.home.is(serviceCentre)
 	isOwn := division.isZero() && !s.isLeaderOrClerk() && s.home.is(t.complete(own.agency, own))
 	isInDoubt := isOwn && t.isDivisionInDoubt(s.home)
 	s.isGuessed = isInDoubt && own.division.isZero()
 	if like := t.colleague(i); like != nil && (!isOwn || own.division.isZero() || !isInDoubt && !t.hasOwnBody) {
 		_, name := procedure.SplitRole(like.Owner)
-		s.Owner, s.IsOutside = strings.TrimSuffix(s.rank+"@"+name, "@"), like.IsOutside
+		s.Owner = strings.TrimSuffix(s.rank+"@"+name, "@")
+		s.IsOutside = like.IsOutside
 		return
 	}
 	if isOwn {
@@ -276,7 +278,9 @@ func (s *step) isConsulted() bool {
 // name none. That is so if the division is only consulted, if its officer comes in after an officer without a division,
 // or if several divisions act before such a row.
 func (t *table) isDivisionInDoubt(agency body) bool {
-	named, hasConsulted, hasBareOfficer := map[string]bool{}, false, false
+	named := map[string]bool{}
+	hasConsulted := false
+	hasBareOfficer := false
 	for _, s := range t.steps {
 		switch division, _ := s.division.inCommune(); {
 		case s.rank == desk || s.isLeaderOrClerk() || !s.home.is(agency):

@@ -65,7 +65,8 @@ func readHeadings(r row) (columns, bool) {
 	// A column such as "Trình tự" or "Các bước" holds whichever of label and duty no other does.
 	switch {
 	case len(labels) == 0 && len(duties) > 1:
-		labels, duties = duties[len(duties)-1:], duties[:len(duties)-1]
+		labels = duties[len(duties)-1:]
+		duties = duties[:len(duties)-1]
 	case len(labels) > 1 && len(duties) == 0:
 		labels, duties = labels[:1], labels[1:]
 	}
@@ -251,12 +252,15 @@ func isCase(title string) bool { return begins(unnumbered(title), "truong hop", 
 // begin starts a table at the latest headings.
 func (f *finder) begin() {
 	t := &table{columns: *f.headings, line: f.headings.headings.line}
-	above, below := f.pending[:f.split:f.split], f.pending[f.split:]
+	above := f.pending[:f.split:f.split]
+	below := f.pending[f.split:]
 	// A table that holds several procedures names the first under its headings.
 	if i := slices.IndexFunc(below, namesProcedure); i >= 0 && !slices.ContainsFunc(above, namesProcedure) && len(above) != 1 {
 		above, below = append(above, below[i:]...), below[:i]
 	}
-	f.current, f.headings, f.pending = t, nil, nil
+	f.current = t
+	f.headings = nil
+	f.pending = nil
 	f.introduce(t, above)
 	t.rows = slices.Clone(below)
 }

@@ -222,7 +222,9 @@ func (p phrase) name(kind string) (body, phrase) {
 			switch word := i18n.Fold(s); {
 			case word == "va" || word == "" || strings.Trim(word, "abcdefghijklmnopqrstuvwxyz0123456789") != "":
 			case len(word) > 1 && s == strings.ToUpper(s) && (hasLowerCase || !strings.ContainsAny(word, "aeiouy")):
-				parts, b.initials, b.isShort = append(parts, word), b.initials+word, true
+				parts = append(parts, word)
+				b.initials = b.initials + word
+				b.isShort = true
 			default:
 				parts, b.initials = append(parts, word), b.initials+word[:1]
 			}
@@ -331,7 +333,8 @@ func (m *mention) place(w string) {
 		m.rank == "" && m.agency.needsName() && m.division.isZero() && has(w, "phoi hop", "lien quan", "y kien"):
 		m.division, m.agency = body{}, consulted
 	case m.agency.kind == provinceOffice.kind && (m.isOfCommune || has(w, "hdnd", "hoi dong nhan dan") && !m.isOfProvince):
-		m.division, m.agency = body{kind: "van_phong"}, communeCommittee
+		m.division = body{kind: "van_phong"}
+		m.agency = communeCommittee
 	case m.isOfCommune && (m.agency.isZero() || isCommittee):
 		m.agency = communeCommittee
 	case isCommittee && has(w, "huyen"):

@@ -88,7 +88,8 @@ func New(address string, getenv func(string) string) (*Bucket, error) {
 	}
 	newClient := func(attempts int, timeout time.Duration) (*minio.Client, error) {
 		transport := http.DefaultTransport.(*http.Transport).Clone()
-		transport.ResponseHeaderTimeout, transport.DisableCompression = timeout, true
+		transport.ResponseHeaderTimeout = timeout
+		transport.DisableCompression = true
 		return minio.New(server.Host, &minio.Options{
 			Creds:  credentials.NewStaticV4(getenv("AWS_ACCESS_KEY_ID"), getenv("AWS_SECRET_ACCESS_KEY"), getenv("AWS_SESSION_TOKEN")),
 			Secure: server.Scheme == "https", Region: region, Transport: transport, MaxRetries: attempts,
@@ -128,10 +129,10 @@ func (b *Bucket) Put(ctx context.Context, write func(io.Writer) (string, error))
 	}
 	defer file.Close()
 	name, err := write(file)
-	if err == nil {
-		err = store.CheckAttachmentName(name)
-	}
 	if err != nil {
+		return err
+	}
+	if err := store.CheckAttachmentName(name); err != nil {
 		return err
 	}
 	info, err := file.Stat()

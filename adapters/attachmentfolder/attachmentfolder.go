@@ -182,10 +182,10 @@ func ensureDir(r *os.Root, name string) error {
 	if errors.Is(err, fs.ErrExist) {
 		return nil
 	}
-	if err == nil {
-		err = syncDir(r, ".")
+	if err != nil {
+		return err
 	}
-	return err
+	return syncDir(r, ".")
 }
 
 // syncDir flushes a folder's entries to disk.

@@ -73,7 +73,9 @@ func (g *drawing) place() {
 			*l = lane{role: l.role, y: y, height: top + below, level: y + top + taskHeight/2}
 			y += l.height
 		}
-		g.nodes, g.flows, g.width = nil, nil, 2*header+2*margin
+		g.nodes = nil
+		g.flows = nil
+		g.width = 2*header + 2*margin
 		var distant []func()
 		for i := range g.columns {
 			distant = append(distant, g.placeColumn(i)...)
@@ -150,7 +152,8 @@ func (g *drawing) placeColumn(i int) (later []func()) {
 				g.connect(from, to, name, label, append(points, point{x, y}, point{x, to.left().y}, to.left())...)
 				return
 			}
-			track, entry := to.y-margin-to.lane.tracks*gap, to.x+margin+min(len(to.incoming)*gap, to.w-2*margin)
+			track := to.y - margin - to.lane.tracks*gap
+			entry := to.x + margin + min(len(to.incoming)*gap, to.w-2*margin)
 			to.lane.tracks++
 			g.connect(from, to, name, label, append(points, point{x, y}, point{x, track}, point{entry, track}, point{entry, to.y})...)
 		})

@@ -113,7 +113,8 @@ func (c *change) editYear() error {
 	}
 	f, local := c.file, c.cal.Zone()
 	isOfYear := func(x calendar.Closure) bool { return x.Date.Year() == year && len(x.Hours) == 0 }
-	closed, worked := slices.Clone(f.Closures), slices.Clone(f.Worked)
+	closed := slices.Clone(f.Closures)
+	worked := slices.Clone(f.Worked)
 	c.title = c.say("Lịch nghỉ năm %d", "Days off of %d", year)
 	c.lead = c.say("Lịch chung đã có các ngày lễ của năm này. Ở đây chỉ ghi những ngày thêm vào.", "The common calendar has this year's holidays. List only additional days off.")
 	if inForce.Provisional {
@@ -152,7 +153,8 @@ func formatClosures(list []calendar.Closure, lang i18n.Lang, local calendar.Zone
 		for n < min(len(list), maxClosedDays) && list[n].Date == list[n-1].Date+1 && list[n].Title == list[0].Title {
 			n++
 		}
-		days, title := dateRange(local, list[0].Date, list[n-1].Date), list[0].Title.In(lang)
+		days := dateRange(local, list[0].Date, list[n-1].Date)
+		title := list[0].Title.In(lang)
 		if _, _, words := readDays(days+" "+title, list[0].Date.Year(), local); words != title { // it begins like a date, for example
 			title = "«" + title + "»"
 		}

@@ -116,7 +116,8 @@ func (c *change) submit(p *changePage) (isDone bool, err error) {
 		text = source.FormatDistrict(c.file)
 	}
 	digest := fmt.Sprintf("%x", sha256.Sum256(fmt.Append(slices.Clip(text), c.on, c.adoptions)))
-	f, o := engine.File{Name: digest[:12], Text: text}, admin.LoadOptions{On: c.on}
+	f := engine.File{Name: digest[:12], Text: text}
+	o := admin.LoadOptions{On: c.on}
 	isStale := p.Base != c.exported.Base // the form's values were made from an earlier file, but are applied to this one
 	o.DryRun = c.posted.Get("confirm") != digest || c.withheld != nil || isStale
 	if !o.DryRun && string(text) == c.exported.File {
@@ -151,10 +152,11 @@ func (c *change) dropOldWarnings(d *view.LoadedDistrict) error {
 	if isRefusal(err) { // the change mends it
 		return nil
 	}
-	if err == nil {
-		d.Cautions = slices.DeleteFunc(d.Cautions, func(w string) bool { return slices.Contains(unchanged.Districts[0].Cautions, w) })
+	if err != nil {
+		return err
 	}
-	return err
+	d.Cautions = slices.DeleteFunc(d.Cautions, func(w string) bool { return slices.Contains(unchanged.Districts[0].Cautions, w) })
+	return nil
 }
 
 func (c *change) finish() error {
@@ -196,7 +198,8 @@ func (c *change) newPreview(d *view.LoadedDistrict, digest string) *preview {
 		p.Warnings = append(p.Warnings, c.inWords(warning))
 	}
 	var all []touchedCase
-	index, maySee := map[string]int{}, c.can(engine.OpCaseShow, c.district.District)
+	index := map[string]int{}
+	maySee := c.can(engine.OpCaseShow, c.district.District)
 	touch := func(number, effect string) {
 		if _, isKnown := index[number]; !isKnown {
 			if index[number], all = len(all), append(all, touchedCase{Number: number}); maySee {

@@ -86,7 +86,8 @@ func (f *inputs) choose(name, label, current, none string, choices []view.Choice
 // tick adds check boxes, of which current are ticked.
 func (f *inputs) tick(name, label string, current []string, choices []view.Choice) *input {
 	in := f.add(&input{Name: name, Kind: "ticks", Label: label, Choices: choices, Was: strings.Join(current, " ")})
-	was, is := strings.Fields(f.posted.Get(wasPrefix+name)), f.posted[name]
+	was := strings.Fields(f.posted.Get(wasPrefix + name))
+	is := f.posted[name]
 	in.Values = slices.DeleteFunc(slices.Clone(current), func(v string) bool { return slices.Contains(was, v) && !slices.Contains(is, v) })
 	for _, v := range is {
 		if !slices.Contains(was, v) && !in.Has(v) && in.offers(v) {

@@ -61,7 +61,8 @@ func (a *administration) inviteAll() error {
 		case !errors.Is(err, engine.ErrUnauthenticated) && err != nil:
 			return err
 		case err != nil && o.Value != a.user.Officer && rosters[a.district.District].HasServedSince(o.Value, a.now):
-			officers, p.Waiting = append(officers, o.Value), append(p.Waiting, o.Title)
+			officers = append(officers, o.Value)
+			p.Waiting = append(p.Waiting, o.Title)
 		}
 	}
 	if a.r.Method == http.MethodPost && officers != nil {

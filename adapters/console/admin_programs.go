@@ -57,7 +57,8 @@ func (a *administration) tokens() error {
 		Lead: a.say("Chương trình khác dùng khóa để làm việc với địa phương này. Nhật ký ghi tên chương trình ở mỗi bước nó làm.",
 			"Other programs use tokens to work in this district. The journal names the program at each of its moves."),
 	}
-	account, district := a.Access.As(a.user, a.lang), a.district.District
+	account := a.Access.As(a.user, a.lang)
+	district := a.district.District
 	service, life := a.askService(&form)
 	switch p.Inputs = form.all; {
 	case form.posted.Has("revoke"):
@@ -195,7 +196,8 @@ func (a *administration) webhookRow(w view.Webhook) programRow {
 		row.Detail += a.say(". Người thêm hoặc sửa webhook này không còn là quản trị viên. Để tiếp quản, hãy bấm Sửa và cấp khóa ký mới.",
 			". The person who added or changed this webhook is no longer an administrator. To take it over, press Change and make a new secret.")
 	} else if f := cmp.Or(w.Failure, w.Rejection); f != nil {
-		row.Warning, row.Detail = a.say("%d hồ sơ chưa gửi được", "%d case(s) not delivered", w.Parked+w.Rejected), row.Detail+"; "+f.Error
+		row.Warning = a.say("%d hồ sơ chưa gửi được", "%d case(s) not delivered", w.Parked+w.Rejected)
+		row.Detail = row.Detail + "; " + f.Error
 		row.Buttons = []view.Choice{{Value: "retry", Title: a.say("Gửi lại", "Try again")}}
 	}
 	row.Buttons = append(row.Buttons, view.Choice{Value: "change", Title: a.say("Sửa", "Change")}, view.Choice{Value: "remove", Title: a.say("Gỡ", "Remove")})

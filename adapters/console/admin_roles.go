@@ -78,9 +78,11 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 		if isStaffed || bound != nil && !role.needsPerson {
 			continue
 		}
-		label, choices := c.say("Đơn vị nào là «%s»?", "Which unit is «%s»?", role.Title.In(c.lang)), units
+		label := c.say("Đơn vị nào là «%s»?", "Which unit is «%s»?", role.Title.In(c.lang))
+		choices := units
 		if role.needsPerson {
-			label, choices = c.say("Ai là «%s»?", "Who is «%s»?", role.Title.In(c.lang)), slices.Concat(c.wholeUnits(), posts)
+			label = c.say("Ai là «%s»?", "Who is «%s»?", role.Title.In(c.lang))
+			choices = slices.Concat(c.wholeUnits(), posts)
 		}
 		in := c.choose("role."+role.Name, label, suggest(role), "", append(slices.Clip(choices), outside)).hint(c.someOf(role.procedures))
 		if answer := in.required().Value(); answer == outsideUnit {

@@ -31,7 +31,8 @@ func (a *administration) namedOfficer() (string, error) {
 // editOfficer changes the post that an officer has in the unit of the URL. Without a unit it adds
 // a post, and without an officer a person.
 func (c *change) editOfficer() error {
-	id, from := c.r.URL.Query().Get("officer"), c.r.URL.Query().Get("unit")
+	id := c.r.URL.Query().Get("officer")
+	from := c.r.URL.Query().Get("unit")
 	var post organisation.Officer
 	if u := c.file.Unit(from); u != nil && u.ListsOfficer(id) {
 		post = u.Officers[slices.IndexFunc(u.Officers, func(o organisation.Officer) bool { return o.ID == id })]
@@ -96,7 +97,8 @@ const maxRoleBoxes = 8
 // askRoles asks for the ranks and roles of an officer in a unit, which is "" for a new post. Where titles are alike, it
 // names procedures that have the role. If there are many, it folds away those that the unit is unlikely to need.
 func (c *change) askRoles(current []string, unit string) *input {
-	titles, users := maps.Clone(c.district.Roles), map[string][]string{}
+	titles := maps.Clone(c.district.Roles)
+	users := map[string][]string{}
 	for role := range c.district.Roles {
 		if rank, body := procedure.SplitRole(role); body != "" {
 			delete(titles, role)

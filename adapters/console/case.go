@@ -114,7 +114,9 @@ func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, o
 	p := req.newCasePage(c)
 	p.layout, p.Notice, p.Form = req.newLayout(p.Name+" "+p.Number, ""), cmp.Or(notice, p.Notice), open
 	req.drawThread(&p, &c.Timeline, c.Calendar)
-	p.Pending, p.Doubt, p.IsPartial = req.newPendingNote(c), c.Doubt, !c.IsReadable
+	p.Pending = req.newPendingNote(c)
+	p.Doubt = c.Doubt
+	p.IsPartial = !c.IsReadable
 	p.CanAudit = req.can(engine.OpAudit, c.District)
 	req.addSupervision(&p, c)
 	req.addMoves(&p, &c.Case, c.Next)
@@ -159,7 +161,8 @@ func (req *request) newCasePage(c *view.CaseDetail) casePage {
 		p.Result, p.Ended = c.StateTitle, view.LongTime(cal, *c.Ended).In(req.lang)
 	}
 	if c.Settled != nil && !c.Settled.Equal(deref(c.Ended)) {
-		p.Ready, p.WasCollected = view.LongTime(cal, *c.Settled).In(req.lang), c.HandedOver != nil
+		p.Ready = view.LongTime(cal, *c.Settled).In(req.lang)
+		p.WasCollected = c.HandedOver != nil
 	}
 	p.addJournal(c, req.lang)
 	p.Documents, p.LastReason = req.documentRows(c), lastReason(c)
@@ -344,7 +347,9 @@ type snapshotRow struct{ Day, Unit, Officer, Status string }
 // addExternal fills the case page for a dossier of an official system from its lists.
 func (req *request) addExternal(p *casePage, c *view.CaseDetail) {
 	p.System, p.SystemURL = c.External.System, req.Systems[c.External.System]
-	p.Duty, p.Applicant, p.Phone = view.Uncapitalise(c.StateTitle), c.External.Applicant, c.External.Phone
+	p.Duty = view.Uncapitalise(c.StateTitle)
+	p.Applicant = c.External.Applicant
+	p.Phone = c.External.Phone
 	if p.Holder+p.Officer == "" { // the status is the whole headline
 		p.Duty = cmp.Or(view.Capitalise(c.StateTitle), req.say("Danh sách không ghi tình trạng", "The list gives no status"))
 	}

@@ -36,7 +36,8 @@ func (req *request) pastReminders(c *view.CaseDetail) (rows []reminderRow) {
 		if e.Kind != casefile.Reminded || slices.ContainsFunc(c.Prompts, func(x view.Prompt) bool { return x.Seq == e.Seq }) {
 			continue
 		}
-		row, later := reminderRow{When: req.formatMoment(c, e.Seq), By: e.By, Words: e.ReasonText}, c.Journal[i+1:]
+		row := reminderRow{When: req.formatMoment(c, e.Seq), By: e.By, Words: e.ReasonText}
+		later := c.Journal[i+1:]
 		if at := slices.IndexFunc(later, func(x view.Entry) bool { return e.Officer != "" && (x.Actor == e.Officer || x.For == e.Officer) }); at >= 0 {
 			next := &later[at]
 			row.Response = req.formatMoment(c, next.Seq) + ", " + next.By + ": " + view.Uncapitalise(shortTitle(next.Brief.Action))

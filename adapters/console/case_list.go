@@ -83,7 +83,8 @@ func (req *request) figureOf(doc *view.City, params url.Values) (q engine.Query,
 	case q.External:
 		n, source = total.External, req.say(", theo danh sách chính thức", ", on official lists")
 	case q.Own:
-		n, source = total.Own(), req.say(", tiếp nhận tại đây", ", received here")
+		n = total.Own()
+		source = req.say(", tiếp nhận tại đây", ", received here")
 	}
 	switch {
 	case params.Has("circling"):
@@ -95,7 +96,9 @@ func (req *request) figureOf(doc *view.City, params url.Values) (q engine.Query,
 		}
 		return q, req.say("Lòng vòng giữa hai đơn vị", "In a loop between two units"), 0
 	case !params.Has("settled"):
-		q.Open, q.Overdue, q.Order = true, true, engine.ByDue
+		q.Open = true
+		q.Overdue = true
+		q.Order = engine.ByDue
 		return q, req.say("Hồ sơ đang trễ", "Late cases") + source, n.Overdue
 	}
 	q.Settled, q.SettledBy, q.Late, q.OnTime, q.Order = doc.Period, params.Get("by"), params.Has("late"), params.Has("on-time"), engine.ByChange

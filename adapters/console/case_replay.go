@@ -107,7 +107,8 @@ func (req *request) clientAsOf(c *view.CaseDetail, q url.Values) (*engine.Client
 // which the page gives as text.
 func (req *request) addFullThread(p *replayPage, present, past *view.CaseDetail) {
 	t := present.Timeline
-	t.Findings, t.ViewedAt = past.Timeline.Findings, past.AsOf.At
+	t.Findings = past.Timeline.Findings
+	t.ViewedAt = past.AsOf.At
 	t.Limits, t.Result = nil, time.Time{}
 	req.drawThread(&p.casePage, &t, present.Calendar)
 	for i := range past.Findings {

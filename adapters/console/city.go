@@ -165,11 +165,11 @@ func (req *request) newCityPage(doc *view.City, district string, isWall bool) (c
 func (req *request) downloadCity() error {
 	params := req.r.URL.Query()
 	doc, err := req.overview(params.Get("district"), report.OverviewQuery{Period: view.Period(params.Get("period")), Rows: true})
-	var file bytes.Buffer
-	if err == nil {
-		err = render.Workbook(&file, doc, req.lang)
-	}
 	if err != nil {
+		return err
+	}
+	var file bytes.Buffer
+	if err := render.Workbook(&file, doc, req.lang); err != nil {
 		return err
 	}
 	req.w.Header().Set("Content-Type", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet")
@@ -282,12 +282,14 @@ func (b *cityBuilder) addUnitsAndCases(page *cityPage) (err error) {
 	}
 	page.Unplaced = ward.Settled
 	for _, u := range b.doc.Units {
-		page.Units, page.Unplaced = append(page.Units, b.unitRow(u)), page.Unplaced-u.Settled
+		page.Units = append(page.Units, b.unitRow(u))
+		page.Unplaced = page.Unplaced - u.Settled
 	}
 	for _, id := range b.doc.Praised {
 		page.Praise = append(page.Praise, b.unitRow(b.doc.Unit(id)))
 	}
-	q, listed := engine.Query{Applicants: true, Details: true}, view.Cases{}
+	q := engine.Query{Applicants: true, Details: true}
+	listed := view.Cases{}
 	for i := range overdue {
 		q.IDs = append(q.IDs, overdue[i].ID)
 	}

@@ -211,7 +211,8 @@ func (c *coverage) decisionRows() (rows []coverageRow) {
 		procedures, inForce int
 		on                  calendar.Date
 	}
-	scheduled, states := map[string]calendar.Date{}, map[string]state{}
+	scheduled := map[string]calendar.Date{}
+	states := map[string]state{}
 	for _, s := range c.doc.Scheduled {
 		if s.Withdraws == 0 {
 			scheduled[fmt.Sprint(s.Procedure, "@", s.Version)] = s.On

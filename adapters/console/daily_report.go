@@ -158,7 +158,8 @@ func (b *dailyReportBuilder) build() dailyReportPage {
 			page.Collapsed.Len += list.Rows.Len()
 			continue
 		}
-		page.Worklists, open = append(page.Worklists, list), open+len(list.Rows.Open)
+		page.Worklists = append(page.Worklists, list)
+		open = open + len(list.Rows.Open)
 	}
 	page.AskedTwice = collapse(b.externalCases(m.SecondSupplement), columnRows)
 	page.AskedOnce = collapse(b.externalCases(m.NextIsSecond), columnRows)
@@ -180,7 +181,8 @@ func (b *dailyReportBuilder) externalCase(code string) externalCaseRow {
 		row.URL = caseURL(code)
 	}
 	if d := b.m.Latest(code); d != nil {
-		row.Title, row.To = cmp.Or(d.Procedure, d.Field), externallist.Holder{Unit: d.Unit, Officer: d.Officer}
+		row.Title = cmp.Or(d.Procedure, d.Field)
+		row.To = externallist.Holder{Unit: d.Unit, Officer: d.Officer}
 		row.AwaitsPayment = d.Condition == externallist.AwaitingPayment
 	}
 	return row

@@ -272,7 +272,11 @@ func (req *request) complete(cases []*view.ListedCase, details bool) error {
 	doc, err := req.client.Cases(req.ctx(), q)
 	for _, full := range doc.Cases {
 		c := cases[slices.Index(q.IDs, full.ID)]
-		full.Why, full.Asked, full.Confirms, full.For, full.ForName = c.Why, c.Asked, c.Confirms, c.For, c.ForName
+		full.Why = c.Why
+		full.Asked = c.Asked
+		full.Confirms = c.Confirms
+		full.For = c.For
+		full.ForName = c.ForName
 		*c = full
 	}
 	return err
@@ -339,9 +343,11 @@ func (b *deskBuilder) addRows(l *deskList) (err error) {
 // workRow returns the row of a case that needs the user.
 func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
 	r := b.newCaseRow(c)
-	r.Left, r.Class = b.say("không có hạn", "no due date"), "later"
+	r.Left = b.say("không có hạn", "no due date")
+	r.Class = "later"
 	if c.Outcome != nil {
-		r.Left, r.Duty = b.say("đã kết thúc", "ended"), c.StateTitle
+		r.Left = b.say("đã kết thúc", "ended")
+		r.Duty = c.StateTitle
 	} else if due := c.DueAt(b.now); !due.IsZero() {
 		r.Left, r.Due = view.TimeLeft(b.cal, due, b.now).In(b.lang), c.LongDue(b.cal, due, b.now).In(b.lang)
 		if c.IsLateAt(b.now) {

@@ -72,7 +72,9 @@ func (req *request) postBulk() error {
 		status, notice := req.rejection(req.withheld)
 		return req.renderDesk(status, notice, nil)
 	}
-	form, done, status := req.r.PostForm, 0, 0
+	form := req.r.PostForm
+	done := 0
+	status := 0
 	notice, all := &banner{IsError: true}, form["case"]
 	if len(all) == 0 {
 		return req.renderDesk(web.Status(web.CodeInvalid), &banner{Text: req.say("Chưa chọn hồ sơ nào.", "No case is selected."), IsError: true}, nil)

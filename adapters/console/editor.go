@@ -100,9 +100,10 @@ func (req *request) editedFile() (_ engine.File, err error) {
 	default:
 		return newProcedureFile(procedures.Skeleton(placeholderName, req.lang)), nil
 	}
-	if err == nil {
-		err = req.applyCells(req.r.PostForm)
+	if err != nil {
+		return newProcedureFile([]byte(req.r.PostForm.Get("text"))), err
 	}
+	err = req.applyCells(req.r.PostForm)
 	return newProcedureFile([]byte(req.r.PostForm.Get("text"))), err
 }
 
@@ -306,7 +307,8 @@ func isPlaceholderTitle(title string) bool {
 // published.
 func placeholderFaults(f engine.File) (faults []source.Fault) {
 	d, positions, _ := source.Parse(f.Name, f.Text)
-	skeleton, plain := placeholders(), source.Read(procedures.PlainSkeleton(plainPlaceholderName)).Definition
+	skeleton := placeholders()
+	plain := source.Read(procedures.PlainSkeleton(plainPlaceholderName)).Definition
 	isBasis := func(basis []string) bool {
 		return slices.Contains(basis, source.UnnamedDecision) || slices.Equal(basis, skeleton.Legal.Basis) || slices.Equal(basis, plain.Legal.Basis)
 	}

@@ -121,7 +121,8 @@ func (req *request) readAnnex(p *annexPage, form *inputs) error {
 	if p.Report, err = annex.Read(content, o); err != nil {
 		return &engine.Error{Kind: engine.ErrInvalid, Message: i18n.ErrorText(err)}
 	}
-	p.Content, p.Decision.Values = base64.RawURLEncoding.EncodeToString(content), []string{p.Report.Decision}
+	p.Content = base64.RawURLEncoding.EncodeToString(content)
+	p.Decision.Values = []string{p.Report.Decision}
 	var choices []view.Choice
 	var sound []string // the tables in which nothing was guessed
 	for _, table := range p.Report.Procedures {

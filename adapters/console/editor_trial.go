@@ -232,10 +232,11 @@ func (t *trialRun) selectCase(number string) error {
 		return nil
 	}
 	c, err := t.client.Within("").Case(t.ctx(), number) // a child case can be in another district
-	if err == nil {
-		t.current, t.now, t.client = c, c.AsOf.At, t.client.Within(c.District)
+	if err != nil {
+		return err
 	}
-	return err
+	t.current, t.now, t.client = c, c.AsOf.At, t.client.Within(c.District)
+	return nil
 }
 
 // explainStep turns the error of a step into a message for the user, or returns the error if
@@ -272,7 +273,8 @@ func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (
 		message := t.say(
 			"Chỉ hồ sơ khác mới mở được hồ sơ loại này: hãy chạy thử thủ tục của hồ sơ ấy.",
 			"Only another case can open a case of this kind; try that case's procedure instead.")
-		p.Name, p.Notice = m.Title.In(t.lang), &banner{Text: message}
+		p.Name = m.Title.In(t.lang)
+		p.Notice = &banner{Text: message}
 		return p, nil
 	}
 	if t.current.Outcome == nil {

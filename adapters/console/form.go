@@ -225,7 +225,9 @@ func (req *request) newField(f *view.FormField) formField {
 // engine expects.
 func readFields(cmd *engine.Command, form url.Values) {
 	cmd.Typed = true
-	cmd.Values, cmd.Amounts, cmd.ChildUnits = map[string]string{}, map[string]string{}, map[string]string{}
+	cmd.Values = map[string]string{}
+	cmd.Amounts = map[string]string{}
+	cmd.ChildUnits = map[string]string{}
 	for name := range form {
 		value := strings.TrimSpace(form.Get(name))
 		if value == "" {

@@ -72,7 +72,9 @@ func unreadableForm(cause error) error {
 
 // readParts returns the fields of a multipart form, with the ids of its files.
 func (req *request) readParts(parts *multipart.Reader) (url.Values, error) {
-	form, files, room := url.Values{}, url.Values{}, maxTextBytes
+	form := url.Values{}
+	files := url.Values{}
+	room := maxTextBytes
 	for range maxFormParts {
 		part, err := parts.NextPart()
 		if err == io.EOF { //nolint:errorlint // a wrapped EOF is a form that was cut off

@@ -112,7 +112,9 @@ func (p *lookupPage) fill(req *request, c *view.Progress) {
 			i18n.Weekday(day.Weekday()).In(req.lang), view.ShortDate(day).In(req.lang), strings.Join(hours, ", "))
 	}
 	p.Stages = req.way(c)
-	p.SupplyURL, p.MaxFileMB, p.MaxFiles = lookupURL("", c.Number, p.Letters)+"&base="+c.Base, engine.MaxSupplyFileSize>>20, engine.MaxSupplyFiles
+	p.SupplyURL = lookupURL("", c.Number, p.Letters) + "&base=" + c.Base
+	p.MaxFileMB = engine.MaxSupplyFileSize >> 20
+	p.MaxFiles = engine.MaxSupplyFiles
 }
 
 // way returns the stages of a case in the applicant's words. The duties of officers are not among them.

@@ -29,7 +29,8 @@ func (req *request) chooseNotifications() error {
 		return err
 	}
 	p := notificationsPage{layout: req.newLayout(req.say("Thông báo", "Notifications"), "/notifications"), Settings: s}
-	chosen, status := req.askNotifications(&form, s), http.StatusOK
+	chosen := req.askNotifications(&form, s)
+	status := http.StatusOK
 	if form.posted != nil {
 		if _, err = notification.For(req.client).SetSettings(req.ctx(), chosen); err == nil {
 			return req.redirect("/notifications?saved=1")

@@ -178,11 +178,13 @@ type moveRule struct {
 // describeSteps draws a procedure and describes each of its states.
 func (req *request) describeSteps(doc *view.Procedure) procedureSteps {
 	m, d := doc.Machine, doc.Definition
-	g, p := newDiagram(m, d), procedureSteps{Name: m.Title.In(req.lang)}
+	g := newDiagram(m, d)
+	p := procedureSteps{Name: m.Title.In(req.lang)}
 	if len(doc.Clocks) == 1 && len(doc.Clocks[0].Within) == 1 {
 		p.Within = strings.TrimPrefix(doc.Clocks[0].Allowance.In(req.lang), "trong ") // the surrounding sentence already has this word
 		if date := m.Clocks[0].Within.Limits[0].UntilTitle; !date.IsZero() {
-			p.Within, p.Dated = view.Uncapitalise(date.In(req.lang)), true
+			p.Within = view.Uncapitalise(date.In(req.lang))
+			p.Dated = true
 		}
 	}
 	describer, narrow := moveDescriber{request: req, diagram: g, doc: doc}, g.withGeometry(phoneGeometry)
@@ -296,7 +298,8 @@ func (d *moveDescriber) describe(row int, mv *procedure.Move) moveRule {
 		if f := d.diagram.m.Field(n.Name); f != nil {
 			title = view.Uncapitalise(f.Title.In(d.lang))
 		} else if i := slices.IndexFunc(d.doc.Documents, func(doc view.ProcedureDocument) bool { return doc.Name == n.Name }); i >= 0 {
-			title, list = view.Uncapitalise(d.doc.Documents[i].Title.In(d.lang)), &attachments
+			title = view.Uncapitalise(d.doc.Documents[i].Title.In(d.lang))
+			list = &attachments
 		}
 		if n.Optional {
 			title += d.say(" nếu có", " if any")

@@ -225,7 +225,9 @@ func (g *diagram) drawRow(row int) template.HTML {
 	path(&tail, "road", "M%d 0V1", g.mainX)
 	for i := range g.arcs {
 		a := &g.arcs[i]
-		x, first, last := g.laneX(a), min(a.from, a.to), max(a.from, a.to)
+		x := g.laneX(a)
+		first := min(a.from, a.to)
+		last := max(a.from, a.to)
 		if row < first || row > last {
 			continue
 		}

@@ -104,7 +104,8 @@ func (h *heldForms) hold(w http.ResponseWriter, r *http.Request) string {
 	if r.Method != http.MethodPost || resumers[r.Pattern] == nil {
 		return r.URL.RequestURI()
 	}
-	token, f := rand.Text(), &heldForm{
+	token := rand.Text()
+	f := &heldForm{
 		owner: h.sender(r), contentType: r.Header.Get("Content-Type"), route: r.Pattern, path: r.URL.Path, query: r.URL.RawQuery,
 		ref: r.PathValue("case"), size: r.ContentLength, at: time.Now(),
 	}

@@ -173,7 +173,9 @@ func (s *setup) askStaff() {
 		s.addMember(row)
 	}
 	s.checkCells()
-	s.page.Pasted, s.page.Skipped, s.page.Staff = in, skipped, s.staff
+	s.page.Pasted = in
+	s.page.Skipped = skipped
+	s.page.Staff = s.staff
 }
 
 // keptRows returns the rows of the form's table as the user has edited them, without one that they have removed.

@@ -70,7 +70,8 @@ func parseStaff(pasted string) (rows []staffRow, skipped []string) {
 		if len(words) == 0 || i < heading { // the title of the sheet
 			continue
 		}
-		row, isNumbered := readRow(cells, columns), cells[0] != "" && strings.Trim(cells[0], "0123456789.") == ""
+		row := readRow(cells, columns)
+		isNumbered := cells[0] != "" && strings.Trim(cells[0], "0123456789.") == ""
 		switch title := leadingNumber.ReplaceAllString(words[0], ""); {
 		case len(words) == 1 && unitName.MatchString(i18n.Fold(title)) && !(isNumbered && row.Name != ""):
 			above.Unit = title

@@ -25,7 +25,8 @@ func (req *request) newTrust() *trust {
 	if req.Root == nil {
 		return nil
 	}
-	thumbprint, fingerprint := sha1.Sum(req.Root), sha256.Sum256(req.Root)
+	thumbprint := sha1.Sum(req.Root)
+	fingerprint := sha256.Sum256(req.Root)
 	return &trust{
 		Address: "http" + strings.TrimPrefix(req.siteURL(), "https") + "/trust", Site: req.siteURL(),
 		Thumbprint: inGroups(thumbprint[:]), Fingerprint: inGroups(fingerprint[:]),

@@ -61,7 +61,11 @@ func (r *AnalysisRequest) UnitRules() []UnitRule {
 // options merges the mapping file and the flags.
 func (r *AnalysisRequest) options() AnalysisOptions {
 	o, m := r.AnalysisOptions, cmp.Or(r.Mapping, &Mapping{})
-	o.Activity, o.Instant, o.Lifecycle, o.Transitions, o.Deadline = m.Activity, m.Instant, m.Lifecycle, m.Transitions, m.Deadline
+	o.Activity = m.Activity
+	o.Instant = m.Instant
+	o.Lifecycle = m.Lifecycle
+	o.Transitions = m.Transitions
+	o.Deadline = m.Deadline
 	o.Units = r.UnitRules()
 	if m.Offset != nil {
 		o.Local = m.Offset.Zone()

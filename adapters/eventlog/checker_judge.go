@@ -131,7 +131,10 @@ func (k *checker) attempt(event string) (kind DeviationKind, reason i18n.Text, e
 	}
 	waive := waiveAll &^ casefile.WaiveNotBy
 	refused, err := k.try(cmd, waive)
-	if err == nil && refused == nil && k.tookChildMove() {
+	if err != nil {
+		return "", reason, err
+	}
+	if refused == nil && k.tookChildMove() {
 		// No child was opened, so the engine makes the waiting move at once.
 		refused, err = k.try(cmd, waive&^casefile.WaiveTimed)
 	}

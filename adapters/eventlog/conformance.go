@@ -22,7 +22,8 @@ func CheckConformance(r io.Reader, file string, p *procedure.Machine, m Mapping,
 		return Conformance{}, err
 	}
 	m.zone = new(cal.Zone())
-	reader, translator := NewXESReader(r, Options{Zone: m.zone}), newTranslator(&m, p)
+	reader := NewXESReader(r, Options{Zone: m.zone})
+	translator := newTranslator(&m, p)
 	for trace, err := range reader.Traces() {
 		if err != nil {
 			return Conformance{}, err
@@ -33,7 +34,9 @@ func CheckConformance(r io.Reader, file string, p *procedure.Machine, m Mapping,
 		}
 	}
 	v := newConformance(file, p, cal, checker.Report())
-	v.WithoutCase, v.Ignored, v.OtherTransitions = reader.Orphans(), translator.Skipped.Ignored, translator.Skipped.Transitions
+	v.WithoutCase = reader.Orphans()
+	v.Ignored = translator.Skipped.Ignored
+	v.OtherTransitions = translator.Skipped.Transitions
 	v.Events += v.WithoutCase + v.Ignored + v.OtherTransitions
 	return v, nil
 }

@@ -167,10 +167,13 @@ type Decimal float64
 // MarshalJSON writes 0 as 0.0.
 func (f Decimal) MarshalJSON() ([]byte, error) {
 	b, err := json.Marshal(float64(f))
-	if err == nil && !bytes.ContainsAny(b, ".e") {
+	if err != nil {
+		return b, err
+	}
+	if !bytes.ContainsAny(b, ".e") {
 		b = append(b, ".0"...)
 	}
-	return b, err
+	return b, nil
 }
 
 // Histogram counts how often each number occurred. It has no zero counts.

@@ -47,7 +47,10 @@ type evidence struct{ event, named int }
 // begin starts a case.
 func (f *finder) begin(name, perspective string) {
 	if f != nil {
-		f.caseID, f.perspective, f.holder, f.found = name, perspective, "", f.found[:0]
+		f.caseID = name
+		f.perspective = perspective
+		f.holder = ""
+		f.found = f.found[:0]
 		f.start()
 	}
 }

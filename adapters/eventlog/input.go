@@ -128,10 +128,11 @@ func (c *countingReader) Read(p []byte) (int, error) {
 
 func (c *countingReader) ReadByte() (byte, error) {
 	b, err := c.r.ReadByte()
-	if err == nil {
-		c.n++
+	if err != nil {
+		return b, err
 	}
-	return b, err
+	c.n++
+	return b, nil
 }
 
 // gunzip converts decompression errors to *Error and stops a decompression bomb.

@@ -105,13 +105,21 @@ func (o DateOrder) reformat(s string) (string, bool) {
 	var year, month, day string
 	switch o {
 	case "dd/mm/yyyy":
-		day, month, year = parts[0], parts[1], parts[2]
+		day = parts[0]
+		month = parts[1]
+		year = parts[2]
 	case "mm/dd/yyyy":
-		month, day, year = parts[0], parts[1], parts[2]
+		month = parts[0]
+		day = parts[1]
+		year = parts[2]
 	case "yyyy/dd/mm":
-		year, day, month = parts[0], parts[1], parts[2]
+		year = parts[0]
+		day = parts[1]
+		month = parts[2]
 	default:
-		year, month, day = parts[0], parts[1], parts[2]
+		year = parts[0]
+		month = parts[1]
+		day = parts[2]
 	}
 	if n, err := strconv.ParseUint(year, 10, 8); err == nil && len(year) == 2 && o != "" {
 		year = strconv.Itoa(calendar.FullYear(int(n)))
@@ -121,7 +129,8 @@ func (o DateOrder) reformat(s string) (string, bool) {
 	}
 	clock, zone := rest, ""
 	if i := strings.IndexAny(rest, "Zz+-"); i >= 0 {
-		clock, zone = strings.TrimSpace(rest[:i]), strings.ToUpper(rest[i:])
+		clock = strings.TrimSpace(rest[:i])
+		zone = strings.ToUpper(rest[i:])
 	}
 	hour, clock, _ := strings.Cut(clock, ":")
 	minute, second, _ := strings.Cut(clock, ":")

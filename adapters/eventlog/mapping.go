@@ -59,7 +59,9 @@ func (m *Mapping) LoadCalendar(name string, load func(name string) (*calendar.Ca
 		return cal, err
 	}
 	d := cal.Data()
-	d.Offset, d.Zone, d.Changes = *m.Offset, "", nil
+	d.Offset = *m.Offset
+	d.Zone = ""
+	d.Changes = nil
 	return calendar.New(d)
 }
 
@@ -211,7 +213,8 @@ func (u *UnitRule) Unit(text string) (name string, ok bool) {
 	if u.Match != nil {
 		for _, spelt := range [...]string{text, plainName(text)} {
 			if at := u.Match.FindStringSubmatchIndex(spelt); at != nil {
-				text, known = string(u.Match.ExpandString(nil, u.As, spelt, at)), true
+				text = string(u.Match.ExpandString(nil, u.As, spelt, at))
+				known = true
 				break
 			}
 		}

@@ -114,7 +114,9 @@ func (r *XESReader) next() (bool, error) {
 func (r *XESReader) readTrace() error {
 	r.trace = Trace{Index: r.index, Line: r.s.tagLine, Events: r.trace.Events[:0]}
 	r.index++
-	r.eventAttrs, r.spans, r.size = r.eventAttrs[:0], r.spans[:0], 0
+	r.eventAttrs = r.eventAttrs[:0]
+	r.spans = r.spans[:0]
+	r.size = 0
 	own := r.traceAttrs[:0]
 	for {
 		kind, err := r.s.next()

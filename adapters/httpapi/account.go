@@ -22,7 +22,8 @@ func (c *call) createToken(in *struct {
 		District string        `json:"district,omitempty" maxLength:"64" doc:"The district of the service; defaults to the caller's"`
 	}
 }) (doc view.Token, err error) {
-	account, life := c.Access.As(c.caller, c.lang), time.Duration(in.Body.Days)*24*time.Hour
+	account := c.Access.As(c.caller, c.lang)
+	life := time.Duration(in.Body.Days) * 24 * time.Hour
 	if s := in.Body.Service; s != nil {
 		return account.NewServiceToken(c.ctx(), in.Body.District, engine.Service(*s), life)
 	}

@@ -98,10 +98,17 @@ type ListParams struct {
 // what to search for; the rest comes from in.
 func (c *call) queryCases(in *ListParams, q engine.Query) (doc view.Cases, err error) {
 	q.Procedure, q.State, q.Outcome, q.Unit, q.Officer = in.Procedure, in.State, in.Outcome, in.Unit, in.Officer
-	q.Open, q.Ended, q.Overdue, q.Suspended, q.External = in.Open, in.Ended, in.Overdue, in.Suspended, in.External
+	q.Open = in.Open
+	q.Ended = in.Ended
+	q.Overdue = in.Overdue
+	q.Suspended = in.Suspended
+	q.External = in.External
 	q.WaitsFor, q.Order, q.Limit, q.After = procedure.WaitsFor(in.WaitsFor), engine.Order(in.Order), in.Limit, in.After
 	q.Task, q.Circulating = in.Task, in.Circulating
-	q.Settled, q.SettledBy, q.OnTime, q.Late = view.Period(in.Settled), in.SettledBy, in.OnTime, in.Late
+	q.Settled = view.Period(in.Settled)
+	q.SettledBy = in.SettledBy
+	q.OnTime = in.OnTime
+	q.Late = in.Late
 	q.Values = map[string]string{}
 	for _, pair := range in.Values {
 		name, value, ok := strings.Cut(pair, "=")

@@ -200,10 +200,10 @@ func mountFeed(s *server, op huma.Operation) {
 			after = &seen
 		}
 		start, err := c.within(district).FeedStart(ctx, after)
-		if err == nil {
-			err = c.admitFeed()
-		}
 		if err != nil {
+			return nil, c.toProblem(err)
+		}
+		if err := c.admitFeed(); err != nil {
 			return nil, c.toProblem(err)
 		}
 		return &huma.StreamResponse{Body: func(ctx huma.Context) {
@@ -216,7 +216,9 @@ func mountFeed(s *server, op huma.Operation) {
 // stream sends the entries after a position until the client disconnects or loses its
 // right, an epoch begins, or the server stops.
 func (c *call) stream(w http.ResponseWriter, district string, start view.FeedID) {
-	ctx, control, k := c.ctx(), http.NewResponseController(w), tailKey{district, start.Epoch, c.lang}
+	ctx := c.ctx()
+	control := http.NewResponseController(w)
+	k := tailKey{district, start.Epoch, c.lang}
 	position := start.Position
 	t, unsubscribe := c.subscribe(k, position)
 	defer unsubscribe()

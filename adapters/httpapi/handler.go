@@ -92,9 +92,10 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 			c := ctx.Value(callKey{}).(*call)
 			err := c.prepare(in)
 			out := &response[O]{Status: op.DefaultStatus}
-			if err == nil {
-				out.Body, err = handler(c, in)
+			if err != nil {
+				return nil, c.toProblem(err)
 			}
+			out.Body, err = handler(c, in)
 			if err != nil {
 				return nil, c.toProblem(err)
 			}

@@ -160,10 +160,10 @@ func (s *server) changePassword(w http.ResponseWriter, r *http.Request, who engi
 		return err
 	}
 	secret, who, err := s.Access.StartPasswordSession(r.Context(), who)
-	if err == nil {
-		err = s.replaceSession(w, r, secret, who)
+	if err != nil {
+		return err
 	}
-	return err
+	return s.replaceSession(w, r, secret, who)
 }
 
 // stripSpaces removes the spaces from a one-time code, which phones show as "123 456".

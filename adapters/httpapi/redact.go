@@ -63,7 +63,8 @@ func (c *call) redact(message string, m *procedure.Machine) (redacted, place str
 			continue
 		}
 		if quoted := "«" + strings.TrimSpace(in.text) + "»"; strings.Contains(message, quoted) { // its own mark would end the quotation early
-			message, place = strings.ReplaceAll(message, quoted, "…"), cmp.Or(place, c.safePlace(in.place))
+			message = strings.ReplaceAll(message, quoted, "…")
+			place = cmp.Or(place, c.safePlace(in.place))
 		}
 	}
 	redacted = quotedPattern.ReplaceAllStringFunc(message, func(q string) string {

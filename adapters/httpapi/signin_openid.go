@@ -117,7 +117,9 @@ func (s *server) beginOpenID(w http.ResponseWriter, r *http.Request) {
 		s.renderSignIn(w, r, 0, signInPage{}, err)
 		return
 	}
-	state, nonce, verifier := rand.Text(), rand.Text(), oauth2.GenerateVerifier()
+	state := rand.Text()
+	nonce := rand.Text()
+	verifier := oauth2.GenerateVerifier()
 	next := url.QueryEscape(localURL(r.URL.Query().Get("next")))
 	c := s.newCookie(r, s.cookieName(r)+flowCookieSuffix, strings.Join([]string{state, nonce, verifier, next}, "/"))
 	c.MaxAge = int((10 * time.Minute).Seconds())

@@ -150,7 +150,8 @@ func (s *Sender) Send(ctx context.Context, address, secret, id string, body []by
 	if err != nil {
 		return err
 	}
-	now, mac := strconv.FormatInt(time.Now().Unix(), 10), hmac.New(sha256.New, key)
+	now := strconv.FormatInt(time.Now().Unix(), 10)
+	mac := hmac.New(sha256.New, key)
 	fmt.Fprintf(mac, "%s.%s.%s", id, now, body)
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("User-Agent", "motcua")

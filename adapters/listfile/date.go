@@ -68,9 +68,13 @@ func findDate(s string) (d calendar.Date, from, to int) {
 	part := func(i int) int { n, _ := strconv.Atoi(s[at[2*i]:at[2*i+1]]); return n }
 	var year, month, day int
 	if at != nil {
-		year, month, day = part(2), part(3), part(4)
+		year = part(2)
+		month = part(3)
+		day = part(4)
 	} else if at = dayFirst.FindStringSubmatchIndex(s); at != nil {
-		year, month, day = part(4), part(3), part(2)
+		year = part(4)
+		month = part(3)
+		day = part(2)
 		if at[9]-at[8] == 2 {
 			year += 2000
 		}

@@ -115,7 +115,8 @@ var (
 // isNextStep reports whether row b can be a later step of the dossier than row a. A step may extend the due date, but
 // does not shorten or lose it, go back to the reception, or follow the dossier's end.
 func isNextStep(a, b *externallist.Case) bool {
-	before, after := strings.ToLower(a.Status), strings.ToLower(b.Status)
+	before := strings.ToLower(a.Status)
+	after := strings.ToLower(b.Status)
 	switch {
 	case a.Due.After(b.Due):
 		return false

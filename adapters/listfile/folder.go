@@ -82,10 +82,11 @@ func (f *Folder) DailyReport(cal *calendar.Calendar, framework *finding.Framewor
 	if errors.Is(err, externallist.ErrNoList) { // only the sample gets here; Open checks real lists
 		return nil, i18n.NewError("danh sách mẫu có từ %s", "the sample begins on %s", f.Lists[0].Day.String())
 	}
-	if err == nil {
-		m.Notes = f.Notes(nil)
+	if err != nil {
+		return m, err
 	}
-	return m, err
+	m.Notes = f.Notes(nil)
+	return m, nil
 }
 
 // file is a file to read.
@@ -211,7 +212,8 @@ func readAll(files []file, corrections Corrections) (*Folder, error) {
 		stored.merge(corrections)
 		byFolder[dir] = stored
 	}
-	lists, errs := make([]*List, len(files)), make([]error, len(files))
+	lists := make([]*List, len(files))
+	errs := make([]error, len(files))
 	next := make(chan int)
 	var readers sync.WaitGroup
 	for range min(runtime.GOMAXPROCS(0), 4) { // each needs memory for a whole list

@@ -162,7 +162,8 @@ const correctable = "code, due, unit, officer, status, received, filed, ended, p
 // syntax in both languages.
 func (c Corrections) Add(correction string) error {
 	i := max(0, strings.LastIndexByte(correction, '='))
-	heading, word := office.Clean(correction[:i]), strings.TrimSpace(correction[min(i+1, len(correction)):])
+	heading := office.Clean(correction[:i])
+	word := strings.TrimSpace(correction[min(i+1, len(correction)):])
 	if headingKey(heading) == "" || !slices.Contains(strings.Split(correctable, ", "), word) {
 		return i18n.NewError(`không hiểu cột %q; viết như "Hạn xử lý=due", sau dấu = là một trong: %s`,
 			`cannot read column %q; write it like "Hạn xử lý=due", with one of these after =: %s`, correction, correctable)
@@ -195,7 +196,8 @@ const correctionsFile = "motcua-columns.txt"
 
 // loadCorrections reads the corrections stored in a folder.
 func loadCorrections(dir string) (Corrections, error) {
-	c, name := Corrections{}, filepath.Join(dir, correctionsFile)
+	c := Corrections{}
+	name := filepath.Join(dir, correctionsFile)
 	b, err := os.ReadFile(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return c, nil

@@ -156,7 +156,8 @@ func (r *parser) parseRow(sheet *office.Sheet, row office.Row, above []string) {
 	}
 	for i, c := range row.Cells {
 		if i < len(r.layout.columns) && codePattern.MatchString(c) {
-			r.codeHeading, r.notCodes = r.layout.columns[i].Heading, true
+			r.codeHeading = r.layout.columns[i].Heading
+			r.notCodes = true
 		}
 	}
 	code := r.layout.value(row.Cells, Code)

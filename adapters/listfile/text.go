@@ -78,7 +78,10 @@ func readCSV(text string) (*office.Book, error) {
 func splitCSV(text string, separator rune) (out *office.Book, truncated bool, err error) {
 	out = &office.Book{}
 	r := csv.NewReader(strings.NewReader(text))
-	r.Comma, r.FieldsPerRecord, r.LazyQuotes, r.ReuseRecord = separator, -1, true, true
+	r.Comma = separator
+	r.FieldsPerRecord = -1
+	r.LazyQuotes = true
+	r.ReuseRecord = true
 	width := 0
 	for {
 		cells, err := r.Read()

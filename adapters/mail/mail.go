@@ -62,14 +62,16 @@ func NewSender(server, from string) (*Sender, error) {
 	}
 	s := &Sender{host: u.Hostname(), options: []mail.Option{mail.WithPort(int(port)), mail.WithTimeout(timeout), mail.WithoutRset()}}
 	ip, _ := netip.ParseAddr(s.host)
-	isLocal, auth := s.host == "localhost" || ip.IsLoopback(), mail.SMTPAuthAutoDiscover
+	isLocal := s.host == "localhost" || ip.IsLoopback()
+	auth := mail.SMTPAuthAutoDiscover
 	switch {
 	case u.Scheme == "smtps":
 		s.options = append(s.options, mail.WithSSL())
 	case u.Scheme == "smtp" && !isLocal:
 		s.options = append(s.options, mail.WithTLSPolicy(mail.TLSMandatory))
 	case u.Scheme == "smtp" || u.Scheme == "smtp+plain" && (isLocal || u.User == nil):
-		s.options, auth = append(s.options, mail.WithTLSPolicy(mail.NoTLS)), mail.SMTPAuthPlainNoEnc
+		s.options = append(s.options, mail.WithTLSPolicy(mail.NoTLS))
+		auth = mail.SMTPAuthPlainNoEnc
 	default:
 		return nil, ErrServer
 	}
@@ -140,7 +142,9 @@ var (
 // classify says whether a failure concerns the server or one message. Many servers report a fault of the client, such as
 // its greeting or a missing password, only in their answer to the recipient. That must not condemn the address.
 func classify(failure *mail.SendError, recipient string) error {
-	code, status, answer := failure.ErrorCode(), "", strings.ReplaceAll(failure.Error(), recipient, "")
+	code := failure.ErrorCode()
+	status := ""
+	answer := strings.ReplaceAll(failure.Error(), recipient, "")
 	if found := enhancedCode.FindStringSubmatch(answer); found != nil && !strings.HasSuffix(found[1], ".0.0") { // that says nothing
 		status = found[1]
 	}

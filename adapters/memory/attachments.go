@@ -32,10 +32,10 @@ type attachment struct {
 func (p *Attachments) Put(_ context.Context, write func(io.Writer) (string, error)) error {
 	var content bytes.Buffer
 	name, err := write(&content)
-	if err == nil {
-		err = store.CheckAttachmentName(name)
-	}
 	if err != nil {
+		return err
+	}
+	if err := store.CheckAttachmentName(name); err != nil {
 		return err
 	}
 	p.mu.Lock()

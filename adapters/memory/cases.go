@@ -116,7 +116,8 @@ func (s *Store) Dependents(ctx context.Context, name string, ids []uuid.UUID) ([
 		for i, id := range ids {
 			all[i] = store.Dependents{Private: d.private(id), Summary: d.summaries[id]}
 			if c := d.cases[id]; c != nil {
-				cases, n := d.numbers[c.row.Number.Series], c.row.Number.Count
+				cases := d.numbers[c.row.Number.Series]
+				n := c.row.Number.Count
 				all[i].NumberResolves = n > 0 && n <= int64(len(cases)) && cases[n-1] == id
 			}
 		}

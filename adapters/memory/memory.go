@@ -99,7 +99,9 @@ func (s *Store) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.closed = true
-	s.districts, s.definitions, s.items = nil, nil, nil
+	s.districts = nil
+	s.definitions = nil
+	s.items = nil
 	return nil
 }
 

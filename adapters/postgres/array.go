@@ -48,7 +48,8 @@ func (a encodedArray) Value() (driver.Value, error) { return []byte(a), nil }
 
 // text returns the array in the text format, for a connection that cannot send the binary one.
 func (a encodedArray) text() string {
-	elem, literal := oid.Oid(binary.BigEndian.Uint32(a[8:])), []byte{'{'}
+	elem := oid.Oid(binary.BigEndian.Uint32(a[8:]))
+	literal := []byte{'{'}
 	for rest := a[headerSize:]; len(rest) > 0; {
 		n := int32(binary.BigEndian.Uint32(rest))
 		if rest = rest[4:]; len(literal) > 1 {
@@ -58,7 +59,8 @@ func (a encodedArray) text() string {
 			literal = append(literal, "NULL"...)
 			continue
 		}
-		literal, rest = fmt.Appendf(literal, `"%s"`, escapeElement.Replace(elementText(elem, rest[:n]))), rest[n:]
+		literal = fmt.Appendf(literal, `"%s"`, escapeElement.Replace(elementText(elem, rest[:n])))
+		rest = rest[n:]
 	}
 	return string(append(literal, '}'))
 }

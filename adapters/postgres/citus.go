@@ -181,7 +181,8 @@ func (s *Store) checkWorkers(ctx context.Context) (found workerFindings, err err
 // onHost puts the name of a worker before those of its settings.
 func onHost(host string, settings []Setting, alarm bool) []Setting {
 	for i := range settings {
-		settings[i].Name, settings[i].Alarm = host+" "+settings[i].Name, alarm
+		settings[i].Name = host + " " + settings[i].Name
+		settings[i].Alarm = alarm
 	}
 	return settings
 }

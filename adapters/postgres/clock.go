@@ -37,7 +37,10 @@ func (s *Store) Now(ctx context.Context) (time.Time, bool, error) {
 // Advance implements [store.Clock].
 func (s *Store) Advance(ctx context.Context, to time.Time) error {
 	virtual, err := call[bool](ctx, s, sqlAdvance, sortableInstant(to)) // the zero time moves nothing
-	if err == nil && !virtual {
+	if err != nil {
+		return err
+	}
+	if !virtual {
 		err = store.ErrNotVirtual
 	}
 	return err
@@ -72,7 +75,8 @@ func (s *Store) moveSweeps(ctx context.Context, name string, rows []sqlstore.Swe
 	if s.readOnly {
 		return nil
 	}
-	cases, seqs := array{elem: oid.T_uuid}, array{elem: oid.T_int8}
+	cases := array{elem: oid.T_uuid}
+	seqs := array{elem: oid.T_int8}
 	for i := range rows {
 		cases.id(rows[i].CaseID.UUID)
 		seqs.int(rows[i].Seq)
@@ -91,12 +95,15 @@ func (s *Store) NextSweeps(ctx context.Context, sweeps []store.Sweep) ([]time.Ti
 	if len(sweeps) == 0 {
 		return nil, s.checkUsable(ctx)
 	}
-	ids, order := make([]int64, len(sweeps)), make([]int, len(sweeps))
+	ids := make([]int64, len(sweeps))
+	order := make([]int, len(sweeps))
 	for i, w := range sweeps {
 		ids[i], order[i] = sqlstore.DistrictID(w.District), i
 	}
 	slices.SortFunc(order, func(a, b int) int { return cmp.Compare(ids[a], ids[b]) })
-	districts, marks, cases := array{elem: oid.T_int8}, array{elem: oid.T_timestamptz}, array{elem: oid.T_uuid}
+	districts := array{elem: oid.T_int8}
+	marks := array{elem: oid.T_timestamptz}
+	cases := array{elem: oid.T_uuid}
 	for _, i := range order {
 		districts.int(ids[i])
 		marks.lowerBound(sweeps[i].After.At)

@@ -67,7 +67,10 @@ func (s *Store) Commit(ctx context.Context, changes []store.Change) ([]store.Out
 // server restarts. So Command ends with a write that changes nothing, and which the standby confirms after the entry.
 func (s *Store) Command(ctx context.Context, district string, command uuid.UUID) (store.Record, error) {
 	first, err := s.Reader.Command(ctx, district, command)
-	if err == nil && !s.readOnly {
+	if err != nil {
+		return first, err
+	}
+	if !s.readOnly {
 		const nowhere = -1 // no cursor is there, so the call only locks the district
 		_, err = call[int](ctx, s, sqlSetCursor, sqlstore.DistrictID(district), "", nowhere, nowhere)
 	}

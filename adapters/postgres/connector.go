@@ -120,7 +120,8 @@ func cutHostList(rawURL string) (rest string, hosts, ports []string) {
 		if err != nil {
 			host = strings.Trim(address, "[]")
 		}
-		hosts, ports = append(hosts, host), append(ports, cmp.Or(port, "5432"))
+		hosts = append(hosts, host)
+		ports = append(ports, cmp.Or(port, "5432"))
 	}
 	return m[1] + "/" + strings.TrimPrefix(m[3], "/"), hosts, ports
 }

@@ -271,7 +271,8 @@ func (s *Store) start(ctx context.Context, c Config, conn *connector) error {
 		if err != nil {
 			return err
 		}
-		refused, warned = append(refused, ofWorkers.refused...), append(warned, ofWorkers.warned...)
+		refused = append(refused, ofWorkers.refused...)
+		warned = append(warned, ofWorkers.warned...)
 	}
 	if len(refused) > 0 && !c.Unsafe {
 		return &SettingsError{Settings: refused}

@@ -83,7 +83,9 @@ func (l lender) Connect(ctx context.Context) (driver.Conn, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	lent, returned, ended := make(chan *borrowedConn), make(chan struct{}), make(chan error, 1)
+	lent := make(chan *borrowedConn)
+	returned := make(chan struct{})
+	ended := make(chan error, 1)
 	go func() {
 		err := conn.Raw(func(raw any) (err error) {
 			inner, ok := raw.(usableConn)

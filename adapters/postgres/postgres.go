@@ -229,10 +229,11 @@ func (s *Store) write(ctx context.Context, district any, do func(context.Context
 func call[T any](ctx context.Context, s *Store, statement string, args ...any) (result T, err error) {
 	var got T
 	err = s.write(ctx, firstOf(args), func(ctx context.Context) error { return s.db.GetContext(ctx, &got, statement, args...) })
-	if err == nil {
-		result = got
+	if err != nil {
+		return result, err
 	}
-	return result, err
+	result = got
+	return result, nil
 }
 
 // dropIdleIfLost reports whether err means a broken connection, and if so closes the idle ones.
@@ -303,7 +304,8 @@ func (s *Store) districtRows(ctx context.Context, keys []store.Key) ([]store.Row
 
 // mixedRows is Rows for the keys of several districts on one server.
 func (s *Store) mixedRows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
-	districts, cases := array{elem: oid.T_int8}, array{elem: oid.T_uuid}
+	districts := array{elem: oid.T_int8}
+	cases := array{elem: oid.T_uuid}
 	for _, k := range keys {
 		districts.int(sqlstore.DistrictID(k.District))
 		cases.id(k.Case)

@@ -100,10 +100,11 @@ func (c *preparingConn) preparedIfFrequent(ctx context.Context, query string) (_
 		return nil, err
 	}
 	prepared, err := c.PrepareContext(ctx, query)
-	if err == nil {
-		s.prepared = prepared
+	if err != nil {
+		return s.prepared, err
 	}
-	return s.prepared, err
+	s.prepared = prepared
+	return s.prepared, nil
 }
 
 // forget closes the prepared statements.

@@ -257,7 +257,9 @@ const sideConns = 4
 // reopen opens the same database with another pool.
 func (s *Store) reopen(ctx context.Context, conns int) (*Store, error) {
 	c := s.config
-	c.Mode, c.Virtual, c.Conns = Existing, false, conns
+	c.Mode = Existing
+	c.Virtual = false
+	c.Conns = conns
 	return Open(ctx, c)
 }
 

@@ -81,7 +81,8 @@ func (d districtIDs) Value() (driver.Value, error) { return d.encoded.Value() }
 
 // place records the directory of a Citus cluster.
 func (s *shares) place(all []store.Listing) {
-	p, workers := &placement{hosts: make(map[int64]string, len(all))}, map[string]bool{}
+	p := &placement{hosts: make(map[int64]string, len(all))}
+	workers := map[string]bool{}
 	for _, l := range all {
 		p.hosts[sqlstore.DistrictID(l.Name)], workers[l.Host] = l.Host, true
 	}

@@ -27,8 +27,10 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 	if err := store.CheckRegister(name, expect, records); err != nil {
 		return err
 	}
-	at, kind := array{elem: oid.T_timestamptz}, array{elem: oid.T_text}
-	hash, bytes := array{elem: oid.T_bytea}, array{elem: oid.T_bytea}
+	at := array{elem: oid.T_timestamptz}
+	kind := array{elem: oid.T_text}
+	hash := array{elem: oid.T_bytea}
+	bytes := array{elem: oid.T_bytea}
 	for i := range records {
 		r := &records[i]
 		at.instant(r.At)
@@ -90,7 +92,9 @@ func (s *Store) PutItems(ctx context.Context, district string, items []store.Ite
 	if err := store.CheckItems(district, items); err != nil || len(items) == 0 {
 		return err
 	}
-	kind, name, value := array{elem: oid.T_text}, array{elem: oid.T_text}, array{elem: oid.T_bytea}
+	kind := array{elem: oid.T_text}
+	name := array{elem: oid.T_text}
+	value := array{elem: oid.T_bytea}
 	for _, n := range items {
 		kind.text(n.Kind)
 		name.text(n.Name)

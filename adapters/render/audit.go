@@ -37,8 +37,12 @@ func (p *Printer) auditFigures(all []view.AuditFigures) {
 	if len(all) > 1 {
 		sum := view.AuditFigures{District: p.Say("tổng cộng", "in all")}
 		for _, f := range all {
-			sum.Cases, sum.Open, sum.Overdue = sum.Cases+f.Cases, sum.Open+f.Open, sum.Overdue+f.Overdue
-			sum.InLoop, sum.Settled, sum.OnTime = sum.InLoop+f.InLoop, sum.Settled+f.Settled, sum.OnTime+f.OnTime
+			sum.Cases = sum.Cases + f.Cases
+			sum.Open = sum.Open + f.Open
+			sum.Overdue = sum.Overdue + f.Overdue
+			sum.InLoop = sum.InLoop + f.InLoop
+			sum.Settled = sum.Settled + f.Settled
+			sum.OnTime = sum.OnTime + f.OnTime
 		}
 		all = append(all, sum)
 	}

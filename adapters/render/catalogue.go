@@ -39,7 +39,8 @@ func verificationText(v view.Verification, lang i18n.Lang) string {
 			if c.Identity == "" {
 				continue
 			}
-			version, where := fmt.Sprintf("%s %d", p.Say("phiên bản", "version"), c.Version), c.Source+textIf(c.District != "", ": "+c.District)
+			version := fmt.Sprintf("%s %d", p.Say("phiên bản", "version"), c.Version)
+			where := c.Source + textIf(c.District != "", ": "+c.District)
 			i := slices.IndexFunc(rows, func(r []string) bool { return r[0] == version && r[1] == c.Identity[:12] })
 			if i < 0 {
 				rows = append(rows, []string{version, c.Identity[:12], where})

@@ -122,7 +122,8 @@ func (p *Printer) placeSheet(v *view.City) sheet {
 		rows := mapSlice(v.Units, func(u view.UnitCount) []any { return punctualityRow(u.Punctuality, u.Title) })
 		rest := v.Districts[0].Punctuality
 		for _, u := range v.Units {
-			rest.Settled, rest.OnTime = rest.Settled-u.Settled, rest.OnTime-u.OnTime
+			rest.Settled = rest.Settled - u.Settled
+			rest.OnTime = rest.OnTime - u.OnTime
 		}
 		if rest.Settled > 0 {
 			rows = append(rows, punctualityRow(rest, p.Say("Không tính cho đơn vị nào: danh sách không cho biết, hoặc chậm ở cơ quan khác",
@@ -152,7 +153,8 @@ func (p *Printer) writeStates(v *view.City) {
 	slices.SortStableFunc(open, func(x, y view.StateCount) int {
 		return cmp.Or(cmp.Compare(x.Procedure, y.Procedure), cmp.Compare(x.State, y.State))
 	})
-	heads, wide := []string{"", ""}, len(v.Districts) <= maxDistrictColumns
+	heads := []string{"", ""}
+	wide := len(v.Districts) <= maxDistrictColumns
 	for _, d := range v.Districts {
 		if wide {
 			heads = append(heads, d.Title)
@@ -166,7 +168,9 @@ func (p *Printer) writeStates(v *view.City) {
 			cells[0] = ""
 		}
 		last = open[i].Procedure
-		sum, overdue, state := 0, 0, open[i].State
+		sum := 0
+		overdue := 0
+		state := open[i].State
 		for _, d := range v.Districts {
 			n := 0
 			if i < len(open) && open[i].Procedure == last && open[i].State == state && open[i].District == d.District {

@@ -189,7 +189,9 @@ func (p *reportPrinter) accounts(d *view.DistrictReport) {
 	}
 	for _, x := range d.Accounts {
 		row(x, textIf(x.Overdue, p.Say("quá hạn", "overdue")))
-		sum.Worked, sum.Watched, sum.Others = sum.Worked+x.Worked, sum.Watched+x.Watched, sum.Others+x.Others
+		sum.Worked = sum.Worked + x.Worked
+		sum.Watched = sum.Watched + x.Watched
+		sum.Others = sum.Others + x.Others
 	}
 	sum.CaseNumber = p.Say("Cộng", "Total")
 	row(sum, "")

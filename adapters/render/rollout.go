@@ -24,7 +24,9 @@ func rolloutText(r view.Rollout, lang i18n.Lang) string {
 		}
 	}
 	var outcomes []string
-	titles, open, movedDues := map[string][]string{}, map[int]int{}, 0
+	titles := map[string][]string{}
+	open := map[int]int{}
+	movedDues := 0
 	for _, d := range r.Districts {
 		outcome := p.rolloutOutcome(r, &d)
 		if !slices.Contains(outcomes, outcome) {

@@ -27,7 +27,8 @@ func witnessedText(w view.Witnessed, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	format := func(t time.Time) string { return t.Local().Format("02/01/2006 15:04 MST") }
 	for _, s := range w.Seals {
-		entries, earlier := p.Count(int(s.Entries), "mục", "entry", "entries"), format(deref(s.Earlier))
+		entries := p.Count(int(s.Entries), "mục", "entry", "entries")
+		earlier := format(deref(s.Earlier))
 		p.Line("%s  %s: %s", format(s.Received), s.District, strings.NewReplacer(
 			"{entries}", entries, "{earlier}", earlier, "{why}", s.Message.In(lang),
 		).Replace(witnessTexts[s.Status].In(lang)))

@@ -53,7 +53,8 @@ func (a *timeAxis) x(t time.Time) px {
 			return c.x
 		}
 		if t.Before(c.to) {
-			done, whole := a.cal.Between(c.from, t), a.cal.Between(c.from, c.to)
+			done := a.cal.Between(c.from, t)
+			whole := a.cal.Between(c.from, c.to)
 			if whole == 0 { // a closed day on which something happened
 				done, whole = t.Sub(c.from), c.to.Sub(c.from)
 			}
@@ -145,7 +146,9 @@ func (a *timeAxis) distribute(from, to px) {
 		}
 	}
 	each := min(foldWidth, (to-from)/2/px(max(1, folds)))
-	room, x, n := int64(to-from-each*px(folds)), from, px(0)
+	room := int64(to - from - each*px(folds))
+	x := from
+	n := px(0)
 	for i := range a.columns {
 		c := &a.columns[i]
 		c.x = x

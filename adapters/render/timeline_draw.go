@@ -99,7 +99,8 @@ func (d *drawing) drawDays() {
 		if c.magnified > 0 {
 			forms = slices.Insert(forms, 0, forms[0]+", "+clock(c.from)+"–"+clock(c.to), date+", "+clock(c.from)+"–"+clock(c.to))
 		} else if i > 0 && d.axis.columns[i-1].magnified > 0 {
-			label, forms = "", []string{sprintf(d.lang, "sau %s", "after %s", clock(c.from))}
+			label = ""
+			forms = []string{sprintf(d.lang, "sau %s", "after %s", clock(c.from))}
 		}
 		for _, w := range forms {
 			if textWidth(w, textSize)+80 <= c.end-c.x {
@@ -177,7 +178,10 @@ func (d *drawing) drawLine() {
 
 func (d *drawing) drawConsultations() {
 	for i, a := range d.t.Consultations {
-		from, to, y, by := d.axis.x(a.From), d.axis.x(d.consultationEnd(a)), d.officeY[i], d.unitY[a.By]
+		from := d.axis.x(a.From)
+		to := d.axis.x(d.consultationEnd(a))
+		y := d.officeY[i]
+		by := d.unitY[a.By]
 		d.path("asked", "M%v %vH%v", from, y, to)
 		d.drawVertical("move", from, by, y)
 		if !a.To.IsZero() {
@@ -215,7 +219,8 @@ const (
 // case for less than a working hour share the last lane, and the offices of one unit share a
 // lane.
 func (d *drawing) assignLanes(cal *calendar.Calendar) {
-	d.unitY, d.officeY = make([]px, len(d.t.Lanes)), make([]px, len(d.t.Consultations))
+	d.unitY = make([]px, len(d.t.Lanes))
+	d.officeY = make([]px, len(d.t.Consultations))
 	passed := d.transitUnits(cal)
 	for i, l := range d.t.Lanes {
 		if !passed[i] {
@@ -352,11 +357,15 @@ func (d *drawing) drawResult() {
 	if d.t.Result.IsZero() || len(d.t.Limits) == 0 {
 		return
 	}
-	done, due, late := d.axis.x(d.t.Result), d.axis.x(d.t.Limits[0].At), ""
+	done := d.axis.x(d.t.Result)
+	due := d.axis.x(d.t.Limits[0].At)
+	late := ""
 	if d.t.Result.After(d.t.Limits[0].At) {
 		late = " late"
 	}
-	left, right, y := min(done, due), max(done, due), d.bottom+120
+	left := min(done, due)
+	right := max(done, due)
+	y := d.bottom + 120
 	d.path("gain"+late, "M%v %vv12M%[1]v %[3]vH%v", done, y-60, y, due)
 	label := truncateToWidth(d.t.ResultText, textSize, left-70)
 	from := left - 70 - textWidth(label, textSize)

@@ -60,9 +60,10 @@ func writeWorkbook(out io.Writer, sheets ...sheet) error {
 		{"xl/styles.xml", sheetStyles},
 	}, parts...) {
 		file, err := w.Create(part[0])
-		if err == nil {
-			_, err = io.WriteString(file, xml.Header+part[1])
+		if err != nil {
+			return err
 		}
+		_, err = io.WriteString(file, xml.Header+part[1])
 		if err != nil {
 			return err
 		}

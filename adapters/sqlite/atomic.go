@@ -15,7 +15,9 @@ func (s *Store) Atomically(ctx context.Context, do func(store.Store) error) erro
 	var failure error // not translated, because it need not be the store's
 	err := s.write(ctx, func(t *tx) error {
 		view := newStore(s.path, s.wall)
-		view.conn, view.virtual, view.isView = s.conn, s.virtual, true
+		view.conn = s.conn
+		view.virtual = s.virtual
+		view.isView = true
 		failure = do(view)
 		if err := errors.Join(failure, view.closeStatements()); err != nil {
 			return err

@@ -70,24 +70,31 @@ func WriteAtomically(ctx context.Context, c Config, forAudit bool, fill, check f
 	if err != nil {
 		return fmt.Errorf("write %s: %w", target, err)
 	}
-	c.Path, c.Mode, c.draft = filepath.Join(folder, filepath.Base(target)), Create, true
+	c.Path = filepath.Join(folder, filepath.Base(target))
+	c.Mode = Create
+	c.draft = true
 	err = withStore(ctx, c, fill)
-	if err == nil {
-		err = syncFile(c.Path, os.O_RDWR)
+	if err != nil {
+		return errors.Join(err, os.RemoveAll(folder))
 	}
-	if err == nil {
-		c.Mode, c.draft = ReadOnly, false
-		err = withStore(ctx, c, func(s *Store) error {
-			if err := s.checkIntegrity(ctx); err != nil {
-				return err
-			}
-			return check(s)
-		})
+	if err := syncFile(c.Path, os.O_RDWR); err != nil {
+		return errors.Join(err, os.RemoveAll(folder))
 	}
-	if err == nil {
-		err = os.Rename(c.Path, target)
+	c.Mode, c.draft = ReadOnly, false
+	err = withStore(ctx, c, func(s *Store) error {
+		if err := s.checkIntegrity(ctx); err != nil {
+			return err
+		}
+		return check(s)
+	})
+	if err != nil {
+		return errors.Join(err, os.RemoveAll(folder))
 	}
-	if err == nil && runtime.GOOS != "windows" { // Windows cannot sync a folder, and does not need to
+	if err := os.Rename(c.Path, target); err != nil {
+		return errors.Join(err, os.RemoveAll(folder))
+	}
+	if runtime.GOOS != "windows" {
+		// Windows cannot sync a folder, and does not need to
 		err = syncFile(filepath.Dir(target), os.O_RDONLY)
 	}
 	return errors.Join(err, os.RemoveAll(folder))

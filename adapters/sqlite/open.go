@@ -231,7 +231,10 @@ func probe(ctx context.Context, c Config) (upToDate bool, err error) {
 		return upToDate, err
 	}
 	mark, err := readCopyMark(ctx, db)
-	if err == nil && mark.ForAudit {
+	if err != nil {
+		return upToDate, err
+	}
+	if mark.ForAudit {
 		err = ErrForAudit
 	}
 	return upToDate, err

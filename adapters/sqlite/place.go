@@ -95,10 +95,10 @@ func (s *Store) Rescue(ctx context.Context) (file string, err error) {
 		err = syncFile(f.Name(), os.O_RDWR)
 	}
 	file = strings.TrimSuffix(f.Name(), unfinished)
-	if err == nil {
-		err = os.Rename(f.Name(), file)
-	}
 	if err != nil {
+		return "", errors.Join(p.err, err, os.Remove(f.Name()))
+	}
+	if err := os.Rename(f.Name(), file); err != nil {
 		return "", errors.Join(p.err, err, os.Remove(f.Name()))
 	}
 	_ = syncFile(folder, os.O_RDONLY) // not every system can, and the file is whole under either name

@@ -80,7 +80,8 @@ func gapOf(page []byte) []byte {
 	default:
 		return nil
 	}
-	from, to := header+2*int(binary.BigEndian.Uint16(page[3:])), int(binary.BigEndian.Uint16(page[5:]))
+	from := header + 2*int(binary.BigEndian.Uint16(page[3:]))
+	to := int(binary.BigEndian.Uint16(page[5:]))
 	if from > to || to > len(page) {
 		return nil
 	}

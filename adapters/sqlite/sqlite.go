@@ -111,13 +111,13 @@ func (s *Store) transact(ctx context.Context, do func(*tx, *sql.Tx) error) error
 	if !s.copy.At.IsZero() { // a backup that is written to stops being a backup
 		_, err = w.exec(sqlUnmarkCopy)
 	}
-	if err == nil {
-		err = do(w, t)
-	}
-	if err == nil {
-		err = t.Commit()
-	}
 	if err != nil {
+		return err
+	}
+	if err := do(w, t); err != nil {
+		return err
+	}
+	if err := t.Commit(); err != nil {
 		return err
 	}
 	s.copy = store.Copy{}

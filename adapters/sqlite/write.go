@@ -91,7 +91,10 @@ func (s *Store) PutItems(ctx context.Context, district string, items []store.Ite
 		isErasure := false
 		for _, n := range items {
 			removed, err := t.exec(sqlEraseNote, id, n.Kind, n.Name)
-			if err == nil && len(n.Value) > 0 {
+			if err != nil {
+				return err
+			}
+			if len(n.Value) > 0 {
 				_, err = t.exec(sqlPutNote, id, district, n.Kind, n.Name, n.Value)
 			}
 			if err != nil {
@@ -222,11 +225,13 @@ func (s *Store) Summarise(ctx context.Context, name, reader string, from, to int
 	}
 	return s.write(ctx, func(t *tx) error {
 		d, err := t.district(name)
-		if err == nil && from != to {
-			err = t.moveCursor(d, reader, from, to)
-		}
 		if err != nil {
 			return err
+		}
+		if from != to {
+			if err := t.moveCursor(d, reader, from, to); err != nil {
+				return err
+			}
 		}
 		changes := map[store.Group]store.Count{}
 		for i := range rows {

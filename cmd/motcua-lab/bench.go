@@ -16,7 +16,9 @@ import (
 
 func benchCmd(a *cli.App) *cobra.Command {
 	o := bench.Options{Time: time.Second, Rounds: 3, Cases: 9000, Program: "motcua", Pending: 1_000_000, Storm: 100_000, Sealed: 10_000_000}
-	stores, districts, callers := "sqlite,postgres", "1,20,200", "1,16,64,256"
+	stores := "sqlite,postgres"
+	districts := "1,20,200"
+	callers := "1,16,64,256"
 	var timers bool
 	c := &cobra.Command{
 		Use:   "bench",

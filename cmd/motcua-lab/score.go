@@ -67,7 +67,8 @@ func scoreFindings(indicators []string, labels []city.Label, found []caseFinding
 			case seen:
 				s.Planted, s.TruePositives = s.Planted+1, s.TruePositives+1
 			default:
-				s.Planted, s.FalseNegatives = s.Planted+1, s.FalseNegatives+1
+				s.Planted = s.Planted + 1
+				s.FalseNegatives = s.FalseNegatives + 1
 				v.missed = append(v.missed, *l)
 			}
 		}

@@ -37,7 +37,9 @@ type summary struct {
 func (s *simulate) summarise(sum *outcome) summary {
 	j := summary{Seed: s.seed, Runs: s.runs, Weeks: s.weeks, Cases: sum.cases, Commands: sum.commands, Findings: s.countFindings(sum.found)}
 	if s.score {
-		j.Detectors, j.Missed, j.Wrong = sum.card.scores, sum.card.missed, sum.card.wrong
+		j.Detectors = sum.card.scores
+		j.Missed = sum.card.missed
+		j.Wrong = sum.card.wrong
 	}
 	return j
 }

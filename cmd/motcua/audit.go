@@ -56,7 +56,10 @@ not accepted that restore with --accept.`),
 				return a.query(new(""), func(ctx context.Context, s *session, _ []string) error { return replayCase(ctx, s, ref) })(c, args)
 			}
 			seals, err := openSeals(folder)
-			if err == nil && until != "" {
+			if err != nil {
+				return err
+			}
+			if until != "" {
 				seals, err = a.receivedUntil(c.Context(), seals, until)
 			}
 			if err != nil {

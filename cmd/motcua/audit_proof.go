@@ -41,9 +41,10 @@ With --seals, the proof uses the earliest saved seal that covers the whole case.
 			}
 			out = cmp.Or(out, proof.Number+".proof.json")
 			text, err := json.MarshalIndent(proof, "", "  ")
-			if err == nil {
-				err = os.WriteFile(out, append(text, '\n'), 0o600) // it may have personal values
+			if err != nil {
+				return cli.WriteError(out, err)
 			}
+			err = os.WriteFile(out, append(text, '\n'), 0o600) // it may have personal values
 			if err != nil {
 				return cli.WriteError(out, err)
 			}

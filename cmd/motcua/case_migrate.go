@@ -64,11 +64,13 @@ func (s *session) migrateCases(ctx context.Context, m engine.Migration, district
 		return cli.BadInput("--at chỉ dùng cùng --apply", "--at needs --apply")
 	}
 	err := s.advanceTo(ctx, at)
-	if err == nil && district != "" {
-		err = s.within(ctx, &district)
-	}
 	if err != nil {
 		return err
+	}
+	if district != "" {
+		if err := s.within(ctx, &district); err != nil {
+			return err
+		}
 	}
 	bar := s.app.Progress(-1, s.app.Say("chuyển phiên bản", "migrating cases"))
 	m.Progress = bar.Set

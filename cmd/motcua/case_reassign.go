@@ -26,10 +26,10 @@ safe to run the command again.`),
 		Args:    cobra.NoArgs,
 		RunE: a.update(func(ctx context.Context, s *session, _ []string) error {
 			err := s.advanceTo(ctx, at)
-			if err == nil {
-				err = s.within(ctx, &district)
-			}
 			if err != nil {
+				return err
+			}
+			if err := s.within(ctx, &district); err != nil {
 				return err
 			}
 			doc, err := s.Reassign(ctx, r)

@@ -40,9 +40,10 @@ func (a *app) openCatalogue(ctx context.Context) (*session, error) {
 		files = append(files, engine.File{Name: name, Text: b})
 	}
 	s, err := a.openInMemory(ctx)
-	if err == nil {
-		_, err = admin.For(s.Client).Publish(ctx, files...)
+	if err != nil {
+		return s, err
 	}
+	_, err = admin.For(s.Client).Publish(ctx, files...)
 	return s, err
 }
 
@@ -53,7 +54,10 @@ func catalogueCoverageCmd(a *app) *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE: a.query(new(""), func(ctx context.Context, s *session, _ []string) error {
 			doc, err := admin.For(s.Client).Coverage(ctx)
-			if err == nil && len(doc.Districts) == 0 {
+			if err != nil {
+				return a.PrintResult(doc, err)
+			}
+			if len(doc.Districts) == 0 {
 				defer s.advise("Nạp bằng motcua district load.", "Load one with motcua district load.")
 			}
 			return a.PrintResult(doc, err)

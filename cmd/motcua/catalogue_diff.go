@@ -54,10 +54,15 @@ cases. It reports how many cases would have been late, and at which step.`),
 			if o.From, err = parseOptionalDate(first, local); err == nil {
 				o.To, err = parseOptionalDate(last, local)
 			}
-			if err == nil && district != "" {
-				err = s.within(ctx, &district)
+			if err != nil {
+				return a.PrintResult(doc, err)
 			}
-			if err == nil && doc.From != nil && !doc.SameRules {
+			if district != "" {
+				if err := s.within(ctx, &district); err != nil {
+					return a.PrintResult(doc, err)
+				}
+			}
+			if doc.From != nil && !doc.SameRules {
 				doc.LookBack, err = s.lookBack(ctx, args[len(args)-1], to.File, o)
 			}
 			return a.PrintResult(doc, err)

@@ -84,10 +84,10 @@ func (d *demo) run(c *cobra.Command, _ []string) (err error) {
 	}
 	operator := town.Engine.Operator().In(d.Lang)
 	summary, err := report.For(operator).Overview(ctx, report.OverviewQuery{})
-	if err == nil {
-		err = addCensus(ctx, operator, &summary)
-	}
 	if err != nil {
+		return err
+	}
+	if err := addCensus(ctx, operator, &summary); err != nil {
 		return err
 	}
 	summary.Districts = slices.DeleteFunc(summary.Districts, func(c view.DistrictCount) bool { return c.District == procedures.CityOffices })

@@ -23,7 +23,9 @@ func addCensus(ctx context.Context, c *engine.Client, city *view.City) error {
 	if city.Cases+city.Behind > maxCensusCases {
 		return nil
 	}
-	city.Children, city.States, city.Overdue = new(0), []view.StateCount{}, []view.OverdueCase{}
+	city.Children = new(0)
+	city.States = []view.StateCount{}
+	city.Overdue = []view.OverdueCase{}
 	var routes []route
 	for i := range city.Districts {
 		district := &city.Districts[i]

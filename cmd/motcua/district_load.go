@@ -76,7 +76,8 @@ func (l *districtLoad) readFiles(args []string) error {
 		b, err := procedures.District(arg)
 		if isPath(arg) {
 			if dir := filepath.Dir(arg); !slices.Contains(known, dir) {
-				known, folders = append(known, dir), append(folders, lookupInFolder(dir))
+				known = append(known, dir)
+				folders = append(folders, lookupInFolder(dir))
 			}
 			b, err = cli.ReadFile(arg)
 		}

@@ -131,9 +131,10 @@ func (l *logAnalyse) run(c *cobra.Command, _ []string) (err error) {
 		return l.Print(page)
 	}
 	svg, err := l.DrawThread(page, l.Lang)
-	if err == nil {
-		_, err = fmt.Fprint(l.Out, render.StandaloneTimeline(svg))
+	if err != nil {
+		return err
 	}
+	_, err = fmt.Fprint(l.Out, render.StandaloneTimeline(svg))
 	return err
 }
 

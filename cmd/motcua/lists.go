@@ -79,10 +79,13 @@ func (r *listReader) read(names []string, day calendar.Date) (folder *listfile.F
 	for _, n := range folder.Notes(err) {
 		fmt.Fprintf(r.Err, "motcua: %s\n", n.In(r.Lang))
 	}
-	if err == nil && len(corrections) > 0 {
+	if err != nil {
+		return folder, err
+	}
+	if len(corrections) > 0 {
 		r.saveCorrections(corrections, names)
 	}
-	return folder, err
+	return folder, nil
 }
 
 // saveCorrections saves column corrections next to the lists. A failure is only a warning.

@@ -138,9 +138,10 @@ func writeNew(file string, text []byte) error {
 	if errors.Is(err, fs.ErrExist) {
 		return cli.BadInput("tệp %q đã có; không ghi đè", "file %q already exists and was not overwritten", file)
 	}
-	if err == nil {
-		_, err = f.Write(text)
-		err = errors.Join(err, f.Close())
+	if err != nil {
+		return cli.WriteError(file, err)
 	}
+	_, err = f.Write(text)
+	err = errors.Join(err, f.Close())
 	return cli.WriteError(file, err)
 }

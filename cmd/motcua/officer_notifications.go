@@ -44,7 +44,10 @@ e-mail address is set in the district file.`),
 			if phone != nil {
 				doc.Phone = *phone
 			}
-			if err == nil && (topics != nil || language != nil || phone != nil) {
+			if err != nil {
+				return err
+			}
+			if topics != nil || language != nil || phone != nil {
 				doc, err = notification.For(s.Client).SetSettings(ctx, doc)
 			}
 			if err != nil {

@@ -16,7 +16,9 @@ import (
 
 // procedureImportCmd writes a short file for each table of an annex. It exits with 2 if no table became a procedure.
 func procedureImportCmd(a *app) *cobra.Command {
-	folder, from, o := "", "", annex.Options{}
+	folder := ""
+	from := ""
+	o := annex.Options{}
 	c := &cobra.Command{
 		Use:   "import FILE",
 		Short: a.Say("Tạo tệp thủ tục từ phụ lục của quyết định (.docx, .xlsx, .csv, văn bản)", "Convert the annex of a decision into procedure files"),

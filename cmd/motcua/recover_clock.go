@@ -42,10 +42,11 @@ file in the same folder.`),
 				}
 				file := filepath.Join(filepath.Dir(a.DB), stated.Format(server.BeforeConfirmLayout))
 				_, err := a.Backup(ctx, s.engine, file, backup.Options{})
-				if err == nil {
-					fmt.Fprintln(a.Err, a.Say("Đã sao lưu vào", "Backed up to"), file)
+				if err != nil {
+					return err
 				}
-				return err
+				fmt.Fprintln(a.Err, a.Say("Đã sao lưu vào", "Backed up to"), file)
+				return nil
 			})
 			if err != nil {
 				return err

@@ -18,10 +18,11 @@ func (s *session) resolve(ctx context.Context, noun engine.Noun, in engine.Scope
 		return nil
 	}
 	id, err := s.Resolve(ctx, noun, in, *typed)
-	if err == nil {
-		*typed = id
+	if err != nil {
+		return err
 	}
-	return err
+	*typed = id
+	return nil
 }
 
 // within resolves the district that the user typed, if any, and confines the session to it.
@@ -40,10 +41,11 @@ func (s *session) setHome(ctx context.Context, district string) error {
 		return nil
 	}
 	zone, err := s.engine.Zone(ctx, district)
-	if err == nil {
-		s.at, err = view.ParseAsOf(s.asOf, zone)
-		s.Client = s.At(s.at)
+	if err != nil {
+		return err
 	}
+	s.at, err = view.ParseAsOf(s.asOf, zone)
+	s.Client = s.At(s.at)
 	return err
 }
 
@@ -63,9 +65,10 @@ func (s *session) locate(ctx context.Context, typed, actor string) (district, id
 		return "", "", err
 	}
 	district, err = s.Resolve(ctx, engine.NounDistrict, engine.Scope{Case: typed, Actor: actor}, "")
-	if err == nil {
-		err = s.setHome(ctx, district)
+	if err != nil {
+		return district, id, err
 	}
+	err = s.setHome(ctx, district)
 	return district, id, err
 }
 
@@ -73,7 +76,8 @@ func (s *session) locate(ctx context.Context, typed, actor string) (district, id
 // looked up in that district first, and then in all, because an auditor may belong to another.
 // "district:officer" says where to look.
 func (s *session) viewAs(ctx context.Context, district, typed string) error {
-	operator, who := s.engine.Operator(), engine.Identity{Channel: engine.CommandLine}
+	operator := s.engine.Operator()
+	who := engine.Identity{Channel: engine.CommandLine}
 	var err error
 	if home, officer, ok := strings.Cut(typed, ":"); ok {
 		typed = officer
@@ -107,8 +111,11 @@ func (s *session) commandTime(ctx context.Context, typed string) (time.Time, err
 	s.commandAt = at
 	health, err := s.engine.Health(ctx)
 	day := calendar.DateOf(at.Date())
-	if err == nil && health.IsVirtual && slices.ContainsFunc(health.Planned, func(on calendar.Date) bool { return on <= day }) {
+	if err != nil {
+		return at.UTC(), err
+	}
+	if health.IsVirtual && slices.ContainsFunc(health.Planned, func(on calendar.Date) bool { return on <= day }) {
 		s.warnUnsettled(s.engine.Advance(ctx, at))
 	}
-	return at.UTC(), err
+	return at.UTC(), nil
 }

@@ -113,7 +113,8 @@ func (s *serve) checkAttachments(ctx context.Context, eng *engine.Engine, log *s
 		return nil
 	}
 	isNewPlace := s.adoptAttachments && errors.Is(admin.CheckAttachments(ctx, eng), engine.ErrInvalid)
-	marked, patience := make(chan error, 1), time.After(attachmentsWait)
+	marked := make(chan error, 1)
+	patience := time.After(attachmentsWait)
 	if s.adoptAttachments {
 		patience = nil
 	}

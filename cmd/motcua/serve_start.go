@@ -44,7 +44,8 @@ func (s *serve) listenHTTPS(ctx context.Context, hasListen bool, log *slog.Logge
 // announce says where the server is, and opens its set-up on a desktop. A script can wait for the first line. The
 // server runs even if nobody reads it.
 func (s *serve) announce(started map[string]string, setupLink string) {
-	page, others := strings.TrimSuffix(started["url"], "/"), started["https_url"]
+	page := strings.TrimSuffix(started["url"], "/")
+	others := started["https_url"]
 	lines := []string{s.Say("Đang chạy ở ", "Running at ") + started["url"]}
 	if others != "" && others != started["url"] {
 		lines = append(lines, s.Say("Máy khác mở ", "Other machines open ")+others)
@@ -74,7 +75,9 @@ func (s *serve) announce(started map[string]string, setupLink string) {
 // browse opens an address through a private file, because other users can read the arguments of a browser.
 func (s *serve) browse(address string) {
 	quiet := *s.App
-	quiet.In, quiet.Out, quiet.Err = nil, io.Discard, io.Discard
+	quiet.In = nil
+	quiet.Out = io.Discard
+	quiet.Err = io.Discard
 	page := fmt.Sprintf(`<!doctype html><title>motcua</title><meta http-equiv="refresh" content="0; url=%[1]s"><a href="%[1]s">motcua</a>`, html.EscapeString(address))
 	_ = quiet.OpenBrowser("serve.html", []byte(page)) // the address has been printed
 }

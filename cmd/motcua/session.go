@@ -83,7 +83,8 @@ func addDistrictFlag(f cli.Flags, district *string) {
 
 // openEngine opens an engine that knows the shipped procedures and calendars.
 func openEngine(ctx context.Context, config engine.Config) (*engine.Engine, error) {
-	config.Procedures, config.Calendars = procedures.Load, procedures.Calendar
+	config.Procedures = procedures.Load
+	config.Calendars = procedures.Calendar
 	return engine.Open(ctx, config)
 }
 

@@ -70,7 +70,9 @@ func describeBuild(info *debug.BuildInfo, source string) buildInfo {
 	}
 	if b.Version == developmentVersion && b.Revision == "" {
 		if revision, modified, ok := readCheckout(source); ok {
-			b.Revision, b.Modified, b.Checkout = revision, modified, source
+			b.Revision = revision
+			b.Modified = modified
+			b.Checkout = source
 		}
 	}
 	return b

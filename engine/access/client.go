@@ -45,7 +45,8 @@ const idLength = 12
 // loses their post. If they made it themselves, it is also refused once they gain a post that requires a second
 // factor. life is at most MaxTokenLife.
 func (c *Client) NewToken(ctx context.Context, district, officer string, life time.Duration) (view.Token, error) {
-	district, officer = cmp.Or(district, c.who.District), cmp.Or(officer, c.who.Officer)
+	district = cmp.Or(district, c.who.District)
+	officer = cmp.Or(officer, c.who.Officer)
 	if err := c.engine.Within(district).Can(ctx, engine.OpTokenNew, officer); err != nil {
 		return view.Token{}, err
 	}
@@ -167,9 +168,10 @@ func (c *Client) Invite(ctx context.Context, district, officer, server string) (
 		return view.Invitation{}, err
 	}
 	secret, g, err := c.access.issue(ctx, kv.Invitation, grant{district: district, Officer: officer, By: c.who}, invitationLife)
-	if err == nil {
-		err = c.access.deleteGrants(ctx, kv.Invitation, district, func(old *grant) bool { return old.Officer == officer && old.name != g.name })
+	if err != nil {
+		return view.Invitation{}, err
 	}
+	err = c.access.deleteGrants(ctx, kv.Invitation, district, func(old *grant) bool { return old.Officer == officer && old.name != g.name })
 	if err != nil {
 		return view.Invitation{}, err
 	}

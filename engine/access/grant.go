@@ -121,9 +121,10 @@ func (a *Access) issueWith(ctx context.Context, table kv.Table, g grant, life ti
 			IsInvitation: table == kv.Invitation, IsReset: isReset, ID: g.name[:idLength], For: g.identity(), By: g.By, Until: now.Add(life),
 		})
 	}
-	if err == nil {
-		g, err = a.saveGrant(ctx, table, g, life)
+	if err != nil {
+		return "", g, err
 	}
+	g, err = a.saveGrant(ctx, table, g, life)
 	if err != nil {
 		return "", g, err
 	}
@@ -253,7 +254,11 @@ func (a *Access) AuthenticateSession(ctx context.Context, secret string) (engine
 		return engine.Identity{}, err
 	}
 	now, err := a.engine.Now(ctx)
-	if err == nil && now.Sub(seen.Created) > a.config.Idle/8 { // avoid a write on every request
+	if err != nil {
+		return engine.Identity{}, err
+	}
+	if now.Sub(seen.Created) > a.config.Idle/8 {
+		// avoid a write on every request
 		// Activity is a separate item, so that a write racing with a sign-out cannot revive the session.
 		brief, cancel := context.WithTimeout(ctx, activityTimeout)
 		defer cancel()
@@ -280,13 +285,14 @@ func (a *Access) PeekSession(ctx context.Context, secret string) (engine.Identit
 // loadSession returns the officer of a live session, and its last activity.
 func (a *Access) loadSession(ctx context.Context, secret string) (who engine.Identity, seen grant, err error) {
 	g, err := a.authenticate(ctx, kv.Session, secret)
-	if err == nil {
-		seen, err = a.loadGrant(ctx, kv.Seen, g.district, g.name)
-	}
-	if err == nil {
-		err = a.checkFactor(ctx, &g)
-	}
 	if err != nil {
+		return who, seen, err
+	}
+	seen, err = a.loadGrant(ctx, kv.Seen, g.district, g.name)
+	if err != nil {
+		return who, seen, err
+	}
+	if err := a.checkFactor(ctx, &g); err != nil {
 		return who, seen, err
 	}
 	return engine.Identity{District: g.district, Officer: g.Officer, Channel: engine.SignedIn}, seen, nil
@@ -313,12 +319,14 @@ func (a *Access) StartSession(ctx context.Context, district, officer string) (se
 
 func (a *Access) startSession(ctx context.Context, district, officer string, passwordOnly bool) (secret string, who engine.Identity, err error) {
 	secret, g, err := a.issue(ctx, kv.Session, grant{district: district, Officer: officer, PasswordOnly: passwordOnly}, a.config.Session)
-	if err == nil {
-		_, err = a.saveGrant(ctx, kv.Seen, g, a.config.Idle)
+	if err != nil {
+		return "", who, err
 	}
-	if err == nil {
-		err = a.deleteGrants(ctx, kv.Seen, district, func(old *grant) bool { return g.Created.After(old.Expires) })
+	_, err = a.saveGrant(ctx, kv.Seen, g, a.config.Idle)
+	if err != nil {
+		return "", who, err
 	}
+	err = a.deleteGrants(ctx, kv.Seen, district, func(old *grant) bool { return g.Created.After(old.Expires) })
 	if err != nil {
 		return "", who, err
 	}
@@ -341,10 +349,10 @@ func (a *Access) SignOut(ctx context.Context, secret string) error {
 // [ErrUnapproved]. For a service, the caller adds whom it acts for; the engine checks whether it may.
 func (a *Access) AuthenticateToken(ctx context.Context, secret string) (engine.Identity, error) {
 	g, err := a.authenticate(ctx, kv.Token, secret)
-	if err == nil {
-		err = a.checkToken(ctx, &g)
-	}
 	if err != nil {
+		return engine.Identity{}, err
+	}
+	if err := a.checkToken(ctx, &g); err != nil {
 		return engine.Identity{}, err
 	}
 	who := g.identity()

@@ -169,7 +169,10 @@ func (a *Access) checkCredentials(ctx context.Context, who engine.Identity, acc 
 		return a.checkCode(ctx, who, acc, in, now)
 	}
 	needs, err := a.needsFactor(ctx, who)
-	if err == nil && needs {
+	if err != nil {
+		return "", err
+	}
+	if needs {
 		err = &engine.Error{
 			Kind: engine.ErrDenied,
 			Message: i18n.T("vị trí này cần mã xác thực trên điện thoại, và chưa cài đặt",
@@ -186,7 +189,8 @@ func (a *Access) checkCode(ctx context.Context, who engine.Identity, acc *accoun
 	if err != nil {
 		return "", err
 	}
-	source, clock := codeSource{string(acc.Salt), in.Device}, now
+	source := codeSource{string(acc.Salt), in.Device}
+	clock := now
 	if hold != nil { // the trusted time stands still, so no delay would end
 		clock = hold.Seen
 	}
@@ -307,11 +311,12 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 		}
 	}
 	had, err := a.hadPassword(ctx, in.Identity)
-	if err == nil {
-		err = a.deleteGrants(ctx, kv.Token, in.District, func(g *grant) bool {
-			return g.Officer == in.Officer && (had || g.district != in.District)
-		})
+	if err != nil {
+		return engine.Identity{}, err
 	}
+	err = a.deleteGrants(ctx, kv.Token, in.District, func(g *grant) bool {
+		return g.Officer == in.Officer && (had || g.district != in.District)
+	})
 	if err != nil {
 		return engine.Identity{}, err
 	}
@@ -383,7 +388,9 @@ func (a *Access) ChangePassword(ctx context.Context, who engine.Identity, in Cre
 // saveAccount hashes the password into acc and stores it. It ends the officer's invitations
 // and sessions.
 func (a *Access) saveAccount(ctx context.Context, who engine.Identity, password string, acc account) (err error) {
-	acc.Passes, acc.Memory, acc.Salt = cost.Passes, cost.Memory, make([]byte, 16)
+	acc.Passes = cost.Passes
+	acc.Memory = cost.Memory
+	acc.Salt = make([]byte, 16)
 	rand.Read(acc.Salt) // never fails
 	if acc.Key, err = a.deriveKey(ctx, &acc, password); err != nil {
 		return err

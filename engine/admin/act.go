@@ -213,7 +213,8 @@ func (x *act) refusal(ctx context.Context) error {
 		}
 		for _, why := range own {
 			label := (&match.Candidate{ID: l.district, Title: x.DistrictTitle(ctx, l.district)}).Label()
-			reasons, districts[why] = appendNew(reasons, why), append(districts[why], label)
+			reasons = appendNew(reasons, why)
+			districts[why] = append(districts[why], label)
 		}
 	}
 	if reasons == nil {

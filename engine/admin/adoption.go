@@ -82,9 +82,10 @@ type Adoption struct {
 // details.
 func (c Client) Adopt(ctx context.Context, a Adoption) (view.Rollout, error) {
 	checkCtx, call, err := c.begin(ctx, core.Change) // only checks use the cache: a write must see every new record
-	if err == nil {
-		err = cmp.Or(call.Check(checkCtx, engine.OpProcedureAdopt, call.Who.District, ""), a.check())
+	if err != nil {
+		return view.Rollout{}, err
 	}
+	err = cmp.Or(call.Check(checkCtx, engine.OpProcedureAdopt, call.Who.District, ""), a.check())
 	if err != nil {
 		return view.Rollout{}, err
 	}

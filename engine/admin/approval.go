@@ -118,7 +118,8 @@ func (c *call) approval(ctx context.Context) (doc view.Approval, waiting []*regi
 		if err != nil {
 			return doc, nil, err
 		}
-		waiting, doc.Messages = append(waiting, state), doc.Messages+messages
+		waiting = append(waiting, state)
+		doc.Messages = doc.Messages + messages
 		doc.Epochs = append(doc.Epochs, slices.DeleteFunc(describe.Epochs(state), func(e view.Epoch) bool { return !e.AwaitsApproval })...)
 		io.WriteString(base, state.LastSignOut().ID)
 	}

@@ -40,21 +40,23 @@ func Hold(ctx context.Context, e *engine.Engine) (*view.ClockHold, error) {
 // stated differs from the system clock by five minutes or more, or if the system clock is behind the latest entry.
 func (c Client) ConfirmClock(ctx context.Context, stated time.Time, backUp func(context.Context) error) (view.ClockConfirmed, error) {
 	ctx, call, err := c.begin(ctx, core.UnheldChange)
-	if err == nil {
-		err = call.Check(ctx, engine.OpClockConfirm, "", "")
-	}
 	if err != nil {
+		return view.ClockConfirmed{}, err
+	}
+	if err := call.Check(ctx, engine.OpClockConfirm, "", ""); err != nil {
 		return view.ClockConfirmed{}, err
 	}
 	hold, err := call.Hold(ctx)
-	if err == nil {
-		err = call.checkStated(ctx, hold, stated)
-	}
-	if err == nil && backUp != nil {
-		err = backUp(ctx)
-	}
 	if err != nil {
 		return view.ClockConfirmed{}, err
+	}
+	if err := call.checkStated(ctx, hold, stated); err != nil {
+		return view.ClockConfirmed{}, err
+	}
+	if backUp != nil {
+		if err := backUp(ctx); err != nil {
+			return view.ClockConfirmed{}, err
+		}
 	}
 	return view.ClockConfirmed{From: hold.Trusted, To: hold.Seen, Zone: hold.Zone}, call.recordConfirmation(ctx, hold)
 }
@@ -88,11 +90,12 @@ func (c *call) recordConfirmation(ctx context.Context, hold *view.ClockHold) err
 	}
 	for _, d := range districts {
 		by, err := c.AuthorIn(ctx, d.Name)
-		if err == nil {
-			_, err = c.AppendAt(ctx, d.Name, hold.Seen, func(s *register.State, at time.Time) ([]register.Record, error) {
-				return s.RecordsForGap(register.Gap{From: hold.Trusted, To: hold.Seen}, by, at)
-			})
+		if err != nil {
+			return err
 		}
+		_, err = c.AppendAt(ctx, d.Name, hold.Seen, func(s *register.State, at time.Time) ([]register.Record, error) {
+			return s.RecordsForGap(register.Gap{From: hold.Trusted, To: hold.Seen}, by, at)
+		})
 		if err != nil {
 			return err
 		}

@@ -27,10 +27,10 @@ import (
 // Confidential cases are in no figure.
 func (c Client) Coverage(ctx context.Context) (view.Coverage, error) {
 	ctx, call, err := c.begin(ctx, core.Query)
-	if err == nil {
-		err = call.Check(ctx, engine.OpProcedureShow, "", "")
-	}
 	if err != nil {
+		return view.Coverage{}, err
+	}
+	if err := call.Check(ctx, engine.OpProcedureShow, "", ""); err != nil {
 		return view.Coverage{}, err
 	}
 	published, err := call.Node.Machines.List(ctx)
@@ -43,7 +43,8 @@ func (c Client) Coverage(ctx context.Context) (view.Coverage, error) {
 	}
 	doc := view.Coverage{Districts: []string{}, Titles: map[string]string{}, Procedures: []view.ProcedureCoverage{}, Common: []string{}}
 	for _, d := range districts {
-		doc.Districts, doc.Titles[d.District] = append(doc.Districts, d.District), d.Title
+		doc.Districts = append(doc.Districts, d.District)
+		doc.Titles[d.District] = d.Title
 	}
 	if doc.Scheduled, err = call.scheduledAdoptions(ctx, districts, published); err != nil {
 		return view.Coverage{}, err
@@ -64,7 +65,8 @@ func (c Client) Coverage(ctx context.Context) (view.Coverage, error) {
 		if slices.ContainsFunc(p.Versions, func(v view.VersionCoverage) bool { return len(districts) > 0 && v.Districts == len(districts) }) {
 			doc.Common = append(doc.Common, p.Procedure)
 		}
-		doc.Procedures, published = append(doc.Procedures, p), published[n:]
+		doc.Procedures = append(doc.Procedures, p)
+		published = published[n:]
 	}
 	doc.Calendars, doc.Missing = call.calendarsOf(districts), call.MissingDistricts()
 	return doc, nil
@@ -130,7 +132,10 @@ func (c *call) coverageOf(ctx context.Context, versions []node.Listed, districts
 	name := latest.Name
 	doc := view.ProcedureCoverage{Procedure: name, Title: latest.Title.In(c.Lang), Districts: []view.DistrictCoverage{}, Lacking: []string{}}
 	untightened := describe.Allowances(&procedure.Machine{}, nil, c.Lang) // shared by most districts
-	uses, open, withdrawn, bestShare := map[int]int{}, map[int]int{}, map[int]bool{}, -1.0
+	uses := map[int]int{}
+	open := map[int]int{}
+	withdrawn := map[int]bool{}
+	bestShare := -1.0
 	for i := range districts {
 		d := &districts[i]
 		run := d.Run(name)

@@ -135,10 +135,11 @@ func (c Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory, 
 // loadDistrict is [Client.LoadDistrict] with the further options that [Client.SetStaff] needs.
 func (c Client) loadDistrict(ctx context.Context, f engine.File, o tenant.LoadOptions) (view.LoadResult, error) {
 	checkCtx, call, err := c.begin(ctx, core.Change) // only checks use the cache: a write must see every new record
-	if err == nil {
-		call.ActAs(o.By)
-		o.By, err = call.authorOf(checkCtx, &f, o.By)
+	if err != nil {
+		return view.LoadResult{}, err
 	}
+	call.ActAs(o.By)
+	o.By, err = call.authorOf(checkCtx, &f, o.By)
 	if err != nil {
 		return view.LoadResult{}, err
 	}
@@ -146,9 +147,10 @@ func (c Client) loadDistrict(ctx context.Context, f engine.File, o tenant.LoadOp
 		f.Beside = onlyCalendars(f.Beside)
 	}
 	l, err := call.Load(ctx, f, o)
-	if err == nil {
-		l.Adjusted, err = call.WithoutHiddenMoves(ctx, l.Adjusted)
+	if err != nil {
+		return view.LoadResult{}, err
 	}
+	l.Adjusted, err = call.WithoutHiddenMoves(ctx, l.Adjusted)
 	if err != nil {
 		return view.LoadResult{}, err
 	}

@@ -58,7 +58,8 @@ func (c Client) LookBack(ctx context.Context, draft engine.File, o LookBackOptio
 	if o.From = cmp.Or(o.From, o.To-lookBackDays+1); o.From > o.To {
 		return view.LookBack{}, errs.New(errs.ErrInvalid, "kỳ tính lại kết thúc trước khi bắt đầu", "the period ends before it starts")
 	}
-	sum, n := describe.NewLookBack(p.Machine, p.Definition, call.Lang), 0
+	sum := describe.NewLookBack(p.Machine, p.Definition, call.Lang)
+	n := 0
 	for _, district := range districts {
 		err := call.eachOpened(ctx, district, p.Name, o.From, o.To, func(d *describe.Case) error {
 			if n++; o.Progress != nil {

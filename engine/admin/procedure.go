@@ -61,10 +61,10 @@ func (c *call) checkPublishing(ctx context.Context, files []engine.File) (source
 // The caller needs [engine.OpProcedureLint]. Mistakes in the file are reported in the response, not as an error.
 func (c Client) Lint(ctx context.Context, f engine.File) (doc view.Lint, err error) {
 	ctx, call, err := c.begin(ctx, core.Present)
-	if err == nil {
-		err = call.Check(ctx, engine.OpProcedureLint, "", "")
-	}
 	if err != nil {
+		return doc, err
+	}
+	if err := call.Check(ctx, engine.OpProcedureLint, "", ""); err != nil {
 		return doc, err
 	}
 	found, err := call.Node.Machines.Check(ctx, f, call.Config.Procedures)

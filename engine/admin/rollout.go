@@ -51,10 +51,13 @@ func (r *rollout) findSubject(ctx context.Context) (err error) {
 	if errors.Is(err, errs.ErrNotFound) && !r.Cancel && !r.Withdraw {
 		err = r.publishShipped(ctx, err)
 	}
-	if err == nil && !r.Cancel && !r.Withdraw {
+	if err != nil {
+		return err
+	}
+	if !r.Cancel && !r.Withdraw {
 		r.Version = r.subject.Version
 	}
-	return err
+	return nil
 }
 
 // publishShipped publishes the version from Config.Procedures, as loading a district file would. This happens before
@@ -74,11 +77,13 @@ func (r *rollout) publishShipped(ctx context.Context, missing error) error {
 			Hint: i18n.T("hãy áp dụng phiên bản mới của các hồ sơ thành phần trước", "adopt the new versions of its parts first"),
 		}
 	}
-	if err == nil && !r.DryRun {
-		err = publish(ctx)
-	}
 	if err != nil {
 		return tenant.WrapFileError(err)
+	}
+	if !r.DryRun {
+		if err := publish(ctx); err != nil {
+			return tenant.WrapFileError(err)
+		}
 	}
 	if r.subject = compiled[0]; r.subject.Name != r.Procedure || r.subject.Version != version {
 		return missing

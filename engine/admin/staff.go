@@ -92,10 +92,10 @@ func (c Client) ForgetOfficer(ctx context.Context, officer string) error {
 		return err
 	}
 	district, err := call.OneDistrict(ctx) // an id identifies a person only within a district
-	if err == nil {
-		err = call.Check(ctx, engine.OpDistrictErase, district, officer)
-	}
 	if err != nil {
+		return err
+	}
+	if err := call.Check(ctx, engine.OpDistrictErase, district, officer); err != nil {
 		return err
 	}
 	by, err := call.AuthorIn(ctx, district)

@@ -348,7 +348,8 @@ func (r *rollout) dateIn(t *target) (calendar.Date, error) {
 	if t.To != 0 {
 		legal = t.machine.Legal.From
 	}
-	on, today := cmp.Or(r.On, legal), t.state.LatestCalendar().DateOf(r.now)
+	on := cmp.Or(r.On, legal)
+	today := t.state.LatestCalendar().DateOf(r.now)
 	switch {
 	case r.On != 0 && r.On < today:
 		return 0, &errs.Error{
@@ -405,7 +406,8 @@ func (x *act) writeLineage(ctx context.Context, l *lineage) (err error) {
 	var now []*tenant.Adoption
 	var planned, replaced, rewritten []tenant.Plan
 	for _, t := range l.parts {
-		replaced, rewritten = append(replaced, t.replaced...), append(rewritten, t.rewritten...)
+		replaced = append(replaced, t.replaced...)
+		rewritten = append(rewritten, t.rewritten...)
 		switch t.status {
 		case view.RolloutScheduled:
 			planned = append(planned, tenant.Plan{

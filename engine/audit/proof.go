@@ -212,7 +212,9 @@ func addInclusions(doc *view.CaseProof, trees *node.Trees, entries []casefile.En
 			case r.Kind == register.CalendarKind && r.Key == e.Calendar:
 				isNeeded, e.Calendar = true, ""
 			case r.Kind == string(organisation.UnitFact) && r.Key == e.Holder.Unit:
-				list, isNeeded, e.Holder.Unit = &doc.Units, true, ""
+				list = &doc.Units
+				isNeeded = true
+				e.Holder.Unit = ""
 			}
 		}
 		if !isNeeded {

@@ -93,7 +93,8 @@ func (s *storeSource) Journal(row *store.Row) iter.Seq2[store.Record, error] {
 
 // Read reads the journals last, so that they show every move that may have changed the rest.
 func (s *storeSource) Read(rows []store.Row) ([]replay.StoredCase, error) {
-	district, ids := rows[0].District, make([]uuid.UUID, len(rows))
+	district := rows[0].District
+	ids := make([]uuid.UUID, len(rows))
 	for i := range rows {
 		ids[i] = rows[i].Case
 	}
@@ -105,7 +106,8 @@ func (s *storeSource) Read(rows []store.Row) ([]replay.StoredCase, error) {
 	if err != nil {
 		return nil, err
 	}
-	end, all := s.end(district).Log, make([]replay.StoredCase, len(rows))
+	end := s.end(district).Log
+	all := make([]replay.StoredCase, len(rows))
 	for i, journal := range journals {
 		all[i] = replay.StoredCase{Row: rows[i], Journal: journal, Dependents: dependents[i]}
 		if n := slices.IndexFunc(journal, func(r store.Record) bool { return r.Position > end }); n >= 0 {

@@ -51,10 +51,10 @@ func Restore(ctx context.Context, e *engine.Engine, backup store.Store, opts Opt
 		return result, nil, tenant.Wrap(err)
 	}
 	logs, err := logsToCopy(ctx, from, opts.District)
-	if err == nil {
-		err = checkClockKind(ctx, host, from, logs)
-	}
 	if err != nil {
+		return result, nil, err
+	}
+	if err := checkClockKind(ctx, host, from, logs); err != nil {
 		return result, nil, err
 	}
 	result, begun, err := host.Node.Restore(ctx, from.Node, logs, opts)
@@ -142,14 +142,15 @@ func explainOccupied(ctx context.Context, host *core.Host, backup store.Store, o
 	if isNewer {
 		return copyError(occupied)
 	}
-	vi, en := "cơ sở dữ liệu đã có địa phương «"+name+"» nên không ghi gì: ", "the database already contains data of «"+name+"», and was not changed: "
+	vi := "cơ sở dữ liệu đã có địa phương «" + name + "» nên không ghi gì: "
+	en := "the database already contains data of «" + name + "», and was not changed: "
 	refusal := errs.New(errs.ErrInvalid, vi+"hai bản đã rẽ nhánh, mỗi bản có phần mà bản kia không có, và không gộp lại được",
 		en+"the two copies have diverged; each has a history that the other lacks, and they cannot be joined")
 	if isStale {
 		refusal = errs.New(errs.ErrInvalid, vi+"tệp đã cũ hơn dữ liệu ở đây", en+"the file is older than what is here")
 	}
-	reopenVI, reopenEN := "khôi phục tệp mà cơ sở dữ liệu này đã ghi khi địa phương chuyển đi; việc đã làm ở nơi kia phải nhập lại",
-		"restore the file that this database wrote when the district left; what was done in the other database must be entered again"
+	reopenVI := "khôi phục tệp mà cơ sở dữ liệu này đã ghi khi địa phương chuyển đi; việc đã làm ở nơi kia phải nhập lại"
+	reopenEN := "restore the file that this database wrote when the district left; what was done in the other database must be entered again"
 	switch {
 	case isStale && state.HasLeft():
 		return refusal.WithHint("dùng tệp được ghi khi địa phương rời nơi nó đang làm việc; nếu không có thì "+reopenVI,

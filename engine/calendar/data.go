@@ -242,7 +242,8 @@ func ParseWeekdays(s string) (Weekdays, bool) {
 		if !isRange {
 			b = a
 		}
-		from, to := slices.Index(weekdayNames, a), slices.Index(weekdayNames, b)
+		from := slices.Index(weekdayNames, a)
+		to := slices.Index(weekdayNames, b)
 		if from < 0 || to < from || isRange && from == to {
 			return 0, false
 		}

@@ -18,7 +18,9 @@ const maxDays = 366 * 1000
 // buildIndex computes the calendar's lookup tables from its data.
 func (c *Calendar) buildIndex() error {
 	n := int(c.last - c.first + 1)
-	c.dayHours, c.rank, c.minutes = make([]uint8, n), make([]int32, n+1), make([]int32, n+1)
+	c.dayHours = make([]uint8, n)
+	c.rank = make([]int32, n+1)
+	c.minutes = make([]int32, n+1)
 	c.hours = [][]Span{nil}
 	closures, worked := c.data.Closures, c.data.Worked
 	for i := range n {

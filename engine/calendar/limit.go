@@ -173,7 +173,9 @@ func (l Limit) String() string {
 
 // Text formats the limit for people, in hours or years if the number is whole.
 func (l Limit) Text() i18n.Text {
-	n, vi, en := l.N, "", ""
+	n := l.N
+	vi := ""
+	en := ""
 	switch l.Unit {
 	case SameDay:
 		vi, en = "trong ngày", "same day"
@@ -182,29 +184,37 @@ func (l Limit) Text() i18n.Text {
 	case WorkingMinute:
 		vi, en = "phút làm việc", "working minute"
 		if n%60 == 0 {
-			n, vi, en = n/60, "giờ làm việc", "working hour"
+			n = n / 60
+			vi = "giờ làm việc"
+			en = "working hour"
 		}
 	case Day:
 		vi, en = "ngày", "day"
 	case Month:
 		vi, en = "tháng", "month"
 		if n%12 == 0 {
-			n, vi, en = n/12, "năm", "year"
+			n = n / 12
+			vi = "năm"
+			en = "year"
 		}
 	case Minute:
 		vi, en = "phút", "minute"
 		if n%60 == 0 {
-			n, vi, en = n/60, "giờ", "hour"
+			n = n / 60
+			vi = "giờ"
+			en = "hour"
 		}
 	}
 	if l.Unit != SameDay {
 		if n != 1 {
 			en += "s"
 		}
-		vi, en = fmt.Sprintf("%d %s", n, vi), fmt.Sprintf("%d %s", n, en)
+		vi = fmt.Sprintf("%d %s", n, vi)
+		en = fmt.Sprintf("%d %s", n, en)
 	}
 	if l.CutOff != 0 {
-		vi, en = vi+", giờ chốt "+l.cutOffText(), en+", cut-off "+l.cutOffText()
+		vi = vi + ", giờ chốt " + l.cutOffText()
+		en = en + ", cut-off " + l.cutOffText()
 	}
 	return i18n.Text{VI: vi, EN: en}
 }

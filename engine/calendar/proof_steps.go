@@ -95,7 +95,9 @@ func (w *walk) addDates(base, last int64) {
 			continue
 		}
 		prev := &w.steps[n-1]
-		prev.To, prev.Days, prev.SoFar = s.To, prev.Days+s.Days, s.SoFar
+		prev.To = s.To
+		prev.Days = prev.Days + s.Days
+		prev.SoFar = s.SoFar
 		if s.Kind == StepCounted && w.l.Unit.Kind() == OpenDays {
 			prev.Hours = nil
 		}
@@ -125,7 +127,9 @@ func (w *walk) dateStep(d, need int64) Step {
 		s.Kind = StepPaused
 		if !w.isPaused((d + 1) * day) {
 			w.soFar++
-			s.Kind, s.Days, s.SoFar = StepCounted, 1, w.soFar
+			s.Kind = StepCounted
+			s.Days = 1
+			s.SoFar = w.soFar
 		}
 		return s
 	}
@@ -137,7 +141,9 @@ func (w *walk) dateStep(d, need int64) Step {
 		s.Kind = StepPaused
 	default:
 		w.soFar++
-		s.Kind, s.Days, s.SoFar = StepCounted, 1, w.soFar
+		s.Kind = StepCounted
+		s.Days = 1
+		s.SoFar = w.soFar
 		for _, h := range hours {
 			s.Hours = append(s.Hours, h.String())
 		}
@@ -149,7 +155,9 @@ func (w *walk) dateStep(d, need int64) Step {
 // explainHours notes why an open date does not have the usual hours of its weekday.
 func (w *walk) explainHours(s *Step) {
 	if x, ok := w.c.closureOn(s.From); ok {
-		s.Title, s.Basis, s.closedHours = x.Title, x.Basis, x.Hours
+		s.Title = x.Title
+		s.Basis = x.Basis
+		s.closedHours = x.Hours
 	} else if x, ok := w.c.workedOn(s.From); ok {
 		s.Title, s.Basis = x.Title, x.Basis
 	}
@@ -159,7 +167,9 @@ func (w *walk) explainHours(s *Step) {
 func (w *walk) explainClosed(s *Step) {
 	s.Kind = StepRest
 	if x, ok := w.c.closureOn(s.From); ok {
-		s.Kind, s.Title, s.Basis = StepClosed, x.Title, x.Basis
+		s.Kind = StepClosed
+		s.Title = x.Title
+		s.Basis = x.Basis
 	}
 }
 
@@ -195,7 +205,8 @@ func (w *walk) addDurations(start int64) {
 		s := Step{From: Date(d), To: Date(d), Kind: StepCounted}
 		hours := w.c.hoursOf(d)
 		for _, h := range hours {
-			from, to := d*day+int64(h.From)*minute, d*day+int64(h.To)*minute
+			from := d*day + int64(h.From)*minute
+			to := d*day + int64(h.To)*minute
 			w.addUnpaused(&s, max(from, start), min(to, end))
 		}
 		switch {
@@ -211,7 +222,9 @@ func (w *walk) addDurations(start int64) {
 		}
 		if n := len(w.steps); n > 0 && w.canMerge(w.steps[n-1], s, long) {
 			prev := &w.steps[n-1]
-			prev.To, prev.Microseconds, prev.Hours = s.To, prev.Microseconds+s.Microseconds, nil
+			prev.To = s.To
+			prev.Microseconds = prev.Microseconds + s.Microseconds
+			prev.Hours = nil
 			continue
 		}
 		w.steps = append(w.steps, s)

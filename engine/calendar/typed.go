@@ -85,11 +85,17 @@ func (z Zone) ParseDate(s string) (Date, bool) {
 	s = strings.TrimSpace(i18n.Plain(s))
 	var year, month, day string
 	if p := yearFirst.FindStringSubmatch(s); p != nil {
-		year, month, day = p[1], p[2], p[3]
+		year = p[1]
+		month = p[2]
+		day = p[3]
 	} else if p := yearLast.FindStringSubmatch(s); p != nil && z.dates == DayFirst {
-		day, month, year = p[1], p[2], p[3]
+		day = p[1]
+		month = p[2]
+		year = p[3]
 	} else if p != nil && z.dates == MonthFirst {
-		month, day, year = p[1], p[2], p[3]
+		month = p[1]
+		day = p[2]
+		year = p[3]
 	}
 	if n, ok := parseDigits(year); ok && len(year) == 2 {
 		year = strconv.Itoa(FullYear(n))
@@ -118,9 +124,13 @@ func standardInstant(s string, z Zone) string {
 	s = strings.TrimSpace(i18n.Plain(s))
 	var date, hour, rest string
 	if p := dateTime.FindStringSubmatch(s); p != nil {
-		date, hour, rest = p[1], p[2], p[3]+p[4]
+		date = p[1]
+		hour = p[2]
+		rest = p[3] + p[4]
 	} else if p := timeDate.FindStringSubmatch(s); p != nil {
-		date, hour, rest = p[4], p[1], p[2]+p[3]
+		date = p[4]
+		hour = p[1]
+		rest = p[2] + p[3]
 	}
 	if d, ok := z.ParseDate(date); ok {
 		s = fmt.Sprintf("%sT%02s:%s", d, hour, cmp.Or(rest, "00"))

@@ -166,7 +166,8 @@ func checkChanges(d *Data) error {
 func (c *Calendar) checkChangesAreOutsideHours() error {
 	for _, ch := range c.data.Changes {
 		s := c.zone.lastShift(ch.At.UnixMicro())
-		from, to := s.at+min(s.before, s.after), s.at+max(s.before, s.after)
+		from := s.at + min(s.before, s.after)
+		to := s.at + max(s.before, s.after)
 		for d := dayOf(from - 1); d <= dayOf(to); d++ {
 			for _, h := range c.hoursOf(d) {
 				if d*day+int64(h.From)*minute <= to && from <= d*day+int64(h.To)*minute {

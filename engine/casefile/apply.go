@@ -190,7 +190,9 @@ func (c *Case) applyOpening(e *Entry) {
 	c.Key, c.Applicant, c.Parent, c.Follows, c.Predecessor = o.Key, o.Applicant, o.Parent, o.Follows, o.Predecessor
 	c.Tightened = append(c.Tightened[:0], o.Tightened...)
 	c.fold.excluded = slices.AppendSeq(c.fold.excluded[:0], strings.FieldsSeq(o.Predecessor.Excluded))
-	c.Opened, c.Arrived, c.Calendar = e.At, e.At, e.Calendar
+	c.Opened = e.At
+	c.Arrived = e.At
+	c.Calendar = e.Calendar
 	c.reserve()
 }
 
@@ -211,7 +213,9 @@ func (c *Case) applyData(e *Entry) {
 
 // applyWait begins or continues the entry's wait, with the papers that it requests.
 func (c *Case) applyWait(e *Entry) {
-	c.Wait, c.Supplied, c.Lacks = e.Wait, false, c.Lacks[:0]
+	c.Wait = e.Wait
+	c.Supplied = false
+	c.Lacks = c.Lacks[:0]
 	c.fold.awaitsDocuments = e.Wait == procedure.WaitsForApplicant && len(e.Lacks) > 0
 	if c.fold.awaitsDocuments {
 		c.Lacks = append(c.Lacks, e.Lacks...)
@@ -221,7 +225,9 @@ func (c *Case) applyWait(e *Entry) {
 // applyFamilyEvent records news from a child or from the parent.
 func (c *Case) applyFamilyEvent(e *Entry) {
 	if e.Child.ID == c.Parent.Case && e.Kind != ChildEnded {
-		c.Notified, c.fold.parentMove, c.fold.parentHeard = e.Event != EventParentReopened, e.Child.Event, e.Child.Seq
+		c.Notified = e.Event != EventParentReopened
+		c.fold.parentMove = e.Child.Event
+		c.fold.parentHeard = e.Child.Seq
 		return
 	}
 	ch := c.Child(e.Child.ID)
@@ -242,7 +248,9 @@ func (c *Case) enterState(e *Entry) {
 	c.StateCounts = increment(c.StateCounts, e.To)
 	c.Visits++
 	f.visitSeq = e.Seq
-	f.usedMoves, f.refusedPairs, f.parentMove = f.usedMoves[:0], f.refusedPairs[:0], ""
+	f.usedMoves = f.usedMoves[:0]
+	f.refusedPairs = f.refusedPairs[:0]
+	f.parentMove = ""
 	f.pruneDeadlines(c)
 	for i := range e.ChildRequests {
 		req := &e.ChildRequests[i]

@@ -209,9 +209,16 @@ func (c *Case) Clone() *Case {
 // copyFrom makes c a deep copy of o, reusing the slices of c.
 func (c *Case) copyFrom(o *Case) {
 	// Only the slices are saved, because copying all of c once more would slow every decision.
-	tightened, data, documents, lacks := c.Tightened, c.Data, c.Documents, c.Lacks
-	states, events, children := c.StateCounts, c.EventCounts, c.Children
-	pauses, clocks, fold := c.Visit.Pauses, c.Clocks, c.fold
+	tightened := c.Tightened
+	data := c.Data
+	documents := c.Documents
+	lacks := c.Lacks
+	states := c.StateCounts
+	events := c.EventCounts
+	children := c.Children
+	pauses := c.Visit.Pauses
+	clocks := c.Clocks
+	fold := c.fold
 	prompts, former := c.Prompts, c.Former
 	*c = *o
 	c.Former = append(former[:0], o.Former...)

@@ -44,8 +44,11 @@ func PassOn(m *procedure.Machine, c *Case, e *Entry) (list []PassedCorrection) {
 
 // takePassed records what a relative's correction changes in the case, unless it has arrived before.
 func (d *decider) takePassed(now time.Time) error {
-	p, actor, last := d.cmd.Passed, Parent, d.c.fold.parentCorrected
-	data, attachments := slices.Clone(p.Data), slices.Clone(p.Documents)
+	p := d.cmd.Passed
+	actor := Parent
+	last := d.c.fold.parentCorrected
+	data := slices.Clone(p.Data)
+	attachments := slices.Clone(p.Documents)
 	if ch := d.c.Child(p.From); ch != nil {
 		actor, last, data, attachments = Engine, ch.corrected, appendRenamed(nil, p.Data, returnedFields(d.m, ch)), nil
 	} else if p.From == "" || p.From != d.c.Parent.Case {
@@ -62,7 +65,9 @@ func (d *decider) takePassed(now time.Time) error {
 		return nil
 	}
 	e := d.draft(now, Corrected)
-	e.Event, e.Actor, e.Child = EventCorrect, actor, FamilyEvent{ID: p.From, Seq: p.Seq}
+	e.Event = EventCorrect
+	e.Actor = actor
+	e.Child = FamilyEvent{ID: p.From, Seq: p.Seq}
 	e.Correction = &Correction{Event: EventCorrect, By: actor}
 	e.Data, e.Documents = append(e.Data, data...), append(e.Documents, attachments...)
 	return d.emit(e)

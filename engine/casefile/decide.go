@@ -103,7 +103,12 @@ func decide(edition int, m *procedure.Machine, cal *calendar.Calendar, calendars
 	if !matchesProcedure(m, c) {
 		return fmt.Errorf("casefile: case %q does not fit procedure %q", c.ID, m.Name)
 	}
-	d.m, d.cal, d.calendars, d.org, d.cmd, d.waive = m, cal, calendars, org, cmd, waive
+	d.m = m
+	d.cal = cal
+	d.calendars = calendars
+	d.org = org
+	d.cmd = cmd
+	d.waive = waive
 	d.editionsBehind = RulesEdition - edition
 	return d.run(calendar.Later(calendar.Truncate(now), c.At))
 }
@@ -159,14 +164,21 @@ func (buf *Decision) begin(c *Case) *decider {
 	d := &buf.decider
 	buf.Entries, buf.Wake = buf.Entries[:0], time.Time{}
 	buf.after.copyFrom(c)
-	d.out, d.c, d.openingLimits = buf, &buf.after, nil
+	d.out = buf
+	d.c = &buf.after
+	d.openingLimits = nil
 	return d
 }
 
 // fork returns a decider that works on a copy of the case, in order to try something.
 func (d *decider) fork() *decider {
 	t := new(Decision).begin(d.c)
-	t.m, t.cal, t.calendars, t.org, t.cmd, t.editionsBehind = d.m, d.cal, d.calendars, d.org, d.cmd, d.editionsBehind
+	t.m = d.m
+	t.cal = d.cal
+	t.calendars = d.calendars
+	t.org = d.org
+	t.cmd = d.cmd
+	t.editionsBehind = d.editionsBehind
 	t.view = d.view
 	return t
 }
@@ -207,7 +219,9 @@ func (d *decider) setView(at time.Time) { d.view = d.org.At(at) }
 func (d *decider) draft(at time.Time, kind Kind) *Entry {
 	d.setView(at)
 	e := d.out.appendEntry()
-	e.Seq, e.At, e.Kind = d.c.Seq+1, at, kind
+	e.Seq = d.c.Seq + 1
+	e.At = at
+	e.Kind = kind
 	e.Rules, e.Register, e.Calendar = d.edition(), d.view.Position(), d.cal.Version()
 	e.Holder = d.c.Holder
 	return e

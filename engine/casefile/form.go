@@ -121,7 +121,11 @@ type formBuilder struct {
 // last word.
 func (f *formBuilder) fill(o *Option, cmd *Command) error {
 	d := f.buf.begin(f.c)
-	d.m, d.calendars, d.org, d.waive, d.plan = f.m, f.calendars, f.org, WaiveNeeds, plan{}
+	d.m = f.m
+	d.calendars = f.calendars
+	d.org = f.org
+	d.waive = WaiveNeeds
+	d.plan = plan{}
 	if d.cal = calendarOf(f.calendars, f.c, f.now); d.cal == nil {
 		return ErrCalendar
 	}
@@ -369,7 +373,9 @@ func (d *decider) needField(mv *procedure.Move, n procedure.Need, now time.Time)
 		f.Kind, f.Title = DocumentField, d.titleOf(n.Name)
 		return f
 	}
-	f.Kind, f.Title, f.Type = ValueField, def.Title, def.Type
+	f.Kind = ValueField
+	f.Title = def.Title
+	f.Type = def.Type
 	for _, v := range def.Values {
 		f.Choices = append(f.Choices, Choice{v, def.Titles[v]})
 	}

@@ -178,7 +178,8 @@ func (d *decider) newHandover(to string, sendsBack bool) Handover {
 	h := Handover{From: from, To: to}
 	p := pairOf(from, to)
 	if l := f.lastHandoverOf(d.view, p); sendsBack && l != nil && d.view.CurrentUnit(l.from) == to {
-		h.ReturnNumber, h.Reverses = f.countReturns(d.view, p)+1, l.seq
+		h.ReturnNumber = f.countReturns(d.view, p) + 1
+		h.Reverses = l.seq
 	}
 	return h
 }

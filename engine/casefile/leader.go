@@ -66,7 +66,8 @@ func (c *Case) applySupervision(e *Entry) {
 	case Reminded, Asked:
 		prompt(e.Kind, e.Officer)
 	case Excluded:
-		f.excluded, c.Holder.Officer = append(f.excluded, e.Officer), e.Holder.Officer
+		f.excluded = append(f.excluded, e.Officer)
+		c.Holder.Officer = e.Holder.Officer
 		c.Prompts = slices.DeleteFunc(c.Prompts, func(p Prompt) bool { return p.Officer == e.Officer })
 	case Answered, Explained:
 		people := []string{author, e.Actor}
@@ -151,7 +152,8 @@ func (d *decider) checkRemindable() error {
 func (d *decider) authoriseSupervision(now time.Time) (string, error) {
 	test, otherwise := d.isLeader, textLeaderOnly
 	if d.cmd.Event == EventExplain {
-		test, otherwise = func(person string) bool { return d.c.IsAsked(person) && d.view.IsServing(person) }, textNotAsked
+		test = func(person string) bool { return d.c.IsAsked(person) && d.view.IsServing(person) }
+		otherwise = textNotAsked
 	}
 	switch event := d.cmd.Event; {
 	case event != EventAdmit && event != EventExclude:
@@ -290,19 +292,28 @@ func (d *decider) addSupervisionFields(o *Option) {
 	f := Field{Need: Required}
 	switch o.Event {
 	case EventAsk:
-		f.Name, f.Title, f.Kind, f.Filled = officerName, labelAsked, OfficerField, d.cmd.Officer != ""
+		f.Name = officerName
+		f.Title = labelAsked
+		f.Kind = OfficerField
+		f.Filled = d.cmd.Officer != ""
 		for _, officer := range d.askable(o.For) {
 			if f.Choices = append(f.Choices, Choice{Value: officer}); officer == d.defaultAsked() {
 				f.Need = Optional
 			}
 		}
 	case EventAdmit:
-		f.Name, f.Title, f.Kind, f.Filled = officerName, labelAdmitted, OfficerField, d.cmd.Officer != ""
+		f.Name = officerName
+		f.Title = labelAdmitted
+		f.Kind = OfficerField
+		f.Filled = d.cmd.Officer != ""
 		for _, officer := range d.admissible() {
 			f.Choices = append(f.Choices, Choice{Value: officer})
 		}
 	case EventExclude:
-		f.Name, f.Title, f.Kind, f.Filled = officerName, labelExcluded, OfficerField, d.cmd.Officer != ""
+		f.Name = officerName
+		f.Title = labelExcluded
+		f.Kind = OfficerField
+		f.Filled = d.cmd.Officer != ""
 		for _, officer := range d.excludable() {
 			f.Choices = append(f.Choices, Choice{Value: officer})
 		}

@@ -121,10 +121,10 @@ func (d *decider) migrateTimers(e *Entry, from *procedure.Machine, by string) er
 	was := decider{m: from, c: d.c}
 	for _, t := range append([]Timer{d.c.Visit}, d.c.Clocks...) {
 		change, err := d.migrateLimit(&t, &was)
-		if err == nil {
-			err = d.migrateTarget(e, &t, &change)
-		}
 		if err != nil {
+			return err
+		}
+		if err := d.migrateTarget(e, &t, &change); err != nil {
 			return err
 		}
 		e.TimerChanges = append(e.TimerChanges, change)

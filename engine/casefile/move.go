@@ -125,7 +125,9 @@ func (d *decider) checkExpect() error {
 
 // stampCommand copies the command's event, actor and identity into the draft.
 func (d *decider) stampCommand(e *Entry, whom string) {
-	e.Event, e.Actor, e.For = d.cmd.Event, d.cmd.Actor, whom
+	e.Event = d.cmd.Event
+	e.Actor = d.cmd.Actor
+	e.For = whom
 	e.Command, e.Digest, e.Channel, e.Service = d.cmd.ID, d.cmd.Digest, d.cmd.Channel, d.cmd.Service
 }
 
@@ -165,7 +167,8 @@ func (d *decider) decideMove(e *Entry, mv *procedure.Move) error {
 	if err := d.checkBranchNeeds(); err != nil {
 		return err
 	}
-	d.plan.units, d.plan.isAutomatic = d.cmd.Units, d.cmd.Actor == Parent
+	d.plan.units = d.cmd.Units
+	d.plan.isAutomatic = d.cmd.Actor == Parent
 	if d.plan.to == nil && (d.cmd.Unit != "" || len(d.cmd.Units) > 0) {
 		return d.refuse(CodeNameTheUnit, textNoUnit)
 	}

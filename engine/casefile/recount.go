@@ -309,7 +309,9 @@ func (r *recounter) judge(run *recordedRun, end time.Time) (time.Time, error) {
 			return time.Time{}, err
 		}
 	}
-	t, limit, isWait := &run.timer, run.recorded, run.isWait
+	t := &run.timer
+	limit := run.recorded
+	isWait := run.isWait
 	if r.m != nil {
 		state := r.m.State(run.State)
 		limit, isWait = run.tried, state != nil && !state.Works()

@@ -296,7 +296,10 @@ func (c *Case) applyReopening(e *Entry) {
 	before.fold.excluded, before.fold.grants, before.fold.namesReaders = slices.Clone(c.fold.excluded), slices.Clone(c.fold.grants), c.fold.namesReaders
 	c.copyFrom(before)
 	c.applyData(e)
-	c.Holder, c.Pending, c.Seq, c.At = e.Holder, nil, e.Seq, e.At
+	c.Holder = e.Holder
+	c.Pending = nil
+	c.Seq = e.Seq
+	c.At = e.At
 	// What fell due in the gap takes effect at its own instant, but nothing precedes a stated supply.
 	// Nor does anybody get the case from a time at which they could not have had it.
 	c.fold.minExpect, c.fold.notBefore = e.Seq, calendar.Later(c.fold.notBefore, e.Gap.From)

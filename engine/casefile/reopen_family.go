@@ -58,7 +58,9 @@ func (c *Case) forgetEnding(ch *Child) {
 		}
 	}
 	ch.EndedSeq, ch.EndState, ch.Outcome, ch.EndedAt = 0, "", "", time.Time{}
-	ch.replaced, ch.isRecalled, ch.wasReopened = nil, false, true
+	ch.replaced = nil
+	ch.isRecalled = false
+	ch.wasReopened = true
 	c.fold.usedMoves = slices.DeleteFunc(c.fold.usedMoves, func(m usedMove) bool { return m.child == ch.ID })
 }
 
@@ -250,7 +252,9 @@ func (d *decider) parentReopened(now time.Time) error {
 	if !c.Ended() {
 		return d.emit(e)
 	}
-	e.Kind, e.Actor, e.Correction = Reopened, Parent, &Correction{Event: EventReopen, By: Parent}
+	e.Kind = Reopened
+	e.Actor = Parent
+	e.Correction = &Correction{Event: EventReopen, By: Parent}
 	if e.Gap = d.gapSinceEnding(before, now); !before.Suspended() {
 		e.Gap.Wait = WaitParent
 	}

@@ -70,11 +70,17 @@ func (d *decider) recordDeadline(a *alarm) error {
 	e.Deadline = DeadlineEvent{Timer: a.timer.Name, Run: a.timer.Run, Due: a.timer.Due, Class: Overdue}
 	switch {
 	case a.rank == rankTarget:
-		e.Kind, e.Deadline.Due, e.Deadline.Class = TargetMissed, a.timer.Target, ""
+		e.Kind = TargetMissed
+		e.Deadline.Due = a.timer.Target
+		e.Deadline.Class = ""
 	case a.rank == rankWarning && a.isReminder:
-		e.Kind, e.Deadline.Class, e.Deadline.WarningIndex = Warned, Reminder, a.warningIndex
+		e.Kind = Warned
+		e.Deadline.Class = Reminder
+		e.Deadline.WarningIndex = a.warningIndex
 	case a.rank == rankWarning:
-		e.Kind, e.Deadline.Class, e.Deadline.WarningIndex = Warned, AdvanceWarning, a.warningIndex
+		e.Kind = Warned
+		e.Deadline.Class = AdvanceWarning
+		e.Deadline.WarningIndex = a.warningIndex
 	case a.timer.Name == procedure.VisitClock && d.c.Wait != "":
 		e.Deadline.Class = WaitOver
 	}
@@ -92,7 +98,10 @@ func (d *decider) takeAutomatic(a *alarm) error {
 		return d.skipMove(a, Vacant)
 	}
 	d.plan.isAutomatic = true
-	if err == nil && d.plan.to != nil {
+	if err != nil {
+		return d.skipIfRefused(a, err)
+	}
+	if d.plan.to != nil {
 		if err = d.assignHolder(""); err == nil {
 			err = d.liftAfter(a.at)
 		}
@@ -178,7 +187,9 @@ func (d *decider) describeTrigger(e *Entry, a *alarm) {
 		e.Child.ID = a.child.ID
 	}
 	if t := d.triggerTimer(a.move); t != nil {
-		e.Deadline.Timer, e.Deadline.Run, e.Deadline.Due = t.Name, t.Run, t.Due
+		e.Deadline.Timer = t.Name
+		e.Deadline.Run = t.Run
+		e.Deadline.Due = t.Due
 	}
 }
 

@@ -45,7 +45,9 @@ func StatusOf(m *procedure.Machine, c *Case) Status {
 	if c.Ended() {
 		return s
 	}
-	s.Duty, s.Holder, s.Wait = state.Duty, c.Holder, string(c.Wait)
+	s.Duty = state.Duty
+	s.Holder = c.Holder
+	s.Wait = string(c.Wait)
 	if c.Supplied {
 		s.Duty = m.SupplementMove(state).Title
 	}

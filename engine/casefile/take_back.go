@@ -82,7 +82,9 @@ func (e *Entry) isBinding() bool {
 // takeBack restores the case from the snapshot before its last move.
 func (c *Case) takeBack(e *Entry) {
 	c.copyFrom(c.fold.lastMove.before.Clone()) // cloned, because the snapshot is part of c
-	c.Holder, c.Seq, c.At = e.Holder, e.Seq, e.At
+	c.Holder = e.Holder
+	c.Seq = e.Seq
+	c.At = e.At
 	c.recordActivity(e)
 }
 
@@ -154,7 +156,9 @@ func lostARole(then, now *organisation.View, person string) bool {
 // takeBack completes and emits the draft that takes the last move back.
 func (d *decider) takeBack(e *Entry) error {
 	before := d.c.fold.lastMove.before
-	e.Kind, e.TakesBack, e.Wait = TakenBack, d.c.fold.lastMove.seq, before.Wait
+	e.Kind = TakenBack
+	e.TakesBack = d.c.fold.lastMove.seq
+	e.Wait = before.Wait
 	e.Holder = d.withUnitDetails(before.Holder)
 	if before.State != d.c.State {
 		e.To = before.State

@@ -184,7 +184,8 @@ func (t *Timer) apply(change *TimerChange, at time.Time) {
 		t.Limit, t.LimitIndex = change.Limit, change.LimitIndex
 	case TimerMigrate:
 		t.Limit, t.LimitIndex, t.FirstLimitIndex = change.Limit, change.LimitIndex, change.LimitIndex
-		t.BaseLimit, t.FirstLimit = change.BaseLimit, change.FirstLimit
+		t.BaseLimit = change.BaseLimit
+		t.FirstLimit = change.FirstLimit
 		t.FirstDue = cmp.Or(change.FirstDue, t.FirstDue)
 	case TimerRecompute:
 		if t.Run == 1 {
@@ -203,9 +204,13 @@ func (t *Timer) start(change *TimerChange, at time.Time) {
 	if cap(pauses) == 0 {
 		pauses = make([]calendar.Pause, 0, spareCapacity)
 	}
-	since, first, firstLimit := t.FirstStarted, t.FirstDue, t.FirstLimit
+	since := t.FirstStarted
+	first := t.FirstDue
+	firstLimit := t.FirstLimit
 	if change.Run == 1 || change.Timer == procedure.VisitClock {
-		since, first, firstLimit = at, change.FirstDue, procedure.Limit{}
+		since = at
+		first = change.FirstDue
+		firstLimit = procedure.Limit{}
 	}
 	*t = Timer{
 		Name: change.Timer, Active: true, Run: change.Run, Limit: change.Limit, LimitIndex: change.LimitIndex, Started: at, FirstStarted: since,
@@ -219,7 +224,10 @@ func (t *Timer) backdate(change *TimerChange, start time.Time) {
 	if t.Run == 1 {
 		t.Started = start
 	}
-	t.FirstStarted, t.FirstDue, t.Due, t.Target = start, change.FirstDue, change.Due, change.Target
+	t.FirstStarted = start
+	t.FirstDue = change.FirstDue
+	t.Due = change.Due
+	t.Target = change.Target
 }
 
 // pause opens a pause, or reopens one that ended at this instant.

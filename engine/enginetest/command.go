@@ -121,7 +121,10 @@ func (r *runner) runCommand(ctx context.Context, l line) error {
 		cmd.Event = ""
 		o.Command = cmd
 		result, err := r.client.Within(district).OpenCase(ctx, o)
-		if err == nil && r.caseByID(result.Case) == nil {
+		if err != nil {
+			return r.printReplay(result, err)
+		}
+		if r.caseByID(result.Case) == nil {
 			r.cases = append(r.cases, &namedCase{name: as, id: result.Case, district: result.District})
 		}
 		return r.printReplay(result, err)
@@ -202,7 +205,8 @@ func (r *runner) audit(ctx context.Context) error {
 		if !a.isOpened {
 			continue
 		}
-		client, c := r.client.Within(a.district), casefile.Case{ID: a.id, District: a.district}
+		client := r.client.Within(a.district)
+		c := casefile.Case{ID: a.id, District: a.district}
 		for e, err := range client.Journal(ctx, a.id, 0) {
 			if err == nil {
 				err = casefile.Apply(&c, &e)

@@ -52,10 +52,10 @@ func Run(ctx context.Context, dir string, s Config) (text []byte, err error) {
 			continue
 		}
 		l, err := parseLine(text, r.calendar.Zone())
-		if err == nil {
-			err = r.runLine(ctx, l)
-		}
 		if err != nil {
+			return nil, fmt.Errorf("%s/scenario.txt:%d: %w", dir, i+1, err)
+		}
+		if err := r.runLine(ctx, l); err != nil {
 			return nil, fmt.Errorf("%s/scenario.txt:%d: %w", dir, i+1, err)
 		}
 	}
@@ -145,10 +145,10 @@ func (r *runner) loadDistrict(ctx context.Context, name string, file []byte) err
 // load loads another district file from the scenario's folder.
 func (r *runner) load(ctx context.Context, name string) error {
 	file, err := os.ReadFile(filepath.Join(r.dir, name))
-	if err == nil {
-		err = r.loadDistrict(ctx, name, file)
+	if err != nil {
+		return err
 	}
-	return err
+	return r.loadDistrict(ctx, name, file)
 }
 
 // readDefinitions parses the procedures in a folder, sorted by file name.

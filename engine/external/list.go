@@ -133,10 +133,10 @@ func (c *call) load(ctx context.Context, system string, lists []externallist.Lis
 	}
 	if stores {
 		by, err := c.AuthorIn(ctx, name)
-		if err == nil {
-			err = c.storeLists(ctx, name, by, incoming)
-		}
 		if err != nil {
+			return doc, err
+		}
+		if err := c.storeLists(ctx, name, by, incoming); err != nil {
 			return doc, err
 		}
 	}
@@ -179,7 +179,8 @@ func (c *call) storeLists(ctx context.Context, district, by string, lists []tena
 			id.Cases, id.Digest = len(list.Cases), stored.Digest()
 			items = append(items, kv.List.Item(id.Digest, stored.Pack()))
 			if old := current[id.Key()]; old != id.Digest {
-				records, replaced = append(records, register.Evidence(register.ListKind, id.Key(), id)), append(replaced, old)
+				records = append(records, register.Evidence(register.ListKind, id.Key(), id))
+				replaced = append(replaced, old)
 			}
 		}
 		return records, kv.Write(ctx, c.Store, district, items...)

@@ -246,9 +246,17 @@ const stalledDays = 3
 
 // classify sorts every case into the categories of the daily report.
 func (m *DailyReport) classify() {
-	m.Overdue, m.DueToday, m.DueTomorrow = []Owed{}, []Owed{}, []Owed{}
-	m.New, m.Closed, m.Waiting, m.SecondSupplement, m.NextIsSecond = []string{}, []string{}, []string{}, []string{}, []string{}
-	m.Moved, m.Returned, m.Stalled = []Move{}, []Return{}, []Stalled{}
+	m.Overdue = []Owed{}
+	m.DueToday = []Owed{}
+	m.DueTomorrow = []Owed{}
+	m.New = []string{}
+	m.Closed = []string{}
+	m.Waiting = []string{}
+	m.SecondSupplement = []string{}
+	m.NextIsSecond = []string{}
+	m.Moved = []Move{}
+	m.Returned = []Return{}
+	m.Stalled = []Stalled{}
 	m.Index = Index{LateOpen: []string{}, LateEnded: []string{}, LateGone: []string{}, Second: []string{}}
 	for _, d := range m.cases {
 		late, last := false, d[len(d)-1]

@@ -164,7 +164,8 @@ func (l *List) checkDay() []Doubt {
 	var filed, active calendar.Date
 	for i := range l.Cases {
 		d := &l.Cases[i]
-		filed, active = max(filed, filedOn(d.Code)), max(active, d.earliestDue(), d.Ended.Date)
+		filed = max(filed, filedOn(d.Code))
+		active = max(active, d.earliestDue(), d.Ended.Date)
 	}
 	switch {
 	case filed > l.Day:
@@ -225,7 +226,9 @@ func SwappedDates(codes []string) Doubt {
 
 // checkRepeated doubts a list that is an earlier one under a new date.
 func (m *DailyReport) checkRepeated() {
-	rows, same, open := map[calendar.Date]int{}, map[calendar.Date]int{}, 0
+	rows := map[calendar.Date]int{}
+	same := map[calendar.Date]int{}
+	open := 0
 	today := m.latestDay()
 	for _, d := range m.cases {
 		last := d[len(d)-1]

@@ -113,7 +113,9 @@ func (d loopBroken) find(s *search) {
 		return
 	}
 	// Holds with no progress between them have the same ProgressSeq.
-	h, from, to := s.Holds[history.Units], 0, -1
+	h := s.Holds[history.Units]
+	from := 0
+	to := -1
 	for first, i := 0, 0; i < len(h); i++ {
 		if i+1 < len(h) && h[i+1].ProgressSeq == h[i].ProgressSeq {
 			continue
@@ -230,7 +232,8 @@ func (d pushUp) find(s *search) {
 // framework does not list both levels.
 func (s *search) rise(h chain, i int) int {
 	levels := s.framework.data.Levels
-	from, to := slices.Index(levels, h[i-1].UnitLevel), slices.Index(levels, h[i].UnitLevel)
+	from := slices.Index(levels, h[i-1].UnitLevel)
+	to := slices.Index(levels, h[i].UnitLevel)
 	if from < 0 || to < 0 {
 		return 0
 	}
@@ -323,7 +326,8 @@ func (d repeatedReturn) find(s *search) {
 // decides whether the last handover of a chain is such a return, and when its period
 // begins.
 func (s *search) findReturns(least int, counts func(h chain) (from time.Time, counts bool)) {
-	h, before := chain(s.Holds[history.Units]), map[string]Finding{}
+	h := chain(s.Holds[history.Units])
+	before := map[string]Finding{}
 	for end := 1; end < len(h); end++ {
 		from, ok := counts(h[:end+1])
 		if !ok {

@@ -145,7 +145,8 @@ type voidRate struct {
 
 func (d *voidRate) fresh() officeDetector {
 	c := *d
-	c.receiver, c.ended = map[*history.History]string{}, map[string]window{}
+	c.receiver = map[*history.History]string{}
+	c.ended = map[string]window{}
 	return &c
 }
 
@@ -346,7 +347,8 @@ func (d *afterCutOff) observe(s *officeScan) {
 	if s.entry.Opening == nil || !s.entry.ByOfficer() {
 		return
 	}
-	unit, minute := s.actorUnit(s.entry.Holder.Unit), cutOffOf(s.entry)
+	unit := s.actorUnit(s.entry.Holder.Unit)
+	minute := cutOffOf(s.entry)
 	if minute != 0 && !slices.ContainsFunc(d.desks[unit], func(c *cutOff) bool { return c.minute == minute }) {
 		d.desks[unit] = append(d.desks[unit], &cutOff{unit: unit, minute: minute})
 	}

@@ -156,7 +156,10 @@ func (d early) find(s *search) {
 			return
 		}
 		if saved := s.Calendar.Between(at, t.Due); f.Lost == 0 || saved < f.Lost {
-			f.From, f.To, f.Lost, f.Timer = at, t.Due, saved, t.Name
+			f.From = at
+			f.To = t.Due
+			f.Lost = saved
+			f.Timer = t.Name
 		}
 	}
 	if f.Timer == "" {

@@ -62,7 +62,8 @@ func (d pingPong) find(s *search) {
 		first := last.first
 		for i := end - 1; i >= first; i-- {
 			if before := (*known)[i]; before.count > 0 && h.isBetweenLastTwo(i) {
-				first, last.count = min(first, before.first), max(last.count, before.count)
+				first = min(first, before.first)
+				last.count = max(last.count, before.count)
 			}
 		}
 		f = Finding{Count: last.count, From: h[first].At, Parties: []Party{party(d.level, Returned, returner), party(d.level, Sent, sender)}}

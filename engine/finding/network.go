@@ -305,7 +305,9 @@ func newBrandes(edges []Edge, minCount int) *brandes {
 	b.units = slices.Compact(b.units)
 	n := len(b.units)
 	b.next, b.betweenness = make([][]int, n), make([]uint64, n)
-	b.distance, b.paths, b.dependency = make([]int, n), make([]uint64, n), make([]uint64, n)
+	b.distance = make([]int, n)
+	b.paths = make([]uint64, n)
+	b.dependency = make([]uint64, n)
 	for _, e := range edges {
 		if e.Count >= minCount {
 			from, _ := slices.BinarySearch(b.units, e.From)

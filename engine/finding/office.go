@@ -96,7 +96,9 @@ func (s *officeScan) finish(until time.Time) []OfficeFinding {
 
 // report records a finding of the running detector.
 func (s *officeScan) report(f OfficeFinding) {
-	f.Indicator, f.Framework, f.Parameters = s.indicator.ID, s.framework.version, s.indicator.Parameters
+	f.Indicator = s.indicator.ID
+	f.Framework = s.framework.version
+	f.Parameters = s.indicator.Parameters
 	s.found = append(s.found, f)
 }
 

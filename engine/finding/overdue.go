@@ -193,7 +193,8 @@ func (d latePass) checkHandover(s *search, e *history.Entry) {
 		if !k.Active || !k.Due.After(since) || len(late) == 0 {
 			continue
 		}
-		had, kept := runningTime(e.DayCalendar, since, k.Due, k.Pauses), runningTime(e.DayCalendar, since, now, k.Pauses)
+		had := runningTime(e.DayCalendar, since, k.Due, k.Pauses)
+		kept := runningTime(e.DayCalendar, since, now, k.Pauses)
 		if 100*kept < time.Duration(d.share)*had || 100*had < time.Duration(d.least)*runningTime(e.DayCalendar, k.Started, k.Due, k.Pauses) {
 			continue
 		}

@@ -122,7 +122,10 @@ func (s *search) supersede(f *Finding) {
 // add adds a finding that became true at an instant and fills in its indicator. Lost
 // defaults to the working time from From to To.
 func (s *search) add(at time.Time, f Finding) {
-	f.Indicator, f.Framework, f.Parameters, f.At = s.indicator.ID, s.framework.version, s.indicator.Parameters, at
+	f.Indicator = s.indicator.ID
+	f.Framework = s.framework.version
+	f.Parameters = s.indicator.Parameters
+	f.At = at
 	slices.Sort(f.Cites)
 	f.Cites = slices.Compact(f.Cites)
 	f.Seq = f.Cites[len(f.Cites)-1]

@@ -61,7 +61,9 @@ func (s *search) delayingUnit() string {
 // settled. Among equals, as when all work was done on a day off, it is the one that owed work for the longest
 // elapsed time, and then the first to have had the case.
 func (s *search) workingUnit() string {
-	units, worked, elapsed := []string{s.Entries[0].Holder.Unit}, map[string]time.Duration{}, map[string]time.Duration{}
+	units := []string{s.Entries[0].Holder.Unit}
+	worked := map[string]time.Duration{}
+	elapsed := map[string]time.Duration{}
 	for i := 1; i < len(s.Entries) && !s.Entries[i].EffectiveAt().After(s.Settled); i++ {
 		if e := &s.Entries[i]; isWorkOwed(e.Before) {
 			units = append(units, e.Before.Holder.Unit)

@@ -29,7 +29,9 @@ func (s *search) eachSpan(isBoundary func(*history.Entry) bool, look func(x span
 	for i := first; i < len(s.Entries); i++ {
 		if e := &s.Entries[i]; isBoundary(e) {
 			if x.from != nil {
-				x.to, x.end, x.state = e, e.At, e.Before
+				x.to = e
+				x.end = e.At
+				x.state = e.Before
 				look(x)
 			}
 			x = span{from: e}
@@ -46,7 +48,10 @@ func (s *search) eachSpan(isBoundary func(*history.Entry) bool, look func(x span
 // months is not forgotten, and once more by the entry that ends it. Only the last
 // version stands. Time in which the desk was vacant does not count.
 func (s *search) reportIfLong(x span, l calendar.Limit, allowedUntil time.Time, pauses []calendar.Pause) {
-	from, since, at, after := x.from.EffectiveAt(), time.Time{}, time.Time{}, l
+	from := x.from.EffectiveAt()
+	since := time.Time{}
+	at := time.Time{}
+	after := l
 	allowedUntil = calendar.Later(allowedUntil, x.from.At) // a finding cannot precede its proof
 	if !s.hasCome(allowedUntil, &x) || s.expiry(l, from, &x, pauses).IsZero() {
 		return
@@ -280,7 +285,8 @@ func (d parkedClock) findUnanswered(s *search) {
 				f = Finding{}
 			} else if sent != nil && e.Outcome == "" {
 				cites := append(slices.Clone(f.Cites), sent.Seq)
-				f, isNew = Finding{Count: len(cites), Cites: cites, From: sent.EffectiveAt(), To: e.EffectiveAt(), Parties: []Party{holder(Held, sent)}}, true
+				f = Finding{Count: len(cites), Cites: cites, From: sent.EffectiveAt(), To: e.EffectiveAt(), Parties: []Party{holder(Held, sent)}}
+				isNew = true
 			}
 			if sent = nil; isMove && e.Wait == procedure.WaitsForProgram {
 				sent = e

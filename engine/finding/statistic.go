@@ -195,7 +195,9 @@ func (r progressReading) Values(s *Sum) []Value {
 		Unit: UnitPercent, Part: int64(s.Filed.Timely), Whole: int64(s.Filed.Received()), Among: denominatorLabels[amongReceived],
 	}
 	points := v
-	points.Name, points.Unit, points.Part = "progress", UnitPoints, v.Part*int64(r.Points)
+	points.Name = "progress"
+	points.Unit = UnitPoints
+	points.Part = v.Part * int64(r.Points)
 	points.Title = i18n.T(fmt.Sprintf("điểm ước tính, tối đa %d", r.Points), fmt.Sprintf("estimated points, out of %d", r.Points))
 	return []Value{points, v}
 }
@@ -229,7 +231,8 @@ func (oneStopReading) Values(s *Sum) []Value {
 		steps.Late += s.Units[i].Late
 	}
 	r := s.Filed.Requests
-	cases, visits := i18n.T("hồ sơ đã giải quyết", "cases settled"), i18n.T("lượt xử lý của các đơn vị", "steps handled by units")
+	cases := i18n.T("hồ sơ đã giải quyết", "cases settled")
+	visits := i18n.T("lượt xử lý của các đơn vị", "steps handled by units")
 	values := []Value{
 		{Name: "1", Title: i18n.T("tổng thời gian giải quyết", "total processing time"),
 			Part: classPoints(x.Early, x.InTime), Whole: int64(x.Settled()), Among: cases},

@@ -170,8 +170,11 @@ func (s *Survey) historyOf(id string, e *casefile.Entry) (*history.History, erro
 		return nil, err
 	}
 	if s.open == nil {
-		s.answers, s.finished = map[string][]*casefile.Entry{}, map[string]unitKey{}
-		s.open, s.Sum.From, s.Sum.To = map[string]*history.History{}, s.From, s.To
+		s.answers = map[string][]*casefile.Entry{}
+		s.finished = map[string]unitKey{}
+		s.open = map[string]*history.History{}
+		s.Sum.From = s.From
+		s.Sum.To = s.To
 	}
 	s.open[id] = history.New(s.Register, m)
 	return s.open[id], nil
@@ -184,7 +187,9 @@ func (s *Survey) Finish() error {
 			return err
 		}
 	}
-	s.open, s.ended, s.finished = nil, nil, nil
+	s.open = nil
+	s.ended = nil
+	s.finished = nil
 	s.finishOfficeScan(s.To)
 	for i, p := range s.pending {
 		x := &s.Cases[len(s.Cases)-len(s.pending)+i]

@@ -116,7 +116,8 @@ func (x *WalkStats) add(s Visit) {
 	if s.Disjoint {
 		x.Disjoint++
 	}
-	x.LongestAlternation, x.MaxDistance = max(x.LongestAlternation, s.Alternation), max(x.MaxDistance, s.Distance)
+	x.LongestAlternation = max(x.LongestAlternation, s.Alternation)
+	x.MaxDistance = max(x.MaxDistance, s.Distance)
 }
 
 // Stats returns the statistics of the current case so far. Across several sequences,

@@ -45,10 +45,11 @@ func Framework(name string) (*finding.Framework, error) {
 		return nil, errs.New(errs.ErrNotFound, "không có bộ chỉ số «"+name+"»; có: "+have, "no indicator framework «"+name+"»; available: "+have)
 	}
 	f, err := Read(name+".yaml", b)
-	if err == nil {
-		shippedFrameworks.Store(name, f)
+	if err != nil {
+		return f, err
 	}
-	return f, err
+	shippedFrameworks.Store(name, f)
+	return f, nil
 }
 
 // vietnameseIndicators are the indicators of "standard" that check a case against a Vietnamese rule, or compute a

@@ -163,7 +163,9 @@ func (nf *notifier) alertOfPowers(ctx context.Context, before, after *register.S
 	}
 	for i, a := range alerts {
 		p, err := nf.storedPerson(ctx, after.District, a.To.Officer) // the former address: a file's names are stored after its records
-		a.To.Email, a.By, a.At = p.Email, by, after.At
+		a.To.Email = p.Email
+		a.By = by
+		a.At = after.At
 		items, itemsErr := nf.alertItems(ctx, after.District, fmt.Sprintf("%d_powers_%d", before.Position, i), a)
 		if err = cmp.Or(err, itemsErr); err == nil && len(items) > 0 {
 			err = tenant.Wrap(kv.Write(ctx, nf.Store, after.District, items...))
@@ -230,7 +232,9 @@ func (r *round) sendAlert(ctx context.Context, item store.Item, now time.Time) (
 	}
 	about := view.AccountNotification{Name: names.Officer(a.To.Officer), Login: a.Login, By: by, At: a.At, Zone: r.district.Calendar().Zone()}
 	if l := a.Leave; l != nil {
-		about.Substitute, about.From, about.To = names.Officer(l.Substitute), l.From, l.To
+		about.Substitute = names.Officer(l.Substitute)
+		about.From = l.From
+		about.To = l.To
 	}
 	for _, id := range a.Units {
 		if u := r.district.Unit(id); u != nil {

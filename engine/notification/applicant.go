@@ -57,7 +57,9 @@ func (nf *notifier) applicantOf(ctx context.Context, d *describe.Case) (a *appli
 	}
 	a.owed = a.told.differenceTo(a.status, a.Case, &a.progress)
 	if id := a.told.RejectedID; !isSameContact(a.Case, a.told.RejectedContact) || id != "" && id != a.notificationID() {
-		a.told.RejectedAt, a.told.RejectedContact, a.told.RejectedID = time.Time{}, "", ""
+		a.told.RejectedAt = time.Time{}
+		a.told.RejectedContact = ""
+		a.told.RejectedID = ""
 	}
 	return a, nil
 }
@@ -88,7 +90,8 @@ func (nf *notifier) handleApplicant(ctx context.Context, d node.Delivery) error 
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	endTurn, abandon := sync.OnceFunc(func() { <-turn.(chan struct{}) }), d.Abandon
+	endTurn := sync.OnceFunc(func() { <-turn.(chan struct{}) })
+	abandon := d.Abandon
 	defer endTurn()
 	d.Abandon = func(err error) { // the sender may never return
 		endTurn()

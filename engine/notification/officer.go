@@ -66,13 +66,16 @@ type keyedItem struct {
 // all that follow it.
 func (r *round) tellOfficers(ctx context.Context, now time.Time, tellsOfWork bool) error {
 	alerts, err := r.waitingAlerts(ctx)
-	if err == nil && tellsOfWork {
-		err = r.readNews(ctx, now)
-	}
 	if err != nil {
 		return err
 	}
-	staff, officers := r.district.Organisation().People(), slices.Sorted(maps.Keys(alerts))
+	if tellsOfWork {
+		if err := r.readNews(ctx, now); err != nil {
+			return err
+		}
+	}
+	staff := r.district.Organisation().People()
+	officers := slices.Sorted(maps.Keys(alerts))
 	if tellsOfWork {
 		officers = append(officers, slices.DeleteFunc(slices.Clone(staff), func(id string) bool { return alerts[id] != nil })...)
 	}
@@ -190,7 +193,8 @@ func (r *round) workNotification(to view.Recipient, lang i18n.Lang, now time.Tim
 		fmt.Fprintln(sum, item.Topic, item.Case.ID, item.key)
 	}
 	n := w.Notification(lang)
-	n.ID, n.To = fmt.Sprintf("%s_%x", r.districtID, sum.Sum(nil)[:12]), to
+	n.ID = fmt.Sprintf("%s_%x", r.districtID, sum.Sum(nil)[:12])
+	n.To = to
 	return n
 }
 

@@ -31,9 +31,11 @@ func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 		return nil
 	}
 	err := nf.Node.BeginSubscription(ctx, applicantSubscription, "")
-	if err == nil { // in release 0.1.0 that subscription served the officers too
-		err = nf.Node.BeginSubscription(ctx, officerSubscription, applicantSubscription)
+	if err != nil {
+		return tenant.Wrap(err)
 	}
+	// in release 0.1.0 that subscription served the officers too
+	err = nf.Node.BeginSubscription(ctx, officerSubscription, applicantSubscription)
 	if err != nil {
 		return tenant.Wrap(err)
 	}

@@ -185,10 +185,11 @@ func (t *table[T]) apply(owner, name, body string) error {
 		return nil
 	}
 	value, err := ParseBody[T](body)
-	if err == nil {
-		t.put(owner, name, value)
+	if err != nil {
+		return err
 	}
-	return err
+	t.put(owner, name, value)
+	return nil
 }
 
 func (t table[T]) search(owner, name string) (int, bool) {

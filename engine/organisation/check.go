@@ -140,7 +140,9 @@ func (c *checker) checkHeads(f *File) {
 	warned := map[string]bool{}
 	for i := range f.Units {
 		u := &f.Units[i]
-		top, above, hasHead := u, c.units[u.Parent], len(u.Officers) == 0
+		top := u
+		above := c.units[u.Parent]
+		hasHead := len(u.Officers) == 0
 		for range len(c.units) {
 			if above == nil || hasHead {
 				break
@@ -200,7 +202,8 @@ func (c *checker) checkSubstitute(path string, f *File, i int) {
 			continue
 		}
 		from, to := max(l.From, o.From), min(l.To, o.To)
-		who, other := f.DisplayName(l.Officer), f.DisplayName(l.Substitute)
+		who := f.DisplayName(l.Officer)
+		other := f.DisplayName(l.Substitute)
 		c.fault(path+".substitute", "%s thay %s nhưng cũng nghỉ từ %s đến %s; ghi người khác thay",
 			"%s substitutes for %s but is also away from %s to %s; name someone else", other, who, from, to)
 		fault := &c.faults[len(c.faults)-1]

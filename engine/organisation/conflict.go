@@ -72,7 +72,8 @@ func (f *File) parts(base *File) map[part]any {
 	}
 	posts := map[string]map[string]any{} // by officer and unit
 	for _, u := range f.Units {
-		unit, officers := i18n.Textf("đơn vị «%s»", "the unit «%s»", u.ID), map[string][]string{}
+		unit := i18n.Textf("đơn vị «%s»", "the unit «%s»", u.ID)
+		officers := map[string][]string{}
 		for _, o := range u.Officers {
 			officers[o.ID] = o.Roles
 			if posts[o.ID] == nil {
@@ -90,7 +91,8 @@ func (f *File) parts(base *File) map[part]any {
 	}
 	people := f.People()
 	for _, id := range slices.Sorted(maps.Keys(people)) {
-		officer, person := i18n.Textf("công chức «%s»", "the officer «%s»", id), people[id]
+		officer := i18n.Textf("công chức «%s»", "the officer «%s»", id)
+		person := people[id]
 		all[part{officer, "person"}], all[part{officer, "posts"}] = person, posts[id]
 		all[part{officer, wholePart}] = []any{person, posts[id]}
 	}

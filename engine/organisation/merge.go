@@ -23,7 +23,9 @@ func MergeYielding(base, edited, current *File) (*File, error) {
 }
 
 func mergeFiles(yields bool, b, e, c *File) (*File, error) {
-	before, planned, now := b.People(), e.People(), c.People()
+	before := b.People()
+	planned := e.People()
+	now := c.People()
 	ignoreSpelling(b, e)
 	f := &File{
 		District: c.District, Title: pick(yields, b.Title, e.Title, c.Title), Code: pick(yields, b.Code, e.Code, c.Code),

@@ -28,7 +28,8 @@ func UnitsTitled(units []Unit, title string) (ids []string) {
 		return len(b) > 1 && (slices.EqualFunc(a, b, isAlike) || a[0] == "phong" && slices.EqualFunc(a[1:], b, isAlike))
 	}
 	var partly []string
-	words, first := wordsOfTitle(title), wordsOfTitle(firstField(title))
+	words := wordsOfTitle(title)
+	first := wordsOfTitle(firstField(title))
 	for _, u := range units {
 		if own := wordsOfTitle(u.Title.VI); isSame(own, words) {
 			ids = append(ids, u.ID)

@@ -194,7 +194,10 @@ func (c *compiler) checkNames() {
 			used = append(used, name)
 		}
 	}
-	stateOrClock, need, role, child := newNamespace(), newNamespace(), newNamespace(), newNamespace()
+	stateOrClock := newNamespace()
+	need := newNamespace()
+	role := newNamespace()
+	child := newNamespace()
 	for _, s := range d.States {
 		stateOrClock("states."+s.Name, s.Name)
 	}

@@ -200,7 +200,9 @@ func (c *compiler) checkGrounds(m *Move) {
 			c.fault("C04", b.path, string(issues[i]), wantPerson) // nobody could be told that the file is missing
 		}
 		has := func(s IssuedDocument) bool { return slices.Contains(issues, s) }
-		grounds, lacks, dates := false, false, 0
+		grounds := false
+		lacks := false
+		dates := 0
 		for _, n := range slices.Concat(m.Needs, b.Needs) {
 			f := c.def.field(n.Name)
 			isDate := f != nil && (f.Type == Date || f.Type == Instant)

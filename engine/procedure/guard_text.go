@@ -250,7 +250,8 @@ func (d *describer) happened(e ast.Expr, affirm bool) i18n.Text {
 	if e.Kind() == ast.SelectKind {
 		return d.fact(e, affirm)
 	}
-	a, b := d.happened(operands(e)[0], affirm), d.happened(operands(e)[1], affirm)
+	a := d.happened(operands(e)[0], affirm)
+	b := d.happened(operands(e)[1], affirm)
 	if affirm {
 		return i18n.Textf("%s hoặc %s", "%s or %s", a, b)
 	}

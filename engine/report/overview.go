@@ -105,7 +105,9 @@ func (o *overview) catchUp(ctx context.Context) error {
 	}
 	budget := int64(maxRecounted)
 	for _, log := range progress {
-		isShort, isRecounted, isObsolete := log.End <= budget || o.Present != nil, false, false
+		isShort := log.End <= budget || o.Present != nil
+		isRecounted := false
+		isObsolete := false
 		if !isShort {
 			if isObsolete, err = o.Node.HasObsoleteSummaries(ctx, log); err != nil {
 				return tenant.Wrap(err)

@@ -28,9 +28,10 @@ func (c Client) Report(ctx context.Context, query view.ReportQuery) (view.Report
 		return view.Report{}, err
 	}
 	districts, err := call.DistrictsToReport(ctx)
-	if err == nil {
-		err = call.ResolveFilters(ctx, call.Within, &query.Procedure, new(""), &query.Unit, new(""))
+	if err != nil {
+		return view.Report{}, err
 	}
+	err = call.ResolveFilters(ctx, call.Within, &query.Procedure, new(""), &query.Unit, new(""))
 	if err != nil {
 		return view.Report{}, err
 	}

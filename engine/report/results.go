@@ -46,7 +46,8 @@ func (o *overview) addResults(ctx context.Context) error {
 		return err
 	}
 	year, month, _ := min(last, today).Civil()
-	o.doc.Trend, o.doc.Units = make([]view.MonthCount, trendMonths), []view.UnitCount{}
+	o.doc.Trend = make([]view.MonthCount, trendMonths)
+	o.doc.Units = []view.UnitCount{}
 	for i := range o.doc.Trend {
 		o.doc.Trend[i].Month = view.MonthOf(calendar.DateOf(year, month-time.Month(trendMonths-1-i), 1))
 	}
@@ -131,7 +132,9 @@ func (o *overview) cachedResults(district string) (_ *districtResults, since des
 		return nil, since
 	}
 	sum, cal := o.settled[district], o.described[district].Calendar()
-	since.Month, since.Settled, since.OnTime = view.MonthOf(cal.DateOf(o.At)), sum.Settled-r.sum.Settled, sum.OnTime-r.sum.OnTime
+	since.Month = view.MonthOf(cal.DateOf(o.At))
+	since.Settled = sum.Settled - r.sum.Settled
+	since.OnTime = sum.OnTime - r.sum.OnTime
 	if view.MonthOf(cal.DateOf(r.readAt)) != since.Month || since.OnTime < 0 || since.Late() < 0 { // another month, or a result was undone
 		return nil, since
 	}

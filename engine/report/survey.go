@@ -146,10 +146,10 @@ func (c *call) addSurveyedCases(ctx context.Context, s *describe.Survey) (err er
 			continue
 		}
 		d, err := c.ReadCase(ctx, k)
-		if err == nil {
-			err = c.AddPrivate(ctx, d)
-		}
 		if err != nil {
+			return err
+		}
+		if err := c.AddPrivate(ctx, d); err != nil {
 			return err
 		}
 		s.Journals[found.Case] = d.Journal()

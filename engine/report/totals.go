@@ -55,7 +55,9 @@ func Totals(ctx context.Context, eng *engine.Engine) (t StoreTotals, err error) 
 			return count(ctx, host.Node, names, now)
 		}) // t.Districts shows whether some are missing
 		for _, part := range parts {
-			t.Districts, t.Open, t.Overdue = t.Districts+part.Districts, t.Open+part.Open, t.Overdue+part.Overdue
+			t.Districts = t.Districts + part.Districts
+			t.Open = t.Open + part.Open
+			t.Overdue = t.Overdue + part.Overdue
 		}
 	}
 	return t, tenant.Wrap(ctx.Err())

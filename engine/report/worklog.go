@@ -55,10 +55,13 @@ func (c Client) WorkLog(ctx context.Context, officer, month string) (doc view.Wo
 		if err != nil {
 			return doc, err
 		}
-		all, name = append(all, items...), cmp.Or(name, d.Names.Officers[officer].Name)
+		all = append(all, items...)
+		name = cmp.Or(name, d.Names.Officers[officer].Name)
 	}
 	doc = describe.SumWork(all)
-	doc.Officer, doc.OfficerName, doc.Month = officer, name, month
+	doc.Officer = officer
+	doc.OfficerName = name
+	doc.Month = month
 	doc.AsOf, err = call.AsOf(ctx, district)
 	return doc, err
 }

@@ -70,7 +70,8 @@ func WithAlternatives(message i18n.Text, r *casefile.Refusal) i18n.Text {
 	case r.Code == casefile.CodeNeeds && len(names) > 0:
 		heading = i18n.Text{VI: "điền vào", EN: "fill in"}
 	case len(r.Allowed) > 0:
-		heading, names = i18n.Text{VI: "hiện có thể", EN: "possible now"}, r.Allowed
+		heading = i18n.Text{VI: "hiện có thể", EN: "possible now"}
+		names = r.Allowed
 	default:
 		return message
 	}

@@ -102,7 +102,8 @@ func (v Audit) IsLost() bool {
 // Accept returns the result of the audit once the auditor has accepted the restores with the given codes. unknown are
 // the codes that name no [Loss]. Any other discrepancy stays.
 func (v Audit) Accept(codes ...string) (_ Audit, unknown []string) {
-	unknown, v.Losses = slices.Clone(codes), slices.Clone(v.Losses)
+	unknown = slices.Clone(codes)
+	v.Losses = slices.Clone(v.Losses)
 	if v.IsLost() {
 		v.FirstDiscrepancy = nil
 	}

@@ -151,7 +151,8 @@ func (c *Case) IsLateAt(now time.Time) bool {
 
 // Label returns "officer (unit)", or whichever of the two is known.
 func (h *Holder) Label() string {
-	unit, officer := cmp.Or(h.UnitTitle, h.Unit), h.OfficerLabel()
+	unit := cmp.Or(h.UnitTitle, h.Unit)
+	officer := h.OfficerLabel()
 	if officer == "" || unit == "" {
 		return unit + officer
 	}

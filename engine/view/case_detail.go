@@ -122,7 +122,12 @@ func (v *CaseDetail) PersonalValues() PersonalValues {
 // and the entries that issued them a slip. next are the applicant's options.
 func (v *CaseDetail) ForApplicant(next []Option) CaseDetail {
 	doc := *v
-	doc.Next, doc.Prompts, doc.Inherited, doc.Pending, doc.Item, doc.Doubt = next, nil, nil, nil, nil, ""
+	doc.Next = next
+	doc.Prompts = nil
+	doc.Inherited = nil
+	doc.Pending = nil
+	doc.Item = nil
+	doc.Doubt = ""
 	doc.Findings, doc.Holders, doc.Timeline, doc.Readers = []Finding{}, []HolderTime{}, Timeline{}, nil
 	doc.Journal = slices.DeleteFunc(slices.Clone(v.Journal), func(e Entry) bool {
 		return e.Kind != casefile.Opened && e.Actor != casefile.Applicant && len(e.Slips)+len(e.Lacks) == 0

@@ -128,7 +128,8 @@ func (v *Verification) Compare(lang i18n.Lang) {
 		var where []string
 		for _, source := range v.readable {
 			if !slices.ContainsFunc(copies, func(c VersionCopy) bool { return c.Source == source && c.Version == latest }) {
-				lacking, where = append(lacking, VersionCopy{Source: source, Version: latest}), append(where, source)
+				lacking = append(lacking, VersionCopy{Source: source, Version: latest})
+				where = append(where, source)
 			}
 		}
 		if lacking == nil {

@@ -229,7 +229,9 @@ func (m DailyReport) Changes() DailyReportChanges {
 			c.Ended++
 		}
 	}
-	returned, urgent, flagged := map[string]bool{}, map[string]bool{}, map[string]bool{}
+	returned := map[string]bool{}
+	urgent := map[string]bool{}
+	flagged := map[string]bool{}
 	for _, s := range m.Signs {
 		flagged[s.Code] = true
 	}

@@ -65,7 +65,8 @@ var epochCauses = map[register.Cause]i18n.Text{
 
 // Message says what happened and which hours are lost, as a clause.
 func (e Epoch) Message() i18n.Text {
-	since, at := FormatTime(e.Since, e.Zone), FormatTime(e.At, e.Zone)
+	since := FormatTime(e.Since, e.Zone)
+	at := FormatTime(e.At, e.Zone)
 	switch {
 	case e.HasLeft():
 		return i18n.Textf("địa phương đã chuyển sang cơ sở dữ liệu khác lúc %s, ở đây chỉ xem được",

@@ -92,7 +92,9 @@ func workHeading(p *Printer, topic Topic, isRest bool) string {
 
 // summary sums up the items of one topic, for the subject.
 func (n *WorkNotification) summary(p *Printer, items []NotificationItem) string {
-	cases, late, today := map[string]bool{}, 0, 0
+	cases := map[string]bool{}
+	late := 0
+	today := 0
 	for _, item := range items {
 		cases[item.Case.ID] = true
 		if due := item.Case.DueAt(n.Now); item.Case.IsLateAt(n.Now) {

@@ -168,7 +168,8 @@ func outline(p, titled Procedure, lang i18n.Lang) section {
 		named("roles.", r, "vai trò", "the role")
 		if strings.Contains(r.Name, "@") { // an owner that was corrected by hand keeps the title that its table wrote
 			role := &all.children[len(all.children)-1]
-			role.title, role.phrase = role.title+" ("+r.Name+")", role.phrase+" ("+r.Name+")"
+			role.title = role.title + " (" + r.Name + ")"
+			role.phrase = role.phrase + " (" + r.Name + ")"
 		}
 	}
 	for _, f := range p.Documents {

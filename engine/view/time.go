@@ -94,7 +94,8 @@ func describeDays(n int) i18n.Text {
 }
 
 func describeHours(open time.Duration) i18n.Text {
-	h, half := int(open/time.Hour), open%time.Hour >= 30*time.Minute
+	h := int(open / time.Hour)
+	half := open%time.Hour >= 30*time.Minute
 	switch {
 	case h == 0:
 		return counted(max(1, int(open/time.Minute)), "phút", "minute")

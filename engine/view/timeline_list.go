@@ -31,7 +31,9 @@ func ListTimeline(cal *calendar.Calendar, snapshots []externallist.Snapshot, due
 	}
 	if n := len(t.Segments); n > 0 && t.Segments[n-1].To.Before(now) { // the latest list is older than today
 		last := t.Segments[n-1]
-		last.From, last.To, last.Kind = now, now, max(last.Kind, SegmentUnknown)
+		last.From = now
+		last.To = now
+		last.Kind = max(last.Kind, SegmentUnknown)
 		add(last)
 	}
 	return t

@@ -123,7 +123,8 @@ func isSuspended(ctx context.Context, h *core.Host, hook *storedWebhook) (bool, 
 			return false, err
 		}
 		if by, at := state.WebhookAuthor(hook.id); at.After(since) {
-			author, since = engine.Identity{District: log, Officer: by}, at
+			author = engine.Identity{District: log, Officer: by}
+			since = at
 		}
 	}
 	if author.Officer == register.CommandLine || since.IsZero() {

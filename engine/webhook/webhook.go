@@ -58,16 +58,16 @@ func (c Client) Add(ctx context.Context, endpoint Endpoint) (doc view.Webhook, e
 		return doc, err
 	}
 	ends, err := call.Store.Districts(ctx, hook.Logs...)
-	if err == nil {
-		err = call.Node.SkipTo(ctx, hook.subscription(), ends)
-	}
-	if err == nil {
-		err = call.recordWebhook(ctx, hook, register.Webhook{})
-	}
-	if err == nil {
-		err = kv.Webhook.Put(ctx, call.Store, hook.district, hook.id, hook)
-	}
 	if err != nil {
+		return doc, tenant.Wrap(err)
+	}
+	if err := call.Node.SkipTo(ctx, hook.subscription(), ends); err != nil {
+		return doc, tenant.Wrap(err)
+	}
+	if err := call.recordWebhook(ctx, hook, register.Webhook{}); err != nil {
+		return doc, tenant.Wrap(err)
+	}
+	if err := kv.Webhook.Put(ctx, call.Store, hook.district, hook.id, hook); err != nil {
 		return doc, tenant.Wrap(err)
 	}
 	_ = call.AnnounceSubscriptions(ctx) // a failure must not lose the secret; the next scan finds the webhook
@@ -137,7 +137,10 @@ type Change struct {
 // [Client.Add] would refuse.
 func (c Client) Change(ctx context.Context, id string, change Change) (doc view.Webhook, err error) {
 	ctx, call, hook, err := c.beginChange(ctx, id)
-	if err == nil && change.URL != "" {
+	if err != nil {
+		return doc, err
+	}
+	if change.URL != "" {
 		hook.URL, err = call.checkAddress(change.URL)
 	}
 	if err != nil {
@@ -153,17 +156,21 @@ func (c Client) Change(ctx context.Context, id string, change Change) (doc view.
 	// No post may go to an address that is not recorded. But the record ends a suspension, and the old address must be
 	// gone by then.
 	wasSuspended, err := isSuspended(ctx, call.Host, &hook)
-	if err == nil && wasSuspended {
-		err = kv.Webhook.Put(ctx, call.Store, hook.district, hook.id, hook)
-	}
-	if err == nil {
-		err = call.recordWebhook(ctx, hook, register.Webhook{IsChanged: true})
-	}
-	if err == nil && !wasSuspended {
-		err = kv.Webhook.Put(ctx, call.Store, hook.district, hook.id, hook)
-	}
 	if err != nil {
 		return view.Webhook{}, tenant.Wrap(err)
+	}
+	if wasSuspended {
+		if err := kv.Webhook.Put(ctx, call.Store, hook.district, hook.id, hook); err != nil {
+			return view.Webhook{}, tenant.Wrap(err)
+		}
+	}
+	if err := call.recordWebhook(ctx, hook, register.Webhook{IsChanged: true}); err != nil {
+		return view.Webhook{}, tenant.Wrap(err)
+	}
+	if !wasSuspended {
+		if err := kv.Webhook.Put(ctx, call.Store, hook.district, hook.id, hook); err != nil {
+			return view.Webhook{}, tenant.Wrap(err)
+		}
 	}
 	_ = call.retry(ctx, hook) // a failure must not lose the secret; what has not been posted stays listed
 	return doc, nil
@@ -191,10 +198,10 @@ func (c Client) Remove(ctx context.Context, id string) (dropped int, err error) 
 	for i := 0; err == nil && i < len(hook.Logs); i++ {
 		err = call.Node.ForgetSubscription(ctx, hook.Logs[i], hook.subscription())
 	}
-	if err == nil {
-		err = kv.Pause.Delete(ctx, call.Store, kv.WholeStore, hook.subscription())
-	}
 	if err != nil {
+		return 0, tenant.Wrap(err)
+	}
+	if err := kv.Pause.Delete(ctx, call.Store, kv.WholeStore, hook.subscription()); err != nil {
 		return 0, tenant.Wrap(err)
 	}
 	return dropped, call.AnnounceSubscriptions(ctx)

@@ -37,7 +37,9 @@ func Start(t testing.TB) *Server {
 	if os.Getenv(EnvEnable) == "" {
 		t.Skip("SKIPPED: attachments in a bucket are not tested; ./test.sh bucket tests them")
 	}
-	dir, key, secret := t.TempDir(), rand.Text(), rand.Text()
+	dir := t.TempDir()
+	key := rand.Text()
+	secret := rand.Text()
 	users := filepath.Join(dir, "users.json")
 	check(t, os.WriteFile(users, fmt.Appendf(nil,
 		`{"identities": [{"name": "test", "credentials": [{"accessKey": %q, "secretKey": %q}], "actions": ["Admin"]}]}`, key, secret), 0o600))

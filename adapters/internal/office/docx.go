@@ -152,7 +152,9 @@ func (w *wordReader) endRow() {
 	if !w.deleted {
 		w.rows = append(w.rows, w.row)
 	}
-	w.row, w.grid, w.deleted = nil, 0, false
+	w.row = nil
+	w.grid = 0
+	w.deleted = false
 	w.size += 32
 }
 

@@ -49,7 +49,9 @@ func (m *markup) readTag() {
 	if _, after, found := bytes.Cut(name, []byte(":")); found {
 		name = after
 	}
-	m.name, m.empty, m.attrs = name, m.kind == html.SelfClosingTagToken, m.attrs[:0]
+	m.name = name
+	m.empty = m.kind == html.SelfClosingTagToken
+	m.attrs = m.attrs[:0]
 	for more {
 		var a attribute
 		a.key, a.value, more = m.TagAttr()
@@ -96,7 +98,10 @@ func (m *markup) number(name string, fallback int) int {
 // ReadXML reads an Excel 2003 XML spreadsheet.
 func ReadXML(text string) (*Book, error) {
 	out := &Book{}
-	line, column, next, down := 0, 0, 0, 0
+	line := 0
+	column := 0
+	next := 0
+	down := 0
 	var value strings.Builder
 	inside, whole := false, false
 	err := walk(strings.NewReader(text), false, func(m *markup) error {
@@ -226,7 +231,8 @@ type spanningCell struct {
 
 func (t *table) openCell(colspan, rowspan int) error {
 	t.begun, t.inside = true, true
-	t.colspan, t.rowspan = min(max(colspan, 1), maxColumns), max(rowspan, 1)
+	t.colspan = min(max(colspan, 1), maxColumns)
+	t.rowspan = max(rowspan, 1)
 	t.text.Reset()
 	return t.fillSpanned()
 }
@@ -281,6 +287,8 @@ func (t *table) endRow() error {
 		}
 		t.column++
 	}
-	t.line, t.column, t.begun = t.line+1, 0, false
+	t.line = t.line + 1
+	t.column = 0
+	t.begun = false
 	return nil
 }

@@ -158,7 +158,9 @@ func (w *workbook) readRecord(id int, p *recordReader) error {
 		return w.book.Put(w.line, w.column, p.text())
 	case recMerged:
 		for n := p.u16(); n > 0 && !p.short; n-- {
-			from, to, column := p.u16(), p.u16(), p.u16()
+			from := p.u16()
+			to := p.u16()
+			column := p.u16()
 			if p.skip(2); to > from {
 				w.book.merge(Span{column, from + 1, to + 1})
 			}

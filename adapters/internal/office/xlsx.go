@@ -129,7 +129,9 @@ func ReadXLSX(b []byte) (*Book, error) {
 func (a *archive) sharedStrings(part string) ([]string, error) {
 	var shared []string
 	var text strings.Builder
-	inside, phonetic, size := false, false, 0
+	inside := false
+	phonetic := false
+	size := 0
 	err := a.walkPart(part, func(m *markup) error {
 		switch {
 		case m.opens("t"):

@@ -68,8 +68,9 @@ func (m Migrations) Apply(ctx context.Context, dialect goose.Dialect, db *sql.DB
 		return err
 	}
 	p, err := goose.NewProvider(dialect, db, files, append(options, goose.WithDisableGlobalRegistry(true))...)
-	if err == nil {
-		_, err = p.Up(ctx)
+	if err != nil {
+		return err
 	}
+	_, err = p.Up(ctx)
 	return err
 }

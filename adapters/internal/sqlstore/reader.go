@@ -62,7 +62,10 @@ func (r *Reader) Clock(ctx context.Context) (now time.Time, virtual bool, err er
 	if errors.Is(err, store.ErrNotFound) {
 		return now, false, nil
 	}
-	if err == nil && at.Invalid {
+	if err != nil {
+		return at.Time, true, err
+	}
+	if at.Invalid {
 		err = &store.CorruptError{Why: InvalidColumn("clock.now")}
 	}
 	return at.Time, true, err
@@ -246,16 +249,17 @@ func (r *Reader) Dependents(ctx context.Context, district string, ids []uuid.UUI
 	var summaries []summaryRow
 	cases := r.db.CaseIDs(ids)
 	numbered, err := r.caseIDs(ctx, district, sqlNumberedCases, cases)
-	if err == nil {
-		err = r.db.Select(ctx, &values, sqlPrivateOfMany, DistrictID(district), cases)
-	}
-	if err == nil {
-		err = r.db.Select(ctx, &summaries, sqlSummaryOfMany, DistrictID(district), cases)
-	}
 	if err != nil {
 		return nil, err
 	}
-	all, byCase := make([]store.Dependents, len(ids)), make(map[uuid.UUID]*store.Dependents, len(ids))
+	if err := r.db.Select(ctx, &values, sqlPrivateOfMany, DistrictID(district), cases); err != nil {
+		return nil, err
+	}
+	if err := r.db.Select(ctx, &summaries, sqlSummaryOfMany, DistrictID(district), cases); err != nil {
+		return nil, err
+	}
+	all := make([]store.Dependents, len(ids))
+	byCase := make(map[uuid.UUID]*store.Dependents, len(ids))
 	for i, id := range ids {
 		byCase[id] = &all[i]
 	}

@@ -69,7 +69,9 @@ func (p *Proxy) URL() string { return p.address.String() }
 func (p *Proxy) CutOn(text string, how Cut, pause time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.text, p.how, p.pause = []byte(text), how, pause
+	p.text = []byte(text)
+	p.how = how
+	p.pause = pause
 	if text == "" {
 		p.text = nil
 	}

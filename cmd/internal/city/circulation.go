@@ -36,7 +36,9 @@ func returnUnread(p *process) {
 // bounce has two units send a case back and forth the given number of times, or once more.
 func (p *process) bounce(indicator string, times int, d delay) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.canBounce(p.current()) })
-	returner, state, since := p.latest.Holder.Unit, p.latest.State, p.activeSince
+	returner := p.latest.Holder.Unit
+	state := p.latest.State
+	since := p.activeSince
 	for n := range times + p.city.between(0, 1) {
 		p.mustWait(d)
 		p.mustMake(returnsCase)
@@ -67,7 +69,9 @@ func correctOnce(p *process) {
 
 // demandRework has different units return the case to the same step, although it comes back complete each time.
 func demandRework(p *process) {
-	last, step, since := "", "", p.activeSince
+	last := ""
+	step := ""
+	since := p.activeSince
 	for n := range p.city.intParameter("rework", "times", 3) {
 		p.advanceUntil(afterReading, p.addOptional, func() bool {
 			return p.isWorkDue() && p.canMake(returnsCase) && p.latest.Holder.Unit != last && (step == "" || p.returnTarget() == step)
@@ -113,7 +117,10 @@ func breakLoop(p *process) {
 
 // disputeDraft has two officers of one unit send a draft back and forth.
 func disputeDraft(p *process) {
-	n, drafter, checker, since := 0, "", "", p.activeSince
+	n := 0
+	drafter := ""
+	checker := ""
+	since := p.activeSince
 	same := func(who *string) { // staff changes may replace an officer
 		p.require(n == 0 || p.latest.Holder.Officer == *who)
 		*who = p.latest.Holder.Officer

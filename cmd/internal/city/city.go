@@ -259,10 +259,11 @@ func (c *City) send(call sender) (engine.Result, *casefile.Refusal, error) {
 		c.stats.Refused[refused.Refusal.Code]++
 		return result, refused.Refusal, nil
 	}
-	if err == nil {
-		c.stats.Accepted++
+	if err != nil {
+		return result, nil, err
 	}
-	return result, nil, err
+	c.stats.Accepted++
+	return result, nil, nil
 }
 
 // parameter returns a parameter of an indicator, or "" if there is none.

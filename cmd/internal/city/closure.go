@@ -86,7 +86,8 @@ func (c *City) overdueTimers(d *district) (list []overdueTimer) {
 // relabel corrects the labels of a timer after a closure has moved its due instant. If the timer is no longer overdue,
 // nobody was late, and labels that relied on its expiry become ambiguous.
 func (l overdueTimer) relabel(stillOverdue bool) {
-	c, indicators := l.city, []string{"overdue", "missing-apology"}
+	c := l.city
+	indicators := []string{"overdue", "missing-apology"}
 	if l.clock == procedure.VisitClock {
 		indicators = []string{"overdue-step"}
 	}

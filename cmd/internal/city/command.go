@@ -48,7 +48,9 @@ func (p *process) move(o *casefile.Option, actor, onBehalfOf string, edits ...fu
 	if refusal != nil {
 		return false
 	}
-	p.failures, p.touchedAt, p.movesMade[o.Event] = 0, c.now, true
+	p.failures = 0
+	p.touchedAt = c.now
+	p.movesMade[o.Event] = true
 	if o.Move.Branches[max(result.Entry.Branch, 1)-1].SendsBack {
 		p.noteReturn(&result.Entry)
 	}
@@ -87,8 +89,11 @@ func (p *process) noteReturn(e *casefile.Entry) {
 
 // fillCommand gives a command random inputs for a move, and names units where several are bound.
 func (c *City) fillCommand(cmd *engine.Command, at site, mv *procedure.Move, to string) {
-	cmd.Values, cmd.Documents = map[string]string{}, map[string]string{}
-	cmd.Lacks, cmd.Unit, cmd.ChildUnits = nil, "", map[string]string{}
+	cmd.Values = map[string]string{}
+	cmd.Documents = map[string]string{}
+	cmd.Lacks = nil
+	cmd.Unit = ""
+	cmd.ChildUnits = map[string]string{}
 	for _, n := range mv.Needs {
 		if f := at.Field(n.Name); f != nil && f.FromParent {
 			continue

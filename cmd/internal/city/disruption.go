@@ -134,9 +134,11 @@ func mergeOffices(text string) string {
 			rest = append(rest, line)
 			continue
 		}
-		gone, people = append(gone, id), append(people, strings.TrimSuffix(officers, "}}\n"))
+		gone = append(gone, id)
+		people = append(people, strings.TrimSuffix(officers, "}}\n"))
 	}
-	all, bound := strings.Join(gone, ", "), "writer: ["+strings.Join(gone, ", ")+"]"
+	all := strings.Join(gone, ", ")
+	bound := "writer: [" + strings.Join(gone, ", ") + "]"
 	unit := fmt.Sprintf("  hop-nhat: {title: Văn phòng hợp nhất | Merged office, parent: ubnd, level: commune, head: chi, "+
 		"succeeds: [%s], officers: {%s}}\nroles:\n", all, strings.Join(people, ", "))
 	return strings.NewReplacer("roles:\n", unit, bound, "writer: [hop-nhat]").Replace(strings.Join(rest, ""))

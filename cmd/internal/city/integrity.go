@@ -96,7 +96,9 @@ func (p *process) askAgain(document string) {
 // askBitByBit requests a second paper that was missing from the start.
 func askBitByBit(p *process) {
 	p.runUntilCanAsk()
-	documents, unit, since := p.requestableDocuments(), p.latest.Holder.Unit, p.activeSince
+	documents := p.requestableDocuments()
+	unit := p.latest.Holder.Unit
+	since := p.activeSince
 	p.askFor(documents[0])
 	p.askAgain(documents[1])
 	p.labelSince("piecemeal-supplement", since, unit)
@@ -159,7 +161,8 @@ func extendOnce(p *process) {
 
 // extendUnduly extends a limit without a reason, or after it has expired, or twice.
 func extendUnduly(p *process) {
-	edit, over := p.addOptional, func() time.Time { return p.city.now }
+	edit := p.addOptional
+	over := func() time.Time { return p.city.now }
 	switch p.city.between(0, 2) {
 	case 0:
 		p.runUntilCanExtend()

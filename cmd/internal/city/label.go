@@ -67,7 +67,8 @@ func (p *process) label(l Label) {
 	}
 	l.District, l.Case, l.To, l.Correction = p.district.name, p.id, c.now, p.correction
 	if !l.Control && (x.Severity == finding.Serious || x.Severity == finding.Warning) {
-		p.hasFault, p.mayHaveFault = p.hasFault || l.Ambiguous == "", p.mayHaveFault || l.Ambiguous != ""
+		p.hasFault = p.hasFault || l.Ambiguous == ""
+		p.mayHaveFault = p.mayHaveFault || l.Ambiguous != ""
 	}
 	for i := len(c.labels) - 1; i >= 0; i-- {
 		o := &c.labels[i]
@@ -215,7 +216,8 @@ func (p *process) latePassLabel() (l Label) {
 	if !p.isWorkDue() || !p.latest.Due.Before(p.city.now) || p.hasWorked || p.isVacant(p.latest.Holder.Unit, p.latest.Due) {
 		return l
 	}
-	share, least := p.city.intParameter("late-pass", "share", 80), p.city.intParameter("late-pass", "least", 25)
+	share := p.city.intParameter("late-pass", "share", 80)
+	least := p.city.intParameter("late-pass", "least", 25)
 	for i := range p.latest.Clocks {
 		k := &p.latest.Clocks[i]
 		if !k.Active || k.Due.IsZero() || !k.Due.After(p.heldSince) {
@@ -238,10 +240,14 @@ func (p *process) latePassLabel() (l Label) {
 // office's own. A unit that received the case nearly expired is not blamed for the latter. v is the case before the
 // entry.
 func (p *process) labelStoppedClock(v *observation, e *casefile.Entry) {
-	indicator, unit, since := "parked-clock", v.Holder.Unit, p.city.now
+	indicator := "parked-clock"
+	unit := v.Holder.Unit
+	since := p.city.now
 	switch asked := slices.Contains(e.Issued, procedure.SupplementRequest); {
 	case asked && e.Outcome == "":
-		indicator, unit, since = "supplement-at-deadline", p.longestHolder(v), v.Opened
+		indicator = "supplement-at-deadline"
+		unit = p.longestHolder(v)
+		since = v.Opened
 	case asked, !e.ByOfficer(), e.Kind != casefile.Suspended && (e.Wait == "" || e.Wait == procedure.WaitsForApplicant):
 		return
 	}

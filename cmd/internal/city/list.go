@@ -69,7 +69,8 @@ func (s *officialSystem) export() {
 	for _, d := range s.dossiers {
 		switch {
 		case d.end < today:
-			d.Status, d.Ended = "Đã xử lý xong", externallist.Moment{Date: d.end, Clock: 15 * 60}
+			d.Status = "Đã xử lý xong"
+			d.Ended = externallist.Moment{Date: d.end, Clock: 15 * 60}
 		case d.signing < today:
 			d.Status = "Đang trình ký"
 			d.Unit, d.Officer = s.holder("Lãnh đạo", int(d.signing))

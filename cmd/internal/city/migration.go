@@ -56,14 +56,15 @@ func (w *workload) migrate(a amendment) (*model, error) {
 		return nil, err
 	}
 	amended, err := w.publishText(w.ctx, w.Name, []byte(strings.NewReplacer(a.edits...).Replace(string(text))))
-	if err == nil {
-		err = w.adopt(amended)
+	if err != nil {
+		return amended, err
 	}
-	if err == nil {
-		_, err = w.client.Migrate(w.ctx, engine.Migration{
-			Procedure: w.Name, From: w.Version, To: amended.Version, States: a.states, Reason: pick(w.City, reasons), Apply: true,
-		})
+	if err := w.adopt(amended); err != nil {
+		return amended, err
 	}
+	_, err = w.client.Migrate(w.ctx, engine.Migration{
+		Procedure: w.Name, From: w.Version, To: amended.Version, States: a.states, Reason: pick(w.City, reasons), Apply: true,
+	})
 	return amended, err
 }
 

@@ -48,7 +48,8 @@ func (p *process) replaceName() {
 		if f := p.Field(d.Name); f.Personal && f.Type == procedure.String {
 			value, reason := p.city.randomName(""), "Gõ nhầm tên"
 			if d.Name == procedure.Address || d.Name == procedure.Phone {
-				value, reason = contact(d.Name, p.city.applicants+1), "Gõ nhầm"
+				value = contact(d.Name, p.city.applicants+1)
+				reason = "Gõ nhầm"
 			}
 			p.mustCorrect(engine.Correct, map[string]string{d.Name: value, engine.Reason: reason})
 			return

@@ -34,13 +34,14 @@ type observation struct {
 func (p *process) catchUp() error {
 	for rec, err := range p.city.Store.Journal(p.city.ctx, p.district.name, uuid.MustParse(p.id), p.file.Seq) {
 		var e casefile.Entry
-		if err == nil {
-			_, e, err = casefile.DecodeEntry(rec.Bytes)
-		}
-		if err == nil {
-			err = casefile.Apply(&p.file, &e)
-		}
 		if err != nil {
+			return err
+		}
+		_, e, err = casefile.DecodeEntry(rec.Bytes)
+		if err != nil {
+			return err
+		}
+		if err := casefile.Apply(&p.file, &e); err != nil {
 			return err
 		}
 		if e.Kind == casefile.Reminded {

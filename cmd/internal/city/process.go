@@ -64,7 +64,9 @@ type process struct {
 // spawn starts a process and runs it until it first sleeps. When the script returns, the case continues as routine.
 func (c *City) spawn(p *process, script func(*process)) {
 	p.file = casefile.Case{ID: p.id, District: p.district.name}
-	p.lastAssignee, p.minutesOver, p.minutesHeld = map[string]string{}, map[string]int{}, map[string]int{}
+	p.lastAssignee = map[string]string{}
+	p.minutesOver = map[string]int{}
+	p.minutesHeld = map[string]int{}
 	p.pastRoles, p.movesMade, p.runs, p.returnsByUnit = map[string]bool{}, map[string]bool{}, map[string]*clockRun{}, map[string]int{}
 	p.next, p.stop = iter.Pull(func(yield func(time.Time) bool) {
 		p.yield = yield
@@ -236,8 +238,12 @@ func (p *process) waitUntil(at time.Time) bool {
 	}
 	if left := p.reorganisedAt; sameVisit && left.After(r.from) { // the officer left, and each holder starts afresh
 		p.labelIdlePeriod(&r, left)
-		r.from, r.activeSince, r.touchedAt = left, left, left
-		p.heldSince, p.activeSince, p.touchedAt = left, left, left
+		r.from = left
+		r.activeSince = left
+		r.touchedAt = left
+		p.heldSince = left
+		p.activeSince = left
+		p.touchedAt = left
 	}
 	p.labelIdlePeriod(&r, until)
 	// Disrupted wards mix hard letters with easy ones, so a long wait may look like the habit easy-first.

@@ -87,7 +87,8 @@ var spouses = []string{"first_name", "second_name"}
 
 // randomName draws the name for a field, which may be "".
 func (c *City) randomName(field string) string {
-	surname, middle := pick(c, surnames), c.rng.IntN(2*len(middleNames[0]))
+	surname := pick(c, surnames)
+	middle := c.rng.IntN(2 * len(middleNames[0]))
 	sex := slices.Index(spouses, field)
 	if sex < 0 {
 		sex = middle % 2

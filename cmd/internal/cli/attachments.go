@@ -34,7 +34,8 @@ func (a *App) AttachmentPlace(db string) string {
 	if IsPostgres(db) {
 		parent = "."
 	}
-	folder, former := filepath.Join(parent, "motcua-attachments"), filepath.Join(parent, formerAttachments)
+	folder := filepath.Join(parent, "motcua-attachments")
+	former := filepath.Join(parent, formerAttachments)
 	if _, err := os.Lstat(folder); err != nil {
 		if _, err := os.Lstat(former); err == nil { // also a link to a disk that is not mounted
 			return former

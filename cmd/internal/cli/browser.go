@@ -36,6 +36,9 @@ func (a *App) OpenBrowser(file string, page []byte) error {
 		open = []string{"xdg-open"}
 	}
 	browser := exec.Command(open[0], append(open[1:], name)...)
-	browser.Stdin, browser.Stdout, browser.Stderr = a.In, a.Out, a.Err // some browsers run in the terminal
+	// some browsers run in the terminal
+	browser.Stdin = a.In
+	browser.Stdout = a.Out
+	browser.Stderr = a.Err
 	return browser.Run()
 }

@@ -125,9 +125,10 @@ func (a *App) IsStoreMissing(ctx context.Context) bool {
 		return errors.Is(err, fs.ErrNotExist)
 	}
 	st, err := postgres.Open(ctx, postgres.Config{URL: a.DB, Mode: postgres.ReadOnly, Unsafe: true})
-	if err == nil {
-		_ = st.Close()
+	if err != nil {
+		return errors.Is(err, store.ErrMissing)
 	}
+	_ = st.Close()
 	return errors.Is(err, store.ErrMissing)
 }
 

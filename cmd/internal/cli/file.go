@@ -70,7 +70,8 @@ func (a *App) AnswerLines(file string, answer func(line []byte) (any, error)) er
 		return err
 	}
 	defer in.Close()
-	r, w := bufio.NewReaderSize(in, 1<<16), bufio.NewWriterSize(a.Out, 1<<16)
+	r := bufio.NewReaderSize(in, 1<<16)
+	w := bufio.NewWriterSize(a.Out, 1<<16)
 	out := NewJSONEncoder(w)
 	var line []byte
 	for err != io.EOF {

@@ -71,9 +71,11 @@ func (a *App) LoadSettings(c *cobra.Command, file string, check func() []i18n.Te
 		case f.Changed:
 			source = i18n.Text{VI: "dòng lệnh", EN: "command line"}
 		case fromEnv != "" && f.Name != "lang": // that variable has been read, and may name a locale
-			value, source = fromEnv, i18n.Text{VI: "biến môi trường " + variable, EN: "environment, " + variable}
+			value = fromEnv
+			source = i18n.Text{VI: "biến môi trường " + variable, EN: "environment, " + variable}
 		case found:
-			value, source = fromFile, i18n.Text{VI: "tệp " + file, EN: "file " + file}
+			value = fromFile
+			source = i18n.Text{VI: "tệp " + file, EN: "file " + file}
 		}
 		if value != "" {
 			if err := c.Flags().Set(f.Name, value); err != nil {
@@ -145,7 +147,8 @@ func (a *App) PrintSettings(w io.Writer, all []Setting) {
 	}
 	nameWidth, valueWidth := 0, 0
 	for _, s := range all {
-		nameWidth, valueWidth = max(nameWidth, len(s.Name)), max(valueWidth, len(s.Value))
+		nameWidth = max(nameWidth, len(s.Name))
+		valueWidth = max(valueWidth, len(s.Value))
 	}
 	for _, s := range all {
 		fmt.Fprintf(w, "  %-*s  %-*s  %s\n", nameWidth, s.Name, valueWidth, s.Value, s.Source.In(a.Lang))

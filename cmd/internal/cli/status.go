@@ -124,7 +124,8 @@ func withHint(message i18n.Text, separator string, hint i18n.Text) i18n.Text {
 // hintFor says what to do about an error of the engine. The engine knows no commands or flags, so this table adds them:
 // after its suggestions for an unknown name, and in place of any other hint.
 func hintFor(err error) i18n.Text {
-	e, refused := &engine.Error{}, &engine.RefusedError{Refusal: &casefile.Refusal{}}
+	e := &engine.Error{}
+	refused := &engine.RefusedError{Refusal: &casefile.Refusal{}}
 	errors.As(err, &e)
 	errors.As(err, &refused)
 	isUnknown := e.Kind == engine.ErrNotFound

@@ -254,7 +254,8 @@ func (s *Server) logAlert(ctx context.Context, a view.Alert) {
 func (s *Server) logAlerts(ctx context.Context) {
 	loggedAt := map[alertKey]map[string]time.Time{} // then by cause
 	for ctx.Err() == nil {
-		due, count := map[alertKey]map[string]time.Time{}, map[string]int{}
+		due := map[alertKey]map[string]time.Time{}
+		count := map[string]int{}
 		for _, a := range s.Alerts(ctx) {
 			k := alertKey{a.What, a.District}
 			if !a.IsDue() || ctx.Err() != nil {

@@ -152,7 +152,8 @@ func (a *authority) certificate(*tls.ClientHelloInfo) (*tls.Certificate, error) 
 		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}, DNSNames: []string{a.host},
 	}
 	if address := net.ParseIP(a.host); address != nil {
-		template.DNSNames, template.IPAddresses = nil, []net.IP{address}
+		template.DNSNames = nil
+		template.IPAddresses = []net.IP{address}
 	}
 	leaf, key, err := issue(template, a.issuer, a.key)
 	if err != nil {

@@ -153,7 +153,9 @@ func restoreCommand(ctx context.Context, folder, db string, matches func(cli.Bac
 	var at time.Time
 	for _, file := range backupFiles(folder) {
 		if f, err := cli.ReadBackupFile(ctx, nil, file); matches(f, err) && !f.At.Before(at) {
-			command, at = `motcua restore "`+file+`" --db "`+cli.Redact(db)+`"`, f.At // %q would double the backslashes of Windows
+			// %q would double the backslashes of Windows
+			command = `motcua restore "` + file + `" --db "` + cli.Redact(db) + `"`
+			at = f.At
 		}
 	}
 	return command
@@ -214,10 +216,10 @@ func (b *Backups) Ensure(ctx context.Context, now time.Time) error {
 		return nil
 	}
 	isUnapproved, err := cli.AwaitsApproval(ctx, b.Engine)
-	if err == nil {
-		err = os.MkdirAll(b.Folder, 0o700)
-	}
 	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(b.Folder, 0o700); err != nil {
 		return err
 	}
 	file := stem + ".db"

@@ -93,10 +93,10 @@ func (s *Settings) ListenHTTPS(ctx context.Context, log *slog.Logger) (_ *HTTPSL
 	if l.site == "" {
 		l.site, err = siteOf(tcp.Addr().(*net.TCPAddr).AddrPort())
 	}
-	if err == nil {
-		err = l.configure(s, log)
-	}
 	if err != nil {
+		return nil, errors.Join(err, tcp.Close())
+	}
+	if err := l.configure(s, log); err != nil {
 		return nil, errors.Join(err, tcp.Close())
 	}
 	var stop context.CancelFunc
@@ -127,10 +127,11 @@ func (l *HTTPSListener) configure(s *Settings, log *slog.Logger) error {
 	host := strings.ToLower(site.Hostname())
 	if s.ACME == "" {
 		own, err := openAuthority(s.Certificates, host, time.Now, log)
-		if err == nil {
-			l.root, l.alerts, l.config = own.root.Raw, own.alerts, tlsConfig(own.certificate)
+		if err != nil {
+			return err
 		}
-		return err
+		l.root, l.alerts, l.config = own.root.Raw, own.alerts, tlsConfig(own.certificate)
+		return nil
 	}
 	m := &autocert.Manager{Prompt: autocert.AcceptTOS, HostPolicy: autocert.HostWhitelist(host), Cache: autocert.DirCache(s.Certificates)}
 	if s.ACME != letsEncrypt {

@@ -142,7 +142,8 @@ func (s *Server) Run(ctx context.Context, l net.Listener) error {
 		s.durations = metrics.NewSet()
 	}
 	s.isServing.Store(true)
-	web, manage := s.newHTTPServer(s.public()), s.newHTTPServer(s.management())
+	web := s.newHTTPServer(s.public())
+	manage := s.newHTTPServer(s.management())
 	defer manage.Close()
 	if s.certificate != nil {
 		l = tls.NewListener(l, tlsConfig(s.certificate.get))

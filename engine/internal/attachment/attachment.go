@@ -133,10 +133,13 @@ func (m *Marked) readMarks(ctx context.Context) (marks []string, err error) {
 	for _, item := range items {
 		marks = append(marks, item.Name)
 	}
-	if err == nil && len(marks) > 0 {
+	if err != nil {
+		return marks, err
+	}
+	if len(marks) > 0 {
 		m.known.Store(&marks)
 	}
-	return marks, err
+	return marks, nil
 }
 
 // find returns ErrInvalid unless the files have all the marks.
@@ -161,9 +164,10 @@ func (m *Marked) has(ctx context.Context, name string) (bool, error) {
 	if errors.Is(err, store.ErrNotFound) {
 		return false, nil
 	}
-	if err == nil {
-		err = attachment.Close()
+	if err != nil {
+		return err == nil, Wrap(err)
 	}
+	err = attachment.Close()
 	return err == nil, Wrap(err)
 }
 
@@ -180,9 +184,10 @@ func (m *Marked) putMark(ctx context.Context, random io.Reader) (string, error) 
 			"By this file, motcua recognises the papers of a database.")
 		return name, err
 	})
-	if err == nil {
-		err = m.Attach(ctx, name)
+	if err != nil {
+		return name, Wrap(err)
 	}
+	err = m.Attach(ctx, name)
 	return name, Wrap(err)
 }
 

@@ -154,7 +154,8 @@ func (d *District) Inherited(h *history.History) *view.Inherited {
 }
 
 func (d *District) prompt(p *casefile.Prompt) view.Prompt {
-	by, day := d.Names.Officer(p.By), d.Calendar().Zone().Format(p.At, "{day}")
+	by := d.Names.Officer(p.By)
+	day := d.Calendar().Zone().Format(p.At, "{day}")
 	message := i18n.Textf("%s đôn đốc ngày %s", "reminded by %s on %s", by, day)
 	if p.Kind == casefile.Asked {
 		message = i18n.Textf("%s yêu cầu %s giải trình ngày %s", "%s asked %s for an explanation on %s", by, d.Names.Officer(p.Officer), day)
@@ -387,14 +388,16 @@ func (c *Case) holderTimes() (parts []view.HolderTime, total int64) {
 	for i := range c.Entries {
 		ledger.Step(&c.Entries[i])
 	}
-	cal, now := c.Register.Calendar(c.File.Calendar), calendar.Later(c.Now, c.File.At)
+	cal := c.Register.Calendar(c.File.Calendar)
+	now := calendar.Later(c.Now, c.File.At)
 	shares := ledger.Shares(cal, now)
 	parts = []view.HolderTime{}
 	add := func(h casefile.Holder, at time.Time) {
 		if slices.ContainsFunc(parts, func(p view.HolderTime) bool { return p.Unit == h.Unit && deref(p.Officer) == h.Officer }) {
 			return
 		}
-		part, hasShare := view.HolderTime{Unit: h.Unit, Officer: orNull(h.Officer), OfficerName: c.Names.Officers[h.Officer].Name}, false
+		part := view.HolderTime{Unit: h.Unit, Officer: orNull(h.Officer), OfficerName: c.Names.Officers[h.Officer].Name}
+		hasShare := false
 		for _, s := range shares {
 			if s.Unit != h.Unit || s.Officer != h.Officer {
 				continue
@@ -467,7 +470,8 @@ func (c *Case) Notice(e *casefile.Entry) *string {
 		}
 	case casefile.Opened:
 		if p := c.File.Pending; p != nil {
-			heads, from := c.confirmers(c.Now), view.FormatTime(p.Stated, c.Calendar().Zone())
+			heads := c.confirmers(c.Now)
+			from := view.FormatTime(p.Stated, c.Calendar().Zone())
 			return new(c.say("Thời hạn sẽ tính từ "+from+" sau khi "+heads+" xác nhận", "The time limits will count from "+from+" once "+heads+" confirms"))
 		}
 		if p := &c.File.Predecessor; p.TakesOver(c.Calendar(), c.File.Opened) {

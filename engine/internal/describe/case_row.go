@@ -69,7 +69,8 @@ func (d *District) place(row *view.CaseRow, first, last, ended calendar.Date, x 
 	if row.Received > last && (ended == 0 || ended > last) || ended != 0 && ended < first {
 		return
 	}
-	row.IsCarriedOver, row.IsNew = row.Received < first, row.Received >= first
+	row.IsCarriedOver = row.Received < first
+	row.IsNew = row.Received >= first
 	switch {
 	case ended == 0 || ended > last:
 		row.IsRemaining = true

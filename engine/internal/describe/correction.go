@@ -127,7 +127,9 @@ func (c *Case) Doubt() string {
 	add := func(vi, en string, args ...any) {
 		sentences = append(sentences, i18n.Textf(vi, en, args...).In(c.Lang))
 	}
-	pending, heads, anyHead := deref(f.Pending), c.confirmers(c.Now), c.say("người đứng đầu", "a head")
+	pending := deref(f.Pending)
+	heads := c.confirmers(c.Now)
+	anyHead := c.say("người đứng đầu", "a head")
 	switch {
 	case !f.HasVersionOfStatedReceipt(c.Register.Timeline):
 	case pending.Event == casefile.EventReceivedEarlier:
@@ -248,7 +250,8 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 // versionEffect says what stating, confirming or declining an earlier receipt means for the version of the
 // case. It returns the zero text if it means nothing.
 func (c *Case) versionEffect(o *casefile.Option) i18n.Text {
-	v, declines := o.Preview.After.Version, o.Event == casefile.EventDecline
+	v := o.Preview.After.Version
+	declines := o.Event == casefile.EventDecline
 	switch {
 	case v != c.File.Version && declines:
 		return i18n.Textf("Chuyển sang phiên bản %d, là phiên bản áp dụng nếu không có thời điểm đã nêu", "Migrates to version %d, which applies without the stated time", v)

@@ -86,7 +86,9 @@ func (c *Case) prove(doc *view.CaseDue, t *casefile.Timer) error {
 	state := c.Machine.State(c.File.State)
 	within, name := &state.Within, state.Name
 	if def := c.Machine.Clock(t.Name); def != nil {
-		doc.Basis, within, name = nonNil(def.Basis), &def.Within, t.Name
+		doc.Basis = nonNil(def.Basis)
+		within = &def.Within
+		name = t.Name
 	} else {
 		doc.Title = c.say("Hạn của bước «", "Time limit of step «") + state.Title.In(c.Lang) + "»"
 	}

@@ -145,7 +145,8 @@ func (c *Case) brief(e *casefile.Entry, doc *view.Entry) (b view.EntryBrief) {
 		return b
 	}
 	for _, attachment := range e.Documents {
-		title, files := c.DocumentTitle(attachment.Name), len(attachment.Files.List())
+		title := c.DocumentTitle(attachment.Name)
+		files := len(attachment.Files.List())
 		if files == 0 {
 			b.Documents = append(b.Documents, view.EntryDocument{Title: title + c.say(" (bản giấy)", " (on paper)")})
 		}

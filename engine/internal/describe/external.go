@@ -80,7 +80,8 @@ func (d *ExternalCase) Summary() view.Case {
 	}
 	switch {
 	case last.Condition != externallist.InProgress:
-		doc.Wait, doc.Suspended = orNull(last.Status), last.Condition == externallist.Suspended
+		doc.Wait = orNull(last.Status)
+		doc.Suspended = last.Condition == externallist.Suspended
 		if last.Condition.IsWaiting() {
 			doc.WaitsFor = new(string(procedure.WaitsForApplicant))
 		}
@@ -138,7 +139,9 @@ func (d *ExternalCase) IsReminded() bool {
 // RefuseReminder returns why an officer cannot remind the holder, or nil. As with an own case, they must head the
 // holder's unit or one above it. If the list names no unit or officer that the district knows, any head may remind.
 func (d *ExternalCase) RefuseReminder(officer string) *casefile.Refusal {
-	org, isKnown, leads := d.Organisation(), false, false
+	org := d.Organisation()
+	isKnown := false
+	leads := false
 	for _, u := range org.Units() {
 		if slices.Contains(d.Staff.Units(d.Last().Unit), u.ID) || slices.ContainsFunc(org.People(), func(p string) bool { return u.HasMember(p) && d.IsListedFor(p) }) {
 			isKnown, leads = true, leads || org.Oversees(officer, u.ID)

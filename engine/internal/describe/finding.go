@@ -15,7 +15,8 @@ import (
 // Found returns what the history of the case proves, in the order in which it came true.
 func (c *Case) Found() []finding.Finding {
 	if !c.hasFound {
-		c.found, c.hasFound = finding.Find(c.Register, c.History, false), true
+		c.found = finding.Find(c.Register, c.History, false)
+		c.hasFound = true
 		if c.IsReplaced {
 			c.found = finding.Replaced(c.found)
 		}
@@ -26,7 +27,8 @@ func (c *Case) Found() []finding.Finding {
 // Findings describes Found. It takes their answers from journal, which is [Case.Journal].
 func (c *Case) Findings(journal []view.Entry) []view.Finding {
 	found := c.Found()
-	docs, answers := make([]view.Finding, len(found)), finding.AnswerEntries(c.History)
+	docs := make([]view.Finding, len(found))
+	answers := finding.AnswerEntries(c.History)
 	for i := range found {
 		docs[i] = c.foundAt(found, i)
 		docs[i].Answers = mapSlice(finding.AnswersTo(found, i, answers), func(e *casefile.Entry) view.Entry { return journal[e.Seq-1] })
@@ -98,7 +100,8 @@ type findingNamer struct {
 
 // Party returns the title of a unit or the display name of an officer.
 func (n findingNamer) Party(p finding.Party) i18n.Text {
-	title, officer := i18n.Verbatim(p.Unit), n.district.Names.Officer(p.Officer)
+	title := i18n.Verbatim(p.Unit)
+	officer := n.district.Names.Officer(p.Officer)
 	if u := n.district.Unit(p.Unit); u != nil {
 		title = u.Title
 	}

@@ -44,7 +44,9 @@ type Round struct {
 // Add looks at the history of a case up to the end of a period that began at from.
 func (r *Rounds) Add(h *history.History, from time.Time) {
 	round := Round{District: h.Case.District, Case: h.Case.ID, Machine: h.Machine}
-	holds, hasSent, isDetour := h.Holds[history.Units], map[string]bool{}, false
+	holds := h.Holds[history.Units]
+	hasSent := map[string]bool{}
+	isDetour := false
 	for i := 1; i < len(holds); i++ {
 		sender, hold := holds[i-1].Holder, &holds[i]
 		if sortedPair(sender, hold.Holder) != sortedPair(r.Between[0], r.Between[1]) {
@@ -81,7 +83,8 @@ func (s *Survey) Inspection(q *view.InspectionQuery, rounds []Round, numbers map
 		}
 		doc.Cases = append(doc.Cases, row)
 	}
-	one, other := s.UnitTitle(q.Between[0]), s.UnitTitle(q.Between[1])
+	one := s.UnitTitle(q.Between[0])
+	other := s.UnitTitle(q.Between[1])
 	if q.Finding == "" {
 		doc.Title = i18n.Textf("Đi lại giữa %s và %s", "In a loop between %s and %s", one, other).In(s.Lang)
 	}

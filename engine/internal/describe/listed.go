@@ -42,7 +42,8 @@ func (s *Staff) candidates(h externallist.Holder) []string {
 	if found, ok := s.known[h]; ok {
 		return found
 	}
-	org, people := s.district.Organisation(), s.district.Names.Officers
+	org := s.district.Organisation()
+	people := s.district.Names.Officers
 	isListedAs := func(id, name string) bool {
 		return slices.ContainsFunc(splitNames(people[id].ListedAs), func(x string) bool { return strings.EqualFold(x, name) })
 	}

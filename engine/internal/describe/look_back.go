@@ -75,7 +75,9 @@ func countRuns(n *view.LookBackCount, runs []casefile.RecountedRun, isChosen fun
 	var was, would bool
 	for i := range runs {
 		if r := &runs[i]; isChosen(r) {
-			hasRun, was, would = true, was || r.WasLate, would || r.WouldBeLate
+			hasRun = true
+			was = was || r.WasLate
+			would = would || r.WouldBeLate
 		}
 	}
 	if was {

@@ -58,7 +58,9 @@ func AddLoop(loops []view.Loop, l view.Loop) []view.Loop {
 			if sum.Units != l.Units {
 				l.Sent, l.Returned = l.Returned, l.Sent
 			}
-			sum.Cases, sum.Sent, sum.Returned = sum.Cases+l.Cases, sum.Sent+l.Sent, sum.Returned+l.Returned
+			sum.Cases = sum.Cases + l.Cases
+			sum.Sent = sum.Sent + l.Sent
+			sum.Returned = sum.Returned + l.Returned
 			return loops
 		}
 	}

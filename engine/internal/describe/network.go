@@ -50,7 +50,9 @@ func newNetworkLevel(g *finding.LevelTraffic, minCases int) view.NetworkLevel {
 	}
 	for _, b := range g.Network.Centralities(1, g.Role) {
 		m := &doc.Members[at[b.Unit]]
-		m.Betweenness, m.Rank, m.Peers = float64(b.Betweenness)/1e6, b.Rank, b.Peers
+		m.Betweenness = float64(b.Betweenness) / 1e6
+		m.Rank = b.Rank
+		m.Peers = b.Peers
 	}
 	addPairs(&doc, g)
 	for _, group := range g.Deflected.Components(minCyclePasses) {

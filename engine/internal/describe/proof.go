@@ -74,12 +74,14 @@ func (c *Case) provedSummary() view.Case {
 		doc.Ended = &f.Visit.Stopped
 		return doc
 	}
-	doc.Holder, doc.Duty = new(c.Holder(f.Holder)), &doc.StateTitle
+	doc.Holder = new(c.Holder(f.Holder))
+	doc.Duty = &doc.StateTitle
 	doc.Holder.RoleTitle = c.title(c.Labels.Roles, f.Holder.Role)
 	if i := slices.IndexFunc(c.Machine.States, func(s *procedure.State) bool { return s.Name == f.State }); i >= 0 {
 		doc.Duty = new(c.Machine.States[i].Duty.In(c.Lang))
 	}
-	doc.DueText, doc.Overdue = c.say("bước này không có hạn", "none for this step"), f.Visit.Expired && f.Wait == ""
+	doc.DueText = c.say("bước này không có hạn", "none for this step")
+	doc.Overdue = f.Visit.Expired && f.Wait == ""
 	if !f.Visit.Due.IsZero() {
 		doc.DueText = c.formatDue(f.Visit.Due) + c.say(" (bước này)", " (this step)")
 	}

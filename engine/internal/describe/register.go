@@ -319,7 +319,8 @@ func (r *changeDescriber) leave(_ string, old, now *organisation.Leave) string {
 func (r *changeDescriber) dateRange(from, to calendar.Date) string {
 	y, m, d := from.Civil()
 	y2, m2, d2 := to.Civil()
-	vi, en := fmt.Sprintf("%d/%d/%d", d2, m2, y2), fmt.Sprintf("%d %s %d", d2, m2, y2)
+	vi := fmt.Sprintf("%d/%d/%d", d2, m2, y2)
+	en := fmt.Sprintf("%d %s %d", d2, m2, y2)
 	switch {
 	case from == to:
 		return r.Say("ngày "+vi, "on "+en)

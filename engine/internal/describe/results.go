@@ -81,7 +81,8 @@ const maxSingledOut = 5
 // hold an overdue case, which are not praised.
 func SingleOut(doc *view.City, holdsOverdue map[string]bool) {
 	doc.FollowUp = []string{}
-	candidates, total := map[string]view.Punctuality{}, doc.Total()
+	candidates := map[string]view.Punctuality{}
+	total := doc.Total()
 	all := total.Punctuality
 	for _, u := range doc.Units {
 		if !holdsOverdue[u.Unit] {

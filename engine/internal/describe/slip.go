@@ -147,7 +147,8 @@ func (c *Case) RegisterRow() view.SlipCase {
 		Number: c.Number, Procedure: c.Machine.Title.In(c.Lang), Received: cal.Zone().FormatDate(cal.DateOf(c.File.Arrived)), Applicant: c.Applicant(),
 	}
 	address, phone, resultBy := c.contact()
-	row.Contact, row.ResultBy = address+textIf(address != "" && phone != "", ", ")+phone, resultBy
+	row.Contact = address + textIf(address != "" && phone != "", ", ") + phone
+	row.ResultBy = resultBy
 	if due, _ := promisedDue(c.File.Clocks); !due.IsZero() {
 		row.Due = cal.Zone().FormatDate(cal.DueDate(due)) + view.ProvisionalNote(view.IsProvisional(cal, due)).In(c.Lang)
 	}

@@ -15,7 +15,8 @@ import (
 
 // Timeline returns the way of the case through the units, with its entries and consultations.
 func (c *Case) Timeline() view.Timeline {
-	h, b := c.History, timelineBuilder{district: c.District, childTitle: c.childTitle, lanes: map[string]int{}}
+	h := c.History
+	b := timelineBuilder{district: c.District, childTitle: c.childTitle, lanes: map[string]int{}}
 	for i := range h.Entries {
 		after, end := h.Case, h.Until
 		if i+1 < len(h.Entries) {
@@ -118,7 +119,10 @@ func (b *timelineBuilder) addSegment(e *history.Entry, c *casefile.Case, end tim
 // annotate adds to t the due dates of the case, its findings, numbered as in doc, and
 // how early or late its result was.
 func (c *Case) annotate(t *view.Timeline, doc *view.CaseDetail) {
-	h, cal, lang, found := c.History, c.History.Calendar, c.Lang, doc.Findings
+	h := c.History
+	cal := c.History.Calendar
+	lang := c.Lang
+	found := doc.Findings
 	mark := func(title i18n.Text, due time.Time, late bool) {
 		if !due.IsZero() {
 			t.Limits = append(t.Limits, view.TimelineLimit{At: due, Text: view.Uncapitalise(title.In(lang)) + " " + view.LongDue(cal, due, c.Now).In(lang), Late: late})

@@ -46,11 +46,13 @@ func (n *Node) removeAttachments(ctx context.Context, from store.Attachments, id
 	}
 	for _, file := range record.FilesOf(e.Documents) {
 		attached, err := n.isAttached(ctx, file, id)
-		if err == nil && !attached {
-			err = from.Remove(ctx, AttachmentName(file))
-		}
 		if err != nil {
 			return err
+		}
+		if !attached {
+			if err := from.Remove(ctx, AttachmentName(file)); err != nil {
+				return err
+			}
 		}
 	}
 	return nil

@@ -33,7 +33,8 @@ const copyPage = 512
 // A value that is erased during the backup is missing from the copy, although its Erased entry
 // may be past the end. In that case the backup continues to the current end of the logs.
 func (n *Node) Backup(ctx context.Context, to store.Store, districts []string, opts store.BackupOptions) (store.BackupResult, error) {
-	c, first := n.newCopier(to, districts, opts), register.Epoch{Cause: register.Restored}
+	c := n.newCopier(to, districts, opts)
+	first := register.Epoch{Cause: register.Restored}
 	existing, err := to.Districts(ctx)
 	if err == nil && len(existing) > 0 {
 		err = &OccupiedError{District: existing[0].Name}
@@ -166,13 +167,16 @@ func (c *copier) copyToEnd(ctx context.Context) (again bool, err error) {
 		return false, err
 	}
 	definitions, err := c.Store.ListDefinitions(ctx, 0)
-	if err == nil && c.districts != nil {
+	if err != nil {
+		return false, err
+	}
+	if c.districts != nil {
 		definitions, err = c.districtDefinitions(ctx, definitions)
 	}
-	if err == nil {
-		err = c.to.Store.PutDefinitions(ctx, definitions)
-	}
 	if err != nil {
+		return false, err
+	}
+	if err := c.to.Store.PutDefinitions(ctx, definitions); err != nil {
 		return false, err
 	}
 	total := int64(0)
@@ -409,7 +413,8 @@ func (c *copier) rowsAfter(ctx context.Context, l *copiedLog, batch []copiedChan
 		ch := &batch[i]
 		rows[i] = store.Row{District: l.Name, Case: ch.id, Seq: ch.seq(), At: ch.at}
 		if k := l.caseOf(ch.id); k.seq == 0 || ch.seq() >= k.seqAtStart {
-			keys, indexes = append(keys, store.Key{District: l.Name, Case: ch.id}), append(indexes, i)
+			keys = append(keys, store.Key{District: l.Name, Case: ch.id})
+			indexes = append(indexes, i)
 		}
 	}
 	found, err := c.Store.Rows(ctx, keys)
@@ -493,7 +498,8 @@ func (c *copier) finish(ctx context.Context) error {
 	if err := c.items.CopyTo(ctx, c.to.Store); err != nil {
 		return err
 	}
-	c.result.ForAudit, c.result.Missing = c.options.ForAudit, int64(len(c.missing))
+	c.result.ForAudit = c.options.ForAudit
+	c.result.Missing = int64(len(c.missing))
 	for _, name := range c.names() {
 		c.result.Sum = c.logs[name].sum.chain(c.result.Sum, name)
 	}

@@ -336,9 +336,10 @@ func changeKeys(c *store.Change) []batchKey {
 // error means that the change can never succeed. When ctx ends, the change may still be committed.
 func (c *committer) commit(ctx context.Context, change store.Change) (store.Outcome, error) {
 	out, err := c.do(ctx, change.Row.District, change)
-	if err == nil {
-		err = out.Err
+	if err != nil {
+		return out, err
 	}
+	err = out.Err
 	return out, err
 }
 

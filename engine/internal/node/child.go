@@ -151,12 +151,13 @@ func (n *Node) passOn(ctx context.Context, m *message) (acted bool, err error) {
 	}
 	for _, p := range casefile.PassOn(loaded.Machine, loaded.Case, &m.entry) {
 		to, err := relativeKey(m.from, p.To.District, p.To.Case)
-		if err == nil {
-			err = n.to(ctx, m, to.District, func(ctx context.Context) error {
-				_, err := n.sendCorrections(ctx, m.from, to, m.entry.Seq, m.entry.At)
-				return err
-			})
+		if err != nil {
+			return acted, err
 		}
+		err = n.to(ctx, m, to.District, func(ctx context.Context) error {
+			_, err := n.sendCorrections(ctx, m.from, to, m.entry.Seq, m.entry.At)
+			return err
+		})
 		if err != nil {
 			return acted, err
 		}
@@ -177,7 +178,8 @@ func (n *Node) PassExclusion(ctx context.Context, from store.Key, e *casefile.En
 	for _, ch := range own.Case.Children {
 		to, err := relativeKey(from, ch.District, ch.ID)
 		if err == nil && to.District == from.District {
-			acted, err = true, n.send(ctx, to, &casefile.Command{Event: casefile.EventExclude, Actor: casefile.Parent, Officer: e.Officer}, e.At, nil)
+			acted = true
+			err = n.send(ctx, to, &casefile.Command{Event: casefile.EventExclude, Actor: casefile.Parent, Officer: e.Officer}, e.At, nil)
 			if err == nil {
 				_, err = n.PassExclusion(ctx, to, e)
 			}

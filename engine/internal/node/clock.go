@@ -19,10 +19,16 @@ func (n *Node) Now(ctx context.Context) (time.Time, error) {
 		return calendar.Truncate(now), err
 	}
 	now, err := n.clock.now(ctx)
-	if err == nil && n.doubtsClock() {
-		err = n.believe(ctx, now)
+	if err != nil {
+		return time.Time{}, err
 	}
-	if err == nil && n.rollbacks.isOwed.Load() { // a hold has ended
+	if n.doubtsClock() {
+		if err := n.believe(ctx, now); err != nil {
+			return time.Time{}, err
+		}
+	}
+	if n.rollbacks.isOwed.Load() {
+		// a hold has ended
 		err = n.finishRestore(ctx)
 	}
 	if err != nil {

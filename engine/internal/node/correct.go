@@ -70,14 +70,18 @@ func (n *Node) correct(ctx context.Context, w *districtWorker, now time.Time) (m
 			err = n.openDeferredChildren(ctx, w.district)
 		}
 	}
-	if err == nil && r.value < state.Position {
+	if err != nil {
+		return moved, err
+	}
+	if r.value < state.Position {
 		n.saveOutline(ctx, state)
 		err = r.moveTo(ctx, state.Position)
 	}
-	if err == nil {
-		r.progress.advanceTo(state.Position)
+	if err != nil {
+		return moved, err
 	}
-	return moved, err
+	r.progress.advanceTo(state.Position)
+	return moved, nil
 }
 
 // correctOpenCases brings the open cases of a district up to date.
@@ -86,11 +90,13 @@ func (n *Node) correctOpenCases(ctx context.Context, w *districtWorker, state *r
 	q := store.Query{District: w.district, Status: store.Open, Limit: casePage}
 	for {
 		rows, err := n.Store.List(ctx, q)
-		if err == nil && w.fence != 0 {
-			err = n.lease(ctx, w)
-		}
 		if err != nil {
 			return all, errors.Join(errs.join(), err)
+		}
+		if w.fence != 0 {
+			if err := n.lease(ctx, w); err != nil {
+				return all, errors.Join(errs.join(), err)
+			}
 		}
 		moved := make([][]Adjustment, len(rows))
 		n.parallel(len(rows), maxParallelCases, func(i int) {

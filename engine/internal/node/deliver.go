@@ -103,7 +103,9 @@ func (n *Node) deliverPage(ctx context.Context, r *reader, page []store.Record, 
 		byCase[rec.Case] = append(byCase[rec.Case], i)
 	}
 	var arrived atomic.Bool
-	failures, waits, firstFailures := make([]error, len(page)), make([]bool, len(page)), r.firstFailures()
+	failures := make([]error, len(page))
+	waits := make([]bool, len(page))
+	firstFailures := r.firstFailures()
 	n.parallel(len(cases), maxParallelCases, func(c int) {
 		failedAt, hasFailed := firstFailures[cases[c]]
 		for _, i := range byCase[cases[c]] {

@@ -70,7 +70,8 @@ func (d *Directory) Names(ctx context.Context) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	names, hosts := make([]string, len(listings)), map[string]string{}
+	names := make([]string, len(listings))
+	hosts := map[string]string{}
 	for i, l := range listings {
 		if names[i] = l.Name; l.Host != "" {
 			hosts[l.Name] = l.Host
@@ -239,7 +240,8 @@ func readHost[T any](ctx context.Context, host string, names []string, read Read
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	together, split := read.start(ctx, names), time.After(splitAfter)
+	together := read.start(ctx, names)
+	split := time.After(splitAfter)
 	apart := make(chan gathered[T], 1)
 	var each gathered[T]
 	for together != nil || apart != nil {

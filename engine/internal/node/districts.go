@@ -248,10 +248,11 @@ func (d *Districts) Recent(ctx context.Context, name string) (*register.State, e
 		return d.Get(ctx, name)
 	}
 	state, err := d.lately(ctx, name)
-	if err == nil {
-		cache.noteRead(registerKey{d, name})
+	if err != nil {
+		return state, err
 	}
-	return state, err
+	cache.noteRead(registerKey{d, name})
+	return state, nil
 }
 
 // lately is Refresh, unless a read began less than linger ago. It still returns every record whose
@@ -262,10 +263,13 @@ func (d *Districts) lately(ctx context.Context, name string) (*register.State, e
 	}
 	began := time.Now()
 	state, err := d.Refresh(ctx, name)
-	if err == nil && d.linger > 0 {
+	if err != nil {
+		return state, err
+	}
+	if d.linger > 0 {
 		d.readAt.Store(name, began)
 	}
-	return state, err
+	return state, nil
 }
 
 // noteCurrent records for Recent which cached registers are complete, so that the same query need

@@ -103,7 +103,10 @@ func (n *Node) readRestoreItem(ctx context.Context, wait time.Duration) (registe
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	e, found, err := kv.Get[register.Epoch](ctx, n.Store, kv.Restore, kv.WholeStore, "")
-	if err == nil && !found {
+	if err != nil {
+		return e, err
+	}
+	if !found {
 		err = store.ErrNotFound
 	}
 	return e, err
@@ -170,13 +173,16 @@ func (n *Node) beginEpochs(ctx context.Context, s store.Store, e register.Epoch,
 	if err = errs.join(); err == nil && len(districts) > 0 {
 		err = kv.Restore.Put(ctx, s, kv.WholeStore, inheritableItem, true)
 	}
-	if err == nil && !isHeld && names == nil {
-		err = kv.Restore.Delete(ctx, s, kv.WholeStore, "")
+	if err != nil {
+		return err
 	}
-	if err == nil {
-		n.rollbacks.isOwed.Store(isHeld)
+	if !isHeld && names == nil {
+		if err := kv.Restore.Delete(ctx, s, kv.WholeStore, ""); err != nil {
+			return err
+		}
 	}
-	return err
+	n.rollbacks.isOwed.Store(isHeld)
+	return nil
 }
 
 // opensDistrict reports whether a cause is one for a district that has left.
@@ -201,11 +207,13 @@ func (n *Node) instantIn(ctx context.Context, s store.Store) (now time.Time, isH
 // BeginEpoch begins an epoch in a district, and returns its register. The node's caches stay valid.
 func (n *Node) BeginEpoch(ctx context.Context, district string, cause register.Cause) (*register.State, error) {
 	now, err := n.Now(ctx)
-	if err == nil && cause != register.Left {
-		err = kv.Restore.Put(ctx, n.Store, kv.WholeStore, inheritableItem, true)
-	}
 	if err != nil {
 		return nil, err
+	}
+	if cause != register.Left {
+		if err := kv.Restore.Put(ctx, n.Store, kv.WholeStore, inheritableItem, true); err != nil {
+			return nil, err
+		}
 	}
 	return n.beginEpoch(ctx, n.Store, n.Machines, district, register.Epoch{Cause: cause}, now, func(state *register.State) bool {
 		return cause != register.Left || !state.HasLeft()
@@ -255,13 +263,20 @@ func (n *Node) beginEpoch(
 		if errors.Is(err, store.ErrConflict) || errors.Is(err, store.ErrPast) {
 			continue
 		}
-		if err == nil && n.Virtual { // a record counts only after its instant
+		if err != nil {
+			return state, err
+		}
+		if n.Virtual {
+			// a record counts only after its instant
 			err = s.Advance(ctx, state.At.Add(calendar.Tick))
 		}
-		if err == nil && n.rollbacks.guard != nil {
+		if err != nil {
+			return state, err
+		}
+		if n.rollbacks.guard != nil {
 			n.rollbacks.guard.Begun(state)
 		}
-		return state, err
+		return state, nil
 	}
 	return nil, fmt.Errorf("register of %q: %w", district, ErrOvertaken)
 }
@@ -280,7 +295,9 @@ func (n *Node) InheritedEpoch(ctx context.Context, now time.Time) (e register.Ep
 	if _, err := Missing(err); err != nil {
 		return e, err
 	}
-	model, isRecent, awaitsApproval := "", true, true
+	model := ""
+	isRecent := true
+	awaitsApproval := true
 	for _, d := range logs {
 		o, err := n.outline(ctx, d)
 		if err != nil || o.HasLeft { // one unreadable register must not keep other districts from being created
@@ -583,7 +600,10 @@ func (n *Node) watchStore(ctx context.Context, poll time.Duration) {
 // hasLeft reports whether a district is closed here. It reads the store only if that was so before.
 func (n *Node) hasLeft(ctx context.Context, district string) bool {
 	state, err := n.Districts.Get(ctx, district)
-	if err == nil && state.HasLeft() {
+	if err != nil {
+		return err == nil && state.HasLeft()
+	}
+	if state.HasLeft() {
 		state, err = n.Districts.Refresh(ctx, district)
 	}
 	return err == nil && state.HasLeft()

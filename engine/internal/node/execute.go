@@ -184,7 +184,9 @@ func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (sta
 	if err != nil {
 		return false, err
 	}
-	n, key, known := tx.node, tx.request.Key, tx.Loaded.register
+	n := tx.node
+	key := tx.request.Key
+	known := tx.Loaded.register
 	if known.HasLeft() && n.rollbacks.guard != nil {
 		if latest, err := n.Districts.Refresh(ctx, key.District); err != nil || latest != known {
 			return true, err
@@ -212,9 +214,10 @@ func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (sta
 		if out.Seq == change.Expect || out.Register < known.Position {
 			err = n.checkRegister(ctx, known)
 		}
-		if err == nil {
-			_, err = n.Districts.Refresh(ctx, key.District)
+		if err != nil {
+			return true, err
 		}
+		_, err = n.Districts.Refresh(ctx, key.District)
 		return true, err
 	}
 	n.checkPosition(ctx, known, seen, out.Position, out.Position+int64(len(change.Entries))-1)
@@ -289,7 +292,8 @@ func (tx *Txn) encode(private []store.PrivateValue) (change store.Change, err er
 	if change.Row, err = record.EncodeCase(tx.decision.After(), head); err != nil {
 		return change, err
 	}
-	change.Row.Wake, change.Row.Number = tx.decision.Wake, c.Number
+	change.Row.Wake = tx.decision.Wake
+	change.Row.Number = c.Number
 	if change.Expect == 0 {
 		if change.Row.Number = tx.request.Number; change.Row.Number.Count == 0 {
 			change.Row.Number.Series = c.register.Series(entries[0].At, c.Machine.Confidential)

@@ -19,8 +19,10 @@ import (
 // cases that wait for an officer who gets new leave, or that lose the last officer who may move them.
 // It writes nothing.
 func (n *Node) Foresee(ctx context.Context, state, next *register.State) (all []Adjustment, err error) {
-	before, after := state.Timeline.Latest(), next.Timeline.Latest()
-	today, known := next.LatestCalendar().DateOf(next.At), before.Leave()
+	before := state.Timeline.Latest()
+	after := next.Timeline.Latest()
+	today := next.LatestCalendar().DateOf(next.At)
+	known := before.Leave()
 	added := slices.DeleteFunc(after.Leave(), func(l organisation.Leave) bool {
 		return l.To < today || slices.ContainsFunc(known, func(old organisation.Leave) bool { return reflect.DeepEqual(old, l) })
 	})

@@ -34,9 +34,10 @@ func (tx *Txn) send(ctx context.Context, change store.Change) (store.Outcome, er
 		if ctx.Err() == nil {
 			n.committer.observe([]store.Change{change})(err)
 		}
-		if err == nil {
-			err = out.Err
+		if err != nil {
+			return out, err
 		}
+		err = out.Err
 		return out, err
 	}
 	// If the command was accepted before, the function may have failed on the rows of that first time.

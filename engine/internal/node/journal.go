@@ -33,7 +33,8 @@ type Journal struct {
 // WithHistory calls use with the history of the journal until its last entry. use must neither change nor keep
 // it, because the next entry of the case continues it. Its errors are those of history.Of and of use.
 func (j Journal) WithHistory(r *register.State, use func(*history.History) error) (err error) {
-	former, m := j.Versions[:len(j.Versions)-1], j.Versions[len(j.Versions)-1]
+	former := j.Versions[:len(j.Versions)-1]
+	m := j.Versions[len(j.Versions)-1]
 	until := j.Entries[len(j.Entries)-1].At
 	h := j.kept.Swap(nil)
 	if h != nil && h.Register == history.Register(r) && len(h.Versions) == len(j.Versions) && len(h.Entries) <= len(j.Entries) {

@@ -142,7 +142,8 @@ func (n *Node) runDistricts(ctx context.Context, summaryLag time.Duration) (agai
 	if _, err := Missing(planErr); err != nil {
 		return false, err
 	}
-	progressed, errs := make([]bool, len(todo)), make([]error, len(todo))
+	progressed := make([]bool, len(todo))
+	errs := make([]error, len(todo))
 	n.parallel(len(todo), maxBusyDistricts, func(i int) {
 		w := todo[i]
 		w.working.Lock()
@@ -214,7 +215,8 @@ func (n *Node) lookAt(ctx context.Context, names []string, now time.Time) ([]out
 	if err != nil {
 		return nil, err
 	}
-	all, sweeps := make([]outlook, len(districts)), make([]store.Sweep, len(districts))
+	all := make([]outlook, len(districts))
+	sweeps := make([]store.Sweep, len(districts))
 	for i, d := range districts {
 		all[i] = outlook{District: d, worker: n.workers.get(d.Name)}
 		sweeps[i] = store.Sweep{District: d.Name, After: n.sweepStart(all[i].worker, now)}

@@ -43,7 +43,9 @@ func newMachines(s store.Definitions) *Machines {
 func (m *Machines) forget() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.defs, m.listed, m.listedDefs = nil, nil, 0
+	m.defs = nil
+	m.listed = nil
+	m.listedDefs = 0
 	clear(m.byIdentity)
 	clear(m.byWording)
 	clear(m.identities)
@@ -128,12 +130,13 @@ func (m *Machines) Worded(ctx context.Context, identity, wording string) (Publis
 	if i := slices.IndexFunc(all, func(d store.Definition) bool { return d.Identity == identity && d.Wording == wording }); i >= 0 && err == nil {
 		found, err = compileStored(all, i)
 	}
-	if err == nil {
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		m.byWording[key] = found
+	if err != nil {
+		return found, err
 	}
-	return found, err
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.byWording[key] = found
+	return found, nil
 }
 
 // Of returns the version that a case is pinned to, in the case's wording.

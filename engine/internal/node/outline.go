@@ -45,7 +45,8 @@ func (n *Node) readAllOutlines(ctx context.Context, districts []store.District) 
 	case <-ctx.Done():
 		return
 	}
-	era, wanted := n.Districts.currentEra(), n.Districts.unoutlined(districts)
+	era := n.Districts.currentEra()
+	wanted := n.Districts.unoutlined(districts)
 	if len(wanted) <= FewDistricts {
 		return
 	}

@@ -213,13 +213,14 @@ func (s *Overlay) rowAsOf(ctx context.Context, row store.Row) (store.Row, error)
 		return folded, nil
 	}
 	folded, err := s.fold(ctx, k)
-	if err == nil {
-		folded.Number = row.Number
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		s.folded[k] = folded
+	if err != nil {
+		return folded, err
 	}
-	return folded, err
+	folded.Number = row.Number
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.folded[k] = folded
+	return folded, nil
 }
 
 func (s *Overlay) fold(ctx context.Context, k store.Key) (store.Row, error) {
@@ -452,9 +453,10 @@ func (s *Overlay) Private(ctx context.Context, district string, id uuid.UUID) ([
 	}
 	if s.past {
 		row, err := s.Store.Rows(ctx, []store.Key{k})
-		if err == nil {
-			row[0], err = s.rowAsOf(ctx, row[0])
+		if err != nil {
+			return nil, err
 		}
+		row[0], err = s.rowAsOf(ctx, row[0])
 		if err != nil {
 			return nil, err
 		}

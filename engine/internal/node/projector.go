@@ -147,10 +147,11 @@ func (p *Projector) deliveredUpTo(ctx context.Context, district string) (int64, 
 		return at, nil
 	}
 	at, err := p.node.Store.Cursor(ctx, district, deliveryReader)
-	if err == nil {
-		p.delivered[district] = at
+	if err != nil {
+		return at, err
 	}
-	return at, err
+	p.delivered[district] = at
+	return at, nil
 }
 
 // project brings a case and its relatives up to the instant, once. Only a failure of the
@@ -242,13 +243,15 @@ func (f *family) add(ctx context.Context, k store.Key) error {
 	f.members = append(f.members, m)
 	for _, ref := range c.Relatives() {
 		relative, err := relativeKey(k, ref.District, ref.Case)
-		if err == nil && relative.District != k.District {
-			err = f.node.Reach(ctx, relative.District)
-		}
-		if err == nil {
-			err = f.add(ctx, relative)
-		}
 		if err != nil {
+			return err
+		}
+		if relative.District != k.District {
+			if err := f.node.Reach(ctx, relative.District); err != nil {
+				return err
+			}
+		}
+		if err := f.add(ctx, relative); err != nil {
 			return err
 		}
 	}
@@ -270,10 +273,10 @@ func (f *family) deliver(ctx context.Context) error {
 			}
 			for _, req := range msg.entry.ChildRequests {
 				child, err := relativeKey(msg.from, req.District, req.ID)
-				if err == nil {
-					err = f.add(ctx, child)
-				}
 				if err != nil {
+					return err
+				}
+				if err := f.add(ctx, child); err != nil {
 					return err
 				}
 			}

@@ -145,7 +145,8 @@ func (p *publication) lookupIn(files []source.File) (source.Lookup, error) {
 		p.workers.Go(func() { p.parse(f.Text) }) // fills the cache in parallel
 	}
 	type fileVersion struct{ version, file int }
-	last, declared := map[string]fileVersion{}, map[versionKey]string{}
+	last := map[string]fileVersion{}
+	declared := map[versionKey]string{}
 	for i, f := range files {
 		d := p.parse(f.Text).Definition
 		if d.Name == "" {

@@ -97,7 +97,8 @@ func (n *Node) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) 
 	for _, k := range keys {
 		byDistrict[k.District] = append(byDistrict[k.District], k)
 	}
-	rows, read := make([]store.Row, len(keys)), map[string][]store.Row{}
+	rows := make([]store.Row, len(keys))
+	read := map[string][]store.Row{}
 	for i, k := range keys {
 		if read[k.District] == nil {
 			found, err := n.Store.Rows(ctx, byDistrict[k.District])
@@ -132,10 +133,11 @@ func (n *Node) readCase(ctx context.Context, k store.Key) (*LoadedCase, error) {
 // refold builds the case of a row from its journal.
 func (n *Node) refold(ctx context.Context, row *store.Row) (*LoadedCase, error) {
 	c, err := n.Fold(ctx, keyOf(row), row.Seq)
-	if err == nil {
-		c.Number = row.Number
+	if err != nil {
+		return c, err
 	}
-	return c, err
+	c.Number = row.Number
+	return c, nil
 }
 
 // Fold builds a case from its journal, up to and including entry seq. The result has no
@@ -146,9 +148,10 @@ func (n *Node) Fold(ctx context.Context, k store.Key, seq int64) (c *LoadedCase,
 	if err == nil && (c.Case.Seq == 0 || c.Case.Seq < seq) {
 		err = fmt.Errorf("entry %d of case %s: %w", seq, k.Case, store.ErrNotFound)
 	}
-	if err == nil {
-		c.Machine, err = n.Machines.Of(ctx, c.Case)
+	if err != nil {
+		return c, err
 	}
+	c.Machine, err = n.Machines.Of(ctx, c.Case)
 	return c, err
 }
 
@@ -159,7 +162,10 @@ func (n *Node) ReadJournal(ctx context.Context, k store.Key) (entries []casefile
 		entries = append(entries, *e)
 		return casefile.Apply(c, e)
 	})
-	if err == nil && len(entries) == 0 {
+	if err != nil {
+		return entries, c, head, err
+	}
+	if len(entries) == 0 {
 		err = &store.CorruptError{District: k.District, Case: k.Case, Why: i18n.Text{VI: "hồ sơ không có nhật ký", EN: "the case has no journal"}}
 	}
 	return entries, c, head, err

@@ -54,10 +54,11 @@ func (c *cursor) load(ctx context.Context) error {
 		return nil
 	}
 	value, err := c.store.Cursor(ctx, c.district, c.name)
-	if err == nil {
-		c.loaded, c.value, c.savedAt = true, value, time.Time{}
+	if err != nil {
+		return err
 	}
-	return err
+	c.loaded, c.value, c.savedAt = true, value, time.Time{}
+	return nil
 }
 
 // moveTo moves the cursor forward in the store.

@@ -253,10 +253,10 @@ func (n *Node) eachEntry(ctx context.Context, district string, after int64, visi
 			return err
 		}
 		e, err := record.DecodeEntry(rec)
-		if err == nil {
-			err = visit(rec, &e)
-		}
 		if err != nil {
+			return err
+		}
+		if err := visit(rec, &e); err != nil {
 			return err
 		}
 	}

@@ -104,7 +104,10 @@ func (t *Trees) ProveRecord(position int64) (seal.Hashes, error) {
 // copy keeps the seal that it has.
 func (c *copier) sealCopy(ctx context.Context, d store.District) error {
 	text, err := kv.Seal.Bytes(ctx, c.Store, d.Name, "")
-	if err == nil && text == nil {
+	if err != nil {
+		return err
+	}
+	if text == nil {
 		var t *Trees
 		if t, err = ReadTrees(ctx, c.Store, d); err != nil {
 			return err

@@ -234,7 +234,8 @@ func (n *Node) probeSpace(ctx context.Context) (again bool, err error) {
 	}
 	n.stalls.mu.Unlock()
 	for _, k := range full {
-		district, filler := cmp.Or(k.district, kv.WholeStore), make([]byte, spaceProbeBytes)
+		district := cmp.Or(k.district, kv.WholeStore)
+		filler := make([]byte, spaceProbeBytes)
 		rand.Read(filler) // never fails; a database would compress anything regular
 		if kv.Probe.PutBytes(ctx, n.Store, district, "", filler) == nil && kv.Probe.Delete(ctx, n.Store, district, "") == nil {
 			n.stalls.record(k, 0, nil)

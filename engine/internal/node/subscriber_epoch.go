@@ -91,9 +91,10 @@ func (p *session) queueEpochs(ctx context.Context) error {
 	})
 	if _, isParked := p.parkedRow(uuid.Nil); first >= 0 && !isParked {
 		now, err := p.node.Trusted(ctx)
-		if err == nil {
-			err = p.putParked(ctx, Parked{Subscription: p.sub.Name, District: p.district, Seq: int64(first) + 1, Since: now, Next: now})
+		if err != nil {
+			return err
 		}
+		err = p.putParked(ctx, Parked{Subscription: p.sub.Name, District: p.district, Seq: int64(first) + 1, Since: now, Next: now})
 		if err != nil {
 			return err
 		}

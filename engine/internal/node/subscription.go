@@ -324,11 +324,13 @@ func (n *Node) followAll(ctx context.Context) (handled bool, err error) {
 	for _, d := range logs {
 		w := n.workers.get(d.Name)
 		w.mu.Lock()
-		w.logEnd, w.registerEnd = max(w.logEnd, d.Log), max(w.registerEnd, d.Register)
+		w.logEnd = max(w.logEnd, d.Log)
+		w.registerEnd = max(w.registerEnd, d.Register)
 		w.mu.Unlock()
 	}
 	busy, err := n.busySubscribers(ctx)
-	called, errs := make([]bool, len(busy)), make([]error, len(busy))
+	called := make([]bool, len(busy))
+	errs := make([]error, len(busy))
 	n.parallel(len(busy), maxBusyDistricts, func(i int) { called[i], errs[i] = n.follow(ctx, busy[i], func() {}, false) })
 	return slices.Contains(called, true), errors.Join(append(errs, logsErr, err)...)
 }

@@ -280,7 +280,8 @@ func (n *Node) summaryOf(ctx context.Context, state *register.State, id uuid.UUI
 	if len(records) == 0 {
 		return store.Summary{}, store.ErrNotFound
 	}
-	c, entries := emptyCase(store.Key{District: state.District, Case: id}), make([]casefile.Entry, len(records))
+	c := emptyCase(store.Key{District: state.District, Case: id})
+	entries := make([]casefile.Entry, len(records))
 	for i, rec := range records {
 		if entries[i], err = record.DecodeEntry(rec); err != nil {
 			return store.Summary{}, err

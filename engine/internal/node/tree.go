@@ -167,10 +167,10 @@ func (n *Node) keepTree(ctx context.Context, w *districtWorker) error {
 	}
 	for block := t.kept; block < end/blockSize; block++ {
 		item, err := t.item(block)
-		if err == nil {
-			err = kv.Tree.PutBytes(ctx, n.Store, w.district, strconv.FormatInt(block, 10), item)
-		}
 		if err != nil {
+			return err
+		}
+		if err := kv.Tree.PutBytes(ctx, n.Store, w.district, strconv.FormatInt(block, 10), item); err != nil {
 			return err
 		}
 	}

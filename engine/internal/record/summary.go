@@ -33,7 +33,9 @@ func FullSummary(state *register.State, m *procedure.Machine, c *casefile.Case, 
 	row, err := Summary(m, c)
 	row.Found, row.AwaitsAnswerFrom = strings.TrimSpace(row.Found+" "+indicatorIDs(found)), awaitedParties(state, h, found)
 	if x := finding.SettlementOf(h); !x.At.IsZero() {
-		row.Settled, row.SettledLate, row.Month = x.At, x.IsLate, x.Month+" "+x.Unit
+		row.Settled = x.At
+		row.SettledLate = x.IsLate
+		row.Month = x.Month + " " + x.Unit
 	}
 	if c.Pending != nil {
 		row.AwaitsAnswerFrom = strings.TrimSpace(AwaitsHead + " " + row.AwaitsAnswerFrom)

@@ -89,7 +89,8 @@ func (s *State) Outline() *Outline {
 	if s.AwaitsApproval() {
 		o.UnapprovedSince = s.LastSignOut().At.UTC()
 	}
-	codes, procedures := map[string]bool{s.District: true}, map[string]bool{}
+	codes := map[string]bool{s.District: true}
+	procedures := map[string]bool{}
 	for at := o.Began; !at.IsZero(); at = t.NextChange(at.Add(calendar.Tick)) {
 		then := t.At(at.Add(calendar.Tick))
 		codes[cmp.Or(then.Code(), s.District)] = true

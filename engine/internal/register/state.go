@@ -78,9 +78,10 @@ func Excerpt(district string, records []Record) (*State, error) {
 	s := &State{District: district}
 	for _, r := range records {
 		next, err := s.chain([]Record{{Kind: r.Kind, Key: r.Key, Body: r.Body}}, r.By, r.At)
-		if err == nil {
-			s, err = s.With(next)
+		if err != nil {
+			return nil, err
 		}
+		s, err = s.With(next)
 		if err != nil {
 			return nil, err
 		}
@@ -137,7 +138,8 @@ func (s *State) fold(records []Record) error {
 					reason = journal.Unreadable(err)
 				}
 			default:
-				changes, positions = append(changes, r.fact()), append(positions, r.Position)
+				changes = append(changes, r.fact())
+				positions = append(positions, r.Position)
 			}
 		}
 		if !reason.IsZero() {
@@ -146,12 +148,16 @@ func (s *State) fold(records []Record) error {
 		if r.Position == 1 {
 			s.Virtual = r.Virtual
 		}
-		s.Position, s.At, s.Head = r.Position, r.At, r.Hash
+		s.Position = r.Position
+		s.At = r.At
+		s.Head = r.Hash
 		if r.Kind != EpochKind && r.Kind != ApprovalKind {
 			s.headBeforeEpochs = r.Hash
 		}
 		if !isEvidence(r.Kind) {
-			s.Changed, s.ChangedAt, s.ChangedHash = r.Position, r.At, r.Hash
+			s.Changed = r.Position
+			s.ChangedAt = r.At
+			s.ChangedHash = r.Hash
 		}
 	}
 	if s.Changed < records[0].Position {

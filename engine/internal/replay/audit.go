@@ -204,10 +204,11 @@ func (a *audit) finish(err error, fingerprint []byte) (view.Audit, error) {
 	if a.verdict.OK && a.cover.Count > 0 {
 		a.verdict.Seals = &a.cover
 	}
-	if err == nil {
-		a.verdict, _ = a.verdict.Accept() // no restore has been accepted yet
+	if err != nil {
+		return a.verdict, err
 	}
-	return a.verdict, err
+	a.verdict, _ = a.verdict.Accept() // no restore has been accepted yet
+	return a.verdict, nil
 }
 
 func (a *audit) run() error {

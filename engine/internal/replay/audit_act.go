@@ -62,7 +62,8 @@ func evidenceAct(check view.Check, e *casefile.Entry, by string, what i18n.Text)
 // alone, all are listed if they have it together.
 func (ca *caseAudit) findActs() error {
 	ca.acts = ca.evidenceActs()
-	versions, others := ca.versionActs(), slices.Concat(ca.calendarActs(), ca.correctionActs(), ca.refilingActs())
+	versions := ca.versionActs()
+	others := slices.Concat(ca.calendarActs(), ca.correctionActs(), ca.refilingActs())
 	if len(versions)+len(others) == 0 {
 		return nil
 	}
@@ -115,7 +116,8 @@ func (ca *caseAudit) readersBefore(e *casefile.Entry) []string {
 
 // calendarActs returns the calendars that changed a date on which the case was open.
 func (ca *caseAudit) calendarActs() (acts []act) {
-	from, to := cmp.Or(ca.c.Predecessor.Receipt, ca.c.Arrived), calendar.Later(ca.now, ca.c.At)
+	from := cmp.Or(ca.c.Predecessor.Receipt, ca.c.Arrived)
+	to := calendar.Later(ca.now, ca.c.At)
 	if ca.c.Ended() {
 		to = ca.c.Visit.Stopped
 	}
@@ -153,7 +155,8 @@ func (ca *caseAudit) versionActs() (acts []act) {
 		}
 	}
 	// The adoptions up to the opening end with the version in force, and those up to the receipt with the pinned one.
-	adoptions, inForce := ca.yardstick.adoptions[ca.c.Procedure], pinned
+	adoptions := ca.yardstick.adoptions[ca.c.Procedure]
+	inForce := pinned
 	for len(adoptions) > 0 && !adoptions[len(adoptions)-1].record.At.Before(opening.At) {
 		adoptions = adoptions[:len(adoptions)-1]
 	}
@@ -299,9 +302,11 @@ func (r *recount) isWorseWithout(acts ...act) bool {
 	var is, would, isStep, wouldStep result
 	for _, run := range runs {
 		if run.Timer != procedure.VisitClock || len(r.m.Clocks) == 0 {
-			is, would = max(is, resultIf(run.WasLate, late)), max(would, resultIf(run.WouldBeLate, late))
+			is = max(is, resultIf(run.WasLate, late))
+			would = max(would, resultIf(run.WouldBeLate, late))
 		} else if !r.c.Ended() {
-			isStep, wouldStep = resultIf(run.WasLate, stepOverdue), resultIf(run.WouldBeLate, stepOverdue)
+			isStep = resultIf(run.WasLate, stepOverdue)
+			wouldStep = resultIf(run.WouldBeLate, stepOverdue)
 		}
 	}
 	if r.m.Confidential && p.Machine != nil && !p.Machine.Confidential { // no figure counts it as it is

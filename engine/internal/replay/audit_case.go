@@ -355,10 +355,10 @@ func (ca *caseAudit) readPredecessor(past *casefile.PredecessorBuilder, o *casef
 			break
 		}
 		e, err := record.DecodeEntry(rec)
-		if err == nil {
-			err = past.Step(&e)
-		}
 		if err != nil {
+			return ca.audit.discrepancy(o.Follows, rec.Seq, journal.Unreadable(err))
+		}
+		if err := past.Step(&e); err != nil {
 			return ca.audit.discrepancy(o.Follows, rec.Seq, journal.Unreadable(err))
 		}
 	}

@@ -167,7 +167,8 @@ func failWith(err error) func() error { return func() error { return err } }
 func (a *audit) auditPage(rows []store.Row) (finish func() error) {
 	stored, err := a.Read(rows)
 	if errors.Is(err, store.ErrCorrupt) && len(rows) > 1 { // smaller pages show which case it is
-		first, second := a.auditPage(rows[:len(rows)/2]), a.auditPage(rows[len(rows)/2:])
+		first := a.auditPage(rows[:len(rows)/2])
+		second := a.auditPage(rows[len(rows)/2:])
 		return func() error { return inOrder(first, second) }
 	}
 	if err != nil {
@@ -363,7 +364,8 @@ func (a *audit) auditNames() error {
 	if hasGrown, err := a.HasRegisterGrown(a.district.Name); err != nil || hasGrown {
 		return a.attribute(err, "", 0)
 	}
-	missing, names := maps.Clone(a.state.Names()), map[string]register.Name{}
+	missing := maps.Clone(a.state.Names())
+	names := map[string]register.Name{}
 	for _, item := range items {
 		var name register.Name
 		if json.Unmarshal(item.Value, &name) != nil || name.Commitment() != missing[item.Name] {

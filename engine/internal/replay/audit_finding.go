@@ -132,7 +132,8 @@ func (a *audit) reportCases() {
 // reportRegister adds the records that can move blame or remove evidence: erasures, changed names, restores, and
 // indicators that motcua has not shipped for such a district.
 func (a *audit) reportRegister() {
-	names, epochs := register.NameChanges(a.records), a.state.Epochs()
+	names := register.NameChanges(a.records)
+	epochs := a.state.Epochs()
 	needsStandard := a.zone.IsVietnam()
 	for i := range a.records {
 		switch r := &a.records[i]; r.Kind {

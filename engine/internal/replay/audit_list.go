@@ -13,7 +13,9 @@ import (
 // system and day that the record states. It reports each that is not the first of its system and day, because only
 // one of those counts, and each that gives an external case to another system.
 func (a *audit) auditLists() error {
-	earlier, systems := map[string]register.List{}, map[string]string{} // by system and day; by external case
+	// by system and day; by external case
+	earlier := map[string]register.List{}
+	systems := map[string]string{}
 	for i := range a.records {
 		r, l := &a.records[i], register.List{}
 		if r.Kind != register.ListKind || json.Unmarshal([]byte(r.Body), &l) != nil { // the fold has read it

@@ -145,7 +145,8 @@ func (ca *caseAudit) auditSearchValues(values []store.PrivateValue) error {
 		for n < len(rest) && rest[n].Seq == e.Seq {
 			n++
 		}
-		want, rest = append(want, record.SearchValuesOf(m, e, rest[:n])...), rest[n:]
+		want = append(want, record.SearchValuesOf(m, e, rest[:n])...)
+		rest = rest[n:]
 	}
 	for _, p := range values {
 		if p.Name == record.ApplicantName && len(p.Value) > 0 && ca.c.Parent.Case == "" {

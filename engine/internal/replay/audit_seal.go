@@ -43,7 +43,8 @@ func (a *audit) readSeals() error {
 				continue
 			}
 			if k.Log.N > e.Position {
-				s.lostLog, s.survived = e.Record, min(s.survived, e.Position)
+				s.lostLog = e.Record
+				s.survived = min(s.survived, e.Position)
 			}
 			if k.Register.N >= e.Record {
 				s.lostRegister = e.Record
@@ -151,7 +152,9 @@ func (a *audit) auditTree(t *sealedTree) error {
 		switch size, holds, isLost := t.read(s); {
 		case isLost:
 		case !holds:
-			first, last, next = cmp.Or(first, s), s, nil
+			first = cmp.Or(first, s)
+			last = s
+			next = nil
 		case first == nil:
 			intact = size
 		case next == nil:
@@ -208,7 +211,8 @@ func (a *audit) addCover() {
 		case s.lostLog > 0 || s.lostRegister > 0:
 			continue
 		case last == nil:
-			a.cover.Since, a.cover.Zone = calendar.Later(a.cover.Since, s.Received), a.zone
+			a.cover.Since = calendar.Later(a.cover.Since, s.Received)
+			a.cover.Zone = a.zone
 		default:
 			a.cover.LongestGap = max(a.cover.LongestGap, int64(s.Received.Sub(last.Received)/time.Second))
 		}

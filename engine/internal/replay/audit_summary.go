@@ -52,7 +52,9 @@ func (ca *caseAudit) rebuildSummary() (err error) {
 
 // summaryAt returns the summary that a node would write at an instant for the first seq entries.
 func (ca *caseAudit) summaryAt(seq int64, at time.Time, isReplaced bool) (row store.Summary, err error) {
-	c, m, former := ca.c, ca.m, ca.former
+	c := ca.c
+	m := ca.m
+	former := ca.former
 	if seq < c.Seq {
 		c = &casefile.Case{ID: c.ID, District: c.District}
 		for i := range seq {
@@ -147,7 +149,8 @@ func (ca *caseAudit) auditEarlierSummary(got store.Summary) error {
 // text. Edition and RefreshAt only say when to rebuild a summary.
 func difference(got, want store.Summary) i18n.Text {
 	want.Edition, want.RefreshAt = got.Edition, got.RefreshAt
-	stored, rebuilt := reflect.ValueOf(&got).Elem(), reflect.ValueOf(&want).Elem()
+	stored := reflect.ValueOf(&got).Elem()
+	rebuilt := reflect.ValueOf(&want).Elem()
 	for i := range stored.NumField() {
 		g, w := stored.Field(i), rebuilt.Field(i)
 		if at, isTime := g.Addr().Interface().(*time.Time); isTime && at.Equal(*w.Addr().Interface().(*time.Time)) || g.Equal(w) {

@@ -40,7 +40,10 @@ func Verify(file []byte, seals seal.Archive) (Verified, error) {
 	}
 	v := verifier{file: file}
 	err := inOrder(v.parse, v.checkEntries, v.checkWordings, v.checkRecords, v.checkValues)
-	if err == nil && seals != nil {
+	if err != nil {
+		return Verified{ProofCheck: view.ProofCheck{Message: i18n.ErrorText(err)}}, nil
+	}
+	if seals != nil {
 		kept, unreadable := seals.Seals(v.seal.District)
 		if unreadable != nil {
 			return Verified{}, unreadable
@@ -125,7 +128,8 @@ func (v *verifier) checkEntries() error {
 			return fail(journal.Unreadable(err))
 		}
 		if e.Migration != nil {
-			identities, v.doc.Version = append(identities, c.Identity), c.Version
+			identities = append(identities, c.Identity)
+			v.doc.Version = c.Version
 		}
 		shown := view.VerifiedEntry{Seq: seq, At: e.At, Kind: e.Kind, Event: e.Event, Actor: e.Actor, Channel: e.Channel, Service: e.Service, State: c.State, Unit: c.Holder.Unit}
 		if c.Visit.Active && !c.Visit.Due.IsZero() {

@@ -49,7 +49,8 @@ func (a *Adoption) PlanID(on calendar.Date) string {
 // UndoesCommon reports whether the adoption would undo what was decided for all districts. Moving to a later
 // version undoes nothing, unless that version or the whole procedure was withdrawn.
 func (a *Adoption) UndoesCommon(s *register.State) bool {
-	last, running := s.Timeline.Adoption(a.Procedure), s.Timeline.Latest().Version(a.Procedure)
+	last := s.Timeline.Adoption(a.Procedure)
+	running := s.Timeline.Latest().Version(a.Procedure)
 	switch {
 	case a.IsCommon || last == nil || !last.IsCommon:
 		return false
@@ -156,7 +157,8 @@ func ObstaclesText(o source.Obstacles, p node.Published) i18n.Text {
 
 // facts returns the changes that the adoption makes to a register.
 func (a *Adoption) facts(s *register.State) (facts []organisation.Fact) {
-	running, mark := s.Timeline.Latest().Version(a.Procedure), a.Adoption
+	running := s.Timeline.Latest().Version(a.Procedure)
+	mark := a.Adoption
 	last := s.Timeline.Adoption(a.Procedure)
 	if last != nil {
 		mark.IsCommon = mark.IsCommon || last.IsCommon
@@ -235,9 +237,10 @@ func (r *Registry) applyAdoptions(ctx context.Context, plans []Plan) (applied bo
 	if len(list) > 0 {
 		_, err = r.RecordAdoptions(ctx, state.District, list, plans[0].By)
 	}
-	if err == nil {
-		err = r.ReplacePlans(ctx, done, nil)
+	if err != nil {
+		return err == nil && len(done) > 0, cmp.Or(err, heldUp)
 	}
+	err = r.ReplacePlans(ctx, done, nil)
 	return err == nil && len(done) > 0, cmp.Or(err, heldUp)
 }
 

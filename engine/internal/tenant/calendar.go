@@ -118,13 +118,15 @@ func (r *Registry) loadCalendar(
 			return nil, kept, err
 		}
 	}
-	find, isOwn := r.config.Calendars, kept.Base != nil && kept.Name == f.Calendar
+	find := r.config.Calendars
+	isOwn := kept.Base != nil && kept.Name == f.Calendar
 	if isOwn {
 		find = func(string) (*calendar.Calendar, error) { return calendar.New(*kept.Base) }
 	}
 	if local != nil {
 		if b, err := local(f.Calendar); err == nil && source.KindOf(b) == source.KindCalendar {
-			find, isOwn = func(name string) (*calendar.Calendar, error) { return source.Calendar(name+".yaml", b) }, true
+			find = func(name string) (*calendar.Calendar, error) { return source.Calendar(name+".yaml", b) }
+			isOwn = true
 		}
 	}
 	if find == nil {
@@ -148,9 +150,10 @@ func (r *Registry) loadCalendar(
 // overlaid returns a base calendar with a district's overlay, and the description of the result.
 func overlaid(base *calendar.Data, o calendar.Overlay) (*calendar.Calendar, keptOverlay, error) {
 	cal, err := calendar.New(*base)
-	if err == nil {
-		cal, err = cal.Overlay(o)
+	if err != nil {
+		return nil, keptOverlay{}, errs.Invalid(err)
 	}
+	cal, err = cal.Overlay(o)
 	if err != nil {
 		return nil, keptOverlay{}, errs.Invalid(err)
 	}

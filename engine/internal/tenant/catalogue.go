@@ -19,10 +19,10 @@ import (
 // those of the files.
 func (r *Registry) Publish(ctx context.Context, files []source.File, faults ...source.Fault) ([]node.Published, error) {
 	compiled, put, err := r.Node.Machines.Prepare(ctx, files, Beside(files...), r.config.Procedures, faults...)
-	if err == nil {
-		err = put(ctx)
-	}
 	if err != nil {
+		return nil, WrapFileError(err)
+	}
+	if err := put(ctx); err != nil {
 		return nil, WrapFileError(err)
 	}
 	return compiled, nil

@@ -193,10 +193,10 @@ func (r *Registry) Retry(ctx context.Context, subscription string, logs []string
 				err = kv.Write(ctx, r.Store, log, node.Requeue(subscription, l.Case, l.Seq, now), kv.DeadLetter.Deletion(l.Name()))
 			}
 		}
-		if err == nil {
-			err = r.Node.RequestRetry(ctx, log, subscription)
-		}
 		if err != nil {
+			return Wrap(err)
+		}
+		if err := r.Node.RequestRetry(ctx, log, subscription); err != nil {
 			return Wrap(err)
 		}
 	}

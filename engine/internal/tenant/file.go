@@ -40,8 +40,13 @@ func (r *Registry) CurrentFile(ctx context.Context, district string) (*organisat
 // fileOf returns a state of a register as a district file, without its title and its base.
 func (r *Registry) fileOf(ctx context.Context, state *register.State, people map[string]organisation.Person, kept keptOverlay) (*organisation.File, error) {
 	orgs := &organisations{registry: r, ctx: ctx}
-	f, o := state.Timeline.Latest().File(state.District, people), kept.Overlay
-	f.Calendar, f.Sessions, f.Closures, f.Worked, f.Announced = kept.Name, o.Sessions, o.Closures, o.Worked, o.Announced
+	f := state.Timeline.Latest().File(state.District, people)
+	o := kept.Overlay
+	f.Calendar = kept.Name
+	f.Sessions = o.Sessions
+	f.Closures = o.Closures
+	f.Worked = o.Worked
+	f.Announced = o.Announced
 	for i, p := range f.Procedures {
 		if state.Timeline.Adoption(p.Name) != nil { // no file decides its version any more
 			f.Procedures[i].Version = 0

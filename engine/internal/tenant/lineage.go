@@ -121,7 +121,10 @@ func (r *Registry) LogOfCase(ctx context.Context, district string, id uuid.UUID)
 // ErrNotFound.
 func (r *Registry) LineageOf(ctx context.Context, district string) (string, *organisation.View, error) {
 	state, err := r.Register(ctx, district)
-	if err == nil && state.Timeline.Latest().ContinuedBy() != "" {
+	if err != nil {
+		return "", nil, err
+	}
+	if state.Timeline.Latest().ContinuedBy() != "" {
 		district = state.Timeline.Latest().ContinuedBy()
 		state, err = r.Register(ctx, district)
 	}

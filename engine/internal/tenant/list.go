@@ -153,7 +153,8 @@ func (r *Registry) Lists(ctx context.Context, district string) ([]List, error) {
 				*text = interned[*text]
 			}
 		}
-		fresh.lists, externalCases = append(fresh.lists, l), externalCases+len(l.Cases)
+		fresh.lists = append(fresh.lists, l)
+		externalCases = externalCases + len(l.Cases)
 	}
 	if r.lists.externalCases += externalCases; r.lists.externalCases > maxCachedExternalCases {
 		r.lists.byDistrict.Clear()
@@ -179,11 +180,13 @@ func decodeList(item *store.Item, erased map[string]bool) (l List, stored regist
 	if stored, err = register.UnpackList(item.Value); err == nil {
 		l, err = DecodePublic(stored)
 	}
-	if err == nil && len(stored.Personal) > 0 {
-		err = json.Unmarshal(stored.Personal, &applicants)
-	}
 	if err != nil {
 		return l, stored, Wrap(item.Unreadable(err))
+	}
+	if len(stored.Personal) > 0 {
+		if err := json.Unmarshal(stored.Personal, &applicants); err != nil {
+			return l, stored, Wrap(item.Unreadable(err))
+		}
 	}
 	for i := range l.Cases {
 		if c := &l.Cases[i]; !erased[c.Code] {

@@ -129,7 +129,8 @@ func (r *Registry) forgetAlerts(ctx context.Context, logs []string, officer stri
 		alerts, err := kv.All[struct{ To view.Recipient }](ctx, r.Store, kv.Alert, log)
 		for _, a := range alerts {
 			if a.Value.To.Officer == officer && err == nil {
-				found, err = true, kv.Alert.Delete(ctx, r.Store, log, a.Name)
+				found = true
+				err = kv.Alert.Delete(ctx, r.Store, log, a.Name)
 			}
 		}
 		if err != nil {

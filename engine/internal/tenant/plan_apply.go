@@ -122,19 +122,24 @@ func (r *Registry) applyFile(ctx context.Context, p *Plan) error {
 	var l Loaded
 	err := RetryConflicts(func() error {
 		f, conflicts, err := r.checkPlan(ctx, p)
-		if err == nil {
-			l, err = r.record(ctx, f)
+		if err != nil {
+			return err
 		}
-		if err == nil && !p.overrides(conflicts) {
+		l, err = r.record(ctx, f)
+		if err != nil {
+			return err
+		}
+		if !p.overrides(conflicts) {
 			err = r.recordOmission(ctx, p, conflicts)
 		}
 		return err
 	})
-	if err == nil {
-		err = r.DropPlan(ctx, p)
+	if err != nil {
+		return err
 	}
-	if err == nil {
-		_, err = r.dropSuperseded(ctx, &l, time.Time{})
+	if err := r.DropPlan(ctx, p); err != nil {
+		return err
 	}
+	_, err = r.dropSuperseded(ctx, &l, time.Time{})
 	return err
 }

@@ -39,10 +39,10 @@ func (r *Registry) planFile(ctx context.Context, file source.File, opts LoadOpti
 	p.District, p.ID = l.District, fmt.Sprintf("%s-%x", opts.On, sum[:4])
 	if l.Position > 0 {
 		current, err := r.addBase(ctx, &p, l.Position)
-		if err == nil {
-			err = r.foreseePlans(ctx, &l, current, current, &p, now)
-		}
 		if err != nil {
+			return l, err
+		}
+		if err := r.foreseePlans(ctx, &l, current, current, &p, now); err != nil {
 			return l, err
 		}
 	}
@@ -67,12 +67,15 @@ func (p *Plan) recording(beside source.Lookup) source.Lookup {
 			return nil, nil
 		}
 		b, err := beside(name)
-		if err == nil && b != nil {
+		if err != nil {
+			return b, err
+		}
+		if b != nil {
 			mu.Lock()
 			defer mu.Unlock()
 			p.Beside[name] = b
 		}
-		return b, err
+		return b, nil
 	}
 }
 
@@ -343,8 +346,9 @@ func (r *Registry) foreseePlan(ctx context.Context, p *Plan, before *organisatio
 		}
 	}
 	f, err := r.checkPlanAs(ctx, p, text, 0)
-	if err == nil {
-		_, err = r.preview(ctx, f)
+	if err != nil {
+		return after, conflicts, err
 	}
+	_, err = r.preview(ctx, f)
 	return after, conflicts, err
 }

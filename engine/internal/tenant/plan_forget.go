@@ -78,7 +78,8 @@ func nameEraser(officer string, known []map[string]organisation.Person) *strings
 		for id, person := range people {
 			replacement := person.Name
 			if id == officer {
-				replacement, replacements["«"+person.ListedAs+"»"] = officer, "«»"
+				replacement = officer
+				replacements["«"+person.ListedAs+"»"] = "«»"
 			}
 			if other, ok := replacements[person.Name]; ok && other != replacement {
 				replacement = "…"

@@ -54,7 +54,8 @@ func (r *Registry) PostOf(ctx context.Context, own, officer, district string) (P
 				case organisation.Administrator:
 					p.IsAdministrator = true
 				default:
-					p.IsOfficer, p.KeepsLists = true, p.KeepsLists || role == organisation.ListKeeper
+					p.IsOfficer = true
+					p.KeepsLists = p.KeepsLists || role == organisation.ListKeeper
 				}
 			}
 		}

@@ -47,9 +47,10 @@ func (r *Registry) preview(ctx context.Context, f *checkedFile) (Loaded, error) 
 // district is the file's district, or one that it continues. tryFile writes nothing.
 func (r *Registry) tryFile(ctx context.Context, f *checkedFile, district string) (before, after *register.State, records []register.Record, err error) {
 	now, err := r.Now(ctx)
-	if err == nil {
-		before, err = r.registerToChange(ctx, district)
+	if err != nil {
+		return nil, nil, nil, err
 	}
+	before, err = r.registerToChange(ctx, district)
 	if err != nil {
 		return nil, nil, nil, err
 	}
@@ -58,9 +59,10 @@ func (r *Registry) tryFile(ctx context.Context, f *checkedFile, district string)
 		file = f.ForContinued(district, before.Timeline.Latest())
 	}
 	records, err = before.RecordsForFile(file, f.calendar, f.framework, f.opts.By, calendar.Later(calendar.Later(now, VirtualEpoch), before.At))
-	if err == nil {
-		after, err = before.With(records)
+	if err != nil {
+		return before, after, records, Wrap(err)
 	}
+	after, err = before.With(records)
 	return before, after, records, Wrap(err)
 }
 

@@ -40,7 +40,8 @@ var oldExport = regexp.MustCompile(`^\x{FEFF}?# (?:From the register up to recor
 // It returns ErrConflict if the register does not have the base, or if the file conflicts with a later change. An
 // export of version 0.1.0 has no hash to prove its base, so every later change conflicts with it.
 func (r *Registry) rebase(ctx context.Context, file *source.File, opts *LoadOptions) (warnings source.Faults, err error) {
-	edited, comment := source.District(file.Name, file.Text), oldExport.FindSubmatch(file.Text)
+	edited := source.District(file.Name, file.Text)
+	comment := oldExport.FindSubmatch(file.Text)
 	if edited.Base == "" && comment == nil || edited.Faults().Err() != nil {
 		return nil, nil
 	}
@@ -132,7 +133,8 @@ func (r *Registry) fileAtBase(ctx context.Context, edited, current *organisation
 	if err != nil {
 		return nil, err
 	}
-	people, inFile := map[string]organisation.Person{}, edited.People()
+	people := map[string]organisation.Person{}
+	inFile := edited.People()
 	for _, id := range slices.Sorted(maps.Keys(then.Names())) {
 		person, isListed := inFile[id]
 		switch commitment := then.Names()[id]; {

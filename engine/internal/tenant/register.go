@@ -101,9 +101,10 @@ func (r *Registry) Trees(ctx context.Context, district string) (t *node.Trees, i
 		return nil, false, errs.NoDistrict(district)
 	}
 	info, err := node.CopyInfo(ctx, r.Store)
-	if err == nil {
-		t, err = node.ReadTrees(ctx, r.Store, found[0])
+	if err != nil {
+		return t, info.ForAudit, Wrap(err)
 	}
+	t, err = node.ReadTrees(ctx, r.Store, found[0])
 	return t, info.ForAudit, Wrap(err)
 }
 

@@ -73,7 +73,8 @@ func (o *organisations) timelines(f *organisation.File) (list []*organisation.Ti
 // inForce returns the versions that a file's district runs, and its adoptions. When districts merge, it prefers an
 // adopted version to any other, and then the highest version. Among calendars it takes the latest edition.
 func (o *organisations) inForce(f *organisation.File) (versions map[string]int, adoptions map[string]organisation.Adoption) {
-	versions, adoptions = map[string]int{}, map[string]organisation.Adoption{}
+	versions = map[string]int{}
+	adoptions = map[string]organisation.Adoption{}
 	timelines := o.timelines(f)
 	for _, t := range timelines {
 		for key, a := range t.Adoptions() {

@@ -95,7 +95,8 @@ func (c *City) Act(id, event, actor string) {
 		cmd.Values = map[string]string{engine.Reason: "bà Trần Thị B khai thiếu"}
 	}
 	if event == "request" {
-		cmd.Lacks, cmd.Items = []string{"plan"}, []string{"Sổ hộ khẩu của bà Trần"}
+		cmd.Lacks = []string{"plan"}
+		cmd.Items = []string{"Sổ hộ khẩu của bà Trần"}
 	}
 	_, err := c.Do(c.T.Context(), id, cmd)
 	Must(c.T, err)

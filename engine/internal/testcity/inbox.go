@@ -49,7 +49,8 @@ func (b *Inbox) Want(t *testing.T, id, kinds string) (events []view.Event) {
 	var got []string
 	for _, e := range b.Events {
 		if e.Case == id {
-			events, got = append(events, e), append(got, string(e.Entry.Kind))
+			events = append(events, e)
+			got = append(got, string(e.Entry.Kind))
 		}
 	}
 	if strings.Join(got, " ") != kinds {

@@ -163,7 +163,8 @@ func (a *Amendment) amendSteps(root, table *node, notes comments) {
 			step.key = &node{text: freeName(name, 2, func(n ...string) bool { return old.hasKey(n[0]) || table.hasKey(n[0]) || steps.hasKey(n[0]) })}
 		}
 		names[name] = step.key.text
-		within, duty := row.value.get("within"), wording(row.value.get("duty")).VI
+		within := row.value.get("within")
+		duty := wording(row.value.get("duty")).VI
 		statedTime, statedDuty, isStated := strings.Cut(notes.restate(step.key, RowComment, tidy(within.String()+" | "+duty)), "|")
 		keepsTime := isStated && isSameLimit(strings.TrimSpace(statedTime), within.String())
 		if shared, isShared := strings.CutPrefix(within.String(), "as "); isShared {

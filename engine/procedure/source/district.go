@@ -83,8 +83,9 @@ func districtKeys(f *organisation.File) mapping {
 // ignoreIndicators warns of the key with which a district once chose its own indicators.
 func ignoreIndicators(r *reader, _ *node, path string) {
 	fault := r.fault("C04", path)
-	fault.Message, fault.Warning = i18n.T("«indicators» không còn tác dụng vì mọi địa phương dùng chung một bộ chỉ số; hãy bỏ dòng này",
-		"«indicators» is ignored, because all districts have the same indicators; remove it"), true
+	fault.Message = i18n.T("«indicators» không còn tác dụng vì mọi địa phương dùng chung một bộ chỉ số; hãy bỏ dòng này",
+		"«indicators» is ignored, because all districts have the same indicators; remove it")
+	fault.Warning = true
 }
 
 func unit(u *organisation.Unit, name string) decoder {

@@ -127,7 +127,9 @@ func (r *reader) syntaxHint(at Position) i18n.Text {
 
 // hasUnclosedBracket reports whether s opens more brackets than it closes, outside quotes.
 func hasUnclosedBracket(s string) bool {
-	depth, quote, last := 0, rune(0), ' '
+	depth := 0
+	quote := rune(0)
+	last := ' '
 	for _, c := range s {
 		begins := strings.ContainsRune(" [{,", last)
 		last = c

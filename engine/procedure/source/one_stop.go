@@ -207,7 +207,8 @@ func (s *shortForm) addEndings(last step, examiner string) {
 	handOver := last.move
 	handOver.Event = cmp.Or(handOver.Event, "give_result")
 	handOver.Title = cmp.Or(handOver.Title, i18n.Text{VI: "Trả kết quả", EN: "Hand over"})
-	handOver.Issues, handOver.To = []procedure.IssuedDocument{procedure.Result}, "done"
+	handOver.Issues = []procedure.IssuedDocument{procedure.Result}
+	handOver.To = "done"
 	s.addStep(procedure.StateDef{
 		Name: collectState, NationalStatus: 9, Title: last.state.Title, Owner: cmp.Or(last.state.Owner, deskRole),
 		Duty:     cmp.Or(last.state.Duty, i18n.Text{VI: "Trả kết quả", EN: "Hand over the result"}),

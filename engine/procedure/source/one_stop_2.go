@@ -119,7 +119,8 @@ func (s *shortForm) ownSigner() int {
 // signingStep returns the step that decides a case. That is the office's own signature, unless an outside body
 // answers after it and no head reviews the answer. If nobody signs, it is the last officer's step or the last step.
 func (s *shortForm) signingStep() int {
-	signs, head := s.ownSigner(), s.lastOf(procedure.RankHead, len(s.steps))
+	signs := s.ownSigner()
+	head := s.lastOf(procedure.RankHead, len(s.steps))
 	for i := signs + 1; i < len(s.steps); i++ {
 		if s.steps[i].isOutside() {
 			signs = max(i, head)
@@ -220,7 +221,8 @@ func (x *expansion) addRow(i int) {
 // decide makes a move issue the result or the refusal. A part ends with it, in the state final, because its parent
 // does the handing over.
 func decide(m procedure.MoveDef, issued procedure.IssuedDocument, final string) procedure.MoveDef {
-	m.Needs, m.Issues = withOptional(m.Needs, procedure.Signed, procedure.ResultNumber), []procedure.IssuedDocument{issued}
+	m.Needs = withOptional(m.Needs, procedure.Signed, procedure.ResultNumber)
+	m.Issues = []procedure.IssuedDocument{issued}
 	m.To, m.Choose = "", []procedure.BranchDef{{When: whenPart, To: final}, {To: m.To}}
 	return m
 }

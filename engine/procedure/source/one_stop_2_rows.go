@@ -65,7 +65,9 @@ func (s *shortForm) joinOutsideRows() {
 		default:
 			_, body := procedure.SplitRole(x.state.Owner)
 			agency := cmp.Or(s.declaredTitle(body), x.written, s.declaredTitle(x.state.Owner), i18n.Text{VI: "Cơ quan phối hợp", EN: "Consulted agency"})
-			x.state.Owner, x.state.Agency, x.backTo = deskRole, agency, ""
+			x.state.Owner = deskRole
+			x.state.Agency = agency
+			x.backTo = ""
 			x.state.Title = i18n.Textf("Chờ trả lời của %s", "Waiting for %s", agency)
 			x.state.Duty = i18n.Textf("Ghi nhận trả lời của %s", "Record the answer of %s", agency)
 			x.move.Title = i18n.Text{VI: "Ghi nhận kết quả", EN: "Record the result"}

@@ -54,7 +54,8 @@ func ReadTable(b []byte, lang i18n.Lang) *Table {
 	if root == nil || len(r.faults) > 0 || !fitsTable(root) {
 		return nil
 	}
-	legal, notes := root.get("legal"), commentsOf(root, r.lines).above
+	legal := root.get("legal")
+	notes := commentsOf(root, r.lines).above
 	t := &Table{
 		text: b, lang: lang, Name: root.get("procedure").String(), Version: root.get("version").String(), Online: root.get("online").String() == "true",
 		Codes: root.get("code").texts(), Basis: legal.get("basis").texts(), Unverified: legal.get("unverified").texts(),

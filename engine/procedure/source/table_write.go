@@ -115,7 +115,8 @@ func (n *node) take(name string) pair {
 func (t *Table) putSteps(root *node, sort func(string) string) {
 	old := cmp.Or(root.get("steps"), &node{kind: mapNode})
 	steps, ownersBefore := &node{kind: mapNode, flow: old.flow}, ownersOf(old)
-	read, rows := slices.Clone(old.pairs), make([]pair, len(t.Steps))
+	read := slices.Clone(old.pairs)
+	rows := make([]pair, len(t.Steps))
 	taken := slices.Clone(read)
 	for i, s := range t.Steps {
 		if s.isEmpty() {
@@ -144,7 +145,8 @@ func (t *Table) putSteps(root *node, sort func(string) string) {
 			}
 		}
 		putAmount(step, "within", s.Within)
-		duty, title := step.get("duty").String(), strings.TrimSuffix(step.get("title").String(), "…")
+		duty := step.get("duty").String()
+		title := strings.TrimSuffix(step.get("title").String(), "…")
 		if putText(step, "duty", s.Duty) && strings.Contains(duty, title) { // the title was cut from the duty
 			step.put("title", nil)
 		}

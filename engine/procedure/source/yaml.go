@@ -123,7 +123,9 @@ func (r *reader) checkBounds(tokens token.Tokens) bool {
 		return false
 	}
 	var columns []int // of the open block collections
-	flow, line, nests := 0, 0, false
+	flow := 0
+	line := 0
+	nests := false
 	for _, t := range tokens {
 		if t.Type == token.CommentType {
 			continue

@@ -25,7 +25,8 @@ func (z *zoneName) UnmarshalText(b []byte) (err error) {
 func (z zoneName) copyTo(d *calendar.Data) bool {
 	const margin = 2 // days; more than any offset
 	var utc calendar.Zone
-	at, end := utc.At(d.From-margin, 0).In(z.Location), utc.At(d.To+1+margin, 0)
+	at := utc.At(d.From-margin, 0).In(z.Location)
+	end := utc.At(d.To+1+margin, 0)
 	_, last := at.Zone()
 	d.Zone, d.Offset = z.String(), calendar.Offset(last/60)
 	for last%60 == 0 {
@@ -35,7 +36,8 @@ func (z zoneName) copyTo(d *calendar.Data) bool {
 		}
 		at = calendar.Later(next, at.Add(time.Hour)) // on the last day of a leap year the bound may not lie ahead
 		if _, seconds := at.Zone(); seconds != last {
-			d.Changes, last = append(d.Changes, calendar.ClockChange{At: at.UTC(), Offset: calendar.Offset(seconds / 60)}), seconds
+			d.Changes = append(d.Changes, calendar.ClockChange{At: at.UTC(), Offset: calendar.Offset(seconds / 60)})
+			last = seconds
 		}
 	}
 	return false

@@ -34,7 +34,9 @@ var commitChecks = []Check{
 		a := change("d1", id(1), 0, 1, cmd(1))
 		a.Row.Wake, a.Row.Follows = hour(9), id(7)
 		b := change("d1", id(1), 1, 2, cmd(2))
-		b.Row.Unit, b.Row.Officer, b.Row.Outcome = "", "", "refused"
+		b.Row.Unit = ""
+		b.Row.Officer = ""
+		b.Row.Outcome = "refused"
 		win(t, s, a)
 		win(t, s, b)
 		row, err := store.Case(ctx, s, "d1", id(1))
@@ -80,7 +82,8 @@ var commitChecks = []Check{
 	}},
 	{Name: "one case id in two districts is two cases", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1", "d2")
-		a, b := change("d1", id(1), 0, 1, cmd(1)), change("d2", id(1), 0, 2, cmd(1))
+		a := change("d1", id(1), 0, 1, cmd(1))
+		b := change("d2", id(1), 0, 2, cmd(1))
 		win(t, s, a, b)
 		same(t, "journal of d1", journal(t, s, "d1", id(1)), asStored(&a, 1))
 		same(t, "journal of d2", journal(t, s, "d2", id(1)), asStored(&b, 1))

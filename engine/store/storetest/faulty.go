@@ -66,7 +66,11 @@ func NewFaulty(inner store.Store) *Faulty {
 func (s *Faulty) Inject(f Fault) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.fault, s.seen, s.ops, s.asked, s.fired = f, 0, nil, map[string]bool{}, false
+	s.fault = f
+	s.seen = 0
+	s.ops = nil
+	s.asked = map[string]bool{}
+	s.fired = false
 }
 
 // Calls returns the names of the methods called since Inject, in order.

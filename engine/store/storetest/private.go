@@ -179,7 +179,8 @@ var definitionChecks = []Check{
 		def := func(name, identity, wording, source string) store.Definition {
 			return store.Definition{Procedure: name, Version: "2026.1", Identity: fullHex(identity), Wording: fullHex(wording), Source: []byte(source)}
 		}
-		a, b := def("copy", "a", "w", "first"), def("birth", "b", "w", "second")
+		a := def("copy", "a", "w", "first")
+		b := def("birth", "b", "w", "second")
 		corrected := def("copy", "a", "w2", "first, typo corrected")
 		ok(t, s.PutDefinitions(ctx, []store.Definition{a, b}))
 		again := a
@@ -235,7 +236,9 @@ var definitionChecks = []Check{
 
 // RunAttachments checks the contract of [store.Attachments]. p must be empty.
 func RunAttachments(t *testing.T, p store.Attachments) {
-	a, b, c := strings.Repeat("a1", 32), strings.Repeat("b2", 32), strings.Repeat("c3", 32)
+	a := strings.Repeat("a1", 32)
+	b := strings.Repeat("b2", 32)
+	c := strings.Repeat("c3", 32)
 	put := func(name, text string) {
 		t.Helper()
 		ok(t, p.Put(ctx, func(w io.Writer) (string, error) {

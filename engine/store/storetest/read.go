@@ -29,7 +29,8 @@ var readChecks = []Check{
 		for i := range 300 {
 			c := change([]string{"d1", "d2"}[i%2], id(i), 0, 1, uuid.Nil)
 			win(t, s, c)
-			keys, want = append(keys, store.Key{District: c.Row.District, Case: c.Row.Case}), append(want, c.Row)
+			keys = append(keys, store.Key{District: c.Row.District, Case: c.Row.Case})
+			want = append(want, c.Row)
 		}
 		for _, k := range []store.Key{{District: "d1", Case: id(1)}, {District: "nowhere", Case: id(0)}, {}} {
 			keys, want = append(keys, k), append(want, store.Row{})

@@ -196,7 +196,9 @@ var itemChecks = []Check{
 		item := func(district, kind, name, value string) store.Item {
 			return store.Item{District: district, Kind: kind, Name: name, Value: []byte(value)}
 		}
-		a, b, plan := item("d1", "name", "an", "Nguyễn Văn An"), item("d1", "name", "binh", "Bình"), item("d1", "plan", "an", "x")
+		a := item("d1", "name", "an", "Nguyễn Văn An")
+		b := item("d1", "name", "binh", "Bình")
+		plan := item("d1", "plan", "an", "x")
 		early := item("d2", "name", "an", "An") // of a district that does not exist yet
 		ok(t, s.PutItems(ctx, "d1", []store.Item{b, plan, a}))
 		ok(t, s.PutItems(ctx, "d2", []store.Item{early}))

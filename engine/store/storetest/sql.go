@@ -105,7 +105,8 @@ func withMigration(release fstest.MapFS, statements string) fstest.MapFS {
 // concatenated from constants that were declared before it.
 func Statements(t *testing.T, files ...string) map[string]string {
 	t.Helper()
-	constants, statements := map[string]string{}, map[string]string{}
+	constants := map[string]string{}
+	statements := map[string]string{}
 	for _, name := range files {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, 0)
 		ok(t, err)

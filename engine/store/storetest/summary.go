@@ -38,7 +38,8 @@ func paged(t testing.TB, s store.Store, q store.SummaryQuery) (all []store.Summa
 var summaryChecks = []Check{
 	{Name: "summaries are kept with the position of their reader, or not at all", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1", "d2")
-		a, b := summary(1, 3), store.Summary{Case: id(2), Seq: 1, Opened: hour(1), Changed: hour(1)}
+		a := summary(1, 3)
+		b := store.Summary{Case: id(2), Seq: 1, Opened: hour(1), Changed: hour(1)}
 		ok(t, s.Summarise(ctx, "d1", "summary", 0, 5, []store.Summary{a, b}))
 		kept := func(want ...store.Summary) {
 			t.Helper()
@@ -250,7 +251,10 @@ var summaryChecks = []Check{
 	}},
 	{Name: "summaries of an earlier edition, or past their refresh time, are outdated", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
-		old, soon, later, never := summary(1, 1), summary(2, 1), summary(3, 1), summary(4, 1)
+		old := summary(1, 1)
+		soon := summary(2, 1)
+		later := summary(3, 1)
+		never := summary(4, 1)
 		old.RefreshAt, soon.Edition, later.Edition, never.Edition = time.Time{}, 2, 2, 2
 		later.RefreshAt, never.RefreshAt = hour(9), time.Time{}
 		ok(t, s.Summarise(ctx, "d1", "r", 0, 1, []store.Summary{old, soon, later, never}))

@@ -105,7 +105,10 @@ func takeSeal(ctx context.Context, p database, last seal.Seal) (seal.Seal, time.
 		return last, 0, err
 	}
 	next, err := seal.Parse(doc.Signed)
-	if err == nil && last.Text != "" {
+	if err != nil {
+		return next, took, err
+	}
+	if last.Text != "" {
 		err = next.Extends(last, &seal.Consistency{Log: doc.Proof, Register: doc.RegisterProof})
 	}
 	return next, took, err
@@ -145,13 +148,18 @@ func measureOneAudit(ctx context.Context, p database, rounds int, seals seal.Arc
 		from, used := time.Now(), ownCPU()
 		v, err := audit.Sealed(ctx, counting(s).Store, nil, seals, nil) // with the checks of the store itself
 		rate := float64(v.Entries) / time.Since(from).Seconds()
-		if err == nil && !v.OK {
+		if err != nil {
+			return row, err
+		}
+		if !v.OK {
 			err = v.FirstDiscrepancy
 		}
 		if err != nil {
 			return row, err
 		}
-		rates, floors, ratios = append(rates, rate), append(floors, floor), append(ratios, rate/floor)
+		rates = append(rates, rate)
+		floors = append(floors, floor)
+		ratios = append(ratios, rate/floor)
 		cpu = append(cpu, float64((ownCPU()-used).Microseconds())/float64(v.Entries))
 	}
 	row.PerSecond, row.Floor, row.Ratio, row.CPU = median(rates), median(floors), median(ratios), median(cpu)
@@ -179,10 +187,11 @@ func measureSeal(ctx context.Context, o Options, p database, r *AuditResult) err
 		next, took, err = takeSeal(ctx, p, last)
 		r.Sealed, seconds = next.Log.N, append(seconds, took.Seconds())
 	}
-	if err == nil {
-		r.SealSeconds = median(seconds)
+	if err != nil {
+		return err
 	}
-	return err
+	r.SealSeconds = median(seconds)
+	return nil
 }
 
 // writeFiller lengthens the ward's log to a size with made-up entries, because deciding ten million
@@ -215,10 +224,10 @@ func writeFiller(ctx context.Context, p database, size int64) error {
 	}
 	for _, reader := range []string{"deliver", "summary"} {
 		from, err := s.Cursor(ctx, auditedWard, reader)
-		if err == nil {
-			err = s.SetCursor(ctx, auditedWard, reader, from, size)
-		}
 		if err != nil {
+			return err
+		}
+		if err := s.SetCursor(ctx, auditedWard, reader, from, size); err != nil {
 			return err
 		}
 	}

@@ -257,7 +257,8 @@ func (k *contender) summarise(ceiling []sample) Row {
 	for i, l := range k.samples {
 		ratios = append(ratios, l.rate()/ceiling[i].rate())
 		rates = append(rates, l.rate())
-		p50, p99 = append(p50, l.quantile(50)), append(p99, l.quantile(99))
+		p50 = append(p50, l.quantile(50))
+		p99 = append(p99, l.quantile(99))
 	}
 	r := k.row
 	r.Ratio, r.RatioLowest, r.RatioHighest = medianAndRange(ratios)

@@ -147,7 +147,8 @@ func copySummaries(ctx context.Context, on connection, indexes, schema, from str
 		if err := rows.Scan(&name, &statement); err != nil {
 			return errors.Join(err, rows.Close())
 		}
-		before, after = append(before, "drop index "+schema+name), append(after, statement)
+		before = append(before, "drop index "+schema+name)
+		after = append(after, statement)
 	}
 	if err := errors.Join(rows.Err(), rows.Close()); err != nil {
 		return err

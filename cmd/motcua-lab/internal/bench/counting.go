@@ -75,7 +75,9 @@ func (t *writeCounter) typicalMove() (rows [2]store.Row, entry store.Record, ok 
 		rows[i].Doc = resize(rows[i].Doc, t.docs.sum/t.docs.n)
 	}
 	entry.Bytes = resize(entry.Bytes, t.entries.sum/t.entries.n)
-	t.moved, t.docs, t.entries = [2]store.Row{}, average{}, average{}
+	t.moved = [2]store.Row{}
+	t.docs = average{}
+	t.entries = average{}
 	return rows, entry, true
 }
 

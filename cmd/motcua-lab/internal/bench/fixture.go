@@ -241,10 +241,11 @@ func (k *benchCase) move(ctx context.Context, do mover) error {
 		event, actor = "give", "an"
 	}
 	err := k.do(ctx, do, event, actor)
-	if err == nil {
-		k.isWaiting = !k.isWaiting
+	if err != nil {
+		return err
 	}
-	return err
+	k.isWaiting = !k.isWaiting
+	return nil
 }
 
 func (k *benchCase) do(ctx context.Context, do mover, event, actor string) error {

@@ -67,9 +67,10 @@ func measureLife(ctx context.Context, o Options, r *Report) error {
 	if r.Life, err = l.run(ctx, o); err == nil {
 		err = db.vacuum(ctx)
 	}
-	if err == nil {
-		r.Life.Audit, err = measureOneAudit(ctx, db, o.Rounds, nil)
+	if err != nil {
+		return err
 	}
+	r.Life.Audit, err = measureOneAudit(ctx, db, o.Rounds, nil)
 	return err
 }
 
@@ -105,14 +106,17 @@ func (l *life) run(ctx context.Context, o Options) (*LifeResult, error) {
 func (l *life) passQuarters(ctx context.Context, event time.Time) error {
 	for ; l.next.Before(event); l.next = l.next.Add(quarter) {
 		err := errors.Join(l.town.Engine.Advance(ctx, l.next), l.town.Engine.RunOnce(ctx))
-		if err == nil && l.before == nil {
-			err = l.begin(ctx)
-		}
 		if err != nil {
 			return err
 		}
+		if l.before == nil {
+			if err := l.begin(ctx); err != nil {
+				return err
+			}
+		}
 		const share = float64(quarter) / float64(day)
-		l.days, l.caseDays = l.days+share, l.caseDays+share*float64(len(l.open))
+		l.days = l.days + share
+		l.caseDays = l.caseDays + share*float64(len(l.open))
 	}
 	return nil
 }
@@ -126,12 +130,15 @@ func (l *life) begin(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	l.before, l.opened, l.renewals = &before, 0, 0
+	l.before = &before
+	l.opened = 0
+	l.renewals = 0
 	s, err := l.db.open(ctx)
-	if err == nil {
-		reconnect(l.store, s)
+	if err != nil {
+		return err
 	}
-	return err
+	reconnect(l.store, s)
+	return nil
 }
 
 // count counts the summaries that are written.

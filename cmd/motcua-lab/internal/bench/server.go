@@ -143,7 +143,8 @@ func (c *fixture) growToCity(ctx context.Context, rows int) (int, error) {
 	for i, name := range names {
 		audit, units := `"`+first+`:audit"`, "units:\n" // the first district's auditors see every district
 		if i == 0 {
-			audit, units = "audit", units+"  audit: {title: Thanh tra | Audit, head: chi, officers: {chi: [auditor]}}\n"
+			audit = "audit"
+			units = units + "  audit: {title: Thanh tra | Audit, head: chi, officers: {chi: [auditor]}}\n"
 		}
 		text := strings.NewReplacer("units:\n", units, "roles: {", "roles: {auditor: ["+audit+"], ").Replace(districtFile)
 		if err := loadDistrict(ctx, c.engine, name, text); err != nil {

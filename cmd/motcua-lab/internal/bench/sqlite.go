@@ -69,10 +69,11 @@ func (p *sqliteDB) openRaw(synchronous string) (*sql.DB, error) {
 		"?_pragma=journal_mode(WAL)&_pragma=synchronous("+synchronous+")"+
 		"&_pragma=busy_timeout(5000)&_pragma=secure_delete(ON)&_txlock=immediate"+
 		"&_pragma=cache_size(-32768)&_pragma=wal_autocheckpoint(8000)")
-	if err == nil {
-		db.SetMaxOpenConns(1)
+	if err != nil {
+		return db, err
 	}
-	return db, err
+	db.SetMaxOpenConns(1)
+	return db, nil
 }
 
 func (p *sqliteDB) copySummaries(ctx context.Context, from string, to []string) error {

@@ -43,7 +43,8 @@ func measureSubscriber(ctx context.Context, o Options, p database, steps *progre
 					return nil, err
 				}
 				if rates[with] = append(rates[with], rate); with == 1 {
-					p50, p99 = append(p50, delays.quantile(50)), append(p99, delays.quantile(99))
+					p50 = append(p50, delays.quantile(50))
+					p99 = append(p99, delays.quantile(99))
 				}
 			}
 			ratios = append(ratios, rates[1][round]/rates[0][round])
@@ -75,7 +76,10 @@ func runSubscribed(ctx context.Context, o Options, p database, callers int, name
 		defer mu.Unlock()
 		return len(delays.latencies)
 	}
-	if err == nil && subscribes {
+	if err != nil {
+		return 0, delays, err
+	}
+	if subscribes {
 		err = e.On(ctx, name, func(_ context.Context, event view.Event) error {
 			mu.Lock()
 			defer mu.Unlock()
@@ -90,7 +94,8 @@ func runSubscribed(ctx context.Context, o Options, p database, callers int, name
 	stopped := make(chan error, 1)
 	go func() { stopped <- e.Run(running) }()
 
-	cases, entries := make([]benchCase, callers), make([]int, callers)
+	cases := make([]benchCase, callers)
+	entries := make([]int, callers)
 	l, err := runLoad(ctx, callers, o.Time/4, o.Time, func(caller int) error {
 		k, n := &cases[caller], entries[caller]
 		switch entries[caller]++; n % entriesPerPastCase {
