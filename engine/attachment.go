@@ -141,7 +141,7 @@ func receive(ctx context.Context, r io.Reader, attachments store.Attachments, ra
 			return "", err
 		}
 		if size == 0 {
-			return "", errs.New(ErrInvalid, "tệp giấy tờ trống", "the document's file is empty").WithHint("quét hoặc lưu lại tệp", "scan or save it again")
+			return "", errs.New(ErrInvalid, "the document's file is empty").WithHint("scan or save it again")
 		}
 		p.Digest = sum.Sum(nil)
 		return node.AttachmentName(p.Commitment()), nil
@@ -249,16 +249,16 @@ func (r *request) document(name string) (document casefile.Document, err error) 
 	switch {
 	case !ok:
 		return document, errs.New(ErrInvalid,
-			"giấy tờ «"+name+"» không có mã của tệp đã gửi lên", "the document «"+name+"» does not have the id of an uploaded file").
-			WithHint("gửi tệp lên trước", "upload the file first")
+			"the document «%s» does not have the id of an uploaded file", name).
+			WithHint("upload the file first")
 	case len(files) > record.MaxFiles:
 		most := strconv.Itoa(record.MaxFiles)
-		return document, errs.New(ErrInvalid, "giấy tờ «"+name+"» có hơn "+most+" tệp", "the document «"+name+"» has more than "+most+" files").
-			WithHint("gộp các trang vào một tệp PDF", "join its pages into one PDF")
+		return document, errs.New(ErrInvalid, "the document «%s» has more than %s files", name, most).
+			WithHint("join its pages into one PDF")
 	case len(files) == 0 && r.cmd.Actor == Applicant:
 		return document, errs.New(ErrInvalid,
-			"chỉ công chức mới ghi được là đã nhận bản giấy của «"+name+"»", "only an officer can mark «"+name+"» as received on paper").
-			WithHint("gửi tệp, hoặc mang bản giấy đến nơi tiếp nhận", "upload a file, or bring the document to the desk")
+			"only an officer can mark «%s» as received on paper", name).
+			WithHint("upload a file, or bring the document to the desk")
 	}
 	value, public := record.EncodeFiles(files)
 	document = casefile.Document{Name: name, Files: public}
@@ -280,8 +280,8 @@ func (r *request) addItems(cmd *casefile.Command, before int) error {
 			continue // it counts as absent, like a blank value
 		}
 		if len(cmd.Items) == 20 || utf8.RuneCountInString(words) > 300 || !utf8.ValidString(words) {
-			return errs.New(ErrInvalid, "chỉ ghi được 20 giấy tờ khác, mỗi giấy tờ đến 300 ký tự", "a request can name 20 other documents, each in up to 300 characters").
-				WithHint("ghi tên giấy tờ thôi; phần giải thích ghi vào lý do", "only name each document, and explain in the reason")
+			return errs.New(ErrInvalid, "a request can name 20 other documents, each in up to 300 characters").
+				WithHint("only name each document, and explain in the reason")
 		}
 		name := casefile.ItemName(before + len(cmd.Items) + 1)
 		commitment, err := r.conceal(record.ItemWords(name), []byte(words))
@@ -302,11 +302,10 @@ func (c *call) checkAttachments(ctx context.Context, r *request) error {
 	}
 	for name, file := range r.files() {
 		if !c.mayHandIn(file) {
-			return errs.New(ErrInvalid, "giấy tờ «"+name+"» không phải do người nộp nó gửi lên", "the document «"+name+"» was uploaded by someone other than the person who submits it").
-				WithHint("gửi tệp lên dưới tên chính người ấy", "upload the file as the same person")
+			return errs.New(ErrInvalid, "the document «%s» was uploaded by someone other than the person who submits it", name).
+				WithHint("upload the file as the same person")
 		}
-		message := i18n.T("giấy tờ «"+name+"» chưa gửi lên, hoặc gửi đã quá một ngày",
-			"the document «"+name+"» was not uploaded, or was uploaded more than a day ago")
+		message := i18n.T("the document «%s» was not uploaded, or was uploaded more than a day ago", name)
 		p, err := c.node.Attachments.Open(ctx, node.AttachmentName(file.Commitment()))
 		if err == nil {
 			err = p.Close()
@@ -314,7 +313,7 @@ func (c *call) checkAttachments(ctx context.Context, r *request) error {
 				continue
 			}
 			if p.Attached {
-				message = i18n.T("giấy tờ «"+name+"» đã nộp trước đây", "the document «"+name+"» has already been submitted")
+				message = i18n.T("the document «%s» has already been submitted", name)
 			}
 		}
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
@@ -325,7 +324,7 @@ func (c *call) checkAttachments(ctx context.Context, r *request) error {
 		}
 		return &Error{
 			Kind: ErrInvalid, Message: message,
-			Hint: i18n.T("gửi lại tệp", "upload the file again"),
+			Hint: i18n.T("upload the file again"),
 		}
 	}
 	return nil
@@ -372,7 +371,7 @@ func (c *Client) Attachment(ctx context.Context, ref, name string) (*AttachmentF
 	}
 	i := slices.IndexFunc(documents, func(doc casefile.Document) bool { return doc.Name == name })
 	if i < 0 {
-		return nil, errs.New(ErrNotFound, "hồ sơ không có giấy tờ «"+name+"»", "the case has no document «"+name+"»")
+		return nil, errs.New(ErrNotFound, "the case has no document «%s»", name)
 	}
 	files, _, isKept := record.DecodeFiles(record.Find(d.Private, documents[i].Commitment))
 	nth := 1
@@ -381,18 +380,18 @@ func (c *Client) Attachment(ctx context.Context, ref, name string) (*AttachmentF
 	}
 	switch count := strconv.Itoa(len(files)); {
 	case !isKept:
-		return nil, errs.New(ErrNotFound, "giấy tờ «"+name+"» đã xóa", "the document «"+name+"» was erased")
+		return nil, errs.New(ErrNotFound, "the document «%s» was erased", name)
 	case len(files) == 0:
-		return nil, errs.New(ErrNotFound, "giấy tờ «"+name+"» nhận bản giấy, không có tệp", "the document «"+name+"» was received on paper and has no file")
+		return nil, errs.New(ErrNotFound, "the document «%s» was received on paper and has no file", name)
 	case nth < 1 || nth > len(files):
-		return nil, errs.New(ErrNotFound, "giấy tờ «"+name+"» chỉ có tệp từ 1 đến "+count, "the document «"+name+"» has only the files 1 to "+count)
+		return nil, errs.New(ErrNotFound, "the document «%s» has only the files 1 to %s", name, count)
 	}
 	file, err := q.openAttachmentFile(ctx, files[nth-1].Commitment(), files[nth-1].Name)
 	if err != nil {
 		return nil, err
 	}
 	if file == nil {
-		return nil, errs.New(ErrNotFound, "tệp của giấy tờ «"+name+"» không có ở đây", "the file of the document «"+name+"» is not stored here")
+		return nil, errs.New(ErrNotFound, "the file of the document «%s» is not stored here", name)
 	}
 	file.Case, file.SaveAs = current.ID, d.Number+"-"+name
 	if len(files) > 1 {

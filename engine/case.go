@@ -218,7 +218,7 @@ func (c *Client) Deadlines(ctx context.Context, ref, clock string) (doc view.Cas
 	}
 	if clock != "" {
 		var known match.Candidates
-		known.Add(procedure.VisitClock, false, i18n.T("Hạn của bước", "Step time limit"))
+		known.Add(procedure.VisitClock, false, i18n.T("Step time limit"))
 		for i := range d.Machine.Clocks {
 			known.Add(d.Machine.Clocks[i].Name, false, d.Machine.Clocks[i].Title)
 		}
@@ -231,7 +231,7 @@ func (c *Client) Deadlines(ctx context.Context, ref, clock string) (doc view.Cas
 		return doc, errs.Invalid(err)
 	}
 	if clock != "" && len(doc.Dues) == 0 {
-		return doc, errs.New(ErrNotFound, "hồ sơ chưa có thời hạn «"+clock+"»", "clock «"+clock+"» has never run in this case").About(NounClock)
+		return doc, errs.New(ErrNotFound, "clock «%s» has never run in this case", clock).About(NounClock)
 	}
 	doc.AsOf, err = q.AsOf(ctx, doc.District)
 	return doc, err

@@ -164,7 +164,7 @@ type call struct {
 func (c *Client) begin(ctx context.Context) (context.Context, *call, error) {
 	s := c.who.Service
 	if !c.isOperator && (c.who.District == "" || s == nil && c.who.Officer == "" || s != nil && s.Name == "") {
-		return ctx, nil, errs.New(ErrUnauthenticated, "chưa biết ai đang hỏi", "the caller is not known").WithHint("đăng nhập", "sign in")
+		return ctx, nil, errs.New(ErrUnauthenticated, "the caller is not known").WithHint("sign in")
 	}
 	ctx, q := WithRegisterCache(ctx), &call{
 		Engine: c.engine, client: c, posts: map[string]post{}, described: map[string]*describe.District{}, missing: map[string]bool{},
@@ -188,7 +188,7 @@ func (c *Client) beginChange(ctx context.Context) (context.Context, *call, error
 // beginUnheld is beginChange for a call that may write during a clock hold.
 func (c *Client) beginUnheld(ctx context.Context) (context.Context, *call, error) {
 	if c.isRewound() {
-		return ctx, nil, errs.New(ErrInvalid, "khi xem ở một thời điểm khác thì chỉ đọc được, không thay đổi được", "a view of another time is read-only")
+		return ctx, nil, errs.New(ErrInvalid, "a view of another time is read-only")
 	}
 	return c.begin(ctx)
 }
@@ -252,7 +252,7 @@ func (c *call) rewindToEntry(ctx context.Context, below store.Store, entry *entr
 	then, err := present.Fold(ctx, k, entry.seq)
 	if errors.Is(err, store.ErrNotFound) || entry.seq < 1 {
 		number := strconv.FormatInt(entry.seq, 10)
-		return errs.New(ErrNotFound, "hồ sơ không có mục nhật ký "+number, "the case has no entry "+number).About(NounEntry)
+		return errs.New(ErrNotFound, "the case has no entry %s", number).About(NounEntry)
 	}
 	if err != nil {
 		return tenant.Wrap(err)

@@ -124,9 +124,8 @@ func (c *call) mayFollow(ctx context.Context, r *request, earlier *procedure.Mac
 }
 
 func errMayNotFollow() error {
-	return errs.New(ErrInvalid, "hồ sơ bảo mật chỉ nối tiếp, và chỉ được nối tiếp bằng, hồ sơ bảo mật cùng thủ tục",
-		"a confidential case can only follow, or be followed by, a confidential case of the same procedure").
-		WithHint("tiếp nhận như hồ sơ mới, và ghi thời điểm đã nhận hồ sơ", "open a new case, and state when it was received")
+	return errs.New(ErrInvalid, "a confidential case can only follow, or be followed by, a confidential case of the same procedure").
+		WithHint("open a new case, and state when it was received")
 }
 
 // checkKeyless returns an ErrInvalid if the opening of a confidential case has a key. Anybody could tell
@@ -135,8 +134,8 @@ func (c *call) checkKeyless(ctx context.Context, r *request, m *procedure.Machin
 	if r.opening.Key == "" || !m.Confidential {
 		return nil
 	}
-	return c.unlessRetry(ctx, r, errs.New(ErrInvalid, "hồ sơ bảo mật không mang mã tham chiếu", "a confidential case cannot have a key").
-		WithHint("bỏ mã tham chiếu; muốn gửi lại an toàn thì dùng mã lệnh", "leave out the key; a command id makes a retry safe"))
+	return c.unlessRetry(ctx, r, errs.New(ErrInvalid, "a confidential case cannot have a key").
+		WithHint("leave out the key; a command id makes a retry safe"))
 }
 
 // unlessRetry returns the refusal of an opening, or nil if a command with its id was accepted under other rules. The

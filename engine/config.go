@@ -177,28 +177,27 @@ func (c *Config) disabledBuiltins() (disabled []string) {
 // must have its defaults. filesErr is the error of reading Config.Files, or nil.
 func (c Config) validate(filesErr error) error {
 	var lines []i18n.Text
-	check := func(isWrong bool, vi, en string, args ...any) {
+	check := func(isWrong bool, msg i18n.Msg, args ...any) {
 		if isWrong {
-			lines = append(lines, i18n.Textf(vi, en, args...))
+			lines = append(lines, i18n.T(msg, args...))
 		}
 	}
-	check(c.Store == nil, "thiếu nơi lưu trữ; đặt Config.Store", "no store is configured; set Config.Store")
+	check(c.Store == nil, "no store is configured; set Config.Store")
 	const negativeVI, negativeEN = "Config.%s không được âm", "Config.%s cannot be negative"
-	check(c.UploadQuota < 0, negativeVI, negativeEN, "UploadQuota")
-	check(c.HandlerTimeout < 0, negativeVI, negativeEN, "HandlerTimeout")
-	check(c.Poll < 0, negativeVI, negativeEN, "Poll")
-	check(c.Lease < 0, negativeVI, negativeEN, "Lease")
+	check(c.UploadQuota < 0, "%s", i18n.Pairf(negativeVI, negativeEN, "UploadQuota"))
+	check(c.HandlerTimeout < 0, "%s", i18n.Pairf(negativeVI, negativeEN, "HandlerTimeout"))
+	check(c.Poll < 0, "%s", i18n.Pairf(negativeVI, negativeEN, "Poll"))
+	check(c.Lease < 0, "%s", i18n.Pairf(negativeVI, negativeEN, "Lease"))
 	for _, event := range c.Builtins {
-		check(casefile.BuiltinTitles[event].IsZero(), "«%s» trong Config.Builtins không phải lệnh có sẵn; các lệnh có sẵn: %s", "«%s» in Config.Builtins is not a built-in event; those are: %s",
-			event, strings.Join(slices.Sorted(maps.Keys(casefile.BuiltinTitles)), ", "))
+		check(casefile.BuiltinTitles[event].IsZero(), "«%s» in Config.Builtins is not a built-in event; those are: %s", event, strings.Join(slices.Sorted(maps.Keys(casefile.BuiltinTitles)), ", "))
 	}
 	for i, d := range c.Definitions {
-		check(d == nil, "Definitions[%d] là nil", "Definitions[%d] is nil", i)
+		check(d == nil, "Definitions[%d] is nil", i)
 	}
 	for i, p := range c.Plugins {
 		isRepeated := p != nil && slices.ContainsFunc(c.Plugins[:i], func(other Plugin) bool { return reflect.TypeOf(other) == reflect.TypeOf(p) })
-		check(p == nil, "Plugins[%d] là nil", "Plugins[%d] is nil", i)
-		check(isRepeated, "Plugins[%d] là %T thứ hai; giữ một", "Plugins[%d] is a second %T; keep one", i, p)
+		check(p == nil, "Plugins[%d] is nil", i)
+		check(isRepeated, "Plugins[%d] is a second %T; keep one", i, p)
 	}
 	if lines == nil {
 		return filesErr

@@ -41,15 +41,12 @@ func (c *call) findTwin(ctx context.Context, r *request) error {
 	var why i18n.Text
 	switch number := twin.Number; {
 	case k == r.key || twin.Opened.After(own.Opened):
-		why = i18n.Textf("hồ sơ %s không được tiếp nhận trước hồ sơ này; trong hai hồ sơ trùng, hủy hồ sơ nhập sau",
-			"case %s was not opened before this one; of two duplicates, void the later", number)
+		why = i18n.T("case %s was not opened before this one; of two duplicates, void the later", number)
 	case twin.Procedure != own.Procedure || twin.Machine.Confidential != own.Machine.Confidential ||
 		twin.Voided || twin.Ended() && twin.Visit.Stopped.Before(own.Opened):
-		why = i18n.Textf("hồ sơ %s thuộc thủ tục khác, đã bị hủy, hoặc kết thúc trước khi có hồ sơ này nên không phải hồ sơ trùng",
-			"case %s is not a duplicate: it has another procedure, was voided, or ended before this one was opened", number)
+		why = i18n.T("case %s is not a duplicate: it has another procedure, was voided, or ended before this one was opened", number)
 	case !later.is(earlier) && !(later.isUnknown() && earlier.isUnknown()):
-		why = i18n.Textf("hồ sơ %s ghi người nộp khác với tên đã nhập lúc tiếp nhận hồ sơ này nên không coi là trùng; nếu hồ sơ này nhập nhầm, hãy hủy mà không nêu hồ sơ trùng",
-			"case %s is not a duplicate, because this case was opened for a different applicant; if this case is a mistake, void it without naming a duplicate", number)
+		why = i18n.T("case %s is not a duplicate, because this case was opened for a different applicant; if this case is a mistake, void it without naming a duplicate", number)
 	default:
 		r.twin = number
 		return nil

@@ -86,7 +86,7 @@ func (c *Client) Calendar(ctx context.Context, version string) (*calendar.Calend
 			}
 		}
 	}
-	return nil, errs.New(ErrNotFound, "không địa phương nào từng dùng lịch «"+version+"»", "no district has ever used calendar «"+version+"»").About(NounCalendar)
+	return nil, errs.New(ErrNotFound, "no district has ever used calendar «%s»", version).About(NounCalendar)
 }
 
 // DistrictTitles returns the titles of all reachable districts, by id, for a sign-in page. It omits districts

@@ -58,7 +58,7 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*cal
 		if refused, ok := errors.AsType[*RefusedError](err); ok && refused.Refusal.Code == casefile.CodeExternal {
 			switch {
 			case cmd.InTx != nil && (cmd.Event == Erase || cmd.Event == Remind):
-				return Result{}, errs.New(ErrInvalid, "hồ sơ của hệ thống khác không nhận Command.InTx", "Command.InTx cannot be used with an external case")
+				return Result{}, errs.New(ErrInvalid, "Command.InTx cannot be used with an external case")
 			case cmd.Event == Erase:
 				return q.eraseExternal(ctx, ref, r)
 			case cmd.Event == Remind && !slices.Contains(r.disabled, Remind):
@@ -223,8 +223,7 @@ func (c *call) prepareFor(ctx context.Context, r *request, l *node.LoadedCase) (
 	return cmd, checkReceipt(cmd, l.Machine, l.Calendar)
 }
 
-var baseIsRequired = i18n.T("câu trả lời của chương trình phải nêu «base» của hồ sơ mà nó đã đọc",
-	"a program's answer must name the «base» of the case that it read")
+var baseIsRequired = i18n.T("a program's answer must name the «base» of the case that it read")
 
 // lastSeen returns the request's base as casefile.Command.Expect. A base that the journal does not have lies beyond
 // every entry.
@@ -243,10 +242,9 @@ func checkInForce(m *procedure.Machine, cal *calendar.Calendar, now time.Time) e
 	if cal.DateOf(now) >= m.Legal.From {
 		return nil
 	}
-	t := i18n.Textf("phiên bản %d của «%s» chỉ áp dụng từ ngày %s", "version %d of «%s» takes effect only on %s",
-		m.Version, m.Title, cal.Zone().FormatDate(m.Legal.From))
-	return errs.New(ErrInvalid, t.VI, t.EN).
-		WithHint("đề nghị quản trị viên áp dụng phiên bản đang có hiệu lực", "ask an administrator to put the current version in force")
+	t := i18n.T("version %d of «%s» takes effect only on %s", m.Version, m.Title, cal.Zone().FormatDate(m.Legal.From))
+	return errs.New(ErrInvalid, "%s", t).
+		WithHint("ask an administrator to put the current version in force")
 }
 
 // OpenCase opens a case of a procedure that the client's district runs. The case gets the id
@@ -266,7 +264,7 @@ func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
 		return Result{}, err
 	}
 	if o.Event != "" {
-		return Result{}, errs.New(ErrInvalid, "lệnh tiếp nhận hồ sơ không nêu sự kiện", "a command that opens a case must not name an event")
+		return Result{}, errs.New(ErrInvalid, "a command that opens a case must not name an event")
 	}
 	o.Event = casefile.EventOpen
 	r, err := q.newRequest(ctx, o.Command)
@@ -368,8 +366,8 @@ func (c *call) follow(ctx context.Context, r *request, earlier node.StoredCase) 
 			return err
 		}
 		if ours := c.applicantOfOpening(ctx, r); !ours.isUnknown() && !theirs.isUnknown() && !ours.is(theirs) {
-			return errs.New(ErrInvalid, "hồ sơ đã hủy "+earlier.Number+" ghi người nộp khác", "the voided case "+earlier.Number+" names another applicant").
-				WithHint("tiếp nhận như hồ sơ mới; nếu đúng là người ấy, ghi thời điểm đã nhận hồ sơ", "open a new case; if it is the same person, state when the case was received")
+			return errs.New(ErrInvalid, "the voided case %s names another applicant", earlier.Number).
+				WithHint("open a new case; if it is the same person, state when the case was received")
 		}
 	}
 	return nil
@@ -501,7 +499,7 @@ func (c *call) extensionEvent(ctx context.Context, r *request) (string, error) {
 	}
 	return "", c.refusalError(ctx, r, current.Machine, &casefile.Refusal{
 		Code: casefile.CodeClock, State: current.State, Names: []string{clock},
-		Reason: i18n.T("ở bước này không có việc nào gia hạn được «"+title.VI+"»", "no move in this state extends «"+title.EN+"»"),
+		Reason: i18n.T("no move in this state extends «%s»", title),
 	})
 }
 
@@ -525,8 +523,8 @@ func (c *call) replay(ctx context.Context, r *request, first store.Record) (Resu
 		c.config.Log.WarnContext(ctx, "a command id was reused with different content",
 			"district", r.key.District, "case", first.Case.String(), "command", r.id.String())
 		return Result{}, errs.New(ErrConflict,
-			"mã của lệnh này đã dùng cho một lệnh khác", "this command id was already used for a different command").
-			WithHint("dùng mã mới cho lệnh mới", "use a new id for a new command")
+			"this command id was already used for a different command").
+			WithHint("use a new id for a new command")
 	}
 	if entry.Kind == casefile.RefusedByPolicy {
 		return Result{}, c.loopPolicyError(ctx, r, &entry)
@@ -618,8 +616,8 @@ func (e *Engine) requestError(ctx context.Context, r *request, err error) error 
 	case isProgram:
 		return programError(failure)
 	case errors.Is(err, node.ErrOvertaken):
-		return errs.New(ErrConflict, "hồ sơ đang bị nhiều người cùng sửa", "too many people are changing the case at once").
-			WithHint("thử lại", "try again").WithCause(err)
+		return errs.New(ErrConflict, "too many people are changing the case at once").
+			WithHint("try again").WithCause(err)
 	case r.newCase == nil:
 		return tenant.NotFound(err, errs.NoCase(r.key.Case.String()))
 	case errors.Is(err, node.ErrNoDistrict):
@@ -628,8 +626,8 @@ func (e *Engine) requestError(ctx context.Context, r *request, err error) error 
 		district := e.registry.DistrictTitle(ctx, r.key.District)
 		name := r.opening.Procedure
 		return errs.New(ErrNotFound,
-			district.VI+" không thực hiện thủ tục «"+name+"»", district.EN+" does not run procedure «"+name+"»").
-			WithHint("ghi thủ tục vào tệp địa phương rồi nạp lại", "add the procedure to the district file and load the file again")
+			"%s does not run procedure «%s»", district, name).
+			WithHint("add the procedure to the district file and load the file again")
 	}
 	return tenant.Wrap(err)
 }

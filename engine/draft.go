@@ -60,8 +60,8 @@ func (c *Client) SaveDraft(ctx context.Context, ref, event string, form map[stri
 	}
 	item := kv.Draft.JSON(name, draft{q.now, c.who.Officer, form})
 	if len(item.Value) > maxDraftBytes {
-		return errs.New(ErrInvalid, "bản nháp dài quá 64 KB", "the draft is longer than 64 KB").
-			WithHint("rút ngắn, hoặc nộp phần dài bằng tệp", "shorten it, or upload the long text as a file")
+		return errs.New(ErrInvalid, "the draft is longer than 64 KB").
+			WithHint("shorten it, or upload the long text as a file")
 	}
 	expired, err := q.makeRoomForDraft(ctx, k.District, name)
 	if err != nil {
@@ -82,7 +82,7 @@ func (c *Client) checkIsNext(ctx context.Context, k store.Key, event string) err
 	}
 	next, err := q.nextMoves(ctx, d)
 	if err == nil && !slices.ContainsFunc(next, func(o view.Option) bool { return o.Event == event }) {
-		return errs.New(ErrInvalid, "hồ sơ hiện không có bước này nên không lưu nháp được", "the case has no such move now, so no draft can be kept for it")
+		return errs.New(ErrInvalid, "the case has no such move now, so no draft can be kept for it")
 	}
 	return err
 }
@@ -103,8 +103,8 @@ func (c *call) makeRoomForDraft(ctx context.Context, district, name string) (exp
 	}
 	if own >= maxDrafts {
 		return nil, &Error{
-			Kind: ErrQuota, Message: i18n.Textf("mỗi người chỉ giữ được %d bản nháp", "one person can keep only %d drafts", maxDrafts),
-			Hint: i18n.T("gửi bớt; bản nháp tự xóa sau một tuần", "send some of them; a draft is deleted after a week"),
+			Kind: ErrQuota, Message: i18n.T("one person can keep only %d drafts", maxDrafts),
+			Hint: i18n.T("send some of them; a draft is deleted after a week"),
 		}
 	}
 	return expired, tenant.Wrap(err)

@@ -114,9 +114,7 @@ func (c *call) duplicateNotice(ctx context.Context, d *describe.Case, opening *r
 	if err != nil || len(numbers) == 0 {
 		return notice
 	}
-	text := i18n.Textf("Có thể trùng: hồ sơ %s của thủ tục này đang giải quyết, có cùng người nộp hoặc cùng tệp",
-		"Possibly a duplicate: the open case %s of this procedure has the same applicant or the same file",
-		strings.Join(numbers, ", ")).In(c.client.lang)
+	text := i18n.T("Possibly a duplicate: the open case %s of this procedure has the same applicant or the same file", strings.Join(numbers, ", ")).In(c.client.lang)
 	if notice != nil {
 		text = *notice + ". " + text
 	}

@@ -37,7 +37,7 @@ func checkFeedID(state *register.State, end int64, id view.FeedID) error {
 		return nil
 	}
 	lost := &LostError{Shared: view.FeedID{Epoch: state.Epoch().ID, Position: shared}}
-	return errs.New(ErrGone, "cơ sở dữ liệu đã quay về một thời điểm trước, và vị trí này không còn", "the database was rolled back, and this position was lost").
-		WithHint("bỏ những gì đã đọc sau "+lost.Shared.String()+" rồi đọc tiếp từ đó", "discard what you have read after "+lost.Shared.String()+", and resume from there").
+	return errs.New(ErrGone, "the database was rolled back, and this position was lost").
+		WithHint("discard what you have read after %s, and resume from there", lost.Shared.String()).
 		WithCause(lost)
 }

@@ -36,7 +36,7 @@ func (c *call) erase(ctx context.Context, r *request) (Result, error) {
 	}
 	result, err := c.execute(ctx, r)
 	if refused, ok := errors.AsType[*RefusedError](err); ok && refused.Refusal.Code == casefile.CodeNeeds && len(r.erase) == 0 && len(erasable) > 0 {
-		refused.Refusal.Reason = i18n.Textf("%v; còn: %v", "%v; remaining: %v", refused.Refusal.Reason, erasable.List(len(erasable)))
+		refused.Refusal.Reason = i18n.T("%v; remaining: %v", refused.Refusal.Reason, erasable.List(len(erasable)))
 		refused.Detail.Reason = refused.Refusal.Reason.In(c.client.lang)
 	}
 	if err != nil {
@@ -58,14 +58,13 @@ func (c *call) eraseExternal(ctx context.Context, ref string, r *request) (Resul
 	if may, err := c.mayReadExternalCase(ctx, d); err != nil || !may {
 		return Result{}, cmp.Or(err, c.Denied(OpCasePersonal))
 	}
-	erasable.Add(Applicant, false, i18n.T("Người nộp", "Applicant"))
-	erasable.Add(procedure.Phone, false, i18n.T("Điện thoại", "Telephone"))
+	erasable.Add(Applicant, false, i18n.T("Applicant"))
+	erasable.Add(procedure.Phone, false, i18n.T("Telephone"))
 	if _, err := erasable.Find("", r.cmd.Field); err != nil {
-		return Result{}, errs.New(ErrInvalid, "hồ sơ theo dõi chỉ có dữ liệu cá nhân «applicant» và «phone»",
-			"an external case has only the personal values «applicant» and «phone»")
+		return Result{}, errs.New(ErrInvalid, "an external case has only the personal values «applicant» and «phone»")
 	}
 	if reason := r.cmd.Values[Reason]; strings.TrimSpace(reason) == "" || utf8.RuneCountInString(reason) > 300 {
-		return Result{}, errs.New(ErrInvalid, "cần nêu lý do xóa, trong 300 ký tự", "an erasure needs a reason of up to 300 characters")
+		return Result{}, errs.New(ErrInvalid, "an erasure needs a reason of up to 300 characters")
 	}
 	by, err := c.AuthorIn(ctx, found.District)
 	if err != nil {
@@ -132,7 +131,7 @@ func erasableValues(m *procedure.Machine, private []store.PrivateValue, nameFiel
 			continue
 		}
 		if p.Name == record.ApplicantName || p.Name == nameField || p.Name == procedure.Phone {
-			add(Applicant, i18n.T("Người nộp", "Applicant"))
+			add(Applicant, i18n.T("Applicant"))
 		}
 		if f := m.Field(p.Name); f != nil {
 			add(p.Name, f.Title)
@@ -141,7 +140,7 @@ func erasableValues(m *procedure.Machine, private []store.PrivateValue, nameFiel
 		} else if title, isItem := casefile.ItemTitle(strings.TrimPrefix(p.Name, "@")); isItem {
 			add(strings.TrimPrefix(p.Name, "@"), title)
 		} else if p.Name == Reason {
-			add(Reason, i18n.T("Lý do", "Reason"))
+			add(Reason, i18n.T("Reason"))
 		}
 	}
 	return erasable

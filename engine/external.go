@@ -116,7 +116,7 @@ func (c *call) remindExternal(ctx context.Context, ref string, r *request) (Resu
 		return Result{}, c.refused(found.District, d.Code(), refusal)
 	}
 	if r.cmd.Values[Reason] != "" {
-		return Result{}, errs.New(ErrInvalid, "đôn đốc hồ sơ theo dõi thì không kèm lời nhắn", "a reminder about an external case cannot have a text")
+		return Result{}, errs.New(ErrInvalid, "a reminder about an external case cannot have a text")
 	}
 	by, err := c.AuthorIn(ctx, found.District)
 	if err != nil {
@@ -140,11 +140,9 @@ func (c *call) describeExternal(ctx context.Context, r *Result) (view.Answer, er
 	if err != nil {
 		return view.Answer{}, err
 	}
-	notice := i18n.T("Đã đôn đốc; người giữ hồ sơ thấy điều này cho đến khi danh sách ghi hồ sơ đã chuyển",
-		"The reminder is recorded; the holder sees it until a list shows that the case has moved")
+	notice := i18n.T("The reminder is recorded; the holder sees it until a list shows that the case has moved")
 	if r.Entry.Kind == casefile.Erased {
-		notice = i18n.T("Đã xóa họ tên và điện thoại khỏi mọi danh sách ở đây; hệ thống chính thức vẫn giữ bản của nó",
-			"The name and telephone number are erased from all lists here; the official system keeps its own")
+		notice = i18n.T("The name and telephone number are erased from all lists here; the official system keeps its own")
 	}
 	return view.Answer{
 		Case: found.externalCase.Summary(), Command: r.Command, Replayed: r.Replayed, Warning: new(notice.In(c.client.lang)),

@@ -33,7 +33,7 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 		return nil, err
 	}
 	if limit < 1 {
-		return nil, errs.New(ErrInvalid, "số bút lục cần đọc phải từ 1 trở lên", "the limit must be at least 1")
+		return nil, errs.New(ErrInvalid, "the limit must be at least 1")
 	}
 	state, err := q.registry.Register(ctx, district) // before the log, so that no lost entry gets a later epoch
 	if err != nil {

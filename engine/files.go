@@ -103,7 +103,7 @@ func readOwnFiles(config *Config) (*ownFiles, error) {
 		return nil, errs.Invalid(err)
 	}
 	if found == 0 {
-		return nil, errs.New(ErrInvalid, "Config.Files không có tệp .yaml nào", "Config.Files has no .yaml file")
+		return nil, errs.New(ErrInvalid, "Config.Files has no .yaml file")
 	}
 	return own, nil
 }
@@ -136,7 +136,7 @@ func (own *ownFiles) add(f File) error {
 func (own *ownFiles) declare(kind source.Kind, name string, f File) error {
 	key := string(kind) + " " + name
 	if first, exists := own.declared[key]; exists {
-		return i18n.NewError("«%s» có trong cả %s và %s; giữ một", "«%s» is declared in both %s and %s; keep one", name, first, f.Name)
+		return i18n.NewError("«%s» is declared in both %s and %s; keep one", name, first, f.Name)
 	}
 	own.declared[key] = f.Name
 	return nil
@@ -152,7 +152,7 @@ func (own *ownFiles) offer(config *Config) {
 				return source.Calendar(f.Name, f.Text)
 			}
 			if calendars == nil {
-				return nil, i18n.NewError("không có lịch «%s» trong các tệp", "there is no calendar «%s» among the files", name)
+				return nil, i18n.NewError("there is no calendar «%s» among the files", name)
 			}
 			return calendars(name)
 		}

@@ -91,8 +91,7 @@ func (c *call) FindOwnCase(ctx context.Context, ref string, op Operation) (store
 	system := found.externalCase.System
 	return store.Key{}, c.refused(found.District, found.externalCase.Code(), &casefile.Refusal{
 		Code: casefile.CodeExternal, Names: []string{system},
-		Reason: i18n.T("hồ sơ này thuộc hệ thống chính thức "+system+", ở đây chỉ theo dõi; hãy xử lý trên hệ thống đó",
-			"this case belongs to the official system "+system+" and is only tracked here; process it in that system"),
+		Reason: i18n.T("this case belongs to the official system %s and is only tracked here; process it in that system", system),
 	})
 }
 
@@ -387,11 +386,11 @@ func (c *call) ambiguousCase(ctx context.Context, ref string, matches []foundCas
 	if len(labels) > match.MaxSuggestions {
 		labels = append(labels[:match.MaxSuggestions], "…")
 	}
-	err := &Error{Kind: ErrInvalid, Message: i18n.Textf("«%s» có thể là: %s", "«%s» is ambiguous: %s", ref, strings.Join(labels, ", "))}
+	err := &Error{Kind: ErrInvalid, Message: i18n.T("«%s» is ambiguous: %s", ref, strings.Join(labels, ", "))}
 	if strings.HasPrefix(labels[0], ref+" ") {
-		return err.WithHint("nêu địa phương", "name the district").About(NounDistrict)
+		return err.WithHint("name the district").About(NounDistrict)
 	}
-	return err.WithHint("nêu mã đầy đủ", "specify one by its full number").About(NounCase)
+	return err.WithHint("specify one by its full number").About(NounCase)
 }
 
 // unknownCase returns the error for a ref that fits no case, with the nearest codes of external cases.

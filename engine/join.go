@@ -13,8 +13,8 @@ func (e *Engine) checkJoin(cmd *Command) error {
 		return nil
 	}
 	if err := e.node.CheckJoin(); err != nil {
-		return errs.New(ErrInvalid, "nơi lưu trữ này không chạy được Command.InTx", "this store cannot run Command.InTx").
-			WithHint("dùng SQLite, hoặc PostgreSQL không có Citus với Config.DB", "use SQLite, or PostgreSQL with Config.DB and without Citus").WithCause(err)
+		return errs.New(ErrInvalid, "this store cannot run Command.InTx").
+			WithHint("use SQLite, or PostgreSQL with Config.DB and without Citus").WithCause(err)
 	}
 	return nil
 }
@@ -23,11 +23,11 @@ func (e *Engine) checkJoin(cmd *Command) error {
 func programError(failure *store.ProgramError) error {
 	switch err := failure.Err; {
 	case errors.Is(err, store.ErrTooSlow):
-		return errs.New(ErrUnavailable, "Command.InTx chạy quá 2 giây nên không có gì được lưu", "Command.InTx took more than 2 seconds, so nothing was saved").
-			WithHint("trong hàm này, không gọi hệ thống khác và không gửi lệnh", "do not call other systems or send commands in that function").WithCause(err)
+		return errs.New(ErrUnavailable, "Command.InTx took more than 2 seconds, so nothing was saved").
+			WithHint("do not call other systems or send commands in that function").WithCause(err)
 	case errors.Is(err, store.ErrTxUnusable):
-		return errs.New(ErrInvalid, "Command.InTx đã kết thúc hoặc làm hỏng giao dịch nên lệnh không được lưu", "Command.InTx ended or broke the transaction, so the command was not saved").
-			WithHint("trả về lỗi của mọi câu lệnh, và không commit hay rollback", "return the error of every statement, and neither commit nor roll back").WithCause(err)
+		return errs.New(ErrInvalid, "Command.InTx ended or broke the transaction, so the command was not saved").
+			WithHint("return the error of every statement, and neither commit nor roll back").WithCause(err)
 	}
 	return failure.Err
 }

@@ -182,12 +182,11 @@ func (c *call) hasOpenedReplacement(ctx context.Context, r *request, f *casefile
 func (c *call) checkKey(ctx context.Context, district, key, commandID string) error {
 	switch {
 	case !isKey(key):
-		return errs.New(ErrInvalid, "mã tham chiếu không hợp lệ", "the key of the case is not valid").
-			WithHint("dùng tối đa 128 byte ký tự in được, có chữ hoặc số, không có dấu cách ở đầu và cuối",
-				"use at most 128 bytes of printable text with a letter or digit, and no space at either end")
+		return errs.New(ErrInvalid, "the key of the case is not valid").
+			WithHint("use at most 128 bytes of printable text with a letter or digit, and no space at either end")
 	case commandID != "":
-		return errs.New(ErrInvalid, "lệnh tiếp nhận có cả mã tham chiếu và mã lệnh", "the opening has both a key and a command id").
-			WithHint("bỏ mã lệnh; có mã tham chiếu là gửi lại được an toàn", "leave out the id; the key alone makes a retry safe")
+		return errs.New(ErrInvalid, "the opening has both a key and a command id").
+			WithHint("leave out the id; the key alone makes a retry safe")
 	}
 	state, err := c.node.Districts.Get(ctx, district)
 	if err != nil {
@@ -202,8 +201,8 @@ func (c *call) checkKey(ctx context.Context, district, key, commandID string) er
 		return err
 	}
 	if isTaken || len(found) > 0 {
-		t := i18n.Textf("mã tham chiếu «%s» có thể lẫn với mã của hồ sơ khác ở đây", "the key «%s» could be the number or id of another case here", key)
-		return errs.New(ErrInvalid, t.VI, t.EN).WithHint("thêm tiền tố riêng", "give it a prefix of your own")
+		t := i18n.T("the key «%s» could be the number or id of another case here", key)
+		return errs.New(ErrInvalid, "%s", t).WithHint("give it a prefix of your own")
 	}
 	return nil
 }
@@ -215,10 +214,8 @@ var numberTail = regexp.MustCompile(`(?i)^\d{6}-(r[\d-]+-)?\d{4}(\.r?\d+)*$`)
 var confidentialNumber = regexp.MustCompile(`(?i)-r?\d{6}m-\d{4}(\.r?\d+)*$`)
 
 func errKeyInUse(key string) error {
-	t := i18n.Textf("đã có hồ sơ mang mã tham chiếu «%s», do người khác tiếp nhận hoặc có nội dung khác",
-		"a case with the key «%s» exists, and was opened by someone else or with other content", key)
-	return errs.New(ErrConflict, t.VI, t.EN).WithHint("xem hồ sơ ấy, hoặc dùng mã khác; nếu hồ sơ ấy đã bị hủy, hãy nêu đó là hồ sơ được tiếp nối",
-		"read that case, or use another key; if it was voided, name it as the case that this one follows")
+	t := i18n.T("a case with the key «%s» exists, and was opened by someone else or with other content", key)
+	return errs.New(ErrConflict, "%s", t).WithHint("read that case, or use another key; if it was voided, name it as the case that this one follows")
 }
 
 // withKeyed adds to the ids that a search found the cases of a district whose key is the text.

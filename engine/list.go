@@ -163,7 +163,7 @@ func (l *lister) list(ctx context.Context, district string, yield func(listItem)
 	}
 	if q.Mine != "" && len(l.loaded)+len(l.streams) == 0 {
 		if isListed, err := l.registry.ListsOfficer(ctx, logs, q.Mine); !isListed {
-			return cmp.Or[error](err, errs.New(ErrNotFound, "không có công chức «"+q.Mine+"»", "no officer «"+q.Mine+"»").About(NounOfficer))
+			return cmp.Or[error](err, errs.New(ErrNotFound, "no officer «%s»", q.Mine).About(NounOfficer))
 		}
 	}
 	l.loaded = slices.DeleteFunc(l.loaded, func(item listItem) bool {
@@ -188,36 +188,34 @@ func (l *lister) parseQuery() error {
 	by, descending := strings.CutPrefix(string(l.q.Order), "-")
 	at := slices.Index(Orders[:3], Order(by))
 	if at < 0 {
-		return errs.New(ErrInvalid, "không có thứ tự «"+string(l.q.Order)+"»", "no sort order «"+string(l.q.Order)+"»").
-			WithHint("chọn opened, due hoặc changed; thêm - để đảo ngược",
-				"choose opened, due or changed; put - before it for the latest first")
+		return errs.New(ErrInvalid, "no sort order «%s»", string(l.q.Order)).
+			WithHint("choose opened, due or changed; put - before it for the latest first")
 	}
 	l.order = [...]store.Order{store.ByOpening, store.ByDue, store.ByChange}[at]
 	l.descending = descending
 	if l.q.Open && l.q.Ended {
 		return errs.New(ErrInvalid,
-			"hồ sơ đang giải quyết thì chưa kết thúc: chọn một trong hai", "a case cannot be both open and ended; choose one")
+			"a case cannot be both open and ended; choose one")
 	}
 	if !l.q.WaitsFor.Valid() {
-		return errs.New(ErrInvalid, "không hồ sơ nào chờ «"+string(l.q.WaitsFor)+"»", "a case cannot wait for «"+string(l.q.WaitsFor)+"»").
-			WithHint("chọn applicant, agency, child, date hoặc program", "choose applicant, agency, child, date or program")
+		return errs.New(ErrInvalid, "a case cannot wait for «%s»", string(l.q.WaitsFor)).
+			WithHint("choose applicant, agency, child, date or program")
 	}
 	if o := l.q.Outcome; o != view.OutcomeEnded && o != view.OutcomeUnlisted && !procedure.Outcome(o).Valid() {
-		return errs.New(ErrInvalid, "không có kết quả «"+o+"»", "no outcome «"+o+"»").
-			WithHint("chọn done, refused, withdrawn, lapsed, transferred hoặc cancelled; của hồ sơ theo dõi: ended, unlisted",
-				"choose done, refused, withdrawn, lapsed, transferred or cancelled; for external cases, ended or unlisted")
+		return errs.New(ErrInvalid, "no outcome «%s»", o).
+			WithHint("choose done, refused, withdrawn, lapsed, transferred or cancelled; for external cases, ended or unlisted")
 	}
 	if l.q.Limit < 0 {
-		return errs.New(ErrInvalid, "số hồ sơ nhiều nhất không được âm", "the maximum number of cases cannot be negative").
-			WithHint("0: tất cả", "use 0 for all")
+		return errs.New(ErrInvalid, "the maximum number of cases cannot be negative").
+			WithHint("use 0 for all")
 	}
 	if err := l.parseSettled(); err != nil || l.q.After == "" {
 		return err
 	}
 	after, ok := parseCursor(l.q.After, l.q.Order)
 	if l.after = &after; !ok {
-		return errs.New(ErrInvalid, "«"+l.q.After+"» không nối tiếp danh sách này", "«"+l.q.After+"» is not a cursor of this list").
-			WithHint("lấy next của trang trước, giữ nguyên thứ tự", "use next from the previous page, with the same sort order")
+		return errs.New(ErrInvalid, "«%s» is not a cursor of this list", l.q.After).
+			WithHint("use next from the previous page, with the same sort order")
 	}
 	return nil
 }

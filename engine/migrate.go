@@ -67,8 +67,8 @@ func (c *Client) Migrate(ctx context.Context, m Migration) (view.Migration, erro
 	}
 	if c.isOperator && len(districts) > 1 && m.By != "" && !strings.Contains(m.By, ":") { // each district may have an officer of that name
 		return view.Migration{}, &Error{
-			Kind: ErrInvalid, Message: i18n.Textf("chưa rõ «%s» ở địa phương nào", "it is not clear which district «%s» belongs to", m.By),
-			Hint: i18n.Textf("ghi địa phương của người đó trước tên, như tinh:%s", "put their own district before the name, as in tinh:%s", m.By),
+			Kind: ErrInvalid, Message: i18n.T("it is not clear which district «%s» belongs to", m.By),
+			Hint: i18n.T("put their own district before the name, as in tinh:%s", m.By),
 		}
 	}
 	authors := make([]string, len(districts))
@@ -102,12 +102,12 @@ type migrator struct {
 func (x *migrator) prepare(ctx context.Context) error {
 	switch {
 	case x.From < 1 || x.To < 1 || x.From == x.To:
-		return errs.New(ErrInvalid, "cần hai phiên bản khác nhau, đánh số từ 1", "two different versions are needed, numbered from 1")
+		return errs.New(ErrInvalid, "two different versions are needed, numbered from 1")
 	case strings.TrimSpace(x.Reason) == "":
-		return errs.New(ErrInvalid, "chưa nêu lý do chuyển phiên bản", "the migration has no reason").
-			WithHint("nêu phiên bản cũ sai ở đâu", "say what is wrong with the old version")
+		return errs.New(ErrInvalid, "the migration has no reason").
+			WithHint("say what is wrong with the old version")
 	case len(x.Reason) > maxReasonBytes || !utf8.ValidString(x.Reason):
-		return errs.New(ErrInvalid, "lý do dài quá 4 KB hoặc không phải UTF-8", "the reason is longer than 4 KB, or is not UTF-8")
+		return errs.New(ErrInvalid, "the reason is longer than 4 KB, or is not UTF-8")
 	}
 	from, err := x.registry.Procedure(ctx, x.Procedure, x.From)
 	if err != nil {

@@ -96,7 +96,7 @@ func (c *call) nextMoves(ctx context.Context, d *describe.Case) ([]view.Option, 
 	return c.options(ctx, r, d)
 }
 
-var noPartInCases = i18n.T("vị trí công tác này không xử lý hồ sơ ở đây", "this post does not handle cases here")
+var noPartInCases = i18n.T("this post does not handle cases here")
 
 // options returns what the actor of a request can do to a case. Every response that shows options gets them here. It
 // checks in the same order as Do: first the caller's right, then the procedure.

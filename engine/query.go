@@ -220,7 +220,7 @@ func (q *Query) isCirculating() bool { return q.Circulating || q.Between != [2]s
 func (l *lister) parseSettled() error {
 	q := l.q
 	if q.Settled == "" && (q.SettledBy != "" || q.OnTime || q.Late) {
-		return errs.New(ErrInvalid, "lọc theo kết quả giải quyết thì cần nêu kỳ", "a filter on how cases were settled needs a period")
+		return errs.New(ErrInvalid, "a filter on how cases were settled needs a period")
 	}
 	if q.Settled == "" {
 		return nil

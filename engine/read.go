@@ -51,8 +51,7 @@ func (e *Engine) caseNotFound(ctx context.Context, k store.Key, err error) error
 	}
 	day := reg.LatestCalendar().Zone().Format(later.Opened, "{date} 15:04")
 	return errs.New(ErrNotFound,
-		"lúc đó chưa tiếp nhận hồ sơ «"+later.Number+"»: hồ sơ vào sổ "+day,
-		"the case «"+later.Number+"» had not been received at that time: it was opened on "+day)
+		"the case «%s» had not been received at that time: it was opened on %s", later.Number, day)
 }
 
 // describe prepares a case for its summary.
@@ -219,11 +218,10 @@ func (c *call) requirePrivate(ctx context.Context, d *describe.Case) error {
 		return err
 	}
 	if may, err := c.MayRead(ctx, d.Machine, d.File); err != nil || !may {
-		return cmp.Or[error](err, errs.New(ErrDenied, "chỉ đơn vị đã xử lý hồ sơ và lãnh đạo cấp trên mới xem được dữ liệu cá nhân và giấy tờ",
-			"only units that have worked on the case, and their leaders, can see its personal values and documents"))
+		return cmp.Or[error](err, errs.New(ErrDenied, "only units that have worked on the case, and their leaders, can see its personal values and documents"))
 	}
 	return errs.New(ErrNotFound,
-		"bản sao này để kiểm tra, không kèm dữ liệu cá nhân, giấy tờ", "this is an audit copy, which contains no personal values or documents")
+		"this is an audit copy, which contains no personal values or documents")
 }
 
 // ReadCase reads a case with its journal.

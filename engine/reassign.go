@@ -68,8 +68,7 @@ func (c *Client) beginReassignment(ctx context.Context, r *Reassignment) (leader
 	names, err := q.registry.DisplayNames(ctx, district)
 	person := func(typed string) (p view.Person) {
 		if err == nil && typed == "" {
-			err = errs.New(ErrInvalid, "chưa nêu đủ người giao lại, người đang giữ và người nhận hồ sơ",
-				"name who reassigns the cases, who holds them and who gets them")
+			err = errs.New(ErrInvalid, "name who reassigns the cases, who holds them and who gets them")
 		}
 		if err == nil {
 			p.ID, err = q.resolve(ctx, NounOfficer, district, "", typed)
@@ -85,7 +84,7 @@ func (c *Client) beginReassignment(ctx context.Context, r *Reassignment) (leader
 	}
 	doc = view.Reassignment{From: person(r.From), To: person(r.To), DryRun: r.DryRun, Moved: []view.ListedCase{}, Refused: []view.RefusedCase{}}
 	if err == nil && doc.From == doc.To {
-		err = errs.New(ErrInvalid, "người nhận phải khác người đang giữ hồ sơ", "the cases must go to somebody other than their holder")
+		err = errs.New(ErrInvalid, "the cases must go to somebody other than their holder")
 	}
 	return leader, doc, err
 }

@@ -118,9 +118,6 @@ func checkReceipt(cmd *casefile.Command, m *procedure.Machine, cal *calendar.Cal
 	if cmd.Event != ReceivedEarlier || cmd.Stated.IsZero() || cal.DateOf(cmd.Stated) >= m.Legal.From {
 		return nil
 	}
-	t := i18n.Textf("phiên bản %d của «%s» chỉ áp dụng từ ngày %s, nên không dùng được cho hồ sơ đã nhận ngày %s",
-		"version %d of «%s» applies only from %s, so it cannot take a case that was received on %s",
-		m.Version, m.Title, cal.Zone().FormatDate(m.Legal.From), cal.Zone().FormatDate(cal.DateOf(cmd.Stated)))
-	return errs.New(ErrInvalid, t.VI, t.EN).WithHint("đề nghị quản trị viên tạm áp dụng phiên bản của ngày ấy để tiếp nhận hồ sơ này",
-		"ask an administrator to put the version of that day in force while you enter this case")
+	t := i18n.T("version %d of «%s» applies only from %s, so it cannot take a case that was received on %s", m.Version, m.Title, cal.Zone().FormatDate(m.Legal.From), cal.Zone().FormatDate(cal.DateOf(cmd.Stated)))
+	return errs.New(ErrInvalid, "%s", t).WithHint("ask an administrator to put the version of that day in force while you enter this case")
 }

@@ -97,15 +97,15 @@ func (c *call) draftRequest(cmd Command) (*request, error) {
 	case !c.client.isOperator && cmd.Actor != "" && cmd.Actor != who.actor():
 		return nil, tenant.ImpersonationError()
 	case !isBase:
-		return nil, errs.New(ErrInvalid, "không đọc được mốc của lệnh", "the base of the command cannot be read").
-			WithHint("gửi nguyên giá trị «base» của hồ sơ", "send the case's «base» unchanged")
+		return nil, errs.New(ErrInvalid, "the base of the command cannot be read").
+			WithHint("send the case's «base» unchanged")
 	case cmd.Actor == casefile.Parent: // only the engine's deliveries act for a parent case
 		return nil, c.refused(c.client.district, "", &casefile.Refusal{
 			Code: casefile.CodeNotYours, Event: cmd.Event,
-			Reason: i18n.Text{VI: "không ai được làm thay hồ sơ mẹ", EN: "nobody can act as the parent case"},
+			Reason: i18n.T("nobody can act as the parent case"),
 		})
 	case !slices.Contains([]Channel{"", SignedIn, WithToken, CommandLine}, who.Channel) && !(c.client.isOperator && who.Channel == casefile.ChannelReceipt && cmd.Actor == Applicant):
-		return nil, errs.New(ErrInvalid, "không có lối vào ấy", "unknown channel").WithHint("để trống Channel", "leave Channel empty")
+		return nil, errs.New(ErrInvalid, "unknown channel").WithHint("leave Channel empty")
 	}
 	cmd.Actor, cmd.Values = cmp.Or(cmd.Actor, who.actor()), normalise(cmd.Values)
 	c.ActAs(cmd.Actor)
@@ -155,8 +155,8 @@ func (c *Command) separateAmounts(m *procedure.Machine) error {
 		switch {
 		case m.Field(name) != nil:
 		case m.Document(name) != nil:
-			return errs.New(ErrInvalid, "«"+name+"» là giấy tờ, không phải một trường", "«"+name+"» is a document, not a field").
-				WithHint("nộp tệp của giấy tờ ấy", "attach its file").About(NounDocument)
+			return errs.New(ErrInvalid, "«%s» is a document, not a field", name).
+				WithHint("attach its file").About(NounDocument)
 		case name == procedure.VisitClock || m.Clock(name) != nil:
 			amounts := map[string]string{name: c.Values[name]} // the caller's maps stay as they are
 			maps.Copy(amounts, c.Amounts)
@@ -186,8 +186,8 @@ func (e *Engine) commandTime(ctx context.Context, at time.Time) (time.Time, erro
 	}
 	now, err := e.Now(ctx)
 	if err == nil && now.IsZero() {
-		return now, errs.New(ErrInvalid, "đồng hồ ảo chưa chạy", "the virtual clock has not started").
-			WithHint("nêu thời điểm của lệnh", "give the command a time")
+		return now, errs.New(ErrInvalid, "the virtual clock has not started").
+			WithHint("give the command a time")
 	}
 	return now, err
 }
@@ -236,8 +236,8 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 			}
 			var ok bool
 			if cmd.Stated, ok = calendar.ParseInstant(r.cmd.Values[name], cal.Zone()); !ok {
-				return nil, errs.New(ErrInvalid, "không đọc được thời điểm đã nêu", "the stated time cannot be read").
-					WithHint("viết như 2026-03-02T09:00", "write it like 2026-03-02T09:00")
+				return nil, errs.New(ErrInvalid, "the stated time cannot be read").
+					WithHint("write it like 2026-03-02T09:00")
 			}
 			continue
 		}
@@ -282,7 +282,7 @@ func (r *request) amount(clock string, cal *calendar.Calendar) (casefile.Amount,
 	}
 	l, err := calendar.ParseLimit(text)
 	if err != nil {
-		message := i18n.Textf("%v; hoặc ghi ngày đến hạn mới, như 2026-04-30", "%v; or give the new due date, like 2026-04-30", err)
+		message := i18n.T("%v; or give the new due date, like 2026-04-30", err)
 		return casefile.Amount{}, &Error{Kind: ErrInvalid, Message: message}
 	}
 	return casefile.Amount{Clock: clock, Limit: l}, nil

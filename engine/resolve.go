@@ -64,7 +64,7 @@ func (c *Client) Resolve(ctx context.Context, noun Noun, in Scope, typed string)
 	case noun == NounMove || noun == NounFinding:
 		return q.resolveInCase(ctx, noun, in.Case, typed)
 	case !slices.Contains([]Noun{NounUnit, NounOfficer, NounProcedure, NounState}, noun):
-		return "", errs.New(ErrInvalid, "không tra được «"+string(noun)+"» theo tên", "cannot resolve a «"+string(noun)+"»")
+		return "", errs.New(ErrInvalid, "cannot resolve a «%s»", string(noun))
 	}
 	district := cmp.Or(c.district, c.who.District)
 	if in.Case != "" {
@@ -233,7 +233,7 @@ func (c *call) resolveOfficer(ctx context.Context, typed string) (district, offi
 			return "", "", err
 		}
 		district, officer = candidate, id
-		matches.Add(candidate, false, i18n.Textf("%s, %s", "%s, %s", names.Officer(id), names.District))
+		matches.Add(candidate, false, i18n.T("%s, %s", names.Officer(id), names.District))
 	}
 	switch len(matches) {
 	case 0: // for the error with suggestions
@@ -243,8 +243,8 @@ func (c *call) resolveOfficer(ctx context.Context, typed string) (district, offi
 		return district, officer, nil
 	}
 	return "", "", &Error{
-		Kind: ErrInvalid, Message: i18n.Textf("«%s» là nhiều người: %s", "«%s» matches several people: %s", typed, matches.List(match.MaxSuggestions)),
-		Hint: i18n.T("nêu địa phương", "name the district"), Noun: NounDistrict,
+		Kind: ErrInvalid, Message: i18n.T("«%s» matches several people: %s", typed, matches.List(match.MaxSuggestions)),
+		Hint: i18n.T("name the district"), Noun: NounDistrict,
 	}
 }
 

@@ -98,39 +98,39 @@ type Right struct {
 // grants OpCaseExternal. A [Service] has only a part of these rights. Every check reads this table,
 // so it must not be changed.
 var Rights = []Right{
-	{OpProcedureShow, i18n.T("Xem thủ tục, phiên bản, nơi áp dụng", "See procedures, their versions, and where they run"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
-	{OpProcedureLint, i18n.T("Kiểm tra tệp thủ tục", "Check a procedure file"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
-	{OpProcedurePublish, i18n.T("Công bố thủ tục cho mọi địa phương", "Publish a procedure for all districts"), ReachNothing, ReachNothing, ReachNothing, ReachAllDistricts},
-	{OpProcedureAdopt, i18n.T("Áp dụng, thu hồi phiên bản thủ tục hoặc lịch", "Adopt or withdraw a procedure's version or a calendar"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
-	{OpDistrictList, i18n.T("Xem tên các địa phương", "See the names of districts"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
-	{OpDistrictShow, i18n.T("Xem đơn vị, công chức, vai trò, lịch làm việc", "See units, officers, roles and working time"), ReachDistrict, ReachDistrict, ReachDistrict, ReachDistrict},
-	{OpDistrictHistory, i18n.T("Xem các thay đổi về tổ chức", "See changes to the organisation"), ReachDistrict, ReachDistrict, ReachDistrict, ReachDistrict},
-	{OpDistrictLoad, i18n.T("Nạp tệp địa phương", "Load a district file"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
-	{OpDistrictErase, i18n.T("Xóa họ tên của một người", "Erase a person's name"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
-	{OpClockConfirm, i18n.T("Xác nhận đồng hồ của máy chủ", "Confirm the server's clock"), ReachNothing, ReachNothing, ReachNothing, ReachAllDistricts},
-	{OpEpochApprove, i18n.T("Duyệt dữ liệu đã khôi phục", "Approve a restored database"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
-	{OpCaseList, i18n.T("Tra cứu, xem danh sách hồ sơ", "List and find cases"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
-	{OpCaseShow, i18n.T("Xem quá trình và thời hạn của hồ sơ", "See a case's history and time limits"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
-	{OpCasePersonal, i18n.T("Xem dữ liệu cá nhân, lý do và giấy tờ trong hồ sơ", "See a case's personal data, reasons and documents"), ReachUnits, ReachUnits, ReachDistrict, ReachNothing},
-	{OpCaseOpen, i18n.T("Tiếp nhận hồ sơ", "Open a case"), ReachAsProcedure, ReachAsProcedure, ReachNothing, ReachNothing},
-	{OpCaseDo, i18n.T("Xử lý hồ sơ", "Move a case"), ReachAsProcedure, ReachAsProcedure, ReachNothing, ReachNothing},
-	{OpCaseMigrate, i18n.T("Chuyển hồ sơ sang phiên bản khác của thủ tục", "Migrate cases to another version of their procedure"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
-	{OpCaseExternal, i18n.T("Nạp danh sách chính thức (cả vai trò list_keeper)", "Load official lists (also allowed for the role list_keeper)"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
-	{OpFeed, i18n.T("Theo dõi nhật ký của địa phương", "Follow a district's log"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
-	{OpReport, i18n.T("Xem báo cáo", "See reports"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
-	{OpAudit, i18n.T("Kiểm tra lại nhật ký", "Audit the journal"), ReachNothing, ReachDistrict, ReachDistrict, ReachNothing},
-	{OpAuditExport, i18n.T("Xem và tải toàn bộ nhật ký, kể cả của hồ sơ bảo mật", "See and download all journals, confidential ones included"), ReachNothing, ReachNothing, ReachDistrict, ReachNothing},
-	{OpWorkList, i18n.T("Xem việc đang chờ một người", "See a person's pending work"), ReachOwn, ReachUnits, ReachDistrict, ReachNothing},
-	{OpWorkLog, i18n.T("Xem việc một người đã làm", "See a person's work log"), ReachOwn, ReachUnits, ReachDistrict, ReachNothing},
-	{OpTokenNew, i18n.T("Tạo khóa truy cập cho chương trình", "Create a token for a program"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
-	{OpTokenService, i18n.T("Cấp, xem, thu hồi khóa truy cập của dịch vụ", "Issue, list and revoke the tokens of services"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
-	{OpTokenList, i18n.T("Xem khóa truy cập", "List tokens"), ReachOwn, ReachOwn, ReachOwn, ReachDistrict},
-	{OpTokenRevoke, i18n.T("Thu hồi khóa truy cập", "Revoke a token"), ReachOwn, ReachOwn, ReachOwn, ReachDistrict},
-	{OpPasswordChange, i18n.T("Đổi mật khẩu của mình", "Change your own password"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
-	{OpPasswordReset, i18n.T("Cấp liên kết đặt mật khẩu", "Issue a link to set a password"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
-	{OpNotificationChoose, i18n.T("Xem, chọn các thông báo muốn nhận", "See and choose which notifications to get"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
-	{OpWebhookList, i18n.T("Xem các webhook", "List webhooks"), ReachNothing, ReachNothing, ReachDistrict, ReachDistrict},
-	{OpWebhookChange, i18n.T("Thêm, sửa, xóa webhook, và gửi lại", "Add, change, remove and retry webhooks"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpProcedureShow, i18n.T("See procedures, their versions, and where they run"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
+	{OpProcedureLint, i18n.T("Check a procedure file"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
+	{OpProcedurePublish, i18n.T("Publish a procedure for all districts"), ReachNothing, ReachNothing, ReachNothing, ReachAllDistricts},
+	{OpProcedureAdopt, i18n.T("Adopt or withdraw a procedure's version or a calendar"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpDistrictList, i18n.T("See the names of districts"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
+	{OpDistrictShow, i18n.T("See units, officers, roles and working time"), ReachDistrict, ReachDistrict, ReachDistrict, ReachDistrict},
+	{OpDistrictHistory, i18n.T("See changes to the organisation"), ReachDistrict, ReachDistrict, ReachDistrict, ReachDistrict},
+	{OpDistrictLoad, i18n.T("right::Load a district file"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpDistrictErase, i18n.T("Erase a person's name"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpClockConfirm, i18n.T("Confirm the server's clock"), ReachNothing, ReachNothing, ReachNothing, ReachAllDistricts},
+	{OpEpochApprove, i18n.T("Approve a restored database"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpCaseList, i18n.T("List and find cases"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
+	{OpCaseShow, i18n.T("See a case's history and time limits"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
+	{OpCasePersonal, i18n.T("See a case's personal data, reasons and documents"), ReachUnits, ReachUnits, ReachDistrict, ReachNothing},
+	{OpCaseOpen, i18n.T("Open a case"), ReachAsProcedure, ReachAsProcedure, ReachNothing, ReachNothing},
+	{OpCaseDo, i18n.T("Move a case"), ReachAsProcedure, ReachAsProcedure, ReachNothing, ReachNothing},
+	{OpCaseMigrate, i18n.T("Migrate cases to another version of their procedure"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpCaseExternal, i18n.T("Load official lists (also allowed for the role list_keeper)"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpFeed, i18n.T("Follow a district's log"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
+	{OpReport, i18n.T("See reports"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
+	{OpAudit, i18n.T("Audit the journal"), ReachNothing, ReachDistrict, ReachDistrict, ReachNothing},
+	{OpAuditExport, i18n.T("See and download all journals, confidential ones included"), ReachNothing, ReachNothing, ReachDistrict, ReachNothing},
+	{OpWorkList, i18n.T("See a person's pending work"), ReachOwn, ReachUnits, ReachDistrict, ReachNothing},
+	{OpWorkLog, i18n.T("See a person's work log"), ReachOwn, ReachUnits, ReachDistrict, ReachNothing},
+	{OpTokenNew, i18n.T("Create a token for a program"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
+	{OpTokenService, i18n.T("Issue, list and revoke the tokens of services"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpTokenList, i18n.T("List tokens"), ReachOwn, ReachOwn, ReachOwn, ReachDistrict},
+	{OpTokenRevoke, i18n.T("Revoke a token"), ReachOwn, ReachOwn, ReachOwn, ReachDistrict},
+	{OpPasswordChange, i18n.T("Change your own password"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
+	{OpPasswordReset, i18n.T("Issue a link to set a password"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpNotificationChoose, i18n.T("See and choose which notifications to get"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
+	{OpWebhookList, i18n.T("List webhooks"), ReachNothing, ReachNothing, ReachDistrict, ReachDistrict},
+	{OpWebhookChange, i18n.T("Add, change, remove and retry webhooks"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 }
 
 // DescribeRights returns [Rights] as a response in the given language.
@@ -178,10 +178,9 @@ func (c *call) Check(ctx context.Context, op Operation, district, officer string
 	case r == nil:
 		return errs.Denied(i18n.Verbatim(string(op)))
 	case c.client.who.Service != nil && !IsOpenToServices(op):
-		return errs.New(ErrDenied, "không dịch vụ nào có quyền này: "+r.Title.VI, "no service has this right: "+r.Title.EN)
+		return errs.New(ErrDenied, "no service has this right: %s", r.Title)
 	case (op == OpTokenNew || op == OpPasswordReset) && c.client.who.Channel == WithToken: // the result would outlive the token
-		return errs.New(ErrDenied, "khóa truy cập không cấp được khóa hay liên kết đặt mật khẩu; hãy đăng nhập",
-			"a token cannot be used to issue tokens or password links; sign in instead")
+		return errs.New(ErrDenied, "a token cannot be used to issue tokens or password links; sign in instead")
 	}
 	districts, err := c.districtsConcerned(ctx, r, district, officer)
 	if err != nil {
@@ -215,8 +214,8 @@ func (c *call) checkServing(ctx context.Context) error {
 	}
 	return &Error{
 		Kind:    ErrDenied,
-		Message: i18n.Textf("«%s» không phải là công chức của «%s»", "«%s» is not an officer of «%s»", who.Officer, who.District),
-		Hint:    i18n.T("dùng đúng mã như trong tệp địa phương", "use the ids as the district's file has them"),
+		Message: i18n.T("«%s» is not an officer of «%s»", who.Officer, who.District),
+		Hint:    i18n.T("use the ids as the district's file has them"),
 	}
 }
 
@@ -324,13 +323,13 @@ func (c *call) OneDistrict(ctx context.Context) (string, error) {
 	case len(all) == 1:
 		return all[0], nil
 	case len(all) == 0:
-		return "", errs.New(ErrNotFound, "chưa nạp địa phương nào", "no district is loaded").About(NounDistrict)
+		return "", errs.New(ErrNotFound, "no district is loaded").About(NounDistrict)
 	}
 	var titles []i18n.Text
 	for _, name := range all[:min(len(all), match.MaxSuggestions)] {
 		title := c.registry.DistrictTitle(ctx, name)
 		if title.VI != name {
-			title = i18n.Textf("%s: %v", "%s: %v", name, title)
+			title = i18n.T("%s: %v", name, title)
 		}
 		titles = append(titles, title)
 	}
@@ -338,8 +337,8 @@ func (c *call) OneDistrict(ctx context.Context) (string, error) {
 		titles = append(titles, i18n.Verbatim("…"))
 	}
 	return "", &Error{
-		Kind: ErrInvalid, Message: i18n.Textf("có nhiều địa phương (%v)", "there are several districts (%v)", i18n.Join(titles, ", ")),
-		Hint: i18n.T("nêu địa phương", "name the district"), Noun: NounDistrict,
+		Kind: ErrInvalid, Message: i18n.T("there are several districts (%v)", i18n.Join(titles, ", ")),
+		Hint: i18n.T("name the district"), Noun: NounDistrict,
 	}
 }
 

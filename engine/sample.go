@@ -52,8 +52,8 @@ func (c *call) checkSeals(ctx context.Context, s Sample) (*Sample, error) {
 			return nil, tenant.Wrap(err)
 		}
 		if then.Log != sealed.Log {
-			return nil, errs.New(ErrConflict, "nhật ký của «"+sealed.District+"» không khớp niêm phong", "the log of «"+sealed.District+"» disagrees with the seal").
-				WithHint("kiểm tra lại nhật ký với các niêm phong", "audit it against the seals")
+			return nil, errs.New(ErrConflict, "the log of «%s» disagrees with the seal", sealed.District).
+				WithHint("audit it against the seals")
 		}
 	}
 	s.UpTo = upTo
@@ -66,13 +66,12 @@ func (c *call) checkSample(q *Query) error {
 		q.Open || q.Ended || q.Overdue || q.Suspended || q.Settled != "" || q.isCirculating()
 	switch {
 	case q.Sample.Size < 1 || q.Sample.Seed == "":
-		return errs.New(ErrInvalid, "chọn mẫu thì cần số hồ sơ và mã khởi tạo", "a sample needs a size and a seed")
+		return errs.New(ErrInvalid, "a sample needs a size and a seed")
 	case q.Text+q.Mine+string(q.Order)+q.After != "" || q.IDs != nil || q.External:
-		return errs.New(ErrInvalid, "mẫu có thứ tự riêng, không chia trang, và không chọn từ kết quả tìm kiếm hay hồ sơ theo dõi",
-			"a sample has its own order and no pages, and cannot be drawn from a search or from external cases")
+		return errs.New(ErrInvalid, "a sample has its own order and no pages, and cannot be drawn from a search or from external cases")
 	case isSteerable && len(q.Sample.UpTo) > 0 && c.present == nil:
-		return errs.New(ErrInvalid, "điều kiện lọc này còn thay đổi được sau khi niêm phong", "this filter can still change after the seal").
-			WithHint("hỏi tại một thời điểm trước niêm phong", "query as of a time before the seal")
+		return errs.New(ErrInvalid, "this filter can still change after the seal").
+			WithHint("query as of a time before the seal")
 	}
 	return nil
 }
@@ -155,14 +154,13 @@ func (c *call) sampleBounds(ctx context.Context, district string, upTo map[strin
 		case len(upTo) == 0:
 			bounds[log.Name] = log.Log
 		case position < 0 || position > log.Log:
-			return nil, &Error{Kind: ErrInvalid, Message: i18n.Textf("nhật ký của «%s» có %d mục, không có mục thứ %s",
-				"the log of «%s» has %d entries, and none at position %s", log.Name, log.Log, strconv.FormatInt(position, 10))}
+			return nil, &Error{Kind: ErrInvalid, Message: i18n.T("the log of «%s» has %d entries, and none at position %s", log.Name, log.Log, strconv.FormatInt(position, 10))}
 		case isNamed:
 			bounds[log.Name] = position
 		}
 	}
 	if err == nil && len(bounds) == 0 && len(upTo) > 0 {
-		return nil, errs.New(ErrInvalid, "niêm phong không thuộc địa phương nào được hỏi", "the seal does not belong to any of the requested districts")
+		return nil, errs.New(ErrInvalid, "the seal does not belong to any of the requested districts")
 	}
 	return bounds, tenant.Wrap(err)
 }

@@ -150,8 +150,8 @@ func (c *call) checkSearchable(ctx context.Context, procedure, field string) err
 		}
 	}
 	return &Error{
-		Kind: ErrInvalid, Message: i18n.Textf("không tìm được hồ sơ theo trường «%s»", "cases cannot be found by the field «%s»", field),
-		Hint: i18n.T("nêu tên một trường mà thủ tục khai báo với search: true", "name a field that the procedure declares with search: true"),
+		Kind: ErrInvalid, Message: i18n.T("cases cannot be found by the field «%s»", field),
+		Hint: i18n.T("name a field that the procedure declares with search: true"),
 	}
 }
 

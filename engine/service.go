@@ -123,18 +123,18 @@ func (c *call) checkService(ctx context.Context) error {
 	who, s := &c.client.who, c.client.who.Service
 	switch {
 	case who.Officer != "" && who.Applicant != "":
-		return errs.New(ErrInvalid, "dịch vụ chỉ làm thay một người mỗi lần", "a service acts for one person at a time")
+		return errs.New(ErrInvalid, "a service acts for one person at a time")
 	case who.Officer != "" && !s.ForOfficers && !s.ForHeads:
-		return errs.New(ErrDenied, "dịch vụ này không được làm thay công chức", "this service may not act for officers")
+		return errs.New(ErrDenied, "this service may not act for officers")
 	case who.Officer != "":
 		return c.checkServedOfficer(ctx)
 	case who.Applicant != "" && !s.ForApplicants:
-		return errs.New(ErrDenied, "dịch vụ này không được làm thay người nộp", "this service may not act for applicants")
+		return errs.New(ErrDenied, "this service may not act for applicants")
 	case who.Applicant == "" && len(s.Tasks) == 0:
-		return errs.New(ErrDenied, "dịch vụ này không có tác vụ nào của riêng mình", "this service has no task of its own").
-			WithHint("nêu người mà dịch vụ làm thay", "specify whom it acts for")
+		return errs.New(ErrDenied, "this service has no task of its own").
+			WithHint("specify whom it acts for")
 	case !c.client.admitsOutsiders || c.client.isRewound():
-		return errs.New(ErrDenied, "dịch vụ chỉ làm được việc này khi làm thay một công chức", "a service may do this only for an officer")
+		return errs.New(ErrDenied, "a service may do this only for an officer")
 	}
 	return nil
 }
@@ -147,18 +147,16 @@ func (c *call) checkServedOfficer(ctx context.Context) error {
 		return err
 	}
 	if !p.IsOfficer && !p.IsHead {
-		return errs.New(ErrDenied, "không có công chức nào mang mã ấy xử lý hồ sơ ở đây", "no officer with that id works on cases here").
-			WithHint("dùng đúng mã công chức của địa phương", "use the officer's id as the district has it")
+		return errs.New(ErrDenied, "no officer with that id works on cases here").
+			WithHint("use the officer's id as the district has it")
 	}
 	if who.Service.ForHeads {
 		return nil
 	}
 	now, err := c.Now(ctx)
 	if err == nil && (p.IsHead || slices.ContainsFunc(p.Organisation.StandsInFor(who.Officer, now), p.Organisation.HeadsAnyUnit)) {
-		return errs.New(ErrDenied, "dịch vụ này không được làm thay người đứng đầu đơn vị, hay người đang thay họ",
-			"this service may not act for the head of a unit, or for a head's substitute").
-			WithHint("người ấy tự đăng nhập, hoặc người vận hành cho dịch vụ làm thay cả người đứng đầu",
-				"they must sign in themselves, unless the operator lets the service act for heads")
+		return errs.New(ErrDenied, "this service may not act for the head of a unit, or for a head's substitute").
+			WithHint("they must sign in themselves, unless the operator lets the service act for heads")
 	}
 	return err
 }
@@ -188,7 +186,7 @@ func (s *Service) does(task string) bool { return task != "" && slices.Contains(
 // checkOpening returns ErrDenied if the caller is a service that may not open a case of a procedure.
 func (c *call) checkOpening(m *procedure.Machine) error {
 	if s := c.client.who.Service; s != nil && !s.covers(m) {
-		return errs.New(ErrDenied, "dịch vụ này không được tiếp nhận hồ sơ của thủ tục ấy", "this service may not open cases of that procedure")
+		return errs.New(ErrDenied, "this service may not open cases of that procedure")
 	}
 	return nil
 }
@@ -201,8 +199,8 @@ func (c *call) nameApplicant(o *Opening) error {
 		return nil
 	}
 	if !c.client.who.isApplicant() {
-		return errs.New(ErrDenied, "dịch vụ chỉ tiếp nhận hồ sơ khi làm thay một người", "a service opens a case only for a person").
-			WithHint("nêu người mà dịch vụ làm thay", "specify whom it acts for")
+		return errs.New(ErrDenied, "a service opens a case only for a person").
+			WithHint("specify whom it acts for")
 	}
 	own := norm.NFC.String(c.client.who.Applicant)
 	if o.Applicant != "" && o.Applicant != own {
@@ -285,13 +283,13 @@ func (c *call) confineQuery(ctx context.Context, q *Query) (err error) {
 		return nil
 	}
 	if q.Text+q.Mine+q.Unit+q.Officer != "" || q.IDs != nil || len(q.Values) > 0 || q.Sample != nil || q.isCirculating() || q.SettledBy != "" || q.Applicants || q.Details {
-		return errs.New(ErrDenied, "dịch vụ chỉ tra cứu được như vậy khi làm thay một công chức", "a service may search like this only for an officer")
+		return errs.New(ErrDenied, "a service may search like this only for an officer")
 	}
 	if who.isApplicant() {
 		q.IDs, err = c.applicantsCases(ctx)
 	} else if !who.Service.does(q.Task) {
-		err = errs.New(ErrDenied, "dịch vụ chỉ xem được danh sách của từng tác vụ của mình", "a service lists only the cases of one of its own tasks").
-			WithHint("nêu tác vụ, hoặc người mà dịch vụ làm thay", "name the task, or specify whom the service acts for")
+		err = errs.New(ErrDenied, "a service lists only the cases of one of its own tasks").
+			WithHint("name the task, or specify whom the service acts for")
 	}
 	return err
 }

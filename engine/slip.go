@@ -51,7 +51,7 @@ func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error
 	if err != nil {
 		return s, err
 	}
-	noSlip := errs.New(ErrNotFound, "hồ sơ này không có giấy tờ ấy", "this case has no such slip")
+	noSlip := errs.New(ErrNotFound, "this case has no such slip")
 	found, err := q.findCase(ctx, sq.Case, OpCaseShow)
 	if err != nil {
 		return s, err
@@ -193,8 +193,8 @@ func (e *Engine) readReceipt(ctx context.Context, number, code string, lang i18n
 		}
 		return d, err
 	}
-	return nil, errs.New(ErrUnauthenticated, "không có hồ sơ nào khớp với mã hồ sơ và mã tra cứu ấy", "no case matches that number and eight-letter code").
-		WithHint("xem lại trên giấy hẹn, và nhập cả phần đầu của mã", "check the receipt, and type the whole number")
+	return nil, errs.New(ErrUnauthenticated, "no case matches that number and eight-letter code").
+		WithHint("check the receipt, and type the whole number")
 }
 
 // shortCount matches a number whose count lacks its leading zeros, as in "261201-7".

@@ -92,10 +92,10 @@ func (e *Engine) On(ctx context.Context, name string, h func(context.Context, vi
 func checkSubscription(name string, lacksHandler bool) error {
 	switch {
 	case !subscriptionName().MatchString(name):
-		return errs.New(ErrInvalid, "không dùng được tên «"+name+"»", "«"+name+"» is not a valid name").
-			WithHint("dùng từ 1 đến 64 chữ cái không dấu, chữ số, dấu chấm hoặc dấu gạch", "use 1 to 64 letters, digits, dots, hyphens or underscores")
+		return errs.New(ErrInvalid, "«%s» is not a valid name", name).
+			WithHint("use 1 to 64 letters, digits, dots, hyphens or underscores")
 	case lacksHandler:
-		return errs.New(ErrInvalid, "«"+name+"» thiếu hàm xử lý", "«"+name+"» has no handler")
+		return errs.New(ErrInvalid, "«%s» has no handler", name)
 	}
 	return nil
 }
@@ -104,7 +104,7 @@ func checkSubscription(name string, lacksHandler bool) error {
 func (e *Engine) subscribe(s *node.Subscription) (err error) {
 	e.node.ChangeSubscriptions(func(all map[string]*node.Subscription) {
 		if all[s.Name] != nil {
-			err = errs.New(ErrConflict, "«"+s.Name+"» đã có hàm xử lý", "«"+s.Name+"» already has a handler")
+			err = errs.New(ErrConflict, "«%s» already has a handler", s.Name)
 			return
 		}
 		all[s.Name] = s

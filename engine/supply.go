@@ -48,7 +48,7 @@ func (e *Engine) Supply(ctx context.Context, number, code, base string, files it
 	}
 	wanted, mv := d.Progress().Uploads, casefile.SupplyMove(d.Machine, d.File)
 	if mv == nil {
-		return doc, errs.New(ErrInvalid, "hồ sơ này hiện không chờ giấy tờ nào gửi qua mạng", "this case is not waiting for any document that can be sent online")
+		return doc, errs.New(ErrInvalid, "this case is not waiting for any document that can be sent online")
 	}
 	sender := d.File.District + " " + d.File.ID
 	documents := map[string]string{}
@@ -58,10 +58,10 @@ func (e *Engine) Supply(ctx context.Context, number, code, base string, files it
 			return doc, err
 		}
 		if count++; count > MaxSupplyFiles {
-			return doc, &Error{Kind: ErrInvalid, Message: i18n.Textf("mỗi lần chỉ gửi được %d tệp", "at most %d files can be sent", MaxSupplyFiles)}
+			return doc, &Error{Kind: ErrInvalid, Message: i18n.T("at most %d files can be sent", MaxSupplyFiles)}
 		}
 		if !slices.ContainsFunc(wanted, func(c view.Choice) bool { return c.Value == file.Document }) {
-			return doc, errs.New(ErrInvalid, "hồ sơ không thiếu giấy tờ ấy", "the case does not lack that document")
+			return doc, errs.New(ErrInvalid, "the case does not lack that document")
 		}
 		attachment, err := e.receiveScan(ctx, sender, file)
 		if err != nil {
@@ -71,8 +71,7 @@ func (e *Engine) Supply(ctx context.Context, number, code, base string, files it
 	}
 	for _, attachment := range wanted {
 		if documents[attachment.Value] == "" {
-			return doc, errs.New(ErrInvalid, "chưa có tệp nào cho «"+attachment.Title+"»; các giấy tờ phải gửi cùng một lần",
-				"there is no file for «"+attachment.Title+"»; all documents must be sent together")
+			return doc, errs.New(ErrInvalid, "there is no file for «%s»; all documents must be sent together", attachment.Title)
 		}
 	}
 	applicant := e.Operator().Within(d.File.District).In(lang)
@@ -95,13 +94,13 @@ func (e *Engine) receiveScan(ctx context.Context, sender string, file Upload) (p
 		return p, err
 	}
 	if len(first) == 0 {
-		return p, errs.New(ErrInvalid, "tệp «"+name+"» trống", "the file «"+name+"» is empty").WithHint("quét hoặc lưu lại tệp", "scan or save it again")
+		return p, errs.New(ErrInvalid, "the file «%s» is empty", name).WithHint("scan or save it again")
 	}
 	_, _ = head.Write(first) // never fails
 	if _, isScan := head.contentType(); !isScan {
-		return p, errs.New(ErrInvalid, "tệp «"+name+"» không phải ảnh (JPEG, PNG) hay PDF", "the file «"+name+"» is not a picture (JPEG, PNG) or a PDF")
+		return p, errs.New(ErrInvalid, "the file «%s» is not a picture (JPEG, PNG) or a PDF", name)
 	}
-	tooLarge := &Error{Kind: ErrInvalid, Message: i18n.Textf("tệp «%s» lớn hơn %d MB", "the file «%s» is larger than %d MB", name, MaxSupplyFileSize>>20)}
+	tooLarge := &Error{Kind: ErrInvalid, Message: i18n.T("the file «%s» is larger than %d MB", name, MaxSupplyFileSize>>20)}
 	p, err = e.receiveWithinQuota(ctx, sender, MaxSupplySize, readerFunc(func(b []byte) (int, error) {
 		n, err := r.Read(b)
 		if content.N == 0 {

@@ -158,10 +158,9 @@ func (c *chargingReader) Read(b []byte) (int, error) {
 	more := max(c.read, c.quota/minUploadShare) - c.upload.charged
 	if c.to.used+more > c.quota {
 		return 0, &Error{
-			Kind: ErrQuota,
-			Message: i18n.Textf("các tệp đã gửi lên mà chưa nộp vào hồ sơ vượt quá %d MB hoặc %d tệp",
-				"your uploads that have not been submitted yet exceed %d MB or %d files", c.quota>>20, minUploadShare),
-			Hint: i18n.T("nộp các tệp ấy vào hồ sơ, hoặc chờ một ngày để chúng tự xóa", "submit them, or wait a day until they are removed"),
+			Kind:    ErrQuota,
+			Message: i18n.T("your uploads that have not been submitted yet exceed %d MB or %d files", c.quota>>20, minUploadShare),
+			Hint:    i18n.T("submit them, or wait a day until they are removed"),
 		}
 	}
 	c.to.used = c.to.used + more

@@ -101,7 +101,7 @@ func (e *Engine) runTask(ctx context.Context, d node.Delivery, task string, h fu
 		c, err := client.Case(ctx, d.Case.String())
 		switch {
 		case err == nil && c.Seq < d.Seq: // a query sees no entry that is later than this engine's clock
-			return errs.New(ErrUnavailable, "đồng hồ của máy này chưa đến thời điểm của mục nhật ký", "this engine's clock has not reached the entry yet")
+			return errs.New(ErrUnavailable, "this engine's clock has not reached the entry yet")
 		case err != nil || c.Task != task:
 			return err
 		case c.Seq == seen || run == maxTaskRuns:

@@ -30,11 +30,11 @@ type collection struct {
 }
 
 var (
-	catalogue = collection{i18n.Text{VI: "thủ tục", EN: "procedure"}, "catalogue", ".yaml"}
+	catalogue = collection{i18n.T("procedure"), "catalogue", ".yaml"}
 	examples  = collection{catalogue.what, "examples", ".yaml"}
-	mappings  = collection{i18n.Text{VI: "bảng ánh xạ", EN: "mapping"}, "examples", ".mapping.yaml"}
-	districts = collection{i18n.Text{VI: "địa phương mẫu", EN: "sample district"}, "districts", ".yaml"}
-	calendars = collection{i18n.Text{VI: "lịch", EN: "calendar"}, "calendars", ".yaml"}
+	mappings  = collection{i18n.T("mapping"), "examples", ".mapping.yaml"}
+	districts = collection{i18n.T("sample district"), "districts", ".yaml"}
+	calendars = collection{i18n.T("calendar"), "calendars", ".yaml"}
 )
 
 // names returns the names in the collection, sorted.
@@ -70,7 +70,7 @@ func (e *UnknownError) Error() string { return e.Text().EN }
 
 // Text returns the message in both languages, with the names that exist.
 func (e *UnknownError) Text() i18n.Text {
-	return i18n.Textf("không có %s %q; có: %s", "no %s %q; available: %s", e.What, e.Name, strings.Join(e.Have, ", "))
+	return i18n.T("no %s %q; available: %s", e.What, e.Name, strings.Join(e.Have, ", "))
 }
 
 // Names returns the names of the procedures in the catalogue, sorted.

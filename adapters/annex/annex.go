@@ -125,7 +125,7 @@ func Read(content []byte, o Options) (*Report, error) {
 		tables = append(tables, found...)
 	}
 	if len(tables) > maxTables {
-		return nil, i18n.NewError("tệp có hơn %d bảng; hãy chia thành nhiều tệp", "the file has more than %d tables; split it into several", maxTables)
+		return nil, i18n.NewError("the file has more than %d tables; split it into several", maxTables)
 	}
 	o.Decision = cmp.Or(decisionLead().ReplaceAllString(office.Clean(o.Decision), ""), findDecision(sheets))
 	r := &Report{Decision: o.Decision, Procedures: []Procedure{}, LeftOut: []LeftOut{}, Wordings: []Wording{}}
@@ -135,9 +135,7 @@ func Read(content []byte, o Options) (*Report, error) {
 	}
 	r.addTables(tables, &o)
 	if len(tables) == 0 {
-		leaveOut(1, i18n.Text{
-			VI: "không thấy bảng nào; cần một dòng tiêu đề có cột người thực hiện và cột thời gian, các ô cách nhau bằng tab, dấu phẩy, ; hoặc |",
-			EN: "no table was found; it needs a row of headings with a column for who acts and one for the time, and cells separated by tabs, commas, ; or |"})
+		leaveOut(1, i18n.T("no table was found; it needs a row of headings with a column for who acts and one for the time, and cells separated by tabs, commas, ; or |"))
 	}
 	return r, nil
 }
@@ -149,7 +147,7 @@ var decisionLead = pattern(`(?i)^(?:quyết định )?(?:số:? )?`)
 func (r *Report) addTables(tables []*table, o *Options) {
 	isLeftOut := func(t *table, err error) bool {
 		if err != nil {
-			r.LeftOut = append(r.LeftOut, LeftOut{t.line, i18n.Textf("«%s»: %v", "«%s»: %v", shorten(t.title, 80), err).In(o.Lang)})
+			r.LeftOut = append(r.LeftOut, LeftOut{t.line, i18n.T("«%s»: %v", shorten(t.title, 80), err).In(o.Lang)})
 		}
 		return err != nil
 	}
@@ -178,7 +176,7 @@ func (r *Report) addTables(tables []*table, o *Options) {
 		}
 		for _, s := range t.steps {
 			if i, isListed := listed[s.wording().Key]; isListed && s.IsOutside && !s.namesBody() {
-				where := i18n.Textf("trong bảng ở dòng %d: %s", "in the table at line %d: %s", t.line, s.Owner)
+				where := i18n.T("in the table at line %d: %s", t.line, s.Owner)
 				if w := &r.Wordings[i]; !w.IsOutside && !slices.Contains(w.outside, where) {
 					w.outside = append(w.outside, where)
 				}
@@ -256,58 +254,57 @@ func (r *Report) UnusedColumns() string {
 func (r *Report) Text(lang i18n.Lang) string {
 	var lines []string
 	written := 0
-	say := func(vi, en string, args ...any) { lines = append(lines, i18n.Textf(vi, en, args...).In(lang)) }
+	say := func(msg i18n.Msg, args ...any) { lines = append(lines, i18n.T(msg, args...).In(lang)) }
 	for _, p := range r.Procedures {
-		total := i18n.Text{VI: "không ghi", EN: "not given"}
+		total := i18n.T("not given")
 		if p.Total != nil {
 			total = i18n.Verbatim(*p.Total)
 		}
 		if p.IsUnchanged {
-			say("dòng %d: %s không thay đổi", "line %d: %s is unchanged", p.Line, p.Name)
+			say("line %d: %s is unchanged", p.Line, p.Name)
 			for _, problem := range p.Problems {
 				lines = append(lines, "  ! "+problem)
 			}
 			continue
 		}
 		written++
-		say("dòng %d: %s (số bước: %d, tổng: %s)", "line %d: %s (steps: %d, total: %s)", p.Line, p.File, len(p.Steps), total)
+		say("line %d: %s (steps: %d, total: %s)", p.Line, p.File, len(p.Steps), total)
 		if p.Amends > 0 {
-			say("  sửa đổi %s, phiên bản %d", "  amends %s, version %d", p.Name, p.Amends)
+			say("  amends %s, version %d", p.Name, p.Amends)
 		}
 		if p.Level == province {
-			say("  thủ tục cấp tỉnh", "  a procedure of the province")
+			say("  a procedure of the province")
 		}
 		for _, lost := range p.Lost {
-			say("  ! không còn: %s", "  ! lost: %s", lost)
+			say("  ! lost: %s", lost)
 		}
 		for _, problem := range p.Problems {
 			lines = append(lines, "  ! "+problem)
 		}
 	}
 	for _, l := range r.LeftOut {
-		say("dòng %d: bỏ qua: %s", "line %d: left out: %s", l.Line, l.Why)
+		say("line %d: left out: %s", l.Line, l.Why)
 	}
 	if columns := r.UnusedColumns(); columns != "" {
-		say("Không lấy các cột: %s.", "Columns that were not taken over: %s.", columns)
+		say("Columns that were not taken over: %s.", columns)
 	}
 	if len(r.Wordings) > 0 {
-		say("Cách ghi mới về người thực hiện. Công bố tức là xác nhận; nếu sai, hãy sửa «owner» trong tệp.",
-			"New wordings for who acts. Publishing confirms them; to correct one, change «owner» in the files.")
+		say("New wordings for who acts. Publishing confirms them; to correct one, change «owner» in the files.")
 	}
 	for _, w := range r.Wordings {
 		switch written := shorten(w.Written, 100); {
 		case w.IsOutside:
-			say("  %s: %s, cơ quan bên ngoài", "  %s: %s, an outside body", written, w.Owner)
+			say("  %s: %s, an outside body", written, w.Owner)
 		case w.NamesBody:
-			say("  %s: %s", "  %s: %s", written, w.Owner)
+			say("  %s: %s", written, w.Owner)
 		default:
-			say("  %s: %s, thuộc cơ quan của từng bảng", "  %s: %s, of each table's own body", written, w.Owner)
+			say("  %s: %s, of each table's own body", written, w.Owner)
 			for _, where := range w.outside {
-				say("    %v, cơ quan bên ngoài", "    %v, an outside body", where)
+				say("    %v, an outside body", where)
 			}
 		}
 	}
 	doubtful := slices.DeleteFunc(slices.Clone(r.Procedures), func(p Procedure) bool { return p.IsUnchanged || len(p.Problems)+len(p.Lost) == 0 })
-	say("Đã viết: %d, trong đó cần xem lại: %d. Bỏ qua: %d.", "Written: %d, of which with problems: %d. Left out: %d.", written, len(doubtful), len(r.LeftOut))
+	say("Written: %d, of which with problems: %d. Left out: %d.", written, len(doubtful), len(r.LeftOut))
 	return strings.Join(lines, "\n") + "\n"
 }

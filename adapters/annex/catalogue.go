@@ -109,8 +109,7 @@ func (c Catalogue) match(tables []*table) {
 			case own.HasCodeOf(p.Heading):
 				sameCode = append(sameCode, p)
 			case atItsLevel.HasCodeOf(p.Heading):
-				t.note("«%s» có cùng mã nhưng là thủ tục %v, nên bảng này thành một thủ tục riêng", "«%s» has the same code but belongs to %v, so this table is a procedure of its own",
-					shorten(p.Title.VI, 80), levelText(p.Level))
+				t.note("«%s» has the same code but belongs to %v, so this table is a procedure of its own", shorten(p.Title.VI, 80), levelText(p.Level))
 				continue
 			case own.Code != "" && p.Code != "" || levelText(p.Level) != levelText(t.level):
 				continue
@@ -128,9 +127,9 @@ func (c Catalogue) match(tables []*table) {
 			t.amends = sameCode[0]
 		case len(sameTitle) == 1:
 			t.amends = sameTitle[0]
-			t.note("chỉ theo tên mà coi là bản sửa đổi của «%s»", "only by its title was it taken to amend «%s»", t.amends.Name)
+			t.note("only by its title was it taken to amend «%s»", t.amends.Name)
 		case len(sameCode)+len(sameTitle) > 0:
-			t.note("có nhiều thủ tục cùng mã hoặc cùng tên, nên bảng này thành một thủ tục mới", "several procedures have its code or its title, so this table is a new procedure")
+			t.note("several procedures have its code or its title, so this table is a new procedure")
 		}
 		claims[t.amends] = append(claims[t.amends], t)
 	}
@@ -140,7 +139,7 @@ func (c Catalogue) match(tables []*table) {
 		for i, t := range rivals {
 			if i != heir {
 				t.amends = nil
-				t.note("nhiều bảng cùng ứng với «%s», nên bảng này thành một thủ tục mới", "several tables match «%s», so this one is a new procedure", p.Name)
+				t.note("several tables match «%s», so this one is a new procedure", p.Name)
 			}
 		}
 	}
@@ -162,8 +161,7 @@ func (c Catalogue) checkTitles(tables []*table) {
 		hasCode := len(t.codes()) > 0
 		if t.amends != nil {
 			if likeness(own, titles[t.amends]) < 1 {
-				t.note("mã này là của «%s», nên bảng sẽ thay thủ tục ấy và đổi tên nó; hãy kiểm tra mã", "the code is that of «%s», so the table replaces and renames that procedure; check the code",
-					shorten(t.amends.Title.VI, 120))
+				t.note("the code is that of «%s», so the table replaces and renames that procedure; check the code", shorten(t.amends.Title.VI, 120))
 			}
 			continue
 		}
@@ -172,8 +170,7 @@ func (c Catalogue) checkTitles(tables []*table) {
 			// Procedures of one field have similar titles, so a near title is no evidence against two codes.
 			n := likeness(own, titles[p])
 			if t.isLevelGuessed && !isAmended[p] && levelText(p.Level) != levelText(t.level) && n == 1 {
-				t.note("đã có «%s» là thủ tục %v; nếu bảng này sửa đổi thủ tục ấy, hãy nhập lại với cấp «%s»", "«%s» exists already for %v; if the table amends it, import it with the level «%s»",
-					shorten(p.Title.VI, 120), levelText(p.Level), cmp.Or(p.Level, commune))
+				t.note("«%s» exists already for %v; if the table amends it, import it with the level «%s»", shorten(p.Title.VI, 120), levelText(p.Level), cmp.Or(p.Level, commune))
 			}
 			if !isAmended[p] && levelText(p.Level) == levelText(t.level) && (n == 1 || n >= nearTitle && (!hasCode || p.Code == "")) {
 				near = append(near, p)
@@ -182,11 +179,9 @@ func (c Catalogue) checkTitles(tables []*table) {
 		switch {
 		case len(near) == 1 && !hasCode:
 			t.amends, isAmended[near[0]] = near[0], true
-			t.note("chỉ vì tên gần giống mà coi là bản sửa đổi của «%s»; nếu là thủ tục khác, hãy ghi mã của nó", "only by a similar title was it taken to amend «%s»; if it is another procedure, give it its code",
-				shorten(near[0].Title.VI, 120))
+			t.note("only by a similar title was it taken to amend «%s»; if it is another procedure, give it its code", shorten(near[0].Title.VI, 120))
 		case len(near) > 0 && !(source.Heading{Code: strings.Join(t.codes(), ", "), Level: t.level}).HasCodeOf(near[0].Heading):
-			t.note("đã có «%s» (mã: %s); nếu bảng này sửa đổi thủ tục ấy, hãy ghi đúng mã và tên đó", "«%s» (code: %s) exists already; if the table amends it, give the table that code and title",
-				shorten(near[0].Title.VI, 120), cmp.Or(near[0].Code, "–"))
+			t.note("«%s» (code: %s) exists already; if the table amends it, give the table that code and title", shorten(near[0].Title.VI, 120), cmp.Or(near[0].Code, "–"))
 		}
 	}
 }

@@ -61,8 +61,7 @@ type omission struct {
 	why  i18n.Text
 }
 
-var errFormat = i18n.NewError("không đọc được dạng tệp này; hãy lưu thành .docx, .xlsx hoặc .csv, không đặt mật khẩu",
-	"this kind of file cannot be read; save it as .docx, .xlsx or .csv, without a password")
+var errFormat = i18n.NewError("this kind of file cannot be read; save it as .docx, .xlsx or .csv, without a password")
 
 // readSheets returns the rows of each sheet of a file.
 func readSheets(b []byte) (sheets [][]row, skipped []omission, err error) {
@@ -76,12 +75,12 @@ func readSheets(b []byte) (sheets [][]row, skipped []omission, err error) {
 			return nil, nil, office.ErrLarge
 		}
 		if s.IsHidden {
-			skipped = append(skipped, omission{1, i18n.Textf("trang tính %q bị ẩn", "the sheet %q is hidden", shorten(s.Name, 80))})
+			skipped = append(skipped, omission{1, i18n.T("the sheet %q is hidden", shorten(s.Name, 80))})
 			continue
 		}
 		rows := slices.DeleteFunc(rowsOf(s), func(r row) bool {
 			if s.Hidden[r.line] {
-				skipped = append(skipped, omission{r.line, i18n.Textf("dòng bị ẩn: «%s»", "the row is hidden: «%s»", shorten(r.text(), 80))})
+				skipped = append(skipped, omission{r.line, i18n.T("the row is hidden: «%s»", shorten(r.text(), 80))})
 			}
 			return s.Hidden[r.line]
 		})

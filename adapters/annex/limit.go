@@ -169,12 +169,12 @@ func amountOfMinutes(minutes int64, inHours, isWorking bool) amount {
 }
 
 // note records a problem of a table.
-func (t *table) note(vi, en string, args ...any) {
+func (t *table) note(msg i18n.Msg, args ...any) {
 	const most = 100
 	if len(t.problems) < most {
-		t.problems = append(t.problems, i18n.Textf(vi, en, args...))
+		t.problems = append(t.problems, i18n.T(msg, args...))
 	} else if len(t.problems) == most {
-		t.problems = append(t.problems, i18n.Text{VI: "và nhiều điều khác", EN: "and more"})
+		t.problems = append(t.problems, i18n.T("and more"))
 	}
 }
 
@@ -190,7 +190,7 @@ func (t *table) readTotal(closing *row) amount {
 			}
 		}
 		if list, _ := amountsIn(r.text(), ""); at != nil || len(list) > 0 && r.line != t.line {
-			t.note("dòng %d, trên bảng, nói về thời gian mà không được dùng: «%s»", "line %d, above the table, mentions a time limit that was not used: «%s»", r.line, shorten(r.text(), 200))
+			t.note("line %d, above the table, mentions a time limit that was not used: «%s»", r.line, shorten(r.text(), 200))
 		}
 	}
 	if heading := t.columns.headings.cell(t.columns.time); above.isZero() && !has(words(heading), "moi", "tinh", "bang") && !strings.Contains(heading, "=") {
@@ -202,7 +202,7 @@ func (t *table) readTotal(closing *row) amount {
 	if closing != nil {
 		text := closing.own(t.columns.time)
 		if limit := sameDayLimit(text); limit != "" {
-			t.note("dòng %d: «%s» được hiểu là %s", "line %d: «%s» was read as %s", closing.line, shorten(text, 200), limit)
+			t.note("line %d: «%s» was read as %s", closing.line, shorten(text, 200), limit)
 			return amount{unit: limit}
 		}
 		if list, _ := mainAmounts(text, "ngày"); len(list) == 0 {
@@ -216,7 +216,7 @@ func (t *table) readTotal(closing *row) amount {
 			unit = above.unit
 		}
 		if total = t.firstAmount(closing.line, text, unit); total.isZero() {
-			t.note("dòng %d: không đọc được tổng thời gian «%s»", "line %d: cannot read the total «%s»", closing.line, shorten(text, 120))
+			t.note("line %d: cannot read the total «%s»", closing.line, shorten(text, 120))
 		} else if label := strings.Replace(closing.text(), text, "", 1); hasProviso(label) {
 			t.noteReading(closing.line, closing.text(), total)
 		}
@@ -226,7 +226,7 @@ func (t *table) readTotal(closing *row) amount {
 		total = above
 	case above.isZero():
 	case above.minutes() != total.minutes():
-		t.note("phía trên bảng ghi %s, dòng tổng ghi %s; đã lấy theo dòng tổng", "the text above the table says %s and its last row %s; the row was taken", above, total)
+		t.note("the text above the table says %s and its last row %s; the row was taken", above, total)
 	case above == total.inWorkingTime():
 		total = above
 	}
@@ -234,10 +234,10 @@ func (t *table) readTotal(closing *row) amount {
 	case total.unit == "giờ" && (strings.HasSuffix(t.columns.unit, working) || t.countsEightHours(closing)):
 		total = total.inWorkingTime()
 	case total.unit == "giờ":
-		t.note("tổng %s được tính theo giờ làm việc; nếu tính cả ngày lẫn đêm, hãy ghi «%s hours»", "the total of %s is counted in office hours; to count around the clock, write «%s hours»", total, total.number)
+		t.note("the total of %s is counted in office hours; to count around the clock, write «%s hours»", total, total.number)
 		total = total.inWorkingTime()
 	case total.unit == "ngày" && t.columns.unit == "ngày"+working:
-		t.note("tiêu đề cột ghi ngày làm việc nhưng tổng ghi %s; tổng được tính cả ngày nghỉ", "the heading says working days but the total says %s; the total counts days off too", total)
+		t.note("the heading says working days but the total says %s; the total counts days off too", total)
 	}
 	return total
 }
@@ -259,7 +259,7 @@ func (t *table) firstAmount(line int, text, unit string) amount {
 	}
 	switch {
 	case len(list) > 1 || !ok || namesAnother(text, list[0]):
-		t.note("dòng %d: «%s» nêu nhiều thời hạn; chỉ lấy %s", "line %d: «%s» names several limits; only %s was taken", line, shorten(text, 200), list[0])
+		t.note("line %d: «%s» names several limits; only %s was taken", line, shorten(text, 200), list[0])
 	case saysMore(text):
 		t.noteReading(line, text, list[0])
 	}
@@ -267,7 +267,7 @@ func (t *table) firstAmount(line int, text, unit string) amount {
 }
 
 func (t *table) noteReading(line int, text string, a amount) {
-	t.note("dòng %d: «%s» được hiểu là %s", "line %d: «%s» was read as %s", line, shorten(text, 200), a)
+	t.note("line %d: «%s» was read as %s", line, shorten(text, 200), a)
 }
 
 var (

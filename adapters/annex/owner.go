@@ -28,15 +28,15 @@ func (t *table) readWordings() {
 		switch s.mention = readWording(s.written); {
 		case applicant().MatchString(words(s.Role)):
 			s.mention = mention{rank: desk}
-			t.note("dòng %d là việc của người nộp; Bộ phận Một cửa giữ hồ sơ ở bước này", "line %d is the applicant's; the one-stop desk holds the case there", s.line)
+			t.note("line %d is the applicant's; the one-stop desk holds the case there", s.line)
 		case s.Role != "":
 		case s.name == collect:
 			s.rank = desk
 		case i > 0 && s.section == "":
 			s.mention, s.written = t.steps[i-1].mention, t.steps[i-1].written
-			t.note("dòng %d không ghi ai thực hiện; đã lấy theo dòng trên", "line %d does not say who acts; the row above was taken", s.line)
+			t.note("line %d does not say who acts; the row above was taken", s.line)
 		default:
-			t.note("dòng %d không ghi ai thực hiện; đã giao cho chuyên viên", "line %d does not say who acts; it was given to the officer", s.line)
+			t.note("line %d does not say who acts; it was given to the officer", s.line)
 		}
 	}
 }
@@ -104,11 +104,10 @@ func (t *table) levelOfRows() (level string, isSure bool) {
 func (t *table) setLevel(ofAnnex string) {
 	level, isSure := t.levelOfRows()
 	if t.isLevelGuessed = !isSure && t.level == "" && ofAnnex == ""; t.isLevelGuessed && level == province {
-		t.note("bảng không nêu cấp; đã đoán là cấp tỉnh, nên không xã nào nhận thủ tục này; nếu sai, hãy nêu cấp",
-			"the table does not state its level; it was taken for the province's, so no commune gets it; if that is wrong, give the level")
+		t.note("the table does not state its level; it was taken for the province's, so no commune gets it; if that is wrong, give the level")
 	}
 	if t.level = cmp.Or(t.level, ofAnnex, level); isSure && t.level != level {
-		t.note("các dòng của bảng là của %v, khác với cấp đã nêu; đã lấy theo các dòng", "the rows belong to %v, which differs from the given level; the rows take precedence", levelText(level))
+		t.note("the rows belong to %v, which differs from the given level; the rows take precedence", levelText(level))
 	}
 	if isSure {
 		t.level = level
@@ -117,9 +116,9 @@ func (t *table) setLevel(ofAnnex string) {
 
 func levelText(level string) i18n.Text {
 	if cmp.Or(level, commune) == commune {
-		return i18n.T("cấp xã", "a commune")
+		return i18n.T("a commune")
 	}
-	return i18n.T("cấp tỉnh", "the province")
+	return i18n.T("the province")
 }
 
 func (t *table) isOfCommune() bool { return cmp.Or(t.level, commune) == commune }
@@ -337,32 +336,29 @@ func (t *table) checkOwners() (needsBody bool) {
 			delete(ranks, procedure.RankOfficer)
 		}
 		if delete(ranks, ""); len(ranks) > 1 || len(ranks) == 1 && has(words(s.Role), "phoi hop") {
-			t.note("dòng %d: «%s» nêu nhiều người; bước này chỉ giao cho %s", "line %d: «%s» names several people; the step goes only to %s", s.line, shorten(s.Role, 200), s.Owner)
+			t.note("line %d: «%s» names several people; the step goes only to %s", s.line, shorten(s.Role, 200), s.Owner)
 		}
 		post := func(s step) [2]bool { // a deputy, or the leader of some unit, may not be the leader of the next row
 			w := words(inFull(s.Role))
 			return [2]bool{begins(w, "pho"), begins(w, "lanh dao don vi", "thu truong don vi")}
 		}
 		if j := slices.IndexFunc(t.steps[:i], func(o step) bool { return o.Owner == s.Owner && post(o) != post(s) }); j >= 0 {
-			t.note("dòng %d: «%s» và «%s» cùng một vai trò, nên một người làm được cả hai bước", "line %d: «%s» and «%s» have one role, so one person can do both steps",
-				s.line, shorten(t.steps[j].Role, 80), shorten(s.Role, 80))
+			t.note("line %d: «%s» and «%s» have one role, so one person can do both steps", s.line, shorten(t.steps[j].Role, 80), shorten(s.Role, 80))
 		}
 		t.checkSigning(i)
 		if s.IsOutside && s.rank == procedure.RankClerk && s.agency.isZero() && !s.isSettled && t.isOfCommune() {
-			t.note("dòng %d: «%s» được hiểu là của cơ quan bên ngoài, %s", "line %d: «%s» was taken to belong to an outside body, as %s", s.line, shorten(s.written, 80), s.Owner)
+			t.note("line %d: «%s» was taken to belong to an outside body, as %s", s.line, shorten(s.written, 80), s.Owner)
 		}
 		if s.isGuessed && !s.isSettled {
 			needsBody = true
-			t.note("dòng %d: không rõ «%s» thuộc phòng nào, nên tạm ghi %s; hãy nêu phòng của bảng", "line %d: the division of «%s» is not clear, so it is %s for now; name the table's own division",
-				s.line, shorten(s.written, 80), s.Owner)
+			t.note("line %d: the division of «%s» is not clear, so it is %s for now; name the table's own division", s.line, shorten(s.written, 80), s.Owner)
 		}
 		if s.rank == desk || s.isSettled && s.division.isZero() {
 			continue
 		}
 		isVague := s.home.needsName() && !s.IsOutside && strings.HasSuffix(strings.Replace(s.Owner, "@", "_", 1), "_"+cmp.Or(s.home, anyAgency).id())
 		if isVague && !isUnnamed {
-			t.note("dòng %d: «%s» không cho biết thuộc cơ quan nào, nên tạm ghi %s; hãy nêu cơ quan của bảng", "line %d: «%s» does not say which agency it belongs to, so it is %s for now; name the table's own body",
-				s.line, shorten(s.written, 80), s.Owner)
+			t.note("line %d: «%s» does not say which agency it belongs to, so it is %s for now; name the table's own body", s.line, shorten(s.written, 80), s.Owner)
 		}
 		isUnnamed = isUnnamed || isVague
 		needsBody = needsBody || isVague || s.Owner == procedure.RankOfficer || s.Owner == procedure.RankHead
@@ -380,7 +376,7 @@ func (t *table) checkSigning(i int) {
 	signs := begins(duty, "ky duyet", "phe duyet", "xem xet ky", "xem xet phe duyet") ||
 		rank == procedure.RankOfficer && begins(duty, "ky", "quyet dinh") && !begins(duty, "ky nhay", "ky tat", "ky nhan", "ky thuat")
 	if signs && rank != procedure.RankHead {
-		t.note("dòng %d: «%s» không nêu ai ký trong số lãnh đạo; bước này giao cho %s", "line %d: «%s» does not say who signs among the leaders; the step goes to %s", s.line, shorten(s.Role, 80), s.Owner)
+		t.note("line %d: «%s» does not say who signs among the leaders; the step goes to %s", s.line, shorten(s.Role, 80), s.Owner)
 	}
 	needsSigner := has(duty, "trinh chu tich", "trinh pho chu tich", "trinh giam doc", "trinh ubnd", "trinh uy ban", "trinh lanh dao ubnd", "trinh lanh dao uy ban", "trinh lanh dao so")
 	receives := func(o step) bool {
@@ -389,7 +385,7 @@ func (t *table) checkSigning(i int) {
 	}
 	isSentUp := t.isSigned(i) && has(duty, "tinh") // the province's committee signs by rules of its own
 	if !isSentUp && (needsSigner || has(duty, "trinh ky", "trinh lanh dao")) && !slices.ContainsFunc(t.steps[i+1:], receives) {
-		t.note("dòng %d trình lãnh đạo, nhưng sau đó không có bước nào của lãnh đạo ấy", "line %d submits the case to a leader who has no step after it", s.line)
+		t.note("line %d submits the case to a leader who has no step after it", s.line)
 	}
 }
 
@@ -437,8 +433,7 @@ func (t *table) keepOwner(s *step) bool {
 	isWritten := func(o step) bool { return i18n.Fold(o.written) == i18n.Fold(s.written) }
 	j := slices.IndexFunc(old, func(o step) bool { return o.name == s.name && o.written != "" && o.means(&s.mention) })
 	if j >= 0 && !isWritten(old[j]) && t.amends.answers[j] != s.Answer {
-		t.note("dòng %d nay ghi «%s»; vai trò vẫn là %s như bản đã công bố", "line %d now says «%s»; its role stays %s as in the published version",
-			s.line, shorten(s.written, 80), t.amends.answers[j].Owner)
+		t.note("line %d now says «%s»; its role stays %s as in the published version", s.line, shorten(s.written, 80), t.amends.answers[j].Owner)
 	} else if j = slices.IndexFunc(old, isWritten); j < 0 {
 		return false
 	}
@@ -476,7 +471,7 @@ func (t *table) setOwners(o *Options, known map[string][]Answer) (unconfirmed []
 	}
 	t.propose(own)
 	if last := &t.steps[len(t.steps)-1]; last.name == collect && last.IsOutside {
-		t.note("dòng %d: «%s» là cơ quan bên ngoài, nên Bộ phận Một cửa trả kết quả", "line %d: «%s» is an outside body, so the desk hands over the result", last.line, shorten(last.Role, 80))
+		t.note("line %d: «%s» is an outside body, so the desk hands over the result", last.line, shorten(last.Role, 80))
 		last.Answer, last.written = Answer{Owner: desk}, ""
 	}
 	return unconfirmed

@@ -48,10 +48,10 @@ func (t *table) readSteps() (steps []step, closing *row) {
 		case len(steps) == 0 && r.text() == s.Time && c.unit == "" && !strings.ContainsAny(s.Time, "0123456789"):
 			c.unit = unitOfHeading(s.Time) // the second row of the headings
 		case len(steps) == 0 && s.label+s.duty+s.Role == "" && oneAmount(s.Time, "ngày").isZero() && len(r.filled()) > 1:
-			t.note("đã lấy theo cột «%s» trong các cột «%s»", "the column «%s» was taken among «%s»", shorten(s.Time, 120), shorten(r.text(), 200))
+			t.note("the column «%s» was taken among «%s»", shorten(s.Time, 120), shorten(r.text(), 200))
 		case isTotal(r), len(steps) > 0 && r.text() == s.Time && r.line == t.rows[len(t.rows)-1].line && r.merged == 0:
 			if closing != nil && len(steps) > 0 && closing.line > steps[len(steps)-1].line && !begins(unnumbered(r.text()), "tong") {
-				t.note("dòng %d, sau bảng, không được dùng: «%s»", "line %d, after the table, was not used: «%s»", r.line, shorten(r.text(), 200))
+				t.note("line %d, after the table, was not used: «%s»", r.line, shorten(r.text(), 200))
 				continue
 			}
 			if closing != nil {
@@ -60,7 +60,7 @@ func (t *table) readSteps() (steps []step, closing *row) {
 			closing = &r
 		case s.Role == "" && c.number(r) == "" && (s.Time == "" || !s.isSub && c.label >= 0), len(r.filled()) == 1 && r.merged == 0:
 			section = r.text()
-			t.note("dòng %d không phải một bước, chỉ giữ làm chú thích: «%s»", "line %d is not a step and is kept only as a comment: «%s»", r.line, shorten(section, 200))
+			t.note("line %d is not a step and is kept only as a comment: «%s»", r.line, shorten(section, 200))
 		default:
 			s.amount, s.office = oneAmount(s.Time, cmp.Or(c.unit, "ngày")), r.cell(c.agency)
 			steps, section = append(steps, s), ""
@@ -84,7 +84,7 @@ func (t *table) readSteps() (steps []step, closing *row) {
 }
 
 func (t *table) noteSubtotal(line int, text string) {
-	t.note("dòng %d là tổng của một phần, không thành thời hạn riêng: «%s»", "line %d is the total of a part, and is not a limit of its own: «%s»", line, shorten(text, 200))
+	t.note("line %d is the total of a part, and is not a limit of its own: «%s»", line, shorten(text, 200))
 }
 
 // sum returns the minutes of the steps.
@@ -144,7 +144,7 @@ func (t *table) dropGroups(steps []step, total amount) []step {
 		}
 		switch subs := steps[i+1 : end]; {
 		case len(subs) > 0 && s.Role == "" && s.Time == "":
-			t.note("dòng %d không phải một bước, chỉ giữ làm chú thích: «%s»", "line %d is not a step and is kept only as a comment: «%s»", s.line, shorten(s.duty, 200))
+			t.note("line %d is not a step and is kept only as a comment: «%s»", s.line, shorten(s.duty, 200))
 		case len(subs) > 1 && !s.amount.isZero() && sum(subs) == s.amount.minutes() && (s.Role == "" || exceeds || has(words(s.duty)+" "+words(s.Time), "trong do")):
 			t.noteSubtotal(s.line, s.label+" "+s.Time)
 		default:
@@ -181,23 +181,23 @@ func (t *table) setLimits(steps []step) {
 		case i == len(steps)-1 && (has(words(s.duty), "tra ket qua", "tra cho") || rankOf(s.Role) == desk):
 			s.name = collect
 			if !isFree && !isUncounted {
-				t.note("dòng %d: «%s» được hiểu là lúc trả kết quả, không tính thời gian", "line %d: «%s» was read as the hand-over, whose time is not counted", s.line, shorten(cmp.Or(s.Time, s.duty), 200))
+				t.note("line %d: «%s» was read as the hand-over, whose time is not counted", s.line, shorten(cmp.Or(s.Time, s.duty), 200))
 			}
 		case s.Time == "" && shared != "":
 			s.within = "as " + shared
-			t.note("dòng %d không có thời gian riêng; dùng chung thời hạn với dòng trên", "line %d has no time of its own; it shares the limit of the row above", s.line)
+			t.note("line %d has no time of its own; it shares the limit of the row above", s.line)
 			continue
 		case isUncounted:
 			s.within = notCounted
-			t.note("dòng %d không tính thời gian: hồ sơ chờ ở đó và thời hạn chung tạm dừng", "line %d is not counted: a case waits there, and the total is paused", s.line)
+			t.note("line %d is not counted: a case waits there, and the total is paused", s.line)
 		case sameDayLimit(s.Time) != "":
 			if s.within = sameDayLimit(s.Time); strings.Count(w, " ") > 4 {
-				t.note("dòng %d: «%s» được hiểu là %s", "line %d: «%s» was read as %s", s.line, shorten(s.Time, 200), s.within)
+				t.note("line %d: «%s» was read as %s", s.line, shorten(s.Time, 200), s.within)
 			}
 		case s.Time == "":
-			t.note("dòng %d không ghi thời gian; bước này chỉ chịu thời hạn chung", "line %d gives no time; only the total binds this step", s.line)
+			t.note("line %d gives no time; only the total binds this step", s.line)
 		case !isFree:
-			t.note("dòng %d: «%s» không phải một thời hạn; bước này chỉ chịu thời hạn chung", "line %d: «%s» is not one limit; only the total binds this step", s.line, shorten(s.Time, 200))
+			t.note("line %d: «%s» is not one limit; only the total binds this step", s.line, shorten(s.Time, 200))
 		}
 		shared = ""
 	}

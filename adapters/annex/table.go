@@ -280,7 +280,7 @@ func (f *finder) introduce(t *table, text []row) {
 		w := unnumbered(r.text())
 		isRow := before != nil && len(r.filled()) > 1 && !before.isClosed() && len(before.rows) > 0 && r.line == before.rows[len(before.rows)-1].line+1
 		if list, _ := amountsIn(r.text(), ""); before != nil && (isRow || len(list) > 0 || begins(w, "ghi chu", "luu y") || t == nil && namesProcedure(r)) {
-			before.note("dòng %d, sau bảng, không được dùng: «%s»", "line %d, after the table, was not used: «%s»", r.line, shorten(r.text(), 200))
+			before.note("line %d, after the table, was not used: «%s»", r.line, shorten(r.text(), 200))
 		}
 	}
 	if t == nil {
@@ -294,8 +294,7 @@ func (f *finder) introduce(t *table, text []row) {
 	t.line, t.title, t.about = text[at].line, text[at].text(), text[at:]
 	for _, r := range text[:at] {
 		if !isCase(t.title) && nationalCode().MatchString(t.title) && nationalCode().MatchString(r.text()) && len(r.filled()) == 1 {
-			t.note("dòng %d nêu một thủ tục không có bảng riêng; nếu dùng chung bảng này, hãy thêm mã của nó: «%s»",
-				"line %d names a procedure that has no table of its own; if it shares this one, add its code: «%s»", r.line, shorten(r.text(), 200))
+			t.note("line %d names a procedure that has no table of its own; if it shares this one, add its code: «%s»", r.line, shorten(r.text(), 200))
 		}
 	}
 	if !isCase(t.title) || nationalCode().MatchString(t.title) {

@@ -20,25 +20,24 @@ const maxSteps = 56
 func (t *table) read() error {
 	switch c := t.columns; {
 	case t.isHeadless:
-		return i18n.NewError("các bước không có dòng tiêu đề cho biết cột người thực hiện và cột thời gian", "the table has no headings that identify the columns for who acts and for the time limit")
+		return i18n.NewError("the table has no headings that identify the columns for who acts and for the time limit")
 	case c.time < 0:
-		return i18n.NewError("bảng không có cột thời gian", "the table has no column for the time")
+		return i18n.NewError("the table has no column for the time")
 	case c.role < 0:
-		return i18n.NewError("bảng không có cột người thực hiện", "the table has no column for who acts")
+		return i18n.NewError("the table has no column for who acts")
 	case c.name >= 0 && c.duty < 0:
-		return i18n.NewError("đây là danh mục thủ tục, không phải bảng các bước", "this is a list of procedures, not a table of steps")
+		return i18n.NewError("this is a list of procedures, not a table of steps")
 	}
 	steps, closing := t.readSteps()
 	total := t.readTotal(closing)
 	steps = t.dropGroups(steps, total)
 	switch {
 	case len(steps) == 0:
-		return i18n.NewError("bảng không có bước nào", "the table has no steps")
+		return i18n.NewError("the table has no steps")
 	case len(steps) > maxSteps:
-		return i18n.NewError("bảng có %d bước, nhiều hơn %d", "the table has %d steps, which is more than %d", len(steps), maxSteps)
+		return i18n.NewError("the table has %d steps, which is more than %d", len(steps), maxSteps)
 	case sum(steps) == 0 && !slices.ContainsFunc(steps, func(s step) bool { return sameDayLimit(s.Time) != "" }):
-		return i18n.NewError("không bước nào có thời hạn riêng (dòng %d ghi «%s»); hãy viết thủ tục này bằng tay",
-			"no step has a limit of its own (line %d says «%s»); write this procedure by hand", steps[0].line, shorten(steps[0].Time, 80))
+		return i18n.NewError("no step has a limit of its own (line %d says «%s»); write this procedure by hand", steps[0].line, shorten(steps[0].Time, 80))
 	}
 	t.setLimits(steps)
 	t.steps, t.total = steps, total
@@ -47,11 +46,11 @@ func (t *table) read() error {
 	t.checkTitle()
 	if t.title == "" {
 		if t.title = t.rows[0].cell(t.columns.name); t.title == "" {
-			t.note("bảng không có tên; hãy đặt tên thủ tục", "the table has no title; give the procedure one")
+			t.note("the table has no title; give the procedure one")
 		}
 	}
 	if t.parent != "" {
-		t.note("được hiểu là một trường hợp của «%s»", "it was read as a case of «%s»", shorten(plainTitle(t.parent), 120))
+		t.note("it was read as a case of «%s»", shorten(plainTitle(t.parent), 120))
 	}
 	return nil
 }
@@ -80,7 +79,7 @@ func (t *table) procedure(name string, o *Options) (Procedure, error) {
 		for _, kept := range a.Kept {
 			if !isSameDecision { // it may have been amended by hand, and this decision goes back
 				a.IsChanged = true
-				t.note("%v vẫn giữ như đã sửa bằng tay, vì bảng không đổi chỗ này", "%v stays as it was corrected by hand, because the table is unchanged there", kept)
+				t.note("%v stays as it was corrected by hand, because the table is unchanged there", kept)
 			}
 		}
 		// A procedure of the province needs no district in order to stand. Any other that runs nowhere gets a version to adopt.
@@ -90,10 +89,7 @@ func (t *table) procedure(name string, o *Options) (Procedure, error) {
 				p.Text = old.file
 			}
 			if o.From != 0 && (o.From < old.From || isSameDecision && o.From != old.From) {
-				p.Problems = append(p.Problems, i18n.Text{
-					VI: "Thủ tục không đổi vẫn giữ ngày hiệu lực đã công bố. Muốn đổi ngày, hãy hủy lịch hoặc thu hồi quyết định rồi nhập lại.",
-					EN: "An unchanged procedure keeps the date with which it was published. To change the date, cancel or withdraw its decision and import it again.",
-				}.In(o.Lang))
+				p.Problems = append(p.Problems, i18n.T("An unchanged procedure keeps the date with which it was published. To change the date, cancel or withdraw its decision and import it again.").In(o.Lang))
 			}
 			return p, nil
 		}
@@ -101,9 +97,9 @@ func (t *table) procedure(name string, o *Options) (Procedure, error) {
 	machine, _, faults := source.Procedure("", p.Text, nil)
 	for _, f := range faults {
 		if machine == nil && !f.Warning {
-			return Procedure{}, i18n.NewError("%s %s", "%s %s", f.Code, f.Text())
+			return Procedure{}, i18n.NewError("%s %s", f.Code, f.Text())
 		}
-		t.note("%s %s", "%s %s", f.Code, f.Text())
+		t.note("%s %s", f.Code, f.Text())
 	}
 	for _, problem := range t.problems {
 		p.Problems = append(p.Problems, problem.In(o.Lang))
@@ -128,14 +124,14 @@ func (t *table) checkColumns() {
 	for _, i := range t.unusedColumns() {
 		heading := c.headings.cells[i]
 		if begins(words(heading), "thoi gian", "thoi han") {
-			t.note("đã lấy theo cột «%s», không theo cột «%s»", "the column «%s» was taken, not «%s»", c.headings.cell(c.time), shorten(heading, 120))
+			t.note("the column «%s» was taken, not «%s»", c.headings.cell(c.time), shorten(heading, 120))
 			continue
 		}
 		namesActor := has(words(heading), "phoi hop", "tham quyen", "co quan", "don vi", "nguoi")
 		for _, r := range t.rows {
 			cell := r.own(i)
 			if amounts, _ := amountsIn(cell, ""); !isTotal(r) && (len(amounts) > 0 || namesActor && len(words(cell)) > 2 && !begins(words(cell), "khong")) {
-				t.note("dòng %d, cột «%s», không được dùng: «%s»", "line %d, in the column «%s», was not used: «%s»", r.line, shorten(heading, 60), shorten(cell, 200))
+				t.note("line %d, in the column «%s», was not used: «%s»", r.line, shorten(heading, 60), shorten(cell, 200))
 			}
 		}
 	}
@@ -150,10 +146,10 @@ func (t *table) checkSum(steps []step, total amount) amount {
 	all := amountOfMinutes(sum(steps), !slices.ContainsFunc(steps, inDays), isWorking)
 	switch {
 	case total.isZero():
-		t.note("bảng không ghi tổng thời gian; đã lấy tổng các bước, %s", "the table states no total; the sum of its steps, %s, was taken", all)
+		t.note("the table states no total; the sum of its steps, %s, was taken", all)
 		return all
 	case sum(steps) != total.minutes():
-		t.note("các bước cộng lại là %s, còn tổng ghi %s; tổng có hiệu lực", "the steps add up to %s but the total is %s; the total binds", all, total)
+		t.note("the steps add up to %s but the total is %s; the total binds", all, total)
 	}
 	return total
 }
@@ -184,10 +180,10 @@ var laterTitle = pattern(` (?:\d{1,2}|[IVX]{1,4})[.)] \p{Lu}`)
 func (t *table) checkTitle() {
 	title := titleTime().ReplaceAllString(titleCode().ReplaceAllString(t.title, " "), "")
 	if m := titleLabel().FindStringSubmatch(numbering().ReplaceAllString(title, "")); m != nil && !usualLabel().MatchString(words(m[1])) {
-		t.note("tên «%s» được rút gọn thành «%s»", "the title «%s» was shortened to «%s»", shorten(t.title, 200), shorten(plainTitle(t.title), 200))
+		t.note("the title «%s» was shortened to «%s»", shorten(t.title, 200), shorten(plainTitle(t.title), 200))
 	}
 	if plain := plainTitle(t.title); len([]rune(plain)) > longTitle || laterTitle().MatchString(plain) {
-		t.note("tên dài hoặc có đánh số ở giữa, có thể gồm nhiều thủ tục: «%s»", "the title is long or has a number inside, and may name several procedures: «%s»", shorten(plain, 120))
+		t.note("the title is long or has a number inside, and may name several procedures: «%s»", shorten(plain, 120))
 	}
 }
 

@@ -109,21 +109,21 @@ func (c *column) allExits() []exit {
 	return all
 }
 
-func (g *drawing) say(vi, en string, args ...any) string {
-	return i18n.Textf(vi, en, args...).In(g.lang)
+func (g *drawing) say(msg i18n.Msg, args ...any) string {
+	return i18n.T(msg, args...).In(g.lang)
 }
 
 func (g *drawing) columnOf(s *procedure.State) *column {
-	c := &column{state: s, notes: []string{s.Duty.In(g.lang), g.say("Thời hạn: %s", "Limit: %s", s.Within.Text())}}
+	c := &column{state: s, notes: []string{s.Duty.In(g.lang), g.say("Limit: %s", s.Within.Text())}}
 	for _, child := range s.Opens {
-		c.notes = append(c.notes, g.say("Lập hồ sơ thành phần: %s", "Opens a child case: %s", child.Procedure))
+		c.notes = append(c.notes, g.say("Opens a child case: %s", child.Procedure))
 	}
 	for _, move := range s.Moves {
 		exits := g.exitsOf(move)
 		isEverywhere := slices.ContainsFunc(g.everywhere, func(d procedure.MoveDef) bool { return d.Event == move.Event })
 		switch {
 		case len(exits) == 0, isEverywhere && !slices.ContainsFunc(exits, func(e exit) bool { return !e.to.Final() }):
-			c.notes = append(c.notes, g.say("Cũng có thể: %s", "Also possible: %s", move.Title))
+			c.notes = append(c.notes, g.say("Also possible: %s", move.Title))
 		case move.Automatic() && slices.Contains(timeTriggers, move.After.Kind):
 			c.timers = append(c.timers, timer{move.After.Text().In(g.lang), exits})
 		default:

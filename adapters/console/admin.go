@@ -75,7 +75,7 @@ func administer(handler func(*administration) error) func(*request) error {
 	return about(func(a *administration) (err error) {
 		a.exported, err = admin.For(a.client).DistrictFile(a.ctx())
 		if errors.Is(err, engine.ErrDenied) {
-			return &engine.Error{Kind: engine.ErrDenied, Message: i18n.T("trang này chỉ dành cho quản trị viên của địa phương", "this page is only for the district's administrators")}
+			return &engine.Error{Kind: engine.ErrDenied, Message: i18n.T("this page is only for the district's administrators")}
 		}
 		if err != nil {
 			return err
@@ -140,17 +140,17 @@ type adminRow struct {
 
 type link struct{ Title, URL string }
 
-func (a *administration) link(vi, en, path string, query ...string) link {
-	return link{a.say(vi, en), a.url(path, query...)}
+func (a *administration) link(msg i18n.Msg, path string, query ...string) link {
+	return link{a.say(msg), a.url(path, query...)}
 }
 
 func (a *administration) showAdmin() (err error) {
-	p := adminPage{adminLayout: a.newAdminLayout(a.say("Quản trị", "Administration")), Staff: len(a.file.People()), Runs: len(a.district.Procedures)}
+	p := adminPage{adminLayout: a.newAdminLayout(a.say("Administration")), Staff: len(a.file.People()), Runs: len(a.district.Procedures)}
 	q := a.r.URL.Query()
 	if on, isPlanned := calendar.ParseDate(q.Get("planned")); isPlanned {
-		p.Notice = &banner{Text: a.say("Thay đổi sẽ được ghi vào ngày %s.", "The change will be recorded on %s.", a.cal.Zone().FormatDate(on))}
+		p.Notice = &banner{Text: a.say("The change will be recorded on %s.", a.cal.Zone().FormatDate(on))}
 	} else if q.Has("recorded") {
-		p.Notice = &banner{Text: a.say("Đã ghi thay đổi.", "The change is recorded.")}
+		p.Notice = &banner{Text: a.say("The change is recorded.")}
 	}
 	p.HasVacancy = slices.ContainsFunc(a.district.Units, func(u view.Unit) bool { return len(u.Vacant) > 0 })
 	p.Columns = [2][]adminSection{{a.staffSection(), a.unitSection()}, {a.wardSection(), a.calendarSection(), a.procedureSection()}}
@@ -161,7 +161,7 @@ func (a *administration) showAdmin() (err error) {
 		p.Epoch, p.AwaitsApproval = "", false // the form says both
 	}
 	if rows := a.alertRows(p.Approval != nil); rows != nil {
-		p.Alerts = &adminSection{Title: a.say("Cần xử lý ngay", "Needs attention now"), Rows: rows}
+		p.Alerts = &adminSection{Title: a.say("Needs attention now"), Rows: rows}
 	}
 	p.Columns[1] = append(p.Columns[1], a.serverSection())
 	if p.History, err = a.history(5, 0); err != nil {
@@ -202,7 +202,7 @@ func (a *administration) alertRows(hasApprovalForm bool) (rows []adminRow) {
 		rows = append(rows, row)
 	}
 	if isCut {
-		rows = append(rows, adminRow{Detail: a.say("Các địa phương khác cũng có những việc này; nhật ký máy chủ ghi đủ.", "More districts have these alerts; the server log lists them all.")})
+		rows = append(rows, adminRow{Detail: a.say("More districts have these alerts; the server log lists them all.")})
 	}
 	return rows
 }
@@ -210,19 +210,17 @@ func (a *administration) alertRows(hasApprovalForm bool) (rows []adminRow) {
 // serverSection is for whoever runs the server. It names what the server cannot do as it was started, and leads to the
 // technical pages.
 func (a *administration) serverSection() adminSection {
-	s := adminSection{Title: a.say("Máy chủ", "The server"), Links: []link{
-		a.link("Kết nối chương trình khác", "Connect other programs", "/admin/tokens"),
-		a.link("Tải tệp địa phương về", "Download the district file", "/admin/district.yaml"),
-		a.link("Nạp tệp địa phương", "Upload a district file", "/admin/file"),
+	s := adminSection{Title: a.say("The server"), Links: []link{
+		a.link("Connect other programs", "/admin/tokens"),
+		a.link("Download the district file", "/admin/district.yaml"),
+		a.link("Upload a district file", "/admin/file"),
 	}}
 	if n, err := notification.For(a.request.client).Settings(a.ctx(), ""); err == nil && !n.HasMail && !n.HasGateway { // the page does without
-		s.Rows = append(s.Rows, adminRow{Title: a.say("Chưa gửi thông báo", "No notifications are sent"), Detail: a.say(
-			"Cán bộ và người nộp không được báo gì. Người cài đặt máy chủ bật bằng --smtp và --mail-from.",
+		s.Rows = append(s.Rows, adminRow{Title: a.say("No notifications are sent"), Detail: a.say(
 			"Officers and applicants get no notifications. The server's operator can turn them on with --smtp and --mail-from.")})
 	}
 	if a.IsInternal {
-		s.Rows = append(s.Rows, adminRow{Title: a.say("Người dân chưa tra cứu được từ nhà", "Applicants cannot look up a case from home"), Detail: a.say(
-			"Giấy hẹn ghi nơi để hỏi, không in địa chỉ tra cứu. Máy chủ cần tên miền công khai (--public-url) và chứng thư được trình duyệt tin (--acme).",
+		s.Rows = append(s.Rows, adminRow{Title: a.say("Applicants cannot look up a case from home"), Detail: a.say(
 			"Receipts say whom to ask, and print no address. The server needs a public name (--public-url) and a certificate that browsers trust (--acme).")})
 	}
 	return s
@@ -243,47 +241,47 @@ func (a *administration) othersAdministered() (links []link, err error) {
 }
 
 func (a *administration) wardSection() adminSection {
-	row := adminRow{Title: a.district.Title, Detail: a.say("Mã cơ quan: %s", "Code: %s", cmp.Or(a.file.Code, a.say("chưa có", "none")))}
+	row := adminRow{Title: a.district.Title, Detail: a.say("Code: %s", cmp.Or(a.file.Code, a.say("none")))}
 	if chair := deref(a.topUnit()).Head; chair != "" {
-		row.Detail += a.say("; Chủ tịch: %s", "; chair: %s", a.district.OfficerName(chair))
+		row.Detail += a.say("; chair: %s", a.district.OfficerName(chair))
 	}
-	row.Actions = []link{a.link("Sửa", "Edit", "/admin/district")}
-	return adminSection{Title: a.say("Xã, phường", "The district"), Rows: []adminRow{row}}
+	row.Actions = []link{a.link("Edit", "/admin/district")}
+	return adminSection{Title: a.say("The district"), Rows: []adminRow{row}}
 }
 
 func (a *administration) staffSection() adminSection {
-	s := adminSection{Title: a.say("Cán bộ", "Staff"), Actions: []link{
-		a.link("Thêm cán bộ", "Add an officer", "/admin/officer"), a.link("In phiếu mời", "Print invitations", "/admin/invitation"),
+	s := adminSection{Title: a.say("Staff"), Actions: []link{
+		a.link("Add an officer", "/admin/officer"), a.link("Print invitations", "/admin/invitation"),
 	}}
 	for _, officer := range a.officers() {
 		id, row := officer.Value, adminRow{Title: officer.Title}
 		var details []string
 		var posts []link
-		row.Actions = []link{a.link("Báo vắng", "Record an absence", "/admin/absence", "officer", id)}
+		row.Actions = []link{a.link("Record an absence", "/admin/absence", "officer", id)}
 		for _, u := range a.file.Units {
 			title := u.Title.In(a.lang)
 			if u.ListsOfficer(id) {
-				posts = append(posts, link{a.say("Sửa vị trí ở %s", "Edit the post in %s", title), a.url("/admin/officer", "officer", id, "unit", u.ID)})
+				posts = append(posts, link{a.say("Edit the post in %s", title), a.url("/admin/officer", "officer", id, "unit", u.ID)})
 			}
 			if u.Head == id {
-				details = append(details, a.say("%s (đứng đầu)", "%s (head)", title))
+				details = append(details, a.say("%s (head)", title))
 			} else if u.ListsOfficer(id) {
 				details = append(details, title)
 			}
 		}
 		if len(posts) == 1 {
-			posts[0].Title = a.say("Sửa tên, đơn vị, vai trò", "Edit name, unit and roles")
+			posts[0].Title = a.say("Edit name, unit and roles")
 		}
 		for _, l := range a.file.Leave {
 			if days := dateRange(a.cal.Zone(), l.From, l.To); l.Officer == id && l.To >= a.today {
-				details = append(details, a.say("vắng %s", "away %s", days))
-				row.Actions = append(row.Actions, link{a.say("Sửa lần vắng %s", "Edit the absence %s", days), a.url("/admin/absence", "officer", id, "from", l.From.String())})
+				details = append(details, a.say("away %s", days))
+				row.Actions = append(row.Actions, link{a.say("Edit the absence %s", days), a.url("/admin/absence", "officer", id, "from", l.From.String())})
 			}
 		}
 		row.Detail, row.Actions = strings.Join(details, "; "), slices.Concat(row.Actions, posts, []link{
-			a.link("Kiêm nhiệm ở đơn vị khác", "Add a post in another unit", "/admin/officer", "officer", id),
-			a.link("Cấp lại mật khẩu", "Reset the password", "/admin/invitation", "officer", id),
-			a.link("Thôi công tác", "Leaves the office", "/admin/departure", "officer", id),
+			a.link("Add a post in another unit", "/admin/officer", "officer", id),
+			a.link("Reset the password", "/admin/invitation", "officer", id),
+			a.link("Leaves the office", "/admin/departure", "officer", id),
 		})
 		s.Rows = append(s.Rows, row)
 	}
@@ -291,20 +289,20 @@ func (a *administration) staffSection() adminSection {
 }
 
 func (a *administration) calendarSection() adminSection {
-	s := adminSection{Title: a.say("Ngày nghỉ", "Days off"), Actions: []link{a.link("Thêm ngày nghỉ", "Close a day", "/admin/closure")}}
+	s := adminSection{Title: a.say("Days off"), Actions: []link{a.link("Close a day", "/admin/closure")}}
 	for year := a.today.Year(); year <= a.today.Year()+1; year++ {
-		row, first := adminRow{Title: a.say("Năm %d", "Year %d", year)}, calendar.DateOf(year, time.January, 1)
-		edit := link{a.say("Sửa lịch nghỉ %d", "Edit the days off of %d", year), a.url("/admin/year", "year", strconv.Itoa(year))}
+		row, first := adminRow{Title: a.say("Year %d", year)}, calendar.DateOf(year, time.January, 1)
+		edit := link{a.say("Edit the days off of %d", year), a.url("/admin/year", "year", strconv.Itoa(year))}
 		if a.cal.Provisional(first) {
-			row.Detail, edit.Title = a.say("Thời hạn đang tính theo lịch tạm", "Due dates are calculated with a provisional calendar"), a.say("Nhập lịch nghỉ %d", "Enter the days off of %d", year)
+			row.Detail, edit.Title = a.say("Due dates are calculated with a provisional calendar"), a.say("Enter the days off of %d", year)
 		} else if y, err := a.cal.Year(year); err == nil {
-			row.Detail = a.say("%d ngày nghỉ lễ, %d ngày làm bù", "%d day(s) off, %d worked by swap", len(y.Closures), len(y.Worked))
+			row.Detail = a.say("%d {day|days} off, %d worked by swap", len(y.Closures), len(y.Worked))
 		} else {
 			continue // the calendar ends before
 		}
 		// Next year's days off are announced in the autumn.
 		if row.Actions = []link{edit}; year == (a.today+90).Year() && a.cal.Provisional(first) {
-			row.Warning = a.say("Chưa có lịch", "Not entered yet")
+			row.Warning = a.say("Not entered yet")
 		}
 		s.Rows = append(s.Rows, row)
 	}
@@ -312,7 +310,7 @@ func (a *administration) calendarSection() adminSection {
 		if a.today-30 <= c.Date && (c.Date <= a.today+30 || !slices.Contains(a.file.Announced, c.Date.Year())) {
 			s.Rows = append(s.Rows, adminRow{
 				Title: a.cal.Zone().FormatDate(c.Date) + view.FormatSpans(c.Hours), Detail: c.Title.In(a.lang),
-				Actions: []link{a.link("Bỏ ngày nghỉ", "Open it again", "/admin/reopening", "date", c.Date.String())},
+				Actions: []link{a.link("Open it again", "/admin/reopening", "date", c.Date.String())},
 			})
 		}
 	}
@@ -320,14 +318,14 @@ func (a *administration) calendarSection() adminSection {
 }
 
 func (a *administration) unitSection() adminSection {
-	s := adminSection{Title: a.say("Đơn vị", "Units"), Actions: []link{a.link("Thêm đơn vị", "Add a unit", "/admin/unit")}}
+	s := adminSection{Title: a.say("Units"), Actions: []link{a.link("Add a unit", "/admin/unit")}}
 	for _, c := range a.units("") {
 		u := a.file.Unit(c.Value)
-		row := adminRow{Title: c.Title, Detail: a.say("%d cán bộ", "%d officer(s)", len(u.Officers)), Actions: []link{
-			a.link("Sửa", "Edit", "/admin/unit", "unit", u.ID), a.link("Sáp nhập vào đơn vị khác", "Merge into another unit", "/admin/merger", "unit", u.ID),
+		row := adminRow{Title: c.Title, Detail: a.say("%d {officer|officers}", len(u.Officers)), Actions: []link{
+			a.link("Edit", "/admin/unit", "unit", u.ID), a.link("Merge into another unit", "/admin/merger", "unit", u.ID),
 		}}
 		if row.Warning = a.district.Vacancy(u.ID, a.lang); u.Head != "" {
-			row.Detail += a.say("; đứng đầu: %s", "; head: %s", a.district.OfficerName(u.Head))
+			row.Detail += a.say("; head: %s", a.district.OfficerName(u.Head))
 		}
 		s.Rows = append(s.Rows, row)
 	}
@@ -338,15 +336,15 @@ func (a *administration) unitSection() adminSection {
 const maxProcedureRows = 10
 
 func (a *administration) procedureSection() adminSection {
-	s := adminSection{Title: a.say("Thủ tục đang áp dụng", "Procedures in force"), Actions: []link{a.link("Chọn thủ tục", "Choose procedures", "/admin/procedures")}}
+	s := adminSection{Title: a.say("Procedures in force"), Actions: []link{a.link("Choose procedures", "/admin/procedures")}}
 	runs := slices.SortedFunc(slices.Values(a.district.Procedures), func(x, y view.DistrictProcedure) int { return compareTitles(x.Title, y.Title) })
 	for _, p := range firstN(runs, maxProcedureRows) {
 		s.Rows = append(s.Rows, adminRow{
-			Title: p.Title, Detail: a.say("Bản %d", "Version %d", p.Version), Actions: []link{{a.say("Xem", "Show"), "/procedures/" + url.PathEscape(p.Procedure)}},
+			Title: p.Title, Detail: a.say("Version %d", p.Version), Actions: []link{{a.say("Show"), "/procedures/" + url.PathEscape(p.Procedure)}},
 		})
 	}
 	if more := len(runs) - maxProcedureRows; more > 0 {
-		s.Rows = append(s.Rows, adminRow{Detail: a.say("và %d thủ tục khác", "and %d more", more)})
+		s.Rows = append(s.Rows, adminRow{Detail: a.say("admin::and %d more", more)})
 	}
 	return s
 }

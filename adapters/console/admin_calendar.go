@@ -22,10 +22,10 @@ import (
 const maxClosedDays = 60
 
 func (c *change) closeDays() error {
-	c.title = c.say("Thêm ngày nghỉ", "Close a day")
-	c.lead = c.say("Hạn của các hồ sơ đang giải quyết được tính lại.", "The due dates of open cases are recalculated.")
-	first := c.ask("date", "date", c.say("Ngày", "Date"), "").required()
-	last := c.ask("to", "date", c.say("Đến hết ngày", "Last day"), "").hint(c.say("Nếu nghỉ nhiều ngày.", "If there are several."))
+	c.title = c.say("Close a day")
+	c.lead = c.say("The due dates of open cases are recalculated.")
+	first := c.ask("date", "date", c.say("Date"), "").required()
+	last := c.ask("to", "date", c.say("Last day"), "").hint(c.say("If there are several."))
 	from, to := first.date(), cmp.Or(last.date(), first.date())
 	var sessions []view.Choice
 	for _, s := range c.cal.Data().Sessions {
@@ -36,17 +36,17 @@ func (c *change) closeDays() error {
 		}
 	}
 	var closure calendar.Closure
-	if span, ok := calendar.ParseSpan(c.choose("hours", c.say("Buổi", "Hours"), "", c.say("Cả ngày", "All day"), sessions).Value()); ok {
+	if span, ok := calendar.ParseSpan(c.choose("hours", c.say("Hours"), "", c.say("All day"), sessions).Value()); ok {
 		closure.Hours = []calendar.Span{span}
 	}
-	closure.Title = c.ask("reason", "text", c.say("Lý do", "Reason"), "").required().title(i18n.Text{})
+	closure.Title = c.ask("reason", "text", c.say("Reason"), "").required().title(i18n.Text{})
 	if to < from || to-from >= maxClosedDays {
-		last.refuse("Ngày cuối phải sau ngày đầu, không quá %d ngày.", "The last day must follow the first, by at most %d days.", maxClosedDays)
+		last.refuse("The last day must follow the first, by at most %d days.", maxClosedDays)
 		return nil
 	}
 	for closure.Date = from; closure.Date <= to; closure.Date++ {
 		if slices.ContainsFunc(c.file.Closures, func(x calendar.Closure) bool { return x.Date == closure.Date }) {
-			first.refuse("Ngày %s đã được ghi là ngày nghỉ; muốn sửa thì bỏ nó trước.", "%s is closed already; to change that, open it again first.", c.cal.Zone().FormatDate(closure.Date))
+			first.refuse("%s is closed already; to change that, open it again first.", c.cal.Zone().FormatDate(closure.Date))
 		}
 		c.file.Closures = append(c.file.Closures, closure)
 	}
@@ -70,7 +70,6 @@ func (c *change) findListed(from, to calendar.Date) error {
 	for snapshots := range m.All() {
 		if d := m.Latest(snapshots[0].Code); d != nil && d.Condition == externallist.InProgress && from <= d.Due.Date && d.Due.Date <= to {
 			c.listed = append(c.listed, touchedCase{Number: d.Code, Effects: []string{c.say(
-				"hạn trong danh sách chính thức vẫn là %s: hãy giải quyết trước khi nghỉ, hoặc đổi hạn ở hệ thống đó",
 				"still due %s on the official list: finish it before the closure, or move the due date in that system", c.cal.Zone().FormatDate(d.Due.Date))}})
 		}
 	}
@@ -85,7 +84,6 @@ func (c *change) warnOfLists() error {
 	listed, err := external.For(c.client).CheckLists(c.ctx(), "", nil)
 	if len(listed.Systems) > 0 {
 		c.warnings = append(c.warnings, c.say(
-			"Hạn trong danh sách chính thức không đổi: hồ sơ đến hạn vào ngày nghỉ phải xong trước đó. Các hồ sơ ấy không được tính ở đây.",
 			"Due dates on official lists do not move: a case that is due on a closed day must be finished before it. Those cases are not counted here."))
 	}
 	return err
@@ -97,8 +95,8 @@ func (c *change) reopenDay() error {
 	if i < 0 {
 		return errGone
 	}
-	c.title = c.say("Bỏ ngày nghỉ %s", "Open %s again", c.cal.Zone().FormatDate(day))
-	c.lead = c.say("Hạn của các hồ sơ đang giải quyết có thể sớm lên.", "The due dates of open cases may move earlier.")
+	c.title = c.say("Open %s again", c.cal.Zone().FormatDate(day))
+	c.lead = c.say("The due dates of open cases may move earlier.")
 	c.file.Closures = slices.Delete(c.file.Closures, i, i+1)
 	return nil
 }
@@ -115,26 +113,26 @@ func (c *change) editYear() error {
 	isOfYear := func(x calendar.Closure) bool { return x.Date.Year() == year && len(x.Hours) == 0 }
 	closed := slices.Clone(f.Closures)
 	worked := slices.Clone(f.Worked)
-	c.title = c.say("Lịch nghỉ năm %d", "Days off of %d", year)
-	c.lead = c.say("Lịch chung đã có các ngày lễ của năm này. Ở đây chỉ ghi những ngày thêm vào.", "The common calendar has this year's holidays. List only additional days off.")
+	c.title = c.say("Days off of %d", year)
+	c.lead = c.say("The common calendar has this year's holidays. List only additional days off.")
 	if inForce.Provisional {
 		closed, worked, f.Announced = inForce.Closures, inForce.Worked, append(f.Announced, year)
 	}
 	if slices.Contains(f.Announced, year) {
-		c.lead = c.say("Sửa cho đúng với thông báo chính thức. Giờ làm việc không đổi.", "Make this match the official announcement. Office hours do not change.")
+		c.lead = c.say("Make this match the official announcement. Office hours do not change.")
 	}
 	closed = slices.DeleteFunc(closed, func(x calendar.Closure) bool { return !isOfYear(x) })
 	var swaps []string
 	for _, w := range worked {
 		if w.Date.Year() == year {
-			swaps = append(swaps, c.say("%s làm bù cho %s", "%s instead of %s", local.FormatDate(w.Date), local.FormatDate(w.For)))
+			swaps = append(swaps, c.say("%s instead of %s", local.FormatDate(w.Date), local.FormatDate(w.For)))
 		}
 	}
 	february := func(day int) string { return local.FormatDate(calendar.DateOf(year, time.February, day)) }
-	off := c.ask("closed", "long", c.say("Ngày nghỉ", "Days off"), formatClosures(closed, c.lang, local)).
-		hint(c.say("Mỗi dòng một đợt, như: %s - %s Tết Nguyên đán", "One period on each line, like: %s - %s Lunar New Year", february(14), february(18)))
-	swapped := c.ask("worked", "long", c.say("Ngày làm bù", "Days worked by swap"), strings.Join(swaps, "\n")).
-		hint(c.say("Mỗi dòng một ngày, như: %s làm bù cho %s", "One day on each line, like: %s instead of %s", february(20), february(19)))
+	off := c.ask("closed", "long", c.say("Days off"), formatClosures(closed, c.lang, local)).
+		hint(c.say("One period on each line, like: %s - %s Lunar New Year", february(14), february(18)))
+	swapped := c.ask("worked", "long", c.say("Days worked by swap"), strings.Join(swaps, "\n")).
+		hint(c.say("One day on each line, like: %s instead of %s", february(20), february(19)))
 	f.Closures = append(slices.DeleteFunc(f.Closures, isOfYear), readClosures(off, year, closed, local)...)
 	f.Worked = slices.DeleteFunc(f.Worked, func(w calendar.WorkedDay) bool { return w.Date.Year() == year })
 	c.readSwaps(swapped, year, worked)
@@ -172,7 +170,7 @@ func readClosures(in *input, year int, known []calendar.Closure, local calendar.
 		from, to, words := readDays(line, year, local)
 		title, ok := i18n.Parse(words)
 		if to = cmp.Or(to, from); !ok || from.Year() != year || to.Year() != year || to < from || to-from >= maxClosedDays {
-			in.refuse("Không đọc được «%s». Viết một hoặc hai ngày của năm %d, rồi đến tên ngày nghỉ.", "Cannot read «%s». Write one or two dates of %d, and then the name of the holiday.", line, year)
+			in.refuse("Cannot read «%s». Write one or two dates of %d, and then the name of the holiday.", line, year)
 			continue
 		}
 		closure := calendar.Closure{Title: title}
@@ -181,7 +179,7 @@ func readClosures(in *input, year int, known []calendar.Closure, local calendar.
 		}
 		for closure.Date = from; closure.Date <= to; closure.Date++ {
 			if slices.ContainsFunc(list, func(x calendar.Closure) bool { return x.Date == closure.Date }) {
-				in.refuse("Ngày %s có hai lần.", "%s appears twice.", local.FormatDate(closure.Date))
+				in.refuse("%s appears twice.", local.FormatDate(closure.Date))
 				return nil
 			}
 			list = append(list, closure)
@@ -197,7 +195,7 @@ func (c *change) readSwaps(in *input, year int, known []calendar.WorkedDay) {
 			continue
 		}
 		day, dayOff, _ := readDays(line, year, c.cal.Zone())
-		w := calendar.WorkedDay{Date: day, For: dayOff, Title: i18n.T("Làm bù", "Worked by swap")}
+		w := calendar.WorkedDay{Date: day, For: dayOff, Title: i18n.T("Worked by swap")}
 		if i := slices.IndexFunc(known, func(x calendar.WorkedDay) bool { return x.Date == day && x.For == dayOff }); i >= 0 {
 			w = known[i]
 		}
@@ -205,9 +203,9 @@ func (c *change) readSwaps(in *input, year int, known []calendar.WorkedDay) {
 		isWeekend := dayOff.Weekday() == time.Saturday || dayOff.Weekday() == time.Sunday
 		switch {
 		case day.Year() != year || dayOff == 0:
-			in.refuse("Không đọc được «%s». Viết ngày đi làm, rồi đến ngày nghỉ được bù.", "Cannot read «%s». Write the day that is worked, and then the day off.", line)
+			in.refuse("Cannot read «%s». Write the day that is worked, and then the day off.", line)
 		case !isListed && (isWeekend || c.cal.Hours(dayOff) != nil):
-			in.refuse("«%s»: ngày thứ hai phải là ngày được nghỉ; hãy ghi cả nó vào ô trên.", "«%s»: the second date must be the day off; list it above, too.", line)
+			in.refuse("«%s»: the second date must be the day off; list it above, too.", line)
 		}
 		c.file.Worked = append(c.file.Worked, w)
 	}

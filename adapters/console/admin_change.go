@@ -128,8 +128,7 @@ func (c *change) submit(p *changePage) (isDone bool, err error) {
 		return false, err
 	}
 	if p.Base = c.exported.Base; isStale {
-		p.Notice = &banner{Text: c.say("Trong lúc đó đã có người khác thay đổi địa phương, nên chưa ghi gì. Hãy xem lại rồi xác nhận.",
-			"Somebody else has changed the district in the meantime, so nothing is recorded yet. Check the preview again, and confirm.")}
+		p.Notice = &banner{Text: c.say("Somebody else has changed the district in the meantime, so nothing is recorded yet. Check the preview again, and confirm.")}
 	}
 	loaded := &result.Districts[0]
 	adopted, err := c.adopt(o.DryRun)
@@ -171,9 +170,9 @@ func (c *change) finish() error {
 
 // askDate asks when the change takes effect.
 func (c *change) askDate() {
-	in := c.ask("on", "date", c.say("Có hiệu lực từ ngày", "Takes effect on"), "").hint(c.say("Để trống nếu có hiệu lực ngay.", "Leave it empty to take effect at once."))
+	in := c.ask("on", "date", c.say("Takes effect on"), "").hint(c.say("Leave it empty to take effect at once."))
 	if c.on = in.date(); c.on != 0 && c.on < c.today {
-		in.refuse("Ngày này đã qua. Thay đổi không ghi lùi được.", "That date has passed. A change cannot be backdated.")
+		in.refuse("That date has passed. A change cannot be backdated.")
 	}
 	if c.on <= c.today {
 		c.on = 0
@@ -184,12 +183,11 @@ func (c *change) askDate() {
 const maxTouchedRows = 10
 
 func (c *change) newPreview(d *view.LoadedDistrict, digest string) *preview {
-	p := &preview{Digest: digest, Confirm: c.say("Xác nhận", "Confirm"), Warnings: c.warnings}
+	p := &preview{Digest: digest, Confirm: c.say("Confirm"), Warnings: c.warnings}
 	if c.on != 0 {
-		p.Caveat = c.say("Đây là các hồ sơ đang giải quyết hôm nay. Thay đổi được ghi vào ngày %s, và không xóa thay đổi nào trước ngày đó.",
-			"These are today's open cases. The change is recorded on %s, and does not undo earlier work.", c.cal.Zone().FormatDate(c.on))
+		p.Caveat = c.say("These are today's open cases. The change is recorded on %s, and does not undo earlier work.", c.cal.Zone().FormatDate(c.on))
 	} else if len(c.newcomers) > 0 {
-		p.Confirm = c.say("Thêm và in phiếu mời", "Add, and print the invitation")
+		p.Confirm = c.say("Add, and print the invitation")
 	}
 	for _, line := range d.Changes {
 		p.Changes = append(p.Changes, view.Capitalise(line))
@@ -209,7 +207,7 @@ func (c *change) newPreview(d *view.LoadedDistrict, digest string) *preview {
 		all[index[number]].Effects = append(all[index[number]].Effects, view.Capitalise(effect))
 	}
 	for _, r := range d.Reorganised {
-		touch(r.Number, cmp.Or(r.From.OfficerName, r.From.UnitTitle)+" → "+cmp.Or(r.To.OfficerName, c.say("%s, chờ phân công", "%s, unassigned", r.To.UnitTitle)))
+		touch(r.Number, cmp.Or(r.From.OfficerName, r.From.UnitTitle)+" → "+cmp.Or(r.To.OfficerName, c.say("%s, unassigned", r.To.UnitTitle)))
 	}
 	for _, u := range d.Unattended {
 		touch(u.Number, u.Message)
@@ -235,11 +233,11 @@ func (c *change) refusal(err error) (int, *banner) {
 	if !ok {
 		return status, b
 	}
-	b.Text = c.say("Chưa ghi gì:", "Nothing is recorded:")
+	b.Text = c.say("Nothing is recorded:")
 	for _, f := range faulty.Faults {
 		line := c.inWords(f.Text().In(c.lang))
 		if c.upload != nil {
-			line = c.say("Dòng %d: %s.", "Line %d: %s.", f.Line, f.Text().In(c.lang))
+			line = c.say("Line %d: %s.", f.Line, f.Text().In(c.lang))
 		}
 		if !f.Warning && !slices.Contains(b.Lines, line) {
 			b.Lines = append(b.Lines, line)
@@ -274,12 +272,12 @@ func (c *change) inWords(message string) string {
 
 // replaceFile takes a whole district file, uploaded or typed.
 func (c *change) replaceFile() error {
-	c.title = c.say("Nạp tệp địa phương", "Upload a district file")
-	c.lead = c.say("Tệp mô tả toàn bộ địa phương: ai không có trong tệp thì thôi công tác.", "The file describes the whole district: whoever is not in it leaves.")
-	c.add(&input{Name: "upload", Kind: "file", Label: c.say("Tệp", "File")})
+	c.title = c.say("Upload a district file")
+	c.lead = c.say("The file describes the whole district: whoever is not in it leaves.")
+	c.add(&input{Name: "upload", Kind: "file", Label: c.say("File")})
 	text := cmp.Or(c.posted.Get("upload"), c.posted.Get("text"), c.exported.File)
 	c.upload = []byte(strings.ReplaceAll(text, "\r\n", "\n"))
-	c.add(&input{Name: "text", Kind: "long", Label: c.say("Hoặc sửa ngay tại đây", "Or edit it here"), Values: []string{string(c.upload)}})
+	c.add(&input{Name: "text", Kind: "long", Label: c.say("Or edit it here"), Values: []string{string(c.upload)}})
 	c.askDate()
 	return nil
 }

@@ -68,7 +68,7 @@ type historyPage struct {
 
 // showHistory shows everybody in a district what its administrators have done.
 func (a *administration) showHistory() (err error) {
-	p := historyPage{layout: a.newLayout(a.say("Lịch sử thay đổi", "History of changes"), ""), Ward: a.district.Title}
+	p := historyPage{layout: a.newLayout(a.say("History of changes"), ""), Ward: a.district.Title}
 	before, _ := strconv.ParseInt(a.r.URL.Query().Get("before"), 10, 64) // anything else is the latest
 	if p.History, err = a.history(50, before); err != nil {
 		return err

@@ -31,7 +31,7 @@ func (req *request) newInputs() (inputs, error) {
 // check returns an ErrInvalid if any answer has a problem.
 func (f *inputs) check() error {
 	if slices.ContainsFunc(f.all, func(in *input) bool { return in.Problem != "" }) {
-		return badRequest(nil, "chưa ghi gì: hãy điền những chỗ được đánh dấu", "nothing is recorded yet: complete the marked fields")
+		return badRequest(nil, "nothing is recorded yet: complete the marked fields")
 	}
 	return nil
 }
@@ -78,7 +78,7 @@ func (f *inputs) choose(name, label, current, none string, choices []view.Choice
 	in := f.ask(name, "select", label, current)
 	if in.Choices = append([]view.Choice{{Title: none}}, choices...); !in.offers(in.Value()) {
 		in.Values = nil
-		in.refuse("Lựa chọn này không còn; hãy chọn lại.", "That choice is no longer available; choose again.")
+		in.refuse("That choice is no longer available; choose again.")
 	}
 	return in
 }
@@ -113,9 +113,9 @@ func (in *input) offers(value string) bool {
 }
 
 // refuse notes the first problem with a posted answer.
-func (in *input) refuse(vi, en string, args ...any) {
+func (in *input) refuse(msg i18n.Msg, args ...any) {
 	if in.form.posted != nil && in.Problem == "" {
-		in.Problem = say(in.form.language, vi, en, args...)
+		in.Problem = say(in.form.language, msg, args...)
 	}
 }
 
@@ -139,9 +139,9 @@ func (in *input) required() *input {
 	switch in.IsRequired = true; {
 	case in.Value() != "":
 	case in.Choices != nil:
-		in.refuse("Hãy chọn.", "Choose one.")
+		in.refuse("Choose one.")
 	default:
-		in.refuse("Hãy điền vào đây.", "Fill this in.")
+		in.refuse("Fill this in.")
 	}
 	return in
 }
@@ -150,7 +150,7 @@ func (in *input) required() *input {
 func (in *input) date() calendar.Date {
 	d, ok := calendar.ParseTypedDate(in.Value())
 	if !ok && in.Value() != "" {
-		in.refuse("Viết ngày như 28/12/2026.", "Write the date like 28/12/2026.")
+		in.refuse("Write the date like 28/12/2026.")
 	}
 	if !ok {
 		return 0
@@ -165,7 +165,7 @@ func (in *input) title(old i18n.Text) i18n.Text {
 	}
 	t, ok := i18n.Parse(in.Value())
 	if !ok && in.Value() != "" {
-		in.refuse("Dấu | chỉ dùng để ngăn tiếng Việt với tiếng Anh: «Một cửa | Desk».", "A | only separates Vietnamese from English: «Một cửa | Desk».")
+		in.refuse("A | only separates Vietnamese from English: «Một cửa | Desk».")
 	}
 	return t
 }

@@ -43,7 +43,7 @@ func (a *administration) invite() error {
 	if a.r.Method == http.MethodPost {
 		return a.printInvitations(officer)
 	}
-	p := invitationPage{adminLayout: a.newAdminLayout(a.say("Cấp lại mật khẩu", "Reset a password")), Name: a.district.OfficerName(officer), Action: a.r.URL.RequestURI()}
+	p := invitationPage{adminLayout: a.newAdminLayout(a.say("Reset a password")), Name: a.district.OfficerName(officer), Action: a.r.URL.RequestURI()}
 	return a.render(http.StatusOK, "admin_invitation.html", p)
 }
 
@@ -53,7 +53,7 @@ func (a *administration) inviteAll() error {
 	if err != nil {
 		return err
 	}
-	p := invitationPage{adminLayout: a.newAdminLayout(a.say("Phiếu mời", "Invitations")), Action: a.r.URL.RequestURI()}
+	p := invitationPage{adminLayout: a.newAdminLayout(a.say("Invitations")), Action: a.r.URL.RequestURI()}
 	var officers []string
 	for _, o := range a.officers() {
 		_, err := a.Access.PasswordInfo(a.ctx(), engine.Identity{District: a.district.District, Officer: o.Value})
@@ -79,7 +79,7 @@ func (a *administration) printInvitations(officers ...string) error {
 	}
 	file := source.District("", []byte(current.File))
 	people := file.People()
-	p := invitationPage{adminLayout: a.newAdminLayout(a.say("Phiếu mời", "Invitation"))}
+	p := invitationPage{adminLayout: a.newAdminLayout(a.say("Invitation"))}
 	for _, officer := range officers {
 		invitation, err := a.Access.As(a.user, a.lang).Invite(a.ctx(), a.district.District, officer, a.siteURL())
 		if err != nil {

@@ -24,19 +24,18 @@ func (c *change) matchNames() error {
 	if err != nil {
 		return err
 	}
-	c.title = c.say("Ghép tên với cán bộ", "Match the names")
-	c.lead = c.say("Mỗi người sẽ thấy hồ sơ của mình trong «Việc của tôi». Người của cơ quan khác thì để nguyên.",
-		"Each officer then finds their cases on their desk. Leave people of other offices as they are.")
+	c.title = c.say("Match the names")
+	c.lead = c.say("Each officer then finds their cases on their desk. Leave people of other offices as they are.")
 	if len(doc.Unmatched) == 0 {
-		c.lead = c.say("Mọi tên trong danh sách đều đã khớp.", "Every name in the lists matches an officer.")
+		c.lead = c.say("Every name in the lists matches an officer.")
 	}
 	for _, n := range doc.Unmatched {
 		choices := c.officersWithUnits(n.Officers)
 		if n.Officers == nil {
-			choices = slices.Insert(choices, 0, view.Choice{Value: asNewcomer, Title: c.say("Thêm làm cán bộ mới", "Add as a new officer")})
+			choices = slices.Insert(choices, 0, view.Choice{Value: asNewcomer, Title: c.say("Add as a new officer")})
 		}
-		in := c.choose("name."+n.ListedAs, n.Name, "", c.say("Để nguyên", "Leave as it is"), choices).
-			hint(strings.TrimPrefix(n.Unit+c.say(", %d hồ sơ", ", %d case(s)", n.Open), ", "))
+		in := c.choose("name."+n.ListedAs, n.Name, "", c.say("Leave as it is"), choices).
+			hint(strings.TrimPrefix(n.Unit+c.say(", %d {case|cases}", n.Open), ", "))
 		switch id := in.Value(); id {
 		case "":
 		case asNewcomer:

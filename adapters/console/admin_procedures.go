@@ -26,8 +26,8 @@ var shipped = sync.OnceValue(func() map[string]*procedure.Definition {
 
 // chooseProcedures lets the user tick procedures by title, and asks once for each role that is missing.
 func (c *change) chooseProcedures() error {
-	c.title = c.say("Thủ tục đang áp dụng", "Procedures in force")
-	c.lead = c.say("Bỏ một thủ tục thì không tiếp nhận hồ sơ mới nữa; hồ sơ đang giải quyết vẫn đi tiếp.", "An unticked procedure accepts no new cases. Its open cases continue.")
+	c.title = c.say("Procedures in force")
+	c.lead = c.say("An unticked procedure accepts no new cases. Its open cases continue.")
 	ticked, added, err := c.tickProcedures()
 	if err != nil {
 		return err
@@ -48,7 +48,7 @@ func (c *change) tickProcedures() (ticked *input, added []*procedure.Definition,
 	for _, p := range c.file.Procedures {
 		running = append(running, p.Name)
 	}
-	ticked = c.tick("procedures", c.say("Thủ tục", "Procedures"), running, choices)
+	ticked = c.tick("procedures", c.say("Procedures"), running, choices)
 	for _, name := range running {
 		if !ticked.Has(name) {
 			c.switchProcedure(name, false, 0)
@@ -98,9 +98,9 @@ func (c *change) adopt(dryRun bool) (lines []string, err error) {
 			return nil, err
 		}
 		if a.Withdraw {
-			lines = append(lines, c.say("thôi áp dụng %s", "%s is no longer run", doc.Title))
+			lines = append(lines, c.say("%s is no longer run", doc.Title))
 		} else {
-			lines = append(lines, c.say("áp dụng %s, bản %d", "%s is adopted in version %d", doc.Title, doc.Version))
+			lines = append(lines, c.say("%s is adopted in version %d", doc.Title, doc.Version))
 		}
 	}
 	return lines, nil

@@ -52,10 +52,9 @@ func (a *administration) tokens() error {
 		return err
 	}
 	p := &programsPage{
-		Other:       a.link("Xem các webhook", "See the webhooks", "/admin/webhooks"),
-		adminLayout: a.newAdminLayout(a.say("Khóa truy cập", "Tokens")), FormTitle: a.say("Cấp khóa cho một chương trình", "Issue a token to a program"),
-		Lead: a.say("Chương trình khác dùng khóa để làm việc với địa phương này. Nhật ký ghi tên chương trình ở mỗi bước nó làm.",
-			"Other programs use tokens to work in this district. The journal names the program at each of its moves."),
+		Other:       a.link("See the webhooks", "/admin/webhooks"),
+		adminLayout: a.newAdminLayout(a.say("Tokens")), FormTitle: a.say("Issue a token to a program"),
+		Lead: a.say("Other programs use tokens to work in this district. The journal names the program at each of its moves."),
 	}
 	account := a.Access.As(a.user, a.lang)
 	district := a.district.District
@@ -80,9 +79,9 @@ func (a *administration) tokens() error {
 			row.Detail += "; " + s.Describe(a.lang)
 		}
 		if t.IsSuspended {
-			row.Warning = a.say("Tạm ngừng đến khi dữ liệu được duyệt", "Suspended until the database is approved")
+			row.Warning = a.say("Suspended until the database is approved")
 		}
-		row.Buttons = append(row.Buttons, view.Choice{Value: "revoke", Title: a.say("Thu hồi", "Revoke")})
+		row.Buttons = append(row.Buttons, view.Choice{Value: "revoke", Title: a.say("Revoke")})
 		p.Rows = append(p.Rows, row)
 	}
 	return a.showPrograms(p, err)
@@ -90,14 +89,14 @@ func (a *administration) tokens() error {
 
 // askService asks what a program may do, and for how long.
 func (a *administration) askService(form *inputs) (s engine.Service, life time.Duration) {
-	s.Name = form.ask("name", "text", a.say("Tên chương trình", "Name of the program"), "").hint(a.say("Chữ thường không dấu, như: cong-dvc", "In lower case, such as: portal")).Value()
-	days, _ := strconv.ParseInt(form.ask("days", "number", a.say("Số ngày hiệu lực", "Days of validity"), "90").Value(), 10, 16) // 0 is refused
-	whom := form.tick("for", a.say("Được làm thay", "It may act for"), nil, []view.Choice{
-		{Value: "applicants", Title: a.say("Người nộp hồ sơ", "Applicants")},
-		{Value: "officers", Title: a.say("Cán bộ, trừ người đứng đầu", "Officers, except heads")},
+	s.Name = form.ask("name", "text", a.say("Name of the program"), "").hint(a.say("In lower case, such as: portal")).Value()
+	days, _ := strconv.ParseInt(form.ask("days", "number", a.say("Days of validity"), "90").Value(), 10, 16) // 0 is refused
+	whom := form.tick("for", a.say("It may act for"), nil, []view.Choice{
+		{Value: "applicants", Title: a.say("Applicants")},
+		{Value: "officers", Title: a.say("Officers, except heads")},
 	})
 	s.ForApplicants, s.ForOfficers = whom.Has("applicants"), whom.Has("officers")
-	s.Tasks = strings.Fields(form.ask("tasks", "text", a.say("Tác vụ tự động", "Automatic tasks"), "").hint(a.say("Nếu thủ tục có giao cho chương trình.", "If a procedure gives it any.")).Value())
+	s.Tasks = strings.Fields(form.ask("tasks", "text", a.say("Automatic tasks"), "").hint(a.say("If a procedure gives it any.")).Value())
 	s.Procedures = a.askProcedures(form).Values
 	return s, time.Duration(days) * 24 * time.Hour
 }
@@ -107,7 +106,7 @@ func (a *administration) askProcedures(form *inputs) *input {
 	for _, p := range a.district.Procedures {
 		runs = append(runs, view.Choice{Value: p.Procedure, Title: p.Title})
 	}
-	return form.tick("procedures", a.say("Thủ tục", "Procedures"), nil, sortedChoices(runs))
+	return form.tick("procedures", a.say("Procedures"), nil, sortedChoices(runs))
 }
 
 func (a *administration) procedureTitles(names []string) (titles []string) {
@@ -125,9 +124,9 @@ func (a *administration) webhooks() error {
 		return err
 	}
 	p := &programsPage{
-		Other:       a.link("Xem các khóa truy cập", "See the tokens", "/admin/tokens"),
-		adminLayout: a.newAdminLayout(a.say("Webhook", "Webhooks")), FormTitle: a.say("Thêm webhook", "Add a webhook"),
-		Lead: a.say("Mỗi bước của hồ sơ được báo đến các địa chỉ này, không kèm dữ liệu cá nhân.", "Every move of a case is posted to these addresses, without personal data."),
+		Other:       a.link("See the tokens", "/admin/tokens"),
+		adminLayout: a.newAdminLayout(a.say("Webhooks")), FormTitle: a.say("Add a webhook"),
+		Lead: a.say("Every move of a case is posted to these addresses, without personal data."),
 	}
 	const path = "/admin/webhooks"
 	hooks, query := webhook.For(a.client), a.r.URL.Query()
@@ -140,18 +139,18 @@ func (a *administration) webhooks() error {
 	}
 	if query.Has("dropped") && form.posted == nil {
 		dropped, _ := strconv.Atoi(query.Get("dropped"))
-		p.Lead = a.say("Đã gỡ webhook, và bỏ %d sự kiện chưa gửi được.", "The webhook is removed, and %d undelivered event(s) are discarded.", dropped)
+		p.Lead = a.say("The webhook is removed, and %d undelivered {event|events} are discarded.", dropped)
 	}
 	query.Del("dropped")
-	address := form.ask("url", "url", a.say("Địa chỉ", "Address"), "")
+	address := form.ask("url", "url", a.say("Address"), "")
 	var submit func() (view.Webhook, error)
 	if changed == "" {
-		asked := webhook.Endpoint{URL: address.required().Value(), Procedures: a.askProcedures(&form).hint(a.say("Không chọn thì báo tất cả.", "Leave all unticked to include every procedure.")).Values}
+		asked := webhook.Endpoint{URL: address.required().Value(), Procedures: a.askProcedures(&form).hint(a.say("Leave all unticked to include every procedure.")).Values}
 		submit = func() (view.Webhook, error) { return hooks.Add(a.ctx(), asked) }
 	} else {
-		p.Submit = a.say("Xác nhận", "Confirm")
-		address.hint(a.say("Để trống nếu giữ địa chỉ cũ. Những gì chưa gửi được sẽ được gửi ngay.", "Leave it empty to keep the address. Undelivered events are then posted at once."))
-		secret := form.tick("secret", a.say("Khóa ký", "Secret"), nil, []view.Choice{{Value: "new", Title: a.say("Cấp khóa ký mới", "Make a new secret")}})
+		p.Submit = a.say("Confirm")
+		address.hint(a.say("Leave it empty to keep the address. Undelivered events are then posted at once."))
+		secret := form.tick("secret", a.say("Secret"), nil, []view.Choice{{Value: "new", Title: a.say("Make a new secret")}})
 		submit = func() (view.Webhook, error) {
 			return hooks.Change(a.ctx(), changed, webhook.Change{URL: address.Value(), NewSecret: secret.Has("new")})
 		}
@@ -180,26 +179,25 @@ func (a *administration) webhooks() error {
 	}
 	for _, w := range doc.Webhooks {
 		if p.Rows = append(p.Rows, a.webhookRow(w)); w.ID == changed {
-			p.FormTitle = a.say("Sửa webhook %s", "Change the webhook %s", w.URL)
+			p.FormTitle = a.say("Change the webhook %s", w.URL)
 		}
 	}
 	return a.showPrograms(p, err)
 }
 
 func (a *administration) webhookRow(w view.Webhook) programRow {
-	row := programRow{ID: w.ID, Title: w.URL, Detail: cmp.Or(strings.Join(a.procedureTitles(w.Procedures), ", "), a.say("Mọi thủ tục", "All procedures"))}
+	row := programRow{ID: w.ID, Title: w.URL, Detail: cmp.Or(strings.Join(a.procedureTitles(w.Procedures), ", "), a.say("All procedures"))}
 	if w.IsPartial {
-		row.Detail += a.say("; có từ trước khi sáp nhập nên chỉ nhận một phần hồ sơ", "; from before a merger, so it gets only some of the cases")
+		row.Detail += a.say("; from before a merger, so it gets only some of the cases")
 	}
 	if w.IsSuspended {
-		row.Warning = a.say("Tạm ngừng", "Suspended")
-		row.Detail += a.say(". Người thêm hoặc sửa webhook này không còn là quản trị viên. Để tiếp quản, hãy bấm Sửa và cấp khóa ký mới.",
-			". The person who added or changed this webhook is no longer an administrator. To take it over, press Change and make a new secret.")
+		row.Warning = a.say("Suspended")
+		row.Detail += a.say(". The person who added or changed this webhook is no longer an administrator. To take it over, press Change and make a new secret.")
 	} else if f := cmp.Or(w.Failure, w.Rejection); f != nil {
-		row.Warning = a.say("%d hồ sơ chưa gửi được", "%d case(s) not delivered", w.Parked+w.Rejected)
+		row.Warning = a.say("%d {case|cases} not delivered", w.Parked+w.Rejected)
 		row.Detail = row.Detail + "; " + f.Error
-		row.Buttons = []view.Choice{{Value: "retry", Title: a.say("Gửi lại", "Try again")}}
+		row.Buttons = []view.Choice{{Value: "retry", Title: a.say("Try again")}}
 	}
-	row.Buttons = append(row.Buttons, view.Choice{Value: "change", Title: a.say("Sửa", "Change")}, view.Choice{Value: "remove", Title: a.say("Gỡ", "Remove")})
+	row.Buttons = append(row.Buttons, view.Choice{Value: "change", Title: a.say("Change")}, view.Choice{Value: "remove", Title: a.say("admin_programs::Remove")})
 	return row
 }

@@ -57,7 +57,7 @@ const outsideUnit = "outside"
 // outsideSecond names the question for a second officer who enters their answers.
 const outsideSecond = "outside_second"
 
-var outsideTitle = i18n.T("Cơ quan bên ngoài", "Outside bodies")
+var outsideTitle = i18n.T("Outside bodies")
 
 // fillRoles asks who has each role of some procedures that nobody has yet. An answer is a unit, for all its
 // officers; a unit and an officer, with a space between; or outsideUnit. suggest returns the one to offer, or "".
@@ -78,10 +78,10 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 		if isStaffed || bound != nil && !role.needsPerson {
 			continue
 		}
-		label := c.say("Đơn vị nào là «%s»?", "Which unit is «%s»?", role.Title.In(c.lang))
+		label := c.say("Which unit is «%s»?", role.Title.In(c.lang))
 		choices := units
 		if role.needsPerson {
-			label = c.say("Ai là «%s»?", "Who is «%s»?", role.Title.In(c.lang))
+			label = c.say("Who is «%s»?", role.Title.In(c.lang))
 			choices = slices.Concat(c.wholeUnits(), posts)
 		}
 		in := c.choose("role."+role.Name, label, suggest(role), "", append(slices.Clip(choices), outside)).hint(c.someOf(role.procedures))
@@ -104,9 +104,9 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 // askBody asks which unit a body is, and returns the answer. It binds the body to that unit, unless it is outsideUnit.
 func (c *change) askBody(body string, roles []neededRole, suggest func(neededRole) string, choices []view.Choice) (unit string) {
 	named := roles[max(0, slices.IndexFunc(roles, func(r neededRole) bool { return strings.HasPrefix(r.Name, procedure.RankOfficer) }))]
-	label := c.say("«%s» thuộc đơn vị nào?", "Which unit has «%s»?", named.Title.In(c.lang))
+	label := c.say("Which unit has «%s»?", named.Title.In(c.lang))
 	in := c.choose("role."+body, label, suggest(neededRole{Named: procedure.Named{Name: body}}), "", choices).required()
-	in.hint(c.say("Người đứng đầu là lãnh đạo phòng, còn lại là chuyên viên", "Its head gets the rank of head, the others that of officer"))
+	in.hint(c.say("Its head gets the rank of head, the others that of officer"))
 	if unit = in.Value(); unit != "" && unit != outsideUnit {
 		c.file.Bind(body, unit)
 	}
@@ -132,7 +132,7 @@ func (c *change) fillRanks(body string, roles []neededRole) {
 		if len(u.OfficersInRole(role.Name)) > 0 {
 			continue
 		}
-		in := c.choose("role."+role.Name, c.say("Ai là «%s»?", "Who is «%s»?", role.Title.In(c.lang)), "", "", c.posts()).hint(c.someOf(role.procedures))
+		in := c.choose("role."+role.Name, c.say("Who is «%s»?", role.Title.In(c.lang)), "", "", c.posts()).hint(c.someOf(role.procedures))
 		if in.required().Value() != "" {
 			c.addRole(u.ID, officerOf(in.Value()), rank)
 		}
@@ -165,7 +165,7 @@ func (c *change) addRole(unit, officer, role string) {
 func (c *change) wholeUnits() (choices []view.Choice) {
 	for _, choice := range c.units(outsideUnit) {
 		if n := len(c.file.Unit(choice.Value).Officers); n > 1 {
-			choices = append(choices, view.Choice{Value: choice.Value, Title: c.say("%s: cả %d người", "%s: all %d", choice.Title, n)})
+			choices = append(choices, view.Choice{Value: choice.Value, Title: c.say("%s: all %d", choice.Title, n)})
 		}
 	}
 	return choices
@@ -222,13 +222,12 @@ func (c *change) fillOutside(roles []neededRole, suggest func(neededRole) string
 		}
 	}
 	if has < 1 && slices.ContainsFunc(roles, func(r neededRole) bool { return r.needsPerson }) {
-		ask(outsideUnit, c.say("Ai ghi lại trả lời của cơ quan bên ngoài?", "Who enters the answers of outside bodies?"),
-			c.say("Chỉ các vai trò đã chọn «Cơ quan bên ngoài»; trả lời trong hồ sơ liên thông do Một cửa ghi. Thời gian chờ không tính cho phòng ban nào của bạn.",
-				"Only for the roles that you gave to «Outside bodies»; the desk enters the answers in interlinked cases. The waiting time does not count against your offices."))
+		ask(outsideUnit, c.say("Who enters the answers of outside bodies?"),
+			c.say("Only for the roles that you gave to «Outside bodies»; the desk enters the answers in interlinked cases. The waiting time does not count against your offices."))
 	}
 	if has < 2 && slices.ContainsFunc(roles, func(r neededRole) bool { return r.needsPerson && r.needsTwo }) {
-		ask(outsideSecond, c.say("Người làm thay", "Second person"),
-			c.say("Có bước phải do người thứ hai ghi.", "Some steps must be entered by a second person."))
+		ask(outsideSecond, c.say("Second person"),
+			c.say("Some steps must be entered by a second person."))
 	}
 	for _, role := range roles {
 		c.giveRole(role, outsideUnit)

@@ -16,8 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-var errGone = &engine.Error{Kind: engine.ErrNotFound, Message: i18n.T(
-	"địa phương không còn người, đơn vị hay ngày này; có thể người khác vừa thay đổi", "the district no longer has this person, unit or day; somebody may just have changed it")}
+var errGone = &engine.Error{Kind: engine.ErrNotFound, Message: i18n.T("the district no longer has this person, unit or day; somebody may just have changed it")}
 
 // namedOfficer returns the officer of the URL, who must be in the file.
 func (a *administration) namedOfficer() (string, error) {
@@ -40,22 +39,22 @@ func (c *change) editOfficer() error {
 		return errGone
 	}
 	person := c.file.People()[id]
-	if c.title = c.say("Kiêm nhiệm: %s", "Another post for %s", c.district.OfficerName(id)); id == "" || from != "" {
-		c.title = cmp.Or(c.district.OfficerName(id), c.say("Thêm cán bộ", "Add an officer"))
-		person.Name = c.ask("name", "text", c.say("Họ tên", "Full name"), person.Name).required().Value()
-		person.Email = c.ask("email", "email", c.say("Thư điện tử", "E-mail"), person.Email).hint(c.say("Để nhận thông báo, nếu có.", "For notifications, if any.")).Value()
+	if c.title = c.say("Another post for %s", c.district.OfficerName(id)); id == "" || from != "" {
+		c.title = cmp.Or(c.district.OfficerName(id), c.say("Add an officer"))
+		person.Name = c.ask("name", "text", c.say("Full name"), person.Name).required().Value()
+		person.Email = c.ask("email", "email", c.say("E-mail"), person.Email).hint(c.say("For notifications, if any.")).Value()
 		if person.ListedAs != "" {
-			person.ListedAs = c.ask("listed_as", "text", c.say("Tên trong danh sách chính thức", "Name in official lists"), person.ListedAs).
-				hint(c.say("Nhiều tên thì ngăn bằng dấu chấm phẩy.", "Separate several with semicolons.")).Value()
+			person.ListedAs = c.ask("listed_as", "text", c.say("Name in official lists"), person.ListedAs).
+				hint(c.say("Separate several with semicolons.")).Value()
 		}
-		login := c.ask("login", "text", c.say("Tên đăng nhập", "Login"), person.Login)
+		login := c.ask("login", "text", c.say("Login"), person.Login)
 		if person.Login = login.Value(); id == "" {
-			login.hint(c.say("Để trống thì máy tự đặt.", "Leave it empty to generate one."))
+			login.hint(c.say("Leave it empty to generate one."))
 		}
 	}
 	units := slices.DeleteFunc(c.units(""), func(u view.Choice) bool { return u.Value != from && c.file.Unit(u.Value).ListsOfficer(id) })
-	to := c.choose("unit", c.say("Đơn vị", "Unit"), from, "", units).required().Value()
-	isHead := c.confirm("head", c.say("Đứng đầu đơn vị này", "Heads this unit"), from != "" && c.file.Unit(from).Head == id)
+	to := c.choose("unit", c.say("Unit"), from, "", units).required().Value()
+	isHead := c.confirm("head", c.say("Heads this unit"), from != "" && c.file.Unit(from).Head == id)
 	roles := c.askRoles(post.Roles, from)
 	if c.askDate(); id == "" {
 		isTaken, err := c.usedIDs()
@@ -85,7 +84,7 @@ func (c *change) editOfficer() error {
 		c.file.RemovePost(from, id)
 	}
 	if _, isListed := c.file.People()[id]; !isListed && len(roles.Values) == 0 {
-		roles.refuse("Hãy chọn ít nhất một vai trò.", "Tick at least one role.")
+		roles.refuse("Tick at least one role.")
 	}
 	c.file.SetPerson(id, person)
 	return nil
@@ -119,9 +118,9 @@ func (c *change) askRoles(current []string, unit string) *input {
 	}
 	var choices []view.Choice
 	notes := map[string]string{
-		organisation.Administrator: c.say("Dùng các trang này; không xem được hồ sơ", "Uses these pages; sees no cases"),
-		organisation.ListReader:    c.say("Chỉ cần cho người không có vai trò nào khác", "Only for those who have no other role"),
-		organisation.Auditor:       c.say("Xem được mọi hồ sơ của địa phương", "Reads every case of the district"),
+		organisation.Administrator: c.say("Uses these pages; sees no cases"),
+		organisation.ListReader:    c.say("Only for those who have no other role"),
+		organisation.Auditor:       c.say("Reads every case of the district"),
 	}
 	for role, title := range titles {
 		choices = append(choices, view.Choice{Value: role, Title: view.Capitalise(title)})
@@ -129,7 +128,7 @@ func (c *change) askRoles(current []string, unit string) *input {
 			notes[role] = c.someOf(users[role])
 		}
 	}
-	in := c.tick("roles", c.say("Vai trò", "Roles"), current, sortedChoices(choices))
+	in := c.tick("roles", c.say("Roles"), current, sortedChoices(choices))
 	if in.Notes = notes; len(choices) > maxRoleBoxes {
 		in.fold(func(role string) bool {
 			return procedure.IsRank(role) || role == "one_stop" || slices.Contains(c.boundTo(role), unit)
@@ -144,7 +143,7 @@ func (c *change) someOf(titles []string) string {
 	if len(titles) == 1 {
 		return shortest
 	}
-	return c.say("%s và %d thủ tục khác", "%s and %d more", shortest, len(titles)-1)
+	return c.say("%s and %d more", shortest, len(titles)-1)
 }
 
 // usedIDs returns a test for the ids that were ever given in the district, or that are logins. A
@@ -169,13 +168,12 @@ func (c *change) usedIDs() (func(string) bool, error) {
 
 func (c *change) removeOfficer() error {
 	id, err := c.namedOfficer()
-	c.title = c.say("Thôi công tác: %s", "%s leaves", c.district.OfficerName(id))
-	c.lead = c.say("Người này không đăng nhập được nữa. Hồ sơ họ đang giữ trở về đơn vị, thời hạn không đổi.",
-		"They can no longer sign in. The cases that they hold return to their unit, with the same due dates.")
+	c.title = c.say("%s leaves", c.district.OfficerName(id))
+	c.lead = c.say("They can no longer sign in. The cases that they hold return to their unit, with the same due dates.")
 	for i := range c.file.Units {
 		if u := &c.file.Units[i]; u.Head == id && err == nil {
-			label := c.say("Ai đứng đầu %s?", "Who will head %s?", u.Title.In(c.lang))
-			u.Head = c.choose("head."+u.ID, label, "", c.say("Chưa có ai", "Nobody yet"), c.colleagues(id)).Value()
+			label := c.say("Who will head %s?", u.Title.In(c.lang))
+			u.Head = c.choose("head."+u.ID, label, "", c.say("Nobody yet"), c.colleagues(id)).Value()
 		}
 	}
 	c.askDate()
@@ -199,8 +197,8 @@ func (c *change) editAbsence() error {
 	if err != nil {
 		return err
 	}
-	c.title = c.say("Báo vắng: %s", "Absence of %s", c.district.OfficerName(id))
-	c.lead = c.say("Người làm thay xử lý được hồ sơ của người vắng. Thời hạn không đổi.", "A substitute can work on the absent officer's cases. Due dates do not change.")
+	c.title = c.say("Absence of %s", c.district.OfficerName(id))
+	c.lead = c.say("A substitute can work on the absent officer's cases. Due dates do not change.")
 	l := organisation.Leave{Officer: id, From: c.today}
 	begins, isEdited := calendar.ParseDate(c.r.URL.Query().Get("from"))
 	if i := slices.IndexFunc(c.file.Leave, func(l organisation.Leave) bool { return l.Officer == id && l.From == begins }); i >= 0 {
@@ -209,14 +207,14 @@ func (c *change) editAbsence() error {
 	} else if isEdited {
 		return errGone
 	}
-	from := c.ask("from", "date", c.say("Từ ngày", "First day"), dateValue(l.From)).required()
-	to := c.ask("to", "date", c.say("Đến hết ngày", "Last day"), dateValue(l.To)).required()
+	from := c.ask("from", "date", c.say("First day"), dateValue(l.From)).required()
+	to := c.ask("to", "date", c.say("Last day"), dateValue(l.To)).required()
 	l.From, l.To = from.date(), to.date()
-	l.Substitute = c.choose("substitute", c.say("Người làm thay", "Substitute"), l.Substitute, c.say("Không ai", "Nobody"), c.colleagues(id)).Value()
+	l.Substitute = c.choose("substitute", c.say("Substitute"), l.Substitute, c.say("Nobody"), c.colleagues(id)).Value()
 	if l.To < l.From {
-		to.refuse("Ngày cuối ở trước ngày đầu.", "The last day is before the first.")
+		to.refuse("The last day is before the first.")
 	}
-	if !isEdited || !c.confirm("cancel", c.say("Hủy lần vắng này", "Cancel this absence"), false) {
+	if !isEdited || !c.confirm("cancel", c.say("Cancel this absence"), false) {
 		c.file.Leave = append(c.file.Leave, l)
 	}
 	return nil
@@ -234,13 +232,13 @@ func (c *change) editUnit() error {
 		c.file.Units = append(c.file.Units, organisation.Unit{Parent: deref(c.topUnit()).ID})
 		u = c.file.Unit("")
 	}
-	c.title = cmp.Or(u.Title.In(c.lang), c.say("Thêm đơn vị", "Add a unit"))
-	u.Title = c.ask("title", "text", c.say("Tên đơn vị", "Name"), u.Title.In(c.lang)).required().title(u.Title)
-	u.Parent = c.choose("parent", c.say("Trực thuộc", "Part of"), u.Parent, c.say("Không đơn vị nào", "No other unit"), parents).Value()
-	u.Head = c.choose("head", c.say("Người đứng đầu", "Head"), u.Head, c.say("Chưa có ai", "Nobody yet"), c.officers()).Value()
-	forApplicants := c.say("Người nộp hồ sơ xem được.", "Applicants see it.")
-	u.Phone = c.ask("phone", "tel", c.say("Điện thoại", "Telephone"), u.Phone).hint(forApplicants).Value()
-	u.Address = c.ask("address", "text", c.say("Địa chỉ", "Address"), u.Address).hint(forApplicants).Value()
+	c.title = cmp.Or(u.Title.In(c.lang), c.say("Add a unit"))
+	u.Title = c.ask("title", "text", c.say("admin_staff::Name"), u.Title.In(c.lang)).required().title(u.Title)
+	u.Parent = c.choose("parent", c.say("Part of"), u.Parent, c.say("No other unit"), parents).Value()
+	u.Head = c.choose("head", c.say("Head"), u.Head, c.say("Nobody yet"), c.officers()).Value()
+	forApplicants := c.say("Applicants see it.")
+	u.Phone = c.ask("phone", "tel", c.say("Telephone"), u.Phone).hint(forApplicants).Value()
+	u.Address = c.ask("address", "text", c.say("Address"), u.Address).hint(forApplicants).Value()
 	bodies := c.askBodies(id)
 	defer func() { c.bindBodies(u.ID, bodies) }() // a new unit gets its id below
 	if c.askDate(); id != "" {
@@ -269,7 +267,7 @@ func (c *change) askBodies(unit string) *input {
 	if choices == nil {
 		return nil
 	}
-	return c.tick("bodies", c.say("Trong các thủ tục, đơn vị này có", "In procedures, this unit has"), current, sortedChoices(choices))
+	return c.tick("bodies", c.say("In procedures, this unit has"), current, sortedChoices(choices))
 }
 
 // bindBodies records the answer of askBodies.
@@ -288,14 +286,12 @@ func (c *change) mergeUnit() error {
 	if u == nil {
 		return errGone
 	}
-	c.title = c.say("Sáp nhập: %s", "Merge %s", u.Title.In(c.lang))
-	c.lead = c.say("Cán bộ, vai trò và hồ sơ đang giải quyết chuyển sang đơn vị tiếp nhận.", "Its officers, roles and open cases go to the unit that takes over.")
-	successor := c.choose("successor", c.say("Đơn vị tiếp nhận", "Unit that takes over"), "", "", c.units(u.ID)).required().Value()
+	c.title = c.say("Merge %s", u.Title.In(c.lang))
+	c.lead = c.say("Its officers, roles and open cases go to the unit that takes over.")
+	successor := c.choose("successor", c.say("Unit that takes over"), "", "", c.units(u.ID)).required().Value()
 	c.askDate()
 	if heir := c.file.Unit(successor); heir != nil && heir.Head != "" && u.Head != "" && heir.Head != u.Head {
-		c.warnings = append(c.warnings, c.say("%s thôi đứng đầu; %s vẫn đứng đầu «%s». Muốn đổi thì sửa đơn vị đó sau khi sáp nhập.",
-			"%s ceases to be a head; %s stays the head of «%s». To change that, edit the unit after the merger.",
-			c.district.OfficerName(u.Head), c.district.OfficerName(heir.Head), heir.Title.In(c.lang)))
+		c.warnings = append(c.warnings, c.say("%s ceases to be a head; %s stays the head of «%s». To change that, edit the unit after the merger.", c.district.OfficerName(u.Head), c.district.OfficerName(heir.Head), heir.Title.In(c.lang)))
 	}
 	c.file.Dissolve(u.ID, successor)
 	return nil

@@ -11,11 +11,11 @@ import (
 
 // editWard changes the ward's name, its code and its chair.
 func (c *change) editWard() error {
-	c.title = c.say("Tên, mã và Chủ tịch", "Name, code and chair")
-	c.file.Title = c.ask("ward", "text", c.say("Tên in trên giấy hẹn", "Name on receipts"), c.file.Title.In(c.lang)).required().title(c.file.Title)
+	c.title = c.say("Name, code and chair")
+	c.file.Title = c.ask("ward", "text", c.say("Name on receipts"), c.file.Title.In(c.lang)).required().title(c.file.Title)
 	c.askCode()
 	was := deref(c.topUnit()).Head
-	if chair := c.chooseChair(was, c.say("Chưa có ai", "Nobody yet"), c.officers()).Value(); chair != was {
+	if chair := c.chooseChair(was, c.say("Nobody yet"), c.officers()).Value(); chair != was {
 		c.putUnder(chair)
 	}
 	c.askDate()
@@ -24,19 +24,19 @@ func (c *change) editWard() error {
 
 // askCode asks for the code with which the numbers of new cases begin.
 func (c *change) askCode() *input {
-	in := c.ask("code", "text", c.say("Mã cơ quan", "The office's code"), c.file.Code)
-	in.hint(c.say("Nếu có; mã hồ sơ sẽ bắt đầu bằng mã này, như H99.12.07", "If any; case numbers begin with it, as in H99.12.07"))
+	in := c.ask("code", "text", c.say("The office's code"), c.file.Code)
+	in.hint(c.say("If any; case numbers begin with it, as in H99.12.07"))
 	c.file.Code = strings.ToUpper(in.Value())
 	if slices.ContainsFunc(c.file.Check(), func(f organisation.Fault) bool { return f.Path == "code" }) {
-		in.refuse("Mã chỉ gồm chữ cái không dấu, chữ số và dấu chấm ở giữa.", "A code has only letters, digits, and dots between them.")
+		in.refuse("A code has only letters, digits, and dots between them.")
 	}
 	return in
 }
 
 // chooseChair asks who the chair is. none is the title of the empty choice.
 func (c *change) chooseChair(current, none string, people []view.Choice) *input {
-	return c.choose("chair", c.say("Ai là Chủ tịch?", "Who is the chair?"), current, none, people).hint(
-		c.say("Chủ tịch xem, đôn đốc và giao lại được hồ sơ của mọi đơn vị.", "The chair can read, chase and reassign the cases of all units."))
+	return c.choose("chair", c.say("Who is the chair?"), current, none, people).hint(
+		c.say("The chair can read, chase and reassign the cases of all units."))
 }
 
 // committeeUnit is the id of the unit above all others, if the staff list names no such unit.
@@ -62,7 +62,7 @@ func (a *administration) topUnit() (top *organisation.Unit) {
 func (c *change) putUnder(chair string) {
 	top := c.topUnit()
 	if top == nil {
-		c.file.Units = append(c.file.Units, organisation.Unit{ID: committeeUnit, Title: i18n.T("Ủy ban nhân dân", "People's Committee"), Level: communeLevel})
+		c.file.Units = append(c.file.Units, organisation.Unit{ID: committeeUnit, Title: i18n.T("People's Committee"), Level: communeLevel})
 		top = &c.file.Units[len(c.file.Units)-1]
 	}
 	top.Head = chair

@@ -59,7 +59,7 @@ func (req *request) showAudit() error {
 	if err != nil {
 		return err
 	}
-	p.layout = req.newLayout(req.say("Kiểm tra", "Audit"), "/audit")
+	p.layout = req.newLayout(req.say("Audit"), "/audit")
 	all, err := req.client.Within("").Districts(req.ctx())
 	if err != nil {
 		return err
@@ -88,17 +88,16 @@ func (req *request) showAudit() error {
 func (req *request) exportLinks(district string, isAll bool) []exportLink {
 	query := "?" + url.Values{"district": {district}}.Encode()
 	links := []exportLink{{
-		"/audit/export/xes" + query, req.say("Nhật ký của địa phương", "The district's journal"),
-		req.say("cho công cụ khai phá quy trình (XES), không có dữ liệu của người nộp", "for process mining tools (XES), without applicants' data"),
+		"/audit/export/xes" + query, req.say("The district's journal"),
+		req.say("for process mining tools (XES), without applicants' data"),
 	}, {
-		"/audit/export/db" + query, req.say("Bản sao để kiểm tra của địa phương", "The district's audit copy"),
+		"/audit/export/db" + query, req.say("The district's audit copy"),
 		req.say(
-			"kiểm tra lại được ở máy khác; không có dữ liệu của người nộp, lý do, giấy tờ; có mã công chức, và họ tên công chức trong các danh sách chính thức",
 			"can be audited on another machine; omits applicants' data, reasons and attachments; includes officers' ids, and their names in official lists"),
 	}}
 	if isAll {
 		links = append(links, exportLink{
-			"/audit/export/db", req.say("Bản sao để kiểm tra của mọi địa phương", "An audit copy of all districts"), req.say("cũng như vậy, trong một tệp", "the same, in one file"),
+			"/audit/export/db", req.say("An audit copy of all districts"), req.say("the same, in one file"),
 		})
 	}
 	return links

@@ -67,7 +67,7 @@ func (req *request) showSample() error {
 		return err
 	}
 	page := req.newListPage(district, &found)
-	page.layout, page.Heading = req.newLayout(req.say("Mẫu hồ sơ", "A sample of cases"), "/audit"), found.Sample.Message().In(req.lang)
+	page.layout, page.Heading = req.newLayout(req.say("A sample of cases"), "/audit"), found.Sample.Message().In(req.lang)
 	return req.render(http.StatusOK, "case_list.html", page)
 }
 

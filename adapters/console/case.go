@@ -180,7 +180,7 @@ func (req *request) holderTimes(all []view.HolderTime) (list []holderTime) {
 		if at < 0 {
 			at, list = len(list), append(list, holderTime{Unit: h.UnitTitle})
 		}
-		unit, who := &list[at], req.say("chưa phân công", "not claimed")
+		unit, who := &list[at], req.say("not claimed")
 		if h.Officer != nil {
 			who = cmp.Or(h.OfficerName, *h.Officer)
 		}
@@ -192,7 +192,7 @@ func (req *request) holderTimes(all []view.HolderTime) (list []holderTime) {
 	}
 	for i := range list {
 		if unit := &list[i]; unit.waited >= time.Minute {
-			unit.Officers = append(unit.Officers, req.say("chờ %s", "waited %s", render.FormatHours(unit.waited)))
+			unit.Officers = append(unit.Officers, req.say("waited %s", render.FormatHours(unit.waited)))
 		}
 	}
 	return list
@@ -204,13 +204,13 @@ func (req *request) documentRows(c *view.CaseDetail) (rows []documentRow) {
 		row := documentRow{name: d.Name, Title: d.Title, CorrectURL: correctURLIfAllowed(c, d.Name)}
 		switch {
 		case d.Erased:
-			row.Note = req.say("Đã xóa", "Erased")
+			row.Note = req.say("Erased")
 		case d.OnPaper:
-			row.Note = req.say("Đã nhận bản giấy", "Received on paper")
+			row.Note = req.say("Received on paper")
 		}
 		for i, file := range d.Files {
 			if file.Type != nil {
-				name := cmp.Or(deref(file.Name), req.say("tệp %d", "file %d", i+1))
+				name := cmp.Or(deref(file.Name), req.say("file %d", i+1))
 				row.Files = append(row.Files, documentLink{name, attachmentURL(c.Number, 0, view.EntryDocument{Document: file.Ref})})
 			}
 		}
@@ -244,7 +244,7 @@ func (req *request) addMoves(p *casePage, c *view.Case, options []view.Option) {
 			continue
 		}
 		if option.Event == engine.Assign && p.Officer != "" {
-			m.Title = req.say("Giao người khác", "Give it to somebody else")
+			m.Title = req.say("Give it to somebody else")
 		}
 		if len(option.Fields) > 0 || len(option.Ends) > 0 {
 			m.FormURL = formURL(c.Number, option.Event)
@@ -265,10 +265,10 @@ func (req *request) addMoves(p *casePage, c *view.Case, options []view.Option) {
 		p.Moves[0].Primary = true // a leader who has no move of their own
 	}
 	if holder := deref(c.Holder); holder.Officer != nil && !p.Trial && deref(findOption(options, engine.Assign)).Possible {
-		p.MoreMoves = append(p.MoreMoves, moveButton{Title: req.say("Giao lại mọi hồ sơ của %s", "Reassign all cases of %s", p.Officer), FormURL: reassignURL(*holder.Officer)})
+		p.MoreMoves = append(p.MoreMoves, moveButton{Title: req.say("Reassign all cases of %s", p.Officer), FormURL: reassignURL(*holder.Officer)})
 	}
 	if slices.ContainsFunc(mistakeKinds, func(k mistakeKind) bool { return deref(findOption(options, k.event)).Possible }) {
-		p.MoreMoves = append(p.MoreMoves, moveButton{Title: req.say("Sửa sai sót", "Correct a mistake"), FormURL: correctURL(c.Number, "")})
+		p.MoreMoves = append(p.MoreMoves, moveButton{Title: req.say("Correct a mistake"), FormURL: correctURL(c.Number, "")})
 	}
 	p.MoreMoves = append(p.MoreMoves, grave...)
 }
@@ -287,11 +287,11 @@ func (req *request) extrasOf(m *moveButton, option *view.Option) *moveForm {
 func (req *request) drawThread(p *casePage, t *view.Timeline, cal *calendar.Calendar) {
 	switch {
 	case p.System == "":
-		t.Label = req.say("Đường đi hồ sơ %s: %d mục, %d đơn vị", "Timeline of case %s: %d entries, %d units", p.Number, len(t.Entries), len(t.Lanes))
+		t.Label = req.say("Timeline of case %s: %d entries, %d units", p.Number, len(t.Entries), len(t.Lanes))
 	case len(t.Segments) == 0:
 		return
 	default:
-		t.Label = req.say("Đường đi hồ sơ %s, suy ra từ danh sách hằng ngày", "Timeline of case %s, inferred from daily lists", p.Number)
+		t.Label = req.say("Timeline of case %s, inferred from daily lists", p.Number)
 	}
 	p.WideThread = template.HTML(render.Timeline(t, cal, render.WideTimeline, req.lang)) // package render escapes its text
 	p.NarrowThread = template.HTML(render.Timeline(t, cal, render.PhoneTimeline, req.lang))
@@ -306,24 +306,24 @@ func (req *request) relatives(c *view.CaseDetail) (list []relatedCase) {
 		list = append(list, r)
 	}
 	if at := strings.LastIndexByte(c.Number, '.'); c.Parent != nil && at > 0 {
-		add(req.say("Hồ sơ phối hợp của", "Parent case"), c.Number[:at], "", c.IsParentVisible)
+		add(req.say("case::Parent case"), c.Number[:at], "", c.IsParentVisible)
 	}
 	for i := range c.Children {
 		child := &c.Children[i]
-		state := req.say("đang giải quyết", "open")
+		state := req.say("open")
 		if child.Vacant {
-			state = req.say("chưa có người nhận được", "nobody there can claim it")
+			state = req.say("nobody there can claim it")
 		}
 		if child.Outcome != nil {
-			state = req.say("đã trả lời: %s", "answered: %s", child.StateTitle)
+			state = req.say("answered: %s", child.StateTitle)
 		}
-		add(cmp.Or(child.Title, req.say("Hồ sơ thành phần", "Child case")), child.Number, state, child.IsVisible)
+		add(cmp.Or(child.Title, req.say("Child case")), child.Number, state, child.IsVisible)
 	}
 	if c.Follows != nil { // predecessors and followers are in the same ward
-		add(req.say("Tiếp nối", "Follows"), c.Numbers[*c.Follows], "", true)
+		add(req.say("Follows"), c.Numbers[*c.Follows], "", true)
 	}
 	for _, id := range c.Followers {
-		add(req.say("Có tiếp", "Followed by"), c.Numbers[id], "", true)
+		add(req.say("Followed by"), c.Numbers[id], "", true)
 	}
 	return list
 }
@@ -351,13 +351,13 @@ func (req *request) addExternal(p *casePage, c *view.CaseDetail) {
 	p.Applicant = c.External.Applicant
 	p.Phone = c.External.Phone
 	if p.Holder+p.Officer == "" { // the status is the whole headline
-		p.Duty = cmp.Or(view.Capitalise(c.StateTitle), req.say("Danh sách không ghi tình trạng", "The list gives no status"))
+		p.Duty = cmp.Or(view.Capitalise(c.StateTitle), req.say("The list gives no status"))
 	}
 	if c.Due != nil {
 		p.ApologyURL = buildURL("/lists/apologies", url.Values{"case": {c.Number}})
 	}
 	if len(c.External.Doubts) > 0 {
-		p.Notice = &banner{Text: req.say("Danh sách có chỗ đáng ngờ:", "The list is in doubt:"), Lines: c.External.Doubts, IsError: true}
+		p.Notice = &banner{Text: req.say("The list is in doubt:"), Lines: c.External.Doubts, IsError: true}
 	} else if c.External.Origin != "" {
 		p.Notice = &banner{Text: sentence(c.External.Origin)}
 	}

@@ -96,7 +96,7 @@ func (req *request) renderRefusal(ref string, cause error) error {
 	}
 	notice := newCaseBanner(&c, req.explainRefusal(refusal, form))
 	if notice.Since, notice.IsError = refusal.Since, len(refusal.Since) == 0; !notice.IsError {
-		notice.Text = req.say("Hồ sơ đã thay đổi trong lúc đó, nên chưa ghi gì:", "The case changed in the meantime, so nothing was recorded:")
+		notice.Text = req.say("The case changed in the meantime, so nothing was recorded:")
 	}
 	if form.Title == "" { // the case has no such move, so there is no form to show again
 		form = nil
@@ -129,7 +129,7 @@ func (req *request) explainRefusal(r *view.RefusalDetail, f *moveForm) string {
 		}
 	}
 	if r.Code == casefile.CodeNeeds && len(lacks) == len(r.Names) && len(lacks) > 0 {
-		return req.say("Cần xem lại: %s.", "Please check: %s.", strings.Join(lacks, ", "))
+		return req.say("Please check: %s.", strings.Join(lacks, ", "))
 	}
 	return sentence(r.Reason)
 }
@@ -143,9 +143,9 @@ func (req *request) doneBanner(c *view.CaseDetail) *banner {
 		return nil
 	}
 	e := &c.Journal[seq-1]
-	text := req.say("Đã ghi “%s”", "Recorded “%s”", shortTitle(e.Brief.Action))
+	text := req.say("Recorded “%s”", shortTitle(e.Brief.Action))
 	if e.Handover != nil && e.Holder != nil {
-		text += req.say(", chuyển %s", ", handed to %s", e.Holder.UnitTitle)
+		text += req.say(", handed to %s", e.Holder.UnitTitle)
 	}
 	return newCaseBanner(c, text+":")
 }
@@ -156,8 +156,7 @@ func (req *request) doneBanner(c *view.CaseDetail) *banner {
 // since the form was shown, and reports those changes.
 func (req *request) doOnce(ref string, cmd engine.Command) (engine.Result, error) {
 	if !strings.Contains(cmd.Base, "-") { // a page of 0.1.0 has no base, or a sequence number in its place
-		return engine.Result{}, &engine.Error{Kind: engine.ErrConflict, Message: i18n.T(
-			"trang đã cũ, nên chưa ghi gì; hãy xem lại hồ sơ rồi gửi lại", "the page was out of date, so nothing was recorded; review the case and send the form again")}
+		return engine.Result{}, &engine.Error{Kind: engine.ErrConflict, Message: i18n.T("the page was out of date, so nothing was recorded; review the case and send the form again")}
 	}
 	cmd.ID = ref + "/" + cmd.Base + "/" + cmd.Event
 	result, err := req.client.Do(req.ctx(), ref, cmd)

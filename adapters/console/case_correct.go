@@ -50,11 +50,11 @@ type mistakeKind struct {
 }
 
 var mistakeKinds = []mistakeKind{
-	{engine.Correct, casefile.ValueField, i18n.T("Nhập sai hoặc thiếu một nội dung", "A value is wrong or missing")},
-	{engine.Correct, casefile.DocumentField, i18n.T("Đính nhầm hoặc thiếu tệp", "A file is wrong or missing")},
-	{engine.ReceivedEarlier, "", i18n.T("Đã nhận hồ sơ sớm hơn", "The case was received earlier")},
-	{engine.Void, "", i18n.T("Tiếp nhận nhầm hoặc trùng", "It was entered by mistake, or twice")},
-	{engine.Reopen, "", i18n.T("Kết thúc nhầm, cần mở lại", "It was ended by mistake")},
+	{engine.Correct, casefile.ValueField, i18n.T("A value is wrong or missing")},
+	{engine.Correct, casefile.DocumentField, i18n.T("A file is wrong or missing")},
+	{engine.ReceivedEarlier, "", i18n.T("The case was received earlier")},
+	{engine.Void, "", i18n.T("It was entered by mistake, or twice")},
+	{engine.Reopen, "", i18n.T("It was ended by mistake")},
 }
 
 // correctURL returns the address of a case's corrections. field, if not "", is the value or
@@ -139,7 +139,7 @@ func (req *request) tryCorrection(c *view.CaseDetail, event string, given url.Va
 // renderCorrect renders the corrections of a case. given chooses the open one, and has its input.
 func (req *request) renderCorrect(status int, c *view.CaseDetail, notice *banner, given url.Values) error {
 	p := correctPage{
-		layout: req.newLayout(req.say("Sửa sai sót", "Correct a mistake"), ""), Notice: notice,
+		layout: req.newLayout(req.say("Correct a mistake"), ""), Notice: notice,
 		Name: c.Title, Number: externallist.Number(c.Number), Applicant: c.Applicant, CaseURL: caseURL(c.Number),
 	}
 	for _, kind := range mistakeKinds {
@@ -256,11 +256,11 @@ func (req *request) lastCorrection(c *view.CaseDetail, name string) string {
 			if change.Name != name {
 				continue
 			}
-			who := req.say("%s sửa %s.", "Corrected by %s on %s.", e.Correction.AskedBy.Name, view.ShortDate(c.Calendar.DateOf(e.At)).In(req.lang))
+			who := req.say("Corrected by %s on %s.", e.Correction.AskedBy.Name, view.ShortDate(c.Calendar.DateOf(e.At)).In(req.lang))
 			if change.Old == "" {
 				return who
 			}
-			return req.say("Trước là %s. ", "It was %s. ", change.Old) + who
+			return req.say("It was %s. ", change.Old) + who
 		}
 	}
 	return ""
@@ -284,7 +284,7 @@ func (req *request) newPendingNote(c *view.CaseDetail) *pendingNote {
 	for _, head := range c.Pending.Confirmers {
 		heads = append(heads, head.Name)
 	}
-	note := &pendingNote{Heads: strings.Join(heads, req.say(" hoặc ", " or ")), Message: c.Pending.Message, Reason: c.Pending.Reason}
+	note := &pendingNote{Heads: strings.Join(heads, req.say(" or ")), Message: c.Pending.Message, Reason: c.Pending.Reason}
 	note.Proposed = entryLinks(c.Number, &c.Journal[c.Pending.Request-1])
 	for _, row := range req.documentRows(c) {
 		if !slices.ContainsFunc(c.Pending.Changes, func(x view.ValueChange) bool { return x.IsDocument && x.Name == row.name }) {
@@ -300,7 +300,7 @@ func (req *request) newPendingNote(c *view.CaseDetail) *pendingNote {
 	if confirm := findOption(c.Next, engine.Confirm); confirm != nil {
 		if note.Preview = confirm.Preview; confirm.Possible {
 			m := newMoveButton(&c.Case, confirm)
-			m.Title, m.Primary = req.say("Xác nhận", "Confirm"), true
+			m.Title, m.Primary = req.say("Confirm"), true
 			note.Moves = append(note.Moves, m)
 		} else if confirm.Refusal.Code != casefile.CodeNotYours {
 			note.Refusal = sentence(confirm.Refusal.Reason)
@@ -308,9 +308,9 @@ func (req *request) newPendingNote(c *view.CaseDetail) *pendingNote {
 	}
 	if decline := findOption(c.Next, engine.Decline); decline != nil && decline.Possible {
 		m := newMoveButton(&c.Case, decline)
-		m.Title = req.say("Không chấp nhận", "Decline")
+		m.Title = req.say("Decline")
 		if m.FormURL = formURL(c.Number, engine.Decline); c.Pending.AskedBy.ID == req.user.Officer {
-			m.Title = req.say("Rút đề nghị", "Withdraw the request")
+			m.Title = req.say("Withdraw the request")
 		}
 		note.Moves = append(note.Moves, m)
 	}

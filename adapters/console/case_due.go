@@ -43,7 +43,7 @@ func (req *request) dueDetails(c *view.CaseDetail) (dues []dueDetail) {
 		d := &c.Dues[i]
 		due := dueDetail{Title: d.Title, Late: d.Overdue, Paused: d.Paused, Basis: d.Basis}
 		if d.Name == procedure.VisitClock {
-			due.Title = req.say("Bước này", "This step")
+			due.Title = req.say("This step")
 		}
 		if d.Explanation != nil {
 			due.Explanation = *d.Explanation
@@ -70,14 +70,12 @@ func (req *request) dueDetails(c *view.CaseDetail) (dues []dueDetail) {
 			}
 		}
 		if d.Stopped != nil && d.Due != nil {
-			due.Ended = req.say("Kết thúc %s, %s", "Ended at %s, %s", cal.Zone().Format(*d.Stopped, "15:04 {day}"), view.TimeSaved(cal, *d.Stopped, *d.Due).In(req.lang))
+			due.Ended = req.say("Ended at %s, %s", cal.Zone().Format(*d.Stopped, "15:04 {day}"), view.TimeSaved(cal, *d.Stopped, *d.Due).In(req.lang))
 		}
 		for _, ch := range d.Changes {
 			if ch.From != nil && ch.To != nil {
 				due.Changes = append(due.Changes, req.say(
-					"Mục %d: %s, trước là %s",
-					"Entry %d: %s, previously %s",
-					ch.Entry, view.LongDue(cal, *ch.To, c.AsOf.At).In(req.lang), view.LongDue(cal, *ch.From, c.AsOf.At).In(req.lang)))
+					"Entry %d: %s, previously %s", ch.Entry, view.LongDue(cal, *ch.To, c.AsOf.At).In(req.lang), view.LongDue(cal, *ch.From, c.AsOf.At).In(req.lang)))
 			}
 		}
 		dues = append(dues, due)
@@ -105,7 +103,7 @@ func calendarGrid(p *calendar.Proof, cal *calendar.Calendar, l i18n.Lang) [][7]c
 			_, _, n := d.Civil()
 			week[i] = calendarCell{Number: n}
 			if d == start {
-				week[i].Class, week[i].Label = "start", say(l, "nhận", "start")
+				week[i].Class, week[i].Label = "start", say(l, "start")
 			}
 			for j := range run.Steps {
 				s := &run.Steps[j]
@@ -116,9 +114,9 @@ func calendarGrid(p *calendar.Proof, cal *calendar.Calendar, l i18n.Lang) [][7]c
 				case calendar.StepCounted:
 					week[i].Class, week[i].Label = "in", strconv.FormatInt(s.SoFar-int64(s.To-d), 10)
 				case calendar.StepPaused:
-					week[i].Class, week[i].Label = "shut", say(l, "dừng", "pause")
+					week[i].Class, week[i].Label = "shut", say(l, "pause")
 				default:
-					week[i].Class, week[i].Label = "shut", say(l, "nghỉ", "off")
+					week[i].Class, week[i].Label = "shut", say(l, "off")
 				}
 			}
 			if d == due {

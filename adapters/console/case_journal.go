@@ -42,13 +42,13 @@ func (p *casePage) addJournal(doc *view.CaseDetail, lang i18n.Lang) {
 			row.Title = strings.Replace(row.Title, doc.Children[j].Number, externallist.Number(doc.Children[j].Number), 1)
 		}
 		if row.Auto {
-			row.Actor = say(lang, "tự động", "automatic")
+			row.Actor = say(lang, "automatic")
 		}
 		if e.Channel == casefile.ChannelCommandLine {
-			row.Actor += say(lang, " (từ dòng lệnh)", " (from the command line)")
+			row.Actor += say(lang, " (from the command line)")
 		}
 		if e.Service != "" {
-			row.Actor += say(lang, " (qua dịch vụ ", " (via the service ") + e.Service + ")"
+			row.Actor += say(lang, " (via the service ") + e.Service + ")"
 		}
 		row.Documents = entryLinks(doc.Number, e)
 		p.Rows[i] = row

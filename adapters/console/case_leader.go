@@ -74,11 +74,11 @@ func (req *request) addSupervision(p *casePage, c *view.CaseDetail) {
 		seq, _ := strconv.ParseInt(choice.Value, 10, 64) // the engine wrote it
 		e := &c.Journal[seq-1]
 		yes := newMoveButton(&c.Case, accept)
-		yes.Title, yes.Answer, yes.Primary = req.say("Chấp nhận giải trình", "Accept it"), seq, !p.hasDecision()
+		yes.Title, yes.Answer, yes.Primary = req.say("Accept it"), seq, !p.hasDecision()
 		note := reviewNote{By: e.By, When: req.formatMoment(c, seq), Words: e.ReasonText, Question: questionOf(c, e), Moves: []moveButton{yes}}
 		if back := findOption(c.Next, engine.ReturnAnswer); back != nil && back.Possible {
 			no := newMoveButton(&c.Case, back)
-			no.Title = req.say("Yêu cầu làm rõ", "Ask for more")
+			no.Title = req.say("Ask for more")
 			no.FormURL = strings.Replace(formURL(c.Number, back.Event), "#", "&answer="+choice.Value+"#", 1)
 			note.Moves = append(note.Moves, no)
 		}

@@ -43,7 +43,7 @@ func (req *request) search() error {
 			return req.redirect(page.Rows[0].URL)
 		}
 	}
-	page.layout = req.newLayout(req.say("Tìm hồ sơ", "Find a case"), "")
+	page.layout = req.newLayout(req.say("Find a case"), "")
 	page.SearchText = text
 	return req.render(http.StatusOK, "case_list.html", page)
 }
@@ -81,25 +81,25 @@ func (req *request) figureOf(doc *view.City, params url.Values) (q engine.Query,
 	n := view.SourceCount{Overdue: total.Overdue, Punctuality: total.Punctuality}
 	switch q.Own, q.External = params.Has("own"), params.Has("external"); {
 	case q.External:
-		n, source = total.External, req.say(", theo danh sách chính thức", ", on official lists")
+		n, source = total.External, req.say(", on official lists")
 	case q.Own:
 		n = total.Own()
-		source = req.say(", tiếp nhận tại đây", ", received here")
+		source = req.say(", received here")
 	}
 	switch {
 	case params.Has("circling"):
-		return engine.Query{Circulating: true, Own: true}, req.say("Hồ sơ luân chuyển lòng vòng", "Cases in a loop"), total.Circulating
+		return engine.Query{Circulating: true, Own: true}, req.say("Cases in a loop"), total.Circulating
 	case params.Get("between") != "":
 		q = engine.Query{Between: [2]string{params.Get("between"), params.Get("and")}, Own: true}
 		if l := doc.Loop; l != nil && l.Units == q.Between {
-			return q, req.say("Lòng vòng giữa %s và %s", "In a loop between %s and %s", l.Titles[0], l.Titles[1]), l.Cases
+			return q, req.say("In a loop between %s and %s", l.Titles[0], l.Titles[1]), l.Cases
 		}
-		return q, req.say("Lòng vòng giữa hai đơn vị", "In a loop between two units"), 0
+		return q, req.say("In a loop between two units"), 0
 	case !params.Has("settled"):
 		q.Open = true
 		q.Overdue = true
 		q.Order = engine.ByDue
-		return q, req.say("Hồ sơ đang trễ", "Late cases") + source, n.Overdue
+		return q, req.say("Late cases") + source, n.Overdue
 	}
 	q.Settled, q.SettledBy, q.Late, q.OnTime, q.Order = doc.Period, params.Get("by"), params.Has("late"), params.Has("on-time"), engine.ByChange
 	results, when := n.Punctuality, doc.Period.Title().In(req.lang)+source
@@ -108,11 +108,11 @@ func (req *request) figureOf(doc *view.City, params url.Values) (q engine.Query,
 	}
 	switch {
 	case q.Late:
-		return q, req.say("Giải quyết quá hạn trong %s", "Settled late in %s", when), results.Late()
+		return q, req.say("Settled late in %s", when), results.Late()
 	case q.OnTime:
-		return q, req.say("Giải quyết đúng hạn trong %s", "Settled on time in %s", when), results.OnTime
+		return q, req.say("Settled on time in %s", when), results.OnTime
 	}
-	return q, req.say("Giải quyết trong %s", "Settled in %s", when), results.Settled
+	return q, req.say("Settled in %s", when), results.Settled
 }
 
 // showCasesOf lists the open cases of an officer of the user's district.
@@ -122,7 +122,7 @@ func (req *request) showCasesOf(officer string) error {
 		return err
 	}
 	page := req.newListPage(req.home.District, &found)
-	page.Heading, page.Total = req.say("Hồ sơ của %s", "Cases held by %s", cmp.Or(req.home.Names[officer], officer)), len(page.Rows)
+	page.Heading, page.Total = req.say("Cases held by %s", cmp.Or(req.home.Names[officer], officer)), len(page.Rows)
 	if page.layout = req.newLayout(page.Heading, "/city"); len(page.Rows) > 0 && req.leads(officer) {
 		page.ReassignURL = reassignURL(officer)
 	}
@@ -163,7 +163,7 @@ func (req *request) newListRow(c *view.ListedCase) caseRow {
 		row.Duty += ", " + c.Holder.UnitTitle
 	}
 	if c.External != nil {
-		row.Duty = req.say("%s; theo danh sách của %s", "%s; according to the lists from %s", row.Duty, c.External.System)
+		row.Duty = req.say("%s; according to the lists from %s", row.Duty, c.External.System)
 	}
 	if c.Settled != nil {
 		row.Left = c.Calendar.Zone().Format(*c.Settled, "{date}")

@@ -21,15 +21,15 @@ func (req *request) addResult(p *casePage, c *view.CaseDetail) {
 		return belongs
 	})
 	if c.Decided != nil {
-		title := req.say("Có kết quả lúc", "Decided")
+		title := req.say("case_result::Decided")
 		if c.Ending.IsRefusal {
-			title = req.say("Từ chối lúc", "Refused")
+			title = req.say("case_result::Refused")
 		}
 		p.ResultValues = append(p.ResultValues, valueRow{Title: title, Value: view.FormatTime(*c.Decided, c.Zone)})
 	}
 	for _, name := range resultFields {
 		if name == procedure.CollectedBy && c.HandedOver != nil {
-			p.ResultValues = append(p.ResultValues, valueRow{Title: req.say("Trả kết quả lúc", "Handed over"), Value: view.FormatTime(*c.HandedOver, c.Zone)})
+			p.ResultValues = append(p.ResultValues, valueRow{Title: req.say("case_result::Handed over"), Value: view.FormatTime(*c.HandedOver, c.Zone)})
 		}
 		if i := slices.IndexFunc(p.Values, func(v valueRow) bool { return v.name == name }); i >= 0 {
 			p.ResultValues = append(p.ResultValues, p.Values[i])
@@ -44,7 +44,7 @@ func (req *request) undoHandOver(c *view.CaseDetail) *moveButton {
 	if c.HandedOver == nil || !deref(findOption(c.Next, engine.Reopen)).Possible {
 		return nil
 	}
-	return &moveButton{Title: req.say("Hoàn tác trả kết quả", "Undo the hand-over"), FormURL: correctURL(c.Number, "") + "?do=" + engine.Reopen}
+	return &moveButton{Title: req.say("Undo the hand-over"), FormURL: correctURL(c.Number, "") + "?do=" + engine.Reopen}
 }
 
 // lastReason says with which reason a case that is not decided yet came to its current step, or returns "".

@@ -120,7 +120,7 @@ func (req *request) renderCity(status int, district string, lists listsPart) err
 		}
 		name = "city.html"
 	}
-	if page.layout, page.Lists = req.newLayout(req.say("Điều hành", "Overview"), "/city"), lists; len(doc.Districts) == 1 {
+	if page.layout, page.Lists = req.newLayout(req.say("Overview"), "/city"), lists; len(doc.Districts) == 1 {
 		err = req.completeLists(&page.Lists, doc.Districts[0].District)
 	} else if req.can(engine.OpCaseExternal, req.user.District) {
 		err = req.completeLists(&page.Lists, req.user.District)
@@ -148,7 +148,7 @@ func (req *request) newCityPage(doc *view.City, district string, isWall bool) (c
 	}
 	if len(doc.Systems) > 0 || total.External != (view.SourceCount{}) {
 		page.Sources = []figureRow{
-			b.sourceRow(req.say("Tiếp nhận tại đây", "Received here"), total.Own(), "own"), b.sourceRow(doc.ListsTitle().In(req.lang), total.External, "external"),
+			b.sourceRow(req.say("Received here"), total.Own(), "own"), b.sourceRow(doc.ListsTitle().In(req.lang), total.External, "external"),
 		}
 	}
 	for _, text := range doc.Definitions() {
@@ -173,7 +173,7 @@ func (req *request) downloadCity() error {
 		return err
 	}
 	req.w.Header().Set("Content-Type", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet")
-	req.w.Header().Set("Content-Disposition", `attachment; filename="`+req.say("dieu-hanh-", "overview-")+string(doc.Period)+`.xlsx"`)
+	req.w.Header().Set("Content-Disposition", `attachment; filename="`+req.say("overview-")+string(doc.Period)+`.xlsx"`)
 	_, _ = req.w.Write(file.Bytes()) // a failed write means that the client has gone
 	return nil
 }
@@ -205,7 +205,7 @@ func (b *cityBuilder) figure(n int, district string, filters ...string) figure {
 func groupDigits(n int, lang i18n.Lang) string {
 	digits := strconv.Itoa(n)
 	for at := len(digits) - 3; at > 0; at -= 3 {
-		digits = digits[:at] + i18n.T(".", ",").In(lang) + digits[at:]
+		digits = digits[:at] + i18n.T("city::,").In(lang) + digits[at:]
 	}
 	return digits
 }
@@ -261,9 +261,9 @@ func (b *cityBuilder) addWards(page *cityPage) {
 		}
 	}
 	slices.SortStableFunc(page.Others, func(x, y figureRow) int { return compareTitles(x.Title, y.Title) })
-	page.Scope = b.say("%d xã, phường", "%d district(s)", len(page.FollowUp)+len(page.Others))
+	page.Scope = b.say("city::%d {district|districts}", len(page.FollowUp)+len(page.Others))
 	if all := page.Total.Late; late > 0 && len(page.Others) > 0 {
-		page.Share = b.say("Chiếm %s trên %s hồ sơ quá hạn của cả kỳ.", "That is %s of the period's %s late results.", groupDigits(late, b.lang), all.Text)
+		page.Share = b.say("That is %s of the period's %s late results.", groupDigits(late, b.lang), all.Text)
 	}
 }
 
@@ -311,7 +311,7 @@ func (b *cityBuilder) lateRow(c *view.OverdueCase, details *view.ListedCase) lat
 	row := lateRow{
 		When: view.TimeLeft(c.Calendar, c.PassedAt, b.doc.Until).In(b.lang), URL: caseURL(c.Number),
 		Title: c.Heading() + ", " + cmp.Or(details.Applicant, deref(details.External).Applicant, externallist.Number(c.Number)),
-		Where: holder.UnitTitle + ", " + cmp.Or(holder.OfficerName, b.say("chưa phân công", "not claimed")),
+		Where: holder.UnitTitle + ", " + cmp.Or(holder.OfficerName, b.say("not claimed")),
 	}
 	switch {
 	case c.External != nil:
@@ -319,7 +319,7 @@ func (b *cityBuilder) lateRow(c *view.OverdueCase, details *view.ListedCase) lat
 		if c.External.Origin != "" {
 			who += " " + c.External.Origin
 		}
-		row.Where = b.say("%s; theo danh sách của %s", "%s; according to the lists from %s", who, c.External.System)
+		row.Where = b.say("%s; according to the lists from %s", who, c.External.System)
 	case c.Inherited != nil:
 		row.Where = cmp.Or(holder.OfficerName, holder.UnitTitle) + " " + c.Inherited.Message
 	}
@@ -329,9 +329,9 @@ func (b *cityBuilder) lateRow(c *view.OverdueCase, details *view.ListedCase) lat
 			row.Reminder, isRemindedToday = view.Capitalise(p.Message), c.Calendar.DateOf(p.At) == c.Calendar.DateOf(b.doc.Until)
 		}
 	}
-	switch title := b.say("Đôn đốc", "Remind"); {
+	switch title := b.say("Remind"); {
 	case deref(findOption(details.Next, engine.AcceptAnswer)).Possible:
-		row.Move = &moveButton{Title: b.say("Đọc giải trình", "Read the answer"), FormURL: row.URL}
+		row.Move = &moveButton{Title: b.say("Read the answer"), FormURL: row.URL}
 	case isRemindedToday || !deref(findOption(details.Next, engine.Remind)).Possible:
 	case c.External != nil: // it takes no words, so it needs no form
 		row.Move = &moveButton{Title: title, Case: c.Number, Event: engine.Remind, From: "city"}
@@ -374,8 +374,8 @@ func (b *cityBuilder) trend() (bars []trendBar) {
 		height := max(2, tallest*m.Late()/most)
 		bars = append(bars, trendBar{
 			figure: b.figure(m.Late(), b.district, "settled", string(m.Month), "late", ""),
-			Month:  i18n.T("tháng "+strconv.Itoa(int(month)), month.String()[:3]).In(b.lang),
-			Label:  b.say("%d hồ sơ quá hạn, %s", "%d late result(s), %s", m.Late(), m.Month.Title().In(b.lang)),
+			Month:  i18n.Text{VI: "tháng " + strconv.Itoa(int(month)), EN: month.String()[:3]}.In(b.lang),
+			Label:  b.say("%d late {result|results}, %s", m.Late(), m.Month.Title().In(b.lang)),
 			X:      pitch*i + pitch/2, Y: base - height, Height: height, HasAnyResults: m.Settled > 0,
 		})
 	}

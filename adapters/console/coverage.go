@@ -77,15 +77,15 @@ func (req *request) renderCoverage(status int, notice *banner) error {
 	c := coverage{request: req, doc: &doc, mayAdopt: req.can(engine.OpProcedureAdopt, "")}
 	differing, waiting, common := c.procedureRows()
 	p := coveragePage{
-		layout: req.newLayout(req.say("Thủ tục ở các địa phương", "Procedures across districts"), "/coverage"), Notice: notice,
+		layout: req.newLayout(req.say("Procedures across districts"), "/coverage"), Notice: notice,
 		Wards: len(doc.Districts), Common: len(common), Differing: len(differing), InUse: len(common) + len(differing),
 	}
 	for _, s := range []coverageSection{
-		{ID: "differing", Title: req.say("Còn khác nhau", "Still different"), Rows: append(c.calendarRows(), differing...)},
-		{ID: "decisions", Title: req.say("Các quyết định", "Decisions"), Rows: c.decisionRows()},
-		{ID: "scheduled", Title: req.say("Đã lên lịch", "Scheduled"), Rows: c.scheduledRows()},
-		{ID: "waiting", Title: req.say("Đã công bố, chưa nơi nào áp dụng", "Published, and in force nowhere"), Rows: waiting},
-		{ID: "common", Title: req.say("Áp dụng chung ở mọi nơi", "The same everywhere"), Rows: common},
+		{ID: "differing", Title: req.say("Still different"), Rows: append(c.calendarRows(), differing...)},
+		{ID: "decisions", Title: req.say("Decisions"), Rows: c.decisionRows()},
+		{ID: "scheduled", Title: req.say("Scheduled"), Rows: c.scheduledRows()},
+		{ID: "waiting", Title: req.say("Published, and in force nowhere"), Rows: waiting},
+		{ID: "common", Title: req.say("The same everywhere"), Rows: common},
 	} {
 		if len(s.Rows) > coverageRows && req.r.URL.Query().Get("all") != s.ID {
 			s.Rows, s.Total = s.Rows[:coverageRows], len(s.Rows)
@@ -146,7 +146,7 @@ func (c *coverage) procedureRows() (differing, waiting, common []coverageRow) {
 			row.Groups = append(row.Groups, c.group(c.version(v.Version), p.RunBy(v.Version)))
 		}
 		if len(p.Lacking) > 0 {
-			row.Groups = append(row.Groups, c.group(c.say("Chưa áp dụng", "Missing in"), p.Lacking))
+			row.Groups = append(row.Groups, c.group(c.say("Missing in"), p.Lacking))
 		}
 		differing = append(differing, c.offer(row, p.Procedure, "&rest"))
 	}
@@ -181,11 +181,11 @@ func (c *coverage) openCases(p *view.ProcedureCoverage, except int) (remarks []s
 	for _, v := range slices.Backward(p.Versions) {
 		switch {
 		case v.IsWithdrawn && v.OpenCases > 0:
-			remarks = append(remarks, c.say("%d hồ sơ đang xử lý vẫn theo bản %d đã thu hồi", "%d open case(s) under the withdrawn version %d", v.OpenCases, v.Version))
+			remarks = append(remarks, c.say("%d open {case|cases} under the withdrawn version %d", v.OpenCases, v.Version))
 		case v.IsWithdrawn:
-			remarks = append(remarks, c.say("Bản %d đã thu hồi", "Version %d was withdrawn", v.Version))
+			remarks = append(remarks, c.say("Version %d was withdrawn", v.Version))
 		case v.Version != except && v.OpenCases > 0:
-			remarks = append(remarks, c.say("%d hồ sơ đang xử lý vẫn theo bản %d", "%d open case(s) still under version %d", v.OpenCases, v.Version))
+			remarks = append(remarks, c.say("%d open {case|cases} still under version %d", v.OpenCases, v.Version))
 		}
 	}
 	return remarks
@@ -197,7 +197,7 @@ func (c *coverage) migrations(p *view.ProcedureCoverage, inForce int) (links []v
 		if c.mayAdopt && v.Districts == 0 && v.OpenCases > 0 {
 			links = append(links, view.Choice{
 				Value: fmt.Sprintf("/procedures/%s/migrate?from=%d&to=%d", p.Procedure, v.Version, inForce),
-				Title: c.say("Chuyển hồ sơ của bản %d sang bản %d", "Migrate the cases of version %d to version %d", v.Version, inForce),
+				Title: c.say("Migrate the cases of version %d to version %d", v.Version, inForce),
 			})
 		}
 	}
@@ -232,15 +232,15 @@ func (c *coverage) decisionRows() (rows []coverageRow) {
 	})
 	for _, decision := range decisions {
 		s, address := states[decision], decisionURL(decision)
-		row := coverageRow{Title: decision, Most: c.say("%d thủ tục", "%d procedure(s)", s.procedures)}
-		link := view.Choice{Value: address + "&undo=withdraw", Title: c.say("Thu hồi quyết định", "Withdraw the decision")}
+		row := coverageRow{Title: decision, Most: c.say("%d {procedure|procedures}", s.procedures)}
+		link := view.Choice{Value: address + "&undo=withdraw", Title: c.say("Withdraw the decision")}
 		switch {
 		case s.on != 0:
-			row.Remarks = []string{c.say("Có hiệu lực từ %s", "In force from %s", c.cal.Zone().FormatDate(s.on))}
-			link = view.Choice{Value: address + "&undo=cancel", Title: c.say("Hủy lịch của quyết định", "Cancel the decision")}
+			row.Remarks = []string{c.say("In force from %s", c.cal.Zone().FormatDate(s.on))}
+			link = view.Choice{Value: address + "&undo=cancel", Title: c.say("Cancel the decision")}
 		case s.inForce == 0:
-			row.Remarks = []string{c.say("Đã công bố, chưa nơi nào áp dụng", "Published, and in force nowhere")}
-			link = view.Choice{Value: address, Title: c.say("Áp dụng quyết định", "Put the decision in force")}
+			row.Remarks = []string{c.say("Published, and in force nowhere")}
+			link = view.Choice{Value: address, Title: c.say("Put the decision in force")}
 		}
 		if c.mayAdopt {
 			row.URL, row.Links = address, []view.Choice{link}
@@ -263,10 +263,10 @@ func (c *coverage) calendarRows() []coverageRow {
 	}
 	label := func(x view.CalendarCoverage) string {
 		_, edition, _ := strings.Cut(x.Calendar, "@")
-		return c.say("%s, bản %s", "%s, edition %s", x.Title, edition)
+		return c.say("%s, edition %s", x.Title, edition)
 	}
 	most := c.doc.Calendars[0]
-	row := coverageRow{Title: c.say("Lịch làm việc", "Calendar"), Most: label(most) + ": " + c.places(len(most.Districts))}
+	row := coverageRow{Title: c.say("Calendar"), Most: label(most) + ": " + c.places(len(most.Districts))}
 	for _, x := range c.doc.Calendars[1:] {
 		row.Groups = append(row.Groups, c.group(label(x), x.Districts))
 	}
@@ -283,7 +283,7 @@ func (c *coverage) scheduledRows() (rows []coverageRow) {
 			row.Groups = []wardGroup{{First: c.places(len(s.Districts))}}
 		}
 		if s.IsOverdue {
-			row.Remarks = append([]string{c.say("Đã đến ngày mà chưa ghi được", "Due, but not recorded yet")}, s.WhyOverdue(c.lang)...)
+			row.Remarks = append([]string{c.say("Due, but not recorded yet")}, s.WhyOverdue(c.lang)...)
 		}
 		if s.Version != 0 {
 			row.URL = procedureVersionURL(s.Procedure, s.Version)
@@ -320,9 +320,9 @@ func (c *coverage) changes(procedure string, version int) []string {
 	return lines[:min(len(lines), len(diff.Differences), maxChanges)]
 }
 
-func (c *coverage) version(n int) string { return c.say("Bản %d", "Version %d", n) }
+func (c *coverage) version(n int) string { return c.say("Version %d", n) }
 
-func (c *coverage) places(n int) string { return c.say("%d nơi", "%d district(s)", n) }
+func (c *coverage) places(n int) string { return c.say("coverage::%d {district|districts}", n) }
 
 func (c *coverage) group(label string, districts []string) wardGroup {
 	titles := make([]string, len(districts))

@@ -206,7 +206,7 @@ func (b *dailyReportBuilder) worklist(w view.Worklist) worklist {
 			d.Due = fmt.Sprintf("%02d:%02d %s", r.Due.Clock/60, r.Due.Clock%60, d.Due)
 		}
 		if d.Origin = r.Origin.In(b.lang); r.Urgency == view.DueToday && r.Due.Date > b.m.Today() {
-			d.Origin = say(b.lang, "hôm nay là ngày làm việc cuối trước hạn", "today is the last working day before that")
+			d.Origin = say(b.lang, "today is the last working day before that")
 		}
 		rows[i] = d
 	}
@@ -245,9 +245,9 @@ func (b *dailyReportBuilder) addWaiting(page *dailyReportPage) {
 		switch {
 		case len(b.m.Days) == 1:
 		case w.since == b.m.Days[0]:
-			rows[i].When = say(b.lang, "từ trước %s", "since before %s", b.date(w.since))
+			rows[i].When = say(b.lang, "since before %s", b.date(w.since))
 		default:
-			rows[i].When = say(b.lang, "từ %s", "since %s", b.date(w.since))
+			rows[i].When = say(b.lang, "since %s", b.date(w.since))
 		}
 	}
 	page.Waiting = collapse(rows, columnRows)

@@ -40,100 +40,54 @@ type scenarioStep struct {
 // scenarios are offered in this order. Text in quotation marks must appear verbatim on
 // the page.
 var scenarios = []scenario{
-	{"officer", i18n.T("Buổi sáng của một công chức", "An officer's morning"),
-		i18n.T("việc nào gấp, vì sao, làm gì tiếp", "what is urgent, why, and what comes next"), officerWithUrgentCase,
+	{"officer", i18n.T("An officer's morning"),
+		i18n.T("what is urgent, why, and what comes next"), officerWithUrgentCase,
 		[]scenarioStep{
-			{"/", nil, i18n.T(
-				"Việc gấp nhất đứng trên cùng, màu đỏ là đã trễ. Bấm vào tên một hồ sơ để biết vì sao.",
-				"The most urgent case is at the top; red means late. Click the name of a case to see why.")},
-			{"/cases/*", (*request).urgentCaseURL, i18n.T(
-				"Câu lớn nói ai phải làm gì, chậm nhất khi nào. Sổ bên dưới ghi ai đã làm gì; “Thời hạn” cho thấy hạn tính từ đâu.",
-				"The headline says who must do what, and by when. The journal below shows who did what; “Time limits” shows how the date was calculated.")},
-			{"/", nil, i18n.T(
-				"Nút ở mỗi dòng là bước thường làm tiếp theo. Bấm thử một nút: hồ sơ sang người kế tiếp và bước ấy vào nhật ký.",
-				"The button of each row is the usual next move. Click one: the case moves on, and the journal records the move.")},
-			{"/procedures", nil, i18n.T(
-				"Bước nào làm được, hạn bao lâu là do thủ tục quy định. Mở một thủ tục để xem cả con đường.",
-				"The procedure sets the possible moves and their time limits. Open a procedure to see all its steps.")},
+			{"/", nil, i18n.T("The most urgent case is at the top; red means late. Click the name of a case to see why.")},
+			{"/cases/*", (*request).urgentCaseURL, i18n.T("The headline says who must do what, and by when. The journal below shows who did what; “Time limits” shows how the date was calculated.")},
+			{"/", nil, i18n.T("The button of each row is the usual next move. Click one: the case moves on, and the journal records the move.")},
+			{"/procedures", nil, i18n.T("The procedure sets the possible moves and their time limits. Open a procedure to see all its steps.")},
 		}},
-	{"leader", i18n.T("Năm phút của chủ tịch phường", "A district chair's five minutes"),
-		i18n.T("cần đôn đốc việc gì, biểu dương ai", "what to follow up, and who to praise"), officerWithRole("signer"),
+	{"leader", i18n.T("A district chair's five minutes"),
+		i18n.T("what to follow up, and who to praise"), officerWithRole("signer"),
 		[]scenarioStep{
-			{"/city", nil, i18n.T(
-				"Câu lớn là kết quả của tháng và việc của hôm nay. Dưới “Cần đôn đốc hôm nay”, bấm vào hồ sơ đầu tiên để biết nó nằm ở đâu.",
-				"The headline has the month's results and today's problems. Under “To follow up today”, click the first case to see where it is.")},
-			{"/cases/*", (*request).mostOverdueCaseURL, i18n.T(
-				"Câu lớn nói đơn vị nào phải làm gì. “Giờ làm việc, theo người giữ” cho thấy thời gian đã đi đâu.",
-				"The headline says which unit must do what. “Working time, by holder” shows where the time went.")},
-			{"/cases", nil, i18n.T(
-				"Đây là mọi hồ sơ đang trễ: con số nào ở trang Điều hành cũng mở ra được như vậy.",
-				"These are all the late cases. Every figure on the overview opens its cases like this.")},
-			{"/", nil, i18n.T(
-				"Đây là việc của chính lãnh đạo. “Hồ sơ theo cán bộ” giúp phân công cho đều.",
-				"This is the leader's own work. “Workload” helps to share work evenly.")},
+			{"/city", nil, i18n.T("The headline has the month's results and today's problems. Under “To follow up today”, click the first case to see where it is.")},
+			{"/cases/*", (*request).mostOverdueCaseURL, i18n.T("The headline says which unit must do what. “Working time, by holder” shows where the time went.")},
+			{"/cases", nil, i18n.T("These are all the late cases. Every figure on the overview opens its cases like this.")},
+			{"/", nil, i18n.T("This is the leader's own work. “Workload” helps to share work evenly.")},
 		}},
-	{"city", i18n.T("Lãnh đạo thành phố nhìn các phường", "A city leader looks at the districts"),
-		i18n.T("nơi nào chậm, chậm ở đâu, nơi nào làm tốt", "which district is slow, where, and which does well"), cityLeader,
+	{"city", i18n.T("A city leader looks at the districts"),
+		i18n.T("which district is slow, where, and which does well"), cityLeader,
 		[]scenarioStep{
-			{"/city", nil, i18n.T(
-				"Đây là cả thành phố. Con số nào cũng mở ra các hồ sơ của nó. Dưới “Cần đôn đốc”, bấm vào tên một nơi.",
-				"This is the whole city. Every figure opens its cases. Under “To follow up”, click the name of a district.")},
-			{"/city?district", (*request).slowestWardURL, i18n.T(
-				"Đây là trang mà chủ tịch nơi ấy thấy. “Tải Excel” cho các số liệu của kỳ đã chọn.",
-				"This is the page that its chair sees. “Download for Excel” has the figures of the chosen period.")},
-			{"/coverage", nil, i18n.T(
-				"Mọi nơi nên có cùng các thủ tục, cùng một bản. Nơi nào còn thiếu hoặc còn dùng bản cũ thì trang này nêu tên.",
-				"All districts should run the same procedures in the same versions. This page names any that lacks one or lags behind.")},
+			{"/city", nil, i18n.T("This is the whole city. Every figure opens its cases. Under “To follow up”, click the name of a district.")},
+			{"/city?district", (*request).slowestWardURL, i18n.T("This is the page that its chair sees. “Download for Excel” has the figures of the chosen period.")},
+			{"/coverage", nil, i18n.T("All districts should run the same procedures in the same versions. This page names any that lacks one or lags behind.")},
 		}},
-	{"administrator", i18n.T("Một ngày của quản trị viên", "An administrator's day"),
-		i18n.T("người đến, người đi, ngày nghỉ đột xuất", "people who join or leave, and a sudden day off"), officerWithRole(organisation.Administrator),
+	{"administrator", i18n.T("An administrator's day"),
+		i18n.T("people who join or leave, and a sudden day off"), officerWithRole(organisation.Administrator),
 		[]scenarioStep{
-			{"/admin", nil, i18n.T(
-				"Cán bộ, ngày nghỉ và thủ tục của phường đều sửa ở đây, không cần viết tệp. Bước tiếp: đóng cửa một ngày vì bão.",
-				"The district's staff, days off and procedures are all changed here, without a file. Next: close for a day because of a storm.")},
-			{"/admin/closure", nil, i18n.T(
-				"Điền ngày và lý do, rồi bấm “Xem trước”: trang kể những hồ sơ sẽ đổi hạn. Chưa xác nhận thì chưa ghi gì.",
-				"Fill in a day and a reason, then click “Preview”: the page lists the cases whose dates would move. Nothing is recorded until you confirm.")},
-			{"/history", nil, i18n.T(
-				"Mọi thay đổi đều được ghi lại: ai, lúc nào, đổi gì. Ai trong phường cũng xem được trang này.",
-				"Every change is recorded: who, when and what. Everybody in the district can read this page.")},
+			{"/admin", nil, i18n.T("The district's staff, days off and procedures are all changed here, without a file. Next: close for a day because of a storm.")},
+			{"/admin/closure", nil, i18n.T("Fill in a day and a reason, then click “Preview”: the page lists the cases whose dates would move. Nothing is recorded until you confirm.")},
+			{"/history", nil, i18n.T("Every change is recorded: who, when and what. Everybody in the district can read this page.")},
 		}},
-	{"auditor", i18n.T("Mối nghi của người kiểm tra", "An auditor's suspicion"),
-		i18n.T("nhật ký có đúng quy tắc không, hồ sơ này đã qua tay ai", "whether the journal follows the rules, and who handled a case"),
+	{"auditor", i18n.T("An auditor's suspicion"),
+		i18n.T("whether the journal follows the rules, and who handled a case"),
 		officerWithRole(organisation.Auditor),
 		[]scenarioStep{
-			{"/audit", nil, i18n.T(
-				"Nhật ký có đúng quy tắc không? Bấm “Kiểm tra ngay”: mọi mục được quyết định lại từ đầu.",
-				"Does the journal follow the rules? Click “Audit now”: every entry is recomputed from scratch.")},
-			{"/audit?now", nil, i18n.T(
-				"Câu lớn là kết quả. “Bản sao để kiểm tra” mang về kiểm tra lại được ở máy khác. Bước tiếp là một hồ sơ đáng xem.",
-				"The headline is the result. The “Audit copy” can be audited again on another machine. The next step shows a case worth a look.")},
-			{"/cases/*", (*request).flaggedCaseURL, i18n.T(
-				"Dấu hiệu cần kiểm tra mang cùng số với vòng đỏ trên đường đi hồ sơ. Đó là câu hỏi, chưa phải kết luận. Bấm “Xem lại từng mục”.",
-				"Each finding has the number of its red ring on the timeline. A finding needs review; it is not a verdict. Click “Replay entry by entry”.")},
-			{"/cases/*?entry", (*request).flaggedEntryURL, i18n.T(
-				"Hồ sơ như lúc đó: ai giữ, phải làm gì, hạn nào. Các nút đi dọc nhật ký, từng mục một.",
-				"This is the case as it was then: who held it, what they had to do, and by when. The buttons step through the journal one entry at a time.")},
+			{"/audit", nil, i18n.T("Does the journal follow the rules? Click “Audit now”: every entry is recomputed from scratch.")},
+			{"/audit?now", nil, i18n.T("The headline is the result. The “Audit copy” can be audited again on another machine. The next step shows a case worth a look.")},
+			{"/cases/*", (*request).flaggedCaseURL, i18n.T("Each finding has the number of its red ring on the timeline. A finding needs review; it is not a verdict. Click “Replay entry by entry”.")},
+			{"/cases/*?entry", (*request).flaggedEntryURL, i18n.T("This is the case as it was then: who held it, what they had to do, and by when. The buttons step through the journal one entry at a time.")},
 		}},
-	{"clerk", i18n.T("Một công chức soạn thủ tục đầu tiên", "A clerk's first procedure"),
-		i18n.T("sửa một thời hạn, chạy thử, chưa ràng buộc ai", "change a time limit and try it before it takes effect"),
+	{"clerk", i18n.T("A clerk's first procedure"),
+		i18n.T("change a time limit and try it before it takes effect"),
 		cityAdministrator,
 		[]scenarioStep{
-			{"/procedures/*", (*request).procedureURL, i18n.T(
-				"Vạch đậm đi thẳng đến kết quả, bên cạnh là thời hạn của từng bước. Bấm “Sửa trên một bản sao”.",
-				"The thick line leads to the result, with each step's time limit beside it. Click “Edit a copy”.")},
-			{"/editor", (*request).editorURL, i18n.T(
-				"Đổi một thời hạn, rồi bấm “Mở thử một hồ sơ”. Viết sai thì trang nói ngay ở dòng nào.",
-				"Change a time limit, then click “Try a case”. If there is an error, the page shows its line.")},
-			{"/editor/walk", (*request).trialURL, i18n.T(
-				"Bấm “Xác nhận” để tiếp nhận hồ sơ thử, rồi đi từng bước đến kết quả; không có gì được lưu. Xong thì bấm “Sửa thủ tục”.",
-				"Click “Confirm” to open a trial case, then step through to its result; nothing is saved. Then click “Edit the procedure”.")},
-			{"/editor", (*request).editorURL, i18n.T(
-				"“Tải tệp về” giữ lại bản vừa viết. “Công bố” đưa nó vào danh mục chung, rồi hỏi áp dụng từ ngày nào, ở đâu.",
-				"“Download the file” saves your work. “Publish” adds it to the shared catalogue, and then asks from when and where it is in force.")},
-			{"/editor/annex", nil, i18n.T(
-				"Thủ tục mới thì không phải viết từ đầu: dán phụ lục của quyết định vào đây, rồi bấm “Đọc bảng”.",
-				"A new procedure need not be written from scratch: paste the annex of its decision here, then click “Read the tables”.")},
+			{"/procedures/*", (*request).procedureURL, i18n.T("The thick line leads to the result, with each step's time limit beside it. Click “Edit a copy”.")},
+			{"/editor", (*request).editorURL, i18n.T("Change a time limit, then click “Try a case”. If there is an error, the page shows its line.")},
+			{"/editor/walk", (*request).trialURL, i18n.T("Click “Confirm” to open a trial case, then step through to its result; nothing is saved. Then click “Edit the procedure”.")},
+			{"/editor", (*request).editorURL, i18n.T("“Download the file” saves your work. “Publish” adds it to the shared catalogue, and then asks from when and where it is in force.")},
+			{"/editor/annex", nil, i18n.T("A new procedure need not be written from scratch: paste the annex of its decision here, then click “Read the tables”.")},
 		}},
 }
 
@@ -158,7 +112,7 @@ func Scenarios(eng *engine.Engine) func(context.Context) ([]httpapi.Scenario, er
 				officerName := d.OfficerName(officer)
 				found[i] = httpapi.Scenario{
 					District: d.District, Officer: officer, Title: s.title,
-					Summary:  i18n.T(officerName+": "+s.summary.VI, officerName+": "+s.summary.EN),
+					Summary:  i18n.T("%s: %s", officerName, s.summary),
 					StartURL: s.stepURL(1),
 				}
 			}

@@ -96,7 +96,7 @@ func (req *request) showDesk() error {
 func (req *request) deskBanner() (*banner, error) {
 	q := req.r.URL.Query()
 	if n, err := strconv.Atoi(q.Get("recorded")); err == nil {
-		return &banner{Text: req.say("Đã ghi %d hồ sơ.", "Recorded for %d case(s).", n)}, nil
+		return &banner{Text: req.say("Recorded for %d {case|cases}.", n)}, nil
 	}
 	if q.Get("done") == "" {
 		return nil, nil
@@ -121,7 +121,7 @@ func (req *request) deskBanner() (*banner, error) {
 	}
 	if undo != nil && undo.Possible {
 		notice.Undo = new(newMoveButton(&c.Case, undo))
-		notice.Undo.From, notice.Undo.Title = "desk", req.say("Hoàn tác", "Undo")
+		notice.Undo.From, notice.Undo.Title = "desk", req.say("Undo")
 	} else if seq == c.Seq {
 		notice.Undo = req.undoHandOver(&c)
 	}
@@ -138,7 +138,7 @@ func (req *request) renderDesk(status int, notice *banner, open *moveForm) error
 	}
 	q, w := req.r.URL.Query(), req.sortWork(work.Cases)
 	page := deskPage{
-		layout: req.newLayout(req.say("Việc của tôi", "My work"), "/"), Notice: notice, HasNoWork: hasNoWork, CanReceive: req.canReceive(),
+		layout: req.newLayout(req.say("My work"), "/"), Notice: notice, HasNoWork: hasNoWork, CanReceive: req.canReceive(),
 		Unclaimed: len(w.pool), PoolUnits: unitTitles(w.pool), Calls: len(w.calls), Waiting: len(w.waiting),
 		CanSelect: len(w.held)+len(w.pool)+len(w.unstaffed) > 1,
 	}
@@ -150,13 +150,13 @@ func (req *request) renderDesk(status int, notice *banner, open *moveForm) error
 		b.pageSize = bulkRows
 	}
 	page.Lists = slices.DeleteFunc([]deskList{
-		b.pageOf("confirms", req.say("Chờ tôi xác nhận sửa sai sót", "Corrections to confirm"), w.confirms),
-		b.pageOf("held", req.say("Tôi đang xử lý", "In hand"), w.held),
-		b.pageOf("pool", req.say("Chưa phân công tại %s", "Not claimed at %s", page.PoolUnits), w.pool),
-		b.pageOf("unstaffed", req.say("Cần phân công", "To assign"), w.unstaffed),
-		b.pageOf("asked", req.say("Cần giải trình", "To explain"), w.asked),
-		b.pageOf("calls", req.say("Chờ người nộp: gọi điện, trả kết quả", "To call or hand over"), w.calls),
-		b.pageOf("answers", req.say("Chờ cơ quan khác trả lời", "Awaiting another agency's answer"), w.answers),
+		b.pageOf("confirms", req.say("Corrections to confirm"), w.confirms),
+		b.pageOf("held", req.say("In hand"), w.held),
+		b.pageOf("pool", req.say("Not claimed at %s", page.PoolUnits), w.pool),
+		b.pageOf("unstaffed", req.say("To assign"), w.unstaffed),
+		b.pageOf("asked", req.say("To explain"), w.asked),
+		b.pageOf("calls", req.say("To call or hand over"), w.calls),
+		b.pageOf("answers", req.say("Awaiting another agency's answer"), w.answers),
 	}, func(l deskList) bool { return len(l.cases) == 0 })
 	var shown, shownWaiting []*view.ListedCase
 	for _, l := range page.Lists {
@@ -343,10 +343,10 @@ func (b *deskBuilder) addRows(l *deskList) (err error) {
 // workRow returns the row of a case that needs the user.
 func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
 	r := b.newCaseRow(c)
-	r.Left = b.say("không có hạn", "no due date")
+	r.Left = b.say("desk::no due date")
 	r.Class = "later"
 	if c.Outcome != nil {
-		r.Left = b.say("đã kết thúc", "ended")
+		r.Left = b.say("ended")
 		r.Duty = c.StateTitle
 	} else if due := c.DueAt(b.now); !due.IsZero() {
 		r.Left, r.Due = view.TimeLeft(b.cal, due, b.now).In(b.lang), c.LongDue(b.cal, due, b.now).In(b.lang)
@@ -357,13 +357,13 @@ func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
 		}
 	}
 	if c.For != nil {
-		r.Duty = b.say("Thay %s: %s", "For %s: %s", c.ForName, view.Uncapitalise(r.Duty))
+		r.Duty = b.say("For %s: %s", c.ForName, view.Uncapitalise(r.Duty))
 	}
 	if w := c.External; w != nil {
 		if len(c.Prompts) > 0 {
 			r.Remark = view.Capitalise(c.Prompts[0].Message)
 		} else if w.Listed < b.cal.DateOf(b.now) {
-			r.Remark = b.say("Theo danh sách ngày %s", "From the list of %s", view.ShortDate(w.Listed).In(b.lang))
+			r.Remark = b.say("From the list of %s", view.ShortDate(w.Listed).In(b.lang))
 		}
 		return r
 	}
@@ -372,26 +372,26 @@ func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
 	case c.Confirms:
 		r.Remark = c.Latest.By + ": " + view.Uncapitalise(c.Latest.Brief.Action)
 	case *c.Why == view.WhyVacant && c.Holder.LacksReader:
-		r.Remark = b.say("Không ai có mặt tại %s được tiếp cận hồ sơ", "No reader at %s can claim it", c.Holder.UnitTitle)
+		r.Remark = b.say("No reader at %s can claim it", c.Holder.UnitTitle)
 	case *c.Why == view.WhyVacant:
-		r.Remark = b.say("Khuyết người tại %s", "Nobody at %s has this role", c.Holder.UnitTitle)
+		r.Remark = b.say("Nobody at %s has this role", c.Holder.UnitTitle)
 	case *c.Why == view.WhyAbsent:
-		r.Remark = b.say("%s đang nghỉ", "%s is away", c.Holder.OfficerName)
+		r.Remark = b.say("%s is away", c.Holder.OfficerName)
 	case len(c.Prompts) > 0:
 		r.Remark = view.Capitalise(c.Prompts[len(c.Prompts)-1].Message)
 	case r.IsNew && c.Latest.Actor == casefile.Parent:
-		r.Remark = b.say("Từ hồ sơ liên thông", "From an interlinked case")
+		r.Remark = b.say("From an interlinked case")
 	case c.Latest.Kind == casefile.Moved && c.Latest.ReasonText != "":
 		r.Remark = quoteReason(&c.Latest)
 	case r.IsNew:
 		r.Remark = c.Latest.By + ": " + view.Uncapitalise(shortTitle(c.Latest.Brief.Action))
 	case c.Asked:
-		r.Remark = b.say("Có dấu hiệu cần giải trình", "A finding awaits your answer")
+		r.Remark = b.say("A finding awaits your answer")
 	}
 	for i, ref := range c.Ending.Draft {
-		title := b.say("Đọc dự thảo", "Read the draft")
+		title := b.say("Read the draft")
 		if i > 0 {
-			title = b.say("tệp %d", "file %d", i+1)
+			title = b.say("file %d", i+1)
 		}
 		r.Draft = append(r.Draft, documentLink{title, attachmentURL(c.Number, 0, view.EntryDocument{Document: ref})})
 	}
@@ -414,11 +414,11 @@ func (b *deskBuilder) callRow(c *view.ListedCase) caseRow {
 	day := func(t time.Time) string { return view.ShortDate(b.cal.DateOf(t)).In(b.lang) }
 	switch {
 	case len(c.Lacks) > 0:
-		r.Duty = b.say("Còn thiếu: %s", "Still to bring: %s", strings.Join(c.Lacks, "; "))
+		r.Duty = b.say("Still to bring: %s", strings.Join(c.Lacks, "; "))
 	case c.Settled != nil && c.Ending.IsRefusal:
-		r.Duty = b.say("Văn bản từ chối có từ %s, chưa đến nhận", "The refusal has been ready since %s", day(*c.Settled))
+		r.Duty = b.say("The refusal has been ready since %s", day(*c.Settled))
 	case c.Settled != nil:
-		r.Duty = b.say("Kết quả có từ %s, chưa đến nhận", "The result has been ready since %s", day(*c.Settled))
+		r.Duty = b.say("The result has been ready since %s", day(*c.Settled))
 	}
 	if due := c.DueAt(b.now); !due.IsZero() {
 		r.Due = c.LongDue(b.cal, due, b.now).In(b.lang)
@@ -429,7 +429,7 @@ func (b *deskBuilder) callRow(c *view.ListedCase) caseRow {
 	b.addMove(&r, c)
 	if note := findOption(c.Next, engine.Note); note != nil && note.Possible {
 		r.Second = b.deskButton(c, note)
-		r.Second.FormURL, r.Second.Title, r.Second.Reason = "", b.say("Đã gọi", "Called"), b.say("Đã gọi cho người nộp", "Called the applicant")
+		r.Second.FormURL, r.Second.Title, r.Second.Reason = "", b.say("Called"), b.say("Called the applicant")
 	}
 	return r
 }
@@ -457,15 +457,15 @@ func (b *deskBuilder) addMove(r *caseRow, c *view.ListedCase) {
 	isQuestioned := slices.ContainsFunc(c.Prompts, func(x view.Prompt) bool { return x.Kind == casefile.Asked && x.Officer == b.user.Officer })
 	switch option := usualOption(c); {
 	case c.Confirms: // the case page has the reason and the preview
-		r.Move = &moveButton{Title: b.say("Xem đề nghị", "See the request"), FormURL: caseURL(c.Number) + "#pending"}
+		r.Move = &moveButton{Title: b.say("See the request"), FormURL: caseURL(c.Number) + "#pending"}
 	case isQuestioned || c.Asked && (*c.Why == view.WhyAsked || *c.Why == view.WhyWaiting):
-		r.Move = &moveButton{Title: b.say("Giải trình", "Explain"), FormURL: caseURL(c.Number) + "#signs"}
+		r.Move = &moveButton{Title: b.say("Explain"), FormURL: caseURL(c.Number) + "#signs"}
 	case option != nil:
 		if r.Move = b.deskButton(c, option); r.Move.FormURL == "" && len(option.Fields) > 0 {
 			r.ExtrasURL = b.formURL(c, option)
 		}
 	case c.Asked: // the case page has the moves that end it, and the finding
-		r.Move = &moveButton{Title: b.say("Xem hồ sơ", "See the case"), FormURL: caseURL(c.Number)}
+		r.Move = &moveButton{Title: b.say("See the case"), FormURL: caseURL(c.Number)}
 	}
 }
 
@@ -580,7 +580,7 @@ func (req *request) teamWorkload() (team []colleague, err error) {
 		for _, id := range slices.Sorted(maps.Keys(u.Officers)) {
 			member := colleague{ID: id, Name: req.home.OfficerName(id), Unit: u.Title}
 			if l := req.home.LeaveOn(id, today); l != nil {
-				member.Away = req.say("nghỉ đến %s", "away until %s", view.ShortDate(l.To).In(req.lang))
+				member.Away = req.say("away until %s", view.ShortDate(l.To).In(req.lang))
 			}
 			held, err := req.client.Cases(req.ctx(), engine.Query{Unit: u.ID, Officer: id, Open: true})
 			if err != nil {

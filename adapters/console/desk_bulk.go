@@ -34,7 +34,7 @@ func (req *request) newBulkForm(team []colleague, cases []*view.ListedCase) *bul
 	form := &bulkForm{Officer: given.Get("officer"), Unit: given.Get("unit"), Reason: given.Get(valuePrefix + engine.Reason), picked: given["case"]}
 	for _, x := range team {
 		if slices.ContainsFunc(cases, func(c *view.ListedCase) bool { return canAssign(c, x.ID) }) {
-			form.Officers = append(form.Officers, view.Choice{Value: x.ID, Title: req.say("%s, đang giữ %d", "%s, holds %d", x.Name, x.Cases)})
+			form.Officers = append(form.Officers, view.Choice{Value: x.ID, Title: req.say("%s, holds %d", x.Name, x.Cases)})
 		}
 	}
 	for _, c := range cases {
@@ -77,7 +77,7 @@ func (req *request) postBulk() error {
 	status := 0
 	notice, all := &banner{IsError: true}, form["case"]
 	if len(all) == 0 {
-		return req.renderDesk(web.Status(web.CodeInvalid), &banner{Text: req.say("Chưa chọn hồ sơ nào.", "No case is selected."), IsError: true}, nil)
+		return req.renderDesk(web.Status(web.CodeInvalid), &banner{Text: req.say("No case is selected."), IsError: true}, nil)
 	}
 	form.Del("case") // only the refused ones stay selected
 	for _, picked := range all {
@@ -107,6 +107,6 @@ func (req *request) postBulk() error {
 	if len(notice.Lines) == 0 {
 		return req.redirect("/?" + url.Values{"many": {"1"}, "recorded": {strconv.Itoa(done)}}.Encode())
 	}
-	notice.Text = req.say("Đã ghi %d hồ sơ; %d hồ sơ chưa ghi được:", "Recorded for %d case(s); %d could not be recorded:", done, len(notice.Lines))
+	notice.Text = req.say("Recorded for %d {case|cases}; %d could not be recorded:", done, len(notice.Lines))
 	return req.renderDesk(status, notice, nil)
 }

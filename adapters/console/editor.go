@@ -169,7 +169,7 @@ func packForm(form url.Values) string {
 func unpackForm(s string) (form url.Values, err error) {
 	decompressor := flate.NewReader(base64.NewDecoder(base64.RawURLEncoding, strings.NewReader(s)))
 	if err = json.NewDecoder(io.LimitReader(decompressor, maxTextBytes)).Decode(&form); err != nil {
-		err = badRequest(err, "địa chỉ này không trọn vẹn; hãy sao chép lại cả địa chỉ", "this address is incomplete; copy the whole address again")
+		err = badRequest(err, "this address is incomplete; copy the whole address again")
 	}
 	return form, err
 }
@@ -200,7 +200,7 @@ func (req *request) renderEditor(f engine.File, notice *banner, found ...source.
 		return err
 	}
 	p := editorPage{
-		layout:      req.newLayout(req.say("Soạn thủ tục", "Write a procedure"), "/editor"),
+		layout:      req.newLayout(req.say("Write a procedure"), "/editor"),
 		editorState: req.newEditorState(f), From: req.r.URL.Query().Get("from"),
 		Notice: notice, Confirming: notice != nil && !notice.IsError, CanPublish: req.can(engine.OpProcedurePublish, ""),
 	}
@@ -255,9 +255,8 @@ func (req *request) compareWithLast(f engine.File, draft *view.Procedure) (*sinc
 	doc, err := admin.For(req.client.Within("")).LookBack(req.ctx(), f, admin.LookBackOptions{})
 	switch {
 	case errors.Is(err, engine.ErrDenied):
-		since.Headline = req.say("Con số này cho biết tình hình trễ hạn, nên cần quyền xem báo cáo.", "This preview shows how late cases were, so it requires the right to see reports.")
-		since.Notes = []string{req.say("Gửi địa chỉ trang này cho một lãnh đạo hoặc kiểm toán viên: địa chỉ chứa cả dự thảo.",
-			"Send the address of this page to a leader or an auditor: it holds the draft.")}
+		since.Headline = req.say("This preview shows how late cases were, so it requires the right to see reports.")
+		since.Notes = []string{req.say("Send the address of this page to a leader or an auditor: it holds the draft.")}
 	case isRefusal(err):
 		since.Headline = req.explain(err)
 	case err != nil:
@@ -265,10 +264,10 @@ func (req *request) compareWithLast(f engine.File, draft *view.Procedure) (*sinc
 	default:
 		since.Headline, since.Period = doc.Headline(req.lang), doc.Period(req.lang)
 		for _, m := range doc.RemovedMoves {
-			since.Notes = append(since.Notes, req.say("%d hồ sơ đã dùng “%s” ở bước “%s”; việc này không còn.", "%d case(s) used “%s” at “%s”, which is removed.", m.Cases, m.Title, m.StateTitle))
+			since.Notes = append(since.Notes, req.say("%d {case|cases} used “%s” at “%s”, which is removed.", m.Cases, m.Title, m.StateTitle))
 		}
 		if len(doc.Unknown) > 0 {
-			since.Notes = append(since.Notes, req.say("Không thể biết: ", "Limits of this estimate: ")+strings.Join(doc.Unknown, " "))
+			since.Notes = append(since.Notes, req.say("Limits of this estimate: ")+strings.Join(doc.Unknown, " "))
 		}
 		since.Notes = append(since.Notes, render.Text(doc.Missing, req.lang))
 		since.IsWorse = doc.WouldBeLate > doc.WereLate
@@ -315,8 +314,7 @@ func placeholderFaults(f engine.File) (faults []source.Fault) {
 	add := func(path string, same bool) {
 		if same {
 			faults = append(faults, source.Fault{File: f.Name, Line: positions.At(path).Line, Col: positions.At(path).Col, Fault: procedure.Fault{Path: path},
-				Message: i18n.T(
-					"chỗ này còn như trong mẫu; hãy điền trước khi công bố", "this is still the template's placeholder; fill it in before you publish")})
+				Message: i18n.T("this is still the template's placeholder; fill it in before you publish")})
 		}
 	}
 	add("procedure", d.Name == skeleton.Name || d.Name == plain.Name)
@@ -348,8 +346,7 @@ func (req *request) publishFile() error {
 		return req.renderEditor(f, nil, faults...)
 	}
 	if !req.r.PostForm.Has("sure") {
-		return req.renderEditor(f, &banner{Text: req.say("Công bố “%s”, bản %d, cho mọi địa phương? Bản đã công bố không sửa được nữa. Trang sau sẽ hỏi áp dụng từ ngày nào, ở đâu.",
-			"Publish “%s”, version %d, to every district? A published version cannot be changed. The next page asks from when and where it is in force.", m.Title.In(req.lang), m.Version)})
+		return req.renderEditor(f, &banner{Text: req.say("Publish “%s”, version %d, to every district? A published version cannot be changed. The next page asks from when and where it is in force.", m.Title.In(req.lang), m.Version)})
 	}
 	_, err = admin.For(req.client).Publish(req.ctx(), f)
 	var sourceErr *source.Error

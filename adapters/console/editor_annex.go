@@ -56,7 +56,7 @@ func (req *request) showAnnex() error {
 	if err := req.client.Can(req.ctx(), engine.OpProcedureLint, ""); err != nil {
 		return err
 	}
-	p := annexPage{layout: req.newLayout(req.say("Nhập phụ lục", "Import an annex"), "/procedures"), CanPublish: req.can(engine.OpProcedurePublish, "")}
+	p := annexPage{layout: req.newLayout(req.say("Import an annex"), "/procedures"), CanPublish: req.can(engine.OpProcedurePublish, "")}
 	p.Help, p.HelpURL = "", ""
 	req.dropSelfLinks(&p.layout)
 	form := inputs{language: req.lang}
@@ -65,11 +65,11 @@ func (req *request) showAnnex() error {
 		err = req.parseUpload()
 		form.posted = req.r.PostForm
 	}
-	p.Decision = form.ask("decision", "text", req.say("Quyết định", "Decision"), "").hint(req.say("số và ngày, như 15/QĐ-UBND ngày 05/01/2027", "number and date, like 15/QĐ-UBND ngày 05/01/2027"))
-	p.From = form.ask("from", "date", req.say("Có hiệu lực từ", "In force from"), "").hint(req.say("bỏ trống: ngay", "empty: at once"))
-	p.Level = form.choose("level", req.say("Cấp", "Level"), "", req.say("Theo từng bảng", "As each table shows"),
-		[]view.Choice{{Value: "commune", Title: req.say("Cấp xã", "Commune")}, {Value: "province", Title: req.say("Cấp tỉnh", "Province")}})
-	p.Body = form.ask("body", "text", req.say("Cơ quan của các bảng không nêu cơ quan", "Body of the tables that name none"), "").hint(req.say("như Phòng Kinh tế", "like Phòng Kinh tế"))
+	p.Decision = form.ask("decision", "text", req.say("Decision"), "").hint(req.say("number and date, like 15/QĐ-UBND ngày 05/01/2027"))
+	p.From = form.ask("from", "date", req.say("In force from"), "").hint(req.say("empty: at once"))
+	p.Level = form.choose("level", req.say("Level"), "", req.say("As each table shows"),
+		[]view.Choice{{Value: "commune", Title: req.say("Commune")}, {Value: "province", Title: req.say("Province")}})
+	p.Body = form.ask("body", "text", req.say("Body of the tables that name none"), "").hint(req.say("like Phòng Kinh tế"))
 	if err == nil && form.posted != nil {
 		err = req.readAnnex(&p, &form)
 	}
@@ -189,7 +189,7 @@ func (req *request) adoptAnnex(p *annexPage, form *inputs) error {
 	if p.Decision.IsRequired = true; form.posted.Has("sure") || form.posted.Has("publish") {
 		p.Decision.required()
 		if incomplete = form.check(); slices.ContainsFunc(p.Wordings, func(w annexWording) bool { return w.IsRequired && !w.IsConfirmed }) {
-			incomplete = badRequest(nil, "chưa ghi gì: hãy xác nhận từng cách ghi mới", "nothing is recorded yet: confirm each new wording")
+			incomplete = badRequest(nil, "nothing is recorded yet: confirm each new wording")
 		}
 	}
 	if incomplete != nil || req.withheld != nil {
@@ -216,9 +216,9 @@ func (req *request) submittedAnnex(p *annexPage) (content []byte, err error) {
 	case err != nil && isPasted:
 		return []byte(p.Pasted), nil
 	case err != nil:
-		return nil, badRequest(nil, "hãy dán bảng hoặc chọn một tệp", "paste a table or choose a file")
+		return nil, badRequest(nil, "paste a table or choose a file")
 	case isPasted:
-		return nil, badRequest(nil, "có cả bảng dán vào lẫn tệp; hãy gửi từng thứ một", "there is both pasted text and a file; send one at a time")
+		return nil, badRequest(nil, "there is both pasted text and a file; send one at a time")
 	}
 	content, err = io.ReadAll(file)
 	return content, errors.Join(err, file.Close())

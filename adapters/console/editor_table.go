@@ -37,20 +37,20 @@ const cellPrefix = "cell."
 
 // cellNames are the cells that a fault can lead to, by their path in the file.
 var cellNames = map[string]i18n.Text{
-	"title": i18n.T("Tên thủ tục", "Title"), "code": i18n.T("Mã thủ tục", "National codes"), "within": i18n.T("Tổng thời hạn", "Total time"),
-	"legal": i18n.T("Căn cứ", "Legal basis"), "fee": i18n.T("Phí, lệ phí", "Fee"), "procedure": i18n.T("Tên trong danh mục", "Name in the catalogue"),
-	"version": i18n.T("Bản", "Version"), "steps": i18n.T("Các bước", "Steps"), "documents": i18n.T("Giấy tờ", "Documents"), "data": i18n.T("Thông tin", "Fields"),
+	"title": i18n.T("Title"), "code": i18n.T("National codes"), "within": i18n.T("Total time"),
+	"legal": i18n.T("Legal basis"), "fee": i18n.T("Fee"), "procedure": i18n.T("Name in the catalogue"),
+	"version": i18n.T("Version"), "steps": i18n.T("Steps"), "documents": i18n.T("Documents"), "data": i18n.T("Fields"),
 }
 
-var stepCellNames = map[string]i18n.Text{"owner": i18n.T("Người làm", "Who"), "within": i18n.T("Thời gian", "Time"), "duty": i18n.T("Việc", "Duty")}
+var stepCellNames = map[string]i18n.Text{"owner": i18n.T("editor_table2::Who"), "within": i18n.T("Time"), "duty": i18n.T("Duty")}
 
 var fieldTypes = []struct {
 	name  procedure.Type
 	title i18n.Text
 }{
-	{procedure.String, i18n.T("Chữ", "Text")}, {procedure.Integer, i18n.T("Số nguyên", "Whole number")}, {procedure.Decimal, i18n.T("Số thập phân", "Decimal")},
-	{procedure.Money, i18n.T("Số tiền", "Money")}, {procedure.Date, i18n.T("Ngày", "Date")}, {procedure.Instant, i18n.T("Ngày giờ", "Date and time")},
-	{procedure.Boolean, i18n.T("Có hoặc không", "Yes or no")}, {procedure.PersonalNumber, i18n.T("Số định danh", "Personal number")},
+	{procedure.String, i18n.T("Text")}, {procedure.Integer, i18n.T("Whole number")}, {procedure.Decimal, i18n.T("Decimal")},
+	{procedure.Money, i18n.T("Money")}, {procedure.Date, i18n.T("Date")}, {procedure.Instant, i18n.T("Date and time")},
+	{procedure.Boolean, i18n.T("Yes or no")}, {procedure.PersonalNumber, i18n.T("Personal number")},
 }
 
 // addTable shows the file as a table, with an empty row where a step is being added and after the
@@ -98,7 +98,7 @@ func (t *editorTable) locate(path string, lang i18n.Lang) (cell, place string) {
 		return "c-" + keys[0], name.In(lang)
 	}
 	if name, isCell := stepCellNames[keys[2]]; isCell && i >= 0 {
-		return fmt.Sprint("c-", keys[2], i+1), say(lang, "%s, bước %d", "%s, step %d", name.In(lang), i+1)
+		return fmt.Sprint("c-", keys[2], i+1), say(lang, "%s, step %d", name.In(lang), i+1)
 	}
 	return "", ""
 }

@@ -71,7 +71,7 @@ func (req *request) runTrial() error {
 	if err != nil {
 		return err
 	}
-	p.layout, p.editorState = req.newLayout(req.say("Chạy thử", "Trial run"), "/editor/walk"), req.newEditorState(f)
+	p.layout, p.editorState = req.newLayout(req.say("Trial run"), "/editor/walk"), req.newEditorState(f)
 	p.Steps = t.steps // only those that could still be replayed
 	req.dropSelfLinks(&p.layout)
 	return req.render(http.StatusOK, "editor_trial.html", p)
@@ -84,19 +84,19 @@ func (t *trialRun) advance(form url.Values) (p trialPage, err error) {
 		steps = steps[:len(steps)-1]
 	}
 	if len(steps) >= maxTrialSteps {
-		return p, badRequest(nil, "lần chạy thử đã quá dài; hãy bắt đầu lại", "the trial run is too long; start again")
+		return p, badRequest(nil, "the trial run is too long; start again")
 	}
 	var notice *banner
 	for i, s := range steps {
 		step, err := url.ParseQuery(s)
 		if err != nil {
-			return p, badRequest(err, "trang gửi lên không đúng; hãy bắt đầu lại", "the submitted form is invalid; start again")
+			return p, badRequest(err, "the submitted form is invalid; start again")
 		}
 		err = t.applyStep(step)
 		if reason, err := t.explainStep(err, nil); err != nil {
 			return p, err
 		} else if reason != "" {
-			notice = &banner{IsError: true, Text: t.say("Bước %d không còn làm được: %s", "Step %d is no longer possible: %s", i+1, reason)}
+			notice = &banner{IsError: true, Text: t.say("Step %d is no longer possible: %s", i+1, reason)}
 			break
 		}
 	}
@@ -155,7 +155,7 @@ func (t *trialRun) buildForm(event string, given url.Values) (*moveForm, error) 
 	}
 	for i := range f.Fields {
 		if x := &f.Fields[i]; x.Input == "file" {
-			x.Input, x.Choices = "many", []view.Choice{{Value: "1", Title: t.say("có nộp", "submitted")}}
+			x.Input, x.Choices = "many", []view.Choice{{Value: "1", Title: t.say("submitted")}}
 			if !x.Optional && len(commandFields(given)) == 0 {
 				x.Given = []string{"1"}
 			}
@@ -250,7 +250,7 @@ func (t *trialRun) explainStep(err error, f *moveForm) (string, error) {
 		}
 		return t.explainRefusal(&refused.Detail, f), nil
 	case errors.Is(t.ctx().Err(), context.DeadlineExceeded):
-		return t.say("Lần chạy thử kéo dài quá lâu; hãy chọn lúc gần hơn.", "The trial run takes too long; choose an earlier time."), nil
+		return t.say("The trial run takes too long; choose an earlier time."), nil
 	case errors.Is(err, engine.ErrInvalid) || errors.Is(err, engine.ErrNotFound):
 		return t.explain(err), nil
 	}
@@ -271,7 +271,6 @@ func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (
 	m := doc.Machine
 	if t.current.ID == "" && slices.Equal(m.Open.By, []string{procedure.ByParent}) {
 		message := t.say(
-			"Chỉ hồ sơ khác mới mở được hồ sơ loại này: hãy chạy thử thủ tục của hồ sơ ấy.",
 			"Only another case can open a case of this kind; try that case's procedure instead.")
 		p.Name = m.Title.In(t.lang)
 		p.Notice = &banner{Text: message}
@@ -376,7 +375,7 @@ func (t *trialRun) actors(m *procedure.Machine, d *view.District) (list []view.C
 			}
 		}
 	}
-	return append(list, view.Choice{Value: engine.Applicant, Title: t.say("Người nộp", "The applicant")})
+	return append(list, view.Choice{Value: engine.Applicant, Title: t.say("The applicant")})
 }
 
 // suggestActor proposes the next actor: the holder if they can advance the case, or else

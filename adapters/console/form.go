@@ -132,11 +132,9 @@ func (req *request) warning(option *view.Option) string {
 	switch {
 	case len(ends) > 0:
 		return req.say(
-			"Hồ sơ sẽ kết thúc (%s). Muốn mở lại phải được người đứng đầu xác nhận.",
-			"This ends the case (%s). Reopening it needs a head's confirmation.", strings.Join(ends, req.say(" hoặc ", " or ")))
+			"This ends the case (%s). Reopening it needs a head's confirmation.", strings.Join(ends, req.say(" or ")))
 	case option.AskedBefore > 0:
 		return req.say(
-			"Hồ sơ đã yêu cầu bổ sung một lần (mục %d). Yêu cầu lần thứ hai bị Cổng Dịch vụ công quốc gia tính là trễ.",
 			"Documents were already requested once (entry %d). The national portal counts a second request as late.", option.AskedBefore)
 	}
 	return ""
@@ -170,7 +168,7 @@ func (req *request) addFields(f *moveForm, option *view.Option, given url.Values
 			f.Fields = append(f.Fields, field)
 		}
 		f.Fields = append(f.Fields, formField{
-			Name: itemsField, Title: req.say("Giấy tờ khác, mỗi dòng một giấy tờ", "Other documents, one on each line"),
+			Name: itemsField, Title: req.say("Other documents, one on each line"),
 			Input: "long", Optional: len(field.Choices) > 0, Given: given[itemsField],
 		})
 	}
@@ -203,7 +201,7 @@ func (req *request) newField(f *view.FormField) formField {
 		switch procedure.Type(*f.Type) {
 		case procedure.Integer, procedure.Money, procedure.Decimal:
 			field.Name, field.Input = numberPrefix+f.Name, "number"
-			if unit := req.say("đồng", "VND"); procedure.Type(*f.Type) == procedure.Money && req.cal.Zone().IsVietnam() && !strings.Contains(f.Title, "("+unit+")") {
+			if unit := req.say("VND"); procedure.Type(*f.Type) == procedure.Money && req.cal.Zone().IsVietnam() && !strings.Contains(f.Title, "("+unit+")") {
 				field.Unit = unit
 			}
 		case procedure.Date:
@@ -212,7 +210,7 @@ func (req *request) newField(f *view.FormField) formField {
 			field.Input = "instant"
 		case procedure.Boolean:
 			field.IsYesOrNo = true
-			field.Choices = []view.Choice{{Value: "true", Title: req.say("Có", "Yes")}, {Value: "false", Title: req.say("Không", "No")}}
+			field.Choices = []view.Choice{{Value: "true", Title: req.say("Yes")}, {Value: "false", Title: req.say("No")}}
 		}
 	}
 	if len(field.Choices) > 0 && field.Input != "many" {

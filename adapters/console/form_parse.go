@@ -60,14 +60,13 @@ func (req *request) parseUpload() error {
 		err = req.r.ParseMultipartForm(maxUploadBytes)
 	}
 	if err != nil && !errors.Is(err, http.ErrNotMultipart) {
-		return badRequest(err, "nội dung gửi lên lớn hơn 32 MB, hoặc không trọn vẹn; hãy chia ra gửi nhiều lần",
-			"the upload is larger than 32 MB, or did not arrive whole; send it in several parts")
+		return badRequest(err, "the upload is larger than 32 MB, or did not arrive whole; send it in several parts")
 	}
 	return nil
 }
 
 func unreadableForm(cause error) error {
-	return badRequest(cause, "nội dung gửi lên không đọc được, hoặc quá lớn", "the submitted form is unreadable or too large")
+	return badRequest(cause, "the submitted form is unreadable or too large")
 }
 
 // readParts returns the fields of a multipart form, with the ids of its files.
@@ -114,15 +113,13 @@ func (req *request) storeFile(part *multipart.Part) string {
 	case err == nil:
 		return attachment.Named(name).ID
 	case errors.As(err, new(*http.MaxBytesError)):
-		err = badRequest(nil, "chưa ghi gì: tệp «"+name+"» lớn hơn 64 MB; hãy quét với độ phân giải thấp hơn, hoặc chia thành nhiều tệp",
-			"nothing was recorded: the file «"+name+"» is larger than 64 MB; scan it at a lower resolution, or split it")
+		err = badRequest(nil, "nothing was recorded: the file «%s» is larger than 64 MB; scan it at a lower resolution, or split it", name)
 	case errors.Is(err, engine.ErrInvalid):
-		why := i18n.Textf("chưa ghi gì: «%s»: %v", "nothing was recorded: «%s»: %v", name, err)
-		err = badRequest(nil, why.VI, why.EN)
+		why := i18n.T("nothing was recorded: «%s»: %v", name, err)
+		err = badRequest(nil, "%s", why)
 	case !errors.Is(err, engine.ErrDenied) && !errors.Is(err, engine.ErrQuota):
 		req.Log.ErrorContext(req.ctx(), "a file was not stored", "route", req.r.Pattern, "error", err)
-		err = &engine.Error{Kind: engine.ErrUnavailable, Message: i18n.T("chưa ghi gì: chưa lưu được tệp «"+name+"»; hãy chọn lại tệp rồi gửi lần nữa",
-			"nothing was recorded: the file «"+name+"» could not be stored; choose it again and send the form again")}
+		err = &engine.Error{Kind: engine.ErrUnavailable, Message: i18n.T("nothing was recorded: the file «%s» could not be stored; choose it again and send the form again", name)}
 	}
 	req.withheld = err
 	return ""

@@ -26,7 +26,7 @@ import (
 //go:embed guide/*.md
 var guideFiles embed.FS
 
-var guideNames = i18n.Text{VI: "guide/README.vi.md", EN: "guide/README.md"}
+var guideNames = i18n.T("guide/README.md")
 
 // Pages link to each other by their paths in the repository, so that the links also work there.
 const (
@@ -53,7 +53,7 @@ func (req *request) showGuide() error {
 	if err != nil {
 		return err
 	}
-	return req.render(http.StatusOK, "guide.html", guidePage{req.newPublicLayout(req.say("Hướng dẫn", "Guide")), guide.Body, req.Docs != nil})
+	return req.render(http.StatusOK, "guide.html", guidePage{req.newPublicLayout(req.say("Guide")), guide.Body, req.Docs != nil})
 }
 
 type docsPage struct {

@@ -5,12 +5,18 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // boldWords matches what a guide has in bold. Words that end in a punctuation mark head a paragraph.
 var boldWords = regexp.MustCompile(`\*\*([^*]+?)([.:,]?)\*\*`)
+
+// stringLiteral matches a string in Go or in a template that begins with a letter and has no markup.
+var stringLiteral = regexp.MustCompile(`"\pL[^"<>{}\n]*"`)
 
 // unknownButtons returns the buttons and pages that a guide names and the source does not.
 func unknownButtons(guide, source string) (unknown []string) {
@@ -34,7 +40,14 @@ func TestTheGuideNamesWhatThePagesHave(t *testing.T) {
 		}
 		return all
 	}
-	source, vi, en := read("*.go")+read("*.html"), read("guide/README.vi.md"), read("guide/README.md")
+	var source string
+	for _, literal := range stringLiteral.FindAllString(read("*.go")+read("*.html"), -1) {
+		message, _ := strconv.Unquote(literal) // "" for what only looks like a literal
+		text := i18n.T(i18n.Msg(message))
+		source += `"` + text.VI + `" "` + text.EN + `" `
+	}
+	vi := read("guide/README.vi.md")
+	en := read("guide/README.md")
 	if unknown := unknownButtons(vi+en+"**Press here**", source); len(unknown) != 1 {
 		t.Errorf("no page has %q, of which only the last is planted", unknown)
 	}

@@ -48,33 +48,15 @@ var tabs = []struct {
 	address     string
 	title, help i18n.Text
 }{
-	{"/", i18n.T("Việc của tôi", "My work"), i18n.T(
-		"Hồ sơ xếp theo thời gian còn lại, việc gấp ở trên; nút ở mỗi dòng làm bước tiếp theo, không cần nhận xử lý trước.",
-		"Cases are sorted by time left, most urgent first. The button in each row makes the next move; you do not need to claim the case first.")},
-	{"/reception", i18n.T("Tiếp nhận", "Reception"), i18n.T(
-		"Chọn thủ tục, điền từ trên xuống; tiếp nhận xong thì giấy hẹn sẵn sàng để in.",
-		"Choose the procedure and fill in the form from top to bottom; the receipt is then ready to print.")},
-	{"/city", i18n.T("Điều hành", "Overview"), i18n.T(
-		"Kết quả trong kỳ, nơi cần đôn đốc và nơi làm tốt, tính cả hồ sơ trong danh sách chính thức; bấm vào một con số để xem các hồ sơ của nó.",
-		"Shows the results of a period, including external cases, and which units need follow-up or did well. Click a figure to see its cases.")},
-	{"/procedures", i18n.T("Thủ tục", "Procedures"), i18n.T(
-		"Mỗi thủ tục vẽ thành một con đường: vạch đậm đi thẳng đến kết quả, vòng bên trái là trả lại.",
-		"Each procedure is drawn as a route: the thick line leads to the result, and arcs on the left are returns.")},
-	{"/coverage", i18n.Text{}, i18n.T(
-		"Mọi nơi nên có cùng các thủ tục, cùng một bản. Chỗ còn khác nhau đứng đầu; hồ sơ đang xử lý giữ bản lúc tiếp nhận.",
-		"All districts should run the same procedures in the same versions. Differences come first; open cases keep their version.")},
-	{"/editor", i18n.Text{}, i18n.T(
-		"Sửa thủ tục ở bảng hoặc ở tệp: trang vẽ ngay con đường của nó và chỉ ra chỗ sai. Chưa công bố thì chưa ràng buộc ai.",
-		"Edit the procedure as a table or as a file. The page draws its route and points out errors as you type. A draft has no effect until it is published.")},
-	{"/editor/walk", i18n.Text{}, i18n.T(
-		"Chọn ai làm và lúc nào, rồi bấm một bước: hồ sơ thử đi tiếp như thật, thời hạn cũng tính như thật.",
-		"Choose who acts and when, then click a move: the trial case and its time limits behave like real ones.")},
-	{"/audit", i18n.T("Kiểm tra", "Audit"), i18n.T(
-		"Kiểm tra xem nhật ký có đúng quy tắc không; trang này chỉ đọc, không ghi gì.",
-		"Check whether the journal follows the rules; this page changes nothing.")},
-	{"/admin", i18n.T("Quản trị", "Admin"), i18n.T(
-		"Mỗi thay đổi đều được xem trước, cùng các hồ sơ nó chạm đến; chỉ ghi khi bạn xác nhận.",
-		"Each change is previewed with the cases that it affects, and recorded only when you confirm it.")},
+	{"/", i18n.T("My work"), i18n.T("Cases are sorted by time left, most urgent first. The button in each row makes the next move; you do not need to claim the case first.")},
+	{"/reception", i18n.T("Reception"), i18n.T("Choose the procedure and fill in the form from top to bottom; the receipt is then ready to print.")},
+	{"/city", i18n.T("Overview"), i18n.T("Shows the results of a period, including external cases, and which units need follow-up or did well. Click a figure to see its cases.")},
+	{"/procedures", i18n.T("Procedures"), i18n.T("Each procedure is drawn as a route: the thick line leads to the result, and arcs on the left are returns.")},
+	{"/coverage", i18n.Text{}, i18n.T("All districts should run the same procedures in the same versions. Differences come first; open cases keep their version.")},
+	{"/editor", i18n.Text{}, i18n.T("Edit the procedure as a table or as a file. The page draws its route and points out errors as you type. A draft has no effect until it is published.")},
+	{"/editor/walk", i18n.Text{}, i18n.T("Choose who acts and when, then click a move: the trial case and its time limits behave like real ones.")},
+	{"/audit", i18n.T("Audit"), i18n.T("Check whether the journal follows the rules; this page changes nothing.")},
+	{"/admin", i18n.T("Admin"), i18n.T("Each change is previewed with the cases that it affects, and recorded only when you confirm it.")},
 }
 
 // helpCookie holds the indexes of the tabs whose help the user has seen.
@@ -161,10 +143,9 @@ func (req *request) epochNotice() string {
 	}
 	switch e := req.home.Epochs[len(req.home.Epochs)-1]; {
 	case e.HasLeft():
-		return req.say("Chú ý: ", "Note: ") + e.Message().In(req.lang) + "."
+		return req.say("Note: ") + e.Message().In(req.lang) + "."
 	case e.IsLoss() && req.now.Sub(e.At) < epochNoticeLife:
-		return req.say("Chú ý: ", "Note: ") + e.Message().In(req.lang) + req.say(
-			". Chỉ làm lại việc nào không còn thấy; hồ sơ không tìm thấy thì tiếp nhận lại, ghi giờ đã nhận trên giấy hẹn.",
+		return req.say("Note: ") + e.Message().In(req.lang) + req.say(
 			". Repeat only the work that is missing. If you cannot find a case, receive it again, with the time of receipt that is on its slip.")
 	}
 	return ""

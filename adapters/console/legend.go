@@ -28,14 +28,12 @@ var lineStyles = []struct {
 	late bool
 	text i18n.Text
 }{
-	{view.SegmentClaimed, false, i18n.T("Nét đặc: một công chức đang xử lý.", "Solid: an officer has claimed it.")},
-	{view.SegmentUnclaimed, false, i18n.T("Nét rỗng: đơn vị đang giữ, chưa phân công.", "Hollow: the unit holds it, but nobody has claimed it.")},
-	{view.SegmentWaitsForApplicant, false, i18n.T(
-		"Nét đứt: chờ người nộp, hoặc chờ đến ngày.",
-		"Dashed: waiting for the applicant, or for a date.")},
-	{view.SegmentWaitsForOffice, false, i18n.T("Chấm: chờ nơi khác trả lời.", "Dotted: waiting for another office.")},
-	{view.SegmentSuspended, false, i18n.T("Chấm thưa: tạm đình chỉ, không tính cho ai.", "Sparse dots: suspended; the time counts against nobody.")},
-	{view.SegmentClaimed, true, i18n.T("Đỏ từ vạch hạn: bước này trễ.", "Red after the due date mark: this step is late.")},
+	{view.SegmentClaimed, false, i18n.T("Solid: an officer has claimed it.")},
+	{view.SegmentUnclaimed, false, i18n.T("Hollow: the unit holds it, but nobody has claimed it.")},
+	{view.SegmentWaitsForApplicant, false, i18n.T("Dashed: waiting for the applicant, or for a date.")},
+	{view.SegmentWaitsForOffice, false, i18n.T("Dotted: waiting for another office.")},
+	{view.SegmentSuspended, false, i18n.T("Sparse dots: suspended; the time counts against nobody.")},
+	{view.SegmentClaimed, true, i18n.T("Red after the due date mark: this step is late.")},
 }
 
 func (req *request) showLegend() error {
@@ -43,7 +41,7 @@ func (req *request) showLegend() error {
 	at := func(day, hour, minute int) time.Time {
 		return cal.Midnight(calendar.DateOf(2026, time.December, 7) + calendar.Date(day)).Add(time.Duration(hour*60+minute) * time.Minute)
 	}
-	p := legendPage{layout: req.newLayout(req.say("Cách đọc đường đi của hồ sơ", "How to read a case timeline"), "")}
+	p := legendPage{layout: req.newLayout(req.say("How to read a case timeline"), "")}
 	for _, s := range lineStyles {
 		segment := view.TimelineSegment{From: at(0, 8, 0), To: at(0, 17, 0), Kind: s.kind}
 		if s.late {
@@ -55,9 +53,9 @@ func (req *request) showLegend() error {
 	due := at(3, 17, 0)
 	t := view.Timeline{
 		Lanes: []view.TimelineLane{
-			{Title: req.say("Bộ phận Một cửa", "Front desk"), Short: req.say("Một cửa", "Desk")},
-			{Title: req.say("Phòng chuyên môn", "Division"), Short: req.say("Phòng", "Division")},
-			{Title: req.say("Lãnh đạo", "Leaders")},
+			{Title: req.say("Front desk"), Short: req.say("Desk")},
+			{Title: req.say("legend::Division"), Short: req.say("Division")},
+			{Title: req.say("Leaders")},
 		},
 		Segments: []view.TimelineSegment{
 			{Lane: 0, From: at(0, 8, 20), To: at(0, 10, 0), Kind: view.SegmentUnclaimed}, {Lane: 0, From: at(0, 10, 0), To: at(0, 11, 30)},
@@ -65,11 +63,10 @@ func (req *request) showLegend() error {
 			{Lane: 2, From: at(1, 15, 0), To: at(2, 9, 0)}, {Lane: 1, From: at(2, 9, 0), To: at(2, 14, 0), Returned: true},
 			{Lane: 2, From: at(2, 14, 0), To: at(2, 16, 0)}, {Lane: 0, From: at(2, 16, 0), To: at(4, 9, 0), Kind: view.SegmentWaitsForApplicant},
 		},
-		Limits: []view.TimelineLimit{{At: due, Text: req.say("thời hạn ", "time limit ") + view.LongDue(cal, due, due).In(req.lang)}},
+		Limits: []view.TimelineLimit{{At: due, Text: req.say("time limit ") + view.LongDue(cal, due, due).In(req.lang)}},
 		Result: at(2, 16, 0), ResultText: view.TimeSaved(cal, at(2, 16, 0), due).In(req.lang),
 		Findings: []view.TimelineFinding{{Number: 1, Entry: 5, Cites: []int{4}, Lane: 2}},
 		Label: req.say(
-			"Ví dụ: hồ sơ qua ba đơn vị, bị trả lại một lần, có kết quả trước hạn",
 			"Example: three units, one return, and an early result"),
 	}
 	for i, s := range t.Segments {

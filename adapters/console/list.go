@@ -49,7 +49,7 @@ func (req *request) postLists() error {
 	switch {
 	case errors.Is(err, engine.ErrInvalid):
 		status, p.Notice = req.rejection(err)
-		p.Notice.Text = req.say("Chưa nạp gì. ", "Nothing is loaded. ") + p.Notice.Text
+		p.Notice.Text = req.say("Nothing is loaded. ") + p.Notice.Text
 	case err != nil:
 		return err
 	}
@@ -66,12 +66,12 @@ func (req *request) loadLists(p *listsPart) error {
 		return err
 	}
 	p.IsDoubted = req.r.PostFormValue("anyway") == "" && slices.ContainsFunc(doc.Lists, func(l view.CheckedList) bool { return len(l.Warnings) > 0 })
-	p.Notice = &banner{IsError: p.IsDoubted, Text: req.say("Chưa nạp gì. Hãy xem lại tệp:", "Nothing is loaded. Check the files:")}
+	p.Notice = &banner{IsError: p.IsDoubted, Text: req.say("Nothing is loaded. Check the files:")}
 	if !p.IsDoubted {
 		if doc, err = external.For(req.client).Load(req.ctx(), "", up.Lists); err != nil {
 			return err
 		}
-		p.Notice.Text = req.say("Đã đọc %d danh sách.", "%d list(s) read.", len(doc.Lists))
+		p.Notice.Text = req.say("%d {list|lists} read.", len(doc.Lists))
 		setCookie(req.w, applicantsCookie, "keep", "/", []int{-1, aboutAYear}[btoi(p.KeepsApplicants)])
 	}
 	for i, l := range doc.Lists {

@@ -32,14 +32,14 @@ func (req *request) showApologies() error {
 	}
 	q := req.r.URL.Query()
 	form := inputs{language: req.lang, posted: q}
-	reason := form.ask("reason", "text", req.say("Lý do", "Reason"), "").hint(req.say("Để trống nếu viết tay.", "Leave it empty to write it by hand."))
-	date := form.ask("due", "date", req.say("Hẹn lại ngày", "New date"), "").hint(reason.Hint)
+	reason := form.ask("reason", "text", req.say("Reason"), "").hint(req.say("Leave it empty to write it by hand."))
+	date := form.ask("due", "date", req.say("New date"), "").hint(reason.Hint)
 	due := date.date()
 	if due != 0 && due < req.cal.DateOf(req.now) || due != 0 && req.cal.Covers(due) && len(req.cal.Hours(due)) == 0 {
-		date.refuse("Hãy chọn một ngày làm việc chưa qua.", "Choose a working day that has not passed.")
+		date.refuse("Choose a working day that has not passed.")
 		due = 0
 	}
-	externalCases := form.add(&input{Name: "case", Kind: "ticks", Label: req.say("Hồ sơ", "Cases"), Values: q["case"], Notes: map[string]string{}})
+	externalCases := form.add(&input{Name: "case", Kind: "ticks", Label: req.say("Cases"), Values: q["case"], Notes: map[string]string{}})
 	for _, w := range m.Worklists() {
 		for _, row := range w.Rows {
 			if row.Doubted {
@@ -54,14 +54,14 @@ func (req *request) showApologies() error {
 	}
 	if len(externalCases.Values) > maxApologies {
 		externalCases.Values = externalCases.Values[:maxApologies]
-		externalCases.refuse("Mỗi lần in được %d phiếu; hãy in số còn lại sau.", "%d are printed at a time; print the others afterwards.", maxApologies)
+		externalCases.refuse("%d are printed at a time; print the others afterwards.", maxApologies)
 	}
 	p := apologiesPage{layout: req.newLayout(slipTitles[view.SlipApology].In(req.lang), "/city"), Latest: req.cal.Zone().FormatDate(m.Days[len(m.Days)-1]), Inputs: form.all}
 	p.Help, p.HelpURL = "", ""
 	for _, code := range slices.Compact(slices.Sorted(slices.Values(externalCases.Values))) {
 		slip, err := req.client.Slip(req.ctx(), engine.SlipQuery{Kind: view.SlipApology, Case: code})
 		if errors.Is(err, engine.ErrNotFound) || err == nil && slip.Due != "" { // the latter is an own case, whose slip is on record
-			externalCases.refuse("Hồ sơ %s không cần phiếu.", "Case %s needs no apology.", code)
+			externalCases.refuse("Case %s needs no apology.", code)
 			continue
 		} else if err != nil {
 			return err
@@ -70,7 +70,7 @@ func (req *request) showApologies() error {
 			externalCases.Choices = append(externalCases.Choices, view.Choice{Value: code, Title: externallist.Number(code)})
 		}
 		if slip.Reason = reason.Value(); due != 0 {
-			slip.Due = i18n.Textf("%s ngày %s", "%s %s", i18n.Weekday(due.Weekday()), req.cal.Zone().FormatDate(due)).In(slip.Language)
+			slip.Due = i18n.T("list_apologies::%s %s", i18n.Weekday(due.Weekday()), req.cal.Zone().FormatDate(due)).In(slip.Language)
 		}
 		p.Slips = append(p.Slips, slipPage{Slip: slip})
 	}

@@ -30,7 +30,7 @@ func (req *request) readUpload(today calendar.Date) (up upload, err error) {
 		return up, err
 	}
 	if req.r.MultipartForm == nil || len(req.r.MultipartForm.File["lists"]) == 0 {
-		return up, badRequest(nil, "hãy chọn tệp danh sách, dạng Excel hoặc CSV", "choose the file of a list, in Excel or CSV format")
+		return up, badRequest(nil, "choose the file of a list, in Excel or CSV format")
 	}
 	var corrections listfile.Corrections
 	if req.r.PostFormValue("applicants") != "" {
@@ -44,14 +44,14 @@ func (req *request) readUpload(today calendar.Date) (up upload, err error) {
 		}
 		folder.Add(file.Filename, content, today, corrections)
 		if len(folder.Skipped) > 0 {
-			return up, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.Textf("không đọc được tệp %s", "cannot read the file %s", folder.Skipped[0].Text())}
+			return up, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("cannot read the file %s", folder.Skipped[0].Text())}
 		}
 		rows := 0
 		for _, l := range folder.Lists {
 			rows += len(l.Cases)
 		}
 		if i >= maxUploadFiles || rows > maxUploadRows {
-			return up, badRequest(nil, "mỗi lần nạp được 100 tệp và 200.000 dòng; hãy gửi ít tệp hơn", "the limit is 100 files and 200,000 rows; send fewer at a time")
+			return up, badRequest(nil, "the limit is 100 files and 200,000 rows; send fewer at a time")
 		}
 	}
 	return upload{folder.ExternalLists(), folder.Notes(nil)}, nil

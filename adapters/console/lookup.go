@@ -85,7 +85,7 @@ func (req *request) lookupFailure(err error) (status int, message string) {
 		req.w.Header().Set("Retry-After", "60")
 	default:
 		req.Log.ErrorContext(req.ctx(), "a page failed", "route", req.r.Pattern, "error", err)
-		return status, req.say("Chưa tra cứu được. Hãy thử lại.", "The lookup is unavailable. Please try again.")
+		return status, req.say("The lookup is unavailable. Please try again.")
 	}
 	return status, sentence(i18n.ErrorText(err).In(req.lang))
 }
@@ -108,8 +108,7 @@ func (p *lookupPage) fill(req *request, c *view.Progress) {
 		for _, span := range cal.Hours(day) {
 			hours = append(hours, strings.Replace(span.String(), "-", "–", 1))
 		}
-		p.Hours = req.say("Giờ làm việc %s %s: %s", "Open on %s %s: %s",
-			i18n.Weekday(day.Weekday()).In(req.lang), view.ShortDate(day).In(req.lang), strings.Join(hours, ", "))
+		p.Hours = req.say("Open on %s %s: %s", i18n.Weekday(day.Weekday()).In(req.lang), view.ShortDate(day).In(req.lang), strings.Join(hours, ", "))
 	}
 	p.Stages = req.way(c)
 	p.SupplyURL = lookupURL("", c.Number, p.Letters) + "&base=" + c.Base
@@ -120,27 +119,27 @@ func (p *lookupPage) fill(req *request, c *view.Progress) {
 // way returns the stages of a case in the applicant's words. The duties of officers are not among them.
 func (req *request) way(c *view.Progress) []stage {
 	day := func(at time.Time) string { return view.ShortDate(c.Calendar.DateOf(at)).In(req.lang) }
-	received := stage{Title: req.say("Đã nhận hồ sơ", "Received"), Note: day(c.Opened)}
+	received := stage{Title: req.say("lookup::Received"), Note: day(c.Opened)}
 	if c.Ended != nil {
 		return []stage{received, {Title: c.StateTitle, Note: day(*c.Ended), Current: true}}
 	}
-	work := stage{Title: req.say("Xem xét và giải quyết", "Examination and decision")}
-	result := stage{Title: req.say("Nhận kết quả", "Collect the result"), Ahead: true}
+	work := stage{Title: req.say("Examination and decision")}
+	result := stage{Title: req.say("Collect the result"), Ahead: true}
 	switch {
 	case c.IsReady && len(c.Lacks) == 0:
 		result.Current, result.Ahead = true, false
 	case c.Awaits != "":
-		waiting := stage{Title: req.say("Chờ ông, bà", "Waiting for you"), Current: true}
-		waiting.Note = req.say("Từ %s", "Since %s", day(c.Stages[len(c.Stages)-1].Since))
+		waiting := stage{Title: req.say("Waiting for you"), Current: true}
+		waiting.Note = req.say("Since %s", day(c.Stages[len(c.Stages)-1].Since))
 		work.Ahead = true
 		if c.Promised == nil {
-			result.Note = req.say("Hẹn ngày khi hồ sơ đã đủ", "You will get a date once the case is complete")
+			result.Note = req.say("You will get a date once the case is complete")
 		}
 		return []stage{received, waiting, work, result}
 	case c.Suspended:
-		work.Current, work.Note = true, req.say("Đang tạm dừng", "Suspended for now")
+		work.Current, work.Note = true, req.say("Suspended for now")
 	default:
-		work.Current, work.Note = true, req.say("Tại %s", "At: %s", c.Holder.UnitTitle)
+		work.Current, work.Note = true, req.say("At: %s", c.Holder.UnitTitle)
 	}
 	return []stage{received, work, result}
 }

@@ -33,14 +33,14 @@ func (req *request) supply() error {
 	case errors.Is(err, engine.ErrInvalid):
 		p.Error = req.explain(err)
 	case errors.Is(err, engine.ErrQuota):
-		p.Error = req.say("Hôm nay hồ sơ này không nhận thêm tệp được nữa; xin mang giấy tờ đến.", "This case can take no more files today; please bring the documents.")
+		p.Error = req.say("This case can take no more files today; please bring the documents.")
 	case isRefusal(err):
-		p.Error = req.say("Hãy xem lại giấy tờ hiện còn thiếu rồi gửi lại, hoặc mang đến.", "Please check which documents are needed now and send them again, or bring them.")
+		p.Error = req.say("Please check which documents are needed now and send them again, or bring them.")
 	default:
 		req.Log.ErrorContext(req.ctx(), "a page failed", "route", req.r.Pattern, "error", err)
-		p.Error = req.say("Máy chủ gặp lỗi. Hãy thử lại sau.", "The server failed. Please try again later.")
+		p.Error = req.say("The server failed. Please try again later.")
 	}
-	p.Error = req.say("Chưa nhận được gì. ", "Nothing was received. ") + p.Error
+	p.Error = req.say("Nothing was received. ") + p.Error
 	_, _ = io.Copy(io.Discard, req.r.Body) // a browser shows no answer before it has sent everything
 	return req.lookUp(status, p)
 }

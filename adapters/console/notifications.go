@@ -28,7 +28,7 @@ func (req *request) chooseNotifications() error {
 	if err != nil {
 		return err
 	}
-	p := notificationsPage{layout: req.newLayout(req.say("Thông báo", "Notifications"), "/notifications"), Settings: s}
+	p := notificationsPage{layout: req.newLayout(req.say("Notifications"), "/notifications"), Settings: s}
 	chosen := req.askNotifications(&form, s)
 	status := http.StatusOK
 	if form.posted != nil {
@@ -40,7 +40,7 @@ func (req *request) chooseNotifications() error {
 		}
 		status, p.Notice = req.rejection(err)
 	} else if req.r.URL.Query().Has("saved") {
-		p.Notice = &banner{Text: req.say("Đã lưu.", "Saved.")}
+		p.Notice = &banner{Text: req.say("Saved.")}
 	}
 	p.Inputs = form.all
 	return req.render(status, "notifications.html", p)
@@ -57,14 +57,14 @@ func (req *request) askNotifications(form *inputs, s view.NotificationSettings) 
 		choices = append(choices, view.Choice{Value: string(topic), Title: topic.Title().In(req.lang)})
 	}
 	s.Topics = nil
-	for _, topic := range form.tick("topics", req.say("Thông báo muốn nhận", "Tell me"), current, choices).Values {
+	for _, topic := range form.tick("topics", req.say("Tell me"), current, choices).Values {
 		s.Topics = append(s.Topics, view.Topic(topic))
 	}
-	language := form.ask("language", "select", req.say("Ngôn ngữ của thông báo", "Language of the notifications"), string(s.Language))
+	language := form.ask("language", "select", req.say("Language of the notifications"), string(s.Language))
 	language.Choices = []view.Choice{{Value: string(i18n.VI), Title: "Tiếng Việt"}, {Value: string(i18n.EN), Title: "English"}}
 	if s.Language = i18n.Lang(language.Value()); s.HasGateway || s.Phone != "" {
-		phone := form.ask("phone", "tel", req.say("Số điện thoại", "Telephone"), s.Phone)
-		phone.Hint, s.Phone = req.say("nếu muốn nhận tin nhắn thay cho e-mail", "if you want messages there instead of e-mail"), phone.Value()
+		phone := form.ask("phone", "tel", req.say("notifications::Telephone"), s.Phone)
+		phone.Hint, s.Phone = req.say("if you want messages there instead of e-mail"), phone.Value()
 	}
 	return s
 }

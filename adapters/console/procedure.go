@@ -32,7 +32,7 @@ func (req *request) showCatalogue() error {
 	if err != nil {
 		return err
 	}
-	p := cataloguePage{layout: req.newLayout(req.say("Thủ tục", "Procedures"), "/procedures")}
+	p := cataloguePage{layout: req.newLayout(req.say("Procedures"), "/procedures")}
 	usual := doc.Usual()
 	for _, v := range doc.Procedures {
 		if slices.Contains(v.Districts, req.home.District) {
@@ -133,9 +133,9 @@ func (req *request) addDistrictUse(p *procedurePage, version int, a view.Adoptio
 		return
 	}
 	for _, name := range slices.Sorted(maps.Keys(a.Tightened)) {
-		tightened := strings.Join(a.Tightened[name], req.say(" hoặc ", " or "))
+		tightened := strings.Join(a.Tightened[name], req.say(" or "))
 		if i := slices.IndexFunc(p.Rows, func(s stateRow) bool { return s.Name == name }); i >= 0 {
-			p.Rows[i].Tightened = append(p.Rows[i].Tightened, req.say("Rút ngắn ở %s: %s", "Shortened in %s: %s", use.District, tightened))
+			p.Rows[i].Tightened = append(p.Rows[i].Tightened, req.say("Shortened in %s: %s", use.District, tightened))
 		} else {
 			use.Tightened = tightened
 		}
@@ -199,13 +199,13 @@ func (req *request) describeSteps(doc *view.Procedure) procedureSteps {
 		}
 		switch s.WaitsFor {
 		case procedure.WaitsForApplicant:
-			row.Waits = req.say("Chờ người nộp", "Waits for the applicant")
+			row.Waits = req.say("Waits for the applicant")
 		case procedure.WaitsForDate:
-			row.Waits = req.say("Chờ đến ngày", "Waits for a date")
+			row.Waits = req.say("Waits for a date")
 		case procedure.WaitsForProgram:
-			row.Waits = req.say("Chờ chương trình", "Waits for a program")
+			row.Waits = req.say("Waits for a program")
 		case procedure.WaitsForAgency, procedure.WaitsForChild:
-			row.Waits = req.say("Chờ nơi khác", "Waits for another office")
+			row.Waits = req.say("Waits for another office")
 		}
 		for _, def := range g.stateDef(s.Name).Moves {
 			if mv := s.Move(def.Event); mv != nil {
@@ -242,9 +242,9 @@ func (d *moveDescriber) roleTitle(name string) string {
 		return r.Title.In(d.lang)
 	}
 	return map[string]string{
-		procedure.ByApplicant: d.say("người nộp", "the applicant"),
-		procedure.ByParent:    d.say("hồ sơ phối hợp", "the parent case"),
-		procedure.ByProgram:   d.say("chương trình", "a program"),
+		procedure.ByApplicant: d.say("the applicant"),
+		procedure.ByParent:    d.say("procedure::the parent case"),
+		procedure.ByProgram:   d.say("a program"),
 	}[name]
 }
 
@@ -259,7 +259,7 @@ func (d *moveDescriber) describeCommon(event string) (rule moveRule) {
 		}
 	}
 	if len(except) > 0 {
-		rule.Text += d.say("; trừ bước ", "; except at step ") + strings.Join(except, ", ")
+		rule.Text += d.say("; except at step ") + strings.Join(except, ", ")
 	}
 	return rule
 }
@@ -280,19 +280,19 @@ func (d *moveDescriber) describe(row int, mv *procedure.Move) moveRule {
 		switch at := d.diagram.rowOf(b.To); {
 		case s == nil:
 		case s.Final():
-			add(&targets, d.say("kết thúc: %s", "ends: %s", view.Uncapitalise(s.Title.In(d.lang))))
+			add(&targets, d.say("ends: %s", view.Uncapitalise(s.Title.In(d.lang))))
 			r.OnMainPath = r.OnMainPath || s == d.diagram.result
 		case at > row:
-			add(&targets, d.say("sang bước %s", "on to step %s", d.diagram.rows[at].number))
+			add(&targets, d.say("on to step %s", d.diagram.rows[at].number))
 			r.OnMainPath = r.OnMainPath || d.diagram.rows[row].onMainPath && d.diagram.nextOnMainPath(row) == at
 		case at >= 0 && at < row:
-			add(&targets, d.say("về bước %s", "back to step %s", d.diagram.rows[at].number))
+			add(&targets, d.say("back to step %s", d.diagram.rows[at].number))
 		}
 	}
 	for _, n := range needs {
 		title := map[string]string{
-			procedure.NeedReason: d.say("lý do", "the reason"),
-			procedure.NeedLacks:  d.say("giấy tờ còn thiếu", "the missing documents"),
+			procedure.NeedReason: d.say("the reason"),
+			procedure.NeedLacks:  d.say("the missing documents"),
 		}[n.Name]
 		list := &values
 		if f := d.diagram.m.Field(n.Name); f != nil {
@@ -302,28 +302,28 @@ func (d *moveDescriber) describe(row int, mv *procedure.Move) moveRule {
 			list = &attachments
 		}
 		if n.Optional {
-			title += d.say(" nếu có", " if any")
+			title += d.say(" if any")
 		}
 		add(list, title)
 	}
 	add(&parts, strings.Join(targets, ", "))
 	if len(attachments) > 0 {
-		parts = append(parts, d.say("kèm ", "with ")+strings.Join(attachments, ", "))
+		parts = append(parts, d.say("with ")+strings.Join(attachments, ", "))
 	}
 	if len(values) > 0 {
-		parts = append(parts, d.say("ghi rõ ", "stating ")+strings.Join(values, ", "))
+		parts = append(parts, d.say("stating ")+strings.Join(values, ", "))
 	}
 	if mv.AtMost > 0 {
-		parts = append(parts, d.say("nhiều nhất %d lần", "at most %d time(s)", mv.AtMost))
+		parts = append(parts, d.say("at most %d {time|times}", mv.AtMost))
 	}
 	if mv.Automatic() {
-		parts = append(parts, d.say("tự động", "automatic"))
+		parts = append(parts, d.say("automatic"))
 	} else if !slices.Contains(mv.By, procedure.ByHolder) {
 		var by []string
 		for _, name := range mv.By {
 			add(&by, d.roleTitle(name))
 		}
-		parts = append(parts, d.say("do ", "by ")+strings.Join(by, d.say(" hoặc ", " or ")))
+		parts = append(parts, d.say("by ")+strings.Join(by, d.say(" or ")))
 	}
 	r.Text = strings.Join(parts, "; ")
 	return r

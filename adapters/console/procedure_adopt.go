@@ -56,7 +56,7 @@ func (req *request) adopt() error {
 		return err
 	}
 	query := req.r.URL.Query()
-	p := adoptPage{layout: req.newLayout(req.say("Áp dụng", "Put in force"), "/procedures"), Undo: query.Get("undo")}
+	p := adoptPage{layout: req.newLayout(req.say("Put in force"), "/procedures"), Undo: query.Get("undo")}
 	if name := req.r.PathValue("name"); name == "" {
 		p.Decision, p.URL = query.Get("number"), decisionURL(query.Get("number"))
 		p.Title = p.Decision
@@ -102,7 +102,7 @@ func (req *request) askAdoption(p *adoptPage, form *inputs) (admin.Adoption, err
 	a := admin.Adoption{Procedure: p.Name, Version: p.Version, Decision: p.Decision, Cancel: p.Undo == "cancel", Withdraw: p.Undo == "withdraw"}
 	wards, err := req.administeredWards()
 	if !a.Cancel {
-		p.On = form.ask("on", "date", req.say("Từ ngày", "From"), "").hint(req.say("bỏ trống: sớm nhất có thể", "empty: as soon as possible"))
+		p.On = form.ask("on", "date", req.say("From"), "").hint(req.say("empty: as soon as possible"))
 		a.On = p.On.date()
 	}
 	if len(wards) > 1 {
@@ -121,7 +121,7 @@ func (req *request) askAdoption(p *adoptPage, form *inputs) (admin.Adoption, err
 func (req *request) rollOut(p *rolloutPart, form *inputs, a admin.Adoption) error {
 	client := admin.For(req.client.Within(""))
 	variant := form.tick("variant", "", nil, []view.Choice{{Value: "yes", Title: req.say(
-		"Các thủ tục cùng mã là những trường hợp riêng, cùng có hiệu lực", "The procedures with one code are variants, and run side by side")}})
+		"The procedures with one code are variants, and run side by side")}})
 	a.IsVariant, a.DryRun = variant.Has("yes"), true
 	doc, err := client.Adopt(req.ctx(), a)
 	if a.IsVariant || slices.ContainsFunc(doc.Districts, func(d view.RolloutDistrict) bool { return d.IsDuplicate }) {
@@ -145,8 +145,7 @@ func (req *request) rollOut(p *rolloutPart, form *inputs, a admin.Adoption) erro
 		}
 		p.IsDone = true
 	} else if p.Previewed = digest; form.posted.Has("sure") {
-		p.Stale = &banner{Text: req.say("Lựa chọn hoặc phiên bản đang áp dụng đã khác lúc xem trước, nên chưa ghi gì. Hãy xem lại rồi xác nhận.",
-			"The answers or the versions in force have changed since the preview, so nothing was recorded. Check them and confirm.")}
+		p.Stale = &banner{Text: req.say("The answers or the versions in force have changed since the preview, so nothing was recorded. Check them and confirm.")}
 	}
 	for line := range strings.Lines(render.Text(doc, req.lang)) {
 		p.Outcome = append(p.Outcome, view.Capitalise(strings.TrimSpace(line)))
@@ -206,7 +205,7 @@ func (req *request) addRefusals(p *rolloutPart, doc *view.Rollout) {
 		}
 		var reasons, likely []string
 		for _, role := range d.Unfilled {
-			reasons = append(reasons, req.say("chưa ai làm “%s”", "nobody is “%s”", role.Title))
+			reasons = append(reasons, req.say("nobody is “%s”", role.Title))
 			if role.Unit != "" && !slices.Contains(likely, role.Unit) {
 				likely = append(likely, role.Unit)
 			}
@@ -217,7 +216,7 @@ func (req *request) addRefusals(p *rolloutPart, doc *view.Rollout) {
 			i, p.Refusals = len(p.Refusals), append(p.Refusals, wardRefusal{Why: why})
 		}
 		if likely != nil {
-			d.Title += req.say(" (có lẽ là %s)", " (probably %s)", strings.Join(likely, "; "))
+			d.Title += req.say(" (probably %s)", strings.Join(likely, "; "))
 		}
 		p.Refusals[i].Wards = append(p.Refusals[i].Wards, d.Title)
 		p.Refusing++

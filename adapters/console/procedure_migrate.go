@@ -23,7 +23,7 @@ func (req *request) migrate() error {
 	if err != nil {
 		return err
 	}
-	p := migratePage{layout: req.newLayout(req.say("Chuyển phiên bản", "Migrate cases"), "/coverage")}
+	p := migratePage{layout: req.newLayout(req.say("Migrate cases"), "/coverage")}
 	p.Help, p.HelpURL = "", ""
 	req.dropSelfLinks(&p.layout)
 	m := engine.Migration{Procedure: req.r.PathValue("name"), Reason: "preview"} // a preview needs a reason too, and records none
@@ -33,13 +33,13 @@ func (req *request) migrate() error {
 	if err != nil {
 		return err
 	}
-	p.Waive = form.tick("waive", req.say("Miễn các bước mà bản kia không có", "Waive the steps that the other version lacks"), nil, dropped).
-		hint(req.say("mỗi hồ sơ được miễn đều ghi tên bạn để kiểm tra", "each case that loses a step names you, for the audit"))
+	p.Waive = form.tick("waive", req.say("Waive the steps that the other version lacks"), nil, dropped).
+		hint(req.say("each case that loses a step names you, for the audit"))
 	m.States = map[string]string{}
 	for _, step := range p.Waive.Values {
 		m.States[step] = ""
 	}
-	p.Why = form.ask("reason", "text", req.say("Lý do", "Reason"), "").hint(req.say("được ghi vào từng hồ sơ", "recorded in each case"))
+	p.Why = form.ask("reason", "text", req.say("Reason"), "").hint(req.say("recorded in each case"))
 	status := http.StatusOK
 	if form.posted.Has("sure") {
 		if p.Why.required(); form.check() != nil {

@@ -42,9 +42,9 @@ func (req *request) reassign() error {
 		return errNoPage
 	}
 	p := reassignPage{
-		layout:   req.newLayout(req.say("Giao lại hồ sơ", "Reassign cases"), ""),
+		layout:   req.newLayout(req.say("Reassign cases"), ""),
 		From:     view.Person{ID: r.From, Name: req.home.OfficerName(r.From)},
-		Receiver: &formField{Name: "to", Title: req.say("Giao cho", "Give them to"), Input: "one", Given: q["to"], Choices: req.colleaguesOf(r.From)},
+		Receiver: &formField{Name: "to", Title: req.say("Give them to"), Input: "one", Given: q["to"], Choices: req.colleaguesOf(r.From)},
 	}
 	if req.dropSelfLinks(&p.layout); r.To == "" {
 		return req.render(http.StatusOK, "reassign.html", p)

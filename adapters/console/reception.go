@@ -43,7 +43,7 @@ const procedureCookie = "procedure"
 func (req *request) showReception() error { return req.renderReception(http.StatusOK, nil, nil) }
 
 func (req *request) renderReception(status int, notice *banner, open *moveForm) error {
-	p := receptionPage{layout: req.newLayout(req.say("Tiếp nhận", "Reception"), "/reception"), Notice: notice}
+	p := receptionPage{layout: req.newLayout(req.say("Reception"), "/reception"), Notice: notice}
 	for _, r := range req.home.Procedures {
 		if r.MayOpen {
 			p.Procedures = append(p.Procedures, view.Choice{Value: r.Procedure, Title: r.Title})
@@ -105,9 +105,9 @@ func (req *request) explainContact(form *moveForm) {
 	switch s, _ := notification.For(req.client).Settings(req.ctx(), ""); { // the form does without
 	case i < 0:
 	case s.HasGateway:
-		form.Fields[i].Hint = req.say("để báo khi cần bổ sung, đổi ngày hẹn và có kết quả", "to be told of missing documents, a new date and the result")
+		form.Fields[i].Hint = req.say("to be told of missing documents, a new date and the result")
 	case s.HasMail:
-		form.Fields[i].Hint = req.say("có e-mail thì được báo khi cần bổ sung, đổi ngày hẹn và có kết quả", "with an e-mail address they are told of missing documents, a new date and the result")
+		form.Fields[i].Hint = req.say("with an e-mail address they are told of missing documents, a new date and the result")
 	}
 }
 
@@ -167,7 +167,7 @@ func (req *request) postReception() error {
 		if errors.Is(err, engine.ErrNotFound) {
 			_, status := web.Classify(err)
 			return req.renderReception(status, &banner{IsError: true, Text: req.say(
-				"Vào thời điểm ấy, địa phương không áp dụng thủ tục này.", "This procedure was not in force here at that time.")}, nil)
+				"This procedure was not in force here at that time.")}, nil)
 		}
 		if err != nil {
 			return err
@@ -210,8 +210,7 @@ func (req *request) renderDuplicate(name string, numbers []string) error {
 	last := len(numbers) - 1
 	return req.renderReception(web.Status(web.CodeConflict), &banner{
 		IsError: true, Number: numbers[last], URL: caseURL(numbers[last]), Lines: numbers[:last],
-		Text: req.say("Chưa ghi gì: thủ tục này đang có hồ sơ cùng tên người nộp hoặc cùng tệp:",
-			"Nothing was recorded: an open case of this procedure has an applicant of the same name, or the same file:"),
+		Text: req.say("Nothing was recorded: an open case of this procedure has an applicant of the same name, or the same file:"),
 	}, form)
 }
 
@@ -222,7 +221,6 @@ func (req *request) renderRefusedOpening(name string, cause error) error {
 		return err
 	}
 	notice := &banner{IsError: true, Text: req.say(
-		"Chưa ghi gì: trang này đã dùng để tiếp nhận một hồ sơ có nội dung khác. Nếu đây là hồ sơ mới, hãy bấm tiếp nhận lần nữa.",
 		"Nothing was recorded: this page was already used to receive a different case. If this is a new case, click the button again.")}
 	if refused, ok := errors.AsType[*engine.RefusedError](cause); ok {
 		notice.Text = req.explainRefusal(&refused.Detail, form)

@@ -72,7 +72,7 @@ func (req *request) ward() (view.District, error) {
 
 func (req *request) ctx() context.Context { return req.r.Context() }
 
-func (req *request) say(vi, en string, args ...any) string { return say(req.lang, vi, en, args...) }
+func (req *request) say(msg i18n.Msg, args ...any) string { return say(req.lang, msg, args...) }
 
 // can reports whether to offer the user a link to an operation in a district, or in all for "".
 func (req *request) can(op engine.Operation, district string) bool {

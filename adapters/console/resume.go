@@ -157,14 +157,12 @@ func (h *heldForms) take(token string, who engine.Identity) *heldForm {
 func (req *request) resumeForm() error {
 	f := req.held.take(req.r.PathValue("token"), req.user)
 	if f == nil {
-		return badRequest(nil, "biểu mẫu gửi khi phiên đã hết không còn được giữ; nếu chưa gửi lại, hãy quay lại trang trước hoặc điền lại",
-			"the form that you sent after your session ended is no longer stored; if you have not sent it again, go back to it or fill it in again")
+		return badRequest(nil, "the form that you sent after your session ended is no longer stored; if you have not sent it again, go back to it or fill it in again")
 	}
 	req.r = req.r.Clone(req.ctx())
 	req.r.Method, req.r.URL, req.r.Body = http.MethodPost, &url.URL{Path: f.path, RawQuery: f.query}, io.NopCloser(bytes.NewReader(f.body))
 	req.r.Header.Set("Content-Type", f.contentType)
 	req.r.SetPathValue("case", f.ref)
-	req.withheld = badRequest(nil, "phiên làm việc đã hết nên chưa ghi gì; hãy xem lại rồi gửi lần nữa",
-		"the session had ended, so nothing is recorded yet; check the form and send it again")
+	req.withheld = badRequest(nil, "the session had ended, so nothing is recorded yet; check the form and send it again")
 	return resumers[f.route](req)
 }

@@ -69,7 +69,7 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	if eng == nil || c.Caller == nil || c.Access == nil {
 		return nil, &engine.Error{
 			Kind:    engine.ErrInvalid,
-			Message: i18n.T("thiếu engine, Config.Caller hoặc Config.Access", "the engine, Config.Caller or Config.Access is missing"),
+			Message: i18n.T("the engine, Config.Caller or Config.Access is missing"),
 		}
 	}
 	c.Log = web.Logger(c.Log)
@@ -172,22 +172,22 @@ func (s *server) handlePublic(handler func(*request) error) http.HandlerFunc {
 		req := s.newRequest(w, r)
 		if err := handler(req); err != nil {
 			status, message := req.describeError(err)
-			if err := req.render(status, "publicError", errorPage{req.newPublicLayout(req.say("Không xem được", "Cannot show this page")), message}); err != nil {
+			if err := req.render(status, "publicError", errorPage{req.newPublicLayout(req.say("Cannot show this page")), message}); err != nil {
 				http.Error(w, message, status)
 			}
 		}
 	}
 }
 
-var errNoPage = &engine.Error{Kind: engine.ErrNotFound, Message: i18n.T("không có trang này", "there is no such page")}
+var errNoPage = &engine.Error{Kind: engine.ErrNotFound, Message: i18n.T("there is no such page")}
 
 // badRequest returns the error for input that cannot be used. The cause may be nil.
-func badRequest(cause error, vi, en string) error {
-	return &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T(vi, en), Err: cause}
+func badRequest(cause error, msg i18n.Msg, args ...any) error {
+	return &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T(msg, args...), Err: cause}
 }
 
 func badDate(input string) error {
-	return badRequest(nil, "không đọc được ngày «"+input+"»", "cannot read the date «"+input+"»")
+	return badRequest(nil, "cannot read the date «%s»", input)
 }
 
 type errorPage struct {
@@ -198,13 +198,13 @@ type errorPage struct {
 // describeError returns the status and the text of an error page. Details of server errors are logged, not shown.
 func (req *request) describeError(err error) (status int, message string) {
 	_, status = web.Classify(err)
-	message = req.say("Máy chủ gặp lỗi, chưa có gì được ghi. Hãy thử lại.", "The server failed, and nothing was recorded. Please try again.")
+	message = req.say("The server failed, and nothing was recorded. Please try again.")
 	if status < http.StatusInternalServerError || web.IsHold(err) {
 		message = req.explain(err)
 	} else {
 		req.Log.ErrorContext(req.ctx(), "a page failed", "route", req.r.Pattern, "error", err)
 		if id := web.RequestOf(req.ctx()).ID; id != "" {
-			message += req.say(" Mã để báo người quản trị: %s.", " Reference for the administrator: %s.", id)
+			message += req.say(" Reference for the administrator: %s.", id)
 		}
 	}
 	return status, message
@@ -213,7 +213,7 @@ func (req *request) describeError(err error) (status int, message string) {
 // renderError renders the error page.
 func (req *request) renderError(err error) {
 	status, message := req.describeError(err)
-	page := errorPage{req.newLayout(req.say("Không xem được", "Cannot show this page"), ""), message}
+	page := errorPage{req.newLayout(req.say("Cannot show this page"), ""), message}
 	if err := req.render(status, "error.html", page); err != nil {
 		http.Error(req.w, message, status)
 	}

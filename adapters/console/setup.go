@@ -93,7 +93,7 @@ func (req *request) setUp() error {
 	}
 	s.client = client.In(req.lang)
 	s.page = setupPage{
-		layout: req.newPublicLayout(req.say("Thiết lập", "Set up")), Action: buildURL("/setup", url.Values{"link": {s.link}, "attempt": {s.attempt}}),
+		layout: req.newPublicLayout(req.say("Set up")), Action: buildURL("/setup", url.Values{"link": {s.link}, "attempt": {s.attempt}}),
 	}
 	var refused error
 	if s.isListOnly && req.r.Method == http.MethodPost {
@@ -126,10 +126,10 @@ func (req *request) setUp() error {
 }
 
 func (s *setup) askWard() {
-	in := s.ask("ward", "text", s.say("Tên in trên giấy hẹn", "Name on receipts"), "").hint(s.say("Như: Phường An Hòa", "Such as: Phường An Hòa")).required()
+	in := s.ask("ward", "text", s.say("Name on receipts"), "").hint(s.say("Such as: Phường An Hòa")).required()
 	s.page.Ward, s.file.Title, s.file.District = in, in.title(i18n.Text{}), slug(strings.Split(in.Value(), "|")[0])
 	if s.district.District, s.district.Title = s.file.District, in.Value(); s.file.District == "" {
-		in.refuse("Tên cần có chữ cái Latinh hoặc chữ số.", "The name needs a Latin letter or a digit.")
+		in.refuse("The name needs a Latin letter or a digit.")
 	}
 	s.page.Code = s.askCode()
 }
@@ -153,9 +153,8 @@ const maxStaff = 500
 // askStaff adds the pasted rows to those that the form has kept, and puts them into the file.
 func (s *setup) askStaff() {
 	rows := s.keptRows()
-	in := s.ask("pasted", "long", s.say("Dán từ bảng tính", "Paste from a spreadsheet"), "")
-	in.hint(s.say("Các cột: họ tên, đơn vị, chức vụ, và e-mail để nhận thông báo (nếu có). Nếu chép cả dòng tiêu đề thì cột xếp thế nào cũng được.",
-		"Columns: name, unit, post and, for notifications, e-mail. If you copy the headings too, the columns can be in any order."))
+	in := s.ask("pasted", "long", s.say("Paste from a spreadsheet"), "")
+	in.hint(s.say("Columns: name, unit, post and, for notifications, e-mail. If you copy the headings too, the columns can be in any order."))
 	pasted, skipped := parseStaff(s.posted.Get("pasted"))
 	for i, row := range pasted {
 		if slices.Contains(pasted[:i], row) {
@@ -166,7 +165,7 @@ func (s *setup) askStaff() {
 	}
 	if in.Values = nil; len(rows) > maxStaff {
 		rows = rows[:maxStaff]
-		in.refuse("Chỉ nhận %d người đầu; những người khác hãy thêm sau.", "Only the first %d people are taken; add the others later.", maxStaff)
+		in.refuse("Only the first %d people are taken; add the others later.", maxStaff)
 	}
 	s.mergeUnits(rows)
 	for _, row := range rows {
@@ -219,17 +218,17 @@ func (s *setup) checkCells() {
 	for i := range s.staff {
 		m := &s.staff[i]
 		if !isPersonName(m.Name) {
-			m.NameProblem = s.say("Hãy ghi họ tên, chỉ bằng chữ.", "Enter a name, in letters only.")
+			m.NameProblem = s.say("Enter a name, in letters only.")
 		}
 		if slices.ContainsFunc(faults, func(f source.Fault) bool { return strings.HasSuffix(f.Path, "."+m.Login+".email") }) {
-			m.EmailProblem = s.say("Hãy viết như ten@phuong.gov.vn, hoặc để trống.", "Write it like name@office.example, or leave it empty.")
+			m.EmailProblem = s.say("Write it like name@office.example, or leave it empty.")
 		}
 	}
 }
 
 // unitTitle returns the title of the unit that a cell names.
 func (s *setup) unitTitle(cell string) string {
-	return cmp.Or(strings.ReplaceAll(cell, "|", "/"), s.say("Văn phòng", "Office"))
+	return cmp.Or(strings.ReplaceAll(cell, "|", "/"), s.say("Office"))
 }
 
 // unitID returns the id of the unit that a cell names.
@@ -282,7 +281,7 @@ func (s *setup) askUnits() {
 		u := &s.file.Units[i]
 		members, likely := s.people(u.ID, headPost)
 		row := setupUnit{Title: u.Title.VI, Size: len(members)}
-		row.Head = s.choose("head."+u.ID, s.say("Người đứng đầu", "Head"), likely, s.say("Chưa có ai", "Nobody yet"), members)
+		row.Head = s.choose("head."+u.ID, s.say("Head"), likely, s.say("Nobody yet"), members)
 		u.Head = row.Head.Value()
 		for _, other := range s.file.Units {
 			switch choice := (view.Choice{Value: u.ID + " " + other.Title.VI, Title: other.Title.VI}); {
@@ -303,7 +302,7 @@ const noChair = "no chair"
 // askChair asks who the chair is. A ward must answer, because the chair oversees all units.
 func (s *setup) askChair() {
 	all, likely := s.people("", chairPost)
-	s.page.Chair = s.chooseChair(likely, "", append(all, view.Choice{Value: noChair, Title: s.say("Không có trong danh sách", "Not in this list")})).required()
+	s.page.Chair = s.chooseChair(likely, "", append(all, view.Choice{Value: noChair, Title: s.say("Not in this list")})).required()
 	if chair := s.page.Chair.Value(); chair != "" && chair != noChair {
 		s.putUnder(chair)
 	}
@@ -312,9 +311,8 @@ func (s *setup) askChair() {
 // askAdministrator asks who of the staff the user is, and returns their id, or "".
 func (s *setup) askAdministrator() string {
 	all, _ := s.people("", chairPost)
-	in := s.choose("administrator", s.say("Bạn là ai?", "Who are you?"), "", "", all).required()
-	s.page.Administrator = in.hint(s.say("Bạn sẽ là quản trị viên. Hãy cầm sẵn điện thoại có ứng dụng xác thực.",
-		"You become the administrator. Have a phone with an authenticator app at hand."))
+	in := s.choose("administrator", s.say("Who are you?"), "", "", all).required()
+	s.page.Administrator = in.hint(s.say("You become the administrator. Have a phone with an authenticator app at hand."))
 	if i := slices.IndexFunc(s.staff, func(m staffMember) bool { return m.Login == in.Value() }); i >= 0 {
 		s.file.SetPost(s.staff[i].unit, in.Value(), []string{organisation.Administrator})
 	}
@@ -357,11 +355,11 @@ func (s *setup) completeStaff() {
 		m, remarks := &s.staff[i], []string(nil)
 		s.district.Names[m.Login] = m.Name
 		if slices.ContainsFunc(s.staff, func(o staffMember) bool { return o.Name == m.Name && o.Login != m.Login }) {
-			remarks = append(remarks, s.say("trùng tên: nếu là một người, hãy bỏ một dòng", "duplicate name: if it is one person, remove a row"))
+			remarks = append(remarks, s.say("duplicate name: if it is one person, remove a row"))
 		}
 		if !slices.ContainsFunc(s.file.Units, func(u organisation.Unit) bool { return u.HasMember(m.Login) }) {
 			if s.file.SetPost(m.unit, m.Login, []string{organisation.ListReader}); len(s.page.Roles) > 0 {
-				remarks = append(remarks, s.say("chưa có việc trong thủ tục nào; chỉ xem", "has no role in any procedure; can only read"))
+				remarks = append(remarks, s.say("has no role in any procedure; can only read"))
 			}
 		}
 		m.Remark = strings.Join(remarks, "; ")
@@ -383,12 +381,11 @@ func (s *setup) finish(administrator string) error {
 		return err
 	}
 	if slices.ContainsFunc(s.staff, func(m staffMember) bool { return m.NameProblem+m.EmailProblem != "" }) {
-		return badRequest(nil, "chưa ghi gì: hãy sửa những ô được đánh dấu trong danh sách cán bộ", "nothing is recorded yet: correct the marked cells of the staff list")
+		return badRequest(nil, "nothing is recorded yet: correct the marked cells of the staff list")
 	}
 	isUnseen := func(in *input) bool { return in.Kind == "select" && in.Value() != s.posted.Get(in.Name) }
 	if strings.TrimSpace(s.posted.Get("pasted")) != "" || slices.ContainsFunc(s.all, isUnseen) {
-		return badRequest(nil, "chưa ghi gì: hãy xem lại danh sách và ai làm việc gì, rồi bấm Hoàn tất lần nữa",
-			"nothing is recorded yet: check the staff and who does what, then press Finish again")
+		return badRequest(nil, "nothing is recorded yet: check the staff and who does what, then press Finish again")
 	}
 	tried, err := admin.For(s.client).LoadDistrict(s.ctx(), s.districtFile(), admin.LoadOptions{DryRun: true})
 	if err != nil {
@@ -400,8 +397,7 @@ func (s *setup) finish(administrator string) error {
 		}
 	}
 	if slices.ContainsFunc(s.page.Warnings, func(w string) bool { return !slices.Contains(s.posted["warned"], w) }) {
-		return badRequest(nil, "chưa ghi gì: hãy sửa những điều này, hoặc bấm Hoàn tất lần nữa để giữ nguyên",
-			"nothing is recorded yet: fix this, or press Finish again to leave it as it is")
+		return badRequest(nil, "nothing is recorded yet: fix this, or press Finish again to leave it as it is")
 	}
 	invitation, err := s.create(administrator)
 	if err != nil {

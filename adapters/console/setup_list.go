@@ -31,9 +31,9 @@ func (s *setup) externalOnly() error {
 	title := strings.ReplaceAll(cmp.Or(s.page.ListWard, up.Lists[0].Place), "|", "/")
 	switch {
 	case slug(title) == "":
-		return badRequest(nil, "danh sách không ghi tên xã, phường; hãy điền tên và chọn lại tệp", "the list does not name the district; enter its name, and choose the file again")
+		return badRequest(nil, "the list does not name the district; enter its name, and choose the file again")
 	case s.page.ListUser == "":
-		return badRequest(nil, "hãy điền họ tên của bạn và chọn lại tệp", "enter your full name, and choose the file again")
+		return badRequest(nil, "enter your full name, and choose the file again")
 	}
 	defer func(empty organisation.File) { *s.file, s.staff = empty, nil }(*s.file)
 	s.file.District, s.file.Title = slug(title), i18n.Verbatim(title)

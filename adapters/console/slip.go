@@ -38,13 +38,13 @@ func (p slipPage) Row(i int) int { return p.First + i }
 
 // slipTitles holds the titles of slips for page titles.
 var slipTitles = map[view.SlipKind]i18n.Text{
-	view.SlipReceipt:    i18n.T("Giấy hẹn", "Receipt"),
-	view.SlipSupplement: i18n.T("Phiếu yêu cầu bổ sung", "Supplement request"),
-	view.SlipRefusal:    i18n.T("Phiếu từ chối", "Refusal"),
-	view.SlipApology:    i18n.T("Phiếu xin lỗi và hẹn lại", "Apology"),
-	view.SlipStop:       i18n.T("Thông báo dừng giải quyết", "Termination notice"),
-	view.SlipControl:    i18n.T("Phiếu kiểm soát quá trình", "Control sheet"),
-	view.SlipRegister:   i18n.T("Sổ theo dõi hồ sơ", "Case register"),
+	view.SlipReceipt:    i18n.T("Receipt"),
+	view.SlipSupplement: i18n.T("Supplement request"),
+	view.SlipRefusal:    i18n.T("Refusal"),
+	view.SlipApology:    i18n.T("Apology"),
+	view.SlipStop:       i18n.T("Termination notice"),
+	view.SlipControl:    i18n.T("slip::Control sheet"),
+	view.SlipRegister:   i18n.T("Case register"),
 }
 
 // showSlip renders a slip of a case for printing.

@@ -50,7 +50,7 @@ func (req *request) showTrust() error {
 	if req.Root == nil {
 		return errNoRoot
 	}
-	return req.render(http.StatusOK, "trust.html", trustPage{req.newPublicLayout(req.say("Cài chứng thư", "Install the certificate")), req.newTrust()})
+	return req.render(http.StatusOK, "trust.html", trustPage{req.newPublicLayout(req.say("Install the certificate")), req.newTrust()})
 }
 
 func (req *request) downloadRoot() error {
@@ -62,5 +62,4 @@ func (req *request) downloadRoot() error {
 	return nil
 }
 
-var errNoRoot = &engine.Error{Kind: engine.ErrNotFound, Message: i18n.T(
-	"máy chủ này không dùng chứng thư tự cấp, nên không cần cài gì", "this server uses no certificate of its own, so there is nothing to install")}
+var errNoRoot = &engine.Error{Kind: engine.ErrNotFound, Message: i18n.T("this server uses no certificate of its own, so there is nothing to install")}

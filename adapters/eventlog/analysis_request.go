@@ -106,7 +106,7 @@ func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 		return AnalysisPage{}, err
 	}
 	if format == XES && r.CaseColumn != "" {
-		return AnalysisPage{}, i18n.NewError("--case-column chỉ dùng cho CSV và OCEL", "--case-column is for CSV and OCEL")
+		return AnalysisPage{}, i18n.NewError("--case-column is for CSV and OCEL")
 	}
 	o := r.options()
 	analysis := NewAnalysis(o)
@@ -128,11 +128,10 @@ func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 	f := analysis.Figures(r.File, dropped...)
 	f.Orphans, f.Dates = log.Orphans(), log.Dates()
 	if f.Times.Unreadable > f.Times.Read {
-		return AnalysisPage{}, i18n.NewError("%v; với CSV, --time-format nêu cách ghi ngày, như dd/mm/yyyy",
-			"%v; for CSV, set the date format with --time-format, such as dd/mm/yyyy", f.Times.First.Text())
+		return AnalysisPage{}, i18n.NewError("%v; for CSV, set the date format with --time-format, such as dd/mm/yyyy", f.Times.First.Text())
 	}
 	if r.Only != nil && f.Cases == 0 {
-		return AnalysisPage{}, i18n.NewError("nhật ký không có hồ sơ %q", "the log has no case %q", *r.Only)
+		return AnalysisPage{}, i18n.NewError("the log has no case %q", *r.Only)
 	}
 	return AnalysisPage{Figures: f, Top: r.Top, Missing: o.Missing, FileOrder: o.FileOrder, Assumed: o.Local, Office: o.Calendar.Zone()}, nil
 }
@@ -141,8 +140,7 @@ func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 func (r *AnalysisRequest) DrawThread(p AnalysisPage, lang i18n.Lang) (svg string, err error) {
 	path := p.Details[0].Thread(r.UnitRules()[0].Name, lang)
 	if len(path.Segments) == 0 {
-		return "", i18n.NewError("hồ sơ %q không có sự kiện nào có cả thời điểm và đơn vị",
-			"case %q has no event with both a time and a unit", *r.Only)
+		return "", i18n.NewError("case %q has no event with both a time and a unit", *r.Only)
 	}
 	return render.Timeline(&path, r.Calendar, render.WideTimeline, lang), nil
 }
@@ -176,6 +174,5 @@ func (r *AnalysisRequest) checkKeys(o *AnalysisOptions, log Log, format Format) 
 	for i, key := range unknown {
 		unknown[i] = strconv.Quote(key)
 	}
-	return i18n.NewError("sự kiện không có khóa %s; nhật ký có: %s", "events have no key %s; the log has: %s",
-		strings.Join(unknown, ", "), strings.Join(log.Keys(), ", "))
+	return i18n.NewError("events have no key %s; the log has: %s", strings.Join(unknown, ", "), strings.Join(log.Keys(), ", "))
 }

@@ -33,14 +33,13 @@ func (p AnalysisPage) Text(lang i18n.Lang) string {
 	t.log()
 	t.repetition()
 	for _, u := range f.Units {
-		t.perspective(t.Say("Đơn vị", "Units"), u)
+		t.perspective(t.Say("Units"), u)
 	}
 	for _, u := range f.Actors {
-		t.perspective(t.Say("Người làm", "People"), u)
+		t.perspective(t.Say("People"), u)
 	}
 	if len(f.Units) == 0 {
-		t.Line("\n%s", t.Say("Nhật ký không có org:group; nêu --unit KHOÁ để xem hồ sơ luân chuyển giữa các đơn vị.",
-			"The log has no org:group; use --unit KEY to see how cases move between units."))
+		t.Line("\n%s", t.Say("The log has no org:group; use --unit KEY to see how cases move between units."))
 	}
 	for _, c := range f.Details {
 		t.detail(c)
@@ -50,56 +49,54 @@ func (p AnalysisPage) Text(lang i18n.Lang) string {
 
 func (t *figuresPrinter) log() {
 	f := t.Figures
-	t.Line("%s: %s, %s", f.Log, t.Printer.Cases(f.Cases), t.Count(f.Events, "sự kiện", "event", "events"))
-	note := func(n int, vi, en string) {
+	t.Line("%s: %s, %s", f.Log, t.Printer.Cases(f.Cases), t.Say("%d {event|events}", f.Events))
+	note := func(n int, msg i18n.Msg, args ...any) {
 		if n > 0 {
-			t.Line("  %s: %d", t.Say(vi, en), n)
+			t.Line("  %s: %d", t.Say(msg, args...), n)
 		}
 	}
-	note(f.EmptyCases, "hồ sơ không có sự kiện", "cases without events")
-	note(f.Untimed, "sự kiện không có thời điểm", "events without a time")
+	note(f.EmptyCases, "cases without events")
+	note(f.Untimed, "events without a time")
 	if f.Dates != "" {
-		t.Line("  %s %s; %s", t.Say("ngày đọc theo", "dates are read as"), f.Dates, t.Say("--time-format nói khác", "change this with --time-format"))
+		t.Line("  %s %s; %s", t.Say("dates are read as"), f.Dates, t.Say("change this with --time-format"))
 	}
 	if f.Times.Local {
-		t.Line("  %s", fmt.Sprintf(t.Say("giờ làm việc: thời điểm không ghi múi giờ tính là %s, giờ cơ quan là %s (offset trong --map nói khác)",
-			"working time: times without an offset are read as %s, office hours as %s (change this with offset in --map)"), t.Assumed, t.Office))
+		t.Line("  %s", fmt.Sprintf(t.Say("working time: times without an offset are read as %s, office hours as %s (change this with offset in --map)"), t.Assumed, t.Office))
 	}
-	note(f.Orphans, "sự kiện ngoài hồ sơ, không tính", "events outside any case, not counted")
-	note(f.LeftOut, "sự kiện thuộc chuyển tiếp khác, không tính", "events of other transitions, not counted")
-	note(f.OutsideCalendar, "sự kiện ngoài những năm của lịch, không rõ giờ làm việc (chọn --calendar khác)",
-		"events outside the calendar's years, with unknown working time (choose another --calendar)")
+	note(f.Orphans, "events outside any case, not counted")
+	note(f.LeftOut, "events of other transitions, not counted")
+	note(f.OutsideCalendar, "events outside the calendar's years, with unknown working time (choose another --calendar)")
 	if f.Ties > 0 {
-		t.Line("  %s: %d (%s); %s", t.Say("sự kiện cùng thời điểm với sự kiện trước", "events with the same time as the previous one"), f.Ties,
-			t.Printer.Cases(f.CasesWithTies), t.Say("thứ tự trong tệp là chứng cứ duy nhất", "only the file shows their order"))
+		t.Line("  %s: %d (%s); %s", t.Say("events with the same time as the previous one"), f.Ties,
+			t.Printer.Cases(f.CasesWithTies), t.Say("only the file shows their order"))
 	}
 	if f.OutOfOrder > 0 {
-		order := t.Say("đã xếp theo thời điểm", "sorted by time")
+		order := t.Say("sorted by time")
 		if t.FileOrder {
-			order = t.Say("giữ như tệp", "kept in file order")
+			order = t.Say("kept in file order")
 		}
 		t.Line("  %s: %d; %s",
-			t.Say("hồ sơ mà tệp không ghi theo thời gian", "cases not in time order in the file"), f.OutOfOrder, order)
+			t.Say("cases not in time order in the file"), f.OutOfOrder, order)
 	}
 	t.Line("")
-	t.summary(t.Say("Từ đầu đến cuối, ngày", "First to last event, days"), f.Duration, 1)
-	t.summary(t.Say("Lúc nằm chờ lâu nhất, ngày", "Longest wait in a case, days"), f.Idle, 1)
+	t.summary(t.Say("First to last event, days"), f.Duration, 1)
+	t.summary(t.Say("Longest wait in a case, days"), f.Idle, 1)
 	if d := f.Due; d != nil {
-		t.Line("%s (%s): %s %s %d (%s)", t.Say("Quá hạn", "Past the due date"),
-			d.Attribute, t.Printer.Cases(d.Cases), t.Say("có hạn, trễ", "with a due date, late:"), d.Late, t.Percent(int64(d.Late), int64(d.Cases)))
+		t.Line("%s (%s): %s %s %d (%s)", t.Say("Past the due date"),
+			d.Attribute, t.Printer.Cases(d.Cases), t.Say("with a due date, late:"), d.Late, t.Percent(int64(d.Late), int64(d.Cases)))
 	}
 }
 
 // summary prints a sample with its values divided by per.
 func (t *figuresPrinter) summary(name string, s SampleSummary, per float64) {
 	if s.N == 0 {
-		t.Line("%s: %s", name, t.Say("không có số liệu", "nothing to measure"))
+		t.Line("%s: %s", name, t.Say("nothing to measure"))
 		return
 	}
 	v := func(f Decimal) string { return t.number(float64(f) / per) }
 	t.Line("%s: %s %s · %s %s · 90%% ≤ %s · 99%% ≤ %s · %s %s · %s %s (n=%d)", name,
-		t.Say("trung vị", "median"), v(s.P50), t.Say("giữa 50%", "middle half"), v(s.P25)+"–"+v(s.P75), v(s.P90), v(s.P99),
-		t.Say("dài nhất", "longest"), v(s.Max), t.Say("trung bình", "mean"), v(s.Mean), s.N)
+		t.Say("median"), v(s.P50), t.Say("middle half"), v(s.P25)+"–"+v(s.P75), v(s.P90), v(s.P99),
+		t.Say("longest"), v(s.Max), t.Say("mean"), v(s.Mean), s.N)
 }
 
 // number formats with two decimals, or with none from 100 up.
@@ -108,12 +105,12 @@ func (t *figuresPrinter) number(f float64) string {
 	if f >= 100 || f <= -100 {
 		s = fmt.Sprintf("%.0f", f)
 	}
-	return strings.Replace(s, ".", t.Say(",", "."), 1)
+	return strings.Replace(s, ".", t.Say("number::."), 1)
 }
 
 func (t *figuresPrinter) repetition() {
 	f := t.Figures
-	t.Line("%s: %s (%s)", t.Say("Làm lại việc đã làm", "Repeated activities"),
+	t.Line("%s: %s (%s)", t.Say("Repeated activities"),
 		t.Printer.Cases(f.RepeatedCases), t.Percent(int64(f.RepeatedCases), int64(f.Cases)))
 	loops := map[string]int{}
 	for _, x := range f.ImmediateSelfLoop {
@@ -121,7 +118,7 @@ func (t *figuresPrinter) repetition() {
 	}
 	printTop(t, f.RepeatedActivity, func(x ActivityCases) {
 		t.Line("  %6d  %s%s", x.Cases, x.Activity,
-			textIf(loops[x.Activity] > 0, fmt.Sprintf(t.Say(" (%d hồ sơ lặp ngay)", " (%d back to back)"), loops[x.Activity])))
+			textIf(loops[x.Activity] > 0, fmt.Sprintf(t.Say(" (%d back to back)"), loops[x.Activity])))
 	})
 }
 
@@ -137,7 +134,7 @@ func textIf(holds bool, text string) string {
 func printTop[T any](t *figuresPrinter, list []T, printItem func(T)) {
 	for i, item := range list {
 		if i == t.Top {
-			t.Line(t.Say("          … còn %d dòng; --top N để xem thêm", "          … %d more; --top N shows more"), len(list)-i)
+			t.Line(t.Say("          … %d more; --top N shows more"), len(list)-i)
 			return
 		}
 		printItem(item)
@@ -155,44 +152,44 @@ func (t *figuresPrinter) perspective(what string, u *Perspective) {
 	t.Line("\n%s: %s — %d", what, u.Name, u.Units)
 	if u.Missing > 0 {
 		policy := map[MissingPolicy]string{
-			SkipMissing:    t.Say("bỏ qua", "skipped"),
-			BreakAtMissing: t.Say("ngắt chuỗi", "treated as a break in the sequence"),
-			MissingAsUnit:  t.Say("tính là một đơn vị riêng", "counted as a separate unit"),
+			SkipMissing:    t.Say("skipped"),
+			BreakAtMissing: t.Say("treated as a break in the sequence"),
+			MissingAsUnit:  t.Say("counted as a separate unit"),
 		}[t.Missing]
-		t.Line("  %s: %d (%s), %s", t.Say("sự kiện không ghi đơn vị", "events without a unit"), u.Missing,
+		t.Line("  %s: %d (%s), %s", t.Say("events without a unit"), u.Missing,
 			t.Percent(int64(u.Missing), int64(u.Missing+u.WithUnit)), policy)
 	}
-	t.Line("  %s: %d, %s %d %s", t.Say("Bàn giao", "Handovers"), u.Handovers, t.Say("nhiều nhất", "at most"), u.MaxHandovers,
-		textIf(u.MaxHandovers > 0, t.Say("(hồ sơ ", "(case ")+u.MaxHandoversCase+")"))
-	t.histogram(t.Say("số bàn giao của một hồ sơ", "handovers per case"), u.PerCase)
-	t.Line("  %s: %s, %s", t.Say("Quay lại đơn vị đã từng giữ", "Returned to a unit that held it before"), of(u.Returning),
-		t.Count(u.Returns, "lần", "time", "times"))
-	t.Line("  %s: %s, %s, %d %s", t.Say("Chuyền qua chuyền lại (A-B-A)", "Ping-pong (A-B-A)"), of(u.PingPongCases),
-		t.Count(u.Windows, "lần", "time", "times"), u.Disjoint, t.Say("không chồng nhau", "without overlap"))
+	t.Line("  %s: %d, %s %d %s", t.Say("Handovers"), u.Handovers, t.Say("at most"), u.MaxHandovers,
+		textIf(u.MaxHandovers > 0, t.Say("(case ")+u.MaxHandoversCase+")"))
+	t.histogram(t.Say("handovers per case"), u.PerCase)
+	t.Line("  %s: %s, %s", t.Say("Returned to a unit that held it before"), of(u.Returning),
+		t.Say("%d {time|times}", u.Returns))
+	t.Line("  %s: %s, %s, %d %s", t.Say("Ping-pong (A-B-A)"), of(u.PingPongCases),
+		t.Say("%d {time|times}", u.Windows), u.Disjoint, t.Say("without overlap"))
 	printTop(t, u.PingPongPairs, func(p PingPongPair) {
 		t.Line("  %6d  %s ⇄ %s", p.Count, t.name(p.A), t.name(p.B))
 	})
-	t.histogram(t.Say("chuỗi A,B,A,B dài nhất của một hồ sơ, tính bằng lượt giữ", "longest A,B,A,B run per case, in visits"), u.Longest)
-	t.Line("  %s: %d%s", t.Say("Cặp đơn vị bàn giao cho nhau, theo chiều", "Directed handover pairs"), len(u.Pairs),
-		textIf(len(u.Pairs) > 0, ", "+t.Percent(int64(u.Reciprocal*1000+0.5), 1000)+t.Say(" có cả chiều ngược lại", " of them in both directions")))
+	t.histogram(t.Say("longest A,B,A,B run per case, in visits"), u.Longest)
+	t.Line("  %s: %d%s", t.Say("Directed handover pairs"), len(u.Pairs),
+		textIf(len(u.Pairs) > 0, ", "+t.Percent(int64(u.Reciprocal*1000+0.5), 1000)+t.Say(" of them in both directions")))
 	printTop(t, u.Pairs, func(p HandoverPair) {
 		t.Line("  %6d %7s  %s → %s", p.Count, t.Percent(int64(p.Count), int64(u.Handovers)), t.name(p.From), t.name(p.To))
 	})
 	t.components(u)
-	t.summary("  "+t.Say("Giữ trước khi bàn giao, giờ", "Time held before handover, hours"), u.Holding, 3600)
+	t.summary("  "+t.Say("Time held before handover, hours"), u.Holding, 3600)
 	if u.Working != nil {
-		t.summary("  "+t.Say("… trong giờ làm việc", "… in working time, hours"), *u.Working, 3600)
+		t.summary("  "+t.Say("… in working time, hours"), *u.Working, 3600)
 	}
 }
 
 // components prints the groups of units in which work can circulate.
 func (t *figuresPrinter) components(u *Perspective) {
 	if len(u.SCC.Components) == 0 {
-		t.Line("  %s", t.Say("Không có nhóm đơn vị nào mà việc có thể luân chuyển lòng vòng.", "There is no group of units in which work can loop."))
+		t.Line("  %s", t.Say("There is no group of units in which work can loop."))
 		return
 	}
-	t.Line("  %s (%s ≥ %d):", t.Say("Nhóm mà việc có thể luân chuyển lòng vòng", "Groups in which work can loop"),
-		t.Say("bàn giao", "handovers"), u.SCC.MinCount)
+	t.Line("  %s (%s ≥ %d):", t.Say("Groups in which work can loop"),
+		t.Say("handovers"), u.SCC.MinCount)
 	printTop(t, u.SCC.Components, func(g []string) {
 		names := make([]string, 0, t.Top)
 		for _, n := range g[:min(len(g), t.Top)] {
@@ -205,7 +202,7 @@ func (t *figuresPrinter) components(u *Perspective) {
 // name returns the display name of a unit, which for the empty unit is "(none)".
 func (t *figuresPrinter) name(unit string) string {
 	if unit == "" {
-		return t.Say("(không ghi)", "(none)")
+		return t.Say("(none)")
 	}
 	return unit
 }
@@ -246,7 +243,7 @@ func (t *figuresPrinter) histogram(what string, c Histogram) {
 
 // detail prints the events and visits of one case.
 func (t *figuresPrinter) detail(c CaseDetail) {
-	t.Line("\n%s %s", t.Say("Hồ sơ", "Case"), c.Case)
+	t.Line("\n%s %s", t.Say("correction::Case"), c.Case)
 	for _, e := range c.Events {
 		t.Line("  %4d  %-27s %s", e.Event, t.instant(e.At), e.Activity)
 	}
@@ -255,14 +252,14 @@ func (t *figuresPrinter) detail(c CaseDetail) {
 		for _, v := range c.Visits[name] {
 			held := ""
 			if v.Holding != nil {
-				held = t.number(float64(*v.Holding)/3600) + t.Say(" giờ", " h")
+				held = t.number(float64(*v.Holding)/3600) + t.Say(" h")
 			}
 			mark := ""
 			switch {
 			case v.PingPong:
-				mark = t.Say("  ← chuyền lại (A-B-A)", "  ← ping-pong (A-B-A)")
+				mark = t.Say("  ← ping-pong (A-B-A)")
 			case v.Distance > 0:
-				mark = t.Say("  ← quay lại sau ", "  ← back after ") + fmt.Sprint(v.Distance) + t.Say(" lượt", " visits")
+				mark = t.Say("  ← back after ") + fmt.Sprint(v.Distance) + t.Say(" visits")
 			}
 			t.Line("  %4d  %-27s %12s  %s%s", v.Event, t.instant(v.At), held, t.name(v.Unit), mark)
 		}
@@ -271,7 +268,7 @@ func (t *figuresPrinter) detail(c CaseDetail) {
 
 func (t *figuresPrinter) instant(at string) string {
 	if at == "" {
-		return t.Say("(không rõ)", "(no time)")
+		return t.Say("(no time)")
 	}
 	return at
 }

@@ -197,7 +197,6 @@ func (c *CaseDetail) Thread(perspective string, l i18n.Lang) view.Timeline {
 			t.Segments[i].To = t.Segments[i+1].From
 		}
 	}
-	t.Label = i18n.Textf("Đường đi hồ sơ %s: %d sự kiện, %d lượt, %d đơn vị", "Timeline of case %s: %d events, %d visits, %d units",
-		c.Case, len(t.Entries), len(t.Segments), len(t.Lanes)).In(l)
+	t.Label = i18n.T("Timeline of case %s: %d events, %d visits, %d units", c.Case, len(t.Entries), len(t.Segments), len(t.Lanes)).In(l)
 	return t
 }

@@ -40,11 +40,11 @@ func (k *checker) judge() (kind DeviationKind, reason i18n.Text, err error) {
 
 // leadsTo is the reason given when the engine would have gone to another state.
 func leadsTo(state string) i18n.Text {
-	return i18n.Text{VI: "theo thủ tục thì đến «" + state + "»", EN: "according to the procedure, it leads to «" + state + "»"}
+	return i18n.T("according to the procedure, it leads to «%s»", state)
 }
 
 // notOpened is the reason given when the first event of a case is not an opening.
-var notOpened = i18n.Text{VI: "hồ sơ chưa được tiếp nhận", EN: "the case was not opened"}
+var notOpened = i18n.T("the case was not opened")
 
 // resolveEvent returns the move that the current event stands for: the first candidate that
 // the current state has, or else the first plausible one. It returns "" if the log names only

@@ -116,26 +116,26 @@ func newConformance(file string, p *procedure.Machine, cal *calendar.Calendar, r
 
 // deviationTexts describes each kind of deviation.
 var deviationTexts = map[DeviationKind]i18n.Text{
-	DeviationNoSuchMove:      {VI: "trạng thái không có bước này", EN: "the state has no such move"},
-	DeviationGuard:           {VI: "điều kiện không đạt", EN: "a condition was not met"},
-	DeviationAtMost:          {VI: "quá số lần cho phép", EN: "made more often than allowed"},
-	DeviationLoopPolicy:      {VI: "trả qua trả lại quá mức", EN: "returned more often than allowed"},
-	DeviationSeparation:      {VI: "một người làm hai việc phải tách", EN: "one person did two duties that must be separate"},
-	DeviationNotYours:        {VI: "người làm không có vai trò", EN: "the actor lacks the role"},
-	DeviationNeeds:           {VI: "thiếu thứ phải kèm", EN: "a required input is missing"},
-	DeviationClosed:          {VI: "hồ sơ đã kết thúc", EN: "the case had ended"},
-	DeviationTimedMoveMissed: {VI: "bỏ lỡ bước theo thời gian", EN: "a timed move was missed"},
+	DeviationNoSuchMove:      i18n.T("the state has no such move"),
+	DeviationGuard:           i18n.T("a condition was not met"),
+	DeviationAtMost:          i18n.T("made more often than allowed"),
+	DeviationLoopPolicy:      i18n.T("returned more often than allowed"),
+	DeviationSeparation:      i18n.T("one person did two duties that must be separate"),
+	DeviationNotYours:        i18n.T("the actor lacks the role"),
+	DeviationNeeds:           i18n.T("a required input is missing"),
+	DeviationClosed:          i18n.T("the case had ended"),
+	DeviationTimedMoveMissed: i18n.T("a timed move was missed"),
 }
 
 // Text lists the deviations, then the time spent by state and by holder.
 func (r Conformance) Text(lang i18n.Lang) string {
 	p := render.NewPrinter(lang)
-	p.Line(p.Say("%s phiên bản %d, lịch %s, giờ địa phương %s", "%s version %d, calendar %s, local time %s"),
+	p.Line(p.Say("%s version %d, calendar %s, local time %s"),
 		r.Procedure, r.Version, r.Calendar, r.Offset)
-	p.Line("%s, %s", p.Cases(r.Cases), p.Count(r.Events, "sự kiện", "event", "events"))
-	p.Line("%s %s (%s)", p.Say("khớp:", "conforming:"), p.Cases(r.Fitting), p.Percent(int64(r.Fitting), int64(r.Cases)))
+	p.Line("%s, %s", p.Cases(r.Cases), p.Say("%d {event|events}", r.Events))
+	p.Line("%s %s (%s)", p.Say("conforming:"), p.Cases(r.Fitting), p.Percent(int64(r.Fitting), int64(r.Cases)))
 	if r.Unchecked > 0 {
-		p.Line("%s %s", p.Say("không đối chiếu được:", "not checked:"), p.Cases(r.Unchecked))
+		p.Line("%s %s", p.Say("not checked:"), p.Cases(r.Unchecked))
 	}
 	r.writeDeviations(p)
 	r.writeSkipped(p)
@@ -147,14 +147,14 @@ func (r Conformance) Text(lang i18n.Lang) string {
 
 func (r *Conformance) writeDeviations(p *render.Printer) {
 	if len(r.Deviations) == 0 {
-		p.Line("\n%s", p.Say("Không có chỗ lệch.", "No deviations."))
+		p.Line("\n%s", p.Say("No deviations."))
 		return
 	}
-	p.Line("\n%s", p.Say("Chỗ lệch:", "Deviations:"))
+	p.Line("\n%s", p.Say("Deviations:"))
 	for _, d := range r.Deviations {
 		p.Line("  %-21s %6d  %s, %s", d.Kind, d.Count, deviationTexts[d.Kind].In(p.Lang), p.Cases(d.Cases))
-		p.Line("    %s %s, %s %d «%s», %s «%s»: %s", p.Say("đầu tiên:", "first:"), d.FirstCase,
-			p.Say("sự kiện", "event"), d.First.Event, d.First.Activity, p.Say("ở", "in"), d.First.State, d.First.Reason.In(p.Lang))
+		p.Line("    %s %s, %s %d «%s», %s «%s»: %s", p.Say("first:"), d.FirstCase,
+			p.Say("event"), d.First.Event, d.First.Activity, p.Say("in"), d.First.State, d.First.Reason.In(p.Lang))
 		for _, w := range d.Where {
 			p.Line("    %6d  %s «%s»", w.Count, w.State, w.Activity)
 		}
@@ -163,30 +163,29 @@ func (r *Conformance) writeDeviations(p *render.Printer) {
 
 func (r *Conformance) writeSkipped(p *render.Printer) {
 	for _, u := range r.Unmapped {
-		p.Line("%s «%s» %d (%s)", p.Say("Chưa ánh xạ:", "Unmapped:"), u.Activity, u.Count, u.FirstCase)
+		p.Line("%s «%s» %d (%s)", p.Say("Unmapped:"), u.Activity, u.Count, u.FirstCase)
 	}
-	line := func(vi, en string, n int, first string) {
+	line := func(msg i18n.Msg, n int, first string) {
 		if n > 0 {
-			p.Line("%s: %d%s", p.Say(vi, en), n, textIf(first != "", " ("+first+")"))
+			p.Line("%s: %d%s", p.Say(msg), n, textIf(first != "", " ("+first+")"))
 		}
 	}
-	line("Sự kiện ngoài phạm vi lịch", "Events outside the calendar", r.OutsideCalendar.Count, r.OutsideCalendar.FirstCase)
-	line("Sự kiện không có thời điểm", "Events without a time", r.WithoutInstant.Count, r.WithoutInstant.FirstCase)
-	line("Sự kiện không thuộc hồ sơ nào", "Events without a case", r.WithoutCase, "")
-	line("Sự kiện cố ý bỏ qua", "Events ignored by the mapping", r.Ignored, "")
-	line("Sự kiện thuộc chuyển tiếp khác", "Events of other transitions", r.OtherTransitions, "")
+	line("Events outside the calendar", r.OutsideCalendar.Count, r.OutsideCalendar.FirstCase)
+	line("Events without a time", r.WithoutInstant.Count, r.WithoutInstant.FirstCase)
+	line("Events without a case", r.WithoutCase, "")
+	line("Events ignored by the mapping", r.Ignored, "")
+	line("Events of other transitions", r.OtherTransitions, "")
 }
 
 func (r *Conformance) writeStates(p *render.Printer) {
-	p.Line("\n%s", p.Say("Thời gian ở từng trạng thái, đến sự kiện cuối của mỗi hồ sơ:",
-		"Time in each state, up to the last event of each case:"))
+	p.Line("\n%s", p.Say("Time in each state, up to the last event of each case:"))
 	width := 0
 	for _, s := range r.States {
 		width = max(width, len(s.State))
 	}
-	p.Line("  %-*s %9s %9s %12s %12s %9s %11s", width, p.Say("trạng thái", "state"),
-		p.Say("hồ sơ", "cases"), p.Say("lượt", "visits"), p.Say("giờ làm việc", "work hours"),
-		p.Say("giờ trôi qua", "all hours"), p.Say("quá hạn", "overdue"), p.Say("dừng ở đây", "end here"))
+	p.Line("  %-*s %9s %9s %12s %12s %9s %11s", width, p.Say("state"),
+		p.Say("cases"), p.Say("visits"), p.Say("work hours"),
+		p.Say("all hours"), p.Say("overdue"), p.Say("end here"))
 	for _, s := range r.States {
 		if s.Visits == 0 {
 			continue
@@ -198,7 +197,7 @@ func (r *Conformance) writeStates(p *render.Printer) {
 
 func (r *Conformance) writeLimits(p *render.Printer) {
 	first := r.OverLimit.FirstCase
-	p.Line("\n%s %d%s", p.Say("Hồ sơ quá thời hạn:", "Cases over a time limit:"), r.OverLimit.Cases, textIf(first != "", " ("+first+")"))
+	p.Line("\n%s %d%s", p.Say("Cases over a time limit:"), r.OverLimit.Cases, textIf(first != "", " ("+first+")"))
 	for _, c := range r.OverLimit.Clocks {
 		p.Line("  %s (%s): %d", c.Clock, c.Title.In(p.Lang), c.Cases)
 	}
@@ -209,20 +208,20 @@ func (r *Conformance) writeHolders(p *render.Printer) {
 	for _, h := range r.Holders {
 		whole += h.Open
 	}
-	p.Line("\n%s", p.Say("Ai giữ, giờ làm việc:", "Working hours by holder:"))
+	p.Line("\n%s", p.Say("Working hours by holder:"))
 	for _, h := range r.Holders {
 		title := h.Title.In(p.Lang)
 		if h.WaitsFor != "" {
-			title += p.Say(", chờ ", ", waiting for ") + h.WaitsFor
+			title += p.Say(", waiting for ") + h.WaitsFor
 		}
 		p.Line("  %10d %7s  %s (%s)", h.Open/60, p.Percent(h.Open, whole), h.Role, title)
 	}
 	if len(r.Units) == 0 {
 		return
 	}
-	p.Line("%s", p.Say("Đơn vị của sự kiện kết thúc quãng giữ:", "By the unit whose event ended the visit:"))
+	p.Line("%s", p.Say("By the unit whose event ended the visit:"))
 	for _, u := range r.Units {
-		name := cmp.Or(u.Unit, p.Say("(nhật ký không ghi)", "(not in the log)"))
+		name := cmp.Or(u.Unit, p.Say("(not in the log)"))
 		p.Line("  %10d %7s  %s", u.Open/60, p.Percent(u.Open, whole), name)
 	}
 }

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // csvReader reads a CSV log (RFC 4180, also with semicolons or tabs): a header, then one
@@ -200,11 +202,11 @@ func guessSeparator(head string) rune {
 func csvError(err error) *Error {
 	switch err {
 	case csv.ErrFieldCount:
-		return newError("số ô khác với dòng tiêu đề", "the number of cells differs from the header")
+		return newError("the number of cells differs from the header")
 	case csv.ErrQuote, csv.ErrBareQuote:
-		return newError("dấu ngoặc kép sai chỗ hoặc chưa đóng", "a quote is misplaced or not closed")
+		return newError("a quote is misplaced or not closed")
 	}
-	return wrapError(err, "dòng CSV không đọc được", "the line is not valid CSV")
+	return wrapError(err, i18n.T("the line is not valid CSV"))
 }
 
 // readHeader reads the column names and selects the wanted columns. Among columns with
@@ -212,7 +214,7 @@ func csvError(err error) *Error {
 func (s *csvReader) readHeader() error {
 	record, err := s.readRecord()
 	if err == io.EOF {
-		return newError("tệp trống", "the file is empty").at(1, 1)
+		return newError("the file is empty").at(1, 1)
 	}
 	if err != nil {
 		return err
@@ -247,8 +249,7 @@ func (s *csvReader) column(name string) int {
 }
 
 func (s *csvReader) errNoColumn(name, flag string) *Error {
-	return newError("không có cột %q; nêu %s, nhật ký có: %s",
-		"there is no column %q; specify %s; the log has: %s", name, flag, strings.Join(s.Keys(), ", "))
+	return newError("there is no column %q; specify %s; the log has: %s", name, flag, strings.Join(s.Keys(), ", "))
 }
 
 // assemble builds the trace of case c.

@@ -121,7 +121,7 @@ func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, t *
 		}
 		_, entry, err := casefile.DecodeEntry(rec.Bytes)
 		if err != nil {
-			why := i18n.Textf("không đọc được: %v", "it cannot be read: %v", err)
+			why := i18n.T("it cannot be read: %v", err)
 			return nil, readError(&store.CorruptError{District: row.District, Case: row.Case, Seq: rec.Seq, Why: why})
 		}
 		if err := casefile.Apply(c, &entry); err != nil {
@@ -346,23 +346,23 @@ func (j *Export) activity(e *casefile.Entry, titles map[string]i18n.Text) string
 // systemActivities names the entries that record no event of a procedure. The key is the
 // entry's kind or, where that says more, its deadline class or its event.
 var systemActivities = map[string]i18n.Text{
-	string(casefile.ChildEnded):      {VI: "Hồ sơ thành phần kết thúc", EN: "Child case ended"},
-	string(casefile.ChildReopened):   {VI: "Hồ sơ thành phần được mở lại", EN: "Child case reopened"},
-	casefile.EventParentReopened:     {VI: "Hồ sơ mẹ được mở lại", EN: "Parent case reopened"},
-	casefile.EventParentEnded:        {VI: "Hồ sơ mẹ đã kết thúc", EN: "Parent case ended"},
-	casefile.EventChildNotified:      {VI: "Hồ sơ thành phần đã được báo", EN: "Child case notified"},
-	string(casefile.Supplied):        {VI: "Đủ giấy tờ được yêu cầu", EN: "Documents complete"},
-	string(casefile.NotTaken):        {VI: "Bước tự động không thực hiện được", EN: "Automatic move not taken"},
-	string(casefile.AdvanceWarning):  {VI: "Sắp đến hạn", EN: "Due soon"},
-	string(casefile.Reminder):        {VI: "Nhắc: vẫn quá hạn", EN: "Reminder: still overdue"},
-	string(casefile.Overdue):         {VI: "Quá hạn", EN: "Overdue"},
-	string(casefile.WaitOver):        {VI: "Hết thời gian chờ", EN: "Waiting period ended"},
-	string(casefile.TargetMissed):    {VI: "Quá hạn của địa phương", EN: "District's limit missed"},
-	string(casefile.Lifted):          {VI: "Bỏ ghi nhận trước đó", EN: "Earlier record cancelled"},
-	string(casefile.RefusedByPolicy): {VI: "Trả lại bị từ chối", EN: "Return refused"},
-	string(casefile.Reorganised):     {VI: "Tổ chức thay đổi", EN: "Organisation changed"},
-	string(casefile.Migrated):        {VI: "Chuyển phiên bản thủ tục", EN: "Migrated to another version"},
-	string(casefile.Recomputed):      {VI: "Tính lại hạn", EN: "Due dates recalculated"},
+	string(casefile.ChildEnded):      i18n.T("Child case ended"),
+	string(casefile.ChildReopened):   i18n.T("Child case reopened"),
+	casefile.EventParentReopened:     i18n.T("Parent case reopened"),
+	casefile.EventParentEnded:        i18n.T("Parent case ended"),
+	casefile.EventChildNotified:      i18n.T("Child case notified"),
+	string(casefile.Supplied):        i18n.T("Documents complete"),
+	string(casefile.NotTaken):        i18n.T("Automatic move not taken"),
+	string(casefile.AdvanceWarning):  i18n.T("Due soon"),
+	string(casefile.Reminder):        i18n.T("Reminder: still overdue"),
+	string(casefile.Overdue):         i18n.T("Overdue"),
+	string(casefile.WaitOver):        i18n.T("Waiting period ended"),
+	string(casefile.TargetMissed):    i18n.T("District's limit missed"),
+	string(casefile.Lifted):          i18n.T("Earlier record cancelled"),
+	string(casefile.RefusedByPolicy): i18n.T("Return refused"),
+	string(casefile.Reorganised):     i18n.T("Organisation changed"),
+	string(casefile.Migrated):        i18n.T("Migrated to another version"),
+	string(casefile.Recomputed):      i18n.T("Due dates recalculated"),
 }
 
 // title returns the title of a name, or the name itself if it has none.

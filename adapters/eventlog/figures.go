@@ -57,11 +57,11 @@ type BadTime struct {
 
 // Text returns the message in both languages.
 func (u *BadTime) Text() i18n.Text {
-	where := i18n.Textf("hồ sơ %s", "case %s", u.Case)
+	where := i18n.T("case %s", u.Case)
 	if u.Line > 0 {
-		where = i18n.Textf("dòng %d", "line %d", u.Line)
+		where = i18n.T("line %d", u.Line)
 	}
-	return i18n.Textf("%s: «%s» không đọc được thành thời điểm", "%s: «%s» cannot be read as a time", where, u.Time)
+	return i18n.T("%s: «%s» cannot be read as a time", where, u.Time)
 }
 
 func (u *BadTime) Error() string { return u.Text().EN }

@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // interner keeps one copy of short, recurring strings. It also normalises them to NFC,
@@ -100,7 +102,7 @@ func decompress(r io.Reader, l Limits) (io.Reader, error) {
 	br := bufio.NewReaderSize(r, 64<<10)
 	head, err := br.Peek(2)
 	if err != nil && !errors.Is(err, io.EOF) {
-		return nil, wrapError(err, "không đọc được tệp", "cannot read the file")
+		return nil, wrapError(err, i18n.T("cannot read the file"))
 	}
 	if len(head) < 2 || head[0] != 0x1f || head[1] != 0x8b {
 		return &limitedReader{r: br, left: l.Total, total: l.Total}, nil
@@ -108,7 +110,7 @@ func decompress(r io.Reader, l Limits) (io.Reader, error) {
 	packed := &countingReader{r: br}
 	z, err := gzip.NewReader(packed)
 	if err != nil {
-		return nil, wrapError(err, "tệp gzip hỏng", "the gzip file is damaged")
+		return nil, wrapError(err, i18n.T("the gzip file is damaged"))
 	}
 	return &limitedReader{r: &gunzip{z: z, packed: packed, ratio: l.Ratio}, left: l.Total, total: l.Total}, nil
 }
@@ -150,16 +152,15 @@ func (g *gunzip) Read(p []byte) (int, error) {
 	n, err := g.z.Read(p)
 	g.out += int64(n)
 	if g.out > ratioThreshold && g.out/g.ratio > g.packed.n {
-		return 0, newError("tệp nén nở ra hơn %d lần sau %d byte: có thể là bom nén",
-			"the file expands more than %d times after %d compressed bytes: it may be a decompression bomb", g.ratio, g.packed.n)
+		return 0, newError("the file expands more than %d times after %d compressed bytes: it may be a decompression bomb", g.ratio, g.packed.n)
 	}
 	switch {
 	case err == nil || errors.Is(err, io.EOF):
 		return n, err
 	case errors.Is(err, io.ErrUnexpectedEOF):
-		return n, newError("tệp nén bị cắt cụt ở byte %d", "the compressed file is truncated at byte %d", g.packed.n)
+		return n, newError("the compressed file is truncated at byte %d", g.packed.n)
 	}
-	return n, wrapError(err, "tệp gzip hỏng", "the gzip file is damaged")
+	return n, wrapError(err, i18n.T("the gzip file is damaged"))
 }
 
 // limitedReader fails once more than total bytes have been read.
@@ -174,7 +175,7 @@ func (l *limitedReader) Read(p []byte) (int, error) {
 	}
 	n, err := l.r.Read(p)
 	if l.left -= int64(n); l.left < 0 {
-		return 0, newError("tệp dài quá %d byte", "the file is longer than %d bytes", l.total)
+		return 0, newError("the file is longer than %d bytes", l.total)
 	}
 	return n, err
 }
@@ -189,7 +190,7 @@ type recordLimiter struct {
 
 func (g *recordLimiter) Read(p []byte) (int, error) {
 	if g.left <= 0 {
-		return 0, newError("một dòng dài quá %d byte", "a line is longer than %d bytes", g.limit)
+		return 0, newError("a line is longer than %d bytes", g.limit)
 	}
 	n, err := g.r.Read(p)
 	g.left -= n

@@ -96,11 +96,11 @@ func sniff(head []byte) Format {
 func checkMagic(head []byte) *Error {
 	switch {
 	case bytes.HasPrefix(head, []byte("PK\x03\x04")):
-		return newError("đây là tệp zip: giải nén trước", "this is a zip archive: unpack it first")
+		return newError("this is a zip archive: unpack it first")
 	case bytes.HasPrefix(head, []byte("\x1f\x8b")):
-		return newError("tệp được nén gzip hai lần", "the file is compressed with gzip twice")
+		return newError("the file is compressed with gzip twice")
 	case bytes.HasPrefix(head, []byte("\xff\xfe")), bytes.HasPrefix(head, []byte("\xfe\xff")):
-		return newError("tệp theo UTF-16: chuyển sang UTF-8", "the file is UTF-16: convert it to UTF-8")
+		return newError("the file is UTF-16: convert it to UTF-8")
 	}
 	return nil
 }
@@ -165,7 +165,7 @@ func (e *Error) Text() i18n.Text {
 	if e.Line == 0 {
 		return e.text
 	}
-	return i18n.Textf("dòng %d, cột %d: %s", "line %d, column %d: %s", e.Line, e.Col, e.text)
+	return i18n.T("line %d, column %d: %s", e.Line, e.Col, e.text)
 }
 
 // Unwrap returns the underlying error, if any.
@@ -178,26 +178,26 @@ func (e *Error) at(line, col int) *Error {
 }
 
 // newError returns an Error without a position.
-func newError(vi, en string, args ...any) *Error { return &Error{text: i18n.Textf(vi, en, args...)} }
+func newError(msg i18n.Msg, args ...any) *Error { return &Error{text: i18n.T(msg, args...)} }
 
 // wrapError returns an Error without a position that wraps cause.
-func wrapError(cause error, vi, en string) *Error {
-	return &Error{text: i18n.Textf(vi+": %s", en+": %s", cause), cause: cause}
+func wrapError(cause error, label i18n.Text) *Error {
+	return &Error{text: i18n.T("%s: %s", label, cause), cause: cause}
 }
 
 // Errors that several formats share. Each call returns a new one, because the caller sets
 // its position.
 
-func errNotUTF8() *Error { return newError("chữ không theo UTF-8", "the text is not UTF-8") }
+func errNotUTF8() *Error { return newError("the text is not UTF-8") }
 
 func errRead(cause error) *Error {
-	return wrapError(cause, "không đọc tiếp được", "cannot read further")
+	return wrapError(cause, i18n.T("cannot read further"))
 }
 
 func errTraceTooLong(limit int) *Error {
-	return newError("một hồ sơ dài quá %d byte", "a trace is longer than %d bytes", limit)
+	return newError("a trace is longer than %d bytes", limit)
 }
 
 func errLogTooLarge(limit int64) *Error {
-	return newError("nhật ký cần giữ hơn %d byte trong bộ nhớ", "the log needs more than %d bytes of memory", limit)
+	return newError("the log needs more than %d bytes of memory", limit)
 }

@@ -89,29 +89,29 @@ type positions map[string][2]int
 func (m *Mapping) Check(p *procedure.Machine) error {
 	f := &faults{}
 	if m.Procedure != p.Name {
-		f.add(m, "procedure", "bảng này dành cho thủ tục %q, không phải %q", "this mapping is for procedure %q, not %q", m.Procedure, p.Name)
+		f.add(m, "procedure", "this mapping is for procedure %q, not %q", m.Procedure, p.Name)
 	}
 	for _, value := range sortedKeys(m.Roles) {
 		for _, role := range m.Roles[value] {
 			if p.Role(role) == nil && role != procedure.ByApplicant && role != procedure.ByParent && role != procedure.ByProgram {
-				f.add(m, "roles."+value, "thủ tục không có vai trò %q", "the procedure has no role %q", role)
+				f.add(m, "roles."+value, "the procedure has no role %q", role)
 			}
 		}
 	}
 	for _, need := range sortedKeys(m.Needs) {
 		if need != procedure.NeedReason && need != procedure.NeedLacks && p.Field(need) == nil && p.Document(need) == nil {
-			f.add(m, "needs."+need, "thủ tục không có giấy tờ hay trường %q", "the procedure has no document or field %q", need)
+			f.add(m, "needs."+need, "the procedure has no document or field %q", need)
 		}
 	}
 	for _, activity := range sortedKeys(m.Activities) {
 		meaning := m.Activities[activity]
 		for _, event := range meaning.Events {
 			if event != procedure.OpenEvent && event != casefile.EventResume && p.Event(event) == nil {
-				f.add(m, "activities."+activity, "thủ tục không có sự kiện %q", "the procedure has no event %q", event)
+				f.add(m, "activities."+activity, "the procedure has no event %q", event)
 			}
 		}
 		if meaning.State != "" && p.State(meaning.State) == nil {
-			f.add(m, "activities."+activity, "thủ tục không có trạng thái %q", "the procedure has no state %q", meaning.State)
+			f.add(m, "activities."+activity, "the procedure has no state %q", meaning.State)
 		}
 	}
 	return f.err(m.file)
@@ -137,11 +137,11 @@ type locatedFault struct {
 }
 
 // add records a fault at a path of the file.
-func (f *faults) add(m *Mapping, path, vi, en string, args ...any) {
+func (f *faults) add(m *Mapping, path string, msg i18n.Msg, args ...any) {
 	at := m.positions[path]
-	text := i18n.Textf(vi, en, args...)
+	text := i18n.T(msg, args...)
 	if path != "" {
-		text = i18n.Textf("%s: %s", "%s: %s", path, text)
+		text = i18n.T("%s: %s", path, text)
 	}
 	f.list = append(f.list, locatedFault{at[0], at[1], text})
 }
@@ -158,7 +158,7 @@ func (f *faults) err(file string) error {
 		if file != "" {
 			where = file + ":" + where
 		}
-		lines = append(lines, i18n.Textf("%s%s", "%s%s", where, p.text))
+		lines = append(lines, i18n.T("%s%s", where, p.text))
 	}
 	return &MappingError{i18n.Join(lines, "\n")}
 }

@@ -51,16 +51,18 @@ type mappingReader struct {
 	needsProcedure bool // a procedure and its activities are required
 }
 
-func (r *mappingReader) fault(path, vi, en string, args ...any) { r.f.add(r.m, path, vi, en, args...) }
+func (r *mappingReader) fault(path string, msg i18n.Msg, args ...any) {
+	r.f.add(r.m, path, msg, args...)
+}
 
 // parse returns the syntax tree of the file, or nil after a fault.
 func (r *mappingReader) parse(b []byte) ast.Node {
 	if len(b) > maxMappingBytes || isTooDeep(b) {
-		r.fault("", "bảng ánh xạ dài quá 256 KB hoặc lồng nhau quá sâu", "the mapping is larger than 256 KB or nested too deeply")
+		r.fault("", "the mapping is larger than 256 KB or nested too deeply")
 		return nil
 	}
 	if !utf8.Valid(b) {
-		r.fault("", "chữ không theo UTF-8", "the text is not UTF-8")
+		r.fault("", "the text is not UTF-8")
 		return nil
 	}
 	f, err := parseYAML([]byte(i18n.Normalise(string(b))))
@@ -70,11 +72,11 @@ func (r *mappingReader) parse(b []byte) ast.Node {
 		if t := syntax.GetToken(); t != nil {
 			r.m.positions["yaml"] = [2]int{t.Position.Line, t.Position.Column}
 		}
-		r.fault("yaml", "không đọc được: %s", "cannot be read: %s", syntax.GetMessage())
+		r.fault("yaml", "cannot be read: %s", syntax.GetMessage())
 	case err != nil:
-		r.fault("yaml", "không đọc được: %s", "cannot be read: %s", err.Error())
+		r.fault("yaml", "cannot be read: %s", err.Error())
 	case len(f.Docs) != 1 || f.Docs[0].Body == nil:
-		r.fault("", "cần đúng một tài liệu YAML", "expected exactly one YAML document")
+		r.fault("", "expected exactly one YAML document")
 	default:
 		return f.Docs[0].Body
 	}
@@ -114,7 +116,7 @@ func (r *mappingReader) root(n ast.Node) {
 		switch key {
 		case "mapping":
 			if seenEdition = true; r.scalar(v, key) != "1" {
-				r.fault(key, "phiên bản phải là 1", "the version must be 1")
+				r.fault(key, "the version must be 1")
 			}
 		case "procedure":
 			r.m.Procedure = r.scalar(v, key)
@@ -124,13 +126,13 @@ func (r *mappingReader) root(n ast.Node) {
 			if o, ok := calendar.ParseOffset(r.scalar(v, key)); ok {
 				r.m.Offset = &o
 			} else {
-				r.fault(key, "cần dạng \"+01:00\"", "write it as \"+01:00\"")
+				r.fault(key, "write it as \"+01:00\"")
 			}
 		case "dates":
 			if o, ok := ParseDateOrder(r.scalar(v, key)); ok {
 				r.m.Dates = &o
 			} else {
-				r.fault(key, "cần ngày, tháng và năm, như dd/mm/yyyy", "specify day, month and year, such as dd/mm/yyyy")
+				r.fault(key, "specify day, month and year, such as dd/mm/yyyy")
 			}
 		case "attributes":
 			r.attributes(v)
@@ -154,16 +156,16 @@ func (r *mappingReader) root(n ast.Node) {
 		}
 	})
 	if !seenEdition {
-		r.fault("", "thiếu «mapping: 1»", "«mapping: 1» is missing")
+		r.fault("", "«mapping: 1» is missing")
 	}
 	if r.needsProcedure && r.m.Procedure == "" {
-		r.fault("", "thiếu procedure", "procedure is missing")
+		r.fault("", "procedure is missing")
 	}
 	if r.needsProcedure && len(r.m.Activities) == 0 {
-		r.fault("", "thiếu activities", "activities are missing")
+		r.fault("", "activities are missing")
 	}
 	if len(r.m.Roles) > 0 && r.m.Role == "" {
-		r.fault("roles", "có roles nhưng attributes không nêu role", "roles is set, but attributes does not name a role")
+		r.fault("roles", "roles is set, but attributes does not name a role")
 	}
 }
 
@@ -210,7 +212,7 @@ func (r *mappingReader) meaning(n ast.Node, path string) Meaning {
 		}
 	})
 	if m.Ignore == (len(m.Events) > 0 || m.State != "") {
-		r.fault(path, "cần event, state, hoặc ignore: true", "specify event, state, or ignore: true")
+		r.fault(path, "specify event, state, or ignore: true")
 	}
 	return m
 }
@@ -232,13 +234,13 @@ func (r *mappingReader) source(n ast.Node, path string) Source {
 		}
 	})
 	if s.Attribute == "" {
-		r.fault(path, "thiếu attribute", "attribute is missing")
+		r.fault(path, "attribute is missing")
 	}
 	return s
 }
 
 func (r *mappingReader) unknown(path string) {
-	r.fault(path, "khóa này không có trong bảng ánh xạ", "unknown key in a mapping")
+	r.fault(path, "unknown key in a mapping")
 }
 
 func isMap(n ast.Node) bool {
@@ -259,7 +261,7 @@ func (r *mappingReader) pairs(n ast.Node, path string, each func(key string, v a
 	case *ast.MappingValueNode:
 		values = []*ast.MappingValueNode{n}
 	default:
-		r.fault(path, "cần các cặp «khóa: giá trị»", "expected «key: value» pairs")
+		r.fault(path, "expected «key: value» pairs")
 		return
 	}
 	seen := map[string]bool{}
@@ -272,7 +274,7 @@ func (r *mappingReader) pairs(n ast.Node, path string, each func(key string, v a
 		}
 		r.m.positions[at] = [2]int{t.Position.Line, t.Position.Column}
 		if seen[key] {
-			r.fault(at, "khóa lặp lại", "the key appears twice")
+			r.fault(at, "the key appears twice")
 			continue
 		}
 		seen[key] = true
@@ -291,10 +293,10 @@ func (r *mappingReader) scalar(n ast.Node, path string) string {
 		return strings.TrimRight(n.Value.Value, "\n")
 	}
 	if n != nil && n.GetToken().Type != token.ImplicitNullType {
-		r.fault(path, "cần một lời", "expected a string")
+		r.fault(path, "expected a string")
 		return ""
 	}
-	r.fault(path, "thiếu giá trị", "the value is missing")
+	r.fault(path, "the value is missing")
 	return ""
 }
 
@@ -345,7 +347,7 @@ func (r *mappingReader) unit(name string, n ast.Node, path string) UnitRule {
 		case "match":
 			re, err := regexp.Compile(r.scalar(v, at))
 			if err != nil {
-				r.fault(at, "biểu thức sai: %s", "not a regular expression: %s", err)
+				r.fault(at, "not a regular expression: %s", err)
 			}
 			u.Match = re
 		case "as":
@@ -363,10 +365,10 @@ func (r *mappingReader) unit(name string, n ast.Node, path string) UnitRule {
 		}
 	})
 	if len(u.From) == 0 {
-		r.fault(path, "thiếu from", "from is missing")
+		r.fault(path, "from is missing")
 	}
 	if u.As != "" && u.Match == nil {
-		r.fault(path, "có as mà không có match", "«as» requires «match»")
+		r.fault(path, "«as» requires «match»")
 	}
 	if u.As == "" && u.Match != nil {
 		u.As = "$0"

@@ -119,7 +119,7 @@ func (s *ocelReader) read() (kind string, err error) {
 		case name == "objects":
 			err = s.readArray(s.readObject)
 		case strings.HasPrefix(name, "ocel:"):
-			return "", newError("đây là OCEL 1.0; chỉ đọc được OCEL 2.0", "this is OCEL 1.0; only OCEL 2.0 is supported")
+			return "", newError("this is OCEL 1.0; only OCEL 2.0 is supported")
 		default: // type declarations, which hold no values
 			var skipped json.RawMessage
 			err = s.decode(&skipped)
@@ -143,15 +143,14 @@ func (s *ocelReader) groupByCase() (string, error) {
 		kind = kinds[0]
 	}
 	if !slices.Contains(kinds, kind) {
-		return "", newError("cần --case-column LOẠI, loại đối tượng nào là hồ sơ; nhật ký có: %s",
-			"use --case-column TYPE to say which objects are the cases; the log has: %s", strings.Join(kinds, ", "))
+		return "", newError("use --case-column TYPE to say which objects are the cases; the log has: %s", strings.Join(kinds, ", "))
 	}
 	for i, e := range s.events {
 		orphan := true
 		for _, r := range e.Relationships {
 			t, ok := s.types[r.Object]
 			if !ok {
-				return "", newError("sự kiện %d nêu đối tượng không có: %q", "event %d refers to an unknown object: %q", i+1, r.Object)
+				return "", newError("event %d refers to an unknown object: %q", i+1, r.Object)
 			}
 			of := s.cases[r.Object]
 			if t == kind && (len(of) == 0 || of[len(of)-1] != int32(i)) {
@@ -197,7 +196,7 @@ func (s *ocelReader) readObject() error {
 	}
 	o.ID = norm.NFC.String(o.ID) // references in events are normalised too
 	if _, twice := s.types[o.ID]; twice {
-		return newError("hai đối tượng cùng id %q", "two objects have the id %q", o.ID)
+		return newError("two objects have the id %q", o.ID)
 	}
 	s.types[o.ID] = s.names.fromString(o.Type)
 	s.order = append(s.order, o.ID)
@@ -239,7 +238,7 @@ func (s *ocelReader) token() (json.Token, error) {
 func (s *ocelReader) expect(want json.Delim) error {
 	t, err := s.token()
 	if err == nil && t != want {
-		return newError("không phải OCEL 2.0: ở byte %d cần %s", "not OCEL 2.0: at byte %d, expected %s", s.json.InputOffset(), want)
+		return newError("not OCEL 2.0: at byte %d, expected %s", s.json.InputOffset(), want)
 	}
 	return err
 }
@@ -253,9 +252,9 @@ func (s *ocelReader) decodeError(err error) error {
 	case errors.As(err, &logErr):
 		return logErr
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
-		return newError("tệp JSON kết thúc giữa chừng", "the JSON file ends unexpectedly")
+		return newError("the JSON file ends unexpectedly")
 	}
-	return newError("JSON hỏng sau byte %d: %s", "invalid JSON after byte %d: %s", s.json.InputOffset(), err.Error())
+	return newError("invalid JSON after byte %d: %s", s.json.InputOffset(), err.Error())
 }
 
 // assemble builds the trace of one object.

@@ -167,7 +167,7 @@ func (t ocelTypes) values(name string, attrs []Attribute, except ...string) ([]o
 		}
 		kind := ocelKinds[a.Kind]
 		if kind == "" || len(a.Children) > 0 {
-			return nil, newError("OCEL không ghi được %q, là một danh sách", "OCEL cannot hold %q, which is a list", a.Key)
+			return nil, newError("OCEL cannot hold %q, which is a list", a.Key)
 		}
 		key := toValidUTF8(a.Key)
 		if before := known[key]; before != "" && before != kind {

@@ -80,7 +80,7 @@ func (r *XESReader) start() error {
 		return err
 	}
 	if kind != tokenOpen || string(r.s.name) != "log" {
-		return r.s.locate(newError("không phải tệp XES: phần tử gốc là <%s>", "not an XES file: the root element is <%s>", clip(r.s.name)))
+		return r.s.locate(newError("not an XES file: the root element is <%s>", clip(r.s.name)))
 	}
 	return nil
 }
@@ -185,9 +185,9 @@ func (r *XESReader) readEvent() error {
 func badTime(text string, err error) *Error {
 	text = string(clip([]byte(text)))
 	if err == errZone {
-		return newError("thời điểm %q không có chênh lệch múi giờ: cần nêu --offset", "the time %q has no offset: use --offset", text)
+		return newError("the time %q has no offset: use --offset", text)
 	}
-	return newError("%q không phải thời điểm", "%q is not a valid time", text)
+	return newError("%q is not a valid time", text)
 }
 
 // isWanted records the key of the event attribute whose start tag was just read, and
@@ -209,7 +209,7 @@ func (r *XESReader) readAttribute(to []Attribute, listed bool) ([]Attribute, err
 	}
 	key, ok := r.s.attr("key")
 	if !ok && !listed {
-		return to, r.s.locate(newError("<%s> không có key", "<%s> has no key", kind))
+		return to, r.s.locate(newError("<%s> has no key", kind))
 	}
 	value, valued := r.s.attr("value")
 	if err := r.charge(len(key) + len(value) + 64); err != nil {

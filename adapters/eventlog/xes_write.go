@@ -74,12 +74,12 @@ func (x *XESWriter) Close() error {
 // checkComplete checks that a case has a name, and its events a name and an instant.
 func checkComplete(t *Trace) error {
 	if t.ID() == "" {
-		return newError("hồ sơ thứ %d không có concept:name", "case %d has no concept:name", t.Index+1)
+		return newError("case %d has no concept:name", t.Index+1)
 	}
 	for i := range t.Events {
 		for _, key := range []string{"concept:name", "time:timestamp"} {
 			if textOf(t.Events[i].Attrs, key) == "" {
-				return newError("sự kiện %d của hồ sơ %q không có %s", "event %d of case %q has no %s", i+1, t.ID(), key)
+				return newError("event %d of case %q has no %s", i+1, t.ID(), key)
 			}
 		}
 	}

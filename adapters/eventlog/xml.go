@@ -104,9 +104,9 @@ func (s *scanner) finish() error {
 	switch {
 	case len(s.starts) > 0:
 		name := s.open[s.starts[len(s.starts)-1]:]
-		return s.locate(newError("tệp kết thúc giữa chừng, <%s> chưa đóng", "the file ends unexpectedly: <%s> is not closed", name))
+		return s.locate(newError("the file ends unexpectedly: <%s> is not closed", name))
 	case !s.seen:
-		return s.locate(newError("không có phần tử XML nào", "there is no XML element"))
+		return s.locate(newError("there is no XML element"))
 	}
 	return nil
 }
@@ -128,8 +128,7 @@ func (s *scanner) skipText() (over bool, err error) {
 		body := bytes.TrimSuffix(chunk, []byte("<"))
 		if len(s.starts) == 0 && len(bytes.Trim(body, " \t\r\n")) > 0 {
 			s.tagLine, s.tagCol = s.line, s.col
-			return false, s.locate(newError("đây không phải XML: có chữ ngoài phần tử gốc",
-				"this is not XML: there is text outside the root element"))
+			return false, s.locate(newError("this is not XML: there is text outside the root element"))
 		}
 		if size > s.max {
 			return false, s.tooLong()
@@ -172,7 +171,7 @@ func (s *scanner) readTag() error {
 		}
 		if err != nil && !errors.Is(err, bufio.ErrBufferFull) {
 			if errors.Is(err, io.EOF) {
-				return s.locate(newError("tệp kết thúc giữa một thẻ", "the file ends inside a tag"))
+				return s.locate(newError("the file ends inside a tag"))
 			}
 			return s.readError(err)
 		}
@@ -193,7 +192,7 @@ func (s *scanner) readTag() error {
 			case c == quote:
 				quote = 0
 			case c == '<':
-				return s.locate(newError("thẻ chưa đóng đã gặp <", "unexpected < inside an unclosed tag"))
+				return s.locate(newError("unexpected < inside an unclosed tag"))
 			}
 		}
 		if err == nil && quote == 0 {
@@ -202,7 +201,7 @@ func (s *scanner) readTag() error {
 	}
 	s.raw = s.raw[:len(s.raw)-1]
 	if len(s.raw) == 0 {
-		return s.locate(newError("thẻ trống <>", "empty tag <>"))
+		return s.locate(newError("empty tag <>"))
 	}
 	return nil
 }
@@ -223,11 +222,11 @@ func isSpecialComplete(raw []byte) (done bool, err error) {
 	case len(raw) < len("![CDATA[") && bytes.HasPrefix([]byte("![CDATA["), raw):
 		return false, nil
 	}
-	return false, newError("khai báo <!DOCTYPE hay <!ENTITY không được chấp nhận", "declarations such as <!DOCTYPE and <!ENTITY are not allowed")
+	return false, newError("declarations such as <!DOCTYPE and <!ENTITY are not allowed")
 }
 
 func (s *scanner) tooLong() error {
-	return s.locate(newError("một thẻ hay đoạn chữ dài quá %d byte", "a tag or text is longer than %d bytes", s.max))
+	return s.locate(newError("a tag or text is longer than %d bytes", s.max))
 }
 
 // readError converts an error of the underlying reader and gives it the current
@@ -259,13 +258,13 @@ func (s *scanner) parseStartTag() error {
 	}
 	name, rest := cutName(raw)
 	if !validName(name) {
-		return s.locate(newError("tên phần tử %q không hợp lệ", "%q is not a valid element name", clip(name)))
+		return s.locate(newError("%q is not a valid element name", clip(name)))
 	}
 	if len(s.starts) == 0 && s.seen {
-		return s.locate(newError("có phần tử thứ hai sau phần tử gốc", "there is a second element after the root"))
+		return s.locate(newError("there is a second element after the root"))
 	}
 	if len(s.starts) >= s.maxDepth {
-		return s.locate(newError("phần tử lồng nhau quá %d tầng", "elements are nested more than %d deep", s.maxDepth))
+		return s.locate(newError("elements are nested more than %d deep", s.maxDepth))
 	}
 	s.seen = true
 	s.starts = append(s.starts, len(s.open))
@@ -278,10 +277,10 @@ func (s *scanner) parseStartTag() error {
 func (s *scanner) parseEndTag() error {
 	name := bytes.TrimRight(s.raw[1:], " \t\r\n")
 	if len(s.starts) == 0 {
-		return s.locate(newError("</%s> không có thẻ mở", "</%s> has no opening tag", clip(name)))
+		return s.locate(newError("</%s> has no opening tag", clip(name)))
 	}
 	if want := s.open[s.starts[len(s.starts)-1]:]; !bytes.Equal(want, name) {
-		return s.locate(newError("</%s> đứng ở chỗ của </%s>", "found </%s>, expected </%s>", clip(name), clip(want)))
+		return s.locate(newError("found </%s>, expected </%s>", clip(name), clip(want)))
 	}
 	s.pop()
 	return nil
@@ -295,20 +294,20 @@ func (s *scanner) parseAttributes(rest []byte) error {
 			return nil
 		}
 		if len(trimmed) == len(rest) {
-			return newError("thiếu dấu cách trước %q", "a space is missing before %q", clip(rest))
+			return newError("a space is missing before %q", clip(rest))
 		}
 		name, after := cutName(trimmed)
 		after = trimLeft(after)
 		if !validName(name) || len(after) == 0 || after[0] != '=' {
-			return newError("thuộc tính XML %q không hợp lệ", "%q is not a valid XML attribute", clip(trimmed))
+			return newError("%q is not a valid XML attribute", clip(trimmed))
 		}
 		after = trimLeft(after[1:])
 		if len(after) == 0 || (after[0] != '"' && after[0] != '\'') {
-			return newError("giá trị của %q không ở trong ngoặc kép", "the value of %q is not quoted", clip(name))
+			return newError("the value of %q is not quoted", clip(name))
 		}
 		end := bytes.IndexByte(after[1:], after[0])
 		if end < 0 {
-			return newError("giá trị của %q chưa đóng ngoặc", "the value of %q has no closing quote", clip(name))
+			return newError("the value of %q has no closing quote", clip(name))
 		}
 		value, err := s.decodeValue(after[1 : 1+end])
 		if err != nil {
@@ -316,7 +315,7 @@ func (s *scanner) parseAttributes(rest []byte) error {
 		}
 		for _, a := range s.attrs {
 			if bytes.Equal(a.name, name) {
-				return newError("thuộc tính XML %q lặp lại", "the XML attribute %q appears twice", clip(name))
+				return newError("the XML attribute %q appears twice", clip(name))
 			}
 		}
 		s.attrs = append(s.attrs, xmlAttr{name: name, value: value})
@@ -341,7 +340,7 @@ func (s *scanner) decodeValue(raw []byte) ([]byte, error) {
 	plain := true
 	for _, c := range raw {
 		if c < 0x20 && c != '\t' && c != '\n' && c != '\r' {
-			return nil, newError("ký tự điều khiển %#02x không được có trong XML", "the control character %#02x is not allowed in XML", c)
+			return nil, newError("the control character %#02x is not allowed in XML", c)
 		}
 		if c == '&' || c < 0x20 || c >= 0x80 {
 			plain = false
@@ -354,7 +353,7 @@ func (s *scanner) decodeValue(raw []byte) ([]byte, error) {
 		return nil, errNotUTF8()
 	}
 	if bytes.Contains(raw, []byte("\uFFFE")) || bytes.Contains(raw, []byte("\uFFFF")) {
-		return nil, newError("ký tự không được có trong XML", "a character is not allowed in XML")
+		return nil, newError("a character is not allowed in XML")
 	}
 	from := len(s.text)
 	for i := 0; i < len(raw); {
@@ -385,7 +384,7 @@ func (s *scanner) decodeValue(raw []byte) ([]byte, error) {
 func decodeReference(raw []byte) (rune, int, error) {
 	end := bytes.IndexByte(raw[:min(len(raw), 16)], ';')
 	if end < 0 {
-		return 0, 0, newError("dấu & phải viết là &amp;", "& must be written as &amp;")
+		return 0, 0, newError("& must be written as &amp;")
 	}
 	switch string(raw[1:end]) {
 	case "lt":
@@ -410,7 +409,7 @@ func decodeReference(raw []byte) (rune, int, error) {
 			return rune(n), end + 1, nil
 		}
 	}
-	return 0, 0, newError("thực thể &%s; không được chấp nhận", "the entity &%s; is not allowed", name)
+	return 0, 0, newError("the entity &%s; is not allowed", name)
 }
 
 // isXMLChar reports whether XML 1.0 allows the character.
@@ -429,8 +428,7 @@ func (s *scanner) parseDeclaration() error {
 	}
 	for _, a := range s.attrs {
 		if string(a.name) == "encoding" && !bytes.EqualFold(a.value, []byte("utf-8")) && !bytes.EqualFold(a.value, []byte("us-ascii")) {
-			return newError("bảng mã %q không được hỗ trợ: chuyển sang UTF-8",
-				"the encoding %q is not supported: convert the file to UTF-8", clip(a.value))
+			return newError("the encoding %q is not supported: convert the file to UTF-8", clip(a.value))
 		}
 	}
 	return nil

@@ -28,7 +28,7 @@ func (c *call) createToken(in *struct {
 		return account.NewServiceToken(c.ctx(), in.Body.District, engine.Service(*s), life)
 	}
 	if in.Body.District != "" {
-		return doc, c.invalid("body.district", "chỉ dùng cùng với service", "goes only with service")
+		return doc, c.invalid("body.district", "goes only with service")
 	}
 	return account.NewToken(c.ctx(), "", "", life)
 }

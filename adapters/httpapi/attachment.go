@@ -38,9 +38,7 @@ func (c *call) uploadAttachment(in *struct {
 }) (doc view.UploadedAttachment, err error) {
 	if strings.HasPrefix(strings.ToLower(c.r.Header.Get("Content-Type")), "multipart/") { // the whole form would be stored as the paper
 		p := newProblem(web.CodeContentType, c.lang)
-		p.Detail = i18n.T(
-			"gửi chính tệp làm nội dung, không gửi biểu mẫu; với curl: --data-binary @TỆP",
-			"send the file itself as the body, not a form; with curl: --data-binary @FILE").In(c.lang)
+		p.Detail = i18n.T("send the file itself as the body, not a form; with curl: --data-binary @FILE").In(c.lang)
 		return doc, p
 	}
 	control := http.NewResponseController(c.w)

@@ -51,10 +51,10 @@ func (c *call) readBody(isJSON bool) error {
 	if utf8.Valid(body) {
 		scanner.scanValue("body", 0)
 		if _, err := scanner.Token(); scanner.fault.IsZero() && err != io.EOF { //nolint:errorlint // encoding/json does not wrap it
-			scanner.fault = i18n.T("sau nội dung còn có thứ khác", "there is extra data after the JSON document")
+			scanner.fault = i18n.T("there is extra data after the JSON document")
 		}
 	} else {
-		scanner.fault = i18n.T("không phải UTF-8", "not valid UTF-8")
+		scanner.fault = i18n.T("not valid UTF-8")
 	}
 	c.bodyTexts = scanner.texts
 	if scanner.fault.IsZero() {
@@ -90,8 +90,8 @@ type jsonScanner struct {
 }
 
 // fail records a fault and returns false.
-func (sc *jsonScanner) fail(place, vi, en string) bool {
-	sc.fault, sc.place = i18n.T(vi, en), place
+func (sc *jsonScanner) fail(place string, msg i18n.Msg, args ...any) bool {
+	sc.fault, sc.place = i18n.T(msg, args...), place
 	return false
 }
 
@@ -99,15 +99,15 @@ func (sc *jsonScanner) fail(place, vi, en string) bool {
 func (sc *jsonScanner) scanValue(place string, depth int) bool {
 	t, err := sc.Token()
 	if err != nil {
-		return sc.fail(place, "không phải JSON đúng", "not valid JSON")
+		return sc.fail(place, "not valid JSON")
 	}
 	if s, isText := t.(string); isText {
 		sc.texts = append(sc.texts, inputText{place: place, text: s})
-		return isLegible(s) || sc.fail(place, "chữ có ký tự không viết được", "a string contains invalid characters")
+		return isLegible(s) || sc.fail(place, "a string contains invalid characters")
 	}
 	open, _ := t.(json.Delim)
 	if depth++; open != 0 && depth > maxJSONDepth {
-		return sc.fail("body", "lồng nhau quá nhiều lớp", "nested too deeply")
+		return sc.fail("body", "nested too deeply")
 	}
 	names := map[string]bool{}
 	for i := 0; open != 0 && sc.More(); i++ {
@@ -117,11 +117,11 @@ func (sc *jsonScanner) scanValue(place string, depth int) bool {
 			name, _ := t.(string)
 			folded := strings.ToLower(norm.NFC.String(name)) // names that differ only in case or normalisation would collide later
 			if err != nil || !isLegible(name) {
-				return sc.fail(place, "không phải JSON đúng", "not valid JSON")
+				return sc.fail(place, "not valid JSON")
 			}
 			inner = place + "." + name
 			if names[folded] {
-				return sc.fail(inner, "một trường có hai lần", "the field appears twice")
+				return sc.fail(inner, "the field appears twice")
 			}
 			names[folded], sc.texts = true, append(sc.texts, inputText{place: inner, text: name})
 		}
@@ -131,7 +131,7 @@ func (sc *jsonScanner) scanValue(place string, depth int) bool {
 	}
 	if open != 0 {
 		if _, err := sc.Token(); err != nil {
-			return sc.fail(place, "không phải JSON đúng", "not valid JSON")
+			return sc.fail(place, "not valid JSON")
 		}
 	}
 	return true
@@ -152,22 +152,22 @@ var validationMessages = []struct {
 	code    string
 	message i18n.Text
 }{
-	{regexp.MustCompile(`^expected required property (\S+) to be present$`), "missing", i18n.T("thiếu «$1»", "«$1» is missing")},
-	{regexp.MustCompile(`^required \w+ parameter is missing$`), "missing", i18n.T("còn thiếu", "a value is required")},
-	{regexp.MustCompile(`^request body is required$`), "missing", i18n.T("thiếu nội dung", "the request body is missing")},
-	{regexp.MustCompile(`^(?:unexpected property|unknown query parameter)$`), "unknown", i18n.T("có tên không dùng ở đây", "unknown field or parameter")},
-	{regexp.MustCompile(`^expected string$`), "type", i18n.T("phải là chữ, trong ngoặc kép", "must be a string in quotes")},
-	{regexp.MustCompile(`^(?:expected|invalid) (?:integer|number)$`), "type", i18n.T("phải là số", "must be a number")},
-	{regexp.MustCompile(`^(?:expected|invalid) boolean$`), "type", i18n.T("phải là true hoặc false", "must be true or false")},
-	{regexp.MustCompile(`^expected string to (?:be RFC 3339 date$|match pattern \^\(\[0-9\]\{4\}-)`), "invalid", i18n.T("viết ngày như 2026-12-01", "write the date like 2026-12-01")},
-	{regexp.MustCompile(`^expected array$`), "type", i18n.T("phải là danh sách [ ]", "must be an array [ ]")},
-	{regexp.MustCompile(`^expected object$`), "type", i18n.T("phải là { }", "must be an object { }")},
-	{regexp.MustCompile(`^expected number >= (\S+)$`), "invalid", i18n.T("phải từ $1 trở lên", "must be at least $1")},
-	{regexp.MustCompile(`^expected number <= (\S+)$`), "invalid", i18n.T("nhiều nhất là $1", "must be at most $1")},
-	{regexp.MustCompile(`^expected length >= (\S+)$`), "invalid", i18n.T("phải có ít nhất $1 ký tự", "must have at least $1 characters")},
-	{regexp.MustCompile(`^expected length <= (\S+)$`), "invalid", i18n.T("nhiều nhất $1 ký tự", "must have at most $1 characters")},
-	{regexp.MustCompile(`^expected value to be one of "(.+)"$`), "invalid", i18n.T("phải là một trong: $1", "must be one of: $1")},
-	{regexp.MustCompile(``), "invalid", i18n.T("giá trị không đúng", "the value is not valid")},
+	{regexp.MustCompile(`^expected required property (\S+) to be present$`), "missing", i18n.T("«$1» is missing")},
+	{regexp.MustCompile(`^required \w+ parameter is missing$`), "missing", i18n.T("a value is required")},
+	{regexp.MustCompile(`^request body is required$`), "missing", i18n.T("the request body is missing")},
+	{regexp.MustCompile(`^(?:unexpected property|unknown query parameter)$`), "unknown", i18n.T("unknown field or parameter")},
+	{regexp.MustCompile(`^expected string$`), "type", i18n.T("must be a string in quotes")},
+	{regexp.MustCompile(`^(?:expected|invalid) (?:integer|number)$`), "type", i18n.T("must be a number")},
+	{regexp.MustCompile(`^(?:expected|invalid) boolean$`), "type", i18n.T("must be true or false")},
+	{regexp.MustCompile(`^expected string to (?:be RFC 3339 date$|match pattern \^\(\[0-9\]\{4\}-)`), "invalid", i18n.T("write the date like 2026-12-01")},
+	{regexp.MustCompile(`^expected array$`), "type", i18n.T("must be an array [ ]")},
+	{regexp.MustCompile(`^expected object$`), "type", i18n.T("must be an object { }")},
+	{regexp.MustCompile(`^expected number >= (\S+)$`), "invalid", i18n.T("must be at least $1")},
+	{regexp.MustCompile(`^expected number <= (\S+)$`), "invalid", i18n.T("must be at most $1")},
+	{regexp.MustCompile(`^expected length >= (\S+)$`), "invalid", i18n.T("must have at least $1 characters")},
+	{regexp.MustCompile(`^expected length <= (\S+)$`), "invalid", i18n.T("must have at most $1 characters")},
+	{regexp.MustCompile(`^expected value to be one of "(.+)"$`), "invalid", i18n.T("must be one of: $1")},
+	{regexp.MustCompile(``), "invalid", i18n.T("the value is not valid")},
 }
 
 // fieldName matches the last step of a place if a programmer wrote it, so that a problem may repeat it.

@@ -45,8 +45,7 @@ func (c *call) showValues(in *struct{ CaseParam }) (doc view.PersonalValues, err
 		return doc, newProblem(string(casefile.CodeExternal), c.lang)
 	case !detail.IsReadable:
 		p := newProblem(web.CodeDenied, c.lang)
-		p.Detail = i18n.T("chỉ đơn vị đã tiếp nhận hoặc đã xử lý hồ sơ mới đọc được thông tin cá nhân",
-			"personal values are only for the units that received or held the case").In(c.lang)
+		p.Detail = i18n.T("personal values are only for the units that received or held the case").In(c.lang)
 		return doc, p
 	}
 	return detail.PersonalValues(), nil
@@ -113,7 +112,7 @@ func (c *call) queryCases(in *ListParams, q engine.Query) (doc view.Cases, err e
 	for _, pair := range in.Values {
 		name, value, ok := strings.Cut(pair, "=")
 		if _, isRepeated := q.Values[name]; !ok || isRepeated {
-			return doc, c.invalid("query.value", "phải có dạng tên=giá trị, mỗi tên một lần", "must have the form name=value, with each name once")
+			return doc, c.invalid("query.value", "must have the form name=value, with each name once")
 		}
 		q.Values[name] = value
 	}

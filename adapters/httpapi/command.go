@@ -139,7 +139,7 @@ func (c *call) doCommand(in *struct {
 	if match := etagPattern.FindStringSubmatch(in.Match); match != nil {
 		cmd.Base = match[1]
 	} else if in.Match != "" && in.Match != "*" {
-		return doc, c.invalid("header.If-Match", `phải là một ETag của hồ sơ, như "3-9f2c1a7be0d34455"`, `must be an ETag of the case, such as "3-9f2c1a7be0d34455"`)
+		return doc, c.invalid("header.If-Match", "must be an ETag of the case, such as \"3-9f2c1a7be0d34455\"")
 	}
 	result, err := c.client.Do(c.ctx(), in.Case, cmd)
 	return c.answer(result, err)

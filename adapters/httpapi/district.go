@@ -59,7 +59,7 @@ func (c *call) loadDistrict(in *struct {
 	if in.On != "" {
 		var ok bool
 		if o.On, ok = calendar.ParseDate(in.On); !ok {
-			return doc, c.invalid("query.on", "viết ngày như 2027-01-01", "write the date like 2027-01-01")
+			return doc, c.invalid("query.on", "write the date like 2027-01-01")
 		}
 	}
 	return admin.For(c.within(in.District)).LoadDistrict(c.ctx(), engine.File{Name: in.District + ".yaml", Text: in.RawBody}, o)

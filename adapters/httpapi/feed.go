@@ -76,8 +76,8 @@ func (c *call) admitFeed() error {
 	defer c.tails.mu.Unlock()
 	if c.tails.open[who] >= most {
 		return &engine.Error{
-			Kind: engine.ErrQuota, Message: i18n.Textf("mỗi người chỉ mở được %d luồng nhật ký", "one person can have only %d feeds open", most),
-			Hint: i18n.T("đóng bớt trang hoặc kết nối", "close some pages or connections"),
+			Kind: engine.ErrQuota, Message: i18n.T("one person can have only %d feeds open", most),
+			Hint: i18n.T("close some pages or connections"),
 		}
 	}
 	if c.tails.open == nil {

@@ -62,7 +62,7 @@ func (s *server) beginCall(ctx huma.Context, next func(huma.Context)) {
 			return p.Name == name && p.Schema != nil && p.Schema.Type == huma.TypeArray && p.Explode != nil && *p.Explode
 		}
 		if len(values) > 1 && !slices.ContainsFunc(c.operation.Parameters, isList) { // a proxy might act on a different one than we do
-			s.writeError(w, r, c.invalid(c.safePlace("query."+name), "có hai lần", "the parameter appears twice"))
+			s.writeError(w, r, c.invalid(c.safePlace("query."+name), "the parameter appears twice"))
 			return
 		}
 	}

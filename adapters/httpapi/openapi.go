@@ -243,7 +243,7 @@ func (s *server) renderDocs(examples map[string]example) (map[i18n.Lang][]byte, 
 			Response: indentJSON(examples[o.id].Response),
 		}
 		if o.right == anybody {
-			doc.Right = i18n.T("không cần đăng nhập", "none; no sign-in is needed")
+			doc.Right = i18n.T("none; no sign-in is needed")
 		}
 		for _, r := range engine.Rights {
 			if r.Operation == o.right {

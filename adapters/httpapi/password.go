@@ -46,10 +46,8 @@ func (s *server) showPasswordChange(w http.ResponseWriter, r *http.Request, form
 	}
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		err = &engine.Error{
-			Kind: engine.ErrDenied,
-			Message: i18n.T(
-				"tài khoản này chưa có mật khẩu; xin quản trị viên liên kết để đặt",
-				"this account has no password; ask an administrator for a link to set one"),
+			Kind:    engine.ErrDenied,
+			Message: i18n.T("this account has no password; ask an administrator for a link to set one"),
 		}
 	}
 	s.renderSignIn(w, r, http.StatusOK, page, cmp.Or(formErr, err))
@@ -77,10 +75,8 @@ func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret s
 	invitation, err := s.Access.Invitation(r.Context(), secret, s.factorSeed(r))
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		err = &engine.Error{
-			Kind: engine.ErrUnauthenticated,
-			Message: i18n.T(
-				"liên kết này đã dùng hoặc đã hết hạn; xin quản trị viên liên kết mới",
-				"this link has been used or has expired; ask an administrator for a new one"),
+			Kind:    engine.ErrUnauthenticated,
+			Message: i18n.T("this link has been used or has expired; ask an administrator for a new one"),
 		}
 	}
 	if err != nil {
@@ -121,9 +117,7 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 	invitation := r.PostForm.Get("invitation")
 	who, signedIn := Caller(r.Context())
 	if invitation == "" && !signedIn {
-		s.renderSignIn(w, r, 0, signInPage{Next: "/password"}, &engine.Error{Kind: engine.ErrUnauthenticated, Message: i18n.T(
-			"phiên đăng nhập đã hết, mật khẩu chưa đổi; hãy đăng nhập lại",
-			"you are no longer signed in, and the password was not changed; sign in again")})
+		s.renderSignIn(w, r, 0, signInPage{Next: "/password"}, &engine.Error{Kind: engine.ErrUnauthenticated, Message: i18n.T("you are no longer signed in, and the password was not changed; sign in again")})
 		return
 	}
 	if invitation == "" {

@@ -69,9 +69,9 @@ func (p *Problem) sentTo(r *http.Request) *Problem {
 }
 
 // invalid returns the problem for a bad value at the given place in the input.
-func (c *call) invalid(place, vi, en string) *Problem {
+func (c *call) invalid(place string, msg i18n.Msg, args ...any) *Problem {
 	p := newProblem(web.CodeInvalid, c.lang)
-	p.Place, p.Detail = place, i18n.T(vi, en).In(c.lang)
+	p.Place, p.Detail = place, i18n.T(msg, args...).In(c.lang)
 	return p
 }
 
@@ -157,9 +157,7 @@ func (c *call) validationProblem(invalid *huma.ErrorModel) *Problem {
 	}
 	p := newProblem(code, c.lang)
 	if code == web.CodeContentType {
-		p.Detail = i18n.T(
-			"gửi với Content-Type: application/json; với curl: --json",
-			"send it with Content-Type: application/json; with curl: --json").In(c.lang)
+		p.Detail = i18n.T("send it with Content-Type: application/json; with curl: --json").In(c.lang)
 		return p
 	}
 	for _, detail := range invalid.Errors[:min(maxFaults, len(invalid.Errors))] {

@@ -68,7 +68,7 @@ func (c *call) adopt(in *struct {
 	if b.On != "" {
 		var ok bool
 		if a.On, ok = calendar.ParseDate(b.On); !ok {
-			return doc, c.invalid("body.on", "viết ngày như 2027-01-01", "write the date like 2027-01-01")
+			return doc, c.invalid("body.on", "write the date like 2027-01-01")
 		}
 	}
 	if b.Calendar != "" {

@@ -90,7 +90,7 @@ type server struct {
 // concurrent use. The caller still owns the engine and must call its Run method.
 func New(e *engine.Engine, c Config) (http.Handler, error) {
 	if e == nil || c.Access == nil {
-		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("thiếu engine hoặc Config.Access", "the engine or Config.Access is missing")}
+		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("the engine or Config.Access is missing")}
 	}
 	c.Log, c.Language = web.Logger(c.Log), cmp.Or(c.Language, e.Language())
 	s := &server{Config: c, engine: e, sealer: audit.NewSealer(e), mux: http.NewServeMux(), origins: http.NewCrossOriginProtection()}
@@ -100,7 +100,7 @@ func New(e *engine.Engine, c Config) (http.Handler, error) {
 		if !ok {
 			return nil, &engine.Error{
 				Kind:    engine.ErrInvalid,
-				Message: i18n.T("PublicURL phải có dạng https://tên-máy hoặc https://tên-máy/đường-dẫn", "PublicURL must look like https://host or https://host/path"),
+				Message: i18n.T("PublicURL must look like https://host or https://host/path"),
 			}
 		}
 		s.host, s.base = u.Hostname(), u.Path
@@ -112,7 +112,7 @@ func New(e *engine.Engine, c Config) (http.Handler, error) {
 	for i, address := range c.Origins {
 		var ok bool
 		if s.Origins[i], ok = ParseOrigin(address); !ok {
-			return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("mỗi mục của Origins phải có dạng https://tên-máy", "each of Origins must look like https://host")}
+			return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("each of Origins must look like https://host")}
 		}
 	}
 	if c.OpenID != nil {

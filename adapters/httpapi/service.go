@@ -36,13 +36,13 @@ func addActingFor(r *http.Request, who engine.Identity) (engine.Identity, error)
 	if len(values) == 0 || who.District == "" {
 		return who, nil
 	}
-	problem := func(code, vi, en string) error {
+	problem := func(code string, msg i18n.Msg, args ...any) error {
 		p := newProblem(code, Language(r))
-		p.Place, p.Detail = "header."+actingForHeader, i18n.T(vi, en).In(Language(r))
+		p.Place, p.Detail = "header."+actingForHeader, i18n.T(msg, args...).In(Language(r))
 		return p
 	}
 	if who.Service == nil {
-		return who, problem(web.CodeDenied, "chỉ khóa của một dịch vụ mới làm thay người khác được", "only the token of a service can act for somebody")
+		return who, problem(web.CodeDenied, "only the token of a service can act for somebody")
 	}
 	encoded, isApplicant := strings.CutPrefix(values[0], applicantPrefix)
 	id, err := url.PathUnescape(encoded)
@@ -55,6 +55,5 @@ func addActingFor(r *http.Request, who engine.Identity) (engine.Identity, error)
 		who.Officer = id
 		return who, nil
 	}
-	return who, problem(web.CodeInvalid, "phải là mã của một công chức, hoặc applicant: rồi đến mã của một người nộp",
-		"must be the id of one officer, or applicant: followed by the id of one applicant")
+	return who, problem(web.CodeInvalid, "must be the id of one officer, or applicant: followed by the id of one applicant")
 }

@@ -57,8 +57,7 @@ func newOpenIDClient(o *OpenID) (*openIDClient, error) {
 		}
 	}
 	if o.Issuer == "" || o.ClientID == "" || endpoints%3 != 0 {
-		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("OpenID cần Issuer, ClientID, và cả ba địa chỉ AuthURL, TokenURL, KeysURL hoặc không địa chỉ nào",
-			"OpenID needs Issuer, ClientID, and all or none of AuthURL, TokenURL and KeysURL")}
+		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("OpenID needs Issuer, ClientID, and all or none of AuthURL, TokenURL and KeysURL")}
 	}
 	c := &openIDClient{OpenID: *o}
 	if endpoints == 3 {
@@ -97,8 +96,8 @@ func (c *openIDClient) discover(ctx context.Context, redirectURL string) (*oidc.
 func providerUnavailable(err error) error {
 	return &engine.Error{
 		Kind:    engine.ErrUnavailable,
-		Message: i18n.T("nơi xác thực tài khoản không trả lời", "the identity provider is not responding"),
-		Hint:    i18n.T("thử lại", "try again"), Err: err,
+		Message: i18n.T("the identity provider is not responding"),
+		Hint:    i18n.T("try again"), Err: err,
 	}
 }
 
@@ -179,8 +178,8 @@ func (s *server) verifyCallback(r *http.Request) (next string, who engine.Identi
 	who, err = s.Access.FindByLogin(r.Context(), "", login)
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		err = &engine.Error{Kind: engine.ErrDenied,
-			Message: i18n.T("tài khoản này chưa gắn với công chức nào đang giữ vị trí", "this account is not linked to an officer who holds a post here"),
-			Hint:    i18n.T("xin quản trị viên ghi login trong tệp địa phương", "ask an administrator to add it as login in the district file")}
+			Message: i18n.T("this account is not linked to an officer who holds a post here"),
+			Hint:    i18n.T("ask an administrator to add it as login in the district file")}
 	}
 	return next, who, err
 }
@@ -218,7 +217,7 @@ func (c *openIDClient) verifyLogin(ctx context.Context, provider *oidc.Provider,
 func notVerified(err error) error {
 	return &engine.Error{
 		Kind:    engine.ErrUnauthenticated,
-		Message: i18n.T("chưa xác nhận được tài khoản", "the account could not be verified"),
-		Hint:    i18n.T("đăng nhập lại", "sign in again"), Err: err,
+		Message: i18n.T("the account could not be verified"),
+		Hint:    i18n.T("sign in again"), Err: err,
 	}
 }

@@ -174,7 +174,7 @@ func (s *Sender) Send(ctx context.Context, address, secret, id string, body []by
 	if response.StatusCode/100 == 2 {
 		return nil
 	}
-	err = i18n.NewError("bên nhận trả lời %d %s", "the receiver answered %d %s", response.StatusCode, http.StatusText(response.StatusCode))
+	err = i18n.NewError("the receiver answered %d %s", response.StatusCode, http.StatusText(response.StatusCode))
 	switch response.StatusCode {
 	case http.StatusBadRequest, http.StatusConflict, http.StatusRequestEntityTooLarge, http.StatusUnprocessableEntity:
 		return &errs.RejectedError{Err: err}
@@ -207,13 +207,13 @@ func explain(err error) error {
 		return refusal
 	}
 	if lookup, ok := errors.AsType[*net.DNSError](err); ok {
-		return i18n.NewError("không phân giải được tên %s", "the name %s cannot be resolved", lookup.Name)
+		return i18n.NewError("the name %s cannot be resolved", lookup.Name)
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
-		return i18n.NewError("bên nhận không trả lời trong %s", "no answer within %s", timeout)
+		return i18n.NewError("no answer within %s", timeout)
 	}
 	if op, ok := errors.AsType[*net.OpError](err); ok {
 		err = op.Err
 	}
-	return i18n.NewError("không gửi được: %v", "cannot send: %v", err)
+	return i18n.NewError("cannot send: %v", err)
 }

@@ -147,13 +147,9 @@ func (e *evidence) isTotalWrong(rows int) bool {
 // doubts returns the ways in which the file contradicts itself.
 func (e *evidence) doubts(rows []externallist.Case) (all []externallist.Doubt) {
 	if e.isTotalWrong(len(rows)) {
-		all = append(all, externallist.Doubt{Kind: externallist.DoubtList, Message: i18n.Textf(
-			"Danh sách ghi tổng số %d hồ sơ nhưng có %d dòng. Hãy xuất lại đủ các trang.",
-			"The list gives a total of %d cases but has %d rows. Export it again with all pages.", slices.Max(e.totals), e.rows)})
+		all = append(all, externallist.Doubt{Kind: externallist.DoubtList, Message: i18n.T("The list gives a total of %d cases but has %d rows. Export it again with all pages.", slices.Max(e.totals), e.rows)})
 	} else if e.lastPage < e.pages && len(e.totals) == 0 {
-		all = append(all, externallist.Doubt{Kind: externallist.DoubtList, Message: i18n.Textf(
-			"Danh sách dừng ở trang %d trong %d trang. Hãy xuất lại đủ các trang.",
-			"The list ends with page %d of %d. Export it again with all pages.", e.lastPage, e.pages)})
+		all = append(all, externallist.Doubt{Kind: externallist.DoubtList, Message: i18n.T("The list ends with page %d of %d. Export it again with all pages.", e.lastPage, e.pages)})
 	}
 	var swapped, hidden []string
 	for _, d := range rows {
@@ -169,18 +165,10 @@ func (e *evidence) doubts(rows []externallist.Case) (all []externallist.Doubt) {
 	}
 	for _, d := range []externallist.Doubt{
 		externallist.SwappedDates(swapped),
-		{Kind: externallist.DoubtDue, Codes: e.otherDossier, Message: i18n.Text{
-			VI: "Một mã hồ sơ có nhiều dòng, khác nhau về thủ tục hoặc ngày tiếp nhận. Hãy xem trên hệ thống chính thức.",
-			EN: "Rows of one code disagree on the procedure or the receipt. Look it up in the official system."}},
-		{Kind: externallist.DoubtDue, Codes: e.otherDue, Message: i18n.Text{
-			VI: "Một mã hồ sơ có nhiều dòng, khác nhau về hạn hoặc trạng thái. Hãy xem trên hệ thống chính thức.",
-			EN: "Rows of one code disagree on the due date or the status. Look it up in the official system."}},
-		{Kind: externallist.DoubtHolder, Codes: e.otherHolder, Message: i18n.Text{
-			VI: "Một mã hồ sơ có nhiều dòng, khác nhau về người giữ. Hãy xem trên hệ thống chính thức.",
-			EN: "Rows of one code disagree on who has it. Look it up in the official system."}},
-		{Kind: externallist.DoubtHolder, Codes: hidden, Message: i18n.Text{
-			VI: "Có dòng bị ẩn hoặc bị lọc, có thể là dòng cũ. Hãy bỏ ẩn, bỏ lọc hoặc xóa các dòng ấy.",
-			EN: "Some rows are hidden or filtered out, and may be old. Show them or delete them."}},
+		{Kind: externallist.DoubtDue, Codes: e.otherDossier, Message: i18n.T("Rows of one code disagree on the procedure or the receipt. Look it up in the official system.")},
+		{Kind: externallist.DoubtDue, Codes: e.otherDue, Message: i18n.T("Rows of one code disagree on the due date or the status. Look it up in the official system.")},
+		{Kind: externallist.DoubtHolder, Codes: e.otherHolder, Message: i18n.T("Rows of one code disagree on who has it. Look it up in the official system.")},
+		{Kind: externallist.DoubtHolder, Codes: hidden, Message: i18n.T("Some rows are hidden or filtered out, and may be old. Show them or delete them.")},
 	} {
 		if len(d.Codes) > 0 {
 			all = append(all, d)
@@ -192,8 +180,6 @@ func (e *evidence) doubts(rows []externallist.Case) (all []externallist.Doubt) {
 // setDay dates the list, and doubts it if its title gives another day.
 func (l *List) setDay(day calendar.Date) {
 	if l.Day = day; l.made != 0 && l.made != day {
-		l.Doubts = append(l.Doubts, externallist.Doubt{Kind: externallist.DoubtList, Message: i18n.Textf(
-			"Tệp mang ngày %s nhưng tiêu đề danh sách ghi ngày %s. Hãy xuất danh sách mới, hoặc sửa ngày trong tên tệp.",
-			"The file is dated %s but the list's title says %s. Export a new list, or correct the date in the file's name.", view.FormatDate(day), view.FormatDate(l.made))})
+		l.Doubts = append(l.Doubts, externallist.Doubt{Kind: externallist.DoubtList, Message: i18n.T("The file is dated %s but the list's title says %s. Export a new list, or correct the date in the file's name.", view.FormatDate(day), view.FormatDate(l.made))})
 	}
 }

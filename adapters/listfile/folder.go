@@ -42,7 +42,7 @@ type FileError struct {
 func (r *FileError) Error() string { return r.Text().EN }
 
 // Text returns the file name and the reason in both languages.
-func (r *FileError) Text() i18n.Text { return i18n.Textf("%s: %s", "%s: %s", r.File, r.Reason()) }
+func (r *FileError) Text() i18n.Text { return i18n.T("%s: %s", r.File, r.Reason()) }
 
 // Reason returns the reason without the file name.
 func (r *FileError) Reason() i18n.Text { return i18n.ErrorText(r.Err) }
@@ -80,7 +80,7 @@ func (f *Folder) ListsToStore() []externallist.List {
 func (f *Folder) DailyReport(cal *calendar.Calendar, framework *finding.Framework, asOf time.Time) (*externallist.DailyReport, error) {
 	m, err := externallist.Read(f.ExternalLists(), cal, framework, asOf)
 	if errors.Is(err, externallist.ErrNoList) { // only the sample gets here; Open checks real lists
-		return nil, i18n.NewError("danh sách mẫu có từ %s", "the sample begins on %s", f.Lists[0].Day.String())
+		return nil, i18n.NewError("the sample begins on %s", f.Lists[0].Day.String())
 	}
 	if err != nil {
 		return m, err
@@ -113,11 +113,11 @@ func Open(names []string, today calendar.Date, corrections Corrections) (*Folder
 	}
 	if len(asked) == 0 {
 		return nil, &FileError{File: strings.Join(names, ", "),
-			Err: i18n.NewError("không có tệp .xlsx, .xls hoặc .csv nào", "there is no .xlsx, .xls or .csv file")}
+			Err: i18n.NewError("there is no .xlsx, .xls or .csv file")}
 	}
 	if asked = slices.DeleteFunc(asked, func(f file) bool { return today != 0 && f.day > today }); len(asked) == 0 {
 		return nil, &FileError{File: strings.Join(names, ", "),
-			Err: i18n.NewError("chưa có danh sách nào đến ngày %s", "there is no list dated %s or earlier", today)}
+			Err: i18n.NewError("there is no list dated %s or earlier", today)}
 	}
 	latest := slices.MaxFunc(asked, func(a, b file) int { return cmp.Compare(a.day, b.day) }).day
 	files, missed := slices.Clone(asked), []string(nil)
@@ -192,7 +192,7 @@ var extensions = []string{".xlsx", ".xlsm", ".xls", ".csv"}
 
 func statError(name string, err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
-		return &FileError{File: name, Err: i18n.NewError("không có tệp hoặc thư mục này", "there is no such file or folder")}
+		return &FileError{File: name, Err: i18n.NewError("there is no such file or folder")}
 	}
 	return &FileError{File: name, Err: err}
 }
@@ -306,8 +306,7 @@ func (f *Folder) Notes(err error) []i18n.Text {
 		}
 	}
 	if siblings := strings.Join(f.Siblings, ", "); siblings != "" {
-		notes = append(notes, i18n.Textf("cùng ngày còn có %s; đưa cả thư mục để đọc chung",
-			"the same day also has %s; pass the folder to read them together", siblings))
+		notes = append(notes, i18n.T("the same day also has %s; pass the folder to read them together", siblings))
 	}
 	for _, l := range f.Lists {
 		if l.Day != f.Lists[len(f.Lists)-1].Day {
@@ -315,10 +314,10 @@ func (f *Folder) Notes(err error) []i18n.Text {
 		}
 		for _, d := range l.Warnings[:min(len(l.Warnings), maxWarnings)] {
 			where := strings.TrimSpace(l.File + " " + d.Sheet)
-			notes = append(notes, i18n.Textf("%s, dòng %d: %v", "%s, line %d: %v", where, d.Line, d.Text))
+			notes = append(notes, i18n.T("%s, line %d: %v", where, d.Line, d.Text))
 		}
 		if more := len(l.Warnings) - maxWarnings; more > 0 {
-			notes = append(notes, i18n.Textf("%s: và %d chỗ khác không đọc được", "%s: and %d more that cannot be read", l.File, more))
+			notes = append(notes, i18n.T("%s: and %d more that cannot be read", l.File, more))
 		}
 	}
 	return notes
@@ -330,7 +329,7 @@ func (f *Folder) Explain(lang i18n.Lang) string {
 	p := view.Printer{Lang: lang}
 	var last []Column
 	for _, l := range f.Lists {
-		p.Line(p.Say("%s, %s: %d hồ sơ", "%s, %s: cases: %d"), l.File, l.Day, len(l.Cases))
+		p.Line(p.Say("%s, %s: cases: %d"), l.File, l.Day, len(l.Cases))
 		if slices.Equal(l.Columns, last) {
 			continue
 		}
@@ -339,11 +338,11 @@ func (f *Folder) Explain(lang i18n.Lang) string {
 			means := string(c.Meaning)
 			switch {
 			case c.Meaning == Personal:
-				means = p.Say("thông tin cá nhân, không lấy", "personal data, not imported")
+				means = p.Say("personal data, not imported")
 			case c.Meaning == "":
-				means = p.Say("không dùng", "not used")
+				means = p.Say("not used")
 			case !c.Used:
-				means += p.Say(", không dùng vì có cột khác đứng trước", ", not used: another column comes first")
+				means += p.Say(", not used: another column comes first")
 			}
 			p.Line("  %s = %s", c.Heading, means)
 		}

@@ -165,8 +165,7 @@ func (c Corrections) Add(correction string) error {
 	heading := office.Clean(correction[:i])
 	word := strings.TrimSpace(correction[min(i+1, len(correction)):])
 	if headingKey(heading) == "" || !slices.Contains(strings.Split(correctable, ", "), word) {
-		return i18n.NewError(`không hiểu cột %q; viết như "Hạn xử lý=due", sau dấu = là một trong: %s`,
-			`cannot read column %q; write it like "Hạn xử lý=due", with one of these after =: %s`, correction, correctable)
+		return i18n.NewError("cannot read column %q; write it like \"Hạn xử lý=due\", with one of these after =: %s", correction, correctable)
 	}
 	c.merge(Corrections{heading: Meaning(word)})
 	return nil

@@ -46,10 +46,9 @@ func (e *NoListError) Error() string { return e.Text().EN }
 // Text describes what was expected and what was found.
 func (e *NoListError) Text() i18n.Text {
 	if len(e.Columns) == 0 {
-		return i18n.Text{VI: "tệp không có bảng nào", EN: "the file has no table"}
+		return i18n.T("the file has no table")
 	}
-	return i18n.Textf("không phải danh sách hồ sơ: cần cột mã hồ sơ và ít nhất hai cột quen thuộc khác. Các cột có: %s",
-		"not a list of cases: it needs a code column and at least two other known columns. Its columns: %s", strings.Join(e.Columns, ", "))
+	return i18n.T("not a list of cases: it needs a code column and at least two other known columns. Its columns: %s", strings.Join(e.Columns, ", "))
 }
 
 // misplacedCodes means that the codes stand under another heading than that for codes.
@@ -59,8 +58,7 @@ func (e *misplacedCodes) Error() string { return e.Text().EN }
 
 // Text names both headings, and the correction.
 func (e *misplacedCodes) Text() i18n.Text {
-	return i18n.Textf(`mã hồ sơ nằm dưới cột %q, không phải %q; thêm --column "%s=code"`,
-		`the codes are in column %q, not %q; add --column "%s=code"`, e.found, e.expected, e.found)
+	return i18n.T("the codes are in column %q, not %q; add --column \"%s=code\"", e.found, e.expected, e.found)
 }
 
 // parser finds the cases in the rows of a file.
@@ -126,7 +124,7 @@ func (r *parser) parseSheet(s *office.Sheet) {
 		if !s.IsHidden {
 			r.parseRow(s, row, above)
 		} else if slices.ContainsFunc(row.Cells, codePattern.MatchString) {
-			r.warn(s.Name, row.Line, "trang tính bị ẩn nên không được đọc", "the sheet is hidden and is left out")
+			r.warn(s.Name, row.Line, "the sheet is hidden and is left out")
 			return
 		}
 		above = row.Cells
@@ -165,13 +163,12 @@ func (r *parser) parseRow(sheet *office.Sheet, row office.Row, above []string) {
 		r.notCodes = true
 	} else if due, ok := parseMoment(r.layout.value(row.Cells, Due), r.epoch); ok && code != "" && !due.IsZero() {
 		r.seen.rows++
-		r.warn(sheet.Name, row.Line, "mã hồ sơ "+strconv.Quote(code)+" không đúng dạng, bỏ qua dòng này",
-			"the code "+strconv.Quote(code)+" is malformed; the row is skipped")
+		r.warn(sheet.Name, row.Line, "the code %s is malformed; the row is skipped", strconv.Quote(code))
 	}
 }
 
-func (r *parser) warn(sheet string, line int, vi, en string) {
-	r.list.Warnings = append(r.list.Warnings, Warning{sheet, line, i18n.Text{VI: vi, EN: en}})
+func (r *parser) warn(sheet string, line int, msg i18n.Msg, args ...any) {
+	r.list.Warnings = append(r.list.Warnings, Warning{sheet, line, i18n.T(msg, args...)})
 }
 
 // addCase adds the case in a row. Among rows with the same code, the last counts,
@@ -181,7 +178,7 @@ func (r *parser) addCase(code string, sheet *office.Sheet, row office.Row) {
 		m, ok := r.date(r.layout.raw(row.Cells, w))
 		if !ok && (w == Due || w == Ended) { // no result depends on the other dates
 			s := strconv.Quote(r.layout.value(row.Cells, w))
-			r.warn(sheet.Name, row.Line, "không đọc được ngày "+s+" của hồ sơ "+code, "cannot read the date "+s+" of case "+code)
+			r.warn(sheet.Name, row.Line, "cannot read the date %s of case %s", s, code)
 		}
 		return m
 	}

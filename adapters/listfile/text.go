@@ -30,7 +30,7 @@ func readBook(b []byte) (*office.Book, error) {
 	start := strings.ToLower(strings.TrimSpace(text[:min(len(text), 4096)]))
 	switch {
 	case strings.ContainsRune(start, 0):
-		return nil, i18n.NewError("tệp không phải danh sách; hãy xuất lại thành .xlsx hoặc .csv", "the file is not a list; export it again as .xlsx or .csv")
+		return nil, i18n.NewError("the file is not a list; export it again as .xlsx or .csv")
 	case strings.HasPrefix(start, "<") && strings.Contains(start, "urn:schemas-microsoft-com:office:spreadsheet") &&
 		!strings.Contains(start, "<html"):
 		return office.ReadXML(text)

@@ -23,8 +23,7 @@ func (f *Folder) Add(name string, content []byte, today calendar.Date, correctio
 	name = office.Clean(path.Base(strings.ReplaceAll(name, `\`, "/")))
 	l, err := parseFile(content, corrections)
 	if misplaced, ok := errors.AsType[*misplacedCodes](err); ok { // an upload has no flags
-		err = i18n.NewError("mã hồ sơ nằm dưới cột %q; hãy đổi tiêu đề cột ấy thành %q và xóa cột cùng tên",
-			"the codes are in column %q; give it the heading %q, and delete the column that has it", misplaced.found, misplaced.expected)
+		err = i18n.NewError("the codes are in column %q; give it the heading %q, and delete the column that has it", misplaced.found, misplaced.expected)
 	}
 	if err != nil {
 		f.Skipped = append(f.Skipped, FileError{File: name, Err: err})

@@ -104,7 +104,7 @@ func (s *Store) Alerts(ctx context.Context) (all []view.Alert, err error) {
 	for _, w := range workers {
 		a := noSynchronousStandby
 		if w.Alarm {
-			a = view.Alert{What: "worker", Left: stallGrace, Remedy: followTheLog, Cause: i18n.Textf("Một máy thợ Citus gặp sự cố: %v.", "A worker of Citus is at fault: %v.", w.Why)}
+			a = view.Alert{What: "worker", Left: stallGrace, Remedy: followTheLog, Cause: i18n.T("A worker of Citus is at fault: %v.", w.Why)}
 		}
 		a.Err = errors.New(w.Text().EN)
 		addTimed(a, w.Name)
@@ -118,7 +118,7 @@ func (s *Store) Alerts(ctx context.Context) (all []view.Alert, err error) {
 		if waited := w.value.duration(); waited > 0 {
 			all = append(all, view.Alert{
 				What: "worker", Left: stallGrace - waited, Remedy: standbyRemedy, Err: errors.New(w.host),
-				Cause: i18n.T("Máy dự phòng đồng bộ của một máy thợ Citus không trả lời.", "The synchronous standby of a Citus worker does not answer."),
+				Cause: i18n.T("The synchronous standby of a Citus worker does not answer."),
 			})
 		}
 	}
@@ -130,8 +130,8 @@ func (s *Store) Alerts(ctx context.Context) (all []view.Alert, err error) {
 	for _, end := range passwordEnds {
 		all = append(all, view.Alert{
 			What: "password", Left: end.Sub(now) - passwordNotice,
-			Cause:  i18n.Textf("Mật khẩu của máy chủ ở PostgreSQL chỉ dùng được đến %s.", "The server's password for PostgreSQL is valid only until %s.", end.Local().Format(time.DateOnly)),
-			Remedy: i18n.T("Người vận hành gia hạn bằng alter role … valid until.", "The operator extends it with alter role … valid until."),
+			Cause:  i18n.T("The server's password for PostgreSQL is valid only until %s.", end.Local().Format(time.DateOnly)),
+			Remedy: i18n.T("The operator extends it with alter role … valid until."),
 		})
 	}
 
@@ -140,7 +140,7 @@ func (s *Store) Alerts(ctx context.Context) (all []view.Alert, err error) {
 		if b.held > 0 {
 			all = append(all, view.Alert{
 				What: "vacuum", Left: vacuumGrace - b.held, Remedy: followTheLog, Err: errors.New(b.Text().EN),
-				Cause: i18n.T("PostgreSQL không dọn được dòng chết, nên chậm dần.", "PostgreSQL cannot remove dead rows, and is getting slower."),
+				Cause: i18n.T("PostgreSQL cannot remove dead rows, and is getting slower."),
 			})
 		}
 	}
@@ -202,18 +202,13 @@ func (s *Store) checkStandby(ctx context.Context) error {
 }
 
 var (
-	standbySilent = i18n.T("Không ghi được gì, vì máy dự phòng đồng bộ của cơ sở dữ liệu không trả lời.",
-		"Nothing can be saved, because the database's synchronous standby does not answer.")
-	standbyRemedy = i18n.T(
-		"Người vận hành khôi phục máy dự phòng hoặc đường truyền. Muốn làm việc tạm không có nó thì xóa synchronous_standby_names; sau đó không được chuyển sang máy ấy.",
-		"The operator restores the standby or its network. To work without it, clear synchronous_standby_names, and do not promote it afterwards.")
-	followTheLog = i18n.T("Người vận hành máy chủ xem nhật ký máy chủ, nơi ghi rõ cần sửa gì.", "The server's operator reads the server log, which names what to fix.")
+	standbySilent = i18n.T("Nothing can be saved, because the database's synchronous standby does not answer.")
+	standbyRemedy = i18n.T("The operator restores the standby or its network. To work without it, clear synchronous_standby_names, and do not promote it afterwards.")
+	followTheLog  = i18n.T("The server's operator reads the server log, which names what to fix.")
 
 	noSynchronousStandby = view.Alert{
 		What: "standby", Left: standbyGrace,
-		Cause: i18n.T("Không máy dự phòng nào đồng bộ, nên chuyển sang máy dự phòng có thể mất việc đã xác nhận.",
-			"No standby of the database is synchronous, so a failover can lose acknowledged work."),
-		Remedy: i18n.T("Người vận hành đặt synchronous_standby_names sau khi máy dự phòng đã theo kịp.",
-			"The operator sets synchronous_standby_names once a standby has caught up."),
+		Cause:  i18n.T("No standby of the database is synchronous, so a failover can lose acknowledged work."),
+		Remedy: i18n.T("The operator sets synchronous_standby_names once a standby has caught up."),
 	}
 )

@@ -27,8 +27,7 @@ type undistributed struct {
 
 // notDistributed is the warning about a database that has Citus and does not use it.
 var notDistributed = Setting{Name: "motcua.district", Value: "local", Wanted: "distributed",
-	Why: i18n.T("có Citus nhưng mọi bảng còn nằm trên máy điều phối; hãy dừng các máy chủ rồi nâng cấp cơ sở dữ liệu",
-		"Citus is installed, but all tables are on the coordinator; stop the servers and migrate the database")}
+	Why: i18n.T("Citus is installed, but all tables are on the coordinator; stop the servers and migrate the database")}
 
 // prepareCitus reports whether the districts are distributed. If the database has Citus, it
 // distributes a schema that is new, and what a migration has added to a distributed one. Any other
@@ -160,7 +159,7 @@ func (s *Store) checkWorkers(ctx context.Context) (found workerFindings, err err
 	for _, a := range answers {
 		if a.err != nil {
 			found.troubles = append(found.troubles, Setting{Name: a.host, Value: a.err.Error(), Wanted: "ok", Alarm: true,
-				Why: i18n.T("máy thợ không trả lời, nên các địa phương trên đó không làm việc được", "the worker does not answer, so its districts cannot work")})
+				Why: i18n.T("the worker does not answer, so its districts cannot work")})
 			continue
 		}
 		f := a.value

@@ -291,7 +291,6 @@ func (v server) checkStandbys() []Setting {
 	}
 	return []Setting{{
 		Name: "synchronous_standby_names", Value: "''", Wanted: "'*'",
-		Why: i18n.T("không máy dự phòng nào đồng bộ, nên chuyển sang máy dự phòng có thể mất việc đã xác nhận",
-			"no standby is synchronous, so a failover can lose acknowledged commits"),
+		Why: i18n.T("no standby is synchronous, so a failover can lose acknowledged commits"),
 	}}
 }

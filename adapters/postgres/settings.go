@@ -25,7 +25,7 @@ type Setting struct {
 
 // Text describes the problem to an administrator.
 func (s Setting) Text() i18n.Text {
-	return i18n.Textf("%s = %s, cần %s: %s", "%s = %s, expected %s: %s", s.Name, s.Value, s.Wanted, s.Why)
+	return i18n.T("%s = %s, expected %s: %s", s.Name, s.Value, s.Wanted, s.Why)
 }
 
 // SettingsError reports a server that could lose or corrupt acknowledged commits. Nothing was
@@ -44,7 +44,7 @@ func (e *SettingsError) Text() i18n.Text {
 	for _, s := range e.Settings {
 		texts = append(texts, s.Text())
 	}
-	return i18n.Textf("máy chủ PostgreSQL chưa đạt yêu cầu: %s", "the PostgreSQL server does not meet the requirements: %s", i18n.Join(texts, "; "))
+	return i18n.T("the PostgreSQL server does not meet the requirements: %s", i18n.Join(texts, "; "))
 }
 
 // facts are the results of sqlFacts or sqlServer, by name.
@@ -96,66 +96,62 @@ func integer(fits func(int64) bool) func(string, facts) bool {
 
 var rules = []rule{
 	{name: "server_version_num", wanted: "150000", ok: integer(func(n int64) bool { return n >= 150000 }),
-		why: i18n.T("bản cũ chưa được thử", "older versions are not tested")},
+		why: i18n.T("older versions are not tested")},
 	{name: "server_version_num", wanted: "15 … 18", warn: true, ok: integer(func(n int64) bool { return n < 190000 }),
-		why: i18n.T("bản mới này chưa được thử", "this newer version is not tested")},
+		why: i18n.T("this newer version is not tested")},
 	{name: "fsync", wanted: "on", ok: equals("on"),
-		why: i18n.T("mất điện là mất việc đã xác nhận", "a power cut would lose acknowledged commits")},
+		why: i18n.T("a power cut would lose acknowledged commits")},
 	{name: "full_page_writes", wanted: "on", ok: equals("on"),
-		why: i18n.T("mất điện có thể làm hỏng trang dữ liệu", "a power cut could tear a page")},
+		why: i18n.T("a power cut could tear a page")},
 	{name: "synchronous_commit", wanted: "on", ok: func(v string, f facts) bool {
 		return v != "off" && (v != "local" || f["synchronous_standby_names"] == "")
-	}, why: i18n.T("việc được xác nhận trước khi nằm trên đĩa", "a commit would be acknowledged before it is on disk")},
+	}, why: i18n.T("a commit would be acknowledged before it is on disk")},
 	{name: "synchronous_commit of a role", wanted: "on", ok: noneOf("off", "local"),
-		why: i18n.T("một vai đặt riêng giá trị này", "a role or database overrides it")},
+		why: i18n.T("a role or database overrides it")},
 	{name: "default_transaction_isolation", wanted: "read committed", ok: equals("read committed"),
-		why: i18n.T("hàm ghi dựa vào mức cô lập này", "the commit function relies on it")},
+		why: i18n.T("the commit function relies on it")},
 	{name: "pg_is_in_recovery", wanted: "false", ok: equals("false"),
-		why: i18n.T("máy dự phòng không ghi được", "a standby cannot write")},
+		why: i18n.T("a standby cannot write")},
 	{name: "default_transaction_read_only", wanted: "off", ok: equals("off"),
-		why: i18n.T("không ghi được", "nothing could be written")},
+		why: i18n.T("nothing could be written")},
 	{name: "TimeZone", wanted: "UTC", ok: equals("UTC"),
-		why: i18n.T("mọi mốc thời gian là UTC", "all times are stored in UTC")},
+		why: i18n.T("all times are stored in UTC")},
 	{name: "server_encoding", wanted: "UTF8", ok: equals("UTF8"),
-		why: i18n.T("tên tiếng Việt cần UTF8", "Vietnamese names need UTF8")},
+		why: i18n.T("Vietnamese names need UTF8")},
 	{name: "max_prepared_transactions", wanted: "0", ok: func(v string, f facts) bool { return v == "0" || f["citus"] == "true" },
-		why: i18n.T("giao dịch chuẩn bị bị bỏ quên giữ khóa mãi; nếu máy chủ nạp sẵn Citus thì chính Citus tăng giá trị này, và cơ sở dữ liệu không dùng Citus cần máy chủ khác",
-			"a forgotten prepared transaction holds its locks forever; if the server preloads Citus, that raises it, and a database without Citus needs another server")},
+		why: i18n.T("a forgotten prepared transaction holds its locks forever; if the server preloads Citus, that raises it, and a database without Citus needs another server")},
 	{name: "login of the role", wanted: "true", ok: func(v string, f facts) bool { return v == "true" || f["citus"] != "true" },
-		why: i18n.T("Citus nối tới các máy thợ bằng vai này; hãy chạy alter role motcua_app login",
-			"Citus connects to its workers as this role; run alter role motcua_app login")},
+		why: i18n.T("Citus connects to its workers as this role; run alter role motcua_app login")},
 	{name: "autovacuum", wanted: "on", ok: equals("on"),
-		why: i18n.T("bảng phình ra mãi", "tables would grow without limit")},
+		why: i18n.T("tables would grow without limit")},
 	{name: "track_counts", wanted: "on", ok: equals("on"),
-		why: i18n.T("autovacuum cần số đếm này", "autovacuum needs the counts")},
+		why: i18n.T("autovacuum needs the counts")},
 	{name: "superuser", wanted: "false", ok: equals("false"),
-		why: i18n.T("vai ứng dụng không được là quản trị", "the application must not be a superuser")},
+		why: i18n.T("the application must not be a superuser")},
 	{name: "bypassrls", wanted: "false", ok: equals("false"),
-		why: i18n.T("vai ứng dụng không được bỏ qua quyền theo dòng", "the application must not bypass row level security")},
+		why: i18n.T("the application must not bypass row level security")},
 	{name: "owner of the tables", wanted: "false", ok: equals("false"),
-		why: i18n.T("vai ứng dụng không được sở hữu bảng", "the application must not own the tables")},
+		why: i18n.T("the application must not own the tables")},
 	{name: "UPDATE, journal", wanted: "denied", ok: equals("denied"),
-		why: i18n.T("nhật ký chỉ được ghi thêm, qua hàm", "the journal is append-only and written only by the commit function")},
+		why: i18n.T("the journal is append-only and written only by the commit function")},
 	{name: "DELETE, journal", wanted: "denied", ok: equals("denied"),
-		why: i18n.T("nhật ký chỉ được ghi thêm, qua hàm", "the journal is append-only and written only by the commit function")},
+		why: i18n.T("the journal is append-only and written only by the commit function")},
 	{name: "autovacuum_naptime", wanted: "10s", warn: true, ok: integer(func(n int64) bool { return n <= 10 }),
-		why: i18n.T("chỉ mục phình ra giữa hai lần dọn", "indexes bloat between vacuum runs")},
+		why: i18n.T("indexes bloat between vacuum runs")},
 	{name: "max_wal_size", wanted: "4GB", warn: true, ok: integer(func(n int64) bool { return n >= 4096 }),
-		why: i18n.T("điểm kiểm tra quá dày làm ghi chậm", "frequent checkpoints slow down writes")},
+		why: i18n.T("frequent checkpoints slow down writes")},
 	{name: "checkpoint_timeout", wanted: "15min", warn: true, ok: integer(func(n int64) bool { return n >= 900 }),
-		why: i18n.T("điểm kiểm tra quá dày làm ghi chậm", "frequent checkpoints slow down writes")},
+		why: i18n.T("frequent checkpoints slow down writes")},
 	{name: "wal_compression", wanted: "lz4", warn: true, ok: noneOf("off"),
-		why: i18n.T("ảnh trang chiếm phần lớn WAL", "page images make up most of the WAL")},
+		why: i18n.T("page images make up most of the WAL")},
 	{name: "planner settings of a role", wanted: "none", warn: true, ok: equals("none"),
-		why: i18n.T("chỉ hàm ghi được đặt các giá trị này; ở nơi khác chúng làm chậm báo cáo",
-			"only the commit function should set them; elsewhere they slow down reports")},
+		why: i18n.T("only the commit function should set them; elsewhere they slow down reports")},
 	{name: "settings of motcua.cases", warn: true, ok: equals(casesSettings), wanted: casesSettings,
-		why: i18n.T("thiếu chỗ trống trong trang thì chỉ mục và bảng phình ra",
-			"the table and its indexes bloat without free space in pages and regular vacuuming")},
+		why: i18n.T("the table and its indexes bloat without free space in pages and regular vacuuming")},
 	{name: "settings of motcua.journal", warn: true, ok: equals(journalSettings), wanted: journalSettings,
-		why: i18n.T("bảng lớn dần mà thống kê và bản đồ hiển thị bị cũ", "its statistics and visibility map fall behind as it grows")},
+		why: i18n.T("its statistics and visibility map fall behind as it grows")},
 	{name: "settings of motcua.district", warn: true, ok: equals(districtSettings), wanted: districtSettings,
-		why: i18n.T("mỗi lần ghi đều sửa dòng này", "every commit updates its rows")},
+		why: i18n.T("every commit updates its rows")},
 }
 
 // The storage parameters that the migrations set.
@@ -184,7 +180,7 @@ func (f facts) evaluate(now time.Time) (refused, warned []Setting) {
 	if server, ok := f.clock(); !ok || now.Sub(server).Abs() > maxSkew {
 		refused = append(refused, Setting{Name: "clock_timestamp()", Value: server.UTC().Format(time.RFC3339Nano),
 			Wanted: now.UTC().Format(time.RFC3339Nano) + " ± " + maxSkew.String(),
-			Why:    i18n.T("đồng hồ máy này và máy chủ lệch nhau", "the clocks of this machine and the server differ")})
+			Why:    i18n.T("the clocks of this machine and the server differ")})
 	}
 	return refused, warned
 }
@@ -243,8 +239,7 @@ func evaluateBlockers(rows []vacuumBlocker, firstSeen map[string]time.Time) ([]S
 			if !h.Seen {
 				found = append(found, Setting{
 					Name: "pg_read_all_stats", Value: "false", Wanted: "true",
-					Why: i18n.T("chủ lược đồ không thấy phiên của người khác giữ ảnh dữ liệu cũ",
-						"the schema owner cannot see other users' old snapshots"),
+					Why: i18n.T("the schema owner cannot see other users' old snapshots"),
 				})
 			}
 			continue
@@ -260,8 +255,7 @@ func evaluateBlockers(rows []vacuumBlocker, firstSeen map[string]time.Time) ([]S
 		if held := h.Now.Sub(since); held >= warnAfter {
 			found = append(found, Setting{
 				Name: h.What, Value: held.Truncate(time.Second).String(), Wanted: "< " + warnAfter.String(), Alarm: held >= alarmAfter, held: held,
-				Why: i18n.T("giữ ảnh dữ liệu cũ, dòng chết không dọn được; hãy kết thúc nó",
-					"it holds an old snapshot, so dead rows cannot be removed; terminate it"),
+				Why: i18n.T("it holds an old snapshot, so dead rows cannot be removed; terminate it"),
 			})
 		}
 	}

@@ -12,15 +12,15 @@ func tokenText(t view.Token, _ i18n.Lang) string { return t.Secret + "\n" }
 func tokensText(v view.Tokens, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	if len(v.Tokens) == 0 {
-		p.Line("%s", p.Say("Chưa có khóa truy cập nào.", "There are no tokens."))
+		p.Line("%s", p.Say("There are no tokens."))
 		return p.String()
 	}
 	rows := Table{{
-		p.Say("Mã", "ID"), p.Say("Công chức", "Officer"), p.Say("Địa phương", "District"), p.Say("Cấp ngày", "Issued"), p.Say("Dùng đến", "Valid until"),
+		p.Say("ID"), p.Say("Officer"), p.Say("District"), p.Say("Issued"), p.Say("Valid until"),
 	}}
 	for _, t := range v.Tokens {
-		until := view.FormatTime(t.Until, t.Zone) + textIf(t.IsSuspended, p.Say(" (tạm ngừng)", " (suspended)"))
-		rows.Row(t.ID, textIf(t.Service != nil, p.Say("dịch vụ ", "service "))+t.Name, t.DistrictTitle, view.FormatTime(t.Made, t.Zone), until)
+		until := view.FormatTime(t.Until, t.Zone) + textIf(t.IsSuspended, p.Say(" (suspended)"))
+		rows.Row(t.ID, textIf(t.Service != nil, p.Say("service "))+t.Name, t.DistrictTitle, view.FormatTime(t.Made, t.Zone), until)
 	}
 	p.Table("", len(rows[0]), rows...)
 	for _, t := range v.Tokens {
@@ -36,13 +36,13 @@ func invitationText(v view.Invitation, _ i18n.Lang) string { return v.Address + 
 
 // reachLabels holds the label of each reach of a right.
 var reachLabels = map[string]i18n.Text{
-	"none":       {VI: "–", EN: "–"},
-	"own":        {VI: "của mình", EN: "their own"},
-	"units":      {VI: "của đơn vị mình", EN: "their units'"},
-	"district":   {VI: "cả địa phương", EN: "the whole district"},
-	"districts":  {VI: "của mọi địa phương", EN: "every district"},
-	"procedure":  {VI: "theo quy trình", EN: "per the procedure"},
-	"everywhere": {VI: "có", EN: "yes"},
+	"none":       i18n.T("–"),
+	"own":        i18n.T("their own"),
+	"units":      i18n.T("their units'"),
+	"district":   i18n.T("the whole district"),
+	"districts":  i18n.T("every district"),
+	"procedure":  i18n.T("per the procedure"),
+	"everywhere": i18n.T("yes"),
 }
 
 // rightsText returns the table, with a note on where rights apply.
@@ -50,14 +50,13 @@ func rightsText(v view.Rights, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	label := func(reach string) string { return reachLabels[reach].In(lang) }
 	rows := Table{{
-		"", p.Say("Công chức", "Officer"), p.Say("Người đứng đầu đơn vị", "Head of unit"), p.keyword("auditor"), p.keyword("administrator"),
+		"", p.Say("Officer"), p.Say("Head of unit"), p.keyword("auditor"), p.keyword("administrator"),
 	}}
 	for _, r := range v.Rights {
 		rows.Row(r.Title, label(r.Officer), label(r.Head), label(r.Auditor), label(r.Administrator))
 	}
 	p.Table("", len(rows[0]), rows...)
 	p.Line("")
-	p.Line("%s", p.Say("Mỗi người chỉ có quyền ở địa phương nơi mình giữ vị trí, và mất quyền khi thôi giữ. Người kiểm tra và quản trị viên là các vai trò auditor, administrator trong tệp địa phương; có thể giao cho đơn vị của nơi khác.",
-		"Rights apply in the district where a person holds a post, and end with that post. Auditors and administrators are the roles auditor and administrator in the district file, which may assign them to a unit of another district."))
+	p.Line("%s", p.Say("Rights apply in the district where a person holds a post, and end with that post. Auditors and administrators are the roles auditor and administrator in the district file, which may assign them to a unit of another district."))
 	return p.String()
 }

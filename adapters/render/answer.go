@@ -8,15 +8,15 @@ import (
 // answerText confirms the command and summarises the case.
 func answerText(a view.Answer, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	head := p.Say("Đã ghi", "Recorded")
+	head := p.Say("Recorded")
 	if a.Replayed {
-		head = p.Say("Đã ghi từ trước", "Already recorded")
+		head = p.Say("Already recorded")
 	}
 	if a.External != nil { // it has no journal
-		p.Line("%s: %s %s. %s.", head, p.Say("hồ sơ", "case"), a.Number, deref(a.Warning))
+		p.Line("%s: %s %s. %s.", head, p.Say("case"), a.Number, deref(a.Warning))
 		return p.String()
 	}
-	p.Line("%s: %s %s, %s %d", head, p.Say("hồ sơ", "case"), a.Number, p.Say("mục", "entry"), a.Entry.Seq)
+	p.Line("%s: %s %s, %s %d", head, p.Say("case"), a.Number, p.Say("entry"), a.Entry.Seq)
 	p.Table("", 2, p.summaryRows(&a.Case)...)
 	p.writeDoubt("", a.Doubt)
 	if a.Warning != nil {

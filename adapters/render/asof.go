@@ -16,14 +16,13 @@ func asOfText(a view.AsOf, lang i18n.Lang) string {
 	for _, position := range a.Positions {
 		total += position
 	}
-	logs := fmt.Sprintf(p.Say("nhật ký đến mục %d", "log up to entry %d"), total)
+	logs := fmt.Sprintf(p.Say("log up to entry %d"), total)
 	if n := len(a.Positions); n != 1 {
-		logs = fmt.Sprintf(p.Say("nhật ký của %d địa phương, %d mục", "logs of %d districts, %d entries"), n, total)
+		logs = fmt.Sprintf(p.Say("logs of %d districts, %d entries"), n, total)
 	}
-	p.Line("%s %s (%s)", p.Say("Tính đến", "As of"), formatAsOf(a.At, a.Zone), logs)
+	p.Line("%s %s (%s)", p.Say("As of"), formatAsOf(a.At, a.Zone), logs)
 	if a.ForAudit {
-		p.Line(p.Say("Bản sao để kiểm tra: không kèm dữ liệu cá nhân, lý do, ghi chú, giấy tờ.",
-			"Audit copy: personal values, reasons, notes and documents are left out."))
+		p.Line(p.Say("Audit copy: personal values, reasons, notes and documents are left out."))
 	}
 	return p.String()
 }

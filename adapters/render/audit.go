@@ -14,19 +14,19 @@ func auditText(v view.Audit, lang i18n.Lang) string {
 	p.Line("%s", v.Verdict.In(lang))
 	if b := v.FirstDiscrepancy; b != nil && !v.IsLost() {
 		if b.Number != "" {
-			p.Line("  "+p.Say("mã nội bộ: %s", "internal id: %s"), b.Case)
+			p.Line("  "+p.Say("internal id: %s"), b.Case)
 		}
 		return p.String()
 	}
-	p.Line("%s: %s.", p.Say("Đã kiểm tra", "Checked"), strings.Join(p.auditTotals(v), ", "))
+	p.Line("%s: %s.", p.Say("Checked"), strings.Join(p.auditTotals(v), ", "))
 	p.auditFigures(v.Figures)
-	p.Line("%s: %s", p.Say("Dấu đối chiếu", "Fingerprint"), ShortFingerprint(v.Fingerprint))
+	p.Line("%s: %s", p.Say("Fingerprint"), ShortFingerprint(v.Fingerprint))
 	if m := v.FirstMissingAttachment; m != nil {
-		p.Line(p.Say("Giấy tờ đầu tiên không có tệp: hồ sơ %s, mục %d: %s", "First document without a file: case %s, entry %d: %s"),
+		p.Line(p.Say("First document without a file: case %s, entry %d: %s"),
 			m.Number, m.Seq, m.Message.In(lang))
 	}
 	for i, f := range v.Findings {
-		p.Line("%s  %s: %s", textIf(i == 0, p.Say("Cần giải trình:\n", "To be explained:\n")), f.District, f.Message.In(lang))
+		p.Line("%s  %s: %s", textIf(i == 0, p.Say("To be explained:\n")), f.District, f.Message.In(lang))
 	}
 	return p.String()
 }
@@ -35,7 +35,7 @@ func auditText(v view.Audit, lang i18n.Lang) string {
 func (p *Printer) auditFigures(all []view.AuditFigures) {
 	all = slices.DeleteFunc(slices.Clone(all), func(f view.AuditFigures) bool { return f.Cases == 0 })
 	if len(all) > 1 {
-		sum := view.AuditFigures{District: p.Say("tổng cộng", "in all")}
+		sum := view.AuditFigures{District: p.Say("in all")}
 		for _, f := range all {
 			sum.Cases = sum.Cases + f.Cases
 			sum.Open = sum.Open + f.Open
@@ -47,16 +47,15 @@ func (p *Printer) auditFigures(all []view.AuditFigures) {
 		all = append(all, sum)
 	}
 	for i, f := range all {
-		p.Line(p.Say("%s  %s: %s; đúng hạn %d trên %d; đang giải quyết %d, trong đó quá hạn %d, lòng vòng %d",
-			"%s  %s: %s; %d of %d settled on time; %d open, of which %d overdue and %d in a loop"),
-			textIf(i == 0, p.Say("Số liệu tính lại từ nhật ký:\n", "Figures recomputed from the journals:\n")),
+		p.Line(p.Say("%s  %s: %s; %d of %d settled on time; %d open, of which %d overdue and %d in a loop"),
+			textIf(i == 0, p.Say("Figures recomputed from the journals:\n")),
 			f.District, p.Cases(int(f.Cases)), f.OnTime, f.Settled, f.Open, f.Overdue, f.InLoop)
 	}
 }
 
 // auditTotals counts what was audited, and what was not available to check.
 func (p *Printer) auditTotals(v view.Audit) []string {
-	totals := []string{p.Cases(int(v.Cases)), p.Count(int(v.Entries), "mục nhật ký", "entry", "entries")}
+	totals := []string{p.Cases(int(v.Cases)), p.Say("%d {entry|entries}", int(v.Entries))}
 	add := func(n int64, vi, one, many string) {
 		if n > 0 {
 			totals = append(totals, p.Count(int(n), vi, one, many))
@@ -84,6 +83,6 @@ func ShortFingerprint(fingerprint string) string {
 // exportText returns one line.
 func exportText(e view.Export, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.Line("%s: %s, %s", e.File, p.Cases(e.Cases), p.Count(e.Events, "sự kiện", "event", "events"))
+	p.Line("%s: %s, %s", e.File, p.Cases(e.Cases), p.Say("%d {event|events}", e.Events))
 	return p.String()
 }

@@ -18,9 +18,9 @@ import (
 func workingTimeText(b view.WorkingTime, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("open_minutes: %d\nopen_days: %d", b.OpenMinutes, b.OpenDays)
-	p.Line(p.Say("Lịch: %s", "Calendar: %s"), b.Calendar)
+	p.Line(p.Say("Calendar: %s"), b.Calendar)
 	if b.Provisional {
-		p.Line("%s", p.Say("TẠM TÍNH: có năm chưa được quyết định trong lịch", "PROVISIONAL: the days off of a year in the calendar are not yet decided"))
+		p.Line("%s", p.Say("PROVISIONAL: the days off of a year in the calendar are not yet decided"))
 	}
 	return p.String()
 }
@@ -35,11 +35,10 @@ const monthWidth = 28
 // swapped days and the opening hours.
 func yearText(y view.Year, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.Line(p.Say("NĂM %d: %d ngày làm việc", "%d: %d working days"), y.Year, y.WorkingDays)
+	p.Line(p.Say("%d: %d working days"), y.Year, y.WorkingDays)
 	p.Line("%s", y.Title.In(lang))
 	if y.Provisional {
-		p.Line("%s", p.Say("TẠM TÍNH: Nhà nước chưa quyết định ngày nghỉ của năm này",
-			"PROVISIONAL: this year's days off are not yet decided"))
+		p.Line("%s", p.Say("PROVISIONAL: this year's days off are not yet decided"))
 	}
 	for quarter := range slices.Chunk(y.Grid.Months[:], 3) {
 		p.Line("")
@@ -49,17 +48,17 @@ func yearText(y view.Year, lang i18n.Lang) string {
 			p.Line("%s", strings.TrimRight(line, " "))
 		}
 	}
-	p.Line("\n%s", p.Say("* nghỉ   + làm bù", "* closed   + make-up working day"))
+	p.Line("\n%s", p.Say("* closed   + make-up working day"))
 	p.writeClosures(y.Closures)
 	for _, w := range y.Worked {
-		p.Line(p.Say("+ %s  làm bù cho %s%s", "+ %s  makes up for %s%s"), p.weekdayDate(w.Date),
+		p.Line(p.Say("+ %s  makes up for %s%s"), p.weekdayDate(w.Date),
 			p.weekdayDate(w.For), inParentheses(w.Basis, "; "))
 	}
 	for _, s := range y.Sessions {
-		hours := cmp.Or(joinMapped(s.Hours, ", ", calendar.Span.String), p.Say("đóng cửa", "closed"))
-		p.Line(p.Say("Giờ làm việc %s%s: %s", "Hours %s%s: %s"), s.Days, seasonNote(s), hours)
+		hours := cmp.Or(joinMapped(s.Hours, ", ", calendar.Span.String), p.Say("calendar::closed"))
+		p.Line(p.Say("Hours %s%s: %s"), s.Days, seasonNote(s), hours)
 	}
-	p.Line(p.Say("Lịch: %s", "Calendar: %s"), y.Calendar)
+	p.Line(p.Say("Calendar: %s"), y.Calendar)
 	return p.String()
 }
 
@@ -71,8 +70,8 @@ func seasonNote(s calendar.Sessions) string {
 
 // monthLines returns the eight lines of one month: title, weekdays and six weeks.
 func (p *Printer) monthLines(m calendar.YearMonth) []string {
-	title := p.Say(fmt.Sprintf("Tháng %d (%d ngày)", m.Month, m.WorkingDays), fmt.Sprintf("%s (%d days)", m.Month, m.WorkingDays))
-	lines := []string{title, p.Say(" T2  T3  T4  T5  T6  T7  CN", " Mo  Tu  We  Th  Fr  Sa  Su")}
+	title := p.Say("%s", i18n.Text{VI: fmt.Sprintf("Tháng %d (%d ngày)", m.Month, m.WorkingDays), EN: fmt.Sprintf("%s (%d days)", m.Month, m.WorkingDays)})
+	lines := []string{title, p.Say(" Mo  Tu  We  Th  Fr  Sa  Su")}
 	week := strings.Repeat("    ", (int(m.Days[0].Date.Weekday())+6)%7)
 	for _, d := range m.Days {
 		_, _, n := d.Date.Civil()
@@ -116,5 +115,5 @@ func sameClosure(a, b calendar.Closure) bool {
 // weekdayDate formats a date with its short weekday and without the year.
 func (p *Printer) weekdayDate(d calendar.Date) string {
 	_, month, day := d.Civil()
-	return i18n.Textf("%s %02d/%02d", "%s %02d %.3s", i18n.ShortWeekday(d.Weekday()), day, month).In(p.Lang)
+	return i18n.Pairf("%s %02d/%02d", "%s %02d %.3s", i18n.ShortWeekday(d.Weekday()), day, month).In(p.Lang)
 }

@@ -9,7 +9,7 @@ import (
 
 // overdueNote returns the suffix for the due of an overdue case, with where the delay arose.
 func (p *Printer) overdueNote(c *view.Case, separator string) string {
-	return textIf(c.Overdue, separator+p.Say("QUÁ HẠN", "OVERDUE")) + textIf(c.Inherited != nil, "; "+deref(c.Inherited).Message)
+	return textIf(c.Overdue, separator+p.Say("OVERDUE")) + textIf(c.Inherited != nil, "; "+deref(c.Inherited).Message)
 }
 
 func holderCell(c *view.Case) string {
@@ -24,11 +24,11 @@ func (p *Printer) absenceNote(c *view.Case) string {
 	switch {
 	case c.Holder == nil:
 	case c.Holder.LacksReader:
-		return p.Say(" — KHUYẾT: không ai có mặt ở đó được tiếp cận hồ sơ", " — VACANT: no reader there can claim it")
+		return p.Say(" — VACANT: no reader there can claim it")
 	case c.Holder.Vacant:
-		return p.Say(" — KHUYẾT: chưa ai có vai trò này", " — VACANT: nobody has this role")
+		return p.Say(" — VACANT: nobody has this role")
 	case c.Holder.Back != nil:
-		return p.Say(" — đang nghỉ, trở lại ", " — away, back ") + view.FormatTime(*c.Holder.Back, c.Zone)
+		return p.Say(" — away, back ") + view.FormatTime(*c.Holder.Back, c.Zone)
 	}
 	return ""
 }
@@ -40,45 +40,45 @@ func (p *Printer) dueCell(c *view.Case) string {
 	case c.Outcome != nil:
 		return "-"
 	case c.Suspended:
-		return p.Say("tạm đình chỉ", "suspended") + late
+		return p.Say("suspended") + late
 	case c.DueText != "":
 		return c.DueText + late
 	case c.External != nil:
 		return deref(c.Wait)
 	}
-	return p.Say("không quy định thời hạn", "no due date") + late
+	return p.Say("case::no due date") + late
 }
 
 // summaryRows returns the rows for the holder, the duty and the deadline, or for the outcome.
 func (p *Printer) summaryRows(c *view.Case) (rows [][]string) {
-	row := func(vi, en, text string) { rows = append(rows, []string{p.Say(vi, en) + ":", text}) }
+	row := func(msg i18n.Msg, text string) { rows = append(rows, []string{p.Say(msg) + ":", text}) }
 	if c.Outcome != nil {
-		row("Kết thúc", "Ended", c.StateTitle+" ("+p.keyword(deref(c.Outcome))+"), "+view.FormatTime(*c.Ended, c.Zone))
+		row("Ended", c.StateTitle+" ("+p.keyword(deref(c.Outcome))+"), "+view.FormatTime(*c.Ended, c.Zone))
 		return rows
 	}
 	if c.StateTitle != deref(c.Duty) {
-		row("Bước", "Step", c.StateTitle)
+		row("Step", c.StateTitle)
 	}
 	if c.External != nil {
-		row("Người xử lý", "Holder", holderCell(c))
+		row("Holder", holderCell(c))
 	} else {
 		holder := c.Holder.UnitTitle + " (" + c.Holder.RoleTitle + ")"
 		if c.Holder.Officer == nil {
-			holder += textIf(!c.Holder.IsUnnamed, p.Say(", chưa phân công", ", not claimed"))
+			holder += textIf(!c.Holder.IsUnnamed, p.Say(", not claimed"))
 		} else {
 			holder = c.Holder.OfficerLabel() + ", " + holder
 		}
-		row("Người xử lý", "Holder", holder+p.absenceNote(c))
-		row("Việc", "Duty", deref(c.Duty))
+		row("Holder", holder+p.absenceNote(c))
+		row("Duty", deref(c.Duty))
 	}
-	row("Hạn", "Due", cmp.Or(c.DueText, deref(c.Wait))+p.overdueNote(c, " — "))
+	row("Due", cmp.Or(c.DueText, deref(c.Wait))+p.overdueNote(c, " — "))
 	return rows
 }
 
 // writeDoubt writes a case's doubt, if it has one. number is "" unless several cases are shown.
 func (p *Printer) writeDoubt(number, doubt string) {
 	if doubt != "" {
-		p.Line("%s%s: %s.", p.Say("CHÚ Ý", "WARNING"), textIf(number != "", ", "+number), doubt)
+		p.Line("%s%s: %s.", p.Say("WARNING"), textIf(number != "", ", "+number), doubt)
 	}
 }
 

@@ -30,19 +30,19 @@ func caseDetailText(v view.CaseDetail, lang i18n.Lang) string {
 	p.Line("%s — %s (%s)", v.Number, v.Title, v.DistrictTitle)
 	rows := p.summaryRows(&v.Case)
 	if v.Key != "" {
-		rows = append(rows, []string{p.Say("Mã tham chiếu:", "Key:"), v.Key})
+		rows = append(rows, []string{p.Say("Key:"), v.Key})
 	}
 	if v.Progress != nil && v.Progress.Why != "" {
-		rows = append(rows, []string{p.Say("Lý do:", "Reason:"), v.Progress.Why})
+		rows = append(rows, []string{p.Say("Reason:"), v.Progress.Why})
 	}
 	if v.Applicant != "" {
-		rows = append(rows, []string{p.Say("Người nộp:", "Applicant:"), v.Applicant})
+		rows = append(rows, []string{p.Say("Applicant:"), v.Applicant})
 	}
 	if len(v.Readers) > 0 {
-		rows = append(rows, []string{p.Say("Được tiếp cận:", "Readers:"), joinMapped(v.Readers, ", ", func(r view.Person) string { return r.Name })})
+		rows = append(rows, []string{p.Say("Readers:"), joinMapped(v.Readers, ", ", func(r view.Person) string { return r.Name })})
 	}
 	rows = append(rows, []string{
-		p.Say("Ngày tiếp nhận:", "Received:"), view.FormatTime(*v.Received, v.Zone) + " (" + p.Count(v.AgeDays, "ngày", "day", "days") + ")",
+		p.Say("Received:"), view.FormatTime(*v.Received, v.Zone) + " (" + p.Say("%d {day|days}", v.AgeDays) + ")",
 	})
 	p.Table("", 2, slices.Concat(rows, p.clockRows(&v), p.documentRows(&v), p.familyRows(&v))...)
 	p.writeDoubt("", v.Doubt)
@@ -54,10 +54,10 @@ func caseDetailText(v view.CaseDetail, lang i18n.Lang) string {
 	p.writeNext(&v)
 	p.writeFindings(&v)
 	for _, x := range v.Cycles {
-		p.Line("%s %s: %s", p.Say("Người nộp không thể có", "The applicant cannot get"), x.DocumentTitle, x.Message)
+		p.Line("%s %s: %s", p.Say("The applicant cannot get"), x.DocumentTitle, x.Message)
 	}
 	p.writeHolderTimes(&v)
-	p.Line("%s", p.Say("Nhật ký:", "Journal:"))
+	p.Line("%s", p.Say("Journal:"))
 	p.writeJournal(v.Journal, v.Zone)
 	return p.String()
 }
@@ -66,7 +66,7 @@ func caseDetailText(v view.CaseDetail, lang i18n.Lang) string {
 func (p *Printer) writeFields(v *view.CaseDetail) {
 	fields := slices.DeleteFunc(slices.Clone(v.Fields), func(f view.Value) bool { return f.IsPersonal && f.Value == v.Applicant })
 	if len(fields) > 0 {
-		p.Line("%s", p.Say("Nội dung đã khai:", "Values:"))
+		p.Line("%s", p.Say("Values:"))
 	}
 	p.Table("  ", 2, mapSlice(fields, valueRow)...)
 }
@@ -75,7 +75,7 @@ func (p *Printer) writeFields(v *view.CaseDetail) {
 func (p *Printer) writePending(v *view.CaseDetail) {
 	if x := v.Pending; x != nil {
 		heads := strings.Join(mapSlice(x.Confirmers, func(head view.Person) string { return head.Name }), ", ")
-		p.Line(p.Say("Chờ %s xác nhận:", "Waiting for %s to confirm:"), cmp.Or(heads, p.Say("người đứng đầu", "a head")))
+		p.Line(p.Say("Waiting for %s to confirm:"), cmp.Or(heads, p.Say("a head")))
 		p.Line("  %s%s", x.Message, textIf(x.Reason != "", " — "+x.Reason))
 	}
 }
@@ -95,20 +95,20 @@ func (p *Printer) writeNext(v *view.CaseDetail) {
 		}
 		p.Table("  ", 2, rows...)
 	}
-	write(true, p.Say("Có thể làm tiếp:", "Next:"))
-	write(false, p.Say("Việc của người khác, hoặc chưa làm được:", "For others, or not possible now:"))
+	write(true, p.Say("Next:"))
+	write(false, p.Say("For others, or not possible now:"))
 }
 
 // writeFindings writes the item and the praise, if there are any.
 func (p *Printer) writeFindings(v *view.CaseDetail) {
 	if item := v.Item; item != nil {
-		p.Line("%s", p.Say("Dấu hiệu cần kiểm tra:", "Findings (not a verdict):"))
+		p.Line("%s", p.Say("Findings (not a verdict):"))
 		p.Line("  %s: %s (%s)", item.Title, item.Message, p.citations(item.Entries))
 		p.writeItem(item, "    ", v.Zone)
 	}
 	praise := slices.DeleteFunc(slices.Clone(v.Findings), func(f view.Finding) bool { return !f.IsPraise() })
 	if len(praise) > 0 {
-		p.Line("%s", p.Say("Biểu dương:", "Well done:"))
+		p.Line("%s", p.Say("Well done:"))
 	}
 	for _, f := range praise {
 		p.Line("  %s: %s (%s)", f.Title, f.Message, p.citations(f.Entries))
@@ -121,10 +121,10 @@ func (p *Printer) writeHolderTimes(v *view.CaseDetail) {
 	if len(v.Holders) == 0 {
 		return
 	}
-	p.Line("%s", p.Say("Thời gian làm việc theo nơi xử lý (giờ:phút):", "Working time by holder (hours:minutes):"))
+	p.Line("%s", p.Say("Working time by holder (hours:minutes):"))
 	rows := [][]string{{
-		p.Say("ĐƠN VỊ", "UNIT"), p.Say("CÔNG CHỨC", "OFFICER"), p.Say("XỬ LÝ", "WORKED"),
-		p.Say("CHỜ NƠI KHÁC", "WAITED ON OTHERS"), p.Say("CỘNG", "TOTAL"),
+		p.Say("UNIT"), p.Say("OFFICER"), p.Say("WORKED"),
+		p.Say("WAITED ON OTHERS"), p.Say("TOTAL"),
 	}}
 	var sum, shown int64
 	minutes := func(part int64) time.Duration {
@@ -138,13 +138,13 @@ func (p *Printer) writeHolderTimes(v *view.CaseDetail) {
 	}
 	var allWorked, allWaited time.Duration
 	for _, h := range v.Holders {
-		officer := cmp.Or(h.OfficerName, deref(h.Officer), p.Say("chưa phân công", "not claimed"))
+		officer := cmp.Or(h.OfficerName, deref(h.Officer), p.Say("not claimed"))
 		worked := minutes(h.Worked)
 		waited := minutes(h.Waited)
 		row(h.UnitTitle, officer, worked, waited)
 		allWorked, allWaited = allWorked+worked, allWaited+waited
 	}
-	row(p.Say("Cộng", "Total"), "", allWorked, allWaited)
+	row(p.Say("Total"), "", allWorked, allWaited)
 	p.Table("  ", 2, rows...)
 }
 
@@ -152,23 +152,23 @@ const microsPerMinute = int64(time.Minute / time.Microsecond)
 
 func (p *Printer) clockRows(v *view.CaseDetail) (rows [][]string) {
 	for _, k := range v.Clocks {
-		text := p.Say("đã kết thúc", "stopped")
+		text := p.Say("case_detail::stopped")
 		switch {
 		case k.Running && k.Paused:
-			text = p.Say("tạm dừng", "paused")
+			text = p.Say("case_detail::paused")
 		case k.Running && k.Due != nil:
-			text = p.Say("đến ", "until ") + view.FormatDue(*k.Due, v.Zone) + view.ProvisionalNote(k.Provisional).In(p.Lang)
+			text = p.Say("until ") + view.FormatDue(*k.Due, v.Zone) + view.ProvisionalNote(k.Provisional).In(p.Lang)
 		case k.Running:
-			text = p.Say("đang tính, chưa có hạn", "running, no due date yet")
+			text = p.Say("running, no due date yet")
 		}
 		if k.Target != nil {
-			text += p.Say("; địa phương: ", "; district: ") + view.FormatDue(*k.Target, v.Zone)
+			text += p.Say("; district: ") + view.FormatDue(*k.Target, v.Zone)
 		}
 		if k.Promised != nil {
-			text += p.Say("; hẹn lại: ", "; promised: ") + view.FormatDue(*k.Promised, v.Zone)
+			text += p.Say("; promised: ") + view.FormatDue(*k.Promised, v.Zone)
 		}
-		text += textIf(k.Overdue, p.Say(" — quá hạn", " — overdue"))
-		rows = append(rows, []string{p.Say("Thời hạn:", "Limit:"), cmp.Or(k.Title, k.Name) + ": " + text})
+		text += textIf(k.Overdue, p.Say(" — overdue"))
+		rows = append(rows, []string{p.Say("Limit:"), cmp.Or(k.Title, k.Name) + ": " + text})
 	}
 	return rows
 }
@@ -176,28 +176,28 @@ func (p *Printer) clockRows(v *view.CaseDetail) (rows [][]string) {
 // familyRows returns rows for the parent, the children, the predecessor and the followers.
 func (p *Printer) familyRows(v *view.CaseDetail) (rows [][]string) {
 	if v.Parent != nil {
-		rows = append(rows, []string{p.Say("Hồ sơ mẹ:", "Parent case:"), v.Number[:max(0, strings.LastIndex(v.Number, "."))]})
+		rows = append(rows, []string{p.Say("Parent case:"), v.Number[:max(0, strings.LastIndex(v.Number, "."))]})
 	}
 	for _, ch := range v.Children {
-		end := p.Say("đang giải quyết", "open")
+		end := p.Say("open")
 		if ch.Outcome != nil {
 			end = p.keyword(*ch.Outcome)
 		}
 		if ch.Vacant {
-			end = p.Say("chưa có người nhận được; hãy báo quản trị viên của địa phương ấy", "nobody there can claim it; tell that district's administrator")
+			end = p.Say("nobody there can claim it; tell that district's administrator")
 		}
 		rows = append(rows, []string{
-			p.Say("Hồ sơ thành phần:", "Child case:"), cmp.Or(ch.Title, ch.Name) + " " + ch.Number + " (" + ch.DistrictTitle + "): " + end,
+			p.Say("Child case:"), cmp.Or(ch.Title, ch.Name) + " " + ch.Number + " (" + ch.DistrictTitle + "): " + end,
 		})
 	}
 	if v.Follows != nil && v.Numbers[*v.Follows] != "" { // the reader may not see that case
 		rows = append(rows, []string{
-			p.Say("Tiếp nối:", "Follows:"), v.Numbers[*v.Follows] +
-				textIf(v.Recognised, p.Say(" (nhận ra qua người nộp)", " (matched by applicant)")),
+			p.Say("Follows:"), v.Numbers[*v.Follows] +
+				textIf(v.Recognised, p.Say(" (matched by applicant)")),
 		})
 	}
 	for _, id := range v.Followers {
-		rows = append(rows, []string{p.Say("Có tiếp:", "Followed by:"), v.Numbers[id]})
+		rows = append(rows, []string{p.Say("Followed by:"), v.Numbers[id]})
 	}
 	return rows
 }
@@ -209,16 +209,16 @@ func (p *Printer) documentRows(v *view.CaseDetail) (rows [][]string) {
 		about := strings.Join(mapSlice(d.Files, func(f view.CaseFile) string { return f.Ref + textIf(f.Name != nil, ": "+deref(f.Name)) }), ", ")
 		switch {
 		case d.OnPaper:
-			about = d.Name + p.Say(", nhận bản giấy", ", received on paper")
+			about = d.Name + p.Say(", received on paper")
 		case d.Erased:
-			about = d.Name + p.Say(", đã xóa", ", erased")
+			about = d.Name + p.Say(", erased")
 		case d.Size == nil:
-			about = d.Name + p.Say(", không có tệp ở đây", ", no file here")
+			about = d.Name + p.Say(", no file here")
 		}
 		names = append(names, d.Title+" ("+about+")")
 	}
 	if len(names) > 0 {
-		rows = append(rows, []string{p.Say("Giấy tờ:", "Documents:"), strings.Join(names, "; ")})
+		rows = append(rows, []string{p.Say("Documents:"), strings.Join(names, "; ")})
 	}
 	return rows
 }

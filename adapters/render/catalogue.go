@@ -15,13 +15,13 @@ func catalogueText(c view.Catalogue, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.WriteString(missingText(c.Missing, lang))
 	rows := Table{{
-		p.Say("thủ tục", "procedure"), p.Say("mã", "code"), p.Say("tên", "title"),
-		p.Say("phiên bản", "version"), p.Say("địa phương", "districts"),
+		p.Say("procedure"), p.Say("code"), p.Say("title"),
+		p.Say("version"), p.Say("districts"),
 	}}
 	for _, v := range c.Procedures {
 		districts := FormatCount(len(v.Districts))
 		if v.IsWithdrawn {
-			districts = p.Say("đã thu hồi", "withdrawn")
+			districts = p.Say("catalogue::withdrawn")
 		}
 		rows.Row(v.Procedure, v.Code, truncate(v.Title, 60), fmt.Sprint(v.Version), districts)
 	}
@@ -39,7 +39,7 @@ func verificationText(v view.Verification, lang i18n.Lang) string {
 			if c.Identity == "" {
 				continue
 			}
-			version := fmt.Sprintf("%s %d", p.Say("phiên bản", "version"), c.Version)
+			version := fmt.Sprintf("%s %d", p.Say("version"), c.Version)
 			where := c.Source + textIf(c.District != "", ": "+c.District)
 			i := slices.IndexFunc(rows, func(r []string) bool { return r[0] == version && r[1] == c.Identity[:12] })
 			if i < 0 {
@@ -51,11 +51,10 @@ func verificationText(v view.Verification, lang i18n.Lang) string {
 		p.Table("  ", 3, rows...)
 	}
 	for _, name := range v.Reworded {
-		p.Line("%s: %s", name, p.Say("cùng quy tắc, nhưng khác tên gọi, phí, căn cứ hoặc mã trạng thái",
-			"same rules, but different titles, fees, legal sources or national statuses"))
+		p.Line("%s: %s", name, p.Say("same rules, but different titles, fees, legal sources or national statuses"))
 	}
 	if len(v.Divergences) == 0 && len(v.Reworded) == 0 {
-		p.Line("%s", p.Say("Giống nhau: ", "Identical: ")+p.Count(v.Procedures, "thủ tục", "procedure", "procedures"))
+		p.Line("%s", p.Say("Identical: ")+p.Say("%d {procedure|procedures}", v.Procedures))
 	}
 	return p.String()
 }

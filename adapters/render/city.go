@@ -31,25 +31,25 @@ func cityText(v view.City, lang i18n.Lang) string {
 	p.writeResults(&v)
 	p.writeOverdue(&v)
 	if v.Travelled != nil {
-		p.Line("\n%s", p.Say("Luân chuyển nhiều nhất:", "Most handovers:"))
+		p.Line("\n%s", p.Say("Most handovers:"))
 	}
 	for i, t := range v.Travelled {
 		p.Line("\n%d. %s (%s), %s", i+1, t.Title, t.DistrictTitle, t.Number)
-		p.Line(p.Say("   %s đổi đơn vị xử lý, %s trả lại, %s", "   changed hands %s, returned %s, %s"),
-			p.Count(t.Handovers, "lần", "time", "times"),
-			p.Count(t.Returns, "lần", "time", "times"), p.Count(len(t.Journal), "mục nhật ký", "entry", "entries"))
+		p.Line(p.Say("   changed hands %s, returned %s, %s"),
+			p.Say("%d {time|times}", t.Handovers),
+			p.Say("%d {time|times}", t.Returns), p.Say("%d {entry|entries}", len(t.Journal)))
 		p.writeJournal(t.Journal, t.Zone)
 	}
 	return p.String()
 }
 
 func (p *Printer) writeDistricts(v *view.City) {
-	p.Line("\n%s", p.Say("Hồ sơ theo địa phương:", "Cases by district:"))
+	p.Line("\n%s", p.Say("Cases by district:"))
 	sum := v.Total()
-	sum.Title = p.Say("cộng", "total")
+	sum.Title = p.Say("total")
 	rows := [][]string{{
-		"", p.Say("tất cả", "all"), p.Say("đang làm", "working"), p.Say("đang chờ", "waiting"), p.Say("tạm đình chỉ", "suspended"),
-		p.Say("quá hạn", "overdue"), p.Say("xong", "done"), p.Say("từ chối", "refused"), p.Say("rút", "withdrawn"), p.Say("khác", "other"),
+		"", p.Say("all"), p.Say("working"), p.Say("waiting"), p.Say("suspended"),
+		p.Say("overdue"), p.Say("done"), p.Say("city::refused"), p.Say("city::withdrawn"), p.Say("other"),
 	}}
 	for _, d := range v.Districts {
 		rows = append(rows, districtCells(&d))
@@ -64,10 +64,10 @@ func districtCells(n *view.DistrictCount) []string {
 
 func (p *Printer) writeResults(v *view.City) {
 	sum := v.Total()
-	p.Line(p.Say("%s: giải quyết %s, %d đúng hạn.", "%s: %s settled, %d on time."), view.Capitalise(v.Period.Title().In(p.Lang)), p.Cases(sum.Settled), sum.OnTime)
-	p.Line(p.Say("Lúc này: %s đang trễ, %d luân chuyển lòng vòng.", "Now: %s overdue, %d in a loop."), p.Cases(sum.Overdue), sum.Circulating)
+	p.Line(p.Say("%s: %s settled, %d on time."), view.Capitalise(v.Period.Title().In(p.Lang)), p.Cases(sum.Settled), sum.OnTime)
+	p.Line(p.Say("Now: %s overdue, %d in a loop."), p.Cases(sum.Overdue), sum.Circulating)
 	if v.Behind > 0 {
-		p.Line(p.Say("Chưa tính %s mới nhất.", "Not counted yet: the latest %s."), p.Count(v.Behind, "mục nhật ký", "entry", "entries"))
+		p.Line(p.Say("Not counted yet: the latest %s."), p.Say("%d {entry|entries}", v.Behind))
 	}
 	if v.OmitsExternal {
 		p.Line("%s", omitsExternal.In(p.Lang))
@@ -83,18 +83,18 @@ func (p *Printer) writeResults(v *view.City) {
 		}
 	}
 	if len(v.FollowUp) > 0 {
-		p.Line(p.Say("\nCần đôn đốc: %s.", "\nTo follow up: %s."), joinMapped(v.FollowUp, "; ", func(id string) string { return v.District(id).Title }))
+		p.Line(p.Say("\nTo follow up: %s."), joinMapped(v.FollowUp, "; ", func(id string) string { return v.District(id).Title }))
 	}
 	if len(v.Praised) > 0 {
-		p.Line(p.Say("\nBiểu dương: %s.", "\nWell done: %s."), joinMapped(v.Praised, "; ", func(id string) string { return cmp.Or(v.Unit(id).Title, v.District(id).Title) }))
+		p.Line(p.Say("\nWell done: %s."), joinMapped(v.Praised, "; ", func(id string) string { return cmp.Or(v.Unit(id).Title, v.District(id).Title) }))
 	}
 	if l := v.Loop; l != nil {
-		p.Line(p.Say("\nLòng vòng nhiều nhất, ở %s: %s chuyển sang %s %s, bị trả lại %s, với %s.", "\nThe worst loop, in %s: %s passed work to %s %s and got it back %s, in %s."),
-			l.DistrictTitle, l.Titles[0], l.Titles[1], p.Count(l.Sent, "lượt", "time", "times"), p.Count(l.Returned, "lượt", "time", "times"), p.Cases(l.Cases))
+		p.Line(p.Say("\nThe worst loop, in %s: %s passed work to %s %s and got it back %s, in %s."),
+			l.DistrictTitle, l.Titles[0], l.Titles[1], p.Say("city::%d {time|times}", l.Sent), p.Say("city::%d {time|times}", l.Returned), p.Cases(l.Cases))
 	}
 }
 
-var omitsExternal = i18n.T("Không tính hồ sơ của hệ thống chính thức; hãy xem từng địa phương.", "External cases are not counted; see each district.")
+var omitsExternal = i18n.T("External cases are not counted; see each district.")
 
 // sourceSheet divides the figures between own and external cases.
 func (p *Printer) sourceSheet(v *view.City) sheet {
@@ -103,13 +103,13 @@ func (p *Printer) sourceSheet(v *view.City) sheet {
 		return append(punctualityRow(n.Punctuality, title), n.Overdue)
 	}
 	return sheet{rows: [][]any{
-		append(resultHeading(p, p.Say("Nguồn", "Source")), p.Say("Đang trễ", "Overdue now")),
-		row(p.Say("Tiếp nhận tại đây", "Received here"), sum.Own()), row(v.ListsTitle().In(p.Lang), sum.External),
+		append(resultHeading(p, p.Say("Source")), p.Say("Overdue now")),
+		row(p.Say("Received here"), sum.Own()), row(v.ListsTitle().In(p.Lang), sum.External),
 	}}
 }
 
 func resultHeading(p *Printer, first string) []any {
-	return []any{first, p.Say("Giải quyết", "Settled"), p.Say("Đúng hạn", "On time"), p.Say("Quá hạn", "Late")}
+	return []any{first, p.Say("Settled"), p.Say("On time"), p.Say("Late")}
 }
 
 func punctualityRow(n view.Punctuality, title string) []any {
@@ -126,29 +126,28 @@ func (p *Printer) placeSheet(v *view.City) sheet {
 			rest.OnTime = rest.OnTime - u.OnTime
 		}
 		if rest.Settled > 0 {
-			rows = append(rows, punctualityRow(rest, p.Say("Không tính cho đơn vị nào: danh sách không cho biết, hoặc chậm ở cơ quan khác",
-				"No unit: the lists do not show one, or another agency caused the delay")))
+			rows = append(rows, punctualityRow(rest, p.Say("No unit: the lists do not show one, or another agency caused the delay")))
 		}
-		return sheet{name: p.Say("Theo đơn vị", "By unit"), rows: slices.Insert(rows, 0, resultHeading(p, p.Say("Đơn vị", "Unit")))}
+		return sheet{name: p.Say("By unit"), rows: slices.Insert(rows, 0, resultHeading(p, p.Say("Unit")))}
 	}
-	heading := append(resultHeading(p, p.Say("Địa phương", "District")),
-		p.Say("Đang trễ", "Overdue now"), p.Say("Lòng vòng", "In a loop"), p.Say("Chậm nhất ở", "Slowest unit"))
+	heading := append(resultHeading(p, p.Say("District")),
+		p.Say("Overdue now"), p.Say("In a loop"), p.Say("Slowest unit"))
 	rows := mapSlice(v.Districts, func(d view.DistrictCount) []any {
 		return append(punctualityRow(d.Punctuality, d.Title), d.Overdue, d.Circulating, d.Slowest)
 	})
-	return sheet{name: p.Say("Theo địa phương", "By district"), rows: slices.Insert(rows, 0, heading)}
+	return sheet{name: p.Say("By district"), rows: slices.Insert(rows, 0, heading)}
 }
 
 func (p *Printer) trendSheet(v *view.City) sheet {
 	rows := mapSlice(v.Trend, func(m view.MonthCount) []any {
 		return punctualityRow(m.Punctuality, view.Capitalise(m.Month.Title().In(p.Lang)))
 	})
-	return sheet{name: p.Say("Theo tháng", "By month"), rows: slices.Insert(rows, 0, resultHeading(p, p.Say("Tháng", "Month")))}
+	return sheet{name: p.Say("By month"), rows: slices.Insert(rows, 0, resultHeading(p, p.Say("Month")))}
 }
 
 // writeStates counts open cases by state, with a column per district if there are few.
 func (p *Printer) writeStates(v *view.City) {
-	p.Line("\n%s", p.Say("Hồ sơ đang giải quyết theo trạng thái:", "Open cases by state:"))
+	p.Line("\n%s", p.Say("Open cases by state:"))
 	open := slices.DeleteFunc(slices.Clone(v.States), func(s view.StateCount) bool { return s.Outcome != nil })
 	slices.SortStableFunc(open, func(x, y view.StateCount) int {
 		return cmp.Or(cmp.Compare(x.Procedure, y.Procedure), cmp.Compare(x.State, y.State))
@@ -160,7 +159,7 @@ func (p *Printer) writeStates(v *view.City) {
 			heads = append(heads, d.Title)
 		}
 	}
-	rows := [][]string{append(heads, p.Say("cộng", "total"), p.Say("quá hạn", "overdue"))}
+	rows := [][]string{append(heads, p.Say("total"), p.Say("overdue"))}
 	last := ""
 	for i := 0; i < len(open); {
 		cells := []string{truncate(open[i].ProcedureTitle, 40), truncate(open[i].Title, 40)}
@@ -193,20 +192,20 @@ func (p *Printer) writeOverdue(v *view.City) {
 		return
 	}
 	total := max(v.Total().Overdue, len(v.Overdue)) // the figure may be behind the list
-	p.Line(p.Say("\nQuá hạn: %s, trễ nhất trước (trễ tính bằng giờ làm việc):", "\nOverdue: %s, most overdue first (delay in working hours):"),
+	p.Line(p.Say("\nOverdue: %s, most overdue first (delay in working hours):"),
 		p.Cases(total))
-	rows := [][]string{{p.Say("trễ", "late"), p.Say("hạn", "due"), p.Say("thời hạn nào", "time limit"),
-		p.Say("người xử lý", "officer"), p.Say("đơn vị", "unit"),
-		p.Say("địa phương", "district"), p.Say("thủ tục", "procedure"), p.Say("việc", "duty")}}
+	rows := [][]string{{p.Say("late"), p.Say("due"), p.Say("time limit"),
+		p.Say("city::officer"), p.Say("unit"),
+		p.Say("district"), p.Say("procedure"), p.Say("duty")}}
 	for _, l := range firstN(v.Overdue, maxOverdue) {
 		holder := deref(l.Holder) // a list may name none
-		officer := cmp.Or(holder.OfficerLabel(), p.Say("chưa phân công", "not claimed"))
+		officer := cmp.Or(holder.OfficerLabel(), p.Say("not claimed"))
 		rows = append(rows, []string{FormatHours(time.Duration(l.LateMinutes) * time.Minute), view.FormatDue(l.PassedAt, l.Zone),
 			truncate(l.LimitTitle, 22), officer, truncate(holder.UnitTitle, 32),
 			l.DistrictTitle, truncate(l.Title, 32), truncate(deref(l.Duty), 32) + textIf(l.Inherited != nil, "; "+deref(l.Inherited).Message)})
 	}
 	p.Table("  ", len(rows[0]), rows...)
 	if more := total - min(len(v.Overdue), maxOverdue); more > 0 {
-		p.Line(p.Say("  và %d hồ sơ nữa", "  and %d more"), more)
+		p.Line(p.Say("  and %d more"), more)
 	}
 }

@@ -25,18 +25,18 @@ func Workbook(out io.Writer, v view.City, lang i18n.Lang) error {
 
 func (p *Printer) totalSheet(v *view.City) sheet {
 	s, sum := p.sourceSheet(v), v.Total()
-	scope := p.Count(len(v.Districts), "địa phương", "district", "districts")
+	scope := p.Say("%d {district|districts}", len(v.Districts))
 	if len(v.Districts) == 1 {
 		scope = v.Districts[0].Title
 	}
-	s.name, s.rows[0][0] = p.Say("Tổng hợp", "Totals"), scope+", "+v.Period.Title().In(p.Lang)
+	s.name, s.rows[0][0] = p.Say("Totals"), scope+", "+v.Period.Title().In(p.Lang)
 	if v.OmitsExternal {
 		s.rows[2] = []any{omitsExternal.In(p.Lang)}
 	}
 	s.bold = map[int]bool{len(s.rows): true}
-	s.rows = append(s.rows, append(punctualityRow(sum.Punctuality, p.Say("Tổng cộng", "Total")), sum.Overdue), nil,
-		[]any{p.Say("Lòng vòng (hồ sơ tiếp nhận tại đây)", "In a loop (cases received here)"), sum.Circulating},
-		[]any{p.Say("Số liệu lúc ", "As of ") + view.FormatTime(v.Until, v.Zone)}, nil)
+	s.rows = append(s.rows, append(punctualityRow(sum.Punctuality, p.Say("city_workbook::Total")), sum.Overdue), nil,
+		[]any{p.Say("In a loop (cases received here)"), sum.Circulating},
+		[]any{p.Say("As of ") + view.FormatTime(v.Until, v.Zone)}, nil)
 	notes := mapSlice(v.Definitions(), func(t i18n.Text) string { return t.In(p.Lang) })
 	for _, system := range v.Systems {
 		notes = append(notes, system.Doubts...)
@@ -56,19 +56,19 @@ var periodicColumns = []struct {
 	title  i18n.Text
 	counts func(*view.CaseRow) bool
 }{
-	{i18n.T("Kỳ trước chuyển sang", "Carried over"), func(r *view.CaseRow) bool { return r.IsCarriedOver }},
-	{i18n.T("Tiếp nhận trong kỳ", "Received"), func(r *view.CaseRow) bool { return r.IsNew }},
-	{i18n.T("Giải quyết", "Settled"), func(r *view.CaseRow) bool { return r.IsSettled }},
-	{i18n.T("Đúng hạn", "On time"), func(r *view.CaseRow) bool { return r.IsSettled && !r.IsLate }},
-	{i18n.T("Quá hạn", "Late"), func(r *view.CaseRow) bool { return r.IsLate }},
-	{i18n.T("Kết thúc khác", "Ended otherwise"), func(r *view.CaseRow) bool { return r.IsDropped }},
-	{i18n.T("Chuyển sang kỳ sau", "Remaining"), func(r *view.CaseRow) bool { return r.IsRemaining }},
-	{i18n.T("Đang trễ", "Overdue now"), func(r *view.CaseRow) bool { return r.IsOverdue }},
+	{i18n.T("Carried over"), func(r *view.CaseRow) bool { return r.IsCarriedOver }},
+	{i18n.T("city_workbook::Received"), func(r *view.CaseRow) bool { return r.IsNew }},
+	{i18n.T("Settled"), func(r *view.CaseRow) bool { return r.IsSettled }},
+	{i18n.T("On time"), func(r *view.CaseRow) bool { return r.IsSettled && !r.IsLate }},
+	{i18n.T("Late"), func(r *view.CaseRow) bool { return r.IsLate }},
+	{i18n.T("Ended otherwise"), func(r *view.CaseRow) bool { return r.IsDropped }},
+	{i18n.T("Remaining"), func(r *view.CaseRow) bool { return r.IsRemaining }},
+	{i18n.T("Overdue now"), func(r *view.CaseRow) bool { return r.IsOverdue }},
 }
 
 // periodicSheet counts the rows in all, by field, and by procedure.
 func (p *Printer) periodicSheet(rows []view.CaseRow) sheet {
-	s := sheet{name: p.Say("Báo cáo định kỳ", "Periodic report"), rows: [][]any{{p.Say("Lĩnh vực", "Field"), p.Say("Thủ tục", "Procedure")}}, bold: map[int]bool{}}
+	s := sheet{name: p.Say("Periodic report"), rows: [][]any{{p.Say("Field"), p.Say("Procedure")}}, bold: map[int]bool{}}
 	for _, column := range periodicColumns {
 		s.rows[0] = append(s.rows[0], column.title.In(p.Lang))
 	}
@@ -85,15 +85,15 @@ func (p *Printer) periodicSheet(rows []view.CaseRow) sheet {
 		return cmp.Or(cmp.Compare(i18n.Fold(a.Field), i18n.Fold(b.Field)), cmp.Compare(i18n.Fold(a.Procedure), i18n.Fold(b.Procedure)))
 	})
 	var field, procedure []any
-	total := addLine(p.Say("Tổng cộng", "Total"), "")
+	total := addLine(p.Say("city_workbook::Total"), "")
 	for i := range rows {
 		r := &rows[i]
 		isNextField := i == 0 || i18n.Fold(r.Field) != i18n.Fold(rows[i-1].Field)
 		if isNextField {
-			field = addLine(cmp.Or(r.Field, p.Say("Không ghi lĩnh vực", "No field given")), "")
+			field = addLine(cmp.Or(r.Field, p.Say("No field given")), "")
 		}
 		if isNextField || i18n.Fold(r.Procedure) != i18n.Fold(rows[i-1].Procedure) {
-			procedure = addLine("", cmp.Or(r.Procedure, p.Say("Không ghi tên thủ tục", "No procedure named")))
+			procedure = addLine("", cmp.Or(r.Procedure, p.Say("No procedure named")))
 		}
 		for j, column := range periodicColumns {
 			for _, line := range [][]any{total, field, procedure} {
@@ -109,17 +109,17 @@ func (p *Printer) periodicSheet(rows []view.CaseRow) sheet {
 // caseSheet has a row for each case, with a 1 under each figure of the periodic report that counts it.
 func (p *Printer) caseSheet(rows []view.CaseRow) sheet {
 	heading := []any{
-		p.Say("Mã hồ sơ", "Number"), p.Say("Nguồn", "Source"), p.Say("Lĩnh vực", "Field"), p.Say("Thủ tục", "Procedure"), p.Say("Đơn vị", "Unit"), p.Say("Trạng thái", "Status"),
-		p.Say("Ngày tiếp nhận", "Received on"), p.Say("Ngày hẹn trả", "Due on"), p.Say("Ngày có kết quả", "Decided on"), p.Say("Ngày trả kết quả", "Handed over on"),
+		p.Say("Number"), p.Say("Source"), p.Say("Field"), p.Say("Procedure"), p.Say("Unit"), p.Say("Status"),
+		p.Say("Received on"), p.Say("Due on"), p.Say("Decided on"), p.Say("Handed over on"),
 	}
 	for _, column := range periodicColumns {
 		heading = append(heading, column.title.In(p.Lang))
 	}
-	s := sheet{name: p.Say("Hồ sơ", "Cases"), rows: [][]any{heading}}
+	s := sheet{name: p.Say("Cases"), rows: [][]any{heading}}
 	for i := range rows {
-		r, source := &rows[i], p.Say("Tiếp nhận tại đây", "Received here")
+		r, source := &rows[i], p.Say("Received here")
 		if r.System != "" {
-			source = p.Say("Danh sách ", "Lists of ") + r.System
+			source = p.Say("Lists of ") + r.System
 		}
 		line := []any{r.Number, source, r.Field, r.Procedure, r.Unit, r.Status, r.Received, r.Due, r.Decided, r.HandedOver}
 		for _, column := range periodicColumns {

@@ -17,12 +17,12 @@ func coverageText(c view.Coverage, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.WriteString(missingText(c.Missing, lang))
 	if len(c.Districts) == 0 {
-		p.Line("%s", p.Say("Chưa nạp địa phương nào.", "No district is loaded."))
+		p.Line("%s", p.Say("No district is loaded."))
 		return p.String()
 	}
-	rows := Table{{p.Say("thủ tục", "procedure"), p.Say("phiên bản", "version"), p.Say("làm tốt nhất", "best"),
-		p.Say("địa phương", "districts"),
-		p.Say("hồ sơ", "cases"), p.Say("đang trễ", "late now"), p.Say("đúng hạn", "on time")}}
+	rows := Table{{p.Say("procedure"), p.Say("version"), p.Say("best"),
+		p.Say("districts"),
+		p.Say("cases"), p.Say("late now"), p.Say("on time")}}
 	for _, x := range c.Procedures {
 		var versions []string
 		var sum view.CaseCounts
@@ -37,12 +37,12 @@ func coverageText(c view.Coverage, lang i18n.Lang) string {
 	}
 	p.Table("", 3, rows...)
 	p.Line("")
-	p.Line("%s: %s", p.Say("Mọi địa phương giải quyết như nhau", "Identical in every district"),
-		p.Count(len(c.Common), "thủ tục", "procedure", "procedures"))
+	p.Line("%s: %s", p.Say("Identical in every district"),
+		p.Say("%d {procedure|procedures}", len(c.Common)))
 	p.writeDifferences(c)
 	for _, s := range c.Scheduled {
-		p.Line("%s %s: %s, %s: %s%s", p.Say("Đã lên lịch cho", "Scheduled for"), view.FormatDate(s.On), s.Title, s.What(lang), p.coveredPlaces(c, s.Districts),
-			textIf(s.IsOverdue, p.Say("; đã đến ngày mà chưa ghi được", "; due, but not recorded yet")))
+		p.Line("%s %s: %s, %s: %s%s", p.Say("Scheduled for"), view.FormatDate(s.On), s.Title, s.What(lang), p.coveredPlaces(c, s.Districts),
+			textIf(s.IsOverdue, p.Say("; due, but not recorded yet")))
 		for _, why := range s.WhyOverdue(lang) {
 			p.Line("  %s", why)
 		}
@@ -51,7 +51,7 @@ func coverageText(c view.Coverage, lang i18n.Lang) string {
 	for _, x := range c.Procedures {
 		for _, d := range x.Districts {
 			for _, s := range d.Tightened {
-				p.Line("%s %s, %s, %s", p.Say("Rút ngắn:", "Shortened:"), titleOf(c.Titles, d.District), x.Title, s)
+				p.Line("%s %s, %s, %s", p.Say("Shortened:"), titleOf(c.Titles, d.District), x.Title, s)
 			}
 		}
 	}
@@ -70,21 +70,21 @@ func (p *Printer) writeDifferences(c view.Coverage) {
 	for _, x := range c.Procedures {
 		used := slices.DeleteFunc(slices.Clone(x.Versions), func(v view.VersionCoverage) bool { return v.Districts == 0 })
 		if len(used) > 1 {
-			p.Line("%s %s: %s", p.Say("Khác phiên bản:", "Versions differ:"), x.Title, joinMapped(used, ", ", func(v view.VersionCoverage) string {
+			p.Line("%s %s: %s", p.Say("Versions differ:"), x.Title, joinMapped(used, ", ", func(v view.VersionCoverage) string {
 				return fmt.Sprintf("%d (%s)", v.Version, p.coveredPlaces(c, x.RunBy(v.Version)))
 			}))
 		}
 		if len(used) > 0 && len(x.Lacking) > 0 {
-			p.Line("%s %s: %s", p.Say("Nơi chưa có", "Districts without"), x.Title, joinTitles(c.Titles, x.Lacking))
+			p.Line("%s %s: %s", p.Say("Districts without"), x.Title, joinTitles(c.Titles, x.Lacking))
 		}
 		for _, v := range x.Versions {
 			if v.IsWithdrawn {
-				p.Line("%s %s, %s", p.Say("Đã thu hồi:", "Withdrawn:"), x.Title, p.Version(v.Version))
+				p.Line("%s %s, %s", p.Say("Withdrawn:"), x.Title, p.Version(v.Version))
 			}
 		}
 	}
 	if len(c.Calendars) > 1 {
-		p.Line("%s %s", p.Say("Khác lịch làm việc:", "Calendars differ:"), joinMapped(c.Calendars, ", ", func(x view.CalendarCoverage) string {
+		p.Line("%s %s", p.Say("Calendars differ:"), joinMapped(c.Calendars, ", ", func(x view.CalendarCoverage) string {
 			return fmt.Sprintf("%s (%s)", x.Calendar, p.coveredPlaces(c, x.Districts))
 		}))
 	}
@@ -94,8 +94,8 @@ func (p *Printer) writeOpenCases(c view.Coverage) {
 	for _, x := range c.Procedures {
 		open := slices.DeleteFunc(slices.Clone(x.Versions), func(v view.VersionCoverage) bool { return v.OpenCases == 0 })
 		if len(open) > 0 {
-			p.Line("%s %s: %s", p.Say("Đang giải quyết:", "Open cases:"), x.Title, joinMapped(open, ", ", func(v view.VersionCoverage) string {
-				return FormatCount(v.OpenCases) + p.Say(" theo ", " under ") + p.Version(v.Version)
+			p.Line("%s %s: %s", p.Say("Open cases:"), x.Title, joinMapped(open, ", ", func(v view.VersionCoverage) string {
+				return FormatCount(v.OpenCases) + p.Say(" under ") + p.Version(v.Version)
 			}))
 		}
 	}
@@ -110,7 +110,7 @@ func CoverageCSV(out io.Writer, c view.Coverage, lang i18n.Lang) error {
 		return err
 	}
 	p, w := NewPrinter(lang), NewCSV(out)
-	_ = w.Write(p.Say("Thủ tục", "Procedure"), p.Say("Địa phương", "District"), p.Say("Phiên bản", "Version")) // Flush reports failures
+	_ = w.Write(p.Say("Procedure"), p.Say("District"), p.Say("coverage::Version")) // Flush reports failures
 	for _, x := range c.Procedures {
 		for _, d := range x.Districts {
 			_ = w.Write(x.Title, titleOf(c.Titles, d.District), fmt.Sprint(d.Version))

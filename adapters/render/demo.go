@@ -13,15 +13,13 @@ import (
 func demoText(d view.Demo, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	day := func(t time.Time) string { return calendar.Vietnam.Zone().Format(t, "{date}") }
-	p.Line(p.Say("Thành phố mẫu: %d địa phương, %d tuần, từ %s đến %s, mã khởi tạo %d.",
-		"A sample city: %d districts, %d weeks, from %s to %s, seed %d."),
+	p.Line(p.Say("A sample city: %d districts, %d weeks, from %s to %s, seed %d."),
 		d.ActiveDistricts, d.Weeks, day(d.From), day(d.Until), d.Seed)
 	children := ""
 	if d.Children != nil {
-		children = fmt.Sprintf(p.Say(" (%d hồ sơ thành phần)", " (%d of them child cases)"), *d.Children)
+		children = fmt.Sprintf(p.Say(" (%d of them child cases)"), *d.Children)
 	}
-	p.Line(p.Say("%d hồ sơ%s, %d mục nhật ký; %d lệnh được nhận, %d bị từ chối.",
-		"%d cases%s, %d journal entries; %d commands accepted, %d refused."),
+	p.Line(p.Say("%d cases%s, %d journal entries; %d commands accepted, %d refused."),
 		d.Cases, children, d.Entries, d.Accepted, d.Refused)
 	return p.String() + cityText(d.City, lang)
 }

@@ -12,7 +12,7 @@ func caseDuesText(v view.CaseDues, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s — %s (%s)", v.Title, v.Number, v.DistrictTitle)
 	if len(v.Dues) == 0 {
-		p.Line("%s", p.Say("Không có thời hạn nào đang tính.", "No time limit is running."))
+		p.Line("%s", p.Say("No time limit is running."))
 	}
 	for i := range v.Dues {
 		p.writeDue(&v.Dues[i], v.Zone)
@@ -24,11 +24,11 @@ func (p *Printer) writeDue(d *view.CaseDue, at calendar.Zone) {
 	state := ""
 	switch {
 	case d.Overdue:
-		state = p.Say(" — QUÁ HẠN", " — OVERDUE")
+		state = p.Say(" — OVERDUE")
 	case d.Paused:
-		state = p.Say(" — tạm dừng", " — paused")
+		state = p.Say(" — paused")
 	case !d.Running:
-		state = p.Say(" — đã kết thúc", " — stopped")
+		state = p.Say(" — stopped")
 	}
 	p.Line("\n%s%s%s", d.Title, inParentheses(d.Basis, "; "), state)
 	if d.Published != nil {
@@ -38,27 +38,27 @@ func (p *Printer) writeDue(d *view.CaseDue, at calendar.Zone) {
 	case d.Proof != nil:
 		p.writeIndented("  ", d.Proof.Text(p.Lang))
 	case d.Until != nil && d.Due != nil:
-		p.Line("  %s %s, %s «%s»", p.Say("Hạn:", "Due:"), view.FormatDue(*d.Due, at)+view.ProvisionalNote(d.Provisional).In(p.Lang), p.Say("theo ngày ghi ở", "the date in"), *d.Until)
+		p.Line("  %s %s, %s «%s»", p.Say("Due:"), view.FormatDue(*d.Due, at)+view.ProvisionalNote(d.Provisional).In(p.Lang), p.Say("the date in"), *d.Until)
 	case d.Until != nil:
-		p.Line("  %s «%s»", p.Say("Chưa có hạn: chờ ngày ghi ở", "No due date yet: it will be the date in"), *d.Until)
+		p.Line("  %s «%s»", p.Say("No due date yet: it will be the date in"), *d.Until)
 	default:
 		p.Line("  %s", deref(d.Explanation))
 	}
 	for _, k := range d.Changes {
 		what := map[casefile.TimerChangeKind]string{
-			casefile.TimerExtend:    p.Say("gia hạn thêm ", "extended by ") + deref(k.Added),
-			casefile.TimerMove:      p.Say("đổi ngày", "date changed"),
-			casefile.TimerBackdate:  p.Say("hồ sơ được nhận từ trước", "the case was received earlier"),
-			casefile.TimerMigrate:   p.Say("chuyển sang phiên bản khác của thủ tục", "the case migrated to another version"),
-			casefile.TimerRecompute: p.Say("lịch làm việc được sửa", "the calendar was corrected"),
+			casefile.TimerExtend:    p.Say("extended by ") + deref(k.Added),
+			casefile.TimerMove:      p.Say("date changed"),
+			casefile.TimerBackdate:  p.Say("the case was received earlier"),
+			casefile.TimerMigrate:   p.Say("the case migrated to another version"),
+			casefile.TimerRecompute: p.Say("the calendar was corrected"),
 		}[k.Kind]
 		if k.From != nil && k.To != nil {
 			what += ": " + view.FormatDue(*k.From, at) + " → " + view.FormatDue(*k.To, at)
 		}
-		p.Line("  %s %d, %s: %s", p.Say("Mục", "Entry"), k.Entry, view.FormatTime(k.At, at), what)
+		p.Line("  %s %d, %s: %s", p.Say("Entry"), k.Entry, view.FormatTime(k.At, at), what)
 	}
 	if d.District != nil {
-		p.Line("  %s", p.Say("Hạn riêng của địa phương, chặt hơn:", "The district's own, shorter limit:"))
+		p.Line("  %s", p.Say("The district's own, shorter limit:"))
 		p.writeIndented("    ", dueText(*d.District, p.Lang))
 	}
 }

@@ -28,9 +28,9 @@ func approvalText(v view.Approval, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	switch {
 	case len(v.Epochs) == 0:
-		p.Line("%s", p.Say("Không có gì chờ duyệt.", "Nothing awaits approval."))
+		p.Line("%s", p.Say("Nothing awaits approval."))
 	case v.IsDone:
-		p.Line("%s %s", p.Say("Đã duyệt.", "Approved."), v.Effects().In(lang))
+		p.Line("%s %s", p.Say("Approved."), v.Effects().In(lang))
 	default:
 		p.Line("%s", v.Precautions().In(lang))
 		p.Line("%s", v.Effects().In(lang))

@@ -26,7 +26,7 @@ func ExampleText() {
 
 func ExamplePrinter_Table() {
 	p := render.NewPrinter(i18n.EN)
-	rows := render.Table{{p.Say("đơn vị", "unit"), p.Say("quá hạn", "late"), p.Say("đúng hạn", "on time")}}
+	rows := render.Table{{p.Say("%s", i18n.Text{VI: "đơn vị", EN: "unit"}), p.Say("%s", i18n.Text{VI: "quá hạn", EN: "late"}), p.Say("%s", i18n.Text{VI: "đúng hạn", EN: "on time"})}}
 	rows.Row("Front desk", render.FormatCount(0), p.Percent(40, 40))
 	rows.Row("Highways", render.FormatCount(4), p.Percent(8, 12))
 	p.Table("", 1, rows...)

@@ -11,31 +11,30 @@ import (
 // writeExternal describes a watched dossier, which has list rows instead of a journal.
 func (p *Printer) writeExternal(v *view.CaseDetail) {
 	p.Line("%s — %s (%s)", v.Title, v.ID, v.DistrictTitle)
-	rows := append([][]string{{p.Say("Hệ thống chính thức:", "Official system:"), v.External.System}}, p.summaryRows(&v.Case)...)
+	rows := append([][]string{{p.Say("Official system:"), v.External.System}}, p.summaryRows(&v.Case)...)
 	if who := strings.TrimSpace(v.External.Applicant + " " + v.External.Phone); who != "" {
-		rows = append(rows, []string{p.Say("Người nộp:", "Applicant:"), who})
+		rows = append(rows, []string{p.Say("Applicant:"), who})
 	}
 	if v.External.Origin != "" {
-		rows = append(rows, []string{p.Say("Nơi phát sinh trễ:", "Where it became late:"), v.External.Origin})
+		rows = append(rows, []string{p.Say("Where it became late:"), v.External.Origin})
 	}
 	for _, doubt := range v.External.Doubts {
-		rows = append(rows, []string{p.Say("Đáng ngờ:", "In doubt:"), doubt})
+		rows = append(rows, []string{p.Say("In doubt:"), doubt})
 	}
 	p.Table("", 2, rows...)
-	p.Line("%s", p.Say("Ở đây chỉ theo dõi: không lệnh nào chuyển được hồ sơ này, hãy xử lý trên hệ thống chính thức.",
-		"This is an external case, so no command can move it. Process it in the official system."))
+	p.Line("%s", p.Say("This is an external case, so no command can move it. Process it in the official system."))
 	if len(v.Findings) > 0 {
-		p.Line("%s", p.Say("Dấu hiệu cần kiểm tra, suy ra từ danh sách:", "Findings, inferred from lists (not a verdict):"))
+		p.Line("%s", p.Say("Findings, inferred from lists (not a verdict):"))
 	}
 	for _, f := range v.Findings {
 		p.Line("  %s: %s", f.Title, f.Message)
 	}
-	p.Line("%s", p.Say("Các danh sách đã ghi:", "Recorded lists:"))
+	p.Line("%s", p.Say("Recorded lists:"))
 	rows = nil
 	for _, s := range v.Lists {
 		due := ""
 		if !s.Due.IsZero() {
-			due = p.Say("hạn ", "due ") + view.FormatDate(s.Due.Date) +
+			due = p.Say("due ") + view.FormatDate(s.Due.Date) +
 				textIf(s.Due.Clock > 0, fmt.Sprintf(" %02d:%02d", s.Due.Clock/60, s.Due.Clock%60))
 		}
 		rows = append(rows, []string{view.FormatDate(s.Day), s.Status, (&view.Holder{Unit: s.Unit, OfficerName: s.Officer}).Label(), due})
@@ -46,7 +45,7 @@ func (p *Printer) writeExternal(v *view.CaseDetail) {
 // externalListsText returns one row per system.
 func externalListsText(w view.ExternalLists, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.Line("%s: %s", w.Title, p.Say("theo dõi hồ sơ của hệ thống chính thức", "external cases"))
+	p.Line("%s: %s", w.Title, p.Say("external cases"))
 	for i, l := range w.Lists {
 		if l.Effect != view.ListAdded || len(l.Warnings) > 0 || i == len(w.Lists)-1 {
 			p.Line("  %s", strings.Join(append([]string{l.Message().In(lang)}, l.Warnings...), " "))
@@ -54,7 +53,7 @@ func externalListsText(w view.ExternalLists, lang i18n.Lang) string {
 	}
 	p.writeSystems(w.Systems)
 	if len(w.Unmatched) > 0 {
-		p.Line(p.Say("Tên chưa khớp với đúng một cán bộ: %s", "Names that do not match exactly one officer: %s"),
+		p.Line(p.Say("Names that do not match exactly one officer: %s"),
 			joinMapped(w.Unmatched, "; ", func(n view.UnmatchedName) string { return n.ListedAs }))
 	}
 	return p.String()
@@ -67,8 +66,8 @@ func (p *Printer) writeSystems(systems []view.SystemCount) {
 		}
 	}
 	rows := Table{{
-		"", p.Say("danh sách ngày", "list date"), p.Say("hồ sơ", "cases"), p.Say("đang giải quyết", "open"),
-		p.Say("quá hạn", "overdue"), p.Say("chờ người nộp", "with applicant"),
+		"", p.Say("list date"), p.Say("cases"), p.Say("open"),
+		p.Say("overdue"), p.Say("with applicant"),
 	}}
 	for _, s := range systems {
 		rows.Row(s.System, view.FormatDate(s.Listed), FormatCount(s.Cases), FormatCount(s.Open), FormatCount(s.Overdue), FormatCount(s.Waiting))

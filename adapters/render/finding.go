@@ -12,21 +12,21 @@ import (
 // and whose answer is awaited.
 func (p *Printer) writeItem(item *view.Item, indent string, at calendar.Zone) {
 	if len(item.Also) > 0 {
-		p.Line("%s%s %s", indent, p.Say("cùng việc này:", "related findings:"), strings.Join(item.Also, "; "))
+		p.Line("%s%s %s", indent, p.Say("related findings:"), strings.Join(item.Also, "; "))
 	}
 	for _, message := range item.Further {
-		p.Line("%s%s %s", indent, p.Say("ngoài ra:", "besides:"), message)
+		p.Line("%s%s %s", indent, p.Say("besides:"), message)
 	}
 	for i := range item.Answers {
 		e := &item.Answers[i]
 		p.Line("%s%s, %s", indent, e.By, view.FormatTime(e.At, at))
 		p.writeReason(e, indent)
 		if r := e.Review; r != nil {
-			p.Line(p.Say("%s%s đã chấp nhận", "%saccepted by %s"), indent, r.By)
+			p.Line(p.Say("%saccepted by %s"), indent, r.By)
 		}
 	}
 	if len(item.Asked) > 0 {
-		p.Line("%s%s %s", indent, p.Say("chờ trả lời của", "not yet explained by:"), strings.Join(item.Asked, "; "))
+		p.Line("%s%s %s", indent, p.Say("not yet explained by:"), strings.Join(item.Asked, "; "))
 	}
 }
 

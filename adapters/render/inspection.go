@@ -13,7 +13,7 @@ import (
 func inspectionText(d view.Inspection, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s", d.Heading().In(lang))
-	rows := [][]string{{p.Say("HỒ SƠ", "CASE"), p.Say("MỤC", "ENTRIES"), p.Say("NỘI DUNG", "WHAT WAS FOUND")}}
+	rows := [][]string{{p.Say("CASE"), p.Say("ENTRIES"), p.Say("WHAT WAS FOUND")}}
 	for _, c := range d.Cases {
 		rows = append(rows, []string{c.CaseNumber, joinMapped(c.Entries, " ", formatSeq), c.Message})
 	}
@@ -32,8 +32,8 @@ func InspectionCSV(out io.Writer, d view.Inspection, lang i18n.Lang) error {
 	}
 	p, w := NewPrinter(lang), NewCSV(out)
 	_ = w.Write( // Flush reports failures at the end
-		p.Say("Mã hồ sơ", "Case"), p.Say("Thủ tục", "Procedure"), p.Say("Dấu hiệu", "Finding"), p.Say("Từ", "From"), p.Say("Đến", "To"),
-		p.Say("Số lần", "Times"), p.Say("Đơn vị", "Unit"), p.Say("Công chức", "Officer"), p.Say("Mục nhật ký", "Entries"), p.Say("Nội dung", "What was found"))
+		p.Say("Case"), p.Say("Procedure"), p.Say("Finding"), p.Say("inspection::From"), p.Say("inspection::To"),
+		p.Say("Times"), p.Say("Unit"), p.Say("Officer"), p.Say("Entries"), p.Say("What was found"))
 	local := func(t time.Time) string { return d.Zone.Local(t).Format("2006-01-02 15:04") }
 	for _, c := range d.Cases {
 		_ = w.Write(c.CaseNumber, c.ProcedureTitle, d.Title, local(c.From), local(c.To), textIf(c.Count > 0, strconv.Itoa(c.Count)),

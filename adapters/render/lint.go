@@ -13,7 +13,7 @@ func lintText(l view.Lint, lang i18n.Lang) string {
 			p.Line("%s", x.In(lang))
 		}
 	}
-	p.Line("%s, %s, %s", p.Count(len(l.Files), "tệp", "file", "files"), p.Count(l.Errors, "lỗi", "error", "errors"),
-		p.Count(l.Warnings, "cảnh báo", "warning", "warnings"))
+	p.Line("%s, %s, %s", p.Say("%d {file|files}", len(l.Files)), p.Say("%d {error|errors}", l.Errors),
+		p.Say("%d {warning|warnings}", l.Warnings))
 	return p.String()
 }

@@ -17,9 +17,9 @@ func casesText(l view.Cases, lang i18n.Lang) string {
 	var rows [][]string
 	switch {
 	case len(l.Cases) == 0 && l.IsWorklist:
-		return p.Say("Không có việc nào.\n", "There is nothing to do.\n")
+		return p.Say("There is nothing to do.\n")
 	case len(l.Cases) == 0:
-		return p.String() + p.Say("Không có hồ sơ nào.\n", "There are no cases.\n")
+		return p.String() + p.Say("There are no cases.\n")
 	case l.IsWorklist:
 		rows = p.taskRows(l.Cases)
 	default:
@@ -33,19 +33,19 @@ func casesText(l view.Cases, lang i18n.Lang) string {
 		p.Line("%s", l.Sample.Message().In(lang))
 	}
 	if l.Next != nil {
-		p.Line(p.Say("Còn nữa, sau %q", "More results after %q"), *l.Next)
+		p.Line(p.Say("More results after %q"), *l.Next)
 	}
 	return p.String()
 }
 
 func (p *Printer) caseRows(list []view.ListedCase) [][]string {
 	rows := [][]string{{
-		p.Say("HỒ SƠ", "CASE"), p.Say("ĐỊA PHƯƠNG", "DISTRICT"), p.Say("THỦ TỤC", "PROCEDURE"),
-		p.Say("TRẠNG THÁI", "STATE"), p.Say("NGƯỜI XỬ LÝ", "HOLDER"), p.Say("HẠN", "DUE"),
+		p.Say("CASE"), p.Say("DISTRICT"), p.Say("PROCEDURE"),
+		p.Say("STATE"), p.Say("HOLDER"), p.Say("DUE"),
 	}}
 	named := slices.ContainsFunc(list, func(c view.ListedCase) bool { return c.Applicant != "" })
 	if named {
-		rows[0] = slices.Insert(rows[0], 1, p.Say("NGƯỜI NỘP", "APPLICANT"))
+		rows[0] = slices.Insert(rows[0], 1, p.Say("APPLICANT"))
 	}
 	for i := range list {
 		c := &list[i].Case
@@ -63,7 +63,7 @@ func (p *Printer) caseRows(list []view.ListedCase) [][]string {
 
 func (p *Printer) taskRows(list []view.ListedCase) [][]string {
 	rows := [][]string{{
-		p.Say("HẠN", "DUE"), p.Say("HỒ SƠ", "CASE"), p.Say("THỦ TỤC", "PROCEDURE"), p.Say("VIỆC", "DUTY"), p.Say("VÌ SAO", "WHY"),
+		p.Say("DUE"), p.Say("CASE"), p.Say("PROCEDURE"), p.Say("DUTY"), p.Say("WHY"),
 	}}
 	for i := range list {
 		c := &list[i]
@@ -79,10 +79,10 @@ func (p *Printer) whyCell(c *view.ListedCase) string {
 		parts = append(parts, p.whyListed(c))
 	}
 	if c.Confirms {
-		parts = append(parts, p.Say("có đề nghị sửa sai sót chờ xác nhận", "a correction needs confirmation"))
+		parts = append(parts, p.Say("a correction needs confirmation"))
 	}
 	if c.Asked && !slices.ContainsFunc(c.Prompts, func(x view.Prompt) bool { return x.Kind == casefile.Asked }) {
-		parts = append(parts, p.Say("có dấu hiệu chờ trả lời", "a finding needs an answer"))
+		parts = append(parts, p.Say("a finding needs an answer"))
 	}
 	for _, x := range c.Prompts {
 		parts = append(parts, x.Message)
@@ -93,20 +93,20 @@ func (p *Printer) whyCell(c *view.ListedCase) string {
 func (p *Printer) whyListed(c *view.ListedCase) string {
 	switch deref(c.Why) {
 	case view.WhyHeld:
-		return p.Say("đang xử lý", "yours")
+		return p.Say("yours")
 	case view.WhyUnclaimed:
-		return p.Say("chưa phân công", "not claimed")
+		return p.Say("not claimed")
 	case view.WhyWaiting:
-		return p.Say("chờ nơi khác", "waiting on others")
+		return p.Say("waiting on others")
 	case view.WhyVacant:
 		if c.Holder.LacksReader {
-			return p.Say("khuyết: cần cho một người ở đó tiếp cận hồ sơ", "vacant: admit a reader who can claim it")
+			return p.Say("vacant: admit a reader who can claim it")
 		}
-		return p.Say("khuyết: quản trị viên cần thêm cán bộ", "vacant: an administrator must add an officer")
+		return p.Say("vacant: an administrator must add an officer")
 	case view.WhyAbsent:
 		return c.Holder.OfficerLabel() + p.absenceNote(&c.Case)
 	case view.WhyListed:
-		return p.Say("theo danh sách của hệ thống chính thức", "listed by an official system")
+		return p.Say("listed by an official system")
 	}
-	return p.Say("thay ", "for ") + c.ForName
+	return p.Say("list::for ") + c.ForName
 }

@@ -15,7 +15,7 @@ func lookBackText(d view.LookBack, lang i18n.Lang) string {
 	if d.Cases == 0 {
 		return p.String() + missingText(d.Missing, lang)
 	}
-	rows := Table{{"", p.Say("hồ sơ", "cases"), p.Say("đã quá hạn", "were late"), p.Say("sẽ quá hạn", "would be late"), ""}}
+	rows := Table{{"", p.Say("cases"), p.Say("were late"), p.Say("would be late"), ""}}
 	for _, l := range slices.Concat(d.Clocks, d.Steps) {
 		if l.Cases > 0 {
 			rows.Row(truncate(l.Title, 44), strconv.Itoa(l.Cases), FormatCount(l.WereLate), FormatCount(l.WouldBeLate),
@@ -26,9 +26,9 @@ func lookBackText(d view.LookBack, lang i18n.Lang) string {
 		p.Table("  ", 1, rows...)
 	}
 	for _, m := range d.RemovedMoves {
-		p.Line(p.Say("  %s đã dùng «%s» khi đang «%s»; việc này không còn.", "  %s used «%s» while «%s», which is removed."), p.Cases(m.Cases), m.Title, m.StateTitle)
+		p.Line(p.Say("  %s used «%s» while «%s», which is removed."), p.Cases(m.Cases), m.Title, m.StateTitle)
 	}
-	p.Line("%s", p.Say("Không thể biết:", "Limits of this estimate:"))
+	p.Line("%s", p.Say("Limits of this estimate:"))
 	for _, s := range d.Unknown {
 		p.Line("  %s", s)
 	}

@@ -48,7 +48,7 @@ func (m *message) text(lang i18n.Lang) (text string) {
 		p := NewPrinter(lang)
 		p.writeDoubts(m.doubts(min(limit, maxReminderCodes)))
 		p.Line("%s", strings.Join(m.heading, "\n"))
-		titles := []string{view.Overdue: p.Say("Trễ", "Late"), view.DueToday: p.Say("Hôm nay", "Today"), view.DueTomorrow: view.Capitalise(m.nextDay.In(lang))}
+		titles := []string{view.Overdue: p.Say("message::Late"), view.DueToday: p.Say("Today"), view.DueTomorrow: view.Capitalise(m.nextDay.In(lang))}
 		for urgency, title := range titles {
 			var lines []string
 			for _, l := range m.lines {
@@ -99,15 +99,15 @@ func OverviewMessage(v view.City, lang i18n.Lang) string {
 		}
 		return all
 	}}
-	counts := sprintf(lang, "%s trễ", "%s late", p.Cases(sum.Overdue)) +
-		textIf(len(v.DueToday) > 0, sprintf(lang, ", %d phải xong hôm nay", ", %d to finish today", len(v.DueToday))) +
-		textIf(len(v.DueNext) > 0, sprintf(lang, ", %d hạn %s", ", %d due %s", len(v.DueNext), m.nextDay.In(lang)))
+	counts := sprintf(lang, "%s late", p.Cases(sum.Overdue)) +
+		textIf(len(v.DueToday) > 0, sprintf(lang, ", %d to finish today", len(v.DueToday))) +
+		textIf(len(v.DueNext) > 0, sprintf(lang, ", %d due %s", len(v.DueNext), m.nextDay.In(lang)))
 	m.heading = []string{v.Districts[0].Title + ", " + view.LongDate(v.Zone.DateOf(v.Until)).In(lang), counts + "."}
 	if len(v.Systems) > 0 {
-		m.heading = append(m.heading, sprintf(lang, "Có tính %s.", "This includes the %s.", view.Uncapitalise(v.ListsTitle().In(lang))))
+		m.heading = append(m.heading, sprintf(lang, "This includes the %s.", view.Uncapitalise(v.ListsTitle().In(lang))))
 	}
 	if more := sum.Overdue - len(v.Overdue); more > 0 {
-		m.heading = append(m.heading, sprintf(lang, "Dưới đây chỉ có %d hồ sơ trễ lâu nhất.", "Only the %d longest overdue are below.", len(v.Overdue)))
+		m.heading = append(m.heading, sprintf(lang, "Only the %d longest overdue are below.", len(v.Overdue)))
 	}
 	name := func(c *view.Case) string {
 		holder := deref(c.Holder)

@@ -10,37 +10,35 @@ import (
 // migrationText lists the cases that migrate, and then the reasons for which others stay, with their cases.
 func migrationText(d view.Migration, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.Line(p.Say("%s, phiên bản %d → phiên bản %d", "%s, version %d → version %d"), d.Title, d.From, d.To)
+	p.Line(p.Say("%s, version %d → version %d"), d.Title, d.From, d.To)
 	if d.IsUncounted {
-		p.Line("%s", p.Say("Thủ tục này là bảo mật: hồ sơ phù hợp vẫn được chuyển, nhưng ở đây chỉ đếm hồ sơ mà bạn được xem.",
-			"The procedure is confidential: cases that fit migrate, but only those that you may see are counted."))
+		p.Line("%s", p.Say("The procedure is confidential: cases that fit migrate, but only those that you may see are counted."))
 	}
 	switch {
 	case d.Migrated+d.Stayed == 0 && d.IsUncounted:
 	case d.Migrated+d.Stayed == 0:
-		p.Line(p.Say("Không có hồ sơ nào đang giải quyết theo phiên bản %d.", "No open case is on version %d."), d.From)
+		p.Line(p.Say("No open case is on version %d."), d.From)
 	case d.DryRun:
-		p.Line(p.Say("Sẽ chuyển %s; ở lại: %d.", "%s would migrate; %d would stay."), p.Cases(d.Migrated), d.Stayed)
+		p.Line(p.Say("%s would migrate; %d would stay."), p.Cases(d.Migrated), d.Stayed)
 	default:
-		p.Line(p.Say("Đã chuyển %s; ở lại: %d.", "%s migrated; %d stayed."), p.Cases(d.Migrated), d.Stayed)
+		p.Line(p.Say("%s migrated; %d stayed."), p.Cases(d.Migrated), d.Stayed)
 	}
 	p.writeMigratedCases(&d, "")
 	if d.Later > 0 {
-		p.Line(p.Say("Được thêm thời gian: %s. Hạn ban đầu vẫn giữ trong báo cáo.", "More time is given to %s. Reports keep the original due date."), p.Cases(d.Later))
+		p.Line(p.Say("More time is given to %s. Reports keep the original due date."), p.Cases(d.Later))
 	}
 	for _, w := range d.Waived {
-		p.Line(p.Say("Miễn bước «%s»: %s. Mỗi hồ sơ ấy có một dấu hiệu nêu tên người chuyển.",
-			"«%s» is waived for %s. Each gets a finding that names who migrated it."), w.Title, p.Cases(w.Cases))
+		p.Line(p.Say("«%s» is waived for %s. Each gets a finding that names who migrated it."), w.Title, p.Cases(w.Cases))
 	}
 	for _, r := range d.Reasons {
-		p.Line(p.Say("Ở lại (%s): %s", "Staying (%s): %s"), strconv.Itoa(r.Cases), r.Reason)
+		p.Line(p.Say("Staying (%s): %s"), strconv.Itoa(r.Cases), r.Reason)
 		p.writeMigratedCases(&d, r.Reason)
 	}
 	if d.Advice != "" {
 		p.Line("%s", d.Advice)
 	}
 	if d.DryRun {
-		p.Line("%s", p.Say("Chưa ghi gì.", "Nothing was recorded."))
+		p.Line("%s", p.Say("Nothing was recorded."))
 	}
 	return p.String() + missingText(d.Missing, lang)
 }
@@ -53,7 +51,7 @@ func (p *Printer) writeMigratedCases(d *view.Migration, reason string) {
 		if deref(c.Reason) != reason {
 			continue
 		}
-		cells := []string{c.Number + textIf(c.Overdue, p.Say(" QUÁ HẠN", " OVERDUE")), truncate(c.StateTitle, 30), truncate(c.Holder.Label(), 30)}
+		cells := []string{c.Number + textIf(c.Overdue, p.Say(" OVERDUE")), truncate(c.StateTitle, 30), truncate(c.Holder.Label(), 30)}
 		for _, due := range c.Dues {
 			rows.Row(append(cells, due)...)
 			cells = make([]string, len(cells))

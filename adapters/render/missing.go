@@ -23,8 +23,8 @@ func missingText(m view.Missing, lang i18n.Lang) string {
 	}
 	named := strings.Join(titles, ", ")
 	if more := len(m) - len(titles); more > 0 {
-		named += fmt.Sprintf(p.Say(" và %d nơi khác", " and %d more"), more)
+		named += fmt.Sprintf(p.Say("missing:: and %d more"), more)
 	}
-	p.Line(p.Say("Chưa đầy đủ: lúc này không đọc được dữ liệu của %s.", "Incomplete: the data of %s cannot be read right now."), named)
+	p.Line(p.Say("Incomplete: the data of %s cannot be read right now."), named)
 	return p.String()
 }

@@ -17,11 +17,11 @@ func unitTitle(d view.DistrictReport, unit string) string {
 }
 
 func (p *reportPrinter) network(d *view.DistrictReport) {
-	p.heading("LUÂN CHUYỂN GIỮA CÁC ĐƠN VỊ", "HANDOVERS BETWEEN UNITS")
+	p.heading("HANDOVERS BETWEEN UNITS")
 	units := &d.Network.Units
-	rows := Table{{"", p.Say("hồ sơ", "cases"), p.Say("chuyển qua chuyển lại", "back and forth"),
-		p.Say("họ trả", "returns sent"), p.Say("bị trả", "returns received"),
-		p.Say("chuyển tiếp ngay, chưa ghi nội dung xử lý", "passed on without work"), p.Say("nơi đến kế tiếp, bit", "next unit, bits")}}
+	rows := Table{{"", p.Say("cases"), p.Say("back and forth"),
+		p.Say("returns sent"), p.Say("returns received"),
+		p.Say("passed on without work"), p.Say("next unit, bits")}}
 	for _, m := range units.Members {
 		rows.Row(truncate(unitTitle(*d, m.ID), 40), FormatCount(m.Cases), FormatCount(m.Bounced)+p.percent(m.BouncedPercent),
 			FormatCount(m.Returned), FormatCount(m.GotBack),
@@ -29,7 +29,7 @@ func (p *reportPrinter) network(d *view.DistrictReport) {
 	}
 	p.Table("  ", 1, rows...)
 	p.Line("")
-	rows = Table{{"", "", p.Say("đi", "out"), p.Say("về", "back"), p.Say("chuyển tiếp, chưa xử lý", "passed on without progress")}}
+	rows = Table{{"", "", p.Say("out"), p.Say("back"), p.Say("passed on without progress")}}
 	shown := firstN(units.Pairs, p.Top)
 	for _, x := range shown {
 		rows.Row(truncate(unitTitle(*d, x.A), 40), truncate(unitTitle(*d, x.B), 40),
@@ -38,7 +38,7 @@ func (p *reportPrinter) network(d *view.DistrictReport) {
 	p.Table("  ", 2, rows...)
 	p.more(len(units.Pairs) - len(shown))
 	for _, group := range units.Cycles {
-		p.Line("  %s: %s", p.Say("Hồ sơ có thể luân chuyển lòng vòng giữa", "Cases can loop between"),
+		p.Line("  %s: %s", p.Say("Cases can loop between"),
 			joinMapped(group, ", ", func(unit string) string { return unitTitle(*d, unit) }))
 	}
 }

@@ -12,13 +12,13 @@ func notificationSettingsText(s view.NotificationSettings, lang i18n.Lang) strin
 	p := NewPrinter(lang)
 	p.Table("", 2,
 		[]string{"E-mail:", s.Email + textIf(s.Email == "", "-")},
-		[]string{p.Say("Điện thoại:", "Telephone:"), s.Phone + textIf(s.Phone == "", "-")},
-		[]string{p.Say("Ngôn ngữ:", "Language:"), string(s.Language)})
+		[]string{p.Say("Telephone:"), s.Phone + textIf(s.Phone == "", "-")},
+		[]string{p.Say("Language:"), string(s.Language)})
 	p.Table("", 3, mapSlice(view.OfficerTopics, func(t view.Topic) []string {
 		if slices.Contains(s.Topics, t) {
-			return []string{string(t), p.Say("bật", "on"), t.Title().In(lang)}
+			return []string{string(t), p.Say("on"), t.Title().In(lang)}
 		}
-		return []string{string(t), p.Say("tắt", "off"), t.Title().In(lang)}
+		return []string{string(t), p.Say("notification::off"), t.Title().In(lang)}
 	})...)
 	return p.String()
 }

@@ -24,7 +24,7 @@ func FormatHours(d time.Duration) string {
 // FormatPoints formats a non-negative number that is given in tenths. For example, 186 is "18.6" in
 // English and "18,6" in Vietnamese.
 func FormatPoints(n int, lang i18n.Lang) string {
-	return fmt.Sprintf(i18n.Text{VI: "%d,%d", EN: "%d.%d"}.In(lang), n/10, n%10)
+	return fmt.Sprintf(i18n.T("number::%d.%d").In(lang), n/10, n%10)
 }
 
 // Percent formats part/whole as a percentage, rounded to one decimal place, as in "66.7%". It returns "-"
@@ -38,5 +38,5 @@ func (p *Printer) Percent(part, whole int64) string {
 
 // decimal formats f with one decimal place and the language's separator.
 func (p *Printer) decimal(f float64) string {
-	return strings.Replace(fmt.Sprintf("%.1f", f), ".", p.Say(",", "."), 1)
+	return strings.Replace(fmt.Sprintf("%.1f", f), ".", p.Say("number::."), 1)
 }

@@ -15,7 +15,7 @@ import (
 func optionsText(o view.Options, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	if o.IsEnded || len(o.Options) == 0 {
-		p.Line("%s", p.Say("Hồ sơ đã kết thúc.", "The case has ended."))
+		p.Line("%s", p.Say("The case has ended."))
 	}
 	p.writeDoubt("", o.Doubt)
 	var refused [][]string
@@ -34,7 +34,7 @@ func optionsText(o view.Options, lang i18n.Lang) string {
 		}
 	}
 	if len(refused) > 0 {
-		p.Line("%s", p.Say("Không thực hiện được:", "Not possible:"))
+		p.Line("%s", p.Say("Not possible:"))
 		p.Table("  ", 2, refused...)
 	}
 	return p.String()
@@ -42,12 +42,12 @@ func optionsText(o view.Options, lang i18n.Lang) string {
 
 func (p *Printer) formFieldRow(f *view.FormField, zone calendar.Zone) []string {
 	need := map[casefile.FieldNeed]string{
-		casefile.Required:    p.Say("bắt buộc", "required"),
-		casefile.Optional:    p.Say("không bắt buộc", "optional"),
-		casefile.Conditional: p.Say("tùy nội dung khác", "depends on other fields"),
+		casefile.Required:    p.Say("required"),
+		casefile.Optional:    p.Say("optional"),
+		casefile.Conditional: p.Say("depends on other fields"),
 	}[f.Need]
 	if f.Given {
-		need = p.Say("đã có", "provided")
+		need = p.Say("provided")
 	}
 	about := f.Title
 	var choices []string
@@ -70,14 +70,14 @@ func (p *Printer) formFieldRow(f *view.FormField, zone calendar.Zone) []string {
 		return text
 	}
 	if f.Min != nil {
-		about += p.Say(", từ ", ", from ") + bound(*f.Min)
+		about += p.Say(", from ") + bound(*f.Min)
 	}
 	if f.Max != nil {
 		most := bound(*f.Max)
 		if limit, err := calendar.ParseLimit(most); err == nil && f.Kind == casefile.AmountField && p.Lang == i18n.VI {
 			most = limit.Text().VI + " (" + most + ")" // followed by the form to type
 		}
-		about += p.Say(", nhiều nhất ", ", at most ") + most
+		about += p.Say(", at most ") + most
 	}
 	return []string{f.Name, need, about}
 }

@@ -22,14 +22,14 @@ func procedureText(p view.Procedure, lang i18n.Lang) string {
 	for _, k := range p.Clocks {
 		w.writeClock(k)
 	}
-	w.Line("\n%s", w.Say("TIẾP NHẬN HỒ SƠ", "OPENING"))
+	w.Line("\n%s", w.Say("OPENING"))
 	w.writeMove(p.Open)
 	if l := p.LoopPolicy; l != nil {
 		w.Line("")
-		w.Line(w.Say("Trả qua trả lại giữa hai đơn vị: nhiều nhất %d lần. %s", "Returns between two units: at most %d. %s"),
+		w.Line(w.Say("Returns between two units: at most %d. %s"),
 			l.AtMost, l.Refuse.In(w.Lang))
 	}
-	w.Line("\n%s", w.Say("TRẠNG THÁI", "STATES"))
+	w.Line("\n%s", w.Say("STATES"))
 	for _, s := range p.States {
 		w.writeState(s)
 	}
@@ -42,43 +42,43 @@ func (w *procedurePrinter) line(indent int, format string, args ...any) {
 }
 
 // writeField writes a labelled list of values, or nothing if it is empty.
-func (w *procedurePrinter) writeField(indent int, vi, en string, values ...string) {
+func (w *procedurePrinter) writeField(indent int, msg i18n.Msg, values ...string) {
 	if text := strings.Join(values, "; "); text != "" {
-		w.line(indent, "%s: %s", w.Say(vi, en), text)
+		w.line(indent, "%s: %s", w.Say(msg), text)
 	}
 }
 
 func (w *procedurePrinter) writeHeader(p view.Procedure) {
 	w.Line("%s", p.Title.In(w.Lang))
-	code := textIf(p.Code != "", w.Say(", mã ", ", code ")+p.Code)
-	w.Line(w.Say("%s, phiên bản %d%s", "%s, version %d%s"), p.Procedure, p.Version, code)
+	code := textIf(p.Code != "", w.Say(", code ")+p.Code)
+	w.Line(w.Say("%s, version %d%s"), p.Procedure, p.Version, code)
 	w.Line("")
-	w.writeField(0, "Căn cứ", "Basis", p.Legal.Basis...)
-	w.writeField(0, "Nguồn", "Source", p.Legal.Source)
+	w.writeField(0, "Basis", p.Legal.Basis...)
+	w.writeField(0, "Source", p.Legal.Source)
 	if from := p.Legal.From; from != nil {
-		w.Line("%s %s", w.Say("Áp dụng cho hồ sơ tiếp nhận từ ngày", "For cases received from"), view.FormatDate(*from))
+		w.Line("%s %s", w.Say("For cases received from"), view.FormatDate(*from))
 	}
 	if to := p.Legal.To; to != nil {
-		w.Line("%s %s", w.Say("Áp dụng cho hồ sơ tiếp nhận đến hết ngày", "For cases received until"), view.FormatDate(*to))
+		w.Line("%s %s", w.Say("For cases received until"), view.FormatDate(*to))
 	}
-	w.writeField(0, "CHƯA XÁC MINH", "UNVERIFIED", p.Legal.Unverified...)
+	w.writeField(0, "UNVERIFIED", p.Legal.Unverified...)
 	for _, d := range p.Legal.Differs {
-		w.Line("%s (%s): %s", w.Say("Khác quy định chung", "Differs from the general rule"), d.Name, d.Title.In(w.Lang))
+		w.Line("%s (%s): %s", w.Say("Differs from the general rule"), d.Name, d.Title.In(w.Lang))
 	}
-	w.writeField(0, "Phí", "Fee", deref(p.Fee).In(w.Lang))
+	w.writeField(0, "procedure::Fee", deref(p.Fee).In(w.Lang))
 	if p.Confidential {
-		w.Line("%s", w.Say("Bảo mật: chỉ người được giao xử lý mới thấy hồ sơ", "Confidential: only those who work on a case can see it"))
+		w.Line("%s", w.Say("Confidential: only those who work on a case can see it"))
 	}
-	w.writeField(0, "Vai trò", "Roles", mapSlice(p.Roles, func(n view.Named) string { return n.Title.In(w.Lang) + " (" + n.Name + ")" })...)
+	w.writeField(0, "Roles", mapSlice(p.Roles, func(n view.Named) string { return n.Title.In(w.Lang) + " (" + n.Name + ")" })...)
 	var attachments []string
 	for _, f := range p.Documents {
 		s := f.Title.In(w.Lang) + " (" + f.Name
 		if len(f.ResultOf) > 0 {
-			s += w.Say(", kết quả của ", ", result of ") + strings.Join(f.ResultOf, w.Say(" hoặc ", " or "))
+			s += w.Say(", result of ") + strings.Join(f.ResultOf, w.Say(" or "))
 		}
 		attachments = append(attachments, s+")")
 	}
-	w.writeField(0, "Giấy tờ", "Documents", attachments...)
+	w.writeField(0, "Documents", attachments...)
 	var fields []string
 	for _, f := range p.Data {
 		s := fmt.Sprintf("%s (%s: %s", f.Title.In(w.Lang), f.Name, f.Type)
@@ -86,50 +86,50 @@ func (w *procedurePrinter) writeHeader(p view.Procedure) {
 			s += " " + f.ValueList(f.Values, w.Lang)
 		}
 		if f.Personal {
-			s += w.Say(", cá nhân", ", personal")
+			s += w.Say(", personal")
 		}
 		fields = append(fields, s+")")
 	}
-	w.writeField(0, "Dữ kiện", "Data", fields...)
-	w.Line("%s: %s", w.Say("Định danh", "Identity"), p.Identity)
-	w.Line("%s: %s", w.Say("Lời", "Wording"), p.Wording)
+	w.writeField(0, "Data", fields...)
+	w.Line("%s: %s", w.Say("Identity"), p.Identity)
+	w.Line("%s: %s", w.Say("Wording"), p.Wording)
 	if len(p.Clocks) > 0 {
-		w.Line("\n%s", w.Say("THỜI HẠN", "TIME LIMITS"))
+		w.Line("\n%s", w.Say("TIME LIMITS"))
 	}
 }
 
 func (w *procedurePrinter) writeClock(k view.ProcedureClock) {
 	w.line(1, "%s  %s: %s", k.Name, k.Title.In(w.Lang), k.Allowance.In(w.Lang))
-	w.writeField(3, "Căn cứ", "Basis", k.Basis...)
+	w.writeField(3, "Basis", k.Basis...)
 	if len(k.Starts) == 0 {
-		w.line(3, "%s", w.Say("Bắt đầu: khi tiếp nhận hồ sơ", "Starts: when the case is opened"))
+		w.line(3, "%s", w.Say("Starts: when the case is opened"))
 	}
-	w.writeField(3, "Bắt đầu khi vào", "Starts on entering", k.Starts...)
-	w.writeField(3, "Tạm dừng ở", "Paused in", k.PausedIn...)
-	w.writeField(3, "Kết thúc khi vào", "Stops on entering", k.Stops...)
-	w.writeField(3, "Nhắc", "Warnings", k.WarnAt...)
+	w.writeField(3, "Starts on entering", k.Starts...)
+	w.writeField(3, "Paused in", k.PausedIn...)
+	w.writeField(3, "Stops on entering", k.Stops...)
+	w.writeField(3, "Warnings", k.WarnAt...)
 }
 
 func (w *procedurePrinter) writeState(s view.State) {
 	w.Line("")
 	if s.Outcome != "" {
-		w.line(1, "%s  %s [%s: %s]", s.Name, s.Title.In(w.Lang), w.Say("kết thúc", "final"), w.keyword(s.Outcome))
+		w.line(1, "%s  %s [%s: %s]", s.Name, s.Title.In(w.Lang), w.Say("final"), w.keyword(s.Outcome))
 		w.writeNationalStatus(s)
 		return
 	}
 	w.line(1, "%s%s", s.Name, textIf(s.Title != *s.Duty, "  "+s.Title.In(w.Lang)))
-	w.line(3, "%s: %s", w.Say("Người xử lý", "Holder"), w.phrases.Role(s.Owner))
-	w.line(3, "%s: %s", w.Say("Việc phải làm", "Duty"), s.Duty.In(w.Lang))
-	w.line(3, "%s: %s", w.Say("Thời hạn", "Within"), s.Allowance.In(w.Lang))
+	w.line(3, "%s: %s", w.Say("Holder"), w.phrases.Role(s.Owner))
+	w.line(3, "%s: %s", w.Say("procedure::Duty"), s.Duty.In(w.Lang))
+	w.line(3, "%s: %s", w.Say("Within"), s.Allowance.In(w.Lang))
 	w.writeNationalStatus(s)
-	w.writeField(3, "Chờ", "Waits for", w.keyword(s.WaitsFor))
-	w.writeField(3, "Tác vụ", "Task", s.Task)
-	w.writeField(3, "Nhắc", "Warnings", s.WarnAt...)
-	w.writeField(3, "Chuyển tiếp cho", "May hand over to", mapSlice(s.ForwardTo, w.phrases.Role)...)
+	w.writeField(3, "Waits for", w.keyword(s.WaitsFor))
+	w.writeField(3, "Task", s.Task)
+	w.writeField(3, "Warnings", s.WarnAt...)
+	w.writeField(3, "May hand over to", mapSlice(s.ForwardTo, w.phrases.Role)...)
 	for _, c := range s.Opens {
-		at := textIf(c.At != "", w.Say(" tại ", " at ")+w.phrases.Role(c.At))
-		when := textIf(c.When != "", w.Say(" nếu ", " if ")+c.WhenText.In(w.Lang))
-		w.line(3, "%s: %s (%s)%s%s", w.Say("Lập hồ sơ thành phần", "Opens child case"), c.Name, c.Procedure, at, when)
+		at := textIf(c.At != "", w.Say(" at ")+w.phrases.Role(c.At))
+		when := textIf(c.When != "", w.Say(" if ")+c.WhenText.In(w.Lang))
+		w.line(3, "%s: %s (%s)%s%s", w.Say("Opens child case"), c.Name, c.Procedure, at, when)
 	}
 	for _, m := range s.Moves {
 		w.writeMove(m)
@@ -137,31 +137,31 @@ func (w *procedurePrinter) writeState(s view.State) {
 }
 
 func (w *procedurePrinter) writeNationalStatus(s view.State) {
-	w.writeField(3, "Trạng thái trên Cổng Dịch vụ công quốc gia", "Status on the national portal", w.phrases.NationalStatus(s))
+	w.writeField(3, "Status on the national portal", w.phrases.NationalStatus(s))
 }
 
 func (w *procedurePrinter) writeMove(m view.Move) {
 	var notes []string
-	note := func(vi, en, s string) {
+	note := func(msg i18n.Msg, s string) {
 		if s != "" {
-			notes = append(notes, w.Say(vi, en)+s)
+			notes = append(notes, w.Say(msg)+s)
 		}
 	}
 	if m.After != nil {
-		note("tự động ", "automatically ", m.After.In(w.Lang))
+		note("automatically ", m.After.In(w.Lang))
 	} else {
-		note("người làm: ", "by: ", joinMapped(m.By, ", ", w.phrases.Role))
+		note("by: ", joinMapped(m.By, ", ", w.phrases.Role))
 	}
-	note("không phải người đã: ", "not by the person who did: ", joinMapped(m.NotBy, ", ", w.phrases.Event))
-	note("nếu ", "if ", m.WhenText.In(w.Lang))
-	note("cần: ", "needs: ", joinMapped(m.Needs, ", ", w.phrases.Need))
+	note("not by the person who did: ", joinMapped(m.NotBy, ", ", w.phrases.Event))
+	note("if ", m.WhenText.In(w.Lang))
+	note("needs: ", joinMapped(m.Needs, ", ", w.phrases.Need))
 	if m.AtMost > 0 {
-		note("nhiều nhất: ", "at most: ", fmt.Sprint(m.AtMost))
+		note("at most: ", fmt.Sprint(m.AtMost))
 	}
-	note("", "", textIf(m.NoTakeBack, w.Say("không lấy lại được", "cannot be taken back")))
-	note("phiếu: ", "issues: ", joinMapped(m.Issues, ", ", w.keyword))
-	note("gia hạn: ", "extends: ", strings.Join(w.phrases.Extensions(m), ", "))
-	note("tạm đình chỉ: ", "suspends: ", deref(m.Suspends).In(w.Lang))
+	note("", textIf(m.NoTakeBack, w.Say("cannot be taken back")))
+	note("issues: ", joinMapped(m.Issues, ", ", w.keyword))
+	note("extends: ", strings.Join(w.phrases.Extensions(m), ", "))
+	note("suspends: ", deref(m.Suspends).In(w.Lang))
 	w.line(3, "- %s  %s%s (%s)", m.Event, m.Title.In(w.Lang), w.target(m.Branches), strings.Join(notes, "; "))
 	if len(m.Branches) > 1 {
 		for _, b := range m.Branches {

@@ -16,26 +16,26 @@ func procedureDiffText(d view.ProcedureDiff, lang i18n.Lang) string {
 		if v.Procedure != d.To.Procedure {
 			return fmt.Sprintf("%s %d", v.Procedure, v.Version)
 		}
-		return fmt.Sprintf(p.Say("phiên bản %d", "version %d"), v.Version)
+		return fmt.Sprintf(p.Say("procedure_diff::version %d"), v.Version)
 	}
 	if d.From == nil {
-		p.Line("%s, %s: %s", d.Title, name(d.To), p.Say("mới; chưa công bố phiên bản nào trước đó", "new; no earlier version is published"))
+		p.Line("%s, %s: %s", d.Title, name(d.To), p.Say("new; no earlier version is published"))
 		return p.String()
 	}
 	p.Line("%s, %s → %s", d.Title, name(*d.From), name(d.To))
 	for _, x := range d.Differences {
 		switch x.Change {
 		case view.DifferenceNew:
-			p.Line("  %s: %s", p.Say("mới", "new"), x.Is)
+			p.Line("  %s: %s", p.Say("new"), x.Is)
 		case view.DifferenceGone:
-			p.Line("  %s: %s", p.Say("bỏ", "removed"), x.Was)
+			p.Line("  %s: %s", p.Say("removed"), x.Was)
 		default:
 			p.Line("  %s", p.differenceSentence(&x))
 		}
 	}
-	p.Line("  %s: %s", p.Say("giữ nguyên", "unchanged"), p.Count(d.SameSteps, "bước", "step", "steps"))
+	p.Line("  %s: %s", p.Say("unchanged"), p.Say("%d {step|steps}", d.SameSteps))
 	if d.SameRules {
-		p.Line("%s", p.Say("Hồ sơ được giải quyết như nhau.", "Cases are handled the same way."))
+		p.Line("%s", p.Say("Cases are handled the same way."))
 	}
 	if d.LookBack != nil {
 		p.WriteString("\n" + lookBackText(*d.LookBack, lang))
@@ -45,7 +45,7 @@ func procedureDiffText(d view.ProcedureDiff, lang i18n.Lang) string {
 
 func (p *Printer) differenceSentence(x *view.Difference) string {
 	if x.Of != "" && strings.HasSuffix(x.Path, ".title") {
-		return fmt.Sprintf(p.Say("«%s» nay gọi là «%s»", "«%s» is now called «%s»"), x.Was, x.Is)
+		return fmt.Sprintf(p.Say("«%s» is now called «%s»"), x.Was, x.Is)
 	}
 	was, is := withoutCommon(x.Was, x.Is)
 	of := x.Of
@@ -57,20 +57,20 @@ func (p *Printer) differenceSentence(x *view.Difference) string {
 	if strings.HasSuffix(x.Path, ".not_by") { // "no longer" alone would hide that one person may now do both
 		var parts []string
 		if was != "" {
-			parts = append(parts, fmt.Sprintf(p.Say("người đã %s nay được làm cả bước này", "the person who did %s may now do this too"), was))
+			parts = append(parts, fmt.Sprintf(p.Say("the person who did %s may now do this too"), was))
 		}
 		if is != "" {
-			parts = append(parts, fmt.Sprintf(p.Say("người đã %s không còn được làm bước này", "the person who did %s may no longer do this"), is))
+			parts = append(parts, fmt.Sprintf(p.Say("the person who did %s may no longer do this"), is))
 		}
 		return x.Of + ": " + strings.Join(parts, "; ")
 	}
 	switch {
 	case was == "":
-		return of + ": " + p.Say("thêm ", "also ") + is
+		return of + ": " + p.Say("also ") + is
 	case is == "":
-		return of + ": " + p.Say("không còn ", "no longer ") + was
+		return of + ": " + p.Say("no longer ") + was
 	}
-	return of + ": " + is + p.Say(" thay vì ", " instead of ") + was
+	return of + ": " + is + p.Say(" instead of ") + was
 }
 
 // withoutCommon removes the items that two "; "-separated lists share. If they differ only in

@@ -8,7 +8,7 @@ import (
 // registerHistoryText lists the changes, grouped by time and author.
 func registerHistoryText(h view.RegisterHistory, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.Line("%s — %s", h.Title, p.Count(len(h.Changes), "thay đổi trong sổ đăng ký", "register change", "register changes"))
+	p.Line("%s — %s", h.Title, p.Say("%d {register change|register changes}", len(h.Changes)))
 	for i, ch := range h.Changes {
 		if i == 0 || !ch.At.Equal(h.Changes[i-1].At) || ch.By != h.Changes[i-1].By {
 			p.Line("%s  %s", view.FormatTime(ch.At, h.Zone), ch.Author(lang))
@@ -16,7 +16,7 @@ func registerHistoryText(h view.RegisterHistory, lang i18n.Lang) string {
 		p.Line("  %3d  %s", ch.Position, ch.Message)
 	}
 	for _, plan := range h.Plans {
-		p.Line(p.Say("Chờ đến ngày %s  %s%s", "Scheduled for %s  %s%s"), h.Zone.FormatDate(plan.On), plan.Author(lang), textIf(plan.ID != "", "  ("+plan.ID+")"))
+		p.Line(p.Say("Scheduled for %s  %s%s"), h.Zone.FormatDate(plan.On), plan.Author(lang), textIf(plan.ID != "", "  ("+plan.ID+")"))
 		for _, change := range plan.Changes {
 			p.Line("       %s", change)
 		}

@@ -31,7 +31,7 @@ func printReport(r *view.Report, lang i18n.Lang) *reportPrinter {
 	p := &reportPrinter{Printer: NewPrinter(lang), ReportQuery: r.Query}
 	p.WriteString(asOfText(r.AsOf, lang) + missingText(r.AsOf.Missing, lang))
 	if len(r.Districts) == 0 {
-		p.Line("%s", p.Say("Chưa có địa phương nào.", "There are no districts."))
+		p.Line("%s", p.Say("There are no districts."))
 	}
 	p.ranking(r.Ranking)
 	for i := range r.Districts {
@@ -41,7 +41,7 @@ func printReport(r *view.Report, lang i18n.Lang) *reportPrinter {
 }
 
 // heading starts a section.
-func (p *reportPrinter) heading(vi, en string) { p.Line("\n%s", p.Say(vi, en)) }
+func (p *reportPrinter) heading(msg i18n.Msg, args ...any) { p.Line("\n%s", p.Say(msg, args...)) }
 
 func (p *reportPrinter) district(d *view.DistrictReport) {
 	p.Line("\n%s, %s", strings.ToUpper(d.Title), p.period(d))
@@ -54,17 +54,17 @@ func (p *reportPrinter) district(d *view.DistrictReport) {
 		return
 	}
 	if rates := selectReadings(*d, true); len(rates) > 0 {
-		p.heading("ĐÚNG HẠN", "ON TIME")
+		p.heading("ON TIME")
 		p.readings(rates)
 	}
 	for _, x := range d.Vacant {
-		p.Line("\n%s %s", p.Say("KHUYẾT NGƯỜI:", "VACANT:"), p.vacancy(x))
+		p.Line("\n%s %s", p.Say("VACANT:"), p.vacancy(x))
 	}
 	p.backlogs(d)
 	p.findings(d)
 	p.offices(d)
 	if len(d.Cycles) > 0 {
-		p.heading("LỖI CỦA DANH MỤC, không phải của địa phương", "DEFECTS IN THE CATALOGUE, not in the district")
+		p.heading("DEFECTS IN THE CATALOGUE, not in the district")
 		for _, x := range d.Cycles {
 			p.Line("  %s (%s): %s", x.ProcedureTitle, x.DocumentTitle, x.Message)
 		}
@@ -76,12 +76,11 @@ func (p *reportPrinter) district(d *view.DistrictReport) {
 	p.corrections(d)
 	p.cases(d)
 	if len(d.External) > 0 {
-		p.heading("HỒ SƠ CỦA HỆ THỐNG CHÍNH THỨC (chỉ theo dõi qua danh sách, không tính ở trên)",
-			"EXTERNAL CASES (tracked from the lists of official systems, not counted above)")
+		p.heading("EXTERNAL CASES (tracked from the lists of official systems, not counted above)")
 		p.writeSystems(d.External)
 	}
 	if others := selectReadings(*d, false); len(others) > 0 {
-		p.heading("SỐ ĐO KHÁC", "OTHER MEASURES")
+		p.heading("OTHER MEASURES")
 		p.readings(others)
 	}
 	p.manifestations(d)
@@ -89,8 +88,7 @@ func (p *reportPrinter) district(d *view.DistrictReport) {
 
 // vacancy describes a vacancy and its remedy.
 func (p *reportPrinter) vacancy(x view.Vacancy) string {
-	return fmt.Sprintf(p.Say("%s chưa có ai giữ vai trò «%s»; %s đang chờ, quản trị viên cần thêm cán bộ",
-		"nobody in %s has the role «%s»; %s waiting; an administrator must add an officer"),
+	return fmt.Sprintf(p.Say("nobody in %s has the role «%s»; %s waiting; an administrator must add an officer"),
 		x.UnitTitle, x.RoleTitle, p.Cases(x.Cases))
 }
 
@@ -98,13 +96,13 @@ func (p *reportPrinter) vacancy(x view.Vacancy) string {
 func (p *reportPrinter) backlogs(d *view.DistrictReport) {
 	late := slices.DeleteFunc(slices.Clone(d.Backlogs), func(b view.Backlog) bool { return b.Late == 0 })
 	if len(late) == 0 {
-		p.heading("Không có hồ sơ quá hạn nào đang chờ xử lý.", "No overdue case is waiting on an office.")
+		p.heading("No overdue case is waiting on an office.")
 		return
 	}
-	p.heading("HỒ SƠ QUÁ HẠN ĐANG Ở ĐÂU", "WHERE OVERDUE CASES ARE")
+	p.heading("WHERE OVERDUE CASES ARE")
 	rows := Table{{
-		p.Say("đơn vị", "unit"), p.Say("thủ tục", "procedure"), p.Say("bước", "step"), p.Say("quá hạn", "late"),
-		p.Say("đang chờ", "waiting"), p.Say("lâu nhất từ", "oldest since"),
+		p.Say("unit"), p.Say("procedure"), p.Say("step"), p.Say("report::late"),
+		p.Say("waiting"), p.Say("oldest since"),
 	}}
 	for _, x := range firstN(late, p.Top) {
 		rows.Row(truncate(x.UnitTitle, 40), truncate(x.ProcedureTitle, 40), truncate(x.StateTitle, 40),
@@ -113,7 +111,7 @@ func (p *reportPrinter) backlogs(d *view.DistrictReport) {
 	p.Table("  ", 3, rows...)
 	for _, x := range firstN(late, p.Top) {
 		if x.Inherited > 0 {
-			p.Line("  "+p.Say("%s, %s: %d trên %d hồ sơ đã trễ từ trước khi nhận, tại %s", "%s, %s: %d of %d received already late; the delay arose at %s"),
+			p.Line("  "+p.Say("%s, %s: %d of %d received already late; the delay arose at %s"),
 				x.UnitTitle, x.StateTitle, x.Inherited, x.Late, strings.Join(x.InheritedFrom, "; "))
 		}
 	}
@@ -122,16 +120,16 @@ func (p *reportPrinter) backlogs(d *view.DistrictReport) {
 
 func (p *reportPrinter) period(d *view.DistrictReport) string {
 	if d.From == nil {
-		return p.Say("đến ", "until ") + view.FormatTime(d.To, d.Zone)
+		return p.Say("until ") + view.FormatTime(d.To, d.Zone)
 	}
-	return p.Say("từ ", "from ") + view.FormatTime(*d.From, d.Zone) + p.Say(" đến ", " to ") + view.FormatTime(d.To, d.Zone)
+	return p.Say("from ") + view.FormatTime(*d.From, d.Zone) + p.Say(" to ") + view.FormatTime(d.To, d.Zone)
 }
 
 // more notes that n lines of a list were left out.
 func (p *reportPrinter) more(n int) {
 	if n > 0 {
 		p.isAbridged = true
-		p.Line("    "+p.Say("… còn %d", "… %d more"), n)
+		p.Line("    "+p.Say("… %d more"), n)
 	}
 }
 
@@ -139,8 +137,7 @@ func fromSeconds(seconds float64) time.Duration { return time.Duration(seconds *
 
 func (p *reportPrinter) offices(d *view.DistrictReport) {
 	if len(d.Offices) > 0 {
-		p.heading("NẾP LÀM VIỆC (thống kê của đơn vị, không phải lỗi trong một hồ sơ)",
-			"WORK PATTERNS (statistics of a unit, not a fault in any one case)")
+		p.heading("WORK PATTERNS (statistics of a unit, not a fault in any one case)")
 	}
 	for _, f := range d.Offices {
 		p.Line("  %s: %s", f.Title, f.Message)
@@ -152,8 +149,7 @@ func (p *reportPrinter) manifestations(d *view.DistrictReport) {
 	if len(d.Manifestations) == 0 {
 		return
 	}
-	p.heading("BIỂU HIỆN (* đúng lời của văn bản; còn lại là danh mục làm việc)",
-		"TYPES OF CONDUCT (* in the authority's own words; the rest are a working list)")
+	p.heading("TYPES OF CONDUCT (* in the authority's own words; the rest are a working list)")
 	var rows Table
 	for _, m := range d.Manifestations {
 		rows.Row(m.ID+textIf(m.Official, "*"), m.Title, p.foundCell(m))
@@ -166,21 +162,21 @@ func (p *reportPrinter) manifestations(d *view.DistrictReport) {
 func (p *reportPrinter) foundCell(m view.Manifestation) string {
 	switch {
 	case m.Measured == finding.Never:
-		return p.Say("không đo được", "not measurable")
+		return p.Say("not measurable")
 	case m.Found == nil:
-		return p.Say("chưa có chỉ số", "no indicator yet")
+		return p.Say("no indicator yet")
 	case m.Measured == finding.Partly:
-		return p.Say("thấy một phần: ", "partly measured: ") + strconv.Itoa(*m.Found)
+		return p.Say("partly measured: ") + strconv.Itoa(*m.Found)
 	}
 	return strconv.Itoa(*m.Found)
 }
 
 func (p *reportPrinter) accounts(d *view.DistrictReport) {
 	var sum view.TimeAccount
-	p.heading("HỒ SƠ ĐÃ QUA TAY "+d.Owner+" (giờ làm việc trong kỳ)", "CASES HANDLED BY "+d.Owner+" (working time in the period)")
+	p.heading("CASES HANDLED BY %s (working time in the period)", d.Owner)
 	rows := Table{{
-		"", "", p.Say("họ làm", "worked"), p.Say("họ theo dõi, chờ", "monitored"),
-		p.Say("người khác xử lý", "with others"), p.Say("của họ", "their share"), "",
+		"", "", p.Say("worked"), p.Say("monitored"),
+		p.Say("with others"), p.Say("their share"), "",
 	}}
 	row := func(x view.TimeAccount, mark string) {
 		share := p.Percent(int64(x.Worked), int64(x.Worked+x.Watched+x.Others))
@@ -188,12 +184,12 @@ func (p *reportPrinter) accounts(d *view.DistrictReport) {
 			FormatHours(fromSeconds(x.Watched)), FormatHours(fromSeconds(x.Others)), share, mark)
 	}
 	for _, x := range d.Accounts {
-		row(x, textIf(x.Overdue, p.Say("quá hạn", "overdue")))
+		row(x, textIf(x.Overdue, p.Say("overdue")))
 		sum.Worked = sum.Worked + x.Worked
 		sum.Watched = sum.Watched + x.Watched
 		sum.Others = sum.Others + x.Others
 	}
-	sum.CaseNumber = p.Say("Cộng", "Total")
+	sum.CaseNumber = p.Say("Total")
 	row(sum, "")
 	p.Table("  ", 2, rows...)
 }
@@ -203,10 +199,10 @@ func (p *reportPrinter) ranking(list []view.DistrictRank) {
 	if len(list) < 2 {
 		return
 	}
-	p.heading("ĐỊA PHƯƠNG", "DISTRICTS")
-	rows := Table{{"", "", p.Say("đúng ngày hẹn đầu, trên số đã giải quyết", "settled by the first promised date"),
-		p.Say("đang quá hạn", "overdue now"),
-		p.Say("hồ sơ", "cases"), p.Say("cần kiểm tra", "to check"), p.Say("điểm/100", "points/100"), p.Say("biểu dương", "praise")}}
+	p.heading("DISTRICTS")
+	rows := Table{{"", "", p.Say("settled by the first promised date"),
+		p.Say("overdue now"),
+		p.Say("cases"), p.Say("to check"), p.Say("points/100"), p.Say("praise")}}
 	for _, x := range list {
 		rows.Row(rankText(x.Score), x.Title, p.onTime(x), FormatCount(x.Late), FormatCount(x.Cases),
 			FormatCount(x.Findings), p.decimal(x.Per100), FormatCount(x.Praise))
@@ -233,12 +229,11 @@ func (p *reportPrinter) units(d *view.DistrictReport) {
 	if len(d.Units) == 0 {
 		return
 	}
-	p.heading(fmt.Sprintf("ĐƠN VỊ (nhiều dấu hiệu cần kiểm tra nhất trên 100 hồ sơ đứng đầu; dưới %d hồ sơ thì không xếp hạng)", p.MinCases),
-		fmt.Sprintf("UNITS (most findings per 100 cases first; unranked below %d cases)", p.MinCases))
-	rows := Table{{"", "", p.Say("hồ sơ", "cases"), p.Say("cần kiểm tra", "to check"),
-		p.Say("điểm/100", "points/100"), p.Say("biểu dương", "praise"),
-		p.Say("bước sớm", "early steps"), p.Say("đúng hạn", "on time"), p.Say("quá hạn", "late"),
-		p.Say("đang làm", "open"), p.Say("giờ làm việc", "hours")}}
+	p.heading("%s", i18n.Text{VI: fmt.Sprintf("ĐƠN VỊ (nhiều dấu hiệu cần kiểm tra nhất trên 100 hồ sơ đứng đầu; dưới %d hồ sơ thì không xếp hạng)", p.MinCases), EN: fmt.Sprintf("UNITS (most findings per 100 cases first; unranked below %d cases)", p.MinCases)})
+	rows := Table{{"", "", p.Say("cases"), p.Say("to check"),
+		p.Say("points/100"), p.Say("praise"),
+		p.Say("early steps"), p.Say("on time"), p.Say("report::late"),
+		p.Say("report::open"), p.Say("hours")}}
 	for _, u := range d.Units {
 		rows.Row(rankText(u.Score), truncate(u.Title, 40), FormatCount(u.Cases), FormatCount(u.Findings), p.decimal(u.Per100), FormatCount(u.Praise),
 			FormatCount(u.Early), FormatCount(u.InTime), FormatCount(u.Late), FormatCount(u.Open), fmt.Sprint(int(u.Worked/3600)))
@@ -250,8 +245,8 @@ func (p *reportPrinter) agencies(d *view.DistrictReport) {
 	if len(d.Agencies) == 0 {
 		return
 	}
-	p.heading("THỜI GIAN CHỜ CƠ QUAN KHÁC", "TIME SPENT WAITING FOR OUTSIDE BODIES")
-	rows := Table{{"", p.Say("lượt hỏi", "asked"), p.Say("quá hạn", "late"), p.Say("giờ làm việc", "hours")}}
+	p.heading("TIME SPENT WAITING FOR OUTSIDE BODIES")
+	rows := Table{{"", p.Say("asked"), p.Say("report::late"), p.Say("hours")}}
 	for _, x := range d.Agencies {
 		rows.Row(truncate(x.Title, 40), FormatCount(x.Asked), FormatCount(x.Late), fmt.Sprint(int(x.Waited/3600)))
 	}
@@ -259,23 +254,23 @@ func (p *reportPrinter) agencies(d *view.DistrictReport) {
 }
 
 func (p *reportPrinter) items(d *view.DistrictReport) {
-	rows := Table{{p.Say("ĐƠN VỊ", "UNIT"), p.Say("SỐ GIẤY TỜ", "DOCUMENTS")}}
+	rows := Table{{p.Say("UNIT"), p.Say("DOCUMENTS")}}
 	for _, u := range d.Units {
 		if u.Items > 0 {
 			rows.Row(u.Title, FormatCount(u.Items))
 		}
 	}
 	if len(rows) > 1 {
-		p.heading("YÊU CẦU BỔ SUNG GIẤY TỜ NGOÀI DANH MỤC CỦA THỦ TỤC", "DOCUMENTS REQUESTED THAT THE PROCEDURE DOES NOT LIST")
+		p.heading("DOCUMENTS REQUESTED THAT THE PROCEDURE DOES NOT LIST")
 		p.Table("  ", 1, rows...)
 	}
 }
 
 // caseHeads returns the column headings for flowCells.
 func (p *reportPrinter) caseHeads() []string {
-	return []string{p.Say("kỳ trước chuyển sang", "carried over"), p.Say("tiếp nhận mới", "new"),
-		p.Say("sớm", "early"), p.Say("đúng hạn", "on time"), p.Say("quá hạn", "late"),
-		p.Say("không quy định thời hạn", "no limit"), p.Say("rút, dừng", "stopped"), p.Say("đang làm", "open"), p.Say("đã quá hạn", "overdue")}
+	return []string{p.Say("carried over"), p.Say("report::new"),
+		p.Say("early"), p.Say("on time"), p.Say("report::late"),
+		p.Say("no limit"), p.Say("stopped"), p.Say("report::open"), p.Say("report::overdue")}
 }
 
 func flowCells(c view.CaseFlow) []string {
@@ -293,15 +288,15 @@ func (p *reportPrinter) procedureRows(d *view.DistrictReport) (rows []view.Proce
 			rows = append(rows, x)
 		}
 	}
-	rows = append(rows, view.ProcedureCount{Title: p.Say("Cộng", "Total"), Cases: d.Cases})
+	rows = append(rows, view.ProcedureCount{Title: p.Say("Total"), Cases: d.Cases})
 	if d.Children.Received > 0 {
-		rows = append(rows, view.ProcedureCount{Title: p.Say("Ngoài ra: hồ sơ phối hợp", "In addition: work for other cases"), Cases: d.Children})
+		rows = append(rows, view.ProcedureCount{Title: p.Say("In addition: work for other cases"), Cases: d.Children})
 	}
 	return rows
 }
 
 func (p *reportPrinter) cases(d *view.DistrictReport) {
-	p.heading("HỒ SƠ (theo hạn đang có hiệu lực)", "CASES (by current due date)")
+	p.heading("CASES (by current due date)")
 	rows := Table{append([]string{""}, p.caseHeads()...)}
 	for _, x := range p.procedureRows(d) {
 		rows.Row(append([]string{truncate(x.Title, 44)}, flowCells(x.Cases)...)...)
@@ -335,9 +330,9 @@ func (p *reportPrinter) readings(list []view.Reading) {
 func (p *reportPrinter) value(v view.ReadingValue) string {
 	switch {
 	case !v.Measurable:
-		return p.Say("không đo được", "not measurable")
+		return p.Say("not measurable")
 	case v.Value == nil:
-		return p.Say("chưa có", "none yet")
+		return p.Say("none yet")
 	case v.Unit == finding.UnitCases:
 		return fmt.Sprint(v.Part)
 	}
@@ -375,10 +370,10 @@ func (p *reportPrinter) corrections(d *view.DistrictReport) {
 	if len(d.Corrections) == 0 {
 		return
 	}
-	p.heading("SỬA SAI SÓT", "CORRECTIONS")
+	p.heading("CORRECTIONS")
 	rows := [][]string{{
-		p.Say("ĐƠN VỊ", "UNIT"), p.Say("SỬA", "CORRECTED"), p.Say("HỦY", "VOIDED"), p.Say("MỞ LẠI", "REOPENED"),
-		p.Say("NHẬN SỚM HƠN", "RECEIVED EARLIER"), p.Say("TỰ QUYẾT ĐỊNH", "BY A HEAD ALONE"),
+		p.Say("UNIT"), p.Say("CORRECTED"), p.Say("VOIDED"), p.Say("REOPENED"),
+		p.Say("RECEIVED EARLIER"), p.Say("BY A HEAD ALONE"),
 	}}
 	for _, x := range d.Corrections {
 		rows = append(rows, append([]string{x.Title}, mapSlice([]int{x.Corrected, x.Voided, x.Reopened, x.ReceivedEarlier, x.Alone}, strconv.Itoa)...))

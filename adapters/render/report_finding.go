@@ -12,10 +12,10 @@ import (
 )
 
 var severityTexts = map[finding.Severity]i18n.Text{
-	finding.Serious: {VI: "nghiêm trọng", EN: "serious"},
-	finding.Warning: {VI: "cần chú ý", EN: "warning"},
-	finding.Note:    {VI: "để biết", EN: "note"},
-	finding.Praise:  {VI: "biểu dương", EN: "praise"},
+	finding.Serious: i18n.T("serious"),
+	finding.Warning: i18n.T("warning"),
+	finding.Note:    i18n.T("note"),
+	finding.Praise:  i18n.T("praise"),
 }
 
 // findingGroup holds the findings of one indicator.
@@ -88,18 +88,16 @@ func (p *reportPrinter) findings(d *view.DistrictReport) {
 	all := groupByIndicator(list)
 	switch {
 	case d.Indicators == nil:
-		p.heading("Địa phương này chưa có bộ chỉ số; nạp lại tệp địa phương.",
-			"This district has no indicators; load its file again.")
+		p.heading("This district has no indicators; load its file again.")
 	case len(all)+hidden == 0:
-		p.heading("Không có dấu hiệu nào cần kiểm tra.", "There are no findings.")
+		p.heading("There are no findings.")
 	default:
-		p.heading("DẤU HIỆU CẦN KIỂM TRA", "FINDINGS")
+		p.heading("FINDINGS")
 	}
 	p.groups(all, d.Zone)
 	if hidden > 0 {
 		p.isAbridged = true
-		p.Line("\n  "+p.Say("%d dấu hiệu khác đang chờ đơn vị trả lời, hoặc quá %d dấu hiệu một ngày của một đơn vị",
-			"%d more await the unit's answer or exceed the limit of %d a day per unit"), hidden, maxFindingsPerDay)
+		p.Line("\n  "+p.Say("%d more await the unit's answer or exceed the limit of %d a day per unit"), hidden, maxFindingsPerDay)
 	}
 }
 
@@ -111,7 +109,7 @@ func (p *reportPrinter) praise(d *view.DistrictReport) {
 		}
 	}
 	if all := groupByIndicator(list); len(all) > 0 {
-		p.heading("BIỂU DƯƠNG", "WELL DONE")
+		p.heading("WELL DONE")
 		p.groups(all, d.Zone)
 	}
 }
@@ -127,7 +125,7 @@ func (p *reportPrinter) groups(all []findingGroup, at calendar.Zone) {
 		p.Line("\n  %s", x.title)
 		for _, f := range firstN(x.findings, p.Top) {
 			p.Line("    %s", f.Message)
-			p.Line("      %s %s, %s; %s%s", p.Say("hồ sơ", "case"), f.CaseNumber, f.ProcedureTitle, p.citations(f.Entries), p.findingNotes(f.CaseFinding))
+			p.Line("      %s %s, %s; %s%s", p.Say("case"), f.CaseNumber, f.ProcedureTitle, p.citations(f.Entries), p.findingNotes(f.CaseFinding))
 			if f.item != nil {
 				p.writeItem(f.item, "      ", at)
 			}
@@ -147,7 +145,7 @@ func findingSeconds(f *view.CaseFinding) float64 {
 // findingNotes returns the remarks that follow the citations of a finding.
 func (p *reportPrinter) findingNotes(f view.CaseFinding) string {
 	note := p.timeNote(f.Severity, findingSeconds(&f))
-	return textIf(note != "", "; "+note) + textIf(f.Designed, p.Say("; thủ tục đã thiết kế như vậy", "; by design of the procedure"))
+	return textIf(note != "", "; "+note) + textIf(f.Designed, p.Say("; by design of the procedure"))
 }
 
 func (p *reportPrinter) timeNote(s finding.Severity, seconds float64) string {
@@ -156,7 +154,7 @@ func (p *reportPrinter) timeNote(s finding.Severity, seconds float64) string {
 	}
 	span := finding.FormatWorkingTime(fromSeconds(seconds)).In(p.Lang)
 	if s == finding.Praise {
-		return p.Say("sớm ", "early by ") + span
+		return p.Say("early by ") + span
 	}
-	return p.Say("mất ", "lost ") + span
+	return p.Say("lost ") + span
 }

@@ -14,13 +14,13 @@ import (
 func rolloutText(r view.Rollout, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	_, edition, _ := strings.Cut(r.Calendar, "@")
-	p.Line("%s%s%s", r.Title, textIf(r.Version != 0, ", "+p.Version(r.Version)), textIf(edition != "", p.Say(", bản ", ", edition ")+edition))
+	p.Line("%s%s%s", r.Title, textIf(r.Version != 0, ", "+p.Version(r.Version)), textIf(edition != "", p.Say(", edition ")+edition))
 	for _, v := range r.Versions {
 		switch {
 		case v.IsAmended:
-			p.Line(p.Say("  giữ nguyên ở nơi đã có phiên bản sau: %s", "  left alone where a later version has replaced it: %s"), v.Title)
+			p.Line(p.Say("  left alone where a later version has replaced it: %s"), v.Title)
 		case v.Districts == 0:
-			p.Line(p.Say("  không liên quan đến địa phương nào: %s", "  concerns no district: %s"), v.Title)
+			p.Line(p.Say("  concerns no district: %s"), v.Title)
 		}
 	}
 	var outcomes []string
@@ -41,21 +41,21 @@ func rolloutText(r view.Rollout, lang i18n.Lang) string {
 		p.Line("  %s: %s", outcome, p.places(titles[outcome]))
 	}
 	if r.IsWithdrawal && len(r.Districts) == 0 {
-		p.Line("%s", p.Say("  thu hồi; không địa phương nào đang áp dụng, và không nơi nào trở lại với nó", "  withdrawn; no district runs it, and no district returns to it"))
+		p.Line("%s", p.Say("  withdrawn; no district runs it, and no district returns to it"))
 	}
 	p.writeRemarks(r)
 	for _, version := range slices.Sorted(maps.Keys(open)) {
 		if r.Versions != nil {
-			p.Line(p.Say("Hồ sơ đang giải quyết vẫn theo phiên bản cũ: %s", "Open cases that stay under their old version: %s"), FormatCount(open[version]))
+			p.Line(p.Say("Open cases that stay under their old version: %s"), FormatCount(open[version]))
 			continue
 		}
-		p.Line(p.Say("Hồ sơ đang giải quyết vẫn theo phiên bản %d: %s", "Open cases that stay under version %d: %s"), version, FormatCount(open[version]))
+		p.Line(p.Say("Open cases that stay under version %d: %s"), version, FormatCount(open[version]))
 	}
 	if movedDues > 0 {
-		p.Line(p.Say("Thời hạn của hồ sơ đang giải quyết được tính lại: %s", "Due dates of open cases that have moved: %s"), FormatCount(movedDues))
+		p.Line(p.Say("Due dates of open cases that have moved: %s"), FormatCount(movedDues))
 	}
 	if r.IsDryRun {
-		p.Line("%s", p.Say("Mới chỉ kiểm tra; chưa ghi gì.", "This was only a check; nothing was recorded."))
+		p.Line("%s", p.Say("This was only a check; nothing was recorded."))
 	}
 	return p.String()
 }
@@ -80,29 +80,29 @@ func (p *Printer) writeRemarks(r view.Rollout) {
 func (p *Printer) rolloutOutcome(r view.Rollout, d *view.RolloutDistrict) string {
 	switch d.Status {
 	case view.RolloutUnchanged:
-		return p.Say("đã có hiệu lực từ trước", "in force already")
+		return p.Say("in force already")
 	case view.RolloutCancelled:
-		return p.Say("đã hủy lịch áp dụng", "no longer scheduled")
+		return p.Say("no longer scheduled")
 	case view.RolloutBarred:
-		return p.Say("thu hồi khi đang không có hiệu lực", "withdrawn while not in force")
+		return p.Say("withdrawn while not in force")
 	case view.RolloutRefused:
-		return p.Say("chưa sẵn sàng", "not ready")
+		return p.Say("not ready")
 	case view.RolloutLeft:
-		return p.Say("chưa ghi được", "not written yet")
+		return p.Say("not written yet")
 	}
-	when := p.Say("từ bây giờ", "from now")
+	when := p.Say("from now")
 	if d.On != nil {
-		when = p.Say("từ ", "from ") + d.Zone.FormatDate(*d.On)
+		when = p.Say("from ") + d.Zone.FormatDate(*d.On)
 	}
 	switch {
 	case !r.IsWithdrawal:
-		return p.Say("có hiệu lực ", "in force ") + when
+		return p.Say("in force ") + when
 	case r.Versions != nil:
-		return p.Say("thu hồi ", "withdrawn ") + when
+		return p.Say("withdrawn ") + when
 	case d.To == 0:
-		return p.Say("thu hồi, thôi nhận hồ sơ mới ", "withdrawn, with no new cases ") + when
+		return p.Say("withdrawn, with no new cases ") + when
 	}
-	return fmt.Sprintf(p.Say("thu hồi, trở lại phiên bản %d %s", "withdrawn, back to version %d %s"), d.To, when)
+	return fmt.Sprintf(p.Say("withdrawn, back to version %d %s"), d.To, when)
 }
 
 // maxPlaces is the number of districts that a line names.
@@ -113,5 +113,5 @@ func (p *Printer) places(titles []string) string {
 	if len(titles) <= maxPlaces {
 		return strings.Join(titles, ", ")
 	}
-	return fmt.Sprintf("%s (%s, …)", p.Count(len(titles), "địa phương", "district", "districts"), strings.Join(titles[:2], ", "))
+	return fmt.Sprintf("%s (%s, …)", p.Say("%d {district|districts}", len(titles)), strings.Join(titles[:2], ", "))
 }

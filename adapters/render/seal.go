@@ -27,7 +27,7 @@ func witnessedText(w view.Witnessed, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	format := func(t time.Time) string { return t.Local().Format("02/01/2006 15:04 MST") }
 	for _, s := range w.Seals {
-		entries := p.Count(int(s.Entries), "mục", "entry", "entries")
+		entries := p.Say("audit::%d {entry|entries}", int(s.Entries))
 		earlier := format(deref(s.Earlier))
 		p.Line("%s  %s: %s", format(s.Received), s.District, strings.NewReplacer(
 			"{entries}", entries, "{earlier}", earlier, "{why}", s.Message.In(lang),
@@ -37,15 +37,9 @@ func witnessedText(w view.Witnessed, lang i18n.Lang) string {
 }
 
 var witnessTexts = map[view.WitnessStatus]i18n.Text{
-	view.SealFirst:  {VI: "{entries}, niêm phong đầu tiên", EN: "{entries}, the first seal"},
-	view.SealProved: {VI: "{entries}, nối tiếp niêm phong nhận lúc {earlier}", EN: "{entries}, extends the seal of {earlier}"},
-	view.SealUnproved: {
-		VI: "{entries}; không kèm chứng minh, nên phải kiểm tra lại nhật ký mới biết có nối tiếp niêm phong nhận lúc {earlier} không",
-		EN: "{entries}; it came without a proof, so only an audit can tell whether it extends the seal of {earlier}",
-	},
-	view.SealContradicts: {
-		VI: "MÂU THUẪN với niêm phong nhận lúc {earlier}: {why}. Đã giữ cả hai.",
-		EN: "CONTRADICTS the seal of {earlier}: {why}. Both are kept.",
-	},
-	view.SealMissing: {VI: "KHÔNG LẤY ĐƯỢC NIÊM PHONG: {why}", EN: "NO SEAL: {why}"},
+	view.SealFirst:       i18n.T("{entries}, the first seal"),
+	view.SealProved:      i18n.T("{entries}, extends the seal of {earlier}"),
+	view.SealUnproved:    i18n.T("{entries}; it came without a proof, so only an audit can tell whether it extends the seal of {earlier}"),
+	view.SealContradicts: i18n.T("CONTRADICTS the seal of {earlier}: {why}. Both are kept."),
+	view.SealMissing:     i18n.T("NO SEAL: {why}"),
 }

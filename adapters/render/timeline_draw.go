@@ -89,7 +89,7 @@ func (d *drawing) drawDays() {
 		}
 		d.path(class, "M%v %vV%v", c.x, drawingTop-60, d.bottom)
 		_, month, day := c.first.Civil()
-		date := sprintf(d.lang, "%02d/%02d", "%d %.3s", day, month)
+		date := sprintf(d.lang, "%s", i18n.Pairf("%02d/%02d", "%d %.3s", day, month))
 		label, name := date, c.first.Weekday() // the longest form that fits; else the date, if drawHeading finds room
 		forms := []string{
 			i18n.Weekday(name).In(d.lang) + " " + date,
@@ -100,7 +100,7 @@ func (d *drawing) drawDays() {
 			forms = slices.Insert(forms, 0, forms[0]+", "+clock(c.from)+"–"+clock(c.to), date+", "+clock(c.from)+"–"+clock(c.to))
 		} else if i > 0 && d.axis.columns[i-1].magnified > 0 {
 			label = ""
-			forms = []string{sprintf(d.lang, "sau %s", "after %s", clock(c.from))}
+			forms = []string{sprintf(d.lang, "after %s", clock(c.from))}
 		}
 		for _, w := range forms {
 			if textWidth(w, textSize)+80 <= c.end-c.x {
@@ -112,7 +112,7 @@ func (d *drawing) drawDays() {
 	}
 	d.path("rule", "M%v %vV%v", d.axis.end(), drawingTop-60, d.bottom)
 	for _, c := range d.axis.columns {
-		if label := sprintf(d.lang, "%d ngày", "%d days", c.foldedDays); c.foldedDays > 0 {
+		if label := sprintf(d.lang, "%d days", c.foldedDays); c.foldedDays > 0 {
 			d.drawHeading((c.x+c.end-textWidth(label, textSize))/2, label)
 		}
 	}
@@ -234,7 +234,7 @@ func (d *drawing) assignLanes(cal *calendar.Calendar) {
 			continue
 		}
 		if shared == 0 {
-			shared = d.addLane(sprintf(d.lang, "nơi khác", "others"))
+			shared = d.addLane(sprintf(d.lang, "others"))
 		}
 		d.unitY[i] = shared
 		d.addOfficeLanes(i)
@@ -267,7 +267,7 @@ func (d *drawing) addOfficeLanes(unit int) {
 	}
 	shared := px(0)
 	if len(asked) > maxOfficeLanes {
-		shared = d.addLane(sprintf(d.lang, "%d nơi", "%d offices", len(asked)))
+		shared = d.addLane(sprintf(d.lang, "%d offices", len(asked)))
 	}
 	for _, i := range asked {
 		if d.officeY[i] = shared; shared == 0 {
@@ -309,9 +309,9 @@ func (d *drawing) drawMarkers() {
 	var marks []mark
 	d.height = d.bottom + 240
 	d.drawResult()
-	at, word := d.t.Now, sprintf(d.lang, "bây giờ", "now")
+	at, word := d.t.Now, sprintf(d.lang, "now")
 	if !d.t.ViewedAt.IsZero() {
-		at, word = d.t.ViewedAt, sprintf(d.lang, "lúc đó", "then")
+		at, word = d.t.ViewedAt, sprintf(d.lang, "then")
 	}
 	if !at.IsZero() {
 		x := d.axis.x(at)

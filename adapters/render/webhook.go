@@ -15,35 +15,33 @@ func webhookText(w view.Webhook, _ i18n.Lang) string { return w.Secret + "\n" }
 func webhooksText(v view.Webhooks, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	if len(v.Webhooks) == 0 {
-		p.Line("%s", p.Say("Chưa có webhook nào.", "There are no webhooks."))
+		p.Line("%s", p.Say("There are no webhooks."))
 		return p.String()
 	}
 	rows := Table{{
-		p.Say("Mã", "ID"), p.Say("Địa chỉ", "Address"), p.Say("Địa phương", "District"), p.Say("Thủ tục", "Procedures"),
-		p.Say("Thêm ngày", "Added"), p.Say("Mục đang xếp hàng", "Entries queued"), p.Say("Hồ sơ chờ gửi lại", "Parked cases"),
-		p.Say("Bị từ chối", "Rejected"),
+		p.Say("ID"), p.Say("Address"), p.Say("District"), p.Say("Procedures"),
+		p.Say("Added"), p.Say("Entries queued"), p.Say("Parked cases"),
+		p.Say("Rejected"),
 	}}
 	for _, w := range v.Webhooks {
-		procedures := strings.Join(w.Procedures, ", ") + textIf(len(w.Procedures) == 0, p.Say("tất cả", "all"))
+		procedures := strings.Join(w.Procedures, ", ") + textIf(len(w.Procedures) == 0, p.Say("all"))
 		rows.Row(w.ID, w.URL, w.DistrictTitle, procedures, view.FormatTime(w.Added, w.Zone), strconv.FormatInt(w.Behind, 10), strconv.Itoa(w.Parked),
 			strconv.Itoa(w.Rejected))
 	}
 	p.Table("", len(rows[0]), rows...)
 	for _, w := range v.Webhooks {
 		if f := w.Rejection; f != nil {
-			p.Line(p.Say("%s có sự kiện bị từ chối từ %s, chỉ gửi lại khi được yêu cầu: %s", "%s has rejected events since %s, which are posted again only on request: %s"),
+			p.Line(p.Say("%s has rejected events since %s, which are posted again only on request: %s"),
 				w.ID, view.FormatTime(f.Since, w.Zone), f.Error)
 		}
 		if w.IsSuspended {
-			p.Line(p.Say("%s tạm ngừng vì người thêm hoặc sửa nó không còn là quản trị viên; sửa webhook để tiếp quản, và cấp khóa ký mới",
-				"%s is suspended, because the person who added or changed it is no longer an administrator; change it to take it over, and make a new secret"), w.ID)
+			p.Line(p.Say("%s is suspended, because the person who added or changed it is no longer an administrator; change it to take it over, and make a new secret"), w.ID)
 		} else if f := w.Failure; f != nil {
-			p.Line(p.Say("%s có hồ sơ chờ gửi lại từ %s, sẽ thử lại lúc %s; lần trước %s", "%s has a case parked since %s, to be tried again at %s; last time: %s"),
+			p.Line(p.Say("%s has a case parked since %s, to be tried again at %s; last time: %s"),
 				w.ID, view.FormatTime(f.Since, w.Zone), view.FormatTime(f.NextTry, w.Zone), f.Error)
 		}
 		if w.IsPartial {
-			p.Line(p.Say("%s có từ trước khi sáp nhập nên chỉ nhận một phần hồ sơ; thêm webhook mới cho cả địa phương",
-				"%s is from before a merger and gets only some of the cases; add a new one for the whole district"), w.ID)
+			p.Line(p.Say("%s is from before a merger and gets only some of the cases; add a new one for the whole district"), w.ID)
 		}
 	}
 	return p.String()

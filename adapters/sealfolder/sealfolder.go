@@ -101,7 +101,7 @@ func (f Folder) Keep(s seal.Kept, proof *seal.Consistency) (view.WitnessedSeal, 
 		switch err := s.Extends(last.Seal, proof); {
 		case err != nil && s.Epoch != last.Epoch && s.Epoch != "" && s.Key == last.Key:
 			doc.Status = view.SealContradicts
-			doc.Message = i18n.Textf("%v; địa phương khai là đã khôi phục dữ liệu", "%v; the district declares a restore", err)
+			doc.Message = i18n.T("%v; the district declares a restore", err)
 		case err != nil:
 			doc.Status, doc.Message, suffix = view.SealContradicts, i18n.ErrorText(err), contradicting
 		case proof == nil && s.Checkpoint != last.Checkpoint:
@@ -138,12 +138,12 @@ func (f Folder) read(district, name string) (k seal.Kept, err error) {
 		return k, err
 	}
 	if k.Seal, err = seal.Parse(string(text)); err != nil {
-		return k, i18n.NewError("%s: %v", "%s: %v", path, err)
+		return k, i18n.NewError("%s: %v", path, err)
 	}
 	k.Contradicts = strings.HasSuffix(name, contradicting)
 	k.Received, err = receivedAt(name)
 	if err != nil || k.District != district {
-		return k, i18n.NewError("%s: tệp đã bị đổi tên hoặc chuyển chỗ", "%s: the file was renamed or moved", path)
+		return k, i18n.NewError("%s: the file was renamed or moved", path)
 	}
 	return k, nil
 }

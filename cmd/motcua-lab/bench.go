@@ -22,12 +22,8 @@ func benchCmd(a *cli.App) *cobra.Command {
 	var timers bool
 	c := &cobra.Command{
 		Use:   "bench",
-		Short: a.Say("Đo tốc độ, bên cạnh giới hạn của chính kho lưu", "Measure the engine's speed against the database's own limit"),
-		Long: a.Say(`Đo cả động cơ (điều kiện, đồng hồ, chuỗi băm) trên SQLite và PostgreSQL, bên cạnh mức trần: cùng những dòng ấy, ghi bằng một câu lệnh
-chuẩn bị sẵn, mỗi lần một giao dịch, 16 kết nối. Tỷ lệ luôn tính với mức trần của cùng vòng đo; giá trị giữa, kèm thấp nhất và cao nhất.
-Không có --db thì tự dựng một máy chủ PostgreSQL tạm (cần cài sẵn) và một tệp SQLite tạm. Có --db postgres://… thì đo cơ sở dữ liệu ấy, phải trống.
-Với --city thì chỉ đo motcua serve trên thành phố ấy, 4 người gọi, trừ khi có --districts, --callers; --wards cũng vậy.`,
-			`Measure the whole engine (guards, clocks, hash chain) on SQLite and PostgreSQL, and compare it with
+		Short: a.Say("Measure the engine's speed against the database's own limit"),
+		Long: a.Say(`Measure the whole engine (guards, clocks, hash chain) on SQLite and PostgreSQL, and compare it with
 the ceiling: the same rows written by one prepared statement, one commit each, over 16 connections.
 Each ratio is to the ceiling of the same round; the report gives the median, lowest and highest.
 
@@ -48,29 +44,23 @@ or --callers. The same goes for --wards.`),
 		Args: cobra.NoArgs,
 	}
 	f := a.Flags(c)
-	f.Add(&stores, "--store NAME,...", "đo trên: sqlite, postgres", "Measure these stores: sqlite, postgres")
-	f.Add(&districts, "--districts N,...", "trải việc lên bấy nhiêu địa phương", "Spread the load over these numbers of districts")
-	f.Add(&callers, "--callers N,...", "bấy nhiêu người gọi cùng lúc", "Measure with these numbers of concurrent callers")
-	f.Add(&o.Time, "--time DURATION", "mỗi bên đo bao lâu trong một vòng", "Run each contender for this long in each round")
-	f.Range(&o.Rounds, 1, cli.Unlimited, "--rounds N", "số vòng", "Run N rounds")
-	f.Range(&o.Cases, 512, cli.Unlimited, "--cases N", "số hồ sơ được chuyển", "Spread the moves over N cases")
-	f.Range(&o.History, 0, cli.Unlimited, "--history N", "trước đó ghi bấy nhiêu mục nhật ký của hồ sơ đã xong", "First write N journal entries of closed cases")
-	f.Add(&o.City, "--city N", "đo motcua serve trên một thành phố 120 địa phương có bấy nhiêu hồ sơ cũ; 0: không đo",
-		"Measure motcua serve on a city of 120 districts with N past cases")
-	f.Range(&o.Wards, 0, cli.Unlimited, "--wards N", "đo những yêu cầu đầu tiên và bộ nhớ của motcua serve khi có bấy nhiêu địa phương; 0: không đo",
-		"Measure the first requests and the memory of motcua serve with N wards")
-	f.Add(&o.Program, "--program FILE", "chương trình motcua để chạy (với --city, --wards)", "With --city or --wards, start this motcua program")
-	f.Range(&o.Audit, 400, 180_000, "--audit N", "chỉ đo việc kiểm tra lại một địa phương có bấy nhiêu mục, rồi niêm phong nó",
-		"Measure only the audit of a ward with N entries, and then its seal") // a district has 9,999 case numbers a day
-	f.Range(&o.Sealed, 0, cli.Unlimited, "--sealed N", "kéo nhật ký ấy dài đến bấy nhiêu mục trước khi niêm phong (với --audit)",
-		"With --audit, lengthen the log to N entries before it is sealed")
-	f.Add(&o.Subscriber, "--subscriber", "chỉ đo một bên đăng ký nhận sự kiện: làm chậm bao nhiêu, được gọi sau bao lâu",
-		"Measure only a subscription: what it costs the moves, and how soon its handler is called")
-	f.Add(&timers, "--timers", "đo cả hạn giờ", "Also measure timers")
-	f.Range(&o.Pending, 100, cli.Unlimited, "--pending N", "hồ sơ đang chờ hạn xa (với --timers)", "With --timers, keep N cases waiting for a distant deadline")
-	f.Range(&o.Storm, 100, cli.Unlimited, "--storm N", "hồ sơ đến hạn cùng lúc (với --timers)", "With --timers, make N cases fall due at the same instant")
-	f.Range(&o.Life, 2, 52, "--life N", "chỉ đo chi phí cả đời một hồ sơ trong thành phố mẫu N tuần tuổi, trên PostgreSQL, rồi kiểm tra lại thành phố ấy",
-		"Measure only the whole life of a case in a sample city of N weeks, on PostgreSQL, and then its audit")
+	f.Add(&stores, "--store NAME,...", "Measure these stores: sqlite, postgres")
+	f.Add(&districts, "--districts N,...", "Spread the load over these numbers of districts")
+	f.Add(&callers, "--callers N,...", "Measure with these numbers of concurrent callers")
+	f.Add(&o.Time, "--time DURATION", "Run each contender for this long in each round")
+	f.Range(&o.Rounds, 1, cli.Unlimited, "--rounds N", "Run N rounds")
+	f.Range(&o.Cases, 512, cli.Unlimited, "--cases N", "Spread the moves over N cases")
+	f.Range(&o.History, 0, cli.Unlimited, "--history N", "First write N journal entries of closed cases")
+	f.Add(&o.City, "--city N", "Measure motcua serve on a city of 120 districts with N past cases")
+	f.Range(&o.Wards, 0, cli.Unlimited, "--wards N", "Measure the first requests and the memory of motcua serve with N wards")
+	f.Add(&o.Program, "--program FILE", "With --city or --wards, start this motcua program")
+	f.Range(&o.Audit, 400, 180_000, "--audit N", "Measure only the audit of a ward with N entries, and then its seal") // a district has 9,999 case numbers a day
+	f.Range(&o.Sealed, 0, cli.Unlimited, "--sealed N", "With --audit, lengthen the log to N entries before it is sealed")
+	f.Add(&o.Subscriber, "--subscriber", "Measure only a subscription: what it costs the moves, and how soon its handler is called")
+	f.Add(&timers, "--timers", "Also measure timers")
+	f.Range(&o.Pending, 100, cli.Unlimited, "--pending N", "With --timers, keep N cases waiting for a distant deadline")
+	f.Range(&o.Storm, 100, cli.Unlimited, "--storm N", "With --timers, make N cases fall due at the same instant")
+	f.Range(&o.Life, 2, 52, "--life N", "Measure only the whole life of a case in a sample city of N weeks, on PostgreSQL, and then its audit")
 	c.RunE = cli.Interruptible(func(c *cobra.Command, _ []string) error {
 		var err error
 		given := c.Flags().Changed
@@ -96,12 +86,11 @@ or --callers. The same goes for --wards.`),
 			o.Pending = 0
 		}
 		if o.Time < 10*time.Millisecond || o.City != 0 && o.City < 120 {
-			return cli.BadInput("--time ít nhất 10ms, --city là 0 hoặc ít nhất 120", "--time must be at least 10ms, and --city 0 or at least 120")
+			return cli.BadInput("--time must be at least 10ms, and --city 0 or at least 120")
 		}
 		if serves { // fail now, not after minutes of filling the database
 			if _, err := exec.LookPath(o.Program); err != nil {
-				return cli.BadInput("không có chương trình %q để chạy; go build ./cmd/motcua, rồi --program ./motcua",
-					"program %q not found; run go build ./cmd/motcua and pass --program ./motcua", o.Program)
+				return cli.BadInput("program %q not found; run go build ./cmd/motcua and pass --program ./motcua", o.Program)
 			}
 		}
 		return runBench(c.Context(), a, o)
@@ -114,8 +103,7 @@ func parseNumbers(flag, list string, least, most int) (all []int, err error) {
 	for word := range strings.SplitSeq(list, ",") {
 		n, err := strconv.Atoi(strings.TrimSpace(word))
 		if err != nil || n < least || n > most {
-			return nil, cli.BadInput("%s cần các số từ %d đến %d, cách nhau dấu phẩy: %q",
-				"%s must be a comma-separated list of numbers from %d to %d, not %q", flag, least, most, list)
+			return nil, cli.BadInput("%s must be a comma-separated list of numbers from %d to %d, not %q", flag, least, most, list)
 		}
 		all = append(all, n)
 	}
@@ -125,8 +113,7 @@ func parseNumbers(flag, list string, least, most int) (all []int, err error) {
 // parseStores returns the stores to measure. The booleans tell whether --store and --db were given.
 func parseStores(a *cli.App, hasStore, hasDB bool, list string) (all []string, err error) {
 	if hasDB && !cli.IsPostgres(a.DB) {
-		return nil, cli.BadInput("bench đo SQLite trong tệp tạm; --db chỉ nhận postgres://…",
-			"--db must be a postgres:// URL; bench measures SQLite in a temporary file")
+		return nil, cli.BadInput("--db must be a postgres:// URL; bench measures SQLite in a temporary file")
 	}
 	if hasDB && !hasStore {
 		return []string{"postgres"}, nil
@@ -134,7 +121,7 @@ func parseStores(a *cli.App, hasStore, hasDB bool, list string) (all []string, e
 	for word := range strings.SplitSeq(list, ",") {
 		word = strings.TrimSpace(word)
 		if word != "sqlite" && word != "postgres" {
-			return nil, cli.BadInput("không có kho %q; dùng sqlite, postgres", "unknown store %q; use sqlite or postgres", word)
+			return nil, cli.BadInput("unknown store %q; use sqlite or postgres", word)
 		}
 		all = append(all, word)
 	}
@@ -142,7 +129,7 @@ func parseStores(a *cli.App, hasStore, hasDB bool, list string) (all []string, e
 }
 
 func runBench(ctx context.Context, a *cli.App, o bench.Options) error {
-	bar := a.Progress(-1, a.Say("Đo", "Measuring"))
+	bar := a.Progress(-1, a.Say("Measuring"))
 	defer bar.Done()
 	o.Progress = bar.Update
 	r, err := bench.Run(ctx, o)
@@ -151,10 +138,9 @@ func runBench(ctx context.Context, a *cli.App, o bench.Options) error {
 	case errors.Is(err, bench.ErrInUse):
 		return cli.NotEmptyError(a.DB)
 	case errors.Is(err, bench.ErrNoPostgres):
-		return cli.Failed(err, "chưa cài PostgreSQL trên máy này; cài đặt, hoặc dùng --db, hoặc --store sqlite",
-			"PostgreSQL is not installed; install it, or use --db or --store sqlite")
+		return cli.Failed(err, "PostgreSQL is not installed; install it, or use --db or --store sqlite")
 	case err != nil:
-		return cli.Failed(cli.RedactError(a.DB, err), "không đo được", "the benchmark failed")
+		return cli.Failed(cli.RedactError(a.DB, err), "the benchmark failed")
 	}
 	return a.Print(&r)
 }

@@ -42,6 +42,6 @@ func main() {
 
 var program = cli.Program{
 	Name:  "motcua-lab",
-	Short: i18n.Text{VI: "Đo motcua: phát hiện được bao nhiêu, nhanh thế nào", EN: "Measure how much motcua detects and how fast it runs"},
+	Short: i18n.T("Measure how much motcua detects and how fast it runs"),
 	Setup: func(a *cli.App, root *cobra.Command) { root.AddCommand(simulateCmd(a), benchCmd(a)) },
 }

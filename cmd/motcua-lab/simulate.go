@@ -29,14 +29,9 @@ type simulate struct {
 func simulateCmd(a *cli.App) *cobra.Command {
 	s := &simulate{a: a, seed: 1, weeks: 8, daily: 6, rate: 20, runs: 1}
 	c := &cobra.Command{
-		Use: "simulate",
-		Short: a.Say("Một thành phố với các tình huống chậm, chuyển lòng vòng mô phỏng, và phát hiện được bao nhiêu",
-			"Simulate a city with planted delays and loops, and score what is found"),
-		Long: a.Say(`Như demo, nhưng trong một số hồ sơ có tình huống mô phỏng mà bộ chỉ số tìm: trả qua trả lại, để lâu chưa xử lý, tạm dừng thời hạn…
-Trong bấy nhiêu hồ sơ khác có người làm đúng mà trông giống như vậy: nghỉ phép có người thay, chuyển đúng thẩm quyền, rút hồ sơ thật.
-Ai làm gì được ghi lại khi làm. Với --score, so những điều đó với những gì động cơ phát hiện từ nhật ký. Cùng mã khởi tạo thì cùng kết quả.
-Chạy trong bộ nhớ; có --db (còn trống) thì giữ lại ở đó để xem tiếp.`,
-			`Simulate a city as motcua demo does, and plant in some cases what the indicators look for: cases
+		Use:   "simulate",
+		Short: a.Say("Simulate a city with planted delays and loops, and score what is found"),
+		Long: a.Say(`Simulate a city as motcua demo does, and plant in some cases what the indicators look for: cases
 passed back and forth, left idle, or with their clocks paused. As many other cases are controls, in
 which correct work looks similar: leave with a substitute, a lawful transfer, a real withdrawal.
 
@@ -50,15 +45,14 @@ The city runs in memory. To keep it, give an empty database with --db.`),
 		Args: cobra.NoArgs,
 	}
 	f := a.Flags(c)
-	f.Add(&s.seed, "--seed N", "mã khởi tạo: chọn câu chuyện", "Seed the simulation with N")
-	f.Range(&s.weeks, 2, 52, "--weeks N", "số tuần làm việc", "Simulate N weeks")
-	f.Range(&s.daily, 1, 100, "--daily N", "số hồ sơ mỗi địa phương nhận mỗi ngày, trung bình", "Give each district N new cases a day on average")
-	f.Range(&s.rate, 0, 50, "--rate N", "trong một trăm hồ sơ, bấy nhiêu hồ sơ có người làm sai; 0: ai cũng làm đúng",
-		"Plant misconduct in N per cent of cases")
-	f.Add(&s.only, "--only INDICATOR", "chỉ điều mà một chỉ số tìm", "Plant only what this indicator looks for")
-	f.Add(&s.score, "--score", "so điều đã làm với điều phát hiện được", "Compare what was planted with what was found")
-	f.Range(&s.runs, 1, 1000, "--runs N", "chạy bấy nhiêu mã khởi tạo liền nhau, cộng lại (với --score)", "With --score, run N consecutive seeds and add up the results")
-	f.Add(&s.labelsFile, "--labels FILE", "ghi điều đã làm vào TỆP, mỗi dòng một đối tượng JSON", "Write what was planted to FILE as JSON lines")
+	f.Add(&s.seed, "--seed N", "Seed the simulation with N")
+	f.Range(&s.weeks, 2, 52, "--weeks N", "Simulate N weeks")
+	f.Range(&s.daily, 1, 100, "--daily N", "Give each district N new cases a day on average")
+	f.Range(&s.rate, 0, 50, "--rate N", "Plant misconduct in N per cent of cases")
+	f.Add(&s.only, "--only INDICATOR", "Plant only what this indicator looks for")
+	f.Add(&s.score, "--score", "Compare what was planted with what was found")
+	f.Range(&s.runs, 1, 1000, "--runs N", "With --score, run N consecutive seeds and add up the results")
+	f.Add(&s.labelsFile, "--labels FILE", "Write what was planted to FILE as JSON lines")
 	c.RunE = cli.Interruptible(func(c *cobra.Command, _ []string) error {
 		s.keep = c.Flags().Changed("db")
 		if err := s.check(); err != nil {
@@ -83,11 +77,10 @@ func (s *simulate) check() (err error) {
 	known := scorableIndicators(s.framework)
 	switch {
 	case s.runs > 1 && (!s.score || s.keep):
-		return cli.BadInput("--runs nhiều hơn 1 chỉ đi với --score, không đi với --db",
-			"--runs above 1 requires --score and cannot be used with --db")
+		return cli.BadInput("--runs above 1 requires --score and cannot be used with --db")
 	case s.only != "" && !slices.Contains(known, s.only):
 		list := strings.Join(known, ", ")
-		return cli.BadInput("không có chỉ số %q để phát hiện; có: %s", "unknown indicator %q; choose from: %s", s.only, list)
+		return cli.BadInput("unknown indicator %q; choose from: %s", s.only, list)
 	}
 	return nil
 }
@@ -95,7 +88,7 @@ func (s *simulate) check() (err error) {
 // run simulates the cities one after another and prints the sum.
 func (s *simulate) run(ctx context.Context) error {
 	var sum outcome
-	bar := s.a.Progress(int64(7*s.weeks*s.runs), s.a.Say("Mô phỏng", "Simulating"))
+	bar := s.a.Progress(int64(7*s.weeks*s.runs), s.a.Say("Simulating"))
 	defer bar.Done()
 	for n := range s.runs {
 		one, err := s.runCity(ctx, s.seed+uint64(n), func(day int) { bar.Set(7*s.weeks*n + day) })

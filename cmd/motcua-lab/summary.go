@@ -65,13 +65,13 @@ func (s *simulate) countFindings(found []caseFinding) []findingCount {
 // Text returns the scores, or the findings if there are none.
 func (s summary) Text(lang i18n.Lang) string {
 	p := render.NewPrinter(lang)
-	p.Line(p.Say("Thành phố mô phỏng, mã khởi tạo %d, %d tuần: %d hồ sơ, %d lệnh.\n", "Simulated city, seed %d, %d weeks: %d cases, %d commands.\n"),
+	p.Line(p.Say("Simulated city, seed %d, %d weeks: %d cases, %d commands.\n"),
 		s.Seed, s.Weeks, s.Cases, s.Commands)
 	if s.Detectors != nil {
 		printScores(p, s.Detectors)
 	} else {
 		var t render.Table
-		t.Row(p.Say("phát hiện", "found"), "", p.Say("lần", "times"))
+		t.Row(p.Say("found"), "", p.Say("times"))
 		for _, x := range s.Findings {
 			t.Row(x.Indicator, x.Title, strconv.Itoa(x.Found))
 		}
@@ -81,11 +81,10 @@ func (s summary) Text(lang i18n.Lang) string {
 }
 
 func printScores(p *render.Printer, scores []indicatorScore) {
-	p.Line("%s\n", p.Say("Đã làm: tình huống mô phỏng trong thành phố. Giống: làm đúng mà trông giống. Không rõ: không ai phân định được, nên không tính.",
-		"Planted: simulated misconduct. Controls: correct work that looks like it. Ambiguous: undecidable, so not counted."))
+	p.Line("%s\n", p.Say("Planted: simulated misconduct. Controls: correct work that looks like it. Ambiguous: undecidable, so not counted."))
 	var t render.Table
-	t.Row(p.Say("chỉ số", "indicator"), p.Say("đã làm", "planted"), p.Say("giống", "controls"), p.Say("không rõ", "ambiguous"), p.Say("phát hiện", "found"),
-		p.Say("đúng", "right"), p.Say("oan", "wrong"), p.Say("sót", "missed"), p.Say("độ chuẩn", "precision"), p.Say("độ phủ", "recall"))
+	t.Row(p.Say("indicator"), p.Say("planted"), p.Say("controls"), p.Say("ambiguous"), p.Say("found"),
+		p.Say("right"), p.Say("wrong"), p.Say("missed"), p.Say("precision"), p.Say("recall"))
 	for _, x := range scores {
 		row := []string{x.Indicator}
 		for _, n := range []int{x.Planted, x.Controls, x.Ambiguous, x.Found, x.TruePositives, x.FalsePositives, x.FalseNegatives} {

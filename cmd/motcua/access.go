@@ -25,7 +25,7 @@ func (a *app) withAccess(mode cli.OpenMode, run func(context.Context, *session, 
 type officerFlags struct{ as, district string }
 
 func (f *officerFlags) add(a *app, c *cobra.Command) {
-	a.Flags(c).Require(&f.as, "--as OFFICER", "mã hoặc họ tên công chức", "Select the officer by id or name")
+	a.Flags(c).Require(&f.as, "--as OFFICER", "Select the officer by id or name")
 	addDistrictFlag(a.Flags(c), &f.district)
 }
 

@@ -20,8 +20,7 @@ import (
 
 // auditCmd groups the checks that do not rely on trusting the operator of the server.
 func auditCmd(a *app) *cobra.Command {
-	return cli.Group("audit", a.Say("Kiểm tra lại toàn bộ từ nhật ký, hoặc giao nhật ký cho người khác xem",
-		"Replay, seal, prove and export the journals"),
+	return cli.Group("audit", a.Say("Replay, seal, prove and export the journals"),
 		auditReplayCmd(a), auditSealCmd(a), auditWitnessCmd(a), auditProveCmd(a), auditVerifyCmd(a), auditExportCmd(a))
 }
 
@@ -30,12 +29,8 @@ func auditReplayCmd(a *app) *cobra.Command {
 	var accepted []string
 	c := &cobra.Command{
 		Use:   "replay",
-		Short: a.Say("Quyết định lại từng mục nhật ký; nêu hồ sơ và mục đầu tiên không khớp", "Replay all journals and report the first entry that does not match"),
-		Long: a.Say(`Quyết định lại từng mục nhật ký và so với những gì đã lưu. Như thế chỉ biết cơ sở dữ liệu có nhất quán không.
-Với --seals, lệnh còn đối chiếu với các niêm phong mà motcua audit witness đã giữ, nên phát hiện được nhật ký bị viết lại,
-cắt bớt hay ghi lùi ngày. Mã thoát là 1 nếu có chỗ không khớp, và là 4 nếu một lần khôi phục chưa được chấp nhận
-đã làm mất những mục có niêm phong.`,
-			`Replay every journal and compare the result with the stored data. This shows that the database is
+		Short: a.Say("Replay all journals and report the first entry that does not match"),
+		Long: a.Say(`Replay every journal and compare the result with the stored data. This shows that the database is
 consistent, but not that its history is the original one.
 
 To detect history that was rewritten, truncated or backdated, add --seals. The command then also
@@ -49,8 +44,7 @@ not accepted that restore with --accept.`),
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, args []string) error {
 			if ref != "" && folder+until != "" {
-				return cli.BadInput("--case không đi với niêm phong; để đối chiếu một hồ sơ, dùng motcua audit prove HỒ-SƠ --seals THƯ-MỤC",
-					"--case cannot be used with seals; to compare one case with them, use motcua audit prove CASE --seals FOLDER")
+				return cli.BadInput("--case cannot be used with seals; to compare one case with them, use motcua audit prove CASE --seals FOLDER")
 			}
 			if ref != "" {
 				return a.query(new(""), func(ctx context.Context, s *session, _ []string) error { return replayCase(ctx, s, ref) })(c, args)
@@ -85,7 +79,7 @@ not accepted that restore with --accept.`),
 			ctx, stop := context.WithCancel(c.Context())
 			defer stop()
 			go server.PaceCollector(ctx)
-			bar := a.Progress(progressSteps, a.Say("Kiểm tra", "Auditing"))
+			bar := a.Progress(progressSteps, a.Say("Auditing"))
 			ctx = audit.WithProgress(ctx, func(done, of int64) { bar.Set(int(progressSteps * float64(done) / float64(of))) })
 			v, err := audit.Sealed(ctx, st, attachments, seals, calendars)
 			if bar.Done(); err != nil {
@@ -93,11 +87,10 @@ not accepted that restore with --accept.`),
 			}
 			v, unknown := v.Accept(accepted...)
 			if len(unknown) > 0 && (v.OK || v.IsLost()) {
-				fmt.Fprintf(a.Err, a.Say("Không có lần khôi phục nào mang mã %s.\n", "No restore has the code %s.\n"), strings.Join(unknown, ", "))
+				fmt.Fprintf(a.Err, a.Say("No restore has the code %s.\n"), strings.Join(unknown, ", "))
 			}
 			if seals != nil && v.OK && v.Seals == nil {
-				fmt.Fprintln(a.Err, a.Say("Không dùng được niêm phong nào: chúng được nhận sau --until, hoặc đã hỏng vì khôi phục dữ liệu.",
-					"None of the seals was of use: they were received after --until, or a restore has broken them."))
+				fmt.Fprintln(a.Err, a.Say("None of the seals was of use: they were received after --until, or a restore has broken them."))
 			}
 			if err := a.Print(v); err != nil || v.OK {
 				return err
@@ -109,17 +102,15 @@ not accepted that restore with --accept.`),
 			for _, l := range v.Losses {
 				flags += " --accept " + l.Code
 			}
-			return &cli.ExitError{Status: cli.StatusLost, Message: i18n.Textf(
-				"hãy hỏi lý do khôi phục và những gì đã mất; nếu chấp nhận lời giải trình thì chạy lại với%s",
-				"ask why the database was restored, and what was lost; if you accept the explanation, run this again with%s", flags)}
+			return &cli.ExitError{Status: cli.StatusLost, Message: i18n.T("ask why the database was restored, and what was lost; if you accept the explanation, run this again with%s", flags)}
 		},
 	}
 	f := a.Flags(c)
-	f.Add(&folder, "--seals FOLDER", "đối chiếu với các niêm phong trong thư mục này", "Compare the database with the seals in this folder")
-	f.Add(&until, "--until TIME", "bỏ qua các niêm phong nhận sau lúc này, vì chúng mới hơn bản sao", "Ignore seals received after this time, such as those that are newer than the copy")
-	f.Add(&accepted, "--accept CODE", "chấp nhận lần khôi phục có mã này, dù nó làm mất mục có niêm phong", "Accept the restore with this code, although it has lost sealed entries")
-	f.Add(&reference, "--calendar NAME", "lịch chuẩn để so với lịch của các địa phương: tên hoặc tệp", "Compare the districts' calendars with this built-in calendar or file")
-	f.Add(&ref, "--case CASE", "chỉ hồ sơ này; để đối chiếu với niêm phong, dùng audit prove", "Replay only this case; to compare one case with a seal, use audit prove")
+	f.Add(&folder, "--seals FOLDER", "Compare the database with the seals in this folder")
+	f.Add(&until, "--until TIME", "Ignore seals received after this time, such as those that are newer than the copy")
+	f.Add(&accepted, "--accept CODE", "Accept the restore with this code, although it has lost sealed entries")
+	f.Add(&reference, "--calendar NAME", "Compare the districts' calendars with this built-in calendar or file")
+	f.Add(&ref, "--case CASE", "Replay only this case; to compare one case with a seal, use audit prove")
 	return c
 }
 
@@ -147,8 +138,7 @@ func openSeals(folder string) (seal.Archive, error) {
 	case err != nil:
 		return nil, cli.ReadError(folder, err)
 	case len(districts) == 0:
-		return nil, cli.BadInput("%q không có niêm phong nào; nêu thư mục mà motcua audit witness ghi vào",
-			"%q has no seals; name the folder that motcua audit witness writes to", folder)
+		return nil, cli.BadInput("%q has no seals; name the folder that motcua audit witness writes to", folder)
 	}
 	return sealfolder.Folder(folder), nil
 }

@@ -28,12 +28,8 @@ func auditExportCmd(a *app) *cobra.Command {
 	x := &auditExport{app: a, format: "xes", out: "-"}
 	c := &cobra.Command{
 		Use:   "export",
-		Short: a.Say("Ghi nhật ký thành XES hoặc OCEL 2.0 cho công cụ khai phá quy trình", "Export the journals as XES or OCEL 2.0 for process mining"),
-		Long: a.Say(`Ghi mọi mục nhật ký của mọi hồ sơ, như lúc lệnh bắt đầu, thành XES (IEEE 1849) hoặc OCEL 2.0 (JSON); tên tệp có .gz thì nén.
-Người làm không phải người giữ: org:resource là công chức đã làm; org:group và org:role là đơn vị và vai trò giữ hồ sơ sau mục ấy,
-motcua:holder là công chức giữ. Hồ sơ đã kết thúc thuộc đơn vị giữ cuối cùng. Dữ liệu, giấy tờ và người nộp hồ sơ không có trong tệp.
-Đơn vị và công chức mang tên địa phương đứng trước. Tên việc theo --lang; motcua:event là tên trong thủ tục.`,
-			`Export the journals of all cases as an event log for process mining, in XES (IEEE 1849) or OCEL 2.0
+		Short: a.Say("Export the journals as XES or OCEL 2.0 for process mining"),
+		Long: a.Say(`Export the journals of all cases as an event log for process mining, in XES (IEEE 1849) or OCEL 2.0
 (JSON). The export reflects the moment at which it starts. It omits field values, attachments and
 applicants. If the file name ends in .gz, the file is compressed.
 
@@ -48,25 +44,25 @@ Activities are named in the language of --lang. motcua:event is the name in the 
 		RunE:    cli.Interruptible(a.withStore(cli.ReadOnly, x.run)),
 	}
 	f := a.Flags(c)
-	f.Choice(&x.format, "--format xes|ocel", "xes hoặc ocel", "Write the log in this format")
-	f.Add(&x.out, "--out FILE", "ghi vào TỆP; - là đầu ra chuẩn", "Write to FILE; - is standard output")
-	f.Add(&x.district, "--district DISTRICT", "chỉ của địa phương này", "Export only this district")
-	f.Add(&x.ref, "--case CASE", "chỉ hồ sơ này", "Export only this case")
+	f.Choice(&x.format, "--format xes|ocel", "Write the log in this format")
+	f.Add(&x.out, "--out FILE", "Write to FILE; - is standard output")
+	f.Add(&x.district, "--district DISTRICT", "Export only this district")
+	f.Add(&x.ref, "--case CASE", "Export only this case")
 	return c
 }
 
 func (x *auditExport) check(*cobra.Command, []string) error {
 	switch {
 	case x.out == "":
-		return cli.BadInput("--out cần tên tệp, hoặc -", "--out must be a file name or -")
+		return cli.BadInput("--out must be a file name or -")
 	case x.JSON && x.out == "-" && x.format == "xes":
-		return cli.BadInput("XES không phải JSON: --json cần --out TỆP", "--json requires --out FILE, because XES is not JSON")
+		return cli.BadInput("--json requires --out FILE, because XES is not JSON")
 	}
 	return nil
 }
 
 func (x *auditExport) run(ctx context.Context, s *session, _ []string) error {
-	bar := x.Progress(-1, x.Say("Ghi nhật ký", "Exporting"))
+	bar := x.Progress(-1, x.Say("Exporting"))
 	defer bar.Done()
 	export, err := x.selectCases(ctx, s)
 	if err != nil {
@@ -97,7 +93,7 @@ func (x *auditExport) selectCases(ctx context.Context, s *session) (*eventlog.Ex
 	}
 	export.Districts = []string{district}
 	if export.Case, err = uuid.Parse(id); err != nil {
-		return nil, cli.BadInput("«%s» là hồ sơ theo dõi, không có nhật ký", "«%s» is an external case, which has no journal", id)
+		return nil, cli.BadInput("«%s» is an external case, which has no journal", id)
 	}
 	return export, nil
 }
@@ -109,7 +105,7 @@ func (x *auditExport) write(ctx context.Context, export *eventlog.Export, to io.
 	}
 	err := write(ctx, to)
 	if e, ok := errors.AsType[*eventlog.ReadError](err); ok {
-		return cli.Failed(cli.RedactError(x.DB, e.Err), "không đọc được cơ sở dữ liệu %q", "cannot read database %q", cli.Redact(x.DB))
+		return cli.Failed(cli.RedactError(x.DB, e.Err), "cannot read database %q", cli.Redact(x.DB))
 	}
 	return cli.WriteError(x.out, err)
 }

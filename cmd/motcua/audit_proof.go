@@ -18,10 +18,8 @@ func auditProveCmd(a *app) *cobra.Command {
 	var o audit.ProofOptions
 	c := &cobra.Command{
 		Use:   "prove CASE",
-		Short: a.Say("Ghi một hồ sơ cùng niêm phong vào một tệp, để tòa án tự kiểm tra", "Write a proof of one case that a court can check"),
-		Long: a.Say(`Tệp có các mục nhật ký của hồ sơ, niêm phong gồm các mục ấy, thủ tục và lịch làm việc. Tệp không có gì của hồ sơ khác,
-và chỉ có những dữ liệu cá nhân nêu bằng --value. Với --seals, tệp dùng niêm phong sớm nhất gồm cả hồ sơ.`,
-			`Write a proof of one case, which a court can check with motcua audit verify. The proof contains the
+		Short: a.Say("Write a proof of one case that a court can check"),
+		Long: a.Say(`Write a proof of one case, which a court can check with motcua audit verify. The proof contains the
 case's journal, a seal that covers the journal, the procedure and the calendar. It contains nothing
 about other cases, and only the personal values that you name with --value.
 
@@ -52,9 +50,9 @@ With --seals, the proof uses the earliest saved seal that covers the whole case.
 		}),
 	}
 	f := a.Flags(c)
-	f.Add(&folder, "--seals FOLDER", "dùng một niêm phong trong thư mục này; mặc định là niêm phong lúc này", "Use a seal in this folder (default: the district's seal as it is now)")
-	f.Add(&o.Values, "--value NAME", "kèm dữ liệu cá nhân này: một trường, một giấy tờ, reason hoặc applicant", "Disclose this personal value: a field, a document, reason or applicant")
-	f.Add(&out, "--out FILE", "ghi vào tệp này, - là đầu ra chuẩn; mặc định là MÃ-HỒ-SƠ.proof.json", "Write to this file, or - for standard output (default: NUMBER.proof.json)")
+	f.Add(&folder, "--seals FOLDER", "Use a seal in this folder (default: the district's seal as it is now)")
+	f.Add(&o.Values, "--value NAME", "Disclose this personal value: a field, a document, reason or applicant")
+	f.Add(&out, "--out FILE", "Write to this file, or - for standard output (default: NUMBER.proof.json)")
 	return c
 }
 
@@ -65,7 +63,7 @@ func auditVerifyCmd(a *app) *cobra.Command {
 	var folder string
 	c := &cobra.Command{
 		Use:     "verify FILE",
-		Short:   a.Say("Kiểm tra tệp chứng minh của một hồ sơ, không cần cơ sở dữ liệu hay mạng", "Check the proof of a case offline, without a database"),
+		Short:   a.Say("Check the proof of a case offline, without a database"),
 		Example: "  motcua audit verify proof.json\n  motcua audit verify proof.json --seals seals",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
@@ -79,7 +77,7 @@ func auditVerifyCmd(a *app) *cobra.Command {
 			}
 			doc, err := audit.VerifyProof(file, seals)
 			if err != nil {
-				return cli.BadInput("%s: %v", "%s: %v", args[0], err)
+				return cli.BadInput("%s: %v", args[0], err)
 			}
 			if err := a.Print(doc); err != nil || doc.OK {
 				return err
@@ -87,6 +85,6 @@ func auditVerifyCmd(a *app) *cobra.Command {
 			return cli.ErrRejected
 		},
 	}
-	a.Flags(c).Add(&folder, "--seals FOLDER", "niêm phong của tệp phải có trong thư mục này", "Require the proof's seal to be in this folder")
+	a.Flags(c).Add(&folder, "--seals FOLDER", "Require the proof's seal to be in this folder")
 	return c
 }

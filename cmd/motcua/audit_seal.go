@@ -16,10 +16,8 @@ func auditSealCmd(a *app) *cobra.Command {
 	var district string
 	c := &cobra.Command{
 		Use:   "seal",
-		Short: a.Say("In niêm phong của nhật ký lúc này, để người khác giữ", "Print a seal (signed checkpoint) for a witness to keep"),
-		Long: a.Say(`Niêm phong là vài dòng chữ có chữ ký, chốt toàn bộ nhật ký và sổ đăng ký của một địa phương. Nó không có dữ liệu cá nhân.
-Gửi ngay cho người giữ niêm phong, trước khi làm tiếp: việc làm sau khi niêm phong mà trước khi họ nhận sẽ trông như ghi lùi ngày.`,
-			`Print a seal: a signed checkpoint of a district's whole log and configuration history. A seal is a few
+		Short: a.Say("Print a seal (signed checkpoint) for a witness to keep"),
+		Long: a.Say(`Print a seal: a signed checkpoint of a district's whole log and configuration history. A seal is a few
 lines long and contains no personal data.
 
 Send the seal to the witness before work continues. Entries that are recorded after the seal is made,
@@ -50,6 +48,6 @@ but before the witness receives it, will look backdated.`),
 			return a.PrintResult(all, err)
 		}),
 	}
-	a.Flags(c).Add(&district, "--district DISTRICT", "chỉ địa phương này; mặc định là tất cả", "Seal only this district (default: all)")
+	a.Flags(c).Add(&district, "--district DISTRICT", "Seal only this district (default: all)")
 	return c
 }

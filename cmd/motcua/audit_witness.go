@@ -41,14 +41,8 @@ func auditWitnessCmd(a *app) *cobra.Command {
 	w := &witness{app: a, every: time.Hour}
 	c := &cobra.Command{
 		Use:   "witness [FILE...]",
-		Short: a.Say("Lấy niêm phong mỗi giờ, đối chiếu với niêm phong trước và giữ lại", "Collect seals every hour, and check each against the previous seal"),
-		Long: a.Say(`Chạy trên máy của cơ quan khác, ví dụ thanh tra. Niêm phong được lấy từ máy chủ (--from), từ các TỆP do motcua audit seal in ra
-(- là đầu vào chuẩn), hoặc nếu không thì từ --db. Mỗi niêm phong được giữ thành một tệp, mang giờ nhận theo đồng hồ của máy này.
-Mỗi cơ sở dữ liệu dùng một thư mục riêng.
-
-Niêm phong mâu thuẫn với niêm phong trước được báo ngay và vẫn được giữ. Khi kết thúc, mã thoát là 1 nếu đã có mâu thuẫn,
-và 3 nếu có niêm phong không lấy được.`,
-			`Collect seals (signed checkpoints), so that a later audit can detect rewritten history. Run this command
+		Short: a.Say("Collect seals every hour, and check each against the previous seal"),
+		Long: a.Say(`Collect seals (signed checkpoints), so that a later audit can detect rewritten history. Run this command
 on a machine of an independent office, such as the inspectorate.
 
 The witness fetches seals from a server (--from), reads FILEs that motcua audit seal printed (- is
@@ -63,10 +57,10 @@ is then 1. It is 3 if a seal could not be fetched.`),
 		RunE: func(c *cobra.Command, files []string) error { return w.run(c.Context(), files) },
 	}
 	f := a.Flags(c)
-	f.Require(&w.folder, "--seals FOLDER", "thư mục giữ niêm phong", "Keep the seals in this folder")
-	f.Add(&w.from, "--from URL", "địa chỉ của máy chủ; không cần đăng nhập", "Fetch seals from the server at this URL; no sign-in is needed")
-	f.Add(&w.once, "--once", "lấy một lần rồi thôi", "Fetch seals once, then exit")
-	f.Add(&w.every, "--every DURATION", "thời gian giữa hai lần lấy", "Wait this long between rounds")
+	f.Require(&w.folder, "--seals FOLDER", "Keep the seals in this folder")
+	f.Add(&w.from, "--from URL", "Fetch seals from the server at this URL; no sign-in is needed")
+	f.Add(&w.once, "--once", "Fetch seals once, then exit")
+	f.Add(&w.every, "--every DURATION", "Wait this long between rounds")
 	return c
 }
 
@@ -74,15 +68,15 @@ func (w *witness) run(ctx context.Context, files []string) (err error) {
 	server, parseErr := url.Parse(w.from)
 	switch {
 	case w.every <= 0:
-		return cli.BadInput("--every phải lớn hơn 0", "--every must be positive")
+		return cli.BadInput("--every must be positive")
 	case len(files) > 0 && w.from != "":
-		return cli.BadInput("nêu --from hoặc tệp, không nêu cả hai", "give either --from or files, not both")
+		return cli.BadInput("give either --from or files, not both")
 	case len(files) > 0:
 		err = w.keepFiles(files)
 	case w.from == "":
 		err = w.repeat(ctx, w.takeFromDatabase)
 	case parseErr != nil || server.Host == "" || server.Scheme != "https" && server.Scheme != "http":
-		return cli.BadInput("--from phải có dạng https://tên-máy", "--from must look like https://host")
+		return cli.BadInput("--from must look like https://host")
 	default:
 		err = w.repeat(ctx, func(ctx context.Context) error { return w.take(ctx, sealServer{server}) })
 	}
@@ -153,7 +147,7 @@ func (w *witness) take(ctx context.Context, from sealSource) error {
 			continue // it is listed, but not created yet
 		case isGone:
 			w.isContradicted = true
-			err = i18n.NewError("địa phương này đã có niêm phong, nhưng nay không còn ở đó", "the district has seals, but is no longer there")
+			err = i18n.NewError("the district has seals, but is no longer there")
 		}
 		if err != nil {
 			doc = view.WitnessedSeal{District: district, Status: view.SealMissing, Received: time.Now().UTC(), Message: i18n.ErrorText(err)}
@@ -174,7 +168,7 @@ func takeSeal(ctx context.Context, from sealSource, folder sealfolder.Folder, di
 	}
 	s, err := seal.Parse(sent.Signed)
 	if err == nil && s.District != district {
-		err = i18n.NewError("nhận được niêm phong của %s", "the answer is a seal of %s", s.District)
+		err = i18n.NewError("the answer is a seal of %s", s.District)
 	}
 	if err != nil {
 		return doc, err
@@ -196,7 +190,7 @@ func (w *witness) keepFiles(files []string) error {
 		}
 		found, err := seal.ParseAll(string(text))
 		if err != nil {
-			return cli.BadInput("%s: %v", "%s: %v", name, err)
+			return cli.BadInput("%s: %v", name, err)
 		}
 		seals = append(seals, found...)
 	}
@@ -247,7 +241,7 @@ const sealTimeout = time.Minute
 
 func (s sealServer) Logs(ctx context.Context) (doc view.SealedLogs, err error) {
 	if err = s.get(ctx, &doc, nil, "seals"); err != nil {
-		err = cli.Failed(err, "không lấy được niêm phong từ %s", "cannot take seals from %s", s.url.Redacted())
+		err = cli.Failed(err, "cannot take seals from %s", s.url.Redacted())
 	}
 	return doc, err
 }

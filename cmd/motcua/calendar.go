@@ -15,15 +15,14 @@ import (
 )
 
 func calendarCmd(a *app) *cobra.Command {
-	return cli.Group("calendar", a.Say("Lịch làm việc: tính hạn, đếm giờ, xem một năm", "Compute deadlines and working time"),
+	return cli.Group("calendar", a.Say("Compute deadlines and working time"),
 		calendarDueCmd(a), calendarBetweenCmd(a), calendarShowCmd(a), calendarNewCmd(a))
 }
 
 // calendarFlag adds the flag --calendar, and returns a function that finds what it names.
 func calendarFlag(a *app, cmd *cobra.Command) func(context.Context) (*calendar.Calendar, error) {
 	var name *string
-	a.Flags(cmd).Add(&name, "--calendar NAME|FILE", "lịch: vietnam, weekdays, lịch khác kèm theo, một TỆP, hoặc phiên bản mà nhật ký trong --db nêu; mặc định là vietnam, trừ khi --db ở nước khác",
-		"Use this calendar: a built-in one such as england, a file, or a version named in a journal (default: vietnam, unless the district of --db is in another country)")
+	a.Flags(cmd).Add(&name, "--calendar NAME|FILE", "Use this calendar: a built-in one such as england, a file, or a version named in a journal (default: vietnam, unless the district of --db is in another country)")
 	return func(ctx context.Context) (cal *calendar.Calendar, err error) {
 		a.IsAbroad = func() bool { return cal != nil && !cal.Zone().IsVietnam() }
 		if name == nil {
@@ -69,7 +68,7 @@ func (a *app) defaultCalendar(ctx context.Context) (*calendar.Calendar, error) {
 func calendarBetweenCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "between FROM TO",
-		Short:   a.Say("Đếm phút và ngày làm việc giữa hai thời điểm", "Count the working minutes and working days between two times"),
+		Short:   a.Say("Count the working minutes and working days between two times"),
 		Example: "  motcua calendar between 2026-11-20T16:00 2026-11-26T17:00",
 		Args:    cobra.ExactArgs(2),
 	}
@@ -87,7 +86,7 @@ func calendarBetweenCmd(a *app) *cobra.Command {
 func calendarShowCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "show YEAR",
-		Short:   a.Say("Một năm làm việc, để treo tường", "Show the working days and holidays of a year"),
+		Short:   a.Say("Show the working days and holidays of a year"),
 		Example: "  motcua calendar show 2026",
 		Args:    cobra.ExactArgs(1),
 	}
@@ -95,7 +94,7 @@ func calendarShowCmd(a *app) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		year, err := strconv.Atoi(args[0])
 		if err != nil {
-			return cli.BadInput("năm %q không đọc được; viết như 2026", "invalid year %q; expected one like 2026", args[0])
+			return cli.BadInput("invalid year %q; expected one like 2026", args[0])
 		}
 		c, err := find(cmd.Context())
 		if err != nil {

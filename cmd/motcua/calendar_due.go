@@ -24,7 +24,7 @@ func calendarDueCmd(a *app) *cobra.Command {
 	d := &calendarDue{app: a, DueQuestion: view.DueQuestion{OnSupplement: new("resume")}}
 	cmd := &cobra.Command{
 		Use:   "due",
-		Short: a.Say("Tính hạn của một thời hạn, kèm chứng minh", "Compute a deadline and show how it was counted"),
+		Short: a.Say("Compute a deadline and show how it was counted"),
 		Example: `  motcua calendar due --rule working_days --n 3 --start 2026-11-20T16:00
   motcua calendar due --rule same_day --cutoff 15:00 --start 2026-08-21T15:20
   motcua calendar due --rule working_days --n 7 --start 2026-08-18T10:00 --pause 2026-08-22T16:00..2026-08-26T09:00
@@ -37,14 +37,13 @@ func calendarDueCmd(a *app) *cobra.Command {
 		rules = append(rules, r.Name)
 	}
 	fl := a.Flags(cmd)
-	fl.Add(&d.Rule, "--rule RULE", "cách tính: "+strings.Join(rules, ", "), "Count by this rule: "+strings.Join(rules, ", "))
-	fl.Add(&d.n, "--n N", "số lượng, từ 1; same_day không cần", "Count N days, hours or other units; not needed for same_day")
-	fl.Add(&d.Start, "--start TIME", "thời điểm bắt đầu", "Start counting at this time")
-	fl.Add(d.parsePause, "--pause FROM..TO", "quãng dừng TỪ..ĐẾN, hoặc TỪ.. nếu chưa kết thúc; lặp lại được",
-		"Pause the count from FROM to TO; omit TO if it is still paused (repeatable)")
-	fl.Add(&d.Cutoff, "--cutoff HH:MM", "giờ chốt, như 15:00", "Apply this cut-off time, such as 15:00")
-	fl.Add(d.OnSupplement, "--on-supplement resume|restart", "sau khi dừng: resume (tính tiếp) hoặc restart (tính lại)", "Resume or restart the count after a pause")
-	fl.Add(&d.file, "--file FILE", "đọc câu hỏi dạng dòng JSON từ TỆP, - là đầu vào chuẩn", "Read queries from FILE as JSON lines; - is standard input")
+	fl.Add(&d.Rule, "--rule RULE", "Count by this rule: %s", strings.Join(rules, ", "))
+	fl.Add(&d.n, "--n N", "Count N days, hours or other units; not needed for same_day")
+	fl.Add(&d.Start, "--start TIME", "Start counting at this time")
+	fl.Add(d.parsePause, "--pause FROM..TO", "Pause the count from FROM to TO; omit TO if it is still paused (repeatable)")
+	fl.Add(&d.Cutoff, "--cutoff HH:MM", "Apply this cut-off time, such as 15:00")
+	fl.Add(d.OnSupplement, "--on-supplement resume|restart", "Resume or restart the count after a pause")
+	fl.Add(&d.file, "--file FILE", "Read queries from FILE as JSON lines; - is standard input")
 	cli.Complete(cmd, "rule", rules...)
 	cli.Complete(cmd, "on-supplement", "resume", "restart")
 	d.calendar = calendarFlag(a, cmd)
@@ -54,7 +53,7 @@ func calendarDueCmd(a *app) *cobra.Command {
 func (d *calendarDue) parsePause(typed string) error {
 	switch from, to, ok := strings.Cut(typed, ".."); {
 	case !ok:
-		return cli.BadInput("quãng dừng %q không đọc được; viết TỪ..ĐẾN hoặc TỪ..", "invalid pause %q; expected FROM..TO or FROM..", typed)
+		return cli.BadInput("invalid pause %q; expected FROM..TO or FROM..", typed)
 	case to == "":
 		d.Pauses = append(d.Pauses, []*string{&from, nil})
 	default:
@@ -83,7 +82,7 @@ func (d *calendarDue) run(c *cobra.Command, _ []string) error {
 func (d *calendarDue) answerFile(c *cobra.Command, cal *calendar.Calendar) error {
 	for _, other := range []string{"rule", "n", "start", "pause", "cutoff", "on-supplement"} {
 		if c.Flags().Changed(other) {
-			return cli.BadInput("--file không đi với --%s", "--file cannot be used with --%s", other)
+			return cli.BadInput("--file cannot be used with --%s", other)
 		}
 	}
 	return d.AnswerLines(*d.file, func(line []byte) (any, error) {

@@ -17,7 +17,7 @@ import (
 )
 
 func caseCmd(a *app) *cobra.Command {
-	return cli.Group("case", a.Say("Tiếp nhận, xử lý, xem hồ sơ", "Open, move and inspect cases"),
+	return cli.Group("case", a.Say("Open, move and inspect cases"),
 		caseOpenCmd(a), caseDoCmd(a), caseOptionsCmd(a), caseShowCmd(a), caseDueCmd(a), caseListCmd(a), caseDocumentCmd(a), caseSlipCmd(a),
 		caseExtendCmd(a), caseCorrectCmd(a), caseVoidCmd(a), caseReopenCmd(a), caseConfirmCmd(a), caseAnswerCmd(a), caseEraseCmd(a),
 		caseReassignCmd(a), caseMigrateCmd(a))
@@ -28,8 +28,8 @@ func caseOpenCmd(a *app) *cobra.Command {
 	var key, follows, applicant, received string
 	c := &cobra.Command{
 		Use:     "open PROCEDURE",
-		Short:   a.Say("Tiếp nhận hồ sơ của một thủ tục (tên trong danh mục, hoặc tệp)", "Open a case; PROCEDURE is a name or a file"),
-		Example: `  motcua case open birth-registration --as diep --set requester=` + a.Say(`"Lê An"`, `"Ann Lee"`) + ` --set child_name=` + a.Say(`"Lê Na"`, `"Nina Lee"`) + ` --doc declaration=scan.pdf`,
+		Short:   a.Say("Open a case; PROCEDURE is a name or a file"),
+		Example: `  motcua case open birth-registration --as diep --set requester=` + a.Say("\"Ann Lee\"") + ` --set child_name=` + a.Say("\"Nina Lee\"") + ` --doc declaration=scan.pdf`,
 		Args:    cobra.ExactArgs(1),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
 			if err := f.complete(ctx, s, ""); err != nil {
@@ -52,11 +52,9 @@ func caseOpenCmd(a *app) *cobra.Command {
 	f.addValues(a, c)
 	f.addUnit(a, c)
 	addReceivedFlag(a, c, &received)
-	a.Flags(c).Add(&key, "--key KEY", "mã tham chiếu của hệ thống khác, dùng thay được mã hồ sơ; mỗi mã chỉ có một hồ sơ",
-		"Give the case a unique business key, which you can use in place of its number")
-	a.Flags(c).Add(&follows, "--follows CASE", "hồ sơ mà hồ sơ này tiếp nối", "Link the new case to an earlier case that it follows")
-	a.Flags(c).Add(&applicant, "--applicant TEXT", "người nộp hồ sơ, nên kèm số định danh (dữ liệu cá nhân)",
-		"Identify the applicant, ideally with an identity number (stored as personal data)")
+	a.Flags(c).Add(&key, "--key KEY", "Give the case a unique business key, which you can use in place of its number")
+	a.Flags(c).Add(&follows, "--follows CASE", "Link the new case to an earlier case that it follows")
+	a.Flags(c).Add(&applicant, "--applicant TEXT", "Identify the applicant, ideally with an identity number (stored as personal data)")
 	return c
 }
 
@@ -80,9 +78,7 @@ func (s *session) resolveProcedure(ctx context.Context, arg string) (string, err
 	district, err := s.District(ctx)
 	for _, p := range district.Procedures {
 		if p.Procedure == file.Name && p.Version != file.Version {
-			return "", cli.BadInput("%s là phiên bản %d, còn địa phương đang áp dụng phiên bản %d; áp dụng phiên bản của tệp trước, hoặc gọi thủ tục bằng tên: %s",
-				"%s is version %d, but the district runs version %d; put the file's version in force first, or name the procedure: %s",
-				arg, file.Version, p.Version, file.Name)
+			return "", cli.BadInput("%s is version %d, but the district runs version %d; put the file's version in force first, or name the procedure: %s", arg, file.Version, p.Version, file.Name)
 		}
 	}
 	return file.Name, err

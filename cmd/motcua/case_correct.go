@@ -15,14 +15,13 @@ func caseCorrectCmd(a *app) *cobra.Command {
 	f := newCorrectionFlags(engine.Correct)
 	c := f.verb(a, &cobra.Command{
 		Use:   "correct CASE --reason TEXT",
-		Short: a.Say("Sửa nội dung, giấy tờ hoặc thời điểm nhận hồ sơ nhập sai", "Correct a field, a document or the time of receipt"),
-		Example: `  motcua case correct 0001 --as diep --set requester=` + a.Say(`"Mai Thị Hoa"`, `"Mary Hall"`) + ` --reason ` + a.Say(`"Gõ nhầm tên"`, `"The name was mistyped"`) + `
-  motcua case correct 0001 --as diep --doc declaration=scan.pdf --reason ` + a.Say(`"Đính nhầm tệp"`, `"The wrong file"`) + `
-  motcua case correct 0001 --as diep --received 2026-03-02T09:00 --reason ` + a.Say(`"Mất điện, nhận bản giấy"`, `"Taken on paper in a power cut"`),
+		Short: a.Say("Correct a field, a document or the time of receipt"),
+		Example: `  motcua case correct 0001 --as diep --set requester=` + a.Say("\"Mary Hall\"") + ` --reason ` + a.Say("\"The name was mistyped\"") + `
+  motcua case correct 0001 --as diep --doc declaration=scan.pdf --reason ` + a.Say("\"The wrong file\"") + `
+  motcua case correct 0001 --as diep --received 2026-03-02T09:00 --reason ` + a.Say("\"Taken on paper in a power cut\""),
 	})
 	f.addValues(a, c)
-	a.Flags(c).Add(f.parseReceived, "--received TIME", "hồ sơ đã nhận bản giấy từ lúc này; thời hạn tính từ lúc đó",
-		"Record that the case was received on paper at this earlier time, and count its time limits from then")
+	a.Flags(c).Add(f.parseReceived, "--received TIME", "Record that the case was received on paper at this earlier time, and count its time limits from then")
 	c.MarkFlagsMutuallyExclusive("received", "doc")
 	c.MarkFlagsMutuallyExclusive("received", "on-paper")
 	return c
@@ -32,10 +31,10 @@ func caseVoidCmd(a *app) *cobra.Command {
 	f := newCorrectionFlags(engine.Void)
 	c := f.verb(a, &cobra.Command{
 		Use:     "void CASE --reason TEXT",
-		Short:   a.Say("Đề nghị hủy hồ sơ tiếp nhận nhầm hoặc trùng", "Ask to void a case that was entered by mistake or twice"),
-		Example: `  motcua case void 0002 --as diep --twin 0001 --reason ` + a.Say(`"Nhập hai lần"`, `"Entered twice"`),
+		Short:   a.Say("Ask to void a case that was entered by mistake or twice"),
+		Example: `  motcua case void 0002 --as diep --twin 0001 --reason ` + a.Say("\"Entered twice\""),
 	})
-	a.Flags(c).Add(f.setter(engine.Twin), "--twin CASE", "hồ sơ nhập trước mà hồ sơ này trùng", "Name the earlier case that CASE duplicates")
+	a.Flags(c).Add(f.setter(engine.Twin), "--twin CASE", "Name the earlier case that CASE duplicates")
 	return c
 }
 
@@ -43,12 +42,11 @@ func caseConfirmCmd(a *app) *cobra.Command {
 	f := newCorrectionFlags(engine.Confirm)
 	c := f.verb(a, &cobra.Command{
 		Use:   "confirm CASE [--decline]",
-		Short: a.Say("Xác nhận, hoặc không chấp nhận, đề nghị sửa sai sót đang chờ", "Confirm or decline a pending correction, as a head"),
+		Short: a.Say("Confirm or decline a pending correction, as a head"),
 		Example: `  motcua case confirm 0002 --as minh
-  motcua case confirm 0002 --as minh --decline --reason ` + a.Say(`"Hai hồ sơ khác nhau"`, `"These are two cases"`),
+  motcua case confirm 0002 --as minh --decline --reason ` + a.Say("\"These are two cases\""),
 	})
-	a.Flags(c).Add(&f.declines, "--decline", "không chấp nhận, kèm lý do; người đề nghị dùng để rút đề nghị",
-		"Decline the correction, or withdraw your own request (needs a reason)")
+	a.Flags(c).Add(&f.declines, "--decline", "Decline the correction, or withdraw your own request (needs a reason)")
 	return c
 }
 
@@ -67,7 +65,7 @@ func (f *correctionFlags) verb(a *app, c *cobra.Command) *cobra.Command {
 	c.Args, c.RunE = cobra.ExactArgs(1), a.update(f.correct)
 	f.addForCase(a, c)
 	f.addReason(a, c)
-	a.Flags(c).Add(&f.isDraft, "--dry-run", "chỉ cho biết việc sửa sẽ thay đổi gì", "Show what the correction would change, without recording it")
+	a.Flags(c).Add(&f.isDraft, "--dry-run", "Show what the correction would change, without recording it")
 	return c
 }
 

@@ -20,20 +20,18 @@ func caseDoCmd(a *app) *cobra.Command {
 	f := newCommandFlags("")
 	c := &cobra.Command{
 		Use:   "do CASE EVENT",
-		Short: a.Say("Thực hiện một bước (kể cả claim, release, forward, assign, note)", "Make a move, or send a built-in event such as claim, release, forward, assign or note"),
-		Long: a.Say(`Thực hiện một bước của thủ tục, hoặc một việc có sẵn như claim, release, forward, assign, note, resume, take_back.
-motcua case options cho biết làm được gì và cần điền gì. Khi yêu cầu bổ sung, nêu giấy tờ còn thiếu bằng --set lacks=a,b.`,
-			`Make a move that the procedure defines, or send a built-in event such as claim, release, forward, assign,
+		Short: a.Say("Make a move, or send a built-in event such as claim, release, forward, assign or note"),
+		Long: a.Say(`Make a move that the procedure defines, or send a built-in event such as claim, release, forward, assign,
 note, resume or take_back. motcua case options lists the possible events and what each event needs.
 
 CASE is a case number, the end of a case number, a key or an id. In a request for a supplement, name the
 missing documents with --set lacks=a,b.`),
 		Example: `  motcua case do 0001 accept --as diep
   motcua case do 0001 claim --as nga
-  motcua case do 0001 forward --as nga --unit do-thi --reason ` + a.Say(`"Thuộc lĩnh vực đô thị"`, `"A matter of planning"`) + `
+  motcua case do 0001 forward --as nga --unit do-thi --reason ` + a.Say("\"A matter of planning\"") + `
   motcua case do 0001 assign --as minh --officer nga
   motcua case do 0001 send_reminder --as minh
-  motcua case do 0001 ask_explanation --as minh --reason ` + a.Say(`"Vì sao chậm?"`, `"Why is it late?"`) + `
+  motcua case do 0001 ask_explanation --as minh --reason ` + a.Say("\"Why is it late?\"") + `
   motcua case do 0001 accept_answer --as minh --answer 7`,
 		Args: cobra.ExactArgs(2),
 		RunE: a.update(f.do),
@@ -69,7 +67,7 @@ func (s *session) nameHolder(ctx context.Context, id string, r *casefile.Refusal
 		if c.Holder.Officer != nil {
 			who = cmp.Or(c.Holder.OfficerName, *c.Holder.Officer) + ", " + who
 		}
-		r.Reason = i18n.Textf("%s; hồ sơ đang ở: %s", "%s; the case is with %s", r.Reason, who)
+		r.Reason = i18n.T("%s; the case is with %s", r.Reason, who)
 	}
 }
 
@@ -78,12 +76,12 @@ func caseExtendCmd(a *app) *cobra.Command {
 	f := newCommandFlags(engine.Extend)
 	c := &cobra.Command{
 		Use:     "extend CASE CLOCK",
-		Short:   a.Say("Gia hạn một thời hạn (visit: hạn của bước)", `Extend a time limit; the CLOCK "visit" is the limit of the current step`),
-		Example: `  motcua case extend 0003 legal --as minh --add "2 working days" --reason ` + a.Say(`"Cần xác minh"`, `"It must be verified"`),
+		Short:   a.Say("Extend a time limit; the CLOCK \"visit\" is the limit of the current step"),
+		Example: `  motcua case extend 0003 legal --as minh --add "2 working days" --reason ` + a.Say("\"It must be verified\""),
 		Args:    cobra.ExactArgs(2),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
 			if add != "" && to != "" {
-				return cli.BadInput("chỉ dùng một trong --add và --to", "use either --add or --to")
+				return cli.BadInput("use either --add or --to")
 			}
 			if f.Field = args[1]; add+to != "" {
 				f.Amounts = map[string]string{f.Field: add + to}
@@ -94,7 +92,7 @@ func caseExtendCmd(a *app) *cobra.Command {
 	f.addForCase(a, c)
 	f.addReason(a, c)
 	f.addValues(a, c) // the move that extends a clock may need them
-	a.Flags(c).Add(&add, "--add DURATION", `thêm bao nhiêu ("5 working days"); bỏ trống: mức cho phép`, `Extend by this much, such as "5 working days" (default: the most allowed)`)
-	a.Flags(c).Add(&to, "--to DATE", "gia hạn đến hết ngày này", "Extend to this date, which becomes the last day")
+	a.Flags(c).Add(&add, "--add DURATION", "Extend by this much, such as \"5 working days\" (default: the most allowed)")
+	a.Flags(c).Add(&to, "--to DATE", "Extend to this date, which becomes the last day")
 	return c
 }

@@ -37,40 +37,38 @@ func newCommandFlags(event string) *commandFlags {
 // addActor adds the flags that say who acts.
 func (f *commandFlags) addActor(a *app, c *cobra.Command) {
 	p := a.Flags(c)
-	p.Require(&f.Actor, "--as OFFICER", "ai làm: mã công chức, hoặc applicant", `Act as this officer, or as "applicant"`)
-	p.Add(&f.For, "--for OFFICER", "làm thay ai: công chức vắng mặt, hoặc applicant", `Act on behalf of an officer on leave, or of "applicant"`)
+	p.Require(&f.Actor, "--as OFFICER", "Act as this officer, or as \"applicant\"")
+	p.Add(&f.For, "--for OFFICER", "Act on behalf of an officer on leave, or of \"applicant\"")
 	addDistrictFlag(p, &f.district)
 }
 
 // add adds the flags of every command that is sent.
 func (f *commandFlags) add(a *app, c *cobra.Command) {
 	f.addActor(a, c)
-	a.Flags(c).Add(&f.ID, "--id ID", "mã lệnh; gửi lại cùng mã thì được cùng câu trả lời", "Set an idempotency key; a retry with the same key returns the first result")
+	a.Flags(c).Add(&f.ID, "--id ID", "Set an idempotency key; a retry with the same key returns the first result")
 	addVirtualTimeFlag(a.Flags(c), &f.at)
 }
 
 // addForCase adds the flags of every command that is sent to an existing case.
 func (f *commandFlags) addForCase(a *app, c *cobra.Command) {
 	f.add(a, c)
-	a.Flags(c).Add(&f.Base, "--expect BASE", "giá trị «base» mà --json đã in; bị từ chối nếu hồ sơ đã đổi", `Fail if the case has changed since --json printed this "base"`)
+	a.Flags(c).Add(&f.Base, "--expect BASE", "Fail if the case has changed since --json printed this \"base\"")
 }
 
 func (f *commandFlags) addReason(a *app, c *cobra.Command) {
-	a.Flags(c).Add(f.setter(engine.Reason), "--reason TEXT", "vì sao", "Give the reason")
+	a.Flags(c).Add(f.setter(engine.Reason), "--reason TEXT", "Give the reason")
 }
 
 // addValues adds the flags for fields and documents.
 func (f *commandFlags) addValues(a *app, c *cobra.Command) {
 	p := a.Flags(c)
-	p.Add(f.parseValue, "--set FIELD=VALUE", "điền một trường; lặp lại được", "Set a field (repeatable)")
-	p.Add(f.parseDocument, "--doc DOCUMENT=FILE", "nộp tệp làm giấy tờ của hồ sơ; lặp lại để nộp nhiều tệp, theo thứ tự",
-		"Attach FILE to a document of the case (repeatable; the files keep their order)")
-	p.Add(f.parseOnPaper, "--on-paper DOCUMENT", "đã nhận bản giấy, không có tệp; lặp lại được", "Mark a document as received on paper (repeatable)")
+	p.Add(f.parseValue, "--set FIELD=VALUE", "Set a field (repeatable)")
+	p.Add(f.parseDocument, "--doc DOCUMENT=FILE", "Attach FILE to a document of the case (repeatable; the files keep their order)")
+	p.Add(f.parseOnPaper, "--on-paper DOCUMENT", "Mark a document as received on paper (repeatable)")
 }
 
 func (f *commandFlags) addUnit(a *app, c *cobra.Command) {
-	a.Flags(c).Add(f.parseUnit, "--unit UNIT", "đơn vị giữ tiếp theo; THÀNH-PHẦN=ĐƠN-VỊ cho hồ sơ thành phần",
-		"Send the case to this unit; use CHILD=UNIT for a child case (repeatable)")
+	a.Flags(c).Add(f.parseUnit, "--unit UNIT", "Send the case to this unit; use CHILD=UNIT for a child case (repeatable)")
 }
 
 // addForAnyEvent adds the flags of a command whose event is an argument. checkEvent refuses those that do not apply.
@@ -78,10 +76,9 @@ func (f *commandFlags) addForAnyEvent(a *app, c *cobra.Command) {
 	f.addValues(a, c)
 	f.addUnit(a, c)
 	p := a.Flags(c)
-	p.Add(&f.Items, "--item TEXT", "yêu cầu bổ sung một giấy tờ mà thủ tục không nêu; lặp lại được",
-		"Ask the applicant for a document that the procedure does not list (repeatable)")
-	p.Add(&f.Officer, "--officer OFFICER", "công chức mà việc này nói đến: "+strings.Join(officerEvents, ", "), "Name the officer for "+strings.Join(officerEvents, ", "))
-	p.Add(&f.Answer, "--answer N", "số mục của câu trả lời: "+strings.Join(answerEvents, ", "), "Name the journal entry of the answer for "+strings.Join(answerEvents, ", "))
+	p.Add(&f.Items, "--item TEXT", "Ask the applicant for a document that the procedure does not list (repeatable)")
+	p.Add(&f.Officer, "--officer OFFICER", "Name the officer for %s", strings.Join(officerEvents, ", "))
+	p.Add(&f.Answer, "--answer N", "Name the journal entry of the answer for %s", strings.Join(answerEvents, ", "))
 }
 
 // The events that read --officer, and those that read --answer.
@@ -106,7 +103,7 @@ func (f *commandFlags) checkEvent() error {
 	default:
 		return nil
 	}
-	return cli.BadInput("«%s» không dùng %s; hãy bỏ tùy chọn này", "«%s» does not use %s; leave the flag out", f.Event, flag)
+	return cli.BadInput("«%s» does not use %s; leave the flag out", f.Event, flag)
 }
 
 // setter returns the parser of a flag that stands for --set name=….
@@ -127,7 +124,7 @@ func (f *commandFlags) parseValue(typed string) error {
 	name, value, ok := strings.Cut(typed, "=")
 	switch _, isRepeated := f.Values[name]; {
 	case !ok || name == "" || isRepeated:
-		return cli.BadInput("--set %q: viết TRƯỜNG=GIÁ-TRỊ, mỗi trường một lần", "invalid --set %q; expected FIELD=VALUE, once for each field", typed)
+		return cli.BadInput("invalid --set %q; expected FIELD=VALUE, once for each field", typed)
 	case name == "lacks":
 		f.Lacks = append(f.Lacks, strings.Split(value, ",")...)
 	default:
@@ -139,7 +136,7 @@ func (f *commandFlags) parseValue(typed string) error {
 func (f *commandFlags) parseDocument(typed string) error {
 	name, file, ok := strings.Cut(typed, "=")
 	if !ok || name == "" {
-		return cli.BadInput("--doc %q: viết GIẤY-TỜ=TỆP", "invalid --doc %q; expected DOCUMENT=FILE", typed)
+		return cli.BadInput("invalid --doc %q; expected DOCUMENT=FILE", typed)
 	}
 	f.files[name] = append(f.files[name], file)
 	return nil
@@ -155,7 +152,7 @@ func (f *commandFlags) parseOnPaper(name string) error {
 func (f *commandFlags) complete(ctx context.Context, s *session, typedCase string) (err error) {
 	for _, name := range slices.Sorted(maps.Keys(f.files)) {
 		if f.Documents[name] == engine.OnPaper {
-			return cli.BadInput("«%s» có cả --doc và --on-paper; chỉ dùng một", "«%s» has both --doc and --on-paper; use one of them", name)
+			return cli.BadInput("«%s» has both --doc and --on-paper; use one of them", name)
 		}
 		var ids []string
 		for _, file := range f.files[name] {

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -20,12 +21,12 @@ func caseListCmd(a *app) *cobra.Command {
 	var sample sampleFlags
 	c := &cobra.Command{
 		Use:   "list",
-		Short: a.Say("Danh sách hồ sơ: ai đang xử lý, thời hạn", "List cases with their holders and deadlines"),
+		Short: a.Say("List cases with their holders and deadlines"),
 		Example: `  motcua case list --overdue
   motcua case list --mine --as nga
   motcua case list --search "nguyen van a"
   motcua case list --open --unit ho-tich --order due --limit 20
-  motcua case list --sample 20 --seed ` + a.Say(`"xổ số 03/12: 48213"`, `"lottery 03/12: 48213"`) + ` --seal seal.txt`,
+  motcua case list --sample 20 --seed ` + a.Say("\"lottery 03/12: 48213\"") + ` --seal seal.txt`,
 		Args: cobra.NoArgs,
 		PreRunE: func(c *cobra.Command, _ []string) (err error) {
 			if f.isMine && f.viewer == "" {
@@ -84,39 +85,33 @@ func (f *listFlags) list(ctx context.Context, s *session, _ []string) error {
 	if err := s.printAsOf(doc, doc.AsOf); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(s.app.Out, "%s: --after %q\n", s.app.Say("Còn nữa", "More results"), *next)
+	_, err = fmt.Fprintf(s.app.Out, "%s: --after %q\n", s.app.Say("More results"), *next)
 	return err
 }
 
 func (f *listFlags) add(a *app, c *cobra.Command) {
 	p := a.Flags(c)
-	p.Add(&f.viewer, "--as OFFICER", "chỉ hiện hồ sơ và tên người nộp mà người này được xem (bỏ trống: tất cả)",
-		"Show only the cases and names that this officer may see (default: all)")
-	p.Add(&f.isMine, "--mine", "với --as: việc của người ấy (đang xử lý, chưa phân công, làm thay, đang chờ), hạn gần nhất trước",
-		"With --as, show the officer's worklist: cases held, unclaimed, covered for others and waiting")
-	p.Add(&f.Text, "--search TEXT", "tìm theo mã hồ sơ (phần cuối là đủ), tên người nộp không dấu, số định danh, điện thoại",
-		"Search by case number or key, or by the applicant's name, identity number or telephone")
-	p.Add(&f.district, "--district DISTRICT", "chỉ của địa phương này", "Filter by district")
-	p.Add(&f.Procedure, "--procedure PROCEDURE", "chỉ của thủ tục này", "Filter by procedure")
-	p.Add(&f.State, "--state STATE", "chỉ ở trạng thái này", "Filter by state")
-	p.Add(&f.Outcome, "--outcome OUTCOME", "chỉ hồ sơ có kết quả này", "Filter by outcome")
-	p.Add(&f.Unit, "--unit UNIT", "chỉ đơn vị này đang xử lý", "Filter by the unit that holds the case")
-	p.Add(&f.Officer, "--officer OFFICER", "chỉ người này đang xử lý", "Filter by the officer who holds the case")
-	p.Add((*string)(&f.WaitsFor), "--waits-for KIND", "chỉ hồ sơ đang chờ: applicant, agency, child, date, program",
-		"Filter by what the case waits for: applicant, agency, child, date or program")
-	p.Add(&f.Task, "--task TASK", "chỉ hồ sơ đang chờ chương trình làm tác vụ này", "Filter by the task of a program that the case waits for")
-	p.Add(&f.Open, "--open", "chỉ hồ sơ đang giải quyết", "Show only open cases")
-	p.Add(&f.Ended, "--ended", "chỉ hồ sơ đã kết thúc", "Show only ended cases")
-	p.Add(&f.Overdue, "--overdue", "chỉ hồ sơ quá hạn", "Show only overdue cases")
-	p.Add(&f.Suspended, "--suspended", "chỉ hồ sơ tạm đình chỉ", "Show only suspended cases")
-	p.Add(&f.Circulating, "--circulating", "chỉ hồ sơ đang luân chuyển lòng vòng", "Show only open cases that are in a loop")
-	p.Add((*string)(&f.Settled), "--settled PERIOD", "chỉ hồ sơ giải quyết trong kỳ này, như 2026-11, 2026-Q4 hoặc 2026",
-		"Show only cases settled in this period, such as 2026-11, 2026-Q4 or 2026")
-	p.Add(&f.SettledBy, "--settled-by UNIT", "với --settled: chỉ kết quả tính cho đơn vị có mã này", "With --settled, show only the results that count for the unit with this id")
-	p.Add(&f.OnTime, "--on-time", "với --settled: chỉ hồ sơ giải quyết đúng hạn", "With --settled, show only cases settled on time")
-	p.Add(&f.Late, "--late", "với --settled: chỉ hồ sơ giải quyết quá hạn", "With --settled, show only cases settled late")
-	p.Formerly("watched", p.Add(&f.External, "--external", "chỉ hồ sơ của hệ thống chính thức, theo dõi qua danh sách",
-		"Show only external cases"))
+	p.Add(&f.viewer, "--as OFFICER", "Show only the cases and names that this officer may see (default: all)")
+	p.Add(&f.isMine, "--mine", "With --as, show the officer's worklist: cases held, unclaimed, covered for others and waiting")
+	p.Add(&f.Text, "--search TEXT", "Search by case number or key, or by the applicant's name, identity number or telephone")
+	p.Add(&f.district, "--district DISTRICT", "case_list::Filter by district")
+	p.Add(&f.Procedure, "--procedure PROCEDURE", "Filter by procedure")
+	p.Add(&f.State, "--state STATE", "Filter by state")
+	p.Add(&f.Outcome, "--outcome OUTCOME", "Filter by outcome")
+	p.Add(&f.Unit, "--unit UNIT", "Filter by the unit that holds the case")
+	p.Add(&f.Officer, "--officer OFFICER", "Filter by the officer who holds the case")
+	p.Add((*string)(&f.WaitsFor), "--waits-for KIND", "Filter by what the case waits for: applicant, agency, child, date or program")
+	p.Add(&f.Task, "--task TASK", "Filter by the task of a program that the case waits for")
+	p.Add(&f.Open, "--open", "Show only open cases")
+	p.Add(&f.Ended, "--ended", "Show only ended cases")
+	p.Add(&f.Overdue, "--overdue", "Show only overdue cases")
+	p.Add(&f.Suspended, "--suspended", "Show only suspended cases")
+	p.Add(&f.Circulating, "--circulating", "Show only open cases that are in a loop")
+	p.Add((*string)(&f.Settled), "--settled PERIOD", "Show only cases settled in this period, such as 2026-11, 2026-Q4 or 2026")
+	p.Add(&f.SettledBy, "--settled-by UNIT", "With --settled, show only the results that count for the unit with this id")
+	p.Add(&f.OnTime, "--on-time", "With --settled, show only cases settled on time")
+	p.Add(&f.Late, "--late", "With --settled, show only cases settled late")
+	p.Formerly("watched", p.Add(&f.External, "--external", "Show only external cases"))
 	for _, of := range []struct {
 		from, to     *string
 		name, vi, en string
@@ -125,13 +120,12 @@ func (f *listFlags) add(a *app, c *cobra.Command) {
 		{&f.dates.OpenedFrom, &f.dates.OpenedUntil, "opened", "tiếp nhận", "opened"},
 		{&f.dates.ChangedFrom, &f.dates.ChangedUntil, "changed", "có thay đổi gần nhất", "last changed"},
 	} {
-		p.Add(of.from, "--"+of.name+"-from TIME", of.vi+" từ ngày hoặc thời điểm này", "Show only cases "+of.en+" at or after this date or time")
-		p.Formerly(of.name+"-until", p.Add(of.to, "--"+of.name+"-to TIME", of.vi+" đến hết ngày hoặc thời điểm này", "Show only cases "+of.en+" at or before this date or time"))
+		p.Add(of.from, "--"+of.name+"-from TIME", "%s", i18n.Text{VI: of.vi + " từ ngày hoặc thời điểm này", EN: "Show only cases " + of.en + " at or after this date or time"})
+		p.Formerly(of.name+"-until", p.Add(of.to, "--"+of.name+"-to TIME", "%s", i18n.Text{VI: of.vi + " đến hết ngày hoặc thời điểm này", EN: "Show only cases " + of.en + " at or before this date or time"}))
 	}
-	p.Add((*string)(&f.Order), "--order ORDER", "thứ tự: opened (tiếp nhận), due (hạn), changed (thay đổi); thêm - để đảo ngược",
-		"Sort by opened, due or changed; prefix with - for the latest first")
-	p.Add(&f.Limit, "--limit N", "nhiều nhất bao nhiêu hồ sơ; 0: tất cả (mặc định: tất cả, hoặc 20 với --search)", "Show at most N cases; 0 shows all (default: all, or 20 with --search)")
-	p.Add(&f.After, "--after CURSOR", "tiếp theo trang trước (next)", `Continue after the previous page, given its "next" value`)
+	p.Add((*string)(&f.Order), "--order ORDER", "Sort by opened, due or changed; prefix with - for the latest first")
+	p.Add(&f.Limit, "--limit N", "Show at most N cases; 0 shows all (default: all, or 20 with --search)")
+	p.Add(&f.After, "--after CURSOR", "Continue after the previous page, given its \"next\" value")
 	cli.Complete(c, "order", engine.Orders...)
 	cli.Complete(c, "waits-for", "applicant", "agency", "child", "date", "program")
 	c.MarkFlagsMutuallyExclusive("open", "ended")
@@ -147,11 +141,10 @@ type sampleFlags struct {
 
 func (f *sampleFlags) add(a *app, c *cobra.Command) {
 	p := a.Flags(c)
-	p.Add(&f.Size, "--sample N", "chọn N hồ sơ có SHA-256 của mã khởi tạo, dấu xuống dòng và mã hồ sơ nhỏ nhất",
-		"Draw a reproducible sample: the N cases with the lowest SHA-256 of the seed, a newline and the case number")
-	p.Add(&f.Seed, "--seed TEXT", "mã khởi tạo của mẫu; chọn sau khi đã nhận niêm phong", "Seed the sample with this text; choose it after the seal was taken")
-	p.Add(&f.sealFile, "--seal FILE", "chỉ chọn trong các hồ sơ mà niêm phong này bao gồm", "Draw only from the cases that the seals in this file cover")
-	p.Add(&f.upTo, "--up-to DISTRICT:N,...", "chỉ chọn trong các hồ sơ đã mở trong N mục đầu của nhật ký", "Draw only from the cases opened in the first N entries of each district's log")
+	p.Add(&f.Size, "--sample N", "Draw a reproducible sample: the N cases with the lowest SHA-256 of the seed, a newline and the case number")
+	p.Add(&f.Seed, "--seed TEXT", "Seed the sample with this text; choose it after the seal was taken")
+	p.Add(&f.sealFile, "--seal FILE", "Draw only from the cases that the seals in this file cover")
+	p.Add(&f.upTo, "--up-to DISTRICT:N,...", "Draw only from the cases opened in the first N entries of each district's log")
 	c.MarkFlagsMutuallyExclusive("seal", "up-to")
 	c.MarkFlagsMutuallyExclusive("sample", "limit")
 }
@@ -170,7 +163,7 @@ func (f *sampleFlags) parse(c *cobra.Command) (_ *engine.Sample, err error) {
 	}
 	seals, err := seal.ParseAll(string(text))
 	if err != nil || len(seals) == 0 {
-		return nil, cli.BadInput("%q không phải tệp niêm phong", "%q is not a file of seals", f.sealFile)
+		return nil, cli.BadInput("%q is not a file of seals", f.sealFile)
 	}
 	for _, s := range seals {
 		f.Seals = append(f.Seals, s.Checkpoint)

@@ -20,17 +20,14 @@ func caseMigrateCmd(a *app) *cobra.Command {
 	}
 	c := &cobra.Command{
 		Use:   "migrate PROCEDURE --from VERSION --to VERSION --reason TEXT",
-		Short: a.Say("Chuyển hồ sơ đang giải quyết khỏi một phiên bản bị sai", "Migrate open cases from a faulty version of a procedure"),
-		Long: a.Say(`Chuyển hồ sơ đang giải quyết sang phiên bản mà địa phương đang áp dụng. Không có --apply thì chỉ liệt kê, chưa ghi gì.
-Bước và người xử lý không đổi. Thời hạn đang chạy được tính lại từ lúc bắt đầu; hồ sơ đã quá hạn vẫn quá hạn.
-Hồ sơ không khớp phiên bản mới thì ở lại, kèm lý do. Chạy lại lệnh, kể cả sau khi bị ngắt, không gây hại gì.`,
-			`Migrate open cases from a faulty version of a procedure to the version in force in their district.
+		Short: a.Say("Migrate open cases from a faulty version of a procedure"),
+		Long: a.Say(`Migrate open cases from a faulty version of a procedure to the version in force in their district.
 Without --apply, the command only lists the cases.
 
 Each case keeps its step and its holder. Running time limits are recalculated from their start, but an
 overdue case stays overdue. A case that does not fit the new version is listed with the reason, and
 keeps its version. It is safe to run the command again, including after an interruption.`),
-		Example: "  motcua case migrate tree-felling --from 1 --to 2 --apply --reason " + a.Say(`"ghi nhầm thời hạn"`, `"the limit was mistyped"`),
+		Example: "  motcua case migrate tree-felling --from 1 --to 2 --apply --reason " + a.Say("\"the limit was mistyped\""),
 		Args:    cobra.ExactArgs(1),
 		RunE: withSession(open, func(ctx context.Context, s *session, args []string) (err error) {
 			if m.From, err = parseVersion(from); err != nil {
@@ -46,22 +43,21 @@ keeps its version. It is safe to run the command again, including after an inter
 		}),
 	}
 	f := a.Flags(c)
-	f.Require(&from, "--from VERSION", "phiên bản bị sai", "Migrate the open cases of this version")
-	f.Require(&to, "--to VERSION", "phiên bản đang áp dụng", "Migrate the cases to this version, which must be in force")
-	f.Require(&m.Reason, "--reason TEXT", "vì sao; được ghi vào từng hồ sơ", "Record this reason in each case")
-	f.Add(&m.States, "--state OLD=NEW", "tên mới của một trạng thái; để trống NEW là miễn bước mà hồ sơ chưa đến", "Map a state to its new name; an empty NEW waives a step that a case has not reached")
-	f.Add(&m.Apply, "--apply", "ghi thật; không có thì chỉ liệt kê", "Record the migration; without this flag, nothing changes")
-	f.Add(&district, "--district DISTRICT", "chỉ địa phương này; bỏ trống là tất cả", "Migrate only in this district (default: all)")
-	f.Add(&m.By, "--as OFFICER", "quản trị viên nào chuyển; người quản trị nhiều nơi thì viết như tinh:lan; bỏ trống: người vận hành",
-		"Record this administrator as the author, written like tinh:lan if there are several districts (default: the operator)")
-	f.Add(&at, "--at TIME", "thời điểm, cùng với --apply (chỉ với đồng hồ ảo)", "With --apply, migrate at this time (virtual clock only)")
+	f.Require(&from, "--from VERSION", "Migrate the open cases of this version")
+	f.Require(&to, "--to VERSION", "Migrate the cases to this version, which must be in force")
+	f.Require(&m.Reason, "--reason TEXT", "Record this reason in each case")
+	f.Add(&m.States, "--state OLD=NEW", "Map a state to its new name; an empty NEW waives a step that a case has not reached")
+	f.Add(&m.Apply, "--apply", "Record the migration; without this flag, nothing changes")
+	f.Add(&district, "--district DISTRICT", "Migrate only in this district (default: all)")
+	f.Add(&m.By, "--as OFFICER", "Record this administrator as the author, written like tinh:lan if there are several districts (default: the operator)")
+	f.Add(&at, "--at TIME", "With --apply, migrate at this time (virtual clock only)")
 	return c
 }
 
 // migrateCases runs a migration and prints it. Cases that stay are no failure, but districts that did not answer are.
 func (s *session) migrateCases(ctx context.Context, m engine.Migration, district, at string) error {
 	if at != "" && !m.Apply {
-		return cli.BadInput("--at chỉ dùng cùng --apply", "--at needs --apply")
+		return cli.BadInput("--at needs --apply")
 	}
 	err := s.advanceTo(ctx, at)
 	if err != nil {
@@ -72,7 +68,7 @@ func (s *session) migrateCases(ctx context.Context, m engine.Migration, district
 			return err
 		}
 	}
-	bar := s.app.Progress(-1, s.app.Say("chuyển phiên bản", "migrating cases"))
+	bar := s.app.Progress(-1, s.app.Say("migrating cases"))
 	m.Progress = bar.Set
 	doc, err := s.Migrate(ctx, m)
 	bar.Done()
@@ -80,7 +76,7 @@ func (s *session) migrateCases(ctx context.Context, m engine.Migration, district
 		return err
 	}
 	if doc.DryRun && doc.Migrated > 0 {
-		s.advise("Thêm --apply để chuyển.", "Add --apply to migrate them.")
+		s.advise("Add --apply to migrate them.")
 	}
 	if len(doc.Missing) > 0 {
 		return cli.ErrRejected

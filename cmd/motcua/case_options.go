@@ -14,7 +14,7 @@ func caseOptionsCmd(a *app) *cobra.Command {
 	f.isDraft = true
 	c := &cobra.Command{
 		Use:   "options CASE [EVENT] | options --open PROCEDURE",
-		Short: a.Say("Làm được gì bây giờ, cần điền gì; nếu không được thì vì sao", "Show the possible moves, what each move needs, and why others are refused"),
+		Short: a.Say("Show the possible moves, what each move needs, and why others are refused"),
 		Example: `  motcua case options 0001 --as minh
   motcua case options --open birth-registration --as diep`,
 		Args: func(c *cobra.Command, args []string) error {
@@ -42,7 +42,7 @@ func caseOptionsCmd(a *app) *cobra.Command {
 	f.addActor(a, c)
 	f.addReason(a, c)
 	f.addForAnyEvent(a, c)
-	a.Flags(c).Add(&procedure, "--open PROCEDURE", "để tiếp nhận hồ sơ mới của thủ tục này", "Show what is needed to open a case of this procedure")
+	a.Flags(c).Add(&procedure, "--open PROCEDURE", "Show what is needed to open a case of this procedure")
 	addReceivedFlag(a, c, &received)
 	addAsOfFlag(a.Flags(c), &at)
 	return c

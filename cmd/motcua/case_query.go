@@ -15,9 +15,8 @@ func caseShowCmd(a *app) *cobra.Command {
 	var q caseQuery
 	var person string
 	c := &cobra.Command{
-		Use: "show CASE",
-		Short: a.Say("Ai đang xử lý, việc phải làm, thời hạn, làm gì tiếp, đã qua những đâu",
-			"Show a case: its holder, duty, deadline, next moves and history"),
+		Use:   "show CASE",
+		Short: a.Say("Show a case: its holder, duty, deadline, next moves and history"),
 		Example: `  motcua case show 0001
   motcua case show 0001 --entry 1`,
 		Args: cobra.ExactArgs(1),
@@ -45,8 +44,7 @@ func caseShowCmd(a *app) *cobra.Command {
 		}),
 	}
 	q.add(a, c)
-	a.Flags(c).Add(&person, "--as OFFICER", "chỉ hiện những gì người này được xem và được làm; có thể là applicant (bỏ trống: tất cả)",
-		`Show only what this officer, or "applicant", may read and do (default: everything)`)
+	a.Flags(c).Add(&person, "--as OFFICER", "Show only what this officer, or \"applicant\", may read and do (default: everything)")
 	return c
 }
 
@@ -54,9 +52,8 @@ func caseDueCmd(a *app) *cobra.Command {
 	var q caseQuery
 	var clock string
 	c := &cobra.Command{
-		Use: "due CASE",
-		Short: a.Say("Vì sao đến hạn ngày này: từng ngày được tính, ngày nghỉ, tạm dừng, gia hạn, căn cứ",
-			"Explain a case's deadlines: days counted, closures, pauses, extensions and legal basis"),
+		Use:     "due CASE",
+		Short:   a.Say("Explain a case's deadlines: days counted, closures, pauses, extensions and legal basis"),
 		Example: "  motcua case due 0001 --clock legal",
 		Args:    cobra.ExactArgs(1),
 		RunE: a.query(&q.at, func(ctx context.Context, s *session, args []string) error {
@@ -72,7 +69,7 @@ func caseDueCmd(a *app) *cobra.Command {
 		}),
 	}
 	q.add(a, c)
-	a.Flags(c).Add(&clock, "--clock CLOCK", "chỉ thời hạn này (visit: hạn của bước)", `Explain only this case clock; "visit" is the limit of the current step`)
+	a.Flags(c).Add(&clock, "--clock CLOCK", "Explain only this case clock; \"visit\" is the limit of the current step")
 	return c
 }
 
@@ -81,7 +78,7 @@ func caseDocumentCmd(a *app) *cobra.Command {
 	var out string
 	c := &cobra.Command{
 		Use:     "document CASE DOCUMENT [--out FILE]",
-		Short:   a.Say("Lấy một giấy tờ của hồ sơ ra tệp", "Download the attachment of a document"),
+		Short:   a.Say("Download the attachment of a document"),
 		Example: "  motcua case document 0001 declaration --out declaration.pdf\n  motcua case document 0001 card.2 --out back.jpg",
 		Args:    cobra.ExactArgs(2),
 		RunE: a.query(&q.at, func(ctx context.Context, s *session, args []string) error {
@@ -105,7 +102,7 @@ func caseDocumentCmd(a *app) *cobra.Command {
 		}),
 	}
 	q.add(a, c)
-	a.Flags(c).Add(&out, "--out FILE", "tệp; bỏ trống: in ra", "Write to FILE instead of standard output")
+	a.Flags(c).Add(&out, "--out FILE", "Write to FILE instead of standard output")
 	return c
 }
 
@@ -119,8 +116,8 @@ type caseQuery struct {
 func (q *caseQuery) add(a *app, c *cobra.Command) {
 	f := a.Flags(c)
 	addAsOfFlag(f, &q.at)
-	f.Range(&q.entry, 1, cli.Unlimited, "--entry N", "như ngay sau mục nhật ký này", "Answer as of entry N of the case's journal")
-	f.Add(&q.district, "--district DISTRICT", "địa phương của hồ sơ", "Look for the case in this district")
+	f.Range(&q.entry, 1, cli.Unlimited, "--entry N", "Answer as of entry N of the case's journal")
+	f.Add(&q.district, "--district DISTRICT", "Look for the case in this district")
 	c.MarkFlagsMutuallyExclusive("at", "entry")
 }
 

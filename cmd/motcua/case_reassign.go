@@ -14,10 +14,8 @@ func caseReassignCmd(a *app) *cobra.Command {
 	var district, at string
 	c := &cobra.Command{
 		Use:   "reassign --from OFFICER --to OFFICER",
-		Short: a.Say("Giao lại mọi hồ sơ của một công chức cho người khác", "Assign all of an officer's open cases to another officer"),
-		Long: a.Say(`Người đứng đầu đơn vị, hoặc đơn vị cấp trên, giao lại mọi hồ sơ mà một công chức đang xử lý. Hồ sơ nào không giao được thì nêu lý do,
-và lệnh kết thúc với mã 1. Chạy lại lệnh không gây hại gì.`,
-			`Assign all open cases that one officer has claimed to another officer, for example when somebody leaves.
+		Short: a.Say("Assign all of an officer's open cases to another officer"),
+		Long: a.Say(`Assign all open cases that one officer has claimed to another officer, for example when somebody leaves.
 You must act as the head of the officer's unit or of a unit above it.
 
 If a case cannot be reassigned, the command lists it with the reason and exits with status 1. It is
@@ -40,10 +38,10 @@ safe to run the command again.`),
 		}),
 	}
 	f := a.Flags(c)
-	f.Require(&r.Actor, "--as OFFICER", "lãnh đạo nào giao", "Act as this head of unit")
-	f.Require(&r.From, "--from OFFICER", "ai đang giữ hồ sơ", "Take the cases of this officer")
-	f.Require(&r.To, "--to OFFICER", "ai nhận", "Assign the cases to this officer")
-	f.Add(&r.DryRun, "--dry-run", "chỉ cho biết hồ sơ nào sẽ được giao", "Show which cases would be reassigned, without changing them")
+	f.Require(&r.Actor, "--as OFFICER", "Act as this head of unit")
+	f.Require(&r.From, "--from OFFICER", "Take the cases of this officer")
+	f.Require(&r.To, "--to OFFICER", "Assign the cases to this officer")
+	f.Add(&r.DryRun, "--dry-run", "Show which cases would be reassigned, without changing them")
 	addDistrictFlag(f, &district)
 	addVirtualTimeFlag(f, &at)
 	c.MarkFlagsMutuallyExclusive("at", "dry-run")

@@ -17,10 +17,8 @@ func caseSlipCmd(a *app) *cobra.Command {
 	var out, server string
 	c := &cobra.Command{
 		Use:   "slip CASE [KIND]",
-		Short: a.Say("In lại giấy hẹn hoặc một phiếu khác của hồ sơ", "Print a case's receipt or another slip"),
-		Long: a.Say(`LOẠI là receipt (giấy hẹn, mặc định), supplement_request, refusal, apology, stop_notice hoặc control_sheet. Lệnh in nội dung của phiếu
-mới nhất thuộc loại ấy; với --out thì ghi ra một trang theo đúng mẫu, để mở bằng trình duyệt và in.`,
-			`Print the contents of a case's latest slip. KIND is receipt (the default), supplement_request, refusal,
+		Short: a.Say("Print a case's receipt or another slip"),
+		Long: a.Say(`Print the contents of a case's latest slip. KIND is receipt (the default), supplement_request, refusal,
 apology, stop_notice or control_sheet.
 
 With --out, the command writes the official form as a web page that you can print from a browser. In
@@ -33,8 +31,7 @@ Viet Nam the forms are always in Vietnamese.`),
 				kind = view.SlipKind(args[1])
 			}
 			if kind == view.SlipRegister {
-				return cli.BadInput("sổ theo dõi không phải phiếu của một hồ sơ; hãy in từ trang Tiếp nhận",
-					"the register is not the slip of one case; print it from the reception page")
+				return cli.BadInput("the register is not the slip of one case; print it from the reception page")
 			}
 			ref, err := q.resolve(ctx, s, args[0])
 			if err != nil {
@@ -48,7 +45,7 @@ Viet Nam the forms are always in Vietnamese.`),
 		}),
 	}
 	q.add(a, c)
-	a.Flags(c).Add(&out, "--out FILE", "ghi phiếu theo mẫu ra tệp HTML này", "Write the form to FILE, in HTML")
-	a.Flags(c).Add(&server, "--server URL", "địa chỉ máy chủ, để in mã QR tra cứu trên giấy hẹn", "Add a QR code to the receipt that links to the status page on this server")
+	a.Flags(c).Add(&out, "--out FILE", "Write the form to FILE, in HTML")
+	a.Flags(c).Add(&server, "--server URL", "Add a QR code to the receipt that links to the status page on this server")
 	return c
 }

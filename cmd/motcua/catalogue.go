@@ -14,14 +14,14 @@ import (
 )
 
 func catalogueCmd(a *app) *cobra.Command {
-	return cli.Group("catalogue", a.Say("Danh mục thủ tục chung: xem, so sánh, công bố, áp dụng", "List, compare, publish and adopt the procedures that all districts share"),
+	return cli.Group("catalogue", a.Say("List, compare, publish and adopt the procedures that all districts share"),
 		catalogueListCmd(a), catalogueDiffCmd(a), catalogueCoverageCmd(a), cataloguePublishCmd(a), catalogueAdoptCmd(a), catalogueVerifyCmd(a))
 }
 
 func catalogueListCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "list",
-		Short: a.Say("Các phiên bản đã công bố, và địa phương đang dùng", "List the published versions and the districts that run them"),
+		Short: a.Say("List the published versions and the districts that run them"),
 		Args:  cobra.NoArgs,
 		RunE: withSession(a.openCatalogue, func(ctx context.Context, s *session, _ []string) error {
 			return a.PrintResult(s.Procedures(ctx))
@@ -50,7 +50,7 @@ func (a *app) openCatalogue(ctx context.Context) (*session, error) {
 func catalogueCoverageCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "coverage",
-		Short: a.Say("Địa phương nào có thủ tục nào, phiên bản nào, làm ra sao; lịch áp dụng", "Show each district's versions, on-time rates and scheduled changes"),
+		Short: a.Say("Show each district's versions, on-time rates and scheduled changes"),
 		Args:  cobra.NoArgs,
 		RunE: a.query(new(""), func(ctx context.Context, s *session, _ []string) error {
 			doc, err := admin.For(s.Client).Coverage(ctx)
@@ -58,7 +58,7 @@ func catalogueCoverageCmd(a *app) *cobra.Command {
 				return a.PrintResult(doc, err)
 			}
 			if len(doc.Districts) == 0 {
-				defer s.advise("Nạp bằng motcua district load.", "Load one with motcua district load.")
+				defer s.advise("Load one with motcua district load.")
 			}
 			return a.PrintResult(doc, err)
 		}),
@@ -67,9 +67,8 @@ func catalogueCoverageCmd(a *app) *cobra.Command {
 
 func catalogueVerifyCmd(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "verify DATABASE...",
-		Short: a.Say("Các cơ sở dữ liệu, bản sao lưu có cùng một danh mục không; thoát với 1 nếu khác",
-			"Check that databases or backups have the same catalogue; exit 1 if not"),
+		Use:     "verify DATABASE...",
+		Short:   a.Say("Check that databases or backups have the same catalogue; exit 1 if not"),
 		Example: "  motcua catalogue verify motcua.db backup.db",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, names []string) error {

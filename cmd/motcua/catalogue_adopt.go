@@ -28,14 +28,8 @@ func catalogueAdoptCmd(a *app) *cobra.Command {
 	o := &catalogueAdopt{}
 	c := &cobra.Command{
 		Use:   "adopt [NAME@VERSION|FILE...|FOLDER]",
-		Short: a.Say("Áp dụng một quyết định, một thủ tục hoặc một lịch ở mọi địa phương", "Put a decision, a procedure or a calendar in force"),
-		Long: a.Say(`Hồ sơ mới sẽ theo phiên bản này ở mọi địa phương đang có thủ tục; thủ tục chưa nơi nào có thì
-đến mọi địa phương. Hồ sơ đang giải quyết giữ phiên bản của mình. Có một nơi chưa sẵn sàng thì
-không ghi gì. Nếu bị ngắt giữa chừng, hãy chạy lại.
-
-TỆP là một thủ tục (sẽ được công bố trước) hoặc một lịch làm việc. Các thủ tục của một thư
-mục hay một quyết định được áp dụng cùng lúc. Thủ tục cấp tỉnh mới chỉ đến nơi nêu bằng --district.`,
-			`Put a version of a procedure in force for new cases. Open cases keep their version. The change applies
+		Short: a.Say("Put a decision, a procedure or a calendar in force"),
+		Long: a.Say(`Put a version of a procedure in force for new cases. Open cases keep their version. The change applies
 to every district that runs the procedure, or to all districts if none runs it yet. If any district is
 not ready, nothing is recorded. If the command is interrupted, run it again.
 
@@ -49,16 +43,14 @@ of a decision are adopted together. A new provincial procedure is adopted only b
 		RunE: cli.Interruptible(a.update(o.run)),
 	}
 	f := a.Flags(c)
-	f.Add(&o.on, "--on DATE", "ngày có hiệu lực; bỏ trống: ngày ghi trong thủ tục, hoặc ngay bây giờ",
-		"Schedule the change for this date (default: the date in the procedure, or now)")
-	f.Add(&o.Districts, "--district DISTRICT", "chỉ ở địa phương này; ghi được nhiều lần", "Change only this district (repeatable)")
-	f.Add(&o.Decision, "--decision NUMBER", "mọi thủ tục đã công bố theo quyết định này", "Adopt all published procedures of this decision")
-	f.Add(&o.IsVariant, "--variant", "cho phép thủ tục thứ hai cùng mã và cùng cấp", "Allow a second procedure with the same code and level")
-	f.Add(&o.Cancel, "--cancel", "hủy lịch áp dụng chưa đến ngày", "Cancel the scheduled change")
-	f.Add(&o.Withdraw, "--withdraw", "thu hồi: trở lại phiên bản trước; không nêu phiên bản thì thôi hẳn thủ tục",
-		"Withdraw the version and return to the previous one; without a version, withdraw the whole procedure")
-	f.Add(&o.DryRun, "--dry-run", "chỉ kiểm tra, không ghi gì", "Check the change without recording it")
-	f.Add(&o.at, "--at TIME", "thời điểm ghi (chỉ với đồng hồ ảo)", "Record the change at this time (virtual clock only)")
+	f.Add(&o.on, "--on DATE", "Schedule the change for this date (default: the date in the procedure, or now)")
+	f.Add(&o.Districts, "--district DISTRICT", "Change only this district (repeatable)")
+	f.Add(&o.Decision, "--decision NUMBER", "Adopt all published procedures of this decision")
+	f.Add(&o.IsVariant, "--variant", "Allow a second procedure with the same code and level")
+	f.Add(&o.Cancel, "--cancel", "Cancel the scheduled change")
+	f.Add(&o.Withdraw, "--withdraw", "Withdraw the version and return to the previous one; without a version, withdraw the whole procedure")
+	f.Add(&o.DryRun, "--dry-run", "Check the change without recording it")
+	f.Add(&o.at, "--at TIME", "Record the change at this time (virtual clock only)")
 	return c
 }
 
@@ -83,7 +75,7 @@ func (o *catalogueAdopt) run(ctx context.Context, s *session, args []string) (er
 	if err != nil {
 		return err
 	}
-	bar := s.app.Progress(-1, s.app.Say("địa phương", "districts"))
+	bar := s.app.Progress(-1, s.app.Say("districts"))
 	o.Progress = bar.Update
 	doc, err := admin.For(s.Client).Adopt(ctx, o.Adoption)
 	bar.Done()
@@ -128,8 +120,7 @@ func (o *catalogueAdopt) readName(ctx context.Context, s *session, arg string) (
 			if o.Calendar = cal; version == "" || version == cal.Data().Edition {
 				return nil
 			}
-			return cli.BadInput("chương trình này có lịch %s bản %s; với bản %s, hãy đưa tệp của nó",
-				"this program has calendar %s in edition %s; for edition %s, give its file", name, cal.Data().Edition, version)
+			return cli.BadInput("this program has calendar %s in edition %s; for edition %s, give its file", name, cal.Data().Edition, version)
 		}
 		if slices.Contains(procedures.Names(), name) {
 			o.Procedure, err = name, nil
@@ -139,7 +130,7 @@ func (o *catalogueAdopt) readName(ctx context.Context, s *session, arg string) (
 		return err
 	}
 	if !strings.Contains(arg, "@") && !o.Cancel && !o.Withdraw {
-		return cli.BadInput("nêu phiên bản, như %s@2; xem motcua catalogue list", "name the version, as in %s@2; see motcua catalogue list", name)
+		return cli.BadInput("name the version, as in %s@2; see motcua catalogue list", name)
 	}
 	if strings.Contains(arg, "@") {
 		o.Version, err = parseVersion(version)
@@ -150,14 +141,13 @@ func (o *catalogueAdopt) readName(ctx context.Context, s *session, arg string) (
 // advise names the commands for what is left to do.
 func (o *catalogueAdopt) advise(s *session, doc *view.Rollout) {
 	if slices.ContainsFunc(doc.Districts, func(d view.RolloutDistrict) bool { return d.Status == view.RolloutRefused }) {
-		s.advise("Sửa tệp của các nơi đó và nạp bằng motcua district load, hoặc nêu những nơi đã sẵn sàng bằng --district.",
-			"Fix the files of these districts and load them with motcua district load, or name the districts that are ready with --district.")
+		s.advise("Fix the files of these districts and load them with motcua district load, or name the districts that are ready with --district.")
 	}
 	if slices.ContainsFunc(doc.Districts, func(d view.RolloutDistrict) bool { return d.IsDuplicate }) {
-		s.advise("Nếu đó là các trường hợp riêng của một thủ tục, thêm --variant.", "If they are variants of one procedure, add --variant.")
+		s.advise("If they are variants of one procedure, add --variant.")
 	}
 	if i := slices.IndexFunc(doc.Districts, func(d view.RolloutDistrict) bool { return d.OpenCases > 0 && 0 < d.To && d.To < d.From }); i >= 0 {
 		command := fmt.Sprintf("motcua case migrate %s --from %d --to %d", doc.Procedure, doc.Districts[i].From, doc.Districts[i].To)
-		s.advise("Để đưa các hồ sơ đó khỏi phiên bản có lỗi: "+command, "To move them off a faulty version: "+command)
+		s.advise("To move them off a faulty version: %s", command)
 	}
 }

@@ -21,12 +21,8 @@ func catalogueDiffCmd(a *app) *cobra.Command {
 	var district, first, last string
 	c := &cobra.Command{
 		Use:   "diff FILE|NAME[@VERSION] [FILE|NAME[@VERSION]]",
-		Short: a.Say("Hai phiên bản khác nhau ở đâu, bằng lời", "Describe the differences between two versions of a procedure"),
-		Long: a.Say(`So phiên bản thứ nhất với phiên bản thứ hai. TÊN là phiên bản mới nhất đã công bố.
-Chỉ có một TỆP: công bố tệp ấy sẽ thay đổi gì. Chỉ có một TÊN: lần công bố gần nhất đã thay đổi gì.
-
-Nếu quy tắc khác nhau, lệnh tính lại thời hạn của phiên bản thứ hai trên các hồ sơ đã ghi: bao nhiêu hồ sơ sẽ quá hạn, ở bước nào.`,
-			`Compare two versions of a procedure. A NAME without a version means the latest published version.
+		Short: a.Say("Describe the differences between two versions of a procedure"),
+		Long: a.Say(`Compare two versions of a procedure. A NAME without a version means the latest published version.
 With a single FILE, the command shows what publishing the file would change. With a single NAME, it
 shows what the latest version changed.
 
@@ -69,9 +65,9 @@ cases. It reports how many cases would have been late, and at which step.`),
 		}),
 	}
 	f := a.Flags(c)
-	f.Add(&district, "--district DISTRICT", "chỉ tính lại hồ sơ của địa phương này", "Count only the cases of this district")
-	f.Add(&first, "--from DATE", "tính lại hồ sơ tiếp nhận từ ngày này; mặc định 90 ngày", "Count the cases opened on or after this date (default: the last 90 days)")
-	f.Add(&last, "--to DATE", "đến hết ngày này; mặc định hôm nay", "Count the cases opened on or before this date (default: today)")
+	f.Add(&district, "--district DISTRICT", "Count only the cases of this district")
+	f.Add(&first, "--from DATE", "Count the cases opened on or after this date (default: the last 90 days)")
+	f.Add(&last, "--to DATE", "Count the cases opened on or before this date (default: today)")
 	return c
 }
 
@@ -79,7 +75,7 @@ cases. It reports how many cases would have been late, and at which step.`),
 func parseOptionalDate(typed string, local calendar.Zone) (calendar.Date, error) {
 	date, ok := local.ParseDate(typed)
 	if !ok && typed != "" {
-		return 0, cli.BadInput("không đọc được ngày %q; viết như 2026-12-01", "invalid date %q; write it like 2026-12-01", typed)
+		return 0, cli.BadInput("invalid date %q; write it like 2026-12-01", typed)
 	}
 	return date, nil
 }
@@ -87,7 +83,7 @@ func parseOptionalDate(typed string, local calendar.Zone) (calendar.Date, error)
 // lookBack counts the limits of a version over the recorded cases. text is its file, and arg what the user called it.
 // The result is nil if there is no district.
 func (s *session) lookBack(ctx context.Context, arg string, text []byte, o admin.LookBackOptions) (*view.LookBack, error) {
-	bar := s.app.Progress(-1, s.app.Say("tính lại thời hạn", "counting cases"))
+	bar := s.app.Progress(-1, s.app.Say("counting cases"))
 	defer bar.Done()
 	o.Progress = bar.Set
 	doc, err := admin.For(s.Client).LookBack(ctx, engine.File{Name: arg, Text: text, Beside: lookupInFolder(filepath.Dir(arg))}, o)
@@ -137,7 +133,7 @@ func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, 
 		return view.Procedure{}, err
 	}
 	if version > 0 && r.machine.Version != version {
-		return view.Procedure{}, cli.BadInput("không có %[1]s, phiên bản %[2]s", "%[1]s has no version %[2]s", name, number)
+		return view.Procedure{}, cli.BadInput("%[1]s has no version %[2]s", name, number)
 	}
 	p := view.NewProcedure(r.machine, r.definition)
 	p.File = r.text
@@ -148,7 +144,7 @@ func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, 
 func parseVersion(number string) (int, error) {
 	version, err := strconv.Atoi(number)
 	if err != nil || version < 1 {
-		return 0, cli.BadInput("phiên bản %q không phải số từ 1 trở lên", "invalid version %q; expected a number from 1", number)
+		return 0, cli.BadInput("invalid version %q; expected a number from 1", number)
 	}
 	return version, nil
 }

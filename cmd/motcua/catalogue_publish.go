@@ -15,7 +15,7 @@ import (
 func cataloguePublishCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "publish FOLDER",
-		Short: a.Say("Công bố mọi thủ tục trong thư mục: tất cả, hoặc không gì cả", "Publish the procedures in a folder; if any has errors, none is published"),
+		Short: a.Say("Publish the procedures in a folder; if any has errors, none is published"),
 		Args:  cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			files, err := catalogueFiles(args[0])
@@ -34,7 +34,7 @@ func cataloguePublishCmd(a *app) *cobra.Command {
 // catalogueFiles reads the procedure files of a folder.
 func catalogueFiles(folder string) ([]engine.File, error) {
 	if info, err := os.Stat(folder); err != nil || !info.IsDir() {
-		return nil, cli.BadInput("không có thư mục %q", "no such folder: %q", folder)
+		return nil, cli.BadInput("no such folder: %q", folder)
 	}
 	var files []engine.File
 	for _, path := range yamlFiles(folder) {
@@ -47,7 +47,7 @@ func catalogueFiles(folder string) ([]engine.File, error) {
 		}
 	}
 	if len(files) == 0 {
-		return nil, cli.BadInput("không có thủ tục nào trong %q", "no procedure files in %q", folder)
+		return nil, cli.BadInput("no procedure files in %q", folder)
 	}
 	return files, nil
 }

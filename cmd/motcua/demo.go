@@ -29,13 +29,8 @@ func demoCmd(a *app) *cobra.Command {
 	d := &demo{app: a, seed: 1, districts: 3, weeks: 6}
 	c := &cobra.Command{
 		Use:   "demo",
-		Short: a.Say("Một thành phố nhỏ, vài tuần làm việc mô phỏng", "Simulate a few weeks of work in a small city"),
-		Long: a.Say(`Dựng một thành phố nhỏ trong bộ nhớ, chạy các thủ tục thật qua vài tuần làm việc trên đồng hồ ảo,
-rồi in: hồ sơ theo địa phương và trạng thái, hồ sơ quá hạn và ai đang xử lý, ba hồ sơ luân chuyển nhiều nhất.
-Cùng một mã khởi tạo thì cùng một kết quả. Quá ba địa phương thì nhân bản các địa phương mẫu; ít hơn thì nơi còn lại chỉ trả lời.
-Có --db (tệp, hoặc địa chỉ PostgreSQL, còn trống) thì giữ lại ở đó, còn tệp giấy tờ thì ở nơi giữ giấy tờ của
-cơ sở dữ liệu ấy; MOTCUA_DB không được dùng. Tên người đều là bịa.`,
-			`Simulate a few weeks of work in a small city, using the built-in procedures and a virtual clock. The
+		Short: a.Say("Simulate a few weeks of work in a small city"),
+		Long: a.Say(`Simulate a few weeks of work in a small city, using the built-in procedures and a virtual clock. The
 summary shows the cases by district and state, the overdue cases with their holders, and the three
 cases that changed hands most often. The same seed gives the same output. All names are invented.
 
@@ -49,9 +44,9 @@ remaining samples only answer requests from the others.`),
 		RunE:    cli.Interruptible(d.run),
 	}
 	f := a.Flags(c)
-	f.Add(&d.seed, "--seed N", "mã khởi tạo: chọn câu chuyện", "Seed the simulation with N")
-	f.Range(&d.districts, 1, 200, "--districts N", "số địa phương", "Simulate N districts")
-	f.Range(&d.weeks, 1, 52, "--weeks N", "số tuần làm việc", "Simulate N weeks")
+	f.Add(&d.seed, "--seed N", "Seed the simulation with N")
+	f.Range(&d.districts, 1, 200, "--districts N", "Simulate N districts")
+	f.Range(&d.weeks, 1, 52, "--weeks N", "Simulate N weeks")
 	return c
 }
 
@@ -72,7 +67,7 @@ func (d *demo) run(c *cobra.Command, _ []string) (err error) {
 	if err != nil {
 		return err
 	}
-	bar := d.Progress(int64(7*d.weeks), d.Say("Mô phỏng", "Simulating"))
+	bar := d.Progress(int64(7*d.weeks), d.Say("Simulating"))
 	defer bar.Done()
 	town, err := city.New(ctx, city.Config{Store: st, Attachments: attachments, Seed: d.seed, Weeks: d.weeks, Rate: city.DemoRate, Progress: bar.Set}, files)
 	if err != nil {
@@ -116,13 +111,13 @@ func (d *demo) printNextSteps(summary *view.City) {
 	a, dbFlag := d.app, " --db city.db"
 	switch {
 	case !d.keep:
-		fmt.Fprintf(a.Err, "\n%s\n  motcua demo --seed %d%s\n", a.Say("Làm tiếp:", "Try next:"), d.seed, dbFlag)
+		fmt.Fprintf(a.Err, "\n%s\n  motcua demo --seed %d%s\n", a.Say("Try next:"), d.seed, dbFlag)
 	case cli.IsPostgres(a.DB): // the address may contain a password
 		dbFlag = ""
-		fmt.Fprintf(a.Err, "\n%s\n", a.Say("Làm tiếp, với MOTCUA_DB là địa chỉ ấy:", "Try next, with MOTCUA_DB set to that URL:"))
+		fmt.Fprintf(a.Err, "\n%s\n", a.Say("Try next, with MOTCUA_DB set to that URL:"))
 	default:
 		dbFlag = " --db " + shellQuote(a.DB)
-		fmt.Fprintf(a.Err, "\n%s\n", a.Say("Làm tiếp:", "Try next:"))
+		fmt.Fprintf(a.Err, "\n%s\n", a.Say("Try next:"))
 	}
 	fmt.Fprintf(a.Err, "  motcua case list --overdue%s\n", dbFlag)
 	if len(summary.Travelled) > 0 {

@@ -11,7 +11,7 @@ import (
 )
 
 func districtCmd(a *app) *cobra.Command {
-	return cli.Group("district", a.Say("Nạp và xem địa phương: đơn vị, công chức, vai trò, lịch", "Load and inspect districts: units, officers, roles and calendars"),
+	return cli.Group("district", a.Say("Load and inspect districts: units, officers, roles and calendars"),
 		districtLoadCmd(a), districtExportCmd(a), districtShowCmd(a), districtHistoryCmd(a), districtCancelCmd(a), districtEraseCmd(a), districtNewCmd(a))
 }
 
@@ -19,7 +19,7 @@ func districtShowCmd(a *app) *cobra.Command {
 	var at string
 	c := &cobra.Command{
 		Use:     "show [DISTRICT]",
-		Short:   a.Say("Ai được giao việc gì, lịch nào", "Show a district's units, officers, roles and calendar"),
+		Short:   a.Say("Show a district's units, officers, roles and calendar"),
 		Example: "  motcua district show phuong-hoan-kiem",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: a.query(&at, func(ctx context.Context, s *session, names []string) error {
@@ -43,7 +43,7 @@ func districtHistoryCmd(a *app) *cobra.Command {
 	var at string
 	c := &cobra.Command{
 		Use:   "history DISTRICT",
-		Short: a.Say("Ai đã thay đổi những gì, lúc nào, trước đó ra sao", "Show a district's configuration history: who changed what, and when"),
+		Short: a.Say("Show a district's configuration history: who changed what, and when"),
 		Args:  cobra.ExactArgs(1),
 		RunE: a.query(&at, func(ctx context.Context, s *session, names []string) error {
 			if err := s.within(ctx, &names[0]); err != nil {
@@ -59,7 +59,7 @@ func districtHistoryCmd(a *app) *cobra.Command {
 func districtExportCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:     "export DISTRICT",
-		Short:   a.Say("In tệp của địa phương như hiện nay, để sửa rồi nạp lại", "Print a district's current file, which you can edit and load again"),
+		Short:   a.Say("Print a district's current file, which you can edit and load again"),
 		Example: "  motcua district export phuong-hoan-kiem > ward.yaml",
 		Args:    cobra.ExactArgs(1),
 		RunE: a.query(new(string), func(ctx context.Context, s *session, args []string) error {
@@ -74,7 +74,7 @@ func districtExportCmd(a *app) *cobra.Command {
 func districtCancelCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "cancel DISTRICT ID",
-		Short: a.Say("Hủy một thay đổi đang chờ đến ngày; mã của nó có trong district history", "Cancel a scheduled change; district history shows its id"),
+		Short: a.Say("Cancel a scheduled change; district history shows its id"),
 		Args:  cobra.ExactArgs(2),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
 			if err := s.within(ctx, &args[0]); err != nil {
@@ -91,7 +91,7 @@ func districtCancelCmd(a *app) *cobra.Command {
 func districtEraseCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "erase DISTRICT OFFICER",
-		Short: a.Say("Xóa họ tên và tên đăng nhập của một người; nhật ký chỉ còn mã", "Erase an officer's name and login; journals keep only the id"),
+		Short: a.Say("Erase an officer's name and login; journals keep only the id"),
 		Args:  cobra.ExactArgs(2),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
 			if err := s.within(ctx, &args[0]); err != nil {

@@ -28,7 +28,7 @@ func districtLoadCmd(a *app) *cobra.Command {
 	l := &districtLoad{}
 	c := &cobra.Command{
 		Use:   "load FILE|FOLDER|NAME...",
-		Short: a.Say("Nạp tệp địa phương (hoặc mẫu: ", "Load district files, or a sample (") + strings.Join(procedures.Districts(), ", ") + ")",
+		Short: a.Say("Load district files, or a sample (") + strings.Join(procedures.Districts(), ", ") + ")",
 		Example: `  motcua district load phuong-hoan-kiem
   motcua district load ward.yaml --on 2027-07-01`,
 		Args: cobra.MinimumNArgs(1),
@@ -37,18 +37,16 @@ func districtLoadCmd(a *app) *cobra.Command {
 				return err
 			}
 			if l.DryRun && l.at != "" {
-				return cli.BadInput("--dry-run không chỉnh đồng hồ; bỏ --at", "--dry-run does not move the clock; leave out --at")
+				return cli.BadInput("--dry-run does not move the clock; leave out --at")
 			}
 			return a.createOrUpdate(c.Context(), l.run)
 		},
 	}
 	f := a.Flags(c)
-	f.Add(&l.By, "--as OFFICER", "ai thay đổi: mã công chức; bỏ trống thì sổ ghi: dòng lệnh",
-		"Record this officer as the author (default: the command line)")
-	f.Add(&l.on, "--on DATE", "ngày tệp có hiệu lực, như 2026-07-01; đến ngày đó mới ghi",
-		"Schedule the file to take effect on this date, such as 2026-07-01")
-	f.Add(&l.DryRun, "--dry-run", "chỉ cho biết tệp thay đổi gì và chạm đến hồ sơ nào", "Show what the file would change and which open cases it affects, without recording it")
-	f.Add(&l.at, "--at TIME", "thời điểm ghi (chỉ với đồng hồ ảo)", "Record the change at this time (virtual clock only)")
+	f.Add(&l.By, "--as OFFICER", "Record this officer as the author (default: the command line)")
+	f.Add(&l.on, "--on DATE", "Schedule the file to take effect on this date, such as 2026-07-01")
+	f.Add(&l.DryRun, "--dry-run", "Show what the file would change and which open cases it affects, without recording it")
+	f.Add(&l.at, "--at TIME", "Record the change at this time (virtual clock only)")
 	return c
 }
 
@@ -143,7 +141,7 @@ func (l *districtLoad) run(ctx context.Context, s *session) (err error) {
 		doc.Districts = append(doc.Districts, result.Districts...)
 	}
 	if slices.ContainsFunc(doc.Districts, func(d view.LoadedDistrict) bool { return d.IsEarly }) {
-		defer s.advise("Để nạp tệp cho một ngày sau, dùng --on NGÀY.", "To load a file for a later date, use --on DATE.")
+		defer s.advise("To load a file for a later date, use --on DATE.")
 	}
 	return s.app.Print(doc)
 }

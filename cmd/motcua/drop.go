@@ -57,7 +57,7 @@ func (a *app) serveOnClick(ctx context.Context) error {
 	c.SetContext(ctx)
 	if err := s.run(c, nil); err != nil {
 		a.PrintError(err)
-		fmt.Fprintln(a.Err, a.Say("Nếu motcua đang chạy ở cửa sổ khác, hãy mở", "If motcua is running in another window, open"), "http://"+s.Listen)
+		fmt.Fprintln(a.Err, a.Say("If motcua is running in another window, open"), "http://"+s.Listen)
 		prompt()
 		return <-prompted
 	}
@@ -69,8 +69,7 @@ func (a *app) serveOnClick(ctx context.Context) error {
 func (a *app) promptForFiles() error {
 	lines := bufio.NewScanner(a.In)
 	for {
-		fmt.Fprintln(a.Out, a.Say("Kéo một danh sách hoặc thư mục vào cửa sổ này rồi nhấn Enter. Chỉ nhấn Enter: xem danh sách mẫu.",
-			"Drag a list or a folder into this window and press Enter, or just press Enter to see a sample."))
+		fmt.Fprintln(a.Out, a.Say("Drag a list or a folder into this window and press Enter, or just press Enter to see a sample."))
 		if !lines.Scan() {
 			return lines.Err()
 		}
@@ -123,7 +122,7 @@ func (a *app) showInBrowser(names []string) error {
 		return err
 	}
 	if err := a.OpenBrowser("today.html", page.Bytes()); err != nil {
-		return cli.Failed(err, "không mở được trình duyệt", "cannot open the browser")
+		return cli.Failed(err, "cannot open the browser")
 	}
 	return readErr
 }

@@ -12,8 +12,7 @@ import (
 
 // eventLogCmd groups the commands for event logs of other systems.
 func eventLogCmd(a *app) *cobra.Command {
-	return cli.Group("eventlog", a.Say("Nhật ký của hệ thống khác: đo việc chuyển qua chuyển lại, đối chiếu với thủ tục",
-		"Analyse and check event logs of other systems"),
+	return cli.Group("eventlog", a.Say("Analyse and check event logs of other systems"),
 		logAnalyseCmd(a), logCheckCmd(a))
 }
 
@@ -31,7 +30,7 @@ func (a *app) readLog(file, activity string, read func(io.Reader) error) error {
 		return err
 	}
 	if translated, ok := errors.AsType[i18n.Error](err); ok {
-		return cli.BadInput("%s: %v", "%s: %v", file, translated.Text())
+		return cli.BadInput("%s: %v", file, translated.Text())
 	}
 	return cli.ReadError(file, err)
 }

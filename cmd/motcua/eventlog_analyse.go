@@ -23,15 +23,9 @@ func logAnalyseCmd(a *app) *cobra.Command {
 	l := &logAnalyse{app: a, missing: "skip", order: "time", indicators: "logs"}
 	l.MinEdge, l.Top = 1, 10
 	cmd := &cobra.Command{
-		Use: "analyse FILE",
-		Short: a.Say("Đo hồ sơ chuyền qua chuyền lại và nằm chờ trong nhật ký của hệ thống khác",
-			"Measure loops and waiting times in an event log"),
-		Long: a.Say(`Đọc nhật ký XES, CSV hoặc OCEL 2.0 (JSON), nén gzip hay không; - là đầu vào chuẩn.
-Sự kiện xếp theo thời điểm, bằng nhau thì theo tệp. Các sự kiện liền nhau của một đơn vị là một lượt; bàn giao là sang đơn vị khác;
-quay lại là lượt của đơn vị đã từng giữ; chuyền qua chuyền lại là A-B-A. Đó là số đo, không phải lời buộc tội: thủ tục có thể đòi như vậy.
-Không nêu --unit thì dùng org:group nếu nhật ký có. --top chỉ rút gọn bản chữ; JSON luôn đủ. --findings kể từng chỗ với sự kiện
-chứng minh, mỗi dòng một đối tượng JSON, như trong nhật ký của chính motcua: ping-pong, cycle, hot-potato, idle.`,
-			`Measure how the cases in another system's event log move between units, and how long they wait. FILE is
+		Use:   "analyse FILE",
+		Short: a.Say("Measure loops and waiting times in an event log"),
+		Long: a.Say(`Measure how the cases in another system's event log move between units, and how long they wait. FILE is
 XES, CSV or OCEL 2.0 (JSON), optionally compressed with gzip; - is standard input.
 
 Events are sorted by time, and ties keep their order in the file. Consecutive events of one unit form a
@@ -48,30 +42,25 @@ detectors (ping-pong, cycle, hot-potato and idle), and writes each finding with 
 		RunE:    l.run,
 	}
 	fl := a.Flags(cmd)
-	fl.Add(&l.UnitNames, "--unit KEY", "KHOÁ của đơn vị, hoặc tên trong bảng ánh xạ; lặp lại được",
-		"Read units from this attribute, or by this rule of the mapping file (repeatable)")
-	fl.Add(&l.ActorKey, "--actor KEY", "KHOÁ của người làm: đo thêm theo người, ở mục actors", "Also measure by person, read from this attribute")
-	fl.Add(&l.ActivityKey, "--activity KEY", "KHOÁ của việc làm (mặc định concept:name)", "Read activities from this attribute (default: concept:name)")
-	fl.Add(&l.Repeats, "--lifecycle VALUE", "chỉ đếm việc lặp lại trên chuyển tiếp này", "Count repeated activities only for this lifecycle transition")
-	fl.Choice(&l.missing, "--missing skip|break|own", "sự kiện không có đơn vị: skip, break hoặc own", "Skip events without a unit, break the sequence at them, or treat them as their own unit")
-	fl.Choice(&l.order, "--order file|time", "thứ tự sự kiện: file hoặc time", "Take events in the order of the file or of time")
-	fl.Range(&l.MinEdge, 1, cli.Unlimited, "--min-edge N", "nhóm quay vòng: chỉ kể cặp có ít nhất N bàn giao", "When looking for cycles, ignore pairs of units with fewer than N handovers")
-	fl.Add(&l.calendar, "--calendar NAME|FILE", "lịch để tính giờ làm việc (mặc định: của bảng ánh xạ, hoặc weekdays)",
-		"Count working time by this calendar (default: the mapping's, or weekdays)")
-	fl.Add(&l.Only, "--case CASE", "chỉ hồ sơ này, kể từng lượt", "Show only this case, visit by visit")
-	fl.Add(&l.Only, "--thread CASE", "vẽ đường đi của HỒ SƠ này qua các đơn vị, dạng SVG", "Draw the path of this case through the units as SVG")
+	fl.Add(&l.UnitNames, "--unit KEY", "Read units from this attribute, or by this rule of the mapping file (repeatable)")
+	fl.Add(&l.ActorKey, "--actor KEY", "Also measure by person, read from this attribute")
+	fl.Add(&l.ActivityKey, "--activity KEY", "Read activities from this attribute (default: concept:name)")
+	fl.Add(&l.Repeats, "--lifecycle VALUE", "Count repeated activities only for this lifecycle transition")
+	fl.Choice(&l.missing, "--missing skip|break|own", "Skip events without a unit, break the sequence at them, or treat them as their own unit")
+	fl.Choice(&l.order, "--order file|time", "Take events in the order of the file or of time")
+	fl.Range(&l.MinEdge, 1, cli.Unlimited, "--min-edge N", "When looking for cycles, ignore pairs of units with fewer than N handovers")
+	fl.Add(&l.calendar, "--calendar NAME|FILE", "Count working time by this calendar (default: the mapping's, or weekdays)")
+	fl.Add(&l.Only, "--case CASE", "Show only this case, visit by visit")
+	fl.Add(&l.Only, "--thread CASE", "Draw the path of this case through the units as SVG")
 	cmd.MarkFlagsMutuallyExclusive("thread", "case")
-	fl.Range(&l.Top, 0, cli.Unlimited, "--top N", "bản chữ: số dòng của mỗi danh sách", "Show N lines of each list in the text output")
-	fl.Add(&l.CaseColumn, "--case-column COLUMN", "CSV: cột của hồ sơ (mặc định case:concept:name); OCEL: loại đối tượng (mặc định case, hoặc loại duy nhất)",
-		"Read cases from this CSV column (default: case:concept:name) or OCEL object type (default: case, or the only one)")
-	fl.Add(&l.TimeColumn, "--time-column COLUMN", "CSV: cột thời điểm (mặc định time:timestamp); không ghi múi giờ là UTC",
-		"Read times from this CSV column, as UTC unless they have an offset (default: time:timestamp)")
-	fl.Add(l.parseTimeFormat, "--time-format FORMAT", "CSV: cách ghi ngày, như dd/mm/yyyy hay mm/dd/yyyy (mặc định: xét cả cột, ngày trước tháng)",
-		"Parse CSV dates in this format, such as mm/dd/yyyy (default: detected, day before month)")
-	fl.Add(&l.mapFile, "--map FILE", "TỆP ánh xạ nói điều các cờ không nói được", "Read further options from this mapping file")
-	fl.Add(&l.casesFile, "--cases FILE", "ghi TỆP CSV, mỗi hồ sơ và cách đọc đơn vị một dòng", "Write a CSV file with one row for each case and unit rule")
-	fl.Add(&l.findingsFile, "--findings FILE", "ghi TỆP, mỗi chỗ đáng xem một dòng JSON", "Write findings to FILE as JSON lines")
-	fl.Add(&l.indicators, "--indicators NAME|FILE", "bộ chỉ số, hay TỆP, theo đó --findings tìm", "Use this indicator framework for --findings")
+	fl.Range(&l.Top, 0, cli.Unlimited, "--top N", "Show N lines of each list in the text output")
+	fl.Add(&l.CaseColumn, "--case-column COLUMN", "Read cases from this CSV column (default: case:concept:name) or OCEL object type (default: case, or the only one)")
+	fl.Add(&l.TimeColumn, "--time-column COLUMN", "Read times from this CSV column, as UTC unless they have an offset (default: time:timestamp)")
+	fl.Add(l.parseTimeFormat, "--time-format FORMAT", "Parse CSV dates in this format, such as mm/dd/yyyy (default: detected, day before month)")
+	fl.Add(&l.mapFile, "--map FILE", "Read further options from this mapping file")
+	fl.Add(&l.casesFile, "--cases FILE", "Write a CSV file with one row for each case and unit rule")
+	fl.Add(&l.findingsFile, "--findings FILE", "Write findings to FILE as JSON lines")
+	fl.Add(&l.indicators, "--indicators NAME|FILE", "Use this indicator framework for --findings")
 	return cmd
 }
 
@@ -80,8 +69,7 @@ func (l *logAnalyse) parseTimeFormat(typed string) error {
 	if ok {
 		l.Dates = &order
 	} else if typed != "" {
-		return cli.BadInput("--time-format phải nêu ngày, tháng và năm, như dd/mm/yyyy",
-			"--time-format must contain day, month and year, such as dd/mm/yyyy")
+		return cli.BadInput("--time-format must contain day, month and year, such as dd/mm/yyyy")
 	}
 	return nil
 }
@@ -89,8 +77,7 @@ func (l *logAnalyse) parseTimeFormat(typed string) error {
 // completeRequest fills in what the flags name but do not hold.
 func (l *logAnalyse) completeRequest(c *cobra.Command, args []string) (err error) {
 	if l.JSON && c.Flags().Changed("thread") {
-		return cli.BadInput("--thread vẽ hình, không dùng cùng --json; --case --json kể cùng đường đi đó",
-			"--thread draws a picture and cannot be used with --json; use --case with --json instead")
+		return cli.BadInput("--thread draws a picture and cannot be used with --json; use --case with --json instead")
 	}
 	l.File, l.FileOrder = args[0], l.order == "file"
 	l.Missing = map[string]eventlog.MissingPolicy{"skip": eventlog.SkipMissing, "break": eventlog.BreakAtMissing, "own": eventlog.MissingAsUnit}[l.missing]
@@ -150,7 +137,7 @@ func (l *logAnalyse) analyse() (page eventlog.AnalysisPage, err error) {
 			return cli.WriteError(l.casesFile, table.AddRow(rule, row))
 		}
 	}
-	err = l.readLog(l.File, l.Say("đọc nhật ký", "Reading the log"), func(in io.Reader) (err error) {
+	err = l.readLog(l.File, l.Say("Reading the log"), func(in io.Reader) (err error) {
 		page, err = l.Analyse(in)
 		return err
 	})

@@ -26,14 +26,9 @@ type logCheck struct {
 func logCheckCmd(a *app) *cobra.Command {
 	l := &logCheck{app: a, failOn: -1}
 	cmd := &cobra.Command{
-		Use: "check FILE --procedure FILE|PROCEDURE",
-		Short: a.Say("Cho từng hồ sơ trong nhật ký XES chạy qua thủ tục, nêu chỗ lệch",
-			"Check the cases of an XES log against a procedure and report deviations"),
-		Long: a.Say(`Cho từng hồ sơ trong nhật ký (XES hoặc XES.gz, - là đầu vào chuẩn) chạy qua thủ tục vào đúng thời điểm đã ghi.
-by, not_by, needs chỉ tính khi bảng ánh xạ nêu thuộc tính; bước tự động theo thời gian chỉ được báo là bị bỏ lỡ.
-Mỗi sự kiện lệch nhiều nhất một lần; sau đó hồ sơ được đặt vào chỗ nhật ký ghi và đối chiếu tiếp.
-Thời gian tính đến sự kiện cuối của mỗi hồ sơ. Mã thoát 0, hoặc 1 khi số chỗ lệch vượt --fail-on.`,
-			`Check whether the cases in another system's event log conform to a procedure. FILE is XES or XES.gz; - is
+		Use:   "check FILE --procedure FILE|PROCEDURE",
+		Short: a.Say("Check the cases of an XES log against a procedure and report deviations"),
+		Long: a.Say(`Check whether the cases in another system's event log conform to a procedure. FILE is XES or XES.gz; - is
 standard input. Each case is replayed at its recorded times, up to its last event.
 
 An event counts as at most one deviation, and the check then continues from the state that the log
@@ -46,12 +41,11 @@ The exit status is 1 if there are more deviations than --fail-on allows.`),
 		RunE:    l.run,
 	}
 	fl := a.Flags(cmd)
-	fl.Add(&l.procedure, "--procedure FILE|PROCEDURE", "thủ tục kèm theo, hoặc một TỆP", "Check against this built-in procedure or file")
-	fl.Add(&l.mapping, "--mapping FILE", "TỆP ánh xạ; mặc định là TÊN.mapping.yaml cạnh thủ tục",
-		"Use this mapping file (default: NAME.mapping.yaml next to the procedure)")
-	fl.Add(&l.calendar, "--calendar NAME|FILE", "lịch thay cho lịch của bảng ánh xạ", "Use this calendar instead of the mapping's")
-	fl.Add(&l.offset, "--offset OFFSET", "múi giờ thay cho của bảng ánh xạ, như +01:00", "Use this UTC offset, such as +01:00, instead of the mapping's")
-	fl.Range(&l.failOn, 0, cli.Unlimited, "--fail-on N", "thoát với mã 1 khi có hơn N chỗ lệch", "Exit with status 1 if there are more than N deviations")
+	fl.Add(&l.procedure, "--procedure FILE|PROCEDURE", "Check against this built-in procedure or file")
+	fl.Add(&l.mapping, "--mapping FILE", "Use this mapping file (default: NAME.mapping.yaml next to the procedure)")
+	fl.Add(&l.calendar, "--calendar NAME|FILE", "Use this calendar instead of the mapping's")
+	fl.Add(&l.offset, "--offset OFFSET", "Use this UTC offset, such as +01:00, instead of the mapping's")
+	fl.Range(&l.failOn, 0, cli.Unlimited, "--fail-on N", "Exit with status 1 if there are more than N deviations")
 	return cmd
 }
 
@@ -70,7 +64,7 @@ func (l *logCheck) run(_ *cobra.Command, args []string) error {
 	if l.offset != "" {
 		offset, ok := calendar.ParseOffset(l.offset)
 		if !ok {
-			return cli.BadInput("--offset cần dạng +01:00", "--offset must be a UTC offset like +01:00")
+			return cli.BadInput("--offset must be a UTC offset like +01:00")
 		}
 		m.Offset = &offset
 	}
@@ -79,10 +73,10 @@ func (l *logCheck) run(_ *cobra.Command, args []string) error {
 		return err
 	}
 	var report eventlog.Conformance
-	err = l.readLog(args[0], l.Say("đối chiếu", "Checking"), func(in io.Reader) (err error) {
+	err = l.readLog(args[0], l.Say("Checking"), func(in io.Reader) (err error) {
 		report, err = eventlog.CheckConformance(in, args[0], r.machine, *m, cal)
 		if _, isUnreadable := errors.AsType[*eventlog.Error](err); err != nil && !isUnreadable {
-			return cli.Failed(err, "không đối chiếu được", "cannot check the log")
+			return cli.Failed(err, "cannot check the log")
 		}
 		return err
 	})
@@ -109,8 +103,7 @@ func (l *logCheck) readMapping(p *procedure.Machine) (*eventlog.Mapping, error) 
 			return nil, err
 		}
 	} else if b, err = procedures.Mapping(p.Name); err != nil {
-		return nil, cli.BadInput("thủ tục %q chưa có bảng ánh xạ; nêu --mapping TỆP",
-			"procedure %q has no mapping; pass --mapping FILE", p.Name)
+		return nil, cli.BadInput("procedure %q has no mapping; pass --mapping FILE", p.Name)
 	}
 	m, err := eventlog.ParseMapping(cmp.Or(name, p.Name+".mapping.yaml"), b)
 	if err != nil {

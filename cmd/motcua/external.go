@@ -11,7 +11,7 @@ import (
 )
 
 func externalCmd(a *app) *cobra.Command {
-	return cli.Group("external", a.Say("Theo dõi hồ sơ của các hệ thống chính thức", "Track cases that other systems manage"),
+	return cli.Group("external", a.Say("Track cases that other systems manage"),
 		externalLoadCmd(a), externalShowCmd(a))
 }
 
@@ -21,12 +21,8 @@ func externalLoadCmd(a *app) *cobra.Command {
 	var dryRun bool
 	c := &cobra.Command{
 		Use:   "load FILE|FOLDER...",
-		Short: a.Say("Theo dõi hồ sơ của hệ thống chính thức theo danh sách đã xuất", "Import external cases from the lists that other systems export"),
-		Long: a.Say(`Đọc danh sách như motcua today và ghi lại, để hồ sơ của các hệ thống chính thức đứng cạnh hồ sơ của mình trong case list,
-case show và report. Không lệnh nào chuyển được các hồ sơ ấy. Đọc lại cùng danh sách không đổi gì; danh sách đến muộn cũng được.
-Sổ đăng ký ghi người nạp và mã băm của mỗi danh sách; danh sách bị thay vẫn được giữ.
-Tên, điện thoại, địa chỉ của người dân không được lưu. Chỉ ai cần mới lưu: --column "Chủ hồ sơ=applicant", --column "Số điện thoại=phone".`,
-			`Import the lists of cases that other systems export, in the formats that motcua today reads. These
+		Short: a.Say("Import external cases from the lists that other systems export"),
+		Long: a.Say(`Import the lists of cases that other systems export, in the formats that motcua today reads. These
 external cases then appear next to your own in case list, case show and report. They are read-only.
 
 Loading is idempotent, and the order of the lists does not matter. The district's configuration history
@@ -60,11 +56,9 @@ example with --column "Chủ hồ sơ=applicant" or --column "Số điện tho�
 	}
 	p := a.Flags(c)
 	addDistrictFlag(p, &district)
-	p.Add(&system, "--system NAME", "tên hệ thống đã xuất danh sách, lần nào cũng ghi như nhau (mặc định: theo mã hồ sơ)",
-		"Name the system that exported the lists; use the same name each time (default: derived from the case codes)")
-	p.Add(&as, "--as OFFICER", "người nạp: quản trị viên hoặc người có vai trò list_keeper (mặc định: dòng lệnh)",
-		"Record this administrator or list_keeper as the author (default: the command line)")
-	p.Add(&dryRun, "--dry-run", "chỉ kiểm tra danh sách, không ghi gì", "Check the lists without storing them")
+	p.Add(&system, "--system NAME", "Name the system that exported the lists; use the same name each time (default: derived from the case codes)")
+	p.Add(&as, "--as OFFICER", "Record this administrator or list_keeper as the author (default: the command line)")
+	p.Add(&dryRun, "--dry-run", "Check the lists without storing them")
 	lists.addFlags(p)
 	return c
 }
@@ -72,9 +66,8 @@ example with --column "Chủ hồ sơ=applicant" or --column "Số điện tho�
 func externalShowCmd(a *app) *cobra.Command {
 	var district string
 	c := &cobra.Command{
-		Use: "show DIGEST",
-		Short: a.Say("Một danh sách của hệ thống chính thức như lúc nạp, kể cả đã bị thay",
-			"Show an imported list as it was loaded, even if it has been replaced"),
+		Use:     "show DIGEST",
+		Short:   a.Say("Show an imported list as it was loaded, even if it has been replaced"),
 		Example: "  motcua district history phuong-hoan-kiem\n  motcua external show 3f1a9c0be27d",
 		Args:    cobra.ExactArgs(1),
 		RunE: a.query(new(""), func(ctx context.Context, s *session, args []string) error {

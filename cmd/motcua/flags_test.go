@@ -41,15 +41,15 @@ func TestEveryFlagIsRead(t *testing.T) {
 	t.Run("an unread flag is caught", func(t *testing.T) {
 		unread, _ := unreadFlags(set, []*ast.File{parse("sample.go", `package main
 			type shared struct{ one, two string }
-			func (s *shared) add() { f.Add(&s.one, "--one X", "", ""); f.Add(&s.two, "--two X", "", ""); addFlag(f, &s.two) }
-			func addFlag(f any, v *string) { f.Add(v, "--three X", "", "") }
+			func (s *shared) add() { f.Add(&s.one, "--one X", ""); f.Add(&s.two, "--two X", ""); addFlag(f, &s.two) }
+			func addFlag(f any, v *string) { f.Add(v, "--three X", "") }
 			func goodCmd() { var s shared; s.add(); use(s.one, s.two) }
 			func badCmd() {
 				var s shared
 				var q other.Query
 				var local string
 				local = "default"
-				s.add(); f.Add(&local, "--local X", "", ""); f.Add(&q.Text, "--text X", "", ""); f.Add(new(bool), "--new", "", "")
+				s.add(); f.Add(&local, "--local X", ""); f.Add(&q.Text, "--text X", ""); f.Add(new(bool), "--new", "")
 				use(s.one, q.Other)
 			}`)})
 		if want := []string{"badCmd: local", "badCmd: new(bool)", "badCmd: q.Text", "badCmd: s.two"}; !slices.Equal(unread, want) {
@@ -197,7 +197,7 @@ func flagTarget(call *ast.CallExpr) ast.Expr {
 	var target ast.Expr
 	name := types.ExprString(call.Fun)
 	switch method := name[strings.LastIndex(name, ".")+1:]; {
-	case slices.Contains([]string{"Add", "Require", "Choice", "Range"}, method) && len(call.Args) >= 4:
+	case slices.Contains([]string{"Add", "Require", "Choice", "Range"}, method) && len(call.Args) >= 3:
 		target = call.Args[0]
 	case strings.HasPrefix(name, "add") && strings.HasSuffix(name, "Flag"):
 		target = call.Args[len(call.Args)-1]

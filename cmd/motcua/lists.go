@@ -21,8 +21,8 @@ type listReader struct {
 }
 
 func (r *listReader) addFlags(f cli.Flags) {
-	f.Add(&r.explain, "--explain", "cho biết mỗi cột được hiểu là gì", "Show how each column is interpreted")
-	f.Add(&r.columns, "--column HEADING=MEANING", `"TIÊU ĐỀ=nghĩa" của một cột, ghi nhớ cạnh danh sách`, "Set the meaning of a column, and save it next to the lists (repeatable)")
+	f.Add(&r.explain, "--explain", "Show how each column is interpreted")
+	f.Add(&r.columns, "--column HEADING=MEANING", "Set the meaning of a column, and save it next to the lists (repeatable)")
 }
 
 // readDailyReport analyses lists as of an instant or a date, or of the latest list if now is "".
@@ -93,9 +93,9 @@ func (r *listReader) saveCorrections(corrections listfile.Corrections, names []s
 	for _, name := range names {
 		file, err := corrections.Save(name)
 		if err != nil {
-			fmt.Fprintf(r.Err, "motcua: %s: %v\n", r.Say("không ghi nhớ được cột", "cannot save the column settings"), err)
+			fmt.Fprintf(r.Err, "motcua: %s: %v\n", r.Say("cannot save the column settings"), err)
 			continue
 		}
-		fmt.Fprintf(r.Err, "motcua: %s %s\n", r.Say("đã ghi nhớ cột trong", "saved the column settings in"), file)
+		fmt.Fprintf(r.Err, "motcua: %s %s\n", r.Say("saved the column settings in"), file)
 	}
 }

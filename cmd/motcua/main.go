@@ -14,11 +14,8 @@ func main() {
 }
 
 var program = cli.Program{
-	Name: "motcua",
-	Short: i18n.Text{
-		VI: "Theo dõi hồ sơ một cửa: ai đang xử lý, việc phải làm, thời hạn",
-		EN: "A workflow engine for public administration",
-	},
+	Name:  "motcua",
+	Short: i18n.T("A workflow engine for public administration"),
 	Setup: func(base *cli.App, root *cobra.Command) {
 		a := &app{base}
 		a.IsAbroad = func() bool { return !a.storeZone(root.Context()).IsVietnam() }
@@ -29,13 +26,7 @@ var program = cli.Program{
 			}
 			return a.runWithoutVerb(c, names)
 		}
-		root.Long = a.Say(`English: --lang en
-
-Theo dõi hồ sơ một cửa: ai đang xử lý, việc phải làm, thời hạn.
-
-Dòng lệnh làm việc thẳng trên cơ sở dữ liệu nên xem được tất cả; --as cho biết làm hoặc xem với tư cách ai.
-Mã thoát: 0 là thành công; 1 là bị từ chối, hoặc đối chiếu thấy sai lệch; 2 là gọi sai hoặc dữ liệu vào sai, kể cả tệp thủ tục có lỗi; 3 là cơ sở dữ liệu hoặc máy bị lỗi.`,
-			`motcua is a workflow engine for public administration, with SLA deadlines in working time and a
+		root.Long = a.Say(`motcua is a workflow engine for public administration, with SLA deadlines in working time and a
 tamper-evident audit trail.
 
 Commands work directly on the database, so they show all data. Use --as to act as an officer, or to see
@@ -45,12 +36,12 @@ is Vietnamese.
 The exit status is 0 on success, 1 if a command is refused or an audit or comparison fails, 2 for invalid
 usage or input (including errors that procedure lint finds), and 3 if the database or the machine fails.`)
 		root.Example = "  motcua serve\n  motcua serve --demo\n  motcua today\n  motcua case list --overdue"
-		a.Flags(root).Add(&showsVersion, "--version", "in phiên bản chương trình", "Print the version of motcua")
-		cli.AddSection(root, a.Say("Bắt đầu", "Start"), serveCmd(a), demoCmd(a), todayCmd(a))
-		cli.AddSection(root, a.Say("Làm việc", "Work"), caseCmd(a), externalCmd(a))
-		cli.AddSection(root, a.Say("Thiết lập", "Define"), procedureCmd(a), catalogueCmd(a), districtCmd(a), calendarCmd(a))
-		cli.AddSection(root, a.Say("Kiểm tra", "Review"), reportCmd(a), auditCmd(a), eventLogCmd(a))
-		cli.AddSection(root, a.Say("Vận hành", "Operate"),
+		a.Flags(root).Add(&showsVersion, "--version", "main::Print the version of motcua")
+		cli.AddSection(root, a.Say("Start"), serveCmd(a), demoCmd(a), todayCmd(a))
+		cli.AddSection(root, a.Say("Work"), caseCmd(a), externalCmd(a))
+		cli.AddSection(root, a.Say("Define"), procedureCmd(a), catalogueCmd(a), districtCmd(a), calendarCmd(a))
+		cli.AddSection(root, a.Say("Review"), reportCmd(a), auditCmd(a), eventLogCmd(a))
+		cli.AddSection(root, a.Say("Operate"),
 			migrateCmd(a), backupCmd(a), restoreCmd(a), recoverCmd(a), officerCmd(a), tokenCmd(a), webhookCmd(a), versionCmd(a))
 		root.AddCommand(languageTopic(a))
 		a.addCompletions(root)

@@ -23,7 +23,7 @@ var validName = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
 
 // procedureNewCmd writes a commented procedure that passes lint.
 func procedureNewCmd(a *app) *cobra.Command {
-	return a.newStarterVerb(a.Say("Tạo tệp TÊN.yaml để bắt đầu một thủ tục", "Create NAME.yaml with a starter procedure"),
+	return a.newStarterVerb(a.Say("Create NAME.yaml with a starter procedure"),
 		func(name, _ string, isPlain bool) ([]byte, string, error) {
 			if isPlain {
 				return procedures.PlainSkeleton(name), "procedure lint ", nil
@@ -35,30 +35,28 @@ func procedureNewCmd(a *app) *cobra.Command {
 // calendarNewCmd writes a calendar of two years with the holidays of Viet Nam, or of ten without any for another zone.
 func calendarNewCmd(a *app) *cobra.Command {
 	first, zone := time.Now().Year(), ""
-	c := a.newFileCommand(a.Say("Tạo tệp TÊN.yaml để bắt đầu một lịch làm việc", "Create NAME.yaml with a starter working calendar"),
+	c := a.newFileCommand(a.Say("Create NAME.yaml with a starter working calendar"),
 		func(name string) ([]byte, string, error) {
 			text, err := procedures.CalendarSkeleton(name, a.Lang, first)
 			if err != nil {
-				err = cli.BadInput("không có ngày nghỉ của năm %d và năm sau", "the holidays of %d and the following year are not known", first)
+				err = cli.BadInput("the holidays of %d and the following year are not known", first)
 			}
 			if zone != "" && zone != "Asia/Ho_Chi_Minh" {
 				if text, err = procedures.ZonedCalendarSkeleton(name, a.Lang, first, zone); err != nil {
-					err = cli.BadInput("không có múi giờ %q trong năm %d; dùng tên IANA, như Asia/Bangkok",
-						"there is no time zone %q in %d; use an IANA name, such as Europe/London", zone, first)
+					err = cli.BadInput("there is no time zone %q in %d; use an IANA name, such as Europe/London", zone, first)
 				}
 			}
 			return text, fmt.Sprintf("calendar show %d --calendar ", first), err
 		})
-	a.Flags(c).Add(&first, "--from YEAR", "năm đầu của lịch: hai năm, hoặc mười năm nếu có --zone", "Start with this year; the calendar covers two years, or ten with --zone")
-	a.Flags(c).Add(&zone, "--zone ZONE", "múi giờ ngoài Việt Nam, như Europe/London; tự điền ngày lễ", "Use this time zone, such as Europe/London, and leave out the holidays of Viet Nam")
+	a.Flags(c).Add(&first, "--from YEAR", "Start with this year; the calendar covers two years, or ten with --zone")
+	a.Flags(c).Add(&zone, "--zone ZONE", "Use this time zone, such as Europe/London, and leave out the holidays of Viet Nam")
 	return c
 }
 
 // districtNewCmd writes a small district that uses the procedures and the calendar in the current folder. Without them it
 // uses certified copies and the national calendar.
 func districtNewCmd(a *app) *cobra.Command {
-	return a.newStarterVerb(a.Say("Tạo tệp TÊN.yaml để bắt đầu một địa phương, với thủ tục và lịch có trong thư mục này",
-		"Create NAME.yaml with a starter district that uses the procedures and calendar in this folder"),
+	return a.newStarterVerb(a.Say("Create NAME.yaml with a starter district that uses the procedures and calendar in this folder"),
 		func(name, calendar string, isPlain bool) ([]byte, string, error) {
 			var runs []*procedure.Definition
 			for _, file := range yamlFiles(".") {
@@ -71,8 +69,7 @@ func districtNewCmd(a *app) *cobra.Command {
 			case !isPlain:
 				return procedures.DistrictSkeleton(name, a.Lang, calendar, runs...), "district load ", nil
 			case len(runs) == 0:
-				return nil, "", cli.BadInput("thư mục này chưa có thủ tục nào; tạo một thủ tục bằng motcua procedure new",
-					"this folder has no procedure, and the built-in procedures are Vietnamese; create one with motcua procedure new")
+				return nil, "", cli.BadInput("this folder has no procedure, and the built-in procedures are Vietnamese; create one with motcua procedure new")
 			}
 			return procedures.PlainDistrictSkeleton(name, calendar, runs...), "district load ", nil
 		})
@@ -89,8 +86,7 @@ func (a *app) newStarterVerb(short string, skeleton func(name, calendar string, 
 		}
 		return skeleton(name, cal.Name(), a.Lang == i18n.EN && !cal.Zone().IsVietnam())
 	})
-	a.Flags(c).Add(&chosen, "--calendar NAME|FILE", "lịch của nơi áp dụng; mặc định là lịch trong thư mục này, hoặc vietnam",
-		"Write the file for the country of this calendar, such as england (default: the calendar in this folder, or vietnam)")
+	a.Flags(c).Add(&chosen, "--calendar NAME|FILE", "Write the file for the country of this calendar, such as england (default: the calendar in this folder, or vietnam)")
 	return c
 }
 
@@ -115,8 +111,7 @@ func (a *app) newFileCommand(short string, skeleton func(name string) (text []by
 		RunE: func(_ *cobra.Command, args []string) error {
 			name := strings.TrimSuffix(args[0], ".yaml")
 			if !validName.MatchString(name) || len(name) > 64 {
-				return cli.BadInput("tên %q không dùng được; chữ thường không dấu, số và -, như «certified-copy»",
-					"invalid name %q; use lower-case letters, digits and -, such as «certified-copy»", name)
+				return cli.BadInput("invalid name %q; use lower-case letters, digits and -, such as «certified-copy»", name)
 			}
 			text, next, err := skeleton(name)
 			if err != nil {
@@ -126,7 +121,7 @@ func (a *app) newFileCommand(short string, skeleton func(name string) (text []by
 			if err := writeNew(file, text); err != nil {
 				return err
 			}
-			message := a.Say("đã viết ", "wrote ") + file + a.Say("; tiếp theo: motcua ", "; next: motcua ") + next + file
+			message := a.Say("wrote ") + file + a.Say("; next: motcua ") + next + file
 			return a.PrintEither(map[string]string{"file": file}, message+"\n")
 		},
 	}
@@ -136,7 +131,7 @@ func (a *app) newFileCommand(short string, skeleton func(name string) (text []by
 func writeNew(file string, text []byte) error {
 	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
 	if errors.Is(err, fs.ErrExist) {
-		return cli.BadInput("tệp %q đã có; không ghi đè", "file %q already exists and was not overwritten", file)
+		return cli.BadInput("file %q already exists and was not overwritten", file)
 	}
 	if err != nil {
 		return cli.WriteError(file, err)

@@ -17,10 +17,8 @@ func officerNotificationsCmd(a *app) *cobra.Command {
 	var topics, language, phone *string
 	c := &cobra.Command{
 		Use:   "notifications",
-		Short: a.Say("Xem, chọn các thông báo mà một công chức nhận", "Show or change the notifications that an officer receives"),
-		Long: a.Say(`Máy chủ gửi thông báo khi chạy với --smtp hoặc --notification-gateway. E-mail của công chức ghi trong tệp địa phương.
-Mỗi người cũng tự chọn được ở trang /notifications.`,
-			`Show or change which notifications an officer receives. Officers can also change these settings in the
+		Short: a.Say("Show or change the notifications that an officer receives"),
+		Long: a.Say(`Show or change which notifications an officer receives. Officers can also change these settings in the
 web pages.
 
 The server sends notifications only if it runs with --smtp or --notification-gateway. An officer's
@@ -58,9 +56,8 @@ e-mail address is set in the district file.`),
 	}
 	officer.add(a, c)
 	f := a.Flags(c)
-	f.Add(&topics, "--topics KIND,...", `chỉ nhận các loại này: reminder, returned, due, digest, late; "" là không nhận gì`,
-		`Send only these topics: reminder, returned, due, digest, late; "" for none`)
-	f.Add(&language, "--write-in vi|en", "ngôn ngữ của thông báo", "Write notifications in this language")
-	f.Add(&phone, "--phone VALUE", `nhận qua tin nhắn ở số này, thay cho e-mail; "" để xóa`, `Send to this number by chat or SMS instead of e-mail; "" removes it`)
+	f.Add(&topics, "--topics KIND,...", "Send only these topics: reminder, returned, due, digest, late; \"\" for none")
+	f.Add(&language, "--write-in vi|en", "Write notifications in this language")
+	f.Add(&phone, "--phone VALUE", "Send to this number by chat or SMS instead of e-mail; \"\" removes it")
 	return c
 }

@@ -12,13 +12,14 @@ import (
 
 	"github.com/motcua/motcua/adapters/bpmn"
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
 func procedureCmd(a *app) *cobra.Command {
-	return cli.Group("procedure", a.Say("Kiểm tra, xem, vẽ, tạo thủ tục", "Check, show, draw and create procedure files"),
+	return cli.Group("procedure", a.Say("Check, show, draw and create procedure files"),
 		procedureLintCmd(a), procedureShowCmd(a), procedureGraphCmd(a), procedureNewCmd(a), procedureImportCmd(a), procedureSchemaCmd(a))
 }
 
@@ -26,8 +27,8 @@ func procedureCmd(a *app) *cobra.Command {
 func languageTopic(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "language",
-		Short: a.Say("Cách viết tệp thủ tục: mọi khóa, điều kiện và phép kiểm tra", "Reference for procedure files: every key, condition and check"),
-		Long: a.Say("Tài liệu này viết bằng tiếng Anh. «motcua procedure schema» giải thích từng khóa bằng tiếng Việt.\n\n", "") +
+		Short: a.Say("Reference for procedure files: every key, condition and check"),
+		Long: a.Say("%s", i18n.Text{VI: "Tài liệu này viết bằng tiếng Anh. «motcua procedure schema» giải thích từng khóa bằng tiếng Việt.\n\n", EN: ""}) +
 			strings.NewReplacer("```yaml\n", "", "```\n", "").Replace(procedures.Reference()),
 	}
 }
@@ -35,7 +36,7 @@ func languageTopic(a *app) *cobra.Command {
 func procedureSchemaCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:     "schema",
-		Short:   a.Say("In lược đồ JSON của tệp thủ tục, cho trình soạn thảo", "Print the JSON Schema of procedure files, for editors"),
+		Short:   a.Say("Print the JSON Schema of procedure files, for editors"),
 		Example: "  motcua procedure schema > procedure.schema.json",
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
@@ -75,10 +76,10 @@ func (s *session) versionNote(ctx context.Context, p view.Procedure) (note strin
 		return ""
 	}
 	if all.Procedures[i].IsWithdrawn {
-		note = fmt.Sprintf(s.app.Say("Phiên bản %d đã bị thu hồi.\n", "Version %d is withdrawn.\n"), p.Version)
+		note = fmt.Sprintf(s.app.Say("Version %d is withdrawn.\n"), p.Version)
 	}
 	if usual := all.Usual()[p.Procedure]; len(usual.Districts) > 0 {
-		note += fmt.Sprintf(s.app.Say("Đây là phiên bản %d; bản đang có hiệu lực là %s@%d.\n", "This is version %d; the version in force is %s@%d.\n"),
+		note += fmt.Sprintf(s.app.Say("This is version %d; the version in force is %s@%d.\n"),
 			p.Version, p.Procedure, usual.Version)
 	}
 	return note
@@ -88,7 +89,7 @@ func procedureShowCmd(a *app) *cobra.Command {
 	expanded := false
 	c := &cobra.Command{
 		Use:     "show FILE|PROCEDURE",
-		Short:   a.Say("Xem một thủ tục", "Show a procedure"),
+		Short:   a.Say("Show a procedure"),
 		Example: "  motcua procedure show birth-registration",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -104,7 +105,7 @@ func procedureShowCmd(a *app) *cobra.Command {
 			return a.Print(p)
 		},
 	}
-	a.Flags(c).Add(&expanded, "--expanded", "in tệp ở dạng đầy đủ, với mọi điều mà mẫu thêm vào", "Print the full definition, including everything that its template adds")
+	a.Flags(c).Add(&expanded, "--expanded", "Print the full definition, including everything that its template adds")
 	return c
 }
 
@@ -112,7 +113,7 @@ func procedureGraphCmd(a *app) *cobra.Command {
 	format := "mermaid"
 	c := &cobra.Command{
 		Use:     "graph FILE|PROCEDURE",
-		Short:   a.Say("Vẽ sơ đồ thủ tục", "Draw a procedure as a diagram"),
+		Short:   a.Say("Draw a procedure as a diagram"),
 		Example: "  motcua procedure graph birth-registration --format dot | dot -Tsvg > birth.svg",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -133,7 +134,7 @@ func procedureGraphCmd(a *app) *cobra.Command {
 			return a.PrintEither(map[string]string{"procedure": p.Machine.Name, "format": format, "graph": picture}, picture)
 		},
 	}
-	a.Flags(c).Choice(&format, "--format mermaid|dot|bpmn", "dạng sơ đồ", "Write the diagram in this format")
+	a.Flags(c).Choice(&format, "--format mermaid|dot|bpmn", "Write the diagram in this format")
 	return c
 }
 
@@ -143,7 +144,7 @@ func procedureLintCmd(a *app) *cobra.Command {
 	strict := false
 	c := &cobra.Command{
 		Use:     "lint FILE|FOLDER...",
-		Short:   a.Say("Kiểm tra tệp thủ tục, nói mọi lỗi một lần", "Check procedure files and report all errors and warnings"),
+		Short:   a.Say("Check procedure files and report all errors and warnings"),
 		Example: "  motcua procedure lint permit.yaml --strict",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
@@ -174,6 +175,6 @@ func procedureLintCmd(a *app) *cobra.Command {
 			return nil
 		},
 	}
-	a.Flags(c).Add(&strict, "--strict", "cảnh báo cũng làm mã thoát là 1", "Exit with status 1 if there are warnings")
+	a.Flags(c).Add(&strict, "--strict", "Exit with status 1 if there are warnings")
 	return c
 }

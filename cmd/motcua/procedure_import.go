@@ -21,10 +21,8 @@ func procedureImportCmd(a *app) *cobra.Command {
 	o := annex.Options{}
 	c := &cobra.Command{
 		Use:   "import FILE",
-		Short: a.Say("Tạo tệp thủ tục từ phụ lục của quyết định (.docx, .xlsx, .csv, văn bản)", "Convert the annex of a decision into procedure files"),
-		Long: a.Say(`Mỗi bảng thành một tệp. Nếu có cơ sở dữ liệu, bảng cùng mã và cùng cấp với một thủ tục đã công bố thành
-phiên bản kế tiếp của thủ tục đó, và các cách ghi đã xác nhận giữ nguyên vai trò.`,
-			`Convert the annex of a decision (.docx, .xlsx, .csv or text) into procedure files, one for each table.
+		Short: a.Say("Convert the annex of a decision into procedure files"),
+		Long: a.Say(`Convert the annex of a decision (.docx, .xlsx, .csv or text) into procedure files, one for each table.
 
 If there is a database, a table with the same code and level as a published procedure becomes that
 procedure's next version. Wordings that were confirmed earlier keep their roles.`),
@@ -35,7 +33,7 @@ procedure's next version. Wordings that were confirmed earlier keep their roles.
 				return err
 			}
 			if o.Level != "" && o.Level != "commune" && o.Level != "province" {
-				return cli.BadInput("cấp %q không hợp lệ; ghi commune hoặc province", "invalid level %q; write commune or province", o.Level)
+				return cli.BadInput("invalid level %q; write commune or province", o.Level)
 			}
 			in, _, err := a.OpenInput(args[0])
 			if err != nil {
@@ -64,20 +62,20 @@ procedure's next version. Wordings that were confirmed earlier keep their roles.
 				return cli.ErrBadInput
 			}
 			if report.Decision == "" && !a.JSON {
-				fmt.Fprintln(a.Err, a.Say("Phụ lục không nêu số quyết định; hãy ghi bằng --decision.", "The annex does not name its decision; give it with --decision."))
+				fmt.Fprintln(a.Err, a.Say("The annex does not name its decision; give it with --decision."))
 			}
 			if slices.ContainsFunc(report.Procedures, func(p annex.Procedure) bool { return p.NeedsBody }) && !a.JSON {
-				fmt.Fprintln(a.Err, a.Say("Có bảng không nêu phòng hay sở nào thực hiện; hãy ghi bằng --body.", "Some tables do not say which division or department acts; give it with --body."))
+				fmt.Fprintln(a.Err, a.Say("Some tables do not say which division or department acts; give it with --body."))
 			}
 			return nil
 		},
 	}
 	f := a.Flags(c)
-	f.Add(&o.Decision, "--decision NUMBER", "số và ngày của quyết định; bỏ trống: theo phụ lục", "Give the number and date of the decision (default: read from the annex)")
-	f.Add(&from, "--from DATE", "ngày quyết định có hiệu lực", "Give the date on which the decision takes effect")
-	f.Add(&o.Level, "--level LEVEL", "commune hoặc province, cho các bảng không cho biết cấp", "Use this level, commune or province, for tables that state none")
-	f.Add(&o.Body, "--body NAME", "cơ quan của các bảng không nêu cơ quan, như «Sở Y tế»", "Use this responsible body for tables that name none, such as «Sở Y tế»")
-	f.Require(&folder, "--out FOLDER", "thư mục để ghi các tệp; không ghi đè tệp nào", "Write the files to this folder; existing files are not overwritten")
+	f.Add(&o.Decision, "--decision NUMBER", "Give the number and date of the decision (default: read from the annex)")
+	f.Add(&from, "--from DATE", "Give the date on which the decision takes effect")
+	f.Add(&o.Level, "--level LEVEL", "Use this level, commune or province, for tables that state none")
+	f.Add(&o.Body, "--body NAME", "Use this responsible body for tables that name none, such as «Sở Y tế»")
+	f.Require(&folder, "--out FOLDER", "Write the files to this folder; existing files are not overwritten")
 	return c
 }
 

@@ -17,11 +17,8 @@ import (
 func recoverClockCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "clock DATE TIME",
-		Short: a.Say("Xác nhận đồng hồ của máy là đúng, để hệ thống làm việc tiếp", "Confirm the system clock after a jump or a long downtime"),
-		Long: a.Say(`Khi đồng hồ của máy nhảy, hoặc máy ngừng hơn mười ngày làm việc, motcua không ghi gì và không để hạn nào trôi qua.
-Nếu đồng hồ sai, chỉ cần chỉnh lại nó. Nếu đồng hồ đúng, xem ngày giờ trên một đồng hồ khác rồi gõ vào đây.
-Không sửa được mục nhật ký đã ghi sai giờ, nên tệp SQLite được sao lưu trước, vào một tệp bên cạnh.`,
-			`Confirm that the system clock is correct. If the system clock jumps, or after more than ten working days
+		Short: a.Say("Confirm the system clock after a jump or a long downtime"),
+		Long: a.Say(`Confirm that the system clock is correct. If the system clock jumps, or after more than ten working days
 of downtime, motcua rejects commands and fires no timers until you correct or confirm the time.
 
 If the clock is wrong, correct it; you do not need this command. If the clock is right, read the date
@@ -45,7 +42,7 @@ file in the same folder.`),
 				if err != nil {
 					return err
 				}
-				fmt.Fprintln(a.Err, a.Say("Đã sao lưu vào", "Backed up to"), file)
+				fmt.Fprintln(a.Err, a.Say("Backed up to"), file)
 				return nil
 			})
 			if err != nil {

@@ -16,7 +16,7 @@ import (
 )
 
 func reportCmd(a *app) *cobra.Command {
-	return cli.Group("report", a.Say("Báo cáo kết quả, dấu hiệu cần kiểm tra và việc của từng người", "Report on results, findings and each officer's work"),
+	return cli.Group("report", a.Say("Report on results, findings and each officer's work"),
 		reportOverviewCmd(a), reportFindingsCmd(a), reportCasesCmd(a), reportOfficerCmd(a))
 }
 
@@ -29,14 +29,9 @@ type reportFindings struct {
 func reportFindingsCmd(a *app) *cobra.Command {
 	r := &reportFindings{ReportQuery: view.ReportQuery{MinCases: 20, Top: 3}, format: "text"}
 	c := &cobra.Command{
-		Use: "findings",
-		Short: a.Say("Báo cáo tiến độ: quá hạn, chậm luân chuyển, đơn vị làm tốt, tỷ lệ đúng hạn",
-			"Report loops, stalled and overdue cases, good work and on-time rates"),
-		Long: a.Say(`Đọc nhật ký của từng địa phương một lần và cho biết: dấu hiệu cần kiểm tra (đơn vị nào, từ bao giờ, bao nhiêu giờ làm việc, mục nào
-trong nhật ký), việc đáng biểu dương, tình hình giải quyết hồ sơ, tỷ lệ đúng hạn kèm mẫu số, và những gì nhật ký không đo được.
-Một dấu hiệu không phải là kết luận. Ngày trong --from và --to được tính cả ngày.
---indicators TỆP tìm bằng bộ chỉ số khác trên cùng nhật ký. --not-mine kể từng hồ sơ: giờ họ xử lý và giờ người khác xử lý.`,
-			`Report the findings of each district, such as cases that loop between units or stall. Each finding shows
+		Use:   "findings",
+		Short: a.Say("Report loops, stalled and overdue cases, good work and on-time rates"),
+		Long: a.Say(`Report the findings of each district, such as cases that loop between units or stall. Each finding shows
 the unit, the start, the working time lost and the journal entries that prove it. A finding calls for
 an explanation; it does not prove misconduct.
 
@@ -48,7 +43,7 @@ the journals cannot measure. The dates of --from and --to are inclusive.`),
 		Args: cobra.NoArgs,
 		PreRunE: func(c *cobra.Command, _ []string) (err error) {
 			if a.JSON && c.Flags().Changed("format") && r.format != "json" {
-				return cli.BadInput("--json và --format %s không đi cùng nhau", "--json cannot be used with --format %s", r.format)
+				return cli.BadInput("--json cannot be used with --format %s", r.format)
 			}
 			a.JSON = a.JSON || r.format == "json"
 			if r.indicators != "" {
@@ -59,22 +54,20 @@ the journals cannot measure. The dates of --from and --to are inclusive.`),
 		RunE: a.query(&r.at, r.run),
 	}
 	f := a.Flags(c)
-	f.Add(&r.district, "--district DISTRICT", "chỉ địa phương này", "Filter by district")
-	f.Add(&r.Unit, "--unit UNIT", "chỉ hồ sơ và dấu hiệu của đơn vị này", "Show only the cases and findings of this unit")
-	f.Add(&r.Procedure, "--procedure PROCEDURE", "chỉ thủ tục này", "Filter by procedure")
-	f.Add(&r.From, "--from TIME", "từ ngày hoặc thời điểm này (mặc định: từ đầu)", "Start at this date or time (default: the beginning)")
-	f.Add(&r.To, "--to TIME", "đến ngày hoặc thời điểm này (mặc định: bây giờ)", "End at this date or time (default: now)")
-	f.Add(&r.indicators, "--indicators NAME|FILE", "TỆP bộ chỉ số dùng thay bộ của địa phương", "Use this indicator framework instead of the district's own")
-	f.Choice(&r.format, "--format text|csv|json", "text, csv hoặc json", "Write the report in this format")
-	f.Choice(&r.failOn, "--fail-on serious|warning|note", "thoát với 1 nếu có dấu hiệu từ mức này: serious, warning, note",
-		"Exit with status 1 if a finding is at least this severe")
-	f.Range(&r.MinCases, 1, cli.Unlimited, "--min-cases N", "chỉ xếp hạng đơn vị có ít nhất N hồ sơ", "Rank only units with at least N cases")
-	f.Range(&r.Top, 0, cli.Unlimited, "--top N", "bản chữ: số dòng của mỗi danh sách", "Show N lines of each list in the text output")
-	f.Add(&r.All, "--all", "bản chữ: mọi dấu hiệu, kể cả đang chờ đơn vị trả lời", "Show every finding in the text output, even those awaiting the unit's answer")
-	f.Add(&r.Owner, "--not-mine UNIT|OFFICER", "ĐƠN VỊ hoặc NGƯỜI: từng hồ sơ, giờ họ xử lý và giờ người khác xử lý",
-		"Show for each case how long this unit or officer held it, and how long others did")
-	f.Add(&r.Network, "--network", "hồ sơ luân chuyển giữa các đơn vị thế nào", "Show how cases move between units")
-	f.Add(&r.Designed, "--include-designed", "kể cả vòng đi lại mà thủ tục đã thiết kế sẵn", "Include loops that are part of the procedure's design")
+	f.Add(&r.district, "--district DISTRICT", "Filter by district")
+	f.Add(&r.Unit, "--unit UNIT", "Show only the cases and findings of this unit")
+	f.Add(&r.Procedure, "--procedure PROCEDURE", "report::Filter by procedure")
+	f.Add(&r.From, "--from TIME", "Start at this date or time (default: the beginning)")
+	f.Add(&r.To, "--to TIME", "End at this date or time (default: now)")
+	f.Add(&r.indicators, "--indicators NAME|FILE", "Use this indicator framework instead of the district's own")
+	f.Choice(&r.format, "--format text|csv|json", "Write the report in this format")
+	f.Choice(&r.failOn, "--fail-on serious|warning|note", "Exit with status 1 if a finding is at least this severe")
+	f.Range(&r.MinCases, 1, cli.Unlimited, "--min-cases N", "Rank only units with at least N cases")
+	f.Range(&r.Top, 0, cli.Unlimited, "--top N", "Show N lines of each list in the text output")
+	f.Add(&r.All, "--all", "Show every finding in the text output, even those awaiting the unit's answer")
+	f.Add(&r.Owner, "--not-mine UNIT|OFFICER", "Show for each case how long this unit or officer held it, and how long others did")
+	f.Add(&r.Network, "--network", "Show how cases move between units")
+	f.Add(&r.Designed, "--include-designed", "Include loops that are part of the procedure's design")
 	addAsOfFlag(f, &r.at)
 	c.MarkFlagsMutuallyExclusive("not-mine", "network")
 	return c
@@ -89,7 +82,7 @@ func (r *reportFindings) run(ctx context.Context, s *session, _ []string) error 
 		return err
 	}
 	r.Progress = func(district string) func(int) {
-		bar := a.Progress(-1, a.Say("đọc nhật ký ", "Reading the log of ")+district)
+		bar := a.Progress(-1, a.Say("Reading the log of ")+district)
 		return func(n int) {
 			if n == 0 {
 				bar.Done()
@@ -131,9 +124,9 @@ func (r *reportFindings) resolveOwner(ctx context.Context, s *session) error {
 // adviseOnReport names the flags that show what the text of a report lacks.
 func adviseOnReport(s *session, doc *view.Report) {
 	if slices.ContainsFunc(doc.Districts, func(d view.DistrictReport) bool { return d.Indicators == nil }) {
-		s.advise("Với địa phương chưa có bộ chỉ số, dùng --indicators standard.", "For a district without indicators, use --indicators standard.")
+		s.advise("For a district without indicators, use --indicators standard.")
 	}
 	if render.IsAbridged(*doc) {
-		s.advise("--top N để xem thêm dòng; --all để xem mọi dấu hiệu.", "--top N shows more lines, and --all shows every finding.")
+		s.advise("--top N shows more lines, and --all shows every finding.")
 	}
 }

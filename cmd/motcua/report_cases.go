@@ -16,9 +16,8 @@ func reportCasesCmd(a *app) *cobra.Command {
 	var district, between, at string
 	format := "text"
 	c := &cobra.Command{
-		Use: "cases",
-		Short: a.Say("Các hồ sơ có một dấu hiệu, hoặc đi lại giữa hai đơn vị, trong một kỳ",
-			"List the cases that have a finding, or that looped between two units"),
+		Use:   "cases",
+		Short: a.Say("List the cases that have a finding, or that looped between two units"),
 		Example: `  motcua report cases --finding ping-pong --from 2026-12-01 --to 2026-12-31
   motcua report cases --between trung-tam,ho-tich --format csv > di-lai.csv`,
 		Args: cobra.NoArgs,
@@ -40,12 +39,12 @@ func reportCasesCmd(a *app) *cobra.Command {
 	}
 	f := a.Flags(c)
 	addDistrictFlag(f, &district)
-	f.Add(&q.Finding, "--finding INDICATOR", "hồ sơ có dấu hiệu này, như ping-pong", "List the cases with this finding, such as ping-pong")
-	f.Add(&between, "--between UNIT,UNIT", "hồ sơ mà một đơn vị chuyển cho đơn vị kia rồi nhận lại", "List the cases that looped between these two units")
-	f.Add(&q.From, "--from TIME", "từ ngày hoặc thời điểm này (mặc định: từ đầu)", "Start at this date or time (default: the beginning)")
-	f.Add(&q.To, "--to TIME", "đến ngày hoặc thời điểm này (mặc định: bây giờ)", "End at this date or time (default: now)")
-	f.Add(&q.Designed, "--include-designed", "kể cả vòng đi lại mà thủ tục đã thiết kế sẵn", "Include loops that are part of the procedure's design")
-	f.Choice(&format, "--format text|csv|json", "text, csv (cho Excel) hoặc json", "Write the cases in this format; csv is for Excel")
+	f.Add(&q.Finding, "--finding INDICATOR", "List the cases with this finding, such as ping-pong")
+	f.Add(&between, "--between UNIT,UNIT", "List the cases that looped between these two units")
+	f.Add(&q.From, "--from TIME", "Start at this date or time (default: the beginning)")
+	f.Add(&q.To, "--to TIME", "End at this date or time (default: now)")
+	f.Add(&q.Designed, "--include-designed", "Include loops that are part of the procedure's design")
+	f.Choice(&format, "--format text|csv|json", "Write the cases in this format; csv is for Excel")
 	addAsOfFlag(f, &at)
 	return c
 }

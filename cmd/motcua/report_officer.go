@@ -12,10 +12,8 @@ func reportOfficerCmd(a *app) *cobra.Command {
 	var district, officer, month, at string
 	c := &cobra.Command{
 		Use:   "officer",
-		Short: a.Say("Sản phẩm công việc của một công chức trong tháng, để tự đánh giá", "Show an officer's work log for a month"),
-		Long: a.Say(`Liệt kê hồ sơ đã tiếp nhận và các bước đã hoàn thành: số lượng, ngày nhận, hạn, ngày xong. Bước đã quá hạn trước khi đến tay thì nói rõ.
-Ghi chú, nhận xử lý và chuyển tiếp không phải là sản phẩm.`,
-			`Show an officer's work log for one month, for self-assessment. It lists the cases that the officer
+		Short: a.Say("Show an officer's work log for a month"),
+		Long: a.Say(`Show an officer's work log for one month, for self-assessment. It lists the cases that the officer
 received and the steps that they completed, with the dates on which each arrived, was due and was done.
 
 Steps that were already overdue on arrival are marked. Notes, claims and forwards do not count as work.`),
@@ -33,9 +31,9 @@ Steps that were already overdue on arrival are marked. Notes, claims and forward
 		}),
 	}
 	f := a.Flags(c)
-	f.Require(&officer, "--as OFFICER", "mã công chức", "List the work of this officer")
-	f.Add(&month, "--period MONTH", "tháng, như 2026-12 (mặc định: tháng này)", "Select the month, such as 2026-12 (default: the current month)")
-	f.Add(&district, "--district DISTRICT", "chỉ địa phương này", "Filter by district")
+	f.Require(&officer, "--as OFFICER", "List the work of this officer")
+	f.Add(&month, "--period MONTH", "Select the month, such as 2026-12 (default: the current month)")
+	f.Add(&district, "--district DISTRICT", "Filter by district")
 	addAsOfFlag(f, &at)
 	return c
 }

@@ -15,13 +15,8 @@ func reportOverviewCmd(a *app) *cobra.Command {
 	format := "text"
 	c := &cobra.Command{
 		Use:   "overview",
-		Short: a.Say("Điều hành: kết quả trong kỳ, nơi cần đôn đốc, nơi làm tốt", "Show the results of a period by unit or district"),
-		Long: a.Say(`In số liệu của trang Điều hành: một địa phương thì theo đơn vị, nhiều địa phương thì theo địa phương.
-Có tính hồ sơ trong các danh sách chính thức, trừ khi quá bốn địa phương. Tệp Excel của một địa phương có thêm
-báo cáo định kỳ theo lĩnh vực và thủ tục, và mỗi hồ sơ một dòng.
-Hồ sơ quá hạn tính cho đơn vị gây chậm; hồ sơ đúng hạn tính cho đơn vị xử lý lâu nhất.
-Xem hồ sơ của từng con số bằng case list với --settled, --overdue hoặc --circulating.`,
-			`Show the results of a month, quarter or year, as on the overview page: by unit for one district, and by
+		Short: a.Say("Show the results of a period by unit or district"),
+		Long: a.Say(`Show the results of a month, quarter or year, as on the overview page: by unit for one district, and by
 district for several. A late result counts against the unit where the delay arose. Any other result
 counts for the unit that worked on the case longest. The figures include external cases, unless there
 are more than four districts.
@@ -47,10 +42,9 @@ or --circulating.`),
 		}),
 	}
 	f := a.Flags(c)
-	f.Add(&district, "--district DISTRICT", "chỉ địa phương này", "Filter by district")
-	f.Add((*string)(&q.Period), "--period PERIOD", "tháng, quý hoặc năm, như 2026-11, 2026-Q4, 2026 (mặc định: tháng này)",
-		"Count this month, quarter or year, such as 2026-11, 2026-Q4 or 2026 (default: the current month)")
-	f.Choice(&format, "--format text|xlsx", "text, hoặc xlsx cho Excel", "Write text, or a workbook for Excel")
+	f.Add(&district, "--district DISTRICT", "Filter by district")
+	f.Add((*string)(&q.Period), "--period PERIOD", "Count this month, quarter or year, such as 2026-11, 2026-Q4 or 2026 (default: the current month)")
+	f.Choice(&format, "--format text|xlsx", "Write text, or a workbook for Excel")
 	addAsOfFlag(f, &at)
 	return c
 }

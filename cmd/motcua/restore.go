@@ -22,12 +22,8 @@ func restoreCmd(a *app) *cobra.Command {
 	var district string
 	c := &cobra.Command{
 		Use:   "restore FILE",
-		Short: a.Say("Khôi phục từ bản sao lưu, hoặc nhận một địa phương từ nơi khác", "Restore a backup, or move a district in from another database"),
-		Long: a.Say(`Chép bản sao lưu TỆP, cùng giấy tờ trong thư mục motcua-attachments cạnh nó, vào cơ sở dữ liệu mới hoặc trống của --db.
-Hoặc xong trọn vẹn, hoặc không ghi gì; bị ngắt giữa chừng thì chạy lại. Không ghi đè dữ liệu nào.
-Với --district chỉ chép một địa phương, vào cơ sở dữ liệu có thể đang có các địa phương khác làm việc; xem motcua backup --help.
-Sau đó: số hồ sơ còn lại của hôm nay mang thêm một dấu riêng, mọi người đăng nhập lại, và dữ liệu chờ duyệt (recover approve).`,
-			`Restore the backup FILE, and the attachments in the folder next to it, into the new or empty database that
+		Short: a.Say("Restore a backup, or move a district in from another database"),
+		Long: a.Say(`Restore the backup FILE, and the attachments in the folder next to it, into the new or empty database that
 --db names. A restore is atomic and never overwrites data. If it is interrupted, run it again.
 
 With --district, the command restores one district into a database that other districts may be using.
@@ -42,7 +38,7 @@ motcua recover approve.`),
 			return a.restore(c.Context(), args[0], district)
 		}),
 	}
-	a.Flags(c).Add(&district, "--district DISTRICT", "chỉ địa phương này", "Restore only this district")
+	a.Flags(c).Add(&district, "--district DISTRICT", "Restore only this district")
 	return c
 }
 
@@ -66,13 +62,11 @@ func (a *app) mayShareAttachments(backup string) bool {
 func (a *app) restore(ctx context.Context, file, district string) error {
 	switch info, err := os.Stat(file); {
 	case errors.Is(err, fs.ErrNotExist):
-		return cli.BadInput("không có bản sao lưu %q", "there is no backup %q", cli.Redact(file))
+		return cli.BadInput("there is no backup %q", cli.Redact(file))
 	case err == nil && info.Mode().IsRegular() && info.Size() == 0:
-		return cli.BadInput("bản sao lưu %q là tệp rỗng; chép lại nó, hoặc dùng bản cũ hơn",
-			"the backup %q is an empty file; copy it again, or use an earlier one", file)
+		return cli.BadInput("the backup %q is an empty file; copy it again, or use an earlier one", file)
 	case err == nil && info.Mode().IsRegular() && info.Size()%backupPage != 0:
-		return cli.Failed(nil, "%q bị cụt, hoặc không phải bản sao lưu; chép lại nó, hoặc dùng bản cũ hơn",
-			"%q is cut short, or is not a backup; copy it again, or use an earlier one", file)
+		return cli.Failed(nil, "%q is cut short, or is not a backup; copy it again, or use an earlier one", file)
 	}
 	from, err := a.open(ctx, file, cli.ReadOnly)
 	if err != nil {
@@ -87,8 +81,7 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 		return err
 	}
 	if health.Backup.ForAudit {
-		return cli.BadInput("%q là bản sao để kiểm tra, thiếu dữ liệu cá nhân: không khôi phục được",
-			"%q is an audit copy without personal values, and cannot be restored", file)
+		return cli.BadInput("%q is an audit copy without personal values, and cannot be restored", file)
 	}
 	options := backup.Options{District: district}
 	if options.Attachments, err = a.Attachments(file); err != nil {
@@ -108,13 +101,12 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 		return server.AdviseOfDamage(ctx, a.defaultBackups(), a.DB, err)
 	}
 	defer to.close()
-	bar := a.Progress(-1, a.Say("Khôi phục", "Restoring"))
+	bar := a.Progress(-1, a.Say("Restoring"))
 	options.Progress = func(done, all int64) { bar.Update(int(done), int(all)) }
 	result, epochs, err := backup.Restore(ctx, to.engine, from.store, options)
 	bar.Done()
 	if errors.Is(err, postgres.ErrNotOwner) {
-		return cli.BadInput("trên Citus chỉ chủ sở hữu được khôi phục; dùng địa chỉ của chủ sở hữu thay cho %q",
-			"on Citus only the owner can restore; use the owner's URL in place of %q", cli.Redact(a.DB))
+		return cli.BadInput("on Citus only the owner can restore; use the owner's URL in place of %q", cli.Redact(a.DB))
 	}
 	if err != nil {
 		return err
@@ -123,26 +115,23 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	doc.Epochs = epochs
 	defer to.adviseOfApproval(ctx)
 	if mayShare && district == "" && len(epochs) > 0 {
-		defer to.advise("Chú ý: có thể một cơ sở dữ liệu khác cũng dùng thư mục giấy tờ này. Khi đó giấy tờ bị xóa ở một bên thì bên kia cũng mất. Bản sao để thử cần thư mục riêng (--attachments).",
-			"Warning: another database may use the same folder of attachments. If so, an erased attachment disappears from both. A test copy needs its own folder (--attachments).")
+		defer to.advise("Warning: another database may use the same folder of attachments. If so, an erased attachment disappears from both. A test copy needs its own folder (--attachments).")
 	}
 	if rescued, ok := server.FindRescued(a.defaultBackups(), a.DB); ok && district == "" && !health.Backup.At.IsZero() && rescued.At.After(health.Backup.At) {
-		warning := i18n.Textf("Chú ý: bản vừa khôi phục có thể thiếu những việc gần đây. %v", "Warning: the restored backup may lack recent work. %v", rescued.Advice(a.DB))
-		defer to.advise(warning.VI, warning.EN)
+		warning := i18n.T("Warning: the restored backup may lack recent work. %v", rescued.Advice(a.DB))
+		defer to.advise("%s", warning)
 	}
 	switch {
 	case result.Missing > 0:
-		defer to.advise("Đặt thư mục motcua-attachments (hoặc motcua-papers) của bản sao cạnh tệp, rồi chạy lại lệnh này trước khi có ai làm việc: giấy tờ còn thiếu sẽ được chép.",
-			"To copy the missing attachments, put the backup's folder motcua-attachments (or motcua-papers) next to the file, and run this command again before work continues.")
+		defer to.advise("To copy the missing attachments, put the backup's folder motcua-attachments (or motcua-papers) next to the file, and run this command again before work continues.")
 	case result.Attachments > 0 && len(epochs) == 0:
-		defer to.advise("Đã chép các giấy tờ còn thiếu.", "The missing attachments have been copied.")
+		defer to.advise("The missing attachments have been copied.")
 	}
 	switch {
 	case slices.ContainsFunc(epochs, view.Epoch.IsReopened):
 		defer to.adviseOfReopening()
 	case district != "" && len(epochs) > 0 && epochs[0].IsLoss():
-		defer to.advise("Nếu địa phương này còn làm việc ở cơ sở dữ liệu cũ thì hai nơi sẽ cấp trùng số hồ sơ; đóng nơi cũ bằng motcua backup --leave.",
-			"If this district is still active in its old database, both databases will issue the same case numbers; close it there with motcua backup --leave.")
+		defer to.advise("If this district is still active in its old database, both databases will issue the same case numbers; close it there with motcua backup --leave.")
 	}
 	return a.Print(doc)
 }

@@ -48,7 +48,7 @@ func (s *serve) openBackend(ctx context.Context, hasDB bool, site string, log *s
 	stopCity := func() {}
 	notifications, _ := s.Notifications(site) // the settings have been checked
 	if s.Demo {
-		bar := s.Progress(server.DemoWarmUpDays, s.Say("Dựng thành phố mẫu", "Building the sample city"))
+		bar := s.Progress(server.DemoWarmUpDays, s.Say("Building the sample city"))
 		clock = &server.DemoClock{}
 		eng, stopCity, err = server.StartDemo(ctx, st, attachments, clock, log, bar.Set)
 		bar.Done()
@@ -131,9 +131,7 @@ func (s *serve) checkAttachments(ctx context.Context, eng *engine.Engine, log *s
 	case errors.Is(err, engine.ErrUnavailable) && !s.adoptAttachments:
 		return nil
 	case errors.Is(err, engine.ErrInvalid):
-		return cli.BadInput("giấy tờ của cơ sở dữ liệu này không nằm ở %q; mọi máy chủ phải dùng chung một thư mục hoặc bucket, nêu bằng --attachments. Nếu từ nay đây là nơi đúng, chạy một lần với --adopt-attachments",
-			"the attachments of this database are not in %q; all servers must share one folder or bucket, named with --attachments. If the attachments have moved there, start once with --adopt-attachments",
-			s.AttachmentPlace(s.DB))
+		return cli.BadInput("the attachments of this database are not in %q; all servers must share one folder or bucket, named with --attachments. If the attachments have moved there, start once with --adopt-attachments", s.AttachmentPlace(s.DB))
 	}
 	return err
 }

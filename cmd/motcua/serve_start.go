@@ -34,7 +34,7 @@ func (s *serve) listenHTTPS(ctx context.Context, hasListen bool, log *slog.Logge
 	if err == nil {
 		return l, nil
 	}
-	if err = cli.Failed(err, "không phục vụ được máy khác ở %s", "cannot serve other machines on %s", s.HTTPS); isDefault {
+	if err = cli.Failed(err, "cannot serve other machines on %s", s.HTTPS); isDefault {
 		s.PrintError(err) // this machine can still be served
 		return nil, nil
 	}
@@ -46,24 +46,23 @@ func (s *serve) listenHTTPS(ctx context.Context, hasListen bool, log *slog.Logge
 func (s *serve) announce(started map[string]string, setupLink string) {
 	page := strings.TrimSuffix(started["url"], "/")
 	others := started["https_url"]
-	lines := []string{s.Say("Đang chạy ở ", "Running at ") + started["url"]}
+	lines := []string{s.Say("Running at ") + started["url"]}
 	if others != "" && others != started["url"] {
-		lines = append(lines, s.Say("Máy khác mở ", "Other machines open ")+others)
+		lines = append(lines, s.Say("Other machines open ")+others)
 	}
 	if others != "" && s.ACME == "" {
-		lines = append(lines, s.Say("Lần đầu, mỗi máy cài chứng thư ở ", "On each machine, first install the certificate from ")+"http"+strings.TrimPrefix(others, "https")+"/trust")
+		lines = append(lines, s.Say("On each machine, first install the certificate from ")+"http"+strings.TrimPrefix(others, "https")+"/trust")
 	}
 	if path := "/setup?link=" + setupLink; setupLink != "" {
 		page += path
 		started["setup_url"] = page
-		lines = append(lines, "", s.Say("Chưa có xã, phường nào. Hãy thiết lập ở đây; đường dẫn chỉ dùng một lần, trong ba ngày:",
-			"There is no district yet. Set one up with this link, which works once and expires in three days:"), "  "+page)
+		lines = append(lines, "", s.Say("There is no district yet. Set one up with this link, which works once and expires in three days:"), "  "+page)
 		if others != "" && others+path != page && !s.HasDesktop() {
-			lines = append(lines, s.Say("hoặc từ máy khác:", "or from another machine:"), "  "+others+path)
+			lines = append(lines, s.Say("or from another machine:"), "  "+others+path)
 		}
 	}
 	if s.onClickedStart != nil {
-		lines = append(lines, "", s.Say("Hãy để cửa sổ này mở: đóng lại thì motcua dừng.", "Keep this window open: closing it stops motcua."))
+		lines = append(lines, "", s.Say("Keep this window open: closing it stops motcua."))
 		defer s.onClickedStart()
 	}
 	_ = s.PrintEither(started, strings.Join(lines, "\n")+"\n")

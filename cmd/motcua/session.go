@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -70,15 +71,15 @@ func (a *app) query(at *string, run action) cli.RunFunc {
 }
 
 func addAsOfFlag(f cli.Flags, at *string) {
-	f.Add(at, "--at TIME", "như vào thời điểm hoặc cuối ngày này (2026-12-01)", "Answer as of this time, or the end of this date, such as 2026-12-01")
+	f.Add(at, "--at TIME", "Answer as of this time, or the end of this date, such as 2026-12-01")
 }
 
 func addVirtualTimeFlag(f cli.Flags, at *string) {
-	f.Add(at, "--at TIME", "thời điểm (chỉ với đồng hồ ảo)", "Run the command at this time (virtual clock only)")
+	f.Add(at, "--at TIME", "Run the command at this time (virtual clock only)")
 }
 
 func addDistrictFlag(f cli.Flags, district *string) {
-	f.Add(district, "--district DISTRICT", "địa phương; bỏ trống nếu chỉ có một", "Select the district; optional if there is only one")
+	f.Add(district, "--district DISTRICT", "Select the district; optional if there is only one")
 }
 
 // openEngine opens an engine that knows the shipped procedures and calendars.
@@ -235,15 +236,14 @@ func (s *session) printAsOf(doc any, at view.AsOf) error {
 // warnUnsettled prints a failure of background work. The command goes on, because its own case may be unaffected.
 func (s *session) warnUnsettled(err error) {
 	if err != nil {
-		fmt.Fprintf(s.app.Err, "motcua: %s: %v\n", s.app.Say("có việc đến hạn chưa làm được", "some work that is due could not be done"), err)
+		fmt.Fprintf(s.app.Err, "motcua: %s: %v\n", s.app.Say("some work that is due could not be done"), err)
 	}
 }
 
 // warnIfPast tells the user that a command took effect later than its --at, because records stay in order.
 func (s *session) warnIfPast(typed, actual time.Time, zone calendar.Zone) {
 	if !typed.IsZero() && actual.Sub(typed) >= time.Minute {
-		fmt.Fprintf(s.app.Err, s.app.Say("motcua: --at sớm hơn việc đã ghi trước đó, nên thời điểm được ghi là %s\n",
-			"motcua: --at is earlier than the latest record, so the recorded time is %s\n"), view.FormatTime(actual, zone))
+		fmt.Fprintf(s.app.Err, s.app.Say("motcua: --at is earlier than the latest record, so the recorded time is %s\n"), view.FormatTime(actual, zone))
 	}
 }
 
@@ -256,8 +256,8 @@ func (s *session) warn(faults []string) {
 
 // advise names the command or flag for something that a document's text suggests. The text itself cannot, because the
 // API sends it too.
-func (s *session) advise(vi, en string) {
+func (s *session) advise(msg i18n.Msg, args ...any) {
 	if !s.app.JSON {
-		fmt.Fprintln(s.app.Err, s.app.Say(vi, en))
+		fmt.Fprintln(s.app.Err, s.app.Say(msg, args...))
 	}
 }

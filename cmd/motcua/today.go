@@ -22,11 +22,8 @@ func todayCmd(a *app) *cobra.Command {
 	t := &today{listReader: listReader{app: a}, format: "text"}
 	c := &cobra.Command{
 		Use:   "today [FILE|FOLDER...]",
-		Short: a.Say("Danh sách hồ sơ sáng nay: gì trễ, gì đến hạn, ai giữ", "Show the daily report for case lists exported from other systems"),
-		Long: a.Say(`Đọc danh sách hồ sơ đã xuất từ các hệ thống chính thức (.xlsx, .xls, .csv) và cho biết gì trễ, gì đến hạn, ai giữ.
-Để danh sách các ngày trong cùng một thư mục thì biết thêm gì mới, gì đã chuyển, gì chưa thay đổi.
-Không có tệp nào: xem thử trên danh sách mẫu. Không dữ liệu nào rời máy này.`,
-			`Show which cases are overdue, which are due and who holds them, using the lists that other systems
+		Short: a.Say("Show the daily report for case lists exported from other systems"),
+		Long: a.Say(`Show which cases are overdue, which are due and who holds them, using the lists that other systems
 export (.xlsx, .xls or .csv). The command needs no database, and no data leaves this machine.
 
 Keep each day's list in the same folder to also see which cases are new, have moved or have stalled.
@@ -37,22 +34,20 @@ Without arguments, the command shows a sample.`),
 		RunE: t.run,
 	}
 	f := a.Flags(c)
-	f.Formerly("now", f.Add(&t.now, "--at TIME", "THỜI ĐIỂM xem (mặc định: 08:00 ngày của danh sách mới nhất)",
-		"Show the lists as of this time (default: 08:00 on the day of the latest list)"))
-	f.Choice(&t.format, "--format text|html|message", "text, html hoặc message (tin nhắn cho nhóm)", "Write text, a web page, or a message for a group chat")
+	f.Formerly("now", f.Add(&t.now, "--at TIME", "Show the lists as of this time (default: 08:00 on the day of the latest list)"))
+	f.Choice(&t.format, "--format text|html|message", "Write text, a web page, or a message for a group chat")
 	t.addFlags(f)
 	return c
 }
 
 func (t *today) run(c *cobra.Command, names []string) error {
 	if t.JSON && c.Flags().Changed("format") {
-		return cli.BadInput("--json và --format không đi cùng nhau", "--json cannot be used with --format")
+		return cli.BadInput("--json cannot be used with --format")
 	}
 	t.isOutputReserved = t.format != "text"
 	m, err := t.readDailyReport(names, t.now)
 	if err == nil && len(names) == 0 && !t.JSON {
-		defer fmt.Fprintln(t.Err, t.Say("Đây là dữ liệu mẫu của một phường hư cấu. Để xem danh sách của mình, chạy motcua today THƯ-MỤC.",
-			"This is sample data of an invented ward. To see your own lists, run motcua today FOLDER."))
+		defer fmt.Fprintln(t.Err, t.Say("This is sample data of an invented ward. To see your own lists, run motcua today FOLDER."))
 	}
 	switch {
 	case err != nil:

@@ -17,7 +17,7 @@ import (
 )
 
 func tokenCmd(a *app) *cobra.Command {
-	return cli.Group("token", a.Say("Khóa truy cập cho chương trình gọi máy chủ; ai được làm gì", "Manage API tokens and show access rights"),
+	return cli.Group("token", a.Say("Manage API tokens and show access rights"),
 		tokenNewCmd(a), tokenListCmd(a), tokenRevokeCmd(a), tokenRightsCmd(a))
 }
 
@@ -27,14 +27,8 @@ func tokenNewCmd(a *app) *cobra.Command {
 	lifetime := "90d"
 	c := &cobra.Command{
 		Use:   "new",
-		Short: a.Say("Cấp khóa truy cập, chỉ hiện một lần", "Create an API token and print it once"),
-		Long: a.Say(`Cấp khóa để một chương trình hỏi và làm thay công chức này qua máy chủ: Authorization: Bearer KHÓA. Khóa hết hiệu lực khi hết hạn,
-khi bị thu hồi (token revoke), hoặc khi người ấy thôi giữ vị trí.
-
-Với --service, khóa là của một dịch vụ có người dùng riêng, như cổng dịch vụ công. Mỗi yêu cầu nêu người được làm thay:
-Acting-For: CÔNG-CHỨC hoặc Acting-For: applicant:MÃ. Nhật ký ghi cả hai. Dịch vụ được tin lời: với heads, nó ký thay được
-người đứng đầu và làm được cả hai phần của việc cần hai người.`,
-			`Create a token with which a program uses the API with an officer's permissions. The program sends it in
+		Short: a.Say("Create an API token and print it once"),
+		Long: a.Say(`Create a token with which a program uses the API with an officer's permissions. The program sends it in
 the header "Authorization: Bearer TOKEN". The token stops working when it expires, when you revoke it,
 or when the officer no longer holds a post.
 
@@ -51,8 +45,7 @@ as a head, and act as both people in a move that needs two.`),
 			}
 			var doc view.Token
 			if (officer.as == "") == (service.name == "") || service.name == "" && len(service.procedures)+len(service.tasks)+len(service.actsFor) > 0 {
-				return cli.BadInput("nêu --as cho một công chức, hoặc --service và các cờ của nó cho một dịch vụ",
-					"give either --as for an officer, or --service and its flags for a service")
+				return cli.BadInput("give either --as for an officer, or --service and its flags for a service")
 			}
 			if service.name != "" {
 				doc, err = service.issue(ctx, s, auth, officer.district, duration)
@@ -66,20 +59,18 @@ as a head, and act as both people in a move that needs two.`),
 			if doc.Service != nil {
 				holder += " (" + doc.Service.Describe(a.Lang) + ")"
 			}
-			fmt.Fprintln(a.Err, a.Say("Khóa này không hiện lại lần nào nữa; ai có nó thì làm được như ",
-				"Save this token now; it is never shown again. Anyone who has it can act as ")+holder)
+			fmt.Fprintln(a.Err, a.Say("Save this token now; it is never shown again. Anyone who has it can act as ")+holder)
 			return a.Print(doc)
 		}),
 	}
 	f := a.Flags(c)
-	f.Add(&officer.as, "--as OFFICER", "mã hoặc họ tên công chức", "Select the officer by id or name")
+	f.Add(&officer.as, "--as OFFICER", "Select the officer by id or name")
 	addDistrictFlag(f, &officer.district)
-	f.Add(&service.name, "--service NAME", "cấp cho dịch vụ mang tên này, không cho công chức", "Issue the token to a service of this name, not to an officer")
-	f.Add(&service.procedures, "--procedure NAME,...", "các thủ tục mà dịch vụ được xử lý", "Let the service access the cases of these procedures")
-	f.Add(&service.actsFor, "--acts-for applicants,officers,heads", "dịch vụ làm thay ai: applicants (người nộp), officers (công chức), heads (cả người đứng đầu)",
-		"Let the service act for applicants, officers, or heads (officers and their heads)")
-	f.Add(&service.tasks, "--task NAME,...", "các tác vụ mà dịch vụ tự làm", "Let the service do these tasks")
-	f.Add(&lifetime, "--for DURATION", "dùng được trong bao lâu, như 90d hoặc 12h", "Make the token expire after this long, such as 90d or 12h")
+	f.Add(&service.name, "--service NAME", "Issue the token to a service of this name, not to an officer")
+	f.Add(&service.procedures, "--procedure NAME,...", "Let the service access the cases of these procedures")
+	f.Add(&service.actsFor, "--acts-for applicants,officers,heads", "Let the service act for applicants, officers, or heads (officers and their heads)")
+	f.Add(&service.tasks, "--task NAME,...", "Let the service do these tasks")
+	f.Add(&lifetime, "--for DURATION", "Make the token expire after this long, such as 90d or 12h")
 	return c
 }
 
@@ -94,7 +85,7 @@ func (f *serviceFlags) issue(ctx context.Context, s *session, auth *access.Clien
 	grants := map[string]*bool{"applicants": &service.ForApplicants, "officers": &service.ForOfficers, "heads": &service.ForHeads}
 	for _, whom := range f.actsFor {
 		if grants[whom] == nil {
-			return doc, cli.BadInput("--acts-for phải là applicants, officers hoặc heads", "--acts-for must be applicants, officers or heads")
+			return doc, cli.BadInput("--acts-for must be applicants, officers or heads")
 		}
 		*grants[whom] = true
 	}
@@ -113,14 +104,14 @@ func parseLifetime(typed string) (time.Duration, error) {
 	} else if d, err := time.ParseDuration(typed); err == nil && d > 0 {
 		return d, nil
 	}
-	return 0, cli.BadInput("--for phải như 90d hoặc 12h, nhiều nhất 366d", "--for must be a duration like 90d or 12h, at most 366d")
+	return 0, cli.BadInput("--for must be a duration like 90d or 12h, at most 366d")
 }
 
 func tokenListCmd(a *app) *cobra.Command {
 	var district string
 	c := &cobra.Command{
 		Use:   "list",
-		Short: a.Say("Các khóa còn hiệu lực", "List the tokens that are still valid"),
+		Short: a.Say("List the tokens that are still valid"),
 		Args:  cobra.NoArgs,
 		RunE: a.withAccess(cli.ReadOnly, func(ctx context.Context, s *session, auth *access.Client, _ []string) error {
 			if err := s.within(ctx, &district); err != nil {
@@ -129,14 +120,14 @@ func tokenListCmd(a *app) *cobra.Command {
 			return a.PrintResult(auth.Tokens(ctx, district))
 		}),
 	}
-	a.Flags(c).Add(&district, "--district DISTRICT", "chỉ địa phương này", "Filter by district")
+	a.Flags(c).Add(&district, "--district DISTRICT", "Filter by district")
 	return c
 }
 
 func tokenRevokeCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "revoke ID",
-		Short: a.Say("Thu hồi ngay một khóa, trên mọi máy chủ", "Revoke a token at once on all servers"),
+		Short: a.Say("Revoke a token at once on all servers"),
 		Args:  cobra.ExactArgs(1),
 		RunE: a.withAccess(cli.Existing, func(ctx context.Context, _ *session, auth *access.Client, ids []string) error {
 			if err := auth.RevokeToken(ctx, "", ids[0]); err != nil {
@@ -146,7 +137,7 @@ func tokenRevokeCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			text := a.Say("Đã thu hồi khóa "+ids[0]+".\n", "Token "+ids[0]+" is revoked.\n")
+			text := a.Say("Token %s is revoked.\n", ids[0])
 			if len(left.Tokens) > 0 {
 				text += render.Text(left, a.Lang)
 			}
@@ -158,7 +149,7 @@ func tokenRevokeCmd(a *app) *cobra.Command {
 func tokenRightsCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "rights",
-		Short: a.Say("Bảng quyền: ai được xem và làm gì qua máy chủ", "Show the permissions of each kind of user"),
+		Short: a.Say("Show the permissions of each kind of user"),
 		Args:  cobra.NoArgs,
 		RunE:  func(*cobra.Command, []string) error { return a.Print(engine.DescribeRights(a.Lang)) },
 	}

@@ -9,12 +9,14 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 func versionCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
-		Short: a.Say("Phiên bản chương trình", "Print the version of motcua"),
+		Short: a.Say("Print the version of motcua"),
 		Args:  cobra.NoArgs,
 		RunE:  a.printVersion,
 	}
@@ -99,15 +101,15 @@ func readCheckout(folder string) (revision string, modified, ok bool) {
 }
 
 // line returns b as one line, in the language that say chooses.
-func (b buildInfo) line(say func(vi, en string) string) string {
+func (b buildInfo) line(say func(msg i18n.Msg, args ...any) string) string {
 	commit := "commit " + b.Revision[:min(12, len(b.Revision))]
 	if b.Modified {
-		commit += say(", có sửa đổi", ", modified")
+		commit += say(", modified")
 	}
 	what := b.Version
 	switch {
 	case b.Checkout != "":
-		what += say(", dựng từ ", ", built from ") + b.Checkout + say(" (hiện ở ", " (now at ") + commit + ")"
+		what += say(", built from ") + b.Checkout + say(" (now at ") + commit + ")"
 	case b.Revision != "":
 		what += " (" + commit + ")"
 	}

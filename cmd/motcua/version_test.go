@@ -8,6 +8,8 @@ import (
 	"runtime/debug"
 	"strings"
 	"testing"
+
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 func TestVersionSaysWhatIsKnown(t *testing.T) {
@@ -28,7 +30,7 @@ func TestVersionSaysWhatIsKnown(t *testing.T) {
 	check := func(want, source, version string, settings ...debug.BuildSetting) {
 		t.Helper()
 		b := describeBuild(&debug.BuildInfo{Main: debug.Module{Version: version}, Settings: settings}, source)
-		if got := b.line(func(_, en string) string { return en }); got != "motcua "+want+" "+runtime.Version()+"\n" {
+		if got := b.line(func(m i18n.Msg, args ...any) string { return m.In(i18n.EN, args...) }); got != "motcua "+want+" "+runtime.Version()+"\n" {
 			t.Errorf("got %q, want %q in it", got, want)
 		}
 	}

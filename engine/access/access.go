@@ -57,7 +57,7 @@ type Access struct {
 // New returns an Access for the districts of e.
 func New(e *engine.Engine, c Config) (*Access, error) {
 	if c.Session < 0 || c.Idle < 0 {
-		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("Session, Idle không được âm", "Session and Idle cannot be negative")}
+		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("Session and Idle cannot be negative")}
 	}
 	c.Session, c.Idle = cmp.Or(c.Session, DefaultSession), cmp.Or(c.Idle, DefaultIdle)
 	c.Log = cmp.Or(c.Log, slog.New(slog.DiscardHandler))
@@ -96,10 +96,9 @@ func (a *Access) lineageDistricts(ctx context.Context, district string) ([]strin
 
 func errUnauthenticated() error {
 	return &engine.Error{
-		Kind: engine.ErrUnauthenticated,
-		Message: i18n.T("chưa đăng nhập, hoặc phiên hay khóa truy cập đã hết hiệu lực",
-			"not signed in, or the session or token is no longer valid"),
-		Hint: i18n.T("đăng nhập lại", "sign in again"),
+		Kind:    engine.ErrUnauthenticated,
+		Message: i18n.T("not signed in, or the session or token is no longer valid"),
+		Hint:    i18n.T("sign in again"),
 	}
 }
 

@@ -87,9 +87,7 @@ func (a *Access) explain(ctx context.Context, alert *view.Alert, g *grant) bool 
 	if err != nil || !g.hasHolder(roster) || errors.Is(a.checkToken(ctx, g), engine.ErrUnauthenticated) {
 		return false
 	}
-	alert.Cause = i18n.Textf("Khóa truy cập %s của «%s» chỉ dùng được đến %s.", "The token %s of «%s» is valid only until %s.",
-		g.name[:idLength], cmp.Or(g.serviceName(), g.Officer), view.FormatTime(g.Expires, roster.Zone))
-	alert.Remedy = i18n.T("Cấp khóa mới cho chương trình đang dùng khóa này, hoặc thu hồi nếu không cần nữa.",
-		"Issue a new token to the program that uses it, or revoke it if it is no longer needed.")
+	alert.Cause = i18n.T("The token %s of «%s» is valid only until %s.", g.name[:idLength], cmp.Or(g.serviceName(), g.Officer), view.FormatTime(g.Expires, roster.Zone))
+	alert.Remedy = i18n.T("Issue a new token to the program that uses it, or revoke it if it is no longer needed.")
 	return true
 }

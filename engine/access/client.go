@@ -63,7 +63,7 @@ func (c *Client) NewToken(ctx context.Context, district, officer string, life ti
 func (c *Client) issueToken(ctx context.Context, g grant, life time.Duration) (view.Token, error) {
 	if life <= 0 || life > MaxTokenLife {
 		return view.Token{}, &engine.Error{
-			Kind: engine.ErrInvalid, Message: i18n.T("khóa truy cập phải có thời hạn, dài nhất 366 ngày", "a token's lifetime must be greater than zero and at most 366 days"),
+			Kind: engine.ErrInvalid, Message: i18n.T("a token's lifetime must be greater than zero and at most 366 days"),
 		}
 	}
 	secret, g, err := c.access.issue(ctx, kv.Token, g, life)
@@ -151,7 +151,7 @@ func (c *Client) RevokeToken(ctx context.Context, district, id string) error {
 	}
 	i := slices.IndexFunc(grants, func(g grant) bool { return g.name[:idLength] == id })
 	if i < 0 {
-		return &engine.Error{Kind: engine.ErrNotFound, Message: i18n.T("không có khóa truy cập mang mã ấy", "no token has that id"), Noun: NounToken}
+		return &engine.Error{Kind: engine.ErrNotFound, Message: i18n.T("no token has that id"), Noun: NounToken}
 	}
 	return kv.Token.Delete(ctx, c.access.items, grants[i].district, grants[i].name)
 }

@@ -103,7 +103,7 @@ func (a *Access) issueWith(ctx context.Context, table kv.Table, g grant, life ti
 		title := cmp.Or(roster.Title, i18n.Verbatim(district))
 		return "", g, &engine.Error{
 			Kind:    engine.ErrNotFound,
-			Message: i18n.T("«"+officer+"» không giữ vị trí nào ở "+title.VI, "«"+officer+"» has no post in "+title.EN),
+			Message: i18n.T("«%s» has no post in %s", officer, title),
 			Noun:    engine.NounOfficer,
 		}
 	}
@@ -241,7 +241,7 @@ func explainUnreadable(err error) error {
 	}
 	return &engine.Error{
 		Kind:    engine.ErrCorrupt,
-		Message: i18n.T("dữ liệu đăng nhập ở «"+corrupt.District+"» không đọc được", "the sign-in data of «"+corrupt.District+"» cannot be read"),
+		Message: i18n.T("the sign-in data of «%s» cannot be read", corrupt.District),
 		Err:     err,
 	}
 }
@@ -377,9 +377,8 @@ func (a *Access) checkToken(ctx context.Context, g *grant) error {
 		return err
 	}
 	return &engine.Error{
-		Kind: ErrUnapproved,
-		Message: i18n.T("dữ liệu vừa được khôi phục hoặc chuyển chỗ, và chưa được quản trị viên duyệt",
-			"the database was restored or moved, and no administrator has approved it yet"),
-		Hint: i18n.T("giữ khóa truy cập và gửi lại sau", "keep the token, and try again later"),
+		Kind:    ErrUnapproved,
+		Message: i18n.T("the database was restored or moved, and no administrator has approved it yet"),
+		Hint:    i18n.T("keep the token, and try again later"),
 	}
 }

@@ -73,8 +73,8 @@ func (a *Access) deriveKey(ctx context.Context, c *account, password string) ([]
 	case <-ctx.Done():
 		return nil, &engine.Error{
 			Kind:    engine.ErrUnavailable,
-			Message: i18n.T("đang có quá nhiều người đăng nhập", "too many people are signing in at once"),
-			Hint:    i18n.T("thử lại", "try again"),
+			Message: i18n.T("too many people are signing in at once"),
+			Hint:    i18n.T("try again"),
 			Err:     ctx.Err(),
 		}
 	}
@@ -174,10 +174,9 @@ func (a *Access) checkCredentials(ctx context.Context, who engine.Identity, acc 
 	}
 	if needs {
 		err = &engine.Error{
-			Kind: engine.ErrDenied,
-			Message: i18n.T("vị trí này cần mã xác thực trên điện thoại, và chưa cài đặt",
-				"this post requires an authenticator code, but no authenticator has been set up"),
-			Hint: i18n.T("xin quản trị viên liên kết đặt mật khẩu mới", "ask an administrator for a new link to set a password"),
+			Kind:    engine.ErrDenied,
+			Message: i18n.T("this post requires an authenticator code, but no authenticator has been set up"),
+			Hint:    i18n.T("ask an administrator for a new link to set a password"),
 		}
 	}
 	return "", err
@@ -218,17 +217,16 @@ func (a *Access) checkCode(ctx context.Context, who engine.Identity, acc *accoun
 func errTooManyAttempts() error {
 	return &engine.Error{
 		Kind:    ErrTooManyAttempts,
-		Message: i18n.T("đã nhập sai quá nhiều lần", "too many failed attempts"),
-		Hint:    i18n.T("chờ một phút rồi thử lại", "wait a minute, then try again"),
+		Message: i18n.T("too many failed attempts"),
+		Hint:    i18n.T("wait a minute, then try again"),
 	}
 }
 
 func errBadCredentials() error {
 	return &engine.Error{
 		Kind:    engine.ErrUnauthenticated,
-		Message: i18n.T("tên đăng nhập, mật khẩu hoặc mã xác thực không đúng", "the login, password or code is wrong"),
-		Hint: i18n.T("sau vài lần sai mã, phải chờ lâu dần mới thử lại được",
-			"after a few wrong codes, the wait before the next attempt grows longer each time"),
+		Message: i18n.T("the login, password or code is wrong"),
+		Hint:    i18n.T("after a few wrong codes, the wait before the next attempt grows longer each time"),
 	}
 }
 
@@ -304,9 +302,8 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 		if matchStep(factor, code, now) == 0 {
 			return engine.Identity{}, &engine.Error{
 				Kind:    engine.ErrInvalid,
-				Message: i18n.T("mã xác thực không đúng", "the code is wrong"),
-				Hint: i18n.T("quét lại hình bằng ứng dụng xác thực; kiểm tra giờ trên điện thoại",
-					"scan the QR code with an authenticator app, and check the time on your phone"),
+				Message: i18n.T("the code is wrong"),
+				Hint:    i18n.T("scan the QR code with an authenticator app, and check the time on your phone"),
 			}
 		}
 	}
@@ -348,7 +345,7 @@ func (a *Access) ChangePassword(ctx context.Context, who engine.Identity, in Cre
 	if password == in.Password {
 		return &engine.Error{
 			Kind:    engine.ErrInvalid,
-			Message: i18n.T("mật khẩu mới phải khác mật khẩu hiện tại", "the new password must differ from the current one"),
+			Message: i18n.T("the new password must differ from the current one"),
 		}
 	}
 	districts, err := a.lineageDistricts(ctx, who.District)
@@ -359,8 +356,8 @@ func (a *Access) ChangePassword(ctx context.Context, who engine.Identity, in Cre
 	if _, err := a.loadAccount(ctx, who); errors.Is(err, engine.ErrUnauthenticated) {
 		return &engine.Error{
 			Kind:    engine.ErrInvalid,
-			Message: i18n.T("chưa đặt mật khẩu ở địa phương này", "you have no password in this district yet"),
-			Hint:    i18n.T("xin quản trị viên liên kết đặt mật khẩu", "ask an administrator for a link to set one"),
+			Message: i18n.T("you have no password in this district yet"),
+			Hint:    i18n.T("ask an administrator for a link to set one"),
 		}
 	}
 	roster, err := a.roster(ctx, who.District)
@@ -372,7 +369,7 @@ func (a *Access) ChangePassword(ctx context.Context, who engine.Identity, in Cre
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		return &engine.Error{
 			Kind:    engine.ErrInvalid,
-			Message: i18n.T("mật khẩu hiện tại hoặc mã xác thực không đúng", "the current password or the code is wrong"),
+			Message: i18n.T("the current password or the code is wrong"),
 		}
 	}
 	if err != nil {

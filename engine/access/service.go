@@ -42,8 +42,8 @@ func (c *Client) NewServiceToken(ctx context.Context, district string, s engine.
 	if s.ForHeads && c.who.Officer != "" { // they would sign as a head, without that head's second factor
 		return view.Token{}, &engine.Error{
 			Kind:    engine.ErrDenied,
-			Message: i18n.T("quản trị viên không cho dịch vụ làm thay người đứng đầu được", "an administrator cannot let a service act for heads"),
-			Hint:    i18n.T("đề nghị người vận hành máy chủ", "ask the server's operator"),
+			Message: i18n.T("an administrator cannot let a service act for heads"),
+			Hint:    i18n.T("ask the server's operator"),
 		}
 	}
 	if err := c.checkName(ctx, district, s.Name); err != nil {
@@ -56,15 +56,16 @@ var serviceName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,39}$`)
 
 // checkService returns ErrInvalid for a service that makes no sense in the client's district.
 func checkService(ctx context.Context, client *engine.Client, s *engine.Service) error {
-	invalid := func(vi, en string) error { return &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T(vi, en)} }
+	invalid := func(msg i18n.Msg, args ...any) error {
+		return &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T(msg, args...)}
+	}
 	switch {
 	case !serviceName.MatchString(s.Name):
-		return invalid("tên dịch vụ gồm đến 40 chữ thường không dấu, chữ số và gạch ngang, như cong-dich-vu",
-			"a service's name has up to 40 lower-case letters, digits and hyphens, such as planning-portal")
+		return invalid("a service's name has up to 40 lower-case letters, digits and hyphens, such as planning-portal")
 	case len(s.Procedures) == 0:
-		return invalid("hãy nêu các thủ tục mà dịch vụ được xử lý", "name the procedures that the service deals with")
+		return invalid("name the procedures that the service deals with")
 	case !s.ForOfficers && !s.ForApplicants && len(s.Tasks) == 0:
-		return invalid("hãy nêu dịch vụ làm thay ai, hoặc làm tác vụ nào", "specify whom the service acts for, or which tasks it does")
+		return invalid("specify whom the service acts for, or which tasks it does")
 	}
 	if _, err := client.Calendar(ctx, ""); err != nil { // the district must exist
 		return err
@@ -74,19 +75,18 @@ func checkService(ctx context.Context, client *engine.Client, s *engine.Service)
 		p, err := client.Procedure(ctx, name, 0)
 		switch {
 		case errors.Is(err, engine.ErrNotFound):
-			return invalid("không có thủ tục «"+name+"»", "there is no procedure «"+name+"»")
+			return invalid("there is no procedure «%s»", name)
 		case err != nil:
 			return err
 		case p.Machine.Confidential:
-			return invalid("thủ tục «"+name+"» thuộc diện bảo mật, nên không dịch vụ nào được tiếp cận",
-				"the procedure «"+name+"» is confidential, so it is closed to all services")
+			return invalid("the procedure «%s» is confidential, so it is closed to all services", name)
 		}
 		for i := range p.Machine.States {
 			unknown = slices.DeleteFunc(unknown, func(task string) bool { return task != "" && task == p.Machine.States[i].Task })
 		}
 	}
 	if len(unknown) > 0 {
-		return invalid("các thủ tục ấy không có tác vụ «"+unknown[0]+"»", "those procedures have no task «"+unknown[0]+"»")
+		return invalid("those procedures have no task «%s»", unknown[0])
 	}
 	return nil
 }
@@ -95,12 +95,11 @@ func checkService(ctx context.Context, client *engine.Client, s *engine.Service)
 // of that service's applicants. So a name that the operator has ever used is closed to administrators,
 // even if they revoke its token, and the operator must first revoke theirs.
 func (c *Client) checkName(ctx context.Context, district, name string) error {
-	taken := &engine.Error{Kind: engine.ErrConflict, Hint: i18n.T("chọn tên khác", "choose another name")}
+	taken := &engine.Error{Kind: engine.ErrConflict, Hint: i18n.T("choose another name")}
 	if c.who.Officer == "" {
 		all, err := c.access.listGrants(ctx, kv.Token, district)
 		if err == nil && slices.ContainsFunc(all, func(g grant) bool { return g.Service != nil && g.Service.Name == name && g.By.Officer != "" }) {
-			taken.Message = i18n.T("một quản trị viên đã cấp khóa cho dịch vụ mang tên ấy, và khóa chưa bị thu hồi",
-				"an administrator has issued a token to a service of that name, and it is not revoked")
+			taken.Message = i18n.T("an administrator has issued a token to a service of that name, and it is not revoked")
 			return taken
 		}
 		return err
@@ -115,7 +114,7 @@ func (c *Client) checkName(ctx context.Context, district, name string) error {
 			var token struct{ Service view.Service }
 			return ch.Kind == register.TokenKind && ch.By == register.CommandLine && json.Unmarshal(ch.After, &token) == nil && token.Service.Name == name
 		}) {
-			taken.Message = i18n.T("tên ấy là của một dịch vụ do người vận hành máy chủ cấp khóa", "that name belongs to a service that the server's operator has authorised")
+			taken.Message = i18n.T("that name belongs to a service that the server's operator has authorised")
 			return taken
 		}
 	}
@@ -134,10 +133,9 @@ func (a *Access) checkIssuer(ctx context.Context, g *grant) error {
 	}
 	if err == nil && !hasServed || errors.Is(err, engine.ErrDenied) {
 		return &engine.Error{
-			Kind: engine.ErrUnauthenticated,
-			Message: i18n.T("người cấp khóa truy cập này không còn là quản trị viên của địa phương",
-				"the person who issued this token no longer administers the district"),
-			Hint: i18n.T("đề nghị cấp khóa mới", "ask for a new token"),
+			Kind:    engine.ErrUnauthenticated,
+			Message: i18n.T("the person who issued this token no longer administers the district"),
+			Hint:    i18n.T("ask for a new token"),
 		}
 	}
 	return err

@@ -55,9 +55,8 @@ func (a *Access) AuthenticateSetup(ctx context.Context, link string) (*engine.Cl
 		return a.engine.Operator(), nil
 	case err == nil || errors.Is(err, engine.ErrUnauthenticated):
 		return nil, &engine.Error{
-			Kind: engine.ErrUnauthenticated,
-			Message: i18n.T("đường dẫn thiết lập này đã dùng hoặc đã hết hạn; chỉ đường dẫn của lần khởi động gần nhất còn dùng được",
-				"this set-up link has been used or has expired; only the link of the latest start is valid"),
+			Kind:    engine.ErrUnauthenticated,
+			Message: i18n.T("this set-up link has been used or has expired; only the link of the latest start is valid"),
 		}
 	}
 	return nil, err
@@ -80,7 +79,7 @@ type Setup struct {
 // ErrConflict or ErrUnauthenticated. An invalid file is ErrInvalid, and leaves the link valid.
 func (a *Access) SetUp(ctx context.Context, s Setup) (invitation string, err error) {
 	if len(s.Attempt) < 16 {
-		return "", &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("thiếu mã của lần thiết lập", "the set-up names no attempt")}
+		return "", &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("the set-up names no attempt")}
 	}
 	a.settingUp.Lock()
 	defer a.settingUp.Unlock()
@@ -139,8 +138,7 @@ func (a *Access) claimSetup(ctx context.Context) (release func(), err error) {
 	}
 	all, err := a.listGrants(ctx, kv.SetupClaim, setupDistrict)
 	if slices.ContainsFunc(all, func(g grant) bool { return g.name != own.name && own.Created.Before(g.Expires) }) {
-		err = &engine.Error{Kind: engine.ErrConflict, Message: i18n.T(
-			"việc thiết lập đang được hoàn tất ở nơi khác; chờ hai phút rồi thử lại", "the set-up is being finished elsewhere; wait two minutes, then try again")}
+		err = &engine.Error{Kind: engine.ErrConflict, Message: i18n.T("the set-up is being finished elsewhere; wait two minutes, then try again")}
 	}
 	return release, err
 }

@@ -31,13 +31,13 @@ func checkStrength(password string) error {
 	var fault i18n.Text
 	switch {
 	case utf8.RuneCountInString(password) < minPasswordRunes || len(password) > maxPasswordBytes || len(different) < 5:
-		fault = i18n.T("mật khẩu cần ít nhất 12 ký tự, không chỉ lặp lại", "a password must have at least 12 characters and must not just repeat a few")
+		fault = i18n.T("a password must have at least 12 characters and must not just repeat a few")
 	case isCommon(password):
-		fault = i18n.T("mật khẩu này quá thông dụng, dễ bị đoán; thêm chữ số cũng không đủ", "this password is too common, and adding digits does not help")
+		fault = i18n.T("this password is too common, and adding digits does not help")
 	default:
 		return nil
 	}
-	return &engine.Error{Kind: engine.ErrInvalid, Message: fault, Hint: i18n.T("dùng vài từ không liên quan với nhau", "use a few unrelated words")}
+	return &engine.Error{Kind: engine.ErrInvalid, Message: fault, Hint: i18n.T("use a few unrelated words")}
 }
 
 // isCommon reports whether the letters of a password are no more than two common passwords or

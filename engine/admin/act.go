@@ -79,11 +79,11 @@ func (x *act) findDecision(ctx context.Context) error {
 	}
 	switch all := slices.Sorted(maps.Values(found)); {
 	case len(all) == 0:
-		return &errs.Error{Kind: errs.ErrNotFound, Message: i18n.Textf("không có thủ tục nào công bố theo quyết định «%s»", "no published procedure names the decision «%s»", x.Decision)}
+		return &errs.Error{Kind: errs.ErrNotFound, Message: i18n.T("no published procedure names the decision «%s»", x.Decision)}
 	case len(all) > 1 && found[asked] == "":
 		return &errs.Error{
-			Kind: errs.ErrInvalid, Message: i18n.Textf("có nhiều quyết định mang số này: %s", "several decisions have this number: %s", strings.Join(all, "; ")),
-			Hint: i18n.T("ghi cả ngày của quyết định", "give its date too"),
+			Kind: errs.ErrInvalid, Message: i18n.T("several decisions have this number: %s", strings.Join(all, "; ")),
+			Hint: i18n.T("give its date too"),
 		}
 	default:
 		x.Decision = cmp.Or(found[asked], all[0])
@@ -177,15 +177,15 @@ func (x *act) errNoTarget() error {
 	err := &errs.Error{Kind: errs.ErrNotFound}
 	switch {
 	case !slices.ContainsFunc(x.rollouts, func(r *rollout) bool { return !r.isAmended }):
-		err.Message = i18n.Textf("%v: mọi thủ tục đã có phiên bản sau thay thế", "%v: later versions have replaced all the procedures", what)
+		err.Message = i18n.T("%v: later versions have replaced all the procedures", what)
 	case x.Cancel:
-		err.Message = i18n.Textf("%v không có trong lịch áp dụng", "%v is not scheduled", what)
-		err.Hint = i18n.T("phiên bản đã có hiệu lực thì phải thu hồi", "a version that is in force already must be withdrawn")
+		err.Message = i18n.T("%v is not scheduled", what)
+		err.Hint = i18n.T("a version that is in force already must be withdrawn")
 	case x.Withdraw:
-		err.Message = i18n.Textf("%v không có hiệu lực, cũng không có trong lịch áp dụng", "%v is neither in force nor scheduled", what)
+		err.Message = i18n.T("%v is neither in force nor scheduled", what)
 	default:
-		err.Message = i18n.Textf("chưa địa phương nào dùng %v", "no district uses %v", what)
-		err.Kind, err.Hint, err.Noun = errs.ErrInvalid, i18n.T("nêu các địa phương", "name the districts"), errs.NounDistrict
+		err.Message = i18n.T("no district uses %v", what)
+		err.Kind, err.Hint, err.Noun = errs.ErrInvalid, i18n.T("name the districts"), errs.NounDistrict
 	}
 	return err
 }
@@ -204,10 +204,10 @@ func (x *act) refusal(ctx context.Context) error {
 			}
 			for _, role := range t.obstacles.Unbound {
 				if x.publish != nil && !strings.Contains(role, "@") && !procedure.IsRank(role) {
-					hint = i18n.T("nếu đó là vai trò mới, hãy công bố các tệp trước để địa phương gắn được", "if a role is new, publish the files first, so that districts can bind it")
+					hint = i18n.T("if a role is new, publish the files first, so that districts can bind it")
 				}
 				if body, unit := l.likelyUnit(role); unit != nil {
-					own = appendNew(own, i18n.Textf("«%s» có lẽ là đơn vị «%v»", "«%s» seems to be the unit «%v»", body, unit.Title))
+					own = appendNew(own, i18n.T("«%s» seems to be the unit «%v»", body, unit.Title))
 				}
 			}
 		}
@@ -220,10 +220,9 @@ func (x *act) refusal(ctx context.Context) error {
 	if reasons == nil {
 		return nil
 	}
-	lines := []i18n.Text{i18n.Textf(
-		"%v: chưa ghi gì ở địa phương nào, vì có nơi chưa sẵn sàng", "%v: nothing was recorded in any district, because some are not ready", x.subjectText())}
+	lines := []i18n.Text{i18n.T("%v: nothing was recorded in any district, because some are not ready", x.subjectText())}
 	for _, why := range reasons {
-		lines = append(lines, i18n.Textf("  %v: %v", "  %v: %v", i18n.Join(districts[why], ", "), why))
+		lines = append(lines, i18n.T("  %v: %v", i18n.Join(districts[why], ", "), why))
 	}
 	return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Join(lines, "\n"), Hint: hint}
 }
@@ -302,9 +301,8 @@ func (x *act) write(ctx context.Context) error {
 		}
 	}
 	return &errs.Error{
-		Kind: errs.ErrUnavailable, Err: cause, Hint: i18n.T("làm lại đúng như vậy để hoàn tất", "repeat the request to finish"),
-		Message: i18n.Textf("%v: đã xong ở %d trên %d địa phương; còn lại: %s", "%v: done in %d of %d districts; left: %s",
-			x.subjectText(), len(x.concerned)-len(left), len(x.concerned), strings.Join(left, ", ")),
+		Kind: errs.ErrUnavailable, Err: cause, Hint: i18n.T("repeat the request to finish"),
+		Message: i18n.T("%v: done in %d of %d districts; left: %s", x.subjectText(), len(x.concerned)-len(left), len(x.concerned), strings.Join(left, ", ")),
 	}
 }
 
@@ -389,13 +387,13 @@ func (x *act) subjectText() i18n.Text {
 	r := x.rollouts[0]
 	switch {
 	case x.Calendar != nil:
-		return i18n.Textf("lịch «%s»", "calendar «%s»", x.Calendar.Name())
+		return i18n.T("calendar «%s»", x.Calendar.Name())
 	case x.Decision != "":
-		return i18n.Textf("quyết định %s", "decision %s", x.Decision)
+		return i18n.T("decision %s", x.Decision)
 	case x.isList():
-		return i18n.Textf("nhóm %d thủ tục", "the list of %d procedures", len(x.rollouts))
+		return i18n.T("the list of %d procedures", len(x.rollouts))
 	case r.Version == 0:
-		return i18n.Textf("«%v»", "«%v»", r.subject.Title)
+		return i18n.T("«%v»", r.subject.Title)
 	}
-	return i18n.Textf("phiên bản %d của «%v»", "version %d of «%v»", r.Version, r.subject.Title)
+	return i18n.T("version %d of «%v»", r.Version, r.subject.Title)
 }

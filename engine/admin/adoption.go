@@ -108,12 +108,12 @@ func (a *Adoption) check() error {
 	subjects := slices.DeleteFunc([]bool{a.Procedure != "", a.Decision != "", len(a.Files) > 0, a.Calendar != nil}, func(isSet bool) bool { return !isSet })
 	switch {
 	case len(subjects) != 1 || a.Version < 0 || a.Version > 0 && a.Procedure == "":
-		return errs.New(errs.ErrInvalid, "nêu một phiên bản của thủ tục, một quyết định, hoặc một lịch", "name either a version of a procedure, a decision or a calendar")
+		return errs.New(errs.ErrInvalid, "name either a version of a procedure, a decision or a calendar")
 	case a.Cancel && (a.Withdraw || a.On != 0):
-		return errs.New(errs.ErrInvalid, "hủy lịch áp dụng thì không kèm ngày hay việc thu hồi", "cancelling takes neither a date nor a withdrawal")
+		return errs.New(errs.ErrInvalid, "cancelling takes neither a date nor a withdrawal")
 	case a.Withdraw && a.Calendar != nil:
-		return errs.New(errs.ErrInvalid, "không thu hồi được lịch làm việc", "a calendar cannot be withdrawn").
-			WithHint("áp dụng bản đúng của lịch", "adopt the right edition instead")
+		return errs.New(errs.ErrInvalid, "a calendar cannot be withdrawn").
+			WithHint("adopt the right edition instead")
 	}
 	return nil
 }

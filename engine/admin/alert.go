@@ -44,8 +44,7 @@ func Alerts(ctx context.Context, e *engine.Engine) (all []view.Alert, err error)
 			}
 			all = append(all, view.Alert{
 				What: "timers", District: district, Left: timerGrace - now.Sub(due),
-				Cause: i18n.T("Việc hẹn giờ đã đến hạn mà chưa chạy. Thời hạn vẫn đúng, nhưng cảnh báo và bước tự động đến muộn.",
-					"Timers are due but have not fired. Due dates are still correct, but warnings and automatic moves are delayed."),
+				Cause:  i18n.T("Timers are due but have not fired. Due dates are still correct, but warnings and automatic moves are delayed."),
 				Remedy: readTheLog,
 			})
 		}
@@ -61,37 +60,33 @@ func Alerts(ctx context.Context, e *engine.Engine) (all []view.Alert, err error)
 	return all, err
 }
 
-var readTheLog = i18n.T("Người vận hành máy chủ tìm lỗi trong nhật ký máy chủ.", "Ask the server's operator to find the error in the server log.")
+var readTheLog = i18n.T("Ask the server's operator to find the error in the server log.")
 
 // stallAlerts describe each kind of stalled work. Left is how long it may fail, which for writes is longer than a
 // failover takes.
 var stallAlerts = map[node.Work]view.Alert{
 	node.Committing: {
 		What: "write", Left: 25 * time.Second, Remedy: readTheLog,
-		Cause: i18n.T("Không ghi được thay đổi nào của hồ sơ.", "No change to a case can be saved."),
+		Cause: i18n.T("No change to a case can be saved."),
 	},
 	node.Growing: {
 		What: "write_disk", Left: view.AtOnce,
-		Cause: i18n.T("Ổ đĩa của cơ sở dữ liệu đã đầy, nên không ghi được.", "The database's disk is full, so nothing can be saved."),
-		Remedy: i18n.T("Giải phóng chỗ hoặc tăng dung lượng ổ đĩa, nhưng không xóa tệp nào của cơ sở dữ liệu. Sau đó công việc tự tiếp tục.",
-			"Free some space or enlarge the disk, but do not delete any database file. Work then resumes automatically."),
+		Cause:  i18n.T("The database's disk is full, so nothing can be saved."),
+		Remedy: i18n.T("Free some space or enlarge the disk, but do not delete any database file. Work then resumes automatically."),
 	},
 	node.Reading: {
 		What: "district", Left: 30 * time.Second,
-		Cause: i18n.T("Không đọc được dữ liệu của địa phương.", "The district's data cannot be read."),
-		Remedy: i18n.T("Người vận hành máy chủ kiểm tra máy cơ sở dữ liệu giữ địa phương này.",
-			"Ask the server's operator to check the database machine that holds this district."),
+		Cause:  i18n.T("The district's data cannot be read."),
+		Remedy: i18n.T("Ask the server's operator to check the database machine that holds this district."),
 	},
 	node.Background: {
 		What: "background", Left: 15 * time.Minute, Remedy: readTheLog,
-		Cause: i18n.T("Việc chạy nền liên tục gặp lỗi.", "Background work keeps failing."),
+		Cause: i18n.T("Background work keeps failing."),
 	},
 	node.Lagging: {
 		What: "lag", Left: 30 * time.Minute,
-		Cause: i18n.T("Việc chạy nền bị treo hoặc không theo kịp, nên hồ sơ thành phần, danh sách hoặc thông báo có thể bị chậm.",
-			"Background work hangs or cannot keep up, so child cases, lists or notifications may be late."),
-		Remedy: i18n.T("Sau khi khôi phục hoặc nhập nhiều dữ liệu, hãy chờ. Nếu không, người vận hành máy chủ xem nhật ký máy chủ rồi khởi động lại máy chủ.",
-			"After a restore or a large import, wait. Otherwise, ask the server's operator to read the server log and restart the server."),
+		Cause:  i18n.T("Background work hangs or cannot keep up, so child cases, lists or notifications may be late."),
+		Remedy: i18n.T("After a restore or a large import, wait. Otherwise, ask the server's operator to read the server log and restart the server."),
 	},
 }
 
@@ -101,9 +96,8 @@ func storedAlerts(ctx context.Context, host *core.Host, now time.Time) (all []vi
 	if hold != nil {
 		all = append(all, view.Alert{
 			What: "clock", Left: view.AtOnce, Err: errors.New(hold.Doubt().EN),
-			Cause: i18n.T("Đồng hồ của máy đã nhảy, nên hệ thống tạm không ghi gì.", "The system clock has jumped, so nothing is recorded for now."),
-			Remedy: i18n.T("Chỉnh lại đồng hồ. Nếu đồng hồ đúng, hãy xác nhận ngày giờ.",
-				"Correct the clock. If it is right, confirm the date and time."),
+			Cause:  i18n.T("The system clock has jumped, so nothing is recorded for now."),
+			Remedy: i18n.T("Correct the clock. If it is right, confirm the date and time."),
 		})
 	}
 	if err != nil {
@@ -118,10 +112,8 @@ func storedAlerts(ctx context.Context, host *core.Host, now time.Time) (all []vi
 		if !o.UnapprovedSince.IsZero() {
 			all = append(all, view.Alert{
 				What: "approval", District: cmp.Or(o.ContinuedBy, o.District), Left: min(o.UnapprovedSince.Sub(now), view.AtOnce),
-				Cause: i18n.T("Dữ liệu đã khôi phục hoặc chuyển đến chưa được duyệt, nên không gửi gì và không nhận khóa truy cập nào.",
-					"The database was restored or moved and is not approved, so it sends nothing and accepts no token."),
-				Remedy: i18n.T("Nếu đây là nơi đang làm việc, quản trị viên duyệt dữ liệu trên trang Quản trị.",
-					"If this is the database in use, ask an administrator to approve it on the Administration page."),
+				Cause:  i18n.T("The database was restored or moved and is not approved, so it sends nothing and accepts no token."),
+				Remedy: i18n.T("If this is the database in use, ask an administrator to approve it on the Administration page."),
 			})
 		}
 		if o.HasLeft || o.ContinuedBy != "" {
@@ -131,18 +123,15 @@ func storedAlerts(ctx context.Context, host *core.Host, now time.Time) (all []vi
 			year := o.DecidedUntil.Add(24 * time.Hour).Year() // it is a local midnight
 			all = append(all, view.Alert{
 				What: "calendar", District: o.District, Left: o.DecidedUntil.Sub(now) - calendarNotice,
-				Cause: i18n.Textf("Chưa có lịch nghỉ năm %d, nên thời hạn trong năm ấy chỉ là tạm tính.",
-					"The days off of %d are missing, so due dates in that year are provisional.", year),
-				Remedy: i18n.T("Nhập lịch nghỉ ngay khi được công bố.", "Enter the days off as soon as they are announced."),
+				Cause:  i18n.T("The days off of %d are missing, so due dates in that year are provisional.", year),
+				Remedy: i18n.T("Enter the days off as soon as they are announced."),
 			})
 		}
 		if age := now.Sub(o.LastLoss); age < lossNotice {
 			all = append(all, view.Alert{
 				What: "loss", District: o.District, Left: min(-age, view.AtOnce),
-				Cause: i18n.T("Dữ liệu đã được khôi phục, hoặc máy dự phòng đã thay máy chính, nên việc đã xác nhận có thể bị mất.",
-					"The database was restored, or a standby has taken over, so acknowledged work may be lost."),
-				Remedy: i18n.T("Làm lại việc của những giờ bị mất, trước hết là thu hồi khóa truy cập, đặt lại mật khẩu và xóa dữ liệu cá nhân.",
-					"Repeat the lost work, beginning with token revocations, password resets and erasures."),
+				Cause:  i18n.T("The database was restored, or a standby has taken over, so acknowledged work may be lost."),
+				Remedy: i18n.T("Repeat the lost work, beginning with token revocations, password resets and erasures."),
 			})
 		}
 	}

@@ -21,32 +21,27 @@ import (
 var (
 	waitingEvents = view.Alert{
 		What: "delivery", Left: time.Hour,
-		Cause: i18n.T("Một chương trình khác chưa nhận được thay đổi của hồ sơ.", "Another program is not accepting case events."),
-		Remedy: i18n.T("Xem lỗi ở trang Webhook hoặc trong nhật ký máy chủ. Các thay đổi vẫn được giữ và tự được gửi lại.",
-			"Find the error on the webhooks page or in the server log. The events are kept and retried automatically."),
+		Cause:  i18n.T("Another program is not accepting case events."),
+		Remedy: i18n.T("Find the error on the webhooks page or in the server log. The events are kept and retried automatically."),
 	}
 	waitingEpoch = view.Alert{
 		What: "delivery", Left: time.Hour,
-		Cause: i18n.T("Một chương trình khác chưa nhận tin báo dữ liệu đã được khôi phục, nên mọi thay đổi của hồ sơ đang phải chờ.",
-			"Another program has not accepted the event that reports a restore or failover, so all case events are waiting."),
-		Remedy: i18n.T("Xem lỗi ở trang Webhook hoặc trong nhật ký máy chủ. Chương trình viết cho motcua 0.1.0 có thể từ chối loại sự kiện district.epoch; cần sửa để nó chấp nhận.",
-			"Find the error on the webhooks page or in the server log. A program written for motcua 0.1.0 may reject the type district.epoch, and must be changed to accept it."),
+		Cause:  i18n.T("Another program has not accepted the event that reports a restore or failover, so all case events are waiting."),
+		Remedy: i18n.T("Find the error on the webhooks page or in the server log. A program written for motcua 0.1.0 may reject the type district.epoch, and must be changed to accept it."),
 	}
 	waitingNotices = view.Alert{
 		What: "notifications", Left: 24 * time.Hour, Remedy: readTheLog,
-		Cause: i18n.T("Có thông báo cho người nộp hồ sơ gửi mãi chưa được.", "A notification to an applicant keeps failing."),
+		Cause: i18n.T("A notification to an applicant keeps failing."),
 	}
 	rejectedEvents = view.Alert{
 		What: "dead_letter", Left: time.Hour,
-		Cause: i18n.T("Một chương trình khác đã từ chối thay đổi của hồ sơ.", "Another program has rejected case events."),
-		Remedy: i18n.T("Xem lỗi ở trang Webhook hoặc trong nhật ký máy chủ. Khi chương trình ấy đã được sửa, hãy gửi lại.",
-			"Find the error on the webhooks page or in the server log. Once that program is fixed, retry the events."),
+		Cause:  i18n.T("Another program has rejected case events."),
+		Remedy: i18n.T("Find the error on the webhooks page or in the server log. Once that program is fixed, retry the events."),
 	}
 	rejectedNotices = view.Alert{
 		What: "notification_rejected", Left: 24 * time.Hour,
-		Cause: i18n.T("Thông báo bị từ chối, thường vì địa chỉ sai: %s.", "Notifications were rejected, most likely for a wrong address: %s."),
-		Remedy: i18n.T("Báo cho những người này bằng cách khác, rồi sửa hoặc bỏ địa chỉ ấy.",
-			"Tell these people in another way, and then correct or remove the address."),
+		Cause:  i18n.T("Notifications were rejected, most likely for a wrong address: %s."),
+		Remedy: i18n.T("Tell these people in another way, and then correct or remove the address."),
 	}
 )
 
@@ -109,7 +104,7 @@ func deliveryAlerts(ctx context.Context, host *core.Host, now time.Time) (all []
 		}
 	}
 	for i, names := range named {
-		all[i].Cause = i18n.Textf(rejectedNotices.Cause.VI, rejectedNotices.Cause.EN, strings.Join(names, ", "))
+		all[i].Cause = i18n.Pairf(rejectedNotices.Cause.VI, rejectedNotices.Cause.EN, strings.Join(names, ", "))
 	}
 	_, err = node.Missing(cmp.Or(parkedErr, lettersErr))
 	return all, tenant.Wrap(err)

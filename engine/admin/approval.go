@@ -155,6 +155,6 @@ func (c *call) recordApproval(ctx context.Context, seen *register.State, by stri
 }
 
 func errApprovalIsStale() error {
-	return errs.New(errs.ErrConflict, "những gì chờ duyệt đã thay đổi", "what awaits approval has changed").
-		WithHint("xem lại rồi mới duyệt", "review it again before you approve")
+	return errs.New(errs.ErrConflict, "what awaits approval has changed").
+		WithHint("review it again before you approve")
 }

@@ -65,18 +65,16 @@ func (c Client) ConfirmClock(ctx context.Context, stated time.Time, backUp func(
 // later.
 func (c *call) checkStated(ctx context.Context, hold *view.ClockHold, stated time.Time) error {
 	if hold == nil {
-		return errs.New(errs.ErrInvalid, "đồng hồ không bị nghi ngờ nên không cần xác nhận", "the system clock has not jumped, so there is nothing to confirm")
+		return errs.New(errs.ErrInvalid, "the system clock has not jumped, so there is nothing to confirm")
 	}
 	format := func(t time.Time) string { return view.FormatTime(t, hold.Zone) }
 	if stated.Sub(hold.Seen).Abs() >= node.MaxLeap {
-		return errs.New(errs.ErrInvalid, "đồng hồ của máy chỉ "+format(hold.Seen)+", không phải "+format(stated)+"; nếu đồng hồ sai thì chỉnh lại nó",
-			"the system clock shows "+format(hold.Seen)+", not "+format(stated)+"; if the clock is wrong, correct it")
+		return errs.New(errs.ErrInvalid, "the system clock shows %s, not %s; if the clock is wrong, correct it", format(hold.Seen), format(stated))
 	}
 	districts, err := c.Store.Districts(ctx)
 	for _, d := range districts {
 		if d.Last.After(hold.Seen) {
-			return errs.New(errs.ErrInvalid, "nhật ký đã có mục ghi lúc "+format(d.Last)+", sau giờ này; nếu mục ấy sai giờ thì phải khôi phục bản sao lưu trước đó",
-				"the journal has an entry of "+format(d.Last)+", which is later; if a wrong clock made it, restore an earlier backup")
+			return errs.New(errs.ErrInvalid, "the journal has an entry of %s, which is later; if a wrong clock made it, restore an earlier backup", format(d.Last))
 		}
 	}
 	return tenant.Wrap(err)

@@ -183,7 +183,7 @@ func (c *call) authorOf(ctx context.Context, f *engine.File, by string) (string,
 	district := cmp.Or(file.District, c.Within, c.Who.District) // an invalid file may name none
 	switch {
 	case c.IsConfined && district != c.Within:
-		return "", errs.New(errs.ErrInvalid, "tệp mô tả một địa phương khác", "the file describes another district")
+		return "", errs.New(errs.ErrInvalid, "the file describes another district")
 	case c.IsOperator:
 		return cmp.Or(by, register.CommandLine), nil
 	case by != "" && by != c.Who.Officer:

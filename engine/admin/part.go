@@ -71,12 +71,10 @@ func (c partCheck) misfits(ctx context.Context, t *target, name string) (list []
 		}
 		if child.Machine != nil {
 			if !c.canOpen(parent, child) {
-				list = append(list, i18n.Textf("phiên bản %d của «%s» không mở được phiên bản %d của «%s»; hãy áp dụng phiên bản phù hợp của hồ sơ thành phần trước, hoặc cả hai cùng lúc",
-					"version %d of «%s» cannot open version %d of «%s»; adopt a fitting version of the part first, or both together", parent.Version, name, child.Version, part))
+				list = append(list, i18n.T("version %d of «%s» cannot open version %d of «%s»; adopt a fitting version of the part first, or both together", parent.Version, name, child.Version, part))
 			}
 		} else if before, err := c.Node.Machines.Find(ctx, name, t.From); err == nil && !slices.Contains(localParts(t.lineage, before.Machine), part) {
-			list = append(list, i18n.Textf("phiên bản %d của «%s» cần hồ sơ thành phần «%s»; hãy áp dụng thủ tục đó trước",
-				"version %d of «%s» opens «%s»; adopt that procedure first", parent.Version, name, part))
+			list = append(list, i18n.T("version %d of «%s» opens «%s»; adopt that procedure first", parent.Version, name, part))
 		}
 	}
 	return list, nil

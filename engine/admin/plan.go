@@ -32,7 +32,7 @@ func (c Client) CancelPlan(ctx context.Context, id string) error {
 	}
 	i := slices.IndexFunc(plans, func(p tenant.Plan) bool { return p.ID == id && p.File != nil })
 	if i < 0 {
-		return errs.New(errs.ErrNotFound, "không có thay đổi nào như vậy đang chờ", "no such change is scheduled")
+		return errs.New(errs.ErrNotFound, "no such change is scheduled")
 	}
 	for _, other := range plans[i].Rights {
 		if err := call.Check(ctx, engine.OpDistrictLoad, other, ""); err != nil {

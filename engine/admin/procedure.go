@@ -80,7 +80,7 @@ func (c Client) Lint(ctx context.Context, f engine.File) (doc view.Lint, err err
 func missingStatuses(files []engine.File) source.Faults {
 	var codes []i18n.Text
 	for c := procedure.NationalStatus(1); !c.Text().IsZero(); c++ {
-		codes = append(codes, i18n.Textf("%d %s", "%d %s", c, c.Text()))
+		codes = append(codes, i18n.T("%d %s", c, c.Text()))
 	}
 	var faults source.Faults
 	for _, f := range files {
@@ -97,12 +97,8 @@ func missingStatuses(files []engine.File) source.Faults {
 		path, names := "states."+missing[0], "«"+strings.Join(missing, "», «")+"»"
 		pos := at.At(path)
 		faults = append(faults, source.Fault{File: f.Name, Line: pos.Line, Col: pos.Col,
-			Fault: procedure.Fault{Code: "C44", Path: path + ".national_status", Args: missing},
-			Message: i18n.Textf(
-				"trong danh mục chung, mỗi trạng thái phải có mã trạng thái trên Cổng Dịch vụ công quốc gia (national_status); "+
-					"còn thiếu ở %s; các mã: %s",
-				"every state in the catalogue needs a status code for the national portal (national_status); "+
-					"it is missing in %s; the codes are: %s", names, i18n.Join(codes, ", "))})
+			Fault:   procedure.Fault{Code: "C44", Path: path + ".national_status", Args: missing},
+			Message: i18n.T("every state in the catalogue needs a status code for the national portal (national_status); it is missing in %s; the codes are: %s", names, i18n.Join(codes, ", "))})
 	}
 	return faults
 }

@@ -72,9 +72,8 @@ func (r *rollout) publishShipped(ctx context.Context, missing error) error {
 	compiled, publish, err := r.Node.Machines.Prepare(ctx, []engine.File{file}, nil, r.Config.Procedures)
 	if faulty, ok := errors.AsType[*source.Error](err); ok && slices.ContainsFunc(faulty.Faults, func(f source.Fault) bool { return f.Code == "C34" }) {
 		return &errs.Error{
-			Kind: errs.ErrInvalid, Err: err, Message: i18n.Textf("phiên bản %d của «%s» không mở được các hồ sơ thành phần đã công bố ở đây",
-				"version %d of «%s» cannot open the parts that are published here", version, r.Procedure),
-			Hint: i18n.T("hãy áp dụng phiên bản mới của các hồ sơ thành phần trước", "adopt the new versions of its parts first"),
+			Kind: errs.ErrInvalid, Err: err, Message: i18n.T("version %d of «%s» cannot open the parts that are published here", version, r.Procedure),
+			Hint: i18n.T("adopt the new versions of its parts first"),
 		}
 	}
 	if err != nil {
@@ -102,7 +101,7 @@ func (r *rollout) findTargets(ctx context.Context) error {
 	if own := r.Within; own != "" && len(names) == 0 {
 		names = []string{own}
 	} else if r.IsConfined && !slices.Equal(names, []string{own}) {
-		return errs.New(errs.ErrInvalid, "có địa phương khác trong danh sách", "the list names another district")
+		return errs.New(errs.ErrInvalid, "the list names another district")
 	}
 	isNamed := len(names) > 0
 	r.isForAll = r.isCentral && !isNamed
@@ -198,8 +197,8 @@ func (r *rollout) checkRights(ctx context.Context) error {
 		t.isAllowed = err == nil
 		if errors.Is(err, errs.ErrDenied) {
 			return &errs.Error{
-				Kind: errs.ErrDenied, Message: i18n.Textf("không phải là quản trị viên của %v", "you do not administer %v", r.DistrictTitle(ctx, t.district)),
-				Hint: i18n.T("nêu những địa phương mình quản trị", "name only districts that you administer"),
+				Kind: errs.ErrDenied, Message: i18n.T("you do not administer %v", r.DistrictTitle(ctx, t.district)),
+				Hint: i18n.T("name only districts that you administer"),
 			}
 		}
 		if err != nil {

@@ -56,7 +56,7 @@ func (c Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, err
 		f.Units, f.Leave, f.Base = units, s.Leave, cmp.Or(s.Base, f.Base)
 		for _, fault := range (&organisation.File{Units: f.Units, Leave: f.Leave}).Check() { // errors that a file could not even express
 			if !fault.Warning {
-				return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Textf("%s: %v", "%s: %v", fault.Path, fault.Text)}
+				return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("%s: %v", fault.Path, fault.Text)}
 			}
 		}
 		if len(s.Roles) > 0 {

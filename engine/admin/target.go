@@ -59,8 +59,8 @@ func (x *act) readLineage(ctx context.Context, district string) (*lineage, error
 	org := state.Timeline.Latest()
 	if by := org.ContinuedBy(); by != "" {
 		return nil, &errs.Error{
-			Kind: errs.ErrInvalid, Message: i18n.Textf("«%s» nay thuộc «%s»", "«%s» is now part of «%s»", district, by),
-			Hint: i18n.T("nêu địa phương đó", "name that district"),
+			Kind: errs.ErrInvalid, Message: i18n.T("«%s» is now part of «%s»", district, by),
+			Hint: i18n.T("name that district"),
 		}
 	}
 	l := &lineage{district: district, state: state}
@@ -158,9 +158,9 @@ func (r *rollout) checkSchedule(ctx context.Context, t *target) (err error) {
 			p.Adoption = &a
 			t.rewritten = append(t.rewritten, p)
 		}
-		what := i18n.Textf("phiên bản %d của «%v»%v", "version %d of «%v»%v", a.To, r.subject.Title, r.decisionOf(a.To))
+		what := i18n.T("version %d of «%v»%v", a.To, r.subject.Title, r.decisionOf(a.To))
 		if a.To == 0 || a.Withdraws != 0 {
-			what = i18n.Textf("việc thu hồi «%v»%v", "the withdrawal of «%v»%v", r.subject.Title, r.decisionOf(a.Withdraws))
+			what = i18n.T("the withdrawal of «%v»%v", r.subject.Title, r.decisionOf(a.Withdraws))
 		}
 		isSkipped := wasSkipped
 		if p.Date() >= t.on {
@@ -168,12 +168,11 @@ func (r *rollout) checkSchedule(ctx context.Context, t *target) (err error) {
 		}
 		switch date := t.state.Zone().FormatDate(p.Date()); {
 		case isSkipped && !wasSkipped:
-			t.warnings = append(t.warnings, i18n.Textf("%v, đã lên lịch cho ngày %s, sẽ bị bỏ qua vì thay đổi này thay thế nó",
-				"%v, scheduled for %s, will be skipped, because this change replaces it", what, date))
+			t.warnings = append(t.warnings, i18n.T("%v, scheduled for %s, will be skipped, because this change replaces it", what, date))
 		case wasSkipped && !isSkipped:
-			t.warnings = append(t.warnings, i18n.Textf("%v trở lại lịch, vào ngày %s", "%v is scheduled again, for %s", what, date))
+			t.warnings = append(t.warnings, i18n.T("%v is scheduled again, for %s", what, date))
 		case !isSkipped:
-			t.warnings = append(t.warnings, i18n.Textf("%v vẫn giữ lịch vào ngày %s", "%v stays scheduled for %s", what, date))
+			t.warnings = append(t.warnings, i18n.T("%v stays scheduled for %s", what, date))
 		}
 	}
 	return nil
@@ -181,9 +180,9 @@ func (r *rollout) checkSchedule(ctx context.Context, t *target) (err error) {
 
 // warnOfReturn names the version to which a withdrawal takes a district. All procedures that end share one sentence.
 func (r *rollout) warnOfReturn(t *target, version int) {
-	text := i18n.T("thủ tục không còn phiên bản trước để trở lại thì thôi nhận hồ sơ mới", "procedures with no earlier version to return to take no new cases")
+	text := i18n.T("procedures with no earlier version to return to take no new cases")
 	if version != 0 {
-		text = i18n.Textf("«%v» trở lại phiên bản %d%v", "«%v» returns to version %d%v", r.subject.Title, version, r.decisionOf(version))
+		text = i18n.T("«%v» returns to version %d%v", r.subject.Title, version, r.decisionOf(version))
 	}
 	t.warnings = append(t.warnings, text)
 }
@@ -193,7 +192,7 @@ func (r *rollout) decisionOf(version int) i18n.Text {
 	if r.decisions[version] == "" {
 		return i18n.Text{}
 	}
-	return i18n.Textf(" (quyết định %s)", " (decision %s)", r.decisions[version])
+	return i18n.T(" (decision %s)", r.decisions[version])
 }
 
 // checkAuthority returns ErrDenied if the change in a district needs a central administrator and the caller is not one.
@@ -201,11 +200,10 @@ func (r *rollout) checkAuthority(ctx context.Context, t *target) error {
 	if r.isCentral {
 		return nil
 	}
-	denied := &errs.Error{Kind: errs.ErrDenied, Hint: i18n.T("đề nghị cấp đó thay đổi", "ask them to change it")}
+	denied := &errs.Error{Kind: errs.ErrDenied, Hint: i18n.T("ask them to change it")}
 	isCommon := func(p tenant.Plan) bool { return p.Adoption.IsCommon }
 	if slices.ContainsFunc(slices.Concat(t.replaced, t.rewritten), isCommon) || t.status != view.RolloutCancelled && t.UndoesCommon(t.state) {
-		denied.Message = i18n.Textf("ở %v, việc này làm trái quyết định của cấp quản lý mọi địa phương",
-			"in %v this would undo a decision of an administrator of all districts", r.DistrictTitle(ctx, t.district))
+		denied.Message = i18n.T("in %v this would undo a decision of an administrator of all districts", r.DistrictTitle(ctx, t.district))
 		return denied
 	}
 	if t.To == 0 {
@@ -214,8 +212,7 @@ func (r *rollout) checkAuthority(ctx context.Context, t *target) error {
 	if may, err := r.MayAdoptAlone(ctx, r.Procedure, t.From, t.To, r.withdrawn); may || err != nil {
 		return err
 	}
-	denied.Message = i18n.Textf("một địa phương chỉ tự chuyển lên được phiên bản mà đa số đang áp dụng; phiên bản %d của «%v» phải do cấp quản lý mọi địa phương áp dụng",
-		"a district can only catch up with the version that most districts run; version %d of «%v» must be adopted by an administrator of all districts", t.To, t.machine.Title)
+	denied.Message = i18n.T("a district can only catch up with the version that most districts run; version %d of «%v» must be adopted by an administrator of all districts", t.To, t.machine.Title)
 	return denied
 }
 
@@ -276,9 +273,7 @@ func (r *rollout) checkCode(t *target) {
 		isPlanned := slices.ContainsFunc(t.adoptions, func(p tenant.Plan) bool { return p.Adoption.Procedure == other.Name && p.Adoption.To == other.Version })
 		isInCall := slices.ContainsFunc(t.parts, func(o *target) bool { return o.Procedure == other.Name && o.To == other.Version })
 		if isPlanned || isInCall || t.state.Timeline.Latest().Version(other.Name) == other.Version {
-			t.isDuplicate, t.obstacles.Others = true, append(t.obstacles.Others, i18n.Textf(
-				"«%v» trùng mã %s với «%v»; hãy soạn thành phiên bản mới của thủ tục đó, hoặc xác nhận đây là một trường hợp riêng",
-				"«%v» has the code %s, like «%v»; make it a new version of that procedure, or confirm that it is a variant", t.machine.Title, t.machine.Code, other.Title))
+			t.isDuplicate, t.obstacles.Others = true, append(t.obstacles.Others, i18n.T("«%v» has the code %s, like «%v»; make it a new version of that procedure, or confirm that it is a variant", t.machine.Title, t.machine.Code, other.Title))
 			return
 		}
 	}
@@ -303,8 +298,7 @@ func (r *rollout) warnOfScheduledFiles(t *target) {
 			continue
 		}
 		if file = next; hasAny(source.CheckAdoption(after, t.machine.Machine, t.machine.Definition)) {
-			t.warnings = append(t.warnings, i18n.Textf("sau tệp chờ ngày %s, địa phương không còn đáp ứng phiên bản này, ví dụ vì khuyết một vai trò; hãy xem lại tệp đó",
-				"after the file scheduled for %s, the district no longer fits this version, for example because a role is vacant; review that file", t.state.Zone().FormatDate(p.Date())))
+			t.warnings = append(t.warnings, i18n.T("after the file scheduled for %s, the district no longer fits this version, for example because a role is vacant; review that file", t.state.Zone().FormatDate(p.Date())))
 			return
 		}
 	}
@@ -315,10 +309,9 @@ func (r *rollout) warnIfWithdrawn(t *target) {
 	if !r.withdrawn.Has(r.Procedure, t.To) && !slices.Contains(t.state.Timeline.Withdrawn(r.Procedure), t.To) {
 		return
 	}
-	text := i18n.Textf("phiên bản %d đã bị thu hồi trước đây; hãy kiểm tra xem nó có lỗi không", "version %d was withdrawn earlier; check that it is not faulty", t.To)
+	text := i18n.T("version %d was withdrawn earlier; check that it is not faulty", t.To)
 	if r.isList() {
-		text = i18n.T("trong số này có phiên bản đã bị thu hồi trước đây; hãy kiểm tra xem nó có lỗi không",
-			"one or more of these versions were withdrawn earlier; check that they are not faulty")
+		text = i18n.T("one or more of these versions were withdrawn earlier; check that they are not faulty")
 	}
 	t.warnings = append(t.warnings, text)
 }
@@ -353,13 +346,13 @@ func (r *rollout) dateIn(t *target) (calendar.Date, error) {
 	switch {
 	case r.On != 0 && r.On < today:
 		return 0, &errs.Error{
-			Kind: errs.ErrInvalid, Message: i18n.Textf("ngày %s đã qua", "%s is past", t.state.Zone().FormatDate(r.On)),
-			Hint: i18n.T("không áp dụng lùi ngày được; bỏ ngày để áp dụng ngay", "nothing can be backdated; leave the date out to adopt it now"),
+			Kind: errs.ErrInvalid, Message: i18n.T("%s is past", t.state.Zone().FormatDate(r.On)),
+			Hint: i18n.T("nothing can be backdated; leave the date out to adopt it now"),
 		}
 	case on < legal:
 		return 0, &errs.Error{
-			Kind: errs.ErrInvalid, Hint: i18n.T("chọn ngày đó hoặc ngày sau", "choose that date or a later one"),
-			Message: i18n.Textf("phiên bản %d của «%v» chỉ áp dụng từ %s", "version %d of «%v» applies only from %s", t.To, t.machine.Title, t.state.Zone().FormatDate(legal)),
+			Kind: errs.ErrInvalid, Hint: i18n.T("choose that date or a later one"),
+			Message: i18n.T("version %d of «%v» applies only from %s", t.To, t.machine.Title, t.state.Zone().FormatDate(legal)),
 		}
 	case t.notBefore > today:
 		return t.notBefore, nil
@@ -374,10 +367,10 @@ func (r *rollout) dateIn(t *target) (calendar.Date, error) {
 func (r *rollout) checkCalendar(ctx context.Context, t *target) (isSame bool, err error) {
 	old := t.state.LatestCalendar()
 	if on := max(t.on, old.DateOf(r.now)); !r.now.IsZero() && !r.Calendar.Covers(on) {
-		return false, &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Textf("%v không có ngày %s", "%v does not cover %s", r.subjectText(), t.state.Zone().FormatDate(on))}
+		return false, &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("%v does not cover %s", r.subjectText(), t.state.Zone().FormatDate(on))}
 	}
 	if day := max(old.Data().From, r.Calendar.Data().From); !old.Midnight(day).Equal(r.Calendar.Midnight(day)) {
-		t.obstacles.Others = append(t.obstacles.Others, i18n.T("lịch này theo múi giờ khác", "the calendar is for another time zone"))
+		t.obstacles.Others = append(t.obstacles.Others, i18n.T("the calendar is for another time zone"))
 	}
 	cal, _, err := r.RebasedCalendar(ctx, t.state, t.Calendar)
 	if errors.Is(err, errs.ErrInvalid) {
@@ -389,13 +382,10 @@ func (r *rollout) checkCalendar(ctx context.Context, t *target) (isSame bool, er
 	}
 	was, is := old.Data(), r.Calendar.Data()
 	if tenant.CalendarEdition(was) == tenant.CalendarEdition(is) {
-		t.obstacles.Others = append(t.obstacles.Others, i18n.Textf("bản «%s» đang có hiệu lực với nội dung khác; ghi «edition» mới cho lịch đã sửa",
-			"edition «%s» is in force with other contents; give the changed calendar a new «edition»", is.Edition))
+		t.obstacles.Others = append(t.obstacles.Others, i18n.T("edition «%s» is in force with other contents; give the changed calendar a new «edition»", is.Edition))
 	}
 	if is.From > was.From || is.To < was.To {
-		t.warnings = append(t.warnings, i18n.Textf("lịch này chỉ có từ %s đến %s, còn lịch trước có từ %s đến %s; ngoài khoảng đó không tính được thời hạn",
-			"the calendar covers only %s to %s, and the one before covered %s to %s; no limit can be counted outside it",
-			t.state.Zone().FormatDate(is.From), t.state.Zone().FormatDate(is.To), t.state.Zone().FormatDate(was.From), t.state.Zone().FormatDate(was.To)))
+		t.warnings = append(t.warnings, i18n.T("the calendar covers only %s to %s, and the one before covered %s to %s; no limit can be counted outside it", t.state.Zone().FormatDate(is.From), t.state.Zone().FormatDate(is.To), t.state.Zone().FormatDate(was.From), t.state.Zone().FormatDate(was.To)))
 	}
 	return false, nil
 }

@@ -148,9 +148,8 @@ func (c *call) disclose(ctx context.Context, k store.Key, found node.StoredCase,
 			}
 		}
 		if len(values) == before {
-			return nil, errs.New(errs.ErrInvalid, "hồ sơ không lưu dữ liệu cá nhân «"+name+"»", "the case has no personal value «"+name+"» stored").
-				WithHint("có thể đã bị xóa, hoặc đây là bản sao để kiểm tra; dữ liệu không phải cá nhân thì đã có sẵn trong các mục",
-					"it may be erased, or this may be an audit copy; values that are not personal are in the entries already")
+			return nil, errs.New(errs.ErrInvalid, "the case has no personal value «%s» stored", name).
+				WithHint("it may be erased, or this may be an audit copy; values that are not personal are in the entries already")
 		}
 	}
 	return values, nil
@@ -181,14 +180,12 @@ func (c *call) sealCovering(ctx context.Context, district string, position int64
 		}
 		if k.Epoch == now.Epoch { // in another epoch, a restore may have lost what the seal covers
 			zone, _ := c.Engine.Zone(ctx, district) // UTC will do for a message
-			return nil, seal.Seal{}, (&errs.Error{Kind: errs.ErrConflict, Message: i18n.Textf("cơ sở dữ liệu không khớp niêm phong nhận lúc %s",
-				"the database disagrees with the seal received at %s", zone.Local(k.Received).Truncate(time.Second))}).
-				WithHint("kiểm tra lại nhật ký với các niêm phong", "audit it against the seals")
+			return nil, seal.Seal{}, (&errs.Error{Kind: errs.ErrConflict, Message: i18n.T("the database disagrees with the seal received at %s", zone.Local(k.Received).Truncate(time.Second))}).
+				WithHint("audit it against the seals")
 		}
 	}
-	return nil, seal.Seal{}, errs.New(errs.ErrInvalid, "chưa có niêm phong nào vừa gồm mục cuối của hồ sơ vừa không mới hơn cơ sở dữ liệu này",
-		"every seal is either older than the case's last entry or newer than this database").
-		WithHint("để người giữ niêm phong lấy một niêm phong mới", "have the witness take a new seal")
+	return nil, seal.Seal{}, errs.New(errs.ErrInvalid, "every seal is either older than the case's last entry or newer than this database").
+		WithHint("have the witness take a new seal")
 }
 
 // addInclusions adds the inclusion proof of each entry to a proof. It also adds, with their inclusion proofs, the register

@@ -50,8 +50,7 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 		return Result{}, tenant.Wrap(err)
 	}
 	if opts.ForAudit = opts.ForAudit || source.ForAudit; opts.Leave && (opts.ForAudit || opts.District == "") {
-		return Result{}, errs.New(errs.ErrInvalid, "chuyển đi thì cần nêu một địa phương, và bản sao phải đầy đủ",
-			"to move a district out, name the district and make a full copy")
+		return Result{}, errs.New(errs.ErrInvalid, "to move a district out, name the district and make a full copy")
 	}
 	logs, err := logsToCopy(ctx, host, opts.District)
 	if err != nil {
@@ -132,28 +131,26 @@ func logsToCopy(ctx context.Context, host *core.Host, district string) ([]string
 // copyError turns the error of a backup or restore into an error of the engine.
 func copyError(err error) error {
 	if occupied, ok := errors.AsType[*node.OccupiedError](err); ok {
-		refusal := errs.New(errs.ErrInvalid, "cơ sở dữ liệu đã có địa phương «"+occupied.District+"» nên không ghi gì",
-			"the database already contains data of «"+occupied.District+"», and was not changed")
+		refusal := errs.New(errs.ErrInvalid, "the database already contains data of «%s», and was not changed", occupied.District)
 		if occupied.IsOther {
-			return refusal.WithHint("dùng cơ sở dữ liệu trống, hoặc nêu địa phương cần thêm", "use an empty database, or name the district to add")
+			return refusal.WithHint("use an empty database, or name the district to add")
 		}
-		return refusal.WithHint("dùng cơ sở dữ liệu trống", "use an empty database")
+		return refusal.WithHint("use an empty database")
 	}
 	if tied, ok := errors.AsType[*node.TiedError](err); ok {
-		return errs.New(errs.ErrConflict, "hồ sơ "+tied.Number+" còn đang làm cùng «"+tied.Other+"» nên địa phương chưa chuyển đi được",
-			"case "+tied.Number+" is still being worked on with «"+tied.Other+"», so the district cannot leave yet").
-			WithHint("kết thúc phần việc chung ấy trước", "finish that shared work first")
+		return errs.New(errs.ErrConflict, "case %s is still being worked on with «%s», so the district cannot leave yet", tied.Number, tied.Other).
+			WithHint("finish that shared work first")
 	}
 	if locked, ok := errors.AsType[*node.LockedError](err); ok {
 		return errs.Invalid(locked)
 	}
 	switch {
 	case errors.Is(err, node.ErrAhead):
-		return errs.New(errs.ErrInvalid, "bản sao mang giờ sau giờ hiện tại", "the backup is dated in the future").
-			WithHint("kiểm tra đồng hồ của cả hai máy", "check the clocks of both machines")
+		return errs.New(errs.ErrInvalid, "the backup is dated in the future").
+			WithHint("check the clocks of both machines")
 	case errors.Is(err, node.ErrDiffers):
-		return errs.New(errs.ErrCorrupt, "bản sao đọc lại không giống bản gốc", "the copy differs from the original when read back").
-			WithHint("kiểm tra ổ đĩa rồi làm lại", "check the disk, then copy again")
+		return errs.New(errs.ErrCorrupt, "the copy differs from the original when read back").
+			WithHint("check the disk, then copy again")
 	}
 	return tenant.Wrap(err)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -45,7 +46,7 @@ func Restore(ctx context.Context, e *engine.Engine, backup store.Store, opts Opt
 	from := core.HostOf(reader)
 	info, err := node.CopyInfo(ctx, backup)
 	if err == nil && info.ForAudit {
-		err = errs.New(errs.ErrInvalid, "bản sao để kiểm tra thiếu dữ liệu cá nhân nên không khôi phục được", "an audit copy lacks personal values, and cannot be restored")
+		err = errs.New(errs.ErrInvalid, "an audit copy lacks personal values, and cannot be restored")
 	}
 	if err != nil {
 		return result, nil, tenant.Wrap(err)
@@ -79,11 +80,11 @@ func checkClockKind(ctx context.Context, host, from *core.Host, logs []string) e
 	case err != nil || state.Virtual == host.IsVirtual:
 		return err
 	case state.Virtual:
-		return errs.New(errs.ErrInvalid, "bản sao lưu dùng đồng hồ ảo, còn cơ sở dữ liệu dùng giờ thật", "the backup has a virtual clock, and the database a real one").
-			WithHint("khôi phục vào cơ sở dữ liệu mới có đồng hồ ảo", "restore it into a new database with a virtual clock")
+		return errs.New(errs.ErrInvalid, "the backup has a virtual clock, and the database a real one").
+			WithHint("restore it into a new database with a virtual clock")
 	}
-	return errs.New(errs.ErrInvalid, "bản sao lưu dùng giờ thật, còn cơ sở dữ liệu dùng đồng hồ ảo", "the backup has a real clock, and the database a virtual one").
-		WithHint("khôi phục vào cơ sở dữ liệu mới", "restore it into a new database")
+	return errs.New(errs.ErrInvalid, "the backup has a real clock, and the database a virtual one").
+		WithHint("restore it into a new database")
 }
 
 // BeginEpoch records that a district and its predecessors may have lost their latest work, and returns the new epochs.
@@ -124,10 +125,8 @@ func explainOccupied(ctx context.Context, host *core.Host, backup store.Store, o
 	name := occupied.District
 	if ends, _ := host.Store.Districts(ctx, name); len(ends) > 0 && ends[0].Log == 0 { // if this fails, so do the reads below
 		if loaded, _ := kv.Revision.Items(ctx, host.Store, name); len(loaded) > 0 {
-			return errs.New(errs.ErrInvalid, "địa phương «"+name+"» đã được tạo từ Config.Files khi mở engine, nên không ghi gì",
-				"the district «"+name+"» was created from Config.Files when the engine was opened, so nothing was restored").
-				WithHint("khôi phục vào nơi lưu trữ mới bằng engine không có Files, rồi mở lại với Files",
-					"restore into a new store with an engine that has no Files, and then open it with them")
+			return errs.New(errs.ErrInvalid, "the district «%s» was created from Config.Files when the engine was opened, so nothing was restored", name).
+				WithHint("restore into a new store with an engine that has no Files, and then open it with them")
 		}
 	}
 	if occupied.IsOther {
@@ -142,27 +141,20 @@ func explainOccupied(ctx context.Context, host *core.Host, backup store.Store, o
 	if isNewer {
 		return copyError(occupied)
 	}
-	vi := "cơ sở dữ liệu đã có địa phương «" + name + "» nên không ghi gì: "
-	en := "the database already contains data of «" + name + "», and was not changed: "
-	refusal := errs.New(errs.ErrInvalid, vi+"hai bản đã rẽ nhánh, mỗi bản có phần mà bản kia không có, và không gộp lại được",
-		en+"the two copies have diverged; each has a history that the other lacks, and they cannot be joined")
+	refusal := errs.New(errs.ErrInvalid, "the database already contains data of «%s», and was not changed: the two copies have diverged; each has a history that the other lacks, and they cannot be joined", name)
 	if isStale {
-		refusal = errs.New(errs.ErrInvalid, vi+"tệp đã cũ hơn dữ liệu ở đây", en+"the file is older than what is here")
+		refusal = errs.New(errs.ErrInvalid, "the database already contains data of «%s», and was not changed: the file is older than what is here", name)
 	}
-	reopenVI := "khôi phục tệp mà cơ sở dữ liệu này đã ghi khi địa phương chuyển đi; việc đã làm ở nơi kia phải nhập lại"
-	reopenEN := "restore the file that this database wrote when the district left; what was done in the other database must be entered again"
+	reopen := i18n.T("restore the file that this database wrote when the district left; what was done in the other database must be entered again")
 	switch {
 	case isStale && state.HasLeft():
-		return refusal.WithHint("dùng tệp được ghi khi địa phương rời nơi nó đang làm việc; nếu không có thì "+reopenVI,
-			"use the file that is written on leaving the database where the district works now; failing that, "+reopenEN)
+		return refusal.WithHint("use the file that is written on leaving the database where the district works now; failing that, %s", reopen)
 	case state.HasLeft():
-		return refusal.WithHint("để mở lại địa phương ở đây, "+reopenVI, "to open the district here again, "+reopenEN)
+		return refusal.WithHint("to open the district here again, %s", reopen)
 	case isStale:
-		return refusal.WithHint("cứ làm việc tiếp ở đây; muốn quay về như trong tệp thì dùng cơ sở dữ liệu trống",
-			"go on working here; to go back to the state of the file, use an empty database")
+		return refusal.WithHint("go on working here; to go back to the state of the file, use an empty database")
 	}
-	return refusal.WithHint("làm việc tiếp ở đây, cho địa phương rời nơi kia, rồi nhập lại việc đã làm ở đó; muốn giữ bản trong tệp thì dùng cơ sở dữ liệu trống",
-		"go on working here, have the district leave the other database, and enter its work again; to keep the file's copy instead, use an empty database")
+	return refusal.WithHint("go on working here, have the district leave the other database, and enter its work again; to keep the file's copy instead, use an empty database")
 }
 
 // continues reports whether the store later continues the history of a district in the store earlier: whether it has

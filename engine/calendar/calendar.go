@@ -351,14 +351,14 @@ func (c *Calendar) Year(year int) (Year, error) {
 // InputError reports an invalid question, limit or calendar.
 type InputError struct{ text i18n.Text }
 
-func inputError(vi, en string, args ...any) error { return &InputError{i18n.Textf(vi, en, args...)} }
+func inputError(msg i18n.Msg, args ...any) error { return &InputError{i18n.T(msg, args...)} }
 
 // unmarshal implements UnmarshalText with parse. vi and en are the formats of the error
 // message.
-func unmarshal[T any](to *T, text []byte, parse func(string) (T, bool), vi, en string) error {
+func unmarshal[T any](to *T, text []byte, parse func(string) (T, bool), label i18n.Text) error {
 	v, ok := parse(string(text))
 	if !ok {
-		return inputError(vi, en, text)
+		return inputError("%s", i18n.Pairf(label.VI, label.EN, text))
 	}
 	*to = v
 	return nil
@@ -380,6 +380,5 @@ func (e *RangeError) Error() string { return e.Text().EN }
 
 // Text returns the message in both languages.
 func (e *RangeError) Text() i18n.Text {
-	return i18n.Textf("phép tính ra ngoài phạm vi của lịch %s (%s đến %s); cần lịch mới hơn",
-		"the count goes outside calendar %s (%s to %s); load a newer calendar", e.Calendar, e.From, e.To)
+	return i18n.T("the count goes outside calendar %s (%s to %s); load a newer calendar", e.Calendar, e.From, e.To)
 }

@@ -37,7 +37,7 @@ func (c *Calendar) AtCount(l Limit, n int64, start time.Time, pauses []Pause) (t
 // again, even if it ends at 24:00. The result is not moved off closed days.
 func (c *Calendar) AfterDue(l Limit, due time.Time, pauses []Pause) (time.Time, error) {
 	if l.CutOff != 0 || l.Unit == SameDay {
-		return time.Time{}, inputError("nhắc sau hạn không dùng giờ chốt hay «trong ngày»", "a reminder after the due date cannot use a cut-off or «same day»")
+		return time.Time{}, inputError("a reminder after the due date cannot use a cut-off or «same day»")
 	}
 	if !l.Unit.isDuration() {
 		due = due.Add(-Tick)
@@ -286,10 +286,10 @@ func (c *Calendar) AtPercent(l Limit, percent int, start time.Time, pauses []Pau
 		return time.Time{}, err
 	}
 	if l.Unit == Month || l.Unit == SameDay {
-		return time.Time{}, inputError("không có tỷ lệ phần trăm của tháng, năm hay «trong ngày»", "a percentage cannot be used with months, years or «same day»")
+		return time.Time{}, inputError("a percentage cannot be used with months, years or «same day»")
 	}
 	if percent < 1 || percent > 100 {
-		return time.Time{}, inputError("tỷ lệ phải từ 1 đến 100 phần trăm", "the percentage must be from 1 to 100")
+		return time.Time{}, inputError("the percentage must be from 1 to 100")
 	}
 	var r result
 	var err error
@@ -342,7 +342,7 @@ func (c *Calendar) BeforeDue(l Limit, due time.Time) (time.Time, error) {
 		}
 		at = c.latestWithOpenTime(target)
 	default:
-		return time.Time{}, inputError("không nhắc trước bằng «trong ngày»", "a warning before the due date cannot use «same day»")
+		return time.Time{}, inputError("a warning before the due date cannot use «same day»")
 	}
 	if at = toUTC(at); at < minInstant {
 		return time.Time{}, c.rangeError()
@@ -377,9 +377,9 @@ func checkPauses(q *Question) ([]Pause, error) {
 		}
 		switch {
 		case !p.Open() && p.To.Before(p.From):
-			return nil, inputError("quãng dừng kết thúc trước khi bắt đầu", "a pause ends before it begins")
+			return nil, inputError("a pause ends before it begins")
 		case !q.Running && !p.From.After(q.Start):
-			return nil, inputError("quãng dừng phải bắt đầu sau thời điểm tính hạn", "a pause must begin after the start")
+			return nil, inputError("a pause must begin after the start")
 		}
 		pauses = append(pauses, p)
 	}

@@ -107,7 +107,7 @@ func (o Offset) MarshalText() ([]byte, error) { return []byte(o.String()), nil }
 
 // UnmarshalText parses the offset like ParseOffset.
 func (o *Offset) UnmarshalText(b []byte) error {
-	return unmarshal(o, b, ParseOffset, "độ lệch múi giờ %q không đọc được; viết như +07:00", "invalid offset %q; write it like +07:00")
+	return unmarshal(o, b, ParseOffset, i18n.T("invalid offset %q; write it like +07:00"))
 }
 
 // Season is a part of every year, both days included, such as "04-16..10-15". It may
@@ -163,7 +163,7 @@ func (s *Season) UnmarshalText(b []byte) error {
 		*s = Season{}
 		return nil
 	}
-	return unmarshal(s, b, ParseSeason, "mùa %q không đọc được; viết như 04-16..10-15", "invalid season %q; write it like 04-16..10-15")
+	return unmarshal(s, b, ParseSeason, i18n.T("invalid season %q; write it like 04-16..10-15"))
 }
 
 const minutesPerDay = 24 * 60
@@ -188,7 +188,7 @@ func (s Span) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
 
 // UnmarshalText parses the span like ParseSpan.
 func (s *Span) UnmarshalText(b []byte) error {
-	return unmarshal(s, b, ParseSpan, "buổi làm việc %q không đọc được; viết như 08:00-12:00", "invalid session %q; write it like 08:00-12:00")
+	return unmarshal(s, b, ParseSpan, i18n.T("invalid session %q; write it like 08:00-12:00"))
 }
 
 // minus returns the parts of s that the sorted spans do not cover.
@@ -284,21 +284,20 @@ func (w Weekdays) MarshalText() ([]byte, error) { return []byte(w.String()), nil
 
 // UnmarshalText parses the set like ParseWeekdays.
 func (w *Weekdays) UnmarshalText(b []byte) error {
-	return unmarshal(w, b, ParseWeekdays, "các thứ %q không đọc được; viết như mon-fri hoặc «tue, thu»",
-		"invalid weekdays %q; write them like mon-fri or «tue, thu»")
+	return unmarshal(w, b, ParseWeekdays, i18n.T("invalid weekdays %q; write them like mon-fri or «tue, thu»"))
 }
 
 // checkData returns an *InputError if the data does not describe a valid calendar.
 func checkData(d *Data) error {
 	switch {
 	case d.Name == "" || strings.ContainsAny(d.Name, "@# \t\n"):
-		return inputError("lịch phải có tên, không có @, # hay dấu cách", "a calendar needs a name without @, # or spaces")
+		return inputError("a calendar needs a name without @, # or spaces")
 	case d.Edition == "" || strings.ContainsAny(d.Edition, "@# \t\n"):
-		return inputError("lịch phải có ấn bản (edition), không có @, # hay dấu cách", "a calendar needs an edition without @, # or spaces")
+		return inputError("a calendar needs an edition without @, # or spaces")
 	case d.Offset <= -minutesPerDay || d.Offset >= minutesPerDay:
-		return inputError("độ lệch múi giờ quá một ngày", "the offset is more than a day")
+		return inputError("the offset is more than a day")
 	case d.To < d.From || int64(d.To)-int64(d.From) >= maxDays:
-		return inputError("phạm vi của lịch phải từ một ngày đến 1000 năm", "a calendar must cover from one day to 1000 years")
+		return inputError("a calendar must cover from one day to 1000 years")
 	}
 	if err := checkSessions(d.Sessions); err != nil {
 		return err
@@ -312,7 +311,7 @@ func checkData(d *Data) error {
 func checkSessions(list []Sessions) error {
 	for _, s := range list {
 		if s.Days == 0 {
-			return inputError("buổi làm việc không ghi thứ nào", "the sessions name no day of the week")
+			return inputError("the sessions name no day of the week")
 		}
 		if err := checkHours(s.Hours); err != nil {
 			return err
@@ -325,7 +324,7 @@ func checkHours(list []Span) error {
 	at := 0
 	for _, h := range list {
 		if h.From < at || h.To <= h.From || h.To > minutesPerDay {
-			return inputError("buổi %s sai hoặc không theo thứ tự", "session %s is invalid or out of order", h)
+			return inputError("session %s is invalid or out of order", h)
 		}
 		at = h.To
 	}
@@ -334,10 +333,10 @@ func checkHours(list []Span) error {
 
 func checkDates(d *Data) error {
 	outside := func(x Date) error {
-		return inputError("ngày %s ngoài phạm vi của lịch", "date %s is outside the calendar's range", x)
+		return inputError("date %s is outside the calendar's range", x)
 	}
 	twice := func(x Date) error {
-		return inputError("ngày %s ghi hai lần", "date %s appears twice", x)
+		return inputError("date %s appears twice", x)
 	}
 	seen := map[Date]bool{}
 	for _, c := range d.Closures {
@@ -367,7 +366,7 @@ func checkDates(d *Data) error {
 	years := map[int]bool{}
 	for _, y := range d.Provisional {
 		if y < d.From.Year() || y > d.To.Year() || years[y] {
-			return inputError("năm tạm tính %d ngoài phạm vi hoặc ghi hai lần", "provisional year %d is outside the calendar's range or appears twice", y)
+			return inputError("provisional year %d is outside the calendar's range or appears twice", y)
 		}
 		years[y] = true
 	}

@@ -77,7 +77,7 @@ func (c *Calendar) internHours(spans []Span) (uint8, error) {
 		}
 	}
 	if len(c.hours) > 255 {
-		return 0, inputError("lịch có quá nhiều loại ngày làm việc", "the calendar has too many different daily schedules")
+		return 0, inputError("the calendar has too many different daily schedules")
 	}
 	c.hours = append(c.hours, slices.Clone(spans))
 	return uint8(len(c.hours) - 1), nil

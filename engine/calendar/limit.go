@@ -55,14 +55,13 @@ func ParseLimit(s string) (Limit, error) {
 		digits, word, _ := strings.Cut(body, " ")
 		var ok bool
 		if l, ok = parseAmount(digits, word); !ok {
-			return Limit{}, inputError("thời hạn %q không đọc được; viết như «3 ngày làm việc», «0,5 ngày», «8 giờ làm việc», «trong ngày giờ chốt 15:00»",
-				"invalid limit %q; write it like «3 working days», «8 working hours» or «same day cut-off 15:00»", s)
+			return Limit{}, inputError("invalid limit %q; write it like «3 working days», «8 working hours» or «same day cut-off 15:00»", s)
 		}
 	}
 	if hasCut {
 		var ok bool
 		if l.CutOff, ok = ParseCutOff(cut); !ok {
-			return Limit{}, inputError("giờ chốt %q không đọc được; viết như 15:00", "invalid cut-off %q; write it like 15:00", cut)
+			return Limit{}, inputError("invalid cut-off %q; write it like 15:00", cut)
 		}
 	}
 	return l, l.Check()
@@ -141,16 +140,15 @@ func ParseCutOff(s string) (int, bool) {
 func (l Limit) Check() error {
 	switch {
 	case l.Unit.Kind() == 0:
-		return inputError("thời hạn không có đơn vị", "the limit has no unit")
+		return inputError("the limit has no unit")
 	case l.Unit == SameDay && (l.N < 0 || l.N > 1):
-		return inputError("«trong ngày» không đi với số khác 1", "«same day» cannot have a number other than 1")
+		return inputError("«same day» cannot have a number other than 1")
 	case l.Unit != SameDay && l.N < 1:
-		return inputError("số lượng phải là số nguyên từ 1 trở lên", "the number must be a whole number of at least 1")
+		return inputError("the number must be a whole number of at least 1")
 	case l.CutOff != 0 && l.Unit.isDuration():
-		return inputError("giờ chốt chỉ dùng cho thời hạn đếm ngày, không dùng cho giờ hay phút",
-			"a cut-off applies only to limits counted by date, not to hours or minutes")
+		return inputError("a cut-off applies only to limits counted by date, not to hours or minutes")
 	case l.CutOff < CutOffMidnight || l.CutOff >= minutesPerDay:
-		return inputError("giờ chốt phải từ 00:00 đến 23:59", "the cut-off must be from 00:00 to 23:59")
+		return inputError("the cut-off must be from 00:00 to 23:59")
 	}
 	return nil
 }
@@ -243,12 +241,12 @@ func RuleLimit(name string, n int64) (Limit, error) {
 			continue
 		}
 		if n > math.MaxInt64/r.Times {
-			return Limit{}, inputError("số lượng quá lớn, vượt mọi lịch", "the number is too large for any calendar")
+			return Limit{}, inputError("the number is too large for any calendar")
 		}
 		l := Limit{N: n * r.Times, Unit: r.Unit}
 		return l, l.Check()
 	}
-	return Limit{}, inputError("không có cách tính %q", "unknown counting rule %q", name)
+	return Limit{}, inputError("unknown counting rule %q", name)
 }
 
 // Unit is what a limit counts. The larger units of the procedure language are multiples
@@ -321,54 +319,38 @@ type unitInfo struct {
 var unitInfos = [...]unitInfo{
 	SameDay: {
 		name: "same_day", kind: OpenDays,
-		counting: i18n.Text{VI: "trong ngày: chính ngày nhận nếu là ngày làm việc, nhận trước giờ chốt và trước giờ đóng cửa; nếu không, ngày làm việc kế tiếp; hết hạn lúc đóng cửa",
-			EN: "same day: due at closing time on the start day, if that is a working day and the start is before both the cut-off and closing time; otherwise at closing time on the next working day"},
-		source: i18n.Text{VI: "Luật Hộ tịch 2014 điều 5 khoản 3; Nghị định 23/2015/NĐ-CP điều 7; Nghị định 61/2018/NĐ-CP điều 18",
-			EN: "Civil Status Law 2014 art. 5(3); Decree 23/2015/NĐ-CP art. 7; Decree 61/2018/NĐ-CP art. 18"},
+		counting: i18n.T("same day: due at closing time on the start day, if that is a working day and the start is before both the cut-off and closing time; otherwise at closing time on the next working day"),
+		source:   i18n.T("Civil Status Law 2014 art. 5(3); Decree 23/2015/NĐ-CP art. 7; Decree 61/2018/NĐ-CP art. 18"),
 	},
 	WorkingDay: {
 		name: "working_day", kind: OpenDays,
-		counting: i18n.Text{VI: "ngày làm việc: không tính ngày bắt đầu; ngày được tính khi lúc đóng cửa thời hạn đang chạy; hết hạn lúc đóng cửa ngày cuối",
-			EN: "working days: the start day is not counted; a day counts if the clock is running at closing time; due at closing time on the last day"},
-		source: i18n.Text{VI: "Bộ luật Dân sự 2015 điều 147 khoản 2, 3; cách hiểu của motcua về điều 148 khoản 1, 6",
-			EN: "Civil Code 2015 art. 147(2), (3); motcua's reading of art. 148(1), (6)"},
+		counting: i18n.T("working days: the start day is not counted; a day counts if the clock is running at closing time; due at closing time on the last day"),
+		source:   i18n.T("Civil Code 2015 art. 147(2), (3); motcua's reading of art. 148(1), (6)"),
 	},
 	WorkingMinute: {
 		name: "working_minute", kind: OpenMinutes,
-		counting: i18n.Text{VI: "giờ làm việc: tính từng phút trong các buổi làm việc kể từ lúc bắt đầu",
-			EN: "working hours: every minute of office hours counts, from the moment of the start"},
-		source: i18n.Text{VI: "Bộ luật Dân sự 2015 điều 147 khoản 1; quy ước 8 giờ làm việc mỗi ngày trong quy trình nội bộ",
-			EN: "Civil Code 2015 art. 147(1); the convention of 8 working hours a day in internal procedures"},
+		counting: i18n.T("working hours: every minute of office hours counts, from the moment of the start"),
+		source:   i18n.T("Civil Code 2015 art. 147(1); the convention of 8 working hours a day in internal procedures"),
 	},
 	Day: {
 		name: "day", kind: Dates,
-		counting: i18n.Text{VI: "ngày: không tính ngày bắt đầu; ngày được tính khi lúc 24:00 thời hạn đang chạy; hết hạn lúc 24:00 ngày cuối",
-			EN: "days: the start day is not counted; a day counts if the clock is running at 24:00; due at 24:00 on the last day"},
-		source: i18n.Text{VI: "Bộ luật Dân sự 2015 điều 147 khoản 2, 3; điều 148 khoản 1, 2, 5, 6",
-			EN: "Civil Code 2015 art. 147(2), (3); art. 148(1), (2), (5), (6)"},
+		counting: i18n.T("days: the start day is not counted; a day counts if the clock is running at 24:00; due at 24:00 on the last day"),
+		source:   i18n.T("Civil Code 2015 art. 147(2), (3); art. 148(1), (2), (5), (6)"),
 	},
 	Month: {
 		name: "month", kind: Months,
-		counting: i18n.Text{VI: "tháng: hết hạn lúc 24:00 ngày tương ứng hoặc ngày cuối tháng, cộng số ngày tạm dừng",
-			EN: "months: due at 24:00 on the same day of the month (or the month's last day) plus any paused days"},
-		source: i18n.Text{VI: "Bộ luật Dân sự 2015 điều 147 khoản 2, 3; điều 148 khoản 3, 4, 5, 6",
-			EN: "Civil Code 2015 art. 147(2), (3); art. 148(3), (4), (5), (6)"},
+		counting: i18n.T("months: due at 24:00 on the same day of the month (or the month's last day) plus any paused days"),
+		source:   i18n.T("Civil Code 2015 art. 147(2), (3); art. 148(3), (4), (5), (6)"),
 	},
 	Minute: {
 		name: "minute", kind: Elapsed,
-		counting: i18n.Text{VI: "giờ: tính liên tục từ lúc bắt đầu, không theo lịch làm việc",
-			EN: "hours: elapsed time from the moment of the start, regardless of the calendar"},
-		source: i18n.Text{VI: "Bộ luật Dân sự 2015 điều 147 khoản 1",
-			EN: "Civil Code 2015 art. 147(1)"},
+		counting: i18n.T("hours: elapsed time from the moment of the start, regardless of the calendar"),
+		source:   i18n.T("Civil Code 2015 art. 147(1)"),
 	},
 }
 
 // The legal sources for the two effects of a pause.
 var (
-	resumeSource = i18n.Text{
-		VI: "hết tạm dừng thì tính tiếp phần còn lại (như Nghị định 155/2026/NĐ-CP điều 12)",
-		EN: "after a pause, counting resumes where it stopped (as in Decree 155/2026/NĐ-CP art. 12)"}
-	restartSource = i18n.Text{
-		VI: "nhận đủ bổ sung thì tính lại từ đầu (Nghị định 61/2018/NĐ-CP điều 19 khoản 4)",
-		EN: "once the supplement is received, counting restarts from zero (Decree 61/2018/NĐ-CP art. 19(4))"}
+	resumeSource  = i18n.T("after a pause, counting resumes where it stopped (as in Decree 155/2026/NĐ-CP art. 12)")
+	restartSource = i18n.T("once the supplement is received, counting restarts from zero (Decree 61/2018/NĐ-CP art. 19(4))")
 )

@@ -245,9 +245,9 @@ func (c *Calendar) counting(u Unit) i18n.Text {
 	case u != Day && u != Month:
 		return u.info().counting
 	case c.data.NoRollForward:
-		return i18n.Textf("%s, kể cả ngày nghỉ", "%s, even if that is a day off", u.info().counting)
+		return i18n.T("%s, even if that is a day off", u.info().counting)
 	}
-	return i18n.Textf("%s, gặp ngày nghỉ thì lùi đến ngày làm việc kế tiếp", "%s or, if that is a day off, on the next working day", u.info().counting)
+	return i18n.T("%s or, if that is a day off, on the next working day", u.info().counting)
 }
 
 // source names the provisions on which the counting of a unit rests. The package comment lists

@@ -60,7 +60,7 @@ func (o *DateOrder) UnmarshalText(b []byte) error {
 }
 
 func errDateOrder() error {
-	return inputError("thứ tự ngày tháng phải là dmy, mdy hoặc ymd", "the order of dates must be dmy, mdy or ymd")
+	return inputError("the order of dates must be dmy, mdy or ymd")
 }
 
 // Format is [time.Time.Format] for the local time of t. In the layout, {date} stands for the date and {day} for the
@@ -115,8 +115,7 @@ func CheckSkipped(s string, z Zone) error {
 	if local, z, ok := parseLocal(standardInstant(s, z), z); !ok || !z.skips(local) {
 		return nil
 	}
-	return inputError("giờ này không tồn tại, vì đêm đó đồng hồ được vặn lên; ghi một giờ trước hoặc sau lúc đổi giờ",
-		"that time does not exist, because the clocks go forward that night; give a time before or after the change")
+	return inputError("that time does not exist, because the clocks go forward that night; give a time before or after the change")
 }
 
 // standardInstant rewrites a typed instant for [ParseInstant].

@@ -153,9 +153,9 @@ func checkChanges(d *Data) error {
 	for i, ch := range d.Changes {
 		switch {
 		case d.Zone == "":
-			return inputError("lịch có đổi giờ phải ghi tên múi giờ", "a calendar whose clocks change needs the name of its zone")
+			return inputError("a calendar whose clocks change needs the name of its zone")
 		case ch.Offset <= -minutesPerDay || ch.Offset >= minutesPerDay || i > 0 && ch.At.Sub(d.Changes[i-1].At) < 48*time.Hour:
-			return inputError("lần đổi giờ thứ %d sai hoặc không theo thứ tự", "clock change %d is invalid or out of order", i+1)
+			return inputError("clock change %d is invalid or out of order", i+1)
 		}
 	}
 	return nil
@@ -171,8 +171,7 @@ func (c *Calendar) checkChangesAreOutsideHours() error {
 		for d := dayOf(from - 1); d <= dayOf(to); d++ {
 			for _, h := range c.hoursOf(d) {
 				if d*day+int64(h.From)*minute <= to && from <= d*day+int64(h.To)*minute {
-					return inputError("múi giờ %s đổi giờ trong buổi %s ngày %s; hãy cho nghỉ ngày đó hoặc đổi giờ làm việc",
-						"the clocks of %s change during the session %s on %s; close that date or change its hours", c.zone, h, Date(d))
+					return inputError("the clocks of %s change during the session %s on %s; close that date or change its hours", c.zone, h, Date(d))
 				}
 			}
 		}

@@ -115,21 +115,14 @@ func (f *foldState) recordFormerUnit(h Holder) {
 }
 
 var (
-	labelExcluded = i18n.T("Người không được tiếp cận hồ sơ", "Officer to exclude")
+	labelExcluded = i18n.T("Officer to exclude")
 
-	textConfidential = i18n.T("hồ sơ này được bảo mật; chỉ người được giao xử lý mới được tiếp cận",
-		"this case is confidential, and open only to those who work on it")
-	textNotConfidential = i18n.T("thủ tục này không thuộc diện bảo mật nên không cần cho phép hay loại trừ ai",
-		"the procedure is not confidential, so nobody is admitted or excluded")
-	textMayNotExclude = i18n.T("chỉ bộ phận tiếp nhận hoặc người đang giữ hồ sơ được loại trừ một công chức",
-		"only the receiving unit or the holder may exclude an officer")
-	textOnlyOpenerExcludes = i18n.T("ở bộ phận tiếp nhận, chỉ người đã tiếp nhận hồ sơ này được loại trừ người khác",
-		"at the desk, only the officer who opened the case may exclude others")
-	textErasesEvidence = i18n.T("dữ liệu của hồ sơ bảo mật chỉ xóa được sau khi hồ sơ kết thúc",
-		"the values of a confidential case can be erased only after it has ended")
-	textBadExcluded    = i18n.T("nêu một công chức đang công tác và chưa bị loại trừ", "name a serving officer who is not excluded yet")
-	textNoSecondReader = i18n.T("việc sửa hồ sơ bảo mật cần người thứ hai xác nhận, nhưng không còn ai khác được tiếp cận hồ sơ; hãy cho thêm một người tiếp cận",
-		"a second reader must confirm the correction of a confidential case, but nobody else may read it; admit another reader")
-	textNobodyLeft = i18n.T("như vậy ở bước ấy không còn ai được tiếp cận hồ sơ; hãy cho một người có vai trò ấy tiếp cận, hoặc chuyển hồ sơ đến nơi khác",
-		"nobody who could work on that step would be a reader; admit an officer who has its role, or send the case elsewhere")
+	textConfidential       = i18n.T("this case is confidential, and open only to those who work on it")
+	textNotConfidential    = i18n.T("the procedure is not confidential, so nobody is admitted or excluded")
+	textMayNotExclude      = i18n.T("only the receiving unit or the holder may exclude an officer")
+	textOnlyOpenerExcludes = i18n.T("at the desk, only the officer who opened the case may exclude others")
+	textErasesEvidence     = i18n.T("the values of a confidential case can be erased only after it has ended")
+	textBadExcluded        = i18n.T("name a serving officer who is not excluded yet")
+	textNoSecondReader     = i18n.T("a second reader must confirm the correction of a confidential case, but nobody else may read it; admit another reader")
+	textNobodyLeft         = i18n.T("nobody who could work on that step would be a reader; admit an officer who has its role, or send the case elsewhere")
 )

@@ -302,7 +302,7 @@ func (d *decider) addUnitFields(o *Option) error {
 		bound := d.view.BoundUnits(d.m.Name, ch.At)
 		if ok, err := d.evalGuard(ch.When); ch.At != "" && len(bound) > 1 && ok && err == nil {
 			d.plan.units = d.cmd.Units
-			title := i18n.Textf("Đơn vị thực hiện «%s»", "Unit for «%s»", ch.Name)
+			title := i18n.T("Unit for «%s»", ch.Name)
 			o.Fields = append(o.Fields, d.unitField(ch.Name, title, ChildUnitField, bound, d.namedChildUnit(ch.Name)))
 		}
 	}

@@ -21,7 +21,7 @@ func ItemName(n int) string { return itemPrefix + strconv.Itoa(n) }
 // is not that of an item.
 func ItemTitle(name string) (title i18n.Text, ok bool) {
 	n := itemNumber(name)
-	return i18n.Textf("Giấy tờ khác, số %d", "Other document no. %d", n), n > 0
+	return i18n.T("Other document no. %d", n), n > 0
 }
 
 // itemNumber is the inverse of ItemName. It returns 0 for any other name.

@@ -321,7 +321,7 @@ func (d *decider) addSupervisionFields(o *Option) {
 		f.Name, f.Title, f.Kind, f.Filled = answerName, labelAnswer, AnswerField, d.cmd.Answer != 0
 		for _, seq := range d.judgeable(o.For) {
 			value := strconv.FormatInt(seq, 10)
-			f.Choices = append(f.Choices, Choice{value, i18n.Textf("mục %s", "entry %s", value)})
+			f.Choices = append(f.Choices, Choice{value, i18n.T("entry %s", value)})
 		}
 		if len(f.Choices) == 1 {
 			f.Need = Optional
@@ -333,21 +333,16 @@ func (d *decider) addSupervisionFields(o *Option) {
 }
 
 var (
-	labelAsked  = i18n.T("Người giải trình", "Who is to explain")
-	labelAnswer = i18n.T("Câu trả lời", "Answer")
+	labelAsked  = i18n.T("Who is to explain")
+	labelAnswer = i18n.T("Answer")
 
-	textLeaderOnly = i18n.T("chỉ người đứng đầu đơn vị đang giữ hoặc đã giữ hồ sơ, hoặc đơn vị cấp trên, được làm việc này",
-		"only the head of a unit that holds or held the case, or of a unit above, may do this")
-	textNothingOwed = i18n.T("hồ sơ đang chờ hoặc tạm đình chỉ nên không có việc gì để đôn đốc",
-		"the case is waiting or suspended, so there is no work to send a reminder about")
-	textRemindsSelf = i18n.T("hồ sơ do chính bạn đang giữ", "you hold the case yourself")
-	textNotAsked    = i18n.T("không ai yêu cầu bạn giải trình về hồ sơ này", "nobody has asked you to explain this case")
-	textNobodyToAsk = i18n.T("chưa có cấp dưới nào của bạn xử lý hồ sơ này", "nobody under you has worked on this case")
-	textBadAsked    = i18n.T("nêu người giải trình: một cấp dưới đã xử lý hồ sơ, hoặc đứng đầu đơn vị đã giữ hồ sơ",
-		"name who is to explain: somebody under you who worked on the case, or heads a unit that held it")
-	textNoOpenAnswer  = i18n.T("không có câu trả lời nào đang chờ xem xét", "no answer is waiting for review")
-	textNameTheAnswer = i18n.T("nêu số mục nhật ký của một câu trả lời đang chờ xem xét",
-		"give the entry number of an answer that is waiting for review")
-	textOwnAnswer = i18n.T("không ai được xem xét câu trả lời của chính mình, hoặc về dấu hiệu có nêu tên mình",
-		"nobody may review their own answer, or one on a finding that names them")
+	textLeaderOnly    = i18n.T("only the head of a unit that holds or held the case, or of a unit above, may do this")
+	textNothingOwed   = i18n.T("the case is waiting or suspended, so there is no work to send a reminder about")
+	textRemindsSelf   = i18n.T("you hold the case yourself")
+	textNotAsked      = i18n.T("nobody has asked you to explain this case")
+	textNobodyToAsk   = i18n.T("nobody under you has worked on this case")
+	textBadAsked      = i18n.T("name who is to explain: somebody under you who worked on the case, or heads a unit that held it")
+	textNoOpenAnswer  = i18n.T("no answer is waiting for review")
+	textNameTheAnswer = i18n.T("give the entry number of an answer that is waiting for review")
+	textOwnAnswer     = i18n.T("nobody may review their own answer, or one on a finding that names them")
 )

@@ -47,11 +47,9 @@ func (d *decider) stepObstacle(to *procedure.Machine) i18n.Text {
 	was, is := d.m.State(d.c.State), to.State(d.c.State)
 	switch {
 	case is == nil || is.Final():
-		return i18n.Textf("phiên bản mới không có bước «%s»; nếu bước chỉ đổi tên thì hãy nêu tên mới, nếu không hồ sơ phải qua bước này trước",
-			"the new version has no step «%s»; map the step if it was renamed, or else the case must complete it first", was.Title)
+		return i18n.T("the new version has no step «%s»; map the step if it was renamed, or else the case must complete it first", was.Title)
 	case is.Owner != was.Owner || is.WaitsFor != was.WaitsFor || is.Task != was.Task || opensMore(is, was):
-		return i18n.Textf("ở phiên bản mới, bước «%s» do người khác xử lý hoặc chờ việc khác",
-			"in the new version, «%s» has another holder or waits for something else", was.Title)
+		return i18n.T("in the new version, «%s» has another holder or waits for something else", was.Title)
 	}
 	return i18n.Text{}
 }
@@ -78,16 +76,14 @@ func (d *decider) pastObstacle(to *procedure.Machine) i18n.Text {
 	if to.LeadsTo(d.c.State, wasMade) {
 		return i18n.Text{}
 	}
-	return i18n.Textf("trước «%s», phiên bản mới đòi hỏi một bước mà hồ sơ chưa qua",
-		"before «%s», the new version requires a step that the case has not been through", d.m.State(d.c.State).Title)
+	return i18n.T("before «%s», the new version requires a step that the case has not been through", d.m.State(d.c.State).Title)
 }
 
 // futureObstacle requires that the migration waives every step that the case would lose.
 func (d *decider) futureObstacle(to *procedure.Machine) i18n.Text {
 	for _, was := range d.lostSteps(to) {
 		if was.Name == d.c.State || d.stateMap().waived(was.Name) == "" {
-			return i18n.Textf("hồ sơ còn phải qua bước «%s», mà phiên bản mới bỏ, cho phép bỏ qua hoặc giao cho người khác",
-				"the case must still pass «%s», which the new version removes, bypasses or gives to somebody else", was.Title)
+			return i18n.T("the case must still pass «%s», which the new version removes, bypasses or gives to somebody else", was.Title)
 		}
 	}
 	return i18n.Text{}
@@ -125,8 +121,7 @@ func (d *decider) moveObstacle(to *procedure.Machine) i18n.Text {
 				return d.keepsConditions(old, mv) && !slices.ContainsFunc(old.NotBy, func(event string) bool { return !d.stillBars(to, mv, event) })
 			}
 			if len(former) > 0 && !slices.ContainsFunc(former, isKept) {
-				return i18n.Textf("hồ sơ còn có thể qua «%s», mà phiên bản mới đổi điều kiện hoặc không còn đòi người khác thực hiện",
-					"«%s» is still ahead of the case, and the new version changes its condition or no longer requires another person", former[0].Title)
+				return i18n.T("«%s» is still ahead of the case, and the new version changes its condition or no longer requires another person", former[0].Title)
 			}
 		}
 	}
@@ -210,8 +205,7 @@ func (d *decider) stillBars(to *procedure.Machine, mv *procedure.Move, event str
 func (d *decider) clockObstacle(to *procedure.Machine) i18n.Text {
 	for _, was := range d.m.Clocks {
 		if is := to.Clock(was.Name); is == nil || !d.runsAlike(was, is, to) || len(is.Within.Limits) == 0 && len(was.Within.Limits) > 0 {
-			return i18n.Textf("ở phiên bản mới, «%s» không còn, hoặc bắt đầu, tạm dừng, kết thúc ở bước khác",
-				"in the new version, «%s» is removed, or starts, pauses or stops at other steps", was.Title)
+			return i18n.T("in the new version, «%s» is removed, or starts, pauses or stops at other steps", was.Title)
 		}
 	}
 	return i18n.Text{}
@@ -237,7 +231,7 @@ func (d *decider) runsAlike(was, is *procedure.Clock, to *procedure.Machine) boo
 // version relies on.
 func (d *decider) dataObstacle(to *procedure.Machine) i18n.Text {
 	differs := func(name string) i18n.Text {
-		return i18n.Textf("ở phiên bản mới, «%s» không còn hoặc có kiểu khác", "in the new version, «%s» is removed or has another type", d.titleOf(name))
+		return i18n.T("in the new version, «%s» is removed or has another type", d.titleOf(name))
 	}
 	for i := range d.c.Data {
 		name := d.c.Data[i].Name
@@ -255,7 +249,7 @@ func (d *decider) dataObstacle(to *procedure.Machine) i18n.Text {
 	}
 	for _, name := range to.Assumes(d.c.State) {
 		if findDatum(d.c.Data, name) == nil && findDocument(d.c.Documents, name) == nil {
-			return i18n.Textf("phiên bản mới cần «%s» mà hồ sơ không có", "the new version relies on «%s», which the case lacks", (&decider{m: to}).titleOf(name))
+			return i18n.T("the new version relies on «%s», which the case lacks", (&decider{m: to}).titleOf(name))
 		}
 	}
 	return i18n.Text{}
@@ -270,28 +264,28 @@ func (d *decider) timerTitle(name string) i18n.Text {
 }
 
 var (
-	textNotOpen         = i18n.T("hồ sơ không đang giải quyết", "the case is not open")
-	textOtherVersion    = i18n.T("hồ sơ đang theo phiên bản khác", "the case is on another version")
-	textNoAdministrator = i18n.T("chỉ quản trị viên của địa phương được chuyển phiên bản", "only an administrator of the district may migrate a case")
-	textOtherReaders    = i18n.T("phiên bản mới sẽ thay đổi ai được xem hồ sơ", "the new version would change who may read the case")
-	textIsSuspended     = i18n.T("hồ sơ đang tạm đình chỉ", "the case is suspended")
-	textOpenChild       = i18n.T("còn hồ sơ thành phần chưa kết thúc", "a child case is still open")
-	textAwaitsHead      = i18n.T("có việc sửa sai sót đang chờ xác nhận", "a correction waits for confirmation")
-	textWaitIsOver      = i18n.T("đã đủ giấy tờ bổ sung; hồ sơ phải sang bước tiếp theo trước", "the requested documents have arrived; the case must move on first")
+	textNotOpen         = i18n.T("the case is not open")
+	textOtherVersion    = i18n.T("the case is on another version")
+	textNoAdministrator = i18n.T("only an administrator of the district may migrate a case")
+	textOtherReaders    = i18n.T("the new version would change who may read the case")
+	textIsSuspended     = i18n.T("the case is suspended")
+	textOpenChild       = i18n.T("a child case is still open")
+	textAwaitsHead      = i18n.T("a correction waits for confirmation")
+	textWaitIsOver      = i18n.T("the requested documents have arrived; the case must move on first")
 )
 
 func textNotInForce(version int) i18n.Text {
-	return i18n.Textf("địa phương không đang áp dụng phiên bản %d", "version %d is not in force in the district", version)
+	return i18n.T("version %d is not in force in the district", version)
 }
 
 func textOtherKindOfLimit(title i18n.Text) i18n.Text {
-	return i18n.Textf("ở phiên bản mới, «%s» thuộc loại khác nên không tính lại được", "in the new version, «%s» is of another kind and cannot be counted again", title)
+	return i18n.T("in the new version, «%s» is of another kind and cannot be counted again", title)
 }
 
 func textNewDuePassed(title i18n.Text) i18n.Text {
-	return i18n.Textf("theo phiên bản mới, «%s» đã hết", "under the new version, «%s» would have run out already", title)
+	return i18n.T("under the new version, «%s» would have run out already", title)
 }
 
 func textMovesAtOnce(title i18n.Text) i18n.Text {
-	return i18n.Textf("theo phiên bản mới, «%s» sẽ tự động xảy ra ngay", "under the new version, «%s» would happen by itself at once", title)
+	return i18n.T("under the new version, «%s» would happen by itself at once", title)
 }

@@ -69,13 +69,11 @@ func CheckStateMap(from, to *procedure.Machine, m StateMap) i18n.Text {
 		case is == nil && x.To != "":
 			return textNoSuchState(to, x.To)
 		case is == nil && was.Final(), is != nil && is.Outcome != was.Outcome:
-			return i18n.Textf("«%s» chỉ ứng được với trạng thái cùng loại: bước với bước, kết thúc với kết thúc có cùng kết quả",
-				"«%s» can only map to a state of its kind: a step to a step, and a final state to one with the same outcome", x.From)
+			return i18n.T("«%s» can only map to a state of its kind: a step to a step, and a final state to one with the same outcome", x.From)
 		}
 		for _, other := range from.States {
 			if x.To != "" && other.Name != x.From && m.Rename(other.Name) == x.To {
-				return i18n.Textf("cả «%s» và «%s» đều thành «%s»; mỗi trạng thái mới chỉ ứng với một trạng thái cũ",
-					"both «%s» and «%s» would become «%s»; a new state can stand for only one old state", x.From, other.Name, x.To)
+				return i18n.T("both «%s» and «%s» would become «%s»; a new state can stand for only one old state", x.From, other.Name, x.To)
 			}
 		}
 	}
@@ -87,7 +85,7 @@ func textNoSuchState(m *procedure.Machine, name string) i18n.Text {
 	for i, s := range m.States {
 		names[i] = s.Name
 	}
-	return i18n.Textf("phiên bản %d không có trạng thái «%s», chỉ có: %s", "version %d has no state «%s», only: %s", m.Version, name, strings.Join(names, ", "))
+	return i18n.T("version %d has no state «%s», only: %s", m.Version, name, strings.Join(names, ", "))
 }
 
 // renameStates gives the states that a case refers to their new names.

@@ -294,7 +294,7 @@ func (d *decider) issue(e *Entry, list []procedure.IssuedDocument) error {
 // cannot know that a file was erased, so its caller uses this refusal for that case.
 func NoFileToIssue(m *procedure.Machine, c *Case, event, document string) error {
 	d := decider{m: m, c: c, cmd: &Command{Event: event}}
-	reason := i18n.Textf("hồ sơ không có tệp của «%s» để trả", "the case has no file of «%s» to issue", d.titleOf(document))
+	reason := i18n.T("the case has no file of «%s» to issue", d.titleOf(document))
 	return withArg(d.refuse(CodeNeeds, reason, document), "problem", "missing")
 }
 

@@ -254,12 +254,9 @@ func (d *decider) admit(e *Entry) error {
 }
 
 var (
-	labelAdmitted = i18n.T("Người được tiếp cận hồ sơ", "Officer to admit")
+	labelAdmitted = i18n.T("Officer to admit")
 
-	textMayNotAdmit = i18n.T("chỉ người đang được tiếp cận hồ sơ mới cho người khác tiếp cận được. Nếu họ không còn ai hoặc đều đang nghỉ, hãy nhờ người kiểm tra. Người đó phải được bổ nhiệm trước khi tiếp nhận hồ sơ, hoặc thuộc địa phương khác",
-		"only a reader of the case may admit another. If all readers have left or are on leave, ask an auditor. The auditor must have been appointed before the case was opened, or belong to another district")
-	textNobodyToAdmit = i18n.T("mọi công chức có vai trò xử lý hồ sơ đều đã được tiếp cận hồ sơ này hoặc đã bị loại trừ",
-		"every officer who has a role in handling cases is a reader of this case already, or is excluded")
-	textBadAdmitted = i18n.T("nêu một công chức khác có vai trò xử lý hồ sơ, chưa được tiếp cận hồ sơ này và chưa bị loại trừ",
-		"name another officer who has a role in handling cases, and who is neither a reader of this case nor excluded")
+	textMayNotAdmit   = i18n.T("only a reader of the case may admit another. If all readers have left or are on leave, ask an auditor. The auditor must have been appointed before the case was opened, or belong to another district")
+	textNobodyToAdmit = i18n.T("every officer who has a role in handling cases is a reader of this case already, or is excluded")
+	textBadAdmitted   = i18n.T("name another officer who has a role in handling cases, and who is neither a reader of this case nor excluded")
 )

@@ -233,26 +233,22 @@ func postOf(m *procedure.Machine, org *organisation.View, officer string, roles 
 }
 
 var (
-	labelReceivedAt = i18n.T("Đã nhận hồ sơ lúc", "When the case was received")
+	labelReceivedAt = i18n.T("When the case was received")
 
-	textReceiptTooLate = i18n.T("hồ sơ đã kết thúc nên không đổi được thời điểm nhận", "the case has ended, so its time of receipt cannot be changed")
-	textReceiptOfChild = i18n.T("hồ sơ thành phần tính từ lúc được yêu cầu; nếu cần, hãy ghi thời điểm nhận ở hồ sơ mẹ",
-		"a child case counts from when it was requested; state the earlier receipt in its parent if needed")
-	textNeverRan         = i18n.T("địa phương chưa từng áp dụng phiên bản ấy", "the district has never run that version")
-	textOnlyHeadDeclines = i18n.T("hồ sơ theo phiên bản của thời điểm đã nêu và không chuyển được sang phiên bản khác, nên chỉ người đứng đầu mới bác được đề nghị này",
-		"the case has the version of the stated time and cannot migrate to another, so only the head can decline this request")
+	textReceiptTooLate   = i18n.T("the case has ended, so its time of receipt cannot be changed")
+	textReceiptOfChild   = i18n.T("a child case counts from when it was requested; state the earlier receipt in its parent if needed")
+	textNeverRan         = i18n.T("the district has never run that version")
+	textOnlyHeadDeclines = i18n.T("the case has the version of the stated time and cannot migrate to another, so only the head can decline this request")
 )
 
 func textOtherVersionThen(version int, why i18n.Text) i18n.Text {
-	return i18n.Textf("hồ sơ nhận lúc đó phải theo phiên bản %d của thủ tục, nhưng không chuyển được: %s. Hãy hủy hồ sơ rồi tiếp nhận lại với thời điểm nhận ấy",
-		"a case that was received then must follow version %d of the procedure, but this one cannot migrate: %s. Void it, and enter it again with that time of receipt", version, why)
+	return i18n.T("a case that was received then must follow version %d of the procedure, but this one cannot migrate: %s. Void it, and enter it again with that time of receipt", version, why)
 }
 
 func textNotEarlier(arrived string) i18n.Text {
-	return i18n.Textf("hồ sơ đang ghi là nhận lúc %s; thời điểm nhận phải sớm hơn lúc đó", "the case counts as received at %s; state an earlier time",
-		arrived)
+	return i18n.T("the case counts as received at %s; state an earlier time", arrived)
 }
 
 func textBeforeCalendar(first string) i18n.Text {
-	return i18n.Textf("lịch làm việc chỉ có từ ngày %s; hãy xem lại năm", "the calendar begins on %s; check the year", first)
+	return i18n.T("the calendar begins on %s; check the year", first)
 }

@@ -309,26 +309,22 @@ func (c *Case) applyReopening(e *Entry) {
 }
 
 var (
-	labelCameAt = i18n.T("Người nộp đã đến lúc", "When the applicant came")
+	labelCameAt = i18n.T("When the applicant came")
 
-	textNotEnded         = i18n.T("hồ sơ chưa kết thúc nên không có gì để mở lại", "the case has not ended, so there is nothing to reopen")
-	textNothingToRestore = i18n.T("hồ sơ đã bị hủy hoặc kết thúc ngay khi tiếp nhận nên không mở lại được"+openAnew.VI,
-		"the case was voided or ended at its reception, so it cannot be reopened"+openAnew.EN)
-	textFollowed = i18n.T("đã có hồ sơ khác tiếp nối hồ sơ này; hãy ghi thời điểm nhận sớm hơn cho hồ sơ đó",
-		"another case follows this one; state the earlier receipt in that case")
-	textWaitRanOut = i18n.T("thời gian chờ đã hết; hãy ghi thời điểm người nộp đã đến trong thời gian chờ, kèm các giấy tờ được yêu cầu",
-		"the wait has run out; state when the applicant came within it, and submit the requested documents")
-	openAnew = i18n.T("; hãy tiếp nhận hồ sơ mới và ghi thời điểm nhận sớm hơn", "; open a new case and state its earlier receipt")
+	textNotEnded         = i18n.T("the case has not ended, so there is nothing to reopen")
+	textNothingToRestore = i18n.T("the case was voided or ended at its reception, so it cannot be reopened%s", openAnew)
+	textFollowed         = i18n.T("another case follows this one; state the earlier receipt in that case")
+	textWaitRanOut       = i18n.T("the wait has run out; state when the applicant came within it, and submit the requested documents")
+	openAnew             = i18n.T("; open a new case and state its earlier receipt")
 )
 
 // minute formats an instant for a reason.
 func (d *decider) minute(t time.Time) string { return d.cal.Zone().Format(t, "15:04 {date}") }
 
 func textReopenTooLate(at string) i18n.Text {
-	return i18n.T("chỉ mở lại được trong 10 ngày làm việc, tức là đến "+at+openAnew.VI, "a case can be reopened for ten working days, which ended at "+at+openAnew.EN)
+	return i18n.T("a case can be reopened for ten working days, which ended at %s%s", at, openAnew)
 }
 
 func textOutsideWait(from, until string) i18n.Text {
-	return i18n.Textf("hãy ghi thời điểm người nộp đã đến, trong thời gian chờ từ %s đến %s", "state when the applicant came, within the wait from %s to %s",
-		from, until)
+	return i18n.T("state when the applicant came, within the wait from %s to %s", from, until)
 }

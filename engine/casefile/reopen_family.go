@@ -262,13 +262,10 @@ func (d *decider) parentReopened(now time.Time) error {
 }
 
 var (
-	textReopenParent = i18n.T("hồ sơ kết thúc theo hồ sơ mẹ; hãy đề nghị mở lại hồ sơ mẹ, hồ sơ này sẽ được mở lại theo",
-		"the case was closed by its parent; ask for the parent to be reopened, which reopens this case too")
-	textRecountedSince = i18n.T("từ khi hồ sơ rời bước ấy, thời hạn hoặc phiên bản đã thay đổi nên không trở lại được; hãy bác đề nghị này",
-		"the time limits or the version have changed since the case left that step, so it cannot return; decline this request")
+	textReopenParent   = i18n.T("the case was closed by its parent; ask for the parent to be reopened, which reopens this case too")
+	textRecountedSince = i18n.T("the time limits or the version have changed since the case left that step, so it cannot return; decline this request")
 )
 
 func textReturnTooLate(until string) i18n.Text {
-	return i18n.Textf("đề nghị này chỉ có giá trị 10 ngày làm việc, tức là đến %s; hãy bác đề nghị",
-		"this request was valid for ten working days, which ended at %s; decline it", until)
+	return i18n.T("this request was valid for ten working days, which ended at %s; decline it", until)
 }

@@ -12,65 +12,49 @@ import (
 
 // Titles of the form fields that no procedure declares.
 var (
-	labelReason  = i18n.T("Lý do", "Reason")
-	labelLacks   = i18n.T("Giấy tờ còn thiếu", "Missing documents")
-	labelOfficer = i18n.T("Giao cho công chức", "Assign to officer")
-	labelUnit    = i18n.T("Đơn vị xử lý tiếp theo", "Next unit")
-	labelTwin    = i18n.T("Trùng với mã hồ sơ", "Duplicate of case number")
-	labelVisit   = i18n.T("Hạn của bước", "Step time limit")
+	labelReason  = i18n.T("Reason")
+	labelLacks   = i18n.T("Missing documents")
+	labelOfficer = i18n.T("Assign to officer")
+	labelUnit    = i18n.T("Next unit")
+	labelTwin    = i18n.T("Duplicate of case number")
+	labelVisit   = i18n.T("Step time limit")
 )
 
 // Fixed reasons. Those that take arguments follow as functions.
 var (
-	textNotOpened = i18n.T("hồ sơ chưa được tiếp nhận; tiếp nhận hồ sơ trước", "the case was never opened; open it first")
-	textSuspended = i18n.T("hồ sơ đang tạm đình chỉ; chỉ có thể ghi chú hoặc tiếp tục giải quyết",
-		"the case is suspended; you can only add a note or resume it")
-	textSupplied  = i18n.T("đã đủ giấy tờ được yêu cầu", "all requested documents have been supplied")
-	textUnclaimed = i18n.T("hồ sơ chưa có người nhận nên không có gì để trả lại",
-		"nobody has claimed the case, so there is nothing to release")
-	textNoReceiver = i18n.T("không có đơn vị nào khác để chuyển hồ sơ đến",
-		"there is no other unit to forward the case to")
-	textNoLastMove = i18n.T("không có bước nào vừa làm, hoặc sau đó hồ sơ đã có việc khác",
-		"there is no recent move to take back, or the case has changed since")
-	textBinding = i18n.T("bước vừa làm đã phát hành giấy tờ hoặc giao việc cho nơi khác nên không lấy lại được",
-		"the last move issued a document or sent a request to another office, so it cannot be taken back")
-	textReorganised = i18n.T("đơn vị hoặc người làm bước đó đã có thay đổi nên không lấy lại được",
-		"the unit or post that made the move has changed, so the move cannot be taken back")
-	textTooLate  = i18n.T("chỉ lấy lại được trong 10 phút sau khi làm", "a move can only be taken back within ten minutes")
-	textHeadOnly = i18n.T("chỉ người đứng đầu đơn vị đang giữ hồ sơ hoặc đơn vị cấp trên được phân công",
-		"only the head of the holding unit, or of a unit above it, may assign the case")
-	textMayNotNote = i18n.T("chỉ công chức có vai trò trong thủ tục này, hoặc người nộp hồ sơ, được ghi chú",
-		"only the applicant or an officer with a role in this procedure may add a note")
-	textNoUnit       = i18n.T("bước này không chuyển hồ sơ đi đâu nên không nêu đơn vị", "this move does not send the case to a unit; leave the unit out")
-	textNotConcerned = i18n.T("chỉ công chức liên quan đến dấu hiệu này, hoặc người đứng đầu đơn vị liên quan, được trả lời",
-		"only an officer involved in the finding, or the head of a unit involved, may answer it")
-	textNoFinding = i18n.T("hồ sơ này không có dấu hiệu ấy, hoặc dấu hiệu ấy không còn nữa",
-		"the case has no such finding, or the finding no longer applies")
-	textMayNotErase = i18n.T("chỉ người đứng đầu đơn vị đang giữ, hoặc giữ cuối cùng, được xóa dữ liệu cá nhân",
-		"only the head of the unit that holds the case, or held it last, may erase personal data")
-	textNoneToErase = i18n.T("không còn dữ liệu cá nhân nào mang tên ấy", "there is no personal data with that name")
+	textNotOpened    = i18n.T("the case was never opened; open it first")
+	textSuspended    = i18n.T("the case is suspended; you can only add a note or resume it")
+	textSupplied     = i18n.T("all requested documents have been supplied")
+	textUnclaimed    = i18n.T("nobody has claimed the case, so there is nothing to release")
+	textNoReceiver   = i18n.T("there is no other unit to forward the case to")
+	textNoLastMove   = i18n.T("there is no recent move to take back, or the case has changed since")
+	textBinding      = i18n.T("the last move issued a document or sent a request to another office, so it cannot be taken back")
+	textReorganised  = i18n.T("the unit or post that made the move has changed, so the move cannot be taken back")
+	textTooLate      = i18n.T("a move can only be taken back within ten minutes")
+	textHeadOnly     = i18n.T("only the head of the holding unit, or of a unit above it, may assign the case")
+	textMayNotNote   = i18n.T("only the applicant or an officer with a role in this procedure may add a note")
+	textNoUnit       = i18n.T("this move does not send the case to a unit; leave the unit out")
+	textNotConcerned = i18n.T("only an officer involved in the finding, or the head of a unit involved, may answer it")
+	textNoFinding    = i18n.T("the case has no such finding, or the finding no longer applies")
+	textMayNotErase  = i18n.T("only the head of the unit that holds the case, or held it last, may erase personal data")
+	textNoneToErase  = i18n.T("there is no personal data with that name")
 )
 
 // Reasons for refusing a correction.
 var (
-	textMayNotCorrect = i18n.T("chỉ đơn vị đã tiếp nhận hoặc người giữ hồ sơ được đề nghị sửa sai sót",
-		"only the unit that received the case, or its holder, may ask for this correction")
-	textNothingPending = i18n.T("không có đề nghị sửa sai sót nào đang chờ xác nhận", "no correction is waiting to be confirmed")
-	textPending        = i18n.T("một đề nghị sửa khác đang chờ xác nhận; xác nhận hoặc rút đề nghị đó trước",
-		"another correction is waiting to be confirmed; have it confirmed or withdraw it first")
-	textNoHead = i18n.T("việc sửa này cần người đứng đầu xác nhận, nhưng đơn vị giữ hồ sơ và cấp trên đều chưa có; bổ sung vào tệp địa phương",
-		"a head must confirm this correction, but neither the holding unit nor any above it has one; name one in the district file")
-	textTwinVoided = i18n.T("hồ sơ được nêu là trùng nay cũng đã bị hủy; hãy từ chối đề nghị này để người nộp còn một hồ sơ",
-		"the case that this one duplicates has been voided too; decline the request, so that the applicant keeps one")
-	textStatedAhead = i18n.T("thời điểm nêu ra phải ở trước lúc này", "the stated time must be in the past")
-	textVoided      = i18n.T("hồ sơ đã bị hủy; tiếp nhận hồ sơ mới tiếp theo hồ sơ này nếu cần", "the case was voided; open a follow-up case if needed")
-	textNameWhat    = i18n.T("nêu nội dung hoặc giấy tờ đúng", "give the correct value or document")
-	textUnwitnessed = i18n.T("việc này cần người thứ hai, và người ấy phải tự đăng nhập; dịch vụ này không được làm thay",
-		"this move needs a second person, who must sign in themselves; this service may not make it for them")
-	textOtherTask   = i18n.T("tác vụ của bước này không giao cho dịch vụ này", "the task of this step is not one of this service's")
-	textWaitShrinks = i18n.T("không được rút ngắn thời gian đã dành cho người nộp", "the time given to the applicant cannot be shortened")
-	textVoidTooLate = i18n.T("hồ sơ đã có kết quả hoặc đã kết thúc nên không hủy được", "the case has a result or has ended, so it cannot be voided")
-	textVoidChild   = i18n.T("không hủy riêng hồ sơ thành phần; hủy hồ sơ mẹ nếu cần", "a child case cannot be voided by itself; void its parent if needed")
+	textMayNotCorrect  = i18n.T("only the unit that received the case, or its holder, may ask for this correction")
+	textNothingPending = i18n.T("no correction is waiting to be confirmed")
+	textPending        = i18n.T("another correction is waiting to be confirmed; have it confirmed or withdraw it first")
+	textNoHead         = i18n.T("a head must confirm this correction, but neither the holding unit nor any above it has one; name one in the district file")
+	textTwinVoided     = i18n.T("the case that this one duplicates has been voided too; decline the request, so that the applicant keeps one")
+	textStatedAhead    = i18n.T("the stated time must be in the past")
+	textVoided         = i18n.T("the case was voided; open a follow-up case if needed")
+	textNameWhat       = i18n.T("give the correct value or document")
+	textUnwitnessed    = i18n.T("this move needs a second person, who must sign in themselves; this service may not make it for them")
+	textOtherTask      = i18n.T("the task of this step is not one of this service's")
+	textWaitShrinks    = i18n.T("the time given to the applicant cannot be shortened")
+	textVoidTooLate    = i18n.T("the case has a result or has ended, so it cannot be voided")
+	textVoidChild      = i18n.T("a child case cannot be voided by itself; void its parent if needed")
 )
 
 func textNotConfirmer(heads []string) reasonFunc {
@@ -79,74 +63,68 @@ func textNotConfirmer(heads []string) reasonFunc {
 		for _, head := range heads {
 			names = append(names, nameOf(head))
 		}
-		return i18n.Textf("đề nghị này chờ %s xác nhận", "this request is for %s to confirm", strings.Join(names, ", "))
+		return i18n.T("this request is for %s to confirm", strings.Join(names, ", "))
 	}
 }
 
 func textNotCorrectable(what i18n.Text) i18n.Text {
-	return i18n.Textf("không sửa được «%s» ở đây: hồ sơ chưa có mục này, việc sửa này không nhận nó, hoặc nó do hồ sơ thành phần trả về và phải sửa ở đó",
-		"«%s» cannot be corrected here: the case does not have it, this correction does not take it, or a child case returned it and must correct it", what)
+	return i18n.T("«%s» cannot be corrected here: the case does not have it, this correction does not take it, or a child case returned it and must correct it", what)
 }
 
 func textUnchanged(what i18n.Text) i18n.Text {
-	return i18n.Textf("«%s» đang ghi đúng như vậy", "«%s» already has this value", what)
+	return i18n.T("«%s» already has this value", what)
 }
 
 func textWouldTrigger(move i18n.Text) i18n.Text {
-	return i18n.Textf("sửa như vậy thì «%s» tự diễn ra ngay; giải quyết hồ sơ bằng các bước của thủ tục",
-		"this correction would trigger «%s» at once; use the moves of the procedure instead", move)
+	return i18n.T("this correction would trigger «%s» at once; use the moves of the procedure instead", move)
 }
 
 func textNotMaker(officer string) reasonFunc {
 	return func(nameOf func(string) string) i18n.Text {
-		return i18n.Textf("chỉ %s lấy lại được, là người vừa làm", "only %s, who made the move, may take it back", nameOf(officer))
+		return i18n.T("only %s, who made the move, may take it back", nameOf(officer))
 	}
 }
 
 func textRanOut(at time.Time) i18n.Text {
 	clock := at.Format("15:04")
-	return i18n.Textf("một thời hạn đã hết lúc %s, sau khi làm bước này; lấy lại thì hồ sơ thành trễ",
-		"a time limit ran out at %s, after the move was made; taking it back would make the case late", clock)
+	return i18n.T("a time limit ran out at %s, after the move was made; taking it back would make the case late", clock)
 }
 
-var textEndingIsFinal = i18n.T("bước kết thúc hồ sơ không lấy lại được; nếu làm nhầm, hãy đề nghị mở lại hồ sơ",
-	"a move that ends a case cannot be taken back; if it was a mistake, ask to reopen the case")
+var textEndingIsFinal = i18n.T("a move that ends a case cannot be taken back; if it was a mistake, ask to reopen the case")
 
 func textEnded(m *procedure.Machine, c *Case) i18n.Text {
 	t := StatusOf(m, c).Title
-	return i18n.Textf("hồ sơ đã kết thúc: %s; tiếp nhận hồ sơ mới tiếp theo hồ sơ này nếu cần",
-		"the case has ended: %s; open a follow-up case if needed", t)
+	return i18n.T("the case has ended: %s; open a follow-up case if needed", t)
 }
 
 // ContinuedReason returns the reason for CodeContinued with the given display names of
 // both districts. Decide itself knows only their ids.
 func ContinuedReason(district, by i18n.Text) i18n.Text {
-	return i18n.Textf("«%s» nay thuộc «%s»; tiếp nhận hồ sơ mới ở đó",
-		"«%s» is now part of «%s»; open new cases there", district, by)
+	return i18n.T("«%s» is now part of «%s»; open new cases there", district, by)
 }
 
 func textStale(c *Case) i18n.Text {
-	return i18n.Textf("hồ sơ đã thay đổi, nay ở bước ghi thứ %d; xem lại rồi làm", "the case has changed and is now at entry %d; review it and try again", c.Seq)
+	return i18n.T("the case has changed and is now at entry %d; review it and try again", c.Seq)
 }
 
 func textDisabled(event string) i18n.Text {
-	return i18n.Textf("phần mềm này không dùng «%s»", "«%s» is not available in this program", BuiltinTitles[event])
+	return i18n.T("«%s» is not available in this program", BuiltinTitles[event])
 }
 
 func textAutomatic(mv *procedure.Move) i18n.Text {
-	return i18n.Textf("«%s» tự diễn ra, không ai làm thay", "«%s» is automatic and cannot be done by hand", mv.Title)
+	return i18n.T("«%s» is automatic and cannot be done by hand", mv.Title)
 }
 
 func textNoSuchMove(m *procedure.Machine, c *Case, event string) i18n.Text {
 	t := m.State(c.State).Title
-	return i18n.Textf("không có bước «%s» ở «%s»", "there is no move «%s» in «%s»", event, t)
+	return i18n.T("there is no move «%s» in «%s»", event, t)
 }
 
 // textFinal says why the last move is final. The case does not remember which move that was.
 func textFinal(m *procedure.Machine) i18n.Text {
 	forbids := func(mv *procedure.Move) bool { return mv.NoTakeBack }
 	if slices.ContainsFunc(m.States, func(s *procedure.State) bool { return slices.ContainsFunc(s.Moves, forbids) }) {
-		return i18n.T("bước vừa làm có hiệu lực ngay nên không lấy lại được", "the last move was final at once, so it cannot be taken back")
+		return i18n.T("the last move was final at once, so it cannot be taken back")
 	}
 	return textBinding
 }
@@ -158,16 +136,16 @@ func textNotYours(m *procedure.Machine, by []string) i18n.Text {
 		case r != nil:
 			titles = append(titles, r.Title)
 		case b == procedure.ByHolder:
-			titles = append(titles, i18n.T("người đang giữ hồ sơ", "the holder of the case"))
+			titles = append(titles, i18n.T("the holder of the case"))
 		case b == procedure.ByApplicant:
-			titles = append(titles, i18n.T("người nộp hồ sơ", "the applicant"))
+			titles = append(titles, i18n.T("text::the applicant"))
 		case b == procedure.ByParent:
-			titles = append(titles, i18n.T("hồ sơ mẹ", "the parent case"))
+			titles = append(titles, i18n.T("the parent case"))
 		case b == procedure.ByProgram:
-			titles = append(titles, i18n.T("chương trình", "a program"))
+			titles = append(titles, i18n.T("a program"))
 		}
 	}
-	return i18n.Textf("không phải việc của người này; dành cho: %s", "this person may not make this move; it is for: %s", i18n.Join(titles, ", "))
+	return i18n.T("this person may not make this move; it is for: %s", i18n.Join(titles, ", "))
 }
 
 func textSeparation(m *procedure.Machine, a action) reasonFunc {
@@ -176,25 +154,24 @@ func textSeparation(m *procedure.Machine, a action) reasonFunc {
 		t = e.Title
 	}
 	return func(nameOf func(string) string) i18n.Text {
-		return i18n.Textf("%s đã làm «%s» trong hồ sơ này nên người khác phải làm bước này",
-			"%s did «%s» in this case, so someone else must make this move", nameOf(a.person), t)
+		return i18n.T("%s did «%s» in this case, so someone else must make this move", nameOf(a.person), t)
 	}
 }
 
 func textAtMost(mv *procedure.Move) i18n.Text {
-	return i18n.Textf("«%s» chỉ được làm %d lần", "«%s» has already been done the maximum number of times (%d)", mv.Title, mv.AtMost)
+	return i18n.T("«%s» has already been done the maximum number of times (%d)", mv.Title, mv.AtMost)
 }
 
 func textMissing(titles ...i18n.Text) i18n.Text {
-	return i18n.Textf("còn thiếu: %s", "missing: %s", i18n.Join(titles, ", "))
+	return i18n.T("missing: %s", i18n.Join(titles, ", "))
 }
 
 func textNotNeeded(what i18n.Text) i18n.Text {
-	return i18n.Textf("bước này không nhận «%s»", "this move does not accept «%s»", what)
+	return i18n.T("this move does not accept «%s»", what)
 }
 
 func textGivenTwice(what i18n.Text) i18n.Text {
-	return i18n.Textf("«%s» được nêu hai lần", "«%s» was given twice", what)
+	return i18n.T("«%s» was given twice", what)
 }
 
 func textNoField(m *procedure.Machine, name string) i18n.Text {
@@ -202,11 +179,11 @@ func textNoField(m *procedure.Machine, name string) i18n.Text {
 	for _, f := range m.Fields {
 		known = append(known, f.Name)
 	}
-	reason := i18n.Textf("thủ tục không có trường «%s»", "the procedure has no field «%s»", name)
+	reason := i18n.T("the procedure has no field «%s»", name)
 	if hinted := withNearest(reason, name, slices.Clone(known)); hinted != reason || len(m.Fields) == 0 {
 		return hinted
 	}
-	return i18n.Textf("%s; các trường của thủ tục: %s", "%s; its fields are: %s", reason, strings.Join(known[1:], ", "))
+	return i18n.T("%s; its fields are: %s", reason, strings.Join(known[1:], ", "))
 }
 
 // withNearest adds to a reason the known name of which name is most likely a typo, if there is one.
@@ -216,7 +193,7 @@ func withNearest(reason i18n.Text, name string, known []string) i18n.Text {
 		return reason
 	}
 	nearest := slices.MinFunc(known, func(a, b string) int { return i18n.Distance(name, a) - i18n.Distance(name, b) })
-	return i18n.Textf("%s; gần nhất: «%s»", "%s; nearest: «%s»", reason, nearest)
+	return i18n.T("%s; nearest: «%s»", reason, nearest)
 }
 
 func textIllTyped(f *procedure.Field) i18n.Text {
@@ -224,19 +201,19 @@ func textIllTyped(f *procedure.Field) i18n.Text {
 	switch f.Type {
 	case procedure.Enum:
 		values := strings.Join(f.Values, ", ")
-		want = i18n.Textf("một trong: %s", "one of: %s", values)
+		want = i18n.T("one of: %s", values)
 	case procedure.String:
-		want = i18n.Textf("văn bản không quá %d byte", "text of at most %d bytes", maxTextBytes)
+		want = i18n.T("text of at most %d bytes", maxTextBytes)
 	}
-	return i18n.Textf("«%s» phải là %s", "«%s» must be %s", f.Title, want)
+	return i18n.T("«%s» must be %s", f.Title, want)
 }
 
 func textUnreadable(f *procedure.Field) i18n.Text {
-	return i18n.Textf("«%s» phải là %s", "«%s» must be %s", f.Title, f.Type.TypedText())
+	return i18n.T("«%s» must be %s", f.Title, f.Type.TypedText())
 }
 
 func textFault(f *procedure.Field, fault i18n.Text) i18n.Text {
-	return i18n.Textf("«%s»: %v", "«%s»: %v", f.Title, fault)
+	return i18n.T("«%s»: %v", f.Title, fault)
 }
 
 func textNoDocument(m *procedure.Machine, name string) i18n.Text {
@@ -244,33 +221,31 @@ func textNoDocument(m *procedure.Machine, name string) i18n.Text {
 	for _, doc := range m.Documents {
 		known = append(known, doc.Name)
 	}
-	return withNearest(i18n.Textf("thủ tục không có giấy tờ «%s»", "the procedure has no document «%s»", name), name, known)
+	return withNearest(i18n.T("the procedure has no document «%s»", name), name, known)
 }
 
 func textPastDate(what i18n.Text) i18n.Text {
-	return i18n.Textf("«%s» phải ở sau thời điểm này", "«%s» must be in the future", what)
+	return i18n.T("«%s» must be in the future", what)
 }
 
 func textBadAmount(clock i18n.Text, x *procedure.Extension) i18n.Text {
 	if x == nil {
-		return i18n.Textf("bước này không gia hạn «%s»", "this move does not extend «%s»", clock)
+		return i18n.T("this move does not extend «%s»", clock)
 	}
 	t := x.Limit.Text()
-	return i18n.Textf("«%s» chỉ được gia hạn nhiều nhất %s", "«%s» may be extended by at most %s", clock, t)
+	return i18n.T("«%s» may be extended by at most %s", clock, t)
 }
 
 func textBadDate(clock i18n.Text, x *procedure.Extension, asked, nearest calendar.Date) i18n.Text {
-	return i18n.Textf("«%s» không gia hạn được đến %s; ngày gần nhất có thể là %s (thêm nhiều nhất %s)",
-		"«%s» cannot be extended to %s; the nearest possible date is %s (at most %s may be added)", clock, asked, nearest, x.Limit.Text())
+	return i18n.T("«%s» cannot be extended to %s; the nearest possible date is %s (at most %s may be added)", clock, asked, nearest, x.Limit.Text())
 }
 
 func textNoDueToExtend(clock i18n.Text) i18n.Text {
-	return i18n.Textf("«%s» đang tạm dừng hoặc vượt quá lịch nên chưa có ngày đến hạn; nêu thời gian thêm thay vì ngày",
-		"«%s» is paused or runs past the calendar, so it has no due date; give an amount instead of a date", clock)
+	return i18n.T("«%s» is paused or runs past the calendar, so it has no due date; give an amount instead of a date", clock)
 }
 
 func textClockInactive(clock i18n.Text) i18n.Text {
-	return i18n.Textf("thời hạn «%s» không đang tính", "clock «%s» is not active", clock)
+	return i18n.T("clock «%s» is not active", clock)
 }
 
 func textGuardFalse(mv *procedure.Move) i18n.Text {
@@ -278,69 +253,66 @@ func textGuardFalse(mv *procedure.Move) i18n.Text {
 	if mv.When != nil {
 		when = mv.When.Text()
 	}
-	return i18n.Textf("«%s» chỉ làm được nếu %s", "«%s» is possible only if %s", mv.Title, when)
+	return i18n.T("«%s» is possible only if %s", mv.Title, when)
 }
 
 func textGuardError(cause string) i18n.Text {
-	return i18n.Textf("không tính được điều kiện: %s", "a condition cannot be evaluated: %s", cause)
+	return i18n.T("a condition cannot be evaluated: %s", cause)
 }
 
 func textUnbound(role i18n.Text) i18n.Text {
-	return i18n.Textf("chưa có đơn vị nào nhận vai trò «%s»", "no unit is bound to role «%s»", role)
+	return i18n.T("no unit is bound to role «%s»", role)
 }
 
 func textNotBound(unit, role i18n.Text) i18n.Text {
-	return i18n.Textf("đơn vị «%s» không nhận vai trò «%s»", "unit «%s» is not bound to role «%s»", unit, role)
+	return i18n.T("unit «%s» is not bound to role «%s»", unit, role)
 }
 
 func textNameOne(role i18n.Text) i18n.Text {
-	return i18n.Textf("nhiều đơn vị nhận vai trò «%s»; nêu một đơn vị", "several units are bound to role «%s»; name one", role)
+	return i18n.T("several units are bound to role «%s»; name one", role)
 }
 
 func textBadForward(unit i18n.Text) i18n.Text {
 	if unit.IsZero() {
-		return i18n.T("nêu đơn vị nhận", "name the unit to forward the case to")
+		return i18n.T("name the unit to forward the case to")
 	}
-	return i18n.Textf("không chuyển được cho «%s»; nêu một đơn vị khác trong số được phép",
-		"cannot forward to «%s»; choose another of the allowed units", unit)
+	return i18n.T("cannot forward to «%s»; choose another of the allowed units", unit)
 }
 
 func textClaimed(officer string) reasonFunc {
 	return func(nameOf func(string) string) i18n.Text {
-		return i18n.Textf("hồ sơ đã có %s nhận", "the case is already claimed by %s", nameOf(officer))
+		return i18n.T("the case is already claimed by %s", nameOf(officer))
 	}
 }
 
 func textBadAssignee(unit, role i18n.Text, present []string) reasonFunc {
 	return func(nameOf func(string) string) i18n.Text {
 		now := textPresent(present, nameOf)
-		return i18n.Textf("nêu một cán bộ có vai trò «%s» trong đơn vị «%s»; %s",
-			"name an officer with role «%s» in unit «%s»; %s", role, unit, now)
+		return i18n.T("name an officer with role «%s» in unit «%s»; %s", role, unit, now)
 	}
 }
 
 func textNotServing(officer string) reasonFunc {
 	return func(nameOf func(string) string) i18n.Text {
-		return i18n.Textf("%s không có, hoặc không còn, vai trò nào ở địa phương này",
-			"%s does not have, or no longer has, a role in this district", nameOf(officer))
+		return i18n.T("%s does not have, or no longer has, a role in this district", nameOf(officer))
 	}
 }
 
 func textAway(officer, day string, present []string) reasonFunc {
 	return func(nameOf func(string) string) i18n.Text {
 		now := textPresent(present, nameOf)
-		return i18n.Textf("%s đang nghỉ, trở lại %s; %s", "%s is away until %s; %s", nameOf(officer), day, now)
+		return i18n.T("%s is away until %s; %s", nameOf(officer), day, now)
 	}
 }
 
 func textPresent(present []string, nameOf func(string) string) i18n.Text {
 	if len(present) == 0 {
-		return i18n.T("hiện không có ai", "nobody is available now")
+		return i18n.T("nobody is available now")
 	}
 	var names []string
 	for _, officer := range present {
 		names = append(names, nameOf(officer))
 	}
 	list := strings.Join(names, ", ")
-	return i18n.Textf("đang có mặt: %s", "available now: %s", list)
+	return i18n.T("available now: %s", list)
 }

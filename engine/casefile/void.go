@@ -8,7 +8,7 @@ import (
 )
 
 // VoidedTitle takes the place of the state's title once a case is voided.
-var VoidedTitle = i18n.T("Đã hủy vì tiếp nhận nhầm", "Voided as entered by mistake")
+var VoidedTitle = i18n.T("Voided as entered by mistake")
 
 func checkVoid(c *Case) i18n.Text {
 	switch {

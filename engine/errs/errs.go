@@ -71,7 +71,7 @@ func (e *Error) Text() i18n.Text {
 	if e.Hint.IsZero() {
 		return e.Message
 	}
-	return i18n.Text{VI: e.Message.VI + "; " + e.Hint.VI, EN: e.Message.EN + "; " + e.Hint.EN}
+	return i18n.T("%s; %s", e.Message, e.Hint)
 }
 
 // Unwrap returns the kind and the cause.
@@ -83,8 +83,8 @@ func (e *Error) Unwrap() []error {
 }
 
 // WithHint sets the hint in both languages, and returns e.
-func (e *Error) WithHint(vi, en string) *Error {
-	e.Hint = i18n.T(vi, en)
+func (e *Error) WithHint(msg i18n.Msg, args ...any) *Error {
+	e.Hint = i18n.T(msg, args...)
 	return e
 }
 
@@ -101,8 +101,8 @@ func (e *Error) WithCause(err error) *Error {
 }
 
 // New returns an error of a kind, with its message in Vietnamese and in English.
-func New(kind error, vi, en string) *Error {
-	return &Error{Kind: kind, Message: i18n.T(vi, en)}
+func New(kind error, msg i18n.Msg, args ...any) *Error {
+	return &Error{Kind: kind, Message: i18n.T(msg, args...)}
 }
 
 // Invalid returns an ErrInvalid with the message of its cause.
@@ -122,16 +122,16 @@ func AsInvalid(err error) error {
 
 // NoCase returns the ErrNotFound for a case that does not exist, or that the caller may not see.
 func NoCase(ref string) *Error {
-	return New(ErrNotFound, "không có hồ sơ «"+ref+"»", "no case «"+ref+"»").About(NounCase)
+	return New(ErrNotFound, "no case «%s»", ref).About(NounCase)
 }
 
 // NoDistrict returns the ErrNotFound for a district that was never loaded.
 func NoDistrict(name string) *Error {
-	return New(ErrNotFound, "chưa có địa phương «"+name+"»", "no district «"+name+"»").About(NounDistrict)
+	return New(ErrNotFound, "no district «%s»", name).About(NounDistrict)
 }
 
 // Denied returns the ErrDenied for a missing right. what is the title of that right.
 func Denied(what i18n.Text) *Error {
-	return New(ErrDenied, "không có quyền ở đây: "+what.VI, "you do not have this right here: "+what.EN).
-		WithHint("quyền theo vị trí công tác; hỏi quản trị viên", "rights depend on your post; ask an administrator")
+	return New(ErrDenied, "you do not have this right here: %s", what).
+		WithHint("rights depend on your post; ask an administrator")
 }

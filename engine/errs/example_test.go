@@ -9,7 +9,7 @@ import (
 )
 
 func Example() {
-	var err error = errs.NoCase("PP-1234567").WithHint("kiểm tra lại số hồ sơ", "check the case number")
+	var err error = errs.NoCase("PP-1234567").WithHint("%s", i18n.Text{VI: "kiểm tra lại số hồ sơ", EN: "check the case number"})
 
 	fmt.Println(errors.Is(err, errs.ErrNotFound))
 	if e, ok := errors.AsType[*errs.Error](err); ok {

@@ -72,7 +72,7 @@ func latestDay(lists []externallist.List) (day calendar.Date) {
 
 // compareList compares a list with the stored lists of its system, and returns the effect of storing it.
 func compareList(list *tenant.List, stored []externallist.List) (effect view.ListEffect, warnings []i18n.Text) {
-	warn := func(vi, en string, args ...any) { warnings = append(warnings, i18n.Textf(vi, en, args...)) }
+	warn := func(msg i18n.Msg, args ...any) { warnings = append(warnings, i18n.T(msg, args...)) }
 	latest := latestDay(stored)
 	if effect = view.ListAdded; list.Day < latest {
 		effect = view.ListEarlier
@@ -86,25 +86,22 @@ func compareList(list *tenant.List, stored []externallist.List) (effect view.Lis
 		case same == len(list.Cases) && lost == 0:
 			return view.ListUnchanged, nil
 		case old.File != list.File && changed > 0:
-			warn("Tệp «%s» cùng ngày ghi khác về %d hồ sơ. Để thay tệp ấy, hãy đặt cùng tên với nó.",
-				"The file «%s» of the same day has different data for %d case(s). To replace that file, use its name.", old.File, changed)
+			warn("The file «%s» of the same day has different data for %d case(s). To replace that file, use its name.", old.File, changed)
 		case old.File != list.File:
 		case list.Day < latest:
 			effect = view.ListReplaces
-			warn("Tệp thay danh sách của một ngày đã qua, nên lịch sử hồ sơ sẽ đổi.", "It replaces the list of a past day, so the cases' history changes.")
+			warn("It replaces the list of a past day, so the cases' history changes.")
 		default:
 			if effect = view.ListReplaces; 2*lost > len(old.Cases) {
-				warn("Tệp thiếu %d trong %d hồ sơ của tệp cùng tên mà nó thay. Nếu đây là một phần khác, hãy đặt tên khác.",
-					"It lacks %d of the %d cases in the file of that name, which it replaces. If it is another part, give it another name.", lost, len(old.Cases))
+				warn("It lacks %d of the %d cases in the file of that name, which it replaces. If it is another part, give it another name.", lost, len(old.Cases))
 			}
 		}
 	}
 	switch {
 	case len(list.Cases) == 0:
-		warn("Danh sách không có hồ sơ nào.", "The list has no cases.")
+		warn("The list has no cases.")
 	case !slices.ContainsFunc(list.Cases, func(row externallist.Case) bool { return !row.Due.IsZero() }):
-		warn("Danh sách không ghi hạn, nên không biết được hồ sơ nào trễ. Hãy xuất kèm cột «Ngày hẹn trả».",
-			"The list gives no due dates, so it cannot show what is late. Export it with the column «Ngày hẹn trả».")
+		warn("The list gives no due dates, so it cannot show what is late. Export it with the column «Ngày hẹn trả».")
 	}
 	return effect, warnings
 }
@@ -135,7 +132,7 @@ func checkListDistrict(list *tenant.List, district i18n.Text, earlier []tenant.L
 	place, isCommune := communeIn(list.Place)
 	own, _ := communeIn(cmp.Or(district.VI, district.EN))
 	if isCommune && place != own && !slices.ContainsFunc(earlier, func(old tenant.List) bool { return old.Place == list.Place }) {
-		return []i18n.Text{i18n.Textf("Danh sách ghi «%s», còn đây là %s.", "The list says «%s», but this is %s.", list.Place, district)}
+		return []i18n.Text{i18n.T("The list says «%s», but this is %s.", list.Place, district)}
 	}
 	office, usual := list.Office(), ""
 	for _, old := range slices.Backward(earlier) {
@@ -148,8 +145,7 @@ func checkListDistrict(list *tenant.List, district i18n.Text, earlier []tenant.L
 	if office == "" || usual == "" {
 		return nil
 	}
-	return []i18n.Text{i18n.Textf("Mã hồ sơ bắt đầu bằng %s, còn ở các danh sách trước là %s. Đây có thể là danh sách của nơi khác.",
-		"Its codes begin with %s, but those of earlier lists with %s. It may be the list of another office.", office, usual)}
+	return []i18n.Text{i18n.T("Its codes begin with %s, but those of earlier lists with %s. It may be the list of another office.", office, usual)}
 }
 
 // checkListUnits warns of each title that matches no unit of the district, but resembles one. It does so only for the
@@ -171,8 +167,7 @@ func checkListUnits(list *tenant.List, units []organisation.Unit, earlier []tena
 			return organisation.Abbreviates(u.Title.VI, title) || organisation.Abbreviates(title, u.Title.VI)
 		})
 		if at >= 0 && organisation.UnitsTitled(units, title) == nil {
-			warnings = append(warnings, i18n.Textf("«%s» được tính là một đơn vị khác với «%s». Nếu là một, hãy đổi tên đơn vị cho giống danh sách.",
-				"«%s» is counted as a different unit from «%s». If they are the same, give the unit the title that the list uses.", title, units[at].Title))
+			warnings = append(warnings, i18n.T("«%s» is counted as a different unit from «%s». If they are the same, give the unit the title that the list uses.", title, units[at].Title))
 		}
 	}
 	return warnings

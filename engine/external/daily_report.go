@@ -47,7 +47,7 @@ func (c Client) DailyReport(ctx context.Context) (doc view.DailyReport, err erro
 	}
 	report, err := tenant.ReadLists(lists, d, calendar.Later(now, externallist.ListTime(d.Calendar(), latestDay(lists))))
 	if err != nil {
-		return doc, errs.New(errs.ErrNotFound, "chưa nạp danh sách nào", "no list has been loaded")
+		return doc, errs.New(errs.ErrNotFound, "no list has been loaded")
 	}
 	report.Place, report.Notes = d.Title(), notes
 	return view.NewDailyReport(report), nil
@@ -65,8 +65,7 @@ func currentLists(stored []tenant.List) (lists []externallist.List, notes []i18n
 			lists = append(lists, listsOf(stored, system)...)
 			continue
 		}
-		notes = append(notes, i18n.Textf("Không tính hồ sơ của %s, vì danh sách mới nhất của hệ thống ấy là ngày %s.",
-			"The cases of %s are left out, because its latest list is dated %s.", system, view.FormatDate(latest[system])))
+		notes = append(notes, i18n.T("The cases of %s are left out, because its latest list is dated %s.", system, view.FormatDate(latest[system])))
 	}
 	for i := range lists {
 		rows := slices.Clone(lists[i].Cases)

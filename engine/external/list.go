@@ -95,8 +95,8 @@ func (c Client) ExternalList(ctx context.Context, digest string) (doc view.Store
 		list.Cases = append([]externallist.Case{}, list.Cases...) // never nil
 		return view.StoredList{District: log, System: list.System, Digest: items[i].Name, List: list.List}, nil
 	}
-	return doc, cmp.Or[error](err, errs.New(errs.ErrNotFound, "không có danh sách mang mã băm ấy", "no list has that digest").
-		WithHint("lấy mã băm trong các thay đổi của địa phương", "take the digest from the district's history"))
+	return doc, cmp.Or[error](err, errs.New(errs.ErrNotFound, "no list has that digest").
+		WithHint("take the digest from the district's history"))
 }
 
 // load checks lists, and stores them if stores is set.
@@ -120,8 +120,8 @@ func (c *call) load(ctx context.Context, system string, lists []externallist.Lis
 		}
 	}
 	if files := strings.Join(future, ", "); files != "" {
-		return doc, errs.New(errs.ErrInvalid, "ngày của danh sách chưa đến: "+files, "the list's date is in the future: "+files).
-			WithHint("bỏ các tệp ấy ra, hoặc sửa ngày trong tên tệp", "leave those files out, or correct the dates in their names")
+		return doc, errs.New(errs.ErrInvalid, "the list's date is in the future: %s", files).
+			WithHint("leave those files out, or correct the dates in their names")
 	}
 	incoming, err := mergeLists(norm.NFC.String(system), lists)
 	if err != nil {
@@ -152,7 +152,7 @@ func mergeLists(system string, lists []externallist.List) ([]tenant.List, error)
 	merged := map[register.List]tenant.List{}
 	for _, l := range lists {
 		if slices.ContainsFunc(l.Cases, func(row externallist.Case) bool { return row.Code == "" }) {
-			return nil, errs.New(errs.ErrInvalid, "danh sách có hồ sơ không có mã", "a list has a case without a code")
+			return nil, errs.New(errs.ErrInvalid, "a list has a case without a code")
 		}
 		list := tenant.List{System: cmp.Or(system, l.Source()), List: l}
 		list.Cases = slices.Concat(merged[list.ID()].Cases, l.Cases)

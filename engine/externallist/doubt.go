@@ -74,7 +74,7 @@ func (m *DailyReport) findDoubts(lists []List) {
 		for _, d := range slices.Concat(l.Doubts, l.checkDay(), l.checkDues()) {
 			d.Codes = slices.Compact(slices.Sorted(slices.Values(d.Codes)))
 			if len(today) > 1 {
-				d.Message = i18n.Textf("%s: %s", "%s: %s", path.Base(l.File), d.Message)
+				d.Message = i18n.T("%s: %s", path.Base(l.File), d.Message)
 			}
 			m.Doubts = append(m.Doubts, d)
 		}
@@ -121,15 +121,12 @@ func (m *DailyReport) checkFiles(first, second *List) {
 		}
 	}
 	for _, kind := range []DoubtKind{DoubtDue, DoubtHolder} {
-		about := i18n.T("hạn hoặc trạng thái", "the due date or the status")
+		about := i18n.T("the due date or the status")
 		if kind == DoubtHolder {
-			about = i18n.T("người giữ hồ sơ", "who has a case")
+			about = i18n.T("who has a case")
 		}
 		if slices.Sort(codes[kind]); len(codes[kind]) > 0 {
-			m.Doubts = append(m.Doubts, Doubt{kind, codes[kind], i18n.Textf(
-				"Hai tệp cùng ngày, «%s» và «%s», ghi khác nhau về %s. Hãy thay tệp cũ bằng tệp mới, cùng một tên.",
-				"Two files of one day, «%s» and «%s», disagree on %s. Replace the older with the newer, under the same name.",
-				path.Base(first.File), path.Base(second.File), about)})
+			m.Doubts = append(m.Doubts, Doubt{kind, codes[kind], i18n.T("Two files of one day, «%s» and «%s», disagree on %s. Replace the older with the newer, under the same name.", path.Base(first.File), path.Base(second.File), about)})
 		}
 	}
 }
@@ -169,13 +166,9 @@ func (l *List) checkDay() []Doubt {
 	}
 	switch {
 	case filed > l.Day:
-		return []Doubt{{Kind: DoubtList, Message: i18n.Textf(
-			"Danh sách mang ngày %s nhưng có hồ sơ nộp ngày %s. Hãy sửa ngày trong tên tệp.",
-			"The list is dated %s but has a case filed on %s. Correct the date in the file's name.", written(l.Day), written(filed))}}
+		return []Doubt{{Kind: DoubtList, Message: i18n.T("The list is dated %s but has a case filed on %s. Correct the date in the file's name.", written(l.Day), written(filed))}}
 	case active != 0 && l.Day-active > maxSilence && len(l.Cases) > 2:
-		return []Doubt{{Kind: DoubtList, Message: i18n.Textf(
-			"Danh sách mang ngày %s nhưng không có gì mới sau ngày %s. Hãy kiểm tra ngày trong tên tệp.",
-			"The list is dated %s but shows nothing after %s. Check the date in the file's name.", written(l.Day), written(active))}}
+		return []Doubt{{Kind: DoubtList, Message: i18n.T("The list is dated %s but shows nothing after %s. Check the date in the file's name.", written(l.Day), written(active))}}
 	}
 	return nil
 }
@@ -210,18 +203,14 @@ func (l *List) checkDues() []Doubt {
 	case mended > 1:
 		return []Doubt{SwappedDates(append(early, ambiguous...))}
 	case len(early) > 0:
-		return []Doubt{{DoubtDue, early, i18n.Text{
-			VI: "Ngày hẹn trả trước cả ngày tiếp nhận. Hãy xem hạn trên hệ thống chính thức.",
-			EN: "The due date is before the date of receipt. Look the due date up in the official system."}}}
+		return []Doubt{{DoubtDue, early, i18n.T("The due date is before the date of receipt. Look the due date up in the official system.")}}
 	}
 	return nil
 }
 
 // SwappedDates returns the doubt about due dates in which a spreadsheet has exchanged day and month.
 func SwappedDates(codes []string) Doubt {
-	return Doubt{DoubtDue, codes, i18n.Text{
-		VI: "Ngày hẹn trả có vẻ bị đảo ngày và tháng, như khi lưu tệp bằng Excel đặt kiểu Mỹ. Hãy xuất lại danh sách và không lưu đè.",
-		EN: "Day and month seem swapped in the due dates, as when a spreadsheet with US settings saves the file. Export the list again and do not save over it."}}
+	return Doubt{DoubtDue, codes, i18n.T("Day and month seem swapped in the due dates, as when a spreadsheet with US settings saves the file. Export the list again and do not save over it.")}
 }
 
 // checkRepeated doubts a list that is an earlier one under a new date.
@@ -244,9 +233,7 @@ func (m *DailyReport) checkRepeated() {
 	}
 	for _, day := range slices.Sorted(maps.Keys(same)) {
 		if open >= minRepeated && same[day] == rows[day] && same[day] == rows[today] && m.workingDays(day-1, today-1) > 0 {
-			m.Doubts = append(m.Doubts, Doubt{Kind: DoubtList, Message: i18n.Textf(
-				"Danh sách giống hệt danh sách ngày %s, từng dòng một. Hãy xuất danh sách mới.",
-				"The list is the same as that of %s, row for row. Export a new one.", written(day))})
+			m.Doubts = append(m.Doubts, Doubt{Kind: DoubtList, Message: i18n.T("The list is the same as that of %s, row for row. Export a new one.", written(day))})
 			return
 		}
 	}
@@ -267,9 +254,7 @@ func (m *DailyReport) checkLost() {
 		}
 	}
 	if lost >= minLost && 2*lost > open && m.workingDays(previous, m.latestDay()) <= maxLostDays {
-		m.Doubts = append(m.Doubts, Doubt{Kind: DoubtList, Message: i18n.Textf(
-			"Danh sách thiếu %d trong %d hồ sơ còn đang giải quyết ngày %s. Hãy xuất lại đủ các trang, không lọc.",
-			"The list lacks %d of the %d cases that were open on %s. Export it again with all pages and no filter.", lost, open, written(previous))})
+		m.Doubts = append(m.Doubts, Doubt{Kind: DoubtList, Message: i18n.T("The list lacks %d of the %d cases that were open on %s. Export it again with all pages and no filter.", lost, open, written(previous))})
 	}
 }
 
@@ -289,14 +274,10 @@ func (m *DailyReport) checkChanges() {
 		}
 	}
 	if len(reopened) > 0 {
-		m.Doubts = append(m.Doubts, Doubt{DoubtDue, reopened, i18n.Text{
-			VI: "Hồ sơ có ngày kết thúc hoặc đã kết thúc ở danh sách trước, nhưng lại ghi đang giải quyết và quá hạn. Hãy xem trên hệ thống chính thức.",
-			EN: "Has an end date or ended on an earlier list, but is shown as open and past due. Look it up in the official system."}})
+		m.Doubts = append(m.Doubts, Doubt{DoubtDue, reopened, i18n.T("Has an end date or ended on an earlier list, but is shown as open and past due. Look it up in the official system.")})
 	}
 	if len(jumped) > 0 {
-		m.Doubts = append(m.Doubts, Doubt{DoubtDue, jumped, i18n.Text{
-			VI: "Ngày hẹn trả khác hẳn danh sách trước. Hãy xem hạn trên hệ thống chính thức.",
-			EN: "The due date has jumped since the previous list. Look the due date up in the official system."}})
+		m.Doubts = append(m.Doubts, Doubt{DoubtDue, jumped, i18n.T("The due date has jumped since the previous list. Look the due date up in the official system.")})
 	}
 }
 

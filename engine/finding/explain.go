@@ -49,10 +49,10 @@ var partByPlaceholder = map[string]Part{"holder": Held, "sender": Sent, "returne
 
 // otherActors names, for a message, the actors who are not officers.
 var otherActors = map[string]i18n.Text{
-	casefile.Engine:    i18n.T("hệ thống tự động", "an automatic move"),
-	casefile.Applicant: i18n.T("người nộp", "the applicant"),
-	casefile.Program:   i18n.T("chương trình", "a program"),
-	casefile.Parent:    i18n.T("hồ sơ mẹ", "the parent case"),
+	casefile.Engine:    i18n.T("an automatic move"),
+	casefile.Applicant: i18n.T("the applicant"),
+	casefile.Program:   i18n.T("a program"),
+	casefile.Parent:    i18n.T("the parent case"),
 }
 
 func (f *Finding) placeholderText(name string, names Names) i18n.Text {
@@ -92,11 +92,11 @@ func FormatWorkingTime(d time.Duration) i18n.Text {
 	h, m := int(d/time.Hour), int(d%time.Hour/time.Minute)
 	switch {
 	case m == 0:
-		return i18n.Textf("%d giờ", "%d h", h)
+		return i18n.T("%d h", h)
 	case h == 0:
-		return i18n.Textf("%d phút", "%d min", m)
+		return i18n.T("%d min", m)
 	}
-	return i18n.Textf("%d giờ %d phút", "%d h %d min", h, m)
+	return i18n.T("%d h %d min", h, m)
 }
 
 // dueText formats a time that may be a due, as view.FormatDue does: midnight is 24:00 of the day before.

@@ -126,8 +126,8 @@ type checker struct {
 	faults []indicator.Fault
 }
 
-func (c *checker) fault(path, vi, en string) {
-	c.faults = append(c.faults, indicator.Fault{Path: path, Text: i18n.Text{VI: vi, EN: en}})
+func (c *checker) fault(path string, msg i18n.Msg, args ...any) {
+	c.faults = append(c.faults, indicator.Fault{Path: path, Text: i18n.T(msg, args...)})
 }
 
 // idPattern matches ids: lower-case words joined by hyphens.
@@ -138,51 +138,48 @@ var idPattern = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
 func (c *checker) buildIndicator(x *indicator.Indicator) any {
 	path := "indicators." + x.ID
 	if !idPattern.MatchString(x.ID) {
-		c.fault(path, "mã chỉ số gồm chữ thường không dấu và số, nối bằng «-»",
-			"an indicator id must be lower-case letters and digits, joined by hyphens")
+		c.fault(path, "an indicator id must be lower-case letters and digits, joined by hyphens")
 	}
 	for _, id := range x.Measures {
 		switch i := slices.IndexFunc(c.data.Manifestations, func(m indicator.Manifestation) bool { return m.ID == id }); {
 		case i < 0:
-			c.fault(path+".measures", "không có biểu hiện «"+id+"»; ghi nó trong manifestations",
-				"there is no manifestation «"+id+"»; declare it under manifestations")
+			c.fault(path+".measures", "there is no manifestation «%s»; declare it under manifestations", id)
 		case c.data.Manifestations[i].Measured == indicator.Never:
-			c.fault(path+".measures", "«"+id+"» được ghi là không đo được; sửa measured của nó, hoặc bỏ ở đây",
-				"«"+id+"» is declared as never measurable; change its measured key, or remove it here")
+			c.fault(path+".measures", "«%s» is declared as never measurable; change its measured key, or remove it here", id)
 		}
 	}
 	if x.Reading != "" {
 		return c.buildReading(x, path)
 	}
 	if x.Detector == "" {
-		c.fault(path, "ghi detector (tìm bằng gì) hoặc reading (đếm gì)", "specify a detector (what to look for) or a reading (what to count)")
+		c.fault(path, "specify a detector (what to look for) or a reading (what to count)")
 		return nil
 	}
 	switch x.Severity {
 	case indicator.Serious, indicator.Warning, indicator.Note, indicator.Praise:
 	default:
-		c.fault(path+".severity", "mức độ là serious, warning, note hoặc praise", "severity must be serious, warning, note or praise")
+		c.fault(path+".severity", "severity must be serious, warning, note or praise")
 	}
 	c.checkMessage(path+".says", x.Message)
 	return c.build(detectorKinds, x.Detector, path+".detector", path+".with", x.Parameters,
-		i18n.Text{VI: "bộ phát hiện", EN: "detector"})
+		i18n.T("detector"))
 }
 
 // buildReading checks an indicator that counts and builds its reading.
 func (c *checker) buildReading(x *indicator.Indicator, path string) any {
 	if x.Detector != "" {
-		c.fault(path+".reading", "ghi detector hoặc reading, không cả hai", "specify a detector or a reading, not both")
+		c.fault(path+".reading", "specify a detector or a reading, not both")
 	}
 	if x.Severity != "" {
-		c.fault(path+".severity", "số đo không có mức độ; bỏ dòng này", "a reading has no severity; remove it")
+		c.fault(path+".severity", "a reading has no severity; remove it")
 	}
 	if placeholderPattern.MatchString(x.Message.String()) {
-		c.fault(path+".says", "lời của số đo không có chỗ điền «{…}»", "the message of a reading cannot have placeholders «{…}»")
+		c.fault(path+".says", "the message of a reading cannot have placeholders «{…}»")
 	} else {
 		c.checkMessage(path+".says", x.Message)
 	}
 	return c.build(readingKinds, x.Reading, path+".reading", path+".with", x.Parameters,
-		i18n.Text{VI: "số đo", EN: "reading"})
+		i18n.T("reading"))
 }
 
 // build builds the kind with that name from the given parameters. at and with are the
@@ -190,8 +187,7 @@ func (c *checker) buildReading(x *indicator.Indicator, path string) any {
 func (c *checker) build(known []kind, name, at, with string, given []indicator.Parameter, what i18n.Text) any {
 	i := kindIndex(known, name)
 	if i < 0 {
-		c.fault(at, "không có "+what.VI+" «"+name+"»; indicators.schema.json ghi đủ các tên",
-			"there is no "+what.EN+" «"+name+"»; indicators.schema.json lists them")
+		c.fault(at, "there is no %s «%s»; indicators.schema.json lists them", what, name)
 		last := &c.faults[len(c.faults)-1]
 		last.Name, last.Known = name, kindNames(known)
 		return nil
@@ -206,10 +202,10 @@ func (c *checker) checkManifestations() {
 	for i, m := range c.data.Manifestations {
 		path := "manifestations." + m.ID
 		if slices.ContainsFunc(c.data.Manifestations[:i], func(o indicator.Manifestation) bool { return o.ID == m.ID }) {
-			c.fault(path, "«"+m.ID+"» có hai lần; giữ một", "«"+m.ID+"» appears twice; keep one")
+			c.fault(path, "«%s» appears twice; keep one", m.ID)
 		}
 		if m.Measured != indicator.Fully && m.Measured != indicator.Partly && m.Measured != indicator.Never {
-			c.fault(path+".measured", "ghi fully, partly hoặc never", "write fully, partly or never")
+			c.fault(path+".measured", "write fully, partly or never")
 		}
 	}
 }
@@ -217,13 +213,13 @@ func (c *checker) checkManifestations() {
 // checkMessage checks that an indicator has a message and that its placeholders exist.
 func (c *checker) checkMessage(path string, t i18n.Text) {
 	if t.IsZero() {
-		c.fault(path, "thiếu câu giải thích", "the message that explains a finding is missing")
+		c.fault(path, "the message that explains a finding is missing")
 	}
 	for _, text := range []string{t.VI, t.EN} {
 		for _, p := range placeholderPattern.FindAllString(text, -1) {
 			if !slices.Contains(placeholders, strings.Trim(p, "{}")) {
 				list := strings.Join(placeholders, ", ")
-				c.fault(path, "không có chỗ điền «"+p+"»; có: "+list, "there is no placeholder «"+p+"»; available: "+list)
+				c.fault(path, "there is no placeholder «%s»; available: %s", p, list)
 			}
 		}
 	}

@@ -135,21 +135,21 @@ func (p *params) value(name string) (string, bool) {
 			return g.Value, true
 		}
 	}
-	p.fault(p.path, "thiếu tham số «"+name+"»", "the parameter «"+name+"» is missing")
+	p.fault(p.path, "the parameter «%s» is missing", name)
 	return "", false
 }
 
 // count reads a whole number of at least 1.
 func (p *params) count(name string) int {
-	return p.number(name, 1, 1_000_000, "số nguyên từ 1 trở lên", "a whole number of at least 1")
+	return p.number(name, 1, 1_000_000, i18n.T("a whole number of at least 1"))
 }
 
 // percent reads a share such as "80%".
 func (p *params) percent(name string) int {
-	return p.number(name, 0, 100, "tỷ lệ như «80%»", "a percentage such as «80%»")
+	return p.number(name, 0, 100, i18n.T("a percentage such as «80%»"))
 }
 
-func (p *params) number(name string, least, most int, vi, en string) int {
+func (p *params) number(name string, least, most int, text i18n.Text) int {
 	s, ok := p.value(name)
 	if !ok {
 		return least
@@ -160,7 +160,7 @@ func (p *params) number(name string, least, most int, vi, en string) int {
 	}
 	n, err := strconv.Atoi(s)
 	if !ok || err != nil || n < least || n > most {
-		p.fault(p.path+"."+name, "cần "+vi, "must be "+en)
+		p.fault(p.path+"."+name, "must be %s", text)
 		return least
 	}
 	return n
@@ -172,7 +172,7 @@ func (p *params) counts(name string) (list []int) {
 	for word := range strings.SplitSeq(s, ",") {
 		n, err := strconv.Atoi(strings.TrimSpace(word))
 		if ok && (err != nil || n < 1 || len(list) > 0 && n <= list[len(list)-1]) {
-			p.fault(p.path+"."+name, "cần các số nguyên tăng dần, như «5, 10, 20»", "must be whole numbers in ascending order, such as «5, 10, 20»")
+			p.fault(p.path+"."+name, "must be whole numbers in ascending order, such as «5, 10, 20»")
 			return nil
 		}
 		list = append(list, n)
@@ -189,7 +189,7 @@ func (p *params) limit(name string) calendar.Limit {
 	l, err := calendar.ParseLimit(s)
 	if err != nil {
 		text := i18n.ErrorText(err)
-		p.fault(p.path+"."+name, text.VI, text.EN)
+		p.fault(p.path+"."+name, "%s", text)
 	}
 	return l
 }
@@ -200,7 +200,7 @@ func (p *params) choice(name string, words ...string) int {
 	i := slices.Index(words, s)
 	if ok && i < 0 {
 		list := strings.Join(words, ", ")
-		p.fault(p.path+"."+name, "chọn một trong: "+list, "choose one of: "+list)
+		p.fault(p.path+"."+name, "choose one of: %s", list)
 	}
 	return max(i, 0)
 }
@@ -209,7 +209,7 @@ func (p *params) choice(name string, words ...string) int {
 func (p *params) procedure(name string) string {
 	s, ok := p.value(name)
 	if ok && !idPattern.MatchString(s) {
-		p.fault(p.path+"."+name, "cần tên một thủ tục, như «assigned-task»", "must be the name of a procedure, such as «assigned-task»")
+		p.fault(p.path+"."+name, "must be the name of a procedure, such as «assigned-task»")
 	}
 	return s
 }
@@ -221,15 +221,14 @@ func (p *params) level() history.Level {
 // times reads a small number of repetitions.
 func (p *params) times(name string) int {
 	const most = 7
-	return p.number(name, 1, most, "số nguyên từ 1 đến "+strconv.Itoa(most), "a whole number from 1 to "+strconv.Itoa(most))
+	return p.number(name, 1, most, i18n.T("a whole number from 1 to %s", strconv.Itoa(most)))
 }
 
 // checkUnknown reports the parameters that were given but not read.
 func (p *params) checkUnknown() {
 	for _, g := range p.given {
 		if !slices.Contains(p.known, g.Name) {
-			p.fault(p.path+"."+g.Name, "không có tham số này; có: "+strings.Join(p.known, ", "),
-				"there is no such parameter; available: "+strings.Join(p.known, ", "))
+			p.fault(p.path+"."+g.Name, "there is no such parameter; available: %s", strings.Join(p.known, ", "))
 		}
 	}
 }

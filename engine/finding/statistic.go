@@ -74,15 +74,15 @@ type flowReading struct{}
 func (flowReading) Values(s *Sum) []Value {
 	t, x := &s.Filed, &s.Filed.Due
 	return []Value{
-		countValue("carried", i18n.T("kỳ trước chuyển sang", "carried over"), t.Carried),
-		countValue("new", i18n.T("mới nhận", "new"), t.New),
-		countValue("early", i18n.T("giải quyết trước hạn", "settled early"), x.Early),
-		countValue("in_time", i18n.T("giải quyết đúng hạn", "settled on time"), x.InTime),
-		countValue("late", i18n.T("giải quyết quá hạn", "settled late"), x.Late),
-		countValue("unlimited", i18n.T("trả lời ngay khi tiếp nhận, không tính hạn", "answered at the desk, no time limit"), x.Unlimited),
-		countValue("stopped", i18n.T("rút, dừng hoặc chuyển đi", "withdrawn, stopped or transferred"), x.Stopped),
-		countValue("within", i18n.T("đang giải quyết, trong hạn", "open, within the limit"), x.Within),
-		countValue("overdue", i18n.T("đang giải quyết, quá hạn", "open and overdue"), x.Overdue),
+		countValue("carried", i18n.T("carried over"), t.Carried),
+		countValue("new", i18n.T("statistic::new"), t.New),
+		countValue("early", i18n.T("settled early"), x.Early),
+		countValue("in_time", i18n.T("settled on time"), x.InTime),
+		countValue("late", i18n.T("settled late"), x.Late),
+		countValue("unlimited", i18n.T("answered at the desk, no time limit"), x.Unlimited),
+		countValue("stopped", i18n.T("withdrawn, stopped or transferred"), x.Stopped),
+		countValue("within", i18n.T("open, within the limit"), x.Within),
+		countValue("overdue", i18n.T("open and overdue"), x.Overdue),
 	}
 }
 
@@ -97,10 +97,10 @@ func (r tasksReading) Values(s *Sum) []Value {
 		x = s.Procedures[i].Filed.Due
 	}
 	return []Value{
-		countValue("done_in_time", i18n.T("hoàn thành đúng hạn", "done on time"), x.Early+x.InTime+x.Unlimited),
-		countValue("done_late", i18n.T("hoàn thành quá hạn", "done late"), x.Late),
-		countValue("running_in_time", i18n.T("đang làm, trong hạn", "in progress, within the limit"), x.Within),
-		countValue("running_overdue", i18n.T("đang làm, quá hạn", "in progress, overdue"), x.Overdue),
+		countValue("done_in_time", i18n.T("done on time"), x.Early+x.InTime+x.Unlimited),
+		countValue("done_late", i18n.T("done late"), x.Late),
+		countValue("running_in_time", i18n.T("in progress, within the limit"), x.Within),
+		countValue("running_overdue", i18n.T("in progress, overdue"), x.Overdue),
 	}
 }
 
@@ -121,10 +121,10 @@ func (r ageingReading) Values(s *Sum) []Value {
 		if i > 0 {
 			from = r.Days[i-1] + 1
 		}
-		title := i18n.T(fmt.Sprintf("từ %d ngày làm việc", from), fmt.Sprintf("%d working days or more", from))
+		title := i18n.Text{VI: fmt.Sprintf("từ %d ngày làm việc", from), EN: fmt.Sprintf("%d working days or more", from)}
 		if i < len(r.Days) {
 			to = fmt.Sprint(r.Days[i])
-			title = i18n.T(fmt.Sprintf("%d đến %s ngày làm việc", from, to), fmt.Sprintf("%d to %s working days", from, to))
+			title = i18n.Text{VI: fmt.Sprintf("%d đến %s ngày làm việc", from, to), EN: fmt.Sprintf("%d to %s working days", from, to)}
 		}
 		values[i] = countValue(strings.TrimSuffix(fmt.Sprintf("%d-%s", from, to), "-"), title, n)
 	}
@@ -154,18 +154,18 @@ const (
 var denominatorNames = []string{"settled", "due", "received"}
 
 var denominatorLabels = [...]i18n.Text{
-	i18n.T("hồ sơ đã giải quyết", "cases settled"),
-	i18n.T("hồ sơ đến hạn (đã giải quyết, và quá hạn chưa xong)", "cases due (settled, or open and overdue)"),
-	i18n.T("hồ sơ phải giải quyết (kỳ trước chuyển sang, và mới nhận)", "cases to settle (carried over, and new)"),
+	i18n.T("cases settled"),
+	i18n.T("cases due (settled, or open and overdue)"),
+	i18n.T("cases to settle (carried over, and new)"),
 }
 
 // Values implements statistic.
 func (r onTimeReading) Values(s *Sum) []Value {
 	t := &s.Filed
 	return []Value{
-		r.rate("first", i18n.T("theo hạn hẹn lần đầu", "by the original due date"), t, &t.First),
-		r.rate("due", i18n.T("theo hạn đang có hiệu lực", "by the current due date"), t, &t.Due),
-		r.rate("promised", i18n.T("theo ngày hẹn lại", "by the last promised date"), t, &t.Promised),
+		r.rate("first", i18n.T("by the original due date"), t, &t.First),
+		r.rate("due", i18n.T("by the current due date"), t, &t.Due),
+		r.rate("promised", i18n.T("by the last promised date"), t, &t.Promised),
 	}
 }
 
@@ -191,14 +191,14 @@ type progressReading struct{ Points int }
 // Values implements statistic.
 func (r progressReading) Values(s *Sum) []Value {
 	v := Value{
-		Name: "timely", Title: i18n.T("hồ sơ xong đúng hạn, hoặc còn trong hạn", "cases that ended on time or are still within the limit"),
+		Name: "timely", Title: i18n.T("cases that ended on time or are still within the limit"),
 		Unit: UnitPercent, Part: int64(s.Filed.Timely), Whole: int64(s.Filed.Received()), Among: denominatorLabels[amongReceived],
 	}
 	points := v
 	points.Name = "progress"
 	points.Unit = UnitPoints
 	points.Part = v.Part * int64(r.Points)
-	points.Title = i18n.T(fmt.Sprintf("điểm ước tính, tối đa %d", r.Points), fmt.Sprintf("estimated points, out of %d", r.Points))
+	points.Title = i18n.Text{VI: fmt.Sprintf("điểm ước tính, tối đa %d", r.Points), EN: fmt.Sprintf("estimated points, out of %d", r.Points)}
 	return []Value{points, v}
 }
 
@@ -212,8 +212,8 @@ func (handlingTimeReading) Values(s *Sum) []Value {
 		n += r
 	}
 	return []Value{{
-		Name: "mean", Title: i18n.T("giờ làm việc từ khi nhận đến khi có kết quả, bình quân", "mean working hours from receipt to result"),
-		Unit: UnitHours, Part: int64(s.Filed.Worked / time.Minute), Whole: 60 * int64(n), Among: i18n.T("hồ sơ có kết quả", "cases with a result"),
+		Name: "mean", Title: i18n.T("mean working hours from receipt to result"),
+		Unit: UnitHours, Part: int64(s.Filed.Worked / time.Minute), Whole: 60 * int64(n), Among: i18n.T("cases with a result"),
 	}}
 }
 
@@ -231,22 +231,21 @@ func (oneStopReading) Values(s *Sum) []Value {
 		steps.Late += s.Units[i].Late
 	}
 	r := s.Filed.Requests
-	cases := i18n.T("hồ sơ đã giải quyết", "cases settled")
-	visits := i18n.T("lượt xử lý của các đơn vị", "steps handled by units")
+	cases := i18n.T("cases settled")
+	visits := i18n.T("steps handled by units")
 	values := []Value{
-		{Name: "1", Title: i18n.T("tổng thời gian giải quyết", "total processing time"),
+		{Name: "1", Title: i18n.T("total processing time"),
 			Part: classPoints(x.Early, x.InTime), Whole: int64(x.Settled()), Among: cases},
-		{Name: "2", Title: i18n.T("thời gian của từng đơn vị tham gia", "time taken by each unit involved"), Part: classPoints(steps.Early, steps.InTime),
+		{Name: "2", Title: i18n.T("time taken by each unit involved"), Part: classPoints(steps.Early, steps.InTime),
 			Whole: int64(steps.Early + steps.InTime + steps.Late), Among: visits},
-		{Name: "3", Title: i18n.T("số lần phải liên hệ để hoàn thiện hồ sơ", "times the applicant had to come back to complete the case"),
-			Part: classPoints(r[0], r[1]), Whole: int64(r[0] + r[1] + r[2]), Among: i18n.T("hồ sơ có kết quả", "cases with a result")},
-		{Name: "4", Title: i18n.T("số cơ quan phải liên hệ để hoàn thiện hồ sơ", "agencies the applicant had to contact"), Unmeasurable: true},
-		{Name: "5", Title: i18n.T("tổ chức tiếp nhận, trả kết quả tại bộ phận một cửa", "how the one-stop desk is run"), Unmeasurable: true},
-		{Name: "6", Title: i18n.T("công khai thủ tục hành chính", "publication of procedures"), Unmeasurable: true},
-		{Name: "7", Title: i18n.T("thái độ của người hướng dẫn, tiếp nhận, giải quyết",
-			"conduct of the staff who advise, receive and process"), Unmeasurable: true},
-		{Name: "8", Title: i18n.T("tiếp thu, giải trình phản ánh, kiến nghị", "responses to complaints and suggestions"), Unmeasurable: true},
-		{Name: "9", Title: i18n.T("dịch vụ công trực tuyến", "online services"), Unmeasurable: true},
+		{Name: "3", Title: i18n.T("times the applicant had to come back to complete the case"),
+			Part: classPoints(r[0], r[1]), Whole: int64(r[0] + r[1] + r[2]), Among: i18n.T("cases with a result")},
+		{Name: "4", Title: i18n.T("agencies the applicant had to contact"), Unmeasurable: true},
+		{Name: "5", Title: i18n.T("how the one-stop desk is run"), Unmeasurable: true},
+		{Name: "6", Title: i18n.T("publication of procedures"), Unmeasurable: true},
+		{Name: "7", Title: i18n.T("conduct of the staff who advise, receive and process"), Unmeasurable: true},
+		{Name: "8", Title: i18n.T("responses to complaints and suggestions"), Unmeasurable: true},
+		{Name: "9", Title: i18n.T("online services"), Unmeasurable: true},
 	}
 	for i := range values {
 		values[i].Unit = UnitPoints

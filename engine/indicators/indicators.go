@@ -42,7 +42,7 @@ func Framework(name string) (*finding.Framework, error) {
 	b, err := frameworkFiles.ReadFile(name + ".yaml")
 	if err != nil {
 		const have = "general, lists, logs, standard"
-		return nil, errs.New(errs.ErrNotFound, "không có bộ chỉ số «"+name+"»; có: "+have, "no indicator framework «"+name+"»; available: "+have)
+		return nil, errs.New(errs.ErrNotFound, "no indicator framework «%s»; available: %s", name, have)
 	}
 	f, err := Read(name+".yaml", b)
 	if err != nil {

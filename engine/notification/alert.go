@@ -132,9 +132,8 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 			isDone, err = r.sendAlert(ctx, item, now)
 		}
 		if err != nil || !isDone && by != register.CommandLine {
-			return cmp.Or[error](err, errs.New(errs.ErrUnavailable, "người này còn công tác nên phải được báo trước, mà lúc này chưa gửi được thông báo",
-				"this officer still has a post and must be warned first, but no notification can be sent at present").
-				WithHint("thử lại sau, hoặc nhờ người vận hành máy chủ", "try again later, or ask the server's operator"))
+			return cmp.Or[error](err, errs.New(errs.ErrUnavailable, "this officer still has a post and must be warned first, but no notification can be sent at present").
+				WithHint("try again later, or ask the server's operator"))
 		}
 	}
 	return nil
@@ -228,7 +227,7 @@ func (r *round) sendAlert(ctx context.Context, item store.Item, now time.Time) (
 	names := r.district.Names
 	by := names.Officer(a.By)
 	if a.By == register.CommandLine {
-		by = i18n.T("người vận hành", "the operator").In(settings.Language)
+		by = i18n.T("the operator").In(settings.Language)
 	}
 	about := view.AccountNotification{Name: names.Officer(a.To.Officer), Login: a.Login, By: by, At: a.At, Zone: r.district.Calendar().Zone()}
 	if l := a.Leave; l != nil {

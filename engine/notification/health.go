@@ -19,8 +19,7 @@ const (
 	noticeGrace = 24 * time.Hour
 )
 
-var readTheLog = i18n.T("Người vận hành máy chủ tìm lỗi trong nhật ký máy chủ. Sửa xong thì thông báo tự được gửi.",
-	"Ask the server's operator to find the error in the server log. Once it is fixed, the notifications are sent automatically.")
+var readTheLog = i18n.T("Ask the server's operator to find the error in the server log. Once it is fixed, the notifications are sent automatically.")
 
 // outages lists the senders that are paused, and the officers whom this engine fails to reach. Package admin lists
 // the parked cases and the dead letters.
@@ -28,8 +27,8 @@ func (nf *notifier) outages(ctx context.Context, now time.Time) (all []view.Aler
 	pauses, err := kv.All[tenant.Pause](ctx, nf.Store, kv.Pause, kv.WholeStore)
 	for _, p := range pauses {
 		cause := map[string]i18n.Text{
-			mailDestination:    {VI: "Máy chủ thư không nhận thư, nên các thông báo đang phải chờ.", EN: "The mail server is not accepting messages, so notifications are waiting."},
-			gatewayDestination: {VI: "Cổng tin nhắn không nhận tin, nên các thông báo đang phải chờ.", EN: "The gateway is not accepting messages, so notifications are waiting."},
+			mailDestination:    i18n.T("The mail server is not accepting messages, so notifications are waiting."),
+			gatewayDestination: i18n.T("The gateway is not accepting messages, so notifications are waiting."),
 		}[p.Name]
 		if !cause.IsZero() && p.Value.IsCurrent(now) {
 			all = append(all, view.Alert{
@@ -42,7 +41,7 @@ func (nf *notifier) outages(ctx context.Context, now time.Time) (all []view.Aler
 		if who, f := key.([2]string), stored.(failures); now.Sub(f.last) < noticeGrace {
 			all = append(all, view.Alert{
 				What: "notifications", District: who[0], Left: noticeGrace - f.last.Sub(f.first), Remedy: readTheLog,
-				Cause: i18n.Textf("Thông báo cho %s gửi mãi chưa được.", "The notifications to %s keep failing.", who[1]),
+				Cause: i18n.T("The notifications to %s keep failing.", who[1]),
 			})
 		}
 	}

@@ -54,16 +54,16 @@ func (c Client) SetSettings(ctx context.Context, s view.NotificationSettings) (d
 	choice := choices{Off: otherTopics(s.Topics), Language: s.Language, Phone: describe.ParseContact(s.Phone).Phone}
 	for _, topic := range s.Topics {
 		if !slices.Contains(view.OfficerTopics, topic) {
-			return doc, errs.New(errs.ErrInvalid, "không có loại thông báo «"+string(topic)+"»", "there is no topic «"+string(topic)+"»").
-				WithHint("chọn trong reminder, returned, due, digest, late", "choose among reminder, returned, due, digest and late")
+			return doc, errs.New(errs.ErrInvalid, "there is no topic «%s»", string(topic)).
+				WithHint("choose among reminder, returned, due, digest and late")
 		}
 	}
 	if !slices.Contains([]i18n.Lang{"", i18n.VI, i18n.EN}, s.Language) {
-		return doc, errs.New(errs.ErrInvalid, "không có ngôn ngữ «"+string(s.Language)+"»", "no language «"+string(s.Language)+"»").
-			WithHint("chọn vi hoặc en", "choose vi or en")
+		return doc, errs.New(errs.ErrInvalid, "no language «%s»", string(s.Language)).
+			WithHint("choose vi or en")
 	}
 	if choice.Phone != describe.WithoutPhoneMarks(strings.TrimSpace(s.Phone)) {
-		return doc, errs.New(errs.ErrInvalid, "số điện thoại phải có từ 8 đến 15 chữ số", "a telephone number must have 8 to 15 digits")
+		return doc, errs.New(errs.ErrInvalid, "a telephone number must have 8 to 15 digits")
 	}
 	if err := kv.Write(ctx, call.Store, district, kv.Choice.JSON(officer, choice), kv.DeadLetter.Deletion(officer)); err != nil {
 		return doc, tenant.Wrap(err)

@@ -33,8 +33,7 @@ func (f *File) Check() []Fault {
 		}
 	}
 	if f.Code != "" && strings.Trim(f.Code, "0123456789.ABCDEFGHIJKLMNOPQRSTUVWXYZ") != "" || strings.HasSuffix(f.Code, ".") {
-		c.fault("code", "mã «%s» có ký tự khác chữ hoa, chữ số và dấu chấm; ghi như trên giấy hẹn, ví dụ 000.00.16.H29",
-			"code «%s» may contain only capital letters, digits and dots; write it as on the slip, such as 000.00.16.H29", f.Code)
+		c.fault("code", "code «%s» may contain only capital letters, digits and dots; write it as on the slip, such as 000.00.16.H29", f.Code)
 	}
 	checkNames(&c, "units.", f.Units, func(u *Unit) string { return u.ID })
 	for i := range f.Units {
@@ -48,8 +47,7 @@ func (f *File) Check() []Fault {
 		c.checkSubstitute(path, f, i)
 		key := l.key()
 		if begun[key] {
-			c.fault(path+".from", "công chức «%s» có hai lần nghỉ phép từ %s; gộp làm một",
-				"officer «%s» has two periods of leave starting on %s; merge them", l.Officer, l.From)
+			c.fault(path+".from", "officer «%s» has two periods of leave starting on %s; merge them", l.Officer, l.From)
 		}
 		begun[key] = true
 	}
@@ -70,11 +68,9 @@ func checkNames[T any](c *checker, prefix string, list []T, name func(*T) string
 		n := name(&list[i])
 		switch {
 		case n == "" || strings.ContainsAny(n, "/: "):
-			c.fault(prefix+n, "tên «%s» trống, hoặc có «/», «:» hay dấu cách; chọn tên khác",
-				"the name «%s» is empty or contains a slash, a colon or a space; choose another", n)
+			c.fault(prefix+n, "the name «%s» is empty or contains a slash, a colon or a space; choose another", n)
 		case seen[n]:
-			c.fault(prefix+n, "«%s» có hai lần ở đây; giữ một",
-				"«%s» appears twice here; keep one", n)
+			c.fault(prefix+n, "«%s» appears twice here; keep one", n)
 		}
 		seen[n] = true
 	}
@@ -86,50 +82,45 @@ type checker struct {
 	faults   []Fault
 }
 
-func (c *checker) fault(path, vi, en string, args ...any) {
-	c.faults = append(c.faults, Fault{Path: path, Text: i18n.Textf(vi, en, args...)})
+func (c *checker) fault(path string, msg i18n.Msg, args ...any) {
+	c.faults = append(c.faults, Fault{Path: path, Text: i18n.T(msg, args...)})
 }
 
-func (c *checker) unknown(path, vi, en, name string) {
+func (c *checker) unknown(path string, text i18n.Text, name string) {
 	c.faults = append(c.faults, Fault{
 		Path: path, Unknown: name,
-		Text: i18n.Textf("không có "+vi+" tên «%s»; khai báo hoặc sửa tên", "no "+en+" named «%s»; declare it or correct the name", name),
+		Text: i18n.T("no %s named «%s»; declare it or correct the name", text, name),
 	})
 }
 
 func (c *checker) checkUnit(u *Unit) {
 	path := "units." + u.ID
 	if u.Parent != "" && c.units[u.Parent] == nil {
-		c.unknown(path+".parent", "đơn vị", "unit", u.Parent)
+		c.unknown(path+".parent", i18n.T("unit"), u.Parent)
 	}
 	if c.isInCycle(u) {
-		c.fault(path+".parent", "đơn vị «%s» là cấp trên của chính nó; sửa parent",
-			"unit «%s» is its own superior; correct parent", u.ID)
+		c.fault(path+".parent", "unit «%s» is its own superior; correct parent", u.ID)
 	}
 	for _, old := range u.Succeeds {
 		if _, unit, elsewhere := strings.Cut(old, ":"); elsewhere {
 			old = unit
 		}
 		if c.units[old] != nil {
-			c.fault(path+".succeeds", "đơn vị «%s» vẫn còn trong tệp nên không có đơn vị kế tiếp; bỏ đơn vị ấy, hoặc bỏ tên ở đây",
-				"unit «%s» is still in the file, so it cannot have a successor; remove that unit, or remove its name here", old)
+			c.fault(path+".succeeds", "unit «%s» is still in the file, so it cannot have a successor; remove that unit, or remove its name here", old)
 		}
 	}
 	if u.Head != "" && !c.officers[u.Head] {
-		c.unknown(path+".head", "công chức", "officer", u.Head)
+		c.unknown(path+".head", i18n.T("officer"), u.Head)
 	}
 	for i, o := range u.Officers {
 		if !IsOfficerID(o.ID) {
-			c.fault(path+".officers."+o.ID, "mã công chức %q không hợp lệ; dùng tối đa 128 byte ký tự in được, có chữ hoặc số, không có dấu cách và «:»",
-				"%q cannot be an officer's id; use at most 128 bytes of printable text with a letter or digit, and no space or colon", o.ID)
+			c.fault(path+".officers."+o.ID, "%q cannot be an officer's id; use at most 128 bytes of printable text with a letter or digit, and no space or colon", o.ID)
 		}
 		if isReserved(o.ID) {
-			c.fault(path+".officers."+o.ID, "«%s» là từ dành riêng, không phải tên công chức; chọn tên khác",
-				"«%s» is reserved and cannot be an officer's id; choose another", o.ID)
+			c.fault(path+".officers."+o.ID, "«%s» is reserved and cannot be an officer's id; choose another", o.ID)
 		}
 		if slices.ContainsFunc(u.Officers[:i], func(p Officer) bool { return p.ID == o.ID }) {
-			c.fault(path+".officers."+o.ID, "công chức «%s» có hai lần trong đơn vị này; giữ một",
-				"officer «%s» appears twice in this unit; keep one", o.ID)
+			c.fault(path+".officers."+o.ID, "officer «%s» appears twice in this unit; keep one", o.ID)
 		}
 	}
 }
@@ -154,8 +145,7 @@ func (c *checker) checkHeads(f *File) {
 			continue
 		}
 		warned[top.ID] = true
-		c.fault("units."+top.ID, "đơn vị «%s» không có người đứng đầu: khi trưởng của «%s» nghỉ, không ai phân công được hồ sơ ở đó; thêm head",
-			"unit «%s» has no head, so while the head of «%s» is away, nobody can assign the cases there; add a head", top.ID, u.ID)
+		c.fault("units."+top.ID, "unit «%s» has no head, so while the head of «%s» is away, nobody can assign the cases there; add a head", top.ID, u.ID)
 		c.faults[len(c.faults)-1].Warning = true
 	}
 }
@@ -176,18 +166,16 @@ func (c *checker) isInCycle(u *Unit) bool {
 
 func (c *checker) checkLeave(path string, l Leave) {
 	if !c.officers[l.Officer] {
-		c.unknown(path+".officer", "công chức", "officer", l.Officer)
+		c.unknown(path+".officer", i18n.T("officer"), l.Officer)
 	}
 	if l.Substitute != "" && !c.officers[l.Substitute] {
-		c.unknown(path+".substitute", "công chức", "officer", l.Substitute)
+		c.unknown(path+".substitute", i18n.T("officer"), l.Substitute)
 	}
 	if l.Substitute == l.Officer {
-		c.fault(path+".substitute", "công chức «%s» không thể tự thay mình; ghi người khác",
-			"officer «%s» cannot be their own substitute; name someone else", l.Officer)
+		c.fault(path+".substitute", "officer «%s» cannot be their own substitute; name someone else", l.Officer)
 	}
 	if l.To < l.From {
-		c.fault(path+".to", "nghỉ phép kết thúc %s trước khi bắt đầu %s; sửa ngày",
-			"the leave ends on %s, before it begins on %s; correct the dates", l.To, l.From)
+		c.fault(path+".to", "the leave ends on %s, before it begins on %s; correct the dates", l.To, l.From)
 	}
 }
 
@@ -204,13 +192,11 @@ func (c *checker) checkSubstitute(path string, f *File, i int) {
 		from, to := max(l.From, o.From), min(l.To, o.To)
 		who := f.DisplayName(l.Officer)
 		other := f.DisplayName(l.Substitute)
-		c.fault(path+".substitute", "%s thay %s nhưng cũng nghỉ từ %s đến %s; ghi người khác thay",
-			"%s substitutes for %s but is also away from %s to %s; name someone else", other, who, from, to)
+		c.fault(path+".substitute", "%s substitutes for %s but is also away from %s to %s; name someone else", other, who, from, to)
 		fault := &c.faults[len(c.faults)-1]
 		fault.Warning = true
 		if mutual {
-			fault.Text = i18n.Textf("%s và %s thay lẫn nhau từ %s đến %s nên không có ai; ghi người khác thay",
-				"%s and %s substitute for each other from %s to %s, so both are away; name someone else", who, other, from, to)
+			fault.Text = i18n.T("%s and %s substitute for each other from %s to %s, so both are away; name someone else", who, other, from, to)
 		}
 	}
 }
@@ -230,7 +216,7 @@ func (c *checker) checkBindings(prefix string, list []Binding) {
 	for _, b := range list {
 		for _, unit := range b.Units {
 			if !strings.Contains(unit, ":") && c.units[unit] == nil {
-				c.unknown(prefix+b.Role, "đơn vị", "unit", unit)
+				c.unknown(prefix+b.Role, i18n.T("unit"), unit)
 			}
 		}
 	}

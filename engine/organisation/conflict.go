@@ -56,23 +56,23 @@ const wholePart = "*"
 // without a version has its version in base, which may be nil.
 func (f *File) parts(base *File) map[part]any {
 	all := map[part]any{
-		{i18n.T("tên địa phương", "the district's title"), ""}: f.Title,
-		{i18n.T("mã cơ quan", "the office's code"), ""}:        f.Code,
-		{i18n.T("lịch", "the calendar"), ""}:                   f.Calendar,
-		{i18n.T("giờ làm việc", "the working hours"), ""}:      f.Sessions,
+		{i18n.T("the district's title"), ""}: f.Title,
+		{i18n.T("the office's code"), ""}:    f.Code,
+		{i18n.T("the calendar"), ""}:         f.Calendar,
+		{i18n.T("the working hours"), ""}:    f.Sessions,
 	}
 	for _, x := range f.Closures {
-		all[part{i18n.Textf("ngày nghỉ %s", "the closure on %s", x.Date), ""}] = x
+		all[part{i18n.T("the closure on %s", x.Date), ""}] = x
 	}
 	for _, x := range f.Worked {
-		all[part{i18n.Textf("ngày làm bù %s", "the worked day %s", x.Date), ""}] = x
+		all[part{i18n.T("the worked day %s", x.Date), ""}] = x
 	}
 	for _, x := range f.Leave {
-		all[part{i18n.Textf("lần nghỉ của «%s»", "the leave of «%s»", x.Officer), x.key()}] = x
+		all[part{i18n.T("the leave of «%s»", x.Officer), x.key()}] = x
 	}
 	posts := map[string]map[string]any{} // by officer and unit
 	for _, u := range f.Units {
-		unit := i18n.Textf("đơn vị «%s»", "the unit «%s»", u.ID)
+		unit := i18n.T("the unit «%s»", u.ID)
 		officers := map[string][]string{}
 		for _, o := range u.Officers {
 			officers[o.ID] = o.Roles
@@ -91,7 +91,7 @@ func (f *File) parts(base *File) map[part]any {
 	}
 	people := f.People()
 	for _, id := range slices.Sorted(maps.Keys(people)) {
-		officer := i18n.Textf("công chức «%s»", "the officer «%s»", id)
+		officer := i18n.T("the officer «%s»", id)
 		person := people[id]
 		all[part{officer, "person"}], all[part{officer, "posts"}] = person, posts[id]
 		all[part{officer, wholePart}] = []any{person, posts[id]}
@@ -102,7 +102,7 @@ func (f *File) parts(base *File) map[part]any {
 				p.Version = base.Procedures[i].Version
 			}
 		}
-		procedure := i18n.Textf("thủ tục «%s»", "the procedure «%s»", p.Name)
+		procedure := i18n.T("the procedure «%s»", p.Name)
 		all[part{procedure, wholePart}] = p
 		if p.Version != 0 {
 			all[part{procedure, "version"}] = p.Version

@@ -44,7 +44,7 @@ func mergeFiles(yields bool, b, e, c *File) (*File, error) {
 		p, isPlanned := planned[id]
 		q, isListed := now[id]
 		if !wasListed && isPlanned && isListed && i18n.Fold(p.Name) != i18n.Fold(q.Name) {
-			return nil, i18n.NewError("mã «%s» đã được cấp cho người khác; chọn mã khác", "the id «%s» has been given to somebody else; choose another", id)
+			return nil, i18n.NewError("the id «%s» has been given to somebody else; choose another", id)
 		}
 		f.SetPerson(id, Person{
 			pick(yields, old.Name, p.Name, q.Name), pick(yields, old.Login, p.Login, q.Login),

@@ -263,7 +263,7 @@ func (w *pathSearch) bestText() string {
 		state := w.g.states[s]
 		t := i18n.Verbatim(state.Name)
 		if l := find(state.Within.Limits, func(l GuardedLimit) bool { return l.Limit.Until != "" }); l != nil {
-			t = i18n.Textf("%s (không kể đến %s)", "%s (excluding the wait until %s)", state.Name, l.Limit.Until)
+			t = i18n.T("%s (excluding the wait until %s)", state.Name, l.Limit.Until)
 		}
 		steps = append(steps, t)
 	}
@@ -285,7 +285,7 @@ func (w *pathSearch) lengthText() string {
 	})
 	switch {
 	case estimated:
-		t = i18n.Textf("khoảng %s", "about %s", t)
+		t = i18n.T("about %s", t)
 	case w.longest%one != 0 && (unit == calendar.WorkingDay || unit == calendar.Day):
 		hundredths := (w.longest*100 + one - 1) / one
 		n := i18n.Number(strings.TrimSuffix(strings.TrimRight(fmt.Sprintf("%d.%02d", hundredths/100, hundredths%100), "0"), "."))

@@ -15,13 +15,13 @@ import (
 func (s *State) label(m *Machine, lang i18n.Lang) []string {
 	lines := []string{s.Title.In(lang)}
 	if !s.Final() {
-		lines = append(lines, m.Role(s.Owner).Title.In(lang), i18n.Textf("hạn: %s", "limit: %s", s.Within.Text()).In(lang))
+		lines = append(lines, m.Role(s.Owner).Title.In(lang), i18n.T("limit: %s", s.Within.Text()).In(lang))
 	}
 	if s.WaitsFor != "" {
 		lines = append(lines, waitLabels[s.WaitsFor].In(lang))
 	}
 	for _, c := range s.Opens {
-		line := i18n.Textf("hồ sơ thành phần %s: %s", "child %s: %s", c.Name, c.Procedure).In(lang)
+		line := i18n.T("child %s: %s", c.Name, c.Procedure).In(lang)
 		if c.When != nil {
 			line += " [" + c.When.Text().In(lang) + "]"
 		}
@@ -31,11 +31,11 @@ func (s *State) label(m *Machine, lang i18n.Lang) []string {
 }
 
 var waitLabels = map[WaitsFor]i18n.Text{
-	WaitsForApplicant: {VI: "chờ người nộp", EN: "waits for the applicant"},
-	WaitsForAgency:    {VI: "chờ cơ quan khác", EN: "waits for an agency"},
-	WaitsForChild:     {VI: "chờ hồ sơ thành phần", EN: "waits for a child case"},
-	WaitsForDate:      {VI: "chờ đến ngày", EN: "waits for a date"},
-	WaitsForProgram:   {VI: "chờ chương trình", EN: "waits for a program"},
+	WaitsForApplicant: i18n.T("waits for the applicant"),
+	WaitsForAgency:    i18n.T("waits for an agency"),
+	WaitsForChild:     i18n.T("waits for a child case"),
+	WaitsForDate:      i18n.T("waits for a date"),
+	WaitsForProgram:   i18n.T("waits for a program"),
 }
 
 // label returns the lines written on the arrow of t: title, conditions, trigger and clocks.
@@ -48,13 +48,13 @@ func (t transition) label(m *Machine, lang i18n.Lang) []string {
 		}
 	}
 	if len(move.Branches) > 1 && b.When == nil {
-		lines = append(lines, i18n.Text{VI: "[còn lại]", EN: "[otherwise]"}.In(lang))
+		lines = append(lines, i18n.T("[otherwise]").In(lang))
 	}
 	if move.Automatic() {
-		lines = append(lines, i18n.Textf("tự động %s", "automatic %s", move.After.Text()).In(lang))
+		lines = append(lines, i18n.T("automatic %s", move.After.Text()).In(lang))
 	}
 	if b.SendsBack {
-		lines = append(lines, i18n.Text{VI: "(trả lại)", EN: "(sends back)"}.In(lang))
+		lines = append(lines, i18n.T("(sends back)").In(lang))
 	}
 	if b.To != "" {
 		lines = append(lines, clockLabels(m, t.from, b.To, lang)...)
@@ -70,15 +70,15 @@ func clockLabels(m *Machine, from, to string, lang i18n.Lang) []string {
 		var what i18n.Text
 		switch {
 		case slices.Contains(k.Stops, to):
-			what = i18n.Text{VI: "dừng", EN: "stops"}
+			what = i18n.T("stops")
 		case m.State(to).Final():
 			continue // every clock ends there
 		case slices.Contains(k.PausedIn, to):
-			what = i18n.Text{VI: "tạm dừng", EN: "pauses"}
+			what = i18n.T("pauses")
 		case slices.Contains(k.PausedIn, from):
-			what = i18n.Text{VI: "chạy tiếp", EN: "resumes"}
+			what = i18n.T("resumes")
 		case slices.Contains(k.Starts, to), len(k.Starts) == 0 && from == "":
-			what = i18n.Textf("chạy nếu chưa chạy (%s)", "starts unless already active (%s)", k.Within.Text())
+			what = i18n.T("starts unless already active (%s)", k.Within.Text())
 		default:
 			continue
 		}

@@ -55,19 +55,19 @@ var fieldTypes = []Type{Boolean, Date, Decimal, Enum, Instant, Integer, Money, P
 func (t Type) Text() i18n.Text {
 	switch t {
 	case Integer:
-		return i18n.Text{VI: "số nguyên, như 12", EN: "a whole number, such as 12"}
+		return i18n.T("a whole number, such as 12")
 	case Money:
-		return i18n.Text{VI: "số đồng, viết liền, như 150000", EN: "a whole amount without separators, such as 150000 (for cents, the procedure needs the type decimal)"}
+		return i18n.T("a whole amount without separators, such as 150000 (for cents, the procedure needs the type decimal)")
 	case Decimal:
-		return i18n.Text{VI: "số có nhiều nhất 9 chữ số phần nguyên và 6 chữ số phần lẻ", EN: "a number of at most 9 digits and 6 decimals, such as 1250.5"}
+		return i18n.T("a number of at most 9 digits and 6 decimals, such as 1250.5")
 	case PersonalNumber:
-		return i18n.Text{VI: "số định danh gồm 12 chữ số", EN: "a personal number of 12 digits"}
+		return i18n.T("a personal number of 12 digits")
 	case Boolean:
-		return i18n.Text{VI: "true hoặc false", EN: "true or false"}
+		return i18n.T("true or false")
 	case Date:
-		return i18n.Text{VI: "ngày, viết như 2026-12-24", EN: "a date, such as 2026-12-24"}
+		return i18n.T("a date, such as 2026-12-24")
 	case Instant:
-		return i18n.Text{VI: "thời điểm, viết như 2026-12-24T08:30", EN: "a date and time, such as 2026-12-24T08:30"}
+		return i18n.T("a date and time, such as 2026-12-24T08:30")
 	}
 	return i18n.Text{}
 }
@@ -76,11 +76,11 @@ func (t Type) Text() i18n.Text {
 func (t Type) TypedText() i18n.Text {
 	switch t {
 	case Money:
-		return i18n.Text{VI: "số đồng không có phần lẻ, như 150.000 hoặc 150000", EN: "a whole amount, such as 150,000 or 150000"}
+		return i18n.T("a whole amount, such as 150,000 or 150000")
 	case Decimal:
-		return i18n.Text{VI: "số có dấu phẩy trước phần lẻ, như 1.250,5", EN: "a number with a point before its decimals, such as 1,250.5"}
+		return i18n.T("a number with a point before its decimals, such as 1,250.5")
 	case Date:
-		return i18n.Text{VI: "ngày, viết như 24/12/2026 hoặc 2026-12-24", EN: "a date, such as 2026-12-24"}
+		return i18n.T("field::a date, such as 2026-12-24")
 	}
 	return t.Text()
 }
@@ -89,23 +89,23 @@ func (t Type) TypedText() i18n.Text {
 func (t Type) Title() i18n.Text {
 	switch t {
 	case Integer:
-		return i18n.Text{VI: "số nguyên", EN: "whole number"}
+		return i18n.T("whole number")
 	case Money:
-		return i18n.Text{VI: "số tiền", EN: "amount of money"}
+		return i18n.T("amount of money")
 	case Decimal:
-		return i18n.Text{VI: "số thập phân", EN: "decimal number"}
+		return i18n.T("decimal number")
 	case PersonalNumber:
-		return i18n.Text{VI: "số định danh cá nhân", EN: "personal number"}
+		return i18n.T("personal number")
 	case Boolean:
-		return i18n.Text{VI: "có hoặc không", EN: "yes or no"}
+		return i18n.T("yes or no")
 	case Date:
-		return i18n.Text{VI: "ngày", EN: "date"}
+		return i18n.T("date")
 	case Instant:
-		return i18n.Text{VI: "thời điểm", EN: "date and time"}
+		return i18n.T("date and time")
 	case Enum:
-		return i18n.Text{VI: "một trong", EN: "one of"}
+		return i18n.T("one of")
 	}
-	return i18n.Text{VI: "văn bản", EN: "text"}
+	return i18n.T("text")
 }
 
 // Value is the value of a field, as guards and until limits read it. The zero Value means
@@ -145,15 +145,15 @@ const (
 // receipt accepts them without a declaration. A procedure that declares one of these names
 // uses its own declaration.
 var ContactFields = []Field{
-	{Name: Address, Type: String, Personal: true, Title: i18n.Text{VI: "Địa chỉ", EN: "Address"}},
-	{Name: Phone, Type: String, Personal: true, Title: i18n.Text{VI: "Số điện thoại, email", EN: "Telephone, e-mail"}},
+	{Name: Address, Type: String, Personal: true, Title: i18n.T("Address")},
+	{Name: Phone, Type: String, Personal: true, Title: i18n.T("Telephone, e-mail")},
 	{
-		Name: ResultBy, Type: Enum, Personal: true, Title: i18n.Text{VI: "Nhận kết quả", EN: "Result delivery"},
+		Name: ResultBy, Type: Enum, Personal: true, Title: i18n.T("Result delivery"),
 		Values: []string{"desk", "post", "online"},
 		Titles: map[string]i18n.Text{
-			"desk":   {VI: "tại Bộ phận Một cửa", EN: "at the desk"},
-			"post":   {VI: "qua dịch vụ bưu chính", EN: "by post"},
-			"online": {VI: "trực tuyến", EN: "online"},
+			"desk":   i18n.T("at the desk"),
+			"post":   i18n.T("by post"),
+			"online": i18n.T("online"),
 		},
 	},
 }

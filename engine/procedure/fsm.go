@@ -47,7 +47,7 @@ func (m *Machine) FSM() *fsm.FSM { return m.fsms.build() }
 // the outcome done. Names serve as titles. The definition still needs a name, a title, a legal basis
 // and roles; and an owner, a duty and a limit for each state that is not final. [Compile] lists what is missing.
 func FromEvents(initial string, events fsm.Events) *Definition {
-	d := &Definition{Language: 1, Version: 1, Open: &MoveDef{Title: i18n.Text{VI: "Tiếp nhận", EN: "Receive"}, To: initial}}
+	d := &Definition{Language: 1, Version: 1, Open: &MoveDef{Title: i18n.T("Receive"), To: initial}}
 	state := func(name string) *StateDef {
 		if d.State(name) == nil {
 			d.States = append(d.States, StateDef{Name: name, Title: i18n.Verbatim(name), Outcome: Done})

@@ -25,27 +25,27 @@ func (g *Guard) Text() i18n.Text {
 // factFormats holds the affirmative and the negative phrase for each kind of fact. %s is the
 // title of the name after the dot.
 var factFormats = map[string][2]i18n.Text{
-	"data":   {{VI: "%s", EN: "%s"}, {VI: "không phải “%s”", EN: "not “%s”"}},
-	"has":    {{VI: "có “%s”", EN: "“%s” is given"}, {VI: "chưa có “%s”", EN: "“%s” is not given"}},
-	"clocks": {{VI: "đã quá “%s”", EN: "“%s” has run out"}, {VI: "chưa quá “%s”", EN: "“%s” has not run out"}},
-	"visits": {{VI: "đã qua bước “%s”", EN: "the case has been in “%s”"}, {VI: "chưa qua bước “%s”", EN: "the case has never been in “%s”"}},
-	"count":  {{VI: "đã có “%s”", EN: "“%s” has happened"}, {VI: "chưa có “%s”", EN: "“%s” has not happened"}},
+	"data":   {i18n.T("%s"), i18n.T("not “%s”")},
+	"has":    {i18n.T("“%s” is given"), i18n.T("“%s” is not given")},
+	"clocks": {i18n.T("“%s” has run out"), i18n.T("“%s” has not run out")},
+	"visits": {i18n.T("the case has been in “%s”"), i18n.T("the case has never been in “%s”")},
+	"count":  {i18n.T("“%s” has happened"), i18n.T("“%s” has not happened")},
 }
 
 var comparisonFormats = map[string]i18n.Text{
-	operators.Equals: {VI: "%s là %s", EN: "%s is %s"}, operators.NotEquals: {VI: "%s không phải là %s", EN: "%s is not %s"},
-	operators.Less: {VI: "%s dưới %s", EN: "%s is under %s"}, operators.LessEquals: {VI: "%s không quá %s", EN: "%s is at most %s"},
-	operators.Greater: {VI: "%s trên %s", EN: "%s is over %s"}, operators.GreaterEquals: {VI: "%s ít nhất là %s", EN: "%s is at least %s"},
+	operators.Equals: i18n.T("%s is %s"), operators.NotEquals: i18n.T("%s is not %s"),
+	operators.Less: i18n.T("%s is under %s"), operators.LessEquals: i18n.T("%s is at most %s"),
+	operators.Greater: i18n.T("%s is over %s"), operators.GreaterEquals: i18n.T("%s is at least %s"),
 }
 
 // outcomeTexts describes how a child case ended.
 var outcomeTexts = map[string]i18n.Text{
-	string(Done):        {VI: "có kết quả", EN: "done"},
-	string(Refused):     {VI: "bị từ chối", EN: "refused"},
-	string(Withdrawn):   {VI: "đã rút", EN: "withdrawn"},
-	string(Lapsed):      {VI: "hết hạn", EN: "lapsed"},
-	string(Transferred): {VI: "đã chuyển nơi khác", EN: "transferred"},
-	string(Cancelled):   {VI: "đã hủy", EN: "cancelled"},
+	string(Done):        i18n.T("guard_text::done"),
+	string(Refused):     i18n.T("refused"),
+	string(Withdrawn):   i18n.T("withdrawn"),
+	string(Lapsed):      i18n.T("lapsed"),
+	string(Transferred): i18n.T("guard_text::transferred"),
+	string(Cancelled):   i18n.T("cancelled"),
 }
 
 // guardTitles returns the titles of everything that a guard can name, under keys such as
@@ -109,13 +109,13 @@ func (d *describer) clause(e ast.Expr) i18n.Text {
 		case (name == operators.LogicalAnd || name == operators.LogicalOr) && isPresenceTest(args[0], args[1]):
 			return d.clause(args[1])
 		case name == operators.LogicalAnd:
-			return i18n.Textf("%s và %s", "%s and %s", d.term(args[0], name), d.term(args[1], name))
+			return i18n.T("%s and %s", d.term(args[0], name), d.term(args[1], name))
 		case name == operators.LogicalOr:
-			return i18n.Textf("%s hoặc %s", "%s or %s", d.term(args[0], name), d.term(args[1], name))
+			return i18n.T("%s or %s", d.term(args[0], name), d.term(args[1], name))
 		case name == operators.LogicalNot:
 			return d.fact(args[0], false)
 		case name == operators.In && isIdent(args[1], "outcomes"):
-			return i18n.Textf("có hồ sơ thành phần %s", "a child case is %s", d.outcome(args[0]))
+			return i18n.T("a child case is %s", d.outcome(args[0]))
 		case slices.Contains(comparisons, name):
 			return d.comparison(args[0], name, args[1])
 		}
@@ -127,7 +127,7 @@ func (d *describer) clause(e ast.Expr) i18n.Text {
 // is joined by the other operator is put in parentheses.
 func (d *describer) term(e ast.Expr, op string) i18n.Text {
 	if inner := connective(e); inner != "" && inner != op {
-		return i18n.Textf("(%s)", "(%s)", d.clause(e))
+		return i18n.T("(%s)", d.clause(e))
 	}
 	return d.clause(e)
 }
@@ -179,11 +179,11 @@ func (d *describer) fact(e ast.Expr, affirm bool) i18n.Text {
 	case !known || !ok:
 		return d.fail()
 	case !affirm:
-		return i18n.Textf(formats[1].VI, formats[1].EN, title)
+		return i18n.Pairf(formats[1].VI, formats[1].EN, title)
 	case kind == "data":
 		return lowerFirst(title)
 	}
-	return i18n.Textf(formats[0].VI, formats[0].EN, title)
+	return i18n.Pairf(formats[0].VI, formats[0].EN, title)
 }
 
 // quantifier describes all() or exists() over the outcomes of the children.
@@ -198,9 +198,9 @@ func (d *describer) quantifier(l ast.ComprehensionExpr) i18n.Text {
 	}
 	outcome := d.outcome(operands(test)[1])
 	if op == operators.LogicalAnd {
-		return i18n.Textf("mọi hồ sơ thành phần %s", "every child case is %s", outcome)
+		return i18n.T("every child case is %s", outcome)
 	}
-	return i18n.Textf("có hồ sơ thành phần %s", "a child case is %s", outcome)
+	return i18n.T("a child case is %s", outcome)
 }
 
 func (d *describer) outcome(e ast.Expr) i18n.Text {
@@ -214,12 +214,12 @@ func (d *describer) outcome(e ast.Expr) i18n.Text {
 
 func (d *describer) comparison(a ast.Expr, op string, b ast.Expr) i18n.Text {
 	if child, field, ok := selectedChild(a); ok && field == "outcome" && op == operators.Equals {
-		return i18n.Textf("hồ sơ “%s” %s", "“%s” is %s", d.titles["children."+child], d.outcome(b))
+		return i18n.T("“%s” is %s", d.titles["children."+child], d.outcome(b))
 	}
 	if affirm, ok := asOccurrence(a, op, b); ok {
 		return d.happened(a, affirm)
 	}
-	return i18n.Textf(comparisonFormats[op].VI, comparisonFormats[op].EN, d.operand(a, b), d.operand(b, a))
+	return i18n.Pairf(comparisonFormats[op].VI, comparisonFormats[op].EN, d.operand(a, b), d.operand(b, a))
 }
 
 // asOccurrence reports whether a comparison of a count means "at least once" (affirm) or "never".
@@ -253,9 +253,9 @@ func (d *describer) happened(e ast.Expr, affirm bool) i18n.Text {
 	a := d.happened(operands(e)[0], affirm)
 	b := d.happened(operands(e)[1], affirm)
 	if affirm {
-		return i18n.Textf("%s hoặc %s", "%s or %s", a, b)
+		return i18n.T("%s or %s", a, b)
 	}
-	return i18n.Textf("%s và %s", "%s and %s", a, b)
+	return i18n.T("%s and %s", a, b)
 }
 
 // operand describes one side of a comparison. A literal is read as a value of the other side.
@@ -277,7 +277,7 @@ func (d *describer) operand(e, other ast.Expr) i18n.Text {
 		}
 		return i18n.Verbatim(value)
 	case isCount(e):
-		return i18n.Textf("số lần có %s", "the number of %s", d.counted(e, i18n.Text{VI: " và ", EN: " and "}))
+		return i18n.T("the number of %s", d.counted(e, i18n.T(" and ")))
 	case e.Kind() == ast.SelectKind && isIdent(e.AsSelect().Operand(), "data"):
 		return lowerFirst(d.titles["data."+e.AsSelect().FieldName()])
 	}
@@ -291,8 +291,8 @@ func (d *describer) counted(e ast.Expr, last i18n.Text) i18n.Text {
 		if !known {
 			return d.fail()
 		}
-		return i18n.Textf("“%s”", "“%s”", title)
+		return i18n.T("“%s”", title)
 	}
-	comma := i18n.Text{VI: ", ", EN: ", "}
-	return i18n.Textf("%s%s%s", "%s%s%s", d.counted(e.AsCall().Args()[0], comma), last, d.counted(e.AsCall().Args()[1], comma))
+	comma := i18n.T(", ")
+	return i18n.T("%s%s%s", d.counted(e.AsCall().Args()[0], comma), last, d.counted(e.AsCall().Args()[1], comma))
 }

@@ -53,16 +53,16 @@ type NationalStatus int
 // nationalStatuses holds the meaning of each code.
 var nationalStatuses = []i18n.Text{
 	{},
-	{VI: "mới đăng ký", EN: "newly filed"},
-	{VI: "được tiếp nhận", EN: "received"},
-	{VI: "không được tiếp nhận", EN: "not received"},
-	{VI: "đang xử lý", EN: "being handled"},
-	{VI: "yêu cầu bổ sung giấy tờ", EN: "documents to be supplied"},
-	{VI: "yêu cầu thực hiện nghĩa vụ tài chính", EN: "payment due"},
-	{VI: "công dân yêu cầu rút hồ sơ", EN: "withdrawn by the applicant"},
-	{VI: "dừng xử lý", EN: "handling stopped"},
-	{VI: "đã xử lý xong", EN: "handled"},
-	{VI: "đã trả kết quả", EN: "result handed over"},
+	i18n.T("newly filed"),
+	i18n.T("received"),
+	i18n.T("not received"),
+	i18n.T("being handled"),
+	i18n.T("documents to be supplied"),
+	i18n.T("payment due"),
+	i18n.T("withdrawn by the applicant"),
+	i18n.T("handling stopped"),
+	i18n.T("handled"),
+	i18n.T("result handed over"),
 }
 
 // Text returns the meaning of the code. It is empty for 0 and for an invalid code.

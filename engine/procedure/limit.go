@@ -75,11 +75,11 @@ func (l Limit) String() string {
 func (l Limit) Text() i18n.Text {
 	switch {
 	case l.Until != "":
-		return i18n.Text{VI: "đến " + l.Until, EN: "until " + l.Until}
+		return i18n.T("until %s", l.Until)
 	case l.IsRest:
-		return i18n.Text{VI: "phần còn lại của tổng thời hạn", EN: "rest of the total"}
+		return i18n.T("rest of the total")
 	case l.Of == 0 && l.Unit == calendar.WorkingMinute && l.N > officeDay && l.N%officeDay == officeDay/2:
-		return i18n.Textf("%d,5 ngày làm việc (%d giờ)", "%d.5 working days (%d hours)", l.N/officeDay, l.N/60)
+		return i18n.T("%d.5 working days (%d hours)", l.N/officeDay, l.N/60)
 	}
 	return l.Limit.Text()
 }
@@ -116,16 +116,16 @@ func (a Allowance) Text() i18n.Text {
 	for i, l := range a.Limits {
 		one := l.Limit.Text()
 		if !l.UntilTitle.IsZero() {
-			one = i18n.Textf("đến “%s”", "until “%s”", l.UntilTitle)
+			one = i18n.T("until “%s”", l.UntilTitle)
 		}
 		switch {
 		case l.When != nil:
-			one = i18n.Textf("%s nếu %s", "%s if %s", one, l.When.Text())
+			one = i18n.T("%s if %s", one, l.When.Text())
 		case i > 0:
-			one = i18n.Textf("trường hợp khác: %s", "otherwise: %s", one)
+			one = i18n.T("otherwise: %s", one)
 		}
 		if i > 0 {
-			one = i18n.Textf("%s; %s", "%s; %s", t, one)
+			one = i18n.T("%s; %s", t, one)
 		}
 		t = one
 	}
@@ -181,21 +181,21 @@ type Trigger struct {
 func (t *Trigger) Text() i18n.Text {
 	switch t.Kind {
 	case TriggerExpiry:
-		return i18n.Text{VI: "khi hết hạn", EN: "on expiry"}
+		return i18n.T("on expiry")
 	case TriggerExpiryOf:
-		return i18n.Text{VI: "khi hết hạn " + t.Clock, EN: "on expiry of " + t.Clock}
+		return i18n.T("on expiry of %s", t.Clock)
 	case TriggerAllChildren:
-		return i18n.Text{VI: "khi mọi hồ sơ thành phần đã xong", EN: "when all child cases have ended"}
+		return i18n.T("when all child cases have ended")
 	case TriggerAnyChild:
-		return i18n.Text{VI: "khi một hồ sơ thành phần đã xong", EN: "when any child case has ended"}
+		return i18n.T("when any child case has ended")
 	case TriggerSupplied:
-		return i18n.Text{VI: "khi đã đủ giấy tờ được yêu cầu", EN: "when all requested documents have been supplied"}
+		return i18n.T("when all requested documents have been supplied")
 	}
 	if f := t.Limit.Until; f != "" {
-		return i18n.Text{VI: "khi đã qua " + f, EN: "when " + f + " has passed"}
+		return i18n.T("when %s has passed", f)
 	}
 	l := t.Limit.Text()
-	return i18n.Text{VI: "sau " + l.VI, EN: "after " + l.EN}
+	return i18n.T("after %s", l)
 }
 
 // Extension is the most that a move may add to a clock or to VisitClock.

@@ -45,7 +45,9 @@ func spoil(t *rapid.T, v reflect.Value, odd []string) {
 		}
 		spoil(t, v.Elem(), odd)
 	case reflect.Struct:
-		spoil(t, v.Field(rapid.IntRange(0, v.NumField()-1).Draw(t, "field")), odd)
+		if field := v.Field(rapid.IntRange(0, v.NumField()-1).Draw(t, "field")); field.CanSet() {
+			spoil(t, field, odd)
+		}
 	case reflect.Slice:
 		n := v.Len()
 		if n == 0 {

@@ -17,10 +17,10 @@ const (
 
 // Ranks lists the ranks with their titles. The templates use these titles, so they must never change.
 var Ranks = []Named{
-	{RankOfficer, i18n.Text{VI: "Công chức chuyên môn", EN: "Responsible officer"}},
-	{RankHead, i18n.Text{VI: "Lãnh đạo phòng", EN: "Head of the division"}},
-	{RankSigner, i18n.Text{VI: "Lãnh đạo", EN: "Signatory"}},
-	{RankClerk, i18n.Text{VI: "Văn thư", EN: "Registry clerk"}},
+	{RankOfficer, i18n.T("Responsible officer")},
+	{RankHead, i18n.T("Head of the division")},
+	{RankSigner, i18n.T("Signatory")},
+	{RankClerk, i18n.T("Registry clerk")},
 }
 
 // SplitRole returns the parts of a role written rank@body. Any other role is returned as it is, with an empty body.

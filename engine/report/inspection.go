@@ -73,5 +73,5 @@ func (c *call) resolveInspection(ctx context.Context, d *describe.District, quer
 			return err
 		}
 	}
-	return errs.New(errs.ErrInvalid, "nêu một dấu hiệu, hoặc hai đơn vị khác nhau", "name either a finding or two different units")
+	return errs.New(errs.ErrInvalid, "name either a finding or two different units")
 }

@@ -62,7 +62,7 @@ func (c Client) Report(ctx context.Context, query view.ReportQuery) (view.Report
 	}
 	if !isKnown {
 		asked := strings.TrimSpace(query.Unit + " " + query.Owner + " " + query.Procedure)
-		return view.Report{}, errs.New(errs.ErrInvalid, "không địa phương nào có «"+asked+"»", "no district has «"+asked+"»").About(errs.NounUnit)
+		return view.Report{}, errs.New(errs.ErrInvalid, "no district has «%s»", asked).About(errs.NounUnit)
 	}
 	describe.RankDistricts(doc.Ranking, query.MinCases)
 	doc.AsOf, err = call.AsOf(ctx, call.Within)

@@ -74,7 +74,7 @@ func period(query *view.ReportQuery, local calendar.Zone, now time.Time) (from, 
 	case err != nil:
 		return from, to, errs.Invalid(err)
 	case !to.IsZero() && to.Before(from):
-		return from, to, errs.New(errs.ErrInvalid, "kỳ báo cáo kết thúc trước khi bắt đầu", "the period ends before it starts")
+		return from, to, errs.New(errs.ErrInvalid, "the period ends before it starts")
 	case to.IsZero() || to.After(now):
 		to = now
 	}

@@ -48,7 +48,7 @@ func (c Client) WorkLog(ctx context.Context, officer, month string) (doc view.Wo
 		month = cmp.Or(month, d.Calendar().Local(call.At).Format("2006-01"))
 		first, ok := calendar.ParseDate(month + "-01")
 		if !ok {
-			return doc, errs.New(errs.ErrInvalid, "tháng «"+month+"» không đọc được; viết như 2026-12", "cannot read month «"+month+"»; write it like 2026-12")
+			return doc, errs.New(errs.ErrInvalid, "cannot read month «%s»; write it like 2026-12", month)
 		}
 		year, m, _ := first.Civil()
 		items, err := call.completedWork(ctx, log, officer, d.Calendar().Midnight(first), d.Calendar().Midnight(calendar.DateOf(year, m+1, 1)))

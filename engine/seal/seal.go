@@ -131,10 +131,8 @@ func (c Checkpoint) Sign(secret []byte) (Seal, error) {
 var form = regexp.MustCompile(`^` + originPrefix + `([\w][\w-]*)\n(\d+)\n(\S+)\nregister (\d+) (\S+) (\S+)\nkey (\S+)\n\n— \S+ \S+\n$`)
 
 var (
-	errForm = i18n.NewError("không phải niêm phong của motcua, hoặc bị chép thiếu; tệp phải là văn bản UTF-8, không có gì khác ngoài niêm phong",
-		"it is not a motcua seal, or it was not copied whole; the file must be UTF-8 text with nothing around the seals")
-	errSignature = i18n.NewError("chữ ký không khớp nội dung của niêm phong; nếu nó bị ngắt dòng khi gửi, hãy xin lại dưới dạng tệp đính kèm",
-		"the signature does not match what the seal says; if its lines were wrapped on the way, ask for it as an attachment")
+	errForm      = i18n.NewError("it is not a motcua seal, or it was not copied whole; the file must be UTF-8 text with nothing around the seals")
+	errSignature = i18n.NewError("the signature does not match what the seal says; if its lines were wrapped on the way, ask for it as an attachment")
 )
 
 // Parse reads exactly one seal and verifies its signature. The error is an [i18n.Error].
@@ -233,7 +231,7 @@ type Consistency struct{ Log, Register Hashes }
 // error is an [i18n.Error] that says what contradicts last.
 func (s Seal) Extends(last Seal, proof *Consistency) error {
 	if s.Key != last.Key {
-		return i18n.NewError("được ký bằng khóa khác", "it is signed with another key")
+		return i18n.NewError("it is signed with another key")
 	}
 	p := cmp.Or(proof, &Consistency{})
 	for _, t := range []struct {
@@ -241,15 +239,15 @@ func (s Seal) Extends(last Seal, proof *Consistency) error {
 		old, new tlog.Tree
 		proof    Hashes
 	}{
-		{i18n.Text{VI: "nhật ký", EN: "the log"}, last.Log, s.Log, p.Log},
-		{i18n.Text{VI: "sổ đăng ký", EN: "the register"}, last.Register, s.Register, p.Register},
+		{i18n.T("the log"), last.Log, s.Log, p.Log},
+		{i18n.T("the register"), last.Register, s.Register, p.Register},
 	} {
 		switch {
 		case t.new.N < t.old.N:
-			return i18n.NewError("%v ngắn đi, từ %d mục còn %d", "%v has shrunk from %d to %d", t.name, t.old.N, t.new.N)
+			return i18n.NewError("%v has shrunk from %d to %d", t.name, t.old.N, t.new.N)
 		case t.old.N == 0, t.new.N > t.old.N && proof == nil:
 		case tlog.CheckTree(t.proof.decode(), t.new.N, t.new.Hash, t.old.N, t.old.Hash) != nil:
-			return i18n.NewError("%v đã bị sửa trong %d mục đầu", "%v was changed within its first %d entries", t.name, t.old.N)
+			return i18n.NewError("%v was changed within its first %d entries", t.name, t.old.N)
 		}
 	}
 	return nil

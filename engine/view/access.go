@@ -48,12 +48,12 @@ type Service struct {
 func (s *Service) Describe(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	whom := slices.DeleteFunc([]string{
-		textIf(s.ForOfficers || s.ForHeads, p.Say("công chức", "officers")), textIf(s.ForHeads, p.Say("người đứng đầu", "heads")),
-		textIf(s.ForApplicants, p.Say("người nộp", "applicants")),
+		textIf(s.ForOfficers || s.ForHeads, p.Say("officers")), textIf(s.ForHeads, p.Say("heads")),
+		textIf(s.ForApplicants, p.Say("applicants")),
 	}, func(word string) bool { return word == "" })
-	return p.Say("thủ tục ", "procedures ") + strings.Join(s.Procedures, ", ") +
-		textIf(len(whom) > 0, p.Say("; làm thay ", "; acts for ")+strings.Join(whom, ", ")) +
-		textIf(len(s.Tasks) > 0, p.Say("; tác vụ ", "; tasks ")+strings.Join(s.Tasks, ", "))
+	return p.Say("procedures ") + strings.Join(s.Procedures, ", ") +
+		textIf(len(whom) > 0, p.Say("; acts for ")+strings.Join(whom, ", ")) +
+		textIf(len(s.Tasks) > 0, p.Say("; tasks ")+strings.Join(s.Tasks, ", "))
 }
 
 // Invitation lets an officer set a password.

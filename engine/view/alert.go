@@ -35,9 +35,7 @@ func (a Alert) IsDue() bool { return a.Left < 0 }
 func LockAlert(district string, left time.Duration, err error) Alert {
 	return Alert{
 		What: "write_lock", District: district, Left: left, Err: err,
-		Cause: i18n.T("Không ghi được gì, vì một chương trình khác đang khóa dữ liệu của địa phương.",
-			"Nothing can be saved, because another program holds a lock on the district's data."),
-		Remedy: i18n.T("Người vận hành máy chủ kết thúc phiên hoặc chương trình đang giữ khóa trong cơ sở dữ liệu.",
-			"Ask the server's operator to end the session or program that holds the lock in the database."),
+		Cause:  i18n.T("Nothing can be saved, because another program holds a lock on the district's data."),
+		Remedy: i18n.T("Ask the server's operator to end the session or program that holds the lock in the database."),
 	}
 }

@@ -25,9 +25,7 @@ func ExpiryWarning(m *procedure.Machine, at time.Time, local calendar.Zone) i18n
 	if m.Legal.To == 0 || local.DateOf(at) <= m.Legal.To {
 		return i18n.Text{}
 	}
-	return i18n.Textf("Phiên bản %d của thủ tục này chỉ áp dụng cho hồ sơ tiếp nhận đến hết ngày %s; đề nghị quản trị viên nạp phiên bản tiếp theo",
-		"Version %d of this procedure applies only to cases received until %s; ask an administrator to load the next version",
-		m.Version, local.FormatDate(m.Legal.To))
+	return i18n.T("Version %d of this procedure applies only to cases received until %s; ask an administrator to load the next version", m.Version, local.FormatDate(m.Legal.To))
 }
 
 // Refusal is the result of a command that was refused.
@@ -64,22 +62,22 @@ func WithAlternatives(message i18n.Text, r *casefile.Refusal) i18n.Text {
 	names := r.Names
 	switch {
 	case r.Code == casefile.CodeNameTheUnit && len(names) > 0:
-		heading = i18n.Text{VI: "đơn vị", EN: "units"}
+		heading = i18n.T("units")
 	case r.Code == casefile.CodeNeeds && r.Args["problem"] == "not_accepted":
 		return message // its names must be left out
 	case r.Code == casefile.CodeNeeds && len(names) > 0:
-		heading = i18n.Text{VI: "điền vào", EN: "fill in"}
+		heading = i18n.T("fill in")
 	case len(r.Allowed) > 0:
-		heading = i18n.Text{VI: "hiện có thể", EN: "possible now"}
+		heading = i18n.T("possible now")
 		names = r.Allowed
 	default:
 		return message
 	}
 	items := mapSlice(names, func(name string) i18n.Text {
 		if title := r.Titles[name]; !title.IsZero() {
-			return i18n.Textf("%s (%s)", "%s (%s)", name, title)
+			return i18n.T("%s (%s)", name, title)
 		}
 		return i18n.Verbatim(name)
 	})
-	return i18n.Textf("%s\n  %s: %s", "%s\n  %s: %s", message, heading, i18n.Join(items, ", "))
+	return i18n.T("%s\n  %s: %s", message, heading, i18n.Join(items, ", "))
 }

@@ -123,9 +123,7 @@ func (v Audit) Accept(codes ...string) (_ Audit, unknown []string) {
 
 // Text says what the restore has lost, in both languages.
 func (l *Loss) Text() i18n.Text {
-	return i18n.Textf("lần khôi phục lúc %s đã làm mất phần lịch sử có niêm phong của %s (số mục nhật ký: %d; số bản ghi của sổ đăng ký: %d)",
-		"the restore of %s has lost sealed history of %s (journal entries: %d; register records: %d)",
-		FormatTime(l.At, l.Zone), strings.Join(l.Districts, ", "), l.Entries, l.Records)
+	return i18n.T("the restore of %s has lost sealed history of %s (journal entries: %d; register records: %d)", FormatTime(l.At, l.Zone), strings.Join(l.Districts, ", "), l.Entries, l.Records)
 }
 
 // SealCover says how well seals cover the history that was audited.
@@ -252,57 +250,51 @@ func (d *Discrepancy) Text() i18n.Text {
 	case d.Case == "" && d.District == "":
 		return d.Message
 	case d.Case == "" && d.Seq == 0:
-		return i18n.Textf("địa phương %s: %v", "district %s: %v", d.District, d.Message)
+		return i18n.T("district %s: %v", d.District, d.Message)
 	case d.Case == "":
-		return i18n.Textf("sổ đăng ký của địa phương %s, mục %d: %v", "register of district %s, record %d: %v", d.District, d.Seq, d.Message)
+		return i18n.T("register of district %s, record %d: %v", d.District, d.Seq, d.Message)
 	}
-	return i18n.Textf("hồ sơ %s, mục %d: %v", "case %s, entry %d: %v", cmp.Or(d.Number, d.Case), d.Seq, d.Message)
+	return i18n.T("case %s, entry %d: %v", cmp.Or(d.Number, d.Case), d.Seq, d.Message)
 }
 
 // Claim returns the verdict that the other fields support.
 func (v Audit) Claim() i18n.Text {
 	switch {
 	case v.IsLost():
-		return i18n.Textf("MẤT DỮ LIỆU: %v. Phần còn lại thì nhất quán.", "LOST: %v. What remains is consistent.", v.FirstDiscrepancy.Message)
+		return i18n.T("LOST: %v. What remains is consistent.", v.FirstDiscrepancy.Message)
 	case v.FirstDiscrepancy != nil:
-		return i18n.Textf("SAI: %v", "MISMATCH: %v", v.FirstDiscrepancy.Text())
+		return i18n.T("MISMATCH: %v", v.FirstDiscrepancy.Text())
 	case v.InUse:
 		v.InUse = false
-		return i18n.Textf("%v Cơ sở dữ liệu đang được dùng, nên chưa kiểm tra các dòng thừa; muốn đủ thì kiểm tra trên một bản sao.",
-			"%v The database was in use, so stray rows were not checked; audit a copy for those.", v.Claim())
+		return i18n.T("%v The database was in use, so stray rows were not checked; audit a copy for those.", v.Claim())
 	case v.Seals != nil:
 		return i18n.Text{VI: v.Seals.claim(i18n.VI), EN: v.Seals.claim(i18n.EN)}
 	}
-	return i18n.Text{
-		VI: "Nhất quán: mọi mục nhật ký đều đúng quy tắc. Không có niêm phong thì không loại trừ được việc nhật ký đã bị viết lại.",
-		EN: "Consistent: every entry follows from the rules. Without seals, a rewritten history cannot be ruled out.",
-	}
+	return i18n.T("Consistent: every entry follows from the rules. Without seals, a rewritten history cannot be ruled out.")
 }
 
 func (c *SealCover) claim(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	fmt.Fprintf(&p, p.Say("Không thay đổi từ %s, theo %s", "Unchanged since %s, according to %s"),
-		c.Zone.Local(c.Since).Format(p.Say("15:04 ngày 02/01/2006", "15:04 on 2 January 2006")),
-		p.Count(int(c.Count), "niêm phong", "seal", "seals"))
+	fmt.Fprintf(&p, p.Say("Unchanged since %s, according to %s"),
+		c.Zone.Local(c.Since).Format(p.Say("15:04 on 2 January 2006")),
+		p.Say("%d {seal|seals}", int(c.Count)))
 	if c.Gone > 0 {
-		fmt.Fprintf(&p, p.Say(", trừ %s đã mất khi khôi phục", ", except for %s lost in a restore"),
-			p.Count(int(c.Gone), "mục có niêm phong", "sealed entry", "sealed entries"))
+		fmt.Fprintf(&p, p.Say(", except for %s lost in a restore"),
+			p.Say("%d {sealed entry|sealed entries}", int(c.Gone)))
 	}
-	fmt.Fprintf(&p, p.Say(". Khoảng trống dài nhất %s; %s.", ". Longest gap %s; %s."),
-		describeGap(time.Duration(c.LongestGap)*time.Second).In(lang), p.Count(int(c.Newer), "mục mới hơn", "entry is newer", "entries are newer"))
+	fmt.Fprintf(&p, p.Say(". Longest gap %s; %s."),
+		describeGap(time.Duration(c.LongestGap)*time.Second).In(lang), p.Say("%d {entry is newer|entries are newer}", int(c.Newer)))
 	if c.Unchecked > 0 {
-		fmt.Fprintf(&p, p.Say(" Lần khôi phục làm hỏng niêm phong của %s trước đó, nên không loại trừ được việc các mục ấy đã bị viết lại.",
-			" The restore broke the seal of %s before it, so a rewrite there cannot be ruled out."), p.Count(int(c.Unchecked), "mục", "entry", "entries"))
+		fmt.Fprintf(&p, p.Say(" The restore broke the seal of %s before it, so a rewrite there cannot be ruled out."), p.Say("audit::%d {entry|entries}", int(c.Unchecked)))
 	}
 	if len(c.Absent) > 0 {
-		fmt.Fprintf(&p, p.Say(" Bản sao này thiếu %s, dù có niêm phong.", " This copy lacks %s, of which there are seals."), strings.Join(c.Absent, ", "))
+		fmt.Fprintf(&p, p.Say(" This copy lacks %s, of which there are seals."), strings.Join(c.Absent, ", "))
 	}
 	if len(c.Unsealed) > 0 {
-		fmt.Fprintf(&p, p.Say(" Không có niêm phong của %s, nên ở đó không loại trừ được việc nhật ký đã bị viết lại.",
-			" Without seals of %s, a rewritten history cannot be ruled out there."), strings.Join(c.Unsealed, ", "))
+		fmt.Fprintf(&p, p.Say(" Without seals of %s, a rewritten history cannot be ruled out there."), strings.Join(c.Unsealed, ", "))
 	}
 	if c.Undated {
-		p.WriteString(p.Say(" Đồng hồ là ảo, nên không loại trừ được việc ghi lùi ngày.", " The clock is virtual, so back-dating cannot be ruled out."))
+		p.WriteString(p.Say(" The clock is virtual, so back-dating cannot be ruled out."))
 	}
 	return p.String()
 }
@@ -312,11 +304,11 @@ func describeGap(d time.Duration) i18n.Text {
 	const day = 24 * time.Hour
 	switch {
 	case d >= 3*day:
-		return counted(int(d.Round(day)/day), "ngày", "day")
+		return counted(int(d.Round(day)/day), i18n.T("day"))
 	case d >= 3*time.Hour || d >= time.Hour && d%time.Hour < time.Minute:
-		return counted(int(d.Round(time.Hour)/time.Hour), "giờ", "hour")
+		return counted(int(d.Round(time.Hour)/time.Hour), i18n.T("hour"))
 	}
-	return counted(int(d.Round(time.Minute)/time.Minute), "phút", "minute")
+	return counted(int(d.Round(time.Minute)/time.Minute), i18n.T("minute"))
 }
 
 // CaseAudit is the result of auditing one case.

@@ -29,7 +29,7 @@ func NewWorkingTime(c *calendar.Calendar, from, to string) (b WorkingTime, err e
 		return b, err
 	}
 	if b.To.Before(b.From) {
-		return b, i18n.NewError("ĐẾN không được trước TỪ", "TO must not be before FROM")
+		return b, i18n.NewError("TO must not be before FROM")
 	}
 	first, last := c.DateOf(b.From), c.DateOf(b.To)
 	if !c.Covers(first) || !c.Covers(last) {

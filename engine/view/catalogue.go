@@ -136,7 +136,7 @@ func (v *Verification) Compare(lang i18n.Lang) {
 			v.Procedures++
 		} else {
 			v.Divergences = append(v.Divergences, Divergence{"missing", name,
-				fmt.Sprintf(p.Say("phiên bản %d không có trong %s", "version %d is not in %s"), latest, strings.Join(where, ", ")), lacking})
+				fmt.Sprintf(p.Say("version %d is not in %s"), latest, strings.Join(where, ", ")), lacking})
 		}
 		check := func(kind, message string, differ func(a, b *VersionCopy) bool) {
 			var differing []VersionCopy
@@ -149,9 +149,9 @@ func (v *Verification) Compare(lang i18n.Lang) {
 				v.Divergences = append(v.Divergences, Divergence{kind, name, message, differing})
 			}
 		}
-		check("rules", p.Say("cùng một phiên bản mà quy tắc khác nhau", "the same version has different rules"),
+		check("rules", p.Say("the same version has different rules"),
 			func(a, b *VersionCopy) bool { return a.Version == b.Version && a.Identity != b.Identity })
-		check("version", p.Say("các địa phương đang dùng phiên bản khác nhau", "districts use different versions for new cases"),
+		check("version", p.Say("districts use different versions for new cases"),
 			func(a, b *VersionCopy) bool { return a.District != "" && b.District != "" && a.Version != b.Version })
 	}
 }

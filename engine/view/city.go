@@ -215,33 +215,26 @@ func (v City) Total() (sum DistrictCount) {
 // Definitions says what the figures count, in one paragraph for each.
 func (v City) Definitions() []i18n.Text {
 	all := []i18n.Text{
-		i18n.T("Giải quyết: hồ sơ có thời hạn đã có kết quả hoặc bị từ chối trong kỳ, dù đã trả hay chưa. Hồ sơ rút chỉ tính khi đã quá hạn.",
-			"Settled: cases with a time limit that got a result or a refusal in the period, whether or not it was handed over. A withdrawal counts only if it was late."),
-		i18n.T("Quá hạn: giải quyết sau hạn. Hồ sơ quá hạn tính cho đơn vị gây chậm; hồ sơ đúng hạn tính cho đơn vị xử lý lâu nhất.",
-			"Settled late: after the due date. A late result counts where the delay arose, and any other for the unit that worked on it longest."),
-		i18n.T("Đang trễ: hồ sơ chưa xong mà lúc này đã qua hạn, dù tiếp nhận kỳ nào. Hồ sơ đang chờ người nộp thì không trễ vì việc chờ ấy.",
-			"Late now: open cases that are past a due date now, whatever the period. Time spent waiting for the applicant does not make a case late."),
+		i18n.T("Settled: cases with a time limit that got a result or a refusal in the period, whether or not it was handed over. A withdrawal counts only if it was late."),
+		i18n.T("Settled late: after the due date. A late result counts where the delay arose, and any other for the unit that worked on it longest."),
+		i18n.T("Late now: open cases that are past a due date now, whatever the period. Time spent waiting for the applicant does not make a case late."),
 	}
 	if len(v.Systems) == 0 {
 		return all
 	}
-	return append(all, i18n.T(
-		"Danh sách chính thức: hạn và ngày kết thúc lấy theo danh sách. Hồ sơ đáng ngờ không tính là trễ; hồ sơ chỉ rời danh sách không tính là đã giải quyết. "+
-			"Hồ sơ chưa danh sách nào ghi là đang xử lý thì không tính cho đơn vị nào.",
-		"External cases: the due date and the end come from the official lists. A case with doubtful data is not counted as late, and a case that has only left the lists is not counted as settled. "+
-			"An external case that no list shows in progress does not count for any unit."))
+	return append(all, i18n.T("External cases: the due date and the end come from the official lists. A case with doubtful data is not counted as late, and a case that has only left the lists is not counted as settled. An external case that no list shows in progress does not count for any unit."))
 }
 
 // ListsTitle names the lists that the figures count: "Danh sách chính thức (H99, ngày 25/12)".
 func (v City) ListsTitle() i18n.Text {
-	title := i18n.T("Danh sách chính thức", "Official lists")
+	title := i18n.T("Official lists")
 	if len(v.Systems) == 0 {
 		return title
 	}
 	latest := mapSlice(v.Systems, func(s SystemCount) i18n.Text {
-		return i18n.Textf("%s, ngày %s", "%s, %s", s.System, ShortDate(s.Listed))
+		return i18n.T("city::%s, %s", s.System, ShortDate(s.Listed))
 	})
-	return i18n.Textf("%s (%s)", "%s (%s)", title, i18n.Join(latest, "; "))
+	return i18n.T("%s (%s)", title, i18n.Join(latest, "; "))
 }
 
 // NextWorkingDayName names NextWorkingDay: "ngày mai", or "thứ hai" on a Friday.

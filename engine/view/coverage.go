@@ -62,8 +62,7 @@ func (s ScheduledAdoption) WhyOverdue(lang i18n.Lang) []string {
 		return s.Problems
 	}
 	p := Printer{Lang: lang}
-	return []string{p.Say("Các địa phương đã sẵn sàng; máy chủ đang chạy hoặc thay đổi kế tiếp sẽ ghi việc này.",
-		"The districts are ready; a running server, or the next change, records it.")}
+	return []string{p.Say("The districts are ready; a running server, or the next change, records it.")}
 }
 
 // What says what is scheduled, without the title.
@@ -71,11 +70,11 @@ func (s ScheduledAdoption) What(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	switch _, edition, _ := strings.Cut(s.Calendar, "@"); {
 	case s.Calendar != "":
-		return p.Say("bản ", "edition ") + edition
+		return p.Say("edition ") + edition
 	case s.Version == 0:
-		return p.Say("thôi áp dụng", "no longer run")
+		return p.Say("no longer run")
 	case s.Withdraws != 0:
-		return p.Say("trở lại ", "back to ") + p.Version(s.Version)
+		return p.Say("coverage::back to ") + p.Version(s.Version)
 	}
 	return p.Version(s.Version)
 }

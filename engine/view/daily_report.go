@@ -95,9 +95,9 @@ func (m DailyReport) Origin(o externallist.Owed) i18n.Text {
 	if !ok {
 		return i18n.Text{}
 	}
-	received := i18n.Textf("nhận từ %s", "received since %s", ShortDate(x.After))
+	received := i18n.T("received since %s", ShortDate(x.After))
 	if x.After == m.Today()-1 {
-		received = i18n.Text{VI: "nhận hôm qua", EN: "received yesterday"}
+		received = i18n.T("received yesterday")
 	}
 	place := x.From.Unit
 	if place == o.Unit {
@@ -105,15 +105,15 @@ func (m DailyReport) Origin(o externallist.Owed) i18n.Text {
 	}
 	switch {
 	case x.From.Condition != externallist.InProgress:
-		return i18n.Textf("%s, hết hạn khi đang «%s»", "%s, the due date passed while it was «%s»", received, x.From.Status)
+		return i18n.T("%s, the due date passed while it was «%s»", received, x.From.Status)
 	case place == "" && x.WasLate:
-		return i18n.Textf("%s, khi đã trễ", "%s, already late", received)
+		return i18n.T("%s, already late", received)
 	case place == "":
-		return i18n.Textf("%s, khi đã đến hạn", "%s, when it was already due", received)
+		return i18n.T("%s, when it was already due", received)
 	case x.WasLate:
-		return i18n.Textf("%s, đã trễ từ khi ở %s", "%s, already late at %s", received, place)
+		return i18n.T("%s, already late at %s", received, place)
 	}
-	return i18n.Textf("%s, sát hạn còn ở %s", "%s, still at %s just before the due date", received, place)
+	return i18n.T("%s, still at %s just before the due date", received, place)
 }
 
 // DoubtTexts returns one paragraph for each doubt, naming at most limit cases in each. A last
@@ -124,10 +124,9 @@ func (m DailyReport) DoubtTexts(lang i18n.Lang, limit int) []string {
 	})
 	switch {
 	case m.DoubtsList():
-		return append(texts, i18n.Text{VI: "Vì vậy các con số dưới đây chưa chắc đúng, và không nêu tên ai.",
-			EN: "The figures below are therefore uncertain, and nobody is named."}.In(lang))
+		return append(texts, i18n.T("The figures below are therefore uncertain, and nobody is named.").In(lang))
 	case len(texts) > 0:
-		return append(texts, i18n.Text{VI: "Không ai bị nêu là trễ vì các hồ sơ này.", EN: "Nobody is named as late for these cases."}.In(lang))
+		return append(texts, i18n.T("Nobody is named as late for these cases.").In(lang))
 	}
 	return nil
 }
@@ -153,16 +152,16 @@ func (m DailyReport) PlaceName() string {
 func (r WorkItem) When(m DailyReport) i18n.Text {
 	switch {
 	case r.Urgency == DueToday:
-		return i18n.Text{VI: "hôm nay", EN: "today"}
+		return i18n.T("today")
 	case r.Urgency == DueTomorrow:
 		return m.NextWorkingDayName()
 	case r.Days > 0:
-		return lateBy(counted(r.Days, "ngày", "day"))
+		return lateBy(counted(r.Days, i18n.T("day")))
 	}
 	if hours := int(m.Calendar.Between(r.Due.Deadline(m.Calendar), m.AsOf) / time.Hour); hours > 0 {
-		return lateBy(counted(hours, "giờ", "hour"))
+		return lateBy(counted(hours, i18n.T("hour")))
 	}
-	return i18n.Text{VI: "trễ", EN: "late"}
+	return i18n.T("late")
 }
 
 // Deadline returns when a case that is not yet overdue is due, if When does not say it all: "trước
@@ -181,11 +180,11 @@ func (r WorkItem) Deadline(m DailyReport) i18n.Text {
 	case r.Urgency == Overdue, r.Due.Date == listed && r.Due.Clock == 0:
 		return i18n.Text{}
 	case r.Due.Date == listed:
-		return i18n.Textf("trước %s", "by %s", hour)
+		return i18n.T("by %s", hour)
 	case r.Due.Clock == 0:
-		return i18n.Textf("hạn %s", "due %s", day)
+		return i18n.T("due %s", day)
 	default:
-		return i18n.Textf("trước %s %s", "by %s %s", hour, day)
+		return i18n.T("by %s %s", hour, day)
 	}
 }
 
@@ -195,10 +194,10 @@ func (m DailyReport) NextWorkingDayName() i18n.Text { return nearDay(m.Today(), 
 // nearDay names a day after today. After a week of holidays a weekday would be ambiguous.
 func nearDay(today, d calendar.Date) i18n.Text {
 	if d == today+1 {
-		return i18n.Text{VI: "ngày mai", EN: "tomorrow"}
+		return i18n.T("tomorrow")
 	}
 	if d-today >= 7 {
-		return i18n.Textf("%s %s", "%s %s", i18n.Weekday(d.Weekday()), ShortDate(d))
+		return i18n.T("%s %s", i18n.Weekday(d.Weekday()), ShortDate(d))
 	}
 	return i18n.Weekday(d.Weekday())
 }
@@ -280,8 +279,7 @@ func Evidence(s externallist.Sign) i18n.Text {
 	if len(days) < len(s.Days) {
 		dates = slices.Insert(dates, 0, i18n.Verbatim("…"))
 	}
-	return i18n.Textf("%s, %s theo danh sách %s", "%s, %s in the lists of %s",
-		s.Message, counted(len(s.Days), "lần", "handover"), i18n.Join(dates, ", "))
+	return i18n.T("%s, %s in the lists of %s", s.Message, counted(len(s.Days), i18n.T("handover")), i18n.Join(dates, ", "))
 }
 
 // countUnits counts the distinct units that held a dossier.
@@ -301,29 +299,29 @@ func JoinCodes(codes []string, limit int, lang i18n.Lang) string {
 	case more <= 0:
 		return strings.Join(codes, ", ")
 	case limit == 0:
-		return counted(more, "hồ sơ", "case").In(lang)
+		return counted(more, i18n.T("case")).In(lang)
 	}
-	return strings.Join(codes[:limit], ", ") + i18n.Textf(" và %d khác", " and %d more", more).In(lang)
+	return strings.Join(codes[:limit], ", ") + i18n.T(" and %d more", more).In(lang)
 }
 
 // Headline summarises the report in two or three phrases: "5 hồ sơ trễ", "1 phải xong hôm nay", "2
 // hạn ngày mai". The first covers late cases, and the others those due next.
 func (m DailyReport) Headline() []i18n.Text {
-	parts := []i18n.Text{{VI: "Không hồ sơ nào trễ", EN: "Nothing is late"}}
+	parts := []i18n.Text{i18n.T("Nothing is late")}
 	if n := len(m.Overdue); n > 0 {
-		parts[0] = i18n.Textf("%s trễ", "%s late", counted(n, "hồ sơ", "case"))
+		parts[0] = i18n.T("%s late", counted(n, i18n.T("case")))
 	}
 	if len(m.Overdue) == 0 && len(m.Doubts) > 0 {
-		parts[0] = i18n.Text{VI: "Chưa xác định được hồ sơ nào trễ", EN: "Nothing is known to be late"}
+		parts[0] = i18n.T("Nothing is known to be late")
 	}
 	if len(m.FinishToday) > 0 {
 		parts = append(parts, m.CountToday())
 	}
 	if n := len(m.FinishNext); n > 0 {
-		parts = append(parts, i18n.Textf("%d hạn %s", "%d due %s", n, m.NextWorkingDayName()))
+		parts = append(parts, i18n.T("%d due %s", n, m.NextWorkingDayName()))
 	}
 	if len(parts) == 1 {
-		parts = append(parts, i18n.Text{VI: "hôm nay không hồ sơ nào đến hạn", EN: "nothing is due today"})
+		parts = append(parts, i18n.T("nothing is due today"))
 	}
 	return parts
 }
@@ -332,20 +330,20 @@ func (m DailyReport) Headline() []i18n.Text {
 // them are due today, and "3 to finish today" if some are due later but must be finished today.
 func (m DailyReport) CountToday() i18n.Text {
 	if len(m.FinishToday) > len(m.DueToday) {
-		return i18n.Textf("%d phải xong hôm nay", "%d to finish today", len(m.FinishToday))
+		return i18n.T("%d to finish today", len(m.FinishToday))
 	}
-	return i18n.Textf("%d phải xong hôm nay", "%d due today", len(m.FinishToday))
+	return i18n.T("%d due today", len(m.FinishToday))
 }
 
 // Name returns the officer, or the unit if the list names no officer.
 func (w Worklist) Name() i18n.Text {
 	switch {
 	case w.IsDoubted:
-		return i18n.Text{VI: "Chưa xác nhận, cần kiểm tra trước", EN: "Unconfirmed, check first"}
+		return i18n.T("Unconfirmed, check first")
 	case w.Officer != "":
 		return i18n.Verbatim(w.Officer)
 	case w.Unit != "":
 		return i18n.Verbatim(w.Unit)
 	}
-	return i18n.Text{VI: "Danh sách không ghi đơn vị", EN: "No unit on the list"}
+	return i18n.T("No unit on the list")
 }

@@ -64,7 +64,7 @@ func (d *District) Unit(id string) *Unit {
 // Vacancy names the roles that nobody has in a unit. It returns "" if there are none.
 func (d *District) Vacancy(unit string, lang i18n.Lang) string {
 	if u := d.Unit(unit); u != nil && len(u.Vacant) > 0 {
-		return i18n.Textf("Chưa ai có vai trò: %s", "Nobody has the role: %s", joinTitles(d.Roles, u.Vacant)).In(lang)
+		return i18n.T("Nobody has the role: %s", joinTitles(d.Roles, u.Vacant)).In(lang)
 	}
 	return ""
 }

@@ -69,15 +69,15 @@ type DueQuestion struct {
 // letter case, because a misread question would get a plausible but wrong date.
 func ParseDueQuestion(line []byte) (q DueQuestion, err error) {
 	if len(bytes.TrimSpace(line)) == 0 {
-		return q, i18n.NewError("dòng trống", "the line is blank")
+		return q, i18n.NewError("the line is blank")
 	}
 	if !utf8.Valid(line) {
-		return q, i18n.NewError("dòng không phải UTF-8", "the line is not UTF-8")
+		return q, i18n.NewError("the line is not UTF-8")
 	}
 	line = []byte(i18n.Normalise(string(line)))
 	dec := json.NewDecoder(bytes.NewReader(line))
 	if t, _ := dec.Token(); t != json.Delim('{') || !json.Valid(line) {
-		return q, i18n.NewError("dòng không phải một đối tượng JSON", "the line is not a single JSON object")
+		return q, i18n.NewError("the line is not a single JSON object")
 	}
 	unread := map[string]any{
 		"rule": &q.Rule, "n": &q.N, "start": &q.Start, "pauses": &q.Pauses, "cutoff": &q.Cutoff, "on_supplement": &q.OnSupplement,
@@ -87,9 +87,9 @@ func ParseDueQuestion(line []byte) (q DueQuestion, err error) {
 		name := t.(string)
 		switch field, known := unread[name]; {
 		case !known:
-			return q, i18n.NewError("không có trường %q", "unknown field %q", name)
+			return q, i18n.NewError("unknown field %q", name)
 		case field == nil:
-			return q, i18n.NewError("trường %q lặp lại", "field %q is repeated", name)
+			return q, i18n.NewError("field %q is repeated", name)
 		case dec.Decode(field) != nil:
 			return q, typeError(name)
 		}
@@ -101,11 +101,11 @@ func ParseDueQuestion(line []byte) (q DueQuestion, err error) {
 func typeError(field string) error {
 	switch field {
 	case "n":
-		return i18n.NewError("n phải là số nguyên trong khoảng tính được", "n must be a whole number within range")
+		return i18n.NewError("n must be a whole number within range")
 	case "pauses":
-		return i18n.NewError("pauses phải là danh sách [từ, đến hoặc null]", "pauses must be a list of [from, to or null]")
+		return i18n.NewError("pauses must be a list of [from, to or null]")
 	}
-	return i18n.NewError("%s phải là chuỗi", "%s must be a string", field)
+	return i18n.NewError("%s must be a string", field)
 }
 
 // Answer computes the due date with cal. Times without an offset are local to cal. Errors describe
@@ -116,7 +116,7 @@ func (q *DueQuestion) Answer(cal *calendar.Calendar) (due Due, err error) {
 		return due, err
 	}
 	if q.Start == nil {
-		return due, i18n.NewError("thiếu start", "start is missing")
+		return due, i18n.NewError("start is missing")
 	}
 	if question.Start, err = ParseInstant(*q.Start, cal.Zone()); err != nil {
 		return due, err
@@ -125,8 +125,7 @@ func (q *DueQuestion) Answer(cal *calendar.Calendar) (due Due, err error) {
 		return due, err
 	}
 	if mode := q.OnSupplement; mode != nil && *mode != "resume" && *mode != "restart" {
-		return due, i18n.NewError("on_supplement %q không có; dùng resume hoặc restart",
-			"unknown on_supplement %q; use resume or restart", *mode)
+		return due, i18n.NewError("unknown on_supplement %q; use resume or restart", *mode)
 	}
 	question.Restart = deref(q.OnSupplement) == "restart"
 	proof, err := cal.Proof(question)
@@ -137,7 +136,7 @@ func (q *DueQuestion) limit() (calendar.Limit, error) {
 	var n int64
 	switch {
 	case q.Rule == nil:
-		return calendar.Limit{}, i18n.NewError("thiếu rule", "rule is missing")
+		return calendar.Limit{}, i18n.NewError("rule is missing")
 	case q.N != nil:
 		n = *q.N
 	case *q.Rule == "same_day":
@@ -149,8 +148,7 @@ func (q *DueQuestion) limit() (calendar.Limit, error) {
 	}
 	var ok bool
 	if l.CutOff, ok = calendar.ParseCutOff(*q.Cutoff); !ok {
-		return l, i18n.NewError("giờ chốt %q không đọc được; viết như 15:00",
-			"cannot read cut-off %q; write it like 15:00", *q.Cutoff)
+		return l, i18n.NewError("cannot read cut-off %q; write it like 15:00", *q.Cutoff)
 	}
 	return l, l.Check()
 }

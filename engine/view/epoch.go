@@ -56,11 +56,11 @@ func (e Epoch) HasLeft() bool { return register.Cause(e.Cause) == register.Left 
 
 // epochCauses say what happened to the database.
 var epochCauses = map[register.Cause]i18n.Text{
-	register.Restored:   {VI: "dữ liệu được khôi phục từ bản sao lưu", EN: "the database was restored from a backup"},
-	register.Promoted:   {VI: "máy dự phòng đã thay máy chính", EN: "a standby has replaced the database server"},
-	register.FailedOver: {VI: "máy dự phòng đã thay máy chính khi chưa chép đủ dữ liệu", EN: "a standby that lagged has replaced the database server"},
-	register.Shrunk:     {VI: "dữ liệu đã quay về một thời điểm trước", EN: "the database was rolled back"},
-	register.Declared:   {VI: "người vận hành báo dữ liệu có thể bị mất", EN: "the operator has declared a possible loss of data"},
+	register.Restored:   i18n.T("the database was restored from a backup"),
+	register.Promoted:   i18n.T("a standby has replaced the database server"),
+	register.FailedOver: i18n.T("a standby that lagged has replaced the database server"),
+	register.Shrunk:     i18n.T("the database was rolled back"),
+	register.Declared:   i18n.T("the operator has declared a possible loss of data"),
 }
 
 // Message says what happened and which hours are lost, as a clause.
@@ -69,21 +69,18 @@ func (e Epoch) Message() i18n.Text {
 	at := FormatTime(e.At, e.Zone)
 	switch {
 	case e.HasLeft():
-		return i18n.Textf("địa phương đã chuyển sang cơ sở dữ liệu khác lúc %s, ở đây chỉ xem được",
-			"the district moved to another database at %s, and can only be read here", at)
+		return i18n.T("the district moved to another database at %s, and can only be read here", at)
 	case e.IsReopened():
-		return i18n.Textf("việc chuyển đi đã bị hủy và địa phương mở lại ở đây; việc đã làm ở cơ sở dữ liệu khác từ %s đến %s, nếu có, không còn",
-			"the move was called off, and the district is open here again; whatever was done in another database from %s to %s is lost", since, at)
+		return i18n.T("the move was called off, and the district is open here again; whatever was done in another database from %s to %s is lost", since, at)
 	case !e.IsLoss():
-		return i18n.Textf("địa phương đã chuyển đến từ cơ sở dữ liệu khác lúc %s", "the district arrived from another database at %s", at)
+		return i18n.T("the district arrived from another database at %s", at)
 	}
 	const layout = "{date} 15:04:05" // a failover loses seconds
-	text := i18n.Textf("%s; việc đã làm từ %s đến %s có thể không còn", "%s; what was done from %s to %s may be lost",
-		epochCauses[register.Cause(e.Cause)], e.Zone.Format(e.Since, layout), e.Zone.Format(e.At, layout))
+	text := i18n.T("%s; what was done from %s to %s may be lost", epochCauses[register.Cause(e.Cause)], e.Zone.Format(e.Since, layout), e.Zone.Format(e.At, layout))
 	if e.LastNumber == "" {
 		return text
 	}
-	return i18n.Textf("%v; số hồ sơ cuối cùng còn lại là %s", "%v; the last case number that survived is %s", text, e.LastNumber)
+	return i18n.T("%v; the last case number that survived is %s", text, e.LastNumber)
 }
 
 // Approval describes the approval of a database that was restored or moved, or has lost work.
@@ -96,23 +93,12 @@ type Approval struct {
 
 // Effects says what the approval does, in full sentences.
 func (a Approval) Effects() i18n.Text {
-	return i18n.Textf(
-		"Sau khi duyệt, khóa truy cập lại dùng được, thông báo và webhook lại được gửi. Máy chủ lại chỉ giữ 14 bản sao lưu hằng đêm mới nhất của chính nó, và không xóa bản sao lưu nào khác. Số tin báo tình trạng hồ sơ cho người nộp: %d.",
-		"After the approval, tokens work, and notifications and webhooks are sent. The server again keeps the newest 14 of its own nightly backups, and deletes no other backup. Messages that tell applicants the status of their case: %d.",
-		a.Messages)
+	return i18n.T("After the approval, tokens work, and notifications and webhooks are sent. The server again keeps the newest 14 of its own nightly backups, and deletes no other backup. Messages that tell applicants the status of their case: %d.", a.Messages)
 }
 
 // Precautions says what to do before the approval, in full sentences.
 func (Approval) Precautions() i18n.Text {
-	return i18n.T(
-		"Chỉ duyệt nếu đây là nơi duy nhất đang làm việc; đừng duyệt bản sao để thử. Trước khi duyệt, làm lại những lần thu hồi khóa truy cập, đổi mật khẩu và cho thôi công tác trong thời gian bị mất. "+
-			"Hãy loại trừ lại ngay những công chức đã bị loại trừ khỏi hồ sơ mật trong thời gian ấy, vì họ lại đọc được hồ sơ. "+
-			"Thêm, sửa và gỡ lại webhook, vì địa chỉ và khóa ký cũ đã quay lại; bên nhận của webhook thêm lại phải đọc lại các hồ sơ. "+
-			"Làm lại cả các bước xử lý và những lần mở lại hồ sơ, nếu không người nộp có thể được báo lại một kết quả đã rút.",
-		"Approve only the one database that is in use, never a copy for testing. Before you approve, repeat the revocations made in the lost time: tokens, passwords and posts. "+
-			"Repeat exclusions from confidential cases at once, because an officer who was excluded in that time can read the case again. "+
-			"Add, change and remove webhooks again, because their old addresses and secrets are back; the receiver of one that is added again must read its cases again. "+
-			"Repeat the lost moves and reopenings of cases too, or an applicant may be told again of a result that was withdrawn.")
+	return i18n.T("Approve only the one database that is in use, never a copy for testing. Before you approve, repeat the revocations made in the lost time: tokens, passwords and posts. Repeat exclusions from confidential cases at once, because an officer who was excluded in that time can read the case again. Add, change and remove webhooks again, because their old addresses and secrets are back; the receiver of one that is added again must read its cases again. Repeat the lost moves and reopenings of cases too, or an applicant may be told again of a result that was withdrawn.")
 }
 
 // Epochs lists the epochs that were just begun.

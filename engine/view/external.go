@@ -91,12 +91,11 @@ type CheckedList struct {
 // Message says in one sentence what the list is and does.
 func (l CheckedList) Message() i18n.Text {
 	effect := map[ListEffect]i18n.Text{
-		ListEarlier:   {VI: "; đã có danh sách mới hơn, nên chỉ thêm vào lịch sử", EN: "; there is a later list, so it only adds to the history"},
-		ListReplaces:  {VI: "; thay cho tệp cùng tên của ngày ấy", EN: "; it replaces that day's file of the same name"},
-		ListUnchanged: {VI: "; đã nạp từ trước, không có gì mới", EN: "; it was loaded before, and has nothing new"},
+		ListEarlier:   i18n.T("; there is a later list, so it only adds to the history"),
+		ListReplaces:  i18n.T("; it replaces that day's file of the same name"),
+		ListUnchanged: i18n.T("; it was loaded before, and has nothing new"),
 	}[l.Effect]
-	return i18n.Textf("%s: danh sách ngày %s, %s%s.", "%s: the list of %s, %s%s.",
-		l.File, FormatDate(l.Day), counted(l.ExternalCases, "hồ sơ", "case"), effect)
+	return i18n.T("%s: the list of %s, %s%s.", l.File, FormatDate(l.Day), counted(l.ExternalCases, i18n.T("case")), effect)
 }
 
 // UnmatchedName is a name in the latest list that matches no officer, or several.

@@ -110,9 +110,9 @@ func appendNew(list []string, texts ...string) []string {
 func Citations(seqs []int64) i18n.Text {
 	list := joinMapped(seqs, ", ", formatSeq)
 	if len(seqs) == 1 {
-		return i18n.Text{VI: "mục " + list, EN: "entry " + list}
+		return i18n.T("entry %s", list)
 	}
-	return i18n.Text{VI: "mục " + list, EN: "entries " + list}
+	return i18n.T("entries %s", list)
 }
 
 func formatSeq(seq int64) string { return strconv.FormatInt(seq, 10) }

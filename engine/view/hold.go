@@ -18,10 +18,7 @@ type ClockHold struct {
 
 // Doubt gives both times and the consequence, as a clause.
 func (h ClockHold) Doubt() i18n.Text {
-	return i18n.Textf(
-		"đồng hồ của máy chỉ %s, trong khi giờ tin được gần nhất là %s, nên hệ thống tạm không ghi gì",
-		"the system clock shows %s, but the last trusted time is %s, so nothing is recorded for now",
-		FormatTime(h.Seen, h.Zone), FormatTime(h.Trusted, h.Zone))
+	return i18n.T("the system clock shows %s, but the last trusted time is %s, so nothing is recorded for now", FormatTime(h.Seen, h.Zone), FormatTime(h.Trusted, h.Zone))
 }
 
 // ClockConfirmed is a gap in time that somebody has confirmed to be real.

@@ -44,9 +44,9 @@ type InspectedCase struct {
 
 // Heading says what was looked for, in which period, and how many rows there are.
 func (d Inspection) Heading() i18n.Text {
-	period := i18n.Textf("đến %s", "until %s", FormatTime(d.To, d.Zone))
+	period := i18n.T("until %s", FormatTime(d.To, d.Zone))
 	if d.From != nil {
-		period = i18n.Textf("từ %s %v", "from %s %v", FormatTime(*d.From, d.Zone), period)
+		period = i18n.T("from %s %v", FormatTime(*d.From, d.Zone), period)
 	}
-	return i18n.Textf("%s: thấy %d, %v", "%s: %d found, %v", d.Title, len(d.Cases), period)
+	return i18n.T("%s: %d found, %v", d.Title, len(d.Cases), period)
 }

@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // userFacing lists the folders whose strings users read.
@@ -30,7 +32,7 @@ var technical = map[string]bool{
 	"gauge": true, "counter": true, "family": true, // the help of a metric
 }
 
-// Every English sentence has a Vietnamese one next to it.
+// Every English sentence is in the catalogue, or has a Vietnamese one next to it.
 func TestEverySentenceStandsInBothLanguages(t *testing.T) {
 	sentences := 0
 	for _, folder := range userFacing {
@@ -115,8 +117,11 @@ func checkTranslations(tree *ast.File, report func(ast.Node, string)) (sentences
 			case vietnamese.MatchString(text):
 				vi = text
 			case english.MatchString(text) && strings.Contains(text, " "):
-				en, at = text, e
 				sentences++
+				if translated := i18n.T(i18n.Msg(text)); translated.VI == translated.EN {
+					en = text
+					at = e
+				}
 			}
 		}
 		switch {

@@ -52,23 +52,22 @@ type RemovedMove struct {
 
 // Period says which cases were counted.
 func (d *LookBack) Period(lang i18n.Lang) string {
-	return i18n.Textf("Nếu áp dụng cho hồ sơ tiếp nhận từ %s đến %s, thuộc mọi phiên bản", "If it had applied to the cases opened from %s to %s, under any version",
-		FormatDate(d.From), FormatDate(d.To)).In(lang)
+	return i18n.T("If it had applied to the cases opened from %s to %s, under any version", FormatDate(d.From), FormatDate(d.To)).In(lang)
 }
 
 // Headline gives the result in one sentence, with the step at which most cases would have been late.
 func (d *LookBack) Headline(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	if d.Cases == 0 {
-		return p.Say("Không có hồ sơ nào để tính lại.", "There is no case to count.")
+		return p.Say("There is no case to count.")
 	}
 	number := func(n int) string { return i18n.Number(strconv.Itoa(n)).In(lang) }
-	noun := p.Say("hồ sơ", "case"+textIf(d.Cases > 1, "s"))
-	s := fmt.Sprintf(p.Say("%s trên %s %s sẽ quá hạn, so với %s thực tế", "%s of %s %s would have been late, against %s in fact"),
+	noun := p.Say("%s", i18n.Text{VI: "hồ sơ", EN: "case" + textIf(d.Cases > 1, "s")})
+	s := fmt.Sprintf(p.Say("%s of %s %s would have been late, against %s in fact"),
 		number(d.WouldBeLate), number(d.Cases), noun, number(d.WereLate))
 	if len(d.Steps) > 0 && d.WouldBeLate > 0 {
 		if worst := slices.MaxFunc(d.Steps, func(a, b LookBackLimit) int { return cmp.Compare(a.WouldBeLate, b.WouldBeLate) }); worst.WouldBeLate > 0 {
-			s += fmt.Sprintf(p.Say("; nhiều nhất ở bước «%s»", "; most often at «%s»"), worst.Title)
+			s += fmt.Sprintf(p.Say("; most often at «%s»"), worst.Title)
 		}
 	}
 	return s + "."

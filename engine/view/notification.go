@@ -51,11 +51,11 @@ var OfficerTopics = []Topic{TopicReminder, TopicReturned, TopicDue, TopicDigest,
 // Title describes one of [OfficerTopics] to somebody who chooses.
 func (t Topic) Title() i18n.Text {
 	return map[Topic]i18n.Text{
-		TopicReminder: {VI: "Báo ngay khi lãnh đạo đôn đốc hoặc yêu cầu giải trình", EN: "At once, when a leader reminds me or asks me to explain"},
-		TopicReturned: {VI: "Báo ngay khi hồ sơ bị trả lại", EN: "At once, when a case is sent back to me"},
-		TopicDue:      {VI: "Báo ngay khi hồ sơ sắp hết hạn", EN: "At once, when a time limit is about to pass"},
-		TopicDigest:   {VI: "Mỗi sáng, các hồ sơ tôi phải xử lý", EN: "Each morning, the cases that I have to work on"},
-		TopicLate:     {VI: "Mỗi sáng, các hồ sơ còn trễ ở đơn vị tôi phụ trách", EN: "Each morning, the cases that stay late in the units that I lead"},
+		TopicReminder: i18n.T("At once, when a leader reminds me or asks me to explain"),
+		TopicReturned: i18n.T("At once, when a case is sent back to me"),
+		TopicDue:      i18n.T("At once, when a time limit is about to pass"),
+		TopicDigest:   i18n.T("Each morning, the cases that I have to work on"),
+		TopicLate:     i18n.T("Each morning, the cases that stay late in the units that I lead"),
 	}[t]
 }
 
@@ -74,21 +74,20 @@ type ApplicantNotification struct {
 // Text says that in one or more sentences, without a final stop.
 func (n *ApplicantNotification) Text(zone calendar.Zone) i18n.Text {
 	news := map[Topic]i18n.Text{
-		TopicSupplement: {VI: "yêu cầu bổ sung", EN: "the request for documents"},
-		TopicNewDate:    {VI: "ngày hẹn mới", EN: "the new date"},
-		TopicResult:     {VI: "kết quả", EN: "the result"},
-		TopicStatus:     {VI: "tình trạng của hồ sơ", EN: "the state of the case"},
+		TopicSupplement: i18n.T("the request for documents"),
+		TopicNewDate:    i18n.T("the new date"),
+		TopicResult:     i18n.T("the result"),
+		TopicStatus:     i18n.T("the state of the case"),
 	}
 	if n.Sent != nil {
-		return i18n.Textf("Đã gửi cho người nộp thông báo về %v lúc %s", "The applicant was sent a notification of %v at %s", news[n.Topic], FormatTime(*n.Sent, zone))
+		return i18n.T("The applicant was sent a notification of %v at %s", news[n.Topic], FormatTime(*n.Sent, zone))
 	}
-	text := i18n.Textf("Người nộp chưa được báo về %v", "The applicant is not informed of %v", news[n.Topic])
+	text := i18n.T("The applicant is not informed of %v", news[n.Topic])
 	if n.EarlierSent != nil {
-		text = i18n.Textf("%v. Thông báo gần nhất, lúc %s, là về %v", "%v. The last notification, at %s, was about %v", text, FormatTime(*n.EarlierSent, zone), news[n.EarlierTopic])
+		text = i18n.T("%v. The last notification, at %s, was about %v", text, FormatTime(*n.EarlierSent, zone), news[n.EarlierTopic])
 	}
 	if n.Rejected != nil {
-		text = i18n.Textf("%v. Thông báo gửi đến địa chỉ của họ bị từ chối lúc %s: hãy gọi điện và kiểm tra địa chỉ",
-			"%v. A notification to their address was refused at %s: telephone them, and check the address", text, FormatTime(*n.Rejected, zone))
+		text = i18n.T("%v. A notification to their address was refused at %s: telephone them, and check the address", text, FormatTime(*n.Rejected, zone))
 	}
 	return text
 }
@@ -102,12 +101,11 @@ func (c *CaseDetail) DeliveryText() (text i18n.Text) {
 	if c.EventRejected == nil {
 		return text
 	}
-	rejected := i18n.Textf("Một hệ thống khác đã từ chối cập nhật hồ sơ này lúc %s: hãy báo cho quản trị viên",
-		"Another system rejected an update of this case at %s: tell an administrator", FormatTime(*c.EventRejected, c.Zone))
+	rejected := i18n.T("Another system rejected an update of this case at %s: tell an administrator", FormatTime(*c.EventRejected, c.Zone))
 	if text.IsZero() {
 		return rejected
 	}
-	return i18n.Textf("%v. %v", "%v. %v", text, rejected)
+	return i18n.T("%v. %v", text, rejected)
 }
 
 // NotificationSettings are which notifications an officer has chosen, and where they are sent.

@@ -35,7 +35,7 @@ type NotificationItem struct {
 // Notification returns the topics, the subject and the text. A case is listed once, under its most urgent topic.
 func (n *WorkNotification) Notification(lang i18n.Lang) Notification {
 	p, doc := &Printer{Lang: lang}, Notification{Language: lang}
-	p.Line(p.Say("Chào %s,", "Hello %s,"), n.Name)
+	p.Line(p.Say("Hello %s,"), n.Name)
 	var summary []string
 	listed := map[string]bool{}
 	for _, topic := range OfficerTopics {
@@ -57,12 +57,12 @@ func (n *WorkNotification) Notification(lang i18n.Lang) Notification {
 			n.writeItem(p, item)
 		}
 		if more := len(items) - noticeRows; more > 0 {
-			p.Line(p.Say("- và %s khác", "- and %s more"), p.Cases(more))
+			p.Line(p.Say("- and %s more"), p.Cases(more))
 		}
 	}
 	if n.Site != "" {
-		p.Line(p.Say("\nViệc của tôi: %s/", "\nMy work: %s/"), n.Site)
-		p.Line(p.Say("Chọn thông báo muốn nhận: %s/notifications", "Choose your notifications: %s/notifications"), n.Site)
+		p.Line(p.Say("\nMy work: %s/"), n.Site)
+		p.Line(p.Say("Choose your notifications: %s/notifications"), n.Site)
 	}
 	if doc.Subject = Capitalise(strings.Join(summary, "; ")); len(listed) == 1 {
 		doc.Subject += " (" + n.Items[0].Case.Number + ")"
@@ -77,17 +77,17 @@ func oneLine(s string) string { return strings.Join(strings.Fields(Sanitise(s)),
 func workHeading(p *Printer, topic Topic, isRest bool) string {
 	switch {
 	case topic == TopicReminder:
-		return p.Say("Lãnh đạo đang chờ:", "A leader is waiting for you:")
+		return p.Say("A leader is waiting for you:")
 	case topic == TopicReturned:
-		return p.Say("Bị trả lại:", "Sent back to you:")
+		return p.Say("Sent back to you:")
 	case topic == TopicDue:
-		return p.Say("Sắp hết hạn:", "Due soon:")
+		return p.Say("Due soon:")
 	case topic == TopicLate:
-		return p.Say("Còn trễ ở đơn vị mình phụ trách:", "Still late in the units that you lead:")
+		return p.Say("Still late in the units that you lead:")
 	case isRest:
-		return p.Say("Các hồ sơ khác phải xử lý:", "Your other cases:")
+		return p.Say("Your other cases:")
 	}
-	return p.Say("Hồ sơ phải xử lý, gấp nhất ở trên:", "Your cases, the most urgent first:")
+	return p.Say("Your cases, the most urgent first:")
 }
 
 // summary sums up the items of one topic, for the subject.
@@ -106,16 +106,16 @@ func (n *WorkNotification) summary(p *Printer, items []NotificationItem) string 
 	format := ""
 	switch items[0].Topic {
 	case TopicReminder:
-		format = p.Say("lãnh đạo nhắc %s", "a leader asks about %s")
+		format = p.Say("a leader asks about %s")
 	case TopicReturned:
-		format = p.Say("%s bị trả lại", "%s sent back")
+		format = p.Say("%s sent back")
 	case TopicDue:
-		format = p.Say("%s sắp hết hạn", "%s due soon")
+		format = p.Say("%s due soon")
 	case TopicLate:
-		format = p.Say("%s còn trễ ở đơn vị", "%s still late in your units")
+		format = p.Say("%s still late in your units")
 	default:
-		format = p.Say("%s phải xử lý", "%s to work on") + textIf(late > 0, fmt.Sprintf(p.Say(", %d đã trễ", ", %d late"), late)) +
-			textIf(today > 0, fmt.Sprintf(p.Say(", %d đến hạn hôm nay", ", %d due today"), today))
+		format = p.Say("%s to work on") + textIf(late > 0, fmt.Sprintf(p.Say(", %d late"), late)) +
+			textIf(today > 0, fmt.Sprintf(p.Say(", %d due today"), today))
 	}
 	return fmt.Sprintf(format, p.Cases(len(cases)))
 }
@@ -127,19 +127,19 @@ func (n *WorkNotification) writeItem(p *Printer, item NotificationItem) {
 	switch {
 	case c.Outcome != nil:
 	case item.Topic == TopicLate && c.Holder != nil:
-		sentences = append(sentences, p.Say("đang ở ", "now with ")+c.Holder.Label())
+		sentences = append(sentences, p.Say("now with ")+c.Holder.Label())
 	case c.Duty != nil || c.StateTitle != "":
-		sentences = append(sentences, p.Say("việc: ", "to do: ")+Uncapitalise(cmp.Or(deref(c.Duty), c.StateTitle)))
+		sentences = append(sentences, p.Say("to do: ")+Uncapitalise(cmp.Or(deref(c.Duty), c.StateTitle)))
 	}
 	switch due := c.DueAt(n.Now); {
 	case due.IsZero() || c.Outcome != nil:
 	case c.IsLateAt(n.Now): // in the morning, working time would make a night's delay look like none
-		sentences = append(sentences, p.Say("đã quá hạn; hạn là ", "overdue; it was due by ")+c.LongDue(n.Calendar, due, n.Now).In(lang))
+		sentences = append(sentences, p.Say("overdue; it was due by ")+c.LongDue(n.Calendar, due, n.Now).In(lang))
 	default:
-		sentences = append(sentences, fmt.Sprintf(p.Say("hạn %s, %s", "due by %s, %s"), c.LongDue(n.Calendar, due, n.Now).In(lang), TimeLeft(n.Calendar, due, n.Now).In(lang)))
+		sentences = append(sentences, fmt.Sprintf(p.Say("due by %s, %s"), c.LongDue(n.Calendar, due, n.Now).In(lang), TimeLeft(n.Calendar, due, n.Now).In(lang)))
 	}
 	if c.External != nil {
-		sentences = append(sentences, c.External.Origin, p.Say("theo danh sách ngày ", "according to the list of ")+ShortDate(c.External.Listed).In(lang))
+		sentences = append(sentences, c.External.Origin, p.Say("according to the list of ")+ShortDate(c.External.Listed).In(lang))
 	}
 	for _, s := range append(sentences, deref(c.Inherited).Message) {
 		if s != "" {
@@ -159,68 +159,68 @@ func (n *WorkNotification) writeItem(p *Printer, item NotificationItem) {
 func (c *Progress) Notification(topic, replaces Topic, site string, lang i18n.Lang) Notification {
 	p, news := &Printer{Lang: lang}, ""
 	due := func(at *time.Time) string { return LongDue(c.Calendar, *at, c.Now).In(lang) }
-	p.Line(p.Say("Kính gửi ông, bà,\n\nVề hồ sơ %s (%s):\n", "Dear applicant,\n\nAbout your case %s (%s):\n"), c.Number, c.Title)
+	p.Line(p.Say(`Dear applicant,
+
+About your case %s (%s):
+`), c.Number, c.Title)
 	switch replaces {
 	case TopicResult:
-		p.Line("%s", p.Say("Chúng tôi xin rút lại thông báo trước về kết quả, và xin lỗi ông, bà.", "Our earlier message about the result is withdrawn. We apologise."))
+		p.Line("%s", p.Say("Our earlier message about the result is withdrawn. We apologise."))
 	case TopicStatus:
-		p.Line("%s", p.Say("Thông báo này thay cho các thông báo trước về hồ sơ.", "This message replaces any earlier one about the case."))
+		p.Line("%s", p.Say("This message replaces any earlier one about the case."))
 	}
 	switch {
 	case c.IsVoided:
-		news = p.Say("đã hủy vì nhập nhầm", "was entered in error, and is cancelled")
-		p.Line("%s", p.Say("Hồ sơ này bị nhập nhầm hoặc nhập trùng nên đã hủy. Đây không phải là từ chối đề nghị của ông, bà.",
-			"This case was entered in error or twice, and is cancelled. That is not a refusal of your application."))
+		news = p.Say("was entered in error, and is cancelled")
+		p.Line("%s", p.Say("This case was entered in error or twice, and is cancelled. That is not a refusal of your application."))
 	case topic == TopicStatus:
-		news = p.Say("đang được giải quyết", "is being processed")
-		p.Line("%s", p.Say("Hồ sơ đang được giải quyết.", "The case is being processed."))
+		news = p.Say("is being processed")
+		p.Line("%s", p.Say("The case is being processed."))
 		if c.Awaits != "" {
-			p.Line(p.Say("Hồ sơ đang chờ ông, bà: %s.", "It is waiting for you: %s."), c.Awaits)
+			p.Line(p.Say("It is waiting for you: %s."), c.Awaits)
 		} else if c.Promised != nil && !c.IsLate {
-			p.Line(p.Say("Ngày hẹn trả kết quả là %s.", "The result is due by %s."), due(c.Promised))
+			p.Line(p.Say("The result is due by %s."), due(c.Promised))
 		}
 	case topic == TopicSupplement:
-		news = p.Say("cần bổ sung", "needs more documents")
-		p.Line("%s", p.Say("Hồ sơ cần bổ sung thì mới giải quyết tiếp được.", "We need more from you before we can continue."))
+		news = p.Say("needs more documents")
+		p.Line("%s", p.Say("We need more from you before we can continue."))
 		for _, title := range c.Lacks {
 			p.Line("- %s", title)
 		}
 		if c.AwaitedBy != nil {
-			news += p.Say(", chậm nhất ", " by ") + due(c.AwaitedBy)
-			p.Line(p.Say("Xin bổ sung chậm nhất %s.", "Please supply what is missing by %s."), due(c.AwaitedBy))
+			news += p.Say(" by ") + due(c.AwaitedBy)
+			p.Line(p.Say("Please supply what is missing by %s."), due(c.AwaitedBy))
 		}
 		if len(c.Uploads) > 0 && site != "" {
-			p.Line("%s", p.Say("Ông, bà có thể gửi ảnh chụp ở trang tra cứu dưới đây, hoặc mang đến nơi tiếp nhận.",
-				"You can send photos on the page below, or bring the documents to the desk."))
+			p.Line("%s", p.Say("You can send photos on the page below, or bring the documents to the desk."))
 		}
 	case topic == TopicNewDate && c.PromisedBefore == nil: // it may be the first date that the applicant is given
-		news = p.Say("có ngày hẹn trả: ", "has a date for its result: ") + due(c.Promised)
-		p.Line(p.Say("Ngày hẹn trả kết quả là %s.", "The result is due by %s."), due(c.Promised))
+		news = p.Say("has a date for its result: ") + due(c.Promised)
+		p.Line(p.Say("The result is due by %s."), due(c.Promised))
 	case topic == TopicNewDate:
-		news = p.Say("có ngày hẹn trả mới: ", "has a new date: ") + due(c.Promised)
-		p.Line(p.Say("Ngày hẹn trả kết quả nay là %s.", "The result is now due by %s."), due(c.Promised))
-		p.Line(p.Say("Ngày này thay cho ngày ghi trên giấy hẹn (%s).", "This replaces the date on your receipt (%s)."), due(c.PromisedBefore))
+		news = p.Say("has a new date: ") + due(c.Promised)
+		p.Line(p.Say("The result is now due by %s."), due(c.Promised))
+		p.Line(p.Say("This replaces the date on your receipt (%s)."), due(c.PromisedBefore))
 	case c.Outcome != nil:
-		news = p.Say("đã kết thúc: ", "is closed: ") + c.StateTitle
-		p.Line(p.Say("Hồ sơ đã kết thúc: %s.", "The case is closed: %s."), c.StateTitle)
+		news = p.Say("is closed: ") + c.StateTitle
+		p.Line(p.Say("The case is closed: %s."), c.StateTitle)
 	default:
-		news = p.Say("đã có kết quả, mời đến nhận", "has a result for you to collect")
-		p.Line(p.Say("Đã có kết quả. Mời ông, bà mang giấy hẹn đến %s để nhận.", "The result is ready. Please bring your receipt to collect it from: %s."), c.Holder.UnitTitle)
+		news = p.Say("has a result for you to collect")
+		p.Line(p.Say("The result is ready. Please bring your receipt to collect it from: %s."), c.Holder.UnitTitle)
 	}
 	if replaces == TopicResult {
-		news += p.Say(" (đính chính)", " (correction)")
+		news += p.Say(" (correction)")
 	}
 	if site != "" {
-		p.Line(p.Say("\nXem chi tiết, bằng mã tra cứu in trên phiếu của ông, bà:\n%s/lookup?number=%s",
-			"\nFor the details, enter the eight-letter code from your slip at:\n%s/lookup?number=%s"), site, url.QueryEscape(c.Number))
+		p.Line(p.Say("\nFor the details, enter the eight-letter code from your slip at:\n%s/lookup?number=%s"), site, url.QueryEscape(c.Number))
 	} else {
-		p.Line("\n%s", p.Say("Để biết chi tiết, xin liên hệ nơi tiếp nhận dưới đây.", "For the details, please ask the desk below."))
+		p.Line("\n%s", p.Say("For the details, please ask the desk below."))
 	}
 	p.Line("\n%s, %s", c.Desk.Title, c.DistrictTitle)
-	for _, line := range []string{c.Desk.Address, textIf(c.Desk.Phone != "", p.Say("Điện thoại: ", "Telephone: ")+c.Desk.Phone)} {
+	for _, line := range []string{c.Desk.Address, textIf(c.Desk.Phone != "", p.Say("Telephone: ")+c.Desk.Phone)} {
 		if line != "" {
 			p.Line("%s", line)
 		}
 	}
-	return Notification{Topics: []Topic{topic}, Language: lang, Subject: oneLine(p.Say("Hồ sơ ", "Case ") + c.Number + " " + news), Text: p.String()}
+	return Notification{Topics: []Topic{topic}, Language: lang, Subject: oneLine(p.Say("Case ") + c.Number + " " + news), Text: p.String()}
 }

@@ -58,5 +58,5 @@ func (p Period) Title() i18n.Text {
 	case quarter > 0:
 		return i18n.Text{VI: fmt.Sprintf("quý %s/%d", []string{"I", "II", "III", "IV"}[quarter-1], year), EN: fmt.Sprintf("Q%d %d", quarter, year)}
 	}
-	return i18n.Text{VI: "năm " + string(p), EN: string(p)}
+	return i18n.T("period::%s", string(p))
 }

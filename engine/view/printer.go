@@ -37,7 +37,7 @@ func Sanitise(s string) string {
 }
 
 // Say returns vi or en, according to the printer's language.
-func (p *Printer) Say(vi, en string) string { return i18n.Text{VI: vi, EN: en}.In(p.Lang) }
+func (p *Printer) Say(msg i18n.Msg, args ...any) string { return i18n.T(msg, args...).In(p.Lang) }
 
 // Line writes a formatted line.
 func (p *Printer) Line(format string, args ...any) { fmt.Fprintf(p, format+"\n", args...) }
@@ -47,45 +47,45 @@ func (p *Printer) Count(n int, vi, one, many string) string {
 	if n == 1 {
 		many = one
 	}
-	return fmt.Sprintf("%d %s", n, p.Say(vi, many))
+	return fmt.Sprintf("%d %s", n, p.Say("%s", i18n.Text{VI: vi, EN: many}))
 }
 
 // Cases formats a number of cases.
-func (p *Printer) Cases(n int) string { return p.Count(n, "hồ sơ", "case", "cases") }
+func (p *Printer) Cases(n int) string { return p.Say("%d {case|cases}", n) }
 
 // Version names a version of a procedure, as in "version 2".
-func (p *Printer) Version(n int) string { return fmt.Sprint(p.Say("phiên bản ", "version "), n) }
+func (p *Printer) Version(n int) string { return fmt.Sprint(p.Say("version "), n) }
 
 // keywords holds the display names of outcomes and of the keywords of procedure files.
 var keywords = map[string]i18n.Text{
-	"holder":             {VI: "người đang xử lý", EN: "the holder"},
-	"applicant":          {VI: "người nộp", EN: "the applicant"},
-	"parent":             {VI: "hồ sơ mẹ", EN: "the parent case"},
-	"program":            {VI: "chương trình", EN: "a program"},
-	"agency":             {VI: "cơ quan khác", EN: "another agency"},
-	"child":              {VI: "hồ sơ thành phần", EN: "child cases"},
-	"date":               {VI: "đến ngày", EN: "a date"},
-	"visit":              {VI: "thời hạn của bước này", EN: "this step's time limit"},
-	"reason":             {VI: "lý do", EN: "the reason"},
-	"lacks":              {VI: "giấy tờ còn thiếu", EN: "the missing documents"},
-	"receipt":            {VI: "giấy tiếp nhận hồ sơ và hẹn trả kết quả", EN: "receipt"},
-	"supplement_request": {VI: "yêu cầu bổ sung, hoàn thiện hồ sơ", EN: "supplement request"},
-	"refusal":            {VI: "văn bản từ chối", EN: "refusal"},
-	"apology":            {VI: "phiếu xin lỗi và hẹn lại", EN: "apology with a new date"},
-	"notice":             {VI: "thông báo", EN: "notice"},
-	"result":             {VI: "kết quả", EN: "result"},
-	"done":               {VI: "xong", EN: "done"},
-	"refused":            {VI: "bị từ chối", EN: "refused"},
-	"withdrawn":          {VI: "đã rút", EN: "withdrawn"},
-	"lapsed":             {VI: "hết hạn", EN: "lapsed"},
-	"transferred":        {VI: "đã chuyển", EN: "transferred"},
-	"cancelled":          {VI: "đã hủy", EN: "cancelled"},
-	OutcomeEnded:         {VI: "đã kết thúc", EN: "ended"},
-	OutcomeUnlisted:      {VI: "không còn trong danh sách", EN: "no longer listed"},
-	"auditor":            {VI: "Người kiểm tra", EN: "Auditor"},
-	"list_reader":        {VI: "Người xem danh sách", EN: "List reader"},
-	"list_keeper":        {VI: "Người nạp danh sách", EN: "List keeper"},
-	"administrator":      {VI: "Quản trị viên", EN: "Administrator"},
+	"holder":             i18n.T("the holder"),
+	"applicant":          i18n.T("the applicant"),
+	"parent":             i18n.T("the parent case"),
+	"program":            i18n.T("a program"),
+	"agency":             i18n.T("another agency"),
+	"child":              i18n.T("child cases"),
+	"date":               i18n.T("a date"),
+	"visit":              i18n.T("this step's time limit"),
+	"reason":             i18n.T("the reason"),
+	"lacks":              i18n.T("the missing documents"),
+	"receipt":            i18n.T("receipt"),
+	"supplement_request": i18n.T("printer::supplement request"),
+	"refusal":            i18n.T("printer::refusal"),
+	"apology":            i18n.T("apology with a new date"),
+	"notice":             i18n.T("notice"),
+	"result":             i18n.T("result"),
+	"done":               i18n.T("done"),
+	"refused":            i18n.T("refused"),
+	"withdrawn":          i18n.T("withdrawn"),
+	"lapsed":             i18n.T("lapsed"),
+	"transferred":        i18n.T("transferred"),
+	"cancelled":          i18n.T("cancelled"),
+	OutcomeEnded:         i18n.T("ended"),
+	OutcomeUnlisted:      i18n.T("no longer listed"),
+	"auditor":            i18n.T("Auditor"),
+	"list_reader":        i18n.T("List reader"),
+	"list_keeper":        i18n.T("List keeper"),
+	"administrator":      i18n.T("Administrator"),
 }
 
 // Keyword returns the display text of a word that no procedure declares: an outcome, an issued

@@ -133,39 +133,39 @@ func outline(p, titled Procedure, lang i18n.Lang) section {
 	w := NewProcedurePhrases(lang, titled, p)
 	w.useTitles = true
 	all := section{properties: []property{
-		{"title", w.say("tên", "title"), p.Title.In(lang)},
-		{"code", w.say("mã thủ tục", "code"), p.Code},
-		{"sector", w.say("lĩnh vực", "sector"), w.text(p.Sector)},
-		{"fee", w.say("phí", "fee"), w.text(p.Fee)},
-		{"confidential", w.say("bảo mật", "confidential"), textIf(p.Confidential, w.say("có", "yes"))},
-		{"legal.basis", w.say("căn cứ", "basis"), strings.Join(p.Legal.Basis, "; ")},
-		{"legal.source", w.say("nguồn", "source"), p.Legal.Source},
-		{"legal.from", w.say("áp dụng từ", "in force from"), formatOptionalDate(p.Legal.From)},
-		{"legal.to", w.say("áp dụng đến", "in force until"), formatOptionalDate(p.Legal.To)},
-		{"legal.unverified", w.say("chưa xác minh", "unverified"), strings.Join(p.Legal.Unverified, "; ")},
+		{"title", w.say("title"), p.Title.In(lang)},
+		{"code", w.say("procedure_diff::code"), p.Code},
+		{"sector", w.say("sector"), w.text(p.Sector)},
+		{"fee", w.say("fee"), w.text(p.Fee)},
+		{"confidential", w.say("confidential"), textIf(p.Confidential, w.say("yes"))},
+		{"legal.basis", w.say("basis"), strings.Join(p.Legal.Basis, "; ")},
+		{"legal.source", w.say("source"), p.Legal.Source},
+		{"legal.from", w.say("in force from"), formatOptionalDate(p.Legal.From)},
+		{"legal.to", w.say("in force until"), formatOptionalDate(p.Legal.To)},
+		{"legal.unverified", w.say("procedure_diff::unverified"), strings.Join(p.Legal.Unverified, "; ")},
 	}}
-	differs := property{"legal.differs", w.say("khác quy định chung", "differs from the general rule"), ""}
+	differs := property{"legal.differs", w.say("differs from the general rule"), ""}
 	for _, d := range p.Legal.Differs {
 		differs.value += d.Name + ": " + d.Title.In(lang) + " "
 	}
-	loops := property{"loop_policy", w.say("trả qua trả lại giữa hai đơn vị, nhiều nhất", "maximum returns between two units"), ""}
+	loops := property{"loop_policy", w.say("maximum returns between two units"), ""}
 	if l := p.LoopPolicy; l != nil {
 		loops.value = strconv.Itoa(l.AtMost) + " (" + l.Refuse.In(lang) + ")"
 	}
 	all.properties = append(all.properties, differs, loops)
-	named := func(path string, n Named, vi, en string, properties ...property) {
+	named := func(path string, n Named, msg i18n.Msg, properties ...property) {
 		title := n.Title.In(lang)
-		phrase := w.say(vi, en) + " «" + title + "»"
+		phrase := w.say(msg) + " «" + title + "»"
 		if n.Title.IsZero() {
-			title, phrase = n.Name, w.say(vi, en)+" "+n.Name
+			title, phrase = n.Name, w.say(msg)+" "+n.Name
 		}
 		all.children = append(all.children, section{
 			path: path + n.Name, title: title, phrase: phrase,
-			properties: append(properties, property{".title", w.say("tên", "title"), n.Title.In(lang)}),
+			properties: append(properties, property{".title", w.say("title"), n.Title.In(lang)}),
 		})
 	}
 	for _, r := range p.Roles {
-		named("roles.", r, "vai trò", "the role")
+		named("roles.", r, "the role")
 		if strings.Contains(r.Name, "@") { // an owner that was corrected by hand keeps the title that its table wrote
 			role := &all.children[len(all.children)-1]
 			role.title = role.title + " (" + r.Name + ")"
@@ -173,24 +173,24 @@ func outline(p, titled Procedure, lang i18n.Lang) section {
 		}
 	}
 	for _, f := range p.Documents {
-		named("documents.", f.Named, "giấy tờ", "the document",
-			property{".result_of", w.say("là kết quả của", "result of"), strings.Join(slices.Sorted(slices.Values(f.ResultOf)), ", ")})
+		named("documents.", f.Named, "the document",
+			property{".result_of", w.say("result of"), strings.Join(slices.Sorted(slices.Values(f.ResultOf)), ", ")})
 	}
 	for _, f := range p.Data {
 		kind := procedure.Type(f.Type).Title().In(lang) +
 			textIf(len(f.Values) > 0, " "+f.ValueList(slices.Sorted(slices.Values(f.Values)), lang)) +
-			textIf(f.Personal, w.say(", cá nhân", ", personal")) + textIf(f.FromParent, w.say(", do hồ sơ mẹ nêu", ", from the parent case")) +
-			textIf(f.Search, w.say(", tìm được", ", searchable"))
-		named("data.", f.Named, "dữ kiện", "the field", property{".type", w.say("loại", "type"), kind})
+			textIf(f.Personal, w.say(", personal")) + textIf(f.FromParent, w.say(", from the parent case")) +
+			textIf(f.Search, w.say(", searchable"))
+		named("data.", f.Named, "the field", property{".type", w.say("type"), kind})
 	}
 	for _, k := range p.Clocks {
-		named("clocks.", k.Named, "thời hạn", "the time limit",
+		named("clocks.", k.Named, "the time limit",
 			property{".within", "", k.Allowance.In(lang)},
-			property{".basis", w.say("căn cứ", "basis"), strings.Join(k.Basis, "; ")},
-			property{".starts", w.say("bắt đầu khi vào", "starts on entering"), joinMapped(k.Starts, "; ", w.stateTitle)},
-			property{".stops", w.say("kết thúc khi vào", "stops on entering"), joinMapped(k.Stops, "; ", w.stateTitle)},
-			property{".paused_in", w.say("tạm dừng ở", "paused in"), joinMapped(k.PausedIn, "; ", w.stateTitle)},
-			property{".warn_at", w.say("nhắc", "warnings"), strings.Join(k.WarnAt, "; ")})
+			property{".basis", w.say("basis"), strings.Join(k.Basis, "; ")},
+			property{".starts", w.say("starts on entering"), joinMapped(k.Starts, "; ", w.stateTitle)},
+			property{".stops", w.say("stops on entering"), joinMapped(k.Stops, "; ", w.stateTitle)},
+			property{".paused_in", w.say("paused in"), joinMapped(k.PausedIn, "; ", w.stateTitle)},
+			property{".warn_at", w.say("warnings"), strings.Join(k.WarnAt, "; ")})
 	}
 	all.children = append(all.children, w.outlineMove("open", p.Open, ""))
 	for _, s := range p.States {
@@ -201,31 +201,31 @@ func outline(p, titled Procedure, lang i18n.Lang) section {
 
 func (w *ProcedurePhrases) outlineState(s State) section {
 	path, title := "states."+s.Name, w.stateTitle(s.Name)
-	x := section{path: path, title: title, phrase: w.say("bước", "the step") + " «" + title + "»", properties: []property{
+	x := section{path: path, title: title, phrase: w.say("the step") + " «" + title + "»", properties: []property{
 		{".within", "", w.text(s.Allowance)},
-		{".owner", w.say("người xử lý", "holder"), w.Role(s.Owner)},
-		{".duty", w.say("việc phải làm", "duty"), w.text(s.Duty)},
-		{".title", w.say("tên", "title"), s.Title.In(w.lang)},
-		{".owner", w.say("người xử lý", "holder"), s.Owner},
-		{".waits_for", w.say("chờ", "waits for"), w.keyword(s.WaitsFor)},
-		{".task", w.say("tác vụ", "task"), s.Task},
-		{".outcome", w.say("kết cục", "outcome"), w.keyword(s.Outcome)},
-		{".warn_at", w.say("nhắc", "warnings"), strings.Join(s.WarnAt, "; ")},
-		{".forward_to", w.say("được chuyển cho", "may hand over to"), joinMapped(s.ForwardTo, "; ", w.Role)},
-		{".national_status", w.say("trạng thái trên Cổng Dịch vụ công quốc gia", "status on the national portal"), w.NationalStatus(s)},
+		{".owner", w.say("holder"), w.Role(s.Owner)},
+		{".duty", w.say("procedure_diff::duty"), w.text(s.Duty)},
+		{".title", w.say("title"), s.Title.In(w.lang)},
+		{".owner", w.say("holder"), s.Owner},
+		{".waits_for", w.say("waits for"), w.keyword(s.WaitsFor)},
+		{".task", w.say("task"), s.Task},
+		{".outcome", w.say("outcome"), w.keyword(s.Outcome)},
+		{".warn_at", w.say("warnings"), strings.Join(s.WarnAt, "; ")},
+		{".forward_to", w.say("may hand over to"), joinMapped(s.ForwardTo, "; ", w.Role)},
+		{".national_status", w.say("status on the national portal"), w.NationalStatus(s)},
 	}}
 	if s.Duty != nil && s.Title == *s.Duty {
 		x.properties[3].value = "" // a state without a title uses its duty
 	}
 	for _, c := range s.Opens {
-		phrase := w.say("hồ sơ thành phần", "the child case") + " " + c.Name
+		phrase := w.say("the child case") + " " + c.Name
 		x.children = append(x.children, section{path: path + ".opens." + c.Name, title: c.Name, phrase: phrase, properties: []property{
-			{".procedure", w.say("thủ tục", "procedure"), c.Procedure},
-			{".at", w.say("tại", "at"), w.Role(c.At)},
-			{".when", w.say("nếu", "if"), c.WhenText.In(w.lang)},
-			{".when", w.say("nếu", "if"), c.When},
-			{".with", w.say("mang theo", "passes"), formatMapping(c.With)},
-			{".returns", w.say("trả về", "returns"), formatMapping(c.Returns)},
+			{".procedure", w.say("procedure"), c.Procedure},
+			{".at", w.say("procedure_diff::at"), w.Role(c.At)},
+			{".when", w.say("if"), c.WhenText.In(w.lang)},
+			{".when", w.say("if"), c.When},
+			{".with", w.say("passes"), formatMapping(c.With)},
+			{".returns", w.say("returns"), formatMapping(c.Returns)},
 		}})
 	}
 	for _, m := range s.Moves {
@@ -239,9 +239,9 @@ func (w *ProcedurePhrases) outlineMove(path string, m Move, step string) section
 	who := joinMapped(m.By, ", ", w.Role)
 	x := section{path: path, title: title}
 	if m.After != nil {
-		x.phrase = fmt.Sprintf(w.say("«%s» tự động %s, khi đang «%s»", "«%s», automatically %s, while «%s»"), title, m.After.In(w.lang), step)
+		x.phrase = fmt.Sprintf(w.say("«%s», automatically %s, while «%s»"), title, m.After.In(w.lang), step)
 	} else {
-		x.phrase = fmt.Sprintf(w.say("%s được «%s» khi đang «%s»", "%s may «%s» while «%s»"), who, title, step)
+		x.phrase = fmt.Sprintf(w.say("%s may «%s» while «%s»"), who, title, step)
 	}
 	if step != "" {
 		x.title = step + ", «" + title + "»"
@@ -256,21 +256,21 @@ func (w *ProcedurePhrases) outlineMove(path string, m Move, step string) section
 		targets = append(targets, strings.TrimSpace(target))
 	}
 	x.properties = []property{
-		{".title", w.say("tên", "title"), title},
-		{".to", w.say("dẫn đến", "leads to"), strings.Join(targets, "; ")},
-		{".to", w.say("dẫn đến", "leads to"), strings.Join(branches, "; ")},
-		{".by", w.say("người làm", "by"), who},
-		{".not_by", w.say("không phải người đã", "not by the person who did"), joinMapped(m.NotBy, "; ", w.Event)},
-		{".when", w.say("nếu", "if"), m.WhenText.In(w.lang)},
-		{".when", w.say("nếu", "if"), m.When},
-		{".needs", w.say("cần", "needs"), joinMapped(m.Needs, "; ", w.Need)},
-		{".at_most", w.say("nhiều nhất", "at most"), textIf(m.AtMost > 0, strconv.Itoa(m.AtMost))},
-		{".take_back", w.say("lấy lại", "take-back"), textIf(m.NoTakeBack, w.say("không được", "forbidden"))},
-		{".after", w.say("tự động", "automatic"), w.text(m.After)},
-		{".issues", w.say("phiếu", "issues"), joinMapped(m.Issues, "; ", w.keyword)},
-		{".extends", w.say("gia hạn", "extends"), strings.Join(w.Extensions(m), "; ")},
-		{".extends", w.say("gia hạn", "extends"), formatMapping(m.Extends)},
-		{".suspends", w.say("tạm đình chỉ", "suspends"), w.text(m.Suspends)},
+		{".title", w.say("title"), title},
+		{".to", w.say("leads to"), strings.Join(targets, "; ")},
+		{".to", w.say("leads to"), strings.Join(branches, "; ")},
+		{".by", w.say("procedure_diff::by"), who},
+		{".not_by", w.say("not by the person who did"), joinMapped(m.NotBy, "; ", w.Event)},
+		{".when", w.say("if"), m.WhenText.In(w.lang)},
+		{".when", w.say("if"), m.When},
+		{".needs", w.say("needs"), joinMapped(m.Needs, "; ", w.Need)},
+		{".at_most", w.say("at most"), textIf(m.AtMost > 0, strconv.Itoa(m.AtMost))},
+		{".take_back", w.say("take-back"), textIf(m.NoTakeBack, w.say("forbidden"))},
+		{".after", w.say("automatic"), w.text(m.After)},
+		{".issues", w.say("issues"), joinMapped(m.Issues, "; ", w.keyword)},
+		{".extends", w.say("extends"), strings.Join(w.Extensions(m), "; ")},
+		{".extends", w.say("extends"), formatMapping(m.Extends)},
+		{".suspends", w.say("suspends"), w.text(m.Suspends)},
 	}
 	return x
 }

@@ -57,7 +57,7 @@ func (w *ProcedurePhrases) Event(name string) string {
 // Need returns the title of an element of [Move.Needs], and says if the input is optional.
 func (w *ProcedurePhrases) Need(need string) string {
 	name, optional := strings.CutSuffix(need, "?")
-	return w.title(w.inputs, name) + textIf(optional, w.say(" (nếu có)", " (if any)"))
+	return w.title(w.inputs, name) + textIf(optional, w.say(" (if any)"))
 }
 
 // NationalStatus returns the number and title of a state's national status, or "" if it has none.
@@ -72,7 +72,7 @@ func (w *ProcedurePhrases) NationalStatus(s State) string {
 func (w *ProcedurePhrases) Extensions(m Move) []string {
 	var list []string
 	for _, e := range m.extensions {
-		list = append(list, fmt.Sprintf(w.say("“%s” thêm %s", "“%s” by %s"), w.title(w.clocks, e.Clock), e.Limit.Text().In(w.lang)))
+		list = append(list, fmt.Sprintf(w.say("“%s” by %s"), w.title(w.clocks, e.Clock), e.Limit.Text().In(w.lang)))
 	}
 	slices.Sort(list)
 	return list
@@ -80,12 +80,12 @@ func (w *ProcedurePhrases) Extensions(m Move) []string {
 
 // Target describes where a branch leads, or why it is refused. The phrase starts with a space.
 func (w *ProcedurePhrases) Target(b Branch) string {
-	back := textIf(b.SendsBack, w.say(" [trả lại]", " [return]"))
+	back := textIf(b.SendsBack, w.say(" [return]"))
 	switch {
 	case b.Refuse != nil:
-		return w.say(" từ chối: ", " refused: ") + b.Refuse.In(w.lang)
+		return w.say(" refused: ") + b.Refuse.In(w.lang)
 	case b.To == "":
-		return w.say(" (ở nguyên)", " (stays)") + back
+		return w.say(" (stays)") + back
 	case w.useTitles:
 		return " → «" + w.stateTitle(b.To) + "»" + back
 	}
@@ -94,19 +94,19 @@ func (w *ProcedurePhrases) Target(b Branch) string {
 
 // Branch describes the condition of a branch, its target, and what it needs and issues.
 func (w *ProcedurePhrases) Branch(b Branch) string {
-	when := w.say("còn lại", "otherwise")
+	when := w.say("otherwise")
 	if b.When != "" {
-		when = w.say("nếu ", "if ") + b.when.In(w.lang)
+		when = w.say("if ") + b.when.In(w.lang)
 	}
 	if b.Refuse != nil {
 		when += ","
 	}
 	line := when + w.Target(b)
 	if len(b.Needs) > 0 {
-		line += w.say("; cần: ", "; needs: ") + joinMapped(b.Needs, ", ", w.Need)
+		line += w.say("; needs: ") + joinMapped(b.Needs, ", ", w.Need)
 	}
 	if len(b.Issues) > 0 {
-		line += w.say("; phiếu: ", "; issues: ") + joinMapped(b.Issues, ", ", w.keyword)
+		line += w.say("; issues: ") + joinMapped(b.Issues, ", ", w.keyword)
 	}
 	return line
 }
@@ -123,6 +123,8 @@ func (w *ProcedurePhrases) title(names []Named, name string) string {
 
 func (w *ProcedurePhrases) stateTitle(name string) string { return w.title(w.states, name) }
 
-func (w *ProcedurePhrases) say(vi, en string) string { return i18n.Text{VI: vi, EN: en}.In(w.lang) }
+func (w *ProcedurePhrases) say(msg i18n.Msg, args ...any) string {
+	return i18n.T(msg, args...).In(w.lang)
+}
 
 func (w *ProcedurePhrases) keyword(name string) string { return Keyword(name).In(w.lang) }

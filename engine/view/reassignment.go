@@ -24,20 +24,17 @@ func (r *Reassignment) Headline(lang i18n.Lang) string {
 	from, to, moved := r.From.Name, r.To.Name, p.Cases(len(r.Moved))
 	switch {
 	case len(r.Moved)+len(r.Refused) == 0:
-		return i18n.Textf("%s không giữ hồ sơ nào để giao lại.", "%s holds no case to reassign.", from).In(lang)
+		return i18n.T("%s holds no case to reassign.", from).In(lang)
 	case len(r.Moved) == 0:
-		return i18n.Textf("Không hồ sơ nào của %s giao được cho %s.", "No case of %s can go to %s.", from, to).In(lang)
+		return i18n.T("No case of %s can go to %s.", from, to).In(lang)
 	case r.DryRun:
-		return i18n.Textf("Sẽ giao %s của %s cho %s.", "%s of %s will go to %s.", moved, from, to).In(lang)
+		return i18n.T("%s of %s will go to %s.", moved, from, to).In(lang)
 	}
-	return i18n.Textf("Đã giao %s của %s cho %s.", "%s of %s went to %s.", moved, from, to).In(lang)
+	return i18n.T("%s of %s went to %s.", moved, from, to).In(lang)
 }
 
 // Caveat says what a reassignment leaves as it is. It does not depend on whether there are
 // confidential cases, or it would reveal them.
 func (r *Reassignment) Caveat(lang i18n.Lang) string {
-	return i18n.Text{
-		VI: "Thời hạn không đổi, và người nhận không chịu phần chậm trễ từ trước. Hồ sơ bảo mật mà người giao không được xem, nếu có, thì không được giao lại.",
-		EN: "Due dates do not change, and earlier delays do not count against the new holder. Confidential cases that the leader may not see are not reassigned.",
-	}.In(lang)
+	return i18n.T("Due dates do not change, and earlier delays do not count against the new holder. Confidential cases that the leader may not see are not reassigned.").In(lang)
 }

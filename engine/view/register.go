@@ -38,7 +38,7 @@ func (p Plan) Author(lang i18n.Lang) string { return author(p.By, p.ByName, lang
 
 func author(by, name string, lang i18n.Lang) string {
 	if by == register.CommandLine {
-		return i18n.Text{VI: "dòng lệnh", EN: "command line"}.In(lang)
+		return i18n.T("command line").In(lang)
 	}
 	return cmp.Or(name, by)
 }

@@ -18,8 +18,7 @@ type Sample struct {
 
 // Message describes the draw in a sentence.
 func (s *Sample) Message() i18n.Text {
-	return i18n.Textf("Chọn trong %s bằng mã khởi tạo %q, tính đến mục %s", "Drawn from %s with the seed %q, up to entry %s",
-		counted(s.Among, "hồ sơ", "case"), s.Seed, FormatPositions(s.UpTo))
+	return i18n.T("Drawn from %s with the seed %q, up to entry %s", counted(s.Among, i18n.T("case")), s.Seed, FormatPositions(s.UpTo))
 }
 
 // FormatPositions writes positions in logs as "north:120,south:95".
@@ -34,8 +33,7 @@ func ParsePositions(text string) (map[string]int64, error) {
 		log, number, _ := strings.Cut(part, ":")
 		position, err := strconv.ParseInt(number, 10, 64)
 		if err != nil {
-			return nil, i18n.NewError("%q phải là địa phương và số mục của nhật ký, như phuong-a:120",
-				"%q must be a district and a number of entries, such as phuong-a:120", part)
+			return nil, i18n.NewError("%q must be a district and a number of entries, such as phuong-a:120", part)
 		}
 		positions[log] = position
 	}

@@ -72,29 +72,29 @@ type Slip struct {
 // Rows returns a label and a value for each thing that is filled in, except the handovers.
 func (s Slip) Rows(lang i18n.Lang) (rows [][]string) {
 	p := Printer{Lang: lang}
-	row := func(vi, en, text string) {
+	row := func(msg i18n.Msg, text string) {
 		if text != "" {
-			rows = append(rows, []string{p.Say(vi, en) + ":", text})
+			rows = append(rows, []string{p.Say(msg) + ":", text})
 		}
 	}
-	row("Mã hồ sơ", "Case", s.Case)
-	row("Số văn bản", "Number", s.ResultNumber)
-	row("Đã đính chính ngày", "Corrected on", s.Corrected)
-	row("Nơi cấp", "Issued by", strings.TrimPrefix(s.Office+", "+s.DistrictTitle, ", "))
-	row("Thủ tục", "Procedure", s.Procedure)
-	row("Người nộp", "Applicant", s.Applicant)
-	row("Địa chỉ", "Address", s.Address)
-	row("Điện thoại", "Telephone", s.Phone)
+	row("Case", s.Case)
+	row("slip::Number", s.ResultNumber)
+	row("Corrected on", s.Corrected)
+	row("Issued by", strings.TrimPrefix(s.Office+", "+s.DistrictTitle, ", "))
+	row("Procedure", s.Procedure)
+	row("Applicant", s.Applicant)
+	row("Address", s.Address)
+	row("Telephone", s.Phone)
 	for _, v := range s.Values {
 		rows = append(rows, []string{v.Title + ":", v.Value})
 	}
-	row("Giấy tờ", "Documents", strings.Join(s.Documents, "; "))
-	row("Lý do", "Reason", s.Reason)
-	row("Nhận hồ sơ lúc", "Received", s.Received)
-	row("Đã hẹn trước đó", "Promised before", s.Before)
-	row("Hạn", "Due", s.Due)
-	row("Mã tra cứu", "Code for the look-up", s.Code)
-	row("Người ký", "Signed by", s.Signer)
+	row("Documents", strings.Join(s.Documents, "; "))
+	row("Reason", s.Reason)
+	row("slip::Received", s.Received)
+	row("Promised before", s.Before)
+	row("Due", s.Due)
+	row("Code for the look-up", s.Code)
+	row("Signed by", s.Signer)
 	return rows
 }
 

@@ -17,7 +17,7 @@ func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 		if cal.DueDate(due) == cal.DateOf(now) {
 			since = i18n.Verbatim(cal.Local(due).Format("15:04"))
 		}
-		return i18n.Textf("trễ từ %s", "late since %s", since)
+		return i18n.T("late since %s", since)
 	}
 	if due.Before(now) {
 		return describeDelay(cal, due, now)
@@ -28,10 +28,10 @@ func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 		if n := openDays(cal, now, cal.Midnight(last)); n > 0 && open >= min(workday, cal.Between(cal.Midnight(last), cal.Midnight(last+1))) {
 			left = describeDays(n)
 		} else { // on the same day, hours need no label
-			left = i18n.Textf("%s làm việc", "%s of work", left)
+			left = i18n.T("%s of work", left)
 		}
 	}
-	return i18n.Textf("còn %s", "%s left", left)
+	return i18n.T("%s left", left)
 }
 
 // TimeSaved describes how much working time a result came before or after due: "sớm 2 giờ",
@@ -40,10 +40,10 @@ func TimeSaved(cal *calendar.Calendar, result, due time.Time) i18n.Text {
 	if due.Before(result) {
 		return describeDelay(cal, due, result)
 	}
-	return i18n.Textf("sớm %s", "%s early", describeSpan(cal, result, due))
+	return i18n.T("%s early", describeSpan(cal, result, due))
 }
 
-func lateBy(span i18n.Text) i18n.Text { return i18n.Textf("trễ %s", "%s late", span) }
+func lateBy(span i18n.Text) i18n.Text { return i18n.T("time::%s late", span) }
 
 // describeDelay describes by how much a due time was missed.
 func describeDelay(cal *calendar.Calendar, due, at time.Time) i18n.Text {
@@ -88,9 +88,9 @@ const minDaysForMonths = 60
 
 func describeDays(n int) i18n.Text {
 	if n >= minDaysForMonths {
-		return counted(n/21, "tháng", "month")
+		return counted(n/21, i18n.T("month"))
 	}
-	return counted(n, "ngày làm việc", "working day")
+	return counted(n, i18n.T("working day"))
 }
 
 func describeHours(open time.Duration) i18n.Text {
@@ -98,19 +98,19 @@ func describeHours(open time.Duration) i18n.Text {
 	half := open%time.Hour >= 30*time.Minute
 	switch {
 	case h == 0:
-		return counted(max(1, int(open/time.Minute)), "phút", "minute")
+		return counted(max(1, int(open/time.Minute)), i18n.T("minute"))
 	case half && h < 4:
-		return i18n.Textf("%d giờ rưỡi", "%d½ hours", h)
+		return i18n.T("%d½ hours", h)
 	}
-	return counted(h, "giờ", "hour")
+	return counted(h, i18n.T("hour"))
 }
 
 // counted formats n with a noun. The English plural adds an s.
-func counted(n int, vi, en string) i18n.Text {
+func counted(n int, text i18n.Text) i18n.Text {
 	if n != 1 {
-		en += "s"
+		text.EN += "s"
 	}
-	return i18n.Text{VI: fmt.Sprintf("%d %s", n, vi), EN: fmt.Sprintf("%d %s", n, en)}
+	return i18n.Text{VI: fmt.Sprintf("%d %s", n, text.VI), EN: fmt.Sprintf("%d %s", n, text.EN)}
 }
 
 // IsProvisional reports whether a due date falls in a year whose days off are not announced yet, so
@@ -124,7 +124,7 @@ func ProvisionalNote(isProvisional bool) i18n.Text {
 	if !isProvisional {
 		return i18n.Text{}
 	}
-	return i18n.Text{VI: " (tạm tính)", EN: " (provisional)"}
+	return i18n.T(" (provisional)")
 }
 
 // LongDue is [LongTime] for a due time. It adds the year if that is more than three months after now, and says if
@@ -132,9 +132,9 @@ func ProvisionalNote(isProvisional bool) i18n.Text {
 func LongDue(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	text := LongTime(cal, due)
 	if due.After(now.AddDate(0, 3, 0)) {
-		text = i18n.Textf("%s/%d", "%s %d", text, cal.DueDate(due).Year())
+		text = i18n.T("time::%s %d", text, cal.DueDate(due).Year())
 	}
-	return i18n.Textf("%s%s", "%s%s", text, ProvisionalNote(IsProvisional(cal, due)))
+	return i18n.T("%s%s", text, ProvisionalNote(IsProvisional(cal, due)))
 }
 
 // LongTime formats a time with its weekday: "17:00 thứ sáu 25/12", "hết thứ ba 15/12".
@@ -142,9 +142,9 @@ func LongTime(cal *calendar.Calendar, at time.Time) i18n.Text {
 	d := cal.DueDate(at)
 	weekday := i18n.Weekday(d.Weekday())
 	if at.Equal(cal.Midnight(d + 1)) {
-		return i18n.Textf("hết %s %s", "the end of %s %s", weekday, ShortDate(d))
+		return i18n.T("the end of %s %s", weekday, ShortDate(d))
 	}
-	return i18n.Textf("%s %s %s", "%s %s %s", cal.Local(at).Format("15:04"), weekday, ShortDate(d))
+	return i18n.T("%s %s %s", cal.Local(at).Format("15:04"), weekday, ShortDate(d))
 }
 
 // ShortDate formats a date without its year: "07/01" or "7 Jan".
@@ -155,7 +155,7 @@ func ShortDate(d calendar.Date) i18n.Text {
 
 // LongDate formats a date with its weekday and year.
 func LongDate(d calendar.Date) i18n.Text {
-	return i18n.Textf("%s %s/%d", "%s %s %d", i18n.Weekday(d.Weekday()), ShortDate(d), d.Year())
+	return i18n.T("time::%s %s %d", i18n.Weekday(d.Weekday()), ShortDate(d), d.Year())
 }
 
 // FormatTime formats t in local time, to the minute.
@@ -182,12 +182,11 @@ func FormatDate(d calendar.Date) string { return calendar.Zone{}.FormatDate(d) }
 // ParseInstant parses a time typed by a user. Without an offset it is local to at.
 func ParseInstant(s string, at calendar.Zone) (time.Time, error) {
 	if err := calendar.CheckSkipped(s, at); err != nil {
-		return time.Time{}, i18n.NewError("%q: %v", "%q: %v", s, err)
+		return time.Time{}, i18n.NewError("%q: %v", s, err)
 	}
 	t, ok := calendar.ParseTypedInstant(s, at)
 	if !ok {
-		return t, i18n.NewError("thời điểm %q không đọc được; viết như 2026-03-02T08:30 hoặc 2026-03-02T08:30:00Z",
-			"cannot read the time %q; write it like 2026-03-02T08:30 or 2026-03-02T08:30:00Z", s)
+		return t, i18n.NewError("cannot read the time %q; write it like 2026-03-02T08:30 or 2026-03-02T08:30:00Z", s)
 	}
 	return t, nil
 }

@@ -104,8 +104,7 @@ func (w *storedWebhook) gets(procedure string, isConfidential bool) bool {
 	return !isConfidential && (len(w.Procedures) == 0 || slices.Contains(w.Procedures, procedure))
 }
 
-var errSuspended = i18n.NewError("webhook tạm ngừng vì người thêm hoặc sửa nó không còn là quản trị viên",
-	"the webhook is suspended, because the person who added or changed it is no longer an administrator")
+var errSuspended = i18n.NewError("the webhook is suspended, because the person who added or changed it is no longer an administrator")
 
 // isSuspended reports whether the officer who last added or changed a webhook has been without a post since, or may no
 // longer change it. The operator's webhooks are never suspended.

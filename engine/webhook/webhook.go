@@ -223,7 +223,7 @@ func (c Client) Retry(ctx context.Context, id string) error {
 	case isSuspended:
 		return &errs.Error{
 			Kind: errs.ErrConflict, Message: i18n.ErrorText(errSuspended),
-			Hint: i18n.T("sửa webhook để tiếp quản, và cấp khóa ký mới", "change it to take it over, and make a new secret"),
+			Hint: i18n.T("change it to take it over, and make a new secret"),
 		}
 	}
 	return call.retry(ctx, hook)
@@ -249,16 +249,16 @@ func (c Client) beginChange(ctx context.Context, id string) (_ context.Context, 
 	if i := slices.IndexFunc(hooks, func(h storedWebhook) bool { return h.id == id }); i >= 0 {
 		return ctx, call, hooks[i], nil
 	}
-	return ctx, nil, hook, errs.New(errs.ErrNotFound, "không có webhook «"+id+"»", "no webhook «"+id+"»").
-		WithHint("lấy mã trong danh sách webhook", "take the id from the list of webhooks")
+	return ctx, nil, hook, errs.New(errs.ErrNotFound, "no webhook «%s»", id).
+		WithHint("take the id from the list of webhooks")
 }
 
 // checkAddress returns an address in its usual form, or ErrInvalid if no webhook can have it.
 func (c *call) checkAddress(address string) (string, error) {
 	u, err := url.Parse(address)
 	if err != nil || len(address) > maxURL || u.Scheme != "https" && u.Scheme != "http" || u.Hostname() == "" || u.User != nil || u.Fragment != "" {
-		return "", errs.New(errs.ErrInvalid, "không dùng được địa chỉ của webhook", "the address of the webhook cannot be used").
-			WithHint("viết như https://cong.tinh.example/motcua, không kèm tên và mật khẩu", "write it like https://portal.example/motcua, without a user or a password")
+		return "", errs.New(errs.ErrInvalid, "the address of the webhook cannot be used").
+			WithHint("write it like https://portal.example/motcua, without a user or a password")
 	}
 	if p, ok := core.PluginOf[*Plugin](c.Host); ok && p.config.Sender != nil {
 		if err := p.config.Sender.Check(address); err != nil {
@@ -302,8 +302,8 @@ func (c *call) newWebhook(ctx context.Context, district string, endpoint Endpoin
 	}
 	if len(others) >= maxWebhooks {
 		return hook, &errs.Error{
-			Kind: errs.ErrQuota, Message: i18n.Textf("mỗi địa phương chỉ có được %d webhook", "a district can have only %d webhooks", maxWebhooks),
-			Hint: i18n.T("xóa bớt", "remove one"),
+			Kind: errs.ErrQuota, Message: i18n.T("a district can have only %d webhooks", maxWebhooks),
+			Hint: i18n.T("remove one"),
 		}
 	}
 	hook.Added, err = c.Now(ctx)

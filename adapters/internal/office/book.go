@@ -24,8 +24,8 @@ const (
 
 // The errors of a file that exceeds a limit, and of one that cannot be read to its end.
 var (
-	ErrLarge   = i18n.NewError("tệp quá lớn; hãy chia thành nhiều tệp", "the file is too large; split it into several")
-	ErrDamaged = i18n.NewError("tệp bị hỏng hoặc bị cắt; hãy xuất lại từ hệ thống", "the file is damaged or truncated; export it again")
+	ErrLarge   = i18n.NewError("the file is too large; split it into several")
+	ErrDamaged = i18n.NewError("the file is damaged or truncated; export it again")
 )
 
 // Book is the text of a file in any format: its sheets with their non-empty rows.

@@ -38,11 +38,10 @@ func ReadXLS(b []byte) (*Book, error) {
 			return nil, errLocked
 		}
 	}
-	return nil, i18n.NewError("tệp .xls quá cũ hoặc không phải bảng tính; hãy mở bằng Excel và lưu thành .xlsx",
-		"the .xls file is too old or is not a spreadsheet; open it in Excel and save it as .xlsx")
+	return nil, i18n.NewError("the .xls file is too old or is not a spreadsheet; open it in Excel and save it as .xlsx")
 }
 
-var errLocked = i18n.NewError("tệp có mật khẩu; hãy bỏ mật khẩu rồi lưu lại", "the file is password-protected; save it without a password")
+var errLocked = i18n.NewError("the file is password-protected; save it without a password")
 
 // BIFF8 record types.
 const (

@@ -108,7 +108,7 @@ func ReadXLSX(b []byte) (*Book, error) {
 		return nil, err
 	}
 	if len(sheets) == 0 {
-		return nil, i18n.NewError("tệp không phải bảng tính; hãy lưu thành .xlsx hoặc .csv", "the file is not a spreadsheet; save it as .xlsx or .csv")
+		return nil, i18n.NewError("the file is not a spreadsheet; save it as .xlsx or .csv")
 	}
 	shared, err := a.sharedStrings(targets["sharedStrings"])
 	if err != nil {

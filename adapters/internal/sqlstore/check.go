@@ -13,10 +13,9 @@ func (r *Reader) CheckDistrict(ctx context.Context, district string) error {
 		statement string
 		why       i18n.Text
 	}{
-		{sqlWrongSweep, i18n.T("thời hạn của hồ sơ sẽ không được xét đúng lúc, nên hồ sơ có thể không vào danh sách quá hạn («cases.sweep_at»)",
-			"its timers would not fire on time, so it could stay off the overdue list («cases.sweep_at»)")},
-		{sqlWrongSummary, i18n.T("danh sách có hồ sơ này, nhưng không có nhật ký của nó", "case lists have the case, but it has no journal")},
-		{sqlWrongTally, i18n.T("số liệu tổng hợp không khớp danh sách hồ sơ", "the totals for overviews do not add up to the cases in the lists")},
+		{sqlWrongSweep, i18n.T("its timers would not fire on time, so it could stay off the overdue list («cases.sweep_at»)")},
+		{sqlWrongSummary, i18n.T("case lists have the case, but it has no journal")},
+		{sqlWrongTally, i18n.T("the totals for overviews do not add up to the cases in the lists")},
 		{sqlWrongEpoch, InvalidColumn("district.epoch_at")},
 	} {
 		var rows []struct {

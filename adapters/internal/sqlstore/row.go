@@ -22,7 +22,7 @@ func DistrictID(district string) int64 {
 
 // InvalidColumn returns the message for a column that holds a value no store writes.
 func InvalidColumn(column string) i18n.Text {
-	return i18n.Textf("«%s» chứa giá trị không thể có", "«%s» holds an impossible value", column)
+	return i18n.T("«%s» holds an impossible value", column)
 }
 
 // ID scans a column of ids; NULL becomes uuid.Nil. A bad value sets Invalid instead of failing the

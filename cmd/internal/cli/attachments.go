@@ -20,7 +20,7 @@ func (a *App) Attachments(db string) (store.Attachments, error) {
 	}
 	bucket, err := attachmentbucket.New(place, a.Getenv)
 	if err != nil {
-		return nil, BadInput("--attachments: %v", "--attachments: %v", i18n.ErrorText(err))
+		return nil, BadInput("--attachments: %v", i18n.ErrorText(err))
 	}
 	return bucket, nil
 }

@@ -38,8 +38,7 @@ func KeepsVirtualClock(h engine.Health) bool {
 func (a *App) backup(ctx context.Context, from *engine.Engine, to string, options backup.Options) (result backup.Result, err error) {
 	switch {
 	case IsPostgres(to):
-		return result, BadInput("bản sao lưu là một tệp; để đưa nó vào PostgreSQL, dùng motcua restore TỆP",
-			"a backup is written to a file; to put one into PostgreSQL, use motcua restore FILE")
+		return result, BadInput("a backup is written to a file; to put one into PostgreSQL, use motcua restore FILE")
 	case isMalformedAddress(to):
 		return result, openError(to, Create, store.ErrInvalid)
 	}
@@ -54,7 +53,7 @@ func (a *App) backup(ctx context.Context, from *engine.Engine, to string, option
 		return result, err
 	}
 	forAudit := options.ForAudit || health.Backup.ForAudit // a copy of an audit copy is one too
-	bar := a.Progress(-1, a.Say("Sao lưu", "Backing up"))
+	bar := a.Progress(-1, a.Say("Backing up"))
 	defer bar.Done()
 	options.Progress = func(done, all int64) { bar.Update(int(done), int(all)) }
 	fill := func(s *sqlite.Store) (err error) {
@@ -64,12 +63,10 @@ func (a *App) backup(ctx context.Context, from *engine.Engine, to string, option
 	check := func(s *sqlite.Store) error { return backup.Verify(ctx, s, result) }
 	err = sqlite.WriteAtomically(ctx, sqlite.Config{Path: to, Virtual: KeepsVirtualClock(health)}, forAudit, fill, check)
 	if errors.Is(err, fs.ErrExist) && forAudit {
-		return result, BadInput("%q đã có và không phải bản sao để kiểm tra, không ghi đè; chọn tên khác",
-			"%q already exists and is not an audit copy, so it was not overwritten; choose another name", to)
+		return result, BadInput("%q already exists and is not an audit copy, so it was not overwritten; choose another name", to)
 	}
 	if errors.Is(err, fs.ErrExist) {
-		return result, BadInput("%q đã có và không phải bản sao, không ghi đè; chọn tên khác",
-			"%q already exists and is not a backup, so it was not overwritten; choose another name", to)
+		return result, BadInput("%q already exists and is not a backup, so it was not overwritten; choose another name", to)
 	}
 	var engineErr *engine.Error
 	switch {
@@ -127,13 +124,11 @@ func checkReplaceable(ctx context.Context, from *engine.Engine, file string) err
 	case err != nil:
 		return err
 	case !old.IsOwn:
-		return BadInput("%q là bản sao lưu của một cơ sở dữ liệu khác, không ghi đè; chọn tên khác",
-			"%q is a backup of another database, so it was not overwritten; choose another name", file)
+		return BadInput("%q is a backup of another database, so it was not overwritten; choose another name", file)
 	}
 	awaits, err := AwaitsApproval(ctx, from)
 	if awaits {
-		return BadInput("cơ sở dữ liệu đang chờ duyệt nên không ghi đè bản sao lưu %q; chọn tên khác",
-			"the database awaits approval, so the backup %q was not overwritten; choose another name", file)
+		return BadInput("the database awaits approval, so the backup %q was not overwritten; choose another name", file)
 	}
 	return err
 }

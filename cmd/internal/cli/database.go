@@ -41,8 +41,7 @@ func (a *App) OpenStore(ctx context.Context, db string, mode OpenMode, virtual b
 		}
 	}
 	if mode != ReadOnly && HasForeignWAL(db) {
-		return nil, &ExitError{Status: StatusFailed, Cause: store.ErrCorrupt, Message: i18n.Textf(
-			"%q đã bị chép đè, còn tệp -wal bên cạnh là của cơ sở dữ liệu trước đó", "%q was replaced, and the -wal file next to it belongs to the earlier database", db)}
+		return nil, &ExitError{Status: StatusFailed, Cause: store.ErrCorrupt, Message: i18n.T("%q was replaced, and the -wal file next to it belongs to the earlier database", db)}
 	}
 	storeMode := map[OpenMode]sqlite.Mode{Existing: sqlite.Existing, Create: sqlite.Create, ReadOnly: sqlite.ReadOnly, Migrate: sqlite.Create}[mode]
 	st, err := sqlite.Open(ctx, sqlite.Config{Path: db, Mode: storeMode, Virtual: virtual})
@@ -74,8 +73,7 @@ func CheckNotTruncated(db string) error {
 	if info, err := os.Stat(db); err != nil || !info.Mode().IsRegular() || info.Size() > 0 {
 		return nil
 	}
-	return BadInput("%q là tệp rỗng, có lẽ do chép không xong; chép lại nó, hoặc khôi phục bản sao lưu bằng motcua restore TỆP. Nếu đây là nơi cài mới, chạy motcua migrate",
-		"%q is an empty file, as a failed copy leaves it; copy it again, or restore a backup with motcua restore FILE. For a new installation, run motcua migrate", Redact(db))
+	return BadInput("%q is an empty file, as a failed copy leaves it; copy it again, or restore a backup with motcua restore FILE. For a new installation, run motcua migrate", Redact(db))
 }
 
 func (a *App) openPostgres(ctx context.Context, db string, mode OpenMode, virtual bool) (store.Store, error) {
@@ -89,7 +87,7 @@ func (a *App) openPostgres(ctx context.Context, db string, mode OpenMode, virtua
 	}
 	if a.Unsafe {
 		for _, s := range st.Refused() {
-			fmt.Fprintf(a.Err, "%s: %s: %s\n", a.Name, a.Say("KHÔNG AN TOÀN", "UNSAFE"), s.Text().In(a.Lang))
+			fmt.Fprintf(a.Err, "%s: %s: %s\n", a.Name, a.Say("UNSAFE"), s.Text().In(a.Lang))
 		}
 	}
 	return st, nil
@@ -107,15 +105,14 @@ func (a *App) OpenEmptyStore(ctx context.Context, db string) (store.Store, error
 	}
 	_ = st.Close() // the first error is the one to report
 	if err != nil {
-		return nil, Failed(err, "không đọc được cơ sở dữ liệu %q", "cannot read database %q", Redact(db))
+		return nil, Failed(err, "cannot read database %q", Redact(db))
 	}
 	return nil, NotEmptyError(db)
 }
 
 // NotEmptyError refuses a database that should be empty.
 func NotEmptyError(db string) error {
-	return BadInput("%q đã có dữ liệu, không ghi đè; chọn nơi khác",
-		"%q already contains data and was not changed; choose another database", Redact(db))
+	return BadInput("%q already contains data and was not changed; choose another database", Redact(db))
 }
 
 // IsStoreMissing reports whether --db does not exist yet. Other problems show when it is opened.
@@ -134,12 +131,11 @@ func (a *App) IsStoreMissing(ctx context.Context) bool {
 
 // unsafeServerError lists the settings for which a server is refused, one per line.
 func unsafeServerError(e *postgres.SettingsError) error {
-	text := i18n.Text{VI: "máy chủ PostgreSQL chưa đạt yêu cầu:", EN: "the PostgreSQL server does not meet the requirements:"}
+	text := i18n.T("the PostgreSQL server does not meet the requirements:")
 	for _, s := range e.Settings {
-		text = i18n.Textf("%v\n  %v", "%v\n  %v", text, s.Text())
+		text = i18n.T("%v\n  %v", text, s.Text())
 	}
-	return &ExitError{Status: StatusFailed, Message: i18n.Textf("%v\n  sửa cấu hình máy chủ; --unsafe bỏ qua, và có thể mất việc đã xác nhận",
-		"%v\n  fix the server's settings, or pass --unsafe and risk losing acknowledged commands", text)}
+	return &ExitError{Status: StatusFailed, Message: i18n.T("%v\n  fix the server's settings, or pass --unsafe and risk losing acknowledged commands", text)}
 }
 
 // openError explains why a database could not be opened.
@@ -147,50 +143,36 @@ func openError(db string, mode OpenMode, err error) error {
 	name := Redact(db)
 	switch {
 	case sqlState(err) == "3D000":
-		return BadInput("không có cơ sở dữ liệu %q trên máy chủ; tạo bằng createdb",
-			"database %q does not exist on the server; create it with createdb", name)
+		return BadInput("database %q does not exist on the server; create it with createdb", name)
 	case errors.Is(err, store.ErrMissing) && (mode == Create || mode == Migrate):
-		return BadInput("%q chưa có bảng, và chỉ chủ sở hữu được tạo; chạy motcua migrate với địa chỉ của chủ sở hữu",
-			"%q has no tables yet, and only its owner can create them; run motcua migrate with the owner's URL", name)
+		return BadInput("%q has no tables yet, and only its owner can create them; run motcua migrate with the owner's URL", name)
 	case errors.Is(err, store.ErrMissing):
-		return BadInput("không có cơ sở dữ liệu %q; tạo bằng motcua district load, hoặc motcua migrate. Nếu nó bị mất thì đừng tạo mới: khôi phục bản sao lưu bằng motcua restore TỆP",
-			"no database %q; create it with motcua district load or motcua migrate. If it was lost, do not create it: restore a backup with motcua restore FILE", name)
+		return BadInput("no database %q; create it with motcua district load or motcua migrate. If it was lost, do not create it: restore a backup with motcua restore FILE", name)
 	case errors.Is(err, sqlite.ErrUnfinished):
-		return BadInput("%q nằm trong thư mục chỉ đọc, và tệp -wal bên cạnh còn dữ liệu chưa ghi vào tệp chính; chép cả hai sang thư mục ghi được rồi hỏi ở đó",
-			"%q is in a read-only folder, and its -wal file holds data that is not in the main file yet; copy both files to a writable folder and use the copy", name)
+		return BadInput("%q is in a read-only folder, and its -wal file holds data that is not in the main file yet; copy both files to a writable folder and use the copy", name)
 	case errors.Is(err, sqlite.ErrForAudit):
-		return BadInput("%q là bản sao để kiểm tra, thiếu dữ liệu cá nhân: chỉ xem được",
-			"%q is an audit copy without personal values, and is read-only", name)
+		return BadInput("%q is an audit copy without personal values, and is read-only", name)
 	case errors.Is(err, store.ErrNotVirtual):
-		return BadInput("%q đã có dữ liệu theo giờ thật; đồng hồ ảo cần cơ sở dữ liệu mới",
-			"%q already contains data on the real clock; a virtual clock needs a new database", name)
+		return BadInput("%q already contains data on the real clock; a virtual clock needs a new database", name)
 	case errors.Is(err, store.ErrInvalid):
-		return BadInput("%q không phải địa chỉ đúng; ví dụ postgres://motcua@localhost/motcua",
-			"%q is not a valid URL; expected one like postgres://motcua@localhost/motcua", name)
+		return BadInput("%q is not a valid URL; expected one like postgres://motcua@localhost/motcua", name)
 	case errors.Is(err, store.ErrNewer):
-		return BadInput("%q là của một bản motcua mới hơn; hãy dùng bản đó", "%q was written by a newer version of motcua; upgrade the program", name)
+		return BadInput("%q was written by a newer version of motcua; upgrade the program", name)
 	case errors.Is(err, store.ErrOlder):
-		return BadInput("%q là của một bản motcua cũ hơn; nâng cấp bằng motcua migrate, với PostgreSQL bằng địa chỉ của chủ sở hữu",
-			"%q was written by an older version of motcua; upgrade it with motcua migrate (on PostgreSQL, with the owner's URL)", name)
+		return BadInput("%q was written by an older version of motcua; upgrade it with motcua migrate (on PostgreSQL, with the owner's URL)", name)
 	case errors.Is(err, store.ErrEdition):
 		return Failed(RedactError(db, err),
-			"%q do một bản thử nghiệm khác của motcua tạo, bản này không đọc được; tạo cơ sở dữ liệu mới, hoặc dùng lại bản cũ",
 			"%q was created by an incompatible pre-release of motcua; create a new database, or use that release", name)
 	case errors.Is(err, store.ErrForeign):
-		return Failed(RedactError(db, err), "%q không phải cơ sở dữ liệu của bản motcua này",
-			"%q is not a motcua database", name)
+		return Failed(RedactError(db, err), "%q is not a motcua database", name)
 	case errors.Is(err, postgres.ErrNotGranted):
 		return Failed(RedactError(db, err),
-			"vai motcua_app không có quyền trên các bảng của %q; nếu cơ sở dữ liệu còn mới, chạy motcua migrate với địa chỉ của chủ sở hữu; "+
-				"nếu nó lấy từ pg_dump, hãy khôi phục lại kèm quyền, tức là không dùng -x hay --no-privileges",
-			"the role motcua_app has no privileges on the tables of %q; if the database is new, run motcua migrate with the owner's URL; "+
-				"if it comes from a dump, restore it again with its privileges, that is, without -x or --no-privileges", name)
+			"the role motcua_app has no privileges on the tables of %q; if the database is new, run motcua migrate with the owner's URL; if it comes from a dump, restore it again with its privileges, that is, without -x or --no-privileges", name)
 	case sqlState(err) == "42501":
 		return Failed(RedactError(db, err),
-			"vai của %q thiếu quyền; quản trị viên chạy create role motcua_app nologin (một lần), rồi grant motcua_app to vai ấy",
 			"the role in %q lacks privileges; ask an administrator to run create role motcua_app nologin (once), then grant motcua_app to that role", name)
 	}
-	return Failed(RedactError(db, err), "không mở được cơ sở dữ liệu %q", "cannot open database %q", name)
+	return Failed(RedactError(db, err), "cannot open database %q", name)
 }
 
 // sqlState returns the SQLSTATE of an error, or "".

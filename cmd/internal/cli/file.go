@@ -54,7 +54,7 @@ func ReadFile(file string) ([]byte, error) {
 		return nil, ReadError(file, err)
 	}
 	if len(b) > maxFile {
-		return nil, BadInput("tệp %q lớn hơn %d MB", "file %q is larger than %d MB", file, maxFile>>20)
+		return nil, BadInput("file %q is larger than %d MB", file, maxFile>>20)
 	}
 	return b, nil
 }
@@ -86,7 +86,7 @@ func (a *App) AnswerLines(file string, answer func(line []byte) (any, error)) er
 			failed = w.Flush()
 		}
 		if failed != nil {
-			return Failed(failed, "không ghi được", "cannot write")
+			return Failed(failed, "cannot write")
 		}
 	}
 	return nil
@@ -94,7 +94,7 @@ func (a *App) AnswerLines(file string, answer func(line []byte) (any, error)) er
 
 func (a *App) answerLine(line []byte, answer func([]byte) (any, error)) any {
 	if len(line) > maxLine {
-		return map[string]string{"error": a.Say("dòng quá dài", "the line is too long")}
+		return map[string]string{"error": a.Say("the line is too long")}
 	}
 	doc, err := answer(line)
 	if err != nil {
@@ -122,7 +122,7 @@ func WriteError(name string, err error) error {
 	if err == nil {
 		return nil
 	}
-	return Failed(err, "không ghi được %q", "cannot write %q", name)
+	return Failed(err, "cannot write %q", name)
 }
 
 // WriteFile calls write to produce a file atomically: the data goes to a temporary file in the same directory, which is
@@ -141,7 +141,7 @@ func WriteFile(name string, write func(io.Writer) error) error {
 		if e, ok := errors.AsType[*os.PathError](err); ok {
 			err = e.Err // hides the temporary name
 		}
-		message := i18n.Textf("không ghi được tệp %q", "cannot write file %q", name)
+		message := i18n.T("cannot write file %q", name)
 		return &ExitError{Status: StatusBadInput, Message: withCause(message, err), Cause: err}
 	}
 	path := file.Name()

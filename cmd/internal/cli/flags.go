@@ -10,6 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // Flags declares the flags of a command. Each method takes a flag as the help shows it, such as "--out FILE", and its
@@ -28,9 +30,9 @@ const placeholderAnnotation = "placeholder"
 
 // Add declares a flag. The value is a pointer to its variable, or a function that parses each occurrence. A slice
 // collects all occurrences, each a list if the help shows commas. A *string stays nil unless the flag is given.
-func (f Flags) Add(value any, flag, vi, en string) *pflag.Flag {
+func (f Flags) Add(value any, flag string, msg i18n.Msg, args ...any) *pflag.Flag {
 	name, placeholder, _ := strings.Cut(strings.TrimPrefix(flag, "--"), " ")
-	usage := f.app.Say(vi, en)
+	usage := f.app.Say(msg, args...)
 	switch v := value.(type) {
 	case *bool:
 		f.set.BoolVar(v, name, *v, usage)
@@ -66,22 +68,21 @@ func (f Flags) Add(value any, flag, vi, en string) *pflag.Flag {
 func Placeholder(f *pflag.Flag) string { return strings.Join(f.Annotations[placeholderAnnotation], "") }
 
 // Require declares a flag that must be given.
-func (f Flags) Require(value *string, flag, vi, en string) {
-	must(f.verb.MarkFlagRequired(f.Add(value, flag, vi, en).Name))
+func (f Flags) Require(value *string, flag string, msg i18n.Msg, args ...any) {
+	must(f.verb.MarkFlagRequired(f.Add(value, flag, msg, args...).Name))
 }
 
 // Choice declares a flag that takes only the words that it lists, as in "--format xes|ocel".
-func (f Flags) Choice(value *string, flag, vi, en string) {
+func (f Flags) Choice(value *string, flag string, msg i18n.Msg, args ...any) {
 	name, list, _ := strings.Cut(flag, " ")
 	words := strings.Split(list, "|")
-	added := f.Add(value, flag, vi, en)
+	added := f.Add(value, flag, msg, args...)
 	added.Value = checkedValue{added.Value, func() error {
 		if *value == added.DefValue || slices.Contains(words, *value) {
 			return nil
 		}
 		last := len(words) - 1
-		return BadInput("%s phải là %s hoặc %s, không phải %q", "%s must be %s or %s, not %q",
-			name, strings.Join(words[:last], ", "), words[last], *value)
+		return BadInput("%s must be %s or %s, not %q", name, strings.Join(words[:last], ", "), words[last], *value)
 	}}
 	Complete(f.verb, added.Name, words...)
 }
@@ -90,8 +91,8 @@ func (f Flags) Choice(value *string, flag, vi, en string) {
 const Unlimited = math.MaxInt
 
 // Range declares a flag that takes a number from least to most.
-func (f Flags) Range(value *int, least, most int, flag, vi, en string) {
-	added := f.Add(value, flag, vi, en)
+func (f Flags) Range(value *int, least, most int, flag string, msg i18n.Msg, args ...any) {
+	added := f.Add(value, flag, msg, args...)
 	if *value < least {
 		added.DefValue = "" // the value means "not given", which the help must not offer
 	}
@@ -100,9 +101,9 @@ func (f Flags) Range(value *int, least, most int, flag, vi, en string) {
 		case least <= *value && *value <= most:
 			return nil
 		case most == Unlimited:
-			return BadInput("--%s phải từ %d trở lên", "--%s must be at least %d", added.Name, least)
+			return BadInput("--%s must be at least %d", added.Name, least)
 		}
-		return BadInput("--%s phải từ %d đến %d", "--%s must be between %d and %d", added.Name, least, most)
+		return BadInput("--%s must be between %d and %d", added.Name, least, most)
 	}}
 }
 
@@ -134,7 +135,7 @@ func Complete[T ~string](c *cobra.Command, flag string, values ...T) {
 }
 
 // MissingFlag refuses a command line that lacks a flag.
-func MissingFlag(flag string) error { return BadInput("thiếu %s", "%s is missing", flag) }
+func MissingFlag(flag string) error { return BadInput("%s is missing", flag) }
 
 // must panics at an error that only a mistake in a declaration can cause.
 func must(err error) {

@@ -16,7 +16,7 @@ import (
 
 // localiseHelp replaces cobra's English help, for root and all its commands, with help in the user's language.
 func (a *App) localiseHelp(root *cobra.Command) {
-	root.PersistentFlags().BoolP("help", "h", false, a.Say("cách dùng", "Show help for the command"))
+	root.PersistentFlags().BoolP("help", "h", false, a.Say("Show help for the command"))
 	root.SetUsageFunc(func(c *cobra.Command) error {
 		_, err := fmt.Fprint(c.OutOrStderr(), a.usage(c))
 		return err
@@ -33,12 +33,12 @@ func (a *App) localiseHelp(root *cobra.Command) {
 		switch c.Name() {
 		case "help":
 			c.Use, c.Long = "help [COMMAND]", ""
-			c.Short = a.Say("Cách dùng một lệnh", "Show help for a command")
+			c.Short = a.Say("Show help for a command")
 		case "completion":
-			c.Long, c.Short = "", a.Say("Tự hoàn thành lệnh trong bash, zsh, fish, PowerShell", "Generate a completion script for bash, zsh, fish or PowerShell")
+			c.Long, c.Short = "", a.Say("Generate a completion script for bash, zsh, fish or PowerShell")
 			for _, shell := range c.Commands() {
-				shell.Short = a.Say("Mã cho ", "Generate the completion script for ") + shell.Name()
-				shell.Long = a.Say("In mã để "+shell.Name()+" tự hoàn thành lệnh; nạp mã ấy khi mở "+shell.Name(), "Print the completion script for "+shell.Name()+". Load it from the shell's start-up file.")
+				shell.Short = a.Say("Generate the completion script for ") + shell.Name()
+				shell.Long = a.Say("Print the completion script for %s. Load it from the shell's start-up file.", shell.Name())
 			}
 		}
 	}
@@ -46,24 +46,24 @@ func (a *App) localiseHelp(root *cobra.Command) {
 
 func (a *App) usage(c *cobra.Command) string {
 	p := render.NewPrinter(a.Lang)
-	p.Line("%s", p.Say("Cách gọi:", "Usage:"))
+	p.Line("%s", p.Say("Usage:"))
 	if c.Runnable() {
 		line := translatePlaceholders(c.UseLine(), a.Lang)
 		if c.HasAvailableFlags() {
-			line = strings.TrimSuffix(line, "[flags]") + p.Say("[tùy chọn]", "[flags]")
+			line = strings.TrimSuffix(line, "[flags]") + p.Say("[flags]")
 		}
 		p.Line("  %s", line)
 	}
 	if c.HasAvailableSubCommands() {
-		p.Line("  %s %s", c.CommandPath(), p.Say("[lệnh]", "[command]"))
+		p.Line("  %s %s", c.CommandPath(), p.Say("[command]"))
 	}
 	if c.HasExample() {
-		p.Line("\n%s\n%s", p.Say("Ví dụ:", "Examples:"), c.Example)
+		p.Line("\n%s\n%s", p.Say("Examples:"), c.Example)
 	}
 	if c.HasAvailableSubCommands() {
-		rest := &cobra.Group{Title: p.Say("Các lệnh", "Commands")}
+		rest := &cobra.Group{Title: p.Say("Commands")}
 		if len(c.Groups()) > 0 {
-			rest.Title = p.Say("Các lệnh khác", "Other commands")
+			rest.Title = p.Say("Other commands")
 		}
 		for _, section := range append(c.Groups(), rest) {
 			p.Line("\n%s:", section.Title)
@@ -80,15 +80,15 @@ func (a *App) usage(c *cobra.Command) string {
 		}
 	}
 	if c.HasAvailableLocalFlags() {
-		p.Line("\n%s", p.Say("Tùy chọn:", "Flags:"))
+		p.Line("\n%s", p.Say("Flags:"))
 		printFlags(p, c.LocalFlags())
 	}
 	if c.HasAvailableInheritedFlags() {
-		p.Line("\n%s", p.Say("Tùy chọn chung:", "Global flags:"))
+		p.Line("\n%s", p.Say("Global flags:"))
 		printFlags(p, c.InheritedFlags())
 	}
 	if c.HasAvailableSubCommands() {
-		p.Line("\n%s", p.Say(`Gõ "`+c.CommandPath()+` [lệnh] --help" để xem cách dùng một lệnh.`, `Use "`+c.CommandPath()+` [command] --help" for more information about a command.`))
+		p.Line("\n%s", p.Say("Use \"%s [command] --help\" for more information about a command.", c.CommandPath()))
 	}
 	return p.String()
 }
@@ -113,11 +113,11 @@ func printFlags(p *render.Printer, set *pflag.FlagSet) {
 func DescribeFlag(f *pflag.Flag, lang i18n.Lang) string {
 	switch {
 	case f.Annotations[cobra.BashCompOneRequiredFlag] != nil:
-		return i18n.Textf("%s (bắt buộc)", "%s (required)", f.Usage).In(lang)
+		return i18n.T("%s (required)", f.Usage).In(lang)
 	case slices.Contains([]string{"", "0", "false", "[]", "0s"}, f.DefValue):
 		return f.Usage
 	}
-	return i18n.Textf("%s (mặc định: %s)", "%s (default: %s)", f.Usage, f.DefValue).In(lang)
+	return i18n.T("%s (default: %s)", f.Usage, f.DefValue).In(lang)
 }
 
 // placeholders translates the names of arguments and of the values of flags into Vietnamese.
@@ -174,9 +174,9 @@ func translateUsageError(err error) i18n.Text {
 	for _, c := range cobraErrors {
 		vi = c.en.ReplaceAllString(vi, c.vi)
 	}
-	hint := i18n.T("xem --help", "see --help")
+	hint := i18n.T("see --help")
 	if m := argumentCount.FindStringSubmatch(err.Error()); m != nil && m[2] > m[1] {
-		hint = i18n.T("đặt giá trị có dấu cách trong ngoặc kép, hoặc xem --help", "put a value with spaces in quotes, or see --help")
+		hint = i18n.T("put a value with spaces in quotes, or see --help")
 	}
 	return i18n.Text{VI: vi + "; " + hint.VI, EN: goDetail.ReplaceAllString(err.Error(), "") + "; " + hint.EN}
 }

@@ -36,8 +36,7 @@ func (p Program) checkCommand(root *cobra.Command, args []string) error {
 	for n := len(words); n >= depth+min(1, len(rest)); n-- {
 		if now, ok := p.Renamed[strings.Join(words[:n], " ")]; ok {
 			former := p.Name + " " + strings.Join(words[:n], " ")
-			return BadInput("lệnh «%s» nay là «%s %v»; xem %s --help", "«%s» is now «%s %v»; see %s --help",
-				former, p.Name, i18n.Text{VI: translatePlaceholders(now, i18n.VI), EN: now}, c.CommandPath())
+			return BadInput("«%s» is now «%s %v»; see %s --help", former, p.Name, i18n.Text{VI: translatePlaceholders(now, i18n.VI), EN: now}, c.CommandPath())
 		}
 	}
 	if len(rest) == 0 {
@@ -50,7 +49,7 @@ func (p Program) checkCommand(root *cobra.Command, args []string) error {
 			withNoun = append(withNoun, sub.Name()+" "+rest[0])
 		}
 	}
-	message := i18n.Textf("«%[2]s» không có lệnh %[1]q", "unknown command %q for %q", rest[0], c.CommandPath())
+	message := i18n.T("unknown command %q for %q", rest[0], c.CommandPath())
 	return withSuggestion(message, append(withNoun, nearNames("", rest[0], known)...))
 }
 
@@ -83,7 +82,7 @@ func suggestFlag(c *cobra.Command, err error) error {
 		}
 	})
 	typed := unknown.GetSpecifiedName()
-	return withSuggestion(i18n.Textf("không có tùy chọn --%s", "unknown flag: --%s", typed), nearNames("--", typed, known))
+	return withSuggestion(i18n.T("unknown flag: --%s", typed), nearNames("--", typed, known))
 }
 
 // nearNames returns the known names that are close to the typed one or begin with it, each after the prefix.
@@ -101,9 +100,9 @@ func nearNames(prefix, typed string, known []string) (near []string) {
 // withSuggestion returns a usage error that offers the names which may have been meant.
 func withSuggestion(message i18n.Text, meant []string) error {
 	if len(meant) == 0 {
-		return BadInput("%v; xem --help", "%v; see --help", message)
+		return BadInput("%v; see --help", message)
 	}
-	return BadInput("%v; có phải là %v?", "%v; did you mean %v?", message, strings.Join(meant, ", "))
+	return BadInput("%v; did you mean %v?", message, strings.Join(meant, ", "))
 }
 
 // formerAnnotation holds the name that a flag had in an earlier version.
@@ -131,6 +130,6 @@ func names(f *pflag.Flag) []string {
 func (a *App) warnOfFormerName(used, current string) {
 	if used != current && !slices.Contains(a.warnedOf, used) {
 		a.warnedOf = append(a.warnedOf, used)
-		fmt.Fprintf(a.Err, a.Say("%s: chú ý: %s đã đổi tên thành %s\n", "%s: warning: %s has been renamed to %s\n"), a.Name, used, current)
+		fmt.Fprintf(a.Err, a.Say("%s: warning: %s has been renamed to %s\n"), a.Name, used, current)
 	}
 }

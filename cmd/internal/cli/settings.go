@@ -21,7 +21,7 @@ type Setting struct {
 	Source      i18n.Text
 }
 
-var sourceDefault = i18n.Text{VI: "mặc định", EN: "default"}
+var sourceDefault = i18n.T("default")
 
 const secretAnnotation = "secret"
 
@@ -69,17 +69,17 @@ func (a *App) LoadSettings(c *cobra.Command, file string, check func() []i18n.Te
 		}
 		switch fromEnv, variable := a.fromEnvironment(f); {
 		case f.Changed:
-			source = i18n.Text{VI: "dòng lệnh", EN: "command line"}
+			source = i18n.T("command line")
 		case fromEnv != "" && f.Name != "lang": // that variable has been read, and may name a locale
 			value = fromEnv
-			source = i18n.Text{VI: "biến môi trường " + variable, EN: "environment, " + variable}
+			source = i18n.T("environment, %s", variable)
 		case found:
 			value = fromFile
-			source = i18n.Text{VI: "tệp " + file, EN: "file " + file}
+			source = i18n.T("file %s", file)
 		}
 		if value != "" {
 			if err := c.Flags().Set(f.Name, value); err != nil {
-				faults = append(faults, i18n.Textf("%v: %s không nhận giá trị này", "%v: invalid value for %s", source, f.Name))
+				faults = append(faults, i18n.T("%v: invalid value for %s", source, f.Name))
 			}
 		}
 		all = append(all, Setting{Name: f.Name, Value: printableValue(f), Source: source})
@@ -97,10 +97,10 @@ func (a *App) LoadSettings(c *cobra.Command, file string, check func() []i18n.Te
 }
 
 func unknownSetting(file, name string, all []Setting) i18n.Text {
-	t := i18n.Textf("tệp %s: không có thiết lập %q", "file %s: unknown setting %q", file, name)
+	t := i18n.T("file %s: unknown setting %q", file, name)
 	for _, s := range all {
 		if i18n.IsNear(name, s.Name) {
-			t = i18n.Textf("%v; có %s", "%v; did you mean %s?", t, s.Name)
+			t = i18n.T("%v; did you mean %s?", t, s.Name)
 		}
 	}
 	return t
@@ -120,8 +120,7 @@ func readSettings(file string) (map[string]string, error) {
 		if syntax, ok := errors.AsType[yaml.Error](err); ok && syntax.GetToken() != nil {
 			line = fmt.Sprintf(":%d", syntax.GetToken().Position.Line)
 		}
-		return nil, BadInput("tệp %s%s không phải danh sách thiết lập; viết như listen: 127.0.0.1:8080",
-			"file %s%s is not a list of settings; expected lines like listen: 127.0.0.1:8080", file, line)
+		return nil, BadInput("file %s%s is not a list of settings; expected lines like listen: 127.0.0.1:8080", file, line)
 	}
 	return in, nil
 }
@@ -143,7 +142,7 @@ func printableValue(f *pflag.Flag) string {
 func (a *App) PrintSettings(w io.Writer, all []Setting) {
 	all = slices.DeleteFunc(slices.Clone(all), func(s Setting) bool { return s.Value == "" || s.Source == sourceDefault })
 	if len(all) > 0 {
-		fmt.Fprintln(w, a.Say("Thiết lập đã nêu, và nơi nêu:", "Settings that were given, and their sources:"))
+		fmt.Fprintln(w, a.Say("Settings that were given, and their sources:"))
 	}
 	nameWidth, valueWidth := 0, 0
 	for _, s := range all {

@@ -49,13 +49,13 @@ var (
 )
 
 // BadInput returns an error with [StatusBadInput]. The message is formatted by [i18n.Textf].
-func BadInput(vi, en string, args ...any) error {
-	return &ExitError{Status: StatusBadInput, Message: i18n.Textf(vi, en, args...)}
+func BadInput(msg i18n.Msg, args ...any) error {
+	return &ExitError{Status: StatusBadInput, Message: i18n.T(msg, args...)}
 }
 
 // Failed returns an error with [StatusFailed]. The message is formatted by [i18n.Textf] and followed by the cause.
-func Failed(cause error, vi, en string, args ...any) error {
-	return &ExitError{Status: StatusFailed, Message: withCause(i18n.Textf(vi, en, args...), cause), Cause: cause}
+func Failed(cause error, msg i18n.Msg, args ...any) error {
+	return &ExitError{Status: StatusFailed, Message: withCause(i18n.T(msg, args...), cause), Cause: cause}
 }
 
 // Interruptible lets Ctrl-C cancel the context of a command, and reports an interrupted run as a failure.
@@ -66,7 +66,7 @@ func Interruptible(run RunFunc) RunFunc {
 		c.SetContext(ctx)
 		err := run(c, args)
 		if ctx.Err() != nil {
-			return &ExitError{Status: StatusFailed, Message: i18n.Text{VI: "đã dừng giữa chừng", EN: "interrupted"}, Cause: ctx.Err()}
+			return &ExitError{Status: StatusFailed, Message: i18n.T("interrupted"), Cause: ctx.Err()}
 		}
 		return err
 	}
@@ -74,7 +74,7 @@ func Interruptible(run RunFunc) RunFunc {
 
 // ReadError reports that an input file could not be read, with [StatusBadInput].
 func ReadError(file string, cause error) error {
-	message := i18n.Textf("không đọc được tệp %q", "cannot read file %q", file)
+	message := i18n.T("cannot read file %q", file)
 	return &ExitError{Status: StatusBadInput, Message: withCause(message, cause), Cause: cause}
 }
 
@@ -87,7 +87,7 @@ func classify(err error) (status int, message i18n.Text) {
 	translated, ok := errors.AsType[i18n.Error](err)
 	if !ok {
 		if e, ok := errors.AsType[*fs.PathError](err); ok && e.Op == "write" {
-			return classify(Failed(err, "không ghi được", "cannot write"))
+			return classify(Failed(err, "cannot write"))
 		}
 		return StatusBadInput, translateUsageError(err)
 	}
@@ -182,12 +182,12 @@ func withCause(message i18n.Text, cause error) i18n.Text {
 	}
 	explanation, isComplete := explainCause(cause)
 	if !explanation.IsZero() {
-		message = i18n.Textf("%v: %v", "%v: %v", message, explanation)
+		message = i18n.T("%v: %v", message, explanation)
 	}
 	if isComplete {
 		return message
 	}
-	return i18n.Textf("%v\n  chi tiết kỹ thuật: %s", "%v\n  technical detail: %s", message, cause.Error())
+	return i18n.T("%v\n  technical detail: %s", message, cause.Error())
 }
 
 // explainCause translates a system error, if it is a known one. The explanation is complete if the original text adds

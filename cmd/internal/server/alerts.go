@@ -58,21 +58,19 @@ func (s *Server) watch(failure view.Alert, read func(context.Context) ([]view.Al
 // The failures of sources.
 var (
 	databaseFailure = view.Alert{
-		What:  "database",
-		Cause: i18n.T("Máy chủ không dùng được cơ sở dữ liệu, hoặc một phần của nó.", "The server cannot use the database, or part of it."),
-		Remedy: i18n.T("Người vận hành máy chủ kiểm tra cơ sở dữ liệu, mạng và đồng hồ. Không cần khởi động lại máy chủ.",
-			"Ask the server's operator to check the database, the network and the clocks. The server does not need a restart."),
+		What:   "database",
+		Cause:  i18n.T("The server cannot use the database, or part of it."),
+		Remedy: i18n.T("Ask the server's operator to check the database, the network and the clocks. The server does not need a restart."),
 	}
 	attachmentsFailure = view.Alert{
-		What:  "attachments",
-		Cause: i18n.T("Không nộp và không mở được tệp đính kèm. Các việc khác vẫn làm được.", "Attachments cannot be uploaded or opened. All other work continues."),
-		Remedy: i18n.T("Người vận hành máy chủ kiểm tra thư mục hoặc bucket của --attachments.",
-			"The server's operator checks the folder or the bucket of --attachments."),
+		What:   "attachments",
+		Cause:  i18n.T("Attachments cannot be uploaded or opened. All other work continues."),
+		Remedy: i18n.T("The server's operator checks the folder or the bucket of --attachments."),
 	}
 	diskFailure = view.Alert{
 		What:   "disk",
-		Cause:  i18n.T("Một ổ đĩa của máy chủ không trả lời.", "One of the server's disks is not responding."),
-		Remedy: i18n.T("Người vận hành máy chủ kiểm tra các ổ đĩa và thư mục mạng.", "Ask the server's operator to check the disks and network folders."),
+		Cause:  i18n.T("One of the server's disks is not responding."),
+		Remedy: i18n.T("Ask the server's operator to check the disks and network folders."),
 	}
 )
 
@@ -98,15 +96,13 @@ func (s *Server) rescueFile(ctx context.Context) ([]view.Alert, error) {
 	if !errors.Is(err, sqlite.ErrDisplaced) { // other failures have alerts of their own
 		return nil, nil
 	}
-	remedy := i18n.T("Không cứu được dữ liệu; nhật ký máy chủ ghi lý do. Người vận hành máy chủ khắc phục lý do ấy nếu được, vì máy chủ vẫn thử lại. Nếu không, dừng máy chủ, chuyển những gì còn lại của cơ sở dữ liệu đi nơi khác, rồi chạy motcua restore với bản sao lưu mới nhất.",
-		"The data could not be saved, and the server log says why. The server keeps retrying, so ask its operator to fix the cause if possible. Otherwise: stop the server, move away what is left of the database, and run motcua restore with the newest backup.")
+	remedy := i18n.T("The data could not be saved, and the server log says why. The server keeps retrying, so ask its operator to fix the cause if possible. Otherwise: stop the server, move away what is left of the database, and run motcua restore with the newest backup.")
 	if file != "" {
-		remedy = i18n.Textf("Mọi việc đã xác nhận được cứu vào tệp %s trong thư mục của cơ sở dữ liệu. Người vận hành dừng máy chủ, chuyển những gì còn lại của cơ sở dữ liệu (cả -wal và -shm) đi nơi khác, chép tệp ấy thành tên cơ sở dữ liệu, rồi chạy lại máy chủ.",
-			"All acknowledged work is saved as %s in the database's folder. Ask the operator to stop the server, move away what is left of the database (also -wal and -shm), copy the saved file to the database's name, and start the server.", filepath.Base(file))
+		remedy = i18n.T("All acknowledged work is saved as %s in the database's folder. Ask the operator to stop the server, move away what is left of the database (also -wal and -shm), copy the saved file to the database's name, and start the server.", filepath.Base(file))
 	}
 	return []view.Alert{{
 		What: "write_file", Left: view.AtOnce, Remedy: remedy, Err: err,
-		Cause: i18n.T("Tệp cơ sở dữ liệu đã bị xóa, chuyển đi hoặc thay thế, nên không ghi được gì nữa.", "The database file was deleted, moved or replaced, so nothing more can be saved."),
+		Cause: i18n.T("The database file was deleted, moved or replaced, so nothing more can be saved."),
 	}}, nil
 }
 
@@ -227,8 +223,8 @@ func (s *Server) diskAlerts(context.Context) (all []view.Alert, _ error) {
 		if err == nil && free < size/10 {
 			all = append(all, view.Alert{
 				What: "disk", Left: view.AtOnce,
-				Cause:  i18n.Textf("Ổ đĩa giữ %v còn trống chưa đến một phần mười.", "Less than a tenth of the disk that holds %v is free.", folderTitles[use]),
-				Remedy: i18n.T("Giải phóng chỗ hoặc tăng dung lượng ổ đĩa.", "Free some space, or enlarge the disk."),
+				Cause:  i18n.T("Less than a tenth of the disk that holds %v is free.", folderTitles[use]),
+				Remedy: i18n.T("Free some space, or enlarge the disk."),
 			})
 		}
 	}
@@ -237,9 +233,9 @@ func (s *Server) diskAlerts(context.Context) (all []view.Alert, _ error) {
 
 // folderTitles name what the keys of Backend.Folders stand for.
 var folderTitles = map[string]i18n.Text{
-	"database":    i18n.T("cơ sở dữ liệu", "the database"),
-	"attachments": i18n.T("tệp đính kèm", "the attachments"),
-	"backups":     i18n.T("bản sao lưu", "the backups"),
+	"database":    i18n.T("the database"),
+	"attachments": i18n.T("the attachments"),
+	"backups":     i18n.T("the backups"),
 }
 
 // alertKey identifies the alerts of one kind in one district.

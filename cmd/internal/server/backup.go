@@ -57,15 +57,13 @@ var backupName = regexp.MustCompile(`^motcua-\d{4}-\d\d-\d\d(\.\d+)?\.db$`)
 // that cannot be read, or if a rescued file lies beside db. The database was then lost, and must not be set up anew.
 func CheckNoBackups(ctx context.Context, folder, db string) error {
 	if rescued, ok := FindRescued(folder, db); ok {
-		return cli.BadInput("cơ sở dữ liệu không còn hoặc trống; hãy kiểm tra --db. %v", "the database is missing or empty; check --db. %v", rescued.Advice(db))
+		return cli.BadInput("the database is missing or empty; check --db. %v", rescued.Advice(db))
 	}
 	command := restoreCommand(ctx, folder, db, func(f cli.BackupFile, err error) bool { return f.HasData || err != nil })
 	if command == "" {
 		return nil
 	}
-	return cli.BadInput("cơ sở dữ liệu không còn hoặc trống, mà %q vẫn có bản sao lưu. Kiểm tra --db, hoặc khôi phục bản mới nhất:\n  %s\nNếu đúng là muốn thiết lập lại từ đầu, hãy đặt cơ sở dữ liệu ở thư mục khác, hoặc chuyển các bản sao lưu ấy đi trước.",
-		"the database is missing or empty, but %q has backups. Check --db, or restore the newest one:\n  %s\nIf you do want a new set-up, put the database in another folder, or move those backups away first.",
-		folder, command)
+	return cli.BadInput("the database is missing or empty, but %q has backups. Check --db, or restore the newest one:\n  %s\nIf you do want a new set-up, put the database in another folder, or move those backups away first.", folder, command)
 }
 
 // Rescued is a file that [sqlite.Store.Rescue] has saved beside a database.
@@ -95,10 +93,7 @@ func FindRescued(folder, db string) (newest Rescued, isFound bool) {
 // Advice says, in full sentences, how to put the file in the place of db. The file is copied and not renamed, because
 // SQLite destroys a database that it opens beside the -wal of another.
 func (r Rescued) Advice(db string) i18n.Text {
-	return i18n.Textf(
-		"Lúc %[3]s, máy chủ đã kịp lưu dữ liệu thành %[1]q. Nếu không có bản sao lưu nào mới hơn, hãy chuyển những gì còn lại của %[2]q (cả tệp -wal và -shm) sang thư mục khác, rồi chép %[1]q thành %[2]q. Xóa tệp được cứu sau lần sao lưu kế tiếp.",
-		"The server saved the data as %[1]q at %[3]s. Unless you have a later backup, move what is left of %[2]q (also its -wal and -shm files) to another folder, and then copy %[1]q to %[2]q. Delete the rescued file after the next backup.",
-		r.File, db, r.At.Format("15:04 02/01/2006"))
+	return i18n.T("The server saved the data as %[1]q at %[3]s. Unless you have a later backup, move what is left of %[2]q (also its -wal and -shm files) to another folder, and then copy %[1]q to %[2]q. Delete the rescued file after the next backup.", r.File, db, r.At.Format("15:04 02/01/2006"))
 }
 
 // CheckNotSetUpAnew fails if a folder has nightly backups of districts of the database db, which is open as st, and all of
@@ -117,9 +112,7 @@ func CheckNotSetUpAnew(ctx context.Context, folder, db string, st store.Store) e
 	if hasOwn || command == "" {
 		return nil
 	}
-	return cli.BadInput("cơ sở dữ liệu này được thiết lập lại từ đầu, mà %q có bản sao lưu của cùng địa phương từ một cơ sở dữ liệu khác, nên số hồ sơ có thể bị cấp trùng. Kiểm tra --db, hoặc chuyển cơ sở dữ liệu này đi nơi khác rồi khôi phục bản mới nhất:\n  %s\nNếu đúng là muốn thiết lập lại từ đầu, chọn thư mục khác bằng --backups.",
-		"this database was set up anew, but %q has backups of the same district from another database, so case numbers could be issued twice. Check --db, or move this database away and restore the newest backup:\n  %s\nIf you do want a new set-up, name another folder with --backups.",
-		folder, command)
+	return cli.BadInput("this database was set up anew, but %q has backups of the same district from another database, so case numbers could be issued twice. Check --db, or move this database away and restore the newest backup:\n  %s\nIf you do want a new set-up, name another folder with --backups.", folder, command)
 }
 
 // AdviseOfDamage adds the way out to an error which says that the SQLite file db is corrupt. It returns other errors unchanged.
@@ -137,14 +130,10 @@ func remedyOfDamage(ctx context.Context, folder, db string) i18n.Text {
 		return rescued.Advice(db)
 	}
 	if cli.HasForeignWAL(db) {
-		return i18n.T("Bản thân tệp ấy có thể vẫn nguyên vẹn. Chuyển riêng các tệp -wal và -shm sang thư mục khác, rồi chạy lại. Trước đó đừng mở nó bằng chương trình khác.",
-			"The file itself may be intact. Move only its -wal and -shm files to another folder, and try again. Until then, do not open it with another program.")
+		return i18n.T("The file itself may be intact. Move only its -wal and -shm files to another folder, and try again. Until then, do not open it with another program.")
 	}
 	command := restoreCommand(ctx, folder, db, func(f cli.BackupFile, err error) bool { return f.HasData && err == nil })
-	return i18n.Textf(
-		"Nếu --db đúng, chuyển tệp ấy cùng các tệp -wal và -shm của nó sang thư mục khác và giữ lại, rồi khôi phục bản sao lưu mới nhất:\n  %s",
-		"If --db is right, move that file with its -wal and -shm files to another folder and keep them. Then restore the newest backup:\n  %s",
-		cmp.Or(command, `motcua restore FILE --db "`+db+`"`))
+	return i18n.T("If --db is right, move that file with its -wal and -shm files to another folder and keep them. Then restore the newest backup:\n  %s", cmp.Or(command, `motcua restore FILE --db "`+db+`"`))
 }
 
 // restoreCommand returns the command that restores into db the nightly backup with the latest content among those that
@@ -296,15 +285,13 @@ func (b *Backups) alerts(now time.Time) (all []view.Alert) {
 	if others := b.others.Load(); others != nil && slices.ContainsFunc(*others, exists) {
 		all = append(all, view.Alert{
 			What: "backup_foreign", Left: view.AtOnce,
-			Cause: i18n.T("Thư mục sao lưu có bản sao của một cơ sở dữ liệu khác.", "The backup folder has backups of another database."),
-			Remedy: i18n.T("Nếu thiếu hồ sơ, người vận hành máy chủ khôi phục từ các tệp mà nhật ký máy chủ nêu tên. Nếu không, chuyển các tệp ấy đi nơi khác.",
-				"If cases are missing, ask the server's operator to restore from the files that the server log names. Otherwise, move those files away."),
+			Cause:  i18n.T("The backup folder has backups of another database."),
+			Remedy: i18n.T("If cases are missing, ask the server's operator to restore from the files that the server log names. Otherwise, move those files away."),
 		})
 	}
 	return append(all, view.Alert{
 		What: "backup", Left: calendar.Later(b.lastTime().Add(backupAge), b.since.Load().Add(backupGrace)).Sub(now),
-		Cause: i18n.T("Bản sao lưu hằng đêm chưa được tạo.", "The nightly backup has not been made."),
-		Remedy: i18n.T("Người vận hành máy chủ tìm lý do trong nhật ký máy chủ. Cứ mười phút máy chủ thử lại.",
-			"Ask the server's operator to find the reason in the server log. The server retries every ten minutes."),
+		Cause:  i18n.T("The nightly backup has not been made."),
+		Remedy: i18n.T("Ask the server's operator to find the reason in the server log. The server retries every ten minutes."),
 	})
 }

@@ -22,15 +22,15 @@ func replaceBy(c *x509.Certificate) time.Time {
 
 var certificateFailure = view.Alert{
 	What:   "certificate",
-	Cause:  i18n.T("Không đọc được chứng thư HTTPS, nên máy chủ vẫn dùng chứng thư cũ.", "The HTTPS certificate cannot be read, so the server keeps using the old one."),
-	Remedy: i18n.T("Người vận hành máy chủ kiểm tra các tệp chứng thư và khóa.", "Ask the server's operator to check the certificate and key files."),
+	Cause:  i18n.T("The HTTPS certificate cannot be read, so the server keeps using the old one."),
+	Remedy: i18n.T("Ask the server's operator to check the certificate and key files."),
 }
 
 // certificateAlert returns the alert about a certificate that must be replaced by some time before it expires.
 func certificateAlert(expires, due time.Time, remedy i18n.Text) []view.Alert {
 	return []view.Alert{{
 		What: "certificate", Left: time.Until(due), Remedy: remedy,
-		Cause: i18n.Textf("Chứng thư HTTPS của máy chủ chỉ dùng được đến %s.", "The server's HTTPS certificate is valid only until %s.", expires.Local().Format(time.DateOnly)),
+		Cause: i18n.T("The server's HTTPS certificate is valid only until %s.", expires.Local().Format(time.DateOnly)),
 	}}
 }
 
@@ -78,9 +78,7 @@ func (f *certificateFiles) alerts(context.Context) ([]view.Alert, error) {
 			first = issuer
 		}
 	}
-	return certificateAlert(first.NotAfter, replaceBy(first), i18n.T(
-		"Người vận hành thay các tệp của --certificate và --key. Máy chủ nạp lại chúng trong vòng một phút, không cần khởi động lại.",
-		"Ask the operator to replace the files of --certificate and --key. The server loads them within a minute, without a restart.")), err
+	return certificateAlert(first.NotAfter, replaceBy(first), i18n.T("Ask the operator to replace the files of --certificate and --key. The server loads them within a minute, without a restart.")), err
 }
 
 // acmeAlerts returns the source of the alert about a host's certificate from an ACME authority. There is none before
@@ -97,16 +95,12 @@ func acmeAlerts(cache autocert.Cache, host string) func(context.Context) ([]view
 		if err != nil {
 			return nil, err
 		}
-		return certificateAlert(pair.Leaf.NotAfter, replaceBy(pair.Leaf), i18n.T(
-			"Chứng thư chưa tự gia hạn được. Người vận hành kiểm tra xem nơi cấp có gọi được cổng 443 của máy chủ không, rồi mở một trang.",
-			"It has not been renewed automatically. Ask the operator to check that the certificate authority can reach port 443 of the server, and then to open a page.")), nil
+		return certificateAlert(pair.Leaf.NotAfter, replaceBy(pair.Leaf), i18n.T("It has not been renewed automatically. Ask the operator to check that the certificate authority can reach port 443 of the server, and then to open a page.")), nil
 	}
 }
 
 // alerts returns the alert about the root. It is due a month before a restart would replace the root, because every
 // desk must then install the new one.
 func (a *authority) alerts(context.Context) ([]view.Alert, error) {
-	return certificateAlert(a.root.NotAfter, a.root.NotAfter.Add(-leafLife).AddDate(0, -1, 0), i18n.T(
-		"Chọn một ngày vắng việc. Người vận hành xóa thư mục của --certificates và khởi động lại máy chủ; rồi mỗi máy cài chứng thư mới ở trang /trust.",
-		"On a quiet day, ask the operator to delete the folder of --certificates and restart the server. Each desk must then install the new certificate from /trust.")), nil
+	return certificateAlert(a.root.NotAfter, a.root.NotAfter.Add(-leafLife).AddDate(0, -1, 0), i18n.T("On a quiet day, ask the operator to delete the folder of --certificates and restart the server. Each desk must then install the new certificate from /trust.")), nil
 }

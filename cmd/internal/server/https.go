@@ -28,28 +28,28 @@ const (
 )
 
 func (s *Settings) checkHTTPS() (faults []i18n.Text) {
-	fault := func(vi, en string) { faults = append(faults, i18n.Text{VI: vi, EN: en}) }
+	fault := func(msg i18n.Msg, args ...any) { faults = append(faults, i18n.T(msg, args...)) }
 	if s.ACME == "" && (s.HTTPS == "" || s.HTTPS == Off) {
 		return nil
 	}
 	if _, _, err := net.SplitHostPort(s.HTTPS); s.HTTPS != "" && err != nil {
-		fault("--https phải như :8443, hoặc off nếu không có --acme", "--https must be an address like :8443, or off if there is no --acme")
+		fault("--https must be an address like :8443, or off if there is no --acme")
 	}
 	if s.Demo || s.Certificate != "" {
-		fault("--https và --acme không đi cùng --demo hay --certificate", "--https and --acme cannot be used with --demo or --certificate")
+		fault("--https and --acme cannot be used with --demo or --certificate")
 	}
 	public, ok := httpapi.ParsePublicURL(s.PublicURL)
 	if ok && (public.Scheme != "https" || public.Path != "") {
-		fault("với --https hay --acme, --public-url bắt đầu bằng https:// và không có đường dẫn", "with --https or --acme, --public-url must begin with https:// and have no path")
+		fault("with --https or --acme, --public-url must begin with https:// and have no path")
 	}
 	if s.ACME == "" {
 		return faults
 	}
 	if s.ACME != letsEncrypt && parseWebURL(s.ACME) == nil {
-		fault("--acme phải là letsencrypt, hoặc địa chỉ directory của nơi cấp", "--acme must be letsencrypt, or the URL of an authority's directory")
+		fault("--acme must be letsencrypt, or the URL of an authority's directory")
 	}
 	if !ok || net.ParseIP(public.Hostname()) != nil || !strings.Contains(public.Hostname(), ".") {
-		fault("--acme cần tên miền trong --public-url, như https://motcua.phuong.example", "--acme needs a domain name in --public-url, like https://motcua.ward.example")
+		fault("--acme needs a domain name in --public-url, like https://motcua.ward.example")
 	}
 	return faults
 }
@@ -113,7 +113,7 @@ func siteOf(at netip.AddrPort) (string, error) {
 		address = OwnAddress()
 	}
 	if !address.IsValid() {
-		return "", i18n.NewError("máy này chưa nối mạng", "this machine is on no network")
+		return "", i18n.NewError("this machine is on no network")
 	}
 	return "https://" + strings.TrimSuffix(netip.AddrPortFrom(address, at.Port()).String(), ":443"), nil
 }

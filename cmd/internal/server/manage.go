@@ -92,8 +92,7 @@ func (s *Server) readiness(ctx context.Context, alerts []view.Alert) (r Readines
 		s.Log.Error("the store is unavailable", "error", err)
 		r.Error = errStoreDown.Error()
 	case health.Hold != nil:
-		r.Error = i18n.Textf("%v; chỉnh lại đồng hồ, hoặc nếu đồng hồ đúng thì chạy motcua recover clock",
-			"%v; put the clock right or, if it is right, run motcua recover clock", health.Hold.Doubt()).EN
+		r.Error = i18n.T("%v; put the clock right or, if it is right, run motcua recover clock", health.Hold.Doubt()).EN
 	case stop >= 0: // no district can write
 		r.Error = alerts[stop].Cause.EN
 	}

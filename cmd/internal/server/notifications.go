@@ -36,30 +36,28 @@ func (s *Settings) isInternal() bool {
 // Notifications returns the senders that the settings ask for, with links to site, and the faults of those settings.
 // A fault quotes no secret.
 func (s *Settings) Notifications(site string) (n notification.Config, faults []i18n.Text) {
-	fault := func(vi, en string) { faults = append(faults, i18n.Text{VI: vi, EN: en}) }
+	fault := func(msg i18n.Msg, args ...any) { faults = append(faults, i18n.T(msg, args...)) }
 	n.URL, n.IsInternal = site, s.isInternal()
 	switch sender, err := mail.NewSender(s.SMTP, s.From); {
 	case s.SMTP+s.From == "":
 	case errors.Is(err, mail.ErrFrom):
-		fault("--smtp cần --mail-from, như motcua@phuong.example", "--smtp needs --mail-from, like motcua@office.example")
+		fault("--smtp needs --mail-from, like motcua@office.example")
 	case err != nil:
-		fault("--smtp phải như smtp://tên:mật-khẩu@mail.phuong.example:587, hoặc smtps://…; các dấu /, # và ? trong mật khẩu phải mã hóa như trong URL",
-			"--smtp must be like smtp://user:password@mail.ward.example:587, or smtps://…; percent-encode any /, # or ? in the password")
+		fault("--smtp must be like smtp://user:password@mail.ward.example:587, or smtps://…; percent-encode any /, # or ? in the password")
 	default:
 		n.Mail = sender
 	}
 	switch gateway, err := s.WebhookSender().Gateway(s.Gateway, s.Secret); {
 	case s.Gateway+s.Secret == "":
 	case gateway == nil:
-		fault("--notification-gateway cần --notification-secret: whsec_ và một khóa viết bằng base64", "--notification-gateway needs --notification-secret: whsec_ and a key in base64")
+		fault("--notification-gateway needs --notification-secret: whsec_ and a key in base64")
 	case err != nil:
-		fault("--notification-gateway phải là địa chỉ https:// công khai, hoặc địa chỉ có trong --allow-webhook",
-			"--notification-gateway must be a public https:// URL, or one whose IP address is in --allow-webhook")
+		fault("--notification-gateway must be a public https:// URL, or one whose IP address is in --allow-webhook")
 	default:
 		n.Gateway = gateway
 	}
 	if s.Demo && (n.Mail != nil || n.Gateway != nil) {
-		fault("--demo không gửi thông báo: bỏ --smtp và --notification-gateway", "--demo sends no notifications; omit --smtp and --notification-gateway")
+		fault("--demo sends no notifications; omit --smtp and --notification-gateway")
 	}
 	return n, faults
 }

@@ -39,43 +39,40 @@ type Settings struct {
 
 // Check returns the faults in the settings.
 func (s *Settings) Check() (faults []i18n.Text) {
-	fault := func(vi, en string) { faults = append(faults, i18n.Text{VI: vi, EN: en}) }
+	fault := func(msg i18n.Msg, args ...any) { faults = append(faults, i18n.T(msg, args...)) }
 	if (s.Certificate == "") != (s.Key == "") {
-		fault("--certificate và --key đi cùng nhau", "--certificate and --key must be given together")
+		fault("--certificate and --key must be given together")
 	} else if s.Certificate != "" {
 		if _, err := tls.LoadX509KeyPair(s.Certificate, s.Key); err != nil {
-			fault("không dùng được --certificate và --key: "+err.Error(), "cannot load --certificate and --key: "+err.Error())
+			fault("cannot load --certificate and --key: %s", err.Error())
 		}
 	}
 	faults = append(faults, s.checkHTTPS()...)
 	if s.OpenID != (httpapi.OpenID{}) && s.OpenID.Issuer == "" {
-		fault("thiếu --openid-issuer, nơi xác thực tài khoản", "--openid-issuer is required with the other --openid flags")
+		fault("--openid-issuer is required with the other --openid flags")
 	}
 	if _, ok := httpapi.ParsePublicURL(s.PublicURL); s.PublicURL != "" && !ok {
-		fault("--public-url phải như https://motcua.phuong.example hoặc https://tinh.example/motcua",
-			"--public-url must be a URL like https://motcua.ward.example or https://province.example/motcua")
+		fault("--public-url must be a URL like https://motcua.ward.example or https://province.example/motcua")
 	}
 	if _, err := parseRanges(s.TrustedProxies); err != nil {
-		fault("--trusted-proxy phải là địa chỉ IP hoặc dải, như 10.0.0.5,10.0.1.0/24", "--trusted-proxy must be IP addresses or ranges, like 10.0.0.5,10.0.1.0/24")
+		fault("--trusted-proxy must be IP addresses or ranges, like 10.0.0.5,10.0.1.0/24")
 	}
 	if _, err := parseRanges(s.WebhookRanges); err != nil {
-		fault("--allow-webhook phải là địa chỉ IP hoặc dải, như 10.0.0.5,10.0.1.0/24", "--allow-webhook must be IP addresses or ranges, like 10.0.0.5,10.0.1.0/24")
+		fault("--allow-webhook must be IP addresses or ranges, like 10.0.0.5,10.0.1.0/24")
 	}
 	if slices.ContainsFunc(s.Hosts, func(name string) bool { return strings.ContainsAny(name, "/*:") && net.ParseIP(name) == nil }) {
-		fault("--allow-host phải là tên máy, không kèm cổng, như motcua.internal", "--allow-host must be host names without a port, like motcua.internal")
+		fault("--allow-host must be host names without a port, like motcua.internal")
 	}
 	if slices.ContainsFunc(s.Origins, func(address string) bool { _, ok := httpapi.ParseOrigin(address); return !ok }) {
-		fault("--allow-origin phải nêu từng địa chỉ, không kèm đường dẫn, như https://cong.tinh.example",
-			"--allow-origin must name each origin, without a path, like https://portal.example")
+		fault("--allow-origin must name each origin, without a path, like https://portal.example")
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Systems)) {
 		if parseWebURL(s.Systems[name]) == nil {
-			fault("--systems: địa chỉ của "+name+" phải như https://motcua.tinh.example",
-				"--systems: the address of "+name+" must be a URL like https://cases.province.example")
+			fault("--systems: the address of %s must be a URL like https://cases.province.example", name)
 		}
 	}
 	if _, _, err := net.SplitHostPort(s.ManageListen); s.ManageListen != "" && err != nil {
-		fault("--manage-listen phải như 127.0.0.1:8081", "--manage-listen must be a host and port like 127.0.0.1:8081")
+		fault("--manage-listen must be a host and port like 127.0.0.1:8081")
 	}
 	_, notificationFaults := s.Notifications("")
 	faults = append(faults, notificationFaults...)
@@ -84,13 +81,11 @@ func (s *Settings) Check() (faults []i18n.Text) {
 	loopback := host == "localhost" || ip != nil && ip.IsLoopback()
 	switch {
 	case err != nil:
-		fault("--listen phải như 127.0.0.1:8080", "--listen must be a host and port like 127.0.0.1:8080")
+		fault("--listen must be a host and port like 127.0.0.1:8080")
 	case !loopback && s.Demo:
-		fault("--demo cho ai cũng vào được, nên chỉ nghe trên máy này: bỏ --listen, hoặc dùng 127.0.0.1",
-			"--demo lets anyone sign in, so it listens on this machine only; omit --listen or use 127.0.0.1")
+		fault("--demo lets anyone sign in, so it listens on this machine only; omit --listen or use 127.0.0.1")
 	case !loopback && s.PublicURL == "":
-		fault("máy khác vào được thì cần --public-url, địa chỉ mà người dùng gõ",
-			"--public-url is required when other machines can reach the server; give the URL that users open")
+		fault("--public-url is required when other machines can reach the server; give the URL that users open")
 	}
 	return faults
 }

@@ -106,8 +106,8 @@ func Wrap(err error) error {
 	if _, known := errors.AsType[*errs.Error](err); known || err == nil {
 		return err
 	}
-	return errs.New(errs.ErrUnavailable, "không đọc hoặc ghi được nơi giữ giấy tờ", "the attachment storage cannot be read or written").
-		WithHint("kiểm tra ổ đĩa hoặc bucket giữ giấy tờ", "check the disk or the bucket that holds the attachments").About(errs.NounDocument).WithCause(err)
+	return errs.New(errs.ErrUnavailable, "the attachment storage cannot be read or written").
+		WithHint("check the disk or the bucket that holds the attachments").About(errs.NounDocument).WithCause(err)
 }
 
 // check returns an error unless the files have all marks. It reads the names of the marks each time, because
@@ -150,8 +150,8 @@ func (m *Marked) find(ctx context.Context, marks []string) error {
 			return err
 		}
 		if !has {
-			return errs.New(errs.ErrInvalid, "giấy tờ của cơ sở dữ liệu này không nằm ở đây", "the attachments of this database are not in this folder or bucket").
-				WithHint("mọi máy của một cơ sở dữ liệu phải dùng chung một nơi giữ giấy tờ", "all servers of one database must use the same folder or bucket for attachments").
+			return errs.New(errs.ErrInvalid, "the attachments of this database are not in this folder or bucket").
+				WithHint("all servers of one database must use the same folder or bucket for attachments").
 				About(errs.NounDocument)
 		}
 	}

@@ -54,7 +54,7 @@ type Case struct {
 	hasFound bool
 }
 
-var unknownDue = i18n.T("chưa có hạn: lịch chưa tới ngày đó", "no due date yet: it falls beyond the calendar")
+var unknownDue = i18n.T("no due date yet: it falls beyond the calendar")
 
 // Summary says who holds the case, what they owe and by when. Given History, it also says where
 // the case became late.
@@ -139,16 +139,16 @@ func (d *District) Inherited(h *history.History) *view.Inherited {
 	if doc.Officer != nil {
 		where += " (" + d.Names.Officer(*doc.Officer) + ")"
 	}
-	how := d.say(", khi đã trễ tại ", ", after it became overdue at ")
+	how := d.say(", after it became overdue at ")
 	ranOutElsewhere := slices.ContainsFunc(h.Entries, func(e history.Entry) bool {
 		return e.IsOverdue() && e.Deadline.Due.Equal(x.Due) && e.Before.Holder.Unit != x.From.Unit
 	})
 	if x.Received.Before(x.Due) || ranOutElsewhere {
-		how = d.say(", sau khi đã chậm tại ", ", after a delay at ")
+		how = d.say(", after a delay at ")
 	}
-	doc.Message = d.say("nhận ", "handed over ") + view.FormatTime(x.Received, d.Calendar().Zone()) + how + where
+	doc.Message = d.say("handed over ") + view.FormatTime(x.Received, d.Calendar().Zone()) + how + where
 	if x.IsHolderLate {
-		doc.Message += d.say("; bước này cũng đã quá hạn", "; this step is overdue too")
+		doc.Message += d.say("; this step is overdue too")
 	}
 	return doc
 }
@@ -156,9 +156,9 @@ func (d *District) Inherited(h *history.History) *view.Inherited {
 func (d *District) prompt(p *casefile.Prompt) view.Prompt {
 	by := d.Names.Officer(p.By)
 	day := d.Calendar().Zone().Format(p.At, "{day}")
-	message := i18n.Textf("%s đôn đốc ngày %s", "reminded by %s on %s", by, day)
+	message := i18n.T("reminded by %s on %s", by, day)
 	if p.Kind == casefile.Asked {
-		message = i18n.Textf("%s yêu cầu %s giải trình ngày %s", "%s asked %s for an explanation on %s", by, d.Names.Officer(p.Officer), day)
+		message = i18n.T("%s asked %s for an explanation on %s", by, d.Names.Officer(p.Officer), day)
 	}
 	return view.Prompt{Seq: p.Seq, At: p.At, Kind: p.Kind, Officer: p.Officer, Message: message.In(d.Lang)}
 }
@@ -216,7 +216,7 @@ func (c *Case) dueText(status *casefile.Status) string {
 	if !status.IsTarget {
 		return date(status.Due, status.DueTimer)
 	}
-	return date(status.Due, status.DueTimer, c.say("địa phương", "district")) + ", " + date(status.Limit, status.LimitTimer)
+	return date(status.Due, status.DueTimer, c.say("district")) + ", " + date(status.Limit, status.LimitTimer)
 }
 
 // waitReason says why a case has no due, in the procedure's own text if it has one.
@@ -227,9 +227,9 @@ func (c *Case) waitReason(status *casefile.Status) string {
 	case !c.File.Suspended():
 		return unknownDue.In(c.Lang)
 	case c.File.Suspension.Due.IsZero():
-		return c.say("tạm đình chỉ", "suspended")
+		return c.say("suspended")
 	}
-	return c.say("tạm đình chỉ đến ", "suspended until ") + c.File.Suspension.Due.UTC().Format(time.RFC3339)
+	return c.say("suspended until ") + c.File.Suspension.Due.UTC().Format(time.RFC3339)
 }
 
 // emptyDetail returns the document of a case with every list empty.
@@ -458,26 +458,22 @@ func DependencyCycles(m *procedure.Machine, cycles []procedure.DependencyCycle, 
 func (c *Case) Notice(e *casefile.Entry) *string {
 	switch e.Kind {
 	case casefile.Erased:
-		return new(textIf(len(c.File.Relatives()) > 0, c.say("Dữ liệu này cũng bị xóa ở hồ sơ mẹ và các hồ sơ thành phần có dùng nó. ",
-			"The data is also erased in the parent and child cases that share it. ")) +
-			textIf(c.File.Follows != "", c.say("Hồ sơ trước mà hồ sơ này tiếp nối giữ bản riêng; hãy xóa cả ở đó. ",
-				"The earlier case that this one follows has its own copy; erase that too. ")) +
-			c.say("Bản sao lưu có từ trước vẫn còn dữ liệu này; xóa hoặc thay cả các bản ấy",
-				"Earlier backups still contain this data; delete or replace them too"))
+		return new(textIf(len(c.File.Relatives()) > 0, c.say("The data is also erased in the parent and child cases that share it. ")) +
+			textIf(c.File.Follows != "", c.say("The earlier case that this one follows has its own copy; erase that too. ")) +
+			c.say("Earlier backups still contain this data; delete or replace them too"))
 	case casefile.CorrectionRequested:
 		if heads := c.confirmers(e.At); heads != "" {
-			return new(c.say("Chưa có gì thay đổi cho đến khi "+heads+" xác nhận", "Nothing changes until "+heads+" confirms"))
+			return new(c.say("Nothing changes until %s confirms", heads))
 		}
 	case casefile.Opened:
 		if p := c.File.Pending; p != nil {
 			heads := c.confirmers(c.Now)
 			from := view.FormatTime(p.Stated, c.Calendar().Zone())
-			return new(c.say("Thời hạn sẽ tính từ "+from+" sau khi "+heads+" xác nhận", "The time limits will count from "+from+" once "+heads+" confirms"))
+			return new(c.say("The time limits will count from %s once %s confirms", from, heads))
 		}
 		if p := &c.File.Predecessor; p.TakesOver(c.Calendar(), c.File.Opened) {
 			from := view.FormatTime(p.Receipt, c.Calendar().Zone())
-			return new(c.say("Hồ sơ này thay hồ sơ đã hủy của cùng người nộp, nên thời hạn tính từ "+from,
-				"This case replaces a voided one of the same applicant, so its time limits count from "+from))
+			return new(c.say("This case replaces a voided one of the same applicant, so its time limits count from %s", from))
 		}
 		return orNull(view.ExpiryWarning(c.Machine, c.File.Opened, c.Calendar().Zone()).In(c.Lang))
 	}
@@ -490,8 +486,7 @@ func (c *Case) WithCalendarNotice(notice *string) *string {
 		return notice
 	}
 	last := c.Calendar().Zone().FormatDate(c.Calendar().Data().To)
-	text := c.say("Có thời hạn chưa tính được ngày hết hạn, vì lịch làm việc chỉ đến "+last+"; đề nghị quản trị viên nạp lịch dài hơn",
-		"A time limit has no due date yet, because the calendar ends on "+last+"; ask an administrator to load a longer one")
+	text := c.say("A time limit has no due date yet, because the calendar ends on %s; ask an administrator to load a longer one", last)
 	if notice != nil {
 		text = *notice + ". " + text
 	}

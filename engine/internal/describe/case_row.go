@@ -25,8 +25,8 @@ func (c *Case) Row(first, last calendar.Date) view.CaseRow {
 		Field: c.Machine.Sector.In(c.Lang), Received: date(c.File.Arrived), Decided: date(c.History.Decided()), HandedOver: date(c.History.HandedOver()),
 	}
 	if !c.History.Settled.IsZero() && row.Decided != 0 && deref(doc.WaitsFor) == string(procedure.WaitsForApplicant) { // the step's title would read as done
-		if row.Status = c.say("Chờ trả kết quả", "Result awaiting collection"); c.Ending().IsRefusal {
-			row.Status = c.say("Chờ trả văn bản từ chối", "Refusal awaiting collection")
+		if row.Status = c.say("Result awaiting collection"); c.Ending().IsRefusal {
+			row.Status = c.say("Refusal awaiting collection")
 		}
 	}
 	if due, _ := promisedDue(c.File.Clocks); !due.IsZero() {
@@ -55,7 +55,7 @@ func (d *ExternalCase) Row(first, last calendar.Date) view.CaseRow {
 			row.Status += "; " + why
 		}
 	case doc.Outcome != nil:
-		ended, row.Status = listed.Day, d.say("Không còn trong danh sách", "No longer on the list")
+		ended, row.Status = listed.Day, d.say("No longer on the list")
 	}
 	if cmp.Or(listed.Received, listed.Filed).IsZero() && ended != 0 { // the first list may come after the end
 		row.Received = min(row.Received, ended)

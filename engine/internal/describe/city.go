@@ -56,7 +56,7 @@ func (c *Case) Overdue() view.OverdueCase {
 			clocks = append(clocks, e.Deadline)
 		}
 	}
-	title := i18n.T("hạn của bước", "this step")
+	title := i18n.T("this step")
 	for _, missed := range clocks {
 		isRunning := func(k casefile.Timer) bool {
 			return k.Name == missed.Timer && k.Run == missed.Run && k.Active && k.Expired

@@ -50,13 +50,13 @@ func WithoutPhoneMarks(number string) string { return phoneMarks.Replace(number)
 func ContactFault(typed string, isVietnam bool) i18n.Text {
 	switch to := ParseContact(typed); {
 	case strings.ContainsAny(strings.TrimSpace(typed), "\r\n"):
-		return i18n.T("số điện thoại và email phải viết trên một dòng", "the telephone number and the e-mail address must be on one line")
+		return i18n.T("the telephone number and the e-mail address must be on one line")
 	case to.Email == "" && meantAsEmail.MatchString(typed):
-		return i18n.T("địa chỉ email viết sai; viết như ten@vidu.vn, hoặc bỏ đi", "the e-mail address is misspelt; write it like name@example.org, or leave it out")
+		return i18n.T("the e-mail address is misspelt; write it like name@example.org, or leave it out")
 	case to.Phone == "" && meantAsPhone.MatchString(typed):
-		return i18n.T("số điện thoại phải có từ 8 đến 15 chữ số", "a telephone number must have 8 to 15 digits")
+		return i18n.T("a telephone number must have 8 to 15 digits")
 	case isVietnam && isNational.MatchString(to.Phone) && len(to.Phone) != 10 && len(to.Phone) != 11 && meantAsPhone.MatchString(typed):
-		return i18n.T("số di động có 10 chữ số, số cố định có 11; hãy xem lại", "a mobile number has 10 digits and a landline has 11; check the number")
+		return i18n.T("a mobile number has 10 digits and a landline has 11; check the number")
 	}
 	return i18n.Text{}
 }

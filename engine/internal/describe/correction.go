@@ -24,11 +24,11 @@ func (c *Case) correction(e *casefile.Entry) *view.Correction {
 		Alone: x.Alone, Stated: timeOrNull(x.Stated), Twin: x.Twin,
 	}
 	if e.Child.ID != "" {
-		doc.AskedBy.Name = c.say("hồ sơ mẹ", "the parent case")
+		doc.AskedBy.Name = c.say("the parent case")
 		if number, _ := c.childOf(e); e.Actor != casefile.Parent {
-			doc.AskedBy.Name = c.say("hồ sơ thành phần ", "the child case ") + number
+			doc.AskedBy.Name = c.say("the child case ") + number
 			if x.Event == casefile.EventReopen {
-				doc.Title = c.say("Trở lại bước chờ, vì hồ sơ thành phần "+number+" được mở lại", "Return to the wait, because the child case "+number+" was reopened")
+				doc.Title = c.say("Return to the wait, because the child case %s was reopened", number)
 			}
 		}
 	}
@@ -72,7 +72,7 @@ func (c *Case) correctionAction(e *casefile.Entry) string {
 		details = append(details, change.String())
 	}
 	if x.Twin != "" {
-		details = append(details, c.say("trùng với ", "duplicate of ")+x.Twin)
+		details = append(details, c.say("duplicate of ")+x.Twin)
 	}
 	if x.Stated != nil {
 		details = append(details, view.FormatTime(*x.Stated, c.Calendar().Zone()))
@@ -80,21 +80,21 @@ func (c *Case) correctionAction(e *casefile.Entry) string {
 	what += inParentheses(details, "; ")
 	switch {
 	case e.Kind == casefile.CorrectionRequested:
-		return c.say("Đề nghị ", "Request to ") + view.Uncapitalise(what)
+		return c.say("Request to ") + view.Uncapitalise(what)
 	case e.Child.ID != "" && x.Request > 0 && e.Kind == casefile.CorrectionDeclined:
-		return c.say("Không chấp nhận: ", "Declined: ") + view.Uncapitalise(what)
+		return c.say("Declined: ") + view.Uncapitalise(what)
 	case e.Child.ID != "" && x.Request > 0:
-		return c.say("Xác nhận: ", "Confirmed: ") + view.Uncapitalise(what)
+		return c.say("Confirmed: ") + view.Uncapitalise(what)
 	case e.Kind == casefile.CorrectionDeclined && e.Actor == x.AskedBy.ID:
-		return c.say("Rút đề nghị: ", "Request withdrawn: ") + view.Uncapitalise(what)
+		return c.say("Request withdrawn: ") + view.Uncapitalise(what)
 	case e.Kind == casefile.CorrectionDeclined:
-		return c.say("Không chấp nhận đề nghị của ", "Declined the request of ") + x.AskedBy.Name + ": " + view.Uncapitalise(what)
+		return c.say("Declined the request of ") + x.AskedBy.Name + ": " + view.Uncapitalise(what)
 	case e.Child.ID != "" && e.Actor != casefile.Parent:
-		return what + c.say(", theo ", ", as in ") + x.AskedBy.Name
+		return what + c.say(", as in ") + x.AskedBy.Name
 	case x.Alone:
-		return what + c.say(", tự quyết định vì không có cấp trên xác nhận", ", alone, with no head above to confirm")
+		return what + c.say(", alone, with no head above to confirm")
 	case x.Request > 0:
-		return c.say("Xác nhận đề nghị của ", "Confirmed the request of ") + x.AskedBy.Name + ": " + view.Uncapitalise(what)
+		return c.say("Confirmed the request of ") + x.AskedBy.Name + ": " + view.Uncapitalise(what)
 	}
 	return what
 }
@@ -114,7 +114,7 @@ func (c *Case) pending(journal []view.Entry) *view.PendingCorrection {
 
 // confirmers names the heads of whom one must answer the pending request at an instant, or returns "".
 func (c *Case) confirmers(at time.Time) string {
-	return joinMapped(casefile.Confirmers(c.Machine, c.Register.Timeline, c.File, at), c.say(" hoặc ", " or "), c.Names.Officer)
+	return joinMapped(casefile.Confirmers(c.Machine, c.Register.Timeline, c.File, at), c.say(" or "), c.Names.Officer)
 }
 
 // Doubt says what the case rests on that is in doubt, without a final full stop. It returns "" if nothing is.
@@ -124,23 +124,20 @@ func (c *Case) Doubt() string {
 		return ""
 	}
 	var sentences, children []string
-	add := func(vi, en string, args ...any) {
-		sentences = append(sentences, i18n.Textf(vi, en, args...).In(c.Lang))
+	add := func(msg i18n.Msg, args ...any) {
+		sentences = append(sentences, i18n.T(msg, args...).In(c.Lang))
 	}
 	pending := deref(f.Pending)
 	heads := c.confirmers(c.Now)
-	anyHead := c.say("người đứng đầu", "a head")
+	anyHead := c.say("a head")
 	switch {
 	case !f.HasVersionOfStatedReceipt(c.Register.Timeline):
 	case pending.Event == casefile.EventReceivedEarlier:
-		add("Hồ sơ theo phiên bản %d của thủ tục chỉ vì một thời điểm nhận sớm hơn mà %s chưa xác nhận",
-			"The case follows version %d of the procedure only because of an earlier receipt, which %s has yet to confirm", f.Version, cmp.Or(heads, anyHead))
+		add("The case follows version %d of the procedure only because of an earlier receipt, which %s has yet to confirm", f.Version, cmp.Or(heads, anyHead))
 	case f.Ended():
-		add("Hồ sơ đã được giải quyết theo phiên bản %d của thủ tục chỉ vì một thời điểm nhận sớm hơn không được xác nhận",
-			"The case ended under version %d of the procedure only because of an earlier receipt that was not confirmed", f.Version)
+		add("The case ended under version %d of the procedure only because of an earlier receipt that was not confirmed", f.Version)
 	default:
-		add("Hồ sơ theo phiên bản %d của thủ tục chỉ vì một thời điểm nhận sớm hơn không được xác nhận; hãy hủy hồ sơ, rồi tiếp nhận lại nếu thủ tục còn áp dụng",
-			"The case follows version %d of the procedure only because of an earlier receipt that was not confirmed; void it, and enter it again if the procedure is still in force", f.Version)
+		add("The case follows version %d of the procedure only because of an earlier receipt that was not confirmed; void it, and enter it again if the procedure is still in force", f.Version)
 	}
 	for i := range f.Children {
 		if f.Children[i].IsInDoubt() {
@@ -148,19 +145,16 @@ func (c *Case) Doubt() string {
 		}
 	}
 	if len(children) > 0 {
-		add("Hồ sơ đã chuyển bước dựa trên kết quả của hồ sơ thành phần %s, nhưng kết quả ấy đã bị rút lại; %s chưa quyết định hồ sơ có trở lại bước chờ không",
-			"The case moved on after an answer that has since been withdrawn (child case %s); %s has yet to decide whether it returns to its wait",
-			strings.Join(children, ", "), cmp.Or(textIf(pending.Child != "", heads), anyHead))
+		add("The case moved on after an answer that has since been withdrawn (child case %s); %s has yet to decide whether it returns to its wait", strings.Join(children, ", "), cmp.Or(textIf(pending.Child != "", heads), anyHead))
 	}
 	return strings.Join(sentences, ". ")
 }
 
 // WithVoidedNotice adds to the notice of a replay, which may be nil, that the case has been voided since.
 func (c *Case) WithVoidedNotice(notice *string, isFollowed bool) *string {
-	text := i18n.Textf("Sau đó hồ sơ này đã bị hủy; muốn tiếp nhận lại, hãy nêu «%s» là hồ sơ được tiếp nối",
-		"This case has since been voided; to enter it again, name «%s» as the case that the new one follows", cmp.Or(c.File.Key, c.Number)).In(c.Lang)
+	text := i18n.T("This case has since been voided; to enter it again, name «%s» as the case that the new one follows", cmp.Or(c.File.Key, c.Number)).In(c.Lang)
 	if isFollowed {
-		text = c.say("Sau đó hồ sơ này đã bị hủy, và đã có hồ sơ khác tiếp nối", "This case has since been voided, and another case follows it")
+		text = c.say("This case has since been voided, and another case follows it")
 	}
 	if notice != nil {
 		text = *notice + ". " + text
@@ -175,7 +169,7 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 	say := func(title, text string) { doc.Effects = append(doc.Effects, view.Effect{Title: title, Text: text}) }
 	due := func(at time.Time) string {
 		if at.IsZero() {
-			return c.say("chưa có hạn", "no due date")
+			return c.say("no due date")
 		}
 		return c.formatDue(at)
 	}
@@ -194,29 +188,27 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 		doc.Dues = append(doc.Dues, view.MovedDue{Clock: is.Name, Old: timeOrNull(was.Due), New: timeOrNull(is.Due)})
 		doc.Reprint = doc.Reprint || is.Name != procedure.VisitClock
 		isLate := is.Expired || !is.Active && !is.Due.IsZero() && is.Stopped.After(is.Due)
-		say(c.limitTitle(is.Name), text+textIf(isLate, c.say(", đã quá hạn", ", already overdue")))
+		say(c.limitTitle(is.Name), text+textIf(isLate, c.say(", already overdue")))
 	}
 	version := c.versionEffect(o)
 	if !version.IsZero() {
-		say(c.say("Thủ tục", "Procedure"), version.In(c.Lang))
+		say(c.say("Procedure"), version.In(c.Lang))
 	}
 	isOverdue := slices.ContainsFunc(p.After.Clocks, func(t casefile.Timer) bool { return t.Expired })
 	switch {
 	case p.Event == casefile.EventReopen:
-		say(c.say("Hồ sơ", "Case"), c.reopening(p))
+		say(c.say("correction::Case"), c.reopening(p))
 		c.previewRelatives(p.After, say)
 	case p.Twin != "":
-		say(c.say("Hồ sơ", "Case"), c.say("Hủy vì trùng với hồ sơ "+p.Twin+"; không tính vào báo cáo", "Voided as a duplicate of "+p.Twin+", and counted in no rate")+
-			textIf(isOverdue, c.say(", dù đã quá hạn", ", although it is overdue")))
+		say(c.say("correction::Case"), c.say("Voided as a duplicate of %s, and counted in no rate", p.Twin)+
+			textIf(isOverdue, c.say(", although it is overdue")))
 	case doc.Ends && isOverdue:
-		say(c.say("Hồ sơ", "Case"), c.say("Hủy; đã quá hạn nên vẫn tính là trễ, trừ khi là hồ sơ trùng hoặc có hồ sơ thay thế",
-			"Voided; it is overdue and stays late, unless it is a duplicate or another case follows it"))
+		say(c.say("correction::Case"), c.say("Voided; it is overdue and stays late, unless it is a duplicate or another case follows it"))
 	case doc.Ends:
-		say(c.say("Hồ sơ", "Case"), c.say("Hủy, không tính vào báo cáo; hồ sơ thay thế giữ thời điểm tiếp nhận",
-			"Voided and counted in no rate; a case that follows it keeps the time of receipt"))
+		say(c.say("correction::Case"), c.say("Voided and counted in no rate; a case that follows it keeps the time of receipt"))
 	case len(doc.Dues) == 0:
-		say(c.say("Thời hạn", "Time limits"), c.say("Không đổi", "Unchanged")+
-			textIf(isOverdue, c.say("; hạn đã qua thì không lùi được", "; a due date that has passed is never moved later")))
+		say(c.say("Time limits"), c.say("Unchanged")+
+			textIf(isOverdue, c.say("; a due date that has passed is never moved later")))
 	}
 	onReceipt := func(d casefile.Datum) bool {
 		return d.Name == c.ApplicantField() || slices.Contains(c.Machine.Open.Contact, procedure.Need{Name: d.Name, Optional: true})
@@ -225,24 +217,24 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 		return onReceipt(d) && !slices.Contains(c.File.Data, d)
 	}))
 	if doc.Reprint {
-		say(c.say("Giấy hẹn", "Receipt"), c.say("Cần in lại", "Print it again")+textIf(len(p.Confirmers) > 0 && o.Event != casefile.EventConfirm,
-			c.say(" sau khi được xác nhận", " once this is confirmed")))
+		say(c.say("Receipt"), c.say("Print it again")+textIf(len(p.Confirmers) > 0 && o.Event != casefile.EventConfirm,
+			c.say(" once this is confirmed")))
 	}
 	if p.Event == casefile.EventCorrect {
 		c.previewReach(p.After, say)
 	}
-	switch who := c.say("Người xác nhận", "Confirmed by"); {
+	switch who := c.say("Confirmed by"); {
 	case o.Event == casefile.EventConfirm, o.Event == casefile.EventDecline:
 	case p.Alone:
-		say(who, c.say("Không có cấp trên; nhật ký ghi rõ là tự quyết định", "Nobody is above you; the journal will say that you acted alone"))
+		say(who, c.say("Nobody is above you; the journal will say that you acted alone"))
 	case len(p.Confirmers) == 0:
-		say(who, c.say("Không cần", "Not needed"))
+		say(who, c.say("Not needed"))
 	default:
-		until := c.say("; chưa xác nhận thì chưa có gì thay đổi", "; nothing changes until then")
+		until := c.say("; nothing changes until then")
 		if !version.IsZero() && p.After.Version == c.File.Version {
-			until = c.say("; chưa xác nhận thì thời hạn vẫn tính từ lúc nhập hồ sơ", "; until then the time limits count from when the case was entered")
+			until = c.say("; until then the time limits count from when the case was entered")
 		}
-		say(who, joinMapped(p.Confirmers, c.say(" hoặc ", " or "), c.Names.Officer)+until)
+		say(who, joinMapped(p.Confirmers, c.say(" or "), c.Names.Officer)+until)
 	}
 	return doc
 }
@@ -254,17 +246,15 @@ func (c *Case) versionEffect(o *casefile.Option) i18n.Text {
 	declines := o.Event == casefile.EventDecline
 	switch {
 	case v != c.File.Version && declines:
-		return i18n.Textf("Chuyển sang phiên bản %d, là phiên bản áp dụng nếu không có thời điểm đã nêu", "Migrates to version %d, which applies without the stated time", v)
+		return i18n.T("Migrates to version %d, which applies without the stated time", v)
 	case v != c.File.Version:
-		return i18n.Textf("Chuyển sang phiên bản %d, là phiên bản áp dụng lúc đó", "Migrates to version %d, which was in force then", v)
+		return i18n.T("Migrates to version %d, which was in force then", v)
 	case o.Preview.Event != casefile.EventReceivedEarlier || !c.File.HasVersionOfStatedReceipt(c.Register.Timeline):
 		return i18n.Text{}
 	case declines:
-		return i18n.Textf("Vẫn theo phiên bản %d vì không chuyển được; hồ sơ sẽ ghi rõ là phiên bản ấy còn nghi vấn",
-			"Stays on version %d, because it cannot migrate; the case will say that its version is in doubt", v)
+		return i18n.T("Stays on version %d, because it cannot migrate; the case will say that its version is in doubt", v)
 	}
-	return i18n.Textf("Theo ngay phiên bản %d, là phiên bản áp dụng lúc đó; hồ sơ chỉ được giữ các bước và thời hạn của phiên bản ấy nếu thời điểm này được xác nhận",
-		"Follows version %d, which was in force then, from the start; it may keep that version's steps and time limits only if this time is confirmed", v)
+	return i18n.T("Follows version %d, which was in force then, from the start; it may keep that version's steps and time limits only if this time is confirmed", v)
 }
 
 // previewReach says how far new values reach: to which relatives, and not into the past.
@@ -273,58 +263,55 @@ func (c *Case) previewReach(after *casefile.Case, say func(title, text string)) 
 	changed.Data = slices.DeleteFunc(slices.Clone(after.Data), func(d casefile.Datum) bool { return slices.Contains(c.File.Data, d) })
 	changed.Documents = slices.DeleteFunc(slices.Clone(after.Documents), func(d casefile.Document) bool { return slices.Contains(c.File.Documents, d) })
 	if c.File.Visits > 1 && slices.ContainsFunc(changed.Data, func(d casefile.Datum) bool { return c.Machine.Reads(d.Name) }) {
-		say(c.say("Các bước đã qua", "Past steps"), c.say("Giữ nguyên; không bước hay hồ sơ thành phần nào được làm lại hoặc mở thêm",
-			"They remain valid; no step is repeated, and no child case is opened or closed"))
+		say(c.say("Past steps"), c.say("They remain valid; no step is repeated, and no child case is opened or closed"))
 	}
 	if c.File.Parent.Case != "" && slices.ContainsFunc(c.Machine.Open.Needs, func(n procedure.Need) bool {
 		return slices.ContainsFunc(changed.Data, func(d casefile.Datum) bool { return d.Name == n.Name })
 	}) {
-		say(c.say("Hồ sơ mẹ", "Parent case"), c.say("Vẫn giữ nội dung cũ; nên báo nơi tiếp nhận sửa ở đó, để mọi hồ sơ thành phần được sửa theo",
-			"It keeps the old value; ask its desk to correct the value there, which also corrects all its child cases"))
+		say(c.say("Parent case"), c.say("It keeps the old value; ask its desk to correct the value there, which also corrects all its child cases"))
 	}
 	for _, p := range casefile.PassOn(c.Machine, after, &changed) {
 		i := slices.IndexFunc(c.File.Children, func(ch casefile.Child) bool { return ch.ID == p.To.Case })
 		if i < 0 {
 			continue
 		}
-		text := c.say("Được sửa theo; thời hạn không đổi", "Corrected too; its time limits stay")
+		text := c.say("Corrected too; its time limits stay")
 		if !c.File.Children[i].Open() {
-			text = c.say("Đã kết thúc với nội dung cũ; báo đơn vị ấy sửa", "Ended with the old value; ask its office to correct it")
+			text = c.say("Ended with the old value; ask its office to correct it")
 		}
-		say(c.say("Hồ sơ thành phần ", "Child case ")+c.Child(i).Number, text)
+		say(c.say("Child case ")+c.Child(i).Number, text)
 	}
 }
 
 // reopening says where a reopened case would stand.
 func (c *Case) reopening(preview *casefile.Preview) string {
-	after, text := preview.After, c.say("Trở lại bước «", "Back in step «")
+	after, text := preview.After, c.say("Back in step «")
 	if preview.MovesOn {
-		text = c.say("Được khôi phục, rồi chuyển ngay sang «", "Restored, and moves on at once to «")
+		text = c.say("Restored, and moves on at once to «")
 	}
 	status := casefile.StatusOf(c.Machine, after)
 	text += status.Title.In(c.Lang) + "»" + textIf(!after.Ended(), ", "+c.UnitTitle(after.Holder.Unit))
 	if !status.Limit.IsZero() {
-		text += c.say(", hạn ", ", due ") + c.formatDue(status.Limit) + textIf(status.Limit.Before(after.At), c.say(", đã quá hạn", ", already overdue"))
+		text += c.say(", due ") + c.formatDue(status.Limit) + textIf(status.Limit.Before(after.At), c.say(", already overdue"))
 	}
 	if p := c.File.Pending; p != nil && p.Child != "" {
-		return text + c.say("; các bước và giấy tờ đã cấp từ khi rời bước chờ bị hủy", "; the moves and slips since it left the wait are cancelled") +
-			textIf(c.File.Ended(), c.say(", kể cả việc kết thúc «", ", and so is its ending «")+casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang)+"»")
+		return text + c.say("; the moves and slips since it left the wait are cancelled") +
+			textIf(c.File.Ended(), c.say(", and so is its ending «")+casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang)+"»")
 	}
-	return text + c.say("; thời gian từ lúc kết thúc vẫn được tính", "; the time since its ending counts")
+	return text + c.say("; the time since its ending counts")
 }
 
 // previewRelatives says what a reopening does to the parent and the children of the case.
 func (c *Case) previewRelatives(after *casefile.Case, say func(title, text string)) {
 	if c.File.Parent.Case != "" && c.File.Ended() {
-		say(c.say("Hồ sơ mẹ", "Parent case"), c.say("Chờ lại hồ sơ này; nếu đã chuyển bước thì người đứng đầu đơn vị đang giữ, hoặc giữ sau cùng, hồ sơ mẹ quyết định có trở lại bước chờ không",
-			"It waits for this case again; if it has moved on, the head of the unit that holds the parent case, or held it last, decides whether it returns to that wait"))
+		say(c.say("Parent case"), c.say("It waits for this case again; if it has moved on, the head of the unit that holds the parent case, or held it last, decides whether it returns to that wait"))
 	}
 	for i := range c.File.Children {
 		switch was, is := &c.File.Children[i], &after.Children[i]; {
 		case is.IsDropped && !was.IsDropped:
-			say(c.say("Hồ sơ thành phần ", "Child case ")+c.Child(i).Number, c.say("Không còn được tính; thu hồi nếu chưa kết thúc", "It no longer counts, and is recalled if it is still open"))
+			say(c.say("Child case ")+c.Child(i).Number, c.say("It no longer counts, and is recalled if it is still open"))
 		case is.Open() && !was.Open():
-			say(c.say("Hồ sơ thành phần ", "Child case ")+c.Child(i).Number, c.say("Được mở lại theo; thời hạn không đổi", "Reopened too; its time limits stay"))
+			say(c.say("Child case ")+c.Child(i).Number, c.say("Reopened too; its time limits stay"))
 		}
 	}
 }

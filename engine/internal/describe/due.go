@@ -90,7 +90,7 @@ func (c *Case) prove(doc *view.CaseDue, t *casefile.Timer) error {
 		within = &def.Within
 		name = t.Name
 	} else {
-		doc.Title = c.say("Hạn của bước «", "Time limit of step «") + state.Title.In(c.Lang) + "»"
+		doc.Title = c.say("Time limit of step «") + state.Title.In(c.Lang) + "»"
 	}
 	if published, _ := casefile.PublishedTime(c.Machine, c.File); t.Name == procedure.VisitClock && published.N > 0 {
 		doc.Published = new(publishedTime(within.Limits[0].Limit, published, t.Limit.Limit).In(c.Lang))
@@ -135,29 +135,27 @@ func publishedTime(share procedure.Limit, published, allowed calendar.Limit) i18
 		if l.N < 60 || l.N%60 == 0 {
 			return l.Text()
 		}
-		return i18n.Textf("%d giờ %d phút làm việc", "%d h %d min of working time", l.N/60, l.N%60)
+		return i18n.T("%d h %d min of working time", l.N/60, l.N%60)
 	}
 	switch {
 	case share.IsRest:
-		return i18n.Textf("Quy trình không công bố thời gian riêng cho bước này; hồ sơ này được %s.",
-			"No time is published for this step; this case allows %s.", hours(allowed))
+		return i18n.T("No time is published for this step; this case allows %s.", hours(allowed))
 	case allowed.N >= published.N:
-		return i18n.Textf("Thời gian công bố: %s; hồ sơ này được đủ thời gian ấy.", "Published time: %s; this case allows all of it.", hours(published))
+		return i18n.T("Published time: %s; this case allows all of it.", hours(published))
 	}
-	return i18n.Textf("Thời gian công bố: %s; hồ sơ này được %s, vì tổng thời hạn có ít giờ làm việc hơn các bước cộng lại.",
-		"Published time: %s; this case allows %s, because its total holds fewer office hours than the steps add up to.", hours(published), hours(allowed))
+	return i18n.T("Published time: %s; this case allows %s, because its total holds fewer office hours than the steps add up to.", hours(published), hours(allowed))
 }
 
 // RecomputedDue describes a due of a case that a change of the calendar moved. The visit has no title.
 func (d *District) RecomputedDue(id, number, clock string, title i18n.Text, from, to time.Time) view.RecomputedDue {
 	written := func(at time.Time) string {
 		if at.IsZero() {
-			return d.say("chưa có hạn", "no due date")
+			return d.say("no due date")
 		}
 		return d.formatDue(at)
 	}
 	return view.RecomputedDue{
 		Case: id, Number: number, Clock: clock, From: timeOrNull(from), To: timeOrNull(to),
-		Message: cmp.Or(title.In(d.Lang), d.say("Hạn của bước", "Limit of the step")) + ": " + written(from) + " → " + written(to),
+		Message: cmp.Or(title.In(d.Lang), d.say("Limit of the step")) + ": " + written(from) + " → " + written(to),
 	}
 }

@@ -148,7 +148,7 @@ func (c *Case) brief(e *casefile.Entry, doc *view.Entry) (b view.EntryBrief) {
 		title := c.DocumentTitle(attachment.Name)
 		files := len(attachment.Files.List())
 		if files == 0 {
-			b.Documents = append(b.Documents, view.EntryDocument{Title: title + c.say(" (bản giấy)", " (on paper)")})
+			b.Documents = append(b.Documents, view.EntryDocument{Title: title + c.say(" (on paper)")})
 		}
 		canOpen := c.IsReadable && record.Find(c.Private, attachment.Commitment) != nil
 		for i := range files {
@@ -183,7 +183,7 @@ func (c *Case) brief(e *casefile.Entry, doc *view.Entry) (b view.EntryBrief) {
 		add(c.lacking(e.Lacks), "")
 	}
 	if slices.Contains(slips, view.SlipStop) {
-		add(c.say("thông báo dừng giải quyết", "termination notice"), view.SlipStop)
+		add(c.say("termination notice"), view.SlipStop)
 	}
 	return b
 }
@@ -194,16 +194,16 @@ func (c *Case) briefAction(e *casefile.Entry, doc *view.Entry) (what, to string)
 		limit := view.Uncapitalise(c.limitTitle(d.Timer))
 		switch e.Kind {
 		case casefile.Expired:
-			return c.say("quá ", "overdue: ") + limit, ""
+			return c.say("overdue: ") + limit, ""
 		case casefile.Warned:
-			return c.say("sắp đến ", "due soon: ") + limit + ", " + c.formatDue(d.Due), ""
+			return c.say("due soon: ") + limit + ", " + c.formatDue(d.Due), ""
 		}
 	}
 	if e.Correction != nil {
 		return c.correctionAction(e), ""
 	}
 	if e.Kind == casefile.Recomputed {
-		return c.say("tính lại hạn theo lịch mới", "due dates recalculated with the new calendar"), ""
+		return c.say("due dates recalculated with the new calendar"), ""
 	}
 	what = c.Labels.Events[e.Event].In(c.Lang)
 	if what == "" || e.Actor == casefile.Engine && e.Kind != casefile.Moved || e.Kind == casefile.RefusedByPolicy {
@@ -212,15 +212,15 @@ func (c *Case) briefAction(e *casefile.Entry, doc *view.Entry) (what, to string)
 	}
 	switch h := doc.Handover; {
 	case e.Kind == casefile.Assigned:
-		to = c.say("cho ", "to ") + c.Names.Officer(e.Holder.Officer)
+		to = c.say("to ") + c.Names.Officer(e.Holder.Officer)
 	case e.Officer != "":
 		to = c.Names.Officer(e.Officer)
 	case e.Answer > 0:
 		to = view.Citations([]int64{e.Answer}).In(c.Lang)
 	case h != nil && h.Return > 0:
-		to = c.say("trả lại ", "back to ") + c.UnitTitle(h.To)
+		to = c.say("back to ") + c.UnitTitle(h.To)
 	case h != nil:
-		to = c.say("chuyển ", "to ") + c.UnitTitle(h.To)
+		to = c.say("entry::to ") + c.UnitTitle(h.To)
 	}
 	return what, to
 }

@@ -19,19 +19,19 @@ func (c *Case) message(e *casefile.Entry) string {
 	parts := []string{c.action(e)}
 	switch e.Channel {
 	case casefile.ChannelToken:
-		parts = append(parts, c.say("qua một chương trình", "via a program"))
+		parts = append(parts, c.say("via a program"))
 	case casefile.ChannelService:
-		parts = append(parts, c.say("qua dịch vụ ", "via the service ")+e.Service)
+		parts = append(parts, c.say("via the service ")+e.Service)
 	case casefile.ChannelReceipt:
-		parts = append(parts, c.say("từ trang tra cứu", "from the look-up page"))
+		parts = append(parts, c.say("from the look-up page"))
 	case casefile.ChannelCommandLine:
-		parts = append(parts, c.say("từ dòng lệnh", "from the command line"))
+		parts = append(parts, c.say("from the command line"))
 	}
 	if e.Kind.ChangesState() && e.Outcome == "" {
-		parts = append(parts, c.say("đơn vị xử lý: ", "held by ")+c.holderTitle(e))
+		parts = append(parts, c.say("held by ")+c.holderTitle(e))
 	}
 	if h := e.Handover; h.ReturnNumber > 0 {
-		parts = append(parts, c.say("trả lại lần ", "return no. ")+strconv.Itoa(h.ReturnNumber))
+		parts = append(parts, c.say("return no. ")+strconv.Itoa(h.ReturnNumber))
 	}
 	for i := range e.TimerChanges {
 		if t := c.timerChange(&e.TimerChanges[i]); t != "" {
@@ -52,22 +52,22 @@ func (c *Case) message(e *casefile.Entry) string {
 		parts = append(parts, issuedTitles[d].In(c.Lang))
 	}
 	for _, d := range e.IssuedFiles {
-		parts = append(parts, c.say("trả: ", "issues: ")+c.DocumentTitle(d.Name))
+		parts = append(parts, c.say("entry_text::issues: ")+c.DocumentTitle(d.Name))
 	}
 	for _, r := range e.ChildRequests {
 		title := cmp.Or(c.childTitle(r.Name, r.Procedure), r.Name)
-		parts = append(parts, c.say("lập hồ sơ thành phần: ", "opens child case: ")+title)
+		parts = append(parts, c.say("opens child case: ")+title)
 	}
 	return strings.Join(parts, "; ")
 }
 
 var issuedTitles = map[procedure.IssuedDocument]i18n.Text{
-	procedure.Receipt:           {VI: "giấy tiếp nhận và hẹn trả", EN: "receipt"},
-	procedure.SupplementRequest: {VI: "phiếu yêu cầu bổ sung", EN: "supplement request"},
-	procedure.Refusal:           {VI: "phiếu từ chối", EN: "refusal"},
-	procedure.Apology:           {VI: "phiếu xin lỗi và hẹn lại", EN: "apology"},
-	procedure.Notice:            {VI: "thông báo", EN: "notice"},
-	procedure.Result:            {VI: "kết quả", EN: "result"},
+	procedure.Receipt:           i18n.T("entry_text::receipt"),
+	procedure.SupplementRequest: i18n.T("supplement request"),
+	procedure.Refusal:           i18n.T("refusal"),
+	procedure.Apology:           i18n.T("apology"),
+	procedure.Notice:            i18n.T("notice"),
+	procedure.Result:            i18n.T("result"),
 }
 
 // erasedTitle names a value or document that was erased.
@@ -77,9 +77,9 @@ func (c *Case) erasedTitle(name string) string {
 	}
 	switch title := c.title(c.Labels.Data, name); {
 	case name == procedure.NeedReason:
-		return c.say("lý do và ghi chú", "reasons and notes")
+		return c.say("reasons and notes")
 	case strings.HasPrefix(name, "@"):
-		return c.say("người nộp hồ sơ", "the applicant's identity")
+		return c.say("the applicant's identity")
 	case title != name:
 		return title
 	}
@@ -103,7 +103,7 @@ func (c *Case) DocumentTitle(name string) string {
 
 // lacking lists the documents that an entry reports as missing.
 func (c *Case) lacking(documents []string) string {
-	return c.say("thiếu: ", "missing: ") + joinMapped(documents, ", ", func(name string) string { return c.DocumentTitle(name) })
+	return c.say("missing: ") + joinMapped(documents, ", ", func(name string) string { return c.DocumentTitle(name) })
 }
 
 // value formats a value that is not personal.
@@ -126,9 +126,9 @@ func (c *Case) written(field, text string) string {
 		}
 	case procedure.Boolean:
 		if text == "true" {
-			return c.say("có", "yes")
+			return c.say("yes")
 		}
-		return c.say("không", "no")
+		return c.say("no")
 	case procedure.Date:
 		if day, ok := calendar.ParseDate(text); ok {
 			return c.Calendar().Zone().FormatDate(day)
@@ -161,34 +161,33 @@ func (c *Case) action(e *casefile.Entry) string {
 	case casefile.Forwarded:
 		return who + event + " → " + c.holderTitle(e)
 	case casefile.Suspended:
-		return who + event + c.say(" (tạm đình chỉ)", " (suspended)")
+		return who + event + c.say("entry_text:: (suspended)")
 	case casefile.Supplied:
-		return c.say("đủ giấy tờ được yêu cầu; việc tiếp theo: ", "all requested documents received; next: ") + event
+		return c.say("all requested documents received; next: ") + event
 	case casefile.ChildEnded:
-		return c.say("hồ sơ thành phần kết thúc: ", "child case ended: ") + childLabel + ", " +
+		return c.say("child case ended: ") + childLabel + ", " +
 			cmp.Or(child.States[e.Child.State].In(c.Lang), view.Keyword(string(e.Child.Outcome)).In(c.Lang))
 	case casefile.ChildReopened:
-		return c.say("hồ sơ thành phần được mở lại: ", "child case reopened: ") + childLabel
+		return c.say("child case reopened: ") + childLabel
 	case casefile.Notified:
 		switch e.Event {
 		case casefile.EventParentEnded:
-			return c.say("hồ sơ mẹ đã kết thúc", "parent case ended")
+			return c.say("parent case ended")
 		case casefile.EventParentReopened:
-			return c.say("hồ sơ mẹ được mở lại", "parent case reopened")
+			return c.say("parent case reopened")
 		}
-		return c.say("hồ sơ thành phần đã được báo: ", "child case notified: ") + childLabel + ", " + c.title(child.Events, e.Child.Event)
+		return c.say("child case notified: ") + childLabel + ", " + c.title(child.Events, e.Child.Event)
 	case casefile.NotTaken:
-		return event + c.say(" không thực hiện được: ", " not taken: ") + notTakenTexts[e.Deadline.Reason].In(c.Lang)
+		return event + c.say(" not taken: ") + notTakenTexts[e.Deadline.Reason].In(c.Lang)
 	case casefile.RefusedByPolicy:
-		return who + event + c.say(" bị từ chối theo giới hạn trả qua trả lại", " refused by the limit on returns")
+		return who + event + c.say(" refused by the limit on returns")
 	case casefile.Recomputed:
-		return c.say("tính lại hạn theo lịch ", "due dates recalculated with calendar ") + e.Calendar + c.heldBy(e)
+		return c.say("due dates recalculated with calendar ") + e.Calendar + c.heldBy(e)
 	case casefile.Migrated:
-		return who + i18n.Textf("chuyển từ phiên bản %d sang phiên bản %d của thủ tục", "migrated from version %d to version %d of the procedure",
-			e.Migration.From, e.Migration.Version).In(c.Lang) + c.waivedSteps(e.Migration) +
-			textIf(e.Migration.ForReceipt, c.say(", là phiên bản áp dụng lúc nhận hồ sơ", ", which was in force when the case was received"))
+		return who + i18n.T("migrated from version %d to version %d of the procedure", e.Migration.From, e.Migration.Version).In(c.Lang) + c.waivedSteps(e.Migration) +
+			textIf(e.Migration.ForReceipt, c.say(", which was in force when the case was received"))
 	case casefile.Reorganised:
-		return c.say("tổ chức thay đổi", "the organisation changed") + c.heldBy(e)
+		return c.say("the organisation changed") + c.heldBy(e)
 	case casefile.Erased:
 		return who + event + ": " + joinMapped(slices.Compact(documentNames(e)), ", ", c.erasedTitle)
 	case casefile.Answered:
@@ -196,7 +195,7 @@ func (c *Case) action(e *casefile.Entry) string {
 	case casefile.TakenBack:
 		return who + event + " (" + view.Citations([]int64{e.TakesBack}).In(c.Lang) + ")" + c.heldBy(e)
 	case casefile.Lifted:
-		return c.say("bỏ ghi nhận ở mục ", "cancels entry ") + strconv.FormatInt(e.Deadline.Lifts, 10)
+		return c.say("cancels entry ") + strconv.FormatInt(e.Deadline.Lifts, 10)
 	case casefile.Expired, casefile.Warned, casefile.TargetMissed:
 		return c.deadline(e)
 	}
@@ -210,26 +209,26 @@ func (c *Case) actor(e *casefile.Entry) string {
 	who := c.Names.Officer(e.Actor)
 	switch e.Actor {
 	case casefile.Engine:
-		return c.say("tự động", "automatic")
+		return c.say("automatic")
 	case casefile.Applicant:
-		who = c.say("người nộp", "applicant")
+		who = c.say("applicant")
 	case casefile.Parent:
-		who = c.say("hồ sơ mẹ", "parent case")
+		who = c.say("parent case")
 	case casefile.Program:
-		who = c.say("chương trình", "program")
+		who = c.say("program")
 	}
 	switch e.For {
 	case "":
 		return who
 	case casefile.Applicant:
-		return who + c.say(" (thay người nộp)", " (for the applicant)")
+		return who + c.say(" (for the applicant)")
 	}
-	return who + c.say(" (thay ", " (for ") + c.Names.Officer(e.For) + ")"
+	return who + c.say(" (for ") + c.Names.Officer(e.For) + ")"
 }
 
 // heldBy names the holder after an entry.
 func (c *Case) heldBy(e *casefile.Entry) string {
-	return c.say("; đơn vị xử lý: ", "; held by ") +
+	return c.say("; held by ") +
 		textIf(e.Holder.Officer != "", c.Names.Officer(e.Holder.Officer)+", ") + c.holderTitle(e)
 }
 
@@ -240,20 +239,20 @@ func (c *Case) deadline(e *casefile.Entry) string {
 	holder := c.holderTitle(e)
 	switch {
 	case e.Kind == casefile.TargetMissed:
-		return c.say("quá hạn của địa phương (", "district's limit missed (") + what + ", " + due + "): " + holder
+		return c.say("district's limit missed (") + what + ", " + due + "): " + holder
 	case e.Kind == casefile.Warned && e.Deadline.Class == casefile.Reminder:
-		return c.say("vẫn quá hạn ", "still overdue: ") + what + ", " + due + ": " + holder
+		return c.say("still overdue: ") + what + ", " + due + ": " + holder
 	case e.Kind == casefile.Warned:
-		return c.say("sắp đến hạn ", "due soon: ") + what + ", " + due + ": " + holder
+		return c.say("entry_text::due soon: ") + what + ", " + due + ": " + holder
 	case e.Deadline.Class == casefile.WaitOver:
-		return c.say("hết thời gian chờ, ", "waiting period ended, ") + due
+		return c.say("waiting period ended, ") + due
 	}
-	return c.say("QUÁ HẠN ", "OVERDUE ") + what + ", " + due + ": " + holder
+	return c.say("OVERDUE ") + what + ", " + due + ": " + holder
 }
 
 func (c *Case) limitTitle(timer string) string {
 	if timer == procedure.VisitClock {
-		return c.say("hạn của bước", "this step")
+		return c.say("this step")
 	}
 	return c.title(c.Labels.Clocks, timer)
 }
@@ -264,7 +263,7 @@ func (c *Case) timerChange(t *casefile.TimerChange) string {
 	what := c.limitTitle(t.Timer)
 	due := func() string {
 		if t.Due.IsZero() {
-			return c.say("chưa có hạn", "no due date")
+			return c.say("no due date")
 		}
 		return c.formatDue(t.Due)
 	}
@@ -273,29 +272,29 @@ func (c *Case) timerChange(t *casefile.TimerChange) string {
 		if t.Due.IsZero() {
 			return ""
 		}
-		return what + c.say(" đến ", " until ") + due()
+		return what + c.say(" until ") + due()
 	case casefile.TimerPause:
-		return what + c.say(" tạm dừng", " paused")
+		return what + c.say(" paused")
 	case casefile.TimerExtend:
-		return what + c.say(" gia hạn đến ", " extended until ") + due()
+		return what + c.say(" extended until ") + due()
 	case casefile.TimerMove, casefile.TimerRecompute, casefile.TimerCorrect, casefile.TimerBackdate, casefile.TimerMigrate:
 		if t.Due.Equal(t.OldDue) {
 			return ""
 		}
-		return what + c.say(" điều chỉnh đến ", " moved to ") + due()
+		return what + c.say(" moved to ") + due()
 	case casefile.TimerPromise:
-		return what + c.say(" hẹn lại ", " promised for ") + c.formatDue(t.Promised)
+		return what + c.say(" promised for ") + c.formatDue(t.Promised)
 	}
 	return ""
 }
 
 // notTakenTexts describes why an automatic move was not taken.
 var notTakenTexts = map[casefile.NotTakenReason]i18n.Text{
-	casefile.GuardFalse:  {VI: "chưa đủ điều kiện", EN: "its condition was not met"},
-	casefile.GuardFailed: {VI: "không tính được điều kiện", EN: "its condition could not be evaluated"},
-	casefile.Unbound:     {VI: "không có đơn vị nhận", EN: "no unit could take the case"},
-	casefile.Vacant:      {VI: "khuyết người trả lời", EN: "nobody was available to answer"},
-	casefile.Unobserved:  {VI: "nhật ký không ghi", EN: "the log does not show it"},
+	casefile.GuardFalse:  i18n.T("its condition was not met"),
+	casefile.GuardFailed: i18n.T("its condition could not be evaluated"),
+	casefile.Unbound:     i18n.T("no unit could take the case"),
+	casefile.Vacant:      i18n.T("nobody was available to answer"),
+	casefile.Unobserved:  i18n.T("the log does not show it"),
 }
 
 // childOf returns the number and the labels of the child case that an entry is about.

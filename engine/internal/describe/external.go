@@ -86,9 +86,9 @@ func (d *ExternalCase) Summary() view.Case {
 			doc.WaitsFor = new(string(procedure.WaitsForApplicant))
 		}
 	case last.Due.IsZero():
-		doc.Wait = new(d.say("danh sách không ghi hạn", "the list gives no due date"))
+		doc.Wait = new(d.say("the list gives no due date"))
 	case len(doubts) > 0:
-		doc.Wait = new(d.say("danh sách có chỗ đáng ngờ", "the list is in doubt"))
+		doc.Wait = new(d.say("the list is in doubt"))
 	default:
 		due := last.Due.Deadline(cal)
 		doc.Due, doc.BindingDue, doc.StepDue, doc.DueText = new(due), new(due), new(due), d.formatDue(due)
@@ -120,10 +120,9 @@ func (d *ExternalCase) Settlement() finding.Settlement {
 func (d *ExternalCase) whyUncounted() string {
 	switch r, hasEnded := externallist.ResultOf(d.Seen); {
 	case hasEnded && r.Due.IsZero() && !d.Last().Due.IsZero():
-		return d.say("không tính là đã giải quyết, vì ngày hẹn trả trước cả ngày tiếp nhận", "not counted as settled, because the due date is before the date of receipt")
+		return d.say("not counted as settled, because the due date is before the date of receipt")
 	case hasEnded && r.At.IsZero() && !d.Last().Ended.IsZero():
-		return d.say("không tính là đã giải quyết, vì ngày kết thúc trước ngày tiếp nhận hoặc sau ngày của danh sách",
-			"not counted as settled, because the end is before the receipt or after the list's date")
+		return d.say("not counted as settled, because the end is before the receipt or after the list's date")
 	}
 	return ""
 }
@@ -150,11 +149,11 @@ func (d *ExternalCase) RefuseReminder(officer string) *casefile.Refusal {
 	r := &casefile.Refusal{Code: casefile.CodeNotYours, Event: casefile.EventRemind, Args: map[string]string{"by": casefile.ByLeader}}
 	switch {
 	case !org.HeadsAnyUnit(officer) || isKnown && !leads:
-		r.Reason = i18n.T("chỉ trưởng đơn vị đang giữ hồ sơ, hoặc cấp trên của họ, mới đôn đốc được", "only the head of the holding unit, or of a unit above it, can send a reminder")
+		r.Reason = i18n.T("only the head of the holding unit, or of a unit above it, can send a reminder")
 	case d.IsListedFor(officer):
-		r.Reason = i18n.T("danh sách ghi chính bạn đang giữ hồ sơ này", "the list names you as the holder of this case")
+		r.Reason = i18n.T("the list names you as the holder of this case")
 	case d.Summary().Due == nil:
-		r.Code, r.Reason = casefile.CodeNoSuchMove, i18n.T("theo danh sách, hồ sơ này không có hạn nào đang chạy", "according to the list, no time limit runs in this case")
+		r.Code, r.Reason = casefile.CodeNoSuchMove, i18n.T("according to the list, no time limit runs in this case")
 	default:
 		return nil
 	}
@@ -168,7 +167,7 @@ func (d *ExternalCase) Options(officer string) []view.Option {
 	}
 	o := casefile.Option{Event: casefile.EventRemind, Title: casefile.BuiltinTitles[casefile.EventRemind], By: []string{casefile.ByLeader}}
 	return []view.Option{{
-		Event: o.Event, Title: o.Title.In(d.Lang), By: o.By, ByTitles: []string{d.say("lãnh đạo đơn vị đang giữ hoặc cấp trên", "a head of or above the holding unit")},
+		Event: o.Event, Title: o.Title.In(d.Lang), By: o.By, ByTitles: []string{d.say("a head of or above the holding unit")},
 		Builtin: true, Possible: true, Needs: []string{}, Fields: []view.FormField{},
 	}}
 }

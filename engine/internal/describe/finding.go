@@ -111,7 +111,7 @@ func (n findingNamer) Party(p finding.Party) i18n.Text {
 	case p.Unit == "":
 		return i18n.Verbatim(officer)
 	}
-	return i18n.T(officer+" ("+title.VI+")", officer+" ("+title.EN+")")
+	return i18n.T("%s (%s)", officer, title)
 }
 
 // Timer returns the title of a clock or of the step's limit.
@@ -119,7 +119,7 @@ func (n findingNamer) Timer(name string) i18n.Text {
 	if k := n.machine.Clock(name); k != nil {
 		return k.Title
 	}
-	return i18n.T("hạn của bước", "step time limit")
+	return i18n.T("step time limit")
 }
 
 // Zone returns the district's local time.

@@ -86,14 +86,13 @@ func (s *Survey) Inspection(q *view.InspectionQuery, rounds []Round, numbers map
 	one := s.UnitTitle(q.Between[0])
 	other := s.UnitTitle(q.Between[1])
 	if q.Finding == "" {
-		doc.Title = i18n.Textf("Đi lại giữa %s và %s", "In a loop between %s and %s", one, other).In(s.Lang)
+		doc.Title = i18n.T("inspection::In a loop between %s and %s", one, other).In(s.Lang)
 	}
 	for _, r := range rounds {
 		doc.Cases = append(doc.Cases, view.InspectedCase{
 			CaseRef: view.CaseRef{Case: r.Case, CaseNumber: numbers[r.Case], Procedure: r.Machine.Name, ProcedureTitle: r.Machine.Title.In(s.Lang)},
 			From:    r.From, To: r.To, Count: r.Returns, Entries: r.Entries,
-			Message: i18n.Textf("Số lần chuyển giữa hai đơn vị: %d; số lần quay lại trong kỳ: %d",
-				"Handovers between the two units: %d; returns in the period: %d", len(r.Entries), r.Returns).In(s.Lang),
+			Message: i18n.T("Handovers between the two units: %d; returns in the period: %d", len(r.Entries), r.Returns).In(s.Lang),
 		})
 	}
 	slices.SortStableFunc(doc.Cases, func(a, b view.InspectedCase) int { return cmp.Compare(a.CaseNumber, b.CaseNumber) })

@@ -112,8 +112,8 @@ func (l *LookBack) addRemovedMoves(c *Case) {
 	}
 }
 
-func (l *LookBack) cannotKnow(vi, en string, args ...any) {
-	l.unknown[i18n.Textf(vi, en, args...)] = true
+func (l *LookBack) cannotKnow(msg i18n.Msg, args ...any) {
+	l.unknown[i18n.T(msg, args...)] = true
 }
 
 // noteUndetermined records a limit of the draft that the journal of a case does not determine.
@@ -125,8 +125,7 @@ func (l *LookBack) noteUndetermined(r *casefile.RecountedRun) {
 		title = s.Title
 	}
 	if r.IsUnknown && !title.IsZero() {
-		l.cannotKnow("Hạn của «%s» phụ thuộc dữ kiện mà có hồ sơ không ghi; các hồ sơ ấy giữ kết quả thực tế.",
-			"The limit of «%s» depends on facts that some cases lack; these keep their recorded result.", title)
+		l.cannotKnow("The limit of «%s» depends on facts that some cases lack; these keep their recorded result.", title)
 	}
 }
 
@@ -135,17 +134,14 @@ func (l *LookBack) compareClocks(was *procedure.Machine) {
 	for _, k := range l.draft.Clocks {
 		switch old := was.Clock(k.Name); {
 		case old == nil:
-			l.cannotKnow("«%s» không tính được cho hồ sơ theo phiên bản %d, vì phiên bản ấy không có thời hạn này.",
-				"«%s» is not counted for the cases of version %d, which has no such time limit.", k.Title, was.Version)
+			l.cannotKnow("«%s» is not counted for the cases of version %d, which has no such time limit.", k.Title, was.Version)
 		case !k.RunsLike(old):
-			l.cannotKnow("«%s» bắt đầu, tạm dừng hoặc kết thúc ở bước khác so với phiên bản %d; ở đây vẫn tính theo các thời điểm đã ghi.",
-				"«%s» starts, pauses or stops at other steps than in version %d; here it runs as it was recorded.", k.Title, was.Version)
+			l.cannotKnow("«%s» starts, pauses or stops at other steps than in version %d; here it runs as it was recorded.", k.Title, was.Version)
 		}
 	}
 	for _, k := range was.Clocks {
 		if l.draft.Clock(k.Name) == nil {
-			l.cannotKnow("«%s» của phiên bản %d không có trong dự thảo; ở đây giữ kết quả thực tế của thời hạn ấy.",
-				"«%s» of version %d is not in the draft; here it keeps its recorded result.", k.Title, was.Version)
+			l.cannotKnow("«%s» of version %d is not in the draft; here it keeps its recorded result.", k.Title, was.Version)
 		}
 	}
 }
@@ -154,20 +150,17 @@ func (l *LookBack) compareClocks(was *procedure.Machine) {
 func (l *LookBack) compareSteps(was *procedure.Machine) {
 	for _, s := range l.draft.States {
 		if !s.Final() && was.State(s.Name) == nil {
-			l.cannotKnow("Bước «%s» sẽ mất bao lâu với hồ sơ theo phiên bản %d, vốn không có bước này.",
-				"How long «%s» would have taken in the cases of version %d, which has no such step.", s.Title, was.Version)
+			l.cannotKnow("How long «%s» would have taken in the cases of version %d, which has no such step.", s.Title, was.Version)
 		}
 	}
 	for _, s := range was.States {
 		if !s.Final() && l.draft.State(s.Name) == nil {
-			l.cannotKnow("Không có bước «%s» của phiên bản %d thì nhanh hơn bao nhiêu; ở đây vẫn tính thời gian của bước ấy.",
-				"How much time would be saved without the step «%s» of version %d; here its time still counts.", s.Title, was.Version)
+			l.cannotKnow("How much time would be saved without the step «%s» of version %d; here its time still counts.", s.Title, was.Version)
 		}
 	}
 	for _, f := range l.draft.Fields {
 		if was.Field(f.Name) == nil && l.draft.Reads(f.Name) {
-			l.cannotKnow("«%s» sẽ có giá trị gì ở hồ sơ theo phiên bản %d, vốn không có dữ kiện này.",
-				"What «%s» would have held in the cases of version %d, which has no such field.", f.Title, was.Version)
+			l.cannotKnow("What «%s» would have held in the cases of version %d, which has no such field.", f.Title, was.Version)
 		}
 	}
 }
@@ -184,11 +177,9 @@ func (l *LookBack) Document() view.LookBack {
 	})
 	particular := mapSlice(slices.Collect(maps.Keys(l.unknown)), func(t i18n.Text) string { return t.In(l.lang) })
 	slices.Sort(particular)
-	doc.Unknown = append([]string{i18n.T("Mọi người sẽ làm khác đi thế nào: ở đây chỉ tính lại thời hạn trên các thời điểm đã ghi.",
-		"How people would have acted: only the time limits are recalculated, using the recorded times.").In(l.lang)}, particular...)
+	doc.Unknown = append([]string{i18n.T("How people would have acted: only the time limits are recalculated, using the recorded times.").In(l.lang)}, particular...)
 	if l.open > 0 {
-		doc.Unknown = append(doc.Unknown, i18n.Textf("Hồ sơ đang giải quyết (%d) sẽ kết thúc ra sao; ở đây tính đến hiện tại.",
-			"How the open cases (%d) will end; they are counted until now.", l.open).In(l.lang))
+		doc.Unknown = append(doc.Unknown, i18n.T("How the open cases (%d) will end; they are counted until now.", l.open).In(l.lang))
 	}
 	return doc
 }

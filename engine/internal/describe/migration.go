@@ -56,31 +56,27 @@ func (c *Case) AddMigration(doc *view.Migration, to *procedure.Machine, r Migrat
 		doc.Reasons[i].Cases++
 	}
 	if x.Dues == nil {
-		x.Dues = []string{cmp.Or(s.DueText, c.say("chưa có hạn", "no due date"))}
+		x.Dues = []string{cmp.Or(s.DueText, c.say("no due date"))}
 	}
 	if isShown {
 		doc.Cases = append(doc.Cases, x)
 	}
 }
 
-var adviceOnStaying = i18n.T(
-	"Hồ sơ ở lại vẫn chạy tiếp theo phiên bản cũ, kể cả khi phiên bản đó đã bị thu hồi; hãy báo ngay cho người đang giữ.\n"+
-		"Nếu một bước đã đổi tên, hãy nêu tên mới của nó. Nếu chấp nhận bỏ một bước mà hồ sơ chưa đến, hãy để trống tên mới.",
-	"A case that does not migrate continues under the old version, even if that version is withdrawn; tell its holder now.\n"+
-		"If a step was renamed, map its state to the new name. To waive a step that the case has yet to reach, map it to an empty name.")
+var adviceOnStaying = i18n.T("A case that does not migrate continues under the old version, even if that version is withdrawn; tell its holder now.\nIf a step was renamed, map its state to the new name. To waive a step that the case has yet to reach, map it to an empty name.")
 
 // movedDues describes the dues that a migration moves. A paused timer has none, so it shows its limit.
 func (c *Case) movedDues(e *casefile.Entry) (dues []string) {
 	for i := range e.TimerChanges {
 		t := &e.TimerChanges[i]
-		title := i18n.T("Hạn của bước", "Limit of the step")
+		title := i18n.T("Limit of the step")
 		if k := c.Machine.Clock(t.Timer); k != nil {
 			title = k.Title
 		}
 		if was := c.File.Timer(t.Timer); !t.Due.Equal(t.OldDue) {
 			dues = append(dues, c.RecomputedDue("", "", t.Timer, title, t.OldDue, t.Due).Message)
 		} else if t.Limit != was.Limit {
-			dues = append(dues, i18n.Textf("%s: %s → %s", "%s: %s → %s", title, was.Limit.Text(), t.Limit.Text()).In(c.Lang))
+			dues = append(dues, i18n.T("%s: %s → %s", title, was.Limit.Text(), t.Limit.Text()).In(c.Lang))
 		}
 	}
 	return dues
@@ -130,13 +126,13 @@ func (c *Case) formerTitle(x *casefile.Migration, state string) string {
 
 // waivedSteps words the steps that a migration waived, or returns "".
 func (c *Case) waivedSteps(x *casefile.Migration) string {
-	return textIf(len(x.Waived) > 0, c.say("; miễn bước: ", "; waives: ")+joinMapped(x.Waived, ", ", func(name string) string { return c.formerTitle(x, name) }))
+	return textIf(len(x.Waived) > 0, c.say("; waives: ")+joinMapped(x.Waived, ", ", func(name string) string { return c.formerTitle(x, name) }))
 }
 
 // migrator names who migrated a case.
 func (c *Case) migrator(x *casefile.Migration) string {
 	if x.By == "" {
-		return c.say("người vận hành", "operator")
+		return c.say("operator")
 	}
 	if strings.Contains(x.By, ":") {
 		return x.By

@@ -170,29 +170,29 @@ func (c *Case) actorTitle(o *casefile.Option, by string) string {
 	case r != nil && (o.Move != nil || o.Event == casefile.EventResume):
 		return r.Title.In(c.Lang)
 	case by == procedure.ByApplicant:
-		return c.say("người nộp hồ sơ", "the applicant")
+		return c.say("text::the applicant")
 	case by == procedure.ByParent:
-		return c.say("hồ sơ mẹ", "the parent case")
+		return c.say("the parent case")
 	case by == procedure.ByProgram:
-		return c.say("chương trình", "a program")
+		return c.say("a program")
 	case by == casefile.ByOfficer:
-		return c.say("công chức tham gia thủ tục", "any officer of the procedure")
+		return c.say("any officer of the procedure")
 	case by == casefile.ByReceiver:
-		return c.say("đơn vị đã tiếp nhận", "the receiving unit")
+		return c.say("the receiving unit")
 	case by == casefile.ByReader:
-		return c.say("người được tiếp cận hồ sơ", "a reader of the case")
+		return c.say("a reader of the case")
 	case by == casefile.ByMaker:
-		return c.say("người vừa làm bước đó", "the person who made the move")
+		return c.say("the person who made the move")
 	case by == casefile.ByRespondent:
-		return c.say("người hoặc đơn vị liên quan", "whom the finding concerns")
+		return c.say("whom the finding concerns")
 	case by == casefile.ByLeader:
-		return c.say("lãnh đạo đơn vị đã xử lý hoặc cấp trên", "a head of or above a unit that held the case")
+		return c.say("a head of or above a unit that held the case")
 	case by == casefile.ByHead:
-		return c.say("trưởng đơn vị đang giữ", "the head of the holding unit")
+		return c.say("the head of the holding unit")
 	case c.File.Holder.Officer != "":
-		return c.say("người đang giữ: ", "the holder: ") + c.Names.Officer(c.File.Holder.Officer)
+		return c.say("the holder: ") + c.Names.Officer(c.File.Holder.Officer)
 	}
-	return c.say("đơn vị đang giữ", "the holding unit")
+	return c.say("the holding unit")
 }
 
 // Refusal describes why a command is not possible.

@@ -10,8 +10,8 @@ import (
 func ParsePeriod(p view.Period) (first, last calendar.Date, err error) {
 	first, last, ok := p.Dates()
 	if !ok {
-		return 0, 0, errs.New(errs.ErrInvalid, "không đọc được kỳ «"+string(p)+"»", "cannot read the period «"+string(p)+"»").
-			WithHint("viết tháng như 2026-11, quý như 2026-Q4, năm như 2026", "write a month like 2026-11, a quarter like 2026-Q4, or a year like 2026")
+		return 0, 0, errs.New(errs.ErrInvalid, "cannot read the period «%s»", string(p)).
+			WithHint("write a month like 2026-11, a quarter like 2026-Q4, or a year like 2026")
 	}
 	return first, last, nil
 }

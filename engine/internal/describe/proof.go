@@ -80,10 +80,10 @@ func (c *Case) provedSummary() view.Case {
 	if i := slices.IndexFunc(c.Machine.States, func(s *procedure.State) bool { return s.Name == f.State }); i >= 0 {
 		doc.Duty = new(c.Machine.States[i].Duty.In(c.Lang))
 	}
-	doc.DueText = c.say("bước này không có hạn", "none for this step")
+	doc.DueText = c.say("none for this step")
 	doc.Overdue = f.Visit.Expired && f.Wait == ""
 	if !f.Visit.Due.IsZero() {
-		doc.DueText = c.formatDue(f.Visit.Due) + c.say(" (bước này)", " (this step)")
+		doc.DueText = c.formatDue(f.Visit.Due) + c.say(" (this step)")
 	}
 	return doc
 }

@@ -130,52 +130,52 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 			return view.Epoch{Cause: string(e.Cause), Since: e.Since, At: ch.At, LastNumber: e.LastNumber, Zone: r.zone}.Message().In(r.Lang)
 		})
 	case register.ApprovalKind:
-		return r.Say("duyệt dữ liệu: thông báo lại được gửi, khóa truy cập lại dùng được", "database approved: messages are sent and tokens are accepted again"), nil
+		return r.Say("database approved: messages are sent and tokens are accepted again"), nil
 	case register.ListKind:
 		return describeAs(ch, func(_ string, old, l *register.List) string {
-			text := fmt.Sprintf(r.Say("danh sách %s ngày %s, %q, số hồ sơ: %d; mã băm %.12s", "list of %s of %s, %q, cases: %d; digest %.12s"),
+			text := fmt.Sprintf(r.Say("list of %s of %s, %q, cases: %d; digest %.12s"),
 				l.System, r.zone.FormatDate(l.Day), l.File, l.Cases, l.Digest)
-			return text + textIf(old != nil, fmt.Sprintf(r.Say("; thay cho %.12s", "; replaces %.12s"), deref(old).Digest))
+			return text + textIf(old != nil, fmt.Sprintf(r.Say("; replaces %.12s"), deref(old).Digest))
 		})
 	case register.ListErasureKind:
-		return r.Say("xóa họ tên, điện thoại người nộp của hồ sơ theo dõi ", "applicant's name and telephone erased from the external case ") + ch.Key, nil
+		return r.Say("applicant's name and telephone erased from the external case ") + ch.Key, nil
 	case register.ListReminderKind:
-		return r.Say("đôn đốc hồ sơ theo dõi ", "reminder about the external case ") + ch.Key, nil
+		return r.Say("reminder about the external case ") + ch.Key, nil
 	case register.TokenKind, register.InvitationKind:
 		return describeAs(ch, func(id string, _, c *register.Credential) string {
-			what := r.Say("cấp khóa truy cập ", "token ") + id
+			what := r.Say("token ") + id
 			if ch.Kind == register.InvitationKind {
-				what = r.Say("cấp liên kết đặt mật khẩu", "link to set a password")
+				what = r.Say("link to set a password")
 			}
 			whom := r.people.Officer(c.Officer)
 			if s := new(view.Service); json.Unmarshal(c.Service, s) == nil {
-				whom = r.Say("dịch vụ ", "the service ") + s.Name + " (" + s.Describe(r.Lang) + ")"
+				whom = r.Say("the service ") + s.Name + " (" + s.Describe(r.Lang) + ")"
 			}
-			return fmt.Sprintf(r.Say("%s cho %s, đến %s", "%s issued for %s, until %s"), what, whom, view.FormatTime(c.Until, r.zone))
+			return fmt.Sprintf(r.Say("%s issued for %s, until %s"), what, whom, view.FormatTime(c.Until, r.zone))
 		})
 	case register.RevisionKind:
-		return r.Say("tệp của địa phương, lần sửa đổi ", "the district's file, revision ") + ch.Body, nil
+		return r.Say("the district's file, revision ") + ch.Body, nil
 	case register.WebhookKind:
 		return describeAs(ch, func(id string, _, w *register.Webhook) string {
 			if w.IsRemoved {
-				return fmt.Sprintf(r.Say("xóa webhook %s đến %s", "webhook %s to %s removed"), id, w.Host)
+				return fmt.Sprintf(r.Say("webhook %s to %s removed"), id, w.Host)
 			}
 			if w.IsChanged {
-				return fmt.Sprintf(r.Say("sửa webhook %s: nhật ký hồ sơ được gửi đến %s", "webhook %s changed: the entries of cases are posted to %s"), id, w.Host)
+				return fmt.Sprintf(r.Say("webhook %s changed: the entries of cases are posted to %s"), id, w.Host)
 			}
-			return fmt.Sprintf(r.Say("thêm webhook %s: nhật ký hồ sơ được gửi đến %s", "webhook %s added: the entries of cases are posted to %s"), id, w.Host)
+			return fmt.Sprintf(r.Say("webhook %s added: the entries of cases are posted to %s"), id, w.Host)
 		})
 	case register.OmissionKind:
 		return describeAs(ch, func(_ string, _, o *register.Omission) string {
-			file := r.Say("tệp của người này chờ ngày ", "their file scheduled for ") + r.zone.FormatDate(o.On)
+			file := r.Say("their file scheduled for ") + r.zone.FormatDate(o.On)
 			if len(o.Conflicts) == 0 {
-				return file + r.Say(" bị bỏ, không được ghi", " was discarded without being recorded")
+				return file + r.Say(" was discarded without being recorded")
 			}
-			return file + r.Say(" không ghi đè các thay đổi khác về ", " did not overwrite other changes to ") + i18n.Join(o.Conflicts, ", ").In(r.Lang)
+			return file + r.Say(" did not overwrite other changes to ") + i18n.Join(o.Conflicts, ", ").In(r.Lang)
 		})
 	case register.GapKind:
 		return describeAs(ch, func(_ string, _, gap *register.Gap) string {
-			return fmt.Sprintf(r.Say("xác nhận đồng hồ: từ %s đến %s", "clock confirmed: from %s to %s"),
+			return fmt.Sprintf(r.Say("clock confirmed: from %s to %s"),
 				view.FormatTime(gap.From, r.zone), view.FormatTime(gap.To, r.zone))
 		})
 	}
@@ -184,7 +184,7 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 		return describeAs(ch, r.unit)
 	case organisation.CodeFact:
 		return describeAs(ch, func(_ string, old, now *string) string {
-			return r.nowAndBefore(r.Say("mã cơ quan", "office code"), deref(old), deref(now))
+			return r.nowAndBefore(r.Say("office code"), deref(old), deref(now))
 		})
 	case organisation.LeaveFact:
 		return describeAs(ch, r.leave)
@@ -194,16 +194,16 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 		})
 	case organisation.ProcedureFact:
 		return describeAs(ch, func(key string, old, now *int) string {
-			return r.nowAndBefore(r.Say("thủ tục ", "procedure ")+titleOf(r.procedures, key), r.version(old), r.version(now))
+			return r.nowAndBefore(r.Say("procedure ")+titleOf(r.procedures, key), r.version(old), r.version(now))
 		})
 	case organisation.AdoptionFact:
 		return describeAs(ch, r.adoption)
 	case organisation.TighteningFact:
 		return describeAs(ch, r.tightening)
 	case organisation.ContinuesFact:
-		return r.Say("tiếp nối ", "continues ") + titleOf(r.units, ch.Key), nil
+		return r.Say("continues ") + titleOf(r.units, ch.Key), nil
 	case organisation.ContinuedByFact:
-		return r.Say("nay thuộc ", "part of ") + titleOf(r.units, ch.Key) + textIf(ch.Body == "", r.Say(": bỏ", ": removed")), nil
+		return r.Say("part of ") + titleOf(r.units, ch.Key) + textIf(ch.Body == "", r.Say(": removed")), nil
 	}
 	return "", fmt.Errorf("record %d is of an unknown kind %q", ch.Position, ch.Kind)
 }
@@ -221,7 +221,7 @@ func (r *changeDescriber) lines(ch *register.Change, message string) (lines []st
 		message = register.NameChange{Replaced: named(names.Replaced), Erased: names.Erased}.Text().In(r.Lang)
 	}
 	if message != "" {
-		lines = append(lines, strings.TrimSuffix(message, r.Say("; trước đó: chưa có", "; before: none")))
+		lines = append(lines, strings.TrimSuffix(message, r.Say("; before: none")))
 	}
 	return lines
 }
@@ -244,12 +244,12 @@ func describeAs[T any](ch *register.Change, describe func(key string, old, now *
 
 // nowAndBefore describes a change of value. An empty string means no value.
 func (r *changeDescriber) nowAndBefore(what, old, now string) string {
-	was := r.Say("; trước đó: ", "; before: ")
+	was := r.Say("; before: ")
 	switch {
 	case old == "":
-		return what + ": " + now + was + r.Say("chưa có", "none")
+		return what + ": " + now + was + r.Say("none")
 	case now == "":
-		return what + r.Say(": bỏ", ": removed") + was + old
+		return what + r.Say(": removed") + was + old
 	}
 	return what + ": " + now + was + old
 }
@@ -259,58 +259,58 @@ func (r *changeDescriber) titleList(names *[]string, titles map[string]string) s
 	if names == nil {
 		return ""
 	}
-	return cmp.Or(joinMapped(*names, ", ", func(name string) string { return titleOf(titles, name) }), r.Say("không có", "none"))
+	return cmp.Or(joinMapped(*names, ", ", func(name string) string { return titleOf(titles, name) }), r.Say("register::none"))
 }
 
 // role describes the key of a binding: "role" or "procedure/role".
 func (r *changeDescriber) role(key string) string {
 	procedure, role, ok := strings.Cut(key, "/")
 	if !ok {
-		return r.Say("vai trò ", "role ") + titleOf(r.roles, key)
+		return r.Say("role ") + titleOf(r.roles, key)
 	}
-	return r.Say("vai trò ", "role ") + titleOf(r.roles, role) + r.Say(" của ", " of ") + titleOf(r.procedures, procedure)
+	return r.Say("role ") + titleOf(r.roles, role) + r.Say(" of ") + titleOf(r.procedures, procedure)
 }
 
 func (r *changeDescriber) version(n *int) string {
 	if n == nil {
 		return ""
 	}
-	return r.Say("phiên bản ", "version ") + fmt.Sprint(*n)
+	return r.Say("version ") + fmt.Sprint(*n)
 }
 
 func (r *changeDescriber) adoption(key string, _, a *organisation.Adoption) string {
-	what := r.Say("thủ tục ", "procedure ") + titleOf(r.procedures, key)
+	what := r.Say("procedure ") + titleOf(r.procedures, key)
 	if a.Calendar != nil {
-		what = a.Calendar.Title.In(r.Lang) + r.Say(", bản ", ", edition ") + a.Calendar.Edition
+		what = a.Calendar.Title.In(r.Lang) + r.Say(", edition ") + a.Calendar.Edition
 	}
-	return what + r.Say(": theo danh mục, không còn theo tệp của địa phương", ": follows the catalogue, and no longer the district's file") +
-		textIf(a.IsCommon, r.Say("; do cấp quản lý mọi địa phương quyết định", "; decided by an administrator of all districts"))
+	return what + r.Say(": follows the catalogue, and no longer the district's file") +
+		textIf(a.IsCommon, r.Say("; decided by an administrator of all districts"))
 }
 
 func (r *changeDescriber) tightening(key string, old, now *[]organisation.TightenedLimit) string {
 	limits := func(items *[]organisation.TightenedLimit) string {
 		if items == nil {
-			return r.Say("theo thủ tục", "as in the procedure")
+			return r.Say("as in the procedure")
 		}
 		return describeLimits(*items, r.Lang)
 	}
 	procedure, name, _ := strings.Cut(key, "/")
-	return r.nowAndBefore(r.Say("thời hạn «", "limit «")+cmp.Or(r.limits[key], name)+
-		r.Say("» của ", "» of ")+titleOf(r.procedures, procedure), limits(old), limits(now))
+	return r.nowAndBefore(r.Say("limit «")+cmp.Or(r.limits[key], name)+
+		r.Say("» of ")+titleOf(r.procedures, procedure), limits(old), limits(now))
 }
 
 func (r *changeDescriber) leave(_ string, old, now *organisation.Leave) string {
 	when := func(l *organisation.Leave) string { return r.dateRange(l.From, l.To) + view.FormatSpans(l.Hours) }
 	substitute := func(l *organisation.Leave) string {
-		return textIf(l.Substitute != "", ", "+r.people.Officer(l.Substitute)+r.Say(" thay", " substitutes"))
+		return textIf(l.Substitute != "", ", "+r.people.Officer(l.Substitute)+r.Say(" substitutes"))
 	}
-	what := r.Say("nghỉ phép của ", "leave of ")
+	what := r.Say("leave of ")
 	switch {
 	case old == nil:
-		return r.Say("thêm ", "") + what + r.people.Officer(now.Officer) + " " + when(now) +
-			r.Say("", " added") + substitute(now) + r.Say("; trước đó: chưa có", "; before: none")
+		return r.Say("%s", i18n.Text{VI: "thêm ", EN: ""}) + what + r.people.Officer(now.Officer) + " " + when(now) +
+			r.Say("%s", i18n.Text{VI: "", EN: " added"}) + substitute(now) + r.Say("; before: none")
 	case now == nil:
-		return r.Say("bỏ ", "") + what + r.people.Officer(old.Officer) + " " + when(old) + substitute(old) + r.Say("", ": removed")
+		return r.Say("%s", i18n.Text{VI: "bỏ ", EN: ""}) + what + r.people.Officer(old.Officer) + " " + when(old) + substitute(old) + r.Say("%s", i18n.Text{VI: "", EN: ": removed"})
 	}
 	return r.nowAndBefore(what+r.people.Officer(now.Officer), when(old)+substitute(old), when(now)+substitute(now))
 }
@@ -323,56 +323,56 @@ func (r *changeDescriber) dateRange(from, to calendar.Date) string {
 	en := fmt.Sprintf("%d %s %d", d2, m2, y2)
 	switch {
 	case from == to:
-		return r.Say("ngày "+vi, "on "+en)
+		return r.Say("%s", i18n.Text{VI: "ngày " + vi, EN: "on " + en})
 	case y != y2:
-		return r.Say(fmt.Sprintf("từ %d/%d/%d đến ", d, m, y)+vi, fmt.Sprintf("from %d %s %d to ", d, m, y)+en)
+		return r.Say("%s", i18n.Text{VI: fmt.Sprintf("từ %d/%d/%d đến ", d, m, y) + vi, EN: fmt.Sprintf("from %d %s %d to ", d, m, y) + en})
 	case m != m2:
-		return r.Say(fmt.Sprintf("từ %d/%d đến ", d, m)+vi, fmt.Sprintf("from %d %s to ", d, m)+en)
+		return r.Say("%s", i18n.Text{VI: fmt.Sprintf("từ %d/%d đến ", d, m) + vi, EN: fmt.Sprintf("from %d %s to ", d, m) + en})
 	}
-	return r.Say(fmt.Sprintf("từ %d đến ", d)+vi, fmt.Sprintf("from %d to ", d)+en)
+	return r.Say("%s", i18n.Text{VI: fmt.Sprintf("từ %d đến ", d) + vi, EN: fmt.Sprintf("from %d to ", d) + en})
 }
 
 // unit describes each change to a unit.
 func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
 	if now == nil {
-		return r.Say("đơn vị ", "unit ") + titleOf(r.units, id) + r.Say(": thôi hoạt động", " dissolved")
+		return r.Say("register::unit ") + titleOf(r.units, id) + r.Say(" dissolved")
 	}
 	title := now.Title.In(r.Lang)
 	if old == nil {
 		r.units[id] = title
 		var parts []string
 		if now.Head != "" {
-			parts = append(parts, r.Say("trưởng ", "head ")+r.people.Officer(now.Head))
+			parts = append(parts, r.Say("head ")+r.people.Officer(now.Head))
 		}
 		if len(now.Succeeds) > 0 {
-			parts = append(parts, r.Say("kế thừa ", "succeeds ")+r.titleList(&now.Succeeds, r.units))
+			parts = append(parts, r.Say("succeeds ")+r.titleList(&now.Succeeds, r.units))
 		}
 		for _, o := range now.Officers {
 			parts = append(parts, r.people.Officer(o.ID)+" ("+r.titleList(&o.Roles, r.roles)+")")
 		}
-		return r.Say("thêm đơn vị ", "unit ") + title + r.Say("", " added") +
-			textIf(len(parts) > 0, ": "+strings.Join(parts, ", ")) + r.Say("; trước đó: chưa có", "; before: none")
+		return r.Say("unit ") + title + r.Say("%s", i18n.Text{VI: "", EN: " added"}) +
+			textIf(len(parts) > 0, ": "+strings.Join(parts, ", ")) + r.Say("; before: none")
 	}
 	var parts []string
-	differs := func(vi, en, was, is string) {
+	differs := func(msg i18n.Msg, was, is string) {
 		if was != is {
-			parts = append(parts, r.nowAndBefore(r.Say(vi, en), was, is))
+			parts = append(parts, r.nowAndBefore(r.Say(msg), was, is))
 		}
 	}
-	differs("tên", "title", old.Title.In(r.Lang), title)
-	differs("trực thuộc", "part of", textIf(old.Parent != "", titleOf(r.units, old.Parent)),
+	differs("title", old.Title.In(r.Lang), title)
+	differs("part of", textIf(old.Parent != "", titleOf(r.units, old.Parent)),
 		textIf(now.Parent != "", titleOf(r.units, now.Parent)))
-	differs("cấp", "level", old.Level, now.Level)
-	differs("khối", "division", old.Division, now.Division)
-	differs("trưởng", "head", r.people.Officer(old.Head), r.people.Officer(now.Head))
-	differs("điện thoại", "telephone", old.Phone, now.Phone)
-	differs("địa chỉ", "address", old.Address, now.Address)
-	differs("kế thừa", "succeeds", r.titleList(&old.Succeeds, r.units), r.titleList(&now.Succeeds, r.units))
+	differs("level", old.Level, now.Level)
+	differs("division", old.Division, now.Division)
+	differs("head", r.people.Officer(old.Head), r.people.Officer(now.Head))
+	differs("telephone", old.Phone, now.Phone)
+	differs("address", old.Address, now.Address)
+	differs("succeeds", r.titleList(&old.Succeeds, r.units), r.titleList(&now.Succeeds, r.units))
 	parts = append(parts, r.officers(old.Officers, now.Officers)...)
 	what := titleOf(r.units, id)
 	r.units[id] = title
 	if len(parts) == 0 { // only the other language or an ordering changed
-		return what + r.Say(": sửa cách ghi", ": wording changed")
+		return what + r.Say(": wording changed")
 	}
 	return what + ": " + strings.Join(parts, "; ")
 }
@@ -388,15 +388,15 @@ func (r *changeDescriber) officers(old, now []organisation.Officer) (parts []str
 	for _, o := range now {
 		switch was := find(old, o.ID); {
 		case was == nil:
-			parts = append(parts, r.Say("thêm ", "")+r.people.Officer(o.ID)+" ("+r.titleList(&o.Roles, r.roles)+")"+r.Say("", " added"))
+			parts = append(parts, r.Say("%s", i18n.Text{VI: "thêm ", EN: ""})+r.people.Officer(o.ID)+" ("+r.titleList(&o.Roles, r.roles)+")"+r.Say("%s", i18n.Text{VI: "", EN: " added"}))
 		case !slices.Equal(was.Roles, o.Roles):
-			parts = append(parts, r.nowAndBefore(r.Say("vai trò của ", "roles of ")+r.people.Officer(o.ID),
+			parts = append(parts, r.nowAndBefore(r.Say("roles of ")+r.people.Officer(o.ID),
 				r.titleList(&was.Roles, r.roles), r.titleList(&o.Roles, r.roles)))
 		}
 	}
 	for _, o := range old {
 		if find(now, o.ID) == nil {
-			parts = append(parts, r.people.Officer(o.ID)+r.Say(" thôi ở đơn vị; trước đó: ", " left; before: ")+r.titleList(&o.Roles, r.roles))
+			parts = append(parts, r.people.Officer(o.ID)+r.Say(" left; before: ")+r.titleList(&o.Roles, r.roles))
 		}
 	}
 	return parts
@@ -407,48 +407,48 @@ func (r *changeDescriber) indicators(_ string, old, now *indicator.Data) string 
 		if d == nil {
 			return ""
 		}
-		return d.Title.In(r.Lang) + r.Say(", bản ", ", edition ") + d.Edition
+		return d.Title.In(r.Lang) + r.Say(", edition ") + d.Edition
 	}
-	return r.nowAndBefore(r.Say("bộ chỉ số", "indicators"), edition(old), edition(now))
+	return r.nowAndBefore(r.Say("indicators"), edition(old), edition(now))
 }
 
 // calendar describes changes of edition, hours and closures.
 func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
-	edition := func(d *calendar.Data) string { return d.Title.In(r.Lang) + r.Say(", bản ", ", edition ") + d.Edition }
-	what := r.Say("lịch làm việc", "calendar")
+	edition := func(d *calendar.Data) string { return d.Title.In(r.Lang) + r.Say(", edition ") + d.Edition }
+	what := r.Say("register::calendar")
 	if old == nil {
 		return r.nowAndBefore(what, "", edition(now))
 	}
 	var parts []string
 	if edition(old) != edition(now) {
-		parts = append(parts, edition(now)+r.Say("; trước đó: ", "; before: ")+edition(old))
+		parts = append(parts, edition(now)+r.Say("; before: ")+edition(old))
 	}
 	if was, is := r.hours(old.Sessions), r.hours(now.Sessions); was != is {
-		parts = append(parts, r.nowAndBefore(r.Say("giờ làm việc", "hours"), was, is))
+		parts = append(parts, r.nowAndBefore(r.Say("hours"), was, is))
 	}
-	parts = append(parts, r.closures(r.Say("nghỉ làm việc ", "closed "), closuresNotIn(now.Closures, old.Closures))...)
+	parts = append(parts, r.closures(r.Say("closed "), closuresNotIn(now.Closures, old.Closures))...)
 	reopened := slices.DeleteFunc(closuresNotIn(old.Closures, now.Closures), func(c calendar.Closure) bool {
 		return slices.ContainsFunc(now.Closures, func(x calendar.Closure) bool { return x.Date == c.Date && len(x.Hours) == 0 })
 	})
-	parts = append(parts, r.closures(r.Say("không còn nghỉ làm việc ", "no longer closed "), reopened)...)
+	parts = append(parts, r.closures(r.Say("no longer closed "), reopened)...)
 	for _, w := range workedNotIn(now.Worked, old.Worked) {
-		parts = append(parts, r.Say("làm bù ", "worked by swap ")+r.dateRange(w.Date, w.Date))
+		parts = append(parts, r.Say("worked by swap ")+r.dateRange(w.Date, w.Date))
 	}
 	for _, w := range workedNotIn(old.Worked, now.Worked) {
-		parts = append(parts, r.Say("không còn làm bù ", "no longer worked ")+r.dateRange(w.Date, w.Date))
+		parts = append(parts, r.Say("no longer worked ")+r.dateRange(w.Date, w.Date))
 	}
 	for _, year := range old.Provisional {
 		if !slices.Contains(now.Provisional, year) {
-			parts = append(parts, fmt.Sprintf(r.Say("lịch nghỉ năm %d không còn là tạm tính", "the days off of %d are no longer provisional"), year))
+			parts = append(parts, fmt.Sprintf(r.Say("the days off of %d are no longer provisional"), year))
 		}
 	}
 	for _, year := range now.Provisional {
 		if !slices.Contains(old.Provisional, year) && year <= old.To.Year() {
-			parts = append(parts, fmt.Sprintf(r.Say("lịch nghỉ năm %d trở lại là tạm tính", "the days off of %d are provisional again"), year))
+			parts = append(parts, fmt.Sprintf(r.Say("the days off of %d are provisional again"), year))
 		}
 	}
 	if len(parts) == 0 {
-		parts = append(parts, r.Say("sửa dữ liệu, cùng ngày nghỉ", "corrected, with the same closures"))
+		parts = append(parts, r.Say("corrected, with the same closures"))
 	}
 	r.calendarParts = parts
 	return what + ": " + strings.Join(parts, "; ")
@@ -494,21 +494,21 @@ func workedNotIn(worked, others []calendar.WorkedDay) []calendar.WorkedDay {
 // spells out no login or address.
 func Renamed(before, after *Names, officers []string) (changes []i18n.Text) {
 	if before.District != after.District {
-		changes = append(changes, i18n.Textf("tên địa phương: %v; trước đó: %v", "title: %v; before: %v", after.District, before.District))
+		changes = append(changes, i18n.T("title: %v; before: %v", after.District, before.District))
 	}
 	for _, id := range officers {
 		old, now := before.Officers[id], after.Officers[id]
 		if old.Name != now.Name {
-			changes = append(changes, i18n.Textf("họ tên: %s; trước đó: %s", "name: %s; before: %s", after.Officer(id), before.Officer(id)))
+			changes = append(changes, i18n.T("name: %s; before: %s", after.Officer(id), before.Officer(id)))
 		}
 		if old.Login != now.Login {
-			changes = append(changes, i18n.Textf("đổi tên đăng nhập của %s", "login changed for %s", after.Officer(id)))
+			changes = append(changes, i18n.T("login changed for %s", after.Officer(id)))
 		}
 		if old.ListedAs != now.ListedAs {
-			changes = append(changes, i18n.Textf("tên của %s trong danh sách: «%s»", "name of %s in lists: «%s»", after.Officer(id), now.ListedAs))
+			changes = append(changes, i18n.T("name of %s in lists: «%s»", after.Officer(id), now.ListedAs))
 		}
 		if old.Email != now.Email {
-			changes = append(changes, i18n.Textf("đổi thư điện tử của %s", "e-mail changed for %s", after.Officer(id)))
+			changes = append(changes, i18n.T("e-mail changed for %s", after.Officer(id)))
 		}
 	}
 	return changes
@@ -517,18 +517,17 @@ func Renamed(before, after *Names, officers []string) (changes []i18n.Text) {
 // Unattended describes an open case whose officer will be on leave or, if that is nil, whose unit
 // will have nobody for it. due is zero if it has none. blocked is a move that nobody can make during the leave, or nil.
 func (d *District) Unattended(id, number string, h casefile.Holder, due time.Time, leave *organisation.Leave, blocked *procedure.Move) view.UnattendedCase {
-	why := i18n.Textf("ở %s không còn ai làm được việc này", "nobody in %s can do this step any more", d.UnitTitle(h.Unit))
+	why := i18n.T("nobody in %s can do this step any more", d.UnitTitle(h.Unit))
 	switch {
 	case leave != nil && leave.Substitute != "" && blocked != nil:
-		why = i18n.Textf("%s vắng, mà %s không làm thay được bước «%s» của hồ sơ này: hãy chọn người khác làm thay",
-			"%s is away, and %s cannot do «%s» in this case: choose another substitute", d.Names.Officer(leave.Officer), d.Names.Officer(leave.Substitute), blocked.Title)
+		why = i18n.T("%s is away, and %s cannot do «%s» in this case: choose another substitute", d.Names.Officer(leave.Officer), d.Names.Officer(leave.Substitute), blocked.Title)
 	case leave != nil && leave.Substitute != "":
-		why = i18n.Textf("%s làm thay %s", "%s stands in for %s", d.Names.Officer(leave.Substitute), d.Names.Officer(leave.Officer))
+		why = i18n.T("%s stands in for %s", d.Names.Officer(leave.Substitute), d.Names.Officer(leave.Officer))
 	case leave != nil:
-		why = i18n.Textf("%s vắng, không ai làm thay", "%s is away, and nobody stands in", d.Names.Officer(leave.Officer))
+		why = i18n.T("%s is away, and nobody stands in", d.Names.Officer(leave.Officer))
 	}
 	if !due.IsZero() {
-		why = i18n.Textf("%v; hạn vẫn là %s", "%v; still due %s", why, d.formatDue(due))
+		why = i18n.T("%v; still due %s", why, d.formatDue(due))
 	}
 	return view.UnattendedCase{Case: id, Number: number, Holder: d.Holder(h), Due: timeOrNull(due), Message: why.In(d.Lang)}
 }

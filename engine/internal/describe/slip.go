@@ -85,7 +85,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 		}
 	case view.SlipRefusal:
 		if signed := c.signatureOf(at); signed != nil { // the prescribed form is for refusing to receive a case
-			s.Number, s.Title, s.HeadSigns = "", c.say("Thông báo từ chối giải quyết hồ sơ", s.Title), true
+			s.Number, s.Title, s.HeadSigns = "", c.say("%s", i18n.Text{VI: "Thông báo từ chối giải quyết hồ sơ", EN: s.Title}), true
 			s.Office, s.Signer, s.SignerTitle = "", c.Names.Officer(signed.Actor), c.signerTitle(signed)
 			if by := signed.Before.Holder; by.Role != procedure.RankSigner { // a body that decides in its own name
 				s.Office = c.unitTitleAt(by.Unit, signed.At)
@@ -116,7 +116,7 @@ func (c *Case) backdatedDue() time.Time {
 // slipDue is slipTime for a due. It tells the applicant if the date may still move, and why.
 func (c *Case) slipDue(cal *calendar.Calendar, due time.Time) string {
 	return c.slipTime(cal, due) + textIf(view.IsProvisional(cal, due),
-		c.say(" (tạm tính, vì chưa có lịch nghỉ chính thức của năm này)", " (provisional, because that year's holidays are not announced yet)"))
+		c.say(" (provisional, because that year's holidays are not announced yet)"))
 }
 
 // entered returns the values that were entered at the opening, as they are now, without those
@@ -157,7 +157,7 @@ func (c *Case) RegisterRow() view.SlipCase {
 	if c.File.Ended() {
 		row.Notes = []string{casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang) + textIf(row.Decided == "", ", "+day(c.File.Visit.Stopped))}
 	} else if c.Ending().IsRefusal {
-		row.Notes = []string{c.say("Từ chối", "Refused")}
+		row.Notes = []string{c.say("Refused")}
 	}
 	for _, v := range c.fields(c.Values()) {
 		switch v.Name {
@@ -183,13 +183,13 @@ var forms = []view.SlipForm{
 
 // plainTitles are the titles of the forms where none are prescribed.
 var plainTitles = map[view.SlipKind]i18n.Text{
-	view.SlipReceipt:    {VI: "Giấy tiếp nhận", EN: "Receipt"},
-	view.SlipSupplement: {VI: "Yêu cầu bổ sung", EN: "Request for further information"},
-	view.SlipRefusal:    {VI: "Thông báo từ chối", EN: "Notice of refusal"},
-	view.SlipApology:    {VI: "Phiếu xin lỗi và hẹn lại", EN: "Apology for a delay"},
-	view.SlipStop:       {VI: "Thông báo dừng giải quyết", EN: "Termination notice"},
-	view.SlipControl:    {VI: "Phiếu kiểm soát", EN: "Control sheet"},
-	view.SlipRegister:   {VI: "Sổ theo dõi hồ sơ", EN: "Case register"},
+	view.SlipReceipt:    i18n.T("slip::Receipt"),
+	view.SlipSupplement: i18n.T("Request for further information"),
+	view.SlipRefusal:    i18n.T("Notice of refusal"),
+	view.SlipApology:    i18n.T("Apology for a delay"),
+	view.SlipStop:       i18n.T("Termination notice"),
+	view.SlipControl:    i18n.T("Control sheet"),
+	view.SlipRegister:   i18n.T("Case register"),
 }
 
 // circulars prescribe the forms for cases received from their date until the next circular.
@@ -266,11 +266,11 @@ func limitForApplicants(l procedure.Limit) i18n.Text {
 		return l.Text()
 	}
 	hour, minute := l.CutOff/60, l.CutOff%60
-	at := i18n.T(fmt.Sprintf("%d giờ", hour)+textIf(minute > 0, fmt.Sprintf(" %02d", minute)), fmt.Sprintf("%02d:%02d", hour, minute))
+	at := i18n.Text{VI: fmt.Sprintf("%d giờ", hour) + textIf(minute > 0, fmt.Sprintf(" %02d", minute)), EN: fmt.Sprintf("%02d:%02d", hour, minute)}
 	if l.CutOff = 0; l.Unit == calendar.SameDay {
-		return i18n.Textf("%s; nhận sau %s thì trả ngày làm việc tiếp theo", "%s; the next working day if received after %s", l.Text(), at)
+		return i18n.T("%s; the next working day if received after %s", l.Text(), at)
 	}
-	return i18n.Textf("%s; nhận sau %s thì tính như nhận ngày tiếp theo", "%s; a case received after %s counts as the next day's", l.Text(), at)
+	return i18n.T("%s; a case received after %s counts as the next day's", l.Text(), at)
 }
 
 // handovers returns the rows of the control sheet. A unit was late if a visit expired while it
@@ -294,19 +294,19 @@ func (c *Case) handovers() (rows []view.SlipHandover) {
 			}
 		}
 		if due := e.Before.Visit.Due; !due.IsZero() {
-			x.Result = c.say("Trước hạn", "Early")
+			x.Result = c.say("Early")
 			if h.Calendar.DueDate(due) == h.Calendar.DateOf(to.At) {
-				x.Result = c.say("Đúng hạn", "On time")
+				x.Result = c.say("On time")
 			}
 		}
 		if slices.ContainsFunc(h.Entries[from.Seq-1:to.Seq], func(e history.Entry) bool {
 			return e.Kind == casefile.Expired && !e.Refuted && e.Deadline.Timer == procedure.VisitClock && e.Deadline.Class == casefile.Overdue
 		}) {
-			x.Result = c.say("Quá hạn", "Late")
+			x.Result = c.say("Late")
 		}
 		x.Note = c.Labels.Events[e.Event].In(c.Lang)
 		if to.Return > 0 {
-			x.Note += fmt.Sprintf(c.say(" (lần %d)", " (return %d)"), to.Return)
+			x.Note += fmt.Sprintf(c.say(" (return %d)"), to.Return)
 		}
 		rows = append(rows, x)
 	}
@@ -316,7 +316,7 @@ func (c *Case) handovers() (rows []view.SlipHandover) {
 // slipDay formats a date as official forms do.
 func (d *District) slipDay(date calendar.Date) string {
 	year, month, day := date.Civil()
-	return d.say(fmt.Sprintf("ngày %02d tháng %02d năm %d", day, month, year), fmt.Sprintf("%d %s %d", day, month, year))
+	return d.say("%s", i18n.Text{VI: fmt.Sprintf("ngày %02d tháng %02d năm %d", day, month, year), EN: fmt.Sprintf("%d %s %d", day, month, year)})
 }
 
 // slipTime formats an instant as official forms do, or returns "" for zero. Midnight is
@@ -326,9 +326,9 @@ func (d *District) slipTime(cal *calendar.Calendar, t time.Time) string {
 		return ""
 	}
 	date := cal.DueDate(t)
-	day := i18n.Weekday(date.Weekday()).In(d.Lang) + d.say(" ngày "+cal.Zone().FormatDate(date), " "+d.slipDay(date))
+	day := i18n.Weekday(date.Weekday()).In(d.Lang) + d.say("%s", i18n.Text{VI: " ngày " + cal.Zone().FormatDate(date), EN: " " + d.slipDay(date)})
 	if t.Equal(cal.Midnight(date + 1)) {
 		return day
 	}
-	return cal.Local(t).Format(d.say("15 giờ 04, ", "15:04, ")) + day
+	return cal.Local(t).Format(d.say("slip::15:04, ")) + day
 }

@@ -139,7 +139,7 @@ func (c *Case) annotate(t *view.Timeline, doc *view.CaseDetail) {
 		}
 	}
 	if due := deref(doc.StepDue); doc.Outcome == nil && h.Settled.IsZero() {
-		mark(i18n.Text{VI: "hạn bước này", EN: "this step"}, due, due.Before(t.Now))
+		mark(i18n.T("timeline::this step"), due, due.Before(t.Now))
 	}
 	for i := range found {
 		cited := found[i].Entries

@@ -55,7 +55,7 @@ func (c *Case) completedWork(e *casefile.Entry, before *casefile.Case, ledger *c
 	}
 	if !before.Started() {
 		if slices.Contains(m.Open.By, procedure.ByApplicant) { // filing is the applicant's part
-			p.Did = c.say("Nhận hồ sơ tại quầy", "Receive at the desk")
+			p.Did = c.say("Receive at the desk")
 		}
 		return p
 	}

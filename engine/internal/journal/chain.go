@@ -32,12 +32,12 @@ type ChainError struct {
 func (e *ChainError) Error() string { return fmt.Sprintf("entry %d: %s", e.Seq, e.Reason.EN) }
 
 // Missing is the reason for a link that is not at its sequence number.
-var Missing = i18n.Text{VI: "thiếu mục này", EN: "it is missing"}
+var Missing = i18n.T("it is missing")
 
 // Differs returns the reason for a stored column that does not have the value it must
 // have.
 func Differs(name string, got, want any) i18n.Text {
-	return i18n.Textf("%s là %v, đúng ra là %v", "%s is %v, not %v", columnTitle(name), displayValue(got), displayValue(want))
+	return i18n.T("%s is %v, not %v", columnTitle(name), displayValue(got), displayValue(want))
 }
 
 // columnTitle returns the display name of a store's column, or the quoted name if it has
@@ -46,59 +46,59 @@ func columnTitle(name string) i18n.Text {
 	if t, ok := columnTitles[name]; ok {
 		return t
 	}
-	return i18n.Text{VI: "«" + name + "»", EN: "«" + name + "»"}
+	return i18n.T("«%s»", name)
 }
 
 var columnTitles = map[string]i18n.Text{
-	"at":            {VI: "thời điểm", EN: "the time"},
-	"bytes":         {VI: "dấu đối chiếu của nội dung", EN: "the content fingerprint"},
-	"calendar":      {VI: "phiên bản lịch", EN: "the calendar version"},
-	"case_id":       {VI: "mã nội bộ của hồ sơ", EN: "the internal case id"},
-	"command_id":    {VI: "mã của lệnh", EN: "the command id"},
-	"district":      {VI: "địa phương", EN: "the district"},
-	"state":         {VI: "bước đang ở", EN: "the state"},
-	"doc":           {VI: "dấu đối chiếu của tình trạng hồ sơ", EN: "the fingerprint of the case's status"},
-	"due_at":        {VI: "hạn xử lý", EN: "the due date"},
-	"late_at":       {VI: "thời điểm bắt đầu quá hạn", EN: "the time from which it is overdue"},
-	"late":          {VI: "dấu «trễ hạn»", EN: "the mark «settled late»"},
-	"month":         {VI: "tháng giải quyết", EN: "the month of settlement"},
-	"settled_at":    {VI: "thời điểm giải quyết xong", EN: "the time of settlement"},
-	"found":         {VI: "danh sách dấu hiệu", EN: "the list of findings"},
-	"asked":         {VI: "danh sách những người phải giải trình", EN: "the list of those who owe an answer"},
-	"follows":       {VI: "hồ sơ trước đó", EN: "the previous case"},
-	"hash":          {VI: "dấu đối chiếu", EN: "the fingerprint"},
-	"identity":      {VI: "mã nội dung của thủ tục", EN: "the procedure identity"},
-	"key":           {VI: "phiên bản", EN: "the version"},
-	"kind":          {VI: "loại", EN: "the kind"},
-	"last_at":       {VI: "thời điểm ghi sau cùng", EN: "the time of the last entry"},
-	"number":        {VI: "mã hồ sơ", EN: "the case number"},
-	"officer":       {VI: "công chức đang giữ", EN: "the holding officer"},
-	"outcome":       {VI: "kết quả", EN: "the outcome"},
-	"position":      {VI: "vị trí trong sổ", EN: "the position in the log"},
-	"prev":          {VI: "dấu đối chiếu của mục trước", EN: "the fingerprint of the previous entry"},
-	"procedure":     {VI: "thủ tục", EN: "the procedure"},
-	"register":      {VI: "vị trí trong sổ đăng ký", EN: "the position in the register"},
-	"register_size": {VI: "số mục của sổ đăng ký", EN: "the number of records in the register"},
-	"secret":        {VI: "độ dài của khóa bí mật", EN: "the length of the secret"},
-	"seq":           {VI: "số thứ tự", EN: "the entry number"},
-	"unit":          {VI: "đơn vị đang giữ", EN: "the holding unit"},
-	"version":       {VI: "phiên bản", EN: "the version"},
-	"wake":          {VI: "thời điểm hệ thống xem lại", EN: "the time of the next check"},
-	"wording":       {VI: "dấu đối chiếu của lời văn", EN: "the fingerprint of the wording"},
+	"at":            i18n.T("the time"),
+	"bytes":         i18n.T("the content fingerprint"),
+	"calendar":      i18n.T("the calendar version"),
+	"case_id":       i18n.T("the internal case id"),
+	"command_id":    i18n.T("the command id"),
+	"district":      i18n.T("the district"),
+	"state":         i18n.T("the state"),
+	"doc":           i18n.T("the fingerprint of the case's status"),
+	"due_at":        i18n.T("the due date"),
+	"late_at":       i18n.T("the time from which it is overdue"),
+	"late":          i18n.T("the mark «settled late»"),
+	"month":         i18n.T("the month of settlement"),
+	"settled_at":    i18n.T("the time of settlement"),
+	"found":         i18n.T("the list of findings"),
+	"asked":         i18n.T("the list of those who owe an answer"),
+	"follows":       i18n.T("the previous case"),
+	"hash":          i18n.T("the fingerprint"),
+	"identity":      i18n.T("the procedure identity"),
+	"key":           i18n.T("the version"),
+	"kind":          i18n.T("the kind"),
+	"last_at":       i18n.T("the time of the last entry"),
+	"number":        i18n.T("the case number"),
+	"officer":       i18n.T("the holding officer"),
+	"outcome":       i18n.T("the outcome"),
+	"position":      i18n.T("the position in the log"),
+	"prev":          i18n.T("the fingerprint of the previous entry"),
+	"procedure":     i18n.T("the procedure"),
+	"register":      i18n.T("the position in the register"),
+	"register_size": i18n.T("the number of records in the register"),
+	"secret":        i18n.T("the length of the secret"),
+	"seq":           i18n.T("the entry number"),
+	"unit":          i18n.T("the holding unit"),
+	"version":       i18n.T("the version"),
+	"wake":          i18n.T("the time of the next check"),
+	"wording":       i18n.T("the fingerprint of the wording"),
 }
 
 // Unreadable returns the reason for stored bytes that cannot be decoded.
 func Unreadable(err error) i18n.Text {
-	return i18n.Textf("không đọc được: %v", "it cannot be read: %v", err)
+	return i18n.T("it cannot be read: %v", err)
 }
 
 // displayValue prepares a value for a message. A hash is shortened to its first 8 bytes.
 func displayValue(v any) any {
 	if is, ok := v.(bool); ok {
-		return map[bool]i18n.Text{true: {VI: "có", EN: "set"}, false: {VI: "không", EN: "unset"}}[is]
+		return map[bool]i18n.Text{true: i18n.T("set"), false: i18n.T("unset")}[is]
 	}
 	if r := reflect.ValueOf(v); !r.IsValid() || r.IsZero() && !r.CanInt() && !r.CanUint() {
-		return i18n.Text{VI: "trống", EN: "empty"}
+		return i18n.T("empty")
 	}
 	if hash, ok := v.([32]byte); ok {
 		return fmt.Sprintf("%x…", hash[:8])

@@ -10,8 +10,8 @@ import (
 
 func Example() {
 	var units match.Candidates
-	units.Add("justice", false, i18n.T("Tư pháp", "Justice"))
-	units.Add("land", false, i18n.T("Địa chính", "Land registry"))
+	units.Add("justice", false, i18n.Text{VI: "Tư pháp", EN: "Justice"})
+	units.Add("land", false, i18n.Text{VI: "Địa chính", EN: "Land registry"})
 
 	fmt.Println(units.Find(errs.NounUnit, "tu phap"))
 	_, err := units.Find(errs.NounUnit, "lamd")

@@ -39,7 +39,7 @@ func (c *Candidate) Label() i18n.Text {
 		}
 		return title + " («" + c.ID + "»)"
 	}
-	return i18n.T(withID(c.Title.VI), withID(c.Title.EN))
+	return i18n.Text{VI: withID(c.Title.VI), EN: withID(c.Title.EN)}
 }
 
 // hasName reports whether a folded text is the candidate's id or one of its names.
@@ -87,8 +87,8 @@ func (all Candidates) Find(noun errs.Noun, typed string) (string, error) {
 			return matches[0].ID, nil
 		}
 		if len(matches) > 1 {
-			message := i18n.Textf("«%s» có thể là: %s", "«%s» is ambiguous: %s", typed, matches.List(MaxSuggestions))
-			return "", &errs.Error{Kind: errs.ErrInvalid, Message: message, Hint: i18n.T("nêu mã", "specify one by its id")}
+			message := i18n.T("«%s» is ambiguous: %s", typed, matches.List(MaxSuggestions))
+			return "", &errs.Error{Kind: errs.ErrInvalid, Message: message, Hint: i18n.T("specify one by its id")}
 		}
 	}
 	return "", all.Unknown(noun, typed)
@@ -97,9 +97,9 @@ func (all Candidates) Find(noun errs.Noun, typed string) (string, error) {
 // Unknown returns the ErrNotFound for a name that fits no candidate. Its hint lists up to [MaxSuggestions] of the
 // nearest candidates.
 func (all Candidates) Unknown(noun errs.Noun, typed string) error {
-	err := errs.New(errs.ErrNotFound, "không có "+nounsInVietnamese[noun]+" «"+typed+"»", "no "+string(noun)+" «"+typed+"»").About(noun)
+	err := errs.New(errs.ErrNotFound, "%s", i18n.Text{VI: "không có " + nounsInVietnamese[noun] + " «" + typed + "»", EN: "no " + string(noun) + " «" + typed + "»"}).About(noun)
 	if suggestions := all.nearest(i18n.Fold(typed)); len(suggestions) > 0 {
-		err.Hint = i18n.Textf("gần nhất: %s", "nearest: %s", suggestions.List(MaxSuggestions))
+		err.Hint = i18n.T("nearest: %s", suggestions.List(MaxSuggestions))
 	}
 	return err
 }

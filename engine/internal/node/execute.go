@@ -444,7 +444,7 @@ func (n *Node) existingCase(ctx context.Context, r *Request, reg *register.State
 		}
 	}
 	if c.register, c.Calendar = reg, reg.Calendar(version); c.Calendar == nil {
-		why := i18n.Textf("không có lịch %s trong sổ đăng ký của địa phương", "calendar %s is not in the district's register", version)
+		why := i18n.T("calendar %s is not in the district's register", version)
 		return nil, &store.CorruptError{District: r.District, Case: r.Case, Why: why}
 	}
 	return c, nil

@@ -90,7 +90,7 @@ func (n *Node) readJournalUpTo(ctx context.Context, k store.Key, last *casefile.
 		}
 	}
 	if j.Entries = append(j.Entries, *last); j.Entries[0].Opening == nil {
-		return j, &store.CorruptError{District: k.District, Case: k.Case, Why: i18n.Text{VI: "nhật ký thiếu mục tiếp nhận", EN: "the journal has no opening"}}
+		return j, &store.CorruptError{District: k.District, Case: k.Case, Why: i18n.T("the journal has no opening")}
 	}
 	row, isCached := n.cache.get(k) // a number never changes
 	if !isCached {

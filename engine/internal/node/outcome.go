@@ -41,7 +41,7 @@ func (r Reason) Text() i18n.Text {
 	if r.ErrorVI == "" {
 		return i18n.Verbatim(r.Error)
 	}
-	return i18n.T(r.ErrorVI, r.Error)
+	return i18n.Text{VI: r.ErrorVI, EN: r.Error}
 }
 
 // PostponedError is the error of a [Subscription]'s handler that cannot deliver before a certain time. The case is

@@ -26,7 +26,7 @@ func (e *LockedError) Error() string { return e.Text().EN }
 // Text returns the message in both languages.
 func (e *LockedError) Text() i18n.Text {
 	f := procedure.Fault{Code: "C40", Path: "version", Args: []string{e.Procedure, strconv.Itoa(e.Version), strconv.Itoa(e.Version + 1)}}
-	return i18n.Textf("C40 %s", "C40 %s", f.Text())
+	return i18n.T("C40 %s", f.Text())
 }
 
 // Prepare compiles files of procedures and of their children. Calling put then stores

@@ -166,7 +166,7 @@ func (n *Node) ReadJournal(ctx context.Context, k store.Key) (entries []casefile
 		return entries, c, head, err
 	}
 	if len(entries) == 0 {
-		err = &store.CorruptError{District: k.District, Case: k.Case, Why: i18n.Text{VI: "hồ sơ không có nhật ký", EN: "the case has no journal"}}
+		err = &store.CorruptError{District: k.District, Case: k.Case, Why: i18n.T("the case has no journal")}
 	}
 	return entries, c, head, err
 }

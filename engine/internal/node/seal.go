@@ -70,9 +70,7 @@ func (t *Trees) Seal(ctx context.Context, isAuditCopy bool) (seal.Seal, error) {
 	if s, err := seal.Parse(string(text)); err == nil && s.Checkpoint == t.Checkpoint {
 		return s, nil
 	}
-	return seal.Seal{}, &store.CorruptError{District: t.District, Why: i18n.Text{
-		VI: "bản sao không khớp niêm phong kèm theo nó", EN: "the copy does not match the seal that came with it",
-	}}
+	return seal.Seal{}, &store.CorruptError{District: t.District, Why: i18n.T("the copy does not match the seal that came with it")}
 }
 
 // ProveSince proves that the trees begin with those of the given sizes. A proof is empty if its size

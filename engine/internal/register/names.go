@@ -76,14 +76,14 @@ type NameChange struct{ Added, Replaced, Erased []string }
 // Text describes the change. It names officers by their ids, because their names are in question.
 func (ch NameChange) Text() i18n.Text {
 	var parts []i18n.Text
-	add := func(ids []string, vi, en string) {
+	add := func(ids []string, text i18n.Text) {
 		if len(ids) > 0 {
-			parts = append(parts, i18n.Textf(vi, en, strings.Join(ids, ", ")))
+			parts = append(parts, i18n.Pairf(text.VI, text.EN, strings.Join(ids, ", ")))
 		}
 	}
-	add(ch.Added, "ghi họ tên của %s", "name recorded for %s")
-	add(ch.Replaced, "đổi họ tên, tên đăng nhập hoặc thư điện tử của %s", "name, login or e-mail changed for %s")
-	add(ch.Erased, "xóa họ tên của %s", "name erased for %s")
+	add(ch.Added, i18n.T("name recorded for %s"))
+	add(ch.Replaced, i18n.T("name, login or e-mail changed for %s"))
+	add(ch.Erased, i18n.T("name erased for %s"))
 	return i18n.Join(parts, "; ")
 }
 

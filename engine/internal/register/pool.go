@@ -67,7 +67,7 @@ func (p *Pool) Framework(body string) (_ *finding.Framework, reason i18n.Text) {
 	}
 	f, faults := finding.NewFramework(data)
 	if len(faults) > 0 {
-		return nil, i18n.Textf("%s: %s", "%s: %s", faults[0].Path, faults[0].Text)
+		return nil, i18n.T("%s: %s", faults[0].Path, faults[0].Text)
 	}
 	if p.frameworks == nil || len(p.frameworks) == maxPooledFrameworks {
 		p.frameworks = map[string]*finding.Framework{}

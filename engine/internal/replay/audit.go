@@ -240,7 +240,7 @@ func (a *audit) run() error {
 		return err
 	}
 	if a.verdict.Entries+a.verdict.Lists == 0 && len(a.verdict.Losses) == 0 {
-		return a.discrepancy("", 0, i18n.Text{VI: "không có hồ sơ nào nên chưa kiểm tra được gì", EN: "there are no cases, so nothing was audited"})
+		return a.discrepancy("", 0, i18n.T("there are no cases, so nothing was audited"))
 	}
 	return nil
 }
@@ -280,13 +280,9 @@ func (a *audit) auditClock() error {
 	case err != nil:
 		return err
 	case virtual && now.Before(a.latest):
-		return a.discrepancy("", 0, i18n.Textf("đồng hồ ảo chỉ %s, trước thời điểm cuối cùng đã ghi %s",
-			"the virtual clock shows %s, which is before the latest recorded time, %s", a.zone.Local(now), a.zone.Local(a.latest)))
+		return a.discrepancy("", 0, i18n.T("the virtual clock shows %s, which is before the latest recorded time, %s", a.zone.Local(now), a.zone.Local(a.latest)))
 	case !virtual && a.latest.Sub(now) > ClockTolerance:
-		return a.discrepancy("", 0, i18n.Textf(
-			"có mục ghi lúc %s, sau giờ hiện tại (%s); nếu đồng hồ máy này đúng thì mục ấy do đồng hồ sai ghi ra, và phải khôi phục bản sao lưu trước đó",
-			"an entry is dated %s, which is after now (%s); if this machine's clock is right, a wrong one made it, and an earlier backup must be restored",
-			a.zone.Local(a.latest).Truncate(time.Second), a.zone.Local(now).Truncate(time.Second)))
+		return a.discrepancy("", 0, i18n.T("an entry is dated %s, which is after now (%s); if this machine's clock is right, a wrong one made it, and an earlier backup must be restored", a.zone.Local(a.latest).Truncate(time.Second), a.zone.Local(now).Truncate(time.Second)))
 	}
 	return nil
 }
@@ -344,7 +340,7 @@ func (a *audit) auditDefinitions() error {
 		d := &all[i]
 		fail := func(reason i18n.Text) error {
 			return a.discrepancy("", int64(i)+1,
-				i18n.Textf("định nghĩa của %q phiên bản %s: %v", "definition of %q version %s: %v", d.Procedure, d.Version, reason))
+				i18n.T("definition of %q version %s: %v", d.Procedure, d.Version, reason))
 		}
 		m, err := a.Compile(all, i)
 		switch {
@@ -368,5 +364,5 @@ func (a *audit) auditDefinitions() error {
 // missingDefinition is the message for a version or identity of a procedure that is not
 // stored.
 func missingDefinition(procedure, version string) i18n.Text {
-	return i18n.Textf("thiếu định nghĩa %s của thủ tục %q", "definition %s of procedure %q is missing", version, procedure)
+	return i18n.T("definition %s of procedure %q is missing", version, procedure)
 }

@@ -95,11 +95,9 @@ func (ca *caseAudit) evidenceActs() (acts []act) {
 			acts = append(acts, evidenceAct(view.CheckErasure, e, e.Actor, textErased))
 		case e.Migration != nil && len(e.Migration.Waived) > 0:
 			x := e.Migration
-			acts = append(acts, evidenceAct(view.CheckMigration, e, x.By, i18n.Textf("chuyển «%s» từ phiên bản %d sang %d và miễn bước %s",
-				"migrated «%s» from version %d to %d, and waived the step %s", ca.c.Procedure, x.From, x.Version, "«"+strings.Join(x.Waived, "», «")+"»")))
+			acts = append(acts, evidenceAct(view.CheckMigration, e, x.By, i18n.T("migrated «%s» from version %d to %d, and waived the step %s", ca.c.Procedure, x.From, x.Version, "«"+strings.Join(x.Waived, "», «")+"»")))
 		case e.Kind == casefile.Admitted && !slices.Contains(ca.readersBefore(e), e.Actor):
-			acts = append(acts, evidenceAct(view.CheckAdmission, e, e.Actor, i18n.Textf(
-				"cho «%s» được đọc hồ sơ mật, với tư cách người kiểm tra", "admitted «%s» to a confidential case, as an auditor", e.Officer)))
+			acts = append(acts, evidenceAct(view.CheckAdmission, e, e.Actor, i18n.T("admitted «%s» to a confidential case, as an auditor", e.Officer)))
 		}
 	}
 	return acts
@@ -191,8 +189,7 @@ func (ca *caseAudit) versionActs() (acts []act) {
 			continue
 		}
 		if x := e.Migration; !x.ForReceipt {
-			acts = append(acts, entryAct(view.CheckMigration, e, x.By, i18n.Textf("chuyển «%s» từ phiên bản %d sang %d",
-				"migrated «%s» from version %d to %d", ca.c.Procedure, x.From, x.Version), underVersion(former[0], former[0]))) // a migration keeps how the clocks run
+			acts = append(acts, entryAct(view.CheckMigration, e, x.By, i18n.T("migrated «%s» from version %d to %d", ca.c.Procedure, x.From, x.Version), underVersion(former[0], former[0]))) // a migration keeps how the clocks run
 		}
 		former = former[1:]
 	}
@@ -346,26 +343,25 @@ func (a *audit) reportActs() {
 		line := a.actLines[k]
 		slices.Sort(line.cases)
 		shown := tally{cases: line.cases[:min(len(line.cases), maxActCases)]}
-		effect := i18n.Text{VI: "số hồ sơ lẽ ra đã trễ hạn", EN: "cases that would be late without that"}
+		effect := i18n.T("cases that would be late without that")
 		if k.isEvidence {
-			effect = i18n.Text{VI: "số hồ sơ", EN: "cases"}
+			effect = i18n.T("audit_act::cases")
 		}
 		a.report(view.AuditFinding{
 			Check: k.check, By: k.by, At: &line.first, Record: k.record, Count: line.count, Cases: line.cases,
-			Message: i18n.Textf("%v: %v; %v: %d%s", "%v: %v; %v: %d%s", a.origin(line.first, k.by, k.record), k.what, effect, line.count, shown.list(maxActCases)),
+			Message: i18n.T("%v: %v; %v: %d%s", a.origin(line.first, k.by, k.record), k.what, effect, line.count, shown.list(maxActCases)),
 		})
 	}
 }
 
 var (
-	textErased           = i18n.T("xóa dữ liệu cá nhân", "erased personal values")
-	textCorrected        = i18n.T("sửa nội dung quyết định thời hạn", "corrected a value that decides the time limit")
-	textReopened         = i18n.T("mở lại hồ sơ, xóa lần quá hạn đã ghi", "reopened a case, which undid its lateness")
-	textVersionOfReceipt = i18n.T("ghi thời điểm nhận sớm hơn, nên hồ sơ theo phiên bản cũ", "stated an earlier receipt, which gave a case an earlier version")
-	textVersionKept      = i18n.T("bác thời điểm nhận sớm hơn, nhưng hồ sơ vẫn theo phiên bản của thời điểm ấy",
-		"declined an earlier receipt, but the case kept the version of that time")
-	textVersionNotInForce = i18n.T("tiếp nhận hồ sơ theo phiên bản cũ hơn phiên bản đang áp dụng", "opened a case under an earlier version than the one in force")
-	textVoidedAsDuplicate = i18n.T("hủy hồ sơ đã quá hạn vì trùng", "voided an overdue case as a duplicate")
-	textEnteredAgain      = i18n.T("hủy hồ sơ, sau đó hồ sơ được tiếp nhận lại với thời hạn dài hơn", "voided a case, which was entered again with a longer time limit")
-	textRefiled           = i18n.T("ghi rút hoặc từ chối hồ sơ, sau đó hồ sơ được nộp lại", "ended a case as withdrawn or refused, which was then filed again")
+	textErased            = i18n.T("erased personal values")
+	textCorrected         = i18n.T("corrected a value that decides the time limit")
+	textReopened          = i18n.T("reopened a case, which undid its lateness")
+	textVersionOfReceipt  = i18n.T("stated an earlier receipt, which gave a case an earlier version")
+	textVersionKept       = i18n.T("declined an earlier receipt, but the case kept the version of that time")
+	textVersionNotInForce = i18n.T("opened a case under an earlier version than the one in force")
+	textVoidedAsDuplicate = i18n.T("voided an overdue case as a duplicate")
+	textEnteredAgain      = i18n.T("voided a case, which was entered again with a longer time limit")
+	textRefiled           = i18n.T("ended a case as withdrawn or refused, which was then filed again")
 )

@@ -131,8 +131,7 @@ func (ca *caseAudit) isHidden() bool {
 // discrepancy returns a discrepancy in this case.
 func (ca *caseAudit) discrepancy(seq int64, message i18n.Text) *view.Discrepancy {
 	if ca.isHidden() {
-		return ca.audit.discrepancy("", 0, i18n.T("có sai lệch mà chỉ người kiểm tra xem được; hãy báo cho họ",
-			"there is a discrepancy that only an auditor can see; tell them"))
+		return ca.audit.discrepancy("", 0, i18n.T("there is a discrepancy that only an auditor can see; tell them"))
 	}
 	d := ca.audit.discrepancy(ca.id, seq, message)
 	d.Number = ca.row.Number.String()
@@ -165,8 +164,7 @@ func (ca *caseAudit) auditEntry(rec store.Record) error {
 		}
 	}
 	if ca.buf.encoded = casefile.EncodeEntry(ca.buf.encoded[:0], head, &ca.redecided[0]); !bytes.Equal(ca.buf.encoded, rec.Bytes) {
-		return ca.discrepancy(want, i18n.Textf("quyết định lại thì khác: «%s» lúc %s, không phải «%s» lúc %s", "replaying the decision gives a different entry: «%s» at %s, not «%s» at %s",
-			ca.redecided[0].Kind, ca.zone.Local(ca.redecided[0].At), e.Kind, ca.zone.Local(e.At)))
+		return ca.discrepancy(want, i18n.T("replaying the decision gives a different entry: «%s» at %s, not «%s» at %s", ca.redecided[0].Kind, ca.zone.Local(ca.redecided[0].At), e.Kind, ca.zone.Local(e.At)))
 	}
 	ca.redecided = ca.redecided[1:]
 	if err := casefile.Apply(ca.c, &e); err != nil {
@@ -215,8 +213,7 @@ func (ca *caseAudit) auditOpening(e *casefile.Entry) error {
 		return ca.discrepancy(e.Seq, missingDefinition(o.Procedure, o.Identity))
 	}
 	if !slices.Contains(ca.state.Timeline.VersionsBefore(ca.m.Name, e.At), ca.m.Version) {
-		return ca.discrepancy(e.Seq, i18n.Textf("được tiếp nhận theo phiên bản %d mà địa phương khi ấy chưa từng áp dụng",
-			"it was opened under version %d, which the district had never run", ca.m.Version))
+		return ca.discrepancy(e.Seq, i18n.T("it was opened under version %d, which the district had never run", ca.m.Version))
 	}
 	ca.c.Key, ca.c.Applicant, ca.c.Parent, ca.c.Follows, ca.c.Predecessor = o.Key, o.Applicant, o.Parent, o.Follows, o.Predecessor
 	return ca.auditPredecessor(o, e.Rules)
@@ -228,13 +225,11 @@ func (ca *caseAudit) auditEditions(e *casefile.Entry) error {
 		return ca.discrepancy(e.Seq, journal.Differs("register", e.Register, p))
 	}
 	if e.Rules < 1 || e.Rules > casefile.RulesEdition {
-		return ca.discrepancy(e.Seq, i18n.Textf("theo bộ quy tắc %d, bản motcua này không biết",
-			"it was decided under rules edition %d, which this version of motcua does not know", e.Rules))
+		return ca.discrepancy(e.Seq, i18n.T("it was decided under rules edition %d, which this version of motcua does not know", e.Rules))
 	}
 	// Otherwise a forger could choose, for each entry, the edition that allows it.
 	if n := len(ca.entries); n > 0 && e.Rules < ca.entries[n-1].Rules {
-		return ca.discrepancy(e.Seq, i18n.Textf("theo bộ quy tắc %d, trong khi mục trước đã theo bộ quy tắc %d",
-			"it was decided under rules edition %d, although the entry before it follows edition %d", e.Rules, ca.entries[n-1].Rules))
+		return ca.discrepancy(e.Seq, i18n.T("it was decided under rules edition %d, although the entry before it follows edition %d", e.Rules, ca.entries[n-1].Rules))
 	}
 	if e.Kind != casefile.Opened && e.Kind != casefile.Recomputed {
 		if e.Calendar != ca.c.Calendar {
@@ -254,7 +249,7 @@ func (ca *caseAudit) auditEditions(e *casefile.Entry) error {
 
 // redecideFailed is the message for an entry that cannot be decided again.
 func redecideFailed(err error) i18n.Text {
-	return i18n.Textf("quyết định lại không được: %v", "replaying the decision fails: %v", err)
+	return i18n.T("replaying the decision fails: %v", err)
 }
 
 // redecide decides the entry's command again, or sweeps the case if no command made the entry.
@@ -280,7 +275,7 @@ func (ca *caseAudit) redecide(e *casefile.Entry) error {
 		return ca.discrepancy(e.Seq, redecideFailed(err))
 	}
 	if len(ca.buf.decision.Entries) == 0 {
-		return ca.discrepancy(e.Seq, i18n.Text{VI: "quyết định lại thì không có gì xảy ra", EN: "replaying the decision gives no entry"})
+		return ca.discrepancy(e.Seq, i18n.T("replaying the decision gives no entry"))
 	}
 	ca.redecided = ca.buf.decision.Entries
 	return nil
@@ -310,9 +305,7 @@ func (ca *caseAudit) auditWordings() error {
 		if !slices.ContainsFunc(ca.state.Epochs(), func(x register.Epoch) bool {
 			return (x.Cause == register.Joined || x.Cause == register.Restored) && !x.At.Before(e.At)
 		}) {
-			return failed(view.CheckWording, ca.discrepancy(e.Seq, i18n.Textf(
-				"lời văn của thủ tục %q mà mục này nêu không còn được lưu, nên hồ sơ đang hiện bằng lời văn khác",
-				"the wording of the procedure %q that this entry names is no longer stored, so the case is shown with other texts", ca.c.Procedure)))
+			return failed(view.CheckWording, ca.discrepancy(e.Seq, i18n.T("the wording of the procedure %q that this entry names is no longer stored, so the case is shown with other texts", ca.c.Procedure)))
 		}
 	}
 	return nil
@@ -335,7 +328,7 @@ func (ca *caseAudit) auditPredecessor(o *casefile.Opening, rules int) error {
 		want.Clock, want.EndedBy = "", ""
 	}
 	if want.Inferred = o.Predecessor.Inferred; want != o.Predecessor {
-		return ca.discrepancy(1, i18n.Text{VI: "hồ sơ trước không ở trạng thái mà mục này nêu", EN: "the previous case was not in the state that this entry records"})
+		return ca.discrepancy(1, i18n.T("the previous case was not in the state that this entry records"))
 	}
 	return nil
 }
@@ -400,7 +393,7 @@ func (ca *caseAudit) auditNumber() error {
 		return ca.discrepancy(1, journal.Differs("number", n, store.Number{Series: want, Count: max(n.Count, 1)}))
 	}
 	if !ca.stored.NumberResolves {
-		return ca.discrepancy(1, i18n.Textf("mã %s không dẫn đến hồ sơ này", "the number %s does not refer to this case", n))
+		return ca.discrepancy(1, i18n.T("the number %s does not refer to this case", n))
 	}
 	return nil
 }

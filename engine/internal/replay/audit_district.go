@@ -205,7 +205,7 @@ func (a *audit) numberedRows(keys []store.Key) ([]store.Row, error) {
 }
 
 // wrongPosition is the message for an entry that is out of the order of its case.
-var wrongPosition = i18n.Text{VI: "không đúng chỗ trong nhật ký của địa phương", EN: "it is at the wrong position in the district's log"}
+var wrongPosition = i18n.T("it is at the wrong position in the district's log")
 
 // entrySet stands for some stored entries, in any order. Its sum is keyed, so a forger cannot make two sets agree.
 type entrySet struct {
@@ -301,12 +301,11 @@ func (a *audit) auditLog() error {
 			return a.entryDiscrepancy(l, journal.Differs("position", l.Position, a.district.Log))
 		case first != nil:
 		case !l.HasRow:
-			first = a.entryDiscrepancy(l, i18n.Text{VI: "thiếu dòng của hồ sơ", EN: "its case row is missing"})
+			first = a.entryDiscrepancy(l, i18n.T("its case row is missing"))
 		case l.Seq < 1: // no journal has it
 			first = a.entryDiscrepancy(l, wrongPosition)
 		case l.Position != want:
-			first = a.entryDiscrepancy(l, i18n.Textf("số mục bị mất ngay trước mục này trong nhật ký của địa phương: %d",
-				"entries missing immediately before it in the district's log: %d", l.Position-want))
+			first = a.entryDiscrepancy(l, i18n.T("entries missing immediately before it in the district's log: %d", l.Position-want))
 		default:
 			first = cmp.Or(a.auditCount(l), a.noteTime(l))
 		}
@@ -323,11 +322,9 @@ func (a *audit) auditLog() error {
 	case err != nil:
 		return err
 	case want-1 != a.district.Log:
-		return a.discrepancy("", 0, i18n.Textf("số mục bị mất ở cuối nhật ký của địa phương: %d",
-			"entries missing at the end of the district's log: %d", a.district.Log-want+1))
+		return a.discrepancy("", 0, i18n.T("entries missing at the end of the district's log: %d", a.district.Log-want+1))
 	case inLog != a.inCases:
-		return a.discrepancy("", 0, i18n.T("các mục mà hồ sơ hiện ra không phải các mục trong nhật ký của địa phương",
-			"the entries that the cases show are not those of the district's log"))
+		return a.discrepancy("", 0, i18n.T("the entries that the cases show are not those of the district's log"))
 	}
 	return nil
 }
@@ -369,8 +366,7 @@ func (a *audit) auditNames() error {
 	for _, item := range items {
 		var name register.Name
 		if json.Unmarshal(item.Value, &name) != nil || name.Commitment() != missing[item.Name] {
-			return failed(view.CheckNames, a.discrepancy("", 0, i18n.Textf("họ tên đang lưu của «%s» không phải họ tên đã ghi trong sổ đăng ký",
-				"the name that is stored for «%s» is not the one that the register has recorded", item.Name)))
+			return failed(view.CheckNames, a.discrepancy("", 0, i18n.T("the name that is stored for «%s» is not the one that the register has recorded", item.Name)))
 		}
 		delete(missing, item.Name)
 		names[item.Name] = name
@@ -381,8 +377,7 @@ func (a *audit) auditNames() error {
 	if len(missing) == 0 || a.isAuditCopy {
 		return nil
 	}
-	return failed(view.CheckNames, a.discrepancy("", 0, i18n.Textf("thiếu họ tên của «%s» mà sổ đăng ký không ghi là đã xóa",
-		"the name of «%s» is missing, and the register records no erasure", slices.Sorted(maps.Keys(missing))[0])))
+	return failed(view.CheckNames, a.discrepancy("", 0, i18n.T("the name of «%s» is missing, and the register records no erasure", slices.Sorted(maps.Keys(missing))[0])))
 }
 
 // auditOutline compares the stored outline with the register, unless queries ignore it because it is
@@ -402,7 +397,5 @@ func (a *audit) auditOutline() error {
 	if wanted, err := json.Marshal(want); err != nil || bytes.Equal(value, wanted) {
 		return err
 	}
-	return failed(view.CheckSummary, a.discrepancy("", 0, i18n.Text{
-		VI: "bản tóm lược đang lưu của sổ đăng ký không khớp với sổ", EN: "the stored outline of the register does not match the register",
-	}))
+	return failed(view.CheckSummary, a.discrepancy("", 0, i18n.T("the stored outline of the register does not match the register")))
 }

@@ -78,9 +78,9 @@ func (a *audit) report(f view.AuditFinding) {
 func author(by string) i18n.Text {
 	switch by {
 	case register.CommandLine:
-		return i18n.Text{VI: "dòng lệnh", EN: "the command line"}
+		return i18n.T("the command line")
 	case casefile.Engine:
-		return i18n.Text{VI: "hệ thống", EN: "the engine"}
+		return i18n.T("the engine")
 	}
 	return i18n.Verbatim("«" + by + "»")
 }
@@ -88,16 +88,16 @@ func author(by string) i18n.Text {
 // origin says when and by whom something was done, and in which record of the register, unless that is 0.
 func (a *audit) origin(at time.Time, by string, record int64) i18n.Text {
 	if record == 0 {
-		return i18n.Textf("%s, %v", "%s, by %v", a.minute(at), author(by))
+		return i18n.T("%s, by %v", a.minute(at), author(by))
 	}
-	return i18n.Textf("%s, %v (sổ đăng ký, mục %d)", "%s, by %v (register, record %d)", a.minute(at), author(by), record)
+	return i18n.T("%s, by %v (register, record %d)", a.minute(at), author(by), record)
 }
 
 // reportRecord adds a finding about the author of a record.
 func (a *audit) reportRecord(check view.Check, r *register.Record, t *tally, what i18n.Text) {
 	a.report(view.AuditFinding{
 		Check: check, By: r.By, At: &r.At, Record: r.Position, Count: t.count, Cases: t.cases,
-		Message: i18n.Textf("%v: %v", "%v: %v", a.origin(r.At, r.By, r.Position), what),
+		Message: i18n.T("%v: %v", a.origin(r.At, r.By, r.Position), what),
 	})
 }
 
@@ -105,27 +105,17 @@ func (a *audit) reportRecord(check view.Check, r *register.Record, t *tally, wha
 func (a *audit) reportCases() {
 	a.reportActs()
 	if t := &a.uncounted; t.count > 0 && a.countedUntil.After(a.uncountedSince) { // otherwise no node has run since
-		a.report(view.AuditFinding{Check: view.CheckSummary, Count: t.count, Cases: t.cases, Message: i18n.Textf(
-			"số hồ sơ trễ hạn mà đã hơn một ngày số liệu tổng hợp đang lưu vẫn chưa tính là %d%s",
-			"late cases that the stored totals have not counted for more than a day: %d%s", t.count, t.list(maxCases))})
+		a.report(view.AuditFinding{Check: view.CheckSummary, Count: t.count, Cases: t.cases, Message: i18n.T("late cases that the stored totals have not counted for more than a day: %d%s", t.count, t.list(maxCases))})
 	}
 	if t := &a.commandLine; t.count > 0 {
-		a.report(view.AuditFinding{Check: view.CheckCommandLine, Count: t.count, Cases: t.cases, Message: i18n.Textf(
-			"số mục được ghi từ dòng lệnh, nơi ai cũng lấy được tên của bất kỳ công chức nào, là %d%s",
-			"entries made from the command line, where anybody can act under any officer's name: %d%s",
-			t.count, t.list(maxCases))})
+		a.report(view.AuditFinding{Check: view.CheckCommandLine, Count: t.count, Cases: t.cases, Message: i18n.T("entries made from the command line, where anybody can act under any officer's name: %d%s", t.count, t.list(maxCases))})
 	}
 	for _, name := range slices.Sorted(maps.Keys(a.services)) {
 		t := a.services[name]
-		a.report(view.AuditFinding{Check: view.CheckService, Count: t.count, Cases: t.cases, Message: i18n.Textf(
-			"số mục mà dịch vụ «%s» ghi dưới tên công chức, chỉ theo lời của dịch vụ ấy, là %d%s",
-			"entries that the service «%s» made under officers' names, without their signing in: %d%s",
-			name, t.count, t.list(maxCases))})
+		a.report(view.AuditFinding{Check: view.CheckService, Count: t.count, Cases: t.cases, Message: i18n.T("entries that the service «%s» made under officers' names, without their signing in: %d%s", name, t.count, t.list(maxCases))})
 	}
 	if n := a.times.outOfOrder; n > 0 {
-		a.report(view.AuditFinding{Check: view.CheckOrder, Count: n, Message: i18n.Textf(
-			"số lệnh đề sớm hơn một mục đã ghi trước nó, điều mà đồng hồ ảo cho phép: %d",
-			"commands that are dated before an earlier entry, which the virtual clock allows: %d", n)})
+		a.report(view.AuditFinding{Check: view.CheckOrder, Count: n, Message: i18n.T("commands that are dated before an earlier entry, which the virtual clock allows: %d", n)})
 	}
 }
 
@@ -138,16 +128,13 @@ func (a *audit) reportRegister() {
 	for i := range a.records {
 		switch r := &a.records[i]; r.Kind {
 		case register.ListErasureKind:
-			a.reportRecord(view.CheckErasure, r, &tally{count: 1}, i18n.Textf("xóa thông tin người nộp của hồ sơ %s trong các danh sách",
-				"erased the applicant of the external case %s", r.Key))
+			a.reportRecord(view.CheckErasure, r, &tally{count: 1}, i18n.T("erased the applicant of the external case %s", r.Key))
 		case register.FrameworkKind:
 			f := a.state.Framework(r.Position)
 			if register.IsEditionOf(f, a.ShippedFramework("standard")) {
 				needsStandard = true // a district cannot shed a part of it by moving its calendar abroad
 			} else if needsStandard || !register.IsEditionOf(f, a.ShippedFramework("general")) {
-				a.reportRecord(view.CheckIndicators, r, &tally{}, i18n.Textf(
-					"áp dụng bộ chỉ số «%s» khác với bộ chuẩn của motcua, nên danh sách và trang tổng quan có thể thiếu phát hiện",
-					"put in force indicators named «%s» that differ from motcua's standard ones, so lists and the overview may lack findings", f.Data().Name))
+				a.reportRecord(view.CheckIndicators, r, &tally{}, i18n.T("put in force indicators named «%s» that differ from motcua's standard ones, so lists and the overview may lack findings", f.Data().Name))
 			}
 		case register.NamesKind:
 			if ch := names[r.Position]; len(ch.Replaced)+len(ch.Erased) > 0 {
@@ -164,21 +151,20 @@ func (a *audit) reportRegister() {
 }
 
 func (a *audit) reportRestore(r *register.Record, e register.Epoch) {
-	what := i18n.Textf("khôi phục dữ liệu về vị trí %d của nhật ký; việc đã làm từ %s có thể đã mất",
-		"restored to position %d of the log; what was done since %s may be lost", e.Position, a.zone.Format(e.Since, "{date} 15:04:05"))
+	what := i18n.T("restored to position %d of the log; what was done since %s may be lost", e.Position, a.zone.Format(e.Since, "{date} 15:04:05"))
 	if e.Cause == register.Promoted || e.Cause == register.FailedOver {
-		what = i18n.Textf("máy dự phòng thay máy chính: %v", "a standby took over: %v", what)
+		what = i18n.T("a standby took over: %v", what)
 	}
 	if e.LastNumber != "" {
-		what = i18n.Textf("%v; số hồ sơ cuối cùng còn lại là %s", "%v; the last case number that survived is %s", what, e.LastNumber)
+		what = i18n.T("%v; the last case number that survived is %s", what, e.LastNumber)
 	}
 	gone := a.sealedAndLost(e)
 	if a.cover.Gone += gone; len(a.seals) > 0 {
-		what = i18n.Textf("%v; số mục có niêm phong đã mất: %d", "%v; sealed entries gone: %d", what, gone)
+		what = i18n.T("%v; sealed entries gone: %d", what, gone)
 	}
 	if n := a.unchecked(e); n > 0 {
 		a.cover.Unchecked += n
-		what = i18n.Textf("%v; số mục trước đó không còn đối chiếu được với niêm phong: %d", "%v; entries before that which their seal can no longer check: %d", what, n)
+		what = i18n.T("%v; entries before that which their seal can no longer check: %d", what, n)
 	}
 	a.reportRecord(view.CheckRestore, r, &tally{count: gone}, what)
 }

@@ -31,17 +31,13 @@ func (a *audit) auditLists() error {
 			Cases []struct{ Code string } `json:"dossiers"`
 		}
 		if err != nil || stored.Digest() != l.Digest || json.Unmarshal(stored.Public, &list) != nil || list.Key() != l.Key() {
-			return failed(view.CheckLists, a.discrepancy("", 0, i18n.Textf(
-				"danh sách %q ngày %s (bản ghi %d của sổ đăng ký) đã mất hoặc bị sửa",
-				"the list %q of %s (record %d of the register) is missing or was altered", l.File, a.zone.FormatDate(l.Day), r.Position)))
+			return failed(view.CheckLists, a.discrepancy("", 0, i18n.T("the list %q of %s (record %d of the register) is missing or was altered", l.File, a.zone.FormatDate(l.Day), r.Position)))
 		}
 		day := l.System + "/" + l.Day.String()
 		if old, ok := earlier[day]; ok && old.File != l.File {
-			a.reportRecord(view.CheckLists, r, &tally{}, i18n.Textf("nạp danh sách thứ hai cho ngày %s: %q (%.12s) bên cạnh %q (%.12s)",
-				"loaded a second list of %s: %q (%.12s) beside %q (%.12s)", a.zone.FormatDate(l.Day), l.File, l.Digest, old.File, old.Digest))
+			a.reportRecord(view.CheckLists, r, &tally{}, i18n.T("loaded a second list of %s: %q (%.12s) beside %q (%.12s)", a.zone.FormatDate(l.Day), l.File, l.Digest, old.File, old.Digest))
 		} else if ok {
-			a.reportRecord(view.CheckLists, r, &tally{}, i18n.Textf("thay danh sách %q ngày %s: %.12s bằng %.12s",
-				"replaced the list %q of %s: %.12s by %.12s", l.File, a.zone.FormatDate(l.Day), old.Digest, l.Digest))
+			a.reportRecord(view.CheckLists, r, &tally{}, i18n.T("replaced the list %q of %s: %.12s by %.12s", l.File, a.zone.FormatDate(l.Day), old.Digest, l.Digest))
 		}
 		earlier[day] = l
 		var taken tally
@@ -52,8 +48,7 @@ func (a *audit) auditLists() error {
 			systems[d.Code] = l.System
 		}
 		if taken.count > 0 {
-			a.reportRecord(view.CheckLists, r, &taken, i18n.Textf("nạp %q (%.12s) dưới tên hệ thống %q; số hồ sơ trong đó vốn thuộc hệ thống khác là %d",
-				"loaded %q (%.12s) as a list of the system %q; its cases that another system had listed: %d", l.File, l.Digest, l.System, taken.count))
+			a.reportRecord(view.CheckLists, r, &taken, i18n.T("loaded %q (%.12s) as a list of the system %q; its cases that another system had listed: %d", l.File, l.Digest, l.System, taken.count))
 		}
 		a.verdict.Lists++
 	}

@@ -18,8 +18,7 @@ import (
 func (ca *caseAudit) auditPrivate() error {
 	values := ca.stored.Private
 	if ca.isAuditCopy && len(values) > 0 { // otherwise the mark of an audit copy would excuse any missing value
-		return ca.discrepancy(values[0].Seq, i18n.T("bản sao để kiểm tra không có dữ liệu cá nhân, nhưng bản này lại có",
-			"an audit copy has no personal values, but this one has some"))
+		return ca.discrepancy(values[0].Seq, i18n.T("an audit copy has no personal values, but this one has some"))
 	}
 	present := map[casefile.Commitment]bool{}
 	for _, p := range values {
@@ -29,8 +28,7 @@ func (ca *caseAudit) auditPrivate() error {
 		commitment, ok := ca.commitments[p.Seq][p.Name]
 		erased := len(p.Salt) == 0 || len(p.Value) == 0
 		if !ok || !erased && (record.Commitment(p.Salt, p.Value) != commitment || len(p.Salt) != len(record.Salt(nil))) {
-			return ca.discrepancy(p.Seq, i18n.Textf("dữ liệu %q kèm mục này không phải dữ liệu đã ghi",
-				"the private value %q does not match what the entry recorded", p.Name))
+			return ca.discrepancy(p.Seq, i18n.T("the private value %q does not match what the entry recorded", p.Name))
 		}
 		if erased {
 			continue
@@ -82,8 +80,7 @@ func (ca *caseAudit) notePrivate() {
 		switch {
 		case !ca.erased[v.commitment] && !ca.isAuditCopy:
 			ca.missing = append(ca.missing, missingValue{v.commitment, ca.discrepancy(v.seq,
-				i18n.Textf("thiếu dữ liệu %q kèm mục này mà không có mục nào ghi là đã xóa",
-					"the private value %q is missing, and no entry records its erasure", v.name)), ca.isHidden()})
+				i18n.T("the private value %q is missing, and no entry records its erasure", v.name)), ca.isHidden()})
 		case ca.isHidden():
 		case ca.erased[v.commitment]:
 			ca.verdict.Erased++
@@ -112,8 +109,7 @@ func (ca *caseAudit) auditAttachment(p store.PrivateValue, to casefile.Commitmen
 	}
 	switch {
 	case !matches:
-		return ca.discrepancy(p.Seq, i18n.Textf("tệp của giấy tờ %q không phải tệp đã nộp",
-			"the file of the document %q is not the one that was submitted", p.Name))
+		return ca.discrepancy(p.Seq, i18n.T("the file of the document %q is not the one that was submitted", p.Name))
 	case isMissing:
 		ca.goneFiles = append(ca.goneFiles, absentValue{p.Seq, p.Name, to})
 	case len(files) > 0:
@@ -166,16 +162,14 @@ func (ca *caseAudit) auditSearchValues(values []store.PrivateValue) error {
 		want = slices.Delete(want, i, i+1)
 	}
 	if len(want) > 0 {
-		return ca.discrepancy(want[0].Seq, i18n.Textf("thiếu mục tìm kiếm %q, nên không tìm được hồ sơ theo mục ấy",
-			"the search key %q is missing, so the case cannot be found by it", want[0].Name))
+		return ca.discrepancy(want[0].Seq, i18n.T("the search key %q is missing, so the case cannot be found by it", want[0].Name))
 	}
 	return nil
 }
 
 // wrongSearchValue reports a value that would make a search find the wrong case.
 func (ca *caseAudit) wrongSearchValue(p store.PrivateValue) error {
-	return ca.discrepancy(p.Seq, i18n.Textf("mục tìm kiếm %q không khớp dữ liệu của hồ sơ",
-		"the search key %q does not match the case's data", p.Name))
+	return ca.discrepancy(p.Seq, i18n.T("the search key %q does not match the case's data", p.Name))
 }
 
 // noteMissing counts the files of the case, and the case if it has lost a file or a wording.
@@ -200,15 +194,10 @@ func (ca *caseAudit) noteMissing() {
 // lose them too.
 func (a *audit) reportMissing() {
 	if t := &a.withoutFiles; t.count > 0 {
-		a.report(view.AuditFinding{Check: view.CheckAttachments, Count: t.count, Cases: t.cases, Message: i18n.Textf(
-			"số giấy tờ không còn tệp mà không có mục nào ghi là đã xóa là %d%s",
-			"documents whose file is gone, although no entry records an erasure: %d%s", t.count, t.list(maxCases))})
+		a.report(view.AuditFinding{Check: view.CheckAttachments, Count: t.count, Cases: t.cases, Message: i18n.T("documents whose file is gone, although no entry records an erasure: %d%s", t.count, t.list(maxCases))})
 	}
 	if t := &a.reworded; t.count > 0 {
-		a.report(view.AuditFinding{Check: view.CheckWording, Count: t.count, Cases: t.cases, Message: i18n.Textf(
-			"số hồ sơ đang hiện bằng lời văn khác lúc tiếp nhận, vì lời văn ấy không được chuyển sang cơ sở dữ liệu này, là %d%s",
-			"cases that are shown with different texts than they were opened with, because their wording is missing from this database: %d%s",
-			t.count, t.list(maxCases))})
+		a.report(view.AuditFinding{Check: view.CheckWording, Count: t.count, Cases: t.cases, Message: i18n.T("cases that are shown with different texts than they were opened with, because their wording is missing from this database: %d%s", t.count, t.list(maxCases))})
 	}
 }
 

@@ -105,10 +105,10 @@ func (a *audit) auditSeals() error {
 			epochs[r.Position] = r.Key
 		}
 	}
-	log := sealedTree{view.CheckSealLog, i18n.Text{VI: "nhật ký", EN: "the log"}, a.district.Log, func(s *heldSeal) (int64, bool, bool) {
+	log := sealedTree{view.CheckSealLog, i18n.T("the log"), a.district.Log, func(s *heldSeal) (int64, bool, bool) {
 		return s.Log.N, s.logHolds, s.lostLog > 0
 	}}
-	reg := sealedTree{view.CheckSealRegister, i18n.Text{VI: "sổ đăng ký", EN: "the register"}, tree.Size(), func(s *heldSeal) (int64, bool, bool) {
+	reg := sealedTree{view.CheckSealRegister, i18n.T("the register"), tree.Size(), func(s *heldSeal) (int64, bool, bool) {
 		n := s.Register.N
 		return n, n <= tree.Size() && tree.Root(n) == s.Register.Hash && epochs[n] == s.Epoch, s.lostRegister > 0
 	}}
@@ -123,8 +123,7 @@ func (a *audit) auditSeals() error {
 func (a *audit) auditKeys() error {
 	for _, s := range a.seals {
 		if s.Key != a.seals[0].Key {
-			d := a.discrepancy("", 0, i18n.Textf("niêm phong nhận lúc %s được ký bằng khóa khác với niêm phong đầu tiên",
-				"the seal received at %s is signed with another key than the first", a.minute(s.Received)))
+			d := a.discrepancy("", 0, i18n.T("the seal received at %s is signed with another key than the first", a.minute(s.Received)))
 			d.Seal = &s.Received
 			return failed(view.CheckSealOrigin, d)
 		}
@@ -165,19 +164,17 @@ func (a *audit) auditTree(t *sealedTree) error {
 		return nil
 	}
 	size, _, _ := t.read(first)
-	what := i18n.Textf("%v bị sửa ở một trong các vị trí từ %d đến %d", "%v was changed somewhere from position %d to %d", t.name, min(intact+1, size), size)
+	what := i18n.T("%v was changed somewhere from position %d to %d", t.name, min(intact+1, size), size)
 	if size > t.size {
-		what = i18n.Textf("%v từng có %d mục, nay chỉ còn %d", "%v had %d entries, and now has %d", t.name, size, t.size)
+		what = i18n.T("%v had %d entries, and now has %d", t.name, size, t.size)
 	}
 	d := a.sealDiscrepancy(a.discrepancy("", 0, what), first, last, next)
 	if a.hasOtherKey() {
-		d.Message = i18n.Textf("%v; hoặc đây là niêm phong của cơ sở dữ liệu khác, vì khóa không trùng",
-			"%v; or these are the seals of another database, since their key differs", d.Message)
+		d.Message = i18n.T("%v; or these are the seals of another database, since their key differs", d.Message)
 		d.English = d.Message.EN
 	}
 	if size > t.size && a.isCopy && (a.isVirtual || a.now.Before(first.Received)) {
-		d.Message = i18n.Textf("%v, trừ khi bản sao này được lập trước đó; khi ấy bỏ qua các niêm phong mới hơn nó",
-			"%v, unless this copy was made before then; in that case leave out the seals that are newer", d.Message)
+		d.Message = i18n.T("%v, unless this copy was made before then; in that case leave out the seals that are newer", d.Message)
 		d.English = d.Message.EN
 	}
 	return failed(t.check, d)
@@ -187,13 +184,12 @@ func (a *audit) auditTree(t *sealedTree) error {
 // before is nil if no later seal shows the change.
 func (a *audit) sealDiscrepancy(d *view.Discrepancy, disagrees, after, before *heldSeal) *view.Discrepancy {
 	d.Seal, d.After = &disagrees.Received, &after.Received
-	when := i18n.Textf("sau %s", "after %s", a.minute(after.Received))
+	when := i18n.T("after %s", a.minute(after.Received))
 	if before != nil {
 		d.Before = &before.Received
-		when = i18n.Textf("trong khoảng từ %s đến %s", "between %s and %s", a.minute(after.Received), a.minute(before.Received))
+		when = i18n.T("between %s and %s", a.minute(after.Received), a.minute(before.Received))
 	}
-	d.Message = i18n.Textf("%v, theo niêm phong nhận lúc %s; việc này xảy ra %v", "%v, by the seal received at %s; this happened %v",
-		d.Message, a.minute(disagrees.Received), when)
+	d.Message = i18n.T("%v, by the seal received at %s; this happened %v", d.Message, a.minute(disagrees.Received), when)
 	d.English = d.Message.EN
 	return d
 }
@@ -262,7 +258,7 @@ func (a *audit) auditSealedDistricts(audited []store.District) error {
 		return nil
 	}
 	sealed, err := a.archive.Districts()
-	why := i18n.Text{VI: "có niêm phong nhưng không có trong cơ sở dữ liệu này", EN: "it has seals, but is not in this database"}
+	why := i18n.T("it has seals, but is not in this database")
 	for _, name := range sealed {
 		switch a.district.Name = name; {
 		case slices.ContainsFunc(audited, func(d store.District) bool { return d.Name == name }):

@@ -30,7 +30,7 @@ type Summarised struct {
 
 // inLists returns the message for a summary that disagrees with the journal.
 func inLists(why i18n.Text) i18n.Text {
-	return i18n.Textf("trong danh sách, %v", "in case lists, %v", why)
+	return i18n.T("in case lists, %v", why)
 }
 
 // readSummaryCursors must run before any summary is read, so that none is older than the cursors.
@@ -89,14 +89,11 @@ func (ca *caseAudit) auditSummary() error {
 	case got.Case != ca.row.Case && passed == 0:
 		return nil
 	case !ca.isListed:
-		return ca.wrongSummary(i18n.Text{VI: "thiếu hồ sơ này, hoặc sai ngày tiếp nhận", EN: "the case is missing, or has another date of receipt"})
+		return ca.wrongSummary(i18n.T("the case is missing, or has another date of receipt"))
 	case isObsolete && ca.summarised.Register == 0:
 		return nil
 	case isObsolete:
-		return ca.wrongSummary(i18n.Text{
-			VI: "hồ sơ được ghi là do phiên bản cũ của chương trình tính, dù tất cả đã được tính lại",
-			EN: "the case is marked as computed by an older release, although all cases have been computed again",
-		})
+		return ca.wrongSummary(i18n.T("the case is marked as computed by an older release, although all cases have been computed again"))
 	case got.Seq < max(1, passed), got.Seq > ca.c.Seq: // the journal was read after the summary
 		return ca.wrongSummary(journal.Differs("seq", got.Seq, ca.c.Seq))
 	case difference(got, ca.summary).IsZero():
@@ -237,6 +234,5 @@ func (a *audit) auditTotals() error {
 	if err != nil || stored == a.listed {
 		return a.attribute(err, "", 0)
 	}
-	return failed(view.CheckSummary, a.discrepancy("", 0, inLists(i18n.Textf("số hồ sơ không có nhật ký tương ứng là %d",
-		"cases that match no journal: %d", stored-a.listed))))
+	return failed(view.CheckSummary, a.discrepancy("", 0, inLists(i18n.T("cases that match no journal: %d", stored-a.listed))))
 }

@@ -79,8 +79,7 @@ func (a *audit) noteTime(l *record.Leaf) error {
 	if e.Rules > t.rules {
 		t.rules, t.rulesSince = e.Rules, t.latest
 	} else if e.Rules < t.rules && e.At.Sub(t.rulesSince) > upgradeTolerance {
-		return a.entryDiscrepancy(l, i18n.Textf("theo bộ quy tắc %d, trong khi địa phương đã theo bộ quy tắc %d từ %s",
-			"it was decided under rules edition %d, although the district has followed edition %d since %s", e.Rules, t.rules, a.minute(t.rulesSince)))
+		return a.entryDiscrepancy(l, i18n.T("it was decided under rules edition %d, although the district has followed edition %d since %s", e.Rules, t.rules, a.minute(t.rulesSince)))
 	}
 	isBefore := func(at time.Time) bool { return at.Sub(e.At) > ClockTolerance }
 	if t.first != nil || e.Command == "" && !e.ByOfficer() && e.Actor != casefile.Applicant && e.Actor != casefile.Program {
@@ -90,13 +89,10 @@ func (a *audit) noteTime(l *record.Leaf) error {
 		t.first = a.backdated(a.entryDiscrepancy(l, i18n.Text{}), e.At, t.seal, func(s *heldSeal) bool { return s.lostLog == 0 && s.Log.N >= l.Position })
 	}
 	if s := a.brokenSealOver(l.Position); t.first == nil && s != nil && e.At.Sub(s.Received) > ClockTolerance {
-		t.first = failed(view.CheckSealLog, a.sealDiscrepancy(a.entryDiscrepancy(l, i18n.Textf(
-			"đề lúc %s và được khai là còn lại sau khi khôi phục, nhưng vị trí ấy đã có mục khác từ trước",
-			"it is dated %s and said to have survived a restore, but another entry had its position before", a.minute(e.At))), s, s, nil))
+		t.first = failed(view.CheckSealLog, a.sealDiscrepancy(a.entryDiscrepancy(l, i18n.T("it is dated %s and said to have survived a restore, but another entry had its position before", a.minute(e.At))), s, s, nil))
 	}
 	if t.first == nil && isBefore(t.epoch) {
-		t.first = failed(view.CheckRestore, a.entryDiscrepancy(l, i18n.Textf("đề lúc %s, nhưng được ghi sau lần khôi phục lúc %s",
-			"it is dated %s, but was entered after the restore of %s", a.minute(e.At), a.minute(t.epoch))))
+		t.first = failed(view.CheckRestore, a.entryDiscrepancy(l, i18n.T("it is dated %s, but was entered after the restore of %s", a.minute(e.At), a.minute(t.epoch))))
 	}
 	if t.first != nil || !isBefore(t.latest) {
 		return nil
@@ -105,8 +101,7 @@ func (a *audit) noteTime(l *record.Leaf) error {
 		t.outOfOrder++
 		return nil
 	}
-	t.first = failed(view.CheckOrder, a.entryDiscrepancy(l, i18n.Textf("đề lúc %s, nhưng được ghi sau một mục đề lúc %s",
-		"it is dated %s, but was entered after an entry of %s", a.minute(e.At), a.minute(t.latest))))
+	t.first = failed(view.CheckOrder, a.entryDiscrepancy(l, i18n.T("it is dated %s, but was entered after an entry of %s", a.minute(e.At), a.minute(t.latest))))
 	return nil
 }
 
@@ -124,7 +119,7 @@ func (a *audit) brokenSealOver(position int64) *heldSeal {
 // backdated completes d for an entry or record that s does not cover, although it is dated before s
 // was received. covers selects the seals that have it.
 func (a *audit) backdated(d *view.Discrepancy, dated time.Time, s *heldSeal, covers func(*heldSeal) bool) error {
-	d.Message = i18n.Textf("đề lúc %s, nhưng được ghi muộn hơn", "it is dated %s, but was entered later", a.minute(dated))
+	d.Message = i18n.T("it is dated %s, but was entered later", a.minute(dated))
 	for i := range a.seals {
 		if next := &a.seals[i]; next.Received.After(s.Received) && covers(next) {
 			return failed(view.CheckSealTime, a.sealDiscrepancy(d, s, s, next))
@@ -156,13 +151,7 @@ func (a *audit) auditKindOfClock() error {
 	case a.isVirtual == a.state.Virtual || len(a.records) == 0:
 		return nil
 	case a.isVirtual:
-		return failed(view.CheckClock, a.discrepancy("", 1, i18n.Text{
-			VI: "địa phương được lập theo giờ thật, nhưng cơ sở dữ liệu đang có đồng hồ ảo, cho phép đề ngày tùy ý",
-			EN: "the district began on the real clock, but the database has a virtual one, on which anybody can choose a date",
-		}))
+		return failed(view.CheckClock, a.discrepancy("", 1, i18n.T("the district began on the real clock, but the database has a virtual one, on which anybody can choose a date")))
 	}
-	return failed(view.CheckClock, a.discrepancy("", 1, i18n.Text{
-		VI: "địa phương được lập theo đồng hồ ảo, cho phép đề ngày tùy ý, nhưng cơ sở dữ liệu nay chạy theo giờ thật",
-		EN: "the district began on a virtual clock, on which anybody can choose a date, but the database now has the real one",
-	}))
+	return failed(view.CheckClock, a.discrepancy("", 1, i18n.T("the district began on a virtual clock, on which anybody can choose a date, but the database now has the real one")))
 }

@@ -40,7 +40,7 @@ func (a *audit) newYardstick() yardstick {
 	for i := range a.records {
 		switch r := &a.records[i]; {
 		case r.Kind == string(organisation.ProcedureFact) && r.Body != "":
-			text := i18n.Textf("áp dụng phiên bản %s của «%s»", "put version %s of «%s» in force", r.Body, r.Key)
+			text := i18n.T("put version %s of «%s» in force", r.Body, r.Key)
 			y.adoptions[r.Key] = append(y.adoptions[r.Key], adoption{r, a.machines[a.versions[version{r.Key, r.Body}]], text})
 		case r.Kind == register.CalendarKind:
 			after := a.state.Calendar(r.Key)
@@ -49,7 +49,7 @@ func (a *audit) newYardstick() yardstick {
 				before = a.referenceCalendar(after)
 			}
 			if dates := changedDates(before, after); len(dates) > 0 {
-				text := i18n.T("đặt lịch có giờ làm việc và ngày nghỉ riêng", "set a calendar with its own working hours and closed days")
+				text := i18n.T("set a calendar with its own working hours and closed days")
 				if hasSameSessions(before, after) {
 					text = describeDates(dates, after.DateOf(r.At), a.zone, isFirst)
 				}
@@ -129,9 +129,9 @@ func describeDates(dates []calendar.Date, today calendar.Date, zone calendar.Zon
 	if len(shown) > maxCases {
 		shown = []string{shown[0], "…", shown[len(shown)-1]}
 	}
-	text := i18n.Textf("ghi nghỉ cả ngày hoặc vài giờ vào ngày %s", "closed the office, wholly or in part, on %s", strings.Join(shown, ", "))
+	text := i18n.T("closed the office, wholly or in part, on %s", strings.Join(shown, ", "))
 	if !isFirst && dates[0] < today {
-		return i18n.Textf("%v, khi ngày đã qua", "%v, after the date", text)
+		return i18n.T("%v, after the date", text)
 	}
 	return text
 }

@@ -36,7 +36,7 @@ func Verify(file []byte, seals seal.Archive) (Verified, error) {
 	file = bytes.TrimPrefix(file, []byte("\ufeff")) // as Notepad saves it
 	var head struct{ Format string }
 	if json.Unmarshal(file, &head) != nil || head.Format != view.ProofFormat {
-		return Verified{}, i18n.NewError("không phải tệp chứng minh của motcua", "it is not a motcua proof")
+		return Verified{}, i18n.NewError("it is not a motcua proof")
 	}
 	v := verifier{file: file}
 	err := inOrder(v.parse, v.checkEntries, v.checkWordings, v.checkRecords, v.checkValues)
@@ -61,10 +61,10 @@ func Verify(file []byte, seals seal.Archive) (Verified, error) {
 func (v *verifier) checkWitness(kept []seal.Kept) error {
 	i := slices.IndexFunc(kept, func(k seal.Kept) bool { return k.Checkpoint == v.seal.Checkpoint && k.Key == v.seal.Key })
 	if i < 0 {
-		return i18n.NewError("người giữ niêm phong không có niêm phong này", "the witness does not have this seal")
+		return i18n.NewError("the witness does not have this seal")
 	}
 	if kept[i].Contradicts || kept[i].Key != kept[0].Key {
-		return i18n.NewError("niêm phong này mâu thuẫn với một niêm phong mà người giữ đã nhận trước đó", "this seal contradicts one that the witness had received before")
+		return i18n.NewError("this seal contradicts one that the witness had received before")
 	}
 	v.doc.Received = &kept[i].Received
 	v.doc.AfterRestore = slices.ContainsFunc(kept[:i], func(k seal.Kept) bool {
@@ -90,10 +90,10 @@ func (v *verifier) parse() error {
 	again, _ := json.Marshal(&v.proof) // strings, bytes and integers cannot fail
 	want, _ := jcs.Transform(again)
 	if got, notJSON := jcs.Transform(v.file); err != nil || notJSON != nil || !bytes.Equal(got, want) {
-		return i18n.NewError("tệp có trường thừa, thiếu hoặc viết sai dạng", "the file has a field that is unknown, missing or malformed")
+		return i18n.NewError("the file has a field that is unknown, missing or malformed")
 	}
 	if v.seal, err = seal.Parse(v.proof.Seal); err != nil {
-		return i18n.NewError("niêm phong: %v", "the seal: %v", err)
+		return i18n.NewError("the seal: %v", err)
 	}
 	v.doc = view.ProofCheck{District: v.seal.District, Number: v.proof.Number, Size: v.seal.Log.N, Root: v.seal.Log.Hash.String(), Key: v.seal.Key}
 	return nil
@@ -107,9 +107,9 @@ func (v *verifier) checkEntries() error {
 	var identities []string // that the entries migrate to
 	for i, leaf := range v.proof.Entries {
 		seq, hash := int64(i)+1, journal.Hash(leaf.Bytes)
-		fail := func(why any) error { return i18n.NewError("mục %d: %v", "entry %d: %v", seq, why) }
+		fail := func(why any) error { return i18n.NewError("entry %d: %v", seq, why) }
 		if !seal.Hashes(leaf.Proof).Includes(v.seal.Log, leaf.Position, merkle.EntryLeaf(hash, v.proof.Number)) {
-			return fail(i18n.Text{VI: "niêm phong không có mục này dưới mã hồ sơ này", EN: "the seal does not cover it under this case number"})
+			return fail(i18n.T("the seal does not cover it under this case number"))
 		}
 		if broken, ok := errors.AsType[*journal.ChainError](chain.Add(journal.Link{Seq: seq, Bytes: leaf.Bytes, Hash: hash})); ok {
 			return fail(broken.Reason)
@@ -118,9 +118,9 @@ func (v *verifier) checkEntries() error {
 		if o := e.Opening; seq == 1 {
 			switch {
 			case o == nil || o.District != v.seal.District:
-				return fail(i18n.Text{VI: "không phải mục tiếp nhận hồ sơ của địa phương này", EN: "it does not open a case of the seal's district"})
+				return fail(i18n.T("it does not open a case of the seal's district"))
 			case o.Identity != procedure.IdentityOf([]byte(v.proof.Definition)):
-				return i18n.NewError("định nghĩa không phải của thủ tục mà hồ sơ theo", "the definition is not that of the case's procedure")
+				return i18n.NewError("the definition is not that of the case's procedure")
 			}
 			c.ID, c.District, v.doc.Procedure, v.doc.Version = o.Case, o.District, o.Procedure, o.Version
 		}
@@ -138,10 +138,10 @@ func (v *verifier) checkEntries() error {
 		v.entries, v.doc.Entries = append(v.entries, e), append(v.doc.Entries, shown)
 	}
 	if len(v.entries) == 0 {
-		return i18n.NewError("không có mục nào", "it has no entries")
+		return i18n.NewError("it has no entries")
 	}
 	if !slices.EqualFunc(identities, v.proof.Migrations, func(identity, definition string) bool { return identity == procedure.IdentityOf([]byte(definition)) }) {
-		return i18n.NewError("các định nghĩa không phải của những phiên bản mà hồ sơ chuyển sang", "the definitions are not those of the versions that the case migrated to")
+		return i18n.NewError("the definitions are not those of the versions that the case migrated to")
 	}
 	return nil
 }
@@ -155,7 +155,7 @@ func (v *verifier) checkWordings() error {
 		}
 	}
 	if len(v.proof.Wordings) > 0 && !slices.EqualFunc(named, v.proof.Wordings, func(wording, texts string) bool { return wording == procedure.WordingOf([]byte(texts)) }) {
-		return i18n.NewError("lời văn không phải của thủ tục mà hồ sơ theo", "the texts are not those of the case's procedure")
+		return i18n.NewError("the texts are not those of the case's procedure")
 	}
 	return nil
 }
@@ -170,16 +170,16 @@ func (v *verifier) checkRecords() (err error) {
 		}
 		r, err := register.Decode(leaf.Bytes)
 		if err != nil || r.Kind != kind || !seal.Hashes(leaf.Proof).Includes(v.seal.Register, leaf.Position, merkle.RecordLeaf(r.Hash)) {
-			return i18n.NewError("sổ đăng ký, mục %d: niêm phong không có lịch hay đơn vị này", "register, record %d: the seal does not cover this calendar or unit", leaf.Position)
+			return i18n.NewError("register, record %d: the seal does not cover this calendar or unit", leaf.Position)
 		}
 		records = append(records, r)
 	}
 	if v.register, err = register.Excerpt(v.seal.District, records); err != nil {
-		return i18n.NewError("sổ đăng ký: %v", "register: %v", journal.Unreadable(err))
+		return i18n.NewError("register: %v", journal.Unreadable(err))
 	}
 	for i := range v.entries {
 		if e := &v.entries[i]; v.register.Calendar(e.Calendar) == nil {
-			return i18n.NewError("mục %d: thiếu lịch %s", "entry %d: its calendar %s is missing", e.Seq, e.Calendar)
+			return i18n.NewError("entry %d: its calendar %s is missing", e.Seq, e.Calendar)
 		}
 	}
 	v.doc.Zone = v.register.Zone()
@@ -191,7 +191,7 @@ func (v *verifier) checkValues() error {
 	for _, value := range v.proof.Values {
 		if value.Seq < 1 || value.Seq > int64(len(v.entries)) || len(value.Salt) != len(record.Salt(nil)) ||
 			record.Commitments(&v.entries[value.Seq-1])[value.Name] != record.Commitment(value.Salt, []byte(value.Value)) {
-			return i18n.NewError("mục %d: dữ liệu %q không phải dữ liệu đã ghi", "entry %d: the value %q is not the one that was recorded", value.Seq, value.Name)
+			return i18n.NewError("entry %d: the value %q is not the one that was recorded", value.Seq, value.Name)
 		}
 		shown := &v.doc.Entries[value.Seq-1]
 		if shown.Values == nil {

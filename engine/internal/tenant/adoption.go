@@ -98,7 +98,7 @@ func (r *Registry) RecordAdoptions(ctx context.Context, district string, list []
 		l.registerUpdate, err = r.AppendToRegister(ctx, log, func(s *register.State, now time.Time) ([]register.Record, error) {
 			if cal != nil {
 				if log == district && s.LatestCalendar().Version() != state.LatestCalendar().Version() {
-					return nil, errs.New(errs.ErrConflict, "lịch của địa phương vừa được sửa", "the district's calendar has just been changed")
+					return nil, errs.New(errs.ErrConflict, "the district's calendar has just been changed")
 				}
 				return s.RecordsForCalendar(cal, list[0].facts(s), by, now)
 			}
@@ -141,17 +141,17 @@ func (r *Registry) AdoptionObstacle(ctx context.Context, s *register.State, a *A
 // ObstaclesText says in one line what keeps a district from running the version p.
 func ObstaclesText(o source.Obstacles, p node.Published) i18n.Text {
 	var parts []i18n.Text
-	add := func(roles []string, vi, en string) {
+	add := func(roles []string, text i18n.Text) {
 		var all match.Candidates
 		for _, role := range roles {
 			all.Add(role, false, p.Role(role).Title)
 		}
 		if len(all) > 0 {
-			parts = append(parts, i18n.Textf(vi, en, all.List(len(all))))
+			parts = append(parts, i18n.Pairf(text.VI, text.EN, all.List(len(all))))
 		}
 	}
-	add(o.Unbound, "cần gắn với một đơn vị có người đảm nhiệm: %v", "bind to a unit where someone has the role: %v")
-	add(o.Vacant, "cần giao cho một người: %v", "give to an officer: %v")
+	add(o.Unbound, i18n.T("bind to a unit where someone has the role: %v"))
+	add(o.Vacant, i18n.T("give to an officer: %v"))
 	return i18n.Join(append(parts, o.Others...), "; ")
 }
 
@@ -192,8 +192,7 @@ func (r *Registry) checkStillFits(ctx context.Context, s *register.State, a *Ado
 	}
 	p, err := r.Procedure(ctx, a.Procedure, a.To)
 	if errors.Is(err, errs.ErrNotFound) { // the district has come from another database, with only the versions that it has run
-		return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Textf("phiên bản %d của «%s» phải chờ đến khi được công bố ở đây",
-			"version %d of «%s» has to wait until it is published here", a.To, a.Procedure)}
+		return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("version %d of «%s» has to wait until it is published here", a.To, a.Procedure)}
 	}
 	if err != nil {
 		return err
@@ -202,8 +201,7 @@ func (r *Registry) checkStillFits(ctx context.Context, s *register.State, a *Ado
 	if len(o.Unbound)+len(o.Others) == 0 {
 		return nil
 	}
-	return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Textf("phiên bản %d của «%v» phải chờ; %v", "version %d of «%v» has to wait; %v",
-		a.To, p.Title, ObstaclesText(o, p))}
+	return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("version %d of «%v» has to wait; %v", a.To, p.Title, ObstaclesText(o, p))}
 }
 
 // applyAdoptions records scheduled adoptions that [leadingBatch] has grouped, in the lineage to which their district
@@ -296,10 +294,8 @@ func (r *Registry) checkKeepsPlan(ctx context.Context, f *checkedFile, p *Plan) 
 		return err
 	}
 	return &errs.Error{
-		Kind: errs.ErrInvalid, Message: i18n.Textf("thay đổi này cản trở việc áp dụng đã lên lịch cho ngày %s: %v",
-			"this change would hold up what is scheduled for %s: %v", before.Zone().FormatDate(p.Date()), why),
-		Hint: i18n.T("sửa từ tệp hiện hành của địa phương; vai trò có thể tạm khuyết người, nhưng phải còn gắn với đơn vị",
-			"begin with the district's current file; a role may be vacant, but must stay bound to a unit"),
+		Kind: errs.ErrInvalid, Message: i18n.T("this change would hold up what is scheduled for %s: %v", before.Zone().FormatDate(p.Date()), why),
+		Hint: i18n.T("begin with the district's current file; a role may be vacant, but must stay bound to a unit"),
 	}
 }
 
@@ -320,8 +316,7 @@ func (r *Registry) scheduleWarnings(ctx context.Context, file source.DistrictFil
 				return nil, err
 			}
 			if !why.IsZero() {
-				warnings = append(warnings, file.Warning("roles", i18n.Textf("đã lên lịch cho ngày %s, nhưng %v", "scheduled for %s, but %v",
-					state.Zone().FormatDate(state.LatestCalendar().DateOf(p.At)), why)))
+				warnings = append(warnings, file.Warning("roles", i18n.T("scheduled for %s, but %v", state.Zone().FormatDate(state.LatestCalendar().DateOf(p.At)), why)))
 			}
 		}
 	}

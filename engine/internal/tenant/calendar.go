@@ -130,8 +130,8 @@ func (r *Registry) loadCalendar(
 		}
 	}
 	if find == nil {
-		return nil, kept, errs.New(errs.ErrInvalid, "không có bộ lịch nào", "no calendars are configured").
-			WithHint("đặt Config.Calendars", "set Config.Calendars")
+		return nil, kept, errs.New(errs.ErrInvalid, "no calendars are configured").
+			WithHint("set Config.Calendars")
 	}
 	base, err := find(f.Calendar)
 	if err != nil {
@@ -173,9 +173,7 @@ func adoptedCalendar(file source.DistrictFile, local source.Lookup) (base *calen
 		}
 	}
 	if file.Calendar != base.Name || named != nil && named.Data().Edition >= base.Edition && named.JSON() != jsonOf(base) {
-		warnings = append(warnings, file.Warning("calendar", i18n.Textf(
-			"lịch «%s» đã được áp dụng và vẫn giữ nguyên; muốn dùng lịch hay bản khác thì phải áp dụng nó",
-			"calendar «%s» was adopted and stays in force; another calendar or edition must be adopted, too", CalendarEdition(*base))))
+		warnings = append(warnings, file.Warning("calendar", i18n.T("calendar «%s» was adopted and stays in force; another calendar or edition must be adopted, too", CalendarEdition(*base))))
 	}
 	return base, warnings
 }

@@ -47,9 +47,9 @@ func Beside(files ...source.File) source.Lookup {
 // Procedure returns a published version of a procedure, or the highest version for 0. If the store lacks it, the
 // error is ErrNotFound.
 func (r *Registry) Procedure(ctx context.Context, name string, version int) (node.Published, error) {
-	missing := i18n.Textf("kho chưa có phiên bản %d của thủ tục «%s»", "the store has no version %d of procedure «%s»", version, name)
+	missing := i18n.T("the store has no version %d of procedure «%s»", version, name)
 	if version == 0 {
-		missing = i18n.T("kho chưa có thủ tục «"+name+"»", "the store has no procedure «"+name+"»")
+		missing = i18n.T("the store has no procedure «%s»", name)
 		versions, err := r.Node.Machines.Versions(ctx, name)
 		if err != nil {
 			return node.Published{}, Wrap(err)

@@ -123,7 +123,7 @@ func (o *organisations) checkAuthor(f *checkedFile) (err error) {
 	if typed := f.opts.By; typed != register.CommandLine && !f.opts.isPlanned && !o.maySign(f.File, typed) {
 		if f.opts.By, err = o.registry.config.Above.Officer(o.ctx, f.District, typed); err != nil || !o.serves(f.District, f.opts.By) {
 			title := o.registry.DistrictTitle(o.ctx, f.District)
-			return errs.New(errs.ErrInvalid, "không có công chức «"+typed+"» ở "+title.VI, "no officer «"+typed+"» in "+title.EN)
+			return errs.New(errs.ErrInvalid, "no officer «%s» in %s", typed, title)
 		}
 	}
 	for _, check := range []func(*organisation.File, string) error{o.checkDelegation, o.checkLogins, o.checkKeepsRight} {
@@ -222,8 +222,8 @@ func checkIsCurrent(f *organisation.File, position int64, s *register.State) err
 
 // errOlderFile returns the error for a file whose revision is lower than the one in force.
 func errOlderFile(revision, inForce int) error {
-	t := i18n.Textf("tệp là lần sửa đổi %d, mà địa phương đã có lần sửa đổi %d", "the file is revision %d, but the district has had revision %d", revision, inForce)
-	return errs.New(errs.ErrConflict, t.VI, t.EN).WithHint("dùng tệp mới hơn, hoặc ghi revision cao hơn", "use the newer file, or give this one a higher revision")
+	t := i18n.T("the file is revision %d, but the district has had revision %d", revision, inForce)
+	return errs.New(errs.ErrConflict, "%s", t).WithHint("use the newer file, or give this one a higher revision")
 }
 
 // checkPosition returns ErrConflict if a register has changed since a position, or has not reached it. Position 0
@@ -232,8 +232,8 @@ func checkPosition(position, changed, last int64) error {
 	if position == 0 || changed <= position && position <= last {
 		return nil
 	}
-	return errs.New(errs.ErrConflict, "trong lúc đó đã có người khác thay đổi địa phương này", "somebody else has changed the district in the meantime").
-		WithHint("lấy tệp hiện tại rồi sửa lại", "get the current file and make your change again")
+	return errs.New(errs.ErrConflict, "somebody else has changed the district in the meantime").
+		WithHint("get the current file and make your change again")
 }
 
 // checkKeepsRight returns ErrInvalid if a valid file takes the administration of its district away from the file's
@@ -260,8 +260,7 @@ func (o *organisations) checkKeepsRight(file *organisation.File, by string) erro
 	if keeps {
 		return nil
 	}
-	return errs.New(errs.ErrInvalid, "không ai tự bỏ được quyền quản trị của mình: hãy giao quyền cho người khác, rồi để người đó thực hiện thay đổi này",
-		"you cannot remove your own administrator role: make somebody else an administrator, and let them make this change")
+	return errs.New(errs.ErrInvalid, "you cannot remove your own administrator role: make somebody else an administrator, and let them make this change")
 }
 
 // strandedCaseWarnings warns of open cases that nobody can continue once a file is recorded, because their
@@ -288,10 +287,7 @@ func (o *organisations) strandedCaseWarnings(name string, file *organisation.Fil
 			}
 			faults = append(faults, source.Fault{
 				File: name, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C04", Path: "procedures", Warning: true},
-				Message: i18n.Textf(
-					"hồ sơ «%s» đang giải quyết ở «%s»: %v; không ai có vai trò «%s» của phiên bản %d; gắn vai trò này với một đơn vị có người đảm nhiệm đến khi xong",
-					"open cases of «%s» in «%s»: %v; nobody has role «%s» of version %d; bind the role to a unit where someone has it, until these cases have ended",
-					m.Name, log, open, role, m.Version),
+				Message: i18n.T("open cases of «%s» in «%s»: %v; nobody has role «%s» of version %d; bind the role to a unit where someone has it, until these cases have ended", m.Name, log, open, role, m.Version),
 			})
 		}
 	}
@@ -307,7 +303,7 @@ func (o *organisations) openCasesText(log string, m *procedure.Machine) (text i1
 	}
 	if m.Confidential {
 		if vacantRole(org, m) == "" && slices.Contains(o.registry.Node.Districts.Cached(log).Timeline.Versions(m.Name), m.Version) {
-			text = i18n.T("có thể có (bảo mật)", "there may be some (confidential)")
+			text = i18n.T("there may be some (confidential)")
 		}
 		return text, nil
 	}

@@ -117,11 +117,9 @@ func (o *organisations) checkDelegation(file *organisation.File, by string) erro
 			break
 		}
 		return &errs.Error{
-			Kind: errs.ErrDenied,
-			Message: i18n.Textf("tệp này thay đổi người kiểm tra hoặc quản trị của %v, nên cần quyền nạp tệp ở cả nơi đó",
-				"this file changes who audits or administers %v, so it needs the right to load files there too", o.registry.DistrictTitle(o.ctx, district)),
-			Hint: i18n.T("giữ nguyên đơn vị được nơi đó giao quyền, hoặc nhờ người quản trị cả hai nơi nạp tệp",
-				"leave the units to which it delegates as they are, or ask an administrator of both districts to load the file"),
+			Kind:    errs.ErrDenied,
+			Message: i18n.T("this file changes who audits or administers %v, so it needs the right to load files there too", o.registry.DistrictTitle(o.ctx, district)),
+			Hint:    i18n.T("leave the units to which it delegates as they are, or ask an administrator of both districts to load the file"),
 		}
 	}
 	return cmp.Or(Wrap(o.err), o.checkKeepsOverseers(file, home, officer))
@@ -148,11 +146,9 @@ func (o *organisations) checkKeepsOverseers(file *organisation.File, home, offic
 				}
 				if theirs := o.find(district); theirs != nil && theirs.Unit(theirs.CurrentUnit(id)) != nil && !o.administers(home, officer, district) {
 					return cmp.Or[error](Wrap(o.err), &errs.Error{
-						Kind: errs.ErrDenied,
-						Message: i18n.Textf("một địa phương không tự bỏ được vai trò «%s» của %v", "a district cannot take the role «%s» from %v by itself",
-							role, o.registry.DistrictTitle(o.ctx, district)),
-						Hint: i18n.T("giữ «"+unit+"» trong vai trò đó, hoặc nhờ người quản trị cả hai nơi nạp tệp",
-							"keep «"+unit+"» in that role, or ask an administrator of both districts to load the file"),
+						Kind:    errs.ErrDenied,
+						Message: i18n.T("a district cannot take the role «%s» from %v by itself", role, o.registry.DistrictTitle(o.ctx, district)),
+						Hint:    i18n.T("keep «%s» in that role, or ask an administrator of both districts to load the file", unit),
 					})
 				}
 			}

@@ -101,8 +101,7 @@ func (r *Registry) Send(ctx context.Context, name string, send func() error) err
 // overtook an epoch, their receiver would drop them when it finally got that epoch.
 func InsistOnEpoch(d node.Delivery, err error) error {
 	if rejected, ok := errors.AsType[*errs.RejectedError](err); ok && d.Epoch != nil {
-		return &errs.UnreachableError{Err: i18n.NewError("bên nhận phải chấp nhận sự kiện district.epoch thì mới nhận được sự kiện khác: %v",
-			"the receiver must accept the event district.epoch before it gets any other: %v", rejected.Text())}
+		return &errs.UnreachableError{Err: i18n.NewError("the receiver must accept the event district.epoch before it gets any other: %v", rejected.Text())}
 	}
 	return err
 }

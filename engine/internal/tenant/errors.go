@@ -34,35 +34,34 @@ func Wrap(err error) error {
 	case isSkew:
 		by := skew.By.Round(time.Millisecond).String()
 		return errs.New(errs.ErrUnavailable,
-			"đồng hồ máy này nhanh hơn đồng hồ cơ sở dữ liệu "+by+" (số âm: chậm hơn)",
-			"this machine's clock is ahead of the database's by "+by+" (behind if negative)").
-			WithHint("chỉnh lại đồng hồ của máy sai", "correct the clock that is wrong").WithCause(err)
+			"this machine's clock is ahead of the database's by %s (behind if negative)", by).
+			WithHint("correct the clock that is wrong").WithCause(err)
 	case errors.Is(err, context.Canceled):
-		return errs.New(errs.ErrUnavailable, "yêu cầu đã bị hủy", "the call was cancelled").
-			WithHint("nếu đó là một lệnh, gửi lại đúng lệnh ấy với cùng mã", "if it was a command, send it again with the same id").WithCause(err)
+		return errs.New(errs.ErrUnavailable, "the call was cancelled").
+			WithHint("if it was a command, send it again with the same id").WithCause(err)
 	case errors.Is(err, store.ErrNotFound):
-		return errs.New(errs.ErrNotFound, "không có trong cơ sở dữ liệu này", "not found in this database").
+		return errs.New(errs.ErrNotFound, "not found in this database").
 			WithCause(err)
 	case errors.Is(err, store.ErrCorrupt):
-		return errs.New(errs.ErrCorrupt, "dữ liệu lưu không đọc được", "the stored data cannot be read").
-			WithHint("kiểm tra lại nhật ký để tìm chỗ hỏng", "audit the journals to find the damage").WithCause(err)
+		return errs.New(errs.ErrCorrupt, "the stored data cannot be read").
+			WithHint("audit the journals to find the damage").WithCause(err)
 	case errors.Is(err, store.ErrFull):
-		return errs.New(errs.ErrConflict, "đã dùng hết số hồ sơ của ngày hôm nay", "today's case numbers are used up").
-			WithHint("tiếp nhận vào ngày mai", "open the case tomorrow").WithCause(err)
+		return errs.New(errs.ErrConflict, "today's case numbers are used up").
+			WithHint("open the case tomorrow").WithCause(err)
 	case errors.Is(err, store.ErrNoSpace):
-		return errs.New(errs.ErrUnavailable, "ổ đĩa của cơ sở dữ liệu đã đầy", "the database's disk is full").
-			WithHint("báo người vận hành, rồi gửi lại đúng lệnh ấy với cùng mã", "tell the operator, and then send the same command again with the same id").WithCause(err)
+		return errs.New(errs.ErrUnavailable, "the database's disk is full").
+			WithHint("tell the operator, and then send the same command again with the same id").WithCause(err)
 	case errors.Is(err, store.ErrNotVirtual):
 		return NotVirtualError()
 	case errors.Is(err, store.ErrInvalid):
-		return errs.New(errs.ErrInvalid, "cơ sở dữ liệu không nhận", "the database rejected the data").
+		return errs.New(errs.ErrInvalid, "the database rejected the data").
 			WithCause(err)
 	}
 	if missing, _ := node.Missing(err); missing != nil {
 		return MissingError(missing).WithCause(err)
 	}
-	return errs.New(errs.ErrUnavailable, "cơ sở dữ liệu không trả lời", "the database did not respond").
-		WithHint("gửi lại đúng lệnh ấy với cùng mã", "send the same command again with the same id").WithCause(err)
+	return errs.New(errs.ErrUnavailable, "the database did not respond").
+		WithHint("send the same command again with the same id").WithCause(err)
 }
 
 // NotFound is [Wrap], except that it returns specific if err says that something was not found.
@@ -76,8 +75,8 @@ func NotFound(err error, specific *errs.Error) error {
 // NotVirtualError returns the ErrInvalid for a caller who gives a time although the store has a real clock.
 func NotVirtualError() error {
 	return errs.New(errs.ErrInvalid,
-		"chỉ cơ sở dữ liệu có đồng hồ ảo mới nhận thời điểm cho trước", "a time can be given only if the database has a virtual clock").
-		WithHint("bỏ thời điểm", "leave the time out").WithCause(store.ErrNotVirtual)
+		"a time can be given only if the database has a virtual clock").
+		WithHint("leave the time out").WithCause(store.ErrNotVirtual)
 }
 
 // WrapFileError turns an error about the content of procedure or district files into an ErrInvalid. It passes any
@@ -101,14 +100,14 @@ func MissingError(districts []string) *errs.Error {
 	}
 	return &errs.Error{
 		Kind:    errs.ErrUnavailable,
-		Message: i18n.Textf("lúc này không đọc được dữ liệu của %v", "the data of %v cannot be read right now", i18n.Join(names, ", ")),
-		Hint:    i18n.T("thử lại sau, hoặc nêu một địa phương khác", "try again later, or name another district"),
+		Message: i18n.T("the data of %v cannot be read right now", i18n.Join(names, ", ")),
+		Hint:    i18n.T("try again later, or name another district"),
 	}
 }
 
 // ImpersonationError returns the ErrDenied for a caller who acts under another person's name.
 func ImpersonationError() error {
-	return errs.New(errs.ErrDenied, "không ai được làm dưới tên người khác", "nobody can act under another person's name")
+	return errs.New(errs.ErrDenied, "nobody can act under another person's name")
 }
 
 // RetryConflicts calls change until it returns anything but ErrConflict, at most [node.Retries] times, and returns
@@ -139,16 +138,13 @@ func DescribeDeadLetter(l node.DeadLetter, lang i18n.Lang) view.Parked {
 func errHeld(hold *node.HoldError) *errs.Error {
 	return &errs.Error{
 		Kind: errs.ErrUnavailable, Noun: errs.NounTime, Message: view.ClockHold{Seen: hold.Seen, Trusted: hold.Trusted, Zone: hold.Zone}.Doubt(),
-		Hint: i18n.T("chỉnh lại đồng hồ của máy; nếu đồng hồ đúng thì quản trị viên xác nhận ngày giờ",
-			"correct the system clock or, if it is right, ask an administrator to confirm the date and time"),
-		Err: errors.New("a program confirms them with ConfirmClock of package admin"),
+		Hint: i18n.T("correct the system clock or, if it is right, ask an administrator to confirm the date and time"),
+		Err:  errors.New("a program confirms them with ConfirmClock of package admin"),
 	}
 }
 
 // errLeft returns the error for a change in a district that has moved to another database.
 func errLeft(err error) *errs.Error {
-	return errs.New(errs.ErrConflict, "địa phương đã chuyển sang cơ sở dữ liệu khác nên ở đây chỉ xem được",
-		"the district has moved to another database, and can only be read here").
-		WithHint("làm việc ở máy chủ mới của địa phương; tệp dùng để chuyển thì phải khôi phục trước",
-			"work on its new server; the file that moves it must be restored first").WithCause(err)
+	return errs.New(errs.ErrConflict, "the district has moved to another database, and can only be read here").
+		WithHint("work on its new server; the file that moves it must be restored first").WithCause(err)
 }

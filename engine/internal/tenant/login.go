@@ -37,10 +37,10 @@ func (o *organisations) checkLogins(file *organisation.File, by string) error {
 	for _, id := range slices.Sorted(maps.Keys(people)) {
 		login := people[id].Login
 		if owner, isTaken := owners[login]; isTaken && login != "" {
-			return errLoginTaken(i18n.Textf("«%s» và «%s» có cùng tên đăng nhập «%s»", "«%s» and «%s» have the same login «%s»", owner, id, login))
+			return errLoginTaken(i18n.T("«%s» and «%s» have the same login «%s»", owner, id, login))
 		}
 		if other, isID := people[login]; isID && other.Login == "" { // they sign in with their id
-			return errLoginTaken(i18n.Textf("«%s» đang đăng nhập bằng tên «%s»", "«%s» signs in as «%s»", cmp.Or(other.Name, login), login))
+			return errLoginTaken(i18n.T("«%s» signs in as «%s»", cmp.Or(other.Name, login), login))
 		}
 		owners[login] = id
 	}
@@ -67,8 +67,7 @@ func (o *organisations) checkLogins(file *organisation.File, by string) error {
 		}
 		for _, login := range o.logins(lineage.District) {
 			if id, isCopied := owners[login]; isCopied && !o.administers(home, officer, lineage.District) && o.err == nil {
-				return errLoginTaken(i18n.Textf("tên đăng nhập «%s» của «%s» đã có người dùng ở địa phương khác",
-					"the login «%s» of «%s» is in use in another district", login, id))
+				return errLoginTaken(i18n.T("the login «%s» of «%s» is in use in another district", login, id))
 			}
 		}
 	}
@@ -87,5 +86,5 @@ func (o *organisations) logins(district string) (logins []string) {
 }
 
 func errLoginTaken(message i18n.Text) error {
-	return &errs.Error{Kind: errs.ErrInvalid, Message: message, Hint: i18n.T("chọn tên đăng nhập khác", "choose another login")}
+	return &errs.Error{Kind: errs.ErrInvalid, Message: message, Hint: i18n.T("choose another login")}
 }

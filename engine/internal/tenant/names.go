@@ -205,7 +205,7 @@ func (r *Registry) putNames(ctx context.Context, district string, items []store.
 
 // errNoName returns the error for an officer who has no stored name.
 func (r *Registry) errNoName(ctx context.Context, district, officer string) error {
-	message := i18n.Textf("«%s» không có tên được lưu ở %v", "no name is stored for «%s» in %v", officer, r.DistrictTitle(ctx, district))
+	message := i18n.T("no name is stored for «%s» in %v", officer, r.DistrictTitle(ctx, district))
 	return &errs.Error{Kind: errs.ErrNotFound, Message: message}
 }
 

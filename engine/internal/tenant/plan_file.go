@@ -32,8 +32,8 @@ func (r *Registry) planFile(ctx context.Context, file source.File, opts LoadOpti
 		return l, err
 	}
 	if p.By, p.At, p.Changes = f.opts.By, l.Foreseen.Calendar().Midnight(opts.On), l.Changes; !p.At.After(now) {
-		return l, errs.New(errs.ErrInvalid, "ngày "+opts.On.String()+" đã đến", opts.On.String()+" has already begun").
-			WithHint("nạp mà không nêu ngày", "load the file without a date")
+		return l, errs.New(errs.ErrInvalid, "%s has already begun", opts.On.String()).
+			WithHint("load the file without a date")
 	}
 	sum := sha256.Sum256([]byte(p.By + "\n" + path.Base(file.Name)))
 	p.District, p.ID = l.District, fmt.Sprintf("%s-%x", opts.On, sum[:4])
@@ -190,8 +190,7 @@ func (r *Registry) recordOmission(ctx context.Context, p *Plan, conflicts []i18n
 
 // lapsedText says that the plan was discarded because its author lost the right to load it.
 func (p *Plan) lapsedText() i18n.Text {
-	return i18n.Textf("tệp chờ ngày %s bị bỏ vì «%s» không còn quyền nạp tệp; nếu vẫn cần, hãy nạp lại cho ngày đó",
-		"the file scheduled for %s has been discarded, because «%s» may no longer load it; if it is still wanted, load it again", p.Date(), p.By)
+	return i18n.T("the file scheduled for %s has been discarded, because «%s» may no longer load it; if it is still wanted, load it again", p.Date(), p.By)
 }
 
 // dropSuperseded removes and returns the scheduled files that a recorded file supersedes: those of its district up
@@ -232,8 +231,7 @@ func (r *Registry) reviewPlans(ctx context.Context, l *Loaded, now time.Time) er
 		return err
 	}
 	for _, p := range dropped {
-		l.warnOfPlan(&p, i18n.Textf("tệp chờ ngày %s chưa được ghi và nay bị bỏ; hãy đưa các thay đổi của nó vào tệp vừa nạp",
-			"the file scheduled for %s was never recorded and has been discarded; add its changes to the file just loaded", p.Date()))
+		l.warnOfPlan(&p, i18n.T("the file scheduled for %s was never recorded and has been discarded; add its changes to the file just loaded", p.Date()))
 	}
 	plans, err := r.Plans(ctx, l.District)
 	if err != nil {
@@ -284,19 +282,16 @@ func (r *Registry) foreseePlans(ctx context.Context, l *Loaded, before, file *or
 		next, conflicts, err := r.foreseePlan(ctx, p, file)
 		switch {
 		case errors.Is(err, errs.ErrInvalid), errors.Is(err, errs.ErrDenied), errors.Is(err, errs.ErrConflict):
-			l.warnOfPlan(p, i18n.Textf("tệp chờ ngày %s không còn ghi được; sửa rồi nạp lại cho ngày đó: %v",
-				"the file scheduled for %s can no longer be recorded; correct it and load it again for that date: %v", p.Date(), i18n.ErrorText(err)))
+			l.warnOfPlan(p, i18n.T("the file scheduled for %s can no longer be recorded; correct it and load it again for that date: %v", p.Date(), i18n.ErrorText(err)))
 			continue
 		case err != nil:
 			return err
 		case len(without(conflicts, known)) > 0:
-			outcome := i18n.T("tệp không ghi đè giá trị mà thay đổi kia đã đặt, nhưng những gì tệp xóa thì vẫn bị xóa",
-				"the file will not overwrite the values of that change, but what it removes is still removed")
+			outcome := i18n.T("the file will not overwrite the values of that change, but what it removes is still removed")
 			if p.overrides(conflicts) {
-				outcome = i18n.T("từ ngày đó áp dụng theo tệp", "from that date the file prevails")
+				outcome = i18n.T("from that date the file prevails")
 			}
-			l.warnOfPlan(p, i18n.Textf("tệp chờ ngày %s và một thay đổi trước ngày đó cùng sửa %v; %v",
-				"the file scheduled for %s and a change before that date both alter %v; %v", p.Date(), i18n.Join(without(conflicts, known), ", "), outcome))
+			l.warnOfPlan(p, i18n.T("the file scheduled for %s and a change before that date both alter %v; %v", p.Date(), i18n.Join(without(conflicts, known), ", "), outcome))
 		}
 		file = next
 	}

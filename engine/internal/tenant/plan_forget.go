@@ -63,7 +63,7 @@ func (p *Plan) forget(officer string, stored map[string]organisation.Person) (fo
 	}
 	eraser := nameEraser(officer, known)
 	for i, change := range p.Changes {
-		p.Changes[i] = i18n.T(eraser.Replace(change.VI), eraser.Replace(change.EN))
+		p.Changes[i] = i18n.Text{VI: eraser.Replace(change.VI), EN: eraser.Replace(change.EN)}
 		found = found || p.Changes[i] != change
 	}
 	return found

@@ -103,7 +103,7 @@ func (r *Registry) describeChanges(ctx context.Context, l *Loaded, f *checkedFil
 		}
 	}
 	for i := range min(len(described[0]), len(described[1])) {
-		l.Changes = append(l.Changes, i18n.T(described[0][i], described[1][i]))
+		l.Changes = append(l.Changes, i18n.Text{VI: described[0][i], EN: described[1][i]})
 	}
 	if l.Position > 0 {
 		known := slices.Concat(slices.Sorted(maps.Keys(before.Officers)), r.Node.Districts.Cached(f.District).Timeline.Latest().People())

@@ -57,9 +57,8 @@ func (r *Registry) rebase(ctx context.Context, file *source.File, opts *LoadOpti
 		if checkPosition(exportedAt, r.Node.Districts.Cached(edited.District).Changed, position) == nil {
 			return nil, nil
 		}
-		return nil, errs.New(errs.ErrConflict, "địa phương đã thay đổi sau khi xuất tệp này", "the district has changed since this file was exported").
-			WithHint("xuất lại rồi sửa lại; nếu muốn tệp này thay thế toàn bộ, hãy xóa dòng đầu tiên của nó",
-				"export it again and repeat your edits; if this file is to replace everything, delete its first line")
+		return nil, errs.New(errs.ErrConflict, "the district has changed since this file was exported").
+			WithHint("export it again and repeat your edits; if this file is to replace everything, delete its first line")
 	}
 	base, err := r.fileAtBase(ctx, edited.File, current)
 	if err != nil {
@@ -67,8 +66,7 @@ func (r *Registry) rebase(ctx context.Context, file *source.File, opts *LoadOpti
 	}
 	merged, conflicts, err := mergeFiles(organisation.Merge, source.FormatDistrict(base), file.Text, source.FormatDistrict(current))
 	if len(conflicts) > 0 {
-		return nil, errStaleExport(i18n.Textf("sau khi xuất tệp này, một thay đổi khác cũng đã sửa %v",
-			"since this file was exported, another change has also altered %v", i18n.Join(conflicts, ", ")))
+		return nil, errStaleExport(i18n.T("since this file was exported, another change has also altered %v", i18n.Join(conflicts, ", ")))
 	}
 	if err != nil {
 		return nil, err
@@ -78,20 +76,17 @@ func (r *Registry) rebase(ctx context.Context, file *source.File, opts *LoadOpti
 	result := source.District(file.Name, file.Text)
 	for _, fault := range result.Faults() {
 		if !fault.Warning {
-			return nil, errStaleExport(i18n.Textf("tệp không còn khớp với những thay đổi sau khi xuất: %v",
-				"the file does not fit the changes that were made since its export: %v", fault.Text()))
+			return nil, errStaleExport(i18n.T("the file does not fit the changes that were made since its export: %v", fault.Text()))
 		}
 	}
-	warning := i18n.T("địa phương đã thay đổi sau khi xuất tệp này, nên chỉ áp dụng những chỗ tệp khác với lúc xuất",
-		"the district has changed since this file was exported, so only its differences from that export apply")
+	warning := i18n.T("the district has changed since this file was exported, so only its differences from that export apply")
 	if kept := organisation.Differences(edited.File, result.File); len(kept) > 0 { // the author may have meant to undo them
-		warning = i18n.Textf("%v; giữ nguyên những thay đổi sau đó về %v", "%v; the later changes to %v stay", warning, i18n.Join(kept, ", "))
+		warning = i18n.T("%v; the later changes to %v stay", warning, i18n.Join(kept, ", "))
 	}
-	return source.Faults{edited.Warning("base", i18n.Textf("%v; %v", "%v; %v", warning, staleExportHint))}, nil
+	return source.Faults{edited.Warning("base", i18n.T("%v; %v", warning, staleExportHint))}, nil
 }
 
-var staleExportHint = i18n.T("hãy sửa trên một bản xuất mới, hoặc xóa dòng «base» nếu muốn tệp này thay thế toàn bộ",
-	"make your edits in a new export, or delete the line «base» if this file is to replace everything")
+var staleExportHint = i18n.T("make your edits in a new export, or delete the line «base» if this file is to replace everything")
 
 func errStaleExport(why i18n.Text) error {
 	return &errs.Error{Kind: errs.ErrConflict, Message: why, Hint: staleExportHint}
@@ -121,8 +116,7 @@ func (r *Registry) fileAtBase(ctx context.Context, edited, current *organisation
 		return nil, Wrap(err)
 	}
 	if !ok || at.Seq < 1 || at.Seq > int64(len(records)) || record.NewBase(at.Seq, records[at.Seq-1].Hash) != at {
-		return nil, errStaleExport(i18n.T("tệp được xuất từ một cơ sở dữ liệu khác, hoặc từ phần đã mất khi khôi phục",
-			"the file was exported from another database, or from changes that a restore has lost"))
+		return nil, errStaleExport(i18n.T("the file was exported from another database, or from changes that a restore has lost"))
 	}
 	then, err := r.Node.Districts.Empty(edited.District).With(records[:at.Seq])
 	if err != nil {

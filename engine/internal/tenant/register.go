@@ -70,8 +70,8 @@ func (r *Registry) AppendAt(
 			return out, errors.Join(r.advancePast(ctx, next.ChangedAt), r.config.Hooks.Appended(ctx, state, next, records[0].By))
 		}
 	}
-	return out, errs.New(errs.ErrConflict, "nhiều người cùng nạp «"+district+"»", "too many people are loading «"+district+"»").
-		WithHint("thử lại", "try again")
+	return out, errs.New(errs.ErrConflict, "too many people are loading «%s»", district).
+		WithHint("try again")
 }
 
 // AppendEvidence appends records that document an event, such as an issued token, but do not change the

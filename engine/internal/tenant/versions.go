@@ -99,8 +99,8 @@ func (o *organisations) chooseVersions(file source.DistrictFile, local source.Lo
 	f := file.File
 	running, adoptions := o.inForce(f)
 	f.Inherited = maps.Clone(adoptions)
-	warn := func(name, vi, en string, args ...any) {
-		warnings = append(warnings, file.Warning(strings.TrimSuffix("procedures."+name, "."), i18n.Textf(vi, en, args...)))
+	warn := func(name string, msg i18n.Msg, args ...any) {
+		warnings = append(warnings, file.Warning(strings.TrimSuffix("procedures."+name, "."), i18n.T(msg, args...)))
 	}
 	var list []organisation.Procedure
 	for _, p := range f.Procedures {
@@ -108,13 +108,11 @@ func (o *organisations) chooseVersions(file source.DistrictFile, local source.Lo
 		delete(adoptions, p.Name)
 		named := p.Version
 		if !isAdopted && named != running[p.Name] && o.withdrawals().Has(p.Name, named) {
-			warn(p.Name, "phiên bản %d của «%s» đã bị thu hồi nên không được dùng; bỏ «version: %d» khỏi tệp",
-				"version %d of «%s» was withdrawn and is not used; remove «version: %d» from the file", named, p.Name, named)
+			warn(p.Name, "version %d of «%s» was withdrawn and is not used; remove «version: %d» from the file", named, p.Name, named)
 			named = 0
 		}
 		if !isAdopted && named != 0 && isAlone && !o.mayTakeAlone(p.Name, running[p.Name], named) {
-			warn(p.Name, "phiên bản %d của «%s» không được dùng, vì chỉ cấp quản lý mọi địa phương mới chọn được phiên bản; bỏ «version: %d» khỏi tệp",
-				"version %d of «%s» is not used, because only an administrator of all districts can choose versions; remove «version: %d» from the file", named, p.Name, named)
+			warn(p.Name, "version %d of «%s» is not used, because only an administrator of all districts can choose versions; remove «version: %d» from the file", named, p.Name, named)
 			named = 0
 		}
 		if isAdopted || named == 0 {
@@ -126,16 +124,13 @@ func (o *organisations) chooseVersions(file source.DistrictFile, local source.Lo
 		}
 		switch {
 		case isGone:
-			warn(p.Name, "«%s» đã bị thu hồi, và tệp không đưa nó trở lại; bỏ khỏi tệp, hoặc áp dụng lại",
-				"«%s» was withdrawn, and a file does not bring it back; remove it here, or adopt it again", p.Name)
+			warn(p.Name, "«%s» was withdrawn, and a file does not bring it back; remove it here, or adopt it again", p.Name)
 			continue
 		case named != 0 && named != p.Version:
-			warn(p.Name, "phiên bản %d của «%s» đã được áp dụng và vẫn giữ nguyên; bỏ «version: %d» khỏi tệp",
-				"version %d of «%s» was adopted and stays in force; remove «version: %d» from the file", p.Version, p.Name, named)
+			warn(p.Name, "version %d of «%s» was adopted and stays in force; remove «version: %d» from the file", p.Version, p.Name, named)
 		case named == 0 && !isNew:
 			if later := o.unpublishedVersion(p.Name, local); later > p.Version {
-				warn(p.Name, "«%s» đã có phiên bản %d, nhưng hồ sơ mới vẫn theo phiên bản %d cho đến khi nó được áp dụng",
-					"«%s» has a version %d, but new cases get version %d until it is adopted", p.Name, later, p.Version)
+				warn(p.Name, "«%s» has a version %d, but new cases get version %d until it is adopted", p.Name, later, p.Version)
 			}
 		}
 		list = append(list, p)
@@ -146,8 +141,7 @@ func (o *organisations) chooseVersions(file source.DistrictFile, local source.Lo
 		if len(unlisted) > match.MaxSuggestions {
 			names += ", …"
 		}
-		warn("", "không có trong tệp, nhưng đã được áp dụng và còn hiệu lực đến khi bị thu hồi: %s",
-			"not in the file, but adopted and in force until withdrawn: %s", names)
+		warn("", "not in the file, but adopted and in force until withdrawn: %s", names)
 	}
 	for _, name := range unlisted {
 		list = append(list, organisation.Procedure{Name: name, Version: running[name]})
@@ -263,9 +257,7 @@ func (r *Registry) withdrawalWarnings(ctx context.Context, file source.DistrictF
 		left := before.Version(p.Name)
 		open, readErr := r.OpenByVersion(ctx, file.District, p.Name, time.Time{}, time.Time{})
 		if err = errors.Join(err, readErr); open[left] > 0 {
-			warnings = append(warnings, file.Warning("procedures."+p.Name, i18n.Textf(
-				"hồ sơ «%s» đang giải quyết vẫn theo phiên bản %d: %d; nếu phiên bản đó có lỗi, hãy chuyển chúng sang phiên bản %d",
-				"open cases of «%s» that stay under version %d: %d; if that version is faulty, migrate them to version %d", p.Name, left, open[left], p.Version)))
+			warnings = append(warnings, file.Warning("procedures."+p.Name, i18n.T("open cases of «%s» that stay under version %d: %d; if that version is faulty, migrate them to version %d", p.Name, left, open[left], p.Version)))
 		}
 	}
 	return warnings, err

@@ -54,8 +54,7 @@ func Amend(published, draft []byte, version int) Amendment {
 	notes, before := commentsOf(root, r.lines), root.inline()
 	if !fitsTable(root) {
 		root, notes = keepOpening(root), commentsOf(table, draftReader.lines)
-		a.Lost = append(a.Lost, i18n.T("các bước và quy tắc riêng của bản viết tay; phí, giấy tờ và thông tin khi nộp vẫn giữ",
-			"the steps and rules of the version that was written by hand; its fee and the documents and fields of its opening stay"))
+		a.Lost = append(a.Lost, i18n.T("the steps and rules of the version that was written by hand; its fee and the documents and fields of its opening stay"))
 	}
 	isRestated := a.amendTotal(root, table.get("within"), notes)
 	for _, key := range []string{"code", "level", "title", "follows"} {
@@ -118,7 +117,7 @@ func (a *Amendment) amendTotal(root, total *node, notes comments) (isRestated bo
 	switch {
 	case isSameLimit(old.String(), total.String()):
 	case isSameLimit(stated, total.String()):
-		a.Kept = append(a.Kept, i18n.Textf("tổng thời gian (%s)", "the total (%s)", old.String()))
+		a.Kept = append(a.Kept, i18n.T("the total (%s)", old.String()))
 	default:
 		root.put("within", total)
 	}
@@ -173,14 +172,14 @@ func (a *Amendment) amendSteps(root, table *node, notes comments) {
 		switch present := step.value.get("within").String(); {
 		case within == nil || isSameLimit(within.String(), present):
 		case keepsTime:
-			a.Kept = append(a.Kept, i18n.Textf("thời gian của bước «%s» (%s)", "the time of the step «%s» (%s)", duty, cmp.Or(present, "–")))
+			a.Kept = append(a.Kept, i18n.T("the time of the step «%s» (%s)", duty, cmp.Or(present, "–")))
 		default:
 			step.value.put("within", within)
 		}
 		switch {
 		case isSameText(step.value, row.value, "duty"):
 		case isStated && i18n.Fold(statedDuty) == i18n.Fold(duty):
-			a.Kept = append(a.Kept, i18n.Textf("nội dung công việc «%v»", "the duty «%v»", wording(step.value.get("duty"))))
+			a.Kept = append(a.Kept, i18n.T("the duty «%v»", wording(step.value.get("duty"))))
 		default:
 			step.value.put("title", row.value.get("title"))
 			step.value.put("duty", row.value.get("duty"))
@@ -211,10 +210,10 @@ func (a *Amendment) amendSteps(root, table *node, notes comments) {
 			}
 		}
 		if isImported := slices.ContainsFunc(old.pairs, func(o pair) bool { return o.value.hasKey("written") }); isDropped && isImported && !p.value.hasKey("written") {
-			a.Lost = append(a.Lost, i18n.Textf("bước «%v», được thêm bằng tay", "the step «%v», which was added by hand", wording(p.value.get("duty"))))
+			a.Lost = append(a.Lost, i18n.T("the step «%v», which was added by hand", wording(p.value.get("duty"))))
 		}
 		if keys != nil {
-			a.Lost = append(a.Lost, i18n.Textf("ở bước «%v»: %s", "at the step «%v»: %s", wording(p.value.get("duty")), strings.Join(keys, "; ")))
+			a.Lost = append(a.Lost, i18n.T("at the step «%v»: %s", wording(p.value.get("duty")), strings.Join(keys, "; ")))
 		}
 		if isDropped {
 			dropped = append(dropped, p)

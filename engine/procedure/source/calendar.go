@@ -61,9 +61,7 @@ func CalendarWarnings(file string, b []byte) Faults {
 		return nil
 	}
 	f := r.fault("C04", "zone")
-	f.Warning, f.Message = true, i18n.T(
-		"lịch không nêu cách ghi ngày nên ngày 7 tháng 4 được ghi là 07/04; thêm «dates: dmy», «dates: mdy» hoặc «dates: ymd»",
-		"the calendar does not say how dates are written, so 7 April is 07/04; add «dates: dmy», «dates: mdy» or «dates: ymd»")
+	f.Warning, f.Message = true, i18n.T("the calendar does not say how dates are written, so 7 April is 07/04; add «dates: dmy», «dates: mdy» or «dates: ymd»")
 	return r.faults
 }
 
@@ -82,13 +80,9 @@ func (d *calendarFile) setLocalTime(r *reader) {
 	hasZone := d.zone.Location != nil
 	switch {
 	case hasZone == (d.Offset != noOffset):
-		r.fault("C04", "zone").Message = i18n.Text{
-			VI: `ghi đúng một trong hai: zone: Asia/Ho_Chi_Minh, hoặc offset: "+07:00"`,
-			EN: `give either a time zone, such as zone: Europe/London, or a fixed offset, such as offset: "+01:00"`}
+		r.fault("C04", "zone").Message = i18n.T("give either a time zone, such as zone: Europe/London, or a fixed offset, such as offset: \"+01:00\"")
 	case hasZone && !d.zone.copyTo(&d.Data):
-		r.fault("C04", "from").Message = i18n.Text{
-			VI: "khi đó múi giờ lệch với UTC không tròn phút; hãy cho lịch bắt đầu muộn hơn",
-			EN: "the zone's offset was not in whole minutes then; let the calendar begin later"}
+		r.fault("C04", "from").Message = i18n.T("the zone's offset was not in whole minutes then; let the calendar begin later")
 	case d.rollForward != nil:
 		d.NoRollForward = !*d.rollForward
 	default:

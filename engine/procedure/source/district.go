@@ -83,8 +83,7 @@ func districtKeys(f *organisation.File) mapping {
 // ignoreIndicators warns of the key with which a district once chose its own indicators.
 func ignoreIndicators(r *reader, _ *node, path string) {
 	fault := r.fault("C04", path)
-	fault.Message = i18n.T("«indicators» không còn tác dụng vì mọi địa phương dùng chung một bộ chỉ số; hãy bỏ dòng này",
-		"«indicators» is ignored, because all districts have the same indicators; remove it")
+	fault.Message = i18n.T("«indicators» is ignored, because all districts have the same indicators; remove it")
 	fault.Warning = true
 }
 

@@ -37,8 +37,7 @@ func CheckAdoption(org *organisation.View, m *procedure.Machine, d *procedure.De
 			p.Within = append(p.Within, organisation.Tightening{Name: name, Items: org.Tightened(m.Name, name)})
 			continue
 		}
-		c.report(name, "địa phương rút ngắn thời hạn của «%s», mà phiên bản này không có; bỏ việc rút ngắn",
-			"the district shortens the limit of «%s», which this version does not have; remove that", name)
+		c.report(name, "the district shortens the limit of «%s», which this version does not have; remove that", name)
 	}
 	c.checkTightened(p, m, d)
 	for _, f := range slices.DeleteFunc(c.faults, func(f Fault) bool { return f.Warning }) {

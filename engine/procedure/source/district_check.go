@@ -63,8 +63,7 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 		c.checkTightened(p, m, d)
 	}
 	if by := c.current.ContinuedBy(); by != "" {
-		c.report("district", "«%[1]s» nay thuộc «%[2]s»; sửa và nạp tệp của «%[2]s»",
-			"«%[1]s» is now part of «%[2]s»; edit and load the file of «%[2]s»", f.District, by)
+		c.report("district", "«%[1]s» is now part of «%[2]s»; edit and load the file of «%[2]s»", f.District, by)
 		return r.faults.sorted()
 	}
 	c.checkSuccessors(f.District, c.current)
@@ -96,12 +95,10 @@ func (d DistrictFile) CheckValidOn(procedures ProcedureLookup, on calendar.Date)
 		}
 		switch path, l := pathOf(&p), def.Legal; {
 		case on < l.From:
-			f := c.report(path, "phiên bản %d của «%s» áp dụng từ %s, trước đó không hồ sơ nào được tiếp nhận theo nó; nạp tệp này cho ngày đó",
-				"version %d of «%s» takes effect on %s, and no case opens under it before; load this file for that date", p.Version, p.Name, l.From)
+			f := c.report(path, "version %d of «%s» takes effect on %s, and no case opens under it before; load this file for that date", p.Version, p.Name, l.From)
 			f.Warning, f.Cause = true, causeEarly
 		case l.To != 0 && on > l.To:
-			c.report(path, "phiên bản %d của «%s» chỉ áp dụng đến %s; dùng phiên bản sau",
-				"version %d of «%s» was valid only until %s; use a later version", p.Version, p.Name, l.To).Warning = true
+			c.report(path, "version %d of «%s» was valid only until %s; use a later version", p.Version, p.Name, l.To).Warning = true
 		}
 	}
 	return c.faults.sorted()
@@ -131,15 +128,11 @@ func (c *districtCheck) reportUnknown(p *organisation.Procedure) {
 	switch path := pathOf(p); {
 	case c.hasFault(path, path):
 	case slices.Contains(retiredProcedures, p.Name):
-		c.report(path, "«%s» không còn kèm theo chương trình; thay bằng record-answer, và bỏ các vai trò police, police_head, insurer",
-			"«%s» is no longer shipped; list record-answer instead, and remove the roles police, police_head and insurer", p.Name).Code = "C03"
+		c.report(path, "«%s» is no longer shipped; list record-answer instead, and remove the roles police, police_head and insurer", p.Name).Code = "C03"
 	case p.Version == 0:
-		c.report(path, "không có thủ tục «%s»; sửa tên, hoặc để tệp của thủ tục bên cạnh tệp này",
-			"there is no procedure «%s»; correct the name, or put the procedure's file in the same folder", excerpt(p.Name)).Code = "C03"
+		c.report(path, "there is no procedure «%s»; correct the name, or put the procedure's file in the same folder", excerpt(p.Name)).Code = "C03"
 	default:
-		c.report(path, "không có phiên bản %d của thủ tục «%s»; sửa tên, sửa hoặc bỏ phiên bản, hoặc để tệp của thủ tục bên cạnh tệp này",
-			"there is no version %d of procedure «%s»; correct the name, correct or remove the version, or put the procedure's file in the same folder",
-			p.Version, excerpt(p.Name)).Code = "C03"
+		c.report(path, "there is no version %d of procedure «%s»; correct the name, correct or remove the version, or put the procedure's file in the same folder", p.Version, excerpt(p.Name)).Code = "C03"
 	}
 }
 
@@ -156,17 +149,15 @@ func (c *districtCheck) checkBindings(p *organisation.Procedure, m *procedure.Ma
 	isFaulty := c.hasFault(path, path) // which may be why a binding is missing
 	for _, role := range m.Roles {
 		at, units := c.boundUnits(p, role.Name)
-		name, kind := role.Name, i18n.T("vai trò", "role")
+		name, kind := role.Name, i18n.T("role")
 		if _, body := procedure.SplitRole(name); body != "" {
-			name, kind = body, i18n.T("cơ quan", "body")
+			name, kind = body, i18n.T("body")
 		}
 		if units == nil && !isFaulty && (at == path || !c.hasFault(at, at)) && !slices.Contains(c.unbound, name) {
 			c.unbound = append(c.unbound, name)
-			f := c.report(path, "%s «%s» của thủ tục chưa gắn với đơn vị nào; ghi trong roles",
-				"%s «%s» of the procedure is not bound to a unit; bind it under roles", kind, name)
+			f := c.report(path, "%s «%s» of the procedure is not bound to a unit; bind it under roles", kind, name)
 			if old := retiredRoles[name]; slices.ContainsFunc(c.file.Roles, func(b organisation.Binding) bool { return slices.Contains(old, b.Role) }) {
-				f.Message = i18n.Textf("%v thay cho %s; đổi vai trò đó của từng người thành officer, hoặc thành head nếu có đuôi _head",
-					"%v in place of %s; change that role of each person to officer, or to head if it ends in _head", f.Message, strings.Join(old, ", "))
+				f.Message = i18n.T("%v in place of %s; change that role of each person to officer, or to head if it ends in _head", f.Message, strings.Join(old, ", "))
 			}
 		}
 		c.checkLocal(at, m, role.Name, units)
@@ -197,8 +188,7 @@ func bindableNames(m *procedure.Machine) (names []string) {
 func (c *districtCheck) checkLocal(at string, m *procedure.Machine, role string, units []string) {
 	for _, u := range units {
 		if strings.Contains(u, ":") && acts(m, role) {
-			c.report(at, "vai trò «%s» giữ hoặc xử lý hồ sơ nên không gắn với đơn vị «%s» của địa phương khác; ghi đơn vị ở đây",
-				"role «%s» holds or moves cases, so it cannot be bound to «%s» of another district; name a unit of this district", role, u)
+			c.report(at, "role «%s» holds or moves cases, so it cannot be bound to «%s» of another district; name a unit of this district", role, u)
 		}
 	}
 }
@@ -231,8 +221,7 @@ func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.B
 			other, _ := inForce(district)
 			isReported := slices.ContainsFunc(c.faults, func(f Fault) bool { return f.MissingDistrict() == district })
 			if other == nil && district != c.file.District && !isReported {
-				f := c.report(path+"."+b.Role, "địa phương «%s» chưa được nạp nên chưa ai ở đó đảm nhiệm vai trò này; nạp tệp của nơi đó, hoặc sửa tên",
-					"district «%s» is not loaded, so nobody there has this role yet; load its file, or correct the name", excerpt(district))
+				f := c.report(path+"."+b.Role, "district «%s» is not loaded, so nobody there has this role yet; load its file, or correct the name", excerpt(district))
 				f.Warning, f.Cause, f.Args = true, causeMissingDistrict, []string{district}
 			}
 			if other == nil || other.Unit(other.CurrentUnit(unit)) != nil {
@@ -242,8 +231,7 @@ func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.B
 			for _, u := range other.Units() {
 				ids = append(ids, u.ID)
 			}
-			c.report(path+"."+b.Role, "«%s» không có đơn vị «%s»; hồ sơ sẽ đến đơn vị đầu tiên ở đó có vai trò phù hợp; có: %s",
-				"«%s» has no unit «%s», so cases would go to the first unit there that has the role; its units are: %s", district, unit, strings.Join(ids, ", ")).Warning = true
+			c.report(path+"."+b.Role, "«%s» has no unit «%s», so cases would go to the first unit there that has the role; its units are: %s", district, unit, strings.Join(ids, ", ")).Warning = true
 		}
 	}
 }
@@ -311,14 +299,11 @@ func (c *districtCheck) checkTightened(p *organisation.Procedure, m *procedure.M
 		case !known:
 			c.fault("C03", at, excerpt(t.Name)).Hint = didYouMean(t.Name, tightenableNames(m))
 		case fixed:
-			c.report(at, "thời hạn của «%s» không thuộc về địa phương (chờ, until, hoặc bằng lời); bỏ",
-				"a district cannot tighten the limit of «%s» (it is a wait, an until limit or a text); remove it", t.Name)
+			c.report(at, "a district cannot tighten the limit of «%s» (it is a wait, an until limit or a text); remove it", t.Name)
 		case !isTighter(t.Items, allowance.Limits):
-			f := c.report(at, "thời hạn của «%s» dài hơn thủ tục; bỏ hoặc rút ngắn",
-				"allowance of «%s» is looser than the procedure; remove it or lower it", t.Name)
+			f := c.report(at, "allowance of «%s» is looser than the procedure; remove it or lower it", t.Name)
 			if len(t.Items) > 0 && t.Items[0].Limit.Unit.Kind() != allowance.Limits[0].Limit.Unit.Kind() {
-				f.Message = i18n.Textf("%v, cùng đơn vị tính với thủ tục: ngày và giờ không quy đổi cho nhau",
-					"%v, in the same unit as the procedure: days and hours are never converted", f.Message)
+				f.Message = i18n.T("%v, in the same unit as the procedure: days and hours are never converted", f.Message)
 			}
 		default:
 			continue
@@ -499,9 +484,9 @@ func (c *districtCheck) isBody(b organisation.Binding) bool {
 }
 
 // report records a C04 at path with a message of its own, formatted as by i18n.Textf.
-func (c *districtCheck) report(path, vi, en string, args ...any) *Fault {
+func (c *districtCheck) report(path string, msg i18n.Msg, args ...any) *Fault {
 	f := c.fault("C04", path)
-	f.Message = i18n.Textf(vi, en, args...)
+	f.Message = i18n.T(msg, args...)
 	return f
 }
 

@@ -45,19 +45,18 @@ func VacantUnits(m *procedure.Machine, role string, units []string, find func(st
 // reportVacant reports that no officer of u has a role that is bound to it.
 func (c *districtCheck) reportVacant(at, role string, u *organisation.Unit, inForce bool) {
 	role, _ = procedure.SplitRole(role) // people have only the rank
-	advice := i18n.Text{VI: "thêm người có vai trò này vào đơn vị, hoặc gắn với đơn vị khác", EN: "add an officer with this role, or bind another unit"}
+	advice := i18n.T("add an officer with this role, or bind another unit")
 	if len(u.Officers) > 0 {
 		var officers []string
 		for _, o := range u.Officers {
 			officers = append(officers, c.file.DisplayName(o.ID))
 		}
-		advice = i18n.Textf("giao cho một trong số: %s, hoặc gắn với đơn vị khác",
-			"give the role to one of: %s; or bind another unit", strings.Join(officers, ", "))
+		advice = i18n.T("give the role to one of: %s; or bind another unit", strings.Join(officers, ", "))
 	}
 	if inForce {
-		advice = i18n.Textf("%s; hồ sơ đến đó phải chờ", "%s; until then, cases sent there will wait", advice)
+		advice = i18n.T("%s; until then, cases sent there will wait", advice)
 	}
-	c.report(at, "ở đơn vị «%s» không ai có vai trò «%s»; %s", "nobody in unit «%s» has role «%s»; %s", u.ID, role, advice).Warning = inForce
+	c.report(at, "nobody in unit «%s» has role «%s»; %s", u.ID, role, advice).Warning = inForce
 }
 
 // unit returns the unit of the file with this ID, or nil.
@@ -90,9 +89,7 @@ func (c *districtCheck) checkSeparation(p *organisation.Procedure, m *procedure.
 					first = e.Title
 				}
 				who := c.file.DisplayName(officers[0])
-				c.report(pathOf(p), "chỉ %s được làm bước «%s»; hồ sơ nào người đó đã làm bước «%s» thì không còn ai làm tiếp; thêm một người",
-					"only %s may make the move «%s», so nobody can make it in a case where they also did «%s»; add another officer",
-					who, mv.Title, first).Warning = true
+				c.report(pathOf(p), "only %s may make the move «%s», so nobody can make it in a case where they also did «%s»; add another officer", who, mv.Title, first).Warning = true
 				break
 			}
 		}
@@ -147,8 +144,7 @@ func (c *districtCheck) checkSuccessors(district string, before *organisation.Vi
 			if district != c.file.District {
 				id = district + ":" + id
 			}
-			c.report("units", "đơn vị «%[1]s» không còn trong tệp; ghi succeeds: [%[1]s] ở đơn vị tiếp nhận hồ sơ đang giải quyết",
-				"unit «%[1]s» is no longer in the file; add succeeds: [%[1]s] to the unit that takes over its open cases", id)
+			c.report("units", "unit «%[1]s» is no longer in the file; add succeeds: [%[1]s] to the unit that takes over its open cases", id)
 		}
 	}
 }
@@ -170,18 +166,14 @@ func (c *districtCheck) checkContinued(inForce DistrictLookup) {
 		before, people := inForce(name)
 		switch {
 		case name == c.file.District || slices.Contains(c.file.Continues[:i], name):
-			c.report(at, "bỏ «%s» ở đây: một địa phương không tiếp nối chính nó, và chỉ ghi một lần",
-				"remove «%s» here: a district cannot continue itself, or list the same district twice", name)
+			c.report(at, "remove «%s» here: a district cannot continue itself, or list the same district twice", name)
 			continue
 		case before == nil:
-			c.report(at, "chưa có địa phương «%s»; sửa tên, hoặc nạp tệp của nơi đó trước",
-				"there is no district «%s»; correct the name, or load its file first", name)
+			c.report(at, "there is no district «%s»; correct the name, or load its file first", name)
 			continue
 		}
 		if by := before.ContinuedBy(); by != "" && by != c.file.District && !slices.Contains(c.file.Continues, by) {
-			c.report(at, "«%[1]s» đã do «%[2]s» tiếp nối; ghi continues: [%[2]s] nếu «%[2]s» cũng nhập vào đây, hoặc bỏ «%[1]s»",
-				"«%[1]s» is already continued by «%[2]s»; write continues: [%[2]s] if that district is also being merged, or remove «%[1]s»",
-				name, by)
+			c.report(at, "«%[1]s» is already continued by «%[2]s»; write continues: [%[2]s] if that district is also being merged, or remove «%[1]s»", name, by)
 			continue
 		}
 		c.checkSuccessors(name, before)
@@ -207,9 +199,7 @@ func (c *districtCheck) checkSharedIDs(posts map[string]post, district string, v
 		for _, o := range units[i].Officers {
 			here, earlier := post{district, people[o.ID]}, posts[o.ID]
 			if earlier.district != "" && earlier.district != district && (earlier.Name != here.Name || earlier.Login != here.Login || here.Name == "" || here.Login == "") {
-				c.report("continues", "«%s» là công chức ở cả «%s» và «%s»; nếu là một người, ghi cùng name và login trong tệp của cả hai nơi; nếu không, nạp lại tệp của một nơi với mã khác; rồi nạp tệp này",
-					"«%s» is an officer of both «%s» and «%s»; if this is one person, use the same name and login in both files; if not, reload one of them with a different id; then load this file",
-					o.ID, earlier.district, district)
+				c.report("continues", "«%s» is an officer of both «%s» and «%s»; if this is one person, use the same name and login in both files; if not, reload one of them with a different id; then load this file", o.ID, earlier.district, district)
 				return
 			}
 			posts[o.ID] = here
@@ -225,8 +215,7 @@ func (c *districtCheck) checkReusedIDs(at, district string, before map[string]or
 		here, earlier := people[id], before[id]
 		if here.Name != "" && earlier.Name != "" && i18n.Fold(here.Name) != i18n.Fold(earlier.Name) &&
 			(here.Login == "" || here.Login != earlier.Login) && !c.hasFault("continues", "continues") {
-			c.report(at, "«%s» là %s ở «%s»; dùng mã khác cho %s",
-				"«%s» is %s in «%s»; give %s another id", id, earlier.Name, district, here.Name)
+			c.report(at, "«%s» is %s in «%s»; give %s another id", id, earlier.Name, district, here.Name)
 		}
 	}
 }

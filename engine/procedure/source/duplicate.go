@@ -13,6 +13,5 @@ func (e *DuplicateError) Error() string { return e.Text().EN }
 
 // Text returns the message in both languages.
 func (e *DuplicateError) Text() i18n.Text {
-	return i18n.Textf("%s và %s cùng khai %s, phiên bản %d; bỏ một tệp, hoặc tăng phiên bản",
-		"%s and %s both declare %s, version %d; remove one, or give it the next version", e.Files[0], e.Files[1], e.Procedure, e.Version)
+	return i18n.T("%s and %s both declare %s, version %d; remove one, or give it the next version", e.Files[0], e.Files[1], e.Procedure, e.Version)
 }

@@ -38,7 +38,7 @@ func Framework(file string, b []byte, check func(indicator.Data) []indicator.Fau
 	}
 	for _, x := range check(d) {
 		if meant := nearest(x.Name, x.Known); meant != "" {
-			x.Text = i18n.Textf("%s (%s)", "%s (%s)", x.Text, hintDidYouMean(meant))
+			x.Text = i18n.T("%s (%s)", x.Text, hintDidYouMean(meant))
 		}
 		r.fault("C04", x.Path).Message = x.Text
 	}

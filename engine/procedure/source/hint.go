@@ -11,34 +11,34 @@ import (
 
 // Hints that are added to a message when the likely mistake is known.
 var (
-	hintEncoding    = i18n.T("lưu tệp với bảng mã UTF-8", "save the file as UTF-8")
-	hintHidden      = i18n.T("có ký tự ẩn; gõ lại đoạn này", "there is an invisible character here; retype the text")
-	hintDocument    = i18n.T("tài liệu thứ hai bắt đầu ở đây; mỗi tệp chỉ một", "a second document begins here; keep one per file")
-	hintDirective   = i18n.T("bỏ dòng bắt đầu bằng %", "remove the line that begins with %")
-	hintAnchor      = i18n.T("viết lại nội dung tại đây", "write out the content here")
-	hintTag         = i18n.T("lời bắt đầu bằng ! phải đặt trong ngoặc kép", "a text that begins with ! must be in double quotes")
-	hintKey         = i18n.T("viết «khóa: giá trị»", "write «key: value»")
-	hintColon       = i18n.T("lời có dấu hai chấm phải đặt trong ngoặc kép", "a text with a colon must be in double quotes")
-	hintComma       = i18n.T("dấu phẩy đã cắt lời; đặt cả lời trong ngoặc kép", "a comma cut the text short; put the whole text in double quotes")
-	hintItem        = i18n.T("mục có dấu phẩy phải đặt trong ngoặc kép", "an item with a comma must be in double quotes")
-	hintHash        = i18n.T("dấu # sau khoảng trắng đã cắt lời; đặt cả lời trong ngoặc kép", "a # after a space cut the text short; put the whole text in double quotes")
-	hintBarNoBreak  = i18n.T("cạnh dấu | là khoảng trắng không ngắt; gõ dấu cách thường", "there is a no-break space next to the |; type an ordinary space")
-	hintNoBreak     = i18n.T("có khoảng trắng không ngắt; gõ dấu cách thường", "there is a no-break space; type an ordinary space")
-	hintBars        = i18n.T("chỉ một dấu | giữa hai thứ tiếng", "use only one |, between the two languages")
-	hintBarSpacing  = i18n.T("một dấu cách ở mỗi bên của dấu |", "put one space on each side of the |")
-	hintLines       = i18n.T("viết lời trên một dòng", "write the text on one line")
-	hintBracket     = i18n.T("lời bắt đầu bằng [ hay { phải đặt trong ngoặc kép", "a text that begins with [ or { must be in double quotes")
-	hintSpecialMark = i18n.T("lời bắt đầu bằng dấu đặc biệt phải đặt trong ngoặc kép", "a text that begins with a special character must be in double quotes")
-	hintUnclosed    = i18n.T("xem lại: mỗi dấu [ và { phải được đóng", "check that every [ and { is closed")
-	hintTab         = i18n.T("thụt dòng bằng dấu cách, không dùng tab", "indent with spaces, not tabs")
-	hintUnquote     = i18n.T("viết số không có ngoặc kép", "write the number without quotes")
-	hintBool        = i18n.T("viết true hoặc false, không có ngoặc kép", "write true or false, without quotes")
-	hintSupplier    = i18n.T("tệp của thủ tục ấy có lỗi; chạy lint trên tệp đó", "its own file has errors; lint that file")
-	hintChild       = i18n.T("tệp của thủ tục con có lỗi; chạy lint trên tệp đó", "the child's own file has errors; lint that file")
+	hintEncoding    = i18n.T("save the file as UTF-8")
+	hintHidden      = i18n.T("there is an invisible character here; retype the text")
+	hintDocument    = i18n.T("a second document begins here; keep one per file")
+	hintDirective   = i18n.T("remove the line that begins with %")
+	hintAnchor      = i18n.T("write out the content here")
+	hintTag         = i18n.T("a text that begins with ! must be in double quotes")
+	hintKey         = i18n.T("write «key: value»")
+	hintColon       = i18n.T("a text with a colon must be in double quotes")
+	hintComma       = i18n.T("a comma cut the text short; put the whole text in double quotes")
+	hintItem        = i18n.T("an item with a comma must be in double quotes")
+	hintHash        = i18n.T("a # after a space cut the text short; put the whole text in double quotes")
+	hintBarNoBreak  = i18n.T("there is a no-break space next to the |; type an ordinary space")
+	hintNoBreak     = i18n.T("there is a no-break space; type an ordinary space")
+	hintBars        = i18n.T("use only one |, between the two languages")
+	hintBarSpacing  = i18n.T("put one space on each side of the |")
+	hintLines       = i18n.T("write the text on one line")
+	hintBracket     = i18n.T("a text that begins with [ or { must be in double quotes")
+	hintSpecialMark = i18n.T("a text that begins with a special character must be in double quotes")
+	hintUnclosed    = i18n.T("check that every [ and { is closed")
+	hintTab         = i18n.T("indent with spaces, not tabs")
+	hintUnquote     = i18n.T("write the number without quotes")
+	hintBool        = i18n.T("write true or false, without quotes")
+	hintSupplier    = i18n.T("its own file has errors; lint that file")
+	hintChild       = i18n.T("the child's own file has errors; lint that file")
 )
 
 func hintDidYouMean(name string) i18n.Text {
-	return i18n.Textf("có phải «%s»?", "did you mean «%s»?", name)
+	return i18n.T("did you mean «%s»?", name)
 }
 
 // hintQuote suggests how to write an ambiguous value.
@@ -46,15 +46,15 @@ func hintQuote(s string) i18n.Text {
 	q := `"` + s + `"`
 	switch strings.ToLower(s) {
 	case "y", "yes", "on", "true", "n", "no", "off", "false":
-		return i18n.T("viết true hoặc false; nếu là chữ, viết "+q, "write true or false; if you mean the word, write "+q)
+		return i18n.T("write true or false; if you mean the word, write %s", q)
 	case "~", "null":
-		return i18n.T("bỏ khóa này; nếu là chữ, viết "+q, "leave the key out; if you mean the word, write "+q)
+		return i18n.T("leave the key out; if you mean the word, write %s", q)
 	}
 	if bare := strings.ReplaceAll(s, "_", ""); bare != s && isDecimal(bare) {
-		return i18n.T("viết "+bare+"; nếu là chữ, viết "+q, "write "+bare+"; if you mean text, write "+q)
+		return i18n.T("write %s; if you mean text, write %s", bare, q)
 	}
 	q = `"` + excerpt(s) + `"`
-	return i18n.T("viết "+q, "write "+q)
+	return i18n.T("write %s", q)
 }
 
 // textHint guesses why a value is not of the form "Vietnamese | English".

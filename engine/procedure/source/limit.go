@@ -169,16 +169,16 @@ func limitHint(n *node) i18n.Text {
 	case n.splitByComma:
 		return hintComma
 	case n.kind == intNode:
-		return i18n.Textf("thiếu đơn vị; viết như «%s ngày làm việc»", "the unit is missing; write it like «%s working days»", n.text)
+		return i18n.T("the unit is missing; write it like «%s working days»", n.text)
 	case strings.Contains(s, "\u00a0"):
 		return hintNoBreak
 	case grouped.MatchString(s):
-		return i18n.T("ba chữ số sau dấu có thể là hàng nghìn; bỏ dấu, hoặc ghi bằng giờ", "three digits after the point could be thousands; leave the point out, or write hours")
+		return i18n.T("three digits after the point could be thousands; leave the point out, or write hours")
 	case fraction.MatchString(s):
-		return i18n.T("tháng không có phần lẻ; ghi bằng ngày", "months have no fractions; write days")
+		return i18n.T("months have no fractions; write days")
 	case clockTime.MatchString(s):
 		m := clockTime.FindStringSubmatch(s)
-		return i18n.Textf("giờ viết như «%02s:%02s»", "write the time of day as «%02s:%02s»", m[1], m[2])
+		return i18n.T("write the time of day as «%02s:%02s»", m[1], m[2])
 	}
 	return i18n.Text{}
 }

@@ -92,7 +92,7 @@ func (r *reader) sectionHint(key string) i18n.Text {
 	if vi == nil {
 		return i18n.Text{}
 	}
-	return i18n.T("«"+excerpt(key)+"» thuộc về "+strings.Join(vi, ", "), "«"+excerpt(key)+"» belongs in "+strings.Join(en, ", "))
+	return i18n.Text{VI: "«" + excerpt(key) + "» thuộc về " + strings.Join(vi, ", "), EN: "«" + excerpt(key) + "» belongs in " + strings.Join(en, ", ")}
 }
 
 // entries decodes a map whose keys the author chooses. item returns the decoder for one entry.

@@ -1,3 +1,5 @@
+//i18n:keep stored: these texts become part of definitions, whose wording is hashed
+
 package source
 
 import (

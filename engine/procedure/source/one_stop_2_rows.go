@@ -1,3 +1,5 @@
+//i18n:keep stored: these texts become part of definitions, whose wording is hashed
+
 package source
 
 import (
@@ -36,7 +38,7 @@ func (s *shortForm) titleRoles() {
 	for _, x := range s.steps {
 		rank, body := procedure.SplitRole(x.state.Owner)
 		if i := slices.IndexFunc(procedure.Ranks, func(r procedure.Named) bool { return r.Name == rank }); i >= 0 && body != "" {
-			declare(x.state.Owner, i18n.Textf("%s, %s", "%s, %s", procedure.Ranks[i].Title, cmp.Or(s.declaredTitle(body), i18n.Verbatim(body))))
+			declare(x.state.Owner, i18n.Pairf("%s, %s", "%s, %s", procedure.Ranks[i].Title, cmp.Or(s.declaredTitle(body), i18n.Verbatim(body))))
 		}
 	}
 }
@@ -68,8 +70,8 @@ func (s *shortForm) joinOutsideRows() {
 			x.state.Owner = deskRole
 			x.state.Agency = agency
 			x.backTo = ""
-			x.state.Title = i18n.Textf("Chờ trả lời của %s", "Waiting for %s", agency)
-			x.state.Duty = i18n.Textf("Ghi nhận trả lời của %s", "Record the answer of %s", agency)
+			x.state.Title = i18n.Pairf("Chờ trả lời của %s", "Waiting for %s", agency)
+			x.state.Duty = i18n.Pairf("Ghi nhận trả lời của %s", "Record the answer of %s", agency)
 			x.move.Title = i18n.Text{VI: "Ghi nhận kết quả", EN: "Record the result"}
 			steps = append(steps, x)
 		}

@@ -1,3 +1,5 @@
+//i18n:keep stored: these texts become part of definitions, whose wording is hashed
+
 package source
 
 import (
@@ -217,8 +219,7 @@ func (s *shortForm) check(r *reader) {
 		handsOver := name == collectState && i == len(s.steps)-1
 		switch {
 		case handsOver && (len(x.state.Within.Limits) > 0 || x.state.Within.As != "" || x.examines || x.backTo != "" || s.follows != oneStop && x.isOutside()):
-			r.fault("C10 reserved", path).Hint = i18n.T("collect là lúc chờ người nộp đến nhận, không tính thời gian",
-				"collect is the wait for the applicant, whose time is not counted")
+			r.fault("C10 reserved", path).Hint = i18n.Text{VI: "collect là lúc chờ người nộp đến nhận, không tính thời gian", EN: "collect is the wait for the applicant, whose time is not counted"}
 		case !handsOver && slices.Contains(templateNames, name), s.follows != oneStop && isReservedIn2(name):
 			r.fault("C10 reserved", path)
 		}
@@ -257,7 +258,7 @@ func (r *reader) fee(n *node, path string) i18n.Text {
 	return r.text(n, path)
 }
 
-func feeOf(digits string) i18n.Text { return i18n.Textf("%s đồng", "%s VND", i18n.Number(digits)) }
+func feeOf(digits string) i18n.Text { return i18n.Pairf("%s đồng", "%s VND", i18n.Number(digits)) }
 
 // codes reads one national code or a list of them, which it joins with commas.
 func (r *reader) codes(n *node, path string) string {
@@ -279,7 +280,7 @@ func (s *shortForm) forward(i int, next string) procedure.MoveDef {
 	}
 	title := cmp.Or(x.state.Title, x.state.Duty)
 	if len([]rune(title.VI)) > 60 { // too long for a button
-		title = i18n.Textf("Hoàn thành bước %s", "Finish step %s", strconv.Itoa(i+1))
+		title = i18n.Pairf("Hoàn thành bước %s", "Finish step %s", strconv.Itoa(i+1))
 	}
 	m.Title = cmp.Or(m.Title, title)
 	return m

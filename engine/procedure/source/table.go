@@ -102,7 +102,7 @@ func (n *node) hasEmptyValue() bool {
 		slices.ContainsFunc(n.pairs, func(p pair) bool { return p.value.hasEmptyValue() })
 }
 
-func asStep(i int) i18n.Text { return i18n.Textf("như bước %d", "as step %d", i+1) }
+func asStep(i int) i18n.Text { return i18n.T("as step %d", i+1) }
 
 // wording returns the text of a node in both languages, even if it is not a valid text.
 func wording(n *node) i18n.Text {
@@ -172,7 +172,7 @@ func (t *Table) Sum() (sum i18n.Text, order int, ok bool) {
 		return i18n.Text{}, 0, false
 	}
 	amount := strings.TrimSuffix(strings.TrimRight(fmt.Sprintf("%d.%04d", all/one, all%one*10000/one), "0"), ".")
-	return i18n.Textf("%s %s", "%s %s", i18n.Number(amount), unit), cmp.Compare(all, total), true
+	return i18n.T("%s %s", i18n.Number(amount), unit), cmp.Compare(all, total), true
 }
 
 func officeMinutes(limit string) (int64, bool) {

@@ -158,11 +158,8 @@ func (l *life) count(rows []store.Summary) {
 
 func printLife(p *render.Printer, l *LifeResult) {
 	p.WriteString("\n")
-	p.Line(p.Say("Thành phố mẫu, tuần cuối: tiếp nhận %d hồ sơ, trung bình %.0f hồ sơ đang mở.",
-		"The sample city's last week: %d cases opened, and %.0f open on average."), l.Opened, l.Open)
-	p.Line(p.Say("Cả đời một hồ sơ: %.1f ms CPU, %.0f câu lệnh, %.0f byte WAL.",
-		"The whole life of a case: %.1f ms of CPU, %.0f statements, %.0f bytes of WAL."), l.CPU, l.Statements, l.WAL)
-	p.Line(p.Say("Số lần ghi tóm tắt cho mỗi hồ sơ đang mở mỗi ngày, ngoài những lần có mục mới: %.2f.",
-		"Summaries written for each open case and day, beside those for new entries: %.2f."), l.Renewals)
+	p.Line(p.Say("The sample city's last week: %d cases opened, and %.0f open on average."), l.Opened, l.Open)
+	p.Line(p.Say("The whole life of a case: %.1f ms of CPU, %.0f statements, %.0f bytes of WAL."), l.CPU, l.Statements, l.WAL)
+	p.Line(p.Say("Summaries written for each open case and day, beside those for new entries: %.2f."), l.Renewals)
 	printAuditRow(p, "postgres", l.Audit)
 }

@@ -124,10 +124,9 @@ func printSubscribers(p *render.Printer, all []SubscriberResult) {
 	if len(all) == 0 {
 		return
 	}
-	p.Line("\n%s", p.Say("Số lượt chuyển mỗi giây khi không và khi có bên đăng ký nhận; thời gian từ lệnh đến hàm xử lý",
-		"Moves per second without and with a subscriber, and the time from a command to its handler"))
+	p.Line("\n%s", p.Say("Moves per second without and with a subscriber, and the time from a command to its handler"))
 	w := tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
-	fmt.Fprintln(w, p.Say("\tngười gọi\tkhông\tcó\ttỷ lệ\tp50 ms\tp99 ms\t", "\tcallers\twithout\twith\tratio\tp50 ms\tp99 ms\t"))
+	fmt.Fprintln(w, p.Say("\tcallers\twithout\twith\tratio\tp50 ms\tp99 ms\t"))
 	for _, r := range all {
 		fmt.Fprintf(w, "%s\t%d\t%.0f\t%.0f\t%.2f\t%.1f\t%.1f\t\n", r.Store, r.Callers, r.Without, r.With, r.Ratio, r.P50, r.P99)
 	}

@@ -13,27 +13,25 @@ import (
 func (r *Report) Text(lang i18n.Lang) string {
 	p := render.NewPrinter(lang)
 	m := &r.Machine
-	fmt.Fprintf(p, "%s, %d %s, %s, %s; %s\n", m.CPU, m.Cores, p.Say("lõi", "cores"), m.OS, m.Go, strings.Join(m.Stores, ", "))
+	fmt.Fprintf(p, "%s, %d %s, %s, %s; %s\n", m.CPU, m.Cores, p.Say("cores"), m.OS, m.Go, strings.Join(m.Stores, ", "))
 	if len(r.Rows) > 0 {
-		fmt.Fprintln(p, p.Say("Mức trần = 1 là chính kho lưu ghi cùng những dòng ấy, 16 người gọi. Số trong ngoặc: thấp nhất đến cao nhất.",
-			"Ratios are to the ceiling: the store itself writing the same rows for 16 callers. Brackets show the lowest and highest."))
+		fmt.Fprintln(p, p.Say("Ratios are to the ceiling: the store itself writing the same rows for 16 callers. Brackets show the lowest and highest."))
 	}
 	heading := ""
 	var w *tabwriter.Writer
 	for i := range r.Rows {
 		row := &r.Rows[i]
-		if at := fmt.Sprintf(p.Say("%s, %d địa phương", "%s, %d districts"), row.Store, row.Districts); at != heading {
+		if at := fmt.Sprintf(p.Say("%s, %d districts"), row.Store, row.Districts); at != heading {
 			if w != nil {
 				w.Flush()
 			}
 			heading = at
 			fmt.Fprintf(p, "\n%s\n", heading)
 			w = tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
-			fmt.Fprintln(w, p.Say("\tngười gọi\ttỷ lệ\t\tmỗi giây\tgiao dịch\tdòng\tWAL byte\tCPU µs\tHOT\ttóm tắt: WAL\tCPU µs\tp50 ms\tp99 ms\t",
-				"\tcallers\tratio\t\tper second\tcommits\trows\tWAL bytes\tCPU µs\tHOT\tsummary: WAL\tCPU µs\tp50 ms\tp99 ms\t"))
+			fmt.Fprintln(w, p.Say("\tcallers\tratio\t\tper second\tcommits\trows\tWAL bytes\tCPU µs\tHOT\tsummary: WAL\tCPU µs\tp50 ms\tp99 ms\t"))
 		}
 		name := map[string]string{
-			"ceiling": p.Say("mức trần", "ceiling"), "engine": p.Say("động cơ", "engine"), "in-tx": p.Say("với InTx", "with InTx"),
+			"ceiling": p.Say("ceiling"), "engine": p.Say("engine"), "in-tx": p.Say("with InTx"),
 		}[row.Contender]
 		fmt.Fprintf(w, "%s\t%d\t%.2f\t(%.2f–%.2f)\t%.0f\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%.1f\t%.1f\t\n",
 			name, row.Callers, row.Ratio, row.RatioLowest, row.RatioHighest, row.PerSecond,
@@ -45,15 +43,13 @@ func (r *Report) Text(lang i18n.Lang) string {
 	}
 	for i := range r.Timers {
 		t := &r.Timers[i]
-		fmt.Fprintf(p, p.Say("\n%s, hạn giờ: %d hồ sơ đang chờ, %d đến hạn cùng lúc nổ hết trong %.1f s (%.0f mỗi giây).\n",
-			"\n%s, timers: %d cases pending; %d due at the same instant fired in %.1f s (%.0f per second).\n"),
+		fmt.Fprintf(p, p.Say("\n%s, timers: %d cases pending; %d due at the same instant fired in %.1f s (%.0f per second).\n"),
 			t.Store, t.Pending, t.Storm, t.Seconds, t.PerSecond)
-		fmt.Fprintf(p, p.Say("Một lượt quét không có gì: %.2f ms trước, %.2f ms sau",
-			"Empty sweep: %.2f ms before, %.2f ms after"), t.EmptyBefore, t.EmptyAfter)
+		fmt.Fprintf(p, p.Say("Empty sweep: %.2f ms before, %.2f ms after"), t.EmptyBefore, t.EmptyAfter)
 		if t.EmptyHeld != nil {
-			fmt.Fprintf(p, p.Say(", %.2f ms khi có báo cáo cũ giữ ảnh chụp", ", %.2f ms while a report holds an old snapshot"), *t.EmptyHeld)
+			fmt.Fprintf(p, p.Say(", %.2f ms while a report holds an old snapshot"), *t.EmptyHeld)
 		}
-		fmt.Fprintf(p, p.Say("; cả một vòng của động cơ: %.2f ms.\n", "; full round of the engine: %.2f ms.\n"), t.Round)
+		fmt.Fprintf(p, p.Say("; full round of the engine: %.2f ms.\n"), t.Round)
 	}
 	for i := range r.Served {
 		printServed(p, &r.Served[i])
@@ -73,31 +69,29 @@ func (r *Report) Text(lang i18n.Lang) string {
 
 // printServed prints the server's latencies, one row per query.
 func printServed(p *render.Printer, s *ServerResult) {
-	fmt.Fprintf(p, p.Say("\n%s, motcua serve: %d địa phương, %d hồ sơ, trong đó %d chuyển được; trả lời lần đầu sau %.1f s",
-		"\n%s, motcua serve: %d districts, %d cases, of which %d can be moved; first response after %.1f s"),
+	fmt.Fprintf(p, p.Say("\n%s, motcua serve: %d districts, %d cases, of which %d can be moved; first response after %.1f s"),
 		s.Store, s.Districts, s.Summaries, s.Cases, s.FirstAnswer)
 	if s.Peak != nil {
-		fmt.Fprintf(p, p.Say("; nhiều nhất %d MB bộ nhớ", "; peak memory %d MB"), *s.Peak/1_000_000)
+		fmt.Fprintf(p, p.Say("; peak memory %d MB"), *s.Peak/1_000_000)
 	}
 	p.WriteString("\n")
 	w := tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
-	fmt.Fprintln(w, p.Say("\tqua\tngười gọi\tmỗi giây\tp50 ms\tp99 ms\t", "\tover\tcallers\tper second\tp50 ms\tp99 ms\t"))
+	fmt.Fprintln(w, p.Say("\tover\tcallers\tper second\tp50 ms\tp99 ms\t"))
 	for _, x := range s.Latencies {
 		fmt.Fprintf(w, "%s\t%s\t%d\t%.0f\t%.1f\t%.1f\t\n", x.Question, x.Over, x.Callers, x.PerSecond, x.P50, x.P99)
 	}
 	w.Flush()
 	for _, m := range s.Moves {
-		fmt.Fprintf(p, p.Say("chuyển qua HTTP so với qua thư viện, %d người gọi: %.2f (%.2f–%.2f); mức trần, không kiểm tra và không trả lời gì: %.2f\n",
-			"moves over HTTP against the library, %d callers: %.2f (%.2f–%.2f); a bare handler reaches %.2f\n"),
+		fmt.Fprintf(p, p.Say("moves over HTTP against the library, %d callers: %.2f (%.2f–%.2f); a bare handler reaches %.2f\n"),
 			m.Callers, m.Ratio, m.Lowest, m.Highest, m.Ceiling)
 	}
 }
 
 // printCountry prints the times of a clerk's first requests.
 func printCountry(p *render.Printer, c *CountryResult) {
-	fmt.Fprintf(p, p.Say("\n%s, motcua serve vừa khởi động: %d địa phương\n", "\n%s, motcua serve, just started: %d wards\n"), c.Store, c.Wards)
+	fmt.Fprintf(p, p.Say("\n%s, motcua serve, just started: %d wards\n"), c.Store, c.Wards)
 	w := tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
-	fmt.Fprintln(w, p.Say("\tlần đầu, ms\tlần sau, ms\tbộ nhớ nhiều nhất, MB\t", "\tfirst ms\tagain ms\tpeak memory MB\t"))
+	fmt.Fprintln(w, p.Say("\tfirst ms\tagain ms\tpeak memory MB\t"))
 	for _, x := range c.Requests {
 		fmt.Fprintf(w, "%s\t%.0f\t%.0f\t%s\t\n", x.Path, x.First, x.Again, formatMegabytes(x.Peak))
 	}
