@@ -2,8 +2,6 @@ package engine
 
 import (
 	"context"
-	"maps"
-	"slices"
 	"strconv"
 
 	"github.com/motcua/motcua/engine/casefile"
@@ -130,9 +128,9 @@ func moveCandidates(d *describe.Case) (all match.Candidates) {
 	for _, ev := range m.Events {
 		all.Add(ev.Name, !offered[ev.Name], ev.Title)
 	}
-	for _, event := range slices.Sorted(maps.Keys(casefile.BuiltinTitles)) {
+	for _, event := range casefile.BuiltinEvents() {
 		if event != procedure.OpenEvent {
-			all.Add(event, false, casefile.BuiltinTitles[event])
+			all.Add(event, false, casefile.BuiltinTitle(event))
 		}
 	}
 	return all

@@ -7,7 +7,6 @@ import (
 	"io"
 	"io/fs"
 	"log/slog"
-	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -165,7 +164,7 @@ func (c *Config) disabledBuiltins() (disabled []string) {
 	if c.Builtins == nil {
 		return nil
 	}
-	for event := range casefile.BuiltinTitles {
+	for _, event := range casefile.BuiltinEvents() {
 		if !slices.Contains(c.Builtins, event) && !slices.Contains([]string{Resume, Erase, Confirm, Decline}, event) {
 			disabled = append(disabled, event)
 		}
@@ -189,7 +188,7 @@ func (c Config) validate(filesErr error) error {
 	check(c.Poll < 0, "%s", i18n.Pairf(negativeVI, negativeEN, "Poll"))
 	check(c.Lease < 0, "%s", i18n.Pairf(negativeVI, negativeEN, "Lease"))
 	for _, event := range c.Builtins {
-		check(casefile.BuiltinTitles[event].IsZero(), "«%s» in Config.Builtins is not a built-in event; those are: %s", event, strings.Join(slices.Sorted(maps.Keys(casefile.BuiltinTitles)), ", "))
+		check(casefile.BuiltinTitle(event).IsZero(), "«%s» in Config.Builtins is not a built-in event; those are: %s", event, strings.Join(casefile.BuiltinEvents(), ", "))
 	}
 	for i, d := range c.Definitions {
 		check(d == nil, "Definitions[%d] is nil", i)

@@ -73,43 +73,74 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*cal
 			return Result{}, tenant.Wrap(err)
 		}
 	}
-	switch {
-	case c.who.isOutsider(): // what follows is for officers, and its errors would tell of the case
-	case cmd.Event == Erase:
-		return q.erase(ctx, r)
-	case cmd.Event == Extend && cmd.Field != "":
-		r.cmd.Event, err = q.extensionEvent(ctx, r)
-	case slices.Contains([]string{Reopen, ReceivedEarlier, Confirm, Decline}, cmd.Event):
-		var current node.StoredCase
-		if current, err = q.loadCase(ctx, r.key); err == nil {
-			err = q.lookAround(ctx, r, current.Case)
+	if !c.who.isOutsider() { // what follows is for officers, and its errors would tell of the case
+		if cmd.Event == Erase {
+			return q.erase(ctx, r)
 		}
-	case cmd.Event == Void:
-		err = q.findTwin(ctx, r)
-	case cmd.Event == AnswerFinding:
-		var d *describe.Case
-		if d, err = q.ReadCase(ctx, r.key); err == nil {
-			r.questions = r.questionsIn(d)
+		if err := q.prepareBuiltin(ctx, r); err != nil {
+			return Result{}, err
 		}
-	}
-	if err != nil {
-		return Result{}, err
 	}
 	result, err := q.execute(ctx, r)
 	if err != nil {
 		return result, err
 	}
-	if result.Entry.Kind == casefile.Voided {
-		// if this is interrupted, a retry completes it
-		err = q.rememberVoided(ctx, r.key, result.Entry.At)
-	}
-	if err != nil {
-		return result, err
-	}
-	if result.Entry.Kind == casefile.Excluded {
+	switch result.Entry.Kind {
+	case casefile.Voided:
+		return result, q.rememberVoided(ctx, r.key, result.Entry.At) // if this is interrupted, a retry completes it
+	case casefile.Excluded:
 		q.closeChildren(ctx, r.key, &result.Entry)
 	}
-	return result, err
+	return result, nil
+}
+
+// preparers has the events whose decision needs something from the store besides the case. Each function adds
+// that to the request.
+var preparers = map[string]func(*call, context.Context, *request) error{
+	Extend:          (*call).prepareExtension,
+	Reopen:          (*call).prepareCorrection,
+	ReceivedEarlier: (*call).prepareCorrection,
+	Confirm:         (*call).prepareCorrection,
+	Decline:         (*call).prepareCorrection,
+	Void:            (*call).findTwin,
+	AnswerFinding:   (*call).prepareAnswer,
+}
+
+// prepareBuiltin calls the preparer of the request's event, if it has one.
+func (c *call) prepareBuiltin(ctx context.Context, r *request) error {
+	prepare := preparers[r.cmd.Event]
+	if prepare == nil {
+		return nil
+	}
+	return prepare(c, ctx, r)
+}
+
+// prepareExtension replaces [Extend] with the move that extends the clock, if the command names a clock.
+func (c *call) prepareExtension(ctx context.Context, r *request) (err error) {
+	if r.cmd.Field == "" {
+		return nil
+	}
+	r.cmd.Event, err = c.extensionEvent(ctx, r)
+	return err
+}
+
+// prepareCorrection reads the relatives and the versions that a correction may concern.
+func (c *call) prepareCorrection(ctx context.Context, r *request) error {
+	current, err := c.loadCase(ctx, r.key)
+	if err != nil {
+		return err
+	}
+	return c.lookAround(ctx, r, current.Case)
+}
+
+// prepareAnswer finds the findings that the actor is answering.
+func (c *call) prepareAnswer(ctx context.Context, r *request) error {
+	d, err := c.ReadCase(ctx, r.key)
+	if err != nil {
+		return err
+	}
+	r.questions = r.questionsIn(d)
+	return nil
 }
 
 // closeChildren passes an exclusion on at once, because the officer could act in a child case until it is delivered.

@@ -249,7 +249,7 @@ func (req *request) addMoves(p *casePage, c *view.Case, options []view.Option) {
 		if len(option.Fields) > 0 || len(option.Ends) > 0 {
 			m.FormURL = formURL(c.Number, option.Event)
 		}
-		isUsual := casefile.BuiltinTitles[option.Event].IsZero() || slices.Contains(everydayEvents, option.Event) || option.Event == engine.Admit && p.LacksReader
+		isUsual := casefile.BuiltinTitle(option.Event).IsZero() || slices.Contains(everydayEvents, option.Event) || option.Event == engine.Admit && p.LacksReader
 		switch {
 		case len(option.Ends) > 0 || option.Event == engine.Erase:
 			grave = append(grave, m)

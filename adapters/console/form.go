@@ -38,7 +38,7 @@ func newMoveButton(c *view.Case, option *view.Option) moveButton {
 
 // isHoldersMove reports whether an option is a move of the procedure that the holder of the case may make.
 func isHoldersMove(c *view.Case, option *view.Option) bool {
-	return c.Holder != nil && casefile.BuiltinTitles[option.Event].IsZero() &&
+	return c.Holder != nil && casefile.BuiltinTitle(option.Event).IsZero() &&
 		(slices.Contains(option.By, procedure.ByHolder) || slices.Contains(option.By, c.Holder.Role))
 }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"io"
 	"iter"
-	"maps"
 	"os"
 	"slices"
 	"strconv"
@@ -155,7 +154,9 @@ func (j *Export) titlesOf(ctx context.Context, c *casefile.Case) (map[string]i18
 		return nil, readError(err)
 	}
 	titles := map[string]i18n.Text{}
-	maps.Copy(titles, casefile.BuiltinTitles)
+	for _, event := range casefile.BuiltinEvents() {
+		titles[event] = casefile.BuiltinTitle(event)
+	}
 	for _, e := range m.Events {
 		titles[e.Name] = e.Title
 	}

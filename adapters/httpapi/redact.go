@@ -92,7 +92,7 @@ func isDeclared(m *procedure.Machine, name string) bool {
 	if m == nil {
 		return false
 	}
-	_, isBuiltIn := casefile.BuiltinTitles[name]
+	isBuiltIn := !casefile.BuiltinTitle(name).IsZero()
 	return isBuiltIn || name == engine.Reason || name == procedure.OpenEvent ||
 		m.State(name) != nil || m.Event(name) != nil || m.Clock(name) != nil ||
 		m.Role(name) != nil || m.Document(name) != nil || m.Field(name) != nil

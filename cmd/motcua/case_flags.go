@@ -89,7 +89,7 @@ var (
 
 // checkEvent refuses a flag that the event would ignore. The engine itself refuses needless fields and documents.
 func (f *commandFlags) checkEvent() error {
-	_, isBuiltin := casefile.BuiltinTitles[f.Event]
+	isBuiltin := !casefile.BuiltinTitle(f.Event).IsZero()
 	var flag string
 	switch {
 	case f.Event == "": // an opening, or the options of all events

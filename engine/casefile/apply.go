@@ -186,8 +186,15 @@ func checkReferences(c *Case, e *Entry) string {
 func (c *Case) applyOpening(e *Entry) {
 	o := e.Opening
 	c.ID, c.District = o.Case, o.District
-	c.Procedure, c.Version, c.Identity, c.Wording = o.Procedure, o.Version, o.Identity, o.Wording
-	c.Key, c.Applicant, c.Parent, c.Follows, c.Predecessor = o.Key, o.Applicant, o.Parent, o.Follows, o.Predecessor
+	c.Procedure = o.Procedure
+	c.Version = o.Version
+	c.Identity = o.Identity
+	c.Wording = o.Wording
+	c.Key = o.Key
+	c.Applicant = o.Applicant
+	c.Parent = o.Parent
+	c.Follows = o.Follows
+	c.Predecessor = o.Predecessor
 	c.Tightened = append(c.Tightened[:0], o.Tightened...)
 	c.fold.excluded = slices.AppendSeq(c.fold.excluded[:0], strings.FieldsSeq(o.Predecessor.Excluded))
 	c.Opened = e.At
@@ -235,7 +242,10 @@ func (c *Case) applyFamilyEvent(e *Entry) {
 		ch.Replied = true
 		return
 	}
-	ch.EndedSeq, ch.EndState, ch.Outcome, ch.EndedAt = e.Seq, e.Child.State, e.Child.Outcome, e.Child.EndedAt
+	ch.EndedSeq = e.Seq
+	ch.EndState = e.Child.State
+	ch.Outcome = e.Child.Outcome
+	ch.EndedAt = e.Child.EndedAt
 	ch.heard, ch.isRecalled = e.Child.Seq, e.Child.Event != ""
 }
 

@@ -131,57 +131,12 @@ func (d *decider) checkRestrictions(mv *procedure.Move, whom string) error {
 	return nil
 }
 
-// authoriseBuiltin checks that the actor may give the built-in command, and returns whom
-// they act for.
-func (d *decider) authoriseBuiltin(now time.Time) (string, error) {
-	if IsCorrection(d.cmd.Event) {
-		return d.authoriseCorrection(now)
+// requirePrincipal is findPrincipal that refuses the command, with the given reason, if it finds nobody.
+func (d *decider) requirePrincipal(now time.Time, test func(person string) bool, otherwise i18n.Text) (whom string, err error) {
+	if whom, ok := d.findPrincipal(now, test); ok {
+		return whom, nil
 	}
-	if d.isSupervision() {
-		return d.authoriseSupervision(now)
-	}
-	h := d.c.Holder
-	mayAssign := func(officer string) bool { return d.view.Oversees(officer, h.Unit) }
-	require := func(test func(person string) bool, otherwise i18n.Text) (string, error) {
-		if whom, ok := d.findPrincipal(now, test); ok {
-			return whom, nil
-		}
-		return "", d.refuse(CodeNotYours, otherwise)
-	}
-	switch d.cmd.Event {
-	case EventClaim:
-		if h.Officer != "" {
-			return "", d.refuseWithNames(CodeNotYours, textClaimed(h.Officer))
-		}
-		return d.authorise(byHolder, now)
-	case EventRelease:
-		if h.Officer == "" {
-			return "", d.refuse(CodeNoSuchMove, textUnclaimed)
-		}
-		if whom, ok := d.findPrincipal(now, func(p string) bool { return p == h.Officer || mayAssign(p) }); ok {
-			return whom, nil
-		}
-		return "", d.refuseActor(byHolder)
-	case EventAssign:
-		return require(mayAssign, textHeadOnly)
-	case EventForward, EventHandBack:
-		return d.authorise(byHolder, now)
-	case EventResume:
-		return d.authorise(d.m.State(d.c.State).Move(d.c.Suspension.Event).By, now)
-	case EventErase:
-		if d.m.Confidential && !d.c.Ended() { // the head may be whom it is about
-			return "", d.refuse(CodeNotYours, textErasesEvidence)
-		}
-		return require(d.leadsHoldingUnit, textMayNotErase)
-	case EventTakeBack:
-		return d.authoriseTakeBack()
-	case EventAnswer:
-		if len(d.cmd.Questions) == 0 || len(d.cmd.Questions[0].Parties) == 0 {
-			return "", d.refuse(CodeNoFinding, textNoFinding)
-		}
-		return require(func(person string) bool { return d.isConcerned(person, &d.cmd.Questions[0]) }, textNotConcerned)
-	}
-	return require(d.mayNote, textMayNotNote)
+	return "", d.refuse(CodeNotYours, otherwise)
 }
 
 var byHolder = []string{procedure.ByHolder}
@@ -223,7 +178,7 @@ func (d *decider) leadsHoldingUnit(officer string) bool {
 func MayAnswer(m *procedure.Machine, org *organisation.Timeline, c *Case, q Question, person, whom string, now time.Time) bool {
 	d := decider{m: m, org: org, c: c, cmd: &Command{Event: EventAnswer, Actor: person, For: whom, Questions: []Question{q}}}
 	d.setView(now)
-	_, err := d.authoriseBuiltin(now)
+	_, err := d.authoriseAnswer(now)
 	return err == nil
 }
 

@@ -1,234 +1,257 @@
 package casefile
 
 import (
-	"cmp"
+	"maps"
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// BuiltinTitles holds the title of each built-in event.
-var BuiltinTitles = map[string]i18n.Text{
-	EventClaim:    i18n.T("Claim"),
-	EventHandBack: i18n.T("Hand back a document"),
-	EventRelease:  i18n.T("Release"),
-	EventAssign:   i18n.T("Assign"),
-	EventForward:  i18n.T("Forward"),
-	EventNote:     i18n.T("Note"),
-	EventErase:    i18n.T("Erase personal data"),
-	EventAnswer:   i18n.T("Answer a finding"),
-	EventResume:   i18n.T("builtin::Resume"),
-	EventTakeBack: i18n.T("Take back the last move"),
+// builtin describes a command that no procedure declares. None of these commands enters a state.
+//
+// A command is decided by check, authorise, checkReceiver and take, in this order. The first refusal is the one
+// that a user sees.
+type builtin struct {
+	event string
+	title i18n.Text
+	group group
+	// by is as in Option.By. It is nil for a resumption, whose actors the procedure names.
+	by []string
+	// needs lists the input that the command carries. A correction's needs depend on the case, and are in its rule.
+	needs []procedure.Need
+	// hasOwnInput means that take checks the input. Otherwise the command may carry only what needs lists, and a reason.
+	hasOwnInput bool
 
-	EventCorrect:         i18n.T("Correct a value or a document"),
-	EventVoid:            i18n.T("Void a case entered by mistake or twice"),
-	EventReopen:          i18n.T("Reopen a case ended by mistake"),
-	EventReceivedEarlier: i18n.T("Record an earlier receipt"),
-	EventConfirm:         i18n.T("Confirm the correction"),
-	EventDecline:         i18n.T("Decline the correction"),
-
-	EventRemind:       i18n.T("Send a reminder"),
-	EventAsk:          i18n.T("Ask for an explanation"),
-	EventExplain:      i18n.T("Give an explanation"),
-	EventAcceptAnswer: i18n.T("Accept an answer"),
-	EventReturnAnswer: i18n.T("Return an answer"),
-	EventAdmit:        i18n.T("Admit a reader"),
-	EventExclude:      i18n.T("Exclude an officer"),
+	// check refuses the command if the case does not admit it now. If it is nil, every case does, even an ended one.
+	check func(*decider, time.Time) error
+	// authorise checks that the actor may give the command, and returns whom they act for.
+	authorise func(*decider, time.Time) (whom string, err error)
+	// checkReceiver checks the officer or unit that is to get the case. It may be nil.
+	checkReceiver func(*decider, time.Time) error
+	// take completes the draft and emits it.
+	take func(*decider, *Entry) error
+	// form adds the fields that needs does not list. It gets the refusal of the actor or nil, and returns the
+	// refusal of the option or nil. It may be nil.
+	form func(d *decider, o *Option, refused error, now time.Time) error
 }
 
-func builtinNeeds(event string) []procedure.Need {
-	switch event {
-	case EventForward, EventNote, EventAnswer, EventErase, EventDecline:
-		return []procedure.Need{{Name: procedure.NeedReason}}
-	case EventAsk, EventExplain, EventReturnAnswer, EventAdmit, EventExclude:
-		return []procedure.Need{{Name: procedure.NeedReason}}
-	case EventConfirm, EventRemind, EventAcceptAnswer:
-		return []procedure.Need{{Name: procedure.NeedReason, Optional: true}}
-	case EventHandBack:
-		return []procedure.Need{{Name: procedure.NeedReason}, {Name: procedure.NeedLacks}}
+// group says what a built-in command is for.
+type group uint8
+
+const (
+	ordinaryWork group = iota + 1
+	// correcting commands ask for a correction, or answer such a request.
+	correcting
+	// supervising commands have names that are not reserved: in a state that has a move of the same name,
+	// that move is meant.
+	supervising
+)
+
+// builtins has one row for each built-in command. Corrections and supervision are offered in this order.
+var builtins []builtin
+
+// builtinByEvent indexes builtins.
+var builtinByEvent = map[string]*builtin{}
+
+// The table is filled here because its functions read it, which Go does not allow in an initialiser.
+func init() {
+	var (
+		reason         = []procedure.Need{{Name: procedure.NeedReason}}
+		optionalReason = []procedure.Need{{Name: procedure.NeedReason, Optional: true}}
+		byHead         = []string{ByHead}
+		byLeader       = []string{ByLeader}
+		byRespondent   = []string{ByRespondent}
+		byReceiver     = []string{ByReceiver}
+		byEither       = []string{ByReceiver, procedure.ByHolder}
+	)
+	builtins = []builtin{
+		{
+			event: EventClaim, title: i18n.T("Claim"), group: ordinaryWork, by: byHolder,
+			check: (*decider).checkActive, authorise: (*decider).authoriseClaim, take: (*decider).claim,
+		},
+		{
+			event: EventRelease, title: i18n.T("Release"), group: ordinaryWork, by: byHolder,
+			check: (*decider).checkActive, authorise: (*decider).authoriseRelease, take: (*decider).release,
+		},
+		{
+			event: EventAssign, title: i18n.T("Assign"), group: ordinaryWork, by: byHead,
+			check: (*decider).checkActive, authorise: (*decider).authoriseAssign, checkReceiver: (*decider).checkAssignee,
+			take: (*decider).assign, form: (*decider).assignForm,
+		},
+		{
+			event: EventForward, title: i18n.T("Forward"), group: ordinaryWork, by: byHolder, needs: reason,
+			check: (*decider).checkActive, authorise: (*decider).authoriseHolder, checkReceiver: (*decider).planForward,
+			take: (*decider).forward, form: (*decider).forwardForm,
+		},
+		{
+			event: EventHandBack, title: i18n.T("Hand back a document"), group: ordinaryWork, by: byHolder,
+			needs: []procedure.Need{{Name: procedure.NeedReason}, {Name: procedure.NeedLacks}},
+			check: (*decider).checkHandBack, authorise: (*decider).authoriseHolder, take: (*decider).handBack,
+		},
+		{
+			event: EventNote, title: i18n.T("Note"), group: ordinaryWork, by: []string{ByOfficer, procedure.ByApplicant}, needs: reason,
+			check: (*decider).checkOpen, authorise: (*decider).authoriseNote, take: (*decider).note,
+		},
+		{
+			event: EventResume, title: i18n.T("builtin::Resume"), group: ordinaryWork,
+			check: (*decider).checkResume, authorise: (*decider).authoriseResume, take: (*decider).takeResume,
+		},
+		{
+			event: EventTakeBack, title: i18n.T("Take back the last move"), group: ordinaryWork, by: []string{ByMaker},
+			check: (*decider).checkTakeBack, authorise: (*decider).authoriseTakeBack, take: (*decider).takeBack,
+		},
+		{
+			event: EventErase, title: i18n.T("Erase personal data"), group: ordinaryWork, by: byHead, needs: reason, hasOwnInput: true,
+			authorise: (*decider).authoriseErase, take: (*decider).erase,
+		},
+		{
+			event: EventAnswer, title: i18n.T("Answer a finding"), group: ordinaryWork, by: byRespondent, needs: reason,
+			authorise: (*decider).authoriseAnswer, take: (*decider).answerFindings,
+		},
+
+		{
+			event: EventConfirm, title: i18n.T("Confirm the correction"), group: correcting, by: byHead, needs: optionalReason,
+			hasOwnInput: true, // because its preview checks the input too
+			check:       (*decider).checkPending, authorise: (*decider).authoriseConfirmer,
+			take: (*decider).takeCorrection, form: (*decider).correctionForm,
+		},
+		{
+			event: EventDecline, title: i18n.T("Decline the correction"), group: correcting, by: byHead, needs: reason,
+			check: (*decider).checkPending, authorise: (*decider).authoriseConfirmer,
+			take: (*decider).decline, form: (*decider).correctionForm,
+		},
+		correctionRow(EventCorrect, i18n.T("Correct a value or a document"), byEither),
+		correctionRow(EventReceivedEarlier, i18n.T("Record an earlier receipt"), byReceiver),
+		correctionRow(EventVoid, i18n.T("Void a case entered by mistake or twice"), byEither),
+		correctionRow(EventReopen, i18n.T("Reopen a case ended by mistake"), []string{ByReceiver, procedure.ByHolder, ByMaker}),
+
+		{
+			event: EventRemind, title: i18n.T("Send a reminder"), group: supervising, by: byLeader, needs: optionalReason,
+			check: (*decider).checkRemindable, authorise: (*decider).authoriseRemind, take: (*decider).remind,
+		},
+		{
+			event: EventAsk, title: i18n.T("Ask for an explanation"), group: supervising, by: byLeader, needs: reason,
+			authorise: (*decider).authoriseAsk, take: (*decider).ask, form: (*decider).askForm,
+		},
+		{
+			event: EventExplain, title: i18n.T("Give an explanation"), group: supervising, by: byRespondent, needs: reason,
+			authorise: (*decider).authoriseExplain, take: (*decider).explain,
+		},
+		{
+			event: EventAcceptAnswer, title: i18n.T("Accept an answer"), group: supervising, by: byLeader, needs: optionalReason,
+			authorise: (*decider).authoriseReview, take: (*decider).acceptAnswer, form: (*decider).reviewForm,
+		},
+		{
+			event: EventReturnAnswer, title: i18n.T("Return an answer"), group: supervising, by: byLeader, needs: reason,
+			authorise: (*decider).authoriseReview, take: (*decider).returnAnswer, form: (*decider).reviewForm,
+		},
+		{
+			event: EventAdmit, title: i18n.T("Admit a reader"), group: supervising, by: []string{ByReader}, needs: reason,
+			authorise: (*decider).authoriseAdmit, take: (*decider).admit, form: (*decider).admitForm,
+		},
+		{
+			event: EventExclude, title: i18n.T("Exclude an officer"), group: supervising, by: byEither, needs: reason,
+			authorise: (*decider).authoriseExclude, take: (*decider).exclude, form: (*decider).excludeForm,
+		},
+	}
+	for i := range builtins {
+		builtinByEvent[builtins[i].event] = &builtins[i]
+	}
+}
+
+// correctionRow returns the row of a command that asks for a correction. What sets it apart is in its rule; see ruleOf.
+func correctionRow(event string, title i18n.Text, by []string) builtin {
+	return builtin{
+		event: event, title: title, group: correcting, by: by, hasOwnInput: true,
+		check: (*decider).checkCorrectable, authorise: (*decider).authoriseCorrection,
+		take: (*decider).takeCorrection, form: (*decider).correctionForm,
+	}
+}
+
+// BuiltinEvents returns the events of all built-in commands, sorted.
+func BuiltinEvents() []string { return slices.Sorted(maps.Keys(builtinByEvent)) }
+
+// BuiltinTitle returns the title of a built-in command, or a zero text for any other event.
+func BuiltinTitle(event string) i18n.Text { return builtinOption(event).Title }
+
+// IsCorrection reports whether an event asks for a correction or answers such a request.
+func IsCorrection(event string) bool {
+	b := builtinByEvent[event]
+	return b != nil && b.group == correcting
+}
+
+// builtinOption returns the option of a built-in command. For any other event, only Event is set.
+func builtinOption(event string) Option {
+	b := builtinByEvent[event]
+	if b == nil {
+		return Option{Event: event}
+	}
+	return Option{Event: event, Title: b.title, By: slices.Clip(b.by), Needs: slices.Clip(b.needs)}
+}
+
+// builtin returns the row of the command, or nil if the command is not built in. The case must have been opened.
+func (d *decider) builtin() *builtin {
+	b := builtinByEvent[d.cmd.Event]
+	if b != nil && b.group == supervising && d.m.State(d.c.State).Move(b.event) != nil {
+		return nil
+	}
+	return b
+}
+
+// checkBuiltin refuses a built-in command that the case does not admit now.
+func (d *decider) checkBuiltin(b *builtin, now time.Time) error {
+	if b.check == nil {
+		return nil
+	}
+	return b.check(d, now)
+}
+
+// decideBuiltin decides a built-in command that the case admits.
+func (d *decider) decideBuiltin(now time.Time) error {
+	b := d.builtin()
+	d.plan = plan{}
+	whom, err := b.authorise(d, now)
+	if err != nil {
+		return err
+	}
+	if b.checkReceiver != nil {
+		if err := b.checkReceiver(d, now); err != nil {
+			return err
+		}
+	}
+	e := d.draft(now, Noted)
+	d.stampCommand(e, whom)
+	if err := d.takeBuiltin(b, e); err != nil {
+		d.drop()
+		return err
 	}
 	return nil
 }
 
-// decideBuiltin decides a command that no procedure declares. None of them enters a state.
-func (d *decider) decideBuiltin(now time.Time) error {
-	d.plan = plan{}
-	whom, err := d.authoriseBuiltin(now)
-	if err != nil {
-		return err
-	}
-	if err := d.checkReceiver(now); err != nil {
-		return err
-	}
-	e := d.draft(now, Noted)
-	d.stampCommand(e, whom)
-	if err = d.takeBuiltin(e); err != nil {
-		d.drop()
-	}
-	return err
-}
-
 // takeBuiltin checks the input of a built-in command, completes its draft and emits it.
-func (d *decider) takeBuiltin(e *Entry) error {
-	if d.cmd.Event == EventErase {
-		return d.erase(e)
-	}
-	if IsCorrection(d.cmd.Event) {
-		return d.takeCorrection(e)
-	}
-	if err := d.checkBuiltinInput(e); err != nil {
-		return err
-	}
-	if d.isSupervision() {
-		return d.supervise(e)
-	}
-	switch d.cmd.Event {
-	case EventClaim:
-		e.Kind, e.Holder.Officer = Claimed, cmp.Or(e.For, e.Actor)
-	case EventRelease:
-		e.Kind, e.Holder.Officer = Released, ""
-	case EventAssign:
-		e.Kind, e.Holder.Officer = Assigned, d.cmd.Officer
-	case EventForward:
-		e.Kind, e.Holder = Forwarded, d.plan.holder
-		e.Handover = d.newHandover(e.Holder.Unit, false)
-	case EventAnswer:
-		e.Kind, e.Questions = Answered, d.questionsTo(cmp.Or(e.For, e.Actor))
-	case EventHandBack:
-		e.Kind = HandedBack
-		if err := d.resumeWait(e); err != nil {
+func (d *decider) takeBuiltin(b *builtin, e *Entry) error {
+	if !b.hasOwnInput {
+		if err := d.checkBuiltinInput(b, e); err != nil {
 			return err
 		}
-	case EventTakeBack:
-		return d.takeBack(e)
-	case EventResume:
-		e.Kind = Resumed
-		return d.resume(e)
 	}
-	return d.emit(e)
+	return b.take(d, e)
 }
 
-// checkBuiltinInput copies the command's input into the draft. A built-in command may
-// carry only a reason and, for EventHandBack, the papers handed back.
-func (d *decider) checkBuiltinInput(e *Entry) error {
+// checkBuiltinInput copies the command's input into the draft. The command may carry only a reason and what it needs.
+func (d *decider) checkBuiltinInput(b *builtin, e *Entry) error {
 	if err := d.copyInput(e); err != nil {
 		return err
 	}
 	for _, name := range d.inputNames(e) {
-		if name != procedure.NeedReason && (name != procedure.NeedLacks || d.cmd.Event != EventHandBack) {
+		if name != procedure.NeedReason && !hasNeed(b.needs, name) {
 			return d.refuseUnwanted(textNotNeeded(d.titleOf(name)), name)
 		}
 	}
 	if len(d.cmd.Amounts) > 0 {
 		return d.refuse(CodeClock, textBadAmount(d.titleOf(d.cmd.Amounts[0].Clock), nil), d.cmd.Amounts[0].Clock)
 	}
-	return d.checkRequired(builtinNeeds(d.cmd.Event))
-}
-
-// checkReceiver checks the receiver of an assignment or a forward. An assignment needs a
-// present officer of the holding unit in the holder's role. A forward needs another unit
-// that is bound to the owner role or to a role in forward_to; that unit becomes the
-// planned holder.
-func (d *decider) checkReceiver(now time.Time) error {
-	h := d.c.Holder
-	switch d.cmd.Event {
-	case EventAssign:
-		if d.cmd.Officer == "" || d.isShutOut(d.cmd.Officer) || !d.view.HasRole(d.cmd.Officer, h.Unit, h.Role) {
-			reason := textBadAssignee(d.unitTitle(h.Unit), d.m.Role(h.Role).Title, d.presentOfficers(now))
-			return d.refuseWithNames(CodeNeeds, reason, officerName)
-		}
-		if back := BackAtWork(d.view, d.cal, d.cmd.Officer, now); !back.IsZero() {
-			present := d.presentOfficers(now)
-			return withUntil(d.refuseWithNames(CodeAway, textAway(d.cmd.Officer, d.cal.Zone().Format(back, "{date} 15:04"), present), present...), back)
-		}
-	case EventForward:
-		state, unit := d.m.State(d.c.State), d.cmd.Unit
-		for _, role := range append([]string{state.Owner}, state.ForwardTo...) {
-			if unit != "" && unit != h.Unit && slices.Contains(d.view.BoundUnits(d.m.Name, role), unit) {
-				d.plan.holder = Holder{Unit: unit, Role: role}
-				return d.checkSomebodyIsLeft(d.plan.holder, "")
-			}
-		}
-		allowed := forwardTargets(d.m, d.view, state, d.c)
-		if len(allowed) == 0 {
-			return d.refuse(CodeNoSuchMove, textNoReceiver)
-		}
-		return d.refuse(CodeNameTheUnit, textBadForward(d.unitTitle(unit)), allowed...)
-	}
-	return nil
-}
-
-// presentOfficers returns the officers of the holding unit who have the holder's role
-// and are neither on leave nor shut out of a confidential case.
-func (d *decider) presentOfficers(now time.Time) []string {
-	return slices.DeleteFunc(d.view.OfficersInRole(d.c.Holder.Unit, d.c.Holder.Role), func(officer string) bool {
-		return !d.view.AwayUntil(officer, now).IsZero() || d.isShutOut(officer)
-	})
-}
-
-// BackAtWork returns when an officer who is on leave at now is next at work, by their
-// leave and the calendar. It returns zero if they are not on leave.
-func BackAtWork(org *organisation.View, cal *calendar.Calendar, officer string, now time.Time) (back time.Time) {
-	for until := org.AwayUntil(officer, now); !until.IsZero(); until = org.AwayUntil(officer, back) {
-		back = cal.NextOpen(until.Add(calendar.Tick)).Truncate(time.Minute)
-	}
-	return back
-}
-
-// forwardTargets returns the units to which the holder may forward the case.
-func forwardTargets(m *procedure.Machine, org *organisation.View, state *procedure.State, c *Case) []string {
-	var units []string
-	for _, role := range append([]string{state.Owner}, state.ForwardTo...) {
-		for _, unit := range org.BoundUnits(m.Name, role) {
-			if unit != c.Holder.Unit && !slices.Contains(units, unit) {
-				units = append(units, unit)
-			}
-		}
-	}
-	return units
-}
-
-// Question asks the people whom a finding concerns to explain it. Cites holds the sequence numbers
-// of the entries that prove it.
-type Question struct {
-	Indicator string
-	Cites     []int64
-	// Parties are the units that may answer, with the officer if one is known.
-	Parties []Holder
-}
-
-// questionsTo returns copies of the command's questions that concern a person.
-func (d *decider) questionsTo(person string) (list []Question) {
-	for _, q := range d.cmd.Questions {
-		if d.isConcerned(person, &q) {
-			list = append(list, Question{Indicator: q.Indicator, Cites: slices.Clone(q.Cites), Parties: slices.Clone(q.Parties)})
-		}
-	}
-	return list
-}
-
-// erase completes and emits the draft of a person's command to erase personal values.
-func (d *decider) erase(e *Entry) error {
-	if len(d.cmd.Documents) == 0 {
-		return d.refuse(CodeNeeds, textNoneToErase)
-	}
-	inputs := d.cmd.Inputs
-	if len(inputs) != 1 || inputs[0].Name != procedure.NeedReason || inputs[0].Commitment.IsZero() {
-		return d.refuseMissing(procedure.NeedReason)
-	}
-	e.Kind, e.Reason = Erased, inputs[0].Commitment
-	e.Documents = append(e.Documents, d.cmd.Documents...)
-	return d.emit(e)
-}
-
-// propagateErase records that values shared with a related case were erased there.
-func (d *decider) propagateErase(now time.Time) error {
-	e := d.draft(now, Erased)
-	e.Event = EventErase
-	e.Documents = append(e.Documents, d.cmd.Documents...)
-	return d.emit(e)
+	return d.checkRequired(b.needs)
 }

@@ -122,7 +122,9 @@ func (d *decider) requestChildren(e *Entry, to *procedure.State) error {
 				return err
 			}
 			if district, own, ok := strings.Cut(unit, ":"); ok {
-				req.District, req.InOtherDistrict, unit = district, true, own
+				req.District = district
+				req.InOtherDistrict = true
+				unit = own
 			}
 			req.Unit = unit
 		}

@@ -22,7 +22,7 @@ func (c *Case) isExcluded(officer string) bool { return slices.Contains(c.fold.e
 func (d *decider) checkConfidential(now time.Time) error {
 	switch actor := d.cmd.Actor; {
 	case d.waive&WaiveBy != 0 || d.isOpenTo(actor):
-	case d.cmd.Event == EventAdmit && d.isSupervision(): // which has its own check
+	case d.cmd.Event == EventAdmit && d.builtin() != nil: // which has its own check
 	case d.isShutOut(actor) || !slices.ContainsFunc(d.view.StandsInFor(actor, now), d.isOpenTo):
 		return d.refuse(CodeNotYours, textConfidential)
 	}
@@ -37,6 +37,18 @@ func (d *decider) mayExclude(officer string) bool {
 
 // excludable returns the serving officers who are not excluded yet.
 func (d *decider) excludable() []string { return slices.DeleteFunc(d.view.People(), d.c.isExcluded) }
+
+func (d *decider) authoriseExclude(now time.Time) (string, error) {
+	if !d.m.Confidential {
+		return "", d.refuse(CodeNoSuchMove, textNotConfidential)
+	}
+	return d.requirePrincipal(now, d.mayExclude, textMayNotExclude)
+}
+
+func (d *decider) excludeForm(o *Option, refused error, _ time.Time) error {
+	o.Fields = slices.Insert(o.Fields, 0, d.officerField(labelExcluded, d.excludable()))
+	return refused
+}
 
 // exclude completes and emits the draft of an exclusion.
 func (d *decider) exclude(e *Entry) error {

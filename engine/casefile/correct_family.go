@@ -50,7 +50,10 @@ func (d *decider) takePassed(now time.Time) error {
 	data := slices.Clone(p.Data)
 	attachments := slices.Clone(p.Documents)
 	if ch := d.c.Child(p.From); ch != nil {
-		actor, last, data, attachments = Engine, ch.corrected, appendRenamed(nil, p.Data, returnedFields(d.m, ch)), nil
+		actor = Engine
+		last = ch.corrected
+		data = appendRenamed(nil, p.Data, returnedFields(d.m, ch))
+		attachments = nil
 	} else if p.From == "" || p.From != d.c.Parent.Case {
 		return fmt.Errorf("%w: %s", ErrNotRelated, EventCorrect)
 	}
@@ -69,7 +72,8 @@ func (d *decider) takePassed(now time.Time) error {
 	e.Actor = actor
 	e.Child = FamilyEvent{ID: p.From, Seq: p.Seq}
 	e.Correction = &Correction{Event: EventCorrect, By: actor}
-	e.Data, e.Documents = append(e.Data, data...), append(e.Documents, attachments...)
+	e.Data = append(e.Data, data...)
+	e.Documents = append(e.Documents, attachments...)
 	return d.emit(e)
 }
 

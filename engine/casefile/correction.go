@@ -77,8 +77,7 @@ func (p *PendingCorrection) answer() *Correction {
 
 // correctionRule is all that sets one kind of correction apart from the others.
 type correctionRule struct {
-	kind Kind     // of the entry that carries it out
-	by   []string // as in Option.By
+	kind Kind // of the entry that carries it out
 	// check returns why the case, as it is now, admits no such correction, or a zero text.
 	check func(c *Case) i18n.Text
 	// mayAsk reports whether an officer may ask for it in their own right.
@@ -95,42 +94,37 @@ type correctionRule struct {
 	take func(d *decider, e *Entry) error
 }
 
-// correctionEvents are the events that have a rule, in the order in which they are offered.
-var correctionEvents = []string{EventCorrect, EventReceivedEarlier, EventVoid, EventReopen}
-
-// ruleOf returns the rule of one of correctionEvents.
+// ruleOf returns the rule of an event that asks for a correction, or a zero rule for any other event.
 func ruleOf(event string) correctionRule {
 	switch event {
 	case EventCorrect:
 		return correctionRule{
-			kind: Corrected, by: []string{ByReceiver, procedure.ByHolder}, check: checkCorrect, mayAsk: (*decider).receivedOrHolds,
+			kind: Corrected, check: checkCorrect, mayAsk: (*decider).receivedOrHolds,
 			needs: correctNeeds, isMinor: (*decider).decidesNothing, take: (*decider).correct,
 		}
 	case EventVoid:
 		return correctionRule{
-			kind: Voided, by: []string{ByReceiver, procedure.ByHolder}, check: checkVoid, mayAsk: (*decider).receivedOrHolds,
+			kind: Voided, check: checkVoid, mayAsk: (*decider).receivedOrHolds,
 			fields: (*decider).voidFields, take: (*decider).void,
 		}
 	case EventReopen:
 		return correctionRule{
-			kind: Reopened, by: []string{ByReceiver, procedure.ByHolder, ByMaker}, check: checkReopen, mayAsk: (*decider).mayReopen,
+			kind: Reopened, check: checkReopen, mayAsk: (*decider).mayReopen,
 			needs: reopenNeeds, fields: (*decider).reopenFields, take: (*decider).reopen,
 		}
 	case EventReceivedEarlier:
 		return correctionRule{
-			kind: ReceivedEarlier, by: []string{ByReceiver}, check: checkReceiveEarlier, mayAsk: (*decider).received,
+			kind: ReceivedEarlier, check: checkReceiveEarlier, mayAsk: (*decider).received,
 			fields: (*decider).receiptFields, take: (*decider).receiveEarlier,
 		}
 	}
 	return correctionRule{}
 }
 
-// IsCorrection reports whether an event asks for a correction or answers such a request.
-func IsCorrection(event string) bool {
-	return isAnswerToRequest(event) || slices.Contains(correctionEvents, event)
-}
-
 func isAnswerToRequest(event string) bool { return event == EventConfirm || event == EventDecline }
+
+// asksForCorrection reports whether an event has a rule.
+func asksForCorrection(event string) bool { return ruleOf(event).take != nil }
 
 // correctionOptions lists the corrections that a case admits, after the answers to the one that
 // is pending.
@@ -141,9 +135,15 @@ func correctionOptions(m *procedure.Machine, c *Case) (list []Option) {
 	if c.Pending != nil {
 		list = append(list, builtinOption(EventConfirm), builtinOption(EventDecline))
 	}
-	for _, event := range correctionEvents {
-		if rule := ruleOf(event); rule.check(c).IsZero() && (event != EventCorrect || hasOwnValues(m, c)) {
-			list = append(list, Option{Event: event, Title: BuiltinTitles[event], By: rule.by, Needs: rule.allNeeds(m, c)})
+	for i := range builtins {
+		event := builtins[i].event
+		if !asksForCorrection(event) || event == EventCorrect && !hasOwnValues(m, c) {
+			continue
+		}
+		if rule := ruleOf(event); rule.check(c).IsZero() {
+			o := builtinOption(event)
+			o.Needs = rule.allNeeds(m, c)
+			list = append(list, o)
 		}
 	}
 	return list
@@ -165,13 +165,18 @@ func (r *correctionRule) allNeeds(m *procedure.Machine, c *Case) (needs []proced
 	return append(slices.Clip(needs), procedure.Need{Name: procedure.NeedReason})
 }
 
-// resolveCorrection is resolveEvent for a correction, which a suspended or ended case may admit.
-func (d *decider) resolveCorrection() error {
+// checkCorrectable refuses a correction that the case does not admit. A suspended or ended case may admit one.
+func (d *decider) checkCorrectable(time.Time) error {
 	if err := d.checkExpect(); err != nil {
 		return err
 	}
-	if !isAnswerToRequest(d.cmd.Event) {
-		return d.checkAdmits(d.cmd.Event)
+	return d.checkAdmits(d.cmd.Event)
+}
+
+// checkPending refuses to confirm or decline unless a correction has been asked for.
+func (d *decider) checkPending(time.Time) error {
+	if err := d.checkExpect(); err != nil {
+		return err
 	}
 	if d.c.Pending == nil {
 		return d.refuse(CodeNoSuchMove, textNothingPending)
@@ -186,16 +191,14 @@ func (d *decider) checkAdmits(event string) error {
 	return nil
 }
 
-// authoriseCorrection checks that the actor may ask for the correction or answer the request,
-// and returns whom they act for.
+// authoriseCorrection checks that the actor may ask for the correction, and returns whom they act for.
 func (d *decider) authoriseCorrection(now time.Time) (string, error) {
-	if !isAnswerToRequest(d.cmd.Event) {
-		mayAsk := ruleOf(d.cmd.Event).mayAsk
-		if whom, ok := d.findPrincipal(now, func(p string) bool { return isOfficer(p) && mayAsk(d, p) }); ok {
-			return whom, nil
-		}
-		return "", d.refuse(CodeNotYours, textMayNotCorrect)
-	}
+	mayAsk := ruleOf(d.cmd.Event).mayAsk
+	return d.requirePrincipal(now, func(p string) bool { return isOfficer(p) && mayAsk(d, p) }, textMayNotCorrect)
+}
+
+// authoriseConfirmer checks that the actor may confirm or decline the pending correction, and returns whom they act for.
+func (d *decider) authoriseConfirmer(now time.Time) (string, error) {
 	asked := &d.c.Pending.Correction
 	heads, isTop := d.confirmers(asked, now)
 	// The engine's request has no author to withdraw it, and must not hold up others once it has expired.
@@ -293,20 +296,20 @@ func Confirmers(m *procedure.Machine, org *organisation.Timeline, c *Case, now t
 	return heads
 }
 
-// takeCorrection completes the draft of a correction, a confirmation or a refusal to confirm,
-// and emits it. A correction that needs a head becomes a request.
-func (d *decider) takeCorrection(e *Entry) error {
-	if d.cmd.Event == EventDecline {
-		if err := d.checkBuiltinInput(e); err != nil {
-			return err
-		}
-		e.Kind, e.Correction = CorrectionDeclined, d.c.Pending.answer()
-		e.Child.ID = d.c.Pending.Child
-		if e.Correction.Event == EventReceivedEarlier {
-			return d.declineReceipt(e)
-		}
-		return d.emit(e)
+// decline completes and emits the draft of a refusal to confirm.
+func (d *decider) decline(e *Entry) error {
+	e.Kind = CorrectionDeclined
+	e.Correction = d.c.Pending.answer()
+	e.Child.ID = d.c.Pending.Child
+	if e.Correction.Event == EventReceivedEarlier {
+		return d.declineReceipt(e)
 	}
+	return d.emit(e)
+}
+
+// takeCorrection completes and emits the draft of a correction or of its confirmation. A correction that needs
+// a head becomes a request.
+func (d *decider) takeCorrection(e *Entry) error {
 	preview, err := d.previewCorrection(e)
 	if err != nil {
 		return err
@@ -321,12 +324,13 @@ func (d *decider) takeCorrection(e *Entry) error {
 // draftCorrection fills in the draft from the command or, for a confirmation, from the request.
 func (d *decider) draftCorrection(e *Entry) error {
 	if d.cmd.Event == EventConfirm {
-		if err := d.checkBuiltinInput(e); err != nil {
+		if err := d.checkBuiltinInput(d.builtin(), e); err != nil {
 			return err
 		}
 		p := d.c.Pending
 		e.Kind, e.Correction = ruleOf(p.Event).kind, p.answer()
-		e.Data, e.Documents = append(e.Data, p.Data...), append(e.Documents, p.Documents...)
+		e.Data = append(e.Data, p.Data...)
+		e.Documents = append(e.Documents, p.Documents...)
 		e.Correction.Alone = p.isBy(e.Actor)
 		if e.Child.ID = p.Child; p.Child != "" {
 			return nil
@@ -419,17 +423,22 @@ func (d *decider) previewCorrection(e *Entry) (*Preview, error) {
 	t := d.fork()
 	trial := t.draft(e.At, e.Kind)
 	t.stampCommand(trial, e.For)
-	trial.Correction, trial.Reason, trial.Child = new(*e.Correction), e.Reason, e.Child
-	trial.Data, trial.Documents = slices.Clone(e.Data), slices.Clone(e.Documents)
+	trial.Correction = new(*e.Correction)
+	trial.Reason = e.Reason
+	trial.Child = e.Child
+	trial.Data = slices.Clone(e.Data)
+	trial.Documents = slices.Clone(e.Documents)
 	tried := trial.Correction
 	if err := rule.take(t, trial); err != nil {
 		return nil, err
 	}
-	e.Correction.Identity, e.Correction.Wording = tried.Identity, tried.Wording
+	e.Correction.Identity = tried.Identity
+	e.Correction.Wording = tried.Wording
 	if err := t.settleUnmoved(e.At); err != nil {
 		return nil, err
 	}
-	p.After, p.MovesOn = t.c, slices.ContainsFunc(t.out.Entries, func(x Entry) bool { return x.Kind == Moved })
+	p.After = t.c
+	p.MovesOn = slices.ContainsFunc(t.out.Entries, func(x Entry) bool { return x.Kind == Moved })
 	return p, nil
 }
 
@@ -447,9 +456,9 @@ func (d *decider) settleUnmoved(now time.Time) error {
 	return nil
 }
 
-// addCorrectionForm adds the fields of a correction's own, and its preview as soon as nothing but
+// correctionForm adds the fields of a correction's own, and its preview as soon as nothing but
 // the reason is missing. refused is the refusal of the actor, or nil.
-func (d *decider) addCorrectionForm(o *Option, refused error, now time.Time) error {
+func (d *decider) correctionForm(o *Option, refused error, now time.Time) error {
 	if fields := ruleOf(o.Event).fields; fields != nil {
 		o.Fields = append(fields(d, now), o.Fields...)
 	}

@@ -3,7 +3,6 @@ package casefile
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -123,7 +122,7 @@ func matchesProcedure(m *procedure.Machine, c *Case) bool {
 	if s == nil || c.Suspended() && (s.Move(c.Suspension.Event) == nil || s.Move(c.Suspension.Event).Suspends == nil) {
 		return false
 	}
-	if c.Supplied && m.SupplementMove(s) == nil || c.Pending != nil && !slices.Contains(correctionEvents, c.Pending.Event) {
+	if c.Supplied && m.SupplementMove(s) == nil || c.Pending != nil && !asksForCorrection(c.Pending.Event) {
 		return false
 	}
 	for i := range c.Clocks {
@@ -222,7 +221,9 @@ func (d *decider) draft(at time.Time, kind Kind) *Entry {
 	e.Seq = d.c.Seq + 1
 	e.At = at
 	e.Kind = kind
-	e.Rules, e.Register, e.Calendar = d.edition(), d.view.Position(), d.cal.Version()
+	e.Rules = d.edition()
+	e.Register = d.view.Position()
+	e.Calendar = d.cal.Version()
 	e.Holder = d.c.Holder
 	return e
 }

@@ -93,7 +93,8 @@ func Forms(m *procedure.Machine, calendars Calendars, org *organisation.Timeline
 	if cmd.Event != "" {
 		list = slices.DeleteFunc(list, func(o Option) bool { return o.Event != cmd.Event })
 		if len(list) == 0 {
-			list = []Option{{Event: cmd.Event, Title: BuiltinTitles[cmd.Event], Needs: builtinNeeds(cmd.Event)}}
+			list = []Option{builtinOption(cmd.Event)}
+			list[0].By = nil // nobody can do it now
 			if e := m.Event(cmd.Event); e != nil {
 				list[0].Title = e.Title
 			}
@@ -136,13 +137,17 @@ func (f *formBuilder) fill(o *Option, cmd *Command) error {
 		d.listAllowed(o.Refusal, f.now)
 		return nil
 	}
-	if err == nil && cmd.Actor != Engine && !slices.ContainsFunc(o.Fields, func(x Field) bool { return x.IsMissing() }) {
-		trial := trimToForm(o, d.cmd)
-		if o.Event == EventErase {
-			trial.Documents = cmd.Documents // the values to erase, which are not form fields
-		}
-		err = DecideIn(f.m, f.calendars, f.org, f.c, trial, f.now, &f.buf)
+	if err != nil {
+		return err
 	}
+	if cmd.Actor == Engine || slices.ContainsFunc(o.Fields, func(x Field) bool { return x.IsMissing() }) {
+		return nil
+	}
+	trial := trimToForm(o, d.cmd)
+	if o.Event == EventErase {
+		trial.Documents = cmd.Documents // the values to erase, which are not form fields
+	}
+	err = DecideIn(f.m, f.calendars, f.org, f.c, trial, f.now, &f.buf)
 	if errors.As(err, &o.Refusal) {
 		return nil
 	}
@@ -199,8 +204,8 @@ const (
 // buildForm lists the option's fields. It returns a refusal if one is certain before the
 // form is complete.
 func (d *decider) buildForm(o *Option, now time.Time) error {
-	_, err := d.resolveEvent(now)
-	if err != nil && o.Move == nil {
+	mv, err := d.resolveEvent(now)
+	if o.Move == nil && (err != nil || mv != nil) { // a move without an option is one that only the parent makes
 		return err
 	}
 	switch {
@@ -226,28 +231,19 @@ func (d *decider) buildForm(o *Option, now time.Time) error {
 		}
 		return cmp.Or(err, d.addMoveFields(o, d.draft(now, Moved)))
 	}
-	if IsCorrection(o.Event) {
-		return d.addCorrectionForm(o, err, now)
-	}
-	d.addSupervisionFields(o)
-	switch o.Event {
-	case EventAssign:
-		f := Field{Name: officerName, Title: labelOfficer, Kind: OfficerField, Need: Required, Filled: d.cmd.Officer != ""}
-		for _, officer := range d.presentOfficers(now) {
-			f.Choices = append(f.Choices, Choice{Value: officer})
-		}
-		o.Fields = append(o.Fields, f)
-		if err == nil && (f.Filled || len(f.Choices) == 0) {
-			err = d.checkReceiver(now)
-		}
-	case EventForward:
-		f := d.unitField(unitName, labelUnit, UnitField, forwardTargets(d.m, d.view, d.m.State(d.c.State), d.c), d.cmd.Unit)
-		o.Fields = append(o.Fields, f)
-		if err == nil && (d.cmd.Unit != "" || len(f.Choices) == 0) {
-			err = d.checkReceiver(now)
-		}
+	if form := d.builtin().form; form != nil {
+		return form(d, o, err, now)
 	}
 	return err
+}
+
+// officerField returns the required choice of Command.Officer.
+func (d *decider) officerField(title i18n.Text, officers []string) Field {
+	f := Field{Name: officerName, Title: title, Kind: OfficerField, Need: Required, Filled: d.cmd.Officer != ""}
+	for _, officer := range officers {
+		f.Choices = append(f.Choices, Choice{Value: officer})
+	}
+	return f
 }
 
 // addMoveFields adds the fields of the move's extensions and of the branch it will take.

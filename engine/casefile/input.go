@@ -346,11 +346,14 @@ func parseValue(f *procedure.Field, text string) (procedure.Value, bool) {
 	switch f.Type {
 	case procedure.Integer, procedure.Money:
 		n, err := strconv.ParseInt(text, 10, 64)
-		v.Int, ok = n, err == nil && strconv.FormatInt(n, 10) == text && (n >= 0 || f.Name != procedure.FeePaid || f.Type != procedure.Money)
+		isNegativeFee := n < 0 && f.Name == procedure.FeePaid && f.Type == procedure.Money
+		v.Int = n
+		ok = err == nil && strconv.FormatInt(n, 10) == text && !isNegativeFee
 	case procedure.Decimal:
 		v.Text, ok = procedure.ParseDecimal(text)
 	case procedure.PersonalNumber:
-		v.Text, ok = text, len(text) == personalNumberDigits && strings.Trim(text, "0123456789") == ""
+		v.Text = text
+		ok = len(text) == personalNumberDigits && strings.Trim(text, "0123456789") == ""
 	case procedure.Boolean:
 		ok = text == "true" || text == "false"
 		if text == "true" {

@@ -29,8 +29,6 @@ const (
 	EventReturnAnswer = "return_answer"
 )
 
-var supervisionEvents = []string{EventRemind, EventAsk, EventExplain, EventAcceptAnswer, EventReturnAnswer, EventAdmit, EventExclude}
-
 // Prompt is a reminder or a request for an explanation, to which nobody has responded yet. A
 // reminder ends when an officer acts on the case or it changes hands, and a request when the
 // officer explains.
@@ -130,64 +128,59 @@ func (d *decider) isLeader(officer string) bool {
 	return d.view.HeadsAnyUnit(officer) && slices.ContainsFunc(d.heldUnits(), func(unit string) bool { return d.view.Oversees(officer, unit) })
 }
 
-// isSupervision reports whether the command is one of supervisionEvents, and not a move of that name.
-func (d *decider) isSupervision() bool {
-	return slices.Contains(supervisionEvents, d.cmd.Event) && d.m.State(d.c.State).Move(d.cmd.Event) == nil
-}
-
 // checkRemindable refuses a reminder unless the holder owes work.
-func (d *decider) checkRemindable() error {
-	switch {
-	case d.cmd.Event != EventRemind:
-	case d.c.Ended():
+func (d *decider) checkRemindable(time.Time) error {
+	if d.c.Ended() {
 		return d.refuse(CodeClosed, textEnded(d.m, d.c))
-	case d.c.Suspended() || d.c.Wait != "":
+	}
+	if d.c.Suspended() || d.c.Wait != "" {
 		return d.refuse(CodeNoSuchMove, textNothingOwed)
 	}
 	return nil
 }
 
-// authoriseSupervision checks that the actor may give one of supervisionEvents, and returns whom
-// they act for.
-func (d *decider) authoriseSupervision(now time.Time) (string, error) {
-	test, otherwise := d.isLeader, textLeaderOnly
-	if d.cmd.Event == EventExplain {
-		test = func(person string) bool { return d.c.IsAsked(person) && d.view.IsServing(person) }
-		otherwise = textNotAsked
+func (d *decider) authoriseLeader(now time.Time) (string, error) {
+	return d.requirePrincipal(now, d.isLeader, textLeaderOnly)
+}
+
+func (d *decider) authoriseRemind(now time.Time) (string, error) {
+	whom, err := d.authoriseLeader(now)
+	if err != nil {
+		return "", err
 	}
-	switch event := d.cmd.Event; {
-	case event != EventAdmit && event != EventExclude:
-	case !d.m.Confidential:
-		return "", d.refuse(CodeNoSuchMove, textNotConfidential)
-	case event == EventExclude:
-		test, otherwise = d.mayExclude, textMayNotExclude
-	case d.cmd.For != "" || !d.mayAdmit(d.cmd.Actor, now):
-		return "", d.refuse(CodeNotYours, textMayNotAdmit)
-	case len(d.admissible()) == 0:
-		return "", d.refuse(CodeNoSuchMove, textNobodyToAdmit)
-	default:
-		return "", nil
+	if d.c.Holder.Officer == d.cmd.Actor {
+		return "", d.refuse(CodeNotYours, textRemindsSelf)
 	}
-	whom, ok := d.findPrincipal(now, test)
-	if !ok {
-		return "", d.refuse(CodeNotYours, otherwise)
+	return whom, nil
+}
+
+func (d *decider) authoriseAsk(now time.Time) (string, error) {
+	whom, err := d.authoriseLeader(now)
+	if err != nil {
+		return "", err
 	}
-	switch d.cmd.Event {
-	case EventRemind:
-		if d.c.Holder.Officer == d.cmd.Actor {
-			return "", d.refuse(CodeNotYours, textRemindsSelf)
-		}
-	case EventAsk:
-		if len(d.askable(whom)) == 0 {
-			return "", d.refuse(CodeNoSuchMove, textNobodyToAsk)
-		}
-	case EventAcceptAnswer, EventReturnAnswer:
-		if len(d.c.fold.answers) == 0 {
-			return "", d.refuse(CodeNoSuchMove, textNoOpenAnswer)
-		}
-		if len(d.judgeable(whom)) == 0 {
-			return "", d.refuse(CodeSeparation, textOwnAnswer)
-		}
+	if len(d.askable(whom)) == 0 {
+		return "", d.refuse(CodeNoSuchMove, textNobodyToAsk)
+	}
+	return whom, nil
+}
+
+func (d *decider) authoriseExplain(now time.Time) (string, error) {
+	isAsked := func(person string) bool { return d.c.IsAsked(person) && d.view.IsServing(person) }
+	return d.requirePrincipal(now, isAsked, textNotAsked)
+}
+
+// authoriseReview checks that the actor may accept or return one of the open answers.
+func (d *decider) authoriseReview(now time.Time) (string, error) {
+	whom, err := d.authoriseLeader(now)
+	if err != nil {
+		return "", err
+	}
+	if len(d.c.fold.answers) == 0 {
+		return "", d.refuse(CodeNoSuchMove, textNoOpenAnswer)
+	}
+	if len(d.judgeable(whom)) == 0 {
+		return "", d.refuse(CodeSeparation, textOwnAnswer)
 	}
 	return whom, nil
 }
@@ -234,40 +227,46 @@ func (d *decider) judgeable(whom string) (seqs []int64) {
 	return slices.Compact(seqs)
 }
 
-// supervise completes and emits the draft of one of supervisionEvents.
-func (d *decider) supervise(e *Entry) error {
-	switch d.cmd.Event {
-	case EventRemind:
-		e.Kind, e.Officer = Reminded, d.c.Holder.Officer
-	case EventAsk:
-		e.Kind, e.Officer = Asked, cmp.Or(d.cmd.Officer, d.defaultAsked())
-		if !slices.Contains(d.askable(e.For), e.Officer) {
-			return d.refuse(CodeNeeds, textBadAsked, officerName)
-		}
-	case EventExplain:
-		e.Kind = Explained
-	case EventAdmit:
-		return d.admit(e)
-	case EventExclude:
-		return d.exclude(e)
-	default:
-		open := d.judgeable(e.For)
-		if e.Kind, e.Answer = AnswerAccepted, d.cmd.Answer; d.cmd.Event == EventReturnAnswer {
-			e.Kind = AnswerReturned
-		}
-		switch {
-		case e.Answer == 0 && len(open) == 1:
-			e.Answer = open[0]
-		case d.c.fold.openAnswer(e.Answer) == nil:
-			return d.refuse(CodeNeeds, textNameTheAnswer, answerName)
-		case !slices.Contains(open, e.Answer):
-			return d.refuse(CodeSeparation, textOwnAnswer)
-		}
+func (d *decider) remind(e *Entry) error {
+	e.Kind = Reminded
+	e.Officer = d.c.Holder.Officer
+	return d.emit(e)
+}
+
+func (d *decider) ask(e *Entry) error {
+	e.Kind = Asked
+	e.Officer = cmp.Or(d.cmd.Officer, d.defaultAsked())
+	if !slices.Contains(d.askable(e.For), e.Officer) {
+		return d.refuse(CodeNeeds, textBadAsked, officerName)
 	}
 	return d.emit(e)
 }
 
-// supervisionOptions returns those of supervisionEvents that the actor of cmd can give now. They
+func (d *decider) explain(e *Entry) error {
+	e.Kind = Explained
+	return d.emit(e)
+}
+
+func (d *decider) acceptAnswer(e *Entry) error { return d.review(e, AnswerAccepted) }
+func (d *decider) returnAnswer(e *Entry) error { return d.review(e, AnswerReturned) }
+
+// review completes and emits the draft that accepts or returns an answer.
+func (d *decider) review(e *Entry, verdict Kind) error {
+	e.Kind = verdict
+	e.Answer = d.cmd.Answer
+	open := d.judgeable(e.For)
+	switch {
+	case e.Answer == 0 && len(open) == 1:
+		e.Answer = open[0]
+	case d.c.fold.openAnswer(e.Answer) == nil:
+		return d.refuse(CodeNeeds, textNameTheAnswer, answerName)
+	case !slices.Contains(open, e.Answer):
+		return d.refuse(CodeSeparation, textOwnAnswer)
+	}
+	return d.emit(e)
+}
+
+// supervisionOptions returns the supervising commands that the actor of cmd can give now. They
 // are listed for nobody else, because most officers never can.
 func supervisionOptions(m *procedure.Machine, org *organisation.Timeline, c *Case, cmd *Command, now time.Time) (list []Option) {
 	if !c.Started() {
@@ -275,61 +274,41 @@ func supervisionOptions(m *procedure.Machine, org *organisation.Timeline, c *Cas
 	}
 	d := decider{m: m, org: org, c: c, cmd: &Command{Actor: cmd.Actor, For: cmd.For, Channel: cmd.Channel}}
 	d.setView(now)
-	for _, event := range supervisionEvents {
-		if d.cmd.Event = event; !d.isSupervision() || d.checkRemindable() != nil {
+	for i := range builtins {
+		d.cmd.Event = builtins[i].event
+		b := d.builtin()
+		if b == nil || b.group != supervising || d.checkBuiltin(b, now) != nil {
 			continue
 		}
-		if _, err := d.authoriseSupervision(now); err != nil {
+		if _, err := b.authorise(&d, now); err != nil {
 			continue
 		}
-		list = append(list, builtinOption(event))
+		list = append(list, builtinOption(b.event))
 	}
 	return list
 }
 
-// addSupervisionFields adds the choice of an officer or an answer, before the reason.
-func (d *decider) addSupervisionFields(o *Option) {
-	f := Field{Need: Required}
-	switch o.Event {
-	case EventAsk:
-		f.Name = officerName
-		f.Title = labelAsked
-		f.Kind = OfficerField
-		f.Filled = d.cmd.Officer != ""
-		for _, officer := range d.askable(o.For) {
-			if f.Choices = append(f.Choices, Choice{Value: officer}); officer == d.defaultAsked() {
-				f.Need = Optional
-			}
-		}
-	case EventAdmit:
-		f.Name = officerName
-		f.Title = labelAdmitted
-		f.Kind = OfficerField
-		f.Filled = d.cmd.Officer != ""
-		for _, officer := range d.admissible() {
-			f.Choices = append(f.Choices, Choice{Value: officer})
-		}
-	case EventExclude:
-		f.Name = officerName
-		f.Title = labelExcluded
-		f.Kind = OfficerField
-		f.Filled = d.cmd.Officer != ""
-		for _, officer := range d.excludable() {
-			f.Choices = append(f.Choices, Choice{Value: officer})
-		}
-	case EventAcceptAnswer, EventReturnAnswer:
-		f.Name, f.Title, f.Kind, f.Filled = answerName, labelAnswer, AnswerField, d.cmd.Answer != 0
-		for _, seq := range d.judgeable(o.For) {
-			value := strconv.FormatInt(seq, 10)
-			f.Choices = append(f.Choices, Choice{value, i18n.T("entry %s", value)})
-		}
-		if len(f.Choices) == 1 {
-			f.Need = Optional
-		}
-	default:
-		return
+func (d *decider) askForm(o *Option, refused error, _ time.Time) error {
+	askable := d.askable(o.For)
+	f := d.officerField(labelAsked, askable)
+	if slices.Contains(askable, d.defaultAsked()) {
+		f.Need = Optional
 	}
 	o.Fields = slices.Insert(o.Fields, 0, f)
+	return refused
+}
+
+func (d *decider) reviewForm(o *Option, refused error, _ time.Time) error {
+	f := Field{Name: answerName, Title: labelAnswer, Kind: AnswerField, Need: Required, Filled: d.cmd.Answer != 0}
+	for _, seq := range d.judgeable(o.For) {
+		value := strconv.FormatInt(seq, 10)
+		f.Choices = append(f.Choices, Choice{value, i18n.T("entry %s", value)})
+	}
+	if len(f.Choices) == 1 {
+		f.Need = Optional
+	}
+	o.Fields = slices.Insert(o.Fields, 0, f)
+	return refused
 }
 
 var (

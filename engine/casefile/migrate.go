@@ -87,15 +87,19 @@ func (d *decider) migrate(now time.Time) error {
 		return d.refuseMigration(obstacle, why)
 	}
 	e := d.draft(now, Migrated)
-	e.Command, e.Digest, e.Channel, e.Reason = d.cmd.ID, d.cmd.Digest, d.cmd.Channel, reason
+	e.Command = d.cmd.ID
+	e.Digest = d.cmd.Digest
+	e.Channel = d.cmd.Channel
+	e.Reason = reason
 	from, waived := renamed.m, renamed.waivedSteps(r.To)
 	renamed.m = r.To
-	err := renamed.migrateTimers(e, from, r.By)
-	if err == nil {
-		e.Migration.States, e.Migration.Waived = r.States, waived
-		err = d.checkNothingFollows(e, r.To)
+	if err := renamed.migrateTimers(e, from, r.By); err != nil {
+		d.drop()
+		return err
 	}
-	if err != nil {
+	e.Migration.States = r.States
+	e.Migration.Waived = waived
+	if err := d.checkNothingFollows(e, r.To); err != nil {
 		d.drop()
 		return err
 	}
@@ -273,7 +277,9 @@ func (c *Case) applyMigration(e *Entry) {
 	x := e.Migration
 	c.renameStates(x.States)
 	c.Former = append(c.Former, c.Identity)
-	c.Version, c.Identity, c.Wording = x.Version, x.Identity, x.Wording
+	c.Version = x.Version
+	c.Identity = x.Identity
+	c.Wording = x.Wording
 	c.Tightened = append(c.Tightened[:0], x.Tightened...)
 	c.fold.deadlines = slices.DeleteFunc(c.fold.deadlines, func(p passedDeadline) bool {
 		return p.kind == Warned && slices.Contains(x.NewWarnings, p.Timer)
@@ -288,7 +294,8 @@ func checkMigrationEntry(c *Case, e *Entry) string {
 		return "a migration must have the kind migrated, and no other entry may"
 	}
 	for i := range e.TimerChanges {
-		change, t := &e.TimerChanges[i], c.Timer(e.TimerChanges[i].Timer)
+		change := &e.TimerChanges[i]
+		t := c.Timer(change.Timer)
 		if isMigration != (change.Kind == TimerMigrate) {
 			return "migrates a timer without its case, or changes one otherwise in a migration"
 		}

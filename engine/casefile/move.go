@@ -79,40 +79,20 @@ func (d *decider) resolveEvent(now time.Time) (*procedure.Move, error) {
 	if d.cmd.Expect > c.Seq { // even a command that tolerates later entries must not rest on lost ones
 		return nil, d.refuse(CodeStale, textStale(c))
 	}
-	if d.isSupervision() {
-		return nil, d.checkRemindable()
+	if b := d.builtin(); b != nil {
+		return nil, d.checkBuiltin(b, now)
 	}
-	if event == EventErase || event == EventAnswer {
-		return nil, nil
-	}
-	if IsCorrection(event) {
-		return nil, d.resolveCorrection()
-	}
-	if c.Ended() && event == EventTakeBack {
-		return nil, d.refuse(CodeClosed, textEndingIsFinal)
-	}
-	if c.Ended() {
-		return nil, d.refuse(CodeClosed, textEnded(d.m, c))
-	}
-	if c.Suspended() && event != EventResume && event != EventNote && event != EventTakeBack {
-		return nil, d.refuse(CodeSuspended, textSuspended)
-	}
-	if err := d.checkExpect(); err != nil {
+	if err := d.checkActive(now); err != nil {
 		return nil, err
 	}
-	if event == EventTakeBack {
-		return nil, d.checkTakeBack(now)
-	}
 	mv := d.m.State(c.State).Move(event)
-	switch {
-	case mv != nil && mv.Automatic():
-		return nil, d.refuse(CodeAutomatic, textAutomatic(mv))
-	case mv != nil:
-		return mv, nil
-	case event == EventResume && !c.Suspended(), event == EventHandBack && !c.Supplied, BuiltinTitles[event].IsZero():
-		return nil, d.refuse(CodeNoSuchMove, textNoSuchMove(d.m, c, event))
+	if mv == nil {
+		return nil, d.refuseEvent()
 	}
-	return nil, nil
+	if mv.Automatic() {
+		return nil, d.refuse(CodeAutomatic, textAutomatic(mv))
+	}
+	return mv, nil
 }
 
 // checkExpect refuses a command whose sender has not seen what people did to the case since.
@@ -128,7 +108,10 @@ func (d *decider) stampCommand(e *Entry, whom string) {
 	e.Event = d.cmd.Event
 	e.Actor = d.cmd.Actor
 	e.For = whom
-	e.Command, e.Digest, e.Channel, e.Service = d.cmd.ID, d.cmd.Digest, d.cmd.Channel, d.cmd.Service
+	e.Command = d.cmd.ID
+	e.Digest = d.cmd.Digest
+	e.Channel = d.cmd.Channel
+	e.Service = d.cmd.Service
 }
 
 // plan is where the move being drafted leads: its branch, its state and the next holder.
@@ -302,7 +285,9 @@ func NoFileToIssue(m *procedure.Machine, c *Case, event, document string) error 
 // then either the new visit and its children or the end of the case.
 func (d *decider) arrive(e *Entry) error {
 	to := d.plan.to
-	e.To, e.Outcome, e.Wait = to.Name, to.Outcome, to.WaitsFor
+	e.To = to.Name
+	e.Outcome = to.Outcome
+	e.Wait = to.WaitsFor
 	e.Holder = d.plan.holder
 	e.Handover = d.newHandover(e.Holder.Unit, d.plan.branch != nil && d.plan.branch.SendsBack)
 	if err := d.updateClocks(e, to); err != nil {

@@ -50,35 +50,6 @@ const (
 	ByRespondent = "respondent"
 )
 
-// builtinBy returns Option.By of a built-in event. It is nil for a resumption, whose actors the procedure names.
-func builtinBy(event string) []string {
-	switch event {
-	case EventClaim, EventRelease, EventHandBack, EventForward:
-		return []string{procedure.ByHolder}
-	case EventAssign, EventErase, EventConfirm, EventDecline:
-		return []string{ByHead}
-	case EventTakeBack:
-		return []string{ByMaker}
-	case EventNote:
-		return []string{ByOfficer, procedure.ByApplicant}
-	case EventRemind, EventAsk, EventAcceptAnswer, EventReturnAnswer:
-		return []string{ByLeader}
-	case EventAnswer, EventExplain:
-		return []string{ByRespondent}
-	case EventAdmit:
-		return []string{ByReader}
-	case EventExclude:
-		return []string{ByReceiver, procedure.ByHolder}
-	case EventCorrect, EventVoid, EventReopen, EventReceivedEarlier:
-		return ruleOf(event).by
-	}
-	return nil
-}
-
-func builtinOption(event string) Option {
-	return Option{Event: event, Title: BuiltinTitles[event], By: builtinBy(event), Needs: builtinNeeds(event)}
-}
-
 // Options lists what anybody can do to a case: the moves of its state, then the built-in events.
 // Only [Forms] offers corrections.
 func Options(m *procedure.Machine, org *organisation.View, c *Case, now time.Time) (list []Option) {
@@ -123,7 +94,7 @@ func Options(m *procedure.Machine, org *organisation.View, c *Case, now time.Tim
 }
 
 // IsBuiltin reports whether the option is a built-in event, and not a move of the procedure.
-func (o *Option) IsBuiltin() bool { return o.Move == nil && !BuiltinTitles[o.Event].IsZero() }
+func (o *Option) IsBuiltin() bool { return o.Move == nil && builtinByEvent[o.Event] != nil }
 
 // disables reports whether an option is among the command's Disabled.
 func (cmd *Command) disables(o Option) bool {
@@ -159,7 +130,9 @@ func exhaustedOptions(m *procedure.Machine, c *Case, actor string, now time.Time
 		}
 	}
 	if last := &c.fold.lastMove; last.seq > 0 && last.actor == actor && last.isFinal && !now.After(last.at.Add(TakeBackWithin)) {
-		list = append(list, Option{Event: EventTakeBack, Title: BuiltinTitles[EventTakeBack], By: []string{ByMaker}, IsSpent: true})
+		o := builtinOption(EventTakeBack)
+		o.IsSpent = true
+		list = append(list, o)
 	}
 	return list
 }
@@ -188,7 +161,7 @@ func optionsFor(m *procedure.Machine, org *organisation.Timeline, c *Case, sende
 // authoriseOption checks that the actor may choose the option, and sets its For.
 func (d *decider) authoriseOption(o *Option, now time.Time) (err error) {
 	if o.Move == nil {
-		o.For, err = d.authoriseBuiltin(now)
+		o.For, err = d.builtin().authorise(d, now)
 		return err
 	}
 	if o.For, err = d.authorise(o.By, now); err != nil {

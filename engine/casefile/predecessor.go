@@ -150,7 +150,9 @@ func (p *PredecessorBuilder) Predecessor(procedureName string) Predecessor {
 	}
 	for i := range c.Clocks {
 		if t := &c.Clocks[i]; t.Stopped.Equal(pred.Ended) && !t.Due.IsZero() && (pred.Due.IsZero() || t.Due.Before(pred.Due)) {
-			pred.Clock, pred.Since, pred.Due = t.Name, t.Started, t.Due
+			pred.Clock = t.Name
+			pred.Since = t.Started
+			pred.Due = t.Due
 		}
 	}
 	return pred

@@ -245,6 +245,24 @@ func (d *decider) admissible() []string {
 	})
 }
 
+// authoriseAdmit checks that the actor may admit a reader. Nobody does so in another's name.
+func (d *decider) authoriseAdmit(now time.Time) (string, error) {
+	switch {
+	case !d.m.Confidential:
+		return "", d.refuse(CodeNoSuchMove, textNotConfidential)
+	case d.cmd.For != "" || !d.mayAdmit(d.cmd.Actor, now):
+		return "", d.refuse(CodeNotYours, textMayNotAdmit)
+	case len(d.admissible()) == 0:
+		return "", d.refuse(CodeNoSuchMove, textNobodyToAdmit)
+	}
+	return "", nil
+}
+
+func (d *decider) admitForm(o *Option, refused error, _ time.Time) error {
+	o.Fields = slices.Insert(o.Fields, 0, d.officerField(labelAdmitted, d.admissible()))
+	return refused
+}
+
 // admit completes and emits the draft of an admission.
 func (d *decider) admit(e *Entry) error {
 	if e.Kind, e.Officer = Admitted, d.cmd.Officer; !slices.Contains(d.admissible(), e.Officer) {

@@ -117,7 +117,8 @@ func (d *decider) emitAndMigrate(e *Entry) error {
 		return d.emit(e)
 	}
 	now, by := e.At, e.Actor
-	e.Correction.Identity, e.Correction.Wording = to.Identity, to.Wording
+	e.Correction.Identity = to.Identity
+	e.Correction.Wording = to.Wording
 	if err := d.emit(e); err != nil {
 		return err
 	}
@@ -196,7 +197,8 @@ func (d *decider) backdateTimer(e *Entry, t *Timer) error {
 		if err != nil {
 			return err
 		}
-		change.Due, change.Target = calendar.Sooner(due, t.Due), calendar.Sooner(target, t.Target)
+		change.Due = calendar.Sooner(due, t.Due)
+		change.Target = calendar.Sooner(target, t.Target)
 	}
 	e.TimerChanges = append(e.TimerChanges, change)
 	return nil

@@ -164,7 +164,8 @@ func (r *recounter) step(e *Entry) error {
 			continue
 		}
 		if t.Pauses = slices.Clone(t.Pauses); t.Active {
-			run.calendar, run.date = r.c.Calendar, r.c.Value(t.Limit.Until)
+			run.calendar = r.c.Calendar
+			run.date = r.c.Value(t.Limit.Until)
 		}
 		run.timer, run.end = t, t.Stopped
 	}

@@ -104,7 +104,7 @@ func (d *decider) refuse(code Code, reason i18n.Text, names ...string) error {
 	case CodeNoSuchMove:
 		r.Args = map[string]string{"state": d.c.State}
 	case CodeNotYours:
-		r.Args = d.notYoursArgs(builtinBy(r.Event))
+		r.Args = d.notYoursArgs(builtinOption(r.Event).By)
 	}
 	for _, name := range names {
 		title := d.titleOf(name)

@@ -45,7 +45,8 @@ func (d *decider) applyRegisterChange(at time.Time) (changed bool, err error) {
 	if cal == nil {
 		return false, errors.New("casefile: the register has no calendar at " + at.String())
 	}
-	recount, h := cal.Version() != d.c.Calendar, d.reorganisedHolder()
+	recount := cal.Version() != d.c.Calendar
+	h := d.reorganisedHolder()
 	if !recount && h == d.c.Holder {
 		return false, nil
 	}

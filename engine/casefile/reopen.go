@@ -106,7 +106,9 @@ func (d *decider) reopen(e *Entry) error {
 	if e.Child.ID != "" {
 		return d.returnToWait(e)
 	}
-	now, stated, before := e.At, e.Correction.Stated, d.c.beforeEnding()
+	now := e.At
+	stated := e.Correction.Stated
+	before := d.c.beforeEnding()
 	switch until := d.c.ReopenUntil(d.cal); {
 	case now.After(until):
 		return withUntil(d.refuse(CodeFinal, textReopenTooLate(d.minute(until))), until)
@@ -134,7 +136,9 @@ func (d *decider) reopen(e *Entry) error {
 // restore completes and emits the draft that restores a snapshot, and applies the current register to it.
 func (d *decider) restore(e *Entry, before *Case) error {
 	e.TakesBack = before.Seq + 1
-	e.To, e.Wait, e.Holder = before.State, before.Wait, d.withUnitDetails(before.Holder)
+	e.To = before.State
+	e.Wait = before.Wait
+	e.Holder = d.withUnitDetails(before.Holder)
 	if d.isShutOut(e.Holder.Officer) {
 		e.Holder.Officer = ""
 	}
@@ -225,7 +229,8 @@ func (d *decider) endWaitAt(stated time.Time) error {
 // settleWithoutMove settles after a reopening, and refuses it if a time limit makes
 // the engine move the case at once. The end of a child may move it if hasNews is set.
 func (d *decider) settleWithoutMove(now time.Time, hasNews bool) error {
-	n, isWaiting := len(d.out.Entries), awaitsApplicant(d.m, d.c)
+	n := len(d.out.Entries)
+	isWaiting := awaitsApplicant(d.m, d.c)
 	state := d.m.State(d.c.State)
 	if err := d.settle(now); err != nil {
 		return err
@@ -288,12 +293,16 @@ func (c *Case) applyReopening(e *Entry) {
 			before.fold.formerUnits = append(before.fold.formerUnits, post)
 		}
 	}
-	before.fold.parentCorrected, before.fold.parentHeard = c.fold.parentCorrected, c.fold.parentHeard
+	before.fold.parentCorrected = c.fold.parentCorrected
+	before.fold.parentHeard = c.fold.parentHeard
 	if e.Child.ID != "" && e.Child.ID == c.Parent.Case {
 		before.applyFamilyEvent(e)
 	}
-	before.Prompts, before.fold.answers = slices.Clone(c.Prompts), slices.Clone(c.fold.answers)
-	before.fold.excluded, before.fold.grants, before.fold.namesReaders = slices.Clone(c.fold.excluded), slices.Clone(c.fold.grants), c.fold.namesReaders
+	before.Prompts = slices.Clone(c.Prompts)
+	before.fold.answers = slices.Clone(c.fold.answers)
+	before.fold.excluded = slices.Clone(c.fold.excluded)
+	before.fold.grants = slices.Clone(c.fold.grants)
+	before.fold.namesReaders = c.fold.namesReaders
 	c.copyFrom(before)
 	c.applyData(e)
 	c.Holder = e.Holder
@@ -302,7 +311,8 @@ func (c *Case) applyReopening(e *Entry) {
 	c.At = e.At
 	// What fell due in the gap takes effect at its own instant, but nothing precedes a stated supply.
 	// Nor does anybody get the case from a time at which they could not have had it.
-	c.fold.minExpect, c.fold.notBefore = e.Seq, calendar.Later(c.fold.notBefore, e.Gap.From)
+	c.fold.minExpect = e.Seq
+	c.fold.notBefore = calendar.Later(c.fold.notBefore, e.Gap.From)
 	if hasNews || !e.Correction.Stated.IsZero() {
 		c.fold.notBefore = e.At
 	}

@@ -57,7 +57,10 @@ func (c *Case) forgetEnding(ch *Child) {
 			c.restoreDatum(was.Name, ch.replaced)
 		}
 	}
-	ch.EndedSeq, ch.EndState, ch.Outcome, ch.EndedAt = 0, "", "", time.Time{}
+	ch.EndedSeq = 0
+	ch.EndState = ""
+	ch.Outcome = ""
+	ch.EndedAt = time.Time{}
 	ch.replaced = nil
 	ch.isRecalled = false
 	ch.wasReopened = true
@@ -248,7 +251,8 @@ func (d *decider) parentReopened(now time.Time) error {
 		return ErrNeedsJournal
 	}
 	e := d.draft(now, Notified)
-	e.Event, e.Child = EventParentReopened, FamilyEvent{ID: c.Parent.Case, Seq: d.cmd.Sender.Seq}
+	e.Event = EventParentReopened
+	e.Child = FamilyEvent{ID: c.Parent.Case, Seq: d.cmd.Sender.Seq}
 	if !c.Ended() {
 		return d.emit(e)
 	}

@@ -52,7 +52,8 @@ func StatusOf(m *procedure.Machine, c *Case) Status {
 		s.Duty = m.SupplementMove(state).Title
 	}
 	if c.Suspended() {
-		s.Wait, s.NoDueReason = WaitSuspended, state.Move(c.Suspension.Event).Suspends.Reason
+		s.Wait = WaitSuspended
+		s.NoDueReason = state.Move(c.Suspension.Event).Suspends.Reason
 		return s
 	}
 	s.NoDueReason = state.Within.Reason
@@ -77,7 +78,9 @@ func (s *Status) addTimer(t *Timer) {
 	}
 	for _, at := range [...]time.Time{t.Due, t.Target} {
 		if !at.IsZero() && (s.Due.IsZero() || at.Before(s.Due)) {
-			s.Due, s.DueTimer, s.IsTarget = at, t.Name, at != t.Due
+			s.Due = at
+			s.DueTimer = t.Name
+			s.IsTarget = at != t.Due
 		}
 	}
 }

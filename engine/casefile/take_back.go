@@ -96,6 +96,12 @@ func (c *Case) mayTakeBack(now time.Time) bool {
 
 // checkTakeBack refuses to take back the last move if it is final at now.
 func (d *decider) checkTakeBack(now time.Time) error {
+	if d.c.Ended() {
+		return d.refuse(CodeClosed, textEndingIsFinal)
+	}
+	if err := d.checkExpect(); err != nil {
+		return err
+	}
 	last := &d.c.fold.lastMove
 	switch {
 	case last.seq == 0:
@@ -127,7 +133,7 @@ func (d *decider) checkTakeBack(now time.Time) error {
 
 // authoriseTakeBack checks that the actor made the last move, and returns whom they
 // acted for.
-func (d *decider) authoriseTakeBack() (string, error) {
+func (d *decider) authoriseTakeBack(time.Time) (string, error) {
 	last := &d.c.fold.lastMove
 	if d.cmd.Actor != last.actor || d.cmd.For != "" && d.cmd.For != last.principal {
 		return "", withArg(d.refuseWithNames(CodeNotYours, textNotMaker(last.actor)), "officer", last.actor)

@@ -108,7 +108,7 @@ func textStale(c *Case) i18n.Text {
 }
 
 func textDisabled(event string) i18n.Text {
-	return i18n.T("«%s» is not available in this program", BuiltinTitles[event])
+	return i18n.T("«%s» is not available in this program", BuiltinTitle(event))
 }
 
 func textAutomatic(mv *procedure.Move) i18n.Text {

@@ -183,7 +183,9 @@ func (t *Timer) apply(change *TimerChange, at time.Time) {
 		}
 		t.Limit, t.LimitIndex = change.Limit, change.LimitIndex
 	case TimerMigrate:
-		t.Limit, t.LimitIndex, t.FirstLimitIndex = change.Limit, change.LimitIndex, change.LimitIndex
+		t.Limit = change.Limit
+		t.LimitIndex = change.LimitIndex
+		t.FirstLimitIndex = change.LimitIndex
 		t.BaseLimit = change.BaseLimit
 		t.FirstLimit = change.FirstLimit
 		t.FirstDue = cmp.Or(change.FirstDue, t.FirstDue)

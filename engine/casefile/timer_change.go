@@ -251,7 +251,9 @@ func (d *decider) promiseDate(e *Entry) error {
 func (d *decider) suspend(e *Entry) (err error) {
 	mv := d.plan.move
 	e.Kind = Suspended
-	e.Suspension.Event, e.Suspension.Limit, e.Suspension.Since = mv.Event, mv.Suspends.Limit, e.At
+	e.Suspension.Event = mv.Event
+	e.Suspension.Limit = mv.Suspends.Limit
+	e.Suspension.Since = e.At
 	e.Suspension.By = append(e.Suspension.By, mv.By...)
 	if e.Suspension.Due, err = d.limitDue(mv.Suspends.Limit, e.At, nil); err != nil {
 		return err

@@ -40,7 +40,9 @@ func (d *decider) void(e *Entry) error {
 }
 
 func (c *Case) applyVoid(e *Entry) {
-	c.Outcome, c.Voided, c.Suspension = e.Outcome, true, Suspension{}
+	c.Outcome = e.Outcome
+	c.Voided = true
+	c.Suspension = Suspension{}
 	c.fold.finalUnit, c.fold.parentMove = c.Holder.Unit, ""
 	c.applyWait(e)
 	c.fold.pruneDeadlines(c)

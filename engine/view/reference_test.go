@@ -83,7 +83,7 @@ func TestTheReferenceListsEveryRefusal(t *testing.T) {
 func TestTheReferenceListsEveryBuiltinAndObstacle(t *testing.T) {
 	source := readAll(t, "../casefile/*.go")
 	for heading, names := range map[string][]string{
-		"Built-in commands": slices.Collect(maps.Keys(casefile.BuiltinTitles)),
+		"Built-in commands": casefile.BuiltinEvents(),
 		"Obstacles to a migration": slices.Concat(matches(`refuseMigration\("(\w+)"`, source),
 			matches(`"(\w+)", (?:text|d\.\w+Obstacle)`, readAll(t, "../casefile/migrate_check.go"))),
 	} {

@@ -6,7 +6,6 @@ import (
 	"database/sql"
 	"encoding/json"
 	"errors"
-	"maps"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -35,7 +34,7 @@ var errOwnStatement = errors.New("the program's own statement fails")
 // sendEmbedded carries out the command of a write in the program, and answers as the API would. By the time of a
 // repeat, the program has switched all built-in events off.
 func (w *world) sendEmbedded(wr *write) response {
-	builtins := slices.DeleteFunc(slices.Sorted(maps.Keys(casefile.BuiltinTitles)), func(event string) bool { return event == wr.step.get("off") || wr.first != nil })
+	builtins := slices.DeleteFunc(casefile.BuiltinEvents(), func(event string) bool { return event == wr.step.get("off") || wr.first != nil })
 	attachments, err := newApp(w.database()).Attachments(w.database())
 	w.check(err)
 	eng, err := engine.Open(w.ctx, engine.Config{
@@ -58,7 +57,7 @@ func (w *world) sendEmbedded(wr *write) response {
 		},
 	})
 
-	isOff := !slices.Contains(builtins, sent.Event) && !casefile.BuiltinTitles[sent.Event].IsZero() &&
+	isOff := !slices.Contains(builtins, sent.Event) && !casefile.BuiltinTitle(sent.Event).IsZero() &&
 		!slices.Contains([]string{engine.Resume, engine.Confirm, engine.Decline}, sent.Event)
 	isNew, added := err == nil && !result.Replayed, w.programRows()-rowsBefore
 	switch {

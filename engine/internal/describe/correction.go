@@ -20,7 +20,7 @@ func (c *Case) person(officer string) view.Person {
 func (c *Case) correction(e *casefile.Entry) *view.Correction {
 	x := e.Correction
 	doc := &view.Correction{
-		Event: x.Event, Title: casefile.BuiltinTitles[x.Event].In(c.Lang), Request: x.Request, AskedBy: c.person(x.By),
+		Event: x.Event, Title: casefile.BuiltinTitle(x.Event).In(c.Lang), Request: x.Request, AskedBy: c.person(x.By),
 		Alone: x.Alone, Stated: timeOrNull(x.Stated), Twin: x.Twin,
 	}
 	if e.Child.ID != "" {

@@ -68,7 +68,7 @@ func (c *Case) Entry(e *casefile.Entry) view.Entry {
 	for _, d := range e.IssuedFiles {
 		doc.Issued = append(doc.Issued, d.Name)
 	}
-	if doc.ToTitle = textIf(e.To != "", c.titleOfTarget(e.Seq, e.To)); c.Labels.Events[e.Event] != casefile.BuiltinTitles[e.Event] {
+	if doc.ToTitle = textIf(e.To != "", c.titleOfTarget(e.Seq, e.To)); c.Labels.Events[e.Event] != casefile.BuiltinTitle(e.Event) {
 		doc.EventTitle = c.Labels.Events[e.Event].In(c.Lang)
 	}
 	if !e.Holder.IsZero() {

@@ -165,7 +165,7 @@ func (d *ExternalCase) Options(officer string) []view.Option {
 	if d.RefuseReminder(officer) != nil {
 		return []view.Option{}
 	}
-	o := casefile.Option{Event: casefile.EventRemind, Title: casefile.BuiltinTitles[casefile.EventRemind], By: []string{casefile.ByLeader}}
+	o := casefile.Option{Event: casefile.EventRemind, Title: casefile.BuiltinTitle(casefile.EventRemind), By: []string{casefile.ByLeader}}
 	return []view.Option{{
 		Event: o.Event, Title: o.Title.In(d.Lang), By: o.By, ByTitles: []string{d.say("a head of or above the holding unit")},
 		Builtin: true, Possible: true, Needs: []string{}, Fields: []view.FormField{},

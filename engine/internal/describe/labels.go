@@ -27,9 +27,9 @@ func NewLabels(m *procedure.Machine) *Labels {
 		Choices: map[string]map[string]i18n.Text{},
 	}
 	labels.Events[procedure.OpenEvent] = m.Open.Title
-	for event, title := range casefile.BuiltinTitles {
+	for _, event := range casefile.BuiltinEvents() {
 		if m.Event(event) == nil { // a move may have the name of a later built-in event
-			labels.Events[event] = title
+			labels.Events[event] = casefile.BuiltinTitle(event)
 		}
 	}
 	for _, s := range m.States {

@@ -1,0 +1,283 @@
+package casefile
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// This file has the built-in commands of ordinary work. Their rows are in builtin.go.
+
+// checkOpen refuses a command on an ended case, and one whose sender has not seen what was done since.
+func (d *decider) checkOpen(time.Time) error {
+	if d.c.Ended() {
+		return d.refuse(CodeClosed, textEnded(d.m, d.c))
+	}
+	return d.checkExpect()
+}
+
+// checkActive is checkOpen for a command that a suspended case does not admit either.
+func (d *decider) checkActive(now time.Time) error {
+	if !d.c.Ended() && d.c.Suspended() {
+		return d.refuse(CodeSuspended, textSuspended)
+	}
+	return d.checkOpen(now)
+}
+
+// refuseEvent refuses an event that the case does not have in its state.
+func (d *decider) refuseEvent() error {
+	return d.refuse(CodeNoSuchMove, textNoSuchMove(d.m, d.c, d.cmd.Event))
+}
+
+func (d *decider) authoriseHolder(now time.Time) (string, error) { return d.authorise(byHolder, now) }
+
+func (d *decider) authoriseClaim(now time.Time) (string, error) {
+	if officer := d.c.Holder.Officer; officer != "" {
+		return "", d.refuseWithNames(CodeNotYours, textClaimed(officer))
+	}
+	return d.authoriseHolder(now)
+}
+
+func (d *decider) claim(e *Entry) error {
+	e.Kind = Claimed
+	e.Holder.Officer = cmp.Or(e.For, e.Actor)
+	return d.emit(e)
+}
+
+func (d *decider) authoriseRelease(now time.Time) (string, error) {
+	officer := d.c.Holder.Officer
+	if officer == "" {
+		return "", d.refuse(CodeNoSuchMove, textUnclaimed)
+	}
+	if whom, ok := d.findPrincipal(now, func(p string) bool { return p == officer || d.mayAssign(p) }); ok {
+		return whom, nil
+	}
+	return "", d.refuseActor(byHolder)
+}
+
+func (d *decider) release(e *Entry) error {
+	e.Kind = Released
+	e.Holder.Officer = ""
+	return d.emit(e)
+}
+
+// mayAssign reports whether an officer heads the holding unit or a unit above it.
+func (d *decider) mayAssign(officer string) bool { return d.view.Oversees(officer, d.c.Holder.Unit) }
+
+func (d *decider) authoriseAssign(now time.Time) (string, error) {
+	return d.requirePrincipal(now, d.mayAssign, textHeadOnly)
+}
+
+// checkAssignee checks that the command names a present officer of the holding unit in the holder's role.
+func (d *decider) checkAssignee(now time.Time) error {
+	h, officer := d.c.Holder, d.cmd.Officer
+	if officer == "" || d.isShutOut(officer) || !d.view.HasRole(officer, h.Unit, h.Role) {
+		reason := textBadAssignee(d.unitTitle(h.Unit), d.m.Role(h.Role).Title, d.presentOfficers(now))
+		return d.refuseWithNames(CodeNeeds, reason, officerName)
+	}
+	back := BackAtWork(d.view, d.cal, officer, now)
+	if back.IsZero() {
+		return nil
+	}
+	present := d.presentOfficers(now)
+	reason := textAway(officer, d.cal.Zone().Format(back, "{date} 15:04"), present)
+	return withUntil(d.refuseWithNames(CodeAway, reason, present...), back)
+}
+
+func (d *decider) assign(e *Entry) error {
+	e.Kind = Assigned
+	e.Holder.Officer = d.cmd.Officer
+	return d.emit(e)
+}
+
+func (d *decider) assignForm(o *Option, refused error, now time.Time) error {
+	f := d.officerField(labelOfficer, d.presentOfficers(now))
+	o.Fields = append(o.Fields, f)
+	if refused != nil {
+		return refused
+	}
+	if !f.Filled && len(f.Choices) > 0 {
+		return nil
+	}
+	return d.checkAssignee(now)
+}
+
+// planForward checks that the command names another unit that is bound to the owner role or to a role in
+// forward_to. That unit becomes the planned holder.
+func (d *decider) planForward(time.Time) error {
+	state, unit := d.m.State(d.c.State), d.cmd.Unit
+	for _, role := range append([]string{state.Owner}, state.ForwardTo...) {
+		if unit != "" && unit != d.c.Holder.Unit && slices.Contains(d.view.BoundUnits(d.m.Name, role), unit) {
+			d.plan.holder = Holder{Unit: unit, Role: role}
+			return d.checkSomebodyIsLeft(d.plan.holder, "")
+		}
+	}
+	allowed := forwardTargets(d.m, d.view, state, d.c)
+	if len(allowed) == 0 {
+		return d.refuse(CodeNoSuchMove, textNoReceiver)
+	}
+	return d.refuse(CodeNameTheUnit, textBadForward(d.unitTitle(unit)), allowed...)
+}
+
+func (d *decider) forward(e *Entry) error {
+	e.Kind = Forwarded
+	e.Holder = d.plan.holder
+	e.Handover = d.newHandover(e.Holder.Unit, false)
+	return d.emit(e)
+}
+
+func (d *decider) forwardForm(o *Option, refused error, now time.Time) error {
+	targets := forwardTargets(d.m, d.view, d.m.State(d.c.State), d.c)
+	f := d.unitField(unitName, labelUnit, UnitField, targets, d.cmd.Unit)
+	o.Fields = append(o.Fields, f)
+	if refused != nil {
+		return refused
+	}
+	if d.cmd.Unit == "" && len(f.Choices) > 0 {
+		return nil
+	}
+	return d.planForward(now)
+}
+
+func (d *decider) checkHandBack(now time.Time) error {
+	if err := d.checkActive(now); err != nil {
+		return err
+	}
+	if !d.c.Supplied {
+		return d.refuseEvent()
+	}
+	return nil
+}
+
+func (d *decider) handBack(e *Entry) error {
+	e.Kind = HandedBack
+	if err := d.resumeWait(e); err != nil {
+		return err
+	}
+	return d.emit(e)
+}
+
+func (d *decider) authoriseNote(now time.Time) (string, error) {
+	return d.requirePrincipal(now, d.mayNote, textMayNotNote)
+}
+
+func (d *decider) note(e *Entry) error {
+	e.Kind = Noted
+	return d.emit(e)
+}
+
+func (d *decider) checkResume(now time.Time) error {
+	if err := d.checkOpen(now); err != nil {
+		return err
+	}
+	if !d.c.Suspended() {
+		return d.refuseEvent()
+	}
+	return nil
+}
+
+// authoriseResume admits those who may make the move that suspended the case.
+func (d *decider) authoriseResume(now time.Time) (string, error) {
+	return d.authorise(d.m.State(d.c.State).Move(d.c.Suspension.Event).By, now)
+}
+
+func (d *decider) takeResume(e *Entry) error {
+	e.Kind = Resumed
+	return d.resume(e)
+}
+
+func (d *decider) authoriseAnswer(now time.Time) (string, error) {
+	if len(d.cmd.Questions) == 0 || len(d.cmd.Questions[0].Parties) == 0 {
+		return "", d.refuse(CodeNoFinding, textNoFinding)
+	}
+	isConcerned := func(person string) bool { return d.isConcerned(person, &d.cmd.Questions[0]) }
+	return d.requirePrincipal(now, isConcerned, textNotConcerned)
+}
+
+func (d *decider) answerFindings(e *Entry) error {
+	e.Kind = Answered
+	e.Questions = d.questionsTo(cmp.Or(e.For, e.Actor))
+	return d.emit(e)
+}
+
+func (d *decider) authoriseErase(now time.Time) (string, error) {
+	if d.m.Confidential && !d.c.Ended() { // the head may be whom it is about
+		return "", d.refuse(CodeNotYours, textErasesEvidence)
+	}
+	return d.requirePrincipal(now, d.leadsHoldingUnit, textMayNotErase)
+}
+
+// presentOfficers returns the officers of the holding unit who have the holder's role
+// and are neither on leave nor shut out of a confidential case.
+func (d *decider) presentOfficers(now time.Time) []string {
+	return slices.DeleteFunc(d.view.OfficersInRole(d.c.Holder.Unit, d.c.Holder.Role), func(officer string) bool {
+		return !d.view.AwayUntil(officer, now).IsZero() || d.isShutOut(officer)
+	})
+}
+
+// BackAtWork returns when an officer who is on leave at now is next at work, by their
+// leave and the calendar. It returns zero if they are not on leave.
+func BackAtWork(org *organisation.View, cal *calendar.Calendar, officer string, now time.Time) (back time.Time) {
+	for until := org.AwayUntil(officer, now); !until.IsZero(); until = org.AwayUntil(officer, back) {
+		back = cal.NextOpen(until.Add(calendar.Tick)).Truncate(time.Minute)
+	}
+	return back
+}
+
+// forwardTargets returns the units to which the holder may forward the case.
+func forwardTargets(m *procedure.Machine, org *organisation.View, state *procedure.State, c *Case) []string {
+	var units []string
+	for _, role := range append([]string{state.Owner}, state.ForwardTo...) {
+		for _, unit := range org.BoundUnits(m.Name, role) {
+			if unit != c.Holder.Unit && !slices.Contains(units, unit) {
+				units = append(units, unit)
+			}
+		}
+	}
+	return units
+}
+
+// Question asks the people whom a finding concerns to explain it. Cites holds the sequence numbers
+// of the entries that prove it.
+type Question struct {
+	Indicator string
+	Cites     []int64
+	// Parties are the units that may answer, with the officer if one is known.
+	Parties []Holder
+}
+
+// questionsTo returns copies of the command's questions that concern a person.
+func (d *decider) questionsTo(person string) (list []Question) {
+	for _, q := range d.cmd.Questions {
+		if d.isConcerned(person, &q) {
+			list = append(list, Question{Indicator: q.Indicator, Cites: slices.Clone(q.Cites), Parties: slices.Clone(q.Parties)})
+		}
+	}
+	return list
+}
+
+// erase completes and emits the draft of a person's command to erase personal values.
+func (d *decider) erase(e *Entry) error {
+	if len(d.cmd.Documents) == 0 {
+		return d.refuse(CodeNeeds, textNoneToErase)
+	}
+	inputs := d.cmd.Inputs
+	if len(inputs) != 1 || inputs[0].Name != procedure.NeedReason || inputs[0].Commitment.IsZero() {
+		return d.refuseMissing(procedure.NeedReason)
+	}
+	e.Kind, e.Reason = Erased, inputs[0].Commitment
+	e.Documents = append(e.Documents, d.cmd.Documents...)
+	return d.emit(e)
+}
+
+// propagateErase records that values shared with a related case were erased there.
+func (d *decider) propagateErase(now time.Time) error {
+	e := d.draft(now, Erased)
+	e.Event = EventErase
+	e.Documents = append(e.Documents, d.cmd.Documents...)
+	return d.emit(e)
+}
