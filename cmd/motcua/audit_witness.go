@@ -150,7 +150,7 @@ func (w *witness) take(ctx context.Context, from sealSource) error {
 			err = i18n.NewError("the district has seals, but is no longer there")
 		}
 		if err != nil {
-			doc = view.WitnessedSeal{District: district, Status: view.SealMissing, Received: time.Now().UTC(), Message: i18n.ErrorText(err)}
+			doc = view.WitnessedSeal{District: district, Status: view.SealMissing, Received: wallClock().UTC(), Message: i18n.ErrorText(err)}
 		}
 		all = append(all, doc)
 	}
@@ -173,7 +173,7 @@ func takeSeal(ctx context.Context, from sealSource, folder sealfolder.Folder, di
 	if err != nil {
 		return doc, err
 	}
-	return folder.Keep(seal.Kept{Seal: s, Received: time.Now()}, &seal.Consistency{Log: sent.Proof, Register: sent.RegisterProof})
+	return folder.Keep(seal.Kept{Seal: s, Received: wallClock()}, &seal.Consistency{Log: sent.Proof, Register: sent.RegisterProof})
 }
 
 // maxSealText is the most that is read from a server or a file, in bytes. It is enough for the
@@ -196,7 +196,7 @@ func (w *witness) keepFiles(files []string) error {
 	}
 	var all []view.WitnessedSeal
 	for _, s := range seals {
-		doc, err := sealfolder.Folder(w.folder).Keep(seal.Kept{Seal: s, Received: time.Now()}, nil)
+		doc, err := sealfolder.Folder(w.folder).Keep(seal.Kept{Seal: s, Received: wallClock()}, nil)
 		if err != nil {
 			return cli.WriteError(w.folder, err)
 		}

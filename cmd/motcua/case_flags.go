@@ -8,7 +8,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -232,7 +231,7 @@ func (f *commandFlags) receiveFile(ctx context.Context, s *session, name string)
 	defer bar.Done()
 	client := s.Client
 	if f.isDraft {
-		client = client.At(time.Now()) // a client for an instant stores nothing
+		client = client.At(wallClock()) // a client for an instant stores nothing
 	}
 	return client.Upload(ctx, bar.Reader(file))
 }

@@ -31,6 +31,7 @@ func must(t *testing.T, err error) {
 }
 
 func TestMain(m *testing.M) {
+	wallClock = shiftedNow
 	testscript.Main(m, map[string]func(){"motcua": main})
 }
 

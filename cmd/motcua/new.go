@@ -8,7 +8,6 @@ import (
 	"os"
 	"regexp"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -34,7 +33,7 @@ func procedureNewCmd(a *app) *cobra.Command {
 
 // calendarNewCmd writes a calendar of two years with the holidays of Viet Nam, or of ten without any for another zone.
 func calendarNewCmd(a *app) *cobra.Command {
-	first, zone := time.Now().Year(), ""
+	first, zone := wallClock().Year(), ""
 	c := a.newFileCommand(a.Say("Create NAME.yaml with a starter working calendar"),
 		func(name string) ([]byte, string, error) {
 			text, err := procedures.CalendarSkeleton(name, a.Lang, first)

@@ -38,6 +38,7 @@ type wardStory struct {
 
 // Everything that a ward must do to start and to keep going is done in the browser, without scripts.
 func TestAWardRunsItFromTheBrowser(t *testing.T) {
+	fixClock(t)
 	w := &wardStory{T: t, admin: browsertest.Start(t), started: startServer(t, "--https", "127.0.0.1:0"), invitations: map[string]string{}}
 	w.admin.Scripts(false)
 	for i, step := range []func(){
@@ -176,7 +177,7 @@ func (w *wardStory) closeForStorm() {
 }
 
 func (w *wardStory) enterNextYear() {
-	year := time.Now().Year() + 1
+	year := fixedTime.Year() + 1
 	saturday := time.Date(year, time.June, 14, 0, 0, 0, 0, time.UTC)
 	saturday = saturday.AddDate(0, 0, int(time.Saturday-saturday.Weekday()))
 	monday := saturday.AddDate(0, 0, 2).Format("02/01")
@@ -254,7 +255,7 @@ func choosePassword(t *testing.T, b *browsertest.Browser) {
 		key, err := base32.StdEncoding.DecodeString(b.Eval(`document.querySelector("code").innerText`))
 		must(t, err)
 		mac := hmac.New(sha1.New, key)
-		mac.Write(binary.BigEndian.AppendUint64(nil, uint64(time.Now().Unix()/30)))
+		mac.Write(binary.BigEndian.AppendUint64(nil, uint64(wallClock().Unix()/30)))
 		sum := mac.Sum(nil)
 		b.Type("Mã", fmt.Sprintf("%06d", binary.BigEndian.Uint32(sum[sum[19]&0xf:])&0x7fffffff%1_000_000))
 	}
@@ -264,7 +265,7 @@ func choosePassword(t *testing.T, b *browsertest.Browser) {
 // casePath returns the path of the case whose slip is shown.
 func casePath(b *browsertest.Browser) string { return path.Dir(b.Eval("location.pathname")) }
 
-// inDays returns a date in Viet Nam, as a date input holds it.
+// inDays returns the date n days after fixedTime, as a date input holds it.
 func inDays(n int) string {
-	return time.Now().UTC().Add(7*time.Hour).AddDate(0, 0, n).Format(time.DateOnly)
+	return fixedTime.AddDate(0, 0, n).Format(time.DateOnly)
 }

@@ -82,10 +82,14 @@ func addDistrictFlag(f cli.Flags, district *string) {
 	f.Add(district, "--district DISTRICT", "Select the district; optional if there is only one")
 }
 
+// wallClock tells the commands and their engines the date and time. Tests replace it.
+var wallClock = time.Now
+
 // openEngine opens an engine that knows the shipped procedures and calendars.
 func openEngine(ctx context.Context, config engine.Config) (*engine.Engine, error) {
 	config.Procedures = procedures.Load
 	config.Calendars = procedures.Calendar
+	config.Now = wallClock
 	return engine.Open(ctx, config)
 }
 
