@@ -566,7 +566,6 @@ func TestEveryMethodIsProbed(t *testing.T) {
 	for _, q := range p.questions() {
 		names = append(names, q.name)
 	}
-	names = append(names, "Core") // the methods of the features probe it
 	for _, client := range []any{p.Client, admin.Client{}, audit.Client{}, external.Client{}, notification.Client{}, report.Client{}, webhook.Client{}} {
 		for method := range reflect.TypeOf(client).Methods() {
 			if !slices.ContainsFunc(names, func(name string) bool { return name == method.Name || strings.HasPrefix(name, method.Name+", ") }) {

@@ -24,7 +24,6 @@ import (
 // notServed lists the client's methods that no route calls, with the reasons.
 var notServed = map[string]string{
 	"ConfirmClock": "a person must read the time from another clock",
-	"Core":         "it is how the features reach the core",
 	"District":     "GET /districts/{district} has the same document, and says what it rests on",
 	"Draft":        "a program keeps its own drafts",
 	"SaveDraft":    "likewise",

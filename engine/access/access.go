@@ -12,7 +12,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
@@ -46,7 +46,7 @@ const (
 // share a store.
 type Access struct {
 	engine    *engine.Engine
-	host      *core.Host
+	host      *feature.Host
 	items     store.Items
 	config    Config
 	limiter   limiter
@@ -61,7 +61,7 @@ func New(e *engine.Engine, c Config) (*Access, error) {
 	}
 	c.Session, c.Idle = cmp.Or(c.Session, DefaultSession), cmp.Or(c.Idle, DefaultIdle)
 	c.Log = cmp.Or(c.Log, slog.New(slog.DiscardHandler))
-	host := core.HostOf(e)
+	host := feature.HostOf(e)
 	return &Access{engine: e, host: host, items: newCachedItems(host, kv.Token.Kind()), config: c, hashSlots: make(chan struct{}, max(2, runtime.GOMAXPROCS(0)))}, nil
 }
 
@@ -113,7 +113,7 @@ func (a *Access) FindByLogin(ctx context.Context, district, login string) (engin
 func (a *Access) findByLogin(ctx context.Context, district, login string, mayBeID bool) (who engine.Identity, err error) {
 	asLogin, asID := []string{district}, []string{district}
 	if district == "" {
-		if asLogin, asID, err = a.host.DistrictsByLogin(ctx, login); err != nil {
+		if asLogin, asID, err = a.host.Registry.DistrictsByLogin(ctx, login); err != nil {
 			return who, err
 		}
 	}

@@ -44,7 +44,7 @@ func (a *Access) Alerts(ctx context.Context) (all []view.Alert, err error) {
 	if err != nil {
 		return nil, err
 	}
-	items, err := a.host.Items(ctx, kv.Token, "")
+	items, err := a.host.Registry.Items(ctx, kv.Token, "")
 	if _, err = node.Missing(err); err != nil {
 		return nil, err
 	}
@@ -81,7 +81,7 @@ func (g *grant) serviceName() string {
 // anyway, or its district cannot be read.
 func (a *Access) explain(ctx context.Context, alert *view.Alert, g *grant) bool {
 	roster, err := a.roster(ctx, g.district)
-	if o := a.host.Node.Districts.LastOutline(g.district); o != nil && o.HasLeft { // its tokens went along
+	if o := a.host.Registry.Node.Districts.LastOutline(g.district); o != nil && o.HasLeft { // its tokens went along
 		return false
 	}
 	if err != nil || !g.hasHolder(roster) || errors.Is(a.checkToken(ctx, g), engine.ErrUnauthenticated) {

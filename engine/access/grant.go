@@ -16,7 +16,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
@@ -117,7 +117,7 @@ func (a *Access) issueWith(ctx context.Context, table kv.Table, g grant, life ti
 		}
 	}
 	if table != kv.Session {
-		err = a.host.RecordCredential(ctx, core.Credential{
+		err = a.host.RecordCredential(ctx, feature.Credential{
 			IsInvitation: table == kv.Invitation, IsReset: isReset, ID: g.name[:idLength], For: g.identity(), By: g.By, Until: now.Add(life),
 		})
 	}
@@ -184,7 +184,7 @@ func (a *Access) authenticate(ctx context.Context, table kv.Table, secret string
 		return grant{}, errUnauthenticated()
 	}
 	district, _, _ := strings.Cut(secret, ".")
-	if err := a.host.Node.CheckAnswering(district); err != nil {
+	if err := a.host.Registry.Node.CheckAnswering(district); err != nil {
 		return grant{}, tenant.Wrap(err)
 	}
 	g, err := a.loadGrant(ctx, table, district, hash(secret))
@@ -363,7 +363,7 @@ func (a *Access) AuthenticateToken(ctx context.Context, secret string) (engine.I
 // checkToken returns ErrUnauthenticated if whoever made a token could not make it today, or if its district has left.
 // Otherwise it returns ErrUnapproved while the district awaits approval.
 func (a *Access) checkToken(ctx context.Context, g *grant) error {
-	state, err := a.host.Register(ctx, g.district)
+	state, err := a.host.Registry.Register(ctx, g.district)
 	switch {
 	case err != nil:
 	case !state.KeepsTokens(g.Epoch):

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -16,8 +16,8 @@ import (
 //
 // frequent are kinds that are read far more often than written; every writer must name them. On a database server,
 // Item then keeps a copy for 100 ms, and PutItems returns only when no engine has one of the old value.
-func newCachedItems(host *core.Host, frequent ...string) store.Items {
-	n := &cachedItems{store: host.Store, linger: host.Node.Linger(), copies: map[itemKey]itemCopy{}}
+func newCachedItems(host *feature.Host, frequent ...string) store.Items {
+	n := &cachedItems{store: host.Registry.Store, linger: host.Registry.Node.Linger(), copies: map[itemKey]itemCopy{}}
 	if n.linger > 0 {
 		n.frequent = frequent
 	}

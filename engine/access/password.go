@@ -184,7 +184,7 @@ func (a *Access) checkCredentials(ctx context.Context, who engine.Identity, acc 
 
 // checkCode is checkCredentials once the password is right.
 func (a *Access) checkCode(ctx context.Context, who engine.Identity, acc *account, in Credentials, now time.Time) (failure string, err error) {
-	hold, err := a.host.Hold(ctx)
+	hold, err := a.host.Registry.Hold(ctx)
 	if err != nil {
 		return "", err
 	}

@@ -28,7 +28,7 @@ const (
 // within three days. It ends all earlier links, which may have been logged. It returns "" if the store
 // has a district.
 func (a *Access) NewSetupLink(ctx context.Context) (secret string, err error) {
-	if isEmpty, err := a.host.IsEmpty(ctx); !isEmpty {
+	if isEmpty, err := a.host.Registry.IsEmpty(ctx); !isEmpty {
 		return "", err
 	}
 	// Deleting comes first, so that two nodes that start together cannot delete each other's links.
@@ -48,7 +48,7 @@ func (a *Access) AuthenticateSetup(ctx context.Context, link string) (*engine.Cl
 	_, err := a.loadGrant(ctx, kv.Setup, setupDistrict, hash(link))
 	isEmpty := false
 	if err == nil {
-		isEmpty, err = a.host.IsEmpty(ctx)
+		isEmpty, err = a.host.Registry.IsEmpty(ctx)
 	}
 	switch {
 	case isEmpty:

@@ -43,13 +43,13 @@ func (x *act) isList() bool { return x.Decision != "" || len(x.Files) > 1 }
 
 // findSubjects records the plans whose date has come, and then makes a rollout of each procedure or of the calendar.
 func (x *act) findSubjects(ctx context.Context) (err error) {
-	if x.now, err = x.Now(ctx); err != nil {
+	if x.now, err = x.Registry.Now(ctx); err != nil {
 		return err
 	}
 	if !x.DryRun {
-		x.TryApplyPlans(ctx, x.now)
+		x.Registry.TryApplyPlans(ctx, x.now)
 	}
-	if x.withdrawn, err = x.Withdrawals(ctx); err != nil {
+	if x.withdrawn, err = x.Registry.Withdrawals(ctx); err != nil {
 		return tenant.Wrap(err)
 	}
 	switch {
@@ -67,7 +67,7 @@ func (x *act) findSubjects(ctx context.Context) (err error) {
 
 // findDecision adds the versions that name the decision, and completes x.Decision to its whole text.
 func (x *act) findDecision(ctx context.Context) error {
-	published, err := x.Node.Machines.List(ctx)
+	published, err := x.Registry.Node.Machines.List(ctx)
 	if err != nil {
 		return tenant.Wrap(err)
 	}
@@ -109,7 +109,7 @@ func (x *act) compileFiles(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	compiled, publish, err := x.Node.Machines.Prepare(ctx, x.Files, tenant.Beside(x.Files...), x.Config.Procedures, faults...)
+	compiled, publish, err := x.Registry.Node.Machines.Prepare(ctx, x.Files, tenant.Beside(x.Files...), x.Config.Procedures, faults...)
 	if err != nil {
 		return tenant.WrapFileError(err)
 	}
@@ -135,7 +135,7 @@ func (x *act) add(p node.Published) {
 
 // check decides what will happen in each district, and finds the obstacles.
 func (x *act) check(ctx context.Context) error {
-	published, err := x.Node.Machines.List(ctx)
+	published, err := x.Registry.Node.Machines.List(ctx)
 	if err != nil {
 		return tenant.Wrap(err)
 	}
@@ -212,7 +212,7 @@ func (x *act) refusal(ctx context.Context) error {
 			}
 		}
 		for _, why := range own {
-			label := (&match.Candidate{ID: l.district, Title: x.DistrictTitle(ctx, l.district)}).Label()
+			label := (&match.Candidate{ID: l.district, Title: x.Registry.DistrictTitle(ctx, l.district)}).Label()
 			reasons = appendNew(reasons, why)
 			districts[why] = append(districts[why], label)
 		}
@@ -274,7 +274,7 @@ func (x *act) write(ctx context.Context) error {
 		mu    sync.Mutex
 		done  int
 	)
-	if group.SetLimit(parallelDistricts); x.IsVirtual {
+	if group.SetLimit(parallelDistricts); x.Registry.IsVirtual {
 		group.SetLimit(1) // each record moves the clock
 	}
 	for _, l := range x.concerned {
@@ -341,7 +341,7 @@ var statusOrder = []view.RolloutStatus{
 }
 
 func (x *act) describeLineage(ctx context.Context, l *lineage, succeeded bool) (view.RolloutDistrict, error) {
-	d := view.RolloutDistrict{District: l.district, Title: x.DistrictTitle(ctx, l.district).In(x.Lang)}
+	d := view.RolloutDistrict{District: l.district, Title: x.Registry.DistrictTitle(ctx, l.district).In(x.Lang)}
 	adjusted, failure := x.WithoutHiddenMoves(ctx, l.adjusted)
 	for _, a := range adjusted {
 		d.MovedDues += len(a.Dues)
@@ -372,7 +372,7 @@ func (x *act) describeLineage(ctx context.Context, l *lineage, succeeded bool) (
 			d.Warnings = appendNew(d.Warnings, warning.In(x.Lang))
 		}
 		if d.IsDuplicate = d.IsDuplicate || t.isDuplicate; succeeded && t.From != 0 && t.From != t.To {
-			open, err := x.OpenByVersion(ctx, l.district, t.Procedure, time.Time{}, time.Time{})
+			open, err := x.Registry.OpenByVersion(ctx, l.district, t.Procedure, time.Time{}, time.Time{})
 			d.OpenCases, failure = d.OpenCases+open[t.From], errors.Join(failure, err)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -81,7 +81,7 @@ type Adoption struct {
 // If districts are not ready or cannot be written, the error names them, and the response is returned too, with the
 // details.
 func (c Client) Adopt(ctx context.Context, a Adoption) (view.Rollout, error) {
-	checkCtx, call, err := c.begin(ctx, core.Change) // only checks use the cache: a write must see every new record
+	checkCtx, call, err := c.begin(ctx, feature.Change) // only checks use the cache: a write must see every new record
 	if err != nil {
 		return view.Rollout{}, err
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
@@ -30,16 +30,16 @@ const (
 // Alerts checks no right and writes nothing. It leaves out what it cannot read of single districts. If the store fails
 // as a whole, it returns the alerts that need no store together with the error.
 func Alerts(ctx context.Context, e *engine.Engine) (all []view.Alert, err error) {
-	host := core.HostOf(e)
+	host := feature.HostOf(e)
 	var lags []node.Stall
-	now, err := host.Now(ctx)
+	now, err := host.Registry.Now(ctx)
 	if err == nil {
 		var lagErr error
 		all, err = storedAlerts(ctx, host, now)
-		lags, lagErr = host.Node.Lags(ctx)
+		lags, lagErr = host.Registry.Node.Lags(ctx)
 		err = cmp.Or(err, tenant.Wrap(lagErr))
-		for district, due := range host.Node.Status().Timers {
-			if o := host.Node.Districts.LastOutline(district); o != nil && o.HasLeft { // its timers fire elsewhere
+		for district, due := range host.Registry.Node.Status().Timers {
+			if o := host.Registry.Node.Districts.LastOutline(district); o != nil && o.HasLeft { // its timers fire elsewhere
 				continue
 			}
 			all = append(all, view.Alert{
@@ -49,7 +49,7 @@ func Alerts(ctx context.Context, e *engine.Engine) (all []view.Alert, err error)
 			})
 		}
 	}
-	for _, s := range append(host.Node.Stalls(), lags...) {
+	for _, s := range append(host.Registry.Node.Stalls(), lags...) {
 		a := stallAlerts[s.Work]
 		a.District, a.Left, a.Err = s.District, a.Left-s.Last.Sub(s.Since), s.Err
 		if s.Work == node.Committing && errors.Is(s.Err, store.ErrLocked) {
@@ -91,8 +91,8 @@ var stallAlerts = map[node.Work]view.Alert{
 }
 
 // storedAlerts returns the alerts about the clock and the registers, and those of the plugins.
-func storedAlerts(ctx context.Context, host *core.Host, now time.Time) (all []view.Alert, err error) {
-	hold, err := host.Hold(ctx)
+func storedAlerts(ctx context.Context, host *feature.Host, now time.Time) (all []view.Alert, err error) {
+	hold, err := host.Registry.Hold(ctx)
 	if hold != nil {
 		all = append(all, view.Alert{
 			What: "clock", Left: view.AtOnce, Err: errors.New(hold.Doubt().EN),
@@ -103,11 +103,11 @@ func storedAlerts(ctx context.Context, host *core.Host, now time.Time) (all []vi
 	if err != nil {
 		return all, err
 	}
-	logs, err := host.Node.Logs(ctx)
+	logs, err := host.Registry.Node.Logs(ctx)
 	if _, err = node.Missing(err); err != nil {
 		return all, tenant.Wrap(err)
 	}
-	outlines, outlineErr := host.Node.Outlines(ctx, logs)
+	outlines, outlineErr := host.Registry.Node.Outlines(ctx, logs)
 	for _, o := range outlines {
 		if !o.UnapprovedSince.IsZero() {
 			all = append(all, view.Alert{

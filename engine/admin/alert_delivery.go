@@ -11,7 +11,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
@@ -55,14 +55,14 @@ const (
 
 // deliveryAlerts returns the alerts about the parked cases and the dead letters of this engine's subscriptions, and
 // about rejected notifications. There is one of each kind for a lineage, dated by its oldest failure.
-func deliveryAlerts(ctx context.Context, host *core.Host, now time.Time) (all []view.Alert, err error) {
-	subs := host.Node.Subscriptions()
+func deliveryAlerts(ctx context.Context, host *feature.Host, now time.Time) (all []view.Alert, err error) {
+	subs := host.Registry.Node.Subscriptions()
 	if len(subs) == 0 {
 		return nil, nil
 	}
 	index, named := map[[2]string]int{}, map[int][]string{}
 	add := func(a view.Alert, log, subscription string, since time.Time, reason node.Reason) int {
-		lineage, _, _ := host.LineageOf(ctx, log)
+		lineage, _, _ := host.Registry.LineageOf(ctx, log)
 		a.District, a.Left, a.Err = cmp.Or(lineage, log), a.Left-now.Sub(since), fmt.Errorf("%s: %s", subscription, reason.Error)
 		key := [2]string{a.Cause.EN, a.District}
 		i, isKnown := index[key]
@@ -73,7 +73,7 @@ func deliveryAlerts(ctx context.Context, host *core.Host, now time.Time) (all []
 		}
 		return i
 	}
-	parked, parkedErr := host.Parked(ctx, "")
+	parked, parkedErr := host.Registry.Parked(ctx, "")
 	for _, p := range parked {
 		switch {
 		case !p.HasFailed() || subs[p.Subscription] == nil:
@@ -90,7 +90,7 @@ func deliveryAlerts(ctx context.Context, host *core.Host, now time.Time) (all []
 			add(waitingEvents, p.District, p.Subscription, p.Since, p.Reason)
 		}
 	}
-	letters, lettersErr := host.DeadLetters(ctx, "")
+	letters, lettersErr := host.Registry.DeadLetters(ctx, "")
 	for _, l := range letters {
 		if now.Sub(l.Since) >= node.DeadLetterAge {
 			continue

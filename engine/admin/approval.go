@@ -12,8 +12,8 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
@@ -26,7 +26,7 @@ import (
 // [engine.OpEpochApprove]. Messages are counted only by an engine that has the plugin of package notification.
 // Districts that do not answer are left out; the operator then also gets an [engine.ErrUnavailable] that names them.
 func (c Client) Approval(ctx context.Context) (view.Approval, error) {
-	ctx, call, err := c.begin(ctx, core.Present)
+	ctx, call, err := c.begin(ctx, feature.Present)
 	if err != nil {
 		return view.Approval{}, err
 	}
@@ -43,7 +43,7 @@ func (c Client) Approval(ctx context.Context) (view.Approval, error) {
 // that response, or "" to approve whatever waits now. The error is [engine.ErrConflict] if something else waits by
 // now. After any other error some districts may be approved; call Approve again for the rest.
 func (c Client) Approve(ctx context.Context, base string) (view.Approval, error) {
-	checkCtx, call, err := c.begin(ctx, core.Change)
+	checkCtx, call, err := c.begin(ctx, feature.Change)
 	if err != nil {
 		return view.Approval{}, err
 	}
@@ -110,7 +110,7 @@ func (c *call) approval(ctx context.Context) (doc view.Approval, waiting []*regi
 		if o.UnapprovedSince.IsZero() { // the registers of a whole country would take long to read
 			continue
 		}
-		state, err := c.Register(ctx, o.District)
+		state, err := c.Registry.Register(ctx, o.District)
 		if err != nil {
 			return doc, nil, err
 		}
@@ -132,18 +132,18 @@ func (c *call) outlinesOf(ctx context.Context, districts []string) ([]*register.
 	if len(districts) == 0 {
 		return nil, nil
 	}
-	logs, err := c.Node.Logs(ctx, districts...)
+	logs, err := c.Registry.Node.Logs(ctx, districts...)
 	if err != nil {
 		return nil, tenant.Wrap(err)
 	}
-	return c.Outlines(ctx, logs)
+	return c.Registry.Outlines(ctx, logs)
 }
 
 // recordApproval approves a district, unless it has begun another epoch since its register was seen.
 func (c *call) recordApproval(ctx context.Context, seen *register.State, by string) error {
 	epoch := seen.LastSignOut().ID
 	defer c.Hooks().Wake(seen.District)
-	return c.AppendEvidence(ctx, seen.District, by, func(s *register.State) ([]register.Record, error) {
+	return c.Registry.AppendEvidence(ctx, seen.District, by, func(s *register.State) ([]register.Record, error) {
 		switch {
 		case s.LastSignOut().ID != epoch:
 			return nil, errApprovalIsStale()

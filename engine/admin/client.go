@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/feature"
 )
 
 // Client changes districts and the catalogue of procedures for one caller. It takes the caller, language, district and
@@ -27,11 +27,11 @@ type Client struct{ client *engine.Client }
 func For(c *engine.Client) Client { return Client{c} }
 
 // call is the state of one method call of a [Client].
-type call struct{ *core.Call }
+type call struct{ *feature.Call }
 
-// begin starts a call. The returned context caches registers, as [core.Begin] describes.
-func (c Client) begin(ctx context.Context, mode core.Mode) (context.Context, *call, error) {
-	ctx, begun, err := core.Begin(ctx, c.client, mode)
+// begin starts a call. The returned context caches registers, as [feature.Begin] describes.
+func (c Client) begin(ctx context.Context, mode feature.Mode) (context.Context, *call, error) {
+	ctx, begun, err := feature.Begin(ctx, c.client, mode)
 	return ctx, &call{begun}, err
 }
 

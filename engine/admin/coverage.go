@@ -8,8 +8,8 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
@@ -26,14 +26,14 @@ import (
 // has [engine.OpReport]. Open cases are counted there, and also where the caller has [engine.OpProcedureAdopt].
 // Confidential cases are in no figure.
 func (c Client) Coverage(ctx context.Context) (view.Coverage, error) {
-	ctx, call, err := c.begin(ctx, core.Query)
+	ctx, call, err := c.begin(ctx, feature.Query)
 	if err != nil {
 		return view.Coverage{}, err
 	}
 	if err := call.Check(ctx, engine.OpProcedureShow, "", ""); err != nil {
 		return view.Coverage{}, err
 	}
-	published, err := call.Node.Machines.List(ctx)
+	published, err := call.Registry.Node.Machines.List(ctx)
 	if err != nil {
 		return view.Coverage{}, tenant.Wrap(err)
 	}
@@ -49,7 +49,7 @@ func (c Client) Coverage(ctx context.Context) (view.Coverage, error) {
 	if doc.Scheduled, err = call.scheduledAdoptions(ctx, districts, published); err != nil {
 		return view.Coverage{}, err
 	}
-	withdrawals, err := call.Today.Withdrawals(ctx)
+	withdrawals, err := call.Today.Registry.Withdrawals(ctx)
 	if _, err := node.Missing(err); err != nil { // tolerate a timeout: the registers show most withdrawals too
 		return view.Coverage{}, tenant.Wrap(err)
 	}
@@ -153,7 +153,7 @@ func (c *call) coverageOf(ctx context.Context, versions []node.Listed, districts
 		}
 		x := d.coverage(run, &versions[at])
 		if x.Allowances = untightened; run.Tightened != nil { // only then: compiling a province's catalogue takes seconds
-			m, err := c.Node.Machines.Get(ctx, x.Identity)
+			m, err := c.Registry.Node.Machines.Get(ctx, x.Identity)
 			if err != nil {
 				return doc, tenant.Wrap(err)
 			}
@@ -204,7 +204,7 @@ func (c *call) addOpenCases(ctx context.Context, open map[int]int, d *coveredDis
 	if run.Version != 0 && len(d.Continues) == 0 {
 		openedBefore = d.Since(run).Add(calendar.Tick)
 	}
-	found, err := c.Today.OpenByVersion(ctx, d.District, name, c.RewoundTo, openedBefore)
+	found, err := c.Today.Registry.OpenByVersion(ctx, d.District, name, c.RewoundTo, openedBefore)
 	for version, n := range found {
 		open[version], total = open[version]+n, total-n
 	}
@@ -215,10 +215,10 @@ func (c *call) addOpenCases(ctx context.Context, open map[int]int, d *coveredDis
 // scheduledAdoptions returns the adoptions that wait for their date in the districts, the earliest first.
 func (c *call) scheduledAdoptions(ctx context.Context, districts []coveredDistrict, published []node.Listed) ([]view.ScheduledAdoption, error) {
 	list := []view.ScheduledAdoption{}
-	if c.Present != nil { // plans leave no history
+	if c.Registry.Present != nil { // plans leave no history
 		return list, nil
 	}
-	plans, err := c.Today.Plans(ctx, "")
+	plans, err := c.Today.Registry.Plans(ctx, "")
 	if _, err := node.Missing(err); err != nil {
 		return nil, tenant.Wrap(err)
 	}
@@ -260,11 +260,11 @@ func (c *call) scheduledAdoptions(ctx context.Context, districts []coveredDistri
 		if listed.Districts = append(listed.Districts, district); !s.IsOverdue {
 			continue
 		}
-		state, err := c.Register(ctx, district)
+		state, err := c.Registry.Register(ctx, district)
 		if err != nil {
 			return nil, err
 		}
-		why, err := c.Today.AdoptionObstacle(ctx, state, a)
+		why, err := c.Today.Registry.AdoptionObstacle(ctx, state, a)
 		if err != nil {
 			return nil, err
 		}
@@ -280,7 +280,7 @@ func (c *call) isOvertaken(ctx context.Context, a *tenant.Adoption, district *re
 	if a.IsCommon {
 		return a.IsBehind(district.Edition, district.Run(a.Procedure).Version), nil
 	}
-	state, err := c.Register(ctx, district.District)
+	state, err := c.Registry.Register(ctx, district.District)
 	return err == nil && a.IsOvertaken(state), err
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
@@ -77,7 +77,7 @@ func (c Client) LoadDistrict(ctx context.Context, f engine.File, o LoadOptions) 
 //
 // The file contains logins and addresses, so the caller needs [engine.OpDistrictLoad].
 func (c Client) DistrictFile(ctx context.Context) (view.DistrictFile, error) {
-	checkCtx, call, err := c.begin(ctx, core.Present)
+	checkCtx, call, err := c.begin(ctx, feature.Present)
 	if err != nil {
 		return view.DistrictFile{}, err
 	}
@@ -85,7 +85,7 @@ func (c Client) DistrictFile(ctx context.Context) (view.DistrictFile, error) {
 	if err != nil {
 		return view.DistrictFile{}, err
 	}
-	f, _, err := call.CurrentFile(ctx, district)
+	f, _, err := call.Registry.CurrentFile(ctx, district)
 	if err != nil {
 		return view.DistrictFile{}, err
 	}
@@ -93,7 +93,7 @@ func (c Client) DistrictFile(ctx context.Context) (view.DistrictFile, error) {
 		f.Procedures[i].Version = 0 // means the version in force when the file is loaded
 	}
 	doc := view.DistrictFile{District: district, Base: f.Base, File: string(source.FormatDistrict(f))}
-	for key := range call.Node.Districts.Cached(district).Timeline.Adoptions() {
+	for key := range call.Registry.Node.Districts.Cached(district).Timeline.Adoptions() {
 		if key != organisation.BaseCalendar {
 			doc.Adopted = append(doc.Adopted, key)
 		}
@@ -106,7 +106,7 @@ func (c Client) DistrictFile(ctx context.Context) (view.DistrictFile, error) {
 //
 // The caller needs [engine.OpDistrictHistory].
 func (c Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory, err error) {
-	ctx, call, err := c.begin(ctx, core.RegisterQuery)
+	ctx, call, err := c.begin(ctx, feature.RegisterQuery)
 	if err != nil {
 		return doc, err
 	}
@@ -118,11 +118,11 @@ func (c Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory, 
 	if err != nil {
 		return doc, err
 	}
-	runs, err := call.Procedures(ctx, d.Organisation())
+	runs, err := call.Registry.Procedures(ctx, d.Organisation())
 	if err != nil {
 		return doc, err
 	}
-	changes, err := call.RegisterChanges(ctx, name)
+	changes, err := call.Registry.RegisterChanges(ctx, name)
 	if err != nil {
 		return doc, err
 	}
@@ -134,7 +134,7 @@ func (c Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory, 
 
 // loadDistrict is [Client.LoadDistrict] with the further options that [Client.SetStaff] needs.
 func (c Client) loadDistrict(ctx context.Context, f engine.File, o tenant.LoadOptions) (view.LoadResult, error) {
-	checkCtx, call, err := c.begin(ctx, core.Change) // only checks use the cache: a write must see every new record
+	checkCtx, call, err := c.begin(ctx, feature.Change) // only checks use the cache: a write must see every new record
 	if err != nil {
 		return view.LoadResult{}, err
 	}
@@ -146,7 +146,7 @@ func (c Client) loadDistrict(ctx context.Context, f engine.File, o tenant.LoadOp
 	if o.IsAlone = !call.isCentral(checkCtx); f.Beside != nil && o.IsAlone {
 		f.Beside = onlyCalendars(f.Beside)
 	}
-	l, err := call.Load(ctx, f, o)
+	l, err := call.Registry.Load(ctx, f, o)
 	if err != nil {
 		return view.LoadResult{}, err
 	}
@@ -201,13 +201,13 @@ func (c *call) authorOf(ctx context.Context, f *engine.File, by string) (string,
 func (c *call) describeLoad(ctx context.Context, l *tenant.Loaded, on calendar.Date) (doc view.LoadedDistrict, err error) {
 	lang := c.Lang
 	doc = view.LoadedDistrict{
-		District: l.District, Title: c.DistrictTitle(ctx, l.District).In(lang), Records: l.Records, Position: l.Position, Calendar: l.Calendar,
+		District: l.District, Title: c.Registry.DistrictTitle(ctx, l.District).In(lang), Records: l.Records, Position: l.Position, Calendar: l.Calendar,
 		Reorganised: []view.ReorganisedCase{}, MovedDues: []view.RecomputedDue{}, Warnings: faultTexts(l.Warnings, lang),
 		IsEarly: slices.ContainsFunc(l.Warnings, source.Fault.IsEarly),
 	}
 	if on != 0 {
 		doc.On = &on
-		doc.Zone, _ = c.Node.Zone(ctx, l.District) // a district that does not exist yet has none
+		doc.Zone, _ = c.Registry.Node.Zone(ctx, l.District) // a district that does not exist yet has none
 	}
 	for _, change := range l.Changes {
 		doc.Changes = append(doc.Changes, change.In(lang))
@@ -221,7 +221,7 @@ func (c *call) describeLoad(ctx context.Context, l *tenant.Loaded, on calendar.D
 	}
 	for _, r := range l.Continued {
 		doc.Continued = append(doc.Continued, view.ContinuedDistrict{
-			District: r.District, Title: c.DistrictTitle(ctx, r.District).In(lang), Records: r.Records, Position: r.Position,
+			District: r.District, Title: c.Registry.DistrictTitle(ctx, r.District).In(lang), Records: r.Records, Position: r.Position,
 		})
 	}
 	for _, r := range l.Adjusted {
@@ -239,7 +239,7 @@ func (c *call) describeLoad(ctx context.Context, l *tenant.Loaded, on calendar.D
 			doc.MovedDues = append(doc.MovedDues, d.RecomputedDue(r.Case, r.Number, due.Clock, due.Title, due.From, due.To))
 		}
 	}
-	doc.Planned, err = c.PlannedDates(ctx, l.District)
+	doc.Planned, err = c.Registry.PlannedDates(ctx, l.District)
 	return doc, err
 }
 

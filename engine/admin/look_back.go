@@ -7,8 +7,8 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -35,7 +35,7 @@ const lookBackDays = 90
 // which the caller has that right. The error is [engine.ErrInvalid] if the period ends before it starts, or if the
 // draft has errors, all of which it carries as a [*source.Error].
 func (c Client) LookBack(ctx context.Context, draft engine.File, o LookBackOptions) (view.LookBack, error) {
-	ctx, call, err := c.begin(ctx, core.Query)
+	ctx, call, err := c.begin(ctx, feature.Query)
 	if err != nil {
 		return view.LookBack{}, err
 	}
@@ -43,7 +43,7 @@ func (c Client) LookBack(ctx context.Context, draft engine.File, o LookBackOptio
 	if err != nil {
 		return view.LookBack{}, err
 	}
-	p, err := call.Node.Machines.Check(ctx, draft, tenant.Beside(draft, engine.File{Beside: call.Config.Procedures}))
+	p, err := call.Registry.Node.Machines.Check(ctx, draft, tenant.Beside(draft, engine.File{Beside: call.Config.Procedures}))
 	if err != nil {
 		return view.LookBack{}, tenant.Wrap(err)
 	}
@@ -79,7 +79,7 @@ func (c Client) LookBack(ctx context.Context, draft engine.File, o LookBackOptio
 // latestDate returns the latest date of the call's time in the zones of the districts, or in UTC if there are none.
 func (c *call) latestDate(ctx context.Context, districts []string) (today calendar.Date, err error) {
 	for _, district := range districts {
-		state, err := c.Register(ctx, district)
+		state, err := c.Registry.Register(ctx, district)
 		if err != nil {
 			return 0, err
 		}
@@ -91,7 +91,7 @@ func (c *call) latestDate(ctx context.Context, districts []string) (today calend
 // eachOpened visits the cases of a procedure that a district opened in a period and did not void, with their entries
 // and labels.
 func (c *call) eachOpened(ctx context.Context, district, procedure string, from, to calendar.Date, visit func(*describe.Case) error) error {
-	state, err := c.Register(ctx, district)
+	state, err := c.Registry.Register(ctx, district)
 	if err != nil {
 		return err
 	}

@@ -6,8 +6,8 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -18,7 +18,7 @@ import (
 // The caller needs [engine.OpDistrictLoad] in the client's district, and in every other district in which the file's
 // author needed it. The error is [engine.ErrNotFound] if no planned file has that id.
 func (c Client) CancelPlan(ctx context.Context, id string) error {
-	ctx, call, err := c.begin(ctx, core.Change)
+	ctx, call, err := c.begin(ctx, feature.Change)
 	if err != nil {
 		return err
 	}
@@ -26,7 +26,7 @@ func (c Client) CancelPlan(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
-	plans, err := call.Plans(ctx, district)
+	plans, err := call.Registry.Plans(ctx, district)
 	if err != nil {
 		return err
 	}
@@ -39,20 +39,20 @@ func (c Client) CancelPlan(ctx context.Context, id string) error {
 			return err
 		}
 	}
-	return call.PutPlan(ctx, district, id, nil)
+	return call.Registry.PutPlan(ctx, district, id, nil)
 }
 
 // describePlans describes the plans of a district. An adoption gets no id, because [Client.CancelPlan] does not accept
 // it.
 func (c *call) describePlans(ctx context.Context, d *describe.District) (docs []view.Plan, err error) {
-	plans, err := c.Plans(ctx, d.Register.District)
+	plans, err := c.Registry.Plans(ctx, d.Register.District)
 	for _, p := range plans {
 		doc := view.Plan{ID: p.ID, On: d.Calendar().DateOf(p.At), By: p.By, ByName: d.Names.Officers[p.By].Name, Changes: []string{}}
 		for _, change := range p.Changes {
 			doc.Changes = append(doc.Changes, change.In(d.Lang))
 		}
 		if p.Adoption != nil {
-			published, err := c.Node.Machines.List(ctx)
+			published, err := c.Registry.Node.Machines.List(ctx)
 			if err != nil {
 				return nil, tenant.Wrap(err)
 			}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
@@ -25,7 +25,7 @@ import (
 // errors, all of which it carries as a [*source.Error]. It is also ErrInvalid if two files have the same version, or if
 // the store has the version with another identity (C40).
 func (c Client) Publish(ctx context.Context, files ...engine.File) (view.Catalogue, error) {
-	ctx, call, err := c.begin(ctx, core.Change)
+	ctx, call, err := c.begin(ctx, feature.Change)
 	if err != nil {
 		return view.Catalogue{}, err
 	}
@@ -33,7 +33,7 @@ func (c Client) Publish(ctx context.Context, files ...engine.File) (view.Catalog
 	if err != nil {
 		return view.Catalogue{}, err
 	}
-	published, err := call.Publish(ctx, files, faults...)
+	published, err := call.Registry.Publish(ctx, files, faults...)
 	if err != nil {
 		return view.Catalogue{}, err
 	}
@@ -60,14 +60,14 @@ func (c *call) checkPublishing(ctx context.Context, files []engine.File) (source
 //
 // The caller needs [engine.OpProcedureLint]. Mistakes in the file are reported in the response, not as an error.
 func (c Client) Lint(ctx context.Context, f engine.File) (doc view.Lint, err error) {
-	ctx, call, err := c.begin(ctx, core.Present)
+	ctx, call, err := c.begin(ctx, feature.Present)
 	if err != nil {
 		return doc, err
 	}
 	if err := call.Check(ctx, engine.OpProcedureLint, "", ""); err != nil {
 		return doc, err
 	}
-	found, err := call.Node.Machines.Check(ctx, f, call.Config.Procedures)
+	found, err := call.Registry.Node.Machines.Check(ctx, f, call.Config.Procedures)
 	if err != nil {
 		return doc, tenant.Wrap(err)
 	}

@@ -37,12 +37,12 @@ type rollout struct {
 // findSubject finds the version of the procedure.
 func (r *rollout) findSubject(ctx context.Context) (err error) {
 	if r.Version == 0 && !r.Cancel && !r.Withdraw {
-		versions, err := r.Node.Machines.Versions(ctx, r.Procedure)
+		versions, err := r.Registry.Node.Machines.Versions(ctx, r.Procedure)
 		if err != nil {
 			return tenant.Wrap(err)
 		}
 		if r.Version = slices.Max(append(r.withdrawn.Without(r.Procedure, versions), 0)); !r.isCentral {
-			if r.Version, err = r.UsualVersion(ctx, r.Procedure, r.withdrawn); err != nil {
+			if r.Version, err = r.Registry.UsualVersion(ctx, r.Procedure, r.withdrawn); err != nil {
 				return err
 			}
 		}
@@ -65,11 +65,11 @@ func (r *rollout) findSubject(ctx context.Context) (err error) {
 // missing if the version is not there either.
 func (r *rollout) publishShipped(ctx context.Context, missing error) error {
 	version := cmp.Or(r.Version, tenant.DeclaredVersion(r.Procedure, r.Config.Procedures))
-	file, err := r.FindProcedureFile(organisation.Procedure{Name: r.Procedure, Version: version}, nil)
+	file, err := r.Registry.FindProcedureFile(organisation.Procedure{Name: r.Procedure, Version: version}, nil)
 	if err != nil || file.Text == nil {
 		return missing
 	}
-	compiled, publish, err := r.Node.Machines.Prepare(ctx, []engine.File{file}, nil, r.Config.Procedures)
+	compiled, publish, err := r.Registry.Node.Machines.Prepare(ctx, []engine.File{file}, nil, r.Config.Procedures)
 	if faulty, ok := errors.AsType[*source.Error](err); ok && slices.ContainsFunc(faulty.Faults, func(f source.Fault) bool { return f.Code == "C34" }) {
 		return &errs.Error{
 			Kind: errs.ErrInvalid, Err: err, Message: i18n.T("version %d of «%s» cannot open the parts that are published here", version, r.Procedure),
@@ -157,7 +157,7 @@ func (r *rollout) isOfProvince() bool {
 // matters whether the call concerns any such district, because the call is then denied. One district therefore
 // represents all others that run and have scheduled the same.
 func (r *rollout) districtsToRead(ctx context.Context) (names []string, err error) {
-	all, err := r.AllOutlines(ctx)
+	all, err := r.Registry.AllOutlines(ctx)
 	if err != nil || r.isCentral {
 		return tenant.DistrictsOf(all), err
 	}
@@ -165,7 +165,7 @@ func (r *rollout) districtsToRead(ctx context.Context) (names []string, err erro
 	if err != nil {
 		return nil, err
 	}
-	plans, err := r.Plans(ctx, "")
+	plans, err := r.Registry.Plans(ctx, "")
 	awaits := map[string]string{} // by district
 	for _, p := range plans {
 		if a := p.Adoption; a != nil && a.Procedure == r.Procedure {
@@ -197,7 +197,7 @@ func (r *rollout) checkRights(ctx context.Context) error {
 		t.isAllowed = err == nil
 		if errors.Is(err, errs.ErrDenied) {
 			return &errs.Error{
-				Kind: errs.ErrDenied, Message: i18n.T("you do not administer %v", r.DistrictTitle(ctx, t.district)),
+				Kind: errs.ErrDenied, Message: i18n.T("you do not administer %v", r.Registry.DistrictTitle(ctx, t.district)),
 				Hint: i18n.T("name only districts that you administer"),
 			}
 		}
@@ -280,9 +280,9 @@ func (r *rollout) recordWithdrawal(ctx context.Context) error {
 		var err error
 		switch name := tenant.WithdrawalName(r.Procedure, version); {
 		case r.Withdraw:
-			err = kv.Withdrawal.PutBytes(ctx, r.Store, kv.WholeStore, name, []byte{1})
+			err = kv.Withdrawal.PutBytes(ctx, r.Registry.Store, kv.WholeStore, name, []byte{1})
 		case r.withdrawn[name] && (r.Cancel || version == r.Version):
-			err = kv.Withdrawal.Delete(ctx, r.Store, kv.WholeStore, name)
+			err = kv.Withdrawal.Delete(ctx, r.Registry.Store, kv.WholeStore, name)
 		}
 		if err != nil {
 			return tenant.Wrap(err)
@@ -293,7 +293,7 @@ func (r *rollout) recordWithdrawal(ctx context.Context) error {
 
 // version returns a published version of the procedure. The subject counts as published.
 func (r *rollout) version(ctx context.Context, number int) (node.Published, error) {
-	p, err := r.Node.Machines.Find(ctx, r.Procedure, number)
+	p, err := r.Registry.Node.Machines.Find(ctx, r.Procedure, number)
 	if errors.Is(err, store.ErrNotFound) && number == r.Version {
 		return r.subject, nil
 	}

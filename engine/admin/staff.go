@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -40,7 +40,7 @@ type Staff struct {
 // The caller needs [engine.OpDistrictLoad]. The errors are those of [Client.LoadDistrict], and name an invalid
 // value by its path in a district file, such as units.desk.officers.alice.
 func (c Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, err error) {
-	if _, _, err := c.begin(ctx, core.Change); err != nil {
+	if _, _, err := c.begin(ctx, feature.Change); err != nil {
 		return doc, err
 	}
 	set := func() error {
@@ -87,7 +87,7 @@ func (c Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, err
 // The caller needs [engine.OpDistrictErase] in the district, and in every other district in which the officer is an
 // auditor or administrator. The error is [engine.ErrNotFound] if no name is stored for the officer.
 func (c Client) ForgetOfficer(ctx context.Context, officer string) error {
-	ctx, call, err := c.begin(ctx, core.Change)
+	ctx, call, err := c.begin(ctx, feature.Change)
 	if err != nil {
 		return err
 	}
@@ -102,7 +102,7 @@ func (c Client) ForgetOfficer(ctx context.Context, officer string) error {
 	if err != nil {
 		return err
 	}
-	return call.ForgetOfficer(ctx, district, officer, by)
+	return call.Registry.ForgetOfficer(ctx, district, officer, by)
 }
 
 // withOthers returns units, and those of the current file that they neither replace nor succeed. Those lose their

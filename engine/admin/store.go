@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
 )
@@ -12,7 +12,7 @@ import (
 // IsEmpty reports whether the store has no district, as before the first set-up. It uses no cache. If the store lists
 // districts and none of them answers, IsEmpty returns false and [engine.ErrUnavailable].
 func IsEmpty(ctx context.Context, e *engine.Engine) (bool, error) {
-	return core.HostOf(e).IsEmpty(ctx)
+	return feature.HostOf(e).Registry.IsEmpty(ctx)
 }
 
 // Lag says how far a reader has processed a district's log. Readers do the work that follows a commit: the
@@ -36,7 +36,7 @@ type LogProgress struct {
 // Progress returns the progress of the logs of the named districts, or of all districts if none is named. It reads no
 // case, and returns an error only if none of the districts answers.
 func Progress(ctx context.Context, e *engine.Engine, districts ...string) (p LogProgress, err error) {
-	logs, err := core.HostOf(e).Node.Progress(ctx, districts...)
+	logs, err := feature.HostOf(e).Registry.Node.Progress(ctx, districts...)
 	p.Positions = make(map[string]int64, len(logs))
 	for _, l := range logs {
 		p.Positions[l.District] = l.End

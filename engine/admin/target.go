@@ -52,7 +52,7 @@ func (x *act) readLineage(ctx context.Context, district string) (*lineage, error
 	if l := x.lineages[district]; l != nil {
 		return l, nil
 	}
-	state, err := x.Node.Districts.Refresh(ctx, district)
+	state, err := x.Registry.Node.Districts.Refresh(ctx, district)
 	if err != nil {
 		return nil, tenant.NotFound(err, errs.NoDistrict(district))
 	}
@@ -65,7 +65,7 @@ func (x *act) readLineage(ctx context.Context, district string) (*lineage, error
 	}
 	l := &lineage{district: district, state: state}
 	for _, log := range append([]string{district}, org.Continues()...) {
-		plans, err := x.Plans(ctx, log)
+		plans, err := x.Registry.Plans(ctx, log)
 		if err != nil {
 			return nil, tenant.Wrap(err)
 		}
@@ -203,13 +203,13 @@ func (r *rollout) checkAuthority(ctx context.Context, t *target) error {
 	denied := &errs.Error{Kind: errs.ErrDenied, Hint: i18n.T("ask them to change it")}
 	isCommon := func(p tenant.Plan) bool { return p.Adoption.IsCommon }
 	if slices.ContainsFunc(slices.Concat(t.replaced, t.rewritten), isCommon) || t.status != view.RolloutCancelled && t.UndoesCommon(t.state) {
-		denied.Message = i18n.T("in %v this would undo a decision of an administrator of all districts", r.DistrictTitle(ctx, t.district))
+		denied.Message = i18n.T("in %v this would undo a decision of an administrator of all districts", r.Registry.DistrictTitle(ctx, t.district))
 		return denied
 	}
 	if t.To == 0 {
 		return nil
 	}
-	if may, err := r.MayAdoptAlone(ctx, r.Procedure, t.From, t.To, r.withdrawn); may || err != nil {
+	if may, err := r.Registry.MayAdoptAlone(ctx, r.Procedure, t.From, t.To, r.withdrawn); may || err != nil {
 		return err
 	}
 	denied.Message = i18n.T("a district can only catch up with the version that most districts run; version %d of «%v» must be adopted by an administrator of all districts", t.To, t.machine.Title)
@@ -322,7 +322,7 @@ func (r *rollout) versionBefore(ctx context.Context, t *target) (int, error) {
 	if r.Version == 0 {
 		return 0, nil
 	}
-	published, err := r.Node.Machines.Versions(ctx, r.Procedure)
+	published, err := r.Registry.Node.Machines.Versions(ctx, r.Procedure)
 	published = slices.DeleteFunc(published, func(v int) bool {
 		return slices.ContainsFunc(t.scheduled, func(p tenant.Plan) bool { return p.Adoption.To == v && p.Adoption.Withdraws == 0 })
 	})
@@ -372,7 +372,7 @@ func (r *rollout) checkCalendar(ctx context.Context, t *target) (isSame bool, er
 	if day := max(old.Data().From, r.Calendar.Data().From); !old.Midnight(day).Equal(r.Calendar.Midnight(day)) {
 		t.obstacles.Others = append(t.obstacles.Others, i18n.T("the calendar is for another time zone"))
 	}
-	cal, _, err := r.RebasedCalendar(ctx, t.state, t.Calendar)
+	cal, _, err := r.Registry.RebasedCalendar(ctx, t.state, t.Calendar)
 	if errors.Is(err, errs.ErrInvalid) {
 		t.obstacles.Others = append(t.obstacles.Others, i18n.ErrorText(err))
 		return false, nil
@@ -408,14 +408,14 @@ func (x *act) writeLineage(ctx context.Context, l *lineage) (err error) {
 		}
 	}
 	if len(rewritten) > 0 {
-		if err := x.ReplacePlans(ctx, nil, rewritten); err != nil {
+		if err := x.Registry.ReplacePlans(ctx, nil, rewritten); err != nil {
 			return err
 		}
 	}
 	if len(now) > 0 {
-		if l.adjusted, err = x.RecordAdoptions(ctx, l.district, now, l.by); err != nil {
+		if l.adjusted, err = x.Registry.RecordAdoptions(ctx, l.district, now, l.by); err != nil {
 			return err
 		}
 	}
-	return x.ReplacePlans(ctx, replaced, planned)
+	return x.Registry.ReplacePlans(ctx, replaced, planned)
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
@@ -35,7 +35,7 @@ import (
 // The caller needs [engine.OpDistrictShow]. The error is [engine.ErrInvalid] if the draft has errors, all of which it
 // carries as a [*source.Error].
 func (c Client) Trial(ctx context.Context, scratch store.Store, draft engine.File) (*engine.Engine, error) {
-	checkCtx, call, err := c.begin(ctx, core.Present)
+	checkCtx, call, err := c.begin(ctx, feature.Present)
 	if err != nil {
 		return nil, err
 	}
@@ -47,8 +47,8 @@ func (c Client) Trial(ctx context.Context, scratch store.Store, draft engine.Fil
 	if err != nil {
 		return nil, err
 	}
-	trial := trialHost{core.HostOf(sandbox)}
-	name, _ := call.Node.Machines.Declares(draft)
+	trial := trialHost{feature.HostOf(sandbox)}
+	name, _ := call.Registry.Node.Machines.Declares(draft)
 	others, err := call.copyTrialData(ctx, scratch, district, name)
 	if err != nil {
 		return nil, tenant.Wrap(err)
@@ -58,12 +58,12 @@ func (c Client) Trial(ctx context.Context, scratch store.Store, draft engine.Fil
 			return nil, err
 		}
 	}
-	trial.Node.Machines.CopyFrom(call.Node.Machines)
-	published, err := trial.Publish(ctx, []engine.File{draft})
+	trial.Registry.Node.Machines.CopyFrom(call.Registry.Node.Machines)
+	published, err := trial.Registry.Publish(ctx, []engine.File{draft})
 	if err != nil {
 		return nil, err
 	}
-	p, err := trial.Procedure(ctx, name, published[0].Version)
+	p, err := trial.Registry.Procedure(ctx, name, published[0].Version)
 	if err != nil {
 		return nil, err
 	}
@@ -73,7 +73,7 @@ func (c Client) Trial(ctx context.Context, scratch store.Store, draft engine.Fil
 // copyTrialData copies what a district's cases depend on into scratch: the registers, the display names, and all
 // published procedures but the one named except. It returns the other districts that it copied.
 func (c *call) copyTrialData(ctx context.Context, scratch store.Store, district, except string) (others []string, err error) {
-	published, err := c.Store.ListDefinitions(ctx, 0)
+	published, err := c.Registry.Store.ListDefinitions(ctx, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -81,13 +81,13 @@ func (c *call) copyTrialData(ctx context.Context, scratch store.Store, district,
 	if err := scratch.PutDefinitions(ctx, published); err != nil {
 		return nil, err
 	}
-	state, err := c.Node.Districts.Refresh(ctx, district)
+	state, err := c.Registry.Node.Districts.Refresh(ctx, district)
 	if err != nil {
 		return nil, err
 	}
 	for _, name := range append(state.Outline().Bound, district) {
 		var records []store.RegisterRecord
-		for r, err := range c.Store.Register(ctx, name, 0) {
+		for r, err := range c.Registry.Store.Register(ctx, name, 0) {
 			if err != nil {
 				return nil, err
 			}
@@ -96,7 +96,7 @@ func (c *call) copyTrialData(ctx context.Context, scratch store.Store, district,
 		if len(records) == 0 {
 			continue // this district is not loaded yet
 		}
-		names, err := kv.Name.Items(ctx, c.Store, name)
+		names, err := kv.Name.Items(ctx, c.Registry.Store, name)
 		if err != nil {
 			return nil, err
 		}
@@ -121,11 +121,11 @@ func players(unit string, title i18n.Text, roles []string) (list []organisation.
 }
 
 // trialHost is the engine in which a draft is tried.
-type trialHost struct{ *core.Host }
+type trialHost struct{ *feature.Host }
 
 // staffWithPlayers replaces all officers of a district with invented ones.
 func (t trialHost) staffWithPlayers(ctx context.Context, district string) error {
-	state, err := t.Register(ctx, district)
+	state, err := t.Registry.Register(ctx, district)
 	if err != nil {
 		return err
 	}
@@ -146,7 +146,7 @@ func (t trialHost) staffWithPlayers(ctx context.Context, district string) error 
 
 // putInForce makes a district run a procedure without tightened time limits, and staffs each of its vacant roles.
 func (t trialHost) putInForce(ctx context.Context, district string, m *procedure.Machine) error {
-	state, err := t.Register(ctx, district)
+	state, err := t.Registry.Register(ctx, district)
 	if err != nil {
 		return err
 	}
@@ -171,7 +171,7 @@ func (t trialHost) putInForce(ctx context.Context, district string, m *procedure
 
 // amend adds the facts of a partial file, and further changes, to a district's register.
 func (t trialHost) amend(ctx context.Context, district string, f *organisation.File, changes ...organisation.Fact) error {
-	_, err := t.AppendWithNames(ctx, district, f.People(), register.CommandLine, func(s *register.State, at time.Time) ([]register.Record, error) {
+	_, err := t.Registry.AppendWithNames(ctx, district, f.People(), register.CommandLine, func(s *register.State, at time.Time) ([]register.Record, error) {
 		current := s.Timeline.Facts()
 		added := slices.DeleteFunc(f.Facts(), func(fact organisation.Fact) bool { return slices.Contains(current, fact) })
 		return s.RecordsForFacts(append(added, changes...), register.CommandLine, at)

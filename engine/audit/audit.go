@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/internal/tenant"
@@ -29,7 +29,7 @@ import (
 // It needs the right [engine.OpAudit]. It returns [engine.ErrNotFound] if ref names no case that the caller may see,
 // and an [*engine.RefusedError] if it names an external case.
 func (c Client) Audit(ctx context.Context, ref string) (doc view.CaseAudit, err error) {
-	ctx, call, err := c.begin(ctx, core.Present)
+	ctx, call, err := c.begin(ctx, feature.Present)
 	if err != nil {
 		return doc, err
 	}
@@ -40,7 +40,7 @@ func (c Client) Audit(ctx context.Context, ref string) (doc view.CaseAudit, err 
 	if err != nil {
 		return doc, err
 	}
-	logs, err := call.Logs(ctx, district)
+	logs, err := call.Registry.Logs(ctx, district)
 	if err != nil {
 		return doc, err
 	}
@@ -67,15 +67,15 @@ func (c *call) auditCase(ctx context.Context, ref string) (doc view.CaseAudit, e
 	if err != nil {
 		return doc, err
 	}
-	s.machines = c.Node.Machines
-	row, err := c.Node.CaseRow(ctx, k)
+	s.machines = c.Registry.Node.Machines
+	row, err := c.Registry.Node.CaseRow(ctx, k)
 	if err != nil {
 		return doc, tenant.NotFound(err, errs.NoCase(ref))
 	}
 	if doc.Audit, err = replay.AuditCase(s, s.live[0], &row); err != nil {
 		return doc, tenant.Wrap(err)
 	}
-	for rec, err := range c.Store.Journal(ctx, k.District, k.Case, 0) {
+	for rec, err := range c.Registry.Store.Journal(ctx, k.District, k.Case, 0) {
 		if err != nil {
 			return doc, tenant.Wrap(err)
 		}

@@ -10,8 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -43,7 +43,7 @@ type ProofOptions struct {
 //   - [engine.ErrInvalid] if a value is not stored, if the seals cannot be read, or if no seal covers the case yet;
 //   - [engine.ErrConflict] if the witness's seal disagrees with the store.
 func (c Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc view.CaseProof, err error) {
-	ctx, call, err := c.begin(ctx, core.Present)
+	ctx, call, err := c.begin(ctx, feature.Present)
 	if err != nil {
 		return doc, err
 	}
@@ -60,7 +60,7 @@ func (c Client) Prove(ctx context.Context, ref string, o ProofOptions) (doc view
 		return view.CaseProof{}, err
 	}
 	var entries []casefile.Entry
-	for rec, err := range call.Store.Journal(ctx, k.District, k.Case, 0) { // read last, so that it has the entries of the values
+	for rec, err := range call.Registry.Store.Journal(ctx, k.District, k.Case, 0) { // read last, so that it has the entries of the values
 		if err != nil {
 			return view.CaseProof{}, tenant.Wrap(err)
 		}
@@ -110,7 +110,7 @@ func (c *call) addDefinition(ctx context.Context, doc *view.CaseProof, e *casefi
 	if e.Pins() == "" {
 		return nil
 	}
-	m, err := c.Node.Machines.Pinned(ctx, e)
+	m, err := c.Registry.Node.Machines.Pinned(ctx, e)
 	if err != nil {
 		return err
 	}
@@ -135,7 +135,7 @@ func (c *call) disclose(ctx context.Context, k store.Key, found node.StoredCase,
 	if ok, err := c.MayRead(ctx, found.Machine, found.Case); !ok {
 		return nil, cmp.Or(err, c.Denied(engine.OpCasePersonal))
 	}
-	private, err := c.Store.Private(ctx, k.District, k.Case)
+	private, err := c.Registry.Store.Private(ctx, k.District, k.Case)
 	if err != nil {
 		return nil, tenant.Wrap(err)
 	}
@@ -158,7 +158,7 @@ func (c *call) disclose(ctx context.Context, k store.Key, found node.StoredCase,
 // sealCovering returns a seal that covers a position of a log, with the Merkle trees that it signs. It is the earliest
 // such seal in seals, or the current seal if seals is nil.
 func (c *call) sealCovering(ctx context.Context, district string, position int64, seals seal.Archive) (*node.Trees, seal.Seal, error) {
-	now, isAuditCopy, err := c.Trees(ctx, district)
+	now, isAuditCopy, err := c.Registry.Trees(ctx, district)
 	if err != nil {
 		return nil, seal.Seal{}, err
 	}
@@ -174,7 +174,7 @@ func (c *call) sealCovering(ctx context.Context, district string, position int64
 		if k.Log.N < position || k.Log.N > now.Log.N || k.Register.N > now.Register.N {
 			continue
 		}
-		then, err := node.ReadTrees(ctx, c.Store, store.District{Name: district, Log: k.Log.N, Register: k.Register.N})
+		then, err := node.ReadTrees(ctx, c.Registry.Store, store.District{Name: district, Log: k.Log.N, Register: k.Register.N})
 		if err != nil || then.Checkpoint == k.Checkpoint {
 			return then, k.Seal, tenant.Wrap(err)
 		}

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -15,17 +15,17 @@ import (
 // A Sealer is safe for concurrent use. It makes one seal at a time, so that its anonymous callers together cannot
 // occupy more than one processor. A server should therefore keep one Sealer for all requests.
 type Sealer struct {
-	host *core.Host
+	host *feature.Host
 	turn chan struct{} // a semaphore of one slot
 }
 
 // NewSealer returns a Sealer for the store of an engine.
-func NewSealer(e *engine.Engine) *Sealer { return &Sealer{core.HostOf(e), make(chan struct{}, 1)} }
+func NewSealer(e *engine.Engine) *Sealer { return &Sealer{feature.HostOf(e), make(chan struct{}, 1)} }
 
 // Logs lists the districts that have a seal. That includes districts that have merged into another, because each log
 // continues to be sealed by itself. Logs fails only if the store does.
 func (s *Sealer) Logs(ctx context.Context) (view.SealedLogs, error) {
-	all, err := s.host.Store.Directory(ctx)
+	all, err := s.host.Registry.Store.Directory(ctx)
 	doc := view.SealedLogs{Districts: []string{}}
 	for _, d := range all {
 		doc.Districts = append(doc.Districts, d.Name)
@@ -46,7 +46,7 @@ func (s *Sealer) Seal(ctx context.Context, district string, since view.SealSizes
 	case <-ctx.Done():
 		return doc, tenant.Wrap(ctx.Err())
 	}
-	trees, isAuditCopy, err := s.host.Trees(ctx, district)
+	trees, isAuditCopy, err := s.host.Registry.Trees(ctx, district)
 	if err != nil {
 		return doc, err
 	}

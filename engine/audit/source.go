@@ -45,9 +45,9 @@ type storeSource struct {
 
 // newSource returns a source for the given logs, up to where they end now.
 func (c *call) newSource(ctx context.Context, logs []string) (*storeSource, error) {
-	all, err := c.Store.Districts(ctx)
+	all, err := c.Registry.Store.Districts(ctx)
 	live := slices.DeleteFunc(all, func(d store.District) bool { return !slices.Contains(logs, d.Name) })
-	return &storeSource{ctx: ctx, store: c.Store, node: c.Node, attachments: c.Config.Attachments, calendars: c.Config.Calendars, live: live}, tenant.Wrap(err)
+	return &storeSource{ctx: ctx, store: c.Registry.Store, node: c.Registry.Node, attachments: c.Config.Attachments, calendars: c.Config.Calendars, live: live}, tenant.Wrap(err)
 }
 
 // takeUntil ends a sequence before the first element for which isPast returns true.

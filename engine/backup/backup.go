@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/attachment"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
@@ -44,8 +44,8 @@ type (
 //   - [engine.ErrUnavailable], before it copies anything, if attachments are to be copied and the engine's attachments
 //     lack the mark of admin.MarkAttachments.
 func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) (Result, error) {
-	host := core.HostOf(e)
-	source, err := node.CopyInfo(ctx, host.Store)
+	host := feature.HostOf(e)
+	source, err := node.CopyInfo(ctx, host.Registry.Store)
 	if err != nil {
 		return Result{}, tenant.Wrap(err)
 	}
@@ -61,7 +61,7 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 			return Result{}, err
 		}
 	}
-	result, err := host.Node.Backup(ctx, to, logs, opts)
+	result, err := host.Registry.Node.Backup(ctx, to, logs, opts)
 	return result, copyError(err)
 }
 
@@ -77,7 +77,7 @@ func Verify(ctx context.Context, s store.Store, written Result) error {
 // has. A restored database therefore owns the backups of its original. The original does not own those of a restored
 // copy, because they have an epoch that it lacks. Nobody owns an audit copy, or a store without districts.
 func IsOwn(ctx context.Context, e *engine.Engine, s store.Store) (bool, error) {
-	host := core.HostOf(e)
+	host := feature.HostOf(e)
 	districts, err := s.Districts(ctx)
 	for _, d := range districts {
 		if isOwn, err := isOwnDistrict(ctx, host, s, d.Name); !isOwn {
@@ -87,8 +87,8 @@ func IsOwn(ctx context.Context, e *engine.Engine, s store.Store) (bool, error) {
 	return len(districts) > 0, tenant.Wrap(err)
 }
 
-func isOwnDistrict(ctx context.Context, host *core.Host, s store.Store, district string) (bool, error) {
-	ours, err := host.Store.Secret(ctx, district)
+func isOwnDistrict(ctx context.Context, host *feature.Host, s store.Store, district string) (bool, error) {
+	ours, err := host.Registry.Store.Secret(ctx, district)
 	if errors.Is(err, store.ErrNotFound) {
 		return false, nil
 	}
@@ -108,7 +108,7 @@ func isOwnDistrict(ctx context.Context, host *core.Host, s store.Store, district
 	if epoch.Position == 0 {
 		return true, nil
 	}
-	for rec, err := range host.Store.Register(ctx, district, epoch.Position-1) {
+	for rec, err := range host.Registry.Store.Register(ctx, district, epoch.Position-1) {
 		return err == nil && rec.Hash == epoch.Hash, err
 	}
 	return false, nil
@@ -116,14 +116,14 @@ func isOwnDistrict(ctx context.Context, host *core.Host, s store.Store, district
 
 // logsToCopy returns the sorted ids of all districts in the lineage of a district. For "" it returns nil, which means
 // the whole store.
-func logsToCopy(ctx context.Context, host *core.Host, district string) ([]string, error) {
+func logsToCopy(ctx context.Context, host *feature.Host, district string) ([]string, error) {
 	if district == "" {
 		return nil, nil
 	}
-	if _, err := host.Register(ctx, district); err != nil {
+	if _, err := host.Registry.Register(ctx, district); err != nil {
 		return nil, err
 	}
-	logs, err := host.LineageLogs(ctx, district)
+	logs, err := host.Registry.LineageLogs(ctx, district)
 	slices.Sort(logs)
 	return logs, err
 }

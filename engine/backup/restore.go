@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -38,12 +38,12 @@ import (
 //   - [engine.ErrInvalid] if the backup has another kind of clock, or is dated in the future and would join other districts;
 //   - [engine.ErrCorrupt] if the restored data differs from the backup when it is read back.
 func Restore(ctx context.Context, e *engine.Engine, backup store.Store, opts Options) (result Result, epochs []view.Epoch, err error) {
-	host := core.HostOf(e)
+	host := feature.HostOf(e)
 	reader, err := host.Reader(ctx, backup, opts.Attachments)
 	if err != nil {
 		return result, nil, err
 	}
-	from := core.HostOf(reader)
+	from := feature.HostOf(reader)
 	info, err := node.CopyInfo(ctx, backup)
 	if err == nil && info.ForAudit {
 		err = errs.New(errs.ErrInvalid, "an audit copy lacks personal values, and cannot be restored")
@@ -58,7 +58,7 @@ func Restore(ctx context.Context, e *engine.Engine, backup store.Store, opts Opt
 	if err := checkClockKind(ctx, host, from, logs); err != nil {
 		return result, nil, err
 	}
-	result, begun, err := host.Node.Restore(ctx, from.Node, logs, opts)
+	result, begun, err := host.Registry.Node.Restore(ctx, from.Registry.Node, logs, opts)
 	if occupied, ok := errors.AsType[*node.OccupiedError](err); ok {
 		return result, nil, explainOccupied(ctx, host, backup, occupied)
 	}
@@ -70,14 +70,14 @@ func Restore(ctx context.Context, e *engine.Engine, backup store.Store, opts Opt
 
 // checkClockKind refuses a backup whose districts were created on another kind of clock than the store has. The audit
 // trusts the times of the two kinds differently, and would fail after such a restore.
-func checkClockKind(ctx context.Context, host, from *core.Host, logs []string) error {
-	districts, err := from.Store.Districts(ctx, logs...)
+func checkClockKind(ctx context.Context, host, from *feature.Host, logs []string) error {
+	districts, err := from.Registry.Store.Districts(ctx, logs...)
 	if err != nil || len(districts) == 0 {
 		return tenant.Wrap(err)
 	}
-	state, err := from.Register(ctx, districts[0].Name) // all districts of a store have the same kind
+	state, err := from.Registry.Register(ctx, districts[0].Name) // all districts of a store have the same kind
 	switch {
-	case err != nil || state.Virtual == host.IsVirtual:
+	case err != nil || state.Virtual == host.Registry.IsVirtual:
 		return err
 	case state.Virtual:
 		return errs.New(errs.ErrInvalid, "the backup has a virtual clock, and the database a real one").
@@ -97,21 +97,21 @@ func checkClockKind(ctx context.Context, host, from *core.Host, logs []string) e
 //
 // The error is [engine.ErrNotFound] if the district is unknown.
 func BeginEpoch(ctx context.Context, e *engine.Engine, district string) (view.Epochs, error) {
-	host := core.HostOf(e)
+	host := feature.HostOf(e)
 	doc := view.Epochs{Epochs: []view.Epoch{}}
-	logs, err := host.Logs(ctx, district)
+	logs, err := host.Registry.Logs(ctx, district)
 	if err != nil {
 		return doc, err
 	}
 	for _, log := range logs {
-		state, err := host.Register(ctx, log)
+		state, err := host.Registry.Register(ctx, log)
 		if err != nil {
 			return doc, err
 		}
 		if state.HasLeft() && district == "" {
 			continue
 		}
-		if state, err = host.Node.BeginEpoch(ctx, log, register.Declared); err != nil {
+		if state, err = host.Registry.Node.BeginEpoch(ctx, log, register.Declared); err != nil {
 			return doc, tenant.Wrap(err)
 		}
 		doc.Epochs = append(doc.Epochs, describe.LastEpoch(state))
@@ -121,10 +121,10 @@ func BeginEpoch(ctx context.Context, e *engine.Engine, district string) (view.Ep
 
 // explainOccupied returns an error that says how a backup differs from the district in the store, and what the operator
 // can do.
-func explainOccupied(ctx context.Context, host *core.Host, backup store.Store, occupied *node.OccupiedError) error {
+func explainOccupied(ctx context.Context, host *feature.Host, backup store.Store, occupied *node.OccupiedError) error {
 	name := occupied.District
-	if ends, _ := host.Store.Districts(ctx, name); len(ends) > 0 && ends[0].Log == 0 { // if this fails, so do the reads below
-		if loaded, _ := kv.Revision.Items(ctx, host.Store, name); len(loaded) > 0 {
+	if ends, _ := host.Registry.Store.Districts(ctx, name); len(ends) > 0 && ends[0].Log == 0 { // if this fails, so do the reads below
+		if loaded, _ := kv.Revision.Items(ctx, host.Registry.Store, name); len(loaded) > 0 {
 			return errs.New(errs.ErrInvalid, "the district «%s» was created from Config.Files when the engine was opened, so nothing was restored", name).
 				WithHint("restore into a new store with an engine that has no Files, and then open it with them")
 		}
@@ -132,9 +132,9 @@ func explainOccupied(ctx context.Context, host *core.Host, backup store.Store, o
 	if occupied.IsOther {
 		return copyError(occupied)
 	}
-	isStale, staleErr := continues(ctx, host.Store, backup, name)
-	isNewer, newerErr := continues(ctx, backup, host.Store, name)
-	state, err := host.Node.Districts.Refresh(ctx, name)
+	isStale, staleErr := continues(ctx, host.Registry.Store, backup, name)
+	isNewer, newerErr := continues(ctx, backup, host.Registry.Store, name)
+	state, err := host.Registry.Node.Districts.Refresh(ctx, name)
 	if err := errors.Join(staleErr, newerErr, err); err != nil {
 		return tenant.Wrap(err)
 	}

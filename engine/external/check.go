@@ -19,7 +19,7 @@ import (
 
 // checkLists reports the effect that storing each incoming list would have, and warns of likely mistakes.
 func (c *call) checkLists(ctx context.Context, d *describe.District, incoming []tenant.List) (checked []view.CheckedList, err error) {
-	stored, err := c.Lists(ctx, d.Register.District)
+	stored, err := c.Registry.Lists(ctx, d.Register.District)
 	if err != nil {
 		return nil, err
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -21,7 +21,7 @@ import (
 //
 // The caller needs [engine.OpReport]. The error is [engine.ErrNotFound] if no list has been loaded.
 func (c Client) DailyReport(ctx context.Context) (doc view.DailyReport, err error) {
-	ctx, call, err := c.begin(ctx, core.RegisterQuery)
+	ctx, call, err := c.begin(ctx, feature.RegisterQuery)
 	if err != nil {
 		return doc, err
 	}
@@ -33,7 +33,7 @@ func (c Client) DailyReport(ctx context.Context) (doc view.DailyReport, err erro
 	if err != nil {
 		return doc, err
 	}
-	stored, err := call.Lists(ctx, name)
+	stored, err := call.Registry.Lists(ctx, name)
 	if err != nil {
 		return doc, err
 	}
@@ -41,7 +41,7 @@ func (c Client) DailyReport(ctx context.Context) (doc view.DailyReport, err erro
 		stored = slices.DeleteFunc(slices.Clone(stored), func(list tenant.List) bool { return list.Day > d.Calendar().DateOf(call.At) })
 	}
 	lists, notes := currentLists(stored)
-	now, err := call.Now(ctx)
+	now, err := call.Registry.Now(ctx)
 	if err != nil {
 		return doc, err
 	}

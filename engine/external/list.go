@@ -14,8 +14,8 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/externallist"
-	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
@@ -40,7 +40,7 @@ import (
 //     may store such a list;
 //   - [engine.ErrUnavailable] while the engine does not trust the system clock.
 func (c Client) Load(ctx context.Context, system string, lists []externallist.List) (doc view.ExternalLists, err error) {
-	ctx, call, err := c.begin(ctx, core.Change)
+	ctx, call, err := c.begin(ctx, feature.Change)
 	if err != nil {
 		return doc, err
 	}
@@ -53,7 +53,7 @@ func (c Client) Load(ctx context.Context, system string, lists []externallist.Li
 //
 // The caller needs [engine.OpCaseExternal]. CheckLists returns [engine.ErrInvalid] for the same reasons as Load.
 func (c Client) CheckLists(ctx context.Context, system string, lists []externallist.List) (doc view.ExternalLists, err error) {
-	ctx, call, err := c.begin(ctx, core.UnheldChange)
+	ctx, call, err := c.begin(ctx, feature.UnheldChange)
 	if err != nil {
 		return doc, err
 	}
@@ -66,7 +66,7 @@ func (c Client) CheckLists(ctx context.Context, system string, lists []externall
 // The caller needs [engine.OpAudit]. The error is [engine.ErrNotFound] if there is no such list, and
 // [engine.ErrCorrupt] if the stored list no longer matches its digest.
 func (c Client) ExternalList(ctx context.Context, digest string) (doc view.StoredList, err error) {
-	ctx, call, err := c.begin(ctx, core.Present)
+	ctx, call, err := c.begin(ctx, feature.Present)
 	if err != nil {
 		return doc, err
 	}
@@ -74,9 +74,9 @@ func (c Client) ExternalList(ctx context.Context, digest string) (doc view.Store
 	if err != nil {
 		return doc, err
 	}
-	logs, err := call.Logs(ctx, district)
+	logs, err := call.Registry.Logs(ctx, district)
 	for _, log := range logs {
-		items, err := kv.List.Items(ctx, call.Store, log)
+		items, err := kv.List.Items(ctx, call.Registry.Store, log)
 		if err != nil {
 			return doc, tenant.Wrap(err)
 		}
@@ -109,7 +109,7 @@ func (c *call) load(ctx context.Context, system string, lists []externallist.Lis
 	if err != nil {
 		return doc, err
 	}
-	now, err := c.Now(ctx)
+	now, err := c.Registry.Now(ctx)
 	if err != nil {
 		return doc, err
 	}
@@ -166,7 +166,7 @@ func mergeLists(system string, lists []externallist.List) ([]tenant.List, error)
 // stays in the store, without its applicants.
 func (c *call) storeLists(ctx context.Context, district, by string, lists []tenant.List) error {
 	var replaced []string
-	err := c.AppendEvidence(ctx, district, by, func(s *register.State) (records []register.Record, err error) {
+	err := c.Registry.AppendEvidence(ctx, district, by, func(s *register.State) (records []register.Record, err error) {
 		current, erased := s.Lists()
 		var items []store.Item
 		replaced = nil
@@ -183,10 +183,10 @@ func (c *call) storeLists(ctx context.Context, district, by string, lists []tena
 				replaced = append(replaced, old)
 			}
 		}
-		return records, kv.Write(ctx, c.Store, district, items...)
+		return records, kv.Write(ctx, c.Registry.Store, district, items...)
 	})
 	if err != nil || !slices.ContainsFunc(replaced, func(digest string) bool { return digest != "" }) {
 		return err
 	}
-	return c.PruneApplicants(ctx, district)
+	return c.Registry.PruneApplicants(ctx, district)
 }

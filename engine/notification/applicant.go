@@ -45,7 +45,7 @@ type applicant struct {
 func (nf *notifier) applicantOf(ctx context.Context, d *describe.Case) (a *applicant, err error) {
 	a = &applicant{Case: new(*d), progress: d.Progress()}
 	a.status = statusOf(d, &a.progress)
-	if a.told, _, err = kv.Get[informed](ctx, nf.Store, kv.Sent, d.File.District, d.File.ID); err != nil {
+	if a.told, _, err = kv.Get[informed](ctx, nf.Registry.Store, kv.Sent, d.File.District, d.File.ID); err != nil {
 		return nil, tenant.Wrap(err)
 	}
 	a.told.upgrade(d, a.status)
@@ -71,7 +71,7 @@ func (a *applicant) isOwedNews(now time.Time) bool {
 
 // addPrivate adds the personal values to a case.
 func (nf *notifier) addPrivate(ctx context.Context, d *describe.Case) (err error) {
-	d.Private, err = nf.Store.Private(ctx, d.File.District, node.CaseKey(d.File.District, d.File.ID).Case)
+	d.Private, err = nf.Registry.Store.Private(ctx, d.File.District, node.CaseKey(d.File.District, d.File.ID).Case)
 	return tenant.Wrap(err)
 }
 
@@ -106,7 +106,7 @@ func mayBeTold(l node.StoredCase) bool { return !l.Machine.Confidential && conta
 // inform sends an applicant what they are owed. It postpones that until the district is open, and until the last entry
 // can no longer be taken back.
 func (nf *notifier) inform(ctx context.Context, delivery node.Delivery) error {
-	district, _, err := nf.LineageOf(ctx, delivery.District)
+	district, _, err := nf.Registry.LineageOf(ctx, delivery.District)
 	if err != nil {
 		return err
 	}
@@ -129,18 +129,18 @@ func (nf *notifier) inform(ctx context.Context, delivery node.Delivery) error {
 	if err != nil {
 		return err
 	}
-	now, err := nf.Now(ctx)
+	now, err := nf.Registry.Now(ctx)
 	if err != nil {
 		return err
 	}
 	letter := node.DeadLetter{Subscription: applicantSubscription, Case: delivery.Case, Seq: delivery.Seq, Number: d.Number, Since: now}
 	if !a.isOwedNews(now) {
-		return tenant.Wrap(node.DropDeadLetter(ctx, nf.Store, delivery.District, letter))
+		return tenant.Wrap(node.DropDeadLetter(ctx, nf.Registry.Store, delivery.District, letter))
 	}
 	if !a.told.RejectedAt.IsZero() {
 		return nil
 	}
-	if err := node.DropDeadLetter(ctx, nf.Store, delivery.District, letter); err != nil {
+	if err := node.DropDeadLetter(ctx, nf.Registry.Store, delivery.District, letter); err != nil {
 		return tenant.Wrap(err)
 	}
 	if err := nf.addPrivate(ctx, a.Case); err != nil {
@@ -188,23 +188,23 @@ func (a *applicant) notificationID() string {
 // requeueOpenCases has the subscription look at every open case of a log again, if an epoch has lost the record of
 // what was sent. The subscription gets that epoch only once the district is approved.
 func (nf *notifier) requeueOpenCases(ctx context.Context, d node.Delivery) error {
-	now, err := nf.Now(ctx)
+	now, err := nf.Registry.Now(ctx)
 	if err != nil || !d.Epoch.NeedsApproval {
 		return err
 	}
 	var items []store.Item
-	for row, err := range store.All(ctx, nf.Store, store.Query{District: d.District, Status: store.Open, Limit: requeuePage}) {
+	for row, err := range store.All(ctx, nf.Registry.Store, store.Query{District: d.District, Status: store.Open, Limit: requeuePage}) {
 		if err != nil {
 			return tenant.Wrap(err)
 		}
 		items = append(items, node.Requeue(applicantSubscription, row.Case, row.Seq, now))
 	}
 	for page := range slices.Chunk(items, requeuePage) {
-		if err := kv.Write(ctx, nf.Store, d.District, page...); err != nil {
+		if err := kv.Write(ctx, nf.Registry.Store, d.District, page...); err != nil {
 			return tenant.Wrap(err)
 		}
 	}
-	return tenant.Wrap(nf.Node.RequestRetry(ctx, d.District, applicantSubscription))
+	return tenant.Wrap(nf.Registry.Node.RequestRetry(ctx, d.District, applicantSubscription))
 }
 
 // resends counts the applicants of a log who will be sent a message once the district is approved. An engine without
@@ -245,9 +245,9 @@ func (nf *notifier) resends(ctx context.Context, district string) (n int, err er
 // queuedCases returns the cases of a log that the applicants' subscription will look at once the district is approved:
 // those that it has parked or not read yet and, after a restore, all open ones.
 func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.UUID]bool, error) {
-	state, stateErr := nf.Register(ctx, district)
-	parked, parkedErr := nf.Parked(ctx, district)
-	handled, err := nf.Node.Handled(ctx, applicantSubscription, district)
+	state, stateErr := nf.Registry.Register(ctx, district)
+	parked, parkedErr := nf.Registry.Parked(ctx, district)
+	handled, err := nf.Registry.Node.Handled(ctx, applicantSubscription, district)
 	if err := cmp.Or(stateErr, parkedErr, err); err != nil {
 		return nil, err
 	}
@@ -258,7 +258,7 @@ func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.
 		}
 	}
 	if handled > 0 { // otherwise no engine has sent notifications here, and the past is no news
-		for rec, err := range nf.Store.Log(ctx, district, handled) {
+		for rec, err := range nf.Registry.Store.Log(ctx, district, handled) {
 			if err != nil {
 				return nil, err
 			}
@@ -266,7 +266,7 @@ func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.
 		}
 	}
 	if !state.IsApproved(state.LastRestore()) {
-		for row, err := range store.All(ctx, nf.Store, store.Query{District: district, Status: store.Open, Limit: requeuePage}) {
+		for row, err := range store.All(ctx, nf.Registry.Store, store.Query{District: district, Status: store.Open, Limit: requeuePage}) {
 			if err != nil {
 				return nil, err
 			}
@@ -281,7 +281,7 @@ func (nf *notifier) queuedCases(ctx context.Context, district string) (map[uuid.
 func (nf *notifier) applicantNotification(ctx context.Context, d *describe.Case) (*view.ApplicantNotification, error) {
 	isSending := nf.plugin.hasSender()
 	if !isSending { // a command leaves the sending to the server
-		handled, err := nf.Node.Handled(ctx, applicantSubscription, d.File.District)
+		handled, err := nf.Registry.Node.Handled(ctx, applicantSubscription, d.File.District)
 		if err != nil {
 			return nil, tenant.Wrap(err)
 		}

@@ -14,8 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -108,7 +108,7 @@ func (r *round) tellOfficer(ctx context.Context, officer string) (untold []keyed
 	if err != nil {
 		return nil, err
 	}
-	now, err := r.Now(ctx)
+	now, err := r.Registry.Now(ctx)
 	to := view.Recipient{Officer: officer, Email: settings.Email, Phone: settings.Phone}
 	if err != nil || len(settings.Topics) == 0 || !r.plugin.reaches(to) || !r.district.Organisation().AwayUntil(officer, now).IsZero() {
 		return nil, err
@@ -116,7 +116,7 @@ func (r *round) tellOfficer(ctx context.Context, officer string) (untold []keyed
 	if isRejected, err := r.isRejected(ctx, to); isRejected || err != nil {
 		return nil, err
 	}
-	t, _, err := kv.Get[told](ctx, r.Store, kv.Told, r.districtID, officer)
+	t, _, err := kv.Get[told](ctx, r.Registry.Store, kv.Told, r.districtID, officer)
 	if err != nil {
 		return nil, tenant.Wrap(err)
 	}
@@ -263,7 +263,7 @@ func (r *round) casesToTell(ctx context.Context, officer officerClient, q engine
 			continue
 		}
 		if c.External == nil {
-			p, err := r.Node.Machines.Find(ctx, c.Procedure, c.Version)
+			p, err := r.Registry.Node.Machines.Find(ctx, c.Procedure, c.Version)
 			if err != nil {
 				return nil, tenant.Wrap(err)
 			}
@@ -338,7 +338,7 @@ func isDueInForce(c *casefile.Case, due time.Time) bool {
 
 // readNow reads a case with its journal and with everything that has fallen due, but without personal values.
 func (nf *notifier) readNow(ctx context.Context, k store.Key, lang i18n.Lang) (*describe.Case, error) {
-	ctx, q, err := core.Begin(ctx, nf.Engine.Operator().In(lang), core.CaseQuery)
+	ctx, q, err := feature.Begin(ctx, nf.Engine.Operator().In(lang), feature.CaseQuery)
 	if err != nil {
 		return nil, err
 	}

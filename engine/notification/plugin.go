@@ -5,7 +5,7 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/hook"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
@@ -25,22 +25,22 @@ func New(config Config) *Plugin { return &Plugin{config} }
 // Attach implements [engine.Plugin]. If the plugin has a sender, Attach begins two subscriptions in the store, and fails
 // if the store does.
 func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
-	nf := &notifier{Host: core.HostOf(e), plugin: p.config}
+	nf := &notifier{Host: feature.HostOf(e), plugin: p.config}
 	nf.AddHooks(hook.Set{Told: nf.applicantNotification, Resends: nf.resends})
 	if !p.config.hasSender() {
 		return nil
 	}
-	err := nf.Node.BeginSubscription(ctx, applicantSubscription, "")
+	err := nf.Registry.Node.BeginSubscription(ctx, applicantSubscription, "")
 	if err != nil {
 		return tenant.Wrap(err)
 	}
 	// in release 0.1.0 that subscription served the officers too
-	err = nf.Node.BeginSubscription(ctx, officerSubscription, applicantSubscription)
+	err = nf.Registry.Node.BeginSubscription(ctx, officerSubscription, applicantSubscription)
 	if err != nil {
 		return tenant.Wrap(err)
 	}
 	nf.roundSlots = make(chan struct{}, maxRounds)
-	nf.Node.AddJob(node.Job{Name: "notifications", Do: nf.holdRounds, MaxCalls: maxRounds})
+	nf.Registry.Node.AddJob(node.Job{Name: "notifications", Do: nf.holdRounds, MaxCalls: maxRounds})
 	nf.AddHooks(hook.Set{
 		Appended: nf.alertOfPowers, Renaming: nf.alertsOfNames, Reset: nf.alertOfReset, Forgetting: nf.alertOfErasure, Alerts: nf.outages,
 		Wake: func(district string) { nf.rounds.Delete(district) },
@@ -109,7 +109,7 @@ type Sender interface {
 // records which entries may be [news] to an officer. A [round] then looks at the current state of one district, and
 // tells each officer what is still true and has not been told yet.
 type notifier struct {
-	*core.Host
+	*feature.Host
 	plugin Config // Host.Config is the engine's
 	schedule
 }

@@ -8,8 +8,8 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
@@ -42,7 +42,7 @@ type round struct {
 
 // begin reads the district of a round, and returns a context that caches registers.
 func (r *round) begin(ctx context.Context) (context.Context, error) {
-	ctx, q, err := core.Begin(ctx, r.Engine.Operator(), core.Present)
+	ctx, q, err := feature.Begin(ctx, r.Engine.Operator(), feature.Present)
 	if r.site = strings.TrimSuffix(r.plugin.URL, "/"); err == nil {
 		r.district, err = q.District(ctx, r.districtID)
 	}
@@ -59,7 +59,7 @@ func (r *round) hold(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if isSilent, err := r.Node.IsSilent(ctx, r.districtID); isSilent {
+	if isSilent, err := r.Registry.Node.IsSilent(ctx, r.districtID); isSilent {
 		if !r.district.Register.HasLeft() {
 			r.comeBack(time.Time{}) // at the next poll, because another process may record the approval
 		}
@@ -70,10 +70,10 @@ func (r *round) hold(ctx context.Context) error {
 		return err
 	}
 	tellsOfWork := isOpen && r.district.Organisation().ContinuedBy() == ""
-	if alerts, err := kv.Alert.Items(ctx, r.Store, r.districtID); !tellsOfWork && len(alerts) == 0 {
+	if alerts, err := kv.Alert.Items(ctx, r.Registry.Store, r.districtID); !tellsOfWork && len(alerts) == 0 {
 		return tenant.Wrap(err)
 	}
-	isDone, err := r.Node.Exclusively(ctx, r.districtID, "notices", func(ctx context.Context) error {
+	isDone, err := r.Registry.Node.Exclusively(ctx, r.districtID, "notices", func(ctx context.Context) error {
 		return r.tellOfficers(ctx, now, tellsOfWork)
 	})
 	if !isDone {
@@ -93,7 +93,7 @@ func (r *round) wasQuiet(today calendar.Date) bool {
 // clock returns the current time, and whether the district is open. If it is closed, clock asks for a round at the time
 // when it opens.
 func (r *round) clock(ctx context.Context) (now time.Time, isOpenNow bool, err error) {
-	if now, err = r.Node.Now(ctx); err != nil {
+	if now, err = r.Registry.Node.Now(ctx); err != nil {
 		return now, false, tenant.Wrap(err)
 	}
 	cal := r.district.Calendar()
@@ -120,7 +120,7 @@ func (r *round) comeBack(at time.Time) {
 func (r *round) saveItems(ctx context.Context, district string, items ...store.Item) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.Config.Lease)
 	defer cancel()
-	return tenant.Wrap(kv.Write(ctx, r.Store, district, items...))
+	return tenant.Wrap(kv.Write(ctx, r.Registry.Store, district, items...))
 }
 
 // deliver hands a notification to the sender that reaches its recipient. The errors are those of [tenant.Registry.Send].
@@ -129,7 +129,7 @@ func (r *round) deliver(ctx context.Context, n view.Notification) error {
 	sender, destination := r.plugin.senderTo(n.To)
 	ctx, cancel := context.WithTimeout(ctx, r.Config.HandlerTimeout)
 	defer cancel()
-	return r.Send(ctx, destination, func() error { return sender.SendNotification(ctx, n) })
+	return r.Registry.Send(ctx, destination, func() error { return sender.SendNotification(ctx, n) })
 }
 
 // send calls [round.attempt] if the district is still open, and reports whether the notification is done with.
@@ -185,7 +185,7 @@ func addressOf(to view.Recipient) string { return to.Email + " " + to.Phone }
 
 // isRejected reports whether an officer's current address has a dead letter. It deletes that of a former address.
 func (r *round) isRejected(ctx context.Context, to view.Recipient) (bool, error) {
-	letter, _, err := kv.Get[node.DeadLetter](ctx, r.Store, kv.DeadLetter, r.districtID, to.Officer)
+	letter, _, err := kv.Get[node.DeadLetter](ctx, r.Registry.Store, kv.DeadLetter, r.districtID, to.Officer)
 	if letter.Address == "" || letter.Address == addressOf(to) {
 		return letter.Address != "", tenant.Wrap(err)
 	}
@@ -195,11 +195,11 @@ func (r *round) isRejected(ctx context.Context, to view.Recipient) (bool, error)
 // dropOldDeadLetters deletes the dead letters of notifications that are no longer listed, unless they hold the address
 // of an officer who still has a post.
 func (r *round) dropOldDeadLetters(ctx context.Context, now time.Time) error {
-	letters, err := r.DeadLetters(ctx, r.districtID)
+	letters, err := r.Registry.DeadLetters(ctx, r.districtID)
 	for _, l := range letters {
 		isOld := (l.Subscription == applicantSubscription || l.Officer != "" && l.Address == "") && now.Sub(l.Since) > node.DeadLetterAge
 		if err == nil && (isOld || l.Officer != "" && !r.district.Organisation().IsServing(l.Officer)) {
-			err = kv.DeadLetter.Delete(ctx, r.Store, r.districtID, l.Name())
+			err = kv.DeadLetter.Delete(ctx, r.Registry.Store, r.districtID, l.Name())
 		}
 	}
 	return tenant.Wrap(err)

@@ -30,11 +30,11 @@ type failures struct{ first, last time.Time }
 // holdRounds is the background job that holds the rounds that are due. No round is due while the system clock is not
 // trusted. On a virtual clock the rounds are held one after the other, so that a scenario runs the same way every time.
 func (nf *notifier) holdRounds(ctx context.Context) (again bool, err error) {
-	now, err := nf.Node.Now(ctx)
+	now, err := nf.Registry.Node.Now(ctx)
 	if err != nil {
 		return false, nil // the node reports a failing clock
 	}
-	names, err := nf.Node.Directory.Names(ctx)
+	names, err := nf.Registry.Node.Directory.Names(ctx)
 	running := new(now.Add(roundInterval))
 	due := slices.DeleteFunc(names, func(district string) bool {
 		next, ok := nf.rounds.Load(district)
@@ -60,7 +60,7 @@ func (nf *notifier) holdRounds(ctx context.Context) (again bool, err error) {
 			}
 			nf.rounds.CompareAndSwap(district, running, &r.next) // unless news has come meanwhile
 		})
-		if nf.IsVirtual {
+		if nf.Registry.IsVirtual {
 			rounds.Wait()
 		}
 	}
@@ -75,8 +75,8 @@ func (nf *notifier) quietAmong(ctx context.Context, districts []string) map[stri
 	if len(districts) <= node.FewDistricts {
 		return nil
 	}
-	logs, _ := nf.Node.Logs(ctx, districts...)
-	outlines, _ := nf.Node.Outlines(ctx, logs)
+	logs, _ := nf.Registry.Node.Logs(ctx, districts...)
+	outlines, _ := nf.Registry.Node.Outlines(ctx, logs)
 	quiet, isEmpty := map[string]bool{}, map[string]bool{}
 	for _, d := range logs {
 		isEmpty[d.Name] = d.Log == 0
@@ -89,7 +89,7 @@ func (nf *notifier) quietAmong(ctx context.Context, districts []string) map[stri
 	if len(quiet) == 0 {
 		return nil
 	}
-	alerts, err := nf.Items(ctx, kv.Alert, "")
+	alerts, err := nf.Registry.Items(ctx, kv.Alert, "")
 	if err != nil {
 		return nil
 	}

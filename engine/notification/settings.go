@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
@@ -22,7 +22,7 @@ import (
 // It needs the right [engine.OpNotificationChoose], which officers have only for themselves. It returns
 // [engine.ErrNotFound] if the officer is unknown.
 func (c Client) Settings(ctx context.Context, officer string) (view.NotificationSettings, error) {
-	ctx, call, err := c.begin(ctx, core.Present)
+	ctx, call, err := c.begin(ctx, feature.Present)
 	if err != nil {
 		return view.NotificationSettings{}, err
 	}
@@ -43,7 +43,7 @@ func (c Client) Settings(ctx context.Context, officer string) (view.Notification
 // [view.OfficerTopics], a language other than Vietnamese and English, a telephone number that does not have 8 to 15
 // digits, or a client of another time, such as one from [engine.Client.At].
 func (c Client) SetSettings(ctx context.Context, s view.NotificationSettings) (doc view.NotificationSettings, err error) {
-	ctx, call, err := c.begin(ctx, core.UnheldChange)
+	ctx, call, err := c.begin(ctx, feature.UnheldChange)
 	if err != nil {
 		return doc, err
 	}
@@ -65,7 +65,7 @@ func (c Client) SetSettings(ctx context.Context, s view.NotificationSettings) (d
 	if choice.Phone != describe.WithoutPhoneMarks(strings.TrimSpace(s.Phone)) {
 		return doc, errs.New(errs.ErrInvalid, "a telephone number must have 8 to 15 digits")
 	}
-	if err := kv.Write(ctx, call.Store, district, kv.Choice.JSON(officer, choice), kv.DeadLetter.Deletion(officer)); err != nil {
+	if err := kv.Write(ctx, call.Registry.Store, district, kv.Choice.JSON(officer, choice), kv.DeadLetter.Deletion(officer)); err != nil {
 		return doc, tenant.Wrap(err)
 	}
 	return call.settings(ctx, district, officer)
@@ -86,7 +86,7 @@ func otherTopics(topics []view.Topic) []view.Topic {
 // settings is [notifier.settingsOf] for the call's engine, which need not have the plugin.
 func (c *call) settings(ctx context.Context, district, officer string) (view.NotificationSettings, error) {
 	nf := notifier{Host: c.Host}
-	if p, ok := core.PluginOf[*Plugin](c.Host); ok {
+	if p, ok := feature.PluginOf[*Plugin](c.Host); ok {
 		nf.plugin = p.config
 	}
 	return nf.settingsOf(ctx, district, officer)
@@ -94,11 +94,11 @@ func (c *call) settings(ctx context.Context, district, officer string) (view.Not
 
 // settingsOf returns the settings of an officer.
 func (nf *notifier) settingsOf(ctx context.Context, district, officer string) (doc view.NotificationSettings, err error) {
-	names, err := nf.DisplayNames(ctx, district)
+	names, err := nf.Registry.DisplayNames(ctx, district)
 	if err != nil {
 		return doc, err
 	}
-	choice, _, err := kv.Get[choices](ctx, nf.Store, kv.Choice, district, officer)
+	choice, _, err := kv.Get[choices](ctx, nf.Registry.Store, kv.Choice, district, officer)
 	return view.NotificationSettings{
 		Officer: officer, Topics: otherTopics(choice.Off), Language: cmp.Or(choice.Language, nf.Config.Language),
 		Email: names.Officers[officer].Email, Phone: choice.Phone,

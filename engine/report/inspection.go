@@ -6,8 +6,8 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/store"
@@ -20,7 +20,7 @@ import (
 // It needs the right [engine.OpReport]. It returns [engine.ErrInvalid] unless the query names either one known
 // indicator or two different known units, or if the period is malformed or ends before it starts.
 func (c Client) Inspect(ctx context.Context, query view.InspectionQuery) (doc view.Inspection, err error) {
-	ctx, call, err := c.begin(ctx, core.Query)
+	ctx, call, err := c.begin(ctx, feature.Query)
 	if err != nil {
 		return doc, err
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -57,7 +57,7 @@ type OverviewQuery struct {
 //
 // It needs the right [engine.OpReport]. It returns [engine.ErrInvalid] if the period is malformed.
 func (c Client) Overview(ctx context.Context, query OverviewQuery) (view.City, error) {
-	ctx, call, err := c.begin(ctx, core.Query)
+	ctx, call, err := c.begin(ctx, feature.Query)
 	if err != nil {
 		return view.City{}, err
 	}
@@ -95,21 +95,21 @@ type overview struct {
 // catchUp recounts the short logs whose summaries are behind, and all logs if the overview is of the past. For the
 // other logs it records how far their summaries are behind. A log with obsolete summaries is recounted too, or left out.
 func (o *overview) catchUp(ctx context.Context) error {
-	logs, err := o.LogsOfEach(ctx, o.districts)
+	logs, err := o.Registry.LogsOfEach(ctx, o.districts)
 	if err != nil || len(logs) == 0 {
 		return err
 	}
-	progress, err := o.Node.Progress(ctx, slices.Concat(logs...)...)
+	progress, err := o.Registry.Node.Progress(ctx, slices.Concat(logs...)...)
 	if err != nil {
 		return tenant.Wrap(err)
 	}
 	budget := int64(maxRecounted)
 	for _, log := range progress {
-		isShort := log.End <= budget || o.Present != nil
+		isShort := log.End <= budget || o.Registry.Present != nil
 		isRecounted := false
 		isObsolete := false
 		if !isShort {
-			if isObsolete, err = o.Node.HasObsoleteSummaries(ctx, log); err != nil {
+			if isObsolete, err = o.Registry.Node.HasObsoleteSummaries(ctx, log); err != nil {
 				return tenant.Wrap(err)
 			}
 		}
@@ -135,16 +135,16 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 	if err := o.ProjectDistrict(ctx, log); err != nil {
 		return false, err
 	}
-	if o.Present == nil {
-		if changed, err := o.Node.Unsummarised(ctx, log); err != nil || len(changed) == 0 {
+	if o.Registry.Present == nil {
+		if changed, err := o.Registry.Node.Unsummarised(ctx, log); err != nil || len(changed) == 0 {
 			return false, tenant.Wrap(err)
 		}
 	}
-	reg, err := o.Register(ctx, log)
+	reg, err := o.Registry.Register(ctx, log)
 	if err != nil {
 		return false, err
 	}
-	summaries, err := o.Node.FreshSummaries(ctx, reg, o.At)
+	summaries, err := o.Registry.Node.FreshSummaries(ctx, reg, o.At)
 	counts := make([]store.Count, len(summaries))
 	for i := range summaries {
 		s := &summaries[i]
@@ -162,7 +162,7 @@ func (o *overview) recount(ctx context.Context, log string) (bool, error) {
 //
 // Findings that arise only from the passing of time may be a quarter of an hour old. Count.Late is exact.
 func (c *call) countCases(ctx context.Context, districts []string, by store.Grouping, recounted map[string][]store.Count) (map[string][]store.Count, error) {
-	logs, err := c.LogsOfEach(ctx, districts)
+	logs, err := c.Registry.LogsOfEach(ctx, districts)
 	if err != nil {
 		return nil, err
 	}

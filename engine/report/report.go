@@ -8,8 +8,8 @@ import (
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -23,7 +23,7 @@ import (
 // It needs the right [engine.OpReport]. It returns [engine.ErrInvalid] if the period is malformed or ends before it
 // starts, or if no district has the unit, owner and procedure that the query names.
 func (c Client) Report(ctx context.Context, query view.ReportQuery) (view.Report, error) {
-	ctx, call, err := c.begin(ctx, core.Query)
+	ctx, call, err := c.begin(ctx, feature.Query)
 	if err != nil {
 		return view.Report{}, err
 	}
@@ -91,7 +91,7 @@ func (c *call) completeReport(ctx context.Context, doc *view.DistrictReport, s *
 		if s.Query.Procedure != "" && s.Query.Procedure != m.Name {
 			continue
 		}
-		cycles, err := c.FindCycles(ctx, s.Organisation(), m)
+		cycles, err := c.Registry.FindCycles(ctx, s.Organisation(), m)
 		if err != nil {
 			return err
 		}

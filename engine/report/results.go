@@ -114,7 +114,7 @@ func (o *overview) resultsOfEach(ctx context.Context) (map[string][]describe.Res
 			for i := 0; err == nil && i < len(some); i++ {
 				r := &districtResults{readAt: o.At}
 				r.results, r.sum = describe.Results(counts[some[i]])
-				if all[some[i]] = r.results; o.Present == nil {
+				if all[some[i]] = r.results; o.Registry.Present == nil {
 					o.cache().Put(some[i], r)
 				}
 			}
@@ -128,7 +128,7 @@ func (o *overview) resultsOfEach(ctx context.Context) (map[string][]describe.Res
 // returns nil if the district must be counted.
 func (o *overview) cachedResults(district string) (_ *districtResults, since describe.Result) {
 	r, ok := o.cache().Get(district)
-	if !ok || o.Present != nil || len(o.districts) <= maxRecountedDistricts {
+	if !ok || o.Registry.Present != nil || len(o.districts) <= maxRecountedDistricts {
 		return nil, since
 	}
 	sum, cal := o.settled[district], o.described[district].Calendar()
@@ -143,5 +143,5 @@ func (o *overview) cachedResults(district string) (_ *districtResults, since des
 
 // cache returns the engine's cache of results, by district.
 func (o *overview) cache() *cache.Cache[string, *districtResults] {
-	return cache.Shared[string, *districtResults](&o.Today.Node.Caches)
+	return cache.Shared[string, *districtResults](&o.Today.Registry.Node.Caches)
 }

@@ -27,10 +27,10 @@ import (
 // may set the owner or a callback in of; survey fills in the other fields from the query.
 func (c *call) survey(ctx context.Context, d *describe.District, query *view.ReportQuery, of *finding.Survey) (_ *describe.Survey, err error) {
 	s := &describe.Survey{District: d, Query: *query, Others: map[string]*describe.District{}, Survey: of}
-	if s.Common, err = c.Indicators(d.Register, d.Calendar()); err != nil {
+	if s.Common, err = c.Registry.Indicators(d.Register, d.Calendar()); err != nil {
 		return nil, err
 	}
-	of.Machine = func(identity string) (*procedure.Machine, error) { return c.Node.Machines.Get(ctx, identity) }
+	of.Machine = func(identity string) (*procedure.Machine, error) { return c.Registry.Node.Machines.Get(ctx, identity) }
 	of.Procedure, of.Unit, of.Designed = query.Procedure, query.Unit, query.Designed
 	if s.From, s.To, err = period(query, d.Calendar().Zone(), c.At); err != nil {
 		return nil, err
@@ -59,7 +59,7 @@ func (c *call) survey(ctx context.Context, d *describe.District, query *view.Rep
 			}
 		}
 	}
-	if s.Runs, err = c.Procedures(ctx, d.Organisation()); err != nil {
+	if s.Runs, err = c.Registry.Procedures(ctx, d.Organisation()); err != nil {
 		return nil, err
 	}
 	return s, c.addSurveyedCases(ctx, s)
@@ -107,7 +107,7 @@ func (c *call) surveyLog(ctx context.Context, s *describe.Survey, district strin
 // is where confidential cases are left out.
 func (c *call) readLog(ctx context.Context, district string, withConfidential bool, visit func(uuid.UUID, *casefile.Entry) error) error {
 	omitted := map[uuid.UUID]bool{}
-	for rec, err := range c.Store.Log(ctx, district, 0) {
+	for rec, err := range c.Registry.Store.Log(ctx, district, 0) {
 		if err != nil {
 			return err
 		}
@@ -116,7 +116,7 @@ func (c *call) readLog(ctx context.Context, district string, withConfidential bo
 			return err
 		}
 		if entry.Opening != nil && !withConfidential { // no migration changes whether a case is confidential
-			m, err := c.Node.Machines.Get(ctx, entry.Opening.Identity)
+			m, err := c.Registry.Node.Machines.Get(ctx, entry.Opening.Identity)
 			if err != nil {
 				return err
 			}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
@@ -31,16 +31,16 @@ const totalsAtOnce = 200
 // It has no caller, and checks no right. A district whose database does not answer is left out without an error, which
 // shows in StoreTotals.Districts. Totals fails if the districts cannot be listed, or if what it reads is damaged.
 func Totals(ctx context.Context, eng *engine.Engine) (t StoreTotals, err error) {
-	host := core.HostOf(eng)
-	now, err := host.Now(ctx)
+	host := feature.HostOf(eng)
+	now, err := host.Registry.Now(ctx)
 	if err != nil {
 		return t, err
 	}
-	logs, err := host.Node.Logs(ctx)
+	logs, err := host.Registry.Node.Logs(ctx)
 	if _, err = node.Missing(err); err != nil {
 		return t, tenant.Wrap(err)
 	}
-	outlines, err := host.Node.Outlines(ctx, logs) // t.Districts shows whether some are missing
+	outlines, err := host.Registry.Node.Outlines(ctx, logs) // t.Districts shows whether some are missing
 	if errors.Is(err, store.ErrCorrupt) {
 		return t, tenant.Wrap(err)
 	}
@@ -51,8 +51,8 @@ func Totals(ctx context.Context, eng *engine.Engine) (t StoreTotals, err error) 
 		}
 	}
 	for some := range slices.Chunk(names, totalsAtOnce) {
-		parts, _ := node.Gather(ctx, host.Node.Directory, some, func(ctx context.Context, names []string) (StoreTotals, error) {
-			return count(ctx, host.Node, names, now)
+		parts, _ := node.Gather(ctx, host.Registry.Node.Directory, some, func(ctx context.Context, names []string) (StoreTotals, error) {
+			return count(ctx, host.Registry.Node, names, now)
 		}) // t.Districts shows whether some are missing
 		for _, part := range parts {
 			t.Districts = t.Districts + part.Districts

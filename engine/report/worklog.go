@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -26,7 +26,7 @@ import (
 // and auditors everybody's. It returns [engine.ErrNotFound] if the officer is unknown, and [engine.ErrInvalid] if the
 // month is malformed.
 func (c Client) WorkLog(ctx context.Context, officer, month string) (doc view.WorkLog, err error) {
-	ctx, call, err := c.begin(ctx, core.Query)
+	ctx, call, err := c.begin(ctx, feature.Query)
 	if err != nil {
 		return doc, err
 	}
@@ -34,7 +34,7 @@ func (c Client) WorkLog(ctx context.Context, officer, month string) (doc view.Wo
 	if err != nil {
 		return doc, err
 	}
-	logs, err := call.Logs(ctx, district)
+	logs, err := call.Registry.Logs(ctx, district)
 	if err != nil {
 		return doc, err
 	}

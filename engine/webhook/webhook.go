@@ -15,7 +15,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -45,7 +45,7 @@ type Endpoint struct {
 // engine's [Sender] refuses it, or if a procedure is unknown. It returns [engine.ErrQuota] if the district has 16
 // webhooks already.
 func (c Client) Add(ctx context.Context, endpoint Endpoint) (doc view.Webhook, err error) {
-	ctx, call, err := c.begin(ctx, core.Change)
+	ctx, call, err := c.begin(ctx, feature.Change)
 	if err != nil {
 		return doc, err
 	}
@@ -57,17 +57,17 @@ func (c Client) Add(ctx context.Context, endpoint Endpoint) (doc view.Webhook, e
 	if err != nil {
 		return doc, err
 	}
-	ends, err := call.Store.Districts(ctx, hook.Logs...)
+	ends, err := call.Registry.Store.Districts(ctx, hook.Logs...)
 	if err != nil {
 		return doc, tenant.Wrap(err)
 	}
-	if err := call.Node.SkipTo(ctx, hook.subscription(), ends); err != nil {
+	if err := call.Registry.Node.SkipTo(ctx, hook.subscription(), ends); err != nil {
 		return doc, tenant.Wrap(err)
 	}
 	if err := call.recordWebhook(ctx, hook, register.Webhook{}); err != nil {
 		return doc, tenant.Wrap(err)
 	}
-	if err := kv.Webhook.Put(ctx, call.Store, hook.district, hook.id, hook); err != nil {
+	if err := kv.Webhook.Put(ctx, call.Registry.Store, hook.district, hook.id, hook); err != nil {
 		return doc, tenant.Wrap(err)
 	}
 	_ = call.AnnounceSubscriptions(ctx) // a failure must not lose the secret; the next scan finds the webhook
@@ -83,7 +83,7 @@ func (c Client) Add(ctx context.Context, endpoint Endpoint) (doc view.Webhook, e
 // It needs the right [engine.OpWebhookList].
 func (c Client) List(ctx context.Context) (view.Webhooks, error) {
 	doc := view.Webhooks{Webhooks: []view.Webhook{}}
-	ctx, call, err := c.begin(ctx, core.Present)
+	ctx, call, err := c.begin(ctx, feature.Present)
 	if err != nil {
 		return doc, err
 	}
@@ -160,7 +160,7 @@ func (c Client) Change(ctx context.Context, id string, change Change) (doc view.
 		return view.Webhook{}, tenant.Wrap(err)
 	}
 	if wasSuspended {
-		if err := kv.Webhook.Put(ctx, call.Store, hook.district, hook.id, hook); err != nil {
+		if err := kv.Webhook.Put(ctx, call.Registry.Store, hook.district, hook.id, hook); err != nil {
 			return view.Webhook{}, tenant.Wrap(err)
 		}
 	}
@@ -168,7 +168,7 @@ func (c Client) Change(ctx context.Context, id string, change Change) (doc view.
 		return view.Webhook{}, tenant.Wrap(err)
 	}
 	if !wasSuspended {
-		if err := kv.Webhook.Put(ctx, call.Store, hook.district, hook.id, hook); err != nil {
+		if err := kv.Webhook.Put(ctx, call.Registry.Store, hook.district, hook.id, hook); err != nil {
 			return view.Webhook{}, tenant.Wrap(err)
 		}
 	}
@@ -194,14 +194,14 @@ func (c Client) Remove(ctx context.Context, id string) (dropped int, err error) 
 	if err := call.recordWebhook(ctx, hook, register.Webhook{IsRemoved: true}); err != nil {
 		return 0, err
 	}
-	err = kv.Webhook.Delete(ctx, call.Store, hook.district, id)
+	err = kv.Webhook.Delete(ctx, call.Registry.Store, hook.district, id)
 	for i := 0; err == nil && i < len(hook.Logs); i++ {
-		err = call.Node.ForgetSubscription(ctx, hook.Logs[i], hook.subscription())
+		err = call.Registry.Node.ForgetSubscription(ctx, hook.Logs[i], hook.subscription())
 	}
 	if err != nil {
 		return 0, tenant.Wrap(err)
 	}
-	if err := kv.Pause.Delete(ctx, call.Store, kv.WholeStore, hook.subscription()); err != nil {
+	if err := kv.Pause.Delete(ctx, call.Registry.Store, kv.WholeStore, hook.subscription()); err != nil {
 		return 0, tenant.Wrap(err)
 	}
 	return dropped, call.AnnounceSubscriptions(ctx)
@@ -230,7 +230,7 @@ func (c Client) Retry(ctx context.Context, id string) error {
 }
 
 func (c *call) retry(ctx context.Context, hook storedWebhook) error {
-	if err := c.Retry(ctx, hook.subscription(), hook.Logs); err != nil {
+	if err := c.Registry.Retry(ctx, hook.subscription(), hook.Logs); err != nil {
 		return err
 	}
 	return c.AnnounceSubscriptions(ctx)
@@ -238,7 +238,7 @@ func (c *call) retry(ctx context.Context, hook storedWebhook) error {
 
 // beginChange starts a call that changes a webhook. It checks the right, and finds the webhook.
 func (c Client) beginChange(ctx context.Context, id string) (_ context.Context, _ *call, hook storedWebhook, err error) {
-	ctx, call, err := c.begin(ctx, core.Change)
+	ctx, call, err := c.begin(ctx, feature.Change)
 	if err != nil {
 		return ctx, nil, hook, err
 	}
@@ -260,7 +260,7 @@ func (c *call) checkAddress(address string) (string, error) {
 		return "", errs.New(errs.ErrInvalid, "the address of the webhook cannot be used").
 			WithHint("write it like https://portal.example/motcua, without a user or a password")
 	}
-	if p, ok := core.PluginOf[*Plugin](c.Host); ok && p.config.Sender != nil {
+	if p, ok := feature.PluginOf[*Plugin](c.Host); ok && p.config.Sender != nil {
 		if err := p.config.Sender.Check(address); err != nil {
 			return "", errs.Invalid(err)
 		}
@@ -283,7 +283,7 @@ func (c *call) newWebhook(ctx context.Context, district string, endpoint Endpoin
 	if hook.URL, err = c.checkAddress(endpoint.URL); err != nil {
 		return hook, err
 	}
-	if hook.district, _, err = c.LineageOf(ctx, district); err != nil {
+	if hook.district, _, err = c.Registry.LineageOf(ctx, district); err != nil {
 		return hook, err
 	}
 	for _, typed := range endpoint.Procedures {
@@ -293,7 +293,7 @@ func (c *call) newWebhook(ctx context.Context, district string, endpoint Endpoin
 		}
 		hook.Procedures = append(hook.Procedures, name)
 	}
-	if hook.Logs, err = c.Logs(ctx, hook.district); err != nil {
+	if hook.Logs, err = c.Registry.Logs(ctx, hook.district); err != nil {
 		return hook, err
 	}
 	others, err := storedWebhooks(ctx, c.Host, hook.district)
@@ -306,13 +306,13 @@ func (c *call) newWebhook(ctx context.Context, district string, endpoint Endpoin
 			Hint: i18n.T("remove one"),
 		}
 	}
-	hook.Added, err = c.Now(ctx)
+	hook.Added, err = c.Registry.Now(ctx)
 	return hook, err
 }
 
 // recordWebhook records in the district's register that a webhook is added, changed or removed. It adds the host to body.
 func (c *call) recordWebhook(ctx context.Context, hook storedWebhook, body register.Webhook) error {
-	district, _, err := c.LineageOf(ctx, hook.district)
+	district, _, err := c.Registry.LineageOf(ctx, hook.district)
 	if err != nil {
 		return err
 	}
@@ -323,7 +323,7 @@ func (c *call) recordWebhook(ctx context.Context, hook storedWebhook, body regis
 	if u, err := url.Parse(hook.URL); err == nil {
 		body.Host = u.Host
 	}
-	return c.AppendEvidence(ctx, district, by, func(*register.State) ([]register.Record, error) {
+	return c.Registry.AppendEvidence(ctx, district, by, func(*register.State) ([]register.Record, error) {
 		return []register.Record{register.Evidence(register.WebhookKind, hook.id, body)}, nil
 	})
 }
@@ -331,11 +331,11 @@ func (c *call) recordWebhook(ctx context.Context, hook storedWebhook, body regis
 // entriesBehind returns how many entries of its logs a webhook's subscription has not handled yet.
 func (c *call) entriesBehind(ctx context.Context, hook storedWebhook) (n int64, err error) {
 	for _, log := range hook.Logs {
-		handled, err := c.Node.Handled(ctx, hook.subscription(), log)
+		handled, err := c.Registry.Node.Handled(ctx, hook.subscription(), log)
 		if err != nil {
 			return 0, tenant.Wrap(err)
 		}
-		ends, err := c.Node.Logs(ctx, log)
+		ends, err := c.Registry.Node.Logs(ctx, log)
 		if err != nil {
 			return 0, tenant.Wrap(err)
 		}
@@ -352,7 +352,7 @@ func (c *call) describeWebhook(ctx context.Context, hook storedWebhook) (view.We
 	if err != nil {
 		return view.Webhook{}, err
 	}
-	logs, err := c.LineageLogs(ctx, hook.district)
+	logs, err := c.Registry.LineageLogs(ctx, hook.district)
 	address, _, hasQuery := strings.Cut(hook.URL, "?")
 	if hasQuery {
 		address += "?…"
@@ -371,7 +371,7 @@ func (c *call) webhooksFor(ctx context.Context, op engine.Operation) (all []stor
 		return nil, err
 	}
 	for _, district := range districts {
-		logs, err := c.LineageLogs(ctx, district)
+		logs, err := c.Registry.LineageLogs(ctx, district)
 		if err != nil {
 			return nil, err
 		}
@@ -390,8 +390,8 @@ func (c *call) webhooksFor(ctx context.Context, op engine.Operation) (all []stor
 // undelivered returns the parked cases and the dead letters of a webhook.
 func (c *call) undelivered(ctx context.Context, hook storedWebhook) (parked []node.Parked, letters []node.DeadLetter, err error) {
 	for _, log := range hook.Logs {
-		p, parkedErr := c.Parked(ctx, log)
-		l, lettersErr := c.DeadLetters(ctx, log)
+		p, parkedErr := c.Registry.Parked(ctx, log)
+		l, lettersErr := c.Registry.DeadLetters(ctx, log)
 		if err := cmp.Or(parkedErr, lettersErr); err != nil {
 			return nil, nil, tenant.Wrap(err)
 		}
@@ -420,11 +420,11 @@ func (c *call) countUndelivered(ctx context.Context, hook storedWebhook) (n int,
 		note(l.District, l.Case, l.Seq)
 	}
 	for _, log := range hook.Logs {
-		handled, err := c.Node.Handled(ctx, hook.subscription(), log)
+		handled, err := c.Registry.Node.Handled(ctx, hook.subscription(), log)
 		if err != nil {
 			return 0, err
 		}
-		for rec, err := range c.Store.Log(ctx, log, handled) {
+		for rec, err := range c.Registry.Store.Log(ctx, log, handled) {
 			if err != nil {
 				return 0, err
 			}

@@ -16,9 +16,15 @@ func TestEveryPackageKeepsTheRules(t *testing.T) {
 	}
 }
 
+func TestFeaturesUseFewMembersOfTheNode(t *testing.T) {
+	if members := nodeMembers(load(t).sorted()); len(members) > maxNodeMembers {
+		t.Errorf("features use %d members of the node, and may use at most %d: %v", len(members), maxNodeMembers, members)
+	}
+}
+
 // A rule about a path that is gone holds nothing, so a rename must change the rule too.
 func TestRulesNameWhatExists(t *testing.T) {
-	paths := slices.Concat(slices.Concat(layers...), frontEnds, itemStores, pure, withoutExample, embedded, []string{tenant, zoneReader, fsmCaller})
+	paths := slices.Concat(slices.Concat(layers...), frontEnds, itemStores, pure, withoutExample, embedded, []string{tenant, zoneReader, fsmCaller, entrySetter, entryCaller})
 	imports := slices.Clone(rendering)
 	for from, to := range importsInLayer {
 		paths = append(paths, from, to)

@@ -70,7 +70,7 @@ func may(op engine.Operation) {} // knows no caller
 	"engine/planted.go": `package planted
 
 import (
-	_ "github.com/motcua/motcua/engine/internal/core" // may not import
+	_ "github.com/motcua/motcua/engine/internal/feature" // may not import
 	_ "github.com/motcua/motcua/engine/notification" // may not import
 	"time"
 )
@@ -80,16 +80,35 @@ var _ = time.NewTicker(time.Second) // no ticker
 	"engine/report/planted.go": `package planted
 
 import (
-	"github.com/motcua/motcua/engine"
 	_ "github.com/motcua/motcua/engine/admin" // may not import
 	"github.com/motcua/motcua/engine/internal/hook"
 )
 
-type client struct{ *engine.Client }
+func init() {
+	hook.Host = nil // may not use hook.Host
+	hook.Host(nil) // may not use hook.Host
+	_ = hook.Begin // may not use hook.Begin
+}
+`,
+	"engine/feature.go": `package planted
 
-func bypass(e *engine.Engine, c client) {
-	e.Core(hook.Key{}) // through package core
-	_ = c.Core // through package core
+import "github.com/motcua/motcua/engine/internal/hook"
+
+func init() {
+	hook.Host = nil
+	hook.Host = nil // may not use hook.Host
+	hook.Host(nil) // may not use hook.Host
+}
+
+func later() { hook.Begin = nil } // may not use hook.Begin
+`,
+	"engine/internal/feature/planted.go": `package planted
+
+import "github.com/motcua/motcua/engine/internal/hook"
+
+func init() {
+	hook.Host = nil // may not use hook.Host
+	_ = &hook.Begin // may not use hook.Begin
 }
 `,
 	"engine/access/planted.go": `package planted
@@ -98,7 +117,7 @@ import _ "github.com/motcua/motcua/engine/report" // may not import
 `,
 	"engine/enginetest/planted.go": `package planted
 
-import _ "github.com/motcua/motcua/engine/internal/core" // only features
+import _ "github.com/motcua/motcua/engine/internal/feature" // only features
 `,
 	"engine/casefile/planted.go": `package planted
 
@@ -244,6 +263,26 @@ func TestAnOversizedEngineIsFound(t *testing.T) {
 		if len(found) != c.breaches {
 			t.Errorf("%d files and %d methods: got %q, want %d breaches", c.files, c.methods, found, c.breaches)
 		}
+	}
+}
+
+func TestMembersOfTheNodeAreCounted(t *testing.T) {
+	p := &pkg{dir: "engine/report"}
+	err := p.add("planted.go", `package planted
+
+import "github.com/motcua/motcua/engine/internal/feature"
+
+func use(h *feature.Host) []any {
+	n := h.Registry.Node
+	return []any{n.Log, n.CaseRow, h.Registry.Node.CaseRow, h.Registry.Store}
+}
+`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	load(t).typeCheck(p)
+	if got, want := nodeMembers([]*pkg{p}), []string{"CaseRow", "Log"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

@@ -29,7 +29,7 @@ var layers = [][]string{
 	{tenant},
 	{"engine/internal/attachment"},
 	{"engine"},
-	{"engine/internal/core"},
+	{"engine/internal/feature"},
 	features,
 	{"adapters/render"},
 	{"adapters/internal"},
@@ -40,7 +40,7 @@ var layers = [][]string{
 	{"cmd", "engine/examples"},
 }
 
-// features stand on package core. Each can be read, tested or left out alone.
+// features stand on package feature. Each can be read, tested or left out alone.
 var features = []string{
 	"engine/access", "engine/admin", "engine/audit", "engine/backup", "engine/external", "engine/notification", "engine/report", "engine/webhook",
 }
@@ -69,6 +69,19 @@ const (
 	maxEngineMethods = 52 // exported by Engine and Client together
 )
 
+// Features reach the core only through entryPoints. One file of package engine sets each of them once, in its
+// function init, and one package calls them.
+var entryPoints = []string{"hook.Begin", "hook.Host"}
+
+const (
+	entrySetter = "engine/feature.go"
+	entryCaller = "engine/internal/feature"
+)
+
+// maxNodeMembers is how many fields and methods of node.Node the features use. It may only fall: a new need becomes a
+// method of feature.Runner or feature.Reader.
+const maxNodeMembers = 35
+
 // tenant reads and changes districts without a caller, so it neither declares nor uses any of callerTypes.
 const tenant = "engine/internal/tenant"
 
@@ -85,13 +98,8 @@ var bans = []ban{
 		in:   []string{"engine/internal/describe"}, imports: []string{"context", "os", module + "engine/internal/node"},
 	},
 	{
-		rule: "only features stand on package core",
-		in:   []string{"engine"}, except: features, imports: []string{module + "engine/internal/core"},
-	},
-	{
-		rule: "a feature reaches the engine's internals through package core",
-		in:   []string{"engine", "adapters", "cmd"}, except: []string{"engine/internal/core"},
-		uses: []string{"engine.Engine.Core", "engine.Client.Core"},
+		rule: "only features stand on package feature",
+		in:   []string{"engine"}, except: features, imports: []string{module + "engine/internal/feature"},
 	},
 	{
 		rule: "the engine knows no front end",

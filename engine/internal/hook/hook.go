@@ -1,10 +1,10 @@
 // Package hook lets a plugin take part in the engine's work, without the engine knowing the plugin.
 //
-// A plugin fills in a [Set] when it is attached, and adds the set through package core. The engine keeps the sets
+// A plugin fills in a [Set] when it is attached, and adds the set through package feature. The engine keeps the sets
 // in a [List], and calls them in the order in which the plugins were attached. Recurring work is not a hook, but a
 // job of package node.
 //
-// The package also declares [Key] and [Mode], because both package engine and package core need them.
+// The package also declares [Begin], [Host] and [Mode], because both package engine and package feature need them.
 package hook
 
 import (

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
@@ -24,7 +24,7 @@ func Example() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	registry := core.HostOf(eng).Registry
+	registry := feature.HostOf(eng).Registry
 
 	district, _, err := registry.CurrentFile(ctx, "borough")
 	if err != nil {

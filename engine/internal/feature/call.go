@@ -1,4 +1,4 @@
-package core
+package feature
 
 import (
 	"context"
@@ -49,8 +49,9 @@ type Call struct {
 	Client *engine.Client
 }
 
-// Request says who asks, in which language, about which district and as of when.
-type Request struct {
+// Request says who asks, in which language, about which district and as of when. It is an alias, because
+// package engine declares the identical type and cannot import this package.
+type Request = struct {
 	// Who is the caller. IsOperator is set instead for the client of [engine.Engine.Operator].
 	Who        engine.Identity
 	IsOperator bool
@@ -70,12 +71,20 @@ type Request struct {
 // The returned context caches the districts' registers. Use it for checks and reads. Use the original
 // context to change a register, because a change must see every new record.
 func Begin(ctx context.Context, client *engine.Client, mode Mode) (context.Context, *Call, error) {
-	ctx, caller, err := client.Core(ctx, hook.CoreKey, mode)
+	ctx, begun, err := hook.Begin(ctx, client, mode)
 	if err != nil {
 		return ctx, nil, err
 	}
+	caller := begun.(engineCall)
 	request, then, today := caller.Facts()
-	return ctx, &Call{Caller: caller, Request: Request(request), Host: HostOf(then), Today: HostOf(today), Client: client}, nil
+	return ctx, &Call{Caller: caller, Request: request, Host: HostOf(then), Today: HostOf(today), Client: client}, nil
+}
+
+// engineCall is what [hook.Begin] returns.
+type engineCall interface {
+	Caller
+	// Facts returns what the client asks, the engine as of the call's time, and the engine of today.
+	Facts() (request Request, then, today *engine.Engine)
 }
 
 // Caller is what a feature may ask of the core on behalf of a client. Rights are always those of today.

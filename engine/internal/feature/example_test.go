@@ -1,4 +1,4 @@
-package core_test
+package feature_test
 
 import (
 	"context"
@@ -9,13 +9,13 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/feature"
 )
 
 // A feature's method begins a call, checks the right, and then reads.
 func Example() {
 	countUnits := func(ctx context.Context, client *engine.Client) (int, error) {
-		ctx, call, err := core.Begin(ctx, client, core.RegisterQuery)
+		ctx, call, err := feature.Begin(ctx, client, feature.RegisterQuery)
 		if err != nil {
 			return 0, err
 		}

@@ -14,19 +14,21 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// This file is the wall between the core and its features. Package internal/core declares what a feature
-// may ask, and documents it. The exported methods of runner, in this file, implement core.Runner.
-// The exported methods of call, each in the file of its subject, implement core.Rights and core.Reader.
+// This file is the wall between the core and its features. Package internal/feature declares what a feature
+// may ask, and documents it. The exported methods of runner, in this file, implement feature.Runner.
+// The exported methods of call, each in the file of its subject, implement feature.Rights and feature.Reader.
 
-// Core is for motcua's own feature packages. It panics if another program calls it.
-func (e *Engine) Core(key hook.Key) runner {
-	key.Check()
-	return runner{e}
+// The entry points are not methods of Engine and Client, because a call leads to the engine, and so to the rights of
+// the operator. No other program can import package hook.
+func init() {
+	hook.Begin = func(ctx context.Context, client any, mode hook.Mode) (context.Context, any, error) {
+		return client.(*Client).beginForFeature(ctx, mode)
+	}
+	hook.Host = func(engine any) any { return runner{engine.(*Engine)} }
 }
 
-// Core is for motcua's own feature packages. It panics if another program calls it.
-func (c *Client) Core(ctx context.Context, key hook.Key, mode hook.Mode) (context.Context, *call, error) {
-	key.Check() // a call leads to the engine, and so to the rights of the operator
+// beginForFeature starts the kind of call that mode names.
+func (c *Client) beginForFeature(ctx context.Context, mode hook.Mode) (context.Context, *call, error) {
 	switch mode {
 	case hook.Change:
 		return c.beginChange(ctx)
@@ -42,8 +44,8 @@ func (c *Client) Core(ctx context.Context, key hook.Key, mode hook.Mode) (contex
 	return c.begin(ctx)
 }
 
-// callFacts has the fields of core.Request.
-type callFacts struct {
+// callFacts must be identical to feature.Request. Both are aliases, so that package feature can name the result of Facts.
+type callFacts = struct {
 	Who                   Identity
 	IsOperator            bool
 	Lang                  i18n.Lang

@@ -1,4 +1,4 @@
-package core
+package feature
 
 import (
 	"context"
@@ -14,8 +14,8 @@ import (
 // Host is an engine as a feature sees it, without a caller. It is safe for concurrent use.
 type Host struct {
 	Runner
-	// Registry has the store, the node and the districts.
-	*tenant.Registry
+	// Registry has the store, the node and the districts. It is not embedded, so that every use of them is visible.
+	Registry *tenant.Registry
 	// Engine gives access to the public API.
 	Engine *engine.Engine
 	// Config is the engine's configuration, with its defaults filled in. It must not be changed.
@@ -24,9 +24,16 @@ type Host struct {
 
 // HostOf returns the host of an engine.
 func HostOf(e *engine.Engine) *Host {
-	runner := e.Core(hook.CoreKey)
+	runner := hook.Host(e).(engineRunner)
 	registry, config := runner.Parts()
 	return &Host{Runner: runner, Registry: registry, Engine: e, Config: config}
+}
+
+// engineRunner is what [hook.Host] returns.
+type engineRunner interface {
+	Runner
+	// Parts returns the registry and the configuration of the engine.
+	Parts() (*tenant.Registry, *engine.Config)
 }
 
 // Runner is what a feature may ask of the core without a caller. No method checks a right.
