@@ -349,13 +349,13 @@ func (c *Client) Attachment(ctx context.Context, ref, name string) (*AttachmentF
 		return nil, err
 	}
 	d, err := q.describe(ctx, current)
-	if err == nil {
-		err = q.requirePrivate(ctx, d)
-	}
-	name, entry, isOfEntry := strings.Cut(name, "@")
 	if err != nil {
 		return nil, err
 	}
+	if err := q.requirePrivate(ctx, d); err != nil {
+		return nil, err
+	}
+	name, entry, isOfEntry := strings.Cut(name, "@")
 	if isOfEntry || c.who.isApplicant() {
 		if err := q.AddJournal(ctx, d); err != nil {
 			return nil, err

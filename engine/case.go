@@ -191,7 +191,8 @@ func (c *call) addFollowers(ctx context.Context, doc *view.CaseDetail, k store.K
 			return tenant.Wrap(err)
 		}
 		for _, id := range ids {
-			doc.Followers, keys = append(doc.Followers, id.String()), append(keys, store.Key{District: log, Case: id})
+			doc.Followers = append(doc.Followers, id.String())
+			keys = append(keys, store.Key{District: log, Case: id})
 		}
 		if doc.Follows != nil {
 			keys = append(keys, node.CaseKey(log, *doc.Follows))
@@ -242,14 +243,16 @@ func (c *Client) Deadlines(ctx context.Context, ref, clock string) (doc view.Cas
 func (c *Client) Journal(ctx context.Context, ref string, after int64) iter.Seq2[casefile.Entry, error] {
 	return func(yield func(casefile.Entry, error) bool) {
 		ctx, q, err := c.beginCaseQuery(ctx)
-		var k store.Key
-		if err == nil {
-			k, err = q.FindOwnCase(ctx, ref, OpCaseShow)
-		}
-		if err == nil {
-			err = q.project(ctx, k)
-		}
 		if err != nil {
+			yield(casefile.Entry{}, err)
+			return
+		}
+		k, err := q.FindOwnCase(ctx, ref, OpCaseShow)
+		if err != nil {
+			yield(casefile.Entry{}, err)
+			return
+		}
+		if err := q.project(ctx, k); err != nil {
 			yield(casefile.Entry{}, err)
 			return
 		}
@@ -260,10 +263,11 @@ func (c *Client) Journal(ctx context.Context, ref string, after int64) iter.Seq2
 func (e *Engine) journal(ctx context.Context, k store.Key, after int64) iter.Seq2[casefile.Entry, error] {
 	return func(yield func(casefile.Entry, error) bool) {
 		for rec, err := range e.store.Journal(ctx, k.District, k.Case, after) {
-			var entry casefile.Entry
-			if err == nil {
-				entry, err = record.DecodeEntry(rec)
+			if err != nil {
+				yield(casefile.Entry{}, tenant.Wrap(err))
+				return
 			}
+			entry, err := record.DecodeEntry(rec)
 			if !yield(entry, tenant.Wrap(err)) || err != nil {
 				return
 			}

@@ -76,7 +76,8 @@ func (c *call) Catalogue(ctx context.Context) (doc view.Catalogue, err error) {
 				}
 				a.Tightened = describe.Tightened(m, run.Tightened, c.client.lang)
 			}
-			v.Districts, v.Adoptions = append(v.Districts, w.District), append(slices.Grow(v.Adoptions, len(districts)-j), a)
+			v.Districts = append(v.Districts, w.District)
+			v.Adoptions = append(slices.Grow(v.Adoptions, len(districts)-j), a)
 		}
 		v.IsWithdrawn = isWithdrawn && len(v.Districts) == 0
 	}

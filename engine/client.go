@@ -166,7 +166,8 @@ func (c *Client) begin(ctx context.Context) (context.Context, *call, error) {
 	if !c.isOperator && (c.who.District == "" || s == nil && c.who.Officer == "" || s != nil && s.Name == "") {
 		return ctx, nil, errs.New(ErrUnauthenticated, "the caller is not known").WithHint("sign in")
 	}
-	ctx, q := WithRegisterCache(ctx), &call{
+	ctx = WithRegisterCache(ctx)
+	q := &call{
 		Engine: c.engine, client: c, posts: map[string]post{}, described: map[string]*describe.District{}, missing: map[string]bool{},
 	}
 	if s != nil {

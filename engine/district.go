@@ -194,7 +194,8 @@ func (c *call) describeDistrict(ctx context.Context, name string) (_ *describe.D
 		d.Continued = append(d.Continued, continued)
 	}
 	if d.Names, err = c.registry.DisplayNames(ctx, name); err != nil && c.namesAreOptional {
-		d.Names, err = &describe.Names{District: i18n.Verbatim(name)}, nil
+		d.Names = &describe.Names{District: i18n.Verbatim(name)}
+		return d, nil
 	}
 	return d, err
 }

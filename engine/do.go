@@ -381,7 +381,8 @@ func (c *call) findFollowed(ctx context.Context, r *request) (earlier node.Store
 // follow makes a new case follow an earlier one.
 func (c *call) follow(ctx context.Context, r *request, earlier node.StoredCase) (err error) {
 	k := node.CaseKey(earlier.District, earlier.ID)
-	r.opening.Follows, r.newCase.Follows = earlier.ID, earlier.ID
+	r.opening.Follows = earlier.ID
+	r.newCase.Follows = earlier.ID
 	if r.newCase.Predecessor, err = c.node.Predecessor(ctx, k, r.opening.Procedure, r.now); err != nil {
 		return tenant.Wrap(err)
 	}
@@ -460,7 +461,9 @@ func (c *call) addNewsSince(ctx context.Context, then *describe.Case, doc *view.
 		return
 	}
 	d := *then
-	d.File, d.Machine, d.Now = current.Case, current.Machine, current.At
+	d.File = current.Case
+	d.Machine = current.Machine
+	d.Now = current.At
 	if doc.Doubt = d.Doubt(); current.Voided && !then.File.Voided {
 		isFollowed, _ := c.isFollowed(ctx, k)
 		doc.Warning = d.WithVoidedNotice(doc.Warning, isFollowed)
@@ -572,7 +575,8 @@ func (c *call) replay(ctx context.Context, r *request, first store.Record) (Resu
 	if err != nil {
 		return Result{}, err
 	}
-	result.Entry, result.BeyondCalendar = c.entryToShow(entry), after.BeyondCalendar()
+	result.Entry = c.entryToShow(entry)
+	result.BeyondCalendar = after.BeyondCalendar()
 	return result, nil
 }
 
@@ -596,7 +600,8 @@ func (c *call) loopPolicyError(ctx context.Context, r *request, entry *casefile.
 		Code: casefile.CodeLoopPolicy, Event: entry.Event, State: current.State, Names: []string{entry.Handover.From, entry.Handover.To},
 	}
 	if policy := current.Machine.LoopPolicy; policy != nil {
-		refusal.Reason, refusal.Args = policy.Refuse, map[string]string{"limit": strconv.Itoa(policy.AtMost)}
+		refusal.Reason = policy.Refuse
+		refusal.Args = map[string]string{"limit": strconv.Itoa(policy.AtMost)}
 	}
 	return c.refusalError(ctx, r, current.Machine, refusal)
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -44,27 +43,29 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 	}
 	cases := map[uuid.UUID]*describe.Case{} // nil for a hidden case
 	for rec, err := range q.store.Log(ctx, district, after.Position) {
-		var entry casefile.Entry
 		if err != nil {
 			return events, tenant.Wrap(err)
 		}
-		entry, err = record.DecodeEntry(rec)
+		entry, err := record.DecodeEntry(rec)
 		if err != nil {
 			return events, tenant.Wrap(err)
 		}
 		d, isKnown := cases[rec.Case]
 		if !isKnown {
-			isHidden := false
 			l, err := q.loadCase(ctx, store.Key{District: district, Case: rec.Case})
-			if err == nil {
-				isHidden, err = q.isHidden(ctx, l.Machine, l.Case)
-			}
-			if err == nil && !isHidden {
-				d, err = q.describeFully(ctx, l)
-			}
-			if cases[rec.Case] = d; err != nil {
+			if err != nil {
 				return events, err
 			}
+			isHidden, err := q.isHidden(ctx, l.Machine, l.Case)
+			if err != nil {
+				return events, err
+			}
+			if !isHidden {
+				if d, err = q.describeFully(ctx, l); err != nil {
+					return events, err
+				}
+			}
+			cases[rec.Case] = d
 		}
 		if d == nil {
 			continue

@@ -45,12 +45,15 @@ func (c *call) findCase(ctx context.Context, ref string, op Operation) (foundCas
 	for i, find := range finders {
 		for _, scope := range scopes {
 			matches, err := c.visibleMatches(ctx, find, ref, scope)
-			if err == nil && i >= whole && scope == "" {
-				err = c.unlessMissing()
+			if err != nil {
+				return foundCase{}, err
+			}
+			if i >= whole && scope == "" {
+				if err := c.unlessMissing(); err != nil {
+					return foundCase{}, err
+				}
 			}
 			switch {
-			case err != nil:
-				return foundCase{}, err
 			case len(matches) == 1:
 				return matches[0], c.Check(ctx, op, matches[0].District, "")
 			case len(matches) > 1:
@@ -178,9 +181,10 @@ func (c *call) casesByNumber(ctx context.Context, ref string, logs func() ([]str
 			continue
 		}
 		names, err := logs()
-		if err == nil {
-			found, err = c.today().casesNumbered(ctx, n, names)
+		if err != nil {
+			return nil, err
 		}
+		found, err = c.today().casesNumbered(ctx, n, names)
 		if err != nil || len(found) > 0 {
 			return found, err
 		}

@@ -111,7 +111,8 @@ func (e *Engine) rememberKeys(ctx context.Context, district string) error {
 // openByKey gives the opening of a request the id that its key stands for. If an earlier district of the lineage has
 // a case with that key, the opening goes there and becomes a replay.
 func (c *call) openByKey(ctx context.Context, r *request) error {
-	district, key := r.key.District, norm.NFC.String(r.opening.Key)
+	district := r.key.District
+	key := norm.NFC.String(r.opening.Key)
 	if err := c.checkKey(ctx, district, key, r.cmd.ID); err != nil {
 		return err
 	}

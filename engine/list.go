@@ -151,10 +151,14 @@ func (l *lister) list(ctx context.Context, district string, yield func(listItem)
 	case q.IDs != nil:
 		collect = l.collectNamed
 	case q.Text != "":
-		collect, l.search, l.directBudget = l.collectByText, parseSearch(l.q.Text), pageSize
+		collect = l.collectByText
+		l.search = parseSearch(l.q.Text)
+		l.directBudget = pageSize
 	case len(q.Values) > 0:
 		name := slices.Min(slices.Collect(maps.Keys(q.Values))) // the others only filter
-		collect, l.search.Prefixes[0], l.directBudget = l.collectByText, record.FieldSearchText(name, q.Values[name]), pageSize
+		collect = l.collectByText
+		l.search.Prefixes[0] = record.FieldSearchText(name, q.Values[name])
+		l.directBudget = pageSize
 	}
 	for _, log := range logs {
 		if err := collect(ctx, log); err != nil {
@@ -464,16 +468,21 @@ func (l *lister) merge(ctx context.Context, yield func(listItem) bool) error {
 		}
 		for _, item := range batch {
 			if item.view == nil {
-				items[0].listPosition, items[0].workload = item.listPosition, item.workload
+				items[0].listPosition = item.listPosition
+				items[0].workload = item.workload
 				item, items = items[0], items[1:]
 			}
 			if item.view == nil || item.workload != nil && !item.workload.includes(item.view) || !l.q.matches(&item.view.Case) || !l.matchesValues(&item) {
 				continue
 			}
 			matches, err := l.matchesText(ctx, &item)
-			if matches && err == nil {
-				matches, err = l.matchesHistory(ctx, &item)
+			if err != nil {
+				return err
 			}
+			if !matches {
+				continue
+			}
+			matches, err = l.matchesHistory(ctx, &item)
 			if err != nil {
 				return err
 			}

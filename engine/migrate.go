@@ -120,7 +120,8 @@ func (x *migrator) prepare(ctx context.Context) error {
 	if why := casefile.CheckStateMap(from.Machine, to.Machine, casefile.NewStateMap(x.States)); !why.IsZero() {
 		return &Error{Kind: ErrInvalid, Message: why}
 	}
-	x.to, x.doc = to.Machine, describe.NewMigration(from.Machine, to.Machine, x.client.lang)
+	x.to = to.Machine
+	x.doc = describe.NewMigration(from.Machine, to.Machine, x.client.lang)
 	x.doc.IsUncounted = from.Machine.Confidential
 	return nil
 }
@@ -248,10 +249,9 @@ func (x *migrator) try(ctx context.Context, l node.StoredCase, r request) (befor
 	}
 	if state.Calendar(l.Calendar) == nil {
 		// another node has seen more of the register
-		state, err = x.node.Districts.Refresh(ctx, l.District)
-	}
-	if err != nil {
-		return nil, result, tenant.Wrap(err)
+		if state, err = x.node.Districts.Refresh(ctx, l.District); err != nil {
+			return nil, result, tenant.Wrap(err)
+		}
 	}
 	var settled, migrated casefile.Decision
 	now := node.AfterLastRecord(state, r.now)
@@ -269,6 +269,7 @@ func (x *migrator) try(ctx context.Context, l node.StoredCase, r request) (befor
 	if err != nil {
 		return before, result, tenant.Wrap(err)
 	}
-	result.Entry, result.After = &migrated.Entries[0], migrated.After()
-	return before, result, tenant.Wrap(err)
+	result.Entry = &migrated.Entries[0]
+	result.After = migrated.After()
+	return before, result, nil
 }

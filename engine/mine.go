@@ -63,7 +63,9 @@ func (l *lister) collectWork(ctx context.Context, district string) error {
 	l.loaded = slices.DeleteFunc(l.loaded, func(item listItem) bool { return item.log == district && !w.includes(item.view) })
 	for _, unit := range w.units {
 		s := l.addStream(district, loaded)
-		s.Unit, s.Status, s.workload = unit, store.Open, &w
+		s.Unit = unit
+		s.Status = store.Open
+		s.workload = &w
 	}
 	return l.collectExternalWork(ctx, district)
 }
@@ -142,7 +144,8 @@ func (w *workload) includes(c *view.ListedCase) bool {
 		why = view.WhyUnclaimed
 	}
 	if c.Why = &why; owner > 0 {
-		c.For, c.ForName = new(w.people[owner]), w.names.Officer(w.people[owner])
+		c.For = new(w.people[owner])
+		c.ForName = w.names.Officer(w.people[owner])
 	}
 	return why != view.WhyAsked || c.Asked || c.Confirms
 }

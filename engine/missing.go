@@ -83,7 +83,8 @@ func (c *call) logsWithPost(ctx context.Context, logs []store.District) ([]store
 	districts := map[string]bool{}
 	lineageOf := map[string]string{}
 	for _, o := range all {
-		districts[o.District], lineageOf[o.District] = hasPost(o), cmp.Or(o.ContinuedBy, o.District)
+		districts[o.District] = hasPost(o)
+		lineageOf[o.District] = cmp.Or(o.ContinuedBy, o.District)
 	}
 	return slices.DeleteFunc(logs, func(d store.District) bool { return !districts[lineageOf[d.Name]] }), err
 }

@@ -54,7 +54,9 @@ func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.O
 		return doc, err
 	}
 	if doc.Zone, doc.Version = d.Calendar().Zone(), d.Machine.Version; ref != "" {
-		doc.Case, doc.Base, doc.IsEnded = d.File.ID, d.Base(), d.File.Ended()
+		doc.Case = d.File.ID
+		doc.Base = d.Base()
+		doc.IsEnded = d.File.Ended()
 		if !c.who.isOutsider() {
 			doc.Doubt = d.Doubt()
 		}

@@ -147,13 +147,15 @@ func (c *call) resolveQuery(ctx context.Context, q *Query) (district string, err
 	if err != nil {
 		return "", err
 	}
-	err = c.ResolveFilters(ctx, district, &q.Procedure, &q.State, &q.Unit, &q.Officer)
+	if err := c.ResolveFilters(ctx, district, &q.Procedure, &q.State, &q.Unit, &q.Officer); err != nil {
+		return district, err
+	}
 	for _, field := range slices.Sorted(maps.Keys(q.Values)) {
-		if err == nil {
-			err = c.checkSearchable(ctx, q.Procedure, field)
+		if err := c.checkSearchable(ctx, q.Procedure, field); err != nil {
+			return district, err
 		}
 	}
-	return district, err
+	return district, nil
 }
 
 // page returns the cases of one page, and the cursor of the next or "".
@@ -167,10 +169,15 @@ func (c *call) page(ctx context.Context, district string, q *Query) (page []list
 		page = append(page, item)
 		return true
 	})
-	for i := 0; err == nil && i < len(page); i++ {
-		err = l.complete(ctx, &page[i])
+	if err != nil {
+		return page, next, err
 	}
-	return page, next, err
+	for i := range page {
+		if err := l.complete(ctx, &page[i]); err != nil {
+			return page, next, err
+		}
+	}
+	return page, next, nil
 }
 
 // complete adds to a listed case what needs a right or another read.
@@ -203,7 +210,9 @@ func (l *lister) complete(ctx context.Context, item *listItem) (err error) {
 	if err := l.AddJournal(ctx, item.own); err != nil {
 		return err
 	}
-	doc.Latest, doc.Lacks, doc.Ending = item.own.Latest(), item.own.Progress().Lacks, item.own.Ending()
+	doc.Latest = item.own.Latest()
+	doc.Lacks = item.own.Progress().Lacks
+	doc.Ending = item.own.Ending()
 	if !item.own.History.Settled.IsZero() {
 		doc.Settled = &item.own.History.Settled
 	}
@@ -226,7 +235,8 @@ func (l *lister) parseSettled() error {
 		return nil
 	}
 	first, last, err := describe.ParsePeriod(q.Settled)
-	l.firstMonth, l.lastMonth = view.MonthOf(first), view.MonthOf(last)
+	l.firstMonth = view.MonthOf(first)
+	l.lastMonth = view.MonthOf(last)
 	l.settledFrom = calendar.Offset(0).Zone().At(first-1, 0) // in any zone
 	return err
 }

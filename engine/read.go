@@ -78,7 +78,9 @@ func (c *call) addProcedure(ctx context.Context, d *describe.Case) error {
 	if err != nil {
 		return tenant.Wrap(err)
 	}
-	d.Definition, d.Labels, d.ChildLabels = published.Definition, c.labelsOf(d.Machine), map[string]*describe.Labels{}
+	d.Definition = published.Definition
+	d.Labels = c.labelsOf(d.Machine)
+	d.ChildLabels = map[string]*describe.Labels{}
 	if d.Former, err = c.formerVersions(ctx, d); err != nil {
 		return tenant.Wrap(err)
 	}
@@ -101,15 +103,21 @@ func (c *call) formerVersions(ctx context.Context, d *describe.Case) (former []*
 	entries := d.Entries
 	if entries == nil && len(d.File.Former) > 0 {
 		entries, _, _, err = c.node.ReadJournal(ctx, node.CaseKey(d.File.District, d.File.ID))
-	}
-	for i := 0; err == nil && i < len(entries) && len(former) < len(d.File.Former); i++ {
-		if entries[i].Pins() != "" {
-			var p node.Published
-			p, err = c.node.Machines.Pinned(ctx, &entries[i])
-			former = append(former, p.Machine)
+		if err != nil {
+			return nil, err
 		}
 	}
-	return former, err
+	for i := 0; i < len(entries) && len(former) < len(d.File.Former); i++ {
+		if entries[i].Pins() == "" {
+			continue
+		}
+		p, err := c.node.Machines.Pinned(ctx, &entries[i])
+		former = append(former, p.Machine)
+		if err != nil {
+			return former, err
+		}
+	}
+	return former, nil
 }
 
 func (e *Engine) labelsOf(m *procedure.Machine) *describe.Labels {

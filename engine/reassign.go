@@ -78,15 +78,19 @@ func (c *Client) beginReassignment(ctx context.Context, r *Reassignment) (leader
 	}
 	leader = c.Within(district)
 	if c.isOperator {
-		leader.isOperator, leader.who = false, Identity{District: district, Officer: person(r.Actor).ID, Channel: c.who.Channel}
+		leader.who = Identity{District: district, Officer: person(r.Actor).ID, Channel: c.who.Channel}
+		leader.isOperator = false
 	} else if r.Actor != "" && r.Actor != c.who.Officer {
 		return nil, doc, tenant.ImpersonationError()
 	}
 	doc = view.Reassignment{From: person(r.From), To: person(r.To), DryRun: r.DryRun, Moved: []view.ListedCase{}, Refused: []view.RefusedCase{}}
-	if err == nil && doc.From == doc.To {
-		err = errs.New(ErrInvalid, "the cases must go to somebody other than their holder")
+	if err != nil {
+		return leader, doc, err
 	}
-	return leader, doc, err
+	if doc.From == doc.To {
+		return leader, doc, errs.New(ErrInvalid, "the cases must go to somebody other than their holder")
+	}
+	return leader, doc, nil
 }
 
 // assign gives a case, as it was listed, to an officer, or only tries that. It returns the refusal,

@@ -9,7 +9,6 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
@@ -60,23 +59,33 @@ func (c *call) chooseVersion(ctx context.Context, r *request) error {
 
 // foreseeVersion is chooseVersion for an opening that will not be sent. It first finds the case that the opening
 // would follow.
-func (c *call) foreseeVersion(ctx context.Context, r *request) (err error) {
+func (c *call) foreseeVersion(ctx context.Context, r *request) error {
 	if c.registerIfVersionChanged(ctx, r.key.District, r.opening.Procedure) == nil {
 		return nil
 	}
 	trial := *r
 	trial.open(r.key.District, new(*r.opening))
-	var earlier node.StoredCase
-	if trial.opening.Follows == "" {
-		err = tenant.Wrap(c.recognise(ctx, &trial))
-	} else if earlier, err = c.findFollowed(ctx, &trial); err == nil {
-		err = c.follow(ctx, &trial, earlier)
-	}
-	if err == nil {
-		err = c.chooseVersion(ctx, &trial)
-	}
+	err := c.linkAndChooseVersion(ctx, &trial)
 	r.version = trial.version
 	return err
+}
+
+// linkAndChooseVersion finds the case that a trial opening follows, if there is one, and then chooses its version.
+func (c *call) linkAndChooseVersion(ctx context.Context, trial *request) error {
+	if trial.opening.Follows == "" {
+		if err := c.recognise(ctx, trial); err != nil {
+			return tenant.Wrap(err)
+		}
+		return c.chooseVersion(ctx, trial)
+	}
+	earlier, err := c.findFollowed(ctx, trial)
+	if err != nil {
+		return err
+	}
+	if err := c.follow(ctx, trial, earlier); err != nil {
+		return err
+	}
+	return c.chooseVersion(ctx, trial)
 }
 
 // findReceiptVersions finds the versions to which an open case must migrate if the earlier receipt that is

@@ -107,7 +107,8 @@ func (c *call) draftRequest(cmd Command) (*request, error) {
 	case !slices.Contains([]Channel{"", SignedIn, WithToken, CommandLine}, who.Channel) && !(c.client.isOperator && who.Channel == casefile.ChannelReceipt && cmd.Actor == Applicant):
 		return nil, errs.New(ErrInvalid, "unknown channel").WithHint("leave Channel empty")
 	}
-	cmd.Actor, cmd.Values = cmp.Or(cmd.Actor, who.actor()), normalise(cmd.Values)
+	cmd.Actor = cmp.Or(cmd.Actor, who.actor())
+	cmd.Values = normalise(cmd.Values)
 	c.ActAs(cmd.Actor)
 	if cmd.Event == Erase && cmd.Field == "" && len(cmd.Lacks) == 1 { // as the form of Erase asks for it
 		cmd.Field = cmd.Lacks[0]
@@ -144,7 +145,8 @@ func normalise(values map[string]string) map[string]string {
 
 // open makes the request that of an opening in a district.
 func (r *request) open(district string, o *Opening) {
-	r.opening, r.key = o, store.Key{District: district, Case: r.id}
+	r.opening = o
+	r.key = store.Key{District: district, Case: r.id}
 	r.newCase = &casefile.Case{ID: r.id.String(), District: district}
 }
 
@@ -171,7 +173,9 @@ func (c *Command) separateAmounts(m *procedure.Machine) error {
 func (r *request) target() node.Request {
 	t := node.Request{Key: r.key, At: r.now, InTx: r.cmd.InTx, Refold: slices.Contains([]string{TakeBack, Reopen, Confirm}, r.cmd.Event)}
 	if r.newCase != nil {
-		t.Open, t.Procedure, t.Version = r.newCase, r.opening.Procedure, r.version
+		t.Open = r.newCase
+		t.Procedure = r.opening.Procedure
+		t.Version = r.version
 	}
 	return t
 }
@@ -340,7 +344,9 @@ func (r *request) digest(private []store.PrivateValue) (digest [32]byte, salted 
 // contentHash returns the SHA-256 of everything that distinguishes one command from
 // another. The time, the base and the channel are not part of it.
 func (r *request) contentHash() [32]byte {
-	c, o, w := &r.cmd, r.opening, journal.NewWriter(nil)
+	c := &r.cmd
+	o := r.opening
+	w := journal.NewWriter(nil)
 	if o == nil {
 		w.Text(1, r.key.Case.String())
 	}

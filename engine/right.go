@@ -408,7 +408,9 @@ func (c *call) accessOf(ctx context.Context, m *procedure.Machine, f *casefile.C
 // it. Whoever loads a list can write anything in it, so a list grants access only if it contains the very values that
 // would be shown.
 func (c *call) mayReadExternalCase(ctx context.Context, d *describe.ExternalCase) (bool, error) {
-	district, officer, last := d.Register.District, c.client.who.Officer, d.Last()
+	district := d.Register.District
+	officer := c.client.who.Officer
+	last := d.Last()
 	if reach, err := c.Reach(ctx, OpCasePersonal, district); err != nil || reach != ReachUnits {
 		return reach >= ReachDistrict, err
 	}

@@ -122,14 +122,17 @@ func (c *call) draw(ctx context.Context, district string, q *Query) (page []list
 	}
 	for chunk := range slices.Chunk(keys, pageSize) {
 		items, err := l.loadItems(ctx, chunk)
-		for i := 0; err == nil && i < len(items); i++ {
-			if items[i].view != nil {
-				err = l.complete(ctx, &items[i])
-				page = append(page, items[i])
-			}
-		}
 		if err != nil {
 			return nil, nil, err
+		}
+		for i := range items {
+			if items[i].view == nil {
+				continue
+			}
+			if err := l.complete(ctx, &items[i]); err != nil {
+				return nil, nil, err
+			}
+			page = append(page, items[i])
 		}
 	}
 	return page, doc, nil

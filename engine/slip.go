@@ -228,10 +228,12 @@ var numberLabels = []string{"", "so", "ma", "maso", "mahoso", "sohoso", "no"}
 // name only one, or a single guess would try the letters of many cases.
 func (c *call) casesOnReceipt(ctx context.Context, typed string) ([]foundCase, error) {
 	found, err := c.visibleMatches(ctx, c.casesByNumber, strings.TrimSpace(typed), "")
-	if err == nil && len(found) == 0 {
-		if found, err = c.visibleMatches(ctx, c.casesByKey, strings.TrimSpace(typed), ""); len(found) > 1 {
-			found = nil
-		}
+	if err != nil || len(found) > 0 {
+		return found, err
+	}
+	found, err = c.visibleMatches(ctx, c.casesByKey, strings.TrimSpace(typed), "")
+	if len(found) > 1 {
+		found = nil
 	}
 	office, end := splitReceiptNumber(typed)
 	if err != nil || len(found) > 0 || len(end) < len("2612010001") {

@@ -147,9 +147,12 @@ func (e *Engine) eventOf(ctx context.Context, delivery node.Delivery, withNames 
 		event = d.Event(entry, delivery.Position)
 		// After a restore another entry may get the same sequence number, but not the same hash.
 		event.ID = fmt.Sprintf("%s_%s_%d_%x", delivery.District, delivery.Case, delivery.Seq, delivery.Hash[:4])
-		event.Findings, event.BeyondCalendar = d.Proved(), h.Case.BeyondCalendar()
+		event.Findings = d.Proved()
+		event.BeyondCalendar = h.Case.BeyondCalendar()
 		x := &event.Entry // the handler may change what it gets, and the entry is cached
-		x.Lacks, x.Slips, x.Cites = slices.Clone(x.Lacks), slices.Clone(x.Slips), slices.Clone(x.Cites)
+		x.Lacks = slices.Clone(x.Lacks)
+		x.Slips = slices.Clone(x.Slips)
+		x.Cites = slices.Clone(x.Cites)
 		event.ParentKey, err = q.parentKey(ctx, h.Case)
 		return err
 	})

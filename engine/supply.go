@@ -46,7 +46,8 @@ func (e *Engine) Supply(ctx context.Context, number, code, base string, files it
 	if err != nil {
 		return doc, err
 	}
-	wanted, mv := d.Progress().Uploads, casefile.SupplyMove(d.Machine, d.File)
+	wanted := d.Progress().Uploads
+	mv := casefile.SupplyMove(d.Machine, d.File)
 	if mv == nil {
 		return doc, errs.New(ErrInvalid, "this case is not waiting for any document that can be sent online")
 	}

@@ -71,8 +71,10 @@ type Runner interface {
 
 // PluginOf returns the engine's plugin of type P, and whether it has one.
 func PluginOf[P engine.Plugin](h *Host) (plugin P, ok bool) {
-	for i := 0; !ok && i < len(h.Config.Plugins); i++ {
-		plugin, ok = h.Config.Plugins[i].(P)
+	for _, p := range h.Config.Plugins {
+		if found, ok := p.(P); ok {
+			return found, true
+		}
 	}
-	return plugin, ok
+	return plugin, false
 }

@@ -66,25 +66,31 @@ func (l List) Scan(ctx context.Context) (err error) {
 }
 
 // Appended calls [Set].Appended.
-func (l List) Appended(ctx context.Context, before, after *register.State, by string) (err error) {
+func (l List) Appended(ctx context.Context, before, after *register.State, by string) error {
 	for _, s := range l {
-		if s.Appended != nil && err == nil {
-			err = s.Appended(ctx, before, after, by)
+		if s.Appended == nil {
+			continue
+		}
+		if err := s.Appended(ctx, before, after, by); err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // Renaming calls [Set].Renaming, and returns the items of all sets.
 func (l List) Renaming(ctx context.Context, state *register.State, names []store.Item, by string, now time.Time) (all []store.Item, err error) {
 	for _, s := range l {
-		if s.Renaming != nil && err == nil {
-			var items []store.Item
-			items, err = s.Renaming(ctx, state, names, by, now)
-			all = append(all, items...)
+		if s.Renaming == nil {
+			continue
+		}
+		items, err := s.Renaming(ctx, state, names, by, now)
+		all = append(all, items...)
+		if err != nil {
+			return all, err
 		}
 	}
-	return all, err
+	return all, nil
 }
 
 // Wake calls [Set].Wake.
@@ -97,33 +103,42 @@ func (l List) Wake(district string) {
 }
 
 // Forgetting calls [Set].Forgetting.
-func (l List) Forgetting(ctx context.Context, district, officer, by string) (err error) {
+func (l List) Forgetting(ctx context.Context, district, officer, by string) error {
 	for _, s := range l {
-		if s.Forgetting != nil && err == nil {
-			err = s.Forgetting(ctx, district, officer, by)
+		if s.Forgetting == nil {
+			continue
+		}
+		if err := s.Forgetting(ctx, district, officer, by); err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // Reset calls [Set].Reset.
-func (l List) Reset(ctx context.Context, district, officer, invitation, by string) (err error) {
+func (l List) Reset(ctx context.Context, district, officer, invitation, by string) error {
 	for _, s := range l {
-		if s.Reset != nil && err == nil {
-			err = s.Reset(ctx, district, officer, invitation, by)
+		if s.Reset == nil {
+			continue
+		}
+		if err := s.Reset(ctx, district, officer, invitation, by); err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // Told calls [Set].Told, and returns the first answer that is not nil.
-func (l List) Told(ctx context.Context, c *describe.Case) (told *view.ApplicantNotification, err error) {
+func (l List) Told(ctx context.Context, c *describe.Case) (*view.ApplicantNotification, error) {
 	for _, s := range l {
-		if s.Told != nil && told == nil && err == nil {
-			told, err = s.Told(ctx, c)
+		if s.Told == nil {
+			continue
+		}
+		if told, err := s.Told(ctx, c); err != nil || told != nil {
+			return told, err
 		}
 	}
-	return told, err
+	return nil, nil
 }
 
 // Alerts calls [Set].Alerts, and returns the alerts of all sets. It continues after an error, and returns the first.
@@ -131,7 +146,8 @@ func (l List) Alerts(ctx context.Context, now time.Time) (all []view.Alert, err 
 	for _, s := range l {
 		if s.Alerts != nil {
 			found, failure := s.Alerts(ctx, now)
-			all, err = append(all, found...), cmp.Or(err, failure)
+			all = append(all, found...)
+			err = cmp.Or(err, failure)
 		}
 	}
 	return all, err
@@ -140,11 +156,14 @@ func (l List) Alerts(ctx context.Context, now time.Time) (all []view.Alert, err 
 // Resends returns the sum of [Set].Resends.
 func (l List) Resends(ctx context.Context, district string) (sum int, err error) {
 	for _, s := range l {
-		if s.Resends != nil && err == nil {
-			var n int
-			n, err = s.Resends(ctx, district)
-			sum += n
+		if s.Resends == nil {
+			continue
+		}
+		n, err := s.Resends(ctx, district)
+		sum += n
+		if err != nil {
+			return sum, err
 		}
 	}
-	return sum, err
+	return sum, nil
 }

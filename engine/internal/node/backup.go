@@ -34,24 +34,33 @@ const copyPage = 512
 // may be past the end. In that case the backup continues to the current end of the logs.
 func (n *Node) Backup(ctx context.Context, to store.Store, districts []string, opts store.BackupOptions) (store.BackupResult, error) {
 	c := n.newCopier(to, districts, opts)
-	first := register.Epoch{Cause: register.Restored}
 	existing, err := to.Districts(ctx)
-	if err == nil && len(existing) > 0 {
-		err = &OccupiedError{District: existing[0].Name}
+	if err != nil {
+		return c.result, err
 	}
-	if err == nil && opts.Leave {
-		first.Cause, err = register.Left, n.leave(ctx, districts)
+	if len(existing) > 0 {
+		return c.result, &OccupiedError{District: existing[0].Name}
 	}
-	if err == nil {
-		err = c.run(ctx)
+	first := register.Epoch{Cause: register.Restored}
+	if opts.Leave {
+		first.Cause = register.Left
+		if err := n.leave(ctx, districts); err != nil {
+			return c.result, err
+		}
 	}
-	if first.Since = c.result.At; err == nil && !opts.ForAudit {
-		err = writeRestoreItem(ctx, to, first)
+	if err := c.run(ctx); err != nil {
+		return c.result, err
 	}
-	if s, ok := to.(store.CopyMarker); ok && err == nil {
-		err = s.MarkAsCopy(ctx, c.result.Copy)
+	first.Since = c.result.At
+	if !opts.ForAudit {
+		if err := writeRestoreItem(ctx, to, first); err != nil {
+			return c.result, err
+		}
 	}
-	return c.result, err
+	if s, ok := to.(store.CopyMarker); ok {
+		return c.result, s.MarkAsCopy(ctx, c.result.Copy)
+	}
+	return c.result, nil
 }
 
 func (n *Node) newCopier(to store.Store, districts []string, opts store.BackupOptions) *copier {
@@ -63,16 +72,19 @@ func (n *Node) newCopier(to store.Store, districts []string, opts store.BackupOp
 
 // run makes the copy.
 func (c *copier) run(ctx context.Context) error {
-	err := c.readStart(ctx)
-	for again := true; again && err == nil; {
-		if again, err = c.copyToEnd(ctx); err == nil && again {
-			c.Log.InfoContext(ctx, "values were erased during the copy; copying continues")
-		}
-	}
-	if err != nil {
+	if err := c.readStart(ctx); err != nil {
 		return err
 	}
-	return c.finish(ctx)
+	for {
+		again, err := c.copyToEnd(ctx)
+		if err != nil {
+			return err
+		}
+		if !again {
+			return c.finish(ctx)
+		}
+		c.Log.InfoContext(ctx, "values were erased during the copy; copying continues")
+	}
 }
 
 // names returns the districts that have been copied, sorted.
@@ -291,12 +303,9 @@ func (c *copier) copyAttachments(ctx context.Context, e *casefile.Entry) error {
 // copyAttachment copies an attachment unless an earlier backup has copied all of it. It never
 // replaces a longer file, because then the original is the truncated one.
 func (c *copier) copyAttachment(ctx context.Context, commitment casefile.Commitment) error {
-	name, copiedSize := AttachmentName(commitment), int64(-1)
-	existing, err := c.options.Attachments.Open(ctx, name)
-	if err == nil {
-		copiedSize, err = existing.Size, existing.Close()
-	}
-	if err != nil && !errors.Is(err, store.ErrNotFound) {
+	name := AttachmentName(commitment)
+	copiedSize, err := c.copiedSize(ctx, name)
+	if err != nil {
 		return err
 	}
 	from, err := c.Attachments.Open(ctx, name)
@@ -322,6 +331,16 @@ func (c *copier) copyAttachment(ctx context.Context, commitment casefile.Commitm
 	}
 	c.result.Attachments++
 	return c.options.Attachments.Attach(ctx, name)
+}
+
+// copiedSize returns the size of an attachment in the copy, or -1 if the copy lacks it.
+func (c *copier) copiedSize(ctx context.Context, name string) (int64, error) {
+	existing, err := c.options.Attachments.Open(ctx, name)
+	if err != nil {
+		return -1, ignoreNotFound(err)
+	}
+	size := existing.Size
+	return size, ignoreNotFound(existing.Close())
 }
 
 // copiedChange is a run of consecutive entries of one case with at most one command.
@@ -550,10 +569,13 @@ func CheckDistrict(ctx context.Context, s store.Store, district string) error {
 	if found {
 		return &damage
 	}
-	if checker, ok := s.(store.Checker); ok && err == nil {
+	if err != nil {
+		return err
+	}
+	if checker, ok := s.(store.Checker); ok {
 		return checker.CheckDistrict(ctx, district)
 	}
-	return err
+	return nil
 }
 
 // copySummaries copies the summaries that match the last copied entry of their case, and rebuilds the others.

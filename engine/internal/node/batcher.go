@@ -190,7 +190,9 @@ func (b *batcher[Q, A]) setAside(bt *batch[Q, A]) {
 func (b *batcher[Q, A]) sendApart(bt *batch[Q, A]) {
 	for _, j := range slices.Backward(bt.jobs) {
 		l := b.ownLane(j.district)
-		j.batch, l.queue, l.isTroubled = nil, slices.Insert(l.queue, 0, j), true
+		j.batch = nil
+		l.queue = slices.Insert(l.queue, 0, j)
+		l.isTroubled = true
 	}
 	b.leaveSharedLane()
 	for _, j := range bt.jobs {
@@ -361,10 +363,13 @@ func (c *committer) commitBatch(ctx context.Context, jobs []*job[store.Change, s
 		}
 		return nil
 	}
-	for i := 0; err == nil && i < len(jobs); i++ {
-		jobs[i].result = outs[i]
+	if err != nil {
+		return err
 	}
-	return err
+	for i, j := range jobs {
+		j.result = outs[i]
+	}
+	return nil
 }
 
 // commitWithRetry sends the same batch again when the store's answer is lost, as long as a

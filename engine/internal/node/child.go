@@ -32,15 +32,21 @@ func (n *Node) openChild(ctx context.Context, m *message, req *casefile.ChildReq
 		return err
 	}
 	at, err := n.acceptedFrom(ctx, req, m.entry.At)
-	if err == nil && at.IsZero() {
+	if err != nil {
+		return n.handleUnopenedChild(ctx, m, req, child, err)
+	}
+	if at.IsZero() {
 		return n.deferChild(ctx, m, req)
 	}
-	if err == nil {
-		err = n.createChild(ctx, m.from, child, req, at)
+	if err := n.createChild(ctx, m.from, child, req, at); err != nil {
+		return n.handleUnopenedChild(ctx, m, req, child, err)
 	}
-	if err == nil {
-		return nil
-	}
+	return nil
+}
+
+// handleUnopenedChild handles the error err of opening a child. If the child can never be opened, it tells the parent
+// that the child is cancelled.
+func (n *Node) handleUnopenedChild(ctx context.Context, m *message, req *casefile.ChildRequest, child store.Key, err error) error {
 	// The child may exist all the same: the result was lost, or another process opened it.
 	if _, err := n.CaseRow(ctx, child); !errors.Is(err, store.ErrNotFound) {
 		return err
@@ -96,16 +102,15 @@ func (n *Node) notifyChild(ctx context.Context, m *message, notice *casefile.Chi
 		cmd.Event = casefile.EventParentReopened
 	}
 	child, err := relativeKey(m.from, notice.District, notice.ID)
-	if err == nil && !notice.Reopens { // a child that has ended takes no corrections
-		_, err = n.sendCorrections(ctx, m.from, child, m.entry.Seq, m.entry.At)
+	if err != nil {
+		return ignoreNotFound(err)
 	}
-	if err == nil {
-		err = n.send(ctx, child, cmd, m.entry.At, nil)
+	if !notice.Reopens { // a child that has ended takes no corrections
+		if _, err := n.sendCorrections(ctx, m.from, child, m.entry.Seq, m.entry.At); err != nil {
+			return ignoreNotFound(err)
+		}
 	}
-	if errors.Is(err, store.ErrNotFound) {
-		return nil
-	}
-	return err
+	return ignoreNotFound(n.send(ctx, child, cmd, m.entry.At, nil))
 }
 
 // notifyParent tells the parent of m's case how the case ended, that it was reopened, or how it reacted to the
@@ -137,7 +142,8 @@ func (n *Node) notifyParent(ctx context.Context, m *message) (acted bool, err er
 			return false, err
 		}
 	default:
-		cmd.Event, cmd.Reply = casefile.EventChildNotified, &casefile.NoticeReply{Case: c.ID, Event: e.Child.Event}
+		cmd.Event = casefile.EventChildNotified
+		cmd.Reply = &casefile.NoticeReply{Case: c.ID, Event: e.Child.Event}
 	}
 	return true, n.to(ctx, m, parent.District, func(ctx context.Context) error { return n.send(ctx, parent, cmd, e.At, private) })
 }
@@ -177,18 +183,26 @@ func (n *Node) PassExclusion(ctx context.Context, from store.Key, e *casefile.En
 	var errs []error
 	for _, ch := range own.Case.Children {
 		to, err := relativeKey(from, ch.District, ch.ID)
-		if err == nil && to.District == from.District {
-			acted = true
-			err = n.send(ctx, to, &casefile.Command{Event: casefile.EventExclude, Actor: casefile.Parent, Officer: e.Officer}, e.At, nil)
-			if err == nil {
-				_, err = n.PassExclusion(ctx, to, e)
-			}
+		if err != nil {
+			errs = append(errs, ignoreNotFound(err))
+			continue
 		}
-		if !errors.Is(err, store.ErrNotFound) {
-			errs = append(errs, err)
+		if to.District == from.District {
+			acted = true
+			errs = append(errs, ignoreNotFound(n.excludeFromChild(ctx, to, e)))
 		}
 	}
 	return acted, errors.Join(errs...)
+}
+
+// excludeFromChild excludes the officer of e from a child and from its descendants.
+func (n *Node) excludeFromChild(ctx context.Context, child store.Key, e *casefile.Entry) error {
+	cmd := &casefile.Command{Event: casefile.EventExclude, Actor: casefile.Parent, Officer: e.Officer}
+	if err := n.send(ctx, child, cmd, e.At, nil); err != nil {
+		return err
+	}
+	_, err := n.PassExclusion(ctx, child, e)
+	return err
 }
 
 // catchUp gives the case that m reopens the corrections of its relatives, which it did not take while it had ended.
@@ -222,13 +236,11 @@ func (n *Node) catchUp(ctx context.Context, m *message) (acted bool, err error) 
 // correction that was overtaken would be lost.
 func (n *Node) sendCorrections(ctx context.Context, from, to store.Key, last int64, notBefore time.Time) (sent bool, err error) {
 	sender, err := n.readCase(ctx, from)
-	if err == nil {
-		_, err = n.CaseRow(ctx, to)
+	if err != nil {
+		return false, ignoreNotFound(err)
 	}
-	if errors.Is(err, store.ErrNotFound) {
-		return false, nil
-	} else if err != nil {
-		return false, err
+	if _, err := n.CaseRow(ctx, to); err != nil {
+		return false, ignoreNotFound(err)
 	}
 	corrections, err := n.corrections(ctx, from, last)
 	if err != nil || len(corrections) == 0 {
@@ -308,14 +320,15 @@ func committedTo(e *casefile.Entry, values []store.PrivateValue) (found []store.
 // a version of the child's procedure that applies. It returns zero if there is none yet.
 func (n *Node) acceptedFrom(ctx context.Context, req *casefile.ChildRequest, from time.Time) (time.Time, error) {
 	state, err := n.Districts.Get(ctx, req.District)
+	if err != nil && !errors.Is(err, ErrNoDistrict) {
+		return time.Time{}, err
+	}
 	if err == nil && !state.HasLeft() {
 		if begins, err := n.appliesFrom(ctx, state, req.Procedure, AfterLastRecord(state, from)); err != nil || !begins.IsZero() && !begins.After(from) {
 			return from, err
 		}
 	}
-	if err == nil || errors.Is(err, ErrNoDistrict) { // perhaps it was recorded since the register was read
-		state, err = n.Districts.Refresh(ctx, req.District)
-	}
+	state, err = n.Districts.Refresh(ctx, req.District) // perhaps it was recorded since the register was read
 	if errors.Is(err, ErrNoDistrict) || err == nil && state.HasLeft() {
 		return time.Time{}, nil
 	}
@@ -429,10 +442,10 @@ func (n *Node) openDeferredChild(ctx context.Context, item store.Item) error {
 	}
 	m := message{from: store.Key{District: d.District, Case: d.Case}}
 	for rec, err := range n.Store.Journal(ctx, d.District, d.Case, d.Seq-1) {
-		if err == nil {
-			m.entry, err = record.DecodeEntry(rec)
-		}
 		if err != nil {
+			return err
+		}
+		if m.entry, err = record.DecodeEntry(rec); err != nil {
 			return err
 		}
 		break

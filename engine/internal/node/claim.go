@@ -91,22 +91,7 @@ func (c *claim) run(ctx context.Context, period time.Duration, steps claimSteps)
 	if err := c.hold(ctx); err != nil {
 		return false, err
 	}
-	if steps.load != nil {
-		err = steps.load(ctx)
-	}
-	if err == nil {
-		var keeper sync.WaitGroup
-		ended := make(chan struct{})
-		keeper.Go(func() {
-			if err := keepClaim(ctx, period, ended, lapse, steps.renew); err != nil {
-				stop(err)
-			}
-		})
-		steps.work(ctx, stop)
-		close(ended)
-		keeper.Wait()
-		err = context.Cause(ctx)
-	}
+	err = steps.loadAndWork(ctx, stop, period, lapse)
 	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), max(time.Second, period/claimRenewals))
 	defer cancel()
 	if steps.save != nil {
@@ -114,6 +99,27 @@ func (c *claim) run(ctx context.Context, period time.Duration, steps claimSteps)
 	}
 	_ = c.release(last) // on failure the claim runs out
 	return true, err
+}
+
+// loadAndWork loads, and then works while it renews the claim. It returns the error of loading, or the cause for which
+// the work was stopped.
+func (s claimSteps) loadAndWork(ctx context.Context, stop context.CancelCauseFunc, period time.Duration, lapse *time.Timer) error {
+	if s.load != nil {
+		if err := s.load(ctx); err != nil {
+			return err
+		}
+	}
+	var keeper sync.WaitGroup
+	ended := make(chan struct{})
+	keeper.Go(func() {
+		if err := keepClaim(ctx, period, ended, lapse, s.renew); err != nil {
+			stop(err)
+		}
+	})
+	s.work(ctx, stop)
+	close(ended)
+	keeper.Wait()
+	return context.Cause(ctx)
 }
 
 // keepClaim calls renew and puts off lapse, until ended is closed or that fails.

@@ -239,7 +239,9 @@ func (n *Node) beginEpoch(
 		if len(ends) == 0 {
 			return nil, fmt.Errorf("%q: %w", district, ErrNoDistrict)
 		}
-		e.ID, e.Position, e.Since = randomID(), ends[0].Log, calendar.Later(e.Since, ends[0].Last)
+		e.ID = randomID()
+		e.Position = ends[0].Log
+		e.Since = calendar.Later(e.Since, ends[0].Last)
 		e.NeedsApproval = e.Cause != register.Promoted && e.Cause != register.Left
 		e.LastNumber = lastNumber(ctx, s, machines, ends[0])
 		switch last := state.Epoch(); {
@@ -268,10 +270,9 @@ func (n *Node) beginEpoch(
 		}
 		if n.Virtual {
 			// a record counts only after its instant
-			err = s.Advance(ctx, state.At.Add(calendar.Tick))
-		}
-		if err != nil {
-			return state, err
+			if err := s.Advance(ctx, state.At.Add(calendar.Tick)); err != nil {
+				return state, err
+			}
 		}
 		if n.rollbacks.guard != nil {
 			n.rollbacks.guard.Begun(state)
@@ -303,7 +304,8 @@ func (n *Node) InheritedEpoch(ctx context.Context, now time.Time) (e register.Ep
 		if err != nil || o.HasLeft { // one unreadable register must not keep other districts from being created
 			continue
 		}
-		isRecent, awaitsApproval = isRecent && now.Sub(o.LastLoss) < 24*time.Hour, awaitsApproval && !o.UnapprovedSince.IsZero()
+		isRecent = isRecent && now.Sub(o.LastLoss) < 24*time.Hour
+		awaitsApproval = awaitsApproval && !o.UnapprovedSince.IsZero()
 		if model = d.Name; !isRecent && !awaitsApproval {
 			return e, kv.Restore.Delete(ctx, n.Store, kv.WholeStore, inheritableItem)
 		}
@@ -619,11 +621,14 @@ func (n *Node) IsSilent(ctx context.Context, district string) (bool, error) {
 	for names := []string{district}; len(names) > 0; names = names[1:] {
 		isSilent := func(s *register.State) bool { return s.HasLeft() || s.AwaitsApproval() }
 		state, err := n.Districts.Get(ctx, names[0])
-		if err == nil && isSilent(state) {
-			state, err = n.Districts.Refresh(ctx, names[0])
-		}
-		if err != nil || isSilent(state) {
+		if err != nil {
 			return true, err
+		}
+		if isSilent(state) {
+			state, err = n.Districts.Refresh(ctx, names[0])
+			if err != nil || isSilent(state) {
+				return true, err
+			}
 		}
 		if names[0] == district {
 			names = append(names, state.Timeline.Latest().Continues()...)

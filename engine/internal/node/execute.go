@@ -224,7 +224,9 @@ func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (sta
 	if change.Expect == 0 {
 		change.Row.Number.Count = out.Count
 	}
-	tx.Result.Entries, tx.Result.After, tx.Result.Number = tx.decision.Entries, tx.decision.After(), change.Row.Number
+	tx.Result.Entries = tx.decision.Entries
+	tx.Result.After = tx.decision.After()
+	tx.Result.Number = change.Row.Number
 	tx.Result.Head = change.Entries[len(change.Entries)-1].Hash
 	n.cache.put(change.Row, n.LocalNow())
 	n.wakeLoop(change.Row.Wake, n.feedReaders(&change, out.Position, tx.Result.After, tx.Result.Entries))
@@ -312,7 +314,9 @@ func (tx *Txn) encode(private []store.PrivateValue) (change store.Change, err er
 
 // searchValues returns the search values of the decided entries.
 func (tx *Txn) searchValues() (found []store.PrivateValue, err error) {
-	m, c, entries := tx.Loaded.Machine, tx.decision.After(), tx.decision.Entries
+	m := tx.Loaded.Machine
+	c := tx.decision.After()
+	entries := tx.decision.Entries
 	for i := range entries {
 		if e := &entries[i]; e.Migration != nil {
 			c = tx.Loaded.Case.Clone()

@@ -98,7 +98,8 @@ func (n *Node) readJournalUpTo(ctx context.Context, k store.Key, last *casefile.
 			return j, err
 		}
 	}
-	j.Number, j.kept = row.Number.String(), new(atomic.Pointer[history.History])
+	j.Number = row.Number.String()
+	j.kept = new(atomic.Pointer[history.History])
 	return j, nil
 }
 

@@ -126,7 +126,8 @@ func (n *Node) runCases(ctx context.Context, summaryLag time.Duration) error {
 		again, err := n.runDistricts(ctx, summaryLag)
 		if !again {
 			handled, handlerErr := n.RunSubscriptions(ctx)
-			again, err = handled && handlerErr == nil, errors.Join(err, handlerErr)
+			again = handled && handlerErr == nil
+			err = errors.Join(err, handlerErr)
 		}
 		if !again || err != nil && ctx.Err() != nil {
 			return err
@@ -263,16 +264,21 @@ func (n *Node) Status() (s Status) {
 func (n *Node) workUnderLease(ctx context.Context, w *districtWorker) (again bool) {
 	w.working.Lock()
 	defer w.working.Unlock()
-	err := n.lease(ctx, w)
-	if err == nil {
-		again, err = n.work(ctx, w, summaryPause)
-	}
+	again, err := n.leaseAndWork(ctx, w)
 	if errors.Is(err, store.ErrFenced) { // another node holds the lease now
 		w.fence = 0
 	} else {
 		n.reportFailure(ctx, &w.failures, w.district, err, "background work failed")
 	}
 	return again
+}
+
+// leaseAndWork does the work of a district if the node gets its lease. The caller holds w.working.
+func (n *Node) leaseAndWork(ctx context.Context, w *districtWorker) (again bool, err error) {
+	if err := n.lease(ctx, w); err != nil {
+		return false, err
+	}
+	return n.work(ctx, w, summaryPause)
 }
 
 // work makes one pass over a district: it corrects open cases, fires timers, delivers

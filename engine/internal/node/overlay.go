@@ -151,14 +151,17 @@ func (s *Overlay) commit(c *store.Change, current *store.Row) store.Outcome {
 	}
 	first := s.districts[k.District].Log + int64(len(s.log[k.District])) + 1
 	for i, e := range c.Entries {
-		e.Case, e.Position, e.Bytes = k.Case, first+int64(i), bytes.Clone(e.Bytes)
+		e.Case = k.Case
+		e.Position = first + int64(i)
+		e.Bytes = bytes.Clone(e.Bytes)
 		changed.entries = append(changed.entries, e)
 		s.log[k.District] = append(s.log[k.District], e)
 		if e.Command != uuid.Nil {
 			s.commands[e.Command] = e
 		}
 	}
-	changed.row, changed.private = c.Row, append(changed.private, c.Private...)
+	changed.row = c.Row
+	changed.private = append(changed.private, c.Private...)
 	changed.row.Doc = bytes.Clone(changed.row.Doc)
 	s.cases[k] = changed
 	return store.Outcome{Kind: store.Won, Seq: c.Row.Seq, Count: c.Row.Number.Count, Position: first}
@@ -322,13 +325,14 @@ func (s *Overlay) Journal(ctx context.Context, district string, id uuid.UUID, af
 			last, isCut = changed.entries[0].Seq-1, true
 		}
 		for rec, err := range s.Store.Journal(ctx, district, id, after) {
-			if err == nil && isCut && rec.Seq > last {
+			if err != nil {
+				yield(rec, err)
+				return
+			}
+			if isCut && rec.Seq > last {
 				break
 			}
-			later := false
-			if err == nil {
-				later, err = s.isLater(rec)
-			}
+			later, err := s.isLater(rec)
 			if later {
 				break // the instants of a journal never decrease
 			}

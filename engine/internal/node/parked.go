@@ -295,7 +295,9 @@ func (p *session) park(ctx context.Context, row Parked, failure error) error {
 	if !row.HasFailed() {
 		row.Since = now
 	}
-	row.Next, row.Request, row.isQueued = now, p.request, false
+	row.Next = now
+	row.Request = p.request
+	row.isQueued = false
 	reason := ReasonOf(failure)
 	if postponed, ok := errors.AsType[*PostponedError](failure); ok {
 		row.Next, reason = postponed.Until, postponed.Reason

@@ -90,7 +90,9 @@ func (p *handlerPool) next(w *poolWorker) func() {
 		return nil
 	}
 	task := p.queue[0].run
-	p.queue[0], p.queue, w.since = queuedTask{}, p.queue[1:], time.Now()
+	p.queue[0] = queuedTask{}
+	p.queue = p.queue[1:]
+	w.since = time.Now()
 	return task
 }
 

@@ -327,7 +327,9 @@ func (f *family) refresh(ctx context.Context) error {
 			return err
 		}
 		if row.Seq != m.seq { // otherwise m.wake may be more exact than the row's
-			m.seq, m.wake, m.isOpen = row.Seq, row.Wake, row.Outcome == ""
+			m.seq = row.Seq
+			m.wake = row.Wake
+			m.isOpen = row.Outcome == ""
 		}
 	}
 	return nil

@@ -111,7 +111,8 @@ func (m *Machines) put(ctx context.Context, p *publication) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for text, published := range p.done {
-		m.byFileHash[text], m.byIdentity[published.Identity] = published, published
+		m.byFileHash[text] = published
+		m.byIdentity[published.Identity] = published
 	}
 	return nil
 }

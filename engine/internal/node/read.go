@@ -77,13 +77,16 @@ func newRowLoader(s store.Store) *batcher[store.Key, store.Row] {
 			keys[i] = j.request
 		}
 		found, err := s.Rows(ctx, keys)
-		if err == nil && len(found) != len(keys) {
-			err = fmt.Errorf("%w: %d rows for %d cases", store.ErrUnavailable, len(found), len(keys))
+		if err != nil {
+			return err
 		}
-		for i := 0; err == nil && i < len(jobs); i++ {
-			jobs[i].result = found[i]
+		if len(found) != len(keys) {
+			return fmt.Errorf("%w: %d rows for %d cases", store.ErrUnavailable, len(found), len(keys))
 		}
-		return err
+		for i, j := range jobs {
+			j.result = found[i]
+		}
+		return nil
 	}
 	return &batcher[store.Key, store.Row]{maxBatch: maxBatchRows, maxWorkers: 2, minBacklog: minBacklog, mixes: s.MixesDistricts(), call: read}
 }
@@ -107,7 +110,8 @@ func (n *Node) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) 
 			}
 			read[k.District] = found
 		}
-		rows[i], read[k.District] = read[k.District][0], read[k.District][1:]
+		rows[i] = read[k.District][0]
+		read[k.District] = read[k.District][1:]
 	}
 	return rows, nil
 }
@@ -115,10 +119,21 @@ func (n *Node) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) 
 // CaseRow returns the row of a case, or store.ErrNotFound.
 func (n *Node) CaseRow(ctx context.Context, k store.Key) (store.Row, error) {
 	row, err := n.rows.do(ctx, k.District, k)
-	if err == nil && row.Seq == 0 {
-		err = fmt.Errorf("case %s of district %q: %w", k.Case, k.District, store.ErrNotFound)
+	if err != nil {
+		return row, err
 	}
-	return row, err
+	if row.Seq == 0 {
+		return row, fmt.Errorf("case %s of district %q: %w", k.Case, k.District, store.ErrNotFound)
+	}
+	return row, nil
+}
+
+// ignoreNotFound returns err, or nil if err is a [store.ErrNotFound].
+func ignoreNotFound(err error) error {
+	if errors.Is(err, store.ErrNotFound) {
+		return nil
+	}
+	return err
 }
 
 // readCase reads a case from the store.
@@ -145,11 +160,11 @@ func (n *Node) refold(ctx context.Context, row *store.Row) (*LoadedCase, error) 
 func (n *Node) Fold(ctx context.Context, k store.Key, seq int64) (c *LoadedCase, err error) {
 	c = &LoadedCase{Case: emptyCase(k)}
 	c.head, err = walkJournal(ctx, n.Store, k, seq, func(e *casefile.Entry) error { return casefile.Apply(c.Case, e) })
-	if err == nil && (c.Case.Seq == 0 || c.Case.Seq < seq) {
-		err = fmt.Errorf("entry %d of case %s: %w", seq, k.Case, store.ErrNotFound)
-	}
 	if err != nil {
 		return c, err
+	}
+	if c.Case.Seq == 0 || c.Case.Seq < seq {
+		return c, fmt.Errorf("entry %d of case %s: %w", seq, k.Case, store.ErrNotFound)
 	}
 	c.Machine, err = n.Machines.Of(ctx, c.Case)
 	return c, err

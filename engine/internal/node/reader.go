@@ -57,7 +57,9 @@ func (c *cursor) load(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c.loaded, c.value, c.savedAt = true, value, time.Time{}
+	c.loaded = true
+	c.value = value
+	c.savedAt = time.Time{}
 	return nil
 }
 

@@ -65,7 +65,9 @@ func (n *Node) Restore(ctx context.Context, from *Node, districts []string, opts
 	if err == nil && result.IsRepeat {
 		c := from.newCopier(n.Store, districts, store.BackupOptions{Attachments: n.Attachments})
 		err = c.copyMissingAttachments(ctx)
-		result.Attachments, result.Missing, result.IsRepeat = c.result.Attachments, int64(len(c.missing)), c.result.Attachments == 0
+		result.Attachments = c.result.Attachments
+		result.Missing = int64(len(c.missing))
+		result.IsRepeat = c.result.Attachments == 0
 		return result, nil, err
 	}
 	if err != nil {
@@ -272,7 +274,9 @@ func (c *copier) resume(ctx context.Context, has store.District, state *register
 		if err != nil {
 			return err
 		}
-		l.caseOf(row.Case).seq, l.caseOf(row.Case).at = row.Seq, row.At
+		copied := l.caseOf(row.Case)
+		copied.seq = row.Seq
+		copied.at = row.At
 		c.result.Cases++
 	}
 	// What the district has deleted meanwhile, such as a token or a name, must not return. Children that
@@ -340,10 +344,10 @@ func (n *Node) leave(ctx context.Context, districts []string) error {
 			continue
 		}
 		for row, err := range store.All(ctx, n.Store, store.Query{District: name, Status: store.Open}) {
-			if err == nil {
-				err = checkUntied(&row, districts)
-			}
 			if err != nil {
+				return err
+			}
+			if err := checkUntied(&row, districts); err != nil {
 				return err
 			}
 		}

@@ -47,7 +47,8 @@ func (w *districtWorker) subscriber(st store.Store, sub *Subscription) *subscrib
 	s := w.subscribers[sub]
 	if s == nil {
 		s = &subscriber{sub: sub, wakeup: make(chan struct{}, 1)}
-		s.cursor, s.wants = cursor{store: st, district: w.district, name: subscriptionPrefix + sub.Name}, sub.wantsRecord
+		s.cursor = cursor{store: st, district: w.district, name: subscriptionPrefix + sub.Name}
+		s.wants = sub.wantsRecord
 		w.subscribers[sub] = s
 	}
 	return s
@@ -342,7 +343,8 @@ func (p *session) enqueue(ctx context.Context, t turn) {
 	id := t.Case
 	p.mu.Lock()
 	isUnderWay := len(p.queues[id]) > 0
-	p.queues[id], p.queued = append(p.queues[id], t), max(p.queued, t.Position)
+	p.queues[id] = append(p.queues[id], t)
+	p.queued = max(p.queued, t.Position)
 	p.mu.Unlock()
 	if isUnderWay {
 		return

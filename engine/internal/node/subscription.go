@@ -131,11 +131,15 @@ func (n *Node) BeginSubscription(ctx context.Context, name, predecessor string) 
 		return err
 	}
 	ends, err := n.Logs(ctx)
-	for i := 0; err == nil && predecessor != "" && i < len(ends); i++ {
-		ends[i].Log, err = n.Handled(ctx, predecessor, ends[i].Name)
-	}
 	if err != nil {
 		return err
+	}
+	if predecessor != "" {
+		for i := range ends {
+			if ends[i].Log, err = n.Handled(ctx, predecessor, ends[i].Name); err != nil {
+				return err
+			}
+		}
 	}
 	// If it is still new, no other node has promised an entry before these ends.
 	if isKnown, err := kv.Subscribed.Has(ctx, n.Store, kv.WholeStore, name); isKnown || err != nil {
@@ -225,7 +229,8 @@ func (n *Node) busySubscribers(ctx context.Context) (busy []*subscriber, err err
 		w.mu.Unlock()
 		for _, sub := range n.subscriptions.of(w.district) {
 			s := w.subscriber(n.Store, sub)
-			l.subscribers, isUnread = append(l.subscribers, s), isUnread || !s.progress.isStarted()
+			l.subscribers = append(l.subscribers, s)
+			isUnread = isUnread || !s.progress.isStarted()
 		}
 		if looks = append(looks, l); isUnread && l.Register > 0 && len(l.subscribers) > 0 {
 			unread[w.district] = l
@@ -309,10 +314,13 @@ func (n *Node) runSubscriber(ctx context.Context, s *subscriber, starts turns) {
 // RunSubscriptions calls handlers until they have nothing left to do or the store fails, and reports
 // whether it called any.
 func (n *Node) RunSubscriptions(ctx context.Context) (handled bool, err error) {
-	for again := true; again && err == nil; handled = handled || again {
-		again, err = n.followAll(ctx)
+	for {
+		again, err := n.followAll(ctx)
+		handled = handled || again
+		if err != nil || !again {
+			return handled, err
+		}
 	}
-	return handled, err
 }
 
 // followAll does the work of all subscriptions once, and reports whether it called a handler.

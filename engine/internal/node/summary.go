@@ -271,7 +271,8 @@ func (n *Node) provisionalSummary(ctx context.Context, state *register.State, id
 		return store.Summary{}, err
 	}
 	row, err := record.Summary(c.Machine, c.Case)
-	row.Edition, row.RefreshAt = record.SummaryEdition(state), now.Add(renewalInterval)
+	row.Edition = record.SummaryEdition(state)
+	row.RefreshAt = now.Add(renewalInterval)
 	return row, err
 }
 

@@ -148,10 +148,12 @@ func (t *logTree) ReadHashes(indexes []int64) ([]tlog.Hash, error) {
 func hashReader(hash func(level int, n int64) (tlog.Hash, error)) tlog.HashReaderFunc {
 	return func(indexes []int64) (hashes []tlog.Hash, err error) {
 		hashes = make([]tlog.Hash, len(indexes))
-		for i := 0; i < len(indexes) && err == nil; i++ {
-			hashes[i], err = hash(tlog.SplitStoredHashIndex(indexes[i]))
+		for i, index := range indexes {
+			if hashes[i], err = hash(tlog.SplitStoredHashIndex(index)); err != nil {
+				return hashes, err
+			}
 		}
-		return hashes, err
+		return hashes, nil
 	}
 }
 

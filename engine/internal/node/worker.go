@@ -101,10 +101,13 @@ func (n *Node) startWorkers(ctx context.Context, all []outlook) error {
 		return nil
 	}
 	cursors, err := n.Store.Cursors(ctx, names...)
-	for i := 0; err == nil && i < len(fresh); i++ {
+	if err != nil {
+		return err
+	}
+	for i := range fresh {
 		fresh[i].worker.start(fresh[i].District, cursors[names[i]])
 	}
-	return err
+	return nil
 }
 
 func (w *districtWorker) start(district store.District, cursors map[string]int64) {
@@ -123,7 +126,9 @@ func (w *districtWorker) start(district store.District, cursors map[string]int64
 // observe records where the district's log ends, and reports whether a reader has work.
 func (w *districtWorker) observe(district store.District, now time.Time, summaryLag time.Duration) (hasWork bool) {
 	w.mu.Lock()
-	w.logEnd, w.registerEnd, hasWork = district.Log, district.Register, w.childrenAreDue(now)
+	hasWork = w.childrenAreDue(now)
+	w.logEnd = district.Log
+	w.registerEnd = district.Register
 	w.mu.Unlock()
 	return hasWork || w.delivery.progress.isBehind(district.Log) || w.delivery.progress.needsSave() ||
 		w.correction.progress.isBehind(district.Register) || w.summariesAreStale(now, summaryLag)
