@@ -311,16 +311,3 @@ func (e *Engine) inferPredecessor(ctx context.Context, r *request, c *casefile.C
 
 // mayResubmit reports whether an outcome lets the applicant hand the case in again.
 func mayResubmit(o procedure.Outcome) bool { return o == procedure.Withdrawn || o == procedure.Refused }
-
-// secret returns a district's secret. It never changes, so it is cached.
-func (e *Engine) secret(ctx context.Context, district string) ([]byte, error) {
-	if s, ok := e.secrets.Get(district); ok {
-		return s, nil
-	}
-	s, err := e.store.Secret(ctx, district)
-	if err != nil {
-		return s, err
-	}
-	e.secrets.Put(district, s)
-	return s, nil
-}

@@ -8,20 +8,16 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"iter"
-	"maps"
 	"path"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode"
-	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/attachment"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -226,108 +222,6 @@ func parseAttachment(text string) (files []record.File, ok bool) {
 		files = append(files, record.File{Salt: b[:sha256.Size], Digest: b[sha256.Size:], Name: cleanFileName(string(name))})
 	}
 	return files, true
-}
-
-// files yields every file of the command with the name of its document. It skips a malformed
-// document, which prepare reports.
-func (r *request) files() iter.Seq2[string, record.File] {
-	return func(yield func(string, record.File) bool) {
-		for _, name := range slices.Sorted(maps.Keys(r.cmd.Documents)) {
-			files, _ := parseAttachment(r.cmd.Documents[name])
-			for _, file := range files {
-				if !yield(name, file) {
-					return
-				}
-			}
-		}
-	}
-}
-
-// document converts one of Command.Documents, and adds the list of its files to r.private.
-func (r *request) document(name string) (document casefile.Document, err error) {
-	files, ok := parseAttachment(r.cmd.Documents[name])
-	switch {
-	case !ok:
-		return document, errs.New(ErrInvalid,
-			"the document «%s» does not have the id of an uploaded file", name).
-			WithHint("upload the file first")
-	case len(files) > record.MaxFiles:
-		most := strconv.Itoa(record.MaxFiles)
-		return document, errs.New(ErrInvalid, "the document «%s» has more than %s files", name, most).
-			WithHint("join its pages into one PDF")
-	case len(files) == 0 && r.cmd.Actor == Applicant:
-		return document, errs.New(ErrInvalid,
-			"only an officer can mark «%s» as received on paper", name).
-			WithHint("upload a file, or bring the document to the desk")
-	}
-	value, public := record.EncodeFiles(files)
-	document = casefile.Document{Name: name, Files: public}
-	if len(files) == 0 {
-		document.Commitment, err = r.conceal(name, value)
-		return document, err
-	}
-	salt := files[0].Salt // it is secret already, and is erased with the list
-	document.Commitment = record.Commitment(salt, value)
-	r.private = append(r.private, store.PrivateValue{Name: name, Salt: salt, Value: value})
-	return document, nil
-}
-
-// addItems adds Command.Items to what a command asks for, and their words to r.private. The case
-// has had some items before.
-func (r *request) addItems(cmd *casefile.Command, before int) error {
-	for _, words := range r.cmd.Items {
-		if words = norm.NFC.String(strings.TrimSpace(words)); words == "" {
-			continue // it counts as absent, like a blank value
-		}
-		if len(cmd.Items) == 20 || utf8.RuneCountInString(words) > 300 || !utf8.ValidString(words) {
-			return errs.New(ErrInvalid, "a request can name 20 other documents, each in up to 300 characters").
-				WithHint("only name each document, and explain in the reason")
-		}
-		name := casefile.ItemName(before + len(cmd.Items) + 1)
-		commitment, err := r.conceal(record.ItemWords(name), []byte(words))
-		if err != nil {
-			return err
-		}
-		cmd.Items = append(cmd.Items, casefile.Document{Name: name, Commitment: commitment})
-		cmd.Lacks = append(slices.Clip(cmd.Lacks), name)
-	}
-	return nil
-}
-
-// checkAttachments rejects a command with an attachment that the caller has not uploaded, that was handed in before,
-// or that is about to be removed. The retry of an accepted command passes.
-func (c *call) checkAttachments(ctx context.Context, r *request) error {
-	if c.node.Attachments == nil {
-		return nil
-	}
-	for name, file := range r.files() {
-		if !c.mayHandIn(file) {
-			return errs.New(ErrInvalid, "the document «%s» was uploaded by someone other than the person who submits it", name).
-				WithHint("upload the file as the same person")
-		}
-		message := i18n.T("the document «%s» was not uploaded, or was uploaded more than a day ago", name)
-		p, err := c.node.Attachments.Open(ctx, node.AttachmentName(file.Commitment()))
-		if err == nil {
-			err = p.Close()
-			if !p.Attached && c.config.Now().Sub(p.Stored) < node.AttachmentLife {
-				continue
-			}
-			if p.Attached {
-				message = i18n.T("the document «%s» has already been submitted", name)
-			}
-		}
-		if err != nil && !errors.Is(err, store.ErrNotFound) {
-			return attachment.Wrap(err)
-		}
-		if _, err := c.store.Command(ctx, r.key.District, r.id); !errors.Is(err, store.ErrNotFound) {
-			return tenant.Wrap(err)
-		}
-		return &Error{
-			Kind: ErrInvalid, Message: message,
-			Hint: i18n.T("upload the file again"),
-		}
-	}
-	return nil
 }
 
 // Attachment opens a file of a case. name is the document's name, such as "card", for the first file,

@@ -14,7 +14,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -257,20 +256,5 @@ func (c *Client) Journal(ctx context.Context, ref string, after int64) iter.Seq2
 			return
 		}
 		q.journal(ctx, k, after)(yield)
-	}
-}
-
-func (e *Engine) journal(ctx context.Context, k store.Key, after int64) iter.Seq2[casefile.Entry, error] {
-	return func(yield func(casefile.Entry, error) bool) {
-		for rec, err := range e.store.Journal(ctx, k.District, k.Case, after) {
-			if err != nil {
-				yield(casefile.Entry{}, tenant.Wrap(err))
-				return
-			}
-			entry, err := record.DecodeEntry(rec)
-			if !yield(entry, tenant.Wrap(err)) || err != nil {
-				return
-			}
-		}
 	}
 }

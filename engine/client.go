@@ -15,23 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
-
-// Identity identifies the caller: an officer of a district, or a [Service] and whom it acts for. The engine trusts
-// it, so it must come from a sign-in, such as that of package access. The zero Identity may do nothing.
-type Identity struct {
-	District string
-	// Officer is the id in the district's register.
-	Officer string
-	// Channel is recorded with each command. A program that embeds the engine leaves it empty.
-	Channel Channel `json:"Door"` // the key under which invitations and accounts store it
-	// Service is the calling program, or nil. It must not be changed afterwards.
-	Service *Service `json:",omitempty"`
-	// Applicant, in place of Officer, is the applicant for whom the Service acts: any id that is
-	// unique to that person in the service. It is personal, and is kept as Opening.Applicant is.
-	Applicant string `json:"-"`
-}
 
 // Client acts for one caller. Each method looks up what the caller names, checks the caller's rights, and returns a
 // complete response of package view, without the data that the caller may not read. A Client is immutable, cheap to
@@ -292,56 +276,6 @@ func (e *Engine) projectDistrict(ctx context.Context, district string) error {
 		return nil
 	}
 	return tenant.Wrap(e.projector.District(ctx, district))
-}
-
-// AsOf returns the time and the log positions that a response about a district reflects, or about all districts for
-// "". It names only the logs that the caller may see.
-func (c *call) AsOf(ctx context.Context, district string) (view.AsOf, error) {
-	info, err := c.backupInfo(ctx)
-	if err != nil {
-		return view.AsOf{}, err
-	}
-	doc := view.AsOf{At: c.now, Positions: map[string]int64{}, ForAudit: info.ForAudit}
-	if doc.Hold, err = c.client.engine.registry.Hold(ctx); err != nil {
-		return doc, err
-	}
-	var all []store.District
-	if district == "" {
-		all, err = c.Scope(ctx)
-	} else {
-		all, err = c.store.Districts(ctx, district)
-	}
-	if doc.Missing = c.MissingDistricts(); err != nil {
-		return doc, tenant.Wrap(err)
-	}
-	for _, d := range all {
-		reach, err := c.Reach(ctx, OpDistrictShow, d.Name)
-		if err != nil {
-			return doc, err
-		}
-		if reach == ReachNothing {
-			continue
-		}
-		if doc.Positions[d.Name] = d.Log; len(doc.Positions) == 1 {
-			doc.Zone, _ = c.Zone(ctx, d.Name) // a district that does not answer must not hide the others
-		}
-	}
-	if c.projector != nil {
-		doc.Unsettled = tenant.Wrap(c.projector.Err())
-	}
-	return doc, nil
-}
-
-// backupInfo describes the store if it is a backup that nobody has written to since.
-func (c *call) backupInfo(ctx context.Context) (store.Copy, error) {
-	if c.copyInfo == nil {
-		info, err := node.CopyInfo(ctx, c.config.Store)
-		if err != nil {
-			return info, tenant.Wrap(err)
-		}
-		c.copyInfo = &info
-	}
-	return *c.copyInfo, nil
 }
 
 // rowCache is a store that reads each case row at most once. It serves one query.

@@ -113,21 +113,6 @@ func withoutHidden[T any](ctx context.Context, c *call, items []T, key func(*T) 
 	return shown, nil
 }
 
-// mayFollow reports whether confidentiality lets an opening follow an earlier case. Each case shows the other, so both
-// must be ordinary, or both confidential and of one procedure.
-func (c *call) mayFollow(ctx context.Context, r *request, earlier *procedure.Machine) (bool, error) {
-	next, err := c.node.Peek(ctx, r.target())
-	if err != nil {
-		return false, c.requestError(ctx, r, err)
-	}
-	return earlier.Confidential == next.Machine.Confidential && (!earlier.Confidential || earlier.Name == next.Machine.Name), nil
-}
-
-func errMayNotFollow() error {
-	return errs.New(ErrInvalid, "a confidential case can only follow, or be followed by, a confidential case of the same procedure").
-		WithHint("open a new case, and state when it was received")
-}
-
 // checkKeyless returns an ErrInvalid if the opening of a confidential case has a key. Anybody could tell
 // that the key is taken.
 func (c *call) checkKeyless(ctx context.Context, r *request, m *procedure.Machine) error {

@@ -245,3 +245,9 @@ func (c *call) History(ctx context.Context, d *describe.District, changes []regi
 	doc, err = d.RegisterHistory(changes, runs, titles)
 	return doc, tenant.Wrap(err)
 }
+
+// describeHistory implements [tenant.Above].History.
+func (e *Engine) describeHistory(ctx context.Context, d *describe.District, changes []register.Change, runs []*procedure.Machine) (view.RegisterHistory, error) {
+	ctx, q, _ := e.Operator().In(d.Lang).begin(ctx) // the operator is never refused
+	return q.History(ctx, d, changes, runs)
+}

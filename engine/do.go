@@ -6,23 +6,20 @@ import (
 	"errors"
 	"math"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/google/uuid"
-	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/attachment"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // Do executes a command on a case. Timers that are due fire first, and their entries stay
@@ -254,6 +251,42 @@ func (c *call) prepareFor(ctx context.Context, r *request, l *node.LoadedCase) (
 	return cmd, checkReceipt(cmd, l.Machine, l.Calendar)
 }
 
+// checkAttachments rejects a command with an attachment that the caller has not uploaded, that was handed in before,
+// or that is about to be removed. The retry of an accepted command passes.
+func (c *call) checkAttachments(ctx context.Context, r *request) error {
+	if c.node.Attachments == nil {
+		return nil
+	}
+	for name, file := range r.files() {
+		if !c.mayHandIn(file) {
+			return errs.New(ErrInvalid, "the document «%s» was uploaded by someone other than the person who submits it", name).
+				WithHint("upload the file as the same person")
+		}
+		message := i18n.T("the document «%s» was not uploaded, or was uploaded more than a day ago", name)
+		p, err := c.node.Attachments.Open(ctx, node.AttachmentName(file.Commitment()))
+		if err == nil {
+			err = p.Close()
+			if !p.Attached && c.config.Now().Sub(p.Stored) < node.AttachmentLife {
+				continue
+			}
+			if p.Attached {
+				message = i18n.T("the document «%s» has already been submitted", name)
+			}
+		}
+		if err != nil && !errors.Is(err, store.ErrNotFound) {
+			return attachment.Wrap(err)
+		}
+		if _, err := c.store.Command(ctx, r.key.District, r.id); !errors.Is(err, store.ErrNotFound) {
+			return tenant.Wrap(err)
+		}
+		return &Error{
+			Kind: ErrInvalid, Message: message,
+			Hint: i18n.T("upload the file again"),
+		}
+	}
+	return nil
+}
+
 var baseIsRequired = i18n.T("a program's answer must name the «base» of the case that it read")
 
 // lastSeen returns the request's base as casefile.Command.Expect. A base that the journal does not have lies beyond
@@ -276,232 +309,6 @@ func checkInForce(m *procedure.Machine, cal *calendar.Calendar, now time.Time) e
 	t := i18n.T("version %d of «%s» takes effect only on %s", m.Version, m.Title, cal.Zone().FormatDate(m.Legal.From))
 	return errs.New(ErrInvalid, "%s", t).
 		WithHint("ask an administrator to put the current version in force")
-}
-
-// OpenCase opens a case of a procedure that the client's district runs. The case gets the id
-// of the command, or one that derives from o.Key. If o.Follows is set, that case must exist. Otherwise the new case follows the
-// applicant's case of the same procedure that was withdrawn or refused in the last 30 days, or
-// their case of any procedure that was voided in the last ten working days, if there is one. Errors are as for [Client.Do].
-func (c *Client) OpenCase(ctx context.Context, o Opening) (Result, error) {
-	return c.engine.observeCommand(ctx, casefile.EventOpen, func() (Result, error) { return c.openCase(ctx, o) })
-}
-
-func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
-	ctx, q, err := c.admitOutsiders().beginChange(ctx)
-	if err != nil {
-		return Result{}, err
-	}
-	if err := q.nameApplicant(&o); err != nil {
-		return Result{}, err
-	}
-	if o.Event != "" {
-		return Result{}, errs.New(ErrInvalid, "a command that opens a case must not name an event")
-	}
-	o.Event = casefile.EventOpen
-	r, err := q.newRequest(ctx, o.Command)
-	if err != nil {
-		return Result{}, err
-	}
-	district, err := q.DistrictFor(ctx, OpCaseOpen)
-	if err != nil {
-		return Result{}, err
-	}
-	r.open(district, &o)
-	if err := q.link(ctx, r); err != nil {
-		return Result{}, err
-	}
-	if o.Applicant != "" {
-		if r.newCase.Applicant, err = r.conceal(record.ApplicantName, []byte(o.Applicant)); err != nil {
-			return Result{}, err
-		}
-	}
-	if err := q.recognise(ctx, r); err != nil {
-		return Result{}, tenant.Wrap(err)
-	}
-	if err := q.chooseVersion(ctx, r); err != nil {
-		return Result{}, err
-	}
-	execute := q.execute
-	if o.Received != "" {
-		execute = q.openReceivedEarlier
-	}
-	result, err := execute(ctx, r)
-	if err != nil {
-		return result, err
-	}
-	result.opening = r
-	if r.newCase.Key != "" {
-		// if this is interrupted, a retry completes it
-		err = q.rememberKeys(ctx, district)
-	}
-	return result, err
-}
-
-// link gives an opening its key and the case that it follows. A case that replaces a voided one takes its key.
-func (c *call) link(ctx context.Context, r *request) (err error) {
-	var earlier node.StoredCase
-	if r.opening.Follows != "" {
-		if earlier, err = c.findFollowed(ctx, r); err != nil {
-			return err
-		}
-	}
-	switch key := norm.NFC.String(r.opening.Key); {
-	case earlier.Case != nil && earlier.Voided && earlier.Key != "" && (key == "" || key == earlier.Key):
-		err = c.openAsReplacement(ctx, r, earlier.Case)
-	case key != "":
-		err = c.openByKey(ctx, r)
-	}
-	if err != nil || earlier.Case == nil {
-		return err
-	}
-	return c.follow(ctx, r, earlier)
-}
-
-// findFollowed returns the case that an opening names, which must be in the same lineage.
-func (c *call) findFollowed(ctx context.Context, r *request) (earlier node.StoredCase, err error) {
-	inDistrict := *c
-	inDistrict.client = c.client.Within(r.key.District)
-	k, err := inDistrict.FindOwnCase(ctx, r.opening.Follows, OpCaseShow)
-	if err != nil {
-		return earlier, err
-	}
-	if logs, err := c.registry.Logs(ctx, r.key.District); err != nil || !slices.Contains(logs, k.District) { // a child, found through its parent
-		return earlier, cmp.Or[error](err, errs.NoCase(r.opening.Follows))
-	}
-	if earlier, err = c.loadCase(ctx, k); err != nil {
-		return earlier, err
-	}
-	if isRetry, err := c.hasOpenedReplacement(ctx, r, earlier.Case); err != nil || !isRetry {
-		return earlier, err
-	}
-	r.opening.Follows = earlier.Follows // where the key led the first time
-	return c.findFollowed(ctx, r)
-}
-
-// follow makes a new case follow an earlier one.
-func (c *call) follow(ctx context.Context, r *request, earlier node.StoredCase) (err error) {
-	k := node.CaseKey(earlier.District, earlier.ID)
-	r.opening.Follows = earlier.ID
-	r.newCase.Follows = earlier.ID
-	if r.newCase.Predecessor, err = c.node.Predecessor(ctx, k, r.opening.Procedure, r.now); err != nil {
-		return tenant.Wrap(err)
-	}
-	if err := c.chooseVersion(ctx, r); err != nil { // which may be confidential, and whose fields name the applicant
-		return err
-	}
-	if may, err := c.mayFollow(ctx, r, earlier.Machine); err != nil || !may {
-		return cmp.Or(err, c.unlessRetry(ctx, r, errMayNotFollow()))
-	}
-	if earlier.Voided { // the new case takes over its receipt and its lateness
-		theirs, err := c.applicantOf(ctx, earlier, earlier.Seq)
-		if err != nil {
-			return err
-		}
-		if ours := c.applicantOfOpening(ctx, r); !ours.isUnknown() && !theirs.isUnknown() && !ours.is(theirs) {
-			return errs.New(ErrInvalid, "the voided case %s names another applicant", earlier.Number).
-				WithHint("open a new case; if it is the same person, state when the case was received")
-		}
-	}
-	return nil
-}
-
-// Describe returns the response for a result: its entry, and the case as it was after that entry and those that the
-// engine appended with it. It is separate from [Client.Do], so that a program which displays nothing avoids its cost.
-// It reads no case unless the result is a replay, is overdue, or is an opening, whose Notice names likely duplicates.
-func (c *Client) Describe(ctx context.Context, r Result) (doc view.Answer, err error) {
-	ctx, q, err := c.admitOutsiders().begin(ctx)
-	if err != nil {
-		return doc, err
-	}
-	if r.isExternal {
-		return q.describeExternal(ctx, &r)
-	}
-	q.ActAs(r.Entry.Actor)
-	after := node.StoredCase{Case: r.after, Machine: r.machine, Number: r.Number, Head: r.head}
-	if r.after == nil {
-		after, err = q.caseAfter(ctx, &r)
-	} else {
-		err = q.Check(ctx, OpCaseShow, r.after.District, "")
-	}
-	if err != nil {
-		return doc, err
-	}
-	q.now, q.namesAreOptional = after.At, true // the command is durable, and must not seem to have failed
-	d, err := q.describeFully(ctx, after)
-	if err != nil {
-		return doc, err
-	}
-	if c.who.isApplicant() {
-		doc = view.Answer{Case: d.Summary(), Command: r.Command, Replayed: r.Replayed, Entry: d.ApplicantEntry(&r.Entry)}
-		q.addNewsSince(ctx, d, &doc)
-		doc.Case = describe.WithoutOfficers(doc.Case)
-		return doc, nil
-	}
-	doc = view.Answer{Case: d.Summary(), Command: r.Command, Replayed: r.Replayed, Entry: d.Entry(&r.Entry), Warning: d.Notice(&r.Entry)}
-	if r.opening != nil {
-		doc.Warning = q.duplicateNotice(ctx, d, r.opening, doc.Warning)
-	}
-	doc.Warning = d.WithCalendarNotice(doc.Warning)
-	q.addNewsSince(ctx, d, &doc)
-	if doc.Overdue {
-		doc.Inherited, _ = q.inherited(ctx, d) // optional, like the names
-	}
-	return doc, nil
-}
-
-// addNewsSince keeps a replayed answer from misleading its reader: it says what is in doubt now, and that the case
-// has been voided since. The answer stays as it is if the case cannot be read.
-func (c *call) addNewsSince(ctx context.Context, then *describe.Case, doc *view.Answer) {
-	if !doc.Replayed {
-		return
-	}
-	k := node.CaseKey(then.File.District, then.File.ID)
-	current, err := c.loadCase(ctx, k)
-	if err != nil {
-		return
-	}
-	d := *then
-	d.File = current.Case
-	d.Machine = current.Machine
-	d.Now = current.At
-	if doc.Doubt = d.Doubt(); current.Voided && !then.File.Voided {
-		isFollowed, _ := c.isFollowed(ctx, k)
-		doc.Warning = d.WithVoidedNotice(doc.Warning, isFollowed)
-	}
-}
-
-// caseAfter folds the case of a replayed result, up to the last entry that its command caused.
-func (c *call) caseAfter(ctx context.Context, r *Result) (node.StoredCase, error) {
-	k := node.CaseKey(r.District, r.Case)
-	if err := c.Check(ctx, OpCaseShow, k.District, ""); err != nil {
-		return node.StoredCase{}, err
-	}
-	if isHidden, err := c.Hides(ctx, k); err != nil || isHidden {
-		return node.StoredCase{}, cmp.Or[error](err, errs.NoCase(r.Case))
-	}
-	return c.foldAfter(ctx, r)
-}
-
-// foldAfter is caseAfter without its checks of rights.
-func (c *call) foldAfter(ctx context.Context, r *Result) (node.StoredCase, error) {
-	k := node.CaseKey(r.District, r.Case)
-	last := r.Entry.Seq
-	for entry, err := range c.journal(ctx, k, last) {
-		if err != nil {
-			return node.StoredCase{}, err
-		}
-		if entry.Actor != casefile.Engine || entry.Command != "" || !entry.At.Equal(r.Entry.At) {
-			break
-		}
-		last = entry.Seq
-	}
-	folded, err := c.node.Fold(ctx, k, last)
-	if err != nil {
-		return node.StoredCase{}, tenant.NotFound(err, errs.NoCase(r.Case))
-	}
-	after := folded.Stored()
-	after.Number = r.Number
-	return after, nil
 }
 
 // extensionEvent returns the event that extends the clock of a request. For a retried command
@@ -588,82 +395,4 @@ func (c *call) readCommand(ctx context.Context, district string, rec store.Recor
 	}
 	private, err := c.store.Private(ctx, district, rec.Case)
 	return entry, slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Seq != rec.Seq }), tenant.Wrap(err)
-}
-
-// loopPolicyError returns the refusal that a RefusedByPolicy entry records.
-func (c *call) loopPolicyError(ctx context.Context, r *request, entry *casefile.Entry) error {
-	current, err := c.loadCase(ctx, r.key)
-	if err != nil {
-		return err
-	}
-	refusal := &casefile.Refusal{
-		Code: casefile.CodeLoopPolicy, Event: entry.Event, State: current.State, Names: []string{entry.Handover.From, entry.Handover.To},
-	}
-	if policy := current.Machine.LoopPolicy; policy != nil {
-		refusal.Reason = policy.Refuse
-		refusal.Args = map[string]string{"limit": strconv.Itoa(policy.AtMost)}
-	}
-	return c.refusalError(ctx, r, current.Machine, refusal)
-}
-
-// refusalError returns the refusal of a procedure as an error.
-func (c *call) refusalError(ctx context.Context, r *request, m *procedure.Machine, refusal *casefile.Refusal) *RefusedError {
-	c.useDisplayNames(ctx, r.key.District, refusal)
-	refused := c.refused(r.key.District, r.key.Case.String(), refusal)
-	refused.Detail.Machine = m
-	return refused
-}
-
-// withUnseen adds the entries after lastSeen to the refusal of a stale command.
-func (c *call) withUnseen(ctx context.Context, r *request, lastSeen int64, refused *RefusedError) error {
-	if refused.Refusal.Code != casefile.CodeStale || c.client.who.isApplicant() {
-		return refused
-	}
-	if d, err := c.ReadCase(ctx, r.key); err == nil { // else the refusal holds; the caller can read the journal later
-		for i := lastSeen; i < int64(len(d.Entries)); i++ {
-			refused.Detail.Since = append(refused.Detail.Since, d.Entry(&d.Entries[i]))
-		}
-	}
-	return refused
-}
-
-// refused returns a refusal as an error, with its details.
-func (c *call) refused(district, id string, refusal *casefile.Refusal) *RefusedError {
-	return &RefusedError{District: district, Case: id, Refusal: refusal, Detail: describe.Refusal(refusal, c.client.lang)}
-}
-
-// useDisplayNames replaces the ids of officers and districts in a refusal's reason with their
-// display names. An applicant is told of no officer.
-func (c *call) useDisplayNames(ctx context.Context, district string, r *casefile.Refusal) {
-	if c.client.who.isApplicant() {
-		r.UseDisplayNames(func(string) string { return "…" })
-		delete(r.Args, "officer")
-	} else if n, err := c.registry.DisplayNames(ctx, district); err == nil { // otherwise the ids stay
-		r.UseDisplayNames(n.Officer)
-	}
-	if r.Code == casefile.CodeContinued {
-		r.Reason = casefile.ContinuedReason(c.registry.DistrictTitle(ctx, district), c.registry.DistrictTitle(ctx, r.Names[0]))
-	}
-}
-
-// requestError explains an error of the node in terms of the request.
-func (e *Engine) requestError(ctx context.Context, r *request, err error) error {
-	switch failure, isProgram := errors.AsType[*store.ProgramError](err); {
-	case isProgram:
-		return programError(failure)
-	case errors.Is(err, node.ErrOvertaken):
-		return errs.New(ErrConflict, "too many people are changing the case at once").
-			WithHint("try again").WithCause(err)
-	case r.newCase == nil:
-		return tenant.NotFound(err, errs.NoCase(r.key.Case.String()))
-	case errors.Is(err, node.ErrNoDistrict):
-		return errs.NoDistrict(r.key.District)
-	case errors.Is(err, store.ErrNotFound):
-		district := e.registry.DistrictTitle(ctx, r.key.District)
-		name := r.opening.Procedure
-		return errs.New(ErrNotFound,
-			"%s does not run procedure «%s»", district, name).
-			WithHint("add the procedure to the district file and load the file again")
-	}
-	return tenant.Wrap(err)
 }

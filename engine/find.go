@@ -355,6 +355,17 @@ func (c *call) casesByNumberEnd(ctx context.Context, ref string, logs func() ([]
 	return found, err
 }
 
+// parseNumberEnd parses the end of a case number: "0001", "261201-0001" or all of it. It
+// rejects a longer run of digits, which is the end of an id.
+func parseNumberEnd(text string) (end store.Number, ok bool) {
+	at := strings.LastIndexByte(text, '-') + 1
+	n, err := strconv.ParseInt(text[at:], 10, 64)
+	if err != nil || n < 1 || n > store.MaxPerSeries || len(text)-at > len("0001") {
+		return end, false
+	}
+	return store.Number{Series: seriesMarks.ReplaceAllStringFunc(text, strings.ToUpper)[:at], Count: n}, true
+}
+
 // casesByPartialID finds the cases whose id begins or ends with ref. It reads every row, so it
 // is the last resort, and only the operator's.
 func (c *call) casesByPartialID(ctx context.Context, ref string, logs func() ([]string, error)) (found []foundCase, err error) {

@@ -3,7 +3,6 @@ package engine
 import (
 	"cmp"
 	"context"
-	"errors"
 	"regexp"
 	"slices"
 	"strings"
@@ -13,7 +12,6 @@ import (
 	"github.com/google/uuid"
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -108,76 +106,6 @@ func (e *Engine) rememberKeys(ctx context.Context, district string) error {
 	return tenant.Wrap(kv.Keys.PutBytes(ctx, e.store, district, "", []byte{1}))
 }
 
-// openByKey gives the opening of a request the id that its key stands for. If an earlier district of the lineage has
-// a case with that key, the opening goes there and becomes a replay.
-func (c *call) openByKey(ctx context.Context, r *request) error {
-	district := r.key.District
-	key := norm.NFC.String(r.opening.Key)
-	if err := c.checkKey(ctx, district, key, r.cmd.ID); err != nil {
-		return err
-	}
-	logs, err := c.registry.Logs(ctx, district)
-	if err != nil {
-		return err
-	}
-	if len(logs) > 1 {
-		found, err := c.existingCases(ctx, logs, func(log string) uuid.UUID { return keyedID(log, key) })
-		switch {
-		case err != nil:
-			return err
-		case len(found) > 1:
-			return errKeyInUse(key)
-		case len(found) == 1:
-			district = found[0].District
-		}
-	}
-	r.id = keyedID(district, key)
-	r.open(district, r.opening)
-	r.newCase.Key = key
-	return nil
-}
-
-// openAsReplacement gives the opening of a request the key of a voided case, and an id that derives from both. So
-// a voided case has one replacement, and a late retry of the voided case's opening still gets its first answer.
-func (c *call) openAsReplacement(ctx context.Context, r *request, voided *casefile.Case) error {
-	if r.cmd.ID != "" { // it may have been accepted while the case was still open
-		if _, err := c.store.Command(ctx, r.key.District, r.id); !errors.Is(err, store.ErrNotFound) {
-			return tenant.Wrap(err)
-		}
-	}
-	holders, err := c.keyHolders(ctx, node.CaseKey(voided.District, voided.ID), voided.Key)
-	if err != nil {
-		return err
-	}
-	district := r.key.District
-	if len(holders) > 1 { // the opening becomes a replay
-		district = holders[1].District
-	}
-	r.id = node.ReplacementID(voided.Key, voided.ID)
-	r.open(district, r.opening)
-	r.newCase.Key = voided.Key
-	return nil
-}
-
-// hasOpenedReplacement reports whether an opening repeats the one that made f the replacement of a voided case.
-// If it names that case by its key, the key now leads to f itself.
-func (c *call) hasOpenedReplacement(ctx context.Context, r *request, f *casefile.Case) (bool, error) {
-	if f.Voided || f.Key != norm.NFC.String(r.opening.Follows) || node.ReplacementID(f.Key, f.Follows).String() != f.ID {
-		return false, nil
-	}
-	k := node.CaseKey(f.District, f.ID)
-	first, err := c.store.Command(ctx, k.District, k.Case)
-	if err != nil {
-		return false, tenant.Wrap(err)
-	}
-	retry := *r
-	retry.opening = new(*r.opening)
-	retry.opening.Follows = f.Follows
-	entry, private, err := c.readCommand(ctx, k.District, first)
-	digest, _ := retry.digest(private)
-	return digest == entry.Digest, err
-}
-
 // checkKey returns an ErrInvalid for a malformed key, and for one that would lead to another case: ids and numbers
 // are tried first, and the district may give out a number later.
 func (c *call) checkKey(ctx context.Context, district, key, commandID string) error {
@@ -217,36 +145,4 @@ var confidentialNumber = regexp.MustCompile(`(?i)-r?\d{6}m-\d{4}(\.r?\d+)*$`)
 func errKeyInUse(key string) error {
 	t := i18n.T("a case with the key «%s» exists, and was opened by someone else or with other content", key)
 	return errs.New(ErrConflict, "%s", t).WithHint("read that case, or use another key; if it was voided, name it as the case that this one follows")
-}
-
-// withKeyed adds to the ids that a search found the cases of a district whose key is the text.
-func (l *lister) withKeyed(ctx context.Context, district string, ids []uuid.UUID) ([]uuid.UUID, error) {
-	text := strings.TrimSpace(l.q.Text)
-	if !isKey(text) {
-		return ids, nil
-	}
-	logs, err := l.registry.Logs(ctx, district) // a replacement may have taken the key of an earlier district's case
-	if err != nil {
-		return nil, err
-	}
-	for _, log := range logs {
-		first := store.Key{District: log, Case: keyedID(log, text)}
-		rows, err := l.node.Rows(ctx, []store.Key{first})
-		if err != nil {
-			return nil, tenant.Wrap(err)
-		}
-		if rows[0].Seq == 0 {
-			continue
-		}
-		holders, err := l.keyHolders(ctx, first, text)
-		if err != nil {
-			return nil, err
-		}
-		for _, k := range holders {
-			if k.District == district && !slices.Contains(ids, k.Case) {
-				ids = append(ids, k.Case)
-			}
-		}
-	}
-	return ids, nil
 }

@@ -22,9 +22,6 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// pageSize is the most rows that a query reads at a time.
-const pageSize = 500
-
 // Each visits the cases of a district that match a query, up to its limit, and until visit returns false. It visits no
 // confidential case. Exactly one of visit's arguments is not nil.
 func (c *call) Each(ctx context.Context, district string, q Query, visit func(*describe.Case, *describe.ExternalCase) bool) error {

@@ -1,16 +1,12 @@
 package engine
 
 import (
-	"context"
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -96,186 +92,25 @@ const (
 // Orders lists all orders.
 var Orders = []Order{ByOpening, ByDue, ByChange, "-" + ByOpening, "-" + ByDue, "-" + ByChange}
 
-// Cases returns one page of the cases that match, including external cases. A [Service] that acts for no officer can
-// filter only by procedure, state, task, outcome and time.
-func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
-	ctx, q, err := c.admitOutsiders().beginQuery(ctx)
-	if err != nil {
-		return view.Cases{}, err
-	}
-	if err := q.confineQuery(ctx, &query); err != nil {
-		return view.Cases{}, err
-	}
-	district, err := q.resolveQuery(ctx, &query)
-	if err != nil {
-		return view.Cases{}, err
-	}
-	doc := view.Cases{IsWorklist: query.Mine != ""}
-	var page []listItem
-	var next string
-	if query.Sample != nil {
-		page, doc.Sample, err = q.draw(ctx, district, &query)
-	} else {
-		page, next, err = q.page(ctx, district, &query)
-	}
-	if err != nil {
-		return view.Cases{}, err
-	}
-	doc.Cases = make([]view.ListedCase, len(page))
-	for i := range page {
-		if doc.Cases[i] = *page[i].view; c.who.isApplicant() {
-			doc.Cases[i].Case = describe.WithoutOfficers(doc.Cases[i].Case)
-		}
-	}
-	if next != "" {
-		doc.Next = &next
-	}
-	doc.AsOf, err = q.AsOf(ctx, district)
-	return doc, err
+// Sample draws a reproducible random sample of the cases that match a query. It ranks them by the
+// SHA-256 of the seed, a newline and the case number, and takes the lowest Size, in that order. External
+// cases are omitted. A seal covers the numbers, so a sample with a later seed cannot be manipulated.
+type Sample struct {
+	Size int
+	Seed string
+	// UpTo, unless empty, maps districts to log lengths, as in a seal. Only cases opened within those
+	// entries are drawn. A query may then filter by changing data, such as the state, only if the
+	// client asks about the past.
+	UpTo map[string]int64
+	// Seals, if any, set UpTo for their districts. The draw fails with ErrConflict if a log does not
+	// match its seal.
+	Seals []seal.Checkpoint
 }
 
-// resolveQuery checks the right to ask a query, and replaces the names in it with ids. It returns the district to
-// list, or "" for all that the caller may see. A filter by officer implies that officer's district.
-func (c *call) resolveQuery(ctx context.Context, q *Query) (district string, err error) {
-	if district = c.client.district; q.Mine != "" {
-		district, q.Mine, err = c.OfficerFor(ctx, OpWorkList, q.Mine)
-		c.ActAs(q.Mine)
-	} else if _, err = c.DistrictsFor(ctx, OpCaseList); err == nil && q.Officer != "" && district == "" {
-		district, _, err = c.resolveOfficer(ctx, q.Officer)
-		err = errs.AsInvalid(err)
-	}
-	if err != nil {
-		return "", err
-	}
-	if err := c.ResolveFilters(ctx, district, &q.Procedure, &q.State, &q.Unit, &q.Officer); err != nil {
-		return district, err
-	}
-	for _, field := range slices.Sorted(maps.Keys(q.Values)) {
-		if err := c.checkSearchable(ctx, q.Procedure, field); err != nil {
-			return district, err
-		}
-	}
-	return district, nil
-}
-
-// page returns the cases of one page, and the cursor of the next or "".
-func (c *call) page(ctx context.Context, district string, q *Query) (page []listItem, next string, err error) {
-	l := lister{call: c, q: q}
-	err = l.list(ctx, district, func(item listItem) bool {
-		if q.Limit > 0 && len(page) == q.Limit {
-			next = page[len(page)-1].cursor(q.Order)
-			return false
-		}
-		page = append(page, item)
-		return true
-	})
-	if err != nil {
-		return page, next, err
-	}
-	for i := range page {
-		if err := l.complete(ctx, &page[i]); err != nil {
-			return page, next, err
-		}
-	}
-	return page, next, nil
-}
-
-// complete adds to a listed case what needs a right or another read.
-func (l *lister) complete(ctx context.Context, item *listItem) (err error) {
-	doc := item.view
-	if d := item.externalCase; d != nil {
-		doc.Calendar = d.Calendar()
-		if _, err = l.addExternalApplicant(ctx, &doc.Case, d); err == nil && l.q.Details {
-			doc.Next, err = l.externalOptions(ctx, d)
-		}
-		return err
-	}
-	doc.Calendar = item.own.Calendar()
-	if doc.Overdue {
-		if doc.Inherited, err = l.inherited(ctx, item.own); err != nil {
-			return err
-		}
-	}
-	if l.q.Applicants || l.q.Text != "" {
-		if err := l.AddPrivate(ctx, item.own); err != nil {
-			return err
-		}
-		if doc.Applicant, doc.Phone, err = l.nameAndContact(ctx, item.own); err != nil {
-			return err
-		}
-	}
-	if !l.q.Details {
-		return nil
-	}
-	if err := l.AddJournal(ctx, item.own); err != nil {
-		return err
-	}
-	doc.Latest = item.own.Latest()
-	doc.Lacks = item.own.Progress().Lacks
-	doc.Ending = item.own.Ending()
-	if !item.own.History.Settled.IsZero() {
-		doc.Settled = &item.own.History.Settled
-	}
-	if doc.Overdue {
-		doc.Delay = new(item.own.Overdue())
-	}
-	doc.Next, err = l.nextMoves(ctx, item.own)
-	return err
-}
+// pageSize is the most rows that a query reads at a time.
+const pageSize = 500
 
 func (q *Query) isCirculating() bool { return q.Circulating || q.Between != [2]string{} }
-
-// parseSettled checks the filters of settled cases, and records the months of their period.
-func (l *lister) parseSettled() error {
-	q := l.q
-	if q.Settled == "" && (q.SettledBy != "" || q.OnTime || q.Late) {
-		return errs.New(ErrInvalid, "a filter on how cases were settled needs a period")
-	}
-	if q.Settled == "" {
-		return nil
-	}
-	first, last, err := describe.ParsePeriod(q.Settled)
-	l.firstMonth = view.MonthOf(first)
-	l.lastMonth = view.MonthOf(last)
-	l.settledFrom = calendar.Offset(0).Zone().At(first-1, 0) // in any zone
-	return err
-}
-
-func (l *lister) matchesSettlement(x finding.Settlement) bool {
-	q, month := l.q, view.Period(x.Month)
-	return q.Settled == "" || !x.At.IsZero() && l.firstMonth <= month && month <= l.lastMonth &&
-		(q.SettledBy == "" || q.SettledBy == x.Unit) && (!q.OnTime || !x.IsLate) && (!q.Late || x.IsLate)
-}
-
-// matchesSummary applies the filters that the store cannot apply to a summary.
-func (l *lister) matchesSummary(s *store.Summary) bool {
-	x := finding.Settlement{At: s.Settled, IsLate: s.SettledLate}
-	x.Month, x.Unit = s.Group().Settlement()
-	return l.matchesSettlement(x) && (!l.q.isCirculating() || describe.IsCirculating(s.Group()))
-}
-
-// matchesHistory applies the same filters to a case, from its journal. It adds when the case was settled.
-func (l *lister) matchesHistory(ctx context.Context, item *listItem) (bool, error) {
-	q, c := l.q, item.own
-	if q.Settled == "" && !q.isCirculating() {
-		return true, nil
-	}
-	if c == nil {
-		x := item.externalCase.Settlement()
-		item.view.Settled = &x.At
-		return !q.isCirculating() && l.matchesSettlement(x), nil
-	}
-	if err := l.AddJournal(ctx, c); err != nil {
-		return false, err
-	}
-	if q.Settled != "" {
-		x := finding.SettlementOf(c.History)
-		if item.view.Settled = &x.At; !l.matchesSettlement(x) {
-			return false, nil
-		}
-	}
-	return !q.isCirculating() || c.IsCirculating() && (q.Between == [2]string{} || describe.IsBetween(new(c.Loop()), q.Between)), nil
-}
 
 func (q *Query) matches(c *view.Case) bool {
 	is := func(want, got string) bool { return want == "" || want == got }

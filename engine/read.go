@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"iter"
 	"slices"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -12,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -52,6 +54,21 @@ func (e *Engine) caseNotFound(ctx context.Context, k store.Key, err error) error
 	day := reg.LatestCalendar().Zone().Format(later.Opened, "{date} 15:04")
 	return errs.New(ErrNotFound,
 		"the case «%s» had not been received at that time: it was opened on %s", later.Number, day)
+}
+
+func (e *Engine) journal(ctx context.Context, k store.Key, after int64) iter.Seq2[casefile.Entry, error] {
+	return func(yield func(casefile.Entry, error) bool) {
+		for rec, err := range e.store.Journal(ctx, k.District, k.Case, after) {
+			if err != nil {
+				yield(casefile.Entry{}, tenant.Wrap(err))
+				return
+			}
+			entry, err := record.DecodeEntry(rec)
+			if !yield(entry, tenant.Wrap(err)) || err != nil {
+				return
+			}
+		}
+	}
 }
 
 // describe prepares a case for its summary.
@@ -269,4 +286,54 @@ func (e *Engine) numbers(ctx context.Context, keys []store.Key) (map[string]stri
 		}
 	}
 	return numbers, nil
+}
+
+// AsOf returns the time and the log positions that a response about a district reflects, or about all districts for
+// "". It names only the logs that the caller may see.
+func (c *call) AsOf(ctx context.Context, district string) (view.AsOf, error) {
+	info, err := c.backupInfo(ctx)
+	if err != nil {
+		return view.AsOf{}, err
+	}
+	doc := view.AsOf{At: c.now, Positions: map[string]int64{}, ForAudit: info.ForAudit}
+	if doc.Hold, err = c.client.engine.registry.Hold(ctx); err != nil {
+		return doc, err
+	}
+	var all []store.District
+	if district == "" {
+		all, err = c.Scope(ctx)
+	} else {
+		all, err = c.store.Districts(ctx, district)
+	}
+	if doc.Missing = c.MissingDistricts(); err != nil {
+		return doc, tenant.Wrap(err)
+	}
+	for _, d := range all {
+		reach, err := c.Reach(ctx, OpDistrictShow, d.Name)
+		if err != nil {
+			return doc, err
+		}
+		if reach == ReachNothing {
+			continue
+		}
+		if doc.Positions[d.Name] = d.Log; len(doc.Positions) == 1 {
+			doc.Zone, _ = c.Zone(ctx, d.Name) // a district that does not answer must not hide the others
+		}
+	}
+	if c.projector != nil {
+		doc.Unsettled = tenant.Wrap(c.projector.Err())
+	}
+	return doc, nil
+}
+
+// backupInfo describes the store if it is a backup that nobody has written to since.
+func (c *call) backupInfo(ctx context.Context) (store.Copy, error) {
+	if c.copyInfo == nil {
+		info, err := node.CopyInfo(ctx, c.config.Store)
+		if err != nil {
+			return info, tenant.Wrap(err)
+		}
+		c.copyInfo = &info
+	}
+	return *c.copyInfo, nil
 }

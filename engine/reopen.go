@@ -37,29 +37,6 @@ func (c *call) isFollowed(ctx context.Context, k store.Key) (bool, error) {
 	return false, nil
 }
 
-// openReceivedEarlier opens a case and states its earlier receipt. These are two commands, and the
-// id of the second derives from the first, so that a retry completes what was interrupted.
-func (c *call) openReceivedEarlier(ctx context.Context, r *request) (Result, error) {
-	receipt, err := c.tryReceipt(ctx, r)
-	if err != nil {
-		return Result{}, err
-	}
-	opened, err := c.execute(ctx, r)
-	if err != nil {
-		return Result{}, err
-	}
-	stated, err := c.execute(ctx, receipt.request)
-	if err != nil {
-		return Result{}, err
-	}
-	if stated.after != nil {
-		opened.after = stated.after
-		opened.head = stated.head
-		opened.machine = stated.machine
-	}
-	return opened, nil
-}
-
 // addReceiptPreview adds to the option of an opening what its earlier receipt would do, or why
 // that would be refused.
 func (c *call) addReceiptPreview(ctx context.Context, r *request, o *view.Option) error {

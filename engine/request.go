@@ -7,12 +7,14 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"io"
+	"iter"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
-	"github.com/google/uuid"
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -26,35 +28,6 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
-
-// request is a caller's command with everything that the engine adds to it before the
-// decision.
-type request struct {
-	cmd      Command
-	channel  Channel
-	service  *Service    // that sends it, or nil
-	disabled []string    // the built-in events that are switched off
-	lang     i18n.Lang   // in which typed values are read
-	id       uuid.UUID   // of the command
-	base     record.Base // of the command; zero if it names none
-	now      time.Time
-	key      store.Key // the case, and the district in whose log it is
-	random   io.Reader // for salts
-	// private are the values to store with the command's entry, outside the hash chain.
-	private []store.PrivateValue
-
-	opening   *Opening                   // only for OpenCase and Options
-	newCase   *casefile.Case             // the empty case to open; nil for an existing case
-	version   int                        // of the case to open; 0 for the one in force
-	erase     []casefile.Document        // the values to erase; non-nil only for Erase
-	questions []casefile.Question        // the findings to answer; only for AnswerFinding
-	twin      string                     // the number of the case that the value Twin names; only for Void
-	migration *casefile.MigrationRequest // only for Migrate
-
-	// These are only looked up if they may matter; see [call.lookAround].
-	isFollowed, isTwinVoided bool
-	versions                 casefile.ReceiptVersions
-}
 
 // newRequest validates a command as far as that is possible without its case, and fixes its
 // actor, its time and its id. The caller sets the key.
@@ -317,6 +290,72 @@ func (r *request) input(m *procedure.Machine, cal *calendar.Calendar, name strin
 		in.Commitment, err = r.conceal(storedAs, []byte(in.Text))
 	}
 	return in, err
+}
+
+// files yields every file of the command with the name of its document. It skips a malformed
+// document, which prepare reports.
+func (r *request) files() iter.Seq2[string, record.File] {
+	return func(yield func(string, record.File) bool) {
+		for _, name := range slices.Sorted(maps.Keys(r.cmd.Documents)) {
+			files, _ := parseAttachment(r.cmd.Documents[name])
+			for _, file := range files {
+				if !yield(name, file) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// document converts one of Command.Documents, and adds the list of its files to r.private.
+func (r *request) document(name string) (document casefile.Document, err error) {
+	files, ok := parseAttachment(r.cmd.Documents[name])
+	switch {
+	case !ok:
+		return document, errs.New(ErrInvalid,
+			"the document «%s» does not have the id of an uploaded file", name).
+			WithHint("upload the file first")
+	case len(files) > record.MaxFiles:
+		most := strconv.Itoa(record.MaxFiles)
+		return document, errs.New(ErrInvalid, "the document «%s» has more than %s files", name, most).
+			WithHint("join its pages into one PDF")
+	case len(files) == 0 && r.cmd.Actor == Applicant:
+		return document, errs.New(ErrInvalid,
+			"only an officer can mark «%s» as received on paper", name).
+			WithHint("upload a file, or bring the document to the desk")
+	}
+	value, public := record.EncodeFiles(files)
+	document = casefile.Document{Name: name, Files: public}
+	if len(files) == 0 {
+		document.Commitment, err = r.conceal(name, value)
+		return document, err
+	}
+	salt := files[0].Salt // it is secret already, and is erased with the list
+	document.Commitment = record.Commitment(salt, value)
+	r.private = append(r.private, store.PrivateValue{Name: name, Salt: salt, Value: value})
+	return document, nil
+}
+
+// addItems adds Command.Items to what a command asks for, and their words to r.private. The case
+// has had some items before.
+func (r *request) addItems(cmd *casefile.Command, before int) error {
+	for _, words := range r.cmd.Items {
+		if words = norm.NFC.String(strings.TrimSpace(words)); words == "" {
+			continue // it counts as absent, like a blank value
+		}
+		if len(cmd.Items) == 20 || utf8.RuneCountInString(words) > 300 || !utf8.ValidString(words) {
+			return errs.New(ErrInvalid, "a request can name 20 other documents, each in up to 300 characters").
+				WithHint("only name each document, and explain in the reason")
+		}
+		name := casefile.ItemName(before + len(cmd.Items) + 1)
+		commitment, err := r.conceal(record.ItemWords(name), []byte(words))
+		if err != nil {
+			return err
+		}
+		cmd.Items = append(cmd.Items, casefile.Document{Name: name, Commitment: commitment})
+		cmd.Lacks = append(slices.Clip(cmd.Lacks), name)
+	}
+	return nil
 }
 
 // digest returns the digest of the command for its entry, by which a retry is told from

@@ -278,3 +278,8 @@ func (c *call) ResolveFilters(ctx context.Context, district string, procedure, s
 	}
 	return nil
 }
+
+// findOfficer implements [tenant.Above].Officer.
+func (e *Engine) findOfficer(ctx context.Context, district, typed string) (string, error) {
+	return e.Operator().Within(district).Resolve(ctx, NounOfficer, Scope{}, typed)
+}

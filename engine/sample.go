@@ -14,25 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
-	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
-
-// Sample draws a reproducible random sample of the cases that match a query. It ranks them by the
-// SHA-256 of the seed, a newline and the case number, and takes the lowest Size, in that order. External
-// cases are omitted. A seal covers the numbers, so a sample with a later seed cannot be manipulated.
-type Sample struct {
-	Size int
-	Seed string
-	// UpTo, unless empty, maps districts to log lengths, as in a seal. Only cases opened within those
-	// entries are drawn. A query may then filter by changing data, such as the state, only if the
-	// client asks about the past.
-	UpTo map[string]int64
-	// Seals, if any, set UpTo for their districts. The draw fails with ErrConflict if a log does not
-	// match its seal.
-	Seals []seal.Checkpoint
-}
 
 // checkSeals holds the logs against a sample's seals, and returns the sample with their sizes in UpTo.
 func (c *call) checkSeals(ctx context.Context, s Sample) (*Sample, error) {

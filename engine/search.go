@@ -3,7 +3,6 @@ package engine
 import (
 	"context"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/google/uuid"
@@ -47,6 +46,38 @@ func (l *lister) collectByText(ctx context.Context, district string) error {
 	err = l.collectProjected(ctx, district, ids)
 	l.directBudget -= len(l.loaded) - before
 	return err
+}
+
+// withKeyed adds to the ids that a search found the cases of a district whose key is the text.
+func (l *lister) withKeyed(ctx context.Context, district string, ids []uuid.UUID) ([]uuid.UUID, error) {
+	text := strings.TrimSpace(l.q.Text)
+	if !isKey(text) {
+		return ids, nil
+	}
+	logs, err := l.registry.Logs(ctx, district) // a replacement may have taken the key of an earlier district's case
+	if err != nil {
+		return nil, err
+	}
+	for _, log := range logs {
+		first := store.Key{District: log, Case: keyedID(log, text)}
+		rows, err := l.node.Rows(ctx, []store.Key{first})
+		if err != nil {
+			return nil, tenant.Wrap(err)
+		}
+		if rows[0].Seq == 0 {
+			continue
+		}
+		holders, err := l.keyHolders(ctx, first, text)
+		if err != nil {
+			return nil, err
+		}
+		for _, k := range holders {
+			if k.District == district && !slices.Contains(ids, k.Case) {
+				ids = append(ids, k.Case)
+			}
+		}
+	}
+	return ids, nil
 }
 
 // parseSearch parses a search text as the end of a number, and as words of a name. The
@@ -166,15 +197,4 @@ func (l *lister) matchesValues(item *listItem) bool {
 		}
 	}
 	return true
-}
-
-// parseNumberEnd parses the end of a case number: "0001", "261201-0001" or all of it. It
-// rejects a longer run of digits, which is the end of an id.
-func parseNumberEnd(text string) (end store.Number, ok bool) {
-	at := strings.LastIndexByte(text, '-') + 1
-	n, err := strconv.ParseInt(text[at:], 10, 64)
-	if err != nil || n < 1 || n > store.MaxPerSeries || len(text)-at > len("0001") {
-		return end, false
-	}
-	return store.Number{Series: seriesMarks.ReplaceAllStringFunc(text, strings.ToUpper)[:at], Count: n}, true
 }

@@ -19,81 +19,6 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Service is a program with users of its own, such as a portal. It acts in one district, for one of these at a time,
-// and each of its entries names both:
-//
-//   - For Identity.Officer it opens, moves, lists and reads cases as that officer may.
-//   - For Identity.Applicant it opens cases, and makes the moves that are the applicant's. It sees
-//     only the cases that a service of its name opened for that applicant; see [Client.Case].
-//   - With neither, it is a worker for its Tasks, as the [Program]: it lists them with Query.Task,
-//     and makes their moves. It sees only the cases that have come to one of them, and reads their
-//     personal values only while they wait there.
-//
-// A service cannot see confidential cases, external cases or those of other procedures. It never audits
-// or administers, whoever its officer is, and gets no report and no feed. It has no rights once another
-// district continues its own, because nobody authorised it to act for that district's officers.
-type Service struct {
-	// Name is journalled with its commands, so it must not be personal. It must not be empty.
-	Name string
-	// Procedures names the procedures whose cases the service may access. Empty means none.
-	Procedures []string
-	// Tasks are the names of the tasks that it does.
-	Tasks []string
-	// ForOfficers lets it act for the officers who work on cases, but not for heads or their substitutes.
-	ForOfficers bool
-	// ForHeads lets it also act for the heads of units and their substitutes, and make the moves that
-	// need a second person (not_by). Second factors and the separation of duties then rest on its own
-	// sign-in, so give it only to a program that you trust as you would an identity provider.
-	ForHeads bool
-	// ForApplicants lets it act for applicants.
-	ForApplicants bool
-}
-
-// What a service may do. An operation that is not listed here is closed to all services.
-var (
-	opsForOfficers = []Operation{
-		OpProcedureShow, OpCaseList, OpCaseShow, OpCasePersonal, OpCaseOpen, OpCaseDo, OpDistrictList, OpDistrictShow, OpWorkList,
-	}
-	opsForApplicants = []Operation{OpProcedureShow, OpCaseList, OpCaseShow, OpCasePersonal, OpCaseOpen, OpCaseDo}
-	opsForTasks      = []Operation{OpProcedureShow, OpCaseList, OpCaseShow, OpCasePersonal, OpCaseDo}
-)
-
-// IsOpenToServices reports whether a service can have the right to an operation.
-func IsOpenToServices(op Operation) bool { return slices.Contains(opsForOfficers, op) }
-
-// isOutsider reports whether the caller is a service that acts for no officer.
-func (who *Identity) isOutsider() bool { return who.Service != nil && who.Officer == "" }
-
-func (who *Identity) isApplicant() bool { return who.isOutsider() && who.Applicant != "" }
-
-// actor returns the actor of the caller's commands.
-func (who *Identity) actor() string {
-	switch {
-	case who.isApplicant():
-		return Applicant
-	case who.isOutsider():
-		return Program
-	}
-	return who.Officer
-}
-
-// key names the caller within their district. All applicants of a service have the same key, because
-// who they are is personal.
-func (who *Identity) key() string {
-	if who.Service == nil {
-		return who.Officer
-	}
-	return "service:" + who.Service.Name + ":" + who.actor() // no officer's id has a colon
-}
-
-// person names the caller apart from all others, and an officer alike through every channel. It may be personal.
-func (who *Identity) person() string {
-	if who.isOutsider() {
-		return who.District + "/" + who.key() + ":" + norm.NFC.String(who.Applicant)
-	}
-	return who.District + "/" + who.Officer
-}
-
 // applicantsCommandID returns the id for the Command.ID of an applicant. It differs from that of any other.
 // The journal has it, so the district's secret keeps it from telling who they are.
 func (c *call) applicantsCommandID(ctx context.Context, id string) (uuid.UUID, error) {
@@ -175,13 +100,6 @@ func (e *Engine) servicePost(ctx context.Context, who Identity, district string)
 	p, err := e.registry.PostOf(ctx, home, who.Officer, district)
 	return post{Post: tenant.Post{Officer: p.Officer, Organisation: p.Organisation, IsOfficer: p.IsOfficer, IsHead: p.IsHead}, only: opsForOfficers}, err
 }
-
-// covers reports whether the service deals with the cases of a procedure.
-func (s *Service) covers(m *procedure.Machine) bool {
-	return slices.Contains(s.Procedures, m.Name) && !m.Confidential
-}
-
-func (s *Service) does(task string) bool { return task != "" && slices.Contains(s.Tasks, task) }
 
 // checkOpening returns ErrDenied if the caller is a service that may not open a case of a procedure.
 func (c *call) checkOpening(m *procedure.Machine) error {
@@ -268,50 +186,4 @@ func (c *call) entryToShow(e casefile.Entry) casefile.Entry {
 		e.Holder.Officer = ""
 	}
 	return e
-}
-
-// maxPortalCases is how many cases of one applicant and procedure are listed.
-const maxPortalCases = 1000
-
-// confineQuery narrows a query to what the caller may list, if that is a service.
-func (c *call) confineQuery(ctx context.Context, q *Query) (err error) {
-	who := &c.client.who
-	if who.Service == nil {
-		return nil
-	}
-	if q.Own = true; !who.isOutsider() {
-		return nil
-	}
-	if q.Text+q.Mine+q.Unit+q.Officer != "" || q.IDs != nil || len(q.Values) > 0 || q.Sample != nil || q.isCirculating() || q.SettledBy != "" || q.Applicants || q.Details {
-		return errs.New(ErrDenied, "a service may search like this only for an officer")
-	}
-	if who.isApplicant() {
-		q.IDs, err = c.applicantsCases(ctx)
-	} else if !who.Service.does(q.Task) {
-		err = errs.New(ErrDenied, "a service lists only the cases of one of its own tasks").
-			WithHint("name the task, or specify whom the service acts for")
-	}
-	return err
-}
-
-// applicantsCases returns the ids of the cases that may be those of the caller's applicant. It is never nil.
-func (c *call) applicantsCases(ctx context.Context) ([]string, error) {
-	who, all := &c.client.who, []string{}
-	logs, err := c.registry.Logs(ctx, who.District)
-	for _, log := range logs {
-		secret, err := c.secret(ctx, log)
-		if err != nil {
-			return nil, tenant.Wrap(err)
-		}
-		for _, name := range who.Service.Procedures {
-			ids, err := c.store.CasesByHandle(ctx, log, record.Handle(secret, name, who.Applicant), maxPortalCases)
-			if err != nil {
-				return nil, tenant.Wrap(err)
-			}
-			for _, id := range ids {
-				all = append(all, id.String())
-			}
-		}
-	}
-	return all, err
 }

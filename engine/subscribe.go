@@ -37,6 +37,13 @@ var subscriptionName = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$`)
 })
 
+const (
+	// taskPrefix begins the name of a worker's subscription.
+	taskPrefix = "task:"
+	// maxTaskRuns is how often in a row a task is run again because somebody changed its case meanwhile.
+	maxTaskRuns = 3
+)
+
 // On subscribes a handler to the entries of all cases in all districts: moves, warnings, overdue
 // limits, and also take-backs and corrections, whose Entry.TakesBack names what they undo. An event
 // has no personal values or reasons. It is in Config.Language, and names the findings that its entry

@@ -16,13 +16,6 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-const (
-	// taskPrefix begins the name of a worker's subscription.
-	taskPrefix = "task:"
-	// maxTaskRuns is how often in a row a task is run again because somebody changed its case meanwhile.
-	maxTaskRuns = 3
-)
-
 // Work registers a worker for a service task. The handler is called for every case in a state with
 // that task, including cases that are already waiting. The handler gets the case with its personal
 // values, and returns one of the state's moves "by: program", with its values. The engine sets the

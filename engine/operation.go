@@ -1,0 +1,152 @@
+package engine
+
+import (
+	"slices"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Operation is something that a caller may or may not do.
+type Operation string
+
+// The operations.
+const (
+	OpProcedureShow      Operation = "procedure.show"
+	OpProcedureLint      Operation = "procedure.lint"
+	OpProcedurePublish   Operation = "procedure.publish"
+	OpProcedureAdopt     Operation = "procedure.adopt"
+	OpDistrictList       Operation = "district.list"
+	OpDistrictShow       Operation = "district.show"
+	OpDistrictHistory    Operation = "district.history"
+	OpDistrictLoad       Operation = "district.load"
+	OpDistrictErase      Operation = "district.erase"
+	OpClockConfirm       Operation = "clock.confirm"
+	OpEpochApprove       Operation = "epoch.approve"
+	OpCaseList           Operation = "case.list"
+	OpCaseShow           Operation = "case.show"
+	OpCasePersonal       Operation = "case.personal"
+	OpCaseOpen           Operation = "case.open"
+	OpCaseDo             Operation = "case.do"
+	OpCaseMigrate        Operation = "case.migrate"
+	OpCaseExternal       Operation = "external.load"
+	OpFeed               Operation = "feed"
+	OpReport             Operation = "report"
+	OpAudit              Operation = "audit"
+	OpAuditExport        Operation = "audit.export"
+	OpWorkList           Operation = "work.list"
+	OpWorkLog            Operation = "work.log"
+	OpTokenNew           Operation = "token.new"
+	OpTokenService       Operation = "token.service"
+	OpTokenList          Operation = "token.list"
+	OpTokenRevoke        Operation = "token.revoke"
+	OpPasswordChange     Operation = "password.change"
+	OpPasswordReset      Operation = "password.reset"
+	OpWebhookList        Operation = "webhook.list"
+	OpWebhookChange      Operation = "webhook.change"
+	OpNotificationChoose Operation = "notification.choose"
+)
+
+// What a service may do. An operation that is not listed here is closed to all services.
+var (
+	opsForOfficers = []Operation{
+		OpProcedureShow, OpCaseList, OpCaseShow, OpCasePersonal, OpCaseOpen, OpCaseDo, OpDistrictList, OpDistrictShow, OpWorkList,
+	}
+	opsForApplicants = []Operation{OpProcedureShow, OpCaseList, OpCaseShow, OpCasePersonal, OpCaseOpen, OpCaseDo}
+	opsForTasks      = []Operation{OpProcedureShow, OpCaseList, OpCaseShow, OpCasePersonal, OpCaseDo}
+)
+
+// IsOpenToServices reports whether a service can have the right to an operation.
+func IsOpenToServices(op Operation) bool { return slices.Contains(opsForOfficers, op) }
+
+// Reach is the scope of a right. Reaches are ordered from the narrowest to the widest.
+type Reach uint8
+
+// The reaches.
+const (
+	ReachNothing      Reach = iota
+	ReachOwn                // the officer's own work and tokens
+	ReachUnits              // cases that their units hold or held; for a head, also those and the officers of units below
+	ReachDistrict           // the whole district in which they have the post
+	ReachAllDistricts       // affects all districts, so it requires the post in each
+	ReachAsProcedure        // in their district, as far as the case's procedure allows
+	ReachEverywhere         // does not depend on a district
+)
+
+// String returns the name of the reach in [view.Right].
+func (r Reach) String() string {
+	return [...]string{"none", "own", "units", "district", "districts", "procedure", "everywhere"}[r]
+}
+
+// Right gives the reach of one operation for each kind of post: working officers, heads of
+// units, and holders of the roles "auditor" and "administrator". Someone with several posts
+// gets the widest of their reaches.
+type Right struct {
+	Operation Operation
+	Title     i18n.Text
+	Officer   Reach
+	Head      Reach
+	Auditor   Reach
+	// Administrators maintain the register and manage access. They see no cases.
+	Administrator Reach
+}
+
+// Rights is the complete table of permissions. In a district where they have no post, an officer
+// may perform only the operations with ReachEverywhere. The role [organisation.ListKeeper] also
+// grants OpCaseExternal. A [Service] has only a part of these rights. Every check reads this table,
+// so it must not be changed.
+var Rights = []Right{
+	{OpProcedureShow, i18n.T("See procedures, their versions, and where they run"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
+	{OpProcedureLint, i18n.T("Check a procedure file"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
+	{OpProcedurePublish, i18n.T("Publish a procedure for all districts"), ReachNothing, ReachNothing, ReachNothing, ReachAllDistricts},
+	{OpProcedureAdopt, i18n.T("Adopt or withdraw a procedure's version or a calendar"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpDistrictList, i18n.T("See the names of districts"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
+	{OpDistrictShow, i18n.T("See units, officers, roles and working time"), ReachDistrict, ReachDistrict, ReachDistrict, ReachDistrict},
+	{OpDistrictHistory, i18n.T("See changes to the organisation"), ReachDistrict, ReachDistrict, ReachDistrict, ReachDistrict},
+	{OpDistrictLoad, i18n.T("right::Load a district file"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpDistrictErase, i18n.T("Erase a person's name"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpClockConfirm, i18n.T("Confirm the server's clock"), ReachNothing, ReachNothing, ReachNothing, ReachAllDistricts},
+	{OpEpochApprove, i18n.T("Approve a restored database"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpCaseList, i18n.T("List and find cases"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
+	{OpCaseShow, i18n.T("See a case's history and time limits"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
+	{OpCasePersonal, i18n.T("See a case's personal data, reasons and documents"), ReachUnits, ReachUnits, ReachDistrict, ReachNothing},
+	{OpCaseOpen, i18n.T("Open a case"), ReachAsProcedure, ReachAsProcedure, ReachNothing, ReachNothing},
+	{OpCaseDo, i18n.T("Move a case"), ReachAsProcedure, ReachAsProcedure, ReachNothing, ReachNothing},
+	{OpCaseMigrate, i18n.T("Migrate cases to another version of their procedure"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpCaseExternal, i18n.T("Load official lists (also allowed for the role list_keeper)"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpFeed, i18n.T("Follow a district's log"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
+	{OpReport, i18n.T("See reports"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
+	{OpAudit, i18n.T("Audit the journal"), ReachNothing, ReachDistrict, ReachDistrict, ReachNothing},
+	{OpAuditExport, i18n.T("See and download all journals, confidential ones included"), ReachNothing, ReachNothing, ReachDistrict, ReachNothing},
+	{OpWorkList, i18n.T("See a person's pending work"), ReachOwn, ReachUnits, ReachDistrict, ReachNothing},
+	{OpWorkLog, i18n.T("See a person's work log"), ReachOwn, ReachUnits, ReachDistrict, ReachNothing},
+	{OpTokenNew, i18n.T("Create a token for a program"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
+	{OpTokenService, i18n.T("Issue, list and revoke the tokens of services"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpTokenList, i18n.T("List tokens"), ReachOwn, ReachOwn, ReachOwn, ReachDistrict},
+	{OpTokenRevoke, i18n.T("Revoke a token"), ReachOwn, ReachOwn, ReachOwn, ReachDistrict},
+	{OpPasswordChange, i18n.T("Change your own password"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
+	{OpPasswordReset, i18n.T("Issue a link to set a password"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+	{OpNotificationChoose, i18n.T("See and choose which notifications to get"), ReachOwn, ReachOwn, ReachOwn, ReachOwn},
+	{OpWebhookList, i18n.T("List webhooks"), ReachNothing, ReachNothing, ReachDistrict, ReachDistrict},
+	{OpWebhookChange, i18n.T("Add, change, remove and retry webhooks"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
+}
+
+// DescribeRights returns [Rights] as a response in the given language.
+func DescribeRights(lang i18n.Lang) (doc view.Rights) {
+	for _, r := range Rights {
+		doc.Rights = append(doc.Rights, view.Right{
+			Operation: string(r.Operation), Title: r.Title.In(lang),
+			Officer: r.Officer.String(), Head: r.Head.String(), Auditor: r.Auditor.String(), Administrator: r.Administrator.String(),
+		})
+	}
+	return doc
+}
+
+// findRight returns the row of Rights for op, or nil.
+func findRight(op Operation) *Right {
+	i := slices.IndexFunc(Rights, func(r Right) bool { return r.Operation == op })
+	if i < 0 {
+		return nil
+	}
+	return &Rights[i]
+}

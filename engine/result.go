@@ -1,0 +1,112 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Describe returns the response for a result: its entry, and the case as it was after that entry and those that the
+// engine appended with it. It is separate from [Client.Do], so that a program which displays nothing avoids its cost.
+// It reads no case unless the result is a replay, is overdue, or is an opening, whose Notice names likely duplicates.
+func (c *Client) Describe(ctx context.Context, r Result) (doc view.Answer, err error) {
+	ctx, q, err := c.admitOutsiders().begin(ctx)
+	if err != nil {
+		return doc, err
+	}
+	if r.isExternal {
+		return q.describeExternal(ctx, &r)
+	}
+	q.ActAs(r.Entry.Actor)
+	after := node.StoredCase{Case: r.after, Machine: r.machine, Number: r.Number, Head: r.head}
+	if r.after == nil {
+		after, err = q.caseAfter(ctx, &r)
+	} else {
+		err = q.Check(ctx, OpCaseShow, r.after.District, "")
+	}
+	if err != nil {
+		return doc, err
+	}
+	q.now, q.namesAreOptional = after.At, true // the command is durable, and must not seem to have failed
+	d, err := q.describeFully(ctx, after)
+	if err != nil {
+		return doc, err
+	}
+	if c.who.isApplicant() {
+		doc = view.Answer{Case: d.Summary(), Command: r.Command, Replayed: r.Replayed, Entry: d.ApplicantEntry(&r.Entry)}
+		q.addNewsSince(ctx, d, &doc)
+		doc.Case = describe.WithoutOfficers(doc.Case)
+		return doc, nil
+	}
+	doc = view.Answer{Case: d.Summary(), Command: r.Command, Replayed: r.Replayed, Entry: d.Entry(&r.Entry), Warning: d.Notice(&r.Entry)}
+	if r.opening != nil {
+		doc.Warning = q.duplicateNotice(ctx, d, r.opening, doc.Warning)
+	}
+	doc.Warning = d.WithCalendarNotice(doc.Warning)
+	q.addNewsSince(ctx, d, &doc)
+	if doc.Overdue {
+		doc.Inherited, _ = q.inherited(ctx, d) // optional, like the names
+	}
+	return doc, nil
+}
+
+// addNewsSince keeps a replayed answer from misleading its reader: it says what is in doubt now, and that the case
+// has been voided since. The answer stays as it is if the case cannot be read.
+func (c *call) addNewsSince(ctx context.Context, then *describe.Case, doc *view.Answer) {
+	if !doc.Replayed {
+		return
+	}
+	k := node.CaseKey(then.File.District, then.File.ID)
+	current, err := c.loadCase(ctx, k)
+	if err != nil {
+		return
+	}
+	d := *then
+	d.File = current.Case
+	d.Machine = current.Machine
+	d.Now = current.At
+	if doc.Doubt = d.Doubt(); current.Voided && !then.File.Voided {
+		isFollowed, _ := c.isFollowed(ctx, k)
+		doc.Warning = d.WithVoidedNotice(doc.Warning, isFollowed)
+	}
+}
+
+// caseAfter folds the case of a replayed result, up to the last entry that its command caused.
+func (c *call) caseAfter(ctx context.Context, r *Result) (node.StoredCase, error) {
+	k := node.CaseKey(r.District, r.Case)
+	if err := c.Check(ctx, OpCaseShow, k.District, ""); err != nil {
+		return node.StoredCase{}, err
+	}
+	if isHidden, err := c.Hides(ctx, k); err != nil || isHidden {
+		return node.StoredCase{}, cmp.Or[error](err, errs.NoCase(r.Case))
+	}
+	return c.foldAfter(ctx, r)
+}
+
+// foldAfter is caseAfter without its checks of rights.
+func (c *call) foldAfter(ctx context.Context, r *Result) (node.StoredCase, error) {
+	k := node.CaseKey(r.District, r.Case)
+	last := r.Entry.Seq
+	for entry, err := range c.journal(ctx, k, last) {
+		if err != nil {
+			return node.StoredCase{}, err
+		}
+		if entry.Actor != casefile.Engine || entry.Command != "" || !entry.At.Equal(r.Entry.At) {
+			break
+		}
+		last = entry.Seq
+	}
+	folded, err := c.node.Fold(ctx, k, last)
+	if err != nil {
+		return node.StoredCase{}, tenant.NotFound(err, errs.NoCase(r.Case))
+	}
+	after := folded.Stored()
+	after.Number = r.Number
+	return after, nil
+}
