@@ -59,7 +59,8 @@ func New(e *engine.Engine, c Config) (*Access, error) {
 	if c.Session < 0 || c.Idle < 0 {
 		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("Session and Idle cannot be negative")}
 	}
-	c.Session, c.Idle = cmp.Or(c.Session, DefaultSession), cmp.Or(c.Idle, DefaultIdle)
+	c.Session = cmp.Or(c.Session, DefaultSession)
+	c.Idle = cmp.Or(c.Idle, DefaultIdle)
 	c.Log = cmp.Or(c.Log, slog.New(slog.DiscardHandler))
 	host := feature.HostOf(e)
 	return &Access{engine: e, host: host, items: newCachedItems(host, kv.Token.Kind()), config: c, hashSlots: make(chan struct{}, max(2, runtime.GOMAXPROCS(0)))}, nil

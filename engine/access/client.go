@@ -72,7 +72,8 @@ func (c *Client) issueToken(ctx context.Context, g grant, life time.Duration) (v
 	}
 	roster, err := c.access.roster(ctx, g.district)
 	doc := c.describe(&g, roster)
-	doc.Secret, doc.IsSuspended = secret, errors.Is(c.access.checkToken(ctx, &g), ErrUnapproved)
+	doc.Secret = secret
+	doc.IsSuspended = errors.Is(c.access.checkToken(ctx, &g), ErrUnapproved)
 	return doc, err
 }
 

@@ -192,10 +192,13 @@ func (a *Access) authenticate(ctx context.Context, table kv.Table, secret string
 		return grant{}, err
 	}
 	roster, err := a.roster(ctx, district)
-	if err == nil && (!g.hasHolder(roster) || g.Epoch != roster.Epoch && table != kv.Token) {
-		err = errUnauthenticated()
+	if err != nil {
+		return grant{}, err
 	}
-	return g, err
+	if !g.hasHolder(roster) || g.Epoch != roster.Epoch && table != kv.Token {
+		return grant{}, errUnauthenticated()
+	}
+	return g, nil
 }
 
 // loadGrant returns a grant by name, or ErrUnauthenticated if it is missing or expired.
@@ -206,11 +209,11 @@ func (a *Access) loadGrant(ctx context.Context, table kv.Table, district, name s
 	}
 	g.district, g.name = district, name
 	now, err := a.engine.Now(ctx)
-	if err == nil && !now.Before(g.Expires) {
-		err = errUnauthenticated()
-	}
 	if err != nil {
 		return grant{}, err
+	}
+	if !now.Before(g.Expires) {
+		return grant{}, errUnauthenticated()
 	}
 	return g, nil
 }

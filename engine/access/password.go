@@ -148,9 +148,13 @@ func (a *Access) verify(ctx context.Context, in Credentials) (who engine.Identit
 // account it returns one that no password fits, but that takes as long to try.
 func (a *Access) findAccount(ctx context.Context, in Credentials) (who engine.Identity, acc account, err error) {
 	who, err = a.findByLogin(ctx, in.District, in.Login, true)
-	if err == nil {
-		acc, err = a.loadAccount(ctx, who)
+	if errors.Is(err, engine.ErrUnauthenticated) {
+		return who, cost, nil
 	}
+	if err != nil {
+		return who, account{}, err
+	}
+	acc, err = a.loadAccount(ctx, who)
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		return who, cost, nil
 	}
@@ -364,7 +368,8 @@ func (a *Access) ChangePassword(ctx context.Context, who engine.Identity, in Cre
 	if err != nil {
 		return err
 	}
-	in.District, in.Login = who.District, cmp.Or(roster.People[who.Officer].Login, who.Officer)
+	in.District = who.District
+	in.Login = cmp.Or(roster.People[who.Officer].Login, who.Officer)
 	_, acc, err := a.verify(ctx, in)
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		return &engine.Error{
@@ -424,7 +429,8 @@ func codeAt(secret []byte, step int64) string {
 // matchStep returns the time step whose code is code, or 0 if there is none. It accepts one
 // step before and after now, to allow for clock drift and typing.
 func matchStep(secret []byte, code string, now time.Time) int64 {
-	found, present := int64(0), now.Unix()/int64(factorStep/time.Second)
+	var found int64
+	present := now.Unix() / int64(factorStep/time.Second)
 	for step := present - 1; step <= present+1; step++ {
 		if hmac.Equal([]byte(codeAt(secret, step)), []byte(code)) {
 			found = step

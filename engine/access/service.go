@@ -34,7 +34,8 @@ func (c *Client) NewServiceToken(ctx context.Context, district string, s engine.
 	if err := c.engine.Can(ctx, engine.OpTokenNew, ""); err != nil { // no token makes another
 		return view.Token{}, err
 	}
-	s.Procedures, s.Tasks = slices.Compact(slices.Sorted(slices.Values(s.Procedures))), slices.Compact(slices.Sorted(slices.Values(s.Tasks)))
+	s.Procedures = slices.Compact(slices.Sorted(slices.Values(s.Procedures)))
+	s.Tasks = slices.Compact(slices.Sorted(slices.Values(s.Tasks)))
 	s.ForOfficers = s.ForOfficers || s.ForHeads
 	if err := checkService(ctx, client, &s); err != nil {
 		return view.Token{}, err
@@ -128,15 +129,23 @@ func (a *Access) checkIssuer(ctx context.Context, g *grant) error {
 		return nil
 	}
 	hasServed, err := a.hasServedSince(ctx, g.By.District, g.By.Officer, g.Created)
-	if err == nil && hasServed {
-		err = a.engine.As(g.By).Within(g.district).Can(ctx, engine.OpTokenService, "")
+	if err != nil {
+		return err
 	}
-	if err == nil && !hasServed || errors.Is(err, engine.ErrDenied) {
-		return &engine.Error{
-			Kind:    engine.ErrUnauthenticated,
-			Message: i18n.T("the person who issued this token no longer administers the district"),
-			Hint:    i18n.T("ask for a new token"),
-		}
+	if !hasServed {
+		return errIssuerGone()
+	}
+	err = a.engine.As(g.By).Within(g.district).Can(ctx, engine.OpTokenService, "")
+	if errors.Is(err, engine.ErrDenied) {
+		return errIssuerGone()
 	}
 	return err
+}
+
+func errIssuerGone() error {
+	return &engine.Error{
+		Kind:    engine.ErrUnauthenticated,
+		Message: i18n.T("the person who issued this token no longer administers the district"),
+		Hint:    i18n.T("ask for a new token"),
+	}
 }

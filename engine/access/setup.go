@@ -46,20 +46,27 @@ func (a *Access) NewSetupLink(ctx context.Context) (secret string, err error) {
 // try district files. It returns ErrUnauthenticated for an unknown or expired link, and once there is a district.
 func (a *Access) AuthenticateSetup(ctx context.Context, link string) (*engine.Client, error) {
 	_, err := a.loadGrant(ctx, kv.Setup, setupDistrict, hash(link))
-	isEmpty := false
-	if err == nil {
-		isEmpty, err = a.host.Registry.IsEmpty(ctx)
+	if errors.Is(err, engine.ErrUnauthenticated) {
+		return nil, errSetupLinkSpent()
 	}
-	switch {
-	case isEmpty:
-		return a.engine.Operator(), nil
-	case err == nil || errors.Is(err, engine.ErrUnauthenticated):
-		return nil, &engine.Error{
-			Kind:    engine.ErrUnauthenticated,
-			Message: i18n.T("this set-up link has been used or has expired; only the link of the latest start is valid"),
-		}
+	if err != nil {
+		return nil, err
 	}
-	return nil, err
+	isEmpty, err := a.host.Registry.IsEmpty(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if !isEmpty {
+		return nil, errSetupLinkSpent()
+	}
+	return a.engine.Operator(), nil
+}
+
+func errSetupLinkSpent() error {
+	return &engine.Error{
+		Kind:    engine.ErrUnauthenticated,
+		Message: i18n.T("this set-up link has been used or has expired; only the link of the latest start is valid"),
+	}
 }
 
 // Setup is the creation of the first district.

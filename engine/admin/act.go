@@ -115,7 +115,8 @@ func (x *act) compileFiles(ctx context.Context) (err error) {
 	}
 	for _, p := range compiled {
 		if x.add(p); publishes {
-			x.publish, x.warnings = publish, append(x.warnings, faultTexts(p.Warnings, x.Lang)...)
+			x.publish = publish
+			x.warnings = append(x.warnings, faultTexts(p.Warnings, x.Lang)...)
 		}
 	}
 	return nil
@@ -125,7 +126,8 @@ func (x *act) compileFiles(ctx context.Context) (err error) {
 func (x *act) add(p node.Published) {
 	i := slices.IndexFunc(x.rollouts, func(r *rollout) bool { return r.Procedure == p.Name })
 	if i < 0 {
-		i, x.rollouts = len(x.rollouts), append(x.rollouts, &rollout{act: x, Procedure: p.Name, lowest: p.Version})
+		i = len(x.rollouts)
+		x.rollouts = append(x.rollouts, &rollout{act: x, Procedure: p.Name, lowest: p.Version})
 	}
 	r := x.rollouts[i]
 	if r.lowest = min(r.lowest, p.Version); p.Version > r.Version {
@@ -185,7 +187,9 @@ func (x *act) errNoTarget() error {
 		err.Message = i18n.T("%v is neither in force nor scheduled", what)
 	default:
 		err.Message = i18n.T("no district uses %v", what)
-		err.Kind, err.Hint, err.Noun = errs.ErrInvalid, i18n.T("name the districts"), errs.NounDistrict
+		err.Kind = errs.ErrInvalid
+		err.Hint = i18n.T("name the districts")
+		err.Noun = errs.NounDistrict
 	}
 	return err
 }
@@ -312,9 +316,12 @@ func (x *act) describe(ctx context.Context, succeeded bool) (view.Rollout, error
 	doc := view.Rollout{IsWithdrawal: x.Withdraw, IsDryRun: x.DryRun, Districts: []view.RolloutDistrict{}, Warnings: x.warnings}
 	switch first := x.rollouts[0]; {
 	case x.Calendar != nil:
-		doc.Calendar, doc.Title = tenant.CalendarEdition(x.Calendar.Data()), x.Calendar.Data().Title.In(x.Lang)
+		doc.Calendar = tenant.CalendarEdition(x.Calendar.Data())
+		doc.Title = x.Calendar.Data().Title.In(x.Lang)
 	case !x.isList():
-		doc.Procedure, doc.Version, doc.Title = first.Procedure, first.Version, first.subject.Title.In(x.Lang)
+		doc.Procedure = first.Procedure
+		doc.Version = first.Version
+		doc.Title = first.subject.Title.In(x.Lang)
 	default:
 		doc.Title = view.Capitalise(x.subjectText().In(x.Lang))
 		for _, r := range x.rollouts {
@@ -330,7 +337,8 @@ func (x *act) describe(ctx context.Context, succeeded bool) (view.Rollout, error
 	var failure error
 	for _, l := range x.concerned {
 		d, err := x.describeLineage(ctx, l, succeeded)
-		doc.Districts, failure = append(doc.Districts, d), errors.Join(failure, err)
+		doc.Districts = append(doc.Districts, d)
+		failure = errors.Join(failure, err)
 	}
 	return doc, failure
 }
@@ -373,7 +381,8 @@ func (x *act) describeLineage(ctx context.Context, l *lineage, succeeded bool) (
 		}
 		if d.IsDuplicate = d.IsDuplicate || t.isDuplicate; succeeded && t.From != 0 && t.From != t.To {
 			open, err := x.Registry.OpenByVersion(ctx, l.district, t.Procedure, time.Time{}, time.Time{})
-			d.OpenCases, failure = d.OpenCases+open[t.From], errors.Join(failure, err)
+			d.OpenCases += open[t.From]
+			failure = errors.Join(failure, err)
 		}
 	}
 	if l.err != nil {

@@ -85,8 +85,10 @@ func (c Client) Adopt(ctx context.Context, a Adoption) (view.Rollout, error) {
 	if err != nil {
 		return view.Rollout{}, err
 	}
-	err = cmp.Or(call.Check(checkCtx, engine.OpProcedureAdopt, call.Who.District, ""), a.check())
-	if err != nil {
+	if err := call.Check(checkCtx, engine.OpProcedureAdopt, call.Who.District, ""); err != nil {
+		return view.Rollout{}, err
+	}
+	if err := a.check(); err != nil {
 		return view.Rollout{}, err
 	}
 	x := &act{call: call, Adoption: a, isCentral: call.isCentral(checkCtx), lineages: map[string]*lineage{}}

@@ -31,33 +31,39 @@ const (
 // as a whole, it returns the alerts that need no store together with the error.
 func Alerts(ctx context.Context, e *engine.Engine) (all []view.Alert, err error) {
 	host := feature.HostOf(e)
-	var lags []node.Stall
 	now, err := host.Registry.Now(ctx)
-	if err == nil {
-		var lagErr error
-		all, err = storedAlerts(ctx, host, now)
-		lags, lagErr = host.Registry.Node.Lags(ctx)
-		err = cmp.Or(err, tenant.Wrap(lagErr))
-		for district, due := range host.Registry.Node.Status().Timers {
-			if o := host.Registry.Node.Districts.LastOutline(district); o != nil && o.HasLeft { // its timers fire elsewhere
-				continue
-			}
-			all = append(all, view.Alert{
-				What: "timers", District: district, Left: timerGrace - now.Sub(due),
-				Cause:  i18n.T("Timers are due but have not fired. Due dates are still correct, but warnings and automatic moves are delayed."),
-				Remedy: readTheLog,
-			})
-		}
+	if err != nil {
+		return describeStalls(host.Registry.Node.Stalls()), err
 	}
-	for _, s := range append(host.Registry.Node.Stalls(), lags...) {
+	all, err = storedAlerts(ctx, host, now)
+	lags, lagErr := host.Registry.Node.Lags(ctx)
+	for district, due := range host.Registry.Node.Status().Timers {
+		if o := host.Registry.Node.Districts.LastOutline(district); o != nil && o.HasLeft { // its timers fire elsewhere
+			continue
+		}
+		all = append(all, view.Alert{
+			What: "timers", District: district, Left: timerGrace - now.Sub(due),
+			Cause:  i18n.T("Timers are due but have not fired. Due dates are still correct, but warnings and automatic moves are delayed."),
+			Remedy: readTheLog,
+		})
+	}
+	all = append(all, describeStalls(append(host.Registry.Node.Stalls(), lags...))...)
+	return all, cmp.Or(err, tenant.Wrap(lagErr))
+}
+
+// describeStalls returns an alert for each stall.
+func describeStalls(stalls []node.Stall) (all []view.Alert) {
+	for _, s := range stalls {
 		a := stallAlerts[s.Work]
-		a.District, a.Left, a.Err = s.District, a.Left-s.Last.Sub(s.Since), s.Err
+		a.District = s.District
+		a.Left -= s.Last.Sub(s.Since)
+		a.Err = s.Err
 		if s.Work == node.Committing && errors.Is(s.Err, store.ErrLocked) {
 			a = view.LockAlert(a.District, a.Left, a.Err)
 		}
 		all = append(all, a)
 	}
-	return all, err
+	return all
 }
 
 var readTheLog = i18n.T("Ask the server's operator to find the error in the server log.")

@@ -63,11 +63,15 @@ func deliveryAlerts(ctx context.Context, host *feature.Host, now time.Time) (all
 	index, named := map[[2]string]int{}, map[int][]string{}
 	add := func(a view.Alert, log, subscription string, since time.Time, reason node.Reason) int {
 		lineage, _, _ := host.Registry.LineageOf(ctx, log)
-		a.District, a.Left, a.Err = cmp.Or(lineage, log), a.Left-now.Sub(since), fmt.Errorf("%s: %s", subscription, reason.Error)
+		a.District = cmp.Or(lineage, log)
+		a.Left -= now.Sub(since)
+		a.Err = fmt.Errorf("%s: %s", subscription, reason.Error)
 		key := [2]string{a.Cause.EN, a.District}
 		i, isKnown := index[key]
 		if !isKnown {
-			i, index[key], all = len(all), len(all), append(all, a)
+			i = len(all)
+			index[key] = i
+			all = append(all, a)
 		} else if a.Left < all[i].Left {
 			all[i] = a
 		}

@@ -68,7 +68,8 @@ func (c Client) Coverage(ctx context.Context) (view.Coverage, error) {
 		doc.Procedures = append(doc.Procedures, p)
 		published = published[n:]
 	}
-	doc.Calendars, doc.Missing = call.calendarsOf(districts), call.MissingDistricts()
+	doc.Calendars = call.calendarsOf(districts)
+	doc.Missing = call.MissingDistricts()
 	return doc, nil
 }
 
@@ -165,7 +166,8 @@ func (c *call) coverageOf(ctx context.Context, versions []node.Listed, districts
 		if !d.showFigures {
 			x.CaseCounts, x.OnTime = view.CaseCounts{}, nil
 		}
-		doc.Districts, uses[running] = append(slices.Grow(doc.Districts, len(districts)-i), x), uses[running]+1
+		doc.Districts = append(slices.Grow(doc.Districts, len(districts)-i), x)
+		uses[running]++
 	}
 	for _, v := range versions {
 		isWithdrawn := uses[v.Version] == 0 && (withdrawn[v.Version] || withdrawals.Has(name, v.Version))
@@ -288,7 +290,8 @@ func (c *call) isOvertaken(ctx context.Context, a *tenant.Adoption, district *re
 func (c *call) describeScheduled(a *tenant.Adoption, on calendar.Date, published []node.Listed) view.ScheduledAdoption {
 	s := view.ScheduledAdoption{On: on, Procedure: a.Procedure, Version: a.To, Withdraws: a.Withdraws}
 	if a.Calendar != nil {
-		s.Calendar, s.Title = tenant.CalendarEdition(*a.Calendar), a.Calendar.Title.In(c.Lang)
+		s.Calendar = tenant.CalendarEdition(*a.Calendar)
+		s.Title = a.Calendar.Title.In(c.Lang)
 		return s
 	}
 	at, isPublished := slices.BinarySearchFunc(published, a, func(p node.Listed, a *tenant.Adoption) int {
@@ -308,7 +311,8 @@ func (c *call) calendarsOf(districts []coveredDistrict) []view.CalendarCoverage 
 		edition := tenant.CalendarEdition(data)
 		at := slices.IndexFunc(list, func(x view.CalendarCoverage) bool { return x.Calendar == edition })
 		if at < 0 {
-			at, list = len(list), append(list, view.CalendarCoverage{Calendar: edition, Title: data.Title.In(c.Lang)})
+			at = len(list)
+			list = append(list, view.CalendarCoverage{Calendar: edition, Title: data.Title.In(c.Lang)})
 		}
 		list[at].Districts = append(list[at].Districts, d.District)
 	}

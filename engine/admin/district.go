@@ -126,9 +126,11 @@ func (c Client) DistrictHistory(ctx context.Context) (doc view.RegisterHistory, 
 	if err != nil {
 		return doc, err
 	}
-	if doc, err = call.History(ctx, d, changes, runs); err == nil && !call.IsRewound {
-		doc.Plans, err = call.describePlans(ctx, d)
+	doc, err = call.History(ctx, d, changes, runs)
+	if err != nil || call.IsRewound {
+		return doc, err
 	}
+	doc.Plans, err = call.describePlans(ctx, d)
 	return doc, err
 }
 

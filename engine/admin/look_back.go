@@ -72,7 +72,9 @@ func (c Client) LookBack(ctx context.Context, draft engine.File, o LookBackOptio
 		}
 	}
 	doc := sum.Document()
-	doc.From, doc.To, doc.Districts, doc.Missing = o.From, o.To, len(districts), call.MissingDistricts()
+	doc.From, doc.To = o.From, o.To
+	doc.Districts = len(districts)
+	doc.Missing = call.MissingDistricts()
 	return doc, nil
 }
 
@@ -101,9 +103,10 @@ func (c *call) eachOpened(ctx context.Context, district, procedure string, from,
 		if d.File.Voided {
 			return true
 		}
-		if err = c.AddEntries(ctx, d); err == nil {
-			err = visit(d)
+		if err = c.AddEntries(ctx, d); err != nil {
+			return false
 		}
+		err = visit(d)
 		return err == nil
 	})
 	return cmp.Or(listErr, tenant.Wrap(err))

@@ -42,7 +42,8 @@ func (x *act) checkParts(ctx context.Context) error {
 				case x.Withdraw:
 					t.warnings = append(t.warnings, misfits...)
 				case misfits != nil:
-					t.status, t.obstacles.Others = view.RolloutRefused, append(t.obstacles.Others, misfits...)
+					t.status = view.RolloutRefused
+					t.obstacles.Others = append(t.obstacles.Others, misfits...)
 				}
 			}
 		}

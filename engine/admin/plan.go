@@ -57,7 +57,8 @@ func (c *call) describePlans(ctx context.Context, d *describe.District) (docs []
 				return nil, tenant.Wrap(err)
 			}
 			s := c.describeScheduled(p.Adoption, doc.On, published)
-			doc.ID, doc.Changes = "", []string{s.Title + ": " + s.What(d.Lang)}
+			doc.ID = ""
+			doc.Changes = []string{s.Title + ": " + s.What(d.Lang)}
 		}
 		docs = append(docs, doc)
 	}

@@ -94,7 +94,8 @@ func missingStatuses(files []engine.File) source.Faults {
 		if missing == nil || !d.HasVietnamese() {
 			continue
 		}
-		path, names := "states."+missing[0], "«"+strings.Join(missing, "», «")+"»"
+		path := "states." + missing[0]
+		names := "«" + strings.Join(missing, "», «") + "»"
 		pos := at.At(path)
 		faults = append(faults, source.Fault{File: f.Name, Line: pos.Line, Col: pos.Col,
 			Fault:   procedure.Fault{Code: "C44", Path: path + ".national_status", Args: missing},

@@ -239,7 +239,8 @@ func (r *rollout) joinsStart(t *target) (joins bool) {
 			joins = true
 		}
 		if to := p.Adoption.To; 0 < to && to < r.Version && p.Date() >= max(r.On, r.subject.Legal.From) {
-			t.notBefore, t.replaced = cmp.Or(t.notBefore, p.Date()), append(t.replaced, p)
+			t.notBefore = cmp.Or(t.notBefore, p.Date())
+			t.replaced = append(t.replaced, p)
 		}
 	}
 	return joins

@@ -53,7 +53,9 @@ func (c Client) SetStaff(ctx context.Context, s Staff) (doc view.LoadResult, err
 		if s.Base == "" {
 			units = withOthers(units, f)
 		}
-		f.Units, f.Leave, f.Base = units, s.Leave, cmp.Or(s.Base, f.Base)
+		f.Units = units
+		f.Leave = s.Leave
+		f.Base = cmp.Or(s.Base, f.Base)
 		for _, fault := range (&organisation.File{Units: f.Units, Leave: f.Leave}).Check() { // errors that a file could not even express
 			if !fault.Warning {
 				return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("%s: %v", fault.Path, fault.Text)}

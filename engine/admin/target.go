@@ -144,7 +144,8 @@ func (r *rollout) checkSchedule(ctx context.Context, t *target) (err error) {
 		if r.replaces(p.Adoption) {
 			continue
 		}
-		a, wasSkipped := *p.Adoption, p.Adoption.IsBehind("", t.From)
+		a := *p.Adoption
+		wasSkipped := p.Adoption.IsBehind("", t.From)
 		switch {
 		case r.Withdraw && r.bringsBack(p):
 			if a.To, err = r.versionBefore(ctx, t); err != nil {
@@ -223,7 +224,8 @@ func (r *rollout) checkTarget(ctx context.Context, t *target) (err error) {
 		t.Act = cmp.Or(r.Decision, r.rollouts[0].Procedure)
 	}
 	if r.Calendar != nil {
-		t.Calendar, t.FromEdition = new(r.Calendar.Data()), t.state.LatestCalendar().Data().Edition
+		t.Calendar = new(r.Calendar.Data())
+		t.FromEdition = t.state.LatestCalendar().Data().Edition
 	}
 	if r.Withdraw {
 		if t.To, err = r.versionBefore(ctx, t); err != nil {
@@ -273,7 +275,8 @@ func (r *rollout) checkCode(t *target) {
 		isPlanned := slices.ContainsFunc(t.adoptions, func(p tenant.Plan) bool { return p.Adoption.Procedure == other.Name && p.Adoption.To == other.Version })
 		isInCall := slices.ContainsFunc(t.parts, func(o *target) bool { return o.Procedure == other.Name && o.To == other.Version })
 		if isPlanned || isInCall || t.state.Timeline.Latest().Version(other.Name) == other.Version {
-			t.isDuplicate, t.obstacles.Others = true, append(t.obstacles.Others, i18n.T("«%v» has the code %s, like «%v»; make it a new version of that procedure, or confirm that it is a variant", t.machine.Title, t.machine.Code, other.Title))
+			t.isDuplicate = true
+			t.obstacles.Others = append(t.obstacles.Others, i18n.T("«%v» has the code %s, like «%v»; make it a new version of that procedure, or confirm that it is a variant", t.machine.Title, t.machine.Code, other.Title))
 			return
 		}
 	}
@@ -290,14 +293,15 @@ func (r *rollout) warnOfScheduledFiles(t *target) {
 	file := timeline.Latest().File(t.district, nil)
 	for _, p := range t.files {
 		next, _, err := p.AppliedTo(file)
-		var after *organisation.View
-		if err == nil {
-			after, err = timeline.Preview(next)
-		}
 		if err != nil { // the change that broke the file has warned of that
 			continue
 		}
-		if file = next; hasAny(source.CheckAdoption(after, t.machine.Machine, t.machine.Definition)) {
+		after, err := timeline.Preview(next)
+		if err != nil { // likewise
+			continue
+		}
+		file = next
+		if hasAny(source.CheckAdoption(after, t.machine.Machine, t.machine.Definition)) {
 			t.warnings = append(t.warnings, i18n.T("after the file scheduled for %s, the district no longer fits this version, for example because a role is vacant; review that file", t.state.Zone().FormatDate(p.Date())))
 			return
 		}

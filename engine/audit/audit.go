@@ -127,11 +127,12 @@ func Sealed(
 		return v, tenant.Wrap(err)
 	}
 	source.live = after.logs // a concurrent write may have caused the discrepancy
-	if v, err = replay.Audit(source, seals); err == nil {
-		v.InUse = true
-		v.Verdict = v.Claim()
+	if v, err = replay.Audit(source, seals); err != nil {
+		return v, tenant.Wrap(err)
 	}
-	return v, tenant.Wrap(err)
+	v.InUse = true
+	v.Verdict = v.Claim()
+	return v, nil
 }
 
 // storeProgress holds the positions of a store's logs, registers and cursors. Two readings differ if somebody wrote to
@@ -142,9 +143,10 @@ type storeProgress struct {
 }
 
 func readProgress(ctx context.Context, s store.Store) (p storeProgress, err error) {
-	if p.logs, err = s.Districts(ctx); err == nil {
-		p.cursors, err = s.Cursors(ctx)
+	if p.logs, err = s.Districts(ctx); err != nil {
+		return p, err
 	}
+	p.cursors, err = s.Cursors(ctx)
 	return p, err
 }
 

@@ -45,11 +45,11 @@ func Restore(ctx context.Context, e *engine.Engine, backup store.Store, opts Opt
 	}
 	from := feature.HostOf(reader)
 	info, err := node.CopyInfo(ctx, backup)
-	if err == nil && info.ForAudit {
-		err = errs.New(errs.ErrInvalid, "an audit copy lacks personal values, and cannot be restored")
-	}
 	if err != nil {
 		return result, nil, tenant.Wrap(err)
+	}
+	if info.ForAudit {
+		return result, nil, errs.New(errs.ErrInvalid, "an audit copy lacks personal values, and cannot be restored")
 	}
 	logs, err := logsToCopy(ctx, from, opts.District)
 	if err != nil {

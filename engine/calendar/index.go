@@ -44,7 +44,8 @@ func (c *Calendar) buildIndex() error {
 			return err
 		}
 		c.dayHours[i] = s
-		c.rank[i+1], c.minutes[i+1] = c.rank[i], c.minutes[i]+int32(totalMinutes(spans))
+		c.rank[i+1] = c.rank[i]
+		c.minutes[i+1] = c.minutes[i] + int32(totalMinutes(spans))
 		if s != 0 {
 			c.rank[i+1]++
 			c.open = append(c.open, int32(d))

@@ -150,10 +150,13 @@ func (r *runner) runCommand(ctx context.Context, l line) error {
 
 // printReplay prints the first answer if the command had been accepted before.
 func (r *runner) printReplay(result engine.Result, err error) error {
-	if err == nil && result.Replayed {
+	if err != nil {
+		return err
+	}
+	if result.Replayed {
 		fmt.Fprintf(&r.out, "  answered before: %s\n", r.describe(&result.Entry))
 	}
-	return err
+	return nil
 }
 
 // setArgument sets the field of a command that key=value names.
@@ -208,10 +211,10 @@ func (r *runner) audit(ctx context.Context) error {
 		client := r.client.Within(a.district)
 		c := casefile.Case{ID: a.id, District: a.district}
 		for e, err := range client.Journal(ctx, a.id, 0) {
-			if err == nil {
-				err = casefile.Apply(&c, &e)
-			}
 			if err != nil {
+				return fmt.Errorf("case %s: %w", a.name, err)
+			}
+			if err := casefile.Apply(&c, &e); err != nil {
 				return fmt.Errorf("case %s: %w", a.name, err)
 			}
 		}

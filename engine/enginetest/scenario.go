@@ -101,13 +101,7 @@ func newRunner(ctx context.Context, dir string, script []byte, s Config) (*runne
 	r.client = r.engine.Operator().In(i18n.EN)
 	file, err := os.ReadFile(filepath.Join(dir, "district.yaml"))
 	if errors.Is(err, os.ErrNotExist) {
-		var defs []*procedure.Definition
-		if defs, err = readDefinitions(dir); err == nil {
-			defs, err = withShipped(defs, script, s.Procedures)
-		}
-		if err == nil {
-			file = districtFile(defs)
-		}
+		file, err = defaultDistrictFile(dir, script, s.Procedures)
 	}
 	if err != nil {
 		return nil, err
@@ -117,6 +111,19 @@ func newRunner(ctx context.Context, dir string, script []byte, s Config) (*runne
 		return nil, err
 	}
 	return r, r.loadDistrict(ctx, "district.yaml", file)
+}
+
+// defaultDistrictFile generates a district for the procedures in dir and the shipped ones that the script opens.
+func defaultDistrictFile(dir string, script []byte, load func(string) ([]byte, error)) ([]byte, error) {
+	defs, err := readDefinitions(dir)
+	if err != nil {
+		return nil, err
+	}
+	defs, err = withShipped(defs, script, load)
+	if err != nil {
+		return nil, err
+	}
+	return districtFile(defs), nil
 }
 
 // loadDistrict loads a district file. New cases are opened in its district.

@@ -58,7 +58,8 @@ func (c Client) DailyReport(ctx context.Context) (doc view.DailyReport, err erro
 func currentLists(stored []tenant.List) (lists []externallist.List, notes []i18n.Text) {
 	latest, day := map[string]calendar.Date{}, calendar.Date(0)
 	for _, list := range stored {
-		latest[list.System], day = max(latest[list.System], list.Day), max(day, list.Day)
+		latest[list.System] = max(latest[list.System], list.Day)
+		day = max(day, list.Day)
 	}
 	for _, system := range slices.Sorted(maps.Keys(latest)) {
 		if latest[system] == day {

@@ -84,12 +84,8 @@ func (c Client) ExternalList(ctx context.Context, digest string) (doc view.Store
 		if i < 0 || len(digest) < view.ShortDigest {
 			continue
 		}
-		stored, err := register.UnpackList(items[i].Value)
-		if err == nil && stored.Digest() != items[i].Name {
-			err = errors.New("the list does not have its digest")
-		}
-		list, decodeErr := tenant.DecodePublic(stored)
-		if err = cmp.Or(err, decodeErr); err != nil {
+		list, err := unpackList(items[i])
+		if err != nil {
 			return doc, tenant.Wrap(items[i].Unreadable(err))
 		}
 		list.Cases = append([]externallist.Case{}, list.Cases...) // never nil
@@ -97,6 +93,18 @@ func (c Client) ExternalList(ctx context.Context, digest string) (doc view.Store
 	}
 	return doc, cmp.Or[error](err, errs.New(errs.ErrNotFound, "no list has that digest").
 		WithHint("take the digest from the district's history"))
+}
+
+// unpackList returns the public part of a stored list, after checking that the item's name is the list's digest.
+func unpackList(item store.Item) (tenant.List, error) {
+	stored, err := register.UnpackList(item.Value)
+	if err != nil {
+		return tenant.List{}, err
+	}
+	if stored.Digest() != item.Name {
+		return tenant.List{}, errors.New("the list does not have its digest")
+	}
+	return tenant.DecodePublic(stored)
 }
 
 // load checks lists, and stores them if stores is set.

@@ -49,7 +49,8 @@ func ResultOf(seen []Snapshot) (r Result, hasEnded bool) {
 	isPastDue := func(s Snapshot) bool { return Moment{s.Day, listClock}.After(r.Due) }
 	if r.IsLate = r.At.After(r.Due); r.At.IsZero() && first > 0 {
 		last := seen[first-1]
-		r.At, r.IsLate = Moment{Date: last.Day}, last.Condition == InProgress && isPastDue(last)
+		r.At = Moment{Date: last.Day}
+		r.IsLate = last.Condition == InProgress && isPastDue(last)
 	}
 	if r.At.IsZero() || r.Due.IsZero() {
 		return Result{At: r.At, Due: r.Due}, true

@@ -276,7 +276,8 @@ type passThrough struct{ within, of calendar.Limit }
 func (d passThrough) find(s *search) {
 	h := chain(s.Holds[history.Units])
 	for end := s.firstHandover(h); end < len(h); end++ {
-		e, last, c := s.entryOf(&h[end]), &h[end-1], s.entryOf(&h[end]).Before
+		e, last := s.entryOf(&h[end]), &h[end-1]
+		c := e.Before
 		if e.Kind != casefile.Moved || e.Route != history.Designed || !e.ByOfficer() || !isWorkOwed(c) ||
 			last.Worked || last.Seq == 1 || last.Route != history.Designed || len(e.Documents)+len(e.Data)+len(e.Issued) > 0 || !e.Reason.IsZero() {
 			continue
@@ -337,7 +338,8 @@ func (s *search) findReturns(least int, counts func(h chain) (from time.Time, co
 		if f.Count == 0 {
 			f.From = from
 		}
-		f.Count, f.Cites = f.Count+1, append(slices.Clip(f.Cites), e.Seq)
+		f.Count++
+		f.Cites = append(slices.Clip(f.Cites), e.Seq)
 		f.Parties = []Party{{Part: Returned, Unit: h[end-1].Holder}, {Part: Sent, Unit: h[end].Holder}}
 		if before[h[end-1].Holder] = f; f.Count >= least {
 			s.reportOngoing(e, f)

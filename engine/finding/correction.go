@@ -176,7 +176,8 @@ func (waivedStep) find(s *search) {
 		}
 		f := Finding{From: e.At, Count: len(e.Migration.Waived), Parties: []Party{{Part: Held, Officer: e.Migration.By}}}
 		if by := e.Migration.By; by == "" || strings.Contains(by, ":") { // nobody of this district can be asked
-			f.Parties, f.OtherActor = []Party{{Part: Received, Unit: e.Holder.Unit}}, cmp.Or(i18n.Verbatim(by), i18n.T("the operator"))
+			f.Parties = []Party{{Part: Received, Unit: e.Holder.Unit}}
+			f.OtherActor = cmp.Or(i18n.Verbatim(by), i18n.T("the operator"))
 		}
 		var titles []i18n.Text
 		for _, name := range e.Migration.Waived {

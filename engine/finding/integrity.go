@@ -237,7 +237,8 @@ func (d refiled) find(s *search) {
 	if b == nil || b.Outcome != procedure.Withdrawn && b.Outcome != procedure.Refused || b.Due.IsZero() {
 		return
 	}
-	opening, f := &s.Entries[0], Finding{From: b.FirstOpened, Parties: lastHolder(b)}
+	opening := &s.Entries[0]
+	f := Finding{From: b.FirstOpened, Parties: lastHolder(b)}
 	cal := opening.DayCalendar
 	if isSpent(cal.Between(b.Ended, b.Due), cal.Between(b.Since, b.Due), d.left) {
 		s.report(opening, f)
@@ -250,7 +251,9 @@ func (d refiled) find(s *search) {
 	}
 	left := calendar.Limit{N: int64(cal.Between(k.Started, b.Due)/time.Minute) + 1, Unit: calendar.WorkingMinute}
 	if at := s.expiry(left, k.Started, &x, k.Pauses); !at.IsZero() {
-		f.Cites, f.To, f.Lost = []int64{1}, opening.At, s.Calendar.Between(f.From, at)
+		f.Cites = []int64{1}
+		f.To = opening.At
+		f.Lost = s.Calendar.Between(f.From, at)
 		s.add(calendar.Later(at, opening.At), f)
 	}
 }
@@ -306,7 +309,8 @@ func (d reopened) find(s *search) {
 		}
 		f := Finding{Cites: []int64{e.TakesBack}, From: e.Gap.From, Parties: []Party{gapHolder(e)}}
 		if ending := &s.Entries[e.TakesBack-1]; !ending.ByOfficer() {
-			f.Parties[0].Part, f.OtherActor = Received, otherActors[ending.Actor]
+			f.Parties[0].Part = Received
+			f.OtherActor = otherActors[ending.Actor]
 		}
 		s.report(e, f)
 	}

@@ -73,7 +73,10 @@ func newOfficeScan(f *Framework) *officeScan {
 // add takes in the next entry of the log, which is the last entry of h.
 func (s *officeScan) add(h *history.History) {
 	e := &h.Entries[len(h.Entries)-1]
-	s.history, s.entry, s.cal, s.now = h, e, e.DayCalendar, e.EffectiveAt()
+	s.history = h
+	s.entry = e
+	s.cal = e.DayCalendar
+	s.now = e.EffectiveAt()
 	for _, d := range s.detectors {
 		s.indicator = d.indicator
 		d.detector.observe(s)

@@ -182,7 +182,9 @@ func (s *search) holderUntil(until time.Time, e *history.Entry) []Party {
 // case, and were present, for at least half of that time. Nobody thus answers for the
 // time before they got the case or while they were ill.
 func (s *search) longestHolder(e *history.Entry, from, to time.Time, pauses []calendar.Pause) Party {
-	p, most, units := Party{Part: Held}, time.Duration(-1), s.unitsBefore(e.Seq)
+	p := Party{Part: Held}
+	most := time.Duration(-1)
+	units := s.unitsBefore(e.Seq)
 	for i := len(units) - 1; i >= 0; i-- {
 		var had time.Duration
 		end := to

@@ -306,7 +306,8 @@ func (s *Sum) enqueue(f *caseCount) {
 		return cmp.Or(strings.Compare(a.Unit, b.Unit), strings.Compare(a.Procedure, b.Procedure), strings.Compare(a.State, b.State))
 	})
 	if !known {
-		x.Title, x.Step = f.Machine.Title, f.Machine.State(c.State).Title
+		x.Title = f.Machine.Title
+		x.Step = f.Machine.State(c.State).Title
 		s.Queues = slices.Insert(s.Queues, i, x)
 	}
 	at := &s.Queues[i]

@@ -56,7 +56,10 @@ func (w *Walk) Begin() {
 
 // Break ends the current sequence of visits: the next visit is neither a handover from
 // nor a return to an earlier one. The case's statistics continue.
-func (w *Walk) Break() { w.visits, w.alternation, w.lastDisjoint, w.sequenceStart = 0, 0, 0, w.total }
+func (w *Walk) Break() {
+	w.visits, w.alternation, w.lastDisjoint = 0, 0, 0
+	w.sequenceStart = w.total
+}
 
 // Enter records that a unit holds the case. If the unit already held it, nothing changes
 // and the result is false.

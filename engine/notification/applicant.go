@@ -166,7 +166,9 @@ func (nf *notifier) inform(ctx context.Context, delivery node.Delivery) error {
 	n.ID, n.To = a.notificationID(), to
 	switch err := r.deliver(ctx, n); {
 	case errors.Is(err, node.ErrRejected):
-		letter.Reason, a.told.RejectedAt, a.told.RejectedContact = node.ReasonOf(err), now, contactOf(d.File)
+		letter.Reason = node.ReasonOf(err)
+		a.told.RejectedAt = now
+		a.told.RejectedContact = contactOf(d.File)
 		if !isAddressRejected(err) {
 			a.told.RejectedID = n.ID
 		}

@@ -310,7 +310,8 @@ func (r *round) newsIn(ctx context.Context, c *view.ListedCase, officer officerC
 		if n.Seq > int64(len(d.History.Entries)) { // the entry was lost in a restore
 			continue
 		}
-		e, item := &d.History.Entries[n.Seq-1], keyedItem{view.NotificationItem{Topic: n.Topic, Case: &c.Case}, n.name()}
+		e := &d.History.Entries[n.Seq-1]
+		item := keyedItem{view.NotificationItem{Topic: n.Topic, Case: &c.Case}, n.name()}
 		isTrue := !slices.ContainsFunc(d.History.Entries[n.Seq:], func(later history.Entry) bool {
 			isTheirs := later.Actor == officer.id && later.Kind != casefile.TakenBack
 			return isTheirs || later.Kind.ChangesState() || later.Kind == casefile.Forwarded

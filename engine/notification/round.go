@@ -125,7 +125,8 @@ func (r *round) saveItems(ctx context.Context, district string, items ...store.I
 
 // deliver hands a notification to the sender that reaches its recipient. The errors are those of [tenant.Registry.Send].
 func (r *round) deliver(ctx context.Context, n view.Notification) error {
-	n.District, n.Sender = r.districtID, r.district.Names.District.In(n.Language)
+	n.District = r.districtID
+	n.Sender = r.district.Names.District.In(n.Language)
 	sender, destination := r.plugin.senderTo(n.To)
 	ctx, cancel := context.WithTimeout(ctx, r.Config.HandlerTimeout)
 	defer cancel()
@@ -196,11 +197,16 @@ func (r *round) isRejected(ctx context.Context, to view.Recipient) (bool, error)
 // of an officer who still has a post.
 func (r *round) dropOldDeadLetters(ctx context.Context, now time.Time) error {
 	letters, err := r.Registry.DeadLetters(ctx, r.districtID)
+	if err != nil {
+		return tenant.Wrap(err)
+	}
 	for _, l := range letters {
 		isOld := (l.Subscription == applicantSubscription || l.Officer != "" && l.Address == "") && now.Sub(l.Since) > node.DeadLetterAge
-		if err == nil && (isOld || l.Officer != "" && !r.district.Organisation().IsServing(l.Officer)) {
-			err = kv.DeadLetter.Delete(ctx, r.Registry.Store, r.districtID, l.Name())
+		if isOld || l.Officer != "" && !r.district.Organisation().IsServing(l.Officer) {
+			if err := kv.DeadLetter.Delete(ctx, r.Registry.Store, r.districtID, l.Name()); err != nil {
+				return tenant.Wrap(err)
+			}
 		}
 	}
-	return tenant.Wrap(err)
+	return nil
 }

@@ -56,7 +56,8 @@ func (nf *notifier) holdRounds(ctx context.Context) (again bool, err error) {
 			defer func() { <-nf.roundSlots }()
 			r := &round{notifier: nf, districtID: district, next: *running}
 			if err := r.hold(ctx); err != nil {
-				r.next, failures[i] = now.Add(time.Minute), fmt.Errorf("%s: %w", district, err)
+				r.next = now.Add(time.Minute)
+				failures[i] = fmt.Errorf("%s: %w", district, err)
 			}
 			nf.rounds.CompareAndSwap(district, running, &r.next) // unless news has come meanwhile
 		})

@@ -116,10 +116,13 @@ func ParseBody[T any](body string) (value T, err error) {
 	// cannot read.
 	d := json.NewDecoder(strings.NewReader(body))
 	d.DisallowUnknownFields()
-	if err = d.Decode(&value); err == nil && d.InputOffset() != int64(len(body)) {
-		err = errors.New("more than one value")
+	if err := d.Decode(&value); err != nil {
+		return value, err
 	}
-	return value, err
+	if d.InputOffset() != int64(len(body)) {
+		return value, errors.New("more than one value")
+	}
+	return value, nil
 }
 
 // resolveDivisions gives each unit the nearest division on its path to the root, or else

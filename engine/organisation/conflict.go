@@ -93,7 +93,8 @@ func (f *File) parts(base *File) map[part]any {
 	for _, id := range slices.Sorted(maps.Keys(people)) {
 		officer := i18n.T("the officer «%s»", id)
 		person := people[id]
-		all[part{officer, "person"}], all[part{officer, "posts"}] = person, posts[id]
+		all[part{officer, "person"}] = person
+		all[part{officer, "posts"}] = posts[id]
 		all[part{officer, wholePart}] = []any{person, posts[id]}
 	}
 	for _, p := range f.Procedures {

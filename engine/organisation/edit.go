@@ -37,7 +37,8 @@ func (f *File) SetPost(unit, officer string, roles []string) {
 	}
 	i := slices.IndexFunc(u.Officers, func(o Officer) bool { return o.ID == officer })
 	if i < 0 {
-		i, u.Officers = len(u.Officers), append(u.Officers, Officer{ID: officer, Person: f.People()[officer]})
+		i = len(u.Officers)
+		u.Officers = append(u.Officers, Officer{ID: officer, Person: f.People()[officer]})
 	}
 	old := u.Officers[i].Roles
 	u.Officers[i].Roles = roles
@@ -57,7 +58,8 @@ func (f *File) SetPost(unit, officer string, roles []string) {
 func (f *File) Bind(role, unit string) {
 	i := slices.IndexFunc(f.Roles, func(b Binding) bool { return b.Role == role })
 	if i < 0 {
-		i, f.Roles = len(f.Roles), append(f.Roles, Binding{Role: role})
+		i = len(f.Roles)
+		f.Roles = append(f.Roles, Binding{Role: role})
 	}
 	f.Roles[i].Units = withoutRepeats(append(f.Roles[i].Units, unit))
 	f.unbindVacant(role)
@@ -105,7 +107,8 @@ func (f *File) Dissolve(unit, successor string) {
 	if old == nil || heir == nil || old == heir {
 		return
 	}
-	heir.Succeeds, heir.Head = append(heir.Succeeds, unit), cmp.Or(heir.Head, old.Head)
+	heir.Succeeds = append(heir.Succeeds, unit)
+	heir.Head = cmp.Or(heir.Head, old.Head)
 	heir.Officers = mergeList(false, nil, old.Officers, heir.Officers, officerID, mergeOfficer)
 	replace := func(bindings []Binding) {
 		for i := range bindings {

@@ -61,7 +61,9 @@ func (f *File) HasOfficer(officer string) bool {
 func (f *File) ForContinued(district string, before *View) *File {
 	g := *f
 	g.Revision = 0
-	g.District, g.ContinuedBy, g.Continues = district, f.District, before.Continues()
+	g.District = district
+	g.ContinuedBy = f.District
+	g.Continues = before.Continues()
 	return &g
 }
 

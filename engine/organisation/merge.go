@@ -138,7 +138,8 @@ func mergeBindings(base, edited, current []Binding) []Binding {
 }
 
 func mergeProcedure(yields bool, b, e, c Procedure) Procedure {
-	c.Version, c.Roles = pick(yields, b.Version, e.Version, c.Version), mergeBindings(b.Roles, e.Roles, c.Roles)
+	c.Version = pick(yields, b.Version, e.Version, c.Version)
+	c.Roles = mergeBindings(b.Roles, e.Roles, c.Roles)
 	c.Within = mergeList(yields, b.Within, e.Within, c.Within, func(t Tightening) string { return t.Name }, pick)
 	return c
 }

@@ -430,7 +430,8 @@ func (v *View) File(district string, people map[string]Person) *File {
 	f := &File{District: district, Continues: v.Continues(), Code: v.code, Leave: v.Leave()}
 	for _, r := range v.units {
 		u := r.value
-		u.Officers, u.Succeeds = slices.Clone(u.Officers), slices.Clone(u.Succeeds)
+		u.Officers = slices.Clone(u.Officers)
+		u.Succeeds = slices.Clone(u.Succeeds)
 		for i, o := range u.Officers {
 			u.Officers[i] = Officer{ID: o.ID, Roles: slices.Clone(o.Roles), Person: people[o.ID]}
 		}

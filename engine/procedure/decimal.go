@@ -66,7 +66,8 @@ func (w *guardCheck) checkDecimals(e ast.Expr) bool {
 		return true
 	}
 	written := fmt.Sprint(other.AsLiteral().Value()) // gives back the digits of a number this short
-	exact, ok := new(big.Rat), other.AsLiteral().Type() != types.StringType
+	exact := new(big.Rat)
+	ok := other.AsLiteral().Type() != types.StringType
 	if ok {
 		_, ok = exact.SetString(written)
 	}

@@ -322,12 +322,14 @@ func isDefault(value any) bool {
 
 // canonicalJSON encodes o according to RFC 8785.
 func canonicalJSON(o object) []byte {
+	const failure = "procedure: the canonical form cannot be encoded as JSON: "
 	b, err := json.Marshal(o)
-	if err == nil {
-		b, err = jcs.Transform(b)
-	}
 	if err != nil {
-		panic("procedure: the canonical form cannot be encoded as JSON: " + err.Error())
+		panic(failure + err.Error())
+	}
+	b, err = jcs.Transform(b)
+	if err != nil {
+		panic(failure + err.Error())
 	}
 	return b
 }

@@ -30,7 +30,9 @@ func (m *Machine) WithStatesRenamed(rename func(string) string) *Machine {
 	names := func(states []string) []string { return slices.Sorted(slices.Values(mapSlice(states, rename))) }
 
 	renamed := *m
-	renamed.Open, renamed.states, renamed.fsms = move(m.Open), map[string]*State{}, nil
+	renamed.Open = move(m.Open)
+	renamed.states = map[string]*State{}
+	renamed.fsms = nil
 	renamed.States = mapSlice(m.States, func(old *State) *State {
 		s := *old
 		s.Name, s.Moves = rename(s.Name), mapSlice(s.Moves, move)
@@ -39,7 +41,9 @@ func (m *Machine) WithStatesRenamed(rename func(string) string) *Machine {
 	})
 	renamed.Clocks = mapSlice(m.Clocks, func(old *Clock) *Clock {
 		k := *old
-		k.Starts, k.Stops, k.PausedIn = names(k.Starts), names(k.Stops), names(k.PausedIn)
+		k.Starts = names(k.Starts)
+		k.Stops = names(k.Stops)
+		k.PausedIn = names(k.PausedIn)
 		return &k
 	})
 	return &renamed

@@ -66,11 +66,13 @@ func (c *call) resolveInspection(ctx context.Context, d *describe.District, quer
 		query.Finding, err = known.Find(errs.NounFinding, query.Finding)
 		return errs.AsInvalid(err)
 	case query.Finding == "" && *one != "" && *other != "":
-		for i := 0; i < 2 && err == nil; i++ {
-			err = c.ResolveFilters(ctx, d.Register.District, new(""), new(""), &query.Between[i], new(""))
+		for i := range query.Between {
+			if err := c.ResolveFilters(ctx, d.Register.District, new(""), new(""), &query.Between[i], new("")); err != nil {
+				return err
+			}
 		}
-		if err != nil || *one != *other {
-			return err
+		if *one != *other {
+			return nil
 		}
 	}
 	return errs.New(errs.ErrInvalid, "name either a finding or two different units")

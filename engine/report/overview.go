@@ -216,7 +216,8 @@ func (o *overview) addExternal(ctx context.Context, n *view.DistrictCount) error
 	})
 	systems := describe.CountSystems(all, "")
 	for _, s := range systems {
-		n.Overdue, n.External.Overdue = n.Overdue+s.Overdue, n.External.Overdue+s.Overdue
+		n.Overdue += s.Overdue
+		n.External.Overdue += s.Overdue
 	}
 	if len(o.districts) == 1 && len(systems) > 0 {
 		o.doc.Systems = systems

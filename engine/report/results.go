@@ -109,16 +109,20 @@ func (o *overview) resultsOfEach(ctx context.Context) (map[string][]describe.Res
 	for some := range slices.Chunk(append(uncached, outdated...), maxRecountedDistricts) { // a read of many districts must not time out
 		counting.Go(func() error {
 			counts, err := o.countCases(ctx, some, store.Grouping{Month: true}, o.recounted)
+			if err != nil {
+				return err
+			}
 			mu.Lock()
 			defer mu.Unlock()
-			for i := 0; err == nil && i < len(some); i++ {
+			for _, district := range some {
 				r := &districtResults{readAt: o.At}
-				r.results, r.sum = describe.Results(counts[some[i]])
-				if all[some[i]] = r.results; o.Registry.Present == nil {
-					o.cache().Put(some[i], r)
+				r.results, r.sum = describe.Results(counts[district])
+				all[district] = r.results
+				if o.Registry.Present == nil {
+					o.cache().Put(district, r)
 				}
 			}
-			return err
+			return nil
 		})
 	}
 	return all, counting.Wait()
@@ -131,7 +135,8 @@ func (o *overview) cachedResults(district string) (_ *districtResults, since des
 	if !ok || o.Registry.Present != nil || len(o.districts) <= maxRecountedDistricts {
 		return nil, since
 	}
-	sum, cal := o.settled[district], o.described[district].Calendar()
+	sum := o.settled[district]
+	cal := o.described[district].Calendar()
 	since.Month = view.MonthOf(cal.DateOf(o.At))
 	since.Settled = sum.Settled - r.sum.Settled
 	since.OnTime = sum.OnTime - r.sum.OnTime

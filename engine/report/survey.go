@@ -67,12 +67,13 @@ func (c *call) survey(ctx context.Context, d *describe.District, query *view.Rep
 
 // period parses the bounds of a query in a district's time zone. The period ends no later than now.
 func period(query *view.ReportQuery, local calendar.Zone, now time.Time) (from, to time.Time, err error) {
-	if from, err = view.ParseBound(query.From, local, 0, 0); err == nil {
-		to, err = view.ParseAsOf(query.To, local)
+	if from, err = view.ParseBound(query.From, local, 0, 0); err != nil {
+		return from, to, errs.Invalid(err)
+	}
+	if to, err = view.ParseAsOf(query.To, local); err != nil {
+		return from, to, errs.Invalid(err)
 	}
 	switch {
-	case err != nil:
-		return from, to, errs.Invalid(err)
 	case !to.IsZero() && to.Before(from):
 		return from, to, errs.New(errs.ErrInvalid, "the period ends before it starts")
 	case to.IsZero() || to.After(now):

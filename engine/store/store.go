@@ -271,11 +271,11 @@ type Rewind struct {
 // Case returns the row of one case, or ErrNotFound.
 func Case(ctx context.Context, s Cases, district string, id uuid.UUID) (Row, error) {
 	rows, err := s.Rows(ctx, []Key{{District: district, Case: id}})
-	if err == nil && rows[0].Seq == 0 {
-		err = fmt.Errorf("case %s of district %q: %w", id, district, ErrNotFound)
-	}
 	if err != nil {
 		return Row{}, err
+	}
+	if rows[0].Seq == 0 {
+		return Row{}, fmt.Errorf("case %s of district %q: %w", id, district, ErrNotFound)
 	}
 	return rows[0], nil
 }

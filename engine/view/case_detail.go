@@ -128,7 +128,10 @@ func (v *CaseDetail) ForApplicant(next []Option) CaseDetail {
 	doc.Pending = nil
 	doc.Item = nil
 	doc.Doubt = ""
-	doc.Findings, doc.Holders, doc.Timeline, doc.Readers = []Finding{}, []HolderTime{}, Timeline{}, nil
+	doc.Findings = []Finding{}
+	doc.Holders = []HolderTime{}
+	doc.Timeline = Timeline{}
+	doc.Readers = nil
 	doc.Journal = slices.DeleteFunc(slices.Clone(v.Journal), func(e Entry) bool {
 		return e.Kind != casefile.Opened && e.Actor != casefile.Applicant && len(e.Slips)+len(e.Lacks) == 0
 	})

@@ -93,7 +93,8 @@ type VersionCopy struct {
 
 // Add adds a database with its catalogue.
 func (v *Verification) Add(source string, c Catalogue) {
-	v.Sources, v.readable = append(v.Sources, source), append(v.readable, source)
+	v.Sources = append(v.Sources, source)
+	v.readable = append(v.readable, source)
 	if v.copies == nil {
 		v.copies = map[string][]VersionCopy{}
 	}

@@ -159,11 +159,13 @@ func (q *DueQuestion) pauses(local calendar.Zone) (all []calendar.Pause, err err
 			return nil, typeError("pauses")
 		}
 		var p calendar.Pause
-		if p.From, err = ParseInstant(*pair[0], local); err == nil && pair[1] != nil {
-			p.To, err = ParseInstant(*pair[1], local)
-		}
-		if err != nil {
+		if p.From, err = ParseInstant(*pair[0], local); err != nil {
 			return nil, err
+		}
+		if pair[1] != nil {
+			if p.To, err = ParseInstant(*pair[1], local); err != nil {
+				return nil, err
+			}
 		}
 		all = append(all, p)
 	}

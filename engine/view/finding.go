@@ -67,7 +67,8 @@ func ItemOf(findings []Finding) *Item {
 	}
 	for i := range findings {
 		f := &findings[i]
-		item.Findings, item.Answers = append(item.Findings, f.ID), append(item.Answers, f.Answers...)
+		item.Findings = append(item.Findings, f.ID)
+		item.Answers = append(item.Answers, f.Answers...)
 		if len(f.Answers) == 0 {
 			item.Asked = appendNew(item.Asked, f.Asked...)
 		}

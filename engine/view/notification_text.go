@@ -43,7 +43,8 @@ func (n *WorkNotification) Notification(lang i18n.Lang) Notification {
 		if len(items) == 0 {
 			continue
 		}
-		doc.Topics, summary = append(doc.Topics, topic), append(summary, n.summary(p, items))
+		doc.Topics = append(doc.Topics, topic)
+		summary = append(summary, n.summary(p, items))
 		before := len(listed)
 		items = slices.DeleteFunc(items, func(item NotificationItem) bool {
 			isListed := listed[item.Case.ID]

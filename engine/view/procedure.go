@@ -261,10 +261,15 @@ func newState(m *procedure.Machine, s *procedure.State) State {
 	if s.Final() {
 		return v
 	}
-	v.Owner, v.Duty, v.WaitsFor, v.Task = s.Owner, orNull(s.Duty), string(s.WaitsFor), s.Task
+	v.Owner = s.Owner
+	v.Duty = orNull(s.Duty)
+	v.WaitsFor = string(s.WaitsFor)
+	v.Task = s.Task
 	v.Agency = orNull(s.Agency)
-	v.Allowance, v.Within = orNull(s.Within.Text()), newLimits(s.Within)
-	v.WarnAt, v.ForwardTo = mapSlice(s.WarnAt, formatWarning), slices.Clone(s.ForwardTo)
+	v.Allowance = orNull(s.Within.Text())
+	v.Within = newLimits(s.Within)
+	v.WarnAt = mapSlice(s.WarnAt, formatWarning)
+	v.ForwardTo = slices.Clone(s.ForwardTo)
 	for _, c := range s.Opens {
 		v.Opens = append(v.Opens, ChildDefinition{
 			c.Name, c.Procedure, c.At, guardSource(c.When), pairMap(c.With), pairMap(c.Returns), guardText(c.When),

@@ -21,7 +21,9 @@ type RefusedCase struct {
 // Headline says in one sentence what moves or has moved.
 func (r *Reassignment) Headline(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	from, to, moved := r.From.Name, r.To.Name, p.Cases(len(r.Moved))
+	from := r.From.Name
+	to := r.To.Name
+	moved := p.Cases(len(r.Moved))
 	switch {
 	case len(r.Moved)+len(r.Refused) == 0:
 		return i18n.T("%s holds no case to reassign.", from).In(lang)

@@ -62,7 +62,8 @@ func (p *poster) post(ctx context.Context, hook *storedWebhook, d node.Delivery)
 	if err != nil {
 		return err
 	}
-	message, isWanted := envelope{"case." + string(event.Entry.Kind), event.Entry.At, event}, hook.gets(event.Procedure, event.IsConfidential)
+	message := envelope{"case." + string(event.Entry.Kind), event.Entry.At, event}
+	isWanted := hook.gets(event.Procedure, event.IsConfidential)
 	if e := event.NewEpoch; e != nil {
 		message, isWanted = envelope{"district.epoch", e.At, e}, e.At.After(hook.Added)
 	}
@@ -133,12 +134,17 @@ func isSuspended(ctx context.Context, h *feature.Host, hook *storedWebhook) (boo
 		author = engine.Identity{District: district, Officer: officer}
 	}
 	home, err := h.Registry.Register(ctx, author.District)
-	if err == nil && !home.Timeline.HasServedSince(author.Officer, since) {
+	if err != nil {
+		return asSuspension(err)
+	}
+	if !home.Timeline.HasServedSince(author.Officer, since) {
 		return true, nil
 	}
-	if err == nil {
-		err = h.Engine.As(author).Within(hook.district).Can(ctx, engine.OpWebhookChange, "")
-	}
+	return asSuspension(h.Engine.As(author).Within(hook.district).Can(ctx, engine.OpWebhookChange, ""))
+}
+
+// asSuspension reports whether err means that a webhook's author is gone or has lost the right. It returns any other error.
+func asSuspension(err error) (bool, error) {
 	if errors.Is(err, errs.ErrDenied) || errors.Is(err, errs.ErrUnauthenticated) || errors.Is(err, errs.ErrNotFound) {
 		return true, nil
 	}

@@ -194,12 +194,13 @@ func (c Client) Remove(ctx context.Context, id string) (dropped int, err error) 
 	if err := call.recordWebhook(ctx, hook, register.Webhook{IsRemoved: true}); err != nil {
 		return 0, err
 	}
-	err = kv.Webhook.Delete(ctx, call.Registry.Store, hook.district, id)
-	for i := 0; err == nil && i < len(hook.Logs); i++ {
-		err = call.Registry.Node.ForgetSubscription(ctx, hook.Logs[i], hook.subscription())
-	}
-	if err != nil {
+	if err := kv.Webhook.Delete(ctx, call.Registry.Store, hook.district, id); err != nil {
 		return 0, tenant.Wrap(err)
+	}
+	for _, log := range hook.Logs {
+		if err := call.Registry.Node.ForgetSubscription(ctx, log, hook.subscription()); err != nil {
+			return 0, tenant.Wrap(err)
+		}
 	}
 	if err := kv.Pause.Delete(ctx, call.Registry.Store, kv.WholeStore, hook.subscription()); err != nil {
 		return 0, tenant.Wrap(err)

@@ -14,7 +14,10 @@ import (
 
 // WithoutOfficers returns a summary that names no person.
 func WithoutOfficers(doc view.Case) view.Case {
-	doc.Prompts, doc.Inherited, doc.Doubt, doc.Holder = nil, nil, "", withoutOfficer(doc.Holder)
+	doc.Prompts = nil
+	doc.Inherited = nil
+	doc.Doubt = ""
+	doc.Holder = withoutOfficer(doc.Holder)
 	doc.TaskID = "" // it would confirm a guess at the values that officers entered
 	return doc
 }
@@ -29,7 +32,10 @@ func withoutOfficer(h *view.Holder) *view.Holder {
 // ApplicantDetail is Detail for the applicant. The journal has only the entries that they made.
 func (c *Case) ApplicantDetail() view.CaseDetail {
 	doc := emptyDetail(WithoutOfficers(c.Summary()))
-	doc.Identity, doc.IsReadable, doc.Calendar, doc.Progress = c.File.Identity, c.IsReadable, c.Calendar(), new(c.Progress())
+	doc.Identity = c.File.Identity
+	doc.IsReadable = c.IsReadable
+	doc.Calendar = c.Calendar()
+	doc.Progress = new(c.Progress())
 	doc.Values, doc.Stages = c.Values(), doc.Progress.Stages
 	maps.DeleteFunc(doc.Values, func(name, _ string) bool { return !c.isApplicantsValue(name) })
 	doc.Fields = c.fields(doc.Values)

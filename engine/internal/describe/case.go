@@ -59,7 +59,9 @@ var unknownDue = i18n.T("no due date yet: it falls beyond the calendar")
 // Summary says who holds the case, what they owe and by when. Given History, it also says where
 // the case became late.
 func (c *Case) Summary() view.Case {
-	f, cal, status := c.File, c.Calendar(), casefile.StatusOf(c.Machine, c.File)
+	f := c.File
+	cal := c.Calendar()
+	status := casefile.StatusOf(c.Machine, c.File)
 	doc := view.Case{
 		Number: c.Number, ID: f.ID, Key: f.Key, Procedure: f.Procedure, Version: f.Version, Title: c.Machine.Title.In(c.Lang),
 		District: f.District, DistrictTitle: c.Title(), State: f.State, StateTitle: status.Title.In(c.Lang),
@@ -75,16 +77,23 @@ func (c *Case) Summary() view.Case {
 	}
 	until := c.Now
 	if f.Ended() {
-		until, doc.Ended = f.Visit.Stopped, timeOrNull(f.Visit.Stopped)
+		until = f.Visit.Stopped
+		doc.Ended = timeOrNull(f.Visit.Stopped)
 	}
 	doc.AgeDays = max(0, int(cal.DateOf(until)-cal.DateOf(f.Received())))
 	if f.Ended() {
 		return doc
 	}
-	doc.Holder, doc.Duty, doc.WaitsFor = c.currentHolder(), orNull(status.Duty.In(c.Lang)), orNull(string(f.Wait))
-	doc.Due, doc.DueOf, doc.DueIsTarget = timeOrNull(status.Due), orNull(status.DueTimer), status.IsTarget
-	doc.BindingDue, doc.DueText = timeOrNull(status.Limit), c.dueText(&status)
-	doc.DueIsProvisional, doc.BeyondCalendar = view.IsProvisional(cal, status.Due), f.BeyondCalendar()
+	doc.Holder = c.currentHolder()
+	doc.Duty = orNull(status.Duty.In(c.Lang))
+	doc.WaitsFor = orNull(string(f.Wait))
+	doc.Due = timeOrNull(status.Due)
+	doc.DueOf = orNull(status.DueTimer)
+	doc.DueIsTarget = status.IsTarget
+	doc.BindingDue = timeOrNull(status.Limit)
+	doc.DueText = c.dueText(&status)
+	doc.DueIsProvisional = view.IsProvisional(cal, status.Due)
+	doc.BeyondCalendar = f.BeyondCalendar()
 	if doc.Task = f.Task(c.Machine); doc.Task != "" {
 		doc.TaskID = taskID(f, doc.Task)
 	}
@@ -182,7 +191,9 @@ func (c *Case) currentHolder() *view.Holder {
 // hasReaderAtWork reports whether a reader who is not on leave can take a confidential case, or can assign it in the
 // absence of the officer who has claimed it. officers are those who have the holder's role.
 func (c *Case) hasReaderAtWork(officers []string) bool {
-	h, org, readers := c.File.Holder, c.Organisation(), c.readers()
+	h := c.File.Holder
+	org := c.Organisation()
+	readers := c.readers()
 	if h.Officer != "" {
 		officers = []string{h.Officer}
 	}
@@ -245,19 +256,27 @@ func emptyDetail(summary view.Case) view.CaseDetail {
 // more: documents, relatives, next moves, dependency cycles and AsOf.
 func (c *Case) Detail() (doc view.CaseDetail, err error) {
 	doc = emptyDetail(c.Summary())
-	doc.Identity, doc.Recognised, doc.IsReadable = c.File.Identity, c.File.Predecessor.Inferred, c.IsReadable
+	doc.Identity = c.File.Identity
+	doc.Recognised = c.File.Predecessor.Inferred
+	doc.IsReadable = c.IsReadable
 	doc.Values, doc.Applicant = c.Values(), c.Applicant()
 	doc.Fields = c.fields(doc.Values)
 	for i := range c.File.Clocks {
 		doc.Clocks = append(doc.Clocks, c.clock(&c.File.Clocks[i]))
 	}
 	doc.Journal = c.Journal()
-	doc.Pending, doc.Readers = c.pending(doc.Journal), mapSlice(c.readers(), c.person)
+	doc.Pending = c.pending(doc.Journal)
+	doc.Readers = mapSlice(c.readers(), c.person)
 	doc.Findings = c.Findings(doc.Journal)
 	doc.Item = view.ItemOf(doc.Findings)
 	doc.Holders, doc.Time = c.holderTimes()
-	doc.Settled, doc.Decided, doc.HandedOver = timeOrNull(c.History.Settled), timeOrNull(c.History.Decided()), timeOrNull(c.History.HandedOver())
-	doc.Timeline, doc.Stages, doc.Calendar, doc.Ending = c.Timeline(), c.stages(), c.Calendar(), c.Ending()
+	doc.Settled = timeOrNull(c.History.Settled)
+	doc.Decided = timeOrNull(c.History.Decided())
+	doc.HandedOver = timeOrNull(c.History.HandedOver())
+	doc.Timeline = c.Timeline()
+	doc.Stages = c.stages()
+	doc.Calendar = c.Calendar()
+	doc.Ending = c.Ending()
 	c.annotate(&doc.Timeline, &doc)
 	doc.Dues, err = c.Dues("")
 	return doc, err

@@ -55,7 +55,8 @@ func (d *ExternalCase) Row(first, last calendar.Date) view.CaseRow {
 			row.Status += "; " + why
 		}
 	case doc.Outcome != nil:
-		ended, row.Status = listed.Day, d.say("No longer on the list")
+		ended = listed.Day
+		row.Status = d.say("No longer on the list")
 	}
 	if cmp.Or(listed.Received, listed.Filed).IsZero() && ended != 0 { // the first list may come after the end
 		row.Received = min(row.Received, ended)
@@ -77,6 +78,8 @@ func (d *District) place(row *view.CaseRow, first, last, ended calendar.Date, x 
 	case x.At.IsZero():
 		row.IsDropped = true
 	default:
-		row.IsSettled, row.IsLate, row.Unit = true, x.IsLate, d.lineageUnitTitle(x.Unit)
+		row.IsSettled = true
+		row.IsLate = x.IsLate
+		row.Unit = d.lineageUnitTitle(x.Unit)
 	}
 }

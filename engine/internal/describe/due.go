@@ -119,14 +119,20 @@ func (c *Case) prove(doc *view.CaseDue, t *casefile.Timer) error {
 		return nil
 	}
 	doc.Proof = &proof
+	if err != nil {
+		return err
+	}
 	for _, tightened := range c.File.Tightened {
-		if err == nil && tightened.Name == name && tightened.LimitIndex == t.LimitIndex {
-			var target calendar.Proof
-			target, err = count(tightened.Limit)
-			doc.District = new(view.NewDue(target))
+		if tightened.Name != name || tightened.LimitIndex != t.LimitIndex {
+			continue
+		}
+		target, err := count(tightened.Limit)
+		doc.District = new(view.NewDue(target))
+		if err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // publishedTime sets the time that the table publishes for a step beside the time that this case allows.

@@ -73,7 +73,8 @@ func (c *Case) Entry(e *casefile.Entry) view.Entry {
 	}
 	if !e.Holder.IsZero() {
 		doc.Holder = new(c.Holder(e.Holder))
-		doc.Holder.UnitTitle, doc.Holder.RoleTitle = c.holderTitle(e), c.Labels.Roles[e.Holder.Role].In(c.Lang)
+		doc.Holder.UnitTitle = c.holderTitle(e)
+		doc.Holder.RoleTitle = c.Labels.Roles[e.Holder.Role].In(c.Lang)
 	}
 	for i := range e.Data {
 		if doc.Data == nil {

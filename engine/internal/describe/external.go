@@ -39,7 +39,9 @@ func (d *ExternalCase) Code() string { return d.Last().Code }
 
 // Summary describes the external case as a case whose id is its code. It leaves out the applicant.
 func (d *ExternalCase) Summary() view.Case {
-	last, m, cal := d.Last(), d.DailyReport, d.Calendar()
+	last := d.Last()
+	m := d.DailyReport
+	cal := d.Calendar()
 	doc := view.Case{
 		Number: last.Code, ID: last.Code, District: d.Register.District, DistrictTitle: d.Title(), Title: last.Procedure, StateTitle: last.Status,
 		Opened: cal.Midnight(d.Seen[0].Day), At: externallist.ListTime(cal, last.Day), Zone: cal.Zone(),
@@ -91,9 +93,11 @@ func (d *ExternalCase) Summary() view.Case {
 		doc.Wait = new(d.say("the list is in doubt"))
 	default:
 		due := last.Due.Deadline(cal)
-		doc.Due, doc.BindingDue, doc.StepDue, doc.DueText = new(due), new(due), new(due), d.formatDue(due)
+		doc.Due, doc.BindingDue, doc.StepDue = new(due), new(due), new(due)
+		doc.DueText = d.formatDue(due)
 		if i, ok := slices.BinarySearchFunc(m.Overdue, doc.ID, func(o externallist.Owed, code string) int { return cmp.Compare(o.Code, code) }); ok {
-			doc.Overdue, doc.External.Origin = true, view.NewDailyReport(m).Origin(m.Overdue[i]).In(d.Lang)
+			doc.Overdue = true
+			doc.External.Origin = view.NewDailyReport(m).Origin(m.Overdue[i]).In(d.Lang)
 		}
 	}
 	return doc
@@ -180,7 +184,10 @@ func (d *ExternalCase) Detail(now time.Time) view.CaseDetail {
 	}
 	for _, s := range d.Signs {
 		f := newFinding(&s.Finding)
-		f.ID, f.Title, f.Severity, f.Message = s.ID, s.Title.In(d.Lang), s.Severity, view.Evidence(s).In(d.Lang)
+		f.ID = s.ID
+		f.Title = s.Title.In(d.Lang)
+		f.Severity = s.Severity
+		f.Message = view.Evidence(s).In(d.Lang)
 		doc.Findings = append(doc.Findings, f)
 	}
 	doc.Item = view.ItemOf(doc.Findings)

@@ -68,7 +68,9 @@ func questionCites(e *casefile.Entry) (cites []int64) {
 func (d *District) finding(f *finding.Finding, ind *indicator.Indicator, m *procedure.Machine) view.Finding {
 	namer := findingNamer{d, m}
 	doc := newFinding(f)
-	doc.Title, doc.Severity, doc.Message = ind.Title.In(d.Lang), ind.Severity, f.Explain(ind, namer, d.Lang)
+	doc.Title = ind.Title.In(d.Lang)
+	doc.Severity = ind.Severity
+	doc.Message = f.Explain(ind, namer, d.Lang)
 	if ind.Severity != indicator.Praise {
 		doc.Asked = mapSlice(f.Answerable(), func(p finding.Party) string { return namer.Party(p).In(d.Lang) })
 	}

@@ -55,8 +55,11 @@ func (r *Rounds) Add(h *history.History, from time.Time) {
 		if hasSent[hold.Holder] && !hold.At.Before(from) {
 			round.Returns++
 		}
-		hasSent[sender], isDetour = true, isDetour || hold.Route.IsDetour()
-		round.Entries, round.From, round.To = append(round.Entries, hold.Seq), cmp.Or(round.From, hold.At), hold.At
+		hasSent[sender] = true
+		isDetour = isDetour || hold.Route.IsDetour()
+		round.Entries = append(round.Entries, hold.Seq)
+		round.From = cmp.Or(round.From, hold.At)
+		round.To = hold.At
 	}
 	if round.Returns > 0 && (isDetour || r.Designed) {
 		r.Found = append(r.Found, round)
@@ -79,7 +82,8 @@ func (s *Survey) Inspection(q *view.InspectionQuery, rounds []Round, numbers map
 		}
 		row := view.InspectedCase{CaseRef: f.CaseRef, From: f.From, To: f.To, Count: f.Count, Entries: f.Entries, Message: f.Message}
 		if len(f.Parties) > 0 {
-			row.Unit, row.Officer = s.UnitTitle(f.Parties[0].Unit), s.Names.Officer(f.Parties[0].Officer)
+			row.Unit = s.UnitTitle(f.Parties[0].Unit)
+			row.Officer = s.Names.Officer(f.Parties[0].Officer)
 		}
 		doc.Cases = append(doc.Cases, row)
 	}

@@ -56,7 +56,9 @@ func (l *Labels) Or(earlier *Labels) *Labels {
 		return all
 	}
 	all := *l
-	all.States, all.Events, all.Roles = merge(l.States, earlier.States), merge(l.Events, earlier.Events), merge(l.Roles, earlier.Roles)
+	all.States = merge(l.States, earlier.States)
+	all.Events = merge(l.Events, earlier.Events)
+	all.Roles = merge(l.Roles, earlier.Roles)
 	return &all
 }
 

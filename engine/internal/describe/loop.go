@@ -75,6 +75,8 @@ func (d *District) WorstLoop(loops []view.Loop) *view.Loop {
 	l := slices.MaxFunc(loops, func(a, b view.Loop) int {
 		return cmp.Or(cmp.Compare(a.Cases, b.Cases), cmp.Compare(a.Returned, b.Returned))
 	})
-	l.District, l.DistrictTitle, l.Titles = d.Register.District, d.Title(), [2]string{d.lineageUnitTitle(l.Units[0]), d.lineageUnitTitle(l.Units[1])}
+	l.District = d.Register.District
+	l.DistrictTitle = d.Title()
+	l.Titles = [2]string{d.lineageUnitTitle(l.Units[0]), d.lineageUnitTitle(l.Units[1])}
 	return &l
 }

@@ -37,7 +37,8 @@ func (c *Case) AddMigration(doc *view.Migration, to *procedure.Machine, r Migrat
 		if doc.Migrated++; r.Entry.AllowsMoreTime() {
 			doc.Later++
 		}
-		x.DueAfter, x.Dues = timeOrNull(casefile.StatusOf(to, r.After).Limit), c.movedDues(r.Entry)
+		x.DueAfter = timeOrNull(casefile.StatusOf(to, r.After).Limit)
+		x.Dues = c.movedDues(r.Entry)
 		for _, name := range r.Entry.Migration.Waived {
 			i := indexOrLen(doc.Waived, func(w view.WaivedStep) bool { return w.State == name })
 			if i == len(doc.Waived) {
@@ -46,7 +47,8 @@ func (c *Case) AddMigration(doc *view.Migration, to *procedure.Machine, r Migrat
 			doc.Waived[i].Cases++
 		}
 	} else {
-		x.Code, x.Reason = cmp.Or(r.Refusal.Args["obstacle"], string(r.Refusal.Code)), new(r.Refusal.Reason.In(c.Lang))
+		x.Code = cmp.Or(r.Refusal.Args["obstacle"], string(r.Refusal.Code))
+		x.Reason = new(r.Refusal.Reason.In(c.Lang))
 		i := indexOrLen(doc.Reasons, func(o view.MigrationReason) bool { return o.Reason == *x.Reason })
 		if i == len(doc.Reasons) {
 			doc.Reasons = append(doc.Reasons, view.MigrationReason{Code: x.Code, Reason: *x.Reason})

@@ -28,7 +28,8 @@ func (c *Case) Progress() view.Progress {
 	doc.IsReady = !c.History.Settled.IsZero()
 	if slices.ContainsFunc(c.File.Clocks, func(k casefile.Timer) bool { return k.Active }) {
 		due, _ := promisedDue(c.File.Clocks)
-		doc.Promised, doc.PromisedIsProvisional = timeOrNull(due), view.IsProvisional(c.Calendar(), due)
+		doc.Promised = timeOrNull(due)
+		doc.PromisedIsProvisional = view.IsProvisional(c.Calendar(), due)
 		if printed := c.printedDue(); !printed.Equal(due) && !due.IsZero() {
 			doc.PromisedBefore = timeOrNull(printed)
 		}
@@ -37,7 +38,8 @@ func (c *Case) Progress() view.Progress {
 		doc.IsLate = doc.Promised.Before(c.Now)
 	}
 	if c.File.Wait == procedure.WaitsForApplicant {
-		doc.Awaits, doc.AwaitedBy = view.Uncapitalise(doc.StateTitle), timeOrNull(c.File.Visit.Due)
+		doc.Awaits = view.Uncapitalise(doc.StateTitle)
+		doc.AwaitedBy = timeOrNull(c.File.Visit.Due)
 		if status := c.Machine.State(c.File.State).NationalStatus; status.NeedsApplicant() {
 			doc.Awaits = status.Text().In(c.Lang)
 		}
@@ -133,7 +135,8 @@ func (c *Case) desk() view.Desk {
 	id := cmp.Or(org.CurrentUnit(c.receivingUnit()), c.receivingUnit())
 	desk := view.Desk{Title: c.UnitTitle(id)}
 	for u := org.Unit(id); u != nil; u = org.Unit(u.Parent) {
-		desk.Phone, desk.Address = cmp.Or(desk.Phone, u.Phone), cmp.Or(desk.Address, u.Address)
+		desk.Phone = cmp.Or(desk.Phone, u.Phone)
+		desk.Address = cmp.Or(desk.Address, u.Address)
 	}
 	return desk
 }

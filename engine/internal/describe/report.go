@@ -131,7 +131,8 @@ func (s *Survey) addCases(doc *view.DistrictReport) {
 	for i := range s.Cases {
 		found := &s.Cases[i]
 		f := s.finding(&found.Finding, s.indicator(found.Framework, found.Indicator), found.Machine)
-		f.ID, f.Answers = found.ID, mapSlice(found.Answers, func(e *casefile.Entry) view.Entry { return s.Journals[found.Case][e.Seq-1] })
+		f.ID = found.ID
+		f.Answers = mapSlice(found.Answers, func(e *casefile.Entry) view.Entry { return s.Journals[found.Case][e.Seq-1] })
 		doc.Findings = append(doc.Findings, view.CaseFinding{CaseRef: ref(found.Case, found.Procedure), Ready: s.isReady(&f), Finding: f})
 	}
 	for i := range s.Accounts {

@@ -50,7 +50,8 @@ func (d *District) Units(results []Result, first, last view.Period) (units []vie
 	byUnit := map[string]view.Punctuality{}
 	for _, r := range results {
 		if first <= r.Month && r.Month <= last {
-			byUnit[r.Unit], sum = byUnit[r.Unit].Plus(r.Punctuality), sum.Plus(r.Punctuality)
+			byUnit[r.Unit] = byUnit[r.Unit].Plus(r.Punctuality)
+			sum = sum.Plus(r.Punctuality)
 		}
 	}
 	delete(byUnit, "")

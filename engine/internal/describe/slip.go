@@ -38,8 +38,10 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 		Received: c.slipTime(h.Calendar, c.File.Arrived), Day: c.slipDay(h.Calendar.DateOf(e.At)),
 	}
 	if kind == view.SlipControl {
-		s.Day, s.Due = c.slipDay(h.Calendar.DateOf(h.Until)), c.slipDue(h.Calendar, due)
-		s.Office, s.Handovers = c.unitTitleAt(c.receivingUnit(), h.Entries[0].At), c.handovers()
+		s.Day = c.slipDay(h.Calendar.DateOf(h.Until))
+		s.Due = c.slipDue(h.Calendar, due)
+		s.Office = c.unitTitleAt(c.receivingUnit(), h.Entries[0].At)
+		s.Handovers = c.handovers()
 		return s, true
 	}
 	for i := at + 1; i < len(h.Entries); i++ {
@@ -85,8 +87,12 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 		}
 	case view.SlipRefusal:
 		if signed := c.signatureOf(at); signed != nil { // the prescribed form is for refusing to receive a case
-			s.Number, s.Title, s.HeadSigns = "", c.say("%s", i18n.Text{VI: "Thông báo từ chối giải quyết hồ sơ", EN: s.Title}), true
-			s.Office, s.Signer, s.SignerTitle = "", c.Names.Officer(signed.Actor), c.signerTitle(signed)
+			s.Number = ""
+			s.Title = c.say("%s", i18n.Text{VI: "Thông báo từ chối giải quyết hồ sơ", EN: s.Title})
+			s.HeadSigns = true
+			s.Office = ""
+			s.Signer = c.Names.Officer(signed.Actor)
+			s.SignerTitle = c.signerTitle(signed)
 			if by := signed.Before.Holder; by.Role != procedure.RankSigner { // a body that decides in its own name
 				s.Office = c.unitTitleAt(by.Unit, signed.At)
 			}
@@ -96,7 +102,9 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 		before, _ := promisedDue(e.Before.Clocks)
 		s.Before = c.slipTime(h.Calendar, before)
 	}
-	s.Due, s.Applicant, s.Reason = c.slipDue(h.Calendar, due), c.Applicant(), c.reasonForApplicant(e.Entry)
+	s.Due = c.slipDue(h.Calendar, due)
+	s.Applicant = c.Applicant()
+	s.Reason = c.reasonForApplicant(e.Entry)
 	s.Address, s.Phone, s.ResultBy = c.contact()
 	s.Values, s.Desk = c.entered(), c.desk()
 	return s, true
@@ -107,7 +115,9 @@ func (c *Case) backdatedDue() time.Time {
 	clocks := slices.Clone(c.File.Clocks)
 	for i := range clocks {
 		t := &clocks[i]
-		t.Active, t.Due, t.Promised = t.FirstStarted.Equal(c.File.Arrived), t.FirstDue, time.Time{}
+		t.Active = t.FirstStarted.Equal(c.File.Arrived)
+		t.Due = t.FirstDue
+		t.Promised = time.Time{}
 	}
 	due, _ := promisedDue(slices.DeleteFunc(clocks, func(t casefile.Timer) bool { return !t.Active }))
 	return due
@@ -153,7 +163,8 @@ func (c *Case) RegisterRow() view.SlipCase {
 		row.Due = cal.Zone().FormatDate(cal.DueDate(due)) + view.ProvisionalNote(view.IsProvisional(cal, due)).In(c.Lang)
 	}
 	day := func(t time.Time) string { return textIf(!t.IsZero(), cal.Zone().Format(t, "{date}")) }
-	row.Decided, row.HandedOver = day(c.History.Decided()), day(c.History.HandedOver())
+	row.Decided = day(c.History.Decided())
+	row.HandedOver = day(c.History.HandedOver())
 	if c.File.Ended() {
 		row.Notes = []string{casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang) + textIf(row.Decided == "", ", "+day(c.File.Visit.Stopped))}
 	} else if c.Ending().IsRefusal {
@@ -209,7 +220,9 @@ var circulars = []struct {
 func (d *District) formOf(kind view.SlipKind, received calendar.Date) (view.SlipForm, bool) {
 	f, ok := slipForm(kind, received)
 	if f.Language = d.Lang; !d.Calendar().Zone().IsVietnam() {
-		f.Number, f.Source, f.Title = "", "", plainTitles[kind].In(d.Lang)
+		f.Number = ""
+		f.Source = ""
+		f.Title = plainTitles[kind].In(d.Lang)
 	}
 	return f, ok
 }

@@ -134,7 +134,8 @@ func (c *Case) annotate(t *view.Timeline, doc *view.CaseDetail) {
 			mark(title, k.Due, k.Expired)
 		} else if !k.Active && k.Stopped.Equal(h.Settled) && t.Result.IsZero() && !k.Due.IsZero() {
 			mark(title, k.Due, false)
-			t.Result, t.ResultText = h.Settled, view.TimeSaved(cal, h.Settled, k.Due).In(lang)
+			t.Result = h.Settled
+			t.ResultText = view.TimeSaved(cal, h.Settled, k.Due).In(lang)
 			t.Limits[0], t.Limits[len(t.Limits)-1] = t.Limits[len(t.Limits)-1], t.Limits[0] // the result is measured against the first limit
 		}
 	}

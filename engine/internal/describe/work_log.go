@@ -60,10 +60,12 @@ func (c *Case) completedWork(e *casefile.Entry, before *casefile.Case, ledger *c
 		return p
 	}
 	state := m.State(before.State)
-	p.Duty, p.Did = orNull(state.Duty.In(c.Lang)), state.Move(e.Event).Title.In(c.Lang)
+	p.Duty = orNull(state.Duty.In(c.Lang))
+	p.Did = state.Move(e.Event).Title.In(c.Lang)
 	p.Received = appointedAt(c.Register.Timeline, e.Actor, before.Holder, receivedAt, e.At)
 	if state.Works() { // otherwise the office was not the one waited for
-		p.Due, p.DueIsProvisional = timeOrNull(before.Visit.Due), view.IsProvisional(c.Calendar(), before.Visit.Due)
+		p.Due = timeOrNull(before.Visit.Due)
+		p.DueIsProvisional = view.IsProvisional(c.Calendar(), before.Visit.Due)
 	}
 	p.Late = p.Due != nil && e.At.After(*p.Due)
 	p.LateBefore = p.Late && p.Received.After(*p.Due)

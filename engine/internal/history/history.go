@@ -147,7 +147,10 @@ func (h *History) takeBack(e *casefile.Entry) error {
 		}
 		*x = Entry{Entry: &blank, Before: before, Machine: x.Machine, DayCalendar: x.DayCalendar}
 	}
-	h.Holds, h.Settled, h.progressSeq, h.pool = [NumLevels][]Hold{}, time.Time{}, 0, handover{}
+	h.Holds = [NumLevels][]Hold{}
+	h.Settled = time.Time{}
+	h.progressSeq = 0
+	h.pool = handover{}
 	for i := range h.Entries[:from] {
 		x := &h.Entries[i]
 		if h.trackHolders(x); x.Settles {

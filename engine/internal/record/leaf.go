@@ -37,7 +37,8 @@ func Leaves(district string, log iter.Seq2[store.Record, error], rows func([]sto
 			index := map[uuid.UUID]int{}
 			for _, rec := range page {
 				if _, seen := index[rec.Case]; !seen {
-					index[rec.Case], keys = len(keys), append(keys, store.Key{District: district, Case: rec.Case})
+					index[rec.Case] = len(keys)
+					keys = append(keys, store.Key{District: district, Case: rec.Case})
 				}
 			}
 			found, err := rows(keys)

@@ -45,7 +45,10 @@ func EncodeCase(c *casefile.Case, head [32]byte) (store.Row, error) {
 		Doc: casefile.EncodeCase(append(append(make([]byte, 0, 1024), Codec), head[:]...), c),
 	}
 	var err error
-	if r.Case, err = uuid.Parse(c.ID); err == nil && c.Follows != "" {
+	if r.Case, err = uuid.Parse(c.ID); err != nil {
+		return r, err
+	}
+	if c.Follows != "" {
 		r.Follows, err = uuid.Parse(c.Follows)
 	}
 	return r, err

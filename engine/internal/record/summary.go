@@ -31,7 +31,8 @@ const AwaitsHead = "?"
 // RefreshAt. Nodes store its result and audits compare with it, so a new field belongs here or in Summary.
 func FullSummary(state *register.State, m *procedure.Machine, c *casefile.Case, h *history.History, found []finding.Finding) (store.Summary, error) {
 	row, err := Summary(m, c)
-	row.Found, row.AwaitsAnswerFrom = strings.TrimSpace(row.Found+" "+indicatorIDs(found)), awaitedParties(state, h, found)
+	row.Found = strings.TrimSpace(row.Found + " " + indicatorIDs(found))
+	row.AwaitsAnswerFrom = awaitedParties(state, h, found)
 	if x := finding.SettlementOf(h); !x.At.IsZero() {
 		row.Settled = x.At
 		row.SettledLate = x.IsLate

@@ -79,7 +79,10 @@ func (s *State) Outline() *Outline {
 		if len(data.Provisional) > 0 {
 			end = calendar.DateOf(slices.Min(data.Provisional), time.January, 1)
 		}
-		o.Calendar, o.Edition, o.CalendarTitle, o.DecidedUntil = data.Name, data.Edition, data.Title, cal.Zone().At(end, 0).UTC()
+		o.Calendar = data.Name
+		o.Edition = data.Edition
+		o.CalendarTitle = data.Title
+		o.DecidedUntil = cal.Zone().At(end, 0).UTC()
 	}
 	for _, e := range s.epochs {
 		if e.Cause.IsLoss() {

@@ -404,7 +404,11 @@ func (s *State) chain(changes []Record, by string, at time.Time) ([]Record, erro
 	prev := s.Head
 	for i := range changes {
 		r := &changes[i]
-		r.District, r.Position, r.At, r.By, r.Prev = s.District, s.Position+int64(i)+1, at, by, prev
+		r.District = s.District
+		r.Position = s.Position + int64(i) + 1
+		r.At = at
+		r.By = by
+		r.Prev = prev
 		r.Virtual = s.Virtual && r.Position == 1
 		r.seal()
 		prev = r.Hash

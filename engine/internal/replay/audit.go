@@ -355,7 +355,8 @@ func (a *audit) auditDefinitions() error {
 		case m.Wording != d.Wording:
 			return fail(journal.Differs("wording", d.Wording, m.Wording))
 		}
-		a.machines[m.Identity], a.versions[version{d.Procedure, d.Version}] = m, m.Identity
+		a.machines[m.Identity] = m
+		a.versions[version{d.Procedure, d.Version}] = m.Identity
 		a.wordings[[2]string{m.Identity, m.Wording}] = true
 	}
 	return nil

@@ -208,7 +208,8 @@ func (ca *caseAudit) hasOtherLimits(before, after *procedure.Machine) bool {
 // underVersion returns the premises under which a case that is pinned to one version has the clocks and limits of m.
 func underVersion(m, pinned *procedure.Machine) func(*casefile.Premises) {
 	return func(p *casefile.Premises) {
-		p.Machine, p.Clocks = m, slices.DeleteFunc(slices.Clone(m.Clocks), func(k *procedure.Clock) bool {
+		p.Machine = m
+		p.Clocks = slices.DeleteFunc(slices.Clone(m.Clocks), func(k *procedure.Clock) bool {
 			own := pinned.Clock(k.Name)
 			return own != nil && own.RunsLike(k)
 		})

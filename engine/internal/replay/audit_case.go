@@ -87,12 +87,16 @@ func (ca *caseAudit) run() error {
 	case len(ca.redecided) > 0, isCurrent && ca.row.Seq > n:
 		return ca.discrepancy(n+1, journal.Missing)
 	}
-	err := inOrder(ca.auditNumber, ca.auditChildNumbers, ca.auditWordings, ca.rebuildSummary, ca.findActs)
-	if err == nil && isCurrent { // otherwise the row and the private values are newer than the entries read
-		err = inOrder(ca.auditRow, ca.auditSummary, ca.auditPrivate)
+	if err := inOrder(ca.auditNumber, ca.auditChildNumbers, ca.auditWordings, ca.rebuildSummary, ca.findActs); err != nil {
+		return err
 	}
-	ca.isComplete = err == nil
-	return err
+	if isCurrent { // otherwise the row and the private values are newer than the entries read
+		if err := inOrder(ca.auditRow, ca.auditSummary, ca.auditPrivate); err != nil {
+			return err
+		}
+	}
+	ca.isComplete = true
+	return nil
 }
 
 // note adds the case to the audit, as far as it has been checked.
@@ -111,8 +115,10 @@ func (ca *caseAudit) note() {
 	if len(ca.numbers) < maxNumbers {
 		ca.numbers[ca.row.Case] = ca.row.Number
 	}
-	ca.head, ca.misplaced = ca.chain.Head(), cmp.Or(ca.misplaced, ca.outOfPlace)
-	ca.inCases.count, ca.inCases.sum = ca.inCases.count+ca.read.count, ca.inCases.sum+ca.read.sum
+	ca.head = ca.chain.Head()
+	ca.misplaced = cmp.Or(ca.misplaced, ca.outOfPlace)
+	ca.inCases.count += ca.read.count
+	ca.inCases.sum += ca.read.sum
 	ca.noteInstant(ca.entries[len(ca.entries)-1].At)
 	ca.noteFigures()
 	ca.notePrivate()
@@ -171,7 +177,8 @@ func (ca *caseAudit) auditEntry(rec store.Record) error {
 		return ca.discrepancy(want, journal.Unreadable(err))
 	}
 	if e.Migration != nil {
-		ca.former, ca.m = append(ca.former, ca.m), ca.machines[ca.c.Identity]
+		ca.former = append(ca.former, ca.m)
+		ca.m = ca.machines[ca.c.Identity]
 	}
 	ca.fieldValues = append(ca.fieldValues, record.EntrySearchValues(ca.m, ca.c, &e)...)
 	ca.entries = append(ca.entries, e)
@@ -215,7 +222,11 @@ func (ca *caseAudit) auditOpening(e *casefile.Entry) error {
 	if !slices.Contains(ca.state.Timeline.VersionsBefore(ca.m.Name, e.At), ca.m.Version) {
 		return ca.discrepancy(e.Seq, i18n.T("it was opened under version %d, which the district had never run", ca.m.Version))
 	}
-	ca.c.Key, ca.c.Applicant, ca.c.Parent, ca.c.Follows, ca.c.Predecessor = o.Key, o.Applicant, o.Parent, o.Follows, o.Predecessor
+	ca.c.Key = o.Key
+	ca.c.Applicant = o.Applicant
+	ca.c.Parent = o.Parent
+	ca.c.Follows = o.Follows
+	ca.c.Predecessor = o.Predecessor
 	return ca.auditPredecessor(o, e.Rules)
 }
 

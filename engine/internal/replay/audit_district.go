@@ -128,7 +128,9 @@ func (a *audit) auditRegister() error {
 		}
 		fmt.Fprintf(a.fingerprint, "definition %s\n", identity)
 	}
-	a.records, a.state, a.zone = records, state, state.Zone()
+	a.records = records
+	a.state = state
+	a.zone = state.Zone()
 	a.yardstick = a.newYardstick()
 	return nil
 }

@@ -69,7 +69,8 @@ func (ca *caseAudit) noteFindings() {
 // report adds a finding about the current district to the verdict.
 func (a *audit) report(f view.AuditFinding) {
 	if f.Check != omitted {
-		f.District, f.Cases = a.district.Name, append([]string{}, f.Cases...)
+		f.District = a.district.Name
+		f.Cases = append([]string{}, f.Cases...)
 		a.verdict.Findings = append(a.verdict.Findings, f)
 	}
 }

@@ -25,11 +25,13 @@ func (a *audit) noteLosses() {
 		}
 		i := slices.IndexFunc(a.verdict.Losses, func(l view.Loss) bool { return l.Epoch == e.ID })
 		if i < 0 {
-			i, a.verdict.Losses = len(a.verdict.Losses), append(a.verdict.Losses, view.Loss{Epoch: e.ID, At: e.At, Zone: a.zone})
+			i = len(a.verdict.Losses)
+			a.verdict.Losses = append(a.verdict.Losses, view.Loss{Epoch: e.ID, At: e.At, Zone: a.zone})
 		}
 		l := &a.verdict.Losses[i]
 		sum := sha256.Sum256(append([]byte(l.Code), a.records[e.Record-1].Hash[:]...))
-		l.Code, l.Districts = hex.EncodeToString(sum[:10]), append(l.Districts, a.district.Name)
+		l.Code = hex.EncodeToString(sum[:10])
+		l.Districts = append(l.Districts, a.district.Name)
 		l.Entries, l.Records = l.Entries+entries, l.Records+records
 	}
 }

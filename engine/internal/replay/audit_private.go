@@ -131,7 +131,8 @@ func (ca *caseAudit) auditSearchValues(values []store.PrivateValue) error {
 	if !ca.isAuditCopy {
 		want = ca.fieldValues
 	}
-	m, rest := ca.m, slices.DeleteFunc(slices.Clone(values), isForSearch) // sorted by seq, and each has its entry
+	m := ca.m
+	rest := slices.DeleteFunc(slices.Clone(values), isForSearch) // sorted by seq, and each has its entry
 	for i := range ca.entries {
 		e := &ca.entries[i]
 		if e.Pins() != "" {

@@ -122,7 +122,8 @@ func (v *verifier) checkEntries() error {
 			case o.Identity != procedure.IdentityOf([]byte(v.proof.Definition)):
 				return i18n.NewError("the definition is not that of the case's procedure")
 			}
-			c.ID, c.District, v.doc.Procedure, v.doc.Version = o.Case, o.District, o.Procedure, o.Version
+			c.ID, c.District = o.Case, o.District
+			v.doc.Procedure, v.doc.Version = o.Procedure, o.Version
 		}
 		if err := casefile.Apply(&c, &e); err != nil {
 			return fail(journal.Unreadable(err))
@@ -135,7 +136,8 @@ func (v *verifier) checkEntries() error {
 		if c.Visit.Active && !c.Visit.Due.IsZero() {
 			shown.Due = new(c.Visit.Due)
 		}
-		v.entries, v.doc.Entries = append(v.entries, e), append(v.doc.Entries, shown)
+		v.entries = append(v.entries, e)
+		v.doc.Entries = append(v.doc.Entries, shown)
 	}
 	if len(v.entries) == 0 {
 		return i18n.NewError("it has no entries")

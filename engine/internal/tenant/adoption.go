@@ -220,7 +220,8 @@ func (r *Registry) applyAdoptions(ctx context.Context, plans []Plan) (applied bo
 	for _, p := range plans {
 		if !p.Adoption.IsOvertaken(state) {
 			if err := r.checkStillFits(ctx, state, p.Adoption); err != nil {
-				heldUp, waits[cmp.Or(p.Adoption.Act, p.ID)] = cmp.Or(heldUp, err), true
+				heldUp = cmp.Or(heldUp, err)
+				waits[cmp.Or(p.Adoption.Act, p.ID)] = true
 			}
 		}
 	}
@@ -264,13 +265,16 @@ func (o *organisations) checkKeepsSchedule(f *checkedFile) error {
 			continue
 		}
 		plans, err := o.registry.Plans(o.ctx, log)
-		for i := 0; err == nil && i < len(plans); i++ {
-			if a := plans[i].Adoption; a != nil && a.To != 0 {
-				err = o.registry.checkKeepsPlan(o.ctx, f, &plans[i])
-			}
-		}
 		if err != nil {
 			return Wrap(err)
+		}
+		for i := range plans {
+			if a := plans[i].Adoption; a == nil || a.To == 0 {
+				continue
+			}
+			if err := o.registry.checkKeepsPlan(o.ctx, f, &plans[i]); err != nil {
+				return Wrap(err)
+			}
 		}
 	}
 	return Wrap(o.err)

@@ -82,14 +82,16 @@ func (r *Registry) deriveOverlay(district string, cal *calendar.Calendar, own *c
 		return kept
 	}
 	base, o := configured.Data(), &kept.Overlay
-	kept.Base, o.Announced = nil, notIn(base.Provisional, d.Provisional)
+	kept.Base = nil
+	o.Announced = notIn(base.Provisional, d.Provisional)
 	if !reflect.DeepEqual(d.Sessions, base.Sessions) {
 		o.Sessions = d.Sessions
 	}
 	if announced, err := configured.Overlay(calendar.Overlay{Announced: o.Announced}); err == nil {
 		base = announced.Data()
 	}
-	o.Closures, o.Worked = notIn(d.Closures, base.Closures), notIn(d.Worked, base.Worked)
+	o.Closures = notIn(d.Closures, base.Closures)
+	o.Worked = notIn(d.Worked, base.Worked)
 	return kept
 }
 

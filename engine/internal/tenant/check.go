@@ -150,7 +150,10 @@ func (o *organisations) checkDates(f *checkedFile, procedures fileProcedures) er
 	}
 	f.warnings = append(f.warnings, f.CheckValidOn(procedures.running, on)...)
 	early, err := o.registry.holdBackEarly(o.ctx, f.File, o.find(f.District), f.machines, on)
-	if err == nil && len(early) > 0 {
+	if err != nil {
+		return WrapFileError(cmp.Or(o.err, err))
+	}
+	if len(early) > 0 {
 		err = f.Check(procedures.running, o.withNames, slices.Concat(procedures.older, procedures.awaited, early)...).Err()
 	}
 	return WrapFileError(cmp.Or(o.err, err))
@@ -167,7 +170,8 @@ func (r *Registry) holdBackEarly(
 	}
 	for i := range f.Procedures {
 		p := &f.Procedures[i]
-		m, running := machines[p.Name].Machine, current.Version(p.Name)
+		m := machines[p.Name].Machine
+		running := current.Version(p.Name)
 		if on >= m.Legal.From || running == 0 || running == p.Version {
 			continue
 		}
@@ -189,9 +193,10 @@ func (r *Registry) loadRules(
 		kept, err = r.overlayOf(ctx, state)
 		return state.LatestCalendar(), kept, nil, err
 	}
-	if cal, kept, err = r.loadCalendar(ctx, f, local, adopted); err == nil {
-		framework, err = r.Indicators(state, cal)
+	if cal, kept, err = r.loadCalendar(ctx, f, local, adopted); err != nil {
+		return cal, kept, framework, err
 	}
+	framework, err = r.Indicators(state, cal)
 	return cal, kept, framework, err
 }
 

@@ -142,7 +142,8 @@ func (r *Registry) pause(ctx context.Context, name string, d *destination, retry
 		p.Failures++
 		p.Until = now.Add(backoff.Delay(firstPause, lastPause, p.Failures))
 	}
-	p.Until, p.Reason = calendar.Later(p.Until, now.Add(min(retryAfter, maxRetryAfter))), node.ReasonOf(failure)
+	p.Until = calendar.Later(p.Until, now.Add(min(retryAfter, maxRetryAfter)))
+	p.Reason = node.ReasonOf(failure)
 	r.setPause(ctx, name, d, p)
 	return &node.PostponedError{Until: p.Until, Reason: p.Reason, Err: failure}
 }

@@ -155,10 +155,12 @@ func (r *Registry) IsEmpty(ctx context.Context) (bool, error) {
 // LogsOfEach returns the [Registry.Logs] of each district, in the same order.
 func (r *Registry) LogsOfEach(ctx context.Context, districts []string) (logs [][]string, err error) {
 	logs = make([][]string, len(districts))
-	for i := 0; err == nil && i < len(districts); i++ {
-		logs[i], err = r.Logs(ctx, districts[i])
+	for i, district := range districts {
+		if logs[i], err = r.Logs(ctx, district); err != nil {
+			return logs, err
+		}
 	}
-	return logs, err
+	return logs, nil
 }
 
 // NamesOf returns the ids of districts, in the same order.

@@ -177,10 +177,10 @@ type listedApplicants map[int][2]string
 // decodeList decodes a stored list. It omits the applicants of the external cases whose codes are in erased.
 func decodeList(item *store.Item, erased map[string]bool) (l List, stored register.StoredList, err error) {
 	var applicants listedApplicants
-	if stored, err = register.UnpackList(item.Value); err == nil {
-		l, err = DecodePublic(stored)
+	if stored, err = register.UnpackList(item.Value); err != nil {
+		return l, stored, Wrap(item.Unreadable(err))
 	}
-	if err != nil {
+	if l, err = DecodePublic(stored); err != nil {
 		return l, stored, Wrap(item.Unreadable(err))
 	}
 	if len(stored.Personal) > 0 {

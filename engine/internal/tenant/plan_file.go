@@ -36,7 +36,8 @@ func (r *Registry) planFile(ctx context.Context, file source.File, opts LoadOpti
 			WithHint("load the file without a date")
 	}
 	sum := sha256.Sum256([]byte(p.By + "\n" + path.Base(file.Name)))
-	p.District, p.ID = l.District, fmt.Sprintf("%s-%x", opts.On, sum[:4])
+	p.District = l.District
+	p.ID = fmt.Sprintf("%s-%x", opts.On, sum[:4])
 	if l.Position > 0 {
 		current, err := r.addBase(ctx, &p, l.Position)
 		if err != nil {
@@ -112,7 +113,8 @@ func (r *Registry) addRights(ctx context.Context, p *Plan) error {
 	if p.By == register.CommandLine {
 		return nil
 	}
-	orgs, file := &organisations{registry: r, ctx: ctx}, source.District(p.Name, p.File).File
+	orgs := &organisations{registry: r, ctx: ctx}
+	file := source.District(p.Name, p.File).File
 	p.Author.District, p.Author.Officer = orgs.author(file, p.By)
 	for _, district := range append([]string{file.District}, file.Continues...) {
 		if orgs.administers(p.Author.District, p.Author.Officer, district) {

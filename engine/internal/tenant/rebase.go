@@ -96,7 +96,9 @@ func errStaleExport(why i18n.Text) error {
 func mergeFiles(
 	merge func(base, edited, current *organisation.File) (*organisation.File, error), base, edited, current []byte,
 ) (merged *organisation.File, conflicts []i18n.Text, err error) {
-	b, e, c := source.District("", base).File, source.District("", edited).File, source.District("", current).File
+	b := source.District("", base).File
+	e := source.District("", edited).File
+	c := source.District("", current).File
 	conflicts = organisation.Conflicts(b, e, c)
 	if merged, err = merge(b, e, c); err != nil {
 		return nil, conflicts, errs.Invalid(err)

@@ -117,12 +117,14 @@ func (r *Registry) Over(overlay *node.Overlay, isPast bool) *Registry {
 // that are only planned, and returns the errors of [node.Gather].
 func (r *Registry) Items(ctx context.Context, table kv.Table, district string) ([]store.Item, error) {
 	read := func(ctx context.Context, districts []string) (all []store.Item, err error) {
-		for i := 0; err == nil && i < len(districts); i++ {
-			var items []store.Item
-			items, err = table.Items(ctx, r.Store, districts[i])
+		for _, district := range districts {
+			items, err := table.Items(ctx, r.Store, district)
 			all = append(all, items...)
+			if err != nil {
+				return all, err
+			}
 		}
-		return all, err
+		return all, nil
 	}
 	if district != "" || r.IsVirtual {
 		return read(ctx, []string{district})

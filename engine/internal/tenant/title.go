@@ -75,11 +75,15 @@ func (r *Registry) saveTitle(ctx context.Context, f *organisation.File) error {
 		name = kv.Name.JSON("", f.Title)
 	}
 	defer r.titles.Clear()
-	err := r.replaceItems(ctx, f.District, name, kv.Lineage.JSON("", cmp.Or(f.Title, i18n.Verbatim(f.District))))
-	for i := 0; err == nil && i < len(f.Continues); i++ {
-		err = r.replaceItems(ctx, f.Continues[i], kv.Lineage.Deletion(""))
+	if err := r.replaceItems(ctx, f.District, name, kv.Lineage.JSON("", cmp.Or(f.Title, i18n.Verbatim(f.District)))); err != nil {
+		return err
 	}
-	return err
+	for _, continued := range f.Continues {
+		if err := r.replaceItems(ctx, continued, kv.Lineage.Deletion("")); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // cachedTitles are the titles of all lineages, and when they were read.

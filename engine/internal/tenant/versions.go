@@ -238,13 +238,22 @@ func (o *organisations) awaitedProcedures(f *organisation.File, known []*procedu
 		return nil, nil
 	}
 	published, err := o.registry.Node.Machines.List(o.ctx)
-	for i := 0; err == nil && len(roles) > 0 && i < len(published); i++ {
-		var m *procedure.Machine
-		if m, err = o.registry.Node.Machines.Get(o.ctx, published[i].Identity); err == nil && explains(m) {
+	if err != nil {
+		return awaited, err
+	}
+	for _, p := range published {
+		if len(roles) == 0 { // all are explained
+			break
+		}
+		m, err := o.registry.Node.Machines.Get(o.ctx, p.Identity)
+		if err != nil {
+			return awaited, err
+		}
+		if explains(m) {
 			awaited = append(awaited, m)
 		}
 	}
-	return awaited, err
+	return awaited, nil
 }
 
 // withdrawalWarnings warns of the open cases under each version that a file has left for an earlier version.

@@ -42,7 +42,8 @@ func NewCity(t testing.TB, s store.Store, now func() time.Time) *City {
 // The ward runs the given text of the permit.
 func CityWith(t testing.TB, config engine.Config, permit string) *City {
 	t.Helper()
-	config.Calendars, config.Procedures = procedures.Calendar, func(name string) ([]byte, error) {
+	config.Calendars = procedures.Calendar
+	config.Procedures = func(name string) ([]byte, error) {
 		if name == "permit" {
 			return []byte(permit), nil
 		}

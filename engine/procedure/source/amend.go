@@ -53,7 +53,8 @@ func Amend(published, draft []byte, version int) Amendment {
 	var a Amendment
 	notes, before := commentsOf(root, r.lines), root.inline()
 	if !fitsTable(root) {
-		root, notes = keepOpening(root), commentsOf(table, draftReader.lines)
+		root = keepOpening(root)
+		notes = commentsOf(table, draftReader.lines)
 		a.Lost = append(a.Lost, i18n.T("the steps and rules of the version that was written by hand; its fee and the documents and fields of its opening stay"))
 	}
 	isRestated := a.amendTotal(root, table.get("within"), notes)
@@ -152,7 +153,9 @@ func keepOpening(long *node) *node {
 // amendSteps replaces the steps of a file by the rows of a table.
 func (a *Amendment) amendSteps(root, table *node, notes comments) {
 	old := cmp.Or(root.get("steps"), &node{kind: mapNode})
-	steps, continued, owners := &node{kind: mapNode}, alignRows(old.pairs, table.pairs), ownersOf(old)
+	steps := &node{kind: mapNode}
+	continued := alignRows(old.pairs, table.pairs)
+	owners := ownersOf(old)
 	names := map[string]string{} // of the table's rows in the file
 	for i, row := range table.pairs {
 		step, name := row, row.key.text

@@ -61,7 +61,8 @@ func CalendarWarnings(file string, b []byte) Faults {
 		return nil
 	}
 	f := r.fault("C04", "zone")
-	f.Warning, f.Message = true, i18n.T("the calendar does not say how dates are written, so 7 April is 07/04; add «dates: dmy», «dates: mdy» or «dates: ymd»")
+	f.Warning = true
+	f.Message = i18n.T("the calendar does not say how dates are written, so 7 April is 07/04; add «dates: dmy», «dates: mdy» or «dates: ymd»")
 	return r.faults
 }
 

@@ -229,7 +229,8 @@ func (r *reader) districtProcedures(n *node, path string) (list []organisation.P
 		r.list(n, path, func(v *node, at string) {
 			p := organisation.Procedure{Name: r.name(v, at)}
 			if p.Name != "" && !slices.ContainsFunc(list, func(o organisation.Procedure) bool { return o.Name == p.Name }) {
-				list, r.positions[pathOf(&p)] = append(list, p), r.positions.At(at)
+				list = append(list, p)
+				r.positions[pathOf(&p)] = r.positions.At(at)
 			}
 		})
 		return list

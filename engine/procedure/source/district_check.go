@@ -222,7 +222,9 @@ func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.B
 			isReported := slices.ContainsFunc(c.faults, func(f Fault) bool { return f.MissingDistrict() == district })
 			if other == nil && district != c.file.District && !isReported {
 				f := c.report(path+"."+b.Role, "district «%s» is not loaded, so nobody there has this role yet; load its file, or correct the name", excerpt(district))
-				f.Warning, f.Cause, f.Args = true, causeMissingDistrict, []string{district}
+				f.Warning = true
+				f.Cause = causeMissingDistrict
+				f.Args = []string{district}
 			}
 			if other == nil || other.Unit(other.CurrentUnit(unit)) != nil {
 				continue
@@ -395,7 +397,8 @@ func cutOffRank(l calendar.Limit) int {
 func (c *districtCheck) checkDesignedPaths(p *organisation.Procedure, d *procedure.Definition) {
 	before := designedPathFaults(d)
 	short := *d
-	short.Clocks, short.States = slices.Clone(d.Clocks), slices.Clone(d.States)
+	short.Clocks = slices.Clone(d.Clocks)
+	short.States = slices.Clone(d.States)
 	for _, t := range p.Within {
 		var within procedure.AllowanceDef
 		for _, i := range t.Items {

@@ -200,7 +200,9 @@ func (s *shortForm) addStep(state procedure.StateDef) {
 	s.def.States = append(s.def.States, state)
 	from, path := "steps."+state.Name, "states."+state.Name
 	move := path + ".moves." + state.Moves[0].Event
-	s.origins[path], s.origins[move], s.origins[move+".title"] = from, from, from+".event"
+	s.origins[path] = from
+	s.origins[move] = from
+	s.origins[move+".title"] = from + ".event"
 }
 
 // addEndings adds the hand-over, which the file may describe in last, the wait for a supplement

@@ -177,7 +177,8 @@ func (x *expansion) sendRefusalBack() procedure.MoveDef {
 		m.Choose = append(m.Choose, procedure.BranchDef{When: "visits." + name + " > 0", To: name})
 	}
 	if m.Choose != nil {
-		m.To, m.Choose = "", append(m.Choose, procedure.BranchDef{To: m.To})
+		m.Choose = append(m.Choose, procedure.BranchDef{To: m.To})
+		m.To = ""
 	}
 	return m
 }
@@ -186,7 +187,8 @@ func (x *expansion) sendRefusalBack() procedure.MoveDef {
 func (x *expansion) addOpening() {
 	x.shortForm.addOpening()
 	open := x.def.Open
-	open.By, open.Needs = append(slices.Clone(open.By), procedure.ByParent), withOptional(open.Needs, procedure.IsPart)
+	open.By = append(slices.Clone(open.By), procedure.ByParent)
+	open.Needs = withOptional(open.Needs, procedure.IsPart)
 	if x.online {
 		open.To, open.Choose = "", []procedure.BranchDef{{When: whenPart, To: x.steps[0].state.Name}, {To: arrivedState}}
 	}
@@ -225,7 +227,8 @@ func (x *expansion) addRow(i int) {
 func decide(m procedure.MoveDef, issued procedure.IssuedDocument, final string) procedure.MoveDef {
 	m.Needs = withOptional(m.Needs, procedure.Signed, procedure.ResultNumber)
 	m.Issues = []procedure.IssuedDocument{issued}
-	m.To, m.Choose = "", []procedure.BranchDef{{When: whenPart, To: final}, {To: m.To}}
+	m.Choose = []procedure.BranchDef{{When: whenPart, To: final}, {To: m.To}}
+	m.To = ""
 	return m
 }
 
@@ -251,7 +254,8 @@ func (x *expansion) askForSupplement(step string) procedure.MoveDef {
 	if len(x.askers) > 0 {
 		wait += "_" + step
 	}
-	x.askers, x.waits = append(x.askers, step), append(x.waits, wait)
+	x.askers = append(x.askers, step)
+	x.waits = append(x.waits, wait)
 	return procedure.MoveDef{
 		Event: "request_supplement", Title: i18n.Text{VI: "Yêu cầu bổ sung (một lần)", EN: "Ask for what is missing (once)"},
 		Needs: []procedure.Need{{Name: procedure.NeedReason}, {Name: procedure.NeedLacks}}, AtMost: 1,

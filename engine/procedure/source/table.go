@@ -60,7 +60,9 @@ func ReadTable(b []byte, lang i18n.Lang) *Table {
 		text: b, lang: lang, Name: root.get("procedure").String(), Version: root.get("version").String(), Online: root.get("online").String() == "true",
 		Codes: root.get("code").texts(), Basis: legal.get("basis").texts(), Unverified: legal.get("unverified").texts(),
 	}
-	t.Title, t.Total, t.Fee = t.cell(root.get("title")), t.cell(root.get("within")), t.cell(root.get("fee"))
+	t.Title = t.cell(root.get("title"))
+	t.Total = t.cell(root.get("within"))
+	t.Fee = t.cell(root.get("fee"))
 	roles := rolesOf(root)
 	for _, role := range roles {
 		t.Roles = append(t.Roles, role.Title.In(lang))
@@ -82,7 +84,8 @@ func ReadTable(b []byte, lang i18n.Lang) *Table {
 		}
 		t.Steps = append(t.Steps, s)
 	}
-	t.Documents, t.Fields = t.items(root, "documents"), t.items(root, "data")
+	t.Documents = t.items(root, "documents")
+	t.Fields = t.items(root, "data")
 	return t
 }
 

@@ -114,7 +114,8 @@ func (n *node) take(name string) pair {
 
 func (t *Table) putSteps(root *node, sort func(string) string) {
 	old := cmp.Or(root.get("steps"), &node{kind: mapNode})
-	steps, ownersBefore := &node{kind: mapNode, flow: old.flow}, ownersOf(old)
+	steps := &node{kind: mapNode, flow: old.flow}
+	ownersBefore := ownersOf(old)
 	read := slices.Clone(old.pairs)
 	rows := make([]pair, len(t.Steps))
 	taken := slices.Clone(read)

@@ -157,7 +157,8 @@ func commentsOf(root *node, lines []string) comments {
 		if t.Type != token.CommentType {
 			continue
 		}
-		line, text := min(t.Position.Line, len(lines)), "#"+strings.TrimRight(t.Value, " \t\n")
+		line := min(t.Position.Line, len(lines))
+		text := "#" + strings.TrimRight(t.Value, " \t\n")
 		next, _ := slices.BinarySearchFunc(starts, line+1, func(n *node, line int) int { return n.pos.Line - line })
 		switch {
 		case next > 0 && !strings.HasPrefix(strings.TrimSpace(lines[line-1]), "#"):

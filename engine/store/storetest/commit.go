@@ -18,7 +18,9 @@ var commitChecks = []Check{
 	{Name: "a change that wins is read back byte for byte", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		c := change("d1", id(1), 0, 3, cmd(1))
-		c.Row.Wake, c.Row.Follows, c.Row.Outcome = hour(9).Add(time.Microsecond), id(7), "granted"
+		c.Row.Wake = hour(9).Add(time.Microsecond)
+		c.Row.Follows = id(7)
+		c.Row.Outcome = "granted"
 		c.Entries[1].Bytes = []byte{0, 1, 0xff, 0}
 		o := win(t, s, c)[0]
 		if o.Position != 1 {

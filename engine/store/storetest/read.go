@@ -141,7 +141,8 @@ var readChecks = []Check{
 	{Name: "districts are read by name, and listed in the directory", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d3", "d1", "d2")
 		win(t, s, change("d2", id(1), 0, 3, uuid.Nil))
-		d1, d2 := store.District{Name: "d1", Register: 1, Last: start}, store.District{Name: "d2", Log: 3, Register: 1, Last: hour(3)}
+		d1 := store.District{Name: "d1", Register: 1, Last: start}
+		d2 := store.District{Name: "d2", Log: 3, Register: 1, Last: hour(3)}
 		for _, c := range []struct {
 			names []string
 			want  []store.District

@@ -74,7 +74,9 @@ var summaryChecks = []Check{
 		var rows []store.Summary
 		for i := range 30 {
 			r := summary(i, 1)
-			r.Procedure, r.State, r.Unit = []string{"copy", "birth"}[i%2], []string{"a", "b", "c"}[i%3], []string{"u", "v"}[i/15]
+			r.Procedure = []string{"copy", "birth"}[i%2]
+			r.State = []string{"a", "b", "c"}[i%3]
+			r.Unit = []string{"u", "v"}[i/15]
 			if i%5 == 0 {
 				r.Outcome, r.Unit, r.Officer, r.Due, r.Late = "granted", "", "", time.Time{}, time.Time{}
 			} else {
@@ -106,7 +108,10 @@ var summaryChecks = []Check{
 		} {
 			want := slices.DeleteFunc(slices.Clone(rows), func(r store.Summary) bool { return !c.keep(r) })
 			for n, limit := range []int{4, 100, 4, 100, 4, 100} {
-				c.q.District, c.q.Limit, c.q.Order, c.q.Descending = "d1", limit, store.Order(n%3), n > 2
+				c.q.District = "d1"
+				c.q.Limit = limit
+				c.q.Order = store.Order(n % 3)
+				c.q.Descending = n > 2
 				slices.SortFunc(want, func(a, b store.Summary) int { return a.PageKey(c.q.Order).Compare(b.PageKey(c.q.Order)) })
 				if c.q.Descending {
 					slices.Reverse(want)
@@ -166,7 +171,10 @@ var summaryChecks = []Check{
 				{store.SummaryQuery{Search: store.SearchTerms{Prefixes: [2]string{"van"}}}, func(int) bool { return false }},
 			} {
 				for n, limit := range []int{5, 40, 5, 40, 5, 40} {
-					c.q.District, c.q.Limit, c.q.Order, c.q.Descending = "d1", limit, store.Order(n%3), n > 2
+					c.q.District = "d1"
+					c.q.Limit = limit
+					c.q.Order = store.Order(n % 3)
+					c.q.Descending = n > 2
 					var want []store.Summary
 					for i := range rows {
 						if c.keep(i) {
@@ -204,8 +212,11 @@ var summaryChecks = []Check{
 					continue
 				}
 				r := summary(c, pick.Int64N(9)+1)
-				r.Procedure, r.Month, r.Unit = oneOf("copy", "birth"), oneOf("2026-03", "2026-04"), oneOf("một-cửa", "tư-pháp")
-				r.Found, r.Late = oneOf("", "idle", "idle overdue"), hour(pick.Int64N(9))
+				r.Procedure = oneOf("copy", "birth")
+				r.Month = oneOf("2026-03", "2026-04")
+				r.Unit = oneOf("một-cửa", "tư-pháp")
+				r.Found = oneOf("", "idle", "idle overdue")
+				r.Late = hour(pick.Int64N(9))
 				if pick.IntN(3) == 0 {
 					r.Outcome, r.Unit, r.Officer, r.Due, r.Late = oneOf("granted", "refused"), "", "", time.Time{}, time.Time{}
 				}
@@ -255,7 +266,8 @@ var summaryChecks = []Check{
 		soon := summary(2, 1)
 		later := summary(3, 1)
 		never := summary(4, 1)
-		old.RefreshAt, soon.Edition, later.Edition, never.Edition = time.Time{}, 2, 2, 2
+		old.RefreshAt = time.Time{}
+		soon.Edition, later.Edition, never.Edition = 2, 2, 2
 		later.RefreshAt, never.RefreshAt = hour(9), time.Time{}
 		ok(t, s.Summarise(ctx, "d1", "r", 0, 1, []store.Summary{old, soon, later, never}))
 		outdated := func(edition int64, now time.Time, limit int, want ...uuid.UUID) {
