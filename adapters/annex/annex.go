@@ -169,7 +169,8 @@ func (r *Report) addTables(tables []*table, o *Options) {
 	for _, t := range tables {
 		for _, w := range t.setOwners(o, known) {
 			if _, isListed := listed[w.Key]; !isListed {
-				listed[w.Key], r.Wordings = len(r.Wordings), append(r.Wordings, w)
+				listed[w.Key] = len(r.Wordings)
+				r.Wordings = append(r.Wordings, w)
 			}
 			first := &r.Wordings[listed[w.Key]]
 			first.Tables = append(first.Tables, t.index)
@@ -213,7 +214,8 @@ func (r *Report) Save(folder string) (err error) {
 				name = fmt.Sprint(stem, "-", n)
 			}
 			if p.Amends == 0 {
-				p.Name, p.Text = name, bytes.Replace(text, []byte("procedure: "+stem), []byte("procedure: "+name), 1)
+				p.Name = name
+				p.Text = bytes.Replace(text, []byte("procedure: "+stem), []byte("procedure: "+name), 1)
 			}
 			if p.File = filepath.Join(folder, name+".yaml"); !used[name] {
 				if saved, err = writeNew(p.File, p.Text); err != nil {

@@ -223,7 +223,8 @@ func (t *table) proposeFor(i int, own mention) {
 	s := &t.steps[i]
 	if s.rank == desk {
 		// Between the rows of the province, its desk is one of them.
-		s.Owner, s.IsOutside = desk, t.isOfCommune() && s.isOfProvince && !s.isOfCommune && slices.ContainsFunc(t.steps[:i], func(o step) bool { return o.rank != desk }) &&
+		s.Owner = desk
+		s.IsOutside = t.isOfCommune() && s.isOfProvince && !s.isOfCommune && slices.ContainsFunc(t.steps[:i], func(o step) bool { return o.rank != desk }) &&
 			slices.ContainsFunc(t.steps[i:], func(o step) bool { return o.rank != desk && !o.home.is(communeCommittee) })
 		if s.IsOutside {
 			s.Owner = procedure.RankOfficer + "@" + serviceCentre.id() + "_tinh"

@@ -38,7 +38,8 @@ func (t *table) readSteps() (steps []step, closing *row) {
 	var subtotals []row
 	for _, r := range t.rows {
 		s := step{line: r.line, label: r.own(c.label), duty: r.cell(c.duty), section: section}
-		s.Role, s.Time = cmp.Or(r.cell(c.role), r.cell(c.agency)), r.own(c.time)
+		s.Role = cmp.Or(r.cell(c.role), r.cell(c.agency))
+		s.Time = r.own(c.time)
 		s.isSub = subLabel().MatchString(s.label) && c.label >= 0
 		if c.duty < 0 || s.duty == "" && !plainLabel().MatchString(s.label) {
 			s.duty = r.cell(c.label)
@@ -62,7 +63,8 @@ func (t *table) readSteps() (steps []step, closing *row) {
 			section = r.text()
 			t.note("line %d is not a step and is kept only as a comment: «%s»", r.line, shorten(section, 200))
 		default:
-			s.amount, s.office = oneAmount(s.Time, cmp.Or(c.unit, "ngày")), r.cell(c.agency)
+			s.amount = oneAmount(s.Time, cmp.Or(c.unit, "ngày"))
+			s.office = r.cell(c.agency)
 			steps, section = append(steps, s), ""
 		}
 	}

@@ -76,7 +76,10 @@ func readHeadings(r row) (columns, bool) {
 		}
 		return list[i]
 	}
-	c.label, c.duty, c.role, c.agency = at(labels, 0), at(duties, 0), at(roles, 0), at(roles, 1)
+	c.label = at(labels, 0)
+	c.duty = at(duties, 0)
+	c.role = at(roles, 0)
+	c.agency = at(roles, 1)
 	if c.name >= 0 { // the first column then numbers the procedures
 		c.label = at(labels, len(labels)-1)
 	}
@@ -291,7 +294,9 @@ func (f *finder) introduce(t *table, text []row) {
 		t.about = text
 		return
 	}
-	t.line, t.title, t.about = text[at].line, text[at].text(), text[at:]
+	t.line = text[at].line
+	t.title = text[at].text()
+	t.about = text[at:]
 	for _, r := range text[:at] {
 		if !isCase(t.title) && nationalCode().MatchString(t.title) && nationalCode().MatchString(r.text()) && len(r.filled()) == 1 {
 			t.note("line %d names a procedure that has no table of its own; if it shares this one, add its code: «%s»", r.line, shorten(r.text(), 200))

@@ -210,7 +210,8 @@ func (p phrase) kind() (kind string, isDivision bool, n int) {
 
 // name returns the body of a kind whose name begins p, and the rest of p.
 func (p phrase) name(kind string) (body, phrase) {
-	b, hasLowerCase := body{kind: kind}, strings.ContainsFunc(strings.Join(p, ""), unicode.IsLower)
+	b := body{kind: kind}
+	hasLowerCase := strings.ContainsFunc(strings.Join(p, ""), unicode.IsLower)
 	var parts []string
 	for len(p) > 0 && len(parts) < 16 {
 		n := p.starts(compounds...)

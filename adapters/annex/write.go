@@ -71,7 +71,9 @@ func (t *table) procedure(name string, o *Options) (Procedure, error) {
 	p.Text = t.format(name, t.checkSum(t.steps, t.total), o)
 	if old := t.amends; old != nil {
 		a := source.Amend(old.file, p.Text, old.next)
-		p.Name, p.Amends, p.Text = old.Name, old.Version, a.File
+		p.Name = old.Name
+		p.Amends = old.Version
+		p.Text = a.File
 		for _, lost := range a.Lost {
 			p.Lost = append(p.Lost, lost.In(o.Lang))
 		}

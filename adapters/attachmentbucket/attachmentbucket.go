@@ -96,10 +96,10 @@ func New(address string, getenv func(string) string) (*Bucket, error) {
 		})
 	}
 	b := &Bucket{name: u.Host, prefix: strings.Trim(u.Path, "/")}
-	if b.client, err = newClient(attempts, answerTimeout); err == nil {
-		b.writer, err = newClient(1, writeTimeout)
+	if b.client, err = newClient(attempts, answerTimeout); err != nil {
+		return nil, noServer
 	}
-	if err != nil {
+	if b.writer, err = newClient(1, writeTimeout); err != nil {
 		return nil, noServer
 	}
 	return b, nil
@@ -247,11 +247,11 @@ func (b *Bucket) stat(ctx context.Context, key string) (minio.ObjectInfo, error)
 	}
 	if !b.exists.Load() {
 		exists, err := b.client.BucketExists(ctx, b.name)
-		if err == nil && !exists {
-			err = fmt.Errorf("there is no bucket %q", b.name)
-		}
 		if err != nil {
 			return info, unavailable(err)
+		}
+		if !exists {
+			return info, unavailable(fmt.Errorf("there is no bucket %q", b.name))
 		}
 		b.exists.Store(true)
 	}

@@ -56,21 +56,27 @@ func (f *Folder) Put(ctx context.Context, write func(io.Writer) (string, error))
 		if err != nil {
 			return translate(err)
 		}
-		name, err := write(file)
-		if err == nil {
-			err = store.CheckAttachmentName(name)
-		}
-		if err == nil {
-			err = translate(file.Sync())
-		}
-		if err = errors.Join(err, translate(file.Close())); err == nil {
-			err = translate(r.Rename(draft, path.Join(incoming, name)))
-		}
-		if err != nil {
+		name, err := writeDraft(file, write)
+		if err := errors.Join(err, translate(file.Close())); err != nil {
 			return errors.Join(err, r.Remove(draft))
+		}
+		if err := r.Rename(draft, path.Join(incoming, name)); err != nil {
+			return errors.Join(translate(err), r.Remove(draft))
 		}
 		return translate(syncDir(r, incoming))
 	})
+}
+
+// writeDraft fills the file and flushes it to disk. It returns the name that write chose for the attachment.
+func writeDraft(file *os.File, write func(io.Writer) (string, error)) (string, error) {
+	name, err := write(file)
+	if err != nil {
+		return "", err
+	}
+	if err := store.CheckAttachmentName(name); err != nil {
+		return "", err
+	}
+	return name, translate(file.Sync())
 }
 
 // Open implements [store.Attachments].

@@ -95,7 +95,8 @@ func (g *drawing) addColumns() {
 		}
 		i := slices.IndexFunc(g.lanes, func(l *lane) bool { return l.role == role })
 		if i < 0 {
-			i, g.lanes = len(g.lanes), append(g.lanes, &lane{role: role})
+			i = len(g.lanes)
+			g.lanes = append(g.lanes, &lane{role: role})
 		}
 		c.lane = g.lanes[i]
 	}

@@ -103,7 +103,8 @@ func (g *drawing) addEvent(c *column, kind, name string, at point) *node {
 
 func (g *drawing) connect(from, to *node, name string, label box, points ...point) {
 	f := &flow{fmt.Sprint("flow_", len(g.flows)), name, from, to, points, label}
-	from.outgoing, to.incoming = append(from.outgoing, f.id), append(to.incoming, f.id)
+	from.outgoing = append(from.outgoing, f.id)
+	to.incoming = append(to.incoming, f.id)
 	g.flows = append(g.flows, f)
 }
 
@@ -133,7 +134,8 @@ func (g *drawing) placeColumn(i int) (later []func()) {
 	// leave draws an exit that runs to the right at the last of the points.
 	leave := func(from *node, e exit, points ...point) {
 		y := points[len(points)-1].y
-		name, label := e.label, box{text, y - textHeight(e.label) - 4, labelWidth, textHeight(e.label)}
+		name := e.label
+		label := box{text, y - textHeight(e.label) - 4, labelWidth, textHeight(e.label)}
 		if from == main {
 			name, label = "", box{} // the task says it
 		}
@@ -187,7 +189,8 @@ func (g *drawing) placeColumn(i int) (later []func()) {
 		at := point{main.right().x - 30 - 50*n, main.bottom().y}
 		timer := g.addNode(c, "boundaryEvent", t.label, around(at, eventSize))
 		row := nextRow(exit{label: t.exits[0].label + t.label})
-		timer.on, timer.label = main, box{at.x - labelWidth - 4, row - textHeight(t.label), labelWidth, textHeight(t.label)}
+		timer.on = main
+		timer.label = box{at.x - labelWidth - 4, row - textHeight(t.label), labelWidth, textHeight(t.label)}
 		choose(timer, t.exits, timer.bottom(), point{at.x, row})
 	}
 	g.width = gutter + margin

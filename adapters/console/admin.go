@@ -278,7 +278,8 @@ func (a *administration) staffSection() adminSection {
 				row.Actions = append(row.Actions, link{a.say("Edit the absence %s", days), a.url("/admin/absence", "officer", id, "from", l.From.String())})
 			}
 		}
-		row.Detail, row.Actions = strings.Join(details, "; "), slices.Concat(row.Actions, posts, []link{
+		row.Detail = strings.Join(details, "; ")
+		row.Actions = slices.Concat(row.Actions, posts, []link{
 			a.link("Add a post in another unit", "/admin/officer", "officer", id),
 			a.link("Reset the password", "/admin/invitation", "officer", id),
 			a.link("Leaves the office", "/admin/departure", "officer", id),
@@ -291,10 +292,12 @@ func (a *administration) staffSection() adminSection {
 func (a *administration) calendarSection() adminSection {
 	s := adminSection{Title: a.say("Days off"), Actions: []link{a.link("Close a day", "/admin/closure")}}
 	for year := a.today.Year(); year <= a.today.Year()+1; year++ {
-		row, first := adminRow{Title: a.say("Year %d", year)}, calendar.DateOf(year, time.January, 1)
+		row := adminRow{Title: a.say("Year %d", year)}
+		first := calendar.DateOf(year, time.January, 1)
 		edit := link{a.say("Edit the days off of %d", year), a.url("/admin/year", "year", strconv.Itoa(year))}
 		if a.cal.Provisional(first) {
-			row.Detail, edit.Title = a.say("Due dates are calculated with a provisional calendar"), a.say("Enter the days off of %d", year)
+			row.Detail = a.say("Due dates are calculated with a provisional calendar")
+			edit.Title = a.say("Enter the days off of %d", year)
 		} else if y, err := a.cal.Year(year); err == nil {
 			row.Detail = a.say("%d {day|days} off, %d worked by swap", len(y.Closures), len(y.Worked))
 		} else {

@@ -116,7 +116,9 @@ func (c *change) editYear() error {
 	c.title = c.say("Days off of %d", year)
 	c.lead = c.say("The common calendar has this year's holidays. List only additional days off.")
 	if inForce.Provisional {
-		closed, worked, f.Announced = inForce.Closures, inForce.Worked, append(f.Announced, year)
+		closed = inForce.Closures
+		worked = inForce.Worked
+		f.Announced = append(f.Announced, year)
 	}
 	if slices.Contains(f.Announced, year) {
 		c.lead = c.say("Make this match the official announcement. Office hours do not change.")

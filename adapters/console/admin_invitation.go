@@ -89,7 +89,9 @@ func (a *administration) printInvitations(officers ...string) error {
 		if err != nil {
 			return err
 		}
-		slip.Ward, slip.By, slip.Until = a.district.Title, p.User, view.FormatTime(invitation.Until, a.cal.Zone())
+		slip.Ward = a.district.Title
+		slip.By = p.User
+		slip.Until = view.FormatTime(invitation.Until, a.cal.Zone())
 		if i := slices.IndexFunc(file.Units, func(u organisation.Unit) bool { return u.ID != outsideUnit && u.ListsOfficer(officer) }); i >= 0 {
 			slip.Unit = file.Units[i].Title.In(a.lang) // it tells namesakes apart
 		}

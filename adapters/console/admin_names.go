@@ -71,7 +71,8 @@ func (c *change) addListed(n view.UnmatchedName, isTaken func(id string) bool) {
 		return slices.Contains(titled, u.ID) || i18n.Fold(u.Title.VI) == i18n.Fold(title)
 	})
 	if at < 0 {
-		at, c.file.Units = len(c.file.Units), append(c.file.Units, organisation.Unit{ID: organisation.NewID(title, isTaken), Title: i18n.Verbatim(title)})
+		at = len(c.file.Units)
+		c.file.Units = append(c.file.Units, organisation.Unit{ID: organisation.NewID(title, isTaken), Title: i18n.Verbatim(title)})
 	}
 	id := organisation.NewID(n.Name, isTaken)
 	c.file.SetPost(c.file.Units[at].ID, id, []string{organisation.ListReader})

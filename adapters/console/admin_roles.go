@@ -35,13 +35,15 @@ func (c *change) neededRoles(list []*procedure.Definition) (roles []neededRole) 
 		for _, role := range d.Roles {
 			i := slices.IndexFunc(roles, func(r neededRole) bool { return r.Name == role.Name })
 			if i < 0 {
-				i, roles = len(roles), append(roles, neededRole{Named: role})
+				i = len(roles)
+				roles = append(roles, neededRole{Named: role})
 			}
 			owns := slices.ContainsFunc(d.States, func(s procedure.StateDef) bool { return s.Owner == role.Name })
 			receives := slices.ContainsFunc(d.States, func(s procedure.StateDef) bool {
 				return slices.ContainsFunc(s.Opens, func(child procedure.ChildDef) bool { return child.At == role.Name })
 			})
-			roles[i].procedures, roles[i].needsPerson = append(roles[i].procedures, d.Title.In(c.lang)), roles[i].needsPerson || owns || !receives
+			roles[i].procedures = append(roles[i].procedures, d.Title.In(c.lang))
+			roles[i].needsPerson = roles[i].needsPerson || owns || !receives
 			roles[i].needsTwo = roles[i].needsTwo || slices.ContainsFunc(d.States, func(s procedure.StateDef) bool {
 				return s.Owner == role.Name && slices.ContainsFunc(s.Moves, func(m procedure.MoveDef) bool { return len(m.NotBy) > 0 })
 			})

@@ -62,7 +62,8 @@ func (c *change) editOfficer() error {
 			return err
 		}
 		id = organisation.NewID(person.Name, isTaken)
-		c.newcomers, person.Login = []string{id}, cmp.Or(person.Login, id)
+		c.newcomers = []string{id}
+		person.Login = cmp.Or(person.Login, id)
 	}
 	if u := c.file.Unit(from); u != nil && u.Head == id {
 		u.Head = ""

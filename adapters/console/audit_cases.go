@@ -67,7 +67,8 @@ func (req *request) showSample() error {
 		return err
 	}
 	page := req.newListPage(district, &found)
-	page.layout, page.Heading = req.newLayout(req.say("A sample of cases"), "/audit"), found.Sample.Message().In(req.lang)
+	page.layout = req.newLayout(req.say("A sample of cases"), "/audit")
+	page.Heading = found.Sample.Message().In(req.lang)
 	return req.render(http.StatusOK, "case_list.html", page)
 }
 

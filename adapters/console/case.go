@@ -112,7 +112,10 @@ func (req *request) showCase() error {
 // renderCase renders the page of a case. The notice and the open form may be nil.
 func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, open *moveForm) error {
 	p := req.newCasePage(c)
-	p.layout, p.Notice, p.Form = req.newLayout(p.Name+" "+p.Number, ""), cmp.Or(notice, p.Notice), open
+	notice = cmp.Or(notice, p.Notice)
+	p.layout = req.newLayout(p.Name+" "+p.Number, "")
+	p.Notice = notice
+	p.Form = open
 	req.drawThread(&p, &c.Timeline, c.Calendar)
 	p.Pending = req.newPendingNote(c)
 	p.Doubt = c.Doubt
@@ -132,7 +135,9 @@ func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, o
 // newCasePage returns the text of a case's page. The caller adds the layout, the thread and
 // the moves.
 func (req *request) newCasePage(c *view.CaseDetail) casePage {
-	cal, now, holder := c.Calendar, c.AsOf.At, deref(c.Holder)
+	cal := c.Calendar
+	now := c.AsOf.At
+	holder := deref(c.Holder)
 	p := casePage{
 		Name: c.Heading(), Number: externallist.Number(c.Number), Key: c.Key, Applicant: c.Applicant, Phone: c.Phone, Received: formatReceived(&c.Case, cal),
 		Holder: holder.UnitTitle, Officer: cmp.Or(holder.OfficerName, deref(holder.Officer)), Vacant: holder.Vacant,
@@ -141,7 +146,9 @@ func (req *request) newCasePage(c *view.CaseDetail) casePage {
 		Values: req.valueRows(c), Margin: c.Timeline.ResultText, ControlSheetURL: caseURL(c.Number) + "/" + string(view.SlipControl),
 	}
 	if due := c.DueAt(now); !due.IsZero() {
-		p.Due, p.Left, p.Late = c.LongDue(cal, due, now).In(req.lang), view.TimeLeft(cal, due, now).In(req.lang), c.IsLateAt(now)
+		p.Due = c.LongDue(cal, due, now).In(req.lang)
+		p.Left = view.TimeLeft(cal, due, now).In(req.lang)
+		p.Late = c.IsLateAt(now)
 	}
 	switch waitsFor := procedure.WaitsFor(deref(c.WaitsFor)); {
 	case c.Suspended:
@@ -158,16 +165,20 @@ func (req *request) newCasePage(c *view.CaseDetail) casePage {
 		return p
 	}
 	if c.Ended != nil {
-		p.Result, p.Ended = c.StateTitle, view.LongTime(cal, *c.Ended).In(req.lang)
+		p.Result = c.StateTitle
+		p.Ended = view.LongTime(cal, *c.Ended).In(req.lang)
 	}
 	if c.Settled != nil && !c.Settled.Equal(deref(c.Ended)) {
 		p.Ready = view.LongTime(cal, *c.Settled).In(req.lang)
 		p.WasCollected = c.HandedOver != nil
 	}
 	p.addJournal(c, req.lang)
-	p.Documents, p.LastReason = req.documentRows(c), lastReason(c)
+	p.Documents = req.documentRows(c)
+	p.LastReason = lastReason(c)
 	req.addResult(&p, c)
-	p.Dues, p.Holders, p.Relatives = req.dueDetails(c), req.holderTimes(c.Holders), req.relatives(c)
+	p.Dues = req.dueDetails(c)
+	p.Holders = req.holderTimes(c.Holders)
+	p.Relatives = req.relatives(c)
 	return p
 }
 
@@ -178,7 +189,8 @@ func (req *request) holderTimes(all []view.HolderTime) (list []holderTime) {
 		h := &all[i]
 		at := slices.IndexFunc(list, func(unit holderTime) bool { return unit.Unit == h.UnitTitle })
 		if at < 0 {
-			at, list = len(list), append(list, holderTime{Unit: h.UnitTitle})
+			at = len(list)
+			list = append(list, holderTime{Unit: h.UnitTitle})
 		}
 		unit, who := &list[at], req.say("not claimed")
 		if h.Officer != nil {
@@ -187,7 +199,8 @@ func (req *request) holderTimes(all []view.HolderTime) (list []holderTime) {
 		if micros(h.Worked) >= time.Minute {
 			unit.Officers = append(unit.Officers, who+"\u00a0"+render.FormatHours(micros(h.Worked)))
 		}
-		unit.worked, unit.waited = unit.worked+micros(h.Worked), unit.waited+micros(h.Waited)
+		unit.worked += micros(h.Worked)
+		unit.waited += micros(h.Waited)
 		unit.Worked = render.FormatHours(unit.worked)
 	}
 	for i := range list {
@@ -240,7 +253,9 @@ func (req *request) addMoves(p *casePage, c *view.Case, options []view.Option) {
 		m := newMoveButton(c, option)
 		// A leader's question comes first. Until it is answered, the answer to a finding is folded away.
 		if option.Event == engine.AnswerFinding && len(p.Signs) > 0 && !p.AwaitsAnswer {
-			m.Reason, p.Signs[0].Answer, p.AwaitsAnswer = p.explained, &m, true
+			m.Reason = p.explained
+			p.Signs[0].Answer = &m
+			p.AwaitsAnswer = true
 			continue
 		}
 		if option.Event == engine.Assign && p.Officer != "" {

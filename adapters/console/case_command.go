@@ -82,7 +82,8 @@ func (req *request) renderRefusal(ref string, cause error) error {
 	if err != nil {
 		return err
 	}
-	posted, refusal := req.r.PostForm, &view.RefusalDetail{Reason: strings.TrimSuffix(req.explain(cause), ".")}
+	posted := req.r.PostForm
+	refusal := &view.RefusalDetail{Reason: strings.TrimSuffix(req.explain(cause), ".")}
 	if refused, ok := errors.AsType[*engine.RefusedError](cause); ok {
 		refusal = &refused.Detail
 	}
@@ -197,10 +198,7 @@ func (req *request) savedDraft(ref, event string) (url.Values, error) {
 // postDraft saves the form of a move, and returns to it. Its files can be handed in for a day only,
 // like any upload.
 func (req *request) postDraft(ref, event string) error {
-	c, err := req.client.Case(req.ctx(), ref)
-	if err == nil {
-		err = req.client.SaveDraft(req.ctx(), c.ID, event, commandFields(req.r.PostForm))
-	}
+	number, err := req.saveDraft(ref, event)
 	if isRefusal(err) {
 		return req.renderRefusal(ref, err)
 	}
@@ -208,7 +206,16 @@ func (req *request) postDraft(ref, event string) error {
 		return err
 	}
 	if req.r.PostFormValue("from") == "desk" {
-		return req.redirect("/?" + url.Values{"case": {c.Number}, "do": {event}}.Encode() + "#" + c.Number)
+		return req.redirect("/?" + url.Values{"case": {number}, "do": {event}}.Encode() + "#" + number)
 	}
-	return req.redirect(formURL(c.Number, event))
+	return req.redirect(formURL(number, event))
+}
+
+// saveDraft saves the posted form as a draft of the event, and returns the case's number.
+func (req *request) saveDraft(ref, event string) (number string, err error) {
+	c, err := req.client.Case(req.ctx(), ref)
+	if err != nil {
+		return "", err
+	}
+	return c.Number, req.client.SaveDraft(req.ctx(), c.ID, event, commandFields(req.r.PostForm))
 }

@@ -164,7 +164,8 @@ func (req *request) renderCorrect(status int, c *view.CaseDetail, notice *banner
 // newCorrectionForm returns the form for a kind of mistake. It is empty if the case has nothing
 // of that kind to replace.
 func (req *request) newCorrectionForm(c *view.CaseDetail, kind mistakeKind, option view.Option, given url.Values) (f correctionForm, err error) {
-	f.moveButton, f.IsOpen = newMoveButton(&c.Case, &option), given.Get("do") == kind.event
+	f.moveButton = newMoveButton(&c.Case, &option)
+	f.IsOpen = given.Get("do") == kind.event
 	f.From, f.Title = "correct", kind.title.In(req.lang)
 	if undo := req.undoHandOver(c); undo != nil && kind.event == engine.Reopen {
 		f.Title = undo.Title

@@ -59,10 +59,13 @@ func (req *request) addSupervision(p *casePage, c *view.CaseDetail) {
 	for _, x := range c.Prompts {
 		note := promptNote{Title: view.Capitalise(x.Message), When: c.Calendar.Local(x.At).Format("15:04")}
 		if c.External == nil {
-			note.When, note.Words = req.formatMoment(c, x.Seq), c.Journal[x.Seq-1].ReasonText
+			note.When = req.formatMoment(c, x.Seq)
+			note.Words = c.Journal[x.Seq-1].ReasonText
 		}
 		if x.Kind == casefile.Asked && explain != nil && explain.Possible && x.Officer == cmp.Or(deref(explain.For), req.user.Officer) {
-			note.Answer, explain, p.AwaitsAnswer = new(newMoveButton(&c.Case, explain)), nil, true // one explanation answers all who ask
+			note.Answer = new(newMoveButton(&c.Case, explain))
+			p.AwaitsAnswer = true
+			explain = nil // one explanation answers all who ask
 		}
 		p.Prompts = append(p.Prompts, note)
 	}
@@ -74,7 +77,9 @@ func (req *request) addSupervision(p *casePage, c *view.CaseDetail) {
 		seq, _ := strconv.ParseInt(choice.Value, 10, 64) // the engine wrote it
 		e := &c.Journal[seq-1]
 		yes := newMoveButton(&c.Case, accept)
-		yes.Title, yes.Answer, yes.Primary = req.say("Accept it"), seq, !p.hasDecision()
+		yes.Title = req.say("Accept it")
+		yes.Answer = seq
+		yes.Primary = !p.hasDecision()
 		note := reviewNote{By: e.By, When: req.formatMoment(c, seq), Words: e.ReasonText, Question: questionOf(c, e), Moves: []moveButton{yes}}
 		if back := findOption(c.Next, engine.ReturnAnswer); back != nil && back.Possible {
 			no := newMoveButton(&c.Case, back)

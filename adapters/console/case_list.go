@@ -68,7 +68,8 @@ func (req *request) showCaseList() error {
 		heading += ", " + cmp.Or(doc.District(district).Title, district)
 	}
 	page := req.newListPage(district, &found)
-	page.layout, page.Heading = req.newLayout(heading, "/city"), heading
+	page.layout = req.newLayout(heading, "/city")
+	page.Heading = heading
 	if page.Total = max(total, len(page.Rows)); found.Next == nil && !params.Has("after") {
 		page.Hidden = page.Total - len(page.Rows)
 	}
@@ -101,10 +102,16 @@ func (req *request) figureOf(doc *view.City, params url.Values) (q engine.Query,
 		q.Order = engine.ByDue
 		return q, req.say("Late cases") + source, n.Overdue
 	}
-	q.Settled, q.SettledBy, q.Late, q.OnTime, q.Order = doc.Period, params.Get("by"), params.Has("late"), params.Has("on-time"), engine.ByChange
-	results, when := n.Punctuality, doc.Period.Title().In(req.lang)+source
+	q.Settled = doc.Period
+	q.SettledBy = params.Get("by")
+	q.Late = params.Has("late")
+	q.OnTime = params.Has("on-time")
+	q.Order = engine.ByChange
+	results := n.Punctuality
+	when := doc.Period.Title().In(req.lang) + source
 	if unit := doc.Unit(q.SettledBy); q.SettledBy != "" {
-		results, when = unit.Punctuality, when+", "+cmp.Or(unit.Title, q.SettledBy)
+		results = unit.Punctuality
+		when += ", " + cmp.Or(unit.Title, q.SettledBy)
 	}
 	switch {
 	case q.Late:
@@ -122,7 +129,8 @@ func (req *request) showCasesOf(officer string) error {
 		return err
 	}
 	page := req.newListPage(req.home.District, &found)
-	page.Heading, page.Total = req.say("Cases held by %s", cmp.Or(req.home.Names[officer], officer)), len(page.Rows)
+	page.Heading = req.say("Cases held by %s", cmp.Or(req.home.Names[officer], officer))
+	page.Total = len(page.Rows)
 	if page.layout = req.newLayout(page.Heading, "/city"); len(page.Rows) > 0 && req.leads(officer) {
 		page.ReassignURL = reassignURL(officer)
 	}
@@ -131,7 +139,9 @@ func (req *request) showCasesOf(officer string) error {
 
 // listCases returns the page of a query that the URL names, in a district or in all for "".
 func (req *request) listCases(district string, q engine.Query) (view.Cases, error) {
-	q.After, q.Limit, q.Applicants = req.r.URL.Query().Get("after"), listPageSize, true
+	q.After = req.r.URL.Query().Get("after")
+	q.Limit = listPageSize
+	q.Applicants = true
 	found, err := req.client.Within(district).Cases(req.ctx(), q)
 	req.missing = found.AsOf.Missing
 	return found, err

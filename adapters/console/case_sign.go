@@ -35,7 +35,9 @@ func signsOf(c *view.CaseDetail) (notes []findingNote) {
 			all = append(all, newFindingNote(i, &c.Findings[i]))
 		}
 		note := all[0]
-		note.Also, note.Answers, note.AwaitedFrom = all[1:], item.Answers, strings.Join(item.Asked, "; ")
+		note.Also = all[1:]
+		note.Answers = item.Answers
+		note.AwaitedFrom = strings.Join(item.Asked, "; ")
 		for _, message := range item.Further {
 			note.Further = append(note.Further, sentence(message))
 		}

@@ -235,7 +235,8 @@ func (b *cityBuilder) wardRow(district string, n *view.DistrictCount) figureRow 
 // sourceRow returns the figures of the source "own" or "external".
 func (b *cityBuilder) sourceRow(title string, n view.SourceCount, source string) figureRow {
 	row := b.resultRow(n.Punctuality, b.district, source, "")
-	row.Title, row.Overdue = title, b.figure(n.Overdue, b.district, source, "")
+	row.Title = title
+	row.Overdue = b.figure(n.Overdue, b.district, source, "")
 	return row
 }
 
@@ -250,7 +251,8 @@ func (b *cityBuilder) addWards(page *cityPage) {
 	late := 0
 	for _, id := range b.doc.FollowUp {
 		ward := b.doc.District(id)
-		page.FollowUp, late = append(page.FollowUp, b.wardRow(id, &ward)), late+ward.Late()
+		page.FollowUp = append(page.FollowUp, b.wardRow(id, &ward))
+		late += ward.Late()
 	}
 	for _, id := range b.doc.Praised {
 		page.Praise = append(page.Praise, b.wardRow(id, new(b.doc.District(id))))
@@ -326,7 +328,8 @@ func (b *cityBuilder) lateRow(c *view.OverdueCase, details *view.ListedCase) lat
 	var isRemindedToday bool
 	for _, p := range c.Prompts {
 		if p.Kind == casefile.Reminded {
-			row.Reminder, isRemindedToday = view.Capitalise(p.Message), c.Calendar.DateOf(p.At) == c.Calendar.DateOf(b.doc.Until)
+			row.Reminder = view.Capitalise(p.Message)
+			isRemindedToday = c.Calendar.DateOf(p.At) == c.Calendar.DateOf(b.doc.Until)
 		}
 	}
 	switch title := b.say("Remind"); {

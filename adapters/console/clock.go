@@ -36,15 +36,21 @@ func (req *request) confirmClock() error {
 	if err := req.parseForm(); err != nil {
 		return err
 	}
-	stated, err := view.ParseInstant(req.r.PostForm.Get("now"), req.cal.Zone())
+	err := req.confirmPostedTime()
 	if err == nil {
-		_, err = admin.For(req.client).ConfirmClock(req.ctx(), stated, req.BackUp)
-	}
-	switch code, _ := web.Classify(err); {
-	case err == nil:
 		return req.redirect("/")
-	case code == web.CodeInvalid:
+	}
+	if code, _ := web.Classify(err); code == web.CodeInvalid {
 		return req.renderClock(req.rejection(err))
 	}
+	return err
+}
+
+func (req *request) confirmPostedTime() error {
+	stated, err := view.ParseInstant(req.r.PostForm.Get("now"), req.cal.Zone())
+	if err != nil {
+		return err
+	}
+	_, err = admin.For(req.client).ConfirmClock(req.ctx(), stated, req.BackUp)
 	return err
 }

@@ -136,7 +136,8 @@ func (c *coverage) procedureRows() (differing, waiting, common []coverageRow) {
 		}
 		highest := used[len(used)-1]
 		row := c.newRow(p, highest.Version)
-		row.Remarks, row.Links = c.openCases(p, highest.Version), c.migrations(p, highest.Version)
+		row.Remarks = c.openCases(p, highest.Version)
+		row.Links = c.migrations(p, highest.Version)
 		if highest.Districts == len(c.doc.Districts) {
 			common = append(common, row)
 			continue

@@ -236,7 +236,8 @@ func (p *deskPage) count(req *request, w *deskWork) {
 	}
 	if p.Total = len(toDo) + len(w.confirms) + len(w.asked); p.Total > 0 {
 		total := "(" + strconv.Itoa(p.Total) + ")"
-		p.Title, p.Tabs[0].Title = total+" "+p.Title, p.Tabs[0].Title+" "+total
+		p.Title = total + " " + p.Title
+		p.Tabs[0].Title += " " + total
 	}
 }
 
@@ -349,7 +350,8 @@ func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
 		r.Left = b.say("ended")
 		r.Duty = c.StateTitle
 	} else if due := c.DueAt(b.now); !due.IsZero() {
-		r.Left, r.Due = view.TimeLeft(b.cal, due, b.now).In(b.lang), c.LongDue(b.cal, due, b.now).In(b.lang)
+		r.Left = view.TimeLeft(b.cal, due, b.now).In(b.lang)
+		r.Due = c.LongDue(b.cal, due, b.now).In(b.lang)
 		if c.IsLateAt(b.now) {
 			r.Class = "late"
 		} else if b.cal.DueDate(due) == b.cal.DateOf(b.now) {
@@ -410,7 +412,8 @@ var phoneNumber = regexp.MustCompile(`\+?\d[\d .-]{6,}\d`)
 // button records the call as a note.
 func (b *deskBuilder) callRow(c *view.ListedCase) caseRow {
 	r := b.newCaseRow(c)
-	r.Phone, r.Dial = c.Phone, strings.NewReplacer(" ", "", ".", "", "-", "").Replace(phoneNumber.FindString(c.Phone))
+	r.Phone = c.Phone
+	r.Dial = strings.NewReplacer(" ", "", ".", "", "-", "").Replace(phoneNumber.FindString(c.Phone))
 	day := func(t time.Time) string { return view.ShortDate(b.cal.DateOf(t)).In(b.lang) }
 	switch {
 	case len(c.Lacks) > 0:
@@ -429,7 +432,9 @@ func (b *deskBuilder) callRow(c *view.ListedCase) caseRow {
 	b.addMove(&r, c)
 	if note := findOption(c.Next, engine.Note); note != nil && note.Possible {
 		r.Second = b.deskButton(c, note)
-		r.Second.FormURL, r.Second.Title, r.Second.Reason = "", b.say("Called"), b.say("Called the applicant")
+		r.Second.FormURL = ""
+		r.Second.Title = b.say("Called")
+		r.Second.Reason = b.say("Called the applicant")
 	}
 	return r
 }
@@ -442,7 +447,10 @@ func (req *request) newCaseRow(c *view.ListedCase) caseRow {
 		Applicant: c.Applicant, Title: c.Heading(), Duty: deref(c.Duty), Inherited: view.Capitalise(deref(c.Inherited).Message),
 	}
 	if w := c.External; w != nil {
-		r.System, r.SystemURL, r.Applicant, r.Duty = w.System, req.Systems[w.System], w.Applicant, c.StateTitle
+		r.System = w.System
+		r.SystemURL = req.Systems[w.System]
+		r.Applicant = w.Applicant
+		r.Duty = c.StateTitle
 		r.Inherited = view.Capitalise(w.Origin)
 	}
 	if r.Applicant != "" {
@@ -537,7 +545,8 @@ func (b *deskBuilder) groupWaiting(cases []*view.ListedCase) (groups []waitGroup
 		heading := cmp.Or(deref(c.Duty), c.StateTitle)
 		at := slices.IndexFunc(groups, func(w waitGroup) bool { return w.For == heading })
 		if at < 0 {
-			at, groups = len(groups), append(groups, waitGroup{For: heading})
+			at = len(groups)
+			groups = append(groups, waitGroup{For: heading})
 		}
 		if w := &groups[at]; len(w.cases) == waitingRows {
 			w.More++
@@ -588,7 +597,8 @@ func (req *request) teamWorkload() (team []colleague, err error) {
 			}
 			for i := range held.Cases {
 				if c := &held.Cases[i]; c.WaitsFor == nil {
-					member.Cases, member.Late = member.Cases+1, member.Late+btoi(c.IsHolderLate())
+					member.Cases++
+					member.Late += btoi(c.IsHolderLate())
 				}
 			}
 			team = append(team, member)

@@ -262,7 +262,8 @@ func (req *request) compareWithLast(f engine.File, draft *view.Procedure) (*sinc
 	case err != nil:
 		return nil, err
 	default:
-		since.Headline, since.Period = doc.Headline(req.lang), doc.Period(req.lang)
+		since.Headline = doc.Headline(req.lang)
+		since.Period = doc.Period(req.lang)
 		for _, m := range doc.RemovedMoves {
 			since.Notes = append(since.Notes, req.say("%d {case|cases} used “%s” at “%s”, which is removed.", m.Cases, m.Title, m.StateTitle))
 		}

@@ -133,10 +133,18 @@ func (req *request) applyCells(form url.Values) error {
 		}
 		return list
 	}
-	t.Name, t.Version, t.Title, t.Total, t.Fee = cell("procedure", 0), cell("version", 0), cell("title", 0), cell("within", 0), cell("fee", 0)
-	t.Codes, t.Online = strings.FieldsFunc(cell("code", 0), func(r rune) bool { return r == ',' || r == ';' }), isTicked("online", 0)
-	t.Basis, t.Unverified = strings.Split(cell("basis", 0), "\n"), strings.Split(cell("unverified", 0), "\n")
-	t.Documents, t.Fields, t.Steps = items("documents"), items("data"), nil
+	t.Name = cell("procedure", 0)
+	t.Version = cell("version", 0)
+	t.Title = cell("title", 0)
+	t.Total = cell("within", 0)
+	t.Fee = cell("fee", 0)
+	t.Codes = strings.FieldsFunc(cell("code", 0), func(r rune) bool { return r == ',' || r == ';' })
+	t.Online = isTicked("online", 0)
+	t.Basis = strings.Split(cell("basis", 0), "\n")
+	t.Unverified = strings.Split(cell("unverified", 0), "\n")
+	t.Documents = items("documents")
+	t.Fields = items("data")
+	t.Steps = nil
 	for i, name := range firstN(form[cellPrefix+"steps"], maxFormParts/4) {
 		t.Steps = append(t.Steps, source.TableStep{Name: name, Who: cell("steps.owner", i), Within: cell("steps.within", i), Duty: cell("steps.duty", i)})
 	}

@@ -65,13 +65,16 @@ func (req *request) runTrial() error {
 		return err
 	}
 	t := &trialRun{request: new(*req), trial: trial}
-	t.client, t.r = trial.Operator().In(req.lang).Within(req.user.District), req.r.WithContext(ctx)
-	t.current.District, t.current.Procedure = req.user.District, strings.TrimSuffix(f.Name, ".yaml")
+	t.client = trial.Operator().In(req.lang).Within(req.user.District)
+	t.r = req.r.WithContext(ctx)
+	t.current.District = req.user.District
+	t.current.Procedure = strings.TrimSuffix(f.Name, ".yaml")
 	p, err := t.advance(req.r.PostForm)
 	if err != nil {
 		return err
 	}
-	p.layout, p.editorState = req.newLayout(req.say("Trial run"), "/editor/walk"), req.newEditorState(f)
+	p.layout = req.newLayout(req.say("Trial run"), "/editor/walk")
+	p.editorState = req.newEditorState(f)
 	p.Steps = t.steps // only those that could still be replayed
 	req.dropSelfLinks(&p.layout)
 	return req.render(http.StatusOK, "editor_trial.html", p)
@@ -235,7 +238,9 @@ func (t *trialRun) selectCase(number string) error {
 	if err != nil {
 		return err
 	}
-	t.current, t.now, t.client = c, c.AsOf.At, t.client.Within(c.District)
+	t.current = c
+	t.now = c.AsOf.At
+	t.client = t.client.Within(c.District)
 	return nil
 }
 
@@ -292,13 +297,17 @@ func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (
 		if err := t.addCase(&p); err != nil {
 			return p, err
 		}
-		p.Form, p.Since = open, t.cal.Local(t.now).Format(dateTimeLocal)
+		p.Form = open
+		p.Since = t.cal.Local(t.now).Format(dateTimeLocal)
 	} else if p.Form = open; open == nil {
 		if p.Form, err = t.buildForm(procedure.OpenEvent, url.Values{}); err != nil {
 			return p, err
 		}
 	}
-	p.Name, p.Notice, p.Case, p.Actor = m.Title.In(t.lang), notice, t.current.Number, actor
+	p.Name = m.Title.In(t.lang)
+	p.Notice = notice
+	p.Case = t.current.Number
+	p.Actor = actor
 	p.At = cmp.Or(at, t.cal.Local(t.suggestTime(p.Idle)).Format(dateTimeLocal))
 	return p, nil
 }
@@ -351,7 +360,10 @@ func (t *trialRun) suggestTime(idle bool) time.Time {
 	at := t.now.Add(time.Minute)
 	for _, minutes := range []int64{5, 15, 60} {
 		later, _, err := cal.Due(calendar.Limit{N: minutes, Unit: calendar.WorkingMinute}, t.now, nil)
-		if err == nil && (due.IsZero() || due.Before(t.now) || later.Before(due)) {
+		if err != nil {
+			continue
+		}
+		if due.IsZero() || due.Before(t.now) || later.Before(due) {
 			at = later
 		}
 	}

@@ -151,14 +151,16 @@ func (req *request) addFields(f *moveForm, option *view.Option, given url.Values
 	}
 	for i := range option.Fields {
 		field := req.newField(&option.Fields[i])
-		field.Given, field.IsOnPaper = given[field.Name], given.Has(field.OnPaper)
+		field.Given = given[field.Name]
+		field.IsOnPaper = given.Has(field.OnPaper)
 		if option.Fields[i].Kind == casefile.ReasonField && f.Reason != "" && (field.Given == nil || f.IsSigned) {
 			if field.Given = []string{f.Reason}; f.IsSigned {
 				field.Input = "signed"
 			}
 		}
 		if name, ok := strings.CutPrefix(field.Name, documentPrefix); ok {
-			field.KeptName, field.Kept = keptPrefix+name, keptFiles(given[keptPrefix+name])
+			field.KeptName = keptPrefix + name
+			field.Kept = keptFiles(given[keptPrefix+name])
 		}
 		if option.Fields[i].Kind != casefile.LacksField || option.Event == engine.Erase || option.Event == engine.HandBack {
 			f.Fields = append(f.Fields, field)
@@ -181,7 +183,9 @@ func (req *request) newField(f *view.FormField) formField {
 	case casefile.ReasonField:
 		field.Input = "long"
 	case casefile.DocumentField:
-		field.Name, field.Input, field.OnPaper = documentPrefix+f.Name, "file", onPaperPrefix+f.Name
+		field.Name = documentPrefix + f.Name
+		field.Input = "file"
+		field.OnPaper = onPaperPrefix + f.Name
 		if field.Optional && (f.Name == procedure.Draft || f.Name == procedure.Signed) { // the office writes these, and receives nothing
 			field.OnPaper = ""
 		}
@@ -240,7 +244,9 @@ func readFields(cmd *engine.Command, form url.Values) {
 			}
 		}
 	}
-	cmd.Unit, cmd.Officer, cmd.Lacks = form.Get("unit"), form.Get("officer"), form["lacks"]
+	cmd.Unit = form.Get("unit")
+	cmd.Officer = form.Get("officer")
+	cmd.Lacks = form["lacks"]
 	cmd.Answer, _ = strconv.ParseInt(form.Get("answer"), 10, 64) // 0 names none
 	cmd.Items = slices.Collect(strings.Lines(form.Get(itemsField)))
 }

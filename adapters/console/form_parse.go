@@ -55,12 +55,19 @@ const maxUploadBytes = max(listfile.MaxFile, annex.MaxFile) + maxTextBytes
 // parseUpload is parseForm for such a form. Its files stay in memory, because lists name citizens.
 func (req *request) parseUpload() error {
 	req.r.Body = http.MaxBytesReader(req.w, req.r.Body, maxUploadBytes)
-	err := req.r.ParseForm()
-	if err == nil {
-		err = req.r.ParseMultipartForm(maxUploadBytes)
-	}
-	if err != nil && !errors.Is(err, http.ErrNotMultipart) {
+	if err := parseAnyForm(req.r); err != nil {
 		return badRequest(err, "the upload is larger than 32 MB, or did not arrive whole; send it in several parts")
+	}
+	return nil
+}
+
+// parseAnyForm parses a form that is either URL-encoded or multipart.
+func parseAnyForm(r *http.Request) error {
+	if err := r.ParseForm(); err != nil {
+		return err
+	}
+	if err := r.ParseMultipartForm(maxUploadBytes); !errors.Is(err, http.ErrNotMultipart) {
+		return err
 	}
 	return nil
 }

@@ -86,13 +86,15 @@ func (req *request) newLayout(title, tab string) layout {
 		District: cmp.Or(req.home.Title, req.user.District), User: req.home.OfficerName(req.user.Officer),
 	}
 	if req.hold != nil {
-		l.Hold, l.MayConfirmClock = render.Text(*req.hold, req.lang), req.can(engine.OpClockConfirm, "")
+		l.Hold = render.Text(*req.hold, req.lang)
+		l.MayConfirmClock = req.can(engine.OpClockConfirm, "")
 	}
 	l.HasRegister = len(req.home.Procedures) > 0 && req.can(engine.OpCaseList, req.user.District)
 	l.Epoch = req.epochNotice()
 	l.AwaitsApproval = slices.ContainsFunc(req.home.Epochs, func(e view.Epoch) bool { return e.AwaitsApproval })
 	if req.cal != nil { // else this is the error page of load
-		l.Day, l.Clock = view.LongDate(req.cal.DateOf(req.now)).In(req.lang), req.cal.Local(req.now).Format("15:04")
+		l.Day = view.LongDate(req.cal.DateOf(req.now)).In(req.lang)
+		l.Clock = req.cal.Local(req.now).Format("15:04")
 	}
 	for _, u := range slices.Backward(req.home.Units) { // the first, but nobody belongs to the outside bodies
 		if u.Officers[req.user.Officer] != nil && (u.ID != outsideUnit || l.Unit == "") {

@@ -89,7 +89,8 @@ func (req *request) loadLists(p *listsPart) error {
 func (req *request) completeLists(p *listsPart, district string) error {
 	client := external.For(req.client.Within(district))
 	isHome := district == req.user.District
-	p.MayLoad, p.MayMatch = isHome && req.can(engine.OpCaseExternal, district), req.can(engine.OpDistrictLoad, district)
+	p.MayLoad = isHome && req.can(engine.OpCaseExternal, district)
+	p.MayMatch = req.can(engine.OpDistrictLoad, district)
 	var latest calendar.Date
 	if p.MayLoad {
 		doc, err := client.CheckLists(req.ctx(), "", nil)
@@ -103,12 +104,15 @@ func (req *request) completeLists(p *listsPart, district string) error {
 	}
 	switch m, err := client.DailyReport(req.ctx()); {
 	case err == nil:
-		latest, p.DailyReport, p.MayApologise = m.Days[len(m.Days)-1], new(newDailyReportPage(m, req.lang, true)), isHome && len(m.Worklists()) > 0
+		latest = m.Days[len(m.Days)-1]
+		p.DailyReport = new(newDailyReportPage(m, req.lang, true))
+		p.MayApologise = isHome && len(m.Worklists()) > 0
 	case !errors.Is(err, engine.ErrNotFound) && !errors.Is(err, engine.ErrDenied): // an administrator sees no dossiers
 		return err
 	}
 	if latest != 0 {
-		p.Latest, p.IsStale = req.cal.Zone().FormatDate(latest), req.cal.Between(req.cal.Midnight(latest+1), req.now) > 0
+		p.Latest = req.cal.Zone().FormatDate(latest)
+		p.IsStale = req.cal.Between(req.cal.Midnight(latest+1), req.now) > 0
 	}
 	return nil
 }

@@ -99,8 +99,12 @@ func (p *lookupPage) fill(req *request, c *view.Progress) {
 		}
 		return view.LongDue(cal, *at, c.Now).In(req.lang)
 	}
-	p.Case, p.Number, p.Title = c, c.Number, shortTitle(c.Title)
-	p.Promised, p.PromisedBefore, p.AwaitedBy = due(c.Promised), due(c.PromisedBefore), due(c.AwaitedBy)
+	p.Case = c
+	p.Number = c.Number
+	p.Title = shortTitle(c.Title)
+	p.Promised = due(c.Promised)
+	p.PromisedBefore = due(c.PromisedBefore)
+	p.AwaitedBy = due(c.AwaitedBy)
 	p.Dial = i18n.Fold(strings.Replace(c.Desk.Phone, "+84", "0", 1))
 	if open := cal.NextOpen(c.Now); !open.IsZero() {
 		day := cal.DateOf(open)

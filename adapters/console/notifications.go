@@ -64,7 +64,8 @@ func (req *request) askNotifications(form *inputs, s view.NotificationSettings) 
 	language.Choices = []view.Choice{{Value: string(i18n.VI), Title: "Tiếng Việt"}, {Value: string(i18n.EN), Title: "English"}}
 	if s.Language = i18n.Lang(language.Value()); s.HasGateway || s.Phone != "" {
 		phone := form.ask("phone", "tel", req.say("notifications::Telephone"), s.Phone)
-		phone.Hint, s.Phone = req.say("if you want messages there instead of e-mail"), phone.Value()
+		phone.Hint = req.say("if you want messages there instead of e-mail")
+		s.Phone = phone.Value()
 	}
 	return s
 }

@@ -187,7 +187,8 @@ func (req *request) describeSteps(doc *view.Procedure) procedureSteps {
 			p.Dated = true
 		}
 	}
-	describer, narrow := moveDescriber{request: req, diagram: g, doc: doc}, g.withGeometry(phoneGeometry)
+	describer := moveDescriber{request: req, diagram: g, doc: doc}
+	narrow := g.withGeometry(phoneGeometry)
 	for i := range g.rows {
 		s := g.state(i)
 		row := stateRow{Name: s.Name, Number: g.rows[i].number, Title: s.Duty.In(req.lang), Owner: describer.roleTitle(s.Owner)}
@@ -221,7 +222,9 @@ func (req *request) describeSteps(doc *view.Procedure) procedureSteps {
 	for _, def := range d.Everywhere {
 		p.CommonMoves = append(p.CommonMoves, describer.describeCommon(def.Event))
 	}
-	p.Result, p.WideEnd, p.NarrowEnd = g.result.Title.In(req.lang), g.drawEnd(), narrow.drawEnd()
+	p.Result = g.result.Title.In(req.lang)
+	p.WideEnd = g.drawEnd()
+	p.NarrowEnd = narrow.drawEnd()
 	for _, s := range g.m.States {
 		if s.Final() && s != g.result {
 			p.OtherEnds = append(p.OtherEnds, view.Uncapitalise(s.Title.In(req.lang)))

@@ -58,7 +58,8 @@ func (req *request) adopt() error {
 	query := req.r.URL.Query()
 	p := adoptPage{layout: req.newLayout(req.say("Put in force"), "/procedures"), Undo: query.Get("undo")}
 	if name := req.r.PathValue("name"); name == "" {
-		p.Decision, p.URL = query.Get("number"), decisionURL(query.Get("number"))
+		p.Decision = query.Get("number")
+		p.URL = decisionURL(query.Get("number"))
 		p.Title = p.Decision
 	} else {
 		version, _ := strconv.Atoi(query.Get("version")) // 0 means the latest
@@ -66,7 +67,9 @@ func (req *request) adopt() error {
 		if err != nil {
 			return err
 		}
-		p.Name, p.Title, p.Version = doc.Procedure, doc.Title.In(req.lang), doc.Version
+		p.Name = doc.Procedure
+		p.Title = doc.Title.In(req.lang)
+		p.Version = doc.Version
 		p.URL = "/procedures/" + p.Name + "/adopt?version=" + strconv.Itoa(p.Version)
 	}
 	form, err := req.newInputs()
@@ -75,17 +78,23 @@ func (req *request) adopt() error {
 	}
 	p.Help, p.HelpURL = "", ""
 	req.dropSelfLinks(&p.layout)
-	a, err := req.askAdoption(&p, &form)
-	if err == nil {
-		err = req.rollOut(&p.rolloutPart, &form, a)
-	}
+	err = req.askAndRollOut(&p, &form)
 	status := http.StatusOK
-	if p.Notice = p.Stale; isRolloutRefusal(err) {
+	p.Notice = p.Stale
+	if isRolloutRefusal(err) {
 		status, p.Notice = req.rejection(err)
 	} else if err != nil {
 		return err
 	}
 	return req.render(status, "procedure_adopt.html", p)
+}
+
+func (req *request) askAndRollOut(p *adoptPage, form *inputs) error {
+	a, err := req.askAdoption(p, form)
+	if err != nil {
+		return err
+	}
+	return req.rollOut(&p.rolloutPart, form, a)
 }
 
 func decisionURL(decision string) string {
@@ -213,7 +222,8 @@ func (req *request) addRefusals(p *rolloutPart, doc *view.Rollout) {
 		why := sentence(strings.Join(append(reasons, d.Problems...), "; "))
 		i := slices.IndexFunc(p.Refusals, func(r wardRefusal) bool { return r.Why == why })
 		if i < 0 {
-			i, p.Refusals = len(p.Refusals), append(p.Refusals, wardRefusal{Why: why})
+			i = len(p.Refusals)
+			p.Refusals = append(p.Refusals, wardRefusal{Why: why})
 		}
 		if likely != nil {
 			d.Title += req.say(" (probably %s)", strings.Join(likely, "; "))

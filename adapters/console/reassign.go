@@ -58,7 +58,9 @@ func (req *request) reassign() error {
 	if err != nil {
 		return err
 	}
-	p.Headline, p.Caveat, p.IsDone = doc.Headline(req.lang), doc.Caveat(req.lang), !r.DryRun
+	p.Headline = doc.Headline(req.lang)
+	p.Caveat = doc.Caveat(req.lang)
+	p.IsDone = !r.DryRun
 	for i := range doc.Moved {
 		p.Moved = append(p.Moved, req.newListRow(&doc.Moved[i]))
 	}

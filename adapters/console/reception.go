@@ -77,13 +77,15 @@ func (req *request) renderReception(status int, notice *banner, open *moveForm) 
 	if warning := view.ExpiryWarning(doc.Machine, req.now, req.cal.Zone()); notice == nil && !warning.IsZero() {
 		p.Notice = &banner{Text: warning.In(req.lang) + ".", IsError: true}
 	}
-	p.Fee, p.IssuesReceipt = deref(doc.Fee).In(req.lang), doc.ReceiptEvent() != ""
+	p.Fee = deref(doc.Fee).In(req.lang)
+	p.IssuesReceipt = doc.ReceiptEvent() != ""
 	p.MayCheckLater = p.IssuesReceipt && doc.ReceiptEvent() != casefile.EventOpen
 	if p.CommandID, err = req.engine.NewID(req.ctx()); err != nil {
 		return err
 	}
 	req.explainContact(p.Form)
-	p.Received, p.Reason = req.r.PostFormValue("received"), req.r.PostFormValue(valuePrefix+engine.Reason)
+	p.Received = req.r.PostFormValue("received")
+	p.Reason = req.r.PostFormValue(valuePrefix + engine.Reason)
 	p.HasReason = slices.ContainsFunc(p.Form.Fields, func(f formField) bool { return f.Name == valuePrefix+engine.Reason })
 	return req.render(status, "reception.html", p)
 }

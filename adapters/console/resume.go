@@ -160,7 +160,9 @@ func (req *request) resumeForm() error {
 		return badRequest(nil, "the form that you sent after your session ended is no longer stored; if you have not sent it again, go back to it or fill it in again")
 	}
 	req.r = req.r.Clone(req.ctx())
-	req.r.Method, req.r.URL, req.r.Body = http.MethodPost, &url.URL{Path: f.path, RawQuery: f.query}, io.NopCloser(bytes.NewReader(f.body))
+	req.r.Method = http.MethodPost
+	req.r.URL = &url.URL{Path: f.path, RawQuery: f.query}
+	req.r.Body = io.NopCloser(bytes.NewReader(f.body))
 	req.r.Header.Set("Content-Type", f.contentType)
 	req.r.SetPathValue("case", f.ref)
 	req.withheld = badRequest(nil, "the session had ended, so nothing is recorded yet; check the form and send it again")

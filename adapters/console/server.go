@@ -73,7 +73,8 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 		}
 	}
 	c.Log = web.Logger(c.Log)
-	s, mux := &server{Config: c, engine: eng, held: newHeldForms()}, http.NewServeMux()
+	s := &server{Config: c, engine: eng, held: newHeldForms()}
+	mux := http.NewServeMux()
 	mux.Handle("GET "+assetPrefix, http.HandlerFunc(serveAsset))
 	mux.HandleFunc("GET /lookup", s.handlePublic((*request).showLookup))             // lookup.go; needs no sign-in
 	mux.HandleFunc("POST /lookup", s.handlePublic((*request).supply))                // lookup_supply.go; likewise
@@ -153,11 +154,11 @@ func (s *server) handle(handler func(*request) error) http.HandlerFunc {
 			return
 		}
 		s.held.markOwner(w, r, req.user)
-		err := req.load()
-		if err == nil {
-			err = handler(req)
+		if err := req.load(); err != nil {
+			req.renderError(err)
+			return
 		}
-		if err != nil {
+		if err := handler(req); err != nil {
 			req.renderError(err)
 		}
 	}

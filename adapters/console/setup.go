@@ -127,7 +127,9 @@ func (req *request) setUp() error {
 
 func (s *setup) askWard() {
 	in := s.ask("ward", "text", s.say("Name on receipts"), "").hint(s.say("Such as: Phường An Hòa")).required()
-	s.page.Ward, s.file.Title, s.file.District = in, in.title(i18n.Text{}), slug(strings.Split(in.Value(), "|")[0])
+	s.page.Ward = in
+	s.file.Title = in.title(i18n.Text{})
+	s.file.District = slug(strings.Split(in.Value(), "|")[0])
 	if s.district.District, s.district.Title = s.file.District, in.Value(); s.file.District == "" {
 		in.refuse("The name needs a Latin letter or a digit.")
 	}

@@ -36,7 +36,8 @@ func (s *setup) externalOnly() error {
 		return badRequest(nil, "enter your full name, and choose the file again")
 	}
 	defer func(empty organisation.File) { *s.file, s.staff = empty, nil }(*s.file)
-	s.file.District, s.file.Title = slug(title), i18n.Verbatim(title)
+	s.file.District = slug(title)
+	s.file.Title = i18n.Verbatim(title)
 	s.addMember(staffRow{Name: s.page.ListUser})
 	user := s.staff[0]
 	s.file.SetPost(user.unit, user.Login, []string{organisation.Administrator, organisation.ListReader})

@@ -139,7 +139,8 @@ func columnsOf(cells []string) map[string]int {
 // readRow reads the cells by their columns, or by their order for nil.
 func readRow(cells []string, columns map[string]int) (row staffRow) {
 	if i := slices.IndexFunc(cells, func(cell string) bool { return strings.Contains(cell, "@") }); i >= 0 {
-		row.Email, cells = cells[i], slices.Replace(slices.Clone(cells), i, i+1, "")
+		row.Email = cells[i]
+		cells = slices.Replace(slices.Clone(cells), i, i+1, "")
 	}
 	if columns == nil {
 		first := max(0, slices.IndexFunc(cells, func(cell string) bool { return cell != "" && !serialNumber.MatchString(cell) }))

@@ -67,7 +67,8 @@ func (req *request) showSlip() error {
 	if err != nil {
 		return err
 	}
-	p.layout, p.CaseURL = req.newLayout(title.In(req.lang), ""), caseURL(slip.Case)
+	p.layout = req.newLayout(title.In(req.lang), "")
+	p.CaseURL = caseURL(slip.Case)
 	if kind == view.SlipReceipt {
 		c, err := req.client.Case(req.ctx(), req.r.PathValue("case"))
 		if err != nil {

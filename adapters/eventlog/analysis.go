@@ -151,9 +151,11 @@ func (a *Analysis) Figures(log string, except ...string) *Figures {
 	f := a.f
 	f.Log = log
 	f.Times = a.line.times
-	f.Duration, f.Idle = a.duration.summary(day), a.idle.summary(day)
+	f.Duration = a.duration.summary(day)
+	f.Idle = a.idle.summary(day)
 	f.RepeatedCases = a.repeats.cases
-	f.RepeatedActivity, f.ImmediateSelfLoop = sortedByCases(a.repeats.repeated), sortedByCases(a.repeats.looped)
+	f.RepeatedActivity = sortedByCases(a.repeats.repeated)
+	f.ImmediateSelfLoop = sortedByCases(a.repeats.looped)
 	if f.Due != nil {
 		due := *f.Due
 		due.Margin = a.margin.summary(day)

@@ -29,7 +29,8 @@ type figuresPrinter struct {
 
 // Text describes the whole log, then each perspective.
 func (p AnalysisPage) Text(lang i18n.Lang) string {
-	f, t := p.Figures, &figuresPrinter{Printer: render.NewPrinter(lang), AnalysisPage: p}
+	f := p.Figures
+	t := &figuresPrinter{Printer: render.NewPrinter(lang), AnalysisPage: p}
 	t.log()
 	t.repetition()
 	for _, u := range f.Units {

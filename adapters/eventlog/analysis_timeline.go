@@ -181,7 +181,8 @@ func (c *CaseDetail) Thread(perspective string, l i18n.Lang) view.Timeline {
 			v, known := visits[0], false
 			if lane, known = lanes[v.Unit]; !known {
 				lane = len(t.Lanes)
-				lanes[v.Unit], t.Lanes = lane, append(t.Lanes, view.TimelineLane{Title: v.Unit})
+				lanes[v.Unit] = lane
+				t.Lanes = append(t.Lanes, view.TimelineLane{Title: v.Unit})
 			}
 			t.Segments = append(t.Segments, view.TimelineSegment{Lane: lane, From: at, Returned: v.Distance > 0})
 			visits = visits[1:]

@@ -240,7 +240,10 @@ func (k *checker) recordStay(cmd *casefile.Command) error {
 // the current event if they are acceptable.
 func (k *checker) openAnyway() (bool, error) {
 	refused, err := k.try(k.command(procedure.OpenEvent), waiveAll)
-	if err == nil && refused != nil {
+	if err != nil {
+		return false, err
+	}
+	if refused != nil {
 		refused, err = k.try(&casefile.Command{Event: procedure.OpenEvent}, waiveAll)
 	}
 	if err != nil || refused != nil {

@@ -205,7 +205,9 @@ func newTally(m *procedure.Machine) *tally {
 
 func (t *tally) begin(id string) {
 	t.totals.Cases++
-	t.id, t.checked, t.last = id, false, time.Time{}
+	t.id = id
+	t.checked = false
+	t.last = time.Time{}
 	clear(t.seenKinds)
 	clear(t.seenStates)
 	clear(t.seenClocks)

@@ -232,7 +232,8 @@ func (s *csvReader) readHeader() error {
 	for i, name := range s.columns {
 		wanted := s.o.Only == nil || slices.Contains(s.o.Only, name) || name == s.timeKey
 		if wanted && s.column(name) == i {
-			s.keys, s.keyColumns = append(s.keys, name), append(s.keyColumns, i)
+			s.keys = append(s.keys, name)
+			s.keyColumns = append(s.keyColumns, i)
 		}
 	}
 	s.table.width = len(s.keys)
@@ -335,9 +336,12 @@ func (t *table) add(id string, line int) []string {
 		t.last[c] = row
 	} else {
 		t.byID[id] = int32(len(t.ids))
-		t.ids, t.first, t.last = append(t.ids, id), append(t.first, row), append(t.last, row)
+		t.ids = append(t.ids, id)
+		t.first = append(t.first, row)
+		t.last = append(t.last, row)
 	}
-	t.next, t.lines = append(t.next, -1), append(t.lines, int32(line))
+	t.next = append(t.next, -1)
+	t.lines = append(t.lines, int32(line))
 	if row%slabRows == 0 {
 		t.slabs = append(t.slabs, make([]string, slabRows*t.width))
 	}

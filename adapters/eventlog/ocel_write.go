@@ -94,7 +94,8 @@ func (o *OCELWriter) Write(t *Trace, relatives ...Relation) error {
 // event writes the event with an index in a case.
 func (o *OCELWriter) event(id string, index int, attrs []Attribute) (err error) {
 	e := ocelWholeEvent{ID: id + "." + strconv.Itoa(index+1)}
-	e.Type, e.Time = toValidUTF8(textOf(attrs, "concept:name")), textOf(attrs, "time:timestamp")
+	e.Type = toValidUTF8(textOf(attrs, "concept:name"))
+	e.Time = textOf(attrs, "time:timestamp")
 	if e.Attributes, err = o.eventTypes.values(e.Type, attrs, "concept:name", "time:timestamp"); err != nil {
 		return err
 	}

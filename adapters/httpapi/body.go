@@ -61,7 +61,8 @@ func (c *call) readBody(isJSON bool) error {
 		return nil
 	}
 	p := newProblem(web.CodeBody, c.lang)
-	p.Detail, p.Place = scanner.fault.In(c.lang), c.safePlace(scanner.place)
+	p.Detail = scanner.fault.In(c.lang)
+	p.Place = c.safePlace(scanner.place)
 	return p
 }
 
@@ -123,7 +124,8 @@ func (sc *jsonScanner) scanValue(place string, depth int) bool {
 			if names[folded] {
 				return sc.fail(inner, "the field appears twice")
 			}
-			names[folded], sc.texts = true, append(sc.texts, inputText{place: inner, text: name})
+			names[folded] = true
+			sc.texts = append(sc.texts, inputText{place: inner, text: name})
 		}
 		if !sc.scanValue(inner, depth) {
 			return false

@@ -96,13 +96,20 @@ type ListParams struct {
 // queryCases returns one page of cases. The caller sets in q whose work is wanted or
 // what to search for; the rest comes from in.
 func (c *call) queryCases(in *ListParams, q engine.Query) (doc view.Cases, err error) {
-	q.Procedure, q.State, q.Outcome, q.Unit, q.Officer = in.Procedure, in.State, in.Outcome, in.Unit, in.Officer
+	q.Procedure = in.Procedure
+	q.State = in.State
+	q.Outcome = in.Outcome
+	q.Unit = in.Unit
+	q.Officer = in.Officer
 	q.Open = in.Open
 	q.Ended = in.Ended
 	q.Overdue = in.Overdue
 	q.Suspended = in.Suspended
 	q.External = in.External
-	q.WaitsFor, q.Order, q.Limit, q.After = procedure.WaitsFor(in.WaitsFor), engine.Order(in.Order), in.Limit, in.After
+	q.WaitsFor = procedure.WaitsFor(in.WaitsFor)
+	q.Order = engine.Order(in.Order)
+	q.Limit = in.Limit
+	q.After = in.After
 	q.Task, q.Circulating = in.Task, in.Circulating
 	q.Settled = view.Period(in.Settled)
 	q.SettledBy = in.SettledBy

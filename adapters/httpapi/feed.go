@@ -71,7 +71,8 @@ const DefaultFeeds = 32
 
 // admitFeed counts a feed of the caller until the request ends, or returns ErrQuota.
 func (c *call) admitFeed() error {
-	who, most := c.caller.District+"/"+c.caller.Officer, cmp.Or(c.Feeds, DefaultFeeds)
+	who := c.caller.District + "/" + c.caller.Officer
+	most := cmp.Or(c.Feeds, DefaultFeeds)
 	c.tails.mu.Lock()
 	defer c.tails.mu.Unlock()
 	if c.tails.open[who] >= most {

@@ -115,10 +115,11 @@ func (s *server) authenticate(next http.Handler) http.Handler {
 		r = r.WithContext(engine.WithRegisterCache(context.WithValue(r.Context(), requestStateKey{}, state)))
 		defer func() { s.logRequest(r, state, w, time.Since(began)) }()
 		var err error
-		if state.caller, err = s.identify(r); err == nil {
-			state.caller, err = addActingFor(r, state.caller)
+		if state.caller, err = s.identify(r); err != nil {
+			s.writeError(w, r, err)
+			return
 		}
-		if err != nil {
+		if state.caller, err = addActingFor(r, state.caller); err != nil {
 			s.writeError(w, r, err)
 			return
 		}

@@ -11,7 +11,6 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -32,18 +31,7 @@ func (s *server) showPasswordChange(w http.ResponseWriter, r *http.Request, form
 		http.Redirect(w, r, "/sign-in?next=/password", http.StatusSeeOther)
 		return
 	}
-	page, lang := signInPage{}, Language(r)
-	info, err := s.Access.PasswordInfo(r.Context(), who)
-	if err == nil {
-		var zone calendar.Zone
-		zone, err = s.engine.Zone(r.Context(), who.District)
-		page.PasswordSetAt = view.FormatTime(info.Since, zone)
-	}
-	if err == nil && info.By.Officer != "" {
-		var rosters engine.Officers
-		rosters, err = s.engine.Officers(r.Context(), info.By.District)
-		page.InvitedBy, _ = displayNames(rosters, info.By, lang)
-	}
+	page, err := s.passwordPage(r, who)
 	if errors.Is(err, engine.ErrUnauthenticated) {
 		err = &engine.Error{
 			Kind:    engine.ErrDenied,
@@ -51,6 +39,23 @@ func (s *server) showPasswordChange(w http.ResponseWriter, r *http.Request, form
 		}
 	}
 	s.renderSignIn(w, r, http.StatusOK, page, cmp.Or(formErr, err))
+}
+
+// passwordPage tells when the officer's password was set, and who invited them. After an error, the page holds what was
+// read until then.
+func (s *server) passwordPage(r *http.Request, who engine.Identity) (page signInPage, err error) {
+	info, err := s.Access.PasswordInfo(r.Context(), who)
+	if err != nil {
+		return page, err
+	}
+	zone, err := s.engine.Zone(r.Context(), who.District)
+	page.PasswordSetAt = view.FormatTime(info.Since, zone)
+	if err != nil || info.By.Officer == "" {
+		return page, err
+	}
+	rosters, err := s.engine.Officers(r.Context(), info.By.District)
+	page.InvitedBy, _ = displayNames(rosters, info.By, Language(r))
+	return page, err
 }
 
 // The seed of the second factor that an invitation offers is kept in a cookie, so that a reload
@@ -128,20 +133,25 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 		http.Redirect(w, r, s.homeURL(), http.StatusSeeOther)
 		return
 	}
-	who, err := s.Access.SetPassword(r.Context(), invitation, s.factorSeed(r), r.PostForm.Get("password"), stripSpaces(r.PostForm.Get("code")))
-	var secret string
-	if err == nil {
-		secret, who, err = s.Access.StartPasswordSession(r.Context(), who)
-	}
-	if err == nil {
-		err = s.replaceSession(w, r, secret, who)
-	}
-	if err != nil {
+	if err := s.acceptInvitation(w, r, invitation); err != nil {
 		s.showInvitation(w, r, invitation, err)
 		return
 	}
 	s.clearCookie(w, r, s.cookieName(r)+seedCookieSuffix)
 	http.Redirect(w, r, cmp.Or(localURL(r.PostForm.Get("next")), s.homeURL()), http.StatusSeeOther)
+}
+
+// acceptInvitation sets the posted password, and signs the invited officer in.
+func (s *server) acceptInvitation(w http.ResponseWriter, r *http.Request, invitation string) error {
+	who, err := s.Access.SetPassword(r.Context(), invitation, s.factorSeed(r), r.PostForm.Get("password"), stripSpaces(r.PostForm.Get("code")))
+	if err != nil {
+		return err
+	}
+	secret, who, err := s.Access.StartPasswordSession(r.Context(), who)
+	if err != nil {
+		return err
+	}
+	return s.replaceSession(w, r, secret, who)
 }
 
 // changePassword changes an officer's password. That ends their sessions, so a caller

@@ -87,7 +87,9 @@ func (c *call) toProblem(err error) *Problem {
 	code, _ := web.Classify(err)
 	p := newProblem(code, c.lang)
 	if lost, ok := errors.AsType[*engine.LostError](err); ok {
-		p.Position, p.After, p.Detail = &lost.Shared.Position, lost.Shared.String(), i18n.ErrorText(err).In(c.lang)
+		p.Position = &lost.Shared.Position
+		p.After = lost.Shared.String()
+		p.Detail = i18n.ErrorText(err).In(c.lang)
 		return p
 	}
 	if web.IsHold(err) || code == web.CodeUnapproved {
@@ -120,7 +122,11 @@ func (c *call) toProblem(err error) *Problem {
 func (c *call) refusalProblem(r view.RefusalDetail) *Problem {
 	p := newProblem(string(r.Code), c.lang)
 	p.Place = c.redactRefusal(&r)
-	p.Detail, p.Names, p.Args, p.Allowed, p.Since = r.Reason, r.Names, r.Args, r.Allowed, r.Since
+	p.Detail = r.Reason
+	p.Names = r.Names
+	p.Args = r.Args
+	p.Allowed = r.Allowed
+	p.Since = r.Since
 	return p
 }
 

@@ -41,7 +41,8 @@ func (s *server) arrive(r *http.Request) *http.Request {
 	}
 	if rest, ok := strings.CutPrefix(r.URL.Path, s.base); ok && s.base != "" && (rest == "" || rest[0] == '/') {
 		inner := *r.URL
-		inner.Path, inner.RawPath = "/"+strings.TrimPrefix(rest, "/"), strings.TrimPrefix(inner.RawPath, s.base)
+		inner.Path = "/" + strings.TrimPrefix(rest, "/")
+		inner.RawPath = strings.TrimPrefix(inner.RawPath, s.base)
 		r.URL = &inner
 	}
 	return r

@@ -92,7 +92,8 @@ func New(e *engine.Engine, c Config) (http.Handler, error) {
 	if e == nil || c.Access == nil {
 		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.T("the engine or Config.Access is missing")}
 	}
-	c.Log, c.Language = web.Logger(c.Log), cmp.Or(c.Language, e.Language())
+	c.Log = web.Logger(c.Log)
+	c.Language = cmp.Or(c.Language, e.Language())
 	s := &server{Config: c, engine: e, sealer: audit.NewSealer(e), mux: http.NewServeMux(), origins: http.NewCrossOriginProtection()}
 	s.tails.all = map[tailKey]*tail{}
 	if c.PublicURL != "" {

@@ -38,7 +38,8 @@ func addActingFor(r *http.Request, who engine.Identity) (engine.Identity, error)
 	}
 	problem := func(code string, msg i18n.Msg, args ...any) error {
 		p := newProblem(code, Language(r))
-		p.Place, p.Detail = "header."+actingForHeader, i18n.T(msg, args...).In(Language(r))
+		p.Place = "header." + actingForHeader
+		p.Detail = i18n.T(msg, args...).In(Language(r))
 		return p
 	}
 	if who.Service == nil {

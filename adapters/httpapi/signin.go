@@ -124,10 +124,11 @@ func (s *server) signIn(w http.ResponseWriter, r *http.Request) {
 			Password: r.PostForm.Get("password"), Code: stripSpaces(r.PostForm.Get("code")), Address: r.RemoteAddr, Device: s.device(r),
 		})
 	}
-	if err == nil {
-		err = s.replaceSession(w, r, secret, who)
-	}
 	if err != nil {
+		s.renderSignIn(w, r, 0, signInPage{Next: next}, err)
+		return
+	}
+	if err := s.replaceSession(w, r, secret, who); err != nil {
 		s.renderSignIn(w, r, 0, signInPage{Next: next}, err)
 		return
 	}

@@ -129,20 +129,27 @@ func (s *server) beginOpenID(w http.ResponseWriter, r *http.Request) {
 // finishOpenID handles the provider's callback and starts a session.
 func (s *server) finishOpenID(w http.ResponseWriter, r *http.Request) {
 	s.clearCookie(w, r, s.cookieName(r)+flowCookieSuffix)
-	next, who, err := s.verifyCallback(r)
-	var secret string
-	if err == nil {
-		secret, who, err = s.Access.StartSession(r.Context(), who.District, who.Officer)
-	}
-	if err == nil {
-		err = s.replaceSession(w, r, secret, who)
-	}
+	next, err := s.signInByCallback(w, r)
 	if err != nil {
 		s.Log.WarnContext(r.Context(), "sign-in through the identity provider failed", "error", err)
 		s.renderSignIn(w, r, 0, signInPage{Next: next}, err)
 		return
 	}
 	http.Redirect(w, r, cmp.Or(next, s.homeURL()), http.StatusSeeOther)
+}
+
+// signInByCallback starts a session for the officer whom the identity provider names. It returns the page to show next,
+// even with an error.
+func (s *server) signInByCallback(w http.ResponseWriter, r *http.Request) (next string, err error) {
+	next, who, err := s.verifyCallback(r)
+	if err != nil {
+		return next, err
+	}
+	secret, who, err := s.Access.StartSession(r.Context(), who.District, who.Officer)
+	if err != nil {
+		return next, err
+	}
+	return next, s.replaceSession(w, r, secret, who)
 }
 
 // verifyCallback checks the state, exchanges the code, and returns the page to go to and

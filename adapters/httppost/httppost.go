@@ -72,7 +72,8 @@ func NewSender(allowed []netip.Prefix) *Sender {
 		}
 	}
 	s.proxied = s.transports["https"].Clone()
-	s.proxied.DialContext, s.proxied.Proxy = nil, func(req *http.Request) (*url.URL, error) {
+	s.proxied.DialContext = nil
+	s.proxied.Proxy = func(req *http.Request) (*url.URL, error) {
 		proxy, err := s.proxyFor(req)
 		if proxy == nil || err != nil { // this transport checks no address, so it must never connect directly
 			return nil, errProxy

@@ -59,7 +59,8 @@ func (r *parser) readRemark(cells []string) {
 		r.seen.totals = append(r.seen.totals, number(at[1]))
 	}
 	if at := pageLine.FindStringSubmatch(line); at != nil {
-		r.seen.lastPage, r.seen.pages = max(r.seen.lastPage, number(at[1])), number(at[2])
+		r.seen.lastPage = max(r.seen.lastPage, number(at[1]))
+		r.seen.pages = number(at[2])
 	}
 	if r.layout == nil && madeLine.MatchString(line) {
 		r.list.made, _, _ = findDate(line)

@@ -94,7 +94,8 @@ func parse(b *office.Book, corrections Corrections) (*List, error) {
 	for i := range b.Sheets {
 		r.parseSheet(&b.Sheets[i])
 	}
-	r.list.Doubts, r.list.Place = r.seen.doubts(r.list.Cases), cmp.Or(r.list.Place, r.placeOfRows())
+	r.list.Doubts = r.seen.doubts(r.list.Cases)
+	r.list.Place = cmp.Or(r.list.Place, r.placeOfRows())
 	empty := len(r.list.Cases) == 0
 	if empty && r.codeHeading != "" {
 		return nil, &misplacedCodes{found: r.codeHeading, expected: r.layout.columns[r.layout.at[Code]].Heading}
@@ -201,7 +202,9 @@ func (r *parser) addCase(code string, sheet *office.Sheet, row office.Row) {
 		} else if isHidden {
 			return
 		}
-		r.list.Cases[i], r.tables[i], r.seen.hidden[d.Code] = d, table{sheet, r.layout}, isHidden
+		r.list.Cases[i] = d
+		r.tables[i] = table{sheet, r.layout}
+		r.seen.hidden[d.Code] = isHidden
 		return
 	}
 	for i, column := range r.layout.columns {
@@ -211,7 +214,8 @@ func (r *parser) addCase(code string, sheet *office.Sheet, row office.Row) {
 	}
 	r.seen.hidden[d.Code] = isHidden
 	r.indexByCode[d.Code] = len(r.list.Cases)
-	r.list.Cases, r.tables = append(r.list.Cases, d), append(r.tables, table{sheet, r.layout})
+	r.list.Cases = append(r.list.Cases, d)
+	r.tables = append(r.tables, table{sheet, r.layout})
 }
 
 // text cleans and interns a text, so that all lists share one copy and none retains the

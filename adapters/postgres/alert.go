@@ -154,13 +154,16 @@ func (s *Store) waitForStandby(ctx context.Context, v server, now time.Time) (ti
 		return 0, nil
 	}
 	waited, err := s.readStandbyWait(ctx)
-	if err == nil && waited == 0 && now.Sub(s.watch.probedAt) >= probeInterval {
+	if err != nil {
+		return waited, err
+	}
+	if waited == 0 && now.Sub(s.watch.probedAt) >= probeInterval {
 		s.watch.probedAt = now
 		ctx, cancel := context.WithTimeout(ctx, probeWait)
 		defer cancel()
 		_, _ = call[string](ctx, s, sqlProbe) // if it waits, the next call sees that
 	}
-	return waited, err
+	return waited, nil
 }
 
 // standbyWait is the result of sqlStandbyWait. Its times are equal if no commit waits.

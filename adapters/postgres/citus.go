@@ -171,7 +171,8 @@ func (s *Store) checkWorkers(ctx context.Context) (found workerFindings, err err
 			now = answered
 		}
 		refused, warned := f.evaluate(now)
-		found.refused, found.warned = append(found.refused, onHost(a.host, refused, true)...), append(found.warned, onHost(a.host, warned, false)...)
+		found.refused = append(found.refused, onHost(a.host, refused, true)...)
+		found.warned = append(found.warned, onHost(a.host, warned, false)...)
 		found.troubles = append(found.troubles, onHost(a.host, serverOf(f).checkStandbys(), false)...)
 	}
 	return found, err
@@ -192,7 +193,8 @@ func (s *Store) workerBlockers(ctx context.Context) (all []vacuumBlocker, err er
 	for _, a := range answers {
 		for _, b := range a.value {
 			if b.What != "" {
-				b.What, b.Since.NotNull = a.host+" "+b.What, !b.Since.IsZero()
+				b.What = a.host + " " + b.What
+				b.Since.NotNull = !b.Since.IsZero()
 				all = append(all, b)
 			}
 		}

@@ -24,10 +24,11 @@ func (s *Store) Now(ctx context.Context) (time.Time, bool, error) {
 	}
 	// No commit moves the clock's row, because on Citus it lies on another machine.
 	advanced, virtual, err := s.Clock(ctx)
-	var committed sqlstore.Instant
-	if err == nil {
-		err = s.get(ctx, &committed, sqlLatest)
+	if err != nil {
+		return advanced, virtual, err
 	}
+	var committed sqlstore.Instant
+	err = s.get(ctx, &committed, sqlLatest)
 	if committed.After(advanced) {
 		return committed.Time, virtual, err
 	}
@@ -56,10 +57,13 @@ func (s *Store) WallTime(ctx context.Context) (time.Time, error) {
 // makeVirtual gives a database that has no district yet a virtual clock.
 func (s *Store) makeVirtual(ctx context.Context) error {
 	made, err := call[bool](ctx, s, sqlVirtual)
-	if err == nil && !made {
-		err = fmt.Errorf("%w: it already has districts that run on real time", store.ErrNotVirtual)
+	if err != nil {
+		return err
 	}
-	return err
+	if !made {
+		return fmt.Errorf("%w: it already has districts that run on real time", store.ErrNotVirtual)
+	}
+	return nil
 }
 
 // wallNow returns the wall clock, truncated to microseconds.

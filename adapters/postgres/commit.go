@@ -221,14 +221,19 @@ func (s *Store) commitOneByOne(ctx context.Context, batch []pending) error {
 		}
 		return t.Commit()
 	})
-	for i := 0; i < len(batch) && err == nil; i++ {
+	if err != nil {
+		return err
+	}
+	for i := range batch {
 		if refused[i] != nil {
 			batch[i].fail(translate(refused[i]))
-		} else {
-			err = s.setOutcomes(ctx, batch[i:i+1], results[i])
+			continue
+		}
+		if err := s.setOutcomes(ctx, batch[i:i+1], results[i]); err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // commitInSavepoint applies one change inside t. If the server rejects the change, it rolls back to

@@ -271,7 +271,8 @@ func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error)
 				return nil, err
 			}
 		}
-		rows[i], found[k.District] = found[k.District][0], found[k.District][1:]
+		rows[i] = found[k.District][0]
+		found[k.District] = found[k.District][1:]
 	}
 	return rows, nil
 }

@@ -125,7 +125,8 @@ func (s *Store) OnReconnect(ctx context.Context, f store.Reconnect) error {
 	}
 	s.gate.mu.Lock()
 	defer s.gate.mu.Unlock()
-	s.gate.life, s.gate.handlers = v.life(), append(slices.Clip(s.gate.handlers), f)
+	s.gate.life = v.life()
+	s.gate.handlers = append(slices.Clip(s.gate.handlers), f)
 	s.gate.tables.Store(v.tables)
 	return nil
 }
@@ -133,11 +134,14 @@ func (s *Store) OnReconnect(ctx context.Context, f store.Reconnect) error {
 // CheckServer implements [store.Server].
 func (s *Store) CheckServer(ctx context.Context) error {
 	v, err := s.readServer(ctx)
-	if err == nil {
-		err = s.admit(ctx, v)
-	}
-	if err != nil || s.readOnly {
+	if err != nil {
 		return err
+	}
+	if err := s.admit(ctx, v); err != nil {
+		return err
+	}
+	if s.readOnly {
+		return nil
 	}
 	return s.settle(ctx, v, func(r store.Rewind) error {
 		if r.Occasion == "" {
@@ -167,9 +171,12 @@ type itemRow struct {
 func (s *Store) readItem(ctx context.Context, kind, district, name string) (item itemRow, err error) {
 	if !s.distributed {
 		err = s.get(ctx, &item, sqlNoteAndTables, sqlstore.DistrictID(district), kind, name)
-	} else if item.Value, err = s.Reader.Item(ctx, kind, district, name); err == nil { // a worker has other tables
-		err = s.get(ctx, &item.Tables, sqlTables)
+		return item, err
 	}
+	if item.Value, err = s.Reader.Item(ctx, kind, district, name); err != nil {
+		return item, err
+	}
+	err = s.get(ctx, &item.Tables, sqlTables) // a worker has other tables
 	return item, err
 }
 

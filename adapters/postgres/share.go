@@ -84,7 +84,8 @@ func (s *shares) place(all []store.Listing) {
 	p := &placement{hosts: make(map[int64]string, len(all))}
 	workers := map[string]bool{}
 	for _, l := range all {
-		p.hosts[sqlstore.DistrictID(l.Name)], workers[l.Host] = l.Host, true
+		p.hosts[sqlstore.DistrictID(l.Name)] = l.Host
+		workers[l.Host] = true
 	}
 	p.share = max(minHostShare, s.pool/(len(workers)+1))
 	s.placement.Store(p)

@@ -122,10 +122,13 @@ func (s *Store) PutDefinitions(ctx context.Context, ds []store.Definition) error
 		a[4].blob(d.Source)
 	}
 	stored, err := call[bool](ctx, s, sqlDefine, a[0].bytes(), a[1].bytes(), a[2].bytes(), a[3].bytes(), a[4].bytes())
-	if err == nil && !stored {
-		err = fmt.Errorf("the procedure version already exists: %w", store.ErrConflict)
+	if err != nil {
+		return err
 	}
-	return err
+	if !stored {
+		return fmt.Errorf("the procedure version already exists: %w", store.ErrConflict)
+	}
+	return nil
 }
 
 // Lease implements [store.Leases]. The wall clock is the server's.

@@ -29,7 +29,8 @@ func (p *Printer) totalSheet(v *view.City) sheet {
 	if len(v.Districts) == 1 {
 		scope = v.Districts[0].Title
 	}
-	s.name, s.rows[0][0] = p.Say("Totals"), scope+", "+v.Period.Title().In(p.Lang)
+	s.name = p.Say("Totals")
+	s.rows[0][0] = scope + ", " + v.Period.Title().In(p.Lang)
 	if v.OmitsExternal {
 		s.rows[2] = []any{omitsExternal.In(p.Lang)}
 	}
@@ -77,7 +78,8 @@ func (p *Printer) periodicSheet(rows []view.CaseRow) sheet {
 		for range periodicColumns {
 			line = append(line, 0)
 		}
-		s.bold[len(s.rows)], s.rows = procedure == "", append(s.rows, line)
+		s.bold[len(s.rows)] = procedure == ""
+		s.rows = append(s.rows, line)
 		return line
 	}
 	rows = slices.Clone(rows)

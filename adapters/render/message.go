@@ -35,7 +35,8 @@ type messageLine struct {
 func (m *message) add(urgency view.Urgency, holder, number, note string) {
 	i := slices.IndexFunc(m.lines, func(l messageLine) bool { return l.urgency == urgency && l.holder == holder })
 	if i < 0 {
-		i, m.lines = len(m.lines), append(m.lines, messageLine{urgency: urgency, holder: holder})
+		i = len(m.lines)
+		m.lines = append(m.lines, messageLine{urgency: urgency, holder: holder})
 	}
 	m.lines[i].cases = append(m.lines[i].cases, number+textIf(note != "", " ("+note+")"))
 }

@@ -67,7 +67,8 @@ func groupByIndicator(list []shownFinding) (all []findingGroup) {
 	for _, f := range list {
 		i := slices.IndexFunc(all, func(x findingGroup) bool { return x.findings[0].Indicator == f.Indicator })
 		if i < 0 {
-			i, all = len(all), append(all, findingGroup{title: f.Title, severity: f.Severity})
+			i = len(all)
+			all = append(all, findingGroup{title: f.Title, severity: f.Severity})
 		}
 		all[i].findings = append(all[i].findings, f)
 		all[i].seconds += findingSeconds(&f.CaseFinding)

@@ -32,7 +32,8 @@ func rolloutText(r view.Rollout, lang i18n.Lang) string {
 		if !slices.Contains(outcomes, outcome) {
 			outcomes = append(outcomes, outcome)
 		}
-		titles[outcome], movedDues = append(titles[outcome], d.Title), movedDues+d.MovedDues
+		titles[outcome] = append(titles[outcome], d.Title)
+		movedDues += d.MovedDues
 		if d.OpenCases > 0 {
 			open[d.From] += d.OpenCases
 		}

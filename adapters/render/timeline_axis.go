@@ -125,7 +125,8 @@ func (a *timeAxis) magnify(from, to time.Time) {
 		return
 	}
 	period := a.columns[i]
-	period.from, period.to, a.columns[i].from = from, to, to
+	period.from, period.to = from, to
+	a.columns[i].from = to
 	for _, c := range a.columns {
 		if c.foldedDays == 0 {
 			period.magnified += 2 * max(1, a.weight(c))

@@ -56,10 +56,15 @@ func (f Folder) Districts() (districts []string, err error) {
 func (f Folder) Seals(district string) ([]seal.Kept, error) {
 	names, err := f.files(district)
 	all := make([]seal.Kept, len(names))
-	for i := 0; i < len(names) && err == nil; i++ {
-		all[i], err = f.read(district, names[i])
+	if err != nil {
+		return all, err
 	}
-	return all, err
+	for i, name := range names {
+		if all[i], err = f.read(district, name); err != nil {
+			return all, err
+		}
+	}
+	return all, nil
 }
 
 // Last returns the seal that a district's next one must extend, or the zero value if it has none.
@@ -103,7 +108,9 @@ func (f Folder) Keep(s seal.Kept, proof *seal.Consistency) (view.WitnessedSeal, 
 			doc.Status = view.SealContradicts
 			doc.Message = i18n.T("%v; the district declares a restore", err)
 		case err != nil:
-			doc.Status, doc.Message, suffix = view.SealContradicts, i18n.ErrorText(err), contradicting
+			doc.Status = view.SealContradicts
+			doc.Message = i18n.ErrorText(err)
+			suffix = contradicting
 		case proof == nil && s.Checkpoint != last.Checkpoint:
 			doc.Status = view.SealUnproved
 		}

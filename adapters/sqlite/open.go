@@ -107,10 +107,11 @@ func open(ctx context.Context, c Config) (*Store, error) {
 		}
 	}
 	upToDate, err := probe(ctx, c)
-	if err == nil && !upToDate && c.Mode == ReadOnly {
-		err = fmt.Errorf("%w: the file exists but has no tables yet", store.ErrMissing)
-	}
 	if err != nil {
+		return nil, errors.Join(err, os.RemoveAll(tempDir))
+	}
+	if !upToDate && c.Mode == ReadOnly {
+		err := fmt.Errorf("%w: the file exists but has no tables yet", store.ErrMissing)
 		return nil, errors.Join(err, os.RemoveAll(tempDir))
 	}
 	s := newStore(c.Path, c.Now)

@@ -88,20 +88,25 @@ func (s *Store) Rescue(ctx context.Context) (file string, err error) {
 	if err != nil {
 		return "", errors.Join(p.err, err)
 	}
-	if err = f.Close(); err == nil {
-		_, err = s.conn.ExecContext(context.WithoutCancel(ctx), "vacuum into ?", f.Name())
-	}
-	if err == nil {
-		err = syncFile(f.Name(), os.O_RDWR)
-	}
-	file = strings.TrimSuffix(f.Name(), unfinished)
-	if err != nil {
+	if err := s.vacuumInto(ctx, f); err != nil {
 		return "", errors.Join(p.err, err, os.Remove(f.Name()))
 	}
+	file = strings.TrimSuffix(f.Name(), unfinished)
 	if err := os.Rename(f.Name(), file); err != nil {
 		return "", errors.Join(p.err, err, os.Remove(f.Name()))
 	}
 	_ = syncFile(folder, os.O_RDONLY) // not every system can, and the file is whole under either name
 	p.rescued = file
 	return p.rescued, p.err
+}
+
+// vacuumInto closes the empty file f, copies the database into it, and flushes the copy to disk.
+func (s *Store) vacuumInto(ctx context.Context, f *os.File) error {
+	if err := f.Close(); err != nil {
+		return err
+	}
+	if _, err := s.conn.ExecContext(context.WithoutCancel(ctx), "vacuum into ?", f.Name()); err != nil {
+		return err
+	}
+	return syncFile(f.Name(), os.O_RDWR)
 }

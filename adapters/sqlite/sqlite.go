@@ -245,10 +245,13 @@ type districtRow struct {
 func (t *tx) district(name string) (districtRow, error) {
 	var d districtRow
 	found, err := t.get(&d, sqlDistrict, name)
-	if err == nil && !found {
-		err = fmt.Errorf("district %q: %w", name, store.ErrNotFound)
+	if err != nil {
+		return d, err
 	}
-	return d, err
+	if !found {
+		return d, fmt.Errorf("district %q: %w", name, store.ErrNotFound)
+	}
+	return d, nil
 }
 
 // Rows implements [store.Cases] with one statement per district.

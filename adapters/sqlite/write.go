@@ -21,9 +21,10 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 	return s.write(ctx, func(t *tx) error {
 		d, err := t.district(name)
 		if errors.Is(err, store.ErrNotFound) && expect == 0 {
-			if _, err = t.exec(sqlNewDistrict, sqlstore.DistrictID(name), name); err == nil {
-				d, err = t.district(name)
+			if _, err := t.exec(sqlNewDistrict, sqlstore.DistrictID(name), name); err != nil {
+				return err
 			}
+			d, err = t.district(name)
 		} else if errors.Is(err, store.ErrNotFound) {
 			err = nil // reported as a conflict below
 		}
@@ -75,10 +76,13 @@ func (t *tx) moveCursor(d districtRow, reader string, from, to int64) (err error
 	} else {
 		n, err = t.exec(sqlSetCursor, d.ID, reader, to, from)
 	}
-	if err == nil && n == 0 {
-		err = fmt.Errorf("cursor %q of district %q is not at %d: %w", reader, d.Name, from, store.ErrConflict)
+	if err != nil {
+		return err
 	}
-	return err
+	if n == 0 {
+		return fmt.Errorf("cursor %q of district %q is not at %d: %w", reader, d.Name, from, store.ErrConflict)
+	}
+	return nil
 }
 
 // PutItems implements [store.Items]. Old values are overwritten, and personal ones leave no copy, as in Erase.
@@ -184,10 +188,13 @@ func (s *Store) SetSecret(ctx context.Context, name string, secret []byte) error
 			return err
 		}
 		n, err := t.exec(sqlSetSecret, d.ID, secret)
-		if err == nil && n == 0 {
-			err = fmt.Errorf("district %q has entries: %w", name, store.ErrConflict)
+		if err != nil {
+			return err
 		}
-		return err
+		if n == 0 {
+			return fmt.Errorf("district %q has entries: %w", name, store.ErrConflict)
+		}
+		return nil
 	})
 }
 

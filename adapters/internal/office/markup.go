@@ -126,9 +126,11 @@ func ReadXML(text string) (*Book, error) {
 			inside = !m.empty
 			value.Reset()
 		case m.closes("visible"):
-			inside, out.current().IsHidden = false, strings.HasSuffix(value.String(), "Hidden")
+			inside = false
+			out.current().IsHidden = strings.HasSuffix(value.String(), "Hidden")
 		case m.opens("cell"):
-			column, down = m.number("index", next+1)-1, m.number("mergedown", 0)
+			column = m.number("index", next+1) - 1
+			down = m.number("mergedown", 0)
 			next = column + 1 + max(0, m.number("mergeacross", 0))
 		case m.opens("data"):
 			inside = !m.empty

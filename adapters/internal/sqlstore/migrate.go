@@ -51,13 +51,19 @@ const notForReaders = "-- Readers do not need this migration.\n"
 // Backups and audit copies are never migrated, so they stay usable only while that holds.
 func (m Migrations) CheckReadable(done int64) error {
 	files, err := fs.Glob(m, "migration/*.sql")
-	for ; err == nil && done < int64(len(files)); done++ {
-		var text []byte
-		if text, err = fs.ReadFile(m, files[done]); err == nil && !bytes.Contains(text, []byte(notForReaders)) {
-			err = store.ErrOlder
+	if err != nil {
+		return err
+	}
+	for ; done < int64(len(files)); done++ {
+		text, err := fs.ReadFile(m, files[done])
+		if err != nil {
+			return err
+		}
+		if !bytes.Contains(text, []byte(notForReaders)) {
+			return store.ErrOlder
 		}
 	}
-	return err
+	return nil
 }
 
 // Apply applies the pending migrations, each in its own transaction, so that the next call finishes

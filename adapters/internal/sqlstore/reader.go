@@ -181,11 +181,11 @@ func (r *Reader) Followers(ctx context.Context, district string, id uuid.UUID) (
 // CaseByNumber implements [store.Cases].
 func (r *Reader) CaseByNumber(ctx context.Context, district string, n store.Number) (uuid.UUID, error) {
 	ids, err := r.caseIDs(ctx, district, sqlCaseByNumber, n.Series, n.Count)
-	if err == nil && len(ids) == 0 {
-		err = fmt.Errorf("number %s in %q: %w", n, district, store.ErrNotFound)
-	}
 	if err != nil {
 		return uuid.Nil, err
+	}
+	if len(ids) == 0 {
+		return uuid.Nil, fmt.Errorf("number %s in %q: %w", n, district, store.ErrNotFound)
 	}
 	return ids[0], nil
 }

@@ -73,11 +73,14 @@ func (s *Server) Resume() {
 		s.t.Fatal(err)
 	}
 	server := smtp.NewServer(smtp.BackendFunc(func(c *smtp.Conn) (smtp.Session, error) { return &session{server: s, conn: c}, nil }))
-	server.TLSConfig, server.AllowInsecureAuth, server.ErrorLog = s.tls, s.tls == nil, log.New(io.Discard, "", 0)
+	server.TLSConfig = s.tls
+	server.AllowInsecureAuth = s.tls == nil
+	server.ErrorLog = log.New(io.Discard, "", 0)
 	if strings.HasPrefix(s.URL, "smtps:") {
 		l = tls.NewListener(l, s.tls)
 	}
-	s.address, s.stop = l.Addr().String(), func() { _, _ = server.Close(), l.Close() }
+	s.address = l.Addr().String()
+	s.stop = func() { _, _ = server.Close(), l.Close() }
 	go func() { _ = server.Serve(l) }() // it fails when it is stopped
 }
 
