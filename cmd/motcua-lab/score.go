@@ -120,7 +120,8 @@ func (v *scorecard) add(o scorecard) {
 	for i := range o.scores {
 		v.scores[i].add(&o.scores[i])
 	}
-	v.missed, v.wrong = append(v.missed, o.missed...), append(v.wrong, o.wrong...)
+	v.missed = append(v.missed, o.missed...)
+	v.wrong = append(v.wrong, o.wrong...)
 }
 
 func (s *indicatorScore) add(o *indicatorScore) {
@@ -136,7 +137,8 @@ func (s *indicatorScore) add(o *indicatorScore) {
 // computeRates derives Found, Precision and Recall from the counts.
 func (s *indicatorScore) computeRates() {
 	s.Found = s.TruePositives + s.FalsePositives
-	s.Precision, s.Recall = share(s.TruePositives, s.Found), share(s.TruePositives, s.Planted)
+	s.Precision = share(s.TruePositives, s.Found)
+	s.Recall = share(s.TruePositives, s.Planted)
 }
 
 func share(part, whole int) *float64 {

@@ -119,13 +119,16 @@ const progressSteps = 1000
 
 func replayCase(ctx context.Context, s *session, ref string) error {
 	v, err := audit.For(s.Client).Audit(ctx, ref)
-	if err == nil {
-		err = s.app.Print(v)
+	if err != nil {
+		return err
 	}
-	if err == nil && !v.OK {
+	if err := s.app.Print(v); err != nil {
+		return err
+	}
+	if !v.OK {
 		return cli.ErrRejected
 	}
-	return err
+	return nil
 }
 
 // openSeals returns the seals in the folder of --seals, which must have some, or nil without the flag.

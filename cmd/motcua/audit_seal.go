@@ -29,9 +29,10 @@ but before the witness receives it, will look backdated.`),
 			if district != "" {
 				doc, err := sealer.Seal(ctx, district, view.SealSizes{})
 				if errors.Is(err, engine.ErrNotFound) { // not an id; resolving it first would pass over a district that was merged
-					if err = s.within(ctx, &district); err == nil {
-						doc, err = sealer.Seal(ctx, district, view.SealSizes{})
+					if err := s.within(ctx, &district); err != nil {
+						return a.PrintResult(doc, err)
 					}
+					doc, err = sealer.Seal(ctx, district, view.SealSizes{})
 				}
 				return a.PrintResult(doc, err)
 			}

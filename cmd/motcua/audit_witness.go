@@ -167,11 +167,11 @@ func takeSeal(ctx context.Context, from sealSource, folder sealfolder.Folder, di
 		return doc, err
 	}
 	s, err := seal.Parse(sent.Signed)
-	if err == nil && s.District != district {
-		err = i18n.NewError("the answer is a seal of %s", s.District)
-	}
 	if err != nil {
 		return doc, err
+	}
+	if s.District != district {
+		return doc, i18n.NewError("the answer is a seal of %s", s.District)
 	}
 	return folder.Keep(seal.Kept{Seal: s, Received: wallClock()}, &seal.Consistency{Log: sent.Proof, Register: sent.RegisterProof})
 }

@@ -181,7 +181,10 @@ func (f *commandFlags) complete(ctx context.Context, s *session, typedCase strin
 	if f.At, err = s.commandTime(ctx, f.at); err != nil { // again, now that the district and its zone are known
 		return err
 	}
-	return cmp.Or(f.resolveNames(ctx, s), f.checkEvent())
+	if err := f.resolveNames(ctx, s); err != nil {
+		return err
+	}
+	return f.checkEvent()
 }
 
 // resolveNames replaces the names in the command with ids. An unknown officer, move or finding stays as it is, because
@@ -212,7 +215,8 @@ func (f *commandFlags) resolveNames(ctx context.Context, s *session) (err error)
 			f.ChildUnits[child] = resolve(engine.NounUnit, unit)
 		}
 	}
-	f.Event, f.Finding = cmp.Or(f.Event, resolve(engine.NounMove, f.move)), resolve(engine.NounFinding, f.Finding)
+	f.Event = cmp.Or(f.Event, resolve(engine.NounMove, f.move))
+	f.Finding = resolve(engine.NounFinding, f.Finding)
 	if officer, ok := f.Values["officer"]; ok && f.Event == engine.Assign && f.Officer == "" {
 		f.Officer = officer
 		delete(f.Values, "officer")

@@ -10,7 +10,6 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/view"
@@ -58,20 +57,24 @@ type listFlags struct {
 }
 
 func (f *listFlags) list(ctx context.Context, s *session, _ []string) error {
-	err := s.within(ctx, &f.district)
-	if err == nil && f.dates != (engine.DateFilters{}) {
-		var zone calendar.Zone
-		if zone, err = s.engine.Zone(ctx, f.district); err == nil {
-			err = f.dates.Apply(&f.Query, zone)
+	if err := s.within(ctx, &f.district); err != nil {
+		return err
+	}
+	if f.dates != (engine.DateFilters{}) {
+		zone, err := s.engine.Zone(ctx, f.district)
+		if err != nil {
+			return err
+		}
+		if err := f.dates.Apply(&f.Query, zone); err != nil {
+			return err
 		}
 	}
 	if f.isMine {
 		f.Mine = f.viewer // the engine then shows what this officer may see
-	} else if err == nil && f.viewer != "" {
-		err = s.viewAs(ctx, f.district, f.viewer)
-	}
-	if err != nil {
-		return err
+	} else if f.viewer != "" {
+		if err := s.viewAs(ctx, f.district, f.viewer); err != nil {
+			return err
+		}
 	}
 	doc, err := s.Cases(ctx, f.Query)
 	if err != nil {

@@ -55,18 +55,20 @@ of a decision are adopted together. A new provincial procedure is adopted only b
 }
 
 func (o *catalogueAdopt) run(ctx context.Context, s *session, args []string) (err error) {
-	for i := 0; err == nil && i < len(o.Districts); i++ {
-		o.Districts[i], err = s.Resolve(ctx, engine.NounDistrict, engine.Scope{}, o.Districts[i])
+	for i, typed := range o.Districts {
+		if o.Districts[i], err = s.Resolve(ctx, engine.NounDistrict, engine.Scope{}, typed); err != nil {
+			return err
+		}
 	}
-	if err == nil {
-		local, _ := s.engine.Zone(ctx, append(o.Districts, s.home)[0]) // the adoption reports a failure
-		o.On, err = parseOptionalDate(o.on, local)
+	local, _ := s.engine.Zone(ctx, append(o.Districts, s.home)[0]) // the adoption reports a failure
+	if o.On, err = parseOptionalDate(o.on, local); err != nil {
+		return err
 	}
-	if err == nil {
-		err = s.advanceTo(ctx, o.at)
+	if err := s.advanceTo(ctx, o.at); err != nil {
+		return err
 	}
 	switch {
-	case err != nil, len(args) == 0: // Adopt asks for a subject
+	case len(args) == 0: // Adopt asks for a subject
 	case len(args) == 1 && !isPath(args[0]) && len(yamlFiles(args[0])) == 0:
 		err = o.readName(ctx, s, args[0])
 	default:

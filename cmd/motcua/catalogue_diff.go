@@ -47,10 +47,10 @@ cases. It reports how many cases would have been late, and at which step.`),
 			doc := view.NewProcedureDiff(from, to, a.Lang)
 			var o admin.LookBackOptions
 			local := s.zoneOf(ctx, nil)
-			if o.From, err = parseOptionalDate(first, local); err == nil {
-				o.To, err = parseOptionalDate(last, local)
+			if o.From, err = parseOptionalDate(first, local); err != nil {
+				return a.PrintResult(doc, err)
 			}
-			if err != nil {
+			if o.To, err = parseOptionalDate(last, local); err != nil {
 				return a.PrintResult(doc, err)
 			}
 			if district != "" {
@@ -117,12 +117,9 @@ func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, 
 		return view.Procedure{}, err
 	}
 	if !isPath(arg) {
-		id, err := s.Resolve(ctx, engine.NounProcedure, engine.Scope{}, name)
+		p, err := s.publishedVersion(ctx, name, version)
 		if err == nil {
-			var p view.Procedure
-			if p, err = s.Procedure(ctx, id, version); err == nil {
-				return p, nil
-			}
+			return p, nil
 		}
 		if !slices.Contains(procedures.Names(), name) {
 			return view.Procedure{}, err
@@ -138,6 +135,14 @@ func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, 
 	p := view.NewProcedure(r.machine, r.definition)
 	p.File = r.text
 	return p, nil
+}
+
+func (s *session) publishedVersion(ctx context.Context, name string, version int) (view.Procedure, error) {
+	id, err := s.Resolve(ctx, engine.NounProcedure, engine.Scope{}, name)
+	if err != nil {
+		return view.Procedure{}, err
+	}
+	return s.Procedure(ctx, id, version)
 }
 
 // parseVersion parses the number of a version. It returns 0 with an error.

@@ -90,7 +90,10 @@ func (l *logAnalyse) completeRequest(c *cobra.Command, args []string) (err error
 			return err
 		}
 	}
-	if l.Calendar, err = l.Mapping.LoadCalendar(l.calendar, loadCalendar); err == nil && l.findingsFile != "" {
+	if l.Calendar, err = l.Mapping.LoadCalendar(l.calendar, loadCalendar); err != nil {
+		return err
+	}
+	if l.findingsFile != "" {
 		l.Indicators, err = loadIndicators(l.indicators)
 	}
 	return err

@@ -89,14 +89,16 @@ func readProcedure(arg string) (r parsedProcedure, err error) {
 		r.text = b
 		r.machine, r.definition, r.faults = source.Procedure(arg+".yaml", b, procedures.Load)
 	case isPath(arg):
-		r, err = readProcedureFile(arg)
+		if r, err = readProcedureFile(arg); err != nil {
+			return r, err
+		}
 	default:
-		err = notShipped
+		return r, notShipped
 	}
-	if err == nil && r.machine == nil {
-		err = r.faults.Err()
+	if r.machine == nil {
+		return r, r.faults.Err()
 	}
-	return r, err
+	return r, nil
 }
 
 // loadCalendar returns the shipped calendar of that name, or else reads the name as a file.

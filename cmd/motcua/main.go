@@ -20,7 +20,8 @@ var program = cli.Program{
 		a := &app{base}
 		a.IsAbroad = func() bool { return !a.storeZone(root.Context()).IsVietnam() }
 		var showsVersion bool
-		root.Args, root.RunE = existingPaths, func(c *cobra.Command, names []string) error {
+		root.Args = existingPaths
+		root.RunE = func(c *cobra.Command, names []string) error {
 			if showsVersion {
 				return a.printVersion(c, nil)
 			}

@@ -46,15 +46,16 @@ func (t *today) run(c *cobra.Command, names []string) error {
 	}
 	t.isOutputReserved = t.format != "text"
 	m, err := t.readDailyReport(names, t.now)
-	if err == nil && len(names) == 0 && !t.JSON {
+	if err != nil {
+		return err
+	}
+	if len(names) == 0 && !t.JSON {
 		defer fmt.Fprintln(t.Err, t.Say("This is sample data of an invented ward. To see your own lists, run motcua today FOLDER."))
 	}
-	switch {
-	case err != nil:
-		return err
-	case t.format == "html":
+	switch t.format {
+	case "html":
 		return console.RenderDailyReport(t.Out, m, t.Lang)
-	case t.format == "message":
+	case "message":
 		_, err = io.WriteString(t.Out, render.ChatMessage(view.NewDailyReport(m), t.Lang))
 		return err
 	}

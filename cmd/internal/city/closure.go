@@ -35,7 +35,10 @@ func (p *process) declareClosure(day calendar.Date) {
 	p.require(len(d.cal.Hours(day)) > 0 && (d.lastClosure == 0 || day > d.lastClosure+20))
 	p.must(c.sweep())
 	late := c.overdueTimers(d)
-	d.lastClosure, d.correctedAt, d.oldCal, d.text = day, c.now, d.cal, addListItem(d.text, "closures", stormClosure(day))
+	d.lastClosure = day
+	d.correctedAt = c.now
+	d.oldCal = d.cal
+	d.text = addListItem(d.text, "closures", stormClosure(day))
 	p.must(c.reload(d))
 	stillOverdue := c.overdueTimers(d)
 	for _, l := range late {

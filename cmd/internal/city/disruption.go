@@ -167,7 +167,8 @@ func (w *workload) fallIll() {
 		if l.Substitute != "" {
 			item = strings.TrimSuffix(item, "}") + ", substitute: " + l.Substitute + "}"
 		}
-		d.file.Leave, d.text = append(d.file.Leave, l), addListItem(d.text, "leave", item)
+		d.file.Leave = append(d.file.Leave, l)
+		d.text = addListItem(d.text, "leave", item)
 	}
 	w.err = w.reload(w.district)
 	midnight := Start.Add(time.Duration(from-w.cal.DateOf(Start)) * 24 * time.Hour)

@@ -42,8 +42,10 @@ func (d *district) refresh(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.client, d.timeline = d.city.Engine.Operator().Within(d.name), rosters[d.name].Timeline
-	d.units, d.people = d.timeline.Latest().Units(), rosters[d.name].People
+	d.client = d.city.Engine.Operator().Within(d.name)
+	d.timeline = rosters[d.name].Timeline
+	d.units = d.timeline.Latest().Units()
+	d.people = rosters[d.name].People
 	d.cal, err = d.client.Calendar(ctx, "")
 	return err
 }
@@ -301,7 +303,9 @@ func (c *City) reload(d *district) error {
 		case err != nil:
 			return err
 		case !isAssigned:
-			ambiguous.Case, ambiguous.Indicator, ambiguous.Units = r.Case, "unclaimed", nil
+			ambiguous.Case = r.Case
+			ambiguous.Indicator = "unclaimed"
+			ambiguous.Units = nil
 			c.labels = append(c.labels, ambiguous)
 		}
 	}

@@ -65,7 +65,10 @@ func (p *process) label(l Label) {
 	if x == nil {
 		return // the framework has no such indicator
 	}
-	l.District, l.Case, l.To, l.Correction = p.district.name, p.id, c.now, p.correction
+	l.District = p.district.name
+	l.Case = p.id
+	l.To = c.now
+	l.Correction = p.correction
 	if !l.Control && (x.Severity == finding.Serious || x.Severity == finding.Warning) {
 		p.hasFault = p.hasFault || l.Ambiguous == ""
 		p.mayHaveFault = p.mayHaveFault || l.Ambiguous != ""
@@ -225,7 +228,8 @@ func (p *process) latePassLabel() (l Label) {
 		}
 		r := p.runs[k.Name]
 		had := max(1, p.clockMinutes(r, p.heldSince, k.Due))
-		kept, part := 100*p.clockMinutes(r, p.heldSince, p.city.now)/had, 100*had/max(1, p.clockMinutes(r, r.started, k.Due))
+		kept := 100 * p.clockMinutes(r, p.heldSince, p.city.now) / had
+		part := 100 * had / max(1, p.clockMinutes(r, r.started, k.Due))
 		switch {
 		case kept >= share+percentMargin && part >= least+percentMargin:
 			return Label{Indicator: "late-pass", From: p.heldSince, Units: []string{p.latest.Holder.Unit}}

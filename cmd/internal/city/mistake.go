@@ -229,7 +229,9 @@ func withdrawByMistake(p *process) {
 // The time in between is the desk's.
 func withdrawUntilOverdue(p *process) {
 	p.workUntilLeft(40)
-	since, due, stepDue := p.city.now, p.firstClock().Due, p.latest.Due
+	since := p.city.now
+	due := p.firstClock().Due
+	stepDue := p.latest.Due
 	at, err := p.addWorkingMinutes(calendar.Later(due, stepDue), p.city.between(workingDay, 2*workingDay))
 	p.require(err == nil && p.hasDays() && stepDue.After(since) && p.minutesUntil(at) < 9*workingDay && p.tryMakeAs(isOfficial, isDesksWithdrawal))
 	if p.sleep(at); p.city.closing {

@@ -67,7 +67,10 @@ func (c *City) spawn(p *process, script func(*process)) {
 	p.lastAssignee = map[string]string{}
 	p.minutesOver = map[string]int{}
 	p.minutesHeld = map[string]int{}
-	p.pastRoles, p.movesMade, p.runs, p.returnsByUnit = map[string]bool{}, map[string]bool{}, map[string]*clockRun{}, map[string]int{}
+	p.pastRoles = map[string]bool{}
+	p.movesMade = map[string]bool{}
+	p.runs = map[string]*clockRun{}
+	p.returnsByUnit = map[string]int{}
 	p.next, p.stop = iter.Pull(func(yield func(time.Time) bool) {
 		p.yield = yield
 		defer p.recoverExit()

@@ -150,7 +150,8 @@ func (p *process) forward(to string) {
 		officer = pick(p.city, p.actorsIn(procedure.ByHolder))
 	}
 	cmd := p.command(engine.Forward, officer)
-	cmd.Unit, cmd.Values = to, map[string]string{engine.Reason: pick(p.city, reasons)}
+	cmd.Unit = to
+	cmd.Values = map[string]string{engine.Reason: pick(p.city, reasons)}
 	p.require(p.do(cmd))
 	p.bounces++
 }

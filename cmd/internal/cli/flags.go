@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -110,11 +109,13 @@ func (f Flags) Range(value *int, least, most int, flag string, msg i18n.Msg, arg
 // listValue is the value of a flag that takes several items at once, with commas or spaces between them.
 type listValue struct{ pflag.Value }
 
-func (v listValue) Set(s string) (err error) {
+func (v listValue) Set(s string) error {
 	for item := range strings.FieldsSeq(strings.ReplaceAll(s, ",", " ")) {
-		err = cmp.Or(err, v.Value.Set(item))
+		if err := v.Value.Set(item); err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }
 
 // checkedValue is the value of a flag that is checked each time it is set.
@@ -123,7 +124,12 @@ type checkedValue struct {
 	check func() error
 }
 
-func (v checkedValue) Set(s string) error { return cmp.Or(v.Value.Set(s), v.check()) }
+func (v checkedValue) Set(s string) error {
+	if err := v.Value.Set(s); err != nil {
+		return err
+	}
+	return v.check()
+}
 
 // Complete registers the values of a flag for shell completion.
 func Complete[T ~string](c *cobra.Command, flag string, values ...T) {

@@ -35,7 +35,8 @@ func (a *App) localiseHelp(root *cobra.Command) {
 			c.Use, c.Long = "help [COMMAND]", ""
 			c.Short = a.Say("Show help for a command")
 		case "completion":
-			c.Long, c.Short = "", a.Say("Generate a completion script for bash, zsh, fish or PowerShell")
+			c.Long = ""
+			c.Short = a.Say("Generate a completion script for bash, zsh, fish or PowerShell")
 			for _, shell := range c.Commands() {
 				shell.Short = a.Say("Generate the completion script for ") + shell.Name()
 				shell.Long = a.Say("Print the completion script for %s. Load it from the shell's start-up file.", shell.Name())

@@ -199,15 +199,25 @@ func secondsLeft(a view.Alert) float64 { return math.Floor(a.Left.Seconds()) }
 // checkAttachments returns an error if the attachments cannot be used. On PostgreSQL it also leaves their mark, in case
 // they did not answer when the database's first server started. A fault of the database has an alert of its own.
 func (s *Server) checkAttachments(ctx context.Context) ([]view.Alert, error) {
-	err := admin.CheckAttachments(ctx, s.Engine)
-	if err == nil && s.backend.Postgres != nil && !s.isMarked {
-		err = admin.MarkAttachments(ctx, s.Engine, false)
-		s.isMarked = err == nil
-	}
+	err := s.checkAndMarkAttachments(ctx)
 	if e, ok := errors.AsType[*engine.Error](err); ok && e.Noun != engine.NounDocument {
 		return nil, nil
 	}
 	return nil, err
+}
+
+func (s *Server) checkAndMarkAttachments(ctx context.Context) error {
+	if err := admin.CheckAttachments(ctx, s.Engine); err != nil {
+		return err
+	}
+	if s.backend.Postgres == nil || s.isMarked {
+		return nil
+	}
+	if err := admin.MarkAttachments(ctx, s.Engine, false); err != nil {
+		return err
+	}
+	s.isMarked = true
+	return nil
 }
 
 // diskAlerts returns an alert for each of the backend's folders whose disk is nearly full. For a folder that is not

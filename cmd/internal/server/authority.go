@@ -48,7 +48,8 @@ const (
 
 // openAuthority reads the authority of a host from a folder. It makes one if there is none, or if that has expired.
 func openAuthority(folder, host string, now func() time.Time, log *slog.Logger) (*authority, error) {
-	a, file := &authority{host: host, now: now}, filepath.Join(folder, strings.ReplaceAll(host, ":", "-")+".pem")
+	a := &authority{host: host, now: now}
+	file := filepath.Join(folder, strings.ReplaceAll(host, ":", "-")+".pem")
 	stored, err := os.ReadFile(file)
 	if err == nil {
 		if err = a.decode(stored); err != nil {

@@ -130,14 +130,17 @@ func (l *HTTPSListener) configure(s *Settings, log *slog.Logger) error {
 		if err != nil {
 			return err
 		}
-		l.root, l.alerts, l.config = own.root.Raw, own.alerts, tlsConfig(own.certificate)
+		l.root = own.root.Raw
+		l.alerts = own.alerts
+		l.config = tlsConfig(own.certificate)
 		return nil
 	}
 	m := &autocert.Manager{Prompt: autocert.AcceptTOS, HostPolicy: autocert.HostWhitelist(host), Cache: autocert.DirCache(s.Certificates)}
 	if s.ACME != letsEncrypt {
 		m.Client = &acme.Client{DirectoryURL: s.ACME}
 	}
-	l.config, l.alerts = m.TLSConfig(), acmeAlerts(m.Cache, host)
+	l.config = m.TLSConfig()
+	l.alerts = acmeAlerts(m.Cache, host)
 	return nil
 }
 

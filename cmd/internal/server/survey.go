@@ -58,7 +58,9 @@ func (s *survey[T]) run(read func(context.Context) T) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	close(s.running)
-	s.result, s.running, s.next = result, nil, time.Now().Add(min(surveyRest*time.Since(s.began), s.maxRest))
+	s.result = result
+	s.running = nil
+	s.next = time.Now().Add(min(surveyRest*time.Since(s.began), s.maxRest))
 }
 
 // runningFor returns how long the present reading has run, or 0.

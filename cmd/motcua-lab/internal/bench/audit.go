@@ -162,7 +162,10 @@ func measureOneAudit(ctx context.Context, p database, rounds int, seals seal.Arc
 		ratios = append(ratios, rate/floor)
 		cpu = append(cpu, float64((ownCPU()-used).Microseconds())/float64(v.Entries))
 	}
-	row.PerSecond, row.Floor, row.Ratio, row.CPU = median(rates), median(floors), median(ratios), median(cpu)
+	row.PerSecond = median(rates)
+	row.Floor = median(floors)
+	row.Ratio = median(ratios)
+	row.CPU = median(cpu)
 	row.Peak = peakMemory(os.Getpid())
 	return row, nil
 }
@@ -177,18 +180,20 @@ func measureSeal(ctx context.Context, o Options, p database, r *AuditResult) err
 		return err
 	}
 	last, _, err := takeSeal(ctx, p, seal.Seal{})
-	if err == nil {
-		err = growWard(ctx, p, hourOfEntries)
-	}
-	var seconds []float64
-	for i := 0; i < o.Rounds && err == nil; i++ {
-		var next seal.Seal
-		var took time.Duration
-		next, took, err = takeSeal(ctx, p, last)
-		r.Sealed, seconds = next.Log.N, append(seconds, took.Seconds())
-	}
 	if err != nil {
 		return err
+	}
+	if err := growWard(ctx, p, hourOfEntries); err != nil {
+		return err
+	}
+	var seconds []float64
+	for range o.Rounds {
+		next, took, err := takeSeal(ctx, p, last)
+		if err != nil {
+			return err
+		}
+		r.Sealed = next.Log.N
+		seconds = append(seconds, took.Seconds())
 	}
 	r.SealSeconds = median(seconds)
 	return nil

@@ -63,7 +63,8 @@ func (o Options) withDefaults() Options {
 	if len(o.Callers) == 0 {
 		o.Callers = []int{1, 16, 64, 256}
 	}
-	o.Time, o.Rounds = cmp.Or(o.Time, time.Second), cmp.Or(o.Rounds, 3)
+	o.Time = cmp.Or(o.Time, time.Second)
+	o.Rounds = cmp.Or(o.Rounds, 3)
 	o.Cases = cmp.Or(o.Cases, 9_000) // a district has 9,999 case numbers a day
 	if o.Progress == nil {
 		o.Progress = func(int, int) {}
@@ -265,7 +266,8 @@ func (k *contender) summarise(ceiling []sample) Row {
 	r.PerSecond, r.Lowest, r.Highest = medianAndRange(rates)
 	r.P50 = median(p50)
 	r.P99 = median(p99)
-	wal, cpu := func(s sample) int64 { return s.wal }, func(s sample) int64 { return s.cpu.Microseconds() }
+	wal := func(s sample) int64 { return s.wal }
+	cpu := func(s sample) int64 { return s.cpu.Microseconds() }
 	r.Commits = perAction(k.samples, func(s sample) int64 { return s.commits })
 	r.Rows = perAction(k.samples, func(s sample) int64 { return s.rows })
 	r.WAL, r.CPU = perAction(k.samples, wal), perAction(k.samples, cpu)

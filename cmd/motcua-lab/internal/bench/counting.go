@@ -43,7 +43,8 @@ func (t *writeCounter) commit(changes []store.Change, rows int64) {
 	for i, c := range last {
 		if c != nil { // the engine may reuse its buffers
 			t.moved[i], t.entry = c.Row, c.Entries[0]
-			t.moved[i].Doc, t.entry.Bytes = bytes.Clone(c.Row.Doc), bytes.Clone(c.Entries[0].Bytes)
+			t.moved[i].Doc = bytes.Clone(c.Row.Doc)
+			t.entry.Bytes = bytes.Clone(c.Entries[0].Bytes)
 		}
 	}
 }

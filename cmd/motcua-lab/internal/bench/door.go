@@ -51,7 +51,8 @@ func (s *ServerResult) compareMoves(ctx context.Context, o Options, c *fixture, 
 		rows := map[string]Row{}
 		for i, over := range []string{"engine", "bare", "http"} {
 			r := ways[i].summarise(ways[0].samples)
-			rows[over], s.Latencies = r, append(s.Latencies, Latency{"move", over, callers, r.PerSecond, r.P50, r.P99})
+			rows[over] = r
+			s.Latencies = append(s.Latencies, Latency{"move", over, callers, r.PerSecond, r.P50, r.P99})
 		}
 		s.Moves = append(s.Moves, MoveRatio{callers, rows["http"].Ratio, rows["http"].RatioLowest, rows["http"].RatioHighest, rows["bare"].Ratio})
 	}

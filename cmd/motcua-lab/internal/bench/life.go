@@ -64,10 +64,10 @@ func measureLife(ctx context.Context, o Options, r *Report) error {
 	}
 	r.Machine.Stores = []string{db.name() + " " + version}
 	l := &life{db: db.(*postgresDB), seqs: map[uuid.UUID]int64{}, open: map[uuid.UUID]bool{}}
-	if r.Life, err = l.run(ctx, o); err == nil {
-		err = db.vacuum(ctx)
+	if r.Life, err = l.run(ctx, o); err != nil {
+		return err
 	}
-	if err != nil {
+	if err := db.vacuum(ctx); err != nil {
 		return err
 	}
 	r.Life.Audit, err = measureOneAudit(ctx, db, o.Rounds, nil)
@@ -87,10 +87,11 @@ func (l *life) run(ctx context.Context, o Options) (*LifeResult, error) {
 		Store: l.store, Seed: 1, Weeks: o.Life, Rate: city.DemoRate, Pace: l.passQuarters,
 		Progress: func(day int) { o.Progress(day, 7*o.Life) },
 	}, files)
-	if err == nil {
-		l.next = l.town.End().Add(-7 * day)
-		_, err = l.town.Run(ctx)
+	if err != nil {
+		return nil, errors.Join(err, l.store.Close())
 	}
+	l.next = l.town.End().Add(-7 * day)
+	_, err = l.town.Run(ctx)
 	if err := errors.Join(err, l.store.Close()); err != nil {
 		return nil, err
 	}

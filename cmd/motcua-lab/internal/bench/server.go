@@ -183,7 +183,8 @@ func pastSummary(n int, edition int64) store.Summary {
 	if n%37 > 0 {
 		r.Procedure = fmt.Sprint("bench-", n%37)
 	}
-	r.Settled, r.Month = r.Changed, fmt.Sprint(r.Changed.Format("2006-01"), " unit-", n%37%8) // a procedure has its unit
+	r.Settled = r.Changed
+	r.Month = fmt.Sprint(r.Changed.Format("2006-01"), " unit-", n%37%8) // a procedure has its unit
 	binary.BigEndian.PutUint64(r.Case[8:], uint64(n)|1<<63)
 	return r
 }

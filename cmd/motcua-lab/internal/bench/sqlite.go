@@ -103,10 +103,10 @@ func (p *sqliteDB) newCeiling(ctx context.Context, districts []string) (*ceiling
 		return nil, err
 	}
 	w := &sqliteWriter{db: db}
-	if err = w.prepare(ctx, districts); err == nil {
-		w.ceiling, err = loadCeiling(ctx, db, "ceiling_cases", &p.counter)
+	if err := w.prepare(ctx, districts); err != nil {
+		return nil, errors.Join(err, db.Close())
 	}
-	if err != nil {
+	if w.ceiling, err = loadCeiling(ctx, db, "ceiling_cases", &p.counter); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
 	write := func(ctx context.Context, k *ceilingCase) error {

@@ -64,11 +64,16 @@ func runSubscribed(ctx context.Context, o Options, p database, callers int, name
 	}
 	defer s.Close()
 	e, err := engine.Open(ctx, engine.Config{Store: s, Calendars: procedures.Calendar, Procedures: func(string) ([]byte, error) { return []byte(procedureFile), nil }})
-	for i := 0; err == nil && i < subscriberDistricts; i++ {
-		err = loadDistrict(ctx, e, fmt.Sprint("subscribed-", i), districtFile)
+	if err != nil {
+		return 0, delays, err
 	}
-	if err == nil {
-		err = e.RunOnce(ctx) // the summaries of the last round
+	for i := range subscriberDistricts {
+		if err := loadDistrict(ctx, e, fmt.Sprint("subscribed-", i), districtFile); err != nil {
+			return 0, delays, err
+		}
+	}
+	if err := e.RunOnce(ctx); err != nil { // the summaries of the last round
+		return 0, delays, err
 	}
 	var mu sync.Mutex
 	handled := func() int {
@@ -76,19 +81,16 @@ func runSubscribed(ctx context.Context, o Options, p database, callers int, name
 		defer mu.Unlock()
 		return len(delays.latencies)
 	}
-	if err != nil {
-		return 0, delays, err
-	}
 	if subscribes {
-		err = e.On(ctx, name, func(_ context.Context, event view.Event) error {
+		err := e.On(ctx, name, func(_ context.Context, event view.Event) error {
 			mu.Lock()
 			defer mu.Unlock()
 			delays.latencies = append(delays.latencies, time.Since(event.Entry.At))
 			return nil
 		})
-	}
-	if err != nil {
-		return 0, delays, err
+		if err != nil {
+			return 0, delays, err
+		}
 	}
 	running, stop := context.WithCancel(ctx)
 	stopped := make(chan error, 1)
