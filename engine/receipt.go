@@ -7,8 +7,8 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/errs"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/procedure"

@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/errs"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -61,13 +61,13 @@ const (
 //
 // After a restore or a failover, the handler gets an event that has only ID, District, Position and NewEpoch: the
 // entries that it has seen after that position of the district's log are lost. No later entry of the district is
-// delivered until the handler has accepted that event. It cannot be rejected: an [errs.RejectedError] pauses the subscription.
+// delivered until the handler has accepted that event. It cannot be rejected: an [RejectedError] pauses the subscription.
 //
 // The handler's result decides what happens next:
 //
 //   - nil accepts the event.
-//   - An [errs.UnreachableError] pauses the whole subscription, and parks the cases that have events meanwhile.
-//   - An [errs.RejectedError] makes the event a dead letter, which the case shows. The case's later events follow.
+//   - An [UnreachableError] pauses the whole subscription, and parks the cases that have events meanwhile.
+//   - An [RejectedError] makes the event a dead letter, which the case shows. The case's later events follow.
 //   - Any other error, a panic, or outlasting Config.HandlerTimeout parks only this case.
 //
 // The event of a parked case is retried with exponential backoff from 5 seconds to an hour, and is never dropped.

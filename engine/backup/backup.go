@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/attachment"
+	"github.com/motcua/motcua/engine/internal/errs"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"

@@ -11,8 +11,8 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/errs"
 	"github.com/motcua/motcua/engine/internal/indicator"
 	"github.com/motcua/motcua/engine/procedure/source"
 )

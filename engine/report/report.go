@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/errs"
 	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"

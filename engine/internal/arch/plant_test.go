@@ -37,7 +37,7 @@ func expectBreaches(t *testing.T, file, text string) {
 
 // planted holds breaches that are written by hand, so they do not follow a change of the tables.
 var planted = map[string]string{
-	"engine/errs/planted.go": `package planted
+	"engine/internal/errs/planted.go": `package planted
 
 import _ "github.com/motcua/motcua/engine/store" // may not import
 `,
@@ -177,6 +177,15 @@ func items(ctx context.Context, s store.Store, m *memory.Store, w writer) {
 	_ = store.Item{Kind: "secret"} // without a table
 	_ = []store.Item{{Kind: "secret"}} // without a table
 }
+`,
+	"adapters/mail/planted.go": `package planted
+
+import (
+	"github.com/motcua/motcua/engine"
+	_ "github.com/motcua/motcua/engine/notification" // may not import
+)
+
+var client *engine.Client // a sender only returns
 `,
 	"adapters/memory/planted.go": `package planted
 

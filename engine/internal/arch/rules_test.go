@@ -23,7 +23,7 @@ var layers = [][]string{
 	{"engine/procedure/source", "engine/internal/register", "engine/store", "engine/seal"},
 	{"engine/internal/kv", "engine/internal/record", "engine/externallist"},
 	{"engine/internal/node", "engine/view", "procedures"},
-	{"engine/errs"},
+	{"engine/internal/errs"},
 	{"engine/internal/describe", "engine/internal/replay", "engine/internal/match", "engine/indicators"},
 	{"engine/internal/hook"},
 	{tenant},
@@ -52,16 +52,22 @@ var importsInLayer = map[string]string{
 
 // onlyImports lists the groups that may import only some of the packages below them.
 var onlyImports = map[string][]string{
-	"engine/internal/kv": {"engine/store"},
-	"engine/errs":        viewAndPure,
-	"adapters/render":    viewAndPure,
+	"engine/internal/kv":   {"engine/store"},
+	"engine/internal/errs": viewAndPure,
+	"adapters/render":      viewAndPure,
 }
 
 var viewAndPure = slices.Concat([]string{"engine/view"}, pure)
 
 // frontEnds parse a request, call a client and render the response. They are the only adapters that may
-// import package engine or a feature.
+// import a feature or, apart from the senders, package engine.
 var frontEnds = []string{"adapters/httpapi", "adapters/console", "adapters/internal/web", "cmd/motcua", "cmd/internal/cli"}
+
+// senders deliver the engine's messages. Of package engine, they may use only senderErrors.
+var (
+	senders      = []string{"adapters/httppost", "adapters/mail"}
+	senderErrors = []string{"engine.RejectedError", "engine.UnreachableError"}
+)
 
 // Package engine stays small. Code that a program does not need to move and read cases belongs in a feature.
 const (

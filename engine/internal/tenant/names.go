@@ -11,9 +11,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
+	"github.com/motcua/motcua/engine/internal/errs"
 	"github.com/motcua/motcua/engine/internal/hook"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"

@@ -2,8 +2,9 @@
 //
 // Test an error's kind with errors.Is and one of the Err variables. To show an error to a person, use errors.As to
 // get the [Error] or [RefusedError], and call its Text method, which returns the message in Vietnamese and English.
-// Package engine repeats the kinds and the types, so a program needs this package only to create such errors
-// itself.
+//
+// Package engine exports the kinds, the types and the nouns under the same names. Its comments are the only ones that
+// other programs see, so keep them in step with those here.
 package errs
 
 import (

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/errs"
 )
 
 func Example() {
