@@ -70,7 +70,8 @@ type Config struct {
 	Calendars func(name string) (*calendar.Calendar, error)
 	// Indicators returns the indicator framework of all districts. A district gets it whenever its file is loaded. By
 	// default it is the shipped "standard" or, outside Viet Nam, "general". If Indicators returns nil, a district
-	// keeps the framework that it has; without one, its cases have no findings.
+	// keeps the framework that it has; without one, its cases have no findings. Package report has the shipped
+	// frameworks, and reads others.
 	Indicators func() (*finding.Framework, error)
 	// Language is the language of a client's responses, unless [Client.In] names another. The default is Vietnamese,
 	// and any other language gives English.

@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/indicators"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -72,7 +72,7 @@ func BenchmarkDailyReport(b *testing.B) {
 
 func listIndicators(t testing.TB) *finding.Framework {
 	t.Helper()
-	framework, err := indicators.Framework("lists")
+	framework, err := report.Framework("lists")
 	if err != nil {
 		t.Fatal(err)
 	}

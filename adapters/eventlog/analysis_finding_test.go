@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/adapters/eventlog"
-	"github.com/motcua/motcua/engine/indicators"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -21,7 +21,7 @@ func TestFindingsAgreeWithFigures(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	logs, err := indicators.Framework("logs")
+	logs, err := report.Framework("logs")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,7 +61,7 @@ func TestCitedEventsAloneShowTheFinding(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, least := range map[string]int{"logs": 4, "standard": 6} {
-		framework, err := indicators.Framework(name)
+		framework, err := report.Framework(name)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/externallist"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/indicators"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -35,7 +35,7 @@ func read(t *testing.T, day calendar.Date, hour int, place string, externalCases
 
 func listIndicators(t testing.TB) *finding.Framework {
 	t.Helper()
-	framework, err := indicators.Framework("lists")
+	framework, err := report.Framework("lists")
 	if err != nil {
 		t.Fatal(err)
 	}

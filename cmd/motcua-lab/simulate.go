@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/indicators"
+	"github.com/motcua/motcua/engine/report"
 )
 
 // simulate is `motcua-lab simulate`.
@@ -61,7 +61,7 @@ The city runs in memory. To keep it, give an empty database with --db.`),
 		return s.run(c.Context())
 	})
 	_ = c.RegisterFlagCompletionFunc("only", func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-		framework, err := indicators.Framework("")
+		framework, err := report.Framework("")
 		if err != nil {
 			return nil, cobra.ShellCompDirectiveError
 		}
@@ -71,7 +71,7 @@ The city runs in memory. To keep it, give an empty database with --db.`),
 }
 
 func (s *simulate) check() (err error) {
-	if s.framework, err = indicators.Framework(""); err != nil {
+	if s.framework, err = report.Framework(""); err != nil {
 		return err
 	}
 	known := scorableIndicators(s.framework)

@@ -18,13 +18,13 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/indicators"
+	"github.com/motcua/motcua/engine/report"
 )
 
 // simulation runs a city in memory.
 func simulation(t *testing.T, seed uint64, change func(*simulate)) outcome {
 	t.Helper()
-	framework, err := indicators.Framework("")
+	framework, err := report.Framework("")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -155,7 +155,7 @@ func TestSimulatedHonestCity(t *testing.T) {
 	if testing.Short() {
 		t.Skip("SKIPPED: -short simulates only small cities")
 	}
-	framework, err := indicators.Framework("")
+	framework, err := report.Framework("")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -196,7 +196,7 @@ func TestSimulatedDisruptions(t *testing.T) {
 	if testing.Short() {
 		t.Skip("SKIPPED: -short simulates only small cities")
 	}
-	framework, err := indicators.Framework("")
+	framework, err := report.Framework("")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,9 +11,9 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -119,7 +119,7 @@ func loadCalendar(name string) (*calendar.Calendar, error) {
 
 // loadIndicators returns the shipped framework of that name, or else reads the name as a file.
 func loadIndicators(name string) (*finding.Framework, error) {
-	f, err := indicators.Framework(name)
+	f, err := report.Framework(name)
 	if !errors.Is(err, engine.ErrNotFound) {
 		return f, err
 	}
@@ -127,7 +127,7 @@ func loadIndicators(name string) (*finding.Framework, error) {
 	if err != nil {
 		return nil, err
 	}
-	return indicators.Read(name, b)
+	return report.ReadFramework(name, b)
 }
 
 // firstOf returns a lookup that tries each lookup in turn.

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/externallist"
-	"github.com/motcua/motcua/engine/indicators"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -45,7 +45,7 @@ func (r *listReader) readDailyReport(names []string, now string) (*externallist.
 	if err != nil {
 		return nil, err
 	}
-	framework, err := indicators.Framework("lists")
+	framework, err := report.Framework("lists")
 	if err != nil {
 		return nil, err
 	}

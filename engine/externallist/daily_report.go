@@ -163,7 +163,7 @@ func ListTime(cal *calendar.Calendar, day calendar.Date) time.Time {
 // Read analyses lists as of the time asOf or, if that is zero, as of 08:00 on the day of the latest list. The lists may
 // come in any order, and those of later days are ignored. If no list is left, Read returns [ErrNoList].
 //
-// cal counts the working days. framework holds the indicators to look for, usually indicators.Framework("lists"). The
+// cal counts the working days. framework holds the indicators to look for, usually report.Framework("lists"). The
 // result points into the cases of the given lists, so they must not be changed afterwards.
 func Read(lists []List, cal *calendar.Calendar, framework *finding.Framework, asOf time.Time) (*DailyReport, error) {
 	lists = slices.Clone(lists)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/externallist"
-	"github.com/motcua/motcua/engine/indicators"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -16,7 +16,7 @@ func ExampleRead() {
 	if err != nil {
 		panic(err)
 	}
-	framework, err := indicators.Framework("lists")
+	framework, err := report.Framework("lists")
 	if err != nil {
 		panic(err)
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/indicators"
+	"github.com/motcua/motcua/engine/internal/indicators"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
@@ -101,7 +101,7 @@ var vietnam = sync.OnceValue(func() *calendar.Calendar {
 
 // editions are the standard framework, and a stricter one.
 var editions = sync.OnceValue(func() []*finding.Framework {
-	text, err := os.ReadFile("../indicators/standard.yaml")
+	text, err := os.ReadFile("../internal/indicators/standard.yaml")
 	if err != nil {
 		panic(err)
 	}

@@ -14,9 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/indicator"
+	"github.com/motcua/motcua/engine/internal/indicators"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -301,7 +301,7 @@ func cites(seqs []int64) string {
 // standard is the framework that ships.
 func standard(t testing.TB) string {
 	t.Helper()
-	b, err := os.ReadFile("../indicators/standard.yaml")
+	b, err := os.ReadFile("../internal/indicators/standard.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -27,6 +27,13 @@
 // Confidential cases are in no figure, whoever asks. An auditor gets their figures separately, from a [Client.Report]
 // whose query names the confidential procedure.
 //
+// # Indicators
+//
+// An indicator framework says which findings motcua looks for, and sets their thresholds. [Framework] returns a shipped
+// one. All districts have the same framework, so that none chooses what it is inspected by. To supply one of your own,
+// start from a YAML file in the folder engine/internal/indicators, parse it with [ReadFramework], and return it from
+// engine.Config.Indicators.
+//
 // # Errors
 //
 // Each method of Client names the right that it needs; [engine.Rights] says who has it. Besides the errors that it

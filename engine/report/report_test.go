@@ -12,7 +12,6 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/indicators"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
@@ -95,7 +94,7 @@ func TestWhatOtherIndicatorsWouldHaveFound(t *testing.T) {
 	if err := c.Advance(t.Context(), Monday.Add(5*time.Hour)); err != nil {
 		t.Fatal(err)
 	}
-	f, err := indicators.Read("strict.yaml", []byte(strict))
+	f, err := report.ReadFramework("strict.yaml", []byte(strict))
 	if err != nil {
 		t.Fatal(err)
 	}

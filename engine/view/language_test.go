@@ -18,7 +18,7 @@ import (
 var userFacing = []string{
 	"engine", "engine/access", "engine/finding", "engine/internal/describe", "engine/internal/replay", "engine/view", "engine/externallist",
 	"engine/admin", "engine/audit", "engine/backup", "engine/external", "engine/notification", "engine/report", "engine/webhook",
-	"engine/internal/errs", "engine/indicators", "engine/internal/attachment", "engine/internal/feature",
+	"engine/internal/errs", "engine/internal/indicators", "engine/internal/attachment", "engine/internal/feature",
 	"engine/internal/hook", "engine/internal/kv", "engine/internal/match", "engine/internal/tenant",
 	"adapters/console", "adapters/listfile", "adapters/eventlog", "adapters/internal/web", "adapters/render",
 	"cmd/motcua", "cmd/internal/cli", "cmd/internal/server",

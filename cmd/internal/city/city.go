@@ -18,9 +18,9 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
 )
@@ -105,7 +105,7 @@ func New(ctx context.Context, config Config, files []File) (*City, error) {
 	}
 	c := &City{Config: config, rng: newRand(config.Seed, 0), models: map[string]*model{}, stats: Stats{Refused: map[casefile.Code]int{}}}
 	var err error
-	if c.framework, err = indicators.Framework(""); err != nil {
+	if c.framework, err = report.Framework(""); err != nil {
 		return nil, err
 	}
 	key := sha256.Sum256([]byte("ids and salts of seed " + strconv.FormatUint(c.Seed, 10)))

@@ -24,7 +24,7 @@ var layers = [][]string{
 	{"engine/internal/kv", "engine/internal/record", "engine/externallist"},
 	{"engine/internal/node", "engine/view", "procedures"},
 	{"engine/internal/errs"},
-	{"engine/internal/describe", "engine/internal/replay", "engine/internal/match", "engine/indicators"},
+	{"engine/internal/describe", "engine/internal/replay", "engine/internal/match", "engine/internal/indicators"},
 	{"engine/internal/hook"},
 	{tenant},
 	{"engine/internal/attachment"},

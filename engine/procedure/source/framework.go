@@ -7,7 +7,7 @@ import (
 
 // Framework reads an indicator framework. file is used only in error messages. check finds the errors
 // that need knowledge of the detectors; its types are finding.FrameworkData and finding.Fault. Most
-// programs want indicators.Read instead. The error is an *Error with all problems. The keys are:
+// programs want report.ReadFramework instead. The error is an *Error with all problems. The keys are:
 //
 //	language: 1
 //	framework: standard               # name

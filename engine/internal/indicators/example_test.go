@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/indicators"
+	"github.com/motcua/motcua/engine/internal/indicators"
 )
 
 func Example() {

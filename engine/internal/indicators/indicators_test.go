@@ -8,8 +8,8 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/indicators"
 	"github.com/motcua/motcua/engine/internal/indicator"
+	"github.com/motcua/motcua/engine/internal/indicators"
 )
 
 func TestEveryFrameworkThatShipsIsSound(t *testing.T) {

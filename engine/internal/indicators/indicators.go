@@ -1,8 +1,7 @@
 // Package indicators ships the indicator frameworks, and reads frameworks by other authors. A framework says which
 // findings motcua looks for, and sets their thresholds. Package finding applies it to cases.
 //
-// All districts have the same framework, so that none chooses what it is inspected by. To supply one of your own, start
-// from a YAML file in this folder, parse it with [Read], and return it from Config.Indicators.
+// Package report offers both functions to other programs.
 package indicators
 
 import (
@@ -23,14 +22,8 @@ var frameworkFiles embed.FS
 // shippedFrameworks caches frameworks by name. They are immutable.
 var shippedFrameworks sync.Map
 
-// Framework returns a shipped indicator framework:
-//
-//   - "standard" is for the engine's own cases;
-//   - "general" is the same without Vietnamese law;
-//   - "lists" is for the daily lists of official systems;
-//   - "logs" is for the event logs of other systems.
-//
-// An empty name means "standard". Any other name gives an [errs.ErrNotFound]. The result is shared and immutable.
+// Framework returns the shipped framework "standard", "general", "lists" or "logs"; report.Framework says what each is
+// for. An empty name means "standard". Any other name gives an [errs.ErrNotFound]. The result is shared and immutable.
 func Framework(name string) (*finding.Framework, error) {
 	name = cmp.Or(name, "standard")
 	if f, ok := shippedFrameworks.Load(name); ok {

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../../procedures/indicators.schema.json
+# yaml-language-server: $schema=../../../procedures/indicators.schema.json
 # Indicators for the daily lists of official systems. A list shows who held a dossier
 # that morning, but no times, work or reasons. Several handovers in one day look like
 # one, so a single return counts as soon as the dossier is sent out again.

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../../procedures/indicators.schema.json
+# yaml-language-server: $schema=../../../procedures/indicators.schema.json
 # What motcua looks for in every district.
 # Titles and messages are hashed into the framework's version and recorded in each
 # district's register, so rewording one makes a new version.

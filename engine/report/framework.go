@@ -1,0 +1,24 @@
+package report
+
+import (
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/indicators"
+)
+
+// Framework returns a shipped indicator framework:
+//
+//   - "standard" is for the engine's own cases;
+//   - "general" is the same without Vietnamese law;
+//   - "lists" is for the daily lists of official systems;
+//   - "logs" is for the event logs of other systems.
+//
+// An empty name means "standard". Any other name gives an engine.ErrNotFound. The result is shared and immutable.
+func Framework(name string) (*finding.Framework, error) {
+	return indicators.Framework(name)
+}
+
+// ReadFramework parses and checks the YAML text of an indicator framework. file is used only in error messages. The
+// error is a *source.Error with all problems.
+func ReadFramework(file string, b []byte) (*finding.Framework, error) {
+	return indicators.Read(file, b)
+}
