@@ -105,9 +105,6 @@ func Wards() []string {
 // *UnknownError.
 func District(name string) ([]byte, error) { return districts.load(name) }
 
-// Calendars returns the names of the shipped calendars, sorted.
-func Calendars() []string { return calendars.names() }
-
 // Calendar returns a shipped calendar: a version of Viet Nam's national calendar, "england" for
 // England and Wales, or plain weekdays for imported event logs. The error is an *UnknownError.
 func Calendar(name string) (*calendar.Calendar, error) {

@@ -43,10 +43,10 @@ func NewAnalysis(o AnalysisOptions) *Analysis {
 	return a
 }
 
-// TraceID returns the id of a case or, if the log gives none, its position among all
+// traceID returns the id of a case or, if the log gives none, its position among all
 // cases, from 0.
-func TraceID(t *Trace) string {
-	if id, ok := LastText(t.Attrs, "concept:name"); ok {
+func traceID(t *Trace) string {
+	if id, ok := lastText(t.Attrs, "concept:name"); ok {
 		return id
 	}
 	return strconv.Itoa(t.Index)
@@ -55,7 +55,7 @@ func TraceID(t *Trace) string {
 // Add counts one case and does not keep the trace. Errors come from AnalysisOptions.Row and
 // AnalysisOptions.Finding, or from building a history for the latter.
 func (a *Analysis) Add(t *Trace) error {
-	id := TraceID(t)
+	id := traceID(t)
 	if a.o.Only != nil && *a.o.Only != id {
 		return nil
 	}

@@ -40,14 +40,14 @@ func (l *timeline) read(t *Trace, o *AnalysisOptions) {
 	for i := range t.Events {
 		e := &t.Events[i]
 		m := timedEvent{event: e}
-		m.transition, _ = LastText(e.Attrs, o.Lifecycle)
+		m.transition, _ = lastText(e.Attrs, o.Lifecycle)
 		if len(o.Transitions) > 0 && m.transition != "" && !slices.Contains(o.Transitions, strings.ToLower(m.transition)) {
 			l.leftOut++
 			continue
 		}
 		m.activity = activity(e, o.Activity)
-		if text, ok := LastText(e.Attrs, o.Instant); ok {
-			m.at, m.timed = ParseInstant(text, o.Local)
+		if text, ok := lastText(e.Attrs, o.Instant); ok {
+			m.at, m.timed = parseInstant(text, o.Local)
 			l.times.note(t, e, text, m.timed)
 		}
 		if m.timed {
@@ -66,10 +66,10 @@ func (t *TimeStats) note(trace *Trace, e *Event, text string, timed bool) {
 	switch {
 	case timed:
 		t.Read++
-		t.Local = t.Local || !HasOffset(text)
+		t.Local = t.Local || !hasOffset(text)
 	case text != "":
 		if t.Unreadable++; t.First == nil {
-			t.First = &BadTime{e.Line, TraceID(trace), text}
+			t.First = &BadTime{e.Line, traceID(trace), text}
 		}
 	}
 }
@@ -77,12 +77,12 @@ func (t *TimeStats) note(trace *Trace, e *Event, text string, timed bool) {
 // activity returns the text of one attribute, or of several joined by "+".
 func activity(e *Event, keys []string) string {
 	if len(keys) == 1 {
-		text, _ := LastText(e.Attrs, keys[0])
+		text, _ := lastText(e.Attrs, keys[0])
 		return text
 	}
 	parts := make([]string, len(keys))
 	for i, key := range keys {
-		parts[i], _ = LastText(e.Attrs, key)
+		parts[i], _ = lastText(e.Attrs, key)
 	}
 	return strings.Join(parts, "+")
 }
@@ -113,13 +113,13 @@ func (l *timeline) due(t *Trace, o *AnalysisOptions) (int64, bool) {
 		return 0, false
 	}
 	if own, ok := strings.CutPrefix(o.Deadline, "case:"); ok {
-		if text, ok := LastText(t.Attrs, own); ok {
-			return ParseInstant(text, o.Local)
+		if text, ok := lastText(t.Attrs, own); ok {
+			return parseInstant(text, o.Local)
 		}
 	}
 	for _, m := range slices.Backward(l.events) {
-		if text, ok := LastText(m.event.Attrs, o.Deadline); ok && text != "" {
-			return ParseInstant(text, o.Local)
+		if text, ok := lastText(m.event.Attrs, o.Deadline); ok && text != "" {
+			return parseInstant(text, o.Local)
 		}
 	}
 	return 0, false

@@ -16,7 +16,7 @@ func BenchmarkRead(b *testing.B) {
 	b.ReportAllocs()
 	events := 0
 	for b.Loop() {
-		for trace, err := range NewXESReader(bytes.NewReader(file), Options{}).Traces() {
+		for trace, err := range newXESReader(bytes.NewReader(file), Options{}).Traces() {
 			if err != nil {
 				b.Fatal(err)
 			}

@@ -22,7 +22,7 @@ func CheckConformance(r io.Reader, file string, p *procedure.Machine, m Mapping,
 		return Conformance{}, err
 	}
 	m.zone = new(cal.Zone())
-	reader := NewXESReader(r, Options{Zone: m.zone})
+	reader := newXESReader(r, Options{Zone: m.zone})
 	translator := newTranslator(&m, p)
 	for trace, err := range reader.Traces() {
 		if err != nil {
@@ -129,7 +129,7 @@ func lookupText(trace *Trace, e *Event, key string) string {
 	if key == "" {
 		return ""
 	}
-	if a, ok := lookup(trace, e, key); ok && !IsMissing(a.Text) {
+	if a, ok := lookup(trace, e, key); ok && !isMissing(a.Text) {
 		return a.Text
 	}
 	return ""

@@ -21,9 +21,8 @@
 // Globals are not used as defaults, a missing attribute stays missing, and case ids are kept byte
 // for byte. A [Mapping] expresses a trace in the terms of a procedure.
 //
-// [XESWriter] and [OCELWriter] write traces that read back unchanged, and [Export] writes motcua's
-// journals with them. [ValidateXES] and [ValidateOCEL] check a file against its standard; they
-// share no code with the readers and writers. [GenerateXES] makes logs of any size for benchmarks.
+// [Export] writes motcua's journals as XES or OCEL. [ValidateXES] and [ValidateOCEL] check a file
+// against its standard; they share no code with the readers and writers.
 //
 // # Conformance
 //

@@ -60,7 +60,7 @@ func readError(err error) error {
 
 // eachTrace calls do with every case and its related cases. The trace is valid only
 // during the call.
-func (j *Export) eachTrace(ctx context.Context, do func(*Trace, []Relation) error) error {
+func (j *Export) eachTrace(ctx context.Context, do func(*Trace, []relation) error) error {
 	all, err := j.Store.Districts(ctx)
 	if err != nil {
 		return readError(err)
@@ -106,7 +106,7 @@ func (j *Export) rows(ctx context.Context, district string) iter.Seq2[store.Row,
 
 // readTrace fills t with a case's entries up to a position in the district's log, and
 // returns the case's relatives.
-func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, t *Trace) ([]Relation, error) {
+func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, t *Trace) ([]relation, error) {
 	c := &casefile.Case{ID: row.Case.String(), District: row.District}
 	var titles map[string]i18n.Text
 	t.Attrs, t.Events = t.Attrs[:0], t.Events[:0]
@@ -166,23 +166,23 @@ func (j *Export) titlesOf(ctx context.Context, c *casefile.Case) (map[string]i18
 }
 
 // relatives returns the parent and the predecessor of a case, if they are exported too.
-func (j *Export) relatives(c *casefile.Case) (relatives []Relation) {
+func (j *Export) relatives(c *casefile.Case) (relatives []relation) {
 	if j.Case != uuid.Nil {
 		return nil
 	}
 	if c.Parent.Case != "" && (len(j.Districts) == 0 || slices.Contains(j.Districts, c.Parent.District)) {
-		relatives = append(relatives, Relation{Object: c.Parent.Case, Qualifier: "child of"})
+		relatives = append(relatives, relation{Object: c.Parent.Case, Qualifier: "child of"})
 	}
 	if c.Follows != "" {
-		relatives = append(relatives, Relation{Object: c.Follows, Qualifier: "follows"})
+		relatives = append(relatives, relation{Object: c.Follows, Qualifier: "follows"})
 	}
 	return relatives
 }
 
 // XES writes the cases in XES (IEEE 1849).
 func (j *Export) XES(ctx context.Context, to io.Writer) error {
-	w := NewXESWriter(to, motcuaExtension)
-	err := j.eachTrace(ctx, func(t *Trace, _ []Relation) error { return w.Write(t) })
+	w := newXESWriter(to, motcuaExtension)
+	err := j.eachTrace(ctx, func(t *Trace, _ []relation) error { return w.Write(t) })
 	if err != nil {
 		return err
 	}
@@ -198,8 +198,8 @@ func (j *Export) OCEL(ctx context.Context, to io.Writer) error {
 	}
 	defer os.Remove(spool.Name())
 	defer spool.Close()
-	w := NewOCELWriter(to, spool, exportObjects...)
-	err = j.eachTrace(ctx, func(t *Trace, relatives []Relation) error { return w.Write(t, relatives...) })
+	w := newOCELWriter(to, spool, exportObjects...)
+	err = j.eachTrace(ctx, func(t *Trace, relatives []relation) error { return w.Write(t, relatives...) })
 	if err != nil {
 		return err
 	}
@@ -208,10 +208,10 @@ func (j *Export) OCEL(ctx context.Context, to io.Writer) error {
 
 // motcuaExtension declares the keys that begin with "motcua:". The file motcua.xesext in
 // this directory defines them; the URI only identifies the extension.
-var motcuaExtension = Extension{Name: "motcua", Prefix: "motcua", URI: "https://github.com/motcua/motcua/adapters/eventlog/journals/motcua.xesext"}
+var motcuaExtension = extension{Name: "motcua", Prefix: "motcua", URI: "https://github.com/motcua/motcua/adapters/eventlog/journals/motcua.xesext"}
 
 // exportObjects are the event attributes that name objects in OCEL.
-var exportObjects = []ObjectKey{
+var exportObjects = []objectKey{
 	{Key: "org:group", Type: "unit", Qualifier: "holder"},
 	{Key: "org:resource", Type: "officer", Qualifier: "actor"},
 	{Key: "motcua:holder", Type: "officer", Qualifier: "holder"},

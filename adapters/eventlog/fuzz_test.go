@@ -27,7 +27,7 @@ func FuzzXES(f *testing.F) {
 	f.Fuzz(func(t *testing.T, doc []byte) {
 		o := Options{Limits: Limits{Total: 1 << 20, Token: 1 << 14}}
 		var own []string
-		for trace, err := range NewXESReader(bytes.NewReader(doc), o).Traces() {
+		for trace, err := range newXESReader(bytes.NewReader(doc), o).Traces() {
 			if err != nil {
 				var where *Error
 				if !errors.As(err, &where) {

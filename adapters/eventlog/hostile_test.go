@@ -99,7 +99,7 @@ func TestHostileFilesAreRefused(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var err error
-			for _, e := range NewXESReader(c.in, Options{Limits: Limits{Trace: 8 << 20}}).Traces() {
+			for _, e := range newXESReader(c.in, Options{Limits: Limits{Trace: 8 << 20}}).Traces() {
 				err = e
 			}
 			var where *Error
@@ -134,7 +134,7 @@ func TestMemoryIsBounded(t *testing.T) {
 	runtime.GC()
 	runtime.ReadMemStats(&before)
 	n, most := 0, uint64(0)
-	for _, err := range NewXESReader(io.MultiReader(in, strings.NewReader("</log>")), Options{}).Traces() {
+	for _, err := range newXESReader(io.MultiReader(in, strings.NewReader("</log>")), Options{}).Traces() {
 		if err != nil {
 			t.Fatal(err)
 		}

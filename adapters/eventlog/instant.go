@@ -14,31 +14,31 @@ var (
 	errZone = errors.New("time without an offset")
 )
 
-// parseTime is ParseInstant with a time.Time result. If local is nil, a text without an
+// parseTime is parseInstant with a time.Time result. If local is nil, a text without an
 // offset gives errZone.
 func parseTime(s string, local *calendar.Zone) (time.Time, error) {
 	var o calendar.Zone
 	if local != nil {
 		o = *local
 	}
-	micros, ok := ParseInstant(s, o)
+	micros, ok := parseInstant(s, o)
 	switch {
 	case !ok:
 		return time.Time{}, errTime
-	case local == nil && !HasOffset(s):
+	case local == nil && !hasOffset(s):
 		return time.Time{}, errZone
 	}
 	return time.UnixMicro(micros).UTC(), nil
 }
 
-// HasOffset reports whether a text that [ParseInstant] accepts has an offset.
-func HasOffset(s string) bool { return strings.ContainsAny(s[len("2026-03-02T08:30:00"):], "Z+-") }
+// hasOffset reports whether a text that parseInstant accepts has an offset.
+func hasOffset(s string) bool { return strings.ContainsAny(s[len("2026-03-02T08:30:00"):], "Z+-") }
 
-// ParseInstant parses a time strictly and returns microseconds since 1970 UTC. It accepts RFC 3339
+// parseInstant parses a time strictly and returns microseconds since 1970 UTC. It accepts RFC 3339
 // with T or a space before the time, a fraction of up to nine digits, and an offset written Z,
 // +01:00 or +0100. Without an offset the time is local. Anything finer than a microsecond is
 // truncated.
-func ParseInstant(s string, local calendar.Zone) (micros int64, ok bool) {
+func parseInstant(s string, local calendar.Zone) (micros int64, ok bool) {
 	const whole = len("2026-03-02T08:30:00")
 	if len(s) < whole || s[10] == 't' || s[16] != ':' || s[len(s)-1] == 'z' {
 		return 0, false
@@ -82,7 +82,7 @@ func ParseDateOrder(s string) (DateOrder, bool) {
 	return found, ok
 }
 
-// reformat rewrites a time in the form that ParseInstant accepts: 2/3/2026 8:05 becomes
+// reformat rewrites a time in the form that parseInstant accepts: 2/3/2026 8:05 becomes
 // 2026-03-02T08:05:00, and a date alone becomes its midnight. It returns false if s is
 // not a time in this order.
 func (o DateOrder) reformat(s string) (string, bool) {
@@ -149,7 +149,7 @@ func (o DateOrder) reformat(s string) (string, bool) {
 	}
 	two := func(s string) string { return "00"[min(len(s), 2):] + s }
 	text := year + "-" + two(month) + "-" + two(day) + "T" + two(hour) + ":" + two(minute) + ":" + two(whole) + part + zone
-	_, ok := ParseInstant(text, calendar.Zone{})
+	_, ok := parseInstant(text, calendar.Zone{})
 	return text, ok
 }
 
@@ -203,7 +203,7 @@ func (t *table) normaliseDates(column int, given *DateOrder) DateOrder {
 
 // normalise is reformat with a fast path for text that is already in the standard form.
 func (o DateOrder) normalise(text string) (string, bool) {
-	if _, ok := ParseInstant(text, calendar.Zone{}); ok && o == "" {
+	if _, ok := parseInstant(text, calendar.Zone{}); ok && o == "" {
 		return text, true
 	}
 	return o.reformat(text)

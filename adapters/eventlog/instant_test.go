@@ -41,12 +41,12 @@ func TestInstant(t *testing.T) {
 		{"11/10/2011 13:45:40", ""},
 		{"", ""},
 	} {
-		micros, ok := ParseInstant(c.text, calendar.Zone{})
+		micros, ok := parseInstant(c.text, calendar.Zone{})
 		if got := time.UnixMicro(micros).UTC().Format(time.RFC3339Nano); ok != (c.want != "") || ok && got != c.want {
 			t.Errorf("%q: %s %v, want %q", c.text, got, ok, c.want)
 		}
 	}
-	if micros, _ := ParseInstant("1970-01-01T07:00:00", calendar.Vietnam.Zone()); micros != 0 {
+	if micros, _ := parseInstant("1970-01-01T07:00:00", calendar.Vietnam.Zone()); micros != 0 {
 		t.Errorf("local time: %d", micros)
 	}
 }
@@ -73,7 +73,7 @@ func TestInstantReadsWhatIsWritten(t *testing.T) {
 		at := time.Unix(rapid.Int64Range(-62135500000, 253402200000).Draw(t, "seconds"), rapid.Int64Range(0, 999_999_999).Draw(t, "nanos")).In(zone)
 		layout := rapid.SampledFrom([]string{time.RFC3339Nano, "2006-01-02 15:04:05.000000000-0700"}).Draw(t, "layout")
 		text := at.Format(layout)
-		if micros, ok := ParseInstant(text, calendar.Zone{}); !ok || micros != at.UnixMicro() {
+		if micros, ok := parseInstant(text, calendar.Zone{}); !ok || micros != at.UnixMicro() {
 			t.Fatalf("%s: %d %v, want %d", text, micros, ok, at.UnixMicro())
 		}
 	})

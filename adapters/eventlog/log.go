@@ -61,7 +61,7 @@ func Open(r io.Reader, name string, o Options) (Log, Format, error) {
 		skipByteOrderMark(br)
 		return newOCEL(br, o), OCEL, nil
 	}
-	x := NewXESReader(br, o)
+	x := newXESReader(br, o)
 	x.decompressed = true
 	return x, XES, nil
 }
@@ -112,7 +112,7 @@ type Options struct {
 	// Only names the event attributes to keep; nil keeps all. The others are skipped, which
 	// is faster, but Keys still lists them.
 	Only []string
-	// SkipTimes leaves Event.At zero. It is for callers that use ParseInstant themselves and
+	// SkipTimes leaves Event.At zero. It is for callers that parse times themselves and
 	// treat an unreadable time as missing.
 	SkipTimes bool
 	// Case names the CSV column with the case id, or the OCEL object type of the cases. The

@@ -191,11 +191,11 @@ func (u *UnitRule) Text(t *Trace, e *Event) string {
 	for _, key := range u.From {
 		attrs := e.Attrs
 		if own, ok := strings.CutPrefix(key, "case:"); ok {
-			if _, ok := LastText(attrs, key); !ok { // a CSV column may have this very name
+			if _, ok := lastText(attrs, key); !ok { // a CSV column may have this very name
 				attrs, key = t.Attrs, own
 			}
 		}
-		if text, ok := LastText(attrs, key); ok && (len(u.From) == 1 || !IsMissing(text)) {
+		if text, ok := lastText(attrs, key); ok && (len(u.From) == 1 || !isMissing(text)) {
 			return text
 		}
 	}
@@ -206,7 +206,7 @@ func (u *UnitRule) Text(t *Trace, e *Event) string {
 // unit.
 func (u *UnitRule) Unit(text string) (name string, ok bool) {
 	text = strings.TrimSpace(text)
-	if IsMissing(plainName(text)) {
+	if isMissing(plainName(text)) {
 		return "", false
 	}
 	known := u.Match == nil && u.Values == nil
@@ -228,7 +228,7 @@ func (u *UnitRule) Unit(text string) (name string, ok bool) {
 		text = *u.Else
 	}
 	text = strings.TrimSpace(text)
-	return text, !IsMissing(text)
+	return text, !isMissing(text)
 }
 
 // plainName returns what all the spellings of a name have in common if they look the same.

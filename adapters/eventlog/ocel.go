@@ -40,7 +40,7 @@ type ocelEvent struct {
 	Type          string      `json:"type"`
 	Time          string      `json:"time"`
 	Attributes    []ocelValue `json:"attributes"`
-	Relationships []Relation  `json:"relationships"`
+	Relationships []relation  `json:"relationships"`
 }
 
 type ocelValue struct {
@@ -48,8 +48,8 @@ type ocelValue struct {
 	Value any    `json:"value"`
 }
 
-// Relation is a qualified reference from an event or an object to an object.
-type Relation struct {
+// relation is a qualified reference from an event or an object to an object.
+type relation struct {
 	Object    string `json:"objectId"`
 	Qualifier string `json:"qualifier"`
 }
@@ -182,7 +182,7 @@ func (s *ocelReader) readEvent() error {
 		s.buffered += 64
 	}
 	for i, r := range e.Relationships {
-		e.Relationships[i] = Relation{s.names.fromString(r.Object), s.names.fromString(r.Qualifier)}
+		e.Relationships[i] = relation{s.names.fromString(r.Object), s.names.fromString(r.Qualifier)}
 		s.buffered += int64(len(r.Object) + 64)
 	}
 	s.events = append(s.events, e)

@@ -11,30 +11,30 @@ import (
 	"unicode/utf8"
 )
 
-// ObjectKey declares that the event attribute Key names an object of a Type, related to
+// objectKey declares that the event attribute Key names an object of a Type, related to
 // the event by Qualifier.
-type ObjectKey struct{ Key, Type, Qualifier string }
+type objectKey struct{ Key, Type, Qualifier string }
 
-// OCELWriter writes a log in OCEL 2.0 JSON, case by case. Cases are objects of type
+// ocelWriter writes a log in OCEL 2.0 JSON, case by case. Cases are objects of type
 // "case", and event attributes name the other objects. Memory grows with the number of
 // distinct names, not of cases or events.
 //
 // Events keep the attributes that name objects, so that the log reads the same as in
 // XES.
-type OCELWriter struct {
+type ocelWriter struct {
 	events  arrayEncoder
 	objects arrayEncoder // writes to spool
 	spool   io.ReadWriteSeeker
-	keys    []ObjectKey
+	keys    []objectKey
 	named   map[ocelObject]bool // the objects other than cases
 
 	eventTypes, objectTypes ocelTypes
 }
 
-// NewOCELWriter starts a log. Objects follow the events, so the cases are kept in spool,
+// newOCELWriter starts a log. Objects follow the events, so the cases are kept in spool,
 // an empty temporary file, until Close.
-func NewOCELWriter(w io.Writer, spool io.ReadWriteSeeker, keys ...ObjectKey) *OCELWriter {
-	o := &OCELWriter{
+func newOCELWriter(w io.Writer, spool io.ReadWriteSeeker, keys ...objectKey) *ocelWriter {
+	o := &ocelWriter{
 		events: newArrayEncoder(w), objects: newArrayEncoder(spool), spool: spool, keys: keys,
 		named: map[ocelObject]bool{}, eventTypes: ocelTypes{}, objectTypes: ocelTypes{},
 	}
@@ -54,7 +54,7 @@ type (
 	ocelWholeObject struct {
 		ocelObject
 		Attributes    []ocelTimed `json:"attributes"`
-		Relationships []Relation  `json:"relationships"`
+		Relationships []relation  `json:"relationships"`
 	}
 	ocelTimed struct {
 		ocelValue
@@ -67,12 +67,12 @@ const unixEpoch = "1970-01-01T00:00:00Z"
 
 // Write adds a case. Case ids must be unique, and relatives must be written to this log
 // too. OCEL cannot hold lists or nested attributes.
-func (o *OCELWriter) Write(t *Trace, relatives ...Relation) error {
+func (o *ocelWriter) Write(t *Trace, relatives ...relation) error {
 	if err := checkComplete(t); err != nil {
 		return err
 	}
 	id := t.ID()
-	c := ocelWholeObject{ocelObject: ocelObject{id, caseType}, Attributes: []ocelTimed{}, Relationships: append([]Relation{}, relatives...)}
+	c := ocelWholeObject{ocelObject: ocelObject{id, caseType}, Attributes: []ocelTimed{}, Relationships: append([]relation{}, relatives...)}
 	values, err := o.objectTypes.values(caseType, t.Attrs, "concept:name")
 	if err != nil {
 		return err
@@ -92,19 +92,19 @@ func (o *OCELWriter) Write(t *Trace, relatives ...Relation) error {
 }
 
 // event writes the event with an index in a case.
-func (o *OCELWriter) event(id string, index int, attrs []Attribute) (err error) {
+func (o *ocelWriter) event(id string, index int, attrs []Attribute) (err error) {
 	e := ocelWholeEvent{ID: id + "." + strconv.Itoa(index+1)}
 	e.Type = toValidUTF8(textOf(attrs, "concept:name"))
 	e.Time = textOf(attrs, "time:timestamp")
 	if e.Attributes, err = o.eventTypes.values(e.Type, attrs, "concept:name", "time:timestamp"); err != nil {
 		return err
 	}
-	e.Relationships = []Relation{{id, "of"}}
+	e.Relationships = []relation{{id, "of"}}
 	for _, k := range o.keys {
 		if name := textOf(attrs, k.Key); name != "" {
 			object := ocelObject{k.Type + ":" + toValidUTF8(name), k.Type}
 			o.named[object] = true
-			e.Relationships = append(e.Relationships, Relation{object.ID, k.Qualifier})
+			e.Relationships = append(e.Relationships, relation{object.ID, k.Qualifier})
 		}
 	}
 	return o.events.add(e)
@@ -112,10 +112,10 @@ func (o *OCELWriter) event(id string, index int, attrs []Attribute) (err error) 
 
 // Close writes the objects and type declarations and ends the log. It does not close the
 // underlying files.
-func (o *OCELWriter) Close() error {
+func (o *ocelWriter) Close() error {
 	for _, object := range slices.SortedFunc(maps.Keys(o.named), func(a, b ocelObject) int { return cmp.Compare(a.ID, b.ID) }) {
 		o.objectTypes.of(object.Type)
-		if err := o.objects.add(ocelWholeObject{object, []ocelTimed{}, []Relation{}}); err != nil {
+		if err := o.objects.add(ocelWholeObject{object, []ocelTimed{}, []relation{}}); err != nil {
 			return err
 		}
 	}

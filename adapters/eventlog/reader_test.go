@@ -11,7 +11,7 @@ import (
 // readAll reads a whole document; the traces are copies.
 func readAll(doc string, o Options) ([]*Trace, error) {
 	var traces []*Trace
-	for trace, err := range NewXESReader(strings.NewReader(doc), o).Traces() {
+	for trace, err := range newXESReader(strings.NewReader(doc), o).Traces() {
 		if err != nil {
 			return traces, err
 		}
@@ -48,7 +48,7 @@ func TestReadEverythingXESCanSay(t *testing.T) {
 </x:log>
 <!-- end -->
 `
-	r := NewXESReader(strings.NewReader(doc), Options{})
+	r := newXESReader(strings.NewReader(doc), Options{})
 	var got []*Trace
 	for trace, err := range r.Traces() {
 		if err != nil {

@@ -14,7 +14,7 @@ func chain(trace *Trace, key string) []string {
 	var units []string
 	for _, e := range trace.Events {
 		unit, ok := e.Get(key)
-		if ok && !IsMissing(unit.Text) && (len(units) == 0 || units[len(units)-1] != unit.Text) {
+		if ok && !isMissing(unit.Text) && (len(units) == 0 || units[len(units)-1] != unit.Text) {
 			units = append(units, unit.Text)
 		}
 	}
@@ -64,7 +64,7 @@ func TestRealLogs(t *testing.T) {
 	} {
 		t.Run(c.file, func(t *testing.T) {
 			cases, events, activities, chains := 0, 0, map[string]bool{}, map[string]counts{}
-			for trace, err := range NewXESReader(sharedLog(t, c.file), Options{}).Traces() {
+			for trace, err := range newXESReader(sharedLog(t, c.file), Options{}).Traces() {
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -96,7 +96,7 @@ func TestRealLogs(t *testing.T) {
 
 func TestRealCaseAttributes(t *testing.T) {
 	ended, weeks := 0, map[int]int{}
-	for trace, err := range NewXESReader(sharedLog(t, "wabo_receipt.xes.gz"), Options{}).Traces() {
+	for trace, err := range newXESReader(sharedLog(t, "wabo_receipt.xes.gz"), Options{}).Traces() {
 		if err != nil {
 			t.Fatal(err)
 		}

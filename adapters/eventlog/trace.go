@@ -149,9 +149,9 @@ func find(attrs []Attribute, key string) (Attribute, bool) {
 	return Attribute{}, false
 }
 
-// LastText returns the text of the last attribute with a key. ok is false if there is
+// lastText returns the text of the last attribute with a key. ok is false if there is
 // none or it has no value.
-func LastText(attrs []Attribute, key string) (text string, ok bool) {
+func lastText(attrs []Attribute, key string) (text string, ok bool) {
 	for i := len(attrs) - 1; i >= 0; i-- {
 		if attrs[i].Key == key {
 			return attrs[i].Text, !attrs[i].NoValue
@@ -165,9 +165,9 @@ func textOf(attrs []Attribute, key string) string {
 	return a.Text
 }
 
-// IsMissing reports whether the text of a unit, a role or a person is one of the markers
+// isMissing reports whether the text of a unit, a role or a person is one of the markers
 // that logs use for "none".
-func IsMissing(text string) bool {
+func isMissing(text string) bool {
 	switch strings.TrimSpace(text) {
 	case "", "-", "EMPTY", "UNKNOWN", "MISSING", "NA", "NaN", "nan", "?":
 		return true

@@ -62,7 +62,7 @@ func check(t testing.TB, file *os.File, change func(*Trace)) checkReport {
 		t.Fatal(err)
 	}
 	translator := newTranslator(m, machine)
-	for trace, err := range NewXESReader(file, Options{}).Traces() {
+	for trace, err := range newXESReader(file, Options{}).Traces() {
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -101,7 +101,7 @@ func TestWrittenXESIsReadBack(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var b bytes.Buffer
 		want := traces(t, false)
-		w := NewXESWriter(&b)
+		w := newXESWriter(&b)
 		for _, trace := range want {
 			if err := w.Write(trace); err != nil {
 				t.Fatal(err)
@@ -159,16 +159,16 @@ func TestWrittenOCELIsReadBack(t *testing.T) {
 		var b bytes.Buffer
 		want := traces(t, true)
 		office := Attribute{Key: "org:group", Text: "Một cửa"}
-		w := NewOCELWriter(&b, empty(t, f), ObjectKey{"org:group", "office", "holder"})
+		w := newOCELWriter(&b, empty(t, f), objectKey{"org:group", "office", "holder"})
 		for i, trace := range want {
 			for e := range trace.Events {
 				if rapid.Bool().Draw(t, "held") {
 					trace.Events[e].Attrs = append(trace.Events[e].Attrs, office)
 				}
 			}
-			var kin []Relation
+			var kin []relation
 			if i > 0 {
-				kin = []Relation{{want[i-1].ID(), "follows"}}
+				kin = []relation{{want[i-1].ID(), "follows"}}
 			}
 			if err := w.Write(trace, kin...); err != nil {
 				t.Fatal(err)
@@ -219,7 +219,7 @@ func asOCEL(id string, attrs []Attribute) []Attribute {
 // Invalid names that become equal in JSON are declared once.
 func TestNamesThatBecomeOneAreDeclaredOnce(t *testing.T) {
 	var b bytes.Buffer
-	w := NewOCELWriter(&b, spool(t), ObjectKey{"org:group", "office", "holder"})
+	w := newOCELWriter(&b, spool(t), objectKey{"org:group", "office", "holder"})
 	trace := &Trace{Attrs: []Attribute{{Key: "concept:name", Text: "1"}}}
 	for _, odd := range []string{"\xff", "\ufffd", "\xfe"} {
 		trace.Events = append(trace.Events, Event{Attrs: []Attribute{
@@ -247,11 +247,11 @@ func TestWritersRefuseHalfACase(t *testing.T) {
 		`OCEL cannot hold "l", which is a list`:     {Attrs: []Attribute{id, {Key: "l", Kind: List}}},
 		`OCEL cannot hold "s", which is a list`:     {Attrs: []Attribute{id}, Events: []Event{{Attrs: []Attribute{name, at, {Key: "s", Children: []Attribute{name}}}}}},
 	} {
-		err := NewOCELWriter(io.Discard, spool(t)).Write(trace)
+		err := newOCELWriter(io.Discard, spool(t)).Write(trace)
 		if err == nil || err.Error() != want {
 			t.Errorf("OCEL: %v, want %s", err, want)
 		}
-		if err := NewXESWriter(io.Discard).Write(trace); (err != nil) != !strings.HasPrefix(want, "OCEL") {
+		if err := newXESWriter(io.Discard).Write(trace); (err != nil) != !strings.HasPrefix(want, "OCEL") {
 			t.Errorf("XES: %v, want %s", err, want)
 		}
 	}
@@ -261,9 +261,9 @@ func TestWritersRefuseHalfACase(t *testing.T) {
 func TestWritersForgetCases(t *testing.T) {
 	f := spool(t)
 	for name, write := range map[string]func() func(*Trace) error{
-		"XES": func() func(*Trace) error { return NewXESWriter(io.Discard).Write },
+		"XES": func() func(*Trace) error { return newXESWriter(io.Discard).Write },
 		"OCEL": func() func(*Trace) error {
-			w := NewOCELWriter(io.Discard, empty(t, f))
+			w := newOCELWriter(io.Discard, empty(t, f))
 			return func(t *Trace) error { return w.Write(t) }
 		},
 	} {

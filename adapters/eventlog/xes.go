@@ -5,8 +5,8 @@ import (
 	"iter"
 )
 
-// XESReader streams one XES file, once.
-type XESReader struct {
+// xesReader streams one XES file, once.
+type xesReader struct {
 	in           io.Reader
 	decompressed bool // Open has already applied decompress to in
 	o            Options
@@ -25,28 +25,28 @@ type XESReader struct {
 // span is a half-open range of indexes.
 type span struct{ from, to int }
 
-// NewXESReader returns a reader for a plain or gzipped file. The caller closes r.
-func NewXESReader(r io.Reader, o Options) *XESReader {
+// newXESReader returns a reader for a plain or gzipped file. The caller closes r.
+func newXESReader(r io.Reader, o Options) *xesReader {
 	o.Limits = o.Limits.withDefaults()
-	return &XESReader{in: r, o: o, names: interner{}, keys: newKeySet(o.Only)}
+	return &xesReader{in: r, o: o, names: interner{}, keys: newKeySet(o.Only)}
 }
 
 // Orphans returns the number of events so far outside any trace. They are skipped.
-func (r *XESReader) Orphans() int { return r.orphans }
+func (r *xesReader) Orphans() int { return r.orphans }
 
 // Keys returns the sorted keys of the event attributes read so far, or some of them if
 // there are very many.
-func (r *XESReader) Keys() []string { return r.keys.sorted() }
+func (r *xesReader) Keys() []string { return r.keys.sorted() }
 
 // Has reports whether an event read so far has the attribute.
-func (r *XESReader) Has(key string) bool { return r.keys.has(key) }
+func (r *xesReader) Has(key string) bool { return r.keys.has(key) }
 
 // Dates returns "": XES uses the standard form.
-func (r *XESReader) Dates() DateOrder { return "" }
+func (r *xesReader) Dates() DateOrder { return "" }
 
 // Traces yields the traces in file order. A trace is valid until the next is yielded. An
 // error, always an [*Error], ends the sequence.
-func (r *XESReader) Traces() iter.Seq2[*Trace, error] {
+func (r *xesReader) Traces() iter.Seq2[*Trace, error] {
 	return func(yield func(*Trace, error) bool) {
 		if err := r.start(); err != nil {
 			yield(nil, err)
@@ -66,7 +66,7 @@ func (r *XESReader) Traces() iter.Seq2[*Trace, error] {
 }
 
 // start reads up to the content of <log>.
-func (r *XESReader) start() error {
+func (r *xesReader) start() error {
 	if !r.decompressed {
 		in, err := decompress(r.in, r.o.Limits)
 		if err != nil {
@@ -86,7 +86,7 @@ func (r *XESReader) start() error {
 }
 
 // next reads the next trace and reports whether there was one.
-func (r *XESReader) next() (bool, error) {
+func (r *xesReader) next() (bool, error) {
 	for {
 		kind, err := r.s.next()
 		if err != nil {
@@ -111,7 +111,7 @@ func (r *XESReader) next() (bool, error) {
 }
 
 // readTrace reads the trace whose start tag was just read.
-func (r *XESReader) readTrace() error {
+func (r *xesReader) readTrace() error {
 	r.trace = Trace{Index: r.index, Line: r.s.tagLine, Events: r.trace.Events[:0]}
 	r.index++
 	r.eventAttrs = r.eventAttrs[:0]
@@ -143,7 +143,7 @@ func (r *XESReader) readTrace() error {
 	return nil
 }
 
-func (r *XESReader) readEvent() error {
+func (r *xesReader) readEvent() error {
 	e := Event{Seq: len(r.trace.Events), Line: r.s.tagLine}
 	from := len(r.eventAttrs)
 	for {
@@ -192,7 +192,7 @@ func badTime(text string, err error) *Error {
 
 // isWanted records the key of the event attribute whose start tag was just read, and
 // reports whether to keep it. Malformed elements are left to readAttribute.
-func (r *XESReader) isWanted() bool {
+func (r *xesReader) isWanted() bool {
 	if _, ok := kindOf(r.s.name); !ok {
 		return true
 	}
@@ -202,7 +202,7 @@ func (r *XESReader) isWanted() bool {
 
 // readAttribute appends the attribute whose start tag was just read, and skips any other
 // element. Keys are optional inside a list.
-func (r *XESReader) readAttribute(to []Attribute, listed bool) ([]Attribute, error) {
+func (r *xesReader) readAttribute(to []Attribute, listed bool) ([]Attribute, error) {
 	kind, ok := kindOf(r.s.name)
 	if !ok {
 		return to, r.skip()
@@ -241,7 +241,7 @@ func (r *XESReader) readAttribute(to []Attribute, listed bool) ([]Attribute, err
 }
 
 // readValues reads the content of <values>.
-func (r *XESReader) readValues(to []Attribute) ([]Attribute, error) {
+func (r *xesReader) readValues(to []Attribute) ([]Attribute, error) {
 	for {
 		token, err := r.s.next()
 		if err != nil || token == tokenClose {
@@ -254,7 +254,7 @@ func (r *XESReader) readValues(to []Attribute) ([]Attribute, error) {
 }
 
 // skip skips the element whose start tag was just read.
-func (r *XESReader) skip() error {
+func (r *xesReader) skip() error {
 	for level := 1; level > 0; {
 		kind, err := r.s.next()
 		if err != nil {
@@ -270,7 +270,7 @@ func (r *XESReader) skip() error {
 }
 
 // charge adds n bytes to the size of the current trace and enforces its limit.
-func (r *XESReader) charge(n int) error {
+func (r *xesReader) charge(n int) error {
 	if r.size += n; r.size > r.o.Limits.Trace {
 		return r.s.locate(errTraceTooLong(r.o.Limits.Trace))
 	}

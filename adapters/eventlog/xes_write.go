@@ -7,28 +7,28 @@ import (
 	"slices"
 )
 
-// Extension declares where the keys with a prefix are defined.
-type Extension struct{ Name, Prefix, URI string }
+// extension declares where the keys with a prefix are defined.
+type extension struct{ Name, Prefix, URI string }
 
 // standardExtensions are the extensions that every log declares.
-var standardExtensions = []Extension{
+var standardExtensions = []extension{
 	{"Concept", "concept", "http://www.xes-standard.org/concept.xesext"},
 	{"Lifecycle", "lifecycle", "http://www.xes-standard.org/lifecycle.xesext"},
 	{"Organizational", "org", "http://www.xes-standard.org/org.xesext"},
 	{"Time", "time", "http://www.xes-standard.org/time.xesext"},
 }
 
-// XESWriter streams a log in XES (IEEE 1849), case by case. Its globals declare that every case has
+// xesWriter streams a log in XES (IEEE 1849), case by case. Its globals declare that every case has
 // a name, and every event a name and a time.
-type XESWriter struct {
+type xesWriter struct {
 	b       *bufio.Writer
 	scratch []byte
 }
 
-// NewXESWriter starts a log. Keys with non-standard prefixes need extensions that define
+// newXESWriter starts a log. Keys with non-standard prefixes need extensions that define
 // them. A write error is returned by Close at the latest.
-func NewXESWriter(w io.Writer, more ...Extension) *XESWriter {
-	x := &XESWriter{b: bufio.NewWriterSize(w, 64<<10)}
+func newXESWriter(w io.Writer, more ...extension) *xesWriter {
+	x := &xesWriter{b: bufio.NewWriterSize(w, 64<<10)}
 	x.raw("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n" +
 		"<log xes.version=\"1849.2016\" xes.features=\"nested-attributes\" xmlns=\"http://www.xes-standard.org/\">\n")
 	for _, e := range slices.Concat(standardExtensions, more) {
@@ -46,7 +46,7 @@ func NewXESWriter(w io.Writer, more ...Extension) *XESWriter {
 // Write adds a case: its attributes, then its events in order. Characters that XML
 // cannot hold become U+FFFD, and an attribute without a value is omitted. Only the Attrs
 // of an event are written.
-func (x *XESWriter) Write(t *Trace) error {
+func (x *xesWriter) Write(t *Trace) error {
 	if err := checkComplete(t); err != nil {
 		return err
 	}
@@ -66,7 +66,7 @@ func (x *XESWriter) Write(t *Trace) error {
 }
 
 // Close ends the log. It does not close the underlying writer.
-func (x *XESWriter) Close() error {
+func (x *xesWriter) Close() error {
 	x.raw("</log>\n")
 	return x.b.Flush()
 }
@@ -87,7 +87,7 @@ func checkComplete(t *Trace) error {
 }
 
 // attribute writes an attribute and its children.
-func (x *XESWriter) attribute(indent string, a *Attribute) {
+func (x *xesWriter) attribute(indent string, a *Attribute) {
 	if a.NoValue {
 		return
 	}
@@ -118,14 +118,14 @@ func (x *XESWriter) attribute(indent string, a *Attribute) {
 }
 
 // raw writes literal XML. The buffer keeps any error until Flush.
-func (x *XESWriter) raw(parts ...string) {
+func (x *xesWriter) raw(parts ...string) {
 	for _, p := range parts {
 		_, _ = x.b.WriteString(p)
 	}
 }
 
 // text writes an escaped attribute value.
-func (x *XESWriter) text(s string) {
+func (x *xesWriter) text(s string) {
 	x.scratch = append(x.scratch[:0], s...)
 	_ = xml.EscapeText(x.b, x.scratch) // the buffer keeps the error
 }

@@ -473,23 +473,3 @@ func localName(name []byte) []byte { return name[bytes.IndexByte(name, ':')+1:] 
 
 // clip shortens input that is quoted in a message.
 func clip(b []byte) []byte { return b[:min(len(b), 60)] }
-
-// Tokenise decompresses and scans an XES file and only counts its elements. Benchmarks
-// use it as the lower bound for the cost of reading.
-func Tokenise(r io.Reader, l Limits) (elements int, err error) {
-	l = l.withDefaults()
-	in, err := decompress(r, l)
-	if err != nil {
-		return 0, err
-	}
-	s := newScanner(in, l.Token, l.Depth)
-	for {
-		kind, err := s.next()
-		if err != nil || kind == tokenEnd {
-			return elements, err
-		}
-		if kind == tokenOpen {
-			elements++
-		}
-	}
-}

@@ -117,8 +117,8 @@ type Season struct{ From, To MonthDay }
 // MonthDay is a day of any year as month*100 + day, so 416 is 16 April.
 type MonthDay int
 
-// ParseSeason parses "04-16..10-15".
-func ParseSeason(s string) (Season, bool) {
+// parseSeason parses "04-16..10-15".
+func parseSeason(s string) (Season, bool) {
 	if len(s) != 12 || s[5:7] != ".." {
 		return Season{}, false
 	}
@@ -146,7 +146,7 @@ func (s Season) contains(md MonthDay) bool {
 	}
 }
 
-// String formats the season for ParseSeason, or returns "" for the whole year.
+// String formats the season like "04-16..10-15", or returns "" for the whole year.
 func (s Season) String() string {
 	if s == (Season{}) {
 		return ""
@@ -157,13 +157,13 @@ func (s Season) String() string {
 // MarshalText formats the season like String.
 func (s Season) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
 
-// UnmarshalText parses the season like ParseSeason, and "" as the whole year.
+// UnmarshalText parses a season such as "04-16..10-15", and "" as the whole year.
 func (s *Season) UnmarshalText(b []byte) error {
 	if len(b) == 0 {
 		*s = Season{}
 		return nil
 	}
-	return unmarshal(s, b, ParseSeason, i18n.T("invalid season %q; write it like 04-16..10-15"))
+	return unmarshal(s, b, parseSeason, i18n.T("invalid season %q; write it like 04-16..10-15"))
 }
 
 const minutesPerDay = 24 * 60

@@ -30,7 +30,7 @@ func (s *Sum) countCorrections(h *history.History) {
 		e := &h.Entries[i]
 		unit = cmp.Or(e.Holder.Unit, unit)
 		if e.Correction != nil {
-			s.countCorrection(e.Entry, unitKey{DistrictAt(h, e.At), unit})
+			s.countCorrection(e.Entry, unitKey{districtAt(h, e.At), unit})
 		}
 	}
 }

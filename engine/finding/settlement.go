@@ -12,7 +12,8 @@ import (
 
 // Settlement is how an application was settled under a time limit. It is zero for other cases.
 type Settlement struct {
-	// At and IsLate are the results of [SettledAt]. Month is the local month of At, such as "2026-03".
+	// At is when the case was settled, and IsLate says whether that was after the due date in force.
+	// Month is the local month of At, such as "2026-03".
 	At     time.Time
 	IsLate bool
 	Month  string
@@ -23,7 +24,7 @@ type Settlement struct {
 
 // SettlementOf returns how a case was settled.
 func SettlementOf(h *history.History) (x Settlement) {
-	if x.At, x.IsLate = SettledAt(h); x.At.IsZero() {
+	if x.At, x.IsLate = settledAt(h); x.At.IsZero() {
 		return Settlement{}
 	}
 	s := search{History: h}

@@ -112,7 +112,7 @@ func (f *caseCount) settledBefore(at time.Time) bool {
 }
 
 func (f *caseCount) add(e *history.Entry) {
-	f.district = DistrictAt(f.History, e.At)
+	f.district = districtAt(f.History, e.At)
 	if e.IsOverdue() && e.Deadline.Timer == procedure.VisitClock {
 		f.lateUnit = unitKey{f.district, e.Holder.Unit}
 		if due := e.Deadline.Due; f.gap.Wait == "" && !due.Before(f.gap.From) && due.Before(f.gap.To) {
@@ -154,9 +154,9 @@ type UnitWork struct {
 	Worked time.Duration `json:"worked"`
 }
 
-// DistrictAt returns the district whose units handled a case at a given time: the district whose
+// districtAt returns the district whose units handled a case at a given time: the district whose
 // log has the case, or the one that continues it.
-func DistrictAt(h *History, at time.Time) string {
+func districtAt(h *History, at time.Time) string {
 	return cmp.Or(h.Register.Organisation().At(at).ContinuedBy(), h.Case.District)
 }
 

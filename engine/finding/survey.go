@@ -213,7 +213,7 @@ func (s *Survey) finishCase(h *history.History) error {
 	for i, f := range found {
 		if !f.At.Before(s.From) && (s.Unit == "" || slices.ContainsFunc(f.Parties, func(p Party) bool { return p.Unit == s.Unit })) {
 			s.Cases = append(s.Cases, CaseFinding{
-				Finding: f, ID: ID(found, i), District: h.Case.District, UnitDistrict: DistrictAt(h, f.At),
+				Finding: f, ID: ID(found, i), District: h.Case.District, UnitDistrict: districtAt(h, f.At),
 				Case: h.Case.ID, Procedure: h.Case.Procedure, Machine: h.Machine,
 			})
 			s.pending = append(s.pending, pendingFinding{found, i})

@@ -134,9 +134,9 @@ const (
 	endedLate
 )
 
-// SettledAt returns when a filed case was settled under a time limit, or zero if it was not, and
+// settledAt returns when a filed case was settled under a time limit, or zero if it was not, and
 // whether that was after the due date in force. It agrees with Settled and Late of Sum.Filed.Due.
-func SettledAt(h *History) (at time.Time, overdue bool) {
+func settledAt(h *History) (at time.Time, overdue bool) {
 	if h.Case.Parent.Case != "" {
 		return time.Time{}, false
 	}

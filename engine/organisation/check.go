@@ -113,7 +113,7 @@ func (c *checker) checkUnit(u *Unit) {
 		c.unknown(path+".head", i18n.T("officer"), u.Head)
 	}
 	for i, o := range u.Officers {
-		if !IsOfficerID(o.ID) {
+		if !isOfficerID(o.ID) {
 			c.fault(path+".officers."+o.ID, "%q cannot be an officer's id; use at most 128 bytes of printable text with a letter or digit, and no space or colon", o.ID)
 		}
 		if isReserved(o.ID) {

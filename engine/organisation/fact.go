@@ -104,9 +104,9 @@ func Diff(old, new []Fact) []Fact {
 	return list
 }
 
-// Apply returns a copy of facts with the changes applied. facts must be sorted like the
+// applyChanges returns a copy of facts with the changes applied. facts must be sorted like the
 // result of Facts.
-func Apply(facts, changes []Fact) []Fact {
+func applyChanges(facts, changes []Fact) []Fact {
 	out := slices.Clone(facts)
 	for _, ch := range changes {
 		at, found := slices.BinarySearchFunc(out, ch, compareFacts)

@@ -175,7 +175,8 @@ func IsBuiltInRole(role string) bool {
 // Officer is a person in a unit, with the roles they have there. A person may be in
 // several units.
 type Officer struct {
-	// ID names the officer in journals, which nobody can erase; see [IsOfficerID].
+	// ID names the officer in journals, which nobody can erase. It is printable text with a letter or digit
+	// and without a space or colon, such as an e-mail address.
 	ID    string   `json:"id"`
 	Roles []string `json:"roles,omitempty"`
 	// Person is not part of the fact, so that it can be erased.
@@ -192,10 +193,10 @@ func (o *Officer) HasRole(role string) bool {
 // MaxOfficerID is the maximum length of an officer's id, in bytes.
 const MaxOfficerID = 128
 
-// IsOfficerID reports whether a text has the form of an officer's id: printable text in Unicode's
+// isOfficerID reports whether a text has the form of an officer's id: printable text in Unicode's
 // composed form, with a letter or digit and without a space or colon. An e-mail address is valid.
 // Ids are compared exactly.
-func IsOfficerID(id string) bool {
+func isOfficerID(id string) bool {
 	return len(id) <= MaxOfficerID && utf8.ValidString(id) && norm.NFC.IsNormalString(id) &&
 		!strings.ContainsFunc(id, func(r rune) bool { return !unicode.IsPrint(r) || r == ' ' || r == ':' }) &&
 		strings.ContainsFunc(id, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) })

@@ -167,7 +167,7 @@ func (t *Timeline) With(position int64, at time.Time, zone calendar.Zone, change
 	if err != nil {
 		return nil, err
 	}
-	return &Timeline{moments: append(slices.Clip(moments), moment{at: at, view: view}), facts: Apply(t.Facts(), changes)}, nil
+	return &Timeline{moments: append(slices.Clip(moments), moment{at: at, view: view}), facts: applyChanges(t.Facts(), changes)}, nil
 }
 
 // WithPosition is [Timeline.With] for records that do not change the organisation: only the

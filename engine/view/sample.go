@@ -18,15 +18,15 @@ type Sample struct {
 
 // Message describes the draw in a sentence.
 func (s *Sample) Message() i18n.Text {
-	return i18n.T("Drawn from %s with the seed %q, up to entry %s", counted(s.Among, i18n.T("case")), s.Seed, FormatPositions(s.UpTo))
+	return i18n.T("Drawn from %s with the seed %q, up to entry %s", counted(s.Among, i18n.T("case")), s.Seed, formatPositions(s.UpTo))
 }
 
-// FormatPositions writes positions in logs as "north:120,south:95".
-func FormatPositions(positions map[string]int64) string {
+// formatPositions writes positions in logs as "north:120,south:95".
+func formatPositions(positions map[string]int64) string {
 	return joinMapped(slices.Sorted(maps.Keys(positions)), ",", func(log string) string { return log + ":" + strconv.FormatInt(positions[log], 10) })
 }
 
-// ParsePositions reads what [FormatPositions] writes. It returns an empty map for "".
+// ParsePositions reads positions in logs, written as "north:120,south:95". It returns an empty map for "".
 func ParsePositions(text string) (map[string]int64, error) {
 	positions := map[string]int64{}
 	for _, part := range strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' }) {

@@ -1,0 +1,4 @@
+package calendar
+
+// ParseSeason lets the tests parse a season.
+var ParseSeason = parseSeason
