@@ -7,7 +7,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/motcua/motcua/adapters/attachmentfolder"
+	"github.com/motcua/motcua/adapters/folder"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
@@ -24,7 +24,7 @@ func ExampleClient_Do() {
 	defer db.Close()
 	defer stop()
 	eng, err := engine.Open(ctx, engine.Config{
-		Store: db, Attachments: attachmentfolder.New("papers"), Procedures: procedures.Load, Calendars: procedures.Calendar,
+		Store: db, Attachments: folder.NewAttachments("papers"), Procedures: procedures.Load, Calendars: procedures.Calendar,
 	})
 	check(err)
 	go eng.Run(ctx) // until ctx ends

@@ -6,7 +6,7 @@
 // Any number of machines and databases may share the bucket. The server must be strongly consistent: every write must
 // be visible to all readers immediately.
 //
-// The key of an attachment, such as "3f/3fa9…", is its final path in package attachmentfolder, so any tool can copy a
+// The key of an attachment, such as "3f/3fa9…", is its final path in package folder, so any tool can copy a
 // folder into a bucket and back. Until a case refers to the attachment, an empty object "new/3fa9…" marks it as
 // unattached. Content is never copied or moved, so it cannot reappear after it was erased.
 package attachmentbucket

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/adapters/attachmentfolder"
+	"github.com/motcua/motcua/adapters/folder"
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
@@ -86,7 +86,7 @@ func newFixture(t testing.TB, stopping ...chan struct{}) *fixture {
 	ctx := t.Context()
 	eng, err := engine.Open(ctx, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar,
-		Attachments: attachmentfolder.New(t.TempDir()),
+		Attachments: folder.NewAttachments(t.TempDir()),
 		Random:      rand.NewChaCha8([32]byte{}),
 		Procedures:  func(string) ([]byte, error) { return []byte(extract), nil },
 	})

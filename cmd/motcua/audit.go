@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/motcua/motcua/adapters/sealfolder"
+	"github.com/motcua/motcua/adapters/folder"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine/audit"
@@ -25,7 +25,7 @@ func auditCmd(a *app) *cobra.Command {
 }
 
 func auditReplayCmd(a *app) *cobra.Command {
-	var folder, until, ref, reference string
+	var dir, until, ref, reference string
 	var accepted []string
 	c := &cobra.Command{
 		Use:   "replay",
@@ -43,13 +43,13 @@ not accepted that restore with --accept.`),
   motcua audit replay --db audit.db --seals seals`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, args []string) error {
-			if ref != "" && folder+until != "" {
+			if ref != "" && dir+until != "" {
 				return cli.BadInput("--case cannot be used with seals; to compare one case with them, use motcua audit prove CASE --seals FOLDER")
 			}
 			if ref != "" {
 				return a.query(new(""), func(ctx context.Context, s *session, _ []string) error { return replayCase(ctx, s, ref) })(c, args)
 			}
-			seals, err := openSeals(folder)
+			seals, err := openSeals(dir)
 			if err != nil {
 				return err
 			}
@@ -106,7 +106,7 @@ not accepted that restore with --accept.`),
 		},
 	}
 	f := a.Flags(c)
-	f.Add(&folder, "--seals FOLDER", "Compare the database with the seals in this folder")
+	f.Add(&dir, "--seals FOLDER", "Compare the database with the seals in this folder")
 	f.Add(&until, "--until TIME", "Ignore seals received after this time, such as those that are newer than the copy")
 	f.Add(&accepted, "--accept CODE", "Accept the restore with this code, although it has lost sealed entries")
 	f.Add(&reference, "--calendar NAME", "Compare the districts' calendars with this built-in calendar or file")
@@ -132,18 +132,18 @@ func replayCase(ctx context.Context, s *session, ref string) error {
 }
 
 // openSeals returns the seals in the folder of --seals, which must have some, or nil without the flag.
-func openSeals(folder string) (seal.Archive, error) {
-	if folder == "" {
+func openSeals(dir string) (seal.Archive, error) {
+	if dir == "" {
 		return nil, nil
 	}
-	districts, err := sealfolder.Folder(folder).Districts()
+	districts, err := folder.Seals(dir).Districts()
 	switch {
 	case err != nil:
-		return nil, cli.ReadError(folder, err)
+		return nil, cli.ReadError(dir, err)
 	case len(districts) == 0:
-		return nil, cli.BadInput("%q has no seals; name the folder that motcua audit witness writes to", folder)
+		return nil, cli.BadInput("%q has no seals; name the folder that motcua audit witness writes to", dir)
 	}
-	return sealfolder.Folder(folder), nil
+	return folder.Seals(dir), nil
 }
 
 // receivedUntil applies the flag --until.

@@ -18,7 +18,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/motcua/motcua/adapters/sealfolder"
+	"github.com/motcua/motcua/adapters/folder"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
@@ -132,14 +132,14 @@ func (w *witness) take(ctx context.Context, from sealSource) error {
 	if err != nil {
 		return err
 	}
-	folder := sealfolder.Folder(w.folder)
-	known, err := folder.Districts()
+	archive := folder.Seals(w.folder)
+	known, err := archive.Districts()
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return cli.ReadError(w.folder, err)
 	}
 	all := []view.WitnessedSeal{}
 	for _, district := range slices.Compact(slices.Sorted(slices.Values(append(listed.Districts, known...)))) {
-		doc, err := takeSeal(ctx, from, folder, district)
+		doc, err := takeSeal(ctx, from, archive, district)
 		switch isGone := errors.Is(err, engine.ErrNotFound); {
 		case ctx.Err() != nil:
 			return ctx.Err()
@@ -157,8 +157,8 @@ func (w *witness) take(ctx context.Context, from sealSource) error {
 	return w.report(all)
 }
 
-func takeSeal(ctx context.Context, from sealSource, folder sealfolder.Folder, district string) (doc view.WitnessedSeal, err error) {
-	last, err := folder.Last(district)
+func takeSeal(ctx context.Context, from sealSource, archive folder.Seals, district string) (doc view.WitnessedSeal, err error) {
+	last, err := archive.Last(district)
 	if err != nil {
 		return doc, err
 	}
@@ -173,7 +173,7 @@ func takeSeal(ctx context.Context, from sealSource, folder sealfolder.Folder, di
 	if s.District != district {
 		return doc, i18n.NewError("the answer is a seal of %s", s.District)
 	}
-	return folder.Keep(seal.Kept{Seal: s, Received: wallClock()}, &seal.Consistency{Log: sent.Proof, Register: sent.RegisterProof})
+	return archive.Keep(seal.Kept{Seal: s, Received: wallClock()}, &seal.Consistency{Log: sent.Proof, Register: sent.RegisterProof})
 }
 
 // maxSealText is the most that is read from a server or a file, in bytes. It is enough for the
@@ -196,7 +196,7 @@ func (w *witness) keepFiles(files []string) error {
 	}
 	var all []view.WitnessedSeal
 	for _, s := range seals {
-		doc, err := sealfolder.Folder(w.folder).Keep(seal.Kept{Seal: s, Received: wallClock()}, nil)
+		doc, err := folder.Seals(w.folder).Keep(seal.Kept{Seal: s, Received: wallClock()}, nil)
 		if err != nil {
 			return cli.WriteError(w.folder, err)
 		}

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/adapters/attachmentbucket"
-	"github.com/motcua/motcua/adapters/attachmentfolder"
+	"github.com/motcua/motcua/adapters/folder"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -16,7 +16,7 @@ import (
 func (a *App) Attachments(db string) (store.Attachments, error) {
 	place := a.AttachmentPlace(db)
 	if !IsBucket(place) {
-		return attachmentfolder.New(place), nil
+		return folder.NewAttachments(place), nil
 	}
 	bucket, err := attachmentbucket.New(place, a.Getenv)
 	if err != nil {
@@ -34,14 +34,14 @@ func (a *App) AttachmentPlace(db string) string {
 	if IsPostgres(db) {
 		parent = "."
 	}
-	folder := filepath.Join(parent, "motcua-attachments")
+	dir := filepath.Join(parent, "motcua-attachments")
 	former := filepath.Join(parent, formerAttachments)
-	if _, err := os.Lstat(folder); err != nil {
+	if _, err := os.Lstat(dir); err != nil {
 		if _, err := os.Lstat(former); err == nil { // also a link to a disk that is not mounted
 			return former
 		}
 	}
-	return folder
+	return dir
 }
 
 // formerAttachments is the default folder of motcua 0.1.0, which stays in use where it exists.

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/adapters/attachmentfolder"
+	"github.com/motcua/motcua/adapters/folder"
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
@@ -100,8 +100,8 @@ func (s *blockedStore) Commit(ctx context.Context, changes []store.Change) ([]st
 
 func TestMetricsFollowWhatHappens(t *testing.T) {
 	const lots = 1e18
-	st, folder := &blockedStore{Store: memory.New(memory.Config{Virtual: true})}, t.TempDir()
-	eng := openWard(t, engine.Config{Store: st, Attachments: attachmentfolder.New(folder), Poll: 20 * time.Millisecond})
+	st, dir := &blockedStore{Store: memory.New(memory.Config{Virtual: true})}, t.TempDir()
+	eng := openWard(t, engine.Config{Store: st, Attachments: folder.NewAttachments(dir), Poll: 20 * time.Millisecond})
 	must(t, admin.MarkAttachments(t.Context(), eng, false))
 	public, manage := monitored(t, server.Backend{Engine: eng})
 	for _, path := range []string{"/metrics", "/readyz"} {
@@ -145,7 +145,7 @@ func TestMetricsFollowWhatHappens(t *testing.T) {
 	awaitDue(t, manage, "calendar")
 	awaitMetric(t, manage, "motcua_cases_overdue", 2, 2)
 
-	must(t, os.RemoveAll(folder))
+	must(t, os.RemoveAll(dir))
 	awaitMetric(t, manage, gauge("attachments"), -lots, 25)
 
 	_, err = backup.BeginEpoch(t.Context(), eng, "xa-a")

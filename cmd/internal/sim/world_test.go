@@ -17,7 +17,7 @@ import (
 	"testing/cryptotest"
 	"time"
 
-	"github.com/motcua/motcua/adapters/sealfolder"
+	"github.com/motcua/motcua/adapters/folder"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
@@ -53,7 +53,7 @@ type world struct {
 	mail     *mailServer
 	receiver *receiver
 	worker   mode
-	witness  sealfolder.Folder
+	witness  folder.Seals
 
 	swarm swarm
 	// steps are those played so far, and index is that of the current one.
@@ -120,16 +120,16 @@ func newWorld(t *testing.T, invariants []string) *world {
 }
 
 func newEmptyWorld(t *testing.T) *world {
-	folder, err := os.MkdirTemp("", "motcua-sim-")
+	dir, err := os.MkdirTemp("", "motcua-sim-")
 	if err == nil {
-		err = os.Mkdir(filepath.Join(folder, "live"), 0o700)
+		err = os.Mkdir(filepath.Join(dir, "live"), 0o700)
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
 	w := &world{
-		t: t, ctx: t.Context(), folder: folder, now: begin, index: -1, flawless: -1, restored: -1,
-		witness: sealfolder.Folder(filepath.Join(folder, "seals")), draws: map[string]int{}, labels: map[string]string{},
+		t: t, ctx: t.Context(), folder: dir, now: begin, index: -1, flawless: -1, restored: -1,
+		witness: folder.Seals(filepath.Join(dir, "seals")), draws: map[string]int{}, labels: map[string]string{},
 		sessions: map[string]string{}, held: map[string]*write{}, refiled: map[string]bool{}, looks: map[int][]glance{},
 		invariants: map[string]invariant{},
 	}

@@ -33,7 +33,7 @@ var layers = [][]string{
 	features,
 	{"adapters/render"},
 	{"adapters/internal"},
-	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/eventlog", "adapters/listfile", "adapters/annex", "adapters/bpmn", "adapters/attachmentfolder", "adapters/attachmentbucket", "adapters/sealfolder", "adapters/httppost", "adapters/mail"},
+	{"adapters/memory", "adapters/sqlite", "adapters/postgres", "adapters/eventlog", "adapters/listfile", "adapters/annex", "adapters/bpmn", "adapters/folder", "adapters/attachmentbucket", "adapters/httppost", "adapters/mail"},
 	{"engine/enginetest", "engine/internal/testcity"},
 	{"adapters/httpapi"},
 	{"adapters/console"},
@@ -226,7 +226,7 @@ var withoutExample = []string{
 	"engine/internal/describe", "engine/internal/history", "engine/internal/indicator", "engine/internal/journal", "engine/internal/merkle",
 	"engine/internal/node", "engine/internal/record", "engine/internal/register", "engine/internal/replay", "engine/internal/testcity",
 	"adapters/annex", "adapters/attachmentbucket/s3test", "adapters/bpmn", "adapters/console", "adapters/eventlog", "adapters/httpapi",
-	"adapters/internal", "adapters/mail", "adapters/memory", "adapters/postgres", "adapters/sealfolder", "adapters/sqlite",
+	"adapters/internal", "adapters/mail", "adapters/memory", "adapters/postgres", "adapters/sqlite",
 }
 
 // The benchmark measures the databases themselves in these files.

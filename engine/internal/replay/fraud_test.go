@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/adapters/attachmentfolder"
+	"github.com/motcua/motcua/adapters/folder"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
@@ -244,8 +244,8 @@ var frauds = []attack{
 		expect(s, s.auditCopy(), "", "left out of this copy") // it takes the full database
 	}},
 	{"a file is swapped, and then deleted", func(s *scene) {
-		folder := s.TempDir()
-		attachments := attachmentfolder.New(folder)
+		dir := s.TempDir()
+		attachments := folder.NewAttachments(dir)
 		s.configure = func(c *engine.Config) { c.Attachments = attachments }
 		s.start(s.store)
 		withScan := strings.NewReplacer("version: 1", "version: 2", "needs: [name]", "needs: [name, scan]", "clocks:", "documents: {scan: Bản chụp | Scan}\nclocks:")
@@ -260,7 +260,7 @@ var frauds = []attack{
 			return err
 		}})
 		withFiles := func(change func(path string) error) view.Audit {
-			must(s, filepath.WalkDir(folder, func(path string, d os.DirEntry, err error) error {
+			must(s, filepath.WalkDir(dir, func(path string, d os.DirEntry, err error) error {
 				if err != nil || d.IsDir() {
 					return err
 				}

@@ -11,10 +11,9 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/attachmentfolder"
+	"github.com/motcua/motcua/adapters/folder"
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
-	"github.com/motcua/motcua/adapters/sealfolder"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -110,7 +109,7 @@ var shippedBy = map[string]shipped{
 type fixture struct {
 	backend
 	address, attachments string
-	seals                sealfolder.Folder
+	seals                folder.Seals
 	want                 expected
 	shipped              shipped
 }
@@ -143,7 +142,7 @@ func forEachFixture(t *testing.T, test func(*testing.T, fixture)) {
 
 func loadFixture(t *testing.T, release string, b backend) fixture {
 	dir := filepath.Join(release, b.name)
-	f := fixture{backend: b, address: b.load(t, dir), attachments: t.TempDir(), seals: sealfolder.Folder(filepath.Join(dir, "seals"))}
+	f := fixture{backend: b, address: b.load(t, dir), attachments: t.TempDir(), seals: folder.Seals(filepath.Join(dir, "seals"))}
 	f.shipped = shippedBy[filepath.Base(release)]
 	must(t, os.CopyFS(f.attachments, os.DirFS(filepath.Join(dir, "attachments"))))
 	text, err := os.ReadFile(filepath.Join(dir, "expected.json"))
@@ -161,7 +160,7 @@ func (b backend) migrate(t *testing.T, address string) store.Store {
 	return s
 }
 
-func (f fixture) files() *attachmentfolder.Folder { return attachmentfolder.New(f.attachments) }
+func (f fixture) files() *folder.Attachments { return folder.NewAttachments(f.attachments) }
 
 func gunzip(t *testing.T, path string) []byte {
 	file, err := os.Open(path)

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/sealfolder"
+	"github.com/motcua/motcua/adapters/folder"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
@@ -58,9 +58,9 @@ func TestReplayFailsOnAChangedFixture(t *testing.T) {
 		"a lost entry":   execute(`delete from journal where position = (select max(position) from journal)`),
 		"another value":  execute(`update private set value = cast('Lê Văn Chín' as blob) where name = 'requester'`),
 		"no attachments": func(t *testing.T, f *fixture) { must(t, os.RemoveAll(f.attachments)) },
-		"no seals":       func(t *testing.T, f *fixture) { f.seals = sealfolder.Folder(t.TempDir()) },
+		"no seals":       func(t *testing.T, f *fixture) { f.seals = folder.Seals(t.TempDir()) },
 		"the seals of another history": func(_ *testing.T, f *fixture) {
-			f.seals = sealfolder.Folder(filepath.Join(release, postgresBackend.name, "seals"))
+			f.seals = folder.Seals(filepath.Join(release, postgresBackend.name, "seals"))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

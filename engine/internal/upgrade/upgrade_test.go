@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"github.com/motcua/motcua/adapters/attachmentfolder"
+	"github.com/motcua/motcua/adapters/folder"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
@@ -85,7 +85,7 @@ func (in *installation) checkAttachments(t *testing.T) {
 	}
 
 	// The database still remembers which folder holds its attachments.
-	other, err := engine.Open(t.Context(), engine.Config{Store: in.store, Attachments: attachmentfolder.New(t.TempDir())})
+	other, err := engine.Open(t.Context(), engine.Config{Store: in.store, Attachments: folder.NewAttachments(t.TempDir())})
 	must(t, err)
 	if err := admin.CheckAttachments(t.Context(), other); !errors.Is(err, engine.ErrInvalid) {
 		t.Errorf("an engine with another folder: got %v, want ErrInvalid", err)

@@ -1,4 +1,4 @@
-package sealfolder_test
+package folder_test
 
 import (
 	"os"
@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/mod/sumdb/tlog"
 
-	"github.com/motcua/motcua/adapters/sealfolder"
+	"github.com/motcua/motcua/adapters/folder"
 	"github.com/motcua/motcua/engine/seal"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -40,7 +40,7 @@ func treeOf(letters string, since int64) (tlog.Tree, seal.Hashes) {
 }
 
 func TestEachSealIsHeldAgainstTheLastAndKept(t *testing.T) {
-	folder := sealfolder.Folder(t.TempDir())
+	archive := folder.Seals(t.TempDir())
 	received := time.Date(2026, 12, 3, 7, 0, 0, 0, time.UTC)
 	rounds := []struct {
 		log, register, epoch, secret string
@@ -62,20 +62,20 @@ func TestEachSealIsHeldAgainstTheLastAndKept(t *testing.T) {
 		{log: "abz", register: "re", epoch: "1", want: view.SealProved},
 	}
 	for i, r := range rounds {
-		last := must(folder.Last("xa-a"))
+		last := must(archive.Last("xa-a"))
 		c, proof := seal.Checkpoint{District: "xa-a", Epoch: r.epoch}, new(seal.Consistency)
 		c.Log, proof.Log = treeOf(r.log, last.Log.N)
 		c.Register, proof.Register = treeOf(r.register, last.Register.N)
 		if r.asText {
 			proof = nil
 		}
-		got := must(folder.Keep(seal.Kept{Seal: must(c.Sign([]byte(r.secret))), Received: received}, proof)) // all in one instant
+		got := must(archive.Keep(seal.Kept{Seal: must(c.Sign([]byte(r.secret))), Received: received}, proof)) // all in one instant
 		if got.Status != r.want || !strings.Contains(got.Message.EN, r.why) {
 			t.Errorf("round %d: %+v", i, got)
 		}
 	}
-	kept := must(folder.Seals("xa-a"))
-	if len(kept) != len(rounds) || !kept[0].Received.Equal(received) || !slices.Equal(must(folder.Districts()), []string{"xa-a"}) {
+	kept := must(archive.Seals("xa-a"))
+	if len(kept) != len(rounds) || !kept[0].Received.Equal(received) || !slices.Equal(must(archive.Districts()), []string{"xa-a"}) {
 		t.Fatalf("%d seals are kept: %+v", len(kept), kept)
 	}
 	for i, k := range kept {
@@ -83,10 +83,10 @@ func TestEachSealIsHeldAgainstTheLastAndKept(t *testing.T) {
 			t.Errorf("seal %d is out of order", i)
 		}
 	}
-	if err := os.Rename(filepath.Join(string(folder), "xa-a"), filepath.Join(string(folder), "xa-b")); err != nil {
+	if err := os.Rename(filepath.Join(string(archive), "xa-a"), filepath.Join(string(archive), "xa-b")); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := folder.Seals("xa-b"); err == nil {
+	if _, err := archive.Seals("xa-b"); err == nil {
 		t.Error("the seals of another district are accepted")
 	}
 }

@@ -1,15 +1,4 @@
-// Package attachmentfolder stores the attachments of cases as files in a folder. It implements [store.Attachments], for
-// engine.Config.Attachments:
-//
-//	attachments := attachmentfolder.New("/var/lib/motcua/attachments")
-//
-// An upload stays in the subfolder "new" until a case refers to it. It then moves to one of 256 subfolders, which is
-// named after the first two digits of the attachment's name. The folder holds only the files; the database records
-// which case refers to which attachment.
-//
-// Names are unique, so several machines and databases may share the folder. A file never changes, so any program can
-// back the folder up at any time.
-package attachmentfolder
+package folder
 
 import (
 	"context"
@@ -28,14 +17,21 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-var _ store.Attachments = (*Folder)(nil)
+var _ store.Attachments = (*Attachments)(nil)
 
-// Folder is a folder of attachments. It is safe for concurrent use. Its methods report a failure of the file system as
-// [store.ErrUnavailable].
-type Folder struct{ dir string }
+// Attachments is a folder of attachments. It implements [store.Attachments], and is safe for concurrent use. Its methods
+// report a failure of the file system as [store.ErrUnavailable].
+//
+// An upload stays in the subfolder "new" until a case refers to it. It then moves to one of 256 subfolders, which is
+// named after the first two digits of the attachment's name. The folder holds only the files; the database records
+// which case refers to which attachment.
+//
+// Names are unique, so several machines and databases may share the folder. A file never changes, so any program can
+// back the folder up at any time.
+type Attachments struct{ dir string }
 
-// New returns the attachments in dir. If dir does not exist, the first [Folder.Put] creates it.
-func New(dir string) *Folder { return &Folder{dir} }
+// NewAttachments returns the attachments in dir. If dir does not exist, the first [Attachments.Put] creates it.
+func NewAttachments(dir string) *Attachments { return &Attachments{dir} }
 
 const (
 	incoming   = "new"   // the subfolder of unattached uploads
@@ -43,7 +39,7 @@ const (
 )
 
 // Put implements [store.Attachments].
-func (f *Folder) Put(ctx context.Context, write func(io.Writer) (string, error)) error {
+func (f *Attachments) Put(ctx context.Context, write func(io.Writer) (string, error)) error {
 	if err := os.MkdirAll(f.dir, 0o700); err != nil {
 		return translate(err)
 	}
@@ -80,7 +76,7 @@ func writeDraft(file *os.File, write func(io.Writer) (string, error)) (string, e
 }
 
 // Open implements [store.Attachments].
-func (f *Folder) Open(ctx context.Context, name string) (opened *store.Attachment, err error) {
+func (f *Attachments) Open(ctx context.Context, name string) (opened *store.Attachment, err error) {
 	err = f.find(name, func(r *os.Root, relPath string, attached bool) error {
 		file, err := r.Open(relPath)
 		if err != nil {
@@ -97,7 +93,7 @@ func (f *Folder) Open(ctx context.Context, name string) (opened *store.Attachmen
 }
 
 // Attach implements [store.Attachments].
-func (f *Folder) Attach(ctx context.Context, name string) error {
+func (f *Attachments) Attach(ctx context.Context, name string) error {
 	return f.find(name, func(r *os.Root, relPath string, attached bool) error {
 		if _, err := r.Stat(relPath); err != nil || attached {
 			return err
@@ -113,7 +109,7 @@ func (f *Folder) Attach(ctx context.Context, name string) error {
 }
 
 // Remove implements [store.Attachments].
-func (f *Folder) Remove(ctx context.Context, name string) error {
+func (f *Attachments) Remove(ctx context.Context, name string) error {
 	for {
 		err := f.find(name, func(r *os.Root, relPath string, _ bool) error { return r.Remove(relPath) })
 		if errors.Is(err, store.ErrNotFound) {
@@ -126,7 +122,7 @@ func (f *Folder) Remove(ctx context.Context, name string) error {
 }
 
 // Unattached implements [store.Attachments].
-func (f *Folder) Unattached(ctx context.Context, before time.Time) (names []string, err error) {
+func (f *Attachments) Unattached(ctx context.Context, before time.Time) (names []string, err error) {
 	err = f.withRoot(func(r *os.Root) error {
 		files, err := fs.ReadDir(r.FS(), incoming)
 		for _, file := range files {
@@ -156,7 +152,7 @@ func (f *Folder) Unattached(ctx context.Context, before time.Time) (names []stri
 
 // find calls do with the path that an attachment has while it is unattached and, if no file is there, with the path
 // that it has afterwards. This order also finds a file that is being attached concurrently.
-func (f *Folder) find(name string, do func(r *os.Root, relPath string, attached bool) error) error {
+func (f *Attachments) find(name string, do func(r *os.Root, relPath string, attached bool) error) error {
 	if err := store.CheckAttachmentName(name); err != nil {
 		return err
 	}
@@ -170,7 +166,7 @@ func (f *Folder) find(name string, do func(r *os.Root, relPath string, attached 
 }
 
 // withRoot calls do with the folder opened as a root, which no path can escape.
-func (f *Folder) withRoot(do func(*os.Root) error) error {
+func (f *Attachments) withRoot(do func(*os.Root) error) error {
 	r, err := os.OpenRoot(f.dir)
 	if err != nil {
 		return translate(err)

@@ -1,4 +1,4 @@
-package attachmentfolder_test
+package folder_test
 
 import (
 	"context"
@@ -9,12 +9,12 @@ import (
 	"os"
 	"strings"
 
-	"github.com/motcua/motcua/adapters/attachmentfolder"
+	"github.com/motcua/motcua/adapters/folder"
 )
 
 // An upload waits in the subfolder "new" until a case refers to it. A program only passes the folder to
 // engine.Config.Attachments; the calls below are those that the engine makes.
-func Example() {
+func ExampleAttachments() {
 	ctx := context.Background()
 	dir, err := os.MkdirTemp("", "attachments")
 	check(err)
@@ -25,13 +25,14 @@ func Example() {
 		fmt.Printf("%.12s\n", files)
 	}
 
-	folder, name := attachmentfolder.New(dir), strings.Repeat("3fa9", 16)
-	check(folder.Put(ctx, func(w io.Writer) (string, error) {
+	attachments := folder.NewAttachments(dir)
+	name := strings.Repeat("3fa9", 16)
+	check(attachments.Put(ctx, func(w io.Writer) (string, error) {
 		_, err := io.WriteString(w, "a scanned site plan")
 		return name, err
 	}))
 	printFiles()
-	check(folder.Attach(ctx, name))
+	check(attachments.Attach(ctx, name))
 	printFiles()
 	// Output:
 	// [new/3fa93fa9]

@@ -1,11 +1,4 @@
-// Package sealfolder keeps a witness's seals as plain files. Each district has a folder, and each
-// seal a file that is named by the time of its receipt, in UTC:
-//
-//	phuong-hoan-kiem/20261203T070000.000000Z.seal
-//	phuong-hoan-kiem/20261203T080000.000000Z.contradicts.seal
-//
-// No file is ever changed or removed. Files with other endings are ignored.
-package sealfolder
+package folder
 
 import (
 	"errors"
@@ -21,9 +14,16 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Folder is the path of a folder of seals. It implements [seal.Archive]. Its errors are a
+// Seals is the path of a folder of seals. It implements [seal.Archive]. Its errors are a
 // *fs.PathError, or an [i18n.Error] for a file that is not a seal of its district.
-type Folder string
+//
+// Each district has a subfolder, and each seal a file that is named by the time of its receipt, in UTC:
+//
+//	phuong-hoan-kiem/20261203T070000.000000Z.seal
+//	phuong-hoan-kiem/20261203T080000.000000Z.contradicts.seal
+//
+// No file is ever changed or removed. Files with other endings are ignored.
+type Seals string
 
 const (
 	timeLayout    = "20060102T150405.000000Z"
@@ -32,7 +32,7 @@ const (
 )
 
 // Districts implements [seal.Archive]. The folder must exist.
-func (f Folder) Districts() (districts []string, err error) {
+func (f Seals) Districts() (districts []string, err error) {
 	entries, err := os.ReadDir(string(f))
 	if err != nil {
 		return nil, err
@@ -53,7 +53,7 @@ func (f Folder) Districts() (districts []string, err error) {
 }
 
 // Seals implements [seal.Archive].
-func (f Folder) Seals(district string) ([]seal.Kept, error) {
+func (f Seals) Seals(district string) ([]seal.Kept, error) {
 	names, err := f.files(district)
 	all := make([]seal.Kept, len(names))
 	if err != nil {
@@ -68,7 +68,7 @@ func (f Folder) Seals(district string) ([]seal.Kept, error) {
 }
 
 // Last returns the seal that a district's next one must extend, or the zero value if it has none.
-func (f Folder) Last(district string) (seal.Kept, error) {
+func (f Seals) Last(district string) (seal.Kept, error) {
 	names, err := f.files(district)
 	if err != nil {
 		return seal.Kept{}, err
@@ -76,7 +76,7 @@ func (f Folder) Last(district string) (seal.Kept, error) {
 	return f.last(district, names)
 }
 
-func (f Folder) last(district string, names []string) (seal.Kept, error) {
+func (f Seals) last(district string, names []string) (seal.Kept, error) {
 	for _, name := range slices.Backward(names) {
 		if !strings.HasSuffix(name, contradicting) {
 			return f.read(district, name)
@@ -85,12 +85,12 @@ func (f Folder) last(district string, names []string) (seal.Kept, error) {
 	return seal.Kept{}, nil
 }
 
-// Keep verifies a seal against [Folder.Last] and stores it, whatever the outcome. proof is nil if
+// Keep verifies a seal against [Seals.Last] and stores it, whatever the outcome. proof is nil if
 // the seal came without one.
 //
 // After a contradiction, later seals are still verified against the earlier one, so the alarm
 // persists. It stops only if the district has recorded a restore, which an audit then reports.
-func (f Folder) Keep(s seal.Kept, proof *seal.Consistency) (view.WitnessedSeal, error) {
+func (f Seals) Keep(s seal.Kept, proof *seal.Consistency) (view.WitnessedSeal, error) {
 	doc := view.WitnessedSeal{District: s.District, Status: view.SealFirst, Entries: s.Log.N, Received: s.Received.UTC().Truncate(time.Microsecond)}
 	names, err := f.files(s.District)
 	if err != nil {
@@ -121,11 +121,11 @@ func (f Folder) Keep(s seal.Kept, proof *seal.Consistency) (view.WitnessedSeal, 
 		}
 	}
 	doc.File = filepath.Join(string(f), s.District, doc.Received.Format(timeLayout)+suffix)
-	return doc, write(doc.File, s.Text)
+	return doc, writeSeal(doc.File, s.Text)
 }
 
 // files returns the names of a district's seals, the oldest first.
-func (f Folder) files(district string) (names []string, err error) {
+func (f Seals) files(district string) (names []string, err error) {
 	entries, err := os.ReadDir(filepath.Join(string(f), district))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -138,7 +138,7 @@ func (f Folder) files(district string) (names []string, err error) {
 	return names, err
 }
 
-func (f Folder) read(district, name string) (k seal.Kept, err error) {
+func (f Seals) read(district, name string) (k seal.Kept, err error) {
 	path := filepath.Join(string(f), district, name)
 	text, err := os.ReadFile(path)
 	if err != nil {
@@ -160,8 +160,8 @@ func receivedAt(name string) (time.Time, error) {
 	return time.Parse(timeLayout, strings.TrimSuffix(strings.TrimSuffix(name, contradicting), ending))
 }
 
-// write makes a file durable under its name, completely or not at all.
-func write(path, text string) error {
+// writeSeal makes a file durable under its name, completely or not at all.
+func writeSeal(path, text string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
 	}

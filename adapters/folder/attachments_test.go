@@ -1,4 +1,4 @@
-package attachmentfolder
+package folder
 
 import (
 	"io/fs"
@@ -11,7 +11,7 @@ import (
 
 func TestAttachments(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "papers")
-	storetest.RunAttachments(t, New(dir))
+	storetest.RunAttachments(t, NewAttachments(dir))
 	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, d fs.DirEntry, err error) error {
 		if err == nil && !d.IsDir() {
 			t.Errorf("%s is left behind", name)
