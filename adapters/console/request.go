@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
@@ -138,7 +137,7 @@ func requestLanguage(r *http.Request) i18n.Lang {
 	if c, err := r.Cookie("lang"); err == nil {
 		return i18n.Lang(c.Value).Known()
 	}
-	return httpapi.Language(r)
+	return web.Language(r)
 }
 
 // switchLanguage handles ?lang= by storing the choice in a cookie and redirecting to the

@@ -11,6 +11,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
+	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -63,7 +64,7 @@ func mountDownload(s *server, op huma.Operation) {
 		Description: "The file, as an image, a PDF, an office document or application/octet-stream", Content: binaryContent,
 	}
 	huma.Register(s.api, op, func(ctx context.Context, in *struct {
-		CaseParam
+		wire.CaseParam
 		Name string `path:"name" maxLength:"80" doc:"The ref of the file: the name of its document, followed by .2 for the second file, and so on. Append @4 for the file that entry 4 submitted" example:"original"`
 	}) (*huma.StreamResponse, error) {
 		c := ctx.Value(callKey{}).(*call)

@@ -17,6 +17,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
@@ -176,7 +177,7 @@ var validationMessages = []struct {
 var fieldName = regexp.MustCompile(`^\.[a-z][A-Za-z_-]{0,29}$`)
 
 // translateValidation puts one of huma's validation errors into the caller's language.
-func (c *call) translateValidation(d *huma.ErrorDetail) InvalidInput {
+func (c *call) translateValidation(d *huma.ErrorDetail) wire.InvalidInput {
 	for _, m := range validationMessages {
 		if at := m.pattern.FindStringSubmatchIndex(d.Message); at != nil {
 			detail := m.pattern.ExpandString(nil, m.message.In(c.lang), d.Message, at)
@@ -184,8 +185,8 @@ func (c *call) translateValidation(d *huma.ErrorDetail) InvalidInput {
 			if m.code == "unknown" && fieldName.MatchString(strings.TrimPrefix(d.Location, place)) {
 				place = d.Location
 			}
-			return InvalidInput{Place: place, Code: m.code, Detail: string(detail)}
+			return wire.InvalidInput{Place: place, Code: m.code, Detail: string(detail)}
 		}
 	}
-	return InvalidInput{}
+	return wire.InvalidInput{}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -79,7 +80,7 @@ func TestAnUnknownFieldIsNamed(t *testing.T) {
 	for _, c := range [][3]string{
 		{"", `, "childUnits": {}`, "body.childUnits"}, {"?dry_run=1", "", "query.dry_run"}, {"", `, "Đỗ Minh 001090012345": 1`, "body"},
 	} {
-		var p httpapi.Problem
+		var p wire.Problem
 		w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases"+c[0], `{"procedure": "extract"`+c[1]+`}`).expect(http.StatusUnprocessableEntity, &p)
 		if p.Place != c[2] {
 			t.Errorf("%q: at %q", c, p.Place)

@@ -3,6 +3,7 @@ package httpapi
 import (
 	"cmp"
 
+	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
@@ -11,26 +12,26 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func (c *call) listDistricts(*struct{ AsOfParam }) (view.Districts, error) {
+func (c *call) listDistricts(*struct{ wire.AsOfParam }) (view.Districts, error) {
 	return c.client.Within("").Districts(c.ctx())
 }
 
 func (c *call) showDistrict(in *struct {
-	DistrictParam
-	AsOfParam
+	wire.DistrictParam
+	wire.AsOfParam
 }) (doc view.Districts, err error) {
 	return c.within(in.District).Districts(c.ctx())
 }
 
 func (c *call) showDistrictHistory(in *struct {
-	DistrictParam
-	AsOfParam
+	wire.DistrictParam
+	wire.AsOfParam
 }) (doc view.RegisterHistory, err error) {
 	return admin.For(c.within(in.District)).DistrictHistory(c.ctx())
 }
 
 func (c *call) showCalendar(in *struct {
-	DistrictParam
+	wire.DistrictParam
 	Year    int    `query:"year" minimum:"1" maximum:"9999" doc:"The year; defaults to the current year" example:"2026"`
 	Version string `query:"version" maxLength:"256" doc:"The calendar version named in an entry; defaults to the one in force"`
 }) (doc view.Year, err error) {
@@ -50,7 +51,7 @@ func (c *call) showCalendar(in *struct {
 }
 
 func (c *call) loadDistrict(in *struct {
-	DistrictParam
+	wire.DistrictParam
 	On      string `query:"on" maxLength:"10" doc:"The date on which the file takes effect and is recorded" example:"2027-01-01"`
 	DryRun  bool   `query:"dry_run" doc:"Only report what the file changes, and which open cases it affects"`
 	RawBody []byte `contentType:"application/yaml"`
@@ -65,12 +66,12 @@ func (c *call) loadDistrict(in *struct {
 	return admin.For(c.within(in.District)).LoadDistrict(c.ctx(), engine.File{Name: in.District + ".yaml", Text: in.RawBody}, o)
 }
 
-func (c *call) showDistrictFile(in *struct{ DistrictParam }) (view.DistrictFile, error) {
+func (c *call) showDistrictFile(in *struct{ wire.DistrictParam }) (view.DistrictFile, error) {
 	return admin.For(c.within(in.District)).DistrictFile(c.ctx())
 }
 
 func (c *call) cancelPlan(in *struct {
-	DistrictParam
+	wire.DistrictParam
 	Plan string `path:"plan" maxLength:"64" doc:"The id of a plan in the district's history"`
 }) (doc view.RegisterHistory, err error) {
 	if err := admin.For(c.within(in.District)).CancelPlan(c.ctx(), in.Plan); err != nil {
@@ -80,7 +81,7 @@ func (c *call) cancelPlan(in *struct {
 }
 
 func (c *call) eraseOfficer(in *struct {
-	DistrictParam
+	wire.DistrictParam
 	Officer string `path:"officer" maxLength:"128" doc:"The id of an officer"`
 }) (doc view.Districts, err error) {
 	if err := admin.For(c.within(in.District)).ForgetOfficer(c.ctx(), in.Officer); err != nil {
@@ -90,7 +91,7 @@ func (c *call) eraseOfficer(in *struct {
 }
 
 func (c *call) loadLists(in *struct {
-	DistrictParam
+	wire.DistrictParam
 	DryRun bool `query:"dry_run" doc:"Only report what each list would change, with any warnings"`
 	Body   struct {
 		System string              `json:"system,omitempty" maxLength:"200" doc:"The system that produced the lists; use the same name each time. Defaults to the office in the case codes" example:"Đất đai"`
@@ -104,7 +105,7 @@ func (c *call) loadLists(in *struct {
 }
 
 func (c *call) showList(in *struct {
-	DistrictParam
+	wire.DistrictParam
 	Digest string `path:"digest" maxLength:"64" doc:"The list's digest in the district's history, or its first 12 digits"`
 }) (doc view.StoredList, err error) {
 	return external.For(c.within(in.District)).ExternalList(c.ctx(), in.Digest)

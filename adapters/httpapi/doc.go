@@ -6,7 +6,8 @@
 //	http.ListenAndServe("127.0.0.1:8080", h)
 //
 // Responses are the types of package view, the same that the command line prints with --json.
-// Errors are RFC 9457 problems (see [Problem]), which never echo the caller's input. One table, in
+// Requests and errors are the types of the package internal/wire.
+// Errors are RFC 9457 problems, which never echo the caller's input. One table, in
 // operation.go, defines the routes, the OpenAPI description (/api/v1/openapi.json) and the
 // reference page (/api/v1/docs). Their descriptions come from the comments of types and fields, and
 // their enums from the constants. After a change to either, regenerate descriptions.json:

@@ -2,6 +2,9 @@ package httpapi
 
 import "github.com/motcua/motcua/engine"
 
+// DefaultFeeds is the limit that applies if Config.Feeds is zero.
+const DefaultFeeds = defaultFeeds
+
 // RightsOf returns the right that each operation requires, by operation id.
 func RightsOf() map[string]engine.Operation {
 	all := map[string]engine.Operation{}

@@ -66,13 +66,13 @@ type tails struct {
 	open map[string]int
 }
 
-// DefaultFeeds is how many feeds one officer may have open on one server. Each open page uses one.
-const DefaultFeeds = 32
+// defaultFeeds is how many feeds one officer may have open on one server. Each open page uses one.
+const defaultFeeds = 32
 
 // admitFeed counts a feed of the caller until the request ends, or returns ErrQuota.
 func (c *call) admitFeed() error {
 	who := c.caller.District + "/" + c.caller.Officer
-	most := cmp.Or(c.Feeds, DefaultFeeds)
+	most := cmp.Or(c.Feeds, defaultFeeds)
 	c.tails.mu.Lock()
 	defer c.tails.mu.Unlock()
 	if c.tails.open[who] >= most {

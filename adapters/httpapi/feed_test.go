@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
@@ -192,7 +193,7 @@ func TestAFollowerAcrossAnEpoch(t *testing.T) {
 	begun, err := backup.BeginEpoch(t.Context(), w.Engine, "xa-a")
 	check(t, err)
 	epoch := begun.Epochs[0].ID
-	var wait httpapi.Problem
+	var wait wire.Problem
 	refused := w.send(t, "xa-a/an", http.MethodGet, "/api/v1/cases", "")
 	if refused.expect(http.StatusServiceUnavailable, &wait); wait.Code != "awaiting_approval" || refused.Header().Get("Retry-After") != "60" {
 		t.Errorf("a token that waits gets %+v, %v", wait, refused.Header())
@@ -207,7 +208,7 @@ func TestAFollowerAcrossAnEpoch(t *testing.T) {
 	w.send(t, "", http.MethodPost, "/api/v1/approval", `{"base": "`+approval.Base+`"}`, administrator).expect(http.StatusOK)
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", opening).expect(http.StatusCreated)
 
-	var gone httpapi.Problem
+	var gone wire.Problem
 	w.send(t, "xa-a/an", http.MethodGet, "/api/v1/feed?after=2", "").expect(http.StatusGone, &gone)
 	if gone.After != epoch+"-1" || *gone.Position != 1 {
 		t.Errorf("%+v", gone)

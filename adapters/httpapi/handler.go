@@ -51,7 +51,7 @@ type callKey struct{}
 // a list and, unless the operation is public, anonymous callers. It reads the body unless it is a streamed upload.
 func (s *server) beginCall(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
-	c := &call{server: s, operation: ctx.Operation(), r: r, w: w, lang: Language(r)}
+	c := &call{server: s, operation: ctx.Operation(), r: r, w: w, lang: web.Language(r)}
 	if c.caller = stateOf(r).caller; c.caller.District == "" && !isPublic(c.operation) {
 		s.reject(w, r, web.CodeSignedOut)
 		return
@@ -113,39 +113,22 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 	}
 }
 
-// prepare narrows the client by the [AsOfParam] that an input embeds, before its handler runs.
+// prepare narrows the client by the wire.AsOfParam that an input embeds, before its handler runs.
 func (c *call) prepare(in any) error {
-	p, ok := in.(interface{ asOf() string })
-	if !ok || p.asOf() == "" {
+	p, ok := in.(interface{ AsOf() string })
+	if !ok || p.AsOf() == "" {
 		return nil
 	}
-	at, err := view.ParseAsOf(p.asOf(), c.zone(c.r.PathValue("district")))
+	at, err := view.ParseAsOf(p.AsOf(), c.zone(c.r.PathValue("district")))
 	c.client = c.client.At(at)
 	return err
 }
-
-// AsOfParam is embedded in the input of operations that can read as of another time.
-type AsOfParam struct {
-	At string `query:"at" doc:"As of this time, or the end of this date; defaults to now" example:"2026-12-01"`
-}
-
-func (p *AsOfParam) asOf() string { return p.At }
 
 // zone returns the local time of a district or, for "", of the one that the query names, or else of
 // the caller's. If it cannot be read, the request fails later, when its rights have been checked.
 func (c *call) zone(district string) calendar.Zone {
 	zone, _ := c.engine.Zone(c.ctx(), cmp.Or(district, c.r.URL.Query().Get("district"), c.caller.District))
 	return zone
-}
-
-// DistrictParam is embedded in the input of operations with {district} in their path.
-type DistrictParam struct {
-	District string `path:"district" maxLength:"64" doc:"The id of a district" example:"phuong-hoan-kiem"`
-}
-
-// CaseParam is embedded in the input of operations with {case} in their path.
-type CaseParam struct {
-	Case string `path:"case" maxLength:"128" doc:"The case's number, id, key (with a slash as %2F), or code in an official system. An officer may give only the end of the number, unless a case in the district has a key" example:"000.00.16.H29-261116-0001"`
 }
 
 // rewind makes the client read a case as it was after a journal entry. Entry 0 changes nothing.

@@ -15,7 +15,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -173,7 +173,7 @@ func TestNothingBadGetsThrough(t *testing.T) {
 		if out.Code < 300 && !q.bad && (q.method == http.MethodGet || strings.Contains(q.path, "/options")) {
 			continue
 		}
-		var p httpapi.Problem
+		var p wire.Problem
 		if err := json.Unmarshal(out.Body.Bytes(), &p); err != nil || out.Code < 400 || out.Code > 499 || p.Status != out.Code || p.Code == "" || p.Detail == "" || p.Title == "" || out.Header().Get("Content-Type") != "application/problem+json" {
 			t.Fatalf("%+v: %d, %v: %s", q, out.Code, err, said)
 		}

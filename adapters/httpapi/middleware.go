@@ -49,8 +49,8 @@ func (s *server) protect(next http.Handler) http.Handler {
 		}()
 		switch isAllowed := s.allowOrigin(w, r); {
 		case !s.servesHost(r.Host):
-			p := newProblem(web.CodeHost, Language(r))
-			p.Detail = i18n.T("the server does not answer to that host name; use its public URL, or have its operator allow the name").In(Language(r))
+			p := newProblem(web.CodeHost, web.Language(r))
+			p.Detail = i18n.T("the server does not answer to that host name; use its public URL, or have its operator allow the name").In(web.Language(r))
 			s.writeError(w, r, p)
 		case isAllowed && isPreflight(r):
 			answerPreflight(w)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
@@ -82,14 +83,14 @@ var plainTextFormat = huma.Format{
 	Unmarshal: func([]byte, any) error { return huma.ErrUnknownContentType },
 }
 
-// schemaName names the schema of a type. Types from packages other than view and httpapi
+// schemaName names the schema of a type. Types from packages other than view, wire and httpapi
 // get their package name as a prefix.
 func schemaName(t reflect.Type, hint string) string {
 	name := huma.DefaultSchemaNamer(t, hint)
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
-	if pkg := path.Base(t.PkgPath()); t.Name() != "" && pkg != "view" && pkg != "httpapi" && pkg != "." {
+	if pkg := path.Base(t.PkgPath()); t.Name() != "" && pkg != "view" && pkg != "wire" && pkg != "httpapi" && pkg != "." {
 		name = strings.ToUpper(pkg[:1]) + pkg[1:] + name
 	}
 	return strings.NewReplacer("ExternallistList", "ExternalList", "Externallist", "ExternalList").Replace(name)
@@ -100,7 +101,7 @@ func (o *operation) describe(s *server) huma.Operation {
 	problem := &huma.Response{
 		Description: "An error, as RFC 9457 problem details",
 		Content: map[string]*huma.MediaType{"application/problem+json": {
-			Schema: s.api.OpenAPI().Components.Schemas.Schema(reflect.TypeFor[Problem](), true, ""),
+			Schema: s.api.OpenAPI().Components.Schemas.Schema(reflect.TypeFor[wire.Problem](), true, ""),
 		}},
 	}
 	op := huma.Operation{
@@ -212,7 +213,7 @@ type operationDoc struct {
 // page loads nothing and has no script, so a saved copy works too.
 func (s *server) serveDocs(examples map[string]example) {
 	render := sync.OnceValues(func() (map[i18n.Lang][]byte, error) { return s.renderDocs(examples) })
-	policy := "default-src 'none'; style-src " + HashSource(docsStyle) + "; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+	policy := "default-src 'none'; style-src " + web.HashSource(docsStyle) + "; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 	s.mux.HandleFunc("GET "+apiPrefix+"/docs", func(w http.ResponseWriter, r *http.Request) {
 		pages, err := render()
 		if err != nil {
@@ -221,7 +222,7 @@ func (s *server) serveDocs(examples map[string]example) {
 		}
 		w.Header().Set("Content-Type", "text/html; charset=utf-8")
 		w.Header().Set("Content-Security-Policy", policy)
-		_, _ = w.Write(pages[Language(r)]) // a failed write means that the client has gone
+		_, _ = w.Write(pages[web.Language(r)]) // a failed write means that the client has gone
 	})
 }
 

@@ -86,11 +86,11 @@ func (s *sourceCode) closedSets() []closedSet {
 			slices.Concat(s.constants["procedure.Outcome"], s.untyped("view.Outcome*")), []string{"view.Case.Outcome", "?outcome"}},
 		{"FaultCode", "A rule that a procedure file or a district file can break.", faultCodes, []string{"view.Fault.Code"}},
 		{"InputFaultCode", "What is wrong with a part of a request or, in a file, which rule is broken.",
-			slices.Concat(membersOf(httpapi.ValidationCodes()), faultCodes), []string{"httpapi.InvalidInput.Code"}},
+			slices.Concat(membersOf(httpapi.ValidationCodes()), faultCodes), []string{"wire.InvalidInput.Code"}},
 		{"NationalStatus", "The status of a case on the national public service portal.", statuses, []string{"view.State.NationalStatus"}},
 		{"OnPause", "What a count does after a pause.", s.untyped("calendar.onPause*"), []string{"calendar.Proof.OnPause"}},
 		{"Order", "The order of a list of cases.", membersOf(engine.Orders), []string{"?order"}},
-		{"ProblemCode", "The kind of a problem, with its HTTP status.", problems, []string{"httpapi.Problem.Code"}},
+		{"ProblemCode", "The kind of a problem, with its HTTP status.", problems, []string{"wire.Problem.Code"}},
 		{"ReadingKind", "A calculation that an indicator can ask for.", membersOf(finding.ReadingNames()), []string{"view.Reading.Reading"}},
 		{"RegisterKind", "What a record of a district's register is about.",
 			slices.Concat(s.constants["organisation.Kind"], s.untyped("register.*Kind")), []string{"view.RegisterChange.Kind"}},
@@ -115,7 +115,7 @@ type sourceCode struct {
 	untypedIn []string // the names of the untyped ones, in the order of the source
 }
 
-// readSource reads the engine and this package. Pairs of old and new text are replaced first.
+// readSource reads the engine, this package and package wire. Pairs of old and new text are replaced first.
 func readSource(t *testing.T, replacements ...string) *sourceCode {
 	t.Helper()
 	replacer := strings.NewReplacer(replacements...)
@@ -125,7 +125,7 @@ func readSource(t *testing.T, replacements ...string) *sourceCode {
 		ParseFile: func(set *token.FileSet, name string, text []byte) (*ast.File, error) {
 			return parser.ParseFile(set, name, replacer.Replace(string(text)), parser.ParseComments|parser.SkipObjectResolution)
 		},
-	}, ".", "../../engine/...")
+	}, ".", "./internal/wire", "../../engine/...")
 	check(t, err)
 	s := &sourceCode{packages: loaded, comments: map[string]string{}, constants: map[string][]member{}}
 	for _, p := range loaded {

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
@@ -54,7 +55,7 @@ func (s *server) passwordPage(r *http.Request, who engine.Identity) (page signIn
 		return page, err
 	}
 	rosters, err := s.engine.Officers(r.Context(), info.By.District)
-	page.InvitedBy, _ = displayNames(rosters, info.By, Language(r))
+	page.InvitedBy, _ = displayNames(rosters, info.By, web.Language(r))
 	return page, err
 }
 
@@ -107,7 +108,7 @@ func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret s
 		Invitation: secret, Login: cmp.Or(rosters[invitation.District].People[invitation.Officer].Login, invitation.Officer),
 		Next: localURL(r.FormValue("next")), NeedsFactor: invitation.NeedsFactor, FactorQR: template.HTML(qr), FactorKey: factor.Query().Get("secret"),
 	}
-	page.Name, page.District = displayNames(rosters, invitation.Identity, Language(r))
+	page.Name, page.District = displayNames(rosters, invitation.Identity, web.Language(r))
 	seed := s.newCookie(r, s.cookieName(r)+seedCookieSuffix, invitation.Seed)
 	seed.MaxAge = seedLife
 	http.SetCookie(w, seed)

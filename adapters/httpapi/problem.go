@@ -9,6 +9,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
@@ -17,59 +18,21 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Problem is an RFC 9457 error response, extended with the moves that are possible
-// instead. It never echoes a value from the URL or the body.
-type Problem struct {
-	Type   string `json:"type" format:"uri-reference" doc:"Where the code is explained"`
-	Title  string `json:"title" doc:"The kind of problem, in the requested language"`
-	Status int    `json:"status" doc:"The HTTP status code"`
-	Code   string `json:"code" doc:"The kind of problem, for programs"`
-	Detail string `json:"detail" doc:"What happened, in the requested language"`
-	Place  string `json:"place,omitempty" doc:"The location in the input: body.values.copies, query.limit, or body:2:34 for a line and column of a file"`
-
-	RequestID string `json:"request_id" doc:"The id of the request in the server's log; every response has it in the header X-Request-Id"`
-
-	Names   []string          `json:"names,omitempty" doc:"The names that the detail refers to: fields, documents, clocks, units"`
-	Args    map[string]string `json:"args,omitempty" doc:"The details of a refusal, under keys that are fixed for each code, so that a program can write its own message"`
-	Allowed []string          `json:"allowed,omitempty" doc:"The events that are possible now"`
-	Since   []view.Entry      `json:"since,omitempty" doc:"The entries that the caller has not seen, if someone else changed the case first"`
-	Faults  []InvalidInput    `json:"errors,omitempty" doc:"Every error in the input, if there is more than one"`
-
-	Position *int64 `json:"position,omitempty" doc:"With code gone: the last position at which the client's copy of the log is known to match the server's"`
-	After    string `json:"after,omitempty" doc:"With code gone: that position as a feed id, to resume after"`
-}
-
-// InvalidInput is one error in the input.
-type InvalidInput struct {
-	Place  string `json:"place" doc:"The location in the input"`
-	Code   string `json:"code" doc:"The kind of error; for a file, the code of the rule it breaks"`
-	Detail string `json:"detail" doc:"What is wrong, in the requested language"`
-}
-
-// Error returns the code and the detail, which is in the caller's language.
-func (p *Problem) Error() string { return p.Code + ": " + p.Detail }
-
-// GetStatus returns the HTTP status.
-func (p *Problem) GetStatus() int { return p.Status }
-
-// ContentType returns the media type that RFC 9457 defines.
-func (p *Problem) ContentType(string) string { return "application/problem+json" }
-
 // newProblem returns the problem for a code, with the title as its detail.
-func newProblem(code string, lang i18n.Lang) *Problem {
+func newProblem(code string, lang i18n.Lang) *wire.Problem {
 	title := web.Title(code).In(lang)
-	return &Problem{Type: apiPrefix + "/docs#" + code, Title: title, Status: web.Status(code), Code: code, Detail: title}
+	return &wire.Problem{Type: apiPrefix + "/docs#" + code, Title: title, Status: web.Status(code), Code: code, Detail: title}
 }
 
-// sentTo completes a problem as the response to a request.
-func (p *Problem) sentTo(r *http.Request) *Problem {
+// completeProblem completes a problem as the response to a request.
+func completeProblem(p *wire.Problem, r *http.Request) *wire.Problem {
 	request := web.RequestOf(r.Context())
 	p.Type, p.RequestID = request.Base+p.Type, request.ID
 	return p
 }
 
 // invalid returns the problem for a bad value at the given place in the input.
-func (c *call) invalid(place string, msg i18n.Msg, args ...any) *Problem {
+func (c *call) invalid(place string, msg i18n.Msg, args ...any) *wire.Problem {
 	p := newProblem(web.CodeInvalid, c.lang)
 	p.Place, p.Detail = place, i18n.T(msg, args...).In(c.lang)
 	return p
@@ -77,8 +40,8 @@ func (c *call) invalid(place string, msg i18n.Msg, args ...any) *Problem {
 
 // toProblem converts an error to a redacted problem in the caller's language. Details of
 // server errors are logged, not returned.
-func (c *call) toProblem(err error) *Problem {
-	if p, ok := errors.AsType[*Problem](err); ok {
+func (c *call) toProblem(err error) *wire.Problem {
+	if p, ok := errors.AsType[*wire.Problem](err); ok {
 		return p
 	}
 	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
@@ -105,7 +68,7 @@ func (c *call) toProblem(err error) *Problem {
 	if sourceErr, ok := errors.AsType[*source.Error](err); ok {
 		for _, f := range sourceErr.Faults {
 			message, _ := c.redact(f.Text().In(c.lang), nil)
-			p.Faults = append(p.Faults, InvalidInput{Place: fmt.Sprintf("body:%d:%d", f.Line, f.Col), Code: f.Code, Detail: message})
+			p.Faults = append(p.Faults, wire.InvalidInput{Place: fmt.Sprintf("body:%d:%d", f.Line, f.Col), Code: f.Code, Detail: message})
 		}
 		p.Place, p.Detail = p.Faults[0].Place, p.Faults[0].Detail
 		return p
@@ -119,7 +82,7 @@ func (c *call) toProblem(err error) *Problem {
 }
 
 // refusalProblem converts a procedure's refusal of a command.
-func (c *call) refusalProblem(r view.RefusalDetail) *Problem {
+func (c *call) refusalProblem(r view.RefusalDetail) *wire.Problem {
 	p := newProblem(string(r.Code), c.lang)
 	p.Place = c.redactRefusal(&r)
 	p.Detail = r.Reason
@@ -146,14 +109,14 @@ func (s *server) transform(ctx huma.Context, _ string, v any) (any, error) {
 	if invalid, ok := v.(*huma.ErrorModel); ok && inCall {
 		v = c.validationProblem(invalid)
 	}
-	if p, ok := v.(*Problem); ok && inCall {
-		return p.sentTo(c.r), nil
+	if p, ok := v.(*wire.Problem); ok && inCall {
+		return completeProblem(p, c.r), nil
 	}
 	return v, nil
 }
 
 // validationProblem converts the faults that huma found in the input.
-func (c *call) validationProblem(invalid *huma.ErrorModel) *Problem {
+func (c *call) validationProblem(invalid *huma.ErrorModel) *wire.Problem {
 	code := web.CodeInvalid
 	switch invalid.Status {
 	case http.StatusBadRequest:
@@ -177,19 +140,19 @@ func (c *call) validationProblem(invalid *huma.ErrorModel) *Problem {
 }
 
 // problemFor converts an error that occurred outside any operation.
-func (s *server) problemFor(r *http.Request, err error) *Problem {
-	c := &call{server: s, r: r, lang: Language(r), operation: &huma.Operation{}}
+func (s *server) problemFor(r *http.Request, err error) *wire.Problem {
+	c := &call{server: s, r: r, lang: web.Language(r), operation: &huma.Operation{}}
 	return c.toProblem(err)
 }
 
 // reject responds with the plain problem for a code.
 func (s *server) reject(w http.ResponseWriter, r *http.Request, code string) {
-	s.writeError(w, r, newProblem(code, Language(r)))
+	s.writeError(w, r, newProblem(code, web.Language(r)))
 }
 
 // writeError responds with the problem for an error, without going through huma.
 func (s *server) writeError(w http.ResponseWriter, r *http.Request, err error) {
-	p := s.problemFor(r, err).sentTo(r)
+	p := completeProblem(s.problemFor(r, err), r)
 	h := w.Header()
 	h.Set("Content-Type", p.ContentType(""))
 	if r.ContentLength != 0 {
@@ -198,15 +161,4 @@ func (s *server) writeError(w http.ResponseWriter, r *http.Request, err error) {
 	maps.Copy(h, p.GetHeaders())
 	w.WriteHeader(p.Status)
 	_ = json.NewEncoder(w).Encode(p) // a failed write means that the client has gone
-}
-
-// GetHeaders returns the response headers that the status calls for.
-func (p *Problem) GetHeaders() http.Header {
-	switch {
-	case p.Status == http.StatusUnauthorized:
-		return http.Header{"Www-Authenticate": {"Bearer"}}
-	case p.Status == http.StatusTooManyRequests, p.Code == web.CodeUnapproved:
-		return http.Header{"Retry-After": {"60"}}
-	}
-	return nil
 }

@@ -3,6 +3,7 @@ package httpapi
 import (
 	"strings"
 
+	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/report"
@@ -10,7 +11,7 @@ import (
 )
 
 func (c *call) showWorkLog(in *struct {
-	AsOfParam
+	wire.AsOfParam
 	District string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
 	As       string `query:"as" maxLength:"128" doc:"The officer; defaults to the caller"`
 	Month    string `query:"month" maxLength:"7" doc:"The month; defaults to the current month" example:"2026-12"`
@@ -19,7 +20,7 @@ func (c *call) showWorkLog(in *struct {
 }
 
 func (c *call) showOverview(in *struct {
-	AsOfParam
+	wire.AsOfParam
 	District string `query:"district" maxLength:"64" doc:"The district; defaults to all on which the caller may report"`
 	Period   string `query:"period" maxLength:"7" doc:"The month, quarter or year whose results are counted; defaults to the current month" example:"2026-Q4"`
 }) (doc view.City, err error) {
@@ -27,8 +28,8 @@ func (c *call) showOverview(in *struct {
 }
 
 func (c *call) showReport(in *struct {
-	DistrictParam
-	AsOfParam
+	wire.DistrictParam
+	wire.AsOfParam
 	Unit      string `query:"unit" maxLength:"64" doc:"Only the cases and findings of this unit"`
 	Procedure string `query:"procedure" maxLength:"64" doc:"Only this procedure"`
 	From      string `query:"from" maxLength:"40" doc:"The start of the period, as a date or time; defaults to the beginning" example:"2026-12-01"`
@@ -45,8 +46,8 @@ func (c *call) showReport(in *struct {
 }
 
 func (c *call) inspect(in *struct {
-	DistrictParam
-	AsOfParam
+	wire.DistrictParam
+	wire.AsOfParam
 	Finding  string `query:"finding" maxLength:"64" doc:"List the cases with a finding of this indicator" example:"ping-pong"`
 	Between  string `query:"between" maxLength:"129" doc:"Instead, list the cases in a loop between these two units, separated by a comma"`
 	From     string `query:"from" maxLength:"40" doc:"The start of the period, as a date or time; defaults to the beginning"`
@@ -58,16 +59,16 @@ func (c *call) inspect(in *struct {
 	return report.For(c.within(in.District)).Inspect(c.ctx(), q)
 }
 
-func (c *call) showCoverage(*struct{ AsOfParam }) (doc view.Coverage, err error) {
+func (c *call) showCoverage(*struct{ wire.AsOfParam }) (doc view.Coverage, err error) {
 	return admin.For(c.client).Coverage(c.ctx())
 }
 
-func (c *call) auditDistrict(in *struct{ DistrictParam }) (doc view.Audit, err error) {
+func (c *call) auditDistrict(in *struct{ wire.DistrictParam }) (doc view.Audit, err error) {
 	whole, err := audit.For(c.within(in.District)).Audit(c.ctx(), "")
 	return whole.Audit, err
 }
 
-func (c *call) auditCase(in *struct{ CaseParam }) (doc view.CaseAudit, err error) {
+func (c *call) auditCase(in *struct{ wire.CaseParam }) (doc view.CaseAudit, err error) {
 	return audit.For(c.client).Audit(c.ctx(), in.Case)
 }
 
@@ -76,7 +77,7 @@ func (c *call) listSealedLogs(*struct{}) (view.SealedLogs, error) {
 }
 
 func (c *call) showSeal(in *struct {
-	DistrictParam
+	wire.DistrictParam
 	Since         int64 `query:"since" minimum:"0" doc:"The size of an earlier seal: also prove that the log still begins with those entries"`
 	RegisterSince int64 `query:"register_since" minimum:"0" doc:"The register's size in that seal: also prove that the register still begins with those records"`
 }) (view.Seal, error) {

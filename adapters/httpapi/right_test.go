@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
@@ -151,7 +152,7 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 		try := func(who string, about subject, headers ...string) (code string) {
 			fill := strings.NewReplacer("{plan}", w.planIn(t, q.path, "xa-c"), "{webhook}", w.webhookIn(t, q.path, "xa-c"), "{district}", about.district, "{officer}", about.officer, "{case}", about.id, "{token}", about.token, "{digest}", digest)
 			a := w.send(t, who, q.method, "/api/v1"+fill.Replace(q.path), fill.Replace(q.body), headers...)
-			var p httpapi.Problem
+			var p wire.Problem
 			if a.Code >= 400 {
 				check(t, json.Unmarshal(a.Body.Bytes(), &p))
 			}

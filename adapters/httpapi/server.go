@@ -45,7 +45,7 @@ type Config struct {
 	// Language is the language of responses and pages, unless a request asks for another. The default is the
 	// engine's.
 	Language i18n.Lang
-	// Feeds is how many feeds one officer may have open. Zero means DefaultFeeds.
+	// Feeds is how many feeds one officer may have open. Zero means 32.
 	Feeds int
 	// Log receives a record for each request and each failure, without personal data. If it
 	// is nil, nothing is logged.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -15,7 +15,7 @@ import (
 func TestACaseFromTheDeskToItsEnd(t *testing.T) {
 	w := newFixture(t)
 	var opened, again, moved view.Answer
-	var late httpapi.Problem
+	var late wire.Problem
 	const opening = `{"procedure": "extract", "applicant": "Đỗ Minh 001090012345", "values": {"requester": "Đỗ Minh", "copies": "2"}}`
 	a := w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", opening, "Idempotency-Key: 1").expect(http.StatusCreated, &opened)
 	if a.Header().Get("Location") != "/api/v1/cases/"+opened.ID || a.Header().Get("ETag") != `"`+opened.Base+`"` {
@@ -103,7 +103,7 @@ func TestWhatIsWrongIsToldByItsPlace(t *testing.T) {
 		{http.MethodPost, "/districts/xa-a/lists", strings.Replace(list, "2026-11-13", "13/11/2026", 1), "body.lists[0].cases[0].due"},
 		{http.MethodPost, "/cases", `{"values": {` + many.String() + `"v": 1}, "procedure": "extract"}`, "body.values"},
 	} {
-		var p httpapi.Problem
+		var p wire.Problem
 		a := w.send(t, "xa-a/chi", bad.method, "/api/v1"+bad.path, bad.body).expect(http.StatusUnprocessableEntity, &p)
 		if p.Place != bad.place || a.Body.Len() > 100_000 {
 			t.Errorf("%s %.100s: %d bytes: it is in %q, %s", bad.path, bad.body, a.Body.Len(), p.Place, p.Detail)

@@ -37,9 +37,9 @@ func addActingFor(r *http.Request, who engine.Identity) (engine.Identity, error)
 		return who, nil
 	}
 	problem := func(code string, msg i18n.Msg, args ...any) error {
-		p := newProblem(code, Language(r))
+		p := newProblem(code, web.Language(r))
 		p.Place = "header." + actingForHeader
-		p.Detail = i18n.T(msg, args...).In(Language(r))
+		p.Detail = i18n.T(msg, args...).In(web.Language(r))
 		return p
 	}
 	if who.Service == nil {

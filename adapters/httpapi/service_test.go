@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
@@ -99,7 +100,7 @@ func TestEveryRouteKeepsAServiceInItsPlace(t *testing.T) {
 					headers = []string{"Acting-For: " + caller.whom}
 				}
 				a := w.send(t, caller.service, q.method, "/api/v1"+fill.Replace(q.path), fill.Replace(q.body), headers...)
-				var p httpapi.Problem
+				var p wire.Problem
 				if a.Code >= http.StatusBadRequest {
 					check(t, json.Unmarshal(a.Body.Bytes(), &p))
 				}

@@ -28,7 +28,7 @@ var (
 )
 
 // signInPolicy allows the page's inline style.
-var signInPolicy = "default-src 'none'; style-src " + HashSource(signInStyle) +
+var signInPolicy = "default-src 'none'; style-src " + web.HashSource(signInStyle) +
 	"; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
 
 var signInTemplates = sync.OnceValue(func() map[i18n.Lang]*template.Template {
@@ -147,7 +147,7 @@ func (s *server) signOut(w http.ResponseWriter, r *http.Request) {
 // renderSignIn renders the page. If formErr is not nil, it is shown and determines the
 // status.
 func (s *server) renderSignIn(w http.ResponseWriter, r *http.Request, status int, page signInPage, formErr error) {
-	lang := Language(r)
+	lang := web.Language(r)
 	if formErr != nil {
 		p := s.problemFor(r, formErr)
 		status, page.Error = p.Status, p.Detail
@@ -176,7 +176,7 @@ func (s *server) fillSignIn(r *http.Request, page *signInPage) (err error) {
 	if page.Invitation != "" {
 		return nil
 	}
-	lang := Language(r)
+	lang := web.Language(r)
 	if who, signedIn := Caller(r.Context()); signedIn && (page.Error == "" || page.PasswordSetAt != "") {
 		rosters, err := s.engine.Officers(r.Context(), who.District)
 		page.Name, page.District = displayNames(rosters, who, lang)

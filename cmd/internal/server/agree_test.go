@@ -18,7 +18,6 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
@@ -205,11 +204,32 @@ func matches(pattern *regexp.Regexp, response *httptest.ResponseRecorder) []stri
 	return slices.Sorted(maps.Keys(found))
 }
 
+// formBody is the part of a request to the API that fills in a form.
+type formBody struct {
+	For     string            `json:"for,omitempty"`
+	Values  map[string]string `json:"values,omitempty"`
+	Unit    string            `json:"unit,omitempty"`
+	Officer string            `json:"officer,omitempty"`
+	Answer  int64             `json:"answer,omitempty"`
+}
+
+// openingBody is the request that opens a case.
+type openingBody struct {
+	Procedure string `json:"procedure"`
+	formBody
+}
+
+// commandBody is the request that moves a case.
+type commandBody struct {
+	Event string `json:"event"`
+	formBody
+}
+
 func (w *town) open(t *rapid.T) {
 	if len(w.cases) == 2 {
 		t.Skip()
 	}
-	opening := httpapi.Opening{Procedure: "permit", Form: httpapi.Form{Unit: "land", Values: map[string]string{
+	opening := openingBody{Procedure: "permit", formBody: formBody{Unit: "land", Values: map[string]string{
 		"owner": "Nguyen " + w.secret(), "phone": w.secret(), "floors": rapid.SampledFrom([]string{"1", "3"}).Draw(t, "floors"),
 	}}}
 	w.cases = append(w.cases, decode[view.Answer](w, w.send("xa-a/an", "/api/v1/cases", opening)).Number)
@@ -254,8 +274,8 @@ func (w *town) try(t *rapid.T) {
 }
 
 // fill fills in the form of a move, for the API and for the page.
-func (w *town) fill(t *rapid.T, option *view.Option) (httpapi.Command, url.Values) {
-	command, form := httpapi.Command{Event: option.Event, Form: httpapi.Form{Values: map[string]string{}}}, url.Values{"do": {option.Event}}
+func (w *town) fill(t *rapid.T, option *view.Option) (commandBody, url.Values) {
+	command, form := commandBody{Event: option.Event, formBody: formBody{Values: map[string]string{}}}, url.Values{"do": {option.Event}}
 	if option.For != nil {
 		command.For = *option.For
 		form.Set("for", command.For)

@@ -14,7 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
@@ -148,7 +147,10 @@ func TestAServerUnderAPath(t *testing.T) {
 	}
 
 	for _, path := range []string{"/api/v1/nothing", "/api/v1/cases/9999", "/api/v1/cases?limit=many"} {
-		var p httpapi.Problem
+		var p struct {
+			Type      string `json:"type"`
+			RequestID string `json:"request_id"`
+		}
 		w := send(site+path, "")
 		must(t, json.Unmarshal(w.Body.Bytes(), &p))
 		if p.RequestID == "" || p.RequestID != w.Header().Get("X-Request-Id") || strings.Count(log.String(), `"request_id":"`+p.RequestID+`"`) != 1 ||

@@ -13,7 +13,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -80,7 +79,7 @@ func (w *world) open(s step) {
 // prepareOpening asks for the form of an opening and fills it in. It returns nil if the sender gets no form.
 func (w *world) prepareOpening(s step) *write {
 	wr := &write{request: request{by: s.get("by"), method: http.MethodPost, path: "/api/v1/cases"}, step: s, label: s.get("case")}
-	opening := httpapi.Opening{Procedure: s.get("procedure"), Key: s.get("key"), Follows: deref(w.cases[s.get("follows")]).ID}
+	opening := openingBody{Procedure: s.get("procedure"), Key: s.get("key"), Follows: deref(w.cases[s.get("follows")]).ID}
 	if s.has("received") {
 		opening.Received = w.now.Add(-s.duration("received")).Format(time.RFC3339)
 	}
@@ -88,13 +87,13 @@ func (w *world) prepareOpening(s step) *write {
 	if !got.ok() {
 		return nil
 	}
-	opening.Form = w.fill(wr, &decode[view.Options](w, got).Options[0])
+	opening.formBody = w.fill(wr, &decode[view.Options](w, got).Options[0])
 	if s.has("received") {
 		opening.Values[engine.Reason] = w.mark(wr, engine.Reason)
 	}
 	wr.body, wr.header = opening, map[string]string{"Idempotency-Key": w.commandID()}
 	if s.get("via") == "page" {
-		form := pageForm(opening.Form)
+		form := pageForm(opening.formBody)
 		maps.Copy(form, url.Values{"procedure": {opening.Procedure}, "received": {opening.Received}, "id": {w.commandID()}, "despite": {"yes"}})
 		wr.path, wr.body, wr.header = "/reception", form, nil
 	}
@@ -118,8 +117,8 @@ func (w *world) mark(wr *write, field string) string {
 }
 
 // fill fills in a form: the fields that the step has as arguments, and all that are required.
-func (w *world) fill(wr *write, option *view.Option) httpapi.Form {
-	form := httpapi.Form{For: deref(option.For), Values: map[string]string{}, Documents: map[string]string{}}
+func (w *world) fill(wr *write, option *view.Option) formBody {
+	form := formBody{For: deref(option.For), Values: map[string]string{}, Documents: map[string]string{}}
 	for _, f := range option.Fields {
 		given := wr.step.get(argumentFor(&f))
 		if given == "" && f.Need != casefile.Required {
@@ -191,7 +190,7 @@ func (w *world) document(wr *write, name string) string {
 }
 
 // pageForm returns a form as a page posts it.
-func pageForm(f httpapi.Form) url.Values {
+func pageForm(f formBody) url.Values {
 	form := url.Values{"for": {f.For}, "unit": {f.Unit}, "officer": {f.Officer}, "answer": {strconv.FormatInt(f.Answer, 10)}, "lacks": f.Lacks}
 	for name, value := range f.Values {
 		form.Set("value."+name, value)
@@ -308,7 +307,7 @@ func (w *world) prepareCommand(s step) *write {
 	if i < 0 {
 		return nil
 	}
-	command := httpapi.Command{Event: s.get("event"), Form: w.fill(wr, &c.Next[i])}
+	command := commandBody{Event: s.get("event"), formBody: w.fill(wr, &c.Next[i])}
 	if got := w.call(wr.by, http.MethodPost, address+"/options", command); got.ok() {
 		wr.offered = &decode[view.Options](w, got).Options[0]
 		// An optional field that is filled in can make others required. The option is possible only once those are given too.
@@ -320,7 +319,7 @@ func (w *world) prepareCommand(s step) *write {
 	wr.path, wr.body = "/api/v1"+address+"/commands", command
 	wr.header = map[string]string{"Idempotency-Key": w.commandID(), "If-Match": got.Header().Get("ETag")}
 	if s.get("via") == "page" {
-		form := pageForm(command.Form)
+		form := pageForm(command.formBody)
 		form.Set("do", command.Event)
 		form.Set("base", c.Base)
 		wr.path, wr.body, wr.header = address, form, nil
@@ -358,7 +357,7 @@ func drawErasure(w *world, d dice, s step) (step, bool) {
 // erase erases a personal value.
 func (w *world) erase(s step) {
 	if c := w.cases[s.get("case")]; c != nil {
-		command := httpapi.Command{Event: engine.Erase, Form: httpapi.Form{Lacks: []string{s.get("field")}, Values: map[string]string{engine.Reason: "On request"}}}
+		command := commandBody{Event: engine.Erase, formBody: formBody{Lacks: []string{s.get("field")}, Values: map[string]string{engine.Reason: "On request"}}}
 		w.deliver(&write{step: s, label: s.get("case"), seen: c, request: request{
 			by: s.get("by"), method: http.MethodPost, path: "/api/v1/cases/" + c.ID + "/commands", body: command,
 			header: map[string]string{"Idempotency-Key": w.commandID()},
@@ -419,7 +418,7 @@ func (w *world) answer(s step) {
 	c := decode[view.CaseDetail](w, got)
 	wr := &write{step: s, label: s.get("case"), seen: seen, request: request{
 		by: program, method: http.MethodPost, path: "/api/v1/cases/" + c.ID + "/commands", header: map[string]string{"Idempotency-Key": w.commandID()},
-		body: httpapi.Command{Event: "found", Form: httpapi.Form{Values: map[string]string{"extract": extractOf(&c)}}},
+		body: commandBody{Event: "found", formBody: formBody{Values: map[string]string{"extract": extractOf(&c)}}},
 	}}
 	if !s.has("bare") {
 		wr.header["If-Match"] = got.Header().Get("ETag")
@@ -438,7 +437,7 @@ func drawReassignment(w *world, d dice, s step) (step, bool) {
 
 // reassign gives all cases of an officer to another.
 func (w *world) reassign(s step) {
-	w.change(s, http.MethodPost, "/cases/reassign", httpapi.Takeover{From: s.get("from"), To: s.get("to")})
+	w.change(s, http.MethodPost, "/cases/reassign", takeoverBody{From: s.get("from"), To: s.get("to")})
 }
 
 // change sends a write of the API that is no command to one case. By default the administrator of the city sends it.

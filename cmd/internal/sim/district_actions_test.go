@@ -12,7 +12,6 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
@@ -286,7 +285,7 @@ func drawMigration(w *world, d dice, s step) (step, bool) {
 
 // migrate moves the open cases of a version to the one in force.
 func (w *world) migrate(s step) {
-	m := httpapi.VersionMove{Procedure: s.get("procedure"), From: s.number("from"), To: s.number("to"), Reason: "The limit was wrong", Apply: true}
+	m := versionMoveBody{Procedure: s.get("procedure"), From: s.number("from"), To: s.number("to"), Reason: "The limit was wrong", Apply: true}
 	if m.Procedure == "permit" {
 		m.States = map[string]string{signingState(m.From): signingState(m.To), "lacking": ""}
 	}

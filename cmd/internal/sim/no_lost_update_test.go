@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/casefile"
@@ -35,7 +34,7 @@ func checkBase(w *world, wr *write) {
 	c := w.cases[w.labels[wr.caseID]]
 	switch {
 	case wr.by == program:
-		if sent := wr.body.(httpapi.Command).Values["extract"]; sent != extractOf(c) {
+		if sent := wr.body.(commandBody).Values["extract"]; sent != extractOf(c) {
 			w.fail("case %s takes the %s, although it is about plot %s", wr.label, sent, c.Values["plot"])
 		}
 		return

@@ -10,7 +10,6 @@ import (
 	"net/http/httptest"
 	"slices"
 
-	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/view"
@@ -41,7 +40,7 @@ func (w *world) sendEmbedded(wr *write) response {
 		Store: w.store, Attachments: attachments, Calendars: procedures.Calendar, Random: globalRandom{}, Language: "en", Builtins: builtins,
 	})
 	w.check(err)
-	who, sent := identityOf(wr.by), wr.body.(httpapi.Command)
+	who, sent := identityOf(wr.by), wr.body.(commandBody)
 	who.Channel = engine.SignedIn
 	client, rowsBefore := eng.As(who), w.programRows()
 	w.reseed(wr.method + wr.path)

@@ -1,0 +1,60 @@
+package wire
+
+// Form is the payload of a command. The options of a case list the fields that a move
+// takes; the kind of a field says which member of Form carries it.
+type Form struct {
+	For        string            `json:"for,omitempty" maxLength:"128" doc:"Who the caller acts for: an officer on leave, or applicant"`
+	Values     map[string]string `json:"values,omitempty" doc:"Inputs of kind value and reason, by name, as strings without thousands separators: 2, 1250.5, true, 2026-12-01" example:"{\"copies\": \"2\"}"`
+	Documents  map[string]string `json:"documents,omitempty" doc:"Attachments by document name. Each value is an id from POST /attachments, several ids separated by commas, or on_paper if the document was received on paper" example:"{\"original\": \"…\"}"`
+	Lacks      []string          `json:"lacks,omitempty" maxItems:"100" doc:"The documents requested from the applicant; for erase, the value to erase"`
+	Items      []string          `json:"items,omitempty" maxItems:"20" doc:"Other documents requested from the applicant, as free text; the case names them item-1, item-2 and so on"`
+	Amounts    map[string]string `json:"amounts,omitempty" doc:"How much to extend each time limit, by name; or its new due date, such as 2026-04-30. An omitted limit is extended by the maximum that the move allows" example:"{\"visit\": \"2 working days\"}"`
+	Unit       string            `json:"unit,omitempty" maxLength:"64" doc:"The unit that gets the case next, if several could"`
+	ChildUnits map[string]string `json:"child_units,omitempty" doc:"The unit for each child case, by the child's name"`
+	Officer    string            `json:"officer,omitempty" maxLength:"128" doc:"For assign: the officer who gets the case; for ask_explanation: who is asked; for admit_reader: who is admitted; for exclude_officer: who is excluded"`
+	Answer     int64             `json:"answer,omitempty" minimum:"1" doc:"For accept_answer and return_answer: the sequence number of the answer's entry"`
+	Finding    string            `json:"finding,omitempty" maxLength:"128" doc:"For answer_finding, optional: a finding that the answer must cover, even if it has one already"`
+}
+
+// Opening is the request body that opens a case.
+type Opening struct {
+	Procedure string `json:"procedure" minLength:"1" maxLength:"64" doc:"The name of the procedure" example:"certified-copy"`
+	District  string `json:"district,omitempty" maxLength:"64" doc:"The district; defaults to the caller's"`
+	Key       string `json:"key,omitempty" maxLength:"128" doc:"Your own key for the case, accepted wherever a case number is. It must not contain personal data. Repeating the request with the same key returns the first response, so Idempotency-Key is not used"`
+	Follows   string `json:"follows,omitempty" maxLength:"128" doc:"The earlier case that the new case corrects, repeats or appeals against. If the earlier case was voided, the new case takes over its key"`
+	Applicant string `json:"applicant,omitempty" maxLength:"1000" doc:"The applicant, preferably with an ID number"`
+	Received  string `json:"received,omitempty" maxLength:"64" doc:"When the case was received on paper, if that was earlier. This time selects the version of the procedure. It requires the value reason, and a head must confirm it"`
+	Form
+}
+
+// Command is the request body that moves a case.
+type Command struct {
+	Event string `json:"event" minLength:"1" maxLength:"64" doc:"The action to take: an event from the case's options" example:"claim"`
+	Form
+}
+
+// Draft is a command that may be incomplete. It is sent to ask for options and has no
+// effect.
+type Draft struct {
+	Event string `json:"event,omitempty" maxLength:"64" doc:"Only this event"`
+	Form
+}
+
+// Takeover is the request body that reassigns all of an officer's open cases.
+type Takeover struct {
+	From     string `json:"from" minLength:"1" maxLength:"128" doc:"The officer who holds the cases"`
+	To       string `json:"to" minLength:"1" maxLength:"128" doc:"The officer who gets them"`
+	District string `json:"district,omitempty" maxLength:"64" doc:"The district; defaults to the caller's"`
+	DryRun   bool   `json:"dry_run,omitempty" doc:"Only report what would be reassigned"`
+}
+
+// VersionMove is the request body that migrates the open cases of a procedure.
+type VersionMove struct {
+	Procedure string            `json:"procedure" minLength:"1" maxLength:"64" doc:"The name of the procedure"`
+	From      int               `json:"from" minimum:"1" doc:"The version to migrate from"`
+	To        int               `json:"to" minimum:"1" doc:"The version to migrate to, which must be in force"`
+	Reason    string            `json:"reason" minLength:"1" maxLength:"2000" doc:"The reason, which is recorded in each case"`
+	States    map[string]string `json:"states,omitempty" maxProperties:"64" doc:"Maps states of the old version to their new names. An empty name waives a step that a case has not reached yet, which gives the case a finding"`
+	District  string            `json:"district,omitempty" maxLength:"64" doc:"Only this district; defaults to all that the caller administers"`
+	Apply     bool              `json:"apply,omitempty" doc:"Record the migration; without it nothing changes"`
+}

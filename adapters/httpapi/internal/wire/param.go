@@ -1,0 +1,57 @@
+package wire
+
+// DistrictParam is embedded in the input of operations with {district} in their path.
+type DistrictParam struct {
+	District string `path:"district" maxLength:"64" doc:"The id of a district" example:"phuong-hoan-kiem"`
+}
+
+// CaseParam is embedded in the input of operations with {case} in their path.
+type CaseParam struct {
+	Case string `path:"case" maxLength:"128" doc:"The case's number, id, key (with a slash as %2F), or code in an official system. An officer may give only the end of the number, unless a case in the district has a key" example:"000.00.16.H29-261116-0001"`
+}
+
+// AsOfParam is embedded in the input of operations that can read as of another time.
+type AsOfParam struct {
+	At string `query:"at" doc:"As of this time, or the end of this date; defaults to now" example:"2026-12-01"`
+}
+
+// AsOf returns the parameter. It lets the server find it in any input that embeds it.
+func (p *AsOfParam) AsOf() string { return p.At }
+
+// IdempotencyParam is embedded in the input of operations that are safe to retry.
+type IdempotencyParam struct {
+	Key string `header:"Idempotency-Key" maxLength:"255" doc:"A command repeated with the same key and content returns its first response"`
+}
+
+// ListParams are the filters, order and paging of a list of cases.
+type ListParams struct {
+	AsOfParam
+	District     string   `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
+	Procedure    string   `query:"procedure" maxLength:"64" doc:"Only cases of this procedure"`
+	State        string   `query:"state" maxLength:"64" doc:"Only cases in this state"`
+	Outcome      string   `query:"outcome" enum:"done,refused,withdrawn,lapsed,transferred,cancelled,ended,unlisted" doc:"Only cases with this outcome"`
+	Unit         string   `query:"unit" maxLength:"64" doc:"Only cases held by this unit"`
+	Officer      string   `query:"officer" maxLength:"128" doc:"Only cases claimed by this officer"`
+	WaitsFor     string   `query:"waits_for" enum:"applicant,agency,child,date,program" doc:"Only cases waiting for this party or event"`
+	Task         string   `query:"task" maxLength:"64" doc:"Only cases that wait for a program to do this task"`
+	Values       []string `query:"value,explode" maxItems:"8" doc:"Only cases in which a searchable field has exactly this value, as name=value; may be repeated"`
+	Open         bool     `query:"open" doc:"Only open cases"`
+	Ended        bool     `query:"ended" doc:"Only ended cases"`
+	Overdue      bool     `query:"overdue" doc:"Only cases in which an office is late"`
+	Suspended    bool     `query:"suspended" doc:"Only suspended cases"`
+	Circulating  bool     `query:"circulating" doc:"Only open cases that are in a loop"`
+	Settled      string   `query:"settled" maxLength:"7" doc:"Only cases settled in this month, quarter or year, such as 2026-11, 2026-Q4 or 2026"`
+	SettledBy    string   `query:"settled_by" maxLength:"64" doc:"With settled: only the results that count for this unit"`
+	OnTime       bool     `query:"on_time" doc:"With settled: only cases settled on time"`
+	Late         bool     `query:"late" doc:"With settled: only cases settled late"`
+	External     bool     `query:"external" doc:"Only external cases, which are tracked from the lists of official systems"`
+	DueFrom      string   `query:"due_from" maxLength:"40" doc:"Due on or after this date or time" example:"2026-11-16"`
+	DueUntil     string   `query:"due_until" maxLength:"40" doc:"Due on or before this date or time" example:"2026-12-31"`
+	OpenedFrom   string   `query:"opened_from" maxLength:"40" doc:"Opened on or after this date or time"`
+	OpenedUntil  string   `query:"opened_until" maxLength:"40" doc:"Opened on or before this date or time"`
+	ChangedFrom  string   `query:"changed_from" maxLength:"40" doc:"Last changed on or after this date or time"`
+	ChangedUntil string   `query:"changed_until" maxLength:"40" doc:"Last changed on or before this date or time"`
+	Order        string   `query:"order" enum:"opened,due,changed,-opened,-due,-changed" doc:"The time to sort by; a leading - puts the latest first"`
+	Limit        int      `query:"limit" minimum:"1" maximum:"500" default:"100" doc:"The maximum number of cases per page"`
+	After        string   `query:"after" maxLength:"256" doc:"The value of next from the previous page; use the same order"`
+}
