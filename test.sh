@@ -205,6 +205,7 @@ everything() {
   server
   diagrams
   linter
+  need msgfmt gettext || skip "the catalogue under GNU gettext: msgfmt is not installed, and may not be installed by this user"
   memory
   say "go build"
   wait "$building" || go build ./...

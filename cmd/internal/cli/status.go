@@ -48,12 +48,12 @@ var (
 	ErrBadInput error = &ExitError{Status: StatusBadInput}
 )
 
-// BadInput returns an error with [StatusBadInput]. The message is formatted by [i18n.Textf].
+// BadInput returns an error with [StatusBadInput]. The message is formatted by [i18n.T].
 func BadInput(msg i18n.Msg, args ...any) error {
 	return &ExitError{Status: StatusBadInput, Message: i18n.T(msg, args...)}
 }
 
-// Failed returns an error with [StatusFailed]. The message is formatted by [i18n.Textf] and followed by the cause.
+// Failed returns an error with [StatusFailed]. The message is formatted by [i18n.T] and followed by the cause.
 func Failed(cause error, msg i18n.Msg, args ...any) error {
 	return &ExitError{Status: StatusFailed, Message: withCause(i18n.T(msg, args...), cause), Cause: cause}
 }

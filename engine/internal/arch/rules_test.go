@@ -222,7 +222,7 @@ var libraryUsers = map[string][]string{
 // so a new package needs one too.
 var withoutExample = []string{
 	"cmd", "procedures", "engine/examples",
-	"engine/access", "engine/calendar", "engine/enginetest", "engine/i18n", "engine/organisation", "engine/procedure/source", "engine/seal", "engine/store",
+	"engine/access", "engine/calendar", "engine/enginetest", "engine/organisation", "engine/procedure/source", "engine/seal", "engine/store",
 	"engine/internal/describe", "engine/internal/history", "engine/internal/indicator", "engine/internal/journal", "engine/internal/merkle",
 	"engine/internal/node", "engine/internal/record", "engine/internal/register", "engine/internal/replay", "engine/internal/testcity",
 	"adapters/annex", "adapters/attachmentbucket/s3test", "adapters/bpmn", "adapters/console", "adapters/eventlog", "adapters/httpapi",

@@ -486,7 +486,7 @@ func (c *districtCheck) isBody(b organisation.Binding) bool {
 	return hasRank
 }
 
-// report records a C04 at path with a message of its own, formatted as by i18n.Textf.
+// report records a C04 at path with a message of its own, formatted as by i18n.T.
 func (c *districtCheck) report(path string, msg i18n.Msg, args ...any) *Fault {
 	f := c.fault("C04", path)
 	f.Message = i18n.T(msg, args...)

@@ -1,0 +1,95 @@
+package i18n
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+)
+
+const (
+	lowerCase = "abcdefghijklmnopqrstuvwxyz"
+	digits    = "0123456789"
+)
+
+// verb is one use of an argument in a format of package fmt.
+type verb struct {
+	arg    int  // counted from 1; 0 for an invalid index
+	letter byte // '*' for a width or precision; 0 if the format ends too early
+	spaced bool // it has a space among its flags, as "50% done" has
+}
+
+// verbsOf returns the verbs that package fmt finds in a format, including the malformed ones.
+func verbsOf(format string) []verb {
+	var verbs []verb
+	arg := 1
+	for {
+		_, rest, found := strings.Cut(format, "%")
+		if !found {
+			return verbs
+		}
+		format = strings.TrimLeft(rest, "+-# .*[]"+digits)
+		options := rest[:len(rest)-len(format)]
+		for i, option := range options {
+			switch option {
+			case '[':
+				index, _, _ := strings.Cut(options[i+1:], "]")
+				arg, _ = strconv.Atoi(index)
+			case '*':
+				verbs = append(verbs, verb{arg: arg, letter: '*'})
+				arg++
+			}
+		}
+		if format == "" {
+			return append(verbs, verb{arg: arg})
+		}
+		if format[0] != '%' {
+			verbs = append(verbs, verb{arg: arg, letter: format[0], spaced: strings.Contains(options, " ")})
+			arg++
+		}
+		format = format[1:]
+	}
+}
+
+// isFormat reports whether a text takes arguments. In any other text, "%" is an ordinary character.
+func isFormat(text string) bool {
+	return slices.ContainsFunc(verbsOf(text), func(v verb) bool {
+		isLetter := 'a' <= v.letter && v.letter <= 'z' || 'A' <= v.letter && v.letter <= 'Z'
+		return isLetter && !v.spaced
+	})
+}
+
+// fitsVerbs reports whether a translation prints the arguments of the English, and no others.
+// The translation of a plural message may leave out the count, which is the first argument.
+func fitsVerbs(translation, english string, isPlural bool) bool {
+	if !isFormat(english) {
+		return !isFormat(translation)
+	}
+	translated := verbsOf(translation)
+	originals := verbsOf(english)
+	for _, v := range translated {
+		if !slices.ContainsFunc(originals, v.mayReplace) {
+			return false
+		}
+	}
+	for _, original := range originals {
+		if isPlural && original.arg == 1 {
+			continue
+		}
+		if !slices.ContainsFunc(translated, func(v verb) bool { return v.arg == original.arg }) {
+			return false
+		}
+	}
+	return true
+}
+
+// mayReplace reports whether v can print the argument of an English verb. The verbs %s and %q are
+// interchangeable, and %v can replace either.
+func (v verb) mayReplace(original verb) bool {
+	if v.arg != original.arg || v.spaced != original.spaced {
+		return false
+	}
+	if original.letter == 's' || original.letter == 'q' {
+		return v.letter == 's' || v.letter == 'q' || v.letter == 'v'
+	}
+	return v.letter == original.letter
+}
