@@ -56,16 +56,15 @@ func (p *Printer) auditFigures(all []view.AuditFigures) {
 // auditTotals counts what was audited, and what was not available to check.
 func (p *Printer) auditTotals(v view.Audit) []string {
 	totals := []string{p.Cases(int(v.Cases)), p.Say("%d {entry|entries}", int(v.Entries))}
-	add := func(n int64, vi, one, many string) {
+	add := func(n int64, msg i18n.Msg) {
 		if n > 0 {
-			totals = append(totals, p.Count(int(n), vi, one, many))
+			totals = append(totals, p.Say(msg, n))
 		}
 	}
-	add(v.Lists, "danh sách", "list", "lists")
-	add(v.MissingAttachments, "giấy tờ không có tệp ở đây", "document with no file here", "documents with no file here")
-	add(v.Erased, "dữ liệu cá nhân đã xóa", "personal value erased", "personal values erased")
-	add(v.Withheld, "dữ liệu cá nhân không có trong bản sao này",
-		"personal value left out of this copy", "personal values left out of this copy")
+	add(v.Lists, "%d {list|lists}")
+	add(v.MissingAttachments, "%d {document|documents} with no file here")
+	add(v.Erased, "%d personal {value|values} erased")
+	add(v.Withheld, "%d personal {value|values} left out of this copy")
 	return totals
 }
 

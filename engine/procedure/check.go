@@ -9,32 +9,31 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// The expected values that C04 messages quote, as "Vietnamese | English".
-const (
-	wantName      = "tên gồm chữ thường không dấu, số và _ (thủ tục: -), dài nhất 64 | a name of at most 64 lower-case letters, digits and _ (- in procedure names)"
-	wantCount     = "số nguyên từ 1 trở lên | a whole number of at least 1"
-	wantBasis     = "danh sách căn cứ pháp lý | a list of legal provisions"
-	wantRoles     = "ít nhất một vai trò | at least one role"
-	wantMove      = "bước open có by và to hoặc choose | an open move with by, and with to or choose"
-	wantStates    = "từ 1 đến 64 trạng thái | 1 to 64 states"
-	wantMoves     = "nhiều nhất 32 bước | at most 32 moves"
-	wantWarnings  = "nhiều nhất 64 lần nhắc | at most 64 warnings"
-	wantChildren  = "nhiều nhất 64 hồ sơ thành phần | at most 64 child cases"
-	wantSuppliers = "nhiều nhất 64 thủ tục | at most 64 procedures"
-	wantLimit     = "thời hạn như «5 working days» | a limit such as «5 working days»"
-	wantShared    = "tên của thời hạn hoặc bước có thời hạn riêng | the name of a clock or a step with a limit of its own"
-	wantKind      = "cùng loại với thời hạn, không có cut-off | the same kind of unit as the limit, without a cut-off"
-	wantAmount    = "một khoảng thời gian như «2 working days», không có cut-off | an amount of time such as «2 working days», without a cut-off"
-	wantPublic    = "trường không phải dữ liệu cá nhân; dữ liệu cá nhân luôn tìm được | a field that is not personal; personal values can always be searched"
-	wantPerson    = "bước do người hoặc chương trình thực hiện | a move that a person or a program makes"
-	wantPercent   = "1% đến 100%, không dùng cho months, years, same day, until | 1% to 100%, and not with months, years, same day or until"
-	wantDateField = "trường kiểu date hoặc instant | a field of type date or instant"
-	wantWarnable  = "thời hạn để cảnh báo | a limit to warn about"
-	wantSlug      = "các giá trị chữ thường không dấu | values in lower-case letters"
-	wantStatus    = "mã trạng thái hồ sơ quốc gia từ 1 đến 10 | a national status code from 1 to 10"
-	wantShare     = "một phần của tổng thời hạn: là thời hạn duy nhất của một trạng thái, không quá tổng các bước, trong thủ tục có đúng một clock | " +
-		"a share of the total: the only limit of a state, at most the sum of the steps, in a procedure with exactly one clock"
-	wantOpener = "vai trò, applicant hoặc parent | a role, applicant or parent"
+// The expected values that C04 messages quote, in the form that the arguments of a fault have.
+var (
+	wantName      = i18n.T("a name of at most 64 lower-case letters, digits and _ (- in procedure names)").String()
+	wantCount     = i18n.T("a whole number of at least 1").String()
+	wantBasis     = i18n.T("a list of legal provisions").String()
+	wantRoles     = i18n.T("at least one role").String()
+	wantMove      = i18n.T("an open move with by, and with to or choose").String()
+	wantStates    = i18n.T("1 to 64 states").String()
+	wantMoves     = i18n.T("at most 32 moves").String()
+	wantWarnings  = i18n.T("at most 64 warnings").String()
+	wantChildren  = i18n.T("at most 64 child cases").String()
+	wantSuppliers = i18n.T("at most 64 procedures").String()
+	wantLimit     = i18n.T("a limit such as «5 working days»").String()
+	wantShared    = i18n.T("the name of a clock or a step with a limit of its own").String()
+	wantKind      = i18n.T("the same kind of unit as the limit, without a cut-off").String()
+	wantAmount    = i18n.T("an amount of time such as «2 working days», without a cut-off").String()
+	wantPublic    = i18n.T("a field that is not personal; personal values can always be searched").String()
+	wantPerson    = i18n.T("a move that a person or a program makes").String()
+	wantPercent   = i18n.T("1% to 100%, and not with months, years, same day or until").String()
+	wantDateField = i18n.T("a field of type date or instant").String()
+	wantWarnable  = i18n.T("a limit to warn about").String()
+	wantSlug      = i18n.T("values in lower-case letters").String()
+	wantStatus    = i18n.T("a national status code from 1 to 10").String()
+	wantShare     = i18n.T("a share of the total: the only limit of a state, at most the sum of the steps, in a procedure with exactly one clock").String()
+	wantOpener    = i18n.T("a role, applicant or parent").String()
 )
 
 // checkHeader checks the top-level keys and the declarations of roles, documents and fields.

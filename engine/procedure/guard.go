@@ -173,7 +173,7 @@ func (c *compiler) compileGuard(path string, g *Guard) {
 	}
 	if checked.OutputType() != cel.BoolType {
 		t := checked.OutputType().String()
-		c.fault("C18", path, "kết quả kiểu "+t+", không phải bool | the result is "+t+", not bool")
+		c.fault("C18", path, i18n.T("the result is %s, not bool", t).String())
 		return
 	}
 	program, err := c.guards.env.Program(checked)

@@ -10,6 +10,8 @@ import (
 	"cel.dev/cel-go/common/operators"
 	"cel.dev/cel-go/common/types"
 	"cel.dev/cel-go/common/types/ref"
+
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // guardCheck checks the syntax tree of a guard before type checking. It reports features of
@@ -32,7 +34,7 @@ func (w *guardCheck) fault(code string, args ...string) {
 
 // unsupported reports a feature of CEL that guards may not use.
 func (w *guardCheck) unsupported(name string) {
-	w.fault("C18", "«"+name+"» không thuộc ngôn ngữ điều kiện | "+name+" is not part of the guard language")
+	w.fault("C18", i18n.T("%s is not part of the guard language", name).String())
 }
 
 // walk checks e. loop is the comprehension around it, or nil.
@@ -52,7 +54,7 @@ func (w *guardCheck) walk(e ast.Expr, loop ast.ComprehensionExpr) {
 		if f := w.fieldRead(e); f != nil && f.Personal {
 			w.fault("C20", f.Name)
 		} else if w.isDecimal(e) {
-			w.fault("C18", "«"+f.Name+"» chỉ so sánh được với một số hoặc một trường decimal | "+f.Name+" can only be compared with a number or a decimal field")
+			w.fault("C18", i18n.T("%s can only be compared with a number or a decimal field", f.Name).String())
 		}
 		if isRoot(e.AsSelect().Operand()) {
 			return

@@ -304,11 +304,11 @@ func describeGap(d time.Duration) i18n.Text {
 	const day = 24 * time.Hour
 	switch {
 	case d >= 3*day:
-		return counted(int(d.Round(day)/day), i18n.T("day"))
+		return i18n.T("%d {day|days}", int(d.Round(day)/day))
 	case d >= 3*time.Hour || d >= time.Hour && d%time.Hour < time.Minute:
-		return counted(int(d.Round(time.Hour)/time.Hour), i18n.T("hour"))
+		return i18n.T("%d {hour|hours}", int(d.Round(time.Hour)/time.Hour))
 	}
-	return counted(int(d.Round(time.Minute)/time.Minute), i18n.T("minute"))
+	return i18n.T("%d {minute|minutes}", int(d.Round(time.Minute)/time.Minute))
 }
 
 // CaseAudit is the result of auditing one case.

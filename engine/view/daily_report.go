@@ -156,10 +156,10 @@ func (r WorkItem) When(m DailyReport) i18n.Text {
 	case r.Urgency == DueTomorrow:
 		return m.NextWorkingDayName()
 	case r.Days > 0:
-		return lateBy(counted(r.Days, i18n.T("day")))
+		return lateBy(i18n.T("%d {day|days}", r.Days))
 	}
 	if hours := int(m.Calendar.Between(r.Due.Deadline(m.Calendar), m.AsOf) / time.Hour); hours > 0 {
-		return lateBy(counted(hours, i18n.T("hour")))
+		return lateBy(i18n.T("%d {hour|hours}", hours))
 	}
 	return i18n.T("late")
 }
@@ -279,7 +279,7 @@ func Evidence(s externallist.Sign) i18n.Text {
 	if len(days) < len(s.Days) {
 		dates = slices.Insert(dates, 0, i18n.Verbatim("…"))
 	}
-	return i18n.T("%s, %s in the lists of %s", s.Message, counted(len(s.Days), i18n.T("handover")), i18n.Join(dates, ", "))
+	return i18n.T("%s, %s in the lists of %s", s.Message, i18n.T("%d {handover|handovers}", len(s.Days)), i18n.Join(dates, ", "))
 }
 
 // countUnits counts the distinct units that held a dossier.
@@ -299,7 +299,7 @@ func JoinCodes(codes []string, limit int, lang i18n.Lang) string {
 	case more <= 0:
 		return strings.Join(codes, ", ")
 	case limit == 0:
-		return counted(more, i18n.T("case")).In(lang)
+		return i18n.T("%d {case|cases}", more).In(lang)
 	}
 	return strings.Join(codes[:limit], ", ") + i18n.T(" and %d more", more).In(lang)
 }
@@ -309,7 +309,7 @@ func JoinCodes(codes []string, limit int, lang i18n.Lang) string {
 func (m DailyReport) Headline() []i18n.Text {
 	parts := []i18n.Text{i18n.T("Nothing is late")}
 	if n := len(m.Overdue); n > 0 {
-		parts[0] = i18n.T("%s late", counted(n, i18n.T("case")))
+		parts[0] = i18n.T("%s late", i18n.T("%d {case|cases}", n))
 	}
 	if len(m.Overdue) == 0 && len(m.Doubts) > 0 {
 		parts[0] = i18n.T("Nothing is known to be late")

@@ -95,7 +95,7 @@ func (l CheckedList) Message() i18n.Text {
 		ListReplaces:  i18n.T("; it replaces that day's file of the same name"),
 		ListUnchanged: i18n.T("; it was loaded before, and has nothing new"),
 	}[l.Effect]
-	return i18n.T("%s: the list of %s, %s%s.", l.File, FormatDate(l.Day), counted(l.ExternalCases, i18n.T("case")), effect)
+	return i18n.T("%s: the list of %s, %s%s.", l.File, FormatDate(l.Day), i18n.T("%d {case|cases}", l.ExternalCases), effect)
 }
 
 // UnmatchedName is a name in the latest list that matches no officer, or several.

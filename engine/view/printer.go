@@ -36,19 +36,11 @@ func Sanitise(s string) string {
 	}, s)
 }
 
-// Say returns vi or en, according to the printer's language.
+// Say formats a message in the printer's language.
 func (p *Printer) Say(msg i18n.Msg, args ...any) string { return i18n.T(msg, args...).In(p.Lang) }
 
 // Line writes a formatted line.
 func (p *Printer) Line(format string, args ...any) { fmt.Fprintf(p, format+"\n", args...) }
-
-// Count formats n with a noun. English has a singular and a plural.
-func (p *Printer) Count(n int, vi, one, many string) string {
-	if n == 1 {
-		many = one
-	}
-	return fmt.Sprintf("%d %s", n, p.Say("%s", i18n.Text{VI: vi, EN: many}))
-}
 
 // Cases formats a number of cases.
 func (p *Printer) Cases(n int) string { return p.Say("%d {case|cases}", n) }

@@ -18,7 +18,7 @@ type Sample struct {
 
 // Message describes the draw in a sentence.
 func (s *Sample) Message() i18n.Text {
-	return i18n.T("Drawn from %s with the seed %q, up to entry %s", counted(s.Among, i18n.T("case")), s.Seed, formatPositions(s.UpTo))
+	return i18n.T("Drawn from %s with the seed %q, up to entry %s", i18n.T("%d {case|cases}", s.Among), s.Seed, formatPositions(s.UpTo))
 }
 
 // formatPositions writes positions in logs as "north:120,south:95".

@@ -88,9 +88,9 @@ const minDaysForMonths = 60
 
 func describeDays(n int) i18n.Text {
 	if n >= minDaysForMonths {
-		return counted(n/21, i18n.T("month"))
+		return i18n.T("%d {month|months}", n/21)
 	}
-	return counted(n, i18n.T("working day"))
+	return i18n.T("%d working {day|days}", n)
 }
 
 func describeHours(open time.Duration) i18n.Text {
@@ -98,19 +98,11 @@ func describeHours(open time.Duration) i18n.Text {
 	half := open%time.Hour >= 30*time.Minute
 	switch {
 	case h == 0:
-		return counted(max(1, int(open/time.Minute)), i18n.T("minute"))
+		return i18n.T("%d {minute|minutes}", max(1, int(open/time.Minute)))
 	case half && h < 4:
 		return i18n.T("%d½ hours", h)
 	}
-	return counted(h, i18n.T("hour"))
-}
-
-// counted formats n with a noun. The English plural adds an s.
-func counted(n int, text i18n.Text) i18n.Text {
-	if n != 1 {
-		text.EN += "s"
-	}
-	return i18n.Text{VI: fmt.Sprintf("%d %s", n, text.VI), EN: fmt.Sprintf("%d %s", n, text.EN)}
+	return i18n.T("%d {hour|hours}", h)
 }
 
 // IsProvisional reports whether a due date falls in a year whose days off are not announced yet, so

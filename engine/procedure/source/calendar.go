@@ -5,9 +5,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-const wantOffset = "độ lệch với UTC trong ngoặc kép, như \"+07:00\" | the offset from UTC in quotes, such as \"+07:00\""
+var wantOffset = i18n.T("the offset from UTC in quotes, such as \"+07:00\"").String()
 
-const wantZone = "tên múi giờ IANA, như Asia/Ho_Chi_Minh | the IANA name of a time zone, such as Europe/London"
+var wantZone = i18n.T("the IANA name of a time zone, such as Europe/London").String()
 
 // Calendar reads a calendar file. file is used only in error messages. The error is an *Error with
 // all problems. The keys are:
@@ -99,7 +99,7 @@ func calendarKeys(d *calendarFile) mapping {
 		required("title", text(&d.Title)),
 		key("zone", textValue(&d.zone, wantZone)),
 		key("roll_forward", decodeFunc(func(r *reader, n *node, path string) { d.rollForward = new(r.boolean(n, path)) })),
-		key("dates", textValue(&d.Dates, "dmy, mdy hoặc ymd | dmy, mdy or ymd")),
+		key("dates", textValue(&d.Dates, i18n.T("dmy, mdy or ymd").String())),
 		key("offset", textValue(&d.Offset, wantOffset)),
 		required("from", date(&d.From)),
 		required("to", date(&d.To)),

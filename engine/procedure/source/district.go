@@ -131,7 +131,7 @@ var validEmail = regexp.MustCompile(`^[A-Za-z0-9._%+'-]{1,64}@[A-Za-z0-9][A-Za-z
 func (r *reader) email(n *node, path string) string {
 	s := r.str(n, path, wantString)
 	if !validEmail.MatchString(s) && !r.hasFault(path, path) {
-		r.fault("C04", path, excerpt(s), "địa chỉ thư điện tử, như my@phuong.gov.vn | an e-mail address, such as my@ward.example")
+		r.fault("C04", path, excerpt(s), i18n.T("an e-mail address, such as my@ward.example").String())
 	}
 	return s
 }
@@ -200,7 +200,7 @@ func (r *reader) closures(n *node, path string) []calendar.Closure {
 		if until := at + ".to"; r.positions[until] == (Position{}) {
 			last = c.Date
 		} else if (last < c.Date || last-c.Date > 366) && !r.hasFault(at, until) && !r.hasFault(at, at+".date") {
-			r.fault("C04", until, "to", "ngày sau date, trong vòng một năm | a date later than the date key, by at most a year")
+			r.fault("C04", until, "to", i18n.T("a date later than the date key, by at most a year").String())
 		}
 		for ; c.Date <= last && last-c.Date <= 366; c.Date++ {
 			all = append(all, c)
@@ -215,7 +215,7 @@ func (r *reader) bindings(n *node, path string) []organisation.Binding {
 	r.entries(n, path, func(role string, v *node, at string) {
 		b := organisation.Binding{Role: role, Units: r.names(v, at)}
 		if len(b.Units) == 0 && !r.hasFault(path, at) {
-			r.fault("C04", at, role, "ít nhất một đơn vị | at least one unit")
+			r.fault("C04", at, role, i18n.T("at least one unit").String())
 		}
 		list = append(list, b)
 	})

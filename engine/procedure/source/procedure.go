@@ -218,7 +218,7 @@ func (r *reader) legal(n *node, path string) procedure.Legal {
 	var l procedure.Legal
 	legalKeys(&l).decode(r, n, path)
 	if l.To != 0 && l.To < l.From && !r.hasFault(path, path+".to") {
-		r.fault("C04", path+".to", "to", "ngày không trước from | a date no earlier than from")
+		r.fault("C04", path+".to", "to", i18n.T("a date no earlier than from").String())
 	}
 	return l
 }

@@ -20,31 +20,31 @@ const (
 	maxItems = 1000
 )
 
-// The expected values that C04 messages quote, as "Vietnamese | English".
-const (
-	wantMap       = "các cặp «khóa: giá trị» | «key: value» pairs"
-	wantProcedure = "tệp của một thủ tục, có follows và steps, hoặc open và states | a procedure file, with follows and steps, or open and states"
-	wantList      = "danh sách | a list"
-	wantString    = "một lời | a text"
-	wantWord      = "một tên | a name"
-	wantSet       = "một tên hoặc danh sách tên | a name or a list of names"
-	wantNumber    = "số nguyên từ 1 trở lên | a whole number of at least 1"
-	wantBool      = "true hoặc false | true or false"
-	wantName      = "tên dài nhất 64 ký tự | a name of at most 64 characters"
-	wantItems     = "nhiều nhất 1000 mục | at most 1000 items"
-	wantLimit     = "thời hạn như «5 ngày làm việc», «0,5 ngày», «3 giờ làm việc», «trong ngày giờ chốt 15:00», «until TRƯỜNG» | a limit such as «5 working days», «3 working hours», «same day cut-off 15:00», «until FIELD»"
-	wantTrigger   = "thời hạn, expiry, expiry of THỜI_HẠN, all children, any child hoặc supplied | a limit, expiry, expiry of CLOCK, all children, any child or supplied"
-	wantWarning   = "«50%», «3 ngày trước» hoặc «1 ngày sau» | «50%», «3 days before» or «1 day after»"
-	wantReason    = "thời hạn như «5 ngày làm việc», hoặc lý do không có thời hạn bằng hai thứ tiếng | a limit such as «5 working days», or a reason for having none, in both languages"
-	wantDate      = "ngày trong ngoặc kép, như \"2026-12-24\" | a date in quotes, such as \"2026-12-24\""
-	wantDays      = "các ngày trong tuần, như mon-fri hoặc sat | days of the week, such as mon-fri or sat"
-	wantHours     = "buổi làm việc trong ngoặc kép, như \"07:30-11:30\" | a session in quotes, such as \"07:30-11:30\""
-	wantSeason    = "mùa trong ngoặc kép, như \"04-16..10-15\" | a season in quotes, such as \"04-16..10-15\""
-	wantID        = "chữ thường không dấu, số, - và _, dài nhất 64 | at most 64 lower-case letters, digits, - and _"
-	wantKey       = "khóa này | this key"
-	wantCounted   = "thời hạn đếm được, không phải until | a counted limit, not until"
-	wantBranches  = "danh sách nhánh | a list of branches"
-	wantGuard     = "điều kiện CEL trong ngoặc kép | a CEL condition in quotes"
+// The expected values that C04 messages quote, in the form that the arguments of a fault have.
+var (
+	wantMap       = i18n.T("«key: value» pairs").String()
+	wantProcedure = i18n.T("a procedure file, with follows and steps, or open and states").String()
+	wantList      = i18n.T("a list").String()
+	wantString    = i18n.T("a text").String()
+	wantWord      = i18n.T("a name").String()
+	wantSet       = i18n.T("a name or a list of names").String()
+	wantNumber    = i18n.T("a whole number of at least 1").String()
+	wantBool      = i18n.T("true or false").String()
+	wantName      = i18n.T("a name of at most 64 characters").String()
+	wantItems     = i18n.T("at most 1000 items").String()
+	wantLimit     = i18n.T("a limit such as «5 working days», «3 working hours», «same day cut-off 15:00», «until FIELD»").String()
+	wantTrigger   = i18n.T("a limit, expiry, expiry of CLOCK, all children, any child or supplied").String()
+	wantWarning   = i18n.T("«50%», «3 days before» or «1 day after»").String()
+	wantReason    = i18n.T("a limit such as «5 working days», or a reason for having none, in both languages").String()
+	wantDate      = i18n.T("a date in quotes, such as \"2026-12-24\"").String()
+	wantDays      = i18n.T("days of the week, such as mon-fri or sat").String()
+	wantHours     = i18n.T("a session in quotes, such as \"07:30-11:30\"").String()
+	wantSeason    = i18n.T("a season in quotes, such as \"04-16..10-15\"").String()
+	wantID        = i18n.T("at most 64 lower-case letters, digits, - and _").String()
+	wantKey       = i18n.T("this key").String()
+	wantCounted   = i18n.T("a counted limit, not until").String()
+	wantBranches  = i18n.T("a list of branches").String()
+	wantGuard     = i18n.T("a CEL condition in quotes").String()
 )
 
 // entries calls each for every entry of a map whose keys the author chooses.

@@ -209,7 +209,7 @@ func (s *shortForm) check(r *reader) {
 		r.fault("C04", "within", "within", wantLimit)
 	}
 	if len(s.steps) > maxSteps || !slices.ContainsFunc(s.steps, func(x step) bool { return !x.pauses && x.state.Name != collectState }) {
-		r.fault("C04", "steps", "steps", "từ 1 đến 56 bước, có ít nhất một bước tính thời gian | 1 to 56 steps, at least one of them with counted time")
+		r.fault("C04", "steps", "steps", i18n.T("1 to 56 steps, at least one of them with counted time").String())
 	}
 	var earlier []string
 	examined := false
@@ -224,13 +224,13 @@ func (s *shortForm) check(r *reader) {
 			r.fault("C10 reserved", path)
 		}
 		if x.backTo != "" && !slices.Contains(earlier, x.backTo) {
-			r.fault("C04", path+".back_to", x.backTo, "tên một bước ở trên | the name of an earlier step").Hint = didYouMean(x.backTo, earlier)
+			r.fault("C04", path+".back_to", x.backTo, i18n.T("the name of an earlier step").String()).Hint = didYouMean(x.backTo, earlier)
 		}
 		if x.backAtMost > 0 && s.returnOf(i) == "" {
 			r.fault("C04", path+".back_to", "back_to", wantKey)
 		}
 		if x.examines && (examined || x.pauses) {
-			r.fault("C04", path+".examines", "examines", "chỉ một bước như vậy, có tính thời gian | only one such step, with counted time")
+			r.fault("C04", path+".examines", "examines", i18n.T("only one such step, with counted time").String())
 		}
 		examined = examined || x.examines
 		earlier = append(earlier, name)

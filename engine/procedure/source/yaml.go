@@ -45,7 +45,7 @@ type reader struct {
 func parseYAML(file string, b []byte) (*reader, *node) {
 	r := &reader{file: file, positions: make(Positions, bytes.Count(b, []byte(":")))} // about one for each key
 	if len(b) > maxBytes {
-		r.faultAt(Position{1, 1}, "C04", "", strconv.Itoa(len(b)>>10)+" KB", "tệp nhiều nhất 256 KB | a file of at most 256 KB")
+		r.faultAt(Position{1, 1}, "C04", "", strconv.Itoa(len(b)>>10)+" KB", i18n.T("a file of at most 256 KB").String())
 		return r, nil
 	}
 	text, ok := r.checkEncoding(b)
@@ -103,7 +103,7 @@ func (r *reader) checkEncoding(b []byte) (string, bool) {
 	}
 	text := i18n.Normalise(string(b))
 	if i := strings.IndexFunc(text, func(c rune) bool { return c < ' ' && c != '\n' && c != '\t' || c == 0x7f }); i >= 0 {
-		r.faultAt(positionAfter(text[:i]), "C00", "", "ký tự điều khiển | control character")
+		r.faultAt(positionAfter(text[:i]), "C00", "", i18n.T("control character").String())
 		return "", false
 	}
 	return text, true
@@ -119,7 +119,7 @@ func positionAfter(before string) Position {
 // nesting are within bounds.
 func (r *reader) checkBounds(tokens token.Tokens) bool {
 	if len(tokens) > maxTokens {
-		r.faultAt(Position{1, 1}, "C04", "", strconv.Itoa(len(tokens)), "nhiều nhất 65536 từ và dấu | at most 65536 words and symbols")
+		r.faultAt(Position{1, 1}, "C04", "", strconv.Itoa(len(tokens)), i18n.T("at most 65536 words and symbols").String())
 		return false
 	}
 	var columns []int // of the open block collections
@@ -152,7 +152,7 @@ func (r *reader) checkBounds(tokens token.Tokens) bool {
 			return false
 		}
 		if len(columns)+flow > maxDepth {
-			r.faultAt(position(t), "C04", "", t.Value, "nhiều nhất 16 tầng lồng nhau | at most 16 levels of nesting")
+			r.faultAt(position(t), "C04", "", t.Value, i18n.T("at most 16 levels of nesting").String())
 			return false
 		}
 	}
@@ -174,7 +174,7 @@ func (r *reader) buildDocument(f *ast.File) *node {
 		}
 	}
 	if body == nil {
-		r.faultAt(Position{1, 1}, "C00", "", "tệp rỗng | the file is empty")
+		r.faultAt(Position{1, 1}, "C00", "", i18n.T("expected::the file is empty").String())
 		return nil
 	}
 	return r.build(body, "")
