@@ -119,7 +119,7 @@ func (t *figuresPrinter) repetition() {
 	}
 	printTop(t, f.RepeatedActivity, func(x ActivityCases) {
 		t.Line("  %6d  %s%s", x.Cases, x.Activity,
-			textIf(loops[x.Activity] > 0, fmt.Sprintf(t.Say(" (%d back to back)"), loops[x.Activity])))
+			textIf(loops[x.Activity] > 0, t.Say(" (%d back to back)", loops[x.Activity])))
 	})
 }
 
@@ -135,7 +135,7 @@ func textIf(holds bool, text string) string {
 func printTop[T any](t *figuresPrinter, list []T, printItem func(T)) {
 	for i, item := range list {
 		if i == t.Top {
-			t.Line(t.Say("          … %d more; --top N shows more"), len(list)-i)
+			t.Line("%s", t.Say("          … %d more; --top N shows more", len(list)-i))
 			return
 		}
 		printItem(item)

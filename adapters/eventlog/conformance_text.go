@@ -130,8 +130,8 @@ var deviationTexts = map[DeviationKind]i18n.Text{
 // Text lists the deviations, then the time spent by state and by holder.
 func (r Conformance) Text(lang i18n.Lang) string {
 	p := render.NewPrinter(lang)
-	p.Line(p.Say("%s version %d, calendar %s, local time %s"),
-		r.Procedure, r.Version, r.Calendar, r.Offset)
+	p.Line("%s", p.Say("%s version %d, calendar %s, local time %s",
+		r.Procedure, r.Version, r.Calendar, r.Offset))
 	p.Line("%s, %s", p.Cases(r.Cases), p.Say("%d {event|events}", r.Events))
 	p.Line("%s %s (%s)", p.Say("conforming:"), p.Cases(r.Fitting), p.Percent(int64(r.Fitting), int64(r.Cases)))
 	if r.Unchecked > 0 {

@@ -329,7 +329,7 @@ func (f *Folder) Explain(lang i18n.Lang) string {
 	p := view.Printer{Lang: lang}
 	var last []Column
 	for _, l := range f.Lists {
-		p.Line(p.Say("%s, %s: cases: %d"), l.File, l.Day, len(l.Cases))
+		p.Line("%s", p.Say("%s, %s: cases: %d", l.File, l.Day, len(l.Cases)))
 		if slices.Equal(l.Columns, last) {
 			continue
 		}

@@ -1,7 +1,6 @@
 package render
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -16,13 +15,13 @@ func asOfText(a view.AsOf, lang i18n.Lang) string {
 	for _, position := range a.Positions {
 		total += position
 	}
-	logs := fmt.Sprintf(p.Say("log up to entry %d"), total)
+	logs := p.Say("log up to entry %d", total)
 	if n := len(a.Positions); n != 1 {
-		logs = fmt.Sprintf(p.Say("logs of %d districts, %d entries"), n, total)
+		logs = p.Say("logs of %d districts, %d entries", n, total)
 	}
 	p.Line("%s %s (%s)", p.Say("As of"), formatAsOf(a.At, a.Zone), logs)
 	if a.ForAudit {
-		p.Line(p.Say("Audit copy: personal values, reasons, notes and documents are left out."))
+		p.Line("%s", p.Say("Audit copy: personal values, reasons, notes and documents are left out."))
 	}
 	return p.String()
 }

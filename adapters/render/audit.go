@@ -14,7 +14,7 @@ func auditText(v view.Audit, lang i18n.Lang) string {
 	p.Line("%s", v.Verdict.In(lang))
 	if b := v.FirstDiscrepancy; b != nil && !v.IsLost() {
 		if b.Number != "" {
-			p.Line("  "+p.Say("internal id: %s"), b.Case)
+			p.Line("  %s", p.Say("internal id: %s", b.Case))
 		}
 		return p.String()
 	}
@@ -22,8 +22,8 @@ func auditText(v view.Audit, lang i18n.Lang) string {
 	p.auditFigures(v.Figures)
 	p.Line("%s: %s", p.Say("Fingerprint"), ShortFingerprint(v.Fingerprint))
 	if m := v.FirstMissingAttachment; m != nil {
-		p.Line(p.Say("First document without a file: case %s, entry %d: %s"),
-			m.Number, m.Seq, m.Message.In(lang))
+		p.Line("%s", p.Say("First document without a file: case %s, entry %d: %s",
+			m.Number, m.Seq, m.Message.In(lang)))
 	}
 	for i, f := range v.Findings {
 		p.Line("%s  %s: %s", textIf(i == 0, p.Say("To be explained:\n")), f.District, f.Message.In(lang))
@@ -47,9 +47,9 @@ func (p *Printer) auditFigures(all []view.AuditFigures) {
 		all = append(all, sum)
 	}
 	for i, f := range all {
-		p.Line(p.Say("%s  %s: %s; %d of %d settled on time; %d open, of which %d overdue and %d in a loop"),
+		p.Line("%s", p.Say("%s  %s: %s; %d of %d settled on time; %d open, of which %d overdue and %d in a loop",
 			textIf(i == 0, p.Say("Figures recomputed from the journals:\n")),
-			f.District, p.Cases(int(f.Cases)), f.OnTime, f.Settled, f.Open, f.Overdue, f.InLoop)
+			f.District, p.Cases(int(f.Cases)), f.OnTime, f.Settled, f.Open, f.Overdue, f.InLoop))
 	}
 }
 

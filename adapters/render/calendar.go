@@ -18,7 +18,7 @@ import (
 func workingTimeText(b view.WorkingTime, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("open_minutes: %d\nopen_days: %d", b.OpenMinutes, b.OpenDays)
-	p.Line(p.Say("Calendar: %s"), b.Calendar)
+	p.Line("%s", p.Say("Calendar: %s", b.Calendar))
 	if b.Provisional {
 		p.Line("%s", p.Say("PROVISIONAL: the days off of a year in the calendar are not yet decided"))
 	}
@@ -35,7 +35,7 @@ const monthWidth = 28
 // swapped days and the opening hours.
 func yearText(y view.Year, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.Line(p.Say("%d: %d working days"), y.Year, y.WorkingDays)
+	p.Line("%s", p.Say("%d: %d working days", y.Year, y.WorkingDays))
 	p.Line("%s", y.Title.In(lang))
 	if y.Provisional {
 		p.Line("%s", p.Say("PROVISIONAL: this year's days off are not yet decided"))
@@ -51,14 +51,14 @@ func yearText(y view.Year, lang i18n.Lang) string {
 	p.Line("\n%s", p.Say("* closed   + make-up working day"))
 	p.writeClosures(y.Closures)
 	for _, w := range y.Worked {
-		p.Line(p.Say("+ %s  makes up for %s%s"), p.weekdayDate(w.Date),
-			p.weekdayDate(w.For), inParentheses(w.Basis, "; "))
+		p.Line("%s", p.Say("+ %s  makes up for %s%s", p.weekdayDate(w.Date),
+			p.weekdayDate(w.For), inParentheses(w.Basis, "; ")))
 	}
 	for _, s := range y.Sessions {
 		hours := cmp.Or(joinMapped(s.Hours, ", ", calendar.Span.String), p.Say("calendar::closed"))
-		p.Line(p.Say("Hours %s%s: %s"), s.Days, seasonNote(s), hours)
+		p.Line("%s", p.Say("Hours %s%s: %s", s.Days, seasonNote(s), hours))
 	}
-	p.Line(p.Say("Calendar: %s"), y.Calendar)
+	p.Line("%s", p.Say("Calendar: %s", y.Calendar))
 	return p.String()
 }
 

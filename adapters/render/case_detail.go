@@ -75,7 +75,7 @@ func (p *Printer) writeFields(v *view.CaseDetail) {
 func (p *Printer) writePending(v *view.CaseDetail) {
 	if x := v.Pending; x != nil {
 		heads := strings.Join(mapSlice(x.Confirmers, func(head view.Person) string { return head.Name }), ", ")
-		p.Line(p.Say("Waiting for %s to confirm:"), cmp.Or(heads, p.Say("a head")))
+		p.Line("%s", p.Say("Waiting for %s to confirm:", cmp.Or(heads, p.Say("a head"))))
 		p.Line("  %s%s", x.Message, textIf(x.Reason != "", " — "+x.Reason))
 	}
 }

@@ -35,9 +35,9 @@ func cityText(v view.City, lang i18n.Lang) string {
 	}
 	for i, t := range v.Travelled {
 		p.Line("\n%d. %s (%s), %s", i+1, t.Title, t.DistrictTitle, t.Number)
-		p.Line(p.Say("   changed hands %s, returned %s, %s"),
+		p.Line("%s", p.Say("   changed hands %s, returned %s, %s",
 			p.Say("%d {time|times}", t.Handovers),
-			p.Say("%d {time|times}", t.Returns), p.Say("%d {entry|entries}", len(t.Journal)))
+			p.Say("%d {time|times}", t.Returns), p.Say("%d {entry|entries}", len(t.Journal))))
 		p.writeJournal(t.Journal, t.Zone)
 	}
 	return p.String()
@@ -64,10 +64,10 @@ func districtCells(n *view.DistrictCount) []string {
 
 func (p *Printer) writeResults(v *view.City) {
 	sum := v.Total()
-	p.Line(p.Say("%s: %s settled, %d on time."), view.Capitalise(v.Period.Title().In(p.Lang)), p.Cases(sum.Settled), sum.OnTime)
-	p.Line(p.Say("Now: %s overdue, %d in a loop."), p.Cases(sum.Overdue), sum.Circulating)
+	p.Line("%s", p.Say("%s: %s settled, %d on time.", view.Capitalise(v.Period.Title().In(p.Lang)), p.Cases(sum.Settled), sum.OnTime))
+	p.Line("%s", p.Say("Now: %s overdue, %d in a loop.", p.Cases(sum.Overdue), sum.Circulating))
 	if v.Behind > 0 {
-		p.Line(p.Say("Not counted yet: the latest %s."), p.Say("%d {entry|entries}", v.Behind))
+		p.Line("%s", p.Say("Not counted yet: the latest %s.", p.Say("%d {entry|entries}", v.Behind)))
 	}
 	if v.OmitsExternal {
 		p.Line("%s", omitsExternal.In(p.Lang))
@@ -83,14 +83,14 @@ func (p *Printer) writeResults(v *view.City) {
 		}
 	}
 	if len(v.FollowUp) > 0 {
-		p.Line(p.Say("\nTo follow up: %s."), joinMapped(v.FollowUp, "; ", func(id string) string { return v.District(id).Title }))
+		p.Line("%s", p.Say("\nTo follow up: %s.", joinMapped(v.FollowUp, "; ", func(id string) string { return v.District(id).Title })))
 	}
 	if len(v.Praised) > 0 {
-		p.Line(p.Say("\nWell done: %s."), joinMapped(v.Praised, "; ", func(id string) string { return cmp.Or(v.Unit(id).Title, v.District(id).Title) }))
+		p.Line("%s", p.Say("\nWell done: %s.", joinMapped(v.Praised, "; ", func(id string) string { return cmp.Or(v.Unit(id).Title, v.District(id).Title) })))
 	}
 	if l := v.Loop; l != nil {
-		p.Line(p.Say("\nThe worst loop, in %s: %s passed work to %s %s and got it back %s, in %s."),
-			l.DistrictTitle, l.Titles[0], l.Titles[1], p.Say("city::%d {time|times}", l.Sent), p.Say("city::%d {time|times}", l.Returned), p.Cases(l.Cases))
+		p.Line("%s", p.Say("\nThe worst loop, in %s: %s passed work to %s %s and got it back %s, in %s.",
+			l.DistrictTitle, l.Titles[0], l.Titles[1], p.Say("city::%d {time|times}", l.Sent), p.Say("city::%d {time|times}", l.Returned), p.Cases(l.Cases)))
 	}
 }
 
@@ -192,8 +192,8 @@ func (p *Printer) writeOverdue(v *view.City) {
 		return
 	}
 	total := max(v.Total().Overdue, len(v.Overdue)) // the figure may be behind the list
-	p.Line(p.Say("\nOverdue: %s, most overdue first (delay in working hours):"),
-		p.Cases(total))
+	p.Line("%s", p.Say("\nOverdue: %s, most overdue first (delay in working hours):",
+		p.Cases(total)))
 	rows := [][]string{{p.Say("late"), p.Say("due"), p.Say("time limit"),
 		p.Say("city::officer"), p.Say("unit"),
 		p.Say("district"), p.Say("procedure"), p.Say("duty")}}
@@ -206,6 +206,6 @@ func (p *Printer) writeOverdue(v *view.City) {
 	}
 	p.Table("  ", len(rows[0]), rows...)
 	if more := total - min(len(v.Overdue), maxOverdue); more > 0 {
-		p.Line(p.Say("  and %d more"), more)
+		p.Line("%s", p.Say("  and %d more", more))
 	}
 }

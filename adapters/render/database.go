@@ -21,9 +21,9 @@ func databaseText(d view.Database, lang i18n.Lang) string {
 		}
 	}
 	if len(alarms) > 0 {
-		p.Line(p.Say("%s has its tables, %s, but NEEDS ATTENTION NOW:"), d.DB, clock)
+		p.Line("%s", p.Say("%s has its tables, %s, but NEEDS ATTENTION NOW:", d.DB, clock))
 	} else {
-		p.Line(p.Say("%s is ready, %s"), d.DB, clock)
+		p.Line("%s", p.Say("%s is ready, %s", d.DB, clock))
 	}
 	for _, line := range alarms {
 		p.Line("  %s", line)
@@ -40,9 +40,9 @@ func databaseText(d view.Database, lang i18n.Lang) string {
 // backupText returns one line, and more for epochs and missing papers.
 func backupText(c view.Backup, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.Line(p.Say("%s: %s, %s, as of %s%s; verified by reading back."), c.To, p.Cases(int(c.Cases)),
+	p.Line("%s", p.Say("%s: %s, %s, as of %s%s; verified by reading back.", c.To, p.Cases(int(c.Cases)),
 		p.Say("%d {entry|entries}", int(c.Entries)), formatAsOf(c.At, c.Zone),
-		textIf(c.ForAudit, p.Say("; without personal values, attachments or secrets")))
+		textIf(c.ForAudit, p.Say("; without personal values, attachments or secrets"))))
 	if c.IsRepeat {
 		p.Line("%s", p.Say("This backup had been restored already; nothing was changed."))
 	}
@@ -50,7 +50,7 @@ func backupText(c view.Backup, lang i18n.Lang) string {
 		p.Line("%s: %s.", e.District, e.Message().In(lang))
 	}
 	if c.Missing > 0 {
-		p.Line(p.Say("The copy is missing %s: no file in the attachments folder."), p.Say("%d {document|documents}", int(c.Missing)))
+		p.Line("%s", p.Say("The copy is missing %s: no file in the attachments folder.", p.Say("%d {document|documents}", int(c.Missing))))
 	}
 	return p.String()
 }

@@ -1,7 +1,6 @@
 package render
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -13,13 +12,13 @@ import (
 func demoText(d view.Demo, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	day := func(t time.Time) string { return calendar.Vietnam.Zone().Format(t, "{date}") }
-	p.Line(p.Say("A sample city: %d districts, %d weeks, from %s to %s, seed %d."),
-		d.ActiveDistricts, d.Weeks, day(d.From), day(d.Until), d.Seed)
+	p.Line("%s", p.Say("A sample city: %d districts, %d weeks, from %s to %s, seed %d.",
+		d.ActiveDistricts, d.Weeks, day(d.From), day(d.Until), d.Seed))
 	children := ""
 	if d.Children != nil {
-		children = fmt.Sprintf(p.Say(" (%d of them child cases)"), *d.Children)
+		children = p.Say(" (%d of them child cases)", *d.Children)
 	}
-	p.Line(p.Say("%d cases%s, %d journal entries; %d commands accepted, %d refused."),
-		d.Cases, children, d.Entries, d.Accepted, d.Refused)
+	p.Line("%s", p.Say("%d cases%s, %d journal entries; %d commands accepted, %d refused.",
+		d.Cases, children, d.Entries, d.Accepted, d.Refused))
 	return p.String() + cityText(d.City, lang)
 }

@@ -48,9 +48,9 @@ func (p *Printer) writeDistrict(d *view.District) {
 		p.Line("%s", p.Say("Leave:"))
 	}
 	for _, l := range d.Leave {
-		p.Line(p.Say("  %s  %s to %s%s%s"), titleOf(d.Names, l.Officer),
+		p.Line("%s", p.Say("  %s  %s to %s%s%s", titleOf(d.Names, l.Officer),
 			d.Zone.FormatDate(l.From), d.Zone.FormatDate(l.To), view.FormatSpans(l.Hours),
-			textIf(l.Substitute != "", ", "+titleOf(d.Names, l.Substitute)+p.Say(" substitutes")))
+			textIf(l.Substitute != "", ", "+titleOf(d.Names, l.Substitute)+p.Say(" substitutes"))))
 	}
 	for _, on := range d.Planned {
 		p.Line("%s %s", p.Say("A file is scheduled for"), d.Zone.FormatDate(on))
@@ -92,32 +92,32 @@ func loadResultText(l view.LoadResult, lang i18n.Lang) string {
 	for _, d := range l.Districts {
 		switch {
 		case d.DryRun:
-			p.Line(p.Say("%s: dry run, nothing recorded; %s from the register up to record %d"),
-				d.Title, p.Say("%d {change|changes}", len(d.Changes)), d.Position)
+			p.Line("%s", p.Say("%s: dry run, nothing recorded; %s from the register up to record %d",
+				d.Title, p.Say("%d {change|changes}", len(d.Changes)), d.Position))
 		case d.On != nil:
-			p.Line(p.Say("%s: the file is scheduled for %s and will be recorded then"),
-				d.Title, d.Zone.FormatDate(*d.On))
+			p.Line("%s", p.Say("%s: the file is scheduled for %s and will be recorded then",
+				d.Title, d.Zone.FormatDate(*d.On)))
 		default:
-			p.Line(p.Say("%s: %s, register up to record %d, calendar %s"),
-				d.Title, p.Say("%d {change|changes}", d.Records), d.Position, d.Calendar)
+			p.Line("%s", p.Say("%s: %s, register up to record %d, calendar %s",
+				d.Title, p.Say("%d {change|changes}", d.Records), d.Position, d.Calendar))
 		}
 		for _, change := range d.Changes {
 			p.Line("  %s", change)
 		}
 		for _, c := range d.Continued {
-			p.Line(p.Say("  continues %s: %s"), c.Title, p.Say("%d {change|changes}", c.Records))
+			p.Line("%s", p.Say("  continues %s: %s", c.Title, p.Say("%d {change|changes}", c.Records)))
 		}
 		for _, r := range d.Reorganised {
-			p.Line(p.Say("  case %s: %s → %s"), r.Number, r.From.Label(), r.To.Label())
+			p.Line("%s", p.Say("  case %s: %s → %s", r.Number, r.From.Label(), r.To.Label()))
 		}
 		for _, m := range d.MovedDues {
-			p.Line(p.Say("  case %s has a new due date. %s"), m.Number, m.Message)
+			p.Line("%s", p.Say("  case %s has a new due date. %s", m.Number, m.Message))
 		}
 		for _, u := range d.Unattended {
-			p.Line(p.Say("  case %s: %s"), u.Number, u.Message)
+			p.Line("%s", p.Say("  case %s: %s", u.Number, u.Message))
 		}
 		for _, w := range d.Warnings {
-			p.Line(p.Say("  warning: %s"), w)
+			p.Line("%s", p.Say("  warning: %s", w))
 		}
 	}
 	return p.String()

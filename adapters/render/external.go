@@ -53,8 +53,8 @@ func externalListsText(w view.ExternalLists, lang i18n.Lang) string {
 	}
 	p.writeSystems(w.Systems)
 	if len(w.Unmatched) > 0 {
-		p.Line(p.Say("Names that do not match exactly one officer: %s"),
-			joinMapped(w.Unmatched, "; ", func(n view.UnmatchedName) string { return n.ListedAs }))
+		p.Line("%s", p.Say("Names that do not match exactly one officer: %s",
+			joinMapped(w.Unmatched, "; ", func(n view.UnmatchedName) string { return n.ListedAs })))
 	}
 	return p.String()
 }

@@ -22,7 +22,7 @@ func (p *Printer) writeItem(item *view.Item, indent string, at calendar.Zone) {
 		p.Line("%s%s, %s", indent, e.By, view.FormatTime(e.At, at))
 		p.writeReason(e, indent)
 		if r := e.Review; r != nil {
-			p.Line(p.Say("%saccepted by %s"), indent, r.By)
+			p.Line("%s", p.Say("%saccepted by %s", indent, r.By))
 		}
 	}
 	if len(item.Asked) > 0 {

@@ -8,14 +8,14 @@ import (
 // clockHoldText returns one line that also says what the answers are as of.
 func clockHoldText(h view.ClockHold, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.Line(p.Say("Note: %s. Everything is shown as of that trusted time."), h.Doubt().In(lang))
+	p.Line("%s", p.Say("Note: %s. Everything is shown as of that trusted time.", h.Doubt().In(lang)))
 	return p.String()
 }
 
 // clockConfirmedText returns one line.
 func clockConfirmedText(c view.ClockConfirmed, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.Line(p.Say("The clock is confirmed: from %s to %s. Time limits kept running in between."),
-		view.FormatTime(c.From, c.Zone), view.FormatTime(c.To, c.Zone))
+	p.Line("%s", p.Say("The clock is confirmed: from %s to %s. Time limits kept running in between.",
+		view.FormatTime(c.From, c.Zone), view.FormatTime(c.To, c.Zone)))
 	return p.String()
 }

@@ -33,7 +33,7 @@ func casesText(l view.Cases, lang i18n.Lang) string {
 		p.Line("%s", l.Sample.Message().In(lang))
 	}
 	if l.Next != nil {
-		p.Line(p.Say("More results after %q"), *l.Next)
+		p.Line("%s", p.Say("More results after %q", *l.Next))
 	}
 	return p.String()
 }

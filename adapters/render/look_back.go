@@ -26,7 +26,7 @@ func lookBackText(d view.LookBack, lang i18n.Lang) string {
 		p.Table("  ", 1, rows...)
 	}
 	for _, m := range d.RemovedMoves {
-		p.Line(p.Say("  %s used «%s» while «%s», which is removed."), p.Cases(m.Cases), m.Title, m.StateTitle)
+		p.Line("%s", p.Say("  %s used «%s» while «%s», which is removed.", p.Cases(m.Cases), m.Title, m.StateTitle))
 	}
 	p.Line("%s", p.Say("Limits of this estimate:"))
 	for _, s := range d.Unknown {

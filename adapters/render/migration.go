@@ -10,28 +10,28 @@ import (
 // migrationText lists the cases that migrate, and then the reasons for which others stay, with their cases.
 func migrationText(d view.Migration, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.Line(p.Say("%s, version %d → version %d"), d.Title, d.From, d.To)
+	p.Line("%s", p.Say("%s, version %d → version %d", d.Title, d.From, d.To))
 	if d.IsUncounted {
 		p.Line("%s", p.Say("The procedure is confidential: cases that fit migrate, but only those that you may see are counted."))
 	}
 	switch {
 	case d.Migrated+d.Stayed == 0 && d.IsUncounted:
 	case d.Migrated+d.Stayed == 0:
-		p.Line(p.Say("No open case is on version %d."), d.From)
+		p.Line("%s", p.Say("No open case is on version %d.", d.From))
 	case d.DryRun:
-		p.Line(p.Say("%s would migrate; %d would stay."), p.Cases(d.Migrated), d.Stayed)
+		p.Line("%s", p.Say("%s would migrate; %d would stay.", p.Cases(d.Migrated), d.Stayed))
 	default:
-		p.Line(p.Say("%s migrated; %d stayed."), p.Cases(d.Migrated), d.Stayed)
+		p.Line("%s", p.Say("%s migrated; %d stayed.", p.Cases(d.Migrated), d.Stayed))
 	}
 	p.writeMigratedCases(&d, "")
 	if d.Later > 0 {
-		p.Line(p.Say("More time is given to %s. Reports keep the original due date."), p.Cases(d.Later))
+		p.Line("%s", p.Say("More time is given to %s. Reports keep the original due date.", p.Cases(d.Later)))
 	}
 	for _, w := range d.Waived {
-		p.Line(p.Say("«%s» is waived for %s. Each gets a finding that names who migrated it."), w.Title, p.Cases(w.Cases))
+		p.Line("%s", p.Say("«%s» is waived for %s. Each gets a finding that names who migrated it.", w.Title, p.Cases(w.Cases)))
 	}
 	for _, r := range d.Reasons {
-		p.Line(p.Say("Staying (%s): %s"), strconv.Itoa(r.Cases), r.Reason)
+		p.Line("%s", p.Say("Staying (%s): %s", strconv.Itoa(r.Cases), r.Reason))
 		p.writeMigratedCases(&d, r.Reason)
 	}
 	if d.Advice != "" {

@@ -1,7 +1,6 @@
 package render
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -23,8 +22,8 @@ func missingText(m view.Missing, lang i18n.Lang) string {
 	}
 	named := strings.Join(titles, ", ")
 	if more := len(m) - len(titles); more > 0 {
-		named += fmt.Sprintf(p.Say("missing:: and %d more"), more)
+		named += p.Say("missing:: and %d more", more)
 	}
-	p.Line(p.Say("Incomplete: the data of %s cannot be read right now."), named)
+	p.Line("%s", p.Say("Incomplete: the data of %s cannot be read right now.", named))
 	return p.String()
 }

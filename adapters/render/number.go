@@ -24,7 +24,7 @@ func FormatHours(d time.Duration) string {
 // FormatPoints formats a non-negative number that is given in tenths. For example, 186 is "18.6" in
 // English and "18,6" in Vietnamese.
 func FormatPoints(n int, lang i18n.Lang) string {
-	return fmt.Sprintf(i18n.T("number::%d.%d").In(lang), n/10, n%10)
+	return i18n.T("number::%d.%d", n/10, n%10).In(lang)
 }
 
 // Percent formats part/whole as a percentage, rounded to one decimal place, as in "66.7%". It returns "-"

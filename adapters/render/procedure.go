@@ -26,8 +26,8 @@ func procedureText(p view.Procedure, lang i18n.Lang) string {
 	w.writeMove(p.Open)
 	if l := p.LoopPolicy; l != nil {
 		w.Line("")
-		w.Line(w.Say("Returns between two units: at most %d. %s"),
-			l.AtMost, l.Refuse.In(w.Lang))
+		w.Line("%s", w.Say("Returns between two units: at most %d. %s",
+			l.AtMost, l.Refuse.In(w.Lang)))
 	}
 	w.Line("\n%s", w.Say("STATES"))
 	for _, s := range p.States {
@@ -51,7 +51,7 @@ func (w *procedurePrinter) writeField(indent int, msg i18n.Msg, values ...string
 func (w *procedurePrinter) writeHeader(p view.Procedure) {
 	w.Line("%s", p.Title.In(w.Lang))
 	code := textIf(p.Code != "", w.Say(", code ")+p.Code)
-	w.Line(w.Say("%s, version %d%s"), p.Procedure, p.Version, code)
+	w.Line("%s", w.Say("%s, version %d%s", p.Procedure, p.Version, code))
 	w.Line("")
 	w.writeField(0, "Basis", p.Legal.Basis...)
 	w.writeField(0, "Source", p.Legal.Source)

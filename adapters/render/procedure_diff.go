@@ -16,7 +16,7 @@ func procedureDiffText(d view.ProcedureDiff, lang i18n.Lang) string {
 		if v.Procedure != d.To.Procedure {
 			return fmt.Sprintf("%s %d", v.Procedure, v.Version)
 		}
-		return fmt.Sprintf(p.Say("procedure_diff::version %d"), v.Version)
+		return p.Say("procedure_diff::version %d", v.Version)
 	}
 	if d.From == nil {
 		p.Line("%s, %s: %s", d.Title, name(d.To), p.Say("new; no earlier version is published"))
@@ -45,7 +45,7 @@ func procedureDiffText(d view.ProcedureDiff, lang i18n.Lang) string {
 
 func (p *Printer) differenceSentence(x *view.Difference) string {
 	if x.Of != "" && strings.HasSuffix(x.Path, ".title") {
-		return fmt.Sprintf(p.Say("«%s» is now called «%s»"), x.Was, x.Is)
+		return p.Say("«%s» is now called «%s»", x.Was, x.Is)
 	}
 	was, is := withoutCommon(x.Was, x.Is)
 	of := x.Of
@@ -57,10 +57,10 @@ func (p *Printer) differenceSentence(x *view.Difference) string {
 	if strings.HasSuffix(x.Path, ".not_by") { // "no longer" alone would hide that one person may now do both
 		var parts []string
 		if was != "" {
-			parts = append(parts, fmt.Sprintf(p.Say("the person who did %s may now do this too"), was))
+			parts = append(parts, p.Say("the person who did %s may now do this too", was))
 		}
 		if is != "" {
-			parts = append(parts, fmt.Sprintf(p.Say("the person who did %s may no longer do this"), is))
+			parts = append(parts, p.Say("the person who did %s may no longer do this", is))
 		}
 		return x.Of + ": " + strings.Join(parts, "; ")
 	}

@@ -10,8 +10,8 @@ import (
 // proofFileText returns one line.
 func proofFileText(f view.ProofFile, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.Line(p.Say("%s: case %s, %s, %s"), f.File, f.Number,
-		p.Say("%d {entry|entries}", f.Entries), p.Say("%d {personal value|personal values}", f.Values))
+	p.Line("%s", p.Say("%s: case %s, %s, %s", f.File, f.Number,
+		p.Say("%d {entry|entries}", f.Entries), p.Say("%d {personal value|personal values}", f.Values)))
 	return p.String()
 }
 
@@ -19,11 +19,11 @@ func proofFileText(f view.ProofFile, lang i18n.Lang) string {
 func proofCheckText(v view.ProofCheck, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	if !v.OK {
-		p.Line(p.Say("MISMATCH: %s"), v.Message.In(lang))
+		p.Line("%s", p.Say("MISMATCH: %s", v.Message.In(lang)))
 		return p.String()
 	}
-	p.Line(p.Say("Proved: a seal of %s covers the following %s of case %s."),
-		v.District, p.Say("audit::%d {entry|entries}", len(v.Entries)), v.Number)
+	p.Line("%s", p.Say("Proved: a seal of %s covers the following %s of case %s.",
+		v.District, p.Say("audit::%d {entry|entries}", len(v.Entries)), v.Number))
 	c := v.Case[lang]
 	p.writeProvedCase(&c)
 	p.Line("%s", p.Say("Journal:"))
@@ -35,9 +35,9 @@ func proofCheckText(v view.ProofCheck, lang i18n.Lang) string {
 	}
 	p.Line("")
 	if v.Received != nil {
-		p.Line(p.Say("The witness received this seal at %s."), view.FormatTime(*v.Received, v.Zone))
+		p.Line("%s", p.Say("The witness received this seal at %s.", view.FormatTime(*v.Received, v.Zone)))
 	} else {
-		p.Line(p.Say("Anyone can make a seal. Trust this seal only if a witness also has it, or knows its key:"))
+		p.Line("%s", p.Say("Anyone can make a seal. Trust this seal only if a witness also has it, or knows its key:"))
 		p.Line("  %d %s\n  %s", v.Size, v.Root, v.Key)
 	}
 	if v.AfterRestore {
@@ -49,7 +49,7 @@ func proofCheckText(v view.ProofCheck, lang i18n.Lang) string {
 
 // writeProvedCase writes the head of a case as caseDetailText does, with the length and legal basis of each time limit.
 func (p *Printer) writeProvedCase(c *view.ProvedCase) {
-	p.Line(p.Say("\n%s — %s, version %d, as of %s"), c.Number, c.Title, c.Version, view.FormatTime(c.At, c.Zone))
+	p.Line("%s", p.Say("\n%s — %s, version %d, as of %s", c.Number, c.Title, c.Version, view.FormatTime(c.At, c.Zone)))
 	rows := append(p.summaryRows(&c.Case), []string{p.Say("Received:"), view.FormatTime(*c.Received, c.Zone)})
 	basis := func(provisions []string) {
 		for i, provision := range provisions {

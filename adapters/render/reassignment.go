@@ -13,7 +13,7 @@ func reassignmentText(r view.Reassignment, lang i18n.Lang) string {
 		return []string{c.Number, truncate(c.Heading(), 40), p.dueCell(&c.Case)}
 	})...)
 	if len(r.Refused) > 0 {
-		p.Line(p.Say("%s cannot be reassigned:"), p.Cases(len(r.Refused)))
+		p.Line("%s", p.Say("%s cannot be reassigned:", p.Cases(len(r.Refused))))
 	}
 	p.Table("  ", 2, mapSlice(r.Refused, func(c view.RefusedCase) []string { return []string{c.Number, c.Refusal.Reason} })...)
 	p.Line("%s", r.Caveat(lang))

@@ -16,7 +16,7 @@ func registerHistoryText(h view.RegisterHistory, lang i18n.Lang) string {
 		p.Line("  %3d  %s", ch.Position, ch.Message)
 	}
 	for _, plan := range h.Plans {
-		p.Line(p.Say("Scheduled for %s  %s%s"), h.Zone.FormatDate(plan.On), plan.Author(lang), textIf(plan.ID != "", "  ("+plan.ID+")"))
+		p.Line("%s", p.Say("Scheduled for %s  %s%s", h.Zone.FormatDate(plan.On), plan.Author(lang), textIf(plan.ID != "", "  ("+plan.ID+")")))
 		for _, change := range plan.Changes {
 			p.Line("       %s", change)
 		}

@@ -88,7 +88,7 @@ func (p *reportPrinter) district(d *view.DistrictReport) {
 
 // vacancy describes a vacancy and its remedy.
 func (p *reportPrinter) vacancy(x view.Vacancy) string {
-	return fmt.Sprintf(p.Say("nobody in %s has the role «%s»; %s waiting; an administrator must add an officer"),
+	return p.Say("nobody in %s has the role «%s»; %s waiting; an administrator must add an officer",
 		x.UnitTitle, x.RoleTitle, p.Cases(x.Cases))
 }
 
@@ -129,7 +129,7 @@ func (p *reportPrinter) period(d *view.DistrictReport) string {
 func (p *reportPrinter) more(n int) {
 	if n > 0 {
 		p.isAbridged = true
-		p.Line("    "+p.Say("… %d more"), n)
+		p.Line("    %s", p.Say("… %d more", n))
 	}
 }
 

@@ -98,7 +98,7 @@ func (p *reportPrinter) findings(d *view.DistrictReport) {
 	p.groups(all, d.Zone)
 	if hidden > 0 {
 		p.isAbridged = true
-		p.Line("\n  "+p.Say("%d more await the unit's answer or exceed the limit of %d a day per unit"), hidden, maxFindingsPerDay)
+		p.Line("\n  %s", p.Say("%d more await the unit's answer or exceed the limit of %d a day per unit", hidden, maxFindingsPerDay))
 	}
 }
 

@@ -18,9 +18,9 @@ func rolloutText(r view.Rollout, lang i18n.Lang) string {
 	for _, v := range r.Versions {
 		switch {
 		case v.IsAmended:
-			p.Line(p.Say("  left alone where a later version has replaced it: %s"), v.Title)
+			p.Line("%s", p.Say("  left alone where a later version has replaced it: %s", v.Title))
 		case v.Districts == 0:
-			p.Line(p.Say("  concerns no district: %s"), v.Title)
+			p.Line("%s", p.Say("  concerns no district: %s", v.Title))
 		}
 	}
 	var outcomes []string
@@ -47,13 +47,13 @@ func rolloutText(r view.Rollout, lang i18n.Lang) string {
 	p.writeRemarks(r)
 	for _, version := range slices.Sorted(maps.Keys(open)) {
 		if r.Versions != nil {
-			p.Line(p.Say("Open cases that stay under their old version: %s"), FormatCount(open[version]))
+			p.Line("%s", p.Say("Open cases that stay under their old version: %s", FormatCount(open[version])))
 			continue
 		}
-		p.Line(p.Say("Open cases that stay under version %d: %s"), version, FormatCount(open[version]))
+		p.Line("%s", p.Say("Open cases that stay under version %d: %s", version, FormatCount(open[version])))
 	}
 	if movedDues > 0 {
-		p.Line(p.Say("Due dates of open cases that have moved: %s"), FormatCount(movedDues))
+		p.Line("%s", p.Say("Due dates of open cases that have moved: %s", FormatCount(movedDues)))
 	}
 	if r.IsDryRun {
 		p.Line("%s", p.Say("This was only a check; nothing was recorded."))
@@ -103,7 +103,7 @@ func (p *Printer) rolloutOutcome(r view.Rollout, d *view.RolloutDistrict) string
 	case d.To == 0:
 		return p.Say("withdrawn, with no new cases ") + when
 	}
-	return fmt.Sprintf(p.Say("withdrawn, back to version %d %s"), d.To, when)
+	return p.Say("withdrawn, back to version %d %s", d.To, when)
 }
 
 // maxPlaces is the number of districts that a line names.

@@ -31,17 +31,17 @@ func webhooksText(v view.Webhooks, lang i18n.Lang) string {
 	p.Table("", len(rows[0]), rows...)
 	for _, w := range v.Webhooks {
 		if f := w.Rejection; f != nil {
-			p.Line(p.Say("%s has rejected events since %s, which are posted again only on request: %s"),
-				w.ID, view.FormatTime(f.Since, w.Zone), f.Error)
+			p.Line("%s", p.Say("%s has rejected events since %s, which are posted again only on request: %s",
+				w.ID, view.FormatTime(f.Since, w.Zone), f.Error))
 		}
 		if w.IsSuspended {
-			p.Line(p.Say("%s is suspended, because the person who added or changed it is no longer an administrator; change it to take it over, and make a new secret"), w.ID)
+			p.Line("%s", p.Say("%s is suspended, because the person who added or changed it is no longer an administrator; change it to take it over, and make a new secret", w.ID))
 		} else if f := w.Failure; f != nil {
-			p.Line(p.Say("%s has a case parked since %s, to be tried again at %s; last time: %s"),
-				w.ID, view.FormatTime(f.Since, w.Zone), view.FormatTime(f.NextTry, w.Zone), f.Error)
+			p.Line("%s", p.Say("%s has a case parked since %s, to be tried again at %s; last time: %s",
+				w.ID, view.FormatTime(f.Since, w.Zone), view.FormatTime(f.NextTry, w.Zone), f.Error))
 		}
 		if w.IsPartial {
-			p.Line(p.Say("%s is from before a merger and gets only some of the cases; add a new one for the whole district"), w.ID)
+			p.Line("%s", p.Say("%s is from before a merger and gets only some of the cases; add a new one for the whole district", w.ID))
 		}
 	}
 	return p.String()

@@ -19,7 +19,7 @@ func workLogText(v view.WorkLog, lang i18n.Lang) string {
 	p.Line("%s %d, %s %d, %s %d", p.Say("On time"), v.InTime, p.Say("work_log::late"),
 		v.Late, p.Say("case::no due date"), v.NoDue)
 	if v.LateBefore > 0 {
-		p.Line(p.Say("Already late when received: %d"), v.LateBefore)
+		p.Line("%s", p.Say("Already late when received: %d", v.LateBefore))
 	}
 	rows := [][]string{{
 		p.Say("PROCEDURE"), p.Say("WORK"), p.Say("COUNT"),

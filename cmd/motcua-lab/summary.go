@@ -65,8 +65,8 @@ func (s *simulate) countFindings(found []caseFinding) []findingCount {
 // Text returns the scores, or the findings if there are none.
 func (s summary) Text(lang i18n.Lang) string {
 	p := render.NewPrinter(lang)
-	p.Line(p.Say("Simulated city, seed %d, %d weeks: %d cases, %d commands.\n"),
-		s.Seed, s.Weeks, s.Cases, s.Commands)
+	p.Line("%s", p.Say("Simulated city, seed %d, %d weeks: %d cases, %d commands.\n",
+		s.Seed, s.Weeks, s.Cases, s.Commands))
 	if s.Detectors != nil {
 		printScores(p, s.Detectors)
 	} else {

@@ -87,7 +87,7 @@ not accepted that restore with --accept.`),
 			}
 			v, unknown := v.Accept(accepted...)
 			if len(unknown) > 0 && (v.OK || v.IsLost()) {
-				fmt.Fprintf(a.Err, a.Say("No restore has the code %s.\n"), strings.Join(unknown, ", "))
+				fmt.Fprint(a.Err, a.Say("No restore has the code %s.\n", strings.Join(unknown, ", ")))
 			}
 			if seals != nil && v.OK && v.Seals == nil {
 				fmt.Fprintln(a.Err, a.Say("None of the seals was of use: they were received after --until, or a restore has broken them."))

@@ -76,10 +76,10 @@ func (s *session) versionNote(ctx context.Context, p view.Procedure) (note strin
 		return ""
 	}
 	if all.Procedures[i].IsWithdrawn {
-		note = fmt.Sprintf(s.app.Say("Version %d is withdrawn.\n"), p.Version)
+		note = s.app.Say("Version %d is withdrawn.\n", p.Version)
 	}
 	if usual := all.Usual()[p.Procedure]; len(usual.Districts) > 0 {
-		note += fmt.Sprintf(s.app.Say("This is version %d; the version in force is %s@%d.\n"),
+		note += s.app.Say("This is version %d; the version in force is %s@%d.\n",
 			p.Version, p.Procedure, usual.Version)
 	}
 	return note

@@ -247,7 +247,7 @@ func (s *session) warnUnsettled(err error) {
 // warnIfPast tells the user that a command took effect later than its --at, because records stay in order.
 func (s *session) warnIfPast(typed, actual time.Time, zone calendar.Zone) {
 	if !typed.IsZero() && actual.Sub(typed) >= time.Minute {
-		fmt.Fprintf(s.app.Err, s.app.Say("motcua: --at is earlier than the latest record, so the recorded time is %s\n"), view.FormatTime(actual, zone))
+		fmt.Fprint(s.app.Err, s.app.Say("motcua: --at is earlier than the latest record, so the recorded time is %s\n", view.FormatTime(actual, zone)))
 	}
 }
 

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -100,7 +99,7 @@ Changing a webhook, even without flags, makes you its author and ends any suspen
 		}
 		if !change.NewSecret {
 			defer s.advise("The secret is unchanged. If somebody who has left knows it, run motcua webhook change %s --new-secret.", id)
-			return a.PrintEither(doc, fmt.Sprintf(a.Say("Webhook %s is changed.\n"), id))
+			return a.PrintEither(doc, a.Say("Webhook %s is changed.\n", id))
 		}
 		s.advise("Webhook %s is changed. Give this secret to the receiver, and then run motcua webhook retry %[1]s. The secret is never shown again.", id)
 		return a.Print(doc)
@@ -124,7 +123,7 @@ func webhookRemoveCmd(a *app) *cobra.Command {
 		if doc.Dropped = &dropped; err != nil {
 			return err
 		}
-		return a.PrintEither(doc, fmt.Sprintf(a.Say("Webhook %s is removed. Undelivered events that are dropped: %d.\n"), id, dropped))
+		return a.PrintEither(doc, a.Say("Webhook %s is removed. Undelivered events that are dropped: %d.\n", id, dropped))
 	})
 }
 
@@ -144,7 +143,7 @@ Use this command to skip the delay after you have fixed the receiver.`),
 		if err != nil {
 			return err
 		}
-		return a.PrintEither(doc, fmt.Sprintf(a.Say("A running server now posts the parked cases of %s again.\n"), id))
+		return a.PrintEither(doc, a.Say("A running server now posts the parked cases of %s again.\n", id))
 	})
 }
 

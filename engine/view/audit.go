@@ -275,23 +275,23 @@ func (v Audit) Claim() i18n.Text {
 
 func (c *SealCover) claim(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	fmt.Fprintf(&p, p.Say("Unchanged since %s, according to %s"),
+	fmt.Fprint(&p, p.Say("Unchanged since %s, according to %s",
 		c.Zone.Local(c.Since).Format(p.Say("15:04 on 2 January 2006")),
-		p.Say("%d {seal|seals}", int(c.Count)))
+		p.Say("%d {seal|seals}", int(c.Count))))
 	if c.Gone > 0 {
-		fmt.Fprintf(&p, p.Say(", except for %s lost in a restore"),
-			p.Say("%d {sealed entry|sealed entries}", int(c.Gone)))
+		fmt.Fprint(&p, p.Say(", except for %s lost in a restore",
+			p.Say("%d {sealed entry|sealed entries}", int(c.Gone))))
 	}
-	fmt.Fprintf(&p, p.Say(". Longest gap %s; %s."),
-		describeGap(time.Duration(c.LongestGap)*time.Second).In(lang), p.Say("%d {entry is newer|entries are newer}", int(c.Newer)))
+	fmt.Fprint(&p, p.Say(". Longest gap %s; %s.",
+		describeGap(time.Duration(c.LongestGap)*time.Second).In(lang), p.Say("%d {entry is newer|entries are newer}", int(c.Newer))))
 	if c.Unchecked > 0 {
-		fmt.Fprintf(&p, p.Say(" The restore broke the seal of %s before it, so a rewrite there cannot be ruled out."), p.Say("audit::%d {entry|entries}", int(c.Unchecked)))
+		fmt.Fprint(&p, p.Say(" The restore broke the seal of %s before it, so a rewrite there cannot be ruled out.", p.Say("audit::%d {entry|entries}", int(c.Unchecked))))
 	}
 	if len(c.Absent) > 0 {
-		fmt.Fprintf(&p, p.Say(" This copy lacks %s, of which there are seals."), strings.Join(c.Absent, ", "))
+		fmt.Fprint(&p, p.Say(" This copy lacks %s, of which there are seals.", strings.Join(c.Absent, ", ")))
 	}
 	if len(c.Unsealed) > 0 {
-		fmt.Fprintf(&p, p.Say(" Without seals of %s, a rewritten history cannot be ruled out there."), strings.Join(c.Unsealed, ", "))
+		fmt.Fprint(&p, p.Say(" Without seals of %s, a rewritten history cannot be ruled out there.", strings.Join(c.Unsealed, ", ")))
 	}
 	if c.Undated {
 		p.WriteString(p.Say(" The clock is virtual, so back-dating cannot be ruled out."))

@@ -2,7 +2,6 @@ package view
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -137,7 +136,7 @@ func (v *Verification) Compare(lang i18n.Lang) {
 			v.Procedures++
 		} else {
 			v.Divergences = append(v.Divergences, Divergence{"missing", name,
-				fmt.Sprintf(p.Say("version %d is not in %s"), latest, strings.Join(where, ", ")), lacking})
+				p.Say("version %d is not in %s", latest, strings.Join(where, ", ")), lacking})
 		}
 		check := func(kind, message string, differ func(a, b *VersionCopy) bool) {
 			var differing []VersionCopy

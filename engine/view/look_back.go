@@ -2,7 +2,6 @@ package view
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strconv"
 
@@ -63,11 +62,11 @@ func (d *LookBack) Headline(lang i18n.Lang) string {
 	}
 	number := func(n int) string { return i18n.Number(strconv.Itoa(n)).In(lang) }
 	noun := p.Say("%s", i18n.Text{VI: "hồ sơ", EN: "case" + textIf(d.Cases > 1, "s")})
-	s := fmt.Sprintf(p.Say("%s of %s %s would have been late, against %s in fact"),
+	s := p.Say("%s of %s %s would have been late, against %s in fact",
 		number(d.WouldBeLate), number(d.Cases), noun, number(d.WereLate))
 	if len(d.Steps) > 0 && d.WouldBeLate > 0 {
 		if worst := slices.MaxFunc(d.Steps, func(a, b LookBackLimit) int { return cmp.Compare(a.WouldBeLate, b.WouldBeLate) }); worst.WouldBeLate > 0 {
-			s += fmt.Sprintf(p.Say("; most often at «%s»"), worst.Title)
+			s += p.Say("; most often at «%s»", worst.Title)
 		}
 	}
 	return s + "."

@@ -1,7 +1,6 @@
 package view
 
 import (
-	"fmt"
 	"strings"
 	"time"
 
@@ -33,16 +32,16 @@ func (n AccountNotification) Notification(lang i18n.Lang) Notification {
 	switch {
 	case n.Substitute != "":
 		subject = p.Say("A substitute was named for you")
-		detail = fmt.Sprintf(p.Say("You are recorded as away from %s to %s. In that time %s may act and sign for you."), n.Zone.FormatDate(n.From), n.Zone.FormatDate(n.To), n.Substitute)
+		detail = p.Say("You are recorded as away from %s to %s. In that time %s may act and sign for you.", n.Zone.FormatDate(n.From), n.Zone.FormatDate(n.To), n.Substitute)
 	case len(n.Units) > 0:
 		subject = p.Say("An administrator gave themselves more power")
-		detail = fmt.Sprintf(p.Say("They have a new role, or the powers of a head, in: %s. The history of changes has the details."), strings.Join(n.Units, "; "))
+		detail = p.Say("They have a new role, or the powers of a head, in: %s. The history of changes has the details.", strings.Join(n.Units, "; "))
 	case n.Login != "":
 		subject = p.Say("Your login or e-mail address was changed")
 		detail = p.Say("This goes to the address that you had before. Your login then: ") + n.Login + "."
 	}
-	p.Line(p.Say("Hello %s,\n"), n.Name)
-	p.Line(p.Say("%s at %s. Done by: %s.\n%s\n"), subject, FormatTime(n.At, n.Zone), n.By, detail)
+	p.Line("%s", p.Say("Hello %s,\n", n.Name))
+	p.Line("%s", p.Say("%s at %s. Done by: %s.\n%s\n", subject, FormatTime(n.At, n.Zone), n.By, detail))
 	p.Line("%s", p.Say("If you did not ask for this, tell a leader or another administrator at once."))
 	return Notification{Topics: []Topic{TopicAccount}, Language: lang, Subject: subject, Text: p.String()}
 }

@@ -35,7 +35,7 @@ type NotificationItem struct {
 // Notification returns the topics, the subject and the text. A case is listed once, under its most urgent topic.
 func (n *WorkNotification) Notification(lang i18n.Lang) Notification {
 	p, doc := &Printer{Lang: lang}, Notification{Language: lang}
-	p.Line(p.Say("Hello %s,"), n.Name)
+	p.Line("%s", p.Say("Hello %s,", n.Name))
 	var summary []string
 	listed := map[string]bool{}
 	for _, topic := range OfficerTopics {
@@ -58,12 +58,12 @@ func (n *WorkNotification) Notification(lang i18n.Lang) Notification {
 			n.writeItem(p, item)
 		}
 		if more := len(items) - noticeRows; more > 0 {
-			p.Line(p.Say("- and %s more"), p.Cases(more))
+			p.Line("%s", p.Say("- and %s more", p.Cases(more)))
 		}
 	}
 	if n.Site != "" {
-		p.Line(p.Say("\nMy work: %s/"), n.Site)
-		p.Line(p.Say("Choose your notifications: %s/notifications"), n.Site)
+		p.Line("%s", p.Say("\nMy work: %s/", n.Site))
+		p.Line("%s", p.Say("Choose your notifications: %s/notifications", n.Site))
 	}
 	if doc.Subject = Capitalise(strings.Join(summary, "; ")); len(listed) == 1 {
 		doc.Subject += " (" + n.Items[0].Case.Number + ")"
@@ -115,8 +115,8 @@ func (n *WorkNotification) summary(p *Printer, items []NotificationItem) string 
 	case TopicLate:
 		format = p.Say("%s still late in your units")
 	default:
-		format = p.Say("%s to work on") + textIf(late > 0, fmt.Sprintf(p.Say(", %d late"), late)) +
-			textIf(today > 0, fmt.Sprintf(p.Say(", %d due today"), today))
+		format = p.Say("%s to work on") + textIf(late > 0, p.Say(", %d late", late)) +
+			textIf(today > 0, p.Say(", %d due today", today))
 	}
 	return fmt.Sprintf(format, p.Cases(len(cases)))
 }
@@ -137,7 +137,7 @@ func (n *WorkNotification) writeItem(p *Printer, item NotificationItem) {
 	case c.IsLateAt(n.Now): // in the morning, working time would make a night's delay look like none
 		sentences = append(sentences, p.Say("overdue; it was due by ")+c.LongDue(n.Calendar, due, n.Now).In(lang))
 	default:
-		sentences = append(sentences, fmt.Sprintf(p.Say("due by %s, %s"), c.LongDue(n.Calendar, due, n.Now).In(lang), TimeLeft(n.Calendar, due, n.Now).In(lang)))
+		sentences = append(sentences, p.Say("due by %s, %s", c.LongDue(n.Calendar, due, n.Now).In(lang), TimeLeft(n.Calendar, due, n.Now).In(lang)))
 	}
 	if c.External != nil {
 		sentences = append(sentences, c.External.Origin, p.Say("according to the list of ")+ShortDate(c.External.Listed).In(lang))
@@ -160,10 +160,10 @@ func (n *WorkNotification) writeItem(p *Printer, item NotificationItem) {
 func (c *Progress) Notification(topic, replaces Topic, site string, lang i18n.Lang) Notification {
 	p, news := &Printer{Lang: lang}, ""
 	due := func(at *time.Time) string { return LongDue(c.Calendar, *at, c.Now).In(lang) }
-	p.Line(p.Say(`Dear applicant,
+	p.Line("%s", p.Say(`Dear applicant,
 
 About your case %s (%s):
-`), c.Number, c.Title)
+`, c.Number, c.Title))
 	switch replaces {
 	case TopicResult:
 		p.Line("%s", p.Say("Our earlier message about the result is withdrawn. We apologise."))
@@ -178,9 +178,9 @@ About your case %s (%s):
 		news = p.Say("is being processed")
 		p.Line("%s", p.Say("The case is being processed."))
 		if c.Awaits != "" {
-			p.Line(p.Say("It is waiting for you: %s."), c.Awaits)
+			p.Line("%s", p.Say("It is waiting for you: %s.", c.Awaits))
 		} else if c.Promised != nil && !c.IsLate {
-			p.Line(p.Say("The result is due by %s."), due(c.Promised))
+			p.Line("%s", p.Say("The result is due by %s.", due(c.Promised)))
 		}
 	case topic == TopicSupplement:
 		news = p.Say("needs more documents")
@@ -190,30 +190,30 @@ About your case %s (%s):
 		}
 		if c.AwaitedBy != nil {
 			news += p.Say(" by ") + due(c.AwaitedBy)
-			p.Line(p.Say("Please supply what is missing by %s."), due(c.AwaitedBy))
+			p.Line("%s", p.Say("Please supply what is missing by %s.", due(c.AwaitedBy)))
 		}
 		if len(c.Uploads) > 0 && site != "" {
 			p.Line("%s", p.Say("You can send photos on the page below, or bring the documents to the desk."))
 		}
 	case topic == TopicNewDate && c.PromisedBefore == nil: // it may be the first date that the applicant is given
 		news = p.Say("has a date for its result: ") + due(c.Promised)
-		p.Line(p.Say("The result is due by %s."), due(c.Promised))
+		p.Line("%s", p.Say("The result is due by %s.", due(c.Promised)))
 	case topic == TopicNewDate:
 		news = p.Say("has a new date: ") + due(c.Promised)
-		p.Line(p.Say("The result is now due by %s."), due(c.Promised))
-		p.Line(p.Say("This replaces the date on your receipt (%s)."), due(c.PromisedBefore))
+		p.Line("%s", p.Say("The result is now due by %s.", due(c.Promised)))
+		p.Line("%s", p.Say("This replaces the date on your receipt (%s).", due(c.PromisedBefore)))
 	case c.Outcome != nil:
 		news = p.Say("is closed: ") + c.StateTitle
-		p.Line(p.Say("The case is closed: %s."), c.StateTitle)
+		p.Line("%s", p.Say("The case is closed: %s.", c.StateTitle))
 	default:
 		news = p.Say("has a result for you to collect")
-		p.Line(p.Say("The result is ready. Please bring your receipt to collect it from: %s."), c.Holder.UnitTitle)
+		p.Line("%s", p.Say("The result is ready. Please bring your receipt to collect it from: %s.", c.Holder.UnitTitle))
 	}
 	if replaces == TopicResult {
 		news += p.Say(" (correction)")
 	}
 	if site != "" {
-		p.Line(p.Say("\nFor the details, enter the eight-letter code from your slip at:\n%s/lookup?number=%s"), site, url.QueryEscape(c.Number))
+		p.Line("%s", p.Say("\nFor the details, enter the eight-letter code from your slip at:\n%s/lookup?number=%s", site, url.QueryEscape(c.Number)))
 	} else {
 		p.Line("\n%s", p.Say("For the details, please ask the desk below."))
 	}

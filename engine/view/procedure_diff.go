@@ -2,7 +2,6 @@ package view
 
 import (
 	"bytes"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -239,9 +238,9 @@ func (w *ProcedurePhrases) outlineMove(path string, m Move, step string) section
 	who := joinMapped(m.By, ", ", w.Role)
 	x := section{path: path, title: title}
 	if m.After != nil {
-		x.phrase = fmt.Sprintf(w.say("«%s», automatically %s, while «%s»"), title, m.After.In(w.lang), step)
+		x.phrase = w.say("«%s», automatically %s, while «%s»", title, m.After.In(w.lang), step)
 	} else {
-		x.phrase = fmt.Sprintf(w.say("%s may «%s» while «%s»"), who, title, step)
+		x.phrase = w.say("%s may «%s» while «%s»", who, title, step)
 	}
 	if step != "" {
 		x.title = step + ", «" + title + "»"

@@ -72,7 +72,7 @@ func (w *ProcedurePhrases) NationalStatus(s State) string {
 func (w *ProcedurePhrases) Extensions(m Move) []string {
 	var list []string
 	for _, e := range m.extensions {
-		list = append(list, fmt.Sprintf(w.say("“%s” by %s"), w.title(w.clocks, e.Clock), e.Limit.Text().In(w.lang)))
+		list = append(list, w.say("“%s” by %s", w.title(w.clocks, e.Clock), e.Limit.Text().In(w.lang)))
 	}
 	slices.Sort(list)
 	return list

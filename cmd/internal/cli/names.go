@@ -130,6 +130,6 @@ func names(f *pflag.Flag) []string {
 func (a *App) warnOfFormerName(used, current string) {
 	if used != current && !slices.Contains(a.warnedOf, used) {
 		a.warnedOf = append(a.warnedOf, used)
-		fmt.Fprintf(a.Err, a.Say("%s: warning: %s has been renamed to %s\n"), a.Name, used, current)
+		fmt.Fprint(a.Err, a.Say("%s: warning: %s has been renamed to %s\n", a.Name, used, current))
 	}
 }

@@ -133,9 +133,9 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 		return r.Say("database approved: messages are sent and tokens are accepted again"), nil
 	case register.ListKind:
 		return describeAs(ch, func(_ string, old, l *register.List) string {
-			text := fmt.Sprintf(r.Say("list of %s of %s, %q, cases: %d; digest %.12s"),
+			text := r.Say("list of %s of %s, %q, cases: %d; digest %.12s",
 				l.System, r.zone.FormatDate(l.Day), l.File, l.Cases, l.Digest)
-			return text + textIf(old != nil, fmt.Sprintf(r.Say("; replaces %.12s"), deref(old).Digest))
+			return text + textIf(old != nil, r.Say("; replaces %.12s", deref(old).Digest))
 		})
 	case register.ListErasureKind:
 		return r.Say("applicant's name and telephone erased from the external case ") + ch.Key, nil
@@ -151,19 +151,19 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 			if s := new(view.Service); json.Unmarshal(c.Service, s) == nil {
 				whom = r.Say("the service ") + s.Name + " (" + s.Describe(r.Lang) + ")"
 			}
-			return fmt.Sprintf(r.Say("%s issued for %s, until %s"), what, whom, view.FormatTime(c.Until, r.zone))
+			return r.Say("%s issued for %s, until %s", what, whom, view.FormatTime(c.Until, r.zone))
 		})
 	case register.RevisionKind:
 		return r.Say("the district's file, revision ") + ch.Body, nil
 	case register.WebhookKind:
 		return describeAs(ch, func(id string, _, w *register.Webhook) string {
 			if w.IsRemoved {
-				return fmt.Sprintf(r.Say("webhook %s to %s removed"), id, w.Host)
+				return r.Say("webhook %s to %s removed", id, w.Host)
 			}
 			if w.IsChanged {
-				return fmt.Sprintf(r.Say("webhook %s changed: the entries of cases are posted to %s"), id, w.Host)
+				return r.Say("webhook %s changed: the entries of cases are posted to %s", id, w.Host)
 			}
-			return fmt.Sprintf(r.Say("webhook %s added: the entries of cases are posted to %s"), id, w.Host)
+			return r.Say("webhook %s added: the entries of cases are posted to %s", id, w.Host)
 		})
 	case register.OmissionKind:
 		return describeAs(ch, func(_ string, _, o *register.Omission) string {
@@ -175,7 +175,7 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 		})
 	case register.GapKind:
 		return describeAs(ch, func(_ string, _, gap *register.Gap) string {
-			return fmt.Sprintf(r.Say("clock confirmed: from %s to %s"),
+			return r.Say("clock confirmed: from %s to %s",
 				view.FormatTime(gap.From, r.zone), view.FormatTime(gap.To, r.zone))
 		})
 	}
@@ -439,12 +439,12 @@ func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
 	}
 	for _, year := range old.Provisional {
 		if !slices.Contains(now.Provisional, year) {
-			parts = append(parts, fmt.Sprintf(r.Say("the days off of %d are no longer provisional"), year))
+			parts = append(parts, r.Say("the days off of %d are no longer provisional", year))
 		}
 	}
 	for _, year := range now.Provisional {
 		if !slices.Contains(old.Provisional, year) && year <= old.To.Year() {
-			parts = append(parts, fmt.Sprintf(r.Say("the days off of %d are provisional again"), year))
+			parts = append(parts, r.Say("the days off of %d are provisional again", year))
 		}
 	}
 	if len(parts) == 0 {

@@ -319,7 +319,7 @@ func (c *Case) handovers() (rows []view.SlipHandover) {
 		}
 		x.Note = c.Labels.Events[e.Event].In(c.Lang)
 		if to.Return > 0 {
-			x.Note += fmt.Sprintf(c.say(" (return %d)"), to.Return)
+			x.Note += c.say(" (return %d)", to.Return)
 		}
 		rows = append(rows, x)
 	}

@@ -245,11 +245,11 @@ func printAudit(p *render.Printer, r *AuditResult) {
 	for _, a := range r.Audits {
 		printAuditRow(p, r.Store, a)
 	}
-	p.Line(p.Say("%s, hourly seal of %d entries, with its proof: %.3f s"),
-		r.Store, r.Sealed, r.SealSeconds)
+	p.Line("%s", p.Say("%s, hourly seal of %d entries, with its proof: %.3f s",
+		r.Store, r.Sealed, r.SealSeconds))
 }
 
 func printAuditRow(p *render.Printer, store string, a AuditRow) {
-	p.Line(p.Say("%s, audit of %d entries: %.0f per second, or %.2f of the rate of only reading and hashing them (%.0f); %.0f µs of CPU each; peak memory %s MB"),
-		store, a.Entries, a.PerSecond, a.Ratio, a.Floor, a.CPU, formatMegabytes(a.Peak))
+	p.Line("%s", p.Say("%s, audit of %d entries: %.0f per second, or %.2f of the rate of only reading and hashing them (%.0f); %.0f µs of CPU each; peak memory %s MB",
+		store, a.Entries, a.PerSecond, a.Ratio, a.Floor, a.CPU, formatMegabytes(a.Peak)))
 }

@@ -21,7 +21,7 @@ func (r *Report) Text(lang i18n.Lang) string {
 	var w *tabwriter.Writer
 	for i := range r.Rows {
 		row := &r.Rows[i]
-		if at := fmt.Sprintf(p.Say("%s, %d districts"), row.Store, row.Districts); at != heading {
+		if at := p.Say("%s, %d districts", row.Store, row.Districts); at != heading {
 			if w != nil {
 				w.Flush()
 			}
@@ -43,13 +43,13 @@ func (r *Report) Text(lang i18n.Lang) string {
 	}
 	for i := range r.Timers {
 		t := &r.Timers[i]
-		fmt.Fprintf(p, p.Say("\n%s, timers: %d cases pending; %d due at the same instant fired in %.1f s (%.0f per second).\n"),
-			t.Store, t.Pending, t.Storm, t.Seconds, t.PerSecond)
-		fmt.Fprintf(p, p.Say("Empty sweep: %.2f ms before, %.2f ms after"), t.EmptyBefore, t.EmptyAfter)
+		fmt.Fprint(p, p.Say("\n%s, timers: %d cases pending; %d due at the same instant fired in %.1f s (%.0f per second).\n",
+			t.Store, t.Pending, t.Storm, t.Seconds, t.PerSecond))
+		fmt.Fprint(p, p.Say("Empty sweep: %.2f ms before, %.2f ms after", t.EmptyBefore, t.EmptyAfter))
 		if t.EmptyHeld != nil {
-			fmt.Fprintf(p, p.Say(", %.2f ms while a report holds an old snapshot"), *t.EmptyHeld)
+			fmt.Fprint(p, p.Say(", %.2f ms while a report holds an old snapshot", *t.EmptyHeld))
 		}
-		fmt.Fprintf(p, p.Say("; full round of the engine: %.2f ms.\n"), t.Round)
+		fmt.Fprint(p, p.Say("; full round of the engine: %.2f ms.\n", t.Round))
 	}
 	for i := range r.Served {
 		printServed(p, &r.Served[i])
@@ -69,10 +69,10 @@ func (r *Report) Text(lang i18n.Lang) string {
 
 // printServed prints the server's latencies, one row per query.
 func printServed(p *render.Printer, s *ServerResult) {
-	fmt.Fprintf(p, p.Say("\n%s, motcua serve: %d districts, %d cases, of which %d can be moved; first response after %.1f s"),
-		s.Store, s.Districts, s.Summaries, s.Cases, s.FirstAnswer)
+	fmt.Fprint(p, p.Say("\n%s, motcua serve: %d districts, %d cases, of which %d can be moved; first response after %.1f s",
+		s.Store, s.Districts, s.Summaries, s.Cases, s.FirstAnswer))
 	if s.Peak != nil {
-		fmt.Fprintf(p, p.Say("; peak memory %d MB"), *s.Peak/1_000_000)
+		fmt.Fprint(p, p.Say("; peak memory %d MB", *s.Peak/1_000_000))
 	}
 	p.WriteString("\n")
 	w := tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
@@ -82,14 +82,14 @@ func printServed(p *render.Printer, s *ServerResult) {
 	}
 	w.Flush()
 	for _, m := range s.Moves {
-		fmt.Fprintf(p, p.Say("moves over HTTP against the library, %d callers: %.2f (%.2f–%.2f); a bare handler reaches %.2f\n"),
-			m.Callers, m.Ratio, m.Lowest, m.Highest, m.Ceiling)
+		fmt.Fprint(p, p.Say("moves over HTTP against the library, %d callers: %.2f (%.2f–%.2f); a bare handler reaches %.2f\n",
+			m.Callers, m.Ratio, m.Lowest, m.Highest, m.Ceiling))
 	}
 }
 
 // printCountry prints the times of a clerk's first requests.
 func printCountry(p *render.Printer, c *CountryResult) {
-	fmt.Fprintf(p, p.Say("\n%s, motcua serve, just started: %d wards\n"), c.Store, c.Wards)
+	fmt.Fprint(p, p.Say("\n%s, motcua serve, just started: %d wards\n", c.Store, c.Wards))
 	w := tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, p.Say("\tfirst ms\tagain ms\tpeak memory MB\t"))
 	for _, x := range c.Requests {
