@@ -1,0 +1,98 @@
+package main
+
+import (
+	"database/sql"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// overrideMark begins every translation of the catalogue that overrideEverything writes.
+const overrideMark = "☆"
+
+// overrideEverything returns a folder with a catalogue that changes every Vietnamese message.
+func overrideEverything(t *testing.T) string {
+	t.Helper()
+	po, err := os.ReadFile("../../engine/i18n/locales/vi.po")
+	must(t, err)
+	translation := regexp.MustCompile(`(?m)^(msgstr(?:\[0\])? ")([^"])`) // not the header, which begins with ""
+	folder := t.TempDir()
+	must(t, os.WriteFile(filepath.Join(folder, "vi.po"), translation.ReplaceAll(po, []byte("${1}"+overrideMark+"${2}")), 0o600))
+	return folder
+}
+
+// runWithLocales runs a command that must succeed. It takes a new process, because catalogues are installed for a whole process.
+func runWithLocales(t *testing.T, folder string, args ...string) string {
+	t.Helper()
+	var errs strings.Builder
+	command := exec.Command("motcua", args...)
+	command.Env = append(os.Environ(), "MOTCUA_LOCALES="+folder, "MOTCUA_LANG=vi")
+	command.Stderr = &errs
+	out, err := command.Output()
+	if err != nil {
+		t.Fatalf("%v: %v\n%s%s", args, err, out, errs.String())
+	}
+	return string(out)
+}
+
+// tableRows returns the rows of a table in a SQLite file, as sorted text.
+func tableRows(t *testing.T, file, table string) []string {
+	t.Helper()
+	db, err := sql.Open("sqlite", file)
+	must(t, err)
+	defer db.Close()
+	rows, err := db.QueryContext(t.Context(), "select * from "+table)
+	must(t, err)
+	defer rows.Close()
+	columns, err := rows.Columns()
+	must(t, err)
+	cells := make([]sql.NullString, len(columns))
+	targets := make([]any, len(columns))
+	for i := range cells {
+		targets[i] = &cells[i]
+	}
+	var all []string
+	for rows.Next() {
+		must(t, rows.Scan(targets...))
+		all = append(all, fmt.Sprint(cells))
+	}
+	must(t, rows.Err())
+	slices.Sort(all)
+	return all
+}
+
+func TestAnOverrideChangesNoJournalSealOrAudit(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short builds no city twice")
+	}
+	t.Parallel()
+	overrides := overrideEverything(t)
+	plain := filepath.Join(t.TempDir(), "city.db")
+	overridden := filepath.Join(t.TempDir(), "city.db")
+	runWithLocales(t, "", "demo", "--weeks", "1", "--districts", "1", "--db", plain)
+	summary := runWithLocales(t, overrides, "demo", "--weeks", "1", "--districts", "1", "--db", overridden)
+	if !strings.Contains(summary, overrideMark) {
+		t.Fatalf("the overrides are not shown:\n%s", summary)
+	}
+	for _, table := range []string{"journal", "register", "definition", "note", "summary"} {
+		want := tableRows(t, plain, table)
+		if len(want) == 0 || !slices.Equal(tableRows(t, overridden, table), want) {
+			t.Errorf("the table %s is empty or differs", table)
+		}
+	}
+
+	// Each database has a random signing key, so the seals are compared on one database.
+	want := runWithLocales(t, "", "audit", "seal", "--db", overridden)
+	if got := runWithLocales(t, overrides, "audit", "seal", "--db", overridden); got != want {
+		t.Errorf("the seals differ:\n%s\nwant:\n%s", got, want)
+	}
+
+	// Each database passes an audit that has the other wording.
+	runWithLocales(t, "", "audit", "replay", "--db", overridden)
+	runWithLocales(t, overrides, "audit", "replay", "--db", plain)
+}
