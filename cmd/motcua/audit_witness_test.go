@@ -8,6 +8,7 @@ import (
 // A witness needs no account. It goes on after a district that fails, and exits with 1 once a server
 // has another history.
 func TestWitnessAsksAServer(t *testing.T) {
+	fixClock(t)
 	seals := t.TempDir()
 	serve := func() (db, address string) {
 		db = filepath.Join(t.TempDir(), "ward.db")

@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// fixedTime is the morning of an ordinary working day in Viet Nam.
+// fixedTime is the morning of an ordinary working day in Viet Nam. It must be in the past: files are dated by the
+// machine's clock, and an upload that seems a day old is refused.
 var fixedTime = time.Date(2026, time.November, 10, 10, 0, 0, 0, time.FixedZone("", 7*60*60))
 
 // envClockShift names the variable that says how far the program's clock is ahead of the machine's. Only the test

@@ -100,12 +100,14 @@ func followGuide(t *testing.T, guide string) (faults []string) {
 	must(t, err)
 	address := fmt.Sprintf("127.0.0.1:%d", port)
 	replacements := []string{"localhost:8080", address}
+	shift := shiftToFixedTime()
 	if i := slices.IndexFunc(all, func(s step) bool { return strings.Contains(s.commands, guideDatabase) }); i >= 0 {
 		if testing.Short() || os.Getenv(pgtest.EnvEnable)+os.Getenv(pgtest.EnvDSN) == "" {
 			t.Log("SKIPPED: the steps on PostgreSQL are not tested; ./test.sh tests them")
 			all = all[:i]
 		} else {
 			replacements = append(replacements, guideDatabase, pgtest.Start(t))
+			shift = "" // PostgreSQL has its own clock
 		}
 	}
 	local := strings.NewReplacer(replacements...)
@@ -119,7 +121,7 @@ func followGuide(t *testing.T, guide string) (faults []string) {
 	shell := exec.CommandContext(ctx, "bash", "-c", script)
 	shell.WaitDelay = time.Second // what it started may outlive it
 	shell.Dir = t.TempDir()
-	shell.Env = append(os.Environ(), "MOTCUA_LANG=vi", "MOTCUA_DB=motcua.db", "MOTCUA_LISTEN="+address)
+	shell.Env = append(os.Environ(), "MOTCUA_LANG=vi", "MOTCUA_DB=motcua.db", "MOTCUA_LISTEN="+address, envClockShift+"="+shift)
 	out, err := shell.CombinedOutput()
 	printed := strings.Split(string(out), endOfStep)
 	for i, s := range all {

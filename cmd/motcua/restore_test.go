@@ -33,14 +33,14 @@ func printed[T any](t *testing.T, args ...string) (doc T) {
 
 const movingWard = "phuong-hoan-kiem"
 
-// newWard makes the working directory a new one, with a ward in ward/motcua.db that has one case.
-func newWard(t *testing.T) {
+// newWard makes the working directory a new one, with a ward in ward/motcua.db that has one case. It returns the case's number.
+func newWard(t *testing.T) string {
 	t.Chdir(t.TempDir())
 	for _, folder := range []string{"ward", "out", "back", "home"} {
 		must(t, os.Mkdir(folder, 0o700))
 	}
 	wantOutput(t, 0, "", "district", "load", movingWard, "--db", "ward/motcua.db")
-	receive(t, "ward/motcua.db")
+	return receive(t, "ward/motcua.db")
 }
 
 // receiving returns the arguments that open a case with two papers.
@@ -70,7 +70,10 @@ func TestAWardJoinsAndLeaves(t *testing.T) {
 	if testing.Short() {
 		t.Skip("SKIPPED: -short moves no ward between databases")
 	}
-	t.Run("SQLite", func(t *testing.T) { wardJoinsAndLeaves(t, "province.db") })
+	t.Run("SQLite", func(t *testing.T) {
+		fixClock(t)
+		wardJoinsAndLeaves(t, "province.db")
+	})
 	t.Run("PostgreSQL", func(t *testing.T) { wardJoinsAndLeaves(t, pgtest.Start(t)) })
 }
 
@@ -87,7 +90,7 @@ func TestCitusAsksForTheOwnerToRestore(t *testing.T) {
 
 func wardJoinsAndLeaves(t *testing.T, province string) {
 	const own, closed = "ward/motcua.db", "has moved to another database"
-	newWard(t)
+	first := newWard(t)
 	must(t, os.WriteFile("other.yaml", []byte(`{language: 1, district: other, calendar: vietnam,
 units: {desk: {title: Một cửa | Desk, head: an, officers: {an: [administrator]}}}, roles: {administrator: [desk]}, procedures: {}}`), 0o600))
 	wantOutput(t, 0, "", "district", "load", "other.yaml", "--db", province)
@@ -119,7 +122,6 @@ units: {desk: {title: Một cửa | Desk, head: an, officers: {an: [administrato
 	}
 	wantOutput(t, cli.StatusBadInput, "the file is older than what is here", "restore", "out/ward.db", "--district", movingWard, "--db", province)
 	wantOutput(t, 0, token.ID+" is revoked", "token", "revoke", token.ID, "--db", province)
-	first := strings.TrimSuffix(number, number[len(number)-len("R123456-0001"):]) + "0001"
 	wantOutput(t, 0, "", "case", "erase", first, "requester", "--as", "diep", "--reason", "asked to", "--db", province)
 	wantOutput(t, 0, "", "backup", "back/ward.db", "--district", movingWard, "--leave", "--db", province)
 	wantOutput(t, cli.StatusRejected, closed, receiving(t, province)...)
@@ -148,6 +150,7 @@ func TestAMoveIsCalledOff(t *testing.T) {
 	if testing.Short() {
 		t.Skip("SKIPPED: -short moves no ward between databases")
 	}
+	fixClock(t)
 	const own = "ward/motcua.db"
 	newWard(t)
 	for i, callOff := range [][]string{
@@ -170,6 +173,7 @@ func TestAMoveIsCalledOff(t *testing.T) {
 
 // The move is called off after the ward has arrived, so both databases go on with it.
 func TestDivergedCopiesAreRefused(t *testing.T) {
+	fixClock(t)
 	const own, province = "ward/motcua.db", "home/province.db"
 	newWard(t)
 	wantOutput(t, 0, "", "backup", "out/ward.db", "--district", movingWard, "--leave", "--db", own)
@@ -188,6 +192,7 @@ func TestDivergedCopiesAreRefused(t *testing.T) {
 
 // The file is carried without its papers. Those that follow it are from before an erasure.
 func TestARepeatedRestoreCopiesTheMissingAttachments(t *testing.T) {
+	fixClock(t)
 	const own = "ward/motcua.db"
 	newWard(t)
 	number := receive(t, own)
@@ -214,6 +219,7 @@ func TestARepeatedRestoreCopiesTheMissingAttachments(t *testing.T) {
 }
 
 func TestABackupThatIsCutShortIsRefused(t *testing.T) {
+	fixClock(t)
 	newWard(t)
 	wantOutput(t, 0, "", "backup", "out/night.db", "--db", "ward/motcua.db")
 	info, err := os.Stat("out/night.db")
@@ -266,6 +272,7 @@ func TestARestoreThatIsKilledLeavesNothing(t *testing.T) {
 
 // A district's row is ahead of its register, as when the pages of two files are mixed.
 func TestAMixedFileIsReportedAsDamaged(t *testing.T) {
+	fixClock(t)
 	newWard(t)
 	wantOutput(t, 0, "", "backup", "out/night.db", "--db", "ward/motcua.db")
 	db, err := sql.Open("sqlite", "out/night.db")
