@@ -174,7 +174,13 @@ func correctionRow(event string, title i18n.Text, by []string) builtin {
 func BuiltinEvents() []string { return slices.Sorted(maps.Keys(builtinByEvent)) }
 
 // BuiltinTitle returns the title of a built-in command, or a zero text for any other event.
-func BuiltinTitle(event string) i18n.Text { return builtinOption(event).Title }
+func BuiltinTitle(event string) i18n.Text {
+	b := builtinByEvent[event]
+	if b == nil {
+		return i18n.Text{}
+	}
+	return b.title
+}
 
 // IsCorrection reports whether an event asks for a correction or answers such a request.
 func IsCorrection(event string) bool {
@@ -188,7 +194,7 @@ func builtinOption(event string) Option {
 	if b == nil {
 		return Option{Event: event}
 	}
-	return Option{Event: event, Title: b.title, By: slices.Clip(b.by), Needs: slices.Clip(b.needs)}
+	return Option{Event: event, Title: b.title, By: slices.Clone(b.by), Needs: slices.Clone(b.needs)}
 }
 
 // builtin returns the row of the command, or nil if the command is not built in. The case must have been opened.
