@@ -61,7 +61,7 @@ const (
 //
 // After a restore or a failover, the handler gets an event that has only ID, District, Position and NewEpoch: the
 // entries that it has seen after that position of the district's log are lost. No later entry of the district is
-// delivered until the handler has accepted that event. It cannot be rejected: an [RejectedError] pauses the subscription.
+// delivered until the handler has accepted that event. It cannot be rejected: a [RejectedError] pauses the subscription.
 //
 // The handler's result decides what happens next:
 //

@@ -86,3 +86,23 @@ func TestEveryRowIsComplete(t *testing.T) {
 		t.Error("a row that authorises nobody was not noticed")
 	}
 }
+
+func TestAnOptionSharesNothingWithTheTable(t *testing.T) {
+	o := builtinOption(EventForward)
+	o.By[0] = "anybody"
+	o.Needs[0].Optional = true
+	if again := builtinOption(EventForward); again.By[0] != procedure.ByHolder || again.Needs[0].Optional {
+		t.Errorf("the table has changed: %+v", again)
+	}
+}
+
+// Such a move has no option and no row.
+func TestTheFormOfAParentsMoveIsRefused(t *testing.T) {
+	w := newWorld(t, "opinion")
+	w.c.Parent = CaseRef{Case: "case-0", District: "d1"}
+	w.do(t, "2026-03-02 09:00", "parent open question")
+	list := w.forms(t, &Command{Actor: "dao", Event: "recall"}, at("2026-03-02 10:00"))
+	if len(list) != 1 || list[0].Refusal == nil || list[0].Refusal.Code != CodeNotYours {
+		t.Errorf("got %+v", list)
+	}
+}
