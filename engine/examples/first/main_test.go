@@ -5,6 +5,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/procedures"
@@ -19,10 +21,14 @@ func TestItRunsTwiceWithTheSameAnswer(t *testing.T) {
 	defer out.Close()
 	defer func(stdout *os.File) { os.Stdout = stdout }(os.Stdout)
 	os.Stdout = out
-	main()
-	main()
+	synctest.Test(t, func(*testing.T) {
+		time.Sleep(time.Until(time.Date(2026, time.November, 10, 10, 0, 0, 0, time.UTC))) // a Tuesday
+		main()
+		time.Sleep(time.Minute)
+		main()
+	})
 	lines := strings.Split(string(must(os.ReadFile("out"))), "\n")
-	if len(lines) != 3 || lines[0] != lines[1] || !strings.HasPrefix(lines[0], "Highways Inspect the site and decide 20") {
+	if len(lines) != 3 || lines[0] != lines[1] || !strings.HasPrefix(lines[0], "Highways Inspect the site and decide 2026-11-17 17:00") {
 		t.Errorf("it printed %q", lines)
 	}
 }
