@@ -26,7 +26,8 @@ import (
 //go:embed guide/*.md
 var guideFiles embed.FS
 
-var guideNames = i18n.T("guide/README.md")
+// guideNames are paths, so no catalogue may change them.
+var guideNames = i18n.Text{VI: "guide/README.vi.md", EN: "guide/README.md"}
 
 // Pages link to each other by their paths in the repository, so that the links also work there.
 const (

@@ -20,8 +20,11 @@ import (
 
 // auditCmd groups the checks that do not rely on trusting the operator of the server.
 func auditCmd(a *app) *cobra.Command {
-	return cli.Group("audit", a.Say("Replay, seal, prove and export the journals"),
+	c := cli.Group("audit", a.Say("Replay, seal, prove and export the journals"),
 		auditReplayCmd(a), auditSealCmd(a), auditWitnessCmd(a), auditProveCmd(a), auditVerifyCmd(a), auditExportCmd(a))
+	// An auditor trusts nobody, and an override could word a failed audit as a pass.
+	c.PersistentPreRun = func(*cobra.Command, []string) { i18n.Install() }
+	return c
 }
 
 func auditReplayCmd(a *app) *cobra.Command {

@@ -92,7 +92,10 @@ func TestAnOverrideChangesNoJournalSealOrAudit(t *testing.T) {
 		t.Errorf("the seals differ:\n%s\nwant:\n%s", got, want)
 	}
 
-	// Each database passes an audit that has the other wording.
-	runWithLocales(t, "", "audit", "replay", "--db", overridden)
+	// An audit reads the same with overrides, which could otherwise word a failure as a pass.
+	want = runWithLocales(t, "", "audit", "replay", "--db", overridden)
+	if got := runWithLocales(t, overrides, "audit", "replay", "--db", overridden); got != want {
+		t.Errorf("the audits differ:\n%s\nwant:\n%s", got, want)
+	}
 	runWithLocales(t, overrides, "audit", "replay", "--db", plain)
 }

@@ -16,6 +16,8 @@ type verb struct {
 	arg    int  // counted from 1; 0 for an invalid index
 	letter byte // '*' for a width or precision; 0 if the format ends too early
 	spaced bool // it has a space among its flags, as "50% done" has
+	// precision is what follows a dot among its options, with the dot. It cuts a string short.
+	precision string
 }
 
 // verbsOf returns the verbs that package fmt finds in a format, including the malformed ones.
@@ -43,7 +45,11 @@ func verbsOf(format string) []verb {
 			return append(verbs, verb{arg: arg})
 		}
 		if format[0] != '%' {
-			verbs = append(verbs, verb{arg: arg, letter: format[0], spaced: strings.Contains(options, " ")})
+			v := verb{arg: arg, letter: format[0], spaced: strings.Contains(options, " ")}
+			if dot := strings.IndexByte(options, '.'); dot >= 0 {
+				v.precision, _, _ = strings.Cut(options[dot:], "[")
+			}
+			verbs = append(verbs, v)
 			arg++
 		}
 		format = format[1:]
@@ -85,7 +91,7 @@ func fitsVerbs(translation, english string, isPlural bool) bool {
 // mayReplace reports whether v can print the argument of an English verb. The verbs %s and %q are
 // interchangeable, and %v can replace either.
 func (v verb) mayReplace(original verb) bool {
-	if v.arg != original.arg || v.spaced != original.spaced {
+	if v.arg != original.arg || v.spaced != original.spaced || v.precision != original.precision {
 		return false
 	}
 	if original.letter == 's' || original.letter == 'q' {

@@ -268,35 +268,35 @@ func (v Audit) Claim() i18n.Text {
 		v.InUse = false
 		return i18n.T("%v The database was in use, so stray rows were not checked; audit a copy for those.", v.Claim())
 	case v.Seals != nil:
-		return i18n.Text{VI: v.Seals.claim(i18n.VI), EN: v.Seals.claim(i18n.EN)}
+		return v.Seals.claim()
 	}
 	return i18n.T("Consistent: every entry follows from the rules. Without seals, a rewritten history cannot be ruled out.")
 }
 
-func (c *SealCover) claim(lang i18n.Lang) string {
-	p := Printer{Lang: lang}
-	fmt.Fprint(&p, p.Say("Unchanged since %s, according to %s",
-		c.Zone.Local(c.Since).Format(p.Say("15:04 on 2 January 2006")),
-		p.Say("%d {seal|seals}", int(c.Count))))
+func (c *SealCover) claim() i18n.Text {
+	layout := i18n.T("15:04 on 2 January 2006")
+	since := c.Zone.Local(c.Since)
+	date := i18n.Text{VI: since.Format(layout.VI), EN: since.Format(layout.EN)}
+	parts := []i18n.Text{i18n.T("Unchanged since %s, according to %s", date, i18n.T("%d {seal|seals}", c.Count))}
 	if c.Gone > 0 {
-		fmt.Fprint(&p, p.Say(", except for %s lost in a restore",
-			p.Say("%d {sealed entry|sealed entries}", int(c.Gone))))
+		parts = append(parts, i18n.T(", except for %s lost in a restore", i18n.T("%d {sealed entry|sealed entries}", c.Gone)))
 	}
-	fmt.Fprint(&p, p.Say(". Longest gap %s; %s.",
-		describeGap(time.Duration(c.LongestGap)*time.Second).In(lang), p.Say("%d {entry is newer|entries are newer}", int(c.Newer))))
+	gap := describeGap(time.Duration(c.LongestGap) * time.Second)
+	parts = append(parts, i18n.T(". Longest gap %s; %s.", gap, i18n.T("%d {entry is newer|entries are newer}", c.Newer)))
 	if c.Unchecked > 0 {
-		fmt.Fprint(&p, p.Say(" The restore broke the seal of %s before it, so a rewrite there cannot be ruled out.", p.Say("audit::%d {entry|entries}", int(c.Unchecked))))
+		entries := i18n.T("audit::%d {entry|entries}", c.Unchecked)
+		parts = append(parts, i18n.T(" The restore broke the seal of %s before it, so a rewrite there cannot be ruled out.", entries))
 	}
 	if len(c.Absent) > 0 {
-		fmt.Fprint(&p, p.Say(" This copy lacks %s, of which there are seals.", strings.Join(c.Absent, ", ")))
+		parts = append(parts, i18n.T(" This copy lacks %s, of which there are seals.", strings.Join(c.Absent, ", ")))
 	}
 	if len(c.Unsealed) > 0 {
-		fmt.Fprint(&p, p.Say(" Without seals of %s, a rewritten history cannot be ruled out there.", strings.Join(c.Unsealed, ", ")))
+		parts = append(parts, i18n.T(" Without seals of %s, a rewritten history cannot be ruled out there.", strings.Join(c.Unsealed, ", ")))
 	}
 	if c.Undated {
-		p.WriteString(p.Say(" The clock is virtual, so back-dating cannot be ruled out."))
+		parts = append(parts, i18n.T(" The clock is virtual, so back-dating cannot be ruled out."))
 	}
-	return p.String()
+	return i18n.Join(parts, "")
 }
 
 // describeGap describes elapsed time. It rounds to the nearest unit that it uses.

@@ -111,7 +111,7 @@ for platform in $platforms; do
   GOOS=$os GOARCH=$arch go build -trimpath -ldflags "-s -w -X main.release=$version" -o "$stage/$program" ./cmd/motcua
   notices "$os" "$arch" >"$stage/NOTICES.txt"
   git -c tar.umask=022 archive --prefix="$name/" --output="$out/$archive" --add-file="$stage/$program" --add-file="$stage/NOTICES.txt" \
-    --add-file=cmd/internal/server/alerts.yaml HEAD LICENSE README.md CHANGELOG.md cmd/motcua/docs procedures/LANGUAGE.md
+    --add-file=cmd/internal/server/alerts.yaml HEAD LICENSE README.md CHANGELOG.md cmd/motcua/docs procedures/LANGUAGE.md engine/i18n/locales/vi.po
   written+=("$archive")
   if [ "$os" = linux ]; then
     manuals "$stage/man"
