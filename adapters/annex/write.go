@@ -278,7 +278,11 @@ func (t *table) format(name string, total amount, o *Options) []byte {
 		line("  unverified:")
 	}
 	for _, problem := range t.problems {
-		line("    - %s", quote(problem.In(o.Lang)))
+		wording := problem.EN // the built-in wording, because it enters the procedure's identity
+		if o.Lang.Known() == i18n.VI {
+			wording = problem.VI
+		}
+		line("    - %s", quote(wording))
 	}
 	line("follows: one-stop-2\n%s%s\nwithin: %s", source.TotalComment, total, quote(total.String()))
 	titled := map[string]bool{} // the outside bodies, which pages and reports name

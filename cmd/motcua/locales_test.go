@@ -3,6 +3,8 @@ package main
 import (
 	"database/sql"
 	"fmt"
+	"io"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -98,4 +100,27 @@ func TestAnOverrideChangesNoJournalSealOrAudit(t *testing.T) {
 		t.Errorf("the audits differ:\n%s\nwant:\n%s", got, want)
 	}
 	runWithLocales(t, overrides, "audit", "replay", "--db", plain)
+}
+
+func TestAServerAnswersInAThirdLanguage(t *testing.T) {
+	folder := t.TempDir()
+	po := "msgid \"\"\nmsgstr \"Language: de\\n\"\nmsgid \"Sign in\"\nmsgstr \"Anmelden\"\n"
+	must(t, os.WriteFile(filepath.Join(folder, "de.po"), []byte(po), 0o600))
+	t.Setenv("MOTCUA_LOCALES", folder)
+	db := filepath.Join(t.TempDir(), "ward.db")
+	wantOutput(t, 0, "", "district", "load", movingWard, "--db", db)
+	address := startServer(t, "--db", db)["url"]
+	for path, want := range map[string]string{"/sign-in": "Anmelden", "/guide": "<h1", "/api/v1/docs": "<h1"} {
+		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, address+path, nil)
+		must(t, err)
+		request.Header.Set("Accept-Language", "de")
+		response, err := http.DefaultClient.Do(request)
+		must(t, err)
+		body, err := io.ReadAll(response.Body)
+		must(t, err)
+		must(t, response.Body.Close())
+		if response.StatusCode != http.StatusOK || !strings.Contains(string(body), want) {
+			t.Errorf("%s: status %d, want 200 and %q", path, response.StatusCode, want)
+		}
+	}
 }

@@ -99,7 +99,7 @@ func VerifyProof(file []byte, seals seal.Archive) (view.ProofCheck, error) {
 		return orInvalid(v.ProofCheck, err)
 	}
 	v.Case = map[i18n.Lang]view.ProvedCase{}
-	for _, lang := range []i18n.Lang{i18n.VI, i18n.EN} {
+	for _, lang := range i18n.Languages() {
 		v.Case[lang] = describe.Proved(&v.Proof, v.Register, v.Journal, lang)
 	}
 	return v.ProofCheck, nil

@@ -22,7 +22,7 @@ type installedCatalogue struct {
 // language, the first prevails. Call it at the start of main, before any goroutine uses this package.
 // A text with arguments that was made earlier keeps its wording.
 //
-// Install changes what In returns, and never the fields of a Text, so it changes nothing that is stored or hashed.
+// Install changes what In returns, and never the fields of a Text, so it changes nothing that is hashed.
 func Install(catalogues ...*Catalogue) {
 	installed = nil
 	for _, c := range catalogues {

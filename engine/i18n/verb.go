@@ -1,6 +1,7 @@
 package i18n
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,6 +19,9 @@ type verb struct {
 	spaced bool // it has a space among its flags, as "50% done" has
 	// precision is what follows a dot among its options, with the dot. It cuts a string short.
 	precision string
+	// quote is the mark that opens a quotation of the argument: « or ", which %q also prints. It is 0 for none.
+	// The HTTP API finds the input that it must redact by these marks, and an erasure finds a name.
+	quote rune
 }
 
 // verbsOf returns the verbs that package fmt finds in a format, including the malformed ones.
@@ -25,7 +29,7 @@ func verbsOf(format string) []verb {
 	var verbs []verb
 	arg := 1
 	for {
-		_, rest, found := strings.Cut(format, "%")
+		before, rest, found := strings.Cut(format, "%")
 		if !found {
 			return verbs
 		}
@@ -49,11 +53,36 @@ func verbsOf(format string) []verb {
 			if dot := strings.IndexByte(options, '.'); dot >= 0 {
 				v.precision, _, _ = strings.Cut(options[dot:], "[")
 			}
+			v.quote = quoteOf(before, v.letter, format[1:])
 			verbs = append(verbs, v)
 			arg++
 		}
 		format = format[1:]
 	}
+}
+
+// quoteOf returns verb.quote for a verb between two texts.
+func quoteOf(before string, letter byte, after string) rune {
+	switch {
+	case strings.HasSuffix(before, "«") && strings.HasPrefix(after, "»"):
+		return '«'
+	case letter == 'q', strings.HasSuffix(before, `"`) && strings.HasPrefix(after, `"`):
+		return '"'
+	}
+	return 0
+}
+
+// namedPlaceholder matches the placeholders that a message's user fills in: {name}, {0} and $1.
+var namedPlaceholder = regexp.MustCompile(`\{\w+\}|\$\d`)
+
+// hasSameNames reports whether two texts have the same named placeholders.
+func hasSameNames(a, b string) bool {
+	names := func(text string) []string {
+		found := namedPlaceholder.FindAllString(text, -1)
+		slices.Sort(found)
+		return slices.Compact(found)
+	}
+	return slices.Equal(names(a), names(b))
 }
 
 // isFormat reports whether a text takes arguments. In any other text, "%" is an ordinary character.
@@ -88,10 +117,13 @@ func fitsVerbs(translation, english string, isPlural bool) bool {
 	return true
 }
 
-// mayReplace reports whether v can print the argument of an English verb. The verbs %s and %q are
-// interchangeable, and %v can replace either.
+// mayReplace reports whether v can print the argument of an English verb. A quoted argument keeps its quotation
+// marks, or gets «». Otherwise the verbs %s and %q are interchangeable, and %v can replace either.
 func (v verb) mayReplace(original verb) bool {
 	if v.arg != original.arg || v.spaced != original.spaced || v.precision != original.precision {
+		return false
+	}
+	if original.quote != 0 && v.quote != original.quote && v.quote != '«' {
 		return false
 	}
 	if original.letter == 's' || original.letter == 'q' {

@@ -37,7 +37,7 @@ func Sanitise(s string) string {
 }
 
 // Say formats a message in the printer's language.
-func (p *Printer) Say(msg i18n.Msg, args ...any) string { return i18n.T(msg, args...).In(p.Lang) }
+func (p *Printer) Say(msg i18n.Msg, args ...any) string { return msg.In(p.Lang, args...) }
 
 // Line writes a formatted line.
 func (p *Printer) Line(format string, args ...any) { fmt.Fprintf(p, format+"\n", args...) }

@@ -37,7 +37,7 @@ type District struct {
 	Names     *Names
 }
 
-func (d *District) say(msg i18n.Msg, args ...any) string { return i18n.T(msg, args...).In(d.Lang) }
+func (d *District) say(msg i18n.Msg, args ...any) string { return msg.In(d.Lang, args...) }
 
 // Title returns the title of the district.
 func (d *District) Title() string { return d.Names.District.In(d.Lang) }

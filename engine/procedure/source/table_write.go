@@ -59,7 +59,11 @@ func tidy(cell string) string {
 
 // says reports whether a cell shows a text, in either language.
 func says(cell string, text i18n.Text) bool {
-	return slices.Contains([]string{tidy(text.VI), tidy(text.EN), tidy(text.String())}, tidy(cell))
+	wordings := []string{text.VI, text.EN, text.String()}
+	for _, l := range i18n.Languages() {
+		wordings = append(wordings, text.In(l))
+	}
+	return slices.ContainsFunc(wordings, func(wording string) bool { return tidy(wording) == tidy(cell) })
 }
 
 // putText sets a key to the text of a cell, and reports whether that changed it.
