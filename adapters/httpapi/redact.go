@@ -83,6 +83,12 @@ func (c *call) redact(message string, m *procedure.Machine) (redacted, place str
 		place = cmp.Or(place, c.safePlace(in.place))
 		return "…"
 	})
+	// A translation may put marks of its own around a quotation, which then does not match by itself.
+	for _, in := range c.inputs() {
+		if text := strings.TrimSpace(in.text); text != "" && !isDeclared(m, text) {
+			redacted = strings.NewReplacer("«"+text+"»", "…", strconv.Quote(text), "…").Replace(redacted)
+		}
+	}
 	return redacted, place
 }
 

@@ -102,13 +102,22 @@ func TestAnOverrideChangesNoJournalSealOrAudit(t *testing.T) {
 	runWithLocales(t, overrides, "audit", "replay", "--db", plain)
 }
 
-func TestAServerAnswersInAThirdLanguage(t *testing.T) {
+func TestAThirdLanguageWorksInProofsAndPages(t *testing.T) {
 	folder := t.TempDir()
 	po := "msgid \"\"\nmsgstr \"Language: de\\n\"\nmsgid \"Sign in\"\nmsgstr \"Anmelden\"\n"
 	must(t, os.WriteFile(filepath.Join(folder, "de.po"), []byte(po), 0o600))
 	t.Setenv("MOTCUA_LOCALES", folder)
-	db := filepath.Join(t.TempDir(), "ward.db")
-	wantOutput(t, 0, "", "district", "load", movingWard, "--db", db)
+	fixClock(t)
+	number := newWard(t)
+	db, err := filepath.Abs("ward/motcua.db")
+	must(t, err)
+
+	runWithLocales(t, folder, "audit", "seal", "--db", db)
+	runWithLocales(t, folder, "audit", "prove", number, "--out", "proof.json", "--db", db)
+	if got := runWithLocales(t, folder, "audit", "verify", "proof.json", "--lang", "de"); !strings.Contains(got, "Journal:") {
+		t.Errorf("the proof is shown as:\n%s", got)
+	}
+
 	address := startServer(t, "--db", db)["url"]
 	for path, want := range map[string]string{"/sign-in": "Anmelden", "/guide": "<h1", "/api/v1/docs": "<h1"} {
 		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, address+path, nil)

@@ -85,6 +85,14 @@ func hasSameNames(a, b string) bool {
 	return slices.Equal(names(a), names(b))
 }
 
+// closesQuotations reports whether a translation leaves no more quotations open than the English.
+func closesQuotations(translation, english string) bool {
+	open := func(text string) int {
+		return max(0, strings.Count(text, "«")-strings.Count(text, "»")) + strings.Count(text, `"`)%2
+	}
+	return open(translation) <= open(english)
+}
+
 // isFormat reports whether a text takes arguments. In any other text, "%" is an ordinary character.
 func isFormat(text string) bool {
 	return slices.ContainsFunc(verbsOf(text), func(v verb) bool {
