@@ -18,7 +18,7 @@ import (
 // skeleton fills in the template of a kind of file. replacements are pairs of placeholder and
 // value.
 func skeleton(kind, name string, l i18n.Lang, replacements ...string) []byte {
-	language := i18n.Text{VI: "vi", EN: "en"}.In(l) // part of a path, so no catalogue may change it
+	language := i18n.Text{VI: "vi", EN: "en"}.In(l)                        // part of a path, so no catalogue may change it
 	b, _ := files.ReadFile("skeletons/" + kind + "." + language + ".yaml") // embedded: cannot fail
 	return []byte(strings.NewReplacer(append(replacements, "NAME", name)...).Replace(string(b)))
 }
