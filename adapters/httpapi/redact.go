@@ -32,6 +32,9 @@ func (c *call) inputs() []inputText {
 	for name, values := range c.r.URL.Query() {
 		for _, v := range values {
 			all = append(all, inputText{place: "query." + name, text: v})
+			if field, _, isPair := strings.Cut(v, "="); isPair { // a message may quote the field of a filter alone
+				all = append(all, inputText{place: "query." + name, text: field})
+			}
 		}
 	}
 	return all

@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"net/http/httptest"
+	"net/url"
 	"strings"
 	"testing"
 
@@ -14,5 +15,13 @@ func TestInputIsRedactedInsideOtherQuotationMarks(t *testing.T) {
 		if got, _ := c.redact(message, nil); strings.Contains(got, "SECRET") {
 			t.Errorf("%s became %s", message, got)
 		}
+	}
+}
+
+func TestTheFieldOfAFilterIsRedacted(t *testing.T) {
+	const field = "a» SECRET «b"
+	c := &call{r: httptest.NewRequest("GET", "/?value="+url.QueryEscape(field+"=1"), nil), operation: &huma.Operation{}}
+	if got, _ := c.redact("no field «"+field+"»", nil); got != "no field …" {
+		t.Errorf("got %s", got)
 	}
 }

@@ -17,12 +17,14 @@ type verb struct {
 	arg    int  // counted from 1; 0 for an invalid index
 	letter byte // '*' for a width or precision; 0 if the format ends too early
 	spaced bool // it has a space among its flags, as "50% done" has
-	// precision is what follows a dot among its options, with the dot. It cuts a string short.
-	precision string
+	// options are its flags, width and precision, without the index of its argument.
+	options string
 	// quote is the mark that opens a quotation of the argument: « or ", which %q also prints. It is 0 for none.
 	// The HTTP API finds the input that it must redact by these marks, and an erasure finds a name.
 	quote rune
 }
+
+var argumentIndex = regexp.MustCompile(`\[\d*\]`)
 
 // verbsOf returns the verbs that package fmt finds in a format, including the malformed ones.
 func verbsOf(format string) []verb {
@@ -50,9 +52,7 @@ func verbsOf(format string) []verb {
 		}
 		if format[0] != '%' {
 			v := verb{arg: arg, letter: format[0], spaced: strings.Contains(options, " ")}
-			if dot := strings.IndexByte(options, '.'); dot >= 0 {
-				v.precision, _, _ = strings.Cut(options[dot:], "[")
-			}
+			v.options = argumentIndex.ReplaceAllString(options, "")
 			v.quote = quoteOf(before, v.letter, format[1:])
 			verbs = append(verbs, v)
 			arg++
@@ -128,7 +128,11 @@ func fitsVerbs(translation, english string, isPlural bool) bool {
 // mayReplace reports whether v can print the argument of an English verb. A quoted argument keeps its quotation
 // marks, or gets «». Otherwise the verbs %s and %q are interchangeable, and %v can replace either.
 func (v verb) mayReplace(original verb) bool {
-	if v.arg != original.arg || v.spaced != original.spaced || v.precision != original.precision {
+	if v.arg != original.arg || v.spaced != original.spaced {
+		return false
+	}
+	// A precision cuts an argument short, and any option changes what stands between quotation marks.
+	if v.options != original.options && (original.quote != 0 || strings.Contains(v.options, ".")) {
 		return false
 	}
 	if original.quote != 0 && v.quote != original.quote && v.quote != '«' {
