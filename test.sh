@@ -187,6 +187,7 @@ quick() {
   skip "large simulated cities, benchmarks, rewrites of sealed history, and the checker of proofs in Python"
   skip "all but seven scripts of the command line, the simulation's old failures, and wards that move between databases"
   skip "the audit of each altered row, and the store that fails each call in turn"
+  skip "the guide for auditors, planted bugs in the store and the API's description, and all but one of the outsiders who probe a ward"
   skip "staticcheck, and half of the random cases; ./test.sh runs all of these"
   say "go test -short"
   test_all -short

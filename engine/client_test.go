@@ -660,7 +660,11 @@ func TestSomebodyWithoutAPostMayDoNothing(t *testing.T) {
 // no lists and other people.
 func TestAnotherWardLearnsNothing(t *testing.T) {
 	t.Parallel()
-	for _, who := range [][2]string{{"other", "an"}, {"other", "em"}, {"other", "gam"}, {"province", "khoa"}} {
+	outsiders := [][2]string{{"other", "an"}, {"other", "em"}, {"other", "gam"}, {"province", "khoa"}}
+	if testing.Short() {
+		outsiders = outsiders[:1]
+	}
+	for _, who := range outsiders {
 		t.Run(who[1], func(t *testing.T) {
 			full, empty := newProbed(t, binhOfTheWard, true), newProbed(t, "Lê Bình", false)
 			before := full.written("ward", "police")

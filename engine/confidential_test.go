@@ -291,7 +291,11 @@ var isLogPosition = regexp.MustCompile(`^document\S*\.(Positions?|UpTo|Fingerpri
 // The accused, his chairman, the administrator, a later officer and a substitute.
 func TestOutsidersSeeTheSameWithAndWithoutConfidentialCases(t *testing.T) {
 	t.Parallel()
-	for _, officer := range []string{"binh", "son", "gam", "moi", "hoa"} {
+	outsiders := []string{"binh", "son", "gam", "moi", "hoa"}
+	if testing.Short() {
+		outsiders = outsiders[:1]
+	}
+	for _, officer := range outsiders {
 		t.Run(officer, func(t *testing.T) {
 			with, without, secrets := newPair(t)
 			refs := []string{with.number, "0001", "0002", secrets[0], secrets[1], strings.ToLower(secrets[1])}

@@ -77,6 +77,9 @@ func BenchmarkTokenise(b *testing.B) {
 // Memory does not grow with the log, but for one number a case and one or two
 // a visit: no more than this for an event of a log that is ten times as long.
 func TestAnalysisMemoryIsBounded(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short generates no large log")
+	}
 	held := func(cases int) int64 {
 		r, w := io.Pipe()
 		go func() { w.CloseWithError(eventlog.GenerateXES(w, cases, 10)) }()

@@ -257,6 +257,9 @@ func TestReceiptLogAgainstNaiveReading(t *testing.T) {
 // The procedure must not be one that fits anything: with the activities of
 // each case shuffled hardly any case fits. The naive reading still agrees.
 func TestShuffledReceiptLog(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short shuffles no real log")
+	}
 	for _, c := range []struct {
 		seed    int64
 		workers bool // shuffle who did it, too

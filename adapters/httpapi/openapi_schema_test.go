@@ -62,6 +62,9 @@ func sortedText(values []any) (texts []string) {
 }
 
 func TestGeneratorNoticesPlantedChanges(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short plants no changes in the source")
+	}
 	source := readSource(t,
 		"// The outcomes of cases.", `const Mislaid Outcome = "mislaid" // nobody can find it`,
 		"// the id of the case that opened this one, or null", "")

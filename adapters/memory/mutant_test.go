@@ -209,6 +209,9 @@ func caught(t *testing.T, checks []storetest.Check, open func() *mutant) (names 
 // correct store, run the same way, fails none. Mutants that fail only in a race get several
 // attempts.
 func TestSuiteCatchesMutants(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short plants no bugs in the store")
+	}
 	whole := func() *mutant { return &mutant{commit: without(all)} }
 	if names := caught(t, storetest.Checks(), whole); len(names) > 0 {
 		t.Fatalf("the store without a mutation fails %q", names)

@@ -48,6 +48,9 @@ func TestBenchPrintsATable(t *testing.T) {
 }
 
 func TestBenchAuditsAndSeals(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short runs no benchmark of audits")
+	}
 	status, out, errs := runIn(t, "--lang", "en", "bench", "--store", "sqlite", "--audit", "400", "--sealed", "9000", "--rounds", "1")
 	for _, want := range []string{"sqlite, audit of 100 entries: ", "sqlite, audit of 400 entries: ", "hourly seal of 9000 entries, with its proof: "} {
 		if status != 0 || !strings.Contains(out, want) {

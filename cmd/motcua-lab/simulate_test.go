@@ -234,6 +234,9 @@ func TestSimulatedScenarioAlone(t *testing.T) {
 }
 
 func TestSimulateWritesLabels(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short simulates no city from the command line")
+	}
 	file := filepath.Join(t.TempDir(), "labels.jsonl")
 	args := []string{"simulate", "--weeks", "4", "--daily", "3", "--only", "ping-pong", "--score", "--json", "--labels", file}
 	status, out, errs := runIn(t, args...)

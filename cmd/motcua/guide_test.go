@@ -48,6 +48,9 @@ func TestGuides(t *testing.T) {
 	}
 	for _, file := range guides(t) {
 		t.Run(strings.TrimPrefix(filepath.ToSlash(file), repository+"/"), func(t *testing.T) {
+			if testing.Short() && filepath.Base(file) == "audit.md" {
+				t.Skip("SKIPPED: -short does not run the guide for auditors")
+			}
 			t.Parallel()
 			for _, fault := range followGuide(t, readGuide(t, file)) {
 				t.Error(fault)

@@ -278,6 +278,9 @@ func (s *journalCounter) Journals(ctx context.Context, district string, ids []uu
 
 // A long log is not read for its figures, even if they are behind. The overview then says so.
 func TestOverviewOfALongLog(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short writes no long log")
+	}
 	c := VirtualCity(t)
 	const cases = 1100
 	for range cases {
