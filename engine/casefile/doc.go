@@ -110,4 +110,4 @@ package casefile
 // requested documents have arrived returns to the officer who asked for them. An opening also records who ended
 // the case that it follows. A head confirms the correction of a document that a move issues, or that only the
 // office files, unless the requester filed it.
-const RulesEdition = 2
+const RulesEdition = 3

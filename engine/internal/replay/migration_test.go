@@ -191,7 +191,7 @@ func TestAForgedOpeningIsCaught(t *testing.T) {
 		want  string
 	}{
 		"during an upgrade": {monday.Add(time.Hour), underOlderRules, ""},
-		"under older rules": {monday.Add(2 * day), underOlderRules, "has followed edition 2"},
+		"under older rules": {monday.Add(2 * day), underOlderRules, "has followed edition 3"},
 		"under a version that was only published": {monday.Add(time.Hour), func(w *ward, e *casefile.Entry) {
 			p, err := w.engine.Operator().Procedure(w.Context(), "permit", 2)
 			must(w, err)
