@@ -27,6 +27,44 @@ func (m *Machine) Ahead(state string, mayMake func(from *State, move *Move) bool
 	return ahead
 }
 
+// IsOnward reports whether a branch of a move takes a case towards its result or, if the case is on the way to a
+// refusal already, towards that. Staying, sending the case back and asking for documents are not onward. from is the
+// state of the case, or nil for the opening. Guards are ignored.
+func (m *Machine) IsOnward(from *State, move *Move, b *Branch) bool {
+	to := m.State(b.To)
+	if to == nil || b.SendsBack || asksForDocuments(move, b) {
+		return false
+	}
+	if from != nil && !m.LeadsToResult(from.Name) {
+		return !to.Final() || to.Outcome == Refused
+	}
+	return m.LeadsToResult(to.Name)
+}
+
+// asksForDocuments reports whether a branch of a move is a request for documents.
+func asksForDocuments(move *Move, b *Branch) bool {
+	isLacks := func(n Need) bool { return n.Name == NeedLacks }
+	return slices.ContainsFunc(move.Needs, isLacks) || slices.ContainsFunc(b.Needs, isLacks) ||
+		slices.Contains(move.Issues, SupplementRequest) || slices.Contains(b.Issues, SupplementRequest)
+}
+
+// LeadsToResult reports whether a case in a state can get its result without being sent back. Guards are ignored.
+func (m *Machine) LeadsToResult(state string) bool {
+	return m.leadsToResult(m.State(state), map[string]bool{})
+}
+
+// leadsToResult searches from s. seen holds the states that were tried. Every list of options needs the answer, so the
+// search does not build the graph as Ahead does.
+func (m *Machine) leadsToResult(s *State, seen map[string]bool) bool {
+	if s == nil || seen[s.Name] {
+		return false
+	}
+	seen[s.Name] = true
+	return s.Outcome == Done || slices.ContainsFunc(s.Moves, func(move *Move) bool {
+		return slices.ContainsFunc(move.Branches, func(b Branch) bool { return !b.SendsBack && m.leadsToResult(m.State(b.To), seen) })
+	})
+}
+
 // Assumes returns the fields and documents that every path to a state provides, and that a
 // condition, a limit or a child case relies on. They are sorted.
 func (m *Machine) Assumes(state string) []string {

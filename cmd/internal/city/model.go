@@ -44,8 +44,7 @@ func (c *City) publishText(ctx context.Context, name string, text []byte) (*mode
 	b := &model{m, map[string]int{}, map[string]bool{}}
 	for i, s := range def.States {
 		b.order[s.Name] = i
-		ahead := m.Ahead(s.Name, func(*procedure.State, *procedure.Move) bool { return true })
-		b.isFailing[s.Name] = !slices.ContainsFunc(ahead, func(s *procedure.State) bool { return s.Outcome == procedure.Done })
+		b.isFailing[s.Name] = !m.LeadsToResult(s.Name)
 	}
 	return b, nil
 }

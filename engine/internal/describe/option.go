@@ -130,32 +130,12 @@ func (c *Case) classify(doc *view.Option, mv *procedure.Move) {
 			doc.Ends = append(doc.Ends, to.Title.In(c.Lang))
 		}
 		canSucceed = canSucceed || !fails
-		doc.Onward = doc.Onward || !asksForDocuments && !b.SendsBack && to != nil && c.isOnward(to)
+		doc.Onward = doc.Onward || c.Machine.IsOnward(c.Machine.State(c.File.State), mv, b)
 	}
 	handsOver := slices.ContainsFunc(mv.Needs, func(need procedure.Need) bool { return need.Name == procedure.CollectedBy })
 	if canSucceed || handsOver {
 		doc.Ends = nil
 	}
-}
-
-// isOnward reports whether a state is on the way to the result or, if the case is on the way to a refusal already, to that.
-func (c *Case) isOnward(to *procedure.State) bool {
-	if from := c.Machine.State(c.File.State); from != nil && !c.leadsToResult(from, map[string]bool{}) {
-		return !to.Final() || to.Outcome == procedure.Refused
-	}
-	return c.leadsToResult(to, map[string]bool{})
-}
-
-// leadsToResult reports whether a case in a state can get its result without being sent back. seen holds the states
-// that were tried.
-func (c *Case) leadsToResult(s *procedure.State, seen map[string]bool) bool {
-	if s == nil || seen[s.Name] {
-		return false
-	}
-	seen[s.Name] = true
-	return s.Outcome == procedure.Done || slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool {
-		return slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return !b.SendsBack && c.leadsToResult(c.Machine.State(b.To), seen) })
-	})
 }
 
 func issuesRefusal(mv *procedure.Move) bool {
