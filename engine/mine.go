@@ -136,7 +136,7 @@ func (w *workload) includes(c *view.ListedCase) bool {
 		why = view.WhyUnclaimed
 	case owner < 0:
 		why = view.WhyAsked
-	case c.WaitsFor != nil || c.Suspended:
+	case c.WaitsFor != nil && !c.HasReachedDate(w.now) || c.Suspended:
 		why = view.WhyWaiting
 	case owner > 0:
 		why = view.WhySubstitute

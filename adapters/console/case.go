@@ -30,6 +30,7 @@ type casePage struct {
 	Holder, Officer, Duty      string
 	WaitsFor                   string // applicant, office, date or suspended; "" if the holder has to act
 	Due, Left, Wait            string
+	DueEndsWait                bool // Due is the date that the case waits for, and not a time limit
 	Late                       bool
 	Inherited                  string // where the case became late, if not with its holder
 	Doubt                      string
@@ -42,6 +43,7 @@ type casePage struct {
 	Readers                    []view.Person // of a confidential case
 	Trial                      bool          // the case belongs to a trial run
 	Moves, MoreMoves           []moveButton  // those in the row of buttons, and those folded away
+	NotYet                     []view.Option // the moves towards the result that a time limit does not allow yet
 	Form                       *moveForm
 	Extras                     *moveForm // the optional inputs of the first move, which stand beside its button
 	Signs                      []findingNote
@@ -153,11 +155,13 @@ func (req *request) newCasePage(c *view.CaseDetail) casePage {
 	switch waitsFor := procedure.WaitsFor(deref(c.WaitsFor)); {
 	case c.Suspended:
 		p.WaitsFor = "suspended"
+	case c.HasReachedDate(now): // the holder can go on
 	case waitsFor == procedure.WaitsForApplicant, waitsFor == procedure.WaitsForDate, waitsFor == procedure.WaitsForProgram:
 		p.WaitsFor = string(waitsFor)
 	case waitsFor != "":
 		p.WaitsFor = "office"
 	}
+	p.DueEndsWait = p.WaitsFor == string(procedure.WaitsForDate) && deref(c.DueOf) == procedure.VisitClock
 	p.Told = c.DeliveryText().In(req.lang)
 	p.Signs = signsOf(c)
 	if c.External != nil {
@@ -247,6 +251,9 @@ func (req *request) addMoves(p *casePage, c *view.Case, options []view.Option) {
 	var grave []moveButton
 	for i := range options {
 		option := &options[i]
+		if option.Onward && deref(option.Refusal).Code == casefile.CodeClock {
+			p.NotYet = append(p.NotYet, *option)
+		}
 		if !option.Possible || casefile.IsCorrection(option.Event) || slices.Contains(noteEvents, option.Event) {
 			continue
 		}

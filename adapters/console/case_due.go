@@ -57,6 +57,10 @@ func (req *request) dueDetails(c *view.CaseDetail) (dues []dueDetail) {
 				due.Left = view.TimeLeft(cal, *d.Due, c.AsOf.At).In(req.lang)
 			}
 		}
+		if d.Name == procedure.VisitClock && c.HasReachedDate(c.AsOf.At) {
+			due.Late = false
+			due.Left = view.Uncapitalise(req.say("Waiting period ended"))
+		}
 		if d.Proof != nil {
 			if l, err := calendar.ParseLimit(d.Proof.Limit); err == nil {
 				due.Limit = l.Text().In(req.lang)

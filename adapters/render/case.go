@@ -71,7 +71,7 @@ func (p *Printer) summaryRows(c *view.Case) (rows [][]string) {
 		row("Holder", holder+p.absenceNote(c))
 		row("Duty", deref(c.Duty))
 	}
-	row("Due", cmp.Or(c.DueText, deref(c.Wait))+p.overdueNote(c, " — "))
+	row("Due", cmp.Or(c.DueText, deref(c.Wait), p.Say("case::no due date"))+p.overdueNote(c, " — "))
 	return rows
 }
 

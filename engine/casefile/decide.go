@@ -271,7 +271,7 @@ const (
 	// WaiveNeeds does not require the input that a move needs.
 	WaiveNeeds
 	// WaiveTimed records each automatic move that falls due as NotTaken, with reason
-	// Unobserved.
+	// Unobserved. It also lets a move end a wait for a date early, as WaiveBy does.
 	WaiveTimed
 )
 

@@ -229,7 +229,7 @@ func (d *decider) buildForm(o *Option, now time.Time) error {
 				o.Fields = append(o.Fields, d.needField(o.Move, procedure.Need{Name: name, Optional: true}, now))
 			}
 		}
-		return cmp.Or(err, d.addMoveFields(o, d.draft(now, Moved)))
+		return cmp.Or(err, d.checkWaitBeforeInput(o.Move, now), d.addMoveFields(o, d.draft(now, Moved)))
 	}
 	if form := d.builtin().form; form != nil {
 		return form(d, o, err, now)
@@ -283,8 +283,8 @@ func (d *decider) addMoveFields(o *Option, e *Entry) error {
 			o.Fields = append(o.Fields, d.needField(mv, n, e.At))
 		}
 	}
-	if d.plan.to == nil || d.plan.to.Final() {
-		return nil
+	if err := d.checkWait(e); err != nil || d.plan.to == nil || d.plan.to.Final() {
+		return err
 	}
 	return d.addUnitFields(o)
 }

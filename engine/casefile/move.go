@@ -141,13 +141,13 @@ func (p *plan) issues(s procedure.IssuedDocument) bool {
 // and unit, checks the loop policy and then takes the move.
 func (d *decider) decideMove(e *Entry, mv *procedure.Move) error {
 	d.plan = plan{}
-	if err := d.checkInput(e, mv); err != nil {
+	if err := cmp.Or(d.checkWaitBeforeInput(mv, e.At), d.checkInput(e, mv)); err != nil {
 		return err
 	}
 	if err := d.chooseBranch(mv, e, e.At); err != nil {
 		return err
 	}
-	if err := d.checkBranchNeeds(); err != nil {
+	if err := cmp.Or(d.checkWait(e), d.checkBranchNeeds()); err != nil {
 		return err
 	}
 	d.plan.units = d.cmd.Units

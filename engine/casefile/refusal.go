@@ -30,7 +30,7 @@ const (
 	CodeAtMost      Code = "at_most"              // the move was made as often as allowed
 	CodeNeeds       Code = "needs"                // input is missing, ill-typed or not accepted
 	CodePastDate    Code = "past_date"            // a date must be in the future and is not
-	CodeClock       Code = "clock"                // the clock is not active, or the extension is not allowed
+	CodeClock       Code = "clock"                // a time limit cannot be changed in this way, or a wait has not run out
 	CodeGuard       Code = "guard"                // a guard is false, or a branch refuses
 	CodeGuardError  Code = "guard_error"          // a guard cannot be evaluated
 	CodeNameTheUnit Code = "name_the_unit"        // a unit must be named, or the named one is not allowed
@@ -45,7 +45,7 @@ const (
 // says what they mean. The value of "text" is the Reason, because the procedure has worded it.
 var RefusalArgs = map[Code][]string{
 	CodeClosed: {"outcome"}, CodeStale: {"seq"}, CodeNoSuchMove: {"state"}, CodeFinal: {"until"}, CodeNotYours: {"by", "officer"},
-	CodeAway: {"until"}, CodeSeparation: {"officer"}, CodeAtMost: {"limit"}, CodeNeeds: {"problem"}, CodeClock: {"limit", "nearest"},
+	CodeAway: {"until"}, CodeSeparation: {"officer"}, CodeAtMost: {"limit"}, CodeNeeds: {"problem"}, CodeClock: {"limit", "nearest", "until"},
 	CodeGuard: {"condition", "text"}, CodeNameTheUnit: {"role"}, CodeLoopPolicy: {"limit", "text"}, CodeNotMigrated: {"obstacle"},
 }
 
@@ -176,6 +176,7 @@ func (d *decider) listAllowed(r *Refusal, now time.Time) {
 	if d.cmd.Actor == Engine {
 		options = Options(d.m, d.view, d.c, now)
 	}
+	options = slices.DeleteFunc(options, func(o Option) bool { return o.Move != nil && d.mustWait(o.Move, now) })
 	for _, o := range slices.DeleteFunc(options, d.cmd.disables) {
 		if o.Event != r.Event || r.Code != CodeLoopPolicy && r.Code != CodeContinued { // these two refuse the event to everybody
 			r.Allowed = append(r.Allowed, o.Event)

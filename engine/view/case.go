@@ -7,6 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
 )
 
 // Case is the summary of a case, as lists show it.
@@ -147,6 +148,11 @@ func (c *Case) DueAt(now time.Time) time.Time {
 func (c *Case) IsLateAt(now time.Time) bool {
 	due := c.DueAt(now)
 	return !due.IsZero() && due.Before(now)
+}
+
+// HasReachedDate reports whether the case waits for a date that has come by a given time, so that its holder can go on.
+func (c *Case) HasReachedDate(now time.Time) bool {
+	return deref(c.WaitsFor) == string(procedure.WaitsForDate) && c.StepDue != nil && !c.StepDue.After(now)
 }
 
 // Label returns "officer (unit)", or whichever of the two is known.

@@ -84,6 +84,11 @@ func (c *Case) Summary() view.Case {
 	if f.Ended() {
 		return doc
 	}
+	if f.Wait == procedure.WaitsForDate && f.Visit.Expired { // nobody could act earlier, so only the clocks set a due date
+		afterWait := *f
+		afterWait.Visit.Active = false
+		status = casefile.StatusOf(c.Machine, &afterWait)
+	}
 	doc.Holder = c.currentHolder()
 	doc.Duty = orNull(status.Duty.In(c.Lang))
 	doc.WaitsFor = orNull(string(f.Wait))

@@ -1,0 +1,108 @@
+package casefile
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// The limit of a wait for a date is a period that must run out, such as a public posting. Every other limit is the
+// latest time to act; this one is the earliest.
+
+var (
+	textWaitBeyondCalendar = i18n.T("the waiting period must run out first; it ends after the calendar does, so ask an administrator to load a longer calendar")
+	textWaitShortened      = i18n.T("a move cannot shorten the waiting period; if the date is wrong, ask for a correction")
+)
+
+// periodRuns reports whether the case is in a waiting period that must run out, and that has time left.
+func (d *decider) periodRuns(now time.Time) bool {
+	isObserved := d.waive&(WaiveBy|WaiveTimed) != 0 // an imported log tells what happened, however early
+	if d.c.Wait != procedure.WaitsForDate || d.c.Ended() || d.edition() < 3 || isObserved {
+		return false
+	}
+	state := d.m.State(d.c.State)
+	if slices.ContainsFunc(state.Moves, (*procedure.Move).Automatic) {
+		return false // the procedure says how the period ends, so its other moves are deliberate exits
+	}
+	visit := &d.c.Visit
+	if limits := state.Within.Limits; visit.LimitIndex < len(limits) && limits[visit.LimitIndex].Limit.IsRest {
+		return false // the step has no period of its own, and waiting out the total would make the case late
+	}
+	if slices.Contains(d.c.BeyondCalendar(), procedure.VisitClock) {
+		return !d.isPastDate(d.c.Value(visit.Limit.Until), now)
+	}
+	return now.Before(visit.Due)
+}
+
+// isPastDate reports whether a value is a date before today. Such a date may lie before the calendar, and then has no
+// due date to compare.
+func (d *decider) isPastDate(v procedure.Value, now time.Time) bool {
+	date, isDate := calendar.ParseDate(v.Text)
+	return isDate && date < d.cal.DateOf(now)
+}
+
+// skipsWait reports whether a branch of a move would take the case towards its result without the rest of the wait.
+func (d *decider) skipsWait(mv *procedure.Move, b *procedure.Branch) bool {
+	if slices.Contains(mv.Issues, procedure.Result) || slices.Contains(b.Issues, procedure.Result) {
+		return true
+	}
+	wait := d.m.State(d.c.State)
+	if !d.m.IsOnward(wait, mv, b) {
+		return false
+	}
+	// A move is a return, even without sends_back, if the case has to come through the wait again.
+	ahead := d.m.Ahead(b.To, func(from *procedure.State, _ *procedure.Move) bool { return from != wait })
+	hasResult := slices.ContainsFunc(ahead, func(s *procedure.State) bool { return s.Outcome == procedure.Done })
+	return hasResult || !slices.Contains(ahead, wait)
+}
+
+// mustWait reports whether a move is impossible until the wait has run out, whichever branch its input chooses.
+func (d *decider) mustWait(mv *procedure.Move, now time.Time) bool {
+	return d.periodRuns(now) && !slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool {
+		return b.Refuse.IsZero() && !d.skipsWait(mv, &b)
+	})
+}
+
+// checkWaitBeforeInput refuses a move that must wait, so that nobody fills in its form in vain.
+func (d *decider) checkWaitBeforeInput(mv *procedure.Move, now time.Time) error {
+	if d.mustWait(mv, now) {
+		return d.refuseEarly()
+	}
+	return nil
+}
+
+// checkWait refuses the planned branch if it skips the rest of the wait, or keeps the case waiting for an earlier date.
+func (d *decider) checkWait(e *Entry) error {
+	if !d.periodRuns(e.At) {
+		return nil
+	}
+	if d.skipsWait(d.plan.move, d.plan.branch) {
+		return d.refuseEarly()
+	}
+	date := findDatum(e.Data, d.c.Visit.Limit.Until)
+	if date == nil || d.plan.to != nil && d.plan.to.Name != d.c.State {
+		return nil
+	}
+	due, err := d.valueDue(date.Value)
+	if err != nil {
+		return err
+	}
+	if isLater(d.c.Visit.Due, due) || d.isPastDate(date.Value, e.At) {
+		return d.refuse(CodeClock, textWaitShortened, date.Name)
+	}
+	return nil
+}
+
+// refuseEarly refuses a move that comes before the end of the wait. It names the first whole minute at which the move
+// is possible.
+func (d *decider) refuseEarly() error {
+	if d.c.Visit.Due.IsZero() {
+		return d.refuse(CodeClock, textWaitBeyondCalendar, procedure.VisitClock)
+	}
+	from := d.c.Visit.Due.Add(time.Minute - calendar.Tick).Truncate(time.Minute)
+	reason := i18n.T("the waiting period must run out first; this move is possible from %s", d.minute(from))
+	return withUntil(d.refuse(CodeClock, reason, procedure.VisitClock), from)
+}
