@@ -28,7 +28,7 @@ func (c *change) closeDays() error {
 	last := c.ask("to", "date", c.say("Last day"), "").hint(c.say("If there are several."))
 	from, to := first.date(), cmp.Or(last.date(), first.date())
 	var sessions []view.Choice
-	for _, s := range c.cal.Data().Sessions {
+	for _, s := range slices.Concat(c.cal.Data().Sessions, c.cal.Data().Counter) {
 		for _, span := range s.Hours {
 			if choice := (view.Choice{Value: span.String(), Title: span.String()}); !slices.Contains(sessions, choice) {
 				sessions = append(sessions, choice)

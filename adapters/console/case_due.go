@@ -1,6 +1,7 @@
 package console
 
 import (
+	"slices"
 	"strconv"
 	"time"
 
@@ -21,6 +22,7 @@ type dueDetail struct {
 	Weeks        [][7]calendarCell // the counted days as a calendar
 	Weekdays     [7]string         // its column headings
 	Proof        string            // the derivation as text, if there are no Weeks
+	HasCounter   bool              // the count passes over a day with counter hours
 	Basis        []string
 	Changes      []string
 	Ended        string // when the clock stopped, and how early or late that was
@@ -69,6 +71,7 @@ func (req *request) dueDetails(c *view.CaseDetail) (dues []dueDetail) {
 			if due.Weeks = calendarGrid(d.Proof, cal, req.lang); due.Weeks == nil {
 				due.Proof = d.Proof.Summary(req.lang)
 			}
+			due.HasCounter = slices.ContainsFunc(d.Proof.Runs, passesCounterHours)
 			for w := range due.Weekdays {
 				due.Weekdays[w] = i18n.ShortWeekday(time.Weekday((w + 1) % 7)).In(req.lang)
 			}
@@ -85,6 +88,11 @@ func (req *request) dueDetails(c *view.CaseDetail) (dues []dueDetail) {
 		dues = append(dues, due)
 	}
 	return dues
+}
+
+// passesCounterHours reports whether a count passes over a day of rest on which the counter is open.
+func passesCounterHours(run calendar.RunProof) bool {
+	return slices.ContainsFunc(run.Steps, func(s calendar.Step) bool { return s.Kind == calendar.StepRest && !s.Title.IsZero() })
 }
 
 // calendarGrid lays out the count of a due date as calendar weeks, so that the user can

@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -25,8 +26,9 @@ type lookupPage struct {
 	Title                    string
 	Promised, PromisedBefore string
 	AwaitedBy                string
-	Hours                    string // when the desk is next open
-	Dial                     string // the digits of its telephone number
+	Hours                    string   // when the desk is next open
+	CounterHours             []string // when it is open on weekly days of rest
+	Dial                     string   // the digits of its telephone number
 	Stages                   []stage
 	SupplyURL                string // where the papers are sent
 	MaxFileMB, MaxFiles      int
@@ -108,16 +110,33 @@ func (p *lookupPage) fill(req *request, c *view.Progress) {
 	p.Dial = i18n.Fold(strings.Replace(c.Desk.Phone, "+84", "0", 1))
 	if open := cal.NextOpen(c.Now); !open.IsZero() {
 		day := cal.DateOf(open)
-		var hours []string
-		for _, span := range cal.Hours(day) {
-			hours = append(hours, strings.Replace(span.String(), "-", "–", 1))
-		}
-		p.Hours = req.say("Open on %s %s: %s", i18n.Weekday(day.Weekday()).In(req.lang), view.ShortDate(day).In(req.lang), strings.Join(hours, ", "))
+		p.Hours = req.say("Open on %s %s: %s", i18n.Weekday(day.Weekday()).In(req.lang), view.ShortDate(day).In(req.lang), formatHours(cal.Hours(day)))
 	}
+	p.CounterHours = req.counterHours(cal, cal.DateOf(c.Now))
 	p.Stages = req.way(c)
 	p.SupplyURL = lookupURL("", c.Number, p.Letters) + "&base=" + c.Base
 	p.MaxFileMB = engine.MaxSupplyFileSize >> 20
 	p.MaxFiles = engine.MaxSupplyFiles
+}
+
+// counterHours returns a line for each day of rest in the coming week on which the counter is open. The lines name no
+// date, because a calendar does not list the weekends that adjoin a holiday.
+func (req *request) counterHours(cal *calendar.Calendar, today calendar.Date) (lines []string) {
+	for day := today; day < today+7; day++ {
+		if hours := cal.CounterHours(day); len(hours) > 0 {
+			lines = append(lines, req.say("The counter is also open on %s, except during holidays: %s", i18n.Weekday(day.Weekday()).In(req.lang), formatHours(hours)))
+		}
+	}
+	return lines
+}
+
+// formatHours lists the sessions of a day, such as "08:00–12:00, 13:00–17:00".
+func formatHours(spans []calendar.Span) string {
+	var hours []string
+	for _, span := range spans {
+		hours = append(hours, strings.Replace(span.String(), "-", "–", 1))
+	}
+	return strings.Join(hours, ", ")
 }
 
 // way returns the stages of a case in the applicant's words. The duties of officers are not among them.

@@ -9,10 +9,12 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
@@ -36,6 +38,7 @@ type setupPage struct {
 	Notice             *banner
 	Action             string
 	Ward, Code, Pasted *input
+	Saturday           *input
 	Staff              []staffMember
 	Skipped            []string // pasted rows that were not understood
 	Repeated           []string // the names in pasted rows that were taken only once
@@ -104,6 +107,7 @@ func (req *request) setUp() error {
 		return err
 	}
 	s.askWard()
+	s.askSaturday()
 	s.askStaff()
 	s.askUnits()
 	s.askChair()
@@ -134,6 +138,25 @@ func (s *setup) askWard() {
 		in.refuse("The name needs a Latin letter or a digit.")
 	}
 	s.page.Code = s.askCode()
+}
+
+// askSaturday asks when the counter is open on Saturdays. The other days keep the hours of the calendar.
+func (s *setup) askSaturday() {
+	in := s.ask("saturday", "text", s.say("Counter hours on Saturday"), "")
+	s.page.Saturday = in.hint(s.say("If any, such as 08:00-12:00. Applicants see these hours, but they do not count towards time limits."))
+	if in.Value() == "" {
+		return
+	}
+	saturday := calendar.Sessions{Days: 1 << time.Saturday}
+	for typed := range strings.SplitSeq(strings.NewReplacer(" ", "", "–", "-").Replace(in.Value()), ",") {
+		span, ok := calendar.ParseSpan(typed)
+		if !ok || slices.ContainsFunc(saturday.Hours, func(earlier calendar.Span) bool { return span.From < earlier.To }) {
+			in.refuse("Write the hours like 08:00-12:00.")
+			return
+		}
+		saturday.Hours = append(saturday.Hours, span)
+	}
+	s.file.Sessions = []calendar.Sessions{saturday}
 }
 
 // maxSlug is the most bytes of an id that is made of a title.
@@ -216,7 +239,7 @@ func (s *setup) mergeUnits(rows []staffRow) {
 
 // checkCells marks the cells for which the district's file would be refused.
 func (s *setup) checkCells() {
-	faults := source.District("", s.districtFile().Text).Faults()
+	faults := source.District("", setupFile(s.file).Text).Faults()
 	for i := range s.staff {
 		m := &s.staff[i]
 		if !isPersonName(m.Name) {
@@ -389,7 +412,9 @@ func (s *setup) finish(administrator string) error {
 	if strings.TrimSpace(s.posted.Get("pasted")) != "" || slices.ContainsFunc(s.all, isUnseen) {
 		return badRequest(nil, "nothing is recorded yet: check the staff and who does what, then press Finish again")
 	}
-	tried, err := admin.For(s.client).LoadDistrict(s.ctx(), s.districtFile(), admin.LoadOptions{DryRun: true})
+	trial := *s.file
+	trial.Sessions = nil // the form has already said that counter hours do not count
+	tried, err := admin.For(s.client).LoadDistrict(s.ctx(), setupFile(&trial), admin.LoadOptions{DryRun: true})
 	if err != nil {
 		return err
 	}
@@ -408,14 +433,14 @@ func (s *setup) finish(administrator string) error {
 	return s.leadToPassword(invitation)
 }
 
-func (s *setup) districtFile() engine.File {
-	return engine.File{Name: "setup", Text: source.FormatDistrict(s.file)}
+func setupFile(f *organisation.File) engine.File {
+	return engine.File{Name: "setup", Text: source.FormatDistrict(f)}
 }
 
 // create loads the file, and returns the administrator's invitation.
 func (s *setup) create(administrator string) (string, error) {
 	return s.Access.SetUp(s.ctx(), access.Setup{
-		Link: s.link, Attempt: s.attempt, File: s.districtFile(), Administrator: engine.Identity{District: s.file.District, Officer: administrator},
+		Link: s.link, Attempt: s.attempt, File: setupFile(s.file), Administrator: engine.Identity{District: s.file.District, Officer: administrator},
 	})
 }
 

@@ -55,11 +55,18 @@ func yearText(y view.Year, lang i18n.Lang) string {
 			p.weekdayDate(w.For), inParentheses(w.Basis, "; ")))
 	}
 	for _, s := range y.Sessions {
-		hours := cmp.Or(joinMapped(s.Hours, ", ", calendar.Span.String), p.Say("calendar::closed"))
-		p.Line("%s", p.Say("Hours %s%s: %s", s.Days, seasonNote(s), hours))
+		p.Line("%s", p.Say("Hours %s%s: %s", s.Days, seasonNote(s), p.sessionHours(s)))
+	}
+	for _, s := range y.Counter {
+		p.Line("%s", p.Say("Counter hours %s%s: %s (not counted towards time limits)", s.Days, seasonNote(s), p.sessionHours(s)))
 	}
 	p.Line("%s", p.Say("Calendar: %s", y.Calendar))
 	return p.String()
+}
+
+// sessionHours lists the hours of s, or says that its days are closed.
+func (p *Printer) sessionHours(s calendar.Sessions) string {
+	return cmp.Or(joinMapped(s.Hours, ", ", calendar.Span.String), p.Say("calendar::closed"))
 }
 
 // seasonNote returns the season of s in parentheses, or "" if s applies all year.

@@ -84,6 +84,7 @@ func versionOf(d *Data, canonical []byte) string {
 func normalise(d Data) Data {
 	// Unlike slices.Clone, these copies make an empty list nil, which changes its JSON.
 	d.Sessions = append([]Sessions(nil), d.Sessions...)
+	d.Counter = append([]Sessions(nil), d.Counter...)
 	d.Closures = append([]Closure(nil), d.Closures...)
 	d.Worked = append([]WorkedDay(nil), d.Worked...)
 	d.Provisional = append([]int(nil), d.Provisional...)
@@ -98,11 +99,14 @@ func normalise(d Data) Data {
 // has sessions, with those instead of its own. If both close a date, the closed hours are combined
 // under the district's title. A closure also closes a swapped working day. A year that the district
 // has announced is no longer provisional.
+//
+// A district cannot add a working day to the week. Its sessions on the weekly days of rest of c become
+// counter hours. If it has no other sessions, those of c stay in force.
 func (c *Calendar) Overlay(o Overlay) (*Calendar, error) {
 	d := c.data
 	d.Name += "+" + o.District
 	if len(o.Sessions) > 0 {
-		d.Sessions = o.Sessions
+		d.Sessions, d.Counter = splitSessions(o.Sessions, c.data.Sessions)
 	}
 	d.Provisional = slices.DeleteFunc(slices.Clone(d.Provisional), func(year int) bool { return slices.Contains(o.Announced, year) })
 	isReplaced := func(x Date) bool { return c.Provisional(x) && slices.Contains(o.Announced, x.Year()) }

@@ -30,6 +30,9 @@ type Data struct {
 	NoRollForward bool `json:"no_roll_forward,omitempty"`
 	// Dates says how people write dates. No count depends on it.
 	Dates DateOrder `json:"dates,omitempty"`
+	// Counter holds the hours in which a district's counter is open on weekly days of rest. No count
+	// depends on them. A calendar file has none; [Calendar.Overlay] sets them.
+	Counter []Sessions `json:"counter,omitempty"`
 }
 
 // Sessions gives the opening hours on some days of the week, for a season or the whole year. If
@@ -57,8 +60,8 @@ type WorkedDay struct {
 	Basis []string  `json:"basis,omitempty"` // the decisions that order it
 }
 
-// Overlay holds a district's changes to its base calendar. Sessions, if any, replace all
-// of the base's. Closures and Worked are added.
+// Overlay holds a district's changes to its base calendar. Sessions on the base's working days,
+// if any, replace all of the base's; those on other days are counter hours. Closures and Worked are added.
 type Overlay struct {
 	District string      `json:"district"`
 	Sessions []Sessions  `json:"sessions,omitempty"`
@@ -299,7 +302,7 @@ func checkData(d *Data) error {
 	case d.To < d.From || int64(d.To)-int64(d.From) >= maxDays:
 		return inputError("a calendar must cover from one day to 1000 years")
 	}
-	if err := checkSessions(d.Sessions); err != nil {
+	if err := checkSessions(slices.Concat(d.Sessions, d.Counter)); err != nil {
 		return err
 	}
 	if err := checkChanges(d); err != nil {

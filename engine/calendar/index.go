@@ -35,7 +35,7 @@ func (c *Calendar) buildIndex() error {
 		if len(worked) > 0 && worked[0].Date == d {
 			weekday = worked[0].For.Weekday()
 		}
-		spans := c.data.sessions(d, weekday)
+		spans := hoursOn(c.data.Sessions, d, weekday)
 		if len(closures) > 0 && closures[0].Date == d {
 			spans = closures[0].remaining(spans)
 		}
@@ -59,10 +59,10 @@ func (c *Calendar) buildIndex() error {
 	return nil
 }
 
-// sessions returns the hours of a date as if it fell on the given weekday.
-func (d *Data) sessions(date Date, weekday time.Weekday) []Span {
+// hoursOn returns the hours that the sessions give a date, as if it fell on the given weekday.
+func hoursOn(list []Sessions, date Date, weekday time.Weekday) []Span {
 	_, m, day := date.Civil()
-	for _, s := range d.Sessions {
+	for _, s := range list {
 		if s.Days.Has(weekday) && s.Season.contains(monthDay(m, day)) {
 			return s.Hours
 		}

@@ -192,7 +192,7 @@ type Step struct {
 	Microseconds int64 `json:"microseconds,omitempty"`
 	// Hours are the sessions, or the parts of them that count, such as "08:00-12:00".
 	Hours []string `json:"hours,omitempty"`
-	// Title is the name of a closure or of a worked day.
+	// Title is the name of a closure or of a worked day. On a day of rest it says that counter hours do not count.
 	Title i18n.Text `json:"title,omitzero"`
 	// Basis lists the legal provisions for that closure or worked day.
 	Basis []string `json:"basis,omitempty"`

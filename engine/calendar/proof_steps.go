@@ -3,6 +3,8 @@ package calendar
 import (
 	"strings"
 	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // walk goes through a run date by date and records the steps of its proof.
@@ -166,6 +168,10 @@ func (w *walk) explainHours(s *Step) {
 // explainClosed notes why a date has no sessions.
 func (w *walk) explainClosed(s *Step) {
 	s.Kind = StepRest
+	if len(w.c.CounterHours(s.From)) > 0 {
+		s.Title = i18n.T("counter hours do not count")
+		return
+	}
 	if x, ok := w.c.closureOn(s.From); ok {
 		s.Kind = StepClosed
 		s.Title = x.Title

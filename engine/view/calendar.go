@@ -71,6 +71,10 @@ type Year struct {
 	Worked      []calendar.WorkedDay `json:"worked"`       // the year's days of rest that are worked by swap
 	Source      []string             `json:"source"`       // the legal texts on which the calendar rests
 
+	// Counter lists the hours in which a district's counter is open on weekly days of rest. They do not count
+	// towards time limits. It is omitted if there are none.
+	Counter []calendar.Sessions `json:"counter,omitempty"`
+
 	// Grid has every day of the year, for drawing a wall calendar.
 	Grid calendar.Year `json:"-"`
 }
@@ -85,10 +89,14 @@ type Month struct {
 // NewYear returns the response for year y of calendar c.
 func NewYear(c *calendar.Calendar, y calendar.Year) Year {
 	d := c.Data()
-	sessions := mapSlice(d.Sessions, func(s calendar.Sessions) calendar.Sessions { s.Hours = nonNil(s.Hours); return s })
+	withHours := func(s calendar.Sessions) calendar.Sessions {
+		s.Hours = nonNil(s.Hours)
+		return s
+	}
 	return Year{
 		Year: y.Year, Calendar: c.Version(), Title: d.Title, Provisional: y.Provisional, WorkingDays: y.WorkingDays,
 		Months:   mapSlice(y.Months[:], func(m calendar.YearMonth) Month { return Month{int(m.Month), m.WorkingDays, m.OpenMinutes} }),
-		Sessions: sessions, Closures: nonNil(y.Closures), Worked: nonNil(y.Worked), Source: nonNil(slices.Clone(d.Source)), Grid: y,
+		Sessions: mapSlice(d.Sessions, withHours), Counter: mapSlice(d.Counter, withHours),
+		Closures: nonNil(y.Closures), Worked: nonNil(y.Worked), Source: nonNil(slices.Clone(d.Source)), Grid: y,
 	}
 }

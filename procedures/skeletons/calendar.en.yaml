@@ -11,7 +11,6 @@ to: "LAST-12-31"             # the last date; no limit can be counted beyond it
 
 sessions:                    # office hours; the first line that matches a date applies
   - {days: mon-fri, hours: ["08:00-12:00", "13:00-17:00"]}
-# - {days: sat, hours: ["08:00-12:00"]}             # Saturday mornings, too
 # - {days: mon-fri, season: "04-16..10-15", hours: ["07:00-11:30", "13:30-16:30"]}   # summer hours; put them first
 
 provisional: [UNDECIDED]          # years not yet decided: due dates there are provisional

@@ -11,7 +11,6 @@ to: "LAST-12-31"             # đến hết ngày này; thời hạn không tín
 
 sessions:                    # giờ làm việc; dòng đầu tiên hợp ngày được dùng
   - {days: mon-fri, hours: ["08:00-12:00", "13:00-17:00"]}
-# - {days: sat, hours: ["08:00-12:00"]}             # thêm buổi sáng thứ Bảy
 # - {days: mon-fri, season: "04-16..10-15", hours: ["07:00-11:30", "13:30-16:30"]}   # giờ mùa hè; đặt lên đầu
 
 provisional: [UNDECIDED]          # năm chưa có thông báo chính thức: hạn tính ra chỉ là dự kiến

@@ -5,6 +5,8 @@ language: 1                  # phiên bản ngôn ngữ
 district: NAME               # mã, không đổi về sau
 title: Phường Mẫu | Sample ward
 calendar: CALENDAR           # lịch kèm theo (vietnam, weekdays), hoặc tệp lịch bên cạnh
+# sessions:                  # giờ thứ Bảy là giờ trực một cửa: người nộp xem được, nhưng không tính vào thời hạn giải quyết
+#   - {days: sat, hours: ["08:00-12:00"]}
 # closures:                  # ngày nghỉ riêng của địa phương
 #   - {date: "2026-10-10", title: Lễ hội của phường, hours: ["13:00-17:00"]}   # bỏ hours nếu nghỉ cả ngày
 

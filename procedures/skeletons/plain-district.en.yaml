@@ -5,6 +5,8 @@ language: 1                  # version of the file format
 district: NAME               # its id, which never changes
 title: Sample council
 calendar: CALENDAR           # a built-in one, or a calendar file in the same folder
+# sessions:                  # Saturday hours are counter hours: applicants see them, but they do not count towards time limits
+#   - {days: sat, hours: ["09:00-12:00"]}
 # closures:                  # days on which only this district is closed
 #   - {date: "2026-10-09", title: Staff training, hours: ["13:00-17:00"]}   # leave out hours for the whole day
 

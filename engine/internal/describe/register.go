@@ -426,6 +426,9 @@ func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
 	if was, is := r.hours(old.Sessions), r.hours(now.Sessions); was != is {
 		parts = append(parts, r.nowAndBefore(r.Say("hours"), was, is))
 	}
+	if was, is := r.hours(old.Counter), r.hours(now.Counter); was != is {
+		parts = append(parts, r.nowAndBefore(r.Say("counter hours"), was, is))
+	}
 	parts = append(parts, r.closures(r.Say("closed "), closuresNotIn(now.Closures, old.Closures))...)
 	reopened := slices.DeleteFunc(closuresNotIn(old.Closures, now.Closures), func(c calendar.Closure) bool {
 		return slices.ContainsFunc(now.Closures, func(x calendar.Closure) bool { return x.Date == c.Date && len(x.Hours) == 0 })

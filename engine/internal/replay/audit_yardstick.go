@@ -107,10 +107,13 @@ func calendarWithout(changes []*calendarChange) *calendar.Calendar {
 				o.Closures = append(o.Closures, closure)
 			}
 		}
-		if !hasSameSessions(c.before, c.after) {
-			o.Sessions = c.after.Data().Sessions
+		next, err := cal.Overlay(o)
+		if err == nil && !hasSameSessions(c.before, c.after) {
+			d := next.Data()
+			d.Sessions = c.after.Data().Sessions // an overlay could not add a working day to the week
+			next, err = calendar.New(d)
 		}
-		if next, err := cal.Overlay(o); err == nil { // otherwise the later change depends on the first
+		if err == nil { // otherwise the later change depends on the first
 			cal = next
 		}
 	}

@@ -19,11 +19,33 @@ import (
 // RebasedCalendar returns the calendar that a district would have with data as the base under its own hours and closures,
 // and the description of that calendar. It writes nothing. If the two do not make a valid calendar, the error is
 // ErrInvalid.
+//
+// Releases before 0.3.0 counted counter hours as working time. A district that still has such a calendar keeps it
+// if data is the base that it already has.
 func (r *Registry) RebasedCalendar(ctx context.Context, district *register.State, data *calendar.Data) (_ *calendar.Calendar, kept keptOverlay, err error) {
 	if kept, err = r.overlayOf(ctx, district); err != nil {
 		return nil, kept, err
 	}
-	return overlaid(data, kept.Overlay)
+	cal, rebased, err := overlaid(data, kept.Overlay)
+	if err != nil {
+		return nil, rebased, err
+	}
+	if inForce := district.LatestCalendar(); isUnsplit(inForce, cal, kept.Overlay.Sessions) {
+		rebased.Version = inForce.Version()
+		return inForce, rebased, nil
+	}
+	return cal, rebased, nil
+}
+
+// isUnsplit reports whether old is cal, except that all of the district's sessions are working time.
+func isUnsplit(old, cal *calendar.Calendar, sessions []calendar.Sessions) bool {
+	d := cal.Data()
+	if len(d.Counter) == 0 {
+		return false
+	}
+	d.Sessions = sessions
+	d.Counter = nil
+	return jsonOf(&d) == old.JSON()
 }
 
 // BaseCalendarName returns the name of the calendar on which a district's calendar is based.
@@ -66,7 +88,10 @@ func (r *Registry) overlayOf(ctx context.Context, s *register.State) (kept keptO
 // deriveOverlay is overlayOf for a calendar whose description is not stored. The overlay is what the calendar has
 // beyond its base, which is own or, if that is nil, comes from Config.Calendars. If the base is unknown, the whole
 // calendar serves as the base.
-func (r *Registry) deriveOverlay(district string, cal *calendar.Calendar, own *calendar.Data) keptOverlay {
+//
+// The same hours can be written in several ways. The overlay takes the first of the spellings that gives the hours of
+// the calendar, if one does.
+func (r *Registry) deriveOverlay(district string, cal *calendar.Calendar, own *calendar.Data, spellings ...[]calendar.Sessions) keptOverlay {
 	d := cal.Data()
 	d.Name = strings.TrimSuffix(d.Name, "+"+district)
 	kept := keptOverlay{Version: cal.Version(), Name: d.Name, Base: &d, Overlay: calendar.Overlay{District: district}}
@@ -84,15 +109,43 @@ func (r *Registry) deriveOverlay(district string, cal *calendar.Calendar, own *c
 	base, o := configured.Data(), &kept.Overlay
 	kept.Base = nil
 	o.Announced = notIn(base.Provisional, d.Provisional)
-	if !reflect.DeepEqual(d.Sessions, base.Sessions) {
-		o.Sessions = d.Sessions
-	}
+	o.Sessions = ownSessions(d, configured, spellings)
 	if announced, err := configured.Overlay(calendar.Overlay{Announced: o.Announced}); err == nil {
 		base = announced.Data()
 	}
 	o.Closures = notIn(d.Closures, base.Closures)
 	o.Worked = notIn(d.Worked, base.Worked)
 	return kept
+}
+
+// ownSessions returns the sessions that a district's file must have to get the working time and the counter hours of d
+// from a base calendar. It prefers the given spellings.
+func ownSessions(d calendar.Data, base *calendar.Calendar, spellings [][]calendar.Sessions) []calendar.Sessions {
+	for _, sessions := range spellings {
+		cal, err := base.Overlay(calendar.Overlay{Sessions: sessions})
+		if err == nil && reflect.DeepEqual(cal.Data().Sessions, d.Sessions) && reflect.DeepEqual(cal.Data().Counter, d.Counter) {
+			return sessions
+		}
+	}
+	if reflect.DeepEqual(d.Sessions, base.Data().Sessions) {
+		return d.Counter
+	}
+	return slices.Concat(d.Sessions, d.Counter)
+}
+
+// counterWarnings tells the author of a file that the counter hours of its calendar are not working time.
+func counterWarnings(file source.DistrictFile, cal *calendar.Calendar) source.Faults {
+	var days calendar.Weekdays
+	for _, s := range cal.Data().Counter {
+		if len(s.Hours) > 0 {
+			days |= s.Days
+		}
+	}
+	if days == 0 {
+		return nil
+	}
+	note := i18n.T("the hours on «%s» are counter hours: applicants see them, but they do not count towards time limits", days)
+	return source.Faults{file.Warning("sessions", note)}
 }
 
 // notIn returns the elements of list that are not in others.

@@ -66,6 +66,7 @@ func (r *Registry) checkFile(ctx context.Context, file source.File, opts LoadOpt
 	if f.calendar, f.overlay, f.framework, err = r.loadRules(ctx, f.File, file.Beside, adopted, opts.KeepsRules); err != nil {
 		return nil, err
 	}
+	f.warnings = append(f.warnings, counterWarnings(f.DistrictFile, f.calendar)...)
 	if err := orgs.checkDates(f, procedures); err != nil {
 		return nil, err
 	}

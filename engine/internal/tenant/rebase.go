@@ -146,7 +146,7 @@ func (r *Registry) fileAtBase(ctx context.Context, edited, current *organisation
 		return nil, err
 	}
 	if cal := then.LatestCalendar(); cal != nil && cal.Version() != kept.Version {
-		kept = r.deriveOverlay(edited.District, cal, kept.Base)
+		kept = r.deriveOverlay(edited.District, cal, kept.Base, current.Sessions, edited.Sessions)
 	}
 	base, err = r.fileOf(ctx, then, people, kept)
 	switch title {

@@ -1,0 +1,63 @@
+package admin_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/calendar"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// openUntil gives a district the same hours from Monday to Saturday, in one line.
+func openUntil(hour int) edit {
+	days, _ := calendar.ParseWeekdays("mon-sat")
+	return func(f *organisation.File) {
+		f.Sessions = []calendar.Sessions{{Days: days, Hours: []calendar.Span{{From: 8 * 60, To: hour * 60}}}}
+	}
+}
+
+// wantCounterHours checks the hours of Saturday 7 March in the ward's calendar.
+func wantCounterHours(c *City, want string) {
+	c.T.Helper()
+	cal, err := c.Calendar(c.T.Context(), "")
+	Must(c.T, err)
+	if got := fmt.Sprint(cal.CounterHours(inMarch(7))); got != want || cal.Hours(inMarch(7)) != nil {
+		c.T.Errorf("Saturday has the counter hours %s and the working time %v; want %s and none", got, cal.Hours(inMarch(7)), want)
+	}
+}
+
+func TestCounterHoursSurviveAnotherEditionOfTheCalendar(t *testing.T) {
+	for _, isDescribed := range []bool{true, false} {
+		c := VirtualCity(t)
+		c.Load(editedFile(c, openUntil(12)))
+		if !isDescribed {
+			Must(t, c.Store.PutItems(t.Context(), "ward", []store.Item{{Kind: "overlay"}}))
+		}
+		next := stormCalendar(t)
+		data := next.Data()
+		data.Name = "vietnam"
+		next, err := calendar.New(data)
+		Must(t, err)
+		Must(t, ErrOf(admin.For(c.Client).Adopt(t.Context(), admin.Adoption{Calendar: next})))
+		wantCounterHours(c, "[08:00-12:00]")
+		c.CheckAudit()
+	}
+}
+
+// The register does not record how a file wrote its hours. That must not look like a later change of the hours.
+func TestAStaleFileChangesCounterHours(t *testing.T) {
+	c := VirtualCity(t)
+	c.Load(editedFile(c, openUntil(12)))
+	stale := editedFile(c, openUntil(11))
+	c.Load(editedFile(c, closing(3)))
+	c.Load(stale)
+	wantCounterHours(c, "[08:00-11:00]")
+
+	stale = editedFile(c, closing(4))
+	c.Load(editedFile(c, openUntil(10)))
+	c.Load(stale)
+	wantCounterHours(c, "[08:00-10:00]")
+}

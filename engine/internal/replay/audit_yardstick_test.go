@@ -1,0 +1,29 @@
+package replay
+
+import (
+	"testing"
+
+	"github.com/motcua/motcua/engine/calendar"
+)
+
+// Undoing one calendar change keeps the hours of a later one, even if those add a working day to the week.
+func TestCalendarWithoutKeepsALongerWeek(t *testing.T) {
+	open := func(weekdays string) *calendar.Calendar {
+		days, _ := calendar.ParseWeekdays(weekdays)
+		cal, err := calendar.New(calendar.Data{
+			Name: "own", Edition: "1", From: calendar.DateOf(2026, 1, 1), To: calendar.DateOf(2026, 12, 31),
+			Sessions: []calendar.Sessions{{Days: days, Hours: []calendar.Span{{From: 480, To: 720}}}},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return cal
+	}
+	cal := calendarWithout([]*calendarChange{
+		{before: open("mon-fri"), after: open("mon-thu")},
+		{before: open("mon-thu"), after: open("tue-sat")},
+	})
+	if saturday := calendar.DateOf(2026, 3, 7); cal.Hours(saturday) == nil {
+		t.Errorf("Saturday does not count: %s", cal.JSON())
+	}
+}
