@@ -80,7 +80,9 @@ const (
 	Reopen = casefile.EventReopen
 	// ReceivedEarlier backdates the clocks that started at reception to the value [Stated], with a Reason. It is
 	// for an application that was received on paper; see also Opening.Received. If another version was in force
-	// then, the case migrates to it. If it cannot, the command is refused; void the case and enter it again.
+	// then, the case migrates to it. If it cannot, the command is refused; void the case and enter it again. A receipt
+	// from before the district first adopted the procedure needs no confirmation, if the case was opened within ten
+	// working days of that adoption.
 	ReceivedEarlier = casefile.EventReceivedEarlier
 	// Confirm carries out a pending correction. The actor is the head for whom it waits.
 	Confirm = casefile.EventConfirm
@@ -105,7 +107,8 @@ const (
 // personal, so the journal holds only a commitment to it.
 const Reason = "reason"
 
-// Keys in Command.Values that only corrections take.
+// Keys in Command.Values that no procedure declares. Corrections take them, and a move that ends a wait
+// for the applicant takes Stated: the clocks then resume or restart at that time, which must lie within the wait.
 const (
 	Twin   = casefile.TwinName   // for Void: the ref of the earlier case that this one duplicates
 	Stated = casefile.StatedName // a past time that the actor attests

@@ -207,7 +207,7 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 		if name == Twin && r.twin != "" {
 			continue
 		}
-		if name == Stated && casefile.IsCorrection(cmd.Event) && cmd.Event != Correct {
+		if name == Stated && takesStated(m, cmd.Event) {
 			if err := calendar.CheckSkipped(r.cmd.Values[name], cal.Zone()); err != nil {
 				return nil, errs.Invalid(err)
 			}
@@ -246,6 +246,15 @@ func (r *request) prepare(c *casefile.Case, m *procedure.Machine, cal *calendar.
 	}
 	cmd.Digest, _ = r.digest(r.private)
 	return cmd, nil
+}
+
+// takesStated reports whether the value [Stated] of a command is a time that its actor attests. Otherwise it is a field of
+// the procedure with that name, or is refused as unknown.
+func takesStated(m *procedure.Machine, event string) bool {
+	if casefile.IsCorrection(event) {
+		return event != Correct
+	}
+	return m.Event(event) != nil && m.Field(Stated) == nil
 }
 
 // amount converts one of Command.Amounts, which is a date or a limit.

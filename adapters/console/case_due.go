@@ -80,10 +80,11 @@ func (req *request) dueDetails(c *view.CaseDetail) (dues []dueDetail) {
 			due.Ended = req.say("Ended at %s, %s", cal.Zone().Format(*d.Stopped, "15:04 {day}"), view.TimeSaved(cal, *d.Stopped, *d.Due).In(req.lang))
 		}
 		for _, ch := range d.Changes {
+			why := view.Capitalise(ch.Why)
 			if ch.From != nil && ch.To != nil {
-				due.Changes = append(due.Changes, req.say(
-					"Entry %d: %s, previously %s", ch.Entry, view.LongDue(cal, *ch.To, c.AsOf.At).In(req.lang), view.LongDue(cal, *ch.From, c.AsOf.At).In(req.lang)))
+				why = req.say("%s: now %s, previously %s", why, view.LongDue(cal, *ch.To, c.AsOf.At), view.LongDue(cal, *ch.From, c.AsOf.At))
 			}
+			due.Changes = append(due.Changes, why)
 		}
 		dues = append(dues, due)
 	}

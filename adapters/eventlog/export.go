@@ -262,6 +262,9 @@ func (j *Export) eventAttributes(e *casefile.Entry, c *casefile.Case, held casef
 	if e.Correction != nil {
 		attrs = appendDate(attrs, "motcua:stated", e.Correction.Stated)
 	}
+	if came := e.StatedSupply(); !came.IsZero() {
+		attrs = appendDate(attrs, "motcua:stated", came)
+	}
 	if c.Visit.Active {
 		attrs = appendDate(attrs, "motcua:due", c.Visit.Due)
 	}

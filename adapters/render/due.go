@@ -2,7 +2,6 @@ package render
 
 import (
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -45,13 +44,7 @@ func (p *Printer) writeDue(d *view.CaseDue, at calendar.Zone) {
 		p.Line("  %s", deref(d.Explanation))
 	}
 	for _, k := range d.Changes {
-		what := map[casefile.TimerChangeKind]string{
-			casefile.TimerExtend:    p.Say("extended by ") + deref(k.Added),
-			casefile.TimerMove:      p.Say("date changed"),
-			casefile.TimerBackdate:  p.Say("the case was received earlier"),
-			casefile.TimerMigrate:   p.Say("the case migrated to another version"),
-			casefile.TimerRecompute: p.Say("the calendar was corrected"),
-		}[k.Kind]
+		what := k.Why
 		if k.From != nil && k.To != nil {
 			what += ": " + view.FormatDue(*k.From, at) + " → " + view.FormatDue(*k.To, at)
 		}

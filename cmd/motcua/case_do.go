@@ -39,6 +39,7 @@ missing documents with --set lacks=a,b.`),
 	f.addForCase(a, c)
 	f.addReason(a, c)
 	f.addForAnyEvent(a, c)
+	a.Flags(c).Add(f.setter(engine.Stated), "--received TIME", "Record that the applicant brought what was requested at this earlier time")
 	return c
 }
 

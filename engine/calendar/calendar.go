@@ -293,6 +293,28 @@ func (c *Calendar) workedOn(d Date) (WorkedDay, bool) {
 	return c.data.Worked[i], true
 }
 
+// ChangedDays returns the dates, in order, on which two calendars have different closures or worked days.
+// Titles and weekly hours make no difference.
+func ChangedDays(before, after *Calendar) []Date {
+	var dates []Date
+	for _, c := range [...]*Calendar{before, after} {
+		for _, closure := range c.data.Closures {
+			dates = append(dates, closure.Date)
+		}
+		for _, worked := range c.data.Worked {
+			dates = append(dates, worked.Date)
+		}
+	}
+	slices.Sort(dates)
+	return slices.DeleteFunc(slices.Compact(dates), func(d Date) bool {
+		closedBefore, wasClosed := before.closureOn(d)
+		closedAfter, isClosed := after.closureOn(d)
+		_, wasWorked := before.workedOn(d)
+		_, isWorked := after.workedOn(d)
+		return wasClosed == isClosed && wasWorked == isWorked && slices.Equal(closedBefore.Hours, closedAfter.Hours)
+	})
+}
+
 // Year is one year as a wall calendar shows it.
 type Year struct {
 	Year        int

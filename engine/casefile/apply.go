@@ -115,6 +115,9 @@ func Apply(c *Case, e *Entry) error {
 	return nil
 }
 
+// kindsAfterEnding are the kinds of entries, other than annotations, that may follow the end of a case.
+var kindsAfterEnding = []Kind{ChildEnded, ChildReopened, Notified, Observed, Corrected, ReceivedEarlier, Reopened, Recomputed, Lifted}
+
 // checkOrder returns why e cannot be the next entry of c, or "" if it can.
 func checkOrder(c *Case, e *Entry) string {
 	switch {
@@ -128,7 +131,7 @@ func checkOrder(c *Case, e *Entry) string {
 		return "opens another case"
 	case !e.Kind.isKnown():
 		return fmt.Sprintf("unknown kind %q", e.Kind)
-	case c.Ended() && !e.Kind.IsAnnotation() && !slices.Contains([]Kind{ChildEnded, ChildReopened, Notified, Observed, Corrected, ReceivedEarlier, Reopened}, e.Kind):
+	case c.Ended() && !e.Kind.IsAnnotation() && !slices.Contains(kindsAfterEnding, e.Kind):
 		return "the case has ended"
 	case e.Kind.ChangesState() && e.To == "":
 		return "has no destination state"
@@ -358,12 +361,15 @@ func (c *Case) liftDeadline(e *Entry) {
 	passed := f.deadlines[i]
 	f.deadlines = append(f.deadlines[:i], f.deadlines[i+1:]...)
 	t := c.Timer(passed.Timer)
+	if t != nil && passed.kind == Expired {
+		t.clearLateness(&passed)
+	}
 	if !t.isInRun(passed.Run) {
 		return
 	}
 	switch passed.kind {
 	case Expired:
-		t.Expired = false
+		t.Expired = t.Expired && e.Rules >= 3 && f.hasOwnExpiry(t)
 	case TargetMissed:
 		t.TargetMissed = false
 	}
@@ -379,13 +385,12 @@ func (f *foldState) indexOfDeadline(seq int64) int {
 	return -1
 }
 
-// pruneDeadlines drops the deadlines of ended visits and the warnings and targets of
-// ended runs, which nothing can lift or read any more. Expiries of clocks stay, because
-// guards read them.
+// pruneDeadlines drops the warnings, targets and expired waits of ended runs, which nothing can lift or
+// read any more. Overdue records stay, because a corrected calendar may lift them and guards read them.
 func (f *foldState) pruneDeadlines(c *Case) {
 	kept := f.deadlines[:0]
 	for _, passed := range f.deadlines {
-		if c.Timer(passed.Timer).isInRun(passed.Run) || passed.kind == Expired && passed.Timer != procedure.VisitClock {
+		if c.Timer(passed.Timer).isInRun(passed.Run) || passed.isOverdue() {
 			kept = append(kept, passed)
 		}
 	}

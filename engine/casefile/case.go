@@ -112,6 +112,9 @@ type passedDeadline struct {
 	limit procedure.Limit // the timer's limit at that time
 }
 
+// isOverdue reports whether the entry records that an office was late.
+func (p *passedDeadline) isOverdue() bool { return p.kind == Expired && p.Class == Overdue }
+
 // action records that a person made a move, which may be the opening.
 type action struct{ event, person string }
 

@@ -30,30 +30,10 @@ func TestLawsOnTheCatalogue(t *testing.T) {
 // onTheCatalogue checks a property on new cases of each shipped procedure. It runs a
 // fifth of the usual checks for each, because they are many and alike.
 func onTheCatalogue(t *testing.T, property func(*rapid.T, *history)) {
-	const checks = "rapid.checks"
-	usual := flag.Lookup(checks).Value.String()
-	n, _ := strconv.Atoi(usual)
-	_ = flag.Set(checks, strconv.Itoa(max(n/5, 1)))
-	defer func() { _ = flag.Set(checks, usual) }()
-	files, err := filepath.Glob(filepath.Join(catalogue, "*.yaml"))
-	if err != nil || len(files) == 0 {
-		t.Fatalf("no procedures in %s: %v", catalogue, err)
-	}
-	lookup := func(name string) ([]byte, error) { return os.ReadFile(filepath.Join(catalogue, name+".yaml")) }
-	for _, file := range files {
-		name := strings.TrimSuffix(filepath.Base(file), ".yaml")
-		if strings.Contains(name, ".") {
-			continue // a mapping
-		}
-		t.Run(name, func(t *testing.T) {
-			b, err := lookup(name)
-			if err != nil {
-				t.Fatal(err)
-			}
-			m, _, faults := source.Procedure(file, b, lookup)
-			if m == nil {
-				t.Fatal(faults)
-			}
+	usual, _ := strconv.Atoi(flag.Lookup(rapidChecks).Value.String())
+	setChecks(t, max(usual/5, 1))
+	for _, m := range catalogueMachines(t) {
+		t.Run(m.Name, func(t *testing.T) {
 			org := timeline(t, everyRole(m))
 			cal := weekdays(t)
 			rapid.Check(t, func(r *rapid.T) {
@@ -65,6 +45,40 @@ func onTheCatalogue(t *testing.T, property func(*rapid.T, *history)) {
 			})
 		})
 	}
+}
+
+const rapidChecks = "rapid.checks"
+
+// setChecks sets how many random cases each property gets, until the test ends.
+func setChecks(t *testing.T, n int) {
+	usual := flag.Lookup(rapidChecks).Value.String()
+	_ = flag.Set(rapidChecks, strconv.Itoa(n))
+	t.Cleanup(func() { _ = flag.Set(rapidChecks, usual) })
+}
+
+// catalogueMachines compiles the shipped procedures.
+func catalogueMachines(t *testing.T) (all []*procedure.Machine) {
+	files, err := filepath.Glob(filepath.Join(catalogue, "*.yaml"))
+	if err != nil || len(files) == 0 {
+		t.Fatalf("no procedures in %s: %v", catalogue, err)
+	}
+	lookup := func(name string) ([]byte, error) { return os.ReadFile(filepath.Join(catalogue, name+".yaml")) }
+	for _, file := range files {
+		name := strings.TrimSuffix(filepath.Base(file), ".yaml")
+		if strings.Contains(name, ".") {
+			continue // a mapping
+		}
+		b, err := lookup(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		m, _, faults := source.Procedure(file, b, lookup)
+		if m == nil {
+			t.Fatal(faults)
+		}
+		all = append(all, m)
+	}
+	return all
 }
 
 // everyRole binds each role of a procedure to two units of two officers.

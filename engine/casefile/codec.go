@@ -21,7 +21,7 @@ type codec struct {
 }
 
 // maxDepth is the deepest nesting of groups, the frame included.
-const maxDepth = 6
+const maxDepth = 7
 
 func (c *codec) beginReading(b []byte) {
 	c.isReading = true

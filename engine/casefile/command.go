@@ -89,7 +89,8 @@ type Command struct {
 	// answer covers each of the others that concerns them too.
 	Questions []Question
 
-	// Stated and Twin are as in [Correction].
+	// Stated and Twin are as in [Correction]. A move that ends a wait for the applicant takes Stated too, as the time
+	// at which the applicant came.
 	Stated time.Time
 	Twin   string
 	// IsFollowed means that another case follows this one, which then cannot be reopened.
@@ -221,7 +222,7 @@ func CommandOf(m *procedure.Machine, c *Case, e *Entry) *Command {
 	cmd := &Command{
 		ID: e.Command, Digest: e.Digest, Channel: e.Channel, Service: e.Service, Event: e.Event, Actor: e.Actor, For: e.For,
 		Documents: e.Documents, Lacks: e.Lacks, Unit: namedUnit(e), Officer: cmp.Or(e.Officer, e.Holder.Officer), Questions: e.Questions,
-		Answer: e.Answer, Items: e.Items,
+		Answer: e.Answer, Items: e.Items, Stated: e.StatedSupply(),
 	}
 	data := e.Data
 	if isAnswerToRequest(e.Event) { // the rest comes from the request

@@ -151,10 +151,10 @@ func (d *decider) chooseLimitAgain(e *Entry, name string) error {
 	case err != nil:
 		return err
 	case index != before && index != t.LimitIndex:
-		if own := d.baseLimit(t); own.Until == "" && limit.Until == "" {
-			limit.N += t.Limit.N - own.N
+		if t.Limit, err = d.withExtensions(limit, t); err != nil {
+			return err
 		}
-		t.Limit, t.LimitIndex = limit, index
+		t.LimitIndex = index
 	case findDatum(e.Data, t.Limit.Until) == nil:
 		return nil
 	}
@@ -164,13 +164,13 @@ func (d *decider) chooseLimitAgain(e *Entry, name string) error {
 		return err
 	}
 	change := TimerChange{Timer: name, Kind: TimerCorrect, Limit: t.Limit, LimitIndex: t.LimitIndex, OldDue: t.Due, OldTarget: t.Target, Later: isLater(is, was)}
-	if t.Limit.Until == "" || !t.Paused() || !isLater(is, t.Pauses[len(t.Pauses)-1].From) {
-		if change.Due, err = d.limitDue(t.Limit, t.Started, t.Pauses); err != nil {
-			return err
-		}
-	}
-	if change.Target, err = d.timerTarget(t, d.c.State); err != nil {
+	dates, err := d.recount(t, d.c.State)
+	if err != nil {
 		return err
+	}
+	change.Target = dates.target
+	if t.Limit.Until == "" || !t.Paused() || !isLater(is, t.Pauses[len(t.Pauses)-1].From) {
+		change.Due = dates.due
 	}
 	e.TimerChanges = append(e.TimerChanges, change)
 	return nil

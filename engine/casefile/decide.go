@@ -59,6 +59,9 @@ type Calendars interface {
 	CalendarAt(time.Time) *calendar.Calendar
 	// Calendar returns the recorded calendar with the given version, or nil.
 	Calendar(version string) *calendar.Calendar
+	// ReachesFinishedWork reports whether the calendar that CalendarAt returns also applies to work that
+	// had ended late before it was recorded. That is not so for one recorded before rules edition 3.
+	ReachesFinishedWork(time.Time) bool
 }
 
 // DecideIn is Decide for a district whose register changes. It first takes the case through each
@@ -147,12 +150,12 @@ type decider struct {
 	// editionsBehind is 0 unless an audit decides an old entry again. Read it through edition.
 	editionsBehind int
 
-	c             *Case              // working copy, with the entries decided so far applied
-	view          *organisation.View // the organisation at the instant being decided
-	facts         facts              // what guards see for the entry being drafted
-	plan          plan               // where the move being drafted leads
-	openingLimits []TightenedLimit   // the district's limits while the opening is being drafted
-	scratch       Timer              // backs the result of draftTimer
+	c           *Case              // working copy, with the entries decided so far applied
+	view        *organisation.View // the organisation at the instant being decided
+	facts       facts              // what guards see for the entry being drafted
+	plan        plan               // where the move being drafted leads
+	draftLimits *[]TightenedLimit  // the district's limits of the opening or migration being drafted, or nil
+	scratch     Timer              // backs the result of draftTimer
 }
 
 // edition returns the edition of the rules that this decision follows.
@@ -165,7 +168,7 @@ func (buf *Decision) begin(c *Case) *decider {
 	buf.after.copyFrom(c)
 	d.out = buf
 	d.c = &buf.after
-	d.openingLimits = nil
+	d.draftLimits = nil
 	return d
 }
 
@@ -257,6 +260,7 @@ func (d *decider) emit(e *Entry) error {
 	if d.m.Confidential && d.edition() >= 2 {
 		d.nameReaders(e)
 	}
+	d.draftLimits = nil // the case has them from now on
 	return Apply(d.c, e)
 }
 

@@ -30,6 +30,23 @@
 // because the command may have made one due at once. Each entry is applied once: [Decision.After]
 // is the result.
 //
+// # The same facts give the same due dates
+//
+// A due date follows from a timer's start, limit, pauses and calendar, in whichever order these are entered.
+// An officer may state when something reached the office, which can only cost the office time, but never
+// when the office acted.
+//
+//   - A stated receipt is the start of every clock that reception starts. Reception is the opening, together with
+//     the move that leaves the first state and issues the receipt.
+//   - A move that ends a wait for the applicant may state when they came. Clocks resume or restart then.
+//   - A receipt from before the district first adopted the procedure needs no confirmation and is charged to
+//     nobody, if the case was opened within ten working days of that adoption.
+//   - The replacement of a voided case takes over its clocks as they stood; see [Predecessor].
+//   - An extension of a clock also extends the working step in which it is granted. A step that has the
+//     whole limit of a clock is never due before that clock.
+//   - A corrected calendar also recounts work that has ended late, and never makes work late.
+//   - A wait for a date must run out before the case moves towards its result.
+//
 // # What can be done next
 //
 // [Options] is the one list of what can be done to a case. [OptionsFor] keeps the options
@@ -110,4 +127,7 @@ package casefile
 // requested documents have arrived returns to the officer who asked for them. An opening also records who ended
 // the case that it follows. A head confirms the correction of a document that a move issues, or that only the
 // office files, unless the requester filed it.
+//
+// Edition 3 is that of motcua 0.3.0. It has the rules under "The same facts give the same due dates" in the
+// package's description.
 const RulesEdition = 3

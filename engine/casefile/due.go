@@ -1,13 +1,61 @@
 package casefile
 
 import (
+	"cmp"
 	"errors"
+	"slices"
 	"strconv"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
 )
+
+// dueDates are the dates that follow from a timer's facts. Each is zero if it does not apply.
+type dueDates struct {
+	first  time.Time // of the first limit, counted from the start of run 1 without pauses
+	due    time.Time
+	target time.Time
+}
+
+// recount computes the dates of a timer from its start, limit and pauses, under the decider's calendar. Every
+// change of a timer edits these facts and then calls recount. state is the state of a visit.
+//
+// An "until" limit is due on the date that its field holds, and keeps its first due date. How a pause
+// affects such a limit depends on the change, and is left to the caller.
+func (d *decider) recount(t *Timer, state string) (dates dueDates, err error) {
+	if dates.due, err = d.timerDue(t); err != nil {
+		return dates, err
+	}
+	dates.first = t.FirstDue
+	if t.Limit.Until != "" {
+		return dates, nil
+	}
+	if first := declaredLimit(d.allowanceIn(state, t.Name), t, t.FirstLimit, t.FirstLimitIndex); first != (procedure.Limit{}) {
+		if dates.first, err = d.limitDue(first, t.FirstStarted, nil); err != nil {
+			return dates, err
+		}
+	}
+	dates.target, err = d.limitDue(d.tightenedLimit(t, state), t.Started, t.countedPauses())
+	return dates, err
+}
+
+// timerDue is the part of recount that needs no procedure, and so also serves past limits.
+func (d *decider) timerDue(t *Timer) (time.Time, error) {
+	return d.limitDue(t.Limit, t.Started, t.countedPauses())
+}
+
+// countedPauses returns the pauses with which a timer is counted. One that stopped while it was paused
+// and had time left never ran again, so its last pause counts as open.
+func (t *Timer) countedPauses() []calendar.Pause {
+	n := len(t.Pauses)
+	if t.Active || n == 0 || !t.Due.IsZero() || !t.Pauses[n-1].To.Equal(t.Stopped) {
+		return t.Pauses
+	}
+	pauses := slices.Clone(t.Pauses)
+	pauses[n-1].To = time.Time{}
+	return pauses
+}
 
 // limitDue returns when a limit counted from start is due. It returns zero if there is
 // no limit, or if an open pause, a date not yet known or the end of the calendar holds
@@ -67,43 +115,70 @@ func (d *decider) valueDue(v procedure.Value) (time.Time, error) {
 	return time.Time{}, nil
 }
 
-// timerDue computes a timer's due after a change at the given instant. An "until" limit
-// that passed before a pause keeps its due, and one that would pass during the pause is
-// due when the pause ends.
-func (d *decider) timerDue(t *Timer, at time.Time) (time.Time, error) {
-	if t.Limit.Until == "" {
-		return d.limitDue(t.Limit, t.Started, t.Pauses)
-	}
-	if t.Paused() {
-		if t.Due.After(at) {
-			return time.Time{}, nil
-		}
+// untilDue returns the due date of an "until" limit that is paused or resumed at the given instant. One
+// that passed before a pause keeps its due date, and one that would pass during the pause is due when the pause ends.
+func (d *decider) untilDue(t *Timer, at time.Time) (time.Time, error) {
+	switch {
+	case !t.Due.IsZero() && !t.Due.After(at):
 		return t.Due, nil
-	}
-	if !t.Due.IsZero() && !t.Due.After(at) {
-		return t.Due, nil
+	case t.Paused():
+		return time.Time{}, nil
 	}
 	return d.limitDue(t.Limit, at, nil)
 }
 
-// timerTarget computes the due of the district's tighter limit, or zero if it has none.
-// A target pauses with its timer and is never extended.
-func (d *decider) timerTarget(t *Timer, state string) (time.Time, error) {
+// tightenedLimit returns the district's tighter limit for a timer, or zero if it has none. It gives
+// the target, which pauses with its timer and is never extended.
+func (d *decider) tightenedLimit(t *Timer, state string) procedure.Limit {
 	name := t.Name
 	if name == procedure.VisitClock {
 		name = state
 	}
 	tightened := d.c.Tightened
-	if !d.c.Started() {
-		tightened = d.openingLimits
+	if d.draftLimits != nil {
+		tightened = *d.draftLimits
 	}
 	for i := range tightened {
-		tight := &tightened[i]
-		if tight.Name == name && tight.LimitIndex == t.LimitIndex && t.Limit.Until == "" {
-			return d.limitDue(procedure.Limit{Limit: tight.Limit}, t.Started, t.Pauses)
+		if tight := &tightened[i]; tight.Name == name && tight.LimitIndex == t.LimitIndex {
+			return procedure.Limit{Limit: tight.Limit}
 		}
 	}
-	return time.Time{}, nil
+	return procedure.Limit{}
+}
+
+// allowance returns the declared allowance of the current visit or of a clock.
+func (d *decider) allowance(timer string) *procedure.Allowance {
+	return d.allowanceIn(d.c.State, timer)
+}
+
+// allowanceIn is allowance for a visit to the given state.
+func (d *decider) allowanceIn(state, timer string) *procedure.Allowance {
+	if timer == procedure.VisitClock {
+		return &d.m.State(state).Within
+	}
+	return &d.m.Clock(timer).Within
+}
+
+// baseLimit returns the limit of a timer without its extensions, or zero if it has none.
+func (d *decider) baseLimit(t *Timer) procedure.Limit {
+	return declaredLimit(d.allowance(t.Name), t, t.BaseLimit, t.LimitIndex)
+}
+
+// firstLimit returns the limit that gave a timer its first due, or zero if it has none.
+func (d *decider) firstLimit(t *Timer) procedure.Limit {
+	return declaredLimit(d.allowance(t.Name), t, t.FirstLimit, t.FirstLimitIndex)
+}
+
+// declaredLimit returns the limit that the timer has kept, or else the one of the allowance with that index.
+// A share of the total is kept once it is extended; until then the timer has what the share gave.
+func declaredLimit(a *procedure.Allowance, t *Timer, kept procedure.Limit, index int) procedure.Limit {
+	if index >= len(a.Limits) || t.Limit == (procedure.Limit{}) {
+		return kept
+	}
+	if a.Limits[index].Limit.IsShare() {
+		return cmp.Or(kept, t.Limit)
+	}
+	return cmp.Or(kept, a.Limits[index].Limit)
 }
 
 // tightenedLimits returns the limits that the district has shortened: clocks first, then

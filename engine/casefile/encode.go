@@ -266,6 +266,53 @@ func (c *codec) timerChange(tc *TimerChange) {
 	c.instant(16, &tc.KeptStart)
 	c.limit(17, &tc.BaseLimit)
 	c.limit(18, &tc.FirstLimit)
+	num(c, 19, &tc.Past)
+}
+
+// timer is hashed in the opening of a case that replaces a voided one, and cached in every case.
+func (c *codec) timer(t *Timer) {
+	str(c, 1, &t.Name)
+	c.boolean(2, &t.Active)
+	num(c, 3, &t.Run)
+	c.limit(4, &t.Limit)
+	num(c, 5, &t.LimitIndex)
+	c.instant(6, &t.Started)
+	c.instant(7, &t.Stopped)
+	c.instant(8, &t.FirstStarted)
+	c.pauses(9, &t.Pauses)
+	c.instant(10, &t.FirstDue)
+	c.instant(11, &t.Due)
+	c.instant(12, &t.Target)
+	c.instant(13, &t.Promised)
+	c.boolean(14, &t.Expired)
+	c.boolean(15, &t.TargetMissed)
+	num(c, 16, &t.FirstLimitIndex)
+	c.limit(17, &t.BaseLimit)
+	c.limit(18, &t.FirstLimit)
+	c.boolean(19, &t.FromReception)
+	for i := 0; each(c, 20, &t.Past, i); i++ {
+		c.pastLimit(&t.Past[i])
+		c.end()
+	}
+}
+
+func (c *codec) pastLimit(p *PastLimit) {
+	num(c, 1, &p.Run)
+	c.limit(2, &p.Limit)
+	c.instant(3, &p.Started)
+	c.instant(4, &p.Stopped)
+	c.pauses(5, &p.Pauses)
+	c.instant(6, &p.Due)
+	str(c, 7, &p.ExtendedBy)
+	num(c, 8, &p.seq)
+}
+
+func (c *codec) pauses(tag uint64, list *[]calendar.Pause) {
+	for i := 0; each(c, tag, list, i); i++ {
+		c.instant(1, &(*list)[i].From)
+		c.instant(2, &(*list)[i].To)
+		c.end()
+	}
 }
 
 func (c *codec) holder(tag uint64, h *Holder) {
@@ -367,6 +414,11 @@ func (c *codec) predecessor(tag uint64, pred *Predecessor) {
 		str(c, 11, &pred.Excluded)
 		str(c, 12, &pred.Clock)
 		str(c, 13, &pred.EndedBy)
+		c.instant(14, &pred.Stated)
+		for i := 0; each(c, 15, &pred.Clocks, i); i++ {
+			c.timer(&pred.Clocks[i])
+			c.end()
+		}
 		c.endOptional()
 	}
 }

@@ -2,7 +2,7 @@ package casefile
 
 // CaseCodecVersion is the version of EncodeCase and of the fold that it caches. A case
 // encoded under another version must be folded again from its journal.
-const CaseCodecVersion = 6
+const CaseCodecVersion = 7
 
 // EncodeCase appends the case, unexported state included, to dst in the format of
 // package journal. The bytes are a cache and not part of the hash chain.
@@ -97,31 +97,6 @@ func (c *codec) caseFields(x *Case) {
 	num(c, 39, &x.Items)
 	str(c, 45, &x.Key)
 	strs(c, 50, &x.Former)
-}
-
-func (c *codec) timer(t *Timer) {
-	str(c, 1, &t.Name)
-	c.boolean(2, &t.Active)
-	num(c, 3, &t.Run)
-	c.limit(4, &t.Limit)
-	num(c, 5, &t.LimitIndex)
-	c.instant(6, &t.Started)
-	c.instant(7, &t.Stopped)
-	c.instant(8, &t.FirstStarted)
-	for i := 0; each(c, 9, &t.Pauses, i); i++ {
-		c.instant(1, &t.Pauses[i].From)
-		c.instant(2, &t.Pauses[i].To)
-		c.end()
-	}
-	c.instant(10, &t.FirstDue)
-	c.instant(11, &t.Due)
-	c.instant(12, &t.Target)
-	c.instant(13, &t.Promised)
-	c.boolean(14, &t.Expired)
-	c.boolean(15, &t.TargetMissed)
-	num(c, 16, &t.FirstLimitIndex)
-	c.limit(17, &t.BaseLimit)
-	c.limit(18, &t.FirstLimit)
 }
 
 func (c *codec) tallies(tag uint64, list *[]Tally) {

@@ -74,7 +74,7 @@ type Entry struct {
 	Correction *Correction
 	// Migration is set for Migrated.
 	Migration *Migration
-	// Gap is set for Reopened and ReceivedEarlier.
+	// Gap is set for Reopened and ReceivedEarlier, and for a move with a [Entry.StatedSupply].
 	Gap Gap
 	// Officer is whom a Reminded or an Asked addresses (see [Prompt]), or who is Admitted or Excluded.
 	Officer string
@@ -135,10 +135,10 @@ type Handover struct {
 }
 
 // Gap is a period in which the clocks of a case count although the journal showed no holder: from a
-// false ending to the reopening, or from a receipt on paper to the opening.
+// false ending to the reopening, or from a receipt on paper to the entry that records it.
 type Gap struct {
 	From, To time.Time
-	// Holder is charged with the time. Wait is as in Share.
+	// Holder is charged with the time. It is zero if the gap charges nobody, as for a backlog. Wait is as in Share.
 	Holder Holder
 	Wait   string
 }
@@ -302,7 +302,8 @@ const (
 	// RefusedByPolicy records that the loop policy refused a return. It is the
 	// only refusal that is journalled, once per pair of units and visit.
 	RefusedByPolicy Kind = "refused_by_policy"
-	// Recomputed records new due dates under a corrected calendar.
+	// Recomputed records new due dates under a corrected calendar. If the case had late work, it may follow
+	// the end of the case, and so may Lifted.
 	Recomputed Kind = "recomputed"
 	// Reorganised records that a change of the register gave the case another
 	// holder: an officer left or lost the role, or a unit was succeeded.

@@ -191,6 +191,9 @@ func trimToForm(o *Option, cmd *Command) *Command {
 	if !has(unitName, UnitField) {
 		out.Unit = ""
 	}
+	if o.Move != nil && !has(StatedName, ValueField) {
+		out.Stated = time.Time{}
+	}
 	return &out
 }
 
@@ -229,7 +232,11 @@ func (d *decider) buildForm(o *Option, now time.Time) error {
 				o.Fields = append(o.Fields, d.needField(o.Move, procedure.Need{Name: name, Optional: true}, now))
 			}
 		}
-		return cmp.Or(err, d.checkWaitBeforeInput(o.Move, now), d.addMoveFields(o, d.draft(now, Moved)))
+		err = cmp.Or(err, d.checkWaitBeforeInput(o.Move, now), d.addMoveFields(o, d.draft(now, Moved)))
+		if d.takesStatedSupply(o.Move) {
+			o.Fields = append(o.Fields, d.supplyField(now))
+		}
+		return err
 	}
 	if form := d.builtin().form; form != nil {
 		return form(d, o, err, now)

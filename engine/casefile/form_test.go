@@ -16,6 +16,7 @@ import (
 // fixedCalendar is the Calendars of a register that only ever had one.
 type fixedCalendar struct{ cal *calendar.Calendar }
 
+func (o fixedCalendar) ReachesFinishedWork(time.Time) bool      { return true }
 func (o fixedCalendar) CalendarAt(time.Time) *calendar.Calendar { return o.cal }
 
 func (o fixedCalendar) Calendar(string) *calendar.Calendar { return o.cal }

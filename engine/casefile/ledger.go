@@ -39,13 +39,19 @@ type Share struct {
 // Step adds the next entry. A move that took effect before its entry changes the holder at its
 // effective time.
 func (l *Ledger) Step(e *Entry) {
+	if e.Kind == Moved && !e.Gap.Holder.IsZero() {
+		l.cut(e.Gap.From)
+		l.spans = append(l.spans, spanOf(&e.Gap, e.Seq))
+	}
 	wait := l.wait
 	switch e.Kind {
 	case TakenBack:
 		l.takeBack(e)
 		return
 	case ReceivedEarlier:
-		l.spans = slices.Insert(l.spans, 0, spanOf(&e.Gap, 0))
+		if !e.Gap.Holder.IsZero() {
+			l.spans = slices.Insert(l.spans, 0, spanOf(&e.Gap, 0))
+		}
 		return
 	case Reopened:
 		l.cut(e.Gap.From)

@@ -1,7 +1,6 @@
 package casefile
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -121,6 +120,7 @@ func (d *decider) migrateTimers(e *Entry, from *procedure.Machine, by string) er
 	e.Migration = &Migration{
 		From: from.Version, Version: d.m.Version, Identity: d.m.Identity, Wording: d.m.Wording, Tightened: d.tightenedLimits(), By: by,
 	}
+	d.draftLimits = &e.Migration.Tightened
 	d.setFacts(nil, "", e.At)
 	was := decider{m: from, c: d.c}
 	for _, t := range append([]Timer{d.c.Visit}, d.c.Clocks...) {
@@ -189,8 +189,16 @@ func (d *decider) migrateLimit(t *Timer, was *decider) (TimerChange, error) {
 		return kept, err
 	}
 	change.Later = isLater(after, before)
-	change.Due, err = d.limitDue(change.Limit, t.Started, t.Pauses)
+	dates, err := d.recountMigrated(t, &change)
+	change.Due = dates.due
 	return change, err
+}
+
+// recountMigrated returns the dates of a timer under the limits that a migration gives it.
+func (d *decider) recountMigrated(t *Timer, change *TimerChange) (dueDates, error) {
+	migrated := *t
+	migrated.apply(change, time.Time{})
+	return d.recount(&migrated, d.c.State)
 }
 
 // migratedTotal returns the only clock of the new version as the migration leaves it, or zero if it has not started.
@@ -206,7 +214,7 @@ func (d *decider) migratedTotal(was *decider) (total Timer, err error) {
 
 // migrateTarget counts the district's tighter limit for the new version. The old one stays in force
 // if the timer has stopped or missed it, or if the new one has passed.
-func (d *decider) migrateTarget(e *Entry, t *Timer, change *TimerChange) (err error) {
+func (d *decider) migrateTarget(e *Entry, t *Timer, change *TimerChange) error {
 	name, list := t.Name, &e.Migration.Tightened
 	if name == procedure.VisitClock {
 		name = d.c.State
@@ -215,12 +223,9 @@ func (d *decider) migrateTarget(e *Entry, t *Timer, change *TimerChange) (err er
 		return func(l TightenedLimit) bool { return l.Name == name && l.LimitIndex == index }
 	}
 	if t.Active && !t.TargetMissed && !t.Expired {
-		var target time.Time
-		if i := slices.IndexFunc(*list, matches(change.LimitIndex)); i >= 0 && change.Limit.Until == "" {
-			target, err = d.limitDue(procedure.Limit{Limit: (*list)[i].Limit}, t.Started, t.Pauses)
-		}
-		if err != nil || target.IsZero() || !target.Before(e.At) {
-			change.Target = target
+		dates, err := d.recountMigrated(t, change)
+		if err != nil || dates.target.IsZero() || !dates.target.Before(e.At) {
+			change.Target = dates.target
 			return err
 		}
 	}
@@ -248,28 +253,6 @@ func (d *decider) checkNothingFollows(e *Entry, to *procedure.Machine) error {
 		return d.refuseMigration("moves_at_once", textMovesAtOnce(next.move.Title))
 	}
 	return d.refuseMigration("moves_at_once", textWaitIsOver)
-}
-
-// baseLimit returns the limit of a timer without its extensions, or zero if it has none.
-func (d *decider) baseLimit(t *Timer) procedure.Limit {
-	return d.declaredLimit(t, t.BaseLimit, t.LimitIndex)
-}
-
-// firstLimit returns the limit that gave a timer its first due, or zero if it has none.
-func (d *decider) firstLimit(t *Timer) procedure.Limit {
-	return d.declaredLimit(t, t.FirstLimit, t.FirstLimitIndex)
-}
-
-// declaredLimit returns the limit that a migration kept, or else the procedure's with that index. A share of the
-// total is never extended, so the timer has what it gave.
-func (d *decider) declaredLimit(t *Timer, kept procedure.Limit, index int) procedure.Limit {
-	if limits := d.allowance(t.Name).Limits; index < len(limits) && t.Limit != (procedure.Limit{}) {
-		if limits[index].Limit.IsShare() {
-			return cmp.Or(kept, t.Limit)
-		}
-		return cmp.Or(kept, limits[index].Limit)
-	}
-	return kept
 }
 
 // applyMigration pins the case to the entry's version.

@@ -150,6 +150,9 @@ func (d *decider) decideMove(e *Entry, mv *procedure.Move) error {
 	if err := cmp.Or(d.checkWait(e), d.checkBranchNeeds()); err != nil {
 		return err
 	}
+	if err := d.stateSupply(e, mv); err != nil {
+		return err
+	}
 	d.plan.units = d.cmd.Units
 	d.plan.isAutomatic = d.cmd.Actor == Parent
 	if d.plan.to == nil && (d.cmd.Unit != "" || len(d.cmd.Units) > 0) {
@@ -213,16 +216,14 @@ func (d *decider) chooseBranch(mv *procedure.Move, e *Entry, instant time.Time) 
 // makeOpening turns the draft into the first entry of the journal.
 func (d *decider) makeOpening(e *Entry) {
 	e.Kind = Opened
-	if !d.c.Predecessor.TakesOver(d.cal, e.At) {
-		d.c.Predecessor.Receipt = time.Time{}
-	}
+	d.c.Predecessor.dropUnlessTakenOver(d.cal, e.At)
 	e.Opening = &Opening{
 		Case: d.c.ID, District: d.c.District, Key: d.c.Key,
 		Procedure: d.m.Name, Version: d.m.Version, Identity: d.m.Identity, Wording: d.m.Wording,
 		Applicant: d.c.Applicant, Parent: d.c.Parent, Follows: d.c.Follows, Predecessor: d.c.Predecessor,
 		Tightened: d.tightenedLimits(),
 	}
-	d.openingLimits = e.Opening.Tightened // the first targets are computed before the case has them
+	d.draftLimits = &e.Opening.Tightened // the first targets are computed before the case has them
 }
 
 // takeMove adds the effects of the planned move to the draft, in the order that the
@@ -248,13 +249,24 @@ func (d *decider) takeMove(e *Entry) error {
 			return err
 		}
 	case p.to == nil:
-		e.Kind = Stayed
+		return d.stay(e)
 	default:
 		if err := d.arrive(e); err != nil {
 			return err
 		}
 	}
 	return d.emit(e)
+}
+
+// stay emits the draft of a move without a destination. If it states when the last requested
+// documents came, the wait ends at that time.
+func (d *decider) stay(e *Entry) error {
+	e.Kind = Stayed
+	stated := e.StatedSupply()
+	if err := d.emit(e); err != nil || stated.IsZero() {
+		return err
+	}
+	return d.endWaitAt(stated)
 }
 
 // issue adds to the draft what its move issues. A declared document needs a file, which the case holds or
@@ -335,11 +347,12 @@ type facts struct {
 	e       *Entry    // the draft; nil if there is no input
 	to      string    // the destination; "" if the state does not change
 	instant time.Time // later expiries are not visible
+	edition int
 }
 
 // setFacts prepares the facts for the entry being drafted.
 func (d *decider) setFacts(e *Entry, to string, instant time.Time) {
-	d.facts = facts{c: d.c, e: e, to: to, instant: instant}
+	d.facts = facts{c: d.c, e: e, to: to, instant: instant, edition: d.edition()}
 }
 
 // Has reports whether a field is set, personal fields included.
@@ -412,8 +425,11 @@ func (f *facts) Outcomes() []procedure.Outcome {
 	return outcomes
 }
 
-// Overdue reports whether any run of a clock has an expiry that was not lifted.
+// Overdue reports whether any run of a clock has an expiry that was not lifted, or ended late without one.
 func (f *facts) Overdue(clock string) bool {
+	if t := f.c.Clock(clock); t != nil && f.edition >= 3 && t.WasLate() {
+		return true
+	}
 	for i := range f.c.fold.deadlines {
 		passed := &f.c.fold.deadlines[i]
 		if passed.kind == Expired && passed.Timer == clock && !passed.at.After(f.instant) {

@@ -111,9 +111,10 @@ func isManual(mv *procedure.Move) bool {
 	return !mv.Automatic() && !slices.Equal(mv.By, []string{procedure.ByParent})
 }
 
-// isUsedUp reports whether the move has been made as often as allowed.
+// isUsedUp reports whether the move has been made as often as allowed. An extension that the case
+// has taken over from a voided one counts.
 func isUsedUp(c *Case, mv *procedure.Move) bool {
-	return mv.AtMost > 0 && countOf(c.EventCounts, mv.Event) >= int64(mv.AtMost)
+	return mv.AtMost > 0 && countOf(c.EventCounts, mv.Event)+c.inheritedExtensions(mv.Event) >= int64(mv.AtMost)
 }
 
 // exhaustedOptions lists what Options omits but a person may look for: moves made as

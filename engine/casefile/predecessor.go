@@ -1,7 +1,9 @@
 package casefile
 
 import (
+	"bytes"
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -28,7 +30,7 @@ type Predecessor struct {
 	Outcome procedure.Outcome
 	Ended   time.Time
 	// Due is the earliest due date among the clocks that its end stopped, and Since is when that
-	// clock's run started. Both are zero if no clock was running.
+	// clock's run started. Both are zero if no clock was running. From rules edition 3, Since is also zero if Receipt is set.
 	Since time.Time
 	Due   time.Time
 	// Receipt is set if the earlier case was voided, and not as a duplicate. It is when that case
@@ -40,6 +42,32 @@ type Predecessor struct {
 	// Clock names the clock of Due. EndedBy is who ended the earlier case, as in Entry.Actor, or who asked
 	// to void it. Rules edition 1 sets neither.
 	Clock, EndedBy string
+	// Stated and Clocks are set only with Receipt, and from rules edition 3. Stated is the time that counts as a
+	// stated receipt of the new case: the one stated for the voided case or, under another procedure, Receipt.
+	Stated time.Time
+	// Clocks are the clocks of a voided case of the same procedure. Those that the void stopped are active again,
+	// and no longer paused. The list is never modified.
+	Clocks []Timer
+}
+
+// clock returns the named clock of a voided case, or nil.
+func (p *Predecessor) clock(name string) *Timer {
+	for i := range p.Clocks {
+		if p.Clocks[i].Name == name {
+			return &p.Clocks[i]
+		}
+	}
+	return nil
+}
+
+// dropUnlessTakenOver forgets the receipt and the clocks if a case that is opened at the given time is too late to take them over.
+func (p *Predecessor) dropUnlessTakenOver(cal *calendar.Calendar, opened time.Time) {
+	if p.TakesOver(cal, opened) {
+		return
+	}
+	p.Receipt = time.Time{}
+	p.Stated = time.Time{}
+	p.Clocks = nil
 }
 
 // followWithin is how long after a case is voided another one takes over its time of receipt.
@@ -84,18 +112,87 @@ func (c *Case) MayBeReplaced(cal *calendar.Calendar, at time.Time) bool {
 	return c.Voided && p.TakesOver(cal, at)
 }
 
-// keptStart returns the earlier instant from which a timer that starts now is counted, or zero.
-// Only the first clocks of a case that follows a voided one have one: its receipt if they start
-// at the opening, and otherwise the start of its own clock.
-func (d *decider) keptStart(timer string) time.Time {
-	switch p := &d.c.Predecessor; {
-	case p.Receipt.IsZero() || timer == procedure.VisitClock || len(d.c.Clocks) > 0:
-		return time.Time{}
-	case d.c.Started():
-		return p.Since
-	default:
-		return p.Receipt
+// updateInheritedClock is updateClock for a clock that the case takes over from a voided one. The opening
+// leaves it running or stopped as it was, whatever the first state says.
+func (d *decider) updateInheritedClock(e *Entry, clock *procedure.Clock, to *procedure.State) error {
+	isOpening := !d.c.Started()
+	if isOpening {
+		if err := d.inheritClock(e, d.c.Predecessor.clock(clock.Name)); err != nil {
+			return err
+		}
 	}
+	if d.wouldFirstStart(clock, to) {
+		if err := d.chooseInheritedLimit(e, clock); err != nil {
+			return err
+		}
+	}
+	if isOpening && !to.Final() {
+		return nil
+	}
+	return d.updateClock(e, clock, to)
+}
+
+// inheritClock adds to the opening the clock of a voided case. One that was running is counted
+// again, because the time since the void counts and the calendar may have changed.
+func (d *decider) inheritClock(e *Entry, clock *Timer) error {
+	change := TimerChange{
+		Timer: clock.Name, Kind: TimerInherit, Run: clock.Run, Limit: clock.Limit, LimitIndex: clock.LimitIndex,
+		KeptStart: clock.Started, FirstDue: clock.FirstDue, Due: clock.Due, Target: clock.Target,
+	}
+	if clock.Active && (clock.Limit.Until == "" || clock.Due.IsZero()) {
+		dates, err := d.recount(clock, "")
+		if err != nil {
+			return err
+		}
+		change.Due, change.Target = dates.due, dates.target
+	}
+	e.TimerChanges = append(e.TimerChanges, change)
+	return nil
+}
+
+// wouldFirstStart reports whether entering a state would start a clock for the first time in a case without a predecessor.
+func (d *decider) wouldFirstStart(clock *procedure.Clock, to *procedure.State) bool {
+	if len(clock.Starts) == 0 {
+		return !d.c.Started()
+	}
+	wasEntered := func(state string) bool { return countOf(d.c.StateCounts, state) > 0 }
+	return slices.Contains(clock.Starts, to.Name) && !slices.ContainsFunc(clock.Starts, wasEntered)
+}
+
+// chooseInheritedLimit lets the values of the replacement choose the limit of an inherited first run, because the
+// case may have been voided for a wrong value. As in a correction, a clock that has run out gets no later due date.
+func (d *decider) chooseInheritedLimit(e *Entry, clock *procedure.Clock) error {
+	t := d.draftTimer(e, clock.Name)
+	index, limit, err := d.chooseLimit(&clock.Within)
+	if err != nil || !t.Active || t.Run > 1 || index == t.LimitIndex {
+		return err
+	}
+	if t.Limit, err = d.withExtensions(limit, t); err != nil {
+		return err
+	}
+	t.LimitIndex = index
+	dates, err := d.recount(t, "")
+	isLonger := isLater(dates.due, t.Due)
+	if err != nil || isLonger && e.At.After(t.Due) {
+		return err
+	}
+	e.TimerChanges = append(e.TimerChanges, TimerChange{
+		Timer: t.Name, Kind: TimerCorrect, Limit: t.Limit, LimitIndex: index,
+		OldDue: t.Due, OldTarget: t.Target, Due: dates.due, Target: dates.target, Later: isLonger,
+	})
+	return nil
+}
+
+// unmatchedReceipt returns the receipt of a voided case if reception had started a clock there that this version
+// does not have. Otherwise it returns zero.
+func (d *decider) unmatchedReceipt() time.Time {
+	p := &d.c.Predecessor
+	for i := range p.Clocks {
+		if t := &p.Clocks[i]; t.FromReception && d.m.Clock(t.Name) == nil {
+			return p.Receipt
+		}
+	}
+	return time.Time{}
 }
 
 // PredecessorBuilder computes a Predecessor from a case's journal. The zero value is
@@ -106,6 +203,7 @@ type PredecessorBuilder struct {
 	history []Holder // the value of last after each entry
 	isTwin  bool     // the case was voided as a duplicate
 	endedBy string
+	running []string // the timers that the void stopped
 }
 
 // Step adds the next entry. It returns the error of Apply.
@@ -120,6 +218,9 @@ func (p *PredecessorBuilder) Step(e *Entry) error {
 	}
 	if e.Kind == Voided {
 		p.endedBy = e.Correction.By
+		for i := range e.TimerChanges {
+			p.running = append(p.running, e.TimerChanges[i].Timer)
+		}
 	} else if e.Outcome != "" {
 		p.endedBy = e.Actor
 	}
@@ -130,6 +231,27 @@ func (p *PredecessorBuilder) Step(e *Entry) error {
 
 // Predecessor returns the snapshot for a new case of the named procedure.
 func (p *PredecessorBuilder) Predecessor(procedureName string) Predecessor {
+	return p.predecessorUnder(RulesEdition, procedureName)
+}
+
+// Matches reports whether an opening describes the earlier case as its journal does. cal is the calendar of the opening.
+func (p *PredecessorBuilder) Matches(opening *Entry, cal *calendar.Calendar) bool {
+	recorded := &opening.Opening.Predecessor
+	want := p.predecessorUnder(opening.Rules, opening.Opening.Procedure)
+	want.Inferred = recorded.Inferred
+	want.dropUnlessTakenOver(cal, opening.At)
+	return bytes.Equal(want.encode(), recorded.encode())
+}
+
+func (p *Predecessor) encode() []byte {
+	var c codec
+	c.w.Reset(nil)
+	c.predecessor(1, p)
+	return c.w.Bytes()
+}
+
+// predecessorUnder returns the snapshot as an edition of the rules takes it.
+func (p *PredecessorBuilder) predecessorUnder(edition int, procedureName string) Predecessor {
 	c := &p.c
 	if c.Procedure != procedureName && (!c.Voided || p.isTwin) {
 		return Predecessor{}
@@ -155,7 +277,38 @@ func (p *PredecessorBuilder) Predecessor(procedureName string) Predecessor {
 			pred.Due = t.Due
 		}
 	}
+	if edition < 2 {
+		pred.Clock, pred.EndedBy = "", ""
+	}
+	if edition >= 3 && !pred.Receipt.IsZero() {
+		p.handOn(&pred, procedureName)
+	}
 	return pred
+}
+
+// handOn adds to the snapshot of a voided case what its replacement takes over.
+func (p *PredecessorBuilder) handOn(pred *Predecessor, procedureName string) {
+	pred.Since = time.Time{}
+	pred.Stated = p.c.statedReceipt()
+	pred.Receipt = calendar.Sooner(pred.Receipt, pred.Stated)
+	if p.c.Procedure != procedureName {
+		pred.Stated = pred.Receipt
+		return
+	}
+	pred.Clocks = copyTimers(nil, p.c.Clocks)
+	for i := range pred.Clocks {
+		t := &pred.Clocks[i]
+		t.Past = slices.Clone(t.Past)
+		for j := range t.Past {
+			t.Past[j].seq = 0
+		}
+		if slices.Contains(p.running, t.Name) { // the replacement records for itself what has passed
+			t.Active = true
+			t.Stopped = time.Time{}
+			t.Expired = false
+			t.TargetMissed = false
+		}
+	}
 }
 
 // Received returns when the case was first received: its own receipt or, if it has a

@@ -1,6 +1,9 @@
 package casefile
 
-import "testing"
+import (
+	"reflect"
+	"testing"
+)
 
 // following is a world whose case follows that of another.
 func following(t *testing.T, w *world, procedure string) *world {
@@ -34,10 +37,10 @@ func TestAResubmittedCaseKeepsItsAge(t *testing.T) {
 		FirstOpened: at("2026-03-02 09:00"), Seq: 5, Unit: "north", Officer: "han", Outcome: "withdrawn",
 		Ended: at("2026-03-04 10:00"), Since: at("2026-03-02 09:00"), Due: at("2026-03-16 17:00"), Clock: "legal", EndedBy: Applicant,
 	}
-	if got := second.journal[0].Opening.Predecessor; got != want {
+	if got := second.journal[0].Opening.Predecessor; !reflect.DeepEqual(got, want) {
 		t.Errorf("%+v\nwant %+v", got, want)
 	}
-	if got := following(t, first, "facts").c.Predecessor; got != (Predecessor{}) {
+	if got := following(t, first, "facts").c.Predecessor; !reflect.DeepEqual(got, Predecessor{}) {
 		t.Errorf("another procedure goes on from %+v", got)
 	}
 }

@@ -47,7 +47,7 @@ func (d *decider) statedField(title i18n.Text, from, until time.Time) Field {
 }
 
 // receiveEarlier completes and emits the draft that dates the receipt of the case back. The time
-// that this adds is charged to the unit that received the case.
+// that this adds is charged to the unit that received the case, or to nobody if it belongs to the backlog.
 func (d *decider) receiveEarlier(e *Entry) error {
 	asked := e.Correction
 	if !asked.Stated.Before(d.c.Arrived) {
@@ -56,16 +56,77 @@ func (d *decider) receiveEarlier(e *Entry) error {
 	if first := d.cal.Midnight(d.cal.Data().From); asked.Stated.Before(first) {
 		return d.refuse(CodeNeeds, textBeforeCalendar(d.cal.Zone().Format(first, "{date}")), StatedName)
 	}
-	e.Gap = Gap{From: asked.Stated, To: d.c.Arrived, Holder: d.receiver(asked)}
+	e.Gap = Gap{From: asked.Stated, To: d.c.Arrived}
+	if !d.isBacklog(e) {
+		e.Gap.Holder = d.receiver(asked)
+	}
 	d.setFacts(nil, "", e.At)
 	for i := range d.c.Clocks {
-		if t := &d.c.Clocks[i]; t.FirstStarted.Equal(d.c.Arrived) {
+		if t := &d.c.Clocks[i]; d.isMovedByReceipt(t, asked.Stated) {
 			if err := d.backdateTimer(e, d.draftTimer(e, t.Name)); err != nil {
 				return err
 			}
 		}
 	}
 	return d.emitAndMigrate(e)
+}
+
+// isMovedByReceipt reports whether a clock is to count from a stated receipt.
+func (d *decider) isMovedByReceipt(t *Timer, stated time.Time) bool {
+	if d.edition() < 3 {
+		return t.FirstStarted.Equal(d.c.Arrived)
+	}
+	return t.FromReception && stated.Before(t.FirstStarted)
+}
+
+// isReception reports whether an entry, which is not applied yet, is the opening or the move that leaves the first
+// state and issues the receipt. Before rules edition 3 only the opening is.
+func (c *Case) isReception(e *Entry) bool {
+	return !c.Started() || e.Rules >= 3 && e.Kind == Moved && c.Visit.Run == 1 && slices.Contains(e.Issued, procedure.Receipt)
+}
+
+// statedReceipt returns the earliest time of receipt that was stated for the case or taken over from
+// a voided one, or zero if there is none.
+func (c *Case) statedReceipt() time.Time {
+	if c.Arrived.Before(c.Opened) {
+		return calendar.Sooner(c.Arrived, c.Predecessor.Stated)
+	}
+	return c.Predecessor.Stated
+}
+
+// keptStart returns the earlier time from which a run that the draft starts is counted, or zero.
+func (d *decider) keptStart(e *Entry, run int) time.Time {
+	p := &d.c.Predecessor
+	switch {
+	case !d.c.Started():
+		return p.Receipt
+	case !p.Receipt.IsZero() && !p.Since.IsZero() && len(d.c.Clocks) == 0: // a replacement opened before rules edition 3
+		return p.Since
+	case run == 1 && d.c.isReception(e):
+		return calendar.Sooner(d.c.statedReceipt(), d.unmatchedReceipt())
+	}
+	return e.StatedSupply()
+}
+
+// backlogWithin is how long after first adopting a procedure a district may enter the cases that it received before.
+var backlogWithin = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
+
+// isBacklog reports whether the draft states a receipt from before the district first adopted the procedure, for a
+// case that was opened soon after that adoption. Nobody could have entered such a case sooner.
+func (d *decider) isBacklog(e *Entry) bool {
+	stated := e.Correction.Stated
+	if d.edition() < 3 || len(d.org.VersionsBefore(d.m.Name, stated)) > 0 {
+		return false
+	}
+	adopted := d.org.NextChange(stated)
+	for !adopted.IsZero() && d.org.At(adopted.Add(calendar.Tick)).Version(d.m.Name) == 0 {
+		adopted = d.org.NextChange(adopted.Add(calendar.Tick))
+	}
+	if !stated.Before(adopted) {
+		return false
+	}
+	last, _, err := d.cal.Due(backlogWithin, adopted, nil)
+	return err == nil && d.cal.DateOf(d.c.Opened) <= d.cal.DueDate(last)
 }
 
 // declineReceipt emits the draft that declines an earlier receipt. A case that cannot leave the version
@@ -148,11 +209,12 @@ func (d *decider) migrateForReceipt(to *procedure.Machine, by string, now time.T
 	for i := range e.TimerChanges {
 		change := &e.TimerChanges[i]
 		if t := d.c.Timer(change.Timer); change.Limit != t.Limit && (t.Run == 1 || t.Name == procedure.VisitClock) {
-			first, err := d.limitDue(change.BaseLimit, t.Started, nil)
+			change.FirstLimit = change.BaseLimit
+			dates, err := d.recountMigrated(t, change)
 			if err != nil {
 				return err
 			}
-			change.FirstLimit, change.FirstDue = change.BaseLimit, first
+			change.FirstDue = dates.first
 		}
 	}
 	if err := d.emit(e); err != nil {
@@ -171,36 +233,45 @@ func (c *Case) applyReceipt(e *Entry) {
 	}
 }
 
-// backdateTimer adds the change of a clock whose first run starts with the draft's gap. A date
-// that a field holds stays, and so do the dues of a later run. t comes from draftTimer.
+// backdateTimer adds the changes of a clock whose first run starts with the draft's gap. No date moves later. A date
+// that a field holds stays, and so do the due dates of a later run. t comes from draftTimer.
 func (d *decider) backdateTimer(e *Entry, t *Timer) error {
 	change := TimerChange{
 		Timer: t.Name, Kind: TimerBackdate, OldDue: t.Due, OldTarget: t.Target, FirstDue: t.FirstDue, Due: t.Due, Target: t.Target,
 	}
-	if limit := d.firstLimit(t); limit != (procedure.Limit{}) && t.Limit.Until == "" {
-		first, err := d.limitDue(limit, e.Gap.From, nil)
-		if err != nil {
-			return err
-		}
-		change.FirstDue = calendar.Sooner(first, t.FirstDue)
+	t.moveFirstStart(e.Gap.From)
+	dates, err := d.recount(t, d.c.State)
+	if err != nil {
+		return err
 	}
+	change.FirstDue = calendar.Sooner(dates.first, t.FirstDue)
 	if t.Run == 1 && t.Limit.Until == "" {
-		t.Started = e.Gap.From
-		if n := len(t.Pauses); !t.Active && n > 0 && t.Due.IsZero() && t.Pauses[n-1].To.Equal(t.Stopped) {
-			t.Pauses[n-1].To = time.Time{} // stopped while paused: it never ran again
-		}
-		due, err := d.limitDue(t.Limit, t.Started, t.Pauses)
-		if err != nil {
-			return err
-		}
-		target, err := d.timerTarget(t, d.c.State)
-		if err != nil {
-			return err
-		}
-		change.Due = calendar.Sooner(due, t.Due)
-		change.Target = calendar.Sooner(target, t.Target)
+		change.Due = calendar.Sooner(dates.due, t.Due)
+		change.Target = calendar.Sooner(dates.target, t.Target)
 	}
 	e.TimerChanges = append(e.TimerChanges, change)
+	if d.edition() < 3 {
+		return nil
+	}
+	return d.backdatePastLimits(e, t)
+}
+
+// backdatePastLimits adds the recount of the limits of run 1 that were replaced before the receipt was stated.
+// Otherwise a restart or an extension would hide that they had run out.
+func (d *decider) backdatePastLimits(e *Entry, t *Timer) error {
+	for i := range t.Past {
+		past := &t.Past[i]
+		if past.Run != 1 || past.Limit.Until != "" {
+			continue
+		}
+		due, err := d.timerDue(past.timer())
+		if err != nil {
+			return err
+		}
+		if isLater(past.Due, due) {
+			e.TimerChanges = append(e.TimerChanges, TimerChange{Timer: t.Name, Kind: TimerRecount, Run: 1, Past: i + 1, OldDue: past.Due, Due: due})
+		}
+	}
 	return nil
 }
 

@@ -1,6 +1,7 @@
 package casefile
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -17,7 +18,7 @@ func (d *decider) followRegister(now time.Time) error {
 		return nil
 	}
 	settled := false // while true, Wake is valid and settling before it would find nothing
-	for r := d.org.NextChange(d.c.At); !r.IsZero() && r.Before(now) && !d.c.Ended(); r = d.org.NextChange(r.Add(calendar.Tick)) {
+	for r := d.org.NextChange(d.c.At); !r.IsZero() && r.Before(now) && d.followsRegister(); r = d.org.NextChange(r.Add(calendar.Tick)) {
 		at := r.Add(calendar.Tick)
 		if wake := d.out.Wake; !settled || !wake.IsZero() && !wake.After(at) {
 			if err := d.settle(at); err != nil {
@@ -26,7 +27,10 @@ func (d *decider) followRegister(now time.Time) error {
 			settled = true
 		}
 		if d.c.Ended() {
-			break
+			if err := d.correctEndedCase(r); err != nil {
+				return err
+			}
+			continue
 		}
 		changed, err := d.applyRegisterChange(at)
 		if err != nil {
@@ -35,6 +39,11 @@ func (d *decider) followRegister(now time.Time) error {
 		settled = settled && !changed
 	}
 	return nil
+}
+
+// followsRegister reports whether a record of the register can still affect the case.
+func (d *decider) followsRegister() bool {
+	return !d.c.Ended() || d.edition() >= 3 && d.c.HasLateWork()
 }
 
 // applyRegisterChange writes an entry if the register at the given instant gives the
@@ -50,6 +59,10 @@ func (d *decider) applyRegisterChange(at time.Time) (changed bool, err error) {
 	if !recount && h == d.c.Holder {
 		return false, nil
 	}
+	former := d.cal
+	if former.Version() != d.c.Calendar { // a reopening has restored an earlier one
+		former = cmp.Or(d.calendars.Calendar(d.c.Calendar), former)
+	}
 	d.cal = cal
 	e := d.draft(at, Reorganised)
 	e.Holder = h
@@ -57,19 +70,22 @@ func (d *decider) applyRegisterChange(at time.Time) (changed bool, err error) {
 		return true, d.emit(e)
 	}
 	e.Kind = Recomputed
-	if err := d.recomputeTimers(e); err != nil {
+	if err := d.recomputeTimers(e, former); err != nil {
 		return true, err
 	}
 	return true, d.liftCorrected()
 }
 
-// IsBehindRegister reports whether the register, as of now, gives an open case another
-// calendar or holder, which DecideIn would record.
+// IsBehindRegister reports whether DecideIn would record a change of the register as of now: another
+// calendar or holder of an open case, or a later due date for the late work of an ended one.
 func IsBehindRegister(calendars Calendars, org *organisation.Timeline, c *Case, now time.Time) bool {
-	d := decider{org: org, c: c}
+	d := decider{calendars: calendars, org: org, c: c}
+	if c.Ended() {
+		return d.isLateWorkBehind(now)
+	}
 	d.setView(now)
 	cal := calendars.CalendarAt(now)
-	return !c.Ended() && (cal != nil && cal.Version() != c.Calendar || d.reorganisedHolder() != c.Holder)
+	return cal != nil && cal.Version() != c.Calendar || d.reorganisedHolder() != c.Holder
 }
 
 // reorganisedHolder returns the holder under the current view of the organisation. A
@@ -105,10 +121,9 @@ func (d *decider) pickSuccessor(successors []string) string {
 	return successors[0]
 }
 
-// recomputeTimers recounts every due under the corrected calendar and emits the draft.
-// Runs that have ended are left alone, so work handed over in time never becomes late,
-// nor the reverse.
-func (d *decider) recomputeTimers(e *Entry) error {
+// recomputeTimers recounts the running limits and the late work under the calendar that has replaced
+// former, and emits the draft.
+func (d *decider) recomputeTimers(e *Entry, former *calendar.Calendar) error {
 	e.Event = EventRecompute
 	d.setFacts(nil, "", e.At)
 	for _, name := range d.activeTimers() {
@@ -124,66 +139,46 @@ func (d *decider) recomputeTimers(e *Entry) error {
 		}
 		e.Suspension.Due = due
 	}
+	recounts, err := d.recountLateWork(former, e.At)
+	if err != nil {
+		return err
+	}
+	e.TimerChanges = append(e.TimerChanges, recounts...)
 	return d.emit(e)
 }
 
-// recomputeTimer adds the change of one timer under the corrected calendar.
-func (d *decider) recomputeTimer(e *Entry, t *Timer) (err error) {
-	change := TimerChange{Timer: t.Name, Kind: TimerRecompute, OldDue: t.Due, OldTarget: t.Target, FirstDue: t.FirstDue}
-	if change.Due, err = d.recomputedDue(t); err != nil {
+// recomputeTimer adds the change of an active timer under the corrected calendar.
+func (d *decider) recomputeTimer(e *Entry, t *Timer) error {
+	dates, err := d.recount(t, d.c.State)
+	if err != nil {
 		return err
 	}
-	if change.Target, err = d.timerTarget(t, d.c.State); err != nil {
-		return err
-	}
-	if first := d.firstLimit(t); first != (procedure.Limit{}) && t.Limit.Until == "" && (t.Run == 1 || t.Name == procedure.VisitClock) {
-		if change.FirstDue, err = d.limitDue(first, t.Started, nil); err != nil {
+	if t.Limit.Until != "" && (t.Expired || t.Paused()) { // the field may hold another date by now
+		if dates.due, err = d.passedDateDue(t); err != nil {
 			return err
 		}
 	}
+	change := TimerChange{
+		Timer: t.Name, Kind: TimerRecompute, OldDue: t.Due, OldTarget: t.Target, FirstDue: t.FirstDue, Due: dates.due, Target: dates.target,
+	}
+	if t.Run == 1 || t.Name == procedure.VisitClock {
+		change.FirstDue = dates.first
+	}
+	// An extension that came too late to end an expiry may do so now, although that expiry stays on record.
+	change.DueAhead = d.edition() >= 3 && t.Expired && isLater(dates.due, e.At) && !d.c.fold.hasOwnExpiry(t)
 	e.TimerChanges = append(e.TimerChanges, change)
 	return nil
 }
 
-// allowance returns the declared allowance of the current visit or of a clock.
-func (d *decider) allowance(name string) *procedure.Allowance {
-	if name == procedure.VisitClock {
-		return &d.m.State(d.c.State).Within
-	}
-	return &d.m.Clock(name).Within
-}
-
-// recomputedDue returns the due of a timer under the corrected calendar. An "until"
-// limit that has expired or is paused keeps its due.
-func (d *decider) recomputedDue(t *Timer) (time.Time, error) {
-	if t.Limit.Until != "" && (t.Expired || t.Paused()) {
-		return t.Due, nil
-	}
-	return d.limitDue(t.Limit, t.Started, t.Pauses)
-}
-
-// liftCorrected lifts the expiries and missed targets of current runs whose due the
-// correction has moved later. If the new due has passed too, settling records it again.
+// liftCorrected lifts the expiries and missed targets that the corrected calendar refutes.
 func (d *decider) liftCorrected() error {
 	for i := 0; i < len(d.c.fold.deadlines); {
 		passed := &d.c.fold.deadlines[i]
-		t := d.c.Timer(passed.Timer)
-		due := passed.Due
-		if t.isInRun(passed.Run) {
-			switch passed.kind {
-			case Expired:
-				if passed.limit.Until != "" {
-					break // the field may hold another date by now
-				}
-				var err error
-				if due, err = d.limitDue(passed.limit, t.Started, t.Pauses); err != nil {
-					return err
-				}
-			case TargetMissed:
-				due = t.Target
-			}
+		isRefuted, err := d.isRefuted(passed)
+		if err != nil {
+			return err
 		}
-		if !due.After(passed.Due) {
+		if !isRefuted {
 			i++
 			continue
 		}
@@ -192,4 +187,38 @@ func (d *decider) liftCorrected() error {
 		}
 	}
 	return nil
+}
+
+// isRefuted reports whether a deadline that was recorded as passed no longer holds. For a running limit it is enough
+// that the due date has moved later: if the new one has passed too, settling records it again.
+func (d *decider) isRefuted(passed *passedDeadline) (bool, error) {
+	t := d.c.Timer(passed.Timer)
+	if d.edition() >= 3 && passed.isOverdue() {
+		if past := t.pastLimitOf(passed); past != nil {
+			return !past.endedLate(), nil
+		}
+		if !t.Active && t.Run == passed.Run {
+			return !t.endedLate(), nil
+		}
+	}
+	if !t.isInRun(passed.Run) {
+		return false, nil
+	}
+	due := passed.Due
+	switch {
+	case passed.kind == TargetMissed:
+		due = t.Target
+	case passed.kind != Expired:
+	case passed.limit.Until == "":
+		var err error
+		if due, err = d.limitDue(passed.limit, t.Started, t.Pauses); err != nil {
+			return false, err
+		}
+	case d.edition() >= 3 && t.pastLimitOf(passed) == nil:
+		due = t.Due
+	}
+	if d.edition() >= 3 && due.IsZero() { // the limit still had time when it was paused
+		return true, nil
+	}
+	return due.After(passed.Due), nil
 }

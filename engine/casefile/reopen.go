@@ -212,7 +212,7 @@ func supplyBounds(c *Case, now time.Time) (from, until time.Time) {
 	return from, until
 }
 
-// endWaitAt ends the wait of a reopened case at an earlier instant, and lifts what was recorded
+// endWaitAt ends the wait for the applicant at an earlier instant, and lifts what was recorded
 // about the wait since. The holder then owes the move that follows it.
 func (d *decider) endWaitAt(stated time.Time) error {
 	for _, passed := range slices.Clone(d.c.fold.deadlines) {

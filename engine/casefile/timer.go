@@ -2,6 +2,7 @@ package casefile
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -35,6 +36,56 @@ type Timer struct {
 
 	// Expired and TargetMissed are set once an entry records that Due or Target has passed.
 	Expired, TargetMissed bool
+	// FromReception means that reception started run 1, so that a stated receipt moves its start.
+	FromReception bool
+	// Past holds the limits that no longer apply, the oldest first. The visit's timer keeps only those that
+	// were recorded as overdue. Copies of a case share the list, so it is replaced and never modified.
+	Past []PastLimit
+}
+
+// PastLimit is a time limit that a new run, an extension or a new date has replaced. The first six fields are those
+// that its [Timer] had, except that Stopped is when the limit ceased to apply.
+type PastLimit struct {
+	Run              int
+	Limit            procedure.Limit
+	Started, Stopped time.Time
+	Pauses           []calendar.Pause
+	Due              time.Time
+	// ExtendedBy is the event of the move that extended the limit, or "".
+	ExtendedBy string
+	// seq is the entry that replaced the limit. It is 0 if that entry belongs to a voided case.
+	seq int64
+}
+
+// timer returns the limit as a timer that has stopped.
+func (p *PastLimit) timer() *Timer {
+	return &Timer{Run: p.Run, Limit: p.Limit, Started: p.Started, Stopped: p.Stopped, Pauses: p.Pauses, Due: p.Due}
+}
+
+func (p *PastLimit) endedLate() bool { return !p.Due.IsZero() && p.Stopped.After(p.Due) }
+
+// WasLate reports whether the timer stopped after its due date, or one of its past limits ran out before it was
+// replaced. An earlier receipt or a voided case can make that so without an Expired entry.
+func (t *Timer) WasLate() bool {
+	for i := range t.Past {
+		if t.Past[i].endedLate() {
+			return true
+		}
+	}
+	return t.endedLate()
+}
+
+// endedLate reports whether the latest run has stopped, and did so after its due date.
+func (t *Timer) endedLate() bool { return !t.Active && !t.Due.IsZero() && t.Stopped.After(t.Due) }
+
+// pastLimitOf returns the past limit that an Expired entry of the timer refers to, or nil.
+func (t *Timer) pastLimitOf(expiry *passedDeadline) *PastLimit {
+	for i := range t.Past {
+		if past := &t.Past[i]; past.Run == expiry.Run && past.seq > expiry.seq {
+			return past
+		}
+	}
+	return nil
 }
 
 // Paused reports whether the timer is active and in an open pause.
@@ -66,8 +117,8 @@ func (t *Timer) isInRun(run int) bool { return t != nil && t.Active && t.Run == 
 type TimerChange struct {
 	Timer string // a clock's name, or procedure.VisitClock
 	Kind  TimerChangeKind
-	// Run, Limit, LimitIndex and FirstDue are set for a start. An extension also sets Limit,
-	// and a recomputation or a migration for a receipt FirstDue.
+	// Run, Limit, LimitIndex and FirstDue are set for a start and an inheritance. An extension also sets Limit,
+	// a recount Run, and a recomputation or a migration for a receipt FirstDue.
 	Run        int
 	Limit      procedure.Limit
 	LimitIndex int
@@ -85,10 +136,13 @@ type TimerChange struct {
 	Timely   bool
 	// Later means that a correction or a migration allows more time, even if a pause defers both due dates.
 	Later bool
-	// KeptStart is set for a start that counts from an earlier time; see Predecessor.Receipt.
+	// KeptStart is set if a start or a resumption counts from an earlier time: a stated receipt, or that of a
+	// voided case. For an inheritance it is the start of the run.
 	KeptStart time.Time
-	// BaseLimit and FirstLimit are set for a migration, like Limit and LimitIndex; see Timer.
+	// BaseLimit and FirstLimit are set for a migration and for TimerFollow, like Limit; see Timer.
 	BaseLimit, FirstLimit procedure.Limit
+	// Past is set for the recount of a past limit. It is that limit's position in Timer.Past, from 1.
+	Past int
 }
 
 // TimerChangeKind names a change of a timer.
@@ -105,6 +159,12 @@ const (
 	TimerStart TimerChangeKind = "start"
 	// TimerExtend raises the limit and counts it from the same start.
 	TimerExtend TimerChangeKind = "extend"
+	// TimerFollow gives a step the time that the same move adds to a clock.
+	TimerFollow TimerChangeKind = "follow"
+	// TimerInherit takes a clock over from a voided case, as [Predecessor.Clocks] has it.
+	TimerInherit TimerChangeKind = "inherit"
+	// TimerRecount gives a new due date to a run that has stopped, or to a past limit.
+	TimerRecount TimerChangeKind = "recount"
 	// TimerMove moves an "until" limit to the new value of its field.
 	TimerMove TimerChangeKind = "move"
 	// TimerCorrect sets the limit that corrected values choose, and counts it
@@ -123,29 +183,97 @@ const (
 // applyTimerChanges applies the entry's timer changes. It returns why one does not fit,
 // or "".
 func (c *Case) applyTimerChanges(e *Entry) string {
+	isReception := c.isReception(e)
 	for i := range e.TimerChanges {
 		change := &e.TimerChanges[i]
+		if reason := c.checkTimerChange(change); reason != "" {
+			return reason
+		}
 		t := c.Timer(change.Timer)
 		if t == nil {
-			if change.Kind != TimerStart {
-				return "changes a timer that never started"
-			}
 			c.Clocks = upsert(c.Clocks, change.Timer, Timer{Name: change.Timer}, func(t *Timer) string { return t.Name })
 			t = c.Clock(change.Timer)
 		}
-		if change.Kind != TimerStart && change.Kind != TimerBackdate && change.Kind != TimerMigrate && !t.Active {
-			return "changes a timer that is not active"
-		}
-		if t.Expired && change.Kind != TimerStart && !change.DueAhead {
+		if t.Expired && change.Kind != TimerStart && change.Kind != TimerRecount && !change.DueAhead {
 			c.fold.moveUsedDue(t, change.Due)
 		}
-		if change.Kind == TimerBackdate {
-			t.backdate(change, e.Gap.From)
-			continue
+		if c.keepsReplacedLimit(t, change) {
+			t.keepLimit(change, e)
 		}
-		t.apply(change, e.EffectiveAt())
+		c.changeTimer(t, change, e)
+		if change.Kind == TimerStart && change.Run == 1 && t != &c.Visit {
+			t.FromReception = isReception
+		}
 	}
 	return ""
+}
+
+// checkTimerChange returns why a change does not fit its timer, or "".
+func (c *Case) checkTimerChange(change *TimerChange) string {
+	t := c.Timer(change.Timer)
+	switch {
+	case change.Kind == TimerStart:
+	case change.Kind == TimerInherit:
+		if t != nil || c.Predecessor.clock(change.Timer) == nil {
+			return "inherits a clock that has started, or that the voided case did not have"
+		}
+	case t == nil:
+		return "changes a timer that never started"
+	case change.Kind == TimerRecount:
+		if change.Past < 0 || change.Past > len(t.Past) || change.Past == 0 && t.Active {
+			return "recounts a limit that has not ended"
+		}
+	case change.Kind != TimerBackdate && change.Kind != TimerMigrate && !t.Active:
+		return "changes a timer that is not active"
+	}
+	return ""
+}
+
+// changeTimer makes one change of an entry to t, which is a timer of the case or a copy of one.
+func (c *Case) changeTimer(t *Timer, change *TimerChange, e *Entry) {
+	switch change.Kind {
+	case TimerInherit:
+		t.inherit(c.Predecessor.clock(change.Timer), change)
+	case TimerBackdate:
+		t.backdate(change, e.Gap.From)
+	case TimerRecount:
+		t.applyRecount(change)
+	default:
+		t.apply(change, cmp.Or(change.KeptStart, e.EffectiveAt()))
+	}
+}
+
+// keepsReplacedLimit reports whether a change replaces a limit that belongs in Timer.Past.
+func (c *Case) keepsReplacedLimit(t *Timer, change *TimerChange) bool {
+	switch change.Kind {
+	case TimerStart, TimerExtend, TimerFollow, TimerMove:
+		return t.Run > 0 && (t != &c.Visit || c.isStepOverdue())
+	}
+	return false
+}
+
+// isStepOverdue reports whether an Expired entry records the current step as overdue.
+func (c *Case) isStepOverdue() bool {
+	if !c.Visit.Expired {
+		return false
+	}
+	return slices.ContainsFunc(c.fold.deadlines, func(p passedDeadline) bool {
+		return p.isOverdue() && p.Timer == procedure.VisitClock && p.Run == c.Visit.Run
+	})
+}
+
+// keepLimit adds to Past the limit that a change is about to replace.
+func (t *Timer) keepLimit(change *TimerChange, e *Entry) {
+	old := *t
+	old.Pauses = slices.Clone(t.Pauses)
+	if old.Active {
+		old.stop(e.EffectiveAt())
+	}
+	past := PastLimit{Run: old.Run, Limit: old.Limit, Started: old.Started, Stopped: old.Stopped, Pauses: old.Pauses, Due: old.Due, seq: e.Seq}
+	if change.Kind == TimerExtend {
+		past.ExtendedBy = e.Event
+	}
+	t.Past = append(slices.Clip(t.Past), past)
 }
 
 // moveUsedDue keeps the automatic moves of an expired timer used up when its due moves
@@ -162,11 +290,10 @@ func (f *foldState) moveUsedDue(t *Timer, due time.Time) {
 func (t *Timer) apply(change *TimerChange, at time.Time) {
 	switch change.Kind {
 	case TimerStart:
-		t.start(change, cmp.Or(change.KeptStart, at))
+		t.start(change, at)
 		return
 	case TimerStop:
-		t.resume(at)
-		t.Active, t.Stopped = false, at
+		t.stop(at)
 		return
 	case TimerPromise:
 		t.Promised = change.Promised
@@ -177,6 +304,10 @@ func (t *Timer) apply(change *TimerChange, at time.Time) {
 		t.resume(at)
 	case TimerExtend:
 		t.Limit = change.Limit
+	case TimerFollow:
+		t.Limit = change.Limit
+		t.BaseLimit = change.BaseLimit
+		t.FirstLimit = change.FirstLimit
 	case TimerCorrect:
 		if change.LimitIndex != t.LimitIndex {
 			t.BaseLimit = procedure.Limit{}
@@ -200,7 +331,7 @@ func (t *Timer) apply(change *TimerChange, at time.Time) {
 	}
 }
 
-// start begins a run. The promise and the first due of run 1 are kept.
+// start begins a run. The promise, the past limits and what belongs to run 1 are kept.
 func (t *Timer) start(change *TimerChange, at time.Time) {
 	pauses := t.Pauses[:0]
 	if cap(pauses) == 0 {
@@ -218,18 +349,65 @@ func (t *Timer) start(change *TimerChange, at time.Time) {
 		Name: change.Timer, Active: true, Run: change.Run, Limit: change.Limit, LimitIndex: change.LimitIndex, Started: at, FirstStarted: since,
 		FirstLimitIndex: change.LimitIndex, FirstLimit: firstLimit, Pauses: pauses,
 		FirstDue: first, Due: change.Due, Target: change.Target, Promised: t.Promised,
+		FromReception: t.FromReception, Past: t.Past,
 	}
+}
+
+// stop ends the run, and its open pause with it.
+func (t *Timer) stop(at time.Time) {
+	t.resume(at)
+	t.Active, t.Stopped = false, at
+}
+
+// inherit makes t a copy of a voided case's clock, with the due dates of the change.
+func (t *Timer) inherit(clock *Timer, change *TimerChange) {
+	pauses := append(t.Pauses[:0], clock.Pauses...)
+	*t = *clock
+	t.Pauses = pauses
+	t.Due = change.Due
+	t.Target = change.Target
 }
 
 // backdate moves the start of run 1 to an earlier instant.
 func (t *Timer) backdate(change *TimerChange, start time.Time) {
-	if t.Run == 1 {
-		t.Started = start
-	}
-	t.FirstStarted = start
+	t.moveFirstStart(start)
 	t.FirstDue = change.FirstDue
 	t.Due = change.Due
 	t.Target = change.Target
+}
+
+// moveFirstStart sets the start of run 1, also in its past limits.
+func (t *Timer) moveFirstStart(start time.Time) {
+	t.FirstStarted = start
+	if t.Run == 1 {
+		t.Started = start
+	}
+	t.Past = slices.Clone(t.Past)
+	for i := range t.Past {
+		if t.Past[i].Run == 1 {
+			t.Past[i].Started = start
+		}
+	}
+}
+
+// applyRecount sets the due date of the stopped timer, or of one of its past limits.
+func (t *Timer) applyRecount(change *TimerChange) {
+	if change.Past > 0 {
+		t.Past = slices.Clone(t.Past)
+		t.Past[change.Past-1].Due = change.Due
+		return
+	}
+	t.Due = change.Due
+	t.Expired = t.Expired && t.endedLate()
+}
+
+// clearLateness forgets the due date of a past limit whose expiry was lifted without a recount.
+func (t *Timer) clearLateness(expiry *passedDeadline) {
+	if past := t.pastLimitOf(expiry); past == nil || !past.endedLate() {
+		return
+	}
+	t.Past = slices.Clone(t.Past)
+	t.pastLimitOf(expiry).Due = time.Time{}
 }
 
 // pause opens a pause, or reopens one that ended at this instant.

@@ -3,10 +3,8 @@ package casefile
 import (
 	"cmp"
 	"slices"
-	"sort"
 	"time"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -23,7 +21,7 @@ func (d *decider) draftTimer(e *Entry, name string) *Timer {
 	t.Name, t.Pauses = name, pauses
 	for i := range e.TimerChanges {
 		if e.TimerChanges[i].Timer == name {
-			t.apply(&e.TimerChanges[i], e.EffectiveAt())
+			d.c.changeTimer(t, &e.TimerChanges[i], e)
 		}
 	}
 	return t
@@ -44,7 +42,11 @@ func (d *decider) activeTimers() []string {
 func (d *decider) updateClocks(e *Entry, to *procedure.State) error {
 	d.setFacts(e, to.Name, e.EffectiveAt())
 	for _, clock := range d.m.Clocks {
-		if err := d.updateClock(e, clock, to); err != nil {
+		update := d.updateClock
+		if d.c.Predecessor.clock(clock.Name) != nil {
+			update = d.updateInheritedClock
+		}
+		if err := update(e, clock, to); err != nil {
 			return err
 		}
 	}
@@ -73,27 +75,25 @@ func (d *decider) updateClock(e *Entry, clock *procedure.Clock, to *procedure.St
 
 // startTimer adds the start of a run of a clock or a visit, with its full allowance.
 func (d *decider) startTimer(e *Entry, name string, run int, a *procedure.Allowance, to *procedure.State) error {
-	at := e.EffectiveAt()
 	index, limit, err := d.chooseLimit(a)
 	if err != nil {
 		return err
 	}
-	if limit.IsShare() {
-		limit = d.allowedOf(limit, d.draftTimer(e, d.m.Clocks[0].Name), at)
-	}
-	change := TimerChange{Timer: name, Kind: TimerStart, Run: run, Limit: limit, LimitIndex: index, KeptStart: d.keptStart(name)}
-	at = cmp.Or(change.KeptStart, at)
-	if change.FirstDue, err = d.limitDue(limit, at, nil); err != nil {
+	change := TimerChange{Timer: name, Kind: TimerStart, Run: run, Limit: limit, LimitIndex: index}
+	if name != procedure.VisitClock {
+		change.KeptStart = d.keptStart(e, run)
+	} else if change.Limit, err = d.stepLimit(e, limit, to); err != nil {
 		return err
 	}
 	t := d.draftTimer(e, name)
-	t.start(&change, at)
-	change.Due = change.FirstDue
-	if change.Target, err = d.timerTarget(t, to.Name); err != nil {
+	d.c.changeTimer(t, &change, e)
+	dates, err := d.recount(t, to.Name)
+	if err != nil {
 		return err
 	}
-	if run > 1 && name != procedure.VisitClock {
-		change.FirstDue = time.Time{}
+	change.Due, change.Target = dates.due, dates.target
+	if run == 1 || name == procedure.VisitClock {
+		change.FirstDue = cmp.Or(dates.first, dates.due)
 	}
 	e.TimerChanges = append(e.TimerChanges, change)
 	return nil
@@ -114,77 +114,28 @@ func (d *decider) resumeTimer(e *Entry, t *Timer, state string) error {
 	if !t.Paused() {
 		return nil
 	}
-	at := e.EffectiveAt()
+	change := TimerChange{Kind: TimerResume, KeptStart: e.StatedSupply()}
+	at := cmp.Or(change.KeptStart, e.EffectiveAt())
 	t.resume(at)
-	return d.addTimerChange(e, t, TimerChange{Kind: TimerResume}, state, at)
+	return d.addTimerChange(e, t, change, state, at)
 }
 
-// addTimerChange adds a change to the draft, with the dues of t, which already reflects
-// the change.
-func (d *decider) addTimerChange(e *Entry, t *Timer, change TimerChange, state string, at time.Time) (err error) {
-	change.Timer = t.Name
-	if change.Due, err = d.timerDue(t, at); err != nil {
+// addTimerChange adds a change to the draft, with the due dates of t, which already reflects
+// the change. at is when the change takes effect.
+func (d *decider) addTimerChange(e *Entry, t *Timer, change TimerChange, state string, at time.Time) error {
+	dates, err := d.recount(t, state)
+	if err != nil {
 		return err
 	}
-	if change.Target, err = d.timerTarget(t, state); err != nil {
-		return err
-	}
-	e.TimerChanges = append(e.TimerChanges, change)
-	return nil
-}
-
-// extendTimers raises the limits that the move extends. They are counted from the same
-// start with the same pauses, no matter when the extension is granted.
-func (d *decider) extendTimers(e *Entry) (err error) {
-	for i := range d.plan.move.Extends {
-		x := &d.plan.move.Extends[i]
-		added, t := x.Limit.Limit, d.draftTimer(e, x.Clock)
-		for _, a := range d.cmd.Amounts {
-			switch {
-			case a.Clock != x.Clock:
-			case a.Until == 0:
-				added = a.Limit
-			default:
-				if added, err = d.amountUntil(t, x, a.Until); err != nil {
-					return err
-				}
-			}
-		}
-		change := TimerChange{Kind: TimerExtend, Added: added, OldDue: t.Due}
-		t.Limit.N = max(t.Limit.N, 1) + max(added.N, 1)
-		change.Limit = t.Limit
-		if err := d.addTimerChange(e, t, change, d.c.State, e.At); err != nil {
+	if t.Limit.Until != "" {
+		if dates.due, err = d.untilDue(t, at); err != nil {
 			return err
 		}
-		e.TimerChanges[len(e.TimerChanges)-1].setDueAhead(e)
 	}
+	change.Timer = t.Name
+	change.Due, change.Target = dates.due, dates.target
+	e.TimerChanges = append(e.TimerChanges, change)
 	return nil
-}
-
-// amountUntil returns the largest amount, within what an extension allows, with which a timer is due
-// on a date. If there is none it refuses, and names the nearest date that is possible.
-func (d *decider) amountUntil(t *Timer, x *procedure.Extension, until calendar.Date) (added calendar.Limit, err error) {
-	lastDay := func(n int) calendar.Date { // 0 while the timer is paused, or beyond the calendar
-		l := t.Limit
-		l.N = max(l.N, 1) + int64(n)
-		due, dueErr := d.limitDue(l, t.Started, t.Pauses)
-		if err = cmp.Or(err, dueErr); due.IsZero() {
-			return 0
-		}
-		return d.cal.DateOf(due.Add(-calendar.Tick)) // midnight belongs to the day it ends
-	}
-	n := sort.Search(int(max(x.Limit.N, 1)), func(i int) bool { day := lastDay(i + 1); return day == 0 || day > until })
-	switch nearest := lastDay(max(n, 1)); {
-	case err != nil:
-		return added, err
-	case nearest == 0:
-		return added, d.refuse(CodeClock, textNoDueToExtend(d.titleOf(x.Clock)), x.Clock)
-	case nearest != until:
-		refusal := d.refuse(CodeClock, textBadDate(d.titleOf(x.Clock), x, until, nearest), x.Clock)
-		return added, withArg(withArg(refusal, "limit", x.Limit.String()), "nearest", nearest.String())
-	}
-	added = calendar.Limit{N: int64(n), Unit: x.Limit.Unit}
-	return added, nil
 }
 
 func (tc *TimerChange) setDueAhead(e *Entry) { tc.DueAhead = tc.Due.After(e.At) }

@@ -102,6 +102,8 @@ func (h *history) give(r *rapid.T, cmd *Command, name string, now time.Time) {
 		g.Text = now.Add(days).Format(time.RFC3339)
 	case procedure.Enum:
 		g.Text = rapid.SampledFrom(f.Values).Draw(r, name)
+	case procedure.PersonalNumber:
+		g.Text = "001200000001"
 	default:
 		g.Text = "text"
 	}

@@ -170,6 +170,9 @@ func (o ForeignSystem) Calendar(string) *calendar.Calendar { return o.Hours }
 // CalendarAt implements [Register].
 func (o ForeignSystem) CalendarAt(time.Time) *calendar.Calendar { return o.Hours }
 
+// ReachesFinishedWork returns false, because the calendar is never corrected.
+func (o ForeignSystem) ReachesFinishedWork(time.Time) bool { return false }
+
 // Organisation implements [Register]. The organisation is unknown.
 func (o ForeignSystem) Organisation() *organisation.Timeline { return nil }
 

@@ -27,7 +27,7 @@ type Inherited struct {
 func InheritedLateness(h *History) *Inherited {
 	s := search{History: h}
 	clock, step := s.missedLimits()
-	if clock == nil && step == nil {
+	if clock == nil && step == nil || clock != nil && s.wasLateInBacklog(clock) {
 		return nil
 	}
 	came := s.lastHandover()

@@ -36,6 +36,9 @@ func (d dueMoved) find(s *search) {
 			before := moved[u.Timer]
 			moved[u.Timer] = append(before, e.Seq)
 			f := Finding{Count: len(before) + 1, From: u.OldDue, To: u.Due, Timer: u.Timer, Parties: []Party{holder(Held, e)}}
+			if e.Kind == casefile.Opened { // the values of a replacement chose a longer limit
+				f.Parties = lastHolder(&s.Case.Predecessor)
+			}
 			if reported || !u.Later && !e.Before.Clock(u.Timer).Expired && f.Count <= max(d.times, atMost(e)) && !lacksGround(e) {
 				continue
 			}
@@ -193,12 +196,12 @@ func (d early) hasMuchLeft(s *search, t *casefile.Timer, at time.Time) bool {
 // The clocks count the time in between, and the unit that received the dossier is answerable for
 // it. One working day is lawful: papers that come as the desk closes or on a closed day are entered
 // on the next open day. It cannot know why a dossier was entered late: a system may have been down
-// for days.
+// for days. The backlog that a district enters when it begins to use a procedure is not reported.
 type backdated struct{ apart calendar.Limit }
 
 func (d backdated) find(s *search) {
 	from, to := s.Case.Arrived, s.Case.Opened
-	if !from.Before(to) {
+	if !from.Before(to) || s.isBacklog() {
 		return
 	}
 	if full, _, err := s.Calendar.Due(d.apart, s.endOf(s.Calendar.DateOf(from)), nil); err != nil || s.Calendar.DueDate(full) >= s.Calendar.DateOf(to) {
@@ -210,6 +213,14 @@ func (d backdated) find(s *search) {
 			return
 		}
 	}
+}
+
+// isBacklog reports whether the case was received before its district began to use the procedure, so that nobody
+// answers for the time before its opening.
+func (s *search) isBacklog() bool {
+	return slices.ContainsFunc(s.Entries, func(e history.Entry) bool {
+		return e.Kind == casefile.ReceivedEarlier && e.Gap.Holder.IsZero()
+	})
 }
 
 // gapHolder returns who is charged with the gap of an entry.

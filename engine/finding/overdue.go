@@ -23,7 +23,7 @@ type overdue struct{ step bool }
 
 func (d overdue) find(s *search) {
 	for e := range s.reportable() {
-		if !e.IsOverdue() || d.step != (e.Deadline.Timer == procedure.VisitClock) || d.step && s.isStepExcused(e, s.Until) {
+		if !e.IsOverdue() || d.step != (e.Deadline.Timer == procedure.VisitClock) || d.step && s.isStepExcused(e, s.Until) || s.wasLateInBacklog(e) {
 			continue
 		}
 		if s.wasClosedByParent(e) {
@@ -40,6 +40,11 @@ func (d overdue) find(s *search) {
 		}
 		s.report(e, f)
 	}
+}
+
+// wasLateInBacklog reports whether the limit that e records as overdue ran out before a backlog case was entered.
+func (s *search) wasLateInBacklog(e *history.Entry) bool {
+	return e.Deadline.Due.Before(s.Case.Opened) && s.isBacklog()
 }
 
 // wasClosedByParent reports whether the limit that e records as overdue ran out while the case was closed
@@ -118,7 +123,7 @@ func (s *search) stepEnd(e *history.Entry, until time.Time) time.Time {
 
 // gapTime returns the working time of a gap in [since, until] in which an office owed work.
 func (s *search) gapTime(g *casefile.Gap, since, until time.Time) time.Duration {
-	if g.From.IsZero() || g.Wait != "" {
+	if g.Holder.IsZero() || g.Wait != "" {
 		return 0
 	}
 	if g.To.Before(until) {

@@ -158,7 +158,7 @@ func (s *search) arrivalBefore(e *history.Entry) *history.Entry {
 // with that, and no reproach if they only waited.
 func (s *search) holderUntil(until time.Time, e *history.Entry) []Party {
 	for i := range s.Entries[:e.Seq-1] {
-		if x := &s.Entries[i]; x.Gap.From.Before(until) && until.Before(x.Gap.To) {
+		if x := &s.Entries[i]; !x.Gap.Holder.IsZero() && x.Gap.From.Before(until) && until.Before(x.Gap.To) {
 			p := gapHolder(x)
 			if x.Gap.Wait != "" {
 				p.Part = Received

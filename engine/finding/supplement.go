@@ -43,7 +43,7 @@ func (s *search) receipt() (at time.Time, proof *history.Entry, earlier Party) {
 		return b.Receipt, &s.Entries[0], lastHolder(b)[0]
 	}
 	for i := len(s.Entries) - 1; i > 0; i-- {
-		if e := &s.Entries[i]; e.Kind == casefile.ReceivedEarlier {
+		if e := &s.Entries[i]; e.Kind == casefile.ReceivedEarlier && !e.Gap.Holder.IsZero() {
 			return s.Case.Arrived, e, gapHolder(e)
 		}
 	}

@@ -182,7 +182,7 @@ func (f *caseCount) judgeClock(k *casefile.Timer, by dueKind, at time.Time) verd
 		return judgeTimer(k, k.FirstDue, f.Calendar, at)
 	case by == promisedDue && !k.Promised.IsZero():
 		return judgeTimer(k, k.Promised, f.Calendar, at)
-	case slices.Contains(f.overdue, k.Name):
+	case slices.Contains(f.overdue, k.Name), k.WasLate():
 		return endedLate
 	case k.Due.IsZero() && !k.FirstDue.IsZero(): // the case ended while the clock was paused
 		return endedInTime

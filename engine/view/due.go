@@ -43,11 +43,12 @@ type CaseDue struct {
 	Changes []DueChange `json:"changes"`
 }
 
-// DueChange is an entry that moved a due date.
+// DueChange is an entry that moved a due date, or made it count from an earlier time.
 type DueChange struct {
 	Entry int64                    `json:"entry"` // the sequence number of the entry
 	At    time.Time                `json:"at"`    // when the entry was made
-	Kind  casefile.TimerChangeKind `json:"kind"`  // what moved the date: "extend", "move", "recompute" or "backdate"
+	Kind  casefile.TimerChangeKind `json:"kind"`  // what the entry did to the limit
+	Why   string                   `json:"why"`   // the cause, in the reader's language
 	Added *string                  `json:"added"` // the amount of an extension, in words; otherwise null
 	From  *time.Time               `json:"from"`  // the due date before the entry; null if there was none
 	To    *time.Time               `json:"to"`    // the due date after the entry; null if there was none

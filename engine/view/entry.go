@@ -91,7 +91,8 @@ type EntryDocument struct {
 type TimerChange struct {
 	Name     string     `json:"name"`               // the name of the clock, or "visit" for the limit of the step
 	Kind     string     `json:"kind"`               // what happened to the limit
-	Run      int        `json:"run,omitempty"`      // the number of the run that starts, from 1
+	Run      int        `json:"run,omitempty"`      // the number of the run that starts, is taken over or is recounted, from 1
+	Since    *time.Time `json:"since,omitempty"`    // the earlier time from which it starts or resumes, if not that of the entry
 	Limit    string     `json:"limit,omitempty"`    // the whole allowance after a start or an extension: "2 working days"
 	Added    string     `json:"added,omitempty"`    // the amount of an extension, written like Limit
 	Old      *time.Time `json:"old,omitempty"`      // the due date before it was extended, moved or recomputed

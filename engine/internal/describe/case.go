@@ -295,6 +295,7 @@ func (c *Case) clock(t *casefile.Timer) view.Clock {
 	doc.Provisional = view.IsProvisional(c.Calendar(), t.Due)
 	if !t.Active {
 		doc.Stopped = timeOrNull(t.Stopped)
+		doc.Overdue = t.Expired || !t.Due.IsZero() && t.Stopped.After(t.Due) // an earlier receipt records no expiry then
 	}
 	if def := c.Machine.Clock(t.Name); def != nil {
 		doc.Title = def.Title.In(c.Lang)
@@ -494,6 +495,9 @@ func (c *Case) Notice(e *casefile.Entry) *string {
 			heads := c.confirmers(c.Now)
 			from := view.FormatTime(p.Stated, c.Calendar().Zone())
 			return new(c.say("The time limits will count from %s once %s confirms", from, heads))
+		}
+		if len(c.File.Predecessor.Clocks) > 0 {
+			return new(c.say("This case replaces a voided one of the same applicant, and takes over its time limits as they stood"))
 		}
 		if p := &c.File.Predecessor; p.TakesOver(c.Calendar(), c.File.Opened) {
 			from := view.FormatTime(p.Receipt, c.Calendar().Zone())

@@ -36,7 +36,7 @@ func (c *Case) Dues(clock string) ([]view.CaseDue, error) {
 	slices.SortStableFunc(timers, func(a, b *casefile.Timer) int { return CompareTimes(earliest(a), earliest(b)) })
 	dues := make([]view.CaseDue, len(timers))
 	for i, t := range timers {
-		dues[i] = view.CaseDue{Clock: c.clock(t), Basis: []string{}, Changes: c.dueChanges(t.Name)}
+		dues[i] = view.CaseDue{Clock: c.clock(t), Basis: []string{}, Changes: c.dueChanges(t)}
 		if err := c.prove(&dues[i], t); err != nil {
 			return nil, err
 		}
@@ -52,35 +52,6 @@ func CompareTimes(a, b time.Time) int {
 	return a.Compare(b)
 }
 
-// dueChanges returns the entries that moved the due of a timer in its last run: an extension,
-// a new date in the field that holds it, a corrected calendar, an earlier receipt or a migration.
-func (c *Case) dueChanges(timer string) []view.DueChange {
-	changes := []view.DueChange{}
-	for i := range c.Entries {
-		e := &c.Entries[i]
-		for j := range e.TimerChanges {
-			t := &e.TimerChanges[j]
-			if t.Timer != timer {
-				continue
-			}
-			switch t.Kind {
-			case casefile.TimerStart:
-				changes = changes[:0]
-			case casefile.TimerExtend, casefile.TimerMove, casefile.TimerRecompute, casefile.TimerBackdate, casefile.TimerMigrate:
-				if t.OldDue.Equal(t.Due) {
-					continue
-				}
-				change := view.DueChange{Entry: e.Seq, At: e.At, Kind: t.Kind, From: timeOrNull(t.OldDue), To: timeOrNull(t.Due)}
-				if t.Kind == casefile.TimerExtend {
-					change.Added = orNull(t.Added.Text().In(c.Lang))
-				}
-				changes = append(changes, change)
-			}
-		}
-	}
-	return changes
-}
-
 // prove adds the proof of a timer's last run to its document.
 func (c *Case) prove(doc *view.CaseDue, t *casefile.Timer) error {
 	state := c.Machine.State(c.File.State)
@@ -93,7 +64,7 @@ func (c *Case) prove(doc *view.CaseDue, t *casefile.Timer) error {
 		doc.Title = c.say("Time limit of step «") + state.Title.In(c.Lang) + "»"
 	}
 	if published, _ := casefile.PublishedTime(c.Machine, c.File); t.Name == procedure.VisitClock && published.N > 0 {
-		doc.Published = new(publishedTime(within.Limits[0].Limit, published, t.Limit.Limit).In(c.Lang))
+		doc.Published = new(publishedTime(within.Limits[0].Limit, published, cmp.Or(t.BaseLimit, t.Limit).Limit).In(c.Lang))
 	}
 	if doc.Due != nil {
 		doc.Expires = new(doc.Due.Add(calendar.Tick))
@@ -137,19 +108,21 @@ func (c *Case) prove(doc *view.CaseDue, t *casefile.Timer) error {
 
 // publishedTime sets the time that the table publishes for a step beside the time that this case allows.
 func publishedTime(share procedure.Limit, published, allowed calendar.Limit) i18n.Text {
-	hours := func(l calendar.Limit) i18n.Text {
-		if l.N < 60 || l.N%60 == 0 {
-			return l.Text()
-		}
-		return i18n.T("%d h %d min of working time", l.N/60, l.N%60)
-	}
 	switch {
 	case share.IsRest:
-		return i18n.T("No time is published for this step; this case allows %s.", hours(allowed))
+		return i18n.T("No time is published for this step; this case allows %s.", hoursAndMinutes(allowed))
 	case allowed.N >= published.N:
-		return i18n.T("Published time: %s; this case allows all of it.", hours(published))
+		return i18n.T("Published time: %s; this case allows all of it.", hoursAndMinutes(published))
 	}
-	return i18n.T("Published time: %s; this case allows %s, because its total holds fewer office hours than the steps add up to.", hours(published), hours(allowed))
+	return i18n.T("Published time: %s; this case allows %s, because its total holds fewer office hours than the steps add up to.", hoursAndMinutes(published), hoursAndMinutes(allowed))
+}
+
+// hoursAndMinutes is the text of a limit, except that many working minutes are also given in hours.
+func hoursAndMinutes(l calendar.Limit) i18n.Text {
+	if l.Unit != calendar.WorkingMinute || l.N < 60 || l.N%60 == 0 {
+		return l.Text()
+	}
+	return i18n.T("%d h %d min of working time", l.N/60, l.N%60)
 }
 
 // RecomputedDue describes a due of a case that a change of the calendar moved. The visit has no title.

@@ -260,10 +260,9 @@ func newTimerChange(t *casefile.TimerChange) view.TimerChange {
 		Name: t.Timer, Kind: string(t.Kind), Run: t.Run, Old: timeOrNull(t.OldDue),
 		Due: timeOrNull(t.Due), Target: timeOrNull(t.Target), Promised: timeOrNull(t.Promised),
 	}
-	if t.Kind == casefile.TimerStart || t.Kind == casefile.TimerExtend || t.Kind == casefile.TimerCorrect || t.Kind == casefile.TimerMigrate {
-		v.Limit = casefile.LimitText(t.Limit)
-	}
-	if t.Kind == casefile.TimerExtend {
+	v.Limit = casefile.LimitText(t.Limit)
+	v.Since = timeOrNull(t.KeptStart)
+	if t.Kind == casefile.TimerExtend || t.Kind == casefile.TimerFollow {
 		v.Added = t.Added.String()
 	}
 	return v

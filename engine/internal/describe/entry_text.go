@@ -30,6 +30,9 @@ func (c *Case) message(e *casefile.Entry) string {
 	if e.Kind.ChangesState() && e.Outcome == "" {
 		parts = append(parts, c.say("held by ")+c.holderTitle(e))
 	}
+	if came := e.StatedSupply(); !came.IsZero() {
+		parts = append(parts, c.say("the applicant came at %s", view.FormatTime(came, c.Calendar().Zone())))
+	}
 	if h := e.Handover; h.ReturnNumber > 0 {
 		parts = append(parts, c.say("return no. ")+strconv.Itoa(h.ReturnNumber))
 	}
@@ -228,6 +231,9 @@ func (c *Case) actor(e *casefile.Entry) string {
 
 // heldBy names the holder after an entry.
 func (c *Case) heldBy(e *casefile.Entry) string {
+	if e.Holder.IsZero() {
+		return ""
+	}
 	return c.say("; held by ") +
 		textIf(e.Holder.Officer != "", c.Names.Officer(e.Holder.Officer)+", ") + c.holderTitle(e)
 }
@@ -275,7 +281,17 @@ func (c *Case) timerChange(t *casefile.TimerChange) string {
 		return what + c.say(" until ") + due()
 	case casefile.TimerPause:
 		return what + c.say(" paused")
-	case casefile.TimerExtend:
+	case casefile.TimerInherit:
+		return c.say("%s taken over from the voided case: %s", what, due())
+	case casefile.TimerRecount:
+		if t.Timer == procedure.VisitClock {
+			return c.say("a step that had ended late is due %s", due())
+		}
+		if t.Past > 0 {
+			return c.say("the earlier limit of %s is due %s", what, due())
+		}
+		return what + c.say(" moved to ") + due()
+	case casefile.TimerExtend, casefile.TimerFollow:
 		return what + c.say(" extended until ") + due()
 	case casefile.TimerMove, casefile.TimerRecompute, casefile.TimerCorrect, casefile.TimerBackdate, casefile.TimerMigrate:
 		if t.Due.Equal(t.OldDue) {

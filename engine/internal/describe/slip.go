@@ -68,10 +68,10 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 	}
 	switch kind {
 	case view.SlipReceipt:
-		if e.Kind != casefile.Opened {
+		if c.countsFromStatedReceipt() {
+			due = cmp.Or(c.backdatedDue(), due)
+		} else if e.Kind != casefile.Opened {
 			s.Received = c.slipTime(h.Calendar, cmp.Or(c.File.Predecessor.Receipt, e.At))
-		} else if !c.File.Arrived.Equal(c.File.Opened) {
-			due = c.backdatedDue()
 		}
 		for i := range h.Entries[:at+1] {
 			for _, d := range h.Entries[i].Documents {
@@ -108,6 +108,12 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 	s.Address, s.Phone, s.ResultBy = c.contact()
 	s.Values, s.Desk = c.entered(), c.desk()
 	return s, true
+}
+
+// countsFromStatedReceipt reports whether a clock of the case starts at a confirmed, earlier time of receipt.
+func (c *Case) countsFromStatedReceipt() bool {
+	f := c.File
+	return f.Arrived.Before(f.Opened) && slices.ContainsFunc(f.Clocks, func(t casefile.Timer) bool { return t.FirstStarted.Equal(f.Arrived) })
 }
 
 // backdatedDue returns the due that a receipt promises when it counts from the confirmed, earlier time.

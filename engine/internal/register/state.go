@@ -415,3 +415,6 @@ func (s *State) chain(changes []Record, by string, at time.Time) ([]Record, erro
 	}
 	return changes, nil
 }
+
+// ReachesFinishedWork implements casefile.Calendars.
+func (s *State) ReachesFinishedWork(time.Time) bool { return false }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"reflect"
 	"slices"
 
 	"github.com/motcua/motcua/engine/casefile"
@@ -227,7 +228,7 @@ func (ca *caseAudit) auditOpening(e *casefile.Entry) error {
 	ca.c.Parent = o.Parent
 	ca.c.Follows = o.Follows
 	ca.c.Predecessor = o.Predecessor
-	return ca.auditPredecessor(o, e.Rules)
+	return ca.auditPredecessor(e)
 }
 
 // auditEditions checks the register position, rules edition and calendar version of an entry.
@@ -324,8 +325,13 @@ func (ca *caseAudit) auditWordings() error {
 
 // auditPredecessor checks an opening's description of the case it follows against that case's
 // journal.
-func (ca *caseAudit) auditPredecessor(o *casefile.Opening, rules int) error {
-	if p := o.Predecessor; p == (casefile.Predecessor{}) || o.Parent.Case != "" && p == (casefile.Predecessor{Excluded: p.Excluded}) {
+func (ca *caseAudit) auditPredecessor(e *casefile.Entry) error {
+	o := e.Opening
+	var none casefile.Predecessor
+	if o.Parent.Case != "" {
+		none.Excluded = o.Predecessor.Excluded
+	}
+	if reflect.DeepEqual(o.Predecessor, none) {
 		return nil
 	}
 	var past casefile.PredecessorBuilder
@@ -334,11 +340,8 @@ func (ca *caseAudit) auditPredecessor(o *casefile.Opening, rules int) error {
 			return err
 		}
 	}
-	want := past.Predecessor(o.Procedure)
-	if ca.predecessor = want; rules < 2 {
-		want.Clock, want.EndedBy = "", ""
-	}
-	if want.Inferred = o.Predecessor.Inferred; want != o.Predecessor {
+	ca.predecessor = past.Predecessor(o.Procedure)
+	if cal := ca.state.CalendarAt(e.At); cal == nil || !past.Matches(e, cal) {
 		return ca.discrepancy(1, i18n.T("the previous case was not in the state that this entry records"))
 	}
 	return nil

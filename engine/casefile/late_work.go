@@ -1,0 +1,153 @@
+package casefile
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// This file applies a corrected calendar to late work: the steps, runs of clocks and past limits that ended after their
+// due date. Work that ended in time is left alone, so a correction never makes it late.
+
+// HasLateWork reports whether a step or a clock of the case has ended late, or was late when it was extended.
+// Only then can a corrected calendar affect the case once it has ended.
+func (c *Case) HasLateWork() bool {
+	for i := range c.Clocks {
+		if c.Clocks[i].WasLate() {
+			return true
+		}
+	}
+	isLate := func(past PastLimit) bool { return past.endedLate() }
+	return c.hasEndedLate(&c.Visit) || slices.ContainsFunc(c.Visit.Past, isLate)
+}
+
+// hasEndedLate reports whether a timer of the case has stopped after its due date, and was not a wait.
+func (c *Case) hasEndedLate(t *Timer) bool {
+	return t.endedLate() && (t != &c.Visit || c.isStepOverdue())
+}
+
+// correctEndedCase records what the record made at the given time does to the late work of an ended case, if anything.
+func (d *decider) correctEndedCase(recorded time.Time) error {
+	recounts, err := d.recountForRecord(recorded)
+	if err != nil || len(recounts) == 0 {
+		return err
+	}
+	at := recorded.Add(calendar.Tick)
+	d.cal = d.calendars.CalendarAt(at)
+	e := d.draft(at, Recomputed)
+	e.Event = EventRecompute
+	e.TimerChanges = append(e.TimerChanges, recounts...)
+	if err := d.emit(e); err != nil {
+		return err
+	}
+	return d.liftCorrected()
+}
+
+// isLateWorkBehind reports whether a record made since the last entry of an ended case, and before now, affects it.
+func (d *decider) isLateWorkBehind(now time.Time) bool {
+	if !d.c.HasLateWork() {
+		return false
+	}
+	for r := d.org.NextChange(d.c.At); !r.IsZero() && r.Before(now); r = d.org.NextChange(r.Add(calendar.Tick)) {
+		if recounts, err := d.recountForRecord(r); err != nil || len(recounts) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// recountForRecord is recountLateWork for the calendar that was recorded at the given time, if one was.
+func (d *decider) recountForRecord(recorded time.Time) ([]TimerChange, error) {
+	at := recorded.Add(calendar.Tick)
+	former, corrected := d.calendars.CalendarAt(recorded), d.calendars.CalendarAt(at)
+	if former == nil || corrected == nil || former.Version() == corrected.Version() {
+		return nil, nil
+	}
+	counter := decider{cal: corrected, calendars: d.calendars, c: d.c, editionsBehind: d.editionsBehind}
+	return counter.recountLateWork(former, at)
+}
+
+// recountLateWork returns the later due dates that late work gets because the decider's calendar replaces former at
+// the given time. A run that has ended is recounted only if a closure or a worked day has changed within it.
+func (d *decider) recountLateWork(former *calendar.Calendar, at time.Time) (recounts []TimerChange, err error) {
+	if d.edition() < 3 || !d.c.HasLateWork() {
+		return nil, nil
+	}
+	var changed []calendar.Date
+	if d.calendars.ReachesFinishedWork(at) {
+		changed = calendar.ChangedDays(former, d.cal)
+	}
+	recounts, err = d.recountLateLimits(recounts, &d.c.Visit, changed)
+	if err != nil {
+		return nil, err
+	}
+	for i := range d.c.Clocks {
+		if recounts, err = d.recountLateLimits(recounts, &d.c.Clocks[i], changed); err != nil {
+			return nil, err
+		}
+	}
+	return recounts, nil
+}
+
+// recountLateLimits appends the recounts of one timer: of its past limits, and then of its latest run.
+func (d *decider) recountLateLimits(recounts []TimerChange, t *Timer, changed []calendar.Date) ([]TimerChange, error) {
+	add := func(limit *Timer, position int) error {
+		first, last := d.cal.DateOf(limit.Started), d.cal.DateOf(limit.Stopped)
+		isWithin := func(day calendar.Date) bool { return first <= day && day <= last }
+		if !t.isInRun(limit.Run) && !slices.ContainsFunc(changed, isWithin) {
+			return nil
+		}
+		due, err := d.endedLimitDue(limit)
+		if due.After(limit.Due) {
+			recounts = append(recounts, TimerChange{Timer: t.Name, Kind: TimerRecount, Run: limit.Run, Past: position, OldDue: limit.Due, Due: due})
+		}
+		return err
+	}
+	for i := range t.Past {
+		if !t.Past[i].endedLate() {
+			continue
+		}
+		if err := add(t.Past[i].timer(), i+1); err != nil {
+			return nil, err
+		}
+	}
+	if !d.c.hasEndedLate(t) {
+		return recounts, nil
+	}
+	err := add(t, 0)
+	return recounts, err
+}
+
+// endedLimitDue returns the due date that the decider's calendar gives a limit which has ended.
+func (d *decider) endedLimitDue(t *Timer) (time.Time, error) {
+	if t.Limit.Until != "" {
+		return d.passedDateDue(t)
+	}
+	return d.timerDue(t)
+}
+
+// passedDateDue returns the due date of an "until" limit without reading its field again. It moves only
+// if its date has become a closed day (Civil Code 2015 art. 148(5)).
+func (d *decider) passedDateDue(t *Timer) (time.Time, error) {
+	if d.edition() < 3 || t.Due.IsZero() || d.c.Value(t.Limit.Until).Type != procedure.Date {
+		return t.Due, nil
+	}
+	day := d.cal.DueDate(t.Due)
+	if len(d.cal.Hours(day)) > 0 {
+		return t.Due, nil
+	}
+	due, err := ignoreRange(d.cal.CloseOf(day.Civil()))
+	return calendar.Later(t.Due, due), err
+}
+
+// hasOwnExpiry reports whether an Expired entry refers to the limit that a timer has now, and not only to a past one.
+func (f *foldState) hasOwnExpiry(t *Timer) bool {
+	for i := range f.deadlines {
+		if passed := &f.deadlines[i]; passed.kind == Expired && passed.Timer == t.Name && passed.Run == t.Run && t.pastLimitOf(passed) == nil {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,78 @@
+package casefile
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// StatedSupply returns the time at which the applicant came, if the entry is a move that states one. Otherwise
+// it returns zero.
+func (e *Entry) StatedSupply() time.Time {
+	if e.Kind != Moved && e.Kind != Stayed {
+		return time.Time{}
+	}
+	return e.Gap.From
+}
+
+// takesStatedSupply reports whether a move may end the applicant's wait that the case is in: it leads on to an open
+// state, or it stays and takes a requested document. Only an officer can attest when the applicant came.
+func (d *decider) takesStatedSupply(mv *procedure.Move) bool {
+	if d.edition() < 3 || d.c.Wait != procedure.WaitsForApplicant || !isOfficer(d.cmd.Actor) && d.cmd.Actor != Engine {
+		return false
+	}
+	if d.m.Field(StatedName) != nil { // the name is taken
+		return false
+	}
+	if d.m.NextOpenState(mv) != nil {
+		return true
+	}
+	if mv.Suspends != nil || !awaitsApplicant(d.m, d.c) || slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return b.To != "" }) {
+		return false
+	}
+	return slices.ContainsFunc(d.c.Lacks, func(name string) bool {
+		return acceptsInput(mv, name) || d.c.hasItem(name) && takesItems(d.m, d.c, mv)
+	})
+}
+
+// supplyField returns the optional field in which an officer states when the applicant came.
+func (d *decider) supplyField(now time.Time) Field {
+	from, _ := supplyBounds(d.c, now)
+	f := d.statedField(labelCameAt, from, now)
+	f.Need = Optional
+	return f
+}
+
+// stateSupply checks the time at which the command says that the applicant came, and records it as the gap of the
+// planned move. The clocks then resume or restart at that time. No head confirms it, because it gains the office no time.
+func (d *decider) stateSupply(e *Entry, mv *procedure.Move) error {
+	stated := d.cmd.Stated
+	if stated.IsZero() {
+		return nil
+	}
+	if !d.takesStatedSupply(mv) {
+		return d.refuseUnwanted(textTakesNoReceipt(mv), StatedName)
+	}
+	if from, _ := supplyBounds(d.c, e.At); stated.Before(from) || stated.After(e.At) {
+		return d.refuse(CodeNeeds, textOutsideWait(d.minute(from), d.minute(e.At)), StatedName)
+	}
+	e.Gap = Gap{From: stated, To: e.At}
+	if d.plan.to != nil {
+		e.Gap.Holder = d.c.Holder
+		return nil
+	}
+	// The Supplied entry that follows a staying move charges the holder.
+	isMissing := func(name string) bool { return findDocument(e.Documents, name) == nil }
+	if !d.c.fold.awaitsDocuments || !awaitsApplicant(d.m, d.c) || slices.ContainsFunc(d.c.Lacks, isMissing) {
+		return d.refuseUnwanted(textWaitGoesOn, StatedName)
+	}
+	return nil
+}
+
+var textWaitGoesOn = i18n.T("the case still waits for documents; state when the applicant came only with the last of them")
+
+func textTakesNoReceipt(mv *procedure.Move) i18n.Text {
+	return i18n.T("«%s» takes no time of receipt; only an officer who ends a wait for the applicant can state when they came", mv.Title)
+}
