@@ -67,6 +67,9 @@ type preview struct {
 	Digest, Confirm, Caveat string
 	Changes, Warnings       []string
 	Cases, MoreCases        []touchedCase
+	// NoLongerLate has a row for each time limit that a case stops missing. Confidential cases are only counted.
+	NoLongerLate             []touchedCase
+	ConfidentialNoLongerLate int
 }
 
 type touchedCase struct {
@@ -218,6 +221,14 @@ func (c *change) newPreview(d *view.LoadedDistrict, digest string) *preview {
 	for _, l := range c.listed {
 		touch(l.Number, l.Effects[0])
 	}
+	for _, m := range d.NoLongerLate {
+		row := touchedCase{Number: m.Number, Effects: []string{view.Capitalise(m.Message)}}
+		if maySee {
+			row.URL = caseURL(m.Number)
+		}
+		p.NoLongerLate = append(p.NoLongerLate, row)
+	}
+	p.ConfidentialNoLongerLate = d.ConfidentialNoLongerLate
 	p.Cases = firstN(all, maxTouchedRows)
 	p.MoreCases = all[len(p.Cases):]
 	return p

@@ -113,6 +113,12 @@ func loadResultText(l view.LoadResult, lang i18n.Lang) string {
 		for _, m := range d.MovedDues {
 			p.Line("%s", p.Say("  case %s has a new due date. %s", m.Number, m.Message))
 		}
+		for _, m := range d.NoLongerLate {
+			p.Line("%s", p.Say("  case %s is no longer late for a time limit. %s", m.Number, m.Message))
+		}
+		if n := d.ConfidentialNoLongerLate; n > 0 {
+			p.Line("  %s", p.Say("%d confidential {case is|cases are} no longer late for a time limit.", n))
+		}
 		for _, u := range d.Unattended {
 			p.Line("%s", p.Say("  case %s: %s", u.Number, u.Message))
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errs"
 	"github.com/motcua/motcua/engine/internal/feature"
+	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
@@ -29,7 +30,7 @@ type LoadOptions struct {
 	// It is discarded if its author loses the right to load it before the date. The history records which of its
 	// changes were skipped, or that it was discarded.
 	On calendar.Date
-	// DryRun checks the file, and reports its changes and the open cases that they affect. Nothing is written.
+	// DryRun checks the file, and reports its changes and the cases that they affect. Nothing is written.
 	DryRun bool
 	// By is the author that the register records: the id of an officer who serves in the district before the change, or
 	// "district:officer" for an officer of another district. The first file of a district may name any of its own
@@ -152,13 +153,26 @@ func (c Client) loadDistrict(ctx context.Context, f engine.File, o tenant.LoadOp
 	if err != nil {
 		return view.LoadResult{}, err
 	}
+	confidential := countConfidentialLifts(l.Adjusted)
 	l.Adjusted, err = call.WithoutHiddenMoves(ctx, l.Adjusted)
 	if err != nil {
 		return view.LoadResult{}, err
 	}
 	doc, err := call.describeLoad(ctx, &l, o.On)
 	doc.DryRun = o.DryRun
+	doc.ConfidentialNoLongerLate = confidential
 	return view.LoadResult{Districts: []view.LoadedDistrict{doc}}, err
+}
+
+// countConfidentialLifts returns the number of confidential cases that meet a time limit which they had missed.
+func countConfidentialLifts(adjusted []node.Adjustment) int {
+	cases := map[string]bool{}
+	for _, a := range adjusted {
+		if a.IsConfidential && len(a.Lifted) > 0 {
+			cases[a.Case] = true
+		}
+	}
+	return len(cases)
 }
 
 // onlyCalendars restricts a lookup to the files of calendars.
@@ -239,6 +253,12 @@ func (c *call) describeLoad(ctx context.Context, l *tenant.Loaded, on calendar.D
 		}
 		for _, due := range r.Dues {
 			doc.MovedDues = append(doc.MovedDues, d.RecomputedDue(r.Case, r.Number, due.Clock, due.Title, due.From, due.To))
+		}
+		if r.IsConfidential {
+			continue
+		}
+		for _, due := range r.Lifted {
+			doc.NoLongerLate = append(doc.NoLongerLate, d.RecomputedDue(r.Case, r.Number, due.Clock, due.Title, due.From, due.To))
 		}
 	}
 	doc.Planned, err = c.Registry.PlannedDates(ctx, l.District)

@@ -125,6 +125,10 @@ func (s *storeSource) Rows(keys []store.Key) ([]store.Row, error) { return s.sto
 
 func (s *storeSource) Summarised(district string) (c replay.Summarised, err error) {
 	c.Log, c.Register, err = node.SummaryCursors(s.ctx, s.store, district)
+	if err != nil {
+		return c, err
+	}
+	c.Corrected, err = node.CorrectedUpTo(s.ctx, s.store, district)
 	return c, err
 }
 

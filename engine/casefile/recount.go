@@ -191,6 +191,8 @@ func (r *recounter) change(e *Entry, change *TimerChange) {
 			_, limit, _ := r.chooseLimit(&clock.Within) // a guard that fails gives no limit
 			next.clockLimits = append(next.clockLimits, limit)
 		}
+	case change.Kind == TimerRecount:
+		r.noteRecount(e, change)
 	case run == nil:
 	case change.Kind == TimerCorrect:
 		r.choose(run, e, change.Limit)
@@ -198,6 +200,13 @@ func (r *recounter) change(e *Entry, change *TimerChange) {
 		run.recorded = change.BaseLimit
 	case change.Kind == TimerExtend:
 		run.extensions = append(run.extensions, extension{e.Seq, e.At, change.Added})
+	}
+}
+
+// noteRecount counts a finished run under the calendar of the entry that recounts it.
+func (r *recounter) noteRecount(e *Entry, change *TimerChange) {
+	if run := r.run(&Timer{Name: change.Timer, Run: change.Run}); run != nil {
+		run.calendar = e.Calendar
 	}
 }
 

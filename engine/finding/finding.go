@@ -126,6 +126,17 @@ func FindLatest(r Register, h *History) []Finding {
 	return (&search{History: h}).run(r, !h.Case.Ended()) // praise for an ending depends on all other findings
 }
 
+// keepsIndicators reports whether a case is judged by the same indicators after an entry as before it. Neither an
+// answer nor the recount of an ended case brings in later ones.
+func keepsIndicators(e *history.Entry) bool {
+	return e.Kind.IsAnnotation() || e.Before.Ended() && isCalendarCorrection(e.Entry)
+}
+
+// isCalendarCorrection reports whether an entry is of a kind that a corrected calendar causes.
+func isCalendarCorrection(e *casefile.Entry) bool {
+	return e.Kind == casefile.Recomputed || e.Kind == casefile.Lifted
+}
+
 // run runs all case detectors that are in force, and returns their findings.
 func (s *search) run(r Register, onlyLatest bool) []Finding {
 	h := s.History
@@ -133,7 +144,7 @@ func (s *search) run(r Register, onlyLatest bool) []Finding {
 		return nil
 	}
 	last := len(h.Entries) - 1
-	for last > 0 && h.Entries[last].Kind.IsAnnotation() { // an answer must not change the indicators
+	for last > 0 && keepsIndicators(&h.Entries[last]) {
 		last--
 	}
 	f := r.Framework(h.Entries[last].Register)

@@ -74,9 +74,9 @@ func lacksGround(e *history.Entry) bool {
 }
 
 // liftedOverdue finds a clock that had run out and was given more time by a calendar
-// corrected afterwards. A closure recorded in advance lifts nothing, nor does one after
-// which the case is still late. Nobody is at fault, but it should be visible. It cannot
-// know when a closure was decided, only when it was recorded.
+// corrected afterwards, whether it was still running or had stopped. A closure recorded in advance
+// lifts nothing, nor does one after which the case is still late. Nobody is at fault, but it should
+// be visible. It cannot know when a closure was decided, only when it was recorded.
 type liftedOverdue struct{}
 
 func (liftedOverdue) find(s *search) {
@@ -84,11 +84,26 @@ func (liftedOverdue) find(s *search) {
 		if e.Kind != casefile.Lifted || e.Deadline.Class != casefile.Overdue {
 			continue
 		}
+		t := e.Before.Clock(e.Deadline.Timer)
+		if t == nil || s.wasLiftedBefore(e) {
+			continue
+		}
 		// An overdue that is lifted because a child's end was reported late keeps its due.
-		if t := e.Before.Clock(e.Deadline.Timer); t != nil && t.Due.After(e.EffectiveAt()) {
+		isPunctual := t.Due.After(e.EffectiveAt())
+		if slices.ContainsFunc(s.Recounts, func(r history.Recount) bool { return r.Lifted == e.Entry }) {
+			isPunctual = !s.IsLate(t.Name, e.Deadline.Run)
+		}
+		if isPunctual {
 			s.report(e, Finding{Cites: []int64{e.Deadline.Lifts}, From: e.Deadline.Due, Timer: t.Name, Parties: s.holderUntil(e.Deadline.Due, e)})
 		}
 	}
+}
+
+// wasLiftedBefore reports whether a recount had lifted the same record as e, before a reopening brought it back.
+func (s *search) wasLiftedBefore(e *history.Entry) bool {
+	return slices.ContainsFunc(s.Recounts, func(r history.Recount) bool {
+		return r.Lifted != nil && r.Lifted.Seq < e.Seq && r.Lifted.Deadline.Lifts == e.Deadline.Lifts
+	})
 }
 
 // emptyStep finds a unit that completed a step within minutes, without the papers or

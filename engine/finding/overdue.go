@@ -26,19 +26,23 @@ func (d overdue) find(s *search) {
 		if !e.IsOverdue() || d.step != (e.Deadline.Timer == procedure.VisitClock) || d.step && s.isStepExcused(e, s.Until) || s.wasLateInBacklog(e) {
 			continue
 		}
-		if s.wasClosedByParent(e) {
+		x := s.Expiry(e)
+		if s.wasClosedByParent(x) {
 			continue
 		}
-		f := Finding{From: e.Deadline.Due, To: e.Deadline.Due, Timer: e.Deadline.Timer}
+		f := Finding{From: x.Deadline.Due, To: x.Deadline.Due, Timer: e.Deadline.Timer}
 		if d.step {
 			f.Parties = []Party{s.stepHolder(e)}
 		} else {
-			f.From, f.Lost, f.Cites, f.Parties = s.worstDelay(e, e.Before.Clock(e.Deadline.Timer).Started, e.Deadline.Due)
+			f.From, f.Lost, f.Cites, f.Parties = s.worstDelay(x, e.Before.Clock(e.Deadline.Timer).Started, x.Deadline.Due)
 		}
 		if len(f.Parties) == 0 {
 			continue // the case lay at a vacant desk, or with an outside body
 		}
-		s.report(e, f)
+		// A recount does not change which entry proves the finding, so that the finding keeps its answers.
+		f.Cites = slices.DeleteFunc(f.Cites, func(seq int64) bool { return seq > e.Seq })
+		f.Cites = append(f.Cites, e.Seq)
+		s.add(x.At, f)
 	}
 }
 
@@ -58,6 +62,7 @@ func (s *search) wasClosedByParent(e *history.Entry) bool {
 // stepHolder returns the party answerable for the step that e records as overdue. That is whoever
 // ended the case by mistake if the limit ran out before it was reopened, or the gap took most of it.
 func (s *search) stepHolder(e *history.Entry) Party {
+	e = s.Expiry(e)
 	v := &e.Before.Visit
 	for i := range s.Entries[:e.Seq-1] {
 		x, due := &s.Entries[i], e.Deadline.Due
@@ -72,8 +77,11 @@ func (s *search) stepHolder(e *history.Entry) Party {
 // those that are excused by then.
 func (s *search) overdueSteps(since, until time.Time) (steps []*history.Entry) {
 	for i := range s.Entries {
-		if e := &s.Entries[i]; e.IsOverdue() && e.Deadline.Timer == procedure.VisitClock &&
-			!e.Deadline.Due.Before(since) && !e.Deadline.Due.After(until) && !s.isStepExcused(e, until) {
+		e := &s.Entries[i]
+		if !e.IsOverdue() || e.Deadline.Timer != procedure.VisitClock {
+			continue
+		}
+		if due := s.Expiry(e).Deadline.Due; !due.Before(since) && !due.After(until) && !s.isStepExcused(e, until) {
 			steps = append(steps, e)
 		}
 	}
@@ -83,7 +91,7 @@ func (s *search) overdueSteps(since, until time.Time) (steps []*history.Entry) {
 // isStepExcused reports whether nobody answers for the step that e records as overdue: it lay at a vacant desk, or
 // was still within its published time when it ended, or at until.
 func (s *search) isStepExcused(e *history.Entry, until time.Time) bool {
-	if s.isVacant(&e.Before.Holder, e.Deadline.Due) {
+	if x := s.Expiry(e); s.isVacant(&x.Before.Holder, x.Deadline.Due) {
 		return true
 	}
 	from := s.answerableFrom(e.Machine, e.Before)
@@ -139,8 +147,9 @@ func (s *search) gapTime(g *casefile.Gap, since, until time.Time) time.Duration 
 func (s *search) worstDelay(e *history.Entry, since, until time.Time) (from time.Time, lost time.Duration, cites []int64, parties []Party) {
 	from = until
 	for _, x := range s.overdueSteps(since, until) {
-		if over := s.Calendar.Between(x.Deadline.Due, s.stepEnd(x, until)); parties == nil || over >= lost {
-			from, lost, cites, parties = x.Deadline.Due, over, nil, []Party{s.stepHolder(x)}
+		due := s.Expiry(x).Deadline.Due
+		if over := s.Calendar.Between(due, s.stepEnd(x, until)); parties == nil || over >= lost {
+			from, lost, cites, parties = due, over, nil, []Party{s.stepHolder(x)}
 			if x.Seq < e.Seq { // otherwise it is written after e, at the same instant
 				cites = []int64{x.Seq}
 			}
@@ -223,23 +232,24 @@ func (lateReply) find(s *search) {
 	if e == nil || s.Case.Parent.Case == "" || !e.ByOfficer() || e.Outcome != procedure.Done && e.Outcome != procedure.Refused {
 		return
 	}
+	now := e.EffectiveAt()
 	late := &e.Before.Visit
 	for i := range e.Before.Clocks {
-		if k := &e.Before.Clocks[i]; k.Active && k.Expired && (!late.Expired || k.Due.Before(late.Due)) {
+		if k := &e.Before.Clocks[i]; k.Active && s.WasLateAt(k, now) && (!s.WasLateAt(late, now) || s.DueOf(k).Before(s.DueOf(late))) {
 			late = k
 		}
 	}
-	if !late.Expired {
+	if !s.WasLateAt(late, now) {
 		return
 	}
-	now := e.EffectiveAt()
+	due := s.DueOf(late)
 	_, _, cites, parties := s.worstDelay(e, late.Started, now)
 	if len(parties) == 0 && !e.Agency().IsZero() {
 		return // the desk only recorded the answer of an outside body
 	}
 	s.report(e, Finding{
 		Cites: cites, Parties: parties, Timer: late.Name,
-		From: late.Due, Lost: runningTime(s.Calendar, late.Due, now, late.Pauses),
+		From: due, Lost: runningTime(s.Calendar, due, now, late.Pauses),
 	})
 }
 

@@ -47,6 +47,7 @@ func (s *search) delayingUnit() string {
 		if !e.IsOverdue() || e.Deadline.Timer == procedure.VisitClock {
 			continue
 		}
+		e = s.Expiry(e)
 		switch _, lost, _, parties := s.worstDelay(e, e.Before.Clock(e.Deadline.Timer).Started, e.Deadline.Due); {
 		case isAgencyLate && lost == 0:
 			return ""

@@ -114,8 +114,9 @@ func (f *caseCount) settledBefore(at time.Time) bool {
 func (f *caseCount) add(e *history.Entry) {
 	f.district = districtAt(f.History, e.At)
 	if e.IsOverdue() && e.Deadline.Timer == procedure.VisitClock {
-		f.lateUnit = unitKey{f.district, e.Holder.Unit}
-		if due := e.Deadline.Due; f.gap.Wait == "" && !due.Before(f.gap.From) && due.Before(f.gap.To) {
+		x := f.Expiry(e)
+		f.lateUnit = unitKey{f.district, x.Holder.Unit}
+		if due := x.Deadline.Due; f.gap.Wait == "" && !due.Before(f.gap.From) && due.Before(f.gap.To) {
 			f.lateUnit.unit = f.gap.Holder.Unit
 		} else if f.gap.Wait == casefile.WaitParent && !due.Before(f.gap.From) && due.Before(f.gap.To) {
 			f.lateUnit = unitKey{}
@@ -196,7 +197,7 @@ func (s *Sum) countStep(f *caseCount, e *history.Entry) {
 		s.unit(f.lateUnit).Late++
 		return
 	}
-	switch judgeTimer(&c.Visit, c.Visit.Due, e.DayCalendar, at) {
+	switch judgeTimer(&c.Visit, f.DueOf(&c.Visit), e.DayCalendar, at) {
 	case endedEarly:
 		s.unit(unitKey{f.district, c.Holder.Unit}).Early++
 	case endedInTime:
@@ -278,7 +279,7 @@ func (s *Sum) countWait(h *History, agency i18n.Text, visit *casefile.Timer, unt
 	x := &s.Agencies[i]
 	x.Asked++
 	x.Waited += h.Calendar.Between(calendar.Later(visit.Started, s.From), until)
-	if visit.Expired {
+	if h.WasLateAt(visit, until) {
 		x.Late++
 	}
 }

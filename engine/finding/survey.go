@@ -13,7 +13,7 @@ import (
 )
 
 // Survey reads a district's log once, in order, and collects the findings and counts of
-// a period. It keeps the histories only of the cases that are open or may still be reopened, and its
+// a period. It keeps the histories only of the cases that are open or may still be reopened or recounted, and its
 // result is a function of the log, the register and the period (law 5).
 //
 // Set the first group of fields, and read the second after Finish:
@@ -29,7 +29,8 @@ type Survey struct {
 	Register Register
 	// Machine looks a procedure up by its identity.
 	Machine func(identity string) (*procedure.Machine, error)
-	// From and To bound the period, both inclusive. Entries after To are ignored.
+	// From and To bound the period, both inclusive. Entries after To are ignored, except those with which a corrected
+	// calendar gives more time to work that was late in the period.
 	From, To time.Time
 	// Procedure and Unit, if set, restrict the survey to the cases of that procedure and to
 	// cases that the unit held at some time.
@@ -58,6 +59,7 @@ type Survey struct {
 	finished map[string]unitKey           // who held each finished case last, since a value may be corrected at any time
 	replaced map[string]bool              // the voided cases from whose receipt another counts, in all logs so far
 	answers  map[string][]*casefile.Entry // to findings, by case
+	later    map[string][]*casefile.Entry // the corrections of the calendar after To, by case
 	pending  []pendingFinding             // one for each of the last Cases, until Finish
 	office   *officeScan                  // nil while no framework is in force
 }
@@ -86,6 +88,9 @@ type pendingFinding struct {
 // pointer.
 func (s *Survey) Add(id string, e *casefile.Entry) error {
 	if e.At.After(s.To) {
+		if s.open[id] != nil && isCalendarCorrection(e) && s.Register.ReachesFinishedWork(e.At) {
+			s.later[id] = append(s.later[id], e)
+		}
 		return nil
 	}
 	if err := s.finishEnded(e.At); err != nil {
@@ -137,15 +142,23 @@ type endedCase struct {
 // logSkew is how much earlier than the entry before it in the log a command may be dated.
 const logSkew = 24 * time.Hour
 
+// endOfTime is later than every record of a register.
+var endOfTime = time.Date(9000, time.January, 1, 0, 0, 0, 0, time.UTC)
+
 // finishEnded finishes the cases that can no longer be reopened once the log has reached an instant.
 func (s *Survey) finishEnded(at time.Time) error {
 	for ; len(s.ended) > 0 && s.ended[0].until.Add(logSkew).Before(at); s.ended = s.ended[1:] {
 		x := s.ended[0]
-		if h := s.open[x.id]; h != nil && h.Case.Ended() && h.Case.Pending == nil && h.Entries[x.seq-1].Outcome != "" { // otherwise it may change yet
-			delete(s.open, x.id)
-			if err := s.finishCase(h); err != nil {
-				return err
-			}
+		h := s.open[x.id]
+		if h == nil || !h.Case.Ended() || h.Case.Pending != nil || h.Entries[x.seq-1].Outcome == "" {
+			continue // it may change yet
+		}
+		if casefile.IsBehindRegister(s.Register, s.Register.Organisation(), h.Case, endOfTime) {
+			continue // a later calendar recounts it
+		}
+		delete(s.open, x.id)
+		if err := s.finishCase(h); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -172,6 +185,7 @@ func (s *Survey) historyOf(id string, e *casefile.Entry) (*history.History, erro
 	if s.open == nil {
 		s.answers = map[string][]*casefile.Entry{}
 		s.finished = map[string]unitKey{}
+		s.later = map[string][]*casefile.Entry{}
 		s.open = map[string]*history.History{}
 		s.Sum.From = s.From
 		s.Sum.To = s.To
@@ -190,6 +204,7 @@ func (s *Survey) Finish() error {
 	s.open = nil
 	s.ended = nil
 	s.finished = nil
+	s.later = nil
 	s.finishOfficeScan(s.To)
 	for i, p := range s.pending {
 		x := &s.Cases[len(s.Cases)-len(s.pending)+i]
@@ -208,6 +223,9 @@ func (s *Survey) Finish() error {
 func (s *Survey) finishCase(h *history.History) error {
 	if err := h.Settle(s.To); err != nil {
 		return err
+	}
+	if later := s.later[h.Case.ID]; len(later) > 0 {
+		h.CorrectInHindsight(later)
 	}
 	found := Find(s.Register, h, s.Designed)
 	for i, f := range found {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -70,7 +71,11 @@ func (t *Tally) add(f *caseCount, from, to time.Time) {
 		t.Timely++
 	}
 	if settled && !isAnswered(c) { // an abandoned case has the same verdict for every due
-		t.First.add(settled, false, due)
+		first := due
+		if f.hasRecountedClock() { // but a closure that is entered afterwards does not improve this figure
+			first = endedLate
+		}
+		t.First.add(settled, false, first)
 		t.Promised.add(settled, false, due)
 		return
 	}
@@ -82,6 +87,11 @@ func (t *Tally) add(f *caseCount, from, to time.Time) {
 	} else if days, err := f.Calendar.OpenDays(c.Received(), to); err == nil {
 		t.Ages = append(t.Ages, days)
 	}
+}
+
+// hasRecountedClock reports whether a clock had run out before a corrected calendar gave it more time in retrospect.
+func (f *caseCount) hasRecountedClock() bool {
+	return slices.ContainsFunc(f.Recounts, func(r history.Recount) bool { return r.Timer != procedure.VisitClock })
 }
 
 // isAnswered reports whether a settled case was granted or refused. A case that awaits

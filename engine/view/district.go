@@ -166,8 +166,8 @@ type LoadedDistrict struct {
 	Records  int    `json:"records"`  // the number of records added to its register; 0 if nothing changed
 	Position int64  `json:"position"` // the position of the register's latest record
 	Calendar string `json:"calendar"` // the version of the calendar that results from the file
-	// DryRun reports that nothing was recorded: the rest says what would happen to the cases that are
-	// open now, and Position is that of the register as it is.
+	// DryRun reports that nothing was recorded: the rest says what would happen to the cases as they
+	// are now, and Position is that of the register as it is.
 	DryRun bool `json:"dry_run,omitempty"`
 	// Changes describes each difference in a sentence. It is omitted if the file was recorded at once.
 	Changes []string `json:"changes,omitempty"`
@@ -182,6 +182,11 @@ type LoadedDistrict struct {
 	Reorganised []ReorganisedCase `json:"reorganised"`
 	// MovedDues lists the due dates of open cases that moved as a result.
 	MovedDues []RecomputedDue `json:"moved_dues"`
+	// NoLongerLate lists the time limits that open or ended cases had missed, and meet under the corrected
+	// calendar. It leaves out confidential cases.
+	NoLongerLate []RecomputedDue `json:"no_longer_late,omitempty"`
+	// ConfidentialNoLongerLate is the number of confidential cases that NoLongerLate leaves out.
+	ConfidentialNoLongerLate int `json:"confidential_no_longer_late,omitempty"`
 	// Unattended lists the open cases whose officer will be away, or whose unit will have nobody for
 	// them. Only a dry run has it.
 	Unattended []UnattendedCase `json:"unattended,omitempty"`
@@ -220,7 +225,7 @@ type UnattendedCase struct {
 	Message string     `json:"message"` // who is missing and who stands in, in the reader's language
 }
 
-// RecomputedDue is a due date of an open case that a change of the calendar moved.
+// RecomputedDue is a due date of a case that a change of the calendar moved.
 type RecomputedDue struct {
 	Case    string     `json:"case"`    // the id of the case
 	Number  string     `json:"number"`  // its public case number

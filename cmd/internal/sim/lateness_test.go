@@ -9,7 +9,8 @@ import (
 )
 
 // lateness: no correction or migration hides that a case was late, and no correction wins time unless a head has
-// confirmed it and a finding reports it. A migration moves no case.
+// confirmed it and a finding reports it. A migration moves no case. A closure never makes an ended case late, and leaves
+// its first due dates.
 type lateness struct{}
 
 // isDelay reports whether a finding says that a case was late. Its last entry is the one that records the delay.
@@ -45,14 +46,30 @@ func (*lateness) afterStep(w *world) {
 func (*lateness) atEnd(w *world) {
 	for _, label := range sortedKeys(w.cases) {
 		c, open := w.readCase(w.cases[label].ID), &casefile.Case{} // open is the case when it last was so
+		last := open
 		w.fold(c.ID, func(e *casefile.Entry, after *casefile.Case) {
 			if e.Correction != nil && !e.Kind.IsAnnotation() && e.Child.ID == "" { // what a relative passes on is checked there
 				checkCorrection(w, &c, e, open, after)
 			}
-			if !after.Ended() {
-				open = after.Clone()
+			if e.Kind == casefile.Recomputed && last.Ended() {
+				checkRecount(w, label, e, last, after)
+			}
+			if last = after.Clone(); !last.Ended() {
+				open = last
 			}
 		})
+	}
+}
+
+// checkRecount checks what a corrected calendar did to the clocks of an ended case.
+func checkRecount(w *world, label string, e *casefile.Entry, before, after *casefile.Case) {
+	if !before.HasLateWork() {
+		w.fail("entry %d recounts case %s, which was never late", e.Seq, label)
+	}
+	for i, was := range before.Clocks {
+		if is := &after.Clocks[i]; is.Due.Before(was.Due) || is.Expired && !was.Expired || !is.FirstDue.Equal(was.FirstDue) {
+			w.fail("entry %d of case %s changes the clock %s from %+v to %+v", e.Seq, label, was.Name, was, *is)
+		}
 	}
 }
 

@@ -82,7 +82,7 @@ func (c *Case) prove(doc *view.CaseDue, t *casefile.Timer) error {
 		pauses[n-1].To = time.Time{}
 	}
 	count := func(l calendar.Limit) (calendar.Proof, error) {
-		return c.Register.Calendar(c.File.Calendar).Proof(calendar.Question{Limit: l, Start: t.Started, Pauses: pauses, Running: true})
+		return c.calendarOf(t).Proof(calendar.Question{Limit: l, Start: t.Started, Pauses: pauses, Running: true})
 	}
 	proof, err := count(t.Limit.Limit)
 	if _, isBeyond := errors.AsType[*calendar.RangeError](err); isBeyond {
@@ -104,6 +104,21 @@ func (c *Case) prove(doc *view.CaseDue, t *casefile.Timer) error {
 		}
 	}
 	return nil
+}
+
+// calendarOf returns the calendar that gave a timer its due date. A timer that has stopped keeps the calendar of that
+// time, unless a later entry counted it again.
+func (c *Case) calendarOf(t *casefile.Timer) *calendar.Calendar {
+	setsDue := func(x casefile.TimerChange) bool {
+		isCountedAgain := x.Kind == casefile.TimerBackdate || x.Kind == casefile.TimerRecount && x.Run == t.Run
+		return x.Timer == t.Name && (x.Kind == casefile.TimerStop || isCountedAgain && x.Due.Equal(t.Due))
+	}
+	for i := len(c.Entries) - 1; i >= 0 && !t.Active; i-- {
+		if e := &c.Entries[i]; slices.ContainsFunc(e.TimerChanges, setsDue) {
+			return c.Register.Calendar(e.Calendar)
+		}
+	}
+	return c.Register.Calendar(c.File.Calendar)
 }
 
 // publishedTime sets the time that the table publishes for a step beside the time that this case allows.

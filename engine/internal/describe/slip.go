@@ -312,7 +312,7 @@ func (c *Case) handovers() (rows []view.SlipHandover) {
 				break
 			}
 		}
-		if due := e.Before.Visit.Due; !due.IsZero() {
+		if due := h.DueOf(&e.Before.Visit); !due.IsZero() {
 			x.Result = c.say("Early")
 			if h.Calendar.DueDate(due) == h.Calendar.DateOf(to.At) {
 				x.Result = c.say("On time")

@@ -24,7 +24,7 @@ func (c *Case) Timeline() view.Timeline {
 		}
 		b.addEntry(&h.Entries[i])
 		if !after.Ended() {
-			b.addSegment(&h.Entries[i], after, end)
+			b.addSegment(&h.Entries[i], after, h.DueOf(&after.Visit), end)
 		}
 	}
 	if !h.Case.Ended() {
@@ -93,13 +93,13 @@ func (b *timelineBuilder) addEntry(e *history.Entry) {
 	}
 }
 
-// addSegment adds the time from e until end, during which the case was c.
-func (b *timelineBuilder) addSegment(e *history.Entry, c *casefile.Case, end time.Time) {
+// addSegment adds the time from e until end, during which the case was c and its step was due at due.
+func (b *timelineBuilder) addSegment(e *history.Entry, c *casefile.Case, due, end time.Time) {
 	b.lane = b.laneOf(e.Entry, c.Holder.Unit)
 	if !end.After(e.At) {
 		return
 	}
-	s := view.TimelineSegment{Lane: b.lane, From: e.At, To: end, Due: c.Visit.Due, Returned: e.Handover.ReturnNumber > 0}
+	s := view.TimelineSegment{Lane: b.lane, From: e.At, To: end, Due: due, Returned: e.Handover.ReturnNumber > 0}
 	switch {
 	case c.Suspended():
 		s.Kind = view.SegmentSuspended

@@ -17,11 +17,16 @@ func (c *Case) CompletedWork(officer string, from, to time.Time) (all []view.Com
 	var ledger casefile.Ledger
 	var receivedAt time.Time      // when the step came to its holder
 	var receivedAfter []time.Time // receivedAt after each entry
+	visits := map[int64]int{}     // the visit that each completed work ended, by its entry
 	f := &casefile.Case{ID: c.File.ID, District: c.File.District}
 	for i := range c.Entries {
 		e := &c.Entries[i]
 		if IsCompletedWork(e, officer, from, to) {
 			all = append(all, c.completedWork(e, f, &ledger, receivedAt))
+			visits[e.Seq] = f.Visit.Run
+		}
+		for j := range all {
+			c.recountWork(&all[j], visits[all[j].Entry], e)
 		}
 		before := f.Holder
 		if err := casefile.Apply(f, e); err != nil {
@@ -64,14 +69,28 @@ func (c *Case) completedWork(e *casefile.Entry, before *casefile.Case, ledger *c
 	p.Did = state.Move(e.Event).Title.In(c.Lang)
 	p.Received = appointedAt(c.Register.Timeline, e.Actor, before.Holder, receivedAt, e.At)
 	if state.Works() { // otherwise the office was not the one waited for
-		p.Due = timeOrNull(before.Visit.Due)
-		p.DueIsProvisional = view.IsProvisional(c.Calendar(), before.Visit.Due)
+		c.judgeWork(&p, before.Visit.Due)
 	}
-	p.Late = p.Due != nil && e.At.After(*p.Due)
-	p.LateBefore = p.Late && p.Received.After(*p.Due)
 	shares := ledger.Between(c.Register.Calendar(before.Calendar), before.Visit.Started, e.At)
 	p.Worked = casefile.AccountOf(shares, "", e.Actor).Worked.Seconds()
 	return p
+}
+
+// judgeWork sets the due date of completed work, and whether the work was late.
+func (c *Case) judgeWork(p *view.CompletedWork, due time.Time) {
+	p.Due = timeOrNull(due)
+	p.DueIsProvisional = view.IsProvisional(c.Calendar(), due)
+	p.Late = p.Due != nil && p.Done.After(due)
+	p.LateBefore = p.Late && p.Received.After(due)
+}
+
+// recountWork judges the work of a visit again, if an entry gives that visit a later due date.
+func (c *Case) recountWork(p *view.CompletedWork, visit int, e *casefile.Entry) {
+	for _, t := range e.TimerChanges {
+		if t.Kind == casefile.TimerRecount && t.Timer == procedure.VisitClock && t.Run == visit && p.Due != nil {
+			c.judgeWork(p, t.Due)
+		}
+	}
 }
 
 // SumWork sorts products by time, and counts them by kind and in all.

@@ -48,6 +48,8 @@ type History struct {
 	Entries []Entry
 	// Holds lists the successive holders of the case at each level.
 	Holds [NumLevels][]Hold
+	// Recounts lists the runs that a corrected calendar gave more time afterwards, in the order of the journal.
+	Recounts []Recount
 
 	// Settled is the instant since which no office owes work on the case, because its result
 	// is ready for collection or it has ended. It is zero while work is owed.
@@ -112,6 +114,7 @@ func (h *History) Append(e *casefile.Entry) error {
 	if e.Kind == casefile.Lifted && 0 < e.Deadline.Lifts && e.Deadline.Lifts < e.Seq {
 		h.Entries[e.Deadline.Lifts-1].Refuted = true
 	}
+	h.noteRecounts(e)
 	if e.Migration != nil {
 		if err := h.migrate(e); err != nil {
 			return err
@@ -195,7 +198,10 @@ func blankEnding(x *Entry) {
 // exactly as the next sweep will write them. Errors come from deciding or applying them.
 func (h *History) Settle(until time.Time) error {
 	h.Until = until
-	if h.Machine == nil || !h.Case.Started() || h.Case.Ended() || !until.After(h.Case.At) {
+	if h.Machine == nil || !h.Case.Started() || !until.After(h.Case.At) {
+		return nil
+	}
+	if h.Case.Ended() && !casefile.IsBehindRegister(h.Register, h.Register.Organisation(), h.Case, until) {
 		return nil
 	}
 	var d casefile.Decision
@@ -228,8 +234,10 @@ func (h *History) snapshot() *casefile.Case {
 	for i := range c.Clocks {
 		c.Clocks[i] = h.Case.Clocks[i]
 		c.Clocks[i].Pauses = append([]calendar.Pause(nil), c.Clocks[i].Pauses...)
+		c.Clocks[i].Past = slices.Clone(c.Clocks[i].Past)
 	}
 	c.Visit.Pauses = append([]calendar.Pause(nil), c.Visit.Pauses...)
+	c.Visit.Past = slices.Clone(c.Visit.Past)
 	return &c
 }
 

@@ -99,7 +99,7 @@ func (d *district) wander(t *rapid.T) (entries []casefile.Entry, now time.Time) 
 func TestAHistoryIsTheFoldOfItsJournal(t *testing.T) {
 	d := newDistrict(t)
 	stood := cmp.Options{
-		cmpopts.EquateEmpty(), cmpopts.IgnoreUnexported(casefile.Case{}),
+		cmpopts.EquateEmpty(), cmpopts.IgnoreUnexported(casefile.Case{}, casefile.PastLimit{}),
 		cmpopts.IgnoreFields(casefile.Case{}, "Data", "Documents", "Lacks", "StateCounts", "EventCounts", "Children"),
 	}
 	rapid.Check(t, func(r *rapid.T) {

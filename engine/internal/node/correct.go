@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"slices"
 	"time"
 
@@ -15,12 +16,15 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Adjustment is what a change of the register did to an open case.
+// Adjustment is what a change of the register did to a case.
 type Adjustment struct {
 	District     string // whose log has the case
 	Case, Number string
 	From, To     casefile.Holder // equal if the holder stayed
 	Dues         []MovedDue
+	// Lifted are the time limits that the case had missed, and meets under the corrected calendar.
+	Lifted         []MovedDue
+	IsConfidential bool
 	// Only [Node.Foresee] sets the rest. Leave is the new leave of the officer whom the case waits for,
 	// and Blocked a move that nobody can make during it. IsVacant means that its unit loses the last
 	// officer who may make one of its moves. Due is the case's next due then, or zero.
@@ -30,15 +34,15 @@ type Adjustment struct {
 	Due      time.Time
 }
 
-// MovedDue is a running time limit that was counted again with another result.
+// MovedDue is a time limit that was counted again with another result.
 type MovedDue struct {
 	Clock    string    // or procedure.VisitClock
 	Title    i18n.Text // empty for the visit
 	From, To time.Time
 }
 
-// Correct applies new register records to the open cases that they concern, and returns
-// the cases that have another holder as a result. Whether and when it is called changes
+// Correct applies new register records to the cases that they concern, and returns
+// what they did to these cases. Whether and when it is called changes
 // no journal. An interrupted call can be repeated: it skips the cases that are done. It also
 // stores an outline that is missing, or that another node made before the names were stored.
 func (n *Node) Correct(ctx context.Context, district string, now time.Time) ([]Adjustment, error) {
@@ -52,7 +56,7 @@ func (n *Node) Correct(ctx context.Context, district string, now time.Time) ([]A
 	return moved, err
 }
 
-// correct runs the correction reader of a district. One pass over the open cases handles
+// correct runs the correction reader of a district. One pass over the cases handles
 // all new records of the register. It also stores the register's outline.
 func (n *Node) correct(ctx context.Context, w *districtWorker, now time.Time) (moved []Adjustment, err error) {
 	state, err := n.Districts.Refresh(ctx, w.district)
@@ -66,7 +70,7 @@ func (n *Node) correct(ctx context.Context, w *districtWorker, now time.Time) (m
 		return nil, err
 	}
 	if r.value < state.Changed {
-		if moved, err = n.correctOpenCases(ctx, w, state, now); err == nil {
+		if moved, err = n.correctCases(ctx, w, state, now); err == nil {
 			err = n.openDeferredChildren(ctx, w.district)
 		}
 	}
@@ -84,12 +88,97 @@ func (n *Node) correct(ctx context.Context, w *districtWorker, now time.Time) (m
 	return moved, nil
 }
 
-// correctOpenCases brings the open cases of a district up to date.
-func (n *Node) correctOpenCases(ctx context.Context, w *districtWorker, state *register.State, now time.Time) (all []Adjustment, err error) {
+// CorrectedUpTo returns the position of a district's register that has reached all its cases.
+func CorrectedUpTo(ctx context.Context, s store.Cursors, district string) (int64, error) {
+	return s.Cursor(ctx, district, correctionReader)
+}
+
+// casesToCorrect yields pages of the cases that the register's records after a position may concern: first the open
+// cases, then those of [Node.casesToRecount]. The sequence ends at the first error.
+func (n *Node) casesToCorrect(ctx context.Context, state *register.State, after int64) iter.Seq2[[]store.Row, error] {
+	return func(yield func([]store.Row, error) bool) {
+		q := store.Query{District: state.District, Status: store.Open, Limit: casePage}
+		for {
+			rows, err := n.Store.List(ctx, q)
+			if !yield(rows, err) || err != nil {
+				return
+			}
+			if len(rows) < casePage {
+				break
+			}
+			q.After = rows[len(rows)-1].Case
+		}
+		n.casesToRecount(ctx, state, after)(yield)
+	}
+}
+
+// eachRow yields the rows of pages one by one.
+func eachRow(pages iter.Seq2[[]store.Row, error]) iter.Seq2[store.Row, error] {
+	return func(yield func(store.Row, error) bool) {
+		for rows, err := range pages {
+			if err != nil {
+				yield(store.Row{}, err)
+				return
+			}
+			for _, row := range rows {
+				if !yield(row, nil) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// casesToRecount yields pages of the ended cases that the calendar records after a position may recount. Those are
+// the cases that have an entry on or after the first corrected day, so a closure that is announced in advance reads
+// none. The sequence ends at the first error.
+func (n *Node) casesToRecount(ctx context.Context, state *register.State, after int64) iter.Seq2[[]store.Row, error] {
+	return func(yield func([]store.Row, error) bool) {
+		since := state.FirstCorrectedDay(after)
+		if since.IsZero() {
+			return
+		}
+		keys, err := n.endedSince(ctx, state.District, since)
+		if err != nil {
+			yield(nil, err)
+			return
+		}
+		for page := range slices.Chunk(keys, casePage) {
+			rows, err := n.Store.Rows(ctx, page)
+			rows = slices.DeleteFunc(rows, func(row store.Row) bool { return row.Outcome == "" || row.At.Before(since) })
+			if !yield(rows, err) || err != nil {
+				return
+			}
+		}
+	}
+}
+
+// endedSince returns the cases of a district that may have ended at or after an instant, sorted by id.
+func (n *Node) endedSince(ctx context.Context, district string, since time.Time) ([]store.Key, error) {
+	// The summaries are read second, so that a case which is summarised in between is among them.
+	ids, err := n.Unsummarised(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+	q := store.SummaryQuery{District: district, Status: store.Ended, Changed: store.Span{From: since}, Order: store.ByChange}
+	for s, err := range store.AllSummaries(ctx, n.Store, q) {
+		if err != nil {
+			return nil, err
+		}
+		ids = append(ids, s.Case)
+	}
+	slices.SortFunc(ids, compareIDs)
+	var keys []store.Key
+	for _, id := range slices.Compact(ids) {
+		keys = append(keys, store.Key{District: district, Case: id})
+	}
+	return keys, nil
+}
+
+// correctCases brings the cases of a district up to date.
+func (n *Node) correctCases(ctx context.Context, w *districtWorker, state *register.State, now time.Time) (all []Adjustment, err error) {
 	var errs errorList
-	q := store.Query{District: w.district, Status: store.Open, Limit: casePage}
-	for {
-		rows, err := n.Store.List(ctx, q)
+	for rows, err := range n.casesToCorrect(ctx, state, w.correction.value) {
 		if err != nil {
 			return all, errors.Join(errs.join(), err)
 		}
@@ -106,14 +195,11 @@ func (n *Node) correctOpenCases(ctx context.Context, w *districtWorker, state *r
 			}
 		})
 		all = append(all, slices.Concat(moved...)...)
-		if len(rows) < casePage {
-			return all, errs.join()
-		}
 		if err := ctx.Err(); err != nil {
 			return all, errors.Join(errs.join(), err)
 		}
-		q.After = rows[len(rows)-1].Case
 	}
+	return all, errs.join()
 }
 
 // correctCase brings a case up to date if the register has changed for it.
@@ -134,7 +220,9 @@ func adjustments(m *procedure.Machine, row *store.Row, from casefile.Holder, ent
 		e := &entries[i]
 		if (e.Kind == casefile.Reorganised || e.Kind == casefile.Recomputed) && !e.At.Before(since) {
 			a := Adjustment{District: row.District, Case: row.Case.String(), Number: row.Number.String(), From: from, To: e.Holder, Dues: movedDues(m, e)}
-			if a.From != a.To || len(a.Dues) > 0 {
+			a.Lifted = liftedDues(m, e, entries[i+1:])
+			a.IsConfidential = m.Confidential
+			if a.From != a.To || len(a.Dues)+len(a.Lifted) > 0 {
 				moved = append(moved, a)
 			}
 		}
@@ -143,17 +231,51 @@ func adjustments(m *procedure.Machine, row *store.Row, from casefile.Holder, ent
 	return moved
 }
 
-// movedDues returns the dues that an entry moved from one instant to another.
+// movedDues returns the dues of running timers that an entry moved from one instant to another.
 func movedDues(m *procedure.Machine, e *casefile.Entry) (dues []MovedDue) {
 	for _, t := range e.TimerChanges {
 		if t.Kind != casefile.TimerRecompute || t.Due.Equal(t.OldDue) {
 			continue
 		}
-		due := MovedDue{Clock: t.Timer, From: t.OldDue, To: t.Due}
-		if k := m.Clock(t.Timer); k != nil {
-			due.Title = k.Title
-		}
-		dues = append(dues, due)
+		dues = append(dues, movedDue(m, &t))
 	}
 	return dues
+}
+
+// liftedDues returns the dues that an entry moved so far that the following entries lift their expiry, and do not
+// record it again.
+func liftedDues(m *procedure.Machine, e *casefile.Entry, following []casefile.Entry) (dues []MovedDue) {
+	for _, t := range e.TimerChanges {
+		isLifted := false
+		for i := range following {
+			x := &following[i]
+			isOfRun := x.Deadline.Timer == t.Timer && (t.Kind != casefile.TimerRecount || x.Deadline.Run == t.Run)
+			if !isOfRun || x.Deadline.Class != casefile.Overdue || !x.At.Equal(e.At) {
+				continue
+			}
+			if t.Kind == casefile.TimerRecompute && isRecounted(e, &x.Deadline) {
+				continue // the entry is about an earlier run
+			}
+			isLifted = x.Kind == casefile.Lifted
+		}
+		if isLifted {
+			dues = append(dues, movedDue(m, &t))
+		}
+	}
+	return dues
+}
+
+// isRecounted reports whether an entry recounts the finished run of a deadline.
+func isRecounted(e *casefile.Entry, d *casefile.DeadlineEvent) bool {
+	return slices.ContainsFunc(e.TimerChanges, func(t casefile.TimerChange) bool {
+		return t.Kind == casefile.TimerRecount && t.Timer == d.Timer && t.Run == d.Run
+	})
+}
+
+func movedDue(m *procedure.Machine, t *casefile.TimerChange) MovedDue {
+	due := MovedDue{Clock: t.Timer, From: t.OldDue, To: t.Due}
+	if k := m.Clock(t.Timer); k != nil {
+		due.Title = k.Title
+	}
+	return due
 }

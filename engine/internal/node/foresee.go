@@ -12,7 +12,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/store"
 )
 
 // Foresee returns what [Node.Correct] would, if the register went from state to next. It adds the
@@ -26,7 +25,7 @@ func (n *Node) Foresee(ctx context.Context, state, next *register.State) (all []
 	added := slices.DeleteFunc(after.Leave(), func(l organisation.Leave) bool {
 		return l.To < today || slices.ContainsFunc(known, func(old organisation.Leave) bool { return reflect.DeepEqual(old, l) })
 	})
-	for row, err := range store.All(ctx, n.Store, store.Query{District: state.District, Status: store.Open}) {
+	for row, err := range eachRow(n.casesToCorrect(ctx, next, state.Position)) {
 		if err != nil {
 			return nil, err
 		}

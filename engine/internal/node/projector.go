@@ -82,9 +82,9 @@ func (p *Projector) District(ctx context.Context, district string) error {
 		if err := p.projectUndelivered(ctx, district); err != nil {
 			return err
 		}
-		if err := p.projectUncorrected(ctx, district); err != nil {
-			return err
-		}
+	}
+	if err := p.projectUncorrected(ctx, district); err != nil {
+		return err
 	}
 	p.districtDone[district] = true
 	return nil
@@ -117,15 +117,22 @@ func (p *Projector) projectUncorrected(ctx context.Context, district string) err
 	if err != nil {
 		return err
 	}
-	done, err := p.node.Store.Cursor(ctx, district, correctionReader)
+	done, err := CorrectedUpTo(ctx, p.node.Store, district)
 	if err != nil || len(found) > 0 && done >= found[0].Register {
 		return err
 	}
 	state, err := p.node.Districts.Refresh(ctx, district)
+	if p.past && errors.Is(err, ErrNoDistrict) { // it did not exist yet
+		return nil
+	}
 	if err != nil {
 		return err
 	}
-	for row, err := range store.All(ctx, p.node.Store, store.Query{District: district, Status: store.Open}) {
+	cases := p.node.casesToCorrect
+	if p.past { // Due has returned every open case
+		cases = p.node.casesToRecount
+	}
+	for row, err := range eachRow(cases(ctx, state, done)) {
 		if err != nil {
 			return err
 		}
@@ -190,6 +197,7 @@ type member struct {
 	seq       int64
 	wake      time.Time
 	isOpen    bool
+	isLate    bool // it has finished work that was late, which a corrected calendar may recount
 	hasParent bool
 	delivered int64 // the last entry that was checked for messages
 }
@@ -236,7 +244,7 @@ func (f *family) add(ctx context.Context, k store.Key) error {
 	if err != nil {
 		return err
 	}
-	m := member{key: k, seq: row.Seq, wake: row.Wake, isOpen: !c.Ended(), hasParent: c.Parent.Case != ""}
+	m := member{key: k, seq: row.Seq, wake: row.Wake, isOpen: !c.Ended(), isLate: c.HasLateWork(), hasParent: c.Parent.Case != ""}
 	if !m.hasParent && len(c.Children) == 0 {
 		m.delivered = row.Seq // it has no recipient for a message
 	}
@@ -345,6 +353,7 @@ func (f *family) fire(ctx context.Context, i int, now time.Time) (changed bool, 
 	m.wake = res.Wake
 	if n := len(res.Entries); n > 0 {
 		m.seq, m.isOpen = res.Entries[n-1].Seq, !res.After.Ended()
+		m.isLate = res.After.HasLateWork()
 		sends := slices.ContainsFunc(res.Entries, func(e casefile.Entry) bool { return isMessage(&e, m.hasParent) })
 		if !sends && m.delivered == res.Entries[0].Seq-1 { // so that its journal is not read for nothing
 			m.delivered = m.seq
@@ -353,11 +362,11 @@ func (f *family) fire(ctx context.Context, i int, now time.Time) (changed bool, 
 	return len(res.Entries) > 0, nil
 }
 
-// fireAll fires the timers of every open member up to the given time, because the register may have
-// changed since its last timer.
+// fireAll fires the timers of every member that is open or was late up to the given time, because the
+// register may have changed since its last timer.
 func (f *family) fireAll(ctx context.Context) (changed bool, err error) {
 	for i := range f.members {
-		if !f.members[i].isOpen {
+		if m := &f.members[i]; !m.isOpen && !m.isLate {
 			continue
 		}
 		settled, err := f.fire(ctx, i, f.until)

@@ -21,7 +21,7 @@ import (
 const (
 	deliveryReader   = "deliver" // log position: messages between cases are delivered
 	summaryReader    = "summary" // log position: summary rows are written
-	correctionReader = "correct" // register position: open cases are corrected
+	correctionReader = "correct" // register position: cases are corrected
 
 	renewalTimeCursor    = "renewal-time"    // when all summaries were last renewed
 	renewalEditionCursor = "renewal-edition" // and under which edition

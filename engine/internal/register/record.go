@@ -47,6 +47,9 @@ type Record struct {
 	Body string
 	// Virtual is set in the first record of a district whose database has a virtual clock.
 	Virtual bool
+	// ReachesFinishedWork is set in a calendar record that also applies to work which was finished late. Every
+	// correction of a calendar has it, unless release 0.2.0 or an earlier one recorded it.
+	ReachesFinishedWork bool
 	// Prev is the hash of the previous record, or zero for the first.
 	Prev [32]byte
 
@@ -67,6 +70,7 @@ const (
 	tagBody
 	tagBy
 	tagVirtual
+	tagReachesFinishedWork
 )
 
 // seal sets Bytes and Hash from the other fields.
@@ -87,6 +91,7 @@ func (r *Record) encode(dst []byte) []byte {
 	w.Text(tagBody, r.Body)
 	w.Text(tagBy, r.By)
 	w.Bool(tagVirtual, r.Virtual)
+	w.Bool(tagReachesFinishedWork, r.ReachesFinishedWork)
 	return w.Bytes()
 }
 
@@ -107,6 +112,7 @@ func Decode(b []byte) (Record, error) {
 		Bytes:    b,
 		Hash:     journal.Hash(b),
 	}
+	rec.ReachesFinishedWork = r.Bool(tagReachesFinishedWork)
 	return rec, r.Done()
 }
 

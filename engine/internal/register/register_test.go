@@ -122,6 +122,26 @@ func TestACalendarHoldsFromAfterItsRecord(t *testing.T) {
 	}
 }
 
+func TestACorrectionReachesFinishedWork(t *testing.T) {
+	may4, may5 := calendar.DateOf(2026, 5, 4), calendar.DateOf(2026, 5, 5)
+	ahead, afterwards := plain(t, "2", may5), plain(t, "3", may4, may5)
+	first, _ := load(t, &register.State{District: "d"}, file(1, 1), plain(t, "1"), start)
+	second, _ := load(t, first, file(1, 1), ahead, start.Add(time.Hour))
+	third, _ := load(t, second, file(1, 1), afterwards, ahead.Midnight(may5))
+	if third.ReachesFinishedWork(start.Add(time.Hour)) || !third.ReachesFinishedWork(start.Add(time.Hour+1)) {
+		t.Error("only a calendar that corrects another reaches finished work")
+	}
+	if day := second.FirstCorrectedDay(0); !day.IsZero() {
+		t.Errorf("a closure that is announced in advance corrects %v", day)
+	}
+	if day := third.FirstCorrectedDay(first.Position); !day.Equal(ahead.Midnight(may4)) {
+		t.Errorf("the first corrected day begins at %v", day)
+	}
+	if day := third.FirstCorrectedDay(third.Position); !day.IsZero() {
+		t.Errorf("no record corrects %v", day)
+	}
+}
+
 func TestWhatCannotBeLoadedIsRefused(t *testing.T) {
 	s, _ := load(t, &register.State{District: "d"}, file(1, 1), plain(t, "1"), start)
 	if _, err := s.RecordsForFile(file(2, 1), plain(t, "1"), nil, register.CommandLine, start.Add(-1)); !errors.Is(err, register.ErrBackdated) {

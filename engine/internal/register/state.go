@@ -57,6 +57,8 @@ type calendarRecord struct {
 	at       time.Time
 	position int64
 	calendar *calendar.Calendar
+
+	reachesFinishedWork bool
 }
 
 type frameworkRecord struct {
@@ -208,7 +210,7 @@ func (s *State) addCalendar(r *Record) (reason i18n.Text) {
 	if c.Version() != r.Key {
 		return journal.Differs("key", r.Key, c.Version())
 	}
-	s.calendars = append(slices.Clip(s.calendars), calendarRecord{at: r.At, position: r.Position, calendar: c})
+	s.calendars = append(slices.Clip(s.calendars), calendarRecord{at: r.At, position: r.Position, calendar: c, reachesFinishedWork: r.ReachesFinishedWork})
 	return reason
 }
 
@@ -268,6 +270,36 @@ func (s *State) CalendarAt(instant time.Time) *calendar.Calendar {
 		}
 	}
 	return nil
+}
+
+// ReachesFinishedWork reports whether the calendar in force at an instant also applies to work that was finished
+// late before it was recorded.
+func (s *State) ReachesFinishedWork(instant time.Time) bool {
+	for _, r := range slices.Backward(s.calendars) {
+		if r.at.Before(instant) {
+			return r.reachesFinishedWork
+		}
+	}
+	return false
+}
+
+// FirstCorrectedDay returns the start of the earliest day that the calendar records after a position changed in
+// retrospect, or the zero time if there is none. Those records concern no work that was finished before then.
+func (s *State) FirstCorrectedDay(after int64) (first time.Time) {
+	for i := 1; i < len(s.calendars); i++ {
+		r := &s.calendars[i]
+		if r.position <= after || !r.reachesFinishedWork {
+			continue
+		}
+		days := calendar.ChangedDays(s.calendars[i-1].calendar, r.calendar)
+		if len(days) == 0 {
+			continue
+		}
+		if start := r.calendar.Midnight(slices.Min(days)); !start.After(r.at) {
+			first = calendar.Sooner(first, start)
+		}
+	}
+	return first
 }
 
 // Series returns the prefix of the number of a case opened at an instant: the office's
@@ -369,10 +401,11 @@ func (s *State) RecordsForCalendar(cal *calendar.Calendar, facts []organisation.
 
 // calendarChange returns the record that puts a calendar in force, or none if it is.
 func (s *State) calendarChange(cal *calendar.Calendar) []Record {
-	if old := s.LatestCalendar(); old != nil && old.Version() == cal.Version() {
+	old := s.LatestCalendar()
+	if old != nil && old.Version() == cal.Version() {
 		return nil
 	}
-	return []Record{{Kind: CalendarKind, Key: cal.Version(), Body: cal.JSON(), calendar: cal}}
+	return []Record{{Kind: CalendarKind, Key: cal.Version(), Body: cal.JSON(), ReachesFinishedWork: old != nil, calendar: cal}}
 }
 
 // RecordsForGap is like RecordsForFile for the confirmation of a gap.
@@ -415,6 +448,3 @@ func (s *State) chain(changes []Record, by string, at time.Time) ([]Record, erro
 	}
 	return changes, nil
 }
-
-// ReachesFinishedWork implements casefile.Calendars.
-func (s *State) ReachesFinishedWork(time.Time) bool { return false }

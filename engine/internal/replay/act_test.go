@@ -1,6 +1,7 @@
 package replay_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -211,6 +212,13 @@ func (o *office) names(numbers ...string) (names []string) {
 	return names
 }
 
+// withoutCommits is a store that takes records of the register, but no entries.
+type withoutCommits struct{ store.Store }
+
+func (withoutCommits) Commit(context.Context, []store.Change) ([]store.Outcome, error) {
+	return nil, store.ErrReadOnly
+}
+
 var fifteenDays = []string{"}, 5 working days]", "}, 15 working days]"}
 
 // acts are the ways to improve a figure that break no rule. Each has a case that gains by it, and an honest one that does not.
@@ -313,6 +321,41 @@ var acts = []attack{
 		o.do(march(26, 9), "both", "an", "grant")
 		o.do(march(26, 9), "hopeless", "an", "grant")
 		o.lists("closure by chi: a day late", "closure by an: both, either", "closure by binh: both, either")
+	}},
+	{"a day is closed after the cases have ended", func(s *scene) {
+		o := newOffice(s)
+		for _, name := range []string{"prompt", "a day late", "hopeless"} {
+			o.open(march(9, 9), name)
+		}
+		o.open(march(9, 9), "large", func(x *engine.Opening) { x.Values["large"] = "true" }) // only its step is late
+		o.do(march(16, 9), "prompt", "an", "grant")
+		o.do(march(17, 9), "a day late", "an", "grant")
+		o.do(march(17, 9), "large", "an", "grant")
+		o.do(march(20, 9), "hopeless", "an", "grant")
+		o.play(load(march(23, 8), "binh", closedOn("2026-03-10")), settle(march(23, 9)))
+		o.lists("closure by binh: a day late", "closure by binh: a day late, large")
+		o.finds("lifted-overdue", "a day late")
+		o.finds("overdue", "hopeless")
+		o.finds("overdue-step", "hopeless")
+	}},
+	{"a closure is kept from a case that ended late", func(s *scene) {
+		o := newOffice(s)
+		o.open(march(9, 9), "a day late")
+		o.do(march(17, 9), "a day late", "an", "grant")
+		o.play(settle(march(17, 10)))
+		s.engine = o.engineOn(withoutCommits{s.store})
+		if o.try(load(march(18, 8), "binh", closedOn("2026-03-10"))) == nil {
+			o.Fatal("the closure has reached the case")
+		}
+		o.now = march(18, 9)
+		s.passes("after the date; cases that would be late without that: 1") // a node would still write the entries
+
+		done, err := s.store.Cursor(o.Context(), "ward", "correct")
+		must(o, err)
+		districts, err := s.store.Districts(o.Context(), "ward")
+		must(o, err)
+		must(o, s.store.SetCursor(o.Context(), "ward", "correct", done, districts[0].Register))
+		s.isCaught(nil, view.CheckRules, "its journal does not record that")
 	}},
 	{"a district begins with days of its own closed", func(s *scene) {
 		s.seals = archive{}

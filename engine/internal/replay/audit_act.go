@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -61,7 +62,7 @@ func evidenceAct(check view.Check, e *casefile.Entry, by string, what i18n.Text)
 // An act that gives time is listed if the case would have a worse result without it. If no act has that effect
 // alone, all are listed if they have it together.
 func (ca *caseAudit) findActs() error {
-	ca.acts = ca.evidenceActs()
+	ca.acts = append(ca.evidenceActs(), ca.liftingActs()...)
 	versions := ca.versionActs()
 	others := slices.Concat(ca.calendarActs(), ca.correctionActs(), ca.refilingActs())
 	if len(versions)+len(others) == 0 {
@@ -112,7 +113,43 @@ func (ca *caseAudit) readersBefore(e *casefile.Entry) []string {
 	return casefile.Readers(ca.m, ca.state.Timeline, &c, e.At)
 }
 
-// calendarActs returns the calendars that changed a date on which the case was open.
+// liftingActs returns the calendars that lifted the lateness of finished work. The journal shows their effect, so they
+// need no recount. Steps have a line of their own, because a late step does not make a case late.
+func (ca *caseAudit) liftingActs() (acts []act) {
+	for _, r := range ca.recounts {
+		if r.Lifted == nil {
+			continue
+		}
+		record := ca.calendarRecordOf(r.Entry)
+		what := i18n.T("corrected the calendar")
+		if i := slices.IndexFunc(ca.yardstick.calendars, func(c calendarChange) bool { return c.record == record }); i >= 0 {
+			what = ca.yardstick.calendars[i].text
+		}
+		x := recordAct(view.CheckClosure, record, what, nil)
+		if r.Timer == procedure.VisitClock {
+			x.what = i18n.T("%v, so that a finished step is no longer late", what)
+			x.isEvidence = true
+		}
+		acts = append(acts, x)
+	}
+	return acts
+}
+
+// calendarRecordOf returns the record of the calendar that a Recomputed entry brings.
+func (ca *caseAudit) calendarRecordOf(e *casefile.Entry) *register.Record {
+	i := e.Register - 1
+	for i > 0 && ca.records[i].Kind != register.CalendarKind {
+		i--
+	}
+	return &ca.records[i]
+}
+
+// isRecountedBy reports whether a calendar record gave finished work of the case a later due date.
+func (ca *caseAudit) isRecountedBy(record *register.Record) bool {
+	return slices.ContainsFunc(ca.recounts, func(r history.Recount) bool { return ca.calendarRecordOf(r.Entry) == record })
+}
+
+// calendarActs returns the calendars that changed a date on which the case was open, and that have reached it.
 func (ca *caseAudit) calendarActs() (acts []act) {
 	from := cmp.Or(ca.c.Predecessor.Receipt, ca.c.Arrived)
 	to := calendar.Later(ca.now, ca.c.At)
@@ -121,7 +158,8 @@ func (ca *caseAudit) calendarActs() (acts []act) {
 	}
 	var changes []*calendarChange
 	for i := range ca.yardstick.calendars {
-		if c := &ca.yardstick.calendars[i]; c.record.At.Before(to) && c.touches(from, to) {
+		c := &ca.yardstick.calendars[i]
+		if (c.record.At.Before(to) || ca.isRecountedBy(c.record)) && c.touches(from, to) {
 			changes = append(changes, c)
 		}
 	}
@@ -269,7 +307,7 @@ type recount struct {
 
 func (ca *caseAudit) newRecount() *recount {
 	r := &recount{caseAudit: ca, entries: ca.entries, now: calendar.Later(ca.now, ca.c.At)}
-	if !ca.c.Ended() {
+	if !ca.c.Ended() || len(ca.recounts) > 0 {
 		var due casefile.Decision
 		r.err = casefile.DecideIn(ca.m, ca.state, ca.state.Timeline, ca.c, nil, r.now, &due)
 		r.entries = slices.Concat(ca.entries, due.Entries)

@@ -7,8 +7,10 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/register"
@@ -39,7 +41,8 @@ type caseAudit struct {
 	predecessor casefile.Predecessor                     // as its own journal describes it
 	acts        []act                                    // that the verdict must list
 
-	summary    store.Summary // rebuilt, as of now
+	summary    store.Summary     // rebuilt, as of now
+	recounts   []history.Recount // as of now, even if their entries are not written yet
 	isReplaced bool
 	isListed   bool // it has a stored summary
 	isReworded bool // a wording that it names is not stored
@@ -92,7 +95,7 @@ func (ca *caseAudit) run() error {
 		return err
 	}
 	if isCurrent { // otherwise the row and the private values are newer than the entries read
-		if err := inOrder(ca.auditRow, ca.auditSummary, ca.auditPrivate); err != nil {
+		if err := inOrder(ca.auditRow, ca.auditRecounted, ca.auditSummary, ca.auditPrivate); err != nil {
 			return err
 		}
 	}
@@ -408,6 +411,22 @@ func (ca *caseAudit) auditNumber() error {
 	}
 	if !ca.stored.NumberResolves {
 		return ca.discrepancy(1, i18n.T("the number %s does not refer to this case", n))
+	}
+	return nil
+}
+
+// auditRecounted checks that an ended case has the entries of every corrected calendar that is said to have reached
+// all cases. A later correction may still be on its way.
+func (ca *caseAudit) auditRecounted() error {
+	if !ca.c.Ended() {
+		return nil
+	}
+	until := ca.state.At.Add(calendar.Tick)
+	if done := max(ca.summarised.Corrected, 0); done < int64(len(ca.records)) {
+		until = ca.records[done].At
+	}
+	if casefile.IsBehindRegister(ca.state, ca.state.Timeline, ca.c, until) {
+		return ca.discrepancy(ca.c.Seq+1, i18n.T("a corrected calendar gives this case a later due date, but its journal does not record that"))
 	}
 	return nil
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Summarised is what a district's cursors claim about its summaries. Queries rely on these claims, so the audit
+// Summarised is what a district's cursors claim about its summaries and cases. Queries rely on these claims, so the audit
 // checks them.
 type Summarised struct {
 	// Log is the position up to which every entry has been summarised.
@@ -26,6 +26,8 @@ type Summarised struct {
 	// Register is the position up to which every summary reflects the register. It is 0 while summaries of an older
 	// program may remain, which no query shows.
 	Register int64
+	// Corrected is the position up to which the register has reached every case.
+	Corrected int64
 }
 
 // inLists returns the message for a summary that disagrees with the journal.
@@ -64,6 +66,9 @@ func (ca *caseAudit) summaryAt(seq int64, at time.Time, isReplaced bool) (row st
 	}
 	h, historyErr := history.Of(ca.state, m, ca.entries[:seq], calendar.Later(at, c.At), former...)
 	if err = cmp.Or(err, historyErr); err == nil {
+		if seq == ca.c.Seq && at.Equal(ca.now) {
+			ca.recounts = h.Recounts
+		}
 		found := finding.Find(ca.state, h, false)
 		if isReplaced && c.Voided {
 			found = finding.Replaced(found)

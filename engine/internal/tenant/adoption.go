@@ -121,7 +121,7 @@ func (r *Registry) RecordAdoptions(ctx context.Context, district string, list []
 	if cal != nil {
 		err = r.saveOverlay(ctx, district, kept)
 	}
-	err = cmp.Or(err, r.correctOpenCases(ctx, &l))
+	err = cmp.Or(err, r.correctCases(ctx, &l))
 	return l.Adjusted, err
 }
 

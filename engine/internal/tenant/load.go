@@ -49,7 +49,7 @@ type Loaded struct {
 	Continued []registerUpdate
 	// Calendar is the version of the calendar that the file puts in force.
 	Calendar string
-	// Adjusted lists the open cases that got another holder or other due dates.
+	// Adjusted lists the cases that got another holder or other due dates, or stopped being late.
 	Adjusted []node.Adjustment
 	// Warnings are the faults of the file that do not prevent loading it.
 	Warnings source.Faults
@@ -135,7 +135,7 @@ func (r *Registry) record(ctx context.Context, f *checkedFile) (l Loaded, err er
 	if l.Warnings = slices.Concat(l.Warnings, withdrawn, unfit); withdrawnErr != nil || err != nil {
 		return l, cmp.Or(withdrawnErr, err)
 	}
-	return l, r.correctOpenCases(ctx, &l)
+	return l, r.correctCases(ctx, &l)
 }
 
 // recordFile appends the differences between a file and its district's register. It stores the names that the file
@@ -163,8 +163,8 @@ func (r *Registry) recordFile(
 	})
 }
 
-// correctOpenCases applies the new records to the open cases of the lineage, and adds the adjustments to l.
-func (r *Registry) correctOpenCases(ctx context.Context, l *Loaded) error {
+// correctCases applies the new records to the cases of the lineage, and adds the adjustments to l.
+func (r *Registry) correctCases(ctx context.Context, l *Loaded) error {
 	now, err := r.Now(ctx)
 	for _, update := range append([]registerUpdate{l.registerUpdate}, l.Continued...) {
 		if err != nil {

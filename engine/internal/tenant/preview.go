@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// preview returns what recording a file now would change. In a dry run it also finds the open cases that
+// preview returns what recording a file now would change. In a dry run it also finds the cases that
 // the file would touch. It writes nothing.
 func (r *Registry) preview(ctx context.Context, f *checkedFile) (Loaded, error) {
 	l := f.result()

@@ -1,0 +1,161 @@
+package history
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+)
+
+// Recount is a run of a timer to which a corrected calendar gave a later due date afterwards. The entries of the run
+// keep the due date of their time, so whoever judges the run must ask [History.DueOf] or [History.Expiry].
+type Recount struct {
+	// Timer is a clock's name or procedure.VisitClock.
+	Timer       string
+	Run         int
+	OldDue, Due time.Time
+	// Entry is the Recomputed entry that records the new due date.
+	Entry *casefile.Entry
+	// Lifted is the entry that withdrew the overdue record of the run, or nil if there is none.
+	Lifted *casefile.Entry
+}
+
+// noteRecounts updates Recounts for an entry.
+func (h *History) noteRecounts(e *casefile.Entry) {
+	for i := range e.TimerChanges {
+		if x := &e.TimerChanges[i]; x.Kind == casefile.TimerRecount && e.Kind == casefile.Recomputed {
+			h.Recounts = append(h.Recounts, Recount{Timer: x.Timer, Run: x.Run, OldDue: x.OldDue, Due: x.Due, Entry: e})
+		}
+	}
+	if r := h.recountLiftedBy(e); r != nil {
+		r.Lifted = e
+	}
+}
+
+// recountLiftedBy returns the recount because of which e withdraws an overdue record, or nil.
+func (h *History) recountLiftedBy(e *casefile.Entry) *Recount {
+	if e.Kind != casefile.Lifted || e.Deadline.Class != casefile.Overdue {
+		return nil
+	}
+	for i := range h.Recounts {
+		if r := &h.Recounts[i]; r.Entry.At.Equal(e.At) && r.Timer == e.Deadline.Timer && r.Run == e.Deadline.Run {
+			return r
+		}
+	}
+	return nil
+}
+
+// DueOf returns the due date of a timer from an entry's Before, after all recounts of its run.
+func (h *History) DueOf(t *casefile.Timer) time.Time {
+	return h.recountedDue(t.Name, t.Run, t.Due)
+}
+
+// WasLateAt reports whether a timer from an entry's Before had expired at an instant, after all recounts of its run.
+func (h *History) WasLateAt(t *casefile.Timer, at time.Time) bool {
+	due := h.DueOf(t)
+	return t.Expired && (due.Equal(t.Due) || at.After(due))
+}
+
+func (h *History) recountedDue(timer string, run int, due time.Time) time.Time {
+	for i := range h.Recounts {
+		if r := &h.Recounts[i]; r.Timer == timer && r.Run == run && r.OldDue.Equal(due) {
+			due = r.Due
+		}
+	}
+	return due
+}
+
+// Expiry returns an Expired entry as it would have been written if the calendar had been right from the start: with the
+// recounted due date, and with the holder of that time. It returns e itself if its run was not recounted. Otherwise
+// Seq is that of the entry before which it would stand, so cite e and not the result.
+func (h *History) Expiry(e *Entry) *Entry {
+	due := h.recountedDue(e.Deadline.Timer, e.Deadline.Run, e.Deadline.Due)
+	if due.Equal(e.Deadline.Due) {
+		return e
+	}
+	x := *e
+	x.Entry = new(*e.Entry)
+	x.Deadline.Due = due
+	x.At = calendar.Later(e.At, due.Add(calendar.Tick))
+	x.Effective = time.Time{}
+	for i := int(e.Seq); i <= len(h.Entries); i++ {
+		c := h.Case
+		if i < len(h.Entries) {
+			if !h.Entries[i].EffectiveAt().After(due) {
+				continue
+			}
+			c = h.Entries[i].Before
+		}
+		if isRunning(c, &e.Deadline) {
+			x.Seq = int64(i) + 1
+			x.Before = c
+			x.Holder = c.Holder
+		}
+		break
+	}
+	return &x
+}
+
+// isRunning reports whether the run of a deadline is active in a case.
+func isRunning(c *casefile.Case, d *casefile.DeadlineEvent) bool {
+	t := c.Timer(d.Timer)
+	return t != nil && t.Active && t.Run == d.Run
+}
+
+// CorrectInHindsight applies the calendar corrections that reached the case after Until, without adding their entries.
+// later are the Recomputed and Lifted entries of that time, in order. First due dates stay as they were. Nothing can
+// be appended afterwards.
+func (h *History) CorrectInHindsight(later []*casefile.Entry) {
+	for _, e := range later {
+		h.noteRecounts(e)
+		h.noteRecomputed(e)
+		isFinished := !isRunning(h.Case, &e.Deadline)
+		if seq := e.Deadline.Lifts; isFinished && h.recountLiftedBy(e) != nil && 0 < seq && seq <= int64(len(h.Entries)) {
+			h.Entries[seq-1].Refuted = true
+		}
+	}
+	// A timer that was running at Until was not late then if its new due date had not passed.
+	for i := range h.Entries {
+		if e := &h.Entries[i]; e.Kind == casefile.Expired && h.Expiry(e).At.After(h.Until) {
+			e.Refuted = true
+		}
+	}
+	h.correctTimer(&h.Case.Visit)
+	for i := range h.Case.Clocks {
+		h.correctTimer(&h.Case.Clocks[i])
+	}
+}
+
+// noteRecomputed adds to Recounts the timers that were running at Until, and to which a later entry gives more time.
+func (h *History) noteRecomputed(e *casefile.Entry) {
+	for i := range e.TimerChanges {
+		x := &e.TimerChanges[i]
+		t := h.Case.Timer(x.Timer)
+		if x.Kind == casefile.TimerRecompute && x.Due.After(x.OldDue) && t != nil && t.Active && t.Expired {
+			h.Recounts = append(h.Recounts, Recount{Timer: x.Timer, Run: t.Run, OldDue: x.OldDue, Due: x.Due, Entry: e})
+		}
+	}
+}
+
+// correctTimer gives a timer of Case and its past limits the due dates of their last recounts.
+func (h *History) correctTimer(t *casefile.Timer) {
+	end := h.Until
+	if !t.Active {
+		end = t.Stopped
+	}
+	t.Expired = h.WasLateAt(t, end)
+	t.Due = h.DueOf(t)
+	t.Past = slices.Clone(t.Past)
+	for i := range t.Past {
+		past := &t.Past[i]
+		past.Due = h.recountedDue(t.Name, past.Run, past.Due)
+	}
+}
+
+// IsLate reports whether an overdue record of a run still stands.
+func (h *History) IsLate(timer string, run int) bool {
+	return slices.ContainsFunc(h.Entries, func(e Entry) bool {
+		return e.IsOverdue() && e.Deadline.Timer == timer && e.Deadline.Run == run
+	})
+}

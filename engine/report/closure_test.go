@@ -1,0 +1,89 @@
+package report_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/motcua/motcua/engine/finding"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// march returns an hour of a day in March 2026 in Viet Nam. Days after the 31st are in April.
+func march(day, hour int) time.Time { return time.Date(2026, 3, day, hour-7, 0, 0, 0, time.UTC) }
+
+// storms closes the ward on 9, 10, 30 and 31 March.
+const storms = `closures:
+  - {date: "2026-03-09", to: "2026-03-10", title: Bão | Storm}
+  - {date: "2026-03-30", to: "2026-03-31", title: Bão | Storm}
+units:`
+
+// findingsOf returns the findings of one indicator in a report.
+func findingsOf(r view.DistrictReport, indicator string) []view.CaseFinding {
+	return slices.DeleteFunc(slices.Clone(r.Findings), func(f view.CaseFinding) bool { return f.Indicator != indicator })
+}
+
+// The permits of Monday 2 March were due on the 9th, and are due on the 11th with the storm. The permit of 23 March was
+// due on the 30th, and is due on 1 April.
+func TestAClosureOfAprilCorrectsMarch(t *testing.T) {
+	c := VirtualCity(t)
+	signed, withdrawn, hopeless := c.Open("").Case, c.Open("").Case, c.Open("").Case
+	c.MustDo(signed, "pass", "an", march(6, 9)) // the signature was due on the 9th, too
+	c.MustDo(hopeless, "pass", "an", march(6, 9))
+	c.MustDo(signed, "sign", "chi", march(11, 9))
+	c.MustDo(signed, "give", "an", march(11, 10))
+	c.MustDo(withdrawn, "withdraw", "applicant", march(11, 10))
+	c.MustDo(hopeless, "sign", "chi", march(13, 9))
+	c.MustDo(hopeless, "give", "an", march(13, 10))
+	Must(t, c.Advance(t.Context(), march(23, 9)))
+	c.OpenNow()
+	Must(t, c.Advance(t.Context(), march(31+28, 9))) // nothing can be reopened any more
+	Must(t, c.RunOnce(t.Context()))
+
+	month := view.ReportQuery{From: "2026-03-01", To: "2026-03-31"}
+	before := c.WardReport(month)
+	if want := (finding.Outcomes{Late: 3, Overdue: 1}); before.Cases.Due != want {
+		t.Fatalf("before the closure: %+v, want %+v", before.Cases.Due, want)
+	}
+	Must(t, c.Advance(t.Context(), march(31+29, 9)))
+	c.Load(Replaced(Ward, "units:", storms))
+
+	after := c.WardReport(month)
+	if want := (finding.Outcomes{InTime: 1, Stopped: 1, Late: 1, Within: 1}); after.Cases.Due != want {
+		t.Errorf("by the due date: %+v, want %+v", after.Cases.Due, want)
+	}
+	if after.Cases.First != before.Cases.First {
+		t.Errorf("by the first due date: %+v, but before %+v", after.Cases.First, before.Cases.First)
+	}
+	i := slices.IndexFunc(after.Units, func(u view.UnitReport) bool { return u.Unit == "office" })
+	if office := after.Units[i]; office.InTime != 1 || office.Late != 1 {
+		t.Errorf("the steps of the office: %+v", office)
+	}
+	if found := findingsOf(after, "overdue"); len(found) != 1 || found[0].Case != hopeless || !found[0].To.Equal(march(11, 17)) {
+		t.Errorf("overdue: %+v", found)
+	}
+
+	then := c.AsOf(march(31+28, 10)).WardReport(month)
+	if diff := cmp.Diff(before.Cases, then.Cases); diff != "" {
+		t.Errorf("the report as it was known before the closure has changed: %s", diff)
+	}
+
+	var lifted []string
+	for _, f := range findingsOf(c.WardReport(view.ReportQuery{From: "2026-04-01"}), "lifted-overdue") {
+		lifted = append(lifted, f.Case)
+	}
+	if len(lifted) != 2 || !slices.Contains(lifted, signed) || !slices.Contains(lifted, withdrawn) {
+		t.Errorf("April reports liftings in %v", lifted)
+	}
+
+	overview, err := report.For(c.Client).Overview(t.Context(), report.OverviewQuery{Period: "2026-03"})
+	Must(t, err)
+	if got, want := overview.Districts[0].Punctuality, (view.Punctuality{Settled: 2, OnTime: 1}); got != want {
+		t.Errorf("the overview has %+v, want %+v", got, want)
+	}
+	c.CheckAudit()
+}
