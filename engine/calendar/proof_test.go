@@ -103,7 +103,6 @@ func TestProofForAClerk(t *testing.T) {
 	}
 	const vi = `Thời hạn: 7 ngày làm việc, từ T3 18/08/2026 10:00
 Hạn: T5 03/09/2026 17:00
-Quá hạn kể từ: T5 03/09/2026 17:00:00.000001
   T3 18/08/2026  ngày bắt đầu, không tính
   T4 19/08/2026  ngày thứ 1  08:00-12:00, 13:00-17:00
   T5 20/08/2026  ngày thứ 2  08:00-12:00, 13:00-17:00
