@@ -212,6 +212,7 @@ func (w *walker) send(officer string, form *html.Node) response {
 			values[name] = value
 		case kind == "date":
 			values[name] = w.now.AddDate(0, 0, 20).Format(time.DateOnly)
+		case name == "value."+engine.Stated: // the applicant came just now
 		case kind == "datetime-local":
 			values[name] = w.now.AddDate(0, 0, 3).Format(time.DateOnly) + "T09:00"
 		case strings.HasPrefix(name, "number."):

@@ -115,7 +115,7 @@ func ruleOf(event string) correctionRule {
 	case EventReceivedEarlier:
 		return correctionRule{
 			kind: ReceivedEarlier, check: checkReceiveEarlier, mayAsk: (*decider).received,
-			fields: (*decider).receiptFields, isMinor: (*decider).isBacklog, take: (*decider).receiveEarlier,
+			fields: (*decider).receiptFields, isMinor: (*decider).needsNoHead, take: (*decider).receiveEarlier,
 		}
 	}
 	return correctionRule{}

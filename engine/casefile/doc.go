@@ -63,7 +63,8 @@
 //     documents, counts and limits return to what they were. Time is charged and due dates are
 //     computed as if the move had not been made, so it does not count towards a loop.
 //   - A move is final at once if others rely on it: it issued a document, requested a child
-//     case or ended the case. The opening is final too, because it gave out a number.
+//     case or ended the case. The opening is final too, because it gave out a number. So is a move that
+//     states when the applicant came, or taking it back would clear the lateness that it reveals.
 //   - A move becomes final when a time limit that it met runs out. Work handed over in time
 //     never becomes late, and taking back never makes a case lapse.
 //   - Warnings and expiries after the move do not make it final, since only time has passed.

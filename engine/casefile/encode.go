@@ -305,6 +305,7 @@ func (c *codec) pastLimit(p *PastLimit) {
 	c.instant(6, &p.Due)
 	str(c, 7, &p.ExtendedBy)
 	num(c, 8, &p.seq)
+	c.calendarLimit(9, &p.Added)
 }
 
 func (c *codec) pauses(tag uint64, list *[]calendar.Pause) {
@@ -419,6 +420,7 @@ func (c *codec) predecessor(tag uint64, pred *Predecessor) {
 			c.timer(&pred.Clocks[i])
 			c.end()
 		}
+		c.tallies(16, &pred.Stops)
 		c.endOptional()
 	}
 }

@@ -10,8 +10,12 @@ import (
 )
 
 // extendTimers raises the limits that the move extends. They are counted from the same
-// start with the same pauses, no matter when the extension is granted.
+// start with the same pauses, no matter when the extension is granted. A replacement that
+// repeats a move on the way to its step already has the time that this move gave the voided case.
 func (d *decider) extendTimers(e *Entry) error {
+	if mv := d.plan.move; !staysInState(mv) && countOf(d.c.EventCounts, mv.Event) < d.c.inheritedExtensions(mv.Event) {
+		return nil
+	}
 	for i := range d.plan.move.Extends {
 		x := &d.plan.move.Extends[i]
 		t := d.draftTimer(e, x.Clock)

@@ -111,10 +111,17 @@ func isManual(mv *procedure.Move) bool {
 	return !mv.Automatic() && !slices.Equal(mv.By, []string{procedure.ByParent})
 }
 
-// isUsedUp reports whether the move has been made as often as allowed. An extension that the case
-// has taken over from a voided one counts.
+// isUsedUp reports whether the move has been made as often as allowed. What gave more time to a voided case
+// that it replaces counts too, except for an extension on the way to another state, which the replacement may have to repeat.
 func isUsedUp(c *Case, mv *procedure.Move) bool {
-	return mv.AtMost > 0 && countOf(c.EventCounts, mv.Event)+c.inheritedExtensions(mv.Event) >= int64(mv.AtMost)
+	if mv.AtMost == 0 {
+		return false
+	}
+	inherited := countOf(c.Predecessor.Stops, mv.Event)
+	if staysInState(mv) {
+		inherited = max(inherited, c.inheritedExtensions(mv.Event))
+	}
+	return countOf(c.EventCounts, mv.Event)+inherited >= int64(mv.AtMost)
 }
 
 // exhaustedOptions lists what Options omits but a person may look for: moves made as
@@ -169,4 +176,9 @@ func (d *decider) authoriseOption(o *Option, now time.Time) (err error) {
 		return err
 	}
 	return d.checkRestrictions(o.Move, o.For)
+}
+
+// staysInState reports whether no branch of a move has a destination.
+func staysInState(mv *procedure.Move) bool {
+	return !slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return b.To != "" })
 }

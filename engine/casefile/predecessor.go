@@ -48,6 +48,9 @@ type Predecessor struct {
 	// Clocks are the clocks of a voided case of the same procedure. Those that the void stopped are active again,
 	// and no longer paused. The list is never modified.
 	Clocks []Timer
+	// Stops counts, with Clocks, the requests for documents and the suspensions of the voided case. One that
+	// had not ended at the void is left out, so that the replacement can repeat it. The list is never modified.
+	Stops []Tally
 }
 
 // clock returns the named clock of a voided case, or nil.
@@ -68,6 +71,7 @@ func (p *Predecessor) dropUnlessTakenOver(cal *calendar.Calendar, opened time.Ti
 	p.Receipt = time.Time{}
 	p.Stated = time.Time{}
 	p.Clocks = nil
+	p.Stops = nil
 }
 
 // followWithin is how long after a case is voided another one takes over its time of receipt.
@@ -113,7 +117,7 @@ func (c *Case) MayBeReplaced(cal *calendar.Calendar, at time.Time) bool {
 }
 
 // updateInheritedClock is updateClock for a clock that the case takes over from a voided one. The opening
-// leaves it running or stopped as it was, whatever the first state says.
+// leaves a running clock running, whatever the first state says.
 func (d *decider) updateInheritedClock(e *Entry, clock *procedure.Clock, to *procedure.State) error {
 	isOpening := !d.c.Started()
 	if isOpening {
@@ -126,7 +130,7 @@ func (d *decider) updateInheritedClock(e *Entry, clock *procedure.Clock, to *pro
 			return err
 		}
 	}
-	if isOpening && !to.Final() {
+	if isOpening && !to.Final() && (len(clock.Starts) == 0 || d.draftTimer(e, clock.Name).Active) {
 		return nil
 	}
 	return d.updateClock(e, clock, to)
@@ -159,12 +163,12 @@ func (d *decider) wouldFirstStart(clock *procedure.Clock, to *procedure.State) b
 	return slices.Contains(clock.Starts, to.Name) && !slices.ContainsFunc(clock.Starts, wasEntered)
 }
 
-// chooseInheritedLimit lets the values of the replacement choose the limit of an inherited first run, because the
-// case may have been voided for a wrong value. As in a correction, a clock that has run out gets no later due date.
+// chooseInheritedLimit lets the values and the version of the replacement choose the limit of an inherited first run, because
+// the case may have been voided for a wrong one. As in a correction, a clock that has run out gets no later due date.
 func (d *decider) chooseInheritedLimit(e *Entry, clock *procedure.Clock) error {
 	t := d.draftTimer(e, clock.Name)
 	index, limit, err := d.chooseLimit(&clock.Within)
-	if err != nil || !t.Active || t.Run > 1 || index == t.LimitIndex {
+	if err != nil || !t.Active || t.Run > 1 || index == t.LimitIndex && isSameLimit(limit, t.BaseLimit) {
 		return err
 	}
 	if t.Limit, err = d.withExtensions(limit, t); err != nil {
@@ -172,15 +176,20 @@ func (d *decider) chooseInheritedLimit(e *Entry, clock *procedure.Clock) error {
 	}
 	t.LimitIndex = index
 	dates, err := d.recount(t, "")
-	isLonger := isLater(dates.due, t.Due)
-	if err != nil || isLonger && e.At.After(t.Due) {
+	if err != nil || isLater(dates.due, t.Due) && e.At.After(t.Due) {
 		return err
 	}
 	e.TimerChanges = append(e.TimerChanges, TimerChange{
-		Timer: t.Name, Kind: TimerCorrect, Limit: t.Limit, LimitIndex: index,
-		OldDue: t.Due, OldTarget: t.Target, Due: dates.due, Target: dates.target, Later: isLonger,
+		Timer: t.Name, Kind: TimerCorrect, Limit: t.Limit, LimitIndex: index, BaseLimit: limit,
+		OldDue: t.Due, OldTarget: t.Target, Due: dates.due, Target: dates.target,
 	})
 	return nil
+}
+
+// isSameLimit reports whether two limits allow the same time. "Same day" has two spellings.
+func isSameLimit(a, b procedure.Limit) bool {
+	a.N, b.N = max(a.N, 1), max(b.N, 1)
+	return a == b
 }
 
 // unmatchedReceipt returns the receipt of a voided case if reception had started a clock there that this version
@@ -204,6 +213,10 @@ type PredecessorBuilder struct {
 	isTwin  bool     // the case was voided as a duplicate
 	endedBy string
 	running []string // the timers that the void stopped
+	// stops are the events that requested documents or suspended the case, and openStop is one that has not ended.
+	stops     []string
+	openStop  string
+	isRefused bool // a move has issued a refusal
 }
 
 // Step adds the next entry. It returns the error of Apply.
@@ -224,9 +237,22 @@ func (p *PredecessorBuilder) Step(e *Entry) error {
 	} else if e.Outcome != "" {
 		p.endedBy = e.Actor
 	}
+	p.noteStop(e)
+	p.isRefused = p.isRefused || slices.Contains(e.Issued, procedure.Refusal)
 	p.history = append(p.history, p.last)
 	p.isTwin = p.isTwin || e.Kind == Voided && e.Correction.Twin != ""
 	return nil
+}
+
+// noteStop keeps track of the requests for documents and the suspensions.
+func (p *PredecessorBuilder) noteStop(e *Entry) {
+	switch {
+	case e.Kind == Suspended, e.Kind == Moved && slices.Contains(e.Issued, procedure.SupplementRequest):
+		p.stops = append(p.stops, e.Event)
+		p.openStop = e.Event
+	case e.Kind == Moved, e.Kind == Resumed, e.Kind == TakenBack:
+		p.openStop = ""
+	}
 }
 
 // Predecessor returns the snapshot for a new case of the named procedure.
@@ -295,20 +321,49 @@ func (p *PredecessorBuilder) handOn(pred *Predecessor, procedureName string) {
 		pred.Stated = pred.Receipt
 		return
 	}
+	pred.Stops = p.endedStops()
 	pred.Clocks = copyTimers(nil, p.c.Clocks)
 	for i := range pred.Clocks {
 		t := &pred.Clocks[i]
+		t.BaseLimit = t.unextendedLimit() // the replacement may have another version
 		t.Past = slices.Clone(t.Past)
 		for j := range t.Past {
 			t.Past[j].seq = 0
 		}
-		if slices.Contains(p.running, t.Name) { // the replacement records for itself what has passed
+		if p.runsOn(t.Name) { // the replacement records for itself what has passed
 			t.Active = true
 			t.Stopped = time.Time{}
 			t.Expired = false
 			t.TargetMissed = false
 		}
 	}
+}
+
+// endedStops returns Predecessor.Stops, including those of the cases that the voided one had replaced.
+func (p *PredecessorBuilder) endedStops() []Tally {
+	stops := slices.Clone(p.c.Predecessor.Stops)
+	for _, made := range p.c.EventCounts {
+		if !slices.Contains(p.stops, made.Name) {
+			continue
+		}
+		if made.Name == p.openStop {
+			made.N--
+		}
+		for range made.N {
+			stops = increment(stops, made.Name)
+		}
+	}
+	return stops
+}
+
+// runsOn reports whether a clock of the voided case runs in its replacement. That is so if the void stopped it. If a refusal
+// had ended the work, the void cancels that refusal, and the clock that stopped last counts as if it never had.
+func (p *PredecessorBuilder) runsOn(clock string) bool {
+	if slices.Contains(p.running, clock) {
+		return true
+	}
+	stopped := p.c.Clock(clock).Stopped
+	return p.isRefused && !slices.ContainsFunc(p.c.Clocks, func(t Timer) bool { return t.Stopped.After(stopped) })
 }
 
 // Received returns when the case was first received: its own receipt or, if it has a

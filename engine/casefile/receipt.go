@@ -98,7 +98,7 @@ func (c *Case) statedReceipt() time.Time {
 func (d *decider) keptStart(e *Entry, run int) time.Time {
 	p := &d.c.Predecessor
 	switch {
-	case !d.c.Started():
+	case !d.c.Started() && run == 1:
 		return p.Receipt
 	case !p.Receipt.IsZero() && !p.Since.IsZero() && len(d.c.Clocks) == 0: // a replacement opened before rules edition 3
 		return p.Since
@@ -111,22 +111,33 @@ func (d *decider) keptStart(e *Entry, run int) time.Time {
 // backlogWithin is how long after first adopting a procedure a district may enter the cases that it received before.
 var backlogWithin = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
 
-// isBacklog reports whether the draft states a receipt from before the district first adopted the procedure, for a
-// case that was opened soon after that adoption. Nobody could have entered such a case sooner.
+// isBacklog reports whether the draft is the first to date the receipt back, and dates it before the district first adopted the
+// procedure, for a case that was opened soon after that adoption. Nobody could have entered such a case sooner.
 func (d *decider) isBacklog(e *Entry) bool {
-	stated := e.Correction.Stated
-	if d.edition() < 3 || len(d.org.VersionsBefore(d.m.Name, stated)) > 0 {
+	return d.c.Arrived.Equal(d.c.Opened) && d.isBacklogOpen(e.Correction.Stated, d.c.Opened)
+}
+
+// needsNoHead reports whether the draft enters a backlog while there is time to do so. Stated later, such a receipt
+// could turn the office's own delay into nobody's, so a head confirms it.
+func (d *decider) needsNoHead(e *Entry) bool {
+	return d.c.Pending == nil && d.isBacklog(e) && d.isBacklogOpen(e.Correction.Stated, e.At)
+}
+
+// isBacklogOpen reports whether a receipt precedes the district's first adoption of the procedure, and at is within
+// backlogWithin of that adoption.
+func (d *decider) isBacklogOpen(receipt, at time.Time) bool {
+	if d.edition() < 3 || len(d.org.VersionsBefore(d.m.Name, receipt)) > 0 {
 		return false
 	}
-	adopted := d.org.NextChange(stated)
+	adopted := d.org.NextChange(receipt)
 	for !adopted.IsZero() && d.org.At(adopted.Add(calendar.Tick)).Version(d.m.Name) == 0 {
 		adopted = d.org.NextChange(adopted.Add(calendar.Tick))
 	}
-	if !stated.Before(adopted) {
+	if !receipt.Before(adopted) {
 		return false
 	}
 	last, _, err := d.cal.Due(backlogWithin, adopted, nil)
-	return err == nil && d.cal.DateOf(d.c.Opened) <= d.cal.DueDate(last)
+	return err == nil && d.cal.DateOf(at) <= d.cal.DueDate(last)
 }
 
 // declineReceipt emits the draft that declines an earlier receipt. A case that cannot leave the version

@@ -191,16 +191,36 @@ func (r *recounter) change(e *Entry, change *TimerChange) {
 			_, limit, _ := r.chooseLimit(&clock.Within) // a guard that fails gives no limit
 			next.clockLimits = append(next.clockLimits, limit)
 		}
+	case change.Kind == TimerInherit:
+		r.inherit(e, change)
 	case change.Kind == TimerRecount:
 		r.noteRecount(e, change)
 	case run == nil:
 	case change.Kind == TimerCorrect:
-		r.choose(run, e, change.Limit)
+		r.choose(run, e, cmp.Or(change.BaseLimit, change.Limit))
 	case change.Kind == TimerMigrate:
 		run.recorded = change.BaseLimit
-	case change.Kind == TimerExtend:
+	case change.Kind == TimerExtend, change.Kind == TimerFollow:
 		run.extensions = append(run.extensions, extension{e.Seq, e.At, change.Added})
 	}
+}
+
+// inherit notes a clock that an opening takes over while it runs, with the extensions of that run. A clock that had
+// stopped is judged in the voided case.
+func (r *recounter) inherit(e *Entry, change *TimerChange) {
+	if e.Opening == nil {
+		return
+	}
+	clock := e.Opening.Predecessor.clock(change.Timer)
+	if clock == nil || !clock.Active {
+		return
+	}
+	run := &recordedRun{RecountedRun: RecountedRun{Timer: clock.Name}, seq: e.Seq, timer: Timer{Run: clock.Run}, calendar: e.Calendar}
+	for _, past := range clock.extensions() {
+		run.extensions = append(run.extensions, extension{e.Seq, past.Stopped, past.Added})
+	}
+	r.runs = append(r.runs, run)
+	r.choose(run, e, clock.unextendedLimit())
 }
 
 // noteRecount counts a finished run under the calendar of the entry that recounts it.

@@ -193,7 +193,7 @@ func (d *decider) liftCorrected() error {
 // that the due date has moved later: if the new one has passed too, settling records it again.
 func (d *decider) isRefuted(passed *passedDeadline) (bool, error) {
 	t := d.c.Timer(passed.Timer)
-	if d.edition() >= 3 && passed.isOverdue() {
+	if t != nil && d.edition() >= 3 && passed.isOverdue() {
 		if past := t.pastLimitOf(passed); past != nil {
 			return !past.endedLate(), nil
 		}

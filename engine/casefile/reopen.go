@@ -1,6 +1,7 @@
 package casefile
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -85,7 +86,7 @@ func (d *decider) reopenFields(now time.Time) []Field {
 	if before == nil || !awaitsApplicant(d.m, before) {
 		return nil
 	}
-	from, until := supplyBounds(before, now)
+	from, until := d.supplyBounds(before, now)
 	f := d.statedField(labelCameAt, from, until)
 	if d.c.fold.ending.actor != Engine {
 		f.Need = Optional
@@ -188,7 +189,7 @@ func (d *decider) checkSupply(e *Entry, before *Case) error {
 	if stated.IsZero() && len(e.Documents) == 0 {
 		return nil
 	}
-	from, until := supplyBounds(before, e.At)
+	from, until := d.supplyBounds(before, e.At)
 	if stated.Before(from) || stated.After(until) {
 		return d.refuse(CodeNeeds, textOutsideWait(d.minute(from), d.minute(until)), StatedName)
 	}
@@ -201,15 +202,26 @@ func (d *decider) checkSupply(e *Entry, before *Case) error {
 
 // supplyBounds returns when, at the earliest and at the latest, the wait of a case may be stated to
 // have ended. A wait that was suspended or handed back counts from when it last resumed.
-func supplyBounds(c *Case, now time.Time) (from, until time.Time) {
+func (d *decider) supplyBounds(c *Case, now time.Time) (from, until time.Time) {
 	from, until = c.Visit.Started, now
 	if n := len(c.Visit.Pauses); n > 0 {
 		from = c.Visit.Pauses[n-1].To
 	}
-	if due := c.Visit.Due; !due.IsZero() && due.Before(now) {
+	if due := d.correctedWaitDue(c, now); !due.IsZero() && due.Before(now) {
 		until = due
 	}
 	return from, until
+}
+
+// correctedWaitDue returns when the wait of a case ends under the calendar in force, which may have been corrected
+// since the case lapsed. A correction never shortens the wait here.
+func (d *decider) correctedWaitDue(c *Case, now time.Time) time.Time {
+	if d.edition() < 3 || d.calendars == nil || c.Visit.Due.IsZero() {
+		return c.Visit.Due
+	}
+	counter := decider{cal: cmp.Or(d.calendars.CalendarAt(now), d.cal), c: c}
+	due, _ := counter.endedLimitDue(&c.Visit) // zero after an error
+	return calendar.Later(c.Visit.Due, due)
 }
 
 // endWaitAt ends the wait for the applicant at an earlier instant, and lifts what was recorded

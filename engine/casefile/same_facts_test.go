@@ -2,6 +2,7 @@ package casefile
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -164,8 +165,7 @@ func TestAStatedPaymentResumesTheClockAndChargesTheHolder(t *testing.T) {
 	if account.Worked != 32*time.Hour || account.Watched != 24*time.Hour {
 		t.Errorf("%+v", account)
 	}
-	o.play("11 09:05", EventTakeBack)
-	o.due(t, "legal", "")
+	o.refuses(o.try("11 09:05", EventTakeBack), CodeFinal)
 }
 
 func TestOnlyTheLastDocumentHasAStatedTime(t *testing.T) {
@@ -300,4 +300,91 @@ func TestAClosureDoesNotLiftAnExpiryThatAnExtensionCameTooLateFor(t *testing.T) 
 	if !o.isOverdue() {
 		t.Errorf("the clock ran out on the 10th, before the extension\n%s", o.story())
 	}
+}
+
+// The audit asks what would have been late without a closure. It must see inherited clocks and extended steps.
+func TestAWhatIfRecountKnowsTheNewRules(t *testing.T) {
+	for signed, want := range map[string]bool{"23 09:00": false, "24 09:00": true} {
+		o := newOffice(t, machine(t, accepted), RulesEdition, []string{"2026-03-12"})
+		o.play("02 09:00", "open", "accept", "verify")
+		o.must(o.replace(nil, inMarch("04 09:00"), inMarch("04 09:00")))
+		o.play("04 09:00", "open", "accept", "submit")
+		o.play(signed, "sign")
+		if got := o.wouldBeLate("legal"); got != want {
+			t.Errorf("signed on %s: late without the closure: %v", signed, got)
+		}
+	}
+	o := newDesk(t)
+	o.play("02 09:00", "open", "accept", "verify")
+	o.play("19 09:00", "submit")
+	if o.wouldBeLate(procedure.VisitClock) {
+		t.Error("the step was extended until the 19th")
+	}
+}
+
+// wouldBeLate reports whether a run of a timer would have been late under a calendar without closures.
+func (o *office) wouldBeLate(timer string) bool {
+	runs, err := Recount(Premises{Calendar: closedOn(o.tb, nil)}, o, o.journal, o.c.At)
+	o.must(err)
+	return slices.ContainsFunc(runs, func(r RecountedRun) bool { return r.Timer == timer && r.WouldBeLate })
+}
+
+func TestAReplacementCanRepeatOnlyARequestThatWasStillOpen(t *testing.T) {
+	const ask = "ask reason=x lacks=plan"
+	o := newDesk(t)
+	o.play("02 09:00", "open", "accept", ask)
+	o.must(o.replace(nil, inMarch("03 09:00"), inMarch("03 09:00")))
+	o.play("03 09:00", "open", "accept", ask)
+	o.play("04 09:00", "supplied")
+	o.must(o.replace(nil, inMarch("05 09:00"), inMarch("05 09:00")))
+	o.play("05 09:00", "open", "accept")
+	o.refuses(o.try("05 09:00", ask), CodeAtMost)
+	o.due(t, "legal", "2026-03-11 17:00")
+}
+
+func TestAReplacementRepeatsAMoveWithoutItsExtension(t *testing.T) {
+	o := newDesk(t, "10 working days}}", "10 working days}, to: approve}")
+	o.play("02 09:00", "open", "accept", "verify")
+	o.must(o.replace(nil, inMarch("03 09:00"), inMarch("03 09:00")))
+	o.play("03 09:00", "open", "accept", "verify")
+	o.due(t, "legal", "2026-03-23 17:00")
+}
+
+func TestAReplacementHasTheLimitOfItsOwnVersion(t *testing.T) {
+	o := newDesk(t, "within: 5 working days", "within: 20 working days")
+	o.play("02 09:00", "open", "accept", "verify")
+	o.must(o.replace(nil, inMarch("03 09:00"), inMarch("03 09:00")))
+	o.m = machine(t, accepted)
+	o.play("03 09:00", "open", "accept")
+	o.due(t, "legal", "2026-03-23 17:00")
+}
+
+func TestTheFirstStateOfAReplacementStartsAStoppedClockAgain(t *testing.T) {
+	o := newDesk(t, "starts: [work]", "starts: [arrived, work]")
+	o.play("02 09:00", "open", "ask reason=x lacks=plan")
+	o.must(o.replace(nil, inMarch("10 09:00"), inMarch("10 09:00")))
+	o.play("10 09:00", "open")
+	o.due(t, "legal", "2026-03-17 17:00")
+}
+
+func TestVoidingARefusalGainsNoTime(t *testing.T) {
+	o := newDesk(t, "      submit:", "      refuse: {title: Từ chối | Refuse, needs: [reason], issues: refusal, to: returned}\n      submit:",
+		"[asked, collect]", "[asked, collect, returned]",
+		"  done:", "  refused: {title: Từ chối | Refused, outcome: refused}\n"+
+			"  returned: {owner: desk, duty: Trả | Return, waits_for: applicant, within: 5 days, moves: {over: {title: Hết | Over, after: expiry, to: refused}}}\n  done:")
+	o.play("02 09:00", "open", "accept", "refuse reason=x")
+	o.must(o.replace(nil, inMarch("04 09:00"), inMarch("04 09:00")))
+	o.play("05 09:00", "open", "accept")
+	o.due(t, "legal", "2026-03-09 17:00")
+}
+
+func TestALapseIsUndoneIfItsLastDayTurnsOutToBeClosed(t *testing.T) {
+	o := newDesk(t, "60 days", "7 days")
+	o.play("02 09:00", "open", "accept", "ask reason=x lacks=plan")
+	o.close(inMarch("11 08:00"), []string{"2026-03-09"})
+	_ = o.enter(nil, inMarch("11 09:00")) // the case lapses
+	o.refuses(o.try("11 09:00", EventReopen+" reason=x plan", "11 08:30"), CodeNeeds)
+	o.must(o.try("11 09:00", EventReopen+" reason=x plan", "10 09:00"))
+	o.must(o.enter(o.cmd("desk-1-a "+EventConfirm), inMarch("11 09:00")))
+	o.due(t, "legal", "2026-03-17 17:00")
 }

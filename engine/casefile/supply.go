@@ -29,7 +29,7 @@ func (d *decider) takesStatedSupply(mv *procedure.Move) bool {
 	if d.m.NextOpenState(mv) != nil {
 		return true
 	}
-	if mv.Suspends != nil || !awaitsApplicant(d.m, d.c) || slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return b.To != "" }) {
+	if mv.Suspends != nil || !awaitsApplicant(d.m, d.c) || !staysInState(mv) {
 		return false
 	}
 	return slices.ContainsFunc(d.c.Lacks, func(name string) bool {
@@ -39,7 +39,7 @@ func (d *decider) takesStatedSupply(mv *procedure.Move) bool {
 
 // supplyField returns the optional field in which an officer states when the applicant came.
 func (d *decider) supplyField(now time.Time) Field {
-	from, _ := supplyBounds(d.c, now)
+	from, _ := d.supplyBounds(d.c, now)
 	f := d.statedField(labelCameAt, from, now)
 	f.Need = Optional
 	return f
@@ -55,7 +55,7 @@ func (d *decider) stateSupply(e *Entry, mv *procedure.Move) error {
 	if !d.takesStatedSupply(mv) {
 		return d.refuseUnwanted(textTakesNoReceipt(mv), StatedName)
 	}
-	if from, _ := supplyBounds(d.c, e.At); stated.Before(from) || stated.After(e.At) {
+	if from, _ := d.supplyBounds(d.c, e.At); stated.Before(from) || stated.After(e.At) {
 		return d.refuse(CodeNeeds, textOutsideWait(d.minute(from), d.minute(e.At)), StatedName)
 	}
 	e.Gap = Gap{From: stated, To: e.At}

@@ -74,9 +74,9 @@ func (e *Entry) isMove() bool {
 }
 
 // isBinding reports whether others rely on the entry at once: it issued a document,
-// requested a child or ended the case, or its procedure says so.
+// requested a child, stated when the applicant came or ended the case, or its procedure says so.
 func (e *Entry) isBinding() bool {
-	return len(e.Issued)+len(e.IssuedFiles) > 0 || len(e.ChildRequests) > 0 || e.Outcome != "" || e.NoTakeBack
+	return len(e.Issued)+len(e.IssuedFiles) > 0 || len(e.ChildRequests) > 0 || e.Outcome != "" || e.NoTakeBack || !e.StatedSupply().IsZero()
 }
 
 // takeBack restores the case from the snapshot before its last move.

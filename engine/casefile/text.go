@@ -28,7 +28,7 @@ var (
 	textUnclaimed    = i18n.T("nobody has claimed the case, so there is nothing to release")
 	textNoReceiver   = i18n.T("there is no other unit to forward the case to")
 	textNoLastMove   = i18n.T("there is no recent move to take back, or the case has changed since")
-	textBinding      = i18n.T("the last move issued a document or sent a request to another office, so it cannot be taken back")
+	textBinding      = i18n.T("the last move issued a document, sent a request to another office or stated when the applicant came, so it cannot be taken back")
 	textReorganised  = i18n.T("the unit or post that made the move has changed, so the move cannot be taken back")
 	textTooLate      = i18n.T("a move can only be taken back within ten minutes")
 	textHeadOnly     = i18n.T("only the head of the holding unit, or of a unit above it, may assign the case")

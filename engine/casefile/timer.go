@@ -51,8 +51,9 @@ type PastLimit struct {
 	Started, Stopped time.Time
 	Pauses           []calendar.Pause
 	Due              time.Time
-	// ExtendedBy is the event of the move that extended the limit, or "".
+	// ExtendedBy is the event of the move that extended the limit, or "". Added is the amount of that extension.
 	ExtendedBy string
+	Added      calendar.Limit
 	// seq is the entry that replaced the limit. It is 0 if that entry belongs to a voided case.
 	seq int64
 }
@@ -77,6 +78,20 @@ func (t *Timer) WasLate() bool {
 
 // endedLate reports whether the latest run has stopped, and did so after its due date.
 func (t *Timer) endedLate() bool { return !t.Active && !t.Due.IsZero() && t.Stopped.After(t.Due) }
+
+// extensions returns the past limits that extensions of the latest run replaced, the oldest first.
+func (t *Timer) extensions() []PastLimit {
+	return slices.DeleteFunc(slices.Clone(t.Past), func(p PastLimit) bool { return p.Run != t.Run || p.ExtendedBy == "" })
+}
+
+// unextendedLimit returns the limit of a clock's latest run without its extensions.
+func (t *Timer) unextendedLimit() procedure.Limit {
+	limit := t.Limit
+	for _, past := range t.extensions() {
+		limit.N -= max(past.Added.N, 1)
+	}
+	return limit
+}
 
 // pastLimitOf returns the past limit that an Expired entry of the timer refers to, or nil.
 func (t *Timer) pastLimitOf(expiry *passedDeadline) *PastLimit {
@@ -139,7 +154,8 @@ type TimerChange struct {
 	// KeptStart is set if a start or a resumption counts from an earlier time: a stated receipt, or that of a
 	// voided case. For an inheritance it is the start of the run.
 	KeptStart time.Time
-	// BaseLimit and FirstLimit are set for a migration and for TimerFollow, like Limit; see Timer.
+	// BaseLimit and FirstLimit are set for a migration and for TimerFollow, like Limit; see Timer. BaseLimit is
+	// also set if a replacement chooses another limit for an inherited clock.
 	BaseLimit, FirstLimit procedure.Limit
 	// Past is set for the recount of a past limit. It is that limit's position in Timer.Past, from 1.
 	Past int
@@ -161,7 +177,7 @@ const (
 	TimerExtend TimerChangeKind = "extend"
 	// TimerFollow gives a step the time that the same move adds to a clock.
 	TimerFollow TimerChangeKind = "follow"
-	// TimerInherit takes a clock over from a voided case, as [Predecessor.Clocks] has it.
+	// TimerInherit takes a clock over from a voided case, as it stood there.
 	TimerInherit TimerChangeKind = "inherit"
 	// TimerRecount gives a new due date to a run that has stopped, or to a past limit.
 	TimerRecount TimerChangeKind = "recount"
@@ -272,6 +288,7 @@ func (t *Timer) keepLimit(change *TimerChange, e *Entry) {
 	past := PastLimit{Run: old.Run, Limit: old.Limit, Started: old.Started, Stopped: old.Stopped, Pauses: old.Pauses, Due: old.Due, seq: e.Seq}
 	if change.Kind == TimerExtend {
 		past.ExtendedBy = e.Event
+		past.Added = change.Added
 	}
 	t.Past = append(slices.Clip(t.Past), past)
 }
@@ -312,6 +329,7 @@ func (t *Timer) apply(change *TimerChange, at time.Time) {
 		if change.LimitIndex != t.LimitIndex {
 			t.BaseLimit = procedure.Limit{}
 		}
+		t.BaseLimit = cmp.Or(change.BaseLimit, t.BaseLimit)
 		t.Limit, t.LimitIndex = change.Limit, change.LimitIndex
 	case TimerMigrate:
 		t.Limit = change.Limit

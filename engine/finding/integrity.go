@@ -36,9 +36,6 @@ func (d dueMoved) find(s *search) {
 			before := moved[u.Timer]
 			moved[u.Timer] = append(before, e.Seq)
 			f := Finding{Count: len(before) + 1, From: u.OldDue, To: u.Due, Timer: u.Timer, Parties: []Party{holder(Held, e)}}
-			if e.Kind == casefile.Opened { // the values of a replacement chose a longer limit
-				f.Parties = lastHolder(&s.Case.Predecessor)
-			}
 			if reported || !u.Later && !e.Before.Clock(u.Timer).Expired && f.Count <= max(d.times, atMost(e)) && !lacksGround(e) {
 				continue
 			}

@@ -47,6 +47,8 @@ func (c *Case) causes(e *casefile.Entry, x *casefile.TimerChange, t *casefile.Ti
 		return c.inheritedCauses(x)
 	case x.Kind == casefile.TimerStart && x.Timer == procedure.VisitClock:
 		why = c.stepCause(x, t)
+	case x.Kind == casefile.TimerStart && x.Run > 1:
+		return c.restartCauses(e, x, t)
 	case x.Kind == casefile.TimerStart, x.Kind == casefile.TimerResume:
 		why = c.startCause(e, x)
 	case x.Kind == casefile.TimerRecount && (x.Past > 0 || x.Run != t.Run):
@@ -68,6 +70,20 @@ func (c *Case) inheritedCauses(x *casefile.TimerChange) []string {
 	for _, past := range clock.Past {
 		if past.Run == clock.Run && past.ExtendedBy != "" {
 			causes = append(causes, c.say("includes the extension that the voided case got at %s", view.FormatTime(past.Stopped, zone)))
+		}
+	}
+	return causes
+}
+
+// restartCauses says that a clock counts from zero again, and which of its earlier limits had run out.
+func (c *Case) restartCauses(e *casefile.Entry, x *casefile.TimerChange, t *casefile.Timer) []string {
+	causes := []string{c.say("the limit had stopped, and counts again from zero")}
+	if why := c.startCause(e, x); why != "" {
+		causes = append(causes, why)
+	}
+	for _, past := range t.Past {
+		if past.Run < x.Run && !past.Due.IsZero() && past.Stopped.After(past.Due) {
+			return append(causes, c.say("the case counts as late all the same, because the limit had already run out at %s", c.formatDue(past.Due)))
 		}
 	}
 	return causes
