@@ -6,8 +6,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -212,6 +214,8 @@ func (req *request) newField(f *view.FormField) formField {
 			field.Input = "date"
 		case procedure.Instant:
 			field.Input = "instant"
+			field.Min = req.localMinute(field.Min, time.Minute-calendar.Tick)
+			field.Max = req.localMinute(field.Max, 0)
 		case procedure.Boolean:
 			field.IsYesOrNo = true
 			field.Choices = []view.Choice{{Value: "true", Title: req.say("Yes")}, {Value: "false", Title: req.say("No")}}
@@ -221,6 +225,16 @@ func (req *request) newField(f *view.FormField) formField {
 		field.Input = "one"
 	}
 	return field
+}
+
+// localMinute writes a bound in RFC 3339 as a datetime-local input needs it: in local time, and rounded down to a
+// minute after adding shift. It returns "" if there is no bound.
+func (req *request) localMinute(bound string, shift time.Duration) string {
+	at, err := time.Parse(time.RFC3339Nano, bound)
+	if err != nil {
+		return ""
+	}
+	return req.cal.Local(at.Add(shift)).Format(dateTimeLocal)
 }
 
 // readFields copies the fields of a form into a command. It omits empty values, as the

@@ -43,7 +43,7 @@ type CaseDue struct {
 	Changes []DueChange `json:"changes"`
 }
 
-// DueChange is an entry that moved a due date, or made it count from an earlier time.
+// DueChange is an entry that moved a due date, made it count from an earlier time, or asks for that.
 type DueChange struct {
 	Entry int64                    `json:"entry"` // the sequence number of the entry
 	At    time.Time                `json:"at"`    // when the entry was made

@@ -28,6 +28,10 @@ func (c *Case) dueChanges(t *casefile.Timer) []view.DueChange {
 			}
 		}
 	}
+	if p := c.File.Pending; p != nil && p.Event == casefile.EventReceivedEarlier && t.FromReception {
+		why := c.say("an earlier receipt, at %s, does not count until a head confirms it", view.FormatTime(p.Stated, c.Calendar().Zone()))
+		changes = append(changes, view.DueChange{Entry: p.Request, At: p.At, Kind: casefile.TimerBackdate, Why: why})
+	}
 	return changes
 }
 
