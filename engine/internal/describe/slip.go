@@ -68,10 +68,10 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 	}
 	switch kind {
 	case view.SlipReceipt:
-		if c.countsFromStatedReceipt() {
+		if isReception := e.Before.Visits <= 1; isReception && c.countsFromStatedReceipt() {
 			due = cmp.Or(c.backdatedDue(), due)
 		} else if e.Kind != casefile.Opened {
-			s.Received = c.slipTime(h.Calendar, cmp.Or(c.File.Predecessor.Receipt, e.At))
+			s.Received = c.slipTime(h.Calendar, cmp.Or(e.StatedSupply(), c.File.Predecessor.Receipt, e.At))
 		}
 		for i := range h.Entries[:at+1] {
 			for _, d := range h.Entries[i].Documents {
