@@ -367,7 +367,9 @@ func (o *office) noteOutcome(f *fact, path []fact, entries []Entry) []fact {
 		isStopped := func(t Timer) bool { return t.Active && slices.Contains(o.m.Clock(t.Name).Stops, x.state) }
 		return x.isExtended || slices.ContainsFunc(c.Clocks, isStopped)
 	}
-	if checkVoid(c).IsZero() && len(c.Children) == 0 && !c.Suspended() && !c.Supplied && !slices.ContainsFunc(path, isAct) {
+	// So is a void that cancels a refusal. The work is then owed again, as after a reopening.
+	isRefused := slices.ContainsFunc(o.journal, func(e Entry) bool { return slices.Contains(e.Issued, procedure.Refusal) })
+	if checkVoid(c).IsZero() && !isRefused && len(c.Children) == 0 && !c.Suspended() && !c.Supplied && !slices.ContainsFunc(path, isAct) {
 		f.pathToHere = path
 	}
 	return path

@@ -282,6 +282,9 @@ func (c *Case) timerChange(t *casefile.TimerChange) string {
 	case casefile.TimerPause:
 		return what + c.say(" paused")
 	case casefile.TimerInherit:
+		if !slices.ContainsFunc(c.File.Predecessor.Clocks, func(k casefile.Timer) bool { return k.Name == t.Timer && k.Active }) {
+			return "" // it had stopped, so nothing is due
+		}
 		return c.say("%s taken over from the voided case: %s", what, due())
 	case casefile.TimerRecount:
 		if t.Timer == procedure.VisitClock {
