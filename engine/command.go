@@ -140,6 +140,8 @@ type Command struct {
 	// Unit is the next holder if several units are bound to the role, or the receiver of Forward.
 	Unit string
 	// Officer is the receiver of Assign or of AskExplanation, or the subject of Admit or Exclude.
+	// With a move, it names the officer who gets the next step, as Assign would. The actor must be allowed to
+	// assign in that unit, or the whole move is refused.
 	Officer string
 	// Answer is the sequence of the Explain or AnswerFinding that AcceptAnswer or ReturnAnswer
 	// reviews. It may be 0 if the actor has only one to review.

@@ -537,7 +537,7 @@ func (s *summaryStream) fill(ctx context.Context, from store.Summaries) error {
 		}
 		for i := range rows {
 			m := rows[i].PageKey(s.Order)
-			if s.After = &m; !s.loaded[m.Case] && s.matches(&rows[i]) && (s.workload == nil || s.workload.mayInclude(rows[i].Officer)) {
+			if s.After = &m; !s.loaded[m.Case] && s.matches(&rows[i]) && (s.workload == nil || s.workload.mayInclude(&rows[i])) {
 				s.positions = append(s.positions, listPosition{m.At, s.District, m.Case.String()})
 			}
 		}

@@ -99,9 +99,19 @@ type workload struct {
 	asked  map[uuid.UUID]bool // false for a case that is there only because it awaits some head
 }
 
-// mayInclude reports whether a case that officer has claimed ("" for nobody) can be part of the work.
-func (w *workload) mayInclude(officer string) bool {
-	return officer == "" || slices.Contains(w.people, officer) || !w.org.IsCovered(officer, w.now)
+// mayInclude reports whether the case of a summary can be part of the work. A summary does not say whether a
+// colleague's case is locked.
+func (w *workload) mayInclude(s *store.Summary) bool {
+	if s.Officer == "" || slices.Contains(w.people, s.Officer) || !w.org.IsCovered(s.Officer, w.now) {
+		return true
+	}
+	unit := w.org.Unit(s.Unit)
+	return unit != nil && slices.ContainsFunc(w.people, unit.ListsOfficer)
+}
+
+// hasRole reports whether any of the people has a role in a unit.
+func (w *workload) hasRole(unit, role string) bool {
+	return slices.ContainsFunc(w.people, func(p string) bool { return w.org.HasRole(p, unit, role) })
 }
 
 // leads reports whether any of the people assigns the work of a unit.
@@ -126,6 +136,7 @@ func (w *workload) includes(c *view.ListedCase) bool {
 			return officer == p || officer == "" && w.org.HasRole(p, holder.Unit, holder.Role)
 		})
 	}
+	isWaiting := c.WaitsFor != nil && !c.HasReachedDate(w.now) || c.Suspended
 	why := view.WhyHeld
 	switch {
 	case w.admits[c.ID], owner < 0 && holder.Vacant && w.leads(holder.Unit):
@@ -134,9 +145,11 @@ func (w *workload) includes(c *view.ListedCase) bool {
 		why = view.WhyAbsent
 	case owner < 0 && c.Outcome == nil && officer == "" && c.WaitsFor == nil && !c.Suspended && w.leads(holder.Unit):
 		why = view.WhyUnclaimed
+	case owner < 0 && holder.Returned && (!isWaiting || !w.org.IsCovered(officer, w.now)) && w.hasRole(holder.Unit, holder.Role):
+		why = view.WhyReturned
 	case owner < 0:
 		why = view.WhyAsked
-	case c.WaitsFor != nil && !c.HasReachedDate(w.now) || c.Suspended:
+	case isWaiting:
 		why = view.WhyWaiting
 	case owner > 0:
 		why = view.WhySubstitute

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/errs"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -183,7 +184,7 @@ func (c *call) isApplicants(ctx context.Context, f *casefile.Case) (bool, error)
 // entryToShow returns the entry of the caller's command for its Result.
 func (c *call) entryToShow(e casefile.Entry) casefile.Entry {
 	if c.client.who.isApplicant() {
-		e.Holder.Officer = ""
+		return describe.EntryWithoutOfficers(e)
 	}
 	return e
 }

@@ -151,6 +151,7 @@ func (req *request) renderDesk(status int, notice *banner, open *moveForm) error
 		b.pageOf("held", req.say("In hand"), w.held),
 		b.pageOf("pool", req.say("Not claimed at %s", page.PoolUnits), w.pool),
 		b.pageOf("unstaffed", req.say("To assign"), w.unstaffed),
+		b.pageOf("returned", req.say("With colleagues; you may take them over"), w.returned),
 		b.pageOf("asked", req.say("To explain"), w.asked),
 		b.pageOf("calls", req.say("To call or hand over"), w.calls),
 		b.pageOf("answers", req.say("Awaiting another agency's answer"), w.answers),
@@ -183,6 +184,7 @@ type deskWork struct {
 	held, pool []*view.ListedCase
 	confirms   []*view.ListedCase // a correction waits for the user
 	unstaffed  []*view.ListedCase // nobody can work on them until the user assigns somebody
+	returned   []*view.ListedCase // they have returned to a colleague
 	asked      []*view.ListedCase // they need only the user's answer to a finding
 	calls      []*view.ListedCase // they wait for the applicant
 	answers    []*view.ListedCase // they wait for another agency, whose answer the user records
@@ -200,8 +202,10 @@ func (req *request) sortWork(work []view.ListedCase) (w deskWork) {
 			list = &w.pool
 		case why == view.WhyVacant, why == view.WhyAbsent:
 			list = &w.unstaffed
-		case why == view.WhyAsked, why == view.WhyWaiting && c.Asked:
+		case why == view.WhyAsked, c.Asked && (why == view.WhyWaiting || why == view.WhyReturned):
 			list = &w.asked
+		case why == view.WhyReturned:
+			list = &w.returned
 		case why == view.WhyWaiting && !c.Suspended && deref(c.WaitsFor) == string(procedure.WaitsForApplicant):
 			list = &w.calls
 		case why == view.WhyWaiting && !c.Suspended && deref(c.WaitsFor) == string(procedure.WaitsForAgency):
@@ -211,7 +215,7 @@ func (req *request) sortWork(work []view.ListedCase) (w deskWork) {
 		}
 		*list = append(*list, c)
 	}
-	for _, cases := range [][]*view.ListedCase{w.confirms, w.held, w.pool, w.unstaffed, w.asked, w.calls, w.answers} {
+	for _, cases := range [][]*view.ListedCase{w.confirms, w.held, w.pool, w.unstaffed, w.returned, w.asked, w.calls, w.answers} {
 		slices.SortFunc(cases, func(a, b *view.ListedCase) int {
 			x, y := a.DueAt(req.now), b.DueAt(req.now)
 			return cmp.Or(cmp.Compare(btoi(x.IsZero()), btoi(y.IsZero())), x.Compare(y), cmp.Compare(a.Number, b.Number))

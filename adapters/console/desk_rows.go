@@ -50,7 +50,7 @@ func (b *deskBuilder) addRows(l *deskList) (err error) {
 		row := b.workRow(c)
 		if l.Name == "calls" {
 			row = b.callRow(c)
-		} else if row.Move != nil && !b.hasPrimary {
+		} else if row.Move != nil && !b.hasPrimary && l.Name != "returned" {
 			row.Move.Primary, b.hasPrimary = true, true
 		}
 		if row.Form, err = b.openForm(c); err != nil {
@@ -99,6 +99,8 @@ func (b *deskBuilder) workRow(c *view.ListedCase) caseRow {
 		r.Remark = b.say("Nobody at %s has this role", c.Holder.UnitTitle)
 	case *c.Why == view.WhyAbsent:
 		r.Remark = b.say("%s is away", c.Holder.OfficerName)
+	case *c.Why == view.WhyReturned:
+		r.Remark = b.say("With %s", c.Holder.OfficerLabel())
 	case len(c.Prompts) > 0:
 		r.Remark = view.Capitalise(c.Prompts[len(c.Prompts)-1].Message)
 	case r.IsNew && c.Latest.Actor == casefile.Parent:
@@ -186,7 +188,7 @@ func (b *deskBuilder) addMove(r *caseRow, c *view.ListedCase) {
 	switch option := usualOption(c); {
 	case c.Confirms: // the case page has the reason and the preview
 		r.Move = &moveButton{Title: b.say("See the request"), FormURL: caseURL(c.Number) + "#pending"}
-	case isQuestioned || c.Asked && (*c.Why == view.WhyAsked || *c.Why == view.WhyWaiting):
+	case isQuestioned || c.Asked && slices.Contains([]view.Why{view.WhyAsked, view.WhyWaiting, view.WhyReturned}, *c.Why):
 		r.Move = &moveButton{Title: b.say("Explain"), FormURL: caseURL(c.Number) + "#signs"}
 	case option != nil:
 		if r.Move = b.deskButton(c, option); r.Move.FormURL == "" && len(option.Fields) > 0 {

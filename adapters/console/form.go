@@ -155,6 +155,9 @@ func (req *request) addFields(f *moveForm, option *view.Option, given url.Values
 		field := req.newField(&option.Fields[i])
 		field.Given = given[field.Name]
 		field.IsOnPaper = given.Has(field.OnPaper)
+		if option.Fields[i].Kind == casefile.OfficerField && casefile.BuiltinTitle(option.Event).IsZero() {
+			req.offerNoOfficer(&field)
+		}
 		if option.Fields[i].Kind == casefile.ReasonField && f.Reason != "" && (field.Given == nil || f.IsSigned) {
 			if field.Given = []string{f.Reason}; f.IsSigned {
 				field.Input = "signed"
@@ -175,6 +178,15 @@ func (req *request) addFields(f *moveForm, option *view.Option, given url.Values
 			Name: itemsField, Title: req.say("Other documents, one on each line"),
 			Input: "long", Optional: len(field.Choices) > 0, Given: given[itemsField],
 		})
+	}
+}
+
+// offerNoOfficer adds the default to a move's choice of the next officer, because a radio button cannot be cleared.
+func (req *request) offerNoOfficer(f *formField) {
+	none := view.Choice{Title: req.say("Nobody in particular: whoever had it last, or else the unit")}
+	f.Choices = append([]view.Choice{none}, f.Choices...)
+	if f.Given == nil {
+		f.Given = []string{none.Value}
 	}
 }
 

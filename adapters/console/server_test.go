@@ -345,7 +345,7 @@ func TestThreadFollowsTheHolder(t *testing.T) {
 	for _, s := range way.Segments {
 		got += fmt.Sprintf("%d/%d/%v ", s.Lane, s.Kind, s.Returned)
 	}
-	want := fmt.Sprintf("0/%[1]d/false 0/%[2]d/false 1/%[1]d/false 0/%[1]d/true 0/%[3]d/false ", view.SegmentUnclaimed, view.SegmentClaimed, view.SegmentWaitsForApplicant)
+	want := fmt.Sprintf("0/%[1]d/false 0/%[2]d/false 1/%[1]d/false 0/%[2]d/true 0/%[3]d/false ", view.SegmentUnclaimed, view.SegmentClaimed, view.SegmentWaitsForApplicant)
 	if got != want || len(way.Lanes) != 2 || len(way.Entries) != 5 || !way.Now.Equal(c.AsOf.At) {
 		t.Errorf("got %s, want %s in %d lanes with %d entries", got, want, len(way.Lanes), len(way.Entries))
 	}
@@ -646,7 +646,7 @@ func TestDeskUnderStrain(t *testing.T) {
 		p.move(number, "chi", "send_back")
 	}
 	desk := p.get("an", "/")
-	p.expect(desk, 200, "3001 hồ sơ", "và 2991 hồ sơ khác")
+	p.expect(desk, 200, "3001 hồ sơ", "và 2990 hồ sơ khác")
 	if n := desk.Body.Len(); n > 100_000 {
 		t.Errorf("the page has %d bytes", n)
 	}

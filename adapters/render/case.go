@@ -68,6 +68,9 @@ func (p *Printer) summaryRows(c *view.Case) (rows [][]string) {
 		} else {
 			holder = c.Holder.OfficerLabel() + ", " + holder
 		}
+		if c.Holder.Returned {
+			holder += p.Say("; a colleague may take it over")
+		}
 		row("Holder", holder+p.absenceNote(c))
 		row("Duty", deref(c.Duty))
 	}

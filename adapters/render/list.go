@@ -61,16 +61,23 @@ func (p *Printer) caseRows(list []view.ListedCase) [][]string {
 	return rows
 }
 
+// taskRows returns the rows of a work list. The cases that have returned to colleagues come last.
 func (p *Printer) taskRows(list []view.ListedCase) [][]string {
 	rows := [][]string{{
 		p.Say("DUE"), p.Say("CASE"), p.Say("PROCEDURE"), p.Say("DUTY"), p.Say("WHY"),
 	}}
+	var returned [][]string
 	for i := range list {
 		c := &list[i]
 		duty := cmp.Or(deref(c.Duty), c.StateTitle)
-		rows = append(rows, []string{p.dueCell(&c.Case), c.Number, truncate(c.Title, 40) + textIf(c.Subject != "", ": "+truncate(c.Subject, 40)), duty, p.whyCell(c)})
+		row := []string{p.dueCell(&c.Case), c.Number, truncate(c.Title, 40) + textIf(c.Subject != "", ": "+truncate(c.Subject, 40)), duty, p.whyCell(c)}
+		if deref(c.Why) == view.WhyReturned {
+			returned = append(returned, row)
+		} else {
+			rows = append(rows, row)
+		}
 	}
-	return rows
+	return append(rows, returned...)
 }
 
 func (p *Printer) whyCell(c *view.ListedCase) string {
@@ -96,6 +103,8 @@ func (p *Printer) whyListed(c *view.ListedCase) string {
 		return p.Say("yours")
 	case view.WhyUnclaimed:
 		return p.Say("not claimed")
+	case view.WhyReturned:
+		return p.Say("with %s; you may take it over", c.Holder.OfficerLabel())
 	case view.WhyWaiting:
 		return p.Say("waiting on others")
 	case view.WhyVacant:

@@ -76,11 +76,11 @@ func (f *commandFlags) addForAnyEvent(a *app, c *cobra.Command) {
 	f.addUnit(a, c)
 	p := a.Flags(c)
 	p.Add(&f.Items, "--item TEXT", "Ask the applicant for a document that the procedure does not list (repeatable)")
-	p.Add(&f.Officer, "--officer OFFICER", "Name the officer for %s", strings.Join(officerEvents, ", "))
+	p.Add(&f.Officer, "--officer OFFICER", "Name the officer who gets the next step, or the officer for %s", strings.Join(officerEvents, ", "))
 	p.Add(&f.Answer, "--answer N", "Name the journal entry of the answer for %s", strings.Join(answerEvents, ", "))
 }
 
-// The events that read --officer, and those that read --answer.
+// The built-in events that read --officer, and those that read --answer.
 var (
 	officerEvents = []string{engine.Assign, engine.AskExplanation, engine.Admit, engine.Exclude}
 	answerEvents  = []string{engine.AcceptAnswer, engine.ReturnAnswer}
@@ -93,7 +93,7 @@ func (f *commandFlags) checkEvent() error {
 	switch {
 	case f.Event == "": // an opening, or the options of all events
 		return nil
-	case f.Officer != "" && !slices.Contains(officerEvents, f.Event):
+	case f.Officer != "" && isBuiltin && !slices.Contains(officerEvents, f.Event):
 		flag = "--officer"
 	case f.Answer != 0 && !slices.Contains(answerEvents, f.Event):
 		flag = "--answer"

@@ -55,6 +55,7 @@ func Apply(c *Case, e *Entry) error {
 		return nil
 	}
 	c.rememberReplaced(e)
+	c.rememberOfficer(e)
 	if e.Kind == Corrected {
 		c.correctBeforeEnding(e)
 		c.correctWaits(e)

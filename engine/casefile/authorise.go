@@ -93,11 +93,11 @@ func (d *decider) allows(by []string, person string) bool {
 	return false
 }
 
-// isHolder reports whether an officer has claimed the case or, if it is unclaimed, has
-// the holder's role in the holding unit.
+// isHolder reports whether an officer has the holder's role in the holding unit, and the case is not locked to
+// somebody else.
 func (d *decider) isHolder(officer string) bool {
 	h := d.c.Holder
-	return (h.Officer == "" || h.Officer == officer) && h.Unit != "" && d.view.HasRole(officer, h.Unit, h.Role)
+	return (!h.IsLocked() || h.Officer == officer) && h.Unit != "" && d.view.HasRole(officer, h.Unit, h.Role)
 }
 
 // hasRole reports whether an officer has a role in a unit that is bound to it.

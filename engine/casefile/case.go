@@ -76,6 +76,7 @@ type foldState struct {
 	deadlines       []passedDeadline // expiries, missed targets and warnings that were not lifted
 	actions         []action         // who made which move
 	lastUnits       []roleUnit       // the unit that last held the case in each role
+	lastOfficers    []lastOfficer    // who last held the case in each role and unit, the latest last
 	handovers       []lastHandover   // the last handover between each pair of units
 	returns         []unitReturn     // every return
 	refusedPairs    []unitPair       // pairs whose refusal by the loop policy was journalled in this visit
@@ -193,6 +194,7 @@ func (c *Case) reserve() {
 	f.deadlines = slices.Grow(f.deadlines, spareCapacity)
 	f.actions = slices.Grow(f.actions, 4*spareCapacity)
 	f.lastUnits = slices.Grow(f.lastUnits, spareCapacity)
+	f.lastOfficers = slices.Grow(f.lastOfficers, spareCapacity)
 	f.handovers = slices.Grow(f.handovers, spareCapacity)
 	f.returns = slices.Grow(f.returns, spareCapacity)
 	f.refusedPairs = slices.Grow(f.refusedPairs, spareCapacity)
@@ -243,6 +245,7 @@ func (c *Case) copyFrom(o *Case) {
 	c.fold.deadlines = append(fold.deadlines[:0], o.fold.deadlines...)
 	c.fold.actions = append(fold.actions[:0], o.fold.actions...)
 	c.fold.lastUnits = append(fold.lastUnits[:0], o.fold.lastUnits...)
+	c.fold.lastOfficers = append(fold.lastOfficers[:0], o.fold.lastOfficers...)
 	c.fold.handovers = append(fold.handovers[:0], o.fold.handovers...)
 	c.fold.returns = append(fold.returns[:0], o.fold.returns...)
 	c.fold.refusedPairs = append(fold.refusedPairs[:0], o.fold.refusedPairs...)

@@ -67,7 +67,8 @@ type Command struct {
 	// Unit is the next holder if several units are bound to the role, or the receiver of a
 	// forward.
 	Unit string
-	// Officer is the receiver of an assignment, who is asked for an explanation, or who is excluded.
+	// Officer is the receiver of an assignment, who is asked for an explanation, or who is admitted or excluded.
+	// With a move, it is the officer who gets the next step; the actor must be allowed to assign in that unit.
 	Officer string
 	// Answer is the sequence number of the answer to accept or return. It may be 0 if the actor
 	// has only one to review.
@@ -221,7 +222,7 @@ func CommandOf(m *procedure.Machine, c *Case, e *Entry) *Command {
 	}
 	cmd := &Command{
 		ID: e.Command, Digest: e.Digest, Channel: e.Channel, Service: e.Service, Event: e.Event, Actor: e.Actor, For: e.For,
-		Documents: e.Documents, Lacks: e.Lacks, Unit: namedUnit(e), Officer: cmp.Or(e.Officer, e.Holder.Officer), Questions: e.Questions,
+		Documents: e.Documents, Lacks: e.Lacks, Unit: namedUnit(e), Officer: namedOfficer(e), Questions: e.Questions,
 		Answer: e.Answer, Items: e.Items, Stated: e.StatedSupply(),
 	}
 	data := e.Data

@@ -63,7 +63,7 @@ func (d *decider) exclude(e *Entry) error {
 		return err
 	}
 	if e.Holder.Officer == e.Officer {
-		e.Holder.Officer = ""
+		e.Holder = e.Holder.withOfficer("")
 	}
 	return d.emit(e)
 }
@@ -79,7 +79,7 @@ func (d *decider) takeExclusion(now time.Time) error {
 	}
 	e := d.draft(now, Excluded)
 	if e.Event, e.Actor, e.Officer = EventExclude, Parent, d.cmd.Officer; e.Holder.Officer == e.Officer {
-		e.Holder.Officer = ""
+		e.Holder = e.Holder.withOfficer("")
 	}
 	return d.emit(e)
 }
@@ -100,9 +100,7 @@ func (d *decider) checkSomebodyIsLeft(h Holder, excluding string) error {
 		return nil
 	}
 	officers := d.view.OfficersInRole(h.Unit, h.Role)
-	reads := func(o string) bool {
-		return !d.isShutOut(o) || !d.c.isExcluded(o) && d.hasHadSinceOpening(o, roleUnit{h.Role, h.Unit})
-	}
+	reads := func(o string) bool { return d.readsOnArrival(o, h) }
 	switch {
 	case len(officers) == 0 || slices.ContainsFunc(officers, func(o string) bool { return o != excluding && reads(o) }):
 	case excluding != "" && d.edition() >= 2 && !slices.ContainsFunc(officers, reads): // it takes no reader from the holder
@@ -110,6 +108,11 @@ func (d *decider) checkSomebodyIsLeft(h Holder, excluding string) error {
 		return d.refuse(CodeNameTheUnit, textNobodyLeft)
 	}
 	return nil
+}
+
+// readsOnArrival reports whether an officer may read the case once it has reached the role and unit of h.
+func (d *decider) readsOnArrival(officer string, h Holder) bool {
+	return !d.isShutOut(officer) || !d.c.isExcluded(officer) && d.hasHadSinceOpening(officer, roleUnit{h.Role, h.Unit})
 }
 
 // secondReaders returns who may confirm a correction of a confidential case: any reader but the

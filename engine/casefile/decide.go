@@ -302,6 +302,8 @@ func ForceState(m *procedure.Machine, cal *calendar.Calendar, org *organisation.
 	now = calendar.Later(calendar.Truncate(now), d.c.At)
 	d.setView(now)
 	d.plan = plan{to: state, isAutomatic: true}
+	d.setFacts(nil, "", now)
+	d.planDeparture(cmd.Actor, cmd.For, nil)
 	if err := d.assignHolder(cmd.Unit); err != nil {
 		return err
 	}

@@ -112,6 +112,21 @@
 // receipt also migrates the case, if [Command.Versions] says so. That version need not be in force any
 // more, the first due dates are recomputed, and the case may become overdue.
 //
+// # A case keeps its officer
+//
+// For each role and unit, a case remembers the officer who last held it there. That is the officer who made the
+// holder's move or forwarded the case, or for whom a substitute did so, and otherwise the officer who had the case
+// when it left. A release clears the memory.
+//
+//   - When the case reaches that role and unit again, it returns to that officer, if they still have the role, are
+//     not on leave, may read the case, and not_by bars them from no move of the state. Otherwise it goes to the unit,
+//     and never to an earlier officer.
+//   - A state that waits for the applicant goes to the unit and changes no memory, because whoever is at the counter
+//     serves the applicant.
+//   - A return does not lock the case; see [Holder.Returned]. A colleague takes it over by a claim, a forward or a
+//     move to the next state, and that entry has [Entry.TakenFrom]. A move that stays in the state takes nothing over.
+//   - A move may name the next officer in [Command.Officer]. That is an assignment, and locks the case.
+//
 // # Encoding
 //
 // [EncodeEntry] writes the canonical bytes that are hashed, and its comment defines the
@@ -129,6 +144,6 @@ package casefile
 // the case that it follows. A head confirms the correction of a document that a move issues, or that only the
 // office files, unless the requester filed it.
 //
-// Edition 3 is that of motcua 0.3.0. It has the rules under "The same facts give the same due dates" in the
-// package's description.
+// Edition 3 is that of motcua 0.3.0. It has the rules under "The same facts give the same due dates" and
+// "A case keeps its officer" in the package's description.
 const RulesEdition = 3

@@ -153,6 +153,8 @@ func (c *codec) entry(prev *[32]byte, e *Entry) {
 		c.end()
 	}
 	c.documents(51, &e.IssuedFiles)
+	str(c, 52, &e.HeldBy)
+	str(c, 53, &e.TakenFrom)
 }
 
 // head is the beginning of an entry.
@@ -329,6 +331,7 @@ func (c *codec) holderFields(h *Holder) {
 	str(c, 3, &h.Level)
 	str(c, 4, &h.Role)
 	str(c, 5, &h.Officer)
+	c.boolean(6, &h.Returned)
 }
 
 func (c *codec) data(tag uint64, list *[]Datum) {

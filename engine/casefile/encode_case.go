@@ -209,6 +209,12 @@ func (c *codec) foldState(m *foldState) {
 		c.end()
 	}
 	c.boolean(31, &m.namesReaders)
+	for i := 0; each(c, 32, &m.lastOfficers, i); i++ {
+		last := &m.lastOfficers[i]
+		c.stringPair(&last.role, &last.unit)
+		str(c, 3, &last.officer)
+		c.end()
+	}
 }
 
 func (c *codec) namedReader(r *Reader) {

@@ -113,14 +113,17 @@ func TestAnEmptyEntryAndCaseHaveBytesToo(t *testing.T) {
 // TestGoldenJournal keeps the bytes of a journal for ever: journals written by
 // an earlier version must read, fold and decide the same.
 func TestGoldenJournal(t *testing.T) {
-	const file = "testdata/golden/story.txt"
-	w := newScenario(t)
+	checkGoldenJournal(t, 1, "testdata/golden/story.txt")
+	checkGoldenJournal(t, 3, "testdata/golden/story-edition-3.txt") // in which the case returns to its officers
+}
+
+func checkGoldenJournal(t *testing.T, edition int, file string) {
+	w := newScenario(underEdition{t, edition})
 	var got strings.Builder
 	var prev [32]byte
 	for i := range w.journal {
 		e := w.journal[i]
 		e.Calendar = "weekdays" // its hash, and those of the procedure, are kept elsewhere
-		e.Rules = 1             // the story was written under this edition, and no later one decides it differently
 		if e.Opening != nil {
 			o := *e.Opening
 			o.Identity, o.Wording = "identity", "wording"

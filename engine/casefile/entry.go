@@ -78,6 +78,11 @@ type Entry struct {
 	Gap Gap
 	// Officer is whom a Reminded or an Asked addresses (see [Prompt]), or who is Admitted or Excluded.
 	Officer string
+	// HeldBy is the officer who held the case in the step or unit that a move or a forward leaves, or "" if none did
+	// or the step waited for the applicant. The case returns to that officer.
+	HeldBy string
+	// TakenFrom is the officer to whom the case had returned, if the entry is a colleague's claim, move or forward.
+	TakenFrom string
 	// Readers are the officers whom the entry makes readers of a confidential case. IsFirstToNameReaders marks the
 	// entry from which the journal names them all: the opening, unless the case began under rules edition 1.
 	Readers              []Reader

@@ -191,6 +191,9 @@ func trimToForm(o *Option, cmd *Command) *Command {
 	if !has(unitName, UnitField) {
 		out.Unit = ""
 	}
+	if o.Move != nil && !has(officerName, OfficerField) {
+		out.Officer = ""
+	}
 	if o.Move != nil && !has(StatedName, ValueField) {
 		out.Stated = time.Time{}
 	}
@@ -293,12 +296,12 @@ func (d *decider) addMoveFields(o *Option, e *Entry) error {
 	if err := d.checkWait(e); err != nil || d.plan.to == nil || d.plan.to.Final() {
 		return err
 	}
-	return d.addUnitFields(o)
+	return d.addUnitFields(o, e.At)
 }
 
-// addUnitFields adds a field for each unit that must be chosen, and checks the unit that
-// would hold the case.
-func (d *decider) addUnitFields(o *Option) error {
+// addUnitFields adds a field for each unit that must be chosen, checks the unit that
+// would hold the case, and offers its officers.
+func (d *decider) addUnitFields(o *Option, now time.Time) error {
 	to := d.plan.to
 	for i := range to.Opens {
 		ch := &to.Opens[i]
@@ -323,9 +326,11 @@ func (d *decider) addUnitFields(o *Option) error {
 			named = d.cmd.Unit
 		}
 	}
+	d.planDeparture(d.cmd.Actor, o.For, o.By)
 	if err := d.assignHolder(named); err != nil {
 		return err
 	}
+	d.addOfficerField(o, now)
 	return d.checkLoopPolicy()
 }
 

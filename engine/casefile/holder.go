@@ -5,21 +5,33 @@ import (
 	"strconv"
 
 	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Holder is who holds a case: a unit in a role and, once the case is claimed, one of its officers.
-// Division and Level are the unit's at the time of the entry. An ended case has the zero Holder.
+// Holder is who holds a case: a unit in a role and, once the case is claimed, assigned or returned, one of its
+// officers. Division and Level are the unit's at the time of the entry. An ended case has the zero Holder.
 type Holder struct {
 	Unit     string
 	Division string
 	Level    string
 	Role     string
 	Officer  string
+	// Returned reports that the case came back to Officer because they held it last. Nobody chose that, so their
+	// colleagues in the role may still claim, move or forward it.
+	Returned bool
 }
 
 // IsZero reports whether nobody holds the case.
 func (h Holder) IsZero() bool { return h == Holder{} }
+
+// IsLocked reports whether an officer has claimed the case or was assigned it, so that their colleagues cannot work on it.
+func (h Holder) IsLocked() bool { return h.Officer != "" && !h.Returned }
+
+// withOfficer returns h locked to an officer, or held by its unit if officer is "".
+func (h Holder) withOfficer(officer string) Holder {
+	h.Officer = officer
+	h.Returned = false
+	return h
+}
 
 // withUnitDetails returns h with its unit's current division and level.
 func (d *decider) withUnitDetails(h Holder) Holder {
@@ -51,27 +63,11 @@ func (d *decider) assignHolder(named string) error {
 		return err
 	}
 	d.plan.holder = d.withUnitDetails(Holder{Unit: unit, Role: to.Owner})
-	d.plan.holder.Officer = d.officerWhoAsked(d.plan.holder)
+	d.returnToOfficer(to)
 	if d.plan.isAutomatic {
 		return nil
 	}
 	return d.checkSomebodyIsLeft(d.plan.holder, "")
-}
-
-// officerWhoAsked returns the officer to whom a case returns when the planned move ends a wait for documents: the one
-// who asked for them in the role of h. It returns "" for any other move, and if that officer cannot take the case now.
-func (d *decider) officerWhoAsked(h Holder) string {
-	if d.edition() < 2 || !d.c.fold.awaitsDocuments || d.plan.move != d.m.SupplementMove(d.m.State(d.c.State)) {
-		return ""
-	}
-	for _, a := range slices.Backward(d.c.fold.actions) {
-		asked := d.plan.to.Move(a.event)
-		if asked != nil && slices.ContainsFunc(asked.Branches, func(b procedure.Branch) bool { return b.To == d.c.State }) &&
-			d.view.HasRole(a.person, h.Unit, h.Role) && d.view.AwayUntil(a.person, d.facts.instant).IsZero() && !d.isShutOut(a.person) {
-			return a.person
-		}
-	}
-	return ""
 }
 
 // pickUnit chooses among the units bound to a role.

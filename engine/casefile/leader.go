@@ -66,6 +66,7 @@ func (c *Case) applySupervision(e *Entry) {
 	case Excluded:
 		f.excluded = append(f.excluded, e.Officer)
 		c.Holder.Officer = e.Holder.Officer
+		c.Holder.Returned = e.Holder.Returned
 		c.Prompts = slices.DeleteFunc(c.Prompts, func(p Prompt) bool { return p.Officer == e.Officer })
 	case Answered, Explained:
 		people := []string{author, e.Actor}

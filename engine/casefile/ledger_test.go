@@ -33,10 +33,10 @@ func TestTimeIsChargedToTheHolderOfEachMoment(t *testing.T) {
 	want := []Share{
 		{Unit: "desk", Role: "desk", Work: 90 * time.Minute, Elapsed: 150 * time.Minute},
 		{Unit: "desk", Role: "desk", Wait: "applicant", Work: 8 * time.Hour, Elapsed: 24 * time.Hour},
-		{Unit: "north", Role: "expert", Work: 5 * time.Hour, Elapsed: 20 * time.Hour},
+		{Unit: "north", Role: "expert", Work: time.Hour, Elapsed: time.Hour},
 		{Unit: "north", Role: "expert", Officer: "han", Work: 2 * time.Hour, Elapsed: 2 * time.Hour}, // who asked for the drawings
 		{Unit: "north", Role: "expert", Officer: "han", Wait: WaitSuspended, Work: 8 * time.Hour, Elapsed: 24 * time.Hour},
-		{Unit: "north", Role: "expert", Officer: "hoa", Work: 90 * time.Minute, Elapsed: 90 * time.Minute},
+		{Unit: "north", Role: "expert", Officer: "hoa", Work: 330 * time.Minute, Elapsed: 1230 * time.Minute}, // before the forward, and after it came back
 	}
 	if got := l.Shares(w.cal, until); !slices.Equal(got, want) {
 		t.Errorf("%+v", got)

@@ -291,7 +291,7 @@ func checkMigrationEntry(c *Case, e *Entry) string {
 	case e.Migration.From != c.Version:
 		return "migrates from a version that the case is not on"
 	case e.To != "" || e.Outcome != "" || len(e.Data)+len(e.Documents)+len(e.Issued)+len(e.IssuedFiles) > 0 || e.Correction != nil ||
-		h.Unit != c.Holder.Unit || h.Role != c.Holder.Role || h.Officer != c.Holder.Officer:
+		h.Unit != c.Holder.Unit || h.Role != c.Holder.Role || h.Officer != c.Holder.Officer || h.Returned != c.Holder.Returned:
 		return "a migration changes the state, the holder, a value or a document"
 	}
 	return ""

@@ -121,6 +121,8 @@ type plan struct {
 	branchNumber int              // as in Entry.Branch
 	to           *procedure.State // nil if the state does not change
 	holder       Holder
+	makers       [2]string   // the actor, and whom they act for
+	heldBy       string      // as in Entry.HeldBy
 	units        []ChildUnit // the units named for children
 	isAutomatic  bool        // no person is there to name a unit
 	// refusedReturn is set if a refusal by the loop policy must be journalled.
@@ -159,12 +161,16 @@ func (d *decider) decideMove(e *Entry, mv *procedure.Move) error {
 		return d.refuse(CodeNameTheUnit, textNoUnit)
 	}
 	if d.plan.to != nil {
+		d.planDeparture(e.Actor, e.For, mv.By)
 		if err := d.assignHolder(d.cmd.Unit); err != nil {
 			return err
 		}
 		if err := d.checkLoopPolicy(); err != nil {
 			return err
 		}
+	}
+	if err := d.assignNamedOfficer(e.At); err != nil {
+		return err
 	}
 	if !d.c.Started() {
 		d.makeOpening(e)
@@ -301,6 +307,7 @@ func (d *decider) arrive(e *Entry) error {
 	e.Outcome = to.Outcome
 	e.Wait = to.WaitsFor
 	e.Holder = d.plan.holder
+	d.recordDeparture(e)
 	e.Handover = d.newHandover(e.Holder.Unit, d.plan.branch != nil && d.plan.branch.SendsBack)
 	if err := d.updateClocks(e, to); err != nil {
 		return err

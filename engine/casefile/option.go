@@ -77,9 +77,10 @@ func Options(m *procedure.Machine, org *organisation.View, c *Case, now time.Tim
 	if c.mayTakeBack(now) {
 		builtin(EventTakeBack)
 	}
-	if c.Holder.Officer == "" {
+	if !c.Holder.IsLocked() {
 		builtin(EventClaim)
-	} else {
+	}
+	if c.Holder.Officer != "" {
 		builtin(EventRelease)
 	}
 	builtin(EventAssign)

@@ -122,7 +122,10 @@ func (d *decider) refuse(code Code, reason i18n.Text, names ...string) error {
 func (d *decider) notYoursArgs(by []string) map[string]string {
 	args := map[string]string{"by": strings.Join(by, ",")}
 	if slices.Contains(by, procedure.ByHolder) && d.cmd != nil && isOfficer(d.cmd.Actor) && d.isOpenTo(d.cmd.Actor) {
-		args["officer"] = d.c.Holder.Officer
+		args["officer"] = ""
+		if d.c.Holder.IsLocked() {
+			args["officer"] = d.c.Holder.Officer
+		}
 	}
 	return args
 }

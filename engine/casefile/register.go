@@ -90,7 +90,7 @@ func IsBehindRegister(calendars Calendars, org *organisation.Timeline, c *Case, 
 
 // reorganisedHolder returns the holder under the current view of the organisation. A
 // successor takes over from a dissolved unit, and a case returns to its unit's pool if
-// the officer who claimed it lost the role.
+// its officer lost the role.
 func (d *decider) reorganisedHolder() Holder {
 	h := d.c.Holder
 	if successors := d.view.Successors(h.Unit); len(successors) > 0 {
@@ -98,7 +98,7 @@ func (d *decider) reorganisedHolder() Holder {
 		h = d.withUnitDetails(h)
 	}
 	if h.Officer != "" && !d.view.HasRole(h.Officer, h.Unit, h.Role) {
-		h.Officer = ""
+		h = h.withOfficer("")
 	}
 	return h
 }

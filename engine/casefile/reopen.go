@@ -141,7 +141,7 @@ func (d *decider) restore(e *Entry, before *Case) error {
 	e.Wait = before.Wait
 	e.Holder = d.withUnitDetails(before.Holder)
 	if d.isShutOut(e.Holder.Officer) {
-		e.Holder.Officer = ""
+		e.Holder = e.Holder.withOfficer("")
 	}
 	d.notifyOfReopening(e, before)
 	if err := d.emit(e); err != nil || d.calendars == nil {
@@ -165,7 +165,7 @@ func (d *decider) gapSinceEnding(before *Case, now time.Time) Gap {
 		g.Wait = string(procedure.WaitsForApplicant)
 	case !isOfficer(end.actor):
 	case then.HasRole(end.actor, g.Holder.Unit, g.Holder.Role):
-		g.Holder.Officer = end.actor
+		g.Holder = g.Holder.withOfficer(end.actor)
 	default:
 		if h := postOf(d.m, then, end.actor, roles); !h.IsZero() { // otherwise they stood in for the holder
 			g.Holder = h

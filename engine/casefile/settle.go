@@ -102,6 +102,7 @@ func (d *decider) takeAutomatic(a *alarm) error {
 		return d.skipIfRefused(a, err)
 	}
 	if d.plan.to != nil {
+		d.planDeparture(Engine, "", nil)
 		if err = d.assignHolder(""); err == nil {
 			err = d.liftAfter(a.at)
 		}

@@ -36,15 +36,18 @@ func (d *decider) refuseEvent() error {
 func (d *decider) authoriseHolder(now time.Time) (string, error) { return d.authorise(byHolder, now) }
 
 func (d *decider) authoriseClaim(now time.Time) (string, error) {
-	if officer := d.c.Holder.Officer; officer != "" {
-		return "", d.refuseWithNames(CodeNotYours, textClaimed(officer))
+	if h := d.c.Holder; h.IsLocked() {
+		return "", d.refuseWithNames(CodeNotYours, textClaimed(h.Officer))
 	}
 	return d.authoriseHolder(now)
 }
 
 func (d *decider) claim(e *Entry) error {
 	e.Kind = Claimed
-	e.Holder.Officer = cmp.Or(e.For, e.Actor)
+	e.Holder = e.Holder.withOfficer(cmp.Or(e.For, e.Actor))
+	if e.Holder.Officer != d.c.Holder.Officer {
+		e.TakenFrom = d.c.Holder.Officer
+	}
 	return d.emit(e)
 }
 
@@ -61,7 +64,7 @@ func (d *decider) authoriseRelease(now time.Time) (string, error) {
 
 func (d *decider) release(e *Entry) error {
 	e.Kind = Released
-	e.Holder.Officer = ""
+	e.Holder = e.Holder.withOfficer("")
 	return d.emit(e)
 }
 
@@ -90,7 +93,7 @@ func (d *decider) checkAssignee(now time.Time) error {
 
 func (d *decider) assign(e *Entry) error {
 	e.Kind = Assigned
-	e.Holder.Officer = d.cmd.Officer
+	e.Holder = e.Holder.withOfficer(d.cmd.Officer)
 	return d.emit(e)
 }
 
@@ -125,6 +128,10 @@ func (d *decider) planForward(time.Time) error {
 
 func (d *decider) forward(e *Entry) error {
 	e.Kind = Forwarded
+	d.setFacts(nil, "", e.At)
+	d.planDeparture(e.Actor, e.For, byHolder)
+	d.returnToOfficer(d.m.State(d.c.State))
+	d.recordDeparture(e)
 	e.Holder = d.plan.holder
 	e.Handover = d.newHandover(e.Holder.Unit, false)
 	return d.emit(e)

@@ -253,7 +253,7 @@ func (r *runner) charge(ctx context.Context, c *namedCase) error {
 	var parts []string
 	for _, s := range ledger.Shares(r.calendar, now) {
 		sum += s.Work
-		holder := formatHolder(s.Unit, s.Officer)
+		holder := formatHolder(s.Unit, s.Officer, false)
 		if s.Wait != "" {
 			holder += " waiting for " + s.Wait
 		}

@@ -35,6 +35,8 @@
 // what it erases. A case is named by as=, and a child case by its name in the procedure;
 // without @CASE a line refers to the first case. Values with spaces need double quotes.
 //
+// A holder is written UNIT or UNIT/OFFICER. "(unlocked)" follows an officer to whom the case has returned.
+//
 // A district file finds its procedures beside it, so a later version goes into a subfolder.
 //
 // Times are local to the calendar of the district that was loaded last.

@@ -76,7 +76,7 @@ func (r *runner) show(ctx context.Context, c *namedCase) error {
 	if v.Outcome != nil {
 		fmt.Fprintf(&r.out, "  %s = %s\n", v.State, *v.Outcome)
 	} else {
-		holder := formatHolder(v.Holder.Unit, deref(v.Holder.Officer))
+		holder := formatHolder(v.Holder.Unit, deref(v.Holder.Officer), v.Holder.Returned)
 		fmt.Fprintf(&r.out, "  %s, held by %s, owes %q, %s\n", v.State, holder, deref(v.Duty), r.formatDue(&v.Case))
 	}
 	for _, k := range v.Clocks {
@@ -88,8 +88,12 @@ func (r *runner) show(ctx context.Context, c *namedCase) error {
 	return nil
 }
 
-func formatHolder(unit, officer string) string {
-	if officer != "" {
+// formatHolder formats a unit with its officer. The mark says that the case has returned to them, and is not locked.
+func formatHolder(unit, officer string, isReturned bool) string {
+	switch {
+	case isReturned:
+		return unit + "/" + officer + " (unlocked)"
+	case officer != "":
 		return unit + "/" + officer
 	}
 	return unit
@@ -254,7 +258,10 @@ func describeHandover(word func(string, ...any), e *casefile.Entry) {
 	if h := e.Holder; h.IsZero() {
 		word("; held by nobody")
 	} else {
-		word("; held by %s", formatHolder(h.Unit, h.Officer))
+		word("; held by %s", formatHolder(h.Unit, h.Officer, h.Returned))
+	}
+	if e.TakenFrom != "" {
+		word("(taken from %s)", e.TakenFrom)
 	}
 	if e.Handover.ReturnNumber > 0 {
 		word("(return %d, answers %d)", e.Handover.ReturnNumber, e.Handover.Reverses)

@@ -123,7 +123,7 @@ func TestCirculation(t *testing.T) {
 			10/03/2025 09:00 office place unit=a
 			10/03/2025 10:00 a not_ours reason competent=b
 			10/03/2025 11:00 office place unit=b`,
-			"rework 3,5,7 3 24h0m0s: returned=a received=office\ncycle 3,4,5,6,7,8 1 43h0m0s: sent=a sent=b routed=office"},
+			"rework 3,5,7 3 24h0m0s: returned=a/a received=office\ncycle 3,4,5,6,7,8 1 43h0m0s: sent=a sent=b routed=office"},
 		"a ruling came before it went to the same unit again": {`
 			03/03/2025 08:00 office open
 			03/03/2025 08:00 office place unit=a
@@ -175,7 +175,7 @@ func TestCirculation(t *testing.T) {
 			09/03/2026 09:00 office place unit=b
 			10/03/2026 09:00 b not_ours reason`,
 			"push-across 3,4 2 16h55m0s: sent=a sent=b received=office\n" +
-				"rework 4,7,10 3 32h0m0s: returned=b received=office"},
+				"rework 4,7,10 3 32h0m0s: returned=b/b received=office"},
 		"forwarded back and forth": {begun + `
 			03/03/2026 09:00 a forward unit=b reason
 			04/03/2026 09:00 b forward unit=a reason
@@ -340,6 +340,14 @@ func TestCirculation(t *testing.T) {
 			04/03/2026 10:00 a show
 			04/03/2026 11:00 a2 claim`,
 			"ping-pong-officers 4,6,8,10,12,13 2 8h0m0s: returned=a/a2 sent=a/a"},
+		"two officers who take the case from each other without a claim": {begun + `
+			03/03/2026 10:00 a show
+			03/03/2026 12:00 a2 redo reason
+			03/03/2026 14:00 a show
+			03/03/2026 16:00 a2 redo reason
+			04/03/2026 10:00 a show
+			04/03/2026 11:00 a2 claim`,
+			"ping-pong-officers 3,4,5,6,7,8 2 7h0m0s: returned=a/a2 sent=a/a"},
 		"two divisions, through several units": {begun + `
 			03/03/2026 09:00 a forward unit=b reason
 			04/03/2026 09:00 b forward unit=d reason
@@ -356,7 +364,7 @@ func TestCirculation(t *testing.T) {
 			05/03/2026 10:00 head send_back reason
 			05/03/2026 11:00 a submit draft
 			05/03/2026 14:00 head send_back reason`,
-			"rework 4,6,8 3 12h0m0s: returned=head received=a"},
+			"rework 4,6,8 3 12h0m0s: returned=head/head received=a"},
 		"a plan that goes round": {begun + `
 			03/03/2026 09:00 a ask reason position
 			04/03/2026 09:00 dept answer reason

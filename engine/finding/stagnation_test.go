@@ -184,7 +184,7 @@ func TestLateByNobody(t *testing.T) {
 		15/05/2026 16:00 expert submit draft
 		18/05/2026 15:00 leader return reason=x
 		26/05/2026 08:00 expert submit draft`)
-	w.wantParties("overdue", "received expert")
+	w.wantParties("overdue", "received expert/expert")
 }
 
 // A signing desk that sends a draft back once more each time.

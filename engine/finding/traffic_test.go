@@ -2,6 +2,7 @@ package finding_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -50,7 +51,11 @@ func TestTraffic(t *testing.T) {
 	if n := len(traffic.Divisions.Stats()); n != 3 {
 		t.Errorf("%d divisions", n)
 	}
-	if d := traffic.Officers.Stats(); len(d) != 1 || traffic.Officers.Name(d[0].Unit) != "a" {
-		t.Errorf("officers %v", d)
+	var officers []string // A claimed a case; the others, too, had one return to them
+	for _, d := range traffic.Officers.Stats() {
+		officers = append(officers, traffic.Officers.Name(d.Unit))
+	}
+	if !slices.Equal(officers, []string{"a", "b", "head", "office"}) {
+		t.Errorf("officers %v", officers)
 	}
 }

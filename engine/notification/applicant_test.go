@@ -271,9 +271,11 @@ func TestOneOfficersFailingNotificationHoldsUpNoOther(t *testing.T) {
 		settings := view.NotificationSettings{Officer: officer, Topics: view.OfficerTopics, Phone: "0912345678"}
 		Must(t, ErrOf(notification.For(c.Client).SetSettings(t.Context(), settings)))
 	}
-	id := c.OpenWithContact("")
-	c.Act(id, "pass", "an")
-	c.Act(id, "back", "chi")
+	for _, officer := range []string{"an", "binh"} {
+		id := c.OpenWithContact("")
+		c.Act(id, "pass", officer)
+		c.Act(id, "back", "chi")
+	}
 	Must(t, errors.Join(c.Advance(t.Context(), Monday.Add(time.Minute)), c.Advance(t.Context(), Monday.Add(2*time.Minute))))
 	if !slices.ContainsFunc(gateway.Take(), func(n view.Notification) bool { return n.To.Officer == "binh" }) {
 		t.Errorf("Binh was told nothing:\n%s", c.log)

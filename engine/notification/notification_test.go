@@ -100,9 +100,10 @@ func TestAnOfficerIsToldWhatCannotWait(t *testing.T) {
 	c.Act(id, "pass", "an")
 	c.expect(time.Minute, "")
 	c.Act(id, "back", "chi")
-	told := c.expect(0, "an:returned binh:returned")
-	wantWords(t, told[0], "1 hồ sơ bị trả lại", "Phạm Chi trả lại", "https://ward.example/cases/ward-260302-0001")
-	wantWords(t, told[1], "Sent back by Phạm Chi", "Due by")
+	wantWords(t, c.expect(0, "an:returned")[0], "1 hồ sơ bị trả lại", "Phạm Chi trả lại", "https://ward.example/cases/ward-260302-0001")
+	c.Act(id, "pass", "binh")
+	c.Act(id, "back", "chi")
+	wantWords(t, c.expect(0, "binh:returned")[0], "Sent back by Phạm Chi", "Due by")
 	c.Act(id, engine.Claim, "binh")
 	c.Act(id, engine.Remind, "an")
 	wantWords(t, c.expect(0, "binh:reminder")[0], "Reminded by Nguyễn An")
@@ -251,6 +252,7 @@ func TestAnOfficersChoiceIsTheirOwn(t *testing.T) {
 	id := c.OpenWithContact("")
 	c.Act(id, "pass", "an")
 	c.Act(id, "back", "chi")
+	c.Act(id, engine.Release, "an") // so that the case is both officers' work
 	c.expect(0, "binh:returned")
 	c.Act(id, engine.Remind, "chi")
 	c.expect(0, "binh:reminder")
@@ -362,5 +364,32 @@ func TestAnUpgradeLosesNoNewsOfOfficers(t *testing.T) {
 	Must(t, c.Advance(ctx, Monday.Add(time.Minute)))
 	if told := c.Take(); !slices.ContainsFunc(told, func(n view.Notification) bool { return slices.Contains(n.Topics, view.TopicReturned) }) {
 		t.Errorf("the officers were told %+v", told)
+	}
+}
+
+// The time of a returned case is charged to its officer, so they are told of it exactly as of a case that was assigned
+// to them. Their colleagues are told nothing, although they could take it over.
+func TestAReturnedCaseIsToldLikeAnAssignedOne(t *testing.T) {
+	toldTo := func(passer string, assigns bool) (all []string) {
+		c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
+		id := c.OpenWithContact("")
+		c.Act(id, "pass", passer)
+		back := engine.Command{Event: "back", Actor: "chi", Values: map[string]string{engine.Reason: "incomplete"}}
+		if assigns {
+			back.Officer = "binh"
+		}
+		_, err := c.Do(t.Context(), id, back)
+		Must(t, err)
+		for hour := range 30 {
+			Must(t, c.Advance(t.Context(), Monday.Add(time.Duration(hour+1)*time.Hour)))
+			for _, n := range c.Take() {
+				all = append(all, fmt.Sprint(n.To.Officer, n.Topics))
+			}
+		}
+		return all
+	}
+	returned, assigned := toldTo("binh", false), toldTo("an", true)
+	if !slices.Equal(returned, assigned) || len(returned) < 2 || slices.ContainsFunc(returned, func(told string) bool { return !strings.HasPrefix(told, "binh") }) {
+		t.Errorf("of the returned case: %v\nof the assigned case: %v", returned, assigned)
 	}
 }

@@ -222,7 +222,8 @@ func (r *round) itemsOf(ctx context.Context, officer officerClient, now time.Tim
 		if err != nil {
 			return nil, err
 		}
-		if items = append(items, prompts...); c.Outcome != nil || *c.Why == view.WhyWaiting || *c.Why == view.WhyAsked {
+		items = append(items, prompts...)
+		if c.Outcome != nil || *c.Why == view.WhyWaiting || isOthers(c) {
 			continue
 		}
 		news, err := r.newsIn(ctx, c, officer)
@@ -249,6 +250,9 @@ func (r *round) itemsOf(ctx context.Context, officer officerClient, now time.Tim
 	}
 	return items, err
 }
+
+// isOthers reports whether a case on an officer's work list is somebody else's to work on.
+func isOthers(c *view.ListedCase) bool { return *c.Why == view.WhyAsked || *c.Why == view.WhyReturned }
 
 // casesToTell returns the cases of a query that a notification may mention. It omits confidential cases, and external
 // cases that only seem overdue because no list has been loaded since their due date. An officer who may not list cases
@@ -290,7 +294,7 @@ func (r *round) promptsIn(ctx context.Context, c *view.ListedCase, officer strin
 	}
 	for _, p := range c.Prompts {
 		isOwn := slices.ContainsFunc(l.Prompts, func(q casefile.Prompt) bool { return q.Seq == p.Seq && q.By == officer })
-		if !isOwn && (p.Officer == officer || p.Kind == casefile.Reminded && *c.Why != view.WhyAsked) {
+		if !isOwn && (p.Officer == officer || p.Kind == casefile.Reminded && !isOthers(c)) {
 			items = append(items, keyedItem{view.NotificationItem{Topic: view.TopicReminder, Case: &c.Case, Remark: p.Message}, fmt.Sprintf("%s_%d", c.ID, p.Seq)})
 		}
 	}

@@ -108,8 +108,11 @@ type Holder struct {
 	UnitTitle   string  `json:"unit_title,omitempty"`   // the name of the unit; omitted if unknown
 	Role        string  `json:"role"`                   // the role of the procedure in which it holds the case
 	RoleTitle   string  `json:"role_title,omitempty"`   // the title of that role; omitted if unknown
-	Officer     *string `json:"officer"`                // the id of the officer; null until the case is claimed or assigned, and for an applicant
+	Officer     *string `json:"officer"`                // the id of the officer; null until the case is claimed, assigned or returned, and for an applicant
 	OfficerName string  `json:"officer_name,omitempty"` // the officer's name; omitted if unknown
+	// Returned reports that the case came back to the officer because they held it last. Its time counts for them, but
+	// a colleague in the role may still claim, move or forward it. It is omitted if false.
+	Returned bool `json:"returned,omitempty"`
 	// Vacant reports whether nobody in the unit has the role or, in a confidential case, no reader there can claim it. It
 	// is set only for a case's current holder.
 	Vacant bool `json:"vacant"`

@@ -54,6 +54,8 @@ type Entry struct {
 	Message   string  `json:"message"`              // the entry in a sentence, in the reader's language
 	Officer   string  `json:"officer,omitempty"`    // the id of the officer who is reminded, asked for an explanation, admitted or excluded
 	Answer    int64   `json:"answer,omitempty"`     // the sequence number of the answer that it accepts or returns
+	// TakenFrom is the id of the officer to whom the case had returned, if a colleague took it over by this entry.
+	TakenFrom string `json:"taken_from,omitempty"`
 	// Review is the later entry by which a leader accepted or returned this answer. It is set only in
 	// the journal of a case.
 	Review *Review `json:"review,omitempty"`

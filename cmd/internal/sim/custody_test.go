@@ -9,10 +9,13 @@ import (
 )
 
 // custody: through every change of people, units and districts, an open case is held by a unit that exists, and by an
-// officer who works there. Each working moment of a case is charged to exactly one holder.
-type custody struct{}
+// officer who works there. Each working moment of a case is charged to exactly one holder. A case returns only to an
+// officer who has worked on it and is at work.
+type custody struct {
+	checked map[string]int // by the id of a case, how many of its entries were checked
+}
 
-func (*custody) afterStep(w *world) {
+func (x *custody) afterStep(w *world) {
 	for _, label := range w.labelsOf(func(c *view.CaseDetail) bool { return c.Outcome == nil }) {
 		c := w.cases[label]
 		if c.Holder == nil || c.Duty == nil && c.Wait == nil {
@@ -26,6 +29,34 @@ func (*custody) afterStep(w *world) {
 		able := filter(sortedKeys(units[i].Officers), func(id string) bool { return slices.Contains(units[i].Officers[id], c.Holder.Role) })
 		if officer := c.Holder.Officer; len(able) == 0 && !c.Holder.Vacant || len(able) > 0 && c.Holder.Vacant && !isConfidential(c) || officer != nil && !slices.Contains(able, *officer) {
 			w.fail("case %s is with %q in %s, vacant: %t; the role is that of %v", label, deref(officer), c.Holder.Unit, c.Holder.Vacant, able)
+		}
+		for i := x.checked[c.ID]; i < len(c.Journal); i++ {
+			checkReturn(w, label, c, i)
+		}
+		x.checked[c.ID] = len(c.Journal)
+	}
+}
+
+// checkReturn checks the officer to whom the i-th entry of a case returns it, if it does.
+func checkReturn(w *world, label string, c *view.CaseDetail, i int) {
+	e := &c.Journal[i]
+	if !deref(e.Holder).Returned || e.Kind != casefile.Moved && e.Kind != casefile.Forwarded {
+		return
+	}
+	officer := *e.Holder.Officer
+	hasWorkedOnIt := slices.ContainsFunc(c.Journal[:i+1], func(earlier view.Entry) bool {
+		return earlier.Actor == officer || earlier.For == officer || deref(deref(earlier.Holder).Officer) == officer && !earlier.Holder.Returned
+	})
+	if !hasWorkedOnIt {
+		w.fail("entry %d returns case %s to %s, who never had it", e.Seq, label, officer)
+	}
+	if !e.At.Equal(w.now) { // the leave on record may have changed since
+		return
+	}
+	today := c.Zone.DateOf(e.At)
+	for _, l := range w.answersFor(c.District).Leave {
+		if l.Officer == officer && len(l.Hours) == 0 && l.From <= today && today <= l.To {
+			w.fail("entry %d returns case %s to %s, who is on leave", e.Seq, label, officer)
 		}
 	}
 }

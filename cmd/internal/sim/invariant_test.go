@@ -30,7 +30,7 @@ func newInvariants() map[string]invariant {
 		"erasure":          &erasure{},
 		"audit":            &soundAudit{},
 		"agreement":        &agreement{},
-		"custody":          &custody{},
+		"custody":          &custody{checked: map[string]int{}},
 		"lateness":         &lateness{},
 		"acts":             &namedActs{},
 		"hindsight":        &hindsight{},

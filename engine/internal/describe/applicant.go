@@ -49,9 +49,20 @@ func (c *Case) ApplicantDetail() view.CaseDetail {
 
 // ApplicantEntry is Entry for the applicant who made it.
 func (c *Case) ApplicantEntry(e *casefile.Entry) view.Entry {
-	doc := c.Entry(e)
+	doc := c.Entry(new(EntryWithoutOfficers(*e)))
 	doc.Holder = withoutOfficer(doc.Holder)
 	return doc
+}
+
+// EntryWithoutOfficers returns an applicant's entry without the officers who held the case before it and hold it after it.
+func EntryWithoutOfficers(e casefile.Entry) casefile.Entry {
+	e.Holder.Officer = ""
+	e.Holder.Returned = false
+	e.Gap.Holder.Officer = ""
+	e.HeldBy = ""
+	e.TakenFrom = ""
+	e.Readers = nil
+	return e
 }
 
 // isFromApplicant reports whether what an entry brought came from the applicant, if only over a desk.

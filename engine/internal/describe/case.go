@@ -199,7 +199,7 @@ func (c *Case) hasReaderAtWork(officers []string) bool {
 	h := c.File.Holder
 	org := c.Organisation()
 	readers := c.readers()
-	if h.Officer != "" {
+	if h.IsLocked() {
 		officers = []string{h.Officer}
 	}
 	return slices.ContainsFunc(readers, func(reader string) bool {

@@ -78,6 +78,7 @@ func (d *District) unitTitleAt(id string, at time.Time) string {
 func (d *District) Holder(h casefile.Holder) view.Holder {
 	return view.Holder{
 		Unit: h.Unit, UnitTitle: d.UnitTitle(h.Unit), Role: h.Role, Officer: orNull(h.Officer), OfficerName: d.Names.Officers[h.Officer].Name,
+		Returned: h.Returned,
 	}
 }
 

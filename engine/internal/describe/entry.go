@@ -62,7 +62,7 @@ func (c *Case) Entry(e *casefile.Entry) view.Entry {
 		Seq: e.Seq, At: e.At, Kind: e.Kind, Event: e.Event, Actor: e.Actor, For: e.For, Channel: e.Channel, Service: e.Service, Command: e.Command,
 		Rules: e.Rules, Register: e.Register, Calendar: e.Calendar, To: e.To, Outcome: string(e.Outcome),
 		Branch: e.Branch, Effective: timeOrNull(e.Effective), HasReason: !e.Reason.IsZero(), Documents: documentNames(e), Lacks: e.Lacks,
-		Slips: e.Issued, Cites: e.Cites, TakesBack: e.TakesBack, Officer: e.Officer, Answer: e.Answer,
+		Slips: e.Issued, Cites: e.Cites, TakesBack: e.TakesBack, Officer: e.Officer, Answer: e.Answer, TakenFrom: e.TakenFrom,
 		By: textIf(e.Actor != casefile.Engine || e.Migration != nil, c.actor(e)), Message: c.message(e),
 	}
 	for _, d := range e.IssuedFiles {
@@ -212,7 +212,7 @@ func (c *Case) briefAction(e *casefile.Entry, doc *view.Entry) (what, to string)
 		return cmp.Or(what, doc.Message), ""
 	}
 	switch h := doc.Handover; {
-	case e.Kind == casefile.Assigned:
+	case e.Kind == casefile.Assigned, namesOfficer(e):
 		to = c.say("to ") + c.Names.Officer(e.Holder.Officer)
 	case e.Officer != "":
 		to = c.Names.Officer(e.Officer)

@@ -30,6 +30,15 @@ func (c *Case) message(e *casefile.Entry) string {
 	if e.Kind.ChangesState() && e.Outcome == "" {
 		parts = append(parts, c.say("held by ")+c.holderTitle(e))
 	}
+	if e.TakenFrom != "" {
+		parts = append(parts, c.say("taken over from %s", c.Names.Officer(e.TakenFrom)))
+	}
+	if namesOfficer(e) {
+		parts = append(parts, c.say("assigned to %s", c.Names.Officer(e.Holder.Officer)))
+	}
+	if e.Holder.Returned && (e.Kind.ChangesState() || e.Kind == casefile.Forwarded) {
+		parts = append(parts, c.say("returns to %s", c.Names.Officer(e.Holder.Officer)))
+	}
 	if came := e.StatedSupply(); !came.IsZero() {
 		parts = append(parts, c.say("the applicant came at %s", view.FormatTime(came, c.Calendar().Zone())))
 	}
@@ -62,6 +71,11 @@ func (c *Case) message(e *casefile.Entry) string {
 		parts = append(parts, c.say("opens child case: ")+title)
 	}
 	return strings.Join(parts, "; ")
+}
+
+// namesOfficer reports whether the entry is a move that named the next officer. Before rules edition 3 none could.
+func namesOfficer(e *casefile.Entry) bool {
+	return e.Rules >= 3 && e.Kind.ChangesState() && e.Holder.IsLocked()
 }
 
 var issuedTitles = map[procedure.IssuedDocument]i18n.Text{

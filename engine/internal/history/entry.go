@@ -228,15 +228,32 @@ func (h *History) trackHolders(e *Entry) {
 	if n := len(h.Holds[Units]); n > 0 && e.IsWork() && e.Holder.Unit == h.Holds[Units][n-1].Holder {
 		h.Holds[Units][n-1].Worked = true
 	}
+	if e.TakenFrom != "" && e.HeldBy != "" {
+		h.beginTakeOver(e)
+	}
 	if e.IsArrival() {
 		h.beginHolds(e)
 	}
+	// A case that stays with the officer who moved it was handed to nobody, so its next officer gets it by that move.
+	staysWithMover := e.Holder.Returned && e.Holder.Officer == e.HeldBy
+	isHandover := e.Kind.ChangesState() || e.Kind == casefile.Forwarded
 	switch {
-	case e.Holder.Officer != "":
-		h.pool = handover{}
-	case e.Kind.ChangesState() || e.Kind == casefile.Forwarded:
+	case isHandover && (e.Holder.Officer == "" || staysWithMover):
 		h.pool = handover{e.Seq, e.Route}
+	case isHandover || e.Holder.IsLocked():
+		h.pool = handover{}
 	}
+}
+
+// beginTakeOver begins the hold of an officer who moves a colleague's returned case, as if they had claimed it first.
+// The move is then theirs, and not the colleague's.
+func (h *History) beginTakeOver(e *Entry) {
+	was := &e.Before.Holder
+	x := Hold{Seq: e.Seq, At: e.EffectiveAt(), Holder: e.HeldBy, Unit: was.Unit, UnitLevel: was.Level, HandoverSeq: e.Seq, ProgressSeq: h.progressSeq}
+	if h.pool.seq > 0 {
+		x.Route, x.HandoverSeq = h.pool.route, h.pool.seq
+	}
+	h.Holds[Officers] = append(h.Holds[Officers], x)
 }
 
 // beginHolds begins a hold at each level at which the entry names a new holder.
@@ -253,7 +270,8 @@ func (h *History) beginHolds(e *Entry) {
 		next := x
 		if next.Holder = holder; Level(l) == Officers {
 			next.Return = 0
-			if h.pool.seq > 0 {
+			isDirect := e.Kind == casefile.Moved || e.Kind == casefile.Forwarded // the case skips the pool
+			if h.pool.seq > 0 && !isDirect {
 				next.Route, next.HandoverSeq = h.pool.route, h.pool.seq
 			}
 		}
