@@ -70,6 +70,10 @@ func (s *shortForm) expand2() {
 
 	x := &expansion{shortForm: s, signs: s.signingStep()}
 	x.issues = x.sealAfter(x.signs)
+	if x.follows == oneStop2 {
+		guessed := slices.IndexFunc(x.rows, func(r Row) bool { return r.Name == x.steps[x.signs].state.Name })
+		x.rows[guessed].Decides = true
+	}
 	x.addOpening()
 	for i := range x.steps {
 		x.addRow(i)
@@ -85,11 +89,14 @@ func (s *shortForm) expand2() {
 	resolveShared(x.def)
 }
 
+// waits reports whether the holder of a step only follows up, while the time is somebody else's.
+func (x *step) waits() bool { return x.pauses || x.state.WaitsFor != "" }
+
 // rank returns what the holder of a step counts as: a rank, or "" for the desk and for whoever only waits. A role of
 // the file's own counts as an officer.
 func (x *step) rank() string {
 	switch rank, _ := procedure.SplitRole(x.state.Owner); {
-	case x.pauses || x.state.WaitsFor != "" || rank == deskRole:
+	case x.waits() || rank == deskRole:
 		return ""
 	case procedure.IsRank(rank):
 		return rank
@@ -107,20 +114,31 @@ func (s *shortForm) lastOf(rank string, end int) int {
 	return -1
 }
 
-// ownSigner returns the step at which the office itself signs: that of the last signer after an officer, else that of
-// the last head after an officer, else the last signer's, else -1. A signer before all officers may only assign the work.
+// ownSigner returns the step at which the office itself signs, or -1.
 func (s *shortForm) ownSigner() int {
+	if i := s.decidingStep(); i >= 0 {
+		return s.signerFor(i)
+	}
+	return s.signerBefore(len(s.steps))
+}
+
+// signerBefore guesses the signature among the steps before end: that of the last signer after an officer, else that of
+// the last head after an officer, else the last signer's, else -1. A signer before all officers may only assign the work.
+func (s *shortForm) signerBefore(end int) int {
 	for _, rank := range []string{procedure.RankSigner, procedure.RankHead} {
-		if i := s.lastOf(rank, len(s.steps)); i >= 0 && s.lastOf(procedure.RankOfficer, i) >= 0 {
+		if i := s.lastOf(rank, end); i >= 0 && s.lastOf(procedure.RankOfficer, i) >= 0 {
 			return i
 		}
 	}
-	return s.lastOf(procedure.RankSigner, len(s.steps))
+	return s.lastOf(procedure.RankSigner, end)
 }
 
-// signingStep returns the step that decides a case. That is the office's own signature, unless an outside body
-// answers after it and no head reviews the answer. If nobody signs, it is the last officer's step or the last step.
+// signingStep returns the step that decides a case. If the file names none, that is the office's own signature, unless an
+// outside body answers after it and no head reviews the answer. If nobody signs, it is the last officer's step or the last step.
 func (s *shortForm) signingStep() int {
+	if i := s.decidingStep(); i >= 0 {
+		return i
+	}
 	signs := s.ownSigner()
 	head := s.lastOf(procedure.RankHead, len(s.steps))
 	for i := signs + 1; i < len(s.steps); i++ {
@@ -148,7 +166,7 @@ func (x *expansion) examines(i int) bool {
 	if x.lastOf(procedure.RankOfficer, x.signs+1) >= 0 {
 		return i <= x.signs && x.steps[i].rank() == procedure.RankOfficer
 	}
-	return i <= x.signs && i == slices.IndexFunc(x.steps, func(o step) bool { return !o.pauses && o.state.WaitsFor == "" })
+	return i <= x.signs && i == slices.IndexFunc(x.steps, func(o step) bool { return !o.waits() })
 }
 
 // sendBack returns the move with which step i sends a case back, if it has one. Unless the file says otherwise, a
@@ -157,6 +175,9 @@ func (x *expansion) sendBack(i int) []procedure.MoveDef {
 	to, rank := x.steps[i].backTo, x.steps[i].rank()
 	if officer := x.lastOf(procedure.RankOfficer, i); to == "" && officer >= 0 && i <= x.signs && (rank == procedure.RankHead || rank == procedure.RankSigner) {
 		to = x.steps[officer].state.Name
+	}
+	if to == "" && x.steps[i].decides {
+		to = x.returnOfDecision()
 	}
 	if to == "" {
 		return nil
@@ -214,10 +235,12 @@ func (x *expansion) addRow(i int) {
 	}
 	state.Moves = append([]procedure.MoveDef{forward}, x.sendBack(i)...)
 	switch {
-	case x.steps[i].isOutside() && i <= x.signs:
+	case x.steps[i].isOutside() && (i == x.signs || i < x.signs && x.follows == oneStop2):
 		state.Moves = append(state.Moves, refusal("record_refusal", "Ghi nhận từ chối", "Record a refusal", collectRefusalState))
 	case x.examines(i):
 		state.Moves = append(state.Moves, x.askForSupplement(state.Name), x.refuse(i))
+	case x.steps[i].decides && len(x.askers) == 0: // no step examines, so none can propose a refusal
+		state.Moves = append(state.Moves, x.refuse(i))
 	}
 	x.addStep(state)
 }
@@ -265,6 +288,9 @@ func (x *expansion) askForSupplement(step string) procedure.MoveDef {
 
 // refuse returns the move with which step i proposes a refusal or, if the office has no other step that signs, refuses.
 func (x *expansion) refuse(i int) procedure.MoveDef {
+	if x.steps[i].decides {
+		return x.refuseAsDecided()
+	}
 	if signer := x.ownSigner(); signer < 0 || signer == i {
 		return refusal("refuse", "Từ chối", "Refuse", collectRefusalState)
 	}
@@ -275,14 +301,17 @@ func (x *expansion) refuse(i int) procedure.MoveDef {
 	}
 }
 
-// addRefusal adds the copies of the office's own signing and sealing that a proposed refusal goes through.
+// addRefusal adds the copies of the office's own signing and sealing that a refusal goes through.
 func (x *expansion) addRefusal() {
-	if x.refuses == nil {
+	if x.refuses == nil && !x.leadsTo(sealRefusalState) {
 		return
 	}
 	signer := x.ownSigner()
 	copyOf := func(i int, name string, duty i18n.Text, moves ...procedure.MoveDef) {
 		row := x.steps[i].state
+		if x.steps[i].waits() { // only a deciding step can, and signing a refusal is work
+			row.Within = procedure.AllowanceDef{Limits: []procedure.LimitDef{{Limit: procedure.Limit{IsRest: true}}}}
+		}
 		x.def.States = append(x.def.States, procedure.StateDef{Name: name, NationalStatus: 4, Owner: row.Owner, Duty: duty, Within: row.Within, Moves: moves})
 		x.origins["states."+name] = "steps." + row.Name
 	}
@@ -294,7 +323,9 @@ func (x *expansion) addRefusal() {
 	if len(x.steps[signer].move.NotBy) > 0 {
 		sign.NotBy = []string{"propose_refusal"}
 	}
-	copyOf(signer, signRefusalState, i18n.Text{VI: "Ký văn bản từ chối hoặc trả lại", EN: "Sign the refusal or send it back"}, sign, x.sendRefusalBack())
+	if x.refuses != nil {
+		copyOf(signer, signRefusalState, i18n.Text{VI: "Ký văn bản từ chối hoặc trả lại", EN: "Sign the refusal or send it back"}, sign, x.sendRefusalBack())
+	}
 	if clerk != signer {
 		copyOf(clerk, sealRefusalState, i18n.Text{VI: "Cấp số, đóng dấu văn bản từ chối", EN: "Number and seal the refusal"},
 			refusal(sealRefusalState, "Đã đóng dấu văn bản từ chối", "Refusal sealed", collectRefusalState))

@@ -52,7 +52,7 @@ func (s *shortForm) isOnlyWritten(name string) bool {
 }
 
 // joinOutsideRows makes one step of consecutive outside rows that all count or all pause. The desk holds it, and
-// waits for the body of the first row.
+// waits for the body of the deciding row, if that is among them, or else of the first.
 func (s *shortForm) joinOutsideRows() {
 	var steps []step
 	for _, x := range s.steps {
@@ -64,19 +64,37 @@ func (s *shortForm) joinOutsideRows() {
 			joined := &steps[n-1]
 			joined.state.Within = addTimes(joined.state.Within, x.state.Within)
 			joined.move.Needs = append(joined.move.Needs, x.move.Needs...)
+			if x.decides {
+				joined.decides = true
+				joined.waitFor(s.agencyOf(x))
+				if slices.ContainsFunc(steps[:n-1], func(o step) bool { return o.state.Name == x.backTo }) {
+					joined.backTo = x.backTo
+				}
+			}
 		default:
-			_, body := procedure.SplitRole(x.state.Owner)
-			agency := cmp.Or(s.declaredTitle(body), x.written, s.declaredTitle(x.state.Owner), i18n.Text{VI: "Cơ quan phối hợp", EN: "Consulted agency"})
-			x.state.Owner = deskRole
-			x.state.Agency = agency
-			x.backTo = ""
-			x.state.Title = i18n.Pairf("Chờ trả lời của %s", "Waiting for %s", agency)
-			x.state.Duty = i18n.Pairf("Ghi nhận trả lời của %s", "Record the answer of %s", agency)
+			x.waitFor(s.agencyOf(x))
+			if !x.decides {
+				x.backTo = ""
+			}
 			x.move.Title = i18n.Text{VI: "Ghi nhận kết quả", EN: "Record the result"}
 			steps = append(steps, x)
 		}
 	}
 	s.steps = steps
+}
+
+// agencyOf returns the title of the body that does an outside row.
+func (s *shortForm) agencyOf(x step) i18n.Text {
+	_, body := procedure.SplitRole(x.state.Owner)
+	return cmp.Or(s.declaredTitle(body), x.written, s.declaredTitle(x.state.Owner), i18n.Text{VI: "Cơ quan phối hợp", EN: "Consulted agency"})
+}
+
+// waitFor makes a step the desk's wait for the answer of an outside body.
+func (x *step) waitFor(agency i18n.Text) {
+	x.state.Owner = deskRole
+	x.state.Agency = agency
+	x.state.Title = i18n.Pairf("Chờ trả lời của %s", "Waiting for %s", agency)
+	x.state.Duty = i18n.Pairf("Ghi nhận trả lời của %s", "Record the answer of %s", agency)
 }
 
 // addTimes returns the time of two outside rows together. A row without a time of its own adds none.

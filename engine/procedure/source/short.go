@@ -40,6 +40,7 @@ type step struct {
 	written    i18n.Text          // who acts, in the words of the table
 	pauses     bool
 	examines   bool
+	decides    bool
 	backTo     string
 	backAtMost int
 }
@@ -50,6 +51,7 @@ type Row struct {
 	Owner     string // the role
 	Written   string // who acts, in the Vietnamese words of the published table; "" if the file does not say
 	IsOutside bool   // the role belongs to an outside body, which no district binds
+	Decides   bool   // the step decides the case, as the file says or as one-stop-2 guesses; one-stop-1 has no such step
 }
 
 // Rows returns the steps of a short file as they are written, before the template joins any. It returns nil for the
@@ -85,6 +87,11 @@ func (r *reader) readShort(root *node, d *procedure.Definition) *shortForm {
 		sorted.pairs = slices.Insert(slices.Delete(sorted.pairs, i, i+1), 0, total)
 	}
 	s.keys().decode(r, &sorted, "")
+	for i, f := range r.faults {
+		if f.Code == "C01" && strings.HasPrefix(f.Path, "steps.") && lastKey(f.Path) == "decides" {
+			r.faults[i].Hint = i18n.T("only a file with «follows: %s» names its deciding step", oneStop3)
+		}
+	}
 	if r.faults.ErrorCount() == 0 {
 		s.check(r)
 	}
@@ -92,7 +99,7 @@ func (r *reader) readShort(root *node, d *procedure.Definition) *shortForm {
 		return nil
 	}
 	for _, x := range s.steps {
-		s.rows = append(s.rows, Row{x.state.Name, x.state.Owner, x.written.VI, s.follows == oneStop2 && x.isOutside()})
+		s.rows = append(s.rows, Row{x.state.Name, x.state.Owner, x.written.VI, s.follows != oneStop && x.isOutside(), x.decides})
 	}
 	if s.follows == oneStop {
 		s.expand()
@@ -105,6 +112,9 @@ func (r *reader) readShort(root *node, d *procedure.Definition) *shortForm {
 
 // checkSendsBack warns if one role hands its work to another, and yet nobody can send a case back (C50).
 func (s *shortForm) checkSendsBack(r *reader) {
+	if s.follows == oneStop3 { // the deciding step sends back whatever work it is handed
+		return
+	}
 	sendsBack := func(x step) bool {
 		return slices.ContainsFunc(s.def.State(x.state.Name).Moves, func(m procedure.MoveDef) bool { return m.SendsBack })
 	}
@@ -142,8 +152,8 @@ func (s *shortForm) takeHandOver() (last step) {
 func (s *shortForm) keys() mapping {
 	return append(headerKeys(s.def),
 		required("follows", decodeFunc(func(r *reader, n *node, path string) {
-			if name := r.name(n, path); name != "" && name != oneStop && name != oneStop2 {
-				r.fault("C04", path, excerpt(name), oneStop2)
+			if name := r.name(n, path); name != "" && name != oneStop && name != oneStop2 && name != oneStop3 {
+				r.fault("C04", path, excerpt(name), oneStop3)
 			}
 		})),
 		key("online", boolean(&s.online)),
@@ -180,7 +190,11 @@ func (s *shortForm) stepKeys(x *step, name string) mapping {
 	if s.follows == oneStop {
 		return append(keys, key("examines", boolean(&x.examines)), key("action", text(&x.move.Title)), key("back_at_most", positiveInt(&x.backAtMost)))
 	}
-	return append(keys, key("written", text(&x.written)))
+	keys = append(keys, key("written", text(&x.written)))
+	if s.follows == oneStop2 {
+		return keys
+	}
+	return append(keys, key("decides", boolean(&x.decides)))
 }
 
 var isInDays = regexp.MustCompile(`(?i)day|week|ngày|tuần`)
@@ -210,6 +224,9 @@ func (s *shortForm) check(r *reader) {
 	}
 	if len(s.steps) > maxSteps || !slices.ContainsFunc(s.steps, func(x step) bool { return !x.pauses && x.state.Name != collectState }) {
 		r.fault("C04", "steps", "steps", i18n.T("1 to 56 steps, at least one of them with counted time").String())
+	}
+	if s.follows == oneStop3 {
+		s.checkDecidingStep(r)
 	}
 	var earlier []string
 	examined := false

@@ -103,7 +103,7 @@ func TestPublishedNumbersAlwaysLoad(t *testing.T) {
 func TestFaultsPointAtTheShortFile(t *testing.T) {
 	good := string(readFile(t, shortFolder+"/plain.yaml"))
 	for _, x := range []struct{ old, new, want string }{
-		{"one-stop-1", "one-stop-3", "7:1 follows: C04"},
+		{"one-stop-1", "one-stop-4", "7:1 follows: C04"},
 		{"within: 10 ngày làm việc\n", "", "1:1 within: C04"},
 		{"within: 10 ngày làm việc", "within: 9 ngày làm việc", "8:1 within: C35"},
 		{"within: 7 ngày", "within: 7 ngay", "12:29 steps.examine.within: C04"},
