@@ -15,7 +15,7 @@ legal:
 
 # The template adds the receipt, one request for a supplement, refusal, withdrawal, apology and the hand-over.
 # «motcua procedure show NAME.yaml --expanded» prints it all, as a file that you can change in any way.
-follows: one-stop-2
+follows: one-stop-3
 within: 5 ngày làm việc      # the total; it counts again from zero when a supplement has come
 
 documents:                   # papers; the receipt needs those that no step needs
@@ -39,4 +39,5 @@ steps:                       # in order: who holds the case, what they must do, 
     duty: Ký hoặc trả lại | Sign or send back
     within: 1 ngày
     title: Ký | Sign
+    decides: true            # exactly one step decides; no result is issued before it ends
     not_by: submit           # not the person who submitted it

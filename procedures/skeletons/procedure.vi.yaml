@@ -14,7 +14,7 @@ legal:
 
 # Mẫu thêm việc tiếp nhận, một lần yêu cầu bổ sung, từ chối, rút hồ sơ, xin lỗi và trả kết quả.
 # «motcua procedure show NAME.yaml --expanded» in ra tất cả, thành một tệp sửa được mọi chỗ.
-follows: one-stop-2
+follows: one-stop-3
 within: 5 ngày làm việc      # tổng thời hạn; nhận đủ bổ sung thì tính lại từ đầu
 
 documents:                   # giấy tờ; giấy nào không bước nào cần thì phải có khi tiếp nhận
@@ -38,4 +38,5 @@ steps:                       # theo thứ tự: ai giữ hồ sơ, phải làm g
     duty: Ký hoặc trả lại | Sign or send back
     within: 1 ngày
     title: Ký | Sign
+    decides: true            # đúng một bước quyết định; bước này xong mới có kết quả
     not_by: submit           # không phải người đã trình
