@@ -24,6 +24,7 @@ type editorTable struct {
 	Types   []view.Choice
 	Sum     string          // of the steps; "" if they cannot be added up
 	Order   int             // of the sum against the total
+	Decides int             // the number of the deciding step; 0 unless there is exactly one
 	Invalid map[string]bool // the cells with an error, by id
 }
 
@@ -59,6 +60,9 @@ func (req *request) addTable(p *editorPage, table *source.Table) {
 	t := &editorTable{Table: table, Invalid: map[string]bool{}}
 	for i, s := range table.Steps {
 		t.Rows = append(t.Rows, stepRow{s, i + 1})
+		if s.Decides && table.Decider != "" {
+			t.Decides = i + 1
+		}
 	}
 	if after, err := strconv.Atoi(req.r.PostForm.Get("add")); err == nil || len(t.Rows) == 0 {
 		if after <= 0 || after > len(t.Rows) {
@@ -82,12 +86,25 @@ func (req *request) addTable(p *editorPage, table *source.Table) {
 		p.Faults = slices.DeleteFunc(p.Faults, func(f faultLine) bool { return f.Code == "C35" })
 		p.Warnings -= all - len(p.Faults)
 	}
+	if t.HasDecision && t.Decides == 0 {
+		req.askForDecidingStep(p)
+	}
 	for i := range p.Faults {
 		f := &p.Faults[i]
 		f.Cell, f.Place = t.locate(f.Path, req.lang)
 		t.Invalid[f.Cell] = t.Invalid[f.Cell] || !f.Warning
 	}
 	p.Table = t
+}
+
+// askForDecidingStep rewords the faults that tell the author of a file to write the key decides.
+func (req *request) askForDecidingStep(p *editorPage) {
+	for i := range p.Faults {
+		if f := &p.Faults[i]; f.Code == "C04" && strings.Contains(f.Message, "decides: true") {
+			f.Path = "steps"
+			f.Message = req.say("Choose the one step that decides the case.")
+		}
+	}
 }
 
 // locate returns the id and the name of the cell that a path of the file lies in, or "" for both.
@@ -146,7 +163,10 @@ func (req *request) applyCells(form url.Values) error {
 	t.Fields = items("data")
 	t.Steps = nil
 	for i, name := range firstN(form[cellPrefix+"steps"], maxFormParts/4) {
-		t.Steps = append(t.Steps, source.TableStep{Name: name, Who: cell("steps.owner", i), Within: cell("steps.within", i), Duty: cell("steps.duty", i)})
+		t.Steps = append(t.Steps, source.TableStep{
+			Name: name, Who: cell("steps.owner", i), Within: cell("steps.within", i), Duty: cell("steps.duty", i),
+			Decides: isTicked("steps.decides", i),
+		})
 	}
 	if i, err := strconv.Atoi(cell("remove", 0)); err == nil && i >= 0 && i < len(t.Steps) {
 		t.Steps = slices.Delete(t.Steps, i, i+1)

@@ -2,6 +2,7 @@ package console_test
 
 import (
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -38,7 +39,7 @@ func sent(on response, field string) url.Values {
 			switch name := attribute(e, "name"); {
 			case e.Data == "textarea" && e.FirstChild != nil:
 				values.Add(name, strings.ReplaceAll(e.FirstChild.Data, "\n", "\r\n"))
-			case e.Data == "textarea", e.Data == "input" && (attribute(e, "type") != "checkbox" || has(e, "checked")):
+			case e.Data == "textarea", e.Data == "input" && (!slices.Contains([]string{"checkbox", "radio"}, attribute(e, "type")) || has(e, "checked")):
 				values.Add(name, attribute(e, "value"))
 			case e.Data == "option" && has(e, "selected") && !has(e.Parent, "form"):
 				values.Add(attribute(e.Parent, "name"), attribute(e, "value"))
@@ -88,6 +89,64 @@ func TestProcedureIsMendedAsATable(t *testing.T) {
 		t.Errorf("the step is still there:\n%s", page.text)
 	}
 	p.expect(p.post("an", "/editor", url.Values{"text": {permit}, "cell.title": {"x"}}), http.StatusUnprocessableEntity)
+}
+
+// committeeFile is decided by its fourth step, but its template takes the second for the decision.
+const committeeFile = `language: 1
+procedure: ben-khach
+version: 1
+title: Mở bến khách | Opening a landing
+legal: {basis: [Luật]}
+follows: one-stop-2
+within: 8 ngày làm việc
+steps:
+  examine: {owner: officer@so, written: Chuyên viên Sở, within: 4 ngày, duty: Thẩm định | Examine}
+  submit: {owner: signer@so, written: Lãnh đạo Sở, within: 1 ngày, duty: Ký tờ trình | Sign the submission}
+  send: {owner: clerk@so, written: Văn thư Sở, within: 1 ngày, duty: Gửi hồ sơ | Send the case}
+  approve: {owner: officer@tinh, written: UBND tỉnh, within: 2 ngày, duty: Phê duyệt | Approve}
+  collect: {owner: one_stop, duty: Trả kết quả | Hand over}
+`
+
+func TestTheDecidingStepIsChosenInTheTable(t *testing.T) {
+	p := newFixture(t)
+	page := p.submit("an", "/editor", url.Values{"text": {committeeFile}})
+	press := func(more url.Values, checked string, words ...string) {
+		t.Helper()
+		form := sent(page, "text")
+		maps.Copy(form, more)
+		page = p.submit("an", "/editor", form)
+		p.expect(page, 200, words...)
+		if got := strings.Join(sent(page, "text")["cell.steps.decides"], " "); got != checked {
+			t.Errorf("after %v, the checked row is %q, want %q", more, got, checked)
+		}
+	}
+	press(nil, "1", "Bước 2 quyết định hồ sơ: Lãnh đạo Sở.", "follows: one-stop-2")
+	press(url.Values{"cell.steps.decides": {"3"}}, "3", "Bước 4 quyết định hồ sơ: UBND tỉnh.", "follows: one-stop-3", "UBND tỉnh. Quyết định hồ sơ")
+	press(url.Values{"add": {"1"}}, "4", "Bước 4 quyết định")
+	press(url.Values{"cell.up": {"4"}}, "2", "Bước 3 quyết định hồ sơ: UBND tỉnh.")
+	press(url.Values{"cell.remove": {"1"}}, "1", "Bước 2 quyết định hồ sơ: UBND tỉnh.")
+	press(url.Values{"cell.remove": {"1"}}, "", "1 lỗi phải sửa", "Hãy chọn một bước quyết định hồ sơ.")
+	press(url.Values{"cell.steps.decides": {"0"}}, "0", "Bước 1 quyết định hồ sơ: Chuyên viên Sở.")
+
+	oldest := "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-1\nwithin: 3 ngày\nsteps: {a: {owner: officer, duty: Xét}}\n"
+	page = p.submit("an", "/editor", url.Values{"text": {oldest}})
+	press(url.Values{"cell.steps.decides": {"0"}}, "", "không có bước quyết định", "follows: one-stop-1")
+}
+
+func TestTheDecidingStepIsChosenWithoutScripts(t *testing.T) {
+	p := newFixture(t)
+	user := "an"
+	b, site := p.browse(&user)
+	b.Scripts(false)
+	draft := p.post(user, "/editor", url.Values{"text": {committeeFile}}).Header().Get("Location")
+	b.Open(site + draft + "&lang=en")
+	b.Click("Decides, step 4")
+	b.Submit("Check")
+	b.Expect("Step 4 decides the case: UBND tỉnh.")
+	b.Inspect("deciding-step-en")
+	b.Open(b.Eval("location.href") + "&lang=vi")
+	b.Expect("Bước 4 quyết định hồ sơ: UBND tỉnh.")
+	b.Inspect("deciding-step-vi")
 }
 
 // Every table of an annex is accounted for, and a refused annex keeps its text.

@@ -165,6 +165,7 @@ type stateRow struct {
 	LimitInMargin              bool     // Limit is short enough to be shown in the diagram
 	Tightened                  []string // shorter limits that districts have set
 	Waits                      string
+	Decides                    bool // it is the deciding step of a short file
 	Moves                      []moveRule
 	WideDiagram, NarrowDiagram template.HTML // for wide screens and for phones
 }
@@ -193,6 +194,7 @@ func (req *request) describeSteps(doc *view.Procedure) procedureSteps {
 		s := g.state(i)
 		row := stateRow{Name: s.Name, Number: g.rows[i].number, Title: s.Duty.In(req.lang), Owner: describer.roleTitle(s.Owner)}
 		at := slices.IndexFunc(doc.States, func(o view.State) bool { return o.Name == s.Name })
+		row.Decides = s.Name == d.Decides
 		row.ShortTitle = cmp.Or(s.Title, s.Duty).In(req.lang)
 		if a := doc.States[at].Allowance; a != nil {
 			row.Limit = a.In(req.lang)

@@ -35,6 +35,9 @@ type Definition struct {
 	Everywhere   []MoveDef   // key everywhere
 	LoopPolicy   *LoopPolicy // key loop_policy
 	States       []StateDef  // key states
+	// Decides names the state of a short file's deciding step, or is empty. It only describes the states, which
+	// hold the rules, so it is no part of the machine, and the long form has no key for it.
+	Decides string
 }
 
 // Named is a name, such as that of a role, with the title that people see.

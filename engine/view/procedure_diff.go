@@ -63,6 +63,7 @@ func NewProcedureDiff(from, to Procedure, lang i18n.Lang) ProcedureDiff {
 	if lang == i18n.EN {
 		other = i18n.VI
 	}
+	d.Differences = append(d.Differences, decisionDifference(from, to, lang)...)
 	d.Differences = append(d.Differences, differences(was, is)...)
 	for _, x := range differences(outline(from, to, other), outline(to, to, other)) {
 		if !slices.ContainsFunc(d.Differences, func(y Difference) bool { return y.Path == x.Path }) {
@@ -77,6 +78,21 @@ func NewProcedureDiff(from, to Procedure, lang i18n.Lang) ProcedureDiff {
 		}
 	}
 	return d
+}
+
+// decisionDifference reports that another step decides a case, if both versions have a deciding step. The moves that
+// change with it are reported too, but do not say why.
+func decisionDifference(from, to Procedure, lang i18n.Lang) []Difference {
+	was, is := from.Definition.Decides, to.Definition.Decides
+	if was == "" || is == "" || was == is {
+		return nil
+	}
+	w := NewProcedurePhrases(lang, to, from)
+	w.useTitles = true
+	if w.stateTitle(was) != w.stateTitle(is) {
+		was, is = w.stateTitle(was), w.stateTitle(is)
+	}
+	return []Difference{{Change: DifferenceChanged, Path: "decides", What: w.say("deciding step"), Was: was, Is: is}}
 }
 
 // section is a node in the outline of a procedure, such as a state or a move.

@@ -80,3 +80,19 @@ func TestACorrectedOwnerIsToldFromItsWording(t *testing.T) {
 		t.Error(differences)
 	}
 }
+
+func TestAnotherDecidingStepIsTheFirstDifference(t *testing.T) {
+	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-2\nwithin: 3 ngày\n" +
+		"steps: {a: {owner: officer, duty: Examine}, b: {owner: signer, duty: Submit}, c: {owner: officer@tinh, duty: Approve}}\n"
+	guessed, _ := compile("p", []byte(file))
+	for duty, want := range map[string][]view.Difference{
+		"Submit":  {},
+		"Approve": {{Change: view.DifferenceChanged, Path: "decides", What: "deciding step", Was: "Submit", Is: "Approve"}},
+	} {
+		named, _ := compile("p", []byte(strings.NewReplacer("one-stop-2", "one-stop-3", duty, duty+", decides: true").Replace(file)))
+		got := view.NewProcedureDiff(guessed, named, i18n.EN).Differences
+		if !slices.Equal(got[:min(len(got), 1)], want) {
+			t.Errorf("%s: %v", duty, got)
+		}
+	}
+}

@@ -70,8 +70,9 @@ func (s *shortForm) expand2() {
 
 	x := &expansion{shortForm: s, signs: s.signingStep()}
 	x.issues = x.sealAfter(x.signs)
+	x.def.Decides = x.steps[x.signs].state.Name
 	if x.follows == oneStop2 {
-		guessed := slices.IndexFunc(x.rows, func(r Row) bool { return r.Name == x.steps[x.signs].state.Name })
+		guessed := slices.IndexFunc(x.rows, func(r Row) bool { return r.Name == x.def.Decides })
 		x.rows[guessed].Decides = true
 	}
 	x.addOpening()

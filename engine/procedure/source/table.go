@@ -24,9 +24,14 @@ type Table struct {
 	Documents, Fields    []TableItem
 	// Roles are the titles of the roles of the file and of the template. File ignores them.
 	Roles []string
+	// HasDecision reports whether the file's template has a deciding step, which one-stop-1 lacks. Decider says in
+	// words who acts in that step, or is empty unless exactly one step decides. File ignores both.
+	HasDecision bool
+	Decider     string
 
-	text []byte
-	lang i18n.Lang
+	text    []byte
+	lang    i18n.Lang
+	guessed string // the deciding step of a file that follows one-stop-2
 }
 
 // TableStep is a step of a [Table]. One whose cells are all empty is left out of the file.
@@ -36,6 +41,9 @@ type TableStep struct {
 	// of the second step of the file as it was read.
 	Who, Within, Duty string
 	Note              string // the annex's words for who acts, and the comment above it; File ignores it
+	// Decides marks the deciding step, which the file names or one-stop-2 guesses. Unless exactly one step has
+	// it, File leaves the choice as it was.
+	Decides bool
 }
 
 // TableItem is a document or a field of a [Table]. One without a title is left out of the file.
@@ -76,6 +84,7 @@ func ReadTable(b []byte, lang i18n.Lang) *Table {
 		if i := slices.IndexFunc(steps, func(o pair) bool { return s.Within == "as "+o.key.text }); i >= 0 {
 			s.Within = asStep(i).In(lang)
 		}
+		s.Decides = p.value.get("decides").String() == "true"
 		s.Note = p.value.get("written").String()
 		for _, comment := range notes[p.key] {
 			if !strings.HasPrefix(comment, RowComment) { // that one repeats the row's other cells
@@ -84,9 +93,47 @@ func ReadTable(b []byte, lang i18n.Lang) *Table {
 		}
 		t.Steps = append(t.Steps, s)
 	}
+	t.readDecision(root)
 	t.Documents = t.items(root, "documents")
 	t.Fields = t.items(root, "data")
 	return t
+}
+
+// readDecision marks the step that one-stop-2 guesses, and finds the words for who decides.
+func (t *Table) readDecision(root *node) {
+	follows := root.get("follows").String()
+	t.HasDecision = follows != oneStop
+	parsed := Read(t.text)
+	if follows == oneStop2 {
+		t.guessed = parsed.Definition.Decides
+		for i := range t.Steps {
+			t.Steps[i].Decides = t.Steps[i].Name == t.guessed
+		}
+	}
+	i := t.decidingStep()
+	if i < 0 || !t.HasDecision {
+		return
+	}
+	step := root.get("steps").get(t.Steps[i].Name)
+	owner := step.get("owner").String()
+	_, body := procedure.SplitRole(owner)
+	var title string
+	for _, role := range parsed.Definition.Roles {
+		if role.Name == owner {
+			title = role.Title.In(t.lang)
+		}
+	}
+	t.Decider = cmp.Or(title, t.cell(step.get("written")), t.cell(root.get("roles").get(body)), t.Steps[i].Who)
+}
+
+// decidingStep returns the index of the step that decides, or -1 unless there is exactly one.
+func (t *Table) decidingStep() int {
+	decides := func(s TableStep) bool { return s.Decides && !s.isEmpty() }
+	i := slices.IndexFunc(t.Steps, decides)
+	if slices.ContainsFunc(t.Steps[i+1:], decides) {
+		return -1
+	}
+	return i
 }
 
 // fitsTable reports whether a tree is a short file whose parts have the shapes that a table expects.

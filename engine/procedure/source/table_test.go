@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -87,6 +88,49 @@ func TestTableEdits(t *testing.T) {
 		if m == nil || slices.ContainsFunc(strings.Split(c.lacks, ";"), contains) ||
 			slices.ContainsFunc(strings.Split(c.has, ";"), func(part string) bool { return !contains(part) }) {
 			t.Errorf("%s: %v\n%s", name, faults, got)
+		}
+	}
+}
+
+func TestTableNamesTheDecidingStep(t *testing.T) {
+	const guessed = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-2\nwithin: 3 ngày\nsteps:\n" +
+		"  a: {owner: officer, duty: Xét}\n  b: {owner: signer, duty: Trình}\n  c: {owner: officer@tinh, written: UBND tỉnh, duty: Duyệt}\n"
+	named := strings.NewReplacer("one-stop-2", "one-stop-3", "Trình", "Trình, decides: true").Replace(guessed)
+	twice := strings.Replace(named, "Xét", "Xét, decides: true", 1)
+	choose := func(x *source.Table) {
+		for i := range x.Steps {
+			x.Steps[i].Decides = i == 2
+		}
+	}
+	swap := func(x *source.Table) { x.Steps[0], x.Steps[1] = x.Steps[1], x.Steps[0] }
+	remove := func(x *source.Table) { x.Steps = slices.Delete(x.Steps, 1, 2) }
+	chooseEmpty := func(x *source.Table) {
+		x.Steps[1].Decides = false
+		x.Steps = append(x.Steps, source.TableStep{Decides: true})
+	}
+	for name, c := range map[string]struct {
+		file string
+		edit func(*source.Table)
+		want string // the template, who decides, and the number of errors
+	}{
+		"another fee keeps the template": {guessed, func(x *source.Table) { x.Fee = "1" }, "one-stop-2 Lãnh đạo 0"},
+		"a corrected guess":              {guessed, choose, "one-stop-3 UBND tỉnh 0"},
+		"a guess moves with its step":    {guessed, swap, "one-stop-3 Lãnh đạo 0"},
+		"a removed guess is not renewed": {guessed, remove, "one-stop-3  1"},
+		"another choice":                 {named, choose, "one-stop-3 UBND tỉnh 0"},
+		"a choice moves with its step":   {named, swap, "one-stop-3 Lãnh đạo 0"},
+		"a removed choice":               {named, remove, "one-stop-3  1"},
+		"an empty row cannot decide":     {named, chooseEmpty, "one-stop-3 Lãnh đạo 0"},
+		"a mistake stays":                {twice, swap, "one-stop-3  1"},
+		"until somebody chooses":         {twice, choose, "one-stop-3 UBND tỉnh 0"},
+	} {
+		table := source.ReadTable([]byte(c.file), i18n.VI)
+		c.edit(table)
+		file := table.File(sortRole)
+		_, _, faults := source.Procedure("", file, nil)
+		got := fmt.Sprintf("%s %s %d", regexp.MustCompile(`one-stop-\d`).Find(file), source.ReadTable(file, i18n.VI).Decider, faults.ErrorCount())
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q\n%s", name, got, c.want, file)
 		}
 	}
 }

@@ -21,6 +21,9 @@ import (
 // removed from the keys that refer to it: back_to, not_by, needs and roles. A Who that matches no
 // role becomes a role's title; sort classifies its words as a role, or returns "". A role with a
 // body, or one that is still free, takes the title, and otherwise a role is added.
+//
+// A file that follows one-stop-2 moves to one-stop-3 when its steps change or another step is to
+// decide, so that no new guess replaces the choice that the table shows.
 func (t *Table) File(sort func(who string) (role string)) []byte {
 	r, root := parseYAML("", t.text)
 	notes := commentsOf(root, r.lines)
@@ -120,6 +123,7 @@ func (t *Table) putSteps(root *node, sort func(string) string) {
 	old := cmp.Or(root.get("steps"), &node{kind: mapNode})
 	steps := &node{kind: mapNode, flow: old.flow}
 	ownersBefore := ownersOf(old)
+	before := old.inline()
 	read := slices.Clone(old.pairs)
 	rows := make([]pair, len(t.Steps))
 	taken := slices.Clone(read)
@@ -159,7 +163,25 @@ func (t *Table) putSteps(root *node, sort func(string) string) {
 	t.putOwners(root, rows, sort)
 	dropUnusedRoles(root, ownersBefore, steps)
 	dropReferences(steps, old.pairs)
+	t.putDecision(root, steps, rows, steps.inline() != before)
 	root.putMap("steps", steps)
+}
+
+// putDecision marks the deciding step. If that step was removed, none is marked, because only a person can choose.
+func (t *Table) putDecision(root, steps *node, rows []pair, isChanged bool) {
+	chosen := t.guessed
+	if i := t.decidingStep(); i >= 0 {
+		chosen = rows[i].key.text
+	}
+	if !t.HasDecision || chosen == "" || chosen == t.guessed && !isChanged {
+		return
+	}
+	if root.get("follows").String() == oneStop2 {
+		putText(root, "follows", oneStop3)
+	}
+	for _, p := range steps.pairs {
+		p.value.putFlag("decides", p.key.text == chosen)
+	}
 }
 
 // dropUnusedRoles removes the declarations of those former owners that own no step any more.
