@@ -11,6 +11,9 @@
 // The text that names a step's actor, its wording, becomes a role of the form rank@body. Each
 // wording that no published procedure uses is listed with its proposed role, for somebody to
 // confirm. A table that has the code and level of a published procedure becomes its next version.
+//
+// The import proposes the row that decides, and says when it is unsure. Consecutive rows that each begin with a
+// condition become one step.
 package annex
 
 import (
@@ -81,6 +84,8 @@ type Procedure struct {
 	// File is the path to which [Report.Save] wrote Text.
 	File  string `json:"file"`
 	Steps []Step `json:"steps"`
+	// Decider is a sentence that says who decides, and in which row.
+	Decider string `json:"-"`
 	// Total is the published total as a limit, such as "10 ngày làm việc", or nil if there is none.
 	Total *string `json:"total"`
 	// Problems lists what a person should check.
@@ -92,10 +97,13 @@ type Procedure struct {
 }
 
 // Step is a row of a table, as written, with the role that it gets. Time is empty if the row shares the cell above.
+// Alternative rows are one Step, with the longest of their times.
 type Step struct {
 	Role string `json:"role"`
 	Time string `json:"time"`
 	Answer
+	// Decides marks the one row that decides the case. No result leaves before it.
+	Decides bool `json:"decides"`
 }
 
 // LeftOut is a table, or another part of the file, that did not become a procedure.
@@ -264,6 +272,7 @@ func (r *Report) Text(lang i18n.Lang) string {
 		}
 		if p.IsUnchanged {
 			say("line %d: %s is unchanged", p.Line, p.Name)
+			lines = append(lines, "  "+p.Decider)
 			for _, problem := range p.Problems {
 				lines = append(lines, "  ! "+problem)
 			}
@@ -271,6 +280,7 @@ func (r *Report) Text(lang i18n.Lang) string {
 		}
 		written++
 		say("line %d: %s (steps: %d, total: %s)", p.Line, p.File, len(p.Steps), total)
+		lines = append(lines, "  "+p.Decider)
 		if p.Amends > 0 {
 			say("  amends %s, version %d", p.Name, p.Amends)
 		}

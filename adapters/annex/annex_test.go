@@ -109,7 +109,7 @@ func TestDialects(t *testing.T) {
 		"rows without an amount":   {title + head + one + two + "B3;Niêm yết;Hội đồng;Không tính thời gian\nB4;Ký;Chủ tịch;Không quy định\nB5;Trả kết quả;Một cửa;Giờ hành chính\n" + total, plainly + " officer@hoi_dong(Không tính thời gian) signer collect", "! line 5 is not counted"},
 		"sub-steps under a sum":    {title + head + one + "B2;Giải quyết;Sở;2,5 ngày\n;Xét;Chuyên viên;2 ngày\n;Ký;Chủ tịch;1/2 ngày\n" + total, begin + "one_stop(0,5 ngày) officer(2 ngày) signer(1/2 ngày)", "! line 4 is the total of a part"},
 		"only subtotals":           {title + head + one + "Cộng;;;0,5 ngày\n" + two + "Cộng;;;2,5 ngày\n", "1 Cấp phép [1.000001] 3 days:", "! line 4 is the total of a part", "! line 6 is the total of a part", "! the table states no total"},
-		"two offices":              {title + head + "I;Tại xã;;\nB1;Xét;Công chức xã;1 ngày\nII;Tại Sở;;2 ngày\nB1;Xét;Chuyên viên Sở;2 ngày\n" + total, begin + "officer(1 ngày) officer@so(2 ngày)", "! line 3 is not a step", "! line 5 is not a step"},
+		"two offices":              {title + head + "I;Tại xã;;\nB1;Xét;Công chức xã;1 ngày\nII;Tại Sở;;2 ngày\nB1;Xét;Chuyên viên Sở;2 ngày\n" + total, begin + "officer(1 ngày) officer@so(2 ngày)", "! line 3 is not a step", "! line 5 is not a step", "! no row clearly signs"},
 		"headings on a new page":   {title + head + one + "\n12\n" + head + two + total, plainly, "! line 5 is not a step"},
 		"two procedures, one head": {plain + "2. Thủ tục cấp lại (1.000002);;;\n" + one + two + total, plainly, "6 Cấp lại [1.000002] 3"},
 		"a table for each case": {title + "a) Trường hợp mới\n" + head + one + two + total + "b) Trường hợp cũ\n" + head + one + two + total,

@@ -18,13 +18,16 @@ const (
 // applicant matches the words for whoever files the case.
 var applicant = pattern(`^(?:(?:to chuc|ca nhan|cong dan|doanh nghiep|nguoi nop(?: ho so)?|nguoi dan|nguoi yeu cau|nha dau tu|chu dau tu|hoac|va)(?: |$))+$`)
 
+// provinceCommittee is the wording for the province's committee.
+//
+//i18n:keep vocabulary
+const provinceCommittee = "UBND tỉnh"
+
 // readWordings reads who acts in each step.
 func (t *table) readWordings() {
 	for i := range t.steps {
 		s := &t.steps[i]
-		if s.written = s.Role; s.office != s.Role && s.office != "" {
-			s.written += ", " + s.office
-		}
+		s.written = s.actor()
 		switch s.mention = readWording(s.written); {
 		case applicant().MatchString(words(s.Role)):
 			s.mention = mention{rank: desk}
@@ -32,6 +35,10 @@ func (t *table) readWordings() {
 		case s.Role != "":
 		case s.name == collect:
 			s.rank = desk
+		case t.isSigned(i) && s.awaitsCommittee():
+			s.written = provinceCommittee
+			s.mention = readWording(s.written)
+			t.note("line %d does not say who acts; it was given to the province's committee, which its duty names", s.line)
 		case i > 0 && s.section == "":
 			s.mention, s.written = t.steps[i-1].mention, t.steps[i-1].written
 			t.note("line %d does not say who acts; the row above was taken", s.line)

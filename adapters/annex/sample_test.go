@@ -28,15 +28,61 @@ func must(t testing.TB, err error) {
 	}
 }
 
-// TestPublishedAnnexes compares the import of real annexes with facts that were read from them
-// by other means.
-func TestPublishedAnnexes(t *testing.T) {
+// publishedAnnexes returns the files of the real annexes, which are kept outside the repository. Without them it skips the test.
+func publishedAnnexes(t *testing.T) []string {
 	const shared = "../../../shared/definitions/tables"
 	files, _ := filepath.Glob(shared + "/*.csv")
 	if len(files) == 0 {
 		t.Skipf("NOT CHECKED: no annexes at %s", shared)
 	}
-	for _, file := range files {
+	return files
+}
+
+// decidingLines gives, for the line of each table's title, the line of the row that decides. A reader wrote them down
+// without seeing what the import proposes. Do not change one to suit the import.
+var decidingLines = map[string]map[int]int{
+	"bac-ninh-1582.csv": {1: 13, 17: 29, 33: 41, 45: 57, 61: 73, 77: 89},
+	"cao-bang-2022.csv": {
+		1: 7, 12: 18, 21: 29, 34: 42, 47: 55, 60: 68, 73: 81, 86: 94, 99: 107, 112: 120, 125: 133,
+		138: 146, 151: 159, 164: 171, 174: 180, 185: 191, 196: 201, 205: 218, 223: 238, 243: 247, 252: 257,
+	},
+	"ha-tinh-2904.csv": {1: 9, 12: 20},
+	"ha-tinh-3005.csv": {1: 9, 13: 21},
+	"nghe-an-3760.csv": {1: 7, 12: 18, 23: 29, 34: 40, 45: 51},
+	"son-la-2969.csv":  {1: 9, 14: 22},
+}
+
+func TestNoPublishedTableIssuesItsResultEarly(t *testing.T) {
+	for _, file := range publishedAnnexes(t) {
+		content, err := os.ReadFile(file)
+		must(t, err)
+		r, err := Read(content, Options{Lang: i18n.EN})
+		must(t, err)
+		sheets, _, err := readSheets(content)
+		must(t, err)
+		tables := findTables(sheets[0])
+		for _, p := range r.Procedures {
+			t.Run(fmt.Sprint(filepath.Base(file), ":", p.Line), func(t *testing.T) {
+				table := tables[p.Index]
+				must(t, table.read())
+				line := decidingLines[filepath.Base(file)][p.Line]
+				want := slices.IndexFunc(table.steps, func(s step) bool { return s.line == line })
+				if want < 0 {
+					t.Fatal("nobody has written down which of its rows decides")
+				}
+				checkNoEarlyResult(t, p, want)
+				if decidingRow(t, p) != want {
+					t.Errorf("line %d decides, but the report says: %s", line, p.Decider)
+				}
+			})
+		}
+	}
+}
+
+// TestPublishedAnnexes compares the import of real annexes with facts that were read from them
+// by other means.
+func TestPublishedAnnexes(t *testing.T) {
+	for _, file := range publishedAnnexes(t) {
 		var facts struct {
 			Procedures []struct {
 				Line  int
@@ -75,7 +121,7 @@ func TestPublishedAnnexes(t *testing.T) {
 					t.Fatalf("not imported: %v", r.LeftOut)
 				}
 				p := r.Procedures[i]
-				if diff := cmp.Diff(want.Steps, p.Steps, cmpopts.IgnoreTypes(Answer{})); diff != "" || p.Title != want.Title {
+				if diff := cmp.Diff(want.Steps, p.Steps, cmpopts.IgnoreFields(Step{}, "Answer", "Decides")); diff != "" || p.Title != want.Title {
 					t.Errorf("%s\n%s", p.Title, diff)
 				}
 				m := runToEnd(t, p)

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/motcua/motcua/engine/procedure"
 )
 
 // step is a row of a table that becomes a step of the procedure.
@@ -16,6 +18,7 @@ type step struct {
 	section     string // the heading of a part that begins here
 	amount      amount
 	isSub       bool // it has no number of its own, or one such as 3.1
+	isJoined    bool // it stands for several alternative rows
 
 	name, within string
 
@@ -24,6 +27,7 @@ type step struct {
 	home      body // the agency in which it is done
 	isSettled bool // its role comes from an answer or from the catalogue
 	isGuessed bool // the other rows leave its division in doubt, and the table was not told it
+	isWorking bool // it does more than deliver
 }
 
 var (
@@ -119,6 +123,13 @@ func sameDayLimit(text string) string {
 // collect is the name of the hand-over.
 const collect = "collect"
 
+// isHandOver reports whether the last row of a table hands over the result. A row that also examines or signs is a step.
+func (s *step) isHandOver() bool {
+	rank := rankOf(s.Role)
+	works := s.approves() || isWork(s.acts()) && !delivery().MatchString(s.acts())
+	return rank == desk || has(words(s.duty), "tra ket qua", "tra cho") && (rank == procedure.RankClerk || !works)
+}
+
 // stepName names a step after the first words of its duty. The name has at least two parts, so that it is no
 // reserved word.
 func stepName(duty string, earlier []step) string {
@@ -147,7 +158,7 @@ func (t *table) dropGroups(steps []step, total amount) []step {
 		switch subs := steps[i+1 : end]; {
 		case len(subs) > 0 && s.Role == "" && s.Time == "":
 			t.note("line %d is not a step and is kept only as a comment: «%s»", s.line, shorten(s.duty, 200))
-		case len(subs) > 1 && !s.amount.isZero() && sum(subs) == s.amount.minutes() && (s.Role == "" || exceeds || has(words(s.duty)+" "+words(s.Time), "trong do")):
+		case (len(subs) > 1 || len(subs) == 1 && subs[0].isJoined) && !s.amount.isZero() && sum(subs) == s.amount.minutes() && (s.Role == "" || exceeds || has(words(s.duty)+" "+words(s.Time), "trong do")):
 			t.noteSubtotal(s.line, s.label+" "+s.Time)
 		default:
 			kept = append(kept, s)
@@ -180,7 +191,7 @@ func (t *table) setLimits(steps []step) {
 				t.noteReading(s.line, s.Time, s.amount)
 			}
 			continue
-		case i == len(steps)-1 && (has(words(s.duty), "tra ket qua", "tra cho") || rankOf(s.Role) == desk):
+		case i == len(steps)-1 && s.isHandOver():
 			s.name = collect
 			if !isFree && !isUncounted {
 				t.note("line %d: «%s» was read as the hand-over, whose time is not counted", s.line, shorten(cmp.Or(s.Time, s.duty), 200))

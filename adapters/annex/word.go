@@ -21,6 +21,16 @@ func words(s string) string {
 	return strings.Join(list, " ")
 }
 
+// accented returns the beginning of a text as lower-case words that keep their diacritics, each between spaces. A comma
+// stands as a word for each mark that ends a clause.
+func accented(s string) string {
+	s = clauseEnd().ReplaceAllString(strings.ToLower(s[:min(len(s), 1500)]), " , ")
+	list := strings.FieldsFunc(s, func(r rune) bool { return r != ',' && !unicode.In(r, unicode.L, unicode.N, unicode.Mn) })
+	return " " + strings.Join(list, " ") + " "
+}
+
+var clauseEnd = pattern(`[,;.:/()]| [-–+] `)
+
 // has reports whether any of the phrases stands in text, which comes from words.
 func has(text string, phrases ...string) bool {
 	text = " " + text + " "

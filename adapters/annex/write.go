@@ -30,7 +30,12 @@ func (t *table) read() error {
 	}
 	steps, closing := t.readSteps()
 	total := t.readTotal(closing)
+	steps, err := t.joinAlternatives(steps)
+	if err != nil {
+		return err
+	}
 	steps = t.dropGroups(steps, total)
+	t.checkAlternatives(steps)
 	switch {
 	case len(steps) == 0:
 		return i18n.NewError("the table has no steps")
@@ -62,13 +67,19 @@ func (t *table) procedure(name string, o *Options) (Procedure, error) {
 	if !t.total.isZero() {
 		p.Total = new(t.total.String())
 	}
+	total := t.checkSum(t.steps, t.total)
+	decision := t.setDecision(func() int {
+		file := source.Amend(t.amends.file, t.format(name, total, o), t.amends.next).File
+		return slices.IndexFunc(source.Read(file).Rows(), func(r source.Row) bool { return r.Decides })
+	})
+	p.Decider = decision.decider().In(o.Lang)
 	for _, s := range t.steps {
 		p.Steps = append(p.Steps, s.Step)
 	}
 	for _, i := range t.unusedColumns() {
 		p.UnusedColumns = append(p.UnusedColumns, shorten(t.columns.headings.cells[i], 120))
 	}
-	p.Text = t.format(name, t.checkSum(t.steps, t.total), o)
+	p.Text = t.format(name, total, o)
 	if old := t.amends; old != nil {
 		a := source.Amend(old.file, p.Text, old.next)
 		p.Name = old.Name
@@ -284,7 +295,7 @@ func (t *table) format(name string, total amount, o *Options) []byte {
 		}
 		line("    - %s", quote(wording))
 	}
-	line("follows: one-stop-2\n%s%s\nwithin: %s", source.TotalComment, total, quote(total.String()))
+	line("follows: one-stop-3\n%s%s\nwithin: %s", source.TotalComment, total, quote(total.String()))
 	titled := map[string]bool{} // the outside bodies, which pages and reports name
 	for _, s := range t.steps {
 		_, name := procedure.SplitRole(s.Owner)
@@ -305,6 +316,9 @@ func (t *table) format(name string, total amount, o *Options) []byte {
 		line("  %s:\n    owner: %s", s.name, ownerText(s.Owner))
 		if s.written != "" {
 			line("    written: %s", quote(s.written))
+		}
+		if s.Decides {
+			line("    decides: true")
 		}
 		if s.IsOutside {
 			line("    waits_for: agency")

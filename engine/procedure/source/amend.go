@@ -40,7 +40,8 @@ type Amendment struct {
 // is changed: title, code, level, total, decision, and the rows with their duties and times. Everything else stays, and so
 // do the time of a row that states none, the owner of a row whose key written is unchanged, and a total, time or duty
 // of which the table still says what its [TotalComment] or [RowComment] says. A row keeps the name of the step that it
-// continues, and a new row never gets the name of a dropped one.
+// continues, and a new row never gets the name of a dropped one. The deciding step stays too, unless its row is gone or
+// the draft's deciding row is new.
 //
 // Of a published file in the long form, only the fee, the confidentiality, and the documents and fields of the
 // opening are kept. If either file cannot be read, the draft is returned as it is.
@@ -194,6 +195,7 @@ func (a *Amendment) amendSteps(root, table *node, notes comments) {
 		}
 		steps.pairs = append(steps.pairs, step)
 	}
+	amendDecision(steps, table, continued)
 	var dropped []pair
 	for _, p := range old.pairs {
 		var keys []string
@@ -226,6 +228,21 @@ func (a *Amendment) amendSteps(root, table *node, notes comments) {
 	dropReferences(steps, dropped)
 	dropUnusedRoles(root, owners, steps)
 	root.put("steps", steps)
+}
+
+// amendDecision keeps the deciding step of a file, which somebody may have corrected. It takes the table's instead if
+// the file is left without one, or if that row is new. continued is the result of [alignRows].
+func amendDecision(steps, table *node, continued []int) {
+	decides := func(p pair) bool { return p.value.get("decides").String() == "true" }
+	proposed := slices.IndexFunc(table.pairs, decides)
+	if proposed < 0 || continued[proposed] >= 0 && slices.ContainsFunc(steps.pairs, decides) {
+		return
+	}
+	mark := table.pairs[proposed].value.get("decides")
+	for _, p := range steps.pairs {
+		p.value.put("decides", nil)
+	}
+	steps.pairs[proposed].value.put("decides", mark)
 }
 
 // isSameText compares a key of two rows, ignoring case, accents and punctuation.
