@@ -391,6 +391,13 @@ func (p *probed) questions() []question {
 		{"Do, a claim for An", ofCase | changing | refused, do(engine.Command{Event: engine.Claim, For: "an"})},
 		{"Do, an assignment to Hoa", ofCase | changing | refused, do(engine.Command{Event: engine.Assign, Officer: "hoa"})},
 		{"Do, a forwarding to the archive", ofCase | changing | refused, do(engine.Command{Event: engine.Forward, Unit: "archive", Values: why})},
+		{"DoEach", ofCase | changing, func(ctx ctx, c client, ref string) (any, error) {
+			results, err := c.DoEach(ctx, engine.Batch{Command: engine.Command{ID: "2", Event: engine.Note, Values: why}, Cases: []engine.BatchCase{{Ref: ref}}})
+			if err != nil {
+				return nil, err
+			}
+			return answered(ctx, c, results[0].Result, results[0].Err)
+		}},
 		{"Migrate", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return c.Migrate(ctx, migration(1, 7, true)) }},
 		{"Reassign", changing, func(ctx ctx, c client, _ string) (any, error) {
 			return c.Reassign(ctx, engine.Reassignment{From: "an", To: "hoa"})

@@ -45,7 +45,7 @@
 //   - Change a case: [Client.OpenCase], [Client.Do]. Before that, [Client.Options] lists what can be done,
 //     [Client.Upload] stores an attachment, [Client.Duplicates] finds similar cases and [Client.SaveDraft] keeps
 //     an unfinished form. Afterwards, [Client.Describe] says what was done.
-//   - Change many cases: [Client.Reassign], [Client.Migrate].
+//   - Change many cases: [Client.DoEach], [Client.Reassign], [Client.Migrate].
 //   - Read one case: [Client.Case], [Client.Deadlines], [Client.Journal], [Client.Attachment], [Client.Slip],
 //     [Client.ReceiptCode].
 //   - Read many cases: [Client.Cases], [Client.Feed].

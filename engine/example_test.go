@@ -2,6 +2,7 @@ package engine_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log"
 	"strings"
@@ -65,6 +66,50 @@ func Example() {
 	// Compare copies with the original, count the fee, submit for signature
 	// for Nguyễn Văn A by 2026-11-16T02:45:00Z
 	// «Time limit for certification» ran out on 16/11/2026 17:00; the case had been with Public administration service centre
+}
+
+// One command for several cases. A refusal stops no other case, and the id makes the batch safe to send again.
+func ExampleClient_DoEach() {
+	ctx := context.Background()
+	eng, err := engine.Open(ctx, engine.Config{
+		Store: memory.New(memory.Config{Virtual: true}), Procedures: procedures.Load, Calendars: procedures.Calendar, Language: i18n.EN,
+	})
+	check(err)
+	ward, err := procedures.District("phuong-hoan-kiem")
+	check(err)
+	_, err = admin.For(eng.Operator()).LoadDistrict(ctx, engine.File{Name: "ward.yaml", Text: ward}, admin.LoadOptions{})
+	check(err)
+	check(eng.Advance(ctx, time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC)))
+	diep := eng.As(engine.Identity{District: "phuong-hoan-kiem", Officer: "diep"})
+
+	batch := engine.Batch{Command: engine.Command{ID: "form 4711", Event: "submit"}}
+	for _, key := range []string{"A-1", "A-2", "A-3"} {
+		_, err := diep.OpenCase(ctx, engine.Opening{Procedure: "certified-copy", Key: key, Command: engine.Command{
+			Values:    map[string]string{"requester": "Nguyễn Văn A", "copies": "2"},
+			Documents: map[string]string{"original": engine.OnPaper, "copy": engine.OnPaper},
+		}})
+		check(err)
+		seen, err := diep.Case(ctx, key)
+		check(err)
+		batch.Cases = append(batch.Cases, engine.BatchCase{Ref: key, Base: seen.Base})
+	}
+	_, err = diep.Do(ctx, "A-2", engine.Command{Event: "submit"}) // so its base is out of date
+	check(err)
+
+	results, err := diep.DoEach(ctx, batch)
+	check(err)
+	for i, r := range results {
+		if refused, ok := errors.AsType[*engine.RefusedError](r.Err); ok {
+			fmt.Println(batch.Cases[i].Ref, "is refused:", refused.Detail.Code)
+			continue
+		}
+		check(r.Err)
+		fmt.Println(batch.Cases[i].Ref, "has entry", r.Result.Entry.Seq)
+	}
+	// Output:
+	// A-1 has entry 2
+	// A-2 is refused: stale
+	// A-3 has entry 2
 }
 
 func check(err error) {

@@ -27,6 +27,14 @@ type foundCase struct {
 	externalCase *describe.ExternalCase
 }
 
+// id returns the id of the case, or the code of an external case.
+func (f foundCase) id() string {
+	if f.externalCase != nil {
+		return f.externalCase.Code()
+	}
+	return f.Case.String()
+}
+
 // findCase returns the case that ref names, and checks the right to perform op on it. It is
 // the only way from a ref to a case, so that a case which the caller may not see cannot be
 // told from one that does not exist.

@@ -36,15 +36,19 @@ func (c *Client) Reassign(ctx context.Context, r Reassignment) (doc view.Reassig
 	if err != nil {
 		return view.Reassignment{}, err
 	}
-	for _, one := range held.Cases {
-		refusal, err := leader.assign(ctx, &one.Case, doc.To.ID, r.DryRun)
-		switch {
-		case err != nil:
-			return view.Reassignment{}, err
-		case refusal != nil:
-			doc.Refused = append(doc.Refused, view.RefusedCase{ListedCase: one, Refusal: *refusal})
-		default:
+	assign := leader.assignEach
+	if r.DryRun {
+		assign = leader.tryAssignEach
+	}
+	refusals, err := assign(ctx, held.Cases, doc.To.ID)
+	if err != nil {
+		return view.Reassignment{}, err
+	}
+	for i, one := range held.Cases {
+		if refusals[i] == nil {
 			doc.Moved = append(doc.Moved, one)
+		} else {
+			doc.Refused = append(doc.Refused, view.RefusedCase{ListedCase: one, Refusal: *refusals[i]})
 		}
 	}
 	return doc, nil
@@ -93,20 +97,40 @@ func (c *Client) beginReassignment(ctx context.Context, r *Reassignment) (leader
 	return leader, doc, nil
 }
 
-// assign gives a case, as it was listed, to an officer, or only tries that. It returns the refusal,
-// if there is one.
-func (c *Client) assign(ctx context.Context, listed *view.Case, officer string, isDryRun bool) (refusal *view.RefusalDetail, err error) {
-	cmd := Command{Event: Assign, Officer: officer, Base: listed.Base}
-	if isDryRun {
-		var doc view.Options
-		if doc, err = c.Options(ctx, listed.ID, Opening{Command: cmd}); err == nil {
-			return doc.Options[0].Refusal, nil
+// assignEach gives cases, as they were listed, to an officer. It returns the refusal of each case, or nil in its place.
+func (c *Client) assignEach(ctx context.Context, cases []view.ListedCase, officer string) ([]*view.RefusalDetail, error) {
+	batch := Batch{Command: Command{Event: Assign, Officer: officer}}
+	for _, one := range cases {
+		batch.Cases = append(batch.Cases, BatchCase{Ref: one.ID, Base: one.Base})
+	}
+	results, err := c.DoEach(ctx, batch)
+	if err != nil {
+		return nil, err
+	}
+	refusals := make([]*view.RefusalDetail, len(cases))
+	for i, r := range results {
+		if refused, ok := errors.AsType[*RefusedError](r.Err); ok {
+			refusals[i] = &refused.Detail
+		} else if r.Err != nil {
+			return nil, r.Err
 		}
-	} else {
-		_, err = c.Do(ctx, listed.ID, cmd)
 	}
-	if refused, ok := errors.AsType[*RefusedError](err); ok {
-		return &refused.Detail, nil
+	return refusals, nil
+}
+
+// tryAssignEach returns what assignEach would, and changes nothing.
+func (c *Client) tryAssignEach(ctx context.Context, cases []view.ListedCase, officer string) ([]*view.RefusalDetail, error) {
+	refusals := make([]*view.RefusalDetail, len(cases))
+	for i, one := range cases {
+		doc, err := c.Options(ctx, one.ID, Opening{Command: Command{Event: Assign, Officer: officer, Base: one.Base}})
+		if refused, ok := errors.AsType[*RefusedError](err); ok {
+			refusals[i] = &refused.Detail
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		refusals[i] = doc.Options[0].Refusal
 	}
-	return nil, err
+	return refusals, nil
 }

@@ -57,10 +57,7 @@ func (c *Client) Resolve(ctx context.Context, noun Noun, in Scope, typed string)
 		if err != nil {
 			return "", err
 		}
-		if found.externalCase == nil {
-			return found.Case.String(), nil
-		}
-		return found.externalCase.Code(), nil
+		return found.id(), nil
 	case noun == NounMove || noun == NounFinding:
 		return q.resolveInCase(ctx, noun, in.Case, typed)
 	case !slices.Contains([]Noun{NounUnit, NounOfficer, NounProcedure, NounState}, noun):

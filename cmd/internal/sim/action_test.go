@@ -31,6 +31,7 @@ func init() { // a paired run plays actions, so they cannot initialise the varia
 		{"draft", 1, drawCommand(isMove), (*world).saveDraft},
 		{"supply", 2, drawSupply, (*world).supply},
 		{"answer", 6, drawAnswer, (*world).answer},
+		{"each", 2, drawBatch, (*world).sendBatch},
 		{"reassign", 1, drawReassignment, (*world).reassign},
 		// mistake_actions_test.go
 		{"misstep", 3, drawMisstep, (*world).misstep},

@@ -3,6 +3,7 @@ package sim
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"mime/multipart"
@@ -424,6 +425,70 @@ func (w *world) answer(s step) {
 		wr.header["If-Match"] = got.Header().Get("ETag")
 	}
 	w.submit(wr)
+}
+
+// drawBatch draws a command that is possible in one case, and needs nothing that several cases cannot share. Another
+// case, which may well refuse it, gets it first. Neither is confidential, because a paired run leaves those out.
+func drawBatch(w *world, d dice, s step) (step, bool) {
+	labels := shuffled(d, w.labelsOf(func(c *view.CaseDetail) bool { return !isConfidential(c) }))
+	if len(labels) < 2 {
+		return s, false
+	}
+	shared := []casefile.FieldKind{casefile.ReasonField, casefile.UnitField, casefile.OfficerField}
+	return w.drawOption(d, s.with("after", labels[1]), labels[0], func(o *view.Option) bool {
+		needsMore := slices.ContainsFunc(o.Fields, func(f view.FormField) bool {
+			return f.Need == casefile.Required && !slices.Contains(shared, f.Kind)
+		})
+		return o.Possible && !needsMore && (isMove(o.Event) || slices.Contains(routingEvents, o.Event))
+	})
+}
+
+// sendBatch sends one command to two cases, as a program that embeds the engine would. Each accepted command is recorded
+// as the request of the API that means the same, so the invariants check it, and a later step may repeat it.
+func (w *world) sendBatch(s step) {
+	labels := []string{s.get("after"), s.get("case")}
+	batch := engine.Batch{Command: engine.Command{ID: w.commandID(), Event: s.get("event"), Unit: s.get("unit"), Officer: s.get("officer")}}
+	for _, label := range labels {
+		c := w.cases[label]
+		if c == nil || isConfidential(c) {
+			return
+		}
+		batch.Cases = append(batch.Cases, engine.BatchCase{Ref: c.ID, Base: c.Base})
+	}
+	cmd := &batch.Command
+	for _, option := range w.options(s.get("by"), w.cases[s.get("case")]) {
+		if option.Event != cmd.Event {
+			continue
+		}
+		cmd.For = deref(option.For)
+		if slices.ContainsFunc(option.Fields, func(f view.FormField) bool { return f.Kind == casefile.ReasonField }) {
+			cmd.Values = map[string]string{engine.Reason: "For both cases"} // no marker, because an erasure concerns one case
+		}
+	}
+	who := identityOf(s.get("by"))
+	who.Channel = engine.SignedIn
+	w.reseed("batch")
+	results, err := w.engine.As(who).DoEach(w.ctx, batch)
+	if errors.Is(err, engine.ErrNotFound) { // the officer may not see one of the cases
+		return
+	}
+	if w.check(err); len(results) != len(labels) {
+		w.fail("%q gets %d results", s, len(results))
+	}
+	for i, r := range results {
+		if r.Err != nil {
+			continue
+		}
+		seen := w.cases[labels[i]]
+		w.sent = append(w.sent, &write{
+			step: s, label: labels[i], seen: seen, index: w.index, isAccepted: true, caseID: r.Result.Case, seq: r.Result.Entry.Seq,
+			request: request{
+				by: s.get("by"), method: http.MethodPost, path: "/api/v1/cases/" + seen.ID + "/commands",
+				header: map[string]string{"Idempotency-Key": cmd.ID + "/" + seen.ID, "If-Match": strconv.Quote(seen.Base)},
+				body:   commandBody{Event: cmd.Event, formBody: formBody{For: cmd.For, Unit: cmd.Unit, Officer: cmd.Officer, Values: cmd.Values}},
+			},
+		})
+	}
 }
 
 func drawReassignment(w *world, d dice, s step) (step, bool) {

@@ -1,0 +1,131 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/tenant"
+)
+
+// Batch asks to send the same command to several cases.
+type Batch struct {
+	// Command is sent to each case. It may have an Event, an Actor, For, Unit, ChildUnits, Officer, At and the value
+	// [Reason]. Any other input belongs to a single case, and so do Base and InTx.
+	//
+	// If it has an ID, the command to each case has that ID followed by "/" and the id of the case.
+	Command Command
+	// Cases get the command in this order.
+	Cases []BatchCase
+	// Progress, if set, is called with the number of cases that have a result so far.
+	Progress func(cases int)
+}
+
+// BatchCase is one case of a [Batch].
+type BatchCase struct {
+	// Ref names the case, as for [Client.Do].
+	Ref string
+	// Base is the Command.Base for this case. It is optional.
+	Base string
+}
+
+// BatchResult is what [Client.Do] returned for one case of a [Batch].
+type BatchResult struct {
+	Result Result
+	// Err is nil if the command was accepted. Otherwise it is usually a [*RefusedError].
+	Err error
+}
+
+// DoEach sends one ordinary command to each case of a batch, and returns their results in the same order. Each command
+// has its own transaction, check of rights and entry, so a refusal stops no other command and undoes nothing.
+//
+// DoEach first looks up all the cases, and sends nothing if the batch is faulty. An unknown case is ErrNotFound. A case
+// that is named twice, and input that belongs to a single case, are ErrInvalid.
+//
+// If the store fails or ctx ends, DoEach stops, and returns the error together with the results so far. The next case
+// may or may not have changed, and the rest have not. If the command has an ID, it is safe to send the whole batch
+// again, also after a crash: a case that has accepted the command returns its first result.
+func (c *Client) DoEach(ctx context.Context, b Batch) ([]BatchResult, error) {
+	cases, err := c.findBatch(ctx, &b)
+	if err != nil {
+		return nil, err
+	}
+	var results []BatchResult
+	for i, found := range cases {
+		if err := ctx.Err(); err != nil {
+			return results, tenant.Wrap(err)
+		}
+		cmd := b.Command
+		cmd.Base = b.Cases[i].Base
+		if cmd.ID != "" {
+			cmd.ID += "/" + found.id()
+		}
+		lineage := cmp.Or(c.engine.registry.ContinuedBy(ctx, found.District), found.District)
+		result, err := c.Within(lineage).Do(ctx, found.id(), cmd)
+		if err != nil && !concernsOneCase(err) {
+			return results, err
+		}
+		results = append(results, BatchResult{Result: result, Err: err})
+		if b.Progress != nil {
+			b.Progress(len(results))
+		}
+	}
+	return results, nil
+}
+
+// findBatch checks a batch as far as that is possible without deciding anything, and returns its cases.
+func (c *Client) findBatch(ctx context.Context, b *Batch) ([]foundCase, error) {
+	ctx, q, err := c.admitOutsiders().beginChange(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if b.Command.isForOneCase() {
+		return nil, errs.New(ErrInvalid, "several cases can share only a reason, an officer and a unit").
+			WithHint("send any other input to each case separately")
+	}
+	if _, err := q.draftRequest(b.Command); err != nil { // it also hides the cases that the actor may not read
+		return nil, err
+	}
+	if _, err := q.commandTime(ctx, b.Command.At); err != nil {
+		return nil, err
+	}
+	var cases []foundCase
+	isNamed := map[[2]string]bool{}
+	for _, one := range b.Cases {
+		found, err := q.findCase(ctx, one.Ref, OpCaseShow)
+		if err != nil {
+			return nil, err
+		}
+		key := [2]string{found.District, found.id()}
+		if isNamed[key] {
+			return nil, errs.New(ErrInvalid, "case «%s» is named more than once", one.Ref)
+		}
+		isNamed[key] = true
+		cases = append(cases, found)
+	}
+	return cases, nil
+}
+
+// isForOneCase reports whether a command has something that several cases cannot share.
+func (c *Command) isForOneCase() bool {
+	for name := range c.Values {
+		if name != Reason {
+			return true
+		}
+	}
+	if len(c.Documents)+len(c.Lacks)+len(c.Items)+len(c.Amounts) > 0 {
+		return true
+	}
+	return c.Base != "" || c.Answer != 0 || c.Finding != "" || c.Field != "" || c.InTx != nil
+}
+
+// concernsOneCase reports whether an error rejects one command for certain, and says nothing about the next case.
+func concernsOneCase(err error) bool {
+	for _, kind := range []error{ErrRefused, ErrConflict, ErrDenied, ErrInvalid, ErrNotFound} {
+		if errors.Is(err, kind) {
+			return true
+		}
+	}
+	return false
+}
