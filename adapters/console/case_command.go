@@ -156,11 +156,25 @@ func (req *request) doneBanner(c *view.CaseDetail) *banner {
 // retried as a new command. The engine then refuses it, because the case has changed
 // since the form was shown, and reports those changes.
 func (req *request) doOnce(ref string, cmd engine.Command) (engine.Result, error) {
-	if !strings.Contains(cmd.Base, "-") { // a page of 0.1.0 has no base, or a sequence number in its place
-		return engine.Result{}, &engine.Error{Kind: engine.ErrConflict, Message: i18n.T("the page was out of date, so nothing was recorded; review the case and send the form again")}
+	if err := checkBase(cmd.Base); err != nil {
+		return engine.Result{}, err
 	}
 	cmd.ID = ref + "/" + cmd.Base + "/" + cmd.Event
 	result, err := req.client.Do(req.ctx(), ref, cmd)
+	return req.resendIfStale(ref, cmd, result, err)
+}
+
+// checkBase rejects a form of version 0.1.0, which has no base, or a sequence number in its place.
+func checkBase(base string) error {
+	if strings.Contains(base, "-") {
+		return nil
+	}
+	return &engine.Error{Kind: engine.ErrConflict, Message: i18n.T("the page was out of date, so nothing was recorded; review the case and send the form again")}
+}
+
+// resendIfStale takes the result and the error of a command, and returns them unless its id was stale. It then sends
+// the command again without an id.
+func (req *request) resendIfStale(ref string, cmd engine.Command, result engine.Result, err error) (engine.Result, error) {
 	if stale, err := req.isStaleID(&result, err); err != nil || !stale {
 		return result, err
 	}

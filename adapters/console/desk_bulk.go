@@ -75,28 +75,28 @@ func (req *request) postBulk() error {
 	form := req.r.PostForm
 	done := 0
 	status := 0
-	notice, all := &banner{IsError: true}, form["case"]
+	notice := &banner{IsError: true}
+	var all []string
+	for _, picked := range form["case"] {
+		if !slices.Contains(all, picked) { // a batch names each case once
+			all = append(all, picked)
+		}
+	}
 	if len(all) == 0 {
 		return req.renderDesk(web.Status(web.CodeInvalid), &banner{Text: req.say("No case is selected."), IsError: true}, nil)
 	}
 	form.Del("case") // only the refused ones stay selected
-	for _, picked := range all {
-		number, base, _ := strings.Cut(picked, " ")
-		cmd := engine.Command{Event: form.Get("do"), Base: base}
-		switch cmd.Event {
-		case engine.Assign:
-			cmd.Officer = form.Get("officer")
-		case engine.Forward:
-			cmd.Unit = form.Get("unit")
-			if reason := strings.TrimSpace(form.Get(valuePrefix + engine.Reason)); reason != "" {
-				cmd.Values = map[string]string{engine.Reason: reason}
-			}
+	batch := newBatch(form, all)
+	results, failure := req.doEachOnce(batch)
+	for i, picked := range all {
+		err := failure // of the cases that the batch has not reached
+		if i < len(results) {
+			err = results[i].Err
 		}
-		_, err := req.doOnce(number, cmd)
 		switch {
 		case isRefusal(err):
 			_, status = web.Classify(err)
-			notice.Lines = append(notice.Lines, externallist.Number(number)+": "+view.Uncapitalise(req.explain(err)))
+			notice.Lines = append(notice.Lines, externallist.Number(batch.Cases[i].Ref)+": "+view.Uncapitalise(req.explain(err)))
 			form.Add("case", picked)
 		case err != nil:
 			return err
@@ -109,4 +109,43 @@ func (req *request) postBulk() error {
 	}
 	notice.Text = req.say("Recorded for %d {case|cases}; %d could not be recorded:", done, len(notice.Lines))
 	return req.renderDesk(status, notice, nil)
+}
+
+// newBatch returns the batch that a form asks for. Each picked case is its number and the base with which it was
+// listed, so that nobody acts on a case that has changed since. The same form always gets the same id.
+func newBatch(form url.Values, picked []string) engine.Batch {
+	cmd := engine.Command{Event: form.Get("do")}
+	cmd.ID = strings.Join(picked, ",") + "/" + cmd.Event
+	switch cmd.Event {
+	case engine.Assign:
+		cmd.Officer = form.Get("officer")
+	case engine.Forward:
+		cmd.Unit = form.Get("unit")
+		if reason := strings.TrimSpace(form.Get(valuePrefix + engine.Reason)); reason != "" {
+			cmd.Values = map[string]string{engine.Reason: reason}
+		}
+	}
+	batch := engine.Batch{Command: cmd}
+	for _, one := range picked {
+		number, base, _ := strings.Cut(one, " ")
+		batch.Cases = append(batch.Cases, engine.BatchCase{Ref: number, Base: base})
+	}
+	return batch
+}
+
+// doEachOnce is doOnce for a batch.
+func (req *request) doEachOnce(batch engine.Batch) ([]engine.BatchResult, error) {
+	for _, one := range batch.Cases {
+		if err := checkBase(one.Base); err != nil {
+			return nil, err
+		}
+	}
+	results, err := req.client.DoEach(req.ctx(), batch)
+	for i := range results {
+		r := &results[i]
+		cmd := batch.Command
+		cmd.Base = batch.Cases[i].Base
+		r.Result, r.Err = req.resendIfStale(batch.Cases[i].Ref, cmd, r.Result, r.Err)
+	}
+	return results, err
 }

@@ -519,6 +519,25 @@ func TestHeadHandsOutManyCases(t *testing.T) {
 	p.expect(got, http.StatusPreconditionFailed, `value="`+p.selected(c)+`" checked`, `value="lanh-dao" selected`, `value="Sai nơi"`)
 }
 
+// The form for several cases can be sent twice. With another officer, or after its move was taken back, it finds that
+// the cases have changed.
+func TestAFormForManyCasesComesAgain(t *testing.T) {
+	p := newFixtureWith(t, strings.Replace(permit, "Submit, issues: receipt,", "Submit,", 1)) // so that it can be taken back
+	a, b := p.fileCase("Lê Văn Tám"), p.fileCase("Trần Thị Nở")
+	form := url.Values{"do": {"assign"}, "officer": {"binh"}, "case": {p.selected(a), p.selected(b), p.selected(a)}}
+	for range 2 {
+		got := p.post("an", "/many", form)
+		p.expect(p.get("an", got.Header().Get("Location")), http.StatusOK, "Đã ghi 2 hồ sơ.")
+	}
+	form.Set("officer", "an")
+	p.expect(p.post("an", "/many", form), http.StatusPreconditionFailed, "Đã ghi 0 hồ sơ; 2 hồ sơ chưa ghi được:")
+
+	form = url.Values{"do": {"submit"}, "case": {p.selected(a), p.selected(b)}}
+	p.expect(p.post("binh", "/many", form), http.StatusSeeOther)
+	p.move(b, "binh", "take_back")
+	p.expect(p.post("binh", "/many", form), http.StatusPreconditionFailed, "Đã ghi 1 hồ sơ; 1 hồ sơ chưa ghi được:", "-0002: ")
+}
+
 // A form can be sent again, through Back or from another tab. If it is unchanged, it has
 // no second effect. If it has changed or its move was taken back, the page reports what
 // has happened since and keeps the input.
