@@ -19,22 +19,32 @@ import (
 func caseDoCmd(a *app) *cobra.Command {
 	f := newCommandFlags("")
 	c := &cobra.Command{
-		Use:   "do CASE EVENT",
+		Use:   "do CASE... EVENT",
 		Short: a.Say("Make a move, or send a built-in event such as claim, release, forward, assign or note"),
 		Long: a.Say(`Make a move that the procedure defines, or send a built-in event such as claim, release, forward, assign,
 note, resume or take_back. motcua case options lists the possible events and what each event needs.
 
 CASE is a case number, the end of a case number, a key or an id. In a request for a supplement, name the
-missing documents with --set lacks=a,b.`),
+missing documents with --set lacks=a,b.`) + "\n\n" +
+			a.Say(`Several cases of one district each get their own command, in the given order. They share --reason,
+--officer, --unit and --for, and take no values, documents or --expect. If a case is unknown or is named
+twice, nothing is sent. A refusal stops no other case, but the exit status is then 1. With --id, it is
+safe to run the same command again after an interruption.`),
 		Example: `  motcua case do 0001 accept --as diep
   motcua case do 0001 claim --as nga
   motcua case do 0001 forward --as nga --unit do-thi --reason ` + a.Say("\"A matter of planning\"") + `
   motcua case do 0001 assign --as minh --officer nga
+  motcua case do 0001 0002 0003 assign --as minh --officer nga --id monday
   motcua case do 0001 send_reminder --as minh
   motcua case do 0001 ask_explanation --as minh --reason ` + a.Say("\"Why is it late?\"") + `
   motcua case do 0001 accept_answer --as minh --answer 7`,
-		Args: cobra.ExactArgs(2),
-		RunE: a.update(f.do),
+		Args: cobra.MinimumNArgs(2),
+		RunE: func(c *cobra.Command, args []string) error {
+			if len(args) == 2 {
+				return a.update(f.do)(c, args)
+			}
+			return cli.Interruptible(a.update(f.doEach))(c, args)
+		},
 	}
 	f.addForCase(a, c)
 	f.addReason(a, c)

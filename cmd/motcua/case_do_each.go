@@ -1,0 +1,252 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// doEach sends the event in the last argument to the cases in the others.
+func (f *commandFlags) doEach(ctx context.Context, s *session, args []string) error {
+	typed := args[:len(args)-1]
+	f.move = args[len(args)-1]
+	if err := f.completeForEach(ctx, s, typed); err != nil {
+		return err
+	}
+	bar := s.app.Progress(int64(len(typed)), s.app.Say("recording cases"))
+	batch := engine.Batch{Command: f.Command, Progress: bar.Set}
+	for _, ref := range typed {
+		batch.Cases = append(batch.Cases, engine.BatchCase{Ref: ref})
+	}
+	results, failure := s.DoEach(ctx, batch)
+	bar.Done()
+	if failure != nil && len(results) == 0 {
+		return failure
+	}
+
+	doc := batchAnswer{named: len(typed)}
+	for i, r := range results {
+		doc.Cases = append(doc.Cases, newCaseAnswer(typed[i], r, s.app.Lang))
+	}
+	if failure != nil {
+		err := s.app.Print(doc)
+		f.adviseAfterFailure(s, typed[len(results)])
+		return errors.Join(failure, err)
+	}
+	s.warnIfBatchIsPast(ctx, results)
+	s.warnUnsettled(s.engine.RunOnce(ctx))
+	if !s.app.JSON {
+		for i, r := range results {
+			s.addDetails(ctx, &doc.Cases[i], r)
+		}
+	}
+	if err := s.app.Print(doc); err != nil {
+		return err
+	}
+	if doc.refused() > 0 {
+		return cli.ErrRejected
+	}
+	return nil
+}
+
+// completeForEach is complete for several cases. They must be in the district of the first, because an officer's id
+// names somebody else in another district.
+func (f *commandFlags) completeForEach(ctx context.Context, s *session, typed []string) error {
+	if flag := f.flagForOneCase(); flag != "" {
+		return cli.BadInput("%s applies to a single case; run the command for each case separately", flag)
+	}
+	everywhere := s.Client
+	isDistrictTyped := f.district != ""
+	if err := f.complete(ctx, s, typed[0]); err != nil {
+		return err
+	}
+	district, err := s.District(ctx)
+	if err != nil {
+		return err
+	}
+	if district.ContinuedBy != "" && !isDistrictTyped { // the first case is from before a merger
+		s.Client = s.Within(district.ContinuedBy)
+	}
+	scope := engine.Scope{Actor: f.Actor}
+	for _, ref := range typed[1:] {
+		id, err := s.Resolve(ctx, engine.NounCase, scope, ref)
+		if errors.Is(err, engine.ErrNotFound) && !isDistrictTyped {
+			if _, err := everywhere.Resolve(ctx, engine.NounCase, scope, ref); err == nil {
+				return cli.BadInput("cases «%s» and «%s» are in different districts; run the command for each district separately", typed[0], ref)
+			}
+		}
+		if err != nil {
+			return err
+		}
+		if f.move == f.Event {
+			continue
+		}
+		// The move was typed as a title. A case that has no such move refuses the command later.
+		event, err := s.Resolve(ctx, engine.NounMove, engine.Scope{Case: id}, f.move)
+		if err == nil && event != f.Event {
+			return cli.BadInput("«%s» is the move %s in case «%s», but %s in case «%s»; name the move by its id", f.move, f.Event, typed[0], event, ref)
+		}
+	}
+	return nil
+}
+
+// flagForOneCase returns a flag that was given although several cases cannot share it, or "".
+func (f *commandFlags) flagForOneCase() string {
+	for name := range f.Values {
+		if name != engine.Reason && name != engine.Stated {
+			return "--set"
+		}
+	}
+	_, isStated := f.Values[engine.Stated]
+	switch {
+	case isStated:
+		return "--received"
+	case len(f.Lacks) > 0:
+		return "--set"
+	case len(f.files) > 0:
+		return "--doc"
+	case len(f.Documents) > 0:
+		return "--on-paper"
+	case len(f.Items) > 0:
+		return "--item"
+	case f.Answer != 0:
+		return "--answer"
+	case f.Base != "":
+		return "--expect"
+	}
+	return ""
+}
+
+// adviseAfterFailure says how to finish a command that has stopped at a case.
+func (f *commandFlags) adviseAfterFailure(s *session, typed string) {
+	if f.ID != "" {
+		fmt.Fprintln(s.app.Err, s.app.Say("The command stopped at case %s. To finish it, run it again with the same --id.", typed))
+		return
+	}
+	fmt.Fprintln(s.app.Err, s.app.Say("The command stopped at case %s, which may have changed. The cases after it have not changed.", typed))
+}
+
+// warnIfBatchIsPast is warnIfPast for the last new entry of a batch.
+func (s *session) warnIfBatchIsPast(ctx context.Context, results []engine.BatchResult) {
+	var last *engine.Result
+	for i, r := range results {
+		if r.Err == nil && !r.Result.Replayed {
+			last = &results[i].Result
+		}
+	}
+	if last == nil {
+		return
+	}
+	if zone, err := s.engine.Zone(ctx, last.District); err == nil {
+		s.warnIfPast(s.commandAt, last.Entry.At, zone)
+	}
+}
+
+// batchAnswer is the result of a command for several cases.
+type batchAnswer struct {
+	Cases []caseAnswer `json:"cases"`
+
+	named int // how many cases the user named; after a failure, Cases has fewer
+}
+
+// caseAnswer is the result for one of several cases. It has either Seq or Error.
+type caseAnswer struct {
+	Case  string              `json:"case"` // as it was typed
+	Seq   *int64              `json:"seq,omitempty"`
+	Error *view.RefusalDetail `json:"error,omitempty"`
+
+	isReplay bool
+	detail   string // for the text: where the case is now, or why it was refused
+}
+
+func newCaseAnswer(typed string, r engine.BatchResult, lang i18n.Lang) caseAnswer {
+	if r.Err == nil {
+		return caseAnswer{Case: typed, Seq: &r.Result.Entry.Seq, isReplay: r.Result.Replayed}
+	}
+	refusal := view.RefusalDetail{Code: errorCode(r.Err), Reason: i18n.ErrorText(r.Err).In(lang)}
+	if refused, ok := errors.AsType[*engine.RefusedError](r.Err); ok {
+		refusal = refused.Detail
+	}
+	return caseAnswer{Case: typed, Error: &refusal, detail: refusal.Reason}
+}
+
+// errorCode returns the code that the HTTP API gives to an error which is not a refusal of the procedure.
+func errorCode(err error) casefile.Code {
+	switch {
+	case errors.Is(err, engine.ErrConflict):
+		return "conflict"
+	case errors.Is(err, engine.ErrDenied):
+		return "denied"
+	case errors.Is(err, engine.ErrNotFound):
+		return "not_found"
+	}
+	return "invalid"
+}
+
+// addDetails adds to an answer what only its text shows. The command is durable already, so a failure only leaves
+// the details out.
+func (s *session) addDetails(ctx context.Context, a *caseAnswer, r engine.BatchResult) {
+	if refused, ok := errors.AsType[*engine.RefusedError](r.Err); ok {
+		s.nameHolder(ctx, refused.Case, refused.Refusal)
+		a.detail = refused.Refusal.Reason.In(s.app.Lang)
+	}
+	if r.Err != nil {
+		return
+	}
+	after, err := s.Describe(ctx, r.Result)
+	if err != nil {
+		return
+	}
+	a.detail = after.StateTitle
+	if holder := after.Holder; holder != nil {
+		a.detail += " — "
+		if holder.Officer != nil {
+			a.detail += holder.OfficerLabel() + ", "
+		}
+		a.detail += holder.UnitTitle
+	}
+	if after.Warning != nil {
+		a.detail += ". " + *after.Warning
+	}
+}
+
+// refused counts the cases that did not accept the command.
+func (b batchAnswer) refused() (n int) {
+	for _, a := range b.Cases {
+		if a.Error != nil {
+			n++
+		}
+	}
+	return n
+}
+
+// Text returns one line for each case, and a summary.
+func (b batchAnswer) Text(lang i18n.Lang) string {
+	p := render.NewPrinter(lang)
+	var rows [][]string
+	replayed := 0
+	for _, a := range b.Cases {
+		status := p.Say("Recorded")
+		switch {
+		case a.Error != nil:
+			status = p.Say("Not recorded")
+		case a.isReplay:
+			status = p.Say("Already recorded")
+			replayed++
+		}
+		rows = append(rows, []string{a.Case, status, a.detail})
+	}
+	p.Table("", 3, rows...)
+	p.Line("%s", p.Say("Recorded for %d of %s.", len(b.Cases)-b.refused(), p.Cases(b.named)))
+	if replayed > 0 {
+		p.Line("%s", p.Say("%d {case was|cases were} already recorded by an earlier run, and did not change again.", replayed))
+	}
+	return p.String()
+}
