@@ -75,7 +75,11 @@ func (c *call) recognise(ctx context.Context, r *request) error {
 		if err != nil {
 			return err
 		}
-		if may {
+		isKnown, err := c.mayBeFollowedFrom(ctx, r, earlier)
+		if err != nil {
+			return err
+		}
+		if may && isKnown {
 			candidates = append(candidates, row)
 		}
 	}

@@ -230,7 +230,7 @@ func parseAttachment(text string) (files []record.File, ok bool) {
 // It needs the right to read personal values. It returns ErrNotFound if
 // there is no such file, if it was erased, or if it is not stored here, as in an audit copy.
 func (c *Client) Attachment(ctx context.Context, ref, name string) (*AttachmentFile, error) {
-	ctx, q, err := c.admitOutsiders().beginCaseQuery(ctx)
+	ctx, q, err := c.admitOutsiders().admitDesks().beginCaseQuery(ctx)
 	if err != nil {
 		return nil, err
 	}

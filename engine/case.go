@@ -28,7 +28,7 @@ import (
 // documents and entries that came from them. They also get the documents of a move that issued the result or a
 // refusal.
 func (c *Client) Case(ctx context.Context, ref string) (doc view.CaseDetail, err error) {
-	ctx, q, err := c.admitOutsiders().beginCaseQuery(ctx)
+	ctx, q, err := c.admitOutsiders().admitDesks().beginCaseQuery(ctx)
 	if err != nil {
 		return doc, err
 	}
@@ -94,6 +94,9 @@ func (c *call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail
 		return doc, err
 	}
 	if err := c.addChildren(ctx, &doc, d); err != nil {
+		return doc, err
+	}
+	if err := c.hideStaffing(ctx, &doc); err != nil {
 		return doc, err
 	}
 	return doc, c.addFollowers(ctx, &doc, k)
@@ -208,7 +211,7 @@ func (c *call) addFollowers(ctx context.Context, doc *view.CaseDetail, k store.K
 // limit by name or title ("visit" for the step). If clock is empty, Deadlines returns all active limits or, for an
 // ended case, the last run of each clock.
 func (c *Client) Deadlines(ctx context.Context, ref, clock string) (doc view.CaseDues, err error) {
-	ctx, q, err := c.beginCaseQuery(ctx)
+	ctx, q, err := c.admitDesks().beginCaseQuery(ctx)
 	if err != nil {
 		return doc, err
 	}
@@ -238,7 +241,8 @@ func (c *Client) Deadlines(ctx context.Context, ref, clock string) (doc view.Cas
 }
 
 // Journal yields the entries of a case after a sequence number (0 for all), in order, as they were
-// hashed. They hold commitments in place of personal values. It stops at the first error.
+// hashed. They hold commitments in place of personal values. It stops at the first error. A desk that took the case
+// in for another district cannot read them, because an entry may name another case.
 func (c *Client) Journal(ctx context.Context, ref string, after int64) iter.Seq2[casefile.Entry, error] {
 	return func(yield func(casefile.Entry, error) bool) {
 		ctx, q, err := c.beginCaseQuery(ctx)

@@ -18,7 +18,7 @@ import (
 // Cases returns one page of the cases that match, including external cases. A [Service] that acts for no officer can
 // filter only by procedure, state, task, outcome and time.
 func (c *Client) Cases(ctx context.Context, query Query) (view.Cases, error) {
-	ctx, q, err := c.admitOutsiders().beginQuery(ctx)
+	ctx, q, err := c.admitOutsiders().admitDesks().beginQuery(ctx)
 	if err != nil {
 		return view.Cases{}, err
 	}
@@ -69,6 +69,11 @@ func (c *call) resolveQuery(ctx context.Context, q *Query) (district string, err
 	if err := c.ResolveFilters(ctx, district, &q.Procedure, &q.State, &q.Unit, &q.Officer); err != nil {
 		return district, err
 	}
+	if q.TakenInBy != "" {
+		if q.TakenInBy, err = c.resolveDistrict(ctx, q.TakenInBy); err != nil {
+			return district, errs.AsInvalid(err)
+		}
+	}
 	for _, field := range slices.Sorted(maps.Keys(q.Values)) {
 		if err := c.checkSearchable(ctx, q.Procedure, field); err != nil {
 			return district, err
@@ -89,7 +94,7 @@ func (c *call) confineQuery(ctx context.Context, q *Query) (err error) {
 	if q.Own = true; !who.isOutsider() {
 		return nil
 	}
-	if q.Text+q.Mine+q.Unit+q.Officer != "" || q.IDs != nil || len(q.Values) > 0 || q.Sample != nil || q.isCirculating() || q.SettledBy != "" || q.Applicants || q.Details {
+	if q.Text+q.Mine+q.Unit+q.Officer+q.TakenInBy != "" || q.IDs != nil || len(q.Values) > 0 || q.Sample != nil || q.isCirculating() || q.SettledBy != "" || q.Applicants || q.Details {
 		return errs.New(ErrDenied, "a service may search like this only for an officer")
 	}
 	if who.isApplicant() {

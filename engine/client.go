@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/errs"
 	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -50,6 +51,8 @@ type Client struct {
 	atEntry    *entryRef
 	// admitsOutsiders is set within the methods that a service may call without an officer.
 	admitsOutsiders bool
+	// admitsDesks is set within the methods that a desk may call for the cases it took in for another district.
+	admitsDesks bool
 }
 
 // entryRef names an entry of a case.
@@ -139,6 +142,7 @@ type call struct {
 	posts     map[string]post
 	described map[string]*describe.District
 	external  map[string][]describe.ExternalCase // by district; see externalCases
+	provinces map[string][]*register.Outline     // by district; see othersInProvince
 	copyInfo  *store.Copy
 	scoped    []store.District // see Scope
 	missing   map[string]bool  // by district; false for one that is known to answer
@@ -153,6 +157,7 @@ func (c *Client) begin(ctx context.Context) (context.Context, *call, error) {
 	ctx = WithRegisterCache(ctx)
 	q := &call{
 		Engine: c.engine, client: c, posts: map[string]post{}, described: map[string]*describe.District{}, missing: map[string]bool{},
+		provinces: map[string][]*register.Outline{},
 	}
 	if s != nil {
 		return ctx, q, q.checkService(ctx)

@@ -37,14 +37,24 @@ func (c *call) actorIn(ctx context.Context, district string) string {
 	return id
 }
 
-// isHidden reports whether a case is confidential and closed to the caller, or is none of their
-// service's. For them it then does not exist. An auditor sees its entries, but not its personal values.
+// isHidden reports whether a case is confidential and closed to the caller, is none of their service's, or is
+// another district's and was not taken in by their desk. For them it then does not exist.
+// An auditor sees its entries, but not its personal values.
 func (c *call) isHidden(ctx context.Context, m *procedure.Machine, f *casefile.Case) (bool, error) {
 	if c.client.who.Service != nil && f.Started() {
 		isServed, err := c.isServed(ctx, m, f)
 		return !isServed, err
 	}
-	if !m.Confidential || !f.Started() {
+	if !f.Started() {
+		return false, nil
+	}
+	switch isOnlyDesk, err := c.isOnlyDeskIn(ctx, f.District); {
+	case err != nil:
+		return true, err
+	case isOnlyDesk:
+		tookIn, err := c.tookIn(ctx, m, f)
+		return !tookIn, err
+	case !m.Confidential:
 		return false, nil
 	}
 	if seesAll, err := c.seesAll(ctx, f.District); err != nil || seesAll {

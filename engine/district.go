@@ -34,6 +34,17 @@ func (c *Client) Districts(ctx context.Context) (view.Districts, error) {
 			return view.Districts{}, err
 		}
 	}
+	if c.district != "" {
+		others, err := q.othersInProvince(ctx, c.district)
+		if err != nil {
+			return view.Districts{}, err
+		}
+		title := c.engine.registry.TitleLookup(ctx, len(others))
+		for _, o := range others {
+			choice := view.Choice{Value: o.District, Title: title(o.District).In(c.lang)}
+			doc.Districts[0].ReceivesFor = append(doc.Districts[0].ReceivesFor, choice)
+		}
+	}
 	doc.AsOf, err = q.AsOf(ctx, c.district)
 	return doc, err
 }

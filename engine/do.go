@@ -38,6 +38,9 @@ func (c *Client) Do(ctx context.Context, ref string, cmd Command) (Result, error
 }
 
 func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*call, context.Context, string) (store.Key, error)) (_ Result, err error) {
+	if cmd.Event != Admit {
+		c = c.admitDesks()
+	}
 	ctx, q, err := c.admitOutsiders().beginChange(ctx)
 	if err != nil {
 		return Result{}, err
@@ -64,13 +67,16 @@ func (c *Client) do(ctx context.Context, ref string, cmd Command, find func(*cal
 		}
 		return Result{}, err
 	}
+	if err := q.qualifyActor(ctx, r, r.key.District); err != nil {
+		return Result{}, err
+	}
 	defer func() { err = q.unlessHidden(ctx, r.key, err) }()
 	if !cmd.At.IsZero() { // a virtual clock jumps to cmd.At, so related cases must catch up first
 		if err := q.node.FireFamily(ctx, r.key, r.now); err != nil {
 			return Result{}, tenant.Wrap(err)
 		}
 	}
-	if !c.who.isOutsider() { // what follows is for officers, and its errors would tell of the case
+	if !c.who.isOutsider() && !r.isFromOtherDesk() { // what follows is for the district's officers, and its errors would tell of the case
 		if cmd.Event == Erase {
 			return q.erase(ctx, r)
 		}
@@ -235,6 +241,9 @@ func (c *call) execute(ctx context.Context, r *request) (Result, error) {
 func (c *call) prepareFor(ctx context.Context, r *request, l *node.LoadedCase) (*casefile.Command, error) {
 	if isHidden, err := c.isHidden(ctx, l.Machine, l.Case); r.newCase == nil && r.migration == nil && (err != nil || isHidden) {
 		return nil, cmp.Or[error](err, errs.NoCase(r.key.Case.String()))
+	}
+	if err := c.checkOtherDesk(ctx, r, l.Machine, l.Case); err != nil {
+		return nil, err
 	}
 	if r.newCase != nil && !c.node.IsTrial {
 		if err := cmp.Or(c.checkOpening(l.Machine), c.checkKeyless(ctx, r, l.Machine), checkInForce(l.Machine, l.Calendar, r.now)); err != nil {

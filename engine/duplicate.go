@@ -25,7 +25,7 @@ const maxNamesakes = 200
 // out those whose applicant the caller may not read, and the case that o.ID or o.Key has opened
 // already. It writes nothing, and its result is only a hint. Errors are as for [Client.Options].
 func (c *Client) Duplicates(ctx context.Context, o Opening) ([]string, error) {
-	ctx, q, err := c.beginCaseQuery(ctx)
+	ctx, q, err := c.admitDesks().beginCaseQuery(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -33,16 +33,16 @@ func (c *Client) Duplicates(ctx context.Context, o Opening) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	self := r.id.String()
+	self := r.id
 	r.id = [16]byte{} // the empty case is described, even if the id has opened one
 	d, err := q.caseToOpen(ctx, r, &o)
 	if err != nil {
 		return nil, err
 	}
 	if o.Key != "" {
-		self = keyedID(d.File.District, o.Key).String()
+		self = keyedID(d.File.District, o.Key)
 	}
-	return q.duplicates(ctx, d, self, r)
+	return q.duplicates(ctx, d, q.openingID(r, self).String(), r)
 }
 
 // duplicates returns the numbers of the open cases, other than self, that have the procedure of d

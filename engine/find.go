@@ -63,11 +63,19 @@ func (c *call) findCase(ctx context.Context, ref string, op Operation) (foundCas
 			}
 			switch {
 			case len(matches) == 1:
-				return matches[0], c.Check(ctx, op, matches[0].District, "")
+				return matches[0], c.checkCase(ctx, op, matches[0].Key)
 			case len(matches) > 1:
 				return foundCase{}, c.ambiguousCase(ctx, ref, matches)
 			}
 		}
+	}
+	switch matches, err := c.casesTakenIn(ctx, ref, op); {
+	case err != nil:
+		return foundCase{}, err
+	case len(matches) == 1:
+		return matches[0], nil
+	case len(matches) > 1:
+		return foundCase{}, c.ambiguousCase(ctx, ref, matches)
 	}
 	return foundCase{}, c.unknownCase(ctx, ref)
 }

@@ -117,6 +117,7 @@ type lister struct {
 	logCount     int               // how many logs are merged
 	search       store.SearchTerms // the parsed Query.Text, or else one of Query.Values
 	directBudget int               // how many more cases a text search may load without summaries
+	receivers    []string          // the logs of the lineage of Query.TakenInBy
 	loaded       []listItem
 	streams      []*summaryStream
 
@@ -141,6 +142,11 @@ func (l *lister) list(ctx context.Context, district string, yield func(listItem)
 		return err
 	}
 	l.logCount = len(logs)
+	if q.TakenInBy != "" {
+		if l.receivers, err = l.today().registry.Logs(ctx, q.TakenInBy); err != nil {
+			return err
+		}
+	}
 	collect := l.collectAll
 	switch {
 	case q.Mine != "":
@@ -156,6 +162,8 @@ func (l *lister) list(ctx context.Context, district string, yield func(listItem)
 		collect = l.collectByText
 		l.search.Prefixes[0] = record.FieldSearchText(name, q.Values[name])
 		l.directBudget = pageSize
+	case q.TakenInBy != "":
+		collect = l.collectTakenIn
 	}
 	for _, log := range logs {
 		if err := collect(ctx, log); err != nil {
@@ -166,6 +174,9 @@ func (l *lister) list(ctx context.Context, district string, yield func(listItem)
 		if isListed, err := l.registry.ListsOfficer(ctx, logs, q.Mine); !isListed {
 			return cmp.Or[error](err, errs.New(ErrNotFound, "no officer «%s»", q.Mine).About(NounOfficer))
 		}
+	}
+	if err := l.collectElsewhere(ctx, district, logs); err != nil {
+		return err
 	}
 	l.loaded = slices.DeleteFunc(l.loaded, func(item listItem) bool {
 		return !q.matches(&item.view.Case) || l.after != nil && !l.follows(*l.after, item.listPosition)
@@ -470,6 +481,9 @@ func (l *lister) merge(ctx context.Context, yield func(listItem) bool) error {
 				item, items = items[0], items[1:]
 			}
 			if item.view == nil || item.workload != nil && !item.workload.includes(item.view) || !l.q.matches(&item.view.Case) || !l.matchesValues(&item) {
+				continue
+			}
+			if l.q.TakenInBy != "" && !slices.Contains(l.receivers, item.view.TakenInBy) {
 				continue
 			}
 			matches, err := l.matchesText(ctx, &item)

@@ -1,8 +1,10 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -207,4 +210,161 @@ func (l *lister) collectExternalWork(ctx context.Context, district string) error
 		}
 	}
 	return err
+}
+
+// collectTakenIn collects the cases of a district that Query.TakenInBy took in.
+func (l *lister) collectTakenIn(ctx context.Context, district string) error {
+	ids, err := l.takenInIDs(ctx, district, l.receivers)
+	if err != nil {
+		return err
+	}
+	return l.collectProjected(ctx, district, ids)
+}
+
+// takenInIDs returns the cases of a log that the desks of some districts took in. It reads the index of search values.
+// If the query can match only open cases, it leaves out most of the others.
+func (l *lister) takenInIDs(ctx context.Context, log string, receivers []string) (ids []uuid.UUID, err error) {
+	for _, receiver := range receivers {
+		text := record.TakenInSearchText(receiver)
+		found, err := l.store.Search(ctx, log, text, math.MaxInt32)
+		if err != nil {
+			return nil, tenant.Wrap(err)
+		}
+		if len(found) > 0 && (l.q.Open || l.q.Mine != "") {
+			if found, err = l.withoutEnded(ctx, log, text, found); err != nil {
+				return nil, err
+			}
+		}
+		ids = append(ids, found...)
+	}
+	return ids, nil
+}
+
+// withoutEnded removes, from the cases that a search text found in a log, those whose summaries say that they have
+// ended. It reuses the slice.
+func (l *lister) withoutEnded(ctx context.Context, log, text string, found []uuid.UUID) ([]uuid.UUID, error) {
+	changed, err := l.node.Unsummarised(ctx, log)
+	if err != nil {
+		return nil, tenant.Wrap(err)
+	}
+	mayBeOpen := setOf(changed)
+	open := store.SummaryQuery{District: log, Status: store.Open}
+	open.Search.Prefixes[0] = text
+	for s, err := range store.AllSummaries(ctx, l.store, open) {
+		if err != nil {
+			return nil, tenant.Wrap(err)
+		}
+		mayBeOpen[s.Case] = true
+	}
+	return slices.DeleteFunc(found, func(id uuid.UUID) bool { return !mayBeOpen[id] }), nil
+}
+
+// asksForTakenIn reports whether a query about a lineage with these logs also covers what its desk took in for others.
+func (l *lister) asksForTakenIn(logs []string) bool {
+	q := l.q
+	switch {
+	case !l.client.admitsDesks || q.Sample != nil:
+		return false
+	case q.TakenInBy != "":
+		return slices.Contains(logs, q.TakenInBy)
+	case q.Mine != "":
+		return true
+	case l.client.isOperator:
+		return false
+	case q.IDs != nil:
+		return len(l.loaded) < len(q.IDs)
+	}
+	return q.Text != ""
+}
+
+// collectElsewhere collects the matching cases that the desk of a query's district, or else of the caller's, took in
+// for other districts. It skips the logs that are listed already. It loads only what the index of that desk names, and
+// loading drops whatever is hidden from the caller.
+func (l *lister) collectElsewhere(ctx context.Context, district string, listed []string) error {
+	home := cmp.Or(district, l.client.who.District)
+	if home == "" {
+		return nil
+	}
+	receivers, err := l.today().registry.Logs(ctx, home)
+	if err != nil || !l.asksForTakenIn(receivers) {
+		return err
+	}
+	if l.q.Mine != "" {
+		if isAtDesk, err := l.hasDeskInProvince(ctx, home, l.q.Mine); err != nil || !isAtDesk {
+			return err
+		}
+	}
+	logs, err := l.logsInProvince(ctx, home)
+	if err != nil {
+		return err
+	}
+	for _, log := range l.registry.ExistingDistricts(ctx, logs) {
+		if slices.Contains(listed, log) {
+			continue
+		}
+		ids, err := l.takenInIDs(ctx, log, receivers)
+		if err != nil {
+			return err
+		}
+		if ids, err = l.narrow(ctx, log, ids); err != nil {
+			return err
+		}
+		before := len(l.loaded)
+		if err := l.collectProjected(ctx, log, ids); err != nil {
+			return err
+		}
+		if err := l.keepDesksWork(ctx, home, before); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// hasDeskInProvince reports whether a district names a province, and an officer opens cases of any procedure in that
+// district. The worklists of all other officers read no other district.
+func (l *lister) hasDeskInProvince(ctx context.Context, district, officer string) (bool, error) {
+	today := l.client.engine
+	state, err := today.lineageInProvince(ctx, district)
+	if state == nil {
+		return false, err
+	}
+	org := state.Timeline.Latest()
+	runs, err := today.registry.Procedures(ctx, org)
+	return slices.ContainsFunc(runs, func(m *procedure.Machine) bool { return opens(org, m, officer) }), err
+}
+
+// narrow keeps those cases of a log that Query.IDs or Query.Text selects. It reuses the slice.
+func (l *lister) narrow(ctx context.Context, log string, ids []uuid.UUID) ([]uuid.UUID, error) {
+	switch {
+	case len(ids) == 0 || l.q.Mine != "":
+		return ids, nil
+	case l.q.IDs != nil:
+		return slices.DeleteFunc(ids, func(id uuid.UUID) bool { return !slices.Contains(l.q.IDs, id.String()) }), nil
+	case l.q.Text == "":
+		return ids, nil
+	}
+	found, err := l.searchIDs(ctx, log, math.MaxInt32)
+	isFound := setOf(found)
+	return slices.DeleteFunc(ids, func(id uuid.UUID) bool { return !isFound[id] }), err
+}
+
+// keepDesksWork removes from a worklist those cases of other districts, loaded from an index on, that do not wait for
+// the applicant at the desk of Query.Mine.
+func (l *lister) keepDesksWork(ctx context.Context, home string, from int) error {
+	if l.q.Mine == "" {
+		return nil
+	}
+	kept := l.loaded[:from]
+	for _, item := range l.loaded[from:] {
+		isAtDesk, err := l.client.engine.isAtDeskOf(ctx, home, l.q.Mine, item.own.Machine, item.own.File)
+		if err != nil {
+			return err
+		}
+		if isAtDesk && deref(item.view.WaitsFor) == string(procedure.WaitsForApplicant) && !item.view.Suspended {
+			item.view.Why = new(view.WhyWaiting)
+			kept = append(kept, item)
+		}
+	}
+	l.loaded = kept
+	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/google/uuid"
 	"golang.org/x/text/unicode/norm"
@@ -22,12 +23,23 @@ import (
 // of the command, or one that derives from o.Key. If o.Follows is set, that case must exist. Otherwise the new case follows the
 // applicant's case of the same procedure that was withdrawn or refused in the last 30 days, or
 // their case of any procedure that was voided in the last ten working days, if there is one. Errors are as for [Client.Do].
+//
+// # Receiving for another district
+//
+// An officer may also open a case [Client.Within] another district that names the same province, if they have one of
+// the procedure's opening roles at home. The case belongs to that district, and its journal names the officer as
+// "district:id", which is also how the operator names them in Command.Actor. Such an opening has no o.Key and no
+// o.Received, is of no confidential procedure, and follows only a case that the same desk took in.
+//
+// The officers of that desk may then find the case by its id or its whole number, read it with its documents and
+// slips, and make the desk's moves while it waits for the applicant. For them no other case of the district exists.
+// They lose these rights with their role, or when either district leaves the province.
 func (c *Client) OpenCase(ctx context.Context, o Opening) (Result, error) {
 	return c.engine.observeCommand(ctx, casefile.EventOpen, func() (Result, error) { return c.openCase(ctx, o) })
 }
 
 func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
-	ctx, q, err := c.admitOutsiders().beginChange(ctx)
+	ctx, q, err := c.admitOutsiders().admitDesks().beginChange(ctx)
 	if err != nil {
 		return Result{}, err
 	}
@@ -42,10 +54,11 @@ func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	district, err := q.DistrictFor(ctx, OpCaseOpen)
+	district, err := q.beginOpening(ctx, r, &o)
 	if err != nil {
 		return Result{}, err
 	}
+	r.id = q.openingID(r, r.id)
 	r.open(district, &o)
 	if err := q.link(ctx, r); err != nil {
 		return Result{}, err
@@ -75,6 +88,67 @@ func (c *Client) openCase(ctx context.Context, o Opening) (Result, error) {
 		err = q.rememberKeys(ctx, district)
 	}
 	return result, err
+}
+
+// beginOpening checks the right to open a case in the client's district, makes the request that of an opening there,
+// and returns the district.
+func (c *call) beginOpening(ctx context.Context, r *request, o *Opening) (district string, err error) {
+	district, err = c.DistrictFor(ctx, OpCaseOpen)
+	if errors.Is(err, ErrDenied) && c.client.admitsDesks {
+		err = c.actAsOtherDesk(ctx, r, district, err)
+	}
+	if err != nil {
+		return "", err
+	}
+	r.open(district, o)
+	if !r.isFromOtherDesk() {
+		return district, nil
+	}
+	home, _, _ := strings.Cut(r.cmd.Actor, ":")
+	receiver, err := c.client.engine.receiverFor(ctx, home, district)
+	if err != nil {
+		return "", err
+	}
+	if receiver == nil {
+		return "", c.refuseOtherDesk(r, onlyDeskOfProvince)
+	}
+	empty, err := c.node.Peek(ctx, r.target())
+	if err != nil {
+		return "", c.requestError(ctx, r, err)
+	}
+	return district, c.checkOtherDesk(ctx, r, empty.Machine, empty.Case)
+}
+
+// actAsOtherDesk makes a request that of a receiving desk. It returns denial unless the caller belongs to another
+// district, which names a province.
+func (c *call) actAsOtherDesk(ctx context.Context, r *request, district string, denial error) error {
+	home, err := c.client.engine.lineageInProvince(ctx, c.client.who.District)
+	if home == nil {
+		return cmp.Or(err, denial)
+	}
+	if err := c.qualifyActor(ctx, r, district); err != nil || r.isFromOtherDesk() {
+		return err
+	}
+	return denial
+}
+
+// openingID returns the id of the case that an opening with a command id opens. An officer who uses one command id
+// in several districts must not get cases with the same id.
+func (c *call) openingID(r *request, id uuid.UUID) uuid.UUID {
+	if c.client.isOperator || r.cmd.ID == "" || !r.isFromOtherDesk() {
+		return id
+	}
+	return node.ParseID(id.String() + "/" + r.key.District)
+}
+
+// mayBeFollowedFrom reports whether the actor of an opening can know of an earlier case. A receiving desk knows only
+// those that it took in, and the dates that a new case takes over would tell it of any other.
+func (c *call) mayBeFollowedFrom(ctx context.Context, r *request, earlier node.StoredCase) (bool, error) {
+	if !r.isFromOtherDesk() {
+		return true, nil
+	}
+	home, officer, _ := strings.Cut(r.cmd.Actor, ":")
+	return c.client.engine.isAtDeskOf(ctx, home, officer, earlier.Machine, earlier.Case)
 }
 
 // link gives an opening its key and the case that it follows. A case that replaces a voided one takes its key.
@@ -110,6 +184,9 @@ func (c *call) findFollowed(ctx context.Context, r *request) (earlier node.Store
 	}
 	if earlier, err = c.loadCase(ctx, k); err != nil {
 		return earlier, err
+	}
+	if may, err := c.mayBeFollowedFrom(ctx, r, earlier); err != nil || !may {
+		return earlier, cmp.Or[error](err, errs.NoCase(r.opening.Follows))
 	}
 	if isRetry, err := c.hasOpenedReplacement(ctx, r, earlier.Case); err != nil || !isRetry {
 		return earlier, err

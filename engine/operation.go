@@ -56,6 +56,9 @@ var (
 	opsForTasks      = []Operation{OpProcedureShow, OpCaseList, OpCaseShow, OpCasePersonal, OpCaseDo}
 )
 
+// opsForReceivingDesks is all that an officer may do to a case which their desk took in for another district.
+var opsForReceivingDesks = []Operation{OpCaseShow, OpCasePersonal, OpCaseDo}
+
 // IsOpenToServices reports whether a service can have the right to an operation.
 func IsOpenToServices(op Operation) bool { return slices.Contains(opsForOfficers, op) }
 
@@ -93,8 +96,8 @@ type Right struct {
 
 // Rights is the complete table of permissions. In a district where they have no post, an officer
 // may perform only the operations with ReachEverywhere. The role [organisation.ListKeeper] also
-// grants OpCaseExternal. A [Service] has only a part of these rights. Every check reads this table,
-// so it must not be changed.
+// grants OpCaseExternal. A [Service] has only a part of these rights. A desk that receives for another district has
+// no post there; see [Client.OpenCase] for what it may do. Every check reads this table, so it must not be changed.
 var Rights = []Right{
 	{OpProcedureShow, i18n.T("See procedures, their versions, and where they run"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
 	{OpProcedureLint, i18n.T("Check a procedure file"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},

@@ -24,7 +24,7 @@ import (
 // an officer's event if an applicant asks. For the operator without an Actor, who may act is not
 // checked. Options writes nothing, and ignores o.ID and o.At; use [Client.At] for another time.
 func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.Options, err error) {
-	ctx, q, err := c.admitOutsiders().beginCaseQuery(ctx)
+	ctx, q, err := c.admitOutsiders().admitDesks().beginCaseQuery(ctx)
 	if err != nil {
 		return doc, err
 	}
@@ -71,11 +71,9 @@ func (c *Client) Options(ctx context.Context, ref string, o Opening) (doc view.O
 
 // caseToOpen returns the empty case that an opening would open.
 func (c *call) caseToOpen(ctx context.Context, r *request, o *Opening) (*describe.Case, error) {
-	district, err := c.DistrictFor(ctx, OpCaseOpen)
-	if err != nil {
+	if _, err := c.beginOpening(ctx, r, o); err != nil {
 		return nil, err
 	}
-	r.open(district, o)
 	if err := c.foreseeVersion(ctx, r); err != nil {
 		return nil, err
 	}
@@ -104,6 +102,18 @@ var noPartInCases = i18n.T("this post does not handle cases here")
 // checks in the same order as Do: first the caller's right, then the procedure.
 func (c *call) options(ctx context.Context, r *request, d *describe.Case) (_ []view.Option, err error) {
 	r.key = node.CaseKey(d.File.District, d.File.ID)
+	tookIn, err := c.tookIn(ctx, d.Machine, d.File)
+	if err != nil {
+		return nil, err
+	}
+	if tookIn {
+		if err := c.qualifyActor(ctx, r, r.key.District); err != nil {
+			return nil, err
+		}
+	}
+	if tookIn || r.isFromOtherDesk() && !d.Machine.Confidential {
+		return c.otherDesksOptions(ctx, r, d)
+	}
 	reach, err := c.Reach(ctx, OpCaseDo, r.key.District)
 	if err != nil {
 		return nil, err
@@ -152,7 +162,7 @@ func (c *call) options(ctx context.Context, r *request, d *describe.Case) (_ []v
 			o.Refusal = &casefile.Refusal{Code: casefile.CodeNotYours, Event: o.Event, Reason: noPartInCases}
 		}
 		if o.Refusal != nil {
-			c.useDisplayNames(ctx, r.key.District, o.Refusal)
+			c.useDisplayNames(ctx, r, o.Refusal)
 		}
 	}
 	if c.client.who.isApplicant() {
@@ -162,6 +172,38 @@ func (c *call) options(ctx context.Context, r *request, d *describe.Case) (_ []v
 		options = describe.ApplicantOptions(options)
 	}
 	return d.Options(options), nil
+}
+
+// otherDesksOptions is options for the desk of another district. It leaves out what is not the desk's to do, because
+// those forms name the officers and units of the case's district.
+func (c *call) otherDesksOptions(ctx context.Context, r *request, d *describe.Case) ([]view.Option, error) {
+	if r.cmd.Event == Admit {
+		return nil, c.refuseOtherDesk(r, onlyDesksMoves)
+	}
+	if err := c.checkOtherDesk(ctx, r, d.Machine, d.File); err != nil {
+		return nil, err
+	}
+	options, err := r.forms(d)
+	if err != nil {
+		return nil, tenant.Wrap(err)
+	}
+	var offered []casefile.Option
+	for _, o := range options {
+		if o.Move == nil || o.Refusal != nil && o.Refusal.Code == casefile.CodeNotYours {
+			if r.cmd.Event != "" || !d.File.Started() {
+				return nil, c.refuseOtherDesk(r, onlyDesksMoves)
+			}
+			continue
+		}
+		if o.Refusal != nil {
+			c.useDisplayNames(ctx, r, o.Refusal)
+		}
+		o.Fields = slices.DeleteFunc(o.Fields, func(f casefile.Field) bool {
+			return f.Kind == casefile.OfficerField || f.Name == Stated && d.Machine.Field(Stated) == nil
+		})
+		offered = append(offered, o)
+	}
+	return d.Options(offered), nil
 }
 
 // forms returns the options of a case, given what the request has filled in so far.

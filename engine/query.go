@@ -38,6 +38,12 @@ type Query struct {
 	WaitsFor procedure.WaitsFor
 	// Task selects the cases that wait for a program to do that task.
 	Task string
+	// TakenInBy selects the cases that the desk of that district, or of one that it continues, received for other
+	// districts. A query about that very district lists them across its province. An unknown district is an ErrInvalid.
+	//
+	// The cases that the caller's desk took in are also found by Text and IDs, and Mine has those that wait for the
+	// applicant. No other query lists them.
+	TakenInBy string
 	// Open selects open cases and Ended selects ended ones. Setting both is an ErrInvalid.
 	Open, Ended bool
 	// Overdue selects the cases in which an office is late, and Suspended the suspended ones.

@@ -73,7 +73,7 @@ func (e *Engine) journal(ctx context.Context, k store.Key, after int64) iter.Seq
 
 // describe prepares a case for its summary.
 func (c *call) describe(ctx context.Context, l node.StoredCase) (*describe.Case, error) {
-	district, err := c.District(ctx, l.District)
+	district, err := c.districtOfCase(ctx, l.Case)
 	return &describe.Case{District: district, File: l.Case, Machine: l.Machine, Number: l.Number, Head: l.Head, Now: c.now}, err
 }
 
@@ -153,6 +153,9 @@ func (c *call) AddEntries(ctx context.Context, d *describe.Case) (err error) {
 	d.Entries, d.File, d.Head, err = c.node.ReadJournal(ctx, node.CaseKey(d.File.District, d.File.ID))
 	if err != nil {
 		return tenant.Wrap(err)
+	}
+	if err := c.hideTwins(ctx, d); err != nil {
+		return err
 	}
 	if len(d.File.Former) != migrations {
 		// it has migrated since its row was read
@@ -319,6 +322,9 @@ func (c *call) AsOf(ctx context.Context, district string) (view.AsOf, error) {
 		if doc.Positions[d.Name] = d.Log; len(doc.Positions) == 1 {
 			doc.Zone, _ = c.Zone(ctx, d.Name) // a district that does not answer must not hide the others
 		}
+	}
+	if len(doc.Positions) == 0 && district != "" && c.client.admitsDesks {
+		doc.Zone, _ = c.Zone(ctx, district) // a receiving desk sees no log, but the times of its case
 	}
 	if c.projector != nil {
 		doc.Unsettled = tenant.Wrap(c.projector.Err())

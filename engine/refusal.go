@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/errs"
 	"github.com/motcua/motcua/engine/internal/node"
@@ -32,7 +33,7 @@ func (c *call) loopPolicyError(ctx context.Context, r *request, entry *casefile.
 
 // refusalError returns the refusal of a procedure as an error.
 func (c *call) refusalError(ctx context.Context, r *request, m *procedure.Machine, refusal *casefile.Refusal) *RefusedError {
-	c.useDisplayNames(ctx, r.key.District, refusal)
+	c.useDisplayNames(ctx, r, refusal)
 	refused := c.refused(r.key.District, r.key.Case.String(), refusal)
 	refused.Detail.Machine = m
 	return refused
@@ -57,8 +58,12 @@ func (c *call) refused(district, id string, refusal *casefile.Refusal) *RefusedE
 }
 
 // useDisplayNames replaces the ids of officers and districts in a refusal's reason with their
-// display names. An applicant is told of no officer.
-func (c *call) useDisplayNames(ctx context.Context, district string, r *casefile.Refusal) {
+// display names. An applicant is told of no officer, and another district's desk cannot look a unit up by naming it.
+func (c *call) useDisplayNames(ctx context.Context, of *request, r *casefile.Refusal) {
+	district := of.key.District
+	if of.isFromOtherDesk() && r.Code == casefile.CodeNameTheUnit && (of.cmd.Unit != "" || len(of.cmd.ChildUnits) > 0) {
+		r.Reason = i18n.T("choose one of the units that the form offers")
+	}
 	if c.client.who.isApplicant() {
 		r.UseDisplayNames(func(string) string { return "…" })
 		delete(r.Args, "officer")

@@ -99,6 +99,61 @@ func (c *call) draftRequest(cmd Command) (*request, error) {
 	return r, nil
 }
 
+// qualifyActor names the actor of a request "district:id" if they belong to another lineage than the case. Their
+// plain id may be somebody else's there.
+func (c *call) qualifyActor(ctx context.Context, r *request, district string) (err error) {
+	if c.client.admitsDesks && !c.client.isOperator {
+		r.cmd.Actor, err = c.AuthorIn(ctx, district)
+	}
+	return err
+}
+
+// isFromOtherDesk reports whether a request claims to come from the desk of another district. The only other command
+// of another district's officer is an auditor's [Admit].
+func (r *request) isFromOtherDesk() bool { return isFromElsewhere(r.cmd.Actor) && r.cmd.Event != Admit }
+
+// The reasons for which a request from another district's desk is refused.
+var (
+	onlyDeskOfProvince = i18n.T("only a desk of the same province can receive for another district, and act on the cases that it took in")
+	notConfidential    = i18n.T("a case of a confidential procedure can be received only in its own district")
+	onlyDesksMoves     = i18n.T("a desk that receives for another district can only open a case, and serve the applicant while the case waits for them; ask that district's own desk")
+)
+
+// checkOtherDesk refuses a request from another district's desk, unless the officer is at the desk of the case and asks
+// for no more than a move of the procedure. It comes before anything that the request names is looked up. Package
+// casefile decides which moves are a desk's.
+func (c *call) checkOtherDesk(ctx context.Context, r *request, m *procedure.Machine, f *casefile.Case) error {
+	if !r.isFromOtherDesk() {
+		return nil
+	}
+	home, officer, _ := strings.Cut(r.cmd.Actor, ":")
+	isAtDesk, err := c.client.engine.isAtDeskOf(ctx, home, officer, m, f)
+	cmd := &r.cmd
+	isMove := cmd.Event == "" || cmd.Event == casefile.EventOpen || m.Event(cmd.Event) != nil
+	namesOfficer := cmd.Officer != "" || cmd.For != "" && cmd.For != Applicant
+	statesTime := cmd.Values[Stated] != "" && m.Field(Stated) == nil || r.opening != nil && r.opening.Received != ""
+	switch {
+	case err != nil:
+		return err
+	case m.Confidential && !f.Started():
+		return c.refuseOtherDesk(r, notConfidential)
+	case !isAtDesk:
+		return c.refuseOtherDesk(r, onlyDeskOfProvince)
+	case !isMove || namesOfficer || statesTime:
+		return c.refuseOtherDesk(r, onlyDesksMoves)
+	case r.opening != nil && r.opening.Key != "": // anybody could tell that a key is taken
+		return errs.New(ErrInvalid, "a case that is received for another district cannot have a key").
+			WithHint("leave out the key; a command id makes a retry safe")
+	}
+	return nil
+}
+
+func (c *call) refuseOtherDesk(r *request, reason i18n.Text) error {
+	return c.refused(r.key.District, r.key.Case.String(), &casefile.Refusal{
+		Code: casefile.CodeNotYours, Event: r.cmd.Event, Reason: reason, Args: map[string]string{"by": "", "officer": ""},
+	})
+}
+
 // normalise returns values in Unicode's composed form, like the names and choices of a
 // procedure, so that equal text compares equal.
 func normalise(values map[string]string) map[string]string {

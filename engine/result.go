@@ -16,7 +16,7 @@ import (
 // engine appended with it. It is separate from [Client.Do], so that a program which displays nothing avoids its cost.
 // It reads no case unless the result is a replay, is overdue, or is an opening, whose Notice names likely duplicates.
 func (c *Client) Describe(ctx context.Context, r Result) (doc view.Answer, err error) {
-	ctx, q, err := c.admitOutsiders().begin(ctx)
+	ctx, q, err := c.admitOutsiders().admitDesks().begin(ctx)
 	if err != nil {
 		return doc, err
 	}
@@ -28,7 +28,7 @@ func (c *Client) Describe(ctx context.Context, r Result) (doc view.Answer, err e
 	if r.after == nil {
 		after, err = q.caseAfter(ctx, &r)
 	} else {
-		err = q.Check(ctx, OpCaseShow, r.after.District, "")
+		err = q.checkCase(ctx, OpCaseShow, node.CaseKey(r.after.District, r.after.ID))
 	}
 	if err != nil {
 		return doc, err
@@ -80,7 +80,7 @@ func (c *call) addNewsSince(ctx context.Context, then *describe.Case, doc *view.
 // caseAfter folds the case of a replayed result, up to the last entry that its command caused.
 func (c *call) caseAfter(ctx context.Context, r *Result) (node.StoredCase, error) {
 	k := node.CaseKey(r.District, r.Case)
-	if err := c.Check(ctx, OpCaseShow, k.District, ""); err != nil {
+	if err := c.checkCase(ctx, OpCaseShow, k); err != nil {
 		return node.StoredCase{}, err
 	}
 	if isHidden, err := c.Hides(ctx, k); err != nil || isHidden {

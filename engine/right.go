@@ -227,8 +227,14 @@ func (c *call) MayRead(ctx context.Context, m *procedure.Machine, f *casefile.Ca
 }
 
 // access returns why the caller may read the personal values of a case. Those who may read all of
-// a district count as members, unless it is confidential.
+// a district count as members, unless it is confidential. So does the desk that took it in.
 func (c *call) access(ctx context.Context, m *procedure.Machine, f *casefile.Case) (casefile.Access, error) {
+	switch tookIn, err := c.tookIn(ctx, m, f); {
+	case err != nil:
+		return casefile.NoAccess, err
+	case tookIn:
+		return casefile.MemberAccess, nil
+	}
 	switch reach, err := c.Reach(ctx, OpCasePersonal, f.District); {
 	case err != nil || reach == ReachNothing:
 		return casefile.NoAccess, err

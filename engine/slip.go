@@ -47,7 +47,7 @@ func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error
 	if sq.Kind == view.SlipRegister {
 		return c.registerSlip(ctx, &sq)
 	}
-	ctx, q, err := c.beginCaseQuery(ctx)
+	ctx, q, err := c.admitDesks().beginCaseQuery(ctx)
 	if err != nil {
 		return s, err
 	}
@@ -135,7 +135,7 @@ func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptC
 	if c.who.isApplicant() {
 		c = c.admitOutsiders()
 	}
-	ctx, q, err := c.beginCaseQuery(ctx)
+	ctx, q, err := c.admitDesks().beginCaseQuery(ctx)
 	if err != nil {
 		return doc, err
 	}

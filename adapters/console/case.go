@@ -26,6 +26,7 @@ type casePage struct {
 	Name, Number               string
 	Applicant, Phone           string
 	Key, Received              string
+	District, TakenInBy        string // their titles, if another district's desk received the case
 	Told                       string // whether the applicant was sent the latest news
 	Holder, Officer, Duty      string
 	WaitsFor                   string // applicant, office, date or suspended; "" if the holder has to act
@@ -162,6 +163,10 @@ func (req *request) newCasePage(c *view.CaseDetail) casePage {
 		p.WaitsFor = "office"
 	}
 	p.DueEndsWait = p.WaitsFor == string(procedure.WaitsForDate) && deref(c.DueOf) == procedure.VisitClock
+	if c.TakenInBy != "" {
+		p.District = c.DistrictTitle
+		p.TakenInBy = c.TakenInByTitle
+	}
 	p.Told = c.DeliveryText().In(req.lang)
 	p.Signs = signsOf(c)
 	if c.External != nil {

@@ -88,6 +88,7 @@ func (req *request) renderRefusal(ref string, cause error) error {
 		refusal = &refused.Detail
 	}
 	form := &moveForm{moveButton: moveButton{Case: c.Number, Base: c.Base, Event: posted.Get("do"), For: posted.Get("for"), From: posted.Get("from")}}
+	form.receivedFor = receivedFor(&c.Case)
 	if option := findOption(c.Next, form.Event); option != nil {
 		m := newMoveButton(&c.Case, option)
 		form.Reason, form.IsSigned, form.Claims = m.Reason, m.IsSigned, m.Claims
@@ -140,7 +141,7 @@ func (req *request) explainRefusal(r *view.RefusalDetail, f *moveForm) string {
 func (req *request) doneBanner(c *view.CaseDetail) *banner {
 	q := req.r.URL.Query()
 	seq, _ := strconv.Atoi(q.Get("seq")) // an outdated URL just shows no banner
-	if q.Get("done") != c.Number || seq < 1 || seq > len(c.Journal) || c.Journal[seq-1].Actor != req.user.Officer {
+	if q.Get("done") != c.Number || seq < 1 || seq > len(c.Journal) || c.Journal[seq-1].Actor != req.actorIn(&c.Case) {
 		return nil
 	}
 	e := &c.Journal[seq-1]
@@ -193,6 +194,9 @@ func (req *request) isStaleID(result *engine.Result, err error) (bool, error) {
 		return false, err
 	}
 	for e, err := range req.client.Journal(req.ctx(), result.Case, result.Entry.Seq) {
+		if errors.Is(err, engine.ErrNotFound) { // the user received the case for another district, and can take nothing back
+			return false, nil
+		}
 		if err != nil || e.TakesBack == result.Entry.Seq {
 			return err == nil, err
 		}

@@ -141,7 +141,7 @@ func (req *request) addStates(p *replayPage, c *view.CaseDetail) error {
 // addChain adds the audit of a case and the hashes of its entries, if the user may audit.
 func (req *request) addChain(p *replayPage, id string) error {
 	doc, err := audit.For(req.client).Audit(req.ctx(), id)
-	if errors.Is(err, engine.ErrDenied) {
+	if errors.Is(err, engine.ErrDenied) || errors.Is(err, engine.ErrNotFound) { // no audit finds a case that was received for another district
 		return nil
 	}
 	p.Audit = req.newAuditResult(&doc.Audit)

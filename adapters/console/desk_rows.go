@@ -178,13 +178,16 @@ func (req *request) newCaseRow(c *view.ListedCase) caseRow {
 	if r.Applicant != "" {
 		r.Title = view.Uncapitalise(r.Title)
 	}
+	if req.isElsewhere(receivedFor(&c.Case)) {
+		r.Title += " (" + c.DistrictTitle + ")"
+	}
 	return r
 }
 
 // addMove gives a row its main button, if it has one. The case page offers all other moves.
 func (b *deskBuilder) addMove(r *caseRow, c *view.ListedCase) {
 	// A leader's question comes before the work. A finding does not, so it has the button only if there is no work.
-	isQuestioned := slices.ContainsFunc(c.Prompts, func(x view.Prompt) bool { return x.Kind == casefile.Asked && x.Officer == b.user.Officer })
+	isQuestioned := slices.ContainsFunc(c.Prompts, func(x view.Prompt) bool { return x.Kind == casefile.Asked && x.Officer == b.actorIn(&c.Case) })
 	switch option := usualOption(c); {
 	case c.Confirms: // the case page has the reason and the preview
 		r.Move = &moveButton{Title: b.say("See the request"), FormURL: caseURL(c.Number) + "#pending"}

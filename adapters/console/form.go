@@ -28,13 +28,14 @@ type moveButton struct {
 	IsSigned     bool   // Reason is that of a signed refusal, which the clerk cannot change
 	Claims       bool   // nobody has the case, so the user claims it by making the move
 	Primary      bool   // the first move that leads towards the result
+	receivedFor  string // see the function of that name
 }
 
 func newMoveButton(c *view.Case, option *view.Option) moveButton {
 	return moveButton{
 		Case: c.Number, Base: c.Base, Event: option.Event, Title: shortTitle(option.Title), For: deref(option.For),
 		Reason: option.Reason, IsSigned: option.Reason != "" && deref(c.Holder).Role == procedure.RankClerk,
-		Claims: isHoldersMove(c, option) && c.Holder.Officer == nil,
+		Claims: isHoldersMove(c, option) && c.Holder.Officer == nil, receivedFor: receivedFor(c),
 	}
 }
 
@@ -59,11 +60,12 @@ func formURL(number, event string) string {
 // moveForm collects the input for a move.
 type moveForm struct {
 	moveButton
-	version int // of the procedure
-	Fields  []formField
-	Warning string        // a consequence to consider before confirming
-	Refusal string        // why the move is impossible, whatever the input
-	Preview *view.Preview // what declining a correction would do
+	version    int  // of the procedure
+	HasNoDraft bool // a desk keeps no drafts in another district
+	Fields     []formField
+	Warning    string        // a consequence to consider before confirming
+	Refusal    string        // why the move is impossible, whatever the input
+	Preview    *view.Preview // what declining a correction would do
 	// MayRepeat is set if an opening seems to repeat an open case, so the user must say that it does not.
 	MayRepeat bool
 }
@@ -144,6 +146,7 @@ func (req *request) warning(option *view.Option) string {
 
 // addFields fills f from an option and the values given so far.
 func (req *request) addFields(f *moveForm, option *view.Option, given url.Values) {
+	f.HasNoDraft = req.isElsewhere(f.receivedFor)
 	f.Title, f.Warning = option.Title, req.warning(option)
 	if option.Event == engine.Decline {
 		f.Preview = option.Preview

@@ -23,6 +23,8 @@ import (
 type receptionPage struct {
 	layout
 	Notice           *banner
+	Districts        []view.Choice // the user's own, then the others for which they receive; nil if there are none
+	Elsewhere        view.Choice   // the competent district, unless that is the user's own
 	Procedures       []view.Choice
 	Input            string        // what the user typed to find a procedure
 	Matches          []view.Choice // the procedures that match Input
@@ -40,17 +42,69 @@ type receptionPage struct {
 // procedureCookie remembers the last procedure used.
 const procedureCookie = "procedure"
 
-func (req *request) showReception() error { return req.renderReception(http.StatusOK, nil, nil) }
+func (req *request) showReception() error {
+	req.receiveFor(req.r.FormValue("district"))
+	return req.renderReception(http.StatusOK, nil, nil)
+}
+
+// receiveFor makes the rest of the request about the competent district, if the user has chosen another than their own.
+func (req *request) receiveFor(district string) {
+	if req.isElsewhere(district) {
+		req.client = req.client.Within(district)
+	}
+}
+
+// addDistricts adds the districts among which the user chooses the competent one.
+func (req *request) addDistricts(p *receptionPage) error {
+	if req.home.Province != "" && req.canReceive() {
+		own, err := req.client.Within(req.home.District).Districts(req.ctx())
+		if err != nil {
+			return err
+		}
+		p.Districts = own.Districts[0].ReceivesFor
+	}
+	chosen := req.r.FormValue("district")
+	if i := slices.IndexFunc(p.Districts, func(d view.Choice) bool { return d.Value == chosen }); i >= 0 {
+		p.Elsewhere = p.Districts[i]
+	} else if req.isElsewhere(chosen) {
+		return &engine.Error{Kind: engine.ErrDenied, Message: i18n.T("you cannot receive cases for that district")}
+	}
+	if len(p.Districts) > 0 {
+		slices.SortFunc(p.Districts, func(a, b view.Choice) int { return compareTitles(a.Title, b.Title) })
+		p.Districts = slices.Insert(p.Districts, 0, view.Choice{Title: req.home.Title})
+	}
+	return nil
+}
+
+// addProcedures adds the procedures that the user can receive or, for another district, those that it runs.
+func (req *request) addProcedures(p *receptionPage) error {
+	if p.Elsewhere.Value == "" {
+		for _, r := range req.home.Procedures {
+			if r.MayOpen {
+				p.Procedures = append(p.Procedures, view.Choice{Value: r.Procedure, Title: r.Title})
+			}
+		}
+		return nil
+	}
+	all, err := req.client.Procedures(req.ctx())
+	for _, v := range all.Procedures {
+		if len(v.Districts) > 0 {
+			p.Procedures = append(p.Procedures, view.Choice{Value: v.Procedure, Title: v.Title})
+		}
+	}
+	return err
+}
 
 func (req *request) renderReception(status int, notice *banner, open *moveForm) error {
 	p := receptionPage{layout: req.newLayout(req.say("Reception"), "/reception"), Notice: notice}
-	for _, r := range req.home.Procedures {
-		if r.MayOpen {
-			p.Procedures = append(p.Procedures, view.Choice{Value: r.Procedure, Title: r.Title})
-		}
+	if err := req.addDistricts(&p); err != nil {
+		return err
+	}
+	if err := req.addProcedures(&p); err != nil {
+		return err
 	}
 	slices.SortFunc(p.Procedures, func(a, b view.Choice) int { return compareTitles(a.Title, b.Title) })
-	if p.choose(req.r.FormValue("procedure"), p.Procedures); len(p.Matches) == 0 && p.Input != "" {
+	if p.choose(req.r.FormValue("procedure"), p.Procedures); len(p.Matches) == 0 && p.Input != "" && p.Elsewhere.Value == "" {
 		others, err := req.proceduresNotInForce()
 		if err != nil {
 			return err
@@ -66,7 +120,13 @@ func (req *request) renderReception(status int, notice *banner, open *moveForm) 
 	}
 	var err error
 	if p.Form = open; open == nil {
-		if p.Form, err = req.openingForm(p.Chosen.Value, nil); err != nil {
+		p.Form, err = req.openingForm(p.Chosen.Value, nil)
+		if errors.Is(err, engine.ErrRefused) { // the procedure cannot be received for another district
+			_, p.Notice = req.rejection(err)
+			p.Form, p.Chosen, p.Matches = nil, view.Choice{}, p.Procedures
+			return req.render(status, "reception.html", p)
+		}
+		if err != nil {
 			return err
 		}
 	}
@@ -158,6 +218,7 @@ func (req *request) postReception() error {
 		return err
 	}
 	form := req.r.PostForm
+	req.receiveFor(form.Get("district"))
 	o := engine.Opening{Procedure: form.Get("procedure"), Received: form.Get("received"), Command: engine.Command{ID: form.Get("id")}}
 	readFields(&o.Command, form)
 	readDocuments(&o.Command, form)

@@ -83,6 +83,27 @@ func (req *request) canReceive() bool {
 	return slices.ContainsFunc(req.home.Procedures, func(p view.DistrictProcedure) bool { return p.MayOpen })
 }
 
+// receivedFor returns the district of a case if another district's desk took it in, and otherwise "".
+func receivedFor(c *view.Case) string {
+	if c.TakenInBy == "" {
+		return ""
+	}
+	return c.District
+}
+
+// isElsewhere reports whether a district, unless it is "", is outside the user's lineage.
+func (req *request) isElsewhere(district string) bool {
+	return !slices.Contains([]string{"", req.home.District, req.home.ContinuedBy}, district) && !slices.Contains(req.home.Continues, district)
+}
+
+// actorIn returns the user as the journal of a case names them.
+func (req *request) actorIn(c *view.Case) string {
+	if req.isElsewhere(receivedFor(c)) {
+		return req.user.District + ":" + req.user.Officer
+	}
+	return req.user.Officer
+}
+
 func caseURL(number string) string { return "/cases/" + url.PathEscape(number) }
 
 // pageBuffers holds the buffers of render.

@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -244,7 +245,11 @@ func (j *Export) eventAttributes(e *casefile.Entry, c *casefile.Case, held casef
 	case casefile.Applicant, casefile.Parent, casefile.Program:
 		by = e.Actor
 	default:
-		attrs = appendString(attrs, "org:resource", qualify(c.District, e.Actor))
+		resource := qualify(c.District, e.Actor)
+		if district, officer, isElsewhere := strings.Cut(e.Actor, ":"); isElsewhere {
+			resource = qualify(district, officer)
+		}
+		attrs = appendString(attrs, "org:resource", resource)
 	}
 	attrs = appendString(attrs, "motcua:by", by)
 	attrs = appendString(attrs, "motcua:channel", string(e.Channel))

@@ -69,6 +69,7 @@ func (c *call) queryCases(in *wire.ListParams, q engine.Query) (doc view.Cases, 
 	q.Outcome = in.Outcome
 	q.Unit = in.Unit
 	q.Officer = in.Officer
+	q.TakenInBy = in.TakenInBy
 	q.Open = in.Open
 	q.Ended = in.Ended
 	q.Overdue = in.Overdue

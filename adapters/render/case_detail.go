@@ -29,6 +29,9 @@ func caseDetailText(v view.CaseDetail, lang i18n.Lang) string {
 	}
 	p.Line("%s — %s (%s)", v.Number, v.Title, v.DistrictTitle)
 	rows := p.summaryRows(&v.Case)
+	if v.TakenInBy != "" {
+		rows = append(rows, []string{p.Say("Received at:"), v.TakenInByTitle})
+	}
 	if v.Key != "" {
 		rows = append(rows, []string{p.Say("Key:"), v.Key})
 	}

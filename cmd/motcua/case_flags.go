@@ -36,7 +36,7 @@ func newCommandFlags(event string) *commandFlags {
 // addActor adds the flags that say who acts.
 func (f *commandFlags) addActor(a *app, c *cobra.Command) {
 	p := a.Flags(c)
-	p.Require(&f.Actor, "--as OFFICER", "Act as this officer, or as \"applicant\"")
+	p.Require(&f.Actor, "--as OFFICER", "Act as this officer, as \"applicant\", or as DISTRICT:ID at the desk of another district")
 	p.Add(&f.For, "--for OFFICER", "Act on behalf of an officer on leave, or of \"applicant\"")
 	addDistrictFlag(p, &f.district)
 }
@@ -191,7 +191,7 @@ func (f *commandFlags) complete(ctx context.Context, s *session, typedCase strin
 // the command may still be a retry, and its refusal may explain more; the nearest names are printed before it.
 func (f *commandFlags) resolveNames(ctx context.Context, s *session) (err error) {
 	resolve := func(noun engine.Noun, typed string) string {
-		if err != nil || noun == engine.NounOfficer && (typed == engine.Applicant || strings.Contains(typed, ":")) { // or an auditor of another district
+		if err != nil || noun == engine.NounOfficer && (typed == engine.Applicant || strings.Contains(typed, ":")) { // or an officer of another district
 			return typed
 		}
 		failure := s.resolve(ctx, noun, engine.Scope{Case: f.ref}, &typed)

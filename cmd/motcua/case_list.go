@@ -105,6 +105,7 @@ func (f *listFlags) add(a *app, c *cobra.Command) {
 	p.Add(&f.Officer, "--officer OFFICER", "Filter by the officer who holds the case")
 	p.Add((*string)(&f.WaitsFor), "--waits-for KIND", "Filter by what the case waits for: applicant, agency, child, date or program")
 	p.Add(&f.Task, "--task TASK", "Filter by the task of a program that the case waits for")
+	p.Add(&f.TakenInBy, "--taken-in-by DISTRICT", "Show only cases that the desk of this district received for another")
 	p.Add(&f.Open, "--open", "Show only open cases")
 	p.Add(&f.Ended, "--ended", "Show only ended cases")
 	p.Add(&f.Overdue, "--overdue", "Show only overdue cases")

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -127,8 +128,11 @@ func (q *caseQuery) resolve(ctx context.Context, s *session, typed string) (ref 
 		return "", err
 	}
 	if ref = typed; q.viewer != "" {
-		var district string
-		if district, _, err = s.locate(ctx, typed, q.viewer); err == nil {
+		var district, id string
+		if district, id, err = s.locate(ctx, typed, q.viewer); err == nil {
+			if strings.Contains(q.viewer, ":") { // another district's desk cannot look up the end of a number
+				ref = id
+			}
 			err = s.viewAs(ctx, district, q.viewer)
 		} else if errors.Is(err, engine.ErrNotFound) && s.viewAs(ctx, q.district, q.viewer) == nil {
 			err = nil // an auditor of another district may still find it

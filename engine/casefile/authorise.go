@@ -66,7 +66,7 @@ func (d *decider) findPrincipal(now time.Time, passes func(person string) bool) 
 // refuseActor returns the refusal for an actor whom the by list does not include.
 func (d *decider) refuseActor(by []string) error {
 	refusal := d.refuse(CodeNotYours, textNotYours(d.m, by))
-	if actor := d.cmd.Actor; d.cmd.For == "" && isOfficer(actor) && !d.view.IsServing(actor) {
+	if actor := d.cmd.Actor; d.cmd.For == "" && isOfficer(actor) && !d.view.IsServing(actor) && !strings.Contains(actor, ":") {
 		refusal = d.refuseWithNames(CodeNotYours, textNotServing(actor))
 	}
 	refusal.(*Refusal).Args = d.notYoursArgs(by)
@@ -75,6 +75,9 @@ func (d *decider) refuseActor(by []string) error {
 
 // allows reports whether the by list includes a person in their own right.
 func (d *decider) allows(by []string, person string) bool {
+	if strings.Contains(person, ":") {
+		return d.allowsOtherDesk(by)
+	}
 	for _, b := range by {
 		switch {
 		case person == Applicant || person == Parent || person == Program:
@@ -228,7 +231,11 @@ func ReceivingUnit(m *procedure.Machine, org *organisation.Timeline, c *Case) st
 
 // receivingPosts returns the roles and units in which the officer who opened a case did so.
 // These need not ever hold it. There are none if the applicant or a parent opened it.
+// If another district took the case in, they are those of this district's own desk.
 func receivingPosts(m *procedure.Machine, org *organisation.Timeline, c *Case) (posts []roleUnit) {
+	if district, _ := c.TakenInBy(); district != "" {
+		return deskPosts(m, org.At(c.Opened))
+	}
 	for _, a := range c.fold.actions {
 		if a.event == EventOpen {
 			posts = append(posts, openingPosts(m, org.At(c.Opened), a.person)...)

@@ -57,7 +57,8 @@ type Command struct {
 	Disabled []string
 
 	Event string
-	// Actor is an officer's id, Applicant, Parent, Program, or Engine for deliveries.
+	// Actor is an officer's id, Applicant, Parent, Program, or Engine for deliveries. An officer of another district
+	// is "district:id", and the caller must have checked their post there.
 	Actor string
 	// For is whom an officer acts for: an officer on leave, or Applicant.
 	For string

@@ -44,7 +44,7 @@ func (d *closingBatch) observe(s *officeScan) {
 		}
 	}
 	e := s.entry
-	if !e.Settles || !e.ByOfficer() || !d.isLastMinute(s) {
+	if !e.Settles || !e.ByOfficer() || isByOtherDesk(e.Entry) || !d.isLastMinute(s) {
 		return
 	}
 	i := slices.IndexFunc(d.open, func(b batch) bool { return b.officer == e.Actor })
@@ -344,7 +344,7 @@ func (d *afterCutOff) fresh() officeDetector {
 }
 
 func (d *afterCutOff) observe(s *officeScan) {
-	if s.entry.Opening == nil || !s.entry.ByOfficer() {
+	if s.entry.Opening == nil || !s.entry.ByOfficer() || isByOtherDesk(s.entry.Entry) {
 		return
 	}
 	unit := s.actorUnit(s.entry.Holder.Unit)

@@ -2,6 +2,7 @@ package finding
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -126,6 +127,10 @@ func (s *officeScan) actorUnit(preferred string) (unit string) {
 	}
 	return unit
 }
+
+// isByOtherDesk reports whether an entry was made at the desk of another district, for whose habits no unit of this
+// district answers.
+func isByOtherDesk(e *casefile.Entry) bool { return strings.Contains(e.Actor, ":") }
 
 // isNearlyOut reports whether at most percent of a clock's time is left.
 func (s *officeScan) isNearlyOut(k *casefile.Timer, percent int) bool {

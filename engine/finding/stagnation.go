@@ -322,12 +322,12 @@ func (d parkedClock) stoppedClock(s *search, e *history.Entry) string {
 // which takes the case out of the statistics before it is late. The holder gains by it
 // and is answerable, whoever typed it. Lost is the time that was left. It cannot know
 // whether the applicant wanted it. A withdrawal by the applicant does not count, nor
-// does one after the case became late.
+// does one at the desk of another district, or one after the case became late.
 type lateWithdrawal struct{ left int }
 
 func (d lateWithdrawal) find(s *search) {
 	e := s.FinalEntry()
-	if e == nil || e.Outcome != procedure.Withdrawn || !e.ByOfficer() {
+	if e == nil || e.Outcome != procedure.Withdrawn || !e.ByOfficer() || isByOtherDesk(e.Entry) {
 		return
 	}
 	for i := range e.Before.Clocks {

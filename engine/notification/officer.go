@@ -263,6 +263,9 @@ func (r *round) casesToTell(ctx context.Context, officer officerClient, q engine
 		return nil, nil
 	}
 	for _, c := range found.Cases {
+		if c.District != r.districtID && !slices.Contains(r.district.Organisation().Continues(), c.District) {
+			continue // their desk took it in, and an officer with the same id there is somebody else
+		}
 		if c.External != nil && c.IsLateAt(found.AsOf.At) && (!c.Overdue || c.External.Listed <= r.district.Calendar().DueDate(c.DueAt(found.AsOf.At))) {
 			continue
 		}

@@ -72,6 +72,11 @@ func (v *View) apply(f Fact) (err error) {
 		if f.Body != "" {
 			v.code, err = ParseBody[string](f.Body)
 		}
+	case ProvinceFact:
+		v.province = ""
+		if f.Body != "" {
+			v.province, err = ParseBody[string](f.Body)
+		}
 	case LeaveFact:
 		err = v.leave.apply("", f.Key, f.Body)
 	case BindingFact:

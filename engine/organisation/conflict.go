@@ -56,10 +56,11 @@ const wholePart = "*"
 // without a version has its version in base, which may be nil.
 func (f *File) parts(base *File) map[part]any {
 	all := map[part]any{
-		{i18n.T("the district's title"), ""}: f.Title,
-		{i18n.T("the office's code"), ""}:    f.Code,
-		{i18n.T("the calendar"), ""}:         f.Calendar,
-		{i18n.T("the working hours"), ""}:    f.Sessions,
+		{i18n.T("the district's title"), ""}:    f.Title,
+		{i18n.T("the office's code"), ""}:       f.Code,
+		{i18n.T("the district's province"), ""}: f.Province,
+		{i18n.T("the calendar"), ""}:            f.Calendar,
+		{i18n.T("the working hours"), ""}:       f.Sessions,
 	}
 	for _, x := range f.Closures {
 		all[part{i18n.T("the closure on %s", x.Date), ""}] = x

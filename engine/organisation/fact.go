@@ -14,6 +14,7 @@ type Kind string
 // The kinds of facts. Facts of one kind are told apart by their key.
 const (
 	CodeFact        Kind = "code"         // the prefix of the district's case numbers; no key
+	ProvinceFact    Kind = "province"     // the province within which desks receive applications for each other; no key
 	UnitFact        Kind = "unit"         // a unit with its officers; key: the unit's id
 	LeaveFact       Kind = "leave"        // an officer's absence; key: "officer from"
 	BindingFact     Kind = "binding"      // the units of a role; key: "role" or "procedure/role"
@@ -51,6 +52,9 @@ func (f *File) Facts() []Fact {
 	}
 	if f.Code != "" {
 		add(CodeFact, "", f.Code)
+	}
+	if f.Province != "" {
+		add(ProvinceFact, "", f.Province)
 	}
 	for _, u := range f.Units {
 		u.Succeeds = f.ownUnits(u.Succeeds)

@@ -35,6 +35,9 @@ type File struct {
 	// 01/2018/TT-VPCP, art. 19). Case numbers begin with it or, if it is empty, with the district's
 	// name.
 	Code string
+	// Province lets the desks of other districts that name the same province receive applications for this one, and
+	// this one's desk for them. It may be empty.
+	Province string
 	// Calendar names the base calendar, which the next four overlay; see [calendar.Overlay].
 	Calendar  string
 	Sessions  []calendar.Sessions

@@ -13,6 +13,7 @@ import (
 type View struct {
 	position    int64
 	code        string
+	province    string
 	zone        calendar.Zone // for the local dates of leave
 	units       table[Unit]   // as recorded
 	resolved    []Unit        // the same units, with their divisions resolved
@@ -45,6 +46,9 @@ func (v *View) ContinuedBy() string {
 	}
 	return v.continuedBy[0].name
 }
+
+// Province returns the province within which desks receive applications for each other, or "".
+func (v *View) Province() string { return v.province }
 
 // Code returns the office's code on official documents, or "".
 func (v *View) Code() string { return v.code }
@@ -427,7 +431,7 @@ func (v *View) leaveBoundaries(people []string, from, to time.Time) []time.Time 
 // File returns the view as the file of a district, whose officers have the names of people. It says
 // nothing of the title and the calendar. The caller may change it.
 func (v *View) File(district string, people map[string]Person) *File {
-	f := &File{District: district, Continues: v.Continues(), Code: v.code, Leave: v.Leave()}
+	f := &File{District: district, Continues: v.Continues(), Code: v.code, Province: v.province, Leave: v.Leave()}
 	for _, r := range v.units {
 		u := r.value
 		u.Officers = slices.Clone(u.Officers)

@@ -56,6 +56,11 @@ type Case struct {
 	BeyondCalendar []string `json:"beyond_calendar,omitempty"`
 	// Key is the key under which the caller's own system opened the case. It is omitted if there is none.
 	Key string `json:"key,omitempty"`
+	// TakenInBy is the id of the district whose desk received the case, if that is not its own district. Otherwise it
+	// is omitted.
+	TakenInBy string `json:"taken_in_by,omitempty"`
+	// TakenInByTitle is the name of that district, and is omitted with it.
+	TakenInByTitle string `json:"taken_in_by_title,omitempty"`
 	// Subject is what the case is about: its field named subject, unless that is personal. It is
 	// omitted if there is none.
 	Subject string `json:"subject,omitempty"`

@@ -25,6 +25,11 @@ type District struct {
 	// ContinuedBy is the id of the district that took over this one's cases. It is omitted if none
 	// did.
 	ContinuedBy string `json:"continued_by,omitempty"`
+	// Province is shared by the districts whose desks receive applications for each other. It is omitted if the
+	// district names none.
+	Province string `json:"province,omitempty"`
+	// ReceivesFor are the other districts of the province. They are set only in a [Districts] response about one district.
+	ReceivesFor []Choice `json:"-"`
 	// Epochs are the breaks in its history, such as restores, the oldest first. It is omitted if there
 	// are none.
 	Epochs []Epoch `json:"epochs,omitempty"`

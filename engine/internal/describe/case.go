@@ -69,6 +69,11 @@ func (c *Case) Summary() view.Case {
 		Received: timeOrNull(f.Received()), Offset: cal.Zone().OffsetAt(f.Opened), Zone: cal.Zone(), Follows: orNull(f.Follows), Parent: orNull(f.Parent.Case),
 		Doubt: c.Doubt(),
 	}
+	doc.TakenInBy, _ = f.TakenInBy()
+	doc.TakenInByTitle = doc.TakenInBy
+	if c.Receiver != nil {
+		doc.TakenInByTitle = c.Receiver.Title()
+	}
 	for i := range f.Prompts {
 		doc.Prompts = append(doc.Prompts, c.prompt(&f.Prompts[i]))
 	}

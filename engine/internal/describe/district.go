@@ -2,6 +2,7 @@ package describe
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -35,6 +36,26 @@ type District struct {
 	// Continued are the registers of the districts that this one continues.
 	Continued []*register.State
 	Names     *Names
+	// Receiver is set by [District.WithReceiver].
+	Receiver *District
+}
+
+// WithReceiver returns a copy of d for the cases that the desk of another district took in. The copy also names the
+// officers of that district, who appear in the journal as "district:id".
+func (d *District) WithReceiver(receiver *District) *District {
+	next := *d
+	next.Receiver = receiver
+	next.Names = &Names{District: d.Names.District, Officers: map[string]organisation.Person{}}
+	maps.Copy(next.Names.Officers, d.Names.Officers)
+	org := receiver.Organisation()
+	officers := slices.AppendSeq(slices.Clone(org.People()), maps.Keys(receiver.Names.Officers))
+	for _, log := range append([]string{receiver.Register.District}, org.Continues()...) {
+		for _, id := range officers {
+			name := receiver.Names.Officer(id) + " (" + receiver.Title() + ")"
+			next.Names.Officers[log+":"+id] = organisation.Person{Name: name}
+		}
+	}
+	return &next
 }
 
 func (d *District) say(msg i18n.Msg, args ...any) string { return msg.In(d.Lang, args...) }
@@ -88,6 +109,7 @@ func (d *District) Document(runs []*procedure.Machine) view.District {
 	org := d.Organisation()
 	doc := view.District{
 		District: d.Register.District, Title: d.Title(), Continues: slices.Clone(org.Continues()), ContinuedBy: org.ContinuedBy(),
+		Province: org.Province(),
 		Position: d.Register.Position, Calendar: d.Calendar().Version(), Epochs: Epochs(d.Register), Zone: d.Calendar().Zone(),
 		Units: []view.Unit{}, Leave: []view.Leave{}, Names: map[string]string{}, Roles: d.roleTitles(runs),
 		Procedures: []view.DistrictProcedure{},

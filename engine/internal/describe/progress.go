@@ -131,9 +131,42 @@ func (c *Case) receivingUnit() string {
 // desk describes where the applicant turns to: the receiving unit or its successor. What that
 // unit does not state is taken from the units above it.
 func (c *Case) desk() view.Desk {
-	org := c.Organisation()
-	id := cmp.Or(org.CurrentUnit(c.receivingUnit()), c.receivingUnit())
-	desk := view.Desk{Title: c.UnitTitle(id)}
+	if unit := c.unitOfReceiver(); unit != "" {
+		desk := c.Receiver.deskOf(unit)
+		desk.Title += " (" + c.Receiver.Title() + ")"
+		return desk
+	}
+	return c.deskOf(c.receivingUnit())
+}
+
+// unitOfReceiver returns the unit of another district that took the case in: the one in which the officer who opened
+// it has a role for that, or else the first that is bound to such a role. It returns "" if there is none, or if that
+// district no longer receives for this one.
+func (c *Case) unitOfReceiver() (first string) {
+	if c.Receiver == nil {
+		return ""
+	}
+	org := c.Receiver.Organisation()
+	if org.Province() == "" || org.Province() != c.Organisation().Province() {
+		return ""
+	}
+	_, officer := c.File.TakenInBy()
+	for _, role := range c.Machine.Open.By {
+		for _, unit := range org.BoundUnits(c.Machine.Name, role) {
+			if org.HasRole(officer, unit, role) {
+				return unit
+			}
+			first = cmp.Or(first, unit)
+		}
+	}
+	return first
+}
+
+// deskOf describes a unit, or its successor, as the place to which an applicant turns.
+func (d *District) deskOf(unit string) view.Desk {
+	org := d.Organisation()
+	id := cmp.Or(org.CurrentUnit(unit), unit)
+	desk := view.Desk{Title: d.UnitTitle(id)}
 	for u := org.Unit(id); u != nil; u = org.Unit(u.Parent) {
 		desk.Phone = cmp.Or(desk.Phone, u.Phone)
 		desk.Address = cmp.Or(desk.Address, u.Address)

@@ -186,6 +186,10 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 		return describeAs(ch, func(_ string, old, now *string) string {
 			return r.nowAndBefore(r.Say("office code"), deref(old), deref(now))
 		})
+	case organisation.ProvinceFact:
+		return describeAs(ch, func(_ string, old, now *string) string {
+			return r.nowAndBefore(r.Say("province whose desks receive for each other"), deref(old), deref(now))
+		})
 	case organisation.LeaveFact:
 		return describeAs(ch, r.leave)
 	case organisation.BindingFact:

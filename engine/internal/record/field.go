@@ -36,13 +36,18 @@ func FieldSearchValues(m *procedure.Machine, data []casefile.Datum) (found []sto
 
 // EntrySearchValues returns the search values that an entry adds for searchable fields. m and c are the version and the
 // case after the entry. A migration adds them for all values, because the new version may make more fields searchable.
-// Those of a replaced value stay, so whoever searches must check the current value.
+// Those of a replaced value stay, so whoever searches must check the current value. An opening at the desk of
+// another district adds the value that [TakenInSearchText] finds.
 func EntrySearchValues(m *procedure.Machine, c *casefile.Case, e *casefile.Entry) []store.PrivateValue {
 	data := e.Data
 	if e.Migration != nil {
 		data = c.Data
 	}
 	found := FieldSearchValues(m, data)
+	if isTakenIn(e) {
+		district, _ := c.TakenInBy()
+		found = append(found, store.PrivateValue{Name: takenInName, Value: []byte(TakenInSearchText(district))})
+	}
 	for i := range found {
 		found[i].Seq = e.Seq
 	}
@@ -50,7 +55,19 @@ func EntrySearchValues(m *procedure.Machine, c *casefile.Case, e *casefile.Entry
 }
 
 // MayHaveFieldSearchValues reports whether [EntrySearchValues] can return any for an entry, under some version.
-func MayHaveFieldSearchValues(e *casefile.Entry) bool { return len(e.Data) > 0 || e.Migration != nil }
+func MayHaveFieldSearchValues(e *casefile.Entry) bool {
+	return len(e.Data) > 0 || e.Migration != nil || isTakenIn(e)
+}
+
+// takenInName is the name of the search value that tells which district took a case in. No erasure names it.
+const takenInName = store.SearchPrefix + fieldExactMark + "@desk"
+
+// isTakenIn reports whether an entry is an opening at the desk of another district.
+func isTakenIn(e *casefile.Entry) bool { return e.Opening != nil && strings.Contains(e.Actor, ":") }
+
+// TakenInSearchText returns the text that finds the cases which the desk of a district took in for another. No typed
+// text matches it.
+func TakenInSearchText(district string) string { return "\x03" + district + "\x00" }
 
 // IsFieldSearchValue reports whether p is one of the [FieldSearchValues].
 func IsFieldSearchValue(p store.PrivateValue) bool {

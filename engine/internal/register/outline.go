@@ -25,6 +25,7 @@ type Outline struct {
 
 	Continues    []string `json:"continues,omitempty"`
 	ContinuedBy  string   `json:"continued_by,omitempty"`
+	Province     string   `json:"province,omitempty"`
 	OnlyOversees bool     `json:"only_oversees,omitempty"`
 	HasLeft      bool     `json:"has_left,omitempty"`
 	HasLists     bool     `json:"has_lists,omitempty"`
@@ -70,7 +71,7 @@ func (s *State) Outline() *Outline {
 	t, org := s.Timeline, s.Timeline.Latest()
 	o := &Outline{
 		District: s.District, Position: s.Position, ChangedAt: s.ChangedAt.UTC(), Began: t.NextChange(time.Time{}).UTC(),
-		Continues: org.Continues(), ContinuedBy: org.ContinuedBy(), OnlyOversees: org.OnlyOversees(),
+		Continues: org.Continues(), ContinuedBy: org.ContinuedBy(), Province: org.Province(), OnlyOversees: org.OnlyOversees(),
 		HasLeft: s.HasLeft(), HasLists: s.evidence != nil, Overseers: Overseers(org), Bound: boundDistricts(t.Facts()),
 	}
 	if cal := s.LatestCalendar(); cal != nil {

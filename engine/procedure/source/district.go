@@ -67,6 +67,7 @@ func districtKeys(f *organisation.File) mapping {
 		key("title", text(&f.Title)),
 		key("continues", words(&f.Continues)),
 		key("code", word(&f.Code)),
+		key("province", word(&f.Province)),
 		required("calendar", word(&f.Calendar)),
 		key("sessions", items(&f.Sessions, sessionKeys)),
 		key("closures", with(&f.Closures, (*reader).closures)),

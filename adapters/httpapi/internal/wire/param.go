@@ -34,6 +34,7 @@ type ListParams struct {
 	Officer      string   `query:"officer" maxLength:"128" doc:"Only cases claimed by this officer"`
 	WaitsFor     string   `query:"waits_for" enum:"applicant,agency,child,date,program" doc:"Only cases waiting for this party or event"`
 	Task         string   `query:"task" maxLength:"64" doc:"Only cases that wait for a program to do this task"`
+	TakenInBy    string   `query:"taken_in_by" maxLength:"64" doc:"Only cases that the desk of this district received for another; name your own district for all that your desk took in"`
 	Values       []string `query:"value,explode" maxItems:"8" doc:"Only cases in which a searchable field has exactly this value, as name=value; may be repeated"`
 	Open         bool     `query:"open" doc:"Only open cases"`
 	Ended        bool     `query:"ended" doc:"Only ended cases"`

@@ -1,0 +1,243 @@
+package httpapi_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// deskRight is what a route gives to a desk that receives for another district.
+type deskRight int
+
+const (
+	nothing      deskRight = iota + 1 // it is refused if it names that district or a case of it
+	unconcerned                       // it is public, or about the caller's own district
+	openingThere                      // it opens a case there, or shows the form
+	takenInAlone                      // it answers for the cases that the desk took in, and for no other
+)
+
+// deskRights is the table of a receiving desk's rights. Every route must be in it.
+var deskRights = map[deskRight][]string{
+	takenInAlone: {"case-show", "case-options", "case-do", "case-due", "case-values", "case-receipt", "document-get"},
+	openingThere: {"case-open", "case-form"},
+	unconcerned: {
+		"district-list", "procedure-list", "procedure-show", "procedure-lint", "procedure-publish", "lookup", "attachment-upload",
+		"seal-list", "district-seal", "coverage", "notifications-show", "notifications-set", "token-new", "password-change",
+	},
+	nothing: {
+		"district-show", "district-history", "district-calendar", "district-load", "district-export", "district-cancel", "district-erase",
+		"procedure-look-back", "procedure-adopt", "case-list", "case-reassign", "case-migrate", "external-load", "external-show",
+		"mine", "find", "work-log", "feed", "webhook-list", "webhook-add", "webhook-change", "webhook-remove", "webhook-retry",
+		"token-list", "token-revoke", "approval-show", "approval-give", "invitation-new",
+		"overview", "report", "report-cases", "district-audit", "case-audit",
+	},
+}
+
+// provinceWard returns the file of a ward in a province. In all of them the officers have the same ids: Mai and Nga are
+// at the desk, and Quy signs. The names of Nga and of the archive begin with mark.
+func provinceWard(name, province, mark string) string {
+	return fmt.Sprintf(`language: 1
+district: %s
+province: %s
+calendar: vietnam
+units:
+  mot-cua: {title: Một cửa | Desk, head: mai, officers: {mai: {name: Mai, roles: [desk]}, nga: {name: %[3]s Nga, roles: [desk]}}}
+  van-phong: {title: Văn phòng | Office, officers: {quy: [signer]}}
+  luu-tru: {title: %[3]s lưu trữ | %[3]s archive, officers: {oanh: [auditor]}}
+roles: {desk: [mot-cua], signer: [van-phong]}
+procedures: {extract: {version: 1}}
+`, name, province, mark)
+}
+
+// province is a server on which the desks of "near" and "third" have each received a case for "xa-c", which also has a
+// case of its own. "far" is in another province. All that the desk of "near" must not see contains "Zhidden".
+type province struct {
+	*fixture
+	takenIn, own, thirds engine.Result
+}
+
+func newProvince(t *testing.T) *province {
+	stopped := make(chan struct{})
+	close(stopped) // so that feeds end at once
+	p := &province{fixture: newFixture(t, stopped)}
+	p.load(t, provinceWard("xa-c", "tinh", "Zhidden"))
+	p.load(t, provinceWard("near", "tinh", "Near"))
+	p.load(t, provinceWard("third", "tinh", "Zhidden"))
+	p.load(t, provinceWard("far", "other", "Far"))
+	check(t, p.Advance(t.Context(), monday.Add(time.Minute)))
+	open := func(home, requester string) engine.Result {
+		client := p.As(engine.Identity{District: home, Officer: "mai"}).Within("xa-c")
+		attachment, err := client.Upload(t.Context(), strings.NewReader("%PDF-1.7 "+requester))
+		check(t, err)
+		result, err := client.OpenCase(t.Context(), engine.Opening{Procedure: "extract", Applicant: requester, Command: engine.Command{
+			Values: map[string]string{"requester": requester, "copies": "2"}, Documents: map[string]string{"declaration": attachment.ID},
+		}})
+		check(t, err)
+		return result
+	}
+	p.takenIn = open("near", "Minh Served")
+	p.own = open("xa-c", "Minh Zhidden")
+	p.thirds = open("third", "Minh Zhidden Third")
+	return p
+}
+
+// requestID matches what differs between any two responses.
+var requestID = regexp.MustCompile(`"(instance|request_id|request)":"[^"]*"`)
+
+// try sends a request as an officer. It returns the code of the problem, if any, and the whole answer without ref.
+func (p *province) try(t *testing.T, session, method, path, body, ref string) (code, answer string) {
+	fill := strings.NewReplacer(
+		"{district}", "xa-c", "{officer}", "nga", "{case}", ref, "{plan}", "2027-01-01-1", "{webhook}", "1", "{token}", "1",
+		"{digest}", strings.Repeat("0", 64), "{receipt}", `{"number": "`+ref+`", "code": "BCDFGHJK"}`,
+	)
+	got := p.send(t, "", method, "/api/v1"+fill.Replace(path), fill.Replace(body), session)
+	var problem wire.Problem
+	if got.Code >= 400 {
+		check(t, json.Unmarshal(got.Body.Bytes(), &problem))
+	}
+	answer = fmt.Sprint(got.Code, got.Header().Get("ETag"), got.Header().Get("Location"), " ", requestID.ReplaceAllString(got.Body.String(), ""))
+	return problem.Code, strings.ReplaceAll(answer, ref, "REF")
+}
+
+// deskProbes are requests, besides sampleRequests, with which a desk might look for what it must not see.
+var deskProbes = []struct{ method, path, body string }{
+	{http.MethodGet, "/cases", ""},
+	{http.MethodGet, "/cases?taken_in_by=near", ""},
+	{http.MethodGet, "/cases?taken_in_by=third", ""},
+	{http.MethodGet, "/cases?taken_in_by=third&district=third", ""},
+	{http.MethodGet, "/cases?taken_in_by=near&sample=5&seed=a", ""},
+	{http.MethodGet, "/mine", ""},
+	{http.MethodGet, "/find?text=minh", ""},
+	{http.MethodGet, "/find?text={case}", ""},
+	{http.MethodGet, "/cases/{case}?entry=1", ""},
+	{http.MethodGet, "/cases/{case}?entry=9", ""},
+	{http.MethodGet, "/cases/{case}?at=2026-11-01", ""},
+	{http.MethodGet, "/cases/{case}.1", ""},
+	{http.MethodPost, "/cases/{case}/commands", `{"event": "admit_reader", "officer": "nga"}`},
+	{http.MethodPost, "/cases/{case}/commands", `{"event": "assign", "officer": "nga"}`},
+	{http.MethodPost, "/cases/{case}/options", `{"event": "assign"}`},
+	{http.MethodPost, "/cases/{taken}/commands", `{"event": "correction.void", "values": {"twin": "{case}", "reason": "twice"}}`},
+	{http.MethodPost, "/cases/{taken}/options", `{"event": "correction.void", "values": {"twin": "{case}"}}`},
+	{http.MethodPost, "/cases/{taken}/commands", `{"event": "submit", "for": "nga"}`},
+	{http.MethodPost, "/cases", `{"procedure": "extract", "district": "xa-c", "unit": "luu-tru", "values": {"requester": "A", "copies": "1"}}`},
+	{http.MethodPost, "/cases", `{"procedure": "extract", "district": "xa-c", "follows": "{case}"}`},
+	{http.MethodPost, "/cases", `{"procedure": "extract", "district": "xa-c", "key": "{case}"}`},
+}
+
+// walk sends every request as an officer, and returns the faults that it finds. isDesk says whether the officer should
+// have the rights of the desk that took the case in.
+func (p *province) walk(t *testing.T, district, officer string, isDesk bool) (faults []string) {
+	session := p.sessionHeader(t, district, officer)
+	secrets := []string{"Zhidden", p.own.Number, p.own.Case, p.thirds.Number, p.thirds.Case}
+	hidden := []engine.Result{p.own, p.thirds}
+	if !isDesk {
+		secrets = append(secrets, "Served", p.takenIn.Number)
+		hidden = append(hidden, p.takenIn)
+	}
+	missing := engine.Result{Number: "xa-c-261116-0099", Case: "00000000-0000-7000-8000-000000000099"}
+	probe := func(method, path, body string) (takenInCode string) {
+		path = strings.ReplaceAll(path, "{taken}", p.takenIn.Case)
+		try := func(ref string) (code, answer string) {
+			code, answer = p.try(t, session, method, path, body, ref)
+			for _, secret := range secrets {
+				if strings.Contains(answer, secret) {
+					faults = append(faults, fmt.Sprintf("%s %s %s with %s shows %s: %.300s", method, path, body, ref, secret, answer))
+				}
+			}
+			return code, answer
+		}
+		takenInCode, _ = try(p.takenIn.Number)
+		if !strings.Contains(path+body, "{case}") {
+			return takenInCode
+		}
+		for _, c := range hidden {
+			for _, refs := range [][2]string{{c.Number, missing.Number}, {c.Case, missing.Case}, {c.Number[len(c.Number)-4:], "0099"}} {
+				_, exists := try(refs[0])
+				_, absent := try(refs[1])
+				if exists = strings.ReplaceAll(exists, refs[1], "REF"); exists != strings.ReplaceAll(absent, refs[0], "REF") {
+					faults = append(faults, fmt.Sprintf("%s %s %s tells %s from a missing case:\n%.300s\n%.300s", method, path, body, refs[0], exists, absent))
+				}
+			}
+		}
+		return takenInCode
+	}
+	for right, ids := range deskRights {
+		for _, id := range ids {
+			q := sampleRequests[id]
+			code := probe(q.method, q.path, q.body)
+			if right == unconcerned {
+				if strings.Contains(q.path+q.body, "{district}") || strings.Contains(q.path, "{case}") {
+					t.Errorf("%s concerns another district", id)
+				}
+				continue
+			}
+			isRefused := code == "denied" || code == "not_found" || right == openingThere && code == "not_yours"
+			if isAllowed := isDesk && right != nothing; isAllowed == isRefused {
+				faults = append(faults, fmt.Sprintf("%s: %q, allowed %v", id, code, isAllowed))
+			}
+		}
+	}
+	for _, q := range deskProbes {
+		if isDesk || !strings.Contains(q.path, "{taken}") {
+			probe(q.method, q.path, q.body)
+		}
+	}
+	return faults
+}
+
+func TestEveryRouteKeepsToTheRightsOfAReceivingDesk(t *testing.T) {
+	var classified []string
+	for _, ids := range deskRights {
+		classified = append(classified, ids...)
+	}
+	for id := range httpapi.RightsOf() {
+		if !slices.Contains(classified, id) {
+			t.Errorf("add the route %s to deskRights", id)
+		}
+	}
+	p := newProvince(t)
+	for _, who := range []struct {
+		district, officer string
+		isDesk            bool
+	}{{"near", "mai", true}, {"near", "nga", true}, {"near", "quy", false}, {"near", "oanh", false}, {"far", "mai", false}} {
+		for _, fault := range p.walk(t, who.district, who.officer, who.isDesk) {
+			t.Errorf("%s of %s: %s", who.officer, who.district, fault)
+		}
+	}
+
+	// The walk must notice each kind of leak, which an officer of the district itself plays here.
+	faults := strings.Join(p.walk(t, "xa-c", "mai", true), "\n")
+	for _, kind := range []string{"shows Zhidden", "shows " + p.own.Number, "from a missing case", "allowed false"} {
+		if !strings.Contains(faults, kind) {
+			t.Errorf("the walk does not report %q", kind)
+		}
+	}
+}
+
+func TestDeskListsAndFindsWhatItTookIn(t *testing.T) {
+	p := newProvince(t)
+	session := p.sessionHeader(t, "near", "nga")
+	for _, path := range []string{"/cases?taken_in_by=near", "/cases?taken_in_by=near&open=true", "/find?text=minh"} {
+		var list view.Cases
+		p.send(t, "", http.MethodGet, "/api/v1"+path, "", session).expect(http.StatusOK, &list)
+		if len(list.Cases) != 1 || list.Cases[0].ID != p.takenIn.Case || list.Cases[0].TakenInBy != "near" {
+			t.Errorf("%s lists %+v", path, list.Cases)
+		}
+	}
+	body := `{"procedure": "extract", "district": "xa-c", "applicant": "Minh Zhidden", "values": {"requester": "Minh Zhidden", "copies": "2"}}`
+	var opened view.Answer
+	p.send(t, "", http.MethodPost, "/api/v1/cases", body, session).expect(http.StatusCreated, &opened)
+	if opened.Warning != nil || opened.District != "xa-c" || opened.Entry.Actor != "near:nga" {
+		t.Errorf("the opening for an applicant who has a hidden case answers %+v", opened)
+	}
+}

@@ -1,0 +1,57 @@
+package casefile
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// TakenInBy returns the district and the id of the officer who opened the case at the desk of another district. Both
+// are "" for any other case.
+func (c *Case) TakenInBy() (district, officer string) {
+	if len(c.fold.actions) == 0 || c.fold.actions[0].event != EventOpen {
+		return "", ""
+	}
+	district, officer, isElsewhere := strings.Cut(c.fold.actions[0].person, ":")
+	if !isElsewhere {
+		return "", ""
+	}
+	return district, officer
+}
+
+// allowsOtherDesk reports whether the by list includes an officer at the desk of another district. That desk may open
+// a case. While the case waits for the applicant, it may make the moves of this district's desk, but it can send no
+// built-in event.
+//
+// The officer's post, and which districts have merged with theirs, are in another register. The caller of Decide
+// checks them, and a replay cannot.
+func (d *decider) allowsOtherDesk(by []string) bool {
+	if d.edition() < 3 || d.m.Confidential || d.view.Province() == "" {
+		return false
+	}
+	if !d.c.Started() {
+		return true
+	}
+	state := d.m.State(d.c.State)
+	if district, _ := d.c.TakenInBy(); district == "" || state.WaitsFor != procedure.WaitsForApplicant || state.Move(d.cmd.Event) == nil {
+		return false
+	}
+	return slices.ContainsFunc(by, func(role string) bool {
+		if role == procedure.ByHolder && !d.c.Holder.IsLocked() {
+			role = d.c.Holder.Role
+		}
+		return d.m.Role(role) != nil && slices.Contains(d.m.Open.By, role)
+	})
+}
+
+// deskPosts returns all roles and units in which a district opens cases of a procedure.
+func deskPosts(m *procedure.Machine, org *organisation.View) (posts []roleUnit) {
+	for _, role := range m.Open.By {
+		for _, unit := range org.BoundUnits(m.Name, role) {
+			posts = append(posts, roleUnit{role, unit})
+		}
+	}
+	return posts
+}
