@@ -94,7 +94,7 @@ func compareFrontEnds(w *world, by string, c *view.CaseDetail) {
 		w.fail("the auditor may not read personal values")
 	case mayRead && slices.Contains([]string{"my", "ich", "oanh"}, by) && !slices.ContainsFunc(w.steps, func(s step) bool { return s.get("officer") == by }):
 		w.fail("%s reads personal values without a post in any procedure", by)
-	case mayRead && by != cityAuditor && isElsewhere:
+	case mayRead && by != cityAuditor && isElsewhere && !w.isAtDeskThatTookIn(by, c):
 		w.fail("%s reads personal values in another district", by)
 	}
 	if strings.Contains(page.Body.String(), `/correct"`) { // corrections have a page of their own

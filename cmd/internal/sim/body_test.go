@@ -14,6 +14,7 @@ type formBody struct {
 // openingBody is the request that opens a case.
 type openingBody struct {
 	Procedure string `json:"procedure"`
+	District  string `json:"district,omitempty"`
 	Key       string `json:"key,omitempty"`
 	Follows   string `json:"follows,omitempty"`
 	Received  string `json:"received,omitempty"`

@@ -60,6 +60,10 @@ func drawOpening(w *world, d dice, s step) (step, bool) {
 	}
 	s = s.with("case", label).with("procedure", name).with("by", by).with("phone", pick(d, "", "good", "good", "good", "good", "unknown"))
 	s = s.with("floors", d.maybe(2, map[string]string{"permit": "3"}[name])).with("files", d.maybe(3, "yes"))
+	if name == "permit" && by != applicant && d.oneIn(4) { // the desk receives for the other ward
+		other := map[string]string{wardA: wardB, wardB: wardA}[identityOf(by).District]
+		return w.maybeHeld(d, 10, s.with("in", other).with("via", d.maybe(3, "page"))), ok
+	}
 	if by != applicant {
 		s = s.with("received", d.maybe(3, pick(d, "1h", "26h", "72h")))
 	}
@@ -80,7 +84,7 @@ func (w *world) open(s step) {
 // prepareOpening asks for the form of an opening and fills it in. It returns nil if the sender gets no form.
 func (w *world) prepareOpening(s step) *write {
 	wr := &write{request: request{by: s.get("by"), method: http.MethodPost, path: "/api/v1/cases"}, step: s, label: s.get("case")}
-	opening := openingBody{Procedure: s.get("procedure"), Key: s.get("key"), Follows: deref(w.cases[s.get("follows")]).ID}
+	opening := openingBody{Procedure: s.get("procedure"), District: s.get("in"), Key: s.get("key"), Follows: deref(w.cases[s.get("follows")]).ID}
 	if s.has("received") {
 		opening.Received = w.now.Add(-s.duration("received")).Format(time.RFC3339)
 	}
@@ -96,6 +100,7 @@ func (w *world) prepareOpening(s step) *write {
 	if s.get("via") == "page" {
 		form := pageForm(opening.formBody)
 		maps.Copy(form, url.Values{"procedure": {opening.Procedure}, "received": {opening.Received}, "id": {w.commandID()}, "despite": {"yes"}})
+		form.Set("district", opening.District)
 		wr.path, wr.body, wr.header = "/reception", form, nil
 	}
 	return wr
@@ -220,7 +225,9 @@ func concerned(district *view.District, c *view.CaseDetail) (names []string) {
 		}
 	}
 	for _, id := range append(ids, last.Actor, last.Officer) {
-		if id != "" && id != engine.Applicant && id != engine.Program {
+		if home, officer, isElsewhere := strings.Cut(id, ":"); isElsewhere {
+			names = append(names, nameOf(home, officer))
+		} else if id != "" && id != engine.Applicant && id != engine.Program {
 			names = append(names, nameOf(district.District, id))
 		}
 	}

@@ -1,6 +1,7 @@
 # The ward in which most things happen. Em is away, and the auditor Khoa stands in for her. My's unit has no role in any procedure.
 language: 1
 district: xa-a
+province: tinh
 calendar: vietnam
 units:
   board: {title: Lãnh đạo | Board, head: chi, officers: {chi: [signer, adviser], cuong: [signer, adviser]}}
