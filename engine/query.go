@@ -17,6 +17,7 @@ type Query struct {
 	// name without diacritics, or by an identity or telephone number. A case whose personal
 	// values the caller may not read is not found by those. Text also finds the beginning of a field that is
 	// declared with search: true. Mine selects the work of an officer, and overrides Text and IDs.
+	// It includes the cases that have returned to a colleague, in the same order as the rest; see [view.ListedCase].
 	Text string
 	Mine string
 	// Values selects the cases in which each named field has exactly that value now, written as [Command.Values] takes it
@@ -26,7 +27,7 @@ type Query struct {
 	// IDs, unless nil, selects cases by id and external cases by code. It overrides Text.
 	IDs []string
 
-	// Procedure, State, Unit and Officer (who has claimed the case) are ids or names, as
+	// Procedure, State, Unit and Officer (who holds the case) are ids or names, as
 	// [Client.Resolve] takes them. An unknown one is an ErrInvalid, not a filter that matches
 	// nothing. Mine is resolved in the same way, but an unknown one is an ErrNotFound.
 	Procedure string

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Reassignment asks to give all open cases that one officer has claimed to another.
+// Reassignment asks to give all open cases that one officer holds to another.
 type Reassignment struct {
 	// From and To are officers of the client's district, by id or name.
 	From, To string

@@ -28,7 +28,7 @@ var lineStyles = []struct {
 	late bool
 	text i18n.Text
 }{
-	{view.SegmentClaimed, false, i18n.T("Solid: an officer has claimed it.")},
+	{view.SegmentClaimed, false, i18n.T("Solid: it is with an officer.")},
 	{view.SegmentUnclaimed, false, i18n.T("Hollow: the unit holds it, but nobody has claimed it.")},
 	{view.SegmentWaitsForApplicant, false, i18n.T("Dashed: waiting for the applicant, or for a date.")},
 	{view.SegmentWaitsForOffice, false, i18n.T("Dotted: waiting for another office.")},

@@ -69,7 +69,7 @@ func (p *Printer) summaryRows(c *view.Case) (rows [][]string) {
 			holder = c.Holder.OfficerLabel() + ", " + holder
 		}
 		if c.Holder.Returned {
-			holder += p.Say("; a colleague may take it over")
+			holder += p.Say("; returned, not locked")
 		}
 		row("Holder", holder+p.absenceNote(c))
 		row("Duty", deref(c.Duty))

@@ -95,7 +95,7 @@ func (f *listFlags) list(ctx context.Context, s *session, _ []string) error {
 func (f *listFlags) add(a *app, c *cobra.Command) {
 	p := a.Flags(c)
 	p.Add(&f.viewer, "--as OFFICER", "Show only the cases and names that this officer may see (default: all)")
-	p.Add(&f.isMine, "--mine", "With --as, show the officer's worklist: cases held, unclaimed, covered for others and waiting")
+	p.Add(&f.isMine, "--mine", "With --as, show the officer's worklist: cases held, unclaimed, returned to colleagues, covered for others and waiting")
 	p.Add(&f.Text, "--search TEXT", "Search by case number or key, or by the applicant's name, identity number or telephone")
 	p.Add(&f.district, "--district DISTRICT", "case_list::Filter by district")
 	p.Add(&f.Procedure, "--procedure PROCEDURE", "Filter by procedure")

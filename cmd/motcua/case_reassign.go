@@ -15,7 +15,7 @@ func caseReassignCmd(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "reassign --from OFFICER --to OFFICER",
 		Short: a.Say("Assign all of an officer's open cases to another officer"),
-		Long: a.Say(`Assign all open cases that one officer has claimed to another officer, for example when somebody leaves.
+		Long: a.Say(`Assign all open cases that one officer holds to another officer, for example when somebody leaves.
 You must act as the head of the officer's unit or of a unit above it.
 
 If a case cannot be reassigned, the command lists it with the reason and exits with status 1. It is

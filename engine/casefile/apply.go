@@ -49,13 +49,13 @@ func Apply(c *Case, e *Entry) error {
 	if e.Correction != nil {
 		c.applyPending(e)
 	}
+	c.rememberOfficer(e)
 	c.applySupervision(e)
 	if e.Kind.IsAnnotation() {
 		c.Seq, c.At = e.Seq, e.At
 		return nil
 	}
 	c.rememberReplaced(e)
-	c.rememberOfficer(e)
 	if e.Kind == Corrected {
 		c.correctBeforeEnding(e)
 		c.correctWaits(e)

@@ -99,6 +99,12 @@ func (e *Entry) EffectiveAt() time.Time {
 	return e.Effective
 }
 
+// Assigns reports whether the entry gives the case to an officer whom its actor has named: it is an assignment, or a
+// move that names the next officer.
+func (e *Entry) Assigns() bool {
+	return e.Kind == Assigned || e.Rules >= 3 && e.Kind.ChangesState() && e.Holder.IsLocked()
+}
+
 // ByOfficer reports whether an officer made the entry.
 func (e *Entry) ByOfficer() bool { return isOfficer(e.Actor) }
 

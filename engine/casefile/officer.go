@@ -12,17 +12,19 @@ import (
 // This file decides which officer gets a case that reaches a unit. The package's description has the rules, under
 // "A case keeps its officer".
 
-// lastOfficer is the officer who last held a case in a role and unit. The officer is "" after a release.
+// lastOfficer is the officer who last held a case in a role and unit. The officer is "" if the case has lost them.
 type lastOfficer struct {
 	roleUnit
 	officer string
 }
 
-// rememberOfficer records the officer of the role and unit that the entry leaves, or that the case was released there.
+// rememberOfficer records the officer of the role and unit that the entry leaves, or that the case has lost its officer
+// there: they released it, lost the role or were excluded.
 func (c *Case) rememberOfficer(e *Entry) {
 	isWaiting := c.Wait == procedure.WaitsForApplicant || c.Supplied
-	isRelease := e.Kind == Released && e.Rules >= 3 && !isWaiting
-	if e.HeldBy == "" && !isRelease {
+	mayDrop := e.Kind == Released || e.Kind == Reorganised || e.Kind == Recomputed || e.Kind == Excluded
+	isDropped := mayDrop && e.Rules >= 3 && !isWaiting && c.Holder.Officer != "" && e.Holder.Officer == ""
+	if e.HeldBy == "" && !isDropped {
 		return
 	}
 	post := roleUnit{c.Holder.Role, c.Holder.Unit}
@@ -41,7 +43,9 @@ func (d *decider) planDeparture(actor, whom string, by []string) {
 	d.plan.heldBy = h.Officer
 	person := cmp.Or(whom, actor)
 	isHoldersMove := slices.Contains(by, procedure.ByHolder) || slices.Contains(by, h.Role)
-	if isHoldersMove && isOfficer(person) && d.isHolder(person) {
+	// A substitute who has the role needs no delegation to move a returned case, but still works for the absent officer.
+	standsIn := h.Returned && d.view.IsSubstitute(actor, h.Officer, d.facts.instant)
+	if isHoldersMove && isOfficer(person) && d.isHolder(person) && !standsIn {
 		d.plan.heldBy = person
 	}
 }
@@ -175,7 +179,7 @@ func (d *decider) addOfficerField(o *Option, now time.Time) {
 
 // namedOfficer returns the Command.Officer that leads to an entry.
 func namedOfficer(e *Entry) string {
-	if e.Kind == Assigned || e.Kind.ChangesState() && e.Holder.IsLocked() {
+	if e.Assigns() {
 		return e.Holder.Officer
 	}
 	return e.Officer

@@ -64,7 +64,7 @@ func (d rework) find(s *search) {
 		if !e.Route.IsReturn() {
 			continue
 		}
-		f := Finding{Parties: []Party{holder(Returned, e), {Part: Received, Unit: e.Holder.Unit}}}
+		f := Finding{Parties: []Party{actingHolder(Returned, e), {Part: Received, Unit: e.Holder.Unit}}}
 		for j := range s.Entries[:e.Seq] {
 			if r := &s.Entries[j]; r.Route.IsReturn() && r.To == e.To {
 				if f.Count++; f.Count == 1 {
@@ -164,7 +164,7 @@ func (repeatedConsultation) find(s *search) {
 	for e := range s.reportable() {
 		for j := range e.ChildRequests {
 			o := &e.ChildRequests[j]
-			f := Finding{Count: 1, Parties: []Party{holder(Held, e), {Part: Received, Unit: o.Unit}}}
+			f := Finding{Count: 1, Parties: []Party{actingHolder(Held, e), {Part: Received, Unit: o.Unit}}}
 			var last int64
 			for _, c := range s.Case.Children {
 				if c.Open() || c.IsDropped || c.EndedSeq > e.Seq || c.Name != o.Name || c.Unit != o.Unit ||
@@ -286,7 +286,7 @@ func (d passThrough) find(s *search) {
 			!isWithin(e.DayCalendar, d.of, last.At, c.Visit.Due) && !history.IsReview(e.Machine.State(c.State)) {
 			s.report(e, Finding{
 				Cites: []int64{last.Seq}, From: last.At,
-				Parties: []Party{holder(Held, e), {Part: Received, Unit: h[end].Holder}},
+				Parties: []Party{actingHolder(Held, e), {Part: Received, Unit: h[end].Holder}},
 			})
 		}
 	}

@@ -365,6 +365,14 @@ func TestCirculation(t *testing.T) {
 			05/03/2026 11:00 a submit draft
 			05/03/2026 14:00 head send_back reason`,
 			"rework 4,6,8 3 12h0m0s: returned=head/head received=a"},
+		"the last return is made by a colleague of the officer who had the case": {begun + `
+			03/03/2026 09:00 a ask reason
+			04/03/2026 09:00 dept answer reason
+			05/03/2026 09:00 a submit draft
+			05/03/2026 10:00 head send_back reason
+			05/03/2026 11:00 a submit draft
+			05/03/2026 14:00 head2 send_back reason`,
+			"rework 4,6,8 3 12h0m0s: returned=head/head2 received=a"},
 		"a plan that goes round": {begun + `
 			03/03/2026 09:00 a ask reason position
 			04/03/2026 09:00 dept answer reason

@@ -82,7 +82,7 @@ func (d lateVoid) find(s *search) {
 		if k := &asked.Before.Clocks[j]; k.Active && d.isLate(asked.DayCalendar, k, asked.At) {
 			s.report(e, Finding{
 				Cites: []int64{asked.Seq}, From: k.Started, To: asked.At, Lost: runningTime(s.Calendar, k.Started, asked.At, k.Pauses),
-				Timer: k.Name, Parties: []Party{holder(Held, asked)}, UntilReplaced: true,
+				Timer: k.Name, Parties: []Party{actingHolder(Held, asked)}, UntilReplaced: true,
 			})
 			return
 		}

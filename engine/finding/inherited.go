@@ -84,7 +84,7 @@ func (s *search) lastHandover() *history.Entry {
 	for i := len(s.Entries) - 1; i > 0; i-- {
 		e := &s.Entries[i]
 		was, is := &e.Before.Holder, &e.Holder
-		isTaken := was.Officer == "" && e.Kind != casefile.Assigned
+		isTaken := !was.IsLocked() && !e.Assigns() && (was.Officer == "" || e.Kind == casefile.Claimed)
 		if is.Unit != was.Unit || is.Role != was.Role || is.Officer != was.Officer && !isTaken {
 			return e
 		}
@@ -100,5 +100,5 @@ func (s *search) isPresentHolder(p Party, e, came *history.Entry) bool {
 	if p.Officer != "" {
 		return p.Officer == h.Officer
 	}
-	return p.Unit == h.Unit && e.Before.Holder.Role == h.Role && came.Kind != casefile.Assigned
+	return p.Unit == h.Unit && e.Before.Holder.Role == h.Role && !came.Assigns()
 }

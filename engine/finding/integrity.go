@@ -35,7 +35,7 @@ func (d dueMoved) find(s *search) {
 			}
 			before := moved[u.Timer]
 			moved[u.Timer] = append(before, e.Seq)
-			f := Finding{Count: len(before) + 1, From: u.OldDue, To: u.Due, Timer: u.Timer, Parties: []Party{holder(Held, e)}}
+			f := Finding{Count: len(before) + 1, From: u.OldDue, To: u.Due, Timer: u.Timer, Parties: []Party{actingHolder(Held, e)}}
 			if reported || !u.Later && !e.Before.Clock(u.Timer).Expired && f.Count <= max(d.times, atMost(e)) && !lacksGround(e) {
 				continue
 			}
@@ -132,7 +132,7 @@ func (d emptyStep) find(s *search) {
 			if long, _, err := empty.DayCalendar.Due(d.under, since, nil); err == nil && !empty.EffectiveAt().After(long) {
 				s.report(e, Finding{
 					Cites: []int64{empty.Seq}, From: since, To: e.Deadline.Due, Timer: e.Deadline.Timer,
-					Parties: []Party{holder(Held, empty)},
+					Parties: []Party{actingHolder(Held, empty)},
 				})
 			}
 			empty = nil
@@ -306,7 +306,7 @@ func (d mutualRefusal) find(s *search) {
 		return
 	}
 	if isWithin(e.DayCalendar, d.within, b.FirstOpened, b.Ended) && isWithin(e.DayCalendar, d.within, s.Case.Opened, e.EffectiveAt()) {
-		s.report(e, Finding{From: b.FirstOpened, Parties: []Party{{Part: Returned, Unit: b.Unit, Officer: b.Officer}, holder(Returned, e)}})
+		s.report(e, Finding{From: b.FirstOpened, Parties: []Party{{Part: Returned, Unit: b.Unit, Officer: b.Officer}, actingHolder(Returned, e)}})
 	}
 }
 

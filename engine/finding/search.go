@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 	"time"
@@ -141,6 +142,20 @@ func (s *search) add(at time.Time, f Finding) {
 // holder returns the holder just before an entry as a party.
 func holder(p Part, e *history.Entry) Party {
 	return Party{Part: p, Unit: e.Before.Holder.Unit, Officer: e.Before.Holder.Officer}
+}
+
+// actingHolder is holder for a finding about what the entry does, and not about the time before it. The officer to
+// whom a case had merely returned does not answer for somebody else's act.
+func actingHolder(p Part, e *history.Entry) Party {
+	party := holder(p, e)
+	if !e.Before.Holder.Returned || !e.ByOfficer() || cmp.Or(e.For, e.Actor) == party.Officer {
+		return party
+	}
+	party.Officer = ""
+	if e.TakenFrom != "" {
+		party.Officer = e.HeldBy
+	}
+	return party
 }
 
 // arrivalBefore returns the last arrival before an entry.

@@ -244,7 +244,7 @@ func (d parkedClock) find(s *search) {
 		if !e.ByOfficer() || !suspends && (e.Wait == "" || e.Wait == procedure.WaitsForApplicant || e.Wait == procedure.WaitsForProgram) {
 			continue
 		}
-		f := Finding{Count: 1, From: e.EffectiveAt(), Timer: d.stoppedClock(s, e), Parties: []Party{holder(Held, e)}}
+		f := Finding{Count: 1, From: e.EffectiveAt(), Timer: d.stoppedClock(s, e), Parties: []Party{actingHolder(Held, e)}}
 		if suspends {
 			f.Count += len(stops)
 		}
@@ -285,7 +285,7 @@ func (d parkedClock) findUnanswered(s *search) {
 				f = Finding{}
 			} else if sent != nil && e.Outcome == "" {
 				cites := append(slices.Clone(f.Cites), sent.Seq)
-				f = Finding{Count: len(cites), Cites: cites, From: sent.EffectiveAt(), To: e.EffectiveAt(), Parties: []Party{holder(Held, sent)}}
+				f = Finding{Count: len(cites), Cites: cites, From: sent.EffectiveAt(), To: e.EffectiveAt(), Parties: []Party{actingHolder(Held, sent)}}
 				isNew = true
 			}
 			if sent = nil; isMove && e.Wait == procedure.WaitsForProgram {

@@ -143,7 +143,7 @@ func (d repeatedSupplement) find(s *search) {
 			asked.From = e.EffectiveAt()
 		}
 		asked.Cites = append(slices.Clip(asked.Cites), e.Seq)
-		if asked.Parties = []Party{holder(Held, e)}; asked.Count > max(d.allowed, atMost(e)) {
+		if asked.Parties = []Party{actingHolder(Held, e)}; asked.Count > max(d.allowed, atMost(e)) {
 			s.reportOngoing(e, asked)
 		}
 	}

@@ -212,7 +212,7 @@ func (c *Case) briefAction(e *casefile.Entry, doc *view.Entry) (what, to string)
 		return cmp.Or(what, doc.Message), ""
 	}
 	switch h := doc.Handover; {
-	case e.Kind == casefile.Assigned, namesOfficer(e):
+	case e.Assigns():
 		to = c.say("to ") + c.Names.Officer(e.Holder.Officer)
 	case e.Officer != "":
 		to = c.Names.Officer(e.Officer)

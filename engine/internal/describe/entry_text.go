@@ -33,7 +33,7 @@ func (c *Case) message(e *casefile.Entry) string {
 	if e.TakenFrom != "" {
 		parts = append(parts, c.say("taken over from %s", c.Names.Officer(e.TakenFrom)))
 	}
-	if namesOfficer(e) {
+	if e.Assigns() && e.Kind != casefile.Assigned {
 		parts = append(parts, c.say("assigned to %s", c.Names.Officer(e.Holder.Officer)))
 	}
 	if e.Holder.Returned && (e.Kind.ChangesState() || e.Kind == casefile.Forwarded) {
@@ -71,11 +71,6 @@ func (c *Case) message(e *casefile.Entry) string {
 		parts = append(parts, c.say("opens child case: ")+title)
 	}
 	return strings.Join(parts, "; ")
-}
-
-// namesOfficer reports whether the entry is a move that named the next officer. Before rules edition 3 none could.
-func namesOfficer(e *casefile.Entry) bool {
-	return e.Rules >= 3 && e.Kind.ChangesState() && e.Holder.IsLocked()
 }
 
 var issuedTitles = map[procedure.IssuedDocument]i18n.Text{

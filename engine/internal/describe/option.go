@@ -169,7 +169,7 @@ func (c *Case) actorTitle(o *casefile.Option, by string) string {
 		return c.say("a head of or above a unit that held the case")
 	case by == casefile.ByHead:
 		return c.say("the head of the holding unit")
-	case c.File.Holder.IsLocked():
+	case c.File.Holder.IsLocked(), o.Event == casefile.EventRelease:
 		return c.say("the holder: ") + c.Names.Officer(c.File.Holder.Officer)
 	}
 	return c.say("the holding unit")

@@ -11,5 +11,6 @@ roles:
   officer: [land, build]
 leave:
   - {officer: binh, from: "2026-03-09", to: "2026-03-09", substitute: em}
+  - {officer: binh, from: "2026-03-12", to: "2026-03-12", substitute: an}
 procedures:
   file: {version: 1}

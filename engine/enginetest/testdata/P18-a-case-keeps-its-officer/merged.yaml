@@ -10,5 +10,6 @@ roles:
   officer: [economy]
 leave:
   - {officer: binh, from: "2026-03-09", to: "2026-03-09", substitute: em}
+  - {officer: binh, from: "2026-03-12", to: "2026-03-12", substitute: an}
 procedures:
   file: {version: 1}
