@@ -74,6 +74,12 @@ func (s *step) approves() bool {
 	return approval().MatchString(submission().ReplaceAllString(own+" ", " "))
 }
 
+// speaksOfDecision reports whether a row's duty names an approval or a decision, even if that is somebody else's.
+func (s *step) speaksOfDecision() bool {
+	acts := s.acts()
+	return approval().MatchString(acts) || has(acts, "quyết định")
+}
+
 // ownRank returns the rank of a row's role, or the desk. An outside body keeps the rank of its wording.
 func (s *step) ownRank() string {
 	rank, _ := procedure.SplitRole(s.Owner)
@@ -276,6 +282,9 @@ func (t *table) proposeDecision() (int, i18n.Text) {
 	}
 	if j := t.signatureBefore(i); j >= 0 && !s.outranks(&t.steps[j]) {
 		return i, i18n.T("line %d was taken for the decision, and not the signature at line %d; check who decides", s.line, t.steps[j].line)
+	}
+	if j := t.lastWorking(-1, func(j int, o *step) bool { return j < i && o.height() > s.height() && o.speaksOfDecision() }); j >= 0 {
+		return i, i18n.T("line %d was taken for the decision, although a higher body acts at line %d; check who decides", s.line, t.steps[j].line)
 	}
 	isOnly := t.lastWorking(-1, func(j int, _ *step) bool { return j != i }) < 0
 	if !isOnly && !s.hasSigner() && !s.approves() {

@@ -110,6 +110,7 @@ func TestWhoDecides(t *testing.T) {
 		"only the desk works":                  "*Tiếp nhận, giải quyết;Một cửa > Đóng dấu;Văn thư",
 		"a department without a row":           inCommune + "Ký duyệt;Chủ tịch UBND xã > Đóng dấu;Văn thư > ?Chuyển hồ sơ để Sở Nội vụ giải quyết;Một cửa",
 		"a department that only returns":       inCommune + "Ký duyệt;Chủ tịch UBND xã > Gửi;Văn thư > ?Chuyển trả kết quả;Sở Nội vụ",
+		"a notice of a ministry's decision":    inDepartment + "Ký văn bản đề nghị;Lãnh đạo Sở Tư pháp > Kiểm tra, trình Chủ tịch nước quyết định;Bộ Tư pháp > ?Ký thông báo kết quả;Lãnh đạo Sở Tư pháp",
 		"a minister":                           inDepartment + "Ký văn bản đề nghị;Lãnh đạo Sở Nội vụ > *Quyết định;Bộ trưởng Bộ Nội vụ",
 		"a council before the leader":          inDepartment + "Ký quyết định thành lập hội đồng;Lãnh đạo Sở Y tế > Họp, bỏ phiếu;Hội đồng thẩm định > *Ký giấy phép;Lãnh đạo Sở Y tế",
 		"a council after the leader":           inDepartment + "Ký quyết định thành lập hội đồng;Lãnh đạo Sở Y tế > Đóng dấu;Văn thư > ?Sát hạch;Hội đồng sát hạch",
@@ -191,5 +192,13 @@ func TestAnAmendmentKeepsWhoDecides(t *testing.T) {
 	p := read(t, tableOf(title, rows...), Options{Decision: "1/QĐ", Catalogue: corrected}).Procedures[0]
 	if !p.IsUnchanged || !strings.Contains(p.Decider, "Giám đốc Sở Y tế") {
 		t.Errorf("the same annex undoes the correction: %s\n%s", p.Decider, p.Text)
+	}
+}
+
+func TestAPostingGetsARemark(t *testing.T) {
+	rows := strings.Split(inCommune+"Niêm yết công khai kết luận;Chuyên viên Phòng Kinh tế > Ký quyết định;Chủ tịch UBND xã"+handedOver, " > ")
+	p := read(t, tableOf(title, rows...), Options{}).Procedures[0]
+	if !strings.Contains(fmt.Sprint(p.Problems), "waits_for: date") {
+		t.Errorf("%q", p.Problems)
 	}
 }

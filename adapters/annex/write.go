@@ -68,6 +68,7 @@ func (t *table) procedure(name string, o *Options) (Procedure, error) {
 		p.Total = new(t.total.String())
 	}
 	total := t.checkSum(t.steps, t.total)
+	t.checkPostings()
 	decision := t.setDecision(func() int {
 		file := source.Amend(t.amends.file, t.format(name, total, o), t.amends.next).File
 		return slices.IndexFunc(source.Read(file).Rows(), func(r source.Row) bool { return r.Decides })
@@ -332,4 +333,13 @@ func (t *table) format(name string, total amount, o *Options) []byte {
 		line("    duty: %s", quote(duty))
 	}
 	return b.Bytes()
+}
+
+// checkPostings notes the rows of a public posting. Only a person can tell whether the row's whole time must pass.
+func (t *table) checkPostings() {
+	for _, s := range t.steps {
+		if begins(unnumbered(s.duty), "niem yet") && !s.amount.isZero() && t.amends == nil {
+			t.note("line %d is a public posting; if its whole time must pass before the case goes on, add «waits_for: date» to that step", s.line)
+		}
+	}
 }
