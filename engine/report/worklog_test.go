@@ -1,6 +1,7 @@
 package report_test
 
 import (
+	"cmp"
 	"testing"
 	"time"
 
@@ -26,4 +27,26 @@ func TestAMoveTakenBackIsNobodysWork(t *testing.T) {
 		t.Errorf("%+v", parts)
 	}
 	c.CheckAudit()
+}
+
+// The step is due on Tuesday. An cannot make its lateness somebody else's by releasing the case and taking it again.
+func TestAReleaseDoesNotMakeACaseLateOnArrival(t *testing.T) {
+	for between, wantLateBefore := range map[string]bool{"": false, "binh": true} {
+		c := VirtualCity(t)
+		id := c.Open("").Case
+		thursday := Monday.AddDate(0, 0, 3)
+		c.MustDo(id, engine.Claim, "an", Monday)
+		if between != "" {
+			c.MustDo(id, engine.Release, "an", Monday)
+			c.MustDo(id, engine.Claim, between, Monday)
+		}
+		c.MustDo(id, engine.Release, cmp.Or(between, "an"), thursday)
+		c.MustDo(id, engine.Claim, "an", thursday)
+		c.MustDo(id, "pass", "an", thursday)
+		done, err := report.For(c.Client).WorkLog(t.Context(), "an", "2026-03")
+		Must(t, err)
+		if passed := done.Items[len(done.Items)-1]; !passed.Late || passed.LateBefore != wantLateBefore {
+			t.Errorf("with %q in between: %+v", between, passed)
+		}
+	}
 }

@@ -15,15 +15,22 @@ import (
 // CompletedWork returns an officer's products in [from, to) in the case. It needs no History.
 func (c *Case) CompletedWork(officer string, from, to time.Time) (all []view.CompletedWork, err error) {
 	var ledger casefile.Ledger
-	var receivedAt time.Time      // when the step came to its holder
-	var receivedAfter []time.Time // receivedAt after each entry
-	visits := map[int64]int{}     // the visit that each completed work ended, by its entry
+	var receivedAt time.Time        // when the step came to its holder
+	var receivedAfter []time.Time   // receivedAt after each entry
+	visits := map[int64]int{}       // the visit that each completed work ended, by its entry
+	released := map[int]time.Time{} // by visit, when the officer had got a case that they released and nobody else took
 	f := &casefile.Case{ID: c.File.ID, District: c.File.District}
 	for i := range c.Entries {
 		e := &c.Entries[i]
 		if IsCompletedWork(e, officer, from, to) {
-			all = append(all, c.completedWork(e, f, &ledger, receivedAt))
+			all = append(all, c.completedWork(e, f, &ledger, cmp.Or(released[f.Visits], receivedAt)))
 			visits[e.Seq] = f.Visit.Run
+		}
+		isOthers := e.Holder.Officer != "" && e.Holder.Officer != officer || e.Kind == casefile.Forwarded
+		if e.Kind == casefile.Released && e.Actor == officer && f.Holder.Officer == officer {
+			released[f.Visits] = cmp.Or(released[f.Visits], receivedAt)
+		} else if isOthers && e.To == "" {
+			delete(released, f.Visits)
 		}
 		for j := range all {
 			c.recountWork(&all[j], visits[all[j].Entry], e)
