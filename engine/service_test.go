@@ -112,7 +112,7 @@ func TestAnApplicantSeesNothingOfTheOffice(t *testing.T) {
 			answered[method] = true
 		}
 	}
-	for _, method := range []string{"Case", "Cases", "Do", "Options", "Procedure", "ReceiptCode", "Upload"} {
+	for _, method := range []string{"Case", "Cases", "Do", "DoEach", "Options", "Procedure", "ReceiptCode", "Upload"} {
 		if !answered[method] {
 			t.Errorf("%s never succeeds", method)
 		}

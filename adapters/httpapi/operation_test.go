@@ -27,6 +27,7 @@ var notServed = map[string]string{
 	"District":     "GET /districts/{district} has the same document, and says what it rests on",
 	"Draft":        "a program keeps its own drafts",
 	"SaveDraft":    "likewise",
+	"DoEach":       "a program sends one command for each case",
 	"Duplicates":   "the notice in the answer to an opening names them",
 	"Journal":      "the document of a case has its journal; raw entries are for programs that embed the engine",
 	"DailyReport":  "it is a page; a program has /cases?watched and /mine",

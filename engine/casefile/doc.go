@@ -121,6 +121,7 @@
 //   - When the case reaches that role and unit again, it returns to that officer, if they still have the role, are
 //     not on leave, may read the case, and not_by bars them from no move of the state. Otherwise it goes to the unit,
 //     and never to an earlier officer.
+//   - A move that sends the case back within one role and unit returns it to the officer who held it before that step.
 //   - A state that waits for the applicant goes to the unit and changes no memory, because whoever is at the counter
 //     serves the applicant.
 //   - A return does not lock the case; see [Holder.Returned]. A colleague takes it over by a claim, a forward or a

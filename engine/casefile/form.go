@@ -74,7 +74,8 @@ func (f *Field) IsMissing() bool { return f.Need == Required && !f.Filled }
 // Forms returns the options of cmd's actor, each with its form filled in from cmd. If cmd names an
 // event, only that option is returned. An option without a Refusal will be accepted once none of
 // its fields IsMissing, if a correction then changes something and triggers no automatic move.
-// Input that a form does not ask for is ignored here and must be left out of the real command. The
+// Input that a form does not ask for is ignored here and must be left out of the real command. Only
+// the officer of a named move is always checked. The
 // actor Engine means anybody, and skips the checks of who may act.
 //
 // The other arguments and the error are as for DecideIn.
@@ -170,6 +171,9 @@ func (f *formBuilder) commandFor(o *Option, cmd *Command) *Command {
 		return !acceptsInput(mv, x.Name) && f.m.Document(x.Name) != nil || f.c.hasItem(x.Name) && o.Move != nil && !takesItems(f.m, f.c, mv)
 	})
 	out.Amounts = slices.DeleteFunc(slices.Clone(cmd.Amounts), func(a Amount) bool { return findExtension(mv, a.Clock) == nil })
+	if o.Move != nil && cmd.Event == "" { // the officer is meant for an assignment or a question
+		out.Officer = ""
+	}
 	if !acceptsInput(mv, procedure.NeedLacks) {
 		out.Lacks, out.Items = nil, nil
 	}
@@ -190,9 +194,6 @@ func trimToForm(o *Option, cmd *Command) *Command {
 	}
 	if !has(unitName, UnitField) {
 		out.Unit = ""
-	}
-	if o.Move != nil && !has(officerName, OfficerField) {
-		out.Officer = ""
 	}
 	if o.Move != nil && !has(StatedName, ValueField) {
 		out.Stated = time.Time{}

@@ -77,7 +77,9 @@ func (d *decider) returnToOfficer(state *procedure.State) {
 // lastOfficerIn returns the officer who last held the case in the role and unit of h, or in a unit that it has
 // succeeded. It returns "" if there is none.
 func (d *decider) lastOfficerIn(h Holder) string {
-	if now := d.c.Holder; d.plan.heldBy != "" && now.Role == h.Role && now.Unit == h.Unit {
+	// A reviewer who has the drafter's role sends the case back to the drafter, and not to themselves.
+	sendsBack := d.plan.branch != nil && d.plan.branch.SendsBack
+	if now := d.c.Holder; d.plan.heldBy != "" && !sendsBack && now.Role == h.Role && now.Unit == h.Unit {
 		return d.plan.heldBy
 	}
 	for i := len(d.c.fold.lastOfficers) - 1; i >= 0; i-- {

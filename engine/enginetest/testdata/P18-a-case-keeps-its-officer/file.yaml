@@ -47,6 +47,7 @@ states:
     duty: Kiểm tra chéo | Cross-check
     within: 2 working days
     moves:
+      redo: {title: Làm lại | Redo, needs: reason, sends_back: true, to: examine}
       confirm_check: {title: Xác nhận | Confirm, not_by: submit, to: review}
   done: {title: Xong | Done, outcome: done}
   lapsed: {title: Hết hạn | Lapsed, outcome: lapsed}
