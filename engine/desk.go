@@ -75,7 +75,7 @@ func (e *Engine) receiverFor(ctx context.Context, home, district string) (*regis
 // at a desk that may take it in.
 func (e *Engine) isAtDeskOf(ctx context.Context, home, officer string, m *procedure.Machine, f *casefile.Case) (bool, error) {
 	receiver, _ := f.TakenInBy()
-	if m.Confidential || f.Started() && receiver == "" {
+	if m.Confidential || !f.Started() && !m.IsReceivedAnywhere() || f.Started() && receiver == "" {
 		return false, nil
 	}
 	ours, err := e.receiverFor(ctx, home, f.District)

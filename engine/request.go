@@ -116,6 +116,7 @@ func (r *request) isFromOtherDesk() bool { return isFromElsewhere(r.cmd.Actor) &
 var (
 	onlyDeskOfProvince = i18n.T("only a desk of the same province can receive for another district, and act on the cases that it took in")
 	notConfidential    = i18n.T("a case of a confidential procedure can be received only in its own district")
+	notAnApplication   = i18n.T("this procedure is not an application that a desk receives, so it cannot be opened for another district")
 	onlyDesksMoves     = i18n.T("a desk that receives for another district can only open a case, and serve the applicant while the case waits for them; ask that district's own desk")
 )
 
@@ -137,6 +138,8 @@ func (c *call) checkOtherDesk(ctx context.Context, r *request, m *procedure.Mach
 		return err
 	case m.Confidential && !f.Started():
 		return c.refuseOtherDesk(r, notConfidential)
+	case !m.IsReceivedAnywhere() && !f.Started():
+		return c.refuseOtherDesk(r, notAnApplication)
 	case !isAtDesk:
 		return c.refuseOtherDesk(r, onlyDeskOfProvince)
 	case !isMove || namesOfficer || statesTime:

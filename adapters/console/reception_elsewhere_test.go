@@ -194,7 +194,7 @@ func TestDeskReceivesForAnotherWard(t *testing.T) {
 	act := newReceivingWards(t)
 	act.takeIn("an", "Đỗ Minh") // of which no warning may tell
 	page := act.get("near:binh", "/reception")
-	act.expect(page, http.StatusOK, `<option value="xa-a">Xã xa-a</option>`)
+	act.expect(page, http.StatusOK, `<a href="/reception?district=xa-a&procedure=`, "Xã xa-a")
 	if strings.Contains(page.text, "Xã far") {
 		t.Error("the desk is offered a ward of another province")
 	}
@@ -202,7 +202,7 @@ func TestDeskReceivesForAnotherWard(t *testing.T) {
 	act.expect(act.get("far:binh", "/reception?district=xa-a&procedure=permit"), http.StatusForbidden)
 
 	const number = "xa-a-261116-0002"
-	opened := act.post("near:binh", "/reception", url.Values{"procedure": {"permit"}, "district": {"xa-a"}, "id": {"1"}, "value.owner": {"Đỗ Minh"}})
+	opened := act.post("near:binh", "/reception", url.Values{"procedure": {"permit"}, "district": {"xa-a"}, "id": {"1"}, "value.owner": {"Đỗ Minh"}, "later": {"1"}})
 	if to := opened.Header().Get("Location"); to != "/cases/"+number {
 		t.Fatalf("the reception leads to %q:\n%s", to, opened.text)
 	}
@@ -218,4 +218,9 @@ func TestDeskReceivesForAnotherWard(t *testing.T) {
 	act.expect(act.press("near:an", form, number, "bring", url.Values{"paper.drawing": {"on"}}), http.StatusOK, "Nguyễn Văn An (Xã near)", "Đã ghi")
 	act.move(number, "an", "submit")
 	act.expect(act.get("near:an", "/cases/"+number+"/receipt"), http.StatusOK, "Đỗ Minh", "Xã xa-a")
+
+	opened = act.post("near:binh", "/reception", url.Values{"procedure": {"permit"}, "district": {"xa-a"}, "id": {"2"}, "value.owner": {"Vũ Lan"}})
+	if to := opened.Header().Get("Location"); to != "/cases/xa-a-261116-0003/receipt" {
+		t.Errorf("the reception that checks a case at once leads to %q", to)
+	}
 }

@@ -22,20 +22,26 @@ func (c *Case) TakenInBy() (district, officer string) {
 }
 
 // allowsOtherDesk reports whether the by list includes an officer at the desk of another district. That desk may open
-// a case. While the case waits for the applicant, it may make the moves of this district's desk, but it can send no
-// built-in event.
+// a case and issue its receipt. While the case waits for the applicant, it may make the moves of this district's desk,
+// but it can send no built-in event.
 //
 // The officer's post, and which districts have merged with theirs, are in another register. The caller of Decide
 // checks them, and a replay cannot.
 func (d *decider) allowsOtherDesk(by []string) bool {
-	if d.edition() < 3 || d.m.Confidential || d.view.Province() == "" {
+	if d.edition() < 3 || !d.m.IsReceivedAnywhere() || d.view.Province() == "" {
 		return false
 	}
 	if !d.c.Started() {
 		return true
 	}
 	state := d.m.State(d.c.State)
-	if district, _ := d.c.TakenInBy(); district == "" || state.WaitsFor != procedure.WaitsForApplicant || state.Move(d.cmd.Event) == nil {
+	mv := state.Move(d.cmd.Event)
+	if district, _ := d.c.TakenInBy(); district == "" || mv == nil {
+		return false
+	}
+	// Many procedures issue the receipt with a move that follows the opening. At the counter the two are one act.
+	completesReception := d.c.Visits == 1 && slices.Contains(mv.Issues, procedure.Receipt)
+	if state.WaitsFor != procedure.WaitsForApplicant && !completesReception {
 		return false
 	}
 	return slices.ContainsFunc(by, func(role string) bool {

@@ -284,3 +284,13 @@ func (m *Move) canIssue(doc IssuedDocument) bool {
 
 // Stays reports whether the branch is accepted but does not change the state.
 func (b *Branch) Stays() bool { return b.To == "" && b.Refuse.IsZero() }
+
+// IsReceivedAnywhere reports whether the desk of another district may open a case of the procedure. An officer must
+// be able to open it, it must not be confidential, and it must have an applicant, which an internal task has not.
+func (m *Machine) IsReceivedAnywhere() bool {
+	if m.Confidential || !slices.ContainsFunc(m.Open.By, func(by string) bool { return m.Role(by) != nil }) {
+		return false
+	}
+	waitsForApplicant := func(s *State) bool { return s.WaitsFor == WaitsForApplicant }
+	return slices.Contains(m.Open.By, ByApplicant) || len(m.movesIssuing(Receipt)) > 0 || slices.ContainsFunc(m.States, waitsForApplicant)
+}
