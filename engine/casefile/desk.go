@@ -40,7 +40,7 @@ func (d *decider) allowsOtherDesk(by []string) bool {
 		return false
 	}
 	// Many procedures issue the receipt with a move that follows the opening. At the counter the two are one act.
-	completesReception := d.c.Visits == 1 && slices.Contains(mv.Issues, procedure.Receipt)
+	completesReception := d.c.Visits == 1 && d.onlyReceives(mv)
 	if state.WaitsFor != procedure.WaitsForApplicant && !completesReception {
 		return false
 	}
@@ -50,6 +50,12 @@ func (d *decider) allowsOtherDesk(by []string) bool {
 		}
 		return d.m.Role(role) != nil && slices.Contains(d.m.Open.By, role)
 	})
+}
+
+// onlyReceives reports whether a move issues the receipt and nothing else, and cannot end the case.
+func (d *decider) onlyReceives(mv *procedure.Move) bool {
+	doesMore := func(b procedure.Branch) bool { return len(b.Issues) > 0 || b.To != "" && d.m.State(b.To).Final() }
+	return slices.Equal(mv.Issues, []procedure.IssuedDocument{procedure.Receipt}) && !slices.ContainsFunc(mv.Branches, doesMore)
 }
 
 // deskPosts returns all roles and units in which a district opens cases of a procedure.

@@ -286,11 +286,13 @@ func (m *Move) canIssue(doc IssuedDocument) bool {
 func (b *Branch) Stays() bool { return b.To == "" && b.Refuse.IsZero() }
 
 // IsReceivedAnywhere reports whether the desk of another district may open a case of the procedure. An officer must
-// be able to open it, it must not be confidential, and it must have an applicant, which an internal task has not.
+// be able to open it, and it must be neither confidential nor an internal task. An internal task has no applicant who
+// files or is waited for, issues no receipt, and is not opened by a role with one of the usual names of the front desk.
 func (m *Machine) IsReceivedAnywhere() bool {
 	if m.Confidential || !slices.ContainsFunc(m.Open.By, func(by string) bool { return m.Role(by) != nil }) {
 		return false
 	}
+	isCounter := func(by string) bool { return by == ByApplicant || by == "one_stop" || by == "desk" }
 	waitsForApplicant := func(s *State) bool { return s.WaitsFor == WaitsForApplicant }
-	return slices.Contains(m.Open.By, ByApplicant) || len(m.movesIssuing(Receipt)) > 0 || slices.ContainsFunc(m.States, waitsForApplicant)
+	return slices.ContainsFunc(m.Open.By, isCounter) || len(m.movesIssuing(Receipt)) > 0 || slices.ContainsFunc(m.States, waitsForApplicant)
 }
