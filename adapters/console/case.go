@@ -344,6 +344,11 @@ func (req *request) relatives(c *view.CaseDetail) (list []relatedCase) {
 		if child.Outcome != nil {
 			state = req.say("answered: %s", child.StateTitle)
 		}
+		if child.ObjectionStands {
+			state = child.Objection
+		} else if child.Replaced {
+			state = req.say("%s; no longer counts", state)
+		}
 		add(cmp.Or(child.Title, req.say("Child case")), child.Number, state, child.IsVisible)
 	}
 	if c.Follows != nil { // predecessors and followers are in the same ward

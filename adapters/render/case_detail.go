@@ -189,6 +189,14 @@ func (p *Printer) familyRows(v *view.CaseDetail) (rows [][]string) {
 		if ch.Vacant {
 			end = p.Say("nobody there can claim it; tell that district's administrator")
 		}
+		if ch.Silent {
+			end = p.Say("%s, by silence", end)
+		}
+		if ch.ObjectionStands {
+			end = ch.Objection
+		} else if ch.Replaced {
+			end = p.Say("%s; no longer counts", end)
+		}
 		rows = append(rows, []string{
 			p.Say("Child case:"), cmp.Or(ch.Title, ch.Name) + " " + ch.Number + " (" + ch.DistrictTitle + "): " + end,
 		})

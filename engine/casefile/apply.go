@@ -31,6 +31,18 @@ func Apply(c *Case, e *Entry) error {
 	if reason := checkOrder(c, e); reason != "" {
 		return &FoldError{Case: c.ID, Seq: e.Seq, Reason: reason}
 	}
+	awaitedReplaced := c.AwaitsReplacedRequest()
+	if err := c.apply(e); err != nil {
+		return err
+	}
+	if e.Rules >= 3 {
+		c.beginRounds(e, awaitedReplaced)
+	}
+	return nil
+}
+
+// apply folds an entry that may follow the case.
+func (c *Case) apply(e *Entry) error {
 	if e.Kind == TakenBack {
 		c.takeBack(e)
 		c.fold.applyReaders(e)
@@ -60,7 +72,7 @@ func Apply(c *Case, e *Entry) error {
 		c.correctBeforeEnding(e)
 		c.correctWaits(e)
 	}
-	if e.Kind != RefusedByPolicy {
+	if e.Kind != RefusedByPolicy && !e.isWithheld() {
 		c.applyData(e)
 	}
 	if reason := c.applyTimerChanges(e); reason != "" {
@@ -243,15 +255,22 @@ func (c *Case) applyFamilyEvent(e *Entry) {
 	}
 	ch := c.Child(e.Child.ID)
 	if e.Kind == Notified {
-		ch.Replied = true
+		ch.Replied = ch.Replied || e.Event != EventRequestReplaced
 		return
 	}
 	ch.EndedSeq = e.Seq
 	ch.EndState = e.Child.State
 	ch.Outcome = e.Child.Outcome
 	ch.EndedAt = e.Child.EndedAt
+	ch.IsSilent = e.IsSilence
 	ch.heard, ch.isRecalled = e.Child.Seq, e.Child.Event != ""
+	if e.isWithheld() {
+		ch.withheld = append([]Datum(nil), e.Data...)
+	}
 }
+
+// isWithheld reports whether the entry records a child's answer whose values the case does not take yet.
+func (e *Entry) isWithheld() bool { return e.Kind == ChildEnded && e.Child.WasActedOn }
 
 // enterState begins a visit or ends the case.
 func (c *Case) enterState(e *Entry) {

@@ -89,6 +89,7 @@ type foldState struct {
 	excluded        []string         // the officers to whom a confidential case is closed
 	grants          []grant          // the readers of a confidential case that its entries have named
 	namesReaders    bool             // grants is complete, as it is not in a case of rules edition 1
+	knowsRounds     bool             // the case has an entry under rules edition 3, so it awaits no replaced request
 	answers         []openAnswer     // the answers that await a leader's review
 	lastMove        lastMove         // the move that may be taken back
 

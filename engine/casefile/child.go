@@ -28,7 +28,9 @@ type Child struct {
 	EndState string
 	Outcome  procedure.Outcome
 	EndedAt  time.Time
-	// Replied is set once the child's reaction to the parent's first end is recorded.
+	// IsSilent means that a timeout ended the child; see [Entry.IsSilence].
+	IsSilent bool
+	// Replied is set once the child's reaction to its first notice is recorded.
 	Replied bool
 	// IsDropped means that the move which requested the child was cancelled. The parent no longer waits
 	// for it, and neither its guards nor its values take anything from it.
@@ -37,11 +39,15 @@ type Child struct {
 	requested   int64 // the entry that requested the child
 	corrected   int64 // the last entry of the child whose correction has arrived
 	heard       int64 // the last entry of the child whose ending or reopening has arrived
-	isRecalled  bool  // it ended by the move that the parent's end called for
+	isRecalled  bool  // it ended by the move that the parent's notice called for
 	wasReopened bool  // an ending of it was undone
 	// doubted is the entry that recorded a false ending on which the parent has acted, until its head has
 	// decided whether it returns. Otherwise it is 0.
 	doubted int64
+	// isReturnDeclined is set once the head has decided that the parent does not return.
+	isReturnDeclined bool
+	// withheld are the values of an answer that was set aside, which the parent takes if it returns. Like replaced, it is shared.
+	withheld []Datum
 	// replaced are the values that the child's ending replaced; one that was not set has only its name.
 	// It is never modified, so copies of a case share it.
 	replaced []Datum
@@ -96,7 +102,7 @@ func childID(parent, name string, visit int) string {
 	return string(b)
 }
 
-// requestChildren adds a request for each child of the state whose guard is true.
+// requestChildren adds the requests that the state makes, and recalls those that they replace.
 func (d *decider) requestChildren(e *Entry, to *procedure.State) error {
 	for _, u := range d.plan.units {
 		if !slices.ContainsFunc(to.Opens, func(c procedure.Child) bool { return c.Name == u.Child }) {
@@ -105,7 +111,7 @@ func (d *decider) requestChildren(e *Entry, to *procedure.State) error {
 	}
 	for i := range to.Opens {
 		ch := &to.Opens[i]
-		ok, err := d.evalGuard(ch.When)
+		ok, err := d.asks(ch)
 		if err != nil {
 			return d.refuseGuard(d.plan.move, err)
 		}
@@ -116,8 +122,7 @@ func (d *decider) requestChildren(e *Entry, to *procedure.State) error {
 			ID: childID(d.c.ID, ch.Name, d.c.Visits+1), Name: ch.Name, Procedure: ch.Procedure, District: d.c.District,
 		}
 		if ch.At != "" {
-			bound := d.view.BoundUnits(d.m.Name, ch.At)
-			unit, err := d.pickUnit(bound, d.namedChildUnit(ch.Name), "", ch.At)
+			unit, err := d.pickUnitToAsk(ch)
 			if err != nil {
 				return err
 			}
@@ -133,6 +138,7 @@ func (d *decider) requestChildren(e *Entry, to *procedure.State) error {
 		}
 		d.passToChild(&req, ch)
 		e.ChildRequests = append(e.ChildRequests, req)
+		d.recallReplaced(e, ch.Name)
 	}
 	return nil
 }
@@ -198,6 +204,8 @@ func (d *decider) decideDelivery(now time.Time) (done bool, err error) {
 		return true, d.childReopened(now)
 	case EventParentReopened:
 		return true, d.parentReopened(now)
+	case EventRequestReplaced:
+		return true, d.requestReplaced(now)
 	case EventChildNotified:
 		return true, d.childNotified(now)
 	}
@@ -211,14 +219,21 @@ func (d *decider) childEnded(now time.Time) error {
 		return fmt.Errorf("%w: %s", ErrNotRelated, EventChildEnded)
 	}
 	ch := d.c.Child(end.Case)
-	isRecallUndone := end.Event != "" && !d.c.Ended() && !ch.IsDropped // the child is about to be reopened
+	isRecallUndone := end.Event != "" && !d.c.Ended() && d.isCurrent(ch) // the child is about to be reopened
 	if !ch.Open() || isRecallUndone || d.cmd.Sender.isBefore(ch.heard) {
 		return nil
 	}
 	e := d.draft(now, ChildEnded)
 	e.Event = EventChildEnded
 	e.Child = FamilyEvent{ID: ch.ID, State: end.State, Outcome: end.Outcome, EndedAt: end.At, Event: end.Event, Seq: d.cmd.Sender.Seq}
-	e.Data = appendRenamed(e.Data, end.Data, returnedFields(d.m, ch))
+	e.IsSilence = end.IsSilent && d.edition() >= 3
+	if d.isCurrent(ch) {
+		e.Data = appendRenamed(e.Data, end.Data, returnedFields(d.m, ch))
+	}
+	if d.isSetAside(ch) {
+		e.Child.WasActedOn = true
+		return d.emit(e)
+	}
 	if err := d.moveUntilDates(e); err != nil {
 		return err
 	}
@@ -257,7 +272,7 @@ func declaration(m *procedure.Machine, ch *Child) *procedure.Child {
 	return &procedure.Child{}
 }
 
-// parentEnded records in a child that its parent has ended, and which move the child
+// parentEnded records in a child that its parent has ended or no longer needs it, and which move the child
 // will take, at once or when it resumes.
 func (d *decider) parentEnded(now time.Time) error {
 	if d.c.Parent.Case == "" {

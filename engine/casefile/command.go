@@ -32,7 +32,7 @@ const (
 	EventChildEnded = procedure.ChildEndedEvent
 	// EventParentEnded notifies a child that its parent has ended.
 	EventParentEnded = procedure.ParentEndedEvent
-	// EventChildNotified reports to an ended parent how a child reacted to its notification.
+	// EventChildNotified reports to a parent how a child reacted to its notification.
 	EventChildNotified = procedure.ChildNotifiedEvent
 	// EventRecompute is the event of a Recomputed entry. It is not a command.
 	EventRecompute = procedure.RecomputeEvent
@@ -161,7 +161,9 @@ type ChildEnd struct {
 	Outcome procedure.Outcome
 	At      time.Time
 	Data    []Datum // all of the child's values, under the child's field names
-	Event   string  // the child's last move if its parent's end called for it, else ""
+	Event   string  // the child's last move if its parent's notice called for it, else ""
+	// IsSilent is the IsSilence of the child's last entry.
+	IsSilent bool
 }
 
 // Sender names the entry of a parent or child that a delivery reports. Deliveries may be repeated or out
@@ -252,6 +254,7 @@ func CommandOf(m *procedure.Machine, c *Case, e *Entry) *Command {
 // childEndedCommand rebuilds the delivery behind a ChildEnded entry.
 func childEndedCommand(m *procedure.Machine, c *Case, e *Entry) *Command {
 	end := &ChildEnd{Case: e.Child.ID, State: e.Child.State, Outcome: e.Child.Outcome, At: e.Child.EndedAt, Data: asInChild(m, c, e), Event: e.Child.Event}
+	end.IsSilent = e.IsSilence
 	return &Command{Event: EventChildEnded, End: end, Sender: Sender{e.Child.ID, e.Child.Seq}}
 }
 
@@ -280,6 +283,9 @@ func asInChild(m *procedure.Machine, c *Case, e *Entry) (data []Datum) {
 
 // notifiedCommand rebuilds the delivery of any other news from a parent or a child.
 func notifiedCommand(e *Entry) *Command {
+	if e.Event == EventRequestReplaced {
+		return &Command{Event: e.Event}
+	}
 	if e.Event == EventParentEnded || e.Event == EventParentReopened || e.Event == EventChildReopened {
 		return &Command{Event: e.Event, Sender: Sender{e.Child.ID, e.Child.Seq}}
 	}

@@ -25,7 +25,7 @@ func correctNeeds(m *procedure.Machine, c *Case) (needs []procedure.Need) {
 	}
 	return slices.DeleteFunc(append(needs, omittedNeeds(m, c)...), func(n procedure.Need) bool {
 		return slices.ContainsFunc(c.Children, func(ch Child) bool {
-			return ch.EndState != "" && slices.ContainsFunc(returnedFields(m, &ch), func(p procedure.Pair) bool { return p.To == n.Name })
+			return ch.EndState != "" && c.IsCurrent(&ch) && !ch.isReturnDeclined && slices.ContainsFunc(returnedFields(m, &ch), func(p procedure.Pair) bool { return p.To == n.Name })
 		})
 	})
 }

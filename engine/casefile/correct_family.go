@@ -20,7 +20,7 @@ type PassedCorrection struct {
 	Documents []Document
 }
 
-// PassOn returns the deliveries that a Corrected entry of c calls for: to each earlier child that
+// PassOn returns the deliveries that a Corrected entry of c calls for: to each earlier, current child that
 // was opened with one of its values or documents, and to the parent once c has ended.
 func PassOn(m *procedure.Machine, c *Case, e *Entry) (list []PassedCorrection) {
 	for i := range c.Children {
@@ -32,7 +32,8 @@ func PassOn(m *procedure.Machine, c *Case, e *Entry) (list []PassedCorrection) {
 				p.Documents = upsert(p.Documents, pair.To, Document{pair.To, attachment.Commitment, attachment.Files}, nameOfDocument)
 			}
 		}
-		if ch.requested < e.Seq && ch.ID != e.Child.ID && len(p.Data)+len(p.Documents) > 0 {
+		isReplaced := e.Rules >= 3 && !c.IsCurrent(ch)
+		if !isReplaced && ch.requested < e.Seq && ch.ID != e.Child.ID && len(p.Data)+len(p.Documents) > 0 {
 			list = append(list, p)
 		}
 	}
@@ -50,6 +51,9 @@ func (d *decider) takePassed(now time.Time) error {
 	data := slices.Clone(p.Data)
 	attachments := slices.Clone(p.Documents)
 	if ch := d.c.Child(p.From); ch != nil {
+		if !d.takesAnswerOf(ch) {
+			return nil
+		}
 		actor = Engine
 		last = ch.corrected
 		data = appendRenamed(nil, p.Data, returnedFields(d.m, ch))

@@ -496,6 +496,7 @@ func (c *Case) applyPending(e *Entry) {
 	case e.Correction.Request > 0:
 		if ch := c.Child(c.Pending.Child); ch != nil {
 			ch.doubted = 0
+			ch.isReturnDeclined = e.Rules >= 3
 		}
 		c.Pending = nil
 	}

@@ -128,6 +128,21 @@
 //     move to the next state, and that entry has [Entry.TakenFrom]. A move that stays in the state takes nothing over.
 //   - A move may name the next officer in [Command.Officer]. That is an assignment, and locks the case.
 //
+// # Requests and objections
+//
+// A request is a child case, and its name is its key in the procedure. An objection is a request that ended with the
+// outcome refused.
+//
+//   - A new request replaces the earlier one of the same name, which is given notice if it is open. A replaced request
+//     triggers no move, is not awaited and returns no values. A request that is not repeated stays current.
+//   - An objection stands until a later request of the same name ends with the outcome done. Silence and a recall
+//     lift nothing. Guards see a standing objection instead of the current request, except those of a move that
+//     follows any child.
+//   - An office whose objection stands is asked again whenever a state opens that name, whatever the condition says.
+//   - A case with a standing objection cannot be voided, or migrate to a version that lacks the name.
+//   - If the case has acted on an answer that is then reopened, it neither awaits that child nor takes its new values,
+//     unless its head lets it return to the wait. Guards see the new outcome at once.
+//
 // # Encoding
 //
 // [EncodeEntry] writes the canonical bytes that are hashed, and its comment defines the
@@ -145,6 +160,6 @@ package casefile
 // the case that it follows. A head confirms the correction of a document that a move issues, or that only the
 // office files, unless the requester filed it.
 //
-// Edition 3 is that of motcua 0.3.0. It has the rules under "The same facts give the same due dates" and
-// "A case keeps its officer" in the package's description.
+// Edition 3 is that of motcua 0.3.0. It has the rules under "The same facts give the same due dates",
+// "A case keeps its officer" and "Requests and objections" in the package's description.
 const RulesEdition = 3

@@ -155,6 +155,7 @@ func (c *codec) entry(prev *[32]byte, e *Entry) {
 	c.documents(51, &e.IssuedFiles)
 	str(c, 52, &e.HeldBy)
 	str(c, 53, &e.TakenFrom)
+	c.boolean(54, &e.IsSilence)
 }
 
 // head is the beginning of an entry.

@@ -2,7 +2,7 @@ package casefile
 
 // CaseCodecVersion is the version of EncodeCase and of the fold that it caches. A case
 // encoded under another version must be folded again from its journal.
-const CaseCodecVersion = 7
+const CaseCodecVersion = 8
 
 // EncodeCase appends the case, unexported state included, to dst in the format of
 // package journal. The bytes are a cache and not part of the hash chain.
@@ -127,6 +127,9 @@ func (c *codec) child(x *Child) {
 	c.boolean(17, &x.wasReopened)
 	num(c, 18, &x.doubted)
 	c.data(19, &x.replaced)
+	c.boolean(20, &x.IsSilent)
+	c.boolean(21, &x.isReturnDeclined)
+	c.data(22, &x.withheld)
 }
 
 func (c *codec) foldState(m *foldState) {
@@ -215,6 +218,7 @@ func (c *codec) foldState(m *foldState) {
 		str(c, 3, &last.officer)
 		c.end()
 	}
+	c.boolean(33, &m.knowsRounds)
 }
 
 func (c *codec) namedReader(r *Reader) {

@@ -78,6 +78,9 @@ type Entry struct {
 	Gap Gap
 	// Officer is whom a Reminded or an Asked addresses (see [Prompt]), or who is Admitted or Excluded.
 	Officer string
+	// IsSilence marks the move by which a timeout ends a child case, except in a state that waits for a date, and the
+	// ChildEnded that records it in the parent. Silence lifts no objection.
+	IsSilence bool
 	// HeldBy is the officer who held the case in the step or unit that a move or a forward leaves, or "" if none did
 	// or the step waited for the applicant. The case returns to that officer.
 	HeldBy string
@@ -254,7 +257,8 @@ type FamilyEvent struct {
 	// Seq is the relative's entry that ended, reopened or corrected it. Rules edition 1 sets it only for
 	// Corrected.
 	Seq int64
-	// WasActedOn is set for ChildReopened if the parent has moved or ended since, and may still return.
+	// WasActedOn is set for ChildReopened if the parent has moved or ended since, and may still return. It is set for
+	// ChildEnded if the case has not returned since: the entry's Data is then withheld.
 	WasActedOn bool
 }
 

@@ -306,8 +306,8 @@ func (d *decider) addUnitFields(o *Option, now time.Time) error {
 	to := d.plan.to
 	for i := range to.Opens {
 		ch := &to.Opens[i]
-		bound := d.view.BoundUnits(d.m.Name, ch.At)
-		if ok, err := d.evalGuard(ch.When); ch.At != "" && len(bound) > 1 && ok && err == nil {
+		bound := d.unitsToAsk(ch)
+		if ok, err := d.asks(ch); ch.At != "" && len(bound) > 1 && ok && err == nil {
 			d.plan.units = d.cmd.Units
 			title := i18n.T("Unit for «%s»", ch.Name)
 			o.Fields = append(o.Fields, d.unitField(ch.Name, title, ChildUnitField, bound, d.namedChildUnit(ch.Name)))

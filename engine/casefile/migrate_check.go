@@ -27,7 +27,7 @@ func (d *decider) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
 		find func(*procedure.Machine) i18n.Text
 	}{
 		{"current_step", d.stepObstacle}, {"earlier_step", d.pastObstacle}, {"later_step", d.futureObstacle},
-		{"clock", d.clockObstacle}, {"data", d.dataObstacle}, {"move", d.moveObstacle},
+		{"clock", d.clockObstacle}, {"data", d.dataObstacle}, {"move", d.moveObstacle}, {"objection", d.objectionObstacle},
 	} {
 		if why := check.find(to); !why.IsZero() {
 			return check.code, why

@@ -188,6 +188,9 @@ func (d *decider) chooseBranch(mv *procedure.Move, e *Entry, instant time.Time) 
 	if len(mv.Branches) == 1 {
 		d.facts.to = to
 	}
+	// A move that reacts to each new answer must not refuse the next round before the office that objected can reply.
+	d.facts.readsOnlyCurrent = mv.Automatic() && mv.After.Kind == procedure.TriggerAnyChild
+	defer func() { d.facts.readsOnlyCurrent = false }()
 	if ok, err := d.evalGuard(mv.When); err != nil || !ok {
 		return d.refuseGuard(mv, err)
 	}
@@ -355,6 +358,8 @@ type facts struct {
 	to      string    // the destination; "" if the state does not change
 	instant time.Time // later expiries are not visible
 	edition int
+	// readsOnlyCurrent hides a standing objection that is not the current request.
+	readsOnlyCurrent bool
 }
 
 // setFacts prepares the facts for the entry being drafted.
@@ -402,35 +407,6 @@ func (f *facts) Visits(state string) int64 {
 
 // Count returns how often an event was made before this command.
 func (f *facts) Count(event string) int64 { return countOf(f.c.EventCounts, event) }
-
-// Child returns how the latest child with the name ended, or empty values while it is
-// open.
-func (f *facts) Child(name string) (string, procedure.Outcome) {
-	for i := len(f.c.Children) - 1; i >= 0; i-- {
-		if ch := &f.c.Children[i]; ch.Name == name && !ch.IsDropped {
-			return ch.EndState, ch.Outcome
-		}
-	}
-	return "", ""
-}
-
-// Outcomes returns the outcome of the latest child of each name, if it has ended, sorted
-// by name.
-func (f *facts) Outcomes() []procedure.Outcome {
-	var latest []Child
-	for i := range f.c.Children {
-		if ch := &f.c.Children[i]; !ch.IsDropped {
-			latest = upsert(latest, ch.Name, *ch, func(c *Child) string { return c.Name })
-		}
-	}
-	outcomes := make([]procedure.Outcome, 0, len(latest))
-	for i := range latest {
-		if !latest[i].Open() {
-			outcomes = append(outcomes, latest[i].Outcome)
-		}
-	}
-	return outcomes
-}
 
 // Overdue reports whether any run of a clock has an expiry that was not lifted, or ended late without one.
 func (f *facts) Overdue(clock string) bool {

@@ -299,7 +299,7 @@ func (c *Case) applyReopening(e *Entry) {
 	if isReturn {
 		before.Visits, before.Items = c.Visits, c.Items // the ids of children and the names of items derive from them
 	}
-	c.passChildrenTo(before)
+	c.passChildrenTo(before, e)
 	for _, post := range slices.Concat(c.fold.formerUnits, c.fold.lastUnits) {
 		if !slices.Contains(before.fold.lastUnits, post) && !slices.Contains(before.fold.formerUnits, post) {
 			before.fold.formerUnits = append(before.fold.formerUnits, post)

@@ -35,7 +35,8 @@ func (d *decider) childReopened(now time.Time) error {
 	isTooLate := d.c.Ended() && now.After(d.c.ReopenUntil(d.cal))
 	e := d.draft(now, ChildReopened)
 	e.Event = EventChildReopened
-	e.Child = FamilyEvent{ID: ch.ID, Seq: from.Seq, WasActedOn: ch.EndedSeq < d.c.fold.visitSeq && !ch.IsDropped && !isTooLate}
+	e.Child = FamilyEvent{ID: ch.ID, Seq: from.Seq}
+	e.Child.WasActedOn = ch.EndedSeq < d.c.fold.visitSeq && d.isCurrent(ch) && !ch.isReturnDeclined && !isTooLate
 	return d.emit(e)
 }
 
@@ -62,6 +63,8 @@ func (c *Case) forgetEnding(ch *Child) {
 	ch.Outcome = ""
 	ch.EndedAt = time.Time{}
 	ch.replaced = nil
+	ch.withheld = nil
+	ch.IsSilent = false
 	ch.isRecalled = false
 	ch.wasReopened = true
 	c.fold.usedMoves = slices.DeleteFunc(c.fold.usedMoves, func(m usedMove) bool { return m.child == ch.ID })
@@ -79,7 +82,7 @@ func (c *Case) restoreDatum(name string, from []Datum) {
 // rememberReplaced notes the values that a child's ending is about to replace. Entries of rules
 // edition 1 name no entry of the child, and the cases that they fold to must keep their bytes.
 func (c *Case) rememberReplaced(e *Entry) {
-	if e.Kind == ChildEnded && e.Child.Seq > 0 {
+	if e.Kind == ChildEnded && e.Child.Seq > 0 && !e.isWithheld() {
 		c.Child(e.Child.ID).replaced = c.valuesNamed(e.Data)
 	}
 }
@@ -183,8 +186,8 @@ func (d *decider) returnToWait(e *Entry) error {
 	return d.settleWithoutMove(now, true)
 }
 
-// notifyOfReopening adds to the draft that restores a snapshot its notices: the children that the ending
-// may have closed go on, and those that cancelled moves have requested are recalled.
+// notifyOfReopening adds to the draft that restores a snapshot its notices: the children that cancelled moves have
+// requested are recalled, and those that such a move may have closed go on.
 func (d *decider) notifyOfReopening(e *Entry, before *Case) {
 	for i := range d.c.Children {
 		switch ch := &d.c.Children[i]; {
@@ -193,10 +196,30 @@ func (d *decider) notifyOfReopening(e *Entry, before *Case) {
 			if ch.Open() {
 				e.Notices = append(e.Notices, ChildNotice{ID: ch.ID, District: ch.District})
 			}
-		case d.c.Ended() && (ch.Open() || d.c.hasClosed(ch)):
+		case d.isNeededAgain(ch, before):
 			e.Notices = append(e.Notices, ChildNotice{ID: ch.ID, District: ch.District, Reopens: true})
 		}
 	}
+}
+
+// isNeededAgain reports whether a snapshot needs the answer of a child that has been given notice since, because the
+// case ended or a later request replaced the child.
+func (d *decider) isNeededAgain(ch *Child, before *Case) bool {
+	c := d.c
+	lacksAnswer := ch.Open() || c.hasClosed(ch)
+	if d.edition() < 3 {
+		return c.Ended() && lacksAnswer
+	}
+	hadNotice := c.Ended() || !c.IsCurrent(ch)
+	return hadNotice && (lacksAnswer || ch.isRecalled) && isCurrentAmong(c.Children[:len(before.Children)], ch)
+}
+
+// reopens reports whether a Reopened entry undoes the ending of a child. Before rules edition 3 its notices need not say so.
+func (c *Case) reopens(e *Entry, ch *Child) bool {
+	if e.Rules < 3 {
+		return c.hasClosed(ch)
+	}
+	return !ch.Open() && slices.Contains(e.Notices, ChildNotice{ID: ch.ID, District: ch.District, Reopens: true})
 }
 
 // hasClosed reports whether the ending of the case has closed a child. Under rules edition 1 the child's
@@ -211,7 +234,7 @@ func (c *Case) hasNewsOfChildren(before *Case) bool {
 }
 
 // passChildrenTo gives a snapshot that is about to replace the case what is known of the children now.
-func (c *Case) passChildrenTo(before *Case) {
+func (c *Case) passChildrenTo(before *Case, e *Entry) {
 	for i := range c.Children {
 		ch := &c.Children[i]
 		if i >= len(before.Children) {
@@ -220,11 +243,14 @@ func (c *Case) passChildrenTo(before *Case) {
 		if ch.IsDropped {
 			continue
 		}
-		if c.hasClosed(ch) {
+		if c.reopens(e, ch) {
 			c.forgetEnding(ch)
 		}
 		if ch.doubted > before.fold.visitSeq {
 			ch.doubted = 0 // the case is back where it learned of that ending
+		}
+		if was := &before.Children[i]; was.doubted == 0 && (was.Open() || was.EndedSeq > before.fold.visitSeq) {
+			ch.isReturnDeclined = ch.isReturnDeclined && was.isReturnDeclined // the decision that the head kept is undone
 		}
 		if was := &before.Children[i]; was.EndedSeq != ch.EndedSeq {
 			before.forgetEnding(was)
@@ -233,8 +259,20 @@ func (c *Case) passChildrenTo(before *Case) {
 				before.restoreDatum(d.Name, c.Data)
 			}
 		}
+		if ch.doubted == 0 && !ch.isReturnDeclined && ch.withheld != nil {
+			before.takeWithheld(ch)
+		}
 	}
 	before.Children = slices.Clone(c.Children)
+}
+
+// takeWithheld gives the case the values of a child's answer that was set aside.
+func (c *Case) takeWithheld(ch *Child) {
+	ch.replaced = c.valuesNamed(ch.withheld)
+	for _, d := range ch.withheld {
+		c.Data = upsert(c.Data, d.Name, d, nameOfDatum)
+	}
+	ch.withheld = nil
 }
 
 // parentReopened undoes in a child what its parent's end has caused.

@@ -112,6 +112,7 @@ func (d *decider) takeAutomatic(a *alarm) error {
 	}
 	e := d.draftAlarm(a, Moved)
 	d.describeTrigger(e, a)
+	e.IsSilence = d.edition() >= 3 && d.endsInSilence(a)
 	if err = d.takeMove(e); err != nil {
 		d.drop()
 		return d.skipIfRefused(a, err)
@@ -119,12 +120,17 @@ func (d *decider) takeAutomatic(a *alarm) error {
 	return nil
 }
 
+// endsInSilence reports whether the planned move is a timeout that ends a child case. The end of a wait for a date is none.
+func (d *decider) endsInSilence(a *alarm) bool {
+	isTimeout := !a.byParent && (a.move.After.Kind == procedure.TriggerLimit || d.triggerTimer(a.move) != nil)
+	return isTimeout && d.c.Parent.Case != "" && d.c.Wait != procedure.WaitsForDate && d.plan.to != nil && d.plan.to.Final()
+}
+
 // endsUnanswerable reports whether a timeout would end a child case that no officer could work on, or
 // that was closed by its parent when the time ran out. Silence counts as an answer only if somebody
 // could have answered.
 func (d *decider) endsUnanswerable(a *alarm) bool {
-	timed := !a.byParent && (a.move.After.Kind == procedure.TriggerLimit || d.triggerTimer(a.move) != nil)
-	if !timed || d.c.Parent.Case == "" || d.c.Wait == procedure.WaitsForDate || d.plan.to == nil || !d.plan.to.Final() {
+	if !d.endsInSilence(a) {
 		return false
 	}
 	wasClosed := slices.ContainsFunc(d.out.Entries, func(e Entry) bool { return e.Kind == Reopened && e.Actor == Parent })
@@ -430,7 +436,7 @@ func (d *decider) isUsed(event, child string, due time.Time) bool {
 func (d *decider) nextEndedChild(event string) (time.Time, *Child) {
 	for i := range d.c.Children {
 		ch := &d.c.Children[i]
-		if ch.EndedSeq > d.c.fold.visitSeq && !ch.IsDropped && !d.isUsed(event, ch.ID, time.Time{}) {
+		if ch.EndedSeq > d.c.fold.visitSeq && d.takesAnswerOf(ch) && !d.isUsed(event, ch.ID, time.Time{}) {
 			return ch.EndedAt, ch
 		}
 	}
@@ -441,10 +447,13 @@ func (d *decider) nextEndedChild(event string) (time.Time, *Child) {
 // open or the move is used up. If reopened children have ended again, the move is used up for
 // the last of them, which is returned too.
 func (d *decider) allChildrenEndedAt(event string) (last time.Time, again *Child) {
+	if d.c.AwaitsReplacedRequest() {
+		return time.Time{}, nil
+	}
 	last, id := d.c.fold.notBefore, ""
 	for i := range d.c.Children {
 		ch := &d.c.Children[i]
-		if ch.IsDropped {
+		if !d.takesAnswerOf(ch) {
 			continue
 		}
 		if ch.Open() {

@@ -31,6 +31,9 @@ func (d *decider) void(e *Entry) error {
 	if d.cmd.IsTwinVoided {
 		return d.refuse(CodeFinal, textTwinVoided)
 	}
+	if d.c.objection(d.edition(), "") != nil {
+		return d.refuse(CodeFinal, textVoidObjection)
+	}
 	e.Outcome, e.Holder = procedure.Cancelled, Holder{}
 	for _, name := range d.activeTimers() {
 		e.TimerChanges = append(e.TimerChanges, TimerChange{Timer: name, Kind: TimerStop})

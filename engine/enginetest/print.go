@@ -204,6 +204,9 @@ func (r *runner) describe(e *casefile.Entry) string {
 	if !e.Effective.IsZero() && !e.Effective.Equal(e.At) {
 		word("effective %s", r.formatTime(e.Effective))
 	}
+	if e.IsSilence {
+		word("(silence)")
+	}
 	if e.Actor != casefile.Engine {
 		word("by %s", e.Actor)
 	}

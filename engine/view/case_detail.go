@@ -178,6 +178,15 @@ type Child struct {
 	State         *string `json:"state"`                    // the state in which it ended; null while it is open, and in an entry
 	Outcome       *string `json:"outcome"`                  // how it ended; null while it is open, and in an entry
 	Vacant        bool    `json:"vacant"`                   // whether it is open, and nobody in its district can take it
+	// Replaced reports that a later request of the same name counts instead, or that the move which made this request
+	// was undone. It is false in an entry, as are the next two.
+	Replaced bool `json:"replaced"`
+	// Silent reports that a timeout ended the child, so that nobody gave its answer.
+	Silent bool `json:"silent"`
+	// ObjectionStands reports that the child objected, and that no later request of the same name has been agreed.
+	ObjectionStands bool `json:"objection_stands"`
+	// Objection says who objected and when, if ObjectionStands.
+	Objection string `json:"-"`
 	// IsVisible reports that the caller may see the child case itself. It is not set in entries.
 	IsVisible bool `json:"visible,omitempty"`
 	// StateTitle is the title of State. It is omitted if that is null.

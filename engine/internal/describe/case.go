@@ -311,11 +311,21 @@ func (c *Case) clock(t *casefile.Timer) view.Clock {
 // Child describes the i-th child case as its parent knows it.
 func (c *Case) Child(i int) view.Child {
 	ch := &c.File.Children[i]
-	return view.Child{
+	doc := view.Child{
 		Number: c.Number + "." + strconv.Itoa(i+1), ID: ch.ID, Name: ch.Name, Procedure: ch.Procedure,
 		Title: c.childTitle(ch.Name, ch.Procedure), District: ch.District,
 		State: orNull(ch.EndState), Outcome: orNull(string(ch.Outcome)), StateTitle: c.title(c.childLabels(ch.Procedure).States, ch.EndState),
+		Replaced: !c.File.IsCurrent(ch), Silent: ch.IsSilent, ObjectionStands: c.File.Objects(ch),
 	}
+	if !doc.ObjectionStands {
+		return doc
+	}
+	day := c.Calendar().Zone().FormatDate(c.Calendar().DateOf(ch.EndedAt))
+	doc.Objection = c.say("objected on %s, and the objection stands", day)
+	if ch.Unit != "" && ch.District == c.File.District {
+		doc.Objection = c.say("%s objected on %s, and the objection stands", c.UnitTitle(ch.Unit), day)
+	}
+	return doc
 }
 
 // childTitle says what a child is for. That is the title of its procedure or, if one procedure serves for several

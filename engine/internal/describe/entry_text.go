@@ -60,6 +60,9 @@ func (c *Case) message(e *casefile.Entry) string {
 			}
 		}
 	}
+	if e.Kind == casefile.ChildEnded && e.Child.WasActedOn {
+		parts = append(parts, c.say("this new answer is used only if the head lets the case return to its wait"))
+	}
 	for _, d := range e.Issued {
 		parts = append(parts, issuedTitles[d].In(c.Lang))
 	}
@@ -184,9 +187,11 @@ func (c *Case) action(e *casefile.Entry) string {
 	case casefile.Notified:
 		switch e.Event {
 		case casefile.EventParentEnded:
-			return c.say("parent case ended")
+			return c.say("the parent case has ended, or no longer needs this answer")
 		case casefile.EventParentReopened:
 			return c.say("parent case reopened")
+		case casefile.EventRequestReplaced:
+			return c.say("no longer waits for a request that was replaced: %s", childLabel)
 		}
 		return c.say("child case notified: ") + childLabel + ", " + c.title(child.Events, e.Child.Event)
 	case casefile.NotTaken:

@@ -134,7 +134,7 @@ func (n *Node) notifyParent(ctx context.Context, m *message) (acted bool, err er
 		return false, nil
 	case e.Outcome != "":
 		cmd.Event = casefile.EventChildEnded
-		cmd.End = &casefile.ChildEnd{Case: c.ID, State: c.State, Outcome: c.Outcome, At: e.EffectiveAt(), Data: c.Data}
+		cmd.End = &casefile.ChildEnd{Case: c.ID, State: c.State, Outcome: c.Outcome, At: e.EffectiveAt(), Data: c.Data, IsSilent: e.IsSilence}
 		if e.Kind == casefile.Moved && e.Actor == casefile.Parent {
 			cmd.End.Event = e.Event
 		}

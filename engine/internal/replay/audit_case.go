@@ -91,7 +91,7 @@ func (ca *caseAudit) run() error {
 	case len(ca.redecided) > 0, isCurrent && ca.row.Seq > n:
 		return ca.discrepancy(n+1, journal.Missing)
 	}
-	if err := inOrder(ca.auditNumber, ca.auditChildNumbers, ca.auditWordings, ca.rebuildSummary, ca.findActs); err != nil {
+	if err := inOrder(ca.auditNumber, ca.auditChildNumbers, ca.auditSilence, ca.auditWordings, ca.rebuildSummary, ca.findActs); err != nil {
 		return err
 	}
 	if isCurrent { // otherwise the row and the private values are newer than the entries read
@@ -397,6 +397,54 @@ func (ca *caseAudit) auditChildNumbers() error {
 		}
 	}
 	return nil
+}
+
+// auditSilence checks that the case records a child's ending as silence exactly if the child does.
+func (ca *caseAudit) auditSilence() error {
+	for i := range ca.entries {
+		e := &ca.entries[i]
+		if e.Kind != casefile.ChildEnded || e.Rules < 3 {
+			continue
+		}
+		ending, err := ca.endingOf(ca.c.Child(e.Child.ID), e)
+		if err != nil {
+			return err
+		}
+		if ending != nil && ending.IsSilence != e.IsSilence {
+			return ca.discrepancy(e.Seq, i18n.T("this entry and the child case disagree on whether it ended in silence"))
+		}
+	}
+	return nil
+}
+
+// endingOf returns the entry of a child that its parent's entry e reports. It returns nil if the audit cannot read that
+// entry: the child may be in another database, or a restore may have lost it. The child's own audit reports any damage.
+func (ca *caseAudit) endingOf(ch *casefile.Child, e *casefile.Entry) (*casefile.Entry, error) {
+	key, err := record.Key(cmp.Or(ch.District, ca.row.District), ch.ID)
+	if err != nil {
+		return nil, ca.discrepancy(e.Seq, journal.Unreadable(err))
+	}
+	rows, err := ca.Rows([]store.Key{key})
+	if err != nil {
+		return nil, ca.attribute(err, ch.ID, 1)
+	}
+	if e.Child.Seq == 0 || rows[0].Seq < e.Child.Seq {
+		return nil, nil
+	}
+	for rec, err := range ca.Journal(&rows[0]) {
+		if err != nil {
+			return nil, ca.attribute(err, ch.ID, rec.Seq)
+		}
+		if rec.Seq != e.Child.Seq {
+			continue
+		}
+		ending, err := record.DecodeEntry(rec)
+		if err == nil && ending.To == e.Child.State && ending.EffectiveAt().Equal(e.Child.EndedAt) {
+			return &ending, nil
+		}
+		break
+	}
+	return nil, nil
 }
 
 // auditNumber checks the series of the case number. That of a child is checked with its parent.

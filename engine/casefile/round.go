@@ -1,0 +1,203 @@
+package casefile
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// This file says which of a case's requests count when it has asked more than once. The package's description has the
+// rules, under "Requests and objections".
+
+// IsCurrent reports whether a child of the case is the request that counts under its name: it was not dropped, and no
+// later request has replaced it.
+func (c *Case) IsCurrent(ch *Child) bool { return isCurrentAmong(c.Children, ch) }
+
+func isCurrentAmong(children []Child, ch *Child) bool {
+	current := currentAmong(children, ch.Name)
+	return current != nil && current.ID == ch.ID
+}
+
+// currentAmong returns the last child with a name that was not dropped, or nil.
+func currentAmong(children []Child, name string) *Child {
+	for i := len(children) - 1; i >= 0; i-- {
+		if ch := &children[i]; ch.Name == name && !ch.IsDropped {
+			return ch
+		}
+	}
+	return nil
+}
+
+// isCurrent is Case.IsCurrent under the rules of the decision. Before edition 3 no request replaced another.
+func (d *decider) isCurrent(ch *Child) bool {
+	if d.edition() < 3 {
+		return !ch.IsDropped
+	}
+	return d.c.IsCurrent(ch)
+}
+
+// isSetAside reports whether the case has acted on an answer of the child that was then undone, and no head has let the
+// case return. Until then, the child's later answers change nothing.
+func (d *decider) isSetAside(ch *Child) bool {
+	return d.edition() >= 3 && (ch.doubted > 0 || ch.isReturnDeclined)
+}
+
+// takesAnswerOf reports whether the case waits for a child, is moved by its ending and takes its values.
+func (d *decider) takesAnswerOf(ch *Child) bool { return d.isCurrent(ch) && !d.isSetAside(ch) }
+
+// Objects reports whether a child ended with an objection that still stands: no later request with its name was agreed.
+func (c *Case) Objects(ch *Child) bool {
+	at := slices.IndexFunc(c.Children, func(x Child) bool { return x.ID == ch.ID })
+	agrees := func(later Child) bool {
+		return later.Name == ch.Name && later.isAnswer(procedure.Done) && !later.IsSilent
+	}
+	return ch.isAnswer(procedure.Refused) && !slices.ContainsFunc(c.Children[at+1:], agrees)
+}
+
+// isAnswer reports whether a child has ended with an outcome of its own accord, and was not dropped.
+func (ch *Child) isAnswer(outcome procedure.Outcome) bool {
+	return ch.Outcome == outcome && !ch.IsDropped && !ch.isRecalled
+}
+
+// objection returns the last standing objection under a name, or under any name if that is "". It returns nil if there
+// is none, as it always does before rules edition 3.
+func (c *Case) objection(edition int, name string) *Child {
+	for i := len(c.Children) - 1; i >= 0 && edition >= 3; i-- {
+		if ch := &c.Children[i]; (name == "" || ch.Name == name) && ch.Outcome == procedure.Refused && c.Objects(ch) {
+			return ch
+		}
+	}
+	return nil
+}
+
+// asks reports whether the planned move makes a request: its condition is true, or that office's objection stands.
+func (d *decider) asks(ch *procedure.Child) (bool, error) {
+	if d.c.objection(d.edition(), ch.Name) != nil {
+		return true, nil
+	}
+	return d.evalGuard(ch.When)
+}
+
+// unitsToAsk returns the units among which the asker chooses. While an objection stands, that is the unit which
+// objected, or its successors, unless the district has taken the role from them.
+func (d *decider) unitsToAsk(ch *procedure.Child) []string {
+	bound := d.view.BoundUnits(d.m.Name, ch.At)
+	objection := d.c.objection(d.edition(), ch.Name)
+	if objection == nil {
+		return bound
+	}
+	objectors := append(d.view.Successors(objection.Unit), objection.Unit)
+	if objection.District != d.c.District && !slices.Contains(d.view.Continues(), objection.District) {
+		objectors = []string{objection.District + ":" + objection.Unit}
+	}
+	objectors = slices.DeleteFunc(objectors, func(unit string) bool { return !slices.Contains(bound, unit) })
+	if len(objectors) == 0 {
+		return bound
+	}
+	return objectors
+}
+
+// pickUnitToAsk chooses the unit that gets a request.
+func (d *decider) pickUnitToAsk(ch *procedure.Child) (string, error) {
+	units, named := d.unitsToAsk(ch), d.namedChildUnit(ch.Name)
+	if !slices.Contains(units, named) && slices.Contains(d.view.BoundUnits(d.m.Name, ch.At), named) {
+		reason := i18n.T("%s has objected, and only it can withdraw the objection; ask that unit again", d.unitTitle(units[0]))
+		return "", withArg(d.refuse(CodeNameTheUnit, reason, units...), "role", ch.At)
+	}
+	return d.pickUnit(units, named, "", ch.At)
+}
+
+// recallReplaced adds to the draft a notice for the open request that a new one with the same name replaces.
+func (d *decider) recallReplaced(e *Entry, name string) {
+	if earlier := currentAmong(d.c.Children, name); d.edition() >= 3 && earlier != nil && earlier.Open() {
+		e.Notices = append(e.Notices, ChildNotice{ID: earlier.ID, District: earlier.District})
+	}
+}
+
+// Child returns the answer under a name: a standing objection, or else how the current request ended. The values are
+// empty while that request is open.
+func (f *facts) Child(name string) (string, procedure.Outcome) {
+	ch := currentAmong(f.c.Children, name)
+	if objection := f.c.objection(f.edition, name); objection != nil && !f.readsOnlyCurrent {
+		ch = objection
+	}
+	if ch == nil {
+		return "", ""
+	}
+	return ch.EndState, ch.Outcome
+}
+
+// Outcomes returns the outcome of each name that has an answer, sorted by name.
+func (f *facts) Outcomes() []procedure.Outcome {
+	var names []string
+	for i := range f.c.Children {
+		names = append(names, f.c.Children[i].Name)
+	}
+	slices.Sort(names)
+	outcomes := make([]procedure.Outcome, 0, len(names))
+	for _, name := range slices.Compact(names) {
+		if _, outcome := f.Child(name); outcome != "" {
+			outcomes = append(outcomes, outcome)
+		}
+	}
+	return outcomes
+}
+
+// objectionObstacle refuses a migration to a version in which a standing objection could not be answered.
+func (d *decider) objectionObstacle(to *procedure.Machine) i18n.Text {
+	for i := range d.c.Children {
+		ch := &d.c.Children[i]
+		opens := func(s *procedure.State) bool {
+			return slices.ContainsFunc(s.Opens, func(x procedure.Child) bool { return x.Name == ch.Name })
+		}
+		if d.edition() >= 3 && d.c.Objects(ch) && !slices.ContainsFunc(to.States, opens) {
+			return i18n.T("an objection stands under «%s», and the new version has no such request", ch.Name)
+		}
+	}
+	return i18n.Text{}
+}
+
+// EventRequestReplaced is the engine's command that ends a wait for requests which were replaced before rules edition 3.
+// Like the events of corrections, it cannot be the name of a move.
+const EventRequestReplaced = "request.replaced"
+
+// AwaitsReplacedRequest reports whether an open case still waits for a request that was replaced before rules edition 3.
+// Any entry under that edition ends the wait, and [EventRequestReplaced] writes one. So the case goes on from the time of
+// that entry, and not from a time in the past at which nobody could act.
+func (c *Case) AwaitsReplacedRequest() bool { return !c.Ended() && c.awaitedReplacedRequest() != nil }
+
+func (c *Case) awaitedReplacedRequest() *Child {
+	if c.fold.knowsRounds {
+		return nil
+	}
+	for i := range c.Children {
+		if ch := &c.Children[i]; ch.Open() && !ch.IsDropped && !c.IsCurrent(ch) {
+			return ch
+		}
+	}
+	return nil
+}
+
+// requestReplaced decides EventRequestReplaced.
+func (d *decider) requestReplaced(now time.Time) error {
+	if d.edition() < 3 || !d.c.AwaitsReplacedRequest() {
+		return nil
+	}
+	e := d.draft(now, Notified)
+	e.Event = EventRequestReplaced
+	e.Child.ID = d.c.awaitedReplacedRequest().ID
+	return d.emit(e)
+}
+
+// beginRounds notes that the case has an entry under rules edition 3. endsWait is what AwaitsReplacedRequest was before it.
+func (c *Case) beginRounds(e *Entry, endsWait bool) {
+	c.fold.knowsRounds = true
+	if endsWait {
+		c.fold.notBefore = calendar.Later(c.fold.notBefore, e.At)
+	}
+}
+
+var textVoidObjection = i18n.T("another office's objection stands, and a new case would not carry it over; refuse or withdraw this case instead, or ask that office to reopen its answer")
