@@ -26,8 +26,9 @@ func (d *decider) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
 		code string
 		find func(*procedure.Machine) i18n.Text
 	}{
+		{"objection", d.objectionObstacle},
 		{"current_step", d.stepObstacle}, {"earlier_step", d.pastObstacle}, {"later_step", d.futureObstacle},
-		{"clock", d.clockObstacle}, {"data", d.dataObstacle}, {"move", d.moveObstacle}, {"objection", d.objectionObstacle},
+		{"clock", d.clockObstacle}, {"data", d.dataObstacle}, {"move", d.moveObstacle},
 	} {
 		if why := check.find(to); !why.IsZero() {
 			return check.code, why

@@ -311,3 +311,44 @@ func (o openCases) standing(t *testing.T, name string) standing {
 func timeLimitOf(c view.Clock) timeLimit {
 	return timeLimit{Due: c.Due, First: c.First, Running: c.Running, Paused: c.Paused, Overdue: c.Overdue}
 }
+
+// A request that 0.2.0 left open beside its successor is no longer awaited, and is recalled when its parent ends.
+func TestASecondRoundFinishesWithoutTheFirst(t *testing.T) {
+	f := loadFixture(t, openCasesFolder, sqliteBackend)
+	s := f.migrate(t, f.address)
+	i := start(t, f, s)
+	upgraded, err := i.eng.Now(t.Context())
+	must(t, err)
+	do := func(name, officer, event string) {
+		t.Helper()
+		cmd := engine.Command{Event: event}
+		if event == "agree" {
+			cmd.Documents = map[string]string{"opinion": engine.OnPaper}
+		}
+		_, err := i.as(officer).Do(t.Context(), f.want.Cases[name], cmd)
+		must(t, errors.Join(err, i.eng.RunOnce(t.Context())))
+	}
+
+	// This one had all its answers an hour before the upgrade. Its next step begins only now.
+	must(t, i.eng.RunOnce(t.Context()))
+	answered := i.read(t, "second-round-answered")
+	last := answered.Journal[len(answered.Journal)-1]
+	equal(t, "what the answered case waits for", answered.WaitsFor, nil)
+	if last.Effective != nil || !last.At.Equal(upgraded) {
+		t.Errorf("it moved at %v, effective %v, and the upgrade was at %v", last.At, last.Effective, upgraded)
+	}
+
+	equal(t, "the objection of the first round stands", i.read(t, "second-round").Children[0].ObjectionStands, true)
+	do("second-round.3", "quang", "agree")
+	do("second-round.4", "son", "agree")
+	for _, name := range []string{"second-round", "second-round-answered"} {
+		equal(t, "the first request of "+name, i.read(t, name+".2").State, "asked")
+		do(name, "giang", "grant")
+		equal(t, "that request after the grant", i.read(t, name+".2").State, "recalled")
+	}
+
+	// The silence of 0.2.0 has no mark, so the upgrade revives no objection.
+	equal(t, "the silenced objection stands", i.read(t, "objection-silenced").Children[0].ObjectionStands, false)
+	_, err = f.replay(t, s)
+	must(t, err)
+}

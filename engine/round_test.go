@@ -1,0 +1,146 @@
+package engine_test
+
+import (
+	"context"
+	"fmt"
+	"iter"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/record"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// The scenarios P20 and P21 in package enginetest have the rules of rounds and objections.
+
+func TestANewAnswerChangesTheParentOnlyIfItsHeadConfirms(t *testing.T) {
+	decline := engine.Command{Event: engine.Decline, Actor: "chi", At: march(4, 9), Values: map[string]string{engine.Reason: "the permit is right"}}
+	for name, x := range map[string]struct {
+		decision      engine.Command
+		answersBefore bool
+		state, ground string
+	}{
+		"confirmed after the answer":  {confirm("chi", march(4, 9)), true, "refused", "hẹp"},
+		"confirmed before the answer": {confirm("chi", march(4, 9)), false, "refused", "hẹp"},
+		"declined after the answer":   {decline, true, "sign", ""},
+		"declined before the answer":  {decline, false, "sign", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			// The added move would carry the case off at any answer.
+			f := newFamily(t, "      sign: {title: Ký", "      heard: {title: Có ý kiến | Heard, after: any child, to: refused}\n      sign: {title: Ký")
+			f.inChild(0, "agree", march(3, 9))
+			f.inChild(1, "agree", march(3, 9))
+			f.inChild(0, engine.Reopen, march(3, 10))
+			if x.answersBefore {
+				f.inChild(0, "object", march(3, 11))
+			}
+			if got := f.parent(); got.State != "sign" || len(got.Data) > 0 {
+				t.Fatalf("before the head has decided, the case is in %s with %+v", got.State, got.Data)
+			}
+			f.do("", x.decision)
+			if !x.answersBefore {
+				f.inChild(0, "object", march(4, 10))
+			}
+			got := f.CaseOf("ward", f.id)
+			if got.State != x.state || got.Values["ground"] != x.ground || !got.Children[0].ObjectionStands {
+				t.Errorf("in %s with %v and %+v", got.State, got.Values, got.Children[0])
+			}
+			f.CheckAudit()
+		})
+	}
+}
+
+func TestTheCaseShowsWhichRequestsCount(t *testing.T) {
+	f := newFamily(t,
+		`choose: [{when: "outcomes.all(o, o == 'done')", to: sign}, {to: refused}]`, `choose: [{when: "visits.ask > 5", to: refused}, {to: sign}]`,
+		"      sign: {title: Ký", "      again: {title: Hỏi lại | Ask again, sends_back: true, to: ask}\n      sign: {title: Ký",
+		"      recall: {", "      silence: {title: Im lặng | Silence, after: expiry, to: agreed}\n      recall: {")
+	f.inChild(0, "object", march(3, 9))
+	f.inChild(1, "agree", march(3, 9))
+	f.do("", engine.Command{Event: "again", Actor: "chi", At: march(3, 10)})
+	Must(t, f.Advance(t.Context(), march(9, 9)))
+
+	doc := f.CaseOf("ward", f.id)
+	for i, want := range [][3]bool{{true, false, true}, {true, false, false}, {false, true, false}, {false, true, false}} {
+		if ch := doc.Children[i]; [3]bool{ch.Replaced, ch.Silent, ch.ObjectionStands} != want {
+			t.Errorf("child %d is replaced: %t, silent: %t, and its objection stands: %t", i+1, ch.Replaced, ch.Silent, ch.ObjectionStands)
+		}
+	}
+	doc, err := f.In(i18n.EN).Within("ward").Case(t.Context(), f.id)
+	Must(t, err)
+	text := render.Text(doc, i18n.EN)
+	for _, want := range []string{"objected on 03/03/2026, and the objection stands", "done; no longer counts", "done, by silence"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("the case does not say %q:\n%s", want, text)
+		}
+	}
+	f.CheckAudit()
+}
+
+// silenceHider is a store whose logs say of no ending that it was silence, so that parents record an agreement.
+type silenceHider struct{ store.Store }
+
+func (s silenceHider) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
+	return func(yield func(store.Record, error) bool) {
+		for rec, err := range s.Store.Log(ctx, district, after) {
+			if e, _ := record.DecodeEntry(rec); err == nil && e.IsSilence {
+				e.IsSilence = false
+				var forged store.Record
+				forged, err = record.EncodeEntry([32]byte{}, &e)
+				rec.Bytes, rec.Hash = forged.Bytes, forged.Hash
+			}
+			if !yield(rec, err) {
+				return
+			}
+		}
+	}
+}
+
+func TestTheAuditCatchesSilenceThatIsRecordedAsAnAnswer(t *testing.T) {
+	s, now := memory.New(memory.Config{}), Monday
+	c := CityWith(t, engine.Config{Store: silenceHider{s}, Now: func() time.Time { return now }, Skew: -1}, ProcedureTexts["permit"])
+	now = now.Add(time.Minute)
+	parent := c.OpenNow()
+	c.Act(parent, "consult", "an")
+	Must(t, c.RunOnce(t.Context()))
+	now = march(9, 9)
+	// Another node ends the child, so that the first learns of it from the log.
+	other := OpenCity(t, engine.Config{Store: s, Now: func() time.Time { return now }, Skew: -1})
+	_, err := other.Within("police").Do(t.Context(), c.Row("ward", parent).Children[0].ID, engine.Command{Event: "agree", Actor: "dung"})
+	if RefusalCode(err) != "closed" {
+		t.Fatal(err)
+	}
+	Must(t, c.RunOnce(t.Context()))
+	if child := c.Row("ward", parent).Children[0]; child.EndState != "silent" || child.IsSilent {
+		t.Fatalf("the forgery failed: %+v", child)
+	}
+	v, err := audit.Store(t.Context(), s, nil)
+	Must(t, err)
+	if v.OK || !strings.Contains(v.FirstDiscrepancy.Message.EN, "silence") {
+		t.Errorf("%+v", v.FirstDiscrepancy)
+	}
+}
+
+func TestNoCaseMigratesAwayFromAnObjection(t *testing.T) {
+	edits := []string{`choose: [{when: "outcomes.all(o, o == 'done')", to: sign}, {to: refused}]`, `choose: [{when: "visits.ask > 5", to: refused}, {to: sign}]`}
+	f := newFamily(t, edits...)
+	f.inChild(0, "object", march(3, 9))
+	f.inChild(1, "agree", march(3, 9))
+	renamed := strings.NewReplacer(append(edits, "version: 1", "version: 2", "      fire: {", "      safety: {")...).Replace(works)
+	Must(t, ErrOf(admin.For(f.Client).Publish(t.Context(), engine.File{Name: "works.yaml", Text: []byte(renamed)})))
+	f.Load(Replaced(licenceWard("office", ", em: [boss]", nil), "licence: {version: 1}", "works: {version: 2}"))
+	Must(t, f.Advance(t.Context(), march(3, 10)))
+	doc, err := f.Within("ward").Migrate(t.Context(), engine.Migration{Procedure: "works", From: 1, To: 2, Reason: "renamed", Apply: true})
+	Must(t, err)
+	if shown := fmt.Sprintf("%+v", doc); f.parent().Version != 1 || !strings.Contains(shown, "Code:objection") {
+		t.Errorf("%s", shown)
+	}
+}
