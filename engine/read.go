@@ -106,7 +106,9 @@ func (c *call) addProcedure(ctx context.Context, d *describe.Case) error {
 	}
 	for i := range d.File.Children {
 		name := d.File.Children[i].Procedure
-		if child, err := c.registry.Procedure(ctx, name, 0); err == nil {
+		if opinion := d.Machine.Opinion(d.File.Children[i].Name); opinion != nil && opinion.Name == name {
+			d.ChildLabels[name] = c.labelsOf(opinion)
+		} else if child, err := c.registry.Procedure(ctx, name, 0); err == nil {
 			d.ChildLabels[name] = c.labelsOf(child.Machine)
 		} else if !errors.Is(err, ErrNotFound) { // an unpublished child has no labels
 			return err

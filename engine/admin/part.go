@@ -81,11 +81,14 @@ func (c partCheck) misfits(ctx context.Context, t *target, name string) (list []
 	return list, nil
 }
 
-// localParts returns the procedures that m may open in the district itself.
+// localParts returns the written procedures that m may open in the district itself.
 func localParts(l *lineage, m *procedure.Machine) (names []string) {
 	isLocal := func(unit string) bool { return !strings.Contains(unit, ":") }
 	for _, s := range m.States {
 		for _, ch := range s.Opens {
+			if ch.IsOpinion() {
+				continue
+			}
 			if ch.At == "" || slices.ContainsFunc(l.state.Timeline.Latest().BoundUnits(m.Name, ch.At), isLocal) {
 				names = appendNew(names, ch.Procedure)
 			}

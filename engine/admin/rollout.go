@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -36,6 +37,9 @@ type rollout struct {
 
 // findSubject finds the version of the procedure.
 func (r *rollout) findSubject(ctx context.Context) (err error) {
+	if parent, child := procedure.SplitOpinion(r.Procedure); child != "" {
+		return errs.New(errs.ErrInvalid, "an opinion comes with its procedure and is not adopted separately; name «%s» instead", parent)
+	}
 	if r.Version == 0 && !r.Cancel && !r.Withdraw {
 		versions, err := r.Registry.Node.Machines.Versions(ctx, r.Procedure)
 		if err != nil {

@@ -54,6 +54,9 @@ func (f *File) Check() []Fault {
 	c.checkBindings("roles.", f.Roles)
 	checkNames(&c, "procedures.", f.Procedures, func(p *Procedure) string { return p.Name })
 	for _, p := range f.Procedures {
+		if parent, _, isOpinion := strings.Cut(p.Name, "--"); isOpinion {
+			c.fault("procedures."+p.Name, "an opinion comes with its procedure and is not adopted separately; name «%s» instead", parent)
+		}
 		c.checkBindings("procedures."+p.Name+".roles.", p.Roles)
 		checkNames(&c, "procedures."+p.Name+".within.", p.Within, func(t *Tightening) string { return t.Name })
 	}

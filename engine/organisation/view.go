@@ -118,8 +118,10 @@ func (v *View) IsAbove(a, b string) bool {
 
 // BoundUnits returns the units that a role of a procedure is bound to, the default unit
 // first. The procedure's own binding takes precedence over the district's. A role written
-// rank@body needs no binding of its own; see [UnitsOfBody].
+// rank@body needs no binding of its own; see [UnitsOfBody]. An opinion, whose procedure is named
+// PARENT--NAME, has the bindings of its parent.
 func (v *View) BoundUnits(procedure, role string) []string {
+	procedure, _, _ = strings.Cut(procedure, "--")
 	_, body, hasBody := strings.Cut(role, "@")
 	for _, owner := range [...]string{procedure, ""} {
 		if units := v.bindings.find(owner, role); units != nil {

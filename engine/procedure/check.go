@@ -46,7 +46,13 @@ func (c *compiler) checkHeader() {
 	default:
 		c.fault("C01 language", "language", strconv.Itoa(d.Language))
 	}
-	c.checkSlug("procedure", d.Name, "-")
+	switch {
+	case c.isDerived:
+	case strings.Contains(d.Name, opinionSeparator):
+		c.fault("C10 derived", "procedure")
+	default:
+		c.checkSlug("procedure", d.Name, "-")
+	}
 	if d.Version < 1 {
 		c.fault("C04", "version", "version", wantCount)
 	}
@@ -218,9 +224,14 @@ func (c *compiler) checkNames() {
 		for _, m := range s.Moves {
 			event("states."+s.Name+".moves."+m.Event, m.Event, reservedEvents...)
 		}
-		for _, o := range s.Opens {
-			child("states."+s.Name+".opens."+o.Name, o.Name)
+		for i, o := range s.Opens {
 			childCount++
+			isFirstInState := !slices.ContainsFunc(s.Opens[:i], func(other ChildDef) bool { return other.Name == o.Name })
+			first := d.child(o.Name)
+			if isFirstInState && first != &s.Opens[i] && first.Procedure == "" && o.Procedure == "" {
+				continue // several states may ask for the same opinion
+			}
+			child("states."+s.Name+".opens."+o.Name, o.Name)
 		}
 	}
 	event := newNamespace()

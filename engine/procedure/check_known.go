@@ -200,6 +200,9 @@ func (r knownCheck) checkAllowance(path string, a Allowance, known nameSet) {
 
 // checkChild checks the values that a child's opening requires from its parent.
 func (r knownCheck) checkChild(path string, o Child, known nameSet) {
+	if o.IsOpinion() {
+		return // it requires none
+	}
 	d := r.c.children(o.Procedure)
 	if d == nil || d.Open == nil {
 		return // C34

@@ -94,6 +94,13 @@ func (c *compiler) checkChildren() {
 			if o.At != "" {
 				c.checkRoleName(path+".at", o.At)
 			}
+			if o.Procedure == "" && !c.isUnreadable(path+".procedure") {
+				c.checkOpinion(path, o)
+				continue
+			}
+			if o.Within != (Limit{}) || o.Silence != "" {
+				c.fault("C34 written", path)
+			}
 			declared := true
 			for _, p := range o.With {
 				declared = (p.From == PassesTrue || c.checkNeed(path+".with."+p.To, p.From)) && declared
@@ -185,7 +192,7 @@ func (c *compiler) opensTransitively(d *Definition, name string, seen map[string
 			if o.Procedure == name {
 				return true
 			}
-			if seen[o.Procedure] {
+			if o.Procedure == "" || seen[o.Procedure] { // an opinion opens nothing
 				continue
 			}
 			seen[o.Procedure] = true

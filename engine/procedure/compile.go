@@ -24,6 +24,7 @@ type compiler struct {
 	faults     []Fault
 	readFaults []Fault   // found earlier, by the reader of the file
 	guards     *guardEnv // nil: guards are ignored
+	isDerived  bool      // def is that of an opinion, whose name no written procedure may have
 	m          *Machine
 }
 
@@ -42,19 +43,26 @@ func Compile(d *Definition, lookup func(name string) *Definition, readFaults ...
 		lookup = func(string) *Definition { return nil }
 	}
 	c := &compiler{def: d, children: lookup, readFaults: readFaults}
+	return c.compile()
+}
+
+func (c *compiler) compile() (*Machine, []Fault) {
 	c.checkHeader()
 	c.checkNames()
 	c.checkClocks()
 	c.checkStates()
 	c.checkMoves()
-	c.guards = newGuardEnv(d, lookup)
+	c.guards = newGuardEnv(c.def, c.children)
 	c.build()
 	c.checkChildren()
-	if !slices.ContainsFunc(slices.Concat(c.faults, readFaults), Fault.breaksGraph) {
+	if !slices.ContainsFunc(slices.Concat(c.faults, c.readFaults), Fault.breaksGraph) {
 		c.checkGraph()
 	}
+	if !hasErrors(c.faults) && !hasErrors(c.readFaults) {
+		c.buildOpinions()
+	}
 	faults := sortFaults(c.faults)
-	if hasErrors(faults) || hasErrors(readFaults) {
+	if hasErrors(faults) || hasErrors(c.readFaults) {
 		return nil, faults
 	}
 	c.m.computeHashes()
@@ -175,7 +183,8 @@ func (c *compiler) buildState(def *StateDef) *State {
 	}
 	for _, o := range sortedByName(def.Opens, func(o ChildDef) string { return o.Name }) {
 		s.Opens = append(s.Opens, Child{
-			Name: o.Name, Procedure: o.Procedure, At: o.At,
+			Name: o.Name, Procedure: cmp.Or(o.Procedure, opinionName(c.def.Name, o.Name)), At: o.At,
+			Within: normaliseLimit(o.Within), Silence: o.Silence,
 			When: c.buildGuard(path+".opens."+o.Name+".when", o.When),
 			With: sortedPairs(o.With), Returns: sortedPairs(o.Returns),
 		})

@@ -130,8 +130,10 @@ type StateDef struct {
 // ChildDef is a [Child] as written in the file.
 type ChildDef struct {
 	Name      string
-	Procedure string
+	Procedure string // "" for an opinion
 	At        string
+	Within    Limit  // of an opinion
+	Silence   string // "agrees" if an opinion that is not given in time counts as agreement
 	When      string
 	With      []Pair // from a name of this procedure to one of the child
 	Returns   []Pair // from a field of the child to one of this procedure

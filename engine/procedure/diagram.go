@@ -22,6 +22,9 @@ func (s *State) label(m *Machine, lang i18n.Lang) []string {
 	}
 	for _, c := range s.Opens {
 		line := i18n.T("child %s: %s", c.Name, c.Procedure).In(lang)
+		if c.IsOpinion() {
+			line = i18n.T("asks %s for an opinion within %s", m.Role(c.At).Title, c.Within.Text()).In(lang)
+		}
 		if c.When != nil {
 			line += " [" + c.When.Text().In(lang) + "]"
 		}

@@ -36,6 +36,8 @@
 //	             "task": NAME, "waits_for": WORD, "warn_at": [warning], "within": [guarded]}      a stated wait has no "within"
 //	          | {"outcome": WORD}
 //	child     = {"at": ROLE, "procedure": NAME, "returns": {OWN: FIELD}, "when": CEL, "with": {NAME: OWN}}
+//	          | {"at": ROLE, "follows": "opinion-1", "procedure": PARENT"--"NAME, "silence": "agrees", "when": CEL,
+//	             "with": {NAME: OWN}, "within": limit}
 //	move      = {"after": trigger, "at_most": INT, "branches": [branch], "by": [WHO], "extends": {CLOCK: limit},
 //	             "issues": [SLIP], "needs": [NAME or NAME"?"], "not_by": [EVENT], "suspends": limit | true,
 //	             "take_back": false, "when": CEL}

@@ -139,7 +139,7 @@ func (w *guardCheck) childValues(name, field string) []string {
 			if o.Name != name {
 				continue
 			}
-			d := w.c.children(o.Procedure)
+			d := w.c.def.definitionOf(&o, w.c.children)
 			if d == nil {
 				return nil
 			}

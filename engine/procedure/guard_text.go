@@ -61,7 +61,7 @@ func guardTitles(d *Definition, children func(string) *Definition) map[string]i1
 	for _, s := range d.States {
 		all["visits."+s.Name] = cmp.Or(s.Title, s.Duty)
 		for _, o := range s.Opens {
-			if child := children(o.Procedure); child != nil {
+			if child := d.definitionOf(&o, children); child != nil {
 				all["children."+o.Name] = child.Title
 			}
 		}

@@ -90,13 +90,19 @@ func (s *State) form() object {
 
 func (c Child) form() object {
 	pair := func(p Pair) (string, any) { return p.To, p.From }
-	return compact(object{
+	o := compact(object{
 		"procedure": c.Procedure,
 		"at":        c.At,
+		"silence":   c.Silence,
 		"when":      c.When.source(),
 		"with":      objectOf(c.With, pair),
 		"returns":   objectOf(c.Returns, pair),
 	})
+	if c.IsOpinion() {
+		o["follows"] = opinionTemplate
+		o["within"] = c.Within.form()
+	}
+	return o
 }
 
 func (m *Move) form() object {

@@ -27,6 +27,7 @@ type Machine struct {
 	Open       *Move   // opens a case; its Event is OpenEvent
 	LoopPolicy *LoopPolicy
 	States     []*State
+	Opinions   []*Machine // the procedures that are derived from its opinions
 
 	// Confidential hides a case from everybody who does not work on it, whatever their rank.
 	Confidential bool
@@ -82,8 +83,10 @@ type State struct {
 // Child is a child case that a state opens on entry.
 type Child struct {
 	Name      string
-	Procedure string
+	Procedure string // PARENT--NAME for an opinion
 	At        string // role whose unit first holds the child; "" uses the child's own binding
+	Within    Limit  // of an opinion
+	Silence   string // "agrees" if an opinion that is not given in time counts as agreement
 	When      *Guard
 	With      []Pair // from a name of this procedure to one of the child, sorted by To
 	Returns   []Pair // from a field of the child to one of this procedure, sorted by To

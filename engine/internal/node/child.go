@@ -87,7 +87,11 @@ func (n *Node) createChild(ctx context.Context, parentKey, key store.Key, req *c
 	if number.Count > 0 {
 		number.Series += state.LossBefore(register.EndOfLog).ChildMark(parent.Case.Opened)
 	}
-	res, err := n.execute(ctx, Request{Key: key, At: at, Open: child, Procedure: req.Procedure, Number: number}, cmd, private)
+	opening := Request{Key: key, At: at, Open: child, Procedure: req.Procedure, Number: number}
+	if isOpinion(req.Procedure) {
+		opening.Version = parent.Case.Version
+	}
+	res, err := n.execute(ctx, opening, cmd, private)
 	if err == nil && res.Refusal != nil {
 		return res.Refusal
 	}
@@ -317,8 +321,12 @@ func committedTo(e *casefile.Entry, values []store.PrivateValue) (found []store.
 }
 
 // acceptedFrom returns the first instant, not before from, at which the child's district runs
-// a version of the child's procedure that applies. It returns zero if there is none yet.
+// a version of the child's procedure that applies. It returns zero if there is none yet. An opinion
+// is never adopted, so the parent's own district accepts it at once.
 func (n *Node) acceptedFrom(ctx context.Context, req *casefile.ChildRequest, from time.Time) (time.Time, error) {
+	if isOpinion(req.Procedure) && !req.InOtherDistrict {
+		return from, nil
+	}
 	state, err := n.Districts.Get(ctx, req.District)
 	if err != nil && !errors.Is(err, ErrNoDistrict) {
 		return time.Time{}, err

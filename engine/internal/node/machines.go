@@ -25,6 +25,7 @@ type Machines struct {
 	byIdentity map[string]Published    // in the latest wording
 	byWording  map[[2]string]Published // by identity and wording, if that is an earlier one
 	identities map[versionKey]string
+	opinions   map[string]opinionKey  // by the identity of the derived procedure
 	byFileHash map[[32]byte]Published // those published by this process
 	listed     []Listed               // the result of List for the first listedDefs of defs
 	listedDefs int
@@ -36,7 +37,10 @@ type versionKey struct {
 }
 
 func newMachines(s store.Definitions) *Machines {
-	return &Machines{store: s, byIdentity: map[string]Published{}, byWording: map[[2]string]Published{}, identities: map[versionKey]string{}, byFileHash: map[[32]byte]Published{}}
+	return &Machines{
+		store: s, byIdentity: map[string]Published{}, byWording: map[[2]string]Published{}, identities: map[versionKey]string{},
+		opinions: map[string]opinionKey{}, byFileHash: map[[32]byte]Published{},
+	}
 }
 
 // forget drops what was read from the store. An identity may come back in another wording.
@@ -49,6 +53,7 @@ func (m *Machines) forget() {
 	clear(m.byIdentity)
 	clear(m.byWording)
 	clear(m.identities)
+	clear(m.opinions)
 	clear(m.byFileHash)
 }
 
@@ -126,8 +131,13 @@ func (m *Machines) Worded(ctx context.Context, identity, wording string) (Publis
 		return found, nil
 	}
 	all, err := m.definitions(ctx)
+	if err != nil {
+		return latest, err
+	}
 	found = latest
-	if i := slices.IndexFunc(all, func(d store.Definition) bool { return d.Identity == identity && d.Wording == wording }); i >= 0 && err == nil {
+	if latest.IsOpinion() {
+		found, err = wordedOpinion(all, latest, wording)
+	} else if i := slices.IndexFunc(all, func(d store.Definition) bool { return d.Identity == identity && d.Wording == wording }); i >= 0 {
 		found, err = compileStored(all, i)
 	}
 	if err != nil {
@@ -166,6 +176,13 @@ func (m *Machines) get(ctx context.Context, identity string) (Published, error) 
 	if found := m.cached(identity); found.Machine != nil {
 		return found, nil
 	}
+	if key, isKnown := m.knownOpinion(identity); isKnown {
+		parent, err := m.get(ctx, key.parent)
+		if err != nil {
+			return Published{}, err
+		}
+		return parent.opinion(key.child)
+	}
 	all, err := m.definitions(ctx)
 	if err != nil {
 		return Published{}, err
@@ -175,7 +192,7 @@ func (m *Machines) get(ctx context.Context, identity string) (Published, error) 
 			return m.compileAndCache(all, i)
 		}
 	}
-	return Published{}, fmt.Errorf("procedure of identity %q: %w", identity, store.ErrNotFound)
+	return m.searchOpinion(ctx, identity)
 }
 
 // Compile compiles all[i] against the children published before it. all is in the order of
@@ -190,8 +207,15 @@ func compile(all []store.Definition, i int) (Published, error) {
 	return Published{found, def, faults}, faults.Err()
 }
 
-// Find returns a version of a procedure, or store.ErrNotFound.
+// Find returns a version of a procedure, or store.ErrNotFound. It also finds the procedure of an opinion.
 func (m *Machines) Find(ctx context.Context, name string, number int) (Published, error) {
+	if parentName, child := procedure.SplitOpinion(name); child != "" {
+		parent, err := m.Find(ctx, parentName, number)
+		if err != nil {
+			return Published{}, err
+		}
+		return parent.opinion(child)
+	}
 	key := versionKey{name, number}
 	m.mu.RLock()
 	identity := m.identities[key]
@@ -215,16 +239,28 @@ func (m *Machines) Find(ctx context.Context, name string, number int) (Published
 }
 
 // Confidential returns the names of the procedures that have a confidential version, sorted, and whether one of
-// them has an ordinary version too.
+// them has an ordinary version too. Their opinions are among them.
 func (m *Machines) Confidential(ctx context.Context) (names []string, isMixed bool, err error) {
 	list, err := m.List(ctx)
+	if err != nil {
+		return nil, false, err
+	}
 	for i := range list {
-		if list[i].Confidential {
-			names = append(names, list[i].Name)
+		if !list[i].Confidential {
+			continue
+		}
+		version, err := m.Get(ctx, list[i].Identity)
+		if err != nil {
+			return nil, false, err
+		}
+		names = append(names, version.Name)
+		for _, opinion := range version.Opinions {
+			names = append(names, opinion.Name)
 		}
 	}
 	isMixed = slices.ContainsFunc(list, func(v Listed) bool { return !v.Confidential && slices.Contains(names, v.Name) })
-	return slices.Compact(names), isMixed, err
+	slices.Sort(names)
+	return slices.Compact(names), isMixed, nil
 }
 
 // Listed is a stored version as a list shows it.

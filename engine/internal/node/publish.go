@@ -234,13 +234,13 @@ func (p *publication) visit(f source.File) (Published, error) {
 	return published, checkLocked(p.existing, p.pending[len(p.pending)-1:])
 }
 
-// childProcedures returns the distinct procedures of a machine's children, in the order of
-// its states.
+// childProcedures returns the distinct written procedures of a machine's children, in the
+// order of its states.
 func childProcedures(m *procedure.Machine) []string {
 	var names []string
 	for _, s := range m.States {
 		for i := range s.Opens {
-			if name := s.Opens[i].Procedure; !slices.Contains(names, name) {
+			if name := s.Opens[i].Procedure; !s.Opens[i].IsOpinion() && !slices.Contains(names, name) {
 				names = append(names, name)
 			}
 		}

@@ -355,9 +355,11 @@ func (a *audit) auditDefinitions() error {
 		case m.Wording != d.Wording:
 			return fail(journal.Differs("wording", d.Wording, m.Wording))
 		}
-		a.machines[m.Identity] = m
 		a.versions[version{d.Procedure, d.Version}] = m.Identity
-		a.wordings[[2]string{m.Identity, m.Wording}] = true
+		for _, known := range append([]*procedure.Machine{m}, m.Opinions...) {
+			a.machines[known.Identity] = known
+			a.wordings[[2]string{known.Identity, known.Wording}] = true
+		}
 	}
 	return nil
 }

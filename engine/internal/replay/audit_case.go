@@ -223,7 +223,8 @@ func (ca *caseAudit) auditOpening(e *casefile.Entry) error {
 	if ca.m = ca.inWording(o.Identity, o.Wording); ca.m == nil {
 		return ca.discrepancy(e.Seq, missingDefinition(o.Procedure, o.Identity))
 	}
-	if !slices.Contains(ca.state.Timeline.VersionsBefore(ca.m.Name, e.At), ca.m.Version) {
+	adopted, _ := procedure.SplitOpinion(ca.m.Name) // an opinion comes with its parent
+	if !slices.Contains(ca.state.Timeline.VersionsBefore(adopted, e.At), ca.m.Version) {
 		return ca.discrepancy(e.Seq, i18n.T("it was opened under version %d, which the district had never run", ca.m.Version))
 	}
 	ca.c.Key = o.Key

@@ -3,6 +3,7 @@ package tenant
 import (
 	"context"
 	"errors"
+	"slices"
 	"strconv"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -50,16 +51,26 @@ func (r *Registry) Procedure(ctx context.Context, name string, version int) (nod
 	missing := i18n.T("the store has no version %d of procedure «%s»", version, name)
 	if version == 0 {
 		missing = i18n.T("the store has no procedure «%s»", name)
-		versions, err := r.Node.Machines.Versions(ctx, name)
-		if err != nil {
+		var err error
+		if version, err = r.highestVersion(ctx, name); err != nil {
 			return node.Published{}, Wrap(err)
-		}
-		if len(versions) > 0 {
-			version = versions[len(versions)-1]
 		}
 	}
 	p, err := r.Node.Machines.Find(ctx, name, version)
 	return p, NotFound(err, &errs.Error{Kind: errs.ErrNotFound, Message: missing, Noun: errs.NounProcedure})
+}
+
+// highestVersion returns the highest published version of a procedure, or 0. That of an opinion is the highest
+// version of its parent that asks for it.
+func (r *Registry) highestVersion(ctx context.Context, name string) (int, error) {
+	parent, _ := procedure.SplitOpinion(name)
+	versions, err := r.Node.Machines.Versions(ctx, parent)
+	for _, version := range slices.Backward(versions) {
+		if _, err := r.Node.Machines.Find(ctx, name, version); !errors.Is(err, store.ErrNotFound) {
+			return version, err
+		}
+	}
+	return 0, err
 }
 
 // Procedures returns the procedures that a district runs, sorted by name, in the version that new cases get.

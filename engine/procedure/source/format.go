@@ -217,6 +217,10 @@ func formatState(s procedure.StateDef) (f form) {
 		var child form
 		child.set("procedure", scalar(c.Procedure))
 		child.set("at", scalar(c.At))
+		if c.Within != (procedure.Limit{}) {
+			child.set("within", formatLimit(c.Within))
+		}
+		child.set("silence", scalar(c.Silence))
 		child.set("when", scalar(c.When))
 		child.set("with", formatPairs(c.With))
 		child.set("returns", formatPairs(c.Returns))

@@ -157,7 +157,7 @@ func hintFor(d *procedure.Definition, f procedure.Fault, broken map[string]bool)
 		return didYouMean(f.Args[0], candidates(d, f))
 	case f.Code == "C04" && !strings.Contains(f.Args[1], " | "): // a list of the valid words
 		return didYouMean(f.Args[0], strings.Split(f.Args[1], ", "))
-	case f.Code == "C34" && broken[f.Args[0]]:
+	case f.Code == "C34" && f.Cause == "missing" && broken[f.Args[0]]:
 		return hintChild
 	case f.Code == "C43" && broken[f.Args[0]]:
 		return hintSupplier

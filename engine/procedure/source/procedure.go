@@ -317,6 +317,8 @@ func childKeys(c *procedure.ChildDef, name string) mapping {
 	return mapping{
 		key("procedure", word(&c.Procedure)),
 		key("at", word(&c.At)),
+		key("within", decodeFunc(func(r *reader, n *node, path string) { c.Within, _ = r.limit(n, path, wantLimit) })),
+		key("silence", word(&c.Silence)),
 		key("when", guard(&c.When)),
 		key("with", with(&c.With, (*reader).pairs)),
 		key("returns", with(&c.Returns, (*reader).pairs)),

@@ -1,0 +1,207 @@
+package procedure
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+const (
+	// opinionTemplate names the template from which an opinion is derived. Cases are pinned to what it yields, so
+	// its rules and its texts must never change. A change needs a new template.
+	opinionTemplate = "opinion-1"
+	// opinionSeparator stands between the parent's name and the child's in the name of a derived procedure.
+	opinionSeparator = "--"
+	// opinionDocument is the written answer.
+	opinionDocument = "opinion"
+	// silenceAgrees is the only value of the key silence.
+	silenceAgrees = "agrees"
+)
+
+// SplitOpinion splits the name of an opinion's procedure, PARENT--NAME, into the parent's procedure and the name
+// of the child. Any other name is returned as it is, with an empty child.
+func SplitOpinion(name string) (parent, child string) {
+	parent, child, _ = strings.Cut(name, opinionSeparator)
+	return parent, child
+}
+
+// IsOpinion reports whether the procedure was derived from an opinion that another procedure asks for.
+func (m *Machine) IsOpinion() bool { return strings.Contains(m.Name, opinionSeparator) }
+
+// IsOpinion reports whether the child is an opinion, whose procedure is derived and not written.
+func (c *Child) IsOpinion() bool { return strings.Contains(c.Procedure, opinionSeparator) }
+
+// Opinion returns the derived procedure of the child with a name, or nil if that child is no opinion.
+func (m *Machine) Opinion(child string) *Machine {
+	for _, opinion := range m.Opinions {
+		if opinion.Name == opinionName(m.Name, child) {
+			return opinion
+		}
+	}
+	return nil
+}
+
+// Opinion returns the derived definition of the child with a name, or nil if that child is no opinion.
+func (d *Definition) Opinion(child string) *Definition {
+	if o := d.child(child); o != nil && o.Procedure == "" {
+		return d.deriveOpinion(o)
+	}
+	return nil
+}
+
+func opinionName(parent, child string) string { return parent + opinionSeparator + child }
+
+// child returns the first declaration of the child with a name, or nil.
+func (d *Definition) child(name string) *ChildDef {
+	for i := range d.States {
+		if o := find(d.States[i].Opens, func(o ChildDef) bool { return o.Name == name }); o != nil {
+			return o
+		}
+	}
+	return nil
+}
+
+// definitionOf returns the definition of a child, derived or written. It returns nil if lookup does not know it.
+func (d *Definition) definitionOf(o *ChildDef, lookup func(string) *Definition) *Definition {
+	if o.Procedure == "" {
+		return d.deriveOpinion(o)
+	}
+	return lookup(o.Procedure)
+}
+
+// deriveOpinion fills in the template. The dates of the parent's rules are left out, because a case that has
+// outlived them must still be able to ask.
+func (d *Definition) deriveOpinion(o *ChildDef) *Definition {
+	role := Named{o.At, i18n.Verbatim(o.At)}
+	if declared := findNamed(d.Roles, o.At); declared != nil {
+		role = *declared
+	}
+	title := i18n.Text{
+		VI: "Ý kiến của " + role.Title.VI + " về «" + d.Title.VI + "»",
+		EN: "Opinion of «" + role.Title.EN + "» on «" + d.Title.EN + "»",
+	}
+	within := AllowanceDef{Limits: []LimitDef{{Limit: o.Within}}}
+	clock := ClockDef{Name: "answer", Title: i18n.Text{VI: "Thời hạn trả lời", EN: "Time limit to answer"}, Basis: d.Legal.Basis, Within: within}
+	if allowsPercent(within.Limits) {
+		clock.WarnAt = []Warning{{Percent: 75}}
+	}
+	opinion := &Definition{
+		Language:     d.Language,
+		Name:         opinionName(d.Name, o.Name),
+		Version:      d.Version,
+		Title:        title,
+		Legal:        Legal{Basis: d.Legal.Basis, Decision: d.Legal.Decision, Source: d.Legal.Source, Unverified: d.Legal.Unverified},
+		Sector:       d.Sector,
+		Confidential: d.Confidential,
+		Roles:        []Named{role},
+		Documents:    []Document{{Name: opinionDocument, Title: i18n.Text{VI: "Văn bản trả lời", EN: "Written opinion"}}},
+		Clocks:       []ClockDef{clock},
+		Open:         &MoveDef{Title: i18n.Text{VI: "Đề nghị cho ý kiến", EN: "Ask for an opinion"}, By: []string{ByParent}, To: "asked"},
+		States:       opinionStates(o, within),
+	}
+	for _, p := range o.With {
+		opinion.declarePassed(d, p)
+	}
+	if !slices.ContainsFunc(d.States, func(s StateDef) bool { return s.NationalStatus != 0 }) {
+		for i := range opinion.States {
+			opinion.States[i].NationalStatus = 0
+		}
+	}
+	return opinion
+}
+
+func opinionStates(o *ChildDef, within AllowanceDef) []StateDef {
+	written := Need{Name: opinionDocument, Optional: true}
+	asked := StateDef{
+		Name: "asked", Owner: o.At, Duty: i18n.Text{VI: "Nghiên cứu, cho ý kiến", EN: "Study the request and give an opinion"}, Within: within, NationalStatus: 4,
+		Moves: []MoveDef{
+			{Event: "agree", Title: i18n.Text{VI: "Đồng ý", EN: "Agree"}, Needs: []Need{written}, To: "agreed"},
+			{Event: "object", Title: i18n.Text{VI: "Không đồng ý", EN: "Object"}, Needs: []Need{{Name: NeedReason}, written}, To: "objected"},
+			{Event: "recall", Title: i18n.Text{VI: "Không cần ý kiến nữa", EN: "No longer needed"}, By: []string{ByParent}, To: "recalled"},
+		},
+	}
+	ends := []StateDef{
+		{Name: "agreed", Title: i18n.Text{VI: "Đã đồng ý", EN: "Agreed"}, Outcome: Done, NationalStatus: 10},
+		{Name: "objected", Title: i18n.Text{VI: "Không đồng ý", EN: "Objected"}, Outcome: Refused, NationalStatus: 8},
+		{Name: "recalled", Title: i18n.Text{VI: "Đã thu hồi", EN: "Recalled"}, Outcome: Cancelled, NationalStatus: 8},
+	}
+	if o.Silence == silenceAgrees {
+		silence := MoveDef{Event: "silence", Title: i18n.Text{VI: "Hết hạn không trả lời, coi như đồng ý", EN: "Silence is agreement"}, After: &Trigger{Kind: TriggerExpiry}, To: "silent"}
+		asked.Moves = append(asked.Moves, silence)
+		ends = append(ends, StateDef{Name: "silent", Title: i18n.Text{VI: "Coi như đồng ý vì không trả lời", EN: "Agreed by silence"}, Outcome: Done, NationalStatus: 10})
+	}
+	return append([]StateDef{asked}, ends...)
+}
+
+// declarePassed declares a document or field that the parent passes to an opinion. The opening does not require it,
+// so a value that the parent lacks cannot keep the office from being asked.
+func (d *Definition) declarePassed(parent *Definition, p Pair) {
+	if f := parent.field(p.From); f != nil {
+		d.Data = append(d.Data, Field{Name: p.To, Title: f.Title, Type: f.Type, Values: f.Values, Titles: f.Titles, Personal: f.Personal})
+	}
+	if doc := find(parent.Documents, func(doc Document) bool { return doc.Name == p.From }); doc != nil {
+		d.Documents = append(d.Documents, Document{Name: p.To, Title: doc.Title})
+	}
+	d.Open.Needs = append(d.Open.Needs, Need{Name: p.To, Optional: true})
+}
+
+// checkOpinion checks the declaration of a child without a procedure.
+func (c *compiler) checkOpinion(path string, o *ChildDef) {
+	isMissing := func(key string, isGiven bool) bool { return !isGiven && !c.isUnreadable(path+"."+key) }
+	hasLimit := o.Within != Limit{}
+	switch {
+	case isMissing("at", o.At != "") || isMissing("within", hasLimit):
+		c.fault("C34 incomplete", path)
+	case len(o.Returns) > 0:
+		c.fault("C34 opinion", path+".returns")
+	case !o.asksLike(c.def.child(o.Name)):
+		c.fault("C34 differs", path, o.Name)
+	}
+	if o.Within.Until != "" {
+		c.fault("C04", path+".within", o.Within.String(), wantLimit)
+	} else if hasLimit {
+		c.checkLimit(path+".within", o.Within)
+	}
+	if o.Silence != "" {
+		checkOneOf(c, path+".silence", o.Silence, []string{silenceAgrees})
+	}
+	for i, p := range o.With {
+		at := path + ".with." + p.To
+		c.checkSlug(at, p.To, "_")
+		c.checkNeed(at, p.From)
+		if slices.Contains([]string{opinionDocument, NeedReason, NeedLacks}, p.To) {
+			c.fault("C10 reserved", at)
+		} else if slices.ContainsFunc(o.With[:i], func(q Pair) bool { return q.To == p.To }) {
+			c.fault("C10", at)
+		}
+	}
+}
+
+// asksLike reports whether two declarations of an opinion yield the same procedure. Their guards may differ.
+func (o *ChildDef) asksLike(other *ChildDef) bool {
+	return o.At == other.At && o.Silence == other.Silence && normaliseLimit(o.Within) == normaliseLimit(other.Within) &&
+		slices.Equal(sortedPairs(o.With), sortedPairs(other.With))
+}
+
+// buildOpinions compiles the derived procedures of a definition that has no errors. checkOpinion should have found
+// whatever could be wrong with them; anything else is reported at the declaration.
+func (c *compiler) buildOpinions() {
+	for _, s := range c.m.States {
+		for _, o := range s.Opens {
+			if !o.IsOpinion() || c.m.Opinion(o.Name) != nil {
+				continue
+			}
+			derived := &compiler{def: c.def.Opinion(o.Name), children: c.children, isDerived: true}
+			opinion, faults := derived.compile()
+			for _, f := range faults {
+				f.Path = "states." + s.Name + ".opens." + o.Name
+				c.add(f)
+			}
+			if opinion != nil {
+				c.m.Opinions = append(c.m.Opinions, opinion)
+			}
+		}
+	}
+	c.m.Opinions = sortedByName(c.m.Opinions, func(m *Machine) string { return m.Name })
+}
