@@ -106,8 +106,8 @@ func (c *call) addProcedure(ctx context.Context, d *describe.Case) error {
 	}
 	for i := range d.File.Children {
 		name := d.File.Children[i].Procedure
-		if opinion := d.Machine.Opinion(d.File.Children[i].Name); opinion != nil && opinion.Name == name {
-			d.ChildLabels[name] = c.labelsOf(opinion)
+		if labels := c.opinionLabels(d, name); labels != nil {
+			d.ChildLabels[name] = labels
 		} else if child, err := c.registry.Procedure(ctx, name, 0); err == nil {
 			d.ChildLabels[name] = c.labelsOf(child.Machine)
 		} else if !errors.Is(err, ErrNotFound) { // an unpublished child has no labels
@@ -115,6 +115,22 @@ func (c *call) addProcedure(ctx context.Context, d *describe.Case) error {
 		}
 	}
 	return nil
+}
+
+// opinionLabels returns the labels of an opinion's procedure in the versions that a case has had, the present one
+// first. It returns nil for a written procedure.
+func (c *call) opinionLabels(d *describe.Case, name string) (labels *describe.Labels) {
+	_, child := procedure.SplitOpinion(name)
+	for _, m := range append(slices.Clip(d.Former), d.Machine) {
+		switch opinion := m.Opinion(child); {
+		case opinion == nil:
+		case labels == nil:
+			labels = c.labelsOf(opinion)
+		default:
+			labels = c.labelsOf(opinion).Or(labels)
+		}
+	}
+	return labels
 }
 
 // formerVersions returns the versions that a case has migrated from, each in the wording that the case had then.

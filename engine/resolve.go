@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/match"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
+	"github.com/motcua/motcua/engine/procedure"
 )
 
 // Scope limits where a name is looked up, besides the client's district. An empty field does not
@@ -182,7 +183,8 @@ func (c *call) resolve(ctx context.Context, noun Noun, district, procedure, type
 // isID reports whether a text must be taken as an id. That is the usual case, and cheap to see.
 func (c *call) isID(ctx context.Context, noun Noun, district, typed string) (bool, error) {
 	if noun == NounProcedure {
-		if versions, err := c.node.Machines.Versions(ctx, typed); err != nil || len(versions) > 0 {
+		stored, _ := procedure.SplitOpinion(typed)
+		if versions, err := c.node.Machines.Versions(ctx, stored); err != nil || len(versions) > 0 {
 			return true, tenant.Wrap(err)
 		}
 	}

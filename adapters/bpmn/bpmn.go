@@ -117,7 +117,11 @@ func (g *drawing) say(msg i18n.Msg, args ...any) string {
 func (g *drawing) columnOf(s *procedure.State) *column {
 	c := &column{state: s, notes: []string{s.Duty.In(g.lang), g.say("Limit: %s", s.Within.Text())}}
 	for _, child := range s.Opens {
-		c.notes = append(c.notes, g.say("Opens a child case: %s", child.Procedure))
+		note := g.say("Opens a child case: %s", child.Procedure)
+		if child.IsOpinion() {
+			note = g.say("Asks for the opinion of «%s» within %s", g.m.Role(child.At).Title, child.Within.Text())
+		}
+		c.notes = append(c.notes, note)
 	}
 	for _, move := range s.Moves {
 		exits := g.exitsOf(move)

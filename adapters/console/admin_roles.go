@@ -42,8 +42,11 @@ func (c *change) neededRoles(list []*procedure.Definition) (roles []neededRole) 
 			receives := slices.ContainsFunc(d.States, func(s procedure.StateDef) bool {
 				return slices.ContainsFunc(s.Opens, func(child procedure.ChildDef) bool { return child.At == role.Name })
 			})
+			answers := slices.ContainsFunc(d.States, func(s procedure.StateDef) bool {
+				return slices.ContainsFunc(s.Opens, func(child procedure.ChildDef) bool { return child.At == role.Name && child.Procedure == "" })
+			})
 			roles[i].procedures = append(roles[i].procedures, d.Title.In(c.lang))
-			roles[i].needsPerson = roles[i].needsPerson || owns || !receives
+			roles[i].needsPerson = roles[i].needsPerson || owns || answers || !receives
 			roles[i].needsTwo = roles[i].needsTwo || slices.ContainsFunc(d.States, func(s procedure.StateDef) bool {
 				return s.Owner == role.Name && slices.ContainsFunc(s.Moves, func(m procedure.MoveDef) bool { return len(m.NotBy) > 0 })
 			})

@@ -129,6 +129,11 @@ func (w *procedurePrinter) writeState(s view.State) {
 	for _, c := range s.Opens {
 		at := textIf(c.At != "", w.Say(" at ")+w.phrases.Role(c.At))
 		when := textIf(c.When != "", w.Say(" if ")+c.WhenText.In(w.Lang))
+		if c.Within != "" {
+			silence := textIf(c.Silence != "", "; "+w.Say("silence counts as agreement"))
+			w.line(3, "%s%s%s", w.Say("Asks for the opinion of «%s» within %s", w.phrases.Role(c.At), c.WithinText.In(w.Lang)), when, silence)
+			continue
+		}
 		w.line(3, "%s: %s (%s)%s%s", w.Say("Opens child case"), c.Name, c.Procedure, at, when)
 	}
 	for _, m := range s.Moves {

@@ -1,6 +1,9 @@
 package admin_test
 
 import (
+	"encoding/json"
+	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -8,8 +11,12 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -84,5 +91,152 @@ func TestAnOpinionNeedsNoProcedureOfItsOwn(t *testing.T) {
 	c.CheckAudit()
 	if got := c.MustBackUp(backup.Options{}).CaseOf("ward", roads).Procedure; got != "permit--roads" {
 		t.Errorf("in a backup: %s", got)
+	}
+}
+
+// Asked on Monday at 10:00 with one working day, the roads office must answer by the close of Tuesday.
+func TestTheOfficeThatWasAskedAnswersForItsOwnDelay(t *testing.T) {
+	c := cityWithOpinions(t, permitWithOpinions)
+	parent := c.Open("").Case
+	_, roads := askOpinions(c, parent)
+
+	work := c.FindCases("ward", engine.Query{Mine: "em"})
+	tuesdayEvening := time.Date(2026, 3, 3, 10, 0, 0, 0, time.UTC)
+	const title = "Opinion of «Roads» on «Permit»"
+	if len(work) != 1 || work[0].ID != roads || work[0].Title != title || !work[0].Due.Equal(tuesdayEvening) {
+		t.Fatalf("the work list of the roads office: %+v", work)
+	}
+	if slices.Contains(c.CaseIDs(engine.Query{Mine: "an"}), roads) {
+		t.Error("the request is in the work list of the asker")
+	}
+	if got := c.CaseOf("ward", parent).Children[1].Title; got != title {
+		t.Errorf("the parent calls it %q", got)
+	}
+	inVietnamese, err := c.In(i18n.VI).Case(t.Context(), roads)
+	if err != nil || inVietnamese.Title != "Ý kiến của Giao thông về «Giấy phép»" {
+		t.Errorf("in Vietnamese: %q, %v", inVietnamese.Title, err)
+	}
+	if name, err := c.Resolve(t.Context(), engine.NounProcedure, engine.Scope{}, "permit--roads"); name != "permit--roads" {
+		t.Errorf("a filter by its procedure becomes %q, %v", name, err)
+	}
+
+	friday := Monday.AddDate(0, 0, 4) // the parent's own wait of three working days is over too
+	Must(t, c.Advance(t.Context(), friday))
+	if !c.CaseOf("ward", roads).Overdue || c.CaseOf("ward", parent).Overdue {
+		t.Error("the request must be overdue, and its parent not")
+	}
+	c.MustDo(roads, "agree", "em", friday)
+	Must(t, c.RunOnce(t.Context()))
+	var found []string
+	for _, f := range c.WardReport(view.ReportQuery{}).Findings {
+		for _, party := range f.Parties {
+			found = append(found, f.Indicator+" "+party.Unit+": "+f.ProcedureTitle)
+		}
+	}
+	blamesAsker := slices.ContainsFunc(found, func(f string) bool { return strings.Contains(f, " desk:") })
+	if blamesAsker || !slices.Contains(found, "late-reply streets: "+title) {
+		t.Errorf("findings:\n%s", strings.Join(found, "\n"))
+	}
+}
+
+func TestAnOpinionIsNeverAdoptedSeparately(t *testing.T) {
+	c := cityWithOpinions(t, permitWithOpinions)
+	all, err := c.Procedures(t.Context())
+	if err != nil || len(all.Procedures) != 1 {
+		t.Errorf("the catalogue: %+v, %v", all.Procedures, err)
+	}
+	const refusal = "is not adopted separately"
+	_, err = admin.For(c.Client).Adopt(t.Context(), admin.Adoption{Procedure: "permit--roads", Version: 1})
+	if err == nil || !strings.Contains(err.Error(), refusal) {
+		t.Errorf("adopted: %v", err)
+	}
+	_, err = c.TryLoad(wardWithOpinions+"  permit--roads: {version: 1}\n", admin.LoadOptions{})
+	if err == nil || !strings.Contains(err.Error(), refusal) {
+		t.Errorf("named in the district's file: %v", err)
+	}
+	if _, err = c.OpenCase(t.Context(), engine.Opening{Procedure: "permit--roads", Command: engine.Command{Actor: "em"}}); err == nil {
+		t.Error("an officer has opened one by hand")
+	}
+}
+
+func TestADistrictHearsThatNobodyCanGiveAnOpinion(t *testing.T) {
+	c := cityWithOpinions(t, permitWithOpinions)
+	_, err := c.TryLoad(Replaced(wardWithOpinions, "roads: [streets]", "roads: [office]"), admin.LoadOptions{})
+	if err == nil || !strings.Contains(err.Error(), "nobody in unit «office» has role «roads»") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestAnOpinionKeepsTheWordingOfItsRequest(t *testing.T) {
+	c := cityWithOpinions(t, permitWithOpinions)
+	_, roads := askOpinions(c, c.Open("").Case)
+	loadWithPermit(c, wardWithOpinions, Replaced(permitWithOpinions, "| Roads", "| Transport"))
+	c = AnotherNode(t, c.Store, nil)
+	if got := c.CaseOf("ward", roads).Title; got != "Opinion of «Roads» on «Permit»" {
+		t.Errorf("the request is now called %q", got)
+	}
+	if latest, err := c.Procedure(t.Context(), "permit--roads", 0); err != nil || latest.Title.EN != "Opinion of «Transport» on «Permit»" {
+		t.Errorf("its procedure is called %q, %v", latest.Title.EN, err)
+	}
+	c.CheckAudit()
+}
+
+func TestAnOpinionIsProvedAndMovesWithItsDistrict(t *testing.T) {
+	c := cityWithOpinions(t, permitWithOpinions)
+	_, roads := askOpinions(c, c.Open("").Case)
+	proof, err := audit.For(c.Client).Prove(t.Context(), roads, audit.ProofOptions{})
+	Must(t, err)
+	file, err := json.Marshal(proof)
+	Must(t, err)
+	if check, err := audit.VerifyProof(file, nil); err != nil || !check.OK {
+		t.Errorf("the proof: %+v, %v", check, err)
+	}
+	if got := c.MustBackUp(backup.Options{District: "ward"}).CaseOf("ward", roads).State; got != "asked" {
+		t.Errorf("in a backup of the district: %s", got)
+	}
+}
+
+func TestAnOpinionOnAConfidentialCaseIsConfidential(t *testing.T) {
+	c := cityWithOpinions(t, permitWithOpinions+"confidential: true\n")
+	police, roads := askOpinions(c, c.Open("").Case)
+	if _, err := c.AsOfficer("ward", "em").Case(t.Context(), roads); err != nil {
+		t.Errorf("the officer who was asked: %v", err)
+	}
+	if _, err := c.AsOfficer("ward", "em").Case(t.Context(), police); !errors.Is(err, engine.ErrNotFound) {
+		t.Errorf("an officer who was not: %v", err)
+	}
+	overview, err := report.For(c.Client).Overview(t.Context(), report.OverviewQuery{})
+	Must(t, err)
+	if text, _ := json.Marshal(overview); strings.Contains(string(text), "permit--") {
+		t.Errorf("the overview counts the requests: %s", text)
+	}
+	c.CheckAudit()
+}
+
+func TestAParentMigratesAfterItsOpinions(t *testing.T) {
+	c := cityWithOpinions(t, permitWithOpinions)
+	parent := c.Open("").Case
+	_, roads := askOpinions(c, parent)
+	c.MustDo(roads, "agree", "em", Monday.Add(2*time.Hour))
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 3)))
+	next := strings.NewReplacer("version: 1", "version: 2", " silence: agrees,", "")
+	loadWithPermit(c, next.Replace(wardWithOpinions), next.Replace(permitWithOpinions))
+	Must(t, ErrOf(c.Migrate(t.Context(), engine.Migration{Procedure: "permit", From: 1, To: 2, Reason: "silence does not agree", Apply: true})))
+	if v := c.CaseOf("ward", parent); v.Version != 2 || v.Children[0].StateTitle != "Agreed by silence" {
+		t.Errorf("version %d, with the children %+v", v.Version, v.Children)
+	}
+	c.CheckAudit()
+}
+
+func TestATrialOpensTheOpinionsOfADraft(t *testing.T) {
+	c := cityWithOpinions(t, permitWithOpinions)
+	scratch := memory.New(memory.Config{Virtual: true})
+	draft := strings.ReplaceAll(permitWithOpinions, "roads", "tunnels") // the district has not bound this role
+	e, err := admin.For(c.Client).Trial(t.Context(), scratch, engine.File{Name: "permit.yaml", Text: []byte(draft)})
+	Must(t, err)
+	trial := CityOf(t, e, scratch)
+	_, tunnels := askOpinions(trial, trial.Open("").Case)
+	if v := trial.CaseOf("ward", tunnels); v.State != "asked" || v.Holder.Unit != "trial-tunnels" {
+		t.Errorf("the request is in %s at %+v", v.State, v.Holder)
 	}
 }

@@ -206,7 +206,9 @@ func withShipped(defs []*procedure.Definition, script []byte, load func(string) 
 		defs = append(defs, d)
 		for _, s := range d.States {
 			for _, ch := range s.Opens {
-				names = append(names, ch.Procedure)
+				if ch.Procedure != "" { // an opinion has no file
+					names = append(names, ch.Procedure)
+				}
 			}
 		}
 	}

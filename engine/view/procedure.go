@@ -134,13 +134,16 @@ type State struct {
 // ChildDefinition declares a child case that is opened on entering a state.
 type ChildDefinition struct {
 	Name      string            `json:"name"`              // what this procedure calls the child
-	Procedure string            `json:"procedure"`         // the name of the child's procedure
+	Procedure string            `json:"procedure"`         // the name of the child's procedure; PARENT--NAME for an opinion
 	At        string            `json:"at,omitempty"`      // the role whose unit first holds it; if omitted, its own procedure decides
+	Within    string            `json:"within,omitempty"`  // the time allowed for an opinion, as the file writes it; omitted for any other child
+	Silence   string            `json:"silence,omitempty"` // "agrees" if an opinion that is not given in time counts as agreement
 	When      string            `json:"when,omitempty"`    // the condition for opening it, in CEL; omitted if it is always opened
 	With      map[string]string `json:"with,omitempty"`    // what it is given: for each of its names, one of this procedure
 	Returns   map[string]string `json:"returns,omitempty"` // what it gives back: for each field of this procedure, one of its own
 
-	WhenText i18n.Text `json:"-"` // When in words, or the zero Text if there is no condition
+	WhenText   i18n.Text `json:"-"` // When in words, or the zero Text if there is no condition
+	WithinText i18n.Text `json:"-"` // Within in words, or the zero Text
 }
 
 // Move is a transition that an event triggers.
@@ -271,11 +274,21 @@ func newState(m *procedure.Machine, s *procedure.State) State {
 	v.WarnAt = mapSlice(s.WarnAt, formatWarning)
 	v.ForwardTo = slices.Clone(s.ForwardTo)
 	for _, c := range s.Opens {
-		v.Opens = append(v.Opens, ChildDefinition{
-			c.Name, c.Procedure, c.At, guardSource(c.When), pairMap(c.With), pairMap(c.Returns), guardText(c.When),
-		})
+		v.Opens = append(v.Opens, newChildDefinition(c))
 	}
 	v.Moves = mapSlice(s.Moves, func(move *procedure.Move) Move { return newMove(m, move) })
+	return v
+}
+
+func newChildDefinition(c procedure.Child) ChildDefinition {
+	v := ChildDefinition{
+		Name: c.Name, Procedure: c.Procedure, At: c.At, Silence: c.Silence,
+		When: guardSource(c.When), WhenText: guardText(c.When), With: pairMap(c.With), Returns: pairMap(c.Returns),
+	}
+	if c.IsOpinion() {
+		v.Within = c.Within.String()
+		v.WithinText = c.Within.Text()
+	}
 	return v
 }
 

@@ -234,9 +234,16 @@ func (w *ProcedurePhrases) outlineState(s State) section {
 	}
 	for _, c := range s.Opens {
 		phrase := w.say("the child case") + " " + c.Name
+		written := c.Procedure
+		if c.Within != "" {
+			phrase = w.say("the opinion of «%s»", w.Role(c.At))
+			written = ""
+		}
 		x.children = append(x.children, section{path: path + ".opens." + c.Name, title: c.Name, phrase: phrase, properties: []property{
-			{".procedure", w.say("procedure"), c.Procedure},
+			{".procedure", w.say("procedure"), written},
 			{".at", w.say("procedure_diff::at"), w.Role(c.At)},
+			{".within", w.say("time to answer"), c.WithinText.In(w.lang)},
+			{".silence", w.say("if nobody answers"), textIf(c.Silence != "", w.say("silence counts as agreement"))},
 			{".when", w.say("if"), c.WhenText.In(w.lang)},
 			{".when", w.say("if"), c.When},
 			{".with", w.say("passes"), formatMapping(c.With)},

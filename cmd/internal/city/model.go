@@ -32,7 +32,7 @@ func (c *City) publish(ctx context.Context, name string) error {
 	return err
 }
 
-// publishText publishes a version of a procedure, and returns its model.
+// publishText publishes a version of a procedure, and returns its model. It also builds those of its opinions.
 func (c *City) publishText(ctx context.Context, name string, text []byte) (*model, error) {
 	if _, err := admin.For(c.Engine.Operator()).Publish(ctx, engine.File{Name: name + ".yaml", Text: text, Beside: c.Procedures}); err != nil {
 		return nil, err
@@ -41,12 +41,20 @@ func (c *City) publishText(ctx context.Context, name string, text []byte) (*mode
 	if m == nil {
 		return nil, faults.Err()
 	}
+	for _, opinion := range m.Opinions {
+		_, child := procedure.SplitOpinion(opinion.Name)
+		c.models[opinion.Name] = newModel(opinion, def.Opinion(child))
+	}
+	return newModel(m, def), nil
+}
+
+func newModel(m *procedure.Machine, def *procedure.Definition) *model {
 	b := &model{m, map[string]int{}, map[string]bool{}}
 	for i, s := range def.States {
 		b.order[s.Name] = i
 		b.isFailing[s.Name] = !m.LeadsToResult(s.Name)
 	}
-	return b, nil
+	return b
 }
 
 // isPlayed reports whether the city's people open cases of the procedure. Those that only a parent case opens come by

@@ -36,6 +36,9 @@ func VacantUnits(m *procedure.Machine, role string, units []string, find func(st
 			vacant = append(vacant, u)
 		}
 	}
+	if slices.ContainsFunc(m.Opinions, func(opinion *procedure.Machine) bool { return holds(opinion, role) }) {
+		return vacant
+	}
 	if len(vacant) < len(units) && !holds(m, role) || !acts(m, role) {
 		return nil
 	}
