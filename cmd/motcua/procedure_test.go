@@ -84,7 +84,7 @@ func TestProcedureLintFindsChildrenBesideTheFileFirst(t *testing.T) {
 	folder := t.TempDir()
 	b, err := os.ReadFile(file)
 	must(t, err)
-	for name, text := range map[string]string{"parent.yaml": string(b), "consultation.yaml": "language: 1\n"} {
+	for name, text := range map[string]string{"parent.yaml": string(b), "task-opinion.yaml": "language: 1\n"} {
 		must(t, os.WriteFile(filepath.Join(folder, name), []byte(text), 0o600))
 	}
 	if _, out, _ := run("", "procedure", "lint", filepath.Join(folder, "parent.yaml")); !strings.Contains(out, "C34") {

@@ -3,13 +3,13 @@
 # Their 12 days do not fit into the 7 working days, and no text stops the clock meanwhile: lint warns (C35), as it should.
 language: 1
 procedure: house-construction-permit
-version: 3
+version: 4
 code: "1.013225"
 title: Cấp giấy phép xây dựng nhà ở riêng lẻ | Construction permit for a single house
 sector: Hoạt động xây dựng | Construction
 legal:
   basis:
-    - "Luật Xây dựng 2014, hiệu lực 01/01/2015, sửa đổi 2020: Điều 95, Điều 102"
+    - "Luật Xây dựng 2014, hiệu lực 01/01/2015, sửa đổi 2020: Điều 95, Điều 102 (cơ quan được hỏi có 12 ngày, không trả lời là đồng ý và phải chịu trách nhiệm)"
     - "Nghị quyết 66.18/2026 ngày 18/5/2026: 7 ngày làm việc đối với nhà ở riêng lẻ"
     - "Nghị định 175/2024/NĐ-CP; Nghị định 140/2025/NĐ-CP; Nghị định 144/2025/NĐ-CP; Nghị định 14/2026/NĐ-CP"
     - "Nghị định 309/2026/NĐ-CP, hiệu lực 05/8/2026: Điều 9 (tính từ khi nhận đủ hồ sơ, nêu mọi thiếu sót một lần)"
@@ -20,6 +20,8 @@ legal:
     - "thời hạn tính lại từ đầu sau khi bổ sung"
     - "thời hạn vẫn tính khi lấy ý kiến, khi hướng dẫn"
     - thời hạn 90 ngày để bổ sung
+    - "12 ngày để cho ý kiến, sau các lần sửa đổi Điều 102"
+    - "cơ quan đã có văn bản không đồng ý mà im lặng khi được hỏi lại thì ý kiến không đồng ý vẫn còn giá trị"
 fee: Theo nghị quyết của Hội đồng nhân dân cấp tỉnh | Set by the provincial council
 roles:
   one_stop: Bộ phận Một cửa | One-stop desk
@@ -87,8 +89,8 @@ states:
     duty: "Kiểm tra thực địa, lập biên bản | Visit the site, write the record"
     within: 1 working day
     opens:
-      fire: {procedure: consultation, at: fire_police, when: "data.floors > 6 && visits.inspect == 1", with: {question: application, drawings: drawings}}
-      network: {procedure: consultation, at: infrastructure, when: "data.near_infrastructure && visits.inspect == 1", with: {question: application, drawings: drawings}}
+      fire: {at: fire_police, within: 12 days, silence: agrees, when: "data.floors > 6 && visits.inspect == 1", with: {question: application, drawings: drawings}}
+      network: {at: infrastructure, within: 12 days, silence: agrees, when: "data.near_infrastructure && visits.inspect == 1", with: {question: application, drawings: drawings}}
     moves:
       request_supplement: {needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       inspected: {title: Xong kiểm tra thực địa | Site inspected, needs: [site_record], to: consult}

@@ -180,6 +180,9 @@ func TestChildrenFindTheirDesk(t *testing.T) {
 		for _, m := range all {
 			for _, s := range m.States {
 				for _, ch := range s.Opens {
+					if ch.IsOpinion() {
+						continue // its role and its binding are the parent's
+					}
 					child := all[ch.Procedure]
 					first := child.State(child.Open.Branches[0].To).Owner
 					for _, unit := range bound(f, m.Name, ch.At) {

@@ -70,8 +70,8 @@ units:
     level: commune
     head: sang
     officers:
-      sang: {name: Trần Văn Sang, login: sang, roles: [head, lead, supporter, consulted]}
-      thuy: {name: Nguyễn Thu Thủy, login: thuy, roles: [officer, lead, supporter, consulted]}
+      sang: {name: Trần Văn Sang, login: sang, roles: [head, lead, supporter, infrastructure]}
+      thuy: {name: Nguyễn Thu Thủy, login: thuy, roles: [officer, lead, supporter, infrastructure]}
       uy: {name: Hồ Quốc Uy, login: uy, roles: [officer, lead, supporter]}
   van-hoa:
     title: Phòng Văn hóa - Xã hội | Division of culture and social affairs
@@ -103,8 +103,8 @@ units:
     division: cong-an
     head: phuoc
     officers:
-      phuoc: {name: Bùi Hữu Phước, login: phuoc, roles: [consulted]}
-      que: {name: Phan Thị Quế, login: que, roles: [consulted]}
+      phuoc: {name: Bùi Hữu Phước, login: phuoc, roles: [fire_police]}
+      que: {name: Phan Thị Quế, login: que, roles: [fire_police]}
   dat-dai:
     title: Chi nhánh Văn phòng đăng ký đất đai | Branch of the land registration office
     level: province
@@ -139,7 +139,6 @@ roles:
   van_phong_dang_ky: [dat-dai]
   fire_police: [canh-sat-pccc]
   infrastructure: [do-thi]
-  consulted: [canh-sat-pccc, do-thi]
 procedures:
   alcohol-retail-licence: {}
   assigned-task: {}
@@ -149,7 +148,6 @@ procedures:
   certified-signature: {}
   civil-status-correction: {}
   civil-status-extract: {}
-  consultation: {}
   death-bundle: {}
   death-registration: {}
   denunciation: {}

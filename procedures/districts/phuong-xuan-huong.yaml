@@ -71,15 +71,15 @@ units:
     level: commune
     head: phuc
     officers:
-      phuc: {name: Ngô Văn Phúc, login: phuc, roles: [consulted]}
+      phuc: {name: Ngô Văn Phúc, login: phuc, roles: [infrastructure]}
   cong-an:
     title: Công an phường | Ward police
     level: commune
     division: cong-an
     head: quan
     officers:
-      quan: {name: Nguyễn Anh Quân, login: quan, roles: [consulted]}
-      son: {name: Trần Ngọc Sơn, login: son, roles: [consulted]}
+      quan: {name: Nguyễn Anh Quân, login: quan, roles: [fire_police]}
+      son: {name: Trần Ngọc Sơn, login: son, roles: [fire_police]}
   dat-dai:
     title: Chi nhánh Văn phòng đăng ký đất đai | Branch of the land registration office
     level: province
@@ -114,7 +114,6 @@ roles:
   van_phong_dang_ky: [dat-dai]
   fire_police: [cong-an]
   infrastructure: [ha-tang]
-  consulted: [cong-an, ha-tang]
 procedures:
   alcohol-retail-licence: {}
   assigned-task: {}
@@ -125,7 +124,6 @@ procedures:
   certified-signature: {}
   civil-status-correction: {}
   civil-status-extract: {}
-  consultation: {}
   death-bundle: {}
   death-registration: {}
   denunciation: {}

@@ -49,8 +49,8 @@ units:
     level: commune
     head: quy
     officers:
-      quy: {name: Đặng Văn Quý, login: quy, roles: [head, lead, supporter, consulted]}
-      sy: {name: Phan Văn Sỹ, login: sy, roles: [officer, lead, supporter, consulted]}
+      quy: {name: Đặng Văn Quý, login: quy, roles: [head, lead, supporter, infrastructure]}
+      sy: {name: Phan Văn Sỹ, login: sy, roles: [officer, lead, supporter, infrastructure]}
       thu: {name: Ngô Thị Thu, login: thu, roles: [officer, lead, supporter]}
   xa-hoi:
     title: Phòng Văn hóa - Xã hội | Division of culture and social affairs
@@ -66,8 +66,8 @@ units:
     division: cong-an
     head: y-lan
     officers:
-      y-lan: {name: Lê Thị Ỷ Lan, login: y-lan, roles: [consulted]}
-      dong: {name: Phạm Văn Đông, login: dong, roles: [consulted]}
+      y-lan: {name: Lê Thị Ỷ Lan, login: y-lan, roles: [fire_police]}
+      dong: {name: Phạm Văn Đông, login: dong, roles: [fire_police]}
   dat-dai:
     title: Chi nhánh Văn phòng đăng ký đất đai | Branch of the land registration office
     level: province
@@ -102,7 +102,6 @@ roles:
   van_phong_dang_ky: [dat-dai]
   fire_police: [cong-an]
   infrastructure: [chuyen-mon]
-  consulted: [cong-an, chuyen-mon]
 procedures:
   alcohol-retail-licence: {}
   assigned-task: {}
@@ -112,7 +111,6 @@ procedures:
   certified-signature: {}
   civil-status-correction: {}
   civil-status-extract: {}
-  consultation: {}
   death-bundle: {}
   death-registration: {}
   denunciation: {}

@@ -30,6 +30,7 @@ func TestTheProceduresOfTheDesignPageLintClean(t *testing.T) {
 		t.Fatalf("%d whole procedures on the page, want 3", len(found))
 	}
 	files := shipped(t)
+	files["consultation"] = readFile(t, "../testdata/diagram/consultation.yaml") // the page's permit opens it
 	for _, f := range found {
 		name, _, _ := strings.Cut(strings.TrimPrefix(f[1], "language: 1\nprocedure: "), "\n")
 		t.Run(name, func(t *testing.T) {

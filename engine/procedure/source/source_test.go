@@ -14,8 +14,8 @@ import (
 func TestChildrenAreAskedForOnceAndOnlyBySlug(t *testing.T) {
 	base := string(readFile(t, "../../../procedures/testdata/base.yaml"))
 	opens := "    opens:\n" +
-		"      one: {procedure: consultation, at: desk, with: {question: application}}\n" +
-		"      two: {procedure: consultation, at: desk, with: {question: application}}\n" +
+		"      one: {procedure: task-opinion, at: desk, with: {question: application}}\n" +
+		"      two: {procedure: task-opinion, at: desk, with: {question: application}}\n" +
 		"      three: {procedure: \"../../secret\", at: desk}\n"
 	text := strings.Replace(base, "    within: Lúc nào", opens+"    within: Lúc nào", 1)
 	asked := map[string]int{}
@@ -24,7 +24,7 @@ func TestChildrenAreAskedForOnceAndOnlyBySlug(t *testing.T) {
 		asked[name]++
 		return catalogue(name)
 	})
-	if len(asked) != 1 || asked["consultation"] != 1 {
+	if len(asked) != 1 || asked["task-opinion"] != 1 {
 		t.Errorf("asked for %v", asked)
 	}
 	found := false

@@ -48,7 +48,7 @@ states:
     duty: Trả kết quả | Hand over
     waits_for: applicant
     within: Lúc nào cũng được | At any time
-    opens: {ask: {procedure: consultation, at: police, with: {question: application}}}
+    opens: {ask: {procedure: task-opinion, at: police, with: {question: application}}}
     moves:
       give: {title: Trả | Give, issues: result, to: done}
   done: {title: Xong | Done, outcome: done}

@@ -8,7 +8,7 @@ roles:
   desk: Bộ phận Một cửa | One-stop desk
   signer: Lãnh đạo | Signatory
 documents:
-  application: {title: Giấy phép đấu nối | Connection permit, result_of: [consultation, connections, faulty]}
+  application: {title: Giấy phép đấu nối | Connection permit, result_of: [task-opinion, connections, faulty]}
 data:
   floors: {type: integer, title: Số tầng | Floors}
 clocks:

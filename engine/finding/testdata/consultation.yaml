@@ -1,5 +1,4 @@
-# yaml-language-server: $schema=../procedure.schema.json
-# A child of the construction permit: another body is asked, and its silence is agreement.
+# A child case in which another body is asked, and its silence is agreement.
 language: 1
 procedure: consultation
 version: 1
