@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"iter"
+	"slices"
 
 	"github.com/google/uuid"
 
@@ -63,6 +64,13 @@ func (c *call) caseDetail(ctx context.Context, k store.Key) (doc view.CaseDetail
 		return doc, err
 	}
 	isApplicant := c.client.who.isApplicant()
+	addParts := c.AddParts
+	if isApplicant {
+		addParts = c.addPartsWithWords
+	}
+	if err := addParts(ctx, d); err != nil {
+		return doc, err
+	}
 	if isApplicant {
 		doc = d.ApplicantDetail()
 	} else if doc, err = d.Detail(); err != nil {
@@ -133,6 +141,7 @@ func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *describ
 	}
 	for i := range d.File.Children {
 		child := d.Child(i)
+		child.AwaitsApplicant = slices.ContainsFunc(d.Parts, func(p describe.Part) bool { return p.Child == child.ID })
 		if !c.answers(ctx, child.District) {
 			child.DistrictTitle = c.registry.LastTitle(child.District).In(d.Lang)
 			doc.Children = append(doc.Children, child)

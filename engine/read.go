@@ -361,3 +361,97 @@ func (c *call) backupInfo(ctx context.Context) (store.Copy, error) {
 	}
 	return *c.copyInfo, nil
 }
+
+// AddParts adds the current, open descendants of a case that need something from the applicant, without their
+// personal values. It leaves out a confidential descendant and those below it, unless the case is confidential too.
+func (c *call) AddParts(ctx context.Context, d *describe.Case) error {
+	if d.File.Ended() {
+		return nil
+	}
+	for i := range d.File.Children {
+		child := &d.File.Children[i]
+		if err := c.addPartsFrom(ctx, d, d.File, child, child.ID); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// addPartsFrom is AddParts for one child of parent and its descendants. via is the child of root that leads to it.
+func (c *call) addPartsFrom(ctx context.Context, root *describe.Case, parent *casefile.Case, child *casefile.Child, via string) error {
+	if !child.Open() || !parent.IsCurrent(child) {
+		return nil
+	}
+	if child.District != root.File.District && !c.answers(ctx, child.District) {
+		root.HasUnreadParts = true
+		return nil
+	}
+	k := node.CaseKey(child.District, child.ID)
+	l, err := c.loadCase(ctx, k)
+	if errors.Is(err, ErrNotFound) { // it has not been opened yet
+		return nil
+	}
+	if err != nil || l.Case.Ended() || l.Machine.Confidential && !root.Machine.Confidential {
+		return err
+	}
+	if describe.MayNeedApplicant(l.Case) {
+		d, err := c.ReadCase(ctx, k)
+		if err != nil {
+			return err
+		}
+		if d.NeedsApplicant() {
+			root.Parts = append(root.Parts, describe.Part{Case: d, Child: via})
+		}
+	}
+	for i := range l.Case.Children {
+		if err := c.addPartsFrom(ctx, root, l.Case, &l.Case.Children[i], via); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// addPartsWithWords is AddParts for the applicant, who is also told what the officers have written for them. It
+// reads as the operator, because the applicant has no right to a descendant itself.
+func (c *call) addPartsWithWords(ctx context.Context, d *describe.Case) (err error) {
+	if len(d.File.Children) == 0 {
+		return nil
+	}
+	q := c
+	if !c.client.isOperator {
+		ctx, q, err = c.client.engine.Operator().In(c.client.lang).beginCaseQuery(ctx)
+		if err != nil {
+			return err
+		}
+	}
+	if err := q.AddParts(ctx, d); err != nil || d.Machine.Confidential {
+		return err
+	}
+	for _, part := range d.Parts {
+		if !part.HasWordsForApplicant() {
+			continue
+		}
+		if err := q.AddPrivate(ctx, part.Case); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// RootOf returns the case whose receipt the applicant of a case holds: its topmost ancestor, or the case itself if it
+// has none. The way up ends at a confidential case whose parent is not, because that parent's look-up does not show it.
+func (c *call) RootOf(ctx context.Context, k store.Key) (store.Key, error) {
+	l, err := c.loadCase(ctx, k)
+	if err != nil || l.Case.Parent.Case == "" {
+		return k, err
+	}
+	above := node.CaseKey(l.Case.Parent.District, l.Case.Parent.Case)
+	if above.District != k.District && !c.answers(ctx, above.District) {
+		return k, tenant.MissingError([]string{above.District})
+	}
+	parent, err := c.loadCase(ctx, above)
+	if err != nil || l.Machine.Confidential && !parent.Machine.Confidential {
+		return k, err
+	}
+	return c.RootOf(ctx, above)
+}

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"crypto/hmac"
 	"crypto/sha256"
@@ -41,6 +42,8 @@ type SlipQuery struct {
 // A slip that names the applicant needs the right to read personal values; the control sheet names none. The register
 // names only the applicants whom the caller may read, and leaves out child cases, confidential cases and external cases.
 //
+// The receipt and the supplement request of a child case carry the number and the code of the applicant's own case.
+//
 // An external case has only one slip: an apology, while its time limit runs. The reason and the new date are blank,
 // and so is the applicant unless the name was stored and the caller may read it. Nothing is recorded.
 func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error) {
@@ -78,14 +81,38 @@ func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error
 			return s, err
 		}
 	}
+	code := ""
+	if sq.Kind == view.SlipReceipt || sq.Kind == view.SlipSupplement { // a request may come before any receipt
+		if code, err = q.addRoot(ctx, d); err != nil {
+			return s, err
+		}
+	}
+	if d.Root != nil {
+		if err := q.AddPrivate(ctx, d.Root); err != nil {
+			return s, err
+		}
+	}
 	s, ok := d.Slip(sq.Kind, sq.Entry)
 	if !ok {
 		return s, noSlip
 	}
-	if sq.Kind == view.SlipReceipt || sq.Kind == view.SlipSupplement { // a request may come before any receipt
-		s.Code, err = q.receiptCode(ctx, found.Key)
+	s.Code = code
+	return s, nil
+}
+
+// addRoot adds the Root of a child case, and returns the code with which the applicant of a case looks it up.
+func (c *call) addRoot(ctx context.Context, d *describe.Case) (code string, err error) {
+	own := node.CaseKey(d.File.District, d.File.ID)
+	root, err := c.RootOf(ctx, own)
+	if err != nil {
+		return "", err
 	}
-	return s, err
+	if root != own {
+		if d.Root, err = c.ReadCase(ctx, root); err != nil {
+			return "", err
+		}
+	}
+	return c.receiptCode(ctx, root)
 }
 
 // useLanguageOfForms makes the rest of a call Vietnamese if the district's forms are prescribed.
@@ -130,7 +157,8 @@ func (c *Client) registerSlip(ctx context.Context, sq *SlipQuery) (s view.Slip, 
 }
 
 // ReceiptCode returns the number and the code with which [Engine.Receipt] finds a case, for a program that
-// tells the applicant itself. It needs the right to read the case's personal values.
+// tells the applicant itself. It needs the right to read the case's personal values. For a child case they are
+// those of the applicant's own case.
 func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptCode, err error) {
 	if c.who.isApplicant() {
 		c = c.admitOutsiders()
@@ -146,8 +174,8 @@ func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptC
 	if err := q.requirePrivate(ctx, d); err != nil {
 		return doc, err
 	}
-	code, err := q.receiptCode(ctx, node.CaseKey(d.File.District, d.File.ID))
-	return view.ReceiptCode{Number: d.Number, Code: code}, err
+	code, err := q.addRoot(ctx, d)
+	return view.ReceiptCode{Number: cmp.Or(d.Root, d).Number, Code: code}, err
 }
 
 // Receipt returns, in a language, the public status of a case, given the number and the code on its
@@ -157,39 +185,44 @@ func (c *Client) ReceiptCode(ctx context.Context, ref string) (doc view.ReceiptC
 // The number may be written as the receipt prints it ("Số: H29-261201-0001/TNHS"), in any case, with
 // any spaces and dashes, and without the office's code if only one office has such a number. The
 // case's key will do as well, if only one office has it.
+//
+// The status includes what a current descendant of the case needs from the applicant; see [view.Progress].
 func (e *Engine) Receipt(ctx context.Context, number, code string, lang i18n.Lang) (view.Progress, error) {
-	d, err := e.readReceipt(ctx, number, code, lang)
+	ctx, q, err := e.Operator().In(lang).beginCaseQuery(ctx)
+	if err != nil {
+		return view.Progress{}, err
+	}
+	d, err := q.readReceipt(ctx, number, code)
 	if err != nil {
 		return view.Progress{}, err
 	}
 	return d.Progress(), nil
 }
 
-// readReceipt reads the case of [Engine.Receipt].
-func (e *Engine) readReceipt(ctx context.Context, number, code string, lang i18n.Lang) (*describe.Case, error) {
-	ctx, q, err := e.Operator().In(lang).beginCaseQuery(ctx)
-	if err != nil {
-		return nil, err
-	}
-	found, err := q.casesOnReceipt(ctx, number)
+// readReceipt reads the case of [Engine.Receipt], with its parts. The caller must be the operator.
+func (c *call) readReceipt(ctx context.Context, number, code string) (*describe.Case, error) {
+	found, err := c.casesOnReceipt(ctx, number)
 	if err != nil && !errors.Is(err, ErrNotFound) {
 		return nil, err
 	}
 	code = strings.ToUpper(i18n.Fold(code))
 	for _, f := range found {
-		want, err := q.receiptCode(ctx, f.Key)
+		want, err := c.receiptCode(ctx, f.Key)
 		if err != nil {
 			return nil, err
 		}
 		if !hmac.Equal([]byte(want), []byte(code)) {
 			continue
 		}
-		d, err := q.ReadCase(ctx, f.Key)
+		d, err := c.ReadCase(ctx, f.Key)
 		if err != nil {
 			return d, err
 		}
-		if d.HasWordsForApplicant() {
-			err = q.AddPrivate(ctx, d)
+		if err := c.addPartsWithWords(ctx, d); err != nil {
+			return nil, err
+		}
+		if d.HasWordsForApplicant() || len(d.Parts) > 0 && !d.Machine.Confidential { // its names are blanked in their words too
+			err = c.AddPrivate(ctx, d)
 		}
 		return d, err
 	}

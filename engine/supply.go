@@ -12,7 +12,11 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/node"
+	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/tenant"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -39,19 +43,22 @@ type Upload struct {
 // base is the Base of the progress that the applicant saw, or "" for the current one. If somebody has acted on the
 // case since, the error is ErrConflict, because the files may answer an earlier request.
 //
+// If a descendant of the case asks for the documents, the move is made there. Of several that wait, it is made in the
+// one that base belongs to, so files never reach another office than the applicant meant.
+//
 // Each of the uploads needs at least one file, which is a picture or a PDF. Anything else, or more than the limits
 // allow, is an ErrInvalid or an ErrQuota, and changes nothing. An error of files is returned as it is.
 func (e *Engine) Supply(ctx context.Context, number, code, base string, files iter.Seq2[Upload, error], lang i18n.Lang) (doc view.Progress, err error) {
-	d, err := e.readReceipt(ctx, number, code, lang)
+	root, d, err := e.findSupplied(ctx, number, code, base, lang)
 	if err != nil {
 		return doc, err
 	}
-	wanted := d.Progress().Uploads
+	wanted := root.ProgressWith(d).Uploads
 	mv := casefile.SupplyMove(d.Machine, d.File)
 	if mv == nil {
 		return doc, errs.New(ErrInvalid, "this case is not waiting for any document that can be sent online")
 	}
-	sender := d.File.District + " " + d.File.ID
+	sender := root.File.District + " " + root.File.ID
 	documents := map[string]string{}
 	count := 0
 	for file, err := range files {
@@ -77,11 +84,65 @@ func (e *Engine) Supply(ctx context.Context, number, code, base string, files it
 	}
 	applicant := e.Operator().Within(d.File.District).In(lang)
 	applicant.who.Channel = casefile.ChannelReceipt
-	if _, err := applicant.Do(ctx, d.File.ID, Command{Event: mv.Event, Actor: Applicant, Base: cmp.Or(base, d.Base()), Documents: documents}); err != nil {
+	_, err = applicant.Do(ctx, d.File.ID, Command{Event: mv.Event, Actor: Applicant, Base: cmp.Or(base, d.Base()), Documents: documents})
+	if _, isRefused := errors.AsType[*RefusedError](err); isRefused && d != root { // a refusal describes the descendant
+		return doc, refusalByPart(err)
+	}
+	if err != nil {
 		return doc, err
 	}
 	e.uploads.forget(sender)
 	return e.Receipt(ctx, number, code, lang)
+}
+
+// findSupplied returns the case of a receipt, and the case that [Engine.Supply] is for: that one or a descendant.
+func (e *Engine) findSupplied(ctx context.Context, number, code, base string, lang i18n.Lang) (root, supplied *describe.Case, err error) {
+	ctx, q, err := e.Operator().In(lang).beginCaseQuery(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	root, err = q.readReceipt(ctx, number, code)
+	if err != nil {
+		return nil, nil, err
+	}
+	seen, isBase := record.ParseBase(base)
+	waiting := root.Waiting()
+	if len(waiting) > 0 && (base == "" || !isBase) { // the command rejects what is no base
+		return root, waiting[0], nil
+	}
+	for _, d := range waiting {
+		if holds, err := q.holds(ctx, d.File, seen); err != nil || holds {
+			return root, d, err
+		}
+	}
+	switch {
+	case root.HasUnreadParts:
+		return nil, nil, errs.New(ErrUnavailable, "an office that works on this case cannot be reached now")
+	case len(root.Parts) > 0:
+		return nil, nil, changedRequestError()
+	}
+	return root, root, nil
+}
+
+// holds reports whether the journal of a case has the entry that a base names.
+func (c *call) holds(ctx context.Context, f *casefile.Case, base record.Base) (bool, error) {
+	k := node.CaseKey(f.District, f.ID)
+	for rec, err := range c.store.Journal(ctx, k.District, k.Case, base.Seq-1) {
+		return err == nil && record.NewBase(rec.Seq, rec.Hash) == base, tenant.Wrap(err)
+	}
+	return false, nil
+}
+
+// refusalByPart returns what the applicant may know of a descendant's refusal to take their documents.
+func refusalByPart(refusal error) error {
+	if errors.Is(refusal, ErrConflict) {
+		return changedRequestError()
+	}
+	return errs.New(ErrInvalid, "this case is not waiting for any document that can be sent online")
+}
+
+func changedRequestError() error {
+	return errs.New(ErrConflict, "the request for documents has changed since you looked the case up")
 }
 
 // receiveScan stores a file of [Engine.Supply]. Its kind is told from its first bytes, before any is stored.

@@ -28,6 +28,7 @@ type casePage struct {
 	Key, Received              string
 	District, TakenInBy        string // their titles, if another district's desk received the case
 	Told                       string // whether the applicant was sent the latest news
+	PartAwaitsApplicant        bool   // a descendant cannot go on without the applicant
 	Holder, Officer, Duty      string
 	WaitsFor                   string // applicant, office, date or suspended; "" if the holder has to act
 	Due, Left, Wait            string
@@ -188,6 +189,7 @@ func (req *request) newCasePage(c *view.CaseDetail) casePage {
 	p.Dues = req.dueDetails(c)
 	p.Holders = req.holderTimes(c.Holders)
 	p.Relatives = req.relatives(c)
+	p.PartAwaitsApplicant = slices.ContainsFunc(c.Children, func(child view.Child) bool { return child.AwaitsApplicant })
 	return p
 }
 
@@ -338,6 +340,9 @@ func (req *request) relatives(c *view.CaseDetail) (list []relatedCase) {
 	for i := range c.Children {
 		child := &c.Children[i]
 		state := req.say("open")
+		if child.AwaitsApplicant {
+			state = req.say("waiting for the applicant")
+		}
 		if child.Vacant {
 			state = req.say("nobody there can claim it")
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -23,6 +24,7 @@ type lookupPage struct {
 	IsSent           bool // the applicant has just sent papers
 
 	Case                     *view.Progress // nil until one is found
+	IsPartWaiting            bool           // what is awaited is for a descendant, so the case's own time runs on
 	Title                    string
 	Promised, PromisedBefore string
 	AwaitedBy                string
@@ -102,6 +104,7 @@ func (p *lookupPage) fill(req *request, c *view.Progress) {
 		return view.LongDue(cal, *at, c.Now).In(req.lang)
 	}
 	p.Case = c
+	p.IsPartWaiting = isPartWaiting(c)
 	p.Number = c.Number
 	p.Title = shortTitle(c.Title)
 	p.Promised = due(c.Promised)
@@ -117,6 +120,11 @@ func (p *lookupPage) fill(req *request, c *view.Progress) {
 	p.SupplyURL = lookupURL("", c.Number, p.Letters) + "&base=" + c.Base
 	p.MaxFileMB = engine.MaxSupplyFileSize >> 20
 	p.MaxFiles = engine.MaxSupplyFiles
+}
+
+// isPartWaiting reports whether it is a descendant of a case that waits for the applicant, and not the case itself.
+func isPartWaiting(c *view.Progress) bool {
+	return c.Awaits != "" && deref(c.WaitsFor) != string(procedure.WaitsForApplicant)
 }
 
 // counterHours returns a line for each day of rest in the coming week on which the counter is open. The lines name no
@@ -151,6 +159,12 @@ func (req *request) way(c *view.Progress) []stage {
 	switch {
 	case c.IsReady && len(c.Lacks) == 0:
 		result.Current, result.Ahead = true, false
+	case isPartWaiting(c):
+		work.Ahead = true
+		if c.Promised != nil {
+			result.Note = req.say("The result is due by %s.", view.LongDue(c.Calendar, *c.Promised, c.Now).In(req.lang))
+		}
+		return []stage{received, {Title: req.say("Waiting for you"), Current: true}, work, result}
 	case c.Awaits != "":
 		waiting := stage{Title: req.say("Waiting for you"), Current: true}
 		waiting.Note = req.say("Since %s", day(c.Stages[len(c.Stages)-1].Since))

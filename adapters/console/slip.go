@@ -68,7 +68,7 @@ func (req *request) showSlip() error {
 		return err
 	}
 	p.layout = req.newLayout(title.In(req.lang), "")
-	p.CaseURL = caseURL(slip.Case)
+	p.CaseURL = caseURL(req.r.PathValue("case")) // the slip of a child has the number of its root
 	if kind == view.SlipReceipt {
 		c, err := req.client.Case(req.ctx(), req.r.PathValue("case"))
 		if err != nil {

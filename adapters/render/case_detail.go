@@ -186,6 +186,9 @@ func (p *Printer) familyRows(v *view.CaseDetail) (rows [][]string) {
 		if ch.Outcome != nil {
 			end = p.keyword(*ch.Outcome)
 		}
+		if ch.AwaitsApplicant {
+			end = p.Say("waiting for the applicant")
+		}
 		if ch.Vacant {
 			end = p.Say("nobody there can claim it; tell that district's administrator")
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/errs"
+	"github.com/motcua/motcua/engine/internal/feature"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/tenant"
@@ -30,6 +31,8 @@ const (
 	maxNewsAge = 30 * 24 * time.Hour
 	// requeuePage is how many cases are read or queued at a time after a restore.
 	requeuePage = 256
+	// unreadPartPause is how long a message waits before a district that did not answer is asked for its part again.
+	unreadPartPause = 10 * time.Minute
 )
 
 // applicant is the applicant of one case: what is true now, what they were last told, and what they are owed.
@@ -69,6 +72,11 @@ func (a *applicant) isOwedNews(now time.Time) bool {
 	return a.owed.topic != "" && !hasEndedBefore(a.Case, now.Add(-maxNewsAge))
 }
 
+// isInDoubt reports whether the applicant's status may be wrong, because a part that cannot be read may wait for papers.
+func (a *applicant) isInDoubt() bool {
+	return a.HasUnreadParts && (a.status.isInProgress() || a.status.Part != "" && a.told.Status.Part != "")
+}
+
 // addPrivate adds the personal values to a case.
 func (nf *notifier) addPrivate(ctx context.Context, d *describe.Case) (err error) {
 	d.Private, err = nf.Registry.Store.Private(ctx, d.File.District, node.CaseKey(d.File.District, d.File.ID).Case)
@@ -80,8 +88,15 @@ func (nf *notifier) handleApplicant(ctx context.Context, d node.Delivery) error 
 	if d.Epoch != nil {
 		return nf.CallHandler(ctx, applicantSubscription, d, func(ctx context.Context) error { return nf.requeueOpenCases(ctx, d) })
 	}
-	if l, err := nf.LoadCase(ctx, store.Key{District: d.District, Case: d.Case}); err != nil || !mayBeTold(l) {
+	l, err := nf.LoadCase(ctx, store.Key{District: d.District, Case: d.Case})
+	if err != nil {
 		return err
+	}
+	if mayConcernRoot(l) {
+		return nf.CallHandler(ctx, applicantSubscription, d, func(ctx context.Context) error { return nf.requeueRoot(ctx, d, l.Case) })
+	}
+	if !mayBeTold(l) {
+		return nil
 	}
 	// A mail server limits the connections of one client, and a crash repeats every message that is under way.
 	turn, _ := nf.turns.LoadOrStore(d.District, make(chan struct{}, 1))
@@ -103,6 +118,68 @@ func (nf *notifier) handleApplicant(ctx context.Context, d node.Delivery) error 
 // mayBeTold reports whether a case is not confidential, and has a value that may contain its applicant's address.
 func mayBeTold(l node.StoredCase) bool { return !l.Machine.Confidential && contactOf(l.Case) != "" }
 
+// mayConcernRoot reports whether a case is a child whose entries can change what its root needs from the applicant.
+func mayConcernRoot(l node.StoredCase) bool {
+	if l.Case.Parent.Case == "" || l.Machine.Confidential {
+		return false
+	}
+	for _, s := range l.Machine.States {
+		if s.WaitsFor == procedure.WaitsForApplicant {
+			return true
+		}
+	}
+	return len(l.Case.Children) > 0
+}
+
+// requeueRoot has the subscription look at the root of a child case again, if its applicant is owed a message. Only the
+// root's own district sends that message, so that two parts cannot both send it.
+func (nf *notifier) requeueRoot(ctx context.Context, delivery node.Delivery, child *casefile.Case) error {
+	ctx, q, err := feature.Begin(ctx, nf.Engine.Operator(), feature.CaseQuery)
+	if err != nil {
+		return err
+	}
+	root, err := q.RootOf(ctx, store.Key{District: delivery.District, Case: delivery.Case})
+	if err != nil {
+		return err
+	}
+	l, err := nf.LoadCase(ctx, root)
+	if err != nil || !mayBeTold(l) || l.Case.Ended() {
+		return err
+	}
+	now, err := nf.Registry.Now(ctx)
+	if err != nil {
+		return err
+	}
+	if certain := child.At.Add(casefile.TakeBackWithin); certain.After(now) {
+		return &node.PostponedError{Until: certain}
+	}
+	d, err := nf.readWithParts(ctx, root, nf.Config.Language)
+	if err != nil {
+		return err
+	}
+	a, err := nf.applicantOf(ctx, d)
+	if err != nil || !a.isOwedNews(now) && !a.isInDoubt() {
+		return err
+	}
+	if err := kv.Write(ctx, nf.Registry.Store, root.District, node.Requeue(applicantSubscription, root.Case, l.Case.Seq, now)); err != nil {
+		return tenant.Wrap(err)
+	}
+	return tenant.Wrap(nf.Registry.Node.RequestRetry(ctx, root.District, applicantSubscription))
+}
+
+// readWithParts is readNow with the descendants that need something from the applicant.
+func (nf *notifier) readWithParts(ctx context.Context, k store.Key, lang i18n.Lang) (*describe.Case, error) {
+	ctx, q, err := feature.Begin(ctx, nf.Engine.Operator().In(lang), feature.CaseQuery)
+	if err != nil {
+		return nil, err
+	}
+	d, err := q.ReadCase(ctx, k)
+	if err != nil {
+		return nil, err
+	}
+	return d, q.AddParts(ctx, d)
+}
+
 // inform sends an applicant what they are owed. It postpones that until the district is open, and until the last entry
 // can no longer be taken back.
 func (nf *notifier) inform(ctx context.Context, delivery node.Delivery) error {
@@ -118,7 +195,7 @@ func (nf *notifier) inform(ctx context.Context, delivery node.Delivery) error {
 	if cal.Zone().IsVietnam() { // like the printed slips
 		lang = i18n.VI
 	}
-	d, err := nf.readNow(ctx, store.Key{District: delivery.District, Case: delivery.Case}, lang)
+	d, err := nf.readWithParts(ctx, store.Key{District: delivery.District, Case: delivery.Case}, lang)
 	if err != nil {
 		return err
 	}
@@ -132,6 +209,9 @@ func (nf *notifier) inform(ctx context.Context, delivery node.Delivery) error {
 	now, err := nf.Registry.Now(ctx)
 	if err != nil {
 		return err
+	}
+	if a.isInDoubt() {
+		return &node.PostponedError{Until: now.Add(unreadPartPause)}
 	}
 	letter := node.DeadLetter{Subscription: applicantSubscription, Case: delivery.Case, Seq: delivery.Seq, Number: d.Number, Since: now}
 	if !a.isOwedNews(now) {
@@ -150,7 +230,7 @@ func (nf *notifier) inform(ctx context.Context, delivery node.Delivery) error {
 	if to == (view.Recipient{}) || !nf.plugin.reaches(to) {
 		return nil
 	}
-	certain := d.Entries[len(d.Entries)-1].At.Add(casefile.TakeBackWithin)
+	certain := calendar.Later(d.Entries[len(d.Entries)-1].At, d.FirstWaiting().File.At).Add(casefile.TakeBackWithin)
 	if at := calendar.Later(now, certain); at.After(now) || !isOpen(cal, now) {
 		if at = cal.NextOpen(at); !at.After(now) { // the calendar has ended
 			at = now.Add(time.Hour)
@@ -184,6 +264,7 @@ func (nf *notifier) inform(ctx context.Context, delivery node.Delivery) error {
 func (a *applicant) notificationID() string {
 	s, sum := a.status, sha256.New()
 	fmt.Fprintln(sum, s.Seq, s.Due.UnixMicro(), s.Ending, a.told.At.UnixMicro(), contactOf(a.File), a.Register.LastRestore().ID)
+	fmt.Fprint(sum, s.Part)
 	return fmt.Sprintf("%s_%s_%x_%s", a.File.District, a.File.ID, sum.Sum(nil)[:6], a.owed.topic)
 }
 
@@ -225,7 +306,7 @@ func (nf *notifier) resends(ctx context.Context, district string) (n int, err er
 		if !mayBeTold(l) {
 			continue
 		}
-		d, err := nf.readNow(ctx, k, nf.Config.Language)
+		d, err := nf.readWithParts(ctx, k, nf.Config.Language)
 		if errors.Is(err, errs.ErrUnavailable) {
 			return 0, err
 		} else if err != nil { // a damaged case gets no message, and must not prevent the approval
@@ -297,6 +378,7 @@ func (nf *notifier) applicantNotification(ctx context.Context, d *describe.Case)
 		return nil, err
 	}
 	switch told := &a.told; {
+	case a.isInDoubt():
 	case told.At.After(d.Now) || told.RejectedAt.After(d.Now): // what had been told by that time is not recorded
 	case a.owed.topic == "" && told.Topic != "":
 		return &view.ApplicantNotification{Topic: told.Topic, Sent: &told.At}, nil

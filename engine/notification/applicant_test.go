@@ -7,8 +7,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
@@ -17,6 +19,7 @@ import (
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -403,4 +406,78 @@ func TestAFirstDateIsNotCalledNew(t *testing.T) {
 	c = cityOfApplicants(t, Replaced(ProcedureTexts["permit"], "within: 5 working days,", "within: 5 working days, starts: [sign],"))
 	c.Act(c.OpenWithContact(citizen), "pass", "an")
 	wantWords(t, c.expect(10*time.Minute, "applicant:new_date")[0], "có ngày hẹn trả: ")
+}
+
+func TestAnApplicantIsToldWhatAChildAsksFor(t *testing.T) {
+	c := &notifyingCity{Outbox: new(Outbox)}
+	c.City = CityOfParts(t, engine.Config{
+		Store:   memory.New(memory.Config{Virtual: true}),
+		Plugins: []engine.Plugin{notification.New(notification.Config{Mail: c.Outbox, URL: "https://ward.example/"})},
+	}, PartTexts())
+	Must(t, c.Advance(t.Context(), Monday))
+	id := c.OpenWithContact(citizen)
+	c.Act(id, "consult", "an")
+	c.expect(time.Hour, "")
+	police, children := c.AtPolice(), c.Row("ward", id).Children
+	police.Act(children[0].ID, "request", "dung")
+	c.expect(time.Minute, "")
+	told := c.expect(15*time.Minute, "applicant:supplement")[0]
+	wantWords(t, told, "ward-260302-0001 ", "Bản vẽ", "12/03", "lookup?number=ward-260302-0001\n")
+	if told.To.Email != citizen || strings.Contains(told.Text, "0001.") {
+		t.Errorf("%+v", told)
+	}
+	c.wantOnCase(id, "was sent a notification")
+
+	// The second request has the same due, and the same number in its journal.
+	police.Act(children[1].ID, "request", "dung")
+	c.expect(15*time.Minute, "")
+	police.Act(children[0].ID, "supplied", "dung")
+	if next := c.expect(15*time.Minute, "applicant:supplement")[0]; next.ID == told.ID {
+		t.Error("the second request has the id of the first")
+	}
+	police.Act(children[1].ID, "supplied", "dung")
+	c.expect(15*time.Minute, "applicant:status")
+}
+
+// spreadStore is a store on several machines, of which one may be down.
+type spreadStore struct{ *storetest.Faulty }
+
+func (spreadStore) MixesDistricts() bool { return false }
+
+func TestARequestIsNotCalledOffBecauseItsDistrictIsDown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		time.Sleep(time.Until(Monday))
+		s, outbox := spreadStore{storetest.NewFaulty(memory.New(memory.Config{}))}, new(Outbox)
+		c := CityOfParts(t, engine.Config{
+			Store: s, Poll: 5 * time.Second, Plugins: []engine.Plugin{notification.New(notification.Config{Mail: outbox})},
+		}, PartTexts())
+		time.Sleep(time.Second)
+		defer StartRun(t, c.Engine)()
+		expect := func(want ...view.Topic) {
+			t.Helper()
+			time.Sleep(20 * time.Minute)
+			var got []view.Topic
+			for _, n := range outbox.Take() {
+				if n.To.Email == citizen {
+					got = append(got, n.Topics...)
+				}
+			}
+			if !slices.Equal(got, want) {
+				t.Fatalf("told of %q, want %q", got, want)
+			}
+		}
+		id := c.OpenWithContact(citizen)
+		c.Act(id, "consult", "an")
+		expect()
+		child := c.Row("ward", id).Children[0].ID
+		c.AtPolice().Act(child, "request", "dung")
+		expect(view.TopicSupplement)
+		s.Inject(storetest.Fault{District: "police"})
+		c.Act(id, engine.Claim, "binh")
+		expect()
+		s.Inject(storetest.Fault{})
+		expect()
+		c.AtPolice().Act(child, "supplied", "dung")
+		expect(view.TopicStatus)
+	})
 }

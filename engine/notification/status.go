@@ -20,6 +20,8 @@ type status struct {
 	Topic view.Topic
 	// Seq is the entry that asked for the papers or decided the case.
 	Seq int64 `json:",omitempty"`
+	// Part is the id of the descendant that asked for the papers, to which Seq then belongs. Otherwise it is "".
+	Part string `json:",omitempty"`
 	// Due is the last day for the papers, or else the date that is promised for the result.
 	Due time.Time `json:",omitzero"`
 	// Ending is the state in which the case has ended, or voided.
@@ -43,21 +45,41 @@ func statusOf(d *describe.Case, p *view.Progress) status {
 	case p.Promised != nil:
 		s.Due = *p.Promised
 	}
-	awaitsPapers := d.File.Wait == procedure.WaitsForApplicant && !d.File.Supplied
-	for _, e := range slices.Backward(d.History.Entries) {
-		switch {
-		case s.Topic == view.TopicResult:
+	if s.Topic == view.TopicResult {
+		for _, e := range slices.Backward(d.History.Entries) {
 			if e.Settles {
 				s.Seq = e.Seq
-				return s
+				break
 			}
-		case awaitsPapers && asksForPapers(e.Entry):
-			return status{Topic: view.TopicSupplement, Seq: e.Seq, Due: d.File.Visit.Due}
-		case e.Kind.ChangesState():
-			return s
 		}
+		return s
+	}
+	waiting := d.FirstWaiting()
+	seq := requestForPapers(waiting)
+	if seq == 0 {
+		return s
+	}
+	s = status{Topic: view.TopicSupplement, Seq: seq, Due: waiting.File.Visit.Due}
+	if waiting != d {
+		s.Part = waiting.File.ID
 	}
 	return s
+}
+
+// requestForPapers returns the entry that asked for the papers which a case waits for, or 0 if it waits for none.
+func requestForPapers(d *describe.Case) int64 {
+	if d.File.Wait != procedure.WaitsForApplicant || d.File.Supplied {
+		return 0
+	}
+	for _, e := range slices.Backward(d.History.Entries) {
+		switch {
+		case asksForPapers(e.Entry):
+			return e.Seq
+		case e.Kind.ChangesState():
+			return 0
+		}
+	}
+	return 0
 }
 
 func asksForPapers(e *casefile.Entry) bool {
@@ -73,7 +95,8 @@ func (s status) follows(told status, d *describe.Case, p *view.Progress) bool {
 		return s.Due.Equal(told.Due) || s.Due.IsZero() || p.IsLate || p.Awaits != ""
 	}
 	isCollected := told.Ending == "" && s.isCollected(d)
-	return s.Topic == told.Topic && s.Seq == told.Seq && (s.Ending == told.Ending || isCollected) && (s.Due.Equal(told.Due) || s.Due.IsZero())
+	isSameEntry := s.Seq == told.Seq && s.Part == told.Part
+	return s.Topic == told.Topic && isSameEntry && (s.Ending == told.Ending || isCollected) && (s.Due.Equal(told.Due) || s.Due.IsZero())
 }
 
 // isNoNews reports whether the case has ended in a way that matters only to an applicant who was told something else:
@@ -116,7 +139,7 @@ func (i *informed) upgrade(d *describe.Case, now status) {
 		return
 	}
 	switch e := &d.Entries[i.Seq-1]; {
-	case i.Seq == now.Seq:
+	case i.Seq == now.Seq && now.Part == "":
 		i.Topic, i.Status = now.Topic, now
 	case asksForPapers(e):
 		i.Topic, i.Status = view.TopicSupplement, status{Topic: view.TopicSupplement, Seq: i.Seq}
@@ -169,7 +192,7 @@ func (i *informed) differenceTo(s status, d *describe.Case, p *view.Progress) di
 	switch {
 	case s.follows(told, d, p):
 		return difference{}
-	case told.Topic == view.TopicResult && told.Ending == "" && told.Seq == s.Seq: // it was true, but was not collected
+	case told.Topic == view.TopicResult && told.Ending == "" && told.Seq == s.Seq && s.Part == "": // it was true, but was not collected
 	case told.Topic == view.TopicResult:
 		owed.replaces = view.TopicResult
 	case told.Ending != "":

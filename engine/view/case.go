@@ -177,6 +177,9 @@ func (h *Holder) Label() string {
 func (h *Holder) OfficerLabel() string { return cmp.Or(h.OfficerName, deref(h.Officer)) }
 
 // Progress is what the holder of a receipt may know of a case. It names no person.
+//
+// If the case itself does not wait for the applicant but a current descendant does, Awaits, Lacks, Why, AwaitedBy,
+// Uploads and Base are those of that descendant. Of several, it is the one that is due first.
 type Progress struct {
 	Case
 	// Promised is when the result can be collected: the date on the receipt, or a later one
@@ -207,6 +210,10 @@ type Progress struct {
 	// IsConfidential reports that the procedure is confidential. The subject and the words of
 	// officers are then left out, because they may name whom it concerns.
 	IsConfidential bool `json:"confidential"`
+
+	// IsIncomplete reports that a district which works on a part of the case does not answer now, so the applicant
+	// may be asked for more than is shown.
+	IsIncomplete bool `json:"incomplete,omitempty"`
 
 	// Uploads are the names and titles of Lacks if the applicant can send them with the code on their slip.
 	Uploads []Choice `json:"uploads,omitempty"`

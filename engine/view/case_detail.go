@@ -187,6 +187,9 @@ type Child struct {
 	ObjectionStands bool `json:"objection_stands"`
 	// Objection says who objected and when, if ObjectionStands.
 	Objection string `json:"-"`
+	// AwaitsApplicant reports that the child, or a descendant of it, cannot go on without the applicant. It is not set
+	// in entries.
+	AwaitsApplicant bool `json:"awaits_applicant,omitempty"`
 	// IsVisible reports that the caller may see the child case itself. It is not set in entries.
 	IsVisible bool `json:"visible,omitempty"`
 	// StateTitle is the title of State. It is omitted if that is null.

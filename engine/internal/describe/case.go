@@ -45,6 +45,13 @@ type Case struct {
 	// IsReplaced is set if the case was voided and another counts from its receipt.
 	IsReplaced bool
 
+	// Parts are the descendants that need something from the applicant. HasUnreadParts is set if there may be
+	// more, in a district that does not answer.
+	Parts          []Part
+	HasUnreadParts bool
+	// Root is the ancestor whose receipt the applicant holds. It is read only for a slip, and is otherwise nil.
+	Root *Case
+
 	// Private are the values that lie beside the journal. If IsReadable is false, there are
 	// none: the caller may not read them, or the store is an audit copy.
 	Private    []store.PrivateValue

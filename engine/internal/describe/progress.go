@@ -12,7 +12,10 @@ import (
 )
 
 // Progress describes the case to whoever holds its receipt. It names no person.
-func (c *Case) Progress() view.Progress {
+func (c *Case) Progress() view.Progress { return c.ProgressWith(c.FirstWaiting()) }
+
+// ProgressWith is Progress with what waiting needs from the applicant. That is the case itself or one of its Parts.
+func (c *Case) ProgressWith(waiting *Case) view.Progress {
 	doc := view.Progress{Case: WithoutOfficers(c.Summary()), Stages: c.stages(), Lacks: []string{}, Calendar: c.Calendar()}
 	doc.Desk, doc.Now = c.desk(), c.Now
 	if doc.IsConfidential = c.Machine.Confidential; doc.IsConfidential {
@@ -37,8 +40,27 @@ func (c *Case) Progress() view.Progress {
 	if doc.IsLate = doc.Overdue; doc.Promised != nil {
 		doc.IsLate = doc.Promised.Before(c.Now)
 	}
+	doc.IsIncomplete = c.HasUnreadParts
+	waiting.addWait(&doc)
+	if waiting == c {
+		return doc
+	}
+	// The officers of a descendant may have named people whom only this case knows.
+	doc.Why = c.withoutNames(doc.Why)
+	for i := range doc.Lacks {
+		doc.Lacks[i] = c.withoutNames(doc.Lacks[i])
+	}
+	for i := range doc.Uploads {
+		doc.Uploads[i].Title = doc.Lacks[i]
+	}
+	doc.Base = waiting.Base()
+	return doc
+}
+
+// addWait adds what an open case waits for from the applicant.
+func (c *Case) addWait(doc *view.Progress) {
 	if c.File.Wait == procedure.WaitsForApplicant {
-		doc.Awaits = view.Uncapitalise(doc.StateTitle)
+		doc.Awaits = view.Uncapitalise(c.Summary().StateTitle)
 		doc.AwaitedBy = timeOrNull(c.File.Visit.Due)
 		if status := c.Machine.State(c.File.State).NationalStatus; status.NeedsApplicant() {
 			doc.Awaits = status.Text().In(c.Lang)
@@ -58,7 +80,6 @@ func (c *Case) Progress() view.Progress {
 			break
 		}
 	}
-	return doc
 }
 
 // refusal returns the entry whose reason says why the application is refused, or nil. That is the one that

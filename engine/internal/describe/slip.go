@@ -107,6 +107,9 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 	s.Reason = c.reasonForApplicant(e.Entry)
 	s.Address, s.Phone, s.ResultBy = c.contact()
 	s.Values, s.Desk = c.entered(), c.desk()
+	if c.Root != nil {
+		c.addressToRoot(&s, e.At)
+	}
 	return s, true
 }
 

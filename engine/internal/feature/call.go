@@ -155,6 +155,10 @@ type Reader interface {
 	FindOwnCase(ctx context.Context, ref string, op engine.Operation) (store.Key, error)
 	// ReadCase reads a case with its journal and history, but without personal values.
 	ReadCase(ctx context.Context, k store.Key) (*describe.Case, error)
+	// AddParts adds the current, open descendants of a case that need something from the applicant.
+	AddParts(ctx context.Context, d *describe.Case) error
+	// RootOf returns the case whose receipt the applicant of a case holds. That may be the case itself.
+	RootOf(ctx context.Context, k store.Key) (store.Key, error)
 	// AddEntries adds the journal to a case that Each has visited.
 	AddEntries(ctx context.Context, d *describe.Case) error
 	// AddJournal is AddEntries that also adds the history.

@@ -1,0 +1,85 @@
+package testcity
+
+import (
+	"io/fs"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/procedures"
+)
+
+// PartTexts returns the files of three procedures by name. The move "consult" of the permit opens two opinions, and
+// "again" leads back to it. An opinion may "request" documents from the applicant, for ten days; "finish" and wait to
+// hand its result over; or "refer" to a study, which may do the same but refers no further.
+func PartTexts() map[string]string {
+	study := strings.NewReplacer(
+		"documents: {", "documents: {plan: Bản vẽ | Plan, ",
+		"      agree:", `      request: {title: Yêu cầu | Request, needs: [reason, lacks], at_most: 1, issues: supplement_request, to: lacking}
+      finish: {title: Xong | Finish, to: collect}
+      agree:`,
+		"  agreed:", `  lacking:
+    owner: expert
+    duty: Chờ bổ sung | Await the papers
+    waits_for: applicant
+    within: 10 days
+    moves:
+      supplied: {title: Đã bổ sung | Supplied, by: [applicant, expert], needs: ["plan?"], issues: receipt, to: asked}
+  collect:
+    owner: expert
+    duty: Trả kết quả | Hand over
+    waits_for: applicant
+    within: 5 days
+    moves:
+      give: {title: Trả | Give, to: agreed}
+  agreed:`,
+	).Replace(ProcedureTexts["opinion"])
+	opinion := strings.NewReplacer(
+		"      agree:", "      refer: {title: Hỏi tiếp | Refer, to: referred}\n      agree:",
+		"  agreed:", `  referred:
+    owner: expert
+    duty: Chờ kết quả | Await the study
+    waits_for: child
+    within: 20 days
+    opens:
+      study: {procedure: study, at: expert, with: {question: question, about: about}}
+    moves:
+      studied: {title: Đã có kết quả | Studied, after: all children, to: asked}
+  agreed:`,
+	).Replace(study)
+	permit := strings.NewReplacer(
+		"    moves:\n      answered:", `      second: {procedure: opinion, at: police, with: {question: form, about: name}}
+    moves:
+      again: {title: Làm lại | Start again, to: check}
+      answered:`,
+		"paused_in: [ask, lacking]", "paused_in: [lacking]",
+	).Replace(WithSupplement.Replace(ProcedureTexts["permit"]))
+	return map[string]string{"permit": permit, "opinion": opinion, "study": Replaced(study, "procedure: opinion", "procedure: study")}
+}
+
+// PoliceWithStudies is [Police] for the procedures of [PartTexts].
+var PoliceWithStudies = Police + "  study: {version: 1}\n"
+
+// CityOfParts opens an engine over the empty store of config, with procedures like those of [PartTexts]. It loads
+// [WardWithMail] and [PoliceWithStudies].
+func CityOfParts(t testing.TB, config engine.Config, texts map[string]string) *City {
+	t.Helper()
+	config.Calendars = procedures.Calendar
+	config.Procedures = func(name string) ([]byte, error) {
+		if text, ok := texts[name]; ok {
+			return []byte(text), nil
+		}
+		return nil, fs.ErrNotExist
+	}
+	c := OpenCity(t, config)
+	c.Load(WardWithMail)
+	c.Load(PoliceWithStudies)
+	return c
+}
+
+// AtPolice returns a copy of the city whose client is the operator's for the district "police".
+func (c *City) AtPolice() *City {
+	police := *c
+	police.Client = c.Within("police")
+	return &police
+}
