@@ -193,20 +193,19 @@ func (n *Node) PassExclusion(ctx context.Context, from store.Key, e *casefile.En
 		}
 		if to.District == from.District {
 			acted = true
-			errs = append(errs, ignoreNotFound(n.excludeFromChild(ctx, to, e)))
+			errs = append(errs, n.excludeFromChild(ctx, to, e))
 		}
 	}
 	return acted, errors.Join(errs...)
 }
 
-// excludeFromChild excludes the officer of e from a child and from its descendants.
+// excludeFromChild excludes the officer of e from a child and from its descendants, even if the write to the child
+// fails. It does nothing if the child was never opened.
 func (n *Node) excludeFromChild(ctx context.Context, child store.Key, e *casefile.Entry) error {
 	cmd := &casefile.Command{Event: casefile.EventExclude, Actor: casefile.Parent, Officer: e.Officer}
-	if err := n.send(ctx, child, cmd, e.At, nil); err != nil {
-		return err
-	}
-	_, err := n.PassExclusion(ctx, child, e)
-	return err
+	sendErr := n.send(ctx, child, cmd, e.At, nil)
+	_, passErr := n.PassExclusion(ctx, child, e)
+	return errors.Join(ignoreNotFound(sendErr), ignoreNotFound(passErr))
 }
 
 // catchUp gives the case that m reopens the corrections of its relatives, which it did not take while it had ended.
