@@ -36,6 +36,8 @@ func init() { // a paired run plays actions, so they cannot initialise the varia
 		// mistake_actions_test.go
 		{"misstep", 3, drawMisstep, (*world).misstep},
 		{"misentry", 1, drawMisentry, (*world).misentry},
+		// round_actions_test.go
+		{"round", 60, drawRound, (*world).command},
 		// program_actions_test.go
 		{"embed", 4, drawEmbedded, (*world).command},
 		// request_test.go
@@ -102,11 +104,11 @@ type swarm struct {
 func drawSwarm(d dice) (s swarm) {
 	chance := pick(d, 2, 3, 5)
 	for i, a := range actions {
-		if d.oneIn(chance) || slices.Contains([]string{"open", "move", "wait", "answer", "send", "approve"}, a.name) {
+		if d.oneIn(chance) || slices.Contains([]string{"open", "move", "round", "wait", "answer", "send", "approve"}, a.name) {
 			s.actions = append(s.actions, slices.Repeat([]*action{&actions[i]}, a.weight*pick(d, 1, 1, 2, 4))...)
 		}
 	}
-	s.procedures = shuffled(d, []string{"permit", "permit", "survey", "consent", "complaint"})[:pick(d, 1, 1, 2)]
+	s.procedures = shuffled(d, []string{"permit", "permit", "survey", "consent", "project", "complaint"})[:pick(d, 1, 1, 2)]
 	s.edits = shuffled(d, sortedKeys(edits))[:1+d.IntN(4)]
 	return s
 }

@@ -2,13 +2,14 @@ package sim
 
 // formBody is the part of a request to the API that fills in a form.
 type formBody struct {
-	For       string            `json:"for,omitempty"`
-	Values    map[string]string `json:"values,omitempty"`
-	Documents map[string]string `json:"documents,omitempty"`
-	Lacks     []string          `json:"lacks,omitempty"`
-	Unit      string            `json:"unit,omitempty"`
-	Officer   string            `json:"officer,omitempty"`
-	Answer    int64             `json:"answer,omitempty"`
+	For        string            `json:"for,omitempty"`
+	Values     map[string]string `json:"values,omitempty"`
+	Documents  map[string]string `json:"documents,omitempty"`
+	Lacks      []string          `json:"lacks,omitempty"`
+	Unit       string            `json:"unit,omitempty"`
+	Officer    string            `json:"officer,omitempty"`
+	ChildUnits map[string]string `json:"child_units,omitempty"`
+	Answer     int64             `json:"answer,omitempty"`
 }
 
 // openingBody is the request that opens a case.

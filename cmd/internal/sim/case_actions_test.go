@@ -136,6 +136,8 @@ func (w *world) fill(wr *write, option *view.Option) formBody {
 		switch f.Kind {
 		case casefile.UnitField:
 			form.Unit = given
+		case casefile.ChildUnitField:
+			form.ChildUnits = map[string]string{f.Name: given} // no state has two such fields
 		case casefile.OfficerField:
 			form.Officer = given
 		case casefile.AnswerField:
@@ -200,6 +202,9 @@ func pageForm(f formBody) url.Values {
 	form := url.Values{"for": {f.For}, "unit": {f.Unit}, "officer": {f.Officer}, "answer": {strconv.FormatInt(f.Answer, 10)}, "lacks": f.Lacks}
 	for name, value := range f.Values {
 		form.Set("value."+name, value)
+	}
+	for name, unit := range f.ChildUnits {
+		form.Set("child."+name, unit)
 	}
 	for name, id := range f.Documents {
 		form.Set(map[bool]string{true: "paper.", false: "kept."}[id == engine.OnPaper]+name, id)

@@ -33,6 +33,7 @@
 //   - action_test.go lists the actions, which are in the files *_actions_test.go. testdata/town has the districts and
 //     procedures, and peer_test.go the mail server and the receiver of webhooks.
 //   - invariant_test.go lists the invariants. Each has a file of its name, whose first comment states it.
+//     round_test.go has the model of requests to other offices, which two of them share.
 //
 // # Adding a feature
 //

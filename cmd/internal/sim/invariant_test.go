@@ -35,6 +35,8 @@ func newInvariants() map[string]invariant {
 		"lateness":         &lateness{},
 		"acts":             &namedActs{},
 		"hindsight":        &hindsight{},
+		"current-request":  &currentRequest{},
+		"objection":        &objection{},
 		"summaries":        &summaries{},
 	}
 }

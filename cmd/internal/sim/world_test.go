@@ -156,7 +156,7 @@ func foundTown(t *testing.T) []byte {
 	w.check(w.start())
 	operator := admin.For(w.engine.Operator())
 	for version := 1; version <= 3; version++ {
-		for _, name := range []string{"opinion", "permit", "survey", "consent", "complaint"} {
+		for _, name := range []string{"opinion", "advice", "appraisal", "permit", "survey", "consent", "project", "complaint"} {
 			_, err := operator.Publish(w.ctx, w.procedureFile(name, version))
 			w.check(err)
 		}
@@ -183,7 +183,7 @@ func (w *world) procedureFile(name string, version int) engine.File {
 	file := w.townFile(name)
 	file.Text = []byte(strings.NewReplacer(
 		"$VERSION", strconv.Itoa(version), "$DAYS", []string{"5", "3", "8", "6"}[version-1], "$PAPERS", map[int]string{2: ", plan"}[version],
-		"$SIGN", signingState(version),
+		"$SIGN", signingState(version), "$ROADS", map[bool]string{false: "#"}[isAskedIn(version, "roads")],
 	).Replace(string(file.Text)))
 	return file
 }

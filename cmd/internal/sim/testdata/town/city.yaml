@@ -7,4 +7,4 @@ units:
   office: {title: Văn phòng | Office, officers: {quan: [administrator]}}
   police: {title: Công an | Police, head: son, officers: {son: [adviser], tam: [adviser]}}
 roles: {adviser: [police]}
-procedures: {opinion: {version: 1}}
+procedures: {opinion: {version: 1}, advice: {version: 1}}

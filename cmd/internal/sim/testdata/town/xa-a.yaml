@@ -32,4 +32,7 @@ procedures:
   survey: {version: 1}
   consent: {version: 1}
   opinion: {version: 1}
+  project: {version: 1}
+  advice: {version: 1}
+  appraisal: {version: 1}
   complaint: {version: 1}

@@ -1,0 +1,105 @@
+package sim
+
+import (
+	"slices"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// currentRequest: a name has at most one current request. Every other request of that name has ended, or was told that it
+// is no longer needed. Only the current one is awaited, triggers a move and returns values.
+type currentRequest struct{}
+
+func (*currentRequest) afterStep(w *world) {
+	for _, label := range w.parents() {
+		c := w.cases[label]
+		changes := valueChanges(w, c)
+		r := w.readRounds(label, func(r *rounds, e *casefile.Entry) { checkReaction(w, label, r, e, changes[e.Seq]) })
+		for _, shown := range c.Children {
+			if q := r.find(shown.ID); shown.Replaced == r.isCurrent(q) {
+				w.fail("the request %s is shown as replaced: %t", q.label, shown.Replaced)
+			}
+		}
+		if w.isUnapproved { // nothing is delivered
+			continue
+		}
+		for _, q := range r.inquiries {
+			checkInquiry(w, c, r, q)
+		}
+		if c.State == "opinions" && c.Outcome == nil && len(r.awaited()) == 0 {
+			w.fail("case %s still waits, although all its current requests have ended", label)
+		}
+	}
+}
+
+func (*currentRequest) atEnd(*world) {}
+
+// valueChanges returns the entries of a case after which it has other values than before.
+func valueChanges(w *world, c *view.CaseDetail) map[int64]bool {
+	changes := map[int64]bool{}
+	var before []casefile.Datum
+	w.fold(c.ID, func(e *casefile.Entry, file *casefile.Case) {
+		changes[e.Seq] = !slices.Equal(before, file.Data)
+		before = slices.Clone(file.Data)
+	})
+	return changes
+}
+
+// checkReaction checks that an entry of a parent takes account of the current requests, and of no others.
+func checkReaction(w *world, label string, r *rounds, e *casefile.Entry, changesValues bool) {
+	if q := r.find(e.Child.ID); q != nil {
+		switch {
+		case !r.isHeeded(q) && (e.Kind == casefile.Moved || e.Kind == casefile.NotTaken):
+			w.fail("entry %d of case %s is triggered by %s, which is not current or is in doubt", e.Seq, label, q.label)
+		case !r.isHeeded(q) && changesValues && (e.Kind == casefile.ChildEnded || e.Kind == casefile.Corrected):
+			w.fail("entry %d of case %s takes a value from %s, which is not current or is in doubt", e.Seq, label, q.label)
+		case !r.isCurrent(q) && e.Kind == casefile.CorrectionRequested:
+			w.fail("entry %d of case %s asks the head about %s, which is not current", e.Seq, label, q.label)
+		}
+	}
+	if awaited := r.awaited(); e.Event == "answered" && len(awaited) > 0 {
+		w.fail("entry %d of case %s ends the wait for all children, although %s has not answered", e.Seq, label, awaited[0].label)
+	}
+	isRefused := slices.ContainsFunc(r.current(), func(q *inquiry) bool { return q.outcome == procedure.Refused })
+	if e.Event == "objected" && isRefused != (e.Kind == casefile.Moved) {
+		w.fail("entry %d of case %s is %s, but a current request has objected: %t", e.Seq, label, e.Kind, isRefused)
+	}
+}
+
+// checkInquiry checks a child of the case c once everything is delivered.
+func checkInquiry(w *world, c *view.CaseDetail, r *rounds, q *inquiry) {
+	child := w.cases[q.label]
+	if child == nil { // it waits for its procedure
+		return
+	}
+	if !r.isCurrent(q) {
+		// An office that reopens an old answer does so to correct it, and is left to do that.
+		if child.Outcome == nil && !isTold(child) && !q.wasReopenedLate {
+			w.fail("the request %s is no longer current, but is open and was not told", q.label)
+		}
+		return
+	}
+	if c.Outcome != nil {
+		return
+	}
+	if child.State == "recalled" || child.Outcome == nil && isTold(child) {
+		w.fail("the request %s is current, but was told that it is no longer needed", q.label)
+	}
+	// The project keeps the figure of a request under the name of that request.
+	figure := child.Values["figure"]
+	if q.Name != "roads" && q.ended > 0 && q.doubted == 0 && figure != "" && c.Values[q.Name] != figure {
+		w.fail("the current request %s has answered %s, but its parent has %q", q.label, figure, c.Values[q.Name])
+	}
+}
+
+// isTold reports whether the last that a child has heard from its parent is that it is no longer needed.
+func isTold(child *view.CaseDetail) bool {
+	for _, e := range slices.Backward(child.Journal) {
+		if e.Event == casefile.EventParentEnded || e.Event == casefile.EventParentReopened {
+			return e.Event == casefile.EventParentEnded
+		}
+	}
+	return false
+}

@@ -1,0 +1,142 @@
+package sim
+
+import (
+	"slices"
+
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// inquiry is a request to another office, which is a child case, as the journals tell of it.
+type inquiry struct {
+	casefile.ChildRequest
+	label string
+	// asked is the parent's entry that made the request, and ended is the one that recorded its end, or 0.
+	asked, ended int64
+	outcome      procedure.Outcome
+	// ending is the move that ended it, from the child's own journal.
+	ending view.Entry
+	// isDropped is set once the move that made the request is undone.
+	isDropped bool
+	// doubted is the entry that recorded a false ending on which the parent has acted, until the parent returns. Otherwise it is 0.
+	doubted int64
+	// wasReopenedLate is set if its office reopened it when it was not current.
+	wasReopenedLate bool
+}
+
+func (q *inquiry) isRecalled() bool { return q.ending.Actor == casefile.Parent }
+
+func (q *inquiry) isSilent() bool { return q.ending.Event == "silence" }
+
+// isAgreed reports whether an officer has agreed.
+func (q *inquiry) isAgreed() bool { return q.ending.Event == "agree" }
+
+func (q *inquiry) forgetEnding() {
+	q.ended = 0
+	q.outcome = ""
+	q.ending = view.Entry{}
+}
+
+// rounds is the model of a parent's requests that the invariants current-request and objection share. It is built from
+// journal entries alone, and never from the case that the engine folds from them.
+type rounds struct {
+	inquiries []*inquiry
+	// visits are the entries that entered a state, without those that were undone.
+	visits  []int64
+	version int
+}
+
+// parents returns the labels of the cases that have children.
+func (w *world) parents() []string {
+	return w.labelsOf(func(c *view.CaseDetail) bool { return len(c.Children) > 0 })
+}
+
+// readRounds builds the model of a parent. It calls check with each entry, and with the model as it was before that entry.
+func (w *world) readRounds(label string, check func(*rounds, *casefile.Entry)) *rounds {
+	r := &rounds{}
+	for e, err := range w.engine.Operator().Journal(w.ctx, w.cases[label].ID, 0) {
+		w.check(err)
+		check(r, &e)
+		r.apply(w, &e)
+	}
+	return r
+}
+
+func (r *rounds) apply(w *world, e *casefile.Entry) {
+	switch q := r.find(e.Child.ID); e.Kind {
+	case casefile.Opened:
+		r.version = e.Opening.Version
+	case casefile.Migrated:
+		r.version = e.Migration.Version
+	case casefile.TakenBack, casefile.Reopened:
+		r.undoFrom(e.TakesBack)
+	case casefile.ChildEnded:
+		q.ended = e.Seq
+		q.outcome = e.Child.Outcome
+		if e.Child.Seq > 0 { // a child that could not be opened has no journal
+			q.ending = w.cases[q.label].Journal[e.Child.Seq-1]
+		}
+	case casefile.ChildReopened:
+		if e.Child.WasActedOn && q.doubted == 0 {
+			q.doubted = q.ended
+		}
+		q.wasReopenedLate = !r.isCurrent(q)
+		q.forgetEnding()
+	}
+	if e.Kind.ChangesState() {
+		r.visits = append(r.visits, e.Seq)
+	}
+	for _, request := range e.ChildRequests {
+		r.inquiries = append(r.inquiries, &inquiry{ChildRequest: request, label: w.labels[request.ID], asked: e.Seq})
+	}
+}
+
+// undoFrom undoes the moves from an entry on. The requests that they made are dropped, and those that they had
+// recalled are open again.
+func (r *rounds) undoFrom(seq int64) {
+	r.visits = filter(r.visits, func(visit int64) bool { return visit < seq })
+	for _, q := range r.inquiries {
+		q.isDropped = q.isDropped || q.asked >= seq
+		if q.doubted > slices.Max(r.visits) {
+			q.doubted = 0
+		}
+	}
+	for _, q := range r.current() {
+		if q.isRecalled() {
+			q.forgetEnding()
+		}
+	}
+}
+
+// find returns the request with an id, or nil.
+func (r *rounds) find(id string) *inquiry {
+	if i := slices.IndexFunc(r.inquiries, func(q *inquiry) bool { return q.ID == id }); i >= 0 {
+		return r.inquiries[i]
+	}
+	return nil
+}
+
+// successors returns the later requests with the name of a request, without those that were dropped.
+func (r *rounds) successors(q *inquiry) []*inquiry {
+	return filter(r.inquiries, func(later *inquiry) bool { return later.Name == q.Name && later.asked > q.asked && !later.isDropped })
+}
+
+func (r *rounds) isCurrent(q *inquiry) bool { return !q.isDropped && len(r.successors(q)) == 0 }
+
+func (r *rounds) current() []*inquiry { return filter(r.inquiries, r.isCurrent) }
+
+// isHeeded reports whether the parent awaits a request, reacts to its end and takes its values.
+func (r *rounds) isHeeded(q *inquiry) bool { return r.isCurrent(q) && q.doubted == 0 }
+
+// awaited returns the requests that keep a move after all children from being taken.
+func (r *rounds) awaited() []*inquiry {
+	return filter(r.inquiries, func(q *inquiry) bool { return r.isHeeded(q) && q.ended == 0 })
+}
+
+// objections returns the requests whose objection stands.
+func (r *rounds) objections() []*inquiry {
+	return filter(r.inquiries, func(q *inquiry) bool {
+		return q.outcome == procedure.Refused && !q.isDropped && !slices.ContainsFunc(r.successors(q), (*inquiry).isAgreed)
+	})
+}
