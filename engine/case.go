@@ -150,7 +150,7 @@ func (c *call) addChildren(ctx context.Context, doc *view.CaseDetail, d *describ
 		child.DistrictTitle = c.registry.DistrictTitle(ctx, child.District).In(d.Lang)
 		k := node.CaseKey(child.District, child.ID)
 		if child.IsVisible, err = c.isVisible(ctx, d, k); err == nil && child.Outcome == nil {
-			child.Vacant, err = c.isVacant(ctx, k)
+			err = c.addVacancy(ctx, &child, k)
 		}
 		if err != nil {
 			return err
@@ -170,18 +170,23 @@ func (c *call) isVisible(ctx context.Context, d *describe.Case, k store.Key) (bo
 	return !isHidden, err
 }
 
-// isVacant reports whether nobody can take a child case: it could not be opened, or nobody in
-// its unit has the role.
-func (c *call) isVacant(ctx context.Context, k store.Key) (bool, error) {
+// addVacancy says whether nobody can take a child case: it has not been opened, or nobody in its unit may work on it.
+func (c *call) addVacancy(ctx context.Context, doc *view.Child, k store.Key) error {
 	child, err := c.loadCase(ctx, k)
 	if errors.Is(err, ErrNotFound) {
-		return true, nil
+		doc.Vacant = true
+		doc.IsDeferred = true
+		return nil
 	}
 	if err != nil || child.Ended() {
-		return false, err
+		return err
 	}
 	reg, err := c.registry.Register(ctx, k.District)
-	return err == nil && len(reg.Timeline.Latest().OfficersInRole(child.Holder.Unit, child.Holder.Role)) == 0, err
+	if err != nil {
+		return err
+	}
+	doc.Vacant = len(child.EligibleOfficers(reg.Timeline.Latest())) == 0
+	return nil
 }
 
 // addFollowers adds the cases that follow a case, and the numbers of those cases and of the case that it follows.

@@ -257,6 +257,7 @@ func (c *call) hideStaffing(ctx context.Context, doc *view.CaseDetail) error {
 	doc.Pending = nil
 	for i := range doc.Children {
 		doc.Children[i].Vacant = false
+		doc.Children[i].IsDeferred = false
 	}
 	return nil
 }

@@ -480,7 +480,7 @@ func (l *lister) merge(ctx context.Context, yield func(listItem) bool) error {
 				items[0].workload = item.workload
 				item, items = items[0], items[1:]
 			}
-			if item.view == nil || item.workload != nil && !item.workload.includes(item.view) || !l.q.matches(&item.view.Case) || !l.matchesValues(&item) {
+			if item.view == nil || item.workload != nil && !item.workload.includes(&item) || !l.q.matches(&item.view.Case) || !l.matchesValues(&item) {
 				continue
 			}
 			if l.q.TakenInBy != "" && !slices.Contains(l.receivers, item.view.TakenInBy) {

@@ -63,7 +63,7 @@ func (l *lister) collectWork(ctx context.Context, district string) error {
 			w.admits[own.File.ID] = deref(item.view.Holder).LacksReader && casefile.MayAdmit(own.Machine, own.Register.Timeline, own.File, l.q.Mine, l.now)
 		}
 	}
-	l.loaded = slices.DeleteFunc(l.loaded, func(item listItem) bool { return item.log == district && !w.includes(item.view) })
+	l.loaded = slices.DeleteFunc(l.loaded, func(item listItem) bool { return item.log == district && !w.includes(&item) })
 	for _, unit := range w.units {
 		s := l.addStream(district, loaded)
 		s.Unit = unit
@@ -78,7 +78,9 @@ func (l *lister) collectWork(ctx context.Context, district string) error {
 func (l *lister) addOpenConfidential(ctx context.Context, d *describe.District, ids map[uuid.UUID]bool) error {
 	names, _, err := l.node.Machines.Confidential(ctx)
 	for _, name := range names {
-		if len(d.Register.Timeline.Versions(name)) == 0 {
+		adopted, opinion := procedure.SplitOpinion(name)
+		mayBeAsked := opinion != "" && len(d.Organisation().Answers()) > 0
+		if !mayBeAsked && len(d.Register.Timeline.Versions(adopted)) == 0 {
 			continue
 		}
 		for s, err := range store.AllSummaries(ctx, l.store, store.SummaryQuery{District: d.Register.District, Procedure: name, Status: store.Open}) {
@@ -129,14 +131,16 @@ func (w *workload) confirms(c *describe.Case) bool {
 }
 
 // includes reports whether a case is part of the work, and sets its Why, For and Asked.
-func (w *workload) includes(c *view.ListedCase) bool {
+func (w *workload) includes(item *listItem) bool {
+	c := item.view
+	isAsker := func(person string) bool { return item.own != nil && item.own.File.IsAsker(person) }
 	c.Asked = w.asked[uuid.MustParse(c.ID)]
 	holder := deref(c.Holder)
 	officer := deref(deref(c.Holder).Officer)
 	owner := -1
-	if c.Outcome == nil && slices.Contains(w.units, holder.Unit) {
+	if c.Outcome == nil && slices.Contains(w.units, holder.Unit) && !isAsker(w.people[0]) {
 		owner = slices.IndexFunc(w.people, func(p string) bool {
-			return officer == p || officer == "" && w.org.HasRole(p, holder.Unit, holder.Role)
+			return officer == p || officer == "" && !isAsker(p) && w.org.HasRole(p, holder.Unit, holder.Role)
 		})
 	}
 	isWaiting := c.WaitsFor != nil && !c.HasReachedDate(w.now) || c.Suspended
@@ -146,6 +150,8 @@ func (w *workload) includes(c *view.ListedCase) bool {
 		why = view.WhyVacant
 	case owner < 0 && c.Outcome == nil && !w.org.IsCovered(officer, w.now) && w.leads(holder.Unit):
 		why = view.WhyAbsent
+	case isAsker(w.people[0]): // even as the head: the others in the unit have it in their lists
+		why = view.WhyAsked
 	case owner < 0 && c.Outcome == nil && officer == "" && c.WaitsFor == nil && !c.Suspended && w.leads(holder.Unit):
 		why = view.WhyUnclaimed
 	case owner < 0 && holder.Returned && (!isWaiting || !w.org.IsCovered(officer, w.now)) && w.hasRole(holder.Unit, holder.Role):

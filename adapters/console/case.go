@@ -346,6 +346,9 @@ func (req *request) relatives(c *view.CaseDetail) (list []relatedCase) {
 		if child.Vacant {
 			state = req.say("nobody there can claim it")
 		}
+		if child.IsDeferred {
+			state = req.say("not arrived, because that district does not accept it yet")
+		}
 		if child.Outcome != nil {
 			state = req.say("answered: %s", child.StateTitle)
 		}

@@ -192,6 +192,9 @@ func (p *Printer) familyRows(v *view.CaseDetail) (rows [][]string) {
 		if ch.Vacant {
 			end = p.Say("nobody there can claim it; tell that district's administrator")
 		}
+		if ch.IsDeferred {
+			end = p.Say("not arrived, because that district does not accept it yet; tell that district's administrator")
+		}
 		if ch.Silent {
 			end = p.Say("%s, by silence", end)
 		}

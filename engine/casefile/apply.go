@@ -211,6 +211,7 @@ func (c *Case) applyOpening(e *Entry) {
 	c.Parent = o.Parent
 	c.Follows = o.Follows
 	c.Predecessor = o.Predecessor
+	c.Askers = o.Askers
 	c.Tightened = append(c.Tightened[:0], o.Tightened...)
 	c.fold.excluded = slices.AppendSeq(c.fold.excluded[:0], strings.FieldsSeq(o.Predecessor.Excluded))
 	c.Opened = e.At
@@ -289,6 +290,7 @@ func (c *Case) enterState(e *Entry) {
 		req := &e.ChildRequests[i]
 		c.Children = append(c.Children, Child{
 			ID: req.ID, Name: req.Name, Procedure: req.Procedure, District: req.District, Unit: req.Unit, State: e.To, requested: e.Seq,
+			askers: req.Askers,
 		})
 	}
 	f.finalUnit, f.ending = "", ending{}
@@ -321,6 +323,7 @@ func (c *Case) recordActivity(e *Entry) {
 	f := &c.fold
 	person := isPerson(e.Actor)
 	f.hasResult = f.hasResult || slices.Contains(e.Issued, procedure.Result) || len(e.IssuedFiles) > 0
+	f.rememberMover(e)
 	if e.Kind == Opened {
 		f.recordMakers(EventOpen, e)
 	}

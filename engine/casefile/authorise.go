@@ -105,6 +105,9 @@ func (d *decider) isHolder(officer string) bool {
 
 // hasRole reports whether an officer has a role in a unit that is bound to it.
 func (d *decider) hasRole(officer, role string) bool {
+	if d.isAskedFromElsewhere() {
+		return d.view.HasRole(officer, d.c.Holder.Unit, organisation.AnyRole)
+	}
 	for _, unit := range d.view.BoundUnits(d.m.Name, role) {
 		if d.view.HasRole(officer, unit, role) {
 			return true
@@ -118,6 +121,9 @@ func (d *decider) hasRole(officer, role string) bool {
 func (d *decider) checkRestrictions(mv *procedure.Move, whom string) error {
 	if d.cmd.IsUnwitnessed && len(mv.NotBy) > 0 && isOfficer(d.cmd.Actor) {
 		return d.refuse(CodeSeparation, textUnwitnessed)
+	}
+	if err := d.checkNotAsker(whom); err != nil {
+		return err
 	}
 	if d.cmd.Tasks != nil && d.cmd.Actor == Program && !slices.Contains(d.cmd.Tasks, d.c.Task(d.m)) {
 		return withArg(d.refuse(CodeNotYours, textOtherTask), "by", strings.Join(mv.By, ","))

@@ -10,7 +10,7 @@ import (
 
 // Case is one run of a procedure: the fold of its journal by Apply. Callers may read it, but
 // only Apply changes it. Lists are sorted by name unless noted. Before the opening only ID,
-// District, Key, Applicant, Parent, Follows and Predecessor are set.
+// District, Key, Applicant, Parent, Follows, Predecessor and Askers are set.
 type Case struct {
 	ID, District string
 	Key          string // the caller's business key, or ""
@@ -23,6 +23,8 @@ type Case struct {
 	Follows      string
 	Predecessor  Predecessor
 	Tightened    []TightenedLimit
+	// Askers are the officers of this district who asked for this opinion, separated by spaces; see [Case.IsAsker].
+	Askers string
 	// Former holds the identities of the versions that the case has migrated from, in that order.
 	Former []string
 
@@ -92,6 +94,7 @@ type foldState struct {
 	knowsRounds     bool             // the case has an entry under rules edition 3, so it awaits no replaced request
 	answers         []openAnswer     // the answers that await a leader's review
 	lastMove        lastMove         // the move that may be taken back
+	lastMover       mover            // the last officer who moved the case, from rules edition 3
 
 	parentCorrected int64 // the last entry of the parent whose correction has arrived
 	parentHeard     int64 // the last entry of the parent whose ending or reopening has arrived

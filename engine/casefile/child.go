@@ -36,11 +36,12 @@ type Child struct {
 	// for it, and neither its guards nor its values take anything from it.
 	IsDropped bool
 
-	requested   int64 // the entry that requested the child
-	corrected   int64 // the last entry of the child whose correction has arrived
-	heard       int64 // the last entry of the child whose ending or reopening has arrived
-	isRecalled  bool  // it ended by the move that the parent's notice called for
-	wasReopened bool  // an ending of it was undone
+	requested   int64  // the entry that requested the child
+	corrected   int64  // the last entry of the child whose correction has arrived
+	heard       int64  // the last entry of the child whose ending or reopening has arrived
+	isRecalled  bool   // it ended by the move that the parent's notice called for
+	wasReopened bool   // an ending of it was undone
+	askers      string // as in ChildRequest
 	// doubted is the entry that recorded a false ending on which the parent has acted, until its head has
 	// decided whether it returns. Otherwise it is 0.
 	doubted int64
@@ -71,6 +72,9 @@ type ChildRequest struct {
 	Data            []Datum
 	Documents       []Document
 	Excluded        string // as in Predecessor; "" in another district, where the ids differ
+	// Askers are the officers who cannot give this opinion because they asked for it, separated by spaces. Their ids are
+	// those of the parent's journal. It is "" for any other child.
+	Askers string
 }
 
 // ChildNotice names a child that must be notified that its parent has ended or no longer needs it.
@@ -135,6 +139,9 @@ func (d *decider) requestChildren(e *Entry, to *procedure.State) error {
 		}
 		if d.edition() >= 2 && !req.InOtherDistrict {
 			req.Excluded = strings.Join(d.c.fold.excluded, " ")
+		}
+		if ch.IsOpinion() {
+			req.Askers = d.askersOf(e, ch.Name)
 		}
 		d.passToChild(&req, ch)
 		e.ChildRequests = append(e.ChildRequests, req)

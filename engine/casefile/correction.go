@@ -194,7 +194,7 @@ func (d *decider) checkAdmits(event string) error {
 // authoriseCorrection checks that the actor may ask for the correction, and returns whom they act for.
 func (d *decider) authoriseCorrection(now time.Time) (string, error) {
 	mayAsk := ruleOf(d.cmd.Event).mayAsk
-	return d.requirePrincipal(now, func(p string) bool { return isOfficer(p) && mayAsk(d, p) }, textMayNotCorrect)
+	return d.unlessAsker(d.requirePrincipal(now, func(p string) bool { return isOfficer(p) && mayAsk(d, p) }, textMayNotCorrect))
 }
 
 // authoriseConfirmer checks that the actor may confirm or decline the pending correction, and returns whom they act for.
@@ -211,7 +211,7 @@ func (d *decider) authoriseConfirmer(now time.Time) (string, error) {
 			return "", nil
 		}
 	} else if whom, ok := d.findPrincipal(now, mayAnswer); ok {
-		return whom, nil
+		return whom, d.checkNotAsker(whom)
 	}
 	if len(heads) == 0 && !isTop {
 		return "", d.refuseWithoutConfirmer()
@@ -257,10 +257,10 @@ func (d *decider) receivedOrHolds(officer string) bool {
 // confirmers returns who may confirm a correction, the nearest first: the head of the unit that
 // holds the case or held it last and, while a head is away, the next one above. A head's own
 // request goes to the heads above them. isTop reports that there are none. The engine's request
-// stays with the unit that it was made in.
+// stays with the unit that it was made in. A head who asked for an opinion is passed over.
 func (d *decider) confirmers(asked *Correction, now time.Time) (heads []string, isTop bool) {
 	if d.m.Confidential {
-		return d.secondReaders(asked), false
+		return slices.DeleteFunc(d.secondReaders(asked), d.c.IsAsker), false
 	}
 	unit := cmp.Or(d.c.Holder.Unit, d.c.fold.finalUnit)
 	if p := d.c.Pending; p != nil && p.Request == asked.Request {
@@ -269,7 +269,7 @@ func (d *decider) confirmers(asked *Correction, now time.Time) (heads []string, 
 	for u := d.view.Unit(d.view.CurrentUnit(unit)); u != nil; u = d.view.Unit(u.Parent) {
 		if asked.isBy(u.Head) {
 			heads, isTop = nil, true
-		} else if u.Head != "" && !slices.Contains(heads, u.Head) {
+		} else if u.Head != "" && !d.c.IsAsker(u.Head) && !slices.Contains(heads, u.Head) {
 			heads, isTop = append(heads, u.Head), false
 		}
 	}

@@ -87,6 +87,7 @@ func (c *codec) entry(prev *[32]byte, e *Entry) {
 		c.data(7, &req.Data)
 		c.documents(8, &req.Documents)
 		str(c, 9, &req.Excluded)
+		str(c, 20, &req.Askers)
 		c.end()
 	}
 	for i := 0; each(c, 25, &e.Notices, i); i++ {
@@ -239,6 +240,7 @@ func (c *codec) opening(at **Opening) {
 	c.tightened(11, &o.Tightened)
 	c.predecessor(12, &o.Predecessor)
 	str(c, 13, &o.Key)
+	str(c, 20, &o.Askers)
 }
 
 func (c *codec) question(q *Question) {

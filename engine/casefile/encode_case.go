@@ -97,6 +97,7 @@ func (c *codec) caseFields(x *Case) {
 	num(c, 39, &x.Items)
 	str(c, 45, &x.Key)
 	strs(c, 50, &x.Former)
+	str(c, 54, &x.Askers)
 }
 
 func (c *codec) tallies(tag uint64, list *[]Tally) {
@@ -130,6 +131,7 @@ func (c *codec) child(x *Child) {
 	c.boolean(20, &x.IsSilent)
 	c.boolean(21, &x.isReturnDeclined)
 	c.data(22, &x.withheld)
+	str(c, 23, &x.askers)
 }
 
 func (c *codec) foldState(m *foldState) {
@@ -219,6 +221,8 @@ func (c *codec) foldState(m *foldState) {
 		c.end()
 	}
 	c.boolean(33, &m.knowsRounds)
+	str(c, 34, &m.lastMover.actor)
+	str(c, 35, &m.lastMover.principal)
 }
 
 func (c *codec) namedReader(r *Reader) {

@@ -171,6 +171,7 @@ type Opening struct {
 	Tightened   []TightenedLimit
 	Predecessor Predecessor
 	Key         string // the caller's business key, or ""
+	Askers      string // as in Case
 }
 
 // CaseRef refers to a case in a district. The zero value refers to none.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
@@ -33,6 +34,14 @@ func (h Holder) withOfficer(officer string) Holder {
 	return h
 }
 
+// holderRoleTitle returns the title of the role in which the case is held.
+func (d *decider) holderRoleTitle() i18n.Text {
+	if d.c.Holder.Role == organisation.AnyRole {
+		return d.m.Role(d.m.State(d.c.State).Owner).Title
+	}
+	return d.m.Role(d.c.Holder.Role).Title
+}
+
 // withUnitDetails returns h with its unit's current division and level.
 func (d *decider) withUnitDetails(h Holder) Holder {
 	if u := d.view.Unit(h.Unit); u != nil {
@@ -52,6 +61,9 @@ func (d *decider) assignHolder(named string) error {
 			return d.refuse(CodeNameTheUnit, textNoUnit)
 		}
 		return nil
+	}
+	if d.isAskedFromElsewhere() {
+		return d.assignAskedUnit(named)
 	}
 	bound := d.view.BoundUnits(d.m.Name, to.Owner)
 	named = d.view.CurrentUnit(named)

@@ -230,7 +230,7 @@ func (d *decider) makeOpening(e *Entry) {
 		Case: d.c.ID, District: d.c.District, Key: d.c.Key,
 		Procedure: d.m.Name, Version: d.m.Version, Identity: d.m.Identity, Wording: d.m.Wording,
 		Applicant: d.c.Applicant, Parent: d.c.Parent, Follows: d.c.Follows, Predecessor: d.c.Predecessor,
-		Tightened: d.tightenedLimits(),
+		Tightened: d.tightenedLimits(), Askers: d.c.Askers,
 	}
 	d.draftLimits = &e.Opening.Tightened // the first targets are computed before the case has them
 }

@@ -134,7 +134,7 @@ func (d *decider) endsUnanswerable(a *alarm) bool {
 		return false
 	}
 	wasClosed := slices.ContainsFunc(d.out.Entries, func(e Entry) bool { return e.Kind == Reopened && e.Actor == Parent })
-	return wasClosed || d.c.Wait != procedure.WaitsForApplicant && len(d.view.OfficersInRole(d.c.Holder.Unit, d.c.Holder.Role)) == 0
+	return wasClosed || d.c.Wait != procedure.WaitsForApplicant && len(d.c.EligibleOfficers(d.view)) == 0
 }
 
 // skipIfRefused uses the move up if err is a refusal, and otherwise returns err.

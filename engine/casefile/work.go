@@ -3,6 +3,7 @@ package casefile
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -33,7 +34,9 @@ func (d *decider) refuseEvent() error {
 	return d.refuse(CodeNoSuchMove, textNoSuchMove(d.m, d.c, d.cmd.Event))
 }
 
-func (d *decider) authoriseHolder(now time.Time) (string, error) { return d.authorise(byHolder, now) }
+func (d *decider) authoriseHolder(now time.Time) (string, error) {
+	return d.unlessAsker(d.authorise(byHolder, now))
+}
 
 func (d *decider) authoriseClaim(now time.Time) (string, error) {
 	if h := d.c.Holder; h.IsLocked() {
@@ -79,8 +82,11 @@ func (d *decider) authoriseAssign(now time.Time) (string, error) {
 func (d *decider) checkAssignee(now time.Time) error {
 	h, officer := d.c.Holder, d.cmd.Officer
 	if officer == "" || d.isShutOut(officer) || !d.view.HasRole(officer, h.Unit, h.Role) {
-		reason := textBadAssignee(d.unitTitle(h.Unit), d.m.Role(h.Role).Title, d.presentOfficers(now))
+		reason := textBadAssignee(d.unitTitle(h.Unit), d.holderRoleTitle(), d.presentOfficers(now))
 		return d.refuseWithNames(CodeNeeds, reason, officerName)
+	}
+	if err := d.refuseIfAsker(officer); err != nil {
+		return err
 	}
 	back := BackAtWork(d.view, d.cal, officer, now)
 	if back.IsZero() {
@@ -114,7 +120,7 @@ func (d *decider) assignForm(o *Option, refused error, now time.Time) error {
 func (d *decider) planForward(time.Time) error {
 	state, unit := d.m.State(d.c.State), d.cmd.Unit
 	for _, role := range append([]string{state.Owner}, state.ForwardTo...) {
-		if unit != "" && unit != d.c.Holder.Unit && slices.Contains(d.view.BoundUnits(d.m.Name, role), unit) {
+		if unit != "" && d.c.mayGoTo(unit) && slices.Contains(d.view.BoundUnits(d.m.Name, role), unit) {
 			d.plan.holder = Holder{Unit: unit, Role: role}
 			return d.checkSomebodyIsLeft(d.plan.holder, "")
 		}
@@ -218,10 +224,9 @@ func (d *decider) authoriseErase(now time.Time) (string, error) {
 	return d.requirePrincipal(now, d.leadsHoldingUnit, textMayNotErase)
 }
 
-// presentOfficers returns the officers of the holding unit who have the holder's role
-// and are neither on leave nor shut out of a confidential case.
+// presentOfficers returns the eligible officers who are neither on leave nor shut out of a confidential case.
 func (d *decider) presentOfficers(now time.Time) []string {
-	return slices.DeleteFunc(d.view.OfficersInRole(d.c.Holder.Unit, d.c.Holder.Role), func(officer string) bool {
+	return slices.DeleteFunc(d.c.EligibleOfficers(d.view), func(officer string) bool {
 		return !d.view.AwayUntil(officer, now).IsZero() || d.isShutOut(officer)
 	})
 }
@@ -235,12 +240,19 @@ func BackAtWork(org *organisation.View, cal *calendar.Calendar, officer string, 
 	return back
 }
 
+// mayGoTo reports whether a unit that is bound to a suitable role can receive a forward. The role of an opinion may be
+// bound to a unit of another district too, but no forward crosses districts, and a request from another district stays
+// in the unit that it names.
+func (c *Case) mayGoTo(unit string) bool {
+	return unit != c.Holder.Unit && !strings.Contains(unit, ":") && c.Holder.Role != organisation.AnyRole
+}
+
 // forwardTargets returns the units to which the holder may forward the case.
 func forwardTargets(m *procedure.Machine, org *organisation.View, state *procedure.State, c *Case) []string {
 	var units []string
 	for _, role := range append([]string{state.Owner}, state.ForwardTo...) {
 		for _, unit := range org.BoundUnits(m.Name, role) {
-			if unit != c.Holder.Unit && !slices.Contains(units, unit) {
+			if c.mayGoTo(unit) && !slices.Contains(units, unit) {
 				units = append(units, unit)
 			}
 		}

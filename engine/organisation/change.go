@@ -40,6 +40,7 @@ func (v *View) with(position int64, zone calendar.Zone, changes []Fact) (*View, 
 	next.procedures.unshare(counts[ProcedureFact])
 	next.tightenings.unshare(counts[TighteningFact])
 	next.continues.unshare(counts[ContinuesFact])
+	next.answers.unshare(counts[AnswersFact])
 	next.continuedBy.unshare(counts[ContinuedByFact])
 	for i, ch := range changes {
 		if err := next.apply(ch); err != nil {
@@ -77,6 +78,8 @@ func (v *View) apply(f Fact) (err error) {
 		if f.Body != "" {
 			v.province, err = ParseBody[string](f.Body)
 		}
+	case AnswersFact:
+		err = v.answers.apply("", f.Key, f.Body)
 	case LeaveFact:
 		err = v.leave.apply("", f.Key, f.Body)
 	case BindingFact:

@@ -15,6 +15,7 @@ type Kind string
 const (
 	CodeFact        Kind = "code"         // the prefix of the district's case numbers; no key
 	ProvinceFact    Kind = "province"     // the province within which desks receive applications for each other; no key
+	AnswersFact     Kind = "answers"      // the consent to be asked for opinions; key: a district that may ask
 	UnitFact        Kind = "unit"         // a unit with its officers; key: the unit's id
 	LeaveFact       Kind = "leave"        // an officer's absence; key: "officer from"
 	BindingFact     Kind = "binding"      // the units of a role; key: "role" or "procedure/role"
@@ -55,6 +56,9 @@ func (f *File) Facts() []Fact {
 	}
 	if f.Province != "" {
 		add(ProvinceFact, "", f.Province)
+	}
+	for _, name := range withoutRepeats(f.Answers) {
+		add(AnswersFact, name, true)
 	}
 	for _, u := range f.Units {
 		u.Succeeds = f.ownUnits(u.Succeeds)

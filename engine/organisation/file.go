@@ -38,6 +38,8 @@ type File struct {
 	// Province lets the desks of other districts that name the same province receive applications for this one, and
 	// this one's desk for them. It may be empty.
 	Province string
+	// Answers names the other districts that may ask the units of this one for an opinion.
+	Answers []string
 	// Calendar names the base calendar, which the next four overlay; see [calendar.Overlay].
 	Calendar  string
 	Sessions  []calendar.Sessions
@@ -170,6 +172,10 @@ const ListKeeper = "list_keeper"
 // including a work list of the external cases that they hold. No procedure needs to declare it.
 const ListReader = "list_reader"
 
+// AnyRole is the role in which a unit holds an opinion that another district has asked for, because the two districts
+// need not share any role names. Every officer who has a role in handling cases has it. No file can name it.
+const AnyRole = "*"
+
 // IsBuiltInRole reports whether a role is one that no procedure declares.
 func IsBuiltInRole(role string) bool {
 	return role == Auditor || role == Administrator || role == ListKeeper || role == ListReader
@@ -189,6 +195,9 @@ type Officer struct {
 // HasRole reports whether the officer has a role or, for one written rank@body, its rank. It does not
 // check that their unit belongs to the body.
 func (o *Officer) HasRole(role string) bool {
+	if role == AnyRole {
+		return slices.ContainsFunc(o.Roles, func(held string) bool { return held == ListReader || !IsBuiltInRole(held) })
+	}
 	rank, _, hasBody := strings.Cut(role, "@")
 	return slices.Contains(o.Roles, role) || hasBody && slices.Contains(o.Roles, rank)
 }

@@ -30,6 +30,7 @@ func mergeFiles(yields bool, b, e, c *File) (*File, error) {
 	f := &File{
 		District: c.District, Title: pick(yields, b.Title, e.Title, c.Title), Code: pick(yields, b.Code, e.Code, c.Code),
 		Province:  pick(yields, b.Province, e.Province, c.Province),
+		Answers:   mergeSet(b.Answers, e.Answers, c.Answers),
 		Calendar:  pick(yields, b.Calendar, e.Calendar, c.Calendar),
 		Continues: mergeSet(b.Continues, e.Continues, c.Continues), Sessions: pick(yields, b.Sessions, e.Sessions, c.Sessions),
 		Closures:   mergeList(yields, b.Closures, e.Closures, c.Closures, func(x calendar.Closure) calendar.Date { return x.Date }, pick),

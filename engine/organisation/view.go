@@ -24,6 +24,7 @@ type View struct {
 	successors  table[[]string] // by dissolved unit
 	continues   table[bool]     // by district
 	continuedBy table[bool]     // by district; at most one
+	answers     table[bool]     // by district
 }
 
 // Position returns the position of the last register record in the view, or 0 before the
@@ -49,6 +50,15 @@ func (v *View) ContinuedBy() string {
 
 // Province returns the province within which desks receive applications for each other, or "".
 func (v *View) Province() string { return v.province }
+
+// Answers returns the other districts that may ask the units of this one for an opinion, sorted.
+func (v *View) Answers() []string {
+	var names []string
+	for i := range v.answers {
+		names = append(names, v.answers[i].name)
+	}
+	return names
+}
 
 // Code returns the office's code on official documents, or "".
 func (v *View) Code() string { return v.code }
@@ -433,7 +443,7 @@ func (v *View) leaveBoundaries(people []string, from, to time.Time) []time.Time 
 // File returns the view as the file of a district, whose officers have the names of people. It says
 // nothing of the title and the calendar. The caller may change it.
 func (v *View) File(district string, people map[string]Person) *File {
-	f := &File{District: district, Continues: v.Continues(), Code: v.code, Province: v.province, Leave: v.Leave()}
+	f := &File{District: district, Continues: v.Continues(), Code: v.code, Province: v.province, Answers: v.Answers(), Leave: v.Leave()}
 	for _, r := range v.units {
 		u := r.value
 		u.Officers = slices.Clone(u.Officers)

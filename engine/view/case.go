@@ -111,15 +111,15 @@ func (c *Case) IsHolderLate() bool {
 type Holder struct {
 	Unit        string  `json:"unit"`                   // the id of the unit
 	UnitTitle   string  `json:"unit_title,omitempty"`   // the name of the unit; omitted if unknown
-	Role        string  `json:"role"`                   // the role of the procedure in which it holds the case
+	Role        string  `json:"role"`                   // the role of the procedure in which it holds the case; "*" for an opinion that another district asked for
 	RoleTitle   string  `json:"role_title,omitempty"`   // the title of that role; omitted if unknown
 	Officer     *string `json:"officer"`                // the id of the officer; null until the case is claimed, assigned or returned, and for an applicant
 	OfficerName string  `json:"officer_name,omitempty"` // the officer's name; omitted if unknown
 	// Returned reports that the case came back to the officer because they held it last. Its time counts for them, but
 	// a colleague in the role may still claim, move or forward it. It is omitted if false.
 	Returned bool `json:"returned,omitempty"`
-	// Vacant reports whether nobody in the unit has the role or, in a confidential case, no reader there can claim it. It
-	// is set only for a case's current holder.
+	// Vacant reports whether nobody in the unit has the role, apart from those who asked for this opinion, or, in a
+	// confidential case, no reader there can claim it. It is set only for a case's current holder.
 	Vacant bool `json:"vacant"`
 	// LacksReader reports that it is vacant although officers have the role, because they are not readers of the case, or
 	// are on leave without a substitute who is a reader.

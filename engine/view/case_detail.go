@@ -178,6 +178,7 @@ type Child struct {
 	State         *string `json:"state"`                    // the state in which it ended; null while it is open, and in an entry
 	Outcome       *string `json:"outcome"`                  // how it ended; null while it is open, and in an entry
 	Vacant        bool    `json:"vacant"`                   // whether it is open, and nobody in its district can take it
+	IsDeferred    bool    `json:"-"`                        // whether it is vacant because its district has not accepted it yet
 	// Replaced reports that a later request of the same name counts instead, or that the move which made this request
 	// was undone. It is false in an entry, as are the next two.
 	Replaced bool `json:"replaced"`

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -196,7 +197,10 @@ func (c *Case) currentHolder() *view.Holder {
 	if r := c.Machine.Role(h.Role); r != nil {
 		doc.RoleTitle = r.Title.In(c.Lang)
 	}
-	officers := org.OfficersInRole(h.Unit, h.Role)
+	if h.Role == organisation.AnyRole {
+		doc.RoleTitle = c.Machine.Roles[0].Title.In(c.Lang)
+	}
+	officers := c.File.EligibleOfficers(org)
 	doc.LacksReader = c.Machine.Confidential && len(officers) > 0 && !c.hasReaderAtWork(officers)
 	doc.Vacant = len(officers) == 0 || doc.LacksReader
 	if h.Officer != "" {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -25,6 +26,9 @@ func NewLabels(m *procedure.Machine) *Labels {
 		States: map[string]i18n.Text{}, Events: titlesByName(m.Events), Clocks: map[string]i18n.Text{},
 		Roles: titlesByName(m.Roles), Documents: map[string]i18n.Text{}, Data: map[string]i18n.Text{},
 		Choices: map[string]map[string]i18n.Text{},
+	}
+	if m.IsOpinion() {
+		labels.Roles[organisation.AnyRole] = m.Roles[0].Title
 	}
 	labels.Events[procedure.OpenEvent] = m.Open.Title
 	for _, event := range casefile.BuiltinEvents() {

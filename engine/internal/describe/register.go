@@ -51,7 +51,7 @@ func (d *District) RegisterHistory(changes []register.Change, runs []*procedure.
 func Elsewhere(changes []register.Change) (districts, units []string, err error) {
 	for _, ch := range changes {
 		switch organisation.Kind(ch.Kind) {
-		case organisation.ContinuesFact, organisation.ContinuedByFact:
+		case organisation.ContinuesFact, organisation.ContinuedByFact, organisation.AnswersFact:
 			districts = append(districts, ch.Key)
 		case organisation.BindingFact:
 			bound, err := organisation.ParseBody[[]string](cmp.Or(ch.Body, "null"))
@@ -190,6 +190,11 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 		return describeAs(ch, func(_ string, old, now *string) string {
 			return r.nowAndBefore(r.Say("province whose desks receive for each other"), deref(old), deref(now))
 		})
+	case organisation.AnswersFact:
+		if ch.Body == "" {
+			return r.Say("no longer accepts requests for opinions from %s", titleOf(r.units, ch.Key)), nil
+		}
+		return r.Say("accepts requests for opinions from %s", titleOf(r.units, ch.Key)), nil
 	case organisation.LeaveFact:
 		return describeAs(ch, r.leave)
 	case organisation.BindingFact:

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/indicator"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -147,6 +148,7 @@ func (s *Survey) addCases(doc *view.DistrictReport) {
 // addBacklogs adds the open cases by unit and step, and the roles that nobody has there now.
 func (s *Survey) addBacklogs(doc *view.DistrictReport) {
 	roles := s.roleTitles(s.Runs)
+	roles[organisation.AnyRole] = s.say("any officer")
 	for _, x := range s.Sum.Queues {
 		if s.Query.Unit != "" && s.Query.Unit != x.Unit {
 			continue

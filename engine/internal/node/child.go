@@ -31,7 +31,7 @@ func (n *Node) openChild(ctx context.Context, m *message, req *casefile.ChildReq
 	if _, err = n.CaseRow(ctx, child); !errors.Is(err, store.ErrNotFound) {
 		return err
 	}
-	at, err := n.acceptedFrom(ctx, req, m.entry.At)
+	at, err := n.acceptedFrom(ctx, m, req)
 	if err != nil {
 		return n.handleUnopenedChild(ctx, m, req, child, err)
 	}
@@ -77,6 +77,9 @@ func (n *Node) createChild(ctx context.Context, parentKey, key store.Key, req *c
 	child := &casefile.Case{
 		ID: req.ID, District: req.District, Applicant: parent.Case.Applicant, Predecessor: casefile.Predecessor{Excluded: req.Excluded},
 		Parent: casefile.CaseRef{Case: parent.Case.ID, District: parentKey.District},
+	}
+	if child.Askers, err = n.askersOf(ctx, parentKey.District, req, at); err != nil {
+		return err
 	}
 	nth := slices.IndexFunc(parent.Case.Children, func(c casefile.Child) bool { return c.ID == req.ID }) + 1
 	state, err := n.Districts.Recent(ctx, parentKey.District)
@@ -319,12 +322,16 @@ func committedTo(e *casefile.Entry, values []store.PrivateValue) (found []store.
 	return found
 }
 
-// acceptedFrom returns the first instant, not before from, at which the child's district runs
+// acceptedFrom returns the first instant, not before the request m, at which the child's district runs
 // a version of the child's procedure that applies. It returns zero if there is none yet. An opinion
-// is never adopted, so the parent's own district accepts it at once.
-func (n *Node) acceptedFrom(ctx context.Context, req *casefile.ChildRequest, from time.Time) (time.Time, error) {
+// is never adopted, so the parent's own district accepts it at once, and another when it has consented.
+func (n *Node) acceptedFrom(ctx context.Context, m *message, req *casefile.ChildRequest) (time.Time, error) {
+	from := m.entry.At
 	if isOpinion(req.Procedure) && !req.InOtherDistrict {
 		return from, nil
+	}
+	if isOpinion(req.Procedure) {
+		return n.consentedFrom(ctx, m.from.District, req, from)
 	}
 	state, err := n.Districts.Get(ctx, req.District)
 	if err != nil && !errors.Is(err, ErrNoDistrict) {
@@ -399,7 +406,7 @@ func (n *Node) deferChild(ctx context.Context, m *message, req *casefile.ChildRe
 		return err
 	}
 	// The procedure may have been recorded meanwhile, by someone who did not see the item.
-	at, err := n.acceptedFrom(ctx, req, m.entry.At)
+	at, err := n.acceptedFrom(ctx, m, req)
 	if err != nil || at.IsZero() {
 		return err
 	}
@@ -459,7 +466,7 @@ func (n *Node) openDeferredChild(ctx context.Context, item store.Item) error {
 	}
 	if i := slices.IndexFunc(m.entry.ChildRequests, func(req casefile.ChildRequest) bool { return req.ID == item.Name }); i >= 0 {
 		req := &m.entry.ChildRequests[i]
-		at, err := n.acceptedFrom(ctx, req, m.entry.At)
+		at, err := n.acceptedFrom(ctx, &m, req)
 		if err != nil || at.IsZero() {
 			return err
 		}

@@ -287,8 +287,8 @@ func (c *copier) resume(ctx context.Context, has store.District, state *register
 	return l.sum.read(ctx, c.Store, has)
 }
 
-// districtDefinitions returns those of all that the copied districts have run, with the children that they
-// were compiled against. It leaves out what the receiving store has in any wording, so that a district does
+// districtDefinitions returns those of all that the copied districts have run or given opinions on, with the children
+// that they were compiled against. It leaves out what the receiving store has in any wording, so that a district does
 // not reword the procedures of the province that it joins.
 func (c *copier) districtDefinitions(ctx context.Context, all []store.Definition) (wanted []store.Definition, err error) {
 	isNeeded := map[versionKey]bool{}
@@ -301,6 +301,12 @@ func (c *copier) districtDefinitions(ctx context.Context, all []store.Definition
 			if version, err := strconv.Atoi(r.Body); err == nil && r.Kind == string(organisation.ProcedureFact) {
 				isNeeded[versionKey{r.Key, version}] = true
 			}
+		}
+		if !slices.ContainsFunc(records, admitsRequests) {
+			continue
+		}
+		if err := c.addAskingVersions(ctx, name, isNeeded); err != nil {
+			return nil, err
 		}
 	}
 	existing, err := c.to.Store.ListDefinitions(ctx, 0)

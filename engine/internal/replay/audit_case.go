@@ -224,7 +224,8 @@ func (ca *caseAudit) auditOpening(e *casefile.Entry) error {
 		return ca.discrepancy(e.Seq, missingDefinition(o.Procedure, o.Identity))
 	}
 	adopted, _ := procedure.SplitOpinion(ca.m.Name) // an opinion comes with its parent
-	if !slices.Contains(ca.state.Timeline.VersionsBefore(adopted, e.At), ca.m.Version) {
+	isAskedFromElsewhere := ca.m.IsOpinion() && o.Parent.District != o.District
+	if !isAskedFromElsewhere && !slices.Contains(ca.state.Timeline.VersionsBefore(adopted, e.At), ca.m.Version) {
 		return ca.discrepancy(e.Seq, i18n.T("it was opened under version %d, which the district had never run", ca.m.Version))
 	}
 	ca.c.Key = o.Key
@@ -232,6 +233,10 @@ func (ca *caseAudit) auditOpening(e *casefile.Entry) error {
 	ca.c.Parent = o.Parent
 	ca.c.Follows = o.Follows
 	ca.c.Predecessor = o.Predecessor
+	ca.c.Askers = o.Askers
+	if err := ca.auditRequest(e); err != nil {
+		return err
+	}
 	return ca.auditPredecessor(e)
 }
 

@@ -68,6 +68,7 @@ func districtKeys(f *organisation.File) mapping {
 		key("continues", words(&f.Continues)),
 		key("code", word(&f.Code)),
 		key("province", word(&f.Province)),
+		key("answers", words(&f.Answers)),
 		required("calendar", word(&f.Calendar)),
 		key("sessions", items(&f.Sessions, sessionKeys)),
 		key("closures", with(&f.Closures, (*reader).closures)),

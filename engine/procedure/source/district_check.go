@@ -68,6 +68,7 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 	}
 	c.checkSuccessors(f.District, c.current)
 	c.checkContinued(inForce)
+	c.checkAnswers(inForce)
 	c.checkDependencies(procedures)
 	c.checkRoleNames()
 	if r.faults.ErrorCount() == len(c.unbound) { // otherwise these checks would repeat an earlier fault
@@ -208,6 +209,20 @@ const (
 	causeMissingDistrict = "missing district"
 	causeEarly           = "early"
 )
+
+// checkAnswers warns about a consent to a district that is not loaded. It is no error, because that district's file
+// may be loaded next.
+func (c *districtCheck) checkAnswers(inForce DistrictLookup) {
+	for i, district := range c.file.Answers {
+		if other, _ := inForce(district); other != nil || district == c.file.District {
+			continue
+		}
+		f := c.report(indexPath("answers", i), "district «%s» is not loaded, so it cannot ask for an opinion yet; load its file, or correct the name", excerpt(district))
+		f.Warning = true
+		f.Cause = causeMissingDistrict
+		f.Args = []string{district}
+	}
+}
 
 // checkForeignUnits warns about bindings to a district that is not loaded, or to a unit that it
 // does not have. Neither is an error, because that district's file may be loaded next.

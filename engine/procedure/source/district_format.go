@@ -22,6 +22,7 @@ func FormatDistrict(f *organisation.File) []byte {
 	top.set("continues", set(f.Continues))
 	top.set("code", scalar(f.Code))
 	top.set("province", scalar(f.Province))
+	top.set("answers", set(f.Answers))
 	top.set("calendar", scalar(f.Calendar))
 	top.nest("sessions", itemsOf(f.Sessions, func(s calendar.Sessions) (x form) {
 		x.set("days", stringer(s.Days))

@@ -1,0 +1,140 @@
+package casefile
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/organisation"
+)
+
+// Nobody answers their own question. The request for an opinion records its askers, and the opinion is closed to them
+// for everything that could decide the answer: its moves, claiming, forwarding and corrections. They may still read it,
+// add notes and, as heads, assign it to somebody else.
+
+// mover is the officer who made a move, and the officer for whom they made it. Either may be "".
+type mover struct{ actor, principal string }
+
+// moverOf returns the officers who made an entry.
+func moverOf(e *Entry) mover {
+	var m mover
+	if isOfficer(e.Actor) {
+		m.actor = e.Actor
+	}
+	if isOfficer(e.For) {
+		m.principal = e.For
+	}
+	return m
+}
+
+// rememberMover records the officer who makes a move, who is the asker of a later move that no officer makes.
+func (f *foldState) rememberMover(e *Entry) {
+	if e.Rules >= 3 && e.ByOfficer() && (e.Kind == Opened || e.isMove()) {
+		f.lastMover = moverOf(e)
+	}
+}
+
+// latestMover returns the last officer who moved the case. Entries before rules edition 3 tell only who last made a
+// move that was new to them.
+func (f *foldState) latestMover() mover {
+	if f.lastMover.actor != "" {
+		return f.lastMover
+	}
+	for _, a := range slices.Backward(f.actions) {
+		if isOfficer(a.person) {
+			return mover{actor: a.person}
+		}
+	}
+	return mover{}
+}
+
+// askersOf returns the ChildRequest.Askers of an opinion that the draft requests. Whoever asked an earlier round stays
+// an asker. Otherwise they could have a colleague repeat the question, and then lift the objection themselves.
+func (d *decider) askersOf(e *Entry, name string) string {
+	by := moverOf(e)
+	if by.actor == "" {
+		by = d.c.fold.latestMover()
+	}
+	askers := []string{by.actor, by.principal, d.c.Holder.Officer}
+	for i := range d.c.Children {
+		if earlier := &d.c.Children[i]; earlier.Name == name {
+			askers = append(askers, strings.Fields(earlier.askers)...)
+		}
+	}
+	slices.Sort(askers)
+	return strings.TrimSpace(strings.Join(slices.Compact(askers), " "))
+}
+
+// AskersIn returns the Case.Askers of the child: those askers who are officers of its lineage, under the ids that they
+// have there. lineage holds the districts of that lineage, and parent is the district of the requesting case.
+func (r *ChildRequest) AskersIn(lineage []string, parent string) string {
+	var askers []string
+	for asker := range strings.FieldsSeq(r.Askers) {
+		district, id, isElsewhere := strings.Cut(asker, ":") // as the desk of another district is
+		if !isElsewhere {
+			district, id = parent, asker
+		}
+		if slices.Contains(lineage, district) {
+			askers = append(askers, id)
+		}
+	}
+	return strings.Join(askers, " ")
+}
+
+// IsAsker reports whether the case is an opinion that an officer has asked for, and therefore cannot give.
+func (c *Case) IsAsker(officer string) bool {
+	return c.Askers != "" && slices.Contains(strings.Fields(c.Askers), officer)
+}
+
+// EligibleOfficers returns the officers who have the holder's role in the holding unit, except the askers of an opinion.
+// If there are none, the case is at a vacant desk.
+func (c *Case) EligibleOfficers(org *organisation.View) []string {
+	return slices.DeleteFunc(org.OfficersInRole(c.Holder.Unit, c.Holder.Role), c.IsAsker)
+}
+
+// checkNotAsker refuses the command if its actor, or the officer for whom they act, has asked for this opinion.
+func (d *decider) checkNotAsker(whom string) error {
+	if d.c.Askers == "" || !isOfficer(d.cmd.Actor) || d.waive&WaiveNotBy != 0 {
+		return nil
+	}
+	if d.cmd.IsUnwitnessed {
+		return d.refuse(CodeSeparation, textUnwitnessed)
+	}
+	return cmp.Or(d.refuseIfAsker(d.cmd.Actor), d.refuseIfAsker(whom))
+}
+
+// unlessAsker passes on the result of an authorisation, unless checkNotAsker refuses the command.
+func (d *decider) unlessAsker(whom string, err error) (string, error) {
+	if err != nil {
+		return "", err
+	}
+	return whom, d.checkNotAsker(whom)
+}
+
+// refuseIfAsker returns the refusal of not_by if an officer has asked for this opinion, and otherwise nil.
+func (d *decider) refuseIfAsker(officer string) error {
+	if !d.c.IsAsker(officer) {
+		return nil
+	}
+	reason := func(nameOf func(string) string) i18n.Text {
+		return i18n.T("%s asked for this opinion, so someone else must deal with it", nameOf(officer))
+	}
+	return withArg(d.refuseWithNames(CodeSeparation, reason, EventOpen), "officer", officer)
+}
+
+// isAskedFromElsewhere reports whether the case is an opinion that another district has asked for. This district's
+// bindings do not apply to it, because a role of the same name may mean something else here.
+func (d *decider) isAskedFromElsewhere() bool {
+	return d.m.IsOpinion() && d.c.Parent.District != d.c.District
+}
+
+// assignAskedUnit plans that the unit which another district has named holds its request, in [organisation.AnyRole].
+func (d *decider) assignAskedUnit(named string) error {
+	unit := d.view.CurrentUnit(named)
+	if d.view.Unit(unit) == nil {
+		return d.refuse(CodeNameTheUnit, textUnbound(d.m.Role(d.plan.to.Owner).Title))
+	}
+	d.plan.holder = d.withUnitDetails(Holder{Unit: unit, Role: organisation.AnyRole})
+	return nil
+}
