@@ -103,6 +103,9 @@ func (c *Client) Slip(ctx context.Context, sq SlipQuery) (s view.Slip, err error
 // addRoot adds the Root of a child case, and returns the code with which the applicant of a case looks it up.
 func (c *call) addRoot(ctx context.Context, d *describe.Case) (code string, err error) {
 	own := node.CaseKey(d.File.District, d.File.ID)
+	if d.Machine.IsOpinion() { // it never deals with the applicant, so its office must not be able to act as the applicant
+		return c.receiptCode(ctx, own)
+	}
 	root, err := c.RootOf(ctx, own)
 	if err != nil {
 		return "", err
