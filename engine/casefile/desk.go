@@ -41,7 +41,8 @@ func (d *decider) allowsOtherDesk(by []string) bool {
 	}
 	// Many procedures issue the receipt with a move that follows the opening. At the counter the two are one act.
 	completesReception := d.c.Visits == 1 && d.onlyReceives(mv)
-	if state.WaitsFor != procedure.WaitsForApplicant && !completesReception {
+	awaitsApplicant := state.WaitsFor == procedure.WaitsForApplicant && !d.c.Supplied
+	if !awaitsApplicant && !completesReception {
 		return false
 	}
 	return slices.ContainsFunc(by, func(role string) bool {
