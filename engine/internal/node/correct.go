@@ -73,6 +73,11 @@ func (n *Node) correct(ctx context.Context, w *districtWorker, now time.Time) (m
 		if moved, err = n.correctCases(ctx, w, state, now); err == nil {
 			err = n.openDeferredChildren(ctx, w.district)
 		}
+		if state.Timeline.Latest().ContinuedBy() != "" { // another district may have consented to the successor
+			for _, other := range n.workers.all() {
+				other.expectChildren(now)
+			}
+		}
 	}
 	if err != nil {
 		return moved, err

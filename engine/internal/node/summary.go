@@ -87,9 +87,6 @@ func (n *Node) endWaitsForReplacedRequests(ctx context.Context, w *districtWorke
 		if err != nil {
 			return err
 		}
-		if !record.IsOutdated(&row) {
-			continue
-		}
 		loaded, err := n.decode(ctx, &row)
 		if errors.Is(err, store.ErrCorrupt) { // its summary reports that
 			continue
