@@ -110,7 +110,7 @@ func (a *asking) do(district, id string, cmd engine.Command) error {
 	now, err := a.Now(a.T.Context())
 	Must(a.T, err)
 	a.advance(now.Add(time.Minute))
-	if slices.Contains([]string{"object", "note", "reopen", "forward"}, cmd.Event) {
+	if slices.Contains([]string{"object", "note", engine.Reopen, "forward"}, cmd.Event) {
 		cmd.Values = map[string]string{"reason": "Thiếu lối thoát"}
 	}
 	_, err = a.Within(district).Do(a.T.Context(), id, cmd)
@@ -207,9 +207,9 @@ func TestAnAskerCannotGetRidOfAnObjection(t *testing.T) {
 	a := newAsking(t, askingWard)
 	first := a.ask("an")
 	Must(t, a.do("ward", first, engine.Command{Event: "object", Actor: "dung"}))
-	a.mustRefuse(casefile.CodeSeparation, "ward", first, engine.Command{Event: "reopen", Actor: "an"})
+	a.mustRefuse(casefile.CodeSeparation, "ward", first, engine.Command{Event: engine.Reopen, Actor: "an"})
 	// An heads the unit, so nobody is left to confirm a colleague's request.
-	a.mustRefuse(casefile.CodeNotYours, "ward", first, engine.Command{Event: "reopen", Actor: "chi"})
+	a.mustRefuse(casefile.CodeNotYours, "ward", first, engine.Command{Event: engine.Reopen, Actor: "chi"})
 	second := a.ask("chi")
 	a.mustRefuse(casefile.CodeSeparation, "ward", second, engine.Command{Event: "agree", Actor: "an"})
 	a.CheckAudit()

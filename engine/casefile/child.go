@@ -33,7 +33,7 @@ type Child struct {
 	// Replied is set once the child's reaction to its first notice is recorded.
 	Replied bool
 	// IsDropped means that the move which requested the child was cancelled. The parent no longer waits
-	// for it, and neither its guards nor its values take anything from it.
+	// for it, and takes nothing from it but an objection.
 	IsDropped bool
 
 	requested   int64  // the entry that requested the child
@@ -47,7 +47,8 @@ type Child struct {
 	doubted int64
 	// isReturnDeclined is set once the head has decided that the parent does not return.
 	isReturnDeclined bool
-	// withheld are the values of an answer that was set aside, which the parent takes if it returns. Like replaced, it is shared.
+	// withheld are the values of an answer that was set aside or came after the request was replaced. The parent takes them
+	// if it returns to a time when the request counted. Like replaced, it is shared.
 	withheld []Datum
 	// replaced are the values that the child's ending replaced; one that was not set has only its name.
 	// It is never modified, so copies of a case share it.
@@ -234,10 +235,8 @@ func (d *decider) childEnded(now time.Time) error {
 	e.Event = EventChildEnded
 	e.Child = FamilyEvent{ID: ch.ID, State: end.State, Outcome: end.Outcome, EndedAt: end.At, Event: end.Event, Seq: d.cmd.Sender.Seq}
 	e.IsSilence = end.IsSilent && d.edition() >= 3
-	if d.isCurrent(ch) {
-		e.Data = appendRenamed(e.Data, end.Data, returnedFields(d.m, ch))
-	}
-	if d.isSetAside(ch) {
+	e.Data = appendRenamed(e.Data, end.Data, returnedFields(d.m, ch))
+	if d.isSetAside(ch) || !d.isCurrent(ch) && len(e.Data) > 0 {
 		e.Child.WasActedOn = true
 		return d.emit(e)
 	}

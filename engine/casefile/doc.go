@@ -136,12 +136,12 @@
 //   - A new request replaces the earlier one of the same name, which is given notice if it is open. A replaced request
 //     triggers no move, is not awaited and returns no values. A request that is not repeated stays current.
 //   - An objection stands until a later request of the same name ends with the outcome done. Silence and a recall
-//     lift nothing. Guards see a standing objection instead of the current request, except those of a move that
-//     follows any child.
+//     lift nothing, and neither does another unit that was asked before the objection came. Guards see a standing
+//     objection instead of the current request, except those of a move that follows any child.
 //   - An office whose objection stands is asked again whenever a state opens that name, whatever the condition says.
 //   - A case with a standing objection cannot be voided, or migrate to a version that lacks the name.
-//   - If the case has acted on an answer that is then reopened, it neither awaits that child nor takes its new values,
-//     unless its head lets it return to the wait. Guards see the new outcome at once.
+//   - If the case has acted on an answer that is then reopened, it takes the new values only if its head lets it
+//     return to the wait. Until the head has decided, no move follows all children, and guards see no new agreement.
 //
 // # Encoding
 //

@@ -259,7 +259,7 @@ type FamilyEvent struct {
 	// Corrected.
 	Seq int64
 	// WasActedOn is set for ChildReopened if the parent has moved or ended since, and may still return. It is set for
-	// ChildEnded if the case has not returned since: the entry's Data is then withheld.
+	// ChildEnded if the case has not returned since, or has replaced the request: the entry's Data is then withheld.
 	WasActedOn bool
 }
 

@@ -259,14 +259,15 @@ func (c *Case) passChildrenTo(before *Case, e *Entry) {
 				before.restoreDatum(d.Name, c.Data)
 			}
 		}
-		if ch.doubted == 0 && !ch.isReturnDeclined && ch.withheld != nil {
+		counts := ch.doubted == 0 && !ch.isReturnDeclined && isCurrentAmong(c.Children[:len(before.Children)], ch)
+		if counts && ch.withheld != nil {
 			before.takeWithheld(ch)
 		}
 	}
 	before.Children = slices.Clone(c.Children)
 }
 
-// takeWithheld gives the case the values of a child's answer that was set aside.
+// takeWithheld gives the case the values of a child's answer that it had not taken.
 func (c *Case) takeWithheld(ch *Child) {
 	ch.replaced = c.valuesNamed(ch.withheld)
 	for _, d := range ch.withheld {

@@ -45,21 +45,24 @@ func (d *decider) isSetAside(ch *Child) bool {
 	return d.edition() >= 3 && (ch.doubted > 0 || ch.isReturnDeclined)
 }
 
-// takesAnswerOf reports whether the case waits for a child, is moved by its ending and takes its values.
+// takesAnswerOf reports whether the case is moved by a child's ending and takes its values.
 func (d *decider) takesAnswerOf(ch *Child) bool { return d.isCurrent(ch) && !d.isSetAside(ch) }
 
 // Objects reports whether a child ended with an objection that still stands: no later request with its name was agreed.
+// Another unit's agreement counts only if it was asked after the objection, because the objector had lost the role.
+// Undoing the move that asked drops an agreement, but not an objection.
 func (c *Case) Objects(ch *Child) bool {
 	at := slices.IndexFunc(c.Children, func(x Child) bool { return x.ID == ch.ID })
 	agrees := func(later Child) bool {
-		return later.Name == ch.Name && later.isAnswer(procedure.Done) && !later.IsSilent
+		speaksForObjector := later.District == ch.District && later.Unit == ch.Unit || later.requested > ch.EndedSeq
+		return later.Name == ch.Name && speaksForObjector && later.isAnswer(procedure.Done) && !later.IsSilent && !later.IsDropped
 	}
 	return ch.isAnswer(procedure.Refused) && !slices.ContainsFunc(c.Children[at+1:], agrees)
 }
 
-// isAnswer reports whether a child has ended with an outcome of its own accord, and was not dropped.
+// isAnswer reports whether a child has ended with an outcome of its own accord.
 func (ch *Child) isAnswer(outcome procedure.Outcome) bool {
-	return ch.Outcome == outcome && !ch.IsDropped && !ch.isRecalled
+	return ch.Outcome == outcome && !ch.isRecalled
 }
 
 // objection returns the last standing objection under a name, or under any name if that is "". It returns nil if there
@@ -118,9 +121,12 @@ func (d *decider) recallReplaced(e *Entry, name string) {
 }
 
 // Child returns the answer under a name: a standing objection, or else how the current request ended. The values are
-// empty while that request is open.
+// empty while that request is open, and while the head has yet to decide about its reopening.
 func (f *facts) Child(name string) (string, procedure.Outcome) {
 	ch := currentAmong(f.c.Children, name)
+	if ch != nil && ch.IsInDoubt() && f.edition >= 3 {
+		ch = nil
+	}
 	if objection := f.c.objection(f.edition, name); objection != nil && !f.readsOnlyCurrent {
 		ch = objection
 	}

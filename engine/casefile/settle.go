@@ -444,7 +444,7 @@ func (d *decider) nextEndedChild(event string) (time.Time, *Child) {
 }
 
 // allChildrenEndedAt returns when the last child ended. It returns zero if a child is
-// open or the move is used up. If reopened children have ended again, the move is used up for
+// open or in doubt, or the move is used up. If reopened children have ended again, the move is used up for
 // the last of them, which is returned too.
 func (d *decider) allChildrenEndedAt(event string) (last time.Time, again *Child) {
 	if d.c.AwaitsReplacedRequest() {
@@ -453,11 +453,11 @@ func (d *decider) allChildrenEndedAt(event string) (last time.Time, again *Child
 	last, id := d.c.fold.notBefore, ""
 	for i := range d.c.Children {
 		ch := &d.c.Children[i]
+		if d.isCurrent(ch) && (ch.Open() || d.edition() >= 3 && ch.IsInDoubt()) {
+			return time.Time{}, nil
+		}
 		if !d.takesAnswerOf(ch) {
 			continue
-		}
-		if ch.Open() {
-			return time.Time{}, nil
 		}
 		if last = calendar.Later(last, ch.EndedAt); ch.wasReopened && (again == nil || ch.EndedSeq > again.EndedSeq) {
 			again, id = ch, ch.ID

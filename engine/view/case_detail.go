@@ -178,7 +178,7 @@ type Child struct {
 	State         *string `json:"state"`                    // the state in which it ended; null while it is open, and in an entry
 	Outcome       *string `json:"outcome"`                  // how it ended; null while it is open, and in an entry
 	Vacant        bool    `json:"vacant"`                   // whether it is open, and nobody in its district can take it
-	IsDeferred    bool    `json:"-"`                        // whether it is vacant because its district has not accepted it yet
+	IsDeferred    bool    `json:"deferred,omitempty"`       // whether it is vacant because its district has not accepted it yet
 	// Replaced reports that a later request of the same name counts instead, or that the move which made this request
 	// was undone. It is false in an entry, as are the next two.
 	Replaced bool `json:"replaced"`
@@ -186,8 +186,8 @@ type Child struct {
 	Silent bool `json:"silent"`
 	// ObjectionStands reports that the child objected, and that no later request of the same name has been agreed.
 	ObjectionStands bool `json:"objection_stands"`
-	// Objection says who objected and when, if ObjectionStands.
-	Objection string `json:"-"`
+	// Objection says who objected and when. It is omitted unless ObjectionStands.
+	Objection string `json:"objection,omitempty"`
 	// AwaitsApplicant reports that the child, or a descendant of it, cannot go on without the applicant. It is not set
 	// in entries.
 	AwaitsApplicant bool `json:"awaits_applicant,omitempty"`

@@ -126,17 +126,20 @@ func (r *rounds) isCurrent(q *inquiry) bool { return !q.isDropped && len(r.succe
 
 func (r *rounds) current() []*inquiry { return filter(r.inquiries, r.isCurrent) }
 
-// isHeeded reports whether the parent awaits a request, reacts to its end and takes its values.
+// isHeeded reports whether the parent reacts to the end of a request and takes its values.
 func (r *rounds) isHeeded(q *inquiry) bool { return r.isCurrent(q) && q.doubted == 0 }
 
 // awaited returns the requests that keep a move after all children from being taken.
 func (r *rounds) awaited() []*inquiry {
-	return filter(r.inquiries, func(q *inquiry) bool { return r.isHeeded(q) && q.ended == 0 })
+	return filter(r.inquiries, func(q *inquiry) bool { return r.isCurrent(q) && (q.ended == 0 || q.doubted > 0) })
 }
 
 // objections returns the requests whose objection stands.
 func (r *rounds) objections() []*inquiry {
 	return filter(r.inquiries, func(q *inquiry) bool {
-		return q.outcome == procedure.Refused && !q.isDropped && !slices.ContainsFunc(r.successors(q), (*inquiry).isAgreed)
+		lifts := func(later *inquiry) bool {
+			return later.isAgreed() && (later.District == q.District && later.Unit == q.Unit || later.asked > q.ended)
+		}
+		return q.outcome == procedure.Refused && !slices.ContainsFunc(r.successors(q), lifts)
 	})
 }

@@ -259,7 +259,7 @@ func (c *Case) versionEffect(o *casefile.Option) i18n.Text {
 
 // previewReach says how far new values reach: to which relatives, and not into the past.
 func (c *Case) previewReach(after *casefile.Case, say func(title, text string)) {
-	changed := casefile.Entry{Seq: after.Seq}
+	changed := casefile.Entry{Seq: after.Seq, Rules: casefile.RulesEdition}
 	changed.Data = slices.DeleteFunc(slices.Clone(after.Data), func(d casefile.Datum) bool { return slices.Contains(c.File.Data, d) })
 	changed.Documents = slices.DeleteFunc(slices.Clone(after.Documents), func(d casefile.Document) bool { return slices.Contains(c.File.Documents, d) })
 	if c.File.Visits > 1 && slices.ContainsFunc(changed.Data, func(d casefile.Datum) bool { return c.Machine.Reads(d.Name) }) {

@@ -61,7 +61,7 @@ func (c *Case) message(e *casefile.Entry) string {
 		}
 	}
 	if e.Kind == casefile.ChildEnded && e.Child.WasActedOn {
-		parts = append(parts, c.say("this new answer is used only if the head lets the case return to its wait"))
+		parts = append(parts, c.say("this answer is used only if the case returns to its wait for this request"))
 	}
 	for _, d := range e.Issued {
 		parts = append(parts, issuedTitles[d].In(c.Lang))
