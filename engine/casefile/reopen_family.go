@@ -210,8 +210,13 @@ func (d *decider) isNeededAgain(ch *Child, before *Case) bool {
 	if d.edition() < 3 {
 		return c.Ended() && lacksAnswer
 	}
+	if !isCurrentAmong(c.Children[:len(before.Children)], ch) {
+		// A replaced request that its office had reopened was going on, so the ending gave it its first notice.
+		was := before.Child(ch.ID)
+		return c.Ended() && lacksAnswer && was.Open() && was.wasReopened && !was.Replied
+	}
 	hadNotice := c.Ended() || !c.IsCurrent(ch)
-	return hadNotice && (lacksAnswer || ch.isRecalled) && isCurrentAmong(c.Children[:len(before.Children)], ch)
+	return hadNotice && (lacksAnswer || ch.isRecalled)
 }
 
 // reopens reports whether a Reopened entry undoes the ending of a child. Before rules edition 3 its notices need not say so.
