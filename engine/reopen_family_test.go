@@ -289,6 +289,20 @@ func TestAParentGoesOnInDoubtAndItsRequestStays(t *testing.T) {
 	f.CheckAudit()
 }
 
+func TestNoConditionIsDecidedOnAnAnswerInDoubt(t *testing.T) {
+	f := newFamily(t, "after: all children, to: collect", `after: all children, choose: [{when: "outcomes.all(o, o == 'done')", to: collect}, {to: refused}]`)
+	f.inChild(0, "agree", march(2, 10))
+	f.inChild(1, "agree", march(2, 10))
+	f.inChild(0, engine.Reopen, march(2, 10))
+	f.inChild(0, "agree", march(2, 10))
+	f.do("", engine.Command{Event: "sign", Actor: "chi", At: march(2, 11)})
+	f.inChild(2, "agree", march(2, 11))
+	f.want("post", "child_ended")
+	f.do("", because(engine.Decline, "chi", march(2, 14)))
+	f.want("collect", "correction_declined moved")
+	f.CheckAudit()
+}
+
 // The head is asked only once the request before has been answered.
 func TestAReturnWaitsForAnotherRequest(t *testing.T) {
 	f := newFamily(t)

@@ -141,7 +141,8 @@
 //   - An office whose objection stands is asked again whenever a state opens that name, whatever the condition says.
 //   - A case with a standing objection cannot be voided, or migrate to a version that lacks the name.
 //   - If the case has acted on an answer that is then reopened, it takes the new values only if its head lets it
-//     return to the wait. Until the head has decided, no move follows all children, and guards see no new agreement.
+//     return to the wait. Until the head has decided, guards see no new agreement, and a move after all children waits
+//     too, unless it only ends a wait for other requests and has no condition.
 //
 // # Encoding
 //

@@ -48,6 +48,20 @@ func (d *decider) isSetAside(ch *Child) bool {
 // takesAnswerOf reports whether the case is moved by a child's ending and takes its values.
 func (d *decider) takesAnswerOf(ch *Child) bool { return d.isCurrent(ch) && !d.isSetAside(ch) }
 
+// reliesOn reports whether a move after all children depends on a child's answer. It does, unless its state makes other
+// requests and the move has no condition that could read the answer.
+func reliesOn(state *procedure.State, mv *procedure.Move, ch *Child) bool {
+	if len(state.Opens) == 0 || ch.isOpenedBy(state) {
+		return true
+	}
+	return mv.When != nil || slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return b.When != nil })
+}
+
+// isOpenedBy reports whether a state declares a request with the child's name.
+func (ch *Child) isOpenedBy(state *procedure.State) bool {
+	return slices.ContainsFunc(state.Opens, func(x procedure.Child) bool { return x.Name == ch.Name })
+}
+
 // Objects reports whether a child ended with an objection that still stands: no later request with its name was agreed.
 // Another unit's agreement counts only if it was asked after the objection, because the objector had lost the role.
 // Undoing the move that asked drops an agreement, but not an objection.
@@ -156,10 +170,7 @@ func (f *facts) Outcomes() []procedure.Outcome {
 func (d *decider) objectionObstacle(to *procedure.Machine) i18n.Text {
 	for i := range d.c.Children {
 		ch := &d.c.Children[i]
-		opens := func(s *procedure.State) bool {
-			return slices.ContainsFunc(s.Opens, func(x procedure.Child) bool { return x.Name == ch.Name })
-		}
-		if d.edition() >= 3 && d.c.Objects(ch) && !slices.ContainsFunc(to.States, opens) {
+		if d.edition() >= 3 && d.c.Objects(ch) && !slices.ContainsFunc(to.States, ch.isOpenedBy) {
 			return i18n.T("an objection stands under «%s», and the new version has no such request", ch.Name)
 		}
 	}

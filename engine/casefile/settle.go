@@ -400,7 +400,7 @@ func (d *decider) offerMoveAlarms(first *alarm, state *procedure.State) error {
 		case procedure.TriggerAnyChild:
 			a.at, a.child = d.nextEndedChild(mv.Event)
 		case procedure.TriggerAllChildren:
-			a.at, a.child = d.allChildrenEndedAt(mv.Event)
+			a.at, a.child = d.allChildrenEndedAt(state, mv)
 		case procedure.TriggerSupplied:
 			if d.c.Supplied && !d.isUsed(mv.Event, "", time.Time{}) {
 				a.at = d.c.fold.notBefore
@@ -443,17 +443,18 @@ func (d *decider) nextEndedChild(event string) (time.Time, *Child) {
 	return time.Time{}, nil
 }
 
-// allChildrenEndedAt returns when the last child ended. It returns zero if a child is
-// open or in doubt, or the move is used up. If reopened children have ended again, the move is used up for
+// allChildrenEndedAt returns when the last child ended. It returns zero if a child is open, the move relies on an
+// answer that is in doubt, or the move is used up. If reopened children have ended again, the move is used up for
 // the last of them, which is returned too.
-func (d *decider) allChildrenEndedAt(event string) (last time.Time, again *Child) {
+func (d *decider) allChildrenEndedAt(state *procedure.State, mv *procedure.Move) (last time.Time, again *Child) {
 	if d.c.AwaitsReplacedRequest() {
 		return time.Time{}, nil
 	}
 	last, id := d.c.fold.notBefore, ""
 	for i := range d.c.Children {
 		ch := &d.c.Children[i]
-		if d.isCurrent(ch) && (ch.Open() || d.edition() >= 3 && ch.IsInDoubt()) {
+		awaitsHead := d.edition() >= 3 && ch.IsInDoubt() && reliesOn(state, mv, ch)
+		if d.isCurrent(ch) && (ch.Open() || awaitsHead) {
 			return time.Time{}, nil
 		}
 		if !d.takesAnswerOf(ch) {
@@ -463,7 +464,7 @@ func (d *decider) allChildrenEndedAt(event string) (last time.Time, again *Child
 			again, id = ch, ch.ID
 		}
 	}
-	if d.isUsed(event, id, time.Time{}) {
+	if d.isUsed(mv.Event, id, time.Time{}) {
 		return time.Time{}, nil
 	}
 	return last, again
