@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -197,6 +198,9 @@ func (p *Printer) familyRows(v *view.CaseDetail) (rows [][]string) {
 		}
 		if ch.Silent {
 			end = p.Say("%s, by silence", end)
+		}
+		if _, opinion := procedure.SplitOpinion(ch.Procedure); opinion != "" && ch.Outcome != nil {
+			end = ch.StateTitle
 		}
 		if ch.ObjectionStands {
 			end = ch.Objection
