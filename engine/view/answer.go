@@ -1,6 +1,7 @@
 package view
 
 import (
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -60,6 +61,7 @@ type UploadedAttachment struct {
 func WithAlternatives(message i18n.Text, r *casefile.Refusal) i18n.Text {
 	var heading i18n.Text
 	names := r.Names
+	others := slices.DeleteFunc(slices.Clone(r.Allowed), func(event string) bool { return event == r.Event && r.Code == casefile.CodeGuard })
 	switch {
 	case r.Code == casefile.CodeNameTheUnit && len(names) > 0:
 		heading = i18n.T("units")
@@ -67,9 +69,9 @@ func WithAlternatives(message i18n.Text, r *casefile.Refusal) i18n.Text {
 		return message // its names must be left out
 	case r.Code == casefile.CodeNeeds && len(names) > 0:
 		heading = i18n.T("fill in")
-	case len(r.Allowed) > 0:
+	case len(others) > 0:
 		heading = i18n.T("possible now")
-		names = r.Allowed
+		names = others
 	default:
 		return message
 	}
