@@ -303,6 +303,25 @@ func TestNoConditionIsDecidedOnAnAnswerInDoubt(t *testing.T) {
 	f.CheckAudit()
 }
 
+func TestAHeadConfirmsANewPlanAfterAnOfficeHasAnswered(t *testing.T) {
+	f := newFamily(t,
+		"\ndata:", "\ndocuments: {plan: Bản vẽ | Plan}\ndata:",
+		"by: [desk], issues: receipt", `by: [applicant, desk], needs: ["plan?"], issues: receipt`,
+		"by: parent, to: asked", `by: parent, needs: ["plan?"], to: asked`,
+		"roads: {procedure: advice,", "roads: {procedure: advice, with: {plan: plan},")
+	replacePlan := func(at time.Time) {
+		cmd := because(engine.Correct, "binh", at)
+		cmd.Documents = map[string]string{"plan": engine.OnPaper}
+		f.do("", cmd)
+	}
+	replacePlan(march(2, 9))
+	f.want("ask", "corrected")
+	f.inChild(1, "agree", march(2, 10))
+	replacePlan(march(2, 11))
+	f.want("ask", "child_ended correction_requested")
+	f.CheckAudit()
+}
+
 // The head is asked only once the request before has been answered.
 func TestAReturnWaitsForAnotherRequest(t *testing.T) {
 	f := newFamily(t)

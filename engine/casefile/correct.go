@@ -58,11 +58,21 @@ func omittedNeeds(m *procedure.Machine, c *Case) (omitted []procedure.Need) {
 }
 
 // decidesNothing reports whether the case is open, not confidential and has no result, no guard
-// or limit reads the values of the draft, and none of its documents is protected.
+// or limit reads the values of the draft, and none of its documents is protected or the subject of an answer.
 func (d *decider) decidesNothing(e *Entry) bool {
 	return !d.c.Ended() && !d.m.Confidential && !d.c.fold.hasResult &&
 		!slices.ContainsFunc(e.Data, func(x Datum) bool { return d.m.Reads(x.Name) }) &&
-		!slices.ContainsFunc(e.Documents, func(x Document) bool { return d.edition() >= 2 && d.isProtected(x.Name, e.Correction) })
+		!slices.ContainsFunc(e.Documents, func(x Document) bool { return d.edition() >= 2 && d.isProtected(x.Name, e.Correction) }) &&
+		!slices.ContainsFunc(e.Documents, d.isSubjectOfAnswer)
+}
+
+// isSubjectOfAnswer reports whether a document went with a current request that has ended. That office will not see a
+// corrected one, so its answer would cover a document that it never read.
+func (d *decider) isSubjectOfAnswer(doc Document) bool {
+	isPassed := func(p procedure.Pair) bool { return p.From == doc.Name }
+	return d.edition() >= 3 && slices.ContainsFunc(d.c.Children, func(ch Child) bool {
+		return !ch.Open() && d.c.IsCurrent(&ch) && slices.ContainsFunc(declaration(d.m, &ch).With, isPassed)
+	})
 }
 
 // isProtected reports whether a head must confirm the correction of a document. That is so if a move issues it or only
