@@ -74,6 +74,7 @@ func (s *sourceCode) closedSets() []closedSet {
 		ofType("NotTakenReason", "Why an automatic move was not taken.", "casefile.NotTakenReason", "view.DeadlineEvent.Reason"),
 		ofType("Outcome", "How a case ended.", "procedure.Outcome",
 			"view.Child.Outcome", "view.ChildUpdate.Outcome", "view.Entry.Outcome", "view.State.Outcome"),
+		ofType("Family", "A group of related indicators.", "finding.Family"),
 		ofType("Part", "How a party is involved in a finding.", "finding.Part"),
 		ofType("RefusalCode", "Why a command is not possible.", "casefile.Code"),
 		ofType("RolloutStatus", "What an adoption did in a district.", "view.RolloutStatus"),

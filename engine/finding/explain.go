@@ -13,7 +13,7 @@ import (
 )
 
 // placeholders are the names that an indicator's message may use in braces.
-var placeholders = []string{"holder", "sender", "returner", "receiver", "hub", "breaker", "units", "count", "lost", "from", "to", "timer", "steps"}
+var placeholders = []string{"condition", "holder", "sender", "returner", "receiver", "hub", "breaker", "units", "count", "lost", "from", "to", "timer", "steps"}
 
 var (
 	placeholderPattern = regexp.MustCompile(`\{[^{}]*\}`)
@@ -34,7 +34,8 @@ type Names interface {
 // Explain describes the finding in one sentence, by filling in the message of x, its indicator.
 func (f *Finding) Explain(x *Indicator, names Names, lang i18n.Lang) string {
 	at := func(p string) string { return f.placeholderText(strings.Trim(p, "{}"), names).In(lang) }
-	text := optionalPattern.ReplaceAllStringFunc(x.Message.In(lang), func(part string) string {
+	text := strings.ReplaceAll(x.Message.In(lang), "{condition}", f.Condition.In(lang))
+	text = optionalPattern.ReplaceAllStringFunc(text, func(part string) string {
 		if slices.ContainsFunc(placeholderPattern.FindAllString(part, -1), func(p string) bool { return at(p) == "" }) {
 			return ""
 		}

@@ -21,6 +21,11 @@ type Finding struct {
 	// Indicator is the indicator's id, Framework the version that defines it.
 	Indicator string `json:"indicator"`
 	Framework string `json:"framework"`
+	// Family is the family of the indicator's detector.
+	Family Family `json:"family"`
+	// Condition states which of the detector's conditions was met. It is a sentence with placeholders, which
+	// [Finding.Explain] puts in the place of {condition} in the indicator's message.
+	Condition i18n.Text `json:"condition,omitzero"`
 	// Seq is the last of Cites. At is when the finding became true: the time of that entry, or a
 	// later one if only time had to pass.
 	Seq   int64     `json:"seq"`

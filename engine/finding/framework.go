@@ -19,8 +19,10 @@ type Framework struct {
 	json    string
 	version string
 
-	cases    []configured[caseDetector]   // by id, praise last
-	offices  []configured[officeDetector] // by id
+	isTranslated bool
+
+	cases    []configured[caseDetector]   // by Rank, praise last
+	offices  []configured[officeDetector] // by Rank
 	readings []configured[statistic]      // in the order of readingKinds
 }
 
@@ -34,6 +36,7 @@ type configured[D any] struct {
 // NewFramework checks the data and builds its detectors. If there are errors, it returns no
 // framework; the errors of indicators come first, by id.
 func NewFramework(d FrameworkData) (*Framework, []Fault) {
+	d.Format = indicator.Format
 	d.Indicators = slices.Clone(d.Indicators)
 	slices.SortFunc(d.Indicators, func(a, b indicator.Indicator) int { return strings.Compare(a.ID, b.ID) })
 	f := &Framework{data: d}
@@ -54,6 +57,8 @@ func NewFramework(d FrameworkData) (*Framework, []Fault) {
 			f.readings = append(f.readings, configured[statistic]{x, built})
 		}
 	}
+	sortByRank(f.cases)
+	sortByRank(f.offices)
 	f.cases = append(f.cases, praise...) // praise depends on what else was found
 	slices.SortStableFunc(f.readings, func(a, b configured[statistic]) int {
 		return kindIndex(readingKinds, a.indicator.Reading) - kindIndex(readingKinds, b.indicator.Reading)
@@ -62,6 +67,16 @@ func NewFramework(d FrameworkData) (*Framework, []Fault) {
 	if len(c.faults) > 0 {
 		return nil, c.faults
 	}
+	f.identify(d)
+	return f, nil
+}
+
+func sortByRank[D any](list []configured[D]) {
+	slices.SortStableFunc(list, func(a, b configured[D]) int { return Rank(a.indicator.Detector) - Rank(b.indicator.Detector) })
+}
+
+// identify sets the JSON and the version of the framework to those of d.
+func (f *Framework) identify(d FrameworkData) {
 	canonical, err := json.Marshal(d)
 	if err != nil {
 		panic(err) // cannot happen: d has only strings, numbers and booleans
@@ -69,7 +84,6 @@ func NewFramework(d FrameworkData) (*Framework, []Fault) {
 	sum := sha256.Sum256(canonical)
 	f.json = string(canonical)
 	f.version = d.Name + "@" + d.Edition + "#" + hex.EncodeToString(sum[:])[:12]
-	return f, nil
 }
 
 // Version identifies the framework in findings: name@edition#, then the first

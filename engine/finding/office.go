@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/indicator"
 )
@@ -17,6 +18,8 @@ type OfficeFinding struct {
 	// Indicator is the indicator's id, Framework the version that defines it.
 	Indicator string `json:"indicator"`
 	Framework string `json:"framework"`
+	// Condition states which of the detector's conditions was met, as in a [Finding].
+	Condition i18n.Text `json:"condition,omitzero"`
 	// At is when the habit was proven. From and To bound the period concerned.
 	At   time.Time `json:"at"`
 	From time.Time `json:"from"`

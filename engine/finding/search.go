@@ -124,6 +124,7 @@ func (s *search) supersede(f *Finding) {
 // defaults to the working time from From to To.
 func (s *search) add(at time.Time, f Finding) {
 	f.Indicator = s.indicator.ID
+	f.Family = FamilyOf(s.indicator.Detector)
 	f.Framework = s.framework.version
 	f.Parameters = s.indicator.Parameters
 	f.At = at

@@ -2,6 +2,7 @@ package report
 
 import (
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/errs"
 	"github.com/motcua/motcua/engine/internal/indicators"
 )
 
@@ -14,7 +15,12 @@ import (
 //
 // An empty name means "standard". Any other name gives an engine.ErrNotFound. The result is shared and immutable.
 func Framework(name string) (*finding.Framework, error) {
-	return indicators.Framework(name)
+	f, err := indicators.Framework(name)
+	if err != nil {
+		const have = "general, lists, logs, standard"
+		return nil, errs.New(errs.ErrNotFound, "no indicator framework «%s»; available: %s", name, have)
+	}
+	return f, nil
 }
 
 // ReadFramework parses and checks the YAML text of an indicator framework. file is used only in error messages. The

@@ -14,6 +14,7 @@ import (
 type Finding struct {
 	ID             string            `json:"id"`              // identifies it within its case, such as "idle:7"
 	Indicator      string            `json:"indicator"`       // the id of the indicator that found it, such as "ping-pong"
+	Family         finding.Family    `json:"family"`          // the group of related indicators to which it belongs
 	Framework      string            `json:"framework"`       // the version of the set of indicators that defines it
 	Title          string            `json:"title"`           // the name of the indicator, in the reader's language
 	Severity       finding.Severity  `json:"severity"`        // how serious it is, or that it is praise

@@ -80,7 +80,7 @@ func (d *District) finding(f *finding.Finding, ind *indicator.Indicator, m *proc
 // newFinding returns the parts of a finding's document that have no language.
 func newFinding(f *finding.Finding) view.Finding {
 	return view.Finding{
-		Indicator: f.Indicator, Framework: f.Framework, At: f.At, Since: f.Since, From: f.From, To: f.To,
+		Indicator: f.Indicator, Family: f.Family, Framework: f.Framework, At: f.At, Since: f.Since, From: f.From, To: f.To,
 		WorkingSeconds: f.Lost.Seconds(), Count: f.Count, Designed: f.Designed, Clock: orNull(f.Timer),
 		Entries: nonNil(f.Cites), Parties: nonNil(f.Parties), Parameters: parameterMap(f.Parameters), Asked: []string{}, Answers: []view.Entry{},
 	}

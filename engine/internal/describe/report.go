@@ -175,7 +175,7 @@ func (s *Survey) addOffices(doc *view.DistrictReport) {
 	for i := range s.Offices {
 		f := &s.Offices[i]
 		described := s.finding(&finding.Finding{
-			From: f.From, To: f.To, Count: f.Count, Parties: []finding.Party{{Part: finding.Held, Unit: f.Unit, Officer: f.Officer}},
+			Condition: f.Condition, From: f.From, To: f.To, Count: f.Count, Parties: []finding.Party{{Part: finding.Held, Unit: f.Unit, Officer: f.Officer}},
 		}, s.indicator(f.Framework, f.Indicator), nil)
 		doc.Offices = append(doc.Offices, view.OfficeFinding{
 			Indicator: f.Indicator, Title: described.Title, Severity: described.Severity, Message: described.Message,

@@ -11,7 +11,6 @@ import (
 	"sync"
 
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/errs"
 	"github.com/motcua/motcua/engine/internal/indicator"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
@@ -23,7 +22,7 @@ var frameworkFiles embed.FS
 var shippedFrameworks sync.Map
 
 // Framework returns the shipped framework "standard", "general", "lists" or "logs"; report.Framework says what each is
-// for. An empty name means "standard". Any other name gives an [errs.ErrNotFound]. The result is shared and immutable.
+// for. An empty name means "standard". Any other name gives an error. The result is shared and immutable.
 func Framework(name string) (*finding.Framework, error) {
 	name = cmp.Or(name, "standard")
 	if f, ok := shippedFrameworks.Load(name); ok {
@@ -34,8 +33,7 @@ func Framework(name string) (*finding.Framework, error) {
 	}
 	b, err := frameworkFiles.ReadFile(name + ".yaml")
 	if err != nil {
-		const have = "general, lists, logs, standard"
-		return nil, errs.New(errs.ErrNotFound, "no indicator framework «%s»; available: %s", name, have)
+		return nil, err
 	}
 	f, err := Read(name+".yaml", b)
 	if err != nil {

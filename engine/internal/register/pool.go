@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/indicator"
+	"github.com/motcua/motcua/engine/internal/indicators"
 	"github.com/motcua/motcua/engine/internal/journal"
 )
 
@@ -65,7 +66,7 @@ func (p *Pool) Framework(body string) (_ *finding.Framework, reason i18n.Text) {
 	if err := json.Unmarshal([]byte(body), &data); err != nil {
 		return nil, journal.Unreadable(err)
 	}
-	f, faults := finding.NewFramework(data)
+	f, faults := buildFramework(data)
 	if len(faults) > 0 {
 		return nil, i18n.T("%s: %s", faults[0].Path, faults[0].Text)
 	}
@@ -74,4 +75,17 @@ func (p *Pool) Framework(body string) (_ *finding.Framework, reason i18n.Text) {
 	}
 	p.frameworks[body] = f
 	return f, reason
+}
+
+// buildFramework builds a recorded framework. One of an earlier format is translated into the shipped indicators.
+func buildFramework(data indicator.Data) (*finding.Framework, []indicator.Fault) {
+	if data.Format != 0 {
+		return finding.NewFramework(data)
+	}
+	name := "standard"
+	if data.Name == "general" {
+		name = data.Name
+	}
+	shipped, _ := indicators.Framework(name) // embedded: cannot fail
+	return shipped.Translate(data)
 }
