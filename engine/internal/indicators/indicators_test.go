@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/indicator"
 	"github.com/motcua/motcua/engine/internal/indicators"
+	"github.com/motcua/motcua/engine/report"
 )
 
 func TestEveryFrameworkThatShipsIsSound(t *testing.T) {
@@ -23,7 +24,7 @@ func TestEveryFrameworkThatShipsIsSound(t *testing.T) {
 			t.Errorf("%s has no indicators", name)
 		}
 	}
-	if _, err := indicators.Framework("none"); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := report.Framework("none"); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("a framework that is not there: %v", err)
 	}
 }

@@ -23,8 +23,14 @@ type Parser interface {
 // releasedFrameworks has the SHA-256 of the JSON that each earlier release shipped, by the name of the framework. The first
 // change of a framework after a release must add to it.
 var releasedFrameworks = map[string][]string{
-	"standard": {"8ecdb1621d98bcc355f9d5d36115bee657ddafba3470cfee082e097c04c3f5d7"}, // 0.1.0
-	"general":  {"33beadba6c84cafe4237eefacae295b6b048aae600128e0ecea0b59e49e182ea"}, // 0.1.0
+	"standard": {
+		"8ecdb1621d98bcc355f9d5d36115bee657ddafba3470cfee082e097c04c3f5d7", // 0.1.0
+		"ee863e42b2ccf66d64bdf8699b92aab7318dba4d7369332a39b4359edd326ea3", // 0.2.0
+	},
+	"general": {
+		"33beadba6c84cafe4237eefacae295b6b048aae600128e0ecea0b59e49e182ea", // 0.1.0
+		"fe8a6a85472871c9f5c7e8452f85aec0fc93f954d1b8ffb57dbb324af909e3c0", // 0.2.0
+	},
 }
 
 // IsEditionOf reports whether a recorded framework is common, or an earlier edition of it. Anybody can record
