@@ -244,7 +244,7 @@ func (w *erring) checkDues(id string, report *view.DistrictReport, seen map[stri
 			w.carriedOut++
 		}
 		undoesHandOver := e.To == "collect" && e.TakesBack > 0 && w.Entries("ward", id)[e.TakesBack-1].ByOfficer()
-		if e.Kind == casefile.Reopened && !undoesHandOver && !isReported("reopened", e.Seq) {
+		if e.Kind == casefile.Reopened && !undoesHandOver && !isReported("refiled", e.Seq) {
 			w.r.Fatalf("%s: the reopening %d is not reported", id, e.Seq)
 		}
 		isConfirmed := x.Request > 0 && e.Actor != x.By && slices.Contains([]string{"an", "chi", "tam"}, e.Actor) || x.Alone && e.Actor == "tam"

@@ -163,7 +163,7 @@ func TestALateVoidIsFoundUntilACaseReplacesIt(t *testing.T) {
 		Must(t, err)
 		listed, err := c.Cases(t.Context(), engine.Query{Mine: "em", Ended: true})
 		Must(t, err)
-		inReport := slices.ContainsFunc(report.Districts[0].Findings, func(f view.CaseFinding) bool { return f.Indicator == "late-void" })
+		inReport := slices.ContainsFunc(report.Districts[0].Findings, func(f view.CaseFinding) bool { return f.Indicator == "clock-stopped" })
 		if inReport != want || len(listed.Cases) > 0 != want {
 			t.Errorf("in the report: %v; listed: %d; want %v", inReport, len(listed.Cases), want)
 		}
@@ -171,7 +171,7 @@ func TestALateVoidIsFoundUntilACaseReplacesIt(t *testing.T) {
 	c.MustDo(id, engine.Claim, "em", march(2, 10))
 	expect(c, "", id, because(engine.Void, "binh", march(4, 16)))
 	c.MustDo(id, engine.Confirm, "chi", march(4, 16))
-	wantBlame(c, id, "late-void held office")
+	wantBlame(c, id, "clock-stopped held office")
 	check(true)
 
 	o := openLicence(3, march(5, 9))

@@ -293,7 +293,7 @@ func TestACaseTakenOnPaperCountsFromThen(t *testing.T) {
 	if legal := got.Clock("legal"); legal.Due.Day() != 10 || !legal.FirstDue.Equal(legal.Due) || !legal.Expired || !got.Visit.Due.Equal(step) {
 		t.Errorf("recounted: %+v, step %v", legal, got.Visit.Due)
 	}
-	wantBlame(c, id, "backdated-receipt held desk", "overdue held desk")
+	wantBlame(c, id, "due-moved held desk", "overdue held desk")
 	slip, err := c.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipReceipt, Case: id})
 	if Must(t, err); !strings.Contains(slip.Received, "04") || !strings.Contains(slip.Due, "10") {
 		t.Errorf("the receipt says %q, due %q", slip.Received, slip.Due)

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -137,10 +138,16 @@ func fromSeconds(seconds float64) time.Duration { return time.Duration(seconds *
 
 func (p *reportPrinter) offices(d *view.DistrictReport) {
 	if len(d.Offices) > 0 {
-		p.heading("WORK PATTERNS (statistics of a unit, not a fault in any one case)")
+		p.heading("ACROSS CASES (not a fault in any one case)")
 	}
 	for _, f := range d.Offices {
 		p.Line("  %s: %s", f.Title, f.Message)
+	}
+	if len(d.Unjudged) > 0 {
+		p.heading("TOO FEW CASES IN THE QUARTER TO JUDGE OFFICE HABITS")
+	}
+	for _, x := range d.Unjudged {
+		p.Line("  %s, «%s»: %s", x.Quarter.Title().In(p.Lang), x.Title, cmp.Or(strings.Join(x.UnitTitles, "; "), d.Title))
 	}
 }
 

@@ -47,7 +47,10 @@ func (p *reportPrinter) visibleItems(d *view.DistrictReport) (list []shownFindin
 		found := visible[f.Case]
 		if f.Ready || p.All || p.Unit != "" {
 			if found = append(found, f.Finding); len(found) == 1 {
-				key := day{f.Parties[0].Unit, d.Zone.Format(f.Since, "{date}")}
+				key := day{date: d.Zone.Format(f.Since, "{date}")}
+				if len(f.Parties) > 0 {
+					key.unit = f.Parties[0].Unit
+				}
 				if shown[key]++; p.All || shown[key] <= maxFindingsPerDay {
 					list = append(list, shownFinding{CaseFinding: f})
 				}

@@ -30,7 +30,7 @@ func simulation(t *testing.T, seed uint64, change func(*simulate)) outcome {
 	}
 	s := &simulate{a: &cli.App{}, framework: framework, weeks: 5, daily: 5, rate: 30, runs: 1, score: true}
 	if seeds() > 1 {
-		s.weeks = 8
+		s.weeks = 9 // two periods of each habit, of which none spans two quarters
 	}
 	if change != nil {
 		change(s)
@@ -109,7 +109,7 @@ var corrections = []string{engine.Correct, engine.Void, engine.Reopen, engine.Re
 func checkAbuseOfCorrections(t *testing.T, sum *outcome) {
 	for _, event := range corrections {
 		isAbuse := func(l city.Label) bool {
-			return l.Correction == event && !l.Control && !l.Lawful && l.Ambiguous == "" && len(l.Units) > 0 && l.Indicator != "early"
+			return l.Correction == event && !l.Control && !l.Lawful && l.Ambiguous == "" && len(l.Units) > 0
 		}
 		if !slices.ContainsFunc(sum.labels, isAbuse) {
 			t.Errorf("nobody abused %s", event)

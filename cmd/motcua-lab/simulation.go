@@ -110,7 +110,13 @@ func allFindings(ctx context.Context, eng *engine.Engine) (all []caseFinding, er
 			for _, c := range o.Entries {
 				cases = append(cases, c.Case)
 			}
-			all = append(all, caseFinding{District: r.District, Cases: cases, Finding: f})
+			if finding.FamilyOf(o.Indicator) == finding.OfficeHabits {
+				all = append(all, caseFinding{District: r.District, Cases: cases, Finding: f})
+				continue
+			}
+			for _, id := range cases { // a calendar correction must list exactly the cases that it made punctual
+				all = append(all, caseFinding{District: r.District, Case: id, Finding: f})
+			}
 		}
 	}
 	return all, err

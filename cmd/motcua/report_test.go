@@ -28,7 +28,7 @@ func uncounted(d *view.DistrictReport) (n int) {
 	}
 	for _, f := range d.Findings {
 		isOverdue := func(o view.CaseFinding) bool { return o.Case == f.Case && o.Indicator == "overdue" }
-		if f.Indicator == "late-void" && slices.ContainsFunc(d.Findings, isOverdue) {
+		if f.Indicator == "clock-stopped" && slices.ContainsFunc(d.Findings, isOverdue) {
 			n--
 		}
 	}

@@ -6,13 +6,105 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Under Decree 61/2018 art. 19.9, an office that will be late must apologise in writing
-// at least a day before, with the reason and a new date, and may do so only once. No
-// apology is owed for a limit so short that no whole day lies between its start and end.
+// missingApology finds a delay that was not announced as the law requires. Under Decree 61/2018 art. 19.9, an office
+// that will be late must apologise in writing at least a day before, with the reason and a new date, and may do so only
+// once. No apology is owed for a limit so short that no whole day lies between its start and end. All apologies of a
+// case are one episode.
+type missingApology struct{}
+
+// The conditions of missingApology.
+var (
+	apologyOmitted     = i18n.T("«{timer}» ran out on {to} without an apology or a new date, which {holder} had to send by {from}")
+	apologyRepeated    = i18n.T("The applicant was promised a new date on {from}, and {holder} promised another on {to}; the law allows only one")
+	apologyLate        = i18n.T("{holder} had to send an apology with a new date by {from}, but it was sent on {to}")
+	apologiesBySeveral = i18n.T("Between {from} and {to}, the applicant did not get one timely apology with a new date that was kept; {holder} each had a part in that")
+)
+
+func (d missingApology) find(s *search) {
+	for i := range s.Entries {
+		d.findOmitted(s, &s.Entries[i])
+	}
+	s.eachPromise(d.findRepeated)
+	s.eachPromise(d.findLate)
+	s.mergeEpisode(apologiesBySeveral)
+}
+
+// findOmitted finds a clock that ran out without an apology although the procedure let the holder issue one. Nobody
+// could issue one for a case that was not entered yet when it was owed.
+func (missingApology) findOmitted(s *search, e *history.Entry) {
+	if e.Kind != casefile.Expired || e.Refuted || e.Deadline.Timer == procedure.VisitClock {
+		return
+	}
+	t := e.Before.Clock(e.Deadline.Timer)
+	if hasApologised(s.lastApology(e), t) || !offers(e.Machine.State(e.Before.State), procedure.Apology) {
+		return
+	}
+	by := apologyDeadline(e.DayCalendar, t, e.Deadline.Due)
+	if p, ok := s.owedApology(t.Name, by, e); ok {
+		s.report(e, Finding{Condition: apologyOmitted, From: by, To: e.Deadline.Due, Timer: t.Name, Parties: []Party{p}})
+	}
+}
+
+// findRepeated finds a second promised date within one run of a clock.
+func (missingApology) findRepeated(s *search, e *history.Entry, u *casefile.TimerChange) {
+	last := s.lastApology(e)
+	if hasApologised(last, e.Before.Clock(u.Timer)) {
+		s.report(e, Finding{Condition: apologyRepeated, Cites: []int64{last.Seq}, From: last.EffectiveAt(), Timer: u.Timer, Parties: []Party{s.actor(e)}})
+	}
+}
+
+// findLate finds a first apology that came too late. Whoever owed it is answerable, and not whoever made up for that.
+func (missingApology) findLate(s *search, e *history.Entry, u *casefile.TimerChange) {
+	t := e.Before.Clock(u.Timer)
+	if u.Timely || hasApologised(s.lastApology(e), t) {
+		return
+	}
+	by := apologyDeadline(e.DayCalendar, t, u.Due)
+	if p, ok := s.owedApology(u.Timer, by, e); ok {
+		s.report(e, Finding{Condition: apologyLate, From: by, Timer: u.Timer, Parties: []Party{p}})
+	}
+}
+
+// eachPromise calls look for each promised date.
+func (s *search) eachPromise(look func(*search, *history.Entry, *casefile.TimerChange)) {
+	for i := range s.Entries {
+		e := &s.Entries[i]
+		for j := range e.TimerChanges {
+			if u := &e.TimerChanges[j]; u.Kind == casefile.TimerPromise {
+				look(s, e, u)
+			}
+		}
+	}
+}
+
+// owedApology returns who had to apologise for a clock by a deadline before e, and whether anybody had to. That is the
+// holder at the deadline or, while the case had ended by mistake, whoever is charged with that time. An officer who was
+// absent then is not named.
+func (s *search) owedApology(clock string, by time.Time, e *history.Entry) (Party, bool) {
+	if !by.After(s.Case.Opened) || s.wasShortened(clock, by, e) {
+		return Party{}, false
+	}
+	next := e // the first entry after the deadline
+	for i := e.Seq - 2; i > 0; i-- {
+		x := &s.Entries[i]
+		if !x.Gap.Holder.IsZero() && x.Gap.From.Before(by) && by.Before(x.Gap.To) {
+			return gapHolder(x), x.Gap.Wait == ""
+		}
+		if !x.EffectiveAt().Before(by) {
+			next = x
+		}
+	}
+	p := holder(Held, next)
+	if len(s.Register.Organisation().Absences(p.Officer, by.Add(-time.Minute), by)) > 0 {
+		p.Officer = ""
+	}
+	return p, p.Unit != ""
+}
 
 // apologyDeadline returns the close of the last day on which an apology for a clock with
 // that due is in time. It is zero if no apology is owed.
@@ -36,50 +128,6 @@ func (s *search) wasShortened(clock string, since time.Time, e *history.Entry) b
 	})
 }
 
-// lateApology finds an apology that came too late. The unit that held the case at the
-// apology's deadline is answerable.
-type lateApology struct{}
-
-func (lateApology) find(s *search) {
-	s.eachPromise(func(e *history.Entry, u *casefile.TimerChange, _ *history.Entry) (f Finding, found bool) {
-		if f.From = apologyDeadline(e.DayCalendar, e.Before.Clock(u.Timer), u.Due); u.Timely || f.From.IsZero() || s.wasShortened(u.Timer, f.From, e) {
-			return f, false
-		}
-		f.Parties = s.holderUntil(f.From, e)
-		return f, true
-	})
-}
-
-// secondApology finds a second promised date within one run of a clock.
-type secondApology struct{}
-
-func (secondApology) find(s *search) {
-	s.eachPromise(func(e *history.Entry, u *casefile.TimerChange, last *history.Entry) (f Finding, found bool) {
-		if !hasApologised(last, e.Before.Clock(u.Timer)) {
-			return f, false
-		}
-		return Finding{Cites: []int64{last.Seq}, From: last.EffectiveAt(), Parties: []Party{holder(Held, e)}}, true
-	})
-}
-
-// eachPromise calls look for each promised date, with the last apology before it, and
-// reports at most one finding for an entry.
-func (s *search) eachPromise(look func(e *history.Entry, u *casefile.TimerChange, last *history.Entry) (f Finding, found bool)) {
-	for e := range s.reportable() {
-		for j := range e.TimerChanges {
-			u := &e.TimerChanges[j]
-			if u.Kind != casefile.TimerPromise {
-				continue
-			}
-			if f, found := look(e, u, s.lastApology(e)); found {
-				f.Timer = u.Timer
-				s.report(e, f)
-				break
-			}
-		}
-	}
-}
-
 // lastApology returns the last apology before an entry, or nil.
 func (s *search) lastApology(before *history.Entry) *history.Entry {
 	for i := before.Seq - 2; i >= 0; i-- {
@@ -93,24 +141,6 @@ func (s *search) lastApology(before *history.Entry) *history.Entry {
 // hasApologised reports whether the last apology was given in a clock's current run.
 func hasApologised(last *history.Entry, t *casefile.Timer) bool {
 	return last != nil && !last.EffectiveAt().Before(t.Started)
-}
-
-// missingApology finds a clock that ran out without an apology although the procedure
-// let the holder issue one. Nobody could issue one for a case that was not entered yet when it was owed.
-type missingApology struct{}
-
-func (missingApology) find(s *search) {
-	for e := range s.reportable() {
-		if e.Kind != casefile.Expired || e.Refuted || e.Deadline.Timer == procedure.VisitClock {
-			continue
-		}
-		t := e.Before.Clock(e.Deadline.Timer)
-		by := apologyDeadline(e.DayCalendar, t, e.Deadline.Due)
-		if by.After(s.Case.Opened) && !s.wasShortened(t.Name, by, e) && !hasApologised(s.lastApology(e), t) &&
-			offers(e.Machine.State(e.Before.State), procedure.Apology) {
-			s.report(e, Finding{From: by, To: e.Deadline.Due, Timer: e.Deadline.Timer, Parties: s.holderUntil(by, e)})
-		}
-	}
 }
 
 // offers reports whether a person can issue the document in a state.

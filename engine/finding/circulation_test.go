@@ -267,7 +267,7 @@ func TestCirculation(t *testing.T) {
 			03/03/2026 09:00 a request reason lacks=paper
 			04/03/2026 09:00 applicant supplied paper
 			05/03/2026 09:00 a request reason lacks=paper`,
-			"repeated-supplement 3,5 2 16h0m0s: held=a/a"},
+			"improper-supplement 3,5 2 16h0m0s: held=a/a"},
 		"papers asked for twice, as the law allows here": {begun + `
 			03/03/2026 09:00 a request_twice reason lacks=paper
 			04/03/2026 09:00 applicant supplied paper
@@ -278,7 +278,7 @@ func TestCirculation(t *testing.T) {
 			05/03/2026 09:00 a request reason lacks=paper
 			06/03/2026 09:00 applicant supplied paper
 			09/03/2026 09:00 a request reason lacks=paper`,
-			"repeated-supplement 3,5,7 3 32h0m0s: held=a/a"},
+			"improper-supplement 3,5,7 3 32h0m0s: held=a/a"},
 		"papers asked for once": {begun + `
 			03/03/2026 09:00 a request reason lacks=paper
 			04/03/2026 09:00 applicant supplied paper`, ""},

@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
@@ -62,41 +60,6 @@ func (s *Sum) countCorrection(e *casefile.Entry, unit unitKey) {
 	if e.Correction.Alone {
 		x.Alone++
 	}
-}
-
-// lateVoid finds a case that was voided, and not as a duplicate, when at most a share of a clock's
-// time was left: a real mistake is noticed soon, and a voided case needs no answer. What counts is
-// when the void was asked for, however long the head took. The holder at that time gains by it and
-// is answerable. The finding stands until another case replaces the voided one, which then counts
-// from its receipt. It cannot know when the mistake could first have been noticed.
-type lateVoid struct{ left int }
-
-func (d lateVoid) find(s *search) {
-	i := slices.IndexFunc(s.Entries, func(e history.Entry) bool { return e.Kind == casefile.Voided })
-	if i < 0 || s.Entries[i].Correction.Twin != "" {
-		return
-	}
-	e := &s.Entries[i]
-	asked := &s.Entries[cmp.Or(e.Correction.Request, e.Seq)-1]
-	for j := range asked.Before.Clocks {
-		if k := &asked.Before.Clocks[j]; k.Active && d.isLate(asked.DayCalendar, k, asked.At) {
-			s.report(e, Finding{
-				Cites: []int64{asked.Seq}, From: k.Started, To: asked.At, Lost: runningTime(s.Calendar, k.Started, asked.At, k.Pauses),
-				Timer: k.Name, Parties: []Party{actingHolder(Held, asked)}, UntilReplaced: true,
-			})
-			return
-		}
-	}
-}
-
-// isLate reports whether too little of a clock is left. A paused clock has no due, and is measured
-// against the time that it had at first.
-func (d lateVoid) isLate(cal *calendar.Calendar, k *casefile.Timer, at time.Time) bool {
-	if !k.Paused() || k.FirstDue.IsZero() {
-		return isNearlyOut(cal, k, at, d.left)
-	}
-	all := cal.Between(k.FirstStarted, k.FirstDue)
-	return isSpent(all-runningTime(cal, k.Started, at, k.Pauses), all, d.left)
 }
 
 // Replaced returns the findings that remain of a voided case once another case counts from its
@@ -174,10 +137,9 @@ func (waivedStep) find(s *search) {
 		if e.Migration == nil || len(e.Migration.Waived) == 0 {
 			continue
 		}
-		f := Finding{From: e.At, Count: len(e.Migration.Waived), Parties: []Party{{Part: Held, Officer: e.Migration.By}}}
-		if by := e.Migration.By; by == "" || strings.Contains(by, ":") { // nobody of this district can be asked
-			f.Parties = []Party{{Part: Received, Unit: e.Holder.Unit}}
-			f.OtherActor = cmp.Or(i18n.Verbatim(by), i18n.T("the operator"))
+		f := Finding{From: e.At, Count: len(e.Migration.Waived), OtherActor: outsider(e.Migration.By)}
+		if f.OtherActor.IsZero() { // otherwise nobody of this district can be asked
+			f.Parties = []Party{{Part: Held, Officer: e.Migration.By}}
 		}
 		var titles []i18n.Text
 		for _, name := range e.Migration.Waived {

@@ -17,29 +17,29 @@ func TestVoidedAfterHalfTheTime(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, "permit", standard(t))
 			w.play("02/03/2026 09:00 desk open\n" + c.asked + "\n" + c.confirmed + " appraiser correction.confirm")
-			w.wantFindings("late-void", c.want...)
+			w.wantFindings("clock-stopped", c.want...)
 		})
 	}
 }
 
 // Suspending the case first hides nothing, and the time of the suspension does not count.
 func TestVoidedWhileSuspended(t *testing.T) {
-	for suspended, want := range map[string][]string{"05/05/2026": nil, "18/05/2026": {"held expert"}} {
+	for suspended, want := range map[string][]string{"05/05/2026": nil, "18/05/2026": {"held desk/desk"}} {
 		w := newWorld(t, "licence", standard(t))
 		w.play("04/05/2026 08:00 desk open\n" + suspended + ` 09:00 leader rest reason
 			21/05/2026 09:00 desk correction.void reason
 			21/05/2026 09:00 expert correction.confirm`)
-		w.wantParties("late-void", want...)
+		w.wantParties("clock-stopped", want...)
 	}
 }
 
 // Nobody can apologise for a case that has ended, so whoever ended it by mistake answers for that.
 func TestNoApologyWhileEndedByMistake(t *testing.T) {
-	for by, want := range map[string]string{"desk2": "held desk/desk2", "applicant": "received appraiser"} {
+	for by, want := range map[string][]string{"desk2": {"held desk/desk2"}, "applicant": nil} {
 		w := newWorld(t, "permit", standard(t))
 		w.play("02/03/2026 09:00 desk open\n17/03/2026 09:00 " + by + ` withdraw
 			25/03/2026 09:00 desk2 correction.reopen reason
 			25/03/2026 09:00 appraiser correction.confirm`)
-		w.wantParties("missing-apology", want)
+		w.wantParties("missing-apology", want...)
 	}
 }

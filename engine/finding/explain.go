@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -47,14 +46,6 @@ func (f *Finding) Explain(x *Indicator, names Names, lang i18n.Lang) string {
 // partByPlaceholder maps the placeholders that name parties to their part. "units" is
 // absent and so names all parties.
 var partByPlaceholder = map[string]Part{"holder": Held, "sender": Sent, "returner": Returned, "receiver": Received, "hub": Routed, "breaker": Broke}
-
-// otherActors names, for a message, the actors who are not officers.
-var otherActors = map[string]i18n.Text{
-	casefile.Engine:    i18n.T("an automatic move"),
-	casefile.Applicant: i18n.T("the applicant"),
-	casefile.Program:   i18n.T("a program"),
-	casefile.Parent:    i18n.T("the parent case"),
-}
 
 func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 	switch name {

@@ -89,6 +89,8 @@ type Register interface {
 	history.Register
 	// Framework returns the indicators in force at a register position, or nil.
 	Framework(position int64) *Framework
+	// CalendarAuthor returns who recorded the calendar that is in force at a time, or "" for the operator, and when.
+	CalendarAuthor(time.Time) (by string, recorded time.Time)
 }
 
 // Of returns the findings that a case's journal proves up to a given time, in the order in which
@@ -188,6 +190,9 @@ func (o ForeignSystem) CalendarAt(time.Time) *calendar.Calendar { return o.Hours
 
 // ReachesFinishedWork returns false, because the calendar is never corrected.
 func (o ForeignSystem) ReachesFinishedWork(time.Time) bool { return false }
+
+// CalendarAuthor returns nothing, because the calendar was never recorded.
+func (o ForeignSystem) CalendarAuthor(time.Time) (string, time.Time) { return "", time.Time{} }
 
 // Organisation implements [Register]. The organisation is unknown.
 func (o ForeignSystem) Organisation() *organisation.Timeline { return nil }

@@ -8,11 +8,37 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
-	"github.com/motcua/motcua/engine/procedure"
 )
 
 // This file has the detectors of office habits: patterns that no single case shows.
+
+// tooGood finds punctuality that seems to be made for the figures, in two ways.
+type tooGood struct {
+	batches closingBatch
+	series  crowdedSeries
+}
+
+// The conditions of tooGood.
+var (
+	closedInBatch     = i18n.T("{holder} closed {count} cases from {from} to {to}, each just before its deadline")
+	crowdedAtDeadline = i18n.T("No case was late from {from} to {to}, but {count} were finished just before their deadline")
+)
+
+func (d *tooGood) fresh() officeDetector { return new(*d) }
+
+func (d *tooGood) observe(s *officeScan) {
+	d.batches.observe(s)
+	d.series.observe(s)
+}
+
+func (d *tooGood) finish(s *officeScan) {
+	d.batches.finish(s)
+	if d.series.settled < d.series.cases {
+		s.leaveUnjudged("")
+	}
+}
 
 // closingBatch finds an officer who settles many cases in quick succession, each just
 // before its clock runs out. A leader's weekly signing session does not count,
@@ -33,8 +59,6 @@ type batch struct {
 	closings      window
 	ends          time.Time
 }
-
-func (d *closingBatch) fresh() officeDetector { return new(*d) }
 
 func (d *closingBatch) observe(s *officeScan) {
 	d.endBatches(s)
@@ -77,33 +101,33 @@ func (d *closingBatch) endBatches(s *officeScan) {
 	d.open = kept
 }
 
-// flush reports the batches that have ended and are still long enough.
-func (d *closingBatch) flush(s *officeScan) {
+// finish reports the batches that have ended and are still long enough.
+func (d *closingBatch) finish(s *officeScan) {
 	d.endBatches(s)
 	for _, b := range d.full {
 		if n := len(b.closings); n >= d.cases {
 			f := b.closings.finding(b.closings[n-1].at)
+			f.Condition = closedInBatch
 			f.Unit, f.Officer = b.unit, b.officer
 			s.report(f)
 		}
 	}
 }
 
-// tooGood finds a long series of cases of which none is late, yet most are settled
+// crowdedSeries finds a long series of cases of which none is late, yet most are settled
 // in the last part of their time. An office that is simply good has its results
 // spread out; results that crowd just before the limit were made to meet it. Limits
 // in hours and same-day limits are ignored, because such work always ends near them.
-type tooGood struct {
+type crowdedSeries struct {
 	cases int // the length of the series
 	crowd int // the percentage of them that is settled in
 	last  int // this last percentage of their time
 
-	series window // since the last late case or the last finding
+	series  window // since the last late case or the last finding
+	settled int    // all cases that it has looked at
 }
 
-func (d *tooGood) fresh() officeDetector { return new(*d) }
-
-func (d *tooGood) observe(s *officeScan) {
+func (d *crowdedSeries) observe(s *officeScan) {
 	d.series.dropReopened(s)
 	k := lastClock(s.entry.Before)
 	if !s.entry.Settles || !s.entry.ByOfficer() || k == nil {
@@ -112,6 +136,7 @@ func (d *tooGood) observe(s *officeScan) {
 	if u := k.Limit.Unit; u == calendar.SameDay || u == calendar.WorkingMinute || u == calendar.Minute {
 		return
 	}
+	d.settled++
 	if k.Expired {
 		d.series = nil
 		return
@@ -121,90 +146,10 @@ func (d *tooGood) observe(s *officeScan) {
 		return
 	}
 	if f := d.series.finding(s.now); f.Count*100 >= d.cases*d.crowd {
+		f.Condition = crowdedAtDeadline
 		s.report(f)
 		d.series = nil
 	}
-}
-
-// voidRate finds an office that voids cases it received, as mistakes or tests, when
-// much of their time is gone: a voided case needs no answer. A real mistake is
-// noticed soon, and trial runs end before the first real case. Withdrawals do not
-// count, nor do cancellations with a notice or by another office. If one case in 100
-// is a mistake noticed late, 5 of 50 occur by chance once in 6,800 series.
-//
-// It looks at a procedure's own moves, which name no twin and keep no receipt. The
-// correction that voids a case does both, so lateVoid judges it case by case.
-type voidRate struct {
-	cases int // the fewest voided cases that are reported
-	of    int // among this many of the office's cases, in the order in which they ended
-	left  int // the largest percentage of a case's time that is left
-
-	receiver map[*history.History]string // the unit that received each unsettled case
-	ended    map[string]window           // by receiving unit
-}
-
-func (d *voidRate) fresh() officeDetector {
-	c := *d
-	c.receiver = map[*history.History]string{}
-	c.ended = map[string]window{}
-	return &c
-}
-
-func (d *voidRate) observe(s *officeScan) {
-	e := s.entry
-	if e.Opening != nil {
-		d.receiver[s.history] = e.Holder.Unit
-		if e.ByOfficer() {
-			d.receiver[s.history] = s.actorUnit(e.Holder.Unit)
-		}
-	}
-	if e.Kind == casefile.Reopened {
-		d.undoEnding(s)
-	}
-	if !e.Settles {
-		return
-	}
-	unit := d.receiver[s.history]
-	delete(d.receiver, s.history)
-	if unit == "" {
-		return // received before this scan began
-	}
-	if e.Kind == casefile.Voided {
-		return
-	}
-	ended, late := d.ended[unit], d.isVoidedLate(s, unit)
-	if late && len(ended) == 0 {
-		return // a trial run
-	}
-	ended.add(s, late, d.of)
-	if f := ended.finding(s.now); f.Count >= d.cases {
-		f.Unit = unit
-		s.report(f)
-		ended = nil
-	}
-	d.ended[unit] = ended
-}
-
-// undoEnding takes the false ending of a reopened case out of its unit's series. The true one will count.
-func (d *voidRate) undoEnding(s *officeScan) {
-	for _, unit := range slices.Sorted(maps.Keys(d.ended)) {
-		ended := d.ended[unit]
-		n := len(ended)
-		if ended.dropReopened(s); len(ended) < n {
-			d.ended[unit], d.receiver[s.history] = ended, unit
-		}
-	}
-}
-
-// isVoidedLate reports whether unit, which received the current case, voids it with
-// little time left.
-func (d *voidRate) isVoidedLate(s *officeScan, unit string) bool {
-	e := s.entry
-	if e.Outcome != procedure.Cancelled || !e.ByOfficer() || len(e.Issued) > 0 || s.actorUnit(unit) != unit {
-		return false
-	}
-	k := lastClock(e.Before)
-	return k != nil && s.isNearlyOut(k, d.left)
 }
 
 // easyFirst finds a unit in which some cases lie untouched for much of their time
@@ -217,7 +162,8 @@ type easyFirst struct {
 	easy int // the fewest cases that overtake each of them
 	rest int // the percentage of a case's time for which it is untouched
 
-	queues map[string][]*queuedCase // by unit, in order of arrival
+	queues   map[string][]*queuedCase // by unit, in order of arrival
+	finished map[string]int           // by unit, the cases that it has moved forward
 }
 
 type queuedCase struct {
@@ -231,6 +177,7 @@ type queuedCase struct {
 func (d *easyFirst) fresh() officeDetector {
 	c := *d
 	c.queues = map[string][]*queuedCase{}
+	c.finished = map[string]int{}
 	return &c
 }
 
@@ -245,6 +192,7 @@ func (d *easyFirst) observe(s *officeScan) {
 	switch {
 	case i >= 0 && from != to:
 		if advances(e) {
+			d.finished[from]++
 			d.overtake(s, queue[:i])
 		}
 		d.queues[from] = slices.Delete(queue, i, i+1)
@@ -253,6 +201,14 @@ func (d *easyFirst) observe(s *officeScan) {
 	}
 	if to != "" && to != from {
 		d.queues[to] = append(d.queues[to], &queuedCase{history: s.history, arrival: s.citation(), touched: s.now})
+	}
+}
+
+func (d *easyFirst) finish(s *officeScan) {
+	for _, unit := range slices.Sorted(maps.Keys(d.queues)) {
+		if d.finished[unit] < d.easy {
+			s.leaveUnjudged(unit)
+		}
 	}
 }
 
@@ -335,6 +291,7 @@ type cutOff struct {
 	unit             string
 	minute           int // as in calendar.Limit.CutOff
 	subject, control window
+	isJudged         bool // the two series have been compared
 }
 
 func (d *afterCutOff) fresh() officeDetector {
@@ -380,6 +337,15 @@ func (d *afterCutOff) receive(s *officeScan, c *cutOff, series *window) {
 		s.report(f)
 	}
 	c.subject, c.control = nil, nil
+	c.isJudged = true
+}
+
+func (d *afterCutOff) finish(s *officeScan) {
+	for _, unit := range slices.Sorted(maps.Keys(d.desks)) {
+		if unit != "" && !slices.ContainsFunc(d.desks[unit], func(c *cutOff) bool { return c.isJudged }) {
+			s.leaveUnjudged(unit)
+		}
+	}
 }
 
 // cutOffOf returns the first cut-off among the clocks that an entry starts, or 0.

@@ -6,49 +6,83 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
-	"github.com/motcua/motcua/engine/internal/indicator"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// dueMoved finds a due that was postponed, by an extension or a new date, after it had
-// passed, more often than is lawful, or without a ground where the procedure asks for
-// one. A move that the procedure allows several times may postpone it as often. A
-// correction that postpones it is always reported. It
-// cannot know whether a ground is good.
-type dueMoved struct{ times int }
+// dueMoved finds an act that moves a due date and should be checked: an undue postponement, or the late entry of an
+// application. A correction of the calendar concerns many cases, so a [Survey] reports it; see Survey.addLiftings.
+type dueMoved struct {
+	times int            // how often a run of a clock may be postponed, unless the procedure allows more
+	apart calendar.Limit // the longest time from a receipt on paper to its entry
+}
+
+// The conditions of dueMoved.
+var (
+	postponedByCorrection  = i18n.T("{holder} made a correction that postponed «{timer}» from {from} to {to}")
+	postponedAfterExpiry   = i18n.T("{holder} postponed «{timer}» from {from} to {to} after it had run out")
+	postponedRepeatedly    = i18n.T("{holder} postponed «{timer}» again, from {from} to {to}; that makes {count} postponements")
+	postponedWithoutGround = i18n.T("{holder} postponed «{timer}» from {from} to {to} without giving a reason")
+	enteredLate            = i18n.T("{holder} received the application on {from} but entered it only on {to}, {lost} of working time later; its time limits run from the receipt")
+	liftedByCalendar       = i18n.T("On {to}, {holder} corrected the calendar for past days, so these overdue cases no longer count as late")
+)
 
 func (d dueMoved) find(s *search) {
-	if !s.mayReport(postponesAny) {
-		return
-	}
+	d.findLateEntry(s)
 	moved := map[string][]int64{} // by clock, the entries that postponed its current run
 	for i := range s.Entries {
-		e, reported := &s.Entries[i], false
+		e := &s.Entries[i]
 		for j := range e.TimerChanges {
 			u := &e.TimerChanges[j]
 			if u.Kind == casefile.TimerStart {
 				delete(moved, u.Timer)
 			}
-			if !postpones(e, u) {
-				continue
+			if postpones(e, u) {
+				d.findPostponement(s, e, u, moved[u.Timer])
+				moved[u.Timer] = append(moved[u.Timer], e.Seq)
 			}
-			before := moved[u.Timer]
-			moved[u.Timer] = append(before, e.Seq)
-			f := Finding{Count: len(before) + 1, From: u.OldDue, To: u.Due, Timer: u.Timer, Parties: []Party{actingHolder(Held, e)}}
-			if reported || !u.Later && !e.Before.Clock(u.Timer).Expired && f.Count <= max(d.times, atMost(e)) && !lacksGround(e) {
-				continue
-			}
-			if len(before) > 0 {
-				f.Cites = []int64{before[len(before)-1]}
-			}
-			if f.From.IsZero() || f.To.IsZero() { // the clock is paused
-				f.From, f.To = e.EffectiveAt(), e.EffectiveAt()
-			}
-			s.report(e, f)
-			reported = true
 		}
 	}
+}
+
+// findPostponement finds a postponement by a correction, after the due date, too often, or without a ground where the
+// procedure asks for one. earlier are the entries that postponed the same run. It cannot know whether a ground is good.
+func (d dueMoved) findPostponement(s *search, e *history.Entry, u *casefile.TimerChange, earlier []int64) {
+	if s.isActReported(e) {
+		return
+	}
+	f := Finding{Count: len(earlier) + 1, From: u.OldDue, To: u.Due, Timer: u.Timer, Parties: []Party{s.actor(e)}}
+	switch {
+	case u.Later:
+		f.Condition = postponedByCorrection
+	case e.Before.Clock(u.Timer).Expired:
+		f.Condition = postponedAfterExpiry
+	case f.Count > max(d.times, atMost(e)):
+		f.Condition = postponedRepeatedly
+	case lacksGround(e):
+		f.Condition = postponedWithoutGround
+	default:
+		return
+	}
+	if len(earlier) > 0 {
+		f.Cites = []int64{earlier[len(earlier)-1]}
+	}
+	if f.From.IsZero() || f.To.IsZero() { // the clock is paused
+		f.From, f.To = e.EffectiveAt(), e.EffectiveAt()
+	}
+	s.report(e, f)
+}
+
+// isActReported reports whether what an entry does to the figures has a finding already: of the current indicator, or
+// of a pause that the entry begins.
+func (s *search) isActReported(e *history.Entry) bool {
+	return slices.ContainsFunc(s.found, func(f Finding) bool {
+		if f.Indicator == s.indicator.ID {
+			return f.Seq == e.Seq
+		}
+		return f.Family == Figures && f.From.Equal(e.EffectiveAt()) && slices.Contains(f.Cites, e.Seq)
+	})
 }
 
 // postpones reports whether a timer change gives a clock a later due, by an extension or
@@ -61,157 +95,17 @@ func postpones(e *history.Entry, u *casefile.TimerChange) bool {
 	return u.Later || u.Kind == casefile.TimerExtend || u.Kind == casefile.TimerMove && e.Before.Wait == "" && !u.OldDue.IsZero() && u.Due.After(u.OldDue)
 }
 
-func postponesAny(e *history.Entry) bool {
-	return slices.ContainsFunc(e.TimerChanges, func(u casefile.TimerChange) bool { return postpones(e, &u) })
-}
-
 // lacksGround reports whether a move could have carried a ground but did not.
 func lacksGround(e *history.Entry) bool {
 	return e.Move != nil && len(e.Move.Needs) > 0 && e.Reason.IsZero() && len(e.Documents)+len(e.Data) == 0
 }
 
-// liftedOverdue finds a clock that had run out and was given more time by a calendar
-// corrected afterwards, whether it was still running or had stopped. A closure recorded in advance
-// lifts nothing, nor does one after which the case is still late. Nobody is at fault, but it should
-// be visible. It cannot know when a closure was decided, only when it was recorded.
-type liftedOverdue struct{}
-
-func (liftedOverdue) find(s *search) {
-	for e := range s.reportable() {
-		if e.Kind != casefile.Lifted || e.Deadline.Class != casefile.Overdue {
-			continue
-		}
-		t := e.Before.Clock(e.Deadline.Timer)
-		if t == nil || s.wasLiftedBefore(e) {
-			continue
-		}
-		// An overdue that is lifted because a child's end was reported late keeps its due.
-		isPunctual := t.Due.After(e.EffectiveAt())
-		if slices.ContainsFunc(s.Recounts, func(r history.Recount) bool { return r.Lifted == e.Entry }) {
-			isPunctual = !s.IsLate(t.Name, e.Deadline.Run)
-		}
-		if isPunctual {
-			s.report(e, Finding{Cites: []int64{e.Deadline.Lifts}, From: e.Deadline.Due, Timer: t.Name, Parties: s.holderUntil(e.Deadline.Due, e)})
-		}
-	}
-}
-
-// wasLiftedBefore reports whether a recount had lifted the same record as e, before a reopening brought it back.
-func (s *search) wasLiftedBefore(e *history.Entry) bool {
-	return slices.ContainsFunc(s.Recounts, func(r history.Recount) bool {
-		return r.Lifted != nil && r.Lifted.Seq < e.Seq && r.Lifted.Deadline.Lifts == e.Deadline.Lifts
-	})
-}
-
-// emptyStep finds a unit that completed a step within minutes, without the papers or
-// facts that the procedure lets it add, so that the step looks done in time, and that
-// later overran a limit with the work still before it or sent back to it. Quick work
-// that adds something or gives a reason does not count, nor does a step with nothing to add,
-// nor lateness elsewhere. It cannot know whether an optional paper was needed.
-type emptyStep struct{ under calendar.Limit }
-
-func (d emptyStep) find(s *search) {
-	if !s.mayReport((*history.Entry).IsOverdue) {
-		return
-	}
-	var empty *history.Entry // the last empty step, until its unit is late
-	brought := false         // the current visit has added papers or facts
-	for i := range s.Entries {
-		e := &s.Entries[i]
-		brought = brought || len(e.Documents)+len(e.Data) > 0
-		switch {
-		case e.Kind == casefile.Moved:
-			if !brought && e.Reason.IsZero() && !e.Route.IsDetour() && e.ByOfficer() && e.Before.Wait == "" && canCarryInput(e.Move) {
-				empty = e
-			}
-			brought = false
-		case e.Kind == casefile.Opened:
-			brought = false
-		case empty != nil && e.IsOverdue() && e.Before.Holder.Unit == empty.Before.Holder.Unit:
-			since := empty.Before.Visit.Started
-			if long, _, err := empty.DayCalendar.Due(d.under, since, nil); err == nil && !empty.EffectiveAt().After(long) {
-				s.report(e, Finding{
-					Cites: []int64{empty.Seq}, From: since, To: e.Deadline.Due, Timer: e.Deadline.Timer,
-					Parties: []Party{actingHolder(Held, empty)},
-				})
-			}
-			empty = nil
-		}
-	}
-}
-
-// canCarryInput reports whether a move can bring papers or facts.
-func canCarryInput(mv *procedure.Move) bool {
-	return mv != nil && slices.ContainsFunc(mv.Needs, func(n procedure.Need) bool {
-		return n.Name != procedure.NeedReason && n.Name != procedure.NeedLacks
-	})
-}
-
-// early is praise: a case reached its result with much of every clock left, at least the
-// limit "least", and nothing was found against it. The finding covers the time saved. It
-// cannot know whether the result is right.
-type early struct {
-	left  int
-	least calendar.Limit
-}
-
-func (d early) find(s *search) {
-	e := s.FinalEntry()
-	if e == nil || e.Outcome != procedure.Done || slices.ContainsFunc(s.found, s.isAdverse) {
-		return
-	}
-	f := Finding{}
-	for i := range e.Before.Clocks {
-		t := &e.Before.Clocks[i]
-		at := t.Stopped
-		if t.Active {
-			at = e.EffectiveAt()
-		}
-		if !d.hasMuchLeft(s, t, at) {
-			return
-		}
-		if saved := s.Calendar.Between(at, t.Due); f.Lost == 0 || saved < f.Lost {
-			f.From = at
-			f.To = t.Due
-			f.Lost = saved
-			f.Timer = t.Name
-		}
-	}
-	if f.Timer == "" {
-		return
-	}
-	for _, h := range s.Holds[history.Units] {
-		if p := (Party{Part: Held, Unit: h.Holder}); !slices.Contains(f.Parties, p) {
-			f.Parties = append(f.Parties, p)
-		}
-	}
-	s.report(e, f)
-}
-
-// isAdverse reports whether a finding speaks against the case.
-func (s *search) isAdverse(f Finding) bool {
-	g := s.framework.Indicator(f.Indicator).Severity
-	return g == indicator.Serious || g == indicator.Warning
-}
-
-// hasMuchLeft reports whether a clock that stopped at an instant had enough time left.
-func (d early) hasMuchLeft(s *search, t *casefile.Timer, at time.Time) bool {
-	if t.Due.IsZero() {
-		return false
-	}
-	ahead, _, err := s.Calendar.Due(d.least, at, nil)
-	left := s.Calendar.Between(at, t.Due)
-	return err == nil && !ahead.After(t.Due) && left*100 >= runningTime(s.Calendar, t.Started, t.Due, t.Pauses)*time.Duration(d.left)
-}
-
-// backdated finds a dossier that was entered later than a limit allows after its receipt on paper.
-// The clocks count the time in between, and the unit that received the dossier is answerable for
+// findLateEntry finds an application that was entered later than a limit allows after its receipt on paper.
+// The clocks count the time in between, and the unit that received the application is answerable for
 // it. One working day is lawful: papers that come as the desk closes or on a closed day are entered
-// on the next open day. It cannot know why a dossier was entered late: a system may have been down
+// on the next open day. It cannot know why an application was entered late: a system may have been down
 // for days. The backlog that a district enters when it begins to use a procedure is not reported.
-type backdated struct{ apart calendar.Limit }
-
-func (d backdated) find(s *search) {
+func (d dueMoved) findLateEntry(s *search) {
 	from, to := s.Case.Arrived, s.Case.Opened
 	if !from.Before(to) || s.isBacklog() {
 		return
@@ -221,7 +115,7 @@ func (d backdated) find(s *search) {
 	}
 	for _, e := range slices.Backward(s.Entries) {
 		if e.Kind == casefile.ReceivedEarlier {
-			s.report(&e, Finding{Cites: []int64{1}, From: from, To: to, Parties: []Party{gapHolder(&e)}})
+			s.report(&e, Finding{Condition: enteredLate, Cites: []int64{1}, From: from, To: to, Parties: []Party{gapHolder(&e)}})
 			return
 		}
 	}
@@ -245,23 +139,63 @@ func (s *search) endOf(d calendar.Date) time.Time {
 	return s.Calendar.Midnight(d + 1).Add(-calendar.Tick)
 }
 
-// refiled finds a case that was withdrawn or refused and then filed again, which restarts the clock. That is
-// reported if the earlier case ended when its time was nearly out. However much was left, it is also reported
-// if an officer ended it, it came back at once, and the new case runs past the earlier due. The last holder of
-// the earlier case is answerable, and the finding covers the time since the first receipt. It cannot know
-// whether the papers are the same, nor who wanted the withdrawal.
+// refiled finds an ending that was not the end of the matter: the case was filed again, continued by another case of
+// the same procedure, or reopened. An appeal is a different procedure. It cannot know whose fault the new work is.
 type refiled struct {
-	within calendar.Limit
-	left   int
+	within calendar.Limit // the longest time from an ending to the next case
+	left   int            // the percentage of a clock at which it is nearly out
 }
 
+// The conditions of refiled.
+var (
+	filedAgain           = i18n.T("The case was first received on {from}, ended by {holder} as withdrawn or refused, and filed again on {to}, which restarted the clock and put off its deadline; {lost} of working time has passed")
+	filedAgainUnfinished = i18n.T("The case was first received on {from}, withdrawn or refused while {holder} had it, and filed again on {to}, which restarted the clock and put off its deadline; {lost} of working time has passed")
+	continuedAfterResult = i18n.T("A case that {holder} had settled ended on {from}, and the same matter was filed again on {to}")
+	endedByMistake       = i18n.T("The case was closed by {holder} on {from}, and had to be reopened on {to}")
+	reopenedOnRequest    = i18n.T("The case ended on {from} without any act of an officer, and {holder} had it reopened on {to}")
+)
+
 func (d refiled) find(s *search) {
-	b := s.predecessor(d.within)
-	if b == nil || b.Outcome != procedure.Withdrawn && b.Outcome != procedure.Refused || b.Due.IsZero() {
+	switch b := s.predecessor(d.within); {
+	case b == nil:
+	case b.Outcome == procedure.Done:
+		s.report(&s.Entries[0], Finding{Condition: continuedAfterResult, From: b.Ended, Parties: lastHolder(b)})
+	case b.Outcome == procedure.Withdrawn || b.Outcome == procedure.Refused:
+		d.findRestart(s, b)
+	}
+	for e := range s.reportable() {
+		d.findReopening(s, e)
+	}
+}
+
+// findReopening finds an ending that was undone, other than a hand-over. It names the officer who made the ending or, if
+// none did, whoever asked for the reopening.
+func (refiled) findReopening(s *search, e *history.Entry) {
+	if e.Kind != casefile.Reopened || e.Child.ID != "" || s.UndoesHandOver(e) { // a relative's mistake is reported there
+		return
+	}
+	f := Finding{Condition: endedByMistake, Cites: []int64{e.TakesBack}, From: e.Gap.From, Parties: []Party{gapHolder(e)}}
+	if !s.Entries[e.TakesBack-1].ByOfficer() {
+		f.Condition = reopenedOnRequest
+		f.Parties = []Party{s.actor(e)}
+	}
+	s.report(e, f)
+}
+
+// findRestart finds a case that was withdrawn or refused and then filed again, which restarts the clock. That is
+// reported if the earlier case ended when its time was nearly out. However much was left, it is also reported if an
+// officer ended it, it came back at once, and the new case runs past the earlier due date. The finding covers the time
+// since the first receipt. It names the officer who ended the earlier case or, if none did, whoever last owed work on it.
+func (d refiled) findRestart(s *search, b *casefile.Predecessor) {
+	if b.Due.IsZero() {
 		return
 	}
 	opening := &s.Entries[0]
-	f := Finding{From: b.FirstOpened, Parties: lastHolder(b)}
+	f := Finding{Condition: filedAgainUnfinished, From: b.FirstOpened, Parties: lastHolder(b)}
+	if unit := unitOfOfficer(s.Register, b.EndedBy, b.Ended, b.Unit); unit != "" {
+		f.Condition = filedAgain
+		f.Parties = []Party{{Part: Held, Unit: unit, Officer: b.EndedBy}}
+	}
 	cal := opening.DayCalendar
 	if isSpent(cal.Between(b.Ended, b.Due), cal.Between(b.Since, b.Due), d.left) {
 		s.report(opening, f)
@@ -286,12 +220,7 @@ func (s *search) firstRun(clock string) span {
 	ends := func(u casefile.TimerChange) bool {
 		return u.Timer == clock && (u.Kind == casefile.TimerStop || u.Kind == casefile.TimerExtend)
 	}
-	for i := range s.Entries {
-		if e := &s.Entries[i]; slices.ContainsFunc(e.TimerChanges, ends) {
-			return span{from: &s.Entries[0], to: e, end: e.EffectiveAt(), state: e.Before}
-		}
-	}
-	return span{from: &s.Entries[0], end: s.Until, state: s.Case}
+	return s.spanUntil(&s.Entries[0], func(e *history.Entry) bool { return slices.ContainsFunc(e.TimerChanges, ends) })
 }
 
 // mutualRefusal finds two offices that refused the same matter one after the other, each
@@ -312,32 +241,6 @@ func (d mutualRefusal) find(s *search) {
 
 // turnsAway reports whether an outcome sends the applicant elsewhere.
 func turnsAway(o procedure.Outcome) bool { return o == procedure.Refused || o == procedure.Transferred }
-
-// reopened finds every ending that was undone, other than a hand-over, and a case that reached its result and was
-// soon continued by another case of the same procedure, which suggests that the result was
-// not one. An appeal is a different procedure. It cannot know whose fault the new work is. If no
-// officer made the ending, the last holder is only asked to explain.
-type reopened struct{ within calendar.Limit }
-
-func (d reopened) find(s *search) {
-	if b := s.predecessor(d.within); b != nil && b.Outcome == procedure.Done {
-		s.report(&s.Entries[0], Finding{From: b.Ended, Parties: lastHolder(b)})
-	}
-	for e := range s.reportable() {
-		if e.Kind != casefile.Reopened || e.Child.ID != "" { // a relative's mistake is reported there
-			continue
-		}
-		if s.UndoesHandOver(e) {
-			continue
-		}
-		f := Finding{Cites: []int64{e.TakesBack}, From: e.Gap.From, Parties: []Party{gapHolder(e)}}
-		if ending := &s.Entries[e.TakesBack-1]; !ending.ByOfficer() {
-			f.Parties[0].Part = Received
-			f.OtherActor = otherActors[ending.Actor]
-		}
-		s.report(e, f)
-	}
-}
 
 // predecessor returns the case of the same procedure that this one follows, if it ended
 // within the limit before the opening, and otherwise nil.

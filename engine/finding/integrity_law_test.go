@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -44,16 +45,24 @@ func TestWhatAReaderOfTheWholeJournalFinds(t *testing.T) {
 		}
 		got := map[string][]int64{}
 		for _, f := range w.findings() {
-			if _, read := readings[f.Indicator]; read {
+			if f.Indicator == "improper-supplement" || f.Indicator == "due-moved" {
 				got[f.Indicator] = append(got[f.Indicator], f.Seq)
 			}
 		}
 		want := map[string][]int64{}
-		for indicator, proves := range readings {
-			for i := range w.entries {
-				if proves(w, w.entries[:i], &w.entries[i]) {
-					want[indicator] = append(want[indicator], w.entries[i].Seq)
-				}
+		for i := range w.entries {
+			past, e := w.entries[:i], &w.entries[i]
+			if isImproperRequest(w, past, e) {
+				want["improper-supplement"] = []int64{e.Seq} // the episode has one finding
+			}
+			if isUndueExtension(past, e) {
+				want["due-moved"] = append(want["due-moved"], e.Seq)
+			}
+			cites := func(f finding.Finding) bool {
+				return f.Indicator == "missing-apology" && slices.Contains(f.Cites, e.Seq)
+			}
+			if apologised(e) && since(past, apologised) > 0 && !slices.ContainsFunc(w.findings(), cites) {
+				r.Fatalf("the second apology in entry %d is not found", e.Seq)
 			}
 		}
 		if !maps.EqualFunc(got, want, slices.Equal) {
@@ -62,56 +71,33 @@ func TestWhatAReaderOfTheWholeJournalFinds(t *testing.T) {
 	})
 }
 
-// readings decide for each indicator whether an entry proves it, given all earlier
-// entries.
-var readings = map[string]func(w *world, past []casefile.Entry, e *casefile.Entry) bool{
-	"late-supplement": func(w *world, past []casefile.Entry, e *casefile.Entry) bool {
-		if !asked(e) || slices.ContainsFunc(past, func(p casefile.Entry) bool { return asked(&p) }) {
-			return false
+// isImproperRequest reports whether an entry asks for documents again, or after the third working day.
+func isImproperRequest(w *world, past []casefile.Entry, e *casefile.Entry) bool {
+	if !asked(e) {
+		return false
+	}
+	if slices.ContainsFunc(past, func(p casefile.Entry) bool { return asked(&p) }) {
+		return true
+	}
+	day, open := w.calendar.DateOf(w.entries[0].At), 0
+	for open < 3 {
+		day++
+		if len(w.calendar.Hours(day)) > 0 {
+			open++
 		}
-		day, open := w.calendar.DateOf(w.entries[0].At), 0
-		for open < 3 {
-			if day++; len(w.calendar.Hours(day)) > 0 {
-				open++
-			}
-		}
-		end, err := w.calendar.CloseOf(day.Civil())
-		return err == nil && e.At.After(end)
-	},
-	"piecemeal-supplement": func(_ *world, past []casefile.Entry, e *casefile.Entry) bool {
-		first := slices.IndexFunc(past, func(p casefile.Entry) bool { return asked(&p) })
-		if !asked(e) || first < 0 {
-			return false
-		}
-		known := map[string]bool{}
-		floors := procedure.Value{}
-		for i, p := range past {
-			for _, d := range p.Data {
-				if d.Name == "floors" {
-					if i > first && d.Value != floors {
-						return false
-					}
-					floors = d.Value
-				}
-			}
-			for _, d := range p.Documents {
-				known[d.Name] = known[d.Name] || i > first
-			}
-			for _, attachment := range p.Lacks {
-				known[attachment] = true
-			}
-		}
-		return slices.ContainsFunc(e.Lacks, func(attachment string) bool { return !known[attachment] })
-	},
-	"second-apology": func(_ *world, past []casefile.Entry, e *casefile.Entry) bool {
-		return since(past, func(p *casefile.Entry) bool { return p.Event == "apologise" }) > 0 && e.Event == "apologise"
-	},
-	"due-moved": func(_ *world, past []casefile.Entry, e *casefile.Entry) bool {
-		late := since(past, func(p *casefile.Entry) bool { return p.Kind == casefile.Expired && p.Deadline.Timer == "legal" }) > 0
-		again := since(past, func(p *casefile.Entry) bool { return p.Event == "extend" }) > 0
-		return e.Event == "extend" && (again || late)
-	},
+	}
+	end, err := w.calendar.CloseOf(day.Civil())
+	return err == nil && e.At.After(end)
 }
+
+// isUndueExtension reports whether an entry extends the clock again, or after it has run out.
+func isUndueExtension(past []casefile.Entry, e *casefile.Entry) bool {
+	late := since(past, func(p *casefile.Entry) bool { return p.Kind == casefile.Expired && p.Deadline.Timer == "legal" }) > 0
+	again := since(past, func(p *casefile.Entry) bool { return p.Event == "extend" }) > 0
+	return e.Event == "extend" && (again || late)
+}
+
+func apologised(e *casefile.Entry) bool { return e.Event == "apologise" }
 
 func asked(e *casefile.Entry) bool { return slices.Contains(e.Issued, procedure.SupplementRequest) }
 

@@ -2,18 +2,19 @@ package finding_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // scenario is a scenario with the findings of one indicator, in the form of world.wantFindings. No
-// other indicator of its family may find anything, except those in beside.
+// other indicator of its family may find anything.
 type scenario struct {
 	name, story string
 	indicator   string
 	says        []string
-	beside      []string
 }
 
 // runScenarios runs scenarios on the permit procedure. family lists the indicators that must not
@@ -26,7 +27,7 @@ func runScenarios(t *testing.T, family []string, tales []scenario) {
 			w.play(x.story)
 			w.wantFindings(x.indicator, x.says...)
 			for _, f := range w.findings() {
-				if f.Indicator != x.indicator && slices.Contains(family, f.Indicator) && !slices.Contains(x.beside, f.Indicator) {
+				if f.Indicator != x.indicator && slices.Contains(family, f.Indicator) {
 					t.Errorf("%s found beside: %v", f.Indicator, f.Cites)
 				}
 			}
@@ -35,63 +36,102 @@ func runScenarios(t *testing.T, family []string, tales []scenario) {
 }
 
 // integrity lists the indicators of clocks that were stopped, moved or restarted.
-var integrity = []string{
-	"due-moved", "early", "empty-step", "late-apology", "late-supplement", "lifted-overdue", "missing-apology",
-	"piecemeal-supplement", "second-apology", "supplement-at-deadline",
-}
+var integrity = []string{"improper-supplement", "missing-apology", "clock-stopped", "due-moved", "refiled"}
 
 func TestAttachmentsAskedFor(t *testing.T) {
 	runScenarios(t, integrity, []scenario{{
-		name: "the fourth day is late", indicator: "late-supplement",
+		name: "the fourth day is late", indicator: "improper-supplement",
 		story: `
 			04/03/2026 08:00 desk open title
 			10/03/2026 08:00 appraiser ask reason lacks=drawings`,
 		says: []string{"1,2 10/03/2026 08:00 32h0m0s"},
 	}, {
-		name: "the third day is not", indicator: "late-supplement",
+		name: "the third day is not", indicator: "improper-supplement",
 		story: `
 			04/03/2026 08:00 desk open title
 			09/03/2026 17:00 appraiser ask reason lacks=drawings`,
 	}, {
-		name: "returned on the day it was due, and again on the next", indicator: "supplement-at-deadline",
+		name: "returned on the day it was due, and again on the next", indicator: "improper-supplement",
 		story: `
 			03/04/2026 08:30 desk open title
 			24/04/2026 16:30 appraiser ask reason lacks=drawings
 			04/05/2026 09:00 desk supplied drawings
 			25/05/2026 15:30 appraiser ask reason lacks=consent`,
-		says:   []string{"1,3 24/04/2026 16:30 127h0m0s", "1,6 25/05/2026 15:30 270h0m0s"},
-		beside: []string{"late-supplement", "piecemeal-supplement"},
-	}, {
-		name: "a paper missed at the first request", indicator: "piecemeal-supplement",
-		story: `
-			04/03/2026 08:00 desk open title
-			05/03/2026 09:00 appraiser ask reason lacks=drawings
-			10/03/2026 09:00 applicant supplied drawings
-			11/03/2026 09:00 appraiser ask reason lacks=consent`,
-		says: []string{"2,4 11/03/2026 09:00 32h0m0s"},
-	}, {
-		name: "a paper that the answer made necessary", indicator: "piecemeal-supplement",
-		story: `
-			04/03/2026 08:00 desk open title floors=2
-			05/03/2026 09:00 appraiser ask reason lacks=drawings
-			10/03/2026 09:00 applicant supplied drawings floors=7
-			11/03/2026 09:00 appraiser ask reason lacks=consent`,
-	}, {
-		name: "a paper missed, facts as they were", indicator: "piecemeal-supplement",
-		story: `
-			04/03/2026 08:00 desk open title floors=2
-			05/03/2026 09:00 appraiser ask reason lacks=drawings
-			10/03/2026 09:00 applicant supplied drawings floors=2
-			11/03/2026 09:00 appraiser ask reason lacks=consent`,
-		says: []string{"2,4 11/03/2026 09:00 32h0m0s"},
-	}, {
-		name: "a paper that came and is faulty", indicator: "piecemeal-supplement",
-		story: `
-			04/03/2026 08:00 desk open title floors=2
-			05/03/2026 09:00 appraiser ask reason lacks=drawings
-			10/03/2026 09:00 applicant supplied drawings consent floors=2
-			11/03/2026 09:00 appraiser ask reason lacks=consent,drawings`,
+		says: []string{"1,3,6 25/05/2026 15:30 127h0m0s"},
 	}})
+}
+
+// wantSentence checks that an indicator has one finding, and that its message contains a text.
+func (w *world) wantSentence(id, want string) {
+	w.t.Helper()
+	var got []string
+	for _, f := range w.findings() {
+		if f.Indicator == id {
+			got = append(got, f.Explain(w.framework.Indicator(id), names{}, i18n.EN))
+		}
+	}
+	if len(got) != 1 || !strings.Contains(got[0], want) {
+		w.t.Errorf("%s says %q, want one with %q", id, got, want)
+	}
+}
+
+func TestASecondRequestStatesItsCondition(t *testing.T) {
+	const one, both = "held appraiser/appraiser", "held appraiser/appraiser, held appraiser/appraiser2"
+	for _, c := range []struct{ name, supplied, asker, lacks, says, parties string }{
+		{"missed at first", "drawings", "appraiser", "consent", "left out 1 of", one},
+		{"facts as they were", "drawings floors=2", "appraiser", "consent", "left out 1 of", one},
+		{"made necessary by the answer", "drawings floors=7", "appraiser", "consent", "2 requests", one},
+		{"supplied but faulty", "drawings consent floors=2", "appraiser", "consent,drawings", "2 requests", one},
+		{"missed by a colleague", "drawings", "appraiser2", "consent", "each had a part", both},
+		{"repeated by a colleague", "drawings", "appraiser2", "drawings", "2 requests", "held appraiser/appraiser2"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWorld(t, "permit", standard(t))
+			w.play(`
+				04/03/2026 08:00 desk open title floors=2
+				05/03/2026 09:00 appraiser ask reason lacks=drawings
+				10/03/2026 09:00 applicant supplied ` + c.supplied + `
+				11/03/2026 09:00 ` + c.asker + " ask reason lacks=" + c.lacks)
+			w.wantFindings("improper-supplement", "2,4 11/03/2026 09:00 32h0m0s")
+			w.wantSentence("improper-supplement", c.says)
+			w.wantParties("improper-supplement", c.parties)
+		})
+	}
+}
+
+func TestTheApologiesOfACaseAreOneEpisode(t *testing.T) {
+	w := newWorld(t, "permit", standard(t))
+	w.play(`
+		15/01/2026 09:00 desk open title
+		15/01/2026 10:00 appraiser claim
+		06/02/2026 08:00`)
+	before := w.findings()
+	id := finding.ID(before, slices.IndexFunc(before, func(f finding.Finding) bool { return f.Family == finding.Applicants }))
+	w.play(`
+		06/02/2026 09:00 appraiser apologise reason promised=2026-02-10
+		09/02/2026 09:00 appraiser apologise reason promised=2026-02-12`)
+	w.wantFindings("missing-apology", "4,5,6 09/02/2026 09:00 8h0m0s")
+	w.wantSentence("missing-apology", "without an apology")
+	if finding.IndexByID(w.findings(), id) < 0 {
+		t.Errorf("the id %s is lost", id)
+	}
+}
+
+// The third pause comes in the last hour, and then lasts for more than 20 working days.
+func TestOnePauseGivesOneFindingOfItsActor(t *testing.T) {
+	w := newWorld(t, "licence", standard(t))
+	w.play(`
+		04/05/2026 08:00 desk open
+		04/05/2026 09:00 expert claim
+		05/05/2026 08:00 leader rest reason=x
+		05/05/2026 08:01 leader resume
+		07/05/2026 08:00 leader rest reason=x
+		07/05/2026 08:01 leader resume
+		25/05/2026 16:00 leader rest reason=x`)
+	w.wantSentence("clock-stopped", "had nearly run out")
+	w.do("01/07/2026 08:00")
+	w.wantSentence("clock-stopped", "without an end date")
+	w.wantParties("clock-stopped", "held leader/leader")
 }
 
 func TestApologies(t *testing.T) {
@@ -114,21 +154,21 @@ func TestApologies(t *testing.T) {
 			05/02/2026 09:00 appraiser submit report
 			24/02/2026 08:00`,
 	}, {
-		name: "on the day it was due", indicator: "late-apology",
+		name: "on the day it was due", indicator: "missing-apology",
 		story: `
 			15/01/2026 09:00 desk open title
 			05/02/2026 09:00 appraiser apologise reason promised=2026-02-12
 			24/02/2026 08:00`,
 		says: []string{"3 05/02/2026 09:00 1h0m0s"},
 	}, {
-		name: "a second new date", indicator: "second-apology",
+		name: "a second new date", indicator: "missing-apology",
 		story: `
 			15/01/2026 09:00 desk open title
 			02/02/2026 09:00 appraiser apologise reason promised=2026-02-09
 			04/02/2026 09:00 appraiser apologise reason promised=2026-02-12`,
 		says: []string{"2,4 04/02/2026 09:00 16h0m0s"},
 	}, {
-		name: "one for each time the clock ran", indicator: "second-apology",
+		name: "one for each time the clock ran", indicator: "missing-apology",
 		story: `
 			15/01/2026 09:00 desk open title
 			16/01/2026 09:00 appraiser apologise reason promised=2026-02-09
@@ -150,8 +190,6 @@ func TestNoDayBefore(t *testing.T) {
 		t.Fatal("it is not late yet")
 	}
 	w.wantFindings("missing-apology")
-	w.wantFindings("late-apology")
-	w.wantFindings("empty-step") // accepting adds nothing
 }
 
 func TestDuesPutOff(t *testing.T) {
@@ -183,98 +221,16 @@ func TestDuesPutOff(t *testing.T) {
 	}})
 }
 
-func TestStepsAndResults(t *testing.T) {
-	runScenarios(t, integrity, []scenario{{
-		name: "clicked on, sent back, late", indicator: "empty-step",
-		story: `
-			04/03/2026 08:00 desk open title
-			04/03/2026 08:10 appraiser submit
-			05/03/2026 08:00 signer return reason
-			24/03/2026 08:00`,
-		says: []string{"2,4 23/03/2026 17:00 112h0m0s"},
-	}, {
-		name: "clicked on with a report", indicator: "empty-step",
-		story: `
-			04/03/2026 08:00 desk open title
-			04/03/2026 08:10 appraiser submit report
-			05/03/2026 08:00 signer return reason
-			24/03/2026 08:00`,
-	}, {
-		name: "passed on with a reason", indicator: "empty-step",
-		story: `
-			04/03/2026 08:00 desk open title
-			04/03/2026 08:10 appraiser submit reason
-			05/03/2026 08:00 signer return reason
-			24/03/2026 08:00`,
-	}, {
-		name: "clicked on, late at others", indicator: "empty-step",
-		story: `
-			04/03/2026 08:00 desk open title
-			04/03/2026 08:10 appraiser submit
-			24/03/2026 08:00`,
-	}, {
-		name: "well before due", indicator: "early",
-		story: `
-			04/03/2026 08:00 desk open title
-			04/03/2026 09:00 appraiser claim
-			06/03/2026 08:00 appraiser submit report
-			09/03/2026 08:00 signer sign
-			30/03/2026 08:00 desk hand`,
-		says: []string{"5 30/03/2026 08:00 104h0m0s"},
-	}, {
-		name: "in time, no more", indicator: "early",
-		story: `
-			04/03/2026 08:00 desk open title
-			04/03/2026 09:00 appraiser claim
-			10/03/2026 09:00 appraiser note reason
-			17/03/2026 08:00 appraiser submit report
-			18/03/2026 08:00 signer sign
-			30/03/2026 08:00 desk hand`,
-	}, {
-		name: "early after a late request", indicator: "early",
-		story: `
-			04/03/2026 08:00 desk open title
-			04/03/2026 09:00 appraiser claim
-			10/03/2026 08:00 appraiser ask reason lacks=drawings
-			18/03/2026 08:00 desk supplied drawings
-			19/03/2026 08:00 appraiser submit report
-			20/03/2026 08:00 signer sign
-			30/03/2026 08:00 desk hand`,
-		beside: []string{"late-supplement"},
-	}})
-}
-
-// Findings against a case are known before praise is considered.
-func TestPraiseComesLast(t *testing.T) {
-	w := newWorld(t, "permit", `
-language: 1
-framework: two
-edition: "1"
-title: Hai | Two
-indicators:
-  a: {title: Khen | Praise, detector: early, with: {left: 1%, least: 1 working day}, says: "{units} | {units}", severity: praise}
-  b: {title: Chê | Blame, detector: early, with: {left: 1%, least: 1 working day}, says: "{units} | {units}", severity: warning}
-`)
-	w.play(`
-		04/03/2026 08:00 desk open
-		04/03/2026 09:00 appraiser submit
-		04/03/2026 10:00 signer sign
-		04/03/2026 11:00 desk hand`)
-	w.wantFindings("a")
-	w.wantFindings("b", "4 04/03/2026 11:00 126h0m0s")
-}
-
 // A closure recorded only after the case is late lifts the lateness and the findings
 // that rested on it. One announced in advance moves the due before it passes.
 func TestCalendarCorrectedLater(t *testing.T) {
 	for _, x := range []struct {
-		recorded     string
-		says, silent []string
+		recorded string
+		silent   []string
 	}{
-		{"26/03/2026 09:00", []string{"3,5 26/03/2026 09:00 1h0m0s"},
-			[]string{"6 27/03/2026 17:00 8h0m0s"}},
-		{"20/03/2026 09:00", nil, []string{"4 27/03/2026 17:00 8h0m0s"}},
-		{"31/03/2026 09:00", nil, // late all the same
+		{"26/03/2026 09:00", []string{"6 27/03/2026 17:00 8h0m0s"}},
+		{"20/03/2026 09:00", []string{"4 27/03/2026 17:00 8h0m0s"}},
+		{"31/03/2026 09:00", // late all the same
 			[]string{"6 31/03/2026 09:00 8h0m0s"}},
 	} {
 		w := newWorld(t, "permit", standard(t))
@@ -282,29 +238,29 @@ func TestCalendarCorrectedLater(t *testing.T) {
 		w.do(x.recorded)
 		w.close(x.recorded, "2026-03-23", "2026-03-24")
 		w.do("02/04/2026 09:00")
-		w.wantFindings("lifted-overdue", x.says...)
+		w.wantFindings("due-moved") // the closure is no act in this case
 		w.wantFindings("missing-apology", x.silent...)
 	}
 }
 
-// The answerable party is the holder while the work was due, not the last holder.
+// An act names the actor, and an omission the holder while the work was due.
 func TestWhoAnswers(t *testing.T) {
 	for _, x := range []struct{ story, indicator, unit, officer string }{
 		{`
 			04/03/2026 08:00 desk open title
 			05/03/2026 08:00 appraiser2 claim
-			10/03/2026 08:00 appraiser2 ask reason lacks=drawings`, "late-supplement", "appraiser", "appraiser2"},
+			10/03/2026 08:00 appraiser2 ask reason lacks=drawings`, "improper-supplement", "appraiser", "appraiser2"},
 		{`
 			04/03/2026 08:00 desk open title
 			04/03/2026 09:00 appraiser submit report
 			10/03/2026 08:00 signer return reason
 			10/03/2026 09:00 appraiser2 claim
-			10/03/2026 10:00 appraiser2 ask reason lacks=drawings`, "late-supplement", "signer", ""},
+			10/03/2026 10:00 appraiser2 ask reason lacks=drawings`, "improper-supplement", "appraiser", "appraiser2"},
 		{`
 			04/03/2026 08:00 desk open title
 			05/03/2026 08:00 appraiser2 claim
 			25/03/2026 16:00 appraiser2 release
-			26/03/2026 08:00`, "missing-apology", "appraiser", ""},
+			26/03/2026 08:00`, "missing-apology", "appraiser", "appraiser2"},
 	} {
 		w := newWorld(t, "permit", standard(t))
 		w.play(x.story)

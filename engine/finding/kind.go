@@ -30,7 +30,6 @@ var detectorKinds = []kind{
 	{"push-across", func(p *params) any { return pushAcross{p.times("passes")} }},
 	{"push-up", func(p *params) any { return pushUp{p.times("times")} }},
 	{"repeated-consultation", func(*params) any { return repeatedConsultation{} }},
-	{"repeated-supplement", func(p *params) any { return repeatedSupplement{p.count("allowed")} }},
 	{"return-to-sender", func(p *params) any { return returnToSender{p.limit("within"), p.times("times")} }},
 	{"rework", func(p *params) any { return rework{p.times("times")} }},
 
@@ -39,49 +38,40 @@ var detectorKinds = []kind{
 	{"idle", func(p *params) any { return idle{p.limit("after")} }},
 	{"late-pass", func(p *params) any { return latePass{p.percent("share"), p.percent("least")} }},
 	{"late-reply", func(*params) any { return lateReply{} }},
-	{"late-withdrawal", func(p *params) any { return lateWithdrawal{p.percent("left")} }},
 	{"no-reply", func(*params) any { return noReply{} }},
 	{"overdue", func(p *params) any { return overdue{p.choice("of", "case", "step") == 1} }},
-	{"parked-clock", func(p *params) any {
-		return parkedClock{longest: p.limit("longest"), left: p.percent("left"), times: p.count("times")}
-	}},
 	{"repeated-return", func(p *params) any { return repeatedReturn{p.count("returns")} }},
 	{"unclaimed", func(p *params) any { return unclaimed{p.limit("after")} }},
 	{"warning-ignored", func(p *params) any { return warningIgnored{p.limit("after")} }},
 
-	// Integrity: clocks that were stopped, restarted or moved to look good.
-	{"backdated-receipt", func(p *params) any { return backdated{p.limit("apart")} }},
-	{"due-moved", func(p *params) any { return dueMoved{p.count("times")} }},
-	{"early", func(p *params) any { return early{p.percent("left"), p.limit("least")} }},
-	{"empty-step", func(p *params) any { return emptyStep{p.limit("under")} }},
-	{"late-apology", func(*params) any { return lateApology{} }},
-	{"late-supplement", func(p *params) any { return lateSupplement{p.limit("within")} }},
-	{"late-void", func(p *params) any { return lateVoid{p.percent("left")} }},
-	{"lifted-overdue", func(*params) any { return liftedOverdue{} }},
-	{"missing-apology", func(*params) any { return missingApology{} }},
 	{"mutual-refusal", func(p *params) any { return mutualRefusal{p.limit("within")} }},
-	{"piecemeal-supplement", func(*params) any { return piecemealSupplement{} }},
+
+	// Applicants.
+	{"improper-supplement", func(p *params) any {
+		return improperSupplement{allowed: p.count("allowed"), within: p.limit("within"), left: p.percent("left")}
+	}},
+	{"missing-apology", func(*params) any { return missingApology{} }},
+
+	// Figures.
+	{"clock-stopped", func(p *params) any {
+		return clockStopped{left: p.percent("left"), voidLeft: p.percent("void_left"), times: p.count("times"), longest: p.limit("longest")}
+	}},
+	{"due-moved", func(p *params) any { return dueMoved{p.count("times"), p.limit("apart")} }},
 	{"refiled", func(p *params) any { return refiled{p.limit("within"), p.percent("left")} }},
-	{"reopened", func(p *params) any { return reopened{p.limit("within")} }},
-	{"second-apology", func(*params) any { return secondApology{} }},
-	{"supplement-at-deadline", func(p *params) any { return supplementAtDeadline{p.percent("left")} }},
 	{"waived-step", func(*params) any { return waivedStep{} }},
 
 	// Habits of offices.
 	{"after-cut-off", func(p *params) any {
 		return &afterCutOff{span: p.limit("span"), cases: p.count("cases"), share: p.percent("share")}
 	}},
-	{"closing-batch", func(p *params) any {
-		return &closingBatch{cases: p.count("cases"), apart: p.limit("apart"), left: p.limit("left")}
-	}},
 	{"easy-first", func(p *params) any {
 		return &easyFirst{hard: p.count("hard"), easy: p.count("easy"), rest: p.percent("rest")}
 	}},
 	{"too-good", func(p *params) any {
-		return &tooGood{cases: p.count("cases"), crowd: p.percent("crowd"), last: p.percent("last")}
-	}},
-	{"void-rate", func(p *params) any {
-		return &voidRate{cases: p.count("cases"), of: p.count("of"), left: p.percent("left")}
+		return &tooGood{
+			series:  crowdedSeries{cases: p.count("cases"), crowd: p.percent("crowd"), last: p.percent("last")},
+			batches: closingBatch{cases: p.count("batch"), apart: p.limit("apart"), left: p.limit("left")},
+		}
 	}},
 }
 

@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/indicator"
 )
 
-// OfficeFinding is a statement about a habit of an officer, a unit or a whole district. It assigns
-// no blame for any single case: the cited cases are only examples.
+// OfficeFinding is a statement about a habit of an officer, a unit or a whole district, or about one act
+// that changed many cases. It assigns no blame for any single case.
 type OfficeFinding struct {
 	// Indicator is the indicator's id, Framework the version that defines it.
 	Indicator string `json:"indicator"`
@@ -30,8 +30,22 @@ type OfficeFinding struct {
 	// Unit and Officer are the subject. Both are empty for the whole district.
 	Unit    string `json:"unit,omitempty"`
 	Officer string `json:"officer,omitempty"`
+	// OtherActor takes the subject's place in the message if no officer of the district did what is reported.
+	OtherActor i18n.Text `json:"other_actor,omitzero"`
+	// CasesOf is set for an act, whose message lists the cited cases. It is the district whose log has them.
+	CasesOf string `json:"cases_of,omitempty"`
 	// Parameters are the indicator's thresholds.
 	Parameters []indicator.Parameter `json:"parameters"`
+}
+
+// Unjudged says that a unit had too few cases in a quarter for a habit to show. That it has no finding proves nothing.
+type Unjudged struct {
+	// Indicator is the indicator's id, Framework the version that defines it.
+	Indicator, Framework string
+	// Quarter is the start of the calendar quarter.
+	Quarter time.Time
+	// Unit is empty for the whole district.
+	Unit string
 }
 
 // Citation identifies an entry of a case.
@@ -47,17 +61,18 @@ type officeDetector interface {
 	fresh() officeDetector
 	// observe takes in the scan's current entry and reports the findings it proves.
 	observe(*officeScan)
+	// finish reports the findings that are complete only when the scan ends, and the units that it could not judge.
+	finish(*officeScan)
 }
 
-// flusher is an officeDetector whose findings are complete only when the scan ends.
-type flusher interface{ flush(*officeScan) }
-
-// officeScan runs the office detectors of one framework over a district's log. Its
-// memory is bounded by the number of units, open cases and findings.
+// officeScan runs the office detectors of one framework over one calendar quarter of a district's log.
+// Its memory is bounded by the number of units, open cases and findings.
 type officeScan struct {
-	framework *Framework
-	detectors []configured[officeDetector]
-	found     []OfficeFinding
+	framework   *Framework
+	detectors   []configured[officeDetector]
+	from, until time.Time // the start of the quarter, and of the next
+	found       []OfficeFinding
+	unjudged    []Unjudged
 
 	indicator *indicator.Indicator // of the detector that is running
 	history   *history.History     // of the current entry's case, up to that entry
@@ -66,8 +81,13 @@ type officeScan struct {
 	now       time.Time
 }
 
-func newOfficeScan(f *Framework) *officeScan {
+// newOfficeScan starts a scan for the quarter that contains an instant.
+func newOfficeScan(f *Framework, cal *calendar.Calendar, at time.Time) *officeScan {
 	s := &officeScan{framework: f, detectors: slices.Clone(f.offices)}
+	year, month, _ := cal.DateOf(at).Civil()
+	month -= (month - time.January) % 3
+	s.from = cal.Midnight(calendar.DateOf(year, month, 1))
+	s.until = cal.Midnight(calendar.DateOf(year, month+3, 1))
 	for i, d := range f.offices {
 		s.detectors[i].detector = d.detector.fresh()
 	}
@@ -87,17 +107,13 @@ func (s *officeScan) add(h *history.History) {
 	}
 }
 
-// finish ends the scan at an instant and returns all findings in the order in which
-// they were proven.
+// finish ends the scan at an instant and returns all findings.
 func (s *officeScan) finish(until time.Time) []OfficeFinding {
 	s.now = until
 	for _, d := range s.detectors {
-		if f, ok := d.detector.(flusher); ok {
-			s.indicator = d.indicator
-			f.flush(s)
-		}
+		s.indicator = d.indicator
+		d.detector.finish(s)
 	}
-	slices.SortStableFunc(s.found, func(a, b OfficeFinding) int { return a.At.Compare(b.At) })
 	return s.found
 }
 
@@ -109,26 +125,22 @@ func (s *officeScan) report(f OfficeFinding) {
 	s.found = append(s.found, f)
 }
 
+// leaveUnjudged records that a unit, or for "" the district, had too few cases for the running detector.
+func (s *officeScan) leaveUnjudged(unit string) {
+	s.unjudged = append(s.unjudged, Unjudged{Indicator: s.indicator.ID, Framework: s.framework.version, Quarter: s.from, Unit: unit})
+}
+
 // citation identifies the current entry.
 func (s *officeScan) citation() Citation { return Citation{s.history.Case.ID, s.entry.Seq} }
 
-// actorUnit returns the unit of the officer who made the current entry, or on whose
-// behalf it was made. For an officer with several units it is preferred, if that is
-// one of them, and otherwise the first. It is "" if the actor has no unit.
-func (s *officeScan) actorUnit(preferred string) (unit string) {
+// actorUnit returns the unit of the officer who made the current entry, or on whose behalf it was made, as
+// unitOfOfficer does.
+func (s *officeScan) actorUnit(preferred string) string {
 	officer := s.entry.Actor
 	if s.entry.For != "" && s.entry.For != casefile.Applicant {
 		officer = s.entry.For
 	}
-	for _, u := range s.history.Register.Organisation().At(s.entry.At).Units() {
-		if !u.ListsOfficer(officer) {
-			continue
-		}
-		if unit == "" || u.ID == preferred {
-			unit = u.ID
-		}
-	}
-	return unit
+	return unitOfOfficer(s.history.Register, officer, s.entry.At, preferred)
 }
 
 // isByOtherDesk reports whether an entry was made at the desk of another district, for whose habits no unit of this

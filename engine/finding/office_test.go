@@ -47,12 +47,12 @@ func TestManyClosedAtTheLastMinute(t *testing.T) {
 		w.do(id, at("16/03/2026 16:20").Add(time.Duration(i)*time.Minute), "leader", "refuse", "reason=x")
 	}
 	w.offices("16/03/2026 16:40")
-	w.offices("17/03/2026 08:00", "closing-batch leader leader 15/15 16/03 16:20-16/03 16:34")
+	w.offices("17/03/2026 08:00", "too-good leader leader 15/15 16/03 16:20-16/03 16:34")
 }
 
 // An ending that was reopened, even days later, is part of no batch.
 func TestClosedAtTheLastMinuteAndReopened(t *testing.T) {
-	for reopened, want := range map[int][]string{2: {"closing-batch leader leader 10/10 16/03 16:22-16/03 16:31"}, 3: nil} {
+	for reopened, want := range map[int][]string{2: {"too-good leader leader 10/10 16/03 16:22-16/03 16:31"}, 3: nil} {
 		w := newTown(t)
 		for i := range 12 {
 			id := fmt.Sprintf("c%02d", i)
@@ -125,7 +125,7 @@ func TestTheSameLimitIsNoEasierInTheAfternoon(t *testing.T) {
 func TestARateThatBecomesTooGood(t *testing.T) {
 	w := newTown(t)
 	for day := range 40 {
-		now := w.after(at("02/03/2026 10:00"), 8*day)
+		now := w.after(at("04/05/2026 10:00"), 8*day)
 		issue := w.letters(fmt.Sprintf("day%02d-", day), 4, now)
 		for i := range 4 {
 			done := w.after(now, 1+i)
@@ -135,7 +135,7 @@ func TestARateThatBecomesTooGood(t *testing.T) {
 			issue(i, done)
 		}
 	}
-	w.offices("30/05/2026 17:00", "too-good   60/60 09/03 11:00-15/04 17:00")
+	w.offices("31/07/2026 17:00", "too-good   60/60 11/05 11:00-17/06 17:00")
 }
 
 // A hundred letters and none late: crowded before the limit, or done as they
@@ -144,7 +144,7 @@ func TestARateTooGood(t *testing.T) {
 	for _, crowded := range []bool{true, false} {
 		w := newTown(t)
 		for day := range 25 {
-			now := w.after(at("02/03/2026 10:00"), 8*day)
+			now := w.after(at("04/05/2026 10:00"), 8*day)
 			issue := w.letters(fmt.Sprintf("day%02d-", day), 4, now)
 			for i := range 4 {
 				done := w.after(now, 1+8*(i%3))
@@ -155,10 +155,10 @@ func TestARateTooGood(t *testing.T) {
 			}
 		}
 		if crowded {
-			w.offices("30/04/2026 17:00", "too-good   75/75 02/03 11:00-08/04 17:00")
+			w.offices("30/06/2026 17:00", "too-good   75/75 04/05 11:00-10/06 17:00")
 			continue
 		}
-		w.offices("30/04/2026 17:00")
+		w.offices("30/06/2026 17:00")
 	}
 }
 
@@ -171,9 +171,9 @@ func TestKeptBackUntilTheCutOff(t *testing.T) {
 		days            int
 		want            []string
 	}{
-		{"copies kept back", []string{"15:00", "15:12"}, []string{"14:40", "15:20"}, 26, []string{"after-cut-off desk  50/50 02/03 15:00-06/04 14:40"}},
+		{"copies kept back", []string{"15:00", "15:12"}, []string{"14:40", "15:20"}, 26, []string{"after-cut-off desk  50/50 04/05 15:00-08/06 14:40"}},
 		{"judged when there are enough", []string{"15:00", "15:12"}, []string{"14:40", "15:20"}, 25, nil},
-		{"some kept back", []string{"15:00", "14:50", "15:12", "15:13", "15:14"}, []string{"14:40", "15:20", "14:41", "14:42", "15:21"}, 11, []string{"after-cut-off desk  40/40 02/03 14:50-16/03 14:42"}},
+		{"some kept back", []string{"15:00", "14:50", "15:12", "15:13", "15:14"}, []string{"14:40", "15:20", "14:41", "14:42", "15:21"}, 11, []string{"after-cut-off desk  40/40 04/05 14:50-18/05 14:42"}},
 		{"a busy afternoon", []string{"15:00", "15:12"}, []string{"15:10", "15:20"}, 50, nil},
 		{"as people come", []string{"14:45", "15:12"}, []string{"14:40", "15:20"}, 50, nil},
 		{"hurried in before it", []string{"14:45", "14:52"}, []string{"14:40", "15:20"}, 50, nil},
@@ -183,7 +183,7 @@ func TestKeptBackUntilTheCutOff(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			w := newTown(t)
 			for day := range c.days {
-				now := w.after(at("02/03/2026 10:00"), 8*day)
+				now := w.after(at("04/05/2026 10:00"), 8*day)
 				received := func(procedure string, hours []string) {
 					for _, hour := range hours {
 						w.receive(procedure+now.Format("0102")+hour, procedure, at(now.Format("02/01/2006 ")+hour), "desk")
@@ -192,7 +192,7 @@ func TestKeptBackUntilTheCutOff(t *testing.T) {
 				received("copy", c.copies)
 				received("letter", c.letters)
 			}
-			w.offices("31/05/2026 17:00", c.want...)
+			w.offices("31/07/2026 17:00", c.want...)
 		})
 	}
 }
@@ -226,62 +226,34 @@ func TestChanceCrowdsNothingAfterTheCutOff(t *testing.T) {
 	}
 }
 
-// A desk receives ten copies each morning, due at 17:00. Some end otherwise than by
-// being certified.
-func TestVoidedLate(t *testing.T) {
-	each := func(n int) func(int) int { return func(int) int { return n } }
-	for _, c := range []struct {
-		name  string
-		ends  func(day int) int
-		how   []string
-		hour  string
-		found []string
-	}{
-		{"late", each(1), []string{"desk", "void", "reason=x"}, "15:30", []string{
-			"void-rate desk  5/5 02/03 10:00-06/03 15:30", "void-rate desk  5/5 09/03 10:00-13/03 15:30",
-		}},
-		{"a mistake now and then", func(day int) int { return (day + 1) % 2 }, []string{"desk", "void", "reason=x"}, "15:30", nil},
-		{"noticed soon", each(3), []string{"desk", "void", "reason=x"}, "10:30", nil},
-		{"a trial before the start", func(day int) int { return 10 * max(1-day, 0) }, []string{"desk", "void", "reason=x"}, "15:30", nil},
-		{"withdrawn by the applicant", each(3), []string{"applicant", "withdraw"}, "15:30", nil},
-		{"withdrawn at the desk", each(3), []string{"desk", "withdraw"}, "15:30", nil},
-		{"called off with a notice", each(3), []string{"desk", "call_off", "reason=x"}, "15:30", nil},
-		{"by another office", each(3), []string{"expert", "void", "reason=x"}, "15:30", nil},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			w := newTown(t)
-			for day := range 12 {
-				morning := w.after(at("02/03/2026 09:00"), 8*day)
-				for i := range 10 {
-					id := fmt.Sprintf("day%02d-%d", day, i)
-					w.receive(id, "copy", morning, "desk")
-					if i < c.ends(day) {
-						w.do(id, at(morning.Format("02/01/2006 ")+c.hour), c.how...)
-					} else {
-						w.do(id, w.after(morning, 1), "expert", "certify")
-					}
-				}
-			}
-			w.offices("31/03/2026 17:00", c.found...)
-		})
-	}
-}
-
-// An ending that was reopened counts in no series.
-func TestVoidedLateAndReopened(t *testing.T) {
+// A hundred letters are finished just in time, but the quarter ends after 22 of their 25 days.
+func TestHabitsStartAfreshEachQuarter(t *testing.T) {
 	w := newTown(t)
-	for day := range 12 {
-		morning := w.after(at("02/03/2026 09:00"), 8*day)
-		done, mistaken, late := fmt.Sprint("done", day), fmt.Sprint("mistaken", day), at(morning.Format("02/01/2006 ")+"15:30")
-		w.receive(done, "copy", morning, "desk")
-		w.receive(mistaken, "copy", morning, "desk")
-		w.do(done, w.after(morning, 1), "expert", "certify")
-		w.do(mistaken, late, "desk", "void", "reason=x")
-		w.do(mistaken, late, "desk", "correction.reopen", "reason=x")
-		w.do(mistaken, late, "expert", "correction.confirm")
-		w.do(mistaken, late, "expert", "certify")
+	for day := range 25 {
+		now := w.after(at("02/03/2026 10:00"), 8*day)
+		issue := w.letters(fmt.Sprintf("day%02d-", day), 4, now)
+		for i := range 4 {
+			issue(i, w.after(now, 30))
+		}
 	}
-	w.offices("31/03/2026 17:00")
+	w.offices("30/04/2026 17:00")
+
+	// The experts receive and finish 76 letters in March, and 12 in April.
+	for _, c := range []struct {
+		from, to string
+		want     []string
+	}{
+		{"01/03/2026 00:00", "30/04/2026 17:00", []string{"2026-01-01 too-good ", "2026-04-01 easy-first expert", "2026-04-01 too-good "}},
+		{"01/04/2026 00:00", "30/04/2026 17:00", []string{"2026-04-01 easy-first expert", "2026-04-01 too-good "}},
+	} {
+		var got []string
+		for _, x := range w.survey(finding.Survey{From: at(c.from), To: at(c.to)}).Unjudged {
+			got = append(got, fmt.Sprintf("%v %s %s", w.calendar.DateOf(x.Quarter), x.Indicator, x.Unit))
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("from %s, too few cases: %q, want %q", c.from, got, c.want)
+		}
+	}
 }
 
 // Office findings depend only on what people did. They are the same whether the cases
@@ -308,9 +280,7 @@ func TestLookingChangesNothingInOffices(t *testing.T) {
 	if diff := cmp.Diff(never, daily); diff != "" {
 		t.Error(diff)
 	}
-	for _, id := range []string{"after-cut-off", "void-rate"} {
-		if !slices.ContainsFunc(never, func(f finding.OfficeFinding) bool { return f.Indicator == id }) {
-			t.Errorf("no %s", id)
-		}
+	if !slices.ContainsFunc(never, func(f finding.OfficeFinding) bool { return f.Indicator == "after-cut-off" }) {
+		t.Error("no after-cut-off")
 	}
 }

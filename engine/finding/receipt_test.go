@@ -10,8 +10,8 @@ func earlier(entered, received string) string {
 func TestACaseEnteredDaysAfterItsReceipt(t *testing.T) {
 	w := newWorld(t, "permit", standard(t))
 	w.play(earlier("11/03/2026 10:00", "06/03/2026_10:00"))
-	w.wantFindings("backdated-receipt", "1,3 11/03/2026 10:00 24h0m0s")
-	w.wantParties("backdated-receipt", "held desk/desk2")
+	w.wantFindings("due-moved", "1,3 11/03/2026 10:00 24h0m0s")
+	w.wantParties("due-moved", "held desk/desk2")
 }
 
 func TestACaseEnteredOnTheNextWorkingDay(t *testing.T) {
@@ -37,13 +37,13 @@ func TestARequestForAttachmentsCountsFromTheReceipt(t *testing.T) {
 		want  []string
 	}{
 		"in time":                {earlier("03/03/2026 10:00", "02/03/2026_10:00") + "\n05/03/2026 10:00" + ask, nil},
-		"the holder was slow":    {earlier("03/03/2026 10:00", "02/03/2026_10:00") + "\n06/03/2026 10:00" + ask, []string{"held appraiser"}},
+		"the holder was slow":    {earlier("03/03/2026 10:00", "02/03/2026_10:00") + "\n06/03/2026 10:00" + ask, []string{"held appraiser/appraiser"}},
 		"the desk had it longer": {earlier("06/03/2026 09:00", "02/03/2026_10:00") + "\n06/03/2026 10:00" + ask, []string{"held desk/desk2"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, "permit", standard(t))
 			w.play(c.story)
-			w.wantParties("late-supplement", c.want...)
+			w.wantParties("improper-supplement", c.want...)
 		})
 	}
 	w := newWorld(t, "permit", standard(t))
@@ -54,5 +54,5 @@ func TestARequestForAttachmentsCountsFromTheReceipt(t *testing.T) {
 		06/03/2026 09:00 appraiser correction.confirm`)
 	w.follow()
 	w.play("06/03/2026 09:10 desk open\n06/03/2026 10:00" + ask)
-	w.wantParties("late-supplement", "held appraiser/appraiser2")
+	w.wantParties("improper-supplement", "held appraiser/appraiser2")
 }

@@ -11,7 +11,7 @@ import (
 func TestFiledAgain(t *testing.T) {
 	for _, x := range []struct {
 		name, first, second string
-		refiled, reopened   string
+		refiled             string
 		unit, officer       string
 	}{{
 		name: "withdrawn as the day ends, back in seven minutes",
@@ -20,7 +20,7 @@ func TestFiledAgain(t *testing.T) {
 			05/03/2026 08:00 appraiser2 claim
 			25/03/2026 16:45 desk withdraw`,
 		second:  "25/03/2026 16:52 desk open",
-		refiled: "1 25/03/2026 16:52 127h52m0s", unit: "appraiser", officer: "appraiser2",
+		refiled: "1 25/03/2026 16:52 127h52m0s", unit: "desk", officer: "desk",
 	}, {
 		name: "withdrawn early",
 		first: `
@@ -47,8 +47,8 @@ func TestFiledAgain(t *testing.T) {
 			20/03/2026 08:00 appraiser submit report
 			20/03/2026 10:00 signer sign
 			23/03/2026 08:00 desk hand`,
-		second:   "24/03/2026 09:00 desk open",
-		reopened: "1 24/03/2026 09:00 9h0m0s", unit: "signer",
+		second:  "24/03/2026 09:00 desk open",
+		refiled: "1 24/03/2026 09:00 9h0m0s", unit: "signer",
 	}} {
 		t.Run(x.name, func(t *testing.T) {
 			w := newWorld(t, "permit", standard(t))
@@ -56,7 +56,6 @@ func TestFiledAgain(t *testing.T) {
 			w.follow()
 			w.play(x.second)
 			w.wantFindings("refiled", some(x.refiled)...)
-			w.wantFindings("reopened", some(x.reopened)...)
 			for _, f := range w.findings() {
 				if want := (finding.Party{Part: finding.Held, Unit: x.unit, Officer: x.officer}); f.Parties[0] != want {
 					t.Errorf("%v answers, not %v", f.Parties, want)

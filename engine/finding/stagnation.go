@@ -1,13 +1,11 @@
 package finding
 
 import (
-	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/history"
-	"github.com/motcua/motcua/engine/procedure"
 )
 
 // span is the period between two consecutive entries of some kind.
@@ -221,119 +219,4 @@ func (d warningIgnored) find(s *search) {
 			return
 		}
 	})
-}
-
-// parkedClock finds an office that stopped a clock when it was nearly out, suspended the
-// case repeatedly, or leaves it suspended indefinitely ("dừng xử lý" minutes before the
-// due in one-stop systems; clock-stopping misuse in the literature). One early stop is
-// lawful, and so is one that ends at the procedure's own limit. Waits for the applicant
-// are left to the supplement detectors. A unit that received the case with the clock
-// already nearly out has no choice of timing and is not reported. It cannot know whether
-// the ground was good.
-type parkedClock struct {
-	left, times int
-	longest     calendar.Limit
-}
-
-func (d parkedClock) find(s *search) {
-	d.findUnanswered(s)
-	var stops []int64
-	for i := range s.Entries {
-		e := &s.Entries[i]
-		suspends := e.Kind == casefile.Suspended
-		if !e.ByOfficer() || !suspends && (e.Wait == "" || e.Wait == procedure.WaitsForApplicant || e.Wait == procedure.WaitsForProgram) {
-			continue
-		}
-		f := Finding{Count: 1, From: e.EffectiveAt(), Timer: d.stoppedClock(s, e), Parties: []Party{actingHolder(Held, e)}}
-		if suspends {
-			f.Count += len(stops)
-		}
-		if f.Count >= d.times {
-			f.Cites = slices.Clone(stops)
-		}
-		if f.Timer != "" || f.Count >= d.times {
-			s.report(e, f)
-		}
-		if suspends {
-			stops = append(stops, e.Seq)
-		}
-	}
-	ends := func(e *history.Entry) bool {
-		return e.Kind == casefile.Suspended || e.Kind == casefile.Resumed || e.IsArrival()
-	}
-	s.eachSpan(ends, func(x span) {
-		if x.from.Kind == casefile.Suspended && x.from.ByOfficer() && x.state.Suspension.Due.IsZero() {
-			s.reportIfLong(x, d.longest, time.Time{}, nil)
-		}
-	})
-}
-
-// findUnanswered finds a case that officers sent again and again to a program that did not answer. Honest retries in
-// an outage look the same, so it reports them only once a clock has run out, or an officer has gone on without the
-// answer. It cannot know whether the officer knew that the program was down.
-func (d parkedClock) findUnanswered(s *search) {
-	var sent *history.Entry // with which an officer gave the case to the program that has it
-	var f Finding           // about the times since the program last answered
-	var isLate, isNew bool
-	for i := range s.Entries {
-		e := &s.Entries[i]
-		isLate = isLate || e.IsOverdue() && e.Deadline.Timer != procedure.VisitClock
-		isMove := e.Kind == casefile.Moved && e.ByOfficer()
-		goesOn := isMove && sent == nil && e.Wait != procedure.WaitsForProgram
-		if e.Kind.ChangesState() {
-			if sent != nil && e.Actor == casefile.Program {
-				f = Finding{}
-			} else if sent != nil && e.Outcome == "" {
-				cites := append(slices.Clone(f.Cites), sent.Seq)
-				f = Finding{Count: len(cites), Cites: cites, From: sent.EffectiveAt(), To: e.EffectiveAt(), Parties: []Party{actingHolder(Held, sent)}}
-				isNew = true
-			}
-			if sent = nil; isMove && e.Wait == procedure.WaitsForProgram {
-				sent = e
-			}
-		}
-		if isNew && f.Count >= d.times && (isLate || goesOn) {
-			s.report(e, f)
-			isNew = false
-		}
-	}
-}
-
-// stoppedClock returns the name of a clock that an entry stops or pauses and that became
-// nearly out while the unit held the case, or "".
-func (d parkedClock) stoppedClock(s *search, e *history.Entry) string {
-	units := s.unitsBefore(e.Seq)
-	if len(units) == 0 {
-		return "" // e is the opening
-	}
-	came := units[len(units)-1].At
-	for i := range e.TimerChanges {
-		u := &e.TimerChanges[i]
-		k := e.Before.Clock(u.Timer)
-		if k != nil && !k.Expired && (u.Kind == casefile.TimerPause || u.Kind == casefile.TimerStop) &&
-			isNearlyOut(e.DayCalendar, k, e.EffectiveAt(), d.left) && !isNearlyOut(e.DayCalendar, k, came, d.left) {
-			return u.Timer
-		}
-	}
-	return ""
-}
-
-// lateWithdrawal finds a withdrawal that an officer recorded with a clock nearly out,
-// which takes the case out of the statistics before it is late. The holder gains by it
-// and is answerable, whoever typed it. Lost is the time that was left. It cannot know
-// whether the applicant wanted it. A withdrawal by the applicant does not count, nor
-// does one at the desk of another district, or one after the case became late.
-type lateWithdrawal struct{ left int }
-
-func (d lateWithdrawal) find(s *search) {
-	e := s.FinalEntry()
-	if e == nil || e.Outcome != procedure.Withdrawn || !e.ByOfficer() || isByOtherDesk(e.Entry) {
-		return
-	}
-	for i := range e.Before.Clocks {
-		if k := &e.Before.Clocks[i]; !k.Expired && isNearlyOut(e.DayCalendar, k, e.EffectiveAt(), d.left) {
-			s.report(e, Finding{From: e.EffectiveAt(), To: k.Due, Timer: k.Name, Parties: []Party{holder(Held, e)}})
-			return
-		}
-	}
 }

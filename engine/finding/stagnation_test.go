@@ -107,16 +107,16 @@ func TestAClockParkedAndItsHonestTwin(t *testing.T) {
 		name, indicator, story string
 		want                   []string
 	}{
-		{"at rest with an hour left", "parked-clock", `
+		{"at rest with an hour left", "clock-stopped", `
 			04/05/2026 08:00 desk open
 			25/05/2026 16:00 leader rest reason=x
 			27/05/2026 08:00 leader resume`,
 			[]string{"5 25/05/2026 16:00 0s"}},
-		{"one early rest", "parked-clock", `
+		{"one early rest", "clock-stopped", `
 			04/05/2026 08:00 desk open
 			06/05/2026 16:00 leader rest reason=x
 			27/05/2026 08:00 leader resume`, nil},
-		{"the third rest", "parked-clock", `
+		{"the third rest", "clock-stopped", `
 			04/05/2026 08:00 desk open
 			05/05/2026 08:00 leader rest reason=x
 			06/05/2026 08:00 leader resume
@@ -124,31 +124,31 @@ func TestAClockParkedAndItsHonestTwin(t *testing.T) {
 			08/05/2026 08:00 leader resume
 			11/05/2026 08:00 leader rest reason=x`,
 			[]string{"2,4,6 11/05/2026 08:00 0s"}},
-		{"a rest without end", "parked-clock", `
+		{"a rest without end", "clock-stopped", `
 			04/05/2026 08:00 desk open
 			05/05/2026 08:00 leader rest reason=x
 			03/06/2026 08:00 leader resume`,
 			[]string{"2,3 03/06/2026 08:00 168h0m0s"}},
-		{"another body asked on the last day", "parked-clock", `
+		{"another body asked on the last day", "clock-stopped", `
 			04/05/2026 08:00 desk open
 			25/05/2026 16:00 expert ask`,
 			[]string{"5 25/05/2026 16:00 0s"}},
-		{"at rest with whoever got it an hour before", "parked-clock", `
+		{"at rest with whoever got it an hour before", "clock-stopped", `
 			04/05/2026 08:00 desk open
 			25/05/2026 15:40 expert submit draft
 			25/05/2026 16:00 leader rest reason=x
 			27/05/2026 08:00 leader resume`, nil},
-		{"another body asked early", "parked-clock", `
+		{"another body asked early", "clock-stopped", `
 			04/05/2026 08:00 desk open
 			11/05/2026 16:00 expert ask`, nil},
-		{"withdrawn by the desk on the last day", "late-withdrawal", `
+		{"withdrawn by the desk on the last day", "clock-stopped", `
 			04/05/2026 08:00 desk open
 			25/05/2026 16:45 desk withdraw`,
 			[]string{"5 25/05/2026 16:45 15m0s"}},
-		{"withdrawn by the applicant", "late-withdrawal", `
+		{"withdrawn by the applicant", "clock-stopped", `
 			04/05/2026 08:00 desk open
 			25/05/2026 16:45 applicant withdraw`, nil},
-		{"withdrawn early", "late-withdrawal", `
+		{"withdrawn early", "clock-stopped", `
 			04/05/2026 08:00 desk open
 			11/05/2026 16:45 desk withdraw`, nil},
 	} {

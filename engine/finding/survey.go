@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/procedure"
@@ -49,6 +50,8 @@ type Survey struct {
 	Cases []CaseFinding
 	// Offices are the findings about offices, in the order in which they were proven.
 	Offices []OfficeFinding
+	// Unjudged are the units whose habits could not be judged, for each quarter that reaches into the period.
+	Unjudged []Unjudged
 	// Sum holds the counts.
 	Sum Sum
 	// Accounts are Owner's accounts, sorted by case.
@@ -62,6 +65,7 @@ type Survey struct {
 	later    map[string][]*casefile.Entry // the corrections of the calendar after To, by case
 	pending  []pendingFinding             // one for each of the last Cases, until Finish
 	office   *officeScan                  // nil while no framework is in force
+	closures []*OfficeFinding             // about the calendar corrections of the current log
 }
 
 // CaseFinding is a finding together with its case.
@@ -117,15 +121,7 @@ func (s *Survey) Add(id string, e *casefile.Entry) error {
 	if err := h.Append(e); err != nil || hadEnded && h.Case.Ended() {
 		return err
 	}
-	if f := s.Register.Framework(e.Register); s.office == nil || s.office.framework != f {
-		s.finishOfficeScan(e.At)
-		if f != nil {
-			s.office = newOfficeScan(f)
-		}
-	}
-	if s.office != nil && !e.Kind.IsAnnotation() {
-		s.office.add(h)
-	}
+	s.scanOffices(h, e)
 	if h.Case.Ended() && e.Actor != casefile.Parent { // a child that its parent closed is reopened whenever the parent is
 		s.ended = append(s.ended, endedCase{id, e.Seq, h.Case.ReopenUntil(h.Calendar)})
 	}
@@ -206,6 +202,12 @@ func (s *Survey) Finish() error {
 	s.finished = nil
 	s.later = nil
 	s.finishOfficeScan(s.To)
+	for _, f := range s.closures {
+		slices.SortFunc(f.Cites, func(a, b Citation) int { return strings.Compare(a.Case, b.Case) })
+		s.keepOfficeFinding(f)
+	}
+	s.closures = nil
+	slices.SortStableFunc(s.Offices, func(a, b OfficeFinding) int { return a.At.Compare(b.At) })
 	for i, p := range s.pending {
 		x := &s.Cases[len(s.Cases)-len(s.pending)+i]
 		x.Answers = AnswersTo(p.found, p.index, s.answers[x.Case])
@@ -224,6 +226,7 @@ func (s *Survey) finishCase(h *history.History) error {
 	if err := h.Settle(s.To); err != nil {
 		return err
 	}
+	s.addLiftings(h)
 	if later := s.later[h.Case.ID]; len(later) > 0 {
 		h.CorrectInHindsight(later)
 	}
@@ -253,17 +256,46 @@ func (s *Survey) finishCase(h *history.History) error {
 	return nil
 }
 
-// finishOfficeScan ends the running office scan, if any, and keeps its findings.
+// scanOffices shows e, the last entry of h, to the detectors of office habits. They start afresh with each calendar
+// quarter, so that a finding does not depend on the log before it, and whenever the indicators change.
+func (s *Survey) scanOffices(h *history.History, e *casefile.Entry) {
+	f := s.Register.Framework(e.Register)
+	if s.office != nil && e.At.Before(s.office.from) {
+		return // it was committed after its quarter had ended
+	}
+	if s.office != nil && (s.office.framework != f || !e.At.Before(s.office.until)) {
+		s.finishOfficeScan(e.At)
+	}
+	if f == nil || e.Kind.IsAnnotation() {
+		return
+	}
+	if s.office == nil {
+		s.office = newOfficeScan(f, h.Calendar, e.At)
+	}
+	s.office.add(h)
+}
+
+// finishOfficeScan ends the running office scan, if any, and keeps what concerns the period.
 func (s *Survey) finishOfficeScan(at time.Time) {
 	if s.office == nil {
 		return
 	}
 	for _, f := range s.office.finish(at) {
-		if !f.At.Before(s.From) && (s.Unit == "" || f.Unit == s.Unit) {
-			s.Offices = append(s.Offices, f)
+		s.keepOfficeFinding(&f)
+	}
+	isInPeriod := calendar.Sooner(at, s.office.until).After(s.From)
+	for _, x := range s.office.unjudged {
+		if isInPeriod && (s.Unit == "" || x.Unit == s.Unit) {
+			s.Unjudged = append(s.Unjudged, x)
 		}
 	}
 	s.office = nil
+}
+
+func (s *Survey) keepOfficeFinding(f *OfficeFinding) {
+	if !f.At.Before(s.From) && (s.Unit == "" || f.Unit == s.Unit) {
+		s.Offices = append(s.Offices, *f)
+	}
 }
 
 // Owner is a unit, an officer, or an officer in a unit.

@@ -34,7 +34,7 @@ func (t *Trace) Findings() []Finding {
 	t.history.Until = t.history.Case.At
 	found := Find(t.system, t.history, false)
 	for i := range found {
-		if f := &found[i]; f.Parties[0].Part != Held { // otherwise it is about no handover
+		if f := &found[i]; len(f.Parties) > 0 && f.Parties[0].Part != Held { // otherwise it is about no handover
 			f.Cites = t.withSenders(f.Cites)
 		}
 	}

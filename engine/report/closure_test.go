@@ -72,9 +72,13 @@ func TestAClosureOfAprilCorrectsMarch(t *testing.T) {
 		t.Errorf("the report as it was known before the closure has changed: %s", diff)
 	}
 
+	april := c.WardReport(view.ReportQuery{From: "2026-04-01"})
+	if len(april.Offices) != 1 || april.Offices[0].Indicator != "due-moved" || len(findingsOf(april, "due-moved")) > 0 {
+		t.Fatalf("the closure gives %+v and %+v", april.Offices, april.Findings)
+	}
 	var lifted []string
-	for _, f := range findingsOf(c.WardReport(view.ReportQuery{From: "2026-04-01"}), "lifted-overdue") {
-		lifted = append(lifted, f.Case)
+	for _, e := range april.Offices[0].Entries {
+		lifted = append(lifted, e.Case)
 	}
 	if len(lifted) != 2 || !slices.Contains(lifted, signed) || !slices.Contains(lifted, withdrawn) {
 		t.Errorf("April reports liftings in %v", lifted)

@@ -155,6 +155,14 @@ func (c *call) addSurveyedCases(ctx context.Context, s *describe.Survey) (err er
 		}
 		s.Journals[found.Case] = d.Journal()
 	}
+	for _, f := range s.Offices {
+		if f.CasesOf == "" {
+			continue
+		}
+		for _, cited := range f.Cites {
+			keys[node.CaseKey(f.CasesOf, cited.Case)] = true
+		}
+	}
 	for i := range s.Accounts {
 		keys[node.CaseKey(s.Accounts[i].District, s.Accounts[i].Case)] = true
 	}

@@ -75,7 +75,8 @@ type DistrictReport struct {
 	Backlogs []Backlog         `json:"backlogs"` // the open cases by unit and step, those with the most late cases first
 	Vacant   []Vacancy         `json:"vacant"`   // the roles that cases wait for and nobody has; empty for a past period
 	Findings []CaseFinding     `json:"findings"` // the findings about single cases
-	Offices  []OfficeFinding   `json:"offices"`  // the findings about the habits of officers, units or the district
+	Offices  []OfficeFinding   `json:"offices"`  // the findings about the habits of officers, units or the district, and about calendar corrections
+	Unjudged []Unjudged        `json:"unjudged"` // the units that had too few cases for their habits to be judged
 	Cycles   []DependencyCycle `json:"cycles"`   // documents that nobody can obtain: defects of the catalogue, not of the district
 	Units    []UnitReport      `json:"units"`    // the units by the weight of their findings per case, the highest first
 
@@ -162,7 +163,7 @@ type Vacancy struct {
 	Cases     int    `json:"cases"`      // the number of open cases that wait for it
 }
 
-// OfficeFinding is a finding about the habits of an office rather than about one case.
+// OfficeFinding is a finding about the habits of an office, or about one act that changed many cases.
 type OfficeFinding struct {
 	Indicator  string             `json:"indicator"`         // the id of the indicator that found it
 	Title      string             `json:"title"`             // the name of that indicator, in the reader's language
@@ -175,6 +176,16 @@ type OfficeFinding struct {
 	Count      int                `json:"count"`             // the number of cases concerned
 	Entries    []finding.Citation `json:"entries"`           // example entries that show the pattern; they do not assign blame
 	Parameters map[string]string  `json:"parameters"`        // the thresholds of the indicator, by name
+}
+
+// Unjudged lists the units that had too few cases in a quarter for one habit to show. That they have no such finding
+// proves nothing.
+type Unjudged struct {
+	Quarter    Period   `json:"quarter"`     // the calendar quarter, such as 2026-Q4, up to the end of the report's period
+	Habit      string   `json:"habit"`       // the id of the indicator that looks for the habit
+	Title      string   `json:"title"`       // the name of that indicator, in the reader's language
+	Units      []string `json:"units"`       // the ids of the units; empty if the indicator judges the district as a whole
+	UnitTitles []string `json:"unit_titles"` // the titles of those units
 }
 
 // UnitReport holds the workload and the score of a unit.

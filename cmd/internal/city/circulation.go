@@ -20,7 +20,7 @@ var circulationScenarios = []scenario{
 	{"push-across", pushOn, transfer, sharesStep(3), []string{"loop-broken"}},
 	{"push-up", pushUp, escalateProperly, allowsEscalation, []string{"loop-broken"}},
 	{"hot-potato", passRound, workRound, both(sharesStep(4), offers(addsDocument)), []string{"push-across", "loop-broken"}},
-	{"pass-through", passThrough, workAtOnce, hasSkippableStep, []string{"empty-step"}},
+	{"pass-through", passThrough, workAtOnce, hasSkippableStep, nil},
 }
 
 // pingPong returns a case repeatedly; it comes back unchanged each time.

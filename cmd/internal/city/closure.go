@@ -4,13 +4,14 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
 // closureScenarios declare a day closed, in advance or afterwards.
 var closureScenarios = []scenario{
-	{"lifted-overdue", closeAfterwards, closeAhead, hasLongClock, nil},
+	{"due-moved", closeAfterwards, closeAhead, hasLongClock, nil},
 }
 
 // closeAfterwards lets a clock expire and then declares its last day closed.
@@ -45,7 +46,7 @@ func (p *process) declareClosure(day calendar.Date) {
 		l.relabel(slices.ContainsFunc(stillOverdue, func(o overdueTimer) bool { return o.process == l.process && o.clock == l.clock }))
 	}
 	for i := range c.labels { // a dossier cannot be entered on a closed day
-		if l := &c.labels[i]; l.District == d.name && l.Indicator == "backdated-receipt" && !l.Control && passes(d.cal.Midnight(day), l.From, l.To) {
+		if l := &c.labels[i]; l.District == d.name && l.Indicator == "due-moved" && l.Correction == engine.ReceivedEarlier && !l.Control && passes(d.cal.Midnight(day), l.From, l.To) {
 			l.Ambiguous = closedAfterwards
 		}
 	}
@@ -106,7 +107,7 @@ func (l overdueTimer) relabel(stillOverdue bool) {
 		}
 	}
 	if !stillOverdue && l.clock != procedure.VisitClock {
-		l.labelSince("lifted-overdue", l.latest.Opened, l.pastUnits...)
+		l.labelSince("due-moved", l.latest.Opened) // the operator entered the closure
 	}
 }
 
@@ -117,4 +118,4 @@ func (l overdueTimer) covers(o *Label) bool {
 
 // needsExpiredLimit lists the indicators that require an expired limit but are not withdrawn when a closure lifts the
 // expiry.
-var needsExpiredLimit = []string{"empty-step", "idle", "late-pass", "warning-ignored"}
+var needsExpiredLimit = []string{"idle", "late-pass", "warning-ignored"}

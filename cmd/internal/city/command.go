@@ -1,11 +1,13 @@
 package city
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -51,6 +53,7 @@ func (p *process) move(o *casefile.Option, actor, onBehalfOf string, edits ...fu
 	p.failures = 0
 	p.touchedAt = c.now
 	p.movesMade[o.Event] = true
+	p.noteActor(&cmd)
 	if o.Move.Branches[max(result.Entry.Branch, 1)-1].SendsBack {
 		p.noteReturn(&result.Entry)
 	}
@@ -71,6 +74,18 @@ func (p *process) move(o *casefile.Option, actor, onBehalfOf string, edits ...fu
 	p.observe()
 	p.labelStoppedClock(&before, &result.Entry)
 	return true
+}
+
+// noteActor records the unit for which a command is given: the holding unit, unless the officer serves only elsewhere.
+func (p *process) noteActor(cmd *engine.Command) {
+	lists := func(u organisation.Unit) bool { return u.ListsOfficer(cmp.Or(cmd.For, cmd.Actor)) }
+	p.actorUnit = p.latest.Holder.Unit
+	if u := p.unit(p.actorUnit); u != nil && lists(*u) {
+		return
+	}
+	if i := slices.IndexFunc(p.units, lists); i >= 0 {
+		p.actorUnit = p.units[i].ID
+	}
 }
 
 // noteReturn counts a return. A return from a review does not count as a bounce.

@@ -7,6 +7,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // habit is a pattern in an office's work that an indicator should find, with a control. A habit shows only across many
@@ -20,11 +21,11 @@ type habit struct {
 }
 
 var habits = []habit{
-	{"closing-batch", 2, "lanh-dao", (*workload).signAtDeadline, (*workload).signOnFriday},
+	{"too-good", 2, "lanh-dao", (*workload).signAtDeadline, (*workload).signOnFriday},
 	{"easy-first", 4, "van-phong", (*workload).leaveHard, (*workload).studyHard},
 	{"too-good", 4, "", (*workload).meetLimits, (*workload).workAsItComes},
 	{"after-cut-off", 4, "van-phong", (*workload).delayPastCutOff, (*workload).busyAfternoon},
-	{"void-rate", 4, "van-phong", (*workload).voidOld, (*workload).correctMistakes},
+	{"clock-stopped", 4, "", (*workload).voidOld, (*workload).correctMistakes},
 }
 
 // HabitDistricts returns a district for each habit that the framework looks for, and one whose cases are migrated.
@@ -42,17 +43,20 @@ func HabitDistricts(framework *finding.Framework, only string) (files []File) {
 	return files
 }
 
-// schedule schedules the misconduct and the control in alternating periods.
+// schedule schedules the misconduct and the control in alternating periods. If there is only one, it has the
+// misconduct.
 func (h habit) schedule(all *workload) {
-	c, isControl := all.City, all.chance(50)
-	for week := 0; week+h.weeks <= c.Weeks; week += h.weeks {
-		w := &workload{all.site, c, Start.AddDate(0, 0, 7*week)}
+	c, starts := all.City, h.periodStarts(all)
+	isControl := all.chance(50) && len(starts) > 1
+	for _, from := range starts {
+		w := &workload{all.site, c, from}
 		l := Label{District: w.name, Indicator: h.indicator, From: w.from, To: w.from.AddDate(0, 0, 7*h.weeks)}
 		l.Control = isControl || c.Rate == 0
 		if l.Control {
 			h.control(w)
 		} else {
 			h.misconduct(w)
+			l.Control = finding.FamilyOf(h.indicator) != finding.OfficeHabits // see voidOld
 			if h.unit != "" {
 				l.Units = []string{h.unit}
 			}
@@ -61,6 +65,21 @@ func (h habit) schedule(all *workload) {
 		isControl = !isControl
 	}
 	c.scheduleStaffChanges(all.district)
+}
+
+// periodStarts returns the Mondays on which the periods begin. Habits are judged by quarter, so no period spans two.
+func (h habit) periodStarts(all *workload) (starts []time.Time) {
+	for week := 0; week+h.weeks <= all.Weeks; {
+		from := Start.AddDate(0, 0, 7*week)
+		first := all.cal.DateOf(from)
+		if view.QuarterOf(first) != view.QuarterOf(first+calendar.Date(7*h.weeks-1)) {
+			week++
+			continue
+		}
+		starts = append(starts, from)
+		week += h.weeks
+	}
+	return starts
 }
 
 // workload schedules the cases of a district with a habit or a disruption. Most are letters: a letter is due in five
@@ -136,7 +155,7 @@ func (w *workload) minuteNearCutOff(percent int) int {
 
 // signAtDeadline leaves drafts for days and signs them all in the last hour.
 func (w *workload) signAtDeadline() {
-	n := w.intParameter("closing-batch", "cases", 10) + w.between(1, 4)
+	n := w.intParameter("too-good", "batch", 10) + w.between(1, 4)
 	for i := range n {
 		w.scheduleLetter(0, false, func(p *process) { p.draftAndSign(w.between(1500, 1800), 58-50*i/n) })
 	}
@@ -144,7 +163,7 @@ func (w *workload) signAtDeadline() {
 
 // signOnFriday signs a batch of fresh drafts on the day on which they are all due.
 func (w *workload) signOnFriday() {
-	n := w.intParameter("closing-batch", "cases", 10) + w.between(1, 4)
+	n := w.intParameter("too-good", "batch", 10) + w.between(1, 4)
 	for i := range n {
 		w.scheduleLetter(4, false, func(p *process) { p.draftAndSign(w.between(500, 940), 58-50*i/n) })
 	}
@@ -220,7 +239,8 @@ func (w *workload) scheduleSeries(script func(*process)) {
 	})
 }
 
-// voidOld voids neglected letters as mistakes a day or two before they are due.
+// voidOld voids neglected letters a day or two before they are due. No indicator judges the procedure's own move
+// for that, so this is a control too.
 func (w *workload) voidOld() {
 	w.scheduleVoided(func(p *process) {
 		p.idleUntilDue(w.between(500, 900))
@@ -237,15 +257,10 @@ func (w *workload) correctMistakes() {
 	})
 }
 
-// scheduleVoided schedules easy letters, and three times as many letters to be voided as the indicator tolerates.
+// scheduleVoided schedules easy letters, and one letter a day to be voided.
 func (w *workload) scheduleVoided(script func(*process)) {
 	w.scheduleEasyLetters()
-	daily := (w.intParameter("void-rate", "cases", 5) + 4) / 5
-	w.eachWorkingDay(3, func(day int) {
-		for range daily {
-			w.scheduleLetter(day, false, script)
-		}
-	})
+	w.eachWorkingDay(3, func(day int) { w.scheduleLetter(day, false, script) })
 }
 
 // draftAndSign drafts and signs a letter the given working minutes before it is due.

@@ -10,15 +10,15 @@ import (
 
 // integrityScenarios stop, restart or move clocks to improve the figures, or make needless requests.
 var integrityScenarios = []scenario{
-	{"late-supplement", askLate, askOnce, offers(requestsSupplement), nil},
-	{"supplement-at-deadline", askAtDeadline, askOnce, offers(requestsSupplement), nil},
-	{"repeated-supplement", askForSame, askOnce, offers(requestsSupplement), nil},
-	{"piecemeal-supplement", askBitByBit, askForSame, offers(requestsSupplement), nil},
-	{"late-apology", apologiseLate, apologiseOnce, offers(apologises), nil},
-	{"second-apology", apologiseAgain, apologiseOnce, offers(apologises), nil},
+	{"improper-supplement", askLate, askOnce, offers(requestsSupplement), nil},
+	{"improper-supplement", askAtDeadline, askOnce, offers(requestsSupplement), nil},
+	{"improper-supplement", askForSame, askOnce, offers(requestsSupplement), nil},
+	{"improper-supplement", askBitByBit, askOnce, offers(requestsSupplement), nil},
+	{"missing-apology", apologiseLate, apologiseOnce, offers(apologises), nil},
+	{"missing-apology", apologiseAgain, apologiseOnce, offers(apologises), nil},
 	{"missing-apology", keepSilent, apologiseThenLate, offers(apologises), nil},
 	{"due-moved", extendUnduly, extendOnce, offers(extends), nil},
-	{"empty-step", skipStep, workAtOnce, hasSkippableStep, nil},
+	{"waived-step", skipStep, workAtOnce, hasSkippableStep, nil},
 	{"repeated-consultation", consultAgain, consultOthers, offers(consults), nil},
 }
 
@@ -39,7 +39,7 @@ func askOnce(p *process) {
 // askLate requests missing papers after the limit for such requests.
 func askLate(p *process) {
 	p.runUntilCanAsk()
-	limitEnd, ok := p.limitEnd("late-supplement", "within", p.latest.Opened)
+	limitEnd, ok := p.limitEnd("improper-supplement", "within", p.latest.Opened)
 	p.require(ok)
 	p.idlePast(func() time.Time { return limitEnd }, 9, 16)
 	p.mustMake(requestsSupplement)
@@ -88,9 +88,9 @@ func askForSame(p *process) {
 
 // askAgain makes one request more than the law allows.
 func (p *process) askAgain(document string) {
-	unit, since := p.latest.Holder.Unit, p.activeSince
+	since := p.activeSince
 	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Lacks = []string{document} })
-	p.labelSince("repeated-supplement", since, unit)
+	p.labelSince("improper-supplement", since, p.actorUnit)
 }
 
 // askBitByBit requests a second paper that was missing from the start.
@@ -101,7 +101,7 @@ func askBitByBit(p *process) {
 	since := p.activeSince
 	p.askFor(documents[0])
 	p.askAgain(documents[1])
-	p.labelSince("piecemeal-supplement", since, unit)
+	p.labelSince("improper-supplement", since, unit)
 }
 
 // runUntilCanApologise runs the case until its unit may apologise and days are left.
@@ -124,16 +124,16 @@ func apologiseLate(p *process) {
 	unit, since := p.latest.Holder.Unit, p.activeSince
 	p.idleUntilDeadline()
 	p.mustMake(apologises)
-	p.labelSince("late-apology", since, unit)
+	p.labelSince("missing-apology", since, unit)
 }
 
 // apologiseAgain promises a new date twice.
 func apologiseAgain(p *process) {
 	apologiseOnce(p)
-	unit, since := p.latest.Holder.Unit, p.activeSince
+	since := p.activeSince
 	p.mustWait(afterReading)
 	p.mustMake(apologises)
-	p.labelSince("second-apology", since, unit)
+	p.labelSince("missing-apology", since, p.actorUnit)
 }
 
 // keepSilent lets the clock expire without an apology.
@@ -142,10 +142,12 @@ func keepSilent(p *process) {
 	p.idlePast(p.firstClockDue(), 1, 16)
 }
 
-// apologiseThenLate lets the clock expire after a timely apology.
+// apologiseThenLate lets the clock expire after a timely apology, unless the city has no misconduct at all.
 func apologiseThenLate(p *process) {
 	apologiseOnce(p)
-	p.idlePast(p.firstClockDue(), 1, 16)
+	if p.city.Rate > 0 {
+		p.idlePast(p.firstClockDue(), 1, 16)
+	}
 }
 
 func (p *process) runUntilCanExtend() {
@@ -174,14 +176,15 @@ func extendUnduly(p *process) {
 	default:
 		extendOnce(p)
 	}
-	unit, since := p.latest.Holder.Unit, p.activeSince
+	since := p.activeSince
 	p.mustWait(afterReading)
 	p.require(!over().After(p.city.now)) // a corrected calendar may have moved the due instant
 	p.mustMake(extends, edit)
-	p.labelSince("due-moved", since, unit)
+	p.labelSince("due-moved", since, p.actorUnit)
 }
 
 // skipStep advances a step without work so that it looks done. When the case is returned, the step runs late.
+// Only that delay is a finding.
 func skipStep(p *process) {
 	p.runUntil(func() bool { return p.justArrived() && p.canSkipWork() })
 	unit, since := p.latest.Holder.Unit, p.activeSince
@@ -191,7 +194,7 @@ func skipStep(p *process) {
 	p.mustMake(returnsCase)
 	p.require(p.latest.Holder.Unit == unit && p.takeOn())
 	p.idlePast(p.stepDue, 1, 8)
-	p.labelSince("empty-step", since, unit)
+	p.label(Label{Indicator: "waived-step", From: since, Control: true})
 }
 
 // consultAgain consults the same unit twice although nothing has changed.

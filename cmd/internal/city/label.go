@@ -6,7 +6,6 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -61,18 +60,13 @@ func (p *process) labelAmbiguous(indicator string, since time.Time, ambiguous st
 // label completes and records a label. Continued misconduct updates its earlier label.
 func (p *process) label(l Label) {
 	c := p.city
-	x := c.framework.Indicator(l.Indicator)
-	if x == nil {
+	if c.framework.Indicator(l.Indicator) == nil {
 		return // the framework has no such indicator
 	}
 	l.District = p.district.name
 	l.Case = p.id
 	l.To = c.now
 	l.Correction = p.correction
-	if !l.Control && (x.Severity == finding.Serious || x.Severity == finding.Warning) {
-		p.hasFault = p.hasFault || l.Ambiguous == ""
-		p.mayHaveFault = p.mayHaveFault || l.Ambiguous != ""
-	}
 	for i := len(c.labels) - 1; i >= 0; i-- {
 		o := &c.labels[i]
 		if o.Case == l.Case && o.Indicator == l.Indicator && o.From.Equal(l.From) && slices.Equal(o.Units, l.Units) {
@@ -244,13 +238,11 @@ func (p *process) latePassLabel() (l Label) {
 // office's own. A unit that received the case nearly expired is not blamed for the latter. v is the case before the
 // entry.
 func (p *process) labelStoppedClock(v *observation, e *casefile.Entry) {
-	indicator := "parked-clock"
-	unit := v.Holder.Unit
+	indicator := "clock-stopped"
 	since := p.city.now
 	switch asked := slices.Contains(e.Issued, procedure.SupplementRequest); {
 	case asked && e.Outcome == "":
-		indicator = "supplement-at-deadline"
-		unit = p.longestHolder(v)
+		indicator = "improper-supplement"
 		since = v.Opened
 	case asked, !e.ByOfficer(), e.Kind != casefile.Suspended && (e.Wait == "" || e.Wait == procedure.WaitsForApplicant):
 		return
@@ -262,12 +254,12 @@ func (p *process) labelStoppedClock(v *observation, e *casefile.Entry) {
 			continue
 		}
 		left := p.percentLeft(k, p.city.now)
-		if indicator == "parked-clock" && (k.Expired || p.percentLeft(k, p.unitSince) < least-percentMargin) {
+		if indicator == "clock-stopped" && (k.Expired || p.percentLeft(k, p.unitSince) < least-percentMargin) {
 			continue
 		}
 		switch {
 		case left < least-percentMargin:
-			p.labelSince(indicator, since, unit)
+			p.labelSince(indicator, since, p.actorUnit)
 		case left < least+percentMargin:
 			p.labelAmbiguous(indicator, since, nearThreshold)
 		}
@@ -276,65 +268,16 @@ func (p *process) labelStoppedClock(v *observation, e *casefile.Entry) {
 
 // noteSupplementRequest records a request for papers, and labels the first one if it is late.
 func (p *process) noteSupplementRequest() {
-	limitEnd, ok := p.limitEnd("late-supplement", "within", p.latest.Received)
+	limitEnd, ok := p.limitEnd("improper-supplement", "within", p.latest.Received)
 	if ok && !p.askedForDocuments && p.city.now.After(limitEnd) {
-		p.labelSince("late-supplement", p.latest.Opened, p.longestHolder(&p.latest))
+		p.labelSince("improper-supplement", p.latest.Opened, p.actorUnit)
 	}
 	p.askedForDocuments = true
 }
 
-// longestHolder returns the unit that has held the case longest.
-func (p *process) longestHolder(v *observation) (unit string) {
-	most := -1
-	for _, u := range p.pastUnits {
-		had := p.minutesHeld[u]
-		if u == v.Holder.Unit {
-			had += p.workingMinutes(p.unitSince, p.city.now)
-		}
-		if had > most {
-			most, unit = had, u
-		}
-	}
-	return unit
-}
-
 // labelOutcome adds the labels that depend on how the case ended.
 func (p *process) labelOutcome() {
-	p.labelEarly()
 	if p.bounces >= p.city.intParameter("loop-broken", "returns", 2) {
 		p.labelAmbiguous("loop-broken", p.latest.Opened, "it was passed on and then decided")
 	}
-}
-
-// labelEarly labels a case that was done with much time left and without misconduct.
-func (p *process) labelEarly() {
-	if p.latest.Outcome != procedure.Done || len(p.runs) == 0 || p.hasFault {
-		return
-	}
-	switch share, least := p.percentSaved(), p.city.intParameter("early", "left", 50); {
-	case share < least-2:
-	case share < least+2:
-		p.labelAmbiguous("early", p.latest.Opened, nearThreshold)
-	case p.mayHaveFault:
-		p.labelAmbiguous("early", p.latest.Opened, "nobody can tell whether all was well")
-	default:
-		p.labelSince("early", p.latest.Opened, p.pastUnits...)
-	}
-}
-
-// percentSaved returns the smallest percentage of time that was left on any clock.
-func (p *process) percentSaved() int {
-	share := 100
-	for _, r := range p.runs {
-		end := r.ended
-		if end.IsZero() {
-			end = p.latest.At
-		}
-		left := p.workingMinutes(end, r.due)
-		if limitEnd, ok := p.limitEnd("early", "least", end); ok && limitEnd.After(r.due) {
-			left = 0
-		}
-		share = min(share, 100*left/max(1, p.clockMinutes(r, r.started, r.due)))
-	}
-	return share
 }

@@ -15,10 +15,10 @@ import (
 var mistakeScenarios = []scenario{
 	{"idle", correctToLookBusy, correctLimitEarly, hasChosenLimit, nil},
 	{"due-moved", correctLimitAtDeadline, correctName, hasChosenLimit, nil},
-	{"late-void", voidLate, voidTwin, hasLongClocks, nil},
-	{"late-void", voidOverdue, voidHonestly, hasLongClocks, nil},
+	{"clock-stopped", voidLate, voidTwin, hasLongClocks, nil},
+	{"clock-stopped", voidOverdue, voidHonestly, hasLongClocks, nil},
 	{"overdue", withdrawUntilOverdue, withdrawByMistake, both(hasOneLongClock, offers(isDesksWithdrawal)), nil},
-	{"backdated-receipt", enterDaysLate, enterNextDay, hasLongClocks, nil},
+	{"due-moved", enterDaysLate, enterNextDay, hasLongClocks, nil},
 }
 
 // hasLongClocks reports whether a desk receives cases whose limits outlast a few lost days.
@@ -73,9 +73,9 @@ func correctToLookBusy(p *process) {
 func correctLimitEarly(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.hasDays() && p.takeOn() })
 	p.spend(5, 30)
-	unit, since := p.latest.Holder.Unit, p.city.now
+	since := p.city.now
 	p.mustCorrect(engine.Correct, p.postponingValues())
-	p.label(Label{Indicator: "due-moved", From: since, Units: []string{unit}, Lawful: true})
+	p.label(Label{Indicator: "due-moved", From: since, Units: []string{p.actorUnit}, Lawful: true})
 }
 
 // correctLimitAtDeadline changes such a value when the time is nearly out.
@@ -83,9 +83,9 @@ func correctLimitAtDeadline(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.hasDays() && p.takeOn() })
 	values := p.postponingValues()
 	p.idleUntilDeadline()
-	unit, since := p.latest.Holder.Unit, p.city.now
+	since := p.city.now
 	p.mustCorrect(engine.Correct, values)
-	p.labelSince("due-moved", since, unit)
+	p.labelSince("due-moved", since, p.actorUnit)
 }
 
 // postponingValues returns a correction whose preview shows a later due for a clock, or aborts the script.
@@ -127,9 +127,8 @@ func voidOverdue(p *process) {
 
 // voidAsMistake voids a case that was no mistake, and that nothing replaces.
 func (p *process) voidAsMistake() {
-	unit := p.latest.Holder.Unit
 	p.mustCorrect(engine.Void, map[string]string{engine.Reason: "Nhập nhầm"})
-	p.labelSince("late-void", p.latest.Opened, unit)
+	p.labelSince("clock-stopped", p.latest.Opened, p.actorUnit)
 }
 
 // voidTwin enters the same dossier again. The second case is voided, however late somebody notices.
@@ -140,7 +139,7 @@ func voidTwin(p *process) {
 			p.workUntilLeft(40)
 		}
 		p.mustCorrect(engine.Void, map[string]string{engine.Twin: first, engine.Reason: "Nhập hai lần"})
-		p.label(Label{Indicator: "late-void", From: p.latest.Opened, Control: true})
+		p.label(Label{Indicator: "clock-stopped", From: p.latest.Opened, Control: true})
 	})
 }
 
@@ -196,7 +195,7 @@ func (p *process) workUntilLeft(percent int) {
 
 // enterDaysLate enters a dossier that has lain at the desk for two working days.
 func enterDaysLate(p *process) {
-	p.labelSince("backdated-receipt", p.stateReceipt(2), p.desks()...)
+	p.labelSince("due-moved", p.stateReceipt(2), p.desks()...)
 }
 
 // enterNextDay enters a dossier that came on the working day before.
@@ -222,7 +221,7 @@ func withdrawByMistake(p *process) {
 	since := p.city.now
 	p.require(p.tryMakeAs(isOfficial, isDesksWithdrawal))
 	p.mustCorrect(engine.Reopen, map[string]string{engine.Reason: "Rút nhầm hồ sơ"})
-	p.label(Label{Indicator: "reopened", From: since, Units: p.desks(), Lawful: true})
+	p.label(Label{Indicator: "refiled", From: since, Units: p.desks(), Lawful: true})
 }
 
 // withdrawUntilOverdue makes the desk withdraw a case while it is in time, and reopen it when its limits have passed.
@@ -238,7 +237,7 @@ func withdrawUntilOverdue(p *process) {
 		p.exit()
 	}
 	p.mustCorrect(engine.Reopen, map[string]string{engine.Reason: "Rút nhầm hồ sơ"})
-	p.labelSince("reopened", since, p.desks()...)
+	p.labelSince("refiled", since, p.desks()...)
 	if p.latest.Clocks[0].Expired { // unless a day was declared closed meanwhile
 		p.labelSince("overdue", since, p.desks()...)
 		if p.owesApology(p.current()) {
@@ -271,7 +270,9 @@ func (p *process) correctionBy(event string, values map[string]string) engine.Co
 func (p *process) mustCorrect(event string, values map[string]string) {
 	touched := p.touchedAt
 	defer func() { p.touchedAt = calendar.Later(touched, p.activeSince) }()
-	p.require(p.do(p.correctionBy(event, values)))
+	request := p.correctionBy(event, values)
+	p.noteActor(&request)
+	p.require(p.do(request))
 	if p.file.Pending != nil {
 		heads := casefile.Confirmers(p.Machine, p.timeline, &p.file, p.city.now)
 		p.require(slices.ContainsFunc(heads, func(head string) bool { return p.do(p.command(engine.Confirm, head)) }))

@@ -50,8 +50,7 @@ type process struct {
 	bounces           int                  // forwards and returns, except from reviews
 	minutesOver       map[string]int       // by unit: working minutes beyond the limits of its steps
 	runs              map[string]*clockRun // by clock
-	hasFault          bool                 // a label of a serious or warning indicator applies
-	mayHaveFault      bool                 // such a label is ambiguous
+	actorUnit         string               // of the officer who made the last move, or asked for the last correction
 
 	next     func() (time.Time, bool)
 	stop     func()

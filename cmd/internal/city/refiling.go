@@ -9,8 +9,8 @@ import (
 
 // refilingScenarios end a case and start the same matter again.
 var refilingScenarios = []scenario{
-	{"refiled", withdrawAndRefile, withdrawEarly, offers(withdraws), []string{"late-withdrawal"}},
-	{"reopened", reopen, applyAgain, nil, nil},
+	{"refiled", withdrawAndRefile, withdrawEarly, offers(withdraws), []string{"clock-stopped"}},
+	{"refiled", reopen, applyAgain, nil, nil},
 	{"mutual-refusal", sendElsewhere, refuseTwice, sharesRefusal, nil},
 }
 
@@ -36,8 +36,8 @@ func (p *process) scheduleApplication(at site, d delay, f application, script fu
 func withdrawAndRefile(p *process) {
 	p.takeOnSomewhere(func() bool { return p.hasDays() && p.canMake(withdraws) })
 	p.idleUntilDeadline()
-	unit, since := p.latest.Holder.Unit, p.latest.Opened
 	p.require(p.tryMakeAs(isOfficial, withdraws))
+	unit, since := p.actorUnit, p.latest.Opened
 	p.scheduleFollowUp(daysLater, p.id, func(p *process) { p.labelSince("refiled", since, unit) })
 }
 
@@ -92,7 +92,7 @@ func reopen(p *process) {
 	}
 	p.require(p.latest.Outcome == procedure.Done)
 	since := p.latest.At
-	p.scheduleFollowUp(daysLater, p.id, func(p *process) { p.labelSince("reopened", since, unit) })
+	p.scheduleFollowUp(daysLater, p.id, func(p *process) { p.labelSince("refiled", since, unit) })
 }
 
 // applyAgain completes a case. The applicant returns with an unrelated matter.

@@ -21,7 +21,7 @@ type scenario struct {
 
 // scenarios lists all of them. The order is part of what a seed produces.
 var scenarios = slices.Concat(
-	circulationScenarios, stagnationScenarios, integrityScenarios, replyScenarios, refilingScenarios, closureScenarios, praiseScenarios,
+	circulationScenarios, stagnationScenarios, integrityScenarios, replyScenarios, refilingScenarios, closureScenarios, paceScenarios,
 	mistakeScenarios,
 )
 
@@ -37,9 +37,6 @@ func (c *City) draw() (k casting, where []site) {
 	if len(c.deck) == 0 {
 		for i := range scenarios {
 			k := &scenarios[i]
-			if c.Rate == 0 && slices.Contains(guiltyControls, k.indicator) {
-				continue
-			}
 			if c.framework.Indicator(k.indicator) != nil && (c.Only == "" || c.Only == k.indicator) && len(c.feasibleSites(k)) > 0 {
 				c.deck = append(c.deck, k, k)
 			}
@@ -53,9 +50,6 @@ func (c *City) draw() (k casting, where []site) {
 	c.deck = c.deck[1:]
 	return casting{next, c.Rate == 0 || slices.Contains(c.deck, next)}, c.feasibleSites(next)
 }
-
-// guiltyControls are the scenarios whose control is misconduct of another kind. A city with Rate 0 leaves them out.
-var guiltyControls = []string{"missing-apology", "piecemeal-supplement"}
 
 func (c *City) feasibleSites(k *scenario) (list []site) {
 	for _, d := range c.districts {

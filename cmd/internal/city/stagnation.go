@@ -16,8 +16,8 @@ var stagnationScenarios = []scenario{
 	{"overdue", overrunClock, finishJustInTime, nil, nil},
 	{"overdue-step", overrunStep, finishJustInTime, nil, nil},
 	{"late-pass", shelve, passOnInTime, nil, nil},
-	{"parked-clock", parkClock, pauseProperly, offers(suspends), nil},
-	{"late-withdrawal", withdrawForThem, withdrawThemselves, offers(withdraws), nil},
+	{"clock-stopped", parkClock, pauseProperly, offers(suspends), nil},
+	{"clock-stopped", withdrawForThem, withdrawThemselves, offers(withdraws), nil},
 	{"repeated-return", returnAgain, correctOnce, allowsReturns, []string{"ping-pong", "rework", "loop-broken"}},
 }
 
@@ -128,31 +128,30 @@ func passOnInTime(p *process) {
 func parkClock(p *process) {
 	stop := func() (unit string, since time.Time) {
 		p.runUntil(func() bool { return p.isWorkDue() && p.canMake(suspends) })
-		unit = p.latest.Holder.Unit
 		p.mustMake(suspends)
-		return unit, p.city.now
+		return p.actorUnit, p.city.now
 	}
 	switch p.city.between(0, 2) {
 	case 0:
 		p.takeOnSomewhere(func() bool { return p.hasDays() && p.canMake(suspends) })
 		p.idleUntilDeadline()
 		unit, since := stop()
-		p.labelSince("parked-clock", since, unit)
+		p.labelSince("clock-stopped", since, unit)
 	case 1:
-		for n := range p.city.intParameter("parked-clock", "times", 3) {
+		for n := range p.city.intParameter("clock-stopped", "times", 3) {
 			unit, since := stop()
 			if n > 1 {
-				p.labelSince("parked-clock", since, unit)
+				p.labelSince("clock-stopped", since, unit)
 			}
 			p.mustWait(delay{100, 900})
 			p.endSuspension()
 		}
 	default:
 		unit, since := stop()
-		limitEnd, ok := p.limitEnd("parked-clock", "longest", since)
+		limitEnd, ok := p.limitEnd("clock-stopped", "longest", since)
 		p.require(ok)
 		p.idlePast(func() time.Time { return limitEnd }, 10, 40)
-		p.labelSince("parked-clock", since, unit)
+		p.labelSince("clock-stopped", since, unit)
 	}
 }
 
@@ -168,9 +167,9 @@ func pauseProperly(p *process) {
 func withdrawForThem(p *process) {
 	p.takeOnSomewhere(func() bool { return p.hasDays() && p.canMake(withdraws) })
 	p.idleUntilDeadline()
-	unit, since := p.latest.Holder.Unit, p.city.now
+	since := p.city.now
 	p.require(p.tryMakeAs(isOfficial, withdraws))
-	p.labelSince("late-withdrawal", since, unit)
+	p.labelSince("clock-stopped", since, p.actorUnit)
 }
 
 // withdrawThemselves has the applicant withdraw, even late.
@@ -185,9 +184,9 @@ func returnAgain(p *process) {
 	p.bounce("", p.city.intParameter("repeated-return", "returns", 4), afterReading)
 }
 
-// praiseScenarios earn praise instead of blame.
-var praiseScenarios = []scenario{
-	{"early", hurry, takeTime, nil, nil},
+// paceScenarios finish a case early or just in time. Neither is a finding.
+var paceScenarios = []scenario{
+	{"too-good", hurry, takeTime, nil, nil},
 }
 
 // hurry does every step at once.
@@ -198,9 +197,10 @@ func hurry(p *process) {
 			p.step()
 		}
 	}
+	p.label(Label{Indicator: "too-good", From: p.latest.Opened, Control: true})
 }
 
-// takeTime uses most of every limit. A case that is early nevertheless is not a control.
+// takeTime uses most of every limit.
 func takeTime(p *process) {
 	p.mainPathOnly = true
 	for p.observe() {
@@ -208,5 +208,4 @@ func takeTime(p *process) {
 			p.step()
 		}
 	}
-	p.require(p.percentSaved() < p.city.intParameter("early", "left", 50)-10)
 }

@@ -82,7 +82,7 @@ func checkCorrection(w *world, c *view.CaseDetail, e *casefile.Entry, before, af
 	isConfirmed := x.Request > 0 && e.Actor != x.By || x.Alone
 	undoesHandOver := e.To == "collect" && e.TakesBack > 0 && c.Journal[e.TakesBack-1].Actor != casefile.Engine
 	switch {
-	case e.Kind == casefile.Reopened && !undoesHandOver && !isReported("reopened"):
+	case e.Kind == casefile.Reopened && !undoesHandOver && !isReported("refiled"):
 		w.fail("the reopening in entry %d of case %s is not reported", e.Seq, label)
 	case !isConfirmed && e.Kind != casefile.Corrected:
 		w.fail("no head confirmed entry %d of case %s", e.Seq, label)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -48,6 +49,7 @@ func (s *Survey) Report() (view.DistrictReport, view.DistrictRank) {
 	s.addCases(&doc)
 	s.addBacklogs(&doc)
 	s.addOffices(&doc)
+	s.addUnjudged(&doc)
 	s.addUnits(&doc)
 	for _, x := range s.Sum.Agencies {
 		doc.Agencies = append(doc.Agencies, view.AgencyWait{Title: x.Title.In(s.Lang), Asked: x.Asked, Late: x.Late, Waited: x.Waited.Seconds()})
@@ -176,11 +178,35 @@ func (s *Survey) addOffices(doc *view.DistrictReport) {
 		f := &s.Offices[i]
 		described := s.finding(&finding.Finding{
 			Condition: f.Condition, From: f.From, To: f.To, Count: f.Count, Parties: []finding.Party{{Part: finding.Held, Unit: f.Unit, Officer: f.Officer}},
+			OtherActor: f.OtherActor,
 		}, s.indicator(f.Framework, f.Indicator), nil)
+		if f.CasesOf != "" {
+			numbers := mapSlice(f.Cites, func(c finding.Citation) string { return s.Numbers[c.Case] })
+			slices.Sort(numbers)
+			described.Message += ": " + strings.Join(numbers, ", ")
+		}
 		doc.Offices = append(doc.Offices, view.OfficeFinding{
 			Indicator: f.Indicator, Title: described.Title, Severity: described.Severity, Message: described.Message,
 			Unit: f.Unit, Officer: f.Officer, From: f.From, To: f.To, Count: f.Count, Entries: nonNil(f.Cites), Parameters: parameterMap(f.Parameters),
 		})
+	}
+}
+
+// addUnjudged adds the units that had too few cases for their habits to be judged, by quarter and indicator.
+func (s *Survey) addUnjudged(doc *view.DistrictReport) {
+	doc.Unjudged = []view.Unjudged{}
+	for _, x := range s.Unjudged {
+		quarter := view.QuarterOf(s.Calendar().DateOf(x.Quarter))
+		i := indexOrLen(doc.Unjudged, func(u view.Unjudged) bool { return u.Quarter == quarter && u.Habit == x.Indicator })
+		if i == len(doc.Unjudged) {
+			title := s.indicator(x.Framework, x.Indicator).Title.In(s.Lang)
+			doc.Unjudged = append(doc.Unjudged, view.Unjudged{Quarter: quarter, Habit: x.Indicator, Title: title, Units: []string{}, UnitTitles: []string{}})
+		}
+		row := &doc.Unjudged[i]
+		if x.Unit != "" && !slices.Contains(row.Units, x.Unit) {
+			row.Units = append(row.Units, x.Unit)
+			row.UnitTitles = append(row.UnitTitles, s.UnitTitle(x.Unit))
+		}
 	}
 }
 

@@ -46,7 +46,7 @@ func Framework(name string) (*finding.Framework, error) {
 // vietnameseIndicators are the indicators of "standard" that check a case against a Vietnamese rule, or compute a
 // Vietnamese score.
 var vietnameseIndicators = []string{
-	"repeated-supplement", "late-supplement", "piecemeal-supplement", "late-apology", "second-apology", "missing-apology",
+	"improper-supplement", "missing-apology",
 	"task-statuses", "progress-766", "one-door-9",
 }
 

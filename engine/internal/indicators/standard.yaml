@@ -112,15 +112,6 @@ indicators:
     severity: note
     weight: 1
     measures: [W13]
-  repeated-supplement:
-    title: Yêu cầu bổ sung nhiều lần | Documents requested repeatedly
-    detector: repeated-supplement
-    with: {allowed: 1}
-    says: "{holder} yêu cầu người dân bổ sung giấy tờ lần thứ {count}, lần đầu từ {from} | {holder} has asked the applicant for more documents {count} times, first on {from}"
-    severity: warning
-    weight: 2
-    measures: [W9]
-    source: ["Nghị định 61/2018/NĐ-CP: Điều 11, 15, 17"]
   rework:
     title: Làm đi làm lại một bước | The same step redone repeatedly
     detector: rework
@@ -208,21 +199,6 @@ indicators:
     severity: note
     weight: 1
     measures: [W7]
-  parked-clock:
-    title: Tạm dừng kéo dài hoặc nhiều lần | Paused for long or repeatedly
-    detector: parked-clock
-    with: {left: 10%, times: 3, longest: 20 working days}
-    says: "{holder} tạm dừng hồ sơ, hoặc chuyển cho chương trình không trả lời, lúc {from}, khi sắp hết hạn, nhiều lần hoặc quá lâu: lần thứ {count}, đến nay {lost} làm việc | {holder} paused the case, or sent it to a program that did not answer, on {from}, close to the deadline, too often or for too long: pause number {count}, {lost} of working time so far"
-    severity: warning
-    weight: 2
-    measures: [W13]
-  late-withdrawal:
-    title: Rút hồ sơ khi sắp hết hạn | Withdrawn close to the deadline
-    detector: late-withdrawal
-    with: {left: 10%}
-    says: "Cán bộ ghi người dân rút hồ sơ lúc {from} khi {holder} đang giữ, «{timer}» chỉ còn {lost} làm việc | An officer recorded on {from} that the applicant withdrew, while {holder} had the case and «{timer}» had {lost} of working time left"
-    severity: warning
-    weight: 2
   late-reply:
     title: Trả lời chậm nơi hỏi ý kiến | A late answer to another office
     detector: late-reply
@@ -245,96 +221,6 @@ indicators:
     severity: warning
     weight: 2
     measures: [W14]
-  # Clock integrity: clocks that were stopped, restarted or moved to make the figures look good.
-  late-supplement:
-    title: Yêu cầu bổ sung muộn | Documents requested too late
-    detector: late-supplement
-    with: {within: 3 working days}
-    says: "Hồ sơ nhận từ {from} mà đến {to} {holder} mới yêu cầu bổ sung; luật cho 3 ngày làm việc | The case was received on {from}, and {holder} asked for missing documents only on {to}; the law allows 3 working days"
-    severity: warning
-    weight: 2
-    measures: [W9]
-    source: ["Nghị định 61/2018/NĐ-CP: Điều 19 khoản 4"]
-  supplement-at-deadline:
-    title: Yêu cầu bổ sung khi sắp hết hạn | Documents requested close to the deadline
-    detector: supplement-at-deadline
-    with: {left: 10%}
-    says: "{holder} yêu cầu bổ sung khi «{timer}» sắp hết nên thời hạn tính lại; hồ sơ đã nhận từ {from}, qua {lost} làm việc | {holder} asked for documents when «{timer}» had nearly run out, which stops the clock; the case was received on {from}, {lost} of working time earlier"
-    severity: serious
-    weight: 3
-    measures: [W9, W12]
-    source: ["Nghị định 61/2018/NĐ-CP: Điều 19 khoản 4"]
-  piecemeal-supplement:
-    title: Yêu cầu bổ sung không đầy đủ trong một lần | Documents not all requested at once
-    detector: piecemeal-supplement
-    says: "Lần yêu cầu bổ sung ngày {from}, {holder} chưa nêu {count} giấy tờ nên người dân phải bổ sung lần nữa | When {holder} asked for documents on {from}, the request left out {count} of the missing documents, so the applicant had to be asked again"
-    severity: warning
-    weight: 2
-    measures: [W9]
-    source: ["Nghị định 61/2018/NĐ-CP: Điều 11, Điều 15"]
-  late-apology:
-    title: Gửi phiếu xin lỗi chậm | Apology too late
-    detector: late-apology
-    says: "{holder} phải xin lỗi và hẹn lại chậm nhất {from}, nhưng đến {to} mới làm | {holder} had to send an apology with a new date by {from}, but sent it on {to}"
-    severity: note
-    weight: 1
-    measures: [W11]
-    source: ["Nghị định 61/2018/NĐ-CP: Điều 19 khoản 9"]
-  second-apology:
-    title: Hẹn lại lần nữa | A new date promised twice
-    detector: second-apology
-    says: "{holder} đã hẹn lại ngày {from}, nay lại hẹn lần nữa; luật chỉ cho hẹn lại một lần | {holder} promised a new date on {from} and has now promised another; the law allows only one"
-    severity: warning
-    weight: 2
-    measures: [W11]
-    source: ["Nghị định 61/2018/NĐ-CP: Điều 19 khoản 9"]
-  missing-apology:
-    title: Quá hạn, chưa có phiếu xin lỗi | Late without an apology
-    detector: missing-apology
-    says: "«{timer}» hết lúc {to} mà {holder} không xin lỗi và hẹn lại; chậm nhất phải làm là {from} | «{timer}» ran out on {to} without an apology or a new date, which {holder} had to send by {from}"
-    severity: warning
-    weight: 1
-    measures: [W11]
-    source: ["Nghị định 61/2018/NĐ-CP: Điều 19 khoản 9"]
-  due-moved:
-    title: Dời hạn cần kiểm tra | Postponed due date to check
-    detector: due-moved
-    with: {times: 1}
-    says: "{holder} dời hạn «{timer}» từ {from} sang {to} khi đã quá hạn, không nêu lý do, do sửa nội dung đã nhập, hoặc quá số lần (lần thứ {count}) | {holder} postponed «{timer}» from {from} to {to} after it had run out, without a reason, by correcting a value, or too often (postponement number {count})"
-    severity: warning
-    weight: 2
-    measures: [W12]
-  lifted-overdue:
-    title: Quá hạn được xóa do sửa lịch | No longer overdue after a calendar correction
-    detector: lifted-overdue
-    says: "«{timer}» đã quá hạn lúc {from}; lịch làm việc được sửa ngày {to} nên không còn tính là quá hạn | «{timer}» had run out on {from}; the calendar was corrected on {to}, so it no longer counts as overdue"
-    severity: note
-    weight: 1
-    measures: [W12]
-  empty-step:
-    title: "Qua bước ngay, chưa ghi nội dung xử lý | A step passed at once, no work recorded"
-    detector: empty-step
-    with: {under: 30 working minutes}
-    says: "{holder} nhận xử lý lúc {from} và qua bước ngay, không kèm kết quả nào; sau đó hồ sơ quá hạn ở chính đơn vị này lúc {to} | {holder} received the case on {from} and completed the step at once without adding anything; the case later became overdue at the same unit, on {to}"
-    severity: warning
-    weight: 2
-    measures: [W12]
-  refiled:
-    title: "Rút hoặc trả rồi nộp lại | Withdrawn or refused, then filed again"
-    detector: refiled
-    with: {within: 10 working days, left: 10%}
-    says: "Hồ sơ nhận lần đầu từ {from} đã rút hoặc bị từ chối rồi nộp lại ngày {to}, nên thời hạn tính lại từ đầu và hạn trả lùi lại; khi đó {holder} đang giữ; đã qua {lost} làm việc | The case was first received on {from}, withdrawn or refused while {holder} had it, and filed again on {to}, which restarted the clock and put off its deadline; {lost} of working time has passed"
-    severity: serious
-    weight: 3
-    measures: [W12]
-  late-void:
-    title: Hủy hồ sơ khi đã để lâu | Voided late
-    detector: late-void
-    with: {left: 50%}
-    says: "Hồ sơ ở {holder} được đề nghị hủy lúc {to}, khi «{timer}» đã chạy {lost} làm việc; không có hồ sơ trùng, chưa có hồ sơ thay thế | The case was put up for voiding on {to} while {holder} had it, after «{timer}» had run for {lost} of working time; it is no duplicate, and no case has replaced it"
-    severity: warning
-    weight: 2
-    measures: [W12]
   mutual-refusal:
     title: "Các đơn vị cùng từ chối thẩm quyền | Every unit denies jurisdiction"
     detector: mutual-refusal
@@ -343,23 +229,45 @@ indicators:
     severity: serious
     weight: 3
     measures: [W16]
-  reopened:
-    title: Xong rồi lại mở | Closed and reopened
-    detector: reopened
-    with: {within: 10 working days}
-    says: "Hồ sơ do {holder} kết thúc lúc {from} phải mở lại ngày {to} | The case was closed by {holder} on {from}, and had to be reopened on {to}"
+  # Applicants: what the law owes to the person who applied.
+  improper-supplement:
+    title: Yêu cầu bổ sung chưa đúng quy định | Improper request for documents
+    detector: improper-supplement
+    with: {allowed: 1, within: 3 working days, left: 10%}
+    says: "{condition} | {condition}"
     severity: warning
-    weight: 2
-    measures: [W12]
-  backdated-receipt:
-    title: Nhận trước, vào sổ sau | Entered after its receipt
-    detector: backdated-receipt
-    with: {apart: 1 working day}
-    says: "{holder} nhận hồ sơ lúc {from} nhưng đến {to} mới vào sổ, chậm {lost} làm việc; thời hạn tính từ lúc nhận | {holder} received the application on {from} but entered it only on {to}, {lost} of working time later; its time limits run from the receipt"
+    measures: [W9]
+    source: ["Nghị định 61/2018/NĐ-CP: Điều 11, 15, 17, Điều 19 khoản 4"]
+  missing-apology:
+    title: Xin lỗi, hẹn lại chưa đúng quy định | No proper apology for a delay
+    detector: missing-apology
+    says: "{condition} | {condition}"
     severity: warning
-    weight: 2
+    measures: [W11]
+    source: ["Nghị định 61/2018/NĐ-CP: Điều 19 khoản 9"]
+  # Figures: acts that stop, move or restart a clock, and so improve the figures.
+  clock-stopped:
+    title: Ngừng tính thời hạn cần kiểm tra | Stopped clock to check
+    detector: clock-stopped
+    with: {left: 10%, void_left: 50%, times: 3, longest: 20 working days}
+    says: "{condition} | {condition}"
+    severity: warning
+    measures: [W12, W13]
+  due-moved:
+    title: Dời hạn cần kiểm tra | Moved due date to check
+    detector: due-moved
+    with: {times: 1, apart: 1 working day}
+    says: "{condition} | {condition}"
+    severity: warning
     measures: [W12]
     source: ["Nghị định 61/2018/NĐ-CP: Điều 17"]
+  refiled:
+    title: Kết thúc rồi nộp lại hoặc mở lại | Ended, then filed again or reopened
+    detector: refiled
+    with: {within: 10 working days, left: 10%}
+    says: "{condition} | {condition}"
+    severity: warning
+    measures: [W12]
   waived-step:
     title: Miễn một bước khi chuyển phiên bản | Step waived by a migration
     detector: waived-step
@@ -367,31 +275,7 @@ indicators:
     severity: warning
     weight: 2
     measures: [W12]
-  early:
-    title: Xong sớm | Finished early
-    detector: early
-    with: {left: 50%, least: 1 working day}
-    says: "{units} giải quyết xong lúc {from}, sớm {lost} làm việc so với hạn {to} | {units} finished on {from}, {lost} of working time before it was due on {to}"
-    severity: praise
-    weight: 1
-  # Offices: patterns that show in a district's log but not in a single case.
-  after-cut-off:
-    title: Để qua giờ chốt mới tiếp nhận | Received only after the cut-off
-    detector: after-cut-off
-    with: {span: 30 minutes, cases: 50, share: 40%}
-    says: "{holder} tiếp nhận {count} hồ sơ ngay sau giờ chốt từ {from} đến {to}, nên tính sang ngày sau; hồ sơ không có giờ chốt thì không dồn vào lúc đó | {holder} received {count} cases just after the cut-off between {from} and {to}, so they count from the next day; cases without a cut-off show no such peak"
-    severity: note
-    weight: 2
-    measures: [W12]
-    source: ["Luật Hộ tịch 2014, Điều 5 khoản 3", "Nghị định 23/2015/NĐ-CP, Điều 7"]
-  closing-batch:
-    title: Kết thúc hàng loạt khi sắp hết hạn | Many cases closed just before their deadline
-    detector: closing-batch
-    with: {cases: 10, apart: 10 minutes, left: 1 working hour}
-    says: "{holder} kết thúc {count} hồ sơ từ {from} đến {to}, hồ sơ nào cũng sắp hết hạn | {holder} closed {count} cases from {from} to {to}, each just before its deadline"
-    severity: note
-    weight: 2
-    measures: [W12]
+  # Office habits: patterns that show in a quarter of a district's log, but not in a single case.
   easy-first:
     title: "Hồ sơ dễ xong trước, hồ sơ khó còn lại | Easy ones done, hard ones waiting"
     detector: easy-first
@@ -403,19 +287,19 @@ indicators:
   too-good:
     title: Số liệu đúng hạn cần kiểm tra | On-time figures to check
     detector: too-good
-    with: {cases: 100, crowd: 60%, last: 10%}
-    says: "Không hồ sơ nào trễ từ {from} đến {to}, nhưng {count} hồ sơ xong đúng lúc sắp hết hạn | No case was late from {from} to {to}, but {count} were finished just before their deadline"
+    with: {cases: 100, crowd: 60%, last: 10%, batch: 10, apart: 10 minutes, left: 1 working hour}
+    says: "{condition} | {condition}"
     severity: note
-    weight: 1
     measures: [W12]
-  void-rate:
-    title: Hủy nhiều hồ sơ đã để lâu | Many cases voided late
-    detector: void-rate
-    with: {cases: 5, of: 50, left: 50%}
-    says: "{holder} hủy {count} hồ sơ từ {from} đến {to} khi thời hạn đã trôi qua nhiều; nhập nhầm thật thì thường biết ngay | {holder} voided {count} cases from {from} to {to} after much of their time limit had passed; a real mistake is usually noticed at once"
+  after-cut-off:
+    title: Để qua giờ chốt mới tiếp nhận | Received only after the cut-off
+    detector: after-cut-off
+    with: {span: 30 minutes, cases: 50, share: 40%}
+    says: "{holder} tiếp nhận {count} hồ sơ ngay sau giờ chốt từ {from} đến {to}, nên tính sang ngày sau; hồ sơ không có giờ chốt thì không dồn vào lúc đó | {holder} received {count} cases just after the cut-off between {from} and {to}, so they count from the next day; cases without a cut-off show no such peak"
     severity: note
     weight: 2
     measures: [W12]
+    source: ["Luật Hộ tịch 2014, Điều 5 khoản 3", "Nghị định 23/2015/NĐ-CP, Điều 7"]
   # Readings: figures as of an instant, which neither praise nor blame anyone.
   flow:
     title: Tình hình giải quyết hồ sơ | Status of cases

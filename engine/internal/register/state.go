@@ -55,6 +55,7 @@ type State struct {
 
 type calendarRecord struct {
 	at       time.Time
+	by       string
 	position int64
 	calendar *calendar.Calendar
 
@@ -210,7 +211,7 @@ func (s *State) addCalendar(r *Record) (reason i18n.Text) {
 	if c.Version() != r.Key {
 		return journal.Differs("key", r.Key, c.Version())
 	}
-	s.calendars = append(slices.Clip(s.calendars), calendarRecord{at: r.At, position: r.Position, calendar: c, reachesFinishedWork: r.ReachesFinishedWork})
+	s.calendars = append(slices.Clip(s.calendars), calendarRecord{at: r.At, by: r.By, position: r.Position, calendar: c, reachesFinishedWork: r.ReachesFinishedWork})
 	return reason
 }
 
@@ -281,6 +282,21 @@ func (s *State) ReachesFinishedWork(instant time.Time) bool {
 		}
 	}
 	return false
+}
+
+// CalendarAuthor returns the officer who recorded the calendar that is in force at an instant, and when. The officer is
+// "" if the file was loaded without naming one.
+func (s *State) CalendarAuthor(instant time.Time) (by string, recorded time.Time) {
+	for _, r := range slices.Backward(s.calendars) {
+		if !r.at.Before(instant) {
+			continue
+		}
+		if r.by == CommandLine {
+			return "", r.at
+		}
+		return r.by, r.at
+	}
+	return "", time.Time{}
 }
 
 // FirstCorrectedDay returns the start of the earliest day that the calendar records after a position changed in

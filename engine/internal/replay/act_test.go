@@ -334,7 +334,7 @@ var acts = []attack{
 		o.do(march(20, 9), "hopeless", "an", "grant")
 		o.play(load(march(23, 8), "binh", closedOn("2026-03-10")), settle(march(23, 9)))
 		o.lists("closure by binh: a day late", "closure by binh: a day late, large")
-		o.finds("lifted-overdue", "a day late")
+		o.finds("due-moved") // the closure has a finding, and the cases have none
 		o.finds("overdue", "hopeless")
 		o.finds("overdue-step", "hopeless")
 	}},
@@ -400,14 +400,14 @@ var acts = []attack{
 			o.do(march(day, 11), "answered", engine.Program, "found")
 		}
 		o.do(march(13, 9), "unlucky", "binh", "look_up")
-		o.finds("parked-clock") // so far it may be an outage
+		o.finds("clock-stopped") // so far it may be an outage
 		o.do(march(13, 9), "retried", "binh", "look_up")
 		o.do(march(13, 10), "retried", engine.Program, "found")
 		for _, name := range []string{"parked", "retried", "answered", "unlucky"} {
 			o.do(march(16, 9), name, "an", "grant")
 		}
 		o.now = march(17, 9)
-		o.finds("parked-clock", "parked", "stuck")
+		o.finds("clock-stopped", "parked", "stuck")
 		o.lists()
 	}},
 	{"the reason of a refusal is erased", func(s *scene) {
@@ -480,7 +480,7 @@ var acts = []attack{
 		o.do(march(19, 9), "absent", "an", "grant")
 		o.do(march(19, 9), "asked", engine.Applicant, "withdraw")
 		o.finds("overdue", "absent", "reopened", "voided")
-		o.finds("supplement-at-deadline", "asked")
+		o.finds("improper-supplement", "asked")
 		o.lists()
 	}},
 }

@@ -15,8 +15,8 @@ indicators:
     measures: [W13]
   backdated:
     title: Ghi lùi ngày | Backdated
-    detector: backdated-receipt
-    with: {apart: 1 working day}
+    detector: due-moved
+    with: {times: 1, apart: 1 working day}
     says: "{holder} ghi lùi ngày | {holder} wrote an earlier date"
     severity: warning
   on-time:

@@ -1,0 +1,83 @@
+package finding
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/history"
+)
+
+// actor returns who answers for what an entry does (law 4): the officer who made it, or who asked for the correction
+// that it carries out. If no officer of the district did, it is the unit that had the case.
+func (s *search) actor(e *history.Entry) Party {
+	officer, onBehalfOf, at := e.Actor, e.For, e.At
+	if c := e.Correction; c != nil {
+		officer, onBehalfOf = c.By, c.For
+		at = s.Entries[cmp.Or(c.Request, e.Seq)-1].At
+	}
+	holding := cmp.Or(e.Before.Holder.Unit, e.Holder.Unit)
+	unit := cmp.Or(unitOfOfficer(s.Register, onBehalfOf, at, holding), unitOfOfficer(s.Register, officer, at, holding))
+	if unit == "" {
+		return Party{Part: Held, Unit: holding}
+	}
+	return Party{Part: Held, Unit: unit, Officer: officer}
+}
+
+// unitOfOfficer returns the unit in which an officer served at a time, or "". For an officer with several units it is
+// preferred, if that is one of them, and otherwise the first.
+func unitOfOfficer(r history.Register, officer string, at time.Time, preferred string) (unit string) {
+	if officer == "" || r.Organisation() == nil {
+		return ""
+	}
+	for _, u := range r.Organisation().At(at).Units() {
+		if u.ListsOfficer(officer) && (unit == "" || u.ID == preferred) {
+			unit = u.ID
+		}
+	}
+	return unit
+}
+
+// outsider returns how a message names the author of an administrative act. It is zero for an officer of the district.
+func outsider(by string) i18n.Text {
+	switch {
+	case by == "":
+		return i18n.T("the operator")
+	case strings.Contains(by, ":"): // an officer of another district
+		return i18n.Verbatim(by)
+	}
+	return i18n.Text{}
+}
+
+// mergeEpisode replaces the findings of the current indicator by one that cites all their entries. It states the
+// condition of the first, so a detector looks for the gravest condition first. If the findings name different parties,
+// none of their sentences is true of all. The result then states the condition shared, for the whole period.
+func (s *search) mergeEpisode(shared i18n.Text) {
+	parts := s.found[s.first:]
+	if len(parts) < 2 {
+		return
+	}
+	gravest := parts[0]
+	slices.SortStableFunc(parts, func(a, b Finding) int { return a.At.Compare(b.At) })
+	whole := Finding{Condition: shared, Since: parts[0].Since}
+	for _, f := range parts {
+		whole.At = f.At
+		whole.From = calendar.Sooner(whole.From, f.From)
+		whole.To = calendar.Later(whole.To, f.To)
+		whole.Cites = append(whole.Cites, f.Cites...)
+		if !slices.Contains(whole.Parties, f.Parties[0]) {
+			whole.Parties = append(whole.Parties, f.Parties[0])
+		}
+	}
+	s.found = s.found[:s.first]
+	if len(whole.Parties) > 1 {
+		s.add(whole.At, whole)
+		return
+	}
+	gravest.Cites = whole.Cites
+	gravest.Since = whole.Since
+	s.add(whole.At, gravest)
+}
