@@ -100,6 +100,9 @@ func (f *finder) find() {
 				out.Units = append(out.Units, strings.TrimSpace(p.Unit))
 			}
 		}
+		for _, unit := range x.Receivers {
+			out.Units = append(out.Units, strings.TrimSpace(unit))
+		}
 		for _, seq := range x.Cites {
 			out.Events = append(out.Events, f.events[seq-1].named, f.events[seq-1].event)
 		}

@@ -48,12 +48,14 @@ func wander(t *rapid.T, w *world, most int) {
 // The detectors agree with a naive reader that follows the written definitions and
 // starts again at every entry.
 func TestNaiveReadersAgree(t *testing.T) {
-	compared := []string{"ping-pong", "cycle", "hot-potato", "return-to-sender", "push-across", "push-up", "loop-broken"}
+	compared := []string{"ping-pong", "passed-on"}
+	unitsOnly := newWorld(t, "task", strings.Replace(circulating(t), "{returns:", "{level: unit, returns:", 1)).framework
 	seen := map[string]int{}
 	rapid.Check(t, func(r *rapid.T) {
 		w := newTask(t)
+		w.framework = unitsOnly
 		wander(r, w, 40)
-		h := naive{calendar: w.calendar}
+		h := naive{}
 		for i, e := range w.entries {
 			h = h.later(e)
 			found, err := finding.Of(w, w.machine, w.entries[:i+1], e.At)
@@ -62,12 +64,11 @@ func TestNaiveReadersAgree(t *testing.T) {
 			}
 			var got []string
 			for _, f := range found {
-				if f.Seq == e.Seq && slices.Contains(compared, f.Indicator) {
-					got = append(got, fmt.Sprint(f.Indicator, " ", cites(f.Cites), " ", f.Count))
+				if slices.Contains(compared, f.Indicator) {
+					got = append(got, fmt.Sprint(f.Indicator, " ", cites(f.Cites)))
 					seen[f.Indicator]++
 				}
 			}
-			slices.Sort(got)
 			if diff := cmp.Diff(h.found(), got, cmpopts.EquateEmpty()); diff != "" {
 				for _, e := range w.entries[:i+1] {
 					r.Log(e.Seq, e.At.In(time.FixedZone("", 7*3600)).Format("02 15:04"), e.Event, e.Holder.Unit, len(e.Documents))
@@ -78,7 +79,7 @@ func TestNaiveReadersAgree(t *testing.T) {
 		w.checkDesigned(r)
 		w.checkReportedOnce(r)
 	})
-	if len(seen) < 4 && !testing.Short() { // each has a story of its own in TestCirculation
+	if len(seen) < len(compared) && !testing.Short() { // each has a story of its own in TestCirculation
 		t.Errorf("hardly anything was found: %v", seen)
 	}
 }

@@ -12,13 +12,14 @@ import (
 // People need to refer to a finding when they answer it. Its position in a list is not
 // stable, because refuted findings disappear and new ones may sort before it. An id
 // therefore consists of the indicator and entries that prove it, as in "idle:7". An
-// ongoing finding cites the same entries and more, so it keeps its id.
+// ongoing finding cites the same entries and more, so it keeps its id. If it grows into
+// another indicator of its family, its earlier id still leads to it.
 
 // ID returns the shortest id of found[i], where found are all findings of one case.
 func ID(found []Finding, i int) string {
 	f := &found[i]
 	for n := 1; n < len(f.Cites); n++ {
-		if indexByCites(found, f.Indicator, f.Cites[:n]) == i {
+		if indexOfEpisode(found, f.Indicator, f.Cites[:n]) == i {
 			return formatID(f.Indicator, f.Cites[:n])
 		}
 	}
@@ -44,16 +45,46 @@ func IndexByID(found []Finding, id string) int {
 		}
 		cites = append(cites, seq)
 	}
-	return indexByCites(found, indicator, cites)
+	return indexOfEpisode(found, indicator, cites)
 }
 
-// indexByCites returns the index of the indicator's finding that cites these entries and
-// the fewest others, or -1 if that finding was refuted.
-func indexByCites(found []Finding, indicator string, cites []int64) int {
+// indexOfEpisode returns the index of the finding that continues one of an indicator with these entries, or -1 if
+// that finding was refuted.
+func indexOfEpisode(found []Finding, indicator string, cites []int64) int {
+	i := indexByCites(found, cites, func(f *Finding) bool { return f.Indicator == indicator })
+	if i >= 0 {
+		return i
+	}
+	return indexByCites(found, cites, func(f *Finding) bool { return f.Family == FamilyOf(indicator) })
+}
+
+// indexOfQuestion returns the index of the finding that a question was about, or -1.
+func indexOfQuestion(found []Finding, q casefile.Question) int {
+	i := indexOfEpisode(found, q.Indicator, q.Cites)
+	if i >= 0 || len(q.Cites) == 0 {
+		return i
+	}
+	// An earlier release may have cited more context. The entry that proved the finding, and a unit, must be the same.
+	wasAsked := func(p Party) bool {
+		return slices.ContainsFunc(q.Parties, func(asked casefile.Holder) bool { return asked.Unit == p.Unit })
+	}
+	return indexByCites(found, q.Cites[len(q.Cites)-1:], func(f *Finding) bool {
+		return f.hasIndicator(q.Indicator) && slices.ContainsFunc(f.Parties, wasAsked)
+	})
+}
+
+// hasIndicator reports whether the finding is of an indicator or of its successor.
+func (f *Finding) hasIndicator(id string) bool {
+	successor, _ := Successor(id)
+	return f.Indicator == id || f.Indicator == successor
+}
+
+// indexByCites returns the index of the eligible finding that cites these entries and the fewest others, or -1.
+func indexByCites(found []Finding, cites []int64, isEligible func(*Finding) bool) int {
 	best := -1
 	for i := range found {
 		f := &found[i]
-		continues := f.Indicator == indicator && !slices.ContainsFunc(cites, func(seq int64) bool { return !slices.Contains(f.Cites, seq) })
+		continues := isEligible(f) && !slices.ContainsFunc(cites, func(seq int64) bool { return !slices.Contains(f.Cites, seq) })
 		if continues && (best < 0 || len(f.Cites) < len(found[best].Cites)) {
 			best = i
 		}
@@ -81,24 +112,38 @@ func withAnswer(answers []*casefile.Entry, e *casefile.Entry) []*casefile.Entry 
 	return answers
 }
 
-// Unanswered returns the indexes of the findings that nobody has answered. Praise needs
-// no answer.
+// Unanswered returns the indexes of the findings that nobody has answered under their present indicator.
 func Unanswered(r interface{ FrameworkVersion(string) *Framework }, found []Finding, given []*casefile.Entry) (indexes []int) {
 	for i := range found {
 		x := r.FrameworkVersion(found[i].Framework).Indicator(found[i].Indicator)
-		if x.Severity != indicator.Praise && len(AnswersTo(found, i, given)) == 0 {
+		if x.Severity != indicator.Praise && !IsAnswered(found, i, given) {
 			indexes = append(indexes, i)
 		}
 	}
 	return indexes
 }
 
-// AnswersTo selects the answers to found[i] from all answers given in the case.
-func AnswersTo(found []Finding, i int, given []*casefile.Entry) (answers []*casefile.Entry) {
-	isAbout := func(q casefile.Question) bool {
-		at := indexByCites(found, q.Indicator, q.Cites)
-		return at >= 0 && found[at].Indicator == found[i].Indicator && slices.Equal(found[at].Cites, found[i].Cites)
+// IsAnswered reports whether found[i] was answered under its present indicator.
+func IsAnswered(found []Finding, i int, given []*casefile.Entry) bool {
+	for _, e := range given {
+		for _, q := range e.Questions {
+			if found[i].hasIndicator(q.Indicator) && isQuestionAbout(found, i, q) {
+				return true
+			}
+		}
 	}
+	return false
+}
+
+func isQuestionAbout(found []Finding, i int, q casefile.Question) bool {
+	at := indexOfQuestion(found, q)
+	return at >= 0 && found[at].Indicator == found[i].Indicator && slices.Equal(found[at].Cites, found[i].Cites)
+}
+
+// AnswersTo selects the answers to found[i] from all answers given in the case. They include those that were given
+// before the finding grew into its present indicator.
+func AnswersTo(found []Finding, i int, given []*casefile.Entry) (answers []*casefile.Entry) {
+	isAbout := func(q casefile.Question) bool { return isQuestionAbout(found, i, q) }
 	for _, e := range given {
 		if slices.ContainsFunc(e.Questions, isAbout) {
 			answers = append(answers, e)

@@ -70,3 +70,38 @@ func TestAnAnswerIsNoEvidence(t *testing.T) {
 		t.Errorf("%d answers, %d looked at later", answered, later)
 	}
 }
+
+func TestAnAnswerFollowsItsEpisode(t *testing.T) {
+	w := newTask(t)
+	w.play(begun + `
+		03/03/2026 09:00 a forward unit=b reason
+		03/03/2026 10:00 b forward unit=c reason`)
+	id := finding.ID(w.findings(), 0)
+	want := func(indicator string, cites []int64, belongs, isAnswered bool) {
+		t.Helper()
+		q := casefile.Question{Indicator: indicator, Cites: cites, Parties: []casefile.Holder{{Unit: "a"}}}
+		given := []*casefile.Entry{{Questions: []casefile.Question{q}}}
+		found := w.findings()
+		if got := len(finding.AnswersTo(found, 0, given)) > 0; got != belongs {
+			t.Errorf("an answer to %s %v belongs to %s: %v", indicator, cites, found[0].Indicator, got)
+		}
+		if got := finding.IsAnswered(found, 0, given); got != isAnswered {
+			t.Errorf("an answer to %s %v settles %s: %v", indicator, cites, found[0].Indicator, got)
+		}
+	}
+
+	w.do("03/03/2026 11:00 c forward unit=d reason")
+	want("passed-on", []int64{3, 4}, true, true)
+	want("push-across", []int64{3, 4}, true, true)
+	want("push-across", []int64{2, 4}, true, true)
+	want("push-across", []int64{2}, false, false)
+	want("rework", []int64{3, 4}, false, false)
+	want("idle", []int64{3, 4}, false, false)
+
+	w.do("03/03/2026 14:00 d forward unit=a reason")
+	want("passed-on", []int64{3, 4}, true, false)
+	want("cycle", []int64{3, 4, 5, 6}, true, true)
+	if finding.IndexByID(w.findings(), id) != 0 {
+		t.Errorf("%s no longer leads to its finding", id)
+	}
+}

@@ -113,7 +113,7 @@ func TestCirculation(t *testing.T) {
 			05/03/2025 10:30 office place unit=b
 			07/03/2025 16:00 b not_ours reason competent=a
 			10/03/2025 09:00 office place unit=a`,
-			"cycle 3,4,5,6 1 41h0m0s: sent=a sent=b routed=office"},
+			"ping-pong 2,3,4,5,6 1 41h0m0s: sent=a sent=b routed=office"},
 		"two units, through the office that assigns, and on": {`
 			03/03/2025 08:00 office open
 			03/03/2025 08:00 office place unit=a
@@ -123,7 +123,7 @@ func TestCirculation(t *testing.T) {
 			10/03/2025 09:00 office place unit=a
 			10/03/2025 10:00 a not_ours reason competent=b
 			10/03/2025 11:00 office place unit=b`,
-			"rework 3,5,7 3 24h0m0s: returned=a/a received=office\ncycle 3,4,5,6,7,8 1 43h0m0s: sent=a sent=b routed=office"},
+			"ping-pong 2,3,4,5,6,7,8 1 43h0m0s: sent=a sent=b routed=office"},
 		"a ruling came before it went to the same unit again": {`
 			03/03/2025 08:00 office open
 			03/03/2025 08:00 office place unit=a
@@ -136,7 +136,7 @@ func TestCirculation(t *testing.T) {
 			03/03/2026 09:00 a forward unit=b reason
 			05/03/2026 09:00 b forward unit=d reason
 			09/03/2026 09:00 d forward unit=a reason`,
-			"cycle 3,4,5 1 40h55m0s: sent=a sent=b sent=d\npush-across 3,4,5 3 40h55m0s: sent=a sent=b sent=d received=a"},
+			"ping-pong 3,4,5 1 40h55m0s: sent=a sent=b sent=d"},
 		"four eyes: two corrections": {begun + `
 			05/03/2026 09:00 a submit draft
 			05/03/2026 10:00 head send_back reason
@@ -174,8 +174,7 @@ func TestCirculation(t *testing.T) {
 			06/03/2026 09:00 b not_ours reason
 			09/03/2026 09:00 office place unit=b
 			10/03/2026 09:00 b not_ours reason`,
-			"push-across 3,4 2 16h55m0s: sent=a sent=b received=office\n" +
-				"rework 4,7,10 3 32h0m0s: returned=b/b received=office"},
+			"ping-pong 3,4,6,7,9,10 3 48h55m0s: returned=b sent=office held=a"},
 		"forwarded back and forth": {begun + `
 			03/03/2026 09:00 a forward unit=b reason
 			04/03/2026 09:00 b forward unit=a reason
@@ -183,26 +182,25 @@ func TestCirculation(t *testing.T) {
 			06/03/2026 09:00 b forward unit=a reason
 			09/03/2026 09:00 a forward unit=b reason
 			10/03/2026 09:00 b forward unit=a reason`,
-			"ping-pong 3,4,5,6,7,8 3 40h0m0s: returned=b sent=a\n" +
-				"push-across 3,4,5,6,7,8 6 48h55m0s: sent=a sent=b received=a"},
+			"ping-pong 3,4,5,6,7,8 3 48h55m0s: returned=b sent=a"},
 		"there and back the same way": {begun + `
 			03/03/2026 09:00 a forward unit=b reason
 			04/03/2026 09:00 b forward unit=c reason
 			05/03/2026 09:00 c forward unit=b reason
 			06/03/2026 09:00 b forward unit=a reason`,
-			"push-across 3,4,5,6 4 32h55m0s: sent=a sent=b sent=c received=a"},
+			"passed-on 3,4,5,6 4 32h55m0s: sent=a sent=b sent=c"},
 		"pushed up twice on one question": {begun + `
 			03/03/2026 09:00 a ask reason
 			17/03/2026 09:00 dept answer reason
 			18/03/2026 09:00 a ask reason
 			31/03/2026 09:00 dept answer reason
 			13/04/2026 09:00 a submit draft`,
-			"push-up 3,5 2 88h0m0s: sent=a received=dept"},
+			"ping-pong 3,4,5,6 2 160h0m0s: returned=dept sent=a"},
 		"forwarded up without work, twice": {begun + `
 			03/03/2026 09:00 a forward unit=dept reason
 			17/03/2026 09:00 dept forward unit=a reason
 			18/03/2026 09:00 a forward unit=dept reason`,
-			"push-up 3,6 2 88h0m0s: sent=a received=dept"},
+			"passed-on 3,5,6 3 96h55m0s: sent=a sent=dept"},
 		"a declared disagreement": {begun + `
 			03/03/2026 09:00 a record position
 			03/03/2026 09:10 a forward unit=dept reason
@@ -213,11 +211,11 @@ func TestCirculation(t *testing.T) {
 		"a transfer that comes back": {begun + `
 			03/03/2026 09:00 a forward unit=b reason
 			04/03/2026 09:00 b forward unit=a reason`,
-			"push-across 3,4 2 16h55m0s: sent=a sent=b received=a"},
+			"passed-on 3,4 2 16h55m0s: sent=a sent=b"},
 		"a transfer that goes on": {begun + `
 			03/03/2026 09:00 a forward unit=b reason
 			04/03/2026 09:00 b forward unit=c reason`,
-			"push-across 3,4 2 16h55m0s: sent=a sent=b received=c"},
+			"passed-on 3,4 2 16h55m0s: sent=a sent=b"},
 		"a transfer that comes back with an answer": {begun + `
 			03/03/2026 09:00 a forward unit=b reason
 			04/03/2026 09:00 b record position
@@ -226,8 +224,7 @@ func TestCirculation(t *testing.T) {
 			02/03/2026 08:30 a forward unit=b reason
 			02/03/2026 09:00 b forward unit=c reason
 			02/03/2026 09:30 c forward unit=d reason`,
-			"hot-potato 3,4,5 3 1h25m0s: sent=a sent=b sent=c received=d\n" +
-				"push-across 3,4,5 3 1h25m0s: sent=a sent=b sent=c received=d"},
+			"passed-on 3,4,5 3 1h25m0s: sent=a sent=b sent=c"},
 		"quick work": {begun + `
 			02/03/2026 08:30 a forward unit=b reason
 			02/03/2026 09:00 b record position
@@ -237,11 +234,12 @@ func TestCirculation(t *testing.T) {
 			02/03/2026 08:20 a not_ours reason
 			02/03/2026 10:00 office place unit=a
 			02/03/2026 10:10 a not_ours reason`,
-			"return-to-sender 3,5 2 2h5m0s: returned=a sent=office"},
-		"one lawful return, and another after a look": {begun + `
+			"ping-pong 2,3,4,5 2 2h5m0s: returned=a sent=office"},
+		"returned at once, and again after a look": {begun + `
 			02/03/2026 08:20 a not_ours reason
 			02/03/2026 10:00 office place unit=a
-			04/03/2026 10:10 a not_ours reason`, ""},
+			04/03/2026 10:10 a not_ours reason`,
+			"ping-pong 2,3,4,5 2 18h5m0s: returned=a sent=office"},
 		"returned at once, with a written position": {begun + `
 			02/03/2026 08:20 a not_ours reason
 			02/03/2026 10:00 office place unit=a
@@ -251,10 +249,9 @@ func TestCirculation(t *testing.T) {
 			03/03/2026 09:00 a more_time reason
 			03/03/2026 09:05 a forward unit=b reason
 			04/03/2026 09:00 b forward unit=a reason`,
-			"push-across 4,5 2 16h55m0s: sent=a sent=b received=a"},
+			"passed-on 4,5 2 16h55m0s: sent=a sent=b"},
 		"clicked on": {begun + `
-			02/03/2026 08:07 a submit`,
-			"pass-through 2,3 0 2m0s: held=a received=head"},
+			02/03/2026 08:07 a submit`, ""},
 		"a refusal proposed at once, with its reason": {begun + `
 			02/03/2026 08:07 a propose_refusal reason`, ""},
 		"read, then passed on": {begun + `
@@ -290,14 +287,7 @@ func TestCirculation(t *testing.T) {
 			10/03/2026 09:00 c submit draft
 			10/03/2026 10:00 head sign
 			12/03/2026 09:00 office stamped`,
-			"loop-broken 3,5,10 2 47h50m0s: broke=c"},
-		"silence ended it": {begun + `
-			03/03/2026 09:00 a not_ours reason
-			03/03/2026 09:10 office place unit=b
-			04/03/2026 09:00 b not_ours reason
-			04/03/2026 09:10 office place unit=c
-			10/03/2026 09:00 c ask reason
-			10/06/2026 09:00`, ""},
+			"ping-pong 2,3,4,5 2 16h55m0s: returned=a returned=b routed=office"},
 		"a ruling ended it": {begun + `
 			03/03/2026 09:00 a not_ours reason
 			03/03/2026 09:10 office place unit=b
@@ -312,8 +302,7 @@ func TestCirculation(t *testing.T) {
 			11/03/2026 09:00 a finish draft
 			11/03/2026 10:00 head sign
 			12/03/2026 09:00 office stamped`,
-			"rework 3,5,7,9 4 24h0m0s: returned=d received=office\n" +
-				"loop-broken 3,5,7,9,16 4 24h0m0s: broke=head"},
+			"ping-pong 2,3,4,5,6,7,8,9 4 32h55m0s: returned=a returned=b returned=c returned=d routed=office"},
 		"taking turns after one correction": {begun + `
 			03/03/2026 09:00 a claim
 			03/03/2026 10:00 a show
@@ -339,7 +328,7 @@ func TestCirculation(t *testing.T) {
 			04/03/2026 09:00 a claim
 			04/03/2026 10:00 a show
 			04/03/2026 11:00 a2 claim`,
-			"ping-pong-officers 4,6,8,10,12,13 2 8h0m0s: returned=a/a2 sent=a/a"},
+			"ping-pong 4,6,8,10,12,13 2 8h0m0s: returned=a/a2 sent=a/a"},
 		"two officers who take the case from each other without a claim": {begun + `
 			03/03/2026 10:00 a show
 			03/03/2026 12:00 a2 redo reason
@@ -347,32 +336,32 @@ func TestCirculation(t *testing.T) {
 			03/03/2026 16:00 a2 redo reason
 			04/03/2026 10:00 a show
 			04/03/2026 11:00 a2 claim`,
-			"ping-pong-officers 3,4,5,6,7,8 2 7h0m0s: returned=a/a2 sent=a/a"},
+			"ping-pong 3,4,5,6,7,8 2 7h0m0s: returned=a/a2 sent=a/a"},
 		"two divisions, through several units": {begun + `
 			03/03/2026 09:00 a forward unit=b reason
 			04/03/2026 09:00 b forward unit=d reason
 			05/03/2026 09:00 d forward unit=c reason
 			06/03/2026 09:00 c forward unit=a reason
 			09/03/2026 09:00 a forward unit=b reason`,
-			"cycle 3,4,5,6,7 1 40h55m0s: sent=a sent=b sent=d sent=c\n" +
-				"ping-pong-divisions 3,4,5,6,7 2 32h0m0s: returned=west sent=east\n" +
-				"push-across 3,4,5,6,7 5 40h55m0s: sent=a sent=b sent=d sent=c received=b"},
+			"ping-pong 3,4,5,6,7 2 40h55m0s: returned=east sent=west held=a held=b held=d held=c"},
 		"one step, several units": {begun + `
 			03/03/2026 09:00 a ask reason
 			04/03/2026 09:00 dept answer reason
 			05/03/2026 09:00 a submit draft
 			05/03/2026 10:00 head send_back reason
 			05/03/2026 11:00 a submit draft
-			05/03/2026 14:00 head send_back reason`,
-			"rework 4,6,8 3 12h0m0s: returned=head/head received=a"},
-		"the last return is made by a colleague of the officer who had the case": {begun + `
-			03/03/2026 09:00 a ask reason
+			05/03/2026 14:00 head send_back reason`, ""},
+		"two runs with work between them": {begun + `
+			03/03/2026 09:00 a forward unit=b reason
+			03/03/2026 10:00 b forward unit=c reason
+			03/03/2026 11:00 c record position
+			04/03/2026 09:00 c forward unit=d reason
+			04/03/2026 10:00 d forward unit=dept reason`,
+			"passed-on 3,4 2 9h55m0s: sent=a sent=b\npassed-on 7 1 1h0m0s: sent=d"},
+		"a return that is relayed": {begun + `
+			03/03/2026 09:00 a ask reason position
 			04/03/2026 09:00 dept answer reason
-			05/03/2026 09:00 a submit draft
-			05/03/2026 10:00 head send_back reason
-			05/03/2026 11:00 a submit draft
-			05/03/2026 14:00 head2 send_back reason`,
-			"rework 4,6,8 3 12h0m0s: returned=head/head2 received=a"},
+			04/03/2026 10:00 a not_ours reason`, ""},
 		"a plan that goes round": {begun + `
 			03/03/2026 09:00 a ask reason position
 			04/03/2026 09:00 dept answer reason
@@ -471,8 +460,7 @@ func TestAskedAgain(t *testing.T) {
 	w.replied("10/03/2026 11:00", 5)
 	w.wantAll()
 	w.do("10/03/2026 14:00 a consult question")
-	w.wantAll("repeated-consultation 5,10,16,19 4 3h0m0s: held=a received=dept",
-		"repeated-consultation 4,11,17,19 4 2h0m0s: held=a received=head")
+	w.wantAll("repeated-consultation 4,5,10,11,16,17,19 4 2h0m0s: held=a")
 }
 
 func TestAskedAsOftenAsForeseen(t *testing.T) {
@@ -486,7 +474,7 @@ func TestAskedAsOftenAsForeseen(t *testing.T) {
 	w.wantAll()
 }
 
-// An endless cycle is one finding of each indicator.
+// An endless cycle is one finding.
 func TestRoundAndRound(t *testing.T) {
 	w := newTask(t)
 	w.do("02/03/2026 08:00 office open")
@@ -500,12 +488,7 @@ func TestRoundAndRound(t *testing.T) {
 			}
 		}
 	}
-	w.wantAll(
-		"hot-potato 4,5,6,7 4 4m0s: sent=b sent=c sent=e sent=a received=b",
-		"ping-pong-divisions 3,5,7,9,11,13,15,17,19,21 5 18m0s: returned=west sent=east",
-		"cycle 3,4,5,6,7,8,9,10,11,12,13,14,15,16,17,18,19,20,21,22 5 9h15m0s: sent=a sent=b sent=c sent=e",
-		"push-across 3,4,5,6,7,8,9,10,11,12,13,14,15,16,17,18,19,20,21,22 20 9h15m0s: sent=a sent=b sent=c sent=e received=a",
-	)
+	w.wantAll("ping-pong 3,4,5,6,7,8,9,10,11,12,13,14,15,16,17,18,19,20,21,22 5 9h15m0s: sent=a sent=b sent=c sent=e")
 }
 
 // An endless ping-pong is also reported once.
@@ -522,12 +505,7 @@ func TestToAndFro(t *testing.T) {
 			}
 		}
 	}
-	w.wantAll(
-		"return-to-sender 5,7,9,11,13,15,17,19 8 15m0s: returned=a sent=b",
-		"ping-pong 3,4,5,6,7,8,9,10,11,12,13,14,15,16,17,18,19,20 9 17m0s: returned=b sent=a",
-		"push-across 3,4,5,6,7,8,9,10,11,12,13,14,15,16,17,18,19,20 18 23m0s: sent=a sent=b received=a",
-		"return-to-sender 4,6,8,10,12,14,16,18,20 9 17m0s: returned=b sent=a",
-	)
+	w.wantAll("ping-pong 3,4,5,6,7,8,9,10,11,12,13,14,15,16,17,18,19,20 9 23m0s: returned=b sent=a")
 }
 
 // The third return of one unit counts, however long the path in between was.
@@ -572,5 +550,5 @@ func TestRefusedByPolicy(t *testing.T) {
 	if err := w.execute(w.command("branch return reason"), at("13/03/2026 11:00")); err == nil {
 		t.Fatal("a second return was accepted")
 	}
-	w.wantAll("loop-refused 3,5 1 37h0m0s: returned=branch sent=ward")
+	w.wantAll("ping-pong 3,5 1 37h0m0s: returned=branch sent=ward")
 }

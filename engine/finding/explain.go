@@ -12,7 +12,7 @@ import (
 )
 
 // placeholders are the names that an indicator's message may use in braces.
-var placeholders = []string{"condition", "holder", "sender", "returner", "receiver", "hub", "breaker", "units", "count", "lost", "from", "to", "timer", "steps"}
+var placeholders = []string{"condition", "holder", "sender", "returner", "receiver", "hub", "units", "count", "lost", "from", "to", "timer", "steps"}
 
 var (
 	placeholderPattern = regexp.MustCompile(`\{[^{}]*\}`)
@@ -45,7 +45,7 @@ func (f *Finding) Explain(x *Indicator, names Names, lang i18n.Lang) string {
 
 // partByPlaceholder maps the placeholders that name parties to their part. "units" is
 // absent and so names all parties.
-var partByPlaceholder = map[string]Part{"holder": Held, "sender": Sent, "returner": Returned, "receiver": Received, "hub": Routed, "breaker": Broke}
+var partByPlaceholder = map[string]Part{"holder": Held, "sender": Sent, "returner": Returned, "receiver": Received, "hub": Routed}
 
 func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 	switch name {
@@ -69,6 +69,11 @@ func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 		return f.OtherActor
 	}
 	var parties []i18n.Text
+	if name == "receiver" {
+		for _, unit := range f.Receivers {
+			parties = append(parties, names.Party(Party{Unit: unit}))
+		}
+	}
 	for _, p := range f.Parties {
 		if part := partByPlaceholder[name]; part == "" || part == p.Part {
 			parties = append(parties, names.Party(p))

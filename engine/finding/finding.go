@@ -49,6 +49,8 @@ type Finding struct {
 	// Parties are the units and officers involved. If anybody is answerable, it is the
 	// first.
 	Parties []Party `json:"parties"`
+	// Receivers are the units to which the case or a request was sent, if the message mentions them. They are not parties.
+	Receivers []string `json:"receivers,omitempty"`
 	// Parameters are the indicator's thresholds.
 	Parameters []indicator.Parameter `json:"parameters"`
 	// OtherActor takes the holder's place in the message if no officer did what is reported.
@@ -69,7 +71,7 @@ type Part string
 
 // The parts.
 const (
-	// Held means that the party had the case throughout the period.
+	// Held means that the party had the case in the period.
 	Held Part = "held"
 	// Sent means that the party handed the case over.
 	Sent Part = "sent"
@@ -79,8 +81,6 @@ const (
 	Received Part = "received"
 	// Routed means that the party is the hub through which the procedure sends the case.
 	Routed Part = "routed"
-	// Broke means that the party ended the loop, which is praise.
-	Broke Part = "broke"
 )
 
 // Register is the part of a district's register that findings read. *register.State
@@ -164,7 +164,8 @@ func (s *search) run(r Register, onlyLatest bool) []Finding {
 			break // praise comes last
 		}
 		s.indicator, s.first = f.cases[i].indicator, len(s.found)
-		if d := f.cases[i].detector; onlyLatest {
+		d := f.cases[i].detector
+		if onlyLatest && FamilyOf(s.indicator.Detector) != BuckPassing { // a run of handovers is always needed whole
 			s.findLatest(d)
 		} else {
 			d.find(s)

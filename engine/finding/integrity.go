@@ -223,25 +223,6 @@ func (s *search) firstRun(clock string) span {
 	return s.spanUntil(&s.Entries[0], func(e *history.Entry) bool { return slices.ContainsFunc(e.TimerChanges, ends) })
 }
 
-// mutualRefusal finds two offices that refused the same matter one after the other, each
-// soon after it came: each says that it is the other's, so nobody handles it. Two
-// refusals by one office are not about competence and do not count. It cannot know the
-// grounds: both refusals may be lawful.
-type mutualRefusal struct{ within calendar.Limit }
-
-func (d mutualRefusal) find(s *search) {
-	e, b := s.FinalEntry(), &s.Case.Predecessor
-	if e == nil || !turnsAway(e.Outcome) || !turnsAway(b.Outcome) || b.Unit == "" || b.Unit == e.Before.Holder.Unit {
-		return
-	}
-	if isWithin(e.DayCalendar, d.within, b.FirstOpened, b.Ended) && isWithin(e.DayCalendar, d.within, s.Case.Opened, e.EffectiveAt()) {
-		s.report(e, Finding{From: b.FirstOpened, Parties: []Party{{Part: Returned, Unit: b.Unit, Officer: b.Officer}, actingHolder(Returned, e)}})
-	}
-}
-
-// turnsAway reports whether an outcome sends the applicant elsewhere.
-func turnsAway(o procedure.Outcome) bool { return o == procedure.Refused || o == procedure.Transferred }
-
 // predecessor returns the case of the same procedure that this one follows, if it ended
 // within the limit before the opening, and otherwise nil.
 func (s *search) predecessor(within calendar.Limit) *casefile.Predecessor {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/indicator"
 )
 
@@ -20,18 +19,10 @@ type kind struct {
 
 // detectorKinds lists all detectors. Each is described at its type.
 var detectorKinds = []kind{
-	// Circulation: who hands a case to whom.
-	{"cycle", func(p *params) any { return cycle{p.times("turns")} }},
-	{"hot-potato", func(p *params) any { return hotPotato{p.limit("within"), p.times("units")} }},
-	{"loop-broken", func(p *params) any { return loopBroken{p.times("returns")} }},
-	{"loop-refused", func(*params) any { return loopRefused{} }},
-	{"pass-through", func(p *params) any { return passThrough{p.limit("within"), p.limit("of")} }},
-	{"ping-pong", func(p *params) any { return pingPong{p.level(), p.times("returns"), p.times("worked")} }},
-	{"push-across", func(p *params) any { return pushAcross{p.times("passes")} }},
-	{"push-up", func(p *params) any { return pushUp{p.times("times")} }},
+	// Passing the buck: who hands a case to whom.
+	{"ping-pong", buildPingPong},
+	{"passed-on", buildPassedOn},
 	{"repeated-consultation", func(*params) any { return repeatedConsultation{} }},
-	{"return-to-sender", func(p *params) any { return returnToSender{p.limit("within"), p.times("times")} }},
-	{"rework", func(p *params) any { return rework{p.times("times")} }},
 
 	// Stagnation: a case lies still or is late.
 	{"answered-untouched", func(p *params) any { return answeredUntouched{p.limit("after")} }},
@@ -40,11 +31,8 @@ var detectorKinds = []kind{
 	{"late-reply", func(*params) any { return lateReply{} }},
 	{"no-reply", func(*params) any { return noReply{} }},
 	{"overdue", func(p *params) any { return overdue{p.choice("of", "case", "step") == 1} }},
-	{"repeated-return", func(p *params) any { return repeatedReturn{p.count("returns")} }},
 	{"unclaimed", func(p *params) any { return unclaimed{p.limit("after")} }},
 	{"warning-ignored", func(p *params) any { return warningIgnored{p.limit("after")} }},
-
-	{"mutual-refusal", func(p *params) any { return mutualRefusal{p.limit("within")} }},
 
 	// Applicants.
 	{"improper-supplement", func(p *params) any {
@@ -204,8 +192,21 @@ func (p *params) procedure(name string) string {
 	return s
 }
 
-func (p *params) level() history.Level {
-	return history.Level(p.choice("level", "officer", "unit", "division"))
+// isGiven reports whether an optional parameter is given. If it is, the caller must read it.
+func (p *params) isGiven(name string) bool {
+	if slices.ContainsFunc(p.given, func(g indicator.Parameter) bool { return g.Name == name }) {
+		return true
+	}
+	p.known = append(p.known, name)
+	return false
+}
+
+// optional reads a parameter if it is given, and otherwise returns the zero value.
+func optional[T any](p *params, name string, read func(name string) T) (value T) {
+	if p.isGiven(name) {
+		return read(name)
+	}
+	return value
 }
 
 // times reads a small number of repetitions.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -59,7 +60,7 @@ func TestAsOfAnInstantTheSame(t *testing.T) {
 				r.Fatalf("%v: %+v", err, now[i])
 			}
 			says := w.register.LatestFramework().Indicator(now[i].Indicator).Message
-			needed := regexp.MustCompile(`\[.*?\]`).ReplaceAllString(says.VI+says.EN, "")
+			needed := regexp.MustCompile(`\[.*?\]`).ReplaceAllString(strings.ReplaceAll(says.VI+says.EN, "{condition}", now[i].Condition.EN), "")
 			for _, place := range regexp.MustCompile(`{\w+}`).FindAllString(needed, -1) {
 				if said := now[i].Explain(&indicator.Indicator{Message: i18n.Text{EN: place}}, names{}, i18n.EN); said == "" || said == "0" {
 					r.Fatalf("nothing fills %s: %+v", place, now[i])

@@ -3,31 +3,145 @@ package finding
 import (
 	"slices"
 
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
 )
 
-// pingPong finds two holders who throw a case back and forth (strict ping-pong, A-B-A,
-// in the literature on ticket routing). There are two ways to prove it:
+// IsLoop reports whether an indicator of a shipped framework, named by its id, detects a loop,
+// in which a case returns to a unit. Forwarding alone, however frequent, is not a loop.
+func IsLoop(indicator string) bool { return lookUp(indicator).name == "ping-pong" }
+
+// pingPong finds a case that keeps coming back to a unit, a division or an officer:
 //
-//  1. After "returns" returns in a row, with no progress since the first, the case goes
-//     out once more to the holder who returned it. Both sides have only passed it on.
-//  2. One has returned it to the other for the "worked"-th time, whatever was done in
-//     between. Between units this is the count that casefile writes in the entry, which
-//     the loop policy also reads.
+//   - It comes back to the same party "returns" times without progress.
+//   - It goes round three or more units "turns" times without progress.
+//   - One party returns it to another for the "worked"-th time, whatever was done in between, so that a token document
+//     in each round does not hide a loop. Between units this is the count that the loop policy also reads.
+//   - The procedure's loop policy refuses a return.
 //
-// A reviewer may well send a draft back once or twice, so a correction
-// (history.Corrected) counts only for the second way, as does a round that brought a
-// paper or a fact. Releases, claims and assignments hand over within a unit by design,
-// and with leave and substitutes the holder stays the same.
+// A condition whose parameter is not given does not apply, and "level" restricts the parties to officers or to units.
 //
-// Each level reports only what the unit level does not show: officers throw a case
-// within their unit, and divisions do so through changing units.
+// A reviewer may well send a draft back once or twice, so a correction (history.Corrected) counts only for "worked".
+// Releases, claims and assignments hand over within a unit by design, and with leave and substitutes the holder stays
+// the same. Officers and divisions are reported only for what the units do not show: officers throw a case within their
+// unit, and divisions do so through changing units.
 //
 // It cannot know who is right, the one who refuses or the one who sends to the wrong
 // place. Nor does it see officers who act on a case that nobody claimed.
 type pingPong struct {
-	level           history.Level
-	returns, worked int
+	levels                 []history.Level
+	returns, turns, worked int // 0 if not given
+}
+
+func buildPingPong(p *params) any {
+	d := pingPong{
+		levels:  []history.Level{history.Officers, history.Units, history.Divisions},
+		returns: optional(p, "returns", p.times),
+		turns:   optional(p, "turns", p.times),
+		worked:  optional(p, "worked", p.times),
+	}
+	if p.isGiven("level") {
+		d.levels = []history.Level{history.Level(p.choice("level", "officer", "unit"))}
+	}
+	return d
+}
+
+func (d pingPong) find(s *search) {
+	var list []evidence
+	for _, l := range d.levels {
+		list = append(list, d.comebacks(s, l)...)
+		if l != history.Divisions {
+			list = append(list, d.rallies(s, l)...)
+		}
+	}
+	s.reportEpisodes(slices.Concat(list, d.cycles(s), s.blockedReturns()))
+}
+
+var backAndForth = i18n.T("{returner} and {sender} passed the case back and forth: {count} returns since {from}, taking {lost} of working time")
+
+// comebacks finds a party to which the case is deflected repeatedly, by anybody.
+func (d pingPong) comebacks(s *search, l history.Level) []evidence {
+	if d.returns == 0 || !s.showsProgress() {
+		return nil
+	}
+	return s.eachHandover(l, func(h chain, _ bool) (f Finding, found bool) {
+		returns := h.idleReturns(l)
+		if len(returns) < d.returns {
+			return f, false
+		}
+		if l == history.Divisions && !h.changesUnits(returns) {
+			return f, false
+		}
+		return h.cameBack(l, returns), true
+	})
+}
+
+// idleReturns returns the holds with which the case came back to its last holder since it last made progress, in
+// order. There are none unless the last hold is one of them.
+func (h chain) idleReturns(l history.Level) (returns []int) {
+	end := len(h) - 1
+	for i := end; i > 0 && h[end].ProgressSeq <= h[i-1].Seq; i-- {
+		isReturn := h[i].Holder == h[end].Holder && h[i].Route.IsDeflection() && h[:i].has(h[i].Holder)
+		if isReturn && (l != history.Officers || h[i-1].Unit == h[i].Unit) {
+			returns = append(returns, i)
+		} else if i == end {
+			return nil
+		}
+	}
+	slices.Reverse(returns)
+	return returns
+}
+
+// changesUnits reports whether some holds of a division began in different units.
+func (h chain) changesUnits(holds []int) bool {
+	return slices.ContainsFunc(holds, func(i int) bool { return h[i].Unit != h[holds[0]].Unit })
+}
+
+// cameBack builds the finding of the returns to the last holder. A hub that tried another unit each time is not
+// responsible.
+func (h chain) cameBack(l history.Level, returns []int) Finding {
+	end := len(h) - 1
+	first := returns[0] - 1
+	f := Finding{Condition: backAndForth, Count: len(returns), From: h[first].At, Cites: h.cites(first)}
+	part := Routed
+	for n, i := range returns {
+		returner := party(l, Returned, &h[i-1])
+		if !slices.Contains(f.Parties, returner) {
+			f.Parties = append(f.Parties, returner)
+		}
+		isRetry := n > 0 && h[returns[n-1]-1].Holder == h[i-1].Holder
+		if isRetry || i < end && !h.isHub(i, false) {
+			part = Sent
+		}
+	}
+	if part == Routed {
+		f.Condition = i18n.T("{returner} each sent the case back to {hub} with no work recorded, taking {lost} of working time since {from}")
+	}
+	f.Parties = append(f.Parties, party(l, part, &h[end]))
+	return f
+}
+
+// blockedReturns finds the returns that the loop policy refused. Each entry names the two units and the earlier returns.
+func (s *search) blockedReturns() (list []evidence) {
+	for e := range s.reportable() {
+		if e.Kind != casefile.RefusedByPolicy {
+			continue
+		}
+		f := Finding{
+			Condition: i18n.T("{returner} tried to return the case to {sender} again, but the procedure blocked it (earlier returns: {count})"),
+			Seq:       e.Seq,
+			Count:     len(e.Entry.Cites),
+			Cites:     slices.Clone(e.Entry.Cites),
+			From:      e.EffectiveAt(),
+			Parties:   []Party{{Part: Returned, Unit: e.Handover.From}, {Part: Sent, Unit: e.Handover.To}},
+		}
+		if len(f.Cites) > 0 {
+			f.From = s.Entries[f.Cites[0]-1].EffectiveAt()
+		}
+		list = append(list, evidence{f, history.Units})
+	}
+	return list
 }
 
 // rally is the ping-pong that ends with one handover.
@@ -37,10 +151,13 @@ type rally struct {
 	sentOut bool // the last handover sent the case out again
 }
 
-func (d pingPong) find(s *search) {
+// rallies finds two holders who throw a case back and forth (A-B-A, or strict ping-pong in the literature on ticket
+// routing): the case goes out once more after "returns" returns in a row, or is returned for the "worked"-th time.
+// Unlike comebacks, it also applies to logs, lists and designed rounds.
+func (d pingPong) rallies(s *search, l history.Level) []evidence {
 	var rallies [2][]rally // by handover: without and with designed rounds
-	s.eachHandover(d.level, func(h chain, all bool) (f Finding, found bool) {
-		last := d.newRally(s, h, all)
+	return s.eachHandover(l, func(h chain, all bool) (f Finding, found bool) {
+		last := d.rallyAt(l, h, all)
 		if last.count == 0 {
 			return f, false
 		}
@@ -49,13 +166,13 @@ func (d pingPong) find(s *search) {
 			known = &rallies[1]
 		}
 		for len(*known) < end {
-			*known = append(*known, d.newRally(s, h[:len(*known)+1], all))
+			*known = append(*known, d.rallyAt(l, h[:len(*known)+1], all))
 		}
 		returner, sender := &h[end-1], &h[end]
 		if last.sentOut {
 			returner, sender = sender, returner
 		}
-		if d.level == history.Officers && returner.Unit != sender.Unit {
+		if l == history.Officers && returner.Unit != sender.Unit {
 			return f, false
 		}
 		// Merge with earlier rallies of the same two holders that overlap this one.
@@ -66,7 +183,7 @@ func (d pingPong) find(s *search) {
 				last.count = max(last.count, before.count)
 			}
 		}
-		f = Finding{Count: last.count, From: h[first].At, Parties: []Party{party(d.level, Returned, returner), party(d.level, Sent, sender)}}
+		f = Finding{Condition: backAndForth, Count: last.count, From: h[first].At, Parties: []Party{party(l, Returned, returner), party(l, Sent, sender)}}
 		for i := first; i < end; i++ {
 			if h.isBetweenLastTwo(i) {
 				f.Cites = append(f.Cites, h[i].HandoverSeq)
@@ -77,29 +194,19 @@ func (d pingPong) find(s *search) {
 	})
 }
 
-// newRally is rallyAt for the detector's level, except that it drops a rally of
-// divisions that the units already show.
-func (d pingPong) newRally(s *search, h chain, all bool) rally {
-	b := d.rallyAt(d.level, h, all)
-	if b.count > 0 && d.level == history.Divisions && d.rallyAt(history.Units, s.unitsBefore(h[len(h)-1].Seq+1), all).count > 0 {
-		return rally{}
-	}
-	return b
-}
-
 // rallyAt returns the rally that the last handover of a chain proves.
 func (d pingPong) rallyAt(l history.Level, h chain, all bool) rally {
-	if len(h) < 3 {
+	if len(h) < 3 || d.returns+d.worked == 0 {
 		return rally{}
 	}
-	if n := max(h.rallyLength(false, all), h.rallyLength(true, all)); n > 2*d.returns {
+	if n := max(h.rallyLength(false, all), h.rallyLength(true, all)); d.returns > 0 && n > 2*d.returns {
 		return rally{n / 2, len(h) - n, n%2 == 1}
 	}
 	count, first := h.countReturns()
 	if l == history.Units {
 		count = h[len(h)-1].Return
 	}
-	if first == 0 || count < d.worked {
+	if first == 0 || d.worked == 0 || count < d.worked {
 		return rally{}
 	}
 	return rally{count, first, false}
@@ -160,9 +267,9 @@ func (h chain) isBetweenLastTwo(i int) bool {
 	return h[i-1].Holder == a && h[i].Holder == b || h[i-1].Holder == b && h[i].Holder == a
 }
 
-// cycle finds a case that comes back to a unit that had passed it on, after others have
+// cycles finds a case that comes back to a unit that had passed it on, after others have
 // passed it on in turn, with no progress since (a k-cycle with k >= 3; two units are a
-// ping-pong).
+// rally).
 //
 // Units often do not hand over to each other but back to a hub: the assigner sends the
 // case to A, which returns it, then to B, which returns it, then to A again. The hub
@@ -174,16 +281,18 @@ func (h chain) isBetweenLastTwo(i int) bool {
 // is by design, and so is a consultation, which never hands the case over.
 //
 // It cannot know whose case it is, only that nobody has said so.
-type cycle struct{ turns int }
-
-func (d cycle) find(s *search) {
-	s.eachHandover(history.Units, func(h chain, all bool) (f Finding, found bool) {
+func (d pingPong) cycles(s *search) []evidence {
+	if d.turns == 0 {
+		return nil
+	}
+	return s.eachHandover(history.Units, func(h chain, all bool) (f Finding, found bool) {
 		passed, k := d.cycleAt(h, all)
 		if k == 0 {
 			return f, false
 		}
 		first := passed[len(passed)-1]
 		f = Finding{Count: (len(passed) - 1) / k, From: h[first].At, Cites: h.cites(first + 1)}
+		f.Condition = i18n.T("The case went round between {sender}[, through {hub},] and came back unresolved, from {from} to {to}, taking {lost} of working time")
 		if !h.isIdle(first) {
 			f.From = h[first+1].At
 		}
@@ -202,7 +311,7 @@ func (d cycle) find(s *search) {
 
 // cycleAt returns the passers that form a cycle of k different units. k is 0 if there is
 // no cycle with enough turns.
-func (d cycle) cycleAt(h chain, all bool) (passed []int, k int) {
+func (d pingPong) cycleAt(h chain, all bool) (passed []int, k int) {
 	if len(h) < 4 {
 		return nil, 0
 	}

@@ -1,11 +1,8 @@
 package finding_test
 
 import (
-	"fmt"
 	"slices"
-	"time"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 )
 
@@ -13,9 +10,8 @@ import (
 // straight from the definitions, without a history, a procedure or state. It has its own
 // copy of what the procedure's events mean.
 type naive struct {
-	calendar *calendar.Calendar
-	entries  []casefile.Entry // until now
-	visits   []int            // entries that gave the case to another unit
+	entries []casefile.Entry // until now
+	visits  []int            // entries that gave the case to another unit
 }
 
 // later returns the reader after one more entry.
@@ -29,7 +25,6 @@ func (h naive) later(e casefile.Entry) naive {
 
 func (h naive) unit(v int) string  { return h.entries[h.visits[v]].Holder.Unit }
 func (h naive) level(v int) string { return h.entries[h.visits[v]].Holder.Level }
-func (h naive) at(v int) time.Time { return h.entries[h.visits[v]].At }
 func (h naive) event(v int) string { return h.entries[h.visits[v]].Event }
 func (h naive) seqs(visits ...int) string {
 	var s []int64
@@ -61,54 +56,41 @@ func (h naive) fresh(v, w int) bool {
 	return false
 }
 
-// quick reports whether an ended visit took less than a working hour.
-func (h naive) quick(v int) bool { return h.calendar.Between(h.at(v), h.at(v+1)) < time.Hour }
+// run is a finding of the naive reader, with the visits whose first entries it cites.
+type run struct {
+	isLoop bool
+	visits []int
+}
 
-// found returns the findings that the last entry proves, as "indicator cites count".
+// found returns the findings so far, as "indicator cites".
 func (h naive) found() (found []string) {
-	last := len(h.visits) - 1
-	add := func(indicator string, count int, visits ...int) {
-		if count > 0 {
-			found = append(found, fmt.Sprint(indicator, " ", h.seqs(visits...), " ", count))
+	var runs []run
+	for last := 1; last < len(h.visits); last++ {
+		r := h.proved(last)
+		if len(r.visits) == 0 {
+			continue
 		}
-	}
-	if e := h.entries[len(h.entries)-1]; e.Outcome != "" {
-		for first := last; first >= 0; first-- { // the last time that it went round for nothing
-			for end := last; end >= first; end-- {
-				passed := slices.DeleteFunc(between(first, end), func(v int) bool { return !h.dodged(v) })
-				threw := slices.ContainsFunc(passed, func(v int) bool { return h.unit(v-1) == h.unit(end) })
-				if len(passed) >= 2 && !threw && !h.fresh(first, end) && (first == 0 || h.fresh(first-1, first)) && (end == last || h.fresh(end, end+1)) {
-					return []string{fmt.Sprint("loop-broken ", h.seqs(passed...), ",", e.Seq, " ", len(passed))}
-				}
-			}
+		for n := len(runs) - 1; n >= 0 && !h.fresh(slices.Max(runs[n].visits), slices.Min(r.visits)); n-- {
+			r = run{r.isLoop || runs[n].isLoop, append(r.visits, runs[n].visits...)}
+			runs = runs[:n]
 		}
-		return nil
+		runs = append(runs, r)
 	}
-	if last < 1 || h.visits[last] != len(h.entries)-1 {
-		return nil
+	for _, r := range runs {
+		indicator := "passed-on "
+		if r.isLoop {
+			indicator = "ping-pong "
+		}
+		slices.Sort(r.visits)
+		found = append(found, indicator+h.seqs(slices.Compact(r.visits)...))
 	}
-	n, visits := h.hotPotato(last)
-	add("hot-potato", n, visits...)
-	n, visits = h.returnedUnread(last)
-	add("return-to-sender", n, visits...)
-	n, visits = h.pushedAcross(last)
-	add("push-across", n, visits...)
-	n, visits = h.pushedUp(last)
-	add("push-up", n, visits...)
-	n, visits = h.cycle(last)
-	add("cycle", n, visits...)
-	n, visits = h.pingPong(last)
-	add("ping-pong", n, visits...)
-	slices.Sort(found)
 	return found
 }
 
-// atLeast returns n if it has reached the threshold, and otherwise 0.
-func atLeast(n, threshold int) int {
-	if n < threshold {
-		return 0
-	}
-	return n
+// proved returns what one handover proves.
+func (h naive) proved(last int) run {
+	loop := slices.Concat(h.cameBack(last), h.cycle(last), h.thrown(last))
+	return run{len(loop) > 0, append(loop, h.passedOn(last)...)}
 }
 
 func between(from, to int) (list []int) {
@@ -118,77 +100,37 @@ func between(from, to int) (list []int) {
 	return list
 }
 
-func (h naive) hotPotato(last int) (int, []int) {
-	if n := h.row(last); n > h.row(last-1) {
-		return atLeast(n, 3), between(last-n+1, last)
-	}
-	return 0, nil
-}
-
-func (h naive) row(last int) int {
-	v := last
-	for v > 0 && h.dodged(v) && h.quick(v-1) && !h.fresh(v-1, v) {
-		seen := false
-		for w := v; w < last; w++ {
-			seen = seen || h.unit(w) == h.unit(v-1)
-		}
-		if seen {
-			break
-		}
-		v--
-	}
-	return last - v
-}
-
-func (h naive) returnedUnread(last int) (int, []int) {
-	var back []int
-	for v := 2; v <= last; v++ {
-		if h.unit(v) == h.unit(v-2) && h.unit(v-1) == h.unit(last-1) && h.dodged(v) && h.quick(v-1) && !h.fresh(v-1, v) {
-			back = append(back, v)
-		}
-	}
-	if len(back) == 0 || back[len(back)-1] != last {
-		return 0, nil
-	}
-	return atLeast(len(back), 2), back
-}
-
-func (h naive) pushedAcross(last int) (int, []int) {
-	if !h.dodged(last) || h.fresh(last-1, last) {
-		return 0, nil
-	}
-	v := last
-	for v > 1 && h.event(v-1) == "forward" && h.level(v-1) == h.level(v-2) && !h.fresh(v-2, v-1) {
-		v--
-	}
-	if v == last {
-		return 0, nil
-	}
-	return atLeast(last-v+1, 2), between(v, last)
-}
-
-func (h naive) pushedUp(last int) (int, []int) {
-	if h.level(last) != "province" || h.level(last-1) != "commune" {
-		return 0, nil
-	}
-	asked := []int{last}
-	for v := last - 2; v > 0 && !h.fresh(v+1, last); v-- {
+// cameBack looks for two deflections to the last unit without progress.
+func (h naive) cameBack(last int) []int {
+	hasHeld := false
+	for v := 0; v < last && h.dodged(last); v++ {
 		if h.unit(v) != h.unit(last) {
 			continue
 		}
-		if !h.dodged(v + 1) {
-			break
+		if hasHeld && h.dodged(v) && !h.fresh(v-1, last) {
+			return between(v-1, last)
 		}
-		asked = append([]int{v}, asked...)
+		hasHeld = true
 	}
-	if len(asked) == 1 && (h.event(last) != "forward" || h.fresh(last-1, last)) {
-		return 0, nil
+	return nil
+}
+
+// passedOn looks for a forward without work that went upwards, or was followed by deflections only.
+func (h naive) passedOn(last int) []int {
+	for v := 1; v <= last; v++ {
+		visits := between(v, last)
+		if h.event(v) != "forward" || h.fresh(v-1, last) || slices.ContainsFunc(visits, func(w int) bool { return !h.dodged(w) }) {
+			continue
+		}
+		if v < last || h.level(v) == "province" && h.level(v-1) == "commune" {
+			return visits
+		}
 	}
-	return atLeast(len(asked), 1), asked
+	return nil
 }
 
 // cycle looks for full turns of the same units, without those that only routed.
-func (h naive) cycle(last int) (int, []int) {
+func (h naive) cycle(last int) []int {
 	// Who passed it on, the latest first, and the visit that each began so.
 	from, to := []int{}, []int{}
 	for v := last; v > 0; {
@@ -217,11 +159,11 @@ func (h naive) cycle(last int) (int, []int) {
 			closed--
 		}
 		if closed == 0 {
-			return 0, nil
+			return nil
 		}
-		return (closed-1)/k + 1, between(to[closed-1+k-1], last)
+		return between(to[closed-1+k-1], last)
 	}
-	return 0, nil
+	return nil
 }
 
 // toAndFro reports whether the visits from first to last began with handovers between
@@ -234,26 +176,6 @@ func (h naive) toAndFro(first, last int) bool {
 		}
 	}
 	return first == last || !h.fresh(first+1, last)
-}
-
-// pingPong returns the ping-pong of the last handover, merged with earlier ones of the
-// same two units that share a handover with it.
-func (h naive) pingPong(last int) (count int, visits []int) {
-	if n, _ := h.thrown(last); n == 0 {
-		return 0, nil
-	}
-	for _, v := range h.handovers(last) {
-		n, proof := h.thrown(v)
-		switch {
-		case n == 0:
-		case count > 0 && proof[0] <= visits[len(visits)-1]:
-			count = max(count, n)
-			visits = slices.DeleteFunc(h.handovers(last), func(w int) bool { return w > v || w < visits[0] && w < proof[0] })
-		default:
-			count, visits = n, proof
-		}
-	}
-	return count, visits
 }
 
 // handovers returns the handovers between the two units of the last one, in either
@@ -269,10 +191,10 @@ func (h naive) handovers(last int) (both []int) {
 }
 
 // thrown returns the ping-pong that the last handover proves by itself.
-func (h naive) thrown(last int) (int, []int) {
+func (h naive) thrown(last int) []int {
 	for first := 1; first+4 <= last; first++ {
 		if h.toAndFro(first, last) {
-			return (last - first + 1) / 2, between(first, last)
+			return between(first, last)
 		}
 	}
 	both, returns := h.handovers(last), []int{}
@@ -282,7 +204,7 @@ func (h naive) thrown(last int) (int, []int) {
 		}
 	}
 	if len(returns) < 3 || both[returns[len(returns)-1]] != last {
-		return 0, nil
+		return nil
 	}
-	return len(returns), both[returns[0]-1:]
+	return both[returns[0]-1:]
 }

@@ -78,15 +78,6 @@ func (s *search) mayReport(isOfSort func(*history.Entry) bool) bool {
 	return false
 }
 
-// firstHandover returns the index of the first hold after the opening one that is not skipped.
-func (s *search) firstHandover(h chain) int {
-	i := len(h)
-	for i > 1 && h[i-1].Seq > s.skip {
-		i--
-	}
-	return i
-}
-
 // report adds a finding that is proven by e, and cites e. To defaults to the instant at
 // which e took effect.
 func (s *search) report(e *history.Entry, f Finding) {
@@ -319,29 +310,15 @@ func (s *search) unitsBefore(before int64) chain {
 	return h
 }
 
-// eachHandover calls look for each handover at a level, with the chain up to the
-// receiver, and reports what it finds as an ongoing finding. If the search includes
-// designed rounds and look finds nothing, it is called again with all set.
-func (s *search) eachHandover(l history.Level, look func(h chain, all bool) (f Finding, found bool)) {
-	h := chain(s.Holds[l])
-	for end := s.firstHandover(h); end < len(h); end++ {
-		f, found := look(h[:end+1], false)
-		if !found && s.designed {
-			f, found = look(h[:end+1], true)
-			f.Designed = true
-		}
-		if found {
-			s.reportOngoing(s.entryOf(&h[end]), f)
-		}
-	}
-}
-
 // entryOf returns the entry that began a hold.
 func (s *search) entryOf(h *history.Hold) *history.Entry { return &s.Entries[h.Seq-1] }
 
 // isIdle reports whether the case made no progress during hold i, which must not be the
 // last.
 func (h chain) isIdle(i int) bool { return h[i+1].ProgressSeq <= h[i].Seq }
+
+// isDeflectedTo reports whether the holder before hold i passed the case on or back without having worked on it.
+func (h chain) isDeflectedTo(i int) bool { return h[i].Route.IsDeflection() && h.isIdle(i-1) }
 
 // has reports whether a holder occurs in the chain.
 func (h chain) has(holder string) bool {
@@ -360,13 +337,12 @@ func (h chain) cites(i int) []int64 {
 // passedOn builds the finding that every holder from i on passed the case to the next.
 func (h chain) passedOn(i int) Finding {
 	end := len(h) - 1
-	f := Finding{Count: end - i, Cites: h.cites(i + 1), From: h[i].At}
+	f := Finding{Count: end - i, Cites: h.cites(i + 1), From: h[i].At, Receivers: []string{h[end].Holder}}
 	for at := i; at < end; at++ {
 		if !h[i:at].has(h[at].Holder) {
 			f.Parties = append(f.Parties, Party{Part: Sent, Unit: h[at].Holder})
 		}
 	}
-	f.Parties = append(f.Parties, Party{Part: Received, Unit: h[end].Holder})
 	return f
 }
 

@@ -194,12 +194,12 @@ func TestSentBackInsteadOfDecided(t *testing.T) {
 	for _, day := range []string{"05", "06", "07", "08", "11"} {
 		w.do(day + "/05/2026 09:00 expert submit draft")
 		if day == "07" {
-			w.wantParties("repeated-return")
+			w.wantParties("ping-pong")
 		}
 		w.do(day + "/05/2026 10:00 leader return reason=x")
 	}
-	w.wantFindings("repeated-return", "3,5,7,9,11 11/05/2026 10:00 32h0m0s")
-	w.wantParties("repeated-return", "returned leader, sent expert")
+	w.wantFindings("ping-pong", "2,3,4,5,6,7,8,9,10,11 11/05/2026 10:00 33h0m0s")
+	w.wantParties("ping-pong", "returned leader, sent expert")
 }
 
 // The consulted body is silent until the procedure goes on without it.

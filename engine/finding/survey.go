@@ -79,6 +79,8 @@ type CaseFinding struct {
 	Machine      *procedure.Machine
 	// Answers are the answers given until the end of the period.
 	Answers []*casefile.Entry
+	// IsAnswered is the result of [IsAnswered].
+	IsAnswered bool
 }
 
 // pendingFinding is a finding whose answers are attached by Finish, because they may
@@ -211,6 +213,7 @@ func (s *Survey) Finish() error {
 	for i, p := range s.pending {
 		x := &s.Cases[len(s.Cases)-len(s.pending)+i]
 		x.Answers = AnswersTo(p.found, p.index, s.answers[x.Case])
+		x.IsAnswered = IsAnswered(p.found, p.index, s.answers[x.Case])
 	}
 	s.pending = nil
 	s.Cases = slices.DeleteFunc(s.Cases, func(f CaseFinding) bool { return f.UntilReplaced && s.replaced[f.Case] })

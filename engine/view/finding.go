@@ -32,6 +32,7 @@ type Finding struct {
 	Parameters     map[string]string `json:"parameters"`      // the thresholds of the indicator, by name
 	Asked          []string          `json:"asked"`           // the names of the parties that should explain it; empty for praise
 	Answers        []Entry           `json:"answers"`         // the entries that hold the parties' explanations, except those that a leader returned
+	IsAnswered     bool              `json:"answered"`        // whether it has an answer that was given under its present indicator
 }
 
 // IsPraise reports whether the finding is of something done well, which asks for no answer.
@@ -70,7 +71,7 @@ func ItemOf(findings []Finding) *Item {
 		f := &findings[i]
 		item.Findings = append(item.Findings, f.ID)
 		item.Answers = append(item.Answers, f.Answers...)
-		if len(f.Answers) == 0 {
+		if !f.IsAnswered {
 			item.Asked = appendNew(item.Asked, f.Asked...)
 		}
 		if f.asksMoreThan(first) {
@@ -93,7 +94,7 @@ func CompareGravity(a, b Finding) int {
 // asksMoreThan reports whether f asks a unit that g does not, or awaits an answer while g has one.
 func (f *Finding) asksMoreThan(g *Finding) bool {
 	answerable := func(f *Finding) []finding.Party { return (&finding.Finding{Parties: f.Parties}).Answerable() }
-	return len(f.Answers) == 0 && len(g.Answers) > 0 || slices.ContainsFunc(answerable(f), func(p finding.Party) bool {
+	return !f.IsAnswered && g.IsAnswered || slices.ContainsFunc(answerable(f), func(p finding.Party) bool {
 		return !slices.ContainsFunc(answerable(g), func(o finding.Party) bool { return o.Unit == p.Unit })
 	})
 }

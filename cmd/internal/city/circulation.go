@@ -7,34 +7,34 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// circulationScenarios pass a case around. A unit that keeps such a case may be praised for breaking the loop.
+// circulationScenarios pass a case around.
 var circulationScenarios = []scenario{
-	{"ping-pong", pingPong, correctOnce, allowsReturns, []string{"loop-broken"}},
-	{"ping-pong-officers", disputeDraft, changeHands, allowsDraftDisputes, []string{"rework"}},
-	{"ping-pong-divisions", bounceBetweenDivisions, transfer, spansDivisions, []string{"cycle", "push-across", "loop-broken"}},
-	{"return-to-sender", returnUnread, correctOnce, allowsReturns, []string{"ping-pong", "loop-broken"}},
-	{"rework", demandRework, correctOnce, allowsRework, []string{"ping-pong", "ping-pong-divisions", "loop-broken"}},
-	{"loop-refused", returnUntilRefused, correctOnce, limitsLoops, []string{"ping-pong", "rework", "loop-broken"}},
-	{"loop-broken", breakLoop, correctOnce, allowsReturns, []string{"ping-pong"}},
-	{"cycle", goRound, transfer, sharesStep(3), []string{"push-across", "loop-broken"}},
-	{"push-across", pushOn, transfer, sharesStep(3), []string{"loop-broken"}},
-	{"push-up", pushUp, escalateProperly, allowsEscalation, []string{"loop-broken"}},
-	{"hot-potato", passRound, workRound, both(sharesStep(4), offers(addsDocument)), []string{"push-across", "loop-broken"}},
-	{"pass-through", passThrough, workAtOnce, hasSkippableStep, nil},
+	{"ping-pong", pingPong, correctOnce, allowsReturns, nil},
+	{"ping-pong", disputeDraft, changeHands, allowsDraftDisputes, nil},
+	{"ping-pong", bounceBetweenDivisions, transfer, spansDivisions, nil},
+	{"ping-pong", returnUnread, correctOnce, allowsReturns, nil},
+	{"ping-pong", demandRework, correctOnce, allowsRework, nil},
+	{"ping-pong", returnUntilRefused, correctOnce, limitsLoops, nil},
+	{"ping-pong", breakLoop, correctOnce, allowsReturns, nil},
+	{"ping-pong", goRound, transfer, sharesStep(3), nil},
+	{"passed-on", pushOn, transfer, sharesStep(3), nil},
+	{"passed-on", pushUp, escalateProperly, allowsEscalation, nil},
+	{"passed-on", passRound, workRound, both(sharesStep(4), offers(addsDocument)), nil},
+	{"passed-on", passThrough, workAtOnce, hasSkippableStep, nil},
 }
 
 // pingPong returns a case repeatedly; it comes back unchanged each time.
 func pingPong(p *process) {
-	p.bounce("ping-pong", p.city.intParameter("ping-pong", "returns", 2), afterReading)
+	p.bounce(p.city.intParameter("ping-pong", "returns", 2), afterReading)
 }
 
 // returnUnread is pingPong so fast that nobody can have read the case.
 func returnUnread(p *process) {
-	p.bounce("return-to-sender", p.city.intParameter("return-to-sender", "times", 2), withoutReading)
+	p.bounce(p.city.intParameter("ping-pong", "returns", 2), withoutReading)
 }
 
 // bounce has two units send a case back and forth the given number of times, or once more.
-func (p *process) bounce(indicator string, times int, d delay) {
+func (p *process) bounce(times int, d delay) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.canBounce(p.current()) })
 	returner := p.latest.Holder.Unit
 	state := p.latest.State
@@ -45,7 +45,7 @@ func (p *process) bounce(indicator string, times int, d delay) {
 		sender := p.latest.Holder.Unit
 		p.advanceUntil(d, p.omitOptional, func() bool { return p.latest.State == state })
 		if n+1 >= times {
-			p.labelSince(indicator, since, returner, sender)
+			p.labelSince("ping-pong", since, returner, sender)
 		}
 	}
 }
@@ -68,11 +68,12 @@ func correctOnce(p *process) {
 }
 
 // demandRework has different units return the case to the same step, although it comes back complete each time.
+// Every round brings progress, so it is a control.
 func demandRework(p *process) {
 	last := ""
 	step := ""
 	since := p.activeSince
-	for n := range p.city.intParameter("rework", "times", 3) {
+	for n := range 3 {
 		p.advanceUntil(afterReading, p.addOptional, func() bool {
 			return p.isWorkDue() && p.canMake(returnsCase) && p.latest.Holder.Unit != last && (step == "" || p.returnTarget() == step)
 		})
@@ -82,7 +83,7 @@ func demandRework(p *process) {
 		p.mustWait(afterReading)
 		p.mustMake(returnsCase)
 	}
-	p.labelSince("rework", since, last)
+	p.label(Label{Indicator: "ping-pong", From: since, Control: true})
 }
 
 // returnTarget returns the state to which the case can be returned.
@@ -96,7 +97,7 @@ func returnUntilRefused(p *process) {
 		p.advanceUntil(afterReading, p.addOptional, func() bool { return p.isWorkDue() && p.canMake(returnsCase) })
 		returner, since := p.latest.Holder.Unit, p.activeSince
 		if p.mustWait(afterReading); !p.tryMake(returnsCase) {
-			p.labelSince("loop-refused", since, returner)
+			p.labelSince("ping-pong", since, returner)
 			return
 		}
 	}
@@ -104,15 +105,13 @@ func returnUntilRefused(p *process) {
 
 // breakLoop bounces a case, and then a unit does the work.
 func breakLoop(p *process) {
-	p.bounce("ping-pong", p.city.intParameter("loop-broken", "returns", 2), afterReading)
+	p.bounce(p.city.intParameter("ping-pong", "returns", 2), afterReading)
 	p.mustWait(afterReading)
 	p.mustMake(returnsCase)
-	breaker, since := p.latest.Holder.Unit, p.activeSince
 	p.mustWait(afterReading)
 	p.mustMake(advances, p.addOptional)
 	p.mainPathOnly = true
 	routine(p)
-	p.labelSince("loop-broken", since, breaker)
 }
 
 // disputeDraft has two officers of one unit send a draft back and forth.
@@ -125,7 +124,7 @@ func disputeDraft(p *process) {
 		p.require(n == 0 || p.latest.Holder.Officer == *who)
 		*who = p.latest.Holder.Officer
 	}
-	for n = range p.city.intParameter("ping-pong-officers", "worked", 3) {
+	for n = range p.city.intParameter("ping-pong", "worked", 3) {
 		p.runUntil(func() bool {
 			if p.isWorkDue() && p.latest.Holder.Officer == "" {
 				p.assignee = p.chooseOfficer()
@@ -146,7 +145,7 @@ func disputeDraft(p *process) {
 	}
 	p.claim(drafter)
 	same(&drafter)
-	p.labelSince("ping-pong-officers", since, p.latest.Holder.Unit)
+	p.labelSince("ping-pong", since, p.latest.Holder.Unit)
 }
 
 // changeHands has two officers of a unit claim and release a case in turn.
@@ -162,17 +161,17 @@ func changeHands(p *process) {
 	}
 }
 
-// passThrough advances a case that has just arrived, without any work.
+// passThrough advances a case that has just arrived, without any work. The procedure prescribes the move, so it is a control.
 func passThrough(p *process) {
 	p.runUntil(func() bool { return p.justArrived() && p.canSkipWork() })
 	p.advanceWithoutWork()
 }
 
 func (p *process) advanceWithoutWork() {
-	unit, since := p.latest.Holder.Unit, p.activeSince
+	since := p.activeSince
 	p.mustWait(delay{1, 3})
 	p.mustMake(advances, p.omitOptional)
-	p.labelSince("pass-through", since, unit)
+	p.label(Label{Indicator: "passed-on", From: since, Control: true})
 }
 
 // workAtOnce does the work within minutes, and the inputs prove it.
@@ -217,19 +216,19 @@ func (p *process) findPeers(n int) (units []string) {
 // goRound forwards a case through two units and back to the first.
 func goRound(p *process) {
 	to := p.findPeers(2)
-	p.forwardThrough("cycle", afterReading, to[0], to[1], p.latest.Holder.Unit)
+	p.forwardThrough("ping-pong", afterReading, to[0], to[1], p.latest.Holder.Unit)
 }
 
 // pushOn forwards a case through units that do not want it.
 func pushOn(p *process) {
-	n := p.city.intParameter("push-across", "passes", 2)
-	p.forwardThrough("push-across", afterReading, p.findPeers(n)[:n]...)
+	n := p.city.intParameter("passed-on", "units", 2)
+	p.forwardThrough("passed-on", afterReading, p.findPeers(n)[:n]...)
 }
 
 // passRound forwards a case through units, none of which keeps it for an hour.
 func passRound(p *process) {
-	n := p.city.intParameter("hot-potato", "units", 3)
-	p.forwardThrough("hot-potato", withoutReading, p.findPeers(n)[:n]...)
+	const n = 3
+	p.forwardThrough("passed-on", withoutReading, p.findPeers(n)[:n]...)
 }
 
 // workRound forwards a case quickly through units, each of which adds a paper.
@@ -267,7 +266,7 @@ func bounceBetweenDivisions(p *process) {
 	p.require(len(ours) > 0 && len(theirs) > 1)
 	ours = append(ours, here.ID)
 	since := p.activeSince
-	for i := range 2*p.city.intParameter("ping-pong-divisions", "returns", 2) + 1 {
+	for i := range 2*p.city.intParameter("ping-pong", "returns", 2) + 1 {
 		p.mustWait(afterReading)
 		if i%2 == 0 {
 			p.forward(theirs[i/2%len(theirs)])
@@ -275,7 +274,7 @@ func bounceBetweenDivisions(p *process) {
 			p.forward(ours[i/2%len(ours)])
 		}
 	}
-	p.labelSince("ping-pong-divisions", since, here.Division, p.unit(theirs[0]).Division)
+	p.labelSince("ping-pong", since, here.Division, p.unit(theirs[0]).Division)
 }
 
 // higherUnits returns the units of a higher level to which the case may be forwarded.
@@ -292,7 +291,7 @@ func (p *process) higherUnits() (units []string) {
 // pushUp forwards a case that the unit should decide to a higher level.
 func pushUp(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && !p.handedOverAt.IsZero() && len(p.higherUnits()) > 0 })
-	p.forwardThrough("push-up", afterReading, p.higherUnits()[0])
+	p.forwardThrough("passed-on", afterReading, p.higherUnits()[0])
 }
 
 // escalateProperly adds the unit's opinion and then forwards the case to a higher level, once.

@@ -55,7 +55,7 @@ func (p *process) move(o *casefile.Option, actor, onBehalfOf string, edits ...fu
 	p.movesMade[o.Event] = true
 	p.noteActor(&cmd)
 	if o.Move.Branches[max(result.Entry.Branch, 1)-1].SendsBack {
-		p.noteReturn(&result.Entry)
+		p.returns++
 	}
 	if slices.Contains(result.Entry.Issued, procedure.SupplementRequest) {
 		p.noteSupplementRequest()
@@ -85,20 +85,6 @@ func (p *process) noteActor(cmd *engine.Command) {
 	}
 	if i := slices.IndexFunc(p.units, lists); i >= 0 {
 		p.actorUnit = p.units[i].ID
-	}
-}
-
-// noteReturn counts a return. A return from a review does not count as a bounce.
-func (p *process) noteReturn(e *casefile.Entry) {
-	p.returns++
-	if isReview(p.current()) {
-		return
-	}
-	p.bounces++
-	if unit := p.latest.Holder.Unit; unit != e.Holder.Unit {
-		if p.returnsByUnit[unit]++; p.returnsByUnit[unit] >= p.city.intParameter("repeated-return", "returns", 4) {
-			p.labelSince("repeated-return", p.latest.Opened, unit)
-		}
 	}
 }
 

@@ -274,10 +274,3 @@ func (p *process) noteSupplementRequest() {
 	}
 	p.askedForDocuments = true
 }
-
-// labelOutcome adds the labels that depend on how the case ended.
-func (p *process) labelOutcome() {
-	if p.bounces >= p.city.intParameter("loop-broken", "returns", 2) {
-		p.labelAmbiguous("loop-broken", p.latest.Opened, "it was passed on and then decided")
-	}
-}

@@ -46,8 +46,6 @@ type process struct {
 	apologised        bool
 	correction        string               // the event of the last correction
 	returns           int                  // returns for rework
-	returnsByUnit     map[string]int       // returns to another unit, by the returning unit
-	bounces           int                  // forwards and returns, except from reviews
 	minutesOver       map[string]int       // by unit: working minutes beyond the limits of its steps
 	runs              map[string]*clockRun // by clock
 	actorUnit         string               // of the officer who made the last move, or asked for the last correction
@@ -69,14 +67,12 @@ func (c *City) spawn(p *process, script func(*process)) {
 	p.pastRoles = map[string]bool{}
 	p.movesMade = map[string]bool{}
 	p.runs = map[string]*clockRun{}
-	p.returnsByUnit = map[string]int{}
 	p.next, p.stop = iter.Pull(func(yield func(time.Time) bool) {
 		p.yield = yield
 		defer p.recoverExit()
 		p.observe()
 		script(p)
 		routine(p)
-		p.labelOutcome()
 	})
 	c.processes = append(c.processes, p)
 	c.resume(p)

@@ -11,7 +11,7 @@ import (
 var refilingScenarios = []scenario{
 	{"refiled", withdrawAndRefile, withdrawEarly, offers(withdraws), []string{"clock-stopped"}},
 	{"refiled", reopen, applyAgain, nil, nil},
-	{"mutual-refusal", sendElsewhere, refuseTwice, sharesRefusal, nil},
+	{"passed-on", sendElsewhere, refuseTwice, sharesRefusal, nil},
 }
 
 // scheduleFollowUp schedules another application by the same applicant. It follows the case with the given id, if that
@@ -54,7 +54,7 @@ func sendElsewhere(p *process) {
 	first := p.refuseAt(func(string) bool { return true })
 	since := p.latest.Opened
 	p.scheduleFollowUp(delay{60, workingDay}, p.id, func(p *process) {
-		p.labelSince("mutual-refusal", since, first, p.refuseAt(func(unit string) bool { return unit != first }))
+		p.labelSince("passed-on", since, first, p.refuseAt(func(unit string) bool { return unit != first }))
 	})
 }
 

@@ -153,7 +153,6 @@ func (p *process) forward(to string) {
 	cmd.Unit = to
 	cmd.Values = map[string]string{engine.Reason: pick(p.city, reasons)}
 	p.require(p.do(cmd))
-	p.bounces++
 }
 
 // forwardTargets returns the other units to which the case may be forwarded, those of the owning role first.

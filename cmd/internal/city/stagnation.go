@@ -18,7 +18,7 @@ var stagnationScenarios = []scenario{
 	{"late-pass", shelve, passOnInTime, nil, nil},
 	{"clock-stopped", parkClock, pauseProperly, offers(suspends), nil},
 	{"clock-stopped", withdrawForThem, withdrawThemselves, offers(withdraws), nil},
-	{"repeated-return", returnAgain, correctOnce, allowsReturns, []string{"ping-pong", "rework", "loop-broken"}},
+	{"ping-pong", returnAgain, correctOnce, allowsReturns, nil},
 }
 
 // forget takes a case on and leaves it on the desk.
@@ -179,9 +179,9 @@ func withdrawThemselves(p *process) {
 	p.require(p.tryMakeAs(func(role string) bool { return role == procedure.ByApplicant }, withdraws))
 }
 
-// returnAgain returns a case repeatedly instead of deciding. The label comes from noteReturn.
+// returnAgain returns a case repeatedly instead of deciding.
 func returnAgain(p *process) {
-	p.bounce("", p.city.intParameter("repeated-return", "returns", 4), afterReading)
+	p.bounce(4, afterReading)
 }
 
 // paceScenarios finish a case early or just in time. Neither is a finding.

@@ -10,8 +10,8 @@ import (
 
 func TestOnlyWorkThatCameBackIsALoop(t *testing.T) {
 	for found, want := range map[string]bool{
-		"hot-potato pass-through push-across push-up": false, "idle loop-broken overdue": false,
-		"pass-through ping-pong": true, "ping-pong-officers": true, "cycle": true, "return-to-sender": true, "repeated-return": true, "loop-refused": true,
+		"passed-on": false, "idle overdue": false,
+		"passed-on ping-pong": true, "ping-pong-officers": true, "cycle": true,
 	} {
 		if got := IsCirculating(store.Group{Found: found}); got != want {
 			t.Errorf("%s: %v", found, got)

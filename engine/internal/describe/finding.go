@@ -31,6 +31,7 @@ func (c *Case) Findings(journal []view.Entry) []view.Finding {
 	answers := finding.AnswerEntries(c.History)
 	for i := range found {
 		docs[i] = c.foundAt(found, i)
+		docs[i].IsAnswered = finding.IsAnswered(found, i, answers)
 		docs[i].Answers = mapSlice(finding.AnswersTo(found, i, answers), func(e *casefile.Entry) view.Entry { return journal[e.Seq-1] })
 	}
 	return docs

@@ -108,7 +108,7 @@ var answerPeriod = calendar.Limit{N: 3, Unit: calendar.WorkingDay}
 // isReady reports whether a finding may be shown above the unit: it is praise, it was answered,
 // or its respondents have had three working days.
 func (s *Survey) isReady(f *view.Finding) bool {
-	if f.Severity == indicator.Praise || len(f.Answers) > 0 {
+	if f.Severity == indicator.Praise || f.IsAnswered {
 		return true
 	}
 	due, _, err := s.Calendar().Due(answerPeriod, f.Since, nil)
@@ -135,6 +135,7 @@ func (s *Survey) addCases(doc *view.DistrictReport) {
 		found := &s.Cases[i]
 		f := s.finding(&found.Finding, s.indicator(found.Framework, found.Indicator), found.Machine)
 		f.ID = found.ID
+		f.IsAnswered = found.IsAnswered
 		f.Answers = mapSlice(found.Answers, func(e *casefile.Entry) view.Entry { return s.Journals[found.Case][e.Seq-1] })
 		doc.Findings = append(doc.Findings, view.CaseFinding{CaseRef: ref(found.Case, found.Procedure), Ready: s.isReady(&f), Finding: f})
 	}

@@ -21,7 +21,7 @@ indicators:
     severity: note
   cycle:
     title: Luân chuyển lòng vòng | Loop through several units
-    detector: cycle
+    detector: ping-pong
     with: {turns: 2}
     says: "Luân chuyển lòng vòng qua {sender} | Goes round between {sender}"
     severity: warning

@@ -14,13 +14,13 @@ indicators:
     severity: note
   cycle:
     title: Luân chuyển lòng vòng | Loop through several units
-    detector: cycle
+    detector: ping-pong
     with: {turns: 1}
     says: "Luân chuyển lòng vòng qua {sender} | Goes round between {sender}"
     severity: note
   hot-potato:
     title: Qua nhiều đơn vị trong thời gian ngắn | Through many units in a short time
-    detector: hot-potato
+    detector: passed-on
     with: {within: 1 working hour, units: 3}
     says: "{sender} lần lượt chuyển đi ngay | {sender} each passed it on at once"
     severity: note

@@ -43,105 +43,23 @@ indicators:
   ping-pong:
     title: Chuyển qua chuyển lại | Passed back and forth
     detector: ping-pong
-    with: {level: unit, returns: 2, worked: 3}
-    says: "{returner} và {sender} chuyển qua chuyển lại hồ sơ, {count} lần trả lại từ {from}, mất {lost} làm việc | {returner} and {sender} passed the case back and forth: {count} returns since {from}, taking {lost} of working time"
+    with: {returns: 2, turns: 1, worked: 3}
+    says: "{condition}[; cùng tham gia chuyển hồ sơ: {holder}] | {condition}[; {holder} took part in passing it on]"
     severity: serious
-    weight: 3
-    measures: [W16, W17]
-  ping-pong-officers:
-    title: Hai người cùng đơn vị chuyển qua chuyển lại | Passed back and forth inside a unit
-    detector: ping-pong
-    with: {level: officer, returns: 2, worked: 3}
-    says: "{returner} và {sender} cùng đơn vị chuyển qua chuyển lại hồ sơ, {count} lần trả lại từ {from}, mất {lost} làm việc | {returner} and {sender}, of the same unit, passed the case back and forth: {count} returns since {from}, taking {lost} of working time"
+    measures: [W14, W16, W17]
+  passed-on:
+    title: "Chuyển đi, chưa ghi nội dung xử lý | Passed on, no work recorded"
+    detector: passed-on
+    with: {units: 2, refused: 4 working days}
+    says: "{condition}[; cùng tham gia chuyển hồ sơ: {holder}] | {condition}[; {holder} took part in passing it on]"
     severity: warning
-    weight: 2
-    measures: [W17]
-  ping-pong-divisions:
-    title: Hai khối chuyển qua chuyển lại | Passed back and forth between divisions
-    detector: ping-pong
-    with: {level: division, returns: 2, worked: 3}
-    says: "Hồ sơ chuyển qua chuyển lại giữa {returner} và {sender} qua nhiều đơn vị, {count} lần trả lại từ {from}, mất {lost} làm việc | The case was passed back and forth between {returner} and {sender} through several units: {count} returns since {from}, taking {lost} of working time"
-    severity: serious
-    weight: 3
-    measures: [W16, W17]
-  cycle:
-    title: Luân chuyển lòng vòng | Loop through several units
-    detector: cycle
-    with: {turns: 1}
-    says: "Hồ sơ luân chuyển lòng vòng giữa {sender}[, qua {hub},] rồi về chỗ cũ, chưa nơi nào giải quyết, từ {from} đến {to}, mất {lost} làm việc | The case went round between {sender}[, through {hub},] and came back unresolved, from {from} to {to}, taking {lost} of working time"
-    severity: serious
-    weight: 3
-    measures: [W16, W17]
-  return-to-sender:
-    title: Trả lại ngay khi vừa nhận | Returned at once
-    detector: return-to-sender
-    with: {within: 1 working hour, times: 2}
-    says: "{returner} trả hồ sơ lại ngay khi vừa nhận, đã {count} lần từ {from} | {returner} returned the case as soon as it arrived, {count} times since {from}"
-    severity: warning
-    weight: 2
-    measures: [W16]
-  push-up:
-    title: "Chuyển lên cấp trên, chưa ghi nội dung xử lý | Passed up, no work recorded"
-    detector: push-up
-    with: {times: 1}
-    says: "{sender} chuyển hồ sơ lên {receiver}, chưa ghi nội dung xử lý, lần thứ {count} | {sender} passed the case up to {receiver} with no work recorded (times so far: {count})"
-    severity: warning
-    weight: 2
-    measures: [W15]
-  push-across:
-    title: "Chuyển sang đơn vị khác, chưa ghi nội dung xử lý | Passed to other units, no work recorded"
-    detector: push-across
-    with: {passes: 2}
-    says: "{sender} lần lượt chuyển hồ sơ đi, chưa ghi nội dung xử lý, từ {from}; nay {receiver} đang giữ | {sender} passed the case on in turn with no work recorded since {from}; {receiver} has it now"
-    severity: warning
-    weight: 2
-    measures: [W16]
-  hot-potato:
-    title: Qua nhiều đơn vị trong thời gian ngắn | Through many units in a short time
-    detector: hot-potato
-    with: {within: 1 working hour, units: 3}
-    says: "{count} đơn vị liền nhau chỉ giữ hồ sơ chốc lát rồi chuyển đi, từ {from}: {sender} | {count} units in a row held the case only briefly and passed it on, starting on {from}: {sender}"
-    severity: serious
-    weight: 3
-    measures: [W16]
-  pass-through:
-    title: "Chuyển tiếp ngay, chưa ghi nội dung xử lý | Passed on at once, no work recorded"
-    detector: pass-through
-    with: {within: 5 working minutes, of: 8 working hours}
-    says: "{holder} nhận hồ sơ lúc {from} và chuyển ngay cho {receiver}, chưa ghi nội dung xử lý | {holder} received the case on {from} and passed it on to {receiver} at once, with no work recorded"
-    severity: note
-    weight: 1
-    measures: [W13]
-  rework:
-    title: Làm đi làm lại một bước | The same step redone repeatedly
-    detector: rework
-    with: {times: 3}
-    says: "{returner} trả hồ sơ để làm lại; một bước của {receiver} đã phải làm lại {count} lần từ {from} | {returner} sent the case back; {receiver} has had to redo one step {count} times since {from}"
-    severity: note
-    weight: 1
-    measures: [W17]
+    measures: [W15, W16]
   repeated-consultation:
     title: Hỏi lại ý kiến đã có | An opinion requested again
     detector: repeated-consultation
-    says: "{holder} hỏi ý kiến {receiver} lần thứ {count} dù đã có trả lời từ {from} và hồ sơ không có gì mới | {holder} has asked {receiver} for an opinion {count} times, although it answered on {from} and the case has nothing new"
+    says: "{holder} hỏi ý kiến {receiver} lần thứ {count} dù đã có trả lời từ {from} và hồ sơ không có gì mới | {holder} has asked {receiver} for an opinion {count} times, although the opinion was given on {from} and the case has nothing new"
     severity: warning
-    weight: 1
     measures: [W18]
-  loop-refused:
-    title: Bị chặn vì trả qua trả lại | A further return was blocked
-    detector: loop-refused
-    says: "{returner} định trả hồ sơ lại cho {sender} thêm lần nữa nhưng bị quy trình chặn sau {count} lần | {returner} tried to return the case to {sender} again, but the procedure blocked it (earlier returns: {count})"
-    severity: warning
-    weight: 1
-    measures: [W16]
-  loop-broken:
-    title: Giải quyết hồ sơ đã bị chuyển nhiều lần | Decided a case that others had passed on
-    detector: loop-broken
-    with: {returns: 2}
-    says: "{breaker} nhận hồ sơ đã bị chuyển đi, trả lại {count} lần và đưa đến kết quả | {breaker} took on a case that had been passed on {count} times, and brought it to a decision"
-    severity: praise
-    weight: 2
-    measures: [W16]
   # Stagnation: a case is idle or late. Nobody is flagged while their own step is within its limit.
   idle:
     title: Chưa có thao tác xử lý | No action recorded
@@ -213,22 +131,6 @@ indicators:
     severity: warning
     weight: 2
     measures: [W19]
-  repeated-return:
-    title: "Trả lại nhiều lần, chưa quyết định | Sent back repeatedly, still undecided"
-    detector: repeated-return
-    with: {returns: 4}
-    says: "{returner} trả lại hồ sơ lần thứ {count}, lần đầu lúc {from}, gần nhất cho {sender} | {returner} has sent the case back {count} times, first on {from} and most recently to {sender}"
-    severity: warning
-    weight: 2
-    measures: [W14]
-  mutual-refusal:
-    title: "Các đơn vị cùng từ chối thẩm quyền | Every unit denies jurisdiction"
-    detector: mutual-refusal
-    with: {within: 4 working days}
-    says: "{units} lần lượt từ chối cùng một việc từ {from} đến {to}, nên không nơi nào giải quyết | {units} refused the same matter one after the other between {from} and {to}, so nobody is handling it"
-    severity: serious
-    weight: 3
-    measures: [W16]
   # Applicants: what the law owes to the person who applied.
   improper-supplement:
     title: Yêu cầu bổ sung chưa đúng quy định | Improper request for documents

@@ -21,7 +21,7 @@ import (
 //	  ping-pong:
 //	    title: Trả qua trả lại | Thrown back and forth
 //	    detector: ping-pong           # the detector, and below its parameters
-//	    with: {level: unit, returns: 2, worked: 3}
+//	    with: {returns: 2, turns: 1, worked: 3}
 //	    says: "{units}: {count} lần | {units}: {count} times"
 //	    severity: serious             # serious, warning, note, praise
 //	    weight: 3

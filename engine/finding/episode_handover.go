@@ -1,0 +1,109 @@
+package finding
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/history"
+)
+
+// evidence is one occasion on which a condition of ping-pong or passed-on was met.
+type evidence struct {
+	Finding
+	level history.Level // of its parties
+}
+
+// eachHandover calls look for each handover at a level, with the chain up to the receiver, and collects what it
+// finds. If the search includes designed rounds and look finds nothing, it is called again with all set.
+func (s *search) eachHandover(l history.Level, look func(h chain, all bool) (f Finding, found bool)) (list []evidence) {
+	h := chain(s.Holds[l])
+	for end := 1; end < len(h); end++ {
+		f, found := look(h[:end+1], false)
+		if !found && s.designed {
+			f, found = look(h[:end+1], true)
+			f.Designed = true
+		}
+		if found {
+			f.Seq = h[end].Seq
+			list = append(list, evidence{f, l})
+		}
+	}
+	return list
+}
+
+// showsProgress reports whether the history is a journal. The log or the lists of another system show neither why a
+// case was handed over nor whether it advanced.
+func (s *search) showsProgress() bool { return s.Machine != nil }
+
+// reportEpisodes reports one finding for each run of handovers without progress. The finding states the latest evidence
+// of the widest level, unless an earlier indicator has reported the run. A history that shows no progress has no such
+// runs, so its findings are not joined.
+func (s *search) reportEpisodes(list []evidence) {
+	slices.SortStableFunc(list, func(a, b evidence) int { return cmp.Or(cmp.Compare(a.level, b.level), cmp.Compare(a.Seq, b.Seq)) })
+	for _, x := range list {
+		e := &s.Entries[x.Seq-1]
+		if !s.showsProgress() {
+			s.reportOngoing(e, x.Finding)
+			continue
+		}
+		s.report(e, x.Finding)
+		s.joinLastFinding()
+	}
+}
+
+// joinLastFinding joins the finding that was reported last with the others of its run of handovers.
+func (s *search) joinLastFinding() {
+	last := len(s.found) - 1
+	f := s.found[last]
+	others := s.found[:0]
+	for _, earlier := range s.found[:last] {
+		switch {
+		case !s.isOneRun(&earlier, &f):
+			others = append(others, earlier)
+		case earlier.Indicator == s.indicator.ID:
+			f = s.absorb(f, earlier)
+		default:
+			f = s.absorb(earlier, f)
+		}
+	}
+	s.found = append(others, f)
+}
+
+// isOneRun reports whether two findings overlap, or the case made no progress between them.
+func (s *search) isOneRun(a, b *Finding) bool {
+	if a.Designed != b.Designed {
+		return false
+	}
+	ended := min(a.Seq, b.Seq)
+	begun := max(a.Cites[0], b.Cites[0])
+	for i := ended; i < begun; i++ {
+		if s.Entries[i].IsProgress {
+			return false
+		}
+	}
+	return true
+}
+
+// absorb extends f by the entries and the period of another finding. Responsible units that f does not name are added
+// as Held, so that nobody drops out of a finding as it grows.
+func (s *search) absorb(f, other Finding) Finding {
+	f.Cites = slices.Concat(f.Cites, other.Cites)
+	slices.Sort(f.Cites)
+	f.Cites = slices.Compact(f.Cites)
+	f.Seq = max(f.Seq, other.Seq)
+	f.At = calendar.Later(f.At, other.At)
+	f.From = calendar.Sooner(f.From, other.From)
+	f.To = calendar.Later(f.To, other.To)
+	f.Lost = s.Calendar.Between(f.From, f.To)
+	if f.Indicator == other.Indicator {
+		f.Since = calendar.Sooner(f.Since, other.Since)
+	}
+	for _, p := range other.Answerable() {
+		isNamed := slices.ContainsFunc(f.Answerable(), func(named Party) bool { return named.Unit == p.Unit })
+		if !isNamed {
+			f.Parties = append(f.Parties, Party{Part: Held, Unit: p.Unit})
+		}
+	}
+	return f
+}
