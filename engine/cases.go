@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
@@ -217,6 +218,9 @@ func (l *lister) matchesSettlement(x finding.Settlement) bool {
 
 // matchesSummary applies the filters that the store cannot apply to a summary.
 func (l *lister) matchesSummary(s *store.Summary) bool {
+	if l.q.Outcome != "" && s.Outcome != l.q.Outcome && s.Outcome != store.Uncounted {
+		return false
+	}
 	x := finding.Settlement{At: s.Settled, IsLate: s.SettledLate}
 	x.Month, x.Unit = s.Group().Settlement()
 	return l.matchesSettlement(x) && (!l.q.isCirculating() || describe.IsCirculating(s.Group()))
@@ -237,7 +241,7 @@ func (l *lister) matchesHistory(ctx context.Context, item *listItem) (bool, erro
 		return false, err
 	}
 	if q.Settled != "" {
-		x := finding.SettlementOf(c.History)
+		x := finding.RowOf(c.History, c.Replacement, time.Time{}, c.History.Until).Result
 		if item.view.Settled = &x.At; !l.matchesSettlement(x) {
 			return false, nil
 		}

@@ -350,6 +350,9 @@ func (l *lister) addStream(district string, loaded map[uuid.UUID]bool) *summaryS
 	case l.q.Ended:
 		s.Status = store.Ended
 	}
+	if s.Outcome == string(procedure.Cancelled) {
+		s.Outcome = "" // a voided case may be stored as uncounted, so matchesSummary decides
+	}
 	if l.q.Overdue {
 		s.Late = l.now
 	}

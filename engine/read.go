@@ -191,7 +191,7 @@ func (c *call) AddJournal(ctx context.Context, d *describe.Case) (err error) {
 	if err := c.AddEntries(ctx, d); err != nil {
 		return err
 	}
-	if d.IsReplaced, err = c.node.IsReplaced(ctx, d.Register, d.File); err != nil {
+	if d.Replacement, err = c.node.ReplacementOf(ctx, d.Register, d.File); err != nil {
 		return tenant.Wrap(err)
 	}
 	d.History, err = history.Of(d.Register, d.Machine, d.Entries, calendar.Later(c.now, d.File.At), d.Former...)

@@ -69,11 +69,7 @@ type figure struct {
 type figureRow struct {
 	Title, URL, Slowest            string
 	Settled, OnTime, Late, Overdue figure
-	Rate                           string // the percentage on time; "" for few cases
 }
-
-// minForRate is the least number of cases of which a percentage is shown.
-const minForRate = 50
 
 // lateRow is an overdue case.
 type lateRow struct {
@@ -213,15 +209,11 @@ func groupDigits(n int, lang i18n.Lang) string {
 // resultRow returns the results of the period in a district, narrowed by filters.
 func (b *cityBuilder) resultRow(p view.Punctuality, district string, filters ...string) figureRow {
 	filters = slices.Clip(append(filters, "settled", string(b.doc.Period)))
-	row := figureRow{
+	return figureRow{
 		Settled: b.figure(p.Settled, district, filters...),
 		OnTime:  b.figure(p.OnTime, district, append(filters, "on-time", "")...),
 		Late:    b.figure(p.Late(), district, append(filters, "late", "")...),
 	}
-	if p.Settled >= minForRate {
-		row.Rate = render.FormatPoints(1000*p.OnTime/p.Settled, b.lang) + "%" // rounded down, so 100% means all
-	}
-	return row
 }
 
 func (b *cityBuilder) wardRow(district string, n *view.DistrictCount) figureRow {
@@ -258,7 +250,7 @@ func (b *cityBuilder) addWards(page *cityPage) {
 		page.Praise = append(page.Praise, b.wardRow(id, new(b.doc.District(id))))
 	}
 	for i := range b.doc.Districts {
-		if ward := &b.doc.Districts[i]; ward.Cases+ward.Settled+ward.Overdue > 0 && !slices.Contains(b.doc.FollowUp, ward.District) {
+		if ward := &b.doc.Districts[i]; ward.Cases+ward.Children+ward.Settled+ward.Overdue > 0 && !slices.Contains(b.doc.FollowUp, ward.District) {
 			page.Others = append(page.Others, b.wardRow(ward.District, ward))
 		}
 	}

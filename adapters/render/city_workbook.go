@@ -6,21 +6,45 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // Workbook writes an overview as an Excel file (.xlsx). Its sheets are the totals with their sources and definitions,
 // the results by district (by unit, for a single district), and the results by month. If the overview has rows, the
-// totals are followed by the periodic report by field and procedure, and by a row for each case. The first sheet names
-// any districts that could not be read. Workbook fails only if writing to out fails.
+// totals are followed by the periodic report by field and procedure, and by a row for each case, and the last sheet
+// has all rates and indices. The first sheet names any districts that could not be read.
+// Workbook fails only if writing to out fails.
 func Workbook(out io.Writer, v view.City, lang i18n.Lang) error {
 	p := NewPrinter(lang)
 	sheets := []sheet{p.totalSheet(&v)}
 	if v.Rows != nil {
 		sheets = append(sheets, p.periodicSheet(v.Rows), p.caseSheet(v.Rows))
 	}
-	return writeWorkbook(out, append(sheets, p.placeSheet(&v), p.trendSheet(&v))...)
+	sheets = append(sheets, p.placeSheet(&v), p.trendSheet(&v))
+	if len(v.Readings) > 0 {
+		sheets = append(sheets, p.readingSheet(v.Readings))
+	}
+	return writeWorkbook(out, sheets...)
+}
+
+// readingSheet has a row for each value of each rate and index.
+func (p *Printer) readingSheet(readings []view.Reading) sheet {
+	s := sheet{name: p.Say("Rates and indices"), bold: map[int]bool{}}
+	s.rows = [][]any{{p.Say("Received here"), p.Say("reading::Value"), p.Say("How the figures are counted")}}
+	for _, r := range readings {
+		s.bold[len(s.rows)] = true
+		s.rows = append(s.rows, []any{r.Title, "", r.Description})
+		for _, v := range r.Values {
+			var cell any = p.readingValue(v)
+			if v.Unit == finding.UnitCases {
+				cell = int(v.Part)
+			}
+			s.rows = append(s.rows, []any{v.Title, cell})
+		}
+	}
+	return s
 }
 
 func (p *Printer) totalSheet(v *view.City) sheet {

@@ -17,16 +17,21 @@ func (p *Printer) writeItem(item *view.Item, indent string, at calendar.Zone) {
 	for _, message := range item.Further {
 		p.Line("%s%s %s", indent, p.Say("besides:"), message)
 	}
-	for i := range item.Answers {
-		e := &item.Answers[i]
+	p.writeAnswers(item.Answers, item.Asked, indent, at)
+}
+
+// writeAnswers writes the explanations that were given, and the names of those who still owe one.
+func (p *Printer) writeAnswers(answers []view.Entry, awaited []string, indent string, at calendar.Zone) {
+	for i := range answers {
+		e := &answers[i]
 		p.Line("%s%s, %s", indent, e.By, view.FormatTime(e.At, at))
 		p.writeReason(e, indent)
 		if r := e.Review; r != nil {
 			p.Line("%s", p.Say("%saccepted by %s", indent, r.By))
 		}
 	}
-	if len(item.Asked) > 0 {
-		p.Line("%s%s %s", indent, p.Say("not yet explained by:"), strings.Join(item.Asked, "; "))
+	if len(awaited) > 0 {
+		p.Line("%s%s %s", indent, p.Say("not yet explained by:"), strings.Join(awaited, "; "))
 	}
 }
 

@@ -20,7 +20,7 @@ type reportPrinter struct {
 	isAbridged bool // something was left out
 }
 
-// reportText starts with on-time rates, backlogs, findings and praise, followed by the underlying
+// reportText starts with the on-time rate, backlogs, findings and praise, followed by the underlying
 // figures.
 func reportText(r view.Report, lang i18n.Lang) string { return printReport(&r, lang).String() }
 
@@ -70,7 +70,9 @@ func (p *reportPrinter) district(d *view.DistrictReport) {
 			p.Line("  %s (%s): %s", x.ProcedureTitle, x.DocumentTitle, x.Message)
 		}
 	}
-	p.praise(d)
+	if len(d.PraisedTitles) > 0 {
+		p.Line("%s", p.Say("\nWell done: %s.", strings.Join(d.PraisedTitles, "; ")))
+	}
 	p.units(d)
 	p.agencies(d)
 	p.items(d)
@@ -207,21 +209,21 @@ func (p *reportPrinter) ranking(list []view.DistrictRank) {
 		return
 	}
 	p.heading("DISTRICTS")
-	rows := Table{{"", "", p.Say("settled by the first promised date"),
+	rows := Table{{"", "", p.Say("on time by the original due date"),
 		p.Say("overdue now"),
-		p.Say("cases"), p.Say("to check"), p.Say("points/100"), p.Say("praise")}}
+		p.Say("cases"), p.Say("to check"), p.Say("per 100 cases")}}
 	for _, x := range list {
 		rows.Row(rankText(x.Score), x.Title, p.onTime(x), FormatCount(x.Late), FormatCount(x.Cases),
-			FormatCount(x.Findings), p.decimal(x.Per100), FormatCount(x.Praise))
+			FormatCount(x.Findings), p.decimal(x.Per100))
 	}
 	p.Table("  ", 2, rows...)
 }
 
-// onTime formats the share of settled cases that met their first due date.
+// onTime formats the share of the cases due that met their first due date.
 func (p *reportPrinter) onTime(x view.DistrictRank) string {
-	settled := x.First.Settled()
-	timely := settled - x.First.Late
-	return fmt.Sprintf("%s (%d/%d)", p.Percent(int64(timely), int64(settled)), timely, settled)
+	due := x.First.Settled() + x.First.Overdue
+	timely := x.First.Early + x.First.InTime
+	return fmt.Sprintf("%s (%d/%d)", p.Percent(int64(timely), int64(due)), timely, due)
 }
 
 // rankText returns the rank, or a dash.
@@ -236,13 +238,13 @@ func (p *reportPrinter) units(d *view.DistrictReport) {
 	if len(d.Units) == 0 {
 		return
 	}
-	p.heading("%s", i18n.Text{VI: fmt.Sprintf("ĐƠN VỊ (nhiều dấu hiệu cần kiểm tra nhất trên 100 hồ sơ đứng đầu; dưới %d hồ sơ thì không xếp hạng)", p.MinCases), EN: fmt.Sprintf("UNITS (most findings per 100 cases first; unranked below %d cases)", p.MinCases)})
+	p.heading("UNITS (highest share of cases with a finding first; unranked below %d {case|cases})", p.MinCases)
 	rows := Table{{"", "", p.Say("cases"), p.Say("to check"),
-		p.Say("points/100"), p.Say("praise"),
+		p.Say("per 100 cases"),
 		p.Say("early steps"), p.Say("on time"), p.Say("report::late"),
 		p.Say("report::open"), p.Say("hours")}}
 	for _, u := range d.Units {
-		rows.Row(rankText(u.Score), truncate(u.Title, 40), FormatCount(u.Cases), FormatCount(u.Findings), p.decimal(u.Per100), FormatCount(u.Praise),
+		rows.Row(rankText(u.Score), truncate(u.Title, 40), FormatCount(u.Cases), FormatCount(u.Findings), p.decimal(u.Per100),
 			FormatCount(u.Early), FormatCount(u.InTime), FormatCount(u.Late), FormatCount(u.Open), fmt.Sprint(int(u.Worked/3600)))
 	}
 	p.Table("  ", 2, rows...)
@@ -312,29 +314,18 @@ func (p *reportPrinter) cases(d *view.DistrictReport) {
 }
 
 func (p *reportPrinter) readings(list []view.Reading) {
-	cell := func(v view.ReadingValue) string {
-		return p.value(v) + textIf(v.Unit == finding.UnitPercent, fmt.Sprintf(" (%d/%d)", v.Part, v.Whole))
-	}
-	for _, group := range groupReadings(list) {
+	for _, r := range list {
+		p.Line("  %s", r.Title)
 		var rows Table
-		if len(group) == 1 {
-			p.Line("  %s", group[0].Title)
-			for _, v := range group[0].Values {
-				rows.Row("  "+v.Title, cell(v))
-			}
-		} else {
-			titles := mapSlice(group[0].Values, func(v view.ReadingValue) string { return v.Title })
-			rows = Table{append([]string{""}, titles...)}
-			for _, r := range group {
-				rows = append(rows, append([]string{r.Title}, mapSlice(r.Values, cell)...))
-			}
+		for _, v := range r.Values {
+			rows.Row(v.Title, p.readingValue(v))
 		}
-		p.Table("  ", 1, rows...)
+		p.Table("    ", 1, rows...)
 	}
 }
 
-// value formats a number with its unit, or the reason why there is none.
-func (p *reportPrinter) value(v view.ReadingValue) string {
+// readingValue formats a number with its unit, or the reason why there is none.
+func (p *Printer) readingValue(v view.ReadingValue) string {
 	switch {
 	case !v.Measurable:
 		return p.Say("not measurable")
@@ -342,35 +333,21 @@ func (p *reportPrinter) value(v view.ReadingValue) string {
 		return p.Say("none yet")
 	case v.Unit == finding.UnitCases:
 		return fmt.Sprint(v.Part)
+	case v.Unit == finding.UnitPercent:
+		return fmt.Sprintf("%s%% (%d/%d)", p.decimal(*v.Value), v.Part, v.Whole)
 	}
-	return p.decimal(*v.Value) + textIf(v.Unit == finding.UnitPercent, "%")
+	return p.decimal(*v.Value)
 }
 
-// selectReadings returns either the on-time rates or all other readings.
+// selectReadings returns either the on-time rate or the other readings. It skips the reading "flow", which the table of
+// cases shows in full.
 func selectReadings(d view.DistrictReport, rates bool) (some []view.Reading) {
 	for _, x := range d.Readings {
-		if (x.Reading == "on-time" || x.Reading == "progress") == rates {
+		if x.Reading != "flow" && (x.Reading == "on-time") == rates {
 			some = append(some, x)
 		}
 	}
 	return some
-}
-
-// groupReadings groups consecutive readings with the same values into one table. It skips the
-// reading "flow", which the table of cases shows in full.
-func groupReadings(list []view.Reading) (tables [][]view.Reading) {
-	same := func(a, b view.ReadingValue) bool { return a.Title == b.Title }
-	for _, x := range list {
-		if x.Reading == "flow" {
-			continue
-		}
-		if n := len(tables); n > 0 && slices.EqualFunc(tables[n-1][0].Values, x.Values, same) {
-			tables[n-1] = append(tables[n-1], x)
-		} else {
-			tables = append(tables, []view.Reading{x})
-		}
-	}
-	return tables
 }
 
 func (p *reportPrinter) corrections(d *view.DistrictReport) {

@@ -1,10 +1,8 @@
 package render
 
 import (
-	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
@@ -12,46 +10,32 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// A district's report shows a finding once it is ready, and only the five most serious per
-// unit and day. The JSON has all of them.
+// A district's report shows a finding once it is ready. The unit's own report shows it at once.
 func TestWhatAReportTellsOfFindings(t *testing.T) {
-	monday, version := time.Date(2026, 3, 2, 2, 0, 0, 0, time.UTC), "x"
-	d := view.DistrictReport{District: "ward", Title: "ward", Indicators: &version, Zone: calendar.Vietnam.Zone()}
-	add := func(name, unit string, s finding.Severity, since time.Time, ready bool) {
-		d.Findings = append(d.Findings, view.CaseFinding{CaseRef: view.CaseRef{Case: name}, Ready: ready, Finding: view.Finding{
-			Indicator: name, Title: name, Message: name, Severity: s, Since: since, Parties: []finding.Party{{Unit: unit}},
-		}})
+	idle := func(message string, seconds float64, isReady bool) view.CaseFinding {
+		return view.CaseFinding{Ready: isReady, Finding: view.Finding{
+			Indicator: "idle", Family: finding.Delay, Title: "Idle", Severity: finding.Warning, Message: message, WorkingSeconds: seconds,
+		}}
 	}
-	for i := range 5 {
-		add(fmt.Sprint("warning", i), "north", finding.Warning, monday, true)
+	d := view.DistrictReport{
+		Indicators: new("x"), Zone: calendar.Vietnam.Zone(), IsTranslated: true, PraisedTitles: []string{"North", "South"},
+		Findings: []view.CaseFinding{idle("short", 60, true), idle("long", 120, true), idle("fresh", 180, false)},
 	}
-	add("note", "north", finding.Note, monday, true) // not among the five most serious
-	add("serious", "north", finding.Serious, monday, true)
-	add("tuesday", "north", finding.Note, monday.Add(24*time.Hour), true)
-	add("south", "south", finding.Note, monday, true)
-	add("fresh", "south", finding.Serious, monday, false)
-	add("praise", "south", finding.Praise, monday, true)
 	for _, c := range []struct {
-		query  view.ReportQuery
-		hidden string
+		query view.ReportQuery
+		want  string
 	}{
-		{view.ReportQuery{}, "fresh note warning4"},
-		{view.ReportQuery{Unit: "south"}, "note warning4"},
-		{view.ReportQuery{All: true}, ""},
+		{view.ReportQuery{}, "Delay: Idle (2, warning)\n    long\n"},
+		{view.ReportQuery{}, "1 more awaits the unit's answer"},
+		{view.ReportQuery{}, "The indicators of an earlier release"},
+		{view.ReportQuery{}, "Well done: North; South."},
+		{view.ReportQuery{Unit: "south"}, "Delay: Idle (3, warning)\n    fresh\n"},
+		{view.ReportQuery{All: true}, "Delay: Idle (3, warning)\n    fresh\n"},
 	} {
 		c.query.Top = 3
 		text := Text(view.Report{Districts: []view.DistrictReport{d}, Query: c.query}, i18n.EN)
-		var missing []string
-		for _, name := range []string{"fresh", "note", "praise", "serious", "south", "tuesday", "warning0", "warning4"} {
-			if !strings.Contains(text, "\n  "+name+"\n") {
-				missing = append(missing, name)
-			}
-		}
-		if got := strings.Join(missing, " "); got != c.hidden {
-			t.Errorf("%+v leaves out %q, want %q:\n%s", c.query, got, c.hidden, text)
-		}
-		if n := strings.Count(c.hidden, " ") + 1; c.hidden != "" && !strings.Contains(text, fmt.Sprintf("\n  %d more await the unit's answer", n)) {
-			t.Errorf("%+v does not say that %d are left out:\n%s", c.query, n, text)
+		if !strings.Contains(text, c.want) {
+			t.Errorf("%+v lacks %q:\n%s", c.query, c.want, text)
 		}
 	}
 }

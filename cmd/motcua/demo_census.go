@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -23,6 +24,7 @@ func addCensus(ctx context.Context, c *engine.Client, city *view.City) error {
 	if city.Cases+city.Behind > maxCensusCases {
 		return nil
 	}
+	city.Cases = 0
 	city.Children = new(0)
 	city.States = []view.StateCount{}
 	city.Overdue = []view.OverdueCase{}
@@ -34,7 +36,8 @@ func addCensus(ctx context.Context, c *engine.Client, city *view.City) error {
 		if err != nil {
 			return err
 		}
-		countOpenCases(district, all.Cases)
+		countStoredCases(district, all.Cases)
+		city.Cases += district.Cases
 		city.States = append(city.States, countStates(district.District, all.Cases)...)
 		for _, listed := range all.Cases {
 			if listed.Parent != nil {
@@ -56,12 +59,15 @@ func addCensus(ctx context.Context, c *engine.Client, city *view.City) error {
 	return err
 }
 
-// countOpenCases divides the open cases of a district into working, waiting and suspended ones.
-func countOpenCases(district *view.DistrictCount, cases []view.ListedCase) {
+// countStoredCases divides all cases of a district by their status. Unlike a report, it includes voided and child
+// cases, so that its figures match the counts by state.
+func countStoredCases(district *view.DistrictCount, cases []view.ListedCase) {
 	var working, waiting, suspended int
+	ended := map[procedure.Outcome]int{}
 	for _, c := range cases {
 		switch {
 		case c.Outcome != nil:
+			ended[procedure.Outcome(*c.Outcome)]++
 		case c.Suspended:
 			suspended++
 		case c.WaitsFor != nil:
@@ -71,6 +77,10 @@ func countOpenCases(district *view.DistrictCount, cases []view.ListedCase) {
 		}
 	}
 	district.Working, district.Waiting, district.Suspended = &working, &waiting, &suspended
+	district.Cases = len(cases)
+	district.Open = working + waiting + suspended
+	district.Done, district.Refused, district.Withdrawn = ended[procedure.Done], ended[procedure.Refused], ended[procedure.Withdrawn]
+	district.Other = district.Cases - district.Open - district.Done - district.Refused - district.Withdrawn
 }
 
 // countStates counts the cases of a district in each state, sorted by procedure and state.

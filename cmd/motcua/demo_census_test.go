@@ -192,7 +192,7 @@ func TestACensusCountsCasesByState(t *testing.T) {
 		t.Errorf("states: %q", states)
 	}
 	var d view.DistrictCount
-	if countOpenCases(&d, cases); *d.Working != 2 || *d.Waiting != 1 || *d.Suspended != 1 {
+	if countStoredCases(&d, cases); *d.Working != 2 || *d.Waiting != 1 || *d.Suspended != 1 {
 		t.Errorf("%d working, %d waiting, %d suspended", *d.Working, *d.Waiting, *d.Suspended)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -20,37 +21,27 @@ func runReport(t *testing.T, db string, more ...string) string {
 	return out
 }
 
-// uncounted returns the number of voided cases that count in no rate: all but those that were overdue, and have
-// neither a twin nor a follower.
-func uncounted(d *view.DistrictReport) (n int) {
-	for _, u := range d.Corrections {
-		n += u.Voided
-	}
-	for _, f := range d.Findings {
-		isOverdue := func(o view.CaseFinding) bool { return o.Case == f.Case && o.Indicator == "overdue" }
-		if f.Indicator == "clock-stopped" && slices.ContainsFunc(d.Findings, isOverdue) {
-			n--
-		}
-	}
-	return n
-}
-
 // A report counts every case once, and every format has the same findings.
 func testReport(t *testing.T, db string) {
 	var doc view.Report
 	must(t, json.Unmarshal([]byte(runReport(t, db, "--json")), &doc))
-	_, out, _ := run("", "case", "list", "--json", "--db", db)
+	_, out, _ := run("", "case", "list", "--lang", "en", "--json", "--db", db)
 	var listed struct{ Cases []view.Case }
 	must(t, json.Unmarshal([]byte(out), &listed))
 	cases, findings := 0, 0
 	for _, d := range doc.Districts {
 		cases += d.Cases.Received + d.Children.Received
-		cases += uncounted(&d)
 		findings += len(d.Findings) + len(d.Offices)
 		if len(d.Manifestations) != 25 || len(d.Readings) == 0 || d.Indicators == nil {
 			t.Errorf("%s: %d manifestations, %d readings", d.District, len(d.Manifestations), len(d.Readings))
 		}
 	}
+	var late struct{ Cases []view.Case }
+	_, out, _ = run("", "case", "list", "--settled", "2026", "--late", "--json", "--db", db)
+	must(t, json.Unmarshal([]byte(out), &late))
+	listed.Cases = slices.DeleteFunc(listed.Cases, func(c view.Case) bool { // a voided case counts only as a late result
+		return c.StateTitle == casefile.VoidedTitle.EN && !slices.ContainsFunc(late.Cases, func(o view.Case) bool { return o.ID == c.ID })
+	})
 	if cases != len(listed.Cases) || findings == 0 {
 		t.Errorf("%d cases and %d findings, %d cases are listed", cases, findings, len(listed.Cases))
 	}

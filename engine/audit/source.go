@@ -140,8 +140,8 @@ func (s *storeSource) CountSummaries(district string) (n int64, err error) {
 	return n, err
 }
 
-func (s *storeSource) IsReplaced(state *register.State, c *casefile.Case) (bool, error) {
-	return s.node.IsReplaced(s.ctx, state, c)
+func (s *storeSource) ReplacementOf(state *register.State, c *casefile.Case) (finding.Replacement, error) {
+	return s.node.ReplacementOf(s.ctx, state, c)
 }
 
 func (s *storeSource) Names(district string) ([]store.Item, error) {

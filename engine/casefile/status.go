@@ -1,6 +1,7 @@
 package casefile
 
 import (
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -91,4 +92,14 @@ func (c *Case) Task(m *procedure.Machine) string {
 		return ""
 	}
 	return m.State(c.State).Task
+}
+
+// IsOverdue reports whether the case is open and an office is late in it, in the current step or on a running clock.
+// m is the case's procedure.
+func (c *Case) IsOverdue(m *procedure.Machine) bool {
+	if c.Ended() {
+		return false
+	}
+	return c.Visit.Expired && m.State(c.State).Works() ||
+		slices.ContainsFunc(c.Clocks, func(k Timer) bool { return k.Active && k.Expired })
 }

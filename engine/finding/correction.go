@@ -68,65 +68,6 @@ func Replaced(found []Finding) []Finding {
 	return slices.DeleteFunc(found, func(f Finding) bool { return f.UntilReplaced })
 }
 
-// isExcused reports whether a case was voided and counts in no rate, even if no case follows it:
-// it was not late yet, or it duplicates a case that counts.
-func (f *caseCount) isExcused() bool {
-	hasTwin := func(e history.Entry) bool { return e.Kind == casefile.Voided && e.Correction.Twin != "" }
-	return f.Case.Voided && (f.judge(dueInForce, f.Until) != endedLate || slices.ContainsFunc(f.Entries, hasTwin))
-}
-
-// overdueVoid is what a case that was voided after its due added to the tallies.
-type overdueVoid struct {
-	procedure string
-	isCarried bool
-}
-
-// takeOver lets a case that counts from the receipt of a voided one take its place in the
-// tallies. The two may be added in either order. One that is dropped in time takes no place, or
-// any lateness could be thrown away with it.
-func (s *Sum) takeOver(f *caseCount) {
-	c := f.Case
-	if c.Predecessor.Receipt.IsZero() || f.isExcused() || !isAnswered(c) && f.judge(dueInForce, f.Until) != endedLate {
-		return
-	}
-	if s.followed == nil {
-		s.followed = map[string]bool{}
-	}
-	s.followed[c.Follows] = true
-	v, ok := s.overdueVoids[c.Follows]
-	if !ok {
-		return
-	}
-	delete(s.overdueVoids, c.Follows)
-	i := slices.IndexFunc(s.Procedures, func(p ProcedureTally) bool { return p.Name == v.procedure })
-	for _, t := range [...]*Tally{&s.Filed, &s.Procedures[i].Filed} {
-		if v.isCarried {
-			t.Carried--
-		} else {
-			t.New--
-		}
-		t.First.Late--
-		t.Due.Late--
-		t.Promised.Late--
-	}
-	if p := &s.Procedures[i]; p.Filed.Received()+p.Children.Received() == 0 {
-		s.Procedures = slices.Delete(s.Procedures, i, i+1)
-	}
-}
-
-// countsVoided reports whether a voided case stays late, and remembers it if so.
-func (s *Sum) countsVoided(f *caseCount) bool {
-	c := f.Case
-	if f.isExcused() || s.followed[c.ID] {
-		return false
-	}
-	if s.overdueVoids == nil {
-		s.overdueVoids = map[string]overdueVoid{}
-	}
-	s.overdueVoids[c.ID] = overdueVoid{c.Procedure, c.Opened.Before(s.From)}
-	return true
-}
-
 // waivedStep finds each step that a migration took from a case: the new version removes it, bypasses it, or gives it to
 // somebody else. The administrator who accepted that is answerable, and no officer of the case. It cannot know whether
 // the step was a mistake of the old version.

@@ -29,8 +29,8 @@
 // cases, the habits of offices ([OfficeFinding]) and a [Sum] of the cases.
 // [Traffic], [Walk] and [Network] analyse the handover of work between units.
 //
-// A Sum counts how many cases came in, were settled in time, or are open and late, and what each
-// unit did. It depends only on the histories and the period (law 5). All counts are integers; a
+// [RowOf] is the only function that counts a case. A Sum adds up its rows, and what each unit did.
+// It depends only on the histories and the period (law 5). All counts are integers; a
 // rate is a [Value] that names its denominator. Three due dates are tracked separately, because any
 // one alone can be gamed: the first due date, the one in force after lawful pauses, restarts and
 // extensions, and the date promised in an apology.

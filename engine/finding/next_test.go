@@ -40,7 +40,7 @@ func TestNothingChangesBeforeTheNextInstant(t *testing.T) {
 			if !next.IsZero() && !next.After(at) || !reflect.DeepEqual(found, finding.Find(w.register, h, false)) {
 				r.Fatalf("at %v the next instant is %v, with %+v", at, next, found)
 			}
-			return statement{found, finding.SettlementOf(h)}, next
+			return statement{found, finding.RowOf(h, finding.NotReplaced, time.Time{}, h.Until).Result}, next
 		}
 		now, end := w.now, w.now.AddDate(0, 2, 0)
 		for i := 0; i < 12 && now.Before(end); i++ {

@@ -22,11 +22,9 @@ type Settlement struct {
 	Unit string
 }
 
-// SettlementOf returns how a case was settled.
-func SettlementOf(h *history.History) (x Settlement) {
-	if x.At, x.IsLate = settledAt(h); x.At.IsZero() {
-		return Settlement{}
-	}
+// settlementOf describes the result of a case that was settled under a time limit.
+func settlementOf(h *history.History, isLate bool) Settlement {
+	x := Settlement{At: h.Settled, IsLate: isLate}
 	s := search{History: h}
 	if x.Month = h.Calendar.Local(x.At).Format("2006-01"); x.IsLate {
 		x.Unit = s.delayingUnit()

@@ -13,14 +13,16 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Sum adds up a district's cases in a period. Set From and To, both inclusive, then add
-// every case.
+// Sum adds up a district's cases in the period between From and To, both inclusive. A [Survey] fills it in.
 type Sum struct {
 	From, To time.Time
 	// Filed counts the cases that applicants filed, Children those that other cases opened:
-	// opinions, verifications, parts of a group. They are kept apart because many quick answers
-	// would make any rate look good.
+	// opinions, verifications, parts of a group.
 	Filed, Children Tally
+	// Results are those of the applications that were settled under a time limit.
+	Results []Settlement
+	// Overdue counts the cases in which an office is late now, whatever the period, by the unit that holds them.
+	Overdue map[string]int
 	// Procedures has the same tallies for each procedure, sorted by name.
 	Procedures []ProcedureTally
 	// Units is sorted by unit, then district.
@@ -32,8 +34,8 @@ type Sum struct {
 	// Corrections is sorted like Units, and has only the units that have any.
 	Corrections []Corrections
 
-	overdueVoids map[string]overdueVoid // by id, the voided cases that count as late
-	followed     map[string]bool        // the ids of the voided cases that another case has replaced
+	voided       []*History             // the voided cases that count unless they are replaced, until countVoided
+	replacements map[string]Replacement // by the id of the voided case
 }
 
 // ProcedureTally holds the tallies of one procedure.
@@ -45,9 +47,9 @@ type ProcedureTally struct {
 	Children Tally `json:"child_cases"`
 }
 
-// Add counts a case, given its history until To. Each case must be added only once. Add
-// reports whether the case belongs to the period, that is, was not settled before it.
-func (s *Sum) Add(h *History) bool {
+// addWork counts what the units did in a case, given its history until To. It reports whether the case belongs to the
+// period, that is, was not settled before it.
+func (s *Sum) addWork(h *History) bool {
 	f := caseCount{History: h}
 	for i := range h.Entries {
 		s.countStep(&f, &h.Entries[i])
@@ -64,12 +66,52 @@ func (s *Sum) Add(h *History) bool {
 	}
 	s.charge(&f)
 	s.countCorrections(h)
-	s.takeOver(&f)
-	if f.settledBefore(s.From) {
-		return false
+	return !f.settledBefore(s.From)
+}
+
+// noteReplacement remembers whether a case replaces a voided one.
+func (s *Sum) noteReplacement(c *casefile.Case) {
+	r := ReplacementBy(c)
+	if r <= s.replacements[c.Follows] {
+		return
 	}
-	if h.Case.Voided && !s.countsVoided(&f) {
-		return true
+	if s.replacements == nil {
+		s.replacements = map[string]Replacement{}
+	}
+	s.replacements[c.Follows] = r
+}
+
+// count adds the row of a case, given its history up to the present. A voided case waits for countVoided, because its
+// replacement may come later in the log.
+func (s *Sum) count(h *History) {
+	row := RowOf(h, NotReplaced, s.From, s.To)
+	if h.Case.Voided && row.IsCounted() {
+		s.voided = append(s.voided, h)
+		return
+	}
+	s.addRow(h, row)
+}
+
+// countVoided adds the rows that count has put off.
+func (s *Sum) countVoided() {
+	for _, h := range s.voided {
+		s.addRow(h, RowOf(h, s.replacements[h.Case.ID], s.From, s.To))
+	}
+	s.voided = nil
+}
+
+func (s *Sum) addRow(h *History, row Row) {
+	if row.IsOverdue {
+		if s.Overdue == nil {
+			s.Overdue = map[string]int{}
+		}
+		s.Overdue[h.Case.Holder.Unit]++
+	}
+	if !row.IsCounted() {
+		return
+	}
+	if !row.Result.At.IsZero() {
+		s.Results = append(s.Results, row.Result)
 	}
 	name := h.Case.Procedure
 	i, known := slices.BinarySearchFunc(s.Procedures, name, func(p ProcedureTally, name string) int { return strings.Compare(p.Name, name) })
@@ -78,19 +120,16 @@ func (s *Sum) Add(h *History) bool {
 	}
 	p := &s.Procedures[i]
 	all, own := &s.Filed, &p.Filed
-	if h.Case.Parent.Case != "" {
+	if row.IsChild {
 		all, own = &s.Children, &p.Children
 	}
-	all.add(&f, s.From, s.To)
-	own.add(&f, s.From, s.To)
-	return true
+	all.add(&row)
+	own.add(&row)
 }
 
 // caseCount is the state kept while one case is counted.
 type caseCount struct {
 	*history.History
-	requests int        // requests for a supplement
-	overdue  []string   // clocks that ran out
 	lateUnit unitKey    // the holder when the current visit's limit ran out
 	district string     // the district of the holding unit
 	since    time.Time  // the start of the current span
@@ -121,14 +160,9 @@ func (f *caseCount) add(e *history.Entry) {
 		} else if f.gap.Wait == casefile.WaitParent && !due.Before(f.gap.From) && due.Before(f.gap.To) {
 			f.lateUnit = unitKey{}
 		}
-	} else if e.IsOverdue() {
-		f.overdue = append(f.overdue, e.Deadline.Timer)
 	}
 	if e.Kind == casefile.Reopened {
 		f.gap = e.Gap
-	}
-	if e.RequestsSupplement() {
-		f.requests++
 	}
 	if e.Kind.ChangesState() || e.IsReturnToWait() {
 		f.lateUnit = unitKey{}
@@ -312,7 +346,7 @@ func (s *Sum) enqueue(f *caseCount) {
 		s.Queues = slices.Insert(s.Queues, i, x)
 	}
 	at := &s.Queues[i]
-	if at.Cases++; f.lateUnit.unit != "" || f.judge(dueInForce, s.To) == endedLate {
+	if at.Cases++; f.lateUnit.unit != "" || judge(f.History, dueInForce, s.To) == endedLate {
 		at.Late++
 		if late := InheritedLateness(f.History); late != nil {
 			at.LateFrom = append(at.LateFrom, late.From.Unit)

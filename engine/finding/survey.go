@@ -25,7 +25,8 @@ import (
 //	}
 //	err = s.Finish()
 //
-// Another log may follow with its own Register, and the results add up.
+// Another log may follow with its own Register, and the results add up. A district's log comes before those of the
+// districts that it continues, because its cases may replace theirs.
 type Survey struct {
 	Register Register
 	// Machine looks a procedure up by its identity.
@@ -33,6 +34,8 @@ type Survey struct {
 	// From and To bound the period, both inclusive. Entries after To are ignored, except those with which a corrected
 	// calendar gives more time to work that was late in the period.
 	From, To time.Time
+	// Now, if it is after To, is the time up to which cases are read for their rows in Sum. See [RowOf].
+	Now time.Time
 	// Procedure and Unit, if set, restrict the survey to the cases of that procedure and to
 	// cases that the unit held at some time.
 	Procedure, Unit string
@@ -57,6 +60,7 @@ type Survey struct {
 	// Accounts are Owner's accounts, sorted by case.
 	Accounts []Account
 
+	present  *Survey // reads the same log until Now
 	open     map[string]*history.History
 	ended    []endedCase                  // those of open that have ended, in the order of the log
 	finished map[string]unitKey           // who held each finished case last, since a value may be corrected at any time
@@ -93,6 +97,10 @@ type pendingFinding struct {
 // Add takes in the next entry of the log, which belongs to case id, and keeps the
 // pointer.
 func (s *Survey) Add(id string, e *casefile.Entry) error {
+	s.Sum.From, s.Sum.To = s.From, s.To
+	if err := s.addToPresent(id, e); err != nil {
+		return err
+	}
 	if e.At.After(s.To) {
 		if s.open[id] != nil && isCalendarCorrection(e) && s.Register.ReachesFinishedWork(e.At) {
 			s.later[id] = append(s.later[id], e)
@@ -128,6 +136,47 @@ func (s *Survey) Add(id string, e *casefile.Entry) error {
 		s.ended = append(s.ended, endedCase{id, e.Seq, h.Case.ReopenUntil(h.Calendar)})
 	}
 	return nil
+}
+
+// readsTwice reports whether the rows depend on entries that the findings leave out: those after a past period, or
+// those of a replacement under another procedure.
+func (s *Survey) readsTwice() bool { return s.Now.After(s.To) || s.Procedure != "" }
+
+// addToPresent passes an entry to the survey that supplies the histories for the rows, if one is needed.
+func (s *Survey) addToPresent(id string, e *casefile.Entry) error {
+	if !s.readsTwice() {
+		return nil
+	}
+	if s.present == nil {
+		now := calendar.Later(s.Now, s.To)
+		s.present = &Survey{
+			Register: withoutIndicators{s.Register}, Machine: s.Machine, From: now, To: now,
+			Each: func(h *History, _ time.Time) { s.count(h) },
+		}
+	}
+	return s.present.Add(id, e)
+}
+
+// withoutIndicators is a register under which nothing is found.
+type withoutIndicators struct{ Register }
+
+func (withoutIndicators) Framework(int64) *Framework { return nil }
+
+// count adds the row of a case to Sum, given its history up to the present.
+func (s *Survey) count(h *History) {
+	s.Sum.noteReplacement(h.Case)
+	if s.selects(h) {
+		s.Sum.count(h)
+	}
+}
+
+// selects reports whether a case is of Procedure, and Unit had held it by the end of the period.
+func (s *Survey) selects(h *History) bool {
+	if s.Procedure != "" && h.Case.Procedure != s.Procedure {
+		return false
+	}
+	isOfUnit := func(x history.Hold) bool { return x.Holder == s.Unit && !x.At.After(s.To) }
+	return s.Unit == "" || slices.ContainsFunc(h.Holds[history.Units], isOfUnit)
 }
 
 // endedCase is a case that entry seq ended, and that may be reopened until an instant.
@@ -185,8 +234,6 @@ func (s *Survey) historyOf(id string, e *casefile.Entry) (*history.History, erro
 		s.finished = map[string]unitKey{}
 		s.later = map[string][]*casefile.Entry{}
 		s.open = map[string]*history.History{}
-		s.Sum.From = s.From
-		s.Sum.To = s.To
 	}
 	s.open[id] = history.New(s.Register, m)
 	return s.open[id], nil
@@ -199,6 +246,13 @@ func (s *Survey) Finish() error {
 			return err
 		}
 	}
+	if s.present != nil {
+		if err := s.present.Finish(); err != nil {
+			return err
+		}
+	}
+	s.Sum.countVoided()
+	s.present = nil
 	s.open = nil
 	s.ended = nil
 	s.finished = nil
@@ -249,11 +303,14 @@ func (s *Survey) finishCase(h *history.History) error {
 	if s.Traffic != nil && !h.Case.Opened.Before(s.From) {
 		s.Traffic.Add(h)
 	}
-	had := s.Unit == "" || slices.ContainsFunc(h.Holds[history.Units], func(x history.Hold) bool { return x.Holder == s.Unit })
+	if !s.readsTwice() {
+		s.count(h)
+	}
+	had := s.selects(h)
 	if holds := h.Holds[history.Units]; had && len(holds) > 0 {
 		s.finished[h.Case.ID] = unitKey{h.Case.District, holds[len(holds)-1].Holder}
 	}
-	if had && s.Sum.Add(h) {
+	if had && s.Sum.addWork(h) {
 		s.addAccount(h)
 	}
 	return nil

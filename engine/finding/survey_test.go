@@ -42,6 +42,8 @@ func TestAPeriodAndAUnit(t *testing.T) {
 			Carried: 1, New: 1, Requests: [3]int{1}, Worked: 81 * time.Hour, Ages: []int{5}, Timely: 1,
 			First: finding.Outcomes{InTime: 1, Overdue: 1}, Due: finding.Outcomes{InTime: 1, Overdue: 1}, Promised: finding.Outcomes{InTime: 1, Overdue: 1},
 		},
+		Results: []finding.Settlement{{At: at("16/03/2026 10:00"), Month: "2026-03", Unit: "expert"}},
+		Overdue: map[string]int{"expert": 1},
 		Units: []finding.UnitWork{
 			{District: "d1", Unit: "desk", Cases: 1},
 			{District: "d1", Unit: "expert", Cases: 2, Early: 1, Late: 1, Open: 1, Worked: (25 + 47) * time.Hour},

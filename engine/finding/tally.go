@@ -58,40 +58,30 @@ type Outcomes struct {
 // Received returns the number of cases that there were to settle.
 func (t *Tally) Received() int { return t.Carried + t.New }
 
-func (t *Tally) add(f *caseCount, from, to time.Time) {
-	c := f.Case
-	if c.Opened.Before(from) {
+func (t *Tally) add(r *Row) {
+	if r.IsCarriedOver {
 		t.Carried++
 	} else {
 		t.New++
 	}
-	settled, due := !f.Settled.IsZero(), f.judge(dueInForce, to)
-	t.Due.add(settled, isAnswered(c), due)
-	if due != endedLate && f.requests < 2 {
+	t.First.add(r, r.first)
+	t.Due.add(r, r.due)
+	t.Promised.add(r, r.promised)
+	if r.due != endedLate && r.requests < 2 {
 		t.Timely++
 	}
-	if settled && !isAnswered(c) { // an abandoned case has the same verdict for every due
-		first := due
-		if f.hasRecountedClock() { // but a closure that is entered afterwards does not improve this figure
-			first = endedLate
-		}
-		t.First.add(settled, false, first)
-		t.Promised.add(settled, false, due)
-		return
+	if r.IsRemaining && r.age >= 0 {
+		t.Ages = append(t.Ages, r.age)
 	}
-	t.First.add(settled, true, f.judge(firstDue, to))
-	t.Promised.add(settled, true, f.judge(promisedDue, to))
-	if settled {
-		t.Requests[min(f.requests, 2)]++
-		t.Worked += f.Calendar.Between(c.Arrived, f.Settled)
-	} else if days, err := f.Calendar.OpenDays(c.Received(), to); err == nil {
-		t.Ages = append(t.Ages, days)
+	if !r.IsRemaining && !r.isAbandoned {
+		t.Requests[min(r.requests, 2)]++
+		t.Worked += r.worked
 	}
 }
 
 // hasRecountedClock reports whether a clock had run out before a corrected calendar gave it more time in retrospect.
-func (f *caseCount) hasRecountedClock() bool {
-	return slices.ContainsFunc(f.Recounts, func(r history.Recount) bool { return r.Timer != procedure.VisitClock })
+func hasRecountedClock(h *History) bool {
+	return slices.ContainsFunc(h.Recounts, func(r history.Recount) bool { return r.Timer != procedure.VisitClock })
 }
 
 // isAnswered reports whether a settled case was granted or refused. A case that awaits
@@ -106,15 +96,15 @@ func (c *Outcomes) Settled() int { return c.Early + c.InTime + c.Late }
 // Open returns the number of unsettled cases.
 func (c *Outcomes) Open() int { return c.Within + c.Overdue }
 
-func (x *Outcomes) add(settled, answered bool, v verdict) {
+func (x *Outcomes) add(r *Row, v verdict) {
 	switch {
-	case !settled && v == endedLate:
+	case r.IsRemaining && v == endedLate:
 		x.Overdue++
-	case !settled:
+	case r.IsRemaining:
 		x.Within++
 	case v == endedLate:
 		x.Late++
-	case !answered:
+	case r.isAbandoned:
 		x.Stopped++
 	case v == endedEarly:
 		x.Early++
@@ -144,34 +134,17 @@ const (
 	endedLate
 )
 
-// settledAt returns when a filed case was settled under a time limit, or zero if it was not, and
-// whether that was after the due date in force. It agrees with Settled and Late of Sum.Filed.Due.
-func settledAt(h *History) (at time.Time, overdue bool) {
-	if h.Case.Parent.Case != "" {
-		return time.Time{}, false
-	}
-	f := caseCount{History: h}
-	for i := range h.Entries {
-		f.add(&h.Entries[i])
-	}
-	v := f.judge(dueInForce, h.Until)
-	if f.isExcused() || v != endedLate && (v == unlimited || !isAnswered(h.Case)) {
-		return time.Time{}, false
-	}
-	return h.Settled, v == endedLate && !h.Settled.IsZero()
-}
-
-// judge returns late if any clock of the case ran out, and otherwise the worst verdict
+// judge returns late if any clock of the case had run out by a given time, and otherwise the worst verdict
 // among the clocks that ran until last.
-func (f *caseCount) judge(by dueKind, now time.Time) verdict {
+func judge(h *History, by dueKind, now time.Time) verdict {
 	v, last := unlimited, time.Time{}
-	for i := range f.Case.Clocks {
-		k := &f.Case.Clocks[i]
+	for i := range h.Case.Clocks {
+		k := &h.Case.Clocks[i]
 		at := now
-		if !k.Active {
+		if !k.Active && k.Stopped.Before(now) {
 			at = k.Stopped
 		}
-		one := f.judgeClock(k, by, at)
+		one := judgeClock(h, k, by, at)
 		switch {
 		case one == endedLate:
 			return endedLate
@@ -186,18 +159,31 @@ func (f *caseCount) judge(by dueKind, now time.Time) verdict {
 }
 
 // judgeClock compares a clock that ran until an instant with one of its dues.
-func (f *caseCount) judgeClock(k *casefile.Timer, by dueKind, at time.Time) verdict {
+func judgeClock(h *History, k *casefile.Timer, by dueKind, at time.Time) verdict {
 	switch {
 	case by == firstDue:
-		return judgeTimer(k, k.FirstDue, f.Calendar, at)
+		return judgeTimer(k, k.FirstDue, h.Calendar, at)
 	case by == promisedDue && !k.Promised.IsZero():
-		return judgeTimer(k, k.Promised, f.Calendar, at)
-	case slices.Contains(f.overdue, k.Name), k.WasLate():
+		return judgeTimer(k, k.Promised, h.Calendar, at)
+	case hadRunOut(h, k, at):
 		return endedLate
 	case k.Due.IsZero() && !k.FirstDue.IsZero(): // the case ended while the clock was paused
 		return endedInTime
 	}
-	return judgeTimer(k, k.Due, f.Calendar, at)
+	return judgeTimer(k, k.Due, h.Calendar, at)
+}
+
+// hadRunOut reports whether a clock had missed a due date by a given time, even if it was restarted or extended since.
+func hadRunOut(h *History, k *casefile.Timer, at time.Time) bool {
+	for i := range h.Entries {
+		e := &h.Entries[i]
+		if e.IsOverdue() && e.Deadline.Timer == k.Name && h.Expiry(e).Deadline.Due.Before(at) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(k.Past, func(p casefile.PastLimit) bool { // an earlier receipt records no expiry
+		return !p.Due.IsZero() && p.Stopped.After(p.Due) && at.After(p.Due)
+	})
 }
 
 // judgeTimer compares an instant with a due of a timer. Any time left is early for a

@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/describe"
 	"github.com/motcua/motcua/engine/internal/feature"
@@ -37,8 +38,8 @@ type OverviewQuery struct {
 	// Period is the period whose results are counted. The default is the current month.
 	Period view.Period
 	// Urgent adds the cases that must be finished today or on the next working day, and lists up to 100 overdue cases
-	// instead of ten. Rows adds a row for each case of the period, which costs a read of its journal. Both apply only
-	// to the overview of a single district.
+	// instead of ten. Rows adds a row for each case of the period, and all rates and indices, which costs a read of the
+	// district's log. Both apply only to the overview of a single district.
 	Urgent, Rows bool
 }
 
@@ -69,7 +70,7 @@ func (c Client) Overview(ctx context.Context, query OverviewQuery) (view.City, e
 		return view.City{}, err
 	}
 	o.doc = view.City{Until: call.At, Period: query.Period, OmitsExternal: len(o.districts) > maxDistrictsWithExternal}
-	for _, step := range []func(context.Context) error{o.catchUp, o.addFigures, o.addResults, o.addLoop, o.addOverdue, o.addDueSoon, o.addRows} {
+	for _, step := range []func(context.Context) error{o.catchUp, o.addFigures, o.addResults, o.addLoop, o.addOverdue, o.addDueSoon, o.addRows, o.addReadings} {
 		if err := step(ctx); err != nil {
 			return view.City{}, err
 		}
@@ -301,7 +302,7 @@ func (o *overview) addRows(ctx context.Context) (err error) {
 		if row.Field != "" {
 			fields[i18n.Fold(row.Procedure)] = row.Field
 		}
-		if row.IsCarriedOver || row.IsNew || row.IsOverdue {
+		if row.IsCounted() || row.IsOverdue {
 			o.doc.Rows = append(o.doc.Rows, row)
 		}
 		return err == nil
@@ -319,6 +320,21 @@ func (o *overview) addRows(ctx context.Context) (err error) {
 	slices.SortFunc(o.doc.Rows, func(a, b view.CaseRow) int {
 		return cmp.Or(cmp.Compare(a.Received, b.Received), cmp.Compare(a.Number, b.Number))
 	})
+	return nil
+}
+
+// addReadings adds the rates and indices that accompany the rows in a workbook.
+func (o *overview) addReadings(ctx context.Context) error {
+	if o.doc.Rows == nil {
+		return nil
+	}
+	first, last, _ := o.doc.Period.Dates() // addResults has checked it
+	query := view.ReportQuery{From: first.String(), To: last.String()}
+	s, err := o.survey(ctx, o.described[o.districts[0]], &query, &finding.Survey{})
+	if err != nil {
+		return err
+	}
+	o.doc.Readings = s.AllReadings()
 	return nil
 }
 

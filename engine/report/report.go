@@ -85,7 +85,7 @@ func ownerIn(d *describe.District, id string) finding.Owner {
 	return finding.Owner{}
 }
 
-// completeReport adds what no log shows: dependency cycles, and the counts of external cases.
+// completeReport adds what no log shows: dependency cycles, and the figures that include external cases.
 func (c *call) completeReport(ctx context.Context, doc *view.DistrictReport, s *describe.Survey) error {
 	for _, m := range s.Runs {
 		if s.Query.Procedure != "" && s.Query.Procedure != m.Name {
@@ -105,6 +105,7 @@ func (c *call) completeReport(ctx context.Context, doc *view.DistrictReport, s *
 	if s.Query.Procedure != "" { // official lists do not name motcua's procedures
 		externalCases = nil
 	}
+	s.AddPraised(doc, externalCases)
 	doc.External = describe.CountSystems(externalCases, s.Query.Unit)
 	return err
 }

@@ -49,11 +49,15 @@ func TestAReportFindsWhatWasFound(t *testing.T) {
 	if d := r.Network.Units.Members; len(d) != 2 || d[0].Cases != 2 || d[1].Cases != 1 {
 		t.Errorf("network: %+v", d)
 	}
+	for _, found := range asked { // a case has its findings by time, and a report by indicator
+		slices.SortStableFunc(found, func(a, b view.Finding) int { return strings.Compare(a.ID, b.ID) })
+	}
+	slices.SortStableFunc(r.Findings, func(a, b view.CaseFinding) int { return strings.Compare(a.ID, b.ID) })
 	reported := map[string][]view.Finding{}
 	for _, f := range r.Findings {
 		reported[f.Case] = append(reported[f.Case], f.Finding)
 	}
-	if len(asked[thrown]) == 0 || len(asked[thrown][0].Answers) != 1 {
+	if !slices.ContainsFunc(asked[thrown], func(f view.Finding) bool { return f.ID == answer.Finding && len(f.Answers) == 1 }) {
 		t.Errorf("nobody answered %+v", asked[thrown])
 	}
 	if diff := cmp.Diff(asked, reported); diff != "" || len(asked[late]) < 2 || len(asked[thrown]) < 3 {

@@ -35,6 +35,7 @@ func (c *call) survey(ctx context.Context, d *describe.District, query *view.Rep
 	if s.From, s.To, err = period(query, d.Calendar().Zone(), c.At); err != nil {
 		return nil, err
 	}
+	of.Now = c.At
 	if query.Network {
 		s.Traffic = &finding.Traffic{}
 	}

@@ -23,7 +23,7 @@ type Summary struct {
 	RefreshAt time.Time
 	Procedure string
 	State     string
-	Outcome   string // "" while open
+	Outcome   string // "" while open; see also [Uncounted]
 	Unit      string
 	Officer   string
 	// Month is the local month of Settled, a space, and the unit for which the result counts, such as
@@ -39,7 +39,7 @@ type Summary struct {
 	Settled     time.Time
 	SettledLate bool
 	// Found lists the ids of the indicators that have findings: sorted, distinct and separated by
-	// spaces. In a confidential case they follow [ConfidentialMark].
+	// spaces. In a confidential case they follow [ConfidentialMark], and in another child case [ChildMark].
 	Found string
 	// AwaitsAnswerFrom lists the officers and units that owe an answer to a finding, separated by
 	// spaces. A unit is followed by "/".
@@ -180,6 +180,18 @@ const ConfidentialMark = "!"
 
 // IsConfidential reports whether the group is of confidential cases. Only a grouping by Found can tell.
 func (g Group) IsConfidential() bool { return strings.HasPrefix(g.Found, ConfidentialMark) }
+
+// ChildMark begins Summary.Found in a child case that is not confidential.
+const ChildMark = "+"
+
+// IsChild reports whether the group is of child cases. Only a grouping by Found can tell.
+func (g Group) IsChild() bool { return strings.HasPrefix(g.Found, ChildMark) }
+
+// Uncounted is the Summary.Outcome of a voided case that is listed, but counts in no figure.
+const Uncounted = "uncounted"
+
+// IsShared reports whether the group counts in shared totals: its cases are neither confidential nor [Uncounted].
+func (g Group) IsShared() bool { return !g.IsConfidential() && g.Outcome != Uncounted }
 
 // Settlement returns the two parts of Month.
 func (g Group) Settlement() (month, unit string) {

@@ -59,9 +59,9 @@ type Audit struct {
 type AuditFigures struct {
 	// District is the id of the district.
 	District string `json:"district"`
-	// Cases counts all cases.
+	// Cases counts the applications, as the overview does: without child cases, and without most voided ones.
 	Cases int64 `json:"cases"`
-	// Open counts the cases that have not ended.
+	// Open counts the applications that have not ended.
 	Open int64 `json:"open"`
 	// Overdue counts the open cases in which an office is late.
 	Overdue int64 `json:"overdue"`

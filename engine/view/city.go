@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -14,7 +15,7 @@ type City struct {
 	Until  time.Time     `json:"until"`  // the time that the overview describes
 	Period Period        `json:"period"` // the month, quarter or year whose results are counted
 	Zone   calendar.Zone `json:"zone"`   // the time zone of the first district, such as "Europe/London", or its fixed offset
-	Cases  int           `json:"cases"`  // the number of all own cases, of any period
+	Cases  int           `json:"cases"`  // the sum of the districts' Cases
 	// Children is how many of the cases are child cases. It is null without a census.
 	Children *int `json:"children"`
 	Behind   int  `json:"behind"` // the number of the latest entries that the figures do not include yet
@@ -58,6 +59,8 @@ type City struct {
 	// Rows are the cases of a single district that were open at some time in the period, or are overdue now, in the order
 	// of their receipt. They are nil unless the query asks for them.
 	Rows []CaseRow `json:"-"`
+	// Readings are all rates and indices of the own cases in the period. They are set together with Rows.
+	Readings []Reading `json:"-"`
 }
 
 // CaseRow is a case as the periodic report counts it. An application is either carried over or new, and is either
@@ -74,20 +77,19 @@ type CaseRow struct {
 	// The dates are 0 if they have not come or are not known. Lists do not say when a result was handed over.
 	Received, Due, Decided, HandedOver calendar.Date
 
-	IsCarriedOver, IsNew bool // received before the period, or in it
-	IsSettled, IsLate    bool // a result of the period, as [Punctuality] counts it
-	IsDropped            bool // ended in the period without such a result: withdrawn, without a time limit, or gone from the lists
-	IsRemaining          bool // not decided by the end of the period
-	IsOverdue            bool // now
+	finding.Flow
+	IsOverdue bool // now
 }
 
 // DistrictCount counts the cases of a district. Settled and OnTime are of the period, and the other figures of all
-// time. Overdue, Settled and OnTime include external cases; the others do not.
+// time. Overdue, Settled and OnTime include external cases; the others do not. Child cases are only in Children,
+// Overdue and Circulating, and a voided case counts only if it stays late. The census of a demo counts every stored case.
 type DistrictCount struct {
 	District    string `json:"district"`    // the id of the district
 	Title       string `json:"title"`       // its name, in the reader's language
-	Cases       int    `json:"cases"`       // the number of its cases
-	Open        int    `json:"open"`        // how many of them are open
+	Cases       int    `json:"cases"`       // the number of its applications
+	Children    int    `json:"child_cases"` // the number of cases that other cases opened
+	Open        int    `json:"open"`        // how many of the applications are open
 	Working     *int   `json:"working"`     // open cases in which an office owes work; null without a census
 	Waiting     *int   `json:"waiting"`     // open cases that wait; null without a census
 	Suspended   *int   `json:"suspended"`   // suspended cases; null without a census
@@ -196,6 +198,7 @@ func (v City) Total() (sum DistrictCount) {
 	}
 	for _, d := range v.Districts {
 		sum.Cases += d.Cases
+		sum.Children += d.Children
 		sum.Open += d.Open
 		add(&sum.Working, d.Working)
 		add(&sum.Waiting, d.Waiting)

@@ -12,7 +12,7 @@ import (
 // requested language, and its seconds are working time.
 type Report struct {
 	Districts []DistrictReport `json:"districts"` // the report of each district
-	Ranking   []DistrictRank   `json:"ranking"`   // the districts by the weight of their findings per case, the highest first
+	Ranking   []DistrictRank   `json:"ranking"`   // the districts by their share of cases with a finding, the highest first
 	AsOf      AsOf             `json:"as_of"`     // the time and the log positions that the response reflects
 
 	// Query says how much the text shows.
@@ -37,7 +37,7 @@ type ReportQuery struct {
 	// MinCases is the number of cases that a unit needs to be ranked; 0 counts as 1. Top is the
 	// number of lines that the text shows of each list.
 	MinCases, Top int
-	// All makes the text show every case with a finding, even those that still await an answer.
+	// All makes the text show every finding, even those that still await an answer.
 	All bool
 	// Progress, if set, is called before a district's log is read. The function it returns
 	// receives the number of entries read so far, and 0 at the end.
@@ -46,12 +46,10 @@ type ReportQuery struct {
 
 // Score sums up the findings of a unit or district.
 type Score struct {
-	Cases    int     `json:"cases"`                // the number of cases that it had in the period
-	Findings int     `json:"findings"`             // the number of findings for which the district is responsible, excluding praise
-	Weight   int     `json:"weight"`               // the sum of the weights of those findings' indicators
-	Praise   int     `json:"praise"`               // the number of findings that praise it
-	Per100   float64 `json:"weight_per_100_cases"` // Weight per hundred cases, to one decimal
-	Rank     *int    `json:"rank"`                 // its place by Per100, from 1 for the highest; null if it had too few cases
+	Cases    int     `json:"cases"`                       // the number of cases that it had in the period
+	Findings int     `json:"findings"`                    // the number of findings for which it is responsible
+	Per100   float64 `json:"cases_with_findings_per_100"` // the cases with such a finding per hundred cases, to one decimal
+	Rank     *int    `json:"rank"`                        // its place by Per100, from 1 for the highest; null if it had too few cases
 }
 
 // DistrictRank is a district's row in the ranking.
@@ -59,7 +57,7 @@ type DistrictRank struct {
 	District string           `json:"district"`     // the id of the district
 	Title    string           `json:"title"`        // its name, in the reader's language
 	First    finding.Outcomes `json:"by_first_due"` // the cases that applicants filed, by their status against the original due date
-	Late     int              `json:"late"`         // the number of open cases that are late, summed over its backlogs
+	Late     int              `json:"late"`         // the number of open cases in which an office is late now, whatever the period
 	Score
 }
 
@@ -74,17 +72,24 @@ type DistrictReport struct {
 
 	Backlogs []Backlog         `json:"backlogs"` // the open cases by unit and step, those with the most late cases first
 	Vacant   []Vacancy         `json:"vacant"`   // the roles that cases wait for and nobody has; empty for a past period
-	Findings []CaseFinding     `json:"findings"` // the findings about single cases
+	Findings []CaseFinding     `json:"findings"` // the findings about single cases, by family, indicator and time
 	Offices  []OfficeFinding   `json:"offices"`  // the findings about the habits of officers, units or the district, and about calendar corrections
 	Unjudged []Unjudged        `json:"unjudged"` // the units that had too few cases for their habits to be judged
 	Cycles   []DependencyCycle `json:"cycles"`   // documents that nobody can obtain: defects of the catalogue, not of the district
-	Units    []UnitReport      `json:"units"`    // the units by the weight of their findings per case, the highest first
+	Units    []UnitReport      `json:"units"`    // the units by their share of cases with a finding, the highest first
 
 	Cases      CaseFlow         `json:"cases"`       // the outcomes of the cases that applicants filed
 	Children   CaseFlow         `json:"child_cases"` // the outcomes of child cases
 	Procedures []ProcedureCount `json:"procedures"`  // the same counts for each procedure
-	Readings   []Reading        `json:"readings"`    // the figures that the set of indicators asks for
+	Readings   []Reading        `json:"readings"`    // the figures that the set of indicators asks for, with one on-time rate
 	External   []SystemCount    `json:"external"`    // external cases, which are counted only here
+
+	// Praised are the ids of at most five units, the best first, chosen as in the overview.
+	Praised []string `json:"praised"`
+	// PraisedTitles are their names.
+	PraisedTitles []string `json:"-"`
+	// IsTranslated reports that indicators of an earlier release were read as their successors.
+	IsTranslated bool `json:"-"`
 
 	// Agencies are the outside bodies that cases waited for, sorted by title. They are omitted if there are none.
 	Agencies []AgencyWait `json:"agencies,omitempty"`
@@ -130,7 +135,7 @@ type CaseRef struct {
 // CaseFinding is a finding with its case.
 type CaseFinding struct {
 	CaseRef
-	// Ready reports whether it may be shown above the unit: it is praise, it was answered, or its
+	// Ready reports whether it may be shown above the unit: it was answered, or its
 	// parties have had three working days to answer.
 	Ready bool `json:"ready"`
 	Finding
@@ -167,7 +172,7 @@ type Vacancy struct {
 type OfficeFinding struct {
 	Indicator  string             `json:"indicator"`         // the id of the indicator that found it
 	Title      string             `json:"title"`             // the name of that indicator, in the reader's language
-	Severity   finding.Severity   `json:"severity"`          // how serious it is, or that it is praise
+	Severity   finding.Severity   `json:"severity"`          // how serious it is
 	Message    string             `json:"message"`           // what was found, in a sentence
 	Unit       string             `json:"unit,omitempty"`    // the id of the unit concerned; omitted for the whole district
 	Officer    string             `json:"officer,omitempty"` // the id of the officer concerned, if it is about one

@@ -34,17 +34,23 @@ func (*totals) atEnd(w *world) {
 			w.fail(what+" is %d, but a count of the cases gives %d", got, want)
 		}
 	}
-	all := func(*view.CaseDetail) bool { return true }
+	isApplication := func(c *view.CaseDetail) bool { // a voided case counts only as a late result
+		if !isVoided(c) {
+			return c.Parent == nil
+		}
+		return countedCases(w, w.answersFor(c.District).District, []view.CaseDetail{*c})[0].isLate
+	}
 	isOpen := func(c *view.CaseDetail) bool { return c.Outcome == nil }
 	isOverdue := func(c *view.CaseDetail) bool { return c.Overdue }
 	hasOutcome := func(outcomes ...string) func(*view.CaseDetail) bool {
-		return func(c *view.CaseDetail) bool { return slices.Contains(outcomes, deref(c.Outcome)) }
+		return func(c *view.CaseDetail) bool { return slices.Contains(outcomes, deref(c.Outcome)) && isApplication(c) }
 	}
 
 	overview := decode[view.City](w, w.call(cityAuditor, http.MethodGet, "/overview", nil))
-	expect("the overview's number of cases", overview.Cases, count("", all))
+	expect("the overview's number of cases", overview.Cases, count("", isApplication))
 	for _, d := range overview.Districts {
-		expect("the overview's number of open cases", d.Open, count(d.District, isOpen))
+		expect("the overview's number of open cases", d.Open, count(d.District, hasOutcome("")))
+		expect("the overview's number of child cases", d.Children, count(d.District, func(c *view.CaseDetail) bool { return c.Parent != nil }))
 		expect("the overview's number of results", d.Done, count(d.District, hasOutcome("done")))
 		expect("the overview's number of refusals", d.Refused, count(d.District, hasOutcome("refused")))
 		expect("the overview's number of withdrawals", d.Withdrawn, count(d.District, hasOutcome("withdrawn")))

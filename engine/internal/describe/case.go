@@ -43,8 +43,8 @@ type Case struct {
 	// Entries are the journal, and History is made of them.
 	Entries []casefile.Entry
 	History *history.History
-	// IsReplaced is set if the case was voided and another counts from its receipt.
-	IsReplaced bool
+	// Replacement says whether the case was voided and another counts from its receipt.
+	Replacement finding.Replacement
 
 	// Parts are the descendants that need something from the applicant. HasUnreadParts is set if there may be
 	// more, in a district that does not answer.
@@ -125,8 +125,7 @@ func (c *Case) Summary() view.Case {
 	} else {
 		doc.StepTarget = timeOrNull(f.Visit.Target)
 	}
-	doc.Overdue = f.Visit.Expired && c.Machine.State(f.State).Works() ||
-		slices.ContainsFunc(f.Clocks, func(k casefile.Timer) bool { return k.Active && k.Expired })
+	doc.Overdue = f.IsOverdue(c.Machine)
 	if doc.Overdue && c.History != nil {
 		doc.Inherited = c.Inherited(c.History)
 	}

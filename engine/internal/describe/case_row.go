@@ -32,8 +32,13 @@ func (c *Case) Row(first, last calendar.Date) view.CaseRow {
 	if due, _ := promisedDue(c.File.Clocks); !due.IsZero() {
 		row.Due = cal.DueDate(due)
 	}
-	if doc.Parent == nil {
-		c.place(&row, first, last, date(c.History.Settled), finding.SettlementOf(c.History))
+	from, to := c.bounds(first, last)
+	counted := finding.RowOf(c.History, c.Replacement, from, to)
+	if !counted.IsChild {
+		row.Flow = counted.Flow
+	}
+	if row.IsSettled {
+		row.Unit = c.lineageUnitTitle(counted.Result.Unit)
 	}
 	return row
 }
@@ -61,25 +66,20 @@ func (d *ExternalCase) Row(first, last calendar.Date) view.CaseRow {
 	if cmp.Or(listed.Received, listed.Filed).IsZero() && ended != 0 { // the first list may come after the end
 		row.Received = min(row.Received, ended)
 	}
-	d.place(&row, first, last, ended, d.Settlement())
+	var endedAt time.Time
+	if ended != 0 {
+		endedAt = d.Calendar().Midnight(ended)
+	}
+	from, to := d.bounds(first, last)
+	settlement := d.Settlement()
+	row.Flow = finding.FlowOf(d.Calendar().Midnight(row.Received), endedAt, settlement, from, to)
+	if row.IsSettled {
+		row.Unit = d.lineageUnitTitle(settlement.Unit)
+	}
 	return row
 }
 
-// place sets how a period counts an application that ended on a day, or has not ended if that is 0.
-func (d *District) place(row *view.CaseRow, first, last, ended calendar.Date, x finding.Settlement) {
-	if row.Received > last && (ended == 0 || ended > last) || ended != 0 && ended < first {
-		return
-	}
-	row.IsCarriedOver = row.Received < first
-	row.IsNew = row.Received >= first
-	switch {
-	case ended == 0 || ended > last:
-		row.IsRemaining = true
-	case x.At.IsZero():
-		row.IsDropped = true
-	default:
-		row.IsSettled = true
-		row.IsLate = x.IsLate
-		row.Unit = d.lineageUnitTitle(x.Unit)
-	}
+// bounds returns the first and the last instant of a range of days.
+func (d *District) bounds(first, last calendar.Date) (from, to time.Time) {
+	return d.Calendar().Midnight(first), d.Calendar().Midnight(last + 1).Add(-calendar.Tick)
 }

@@ -18,8 +18,15 @@ func (d *District) Count(counts []store.Count) view.DistrictCount {
 	doc := view.DistrictCount{District: d.Register.District, Title: d.Title()}
 	for i := range counts {
 		n, cases := &counts[i], int(counts[i].Cases)
-		doc.Cases += cases
 		doc.Overdue += int(n.Late)
+		if IsCirculating(n.Group) {
+			doc.Circulating += cases
+		}
+		if n.IsChild() {
+			doc.Children += cases
+			continue
+		}
+		doc.Cases += cases
 		doc.Punctuality = doc.Plus(punctuality(n))
 		switch procedure.Outcome(n.Outcome) {
 		case "":
@@ -32,9 +39,6 @@ func (d *District) Count(counts []store.Count) view.DistrictCount {
 			doc.Withdrawn += cases
 		default:
 			doc.Other += cases
-		}
-		if IsCirculating(n.Group) {
-			doc.Circulating += cases
 		}
 	}
 	return doc

@@ -111,7 +111,7 @@ func (d *ExternalCase) unitID(name string) string {
 	return name
 }
 
-// Settlement returns how the case was settled, as [finding.SettlementOf] does for an own case.
+// Settlement returns how the case was settled, as [finding.RowOf] does for an own case.
 func (d *ExternalCase) Settlement() finding.Settlement {
 	r, _ := externallist.ResultOf(d.Seen)
 	if !r.IsCounted {

@@ -17,7 +17,7 @@ func (c *Case) Found() []finding.Finding {
 	if !c.hasFound {
 		c.found = finding.Find(c.Register, c.History, false)
 		c.hasFound = true
-		if c.IsReplaced {
+		if c.Replacement != finding.NotReplaced {
 			c.found = finding.Replaced(c.found)
 		}
 	}

@@ -34,6 +34,7 @@ type Survey struct {
 	Common *finding.Framework
 
 	recorded, applied *finding.Framework // the last that FrameworkAt found in a register, and what it chose for that
+	isTranslated      bool               // FrameworkAt has returned a framework of an earlier release
 }
 
 // Report returns the district's part of a report, and its place in a ranking. It leaves to the
@@ -67,15 +68,52 @@ func (s *Survey) Report() (view.DistrictReport, view.DistrictRank) {
 	}
 	if framework := s.FrameworkAt(s.District.Register, s.District.Register.Position); framework != nil {
 		doc.Indicators = new(framework.Version())
-		doc.Readings = mapSlice(framework.Readings(&s.Sum), func(r finding.Reading) view.Reading { return newReading(&r, s.Lang) })
+		doc.IsTranslated = s.isTranslated
+		doc.Readings = mapSlice(framework.MainReadings(&s.Sum), func(r finding.Reading) view.Reading { return newReading(&r, s.Lang) })
 		addManifestations(&doc, s.Lang, framework.Data())
 	}
 	place := view.DistrictRank{District: doc.District, Title: doc.Title, First: doc.Cases.First}
-	for i := range doc.Backlogs {
-		place.Late += doc.Backlogs[i].Late
+	for unit, n := range s.Sum.Overdue {
+		if s.Query.Unit == "" || s.Query.Unit == unit {
+			place.Late += n
+		}
 	}
-	place.Score = s.score(doc.Cases.Received+doc.Children.Received, func(int) bool { return true })
+	place.Score = s.score(doc.Cases.Received+doc.Children.Received, func(*finding.CaseFinding) bool { return true })
 	return doc, place
+}
+
+// AllReadings returns every rate and index, including those that a report leaves to the workbook.
+func (s *Survey) AllReadings() []view.Reading {
+	framework := s.FrameworkAt(s.District.Register, s.District.Register.Position)
+	if framework == nil {
+		return nil
+	}
+	return mapSlice(framework.Readings(&s.Sum), func(r finding.Reading) view.Reading { return newReading(&r, s.Lang) })
+}
+
+// AddPraised names the best units of the period as an overview does, from own and external cases together. A report on
+// one unit has nothing to compare it with, and names none.
+func (s *Survey) AddPraised(doc *view.DistrictReport, external []ExternalCase) {
+	doc.Praised = []string{}
+	if s.Query.Unit != "" {
+		return
+	}
+	results := mapSlice(s.Sum.Results, ResultOf)
+	holdsOverdue := map[string]bool{}
+	for unit := range s.Sum.Overdue {
+		holdsOverdue[unit] = true
+	}
+	for i := range external {
+		if x := external[i].Settlement(); !x.At.IsZero() && !x.At.Before(s.From) {
+			results = append(results, ResultOf(x))
+		}
+		if c := external[i].Summary(); c.Overdue && c.Holder != nil {
+			holdsOverdue[c.Holder.Unit] = true
+		}
+	}
+	units, sum := s.Units(results, "", view.MonthOf(s.Calendar().DateOf(s.To)))
+	doc.Praised = praised(unitsWithout(units, holdsOverdue), sum)
+	doc.PraisedTitles = mapSlice(doc.Praised, s.lineageUnitTitle)
 }
 
 // FrameworkAt returns the indicators to apply at a position of a register. A district's own edition applies only if it
@@ -87,7 +125,11 @@ func (s *Survey) FrameworkAt(state *register.State, position int64) *finding.Fra
 			s.applied = s.Common
 		}
 	}
-	return cmp.Or(s.Query.Indicators, s.applied)
+	framework := cmp.Or(s.Query.Indicators, s.applied)
+	if framework != nil && framework.IsTranslated() {
+		s.isTranslated = true
+	}
+	return framework
 }
 
 // indicator returns an indicator of the framework that found something.
@@ -105,10 +147,10 @@ func (s *Survey) indicator(version, id string) *indicator.Indicator {
 // answerPeriod is how long respondents have to answer a finding before others see it unanswered.
 var answerPeriod = calendar.Limit{N: 3, Unit: calendar.WorkingDay}
 
-// isReady reports whether a finding may be shown above the unit: it is praise, it was answered,
+// isReady reports whether a finding may be shown above the unit: it was answered,
 // or its respondents have had three working days.
 func (s *Survey) isReady(f *view.Finding) bool {
-	if f.Severity == indicator.Praise || f.IsAnswered {
+	if f.IsAnswered {
 		return true
 	}
 	due, _, err := s.Calendar().Due(answerPeriod, f.Since, nil)
@@ -139,6 +181,7 @@ func (s *Survey) addCases(doc *view.DistrictReport) {
 		f.Answers = mapSlice(found.Answers, func(e *casefile.Entry) view.Entry { return s.Journals[found.Case][e.Seq-1] })
 		doc.Findings = append(doc.Findings, view.CaseFinding{CaseRef: ref(found.Case, found.Procedure), Ready: s.isReady(&f), Finding: f})
 	}
+	slices.SortStableFunc(doc.Findings, func(a, b view.CaseFinding) int { return compareIndicators(&a.Finding, &b.Finding) })
 	for i := range s.Accounts {
 		x := &s.Accounts[i]
 		doc.Accounts = append(doc.Accounts, view.TimeAccount{
@@ -146,6 +189,16 @@ func (s *Survey) addCases(doc *view.DistrictReport) {
 			Open: x.Open, Overdue: x.Overdue,
 		})
 	}
+}
+
+// compareIndicators orders findings by family, and then by indicator.
+func compareIndicators(a, b *view.Finding) int {
+	families := finding.Families()
+	return cmp.Or(
+		cmp.Compare(slices.Index(families, a.Family), slices.Index(families, b.Family)),
+		cmp.Compare(finding.Rank(a.Indicator), finding.Rank(b.Indicator)),
+		cmp.Compare(a.Indicator, b.Indicator),
+	)
 }
 
 // addBacklogs adds the open cases by unit and step, and the roles that nobody has there now.
@@ -224,30 +277,27 @@ func (s *Survey) addUnits(doc *view.DistrictReport) {
 		if former := s.Others[u.District]; former != nil {
 			x.Title = former.UnitTitle(u.Unit) + ", " + former.Title()
 		}
-		x.Score = s.score(u.Cases, func(i int) bool {
-			f := &s.Cases[i]
-			return len(f.Parties) > 0 && f.Parties[0].Unit == u.Unit && f.UnitDistrict == u.District // the first party is responsible
+		x.Score = s.score(u.Cases, func(f *finding.CaseFinding) bool {
+			return f.UnitDistrict == u.District && slices.ContainsFunc(f.Answerable(), func(p finding.Party) bool { return p.Unit == u.Unit })
 		})
 		doc.Units = append(doc.Units, x)
 	}
 	rank(doc.Units, s.Query.MinCases, func(u *view.UnitReport) *view.Score { return &u.Score })
 }
 
-// score weighs the findings that match, by their index in Cases, against a number of cases.
-func (s *Survey) score(cases int, matches func(i int) bool) view.Score {
+// score compares the cases that have a matching finding with a number of cases.
+func (s *Survey) score(cases int, matches func(*finding.CaseFinding) bool) view.Score {
 	score := view.Score{Cases: cases}
+	withFindings := map[string]bool{}
 	for i := range s.Cases {
-		if !matches(i) {
-			continue
-		}
-		if ind := s.indicator(s.Cases[i].Framework, s.Cases[i].Indicator); ind.Severity == indicator.Praise {
-			score.Praise++
-		} else {
+		if f := &s.Cases[i]; matches(f) {
 			score.Findings++
-			score.Weight += ind.Weight
+			withFindings[f.Case] = true
 		}
 	}
-	score.Per100 = math.Round(1000*float64(score.Weight)/float64(max(cases, 1))) / 10
+	// A finding may concern a case that is not counted, such as a voided one. The share must not exceed the whole.
+	whole := max(cases, len(withFindings), 1)
+	score.Per100 = math.Round(1000*float64(len(withFindings))/float64(whole)) / 10
 	return score
 }
 
@@ -277,7 +327,7 @@ func newReading(r *finding.Reading, lang i18n.Lang) view.Reading {
 	return doc
 }
 
-// addManifestations counts the findings of each manifestation, leaving out praise.
+// addManifestations counts the findings of each manifestation.
 func addManifestations(doc *view.DistrictReport, lang i18n.Lang, d indicator.Data) {
 	found := map[string]int{}
 	for i := range doc.Findings {
@@ -290,7 +340,7 @@ func addManifestations(doc *view.DistrictReport, lang i18n.Lang, d indicator.Dat
 		x := view.Manifestation{ID: m.ID, Title: m.Title.In(lang), Measured: m.Measured, Official: m.Official, Indicators: []string{}}
 		n := 0
 		for _, i := range d.Indicators {
-			if slices.Contains(i.Measures, m.ID) && i.Severity != finding.Praise {
+			if slices.Contains(i.Measures, m.ID) {
 				x.Indicators, x.Found = append(x.Indicators, i.ID), &n
 				n += found[i.ID]
 			}
@@ -299,7 +349,7 @@ func addManifestations(doc *view.DistrictReport, lang i18n.Lang, d indicator.Dat
 	}
 }
 
-// rank sorts by weight per case, the highest first, and numbers the elements. Those with fewer
+// rank sorts by Per100, the highest first, and numbers the elements. Those with fewer
 // than minCases cases come last and get no rank.
 func rank[T any](list []T, minCases int, score func(*T) *view.Score) {
 	slices.SortStableFunc(list, func(a, b T) int {

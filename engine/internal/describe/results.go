@@ -82,17 +82,12 @@ const maxSingledOut = 5
 // hold an overdue case, which are not praised.
 func SingleOut(doc *view.City, holdsOverdue map[string]bool) {
 	doc.FollowUp = []string{}
-	candidates := map[string]view.Punctuality{}
+	candidates := unitsWithout(doc.Units, holdsOverdue)
 	total := doc.Total()
 	all := total.Punctuality
-	for _, u := range doc.Units {
-		if !holdsOverdue[u.Unit] {
-			candidates[u.Unit] = u.Punctuality
-		}
-	}
 	if len(doc.Districts) > 1 {
 		all.Settled += total.Overdue // a district does not look better for leaving its late cases open
-		districts := slices.DeleteFunc(slices.Clone(doc.Districts), func(w view.DistrictCount) bool { return w.Cases+w.Settled+w.Overdue == 0 })
+		districts := slices.DeleteFunc(slices.Clone(doc.Districts), func(w view.DistrictCount) bool { return w.Cases+w.Children+w.Settled+w.Overdue == 0 })
 		slices.SortStableFunc(districts, func(a, b view.DistrictCount) int { return cmp.Compare(b.Late()+b.Overdue, a.Late()+a.Overdue) })
 		for i := range districts {
 			if w := &districts[i]; w.Late()+w.Overdue > 0 && i < min(maxSingledOut, max(1, len(districts)/2)) {
@@ -103,6 +98,17 @@ func SingleOut(doc *view.City, holdsOverdue map[string]bool) {
 		}
 	}
 	doc.Praised = praised(candidates, all)
+}
+
+// unitsWithout returns the results of the units that are not excluded, by id.
+func unitsWithout(units []view.UnitCount, excluded map[string]bool) map[string]view.Punctuality {
+	results := map[string]view.Punctuality{}
+	for _, u := range units {
+		if !excluded[u.Unit] {
+			results[u.Unit] = u.Punctuality
+		}
+	}
+	return results
 }
 
 // praised returns the ids of the best candidates among those without a late result, or with a

@@ -69,7 +69,7 @@ type Indicator struct {
 	Message i18n.Text `json:"says"`
 	// Severity applies to findings. A reading has none.
 	Severity Severity `json:"severity,omitempty"`
-	// Weight is how much a finding counts where findings are added up.
+	// Weight has no effect. It remains because the versions of recorded frameworks hash it.
 	Weight int `json:"weight,omitempty"`
 	// Measures are the ids of the manifestations that it stands for.
 	Measures []string `json:"measures,omitempty"`

@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -220,11 +221,12 @@ func (n *Node) Predecessor(ctx context.Context, k store.Key, procedure string, n
 	return b.Predecessor(procedure), err
 }
 
-// IsReplaced reports whether c was voided and another case counts from its receipt. state is the
+// ReplacementOf says whether c was voided and another case counts from its receipt. state is the
 // register of c's district. That case may be in the district that continues it.
-func (n *Node) IsReplaced(ctx context.Context, state *register.State, c *casefile.Case) (bool, error) {
+func (n *Node) ReplacementOf(ctx context.Context, state *register.State, c *casefile.Case) (finding.Replacement, error) {
+	replacement := finding.NotReplaced
 	if !c.Voided {
-		return false, nil
+		return replacement, nil
 	}
 	for _, log := range []string{c.District, state.Timeline.Latest().ContinuedBy()} {
 		if log == "" {
@@ -232,16 +234,17 @@ func (n *Node) IsReplaced(ctx context.Context, state *register.State, c *casefil
 		}
 		ids, err := n.Store.Followers(ctx, log, uuid.MustParse(c.ID))
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
-			return false, err
+			return finding.NotReplaced, err
 		}
 		for _, id := range ids {
 			follower, err := n.readCase(ctx, store.Key{District: log, Case: id})
-			if err != nil || !follower.Case.Predecessor.Receipt.IsZero() {
-				return err == nil, err
+			if err != nil {
+				return finding.NotReplaced, err
 			}
+			replacement = max(replacement, finding.ReplacementBy(follower.Case))
 		}
 	}
-	return false, nil
+	return replacement, nil
 }
 
 func keyOf(row *store.Row) store.Key { return store.Key{District: row.District, Case: row.Case} }

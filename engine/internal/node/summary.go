@@ -217,7 +217,8 @@ func (n *Node) HasObsoleteSummaries(ctx context.Context, log Log) (bool, error) 
 	return len(ids) > 0, err
 }
 
-// Count is [store.Summaries.Count] without the confidential cases. Every shared total comes from here.
+// Count is [store.Summaries.Count] without the confidential and the [store.Uncounted] cases. Every shared total comes
+// from here.
 //
 // It groups by Found as well, so a group may occur more than once. By procedure alone, that would take the largest
 // of the stored groupings; there it goes by the procedures' names, as long as these tell such cases apart.
@@ -231,7 +232,7 @@ func (n *Node) Count(ctx context.Context, districts []string, now time.Time, by 
 	all, err = n.Store.Count(ctx, districts, now, by)
 	for district, counts := range all {
 		all[district] = slices.DeleteFunc(counts, func(c store.Count) bool {
-			return c.IsConfidential() || !by.Found && slices.Contains(confidential, c.Procedure)
+			return !c.IsShared() || !by.Found && slices.Contains(confidential, c.Procedure)
 		})
 	}
 	return all, err
@@ -252,15 +253,16 @@ func (n *Node) FreshSummaries(ctx context.Context, state *register.State, now ti
 	if len(failed) > 0 {
 		return nil, errs.join()
 	}
-	return slices.DeleteFunc(rows, func(s store.Summary) bool { return s.Group().IsConfidential() }), nil
+	return slices.DeleteFunc(rows, func(s store.Summary) bool { return !s.Group().IsShared() }), nil
 }
 
-// buildSummaries builds the summaries of cases, in order, and returns the cases for which it
-// has none. Every failure is added to errs.
+// buildSummaries builds the summaries of cases and of the voided cases that they replace, sorted by id. It also returns
+// the cases for which it has none. Every failure is added to errs.
 func (n *Node) buildSummaries(
 	ctx context.Context, state *register.State, ids []uuid.UUID, now time.Time, errs *errorList,
 ) (rows []store.Summary, failed []uuid.UUID) {
 	rows = make([]store.Summary, 0, len(ids))
+	var replaced []uuid.UUID
 	for page := range slices.Chunk(ids, readerPage) {
 		journals, pageErr := n.Store.Journals(ctx, state.District, page)
 		if errors.Is(pageErr, store.ErrCorrupt) && len(page) > 1 { // each is read alone, so that only the corrupt one suffers
@@ -271,9 +273,13 @@ func (n *Node) buildSummaries(
 			continue
 		}
 		for i, id := range page {
+			var c *casefile.Case
 			row, err := store.Summary{}, pageErr
 			if err == nil {
-				row, err = n.summaryOf(ctx, state, id, journals[i], now)
+				row, c, err = n.summaryOf(ctx, state, id, journals[i], now)
+			}
+			if err == nil && finding.ReplacementBy(c) != finding.NotReplaced {
+				replaced = append(replaced, CaseKey(c.District, c.Follows).Case)
 			}
 			if err != nil {
 				errs.add(fmt.Errorf("summary of case %s: %w", id, err))
@@ -288,7 +294,18 @@ func (n *Node) buildSummaries(
 			rows = append(rows, row)
 		}
 	}
-	return rows, failed
+	for _, id := range replaced {
+		// If this fails, as it does for a case of another district, the summary is renewed at its RefreshAt.
+		journals, err := n.Store.Journals(ctx, state.District, []uuid.UUID{id})
+		if err != nil {
+			continue
+		}
+		if row, _, err := n.summaryOf(ctx, state, id, journals[0], now); err == nil {
+			rows = append(rows, row)
+		}
+	}
+	slices.SortStableFunc(rows, func(a, b store.Summary) int { return compareIDs(a.Case, b.Case) })
+	return slices.CompactFunc(rows, func(a, b store.Summary) bool { return a.Case == b.Case }), failed
 }
 
 // provisionalSummary builds the summary of a case with a corrupt journal from its row, so that
@@ -304,47 +321,49 @@ func (n *Node) provisionalSummary(ctx context.Context, state *register.State, id
 	return row, err
 }
 
-// summaryOf builds the summary of a case from its journal, as of an instant.
-func (n *Node) summaryOf(ctx context.Context, state *register.State, id uuid.UUID, records []store.Record, now time.Time) (_ store.Summary, err error) {
+// summaryOf builds the summary of a case from its journal, as of an instant. It also returns the case.
+func (n *Node) summaryOf(ctx context.Context, state *register.State, id uuid.UUID, records []store.Record, now time.Time) (_ store.Summary, _ *casefile.Case, err error) {
 	if len(records) == 0 {
-		return store.Summary{}, store.ErrNotFound
+		return store.Summary{}, nil, store.ErrNotFound
 	}
 	c := emptyCase(store.Key{District: state.District, Case: id})
 	entries := make([]casefile.Entry, len(records))
 	for i, rec := range records {
 		if entries[i], err = record.DecodeEntry(rec); err != nil {
-			return store.Summary{}, err
+			return store.Summary{}, nil, err
 		}
 		if err := casefile.Apply(c, &entries[i]); err != nil {
-			return store.Summary{}, &store.CorruptError{District: state.District, Case: id, Seq: rec.Seq, Why: journal.Unreadable(err)}
+			return store.Summary{}, nil, &store.CorruptError{District: state.District, Case: id, Seq: rec.Seq, Why: journal.Unreadable(err)}
 		}
 	}
 	m, err := n.Machines.Get(ctx, c.Identity)
 	if err != nil {
-		return store.Summary{}, err
+		return store.Summary{}, nil, err
 	}
 	former, err := n.Machines.Former(ctx, c)
 	if err != nil {
-		return store.Summary{}, err
+		return store.Summary{}, nil, err
 	}
 	now = calendar.Later(now, c.At)
 	h, err := history.Of(state, m, entries, now, former...)
 	if err != nil {
-		return store.Summary{}, err
+		return store.Summary{}, nil, err
 	}
 	found, next := finding.FindWithNext(state, h)
-	switch isReplaced, err := n.IsReplaced(ctx, state, c); {
-	case err != nil:
-		return store.Summary{}, err
-	case isReplaced:
-		found = finding.Replaced(found)
+	replacement, err := n.ReplacementOf(ctx, state, c)
+	if err != nil {
+		return store.Summary{}, nil, err
 	}
-	row, err := record.FullSummary(state, m, c, h, found)
-	if row.Edition, row.RefreshAt = record.SummaryEdition(state), next; !c.Ended() {
+	row, err := record.FullSummary(state, m, c, h, found, replacement)
+	row.Edition, row.RefreshAt = record.SummaryEdition(state), next
+	// A replacement in the district that continues this one changes the summary without an entry in this log.
+	isLateVoid := c.Voided && finding.RowOf(h, finding.NotReplaced, time.Time{}, now).IsCounted()
+	isProvisional := isLateVoid || slices.ContainsFunc(found, func(f finding.Finding) bool { return f.UntilReplaced })
+	switch {
+	case isProvisional && c.MayBeReplaced(state.LatestCalendar(), now):
+		row.RefreshAt = now.Add(renewalInterval)
+	case !c.Ended(), isLateVoid && replacement != finding.NotReplaced:
 		row.RefreshAt = calendar.Sooner(now.Add(summaryLife), next)
 	}
-	if slices.ContainsFunc(found, func(f finding.Finding) bool { return f.UntilReplaced }) && c.MayBeReplaced(state.LatestCalendar(), now) {
-		row.RefreshAt = now.Add(renewalInterval)
-	}
-	return row, err
+	return row, c, err
 }

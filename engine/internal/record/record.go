@@ -73,6 +73,8 @@ func Summary(m *procedure.Machine, c *casefile.Case) (store.Summary, error) {
 	}
 	if m.Confidential {
 		s.Found = store.ConfidentialMark
+	} else if c.Parent.Case != "" {
+		s.Found = store.ChildMark
 	}
 	var err error
 	s.Case, err = uuid.Parse(c.ID)

@@ -3,6 +3,7 @@ package record
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
@@ -15,7 +16,7 @@ import (
 // LowestSummaryEdition is the lowest edition that this program writes; no query believes a summary below it. Its high
 // bits are the version of [FullSummary] and of the detectors. A program with a newer one rebuilds all summaries, while
 // work goes on.
-const LowestSummaryEdition = 7 << 40
+const LowestSummaryEdition = 8 << 40
 
 // SummaryEdition returns the edition of a district's summaries. A corrected calendar raises it,
 // because it may refute findings.
@@ -29,11 +30,20 @@ const AwaitsHead = "?"
 
 // FullSummary is [Summary] with the fields that need the history of c and its findings. It sets all but Edition and
 // RefreshAt. Nodes store its result and audits compare with it, so a new field belongs here or in Summary.
-func FullSummary(state *register.State, m *procedure.Machine, c *casefile.Case, h *history.History, found []finding.Finding) (store.Summary, error) {
+func FullSummary(
+	state *register.State, m *procedure.Machine, c *casefile.Case, h *history.History, found []finding.Finding, replacement finding.Replacement,
+) (store.Summary, error) {
+	if replacement != finding.NotReplaced {
+		found = finding.Replaced(slices.Clone(found))
+	}
 	row, err := Summary(m, c)
 	row.Found = strings.TrimSpace(row.Found + " " + indicatorIDs(found))
 	row.AwaitsAnswerFrom = awaitedParties(state, h, found)
-	if x := finding.SettlementOf(h); !x.At.IsZero() {
+	counted := finding.RowOf(h, replacement, time.Time{}, h.Until)
+	if !counted.IsCounted() {
+		row.Outcome = store.Uncounted
+	}
+	if x := counted.Result; !x.At.IsZero() {
 		row.Settled = x.At
 		row.SettledLate = x.IsLate
 		row.Month = x.Month + " " + x.Unit

@@ -43,8 +43,8 @@ type Source interface {
 	Summarised(district string) (Summarised, error)
 	// CountSummaries returns the stored count of a district's summaries.
 	CountSummaries(district string) (int64, error)
-	// IsReplaced reports whether another case counts from the receipt of a voided one.
-	IsReplaced(state *register.State, c *casefile.Case) (bool, error)
+	// ReplacementOf reports whether another case counts from the receipt of a voided one.
+	ReplacementOf(state *register.State, c *casefile.Case) (finding.Replacement, error)
 	// Names returns the items with the names of a district's officers.
 	Names(district string) ([]store.Item, error)
 	// HasRegisterGrown reports whether a register has grown since the audit began, so that what was read

@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/journal"
@@ -41,12 +42,12 @@ type caseAudit struct {
 	predecessor casefile.Predecessor                     // as its own journal describes it
 	acts        []act                                    // that the verdict must list
 
-	summary    store.Summary     // rebuilt, as of now
-	recounts   []history.Recount // as of now, even if their entries are not written yet
-	isReplaced bool
-	isListed   bool // it has a stored summary
-	isReworded bool // a wording that it names is not stored
-	isComplete bool // it has passed all checks
+	summary     store.Summary     // rebuilt, as of now
+	recounts    []history.Recount // as of now, even if their entries are not written yet
+	replacement finding.Replacement
+	isListed    bool // it has a stored summary
+	isReworded  bool // a wording that it names is not stored
+	isComplete  bool // it has passed all checks
 
 	// For the verdict.
 	outOfPlace  error         // see districtScope.misplaced

@@ -44,16 +44,16 @@ func (a *audit) readSummaryCursors() (err error) {
 // rebuildSummary computes the summary that the case has now.
 func (ca *caseAudit) rebuildSummary() (err error) {
 	if ca.c.Voided {
-		if ca.isReplaced, err = ca.IsReplaced(ca.state, ca.c); err != nil {
+		if ca.replacement, err = ca.ReplacementOf(ca.state, ca.c); err != nil {
 			return ca.attribute(err, ca.id, ca.c.Seq)
 		}
 	}
-	ca.summary, err = ca.summaryAt(ca.c.Seq, ca.now, ca.isReplaced)
+	ca.summary, err = ca.summaryAt(ca.c.Seq, ca.now, ca.replacement)
 	return err
 }
 
 // summaryAt returns the summary that a node would write at an instant for the first seq entries.
-func (ca *caseAudit) summaryAt(seq int64, at time.Time, isReplaced bool) (row store.Summary, err error) {
+func (ca *caseAudit) summaryAt(seq int64, at time.Time, replacement finding.Replacement) (row store.Summary, err error) {
 	c := ca.c
 	m := ca.m
 	former := ca.former
@@ -69,11 +69,10 @@ func (ca *caseAudit) summaryAt(seq int64, at time.Time, isReplaced bool) (row st
 		if seq == ca.c.Seq && at.Equal(ca.now) {
 			ca.recounts = h.Recounts
 		}
-		found := finding.Find(ca.state, h, false)
-		if isReplaced && c.Voided {
-			found = finding.Replaced(found)
+		if !c.Voided {
+			replacement = finding.NotReplaced
 		}
-		row, err = record.FullSummary(ca.state, m, c, h, found)
+		row, err = record.FullSummary(ca.state, m, c, h, finding.Find(ca.state, h, false), replacement)
 	}
 	if err != nil {
 		return row, ca.discrepancy(seq, journal.Unreadable(err))
@@ -117,6 +116,7 @@ func (ca *caseAudit) auditEarlierSummary(got store.Summary) error {
 	if got.Edition > record.SummaryEdition(ca.state) {
 		got.RefreshAt = time.Time{} // no node renews such a summary
 	}
+	isRenewedSoon := !got.RefreshAt.IsZero() && got.RefreshAt.Sub(until) <= maxSummaryLag
 	if !got.RefreshAt.IsZero() && !got.RefreshAt.After(until) {
 		until = got.RefreshAt.Add(-calendar.Tick)
 	}
@@ -127,14 +127,14 @@ func (ca *caseAudit) auditEarlierSummary(got store.Summary) error {
 			instants = append(instants, r.At)
 		}
 	}
-	replaced := []bool{ca.isReplaced}
-	if ca.isReplaced && !got.RefreshAt.IsZero() {
-		replaced = append(replaced, false)
+	replacements := []finding.Replacement{ca.replacement}
+	if ca.replacement != finding.NotReplaced && isRenewedSoon { // the other case may have been opened, dropped or reopened since
+		replacements = append(replacements, finding.NotReplaced, finding.ReplacementDropped, finding.ReplacementCounts)
 	}
 	var why i18n.Text
 	for _, at := range slices.CompactFunc(instants, time.Time.Equal) {
-		for _, isReplaced := range replaced {
-			want, err := ca.summaryAt(got.Seq, at, isReplaced)
+		for _, replacement := range replacements {
+			want, err := ca.summaryAt(got.Seq, at, replacement)
 			if err != nil || difference(got, want).IsZero() {
 				return err
 			}
@@ -173,13 +173,14 @@ func (ca *caseAudit) wrongSummary(why i18n.Text) error {
 	return failed(view.CheckSummary, ca.discrepancy(ca.c.Seq, inLists(why)))
 }
 
-// noteFigures adds the case to the figures of its district. Like every shared total, they omit a confidential case.
+// noteFigures adds the case to the figures of its district. Like every shared total, they omit a confidential or
+// uncounted case.
 func (ca *caseAudit) noteFigures() {
 	if ca.isListed {
 		ca.listed++
 	}
 	s, f := &ca.summary, &ca.figures
-	if ca.m.Confidential {
+	if !s.Group().IsShared() {
 		return
 	}
 	count := func(n *int64, is bool) {
@@ -187,8 +188,9 @@ func (ca *caseAudit) noteFigures() {
 			*n++
 		}
 	}
-	f.Cases++
-	count(&f.Open, s.Outcome == "")
+	isApplication := !s.Group().IsChild()
+	count(&f.Cases, isApplication)
+	count(&f.Open, isApplication && s.Outcome == "")
 	count(&f.Overdue, !s.Late.IsZero() && s.Late.Before(ca.now))
 	count(&f.InLoop, s.Outcome == "" && slices.ContainsFunc(strings.Fields(s.Found), finding.IsLoop))
 	count(&f.Settled, !s.Settled.IsZero())

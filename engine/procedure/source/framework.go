@@ -24,7 +24,6 @@ import (
 //	    with: {returns: 2, turns: 1, worked: 3}
 //	    says: "{units}: {count} lần | {units}: {count} times"
 //	    severity: serious             # serious, warning, note, praise
-//	    weight: 3
 //	    measures: [W16]
 //	  on-time:
 //	    title: Đúng hạn | On time

@@ -1,0 +1,133 @@
+package city_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/cmd/internal/city"
+	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// balance is a line of the periodic report.
+type balance struct{ carried, received, onTime, late, dropped, remaining, overdue int }
+
+func balanceOf(rows []view.CaseRow) (b balance) {
+	count := func(n *int, is bool) {
+		if is {
+			*n++
+		}
+	}
+	for _, r := range rows {
+		count(&b.carried, r.IsCarriedOver)
+		count(&b.received, r.IsNew)
+		count(&b.onTime, r.IsSettled && !r.IsLate)
+		count(&b.late, r.IsLate)
+		count(&b.dropped, r.IsDropped)
+		count(&b.remaining, r.IsRemaining)
+		count(&b.overdue, r.IsOverdue)
+	}
+	return b
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// checkMonth compares a district's report, overview and workbook rows for one month.
+func checkMonth(t *testing.T, client report.Client, month view.Period) (balance, view.DistrictReport) {
+	first, last, _ := month.Dates()
+	doc, err := client.Report(t.Context(), view.ReportQuery{From: first.String(), To: last.String()})
+	must(t, err)
+	overview, err := client.Overview(t.Context(), report.OverviewQuery{Period: month, Rows: true})
+	must(t, err)
+
+	d := doc.Districts[0]
+	x := d.Cases.Due
+	b := balance{d.Cases.Carried, d.Cases.New, x.Early + x.InTime, x.Late, x.Unlimited + x.Stopped, x.Open(), doc.Ranking[0].Late}
+	if b.carried+b.received != b.onTime+b.late+b.dropped+b.remaining {
+		t.Errorf("%s, %s does not balance: %+v", d.District, month, b)
+	}
+	if rows := balanceOf(overview.Rows); rows != b {
+		t.Errorf("%s, %s: the workbook has %+v, the report %+v", d.District, month, rows, b)
+	}
+	if n := overview.Total(); n.OnTime != b.onTime || n.Late() != b.late || n.Overdue != b.overdue {
+		t.Errorf("%s, %s: the overview has %+v, the report %+v", d.District, month, n, b)
+	}
+	if !slices.Equal(overview.Praised, d.Praised) {
+		t.Errorf("%s, %s: the overview praises %q, the report %q", d.District, month, overview.Praised, d.Praised)
+	}
+	for _, id := range []string{"on-time", "on-time-received", "progress-766", "one-door-9"} {
+		is := func(r view.Reading) bool { return r.Indicator == id }
+		if slices.ContainsFunc(d.Readings, is) || !slices.ContainsFunc(overview.Readings, is) {
+			t.Errorf("%s, %s: %s must be in the workbook only", d.District, month, id)
+		}
+	}
+	return b, d
+}
+
+// Reports, overviews, workbooks and the audit agree in a city with voids, reopenings, child cases and mergers, and each
+// month carries over what remained of the one before.
+func TestEveryOutputHasTheSameCounts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("SKIPPED: -short builds no large city")
+	}
+	ctx := t.Context()
+	st := memory.New(memory.Config{Virtual: true})
+	files := slices.Concat(samples(t), []city.File{city.ScenarioDistrict()}, city.DisruptedDistricts())
+	town, err := city.New(ctx, city.Config{Store: st, Procedures: city.World, Seed: 21, Weeks: 6, Rate: 30}, files)
+	must(t, err)
+	_, err = town.Run(ctx)
+	must(t, err)
+	must(t, town.Engine.RunOnce(ctx))
+	overview, err := report.For(town.Engine.Operator()).Overview(ctx, report.OverviewQuery{})
+	must(t, err)
+
+	var want view.AuditFigures
+	var voided, reopened int
+	for _, district := range overview.Districts {
+		var remaining, received, children int
+		for _, month := range []view.Period{"2026-10", "2026-11", "2026-12", "2027-01"} {
+			b, d := checkMonth(t, report.For(town.Engine.Operator().Within(district.District)), month)
+			if b.carried != remaining {
+				t.Errorf("%s, %s: %d cases are carried over, but %d remained", d.District, month, b.carried, remaining)
+			}
+			remaining = b.remaining
+			received += b.received
+			children += d.Children.New
+			want.Settled += int64(b.onTime + b.late)
+			want.OnTime += int64(b.onTime)
+			for _, unit := range d.Corrections {
+				voided += unit.Voided
+				reopened += unit.Reopened
+			}
+		}
+		if district.Cases != received || district.Children != children {
+			t.Errorf("the reports have %d applications and %d child cases, the overview %+v", received, children, district)
+		}
+		want.Cases += int64(received)
+		want.Overdue += int64(district.Overdue)
+	}
+
+	verdict, err := audit.Store(ctx, st, nil)
+	must(t, err)
+	var got view.AuditFigures
+	for _, f := range verdict.Figures {
+		got.Cases += f.Cases
+		got.Overdue += f.Overdue
+		got.Settled += f.Settled
+		got.OnTime += f.OnTime
+	}
+	if !verdict.OK || got != want {
+		t.Errorf("%s\nthe audit has %+v, the reports %+v", verdict.Verdict.EN, got, want)
+	}
+	merged := len(verdict.Figures) - len(overview.Districts)
+	if children := overview.Total().Children; min(voided, reopened, children, merged) == 0 {
+		t.Errorf("the city proves too little: %d voids, %d reopenings, %d child cases, %d merged districts", voided, reopened, children, merged)
+	}
+}

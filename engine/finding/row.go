@@ -1,0 +1,171 @@
+package finding
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/history"
+)
+
+// Row is how one case counts in a period. Reports, workbooks and audits add up rows, and a stored summary caches one.
+type Row struct {
+	Flow
+	// IsChild marks a case that another case opened. Child cases are counted apart from applications, because many
+	// quick answers would make any rate look good.
+	IsChild bool
+	// IsOverdue reports whether an office is late at the end of the history, whatever the period.
+	IsOverdue bool
+	// Result is zero unless the case is an application that was settled in the period under a time limit.
+	Result Settlement
+
+	first, due, promised verdict // by each due date, at the end of the period
+	isAbandoned          bool    // it ended without being granted or refused
+	requests             int     // for a supplement
+
+	worked time.Duration // from receipt to result
+	age    int           // of a remaining case in working days, or -1 if the calendar cannot tell
+}
+
+// Flow places a case in the balance of a period: carried over + new = settled + dropped + remaining. A case is in one
+// term on each side, or in none.
+type Flow struct {
+	IsCarriedOver, IsNew bool // received before the period, or in it
+	IsSettled, IsLate    bool // a result under a time limit; a case that is abandoned when already late counts as one
+	IsDropped            bool // ended otherwise, such as by a withdrawal or without a time limit
+	IsRemaining          bool // not decided by the end of the period
+}
+
+// IsCounted reports whether the case is in the balance of the period.
+func (f Flow) IsCounted() bool { return f.IsCarriedOver || f.IsNew }
+
+// FlowOf places a case in the period between from and to, both inclusive. ended is zero while an office owes work, and
+// result is zero if the case ended otherwise than by a result under a time limit.
+func FlowOf(received, ended time.Time, result Settlement, from, to time.Time) Flow {
+	isRemaining := ended.IsZero() || ended.After(to)
+	if isRemaining && received.After(to) || !isRemaining && ended.Before(from) {
+		return Flow{}
+	}
+	f := Flow{IsCarriedOver: received.Before(from), IsNew: !received.Before(from)}
+	switch {
+	case isRemaining:
+		f.IsRemaining = true
+	case result.At.IsZero():
+		f.IsDropped = true
+	default:
+		f.IsSettled = true
+		f.IsLate = result.IsLate
+	}
+	return f
+}
+
+// RowOf counts a case in the period between from and to, both inclusive. The history reaches up to the present, even if
+// the period is past. A case that is voided, reopened or given an earlier receipt is therefore corrected in every
+// period, and what remains of one period is what the next carries over.
+//
+// A voided case has the zero row unless it was already late. A late one has the zero row only if it duplicates another
+// case, or if its replacement counts in its place.
+func RowOf(h *History, replacement Replacement, from, to time.Time) Row {
+	c := h.Case
+	final := judge(h, dueInForce, h.Until)
+	if c.Voided && (final != endedLate || isDuplicate(h) || replacement == ReplacementCounts) {
+		return Row{}
+	}
+	var result Settlement
+	if final == endedLate || final != unlimited && isAnswered(c) {
+		result = Settlement{At: h.Settled, IsLate: final == endedLate}
+	}
+	r := Row{
+		Flow:    FlowOf(c.Arrived, h.Settled, result, from, to),
+		IsChild: c.Parent.Case != "", IsOverdue: c.IsOverdue(h.Machine),
+	}
+	if r.IsSettled && !r.IsChild {
+		r.Result = settlementOf(h, r.IsLate)
+	}
+	switch {
+	case r.IsRemaining:
+		r.measureRemaining(h, calendar.Sooner(to, h.Until))
+	case r.IsCounted():
+		r.measureEnded(h)
+	}
+	return r
+}
+
+// measure judges the case by each of its due dates, as it stood at a given time.
+func (r *Row) measure(h *History, at time.Time) {
+	r.first = judge(h, firstDue, at)
+	r.due = judge(h, dueInForce, at)
+	r.promised = judge(h, promisedDue, at)
+	for i := range h.Entries {
+		if e := &h.Entries[i]; e.RequestsSupplement() && !e.At.After(at) {
+			r.requests++
+		}
+	}
+}
+
+func (r *Row) measureRemaining(h *History, at time.Time) {
+	r.measure(h, at)
+	if missedFirstDueBeforeRecount(h, at) {
+		r.first = endedLate
+	}
+	days, err := h.Calendar.OpenDays(h.Case.Received(), at)
+	if err != nil {
+		days = -1
+	}
+	r.age = days
+}
+
+// missedFirstDueBeforeRecount reports whether a running clock was past its first due date at a given time, and the
+// calendar was corrected later. Such a correction does not improve a past figure by the first due date.
+func missedFirstDueBeforeRecount(h *History, at time.Time) bool {
+	i := slices.IndexFunc(h.Entries, func(e history.Entry) bool { return e.Kind == casefile.Recomputed && e.At.After(at) })
+	return i >= 0 && slices.ContainsFunc(h.Entries[i].Before.Clocks, func(k casefile.Timer) bool {
+		return k.Active && !k.FirstDue.IsZero() && at.After(k.FirstDue)
+	})
+}
+
+func (r *Row) measureEnded(h *History) {
+	r.measure(h, h.Until)
+	if isAnswered(h.Case) {
+		r.worked = h.Calendar.Between(h.Case.Arrived, h.Settled)
+		return
+	}
+	// An abandoned case has one verdict for all due dates, but a closure that is entered afterwards does not improve
+	// the figure by the first.
+	r.isAbandoned = true
+	r.first, r.promised = r.due, r.due
+	if hasRecountedClock(h) {
+		r.first = endedLate
+	}
+}
+
+// isDuplicate reports whether a case was voided as the duplicate of another.
+func isDuplicate(h *History) bool {
+	return slices.ContainsFunc(h.Entries, func(e history.Entry) bool { return e.Kind == casefile.Voided && e.Correction.Twin != "" })
+}
+
+// Replacement says whether another case counts from the receipt of a voided one, which the voided case's own journal
+// cannot show. If there are several such cases, the greatest value applies.
+type Replacement uint8
+
+const (
+	// NotReplaced means that there is no such case.
+	NotReplaced Replacement = iota
+	// ReplacementDropped means that the other case was withdrawn or voided within its time limit. It does not count in
+	// place of the voided case, or any lateness could be thrown away with it.
+	ReplacementDropped
+	// ReplacementCounts means that the other case counts in place of the voided one.
+	ReplacementCounts
+)
+
+// ReplacementBy returns what c means for the case that it follows.
+func ReplacementBy(c *casefile.Case) Replacement {
+	switch {
+	case c.Predecessor.Receipt.IsZero():
+		return NotReplaced
+	case isAnswered(c), slices.ContainsFunc(c.Clocks, func(k casefile.Timer) bool { return k.WasLate() }):
+		return ReplacementCounts
+	}
+	return ReplacementDropped
+}
