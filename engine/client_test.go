@@ -288,7 +288,7 @@ func (p *probed) questions() []question {
 		}},
 		{"Audit, of a case", ofCase, func(ctx ctx, c client, ref string) (any, error) { return audit.For(c).Audit(ctx, ref) }},
 		{"Inspect", 0, func(ctx ctx, c client, _ string) (any, error) {
-			return report.For(c).Inspect(ctx, view.InspectionQuery{Finding: "overdue-step"})
+			return report.For(c).Inspect(ctx, view.InspectionQuery{Finding: "idle"})
 		}},
 		{"Inspect, between two units", 0, func(ctx ctx, c client, _ string) (any, error) {
 			return report.For(c).Inspect(ctx, view.InspectionQuery{Between: [2]string{"desk", "office"}, Designed: true})

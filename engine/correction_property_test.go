@@ -126,6 +126,7 @@ func (w *erring) work(id string) {
 // correct asks for a correction or answers the request, and checks that no lateness is lost by it.
 func (w *erring) correct(id string) {
 	late, counted := w.lateness()
+	steps := lateSteps(w.report())
 	before := w.Row("ward", id)
 	isAnswer := func(event string) bool { return event == engine.Confirm || event == engine.Decline }
 	if before.Pending == nil {
@@ -141,13 +142,24 @@ func (w *erring) correct(id string) {
 	}
 	after := w.Row("ward", id)
 	still, countedNow := w.lateness()
+	// A voided twin counts nowhere, and a reopened case meets the closures declared since its end.
+	mayVanish := (after.Voided || after.Calendar != before.Calendar) && countedNow > counted
+	if lateSteps(w.report()) < steps && !mayVanish {
+		w.r.Fatalf("a late step vanished from the report: %s", EntryKinds(w.Entries("ward", id)))
+	}
 	for _, x := range late {
-		// A voided twin counts nowhere, and a reopened case meets the closures declared since its end.
-		mayVanish := strings.HasPrefix(x, id) && (after.Voided || after.Calendar != before.Calendar) && countedNow > counted
-		if !slices.Contains(still, x) && !mayVanish {
+		if !slices.Contains(still, x) && !(mayVanish && strings.HasPrefix(x, id)) {
 			w.r.Fatalf("%s vanished from the report: %s", x, EntryKinds(w.Entries("ward", id)))
 		}
 	}
+}
+
+// lateSteps returns the number of late steps of all units.
+func lateSteps(d view.DistrictReport) (n int) {
+	for _, u := range d.Units {
+		n += u.Late
+	}
+	return n
 }
 
 func (w *erring) report() view.DistrictReport {
@@ -156,12 +168,12 @@ func (w *erring) report() view.DistrictReport {
 	return doc.Districts[0]
 }
 
-// lateness returns the overdue entries that the report shows, and how many corrections it counts.
+// lateness returns the overdue cases that the report shows, and how many corrections it counts.
 func (w *erring) lateness() (late []string, corrections int) {
 	report := w.report()
 	for _, f := range report.Findings {
-		if f.Indicator == "overdue" || f.Indicator == "overdue-step" {
-			late = append(late, fmt.Sprint(f.Case, " ", f.Indicator, " ", slices.Max(f.Entries)))
+		if f.Indicator == "overdue" {
+			late = append(late, fmt.Sprint(f.Case, " ", f.Indicator))
 		}
 	}
 	for _, u := range report.Corrections {

@@ -84,7 +84,7 @@
 //  3. Someone always holds it. Every open case has one holder, one duty, and either one
 //     due time or one stated wait.
 //  4. Owner is not actor. A case returns to its last officer, and only a claim or an
-//     assignment locks it.
+//     assignment locks it. Time is charged to whoever used it, and an act to whoever did it.
 //  5. A statement is a function of the journal. Findings, due dates, counts and lists depend only
 //     on the journal, the register and a time, so every caller gets the same answer at any time. A
 //     refuted finding is no longer reported. When or whether timers were processed makes no

@@ -135,14 +135,21 @@ func TestTheDelayOfAnOutsideBodyCountsForNoUnit(t *testing.T) {
 
 func TestAFaultyTableAccusesNobodyWhoKeptThePublishedTime(t *testing.T) {
 	for total, isExcused := range map[string]bool{"10 ngày": false, "9 ngày": true} {
-		c := openBees(t, testcity.Replaced(beesFile, "10 ngày", total))
-		opened := c.now
-		c.now = c.read().StepDue.Add(time.Minute)
-		if !c.read().Overdue || (len(c.found("overdue-step")) == 0) != isExcused {
-			t.Errorf("%s, after the allowed time: overdue %v, findings %q", total, c.read().Overdue, c.found("overdue-step"))
-		}
-		if c.now = opened.AddDate(0, 0, 7); len(c.found("overdue-step")) != 1 {
-			t.Errorf("%s, after the published time: findings %q", total, c.found("overdue-step"))
+		for _, keepsPublished := range []bool{true, false} {
+			c := openBees(t, testcity.Replaced(beesFile, "10 ngày", total))
+			opened := c.now
+			c.now = c.read().StepDue.Add(time.Minute)
+			if !c.read().Overdue {
+				t.Errorf("%s: not overdue after the allowed time", total)
+			}
+			if !keepsPublished {
+				c.now = opened.AddDate(0, 0, 7)
+			}
+			c.do("chi", "examine", engine.Command{})
+			c.now = opened.AddDate(0, 0, 11) // the total runs out with the outside body
+			if found := c.found("overdue"); (len(found) == 0) != (isExcused && keepsPublished) {
+				t.Errorf("%s, published time kept %v: findings %q", total, keepsPublished, found)
+			}
 		}
 	}
 }

@@ -253,8 +253,8 @@ func TestAReturnCancelsLaterMovesSlipsAndChildren(t *testing.T) {
 	f.do("", engine.Command{Event: "sign", Actor: "chi", At: march(5, 16)})
 	f.inChild(3, "agree", march(6, 9))
 	f.want("collect", "child_ended moved")
-	if found := f.CaseOf("ward", f.id).Findings; len(found) == 0 || found[0].Indicator != "overdue-step" || found[0].Parties[0].Unit != "office" {
-		t.Errorf("the late signature is forgotten: %+v", found)
+	if d := f.WardReport(view.ReportQuery{}); !slices.ContainsFunc(d.Units, func(u view.UnitReport) bool { return u.Unit == "office" && u.Late == 1 }) {
+		t.Errorf("the late signature is forgotten: %+v", d.Units)
 	}
 	f.CheckAudit()
 }

@@ -186,7 +186,7 @@ func TestACaseEndedByMistakeIsReopened(t *testing.T) {
 	if v.Values["name"] != "Trần Thị C" {
 		t.Errorf("the correction is lost: %v", v.Values)
 	}
-	wantBlame(c, id, "overdue held desk", "overdue-step held desk", "reopened held desk")
+	wantBlame(c, id, "overdue held desk", "reopened held desk")
 	c.MustDo(id, "sign", "chi", march(9, 10))
 	Must(t, c.Advance(t.Context(), march(10, 9)))
 	report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{})
@@ -236,7 +236,7 @@ func TestALapseIsCancelledIfTheApplicantCameInTime(t *testing.T) {
 	if got := EntryKinds(c.Entries("ward", id)); !strings.HasSuffix(got, "reopened lifted supplied") {
 		t.Fatalf("journal: %s", got)
 	}
-	wantBlame(c, id, "answered-untouched held desk", "reopened received desk")
+	wantBlame(c, id, "idle held desk", "reopened received desk")
 	if got := fmt.Sprint(c.CaseOf("ward", id).Findings); !strings.Contains(got, "closed by an automatic move") {
 		t.Errorf("the finding says: %s", got)
 	}
@@ -315,11 +315,6 @@ func TestAGapExcusesOnlyWhatItCaused(t *testing.T) {
 		c.MustDo(id, "sign", "chi", march(5, 10))
 		report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{})
 		Must(t, err)
-		for _, f := range report.Districts[0].Findings {
-			if f.Indicator == "overdue-step" && f.Parties[0].Unit != unit {
-				t.Errorf("the step is put on %s, not on %s", f.Parties[0].Unit, unit)
-			}
-		}
 		for _, u := range report.Districts[0].Units {
 			if (u.Late == 1) != (u.Unit == unit) {
 				t.Errorf("%s has %d late steps, and %s was late", u.Unit, u.Late, unit)

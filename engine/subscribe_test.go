@@ -46,8 +46,10 @@ func TestASubscriptionStartsNowAndMissesNothing(t *testing.T) {
 	b = up.Subscribe("mail", nil)
 	Must(t, up.Advance(ctx, Monday.AddDate(0, 0, 2)))
 	b.Want(t, later.Case, "opened expired")
-	expired := b.Want(t, id, "corrected expired")[1]
-	if !slices.ContainsFunc(expired.Findings, func(f view.Finding) bool { return f.Indicator == "overdue-step" }) {
+	b.Want(t, id, "corrected expired")
+	Must(t, up.Advance(ctx, Monday.AddDate(0, 0, 8)))
+	expired := b.Want(t, id, "corrected expired expired")[2]
+	if !slices.ContainsFunc(expired.Findings, func(f view.Finding) bool { return f.Indicator == "overdue" }) {
 		t.Errorf("the expiry proves %+v", expired.Findings)
 	}
 	if text, _ := json.Marshal(b.Events); strings.Contains(string(text), "Trần") || strings.Contains(string(text), "Lê") {

@@ -193,7 +193,11 @@ func (p *reportPrinter) accounts(d *view.DistrictReport) {
 			FormatHours(fromSeconds(x.Watched)), FormatHours(fromSeconds(x.Others)), share, mark)
 	}
 	for _, x := range d.Accounts {
-		row(x, textIf(x.Overdue, p.Say("overdue")))
+		mark := textIf(x.Overdue, p.Say("overdue, not their delay"))
+		if x.Responsible {
+			mark = p.Say("overdue, their delay")
+		}
+		row(x, mark)
 		sum.Worked = sum.Worked + x.Worked
 		sum.Watched = sum.Watched + x.Watched
 		sum.Others = sum.Others + x.Others

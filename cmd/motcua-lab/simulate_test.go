@@ -227,7 +227,7 @@ func TestSimulatedScenarioAlone(t *testing.T) {
 	if testing.Short() {
 		t.Skip("SKIPPED: -short builds no large city")
 	}
-	one := simulation(t, 1, func(s *simulate) { s.weeks, s.only = 4, "late-pass" })
+	one := simulation(t, 1, func(s *simulate) { s.weeks, s.only = 4, "overdue" })
 	if len(one.card.scores) != 1 || one.card.scores[0].Planted < 5 || one.card.scores[0].Controls < 5 {
 		t.Errorf("%+v", one.card.scores)
 	}

@@ -134,7 +134,7 @@ func TestTheOfficeThatWasAskedAnswersForItsOwnDelay(t *testing.T) {
 		}
 	}
 	blamesAsker := slices.ContainsFunc(found, func(f string) bool { return strings.Contains(f, " desk:") })
-	if blamesAsker || !slices.Contains(found, "late-reply streets: "+title) {
+	if blamesAsker || !slices.Contains(found, "overdue streets: "+title) {
 		t.Errorf("findings:\n%s", strings.Join(found, "\n"))
 	}
 }
@@ -238,5 +238,26 @@ func TestATrialOpensTheOpinionsOfADraft(t *testing.T) {
 	_, tunnels := askOpinions(trial, trial.Open("").Case)
 	if v := trial.CaseOf("ward", tunnels); v.State != "asked" || v.Holder.Unit != "trial-tunnels" {
 		t.Errorf("the request is in %s at %+v", v.State, v.Holder)
+	}
+}
+
+// The roads office has one day, and the permit's clock runs out while it is silent.
+func TestAWaitForARequestIsChargedToTheOfficeThatWasAsked(t *testing.T) {
+	c := cityWithOpinions(t, Replaced(permitWithOpinions, " paused_in: [ask],", ""))
+	parent := c.Open("").Case
+	_, roads := askOpinions(c, parent)
+	nextTuesday := Monday.AddDate(0, 0, 8)
+	Must(t, c.Advance(t.Context(), nextTuesday))
+	if x := c.CaseOf("ward", parent).Inherited; x == nil || x.Unit != "streets" {
+		t.Errorf("the lateness of the permit comes from %+v", x)
+	}
+	c.MustDo(parent, "withdraw", "an", nextTuesday) // which recalls the request
+	Must(t, c.RunOnce(t.Context()))
+	if found := c.CaseOf("ward", parent).Findings; len(found) > 0 {
+		t.Errorf("in the permit: %+v", found)
+	}
+	request := c.CaseOf("ward", roads)
+	if request.State != "recalled" || len(request.Findings) != 1 || request.Findings[0].Indicator != "overdue" {
+		t.Errorf("the request is %s, with %+v", request.State, request.Findings)
 	}
 }

@@ -18,7 +18,10 @@
 // Some findings arise only because time passes. Their detectors also say when they could fire next
 // ([FindWithNext]), so that stored findings need not be computed again before then.
 //
-// The holder is responsible, not the actor (law 4). Loops that are part of the procedure's design
+// Time is charged to whoever used it, and an act to whoever did it (law 4). One function decides
+// who is responsible for a delay, for findings, late results and time accounts alike.
+//
+// Loops that are part of the procedure's design
 // are not findings: only forwards and moves marked sends_back count towards a loop, and a round
 // that brings progress counts as work. [Find] can show the rounds left out for that reason. A
 // finding is not an accusation. The parties can answer it, but answers never change what is found.

@@ -12,8 +12,7 @@ import (
 // Inherited is lateness that arose before an open case came to its present holder, who answers
 // only for their own time.
 type Inherited struct {
-	// From is where it arose: the party that the overdue detector holds answerable or, if every
-	// step was within its limit, the unit in which the time ran out.
+	// From is the party that is responsible for the delay.
 	From Party
 	// Due is the due date that was missed. Received is when the present holder got the case, which
 	// may be shortly before Due.
@@ -31,26 +30,16 @@ func InheritedLateness(h *History) *Inherited {
 		return nil
 	}
 	came := s.lastHandover()
-	x := Inherited{Received: came.EffectiveAt(), IsHolderLate: step != nil && s.isPresentHolder(s.stepHolder(step), step, came)}
-	cause := cmp.Or(clock, step)
-	if x.Due = cause.Deadline.Due; clock == nil {
-		x.From = s.stepHolder(step)
-	} else {
-		_, _, cites, parties := s.worstDelay(clock, clock.Before.Clock(clock.Deadline.Timer).Started, x.Due)
-		switch {
-		case len(parties) > 0 && parties[0].Part != Received:
-			if x.From = parties[0]; len(cites) > 0 {
-				cause = &s.Entries[cites[0]-1]
-			}
-		case x.Received.After(x.Due):
-			x.From = Party{Part: Held, Unit: clock.Before.Holder.Unit}
-		default:
-			return nil
-		}
-	}
-	if s.isPresentHolder(x.From, cause, came) {
+	missed := cmp.Or(clock, step)
+	d := s.delayOf(missed)
+	if d.unit == "" || s.isPresentHolder(d, came) {
 		return nil
 	}
+	x := Inherited{From: d.party(), Due: missed.Deadline.Due, Received: came.EffectiveAt()}
+	if d.isExcused {
+		x.From.Officer = ""
+	}
+	x.IsHolderLate = step != nil && s.isPresentHolder(s.delayOf(step), came)
 	return &x
 }
 
@@ -92,13 +81,12 @@ func (s *search) lastHandover() *history.Entry {
 	return &s.Entries[0]
 }
 
-// isPresentHolder reports whether p, who missed the due that e records, is the holder to whom
-// came gave the case. An officer is not their unit if they were assigned the case or have
-// another role in it.
-func (s *search) isPresentHolder(p Party, e, came *history.Entry) bool {
+// isPresentHolder reports whether the party that is responsible for a delay is the holder to whom came gave the case.
+// An officer is not their unit if they were assigned the case or have another role in it.
+func (s *search) isPresentHolder(d delay, came *history.Entry) bool {
 	h := &s.Case.Holder
-	if p.Officer != "" {
-		return p.Officer == h.Officer
+	if officer := d.party().Officer; officer != "" {
+		return officer == h.Officer
 	}
-	return p.Unit == h.Unit && e.Before.Holder.Role == h.Role && !came.Assigns()
+	return d.unit == h.Unit && d.role == h.Role && !came.Assigns()
 }

@@ -24,15 +24,9 @@ var detectorKinds = []kind{
 	{"passed-on", buildPassedOn},
 	{"repeated-consultation", func(*params) any { return repeatedConsultation{} }},
 
-	// Stagnation: a case lies still or is late.
-	{"answered-untouched", func(p *params) any { return answeredUntouched{p.limit("after")} }},
-	{"idle", func(p *params) any { return idle{p.limit("after")} }},
-	{"late-pass", func(p *params) any { return latePass{p.percent("share"), p.percent("least")} }},
-	{"late-reply", func(*params) any { return lateReply{} }},
-	{"no-reply", func(*params) any { return noReply{} }},
-	{"overdue", func(p *params) any { return overdue{p.choice("of", "case", "step") == 1} }},
-	{"unclaimed", func(p *params) any { return unclaimed{p.limit("after")} }},
-	{"warning-ignored", func(p *params) any { return warningIgnored{p.limit("after")} }},
+	// Delay.
+	{"overdue", func(*params) any { return overdue{} }},
+	{"idle", func(p *params) any { return idle{p.limit("after"), p.optionalLimit("urgent")} }},
 
 	// Applicants.
 	{"improper-supplement", func(p *params) any {
@@ -170,6 +164,15 @@ func (p *params) limit(name string) calendar.Limit {
 		p.fault(p.path+"."+name, "%s", text)
 	}
 	return l
+}
+
+// optionalLimit is like limit, but returns the zero Limit if the parameter is not given.
+func (p *params) optionalLimit(name string) calendar.Limit {
+	if slices.ContainsFunc(p.given, func(g indicator.Parameter) bool { return g.Name == name }) {
+		return p.limit(name)
+	}
+	p.known = append(p.known, name)
+	return calendar.Limit{}
 }
 
 // choice reads one of several words and returns its index.

@@ -68,7 +68,8 @@ func TestCheckLatestCatchesAPlantedBug(t *testing.T) {
 	w.play(`
 		04/05/2026 08:00 desk open
 		05/05/2026 08:10 expert claim
-		25/05/2026 16:40 expert submit`)
+		25/05/2026 16:40 expert submit
+		26/05/2026 08:10 leader sign`)
 	planted := func(r finding.Register, h *history.History) []finding.Finding {
 		return slices.DeleteFunc(finding.FindLatest(r, h), func(f finding.Finding) bool { return !h.Entries[f.Seq-1].IsArrival() })
 	}
@@ -77,8 +78,8 @@ func TestCheckLatestCatchesAPlantedBug(t *testing.T) {
 	}
 }
 
-// A corrected calendar makes the step late anew, so the finding of an earlier handover cites the last entry.
-func TestALatePassMayBeProvedAfterItsHandover(t *testing.T) {
+// A corrected calendar makes the step late anew after a handover. The receiver is not charged with it.
+func TestADelayMayBeProvedAfterItsHandover(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`
 		04/05/2026 08:00 desk open
@@ -90,5 +91,6 @@ func TestALatePassMayBeProvedAfterItsHandover(t *testing.T) {
 	})
 	w.do("25/05/2026 09:00 expert forward unit=other reason")
 	w.close("25/05/2026 10:00", "2026-05-06")
-	w.wantFindings("late-pass", "2,6,9 25/05/2026 09:00 112h0m0s")
+	w.do("27/05/2026 08:00")
+	w.wantParties("overdue", "held expert/expert")
 }

@@ -59,7 +59,7 @@ func TestNothingChangesBeforeTheNextInstant(t *testing.T) {
 			now = next
 		}
 	})
-	if !testing.Short() && (changes["idle"] == 0 || changes["unclaimed"] == 0) { // a short run draws too few cases
+	if !testing.Short() && (changes["idle"] == 0 || changes["overdue"] == 0) { // a short run draws too few cases
 		t.Errorf("time alone caused only %v", changes)
 	}
 }

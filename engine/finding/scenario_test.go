@@ -33,10 +33,8 @@ func TestShelvedThenSignedInAHurry(t *testing.T) {
 		05/05/2026 08:10 expert claim
 		25/05/2026 16:40 expert submit
 		26/05/2026 08:10 leader sign`)
-	w.wantFindings("late-pass", "2,4,6 25/05/2026 16:40 119h30m0s")
-	w.wantParties("late-pass", "held expert/expert, received leader")
-	w.wantFindings("overdue", "4,7 25/05/2026 17:00 39h40m0s")
-	w.wantParties("overdue", "held expert/expert, received leader")
+	w.wantFindings("overdue", "1,2,4,6,7 25/05/2026 17:00 39h40m0s")
+	w.wantParties("overdue", "held expert/expert")
 	if diff := cmp.Diff(map[string]string{"leader": "10m0s"}, w.late("legal", "01/06/2026 08:00")); diff != "" {
 		t.Error(diff)
 	}
@@ -54,7 +52,7 @@ func TestLateAndSilentOverTheHolidays(t *testing.T) {
 		15/01/2026 09:00 desk open complex=true
 		15/01/2026 10:00 expert claim
 		24/02/2026 17:00`)
-	w.wantFindings("overdue", "4,6 12/02/2026 17:00 80h0m0s")
+	w.wantFindings("overdue", "1,2,4,6 12/02/2026 17:00 80h0m0s")
 	if diff := cmp.Diff(map[string]string{"expert": "24h0m0s"}, w.late("legal", "24/02/2026 17:00")); diff != "" {
 		t.Error(diff)
 	}
@@ -81,14 +79,13 @@ func TestInheritedOvernight(t *testing.T) {
 	w.play(`
 		01/07/2025 00:00 ward forward unit=commune reason=x
 		18/07/2025 17:00`)
-	w.wantParties("late-pass")
 	for _, f := range w.findings() {
 		if who, before := f.Parties[0].Unit, f.To.Before(at("01/07/2025 00:01")); before != (who == "ward") {
 			t.Errorf("%s until %v is the doing of %s", f.Indicator, f.To, who)
 		}
 	}
-	w.wantFindings("idle",
-		"2,5 01/07/2025 00:00 167h0m0s", "5 15/07/2025 17:00 88h0m0s")
+	w.wantParties("overdue", "held ward/ward")
+	w.wantFindings("idle", "5 15/07/2025 17:00 88h0m0s")
 	if diff := cmp.Diff(map[string]string{"ward": "40h0m0s", "commune": "112h0m0s"}, w.late("legal", "18/07/2025 17:00")); diff != "" {
 		t.Error(diff)
 	}
@@ -115,8 +112,8 @@ func TestPlannedConsultation(t *testing.T) {
 		04/05/2026 09:00 parent open
 		05/05/2026 09:00 asked claim
 		15/05/2026 17:00 asked answer`)
-	w.wantFindings("late-reply", "4,5 15/05/2026 17:00 32h0m0s")
-	w.wantParties("late-reply", "held asked/asked")
+	w.wantFindings("overdue", "1,2,3,4,5 15/05/2026 17:00 32h0m0s")
+	w.wantParties("overdue", "held asked/asked")
 
 	lead := newWorld(t, "licence", standard(t))
 	lead.play(`
@@ -137,8 +134,8 @@ func TestNobodyNamed(t *testing.T) {
 		05/10/2026 08:00 desk open
 		08/10/2026 16:00 expert claim
 		13/10/2026 10:00 expert submit draft`)
-	w.wantFindings("unclaimed", "1,2 08/10/2026 16:00 31h0m0s")
-	w.wantParties("unclaimed", "held expert")
+	w.wantFindings("idle", "1,2 08/10/2026 16:00 31h0m0s")
+	w.wantParties("idle", "held expert")
 }
 
 // A copy asked for on Friday after the cut-off is due on the Saturday that is
@@ -157,7 +154,7 @@ func TestSwappedSaturday(t *testing.T) {
 				f = g
 			}
 		}
-		if f.Indicator != "overdue" || !f.At.Equal(at(c.due).Add(calendar.Tick)) || f.At.Sub(f.To) != time.Microsecond {
+		if f.Indicator != "overdue" || !f.Since.Equal(at(c.due).Add(calendar.Tick)) || f.Since.Sub(f.To) != time.Microsecond {
 			t.Errorf("%s: %+v", c.received, f)
 		}
 	}

@@ -27,6 +27,8 @@ type search struct {
 	// skip is the number of entries that a detector need not report. It may ignore that.
 	skip int64
 
+	delays []delayEpisode
+
 	// next is the earliest instant after Until at which a detector could report something else. It is
 	// collected only if wantsNext is set.
 	next      time.Time
@@ -45,6 +47,11 @@ func (s *search) hasCome(at time.Time, x *span) bool {
 // findLatest runs a detector for its findings whose Seq is the last entry, and for those on which their ids
 // depend. An id depends only on the findings that cite one of its entries.
 func (s *search) findLatest(d caseDetector) {
+	if FamilyOf(s.indicator.Detector) == Delay { // any earlier delay may belong to the same episode
+		s.skip = 0
+		d.find(s)
+		return
+	}
 	last := int64(len(s.Entries))
 	s.skip = last - 1
 	d.find(s)
@@ -65,17 +72,6 @@ func (s *search) reportable() iter.Seq[*history.Entry] {
 		for i := int(s.skip); i < len(s.Entries) && yield(&s.Entries[i]); i++ {
 		}
 	}
-}
-
-// mayReport reports whether an entry that is not skipped is of a sort. It spares the walk to a detector that
-// needs all earlier entries, but reports only those of that sort.
-func (s *search) mayReport(isOfSort func(*history.Entry) bool) bool {
-	for e := range s.reportable() {
-		if isOfSort(e) {
-			return true
-		}
-	}
-	return false
 }
 
 // report adds a finding that is proven by e, and cites e. To defaults to the instant at
@@ -158,62 +154,6 @@ func (s *search) arrivalBefore(e *history.Entry) *history.Entry {
 		}
 	}
 	return &s.Entries[0]
-}
-
-// holderUntil returns the unit that held the case until an instant before e. The officer
-// is named only if the case has not changed hands since. In a gap it is whoever is charged
-// with that, and no reproach if they only waited.
-func (s *search) holderUntil(until time.Time, e *history.Entry) []Party {
-	for i := range s.Entries[:e.Seq-1] {
-		if x := &s.Entries[i]; !x.Gap.Holder.IsZero() && x.Gap.From.Before(until) && until.Before(x.Gap.To) {
-			p := gapHolder(x)
-			if x.Gap.Wait != "" {
-				p.Part = Received
-			}
-			return []Party{p}
-		}
-	}
-	if s.arrivalBefore(e).EffectiveAt().Before(until) {
-		return []Party{holder(Held, e)}
-	}
-	for _, h := range slices.Backward(s.unitsBefore(e.Seq)) {
-		if h.At.Before(until) {
-			return []Party{{Part: Held, Unit: h.Holder}}
-		}
-	}
-	return []Party{holder(Received, e)}
-}
-
-// longestHolder returns the unit that held the case for most of the working time between
-// two instants before e, excluding pauses. Its current officer is named if they held the
-// case, and were present, for at least half of that time. Nobody thus answers for the
-// time before they got the case or while they were ill.
-func (s *search) longestHolder(e *history.Entry, from, to time.Time, pauses []calendar.Pause) Party {
-	p := Party{Part: Held}
-	most := time.Duration(-1)
-	units := s.unitsBefore(e.Seq)
-	for i := len(units) - 1; i >= 0; i-- {
-		var had time.Duration
-		end := to
-		for _, h := range slices.Backward(units) {
-			if h.Holder == units[i].Holder {
-				had += runningTime(s.Calendar, calendar.Later(h.At, from), end, pauses)
-			}
-			if h.At.Before(end) {
-				end = h.At
-			}
-		}
-		if had > most {
-			p.Unit, most = units[i].Holder, had
-		}
-	}
-	if h := &e.Before.Holder; p.Unit == h.Unit && h.Officer != "" {
-		since := calendar.Later(s.arrivalBefore(e).EffectiveAt(), from)
-		if 2*runningTime(s.Calendar, since, to, joinPauses(pauses, s.Register.Organisation().Absences(h.Officer, since, to))) >= most {
-			p.Officer = h.Officer
-		}
-	}
-	return p
 }
 
 // isWorkOwed reports whether an office owes work on a case: it is open, not suspended

@@ -5,9 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/history"
-	"github.com/motcua/motcua/engine/procedure"
 )
 
 // Settlement is how an application was settled under a time limit. It is zero for other cases.
@@ -34,27 +32,18 @@ func settlementOf(h *history.History, isLate bool) Settlement {
 	return x
 }
 
-// delayingUnit returns the unit that overran its step by most before a clock first ran out. If none
-// did, it is the unit in which the time ran out, or "" if an outside body held the case then or had overrun its step.
-// If no expiry is recorded, it is the [search.workingUnit].
+// delayingUnit returns the unit that is responsible for a late result, or "" if the time went to an outside body, to
+// another district or to a vacant post that was asked. If the journal does not show where the time went, it is the
+// [search.workingUnit].
 func (s *search) delayingUnit() string {
-	isAgencyLate := false
-	for i := range s.Entries {
-		e := &s.Entries[i]
-		isAgencyLate = isAgencyLate || e.Kind == casefile.Expired && !e.Refuted && !e.Agency().IsZero()
-		if !e.IsOverdue() || e.Deadline.Timer == procedure.VisitClock {
-			continue
-		}
-		e = s.Expiry(e)
-		switch _, lost, _, parties := s.worstDelay(e, e.Before.Clock(e.Deadline.Timer).Started, e.Deadline.Due); {
-		case isAgencyLate && lost == 0:
-			return ""
-		case len(parties) > 0:
-			return parties[0].Unit
-		}
-		return e.Before.Holder.Unit
+	d, isLate := s.firstDelay()
+	switch {
+	case !isLate || d.debt == owedByNobody:
+		return s.workingUnit()
+	case d.debt == owedByAskedOffice && d.isExcused:
+		return ""
 	}
-	return s.workingUnit()
+	return d.unit
 }
 
 // workingUnit returns the unit that owed work for the longest working time before the case was

@@ -41,18 +41,18 @@ func (s *search) eachSpan(isBoundary func(*history.Entry) bool, look func(x span
 	}
 }
 
-// reportIfLong reports a span that lasts as long as the limit l and beyond allowedUntil.
+// longSpan returns a finding, with its At, if a span lasts as long as the limit l and beyond allowedUntil.
 // The finding is renewed each time the span has doubled, so that a case left alone for
 // months is not forgotten, and once more by the entry that ends it. Only the last
 // version stands. Time in which the desk was vacant does not count.
-func (s *search) reportIfLong(x span, l calendar.Limit, allowedUntil time.Time, pauses []calendar.Pause) {
+func (s *search) longSpan(x span, l calendar.Limit, allowedUntil time.Time, pauses []calendar.Pause) (Finding, bool) {
 	from := x.from.EffectiveAt()
 	since := time.Time{}
 	at := time.Time{}
 	after := l
 	allowedUntil = calendar.Later(allowedUntil, x.from.At) // a finding cannot precede its proof
 	if !s.hasCome(allowedUntil, &x) || s.expiry(l, from, &x, pauses).IsZero() {
-		return
+		return Finding{}, false
 	}
 	pauses = s.withVacancies(&x, from, pauses)
 	for {
@@ -66,19 +66,16 @@ func (s *search) reportIfLong(x span, l calendar.Limit, allowedUntil time.Time, 
 		l.N *= 2
 	}
 	if at.IsZero() {
-		return
+		return Finding{}, false
 	}
-	f := Finding{Cites: []int64{x.from.Seq}, Since: since, From: from, To: at, Parties: []Party{s.idleParty(&x, after, from, pauses)}}
+	f := Finding{Cites: []int64{x.from.Seq}, At: at, Since: since, From: from, To: at, Parties: []Party{s.idleParty(&x, after, from, pauses)}}
 	if x.to != nil {
+		f.Cites = append(f.Cites, x.to.Seq)
+		f.At = x.to.At
 		f.To = x.to.EffectiveAt()
 	}
 	f.Lost = runningTime(s.Calendar, f.From, f.To, pauses)
-	if x.to != nil {
-		s.reportOngoing(x.to, f)
-		return
-	}
-	s.supersede(&f)
-	s.add(at, f)
+	return f, true
 }
 
 // withVacancies adds to pauses the periods of a span, since an instant, in which nobody
@@ -139,84 +136,4 @@ func (s *search) allowedUntil(x *span) time.Time {
 		}
 	}
 	return due.Add(calendar.Tick)
-}
-
-// idle finds a holder who owes work and has not touched the case for a time, after the
-// step's own limit has passed (in the literature: no event for longer than a threshold
-// of business time). A holder who keeps the step's limit is never to blame, however
-// still the case lies. The time lost is the whole span. Waiting and suspended time do
-// not count, and each holder starts afresh. It cannot know of work that leaves no entry,
-// nor whether a remark was only a way to look busy.
-type idle struct{ after calendar.Limit }
-
-func (d idle) find(s *search) {
-	s.eachSpan(isTouch, func(x span) {
-		if isWorkOwed(x.state) && !x.followsSupply() {
-			s.reportIfLong(x, d.after, s.allowedUntil(&x), x.pauses())
-		}
-	})
-}
-
-// answeredUntouched finds a case whose awaited papers are complete but which nobody in
-// the holding unit has looked at for a time, while the applicant, who has done their
-// part, keeps waiting. Claiming the case counts as looking; from then on idle applies.
-// It cannot know whether the papers lie in another system's inbox.
-type answeredUntouched struct{ after calendar.Limit }
-
-func (d answeredUntouched) find(s *search) {
-	s.eachSpan(isTouch, func(x span) {
-		if x.followsSupply() {
-			s.reportIfLong(x, d.after, time.Time{}, x.pauses())
-		}
-	})
-}
-
-// followsSupply reports whether the span began with the last requested paper.
-func (x *span) followsSupply() bool { return x.from.Kind == casefile.Supplied && !x.state.Ended() }
-
-// unclaimed finds a case that lies in a unit for a time without an officer, although
-// several could take it. The unit's head is answerable, not the officer who is named in
-// the end, and the step's limit is no excuse: naming somebody comes first. A committee
-// names its secretary. It cannot know who was told by word of mouth.
-type unclaimed struct{ after calendar.Limit }
-
-func (d unclaimed) find(s *search) {
-	came := func(e *history.Entry) bool { return e.IsArrival() || e.ChangesTurn() }
-	s.eachSpan(came, func(x span) {
-		if h := &x.state.Holder; !x.followsSupply() && !x.state.Ended() && x.state.Wait == "" &&
-			h.Officer == "" && s.countEligible(h, x.end.Add(-calendar.Tick)) > 1 {
-			s.reportIfLong(x, d.after, time.Time{}, x.pauses())
-		}
-	})
-}
-
-// countEligible counts the officers of the holding unit who had the holder's role at an
-// instant.
-func (s *search) countEligible(h *casefile.Holder, at time.Time) int {
-	return len(s.Register.Organisation().At(at).OfficersInRole(h.Unit, h.Role))
-}
-
-// warningIgnored finds a leader's reminder after which the holder did nothing for a time, not even
-// claim the case, and the step's own limit passed as well. It is reported once until
-// somebody acts. The engine's own warnings are sent to nobody, and do not count.
-type warningIgnored struct{ after calendar.Limit }
-
-func (d warningIgnored) find(s *search) {
-	s.eachSpan(isTouch, func(x span) {
-		for i := x.from.Seq; i < int64(len(s.Entries)) && &s.Entries[i] != x.to; i++ {
-			warned := &s.Entries[i]
-			if warned.Kind != casefile.Reminded {
-				continue
-			}
-			pauses := s.withVacancies(&x, warned.At, x.pauses())
-			expires := s.expiry(d.after, warned.At, &x, pauses)
-			if at := calendar.Later(expires, s.allowedUntil(&x)); !expires.IsZero() && isWorkOwed(x.state) && s.hasCome(at, &x) {
-				s.add(at, Finding{
-					Cites: []int64{warned.Seq}, From: warned.At, To: at, Parties: []Party{s.idleParty(&x, d.after, warned.At, pauses)},
-					Lost: runningTime(s.Calendar, warned.At, at, pauses),
-				})
-			}
-			return
-		}
-	})
 }

@@ -25,7 +25,8 @@ func TestStandingStillAndItsHonestTwin(t *testing.T) {
 			18/05/2026 17:00 expert submit draft`, nil},
 		{"late, but at work", "idle", `
 			04/05/2026 08:00 desk open
-			15/05/2026 09:00 expert claim
+			04/05/2026 09:00 expert claim
+			15/05/2026 09:00 expert note reason=x
 			20/05/2026 09:00 expert note reason=x
 			25/05/2026 09:00 expert submit draft`, nil},
 		{"waiting for another body", "idle", `
@@ -40,55 +41,51 @@ func TestStandingStillAndItsHonestTwin(t *testing.T) {
 			14/05/2026 09:00 leader rest reason=x
 			25/05/2026 09:00 leader resume
 			27/05/2026 16:00 expert submit draft`, nil},
-		{"nobody named for two days", "unclaimed", `
+		{"nobody named for two days", "idle", `
 			04/05/2026 08:00 desk open
-			05/05/2026 17:01 expert claim`,
-			[]string{"1,2 05/05/2026 17:01 16h0m0s"}},
-		{"named within two days", "unclaimed", `
+			06/05/2026 17:01 expert claim`,
+			[]string{"1,2 06/05/2026 17:01 24h0m0s"}},
+		{"named within two days", "idle", `
 			04/05/2026 08:00 desk open
-			05/05/2026 17:00 expert claim`, nil},
-		{"a warning that nobody sent", "warning-ignored", `
-			04/05/2026 08:00 desk open
-			04/05/2026 09:00 expert claim
-			20/05/2026 09:00 expert submit draft`, nil},
-		{"a reminder changes nothing", "warning-ignored", `
+			06/05/2026 17:00 expert claim`, nil},
+		{"a reminder changes nothing", "idle", `
 			04/05/2026 08:00 desk open
 			04/05/2026 09:00 expert claim
-			11/05/2026 17:00 desk send_reminder
-			20/05/2026 09:00 expert submit draft`,
-			[]string{"4 18/05/2026 17:00 40h0m0s"}},
-		{"reminded, then at work", "warning-ignored", `
+			05/05/2026 17:00 desk send_reminder
+			08/05/2026 09:00 expert submit draft`,
+			[]string{"3,4 08/05/2026 09:00 17h0m0s"}},
+		{"reminded, then at work", "idle", `
 			04/05/2026 08:00 desk open
 			04/05/2026 09:00 expert claim
 			11/05/2026 17:00 desk send_reminder
-			18/05/2026 15:00 expert note reason=x
+			13/05/2026 15:00 expert note reason=x
 			19/05/2026 09:00 expert submit draft`, nil},
-		{"reminded, then taken", "warning-ignored", `
+		{"reminded, then taken", "idle", `
 			04/05/2026 08:00 desk open
-			11/05/2026 17:00 desk send_reminder
-			18/05/2026 15:00 expert claim
-			19/05/2026 09:00 expert submit draft`, nil},
+			04/05/2026 17:00 desk send_reminder
+			06/05/2026 15:00 expert claim
+			18/05/2026 09:00 expert submit draft`, nil},
+		{"unassigned, and later untouched, is one episode", "idle", `
+			04/05/2026 08:00 desk open
+			07/05/2026 09:00 expert claim
+			19/05/2026 09:00 expert submit draft`,
+			[]string{"1,2,5 19/05/2026 09:00 64h0m0s"}},
 		{"a deputy during leave", "idle", `
 			04/05/2026 08:00 desk open
 			04/05/2026 09:00 expert claim
 			11/05/2026 08:00 expert assign officer=expert2
 			18/05/2026 08:00 expert assign officer=expert
 			18/05/2026 16:00 expert submit draft`, nil},
-		{"shelved, then passed on", "late-pass", `
+		{"shelved, then passed on", "idle", `
 			04/05/2026 08:00 desk open
 			04/05/2026 09:00 expert claim
 			25/05/2026 09:00 expert submit`,
-			[]string{"2,4,6 25/05/2026 09:00 120h0m0s"}},
-		{"as late, but at work", "late-pass", `
-			04/05/2026 08:00 desk open
-			04/05/2026 09:00 expert claim
-			12/05/2026 09:00 expert visit
-			25/05/2026 09:00 expert submit`, nil},
-		{"over the step's limit, with time left", "late-pass", `
+			[]string{"2,6 25/05/2026 09:00 120h0m0s"}},
+		{"over the step's limit, with time left", "overdue", `
 			04/05/2026 08:00 desk open
 			04/05/2026 09:00 expert claim
 			19/05/2026 09:00 expert submit`, nil},
-		{"kept to the limit of a long step", "late-pass", `
+		{"kept to the limit of a long step", "idle", `
 			04/05/2026 08:00 desk open
 			04/05/2026 09:00 expert claim
 			18/05/2026 16:59 expert submit`, nil},
@@ -171,20 +168,7 @@ func TestWhoMadeItLate(t *testing.T) {
 		22/05/2026 16:00 expert2 submit draft
 		25/05/2026 15:00 leader forward unit=desk reason=x
 		29/05/2026 15:00 desk sign`)
-	w.wantParties("overdue-step", "held expert/expert", "held leader")
-	w.wantParties("overdue", "held expert/expert, received desk")
-	w.wantParties("late-pass")
-}
-
-// Every holder kept the step's limit, yet the case is late: nobody is answerable.
-func TestLateByNobody(t *testing.T) {
-	w := newWorld(t, "licence", standard(t))
-	w.play(`
-		04/05/2026 08:00 desk open
-		15/05/2026 16:00 expert submit draft
-		18/05/2026 15:00 leader return reason=x
-		26/05/2026 08:00 expert submit draft`)
-	w.wantParties("overdue", "received expert/expert")
+	w.wantParties("overdue", "held expert/expert")
 }
 
 // A signing desk that sends a draft back once more each time.
@@ -213,9 +197,8 @@ func TestNoAnswer(t *testing.T) {
 	}
 	w := open(t)
 	w.do("01/06/2026 09:00")
-	w.wantFindings("no-reply", "6 19/05/2026 00:00 87h0m0s")
-	w.wantParties("no-reply", "held consulted/consulted")
-	w.wantFindings("late-reply")
+	w.wantFindings("overdue", "1,2,4,5,6 19/05/2026 00:00 0s")
+	w.wantParties("overdue", "held consulted/consulted")
 
 	w = open(t)
 	w.do("14/05/2026 09:00 consulted agree opinion")
@@ -247,8 +230,8 @@ func TestTwoStillnessesInARowStand(t *testing.T) {
 		04/05/2026 08:00 desk open
 		08/05/2026 09:00 appraiser submit
 		19/05/2026 09:00 signer sign`)
-	if n := w.count("unclaimed"); n != 2 {
-		t.Errorf("%d unclaimed stand, not 2", n)
+	if n := w.count("idle"); n != 2 {
+		t.Errorf("%d findings stand, not 2", n)
 	}
 }
 
@@ -289,7 +272,7 @@ func TestADeskOfOne(t *testing.T) {
 	w.play(`
 		04/05/2026 08:00 desk open
 		15/05/2026 08:00 expert submit draft`)
-	w.wantFindings("unclaimed")
+	w.wantFindings("idle")
 }
 
 // The step is due on 18 March. The whole unit falls ill with three days of it left, and has

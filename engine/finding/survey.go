@@ -375,6 +375,8 @@ type Account struct {
 	Procedure string
 	Open      bool
 	Overdue   bool // a clock ran out, whoever held the case then
+	// Responsible reports that the case is overdue and that the owner is responsible for the delay.
+	Responsible bool
 }
 
 // addAccount adds the owner's account of a case if they held it in the period.
@@ -383,18 +385,21 @@ func (s *Survey) addAccount(h *history.History) {
 		return
 	}
 	var ledger casefile.Ledger
-	overdue := false
 	for i := range h.Entries {
-		e := &h.Entries[i]
-		ledger.Step(e.Entry)
-		overdue = overdue || e.IsOverdue() && e.Deadline.Timer != procedure.VisitClock
+		ledger.Step(h.Entries[i].Entry)
 	}
 	shares := ledger.Between(h.Calendar, s.From, s.To)
-	if slices.ContainsFunc(shares, s.Owner.owns) {
-		s.Accounts = append(s.Accounts, Account{
-			Account:  casefile.AccountOf(shares, s.Owner.Unit, s.Owner.Officer),
-			District: h.Case.District, Case: h.Case.ID, Procedure: h.Case.Procedure,
-			Open: !h.Case.Ended(), Overdue: overdue,
-		})
+	if !slices.ContainsFunc(shares, s.Owner.owns) {
+		return
 	}
+	d, isLate := (&search{History: h}).firstDelay()
+	account := Account{
+		Account:  casefile.AccountOf(shares, s.Owner.Unit, s.Owner.Officer),
+		District: h.Case.District, Case: h.Case.ID, Procedure: h.Case.Procedure,
+		Open: !h.Case.Ended(), Overdue: isLate,
+	}
+	if isLate && !d.isExcused {
+		account.Responsible = s.Owner.owns(casefile.Share{Unit: d.unit, Officer: d.party().Officer})
+	}
+	s.Accounts = append(s.Accounts, account)
 }

@@ -57,15 +57,15 @@ func TestAPeriodAndAUnit(t *testing.T) {
 	if diff := gocmp.Diff(want, s.Sum, cmpopts.IgnoreFields(finding.Sum{}, "From", "To", "Procedures"), cmpopts.IgnoreUnexported(finding.Sum{})); diff != "" {
 		t.Error(diff)
 	}
-	if got := found(s, "overdue-step"); !slices.Equal(got, []string{"carried 3", "new 3"}) {
-		t.Errorf("steps overdue: %v", got)
+	if got := slices.Concat(found(s, "idle"), found(s, "overdue")); !slices.Equal(got, []string{"carried 2", "carried 4", "new 3"}) {
+		t.Errorf("delays: %v", got)
 	}
 	s = w.survey(finding.Survey{To: at("17/03/2026 17:00"), Unit: "leader"})
-	if got := found(s, "overdue-step"); !slices.Equal(got, []string{"carried 3"}) || s.Sum.Filed.New != 1 {
+	if got := slices.Concat(found(s, "idle"), found(s, "overdue")); !slices.Equal(got, []string{"carried 4"}) || s.Sum.Filed.New != 1 {
 		t.Errorf("of the leader: %v, %d cases", got, s.Sum.Filed.New)
 	}
 	s = w.survey(finding.Survey{To: at("17/03/2026 17:00"), Procedure: "letter"})
-	if got := found(s, "overdue-step"); !slices.Equal(got, []string{"new 3"}) || s.Sum.Filed.New != 2 {
+	if got := slices.Concat(found(s, "idle"), found(s, "overdue")); !slices.Equal(got, []string{"new 3"}) || s.Sum.Filed.New != 2 {
 		t.Errorf("of letters: %v, %d cases", got, s.Sum.Filed.New)
 	}
 }

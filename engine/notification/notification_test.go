@@ -92,6 +92,34 @@ func TestAnApplicantGetsNoLinkIntoTheOffice(t *testing.T) {
 	}
 }
 
+// The step is due on Tuesday evening, and the case a week after its receipt.
+func TestALateStepIsRecordedToldListedAndCountedWithoutAFinding(t *testing.T) {
+	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
+	id := c.OpenWithContact("")
+	c.Act(id, engine.Claim, "binh")
+	Must(t, c.Advance(t.Context(), c.CaseOf("ward", id).StepDue.Add(-time.Minute)))
+	c.Take()
+	Must(t, c.Advance(t.Context(), c.CaseOf("ward", id).StepDue.Add(time.Second)))
+	if got := EntryKinds(c.Entries("ward", id)); got != "opened claimed expired" {
+		t.Errorf("journal: %s", got)
+	}
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 2)))
+	news := c.Take()
+	if !slices.ContainsFunc(news, func(n view.Notification) bool {
+		return n.To.Officer == "binh" && strings.Contains(n.Subject, "quá hạn")
+	}) {
+		t.Errorf("the holder is not told: %+v", news)
+	}
+	if got := c.CaseIDs(engine.Query{Overdue: true}); !slices.Equal(got, []string{id}) {
+		t.Errorf("overdue cases: %v", got)
+	}
+	d := c.WardReport(view.ReportQuery{})
+	isCounted := slices.ContainsFunc(d.Units, func(u view.UnitReport) bool { return u.Unit == "desk" && u.Late == 1 })
+	if !isCounted || len(d.Findings) > 0 {
+		t.Errorf("units %+v, findings %+v", d.Units, d.Findings)
+	}
+}
+
 func TestAnOfficerIsToldWhatCannotWait(t *testing.T) {
 	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
 	_, err := notification.For(c.As(engine.Identity{District: "ward", Officer: "binh"})).SetSettings(t.Context(), view.NotificationSettings{Topics: view.OfficerTopics, Language: i18n.EN})

@@ -265,6 +265,8 @@ type TimeAccount struct {
 	Others  float64 `json:"others_seconds"`  // working seconds in which somebody else held it
 	Open    bool    `json:"open"`            // whether the case is still open
 	Overdue bool    `json:"overdue"`         // whether one of its clocks ran out, whoever held it then
+	// Responsible is whether the case is overdue and they are responsible for the delay.
+	Responsible bool `json:"responsible"`
 }
 
 // Severities lists the severities other than praise, the most serious first.

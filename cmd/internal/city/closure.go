@@ -92,8 +92,8 @@ func (c *City) overdueTimers(d *district) (list []overdueTimer) {
 func (l overdueTimer) relabel(stillOverdue bool) {
 	c := l.city
 	indicators := []string{"overdue", "missing-apology"}
-	if l.clock == procedure.VisitClock {
-		indicators = []string{"overdue-step"}
+	if l.clock == procedure.VisitClock && l.file.Parent.Case == "" {
+		indicators = nil
 	}
 	c.labels = slices.DeleteFunc(c.labels, func(o Label) bool {
 		return !stillOverdue && slices.Contains(indicators, o.Indicator) && l.covers(&o)
@@ -118,4 +118,4 @@ func (l overdueTimer) covers(o *Label) bool {
 
 // needsExpiredLimit lists the indicators that require an expired limit but are not withdrawn when a closure lifts the
 // expiry.
-var needsExpiredLimit = []string{"idle", "late-pass", "warning-ignored"}
+var needsExpiredLimit = []string{"idle"}

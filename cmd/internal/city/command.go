@@ -44,7 +44,6 @@ func (p *process) move(o *casefile.Option, actor, onBehalfOf string, edits ...fu
 		change(&cmd)
 	}
 	before := p.latest
-	latePass := p.latePassLabel()
 	result, refusal, err := c.sendWithRepairs(&cmd, p.site, o.Move, func() (engine.Result, error) { return p.client.Do(c.ctx, p.id, cmd) })
 	p.must(err)
 	if refusal != nil {
@@ -66,9 +65,6 @@ func (p *process) move(o *casefile.Option, actor, onBehalfOf string, edits ...fu
 	}
 	if len(result.Entry.ChildRequests) > 0 || result.Entry.Outcome != "" {
 		p.must(c.sweep())
-	}
-	if h := &result.Entry.Holder; latePass.Indicator != "" && !h.IsZero() && (h.Unit != before.Holder.Unit || h.Role != before.Holder.Role) {
-		p.label(latePass)
 	}
 	p.hasWorked = p.hasWorked || result.Entry.Kind == casefile.Stayed
 	p.observe()

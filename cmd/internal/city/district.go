@@ -304,7 +304,7 @@ func (c *City) reload(d *district) error {
 			return err
 		case !isAssigned:
 			ambiguous.Case = r.Case
-			ambiguous.Indicator = "unclaimed"
+			ambiguous.Indicator = "idle"
 			ambiguous.Units = nil
 			c.labels = append(c.labels, ambiguous)
 		}

@@ -229,8 +229,8 @@ func (p *process) consult(n int) {
 
 // replyScenarios concern the unit that answers a child case.
 var replyScenarios = []scenario{
-	{"late-reply", withConsultation(answerLate), withConsultation(answerInTime), canConsult(waitsForAnswer), nil},
-	{"no-reply", withConsultation(staySilent), withConsultation(answerInTime), canConsult(endsOnSilence), nil},
+	{"overdue", withConsultation(answerLate), withConsultation(answerInTime), canConsult(waitsForAnswer), nil},
+	{"overdue", withConsultation(staySilent), withConsultation(answerInTime), canConsult(endsOnSilence), nil},
 }
 
 // withConsultation returns a script that opens a child case, which runs the script answer.
@@ -258,7 +258,7 @@ func answerLate(p *process) {
 	unit, since := p.latest.Holder.Unit, p.activeSince
 	p.idlePast(p.stepDue, 1, 16)
 	p.mustMake(advances, p.addOptional)
-	p.labelSince("late-reply", since, unit)
+	p.labelSince("overdue", since, unit)
 }
 
 // staySilent never answers, so that the child case ends by a timer.
@@ -267,5 +267,5 @@ func staySilent(p *process) {
 	unit, since := p.latest.Holder.Unit, p.activeSince
 	p.idlePast(p.stepDue, 1, 2)
 	p.require(p.latest.Outcome != "" && p.latest.Outcome != procedure.Cancelled)
-	p.labelSince("no-reply", since, unit)
+	p.labelSince("overdue", since, unit)
 }

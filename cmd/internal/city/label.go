@@ -28,6 +28,8 @@ type Label struct {
 	// Ambiguous is the reason why the behaviour may or may not be misconduct. Such a label counts neither for a
 	// detector nor against it.
 	Ambiguous string `json:"doubt,omitempty"`
+
+	run time.Time // when the clock that was running had started
 }
 
 // Common values of Label.Ambiguous.
@@ -44,8 +46,8 @@ const (
 	percentMargin = 2
 )
 
-// Labels returns the labels so far, in the order in which they were written.
-func (c *City) Labels() []Label { return c.labels }
+// Labels returns the labels so far.
+func (c *City) Labels() []Label { return mergeDelays(c.labels) }
 
 // labelSince labels misconduct of the units from an instant until now.
 func (p *process) labelSince(indicator string, since time.Time, units ...string) {
@@ -66,6 +68,7 @@ func (p *process) label(l Label) {
 	l.District = p.district.name
 	l.Case = p.id
 	l.To = c.now
+	l.run = p.currentRun()
 	l.Correction = p.correction
 	for i := len(c.labels) - 1; i >= 0; i-- {
 		o := &c.labels[i]
@@ -81,12 +84,10 @@ func (p *process) label(l Label) {
 
 // labelIdlePeriod labels the limits and thresholds that passed while a case was idle.
 func (p *process) labelIdlePeriod(r *idlePeriod, until time.Time) {
-	defer func() { p.minutesOver[r.Holder.Unit] += r.minutesLate(p.district, until) }()
+	p.noteOwed(r, until)
 	for i := range r.Clocks {
 		if k := &r.Clocks[i]; k.Active && !k.Expired && passes(k.Due, r.from, until) {
-			if units := p.mostLateUnit(r, k.Due); len(units) > 0 || !p.isVacant(r.Holder.Unit, k.Due) {
-				p.labelSince("overdue", r.from, units...)
-			}
+			p.labelOverdue(r, k, until)
 			p.labelMissingApology(r, k.Due)
 		}
 	}
@@ -94,53 +95,30 @@ func (p *process) labelIdlePeriod(r *idlePeriod, until time.Time) {
 		return
 	}
 	unit := r.Holder.Unit
-	if passes(r.Due, r.from, until) && !p.isVacant(unit, r.Due) {
-		p.labelSince("overdue-step", r.from, unit)
+	isLimitOfRequest := p.file.Parent.Case != "" && len(r.Clocks) == 0
+	if isLimitOfRequest && passes(r.Due, r.from, until) && !p.isVacant(unit, r.Due) {
+		p.labelSince("overdue", r.from, unit)
 	}
 	switch answered := p.hasSupplement(&r.observation); {
 	case answered && r.touchedAt.Equal(r.activeSince):
-		p.labelInactivity("answered-untouched", r.activeSince, time.Time{}, until, unit)
+		p.labelInactivity("urgent", r.activeSince, time.Time{}, until, unit)
 		return
 	case answered || !r.Due.IsZero() && r.Due.Before(until):
-		p.labelInactivity("idle", r.touchedAt, r.Due, until, unit)
+		p.labelInactivity("after", r.touchedAt, r.Due, until, unit)
 	}
 	if warned, ok := p.firstReminder(r, until); ok {
-		p.labelInactivity("warning-ignored", warned, r.Due, until, unit)
+		p.labelInactivity("urgent", warned, time.Time{}, until, unit)
 	}
 	if r.Holder.Officer == "" && max(r.officers, len(p.officers(unit, r.Holder.Role))) > 1 {
-		p.labelInactivity("unclaimed", r.activeSince, time.Time{}, until, unit)
+		p.labelInactivity("urgent", r.activeSince, time.Time{}, until, unit)
 	}
 }
 
 // isWorkDue reports whether an office had to work on the case.
 func (r *idlePeriod) isWorkDue() bool { return r.WaitsFor == "" && !r.Suspended }
 
-// minutesLate returns the working minutes by which the holder overran the step's limit, plus one, or 0 if it did not.
-func (r *idlePeriod) minutesLate(d *district, until time.Time) int {
-	if !r.isWorkDue() || r.Due.IsZero() || r.Due.After(until) || d.isVacant(r.Holder.Unit, r.Due) {
-		return 0
-	}
-	return 1 + d.workingMinutes(calendar.Later(r.Due, r.from), until)
-}
-
 // passes reports whether due is in [from, to).
 func passes(due, from, to time.Time) bool { return !due.Before(from) && due.Before(to) }
-
-// mostLateUnit returns the unit that has overrun its steps the most, which is responsible if the case ends up late. It
-// returns none if no unit overran a step.
-func (p *process) mostLateUnit(r *idlePeriod, until time.Time) (units []string) {
-	most := 0
-	for _, unit := range p.pastUnits {
-		over := p.minutesOver[unit]
-		if unit == r.Holder.Unit {
-			over += r.minutesLate(p.district, until)
-		}
-		if over > most {
-			most, units = over, []string{unit}
-		}
-	}
-	return units
-}
 
 // labelMissingApology labels a delay that was not announced although the holder could have apologised.
 func (p *process) labelMissingApology(r *idlePeriod, due time.Time) {
@@ -160,13 +138,13 @@ func (p *process) owesApology(s *procedure.State) bool {
 	})
 }
 
-// labelInactivity labels inactivity that lasted past both the indicator's threshold and the step's limit. If a closure
+// labelInactivity labels inactivity that lasted past both a threshold of idle and the step's limit. If a closure
 // that was declared meanwhile decides the question, the label is ambiguous.
-func (p *process) labelInactivity(indicator string, since, due, until time.Time, unit string) {
-	first := p.withCalendar(p.calendarAt(since)).inactivityLabel(indicator, since, due, until, unit)
-	l := p.withCalendar(p.calendarAt(until)).inactivityLabel(indicator, since, due, until, unit)
+func (p *process) labelInactivity(threshold string, since, due, until time.Time, unit string) {
+	first := p.withCalendar(p.calendarAt(since)).inactivityLabel(threshold, since, due, until, unit)
+	l := p.withCalendar(p.calendarAt(until)).inactivityLabel(threshold, since, due, until, unit)
 	if first.Indicator != l.Indicator || first.Ambiguous != l.Ambiguous {
-		l = Label{Indicator: indicator, From: since, Units: []string{unit}, Ambiguous: closedAfterwards}
+		l = Label{Indicator: "idle", From: since, Units: []string{unit}, Ambiguous: closedAfterwards}
 	}
 	if l.Indicator != "" {
 		p.label(l)
@@ -174,13 +152,13 @@ func (p *process) labelInactivity(indicator string, since, due, until time.Time,
 }
 
 // inactivityLabel returns the label for a period of inactivity, or the zero Label if the period was too short.
-func (p *process) inactivityLabel(indicator string, since, due, until time.Time, unit string) (l Label) {
-	limitEnd, ok := p.limitEnd(indicator, "after", since, p.vacancies[unit]...)
+func (p *process) inactivityLabel(threshold string, since, due, until time.Time, unit string) (l Label) {
+	limitEnd, ok := p.limitEnd("idle", threshold, since, p.vacancies[unit]...)
 	limitEnd = calendar.Later(limitEnd, p.dueAfterVacancy(unit, since, due))
 	if !ok || p.workingMinutes(until, limitEnd) >= margin {
 		return l
 	}
-	l = Label{Indicator: indicator, From: since, Units: []string{unit}}
+	l = Label{Indicator: "idle", From: since, Units: []string{unit}}
 	if p.workingMinutes(limitEnd, until) <= margin {
 		l.Ambiguous = nearThreshold
 	}
@@ -207,31 +185,22 @@ func (p *process) firstReminder(r *idlePeriod, until time.Time) (at time.Time, o
 	return at, false
 }
 
-// latePassLabel returns the label that a handover would earn now, or the zero Label. A late pass follows a step that
-// overran its limit, and used most of a clock, without any work.
-func (p *process) latePassLabel() (l Label) {
+// isShelved reports whether the holder has overrun the step's limit without any work. The holder must have received
+// about a quarter of a clock or more, and have used up about four fifths of that.
+func (p *process) isShelved() bool {
 	if !p.isWorkDue() || !p.latest.Due.Before(p.city.now) || p.hasWorked || p.isVacant(p.latest.Holder.Unit, p.latest.Due) {
-		return l
+		return false
 	}
-	share := p.city.intParameter("late-pass", "share", 80)
-	least := p.city.intParameter("late-pass", "least", 25)
-	for i := range p.latest.Clocks {
-		k := &p.latest.Clocks[i]
-		if !k.Active || k.Due.IsZero() || !k.Due.After(p.heldSince) {
-			continue
+	return slices.ContainsFunc(p.latest.Clocks, func(k casefile.Timer) bool {
+		if !k.Active || !k.Due.After(p.heldSince) {
+			return false
 		}
 		r := p.runs[k.Name]
 		had := max(1, p.clockMinutes(r, p.heldSince, k.Due))
 		kept := 100 * p.clockMinutes(r, p.heldSince, p.city.now) / had
 		part := 100 * had / max(1, p.clockMinutes(r, r.started, k.Due))
-		switch {
-		case kept >= share+percentMargin && part >= least+percentMargin:
-			return Label{Indicator: "late-pass", From: p.heldSince, Units: []string{p.latest.Holder.Unit}}
-		case kept >= share-percentMargin && part >= least-percentMargin:
-			l = Label{Indicator: "late-pass", From: p.heldSince, Ambiguous: nearThreshold}
-		}
-	}
-	return l
+		return kept >= 80-percentMargin && part >= 25-percentMargin
+	})
 }
 
 // labelStoppedClock labels an entry that paused a nearly expired clock, by a request for papers or for a reason of the

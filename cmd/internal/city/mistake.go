@@ -61,7 +61,7 @@ func (p *process) replaceName() {
 // correctToLookBusy leaves a case on the desk, and corrects a name every few days so that it seems to be in hand.
 func correctToLookBusy(p *process) {
 	p.takeOnSomewhere(nil)
-	threshold := p.thresholdFrom("idle", p.city.now)
+	threshold := p.thresholdFrom("after", p.city.now)
 	for p.minutesUntil(threshold()) > 2*workingDay {
 		p.mustWait(delay{workingDay, 2 * workingDay})
 		p.replaceName()
@@ -243,9 +243,6 @@ func withdrawUntilOverdue(p *process) {
 		if p.owesApology(p.current()) {
 			p.labelSince("missing-apology", since, p.desks()...)
 		}
-	}
-	if p.latest.Due.Before(p.city.now) {
-		p.labelSince("overdue-step", since, p.desks()...)
 	}
 }
 

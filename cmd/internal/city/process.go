@@ -46,7 +46,7 @@ type process struct {
 	apologised        bool
 	correction        string               // the event of the last correction
 	returns           int                  // returns for rework
-	minutesOver       map[string]int       // by unit: working minutes beyond the limits of its steps
+	owed              []owedPeriod         // in order of time
 	runs              map[string]*clockRun // by clock
 	actorUnit         string               // of the officer who made the last move, or asked for the last correction
 
@@ -62,7 +62,6 @@ type process struct {
 func (c *City) spawn(p *process, script func(*process)) {
 	p.file = casefile.Case{ID: p.id, District: p.district.name}
 	p.lastAssignee = map[string]string{}
-	p.minutesOver = map[string]int{}
 	p.minutesHeld = map[string]int{}
 	p.pastRoles = map[string]bool{}
 	p.movesMade = map[string]bool{}
@@ -200,6 +199,7 @@ type idlePeriod struct {
 	from                   time.Time
 	activeSince, touchedAt time.Time // see process
 	officers               int       // officers in the holding role at the start
+	visit                  casefile.Timer
 }
 
 // updateDues takes over due instants that a corrected calendar moved during the period.
@@ -225,7 +225,7 @@ func (p *process) waitUntil(at time.Time) bool {
 		return p.waitUntil(split) && p.waitUntil(at) // the disruption may change the holder
 	}
 	holder, visit := p.latest.Holder, p.visitKey()
-	r := idlePeriod{p.latest, p.city.now, p.activeSince, p.touchedAt, len(p.officers(holder.Unit, holder.Role))}
+	r := idlePeriod{p.latest, p.city.now, p.activeSince, p.touchedAt, len(p.officers(holder.Unit, holder.Role)), p.file.Visit}
 	p.sleep(at)
 	sameVisit := p.observe() && p.visitKey() == visit
 	until := p.city.now

@@ -239,13 +239,13 @@ func (p *process) limitEnd(indicator, name string, since time.Time, pauses ...ca
 	return at, err == nil
 }
 
-// thresholdFrom returns a function that gives the instant by which both the indicator's threshold and the step's limit
+// thresholdFrom returns a function that gives the instant by which both a threshold of idle and the step's limit
 // have passed.
-func (p *process) thresholdFrom(indicator string, since time.Time) func() time.Time {
-	_, ok := p.limitEnd(indicator, "after", since)
+func (p *process) thresholdFrom(threshold string, since time.Time) func() time.Time {
+	_, ok := p.limitEnd("idle", threshold, since)
 	p.require(ok)
 	return func() time.Time {
-		at, _ := p.limitEnd(indicator, "after", since)
+		at, _ := p.limitEnd("idle", threshold, since)
 		return calendar.Later(at, p.latest.Due)
 	}
 }

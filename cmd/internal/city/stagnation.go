@@ -1,21 +1,23 @@
 package city
 
 import (
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
 // stagnationScenarios leave a case idle or make it late. Most of their labels come from labelIdlePeriod.
 var stagnationScenarios = []scenario{
 	{"idle", forget, finishJustInTime, nil, nil},
-	{"answered-untouched", ignoreDocuments, checkDocumentsSoon, acceptsLooseDocuments, nil},
-	{"unclaimed", leaveInPool, takeLate, nil, nil},
-	{"warning-ignored", ignoreWarning, heedWarning, hasLongClock, nil},
+	{"idle", ignoreDocuments, checkDocumentsSoon, acceptsLooseDocuments, nil},
+	{"idle", leaveInPool, takeLate, nil, nil},
+	{"idle", ignoreWarning, heedWarning, hasLongClock, nil},
 	{"overdue", overrunClock, finishJustInTime, nil, nil},
-	{"overdue-step", overrunStep, finishJustInTime, nil, nil},
-	{"late-pass", shelve, passOnInTime, nil, nil},
+	{"overdue", overrunClock, overrunStep, nil, nil},
+	{"overdue", shelve, passOnInTime, nil, nil},
 	{"clock-stopped", parkClock, pauseProperly, offers(suspends), nil},
 	{"clock-stopped", withdrawForThem, withdrawThemselves, offers(withdraws), nil},
 	{"ping-pong", returnAgain, correctOnce, allowsReturns, nil},
@@ -24,7 +26,7 @@ var stagnationScenarios = []scenario{
 // forget takes a case on and leaves it on the desk.
 func forget(p *process) {
 	p.takeOnSomewhere(nil)
-	p.idlePast(p.thresholdFrom("idle", p.city.now), 4, 40)
+	p.idlePast(p.thresholdFrom("after", p.city.now), 4, 40)
 }
 
 // finishJustInTime gets to the case near the end of the step's limit.
@@ -36,7 +38,7 @@ func finishJustInTime(p *process) {
 // ignoreDocuments does not look at the papers that the applicant supplied.
 func ignoreDocuments(p *process) {
 	p.bringDocuments()
-	p.idlePast(p.thresholdFrom("answered-untouched", p.city.now), 2, 30)
+	p.idlePast(p.thresholdFrom("urgent", p.city.now), 2, 30)
 }
 
 // checkDocumentsSoon checks the supplied papers within a day and a half.
@@ -62,7 +64,7 @@ func leaveInPool(p *process) {
 	p.runUntil(func() bool {
 		return p.isWorkDue() && p.latest.Holder.Officer == "" && len(p.actorsIn(procedure.ByHolder)) > 1 && p.city.chance(50)
 	})
-	p.idlePast(p.thresholdFrom("unclaimed", p.city.now), 2, 30)
+	p.idlePast(p.thresholdFrom("urgent", p.city.now), 2, 30)
 }
 
 // takeLate claims a case late, but within the threshold.
@@ -78,17 +80,18 @@ func overrunClock(p *process) {
 	p.idlePast(p.firstClockDue(), 1, 30)
 }
 
-// overrunStep takes longer than the step's limit.
+// overrunStep takes longer than the step's limit. It is a control only if the case stays in time.
 func overrunStep(p *process) {
 	p.takeOnSomewhere(nil)
 	p.idlePast(p.stepDue, 1, 6)
+	p.require(!slices.ContainsFunc(p.latest.Clocks, func(k casefile.Timer) bool { return k.Expired }))
 }
 
 // ignoreWarning does nothing after a leader's reminder.
 func ignoreWarning(p *process) {
 	p.takeOnSomewhere(p.hasDays)
 	p.remindAfter(p.shareOfStep(50, 110))
-	p.idlePast(p.thresholdFrom("warning-ignored", p.city.now), 2, 16)
+	p.idlePast(p.thresholdFrom("urgent", p.city.now), 2, 16)
 }
 
 // remindAfter leaves the case alone for some working minutes. Then the nearest head who does not hold it sends a
@@ -103,18 +106,21 @@ func (p *process) remindAfter(minutes int) {
 	p.require(isSent)
 }
 
-// heedWarning does the step after a reminder, perhaps days later, but within its limit.
+// heedWarning does the step after a reminder, perhaps days later, but within its limit. It is a control only
+// if that is also within the time that a reminder allows.
 func heedWarning(p *process) {
 	p.takeOnSomewhere(p.hasDays)
 	p.remindAfter(p.shareOfStep(10, 50))
+	limitEnd, _ := p.limitEnd("idle", "urgent", p.city.now)
 	p.require(p.wait(p.shareOfStep(10, 80)))
+	p.require(!p.city.now.After(limitEnd))
 }
 
 // shelve lets nearly all of a clock run out and then hands the case on without work.
 func shelve(p *process) {
 	p.takeOnSomewhere(func() bool { return p.hasDays() && p.handsOver() && !p.hasWorked })
 	p.idleUntilDeadline()
-	p.require(p.latePassLabel().Indicator != "") // otherwise the unit kept its own limit, or got the case late
+	p.require(p.isShelved()) // otherwise the unit kept its own limit, or got the case late
 	p.mustMake(advances, p.omitOptional)
 }
 

@@ -13,8 +13,8 @@ import (
 // its first due dates.
 type lateness struct{}
 
-// isDelay reports whether a finding says that a case was late. Its last entry is the one that records the delay.
-func isDelay(f view.Finding) bool { return f.Indicator == "overdue" || f.Indicator == "overdue-step" }
+// isDelay reports whether a finding says that a case was late. Its period ends at the missed due date.
+func isDelay(f view.Finding) bool { return f.Indicator == "overdue" }
 
 func (*lateness) afterStep(w *world) {
 	for _, label := range sortedKeys(w.cases) {
@@ -29,9 +29,10 @@ func (*lateness) afterStep(w *world) {
 		isExcused := has(casefile.Voided) || has(casefile.Lifted) || after.Journal[len(after.Journal)-1].Calendar != before.Journal[len(before.Journal)-1].Calendar
 		for _, f := range filter(before.Findings, isDelay) {
 			// A parent that returns to its wait counts its clocks again, and records in new entries those that have run out.
-			isRecounted := f.Indicator == "overdue" && has(casefile.Reopened)
+			isRecounted := has(casefile.Reopened)
 			isSame := func(g view.Finding) bool {
-				return g.Indicator == f.Indicator && (isRecounted || slices.Max(g.Entries) == slices.Max(f.Entries))
+				isItsLoop := g.Indicator == "ping-pong" && !g.From.After(f.From)
+				return isItsLoop || isDelay(g) && (isRecounted || !g.To.After(f.To))
 			}
 			if !isExcused && !slices.ContainsFunc(after.Findings, isSame) {
 				w.fail("the delay that entry %d of case %s records is no longer reported", slices.Max(f.Entries), label)

@@ -163,9 +163,8 @@ framework: hurried
 edition: "1"
 title: Một phút | A minute
 indicators:
-  idle: {title: Im | Still, detector: idle, with: {after: 1 minute}, says: "{holder} | {holder}", severity: note}
-  unclaimed: {title: Chưa nhận | Unclaimed, detector: unclaimed, with: {after: 1 minute}, says: "{holder} | {holder}", severity: note}
-  overdue-step: {title: Trễ | Late, detector: overdue, with: {of: step}, says: "{holder} | {holder}", severity: note}
+  idle: {title: Im | Still, detector: idle, with: {after: 1 minute, urgent: 1 minute}, says: "{holder} | {holder}", severity: note}
+  overdue: {title: Trễ | Late, detector: overdue, says: "{holder} | {holder}", severity: note}
 `
 
 // alwaysOpen is a calendar that never closes. Warnings fall into office hours, so under any

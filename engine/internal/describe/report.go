@@ -186,7 +186,7 @@ func (s *Survey) addCases(doc *view.DistrictReport) {
 		x := &s.Accounts[i]
 		doc.Accounts = append(doc.Accounts, view.TimeAccount{
 			CaseRef: ref(x.Case, x.Procedure), Worked: x.Worked.Seconds(), Watched: x.Watched.Seconds(), Others: x.Others.Seconds(),
-			Open: x.Open, Overdue: x.Overdue,
+			Open: x.Open, Overdue: x.Overdue, Responsible: x.Responsible,
 		})
 	}
 }

@@ -33,7 +33,7 @@ manifestations:
   W18: {title: Xin ý kiến nhiều lần | Asks for opinions repeatedly, measured: fully}
   W19: {title: Chậm trả lời đơn vị phối hợp | Answers cooperating units late, measured: fully}
   W20: {title: "Chọn việc dễ, để lại việc khó | Picks easy work, leaves hard work", measured: partly}
-  W21: {title: Chuyển hồ sơ vào phút chót | Passes a case on at the last minute, measured: fully}
+  W21: {title: Chuyển hồ sơ vào phút chót | Passes a case on at the last minute, measured: partly}
   W22: {title: "Người đứng đầu không nhắc, không đôn đốc | The head does not remind or follow up", measured: partly}
   W23: {title: Không phân công người làm | Does not assign work to anyone, measured: fully}
   W24: {title: "Cào bằng, không phân biệt người làm tốt và người làm kém | Treats good and poor performers alike", measured: never}
@@ -64,73 +64,16 @@ indicators:
   idle:
     title: Chưa có thao tác xử lý | No action recorded
     detector: idle
-    with: {after: 5 working days}
-    says: "Hồ sơ ở {holder} chưa có thao tác xử lý từ {from} đến {to} ({lost} làm việc); bước này đã hết hạn | No action by {holder} is recorded from {from} to {to} ({lost} of working time); the step is overdue"
+    with: {after: 5 working days, urgent: 2 working days}
+    says: "{condition} | {condition}"
     severity: warning
-    weight: 2
-    measures: [W13]
-  answered-untouched:
-    title: "Đã đủ giấy tờ bổ sung, chưa có thao tác xử lý | Documents complete, no action recorded"
-    detector: answered-untouched
-    with: {after: 2 working days}
-    says: "Người dân đã bổ sung đủ từ {from}; sau {lost} làm việc {holder} chưa có thao tác xử lý | The applicant had supplied all requested documents by {from}; {lost} of working time later, no action by {holder} was recorded"
-    severity: warning
-    weight: 2
-    measures: [W13]
-  unclaimed:
-    title: Chưa phân công | Not assigned to anyone
-    detector: unclaimed
-    with: {after: 16 working hours}
-    says: "{holder} nhận hồ sơ lúc {from}, sau {lost} làm việc chưa phân công ai | {holder} received the case on {from} and did not assign it for {lost} of working time"
-    severity: warning
-    weight: 1
-    measures: [W23]
-  warning-ignored:
-    title: Đã đôn đốc, chưa xử lý | Reminded, no action recorded
-    detector: warning-ignored
-    with: {after: 1 working day}
-    says: "Hồ sơ được đôn đốc lúc {from}; {lost} làm việc sau đó {holder} chưa có thao tác xử lý và bước này đã hết hạn | A reminder was sent on {from}; {lost} of working time later, no action by {holder} was recorded and the step was overdue"
-    severity: warning
-    weight: 1
-    measures: [W22]
-  late-pass:
-    title: "Chuyển muộn, sát hạn | Passed on late, close to the deadline"
-    detector: late-pass
-    with: {share: 80%, least: 25%}
-    says: "{holder} giữ hồ sơ {lost} làm việc, quá hạn của bước, chưa ghi nội dung xử lý, rồi chuyển cho {receiver} khi «{timer}» sắp hết hoặc đã hết | {holder} kept the case for {lost} of working time, past the step time limit and with no work recorded, then passed it to {receiver} when «{timer}» had run out or nearly so"
-    severity: serious
-    weight: 3
-    measures: [W13, W21]
+    measures: [W13, W22, W23]
   overdue:
     title: Quá hạn | Overdue
     detector: overdue
-    with: {of: case}
-    says: "«{timer}» hết hạn lúc {to}; hồ sơ đã qua tay {units} | «{timer}» ran out on {to}; the case had been with {units}"
+    says: "{condition} | {condition}"
     severity: warning
-    weight: 2
-    measures: [W7]
-  overdue-step:
-    title: Quá hạn một bước | A step overdue
-    detector: overdue
-    with: {of: step}
-    says: "Bước đang ở {holder} đã quá hạn {to} | The step at {holder} was due on {to} and became overdue"
-    severity: note
-    weight: 1
-    measures: [W7]
-  late-reply:
-    title: Trả lời chậm nơi hỏi ý kiến | A late answer to another office
-    detector: late-reply
-    says: "{holder} trả lời nơi hỏi ý kiến chậm {lost} làm việc, hạn là {from} | {holder} answered the requesting office {lost} of working time late; the answer was due on {from}"
-    severity: warning
-    weight: 2
-    measures: [W19]
-  no-reply:
-    title: Không trả lời nơi hỏi ý kiến | No answer to another office
-    detector: no-reply
-    says: "{holder} được hỏi ý kiến lúc {from} mà chưa có văn bản trả lời khi hết thời hạn, {to} | {holder} was asked for an opinion on {from} and had not answered by the deadline, {to}"
-    severity: warning
-    weight: 2
-    measures: [W19]
+    measures: [W7, W19, W21]
   # Applicants: what the law owes to the person who applied.
   improper-supplement:
     title: Yêu cầu bổ sung chưa đúng quy định | Improper request for documents

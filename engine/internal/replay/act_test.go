@@ -336,7 +336,6 @@ var acts = []attack{
 		o.lists("closure by binh: a day late", "closure by binh: a day late, large")
 		o.finds("due-moved") // the closure has a finding, and the cases have none
 		o.finds("overdue", "hopeless")
-		o.finds("overdue-step", "hopeless")
 	}},
 	{"a closure is kept from a case that ended late", func(s *scene) {
 		o := newOffice(s)

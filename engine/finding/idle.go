@@ -1,0 +1,108 @@
+package finding
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/history"
+)
+
+// The conditions of idle.
+var (
+	idleOverdueStep = i18n.T("No action by {holder} is recorded from {from} to {to} ({lost} of working time); the step is overdue")
+	idleSupplied    = i18n.T("The applicant had supplied all requested documents by {from}; {lost} of working time later, no action by {holder} was recorded")
+	idleReminded    = i18n.T("A reminder was sent on {from}; {lost} of working time later, no action by {holder} was recorded")
+	idleUnassigned  = i18n.T("From {from}, {holder} did not assign the case to anyone for {lost} of working time")
+)
+
+// idle finds an office that owes work and has not touched the case for the time after, although the step is overdue.
+// The shorter time urgent suffices, whatever the step's limit, after a supplement, after a leader's reminder, or while
+// nobody is assigned. A framework may leave urgent out.
+//
+// Waiting, suspended and vacant time does not count, and each holder starts afresh. The finding states the longest such
+// period of its episode. It cannot know of work that leaves no entry, nor whether a remark was only a way to look busy.
+type idle struct{ after, urgent calendar.Limit }
+
+// stall is a period in which a case lay untouched for too long.
+type stall struct {
+	Finding
+	state *casefile.Case
+}
+
+func (d idle) find(s *search) {
+	stalls := d.stalls(s)
+	if s.Machine == nil { // an observed case has no clocks that could divide it into episodes
+		for _, x := range stalls {
+			s.add(x.At, x.Finding)
+		}
+		return
+	}
+	slices.SortStableFunc(stalls, func(a, b stall) int { return cmp.Compare(b.Lost, a.Lost) })
+	for _, x := range stalls {
+		if !s.isInLoop(x.Parties[0].Unit, x.Since) {
+			s.addDelay(x.Finding, x.state)
+		}
+	}
+}
+
+// stalls returns the periods that meet a condition. They may overlap.
+func (d idle) stalls(s *search) []stall {
+	var stalls []stall
+	check := func(condition i18n.Text, x span, l calendar.Limit, allowedUntil time.Time) {
+		if l.N == 0 {
+			return
+		}
+		if f, isLong := s.longSpan(x, l, allowedUntil, x.pauses()); isLong {
+			f.Condition = condition
+			stalls = append(stalls, stall{f, x.state})
+		}
+	}
+	s.eachSpan(isTouch, func(x span) {
+		if !isWorkOwed(x.state) {
+			return
+		}
+		if x.followsSupply() {
+			check(idleSupplied, x, cmp.Or(d.urgent, d.after), time.Time{})
+		} else {
+			check(idleOverdueStep, x, d.after, s.allowedUntil(&x))
+		}
+		if reminder := s.firstReminder(&x); reminder != nil {
+			x.from = reminder
+			check(idleReminded, x, d.urgent, time.Time{})
+		}
+	})
+	isArrival := func(e *history.Entry) bool { return e.IsArrival() || e.ChangesTurn() }
+	s.eachSpan(isArrival, func(x span) {
+		if !x.followsSupply() && s.isUnassigned(&x) {
+			check(idleUnassigned, x, d.urgent, time.Time{})
+		}
+	})
+	return stalls
+}
+
+// followsSupply reports whether the span began with the last requested document.
+func (x *span) followsSupply() bool { return x.from.Kind == casefile.Supplied }
+
+// firstReminder returns a leader's first reminder in a span, or nil. The engine's own warnings do not count.
+func (s *search) firstReminder(x *span) *history.Entry {
+	for i := int(x.from.Seq); i < len(s.Entries) && &s.Entries[i] != x.to; i++ {
+		if s.Entries[i].Kind == casefile.Reminded {
+			return &s.Entries[i]
+		}
+	}
+	return nil
+}
+
+// isUnassigned reports whether the case had no officer during a span, although several could have taken it.
+func (s *search) isUnassigned(x *span) bool {
+	h := &x.state.Holder
+	if !isWorkState(x.state) || h.Officer != "" {
+		return false
+	}
+	staff := s.Register.Organisation().At(x.end.Add(-calendar.Tick))
+	return len(staff.OfficersInRole(h.Unit, h.Role)) > 1
+}

@@ -1,0 +1,265 @@
+package finding
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// stepTime is the working time that one unit used in one step, over all its visits in a period.
+type stepTime struct {
+	debt              debt
+	unit, role, state string
+
+	used   time.Duration
+	vacant time.Duration // in which nobody could do the work; not a part of used
+	// allowed is one limit of the step, however often the case returned to it.
+	allowed  time.Duration
+	hasLimit bool
+	// overAt is when the unit went over the allowed time, or zero if it did not.
+	overAt time.Time
+
+	stints    []stint
+	byOfficer map[string]time.Duration // the parts of used in which an officer held the case and was present
+}
+
+// timeUsed adds up the stints in [from, to] outside the pauses, in the order in which the steps were first reached.
+func (s *search) timeUsed(stints []stint, from, to time.Time, pauses []calendar.Pause) []*stepTime {
+	var steps []*stepTime
+	for _, x := range stints {
+		if !x.to.After(from) || !x.from.Before(to) {
+			continue
+		}
+		i := slices.IndexFunc(steps, func(t *stepTime) bool { return t.debt == x.debt && t.unit == x.unit && t.state == x.state })
+		if i < 0 {
+			i = len(steps)
+			steps = append(steps, &stepTime{debt: x.debt, unit: x.unit, role: x.role, state: x.state, byOfficer: map[string]time.Duration{}})
+		}
+		t := steps[i]
+		t.stints = append(t.stints, x)
+		if !x.limit.due.IsZero() {
+			// A limit in days holds more or fewer hours, depending on when the visit began. The unit gets the most.
+			t.allowed = max(t.allowed, runningTime(s.Calendar, x.limit.started, x.limit.due, x.limit.pauses))
+			t.hasLimit = true
+		}
+	}
+	for _, t := range steps {
+		for i := range t.stints {
+			x := &t.stints[i]
+			s.addStint(t, x, calendar.Later(x.from, from), calendar.Sooner(x.to, to), pauses)
+		}
+	}
+	return steps
+}
+
+// addStint adds the part [from, to] of a stint to the time of its step.
+func (s *search) addStint(t *stepTime, x *stint, from, to time.Time, pauses []calendar.Pause) {
+	owed := runningTime(s.Calendar, from, to, pauses)
+	pauses = joinPauses(pauses, s.vacancies(x, from, to))
+	used := runningTime(s.Calendar, from, to, pauses)
+	left := t.allowed - t.used
+	t.used += used
+	t.vacant += owed - used
+	if x.officer != "" {
+		absences := s.Register.Organisation().Absences(x.officer, from, to)
+		t.byOfficer[x.officer] += runningTime(s.Calendar, from, to, joinPauses(pauses, absences))
+	}
+	if !t.hasLimit || !t.overAt.IsZero() || used < left {
+		return
+	}
+	due := x.limit.due
+	ranOut := !due.Before(from) && !due.After(to) && x.to.After(due)
+	switch {
+	case ranOut && x.debt != owedInGap && runningTime(s.Calendar, from, due, pauses) == left:
+		t.overAt = due // even if no working time has passed since
+	case used > left:
+		t.overAt = s.afterWorkingTime(from, left, pauses)
+	}
+}
+
+// vacancies returns the periods in [from, to) in which nobody could do the work of a stint.
+func (s *search) vacancies(x *stint, from, to time.Time) []calendar.Pause {
+	if x.role == "" {
+		return nil
+	}
+	return s.Register.Organisation().Vacancies(x.unit, x.role, from, to)
+}
+
+// afterWorkingTime returns when the whole minutes of a working time have passed outside the pauses.
+func (s *search) afterWorkingTime(from time.Time, d time.Duration, pauses []calendar.Pause) time.Time {
+	if d < time.Minute {
+		return from
+	}
+	at, _, err := s.Calendar.Due(calendar.Limit{N: int64(d / time.Minute), Unit: calendar.WorkingMinute}, from, pauses)
+	if err != nil {
+		return from
+	}
+	return calendar.Later(at, from)
+}
+
+// isOver reports whether the unit went over the limit of the step.
+func (t *stepTime) isOver() bool { return !t.overAt.IsZero() }
+
+// excess returns by how much the unit went over the limit of the step.
+func (t *stepTime) excess() time.Duration { return t.used - t.allowed }
+
+// add adds the time that the unit used in another step.
+func (t *stepTime) add(other *stepTime) {
+	t.used += other.used
+	t.vacant += other.vacant
+	t.stints = append(t.stints, other.stints...)
+	for officer, held := range other.byOfficer {
+		t.byOfficer[officer] += held
+	}
+}
+
+// party returns the unit, with the officer who had more than half of its time.
+func (t *stepTime) party() Party {
+	p := Party{Part: Held, Unit: t.unit}
+	for officer, held := range t.byOfficer {
+		if 2*held > t.used {
+			p.Officer = officer
+		}
+	}
+	return p
+}
+
+// delay says where the time of a missed limit went. Its unit is "" if it went to no unit of the district.
+type delay struct {
+	*stepTime
+	// isExcused means that the unit could not have done the work, as when its post was vacant.
+	isExcused bool
+	// until is the end of the period that was measured.
+	until time.Time
+}
+
+// isAnswerable reports whether the unit must explain the delay in this case. An asked office does so in its request.
+func (d delay) isAnswerable() bool {
+	return !d.isExcused && (d.debt == owedByHolder || d.debt == owedInGap)
+}
+
+// responsible decides who is responsible for the run of a timer that missed a due date. Findings, late results,
+// inherited lateness and time accounts all rely on it.
+//
+// The unit that went furthest over one limit of its step by the due date is responsible. If none had gone over by
+// then, an outside body or a vacancy may explain the delay. Otherwise the step that was under way is followed to its own
+// limit. If that is kept too, the unit that owed work longest is responsible.
+func (s *search) responsible(t *casefile.Timer, due time.Time) delay {
+	stints := s.stints()
+	steps := s.timeUsed(stints, t.Started, due, t.Pauses)
+	if len(steps) == 0 {
+		return delay{stepTime: &stepTime{}, until: due}
+	}
+	if worst := furthestOver(steps); worst != nil {
+		return delay{stepTime: worst, until: due}
+	}
+	var underWay stint
+	for _, x := range stints {
+		if x.from.Before(due) && !x.to.Before(due) {
+			underWay = x
+		}
+	}
+	isHeldUp := underWay.debt == owedByOutsideBody || len(s.vacancies(&underWay, due.Add(-calendar.Tick), due)) > 0
+	for _, step := range steps {
+		isUnderWay := step.unit == underWay.unit && step.state == underWay.state
+		// No unit went over its limit, so only an outside body or a vacancy can have made a step too long.
+		tookTooLong := step.hasLimit && step.used+step.vacant > step.allowed
+		if isUnderWay && isHeldUp || tookTooLong {
+			return delay{stepTime: step, isExcused: true, until: due}
+		}
+	}
+	if own := underWay.limit.due; own.After(due) && s.outlastsLimit(stints, &underWay) {
+		if worst := furthestOver(s.timeUsed(stints, t.Started, own, t.Pauses)); worst != nil {
+			return delay{stepTime: worst, until: own}
+		}
+	}
+	longest := longestUnit(steps)
+	return delay{stepTime: longest, isExcused: longest.vacant > longest.used, until: due}
+}
+
+// outlastsLimit reports whether the unit of a stint still owed the work of that visit after its limit.
+func (s *search) outlastsLimit(stints []stint, x *stint) bool {
+	if !s.Case.Ended() && !s.Until.After(x.limit.due) {
+		s.next = calendar.Sooner(s.next, x.limit.due.Add(calendar.Tick))
+	}
+	return slices.ContainsFunc(stints, func(y stint) bool {
+		return y.visit == x.visit && y.unit == x.unit && y.to.After(x.limit.due)
+	})
+}
+
+// furthestOver returns the step in which an office went furthest over its limit, or nil if none went over.
+func furthestOver(steps []*stepTime) *stepTime {
+	var worst *stepTime
+	for _, t := range steps {
+		if t.isOver() && t.debt != owedByOutsideBody && (worst == nil || t.excess() >= worst.excess()) {
+			worst = t
+		}
+	}
+	return worst
+}
+
+// longestUnit adds up the steps of each unit, and returns the total of the unit that owed work longest.
+func longestUnit(steps []*stepTime) *stepTime {
+	var units []*stepTime
+	for _, t := range steps {
+		i := slices.IndexFunc(units, func(u *stepTime) bool { return u.debt == t.debt && u.unit == t.unit })
+		if i < 0 {
+			i = len(units)
+			units = append(units, &stepTime{debt: t.debt, unit: t.unit, role: t.role, byOfficer: map[string]time.Duration{}})
+		}
+		units[i].add(t)
+	}
+	return slices.MaxFunc(units, func(a, b *stepTime) int { return cmp.Compare(a.used+a.vacant, b.used+b.vacant) })
+}
+
+// delayOf returns who is responsible for the limit that e records as overdue.
+func (s *search) delayOf(e *history.Entry) delay {
+	x := s.Expiry(e)
+	d := s.responsible(x.Before.Timer(x.Deadline.Timer), x.Deadline.Due)
+	d.isExcused = d.isExcused || s.wasLateInBacklog(e) || s.wasClosedByParent(x)
+	return d
+}
+
+// firstDelay returns who is responsible for the first limit of the whole case that ran out, if one did.
+func (s *search) firstDelay() (d delay, isLate bool) {
+	for i := range s.Entries {
+		if e := &s.Entries[i]; s.makesCaseLate(e) {
+			return s.delayOf(e), true
+		}
+	}
+	return delay{}, false
+}
+
+// makesCaseLate reports whether e records that a case clock ran out, or the limit of a request. A request without a
+// clock has the limit of its step.
+func (s *search) makesCaseLate(e *history.Entry) bool {
+	if !e.IsOverdue() {
+		return false
+	}
+	return e.Deadline.Timer != procedure.VisitClock || s.isRequest() && !hasRunningClock(e.Before)
+}
+
+// isRequest reports whether another case opened this one.
+func (s *search) isRequest() bool { return s.Case.Parent.Case != "" }
+
+func hasRunningClock(c *casefile.Case) bool {
+	return slices.ContainsFunc(c.Clocks, func(k casefile.Timer) bool { return k.Active })
+}
+
+// wasLateInBacklog reports whether the limit that e records as overdue ran out before a backlog case was entered.
+func (s *search) wasLateInBacklog(e *history.Entry) bool {
+	return e.Deadline.Due.Before(s.Case.Opened) && s.isBacklog()
+}
+
+// wasClosedByParent reports whether the limit that e records as overdue ran out while the case was closed
+// because its parent had ended by mistake. That mistake is reported in the parent.
+func (s *search) wasClosedByParent(e *history.Entry) bool {
+	return slices.ContainsFunc(s.Entries[:e.Seq-1], func(x history.Entry) bool {
+		return x.Gap.Wait == casefile.WaitParent && !e.Deadline.Due.Before(x.Gap.From) && e.Deadline.Due.Before(x.Gap.To)
+	})
+}
