@@ -256,7 +256,7 @@ func (r *request) questionsIn(d *describe.Case) []casefile.Question {
 // openQuestions returns the findings of a case that wait for an answer.
 func openQuestions(d *describe.Case) (list []casefile.Question) {
 	found := d.Found()
-	for _, i := range finding.Unanswered(d.Register, found, finding.AnswerEntries(d.History)) {
+	for _, i := range finding.Unanswered(found, finding.AnswerEntries(d.History)) {
 		list = append(list, questionOf(&found[i]))
 	}
 	return list

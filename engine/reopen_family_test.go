@@ -275,17 +275,10 @@ func TestAParentGoesOnInDoubtAndItsRequestStays(t *testing.T) {
 	f.do("not_yours", confirm("an", march(2, 11))) // who heads the desk, where the case is now
 	f.inChild(2, "agree", march(2, 11))
 	f.do("", engine.Command{Event: "give", Actor: "binh", At: march(2, 11)})
-	isPraised := func() bool {
-		return slices.ContainsFunc(f.CaseOf("ward", f.id).Findings, func(x view.Finding) bool { return x.IsPraise() })
-	}
-	if wantDoubt(f.City, f.id, doubt); isPraised() {
-		t.Error("a case in doubt is praised")
-	}
+	wantDoubt(f.City, f.id, doubt)
 	wantPreview(f.City, f.id, engine.Opening{Command: confirm("chi", time.Time{})}, "moves on at once to «Refused»;")
 	f.do("", because(engine.Decline, "chi", march(2, 11)))
-	if wantDoubt(f.City, f.id, ""); !isPraised() {
-		t.Error("the decision stands, but is not praised")
-	}
+	wantDoubt(f.City, f.id, "")
 	f.CheckAudit()
 }
 

@@ -48,7 +48,7 @@ type casePage struct {
 	NotYet                     []view.Option // the moves towards the result that a time limit does not allow yet
 	Form                       *moveForm
 	Extras                     *moveForm // the optional inputs of the first move, which stand beside its button
-	Signs                      []findingNote
+	ItemNote                   *findingNote
 	Documents, ResultDocuments []documentRow
 	WideThread, NarrowThread   template.HTML
 	Rows                       []journalRow
@@ -169,7 +169,7 @@ func (req *request) newCasePage(c *view.CaseDetail) casePage {
 		p.TakenInBy = c.TakenInByTitle
 	}
 	p.Told = c.DeliveryText().In(req.lang)
-	p.Signs = signsOf(c)
+	p.ItemNote = itemNote(c)
 	if c.External != nil {
 		req.addExternal(&p, c)
 		return p
@@ -266,9 +266,9 @@ func (req *request) addMoves(p *casePage, c *view.Case, options []view.Option) {
 		}
 		m := newMoveButton(c, option)
 		// A leader's question comes first. Until it is answered, the answer to a finding is folded away.
-		if option.Event == engine.AnswerFinding && len(p.Signs) > 0 && !p.AwaitsAnswer {
+		if option.Event == engine.AnswerFinding && p.ItemNote != nil && !p.AwaitsAnswer {
 			m.Reason = p.explained
-			p.Signs[0].Answer = &m
+			p.ItemNote.Answer = &m
 			p.AwaitsAnswer = true
 			continue
 		}

@@ -88,8 +88,8 @@ func (req *request) addSupervision(p *casePage, c *view.CaseDetail) {
 			note.Moves = append(note.Moves, no)
 		}
 		p.Reviews = append(p.Reviews, note)
-		for i := range p.Signs { // it is shown once, where it is reviewed
-			p.Signs[i].Answers = slices.DeleteFunc(p.Signs[i].Answers, func(a view.Entry) bool { return a.Seq == seq })
+		if p.ItemNote != nil { // it is shown once, where it is reviewed
+			p.ItemNote.Answers = slices.DeleteFunc(p.ItemNote.Answers, func(a view.Entry) bool { return a.Seq == seq })
 		}
 	}
 }

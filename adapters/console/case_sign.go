@@ -7,13 +7,12 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// findingNote is a praise, or all other findings of a case as one item with one answer. Number is
+// findingNote is a finding, or all findings of a case as one item with one answer. Number is
 // that of the finding's ring on the timeline.
 type findingNote struct {
 	Number      int
 	Title       string
 	Message     string
-	Praise      bool
 	Also        []findingNote // the item's other findings
 	Further     []string      // what they ask beyond the first
 	Answers     []view.Entry
@@ -23,30 +22,26 @@ type findingNote struct {
 
 // newFindingNote returns the note for the finding with index i, without answers.
 func newFindingNote(i int, f *view.Finding) findingNote {
-	return findingNote{Number: i + 1, Title: f.Title, Message: view.Capitalise(f.Message), Praise: f.IsPraise()}
+	return findingNote{Number: i + 1, Title: f.Title, Message: view.Capitalise(f.Message)}
 }
 
-// signsOf returns the item of a case, if it has one, and then each praise.
-func signsOf(c *view.CaseDetail) (notes []findingNote) {
-	if item := view.ItemOf(c.Findings); item != nil {
-		var all []findingNote
-		for _, id := range item.Findings {
-			i := slices.IndexFunc(c.Findings, func(f view.Finding) bool { return f.ID == id })
-			all = append(all, newFindingNote(i, &c.Findings[i]))
-		}
-		note := all[0]
-		note.Also = all[1:]
-		note.Answers = item.Answers
-		note.AwaitedFrom = strings.Join(item.Asked, "; ")
-		for _, message := range item.Further {
-			note.Further = append(note.Further, sentence(message))
-		}
-		notes = append(notes, note)
+// itemNote returns the item of a case, or nil if it has no findings.
+func itemNote(c *view.CaseDetail) *findingNote {
+	item := view.ItemOf(c.Findings)
+	if item == nil {
+		return nil
 	}
-	for i := range c.Findings {
-		if c.Findings[i].IsPraise() {
-			notes = append(notes, newFindingNote(i, &c.Findings[i]))
-		}
+	var all []findingNote
+	for _, id := range item.Findings {
+		i := slices.IndexFunc(c.Findings, func(f view.Finding) bool { return f.ID == id })
+		all = append(all, newFindingNote(i, &c.Findings[i]))
 	}
-	return notes
+	note := &all[0]
+	note.Also = all[1:]
+	note.Answers = item.Answers
+	note.AwaitedFrom = strings.Join(item.Asked, "; ")
+	for _, message := range item.Further {
+		note.Further = append(note.Further, sentence(message))
+	}
+	return note
 }

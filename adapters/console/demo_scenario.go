@@ -226,11 +226,11 @@ func (req *request) flaggedEntryURL() (string, error) {
 }
 
 // flaggedEntry returns the entry that triggered a case's first finding, or 0. It ignores
-// praise and findings at the opening entry.
+// findings at the opening entry.
 func (req *request) flaggedEntry(c *view.Case) (int64, error) {
 	doc, err := req.client.Case(req.ctx(), c.ID)
 	for _, f := range doc.Findings {
-		if n := len(f.Entries); !f.IsPraise() && n > 0 && f.Entries[n-1] > 1 {
+		if n := len(f.Entries); n > 0 && f.Entries[n-1] > 1 {
 			return f.Entries[n-1], err
 		}
 	}

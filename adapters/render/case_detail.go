@@ -103,19 +103,12 @@ func (p *Printer) writeNext(v *view.CaseDetail) {
 	write(false, p.Say("For others, or not possible now:"))
 }
 
-// writeFindings writes the item and the praise, if there are any.
+// writeFindings writes the item, if there is one.
 func (p *Printer) writeFindings(v *view.CaseDetail) {
 	if item := v.Item; item != nil {
 		p.Line("%s", p.Say("Findings (not a verdict):"))
 		p.Line("  %s: %s (%s)", item.Title, item.Message, p.citations(item.Entries))
 		p.writeItem(item, "    ", v.Zone)
-	}
-	praise := slices.DeleteFunc(slices.Clone(v.Findings), func(f view.Finding) bool { return !f.IsPraise() })
-	if len(praise) > 0 {
-		p.Line("%s", p.Say("Well done:"))
-	}
-	for _, f := range praise {
-		p.Line("  %s: %s (%s)", f.Title, f.Message, p.citations(f.Entries))
 	}
 }
 

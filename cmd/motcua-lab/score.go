@@ -106,7 +106,7 @@ func matches(l *city.Label, f *caseFinding) bool {
 	}
 	nobody := true
 	for _, p := range f.Parties {
-		if p.Part != finding.Received && p.Part != finding.Routed {
+		if p.Part != finding.Routed {
 			if nobody = false; slices.Contains(l.Units, p.Unit) {
 				return true
 			}

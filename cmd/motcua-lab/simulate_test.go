@@ -163,11 +163,11 @@ func TestSimulatedHonestCity(t *testing.T) {
 	for seed := range uint64(seeds()) {
 		one := simulation(t, seed+1, func(s *simulate) { s.rate = 0 })
 		for _, f := range one.found {
-			blamed := slices.ContainsFunc(f.Parties, func(p finding.Party) bool { return p.Part != finding.Received && p.Part != finding.Routed })
+			blamed := slices.ContainsFunc(f.Parties, func(p finding.Party) bool { return p.Part != finding.Routed })
 			v := scoreFindings([]string{f.Indicator}, one.labels, []caseFinding{f})
 			isAmbiguous := len(v.wrong) == 0 && v.scores[0].TruePositives == 0
 			isLawful := slices.ContainsFunc(one.labels, func(l city.Label) bool { return l.Lawful && matches(&l, &f) })
-			if blamed && !isAmbiguous && !isLawful && framework.Indicator(f.Indicator).Severity != finding.Praise {
+			if blamed && !isAmbiguous && !isLawful {
 				t.Errorf("seed %d: %s blames %v in %s, case %s", seed+1, f.Indicator, f.Parties, f.District, f.Case)
 			}
 		}

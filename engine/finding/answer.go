@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/indicator"
 )
 
 // People need to refer to a finding when they answer it. Its position in a list is not
@@ -113,10 +112,9 @@ func withAnswer(answers []*casefile.Entry, e *casefile.Entry) []*casefile.Entry 
 }
 
 // Unanswered returns the indexes of the findings that nobody has answered under their present indicator.
-func Unanswered(r interface{ FrameworkVersion(string) *Framework }, found []Finding, given []*casefile.Entry) (indexes []int) {
+func Unanswered(found []Finding, given []*casefile.Entry) (indexes []int) {
 	for i := range found {
-		x := r.FrameworkVersion(found[i].Framework).Indicator(found[i].Indicator)
-		if x.Severity != indicator.Praise && !IsAnswered(found, i, given) {
+		if !IsAnswered(found, i, given) {
 			indexes = append(indexes, i)
 		}
 	}
@@ -155,7 +153,7 @@ func AnswersTo(found []Finding, i int, given []*casefile.Entry) (answers []*case
 // Answerable returns the parties who should explain the finding: those it speaks against
 // or, if there are none, all parties.
 func (f *Finding) Answerable() []Party {
-	answerable := slices.DeleteFunc(slices.Clone(f.Parties), func(p Party) bool { return p.Part == Received || p.Part == Routed })
+	answerable := slices.DeleteFunc(slices.Clone(f.Parties), func(p Party) bool { return p.Part == Routed })
 	if len(answerable) == 0 {
 		return f.Parties
 	}

@@ -1,6 +1,6 @@
 // Package finding detects patterns in journals that deserve a review: a case that bounces between
-// offices, a case that stalls, a clock that was stopped just before it expired. It also detects
-// work that deserves praise.
+// offices, a case that stalls, a clock that was stopped just before it expired. Each
+// indicator belongs to a [Family], within which one episode gives one finding.
 //
 // A [Finding] is a statement about one case, with the entries that prove it, the parties concerned
 // and the working time lost. A [Framework] is data: the indicators that an authority measures by,

@@ -45,7 +45,7 @@ func (f *Finding) Explain(x *Indicator, names Names, lang i18n.Lang) string {
 
 // partByPlaceholder maps the placeholders that name parties to their part. "units" is
 // absent and so names all parties.
-var partByPlaceholder = map[string]Part{"holder": Held, "sender": Sent, "returner": Returned, "receiver": Received, "hub": Routed}
+var partByPlaceholder = map[string]Part{"holder": Held, "sender": Sent, "returner": Returned, "hub": Routed}
 
 func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 	switch name {
@@ -60,6 +60,12 @@ func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 		return dueText(f.From, names.Zone())
 	case "to":
 		return dueText(f.To, names.Zone())
+	case "receiver":
+		var units []i18n.Text
+		for _, unit := range f.Receivers {
+			units = append(units, names.Party(Party{Unit: unit}))
+		}
+		return i18n.Join(units, ", ")
 	case "steps":
 		return f.Steps
 	case "timer":
@@ -69,11 +75,6 @@ func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 		return f.OtherActor
 	}
 	var parties []i18n.Text
-	if name == "receiver" {
-		for _, unit := range f.Receivers {
-			parties = append(parties, names.Party(Party{Unit: unit}))
-		}
-	}
 	for _, p := range f.Parties {
 		if part := partByPlaceholder[name]; part == "" || part == p.Part {
 			parties = append(parties, names.Party(p))

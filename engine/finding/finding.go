@@ -77,8 +77,6 @@ const (
 	Sent Part = "sent"
 	// Returned means that the party gave the case back to its sender.
 	Returned Part = "returned"
-	// Received means that the party has had the case since. This implies no blame.
-	Received Part = "received"
 	// Routed means that the party is the hub through which the procedure sends the case.
 	Routed Part = "routed"
 )
@@ -130,7 +128,7 @@ func FindWithNext(r Register, h *History) (found []Finding, next time.Time) {
 // FindLatest is a faster [Find] for callers that want the findings whose Seq is the last entry. It may
 // leave out any other, or return an earlier version of it. That changes no [ID] of those that are wanted.
 func FindLatest(r Register, h *History) []Finding {
-	return (&search{History: h}).run(r, !h.Case.Ended()) // praise for an ending depends on all other findings
+	return (&search{History: h}).run(r, true)
 }
 
 // keepsIndicators reports whether a case is judged by the same indicators after an entry as before it. Neither an
@@ -160,9 +158,6 @@ func (s *search) run(r Register, onlyLatest bool) []Finding {
 	}
 	s.framework = f
 	for i := range f.cases {
-		if f.cases[i].indicator.Severity == indicator.Praise && h.Case.IsInDoubt(r.Organisation()) {
-			break // praise comes last
-		}
 		s.indicator, s.first = f.cases[i].indicator, len(s.found)
 		d := f.cases[i].detector
 		if onlyLatest && FamilyOf(s.indicator.Detector) != BuckPassing { // a run of handovers is always needed whole
@@ -170,6 +165,9 @@ func (s *search) run(r Register, onlyLatest bool) []Finding {
 		} else {
 			d.find(s)
 		}
+	}
+	if !s.showsProgress() { // the findings of a log or list that arise together are ordered by indicator id
+		slices.SortStableFunc(s.found, func(a, b Finding) int { return strings.Compare(a.Indicator, b.Indicator) })
 	}
 	slices.SortStableFunc(s.found, func(a, b Finding) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Seq, b.Seq)) })
 	return s.found

@@ -21,7 +21,7 @@ type Framework struct {
 
 	isTranslated bool
 
-	cases    []configured[caseDetector]   // by Rank, praise last
+	cases    []configured[caseDetector]   // by Rank
 	offices  []configured[officeDetector] // by Rank
 	readings []configured[statistic]      // in the order of readingKinds
 }
@@ -41,16 +41,11 @@ func NewFramework(d FrameworkData) (*Framework, []Fault) {
 	slices.SortFunc(d.Indicators, func(a, b indicator.Indicator) int { return strings.Compare(a.ID, b.ID) })
 	f := &Framework{data: d}
 	c := checker{data: &d}
-	var praise []configured[caseDetector]
 	for i := range d.Indicators {
 		x := &d.Indicators[i]
 		switch built := c.buildIndicator(x).(type) {
 		case caseDetector:
-			if x.Severity == indicator.Praise {
-				praise = append(praise, configured[caseDetector]{x, built})
-			} else {
-				f.cases = append(f.cases, configured[caseDetector]{x, built})
-			}
+			f.cases = append(f.cases, configured[caseDetector]{x, built})
 		case officeDetector:
 			f.offices = append(f.offices, configured[officeDetector]{x, built})
 		case statistic:
@@ -59,7 +54,6 @@ func NewFramework(d FrameworkData) (*Framework, []Fault) {
 	}
 	sortByRank(f.cases)
 	sortByRank(f.offices)
-	f.cases = append(f.cases, praise...) // praise depends on what else was found
 	slices.SortStableFunc(f.readings, func(a, b configured[statistic]) int {
 		return kindIndex(readingKinds, a.indicator.Reading) - kindIndex(readingKinds, b.indicator.Reading)
 	})
@@ -189,9 +183,9 @@ func (c *checker) buildIndicator(x *indicator.Indicator) any {
 		return nil
 	}
 	switch x.Severity {
-	case indicator.Serious, indicator.Warning, indicator.Note, indicator.Praise:
+	case indicator.Serious, indicator.Warning, indicator.Note:
 	default:
-		c.fault(path+".severity", "severity must be serious, warning, note or praise")
+		c.fault(path+".severity", "severity must be serious, warning or note")
 	}
 	c.checkMessage(path+".says", x.Message)
 	return c.build(detectorKinds, x.Detector, path+".detector", path+".with", x.Parameters,

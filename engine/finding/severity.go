@@ -2,7 +2,7 @@ package finding
 
 import "github.com/motcua/motcua/engine/internal/indicator"
 
-// Severity says how serious a finding is. It is a string: "serious", "warning", "note" or "praise".
+// Severity says how serious a finding is. It is a string: "serious", "warning" or "note".
 type Severity = indicator.Severity
 
 // The severities, the gravest first.
@@ -10,7 +10,6 @@ const (
 	Serious = indicator.Serious
 	Warning = indicator.Warning
 	Note    = indicator.Note // worth knowing, but nobody's fault by itself
-	Praise  = indicator.Praise
 )
 
 // Measured says how well journals can reveal a kind of conduct that an authority has named.

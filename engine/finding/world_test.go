@@ -242,11 +242,11 @@ func (w *world) wantParties(id string, want ...string) {
 	}
 }
 
-// nothingBut fails on findings of other indicators, except praise.
+// nothingBut fails on findings of other indicators.
 func (w *world) nothingBut(ids ...string) {
 	w.t.Helper()
 	for _, f := range w.findings() {
-		if !slices.Contains(ids, f.Indicator) && w.framework.Indicator(f.Indicator).Severity != indicator.Praise {
+		if !slices.Contains(ids, f.Indicator) {
 			w.t.Errorf("found %s: %+v", f.Indicator, f)
 		}
 	}

@@ -17,7 +17,7 @@ type Finding struct {
 	Family         finding.Family    `json:"family"`          // the group of related indicators to which it belongs
 	Framework      string            `json:"framework"`       // the version of the set of indicators that defines it
 	Title          string            `json:"title"`           // the name of the indicator, in the reader's language
-	Severity       finding.Severity  `json:"severity"`        // how serious it is, or that it is praise
+	Severity       finding.Severity  `json:"severity"`        // how serious it is
 	Message        string            `json:"message"`         // what was found, in a sentence
 	At             time.Time         `json:"at"`              // when the finding arose
 	Since          time.Time         `json:"since"`           // when an ongoing finding first applied; for others, the same as At
@@ -30,15 +30,12 @@ type Finding struct {
 	Entries        []int64           `json:"entries"`         // the sequence numbers of the entries (or an external case's lists) that prove it
 	Parties        []finding.Party   `json:"parties"`         // who is involved; the responsible party, if there is one, comes first
 	Parameters     map[string]string `json:"parameters"`      // the thresholds of the indicator, by name
-	Asked          []string          `json:"asked"`           // the names of the parties that should explain it; empty for praise
+	Asked          []string          `json:"asked"`           // the names of the parties that should explain it
 	Answers        []Entry           `json:"answers"`         // the entries that hold the parties' explanations, except those that a leader returned
 	IsAnswered     bool              `json:"answered"`        // whether it has an answer that was given under its present indicator
 }
 
-// IsPraise reports whether the finding is of something done well, which asks for no answer.
-func (f *Finding) IsPraise() bool { return f.Severity == finding.Praise }
-
-// Item groups all findings of a case, except praise, into one item for review under the most serious finding. One
+// Item groups all findings of a case into one item for review under the most serious finding. One
 // answer covers every finding that names the person who gives it, and a new finding opens the item again.
 type Item struct {
 	Findings []string         `json:"findings"` // the ids of its findings, the most serious first
@@ -55,9 +52,9 @@ type Item struct {
 	Answers []Entry  `json:"answers"` // the entries that hold the explanations, the oldest first
 }
 
-// ItemOf groups the findings of one case. It returns nil if none needs review.
+// ItemOf groups the findings of one case. It returns nil if there are none.
 func ItemOf(findings []Finding) *Item {
-	findings = slices.DeleteFunc(slices.Clone(findings), func(f Finding) bool { return f.IsPraise() })
+	findings = slices.Clone(findings)
 	if len(findings) == 0 {
 		return nil
 	}

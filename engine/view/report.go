@@ -269,7 +269,7 @@ type TimeAccount struct {
 	Responsible bool `json:"responsible"`
 }
 
-// Severities lists the severities other than praise, the most serious first.
+// Severities lists the severities, the most serious first.
 var Severities = []finding.Severity{finding.Serious, finding.Warning, finding.Note}
 
 // HasFindings reports whether any finding is at least as serious as least.

@@ -72,9 +72,7 @@ func (d *District) finding(f *finding.Finding, ind *indicator.Indicator, m *proc
 	doc.Title = ind.Title.In(d.Lang)
 	doc.Severity = ind.Severity
 	doc.Message = f.Explain(ind, namer, d.Lang)
-	if ind.Severity != indicator.Praise {
-		doc.Asked = mapSlice(f.Answerable(), func(p finding.Party) string { return namer.Party(p).In(d.Lang) })
-	}
+	doc.Asked = mapSlice(f.Answerable(), func(p finding.Party) string { return namer.Party(p).In(d.Lang) })
 	return doc
 }
 

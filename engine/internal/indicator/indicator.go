@@ -1,5 +1,5 @@
 // Package indicator defines the data of an indicator framework, by which an authority
-// measures evasion, stagnation and good work. People write frameworks as files, and a
+// measures evasion and stagnation. People write frameworks as files, and a
 // district's register stores them.
 //
 //	idle := indicator.Indicator{
@@ -91,7 +91,6 @@ const (
 	Serious Severity = "serious"
 	Warning Severity = "warning"
 	Note    Severity = "note" // worth knowing, but nobody's fault by itself
-	Praise  Severity = "praise"
 )
 
 // Fault is an error in a framework. Path is dotted, as in

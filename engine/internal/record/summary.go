@@ -68,7 +68,7 @@ func indicatorIDs(found []finding.Finding) string {
 // answer a finding or a leader's question, sorted and separated by spaces.
 func awaitedParties(state *register.State, h *history.History, found []finding.Finding) string {
 	var parties []string
-	for _, i := range finding.Unanswered(state, found, finding.AnswerEntries(h)) {
+	for _, i := range finding.Unanswered(found, finding.AnswerEntries(h)) {
 		for _, p := range found[i].Answerable() {
 			parties = append(parties, p.Unit+"/")
 			if p.Officer != "" {

@@ -23,7 +23,7 @@ import (
 //	    detector: ping-pong           # the detector, and below its parameters
 //	    with: {returns: 2, turns: 1, worked: 3}
 //	    says: "{units}: {count} lần | {units}: {count} times"
-//	    severity: serious             # serious, warning, note, praise
+//	    severity: serious             # serious, warning, note
 //	    measures: [W16]
 //	  on-time:
 //	    title: Đúng hạn | On time
