@@ -144,7 +144,7 @@ func TestAnApplicantIsRecognisedByTheOldNameAndTheCorrectedOne(t *testing.T) {
 		second, err := c.OpenCase(t.Context(), o)
 		Must(t, err)
 		if isSame {
-			wantBlame(c, second.Case, "refiled held office")
+			wantBlame(c, second.Case, "refiled held desk")
 		} else {
 			wantBlame(c, second.Case)
 		}
@@ -161,7 +161,7 @@ func TestALateVoidIsFoundUntilACaseReplacesIt(t *testing.T) {
 		Must(t, c.Engine.RunOnce(t.Context()))
 		report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{})
 		Must(t, err)
-		listed, err := c.Cases(t.Context(), engine.Query{Mine: "em", Ended: true})
+		listed, err := c.Cases(t.Context(), engine.Query{Mine: "binh", Ended: true})
 		Must(t, err)
 		inReport := slices.ContainsFunc(report.Districts[0].Findings, func(f view.CaseFinding) bool { return f.Indicator == "clock-stopped" })
 		if inReport != want || len(listed.Cases) > 0 != want {
@@ -171,7 +171,7 @@ func TestALateVoidIsFoundUntilACaseReplacesIt(t *testing.T) {
 	c.MustDo(id, engine.Claim, "em", march(2, 10))
 	expect(c, "", id, because(engine.Void, "binh", march(4, 16)))
 	c.MustDo(id, engine.Confirm, "chi", march(4, 16))
-	wantBlame(c, id, "clock-stopped held office")
+	wantBlame(c, id, "clock-stopped held desk")
 	check(true)
 
 	o := openLicence(3, march(5, 9))

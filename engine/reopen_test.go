@@ -186,7 +186,7 @@ func TestACaseEndedByMistakeIsReopened(t *testing.T) {
 	if v.Values["name"] != "Trần Thị C" {
 		t.Errorf("the correction is lost: %v", v.Values)
 	}
-	wantBlame(c, id, "overdue held desk", "reopened held desk")
+	wantBlame(c, id, "overdue held desk", "refiled held desk")
 	c.MustDo(id, "sign", "chi", march(9, 10))
 	Must(t, c.Advance(t.Context(), march(10, 9)))
 	report, err := report.For(c.Client).Report(t.Context(), view.ReportQuery{})
@@ -236,8 +236,8 @@ func TestALapseIsCancelledIfTheApplicantCameInTime(t *testing.T) {
 	if got := EntryKinds(c.Entries("ward", id)); !strings.HasSuffix(got, "reopened lifted supplied") {
 		t.Fatalf("journal: %s", got)
 	}
-	wantBlame(c, id, "idle held desk", "reopened received desk")
-	if got := fmt.Sprint(c.CaseOf("ward", id).Findings); !strings.Contains(got, "closed by an automatic move") {
+	wantBlame(c, id, "idle held desk", "refiled held desk")
+	if got := fmt.Sprint(c.CaseOf("ward", id).Findings); !strings.Contains(got, "without any act of an officer, and binh (Desk) had it reopened") {
 		t.Errorf("the finding says: %s", got)
 	}
 	c.MustDo(id, "supplied", "binh", march(6, 11))

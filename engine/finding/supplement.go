@@ -25,7 +25,7 @@ var (
 	askedAtDeadline       = i18n.T("{holder} asked for documents on {to}, when «{timer}» had run out or nearly so, which stopped the clock; the case was received on {from}")
 	askedPiecemeal        = i18n.T("When {holder} asked for documents on {from}, the request left out {count} of the missing documents, so the applicant had to be asked again")
 	askedRepeatedly       = i18n.T("{holder} asked the applicant for documents again on {to}; that makes {count} requests since {from}")
-	askedLate             = i18n.T("The case was received on {from}, and {holder} asked for missing documents only on {to}, after the time limit for such a request")
+	askedLate             = i18n.T("The case was received on {from}, and {holder} asked for missing documents only on {to}, later than the law allows")
 	askedAfterLateArrival = i18n.T("The case was received on {from}, and {holder} asked for missing documents on {to}; the time limit for such a request had passed before the case reached that unit")
 	askedAfterLateEntry   = i18n.T("The application was received on {from}, and missing documents were requested only on {to}; {holder} had it for most of that time, before this case was entered")
 	askedBySeveral        = i18n.T("Between {from} and {to}, the applicant was not asked for all missing documents at once and in time; {holder} each had a part in that")

@@ -40,7 +40,6 @@ type process struct {
 
 	pastRoles         map[string]bool // roles that have held the case
 	pastUnits         []string        // units that have held the case
-	minutesHeld       map[string]int  // by unit, without the current visit
 	movesMade         map[string]bool // by event
 	askedForDocuments bool
 	apologised        bool
@@ -62,7 +61,6 @@ type process struct {
 func (c *City) spawn(p *process, script func(*process)) {
 	p.file = casefile.Case{ID: p.id, District: p.district.name}
 	p.lastAssignee = map[string]string{}
-	p.minutesHeld = map[string]int{}
 	p.pastRoles = map[string]bool{}
 	p.movesMade = map[string]bool{}
 	p.runs = map[string]*clockRun{}
@@ -134,7 +132,6 @@ func (p *process) observe() bool {
 	case p.latest.Seq == 0:
 		p.unitSince = v.Opened
 	case v.Holder.Unit != p.latest.Holder.Unit:
-		p.minutesHeld[p.latest.Holder.Unit] += p.workingMinutes(p.unitSince, v.At)
 		p.unitSince, p.handedOverAt = v.At, v.At
 	}
 	if v.Holder != p.latest.Holder || v.State != p.latest.State {
