@@ -99,6 +99,20 @@ func TestASecondRequestStatesItsCondition(t *testing.T) {
 	}
 }
 
+func TestAProcedureMayAllowASecondRequest(t *testing.T) {
+	for move, want := range map[string][]string{"request": {"3,5 05/03/2026 09:00 16h0m0s"}, "request_twice": nil} {
+		w := newTask(t)
+		w.framework = newTown(t).framework
+		w.play(`
+			02/03/2026 08:00 office open
+			02/03/2026 08:05 office place unit=a
+			03/03/2026 09:00 a ` + move + ` reason lacks=paper
+			04/03/2026 09:00 applicant supplied paper
+			05/03/2026 09:00 a ` + move + " reason lacks=paper")
+		w.wantFindings("improper-supplement", want...)
+	}
+}
+
 func TestTheApologiesOfACaseAreOneEpisode(t *testing.T) {
 	w := newWorld(t, "permit", standard(t))
 	w.play(`

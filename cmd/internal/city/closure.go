@@ -41,6 +41,7 @@ func (p *process) declareClosure(day calendar.Date) {
 	d.oldCal = d.cal
 	d.text = addListItem(d.text, "closures", stormClosure(day))
 	p.must(c.reload(d))
+	p.must(c.sweep()) // recounts the cases that have ended
 	stillOverdue := c.overdueTimers(d)
 	for _, l := range late {
 		l.relabel(slices.ContainsFunc(stillOverdue, func(o overdueTimer) bool { return o.process == l.process && o.clock == l.clock }))
@@ -58,7 +59,7 @@ func stormClosure(day calendar.Date) string {
 	return `{date: "` + day.String() + `", title: Bão | Storm, basis: [Thông báo của Ủy ban nhân dân]}`
 }
 
-// overdueTimer is an expired clock or step limit of an open case.
+// overdueTimer is a clock that has expired, even if it has stopped since, or the expired limit of a current step.
 type overdueTimer struct {
 	*process
 	clock string
@@ -67,7 +68,7 @@ type overdueTimer struct {
 
 func (c *City) overdueTimers(d *district) (list []overdueTimer) {
 	for _, p := range c.processes {
-		if p.district != d || p.latest.Outcome != "" {
+		if p.district != d {
 			continue
 		}
 		v, err := p.read()
@@ -76,7 +77,7 @@ func (c *City) overdueTimers(d *district) (list []overdueTimer) {
 			return nil
 		}
 		for _, k := range v.Clocks {
-			if k.Active && k.Expired {
+			if k.Expired && (k.Active || k.Stopped.After(k.Due)) {
 				list = append(list, overdueTimer{p, k.Name, k.Due})
 			}
 		}
