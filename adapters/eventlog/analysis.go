@@ -53,13 +53,16 @@ func traceID(t *Trace) string {
 }
 
 // Add counts one case and does not keep the trace. Errors come from AnalysisOptions.Row and
-// AnalysisOptions.Finding, or from building a history for the latter.
+// AnalysisOptions.Finding, or from building a history for the latter. A start after its completion is an [*Error].
 func (a *Analysis) Add(t *Trace) error {
 	id := traceID(t)
 	if a.o.Only != nil && *a.o.Only != id {
 		return nil
 	}
 	a.line.read(t, &a.o)
+	if err := a.line.addStarts(t, &a.o); err != nil {
+		return err
+	}
 	a.f.Cases++
 	a.f.Events += len(a.line.events)
 	a.f.LeftOut += a.line.leftOut
@@ -183,6 +186,9 @@ type AnalysisOptions struct {
 	Actors   []UnitRule // like Units, but for persons and reported separately
 	Activity []string   // attributes, joined by "+"; default concept:name
 	Instant  string     // attribute; default time:timestamp
+	// Start, if set, is the attribute with the time at which an activity began. An event that has it counts as two
+	// events, a start and a completion.
+	Start string
 	// Lifecycle is the attribute with the transition. The default is lifecycle:transition.
 	Lifecycle string
 	// Transitions, in lower case, selects the events that count. The others are left out of
@@ -222,6 +228,9 @@ func (o *AnalysisOptions) Attributes() []string {
 	}
 	if o.Deadline != "" {
 		keys = append(keys, o.Deadline)
+	}
+	if o.Start != "" {
+		keys = append(keys, o.Start)
 	}
 	slices.Sort(keys)
 	return slices.Compact(keys)
@@ -267,7 +276,7 @@ func (r *repeats) add(events []timedEvent, transition string) {
 	before := ""
 	for i := range events {
 		m := &events[i]
-		if !m.is(transition) {
+		if m.isStart || !m.is(transition) {
 			continue
 		}
 		if m.activity != "" {

@@ -29,6 +29,7 @@ type AnalysisRequest struct {
 	ActorKey, ActivityKey string
 	CaseColumn            string
 	TimeColumn            *string
+	StartColumn           string
 	Dates                 *DateOrder
 }
 
@@ -63,6 +64,7 @@ func (r *AnalysisRequest) options() AnalysisOptions {
 	o, m := r.AnalysisOptions, cmp.Or(r.Mapping, &Mapping{})
 	o.Activity = m.Activity
 	o.Instant = m.Instant
+	o.Start = cmp.Or(r.StartColumn, m.Start)
 	o.Lifecycle = m.Lifecycle
 	o.Transitions = m.Transitions
 	o.Deadline = m.Deadline
@@ -87,7 +89,7 @@ func (r *AnalysisRequest) options() AnalysisOptions {
 func (r *AnalysisRequest) readOptions() Options {
 	o, m := r.options(), cmp.Or(r.Mapping, &Mapping{})
 	read := Options{
-		SkipTimes: true, Only: o.Attributes(), Deadline: o.Deadline,
+		SkipTimes: true, Only: o.Attributes(), Start: o.Start, Deadline: o.Deadline,
 		Case: cmp.Or(r.CaseColumn, m.Case), Dates: cmp.Or(r.Dates, m.Dates),
 	}
 	if r.TimeColumn != nil {
@@ -109,6 +111,9 @@ func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 		return AnalysisPage{}, i18n.NewError("--case-column is for CSV and OCEL")
 	}
 	o := r.options()
+	if format != CSV && o.Start != "" {
+		return AnalysisPage{}, i18n.NewError("only a CSV log can have a start column")
+	}
 	analysis := NewAnalysis(o)
 	for trace, err := range log.Traces() {
 		if err != nil {
@@ -133,7 +138,11 @@ func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 	if r.Only != nil && f.Cases == 0 {
 		return AnalysisPage{}, i18n.NewError("the log has no case %q", *r.Only)
 	}
-	return AnalysisPage{Figures: f, Top: r.Top, Missing: o.Missing, FileOrder: o.FileOrder, Assumed: o.Local, Office: o.Calendar.Zone()}, nil
+	page := AnalysisPage{Figures: f, Top: r.Top, Missing: o.Missing, FileOrder: o.FileOrder, Assumed: o.Local, Office: o.Calendar.Zone()}
+	if file, ok := log.(*csvReader); ok && o.Start == "" {
+		page.UnusedTimes = file.unusedTimes()
+	}
+	return page, nil
 }
 
 // DrawThread draws the path of the case r.Only through the units of the first rule. p is the result of Analyse.

@@ -19,6 +19,8 @@ type AnalysisPage struct {
 	FileOrder bool          `json:"-"`
 	// Assumed is the zone of times without an offset. Office is the calendar's.
 	Assumed, Office calendar.Zone `json:"-"`
+	// UnusedTimes are the CSV columns that hold only times and were not read. It is empty if starts were read.
+	UnusedTimes []string `json:"-"`
 }
 
 // figuresPrinter writes figures in one language.

@@ -20,6 +20,7 @@ type timedEvent struct {
 	sortKey    int64 // at, or that of the last timed event before it
 	activity   string
 	transition string
+	isStart    bool // it was added by addStarts, so its completion does not repeat the activity
 }
 
 // timeline holds the events of one case in order. It is reused for each case.
@@ -59,6 +60,44 @@ func (l *timeline) read(t *Trace, o *AnalysisOptions) {
 		m.sortKey = last
 		l.events = append(l.events, m)
 	}
+}
+
+// addStarts puts a start before each event that says when its activity began. Unless the file's order is to be kept,
+// it orders the activities by their starts. An activity that ends just as the next one begins then stays ahead of it
+// when the events are sorted; otherwise the case would seem to go back and forth.
+func (l *timeline) addStarts(t *Trace, o *AnalysisOptions) error {
+	if o.Start == "" {
+		return nil
+	}
+	activities := make([][]timedEvent, len(l.events))
+	for i, end := range l.events {
+		end.transition = cmp.Or(end.transition, "complete")
+		text, _ := lastText(end.event.Attrs, o.Start)
+		at, timed := parseInstant(text, o.Local)
+		l.times.note(t, end.event, text, timed)
+		switch {
+		case !timed:
+			activities[i] = []timedEvent{end}
+			continue
+		case !end.timed:
+			end.sortKey = at
+		case at > end.at:
+			return newError("the start in %q is after the end in %q", o.Start, o.Instant).at(end.event.Line, 1)
+		}
+		start := end
+		start.at = at
+		start.sortKey = at
+		start.timed = true
+		start.isStart = true
+		activities[i] = []timedEvent{start, end}
+	}
+	if !o.FileOrder {
+		slices.SortStableFunc(activities, func(a, b []timedEvent) int {
+			return cmp.Or(cmp.Compare(a[0].sortKey, b[0].sortKey), cmp.Compare(a[len(a)-1].sortKey, b[len(b)-1].sortKey))
+		})
+	}
+	l.events = slices.Concat(activities...)
+	return nil
 }
 
 // note counts whether the time of an event could be parsed.

@@ -33,6 +33,7 @@ type csvReader struct {
 	keyColumns []int    // the index of each key in a record
 	timeKey    string   // the name of the column of instants
 	caseColumn int      // the index of the column of case ids
+	unused     []unusedColumn
 	trace      Trace
 	attrs      []Attribute
 }
@@ -107,6 +108,7 @@ func (s *csvReader) read() error {
 		if err != nil {
 			return err
 		}
+		s.inspectUnused(record)
 		row := s.table.add(s.names.fromString(record[s.caseColumn]), s.line)
 		for i, column := range s.keyColumns {
 			row[i] = s.names.fromString(record[column])
@@ -165,15 +167,51 @@ func declaredSeparator(head []byte) (comma rune, length int) {
 	return 0, 0
 }
 
-// normaliseDates rewrites the time columns in the standard form.
+// normaliseDates rewrites the time columns in the standard form. Starts and completions have the same date order.
 func (s *csvReader) normaliseDates() {
+	var times []int
 	for i, key := range s.keys {
-		if key == s.timeKey {
-			s.order = s.table.normaliseDates(i, s.o.Dates)
-		} else if key == s.o.Deadline {
-			s.table.normaliseDates(i, s.o.Dates)
+		switch key {
+		case "": // a column without a name must not match an option that is not set
+		case s.timeKey, s.o.Start:
+			times = append(times, i)
+		case s.o.Deadline:
+			s.table.normaliseDates([]int{i}, s.o.Dates)
 		}
 	}
+	if len(times) > 0 {
+		s.order = s.table.normaliseDates(times, s.o.Dates)
+	}
+}
+
+// unusedColumn is a column that is not kept, and what its cells have held so far.
+type unusedColumn struct {
+	index             int
+	hasTime, hasOther bool
+}
+
+// inspectUnused notes what a record has in the columns that are not kept.
+func (s *csvReader) inspectUnused(record []string) {
+	for i := range s.unused {
+		c := &s.unused[i]
+		switch {
+		case c.hasOther || record[c.index] == "":
+		case isTime(record[c.index]):
+			c.hasTime = true
+		default:
+			c.hasOther = true
+		}
+	}
+}
+
+// unusedTimes returns the names of the columns that were not kept although every value in them is a time.
+func (s *csvReader) unusedTimes() (names []string) {
+	for _, c := range s.unused {
+		if c.hasTime && !c.hasOther {
+			names = append(names, s.columns[c.index])
+		}
+	}
+	return names
 }
 
 // Dates returns the date order that was given or detected.
@@ -229,11 +267,16 @@ func (s *csvReader) readHeader() error {
 	if s.o.Instant != "" && s.column(s.timeKey) < 0 {
 		return s.errNoColumn(s.timeKey, "--time-column").at(1, 1)
 	}
+	if s.o.Start != "" && s.column(s.o.Start) < 0 {
+		return s.errNoColumn(s.o.Start, "--start-column").at(1, 1)
+	}
 	for i, name := range s.columns {
 		wanted := s.o.Only == nil || slices.Contains(s.o.Only, name) || name == s.timeKey
 		if wanted && s.column(name) == i {
 			s.keys = append(s.keys, name)
 			s.keyColumns = append(s.keyColumns, i)
+		} else if i != s.caseColumn {
+			s.unused = append(s.unused, unusedColumn{index: i})
 		}
 	}
 	s.table.width = len(s.keys)
@@ -359,6 +402,20 @@ func (t *table) rows(c int) iter.Seq2[int, []string] {
 		for row := t.first[c]; row >= 0; row = t.next[row] {
 			if !yield(int(t.lines[row]), t.row(row)) {
 				return
+			}
+		}
+	}
+}
+
+// filledCells yields the cells of some columns that are not empty.
+func (t *table) filledCells(columns []int) iter.Seq[*string] {
+	return func(yield func(*string) bool) {
+		for row := range t.next {
+			for _, column := range columns {
+				cell := &t.row(int32(row))[column]
+				if *cell != "" && !yield(cell) {
+					return
+				}
 			}
 		}
 	}

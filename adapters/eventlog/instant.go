@@ -169,15 +169,13 @@ func to24Hour(clock string) string {
 	return strconv.Itoa(from+n%12) + ":" + strings.TrimSpace(rest)
 }
 
-// normaliseDates rewrites a column in the standard form and returns its date order: the
+// normaliseDates rewrites columns in the standard form and returns their date order: the
 // given one, or else the one that fits most cells. Cells that do not fit are unchanged.
-func (t *table) normaliseDates(column int, given *DateOrder) DateOrder {
+func (t *table) normaliseDates(columns []int, given *DateOrder) DateOrder {
 	unread := func(o DateOrder) (n int) {
-		for row := range t.next {
-			if text := t.row(int32(row))[column]; text != "" {
-				if _, ok := o.normalise(text); !ok {
-					n++
-				}
+		for cell := range t.filledCells(columns) {
+			if _, ok := o.normalise(*cell); !ok {
+				n++
 			}
 		}
 		return n
@@ -192,8 +190,7 @@ func (t *table) normaliseDates(column int, given *DateOrder) DateOrder {
 			}
 		}
 	}
-	for row := range t.next {
-		cell := &t.row(int32(row))[column]
+	for cell := range t.filledCells(columns) {
 		if text, ok := found.normalise(*cell); ok {
 			*cell = text
 		}
@@ -207,4 +204,14 @@ func (o DateOrder) normalise(text string) (string, bool) {
 		return text, true
 	}
 	return o.reformat(text)
+}
+
+// isTime reports whether a text is a time in any of the date orders.
+func isTime(text string) bool {
+	for _, o := range dateOrders {
+		if _, ok := o.normalise(text); ok {
+			return true
+		}
+	}
+	return false
 }

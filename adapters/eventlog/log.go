@@ -121,6 +121,8 @@ type Options struct {
 	// Instant names the CSV column with the time. The default, and the only choice for XES,
 	// is time:timestamp.
 	Instant string
+	// Start names the CSV column with the time at which the activity of a row began.
+	Start string
 	// Deadline names another CSV column that holds times.
 	Deadline string
 	// Dates is how a CSV file writes dates. If nil, it is detected from the whole column.

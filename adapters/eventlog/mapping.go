@@ -42,6 +42,8 @@ type Mapping struct {
 	Case string
 	// Units are named rules for who holds a case, for analysis.
 	Units []UnitRule
+	// Start is the CSV column with the time at which an activity began, or "". It is for analysis.
+	Start string
 	// Deadline is the attribute with a case's due date, or "".
 	Deadline string
 

@@ -146,6 +146,8 @@ func (r *mappingReader) root(n ast.Node) {
 			r.pairs(v, key, func(need string, v ast.Node) { r.m.Needs[need] = r.source(v, key+"."+need) })
 		case "units":
 			r.pairs(v, key, func(name string, v ast.Node) { r.m.Units = append(r.m.Units, r.unit(name, v, key+"."+name)) })
+		case "start_column":
+			r.m.Start = r.scalar(v, key)
 		case "deadline":
 			r.m.Deadline = r.scalar(v, key)
 		case "activities":

@@ -56,6 +56,7 @@ detectors (ping-pong, cycle, hot-potato and idle), and writes each finding with 
 	fl.Range(&l.Top, 0, cli.Unlimited, "--top N", "Show N lines of each list in the text output")
 	fl.Add(&l.CaseColumn, "--case-column COLUMN", "Read cases from this CSV column (default: case:concept:name) or OCEL object type (default: case, or the only one)")
 	fl.Add(&l.TimeColumn, "--time-column COLUMN", "Read times from this CSV column, as UTC unless they have an offset (default: time:timestamp)")
+	fl.Add(&l.StartColumn, "--start-column COLUMN", "Read start times from this CSV column, so that each row gives a start and a completion")
 	fl.Add(l.parseTimeFormat, "--time-format FORMAT", "Parse CSV dates in this format, such as mm/dd/yyyy (default: detected, day before month)")
 	fl.Add(&l.mapFile, "--map FILE", "Read further options from this mapping file")
 	fl.Add(&l.casesFile, "--cases FILE", "Write a CSV file with one row for each case and unit rule")
@@ -116,6 +117,9 @@ func (l *logAnalyse) run(c *cobra.Command, _ []string) (err error) {
 	}
 	if unreadable := page.Times.First; unreadable != nil {
 		fmt.Fprintln(l.Err, l.File+": "+unreadable.Text().In(l.Lang))
+	}
+	for _, column := range page.UnusedTimes {
+		fmt.Fprintln(l.Err, l.Say("Warning: the column %q holds times but was not used. If each row has a start and an end, name them with --start-column and --time-column.", column))
 	}
 	if !c.Flags().Changed("thread") {
 		return l.Print(page)
