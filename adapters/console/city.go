@@ -234,7 +234,7 @@ func (b *cityBuilder) sourceRow(title string, n view.SourceCount, source string)
 
 func (b *cityBuilder) unitRow(u view.UnitCount) figureRow {
 	row := b.resultRow(u.Punctuality, b.doc.Districts[0].District, "by", u.Unit)
-	row.Title = u.Title
+	row.Title = u.Label().In(b.lang)
 	return row
 }
 

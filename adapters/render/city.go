@@ -119,7 +119,7 @@ func punctualityRow(n view.Punctuality, title string) []any {
 // placeSheet returns the results by unit for a single ward, and otherwise by ward.
 func (p *Printer) placeSheet(v *view.City) sheet {
 	if len(v.Districts) == 1 {
-		rows := mapSlice(v.Units, func(u view.UnitCount) []any { return punctualityRow(u.Punctuality, u.Title) })
+		rows := mapSlice(v.Units, func(u view.UnitCount) []any { return punctualityRow(u.Punctuality, u.Label().In(p.Lang)) })
 		rest := v.Districts[0].Punctuality
 		for _, u := range v.Units {
 			rest.Settled = rest.Settled - u.Settled

@@ -248,7 +248,7 @@ func (p *reportPrinter) units(d *view.DistrictReport) {
 		p.Say("early steps"), p.Say("on time"), p.Say("report::late"),
 		p.Say("report::open"), p.Say("hours")}}
 	for _, u := range d.Units {
-		rows.Row(rankText(u.Score), truncate(u.Title, 40), FormatCount(u.Cases), FormatCount(u.Findings), p.decimal(u.Per100),
+		rows.Row(rankText(u.Score), u.Label().In(p.Lang), FormatCount(u.Cases), FormatCount(u.Findings), p.decimal(u.Per100),
 			FormatCount(u.Early), FormatCount(u.InTime), FormatCount(u.Late), FormatCount(u.Open), fmt.Sprint(int(u.Worked/3600)))
 	}
 	p.Table("  ", 2, rows...)

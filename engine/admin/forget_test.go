@@ -107,8 +107,16 @@ func TestForgetOfficerReachesAScheduledMerger(t *testing.T) {
 	c.Load(Replaced(wardWithLogin, "chi: {", "cam: {name: Đỗ Cam, roles: [boss]}, chi: {"))
 	c.Load(wardWithLogin) // Cam leaves
 	Must(t, admin.For(c.Client).ForgetOfficer(ctx, "cam"))
+	c.Load(`
+language: 1
+district: village
+calendar: vietnam
+units:
+  office: {title: Văn phòng | Office, head: cam, officers: {cam: {name: Vũ Cam, roles: [auditor]}}}
+roles: {auditor: [office]}
+`)
 	Must(t, c.Advance(ctx, Monday))
-	schedule(c, strings.NewReplacer("district: ward", "district: town\ncontinues: ward", "chi: {", "cam: {name: Vũ Cam, roles: [boss]}, chi: {").Replace(wardWithLogin))
+	schedule(c, strings.NewReplacer("district: ward", "district: town\ncontinues: [village, ward]", "chi: {", "cam: {name: Vũ Cam, roles: [boss]}, chi: {").Replace(wardWithLogin))
 	Must(t, admin.For(c.Client).ForgetOfficer(ctx, "binh"))
 	if err := admin.For(c.Client).ForgetOfficer(ctx, "cam"); !errors.Is(err, engine.ErrNotFound) {
 		t.Error("the ward has erased the name of another district's officer:", err)

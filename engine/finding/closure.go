@@ -46,7 +46,7 @@ func (s *Survey) closureFinding(district string, e *history.Entry) *OfficeFindin
 		}
 		f := &OfficeFinding{
 			Indicator: c.indicator.ID, Framework: framework.version, Parameters: c.indicator.Parameters,
-			Condition: liftedByCalendar, At: at, To: at, CasesOf: district, Unit: unitOfOfficer(s.Register, by, at, ""),
+			Condition: liftedByCalendar, At: at, To: at, District: district, CasesOf: district, Unit: unitOfOfficer(s.Register, by, at, ""),
 		}
 		f.OtherActor = outsider(by)
 		if f.OtherActor.IsZero() {

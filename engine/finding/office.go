@@ -27,6 +27,8 @@ type OfficeFinding struct {
 	// Count is the number of cases concerned. Cites are the entries that prove it.
 	Count int        `json:"count"`
 	Cites []Citation `json:"cites"`
+	// District is the district in whose log it was found.
+	District string `json:"-"`
 	// Unit and Officer are the subject. Both are empty for the whole district.
 	Unit    string `json:"unit,omitempty"`
 	Officer string `json:"officer,omitempty"`
@@ -68,6 +70,7 @@ type officeDetector interface {
 // officeScan runs the office detectors of one framework over one calendar quarter of a district's log.
 // Its memory is bounded by the number of units, open cases and findings.
 type officeScan struct {
+	district    string
 	framework   *Framework
 	detectors   []configured[officeDetector]
 	from, until time.Time // the start of the quarter, and of the next

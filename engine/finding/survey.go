@@ -331,6 +331,7 @@ func (s *Survey) scanOffices(h *history.History, e *casefile.Entry) {
 	}
 	if s.office == nil {
 		s.office = newOfficeScan(f, h.Calendar, e.At)
+		s.office.district = h.Case.District
 	}
 	s.office.add(h)
 }
@@ -341,6 +342,7 @@ func (s *Survey) finishOfficeScan(at time.Time) {
 		return
 	}
 	for _, f := range s.office.finish(at) {
+		f.District = s.office.district
 		s.keepOfficeFinding(&f)
 	}
 	isInPeriod := calendar.Sooner(at, s.office.until).After(s.From)

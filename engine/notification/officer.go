@@ -326,7 +326,7 @@ func (r *round) newsIn(ctx context.Context, c *view.ListedCase, officer officerC
 		if n.Topic == view.TopicReturned {
 			isTrue = isTrue && e.Route.IsDetour() && e.Actor != officer.id
 			if e.ByOfficer() {
-				item.Remark = i18n.T("sent back by %s", d.Names.Officer(e.Actor)).In(officer.lang)
+				item.Remark = i18n.T("sent back by %s", d.OfficerAt(e.Actor, e.At)).In(officer.lang)
 			}
 		} else {
 			isTrue = isTrue && e.Kind == casefile.Warned && !e.Refuted && !c.IsLateAt(d.Now) && isDueInForce(d.File, e.Deadline.Due)

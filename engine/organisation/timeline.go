@@ -104,7 +104,19 @@ func (t *Timeline) Unit(id string) *Unit {
 	if t == nil {
 		return nil
 	}
-	for _, m := range slices.Backward(t.moments) {
+	return lastUnit(t.moments, id)
+}
+
+// UnitAt is like [Timeline.Unit], but considers only the records strictly before a given time.
+func (t *Timeline) UnitAt(id string, instant time.Time) *Unit {
+	if t == nil {
+		return nil
+	}
+	return lastUnit(t.moments[:t.countBefore(instant)], id)
+}
+
+func lastUnit(moments []moment, id string) *Unit {
+	for _, m := range slices.Backward(moments) {
 		if u := m.view.Unit(id); u != nil {
 			return u
 		}

@@ -230,10 +230,10 @@ func TestOverviewCountsAResultWhereAndWhenItBelongs(t *testing.T) {
 	Must(t, c.RunOnce(t.Context()))
 	an := c.AsOfficer("ward", "an")
 	for period, want := range map[view.Period]string{
-		"2026-03": "[{desk Desk {1 0}} {office Office {1 1}}], praised [office], trend until {2026-03 {2 1}}",
-		"":        "[{office Office {1 0}}], praised [], trend until {2026-04 {1 0}}",
-		"2026-Q1": "[{desk Desk {1 0}} {office Office {1 1}}], praised [office], trend until {2026-03 {2 1}}",
-		"2026":    "[{office Office {2 1}} {desk Desk {1 0}}], praised [office], trend until {2026-04 {1 0}}",
+		"2026-03": "[{desk Desk  {1 0}} {office Office  {1 1}}], praised [office], trend until {2026-03 {2 1}}",
+		"":        "[{office Office  {1 0}}], praised [], trend until {2026-04 {1 0}}",
+		"2026-Q1": "[{desk Desk  {1 0}} {office Office  {1 1}}], praised [office], trend until {2026-03 {2 1}}",
+		"2026":    "[{office Office  {2 1}} {desk Desk  {1 0}}], praised [office], trend until {2026-04 {1 0}}",
 	} {
 		doc, err := report.For(an).Overview(t.Context(), report.OverviewQuery{Period: period})
 		Must(t, err)

@@ -53,11 +53,10 @@ func (c *call) survey(ctx context.Context, d *describe.District, query *view.Rep
 			return nil, tenant.Wrap(err)
 		}
 	}
-	for _, u := range s.Sum.Units {
-		if u.District != d.Register.District {
-			if s.Others[u.District], err = c.District(ctx, u.District); err != nil {
-				return nil, err
-			}
+	for _, state := range d.Continued {
+		s.Others[state.District], err = c.District(ctx, state.District)
+		if err != nil {
+			return nil, err
 		}
 	}
 	if s.Runs, err = c.Registry.Procedures(ctx, d.Organisation()); err != nil {

@@ -51,12 +51,13 @@ func (c Client) WorkLog(ctx context.Context, officer, month string) (doc view.Wo
 			return doc, errs.New(errs.ErrInvalid, "cannot read month «%s»; write it like 2026-12", month)
 		}
 		year, m, _ := first.Civil()
-		items, err := call.completedWork(ctx, log, officer, d.Calendar().Midnight(first), d.Calendar().Midnight(calendar.DateOf(year, m+1, 1)))
+		end := d.Calendar().Midnight(calendar.DateOf(year, m+1, 1))
+		items, err := call.completedWork(ctx, log, officer, d.Calendar().Midnight(first), end)
 		if err != nil {
 			return doc, err
 		}
 		all = append(all, items...)
-		name = cmp.Or(name, d.Names.Officers[officer].Name)
+		name = cmp.Or(name, d.NameAt(officer, end))
 	}
 	doc = describe.SumWork(all)
 	doc.Officer = officer

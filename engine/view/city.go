@@ -141,8 +141,20 @@ type MonthCount struct {
 // UnitCount counts the results of a unit.
 type UnitCount struct {
 	Unit  string `json:"unit"`  // the id of the unit
-	Title string `json:"title"` // its name, in the reader's language
+	Title string `json:"title"` // its name at the end of the period, in the reader's language
+	// CurrentTitle is the name that the unit has today, if that differs.
+	CurrentTitle string `json:"current_title,omitempty"`
 	Punctuality
+}
+
+// Label returns the title of the unit, followed by today's title if that differs.
+func (u UnitCount) Label() i18n.Text { return unitLabel(u.Title, u.CurrentTitle) }
+
+func unitLabel(title, current string) i18n.Text {
+	if current == "" {
+		return i18n.Verbatim(title)
+	}
+	return i18n.T("%s (now %s)", title, current)
 }
 
 // Loop is two units of a district between which open cases go back and forth.

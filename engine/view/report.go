@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // Report analyses the logs of one or more districts over a period. Its texts are in the
@@ -198,7 +199,9 @@ type UnitReport struct {
 	// District is the id of the district that the unit belonged to, which differs before a merger.
 	District string `json:"district"`
 	Unit     string `json:"unit"`  // the id of the unit
-	Title    string `json:"title"` // its name, in the reader's language
+	Title    string `json:"title"` // its name at the end of the period, in the reader's language
+	// CurrentTitle is the name that the unit has today, if that differs.
+	CurrentTitle string `json:"current_title,omitempty"`
 	Score
 	Early  int     `json:"early"`           // the number of steps that it ended ahead of their due date
 	InTime int     `json:"in_time"`         // the number of steps that it ended in time, but not early
@@ -207,6 +210,9 @@ type UnitReport struct {
 	Worked float64 `json:"working_seconds"` // the working time in which it owed work, in seconds, summed over its cases
 	Items  int     `json:"free_text_items"` // the number of documents that it requested as free text, which the procedure does not list
 }
+
+// Label returns the title of the unit, followed by today's title if that differs.
+func (u UnitReport) Label() i18n.Text { return unitLabel(u.Title, u.CurrentTitle) }
 
 // ProcedureCount counts the cases of a procedure.
 type ProcedureCount struct {

@@ -158,12 +158,12 @@ func (d *District) Inherited(h *history.History) *view.Inherited {
 		return nil
 	}
 	doc := &view.Inherited{
-		Unit: x.From.Unit, UnitTitle: d.unitTitleAt(x.From.Unit, x.Due), Officer: orNull(x.From.Officer), OfficerName: d.Names.Officers[x.From.Officer].Name,
+		Unit: x.From.Unit, UnitTitle: d.unitTitleAt(x.From.Unit, x.Due), Officer: orNull(x.From.Officer), OfficerName: d.NameAt(x.From.Officer, x.Due),
 		Due: x.Due, Received: x.Received, HolderLate: x.IsHolderLate,
 	}
 	where := doc.UnitTitle
 	if doc.Officer != nil {
-		where += " (" + d.Names.Officer(*doc.Officer) + ")"
+		where += " (" + d.OfficerAt(*doc.Officer, x.Due) + ")"
 	}
 	how := d.say(", after it became overdue at ")
 	ranOutElsewhere := slices.ContainsFunc(h.Entries, func(e history.Entry) bool {
@@ -180,11 +180,11 @@ func (d *District) Inherited(h *history.History) *view.Inherited {
 }
 
 func (d *District) prompt(p *casefile.Prompt) view.Prompt {
-	by := d.Names.Officer(p.By)
+	by := d.OfficerAt(p.By, p.At)
 	day := d.Calendar().Zone().Format(p.At, "{day}")
 	message := i18n.T("reminded by %s on %s", by, day)
 	if p.Kind == casefile.Asked {
-		message = i18n.T("%s asked %s for an explanation on %s", by, d.Names.Officer(p.Officer), day)
+		message = i18n.T("%s asked %s for an explanation on %s", by, d.OfficerAt(p.Officer, p.At), day)
 	}
 	return view.Prompt{Seq: p.Seq, At: p.At, Kind: p.Kind, Officer: p.Officer, Message: message.In(d.Lang)}
 }
@@ -333,7 +333,7 @@ func (c *Case) Child(i int) view.Child {
 	day := c.Calendar().Zone().FormatDate(c.Calendar().DateOf(ch.EndedAt))
 	doc.Objection = c.say("objected on %s, and the objection stands", day)
 	if ch.Unit != "" && ch.District == c.File.District {
-		doc.Objection = c.say("%s objected on %s, and the objection stands", c.UnitTitle(ch.Unit), day)
+		doc.Objection = c.say("%s objected on %s, and the objection stands", c.unitTitleAt(ch.Unit, ch.EndedAt), day)
 	}
 	return doc
 }
@@ -446,7 +446,7 @@ func (c *Case) holderTimes() (parts []view.HolderTime, total int64) {
 		if slices.ContainsFunc(parts, func(p view.HolderTime) bool { return p.Unit == h.Unit && deref(p.Officer) == h.Officer }) {
 			return
 		}
-		part := view.HolderTime{Unit: h.Unit, Officer: orNull(h.Officer), OfficerName: c.Names.Officers[h.Officer].Name}
+		part := view.HolderTime{Unit: h.Unit, Officer: orNull(h.Officer), OfficerName: c.NameAt(h.Officer, at.Add(calendar.Tick))}
 		hasShare := false
 		for _, s := range shares {
 			if s.Unit != h.Unit || s.Officer != h.Officer {

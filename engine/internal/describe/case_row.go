@@ -21,7 +21,7 @@ func (c *Case) Row(first, last calendar.Date) view.CaseRow {
 		return cal.DateOf(t)
 	}
 	row := view.CaseRow{
-		Number: doc.Number, Procedure: doc.Title, Status: doc.StateTitle, Unit: deref(doc.Holder).UnitTitle, IsOverdue: doc.Overdue,
+		Number: doc.Number, Procedure: doc.Title, Status: doc.StateTitle, Unit: c.unitTitleOn(deref(doc.Holder).Unit, last), IsOverdue: doc.Overdue,
 		Field: c.Machine.Sector.In(c.Lang), Received: date(c.File.Arrived), Decided: date(c.History.Decided()), HandedOver: date(c.History.HandedOver()),
 	}
 	if !c.History.Settled.IsZero() && row.Decided != 0 && deref(doc.WaitsFor) == string(procedure.WaitsForApplicant) { // the step's title would read as done
@@ -38,7 +38,7 @@ func (c *Case) Row(first, last calendar.Date) view.CaseRow {
 		row.Flow = counted.Flow
 	}
 	if row.IsSettled {
-		row.Unit = c.lineageUnitTitle(counted.Result.Unit)
+		row.Unit = c.unitTitleOn(counted.Result.Unit, last)
 	}
 	return row
 }
@@ -48,7 +48,7 @@ func (d *ExternalCase) Row(first, last calendar.Date) view.CaseRow {
 	doc, listed := d.Summary(), d.Last()
 	result, hasEnded := externallist.ResultOf(d.Seen)
 	row := view.CaseRow{
-		Number: doc.Number, Procedure: doc.Title, Status: doc.StateTitle, Unit: deref(doc.Holder).UnitTitle, IsOverdue: doc.Overdue,
+		Number: doc.Number, Procedure: doc.Title, Status: doc.StateTitle, Unit: d.unitTitleOn(deref(doc.Holder).Unit, last), IsOverdue: doc.Overdue,
 		Field: listed.Field, System: d.System,
 		Received: d.Calendar().DateOf(doc.Opened), Due: cmp.Or(result.Due, listed.Due).Date, Decided: result.At.Date,
 	}
@@ -74,7 +74,7 @@ func (d *ExternalCase) Row(first, last calendar.Date) view.CaseRow {
 	settlement := d.Settlement()
 	row.Flow = finding.FlowOf(d.Calendar().Midnight(row.Received), endedAt, settlement, from, to)
 	if row.IsSettled {
-		row.Unit = d.lineageUnitTitle(settlement.Unit)
+		row.Unit = d.unitTitleOn(settlement.Unit, last)
 	}
 	return row
 }

@@ -13,14 +13,14 @@ import (
 )
 
 func (c *Case) person(officer string) view.Person {
-	return view.Person{ID: officer, Name: c.Names.Officer(officer)}
+	return view.Person{ID: officer, Name: c.officer(officer)}
 }
 
 // correction describes the correction of an entry. It has the old values only if Entries are read.
 func (c *Case) correction(e *casefile.Entry) *view.Correction {
 	x := e.Correction
 	doc := &view.Correction{
-		Event: x.Event, Title: casefile.BuiltinTitle(x.Event).In(c.Lang), Request: x.Request, AskedBy: c.person(x.By),
+		Event: x.Event, Title: casefile.BuiltinTitle(x.Event).In(c.Lang), Request: x.Request, AskedBy: view.Person{ID: x.By, Name: c.OfficerAt(x.By, e.At)},
 		Alone: x.Alone, Stated: timeOrNull(x.Stated), Twin: x.Twin,
 	}
 	if e.Child.ID != "" {
@@ -114,7 +114,7 @@ func (c *Case) pending(journal []view.Entry) *view.PendingCorrection {
 
 // confirmers names the heads of whom one must answer the pending request at an instant, or returns "".
 func (c *Case) confirmers(at time.Time) string {
-	return joinMapped(casefile.Confirmers(c.Machine, c.Register.Timeline, c.File, at), c.say(" or "), c.Names.Officer)
+	return joinMapped(casefile.Confirmers(c.Machine, c.Register.Timeline, c.File, at), c.say(" or "), c.officer)
 }
 
 // Doubt says what the case rests on that is in doubt, without a final full stop. It returns "" if nothing is.
@@ -234,7 +234,7 @@ func (c *Case) preview(o *casefile.Option) *view.Preview {
 		if !version.IsZero() && p.After.Version == c.File.Version {
 			until = c.say("; until then the time limits count from when the case was entered")
 		}
-		say(who, joinMapped(p.Confirmers, c.say(" or "), c.Names.Officer)+until)
+		say(who, joinMapped(p.Confirmers, c.say(" or "), c.officer)+until)
 	}
 	return doc
 }

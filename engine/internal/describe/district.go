@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -24,9 +23,11 @@ type Names struct {
 	District i18n.Text
 	// Officers are the officers who have a name or a login, by id.
 	Officers map[string]organisation.Person
+	// Histories has the earlier names too, by id. An officer who is missing here has the same name at all times.
+	Histories map[string]register.NameHistory
 }
 
-// Officer returns the display name of an officer, or their id if they have none.
+// Officer returns the latest name of an officer, or their id if they have none.
 func (n *Names) Officer(id string) string { return cmp.Or(n.Officers[id].Name, id) }
 
 // District is what documents in one language need to know of a district.
@@ -45,7 +46,7 @@ type District struct {
 func (d *District) WithReceiver(receiver *District) *District {
 	next := *d
 	next.Receiver = receiver
-	next.Names = &Names{District: d.Names.District, Officers: map[string]organisation.Person{}}
+	next.Names = &Names{District: d.Names.District, Officers: map[string]organisation.Person{}, Histories: d.Names.Histories}
 	maps.Copy(next.Names.Officers, d.Names.Officers)
 	org := receiver.Organisation()
 	officers := slices.AppendSeq(slices.Clone(org.People()), maps.Keys(receiver.Names.Officers))
@@ -86,21 +87,9 @@ func (d *District) UnitTitle(id string) string {
 	return id
 }
 
-// unitTitleAt returns the title that a unit had at an instant, because older entries and slips
-// keep the old name of a renamed unit. If there was no such unit then, it is UnitTitle.
-func (d *District) unitTitleAt(id string, at time.Time) string {
-	if u := d.Register.Timeline.At(at).Unit(id); u != nil {
-		return u.Title.In(d.Lang)
-	}
-	return d.UnitTitle(id)
-}
-
-// Holder describes a holder by the latest names.
+// Holder describes a holder by the present names.
 func (d *District) Holder(h casefile.Holder) view.Holder {
-	return view.Holder{
-		Unit: h.Unit, UnitTitle: d.UnitTitle(h.Unit), Role: h.Role, Officer: orNull(h.Officer), OfficerName: d.Names.Officers[h.Officer].Name,
-		Returned: h.Returned,
-	}
+	return d.holderAt(h, d.present())
 }
 
 // Document describes the district with the procedures that it runs. It leaves Planned and

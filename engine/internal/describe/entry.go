@@ -72,8 +72,7 @@ func (c *Case) Entry(e *casefile.Entry) view.Entry {
 		doc.EventTitle = c.Labels.Events[e.Event].In(c.Lang)
 	}
 	if !e.Holder.IsZero() {
-		doc.Holder = new(c.Holder(e.Holder))
-		doc.Holder.UnitTitle = c.holderTitle(e)
+		doc.Holder = new(c.holderAt(e.Holder, e.At))
 		doc.Holder.RoleTitle = c.Labels.Roles[e.Holder.Role].In(c.Lang)
 	}
 	for i := range e.Data {
@@ -213,15 +212,15 @@ func (c *Case) briefAction(e *casefile.Entry, doc *view.Entry) (what, to string)
 	}
 	switch h := doc.Handover; {
 	case e.Assigns():
-		to = c.say("to ") + c.Names.Officer(e.Holder.Officer)
+		to = c.say("to ") + c.OfficerAt(e.Holder.Officer, e.At)
 	case e.Officer != "":
-		to = c.Names.Officer(e.Officer)
+		to = c.OfficerAt(e.Officer, e.At)
 	case e.Answer > 0:
 		to = view.Citations([]int64{e.Answer}).In(c.Lang)
 	case h != nil && h.Return > 0:
-		to = c.say("back to ") + c.UnitTitle(h.To)
+		to = c.say("back to ") + c.unitTitleAt(h.To, e.At)
 	case h != nil:
-		to = c.say("entry::to ") + c.UnitTitle(h.To)
+		to = c.say("entry::to ") + c.unitTitleAt(h.To, e.At)
 	}
 	return what, to
 }

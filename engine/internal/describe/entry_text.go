@@ -31,13 +31,13 @@ func (c *Case) message(e *casefile.Entry) string {
 		parts = append(parts, c.say("held by ")+c.holderTitle(e))
 	}
 	if e.TakenFrom != "" {
-		parts = append(parts, c.say("taken over from %s", c.Names.Officer(e.TakenFrom)))
+		parts = append(parts, c.say("taken over from %s", c.OfficerAt(e.TakenFrom, e.At)))
 	}
 	if e.Assigns() && e.Kind != casefile.Assigned {
-		parts = append(parts, c.say("assigned to %s", c.Names.Officer(e.Holder.Officer)))
+		parts = append(parts, c.say("assigned to %s", c.OfficerAt(e.Holder.Officer, e.At)))
 	}
 	if e.Holder.Returned && (e.Kind.ChangesState() || e.Kind == casefile.Forwarded) {
-		parts = append(parts, c.say("returns to %s", c.Names.Officer(e.Holder.Officer)))
+		parts = append(parts, c.say("returns to %s", c.OfficerAt(e.Holder.Officer, e.At)))
 	}
 	if came := e.StatedSupply(); !came.IsZero() {
 		parts = append(parts, c.say("the applicant came at %s", view.FormatTime(came, c.Calendar().Zone())))
@@ -168,9 +168,9 @@ func (c *Case) action(e *casefile.Entry) string {
 	case casefile.Opened, casefile.Moved, casefile.Observed:
 		return who + event + " → " + c.titleOfTarget(e.Seq, e.To)
 	case casefile.Assigned:
-		return who + event + " → " + c.Names.Officer(e.Holder.Officer)
+		return who + event + " → " + c.OfficerAt(e.Holder.Officer, e.At)
 	case casefile.Reminded, casefile.Asked, casefile.Admitted, casefile.Excluded:
-		return who + event + " → " + cmp.Or(c.Names.Officer(e.Officer), c.holderTitle(e))
+		return who + event + " → " + cmp.Or(c.OfficerAt(e.Officer, e.At), c.holderTitle(e))
 	case casefile.AnswerAccepted, casefile.AnswerReturned:
 		return who + event + " (" + view.Citations([]int64{e.Answer}).In(c.Lang) + ")"
 	case casefile.Forwarded:
@@ -221,9 +221,9 @@ func (c *Case) action(e *casefile.Entry) string {
 
 func (c *Case) actor(e *casefile.Entry) string {
 	if e.Migration != nil {
-		return c.migrator(e.Migration)
+		return c.migrator(e)
 	}
-	who := c.Names.Officer(e.Actor)
+	who := c.OfficerAt(e.Actor, e.At)
 	switch e.Actor {
 	case casefile.Engine:
 		return c.say("automatic")
@@ -240,7 +240,7 @@ func (c *Case) actor(e *casefile.Entry) string {
 	case casefile.Applicant:
 		return who + c.say(" (for the applicant)")
 	}
-	return who + c.say(" (for ") + c.Names.Officer(e.For) + ")"
+	return who + c.say(" (for ") + c.OfficerAt(e.For, e.At) + ")"
 }
 
 // heldBy names the holder after an entry.
@@ -249,7 +249,7 @@ func (c *Case) heldBy(e *casefile.Entry) string {
 		return ""
 	}
 	return c.say("; held by ") +
-		textIf(e.Holder.Officer != "", c.Names.Officer(e.Holder.Officer)+", ") + c.holderTitle(e)
+		textIf(e.Holder.Officer != "", c.OfficerAt(e.Holder.Officer, e.At)+", ") + c.holderTitle(e)
 }
 
 // deadline describes a limit that expired or is about to.

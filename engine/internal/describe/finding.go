@@ -1,7 +1,9 @@
 package describe
 
 import (
+	"cmp"
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -67,7 +69,7 @@ func questionCites(e *casefile.Entry) (cites []int64) {
 
 // finding describes a finding of an indicator about a case of m, without its id and answers.
 func (d *District) finding(f *finding.Finding, ind *indicator.Indicator, m *procedure.Machine) view.Finding {
-	namer := findingNamer{d, m}
+	namer := findingNamer{district: d, machine: m, at: cmp.Or(f.Since, f.To)}
 	doc := newFinding(f)
 	doc.Title = ind.Title.In(d.Lang)
 	doc.Severity = ind.Severity
@@ -93,19 +95,17 @@ func parameterMap(list []indicator.Parameter) map[string]string {
 	return out
 }
 
-// findingNamer supplies the display names for the findings of one case.
+// findingNamer supplies the display names for a finding.
 type findingNamer struct {
 	district *District
 	machine  *procedure.Machine
+	at       time.Time // when the finding arose
 }
 
 // Party returns the title of a unit or the display name of an officer.
 func (n findingNamer) Party(p finding.Party) i18n.Text {
-	title := i18n.Verbatim(p.Unit)
-	officer := n.district.Names.Officer(p.Officer)
-	if u := n.district.Unit(p.Unit); u != nil {
-		title = u.Title
-	}
+	title := i18n.Verbatim(n.district.unitTitleAt(p.Unit, n.at))
+	officer := n.district.OfficerAt(p.Officer, n.at)
 	switch {
 	case p.Officer == "":
 		return title

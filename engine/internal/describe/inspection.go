@@ -76,14 +76,18 @@ func (s *Survey) Inspection(q *view.InspectionQuery, rounds []Round, numbers map
 			doc.Title = x.Title.In(s.Lang)
 		}
 	}
+	districts := map[string]*District{} // by case
+	for i := range s.Cases {
+		districts[s.Cases[i].Case] = s.member(s.Cases[i].District)
+	}
 	for _, f := range report.Findings {
 		if f.Indicator != q.Finding {
 			continue
 		}
 		row := view.InspectedCase{CaseRef: f.CaseRef, From: f.From, To: f.To, Count: f.Count, Entries: f.Entries, Message: f.Message}
 		if len(f.Parties) > 0 {
-			row.Unit = s.UnitTitle(f.Parties[0].Unit)
-			row.Officer = s.Names.Officer(f.Parties[0].Officer)
+			row.Unit = districts[f.Case].unitTitleAt(f.Parties[0].Unit, f.Since)
+			row.Officer = districts[f.Case].OfficerAt(f.Parties[0].Officer, f.Since)
 		}
 		doc.Cases = append(doc.Cases, row)
 	}

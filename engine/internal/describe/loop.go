@@ -77,6 +77,6 @@ func (d *District) WorstLoop(loops []view.Loop) *view.Loop {
 	})
 	l.District = d.Register.District
 	l.DistrictTitle = d.Title()
-	l.Titles = [2]string{d.lineageUnitTitle(l.Units[0]), d.lineageUnitTitle(l.Units[1])}
+	l.Titles = [2]string{d.UnitTitle(l.Units[0]), d.UnitTitle(l.Units[1])}
 	return &l
 }

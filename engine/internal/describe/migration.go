@@ -132,14 +132,15 @@ func (c *Case) waivedSteps(x *casefile.Migration) string {
 }
 
 // migrator names who migrated a case.
-func (c *Case) migrator(x *casefile.Migration) string {
+func (c *Case) migrator(e *casefile.Entry) string {
+	x := e.Migration
 	if x.By == "" {
 		return c.say("operator")
 	}
 	if strings.Contains(x.By, ":") {
 		return x.By
 	}
-	return c.Names.Officer(x.By)
+	return c.OfficerAt(x.By, e.At)
 }
 
 // machineOf returns the version of the case's procedure that has an identity.

@@ -98,7 +98,7 @@ func (c *Case) formField(f casefile.Field) view.FormField {
 		doc.Title = c.DocumentTitle(f.Name)
 	}
 	for _, choice := range f.Choices {
-		name := textIf(f.Kind == casefile.OfficerField, c.Names.Officers[choice.Value].Name)
+		name := textIf(f.Kind == casefile.OfficerField, c.NameAt(choice.Value, c.present()))
 		if seq, _ := strconv.Atoi(choice.Value); f.Kind == casefile.AnswerField && seq <= len(c.Entries) {
 			name = c.actor(&c.Entries[seq-1]) + ", " + choice.Title.In(c.Lang)
 		}
@@ -170,7 +170,7 @@ func (c *Case) actorTitle(o *casefile.Option, by string) string {
 	case by == casefile.ByHead:
 		return c.say("the head of the holding unit")
 	case c.File.Holder.IsLocked(), o.Event == casefile.EventRelease:
-		return c.say("the holder: ") + c.Names.Officer(c.File.Holder.Officer)
+		return c.say("the holder: ") + c.officer(c.File.Holder.Officer)
 	}
 	return c.say("the holding unit")
 }

@@ -113,7 +113,8 @@ func (c *Case) withoutNames(words string) string {
 		}
 	}
 	for i := range c.Entries {
-		names = append(names, c.Names.Officers[c.Entries[i].Actor].Name)
+		e := &c.Entries[i]
+		names = append(names, c.NameAt(e.Actor, e.At), c.Names.Officers[e.Actor].Name)
 	}
 	slices.SortFunc(names, func(a, b string) int { return cmp.Or(cmp.Compare(len(b), len(a)), cmp.Compare(a, b)) }) // one may contain another
 	for _, name := range slices.Compact(names) {

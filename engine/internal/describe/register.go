@@ -30,7 +30,7 @@ func (d *District) RegisterHistory(changes []register.Change, runs []*procedure.
 	for i := range changes {
 		ch := &changes[i]
 		x := view.RegisterChange{
-			Position: ch.Position, At: ch.At, By: ch.By, ByName: d.Names.Officers[ch.By].Name,
+			Position: ch.Position, At: ch.At, By: ch.By, ByName: d.NameAt(ch.By, ch.At),
 			Kind: ch.Kind, Key: ch.Key, Before: rawJSON(ch.Before), After: rawJSON(ch.Body),
 		}
 		if ch.Kind == register.CalendarKind || ch.Kind == register.FrameworkKind {
@@ -79,15 +79,21 @@ type changeDescriber struct {
 	units             map[string]string // each unit's first title, updated as changes are described
 	roles, procedures map[string]string // current titles
 	limits            map[string]string // titles by "procedure/limit"
-	people            *Names
+	district          *District
+	at                time.Time                     // of the change that is being described
 	names             map[int64]register.NameChange // by position
 	calendarParts     []string                      // of the last change of the calendar
 	zone              calendar.Zone
 }
 
+// officer returns the name that an officer had once the current change was in force.
+func (r *changeDescriber) officer(id string) string {
+	return r.district.OfficerAt(id, r.at.Add(calendar.Tick))
+}
+
 func (d *District) newChangeDescriber(changes []register.Change, runs []*procedure.Machine, elsewhere map[string]string) (*changeDescriber, error) {
 	r := &changeDescriber{
-		Printer: view.Printer{Lang: d.Lang}, people: d.Names, zone: d.Calendar().Zone(),
+		Printer: view.Printer{Lang: d.Lang}, district: d, zone: d.Calendar().Zone(),
 		units: elsewhere, roles: d.roleTitles(runs), procedures: map[string]string{}, limits: map[string]string{},
 	}
 	records := make([]register.Record, len(changes))
@@ -118,6 +124,7 @@ func (d *District) newChangeDescriber(changes []register.Change, runs []*procedu
 }
 
 func (r *changeDescriber) describe(ch *register.Change) (string, error) {
+	r.at = ch.At
 	switch ch.Kind {
 	case register.NamesKind:
 		return r.names[ch.Position].Text().In(r.Lang), nil
@@ -147,7 +154,7 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 			if ch.Kind == register.InvitationKind {
 				what = r.Say("link to set a password")
 			}
-			whom := r.people.Officer(c.Officer)
+			whom := r.officer(c.Officer)
 			if s := new(view.Service); json.Unmarshal(c.Service, s) == nil {
 				whom = r.Say("the service ") + s.Name + " (" + s.Describe(r.Lang) + ")"
 			}
@@ -224,7 +231,7 @@ func (r *changeDescriber) lines(ch *register.Change, message string) (lines []st
 		return r.calendarParts
 	case ch.Kind == register.NamesKind:
 		named := func(ids []string) []string { // with the id, since the name is in question
-			return mapSlice(ids, func(id string) string { return r.people.Officer(id) + textIf(r.people.Officer(id) != id, " ("+id+")") })
+			return mapSlice(ids, func(id string) string { return r.officer(id) + textIf(r.officer(id) != id, " ("+id+")") })
 		}
 		names := r.names[ch.Position]
 		message = register.NameChange{Replaced: named(names.Replaced), Erased: names.Erased}.Text().In(r.Lang)
@@ -311,17 +318,17 @@ func (r *changeDescriber) tightening(key string, old, now *[]organisation.Tighte
 func (r *changeDescriber) leave(_ string, old, now *organisation.Leave) string {
 	when := func(l *organisation.Leave) string { return r.dateRange(l.From, l.To) + view.FormatSpans(l.Hours) }
 	substitute := func(l *organisation.Leave) string {
-		return textIf(l.Substitute != "", ", "+r.people.Officer(l.Substitute)+r.Say(" substitutes"))
+		return textIf(l.Substitute != "", ", "+r.officer(l.Substitute)+r.Say(" substitutes"))
 	}
 	what := r.Say("leave of ")
 	switch {
 	case old == nil:
-		return r.Say("%s", i18n.Text{VI: "thêm ", EN: ""}) + what + r.people.Officer(now.Officer) + " " + when(now) +
+		return r.Say("%s", i18n.Text{VI: "thêm ", EN: ""}) + what + r.officer(now.Officer) + " " + when(now) +
 			r.Say("%s", i18n.Text{VI: "", EN: " added"}) + substitute(now) + r.Say("; before: none")
 	case now == nil:
-		return r.Say("%s", i18n.Text{VI: "bỏ ", EN: ""}) + what + r.people.Officer(old.Officer) + " " + when(old) + substitute(old) + r.Say("%s", i18n.Text{VI: "", EN: ": removed"})
+		return r.Say("%s", i18n.Text{VI: "bỏ ", EN: ""}) + what + r.officer(old.Officer) + " " + when(old) + substitute(old) + r.Say("%s", i18n.Text{VI: "", EN: ": removed"})
 	}
-	return r.nowAndBefore(what+r.people.Officer(now.Officer), when(old)+substitute(old), when(now)+substitute(now))
+	return r.nowAndBefore(what+r.officer(now.Officer), when(old)+substitute(old), when(now)+substitute(now))
 }
 
 // dateRange formats an inclusive range of dates.
@@ -351,13 +358,13 @@ func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
 		r.units[id] = title
 		var parts []string
 		if now.Head != "" {
-			parts = append(parts, r.Say("head ")+r.people.Officer(now.Head))
+			parts = append(parts, r.Say("head ")+r.officer(now.Head))
 		}
 		if len(now.Succeeds) > 0 {
 			parts = append(parts, r.Say("succeeds ")+r.titleList(&now.Succeeds, r.units))
 		}
 		for _, o := range now.Officers {
-			parts = append(parts, r.people.Officer(o.ID)+" ("+r.titleList(&o.Roles, r.roles)+")")
+			parts = append(parts, r.officer(o.ID)+" ("+r.titleList(&o.Roles, r.roles)+")")
 		}
 		return r.Say("unit ") + title + r.Say("%s", i18n.Text{VI: "", EN: " added"}) +
 			textIf(len(parts) > 0, ": "+strings.Join(parts, ", ")) + r.Say("; before: none")
@@ -373,7 +380,7 @@ func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
 		textIf(now.Parent != "", titleOf(r.units, now.Parent)))
 	differs("level", old.Level, now.Level)
 	differs("division", old.Division, now.Division)
-	differs("head", r.people.Officer(old.Head), r.people.Officer(now.Head))
+	differs("head", r.officer(old.Head), r.officer(now.Head))
 	differs("telephone", old.Phone, now.Phone)
 	differs("address", old.Address, now.Address)
 	differs("succeeds", r.titleList(&old.Succeeds, r.units), r.titleList(&now.Succeeds, r.units))
@@ -397,15 +404,15 @@ func (r *changeDescriber) officers(old, now []organisation.Officer) (parts []str
 	for _, o := range now {
 		switch was := find(old, o.ID); {
 		case was == nil:
-			parts = append(parts, r.Say("%s", i18n.Text{VI: "thêm ", EN: ""})+r.people.Officer(o.ID)+" ("+r.titleList(&o.Roles, r.roles)+")"+r.Say("%s", i18n.Text{VI: "", EN: " added"}))
+			parts = append(parts, r.Say("%s", i18n.Text{VI: "thêm ", EN: ""})+r.officer(o.ID)+" ("+r.titleList(&o.Roles, r.roles)+")"+r.Say("%s", i18n.Text{VI: "", EN: " added"}))
 		case !slices.Equal(was.Roles, o.Roles):
-			parts = append(parts, r.nowAndBefore(r.Say("roles of ")+r.people.Officer(o.ID),
+			parts = append(parts, r.nowAndBefore(r.Say("roles of ")+r.officer(o.ID),
 				r.titleList(&was.Roles, r.roles), r.titleList(&o.Roles, r.roles)))
 		}
 	}
 	for _, o := range old {
 		if find(now, o.ID) == nil {
-			parts = append(parts, r.people.Officer(o.ID)+r.Say(" left; before: ")+r.titleList(&o.Roles, r.roles))
+			parts = append(parts, r.officer(o.ID)+r.Say(" left; before: ")+r.titleList(&o.Roles, r.roles))
 		}
 	}
 	return parts

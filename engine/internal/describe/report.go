@@ -56,12 +56,12 @@ func (s *Survey) Report() (view.DistrictReport, view.DistrictRank) {
 		doc.Agencies = append(doc.Agencies, view.AgencyWait{Title: x.Title.In(s.Lang), Asked: x.Asked, Late: x.Late, Waited: x.Waited.Seconds()})
 	}
 	doc.Corrections = mapSlice(s.Sum.Corrections, func(x finding.Corrections) view.UnitCorrections {
-		return view.UnitCorrections{Corrections: x, Title: cmp.Or(s.Others[x.District], s.District).UnitTitle(x.Unit)}
+		return view.UnitCorrections{Corrections: x, Title: s.member(x.District).unitTitleAt(x.Unit, s.To)}
 	})
 	if s.Owner.Unit != "" {
 		doc.Owner = s.UnitTitle(s.Owner.Unit)
 	} else {
-		doc.Owner = s.Names.Officer(s.Owner.Officer)
+		doc.Owner = s.OfficerAt(s.Owner.Officer, s.To)
 	}
 	if s.Traffic != nil {
 		doc.Network = newNetwork(s.Traffic, s.Query.MinCases)
@@ -113,7 +113,7 @@ func (s *Survey) AddPraised(doc *view.DistrictReport, external []ExternalCase) {
 	}
 	units, sum := s.Units(results, "", view.MonthOf(s.Calendar().DateOf(s.To)))
 	doc.Praised = praised(unitsWithout(units, holdsOverdue), sum)
-	doc.PraisedTitles = mapSlice(doc.Praised, s.lineageUnitTitle)
+	doc.PraisedTitles = mapSlice(doc.Praised, s.UnitTitle)
 }
 
 // FrameworkAt returns the indicators to apply at a position of a register. A district's own edition applies only if it
@@ -175,7 +175,7 @@ func (s *Survey) addCases(doc *view.DistrictReport) {
 	}
 	for i := range s.Cases {
 		found := &s.Cases[i]
-		f := s.finding(&found.Finding, s.indicator(found.Framework, found.Indicator), found.Machine)
+		f := s.member(found.District).finding(&found.Finding, s.indicator(found.Framework, found.Indicator), found.Machine)
 		f.ID = found.ID
 		f.IsAnswered = found.IsAnswered
 		f.Answers = mapSlice(found.Answers, func(e *casefile.Entry) view.Entry { return s.Journals[found.Case][e.Seq-1] })
@@ -230,7 +230,7 @@ func (s *Survey) addBacklogs(doc *view.DistrictReport) {
 func (s *Survey) addOffices(doc *view.DistrictReport) {
 	for i := range s.Offices {
 		f := &s.Offices[i]
-		described := s.finding(&finding.Finding{
+		described := s.member(f.District).finding(&finding.Finding{
 			Condition: f.Condition, From: f.From, To: f.To, Count: f.Count, Parties: []finding.Party{{Part: finding.Held, Unit: f.Unit, Officer: f.Officer}},
 			OtherActor: f.OtherActor,
 		}, s.indicator(f.Framework, f.Indicator), nil)
@@ -271,11 +271,12 @@ func (s *Survey) addUnits(doc *view.DistrictReport) {
 			continue
 		}
 		x := view.UnitReport{
-			District: u.District, Unit: u.Unit, Title: s.UnitTitle(u.Unit), Early: u.Early,
+			District: u.District, Unit: u.Unit, Title: s.member(u.District).unitTitleAt(u.Unit, s.To), Early: u.Early,
 			InTime: u.InTime, Late: u.Late, Open: u.Open, Worked: u.Worked.Seconds(), Items: u.Items,
 		}
+		x.CurrentTitle = s.member(u.District).changedTitle(u.Unit, x.Title)
 		if former := s.Others[u.District]; former != nil {
-			x.Title = former.UnitTitle(u.Unit) + ", " + former.Title()
+			x.Title += ", " + former.Title()
 		}
 		x.Score = s.score(u.Cases, func(f *finding.CaseFinding) bool {
 			return f.UnitDistrict == u.District && slices.ContainsFunc(f.Answerable(), func(p finding.Party) bool { return p.Unit == u.Unit })

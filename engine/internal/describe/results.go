@@ -56,23 +56,15 @@ func (d *District) Units(results []Result, first, last view.Period) (units []vie
 	}
 	delete(byUnit, "")
 	units = []view.UnitCount{}
+	_, lastDay, _ := last.Dates()
 	for unit, p := range byUnit {
-		units = append(units, view.UnitCount{Unit: unit, Title: d.lineageUnitTitle(unit), Punctuality: p})
+		title := d.unitTitleOn(unit, lastDay)
+		units = append(units, view.UnitCount{Unit: unit, Title: title, CurrentTitle: d.changedTitle(unit, title), Punctuality: p})
 	}
 	slices.SortFunc(units, func(a, b view.UnitCount) int {
 		return cmp.Or(cmp.Compare(b.Late(), a.Late()), cmp.Compare(b.Settled, a.Settled), cmp.Compare(a.Unit, b.Unit))
 	})
 	return units, sum
-}
-
-// lineageUnitTitle is UnitTitle for a unit that may be of a predecessor of the district.
-func (d *District) lineageUnitTitle(id string) string {
-	for i := 0; d.Unit(id) == nil && i < len(d.Continued); i++ {
-		if u := d.Continued[i].Timeline.Latest().Unit(id); u != nil {
-			return u.Title.In(d.Lang)
-		}
-	}
-	return d.UnitTitle(id)
 }
 
 // maxSingledOut is the most districts to follow up, and the most districts or units to praise.

@@ -62,9 +62,9 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 	unit := cmp.Or(e.Before.Holder.Unit, c.receivingUnit())
 	s.Office = c.unitTitleAt(unit, e.At)
 	if u := c.Register.Timeline.At(e.At).Unit(unit); form.HeadSigns && u != nil && u.Head != "" {
-		s.Signer = c.Names.Officer(u.Head)
+		s.Signer = c.OfficerAt(u.Head, e.At)
 	} else if !form.HeadSigns && e.ByOfficer() {
-		s.Signer = c.Names.Officer(e.Actor)
+		s.Signer = c.OfficerAt(e.Actor, e.At)
 	}
 	switch kind {
 	case view.SlipReceipt:
@@ -91,7 +91,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (s view.Slip, ok bool) {
 			s.Title = c.say("%s", i18n.Text{VI: "Thông báo từ chối giải quyết hồ sơ", EN: s.Title})
 			s.HeadSigns = true
 			s.Office = ""
-			s.Signer = c.Names.Officer(signed.Actor)
+			s.Signer = c.OfficerAt(signed.Actor, signed.At)
 			s.SignerTitle = c.signerTitle(signed)
 			if by := signed.Before.Holder; by.Role != procedure.RankSigner { // a body that decides in its own name
 				s.Office = c.unitTitleAt(by.Unit, signed.At)
@@ -307,11 +307,11 @@ func (c *Case) handovers() (rows []view.SlipHandover) {
 			From: c.unitTitleAt(from.Holder, to.At), To: c.unitTitleAt(to.Holder, to.At), At: c.slipTime(h.Calendar, to.At),
 		}
 		if e.ByOfficer() {
-			x.Giver = c.Names.Officer(e.Actor)
+			x.Giver = c.OfficerAt(e.Actor, e.At)
 		}
 		for _, o := range h.Holds[history.Officers] {
 			if o.Unit == to.Holder && !o.At.Before(to.At) && (i+1 == len(holds) || o.At.Before(holds[i+1].At)) {
-				x.Taker = c.Names.Officer(o.Holder)
+				x.Taker = c.OfficerAt(o.Holder, o.At)
 				break
 			}
 		}

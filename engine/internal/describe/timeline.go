@@ -49,10 +49,7 @@ func (b *timelineBuilder) laneOf(e *casefile.Entry, unit string) int {
 	if !known {
 		lane = len(b.Lanes)
 		b.lanes[unit] = lane
-		title := b.district.UnitTitle(unit)
-		if unit == e.Holder.Unit {
-			title = b.district.unitTitleAt(unit, e.At)
-		}
+		title := b.district.unitTitleAt(unit, e.At)
 		b.Lanes = append(b.Lanes, view.TimelineLane{Title: title, Short: shortUnitTitle(title)})
 	}
 	return lane

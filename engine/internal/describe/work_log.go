@@ -59,7 +59,7 @@ func (c *Case) completedWork(e *casefile.Entry, before *casefile.Case, ledger *c
 	m := c.machineOf(before.Identity)
 	p := view.CompletedWork{
 		Case: c.File.ID, Number: c.Number, District: c.File.District, Procedure: m.Name, Title: m.Title.In(c.Lang), Did: m.Open.Title.In(c.Lang),
-		Entry: e.Seq, For: orNull(e.For), ForName: c.Names.Officers[e.For].Name, Issued: nonNil(e.Issued),
+		Entry: e.Seq, For: orNull(e.For), ForName: c.NameAt(e.For, e.At), Issued: nonNil(e.Issued),
 		Received: e.At, Done: e.At, Zone: c.Calendar().Zone(),
 	}
 	if e.For == casefile.Applicant {

@@ -26,10 +26,22 @@ type Names map[string]string
 type Name struct {
 	organisation.Person
 	Salt []byte `json:"salt"`
+	// Earlier are the names that this one has replaced, oldest first. They have no Earlier of their own.
+	Earlier []Name `json:"earlier,omitempty"`
 }
 
-// Commitment returns the commitment to the name, in hex.
+// Commitment returns the commitment to the name, in hex. It covers the earlier names, so that none of them can be
+// changed or removed unnoticed.
 func (n Name) Commitment() string {
+	previous := ""
+	for _, earlier := range n.Earlier {
+		previous = earlier.commitmentAfter(previous)
+	}
+	return n.commitmentAfter(previous)
+}
+
+// commitmentAfter returns the commitment to one name. previous is the commitment to the name before it, or "".
+func (n Name) commitmentAfter(previous string) string {
 	var salt [32]byte
 	copy(salt[:], n.Salt)
 	value := n.Name
@@ -38,6 +50,9 @@ func (n Name) Commitment() string {
 	}
 	if n.ListedAs != "" {
 		value += "\x00\x00" + n.ListedAs
+	}
+	if previous != "" {
+		value += "\x00\x00\x00" + previous
 	}
 	sum := journal.Commit(salt, n.Login, []byte(value))
 	return hex.EncodeToString(sum[:])
@@ -61,12 +76,21 @@ func (s *State) WithNames(records []Record, changes Names, by string, at time.Ti
 
 // addNames puts recorded commitments in force, or returns why they are invalid.
 func (s *State) addNames(r *Record) (reason i18n.Text) {
-	names := maps.Clone(s.names)
-	if err := json.Unmarshal([]byte(r.Body), &names); err != nil {
+	var changes Names
+	if err := json.Unmarshal([]byte(r.Body), &changes); err != nil {
 		return journal.Unreadable(err)
+	}
+	names := Names{}
+	maps.Copy(names, s.names)
+	namings := map[string][]naming{}
+	maps.Copy(namings, s.namings)
+	for _, id := range slices.Sorted(maps.Keys(changes)) {
+		names[id] = changes[id]
+		namings[id] = append(slices.Clip(namings[id]), naming{at: r.At, commitment: changes[id]})
 	}
 	maps.DeleteFunc(names, func(_, commitment string) bool { return commitment == "" })
 	s.names = names
+	s.namings = namings
 	return reason
 }
 

@@ -48,7 +48,8 @@ type State struct {
 	approval   int64             // the position of the latest approval, or 0
 	webhooks   []Record          // likewise; only their Key, By and At
 	evidence   *evidence
-	names      Names // in force
+	names      Names               // in force
+	namings    map[string][]naming // by officer, in the order of their records
 
 	headBeforeEpochs [32]byte
 }

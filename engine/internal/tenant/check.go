@@ -57,6 +57,9 @@ func (r *Registry) checkFile(ctx context.Context, file source.File, opts LoadOpt
 	if err := orgs.checkAuthor(f); err != nil {
 		return nil, err
 	}
+	if err := orgs.checkRetiredIDs(f.File); err != nil {
+		return nil, err
+	}
 	adopted, overruled := adoptedCalendar(f.DistrictFile, file.Beside)
 	f.warnings = append(f.warnings, overruled...)
 	if file.Beside != nil {

@@ -37,11 +37,15 @@ func (r *Registry) DisplayNames(ctx context.Context, district string) (*describe
 		return nil, Wrap(err)
 	}
 	n := &cachedNames{describe.Names{District: i18n.Verbatim(district), Officers: map[string]organisation.Person{}}, now}
+	n.Histories = map[string]register.NameHistory{}
 	for _, item := range items {
 		if item.Name == "" {
 			n.District, err = kv.Decode[i18n.Text](item)
 		} else {
-			n.Officers[item.Name], err = kv.Decode[organisation.Person](item)
+			var name register.Name
+			name, err = kv.Decode[register.Name](item)
+			n.Officers[item.Name] = name.Person
+			n.Histories[item.Name] = name.History()
 		}
 		if err != nil {
 			return nil, Wrap(err)
@@ -90,7 +94,7 @@ func (r *Registry) appendWithNames(
 	return update, r.putNames(ctx, district, append(items, hookItems...))
 }
 
-// ForgetOfficer erases an officer's name, login and other personal values in a district, in the districts that it
+// ForgetOfficer erases an officer's names, login and other personal values in a district, in the districts that it
 // continues and in scheduled files. The registers record by as the author of the erasure. It returns ErrNotFound if
 // no name is stored.
 func (r *Registry) ForgetOfficer(ctx context.Context, district, officer, by string) error {
@@ -171,7 +175,7 @@ func (r *Registry) nameChanges(
 		case name.Person == people[id] && name.Commitment() == s.Names()[id]:
 			continue
 		default:
-			name = register.Name{Person: people[id], Salt: make([]byte, 32)}
+			name = register.Name{Person: people[id], Salt: make([]byte, 32), Earlier: s.EarlierNames(id, name)}
 			if _, err := io.ReadFull(r.config.Random, name.Salt); err != nil {
 				return nil, nil, fmt.Errorf("cannot generate a salt: %w", err)
 			}

@@ -1,0 +1,109 @@
+package register
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+)
+
+// naming is what one record says about the name of one officer.
+type naming struct {
+	at         time.Time
+	commitment string // "" for an erasure
+}
+
+// NameHistory holds the stored names of one officer. Only the register says when each was in force.
+type NameHistory struct {
+	names       map[string]string // by commitment
+	first, last string            // the commitments to the oldest and the newest
+}
+
+// History returns the name together with the earlier ones.
+func (n Name) History() NameHistory {
+	h := NameHistory{names: map[string]string{}}
+	for i, version := range n.versions() {
+		h.last = version.commitmentAfter(h.last)
+		h.names[h.last] = version.Name
+		if i == 0 {
+			h.first = h.last
+		}
+	}
+	return h
+}
+
+// versions returns the earlier names followed by this one.
+func (n Name) versions() []Name {
+	return append(slices.Clip(n.Earlier), Name{Person: n.Person, Salt: n.Salt})
+}
+
+// WasNamed reports whether the register has ever recorded a name for an officer.
+func (s *State) WasNamed(officer string) bool { return len(s.namings[officer]) > 0 }
+
+// EarlierNames returns the [Name.Earlier] of a name that replaces the stored one. If the stored name is missing or
+// was altered, a blank name takes its place, so that the new name does not pass for the officer's first.
+func (s *State) EarlierNames(officer string, stored Name) []Name {
+	switch {
+	case s.names[officer] == "":
+		return nil
+	case commitsTo(s.namings[officer], stored.Commitment()):
+		return stored.versions()
+	}
+	return []Name{{}}
+}
+
+// commitsTo reports whether a commitment is among the records since the last erasure.
+func commitsTo(records []naming, commitment string) bool {
+	for _, r := range slices.Backward(records) {
+		switch r.commitment {
+		case "":
+			return false
+		case commitment:
+			return true
+		}
+	}
+	return false
+}
+
+// NameAt returns the name that an officer had at an instant, which is the last one recorded strictly before it. It
+// returns "" if that name was erased or is unknown.
+//
+// An officer may have acted before they were given a name, and releases up to 0.2.0 kept only the latest name. The
+// oldest stored name therefore also applies to the time before it, unless the id may have changed hands in between.
+func (s *State) NameAt(officer string, stored NameHistory, at time.Time) string {
+	records := s.namings[officer]
+	n, _ := slices.BinarySearchFunc(records, at, func(r naming, at time.Time) int { return r.at.Compare(at) })
+	since := at
+	if n > 0 {
+		since = records[n-1].at // a finding can arise after its officer has left
+		if name, ok := stored.names[records[n-1].commitment]; ok {
+			return name
+		}
+	}
+	if commitsTo(records[:n], stored.last) { // the names were read before the newest was stored
+		return stored.names[stored.last]
+	}
+	for _, later := range records[n:] {
+		if later.commitment == "" {
+			break
+		}
+		if later.commitment == stored.first && !s.leftBetween(officer, since, later.at) {
+			return stored.names[stored.first]
+		}
+	}
+	return ""
+}
+
+// leftBetween reports whether an officer lost their last post in [from, to).
+func (s *State) leftBetween(officer string, from, to time.Time) bool {
+	for {
+		change := s.Timeline.NextChange(from)
+		if change.IsZero() || !change.Before(to) {
+			return false
+		}
+		from = change.Add(calendar.Tick)
+		if s.Timeline.At(change).IsServing(officer) && !s.Timeline.At(from).IsServing(officer) {
+			return true
+		}
+	}
+}
