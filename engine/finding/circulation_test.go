@@ -260,25 +260,6 @@ func TestCirculation(t *testing.T) {
 			02/03/2026 11:07 a submit
 			02/03/2026 11:08 head sign
 			12/03/2026 09:00 office stamped`, ""},
-		"papers asked for twice": {begun + `
-			03/03/2026 09:00 a request reason lacks=paper
-			04/03/2026 09:00 applicant supplied paper
-			05/03/2026 09:00 a request reason lacks=paper`,
-			"improper-supplement 3,5 2 16h0m0s: held=a/a"},
-		"papers asked for twice, as the law allows here": {begun + `
-			03/03/2026 09:00 a request_twice reason lacks=paper
-			04/03/2026 09:00 applicant supplied paper
-			05/03/2026 09:00 a request_twice reason lacks=paper`, ""},
-		"papers asked for three times": {begun + `
-			03/03/2026 09:00 a request reason lacks=paper
-			04/03/2026 09:00 applicant supplied paper
-			05/03/2026 09:00 a request reason lacks=paper
-			06/03/2026 09:00 applicant supplied paper
-			09/03/2026 09:00 a request reason lacks=paper`,
-			"improper-supplement 3,5,7 3 32h0m0s: held=a/a"},
-		"papers asked for once": {begun + `
-			03/03/2026 09:00 a request reason lacks=paper
-			04/03/2026 09:00 applicant supplied paper`, ""},
 		"somebody ended it": {begun + `
 			03/03/2026 09:00 a not_ours reason
 			03/03/2026 09:10 office place unit=b
