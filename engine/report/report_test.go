@@ -60,14 +60,14 @@ func TestAReportFindsWhatWasFound(t *testing.T) {
 	if !slices.ContainsFunc(asked[thrown], func(f view.Finding) bool { return f.ID == answer.Finding && len(f.Answers) == 1 }) {
 		t.Errorf("nobody answered %+v", asked[thrown])
 	}
-	if diff := cmp.Diff(asked, reported); diff != "" || len(asked[late]) < 2 || len(asked[thrown]) < 3 {
+	if diff := cmp.Diff(asked, reported); diff != "" || len(asked[late]) != 1 {
 		t.Errorf("%d and %d findings: %s", len(asked[late]), len(asked[thrown]), diff)
 	}
 	if r.Cases.Due.Overdue != 1 || len(r.Readings) == 0 || !r.To.Equal(Monday.AddDate(0, 0, 20)) {
 		t.Errorf("%+v, until %v", r.Cases, r.To)
 	}
 	first := asked[late][0]
-	r = c.WardReport(view.ReportQuery{To: first.At.Add(-time.Microsecond).Format(time.RFC3339Nano), Procedure: "permit"})
+	r = c.WardReport(view.ReportQuery{To: first.Since.Add(-time.Microsecond).Format(time.RFC3339Nano), Procedure: "permit"})
 	known := slices.ContainsFunc(r.Findings, func(f view.CaseFinding) bool { return f.Case == late })
 	if known || r.Cases.Due.Within != 2 {
 		t.Errorf("before the first: %d findings, %+v", len(r.Findings), r.Cases)
@@ -85,8 +85,8 @@ title: Bộ khắt khe | Strict
 indicators:
   hurry:
     title: Quá một giờ | More than an hour
-    detector: unclaimed
-    with: {after: 1 working hour}
+    detector: idle
+    with: {after: 1 working hour, urgent: 1 working hour}
     says: "{holder} | {holder}"
     severity: note
 `

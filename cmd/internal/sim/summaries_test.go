@@ -36,7 +36,7 @@ func (w *world) compareSummaries() {
 				fresh = append(fresh, f.Indicator)
 			}
 			slices.Sort(fresh)
-			stored := strings.Fields(strings.TrimPrefix(s.Found, store.ConfidentialMark))
+			stored := strings.Fields(strings.TrimLeft(s.Found, store.ConfidentialMark+store.ChildMark))
 			if fresh = slices.Compact(fresh); !slices.Equal(stored, fresh) {
 				w.fail("at %v the summary of %s has the findings %v, but the case has %v", w.now, c.Number, stored, fresh)
 			}

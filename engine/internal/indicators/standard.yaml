@@ -118,7 +118,6 @@ indicators:
     detector: waived-step
     says: "Lúc {to}, {holder} chuyển hồ sơ sang phiên bản không còn đòi bước «{steps}» như trước | On {to}, {holder} migrated the case to a version that no longer requires «{steps}» as before"
     severity: warning
-    weight: 2
     measures: [W12]
   # Office habits: patterns that show in a quarter of a district's log, but not in a single case.
   easy-first:
@@ -127,7 +126,6 @@ indicators:
     with: {hard: 3, easy: 20, rest: 60%}
     says: "{holder} còn {count} hồ sơ khó chưa xử lý từ {from}, trong khi nhiều hồ sơ dễ đến sau đã xong | {holder} has {count} hard cases waiting since {from}, while many easy ones that came later are done"
     severity: note
-    weight: 2
     measures: [W20]
   too-good:
     title: Số liệu đúng hạn cần kiểm tra | On-time figures to check
@@ -142,7 +140,6 @@ indicators:
     with: {span: 30 minutes, cases: 50, share: 40%}
     says: "{holder} tiếp nhận {count} hồ sơ ngay sau giờ chốt từ {from} đến {to}, nên tính sang ngày sau; hồ sơ không có giờ chốt thì không dồn vào lúc đó | {holder} received {count} cases just after the cut-off between {from} and {to}, so they count from the next day; cases without a cut-off show no such peak"
     severity: note
-    weight: 2
     measures: [W12]
     source: ["Luật Hộ tịch 2014, Điều 5 khoản 3", "Nghị định 23/2015/NĐ-CP, Điều 7"]
   # Readings: figures as of an instant, which neither praise nor blame anyone.

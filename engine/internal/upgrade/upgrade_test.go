@@ -116,7 +116,7 @@ func (in *installation) checkTotals(t *testing.T) {
 	must(t, err)
 	overview, err := report.For(in.operator()).Overview(t.Context(), report.OverviewQuery{})
 	must(t, err)
-	equal(t, "the cases in the overview", overview.Cases, len(all.Cases)-1)
+	equal(t, "the cases in the overview", overview.Cases+overview.Total().Children, len(all.Cases)-1)
 }
 
 func (in *installation) checkCorrections(t *testing.T) {
